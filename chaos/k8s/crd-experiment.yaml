@@ -42,6 +42,10 @@ spec:
             spec:
               # BEGIN chaos schema --kubernetes
               properties:
+                vars:
+                  additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                  type: object
+                  description: "Variables with their default values, which `--set NAME=VALUE` overrides. `${NAME}` inserts one into any value. `{if: NAME, then: A, else: B}` in place of a value chooses by a boolean variable; if the chosen branch is missing, the key or list item is omitted."
                 seed:
                   pattern: "^[0-9]{1,19}$"
                   minimum: 0

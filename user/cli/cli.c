@@ -80,6 +80,20 @@ static unsigned int parse_mode(struct argp_state *state, const char *option,
 	return 0;
 }
 
+static void add_setting(struct argp_state *state, struct cli_settings *set, const char *arg)
+{
+	size_t n = 0;
+
+	while (set->v[n])
+		n++;
+	if (*arg == '=' || !strchr(arg, '='))
+		argp_error(state, "--set takes KEY=VALUE, as in cure=true, not `%s`", arg);
+	else if (n + 1 == ARRAY_SIZE(set->v))
+		argp_error(state, "more than %zu --set", n);
+	else
+		set->v[n] = arg;
+}
+
 error_t cli__parse_option(int key, char *arg, struct argp_state *state)
 {
 	static const char *const attach[] = {
@@ -96,6 +110,9 @@ error_t cli__parse_option(int key, char *arg, struct argp_state *state)
 		return 0;
 	case CLI_STRING:
 		*(const char **)member = arg;
+		return 0;
+	case CLI_SET:
+		add_setting(state, member, arg);
 		return 0;
 	case CLI_SEED:
 		*(uint64_t *)member = parse_seed(state, arg);

@@ -103,6 +103,16 @@ unsigned int cli__columns(unsigned int min, unsigned int fallback);
 
 void cli__print_json(const json_t *j);
 
+/* The arguments of --set, for experiment_mode.set. */
+struct cli_settings {
+	const char *v[101];
+};
+#define CLI_SET_OPTION(type, member)                                                \
+	{                                                                           \
+		"set", CLI_INTO(type, member), "KEY=VALUE", 0,                      \
+			"override a variable of the file's `vars`; may be repeated" \
+	}
+
 /*
  * The argp key of an option that only stores its argument in @member of the command's argument
  * struct @type. The member's type selects the parser; a uint64_t is a seed. cli__parse_option()
@@ -112,6 +122,7 @@ void cli__print_json(const json_t *j);
 	(_Generic(((type *)0)->member,         \
 		 bool: CLI_BOOL,               \
 		 const char *: CLI_STRING,       \
+		 struct cli_settings: CLI_SET, \
 		 uint64_t: CLI_SEED,           \
 		 enum dp_attach_mode: CLI_ATTACH, \
 		 enum dp_rcu_mode: CLI_RCU,    \
@@ -124,6 +135,7 @@ enum {
 	CLI_ATTACH = 0x40000,
 	CLI_HOLD = 0x50000,
 	CLI_RCU = 0x60000,
+	CLI_SET = 0x70000,
 };
 error_t cli__parse_option(int key, char *arg, struct argp_state *state);
 /* For a command with at most one operand, which is stored in the first member, a const char *. */

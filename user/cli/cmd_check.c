@@ -7,11 +7,13 @@
 
 struct check_args {
 	struct cli_files files;
+	struct cli_settings set;
 	bool json, allow_host;
 	struct cluster_check in;
 };
 
 static const struct argp_option options[] = {
+	CLI_SET_OPTION(struct check_args, set),
 	{"json", CLI_INTO(struct check_args, json), NULL, 0, "print JSON"},
 	{"allow-host", CLI_INTO(struct check_args, allow_host), NULL, 0,
 	 "allow faults in the network namespace of chaos itself"},
@@ -136,7 +138,7 @@ static int check_file(const char *path, const struct check_args *a, json_t *out)
 	_cleanup_(cleanup_experiment) struct experiment *e = NULL;
 	_cleanup_(cleanup_plan) struct plan *p = NULL;
 	json_auto_t *idle = NULL;
-	const struct experiment_mode mode = {.members = cli__members};
+	const struct experiment_mode mode = {.set = a->set.v, .members = cli__members};
 	struct error err = {0};
 	json_t *d;
 
@@ -172,6 +174,7 @@ static int command(int argc, char **argv)
 
 	cli__parse(&argp, argc, argv, &a);
 	a.in.json = a.json;
+	a.in.set = a.set.v;
 	in_cluster = a.in.kubeconfig || a.in.context || a.in.ns;
 	for (size_t i = 0; i < a.files.n; i++) {
 		int r = in_cluster ? check_cluster__file(a.files.v[i], &a.in, out)

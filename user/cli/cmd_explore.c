@@ -32,12 +32,14 @@ enum {
 struct explore_args {
 	struct explore_options opts;
 	const char *file;
+	struct cli_settings set;
 	struct explore_services running;
 	bool links, json;
 	const char *install, *in_pod;
 };
 
 static const struct argp_option options[] = {
+	CLI_SET_OPTION(struct explore_args, set),
 	{"for", KEY_FOR, "TIME", 0, "start no new trial after this time (default: 30m)"},
 	{"trials", KEY_TRIALS, "N", 0, "maximum number of trials"},
 	{"jobs", KEY_JOBS, "N", 0,
@@ -92,6 +94,8 @@ static void validate_args(struct argp_state *state, struct explore_args *a)
 		c->chaos_image = CHAOS_IMAGE;
 	if (x->from && !x->url)
 		argp_error(state, "--from needs --url");
+	if (x->url && a->set.v[0])
+		argp_error(state, "--set needs a FILE with `vars`, not --url");
 	if (x->url && !a->links)
 		argp_error(state, "--url needs --links");
 	if (!x->n_selectors)
@@ -229,6 +233,7 @@ static int command(int argc, char **argv)
 	struct explore_args a = {.opts = {.for_ns = 30 * 60 * NS_PER_S,
 					  .hold_ns = 3 * NS_PER_S,
 					  .seed = cli__random_seed()}};
+	const struct experiment_mode mode = {.set = a.set.v};
 	struct error err = {0};
 	int status;
 
@@ -242,7 +247,7 @@ static int command(int argc, char **argv)
 		a.opts.actions = (1u << TRIAL_ACTIONS) - 1;
 	if (!a.opts.jobs)
 		a.opts.jobs = a.opts.cluster.image ? JOBS_IN_CLUSTER : default_jobs();
-	if ((a.file ? experiment__load(a.file, a.opts.seed, NULL, &e, &err)
+	if ((a.file ? experiment__load(a.file, a.opts.seed, &mode, &e, &err)
 		    : explore_services__experiment(&a.running, a.opts.seed, &e, &err)) < 0)
 		return cli__fail(EXIT_USAGE, &err);
 	if (a.opts.cluster.image && !e->has_lab)

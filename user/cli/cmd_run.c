@@ -21,6 +21,7 @@ enum {
 
 struct run_args {
 	struct cli_files files;
+	struct cli_settings set;
 	struct run_options opts;
 	bool json, capture, allow_host;
 	uint64_t seed; /* NO_SEED: a random seed for each file */
@@ -31,6 +32,7 @@ struct run_args {
 
 static const struct argp_option options[] = {
 	{"out", 'o', "DIR", 0, "run directory (default: chaos-runs/NAME-TIMESTAMP)"},
+	CLI_SET_OPTION(struct run_args, set),
 	{"seed", CLI_INTO(struct run_args, seed), "N", 0, "random seed, if the file has none"},
 	{"attach", CLI_INTO(struct run_args, opts.mode), "MODE", 0,
 	 "how to attach BPF programs: auto (default), tcx or clsact"},
@@ -84,6 +86,7 @@ static int submit_all(struct run_args *a)
 	int worst = 0;
 
 	a->submit.out = a->opts.out;
+	a->submit.set = a->set.v;
 	a->submit.stop = a->opts.stop;
 	a->submit.wake_fd = a->opts.wake_fd;
 	for (size_t i = 0; i < a->files.n && worst < EXIT_USAGE; i++) {
@@ -225,6 +228,7 @@ static int load_all(const struct run_args *a, struct experiment **list)
 	/* With a members file, selectors may use properties that only the API server knows. */
 	const struct experiment_mode mode = {.scope = a->opts.members ? EXPERIMENT_AGENT
 								      : EXPERIMENT_LOCAL,
+					     .set = a->set.v,
 					     .members = cli__members};
 	int status = 0;
 

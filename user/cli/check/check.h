@@ -14,6 +14,7 @@ void check_members__print(const json_t *endpoints);
 
 struct cluster_check {
 	const char *kubeconfig, *context, *ns; /* NULL for kubectl's defaults */
+	const char *const *set;		       /* see experiment_mode */
 	bool json;
 };
 /*

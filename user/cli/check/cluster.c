@@ -45,6 +45,7 @@ int check_cluster__file(const char *file, const struct cluster_check *how, json_
 	const struct dry_run_options opts = {.kubeconfig = how->kubeconfig,
 					     .context = how->context,
 					     .ns = how->ns,
+					     .set = how->set,
 					     .warn = warn};
 	json_auto_t *result = NULL;
 	struct error err = {0};

@@ -97,8 +97,8 @@ static bool edit(const struct minimal *m, const struct yaml_node *spec, struct t
 	const char *at_duration, *at_observe, *skip_from = NULL, *skip_to = NULL;
 	char time[32];
 
-	if (!observe || !duration || has_includes(yaml__get(spec, "systems")) ||
-	    (!faults && yaml__get(spec, "faults")))
+	if (!observe || !duration || yaml__get(spec, "vars") ||
+	    has_includes(yaml__get(spec, "systems")) || (!faults && yaml__get(spec, "faults")))
 		return false;
 	value = spec->items[i_duration + 1];
 	at_duration = line_of(m->source, value->pos.line) + value->pos.col - 1;

@@ -11,7 +11,7 @@ struct trial;
 /* The input for minimal.yaml, a readable experiment that reproduces the finding of a search. */
 struct minimal {
 	const char *source; /* the user's file; its text, comments and anchors are kept */
-	/* experiment.resolved; used if @source cannot be edited, or includes other files */
+	/* experiment.resolved; used if @source cannot be edited, includes files or has `vars` */
 	const char *resolved;
 	const char *comment; /* header lines, each starting with `# ` */
 	const struct trial *trial;

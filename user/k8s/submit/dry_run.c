@@ -144,7 +144,7 @@ int dry_run__resolve(const char *file, const struct dry_run_options *opts, json_
 	r = kube_config__load(opts->kubeconfig, opts->context, &config, err);
 	if (r)
 		return r;
-	r = submission__load(file, opts->ns, config.ns, &s, err);
+	r = submission__load(file, opts->set, opts->ns, config.ns, &s, err);
 	if (r)
 		return r;
 	r = kube__open(&config, &k, err);

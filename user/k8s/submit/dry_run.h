@@ -9,6 +9,7 @@
 
 struct dry_run_options {
 	const char *kubeconfig, *context, *ns; /* NULL: the same defaults as kubectl */
+	const char *const *set;		       /* see experiment_mode */
 	void (*warn)(const char *message);
 };
 

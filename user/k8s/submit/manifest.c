@@ -130,9 +130,10 @@ static int set_name(const char *file, struct submission *s, struct error *err)
 }
 
 /* Parse the YAML itself, so that errors have their positions in the file. */
-static int validate_yaml(const char *file, const struct submission *s, struct error *err)
+static int validate_yaml(const char *file, const char *const *set, const struct submission *s,
+			 struct error *err)
 {
-	const struct experiment_mode mode = {.scope = EXPERIMENT_CLUSTER, .ns = s->ns};
+	const struct experiment_mode mode = {.scope = EXPERIMENT_CLUSTER, .set = set, .ns = s->ns};
 	struct experiment *e = NULL;
 	int r = experiment__parse_as(file, s->text, strlen(s->text), 0, NULL, &mode, &e, err);
 
@@ -164,7 +165,8 @@ static int validate_object(const char *file, struct submission *s, struct error 
 	return r;
 }
 
-static int read_object(const char *file, struct submission *s, struct error *err)
+static int read_object(const char *file, const char *const *set, struct submission *s,
+		       struct error *err)
 {
 	_cleanup_(yaml__reset) struct yaml y = {0};
 	struct error cause = {0};
@@ -181,19 +183,23 @@ static int read_object(const char *file, struct submission *s, struct error *err
 		return err__set(err, -EINVAL,
 				"%s:%d:%d: a second document; expected one object in a file", file,
 				y.extra_docs[0]->pos.line, y.extra_docs[0]->pos.col);
+	/* The API server validates the values, so it must not see variables. */
+	r = experiment__expand_vars(file, &y, set, err);
+	if (r)
+		return r;
 	s->obj = to_json(y.root);
 	if (!json_is_object(json_object_get(s->obj, "metadata")))
 		return err__set(err, -EINVAL, "%s: expected an object with metadata", file);
 	return 0;
 }
 
-int submission__load(const char *file, const char *ns, const char *default_ns,
-		     struct submission *ret, struct error *err)
+int submission__load(const char *file, const char *const *set, const char *ns,
+		     const char *default_ns, struct submission *ret, struct error *err)
 {
 	_cleanup_(submission__reset) struct submission s = {0};
 	int r;
 
-	r = read_object(file, &s, err);
+	r = read_object(file, set, &s, err);
 	if (r)
 		return r;
 	r = find_kind(file, &s, err);
@@ -205,7 +211,7 @@ int submission__load(const char *file, const char *ns, const char *default_ns,
 	r = set_name(file, &s, err);
 	if (r)
 		return r;
-	r = validate_yaml(file, &s, err);
+	r = validate_yaml(file, set, &s, err);
 	if (r)
 		return r;
 	r = validate_object(file, &s, err);

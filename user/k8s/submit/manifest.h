@@ -17,10 +17,10 @@ struct submission {
 
 /*
  * Load and validate @file. The namespace is @ns, else that of the manifest, else @default_ns.
- * Returns -EINVAL with one line for each error: file, position and message.
+ * @set is experiment_mode.set. Returns -EINVAL with one line for each error: file, position and message.
  */
-int submission__load(const char *file, const char *ns, const char *default_ns,
-		     struct submission *ret, struct error *err);
+int submission__load(const char *file, const char *const *set, const char *ns,
+		     const char *default_ns, struct submission *ret, struct error *err);
 void submission__reset(struct submission *s);
 
 #endif

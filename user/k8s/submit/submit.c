@@ -496,7 +496,7 @@ static int open_client(struct submit_client *sc, const char *file, struct kube_c
 	r = kube_config__load(opts->kubeconfig, opts->context, c, err);
 	if (r)
 		return r;
-	r = submission__load(file, opts->ns, c->ns, &sc->s, err);
+	r = submission__load(file, opts->set, opts->ns, c->ns, &sc->s, err);
 	if (r)
 		return r;
 	if (opts->out && !access(opts->out, F_OK))

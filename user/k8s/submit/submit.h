@@ -12,6 +12,7 @@
 struct submit_options {
 	const char *kubeconfig, *context, *ns; /* NULL: the same defaults as kubectl */
 	const char *out;		       /* run directory; NULL: chaos-runs/NAME-TIMESTAMP */
+	const char *const *set;		       /* see experiment_mode */
 	bool replace;			       /* delete an existing object of this name first */
 	bool keep;			       /* do not delete the object at the end */
 	const _Atomic int *stop;	       /* set by the signal handler */

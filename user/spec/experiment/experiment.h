@@ -294,6 +294,8 @@ struct experiment_mode {
 	enum experiment_scope scope;
 	/* For an API object: locate errors by field path ("spec.faults[0].at"), not by line. */
 	bool paths;
+	/* "NAME=VALUE" for variables of `vars`, NULL-terminated; may be NULL. The last one wins. */
+	const char *const *set;
 	/* EXPERIMENT_CLUSTER: */
 	const char *ns;			/* namespace of the object, and the default for pods */
 	experiment_members_fn *members; /* EXPERIMENT_LOCAL: needed to expand members */
@@ -303,6 +305,14 @@ struct experiment_mode {
 int experiment__parse_as(const char *file, const char *text, size_t len, uint64_t default_seed,
 			 const struct experiment_source *source, const struct experiment_mode *mode,
 			 struct experiment **ret, struct error *err);
+
+/*
+ * Expands the `vars` of the tree @y as experiment__parse_as() does, for a caller that passes the
+ * tree on. @set is experiment_mode.set. Returns -EINVAL with all errors.
+ */
+struct yaml;
+int experiment__expand_vars(const char *file, struct yaml *y, const char *const *set,
+			    struct error *err);
 
 /* All keys of an experiment file, and of its `spec` alone. */
 extern const struct option_table experiment_table, spec_table;

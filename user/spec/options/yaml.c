@@ -404,6 +404,19 @@ struct yaml_node *yaml__new_string(struct yaml *y, const char *text)
 	return n;
 }
 
+struct yaml_node *yaml__new_like(struct yaml *y, const struct yaml_node *like, const char *text)
+{
+	struct yaml_node *n = new_node(y, like->kind, like->pos);
+
+	n->plain = like->plain;
+	n->literal = like->literal;
+	if (text) {
+		n->text = xstrdup(text);
+		n->weight += strlen(text) / TEXT_PER_WEIGHT;
+	}
+	return n;
+}
+
 void yaml__put(struct yaml *y, struct yaml_node *map, const char *key, struct yaml_node *value)
 {
 	struct yaml_node *k = yaml__new_scalar(y, key);

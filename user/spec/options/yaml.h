@@ -66,6 +66,8 @@ struct yaml_node *yaml__new_mapping(struct yaml *y);
 struct yaml_node *yaml__new_sequence(struct yaml *y);
 /* A quoted scalar, which stays a string even if it looks like a number. */
 struct yaml_node *yaml__new_string(struct yaml *y, const char *text);
+/* A node with the kind, style and position of @like: the scalar @text, or an empty collection. */
+struct yaml_node *yaml__new_like(struct yaml *y, const struct yaml_node *like, const char *text);
 /* These append to a mapping and to a sequence. */
 void yaml__put(struct yaml *y, struct yaml_node *map, const char *key, struct yaml_node *value);
 void yaml__add(struct yaml_node *list, struct yaml_node *value);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
  * parser.c: the entry points of the experiment parser, and the top-level keys of the file. The YAML
- * tree is first rewritten (Chaos Mesh manifests, included files, shorthands for several faults),
+ * tree is first rewritten (Chaos Mesh manifests, variables, included files, shorthands for several faults),
  * then parsed section by section, and finally checked as a whole.
  */
 #include "spec/chaosmesh/chaosmesh.h"
@@ -83,6 +83,8 @@ static const char *const run_durations[] = {"until-stopped", NULL};
 
 /* In this order, because later sections refer to earlier ones. */
 static const struct option_def spec_options[] = {
+	OPTION("vars", MANUAL, .forms = FORM_NAMED, .example = "{rate: 30/s, cure: false}",
+	       .help = "Variables with their default values, which `--set NAME=VALUE` overrides. `${NAME}` inserts one into any value. `{if: NAME, then: A, else: B}` in place of a value chooses by a boolean variable; if the chosen branch is missing, the key or list item is omitted."),
 	OPTION("seed", CUSTOM, .parse = read_seed, .value_type = OPTION_UINT, .hi = INT64_MAX,
 	       .pattern = "^[0-9]{1,19}$",
 	       .help = "Seed for all random choices: the same seed gives the same faults. If omitted, one is generated and recorded."),
@@ -301,7 +303,7 @@ int experiment__parse_as(const char *file, const char *text, size_t len, uint64_
 			&reader, y.extra_docs[0]->pos,
 			"a second document; expected one per file, except for Chaos Mesh manifests");
 	if (!reader.n_errors && check_kind(&reader, y.root) &&
-	    parse_expand_selectors(&reader, &y)) {
+	    parse_expand_vars(&reader, &y, mode->set) && parse_expand_selectors(&reader, &y)) {
 		parse_include_systems(&reader, &y, len, source);
 		if (mode->scope == EXPERIMENT_CLUSTER)
 			parse_cluster_namespaces(&reader, &y);

@@ -9,6 +9,8 @@
 #include "spec/experiment/experiment.h"
 #include "spec/options/reader.h"
 
+/* Expands and removes `vars`. @set is experiment_mode.set. Returns false after an error. */
+bool parse_expand_vars(struct reader *r, struct yaml *y, const char *const *set);
 /* Replaces the file names in `systems` by their contents. @len is the input size so far. */
 void parse_include_systems(struct reader *r, struct yaml *y, size_t len,
 			   const struct experiment_source *source);
