@@ -12,14 +12,19 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+enum library_id {
+	LIBRARY_PQ,
+	LIBRARY_MARIADB,
+	LIBRARY_RABBITMQ,
+	LIBRARY_ZOOKEEPER,
+	LIBRARY_RDKAFKA,
+	LIBRARY_NATS,
+	LIBRARY_SQLITE,
+	LIBRARY_COUNT,
+};
+
 struct library {
-	const char *soname; /* "libpq.so.5" */
-	/*
-	 * The unversioned name that the -dev package installs, as a fallback for a library whose
-	 * soname changes with each release. May be NULL.
-	 */
-	const char *any_version;
-	const char *package; /* the Debian package that provides it */
+	enum library_id id;
 	const char *const *names;
 	size_t n;
 	void **functions; /* n of them, in the order of the names */
@@ -27,8 +32,20 @@ struct library {
 	bool loaded;
 };
 
-/* Load @l, once for each process. Returns 0, or -ENOENT with a message that names the package. */
+/*
+ * Load @l, once for each process. Returns 0, or -ENOENT with a message that names the package for
+ * this host's distribution.
+ */
 int library__load(struct library *l, struct error *err);
+
+/* Returns the dlopen(3) handle of the first soname of @id that is installed, or NULL. */
+void *library__open(enum library_id id);
+
+/*
+ * Returns the package that provides @id on the distribution that @os_release describes: the text of
+ * os-release(5). Returns NULL if the distribution is unknown or has no such package.
+ */
+const char *library__package(enum library_id id, const char *os_release);
 
 /* Copy the first line of a library's error message. If it is empty, @buf is left unchanged. */
 void library__copy_message(const char *message, char *buf, size_t size);
@@ -38,7 +55,7 @@ void library__copy_message(const char *message, char *buf, size_t size);
  * is first needed. FUNCTIONS lists the functions that are used, as X(PQstatus) X(PQfinish):
  *
  *  LIBRARY_DECLARE(pq, FUNCTIONS)
- *  LIBRARY_DEFINE(pq, FUNCTIONS, .soname = "libpq.so.5", .package = "libpq5")
+ *  LIBRARY_DEFINE(pq, FUNCTIONS, LIBRARY_PQ)
  *
  * After pq__load(err) has returned 0, pq.PQfinish(conn) calls PQfinish(). Thread-safe.
  */
@@ -49,7 +66,7 @@ void library__copy_message(const char *message, char *buf, size_t size);
 		list(LIBRARY_MEMBER)  \
 	} v;                          \
 	int v##__load(struct error *err);
-#define LIBRARY_DEFINE(v, list, ...)                                                  \
+#define LIBRARY_DEFINE(v, list, which)                                                \
 	struct v##_functions v;                                                       \
 	int v##__load(struct error *err)                                              \
 	{                                                                             \
@@ -58,7 +75,7 @@ void library__copy_message(const char *message, char *buf, size_t size);
 						 .n = sizeof(names) / sizeof(*names), \
 						 .functions = (void **)&v,            \
 						 .lock = PTHREAD_MUTEX_INITIALIZER,   \
-						 __VA_ARGS__};                        \
+						 .id = (which)};                      \
                                                                                       \
 		return library__load(&library, err);                                  \
 	}

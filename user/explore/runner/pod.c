@@ -7,19 +7,14 @@
 #include "lib/clock.h"
 #include "lib/file.h"
 #include "spec/experiment/experiment.h"
+#include "systems/library.h"
 
-#include <dlfcn.h>
+#include <curl/curl.h>
 #include <fcntl.h>
 #include <link.h>
 #include <string.h>
 #include <sys/sendfile.h>
 #include <sys/stat.h>
-
-/* Experiments load these on demand. If one is missing, the trial that needs it reports that. */
-static const char *const client_libraries[] = {
-	"libcurl.so.4",		"libpq.so.5",	   "libmariadb.so.3", "librabbitmq.so.4",
-	"libzookeeper_mt.so.2", "librdkafka.so.1", "libnats.so.3.4",
-};
 
 struct pod_install {
 	const char *dir;
@@ -70,8 +65,10 @@ int pod__install(const char *dir, struct error *err)
 	struct pod_install i = {dir, err};
 	int r;
 
-	for (size_t k = 0; k < ARRAY_SIZE(client_libraries); k++)
-		dlopen(client_libraries[k], RTLD_LAZY | RTLD_LOCAL);
+	/* Experiments load these on demand. If one is missing, the trial that needs it says so. */
+	curl_url_cleanup(curl_url());
+	for (enum library_id id = 0; id < LIBRARY_COUNT; id++)
+		library__open(id);
 	r = copy("/proc/self/exe", dir, "chaos", err);
 	if (r)
 		return r;

@@ -35,7 +35,7 @@ enum {
 	X(sqlite3_finalize) X(sqlite3_column_blob) X(sqlite3_column_bytes)
 
 LIBRARY_DECLARE(sqlite, FUNCTIONS)
-LIBRARY_DEFINE(sqlite, FUNCTIONS, .soname = "libsqlite3.so.0", .package = "libsqlite3-0")
+LIBRARY_DEFINE(sqlite, FUNCTIONS, LIBRARY_SQLITE)
 /* clang-format on */
 
 struct label_query {

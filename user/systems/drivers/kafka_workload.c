@@ -74,7 +74,7 @@
 	X(rd_kafka_message_destroy)
 
 LIBRARY_DECLARE(rd, FUNCTIONS)
-LIBRARY_DEFINE(rd, FUNCTIONS, .soname = "librdkafka.so.1", .package = "librdkafka1")
+LIBRARY_DEFINE(rd, FUNCTIONS, LIBRARY_RDKAFKA)
 
 #define API_PRODUCE 0 /* of Kafka's protocol */
 

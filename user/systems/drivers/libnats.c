@@ -6,8 +6,7 @@
 
 #include <string.h>
 
-LIBRARY_DEFINE(nats, NATS_FUNCTIONS, .soname = "libnats.so.3.4", .any_version = "libnats.so",
-	       .package = "libnats3.4 (Debian 12) or libnats-dev")
+LIBRARY_DEFINE(nats, NATS_FUNCTIONS, LIBRARY_NATS)
 
 /* --- the connection --------------------------------------------------------------------------- */
 

@@ -41,7 +41,7 @@
 	X(mysql_close)
 
 LIBRARY_DECLARE(maria, MARIADB_FUNCTIONS)
-LIBRARY_DEFINE(maria, MARIADB_FUNCTIONS, .soname = "libmariadb.so.3", .package = "libmariadb3")
+LIBRARY_DEFINE(maria, MARIADB_FUNCTIONS, LIBRARY_MARIADB)
 
 /* --- the connection: each step has a deadline ------------------------------------------------- */
 

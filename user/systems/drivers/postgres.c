@@ -48,7 +48,7 @@
 	X(PQsetNoticeProcessor)
 
 LIBRARY_DECLARE(pq, PQ_FUNCTIONS)
-LIBRARY_DEFINE(pq, PQ_FUNCTIONS, .soname = "libpq.so.5", .package = "libpq5")
+LIBRARY_DEFINE(pq, PQ_FUNCTIONS, LIBRARY_PQ)
 
 /* --- the connection: each step has a deadline ------------------------------------------------- */
 

@@ -44,7 +44,7 @@
 	X(amqp_error_string2)
 
 LIBRARY_DECLARE(amqp, FUNCTIONS)
-LIBRARY_DEFINE(amqp, FUNCTIONS, .soname = "librabbitmq.so.4", .package = "librabbitmq4")
+LIBRARY_DEFINE(amqp, FUNCTIONS, LIBRARY_RABBITMQ)
 
 #define FRAME_MAX 131072
 #define CHANNEL 1

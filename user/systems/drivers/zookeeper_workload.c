@@ -30,7 +30,7 @@
 	X(zerror)
 
 LIBRARY_DECLARE(zk, FUNCTIONS)
-LIBRARY_DEFINE(zk, FUNCTIONS, .soname = "libzookeeper_mt.so.2", .package = "libzookeeper-mt2")
+LIBRARY_DEFINE(zk, FUNCTIONS, LIBRARY_ZOOKEEPER)
 
 /*
  * Copies of ZOO_..._STATE and ZOO_PERM_ALL. Those are variables in the library, which is not
