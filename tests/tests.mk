@@ -167,8 +167,7 @@ soak: deps-test ## a recurring fault for an hour, with its controller killed eve
 	+$(Q)$(REMAKE) $(O)/chaos
 	$(Q)tests/safety/soak.sh
 
-# The scripts that exercise threads: the control thread, ptrace stops, parallel attach, and workload clients. Those that
-# resolve host names are missing, because ThreadSanitizer cannot run the threads that getaddrinfo_a() creates.
+# The scripts that exercise threads: the control thread, ptrace stops, parallel attach, and workload clients.
 TSAN_TESTS := $(patsubst %,tests/netns/%.sh,cli processes lab_servers probes recorder_memcached roles_faults)
 
 # -Wno-tsan: the only fence orders stores for the BPF programs, which ThreadSanitizer cannot see anyway.

@@ -9,13 +9,27 @@
 #include "inject/selection/prefix.h"
 
 #include <netdb.h>
+#include <pthread.h>
+#include <signal.h>
+#include <stdatomic.h>
 #include <string.h>
 #include <sys/socket.h>
 
+/*
+ * One call of getaddrinfo(), in a thread that nobody waits for. getaddrinfo_a(3) is not used
+ * because its threads abort the process on a host without libgcc_s.
+ */
+struct host_lookup {
+	atomic_int references;
+	atomic_bool done; /* @code and @list are set */
+	int code;
+	struct addrinfo *list;
+	char name[];
+};
+
 struct resolved_name {
 	char *name;
-	struct gaicb query;
-	bool pending; /* @query is in progress */
+	struct host_lookup *lookup; /* NULL if none is in progress */
 	int64_t next_ns;
 	bool resolved;
 	int code; /* error of getaddrinfo(), if there is no address */
@@ -29,13 +43,45 @@ struct hosts {
 	bool changed;
 };
 
-static void start_lookup(struct resolved_name *host)
+static void release(struct host_lookup *l)
+{
+	if (!l || --l->references)
+		return;
+	if (l->list)
+		freeaddrinfo(l->list);
+	free(l);
+}
+
+static void *resolve(void *arg)
 {
 	static const struct addrinfo stream = {.ai_socktype = SOCK_STREAM};
-	struct gaicb *query = &host->query;
+	struct host_lookup *l = arg;
 
-	host->query = (struct gaicb){.ar_name = host->name, .ar_request = &stream};
-	host->pending = !getaddrinfo_a(GAI_NOWAIT, &query, 1, NULL);
+	l->code = getaddrinfo(l->name, NULL, &stream, &l->list);
+	l->done = true;
+	release(l);
+	return NULL;
+}
+
+static void start_lookup(struct resolved_name *host)
+{
+	const size_t size = strlen(host->name) + 1;
+	struct host_lookup *l = xcalloc(1, sizeof(*l) + size);
+	sigset_t all, old;
+	pthread_t thread;
+
+	memcpy(l->name, host->name, size);
+	l->references = 2;
+	/* Signals must interrupt the thread that waits for them. */
+	sigfillset(&all);
+	pthread_sigmask(SIG_SETMASK, &all, &old);
+	if (pthread_create(&thread, NULL, resolve, l)) {
+		free(l);
+	} else {
+		pthread_detach(thread);
+		host->lookup = l;
+	}
+	pthread_sigmask(SIG_SETMASK, &old, NULL);
 	host->next_ns = clock__now() + HOSTS_INTERVAL_S * NS_PER_S;
 }
 
@@ -83,15 +129,13 @@ static void poll_lookups(struct hosts *h)
 {
 	for (size_t i = 0; i < h->n; i++) {
 		struct resolved_name *host = &h->v[i];
-		int code = host->pending ? gai_error(&host->query) : EAI_INPROGRESS;
+		struct host_lookup *l = host->lookup;
 
-		if (code != EAI_INPROGRESS) {
-			host->pending = false;
-			h->changed |= apply_result(host, code, host->query.ar_result);
-			if (host->query.ar_result)
-				freeaddrinfo(host->query.ar_result);
+		if (l && l->done) {
+			h->changed |= apply_result(host, l->code, l->list);
+			release(TAKE_PTR(host->lookup));
 		}
-		if (!host->pending && clock__now() >= host->next_ns)
+		if (!host->lookup && clock__now() >= host->next_ns)
 			start_lookup(host);
 	}
 }
@@ -106,16 +150,9 @@ struct hosts *hosts__open(const char *const *names, size_t n)
 		h->v[h->n].name = xstrdup(names[h->n]);
 		start_lookup(&h->v[h->n]);
 	}
-	for (size_t i = 0; i < n; i++) {
-		const struct gaicb *query = &h->v[i].query;
-		int64_t left;
-
-		while ((left = end - clock__now()) > 0 && h->v[i].pending &&
-		       gai_suspend(&query, 1,
-				   &(struct timespec){left / NS_PER_S, left % NS_PER_S}) ==
-			       EAI_INTR)
-			;
-	}
+	for (size_t i = 0; i < n; i++)
+		while (h->v[i].lookup && !h->v[i].lookup->done && clock__now() < end)
+			nanosleep(&(struct timespec){.tv_nsec = NS_PER_MS}, NULL);
 	poll_lookups(h);
 	return h;
 }
@@ -169,16 +206,10 @@ int hosts__get(const struct hosts *h, size_t i, struct chaos_addr **ret, size_t 
 
 void hosts__close(struct hosts *h)
 {
-	bool blocked = false;
-
-	for (size_t i = 0; h && i < h->n; i++)
-		blocked |= h->v[i].pending && gai_cancel(&h->v[i].query) == EAI_NOTCANCELED;
-	/* The resolver thread will still write its result there, so the memory must leak. */
-	if (!h || blocked)
+	if (!h)
 		return;
 	for (size_t i = 0; i < h->n; i++) {
-		if (h->v[i].pending && h->v[i].query.ar_result)
-			freeaddrinfo(h->v[i].query.ar_result);
+		release(h->v[i].lookup);
 		free(h->v[i].name);
 		free(h->v[i].v);
 	}

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * hosts.h: the addresses of DNS names, resolved again every 5 s. A lookup may block indefinitely,
- * so it runs in a thread of getaddrinfo_a(3), of which the C library has at most 20.
+ * so it runs in a thread of its own; each name has at most one.
  */
 #ifndef CHAOS_HOSTS_H
 #define CHAOS_HOSTS_H

@@ -289,7 +289,9 @@ static int permit(int ruleset, const char *path, uint64_t access)
  */
 static int permit_system_files(int ruleset)
 {
-	static const char *const dirs[] = {"/etc", "/usr", "/lib", "/lib64", "/proc", "/dev"};
+	static const char *const dirs[] = {"/etc", "/usr", "/lib", "/lib64", "/proc", "/dev",
+					   /* SUSE links /etc/ssl to this. */
+					   "/var/lib/ca-certificates"};
 	_cleanup_free_ char *resolv_conf = realpath("/etc/resolv.conf", NULL);
 
 	for (size_t i = 0; i < ARRAY_SIZE(dirs); i++) {
