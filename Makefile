@@ -65,8 +65,6 @@ PKG_CFLAGS  := $(shell $(PKG_CONFIG) --cflags $(PKGS) 2>/dev/null)
 # libcurl is loaded when it is needed (user/lib/curl.c).
 LIBS	    := $(filter-out -lcurl%,$(shell $(PKG_CONFIG) --libs $(PKGS) 2>/dev/null)) -lelf -lz -lm
 ALL_LDFLAGS  = $(LDFLAGS) $(SAN) -pthread
-# glibc loads libgcc_s when a thread that has resolved a DNS name exits, and aborts if it cannot.
-GCC_S	    := -Wl,--push-state,--no-as-needed -lgcc_s -Wl,--pop-state
 
 BPF_CFLAGS  := -g -O2 -std=gnu11 -target bpf -mcpu=v3 -Wall -Wextra $(WERROR) -Wno-unused-function -Ibpf -MMD -MP
 
@@ -79,7 +77,7 @@ endif
 JOBS	    ?= $(shell nproc 2>/dev/null || echo 1)
 REMAKE	     = $(MAKE) $(if $(Q),-s) $(if $(findstring -j,$(MAKEFLAGS)),,-j$(JOBS))
 
-srcs	     = $(filter-out user/lab/preload/%,$(sort $(wildcard $(patsubst %,user/$(1)/%.c,* */* */*/*))))
+srcs	     = $(filter-out user/lab/preload/% $(OMIT_SRCS),$(sort $(wildcard $(patsubst %,user/$(1)/%.c,* */* */*/*))))
 objs	     = $(patsubst user/%.c,$(O)/user/%.o,$(call srcs,$(1)))
 lib	     = $(O)/lib$(1).a
 # The archives of a module and of all that it may call, in link order.
@@ -108,7 +106,7 @@ target_arch_x86_64 := x86
 target_arch_arm64  := arm64
 
 define bpf_rule
-$(O)/bpf/$(1)/%.bpf.o: bpf/%.bpf.c
+$(O)/bpf/$(1)/%.bpf.o: bpf/%.bpf.c | $(O)/libraries
 	$$(call msg,BPF,$(1)/$$*)
 	@mkdir -p $$(@D)
 	$(Q)$(CLANG) $(BPF_CFLAGS) -D__TARGET_ARCH_$(target_arch_$(1)) -Ivmlinux/$(1) \
@@ -128,11 +126,19 @@ $(O)/gen/%.skel.h: $(O)/bpf/$(ARCH)/%.bpf.o
 
 # ---- user space ----
 
-# Report missing libraries once, before anything is compiled.
+# Report what is missing or too old once, before anything is compiled.
 $(O)/libraries:
 	@mkdir -p $(@D)
-	@$(PKG_CONFIG) --exists --print-errors $(PKGS) $(CLIENT_PKGS) || { echo "Missing libraries. As root: make deps" >&2; exit 1; }
+	@CC='$(CC)' CLANG='$(CLANG)' BPFTOOL='$(BPFTOOL)' PKG_CONFIG='$(PKG_CONFIG)' .ci/check-versions $(PKGS) $(CLIENT_PKGS)
 	@touch $@
+
+# The commit that `chaos --version` names. The header is replaced only when its text changes.
+COMMIT	    ?= $(or $(shell [ -e .git ] && git describe --always --dirty --abbrev=12 --exclude='*' 2>/dev/null),unknown)
+$(O)/gen/commit.h: FORCE
+	@mkdir -p $(@D)
+	@line='#define CHAOS_COMMIT "$(COMMIT)"'; [ "$$line" = "$$(cat $@ 2>/dev/null)" ] || echo "$$line" >$@
+
+$(O)/user/cli/main.o $(O)/unit/user/cli/main.o: $(O)/gen/commit.h
 
 $(O)/user/%.o: user/%.c | $(O)/libraries
 	$(call msg,CC,$@)
@@ -163,7 +169,7 @@ $(call objs,report): | $(PAGE)
 
 # The LD_PRELOAD library for clock faults on lab servers, embedded as a byte array.
 CLOCK	    = $(O)/gen/clock_so.h
-$(CLOCK): user/lab/preload/clock.c user/lab/clock_page.h
+$(CLOCK): user/lab/preload/clock.c user/lab/clock_page.h | $(O)/libraries
 	$(call msg,EMBED,$@)
 	@mkdir -p $(@D)
 	$(Q)$(CC) -std=gnu11 -D_GNU_SOURCE $(WARN) -O2 -fPIC -shared -Iuser -o $(O)/gen/clock.so $< -ldl
@@ -182,7 +188,7 @@ $(foreach r,$(MODULES),$(eval $(call module_rule,$(r))))
 $(O)/chaos: $(call libs,cli)
 	$(call msg,LINK,$@)
 	$(Q)$(CC) $(ALL_LDFLAGS) -o $@ -Wl,--whole-archive $(call lib,cli) -Wl,--no-whole-archive \
-		$(foreach r,$(DEPS_cli),$(call lib,$(r))) $(LIBS) $(GCC_S)
+		$(foreach r,$(DEPS_cli),$(call lib,$(r))) $(LIBS)
 
 # Link a whole archive against only the modules that it may call, so that any other reference is an undefined symbol.
 $(O)/layers/%: $(call libs,cli)
@@ -199,7 +205,7 @@ $(MAN): $(O)/%: user/cli/% user/cli/generate.awk $(O)/chaos
 
 include tests/tests.mk
 
--include $(shell find $(O) -name '*.d' 2>/dev/null)
+-include $(shell find $(O) -path $(O)/dist-build -prune -o -type f -name '*.d' -print 2>/dev/null)
 
 # ---- packages ----
 
@@ -210,7 +216,7 @@ deps-test: ## install the dependencies of tests, lint and fuzzing
 	@.ci/install build demo unit test lint
 
 # Targets with further dependencies use one of these, which installs the missing packages or, without root, lists them.
-deps-demo deps-unit deps-lint deps-bench deps-image: deps-%:
+deps-demo deps-unit deps-lint deps-bench deps-image deps-dist: deps-%:
 	@.ci/install build $*
 
 # ---- demo ----
@@ -275,6 +281,6 @@ uninstall: ## remove the installed files
 clean: ## remove all build output
 	rm -rf $(O)
 
-.PHONY: all help check-layers bpf-arch deps deps-test deps-demo deps-unit deps-lint deps-bench deps-image demo lint lint-c generate format vmlinux install uninstall clean FORCE
+.PHONY: all help check-layers bpf-arch deps deps-test deps-demo deps-unit deps-lint deps-bench deps-image deps-dist demo lint lint-c generate format vmlinux install uninstall clean FORCE
 .DELETE_ON_ERROR:
 FORCE:

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "cli/cli.h"
 
+#include "commit.h"
+#include "inject/datapath/bpf_log.h"
 #include "spec/faults/fault.h"
 #include "lib/os/environment.h"
 #include "lib/log.h"
@@ -123,7 +125,8 @@ int main(int argc, char **argv)
 	argc = parse_verbosity(argc, argv, &verbose);
 	for (i = 1; i < argc && argv[i][0] == '-'; i++) {
 		if (!strcmp(argv[i], "--version") || !strcmp(argv[i], "-V")) {
-			printf("chaos %s\n", CHAOS_VERSION);
+			printf("chaos %s (commit %s, libbpf %s)\n", CHAOS_VERSION, CHAOS_COMMIT,
+			       bpf_log__libbpf_version());
 			return flush_stdout(0);
 		} else if (!strcmp(argv[i], "--help") || !strcmp(argv[i], "-h")) {
 			print_help(stdout);

@@ -62,3 +62,8 @@ int bpf_log__error(struct error *err, int r, const char *what)
 	return err__set(err, r, "cannot %s: %m; `chaos doctor` shows what this kernel lacks%s%s",
 			what, *log ? "\n" : "", log);
 }
+
+const char *bpf_log__libbpf_version(void)
+{
+	return libbpf_version_string() + strlen("v");
+}

@@ -14,4 +14,7 @@ const char *bpf_log__tail(void);
 /* Sets @err for the failure @r of a BPF operation, with libbpf's output and a hint. Returns @r. */
 int bpf_log__error(struct error *err, int r, const char *what);
 
+/* Returns the version of the libbpf that is running, such as "1.5". */
+const char *bpf_log__libbpf_version(void);
+
 #endif
