@@ -665,16 +665,40 @@ spec:
                                         enum: [GET, POST, PUT, DELETE, PATCH, HEAD]
                                         description: "HTTP method. Default: GET."
                                       headers:
-                                        additionalProperties: {type: string}
+                                        additionalProperties: {pattern: ".", x-kubernetes-preserve-unknown-fields: true}
                                         type: object
-                                        description: Request headers.
+                                        description: Request headers. A value that is given by reference is never recorded.
+                                      token:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: "Bearer token, which is sent in the Authorization header."
+                                      ca_file:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: PEM file with the CA certificates for verifying the server.
+                                      cert_file:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: PEM file with the client certificate.
+                                      key_file:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: "PEM file with the key of the client certificate. Defaults to `cert_file`."
+                                      insecure:
+                                        type: boolean
+                                        description: "Do not verify the certificate of the server. Default: false."
+                                      http2:
+                                        type: boolean
+                                        description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
+                                        minItems: 1
+                                        maxItems: 4096
                                         pattern: "^[1-5][0-9][0-9](\\.\\.[1-5][0-9][0-9])?$"
                                         minimum: 100
                                         maximum: 599
-                                        x-kubernetes-int-or-string: true
-                                        description: "Status code, or range of codes, that counts as success. Default: 200..299."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: "Status codes and ranges that count as success. Default: 200..299."
                                     required: [url]
                                     minLength: 1
                                     x-kubernetes-preserve-unknown-fields: true
@@ -722,16 +746,40 @@ spec:
                                         enum: [GET, POST, PUT, DELETE, PATCH, HEAD]
                                         description: "HTTP method. Default: GET."
                                       headers:
-                                        additionalProperties: {type: string}
+                                        additionalProperties: {pattern: ".", x-kubernetes-preserve-unknown-fields: true}
                                         type: object
-                                        description: Request headers.
+                                        description: Request headers. A value that is given by reference is never recorded.
+                                      token:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: "Bearer token, which is sent in the Authorization header."
+                                      ca_file:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: PEM file with the CA certificates for verifying the server.
+                                      cert_file:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: PEM file with the client certificate.
+                                      key_file:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: "PEM file with the key of the client certificate. Defaults to `cert_file`."
+                                      insecure:
+                                        type: boolean
+                                        description: "Do not verify the certificate of the server. Default: false."
+                                      http2:
+                                        type: boolean
+                                        description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
+                                        minItems: 1
+                                        maxItems: 4096
                                         pattern: "^[1-5][0-9][0-9](\\.\\.[1-5][0-9][0-9])?$"
                                         minimum: 100
                                         maximum: 599
-                                        x-kubernetes-int-or-string: true
-                                        description: "Status code, or range of codes, that counts as success. Default: 200..299."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: "Status codes and ranges that count as success. Default: 200..299."
                                     required: [url]
                                     minLength: 1
                                     x-kubernetes-preserve-unknown-fields: true
@@ -779,16 +827,40 @@ spec:
                                         enum: [GET, POST, PUT, DELETE, PATCH, HEAD]
                                         description: "HTTP method. Default: GET."
                                       headers:
-                                        additionalProperties: {type: string}
+                                        additionalProperties: {pattern: ".", x-kubernetes-preserve-unknown-fields: true}
                                         type: object
-                                        description: Request headers.
+                                        description: Request headers. A value that is given by reference is never recorded.
+                                      token:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: "Bearer token, which is sent in the Authorization header."
+                                      ca_file:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: PEM file with the CA certificates for verifying the server.
+                                      cert_file:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: PEM file with the client certificate.
+                                      key_file:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: "PEM file with the key of the client certificate. Defaults to `cert_file`."
+                                      insecure:
+                                        type: boolean
+                                        description: "Do not verify the certificate of the server. Default: false."
+                                      http2:
+                                        type: boolean
+                                        description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
+                                        minItems: 1
+                                        maxItems: 4096
                                         pattern: "^[1-5][0-9][0-9](\\.\\.[1-5][0-9][0-9])?$"
                                         minimum: 100
                                         maximum: 599
-                                        x-kubernetes-int-or-string: true
-                                        description: "Status code, or range of codes, that counts as success. Default: 200..299."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: "Status codes and ranges that count as success. Default: 200..299."
                                     required: [url]
                                     minLength: 1
                                     x-kubernetes-preserve-unknown-fields: true
@@ -841,16 +913,40 @@ spec:
                                         enum: [GET, POST, PUT, DELETE, PATCH, HEAD]
                                         description: "HTTP method. Default: GET."
                                       headers:
-                                        additionalProperties: {type: string}
+                                        additionalProperties: {pattern: ".", x-kubernetes-preserve-unknown-fields: true}
                                         type: object
-                                        description: Request headers.
+                                        description: Request headers. A value that is given by reference is never recorded.
+                                      token:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: "Bearer token, which is sent in the Authorization header."
+                                      ca_file:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: PEM file with the CA certificates for verifying the server.
+                                      cert_file:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: PEM file with the client certificate.
+                                      key_file:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: "PEM file with the key of the client certificate. Defaults to `cert_file`."
+                                      insecure:
+                                        type: boolean
+                                        description: "Do not verify the certificate of the server. Default: false."
+                                      http2:
+                                        type: boolean
+                                        description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
+                                        minItems: 1
+                                        maxItems: 4096
                                         pattern: "^[1-5][0-9][0-9](\\.\\.[1-5][0-9][0-9])?$"
                                         minimum: 100
                                         maximum: 599
-                                        x-kubernetes-int-or-string: true
-                                        description: "Status code, or range of codes, that counts as success. Default: 200..299."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: "Status codes and ranges that count as success. Default: 200..299."
                                     required: [url]
                                     minLength: 1
                                     x-kubernetes-preserve-unknown-fields: true
@@ -898,16 +994,40 @@ spec:
                                         enum: [GET, POST, PUT, DELETE, PATCH, HEAD]
                                         description: "HTTP method. Default: GET."
                                       headers:
-                                        additionalProperties: {type: string}
+                                        additionalProperties: {pattern: ".", x-kubernetes-preserve-unknown-fields: true}
                                         type: object
-                                        description: Request headers.
+                                        description: Request headers. A value that is given by reference is never recorded.
+                                      token:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: "Bearer token, which is sent in the Authorization header."
+                                      ca_file:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: PEM file with the CA certificates for verifying the server.
+                                      cert_file:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: PEM file with the client certificate.
+                                      key_file:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: "PEM file with the key of the client certificate. Defaults to `cert_file`."
+                                      insecure:
+                                        type: boolean
+                                        description: "Do not verify the certificate of the server. Default: false."
+                                      http2:
+                                        type: boolean
+                                        description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
+                                        minItems: 1
+                                        maxItems: 4096
                                         pattern: "^[1-5][0-9][0-9](\\.\\.[1-5][0-9][0-9])?$"
                                         minimum: 100
                                         maximum: 599
-                                        x-kubernetes-int-or-string: true
-                                        description: "Status code, or range of codes, that counts as success. Default: 200..299."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: "Status codes and ranges that count as success. Default: 200..299."
                                     required: [url]
                                     minLength: 1
                                     x-kubernetes-preserve-unknown-fields: true
@@ -960,16 +1080,40 @@ spec:
                                         enum: [GET, POST, PUT, DELETE, PATCH, HEAD]
                                         description: "HTTP method. Default: GET."
                                       headers:
-                                        additionalProperties: {type: string}
+                                        additionalProperties: {pattern: ".", x-kubernetes-preserve-unknown-fields: true}
                                         type: object
-                                        description: Request headers.
+                                        description: Request headers. A value that is given by reference is never recorded.
+                                      token:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: "Bearer token, which is sent in the Authorization header."
+                                      ca_file:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: PEM file with the CA certificates for verifying the server.
+                                      cert_file:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: PEM file with the client certificate.
+                                      key_file:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: "PEM file with the key of the client certificate. Defaults to `cert_file`."
+                                      insecure:
+                                        type: boolean
+                                        description: "Do not verify the certificate of the server. Default: false."
+                                      http2:
+                                        type: boolean
+                                        description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
+                                        minItems: 1
+                                        maxItems: 4096
                                         pattern: "^[1-5][0-9][0-9](\\.\\.[1-5][0-9][0-9])?$"
                                         minimum: 100
                                         maximum: 599
-                                        x-kubernetes-int-or-string: true
-                                        description: "Status code, or range of codes, that counts as success. Default: 200..299."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: "Status codes and ranges that count as success. Default: 200..299."
                                     required: [url]
                                     minLength: 1
                                     x-kubernetes-preserve-unknown-fields: true
@@ -1017,16 +1161,40 @@ spec:
                                         enum: [GET, POST, PUT, DELETE, PATCH, HEAD]
                                         description: "HTTP method. Default: GET."
                                       headers:
-                                        additionalProperties: {type: string}
+                                        additionalProperties: {pattern: ".", x-kubernetes-preserve-unknown-fields: true}
                                         type: object
-                                        description: Request headers.
+                                        description: Request headers. A value that is given by reference is never recorded.
+                                      token:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: "Bearer token, which is sent in the Authorization header."
+                                      ca_file:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: PEM file with the CA certificates for verifying the server.
+                                      cert_file:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: PEM file with the client certificate.
+                                      key_file:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: "PEM file with the key of the client certificate. Defaults to `cert_file`."
+                                      insecure:
+                                        type: boolean
+                                        description: "Do not verify the certificate of the server. Default: false."
+                                      http2:
+                                        type: boolean
+                                        description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
+                                        minItems: 1
+                                        maxItems: 4096
                                         pattern: "^[1-5][0-9][0-9](\\.\\.[1-5][0-9][0-9])?$"
                                         minimum: 100
                                         maximum: 599
-                                        x-kubernetes-int-or-string: true
-                                        description: "Status code, or range of codes, that counts as success. Default: 200..299."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: "Status codes and ranges that count as success. Default: 200..299."
                                     required: [url]
                                     minLength: 1
                                     x-kubernetes-preserve-unknown-fields: true
@@ -1074,16 +1242,40 @@ spec:
                                         enum: [GET, POST, PUT, DELETE, PATCH, HEAD]
                                         description: "HTTP method. Default: GET."
                                       headers:
-                                        additionalProperties: {type: string}
+                                        additionalProperties: {pattern: ".", x-kubernetes-preserve-unknown-fields: true}
                                         type: object
-                                        description: Request headers.
+                                        description: Request headers. A value that is given by reference is never recorded.
+                                      token:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: "Bearer token, which is sent in the Authorization header."
+                                      ca_file:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: PEM file with the CA certificates for verifying the server.
+                                      cert_file:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: PEM file with the client certificate.
+                                      key_file:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: "PEM file with the key of the client certificate. Defaults to `cert_file`."
+                                      insecure:
+                                        type: boolean
+                                        description: "Do not verify the certificate of the server. Default: false."
+                                      http2:
+                                        type: boolean
+                                        description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
+                                        minItems: 1
+                                        maxItems: 4096
                                         pattern: "^[1-5][0-9][0-9](\\.\\.[1-5][0-9][0-9])?$"
                                         minimum: 100
                                         maximum: 599
-                                        x-kubernetes-int-or-string: true
-                                        description: "Status code, or range of codes, that counts as success. Default: 200..299."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: "Status codes and ranges that count as success. Default: 200..299."
                                     required: [url]
                                     minLength: 1
                                     x-kubernetes-preserve-unknown-fields: true
@@ -1136,16 +1328,40 @@ spec:
                                         enum: [GET, POST, PUT, DELETE, PATCH, HEAD]
                                         description: "HTTP method. Default: GET."
                                       headers:
-                                        additionalProperties: {type: string}
+                                        additionalProperties: {pattern: ".", x-kubernetes-preserve-unknown-fields: true}
                                         type: object
-                                        description: Request headers.
+                                        description: Request headers. A value that is given by reference is never recorded.
+                                      token:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: "Bearer token, which is sent in the Authorization header."
+                                      ca_file:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: PEM file with the CA certificates for verifying the server.
+                                      cert_file:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: PEM file with the client certificate.
+                                      key_file:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: "PEM file with the key of the client certificate. Defaults to `cert_file`."
+                                      insecure:
+                                        type: boolean
+                                        description: "Do not verify the certificate of the server. Default: false."
+                                      http2:
+                                        type: boolean
+                                        description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
+                                        minItems: 1
+                                        maxItems: 4096
                                         pattern: "^[1-5][0-9][0-9](\\.\\.[1-5][0-9][0-9])?$"
                                         minimum: 100
                                         maximum: 599
-                                        x-kubernetes-int-or-string: true
-                                        description: "Status code, or range of codes, that counts as success. Default: 200..299."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: "Status codes and ranges that count as success. Default: 200..299."
                                     required: [url]
                                     minLength: 1
                                     x-kubernetes-preserve-unknown-fields: true
@@ -1193,16 +1409,40 @@ spec:
                                         enum: [GET, POST, PUT, DELETE, PATCH, HEAD]
                                         description: "HTTP method. Default: GET."
                                       headers:
-                                        additionalProperties: {type: string}
+                                        additionalProperties: {pattern: ".", x-kubernetes-preserve-unknown-fields: true}
                                         type: object
-                                        description: Request headers.
+                                        description: Request headers. A value that is given by reference is never recorded.
+                                      token:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: "Bearer token, which is sent in the Authorization header."
+                                      ca_file:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: PEM file with the CA certificates for verifying the server.
+                                      cert_file:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: PEM file with the client certificate.
+                                      key_file:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: "PEM file with the key of the client certificate. Defaults to `cert_file`."
+                                      insecure:
+                                        type: boolean
+                                        description: "Do not verify the certificate of the server. Default: false."
+                                      http2:
+                                        type: boolean
+                                        description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
+                                        minItems: 1
+                                        maxItems: 4096
                                         pattern: "^[1-5][0-9][0-9](\\.\\.[1-5][0-9][0-9])?$"
                                         minimum: 100
                                         maximum: 599
-                                        x-kubernetes-int-or-string: true
-                                        description: "Status code, or range of codes, that counts as success. Default: 200..299."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: "Status codes and ranges that count as success. Default: 200..299."
                                     required: [url]
                                     minLength: 1
                                     x-kubernetes-preserve-unknown-fields: true
@@ -1255,16 +1495,40 @@ spec:
                                         enum: [GET, POST, PUT, DELETE, PATCH, HEAD]
                                         description: "HTTP method. Default: GET."
                                       headers:
-                                        additionalProperties: {type: string}
+                                        additionalProperties: {pattern: ".", x-kubernetes-preserve-unknown-fields: true}
                                         type: object
-                                        description: Request headers.
+                                        description: Request headers. A value that is given by reference is never recorded.
+                                      token:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: "Bearer token, which is sent in the Authorization header."
+                                      ca_file:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: PEM file with the CA certificates for verifying the server.
+                                      cert_file:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: PEM file with the client certificate.
+                                      key_file:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: "PEM file with the key of the client certificate. Defaults to `cert_file`."
+                                      insecure:
+                                        type: boolean
+                                        description: "Do not verify the certificate of the server. Default: false."
+                                      http2:
+                                        type: boolean
+                                        description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
+                                        minItems: 1
+                                        maxItems: 4096
                                         pattern: "^[1-5][0-9][0-9](\\.\\.[1-5][0-9][0-9])?$"
                                         minimum: 100
                                         maximum: 599
-                                        x-kubernetes-int-or-string: true
-                                        description: "Status code, or range of codes, that counts as success. Default: 200..299."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: "Status codes and ranges that count as success. Default: 200..299."
                                     required: [url]
                                     minLength: 1
                                     x-kubernetes-preserve-unknown-fields: true
@@ -1312,16 +1576,40 @@ spec:
                                         enum: [GET, POST, PUT, DELETE, PATCH, HEAD]
                                         description: "HTTP method. Default: GET."
                                       headers:
-                                        additionalProperties: {type: string}
+                                        additionalProperties: {pattern: ".", x-kubernetes-preserve-unknown-fields: true}
                                         type: object
-                                        description: Request headers.
+                                        description: Request headers. A value that is given by reference is never recorded.
+                                      token:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: "Bearer token, which is sent in the Authorization header."
+                                      ca_file:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: PEM file with the CA certificates for verifying the server.
+                                      cert_file:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: PEM file with the client certificate.
+                                      key_file:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: "PEM file with the key of the client certificate. Defaults to `cert_file`."
+                                      insecure:
+                                        type: boolean
+                                        description: "Do not verify the certificate of the server. Default: false."
+                                      http2:
+                                        type: boolean
+                                        description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
+                                        minItems: 1
+                                        maxItems: 4096
                                         pattern: "^[1-5][0-9][0-9](\\.\\.[1-5][0-9][0-9])?$"
                                         minimum: 100
                                         maximum: 599
-                                        x-kubernetes-int-or-string: true
-                                        description: "Status code, or range of codes, that counts as success. Default: 200..299."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: "Status codes and ranges that count as success. Default: 200..299."
                                     required: [url]
                                     minLength: 1
                                     x-kubernetes-preserve-unknown-fields: true
@@ -1369,16 +1657,40 @@ spec:
                                         enum: [GET, POST, PUT, DELETE, PATCH, HEAD]
                                         description: "HTTP method. Default: GET."
                                       headers:
-                                        additionalProperties: {type: string}
+                                        additionalProperties: {pattern: ".", x-kubernetes-preserve-unknown-fields: true}
                                         type: object
-                                        description: Request headers.
+                                        description: Request headers. A value that is given by reference is never recorded.
+                                      token:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: "Bearer token, which is sent in the Authorization header."
+                                      ca_file:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: PEM file with the CA certificates for verifying the server.
+                                      cert_file:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: PEM file with the client certificate.
+                                      key_file:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: "PEM file with the key of the client certificate. Defaults to `cert_file`."
+                                      insecure:
+                                        type: boolean
+                                        description: "Do not verify the certificate of the server. Default: false."
+                                      http2:
+                                        type: boolean
+                                        description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
+                                        minItems: 1
+                                        maxItems: 4096
                                         pattern: "^[1-5][0-9][0-9](\\.\\.[1-5][0-9][0-9])?$"
                                         minimum: 100
                                         maximum: 599
-                                        x-kubernetes-int-or-string: true
-                                        description: "Status code, or range of codes, that counts as success. Default: 200..299."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: "Status codes and ranges that count as success. Default: 200..299."
                                     required: [url]
                                     minLength: 1
                                     x-kubernetes-preserve-unknown-fields: true
@@ -1431,16 +1743,40 @@ spec:
                                         enum: [GET, POST, PUT, DELETE, PATCH, HEAD]
                                         description: "HTTP method. Default: GET."
                                       headers:
-                                        additionalProperties: {type: string}
+                                        additionalProperties: {pattern: ".", x-kubernetes-preserve-unknown-fields: true}
                                         type: object
-                                        description: Request headers.
+                                        description: Request headers. A value that is given by reference is never recorded.
+                                      token:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: "Bearer token, which is sent in the Authorization header."
+                                      ca_file:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: PEM file with the CA certificates for verifying the server.
+                                      cert_file:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: PEM file with the client certificate.
+                                      key_file:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: "PEM file with the key of the client certificate. Defaults to `cert_file`."
+                                      insecure:
+                                        type: boolean
+                                        description: "Do not verify the certificate of the server. Default: false."
+                                      http2:
+                                        type: boolean
+                                        description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
+                                        minItems: 1
+                                        maxItems: 4096
                                         pattern: "^[1-5][0-9][0-9](\\.\\.[1-5][0-9][0-9])?$"
                                         minimum: 100
                                         maximum: 599
-                                        x-kubernetes-int-or-string: true
-                                        description: "Status code, or range of codes, that counts as success. Default: 200..299."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: "Status codes and ranges that count as success. Default: 200..299."
                                     required: [url]
                                     minLength: 1
                                     x-kubernetes-preserve-unknown-fields: true
@@ -1488,16 +1824,40 @@ spec:
                                         enum: [GET, POST, PUT, DELETE, PATCH, HEAD]
                                         description: "HTTP method. Default: GET."
                                       headers:
-                                        additionalProperties: {type: string}
+                                        additionalProperties: {pattern: ".", x-kubernetes-preserve-unknown-fields: true}
                                         type: object
-                                        description: Request headers.
+                                        description: Request headers. A value that is given by reference is never recorded.
+                                      token:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: "Bearer token, which is sent in the Authorization header."
+                                      ca_file:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: PEM file with the CA certificates for verifying the server.
+                                      cert_file:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: PEM file with the client certificate.
+                                      key_file:
+                                        pattern: "."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: "PEM file with the key of the client certificate. Defaults to `cert_file`."
+                                      insecure:
+                                        type: boolean
+                                        description: "Do not verify the certificate of the server. Default: false."
+                                      http2:
+                                        type: boolean
+                                        description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
+                                        minItems: 1
+                                        maxItems: 4096
                                         pattern: "^[1-5][0-9][0-9](\\.\\.[1-5][0-9][0-9])?$"
                                         minimum: 100
                                         maximum: 599
-                                        x-kubernetes-int-or-string: true
-                                        description: "Status code, or range of codes, that counts as success. Default: 200..299."
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        description: "Status codes and ranges that count as success. Default: 200..299."
                                     required: [url]
                                     minLength: 1
                                     x-kubernetes-preserve-unknown-fields: true
@@ -1531,6 +1891,87 @@ spec:
                             required: [acquire, release]
                             type: object
                             description: Operations of check lock.
+                          request:
+                            properties:
+                              command:
+                                minLength: 1
+                                type: string
+                                description: Command that performs the operation.
+                              sh:
+                                type: boolean
+                                description: "Run the command with /bin/sh -c. Default: false."
+                              http:
+                                properties:
+                                  url: {minLength: 1, type: string, description: Request URL.}
+                                  method:
+                                    type: string
+                                    enum: [GET, POST, PUT, DELETE, PATCH, HEAD]
+                                    description: "HTTP method. Default: GET."
+                                  headers:
+                                    additionalProperties: {pattern: ".", x-kubernetes-preserve-unknown-fields: true}
+                                    type: object
+                                    description: Request headers. A value that is given by reference is never recorded.
+                                  token:
+                                    pattern: "."
+                                    x-kubernetes-preserve-unknown-fields: true
+                                    description: "Bearer token, which is sent in the Authorization header."
+                                  ca_file:
+                                    pattern: "."
+                                    x-kubernetes-preserve-unknown-fields: true
+                                    description: PEM file with the CA certificates for verifying the server.
+                                  cert_file:
+                                    pattern: "."
+                                    x-kubernetes-preserve-unknown-fields: true
+                                    description: PEM file with the client certificate.
+                                  key_file:
+                                    pattern: "."
+                                    x-kubernetes-preserve-unknown-fields: true
+                                    description: "PEM file with the key of the client certificate. Defaults to `cert_file`."
+                                  insecure:
+                                    type: boolean
+                                    description: "Do not verify the certificate of the server. Default: false."
+                                  http2:
+                                    type: boolean
+                                    description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
+                                  body: {minLength: 1, type: string, description: Request body.}
+                                  status:
+                                    minItems: 1
+                                    maxItems: 4096
+                                    pattern: "^[1-5][0-9][0-9](\\.\\.[1-5][0-9][0-9])?$"
+                                    minimum: 100
+                                    maximum: 599
+                                    x-kubernetes-preserve-unknown-fields: true
+                                    description: "Status codes and ranges that count as success. Default: 200..299."
+                                required: [url]
+                                minLength: 1
+                                x-kubernetes-preserve-unknown-fields: true
+                                description: HTTP request to send.
+                              send:
+                                minLength: 1
+                                type: string
+                                description: "Request to send over the client's session or connection."
+                              ok:
+                                minLength: 1
+                                type: string
+                                description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one."
+                              fail:
+                                minLength: 1
+                                type: string
+                                description: Regular expression for a response line that indicates a definite failure.
+                              unknown:
+                                minLength: 1
+                                type: string
+                                description: Regular expression for a response line that indicates an indeterminate outcome.
+                              none:
+                                minLength: 1
+                                type: string
+                                description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected."
+                              value:
+                                minLength: 1
+                                type: string
+                                description: "Regular expression for a response line whose first group captures a value, if `ok` does not."
+                            type: object
+                            description: "Operation of check none. Without it, that check repeats add, write, inc or push."
                         type: object
                         description: Client operations for one or more checks.
                     required: [name]
@@ -2813,54 +3254,10 @@ spec:
                             description: File with the authentication token.
                           user: {minLength: 1, type: string, description: User to log in as.}
                           token:
-                            properties:
-                              secretKeyRef:
-                                properties:
-                                  name:
-                                    minLength: 1
-                                    type: string
-                                    description: "Name of the Secret, in the object's namespace."
-                                  key:
-                                    minLength: 1
-                                    type: string
-                                    description: Key in the Secret.
-                                required: [name, key]
-                                type: object
-                                description: "In a cluster: the Secret key that holds the value."
-                              file:
-                                minLength: 1
-                                type: string
-                                description: "Outside a cluster: a file whose first line is the value."
-                              env:
-                                minLength: 1
-                                type: string
-                                description: "Outside a cluster: an environment variable that holds the value."
                             pattern: "."
                             x-kubernetes-preserve-unknown-fields: true
                             description: Authentication token.
                           password:
-                            properties:
-                              secretKeyRef:
-                                properties:
-                                  name:
-                                    minLength: 1
-                                    type: string
-                                    description: "Name of the Secret, in the object's namespace."
-                                  key:
-                                    minLength: 1
-                                    type: string
-                                    description: Key in the Secret.
-                                required: [name, key]
-                                type: object
-                                description: "In a cluster: the Secret key that holds the value."
-                              file:
-                                minLength: 1
-                                type: string
-                                description: "Outside a cluster: a file whose first line is the value."
-                              env:
-                                minLength: 1
-                                type: string
-                                description: "Outside a cluster: an environment variable that holds the value."
                             pattern: "."
                             x-kubernetes-preserve-unknown-fields: true
                             description: Password of the user.
@@ -2913,16 +3310,40 @@ spec:
                                 enum: [GET, POST, PUT, DELETE, PATCH, HEAD]
                                 description: "HTTP method. Default: GET."
                               headers:
-                                additionalProperties: {type: string}
+                                additionalProperties: {pattern: ".", x-kubernetes-preserve-unknown-fields: true}
                                 type: object
-                                description: Request headers.
+                                description: Request headers. A value that is given by reference is never recorded.
+                              token:
+                                pattern: "."
+                                x-kubernetes-preserve-unknown-fields: true
+                                description: "Bearer token, which is sent in the Authorization header."
+                              ca_file:
+                                pattern: "."
+                                x-kubernetes-preserve-unknown-fields: true
+                                description: PEM file with the CA certificates for verifying the server.
+                              cert_file:
+                                pattern: "."
+                                x-kubernetes-preserve-unknown-fields: true
+                                description: PEM file with the client certificate.
+                              key_file:
+                                pattern: "."
+                                x-kubernetes-preserve-unknown-fields: true
+                                description: "PEM file with the key of the client certificate. Defaults to `cert_file`."
+                              insecure:
+                                type: boolean
+                                description: "Do not verify the certificate of the server. Default: false."
+                              http2:
+                                type: boolean
+                                description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                               body: {minLength: 1, type: string, description: Request body.}
                               status:
+                                minItems: 1
+                                maxItems: 4096
                                 pattern: "^[1-5][0-9][0-9](\\.\\.[1-5][0-9][0-9])?$"
                                 minimum: 100
                                 maximum: 599
-                                x-kubernetes-int-or-string: true
-                                description: "Status code, or range of codes, that counts as success. Default: 200..299."
+                                x-kubernetes-preserve-unknown-fields: true
+                                description: "Status codes and ranges that count as success. Default: 200..299."
                             required: [url]
                             minLength: 1
                             x-kubernetes-preserve-unknown-fields: true
@@ -3039,28 +3460,6 @@ spec:
                             description: "Server port. Defaults to the system's standard port."
                           user: {minLength: 1, type: string, description: User to log in as.}
                           password:
-                            properties:
-                              secretKeyRef:
-                                properties:
-                                  name:
-                                    minLength: 1
-                                    type: string
-                                    description: "Name of the Secret, in the object's namespace."
-                                  key:
-                                    minLength: 1
-                                    type: string
-                                    description: Key in the Secret.
-                                required: [name, key]
-                                type: object
-                                description: "In a cluster: the Secret key that holds the value."
-                              file:
-                                minLength: 1
-                                type: string
-                                description: "Outside a cluster: a file whose first line is the value."
-                              env:
-                                minLength: 1
-                                type: string
-                                description: "Outside a cluster: an environment variable that holds the value."
                             pattern: "."
                             x-kubernetes-preserve-unknown-fields: true
                             description: Password of the user.
@@ -3069,6 +3468,18 @@ spec:
                             type: string
                             enum: [classic, quorum]
                             description: "With rabbitmq: the type of the queue. Default: classic."
+                          at:
+                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
+                            minimum: 0
+                            maximum: 0
+                            x-kubernetes-int-or-string: true
+                            description: "Start time, relative to the start of the run. Default: 0s."
+                          for:
+                            pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
+                            minimum: 0
+                            maximum: 0
+                            x-kubernetes-int-or-string: true
+                            description: Duration. Defaults to the rest of the run.
                           clients:
                             minimum: 1
                             maximum: 10000
@@ -3157,27 +3568,56 @@ spec:
                           url:
                             minLength: 1
                             type: string
-                            description: "With http: the request URL."
+                            description: "With http: the request URL. With grpc: the URL of the server, without a path."
                           method:
                             minLength: 1
                             type: string
-                            description: "With http: the request method. Defaults to GET, or to POST if there is a body."
+                            description: "With http: the request method. Defaults to GET, or to POST if there is a body. With grpc: SERVICE/METHOD. Defaults to the standard health check."
                           body:
                             minLength: 1
                             type: string
                             description: "With http: the request body."
+                          message:
+                            x-kubernetes-preserve-unknown-fields: true
+                            description: "With grpc: the request, as protobuf fields by number, or encoded and in base64. Defaults to an empty one."
                           headers:
-                            additionalProperties: {type: string}
+                            additionalProperties: {pattern: ".", x-kubernetes-preserve-unknown-fields: true}
                             type: object
-                            description: "With http: the request headers."
+                            description: Request headers. A value that is given by reference is never recorded.
+                          token:
+                            pattern: "."
+                            x-kubernetes-preserve-unknown-fields: true
+                            description: "Bearer token, which is sent in the Authorization header."
+                          ca_file:
+                            pattern: "."
+                            x-kubernetes-preserve-unknown-fields: true
+                            description: PEM file with the CA certificates for verifying the server.
+                          cert_file:
+                            pattern: "."
+                            x-kubernetes-preserve-unknown-fields: true
+                            description: PEM file with the client certificate.
+                          key_file:
+                            pattern: "."
+                            x-kubernetes-preserve-unknown-fields: true
+                            description: "PEM file with the key of the client certificate. Defaults to `cert_file`."
+                          insecure:
+                            type: boolean
+                            description: "Do not verify the certificate of the server. Default: false."
+                          http2:
+                            type: boolean
+                            description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                           expect_status:
                             minItems: 1
                             maxItems: 4096
-                            pattern: "^[1-5][0-9][0-9](\\.\\.[1-5][0-9][0-9])?$"
+                            pattern: "^([1-5][0-9][0-9](\\.\\.[1-5][0-9][0-9])?|[A-Z_]+)$"
                             minimum: 100
                             maximum: 599
                             x-kubernetes-preserve-unknown-fields: true
-                            description: "With http: the status codes and ranges that count as success, as in [200..399, 429]. Default: 200..399."
+                            description: "With http: the status codes and ranges that count as success, as in [200..399, 429]. With grpc: their names, as in [OK, NOT_FOUND]. Default: 200..399."
+                          ok:
+                            minLength: 1
+                            type: string
+                            description: "With http and grpc: regular expression that the first MiB of the body must match, if the status is 2xx or OK."
                           keys:
                             properties:
                               count:
@@ -3195,7 +3635,7 @@ spec:
                             minimum: 1
                             maximum: 1000000
                             x-kubernetes-preserve-unknown-fields: true
-                            description: "With http: the values of ${key}."
+                            description: "With check none: the values of ${key}."
                         required: [name, system]
                         type: object
                       type: array

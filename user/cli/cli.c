@@ -298,7 +298,8 @@ static int read_secrets(const struct experiment *e, struct error *err)
 
 	for (size_t i = 0; (into = experiment__secret(e, i, &ref)); i++)
 		if (strchr(ref, ':') && !*into && secret__read(ref, into, err))
-			return err__prefix(err, "%s: password or token", e->file), EXIT_USAGE;
+			return err__prefix(err, "%s: password, token or certificate", e->file),
+			       EXIT_USAGE;
 	return 0;
 }
 

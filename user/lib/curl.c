@@ -135,4 +135,5 @@ FUNCTION(struct curl_slist *, curl_slist_append, (struct curl_slist *l, const ch
 FREE(curl_slist_free_all, struct curl_slist)
 FREE(curl_free, void)
 FUNCTION(time_t, curl_getdate, (const char *text, const time_t *unused), (text, unused), -1)
+FUNCTION(curl_version_info_data *, curl_version_info, (CURLversion age), (age), NULL)
 /* clang-format on */

@@ -20,7 +20,8 @@ struct instances {
 	size_t n;
 	bool *multiple; /* for each endpoint: its instances have names of their own */
 	int own_fd;	/* the namespace of chaos */
-	char *hosts;	/* the endpoints that the experiment refers to by name, as in /etc/hosts */
+	struct netns_id own_netns;
+	char *hosts; /* the endpoints that the experiment refers to by name, as in /etc/hosts */
 };
 
 /*
@@ -444,9 +445,10 @@ static const struct instance *only_address(const struct instances *set, const ch
 	return *ret_n == 1 ? found : NULL;
 }
 
+/* Workers call this too, in which the descriptors are closed. */
 static bool is_on_this_machine(const struct instance *p)
 {
-	return p->netns_fd >= 0 && netns__same(p->netns_fd, p->set->own_fd);
+	return p->netns_fd >= 0 && netns_id__equal(&p->netns, &p->set->own_netns);
 }
 
 const char *instance__address_of(const struct instance *from, const char *name, struct error *err)
@@ -552,6 +554,7 @@ struct instances *instances__new(const struct selection *sel, struct journal *jo
 
 	*set = (struct instances){.e = e, .selection = sel, .journal = journal};
 	set->own_fd = netns__open_self();
+	netns__id(set->own_fd, &set->own_netns);
 	set->multiple = xcalloc(e->n_endpoints + 1, sizeof(*set->multiple));
 	for (size_t i = 0; i < e->n_endpoints; i++) {
 		struct instance_matches l = find_matches(set, i);

@@ -9,6 +9,7 @@
 #include "lib/os/worker.h"
 #include "observe/traffic/vrrp_monitor.h"
 #include "systems/system.h"
+#include "lib/str/secret.h"
 
 #include <sched.h>
 #include <string.h>
@@ -324,6 +325,7 @@ void probe__state(const struct probe *p, struct probe_state *ret)
 		.sched_delay_ns = st->sched_delay_ns,
 	};
 	memcpy(ret->error, st->error, sizeof(ret->error) - 1);
+	secret__redact_truncated(ret->error, strlen(ret->error));
 }
 
 void probe__signal_stop(struct probe *p)

@@ -214,6 +214,8 @@ int probe_set__start(struct probe_set *ps, struct error *err)
 					    .set = ps->instances,
 					    .netns_fd = netns__open_self(),
 					    .ip = "127.0.0.1"};
+	if (ps->own.netns_fd >= 0)
+		netns__id(ps->own.netns_fd, &ps->own.netns);
 	add_all_probes(ps);
 	ps->started = true;
 	/* Starting a thousand probes takes a while, so give up if a signal arrives. */

@@ -7,6 +7,7 @@
 #include "lib/units.h"
 #include "observe/expand.h"
 #include "observe/workload/load.h"
+#include "systems/variables.h"
 
 #include <math.h>
 #include <string.h>
@@ -53,53 +54,42 @@ struct workload_set *workload_set__new(const struct observer_config *cfg,
 	return ws;
 }
 
-static void free_config(struct load_instance *p, size_t n_headers)
+struct variable_check {
+	const struct instance *server;
+	struct error *err;
+	bool failed;
+};
+
+static const char *check_variable(const char *name, void *arg)
 {
-	free((char *)p->url);
-	free((char *)p->body);
-	for (size_t i = 0; p->headers && i < n_headers; i++)
-		free(p->headers[i].value);
-	free((void *)p->headers);
+	struct variable_check *c = arg;
+	_cleanup_free_ char *template = xasprintf("${%s}", name);
+	_cleanup_free_ char *value = instance__expand(c->server, template, c->err);
+
+	c->failed |= !value;
+	return "";
 }
 
-/* Expands @template except for ${key}, which the clients substitute in each request. */
-static char *expand_keyed(const struct instance *p, const char *template, struct error *err)
+/* Checks that @server has the variables of the request, which the clients expand each time. */
+static int check_variables(const struct http_workload *h, const struct instance *server,
+			   struct error *err)
 {
-	static const char key[] = "${key}";
-	_cleanup_(cleanup_text) struct text t = {0};
+	struct variable_check c = {server, err};
+	struct request_variables v = {.lookup = check_variable, .lookup_arg = &c};
+	const char *const templates[] = {h->url, h->body,
+					 h->ok && strstr(h->ok, "${") ? h->ok : NULL};
 
-	for (;;) {
-		const char *mark = strstr(template, key);
-		size_t n = mark ? (size_t)(mark - template) : strlen(template);
-		_cleanup_free_ char *part = xstrndup(template, n);
-		_cleanup_free_ char *done = instance__expand(p, part, err);
+	for (size_t i = 0; i < ARRAY_SIZE(templates) + h->options.n_headers; i++) {
+		const char *template =
+			i < ARRAY_SIZE(templates)
+				? templates[i]
+				: h->options.headers[i - ARRAY_SIZE(templates)].value;
+		_cleanup_free_ char *text = request_variables__expand(&v, template ?: "", err);
 
-		if (!done)
-			return NULL;
-		text__add(&t, "%s%s", done, mark ? key : "");
-		if (!mark)
-			return text__take(&t);
-		template = mark + strlen(key);
-	}
-}
-
-/* Builds the HTTP request that the clients of @config send to @server. */
-static int expand_http(const struct http_workload *h, const struct instance *server,
-		       struct load_instance *config, struct error *err)
-{
-	struct http_header *headers = xcalloc(h->n_headers + 1, sizeof(*headers));
-
-	config->headers = headers;
-	config->url = expand_keyed(server, h->url, err);
-	if (h->body)
-		config->body = expand_keyed(server, h->body, err);
-	for (size_t i = 0; i < h->n_headers; i++) {
-		headers[i].name = h->headers[i].name;
-		headers[i].value = expand_keyed(server, h->headers[i].value, err);
-		if (!headers[i].value)
+		if (!text || c.failed)
 			return -EINVAL;
 	}
-	return !config->url || (h->body && !config->body) ? -EINVAL : 0;
+	return 0;
 }
 
 /*
@@ -112,7 +102,6 @@ static int configure_clients(struct active_workload *aw, size_t i, struct error 
 	const struct instance *p = clients->instance, *server = aw->target ?: p;
 	const struct http_workload *h = &aw->workload->http;
 
-	free_config(&aw->configs[i], h->n_headers);
 	clients->generation = p->generation;
 	clients->suspended = p->netns_fd < 0;
 	aw->configs[i] = (struct load_instance){
@@ -123,7 +112,7 @@ static int configure_clients(struct active_workload *aw, size_t i, struct error 
 		.lookup = instance__lookup,
 		.lookup_arg = (void *)server,
 	};
-	return h->url ? expand_http(h, server, &aw->configs[i], err) : 0;
+	return check_variables(h, server, err);
 }
 
 /* Lists the instances of all endpoints of the workload, in order. */
@@ -341,8 +330,6 @@ void workload_set__tick(struct workload_set *ws)
 static void free_workload(struct active_workload *aw)
 {
 	load__free(aw->load);
-	for (size_t i = 0; aw->configs && i < aw->n_instances; i++)
-		free_config(&aw->configs[i], aw->workload->http.n_headers);
 	free(aw->configs);
 	free(aw->clients);
 	*aw = (struct active_workload){0};

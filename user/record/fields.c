@@ -15,7 +15,7 @@ static void add(json_t *o, const char *key, const char *text, bool hide)
 		return fields__null(o, key);
 	escape__string(text, &clean);
 	if (hide)
-		secret__redact(clean.v, clean.n);
+		secret__redact_truncated(clean.v, clean.n);
 	json_object_set_new_nocheck(o, key, json_stringn_nocheck(clean.v, clean.n));
 }
 

@@ -16,7 +16,7 @@ static int health_open(void *state, struct error *err)
 	struct health_probe *q = state;
 	const struct probe_config *c = q->role.config;
 	const struct store_spec spec = {
-		.ip = c->ip, .name = "", .lookup = c->lookup, .lookup_arg = c->lookup_arg};
+		.ip = c->ip, .name = c->resource, .lookup = c->lookup, .lookup_arg = c->lookup_arg};
 
 	(void)err;
 	q->store = store__open(&store_custom, &spec);
@@ -26,11 +26,13 @@ static int health_open(void *state, struct error *err)
 static void health_query(void *state, int64_t deadline_ns, struct sample *s)
 {
 	struct health_probe *q = state;
+	struct custom_store *custom = (struct custom_store *)q->store;
 	struct match_result match = {0};
 	struct response a = {0};
 
 	q->store->deadline_ns = deadline_ns;
-	custom__exchange((struct custom_store *)q->store, q->role.config->exchange, &match, &a);
+	custom->variables.value = (int64_t)++custom->variables.operation;
+	custom__exchange(custom, q->role.config->exchange, &match, &a);
 	if (a.outcome != OUTCOME_OK)
 		sample__fail(s, a.cause, "%s", a.error);
 }

@@ -55,6 +55,7 @@ extern const char *const action_names[]; /* as recorded; ACTION_FIND is "read" t
 struct request {
 	enum action action;
 	enum object object;
+	uint64_t id; /* the number of the operation in its workload */
 	unsigned int key;
 	int64_t value, expect;
 	int64_t lease_ns; /* ACTION_ACQUIRE */
@@ -93,7 +94,8 @@ struct store_spec {
 	/* the workload's name; except for sets, followed by a colon and a run id in hex */
 	const char *name;
 	enum object object;
-	int client; /* -1: the store belongs to no client */
+	bool unchecked; /* store_custom: each operation is custom__request() */
+	int client;	/* -1: the store belongs to no client */
 	const struct workload_login *login;
 	const struct custom_workload *custom; /* store_custom */
 	/* Returns the values of template variables; see struct load_instance. */

@@ -31,7 +31,8 @@
 	X(vault)         \
 	X(lease)         \
 	X(vrrp)          \
-	X(http)
+	X(http)          \
+	X(grpc)
 
 struct system {
 	const char *name;	       /* its name in `system:` */

@@ -68,6 +68,12 @@ static const char *errno_text(int r)
 		return "malformed response";
 	case -EKEYREJECTED:
 		return "the server's certificate is not trusted";
+	case -ENOTCONN:
+		return "the connection or its TLS handshake failed";
+	case -ENOKEY:
+		return "the client certificate or its key cannot be used";
+	case -EPROTONOSUPPORT:
+		return "the server does not support HTTP/2";
 	case -EMSGSIZE:
 		return "the response is too large";
 	default:

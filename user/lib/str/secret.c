@@ -8,7 +8,7 @@
 
 #include <string.h>
 
-enum { SECRET_MIN = 4, SECRET_MAX = 4096 };
+enum { SECRET_MIN = 4, SECRET_MAX = 16384, PEM_MAX = 4 << 20 };
 
 static struct {
 	char **v; /* longest first, because a shorter one may be its prefix */
@@ -22,7 +22,7 @@ static const char *after(const char *s, const char *start)
 	return s && !strncmp(s, start, n) ? s + n : NULL;
 }
 
-void secret__register(const char *value)
+static void add_known(const char *value)
 {
 	char **slot;
 
@@ -34,7 +34,31 @@ void secret__register(const char *value)
 	*slot = xstrdup(value);
 }
 
-int secret__read(const char *ref, char **ret, struct error *err)
+void secret__register(const char *value)
+{
+	_cleanup_free_ char *line = xstrndup(value, strcspn(value, "\r\n"));
+
+	add_known(line);
+	/* A server may repeat the credentials of a header without their scheme. */
+	if (after(line, "Bearer ") || after(line, "Basic "))
+		add_known(strchr(line, ' ') + 1);
+}
+
+static int read_pem(const char *path, char **ret, struct error *err)
+{
+	_cleanup_free_ char *text = NULL;
+	size_t n;
+	const int r = file__read_at(AT_FDCWD, path, PEM_MAX, false, &text, &n);
+
+	if (r)
+		return err__set(err, r, "%s: %s", path, strerror(-r));
+	if (!strstr(text, "-----BEGIN "))
+		return err__set(err, -EINVAL, "%s: expected the PEM format, with -----BEGIN", path);
+	*ret = TAKE_PTR(text);
+	return 0;
+}
+
+static int read_line(const char *ref, char **ret, struct error *err)
 {
 	const char *path = after(ref, "file:"), *name = after(ref, "env:");
 	const char *value = name ? environment__get(name) : NULL;
@@ -50,6 +74,13 @@ int secret__read(const char *ref, char **ret, struct error *err)
 	secret__register(text);
 	*ret = TAKE_PTR(text);
 	return 0;
+}
+
+int secret__read(const char *ref, char **ret, struct error *err)
+{
+	const char *pem = after(ref, "pem:");
+
+	return pem ? read_pem(pem, ret, err) : read_line(ref, ret, err);
 }
 
 void secret__redact(char *s, size_t n)
@@ -75,6 +106,16 @@ size_t secret__partial_suffix(const char *s, size_t n)
 				most = len;
 	}
 	return most;
+}
+
+void secret__redact_truncated(char *s, size_t n)
+{
+	size_t cut;
+
+	secret__redact(s, n);
+	cut = secret__partial_suffix(s, n);
+	if (cut >= SECRET_MIN)
+		memset(s + n - cut, '*', cut);
 }
 
 void secret__free(char *s)

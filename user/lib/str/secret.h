@@ -10,7 +10,10 @@
 
 #include <stddef.h>
 
-/* Read "file:PATH" or "env:NAME", and call secret__register(). The caller frees *ret. */
+/*
+ * Read the first line of "file:PATH" or "env:NAME", and call secret__register(); or read all of
+ * "pem:PATH". The caller frees *ret.
+ */
 int secret__read(const char *ref, char **ret, struct error *err);
 
 /* Add @value to what secret__redact() hides. Call it before any thread is started. */
@@ -21,6 +24,9 @@ void secret__register(const char *value);
  * because they would match everywhere.
  */
 void secret__redact(char *s, size_t n);
+
+/* The same for a message that may have been truncated in the middle of a secret. */
+void secret__redact_truncated(char *s, size_t n);
 
 /* Erase and free @s. Accepts NULL. */
 void secret__free(char *s);

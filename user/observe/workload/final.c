@@ -97,19 +97,22 @@ static void record(const struct final_reader *rd, const char *why, bool no_repli
 /*
  * An HTTP workload has no values to read, so this only checks readiness. HEAD has no side effects,
  * and any status below 500 counts as ready, as does 501 (HEAD is not implemented). Other statuses
- * mean that the server or a proxy is not ready yet.
+ * mean that the server or a proxy is not ready yet. A gRPC server may reset the stream instead.
  */
 static struct response check_http(const struct final_reader *rd)
 {
-	_cleanup_free_ char *url = load__with_key(rd->owner->instance.url, 0);
-	struct http_request rq = {.url = url, .method = "HEAD"};
+	const struct http_workload *w = &rd->load->cfg.w.http;
+	struct request_variables v = load__variables(rd->load, rd->owner);
+	struct error err = {0};
+	_cleanup_free_ char *url = request_variables__expand(&v, w->url, &err);
+	struct http_request rq = {.url = url, .method = "HEAD", .options = &w->options};
 	struct response a = {0};
 	struct http h;
 	int r;
 
 	http__init(&h, 0);
-	r = http__send(&h, &rq, rd->deadline_ns);
-	if (r)
+	r = url ? http__send(&h, &rq, rd->deadline_ns) : -EINVAL;
+	if (r && !(w->grpc && h.sent && r != -ETIMEDOUT))
 		response__errno(&a, r, false);
 	else if (h.status > 499 && h.status != 501)
 		response__error(&a, OUTCOME_FAIL, "HTTP status %ld", h.status);
@@ -281,7 +284,7 @@ static bool pause_until(int64_t ns, const _Atomic int *stop)
 
 bool load__has_state(const struct load *l)
 {
-	return l->ops && l->object != OBJECT_LOCK;
+	return l->ops && !l->unchecked && l->object != OBJECT_LOCK;
 }
 
 /* --- settling --------------------------------------------------------------------------------- */
@@ -497,8 +500,8 @@ void load__initial_read(struct load *l, int64_t until_ns, const _Atomic int *sto
 	const struct final_reader *unresponsive;
 	int64_t limit = l->cfg.w.timeout_ns < NS_PER_S ? l->cfg.w.timeout_ns : NS_PER_S;
 
-	if (l->object == OBJECT_LOCK)
-		return; /* A lock cannot be read. */
+	if (l->ops && !load__has_state(l))
+		return; /* There is nothing to read. */
 	readers = alloc_readers(l->n_instances);
 	do {
 		start_all(l, readers, 0, 0, limit, stop);

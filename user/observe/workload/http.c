@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * http.c: HTTP/1.1 clients. libcurl's multi interface runs on the loop's epoll. Each client has its
+ * http.c: HTTP and gRPC clients. libcurl's multi interface runs on the loop's epoll. Each client has its
  * own cache of one connection, so 600 clients with kept connections have 600 connections.
  *
  * If the server closed an idle connection, the client opens a new one in the same attempt, as HTTP
@@ -11,15 +11,126 @@
 #include "lib/cleanup.h"
 #include "systems/transport/http.h"
 #include "observe/workload/loop.h"
+#include "lib/str/pattern.h"
+#include "lib/units.h"
+#include "systems/transport/grpc.h"
 
 #include <inttypes.h>
 #include <string.h>
 #include <sys/epoll.h>
+#include <strings.h>
+
+#define RESPONSE_MAX (1U << 20) /* what is kept of a body */
+
+/* --- the response ----------------------------------------------------------------------------- */
 
 static size_t on_body(const char *data, size_t one, size_t n, void *arg)
 {
-	(void)data, (void)arg;
+	struct loop_client *lc = arg;
+	const struct http_workload *h = &lc->c->load->cfg.w.http;
+	const size_t room = RESPONSE_MAX - lc->response.n;
+
+	if (h->ok || h->grpc)
+		text__put(&lc->response, data, n < room ? n : room);
 	return one * n;
+}
+
+/* Copy the value to @buf and return true if the @n bytes of @line are the header @name. */
+static bool header_value(const char *line, size_t n, const char *name, char *buf, size_t size)
+{
+	size_t at = strlen(name);
+
+	if (n <= at || strncasecmp(line, name, at) != 0 || line[at++] != ':')
+		return false;
+	at += at < n && line[at] == ' ';
+	snprintf(buf, size, "%.*s", (int)(n - at), line + at);
+	buf[strcspn(buf, "\r\n")] = '\0';
+	return true;
+}
+
+/* libcurl passes trailers here too. */
+static size_t on_grpc_header(const char *line, size_t one, size_t n, void *arg)
+{
+	struct loop_client *lc = arg;
+	uint64_t status;
+	char text[8];
+
+	if (header_value(line, n, "grpc-status", text, sizeof(text)) &&
+	    units__unsigned(text, GRPC_STATUSES - 1, &status))
+		lc->grpc_status = (int)status;
+	header_value(line, n, "grpc-message", lc->grpc_message, sizeof(lc->grpc_message));
+	return one * n;
+}
+
+static struct request_variables variables_of(const struct http_loop *lp,
+					     const struct loop_client *lc)
+{
+	struct request_variables v = load__variables(lp->load, lp->owner);
+
+	v.operation = lc->op.id;
+	v.value = (int64_t)lc->op.id;
+	v.key = lc->key;
+	v.client = lc->c->index;
+	return v;
+}
+
+static bool body_matches(const struct http_loop *lp, struct loop_client *lc)
+{
+	struct request_variables v = variables_of(lp, lc);
+	struct text *body = &lc->response;
+	_cleanup_free_ char *text = NULL;
+	struct pattern *own = NULL;
+	struct error err = {0};
+	bool found;
+
+	if (!lp->ok) {
+		text = request_variables__expand(&v, lp->load->cfg.w.http.ok, &err);
+		if (!text || pattern__compile(text, &own, &err))
+			worker__fail("`ok` of workload %s: %s", v.workload, err.msg);
+	}
+	/* A pattern sees neither the NULs of a binary body nor the CRs of its lines. */
+	for (size_t i = 0; i < body->n; i++)
+		if (!body->v[i] || body->v[i] == '\r')
+			body->v[i] = '\n';
+	found = pattern__find(lp->ok ?: own, body->n ? body->v : "", body->n, 0, NULL);
+	pattern__free(own);
+	return found;
+}
+
+static void classify_grpc(const struct http_workload *h, struct loop_client *lc)
+{
+	struct response *a = &lc->op.response;
+	const int status = lc->grpc_status;
+
+	if (status < 0)
+		return response__error(a, OUTCOME_FAIL, "status %ld without a gRPC status",
+				       lc->status);
+	lc->status = grpc__http_status(status);
+	if (!statuses__has(&h->expected, status))
+		response__fail(a, OUTCOME_FAIL,
+			       status == GRPC_DEADLINE_EXCEEDED ? CAUSE_TIMEOUT
+								: CAUSE_ERROR_RESPONSE,
+			       "gRPC status %s%s%s", grpc_status_names[status],
+			       *lc->grpc_message ? ": " : "", lc->grpc_message);
+	else if (status == GRPC_OK && !strcmp(h->method, GRPC_HEALTH_CHECK) &&
+		 !grpc__is_serving(lc->response.v, lc->response.n))
+		response__error(a, OUTCOME_FAIL, "the health check does not report SERVING");
+}
+
+static void classify_response(const struct http_loop *lp, struct loop_client *lc)
+{
+	const struct http_workload *h = &lp->load->cfg.w.http;
+	struct response *a = &lc->op.response;
+
+	if (http__fell_back(lc->easy, &h->options))
+		response__errno(a, -EPROTONOSUPPORT, true);
+	else if (h->grpc)
+		classify_grpc(h, lc);
+	else if (!statuses__has(&h->expected, lc->status))
+		response__error(a, OUTCOME_FAIL, "status %ld", lc->status);
+	if (a->outcome == OUTCOME_OK && h->ok && lc->status / 100 == 2 && !body_matches(lp, lc))
+		response__fail(a, OUTCOME_FAIL, CAUSE_WRONG_RESPONSE,
+			       "the body does not match `ok`");
 }
 
 /* --- libcurl and the loop --------------------------------------------------------------------- */
@@ -72,7 +183,6 @@ bool http__end(struct http_loop *lp, struct loop_client *lc)
 
 static void classify(struct http_loop *lp, struct loop_client *lc, CURLcode code)
 {
-	const struct http_workload *h = &lp->load->cfg.w.http;
 	struct response *a = &lc->op.response;
 	int r = http__errno(lc->easy, code);
 	bool sent = http__end(lp, lc) || lc->tries > 1;
@@ -82,8 +192,28 @@ static void classify(struct http_loop *lp, struct loop_client *lc, CURLcode code
 			       "the host name in the URL does not resolve");
 	else if (r)
 		response__errno(a, r, sent);
-	else if (!statuses__has(&h->expected, lc->status))
-		response__error(a, OUTCOME_FAIL, "status %ld", lc->status);
+	else
+		classify_response(lp, lc);
+}
+
+static bool add_transfer(struct http_loop *lp, struct loop_client *lc, bool reuses)
+{
+	lc->reuses = reuses;
+	lc->needs_connection = false;
+	if (lp->repeats_preface)
+		curl_easy_setopt(lc->easy, CURLOPT_HTTP_VERSION,
+				 reuses ? CURL_HTTP_VERSION_2TLS
+					: CURL_HTTP_VERSION_2_PRIOR_KNOWLEDGE);
+	return curl_multi_add_handle(lp->multi, lc->easy) == CURLM_OK;
+}
+
+static curl_socket_t on_open_socket(void *arg, curlsocktype purpose, struct curl_sockaddr *a)
+{
+	struct loop_client *lc = arg;
+
+	(void)purpose;
+	lc->needs_connection = lc->reuses;
+	return lc->reuses ? CURL_SOCKET_BAD : socket(a->family, a->socktype, a->protocol);
 }
 
 static void act(struct http_loop *lp, curl_socket_t fd, int what)
@@ -99,6 +229,11 @@ static void act(struct http_loop *lp, curl_socket_t fd, int what)
 		if (m->msg != CURLMSG_DONE)
 			continue;
 		curl_easy_getinfo(m->easy_handle, CURLINFO_PRIVATE, (char **)&lc);
+		if (lc->needs_connection && !lc->tries) {
+			curl_multi_remove_handle(lp->multi, lc->easy);
+			if (add_transfer(lp, lc, false))
+				continue;
+		}
 		classify(lp, lc, code); /* frees @m */
 		loop__complete(lp, lc);
 	}
@@ -122,22 +257,55 @@ static int on_request(void *arg, char *ip, char *local_ip, int port, int local_p
 
 /* --- an attempt ------------------------------------------------------------------------------- */
 
+static void add_grpc_headers(struct loop_client *lc, int64_t timeout_ns)
+{
+	_cleanup_free_ char *timeout =
+		xasprintf("grpc-timeout: %" PRId64 "m", (int64_t)(timeout_ns / NS_PER_MS));
+
+	lc->headers = curl_slist_append(lc->headers, "Content-Type: application/grpc");
+	lc->headers = curl_slist_append(lc->headers, "TE: trailers");
+	lc->headers = curl_slist_append(lc->headers, timeout);
+}
+
+/* Give the transfer of @lc the request of its operation. */
+static int set_request(struct http_loop *lp, struct loop_client *lc, struct error *err)
+{
+	const struct http_workload *h = &lp->load->cfg.w.http;
+	struct request_variables v = variables_of(lp, lc);
+	_cleanup_free_ char *base = request_variables__expand(&v, h->url, err), *url = NULL;
+	_cleanup_free_ char *body = request_variables__expand(&v, h->body ?: "", err);
+
+	curl_slist_free_all(lc->headers);
+	lc->headers = http__headers(&h->options, &v, err);
+	lc->body.n = 0;
+	if (!base || !body || !lc->headers ||
+	    (h->grpc && grpc__encode(h->message, &v, &lc->body, err)))
+		return -EINVAL;
+	text__put(&lc->body, body, strlen(body));
+	if (h->grpc) {
+		url = xasprintf("%s/%s", base, h->method);
+		add_grpc_headers(lc, lp->load->cfg.w.timeout_ns);
+	}
+	curl_easy_setopt(lc->easy, CURLOPT_URL, url ?: base);
+	curl_easy_setopt(lc->easy, CURLOPT_HTTPHEADER, lc->headers);
+	if (h->body || h->grpc) {
+		curl_easy_setopt(lc->easy, CURLOPT_POSTFIELDSIZE, (long)lc->body.n);
+		curl_easy_setopt(lc->easy, CURLOPT_POSTFIELDS, lc->body.v ?: "");
+	}
+	return 0;
+}
+
 void http__begin(struct http_loop *lp, struct loop_client *lc)
 {
-	const struct load_instance *instance = &lp->owner->instance;
+	struct error err = {0};
 
-	free(lc->url);
-	free(lc->body);
-	lc->url = load__with_key(instance->url, lc->key);
-	lc->body = instance->body ? load__with_key(instance->body, lc->key) : NULL;
 	lc->tries = 0;
-	curl_easy_setopt(lc->easy, CURLOPT_URL, lc->url);
-	if (lc->body) {
-		curl_easy_setopt(lc->easy, CURLOPT_POSTFIELDSIZE, (long)strlen(lc->body));
-		curl_easy_setopt(lc->easy, CURLOPT_POSTFIELDS, lc->body);
-	}
-	if (curl_multi_add_handle(lp->multi, lc->easy) != CURLM_OK) {
-		response__errno(&lc->op.response, -ELIBACC, false);
+	lc->response.n = 0;
+	lc->grpc_status = -1;
+	*lc->grpc_message = '\0';
+	if (set_request(lp, lc, &err) || !add_transfer(lp, lc, lp->repeats_preface)) {
+		response__fail(&lc->op.response, OUTCOME_FAIL, CAUSE_OTHER, "%s",
+			       err.code ? err.msg : "libcurl cannot start the transfer");
 		loop__complete(lp, lc);
 		return;
 	}
@@ -159,6 +327,7 @@ void http__add(struct http_loop *lp, struct loop_client *lc)
 	curl_easy_setopt(e, CURLOPT_SHARE, lc->share);
 	curl_easy_setopt(e, CURLOPT_PRIVATE, lc);
 	curl_easy_setopt(e, CURLOPT_WRITEFUNCTION, on_body);
+	curl_easy_setopt(e, CURLOPT_WRITEDATA, lc);
 	curl_easy_setopt(e, CURLOPT_PREREQFUNCTION, on_request);
 	curl_easy_setopt(e, CURLOPT_PREREQDATA, lc);
 	/* This is only a fallback: the loop's own timeout comes first and is exact. */
@@ -170,16 +339,16 @@ void http__add(struct http_loop *lp, struct loop_client *lc)
 		curl_easy_setopt(e, CURLOPT_FRESH_CONNECT, 1L);
 		curl_easy_setopt(e, CURLOPT_FORBID_REUSE, 1L);
 	}
-	http__prepare(e, h->method);
-	/* No "Expect: 100-continue": libcurl would wait for a response before it sends the body. */
-	lc->headers = curl_slist_append(NULL, "Expect:");
-	for (size_t i = 0; i < h->n_headers; i++) {
-		const struct http_header *x = &lp->owner->instance.headers[i];
-		_cleanup_free_ char *line = xasprintf("%s: %s", x->name, x->value);
-
-		lc->headers = curl_slist_append(lc->headers, line);
+	if (h->grpc) {
+		curl_easy_setopt(e, CURLOPT_HEADERFUNCTION, on_grpc_header);
+		curl_easy_setopt(e, CURLOPT_HEADERDATA, lc);
 	}
-	curl_easy_setopt(e, CURLOPT_HTTPHEADER, lc->headers);
+	if (lp->repeats_preface) {
+		curl_easy_setopt(e, CURLOPT_OPENSOCKETFUNCTION, on_open_socket);
+		curl_easy_setopt(e, CURLOPT_OPENSOCKETDATA, lc);
+	}
+	http__prepare(e, h->grpc ? NULL : h->method);
+	http__configure(e, &h->options);
 }
 
 void http__close(struct http_loop *lp)
@@ -190,14 +359,21 @@ void http__close(struct http_loop *lp)
 		curl_easy_cleanup(lc->easy);
 		curl_share_cleanup(lc->share);
 		curl_slist_free_all(lc->headers);
-		free(lc->url);
-		free(lc->body);
+		free(lc->body.v);
+		free(lc->response.v);
 	}
+	pattern__free(lp->ok);
 	curl_multi_cleanup(lp->multi);
 }
 
 void http__open(struct http_loop *lp)
 {
+	const struct http_workload *h = &lp->load->cfg.w.http;
+	struct error err = {0};
+
+	if (h->ok && !strstr(h->ok, "${") && pattern__compile(h->ok, &lp->ok, &err))
+		worker__fail("`ok` of workload %s: %s", lp->load->cfg.w.name, err.msg);
+	lp->repeats_preface = h->options.http2 && http__repeats_preface();
 	lp->multi = curl_multi_init();
 	curl_multi_setopt(lp->multi, CURLMOPT_SOCKETFUNCTION, on_socket);
 	curl_multi_setopt(lp->multi, CURLMOPT_SOCKETDATA, lp);

@@ -45,6 +45,11 @@ static int find_object(const char *check, const struct system *sys, enum object 
 	return err__set(err, -EINVAL, "no such check: `%s`", check);
 }
 
+static bool is_unchecked(const struct load_config *cfg)
+{
+	return cfg->w.check && !strcmp(cfg->w.check, "none");
+}
+
 static int check_config(const struct load_config *cfg, const struct system *sys,
 			enum object *ret_object, struct error *err)
 {
@@ -69,7 +74,9 @@ static int check_config(const struct load_config *cfg, const struct system *sys,
 	if (cfg->w.think_ns < 0 || (ops->only_requests && !cfg->w.http.keys))
 		return err__set(err, -EINVAL,
 				"expected a think time of 0 or more, and at least one key");
-	return ops->only_requests ? 0 : find_object(cfg->w.check ?: "set", sys, ret_object, err);
+	return ops->only_requests || is_unchecked(cfg)
+		       ? 0
+		       : find_object(cfg->w.check ?: "set", sys, ret_object, err);
 }
 
 static struct load_instance with_defaults(const struct load_instance *from)
@@ -227,7 +234,11 @@ static int start_at(struct load *l, struct load_worker *p, struct error *err)
 
 int load__start(struct load *l, struct journal *journal, struct error *err)
 {
+	const int64_t from_ns = (journal ? journal__t0(journal) : clock__now()) + l->cfg.w.at_ns;
+	int64_t ready_ns;
+
 	l->journal = journal;
+	l->until_ns = l->cfg.w.for_ns ? from_ns + l->cfg.w.for_ns : INT64_MAX;
 	for (size_t i = 0; i < l->n_instances; i++) {
 		int e = l->instances[i].instance.netns_fd >= 0 ? start_at(l, &l->instances[i], err)
 							       : 0;
@@ -237,8 +248,8 @@ int load__start(struct load *l, struct journal *journal, struct error *err)
 			return e;
 		}
 	}
-	l->common->start_ns =
-		clock__now() + START_POLL_NS + (int64_t)l->cfg.w.clients * 100 * NS_PER_US;
+	ready_ns = clock__now() + START_POLL_NS + (int64_t)l->cfg.w.clients * 100 * NS_PER_US;
+	l->common->start_ns = ready_ns > from_ns ? ready_ns : from_ns;
 	l->started = true;
 	return 0;
 }
@@ -262,6 +273,8 @@ int load__open(const struct load_config *cfg, struct load **ret, struct error *e
 	l = xcalloc(1, sizeof(*l));
 	l->ops = sys->store->only_requests ? NULL : sys->store;
 	l->object = object;
+	l->unchecked = is_unchecked(cfg);
+	l->run = request_variables__new_run();
 	l->cfg = *cfg;
 	if (cfg->shared && !cfg->w.max_clients_given && cfg->w.max_clients > CLUSTER_CLIENTS)
 		l->cfg.w.max_clients = CLUSTER_CLIENTS;
@@ -287,7 +300,7 @@ int load__open(const struct load_config *cfg, struct load **ret, struct error *e
 		load__free(l);
 		return e;
 	}
-	if (!cfg->shared && (cfg->ready_by_ns || (l->ops && l->object == OBJECT_SET)))
+	if (!cfg->shared && (cfg->ready_by_ns || (load__has_state(l) && l->object == OBJECT_SET)))
 		load__initial_read(l, cfg->ready_by_ns, cfg->stop);
 	if (load__has_state(l))
 		l->ledger =

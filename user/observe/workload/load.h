@@ -51,9 +51,6 @@ struct load_instance {
 	 */
 	const char *(*lookup)(const char *name, void *arg);
 	void *lookup_arg;
-	/* system http: the request of these clients; may contain ${key} */
-	const char *url, *body;
-	const struct http_header *headers; /* borrowed; cfg.w.http.n_headers of them */
 };
 
 /* Everything that it points to is borrowed until the load is freed. */

@@ -8,8 +8,11 @@
 
 #include "lib/algo/heap.h"
 #include "observe/workload/pool.h"
+#include "lib/text.h"
 
 #include <curl/curl.h>
+
+struct pattern;
 
 struct loop_client {
 	struct load_client *c;
@@ -23,7 +26,12 @@ struct loop_client {
 	CURL *easy;
 	CURLSH *share; /* holds its connection cache */
 	struct curl_slist *headers;
-	char *url, *body;   /* with the key of this attempt */
+	struct text body;     /* of the request */
+	struct text response; /* the start of its body, if that is checked */
+	int grpc_status;      /* -1: none */
+	char grpc_message[80];
+	/* The attempt may only reuse the connection, and has asked for another; see http_loop. */
+	bool reuses, needs_connection;
 	unsigned int tries; /* how often libcurl tried to send the request */
 };
 
@@ -38,6 +46,12 @@ struct http_loop {
 	size_t in_flight;
 	struct heap timers; /* by slot; number pool.limit is libcurl's */
 	CURLM *multi;
+	/*
+	 * See http__repeats_preface(). Each attempt then starts without prior knowledge, which works
+	 * on an existing connection, and starts again with it if libcurl asks for a socket.
+	 */
+	bool repeats_preface;
+	struct pattern *ok; /* for the body, unless it depends on the request; or NULL */
 };
 
 /* Run the clients of @p until it is told to stop and no attempt is in flight. */

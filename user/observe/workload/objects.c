@@ -16,6 +16,8 @@ static unsigned int key_of(const struct load *l, uint64_t i)
 {
 	struct rng r = rng__fork(l->cfg.seed, STREAM_KEY + i);
 
+	if (l->unchecked)
+		return keyspace__draw(&l->keys, &r);
 	return l->object == OBJECT_REGISTER || l->object == OBJECT_CAS
 		       ? (unsigned int)rng__below(&r, LOAD_KEYS)
 		       : 0;
@@ -34,9 +36,9 @@ static int64_t new_value(struct load_client *c)
 static void choose(struct load_client *c, uint64_t i, int64_t now, struct request *rq)
 {
 	struct load *l = c->load;
-	bool read = load__is_read(l->cfg.seed, i, l->cfg.w.reads);
+	bool read = !l->unchecked && load__is_read(l->cfg.seed, i, l->cfg.w.reads);
 
-	*rq = (struct request){.object = l->object, .key = key_of(l, i), .value = NOTHING};
+	*rq = (struct request){.object = l->object, .id = i, .key = key_of(l, i), .value = NOTHING};
 	switch (l->object) {
 	case OBJECT_SET:
 		/* Before the first acknowledgement there is no value to read. */
@@ -118,11 +120,11 @@ static void update_view(struct load_client *c, const struct request *rq, const s
 	}
 }
 
-static void describe(const struct request *rq, struct operation *op)
+static void describe(const struct load *l, const struct request *rq, struct operation *op)
 {
 	bool ok = op->response.outcome == OUTCOME_OK;
 
-	op->verb = action_names[rq->action];
+	op->verb = l->unchecked ? "request" : action_names[rq->action];
 	op->is_read = rq->action == ACTION_READ || rq->action == ACTION_FIND;
 	op->value = rq->value;
 	if (rq->object == OBJECT_SET)
@@ -169,7 +171,7 @@ void object__attempt(struct load_client *c, struct operation *op, const struct r
 	if (ledger)
 		ledger__enter(ledger, (size_t)(c->owner - c->load->instances), rq, &op->response,
 			      overwritten);
-	describe(rq, op);
+	describe(c->load, rq, op);
 }
 
 void object__describe_unsent(struct load_client *c, struct operation *op)
@@ -182,7 +184,7 @@ void object__describe_unsent(struct load_client *c, struct operation *op)
 	for (size_t k = 0; k < LOAD_KEYS; k++)
 		fresh.seen[k] = NOTHING;
 	choose(&fresh, op->id, op->return_ns, &rq);
-	describe(&rq, op);
+	describe(c->load, &rq, op);
 }
 
 struct response object__list(const struct load *l, struct store *s, int64_t deadline_ns,

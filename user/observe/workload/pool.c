@@ -38,6 +38,16 @@ static bool is_open(const struct client_pool *p)
 	return p->load->pacing.mode == LOAD_OPEN;
 }
 
+static void schedule_next(struct client_pool *p, size_t slot)
+{
+	const int64_t due_ns = client_pool__client(p, slot)->next_ns;
+
+	if (due_ns < p->load->until_ns)
+		heap__set(&p->due, slot, due_ns);
+	else
+		heap__clear(&p->due, slot);
+}
+
 static void plan_next(struct client_pool *p, size_t slot, int64_t now)
 {
 	const struct pacing *pacing = &p->load->pacing;
@@ -45,7 +55,7 @@ static void plan_next(struct client_pool *p, size_t slot, int64_t now)
 
 	c->next_ns = pace__next(&c->pace, pacing, (unsigned int)c->index,
 				now > pacing->start_ns ? now : pacing->start_ns, &c->next_id);
-	heap__set(&p->due, slot, c->next_ns);
+	schedule_next(p, slot);
 }
 
 void client_pool__init(struct client_pool *p, struct load *l, struct load_worker *owner)
@@ -62,7 +72,7 @@ void client_pool__init(struct client_pool *p, struct load *l, struct load_worker
 
 		/* The operation that an earlier worker had planned is still due. */
 		if (c->next_ns && is_open(p) && !owner->skips)
-			heap__set(&p->due, i, c->next_ns);
+			schedule_next(p, i);
 		else
 			plan_next(p, i, now);
 	}

@@ -1,24 +1,19 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "observe/workload/state.h"
-#include "lib/text.h"
-
-#include <inttypes.h>
-#include <string.h>
 
 unsigned int load__first_client(const struct load *l, const struct load_worker *p)
 {
 	return (unsigned int)(p - l->instances);
 }
 
-char *load__with_key(const char *template, int64_t key)
+struct request_variables load__variables(const struct load *l, const struct load_worker *p)
 {
-	static const char mark[] = "${key}";
-	struct text t = {0};
-
-	for (const char *p; (p = strstr(template, mark)); template = p + strlen(mark))
-		text__add(&t, "%.*s%" PRId64, (int)(p - template), template, key);
-	text__add(&t, "%s", template);
-	return text__take(&t);
+	return (struct request_variables){
+		.run = l->run,
+		.workload = l->cfg.w.name,
+		.lookup = p->instance.lookup,
+		.lookup_arg = p->instance.lookup_arg,
+	};
 }
 
 struct store_spec load__spec(const struct load *l, const struct load_worker *p, int client)
@@ -28,6 +23,7 @@ struct store_spec load__spec(const struct load *l, const struct load_worker *p, 
 		.port = l->cfg.w.port,
 		.name = l->key_prefix,
 		.object = l->object,
+		.unchecked = l->unchecked,
 		.client = client,
 		.login = &l->cfg.w.login,
 		.custom = l->cfg.custom,

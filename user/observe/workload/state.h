@@ -14,6 +14,7 @@
 #include "observe/workload/ledger.h"
 #include "observe/workload/load.h"
 #include "observe/workload/plan.h"
+#include "systems/variables.h"
 
 #include <pthread.h>
 #include <stdatomic.h>
@@ -100,11 +101,14 @@ struct load {
 	struct journal *journal;
 	const struct store_ops *ops; /* NULL: the clients use no store */
 	enum object object;
+	bool unchecked; /* check none: its operations are requests, whose effect is unknown */
+	uint64_t run;	/* see struct request_variables */
 	/* prefix of its keys: the name; except for sets, also an id of this run */
 	char *key_prefix;
 	struct load_worker *instances;
 	size_t n_instances;
 	struct pacing pacing;
+	int64_t until_ns; /* no operation is due from then on */
 	struct keyspace keys;
 
 	struct load_client *clients; /* number I is in instance I modulo n_places */
@@ -125,8 +129,8 @@ struct load {
 /* The number of the first client at @p. */
 unsigned int load__first_client(const struct load *l, const struct load_worker *p);
 
-/* Replace ${key} in the text of a request. */
-char *load__with_key(const char *template, int64_t key);
+/* The template variables of the clients at @p, with 0 for those of an operation. */
+struct request_variables load__variables(const struct load *l, const struct load_worker *p);
 
 /* The store for client @client (-1: for none of them) at @p. */
 struct store_spec load__spec(const struct load *l, const struct load_worker *p, int client);

@@ -39,6 +39,8 @@ bool endpoint__is_named_in(const char *name, const char *text)
 
 char **experiment__secret(const struct experiment *e, size_t i, const char **ret_ref)
 {
+	char **found = NULL;
+
 	for (size_t k = 0; k < e->n_roles; k++) {
 		struct probe_spec *w = &e->roles[k];
 
@@ -53,7 +55,17 @@ char **experiment__secret(const struct experiment *e, size_t i, const char **ret
 		if (l->password_ref && !i--)
 			return *ret_ref = l->password_ref, &l->password;
 	}
-	return NULL;
+	for (size_t k = 0; k < e->n_workloads && !found; k++)
+		found = http_options__secret(&e->workloads[k].http.options, &i, ret_ref);
+	for (size_t k = 0; k < e->n_probes && !found; k++)
+		found = custom_exchange__secret(&e->probes[k].health.exchange, &i, ret_ref);
+	for (size_t k = 0; k < e->n_systems; k++) {
+		const struct custom_workload *w = e->systems[k].workload;
+
+		for (size_t x = 0; w && x < w->n_exchanges && !found; x++)
+			found = custom_exchange__secret(&w->exchanges[x], &i, ret_ref);
+	}
+	return found;
 }
 
 static void free_strings(char **v, size_t n)
@@ -149,11 +161,11 @@ static void free_observation(struct experiment *e)
 		free(w->http.url);
 		free(w->http.method);
 		free(w->http.body);
-		for (size_t j = 0; j < w->http.n_headers; j++) {
-			free(w->http.headers[j].name);
-			free(w->http.headers[j].value);
-		}
-		free(w->http.headers);
+		free(w->http.ok);
+		json_decref(w->http.message);
+		http_options__reset(&w->http.options);
+		free(w->command.line);
+		free(w->command.results);
 	}
 	free_expectations(e->expect, e->n_expect);
 	free_expectations(e->allow, e->n_allow);

@@ -122,35 +122,24 @@ struct retry {
 	double budget;		 /* maximum ratio of retries to operations; 0: unlimited */
 };
 
-struct http_header {
-	char *name, *value;
-};
-
-/* A set of HTTP status codes. */
-#define STATUS_MAX 599
-struct statuses {
-	bool has[STATUS_MAX + 1];
-};
-
-static inline void statuses__add(struct statuses *s, unsigned int lo, unsigned int hi)
-{
-	while (lo <= hi)
-		s->has[lo++] = true;
-}
-
-static inline bool statuses__has(const struct statuses *s, long status)
-{
-	return status >= 0 && status <= STATUS_MAX && s->has[status];
-}
-
-/* The request of an HTTP client. Its strings are templates, which may also use ${key}. */
+/* The request of an HTTP or gRPC client. Its strings are templates (systems/variables.h). */
 struct http_workload {
 	char *url, *method, *body; /* method: default GET, with a body POST; body may be NULL */
-	struct http_header *headers;
-	size_t n_headers;
-	struct statuses expected; /* those that are a success; default 200..399 */
-	unsigned int keys;	  /* ${key} is 0 to keys - 1; default 1 */
-	double zipf;		  /* exponent of the keys' popularity; 0: uniform */
+	struct http_options options;
+	/* Those that are a success; default 200..399. For gRPC they are its own; default OK. */
+	struct statuses expected;
+	char *ok;	   /* a pattern that the body must match; or NULL */
+	bool grpc;	   /* @method is then SERVICE/METHOD */
+	json_t *message;   /* see grpc__encode() */
+	unsigned int keys; /* ${key} is 0 to keys - 1; default 1 */
+	double zipf;	   /* exponent of the keys' popularity; 0: uniform */
+};
+
+/* A workload that is the user's own program. */
+struct command_workload {
+	char *line; /* a template; NULL: the workload has the clients of chaos */
+	bool sh;
+	char *results; /* a glob pattern for files that it writes; or NULL */
 };
 
 struct workload {
@@ -179,6 +168,8 @@ struct workload {
 		/* 0: each client reuses its connection */
 		connection_per_attempt;
 	struct http_workload http;
+	struct command_workload command;
+	int64_t at_ns, for_ns; /* when it runs; for_ns 0: until the end of the run */
 	struct pos pos;
 };
 
@@ -267,9 +258,9 @@ int experiment__parse(const char *file, const char *text, size_t len, uint64_t d
 		      struct experiment **ret, struct error *err);
 
 /*
- * Iterates over the passwords and tokens that are given by reference. Returns where to store the
+ * Iterates over the passwords, tokens, headers and certificates that are given by reference. Returns where to store the
  * value of number @i, as a string from malloc(), or NULL if there are no more. @ret_ref is its
- * source: "SECRET/KEY" in a cluster, otherwise "file:PATH" or "env:NAME".
+ * source: "SECRET/KEY" in a cluster, otherwise as for secret__read().
  */
 char **experiment__secret(const struct experiment *e, size_t i, const char **ret_ref);
 

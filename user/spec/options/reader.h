@@ -105,6 +105,7 @@ struct option_table {
 	const char *help; /* default help text of the options that use this table */
 	const struct option_def *v;
 	size_t n;
+	bool brief;   /* it occurs so often that the CRD, whose size is limited, omits its keys */
 	bool or_true; /* FORM_SCALAR: `true` means all defaults */
 	/* FORM_SCALAR: regular expression for the scalar; NULL: it is the first key's value */
 	const char *scalar;

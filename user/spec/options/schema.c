@@ -210,7 +210,7 @@ static json_t *of_forms(const struct option_def *o, unsigned int forms, enum sch
 	if (forms & FORM_FILE && d == SCHEMA_JSON)
 		types |= IS_STRING;
 	if (forms & FORM_MAP && t)
-		types |= add_keys(s, t, d);
+		types |= t->brief && d == SCHEMA_KUBERNETES ? IS_OBJECT : add_keys(s, t, d);
 	if (forms & FORM_SCALAR && t && t->scalar) {
 		set(s, "pattern", json_string(t->scalar));
 		types |= IS_STRING;

@@ -24,6 +24,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #define API_VERSION "netchaos.dev/v1alpha1"
 #define DURATION_MAX_NS (30 * 24 * 3600 * NS_PER_S)
@@ -197,7 +198,8 @@ static bool redact_secrets(struct yaml *y, struct yaml_node *n)
 
 		if (n->items[i]->kind != YAML_SCALAR) {
 			found |= redact_secrets(y, n->items[i]);
-		} else if (!strcmp(key, "password") || !strcmp(key, "token")) {
+		} else if (!strcmp(key, "password") || !strcmp(key, "token") ||
+			   !strcasecmp(key, "Authorization")) {
 			n->items[i] = yaml__from_json(y, n->pos,
 						      json_pack("{s:s}", "env", "CHAOS_SECRET"));
 			found = true;

@@ -12,6 +12,7 @@
 #include "lib/cleanup.h"
 #include "lib/memory.h"
 #include "systems/system.h"
+#include "spec/parser/http.h"
 
 #include <string.h>
 
@@ -80,32 +81,12 @@ static void exchange_body(struct reader *r, const struct yaml_node *n, void *tex
 	read_text(r, n, "the body", text);
 }
 
-static void exchange_headers(struct reader *r, const struct yaml_node *n, void *obj)
-{
-	struct custom_exchange *x = obj;
-	size_t n_pairs = reader__pairs(r, n, "headers by name");
-
-	for (size_t i = 0; i < n_pairs; i++) {
-		const struct yaml_node *key = n->items[2 * i], *value = n->items[2 * i + 1];
-		_cleanup_free_ char *text = NULL;
-
-		if (!read_text(r, value, "a header's value", &text))
-			continue;
-		if (strpbrk(key->text, "\r\n: ") || strpbrk(text, "\r\n")) {
-			reader__error(r, key->pos,
-				      "`%.64s` is not a valid header; expected Name: value",
-				      key->text);
-			continue;
-		}
-		*ARRAY_ADD(x->headers, x->n_headers) = xasprintf("%s: %s", key->text, text);
-	}
-}
-
 static void exchange_status(struct reader *r, const struct yaml_node *n, void *obj)
 {
 	struct custom_exchange *x = obj;
 
-	parse_status(r, n, &x->status_lo, &x->status_hi);
+	x->has_statuses = true;
+	parse_statuses(r, n, &x->statuses);
 }
 
 static const struct option_def http_options[] = {
@@ -114,20 +95,23 @@ static const struct option_def http_options[] = {
 	      .help = "Request URL."),
 	FIELD("method", CUSTOM, custom_exchange, method, .parse = exchange_method,
 	      .choices = methods, .def = "GET", .help = "HTTP method."),
-	OPTION("headers", CUSTOM, .parse = exchange_headers, .value_type = OPTION_TEXT,
-	       .forms = FORM_NAMED, .help = "Request headers."),
+	HTTP_OPTIONS(custom_exchange, http),
 	FIELD("body", CUSTOM, custom_exchange, body, .parse = exchange_body,
 	      .value_type = OPTION_STRING, .help = "Request body."),
 	OPTION("status", CUSTOM, .parse = exchange_status, STATUS_VALUE, .def = "200..299",
-	       .help = "Status code, or range of codes, that counts as success."),
+	       .forms = FORM_SCALAR | FORM_LIST,
+	       .help = "Status codes and ranges that count as success."),
 };
 const struct option_table exchange_http_table =
 	KEYS("an HTTP exchange", "HTTP request to send.", http_options);
 
 void parse_http_exchange(struct reader *r, const struct yaml_node *n, void *obj)
 {
-	((struct custom_exchange *)obj)->via = VIA_HTTP;
-	reader__shorthand(r, n, &exchange_http_table, obj);
+	struct custom_exchange *x = obj;
+
+	x->via = VIA_HTTP;
+	if (reader__shorthand(r, n, &exchange_http_table, x))
+		parse_check_http(r, n, x->text);
 }
 
 static void exchange_send(struct reader *r, const struct yaml_node *n, void *obj)
@@ -403,19 +387,19 @@ static const struct option_def workload_options[] = {
 	OPTION("counter", MANUAL, .sub = &counter_table),
 	OPTION("queue", MANUAL, .sub = &queue_table),
 	OPTION("lock", MANUAL, .sub = &lock_table),
+	OPTION("request", MANUAL, .sub = &exchange_table,
+	       .help = "Operation of check none. Without it, that check repeats add, write, inc or push."),
 };
 /* The checks follow setup, session and tcp in the table. */
 enum { FIRST_CHECK = 3 };
 static const struct option_table custom_workload_table = KEYS(
 	"a workload of a system", "Client operations for one or more checks.", workload_options);
 
-static void parse_custom_workload(struct reader *r, const struct yaml_node *n, void *obj)
+static void read_operations(struct reader *r, const struct yaml_node *n, struct custom_workload *w)
 {
-	struct custom_system *s = obj;
-	struct custom_workload *w = xcalloc(1, sizeof(*w));
+	static const struct operation_spec request = {"none", "request", RESULT_NONE, NULL};
 	size_t found = 0;
 
-	s->workload = w;
 	w->pos = n->pos;
 	if (!reader__table(r, n, &custom_workload_table, w))
 		return;
@@ -427,12 +411,25 @@ static void parse_custom_workload(struct reader *r, const struct yaml_node *n, v
 		if (!check)
 			continue;
 		found++;
-		parse_check(r, check, &workload_options[i], w);
+		if (workload_options[i].sub == &exchange_table)
+			parse_exchange(r, check, &request, w);
+		else
+			parse_check(r, check, &workload_options[i], w);
 	}
 	if (!found)
 		reader__error(
 			r, n->pos,
-			"a workload without operations; expected one of set, register, cas, counter, queue, lock");
+			"a workload without operations; expected one of set, register, cas, counter, queue, lock, request");
+}
+
+static void parse_custom_workload(struct reader *r, const struct yaml_node *n, void *obj)
+{
+	struct custom_system *s = obj;
+
+	s->workload = xcalloc(1, sizeof(*s->workload));
+	r->ctx->in_system = true;
+	read_operations(r, n, s->workload);
+	r->ctx->in_system = false;
 }
 
 /* --- the role probe and the system ------------------------------------------------------------ */

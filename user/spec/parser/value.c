@@ -8,6 +8,7 @@
 #include "lib/str/pattern.h"
 #include "lib/str/template.h"
 #include "lib/str/argv.h"
+#include "systems/variables.h"
 
 #include <arpa/inet.h>
 #include <stdio.h>
@@ -37,30 +38,28 @@ static const char *lookup_variable(const char *name, void *experiment)
 	return parse_find_node(experiment, node) ? "1" : NULL;
 }
 
-/* The same for the variables of a client operation. */
-static const char *lookup_operation_variable(const char *name, void *experiment)
+/* The same with the variables of a request. */
+static const char *lookup_request_variable(const char *name, void *reader)
 {
-	static const char *const own[] = {"value", "expect",   "key",	  "client",
-					  "id",	   "lease_ms", "workload"};
+	const struct reader *r = reader;
+	struct request_variables any = {0};
 
-	for (size_t i = 0; i < ARRAY_SIZE(own); i++)
-		if (!strcmp(name, own[i]))
-			return "1";
-	return lookup_variable(name, experiment);
+	if (!r->ctx->in_system && (!strcmp(name, "expect") || !strcmp(name, "lease_ms")))
+		return NULL;
+	return request_variables__lookup(name, &any) ? "1" : lookup_variable(name, r->e);
 }
 
 char *parse_expand_template(struct reader *r, const struct yaml_node *n, bool operation)
 {
 	struct error err = {0};
-	char *text = template__expand(
-		n->text, operation ? lookup_operation_variable : lookup_variable, r->e, &err);
+	char *text = operation ? template__expand(n->text, lookup_request_variable, r, &err)
+			       : template__expand(n->text, lookup_variable, r->e, &err);
 
 	if (!text)
-		reader__error(
-			r, n->pos, "%s; expected %s", err.msg,
-			operation
-				? "value, expect, key, client, workload, id, lease_ms, or ip, ip6, node, dir, NODE.ip, NODE.ip6 of the lab"
-				: "ip, ip6, node, dir, ENDPOINT.ip, or NODE.ip6 of a lab node");
+		reader__error(r, n->pos, "%s; expected %s%s%s", err.msg,
+			      operation ? REQUEST_VARIABLES ", " : "",
+			      operation && r->ctx->in_system ? OPERATION_VARIABLES ", " : "",
+			      "ip, ip6, node, dir, ENDPOINT.ip, or NODE.ip6 of a lab node");
 	return text;
 }
 
@@ -169,8 +168,15 @@ static const struct option_def secret_options[] = {
 	OPTION("env", MANUAL, .value_type = OPTION_STRING, .example = "DB_PASSWORD",
 	       .help = "Outside a cluster: an environment variable that holds the value."),
 };
-const struct option_table secret_table =
-	KEYS("a secret", "A literal value, or a reference to it.", secret_options, .scalar = ".");
+const struct option_table secret_table = KEYS("a secret", "A literal value, or a reference to it.",
+					      secret_options, .scalar = ".", .brief = true);
+
+const struct option_table pem_table = {.what = "a file",
+				       .help = "A path, or in a cluster a Secret.",
+				       .v = secret_options,
+				       .n = 1,
+				       .scalar = ".",
+				       .brief = true};
 
 /* Converts {file: PATH} or {env: NAME} to "file:PATH" or "env:NAME". */
 static void parse_local(struct reader *r, const struct yaml_node *n, const char *kind,

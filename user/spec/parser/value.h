@@ -46,5 +46,7 @@ void parse_status(struct reader *r, const struct yaml_node *n, unsigned int *ret
  */
 void parse_secret(struct reader *r, const struct yaml_node *n, char **ret_text, char **ret_ref);
 extern const struct option_table secret_table;
+/* A file whose contents come from a Secret in a cluster. */
+extern const struct option_table pem_table;
 
 #endif

@@ -11,6 +11,7 @@
 #include "lib/cleanup.h"
 #include "lib/memory.h"
 #include "lib/text.h"
+#include "systems/variables.h"
 
 #include <ctype.h>
 #include <string.h>
@@ -196,10 +197,10 @@ static bool check_size(struct variables *vars, const struct yaml_node *n, struct
 
 static void check_name(struct reader *r, const struct yaml_node *key)
 {
-	static const char *const builtin[] = {"ip",    "ip6",	   "node",    "dir",
-					      "value", "expect",   "key",     "client",
-					      "id",    "lease_ms", "workload"};
+	static const char *const builtin[] = {"ip", "ip6", "node", "dir", "results"};
+	struct request_variables request = {0};
 	const char *name = key->text;
+	bool taken = request_variables__lookup(name, &request);
 
 	if (!isalpha((unsigned char)*name) || name[strspn(name, VAR_NAME_CHARS)] ||
 	    strlen(name) > NAME_MAX_LEN)
@@ -208,9 +209,9 @@ static void check_name(struct reader *r, const struct yaml_node *key)
 			"`%.64s` is not a valid variable name; expected a letter, then letters, digits, `_` or `-`",
 			name);
 	for (size_t i = 0; i < ARRAY_SIZE(builtin); i++)
-		if (!strcmp(name, builtin[i]))
-			reader__error(r, key->pos, "`${%s}` is built in; choose another name",
-				      name);
+		taken |= !strcmp(name, builtin[i]);
+	if (taken)
+		reader__error(r, key->pos, "`${%s}` is built in; choose another name", name);
 }
 
 static bool is_deeper(const struct yaml_node *n, unsigned int depth)

@@ -13,11 +13,14 @@
 #include "lib/text.h"
 #include "lib/units.h"
 #include "systems/system.h"
+#include "spec/parser/http.h"
+#include "systems/transport/grpc.h"
 
 #include <string.h>
 
 #define KEYS_MAX 1000000
 #define ZIPF_MAX 10
+#define TIME_MAX (30LL * 24 * 3600 * NS_PER_S)
 /* The defaults of max_clients. PostgreSQL accepts 100 connections unless told otherwise. */
 #define HTTP_CLIENTS 1000
 #define STORE_CLIENTS 32
@@ -78,17 +81,11 @@ static void read_retry(struct reader *r, const struct yaml_node *n, void *retry)
 
 /* --- HTTP ------------------------------------------------------------------------------------- */
 
-/* Checks a template that may also contain ${key}. */
-static bool keyed_template(struct reader *r, const struct yaml_node *n)
+static bool request_template(struct reader *r, const struct yaml_node *n)
 {
-	static const char key[] = "${key}";
-	_cleanup_free_ char *text = xstrdup(n->text);
-	struct yaml_node without = *n;
+	_cleanup_free_ char *text = parse_expand_template(r, n, true);
 
-	for (char *p = text; (p = strstr(p, key));)
-		memmove(p, p + strlen(key), strlen(p + strlen(key)) + 1);
-	without.text = text;
-	return parse_template(r, &without);
+	return text;
 }
 
 static void read_url(struct reader *r, const struct yaml_node *n, void *field)
@@ -96,71 +93,103 @@ static void read_url(struct reader *r, const struct yaml_node *n, void *field)
 	char **url = field;
 
 	if (reader__string(r, n, "a URL, e.g. http://${server.ip}:8080/${key}", url) &&
-	    keyed_template(r, n))
+	    request_template(r, n))
 		parse_check_url(r, n->pos, *url, "http://${server.ip}:8080/${key}");
 }
 
-static bool is_token(const char *s)
+static bool is_grpc_method(const char *method)
 {
-	static const char marks[] = "!#$%&'*+-.^_`|~"; /* RFC 9110, 5.6.2 */
+	static const char letters[] =
+		"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_.";
+	const size_t n = strspn(method, letters);
 
-	for (; *s; s++)
-		if (!(*s >= '0' && *s <= '9') && !((*s | 32) >= 'a' && (*s | 32) <= 'z') &&
-		    !strchr(marks, *s))
-			return false;
-	return true;
+	return n && method[n] == '/' && method[n + 1] &&
+	       !method[n + 1 + strspn(method + n + 1, letters)];
 }
 
-static void read_method(struct reader *r, const struct yaml_node *n, void *field)
+static void read_method(struct reader *r, const struct yaml_node *n, void *http)
 {
-	char **method = field;
+	struct http_workload *h = http;
 
-	if (reader__string(r, n, "a method, e.g. GET", method) &&
-	    (!is_token(*method) || strlen(*method) > 32))
-		reader__error(r, n->pos, "`%.64s` is not a valid method; expected e.g. GET or PUT",
-			      *method);
+	if (!reader__string(r, n, "a method, e.g. GET", &h->method))
+		return;
+	if (h->grpc ? !is_grpc_method(h->method)
+		    : !parse_is_token(h->method) || strlen(h->method) > 32)
+		reader__error(r, n->pos, "`%.64s` is not a valid method; expected e.g. %s",
+			      h->method, h->grpc ? "shop.v1.Orders/Create" : "GET or PUT");
 }
 
 static void read_body(struct reader *r, const struct yaml_node *n, void *text)
 {
 	if (reader__string(r, n, "the data to send", text))
-		keyed_template(r, n);
+		request_template(r, n);
 }
 
-static void read_headers(struct reader *r, const struct yaml_node *n, void *http)
+static void read_ok(struct reader *r, const struct yaml_node *n, void *pattern)
 {
-	struct http_workload *h = http;
-	size_t n_pairs = reader__pairs(r, n, "names of headers with their values");
-
-	for (size_t i = 0; i < n_pairs; i++) {
-		const struct yaml_node *name = n->items[2 * i], *value = n->items[2 * i + 1];
-		struct http_header *x = ARRAY_ADD(h->headers, h->n_headers);
-
-		x->name = xstrdup(name->text);
-		if (!*name->text || !is_token(name->text))
-			reader__error(r, name->pos, "`%.64s` is not a valid header name",
-				      name->text);
-		if (!reader__string(r, value, "the header's value", &x->value))
-			continue;
-		if (strpbrk(x->value, "\r\n"))
-			reader__error(r, value->pos, "a header value must be a single line");
-		else
-			keyed_template(r, value);
-	}
+	parse_pattern(r, n, true, 0, NULL, pattern);
 }
 
 static void read_status(struct reader *r, const struct yaml_node *n, void *http)
 {
 	struct http_workload *h = http;
-	const size_t n_items = reader__list(r, n, "status codes or ranges, e.g. [200..299, 429]");
+	size_t n_items;
 
+	if (!h->grpc)
+		return parse_statuses(r, n, &h->expected);
+	n_items = reader__list(r, n, "gRPC statuses, e.g. [OK, NOT_FOUND]");
 	h->expected = (struct statuses){0};
 	for (size_t i = 0; i < n_items; i++) {
-		unsigned int lo = 1, hi = 0;
+		const int status = reader__enum(r, reader__item(n, i), "gRPC status",
+						grpc_status_names, GRPC_STATUSES);
 
-		parse_status(r, reader__item(n, i), &lo, &hi);
-		statuses__add(&h->expected, lo, hi);
+		if (status >= 0)
+			h->expected.has[status] = true;
 	}
+}
+
+/* Converts a protobuf field to the form that grpc__encode() takes. */
+static json_t *read_field(struct reader *r, const struct yaml_node *n)
+{
+	json_t *x;
+
+	if (n->kind == YAML_SCALAR) {
+		x = n->plain ? json_loads(n->text, JSON_DECODE_ANY, NULL) : NULL;
+		if (json_is_number(x) || json_is_boolean(x))
+			return x;
+		json_decref(x);
+		request_template(r, n);
+		return json_string_nocheck(n->text);
+	}
+	x = n->kind == YAML_SEQUENCE ? json_array() : json_object();
+	for (size_t i = 0; n->kind == YAML_SEQUENCE && i < n->n; i++)
+		json_array_append_new(x, read_field(r, n->items[i]));
+	if (n->kind == YAML_SEQUENCE || !n->n || !reader__pairs(r, n, "fields by number"))
+		return x;
+	for (size_t i = 0; i < n->n; i += 2) {
+		uint64_t number = 0;
+
+		if (!units__unsigned(n->items[i]->text, GRPC_FIELD_MAX, &number) || !number)
+			reader__invalid(
+				r, n->items[i],
+				"is not a field number; expected the number that the .proto file gives it, e.g. {1: alice, 2: 42}");
+		json_object_set_new(x, n->items[i]->text, read_field(r, n->items[i + 1]));
+	}
+	return x;
+}
+
+static void read_message(struct reader *r, const struct yaml_node *n, void *field)
+{
+	_cleanup_(cleanup_text) struct text encoded = {0};
+	struct error err = {0};
+	json_t **message = field;
+
+	*message = n->kind == YAML_SCALAR ? json_string_nocheck(n->text) : read_field(r, n);
+	if (n->kind == YAML_SEQUENCE ||
+	    (n->kind == YAML_SCALAR && grpc__encode(*message, NULL, &encoded, &err)))
+		reader__expected(
+			r, n,
+			"fields by number, e.g. {1: alice, 2: 42}, or the encoded message in base64");
 }
 
 static void read_zipf(struct reader *r, const struct yaml_node *n, void *zipf)
@@ -184,7 +213,7 @@ static const struct option_def keys_options[] = {
 	      .help = "Exponent of the Zipf distribution of keys; 0 is uniform."),
 };
 static const struct option_table keys_table =
-	KEYS("keys", "With http: the values of ${key}.", keys_options);
+	KEYS("keys", "With check none: the values of ${key}.", keys_options);
 
 static void read_keys(struct reader *r, const struct yaml_node *n, void *http)
 {
@@ -240,6 +269,11 @@ static void workload_system(struct reader *r, const struct yaml_node *n, void *o
 	if (custom && custom->workload)
 		names[n_names++] = custom->name;
 	read_one_of(r, n, "workload system", names, &w->system);
+	w->http.grpc = yaml__is(n, "grpc");
+	if (!w->http.grpc)
+		return;
+	w->http.expected = (struct statuses){.has[GRPC_OK] = true};
+	w->http.options.http2 = true;
 }
 
 static const char *const queue_types[] = {"classic", "quorum", NULL};
@@ -262,11 +296,38 @@ static void workload_password(struct reader *r, const struct yaml_node *n, void 
 
 /* --- a workload ------------------------------------------------------------------------------- */
 
+static bool is_check(const struct workload *w, const char *check)
+{
+	return w->check && !strcmp(w->check, check);
+}
+
+static bool sends_http(const struct workload *w)
+{
+	const struct store_ops *s = find_store(w->system);
+
+	return s && s->only_requests;
+}
+
+static void check_grpc(struct reader *r, const struct yaml_node *n, struct http_workload *h)
+{
+	const char *host = h->url ? strstr(h->url, "://") : NULL;
+	const char *path = host ? strchr(host + strlen("://"), '/') : NULL;
+
+	reader__reject_key(r, n, "body", "does not apply to system grpc; use `message`");
+	reader__reject_key(r, n, "http2", "does not apply to system grpc, which always uses it");
+	if (path)
+		reader__reject_key(
+			r, n, "url",
+			"has a path; expected e.g. http://${server.ip}:50051, and SERVICE/METHOD in `method`");
+	if (!h->method)
+		h->method = xstrdup(GRPC_HEALTH_CHECK);
+}
+
 static void check_options(struct reader *r, const struct yaml_node *n, struct workload *w)
 {
-	static const char *const of_http[] = {"url",	 "method",	  "body",
-					      "headers", "expect_status", "keys"};
-	bool http = w->system && !strcmp(w->system, "http");
+	static const char *const of_http[] = {"url",	       "method", "body",
+					      "expect_status", "ok",	 HTTP_OPTION_KEYS};
+	const bool http = sends_http(w), custom = w->system && parse_find_system(r->e, w->system);
 	const struct yaml_node *check = yaml__get(n, "check");
 
 	only_with(r, n, "rate", w->mode == LOAD_OPEN,
@@ -285,14 +346,24 @@ static void check_options(struct reader *r, const struct yaml_node *n, struct wo
 	only_with(r, n, "reads", !http, "does not apply to system http; use `method`");
 	if (!w->system)
 		return;
+	only_with(r, n, "keys", http || is_check(w, "none"), "only applies to check none");
+	only_with(r, n, "message", w->http.grpc, "only applies to system grpc");
+	if (!http && is_check(w, "none"))
+		reader__reject_key(r, n, "reads", "does not apply to check none");
+	if (w->http.grpc)
+		check_grpc(r, n, &w->http);
+	if (http)
+		parse_check_http(r, n, w->http.url);
 	if (http && !yaml__get(n, "url"))
-		reader__error(r, n->pos, "system http needs `url`");
+		reader__error(r, n->pos, "system %s needs `url`", w->system);
 	if (http && check && w->check && strcmp(w->check, "none") != 0)
-		reader__error(r, check->pos, "system http has only check none");
+		reader__error(r, check->pos, "system %s has only check none", w->system);
 	else if (!http && !check)
 		reader__error(r, n->pos, "a workload needs `check`");
-	else if (!http && w->check && !strcmp(w->check, "none"))
-		reader__error(r, check->pos, "check none only applies to system http");
+	else if (!http && !custom && is_check(w, "none"))
+		reader__error(
+			r, check->pos,
+			"check none only applies to system http, grpc and those of `systems`");
 	if (!w->check && !check)
 		w->check = xstrdup("none");
 }
@@ -329,6 +400,10 @@ static const struct option_def workload_options[] = {
 	FIELD("queue_type", CUSTOM, workload, login.queue_type, .parse = read_word,
 	      .choices = queue_types, .unit = "queue type", .def = "classic",
 	      .help = "With rabbitmq: the type of the queue."),
+	FIELD("at", DURATION, workload, at_ns, .lo = 0, .hi = TIME_MAX, .def = "0s",
+	      .help = "Start time, relative to the start of the run."),
+	FIELD("for", DURATION, workload, for_ns, .lo = 1, .hi = TIME_MAX,
+	      .help = "Duration. Defaults to the rest of the run."),
 	FIELD("clients", UINT, workload, clients, .lo = 1, .hi = 10000,
 	      .help = "Number of clients at the start. Defaults to one per endpoint."),
 	FIELD("max_clients", UINT, workload, max_clients, .lo = 1, .hi = 10000,
@@ -350,28 +425,28 @@ static const struct option_def workload_options[] = {
 	      .unit = "kind of connections", .def = "keep",
 	      .help = "With http: reuse the connection (keep) or open one per attempt (new)."),
 	FIELD("url", CUSTOM, workload, http.url, .parse = read_url, .value_type = OPTION_STRING,
-	      .example = "http://${ip}:8080/item/${key}", .help = "With http: the request URL."),
-	FIELD("method", CUSTOM, workload, http.method, .parse = read_method,
-	      .value_type = OPTION_STRING,
-	      .help = "With http: the request method. Defaults to GET, or to POST if there is a body."),
+	      .example = "http://${ip}:8080/item/${key}",
+	      .help = "With http: the request URL. With grpc: the URL of the server, without a path."),
+	FIELD("method", CUSTOM, workload, http, .parse = read_method, .value_type = OPTION_STRING,
+	      .help = "With http: the request method. Defaults to GET, or to POST if there is a body. With grpc: SERVICE/METHOD. Defaults to the standard health check."),
 	FIELD("body", CUSTOM, workload, http.body, .parse = read_body, .value_type = OPTION_STRING,
 	      .help = "With http: the request body."),
-	FIELD("headers", CUSTOM, workload, http, .parse = read_headers, .value_type = OPTION_TEXT,
-	      .forms = FORM_NAMED, .example = "{Accept: text/plain}",
-	      .help = "With http: the request headers."),
-	FIELD("expect_status", CUSTOM, workload, http, .parse = read_status, STATUS_VALUE,
+	FIELD("message", CUSTOM, workload, http.message, .parse = read_message,
+	      .example = "{1: alice, 2: 42}",
+	      .help = "With grpc: the request, as protobuf fields by number, or encoded and in base64. Defaults to an empty one."),
+	HTTP_OPTIONS(workload, http.options),
+	FIELD("expect_status", CUSTOM, workload, http, .parse = read_status,
+	      .value_type = OPTION_UINT, .lo = 100, .hi = 599,
+	      .pattern = "^([1-5][0-9][0-9](\\.\\.[1-5][0-9][0-9])?|[A-Z_]+)$",
 	      .forms = FORM_SCALAR | FORM_LIST, .def = "200..399",
-	      .help = "With http: the status codes and ranges that count as success, as in [200..399, 429]."),
+	      .help = "With http: the status codes and ranges that count as success, as in [200..399, 429]. With grpc: their names, as in [OK, NOT_FOUND]."),
+	FIELD("ok", CUSTOM, workload, http.ok, .parse = read_ok, .value_type = OPTION_STRING,
+	      .help = "With http and grpc: regular expression that the first MiB of the body must match, if the status is 2xx or OK."),
 	FIELD("keys", CUSTOM, workload, http, .parse = read_keys, .sub = &keys_table,
 	      .forms = FORM_MAP | FORM_SCALAR),
 };
 const struct option_table workload_table =
 	KEYS("a workload", "A client workload.", workload_options);
-
-static bool is_check(const struct workload *w, const char *check)
-{
-	return w->check && !strcmp(w->check, check);
-}
 
 /* Reports options that this system does not support. */
 static void check_workload_system(struct reader *r, const struct yaml_node *n,
@@ -387,9 +462,11 @@ static void check_workload_system(struct reader *r, const struct yaml_node *n,
 		reader__error(r, pos, "%s has no %s to check; expected one of %s", w->system,
 			      w->check, s->checks);
 	if (custom && custom->workload && custom->workload->n_exchanges &&
-	    !custom__find(custom->workload, w->check, NULL))
-		reader__error(r, pos, "system `%s` has no operations for check %s", w->system,
-			      w->check);
+	    !(is_check(w, "none") ? custom__request(custom->workload)
+				  : custom__find(custom->workload, w->check, NULL)))
+		reader__error(r, pos, "system `%s` has no operations for check %s%s", w->system,
+			      w->check,
+			      is_check(w, "none") ? "; expected `request` in its workload" : "");
 	for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
 		const struct yaml_node *key = yaml__get(n, keys[i]);
 
@@ -428,7 +505,7 @@ static unsigned int default_max_clients(const struct workload *w)
 {
 	if (w->mode == LOAD_CLOSED)
 		return 0;
-	if (w->system && !strcmp(w->system, "http"))
+	if (sends_http(w))
 		return HTTP_CLIENTS;
 	return w->clients ? 0 : STORE_CLIENTS;
 }
@@ -483,6 +560,10 @@ void parse_workload(struct reader *r, const struct yaml_node *n, void *workload)
 	if (!reader__table(r, n, &workload_table, w))
 		return;
 	check_options(r, n, w);
+	if (r->e->duration_ns && w->at_ns >= r->e->duration_ns)
+		reader__reject_key(
+			r, n, "at",
+			"is not before the end of the run; expected less than `duration`");
 	if (!yaml__get(n, "reads"))
 		w->reads = default_reads(w);
 	if (w->system && w->check)

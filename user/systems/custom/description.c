@@ -20,6 +20,13 @@ const struct custom_exchange *custom__find(const struct custom_workload *w, cons
 	return NULL;
 }
 
+const struct custom_exchange *custom__request(const struct custom_workload *w)
+{
+	return custom__find(w, "none", "request") ?: custom__find(w, "set", "add") ?:
+	       custom__find(w, "register", "write") ?: custom__find(w, "counter", "inc") ?:
+	       custom__find(w, "queue", "push");
+}
+
 bool custom__drains(const struct custom_workload *w)
 {
 	return !custom__find(w, "queue", "list");
@@ -33,13 +40,16 @@ bool custom__runs_commands(const struct custom_workload *w)
 	return w->session;
 }
 
+char **custom_exchange__secret(struct custom_exchange *x, size_t *i, const char **ret_ref)
+{
+	return http_options__secret(&x->http, i, ret_ref);
+}
+
 void custom_exchange__reset(struct custom_exchange *x)
 {
-	for (size_t i = 0; i < x->n_headers; i++)
-		free(x->headers[i]);
 	for (size_t i = 0; i < CUSTOM_PATTERNS; i++)
 		free(x->patterns[i]);
-	free(x->headers);
+	http_options__reset(&x->http);
 	free(x->text);
 	free(x->method);
 	free(x->body);

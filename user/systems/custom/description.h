@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * description.h: a custom system, which the user describes under `systems:`. Its strings are
- * templates (lib/str/template.h). Those of a workload also have the variables value, expect, key,
- * client, workload, lease_ms and id, which is unique to each operation.
+ * templates (lib/str/template.h). Those of a workload also have those of systems/variables.h.
  */
 #ifndef CHAOS_SYSTEMS_DESCRIPTION_H
 #define CHAOS_SYSTEMS_DESCRIPTION_H
 
 #include "lib/error.h"
+#include "systems/transport/http_options.h"
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -37,10 +37,10 @@ struct custom_exchange {
 	char *text; /* the command line, URL or request, with C escapes unresolved */
 	bool sh;    /* VIA_COMMAND: run it with /bin/sh -c instead of splitting it into argv */
 	char *method, *body;
-	char **headers; /* "Name: value" */
-	size_t n_headers;
-	unsigned int status_lo, status_hi; /* VIA_HTTP: statuses that are a success; 0: 200..299 */
-	char *patterns[CUSTOM_PATTERNS];   /* POSIX extended; NULL = none */
+	struct http_options http;
+	bool has_statuses; /* VIA_HTTP: @statuses are a success, not 200..299 */
+	struct statuses statuses;
+	char *patterns[CUSTOM_PATTERNS]; /* POSIX extended; NULL = none */
 	struct pos pos;
 };
 
@@ -59,6 +59,11 @@ struct custom_workload {
 /* The exchange of @w for @action (NULL: any) of @check, or NULL. */
 const struct custom_exchange *custom__find(const struct custom_workload *w, const char *check,
 					   const char *action);
+/*
+ * The exchange that the clients of @w repeat without a check: `request`, or else the first one that
+ * writes unconditionally. NULL if there is neither.
+ */
+const struct custom_exchange *custom__request(const struct custom_workload *w);
 /* Return whether the queue of @w must be drained to be read, for lack of a `list` exchange. */
 bool custom__drains(const struct custom_workload *w);
 /* Return whether the clients of @w execute commands, which decides their sandbox. */
@@ -66,6 +71,8 @@ bool custom__runs_commands(const struct custom_workload *w);
 /* Return whether the clients of @w use the address of a named endpoint, as in ${n2.ip}. */
 bool custom__names_servers(const struct custom_workload *w);
 void custom__free(struct custom_workload *w);
+/* Like http_options__secret(). */
+char **custom_exchange__secret(struct custom_exchange *x, size_t *i, const char **ret_ref);
 void custom_exchange__reset(struct custom_exchange *x);
 
 /* Resolve \n \r \t \\ \" \xHH in place. Returns false for any other escape, and for a NUL. */

@@ -7,7 +7,6 @@
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/memory.h"
-#include "lib/str/template.h"
 #include "lib/str/argv.h"
 #include "systems/transport/sock.h"
 
@@ -20,32 +19,11 @@
 
 /* --- templates -------------------------------------------------------------------------------- */
 
-static const char *look_up(const char *name, void *arg)
-{
-	struct custom_store *s = arg;
-	const struct {
-		const char *name, *text;
-	} own[] = {{"value", s->value},
-		   {"expect", s->expect},
-		   {"key", s->key},
-		   {"client", s->client},
-		   {"id", s->id},
-		   {"lease_ms", s->lease_ms},
-		   {"workload", s->store.spec.name}};
-
-	for (size_t i = 0; i < ARRAY_SIZE(own); i++)
-		if (!strcmp(own[i].name, name))
-			return own[i].text;
-	if (s->store.spec.lookup)
-		return s->store.spec.lookup(name, s->store.spec.lookup_arg);
-	return strcmp(name, "ip") ? NULL : s->store.spec.ip;
-}
-
 /* Expand @template for the current operation. Returns NULL with the error in @a. */
 static char *expand(struct custom_store *s, const char *template, struct response *a)
 {
 	struct error err = {0};
-	char *text = template__expand(template, look_up, s, &err);
+	char *text = request_variables__expand(&s->variables, template, &err);
 
 	if (!text)
 		response__fail(a, OUTCOME_FAIL, CAUSE_OTHER, "%s", err.msg);
@@ -373,35 +351,24 @@ static void exchange_command(struct custom_store *s, const struct custom_exchang
 		set_status_error(status, match, a);
 }
 
-static struct curl_slist *build_headers(struct custom_store *s, const struct custom_exchange *x,
-					struct response *a)
-{
-	/* No "Expect: 100-continue": libcurl would wait for a response before it sends the body. */
-	struct curl_slist *list = curl_slist_append(NULL, "Expect:");
-
-	for (size_t i = 0; i < x->n_headers; i++) {
-		_cleanup_free_ char *line = expand(s, x->headers[i], a);
-
-		if (line)
-			list = curl_slist_append(list, line);
-	}
-	return list;
-}
-
 static void exchange_http(struct custom_store *s, const struct custom_exchange *x,
 			  const struct matcher *matcher, struct match_result *match,
 			  struct response *a)
 {
 	_cleanup_free_ char *url = expand(s, x->text, a);
 	_cleanup_free_ char *body = x->body ? expand(s, x->body, a) : NULL;
-	struct http_request rq = {.url = url, .method = x->method, .body = body};
+	struct http_request rq = {
+		.url = url, .method = x->method, .body = body, .options = &x->http};
+	struct error err = {0};
 	_cleanup_free_ char *text = NULL;
 	struct http *h = &s->http;
 	size_t len;
 	bool expected;
 	int r = 0;
 
-	rq.headers = build_headers(s, x, a);
+	rq.headers = http__headers(&x->http, &s->variables, &err);
+	if (!rq.headers)
+		response__fail(a, OUTCOME_FAIL, CAUSE_OTHER, "%s", err.msg);
 	if (a->outcome == OUTCOME_OK) {
 		if (!s->has_http)
 			http__init(h, RESPONSE_MAX);
@@ -420,10 +387,9 @@ static void exchange_http(struct custom_store *s, const struct custom_exchange *
 	text = xmalloc(h->len + 33);
 	len = (size_t)snprintf(text, 32, "HTTP %ld\n", h->status);
 	memcpy(text + len, h->body, h->len + 1);
-	expected = x->status_lo ? h->status >= x->status_lo && h->status <= x->status_hi
-				: h->status / 100 == 2;
+	expected = x->has_statuses ? statuses__has(&x->statuses, h->status) : h->status / 100 == 2;
 	matcher__match_all(matcher, text, len + h->len, match);
-	if ((expected || !x->status_lo) && classify(match, a))
+	if ((expected || !x->has_statuses) && classify(match, a))
 		return;
 	if (matcher->v[CUSTOM_OK] || !expected)
 		response__fail(a, OUTCOME_UNKNOWN,

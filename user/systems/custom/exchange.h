@@ -19,8 +19,7 @@ struct custom_store {
 	char *buf;
 	size_t len, cap;
 
-	/* values for the templates of the current operation */
-	char value[24], expect[24], key[24], client[24], id[64], lease_ms[24];
+	struct request_variables variables; /* of the current operation */
 };
 
 /*

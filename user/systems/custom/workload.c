@@ -10,9 +10,7 @@
 #include "systems/custom/exchange.h"
 #include "systems/system.h"
 
-#include <inttypes.h>
 #include <string.h>
-#include <unistd.h>
 
 #define SETUP_TIMEOUT_NS (30 * NS_PER_S)
 
@@ -28,21 +26,29 @@ static void custom_close(void *store)
 	free(s->buf);
 }
 
+static const char *look_up(const char *name, void *arg)
+{
+	const struct store_spec *spec = arg;
+
+	if (spec->lookup)
+		return spec->lookup(name, spec->lookup_arg);
+	return strcmp(name, "ip") ? NULL : spec->ip;
+}
+
 static void custom_open(void *store)
 {
 	struct custom_store *s = store;
-	int client = s->store.spec.client;
+	struct store_spec *spec = &s->store.spec;
 
 	s->session = PROGRAM_NONE;
 	s->fd = -1;
-	snprintf(s->client, sizeof(s->client), "%d", client < 0 ? 0 : client);
-}
-
-static void number(char *buf, size_t size, int64_t v)
-{
-	*buf = '\0';
-	if (v != NOTHING)
-		snprintf(buf, size, "%" PRId64, v);
+	s->variables = (struct request_variables){
+		.run = request_variables__new_run(),
+		.client = spec->client < 0 ? 0 : spec->client,
+		.workload = spec->name,
+		.lookup = look_up,
+		.lookup_arg = spec,
+	};
 }
 
 /* Set the template variables for @rq, and return its exchange, or NULL with the error in @a. */
@@ -52,14 +58,14 @@ static const struct custom_exchange *prepare(struct custom_store *s, const struc
 	const char *check = object_names[s->store.spec.object];
 	const struct custom_exchange *x = NULL;
 
-	number(s->value, sizeof(s->value), rq->value);
-	number(s->expect, sizeof(s->expect), rq->expect);
-	number(s->key, sizeof(s->key), rq->key);
-	number(s->lease_ms, sizeof(s->lease_ms), rq->lease_ns / NS_PER_MS);
-	/*
-	 * The client number alone is not unique: final reads have none, and clients are restarted.
-	 */
-	snprintf(s->id, sizeof(s->id), "%s-%d-%" PRIx64, s->client, getpid(), clock__now());
+	s->variables.value = rq->value;
+	s->variables.expect = rq->expect;
+	s->variables.key = rq->key;
+	s->variables.lease_ms = rq->lease_ns / NS_PER_MS;
+	/* A retry has the id of its operation. The final reads have no operations. */
+	s->variables.operation = s->store.spec.client < 0 ? s->variables.operation + 1 : rq->id;
+	if (s->store.spec.unchecked)
+		return custom__request(s->store.spec.custom);
 	if (!strcmp(verb, "cas") && rq->expect == NOTHING)
 		x = custom__find(s->store.spec.custom, check, "create");
 	x = x ? x : custom__find(s->store.spec.custom, check, verb);
@@ -85,7 +91,7 @@ static void custom_execute(void *store, const struct request *rq, struct respons
 	if (!x)
 		return;
 	custom__exchange(store, x, &match, a);
-	if (a->outcome != OUTCOME_OK)
+	if (a->outcome != OUTCOME_OK || ((struct store *)store)->spec.unchecked)
 		return;
 	none = match.decided && match.by == CUSTOM_NONE;
 	reads = rq->action == ACTION_READ || rq->action == ACTION_POP || rq->action == ACTION_FIND;

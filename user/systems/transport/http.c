@@ -115,6 +115,7 @@ int http__errno(CURL *easy, CURLcode code)
 	case CURLE_SEND_ERROR:
 	case CURLE_RECV_ERROR:
 	case CURLE_PARTIAL_FILE:
+	case CURLE_HTTP2_STREAM:
 	case CURLE_ABORTED_BY_CALLBACK: /* on_request() */
 		return -ECONNRESET;
 	case CURLE_UNSUPPORTED_PROTOCOL:
@@ -130,6 +131,10 @@ int http__errno(CURL *easy, CURLcode code)
 	case CURLE_PEER_FAILED_VERIFICATION:
 	case CURLE_SSL_CACERT_BADFILE:
 		return -EKEYREJECTED;
+	case CURLE_SSL_CERTPROBLEM:
+		return -ENOKEY;
+	case CURLE_SSL_CONNECT_ERROR:
+		return -ENOTCONN;
 	case CURLE_FAILED_INIT:
 		return -ELIBACC;
 	default:
@@ -155,6 +160,69 @@ void http__prepare(CURL *easy, const char *method)
 		curl_easy_setopt(easy, CURLOPT_NOBODY, 1L);
 	else if (method)
 		curl_easy_setopt(easy, CURLOPT_CUSTOMREQUEST, method);
+}
+
+void http__configure(CURL *easy, const struct http_options *o)
+{
+	static const CURLoption blobs[PEM_COUNT] = {[PEM_CA] = CURLOPT_CAINFO_BLOB,
+						    [PEM_CERT] = CURLOPT_SSLCERT_BLOB,
+						    [PEM_KEY] = CURLOPT_SSLKEY_BLOB};
+
+	for (size_t i = 0; i < PEM_COUNT; i++) {
+		char *pem = o->pem[i].text ?: i == PEM_KEY ? o->pem[PEM_CERT].text : NULL;
+		struct curl_blob blob = {pem, pem ? strlen(pem) : 0, CURL_BLOB_NOCOPY};
+
+		if (pem)
+			curl_easy_setopt(easy, blobs[i], &blob);
+	}
+	/* Only the given authorities are trusted. Reading the public ones takes long, too. */
+	if (o->pem[PEM_CA].text || o->insecure) {
+		curl_easy_setopt(easy, CURLOPT_CAINFO, NULL);
+		curl_easy_setopt(easy, CURLOPT_CAPATH, NULL);
+	}
+	if (o->insecure) {
+		curl_easy_setopt(easy, CURLOPT_SSL_VERIFYPEER, 0L);
+		curl_easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, 0L);
+	}
+	if (o->http2)
+		curl_easy_setopt(easy, CURLOPT_HTTP_VERSION, CURL_HTTP_VERSION_2_PRIOR_KNOWLEDGE);
+}
+
+struct curl_slist *http__headers(const struct http_options *o, struct request_variables *v,
+				 struct error *err)
+{
+	/* No "Expect: 100-continue": libcurl would wait for a response before it sends the body. */
+	struct curl_slist *list = curl_slist_append(NULL, "Expect:");
+
+	for (const struct http_header *x = o->headers; x < o->headers + o->n_headers; x++) {
+		_cleanup_free_ char *value = request_variables__expand(v, x->value ?: "", err);
+		_cleanup_free_ char *line = NULL;
+
+		if (!value) {
+			curl_slist_free_all(list);
+			return NULL;
+		}
+		line = xasprintf("%s: %s%s", x->name, value, x->secret.text ?: "");
+		/* The value of a Secret often ends with a newline. */
+		line[strcspn(line, "\r\n")] = '\0';
+		list = curl_slist_append(list, line);
+	}
+	return list;
+}
+
+bool http__repeats_preface(void)
+{
+	const curl_version_info_data *v = curl_version_info(CURLVERSION_NOW);
+
+	return v && v->version_num >> 8 == 0x0758;
+}
+
+bool http__fell_back(CURL *easy, const struct http_options *o)
+{
+	long version = 0;
+
+	curl_easy_getinfo(easy, CURLINFO_HTTP_VERSION, &version);
+	return o->http2 && version != CURL_HTTP_VERSION_2_0;
 }
 
 int http__send(struct http *h, const struct http_request *rq, int64_t deadline_ns)
@@ -189,8 +257,14 @@ int http__send(struct http *h, const struct http_request *rq, int64_t deadline_n
 	if (rq->body)
 		curl_easy_setopt(c, CURLOPT_POSTFIELDS, rq->body);
 	http__prepare(c, rq->method);
+	if (rq->options)
+		http__configure(c, rq->options);
+	if (rq->options && rq->options->http2 && http__repeats_preface())
+		curl_easy_setopt(c, CURLOPT_FORBID_REUSE, 1L);
 	code = curl_easy_perform(c);
 	curl_easy_getinfo(c, CURLINFO_RESPONSE_CODE, &h->status);
+	if (code == CURLE_OK && rq->options && http__fell_back(c, rq->options))
+		return -EPROTONOSUPPORT;
 	/* The reconnect failed, but the request had been sent on the first connection. */
 	if (h->once && h->sent && code == CURLE_COULDNT_CONNECT)
 		return -ECONNRESET;

@@ -7,6 +7,8 @@
 #define CHAOS_SYSTEMS_HTTP_H
 
 #include "lib/error.h"
+#include "systems/transport/http_options.h"
+#include "systems/variables.h"
 
 #include <curl/curl.h>
 #include <jansson.h>
@@ -37,6 +39,18 @@ struct http {
 
 /* Set the options that all our requests have. @method NULL: GET, or POST if there is a body. */
 void http__prepare(CURL *easy, const char *method);
+/* Apply the TLS settings and the version of @o, which must outlive @easy, after http__prepare(). */
+void http__configure(CURL *easy, const struct http_options *o);
+/* Return the headers of @o for one request, or NULL with @err set if a variable is unknown. */
+struct curl_slist *http__headers(const struct http_options *o, struct request_variables *v,
+				 struct error *err);
+/*
+ * Return whether a request with prior knowledge of HTTP/2 fails on a connection that is reused.
+ * libcurl 7.88, which Debian 12 has, then sends a second connection preface.
+ */
+bool http__repeats_preface(void);
+/* Return whether the last response of @easy came by another version than @o asks for. */
+bool http__fell_back(CURL *easy, const struct http_options *o);
 /* Translate the result of a transfer to the return value of http__request(). */
 int http__errno(CURL *easy, CURLcode code);
 
@@ -66,6 +80,7 @@ struct http_request {
 	const char *method; /* NULL: GET, or POST if there is a body */
 	const char *body;   /* NULL = none */
 	struct curl_slist *headers;
+	const struct http_options *options; /* may be NULL; its headers are not used */
 };
 /* As http__request(), for any method. */
 int http__send(struct http *h, const struct http_request *rq, int64_t deadline_ns);

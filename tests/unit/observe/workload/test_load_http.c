@@ -22,8 +22,7 @@ static int setup_client(void **state)
 	memset(&client, 0, sizeof(client));
 	if (setup(state))
 		return -1;
-	client.instance =
-		(struct load_instance){.node = "n1", .url = client.url, .netns_fd = env.netns};
+	client.instance = (struct load_instance){.node = "n1", .netns_fd = env.netns};
 	client.cfg = (struct load_config){
 		.w = {.name = (char *)"web",
 		      .system = (char *)"http",
@@ -34,7 +33,7 @@ static int setup_client(void **state)
 				.base_ns = 5 * MS,
 				.cap_ns = 20 * MS,
 				.attempts = 4},
-		      .http = {.keys = 1}},
+		      .http = {.url = client.url, .keys = 1}},
 		.instances = &client.instance,
 		.n_instances = 1,
 		.seed = 42,
@@ -113,7 +112,7 @@ static void all_are(const json_t *all, const char *outcome, const char *error)
 static void test_responses(void **state)
 {
 	struct web w = {.answer = OK_ANSWER};
-	struct http_header headers[] = {{(char *)"X-Test", (char *)"yes"}};
+	struct http_header headers[] = {{.name = (char *)"X-Test", .value = (char *)"yes"}};
 	json_t *all, *o;
 	size_t i;
 
@@ -122,10 +121,9 @@ static void test_responses(void **state)
 	to(&w, "/item/${key}?a=${key}");
 	client.cfg.w.http.keys = 5;
 	client.cfg.w.http.method = (char *)"PUT";
-	client.cfg.w.http.headers = headers;
-	client.cfg.w.http.n_headers = 1;
-	client.instance.headers = headers;
-	client.instance.body = "v=${key}";
+	client.cfg.w.http.options.headers = headers;
+	client.cfg.w.http.options.n_headers = 1;
+	client.cfg.w.http.body = (char *)"v=${key}";
 	all = run(20);
 	web__end(&w);
 	json_array_foreach(all, i, o) {

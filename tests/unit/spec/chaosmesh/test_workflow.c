@@ -65,8 +65,8 @@ static void test_status_check(void **state)
 	assert_int_equal(e->steps[1].for_ns, 5 * S);
 	assert_int_equal(e->probes[0].config.successes, 1);
 	assert_int_equal(e->probes[0].config.failures, 3);
-	assert_int_equal(q->exchange.status_hi, 204);
-	assert_string_equal(q->exchange.headers[0], "Accept: text/html");
+	assert_true(q->exchange.statuses.has[204] && !q->exchange.statuses.has[205]);
+	assert_string_equal(q->exchange.http.headers[0].value, "text/html");
 	assert_string_equal(e->faults[0].after.step, "cut");
 	assert_int_equal(e->faults[0].for_ns, 20 * S);
 	assert_string_equal(e->probes[1].health.step, "beside");

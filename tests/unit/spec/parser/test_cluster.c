@@ -110,7 +110,7 @@ static void test_services(void **state)
 		if (experiment__parse_as("f", file, strlen(file), 7, NULL, &mode, &e, &err))
 			fail_msg("%s", err.msg);
 		assert_string_equal(e->workloads[0].http.url, urls[i].expected);
-		assert_string_equal(e->workloads[0].http.headers[0].value, "http://dbs/");
+		assert_string_equal(e->workloads[0].http.options.headers[0].value, "http://dbs/");
 		assert_string_equal(e->systems[0].url, urls[i].expected);
 		assert_string_equal(e->endpoints[0].selectors[0].value, "shop/host=dbs");
 		assert_string_equal(e->endpoints[1].selectors[0].value, "dbs.shop.svc");

@@ -115,7 +115,7 @@ static const struct error_case cases[] = {
 	 "f.yaml:7:77: a second role of resource `r`; the first is on line 7"},
 	/* workloads on user-defined systems */
 	{LAB "  systems:\n  - {name: a, workload: {}}\n",
-	 "f.yaml:8:25: a workload without operations; expected one of set, register, cas, counter, queue, lock"},
+	 "f.yaml:8:25: a workload without operations; expected one of set, register, cas, counter, queue, lock, request"},
 	{LAB "  systems:\n  - {name: a, workload: {counter: {inc: {command: x}}}}\n",
 	 "f.yaml:8:35: the operations of a check needs `read`"},
 	{LAB "  systems:\n  - name: a\n    workload:\n      counter:\n        inc: {comand: x}\n        read: {command: y, ok: '([0-9]+)'}\n",
@@ -130,7 +130,7 @@ static const struct error_case cases[] = {
 	{LAB "  systems:\n  - name: a\n    workload:\n      tcp: 70000\n      queue:\n        push: {send: 'x ${vale}'}\n        pop: {send: '\\q', ok: '(.)'}\n        list: {send: x, ok: '.'}\n",
 	 "f.yaml:10:12: `70000` is out of range; expected 1 to 65535\n"
 "f.yaml:12:15: push of queue needs `ok`, a pattern for the line that reports success\n"
-"f.yaml:12:22: unknown `${vale}`; `$${` gives a `${`; expected value, expect, key, client, workload, id, lease_ms, or ip, ip6, node, dir, NODE.ip, NODE.ip6 of the lab\n"
+"f.yaml:12:22: unknown `${vale}`; `$${` gives a `${`; expected id, uuid, key, value, client, workload, expect, lease_ms, ip, ip6, node, dir, ENDPOINT.ip, or NODE.ip6 of a lab node\n"
 "f.yaml:13:21: bad escape; expected \\n"
 " \\r \\t \\\\ \\\" or \\xHH, not \\x00\n"
 "f.yaml:14:15: list of queue needs `value`, a pattern with (...) around a value"},
@@ -186,7 +186,7 @@ static const struct error_case cases[] = {
 	{LAB "  observe: {workloads: [{name: w, system: http, url: http://x, endpoints: n1, check: set}]}\n",
 	 "f.yaml:7:86: system http has only check none"},
 	{LAB "  observe: {workloads: [{name: w, system: redis, check: none, endpoints: n1}]}\n",
-	 "f.yaml:7:57: check none only applies to system http"},
+	 "f.yaml:7:57: check none only applies to system http, grpc and those of `systems`"},
 	{LAB "  observe: {workloads: [{name: w, system: http, url: http://x, endpoints: n1, mode: closd}]}\n",
 	 "f.yaml:7:85: `closd` is not a valid mode; expected open or closed; did you mean `closed`?"},
 	{LAB "  observe: {workloads: [{name: w, system: http, url: http://x, endpoints: n1, mode: closed, rate: 5/s}]}\n",
@@ -241,10 +241,20 @@ static const struct error_case cases[] = {
 	 "f.yaml:7:82: `url` only applies to system http"},
 	{LAB "  observe: {workloads: [{name: w, system: redis, check: set, endpoints: n1, connections: new}]}\n",
 	 "f.yaml:7:90: `connections` only applies to system http; other systems reuse connections"},
+	{LAB "  observe: {workloads: [{name: w, endpoints: n1, system: http, url: http://x, headers: {a: '${lease_ms}'}}]}\n",
+	 "f.yaml:7:92: unknown `${lease_ms}`; ..."},
+	{LAB "  observe: {workloads: [{name: w, endpoints: n1, system: http, url: http://x, ca_file: ca.pem}]}\n",
+	 "f.yaml:7:88: `ca_file` only applies to a URL with https://"},
+	{LAB "  observe: {workloads: [{name: w, endpoints: n1, system: http, url: http://x, at: 60s}]}\n",
+	 "f.yaml:7:83: `at` is not before the end of the run; ..."},
+	{LAB "  observe: {workloads: [{name: w, endpoints: n1, system: grpc, url: http://x, message: {user: a}}]}\n",
+	 "f.yaml:7:89: `user` is not a field number; ..."},
+	{LAB "  observe: {workloads: [{name: w, endpoints: n1, system: grpc, url: http://x, method: Get}]}\n",
+	 "f.yaml:7:87: `Get` is not a valid method; expected e.g. shop.v1.Orders/Create"},
 	{LAB "  observe: {workloads: [{name: w, system: http, url: ftp://x, endpoints: n1}]}\n",
 	 "f.yaml:7:54: `ftp://x` is not a valid URL; expected e.g. http://${server.ip}:8080/${key}"},
 	{LAB "  observe: {workloads: [{name: w, system: http, url: 'http://${n9.ip}/${key}', endpoints: n1}]}\n",
-	 "f.yaml:7:54: unknown `${n9.ip}`; `$${` gives a `${`; expected ip, ip6, node, dir, ENDPOINT.ip, or NODE.ip6 of a lab node"},
+	 "f.yaml:7:54: unknown `${n9.ip}`; `$${` gives a `${`; expected id, uuid, key, value, client, workload, ip, ip6, node, dir, ENDPOINT.ip, or NODE.ip6 of a lab node"},
 	{LAB "  endpoints: {net: {cidr: 10.0.0.0/8}}\n"
 	 "  observe: {roles: [{resource: r, system: redis, endpoints: net}]}\n",
 	 "f.yaml:8:61: `net` has no network namespace to run in; expected a lab node, a netns, pods or a container; without `endpoints` it runs on this machine"},

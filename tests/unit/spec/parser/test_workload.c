@@ -84,9 +84,9 @@ static void test_http(void **state)
 	assert_string_equal(w->http.url, "http://${s.ip}:8080/item/${key}?twice=${key}");
 	assert_string_equal(w->http.method, "PUT");
 	assert_string_equal(w->http.body, "v=${key}");
-	assert_int_equal(w->http.n_headers, 2);
-	assert_string_equal(w->http.headers[1].name, "X-Key");
-	assert_string_equal(w->http.headers[1].value, "${key}");
+	assert_int_equal(w->http.options.n_headers, 2);
+	assert_string_equal(w->http.options.headers[1].name, "X-Key");
+	assert_string_equal(w->http.options.headers[1].value, "${key}");
 	assert_true(statuses__has(&w->http.expected, 404) && statuses__has(&w->http.expected, 429));
 	assert_false(statuses__has(&w->http.expected, 405));
 	assert_int_equal(w->max_clients, 600);

@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "spec/parser/http.h"
+#include "spec/parser/context.h"
+#include "lib/cleanup.h"
+
+#include <string.h>
+#include <strings.h>
+
+bool parse_is_token(const char *s)
+{
+	static const char marks[] = "!#$%&'*+-.^_`|~"; /* RFC 9110, 5.6.2 */
+
+	for (; *s; s++)
+		if (!(*s >= '0' && *s <= '9') && !((*s | 32) >= 'a' && (*s | 32) <= 'z') &&
+		    !strchr(marks, *s))
+			return false;
+	return true;
+}
+
+static void read_value(struct reader *r, const struct yaml_node *n, struct http_header *x)
+{
+	if (n->kind == YAML_MAPPING)
+		return parse_secret(r, n, &x->secret.text, &x->secret.ref);
+	if (!reader__string(r, n, "the header's value", &x->value))
+		return;
+	if (strpbrk(x->value, "\r\n"))
+		reader__error(r, n->pos, "a header value must be a single line");
+	else
+		free(parse_expand_template(r, n, true));
+}
+
+void parse_headers(struct reader *r, const struct yaml_node *n, void *options)
+{
+	struct http_options *o = options;
+	const size_t n_pairs = reader__pairs(r, n, "names of headers with their values");
+
+	for (size_t i = 0; i < n_pairs; i++) {
+		const struct yaml_node *name = n->items[2 * i];
+		struct http_header *x = ARRAY_ADD(o->headers, o->n_headers);
+
+		x->name = xstrdup(name->text);
+		if (!*name->text || !parse_is_token(name->text))
+			reader__error(r, name->pos, "`%.64s` is not a valid header name",
+				      name->text);
+		read_value(r, n->items[2 * i + 1], x);
+	}
+}
+
+void parse_token(struct reader *r, const struct yaml_node *n, void *options)
+{
+	struct http_options *o = options;
+	struct http_header *x;
+
+	for (size_t i = 0; i < o->n_headers; i++)
+		if (!strcasecmp(o->headers[i].name, "Authorization"))
+			reader__error(r, n->pos,
+				      "`token` and the header Authorization; expected one of them");
+	x = ARRAY_ADD(o->headers, o->n_headers);
+	x->name = xstrdup("Authorization");
+	x->value = xstrdup("Bearer ");
+	parse_secret(r, n, &x->secret.text, &x->secret.ref);
+}
+
+void parse_pem(struct reader *r, const struct yaml_node *n, void *secret)
+{
+	struct http_secret *s = secret;
+	const bool local = r->ctx->scope == EXPERIMENT_LOCAL;
+	_cleanup_free_ char *path = NULL;
+
+	if (!local && yaml__get(n, "secretKeyRef"))
+		parse_secret(r, n, &s->text, &s->ref);
+	else if (!local)
+		reader__error(
+			r, n->pos,
+			"a cluster does not read files of its nodes; expected {secretKeyRef: {name: SECRET, key: KEY}}");
+	else if (reader__string(r, n, "the path of a PEM file", &path))
+		s->ref = xasprintf("pem:%s", path);
+}
+
+void parse_check_http(struct reader *r, const struct yaml_node *n, const char *url)
+{
+	static const char *const of_tls[] = {"ca_file", "cert_file", "key_file"};
+
+	for (size_t i = 0; url && !strncmp(url, "http://", 7) && i < ARRAY_SIZE(of_tls); i++)
+		reader__reject_key(r, n, of_tls[i], "only applies to a URL with https://");
+	if (!yaml__get(n, "cert_file"))
+		reader__reject_key(r, n, "key_file", "needs `cert_file`");
+	if (yaml__is(yaml__get(n, "insecure"), "true"))
+		reader__reject_key(r, n, "ca_file",
+				   "has no effect with `insecure`; expected one of them");
+}
+
+void parse_statuses(struct reader *r, const struct yaml_node *n, struct statuses *ret)
+{
+	const size_t n_items = reader__list(r, n, "status codes or ranges, e.g. [200..299, 429]");
+
+	*ret = (struct statuses){0};
+	for (size_t i = 0; i < n_items; i++) {
+		unsigned int lo = 1, hi = 0;
+
+		parse_status(r, reader__item(n, i), &lo, &hi);
+		statuses__add(ret, lo, hi);
+	}
+}
