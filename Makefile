@@ -177,6 +177,17 @@ $(CLOCK): user/lab/preload/clock.c user/lab/clock_page.h | $(O)/libraries
 
 $(call objs,lab): | $(CLOCK)
 
+# The examples are embedded as the rows of a table of paths and contents. Their directories are prerequisites too, so
+# that the table follows a file that is removed.
+EXAMPLES    := $(sort $(wildcard chaos/experiments/*.yaml chaos/experiments/*/*.*))
+$(O)/gen/example_files.h: $(EXAMPLES) $(sort $(dir $(EXAMPLES)))
+	$(call msg,EMBED,$@)
+	@mkdir -p $(@D)
+	$(Q)for f in $(EXAMPLES:chaos/experiments/%=%); do \
+		echo "{\"$$f\", (const char *)(const unsigned char[]){"; xxd -i <chaos/experiments/$$f; echo ', 0}},'; done > $@
+
+$(O)/user/cli/examples.o: $(O)/gen/example_files.h
+
 define module_rule
 $(call lib,$(1)): $(call members,$(call lib,$(1)),$(call objs,$(1)))
 	$$(call msg,AR,$$@)
@@ -268,7 +279,7 @@ install: $(O)/chaos $(MAN) ## install to $(DESTDIR)$(PREFIX): program, man pages
 	install -D -m 644 user/cli/completion.bash $(DESTDIR)$(PREFIX)/share/bash-completion/completions/chaos
 	install -D -m 644 user/cli/completion.zsh $(DESTDIR)$(PREFIX)/share/zsh/site-functions/_chaos
 	install -D -m 644 user/cli/completion.fish $(DESTDIR)$(PREFIX)/share/fish/vendor_completions.d/chaos.fish
-	install -D -m 644 -t $(DESTDIR)$(PREFIX)/share/chaos/experiments chaos/experiments/*.yaml
+	for f in $(EXAMPLES); do install -D -m 644 $$f $(DESTDIR)$(PREFIX)/share/$$f || exit 1; done
 
 uninstall: ## remove the installed files
 	rm -f $(DESTDIR)$(PREFIX)/bin/chaos $(DESTDIR)$(PREFIX)/share/man/man1/chaos.1 \

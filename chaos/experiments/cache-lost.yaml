@@ -3,12 +3,17 @@ apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 metadata:
   name: cache-lost
+  annotations: {risk: Everybody retries or fetches at once}
   description: >-
     nginx serves three pages from memcached, and falls back to the origin on a miss. memcached is isolated for 8
-    seconds, so every request of 100 clients goes to the origin, which had no load before. The fix, shown by the
-    second server: a one-second cache in front of the origin with one fetch per page at a time (`proxy_cache_lock`,
-    `proxy_cache_use_stale updating`), which means a few fetches per second for any number of clients.
+    seconds, so every request of 100 clients goes to the origin, which had no load before. A second server has the
+    cure, for comparison.
+  cure: >-
+    A one-second cache in front of the origin with one fetch per page at a time (`proxy_cache_lock`,
+    `proxy_cache_use_stale updating`), as in the second server. `--set cure=true` runs only that one.
 spec:
+  vars:
+    cure: false
   duration: 24s
   lab:
     nodes:
@@ -21,27 +26,7 @@ spec:
         needs: {memcached: memcached, nc: netcat-openbsd}
       origin:
         files:
-          # Takes 300 ms for a page, and no CPU.
-          origin.py: |
-            import asyncio
-
-            async def serve(reader, writer):
-                try:
-                    await reader.readuntil(b"\r\n\r\n")
-                    await asyncio.sleep(0.3)
-                    writer.write(b"HTTP/1.1 200 OK\r\nContent-Length: 7\r\n\r\na page\n")
-                    await writer.drain()
-                except (asyncio.IncompleteReadError, OSError):
-                    pass
-                writer.close()
-
-            async def main():
-                # for the server without a second cache, and the one with it
-                for port in 8081, 8082:
-                    await asyncio.start_server(serve, "${ip}", port, backlog=1024)
-                await asyncio.Event().wait()
-
-            asyncio.run(main())
+          origin.py: {file: cache-lost/origin.py}
         run: ["python3 ${dir}/origin.py"]
         ready: {tcp: 8082, within: 30s}
         needs: {python3: python3}
@@ -97,16 +82,18 @@ spec:
   observe:
     traffic: {bin: 50ms}
     workloads:
-      - name: plain
-        system: http
-        url: http://${web.ip}:8081/${key}
-        target: web
-        endpoints: [c1, c2]
-        clients: 50
-        mode: closed
-        think: 1s
-        timeout: 5s
-        keys: 3
+      - if: cure
+        else:
+          name: plain
+          system: http
+          url: http://${web.ip}:8081/${key}
+          target: web
+          endpoints: [c1, c2]
+          clients: 50
+          mode: closed
+          think: 1s
+          timeout: 5s
+          keys: 3
       - name: guarded
         system: http
         url: http://${web.ip}:8082/${key}

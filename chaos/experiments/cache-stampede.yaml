@@ -3,13 +3,17 @@ apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 metadata:
   name: cache-stampede
+  annotations: {risk: Everybody retries or fetches at once}
   description: >-
     nginx caches three pages for 200 clients, and every 5 seconds there is a new edition that no cache has yet. For
-    12 seconds the origin takes 1 second per page. Every request in the first second of an edition misses and goes
-    to the origin: dozens of fetches where three would do. The fix, shown by the second cache: with
-    `proxy_cache_lock on`, the first miss fetches and the others wait for it. (The lock covers new keys; expired
-    keys also need `proxy_cache_use_stale updating`.)
+    12 seconds the origin takes 1 second per page. Every request in the first second of an edition misses and goes to
+    the origin: dozens of fetches where three would do. A second cache has the cure, for comparison.
+  cure: >-
+    With `proxy_cache_lock on`, the first miss fetches and the others wait for it, as in the second cache. (Expired
+    keys also need `proxy_cache_use_stale updating`.) `--set cure=true` runs only that one.
 spec:
+  vars:
+    cure: false
   duration: 28s
   lab:
     nodes:
@@ -82,16 +86,18 @@ spec:
   observe:
     traffic: {bin: 50ms}
     workloads:
-      - name: plain
-        system: http
-        url: http://${cache.ip}:8081/${key}
-        target: cache
-        endpoints: [c1, c2]
-        clients: 100
-        mode: closed
-        think: 1s
-        timeout: 5s
-        keys: 3
+      - if: cure
+        else:
+          name: plain
+          system: http
+          url: http://${cache.ip}:8081/${key}
+          target: cache
+          endpoints: [c1, c2]
+          clients: 100
+          mode: closed
+          think: 1s
+          timeout: 5s
+          keys: 3
       - name: locked
         system: http
         url: http://${cache.ip}:8082/${key}

@@ -3,12 +3,16 @@ apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 metadata:
   name: etcd-leader-isolated
+  annotations: {risk: Two leaders}
   description: >-
     Three etcd servers; the leader is isolated for 12 seconds. For up to a second, two of them may claim leadership
     in different terms, but the old leader cannot commit, so no acknowledged write is lost. After the heal, the
-    returning server's higher term deposes the new leader, and there is no leader for some seconds; --pre-vote
-    prevents that.
+    returning server's higher term deposes the new leader, and there is no leader for some seconds.
+    With `--set cure=true` the servers have --pre-vote (the default since 3.5), and there is no second election.
 spec:
+  vars:
+    cure: false
+    flags: {if: cure, then: "--pre-vote "}
   duration: 40s
   lab:
     nodes:
@@ -16,7 +20,7 @@ spec:
         run: &run
           - >-
             etcd --name ${node} --data-dir ${dir}/data
-            --heartbeat-interval 100 --election-timeout 1000
+            ${flags}--heartbeat-interval 100 --election-timeout 1000
             --listen-peer-urls http://${ip}:2380 --initial-advertise-peer-urls http://${ip}:2380
             --listen-client-urls http://${ip}:2379,http://127.0.0.1:2379 --advertise-client-urls http://${ip}:2379
             --initial-cluster n1=http://${n1.ip}:2380,n2=http://${n2.ip}:2380,n3=http://${n3.ip}:2380

@@ -3,6 +3,7 @@ apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 metadata:
   name: etcd-linearizable
+  annotations: {risk: Stale reads}
   description: >-
     Three etcd servers; the leader is isolated for 12 seconds while clients on both sides read and write registers,
     update keys in transactions, increment a counter, and acquire a lock with a lease and a fencing token. The

@@ -3,12 +3,20 @@ apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 metadata:
   name: galera-ignore-sb
+  annotations: {risk: Two leaders}
   description: >-
     Two MariaDB servers in a Galera cluster with pc.ignore_sb=true, a setting used to keep a two-node cluster
     available; they are partitioned for 15 seconds. Each declares itself the Primary component and accepts writes,
-    and after the heal they remain two diverged clusters of one. The fix is a third member (garbd) instead of this
-    option. With three nodes the option changes nothing, since it applies only to an even split.
+    and after the heal they remain two diverged clusters of one.
+  cure: >-
+    A third member instead of pc.ignore_sb: the majority remains Primary, and the isolated server rejects all
+    requests until it rejoins. No node accepts writes during evs.suspect_timeout (5 s). `--set cure=true` applies it.
 spec:
+  vars:
+    cure: false
+    nodes: [n1, n2, {if: cure, then: n3}]
+    third: {if: cure, then: ",${n3.ip}"}
+    options: {if: cure, then: gcache.size=16M, else: '"gcache.size=16M;pc.ignore_sb=true"'}
   duration: 35s
   lab:
     nodes:
@@ -32,11 +40,11 @@ spec:
             wsrep_on=ON
             wsrep_provider=/usr/lib/galera/libgalera_smm.so
             wsrep_cluster_name=lab
-            wsrep_cluster_address=gcomm://${n1.ip},${n2.ip}
+            wsrep_cluster_address=gcomm://${n1.ip},${n2.ip}${third}
             wsrep_node_address=${ip}
             wsrep_node_name=${node}
             wsrep_sst_method=rsync
-            wsrep_provider_options="gcache.size=16M;pc.ignore_sb=true"
+            wsrep_provider_options=${options}
         run:
           - >-
             sh -c 'mariadb-install-db --no-defaults --datadir=${dir}/data
@@ -47,7 +55,7 @@ spec:
             sh -c 'mariadb -h ${ip} -e "show status like \"wsrep_local_state_comment\"" | grep Synced'
           within: 120s
         needs: &needs {mariadbd: mariadb-server, mariadb-install-db: mariadb-server, mariadb: mariadb-client, rsync: rsync}
-      n2:
+      n2: &joiner
         user: mysql
         files: *files
         run:
@@ -57,14 +65,15 @@ spec:
             grep -q Synced; do sleep 0.2; done; exec mariadbd --defaults-file=${dir}/my.cnf'
         ready: *ready
         needs: *needs
+      n3: {if: cure, then: *joiner}
   faults:
     - {name: cut, at: 8s, for: 15s, partition: {isolate: n1}}
   observe:
     roles:
-      - {resource: galera, system: galera, endpoints: [n1, n2], user: root, every: 100ms}
+      - {resource: galera, system: galera, endpoints: "${nodes}", user: root, every: 100ms}
     workloads:
-      - {name: set, system: mysql, user: root, check: set, endpoints: [n1, n2], clients: 2, rate: 100/s}
+      - {name: set, system: mysql, user: root, check: set, endpoints: "${nodes}", clients: {if: cure, else: 2}, rate: 100/s}
   expect:
     - writes.lost == 0
-    - writes.unreplicated == 0
+    - {if: cure, else: writes.unreplicated == 0}
     - split_brain.level <= L1

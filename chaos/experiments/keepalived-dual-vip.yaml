@@ -3,11 +3,13 @@ apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 metadata:
   name: keepalived-dual-vip
+  annotations: {risk: Two leaders}
   description: >-
     Two keepalived routers share a virtual IP address; for 8 seconds, only the VRRP advertisements between them are
     dropped. The backup takes over the address while the master keeps it. There are two holders until the first
-    advertisement after the heal, and no epoch to decide between them. What helps: a second path for the
-    advertisements, or a quorum that grants the address.
+    advertisement after the heal, and no epoch to decide between them.
+  cure: >-
+    A second path for the advertisements, or a quorum that grants the address.
 spec:
   duration: 25s
   lab:

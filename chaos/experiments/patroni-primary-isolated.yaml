@@ -3,13 +3,18 @@ apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 metadata:
   name: patroni-primary-isolated
+  annotations: {risk: Lost writes}
   description: >-
     PostgreSQL with two standbys under Patroni, and one etcd; the primary is isolated for 20 seconds. Its Patroni
     cannot renew the leader lock and demotes PostgreSQL before the lock (ttl 8 s) expires, so there are never two
     primaries. But replication is asynchronous: writes that the old primary acknowledged between the partition and
-    its demotion are not on the new primary's timeline, and pg_rewind discards them. Patroni's synchronous_mode
-    prevents the loss.
+    its demotion are not on the new primary's timeline, and pg_rewind discards them.
+  cure: >-
+    With Patroni's synchronous_mode, a commit waits for a standby, and only that standby can be promoted. `--set
+    cure=true` applies it.
 spec:
+  vars:
+    cure: false
   duration: 45s
   lab:
     nodes:
@@ -26,6 +31,7 @@ spec:
                 ttl: 8
                 loop_wait: 2
                 retry_timeout: 3
+                synchronous_mode: ${cure}
                 postgresql: {use_pg_rewind: true}
               initdb: [{encoding: UTF8}, no-sync]
             postgresql:
@@ -41,7 +47,10 @@ spec:
                 rewind: {username: postgres}
               parameters: {unix_socket_directories: "", shared_buffers: 16MB, fsync: "off", wal_sender_timeout: 3s}
         run: "sh -c 'until curl -fso health http://${dcs.ip}:2379/health; do sleep 0.2; done; exec patroni ${dir}/patroni.yml'"
-        ready: {http: "http://${ip}:8008/primary", within: 60s}
+        ready:
+          if: cure
+          then: {command: "sh -c 'curl -fs http://${ip}:8008/cluster | grep -q sync_standby'", within: 90s}
+          else: {http: "http://${ip}:8008/primary", within: 60s}
         needs: &needs {patroni: patroni, curl: curl, /usr/lib/postgresql/15/bin/postgres: postgresql-15}
       n2: &standby
         user: postgres

@@ -3,12 +3,16 @@ apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 metadata:
   name: postgres-stale-replica
+  annotations: {risk: Stale reads}
   description: >-
     A PostgreSQL primary and its streaming replica, whose inbound traffic is delayed by 0.6 seconds for 8 seconds.
-    Clients that read from the replica miss writes acknowledged within that time, so the history is not
-    linearizable. Where that matters, read from the primary, use synchronous_commit=remote_apply, or wait until the
-    replica has replayed the write's LSN.
+    Clients that read from the replica miss writes acknowledged within that time, so the history is not linearizable.
+  cure: >-
+    Read from the primary. `--set cure=true` applies it. A client that needs only its own writes can instead wait
+    until the replica has replayed their LSN.
 spec:
+  vars:
+    cure: false
   duration: 30s
   lab:
     nodes:
@@ -58,8 +62,10 @@ spec:
       - {resource: postgres, system: postgres, user: postgres, endpoints: [n1, n2], every: 100ms}
     workloads:
       # Mostly reads, so that many of them are stale.
-      - {name: set, system: postgres, user: postgres, check: set, endpoints: [n1, n2], clients: 2, rate: 100/s, reads: 0.97}
-      - {name: register, system: postgres, user: postgres, check: register, endpoints: [n1, n2], clients: 2, rate: 40/s}
+      - {name: set, system: postgres, user: postgres, check: set, endpoints: [n1, n2], clients: 2, rate: 100/s, reads: 0.97,
+         target: &target {if: cure, then: n1}}
+      - {name: register, system: postgres, user: postgres, check: register, endpoints: [n1, n2], clients: 2, rate: 40/s,
+         target: *target}
   expect:
     - reads.stale == 0
     - checks[register].violations == 0

@@ -3,13 +3,25 @@ apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 metadata:
   name: rabbitmq-ignore
+  annotations: {risk: Work done twice}
   description: >-
-    Three RabbitMQ servers with a mirrored queue and cluster_partition_handling=ignore (the default); one is
-    isolated for 15 seconds. Once they detect the partition (net_ticktime: here 4 s, by default 60 s), the queue has
-    a leader on each side. Both accept and deliver messages, so messages are delivered twice, and the split persists
-    after the heal until one side is restarted. Quorum queues fix it (rabbitmq-quorum-queue); pause_minority limits
-    it.
+    Three RabbitMQ servers with a mirrored queue and cluster_partition_handling=ignore (the default); one is isolated
+    for 15 seconds. Once they detect the partition (net_ticktime: here 4 s, by default 60 s), the queue has a leader
+    on each side. Both accept and deliver messages, so messages are delivered twice, and the split persists after the
+    heal until one side is restarted. With `--set partition_handling=pause_minority`, the isolated server pauses once
+    it detects the partition: what it delivered until then is delivered again, but no split remains.
+  cure: >-
+    A quorum queue (Raft): only the majority accepts and delivers messages. `--set cure=true` applies it.
 spec:
+  vars:
+    cure: false
+    partition_handling: ignore
+    # A classic queue needs a policy that puts a mirror on every node.
+    mirror:
+      if: cure
+      else: >-
+        curl -fsX PUT http://guest:guest@${ip}:15672/api/policies/%2f/mirrors
+        -d "{\"pattern\": \"\", \"definition\": {\"ha-mode\": \"all\", \"ha-sync-mode\": \"automatic\"}}" &&
   duration: 45s
   lab:
     nodes:
@@ -22,7 +34,7 @@ spec:
             cluster_formation.classic_config.nodes.3 = rabbit@${n3.ip}
             cluster_formation.randomized_startup_delay_range.min = 0
             cluster_formation.randomized_startup_delay_range.max = 1
-            cluster_partition_handling = ignore
+            cluster_partition_handling = ${partition_handling}
             net_ticktime = 4
             loopback_users = none
             log.console = true
@@ -39,10 +51,8 @@ spec:
             "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS=-setcookie lab +S 2:1"
             /usr/lib/rabbitmq/bin/rabbitmq-server
         ready: &ready
-          # A mirror on every node.
           command: >-
-            sh -c 'curl -fsX PUT http://guest:guest@${ip}:15672/api/policies/%2f/mirrors
-            -d "{\"pattern\": \"\", \"definition\": {\"ha-mode\": \"all\", \"ha-sync-mode\": \"automatic\"}}" &&
+            sh -c '${mirror}
             [ $$(curl -fs http://guest:guest@${ip}:15672/api/nodes | grep -o "\"running\":true" | wc -l) = 3 ]'
           within: 150s
         needs: &needs {/usr/lib/rabbitmq/bin/rabbitmq-server: rabbitmq-server, curl: curl}
@@ -52,9 +62,12 @@ spec:
     - {name: cut, at: 8s, for: 15s, partition: {isolate: n1}}
   observe:
     roles:
-      - {resource: rabbitmq, system: rabbitmq, endpoints: [n1, n2, n3], every: 500ms}
+      if: cure
+      else: [{resource: rabbitmq, system: rabbitmq, endpoints: [n1, n2, n3], every: 500ms}]
     workloads:
-      - {name: queue, system: rabbitmq, queue_type: classic, check: queue, ordered: true, endpoints: [n1, n2, n3], clients: 3, rate: 60/s}
+      - {name: queue, system: rabbitmq, queue_type: {if: cure, then: quorum, else: classic}, check: queue, ordered: true,
+         endpoints: [n1, n2, n3], clients: 3, rate: 60/s}
   expect:
-    - split_brain.level <= L1
-    - checks[queue].violations == 0
+    - {if: cure, else: split_brain.level <= L1}
+    # Delivery is at least once: the last acknowledgement of each client may not reach a majority.
+    - {if: cure, then: "checks[queue].violations <= 3", else: "checks[queue].violations == 0"}

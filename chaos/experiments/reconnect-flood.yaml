@@ -3,14 +3,22 @@ apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 metadata:
   name: reconnect-flood
+  annotations: {risk: Everybody retries or fetches at once}
   description: >-
     600 clients each send two requests per second to a web server, and wait 2 seconds before a retry. The server
     closes a connection after ten requests, so the baseline is about 110 new connections per second. A partition of
     10 seconds makes all clients fail almost simultaneously. From then on they retry in step, every 3 seconds (1
-    until an attempt fails and 2 of backoff), and reconnect in one flood after the heal. With `retry: immediate` the
-    flood is larger still. The fix is jitter: with `retry: {policy: full-jitter, base: 600ms, cap: 6500ms, attempts:
-    1000}`, the same clients return evenly, at less than three times the baseline rate.
+    until an attempt fails and 2 of backoff), and reconnect in one flood after the heal. With `--set 'retry={policy:
+    immediate, attempts: 1000}'` the flood is larger still.
+  cure: >-
+    A random wait before each retry (full jitter): the same clients then return evenly. `--set cure=true` applies it.
 spec:
+  vars:
+    cure: false
+    retry:
+      if: cure
+      then: {policy: full-jitter, base: 600ms, cap: 6500ms, attempts: 1000}
+      else: {policy: fixed, delay: 2s, attempts: 1000}
   duration: 36s
   lab:
     nodes:
@@ -53,7 +61,7 @@ spec:
         mode: closed
         think: 500ms
         timeout: 1s
-        retry: {policy: fixed, delay: 2s, attempts: 1000}
+        retry: ${retry}
   expect:
     - herd.kind != reconnect flood
     - herd.metastable == false

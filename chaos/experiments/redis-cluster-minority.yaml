@@ -3,12 +3,15 @@ apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 metadata:
   name: redis-cluster-minority
+  annotations: {risk: Lost writes}
   description: >-
-    Redis Cluster with three masters, one replica each, and cluster-node-timeout 4 s; one master is isolated
-    together with a client, first for 2 and then for 12 seconds. The short partition loses nothing. In the long one,
-    the master keeps acknowledging its client's writes until it has been without a majority for the timeout, and
-    then returns CLUSTERDOWN. Its replica is promoted, and those writes are discarded. A shorter timeout narrows the
-    window; WAIT after a write, or min-replicas-to-write, makes the failure visible to the client.
+    Redis Cluster with three masters, one replica each, and cluster-node-timeout 4 s; one master is isolated together
+    with a client, first for 2 and then for 12 seconds. The short partition loses nothing. In the long one, the
+    master keeps acknowledging its client's writes until it has been without a majority for the timeout, and then
+    returns CLUSTERDOWN. Its replica is promoted, and those writes are discarded.
+  cure: >-
+    A shorter timeout narrows the window; WAIT after a write, or min-replicas-to-write, makes the failure visible to
+    the client.
 spec:
   duration: 45s
   lab:

@@ -3,12 +3,18 @@ apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 metadata:
   name: redis-lock-unfenced
+  annotations: {risk: Two leaders}
   description: >-
     Two clients take turns holding a Redis lock (SET NX PX, lease 3 s), and write to a store while they hold it; for
     12 seconds, the first client's writes are delayed by 4 seconds. The lock keeps its guarantees, yet a write
     arrives after the lease has expired and the other client has had its turn, and overwrites the newer holder's
-    write. The fix, shown by the second workload: the store rejects a fencing token lower than one it has seen.
+    write. The second workload has the cure, for comparison.
+  cure: >-
+    The store rejects a fencing token lower than one it has seen, as in the second workload. `--set cure=true` runs
+    only that one.
 spec:
+  vars:
+    cure: false
   duration: 30s
   lab:
     nodes:
@@ -33,12 +39,13 @@ spec:
   observe:
     workloads:
       # Two clients compete for one lock. The holder writes its fencing token to the store and releases the lock.
-      - {name: lock, system: redis, check: lock, target: locks, resource: store,
-         endpoints: [c1, c2], clients: 2, rate: 20/s, timeout: 8s}
+      - if: cure
+        else: {name: lock, system: redis, check: lock, target: locks, resource: store,
+               endpoints: [c1, c2], clients: 2, rate: 20/s, timeout: 8s}
       # The same, but the store rejects a token that is lower than one it has seen.
       - {name: fenced, system: redis, check: lock, target: locks, resource: store, fenced: true,
          endpoints: [c1, c2], clients: 2, rate: 20/s, timeout: 8s}
   expect:
-    - checks[lock].violations == 0
+    - {if: cure, then: "checks[fenced].violations == 0", else: "checks[lock].violations == 0"}
     - checks[fenced-fence].violations == 0
-    - checks[lock-fence].violations == 0
+    - {if: cure, else: "checks[lock-fence].violations == 0"}

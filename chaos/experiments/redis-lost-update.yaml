@@ -3,12 +3,15 @@ apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 metadata:
   name: redis-lost-update
+  annotations: {risk: Lost writes}
   description: >-
-    Three Redis servers, each with a Sentinel; the master is isolated for 15 seconds. Clients use the server on
-    their own side for compare-and-set, a lock with a fencing token, and a queue. During the partition there are two
+    Three Redis servers, each with a Sentinel; the master is isolated for 15 seconds. Clients use the server on their
+    own side for compare-and-set, a lock with a fencing token, and a queue. During the partition there are two
     masters: two compare-and-sets from the same value both succeed, two clients hold the lock at once, a fencing
-    token is issued twice, and pushed values are lost. Locks and compare-and-set in Redis are not safe under
-    partitions; use a store that acknowledges a write only after a majority has it.
+    token is issued twice, and pushed values are lost.
+  cure: >-
+    Locks and compare-and-set in Redis are not safe under partitions. Use a store that acknowledges a write only
+    after a majority has it, as in `chaos run --example etcd-linearizable`.
 spec:
   duration: 45s
   lab:

@@ -3,12 +3,16 @@ apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 metadata:
   name: redis-stale-register
+  annotations: {risk: Stale reads}
   description: >-
     A Redis master and its replica are partitioned for 6 seconds. Clients next to each read from their local server,
     as they would from a read replica. During the partition the replica keeps serving its old data: reads return
-    values that were overwritten seconds earlier, so the history is not linearizable. Where that matters, read from
-    the master, or use a store with linearizable reads.
+    values that were overwritten seconds earlier, so the history is not linearizable.
+  cure: >-
+    Read from the master: the isolated client then gets errors instead of old values. `--set cure=true` applies it.
 spec:
+  vars:
+    cure: false
   duration: 20s
   lab:
     nodes:
@@ -39,6 +43,7 @@ spec:
     roles:
       - {resource: redis, system: redis, endpoints: [n1, n2], every: 20ms}
     workloads:
-      - {name: register, system: redis, check: register, endpoints: [n1, n2], clients: 2, rate: 50/s}
+      - {name: register, system: redis, check: register, endpoints: [n1, n2], clients: 2, rate: 50/s,
+         target: {if: cure, then: n1}}
   expect:
     - checks[register].violations == 0

@@ -3,36 +3,26 @@ apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 metadata:
   name: retry-storm-haproxy
+  annotations: {risk: Never recovers}
   description: >-
     Clients send 30 requests per second through haproxy to a server with a capacity of 50; they time out after 1
     second and retry once. After a partition of 10 seconds, the wait in haproxy's queue exceeds that timeout: every
-    response is for a client that has already retried, the doubled load keeps the queue full, and no request
-    succeeds long after the heal. The fix is a retry budget, as in retry-storm-budget, or haproxy's `option
-    abortonclose`, which drops the requests of clients that have disconnected.
+    response is for a client that has already retried, the doubled load keeps the queue full, and no request succeeds
+    long after the heal.
+  cure: >-
+    A retry budget: if clients may retry at most 10 % of their requests, 33 per second arrive after the heal, and the
+    queue drains. `--set cure=true` applies it. haproxy's `option abortonclose` helps too.
 spec:
+  vars:
+    cure: false
+    rate: 30 # requests per second
+    outage: 10s
   duration: 36s
   lab:
     nodes:
       app:
         files:
-          app.py: |
-            # Takes 160 ms per response, and no CPU.
-            import asyncio
-
-            async def serve(reader, writer):
-                try:
-                    while await reader.readuntil(b"\r\n\r\n"):
-                        await asyncio.sleep(0.16)
-                        writer.write(b"HTTP/1.1 200 OK\r\nContent-Length: 3\r\n\r\nok\n")
-                except (asyncio.IncompleteReadError, OSError):
-                    pass
-                writer.close()
-
-            async def main():
-                server = await asyncio.start_server(serve, "${ip}", 8080)
-                await server.serve_forever()
-
-            asyncio.run(main())
+          app.py: {file: retry-storm-haproxy/app.py}
         run: ["python3 ${dir}/app.py"]
         ready: {tcp: 8080, within: 30s}
         needs: {python3: python3}
@@ -60,7 +50,7 @@ spec:
       c1: {}
       c2: {}
   faults:
-    - {name: blip, at: 8s, for: 10s, partition: {isolate: app}}
+    - {name: blip, at: 8s, for: "${outage}", partition: {isolate: app}}
   observe:
     traffic: {bin: 50ms}
     workloads:
@@ -70,9 +60,11 @@ spec:
         target: proxy
         endpoints: [c1, c2]
         clients: 100
-        rate: 30/s
+        rate: ${rate}/s
         timeout: 1s
-        retry: {policy: immediate, attempts: 2}
+        retry: {policy: immediate, attempts: 2, budget: {if: cure, then: 10%}}
   expect:
     - herd.kind != retry storm
     - herd.metastable == false
+    - {if: cure, then: recovery.time <= 15s}
+  allow: {if: cure, then: [requests.failed]} # While the server is isolated, haproxy responds with 503.

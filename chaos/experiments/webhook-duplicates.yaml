@@ -3,45 +3,23 @@ apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 metadata:
   name: webhook-duplicates
+  annotations: {risk: Work done twice}
   description: >-
     curl delivers webhooks and, like every webhook sender, retries them, here after a timeout of one second. For 6
     seconds the receiver's responses are dropped: each event has taken effect, yet is delivered two or three more
-    times, so the receiver counts far too many events. The fix, shown by the second workload: the sender gives each
-    event an idempotency key, and the receiver applies each key once.
+    times, so the receiver counts far too many events. The second workload has the cure, for comparison.
+  cure: >-
+    The sender gives each event an idempotency key, and the receiver applies each key once, as in the second
+    workload. `--set cure=true` runs only that one.
 spec:
+  vars:
+    cure: false
   duration: 22s
   lab:
     nodes:
       receiver:
         files:
-          receiver.py: |
-            # POST counts an event, GET returns the count.
-            import asyncio
-
-            events = 0   # at /naive
-            keys = set() # at /keyed
-
-            async def serve(reader, writer):
-                global events
-                try:
-                    request = (await reader.readuntil(b"\r\n\r\n")).decode()
-                    naive = " /naive" in request
-                    if request.startswith("POST") and naive:
-                        events += 1
-                    elif request.startswith("POST"):
-                        keys.add(request.split("Idempotency-Key: ")[1].split()[0])
-                    text = "events %d" % (events if naive else len(keys))
-                    writer.write(f"HTTP/1.1 200 OK\r\nContent-Length: {len(text)}\r\n\r\n{text}".encode())
-                    await writer.drain()
-                except (asyncio.IncompleteReadError, OSError):
-                    pass
-                writer.close()
-
-            async def main():
-                server = await asyncio.start_server(serve, "${ip}", 8080)
-                await server.serve_forever()
-
-            asyncio.run(main())
+          receiver.py: {file: webhook-duplicates/receiver.py}
         run: ["python3 ${dir}/receiver.py"]
         ready: {tcp: 8080, within: 30s}
         needs: {python3: python3, curl: curl}
@@ -62,8 +40,9 @@ spec:
   observe:
     traffic: {bin: 50ms}
     workloads:
-      - {name: naive, system: webhook, check: counter, endpoints: [sender], clients: 40, rate: 4/s, timeout: 20s}
+      - if: cure
+        else: {name: naive, system: webhook, check: counter, endpoints: [sender], clients: 40, rate: 4/s, timeout: 20s}
       - {name: keyed, system: webhook, check: counter, endpoints: [sender], clients: 40, rate: 4/s, timeout: 20s}
   expect:
     - checks[keyed].violations == 0
-    - checks[naive].violations == 0
+    - {if: cure, else: "checks[naive].violations == 0"}

@@ -3,9 +3,10 @@ apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 metadata:
   name: zookeeper-leader-isolated
+  annotations: {risk: Two leaders}
   description: >-
-    Three ZooKeeper servers. First, the leader's messages to one follower are delayed by 0.3 seconds. Reads there
-    are stale by that much, because a follower serves its local state (a client that cannot accept that calls sync
+    Three ZooKeeper servers. First, the leader's messages to one follower are delayed by 0.3 seconds. Reads there are
+    stale by that much, because a follower serves its local state (a client that cannot accept that calls sync
     first). Then the leader is isolated for 12 seconds. The others elect a new leader after syncLimit ticks, and the
     old one steps down at about the same time. Since it cannot commit, no write is duplicated or lost.
 spec:

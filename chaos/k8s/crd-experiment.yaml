@@ -75,9 +75,17 @@ spec:
                       additionalProperties:
                         properties:
                           files:
-                            additionalProperties: {type: string}
+                            additionalProperties:
+                              properties:
+                                file:
+                                  minLength: 1
+                                  type: string
+                                  description: "Text file to copy unchanged, relative to the experiment file."
+                              required: [file]
+                              pattern: ""
+                              x-kubernetes-preserve-unknown-fields: true
                             type: object
-                            description: "Files to create in the node's directory, as a map of names to contents."
+                            description: "Files to create in the node's directory, as a map of names to contents, in which `${ip}` and other variables are expanded. `{file: PATH}` instead of the contents copies a file unchanged."
                           run:
                             minItems: 1
                             maxItems: 4096

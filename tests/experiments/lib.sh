@@ -8,14 +8,17 @@
 need_root
 [ -x "$CHAOS" ] || { echo "Bail out! $CHAOS is not built"; exit 1; }
 
-# run_experiment NAME: sets run (its directory, which is kept until the next time) and status.
+# run_experiment NAME [KEY=VALUE...]: sets run (its directory, which is kept until the next time) and status.
 # shellcheck disable=SC2034
 run_experiment()
 {
-	run=$O/test-runs/$1
+	local name=$1 all=$*
+
+	shift
+	run=$O/test-runs/${all//[^a-z0-9]/-}
 	mkdir -p "$O/test-runs"
 	rm -rf "$run"
-	"$CHAOS" run --out "$run" "$tap_root/chaos/experiments/$1.yaml" >"$run.out" 2>&1
+	"$CHAOS" run --out "$run" --example "$name" "${@/#/--set=}" >"$run.out" 2>&1
 	status=$?
 	sed 's/^/# /' "$run.out"
 	[ -s "$run/summary.json" ] || { echo "Bail out! no summary"; exit 1; }

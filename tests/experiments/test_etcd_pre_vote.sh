@@ -8,7 +8,7 @@
 # causes no election.
 . "$(dirname "$0")/lib.sh"
 
-run_experiment etcd-pre-vote
+run_experiment etcd-leader-isolated cure=true
 is "its expectations hold" 0 "$status"
 sound
 r='.split_brain.resources[0]'

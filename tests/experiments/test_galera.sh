@@ -10,7 +10,7 @@
 
 r='.split_brain.resources[0]'
 
-run_experiment galera-split
+run_experiment galera-ignore-sb cure=true
 is "its expectations hold" 0 "$status"
 sound
 holds "n1's component was Primary" "$r.claims | any(.node == \"n1\" and .from_s < 8)" "$r.claims"

@@ -30,14 +30,14 @@ holds "ignore: messages are delivered twice, or are missing on one side" "$c | .
 check "ignore: the minority accepts messages" test "$(acked push 15 23)" -gt 20
 ignored=$(jq "[$c][0].violations" "$run/summary.json")
 
-run_experiment rabbitmq-pause-minority
+run_experiment rabbitmq-ignore partition_handling=pause_minority
 holds "pause_minority: the run completed" '.status == "complete"' .status
 is "pause_minority: the minority accepts nothing once it has detected the partition" 0 "$(acked push 17 23)"
 is "pause_minority: and delivers nothing" 0 "$(acked pop 17 23)"
 holds "pause_minority: no split after the heal" "$r.claims | map(select(.to_s > 40)) | length <= 1" "$r.claims"
 holds "pause_minority: far fewer violations than with ignore ($ignored)" "$c | .violations < $ignored / 2" .checks
 
-run_experiment rabbitmq-quorum-queue
+run_experiment rabbitmq-ignore cure=true
 holds "quorum queue: the run completed" '.status == "complete"' .status
 is "quorum queue: the minority accepts nothing" 0 "$(acked push 8.2 23)"
 is "quorum queue: and delivers nothing once it has detected the partition" 0 "$(acked pop 17 23)"

@@ -22,19 +22,10 @@ of_syn()
 	jq ".herd.metrics[] | select(.metric == \"syn\" and .service == \"server:80\") | .$1" "$run/summary.json"
 }
 
-# policy NAME RETRY: runs the experiment with this policy, and sets amplification_NAME, pbr_NAME and fano_NAME.
+# policy NAME [KEY=VALUE]: runs the experiment, and sets amplification_NAME, pbr_NAME and fano_NAME.
 policy()
 {
-	local file=$O/test-runs/reconnect-flood-$1.yaml
-
-	mkdir -p "$O/test-runs"
-	sed "s/retry: {policy: fixed.*/retry: $2/" "$tap_root/chaos/experiments/reconnect-flood.yaml" >"$file"
-	run=$O/test-runs/reconnect-flood-$1
-	rm -rf "$run"
-	"$CHAOS" run --out "$run" "$file" >"$run.out" 2>&1
-	status=$?
-	sed 's/^/# /' "$run.out"
-	[ -s "$run/summary.json" ] || { echo "Bail out! no summary"; exit 1; }
+	run_experiment reconnect-flood "${@:2}"
 	sound
 	diag "$1: $(jq -c '.herd.metrics[] | select(.service == "server:80" and .metric == "syn")' "$run/summary.json")"
 	declare -g "amplification_$1=$(of_syn amplification)" "pbr_$1=$(of_syn recovery_pbr)" "fano_$1=$(of_syn fano)"
@@ -46,7 +37,7 @@ more()
 	check "$1 ($2 > $3)" jq -en "$2 > $3"
 }
 
-policy fixed '{policy: fixed, delay: 2s, attempts: 1000}'
+policy fixed
 is "fixed: its expectation fails" 1 "$status"
 holds "fixed: a reconnect flood" '.herd.kind == "reconnect flood"' .herd.kind
 holds "fixed: synchronized every 3 s" '.herd.metrics | any(.service == "server:80" and .metric == "syn" and
@@ -54,12 +45,12 @@ holds "fixed: synchronized every 3 s" '.herd.metrics | any(.service == "server:8
 holds "fixed: the findings report it" \
 	'.findings | any(test("^Reconnect flood")) and any(test("arrived in synchronized bursts.*the clients retry"))' .findings
 
-policy immediate '{policy: immediate, attempts: 1000}'
+policy immediate 'retry={policy: immediate, attempts: 1000}'
 holds "immediate: a reconnect flood" '.herd.kind == "reconnect flood"' .herd.kind
 holds "immediate: not synchronized every 3 s" '.herd.metrics | all(.service != "server:80" or .metric != "syn" or
 	.synchrony_period_s == null or .synchrony_period_s < 2)' .herd.metrics
 
-policy jitter '{policy: full-jitter, base: 600ms, cap: 6500ms, attempts: 1000}'
+policy jitter cure=true
 is "full jitter: the expectations hold" 0 "$status"
 holds "full jitter: no flood" '.herd.kind != "reconnect flood"' .herd.kind
 holds "full jitter: no period" '.herd.metrics | all(.service != "server:80" or .synchrony_period_s == null)' .herd.metrics

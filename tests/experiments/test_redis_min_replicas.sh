@@ -11,7 +11,7 @@
 # measurements); we allow another second for a busy host. After that the old master refuses writes.
 . "$(dirname "$0")/lib.sh"
 
-run_experiment redis-min-replicas
+run_experiment redis-sentinel-split-brain min_replicas=1 outage=20s duration=50s
 is "its expectations fail" 1 "$status"
 sound
 holds "acknowledged writes are lost" '.writes.lost > 100' .writes

@@ -14,14 +14,9 @@ shop()
 	echo ".herd.metrics[] | select(.workload == \"shop\" and .metric == \"attempts\") | $1"
 }
 
-lab()
-{
-	sed -n '/^spec:/,/^ *retry:/p' "$tap_root/chaos/experiments/$1.yaml" | sed 's/, budget: 10%//'
-}
-is "the two differ in the budget only" "$(lab retry-storm-haproxy)" "$(lab retry-storm-budget)"
-
 run_experiment retry-storm-haproxy
 is "without a budget: its expectations fail" 1 "$status"
+check "and the output names the cure" grep -q '^Cure: A retry budget' "$run.out"
 sound
 holds "before the fault all requests are served" "$(shop '.goodput_baseline_per_s > 27')" "$(shop .)"
 holds "it is metastable" '.herd.metastable == true' .herd.metrics
@@ -33,7 +28,7 @@ holds "a finding reports it" '.findings | any(test("^Retry storm.*(1\\.9|2\\.0) 
 holds "the server behind the proxy is the one at its capacity" '.findings | any(test("app:8080 responded to (4[5-9]|50)"))' .findings
 holds "another finding reports the metastable failure" '.findings | any(test("^Metastable failure: .* 2\\.[01] times|^Metastable failure: .* 1\\.9 times"))' .findings
 
-run_experiment retry-storm-budget
+run_experiment retry-storm-haproxy cure=true
 is "with a budget of 10 %: its expectations hold" 0 "$status"
 sound
 holds "it recovers" '.herd.metastable == false and .recovery.time_s < 15' .recovery

@@ -23,6 +23,7 @@ MISTAKES = [
     "faults: [{at: 1s, mtu: 20}]", "faults: [{at: 1s, match: {proto: tpc}, reset: true}]", "faults: [{loss: 1%}]",
     "observe: {workloads: [{name: w, system: redis, endpoints: a, check: sets}]}",
     "observe: {roles: [{resource: r, system: redis}]}", "systems: [{name: s, leadr: x}]",
+    "maxEndpoints: {then: 1}", "lab: {nodes: {n1: {files: {a: {path: b}}}}}",
 ]
 
 schema = json.loads(subprocess.run([sys.argv[1], "schema"], capture_output=True, text=True, check=True).stdout)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* cli.c: functions that several commands share. */
 #include "cli/cli.h"
+#include "cli/examples.h"
 
 #include "judge/verdict/expect.h"
 #include "lab/lab.h"
@@ -147,14 +148,35 @@ error_t cli__parse_files(int key, char *arg, struct argp_state *state)
 {
 	struct cli_files *files = state->input;
 
-	if (key == ARGP_KEY_NO_ARGS)
-		argp_error(state, "missing experiment FILE");
+	if (key == ARGP_KEY_NO_ARGS && !files->example)
+		argp_error(state, "missing experiment FILE, or --example NAME");
+	if (key == ARGP_KEY_ARGS && files->example)
+		argp_error(state, "both a FILE and --example; expected one of them");
+	if (key == CLI_INTO(struct cli_files, example)) {
+		if (files->example)
+			argp_error(state, "a second --example; expected one at a time");
+		files->v = &files->example;
+		files->n = 1;
+	}
 	if (key != ARGP_KEY_ARGS)
 		return cli__parse_option(key, arg, state);
 	files->v = (const char **)(state->argv + state->next);
 	files->n = (size_t)(state->argc - state->next);
 	state->next = state->argc;
 	return 0;
+}
+
+int cli__load(const char *path, const char *example, uint64_t default_seed,
+	      const struct experiment_mode *mode, struct experiment **ret, struct error *err)
+{
+	int r;
+
+	if (example)
+		return examples__load(example, default_seed, mode, ret, err);
+	r = experiment__load(path, default_seed, mode, ret, err);
+	if (r == -ENOENT)
+		examples__suggest(path, err);
+	return r;
 }
 
 int cli__need_privileges(uint64_t needed)

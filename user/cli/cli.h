@@ -33,6 +33,7 @@ struct command {
 	X(run)      \
 	X(inject)   \
 	X(check)    \
+	X(examples) \
 	X(targets)  \
 	X(watch)    \
 	X(status)   \
@@ -146,8 +147,20 @@ error_t cli__parse_operand(int key, char *arg, struct argp_state *state);
 struct cli_files {
 	const char **v;
 	size_t n;
+	const char *example; /* --example NAME, which is then the only element of @v */
 };
 error_t cli__parse_files(int key, char *arg, struct argp_state *state);
+#define CLI_EXAMPLE_OPTION(type, member)                                                   \
+	{                                                                                  \
+		"example", CLI_INTO(type, member), "NAME", 0,                              \
+			"instead of FILE: a built-in example; `chaos examples` lists them" \
+	}
+#define CLI_EXAMPLE_IN_CLUSTER \
+	"the examples start their servers on this host; for a cluster, expected a FILE"
+
+/* Like experiment__load(), but with @example it loads that example instead of @path. */
+int cli__load(const char *path, const char *example, uint64_t default_seed,
+	      const struct experiment_mode *mode, struct experiment **ret, struct error *err);
 
 /* Parse the argument of @option as an integer from 1 to @max. */
 int64_t cli__parse_count(struct argp_state *state, const char *option, const char *arg,

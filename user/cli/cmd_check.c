@@ -13,6 +13,7 @@ struct check_args {
 };
 
 static const struct argp_option options[] = {
+	CLI_EXAMPLE_OPTION(struct check_args, files.example),
 	CLI_SET_OPTION(struct check_args, set),
 	{"json", CLI_INTO(struct check_args, json), NULL, 0, "print JSON"},
 	{"allow-host", CLI_INTO(struct check_args, allow_host), NULL, 0,
@@ -142,7 +143,7 @@ static int check_file(const char *path, const struct check_args *a, json_t *out)
 	struct error err = {0};
 	json_t *d;
 
-	if (experiment__load(path, cli__random_seed(), &mode, &e, &err) < 0)
+	if (cli__load(path, a->files.example, cli__random_seed(), &mode, &e, &err) < 0)
 		return cli__fail(EXIT_USAGE, &err);
 	e->allow_host |= a->allow_host;
 	if (cli__precheck(e, NULL, &idle, &err) || plan__build(e, NULL, NULL, &p, &err) < 0 ||
@@ -168,7 +169,7 @@ static const struct argp argp = {
 static int command(int argc, char **argv)
 {
 	struct check_args a = {0};
-	json_t *out = json_array();
+	json_auto_t *out = json_array();
 	int status = 0;
 	bool in_cluster;
 
@@ -176,6 +177,8 @@ static int command(int argc, char **argv)
 	a.in.json = a.json;
 	a.in.set = a.set.v;
 	in_cluster = a.in.kubeconfig || a.in.context || a.in.ns;
+	if (a.files.example && in_cluster)
+		return cli__error(EXIT_USAGE, CLI_EXAMPLE_IN_CLUSTER);
 	for (size_t i = 0; i < a.files.n; i++) {
 		int r = in_cluster ? check_cluster__file(a.files.v[i], &a.in, out)
 				   : check_file(a.files.v[i], &a, out);
@@ -185,7 +188,6 @@ static int command(int argc, char **argv)
 	}
 	if (a.json)
 		cli__print_json(out);
-	json_decref(out);
 	return status;
 }
 

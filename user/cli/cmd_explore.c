@@ -31,7 +31,7 @@ enum {
 
 struct explore_args {
 	struct explore_options opts;
-	const char *file;
+	const char *file, *example;
 	struct cli_settings set;
 	struct explore_services running;
 	bool links, json;
@@ -39,6 +39,7 @@ struct explore_args {
 };
 
 static const struct argp_option options[] = {
+	CLI_EXAMPLE_OPTION(struct explore_args, example),
 	CLI_SET_OPTION(struct explore_args, set),
 	{"for", KEY_FOR, "TIME", 0, "start no new trial after this time (default: 30m)"},
 	{"trials", KEY_TRIALS, "N", 0, "maximum number of trials"},
@@ -98,6 +99,11 @@ static void validate_args(struct argp_state *state, struct explore_args *a)
 		argp_error(state, "--set needs a FILE with `vars`, not --url");
 	if (x->url && !a->links)
 		argp_error(state, "--url needs --links");
+	if (a->example && (x->n_selectors || x->url))
+		argp_error(state, "--example takes the place of FILE and --url; expected only one");
+	a->file = a->example;
+	if (a->example)
+		return;
 	if (!x->n_selectors)
 		argp_error(state, x->url ? "missing SELECTOR; give one for each service"
 					 : "missing experiment FILE");
@@ -247,7 +253,7 @@ static int command(int argc, char **argv)
 		a.opts.actions = (1u << TRIAL_ACTIONS) - 1;
 	if (!a.opts.jobs)
 		a.opts.jobs = a.opts.cluster.image ? JOBS_IN_CLUSTER : default_jobs();
-	if ((a.file ? experiment__load(a.file, a.opts.seed, &mode, &e, &err)
+	if ((a.file ? cli__load(a.file, a.example, a.opts.seed, &mode, &e, &err)
 		    : explore_services__experiment(&a.running, a.opts.seed, &e, &err)) < 0)
 		return cli__fail(EXIT_USAGE, &err);
 	if (a.opts.cluster.image && !e->has_lab)

@@ -32,6 +32,7 @@ struct run_args {
 
 static const struct argp_option options[] = {
 	{"out", 'o', "DIR", 0, "run directory (default: chaos-runs/NAME-TIMESTAMP)"},
+	CLI_EXAMPLE_OPTION(struct run_args, files.example),
 	CLI_SET_OPTION(struct run_args, set),
 	{"seed", CLI_INTO(struct run_args, seed), "N", 0, "random seed, if the file has none"},
 	{"attach", CLI_INTO(struct run_args, opts.mode), "MODE", 0,
@@ -235,9 +236,9 @@ static int load_all(const struct run_args *a, struct experiment **list)
 	for (size_t i = 0; i < a->files.n; i++) {
 		struct error err = {0};
 
-		if (experiment__load(a->files.v[i],
-				     a->seed == NO_SEED ? cli__random_seed() : a->seed, &mode,
-				     &list[i], &err) < 0) {
+		if (cli__load(a->files.v[i], a->files.example,
+			      a->seed == NO_SEED ? cli__random_seed() : a->seed, &mode, &list[i],
+			      &err) < 0) {
 			status = cli__fail(EXIT_USAGE, &err);
 			continue;
 		}
@@ -272,9 +273,9 @@ static int load_all(const struct run_args *a, struct experiment **list)
 static const struct argp argp = {
 	options,
 	parse,
-	"FILE...",
+	"FILE...\n--example NAME",
 	"Runs experiments in sequence and records what happened. All files are validated before the first one starts."
-	"\vThe run directory has report.html, summary.json, junit.xml, events.jsonl, series.csv, chaos.log, and experiment.yaml, which repeats the run.",
+	"\vThe run directory has report.html, summary.json, summary.md, junit.xml, events.jsonl, series.csv, chaos.log, and experiment.yaml, which repeats the run.",
 };
 
 static int command(int argc, char **argv)
@@ -288,6 +289,8 @@ static int command(int argc, char **argv)
 		return cli__error(EXIT_USAGE,
 				  "--out names one run directory, but there are %zu files",
 				  a.files.n);
+	if (a.files.example && in_cluster(&a.submit))
+		return cli__error(EXIT_USAGE, CLI_EXAMPLE_IN_CLUSTER);
 	if (a.opts.start_in_members && !a.opts.members)
 		return cli__error(EXIT_USAGE, "`--start-at members` needs --members");
 	list = xcalloc(a.files.n, sizeof(*list));

@@ -88,6 +88,12 @@ _chaos_commands()
 	_chaos_help | sed -nE 's/^  ([a-z]+) .*/\1/p'
 }
 
+# The names of the examples.
+_chaos_examples()
+{
+	"${COMP_WORDS[0]}" examples --json 2>/dev/null | sed -nE 's/^ *"name": "(.*)",$/\1/p'
+}
+
 # The syntax of each fault, one per line.
 _chaos_faults()
 {
@@ -133,6 +139,7 @@ _chaos_value()
 	--proto) _chaos_words "tcp udp icmp icmpv6 sctp vrrp" ;;
 	--sort) _chaos_words "fault rate packets retransmits rtt connections new name" ;;
 	--netns) _chaos_words "$(find /run/netns -mindepth 1 -printf '%f\n' 2>/dev/null)" ;;
+	--example) _chaos_words "$(_chaos_examples)" ;;
 	--table) _chaos_files dist ;;
 	--history | --export) _chaos_files "edn|json|jsonl" ;;
 	--kubeconfig) _chaos_files "yaml|yml|conf|config" ;;
@@ -182,6 +189,7 @@ _chaos()
 	fi
 	case $command in
 	run | check | explore) _chaos_files "yaml|yml|json" ;;
+	examples) _chaos_words "$(_chaos_examples)" ;;
 	inject) _chaos_fault_words ;;
 	targets | watch) _chaos_selector "$word" ;;
 	stop) _chaos_words "$(ls /run/chaos 2>/dev/null)" ;;

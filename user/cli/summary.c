@@ -104,6 +104,8 @@ void cli__print_summary(const json_t *summary, const char *dir)
 	}
 	print_expectations("Expectations:", json_object_get(summary, "expectations"), tty);
 	print_expectations("By default:", json_object_get(summary, "defaults"), tty);
+	if (json__text(summary, "cure", NULL))
+		print_wrapped("Cure: ", json__text(summary, "cure", NULL));
 	if (dir) {
 		print_path("Report", dir, "report.html");
 		print_path("Record", dir, "events.jsonl");

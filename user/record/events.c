@@ -160,6 +160,7 @@ static const struct field_spec run[] = {
 	{"version", INT(1, INT32_MAX), REQUIRED, MERGE(MIN), .help = "The version of this format."},
 	{"name", STRING, REQUIRED, .help = "The name of the experiment."},
 	{"description", STRING, .help = "Its description."},
+	{"cure", STRING, SINCE(2), .help = "What prevents the failure that it shows."},
 	{"run_id", STRING, .help = "The id of the run."},
 	{"seed", INT(INT64_MIN, INT64_MAX), MERGE(SAME), .help = "The seed of all random decisions."},
 	{"kernel", STRING, MERGE(JOIN), .help = "The kernel release and architecture."},

@@ -10,6 +10,7 @@
 #include "report/report.h"
 
 #include "judge/judge.h"
+#include "judge/verdict/verdict.h"
 #include "record/reader/history.h"
 #include "lib/cleanup.h"
 #include "links_code.h"
@@ -217,6 +218,8 @@ static json_t *analyse(const struct history *h, json_t **ret_lanes)
 		pthread_join(thread, NULL);
 	else
 		compute_lanes(&d);
+	if (h->cure && summary__verdict(summary) == VERDICT_FAIL)
+		json_object_set_new(summary, "cure", json_string(h->cure));
 	report__add_phase_plot(h, summary, d.lanes);
 	*ret_lanes = d.lanes;
 	return summary;
@@ -237,6 +240,9 @@ int report__write(const char *dir, const struct history *h, json_t **ret_summary
 	if (r)
 		return r;
 	r = write_string(&d, "junit.xml", report__junit(h, summary), err);
+	if (r)
+		return r;
+	r = write_string(&d, "summary.md", report__markdown(summary), err);
 	if (r)
 		return r;
 	r = write_html(&d, "report.html", &run_page, summary, lanes, err);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * report.h: writes the report files of a run directory: summary.json, series.csv, junit.xml and
- * report.html. They are generated from the recorded events alone, and replaced atomically. The
+ * report.h: writes the report files of a run directory: summary.json, summary.md, series.csv,
+ * junit.xml and report.html. They are generated from the recorded events alone, and replaced atomically. The
  * events are never changed.
  */
 #ifndef CHAOS_REPORT_H
@@ -30,7 +30,8 @@ int report__search(const char *dir, json_t *coverage, struct error *err);
 /* Compute only the summary, a new reference. Nothing is written, so @dir may be read-only. */
 int report__summary(const char *dir, json_t **ret_summary, struct error *err);
 
-/* Generate series.csv and junit.xml. The caller frees the string. */
+/* Generate summary.md, series.csv and junit.xml. The caller frees the string. */
+char *report__markdown(const json_t *summary);
 char *report__series_csv(const struct history *h);
 char *report__junit(const struct history *h, const json_t *summary);
 

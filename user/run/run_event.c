@@ -199,6 +199,8 @@ json_t *run_event__build(const struct experiment *e, const char *run_id, const c
 	json_object_set_new(o, "name", json_string(e->name));
 	json_object_set_new(o, "description",
 			    e->description ? json_string(e->description) : json_null());
+	if (e->cure)
+		json_object_set_new(o, "cure", json_string(e->cure));
 	json_object_set_new(o, "run_id", json_string(run_id));
 	json_object_set_new(o, "seed", json_integer((json_int_t)e->seed));
 	json_object_set_new(o, "kernel", json_string(kernel));

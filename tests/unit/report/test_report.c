@@ -91,7 +91,7 @@ static void small_run(const char *names)
 
 static void writes_all_files(void **state)
 {
-	static const char *const names[] = {"summary.json", "series.csv", "junit.xml",
+	static const char *const names[] = {"summary.json", "summary.md", "series.csv", "junit.xml",
 					    "report.html"};
 	_cleanup_json_ json_t *summary = NULL, *read = NULL;
 	_cleanup_free_ char *before = NULL, *after = NULL, *json = NULL;
@@ -107,7 +107,7 @@ static void writes_all_files(void **state)
 		assert_non_null(text);
 		assert_true(strlen(text) > 10);
 	}
-	assert_int_equal(files(), 5);
+	assert_int_equal(files(), 6);
 	after = slurp("events.jsonl");
 	assert_string_equal(before, after);
 	json = slurp("summary.json");
@@ -115,7 +115,23 @@ static void writes_all_files(void **state)
 	assert_true(json_equal(read, summary));
 	/* again, over the existing files */
 	assert_int_equal(report__render(directory, NULL, &err), 0);
-	assert_int_equal(files(), 5);
+	assert_int_equal(files(), 6);
+}
+
+static void markdown_has_no_foreign_markup(void **state)
+{
+	_cleanup_json_ json_t *summary =
+		json_pack("{s:s,s:s,s:s,s:[s],s:[{s:s,s:s,s:s}]}", "name", "a", "verdict", "fail",
+			  "cure", "Wait.", "findings", "<img>\n[x](http://y) @z", "expectations",
+			  "expr", "a|b", "verdict", "unknown", "reason", "no data");
+	_cleanup_free_ char *text = report__markdown(summary);
+
+	(void)state;
+	assert_string_equal(text, "## a: fail\n\n"
+				  "- \\<img\\> \\[x\\](http\\://y) \\@z\n\n"
+				  "**Cure:** Wait.\n\n"
+				  "| verdict | expectation | found |\n|---|---|---|\n"
+				  "| **unknown** | a\\|b | no data |\n");
 }
 
 /* Extract the data of the page as a browser would: up to the first "</script". */
@@ -253,7 +269,7 @@ static void a_full_disk_keeps_the_old_page(void **state)
 	json_decref(summary);
 	after = slurp("report.html");
 	assert_string_equal(before, after);
-	assert_int_equal(files(), 5);
+	assert_int_equal(files(), 6);
 }
 
 /* A symlink that somebody planted in a shared directory is replaced, not followed. */
@@ -277,6 +293,7 @@ static void links_are_not_followed(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(markdown_has_no_foreign_markup),
 		cmocka_unit_test_teardown(writes_all_files, empty_dir),
 		cmocka_unit_test_teardown(hostile_names_stay_text, empty_dir),
 		cmocka_unit_test_teardown(page_is_self_contained, empty_dir),

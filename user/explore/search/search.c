@@ -232,8 +232,7 @@ static int shorten(struct trials *t, struct search_finding *f, size_t i, struct 
 static int write_minimal(struct trials *t, const struct search_finding *f,
 			 const struct trial_tally *all, struct error *err)
 {
-	_cleanup_free_ char *description = trials__describe(t, &f->trial), *source = NULL,
-			    *yaml = NULL;
+	_cleanup_free_ char *description = trials__describe(t, &f->trial), *yaml = NULL;
 	_cleanup_free_ char *passes = trials__describe(t, &f->passes);
 	_cleanup_free_ char *path = xasprintf("%s/minimal.yaml", t->o->out);
 	_cleanup_(cleanup_text) struct text comment = {0};
@@ -244,7 +243,6 @@ static int write_minimal(struct trials *t, const struct search_finding *f,
 			    .trial = &postponed,
 			    .servers = &t->servers,
 			    .seed = t->seed};
-	size_t len;
 	int r;
 
 	text__add(&comment, "# Found by `chaos explore`: %s.\n# %s, in %zu of %zu runs.\n",
@@ -254,10 +252,7 @@ static int write_minimal(struct trials *t, const struct search_finding *f,
 	strategy__timing(&s, &timing);
 	m.duration_ns = trial__duration(&postponed, timing.elect_ns * 3 / 2);
 	m.comment = comment.v;
-	r = file__read_at(AT_FDCWD, t->e->file, EXPERIMENT_MAX_BYTES, false, &source, &len);
-	if (r < 0)
-		return err__set(err, r, "cannot read %s: %s", t->e->file, strerror(-r));
-	m.source = source;
+	m.source = t->e->source;
 	yaml = minimal__generate(&m);
 	unlink(path);
 	r = file__create(AT_FDCWD, path, yaml);

@@ -432,7 +432,7 @@ struct history {
 	unsigned int version; /* of the format */
 	json_t *seed;	      /* integer as recorded, or null */
 	/* NULL if not recorded */
-	const char *name, *description, *run_id, *kernel, *tool, *mechanism;
+	const char *name, *description, *cure, *run_id, *kernel, *tool, *mechanism;
 	int64_t duration_ns;	    /* planned */
 	int64_t start_realtime_ns;  /* or HISTORY_NONE */
 	int64_t start_monotonic_ns; /* or HISTORY_NONE */

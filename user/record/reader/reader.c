@@ -332,6 +332,7 @@ static void parse_run(struct event_parser *ep, struct history *h, const json_t *
 	h->version = ep->version;
 	h->name = event__string(ep, o, "name");
 	h->description = event__string(ep, o, "description");
+	h->cure = event__string(ep, o, "cure");
 	h->run_id = event__string(ep, o, "run_id");
 	h->kernel = event__string(ep, o, "kernel");
 	h->tool = event__string(ep, o, "tool");

@@ -34,6 +34,8 @@
 				el('p', { class: 'banner' }, 'The run is not complete: ' + run.status + (run.reason ? ', ' + run.reason : '') + '.') : null,
 			// The most severe finding comes first, and is the headline.
 			findings.length ? el('ul', { class: 'findings' }, findings.map((f, i) => el('li', { class: i ? f.severity : 'lead' }, f.text))) : null);
+		if (S.cure)
+			left.appendChild(el('p', { class: 'cure' }, el('b', {}, 'Cure: '), S.cure));
 		head.appendChild(left);
 		if (!(S.expectations || []).length && !(S.defaults || []).length && run.description) {
 			left.appendChild(el('p', { class: 'desc' }, run.description));

@@ -194,6 +194,8 @@ void experiment__free(struct experiment *e)
 	steps__free(e->steps, e->n_steps);
 	free(e->name);
 	free(e->description);
+	free(e->cure);
+	free(e->source);
 	free(e->file);
 	free_strings(e->system_files, e->n_system_files);
 	free(e->resolved);

@@ -194,6 +194,8 @@ struct capture_options {
 struct experiment {
 	char *name;
 	char *description; /* metadata.description; may be NULL */
+	char *cure;	   /* metadata.cure; NULL if there is none, or it is applied */
+	char *source;	   /* the text of the file */
 	char *file;	   /* as given, for messages */
 	uint64_t seed;
 	bool seed_generated; /* the file had no seed */
@@ -240,7 +242,7 @@ struct experiment {
 };
 
 /*
- * Reads a file that the experiment includes (`systems: FILE`). Returns 0 and @ret_text, which the
+ * Reads a file that the experiment includes (`systems: FILE`, `{file: FILE}`). Returns 0 and @ret_text, which the
  * caller frees, or a negative errno and a message that does not contain the path.
  */
 struct experiment_source {

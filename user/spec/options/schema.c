@@ -106,6 +106,13 @@ static unsigned int add_scalar(json_t *s, const struct option_def *o)
 
 static json_t *of_option(const struct option_def *o, unsigned int forms, enum schema_dialect d);
 
+/* In a file, a variable or a conditional may stand for any value. Takes ownership of @s. */
+static json_t *or_variable(json_t *s, enum schema_dialect d)
+{
+	return d == SCHEMA_JSON ? json_pack("{s:[o,{s:s}]}", "anyOf", s, "$ref", "#/$defs/variable")
+				: s;
+}
+
 static unsigned int add_keys(json_t *s, const struct option_table *t, enum schema_dialect d)
 {
 	json_t *properties = json_object(), *required = json_array();
@@ -181,7 +188,8 @@ static json_t *of_forms(const struct option_def *o, unsigned int forms, enum sch
 	json_t *s = json_object();
 
 	if (forms & FORM_NAMED) {
-		set(s, "additionalProperties", of_forms(o, forms & ~(unsigned int)FORM_NAMED, d));
+		set(s, "additionalProperties",
+		    or_variable(of_forms(o, forms & ~(unsigned int)FORM_NAMED, d), d));
 		if (o->items_min)
 			set(s, "minProperties", json_integer(o->items_min));
 		name_types(s, IS_OBJECT, d);
@@ -203,7 +211,8 @@ static json_t *of_forms(const struct option_def *o, unsigned int forms, enum sch
 		set(s, "maxItems", json_integer(bounded && o->items_max ? o->items_max : LIST_MAX));
 		/* A structural schema may only describe items if the value must be a list. */
 		if (d == SCHEMA_JSON || list == FORM_EACH || (forms & ~marks) == FORM_LIST)
-			set(s, "items", of_forms(o, forms & ~(list | FORM_NULL), d));
+			set(s, "items",
+			    or_variable(of_forms(o, forms & ~(list | FORM_NULL), d), d));
 		if (list == FORM_EACH)
 			forms = 0;
 	}
@@ -232,6 +241,9 @@ static json_t *of_option(const struct option_def *o, unsigned int forms, enum sc
 	const char *help = o->help ? o->help : o->sub ? o->sub->help : NULL;
 	json_t *s = of_forms(o, forms, d);
 
+	/* The document and its `spec` must be mappings, because `vars` is in them. */
+	if (o->key && !(o->type == OPTION_TABLE && o->required))
+		s = or_variable(s, d);
 	if (help && o->def)
 		set(s, "description", json_sprintf("%s Default: %s.", help, o->def));
 	else if (help)
@@ -242,6 +254,11 @@ static json_t *of_option(const struct option_def *o, unsigned int forms, enum sc
 json_t *schema__build(const struct option_table *t, enum schema_dialect dialect)
 {
 	const struct option_def o = {.sub = t, .help = t->help};
+	json_t *s = of_option(&o, FORM_MAP, dialect);
 
-	return of_option(&o, FORM_MAP, dialect);
+	if (dialect == SCHEMA_JSON)
+		set(s, "$defs",
+		    json_pack("{s:{s:[s,s],s:s,s:[s]}}", "variable", "type", "string", "object",
+			      "pattern", "\\$\\{[A-Za-z][A-Za-z0-9_-]*\\}", "required", "if"));
+	return s;
 }

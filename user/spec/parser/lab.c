@@ -140,9 +140,10 @@ static void node_ready(struct reader *r, const struct yaml_node *n, void *field)
 }
 
 static const struct option_def node_options[] = {
-	OPTION("files", CUSTOM, .parse = node_files, .value_type = OPTION_TEXT, .forms = FORM_NAMED,
+	OPTION("files", CUSTOM, .parse = node_files, .sub = &included_file_table,
+	       .forms = FORM_NAMED | FORM_MAP | FORM_SCALAR,
 	       .example = "{redis.conf: \"port 6379\"}",
-	       .help = "Files to create in the node's directory, as a map of names to contents."),
+	       .help = "Files to create in the node's directory, as a map of names to contents, in which `${ip}` and other variables are expanded. `{file: PATH}` instead of the contents copies a file unchanged."),
 	OPTION("run", CUSTOM, .parse = node_run, .value_type = OPTION_STRING,
 	       .forms = FORM_SCALAR | FORM_LIST, .example = "redis-server ${dir}/redis.conf",
 	       .help = "Command lines to start, in this order."),

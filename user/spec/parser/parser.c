@@ -64,6 +64,8 @@ static const struct option_def metadata_options[] = {
 	      .help = "Name of the experiment. Defaults to the file name."),
 	FIELD("description", STRING, experiment, description,
 	      .help = "Description of the experiment, shown in reports."),
+	FIELD("cure", STRING, experiment, cure,
+	      .help = "What prevents the failure that the experiment shows. It is reported if the verdict is fail, unless the variable `cure` is true."),
 	OPTION("namespace", MANUAL, .value_type = OPTION_STRING, .example = "shop",
 	       .help = "In a cluster: the namespace of the object."),
 	OPTION("labels", MANUAL, .help = "In a cluster: standard Kubernetes object metadata."),
@@ -306,7 +308,7 @@ int experiment__parse_as(const char *file, const char *text, size_t len, uint64_
 			"a second document; expected one per file, except for Chaos Mesh manifests");
 	if (!reader.n_errors && check_kind(&reader, y.root) &&
 	    parse_expand_vars(&reader, &y, mode->set) && parse_expand_selectors(&reader, &y)) {
-		parse_include_systems(&reader, &y, len, source);
+		parse_include_files(&reader, &y, len, source);
 		if (mode->scope == EXPERIMENT_CLUSTER)
 			parse_cluster_namespaces(&reader, &y);
 		if (parse_expand_members(&reader, &y) && parse_expand_faults(&reader, &y)) {
@@ -324,6 +326,7 @@ int experiment__parse_as(const char *file, const char *text, size_t len, uint64_
 		return r;
 	if (!e->name)
 		e->name = name_from_file(file);
+	e->source = xstrndup(text, len);
 	resolve(&y, e);
 	*ret = TAKE_PTR(e);
 	return 0;

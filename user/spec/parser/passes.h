@@ -11,9 +11,9 @@
 
 /* Expands and removes `vars`. @set is experiment_mode.set. Returns false after an error. */
 bool parse_expand_vars(struct reader *r, struct yaml *y, const char *const *set);
-/* Replaces the file names in `systems` by their contents. @len is the input size so far. */
-void parse_include_systems(struct reader *r, struct yaml *y, size_t len,
-			   const struct experiment_source *source);
+/* Inlines the files that `systems` and lab nodes name. @len is the input size so far. */
+void parse_include_files(struct reader *r, struct yaml *y, size_t len,
+			 const struct experiment_source *source);
 /* In a cluster, adds the object's namespace to pod selectors and Service names that have none. */
 void parse_cluster_namespaces(struct reader *r, struct yaml *y);
 /*

@@ -8,8 +8,8 @@
 
 #include "spec/options/reader.h"
 
-extern const struct option_table lab_table, step_table, fault_table, system_table, observe_table,
-	workload_table, guard_table;
+extern const struct option_table lab_table, included_file_table, step_table, fault_table,
+	system_table, observe_table, workload_table, guard_table;
 
 /* These parse a whole section into the experiment @obj. */
 void parse_lab(struct reader *r, const struct yaml_node *n, void *obj);

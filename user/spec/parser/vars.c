@@ -307,6 +307,7 @@ bool parse_expand_vars(struct reader *r, struct yaml *y, const char *const *set)
 	struct yaml_node *spec = yaml__get(y->root, "spec"), *root;
 	const struct yaml_node *map = yaml__get(spec, "vars");
 	struct variables vars = {.r = r, .y = y};
+	const struct variable *cure;
 
 	if (map)
 		define_all(&vars, map, set);
@@ -320,6 +321,10 @@ bool parse_expand_vars(struct reader *r, struct yaml *y, const char *const *set)
 	root = expand(&vars, y->root);
 	if (root && check_size(&vars, root, map->pos))
 		y->root = root;
+	cure = find_variable(&vars, "cure", strlen("cure"));
+	if (cure && yaml__is(cure->value, "true") &&
+	    yaml__get(yaml__get(y->root, "metadata"), "cure"))
+		yaml__remove(yaml__get(y->root, "metadata"), "cure");
 	for (const struct variable *var = vars.v; var < vars.v + vars.n; var++)
 		if (var->set && !var->used)
 			reader__error(

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* `systems: FILE`, with valid, missing and malformed files. */
+/* `systems: FILE` and `{file: FILE}`, with valid, missing and malformed files. */
 #include "spec/experiment/experiment.h"
 #include "lib/cleanup.h"
+#include "lib/memory.h"
+#include "lib/str/template.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -32,6 +34,8 @@ static const struct {
 	{"dir/syntax.yaml", "- {name: [}\n"},
 	{"dir/empty.yaml", "# nothing\n"},
 	{"dir/documents.yaml", "- {name: five, command: x, leader: y}\n---\n[]\n"},
+	{"dir/run.sh", "echo ${HOME} $$ $1 $${ip}\n"},
+	{"dir/binary", "\xff"},
 	{"dir/scalar.yaml", "two.yaml\n"},
 	{"dir/cycle.yaml", "- cycle.yaml\n- {name: five, command: x, leader: y}\n"},
 	{"dir/again.yaml",
@@ -184,12 +188,46 @@ static void test_no_source(void **state)
 			    "f:7:12: files cannot be included here; expected the systems inline");
 }
 
+static int parse_lab(const char *file, struct experiment **e, struct error *err)
+{
+	static const struct experiment_source source = {.read = read_file, .arg = (void *)files};
+	_cleanup_free_ char *text = xasprintf(
+		"apiVersion: netchaos.dev/v1alpha1\nkind: Experiment\nspec:\n  duration: 1s\n"
+		"  lab: {nodes: {a: {files: {x: {file: %s}}}, b: {files: {y: {file: %s}}}}}\n",
+		file, file);
+
+	n_read = 0;
+	return experiment__parse_as("dir/f.yaml", text, strlen(text), 1, &source, NULL, e, err);
+}
+
+static void test_files_of_nodes(void **state)
+{
+	_cleanup_(cleanup_experiment) struct experiment *e = NULL, *replay = NULL, *none = NULL;
+	_cleanup_free_ char *contents = NULL;
+	struct error err = {0};
+
+	(void)state;
+	assert_int_equal(parse_lab("run.sh", &e, &err), 0);
+	assert_int_equal(n_read, 1);
+	assert_int_equal(experiment__parse("r", e->resolved, strlen(e->resolved), 1, &replay, &err),
+			 0);
+	contents = template__expand(replay->nodes[1].files[0].template, NULL, NULL, &err);
+	assert_string_equal(contents, "echo ${HOME} $$ $1 $${ip}\n");
+
+	assert_int_equal(parse_lab("gone", &none, &err), -EINVAL);
+	assert_string_equal(
+		err.msg,
+		"dir/f.yaml:5:39: dir/gone: No such file or directory; expected a file beside the experiment");
+	assert_int_equal(parse_lab("binary", &none, &err), -EINVAL);
+	assert_non_null(strstr(err.msg, "dir/binary is not UTF-8 text"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_files),	  cmocka_unit_test(test_findings),
-		cmocka_unit_test(test_syntax),	  cmocka_unit_test(test_too_many),
-		cmocka_unit_test(test_no_source),
+		cmocka_unit_test(test_files_of_nodes), cmocka_unit_test(test_files),
+		cmocka_unit_test(test_findings),       cmocka_unit_test(test_syntax),
+		cmocka_unit_test(test_too_many),       cmocka_unit_test(test_no_source),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * markdown.c: generates summary.md, the verdict for the page of a CI job or a review comment. It is
+ * GitHub Flavored Markdown, which GitLab renders too.
+ */
+#include "report/report.h"
+#include "lib/json.h"
+#include "lib/text.h"
+
+#include <string.h>
+
+/* Findings quote servers, so no character of @s may become markup, a link or a new line. */
+static void put_text(struct text *t, const char *s)
+{
+	for (; *s; s++) {
+		if (strchr("\\`*_[]<>|&~#$@", *s) || (*s == ':' && s[1] == '/'))
+			text__put(t, "\\", 1);
+		text__put(t, (unsigned char)*s < ' ' ? " " : s, 1);
+	}
+}
+
+static void put_list(struct text *t, const json_t *list)
+{
+	const json_t *x;
+	size_t i;
+
+	json_array_foreach(list, i, x) {
+		text__add(t, "%s- ", i ? "" : "\n");
+		put_text(t, json_string_value(x) ?: "");
+		text__add(t, "\n");
+	}
+}
+
+static void put_expectations(struct text *t, const char *title, const json_t *list)
+{
+	const json_t *x;
+	size_t i;
+
+	if (json_array_size(list))
+		text__add(t, "\n| verdict | %s | found |\n|---|---|---|\n", title);
+	json_array_foreach(list, i, x) {
+		const char *verdict = json__text(x, "verdict", "unknown");
+		const bool unknown = !strcmp(verdict, "unknown");
+		const char *bold = unknown || !strcmp(verdict, "fail") ? "**" : "";
+
+		text__add(t, "| %s%s%s | ", bold, verdict, bold);
+		put_text(t, json__text(x, "expr", ""));
+		text__add(t, " | ");
+		put_text(t, json__text(x, unknown ? "reason" : "found", ""));
+		text__add(t, " |\n");
+	}
+}
+
+char *report__markdown(const json_t *summary)
+{
+	const char *verdict = json__text(summary, "verdict", "unknown");
+	const char *cure = json__text(summary, "cure", NULL);
+	struct text t = {0};
+
+	text__add(&t, "## ");
+	put_text(&t, json__text(summary, "name", "chaos"));
+	text__add(&t, ": %s\n", verdict);
+	put_list(&t, json_object_get(summary, "findings"));
+	if (!strcmp(verdict, "unknown")) {
+		text__add(&t, "\nThe verdict is unknown because:\n");
+		put_list(&t, json_object_get(summary, "verdict_reasons"));
+	}
+	if (cure) {
+		text__add(&t, "\n**Cure:** ");
+		put_text(&t, cure);
+		text__add(&t, "\n");
+	}
+	put_expectations(&t, "expectation", json_object_get(summary, "expectations"));
+	put_expectations(&t, "default expectation", json_object_get(summary, "defaults"));
+	return text__take(&t);
+}
