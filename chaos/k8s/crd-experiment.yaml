@@ -92,6 +92,16 @@ spec:
                             minLength: 1
                             x-kubernetes-preserve-unknown-fields: true
                             description: "Command lines to start, in this order."
+                          env:
+                            additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                            type: object
+                            description: "Environment variables of the commands, in addition to those of chaos."
+                          depends_on:
+                            minItems: 1
+                            maxItems: 4096
+                            minLength: 1
+                            x-kubernetes-preserve-unknown-fields: true
+                            description: Nodes that must be ready before this one starts.
                           sh:
                             type: boolean
                             description: "Run each command with /bin/sh -c. Default: false."
@@ -134,7 +144,7 @@ spec:
                         nullable: true
                         type: object
                       type: object
-                      description: "Nodes by name. Each is a network namespace with its own address, and an endpoint of the same name."
+                      description: "Nodes by name. Each is a network namespace with its own address, and an endpoint of the same name. The names resolve in all nodes."
                   required: [nodes]
                   type: object
                   description: Servers that chaos starts on this host for the run. Not available in a cluster.

@@ -28,10 +28,16 @@ const char cli_exit_statuses[] =
 static _Atomic int stop_signal;
 static int wake_fd = -1;
 
-void cli__parse(const struct argp *argp, int argc, char **argv, void *input)
+void cli__parse_with(const struct argp *argp, int argc, char **argv, unsigned int flags,
+		     void *input)
 {
 	argp_err_exit_status = EXIT_USAGE;
-	argp_parse(argp, argc, argv, 0, NULL, input);
+	argp_parse(argp, argc, argv, flags, NULL, input);
+}
+
+void cli__parse(const struct argp *argp, int argc, char **argv, void *input)
+{
+	cli__parse_with(argp, argc, argv, 0, input);
 }
 
 int cli__fail(int status, const struct error *err)
@@ -160,6 +166,9 @@ error_t cli__parse_files(int key, char *arg, struct argp_state *state)
 	}
 	if (key != ARGP_KEY_ARGS)
 		return cli__parse_option(key, arg, state);
+	for (int i = state->next; i < state->argc; i++)
+		if (!strcmp(state->argv[i], "-"))
+			state->argv[i] = (char *)"/dev/stdin";
 	files->v = (const char **)(state->argv + state->next);
 	files->n = (size_t)(state->argc - state->next);
 	state->next = state->argc;

@@ -54,6 +54,9 @@ COMMANDS(DECLARE_COMMAND)
 
 /* Parse the command line with argp. A usage error exits with EXIT_USAGE. */
 void cli__parse(const struct argp *argp, int argc, char **argv, void *input);
+/* The same with @flags for argp_parse(). */
+void cli__parse_with(const struct argp *argp, int argc, char **argv, unsigned int flags,
+		     void *input);
 
 /*
  * Filter all further output on stdout and stderr through lib/str/escape.h, because it may contain

@@ -134,6 +134,22 @@ static void print(const json_t *d)
 	printf("%sNothing was touched.\n", i ? "\n" : "");
 }
 
+int check__show(const struct experiment *e, const json_t *idle, bool json)
+{
+	_cleanup_(cleanup_plan) struct plan *p = NULL;
+	json_auto_t *d = NULL;
+	struct error err = {0};
+
+	if (plan__build(e, NULL, NULL, &p, &err) < 0 || dataplane__check(&p->dp, &err) < 0)
+		return cli__fail(EXIT_USAGE, &err);
+	d = describe(e, p, idle);
+	if (json)
+		cli__print_json(d);
+	else
+		print(d);
+	return 0;
+}
+
 static int check_file(const char *path, const struct check_args *a, json_t *out)
 {
 	_cleanup_(cleanup_experiment) struct experiment *e = NULL;

@@ -3,7 +3,9 @@
  * cmd_inject.c: translates the command line into an experiment and runs it, so that options mean
  * exactly what the same keys mean in a file.
  */
+#include "cli/check/check.h"
 #include "cli/cli.h"
+#include "cli/inject/command.h"
 #include "cli/inject/experiment.h"
 #include "cli/inject/run.h"
 
@@ -36,7 +38,10 @@ struct inject_args {
 	char duration[64];		  /* argument of --for, with a unit */
 	char *text;			  /* the generated experiment */
 	struct inject_run run;
-	bool detach, allow_host;
+	char **argv; /* of the command after `--`, or NULL */
+	struct inject_command command;
+	char sender[32]; /* the selector of the command */
+	bool detach, dry_run, allow_host;
 };
 
 /* clang-format off */
@@ -62,6 +67,7 @@ static const struct argp_option common_options[] = {
 	{"allow-host", CLI_INTO(struct inject_args, allow_host), NULL, 0, "allow faults in the network namespace of chaos itself", 4},
 	{"allow-idle", CLI_INTO(struct inject_args, run.allow_idle), NULL, 0, "exit with status 0 even if no packet was affected", 4},
 	{"detach", CLI_INTO(struct inject_args, detach), NULL, 0, "return once the fault is active, and print the name of the run for `chaos stop`", 4},
+	{"dry-run", CLI_INTO(struct inject_args, dry_run), NULL, 0, "show what would be affected, as `chaos check` does, and change nothing", 4},
 	{"out", 'o', "DIR", 0, "write a run directory with the record and the report", 4},
 	{"json", CLI_INTO(struct inject_args, run.json), NULL, 0, "print the counters of the faults as JSON", 4},
 	{0},
@@ -222,6 +228,10 @@ static void validate_args(struct argp_state *state, struct inject_args *a)
 	if (l->back.named && (partition || l->direction))
 		argp_error(state, "--back cannot be combined with %s",
 			   partition ? "a partition" : "--direction");
+	if (a->argv && !*a->argv)
+		argp_error(state, "missing COMMAND after `--`, as in `-- pytest`");
+	if (a->argv && a->detach)
+		argp_error(state, "--detach cannot be combined with a command; use one of them");
 	/* A kill needs no duration. */
 	if (l->faults.named >> FAULT_KILL & 1 && !l->duration)
 		l->duration = "1s";
@@ -349,6 +359,9 @@ static const char *help_text(void)
 		&t,
 		"P is a percentage: 1%%, or 1 as in tc. Most values can be ramped: `loss 0%%..10%% --ramp 30s`.\n\n"
 		"SELECTOR is one of\n" SELECTORS_HELP "\n\n"
+		"With a COMMAND, the fault is active before it starts and ends when it exits. "
+		"The exit status is that of the command, or 1 if it succeeded and the fault hit nothing. "
+		"Under sudo, it runs as the invoking user. If --to has only addresses or host names, --from defaults to the command.\n\n"
 		"Without --for, the fault ends at most 5 s after chaos was killed or stopped.");
 	return text__take(&t);
 }
@@ -363,7 +376,7 @@ static int prepare(struct inject_args *a, struct experiment **ret, json_t **ret_
 	    !inject_line__serialize(&a->line, &a->text, &err) &&
 	    !experiment__parse("inject", a->text, strlen(a->text), a->line.seed, ret, &err)) {
 		(*ret)->allow_host |= a->allow_host;
-		status = cli__need_privileges(run__privileges(*ret));
+		status = a->dry_run ? 0 : cli__need_privileges(run__privileges(*ret));
 		if (status || !cli__precheck(*ret, NULL, ret_idle, &err))
 			return status;
 	}
@@ -394,7 +407,10 @@ static int add_backends(struct inject_args *a, struct experiment **e, json_t **i
 
 static const struct argp *build_argp(void)
 {
-	static struct argp argp = {.parser = parse, .args_doc = "partition\nFAULT [FAULT...]"};
+	static struct argp argp = {
+		.parser = parse,
+		.args_doc =
+			"partition\nFAULT [FAULT...]\nFAULT [FAULT...] -- COMMAND [ARGUMENT...]"};
 
 	if (!argp.options) {
 		argp.options = all_options();
@@ -403,36 +419,68 @@ static const struct argp *build_argp(void)
 	return &argp;
 }
 
+/* Removes `--` and what follows from the arguments, and returns that command or NULL. */
+static char **split_command(int *argc, char **argv)
+{
+	for (int i = 1; i < *argc; i++)
+		if (!strcmp(argv[i], "--")) {
+			argv[i] = NULL;
+			*argc = i;
+			return argv + i + 1;
+		}
+	return NULL;
+}
+
+/* Returns true in the process that goes on to inject the fault. */
+static bool fork_command(struct inject_args *a, int *ret_status)
+{
+	if (!inject_command__fork(a->argv, a->run.json, &a->command, ret_status))
+		return false;
+	a->run.command = &a->command;
+	snprintf(a->sender, sizeof(a->sender), "tree:%d", a->command.pid);
+	if (inject_line__lacks_sender(&a->line))
+		a->line.from.v[a->line.from.n++].text = a->sender;
+	return true;
+}
+
+static int inject(struct inject_args *a)
+{
+	_cleanup_(cleanup_experiment) struct experiment *e = NULL;
+	json_auto_t *idle = NULL;
+	int status = 0;
+
+	if (a->argv && !a->dry_run && !fork_command(a, &status))
+		return status;
+	status = prepare(a, &e, &idle) ?: add_backends(a, &e, &idle);
+	if (status)
+		return status;
+	if (a->dry_run)
+		return check__show(e, idle, a->run.json);
+	e->endless = !inject_line__duration(&a->line);
+	a->run.endless = e->endless && !a->argv;
+	a->run.text = a->text;
+	a->run.idle = idle;
+	a->run.labels = a->line.faults.labels;
+	return a->detach ? inject__detach(e, &a->opts, &a->run) : inject__run(e, &a->opts, &a->run);
+}
+
 static int command(int argc, char **argv)
 {
 	const struct argp *argp = build_argp();
-	_cleanup_(cleanup_experiment) struct experiment *e = NULL;
 	struct inject_args a = {.options = argp->options,
 				.line = {.match = json_object(),
 					 .extra = json_object(),
 					 .seed = cli__random_seed()}};
 	struct inject_line *l = &a.line;
-	json_auto_t *idle = NULL;
 	int status;
 
 	fault_args__init(&l->faults);
 	fault_args__init(&l->back);
 	a.faults = &l->faults;
-	argp_err_exit_status = EXIT_USAGE;
+	a.argv = split_command(&argc, argv);
 	/* Parse in order, because a flag applies to the fault before it. */
-	argp_parse(argp, argc, argv, ARGP_IN_ORDER, NULL, &a);
-	status = prepare(&a, &e, &idle);
-	if (!status)
-		status = add_backends(&a, &e, &idle);
-	a.run.endless = !inject_line__duration(l);
-	a.run.text = a.text;
-	a.run.idle = idle;
-	a.run.labels = l->faults.labels;
-	if (!status)
-		e->endless = a.run.endless;
-	if (!status)
-		status = a.detach ? inject__detach(e, &a.opts, &a.run)
-				  : inject__run(e, &a.opts, &a.run);
+	cli__parse_with(argp, argc, argv, ARGP_IN_ORDER, &a);
+	status = inject(&a);
 	fault_args__reset(&l->faults);
 	fault_args__reset(&l->back);
 	json_decref(l->match);

@@ -63,17 +63,24 @@ static void mount_proc(void)
 	mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, NULL);
 }
 
-/*
- * Append the first @n strings to the environment. They come after the caller's variables, because
- * the dynamic linker uses the last of two LD_PRELOAD.
- */
+/* True if one of the first @n strings sets the same variable as @entry. */
+static bool is_overridden(const char *entry, uint32_t n)
+{
+	for (uint32_t i = 0; i < n; i++)
+		if (!strncmp(entry, strings[i], strcspn(strings[i], "=") + 1))
+			return true;
+	return false;
+}
+
+/* Add the first @n strings to the environment. They replace the caller's variables. */
 static void add_environment(uint32_t n)
 {
 	static char *all[INIT_ENVIRONMENT_MAX + 1];
 	size_t k = 0;
 
 	for (char **e = environ; e && *e && k + n < INIT_ENVIRONMENT_MAX; e++)
-		all[k++] = *e;
+		if (!is_overridden(*e, n))
+			all[k++] = *e;
 	for (uint32_t i = 0; i < n; i++)
 		all[k++] = strings[i];
 	environ = all;

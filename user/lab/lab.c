@@ -151,15 +151,26 @@ static int run_command(struct lab *lab, const struct spawn *s, struct lab_comman
 	return r;
 }
 
+/* The node's variables, and then those for its clock: the last of two LD_PRELOAD counts. */
+static char **environment_of(const struct running_node *n)
+{
+	char **v = xcalloc(n->spec->n_env + ARRAY_SIZE(n->environment), sizeof(*v));
+
+	memcpy(v, n->env, n->spec->n_env * sizeof(*v));
+	memcpy(v + n->spec->n_env, n->environment, sizeof(n->environment));
+	return v;
+}
+
 static int start_command(struct lab *lab, struct lab_command *c, struct error *err)
 {
 	const struct running_node *n = c->node;
+	_cleanup_free_ char **environment = environment_of(n);
 	struct spawn s = {.argv = c->argv,
 			  .dir = n->dir,
 			  .log = c->log,
 			  .netns = n->netns,
 			  .disk = n->disk,
-			  .environment = n->environment,
+			  .environment = environment,
 			  .as = n->as};
 	struct error why = {0};
 	int r = run_command(lab, &s, c, &why);
@@ -167,17 +178,25 @@ static int start_command(struct lab *lab, struct lab_command *c, struct error *e
 	return r ? err__set(err, r, "%s: %s", n->spec->name, why.msg) : 0;
 }
 
+static int start_node(struct lab *lab, struct running_node *n, struct error *err)
+{
+	for (size_t k = 0; k < n->spec->n_run; k++) {
+		int r = start_command(lab, &n->commands[k], err);
+
+		if (r)
+			return r;
+	}
+	return 0;
+}
+
 int lab__start(struct lab *lab, struct error *err)
 {
 	for (size_t i = 0; i < lab->e->n_nodes; i++) {
 		struct running_node *n = &lab->nodes->v[i];
+		int r = n->spec->n_depends_on ? 0 : start_node(lab, n, err);
 
-		for (size_t k = 0; k < n->spec->n_run; k++) {
-			int r = start_command(lab, &n->commands[k], err);
-
-			if (r)
-				return r;
-		}
+		if (r)
+			return r;
 		if (lab->progress)
 			lab->progress(lab->progress_arg, "servers are started", i + 1,
 				      lab->e->n_nodes);
@@ -760,6 +779,7 @@ static int command_start(struct ready_attempt *a, struct error *err)
 		.log = c->log,
 		.log_flags = O_TRUNC,
 		.netns = a->node->netns,
+		.environment = a->node->env,
 		.as = a->node->as,
 	};
 
@@ -850,6 +870,7 @@ static enum attempt_result attempt__poll(struct ready_attempt *a)
 
 struct node_readiness {
 	struct ready_attempt attempt;
+	bool waiting; /* for the nodes that it depends on */
 	bool ready;
 	bool alive; /* according to the last scan of /proc */
 	int64_t deadline_ns, next_ns;
@@ -872,19 +893,23 @@ static void readiness_wait__reset(struct readiness_wait *w)
 	free(w->fds);
 }
 
+static void start_timeout(struct node_readiness *w)
+{
+	const int64_t within = w->attempt.node->spec->ready.within_ns;
+
+	w->next_ns = clock__now();
+	w->deadline_ns = w->next_ns + (within > 0 ? within : READY_TIMEOUT_NS);
+}
+
 static void readiness_wait__init(struct readiness_wait *w, struct lab *lab)
 {
-	int64_t now = clock__now();
-
 	*w = (struct readiness_wait){.lab = lab, .n = lab->e->n_nodes};
 	w->v = xcalloc(w->n + 1, sizeof(*w->v));
 	w->fds = xcalloc(w->n + 1, sizeof(*w->fds));
 	for (size_t i = 0; i < w->n; i++) {
-		int64_t within = lab->nodes->v[i].spec->ready.within_ns;
-
-		w->v[i].next_ns = now;
-		w->v[i].deadline_ns = now + (within > 0 ? within : READY_TIMEOUT_NS);
 		attempt__init(&w->v[i].attempt, lab, &lab->nodes->v[i]);
+		w->v[i].waiting = lab->e->nodes[i].n_depends_on;
+		start_timeout(&w->v[i]);
 	}
 }
 
@@ -1025,6 +1050,19 @@ static int step(struct node_readiness *w, struct error *err)
 	return now >= w->deadline_ns ? timeout_error(w, err) : 0;
 }
 
+/* Start a node that is waiting, if all that it depends on are ready. */
+static int start_dependent(struct readiness_wait *w, struct node_readiness *x, struct error *err)
+{
+	const struct lab_node *spec = x->attempt.node->spec;
+
+	for (size_t i = 0; i < spec->n_depends_on; i++)
+		if (!w->v[spec->depends_on[i]].ready)
+			return 0;
+	x->waiting = false;
+	start_timeout(x);
+	return start_node(w->lab, x->attempt.node, err);
+}
+
 static int step_all(struct readiness_wait *w, void (*on_ready)(const char *node, void *arg),
 		    void *arg, struct error *err)
 {
@@ -1033,7 +1071,7 @@ static int step_all(struct readiness_wait *w, void (*on_ready)(const char *node,
 
 		if (w->v[i].ready)
 			continue;
-		r = step(&w->v[i], err);
+		r = w->v[i].waiting ? start_dependent(w, &w->v[i], err) : step(&w->v[i], err);
 		if (r < 0)
 			return r;
 		if (!r)

@@ -37,7 +37,10 @@ typedef void lab_progress_fn(void *arg, const char *what, size_t done, size_t of
 int lab__create(const struct experiment *e, const char *run_dir, lab_progress_fn *progress,
 		void *arg, struct lab **ret, struct error *err);
 
-/* Start every node's commands; stdout and stderr go to @run_dir/nodes/NAME/PROGRAM.log. */
+/*
+ * Start every node's commands; stdout and stderr go to @run_dir/nodes/NAME/PROGRAM.log. A node with
+ * `depends_on` is started by lab__wait_ready() instead.
+ */
 int lab__start(struct lab *lab, struct error *err);
 
 /*

@@ -82,6 +82,9 @@ void lab_nodes__free(struct lab_nodes *nodes)
 		struct running_node *n = &nodes->v[i];
 
 		command__free(&n->ready);
+		for (char **v = n->env; v && *v; v++)
+			free(*v);
+		free(n->env);
 		free(n->ready_url);
 		free(n->environment[0]);
 		free(n->environment[1]);
@@ -281,6 +284,12 @@ static int expand_node(struct lab_nodes *nodes, struct running_node *n, struct e
 		if (!text)
 			return err__set(err, -EINVAL, "%s: file %s: %s", n->spec->name,
 					n->spec->files[k].name, why.msg);
+	}
+	n->env = xcalloc(n->spec->n_env + 1, sizeof(*n->env));
+	for (size_t k = 0; k < n->spec->n_env; k++) {
+		n->env[k] = lab_nodes__expand(nodes, n->spec->name, n->spec->env[k], &why);
+		if (!n->env[k])
+			return err__set(err, -EINVAL, "%s: env: %s", n->spec->name, why.msg);
 	}
 	for (size_t k = 0; k < n->spec->n_run; k++) {
 		r = expand_command(nodes, n->spec->run[k], &n->commands[k], &why);

@@ -40,7 +40,8 @@ struct running_node {
 	int netns;
 	int clock;	      /* file with its struct clock_page; -1 if it uses the host's clock */
 	int disk;	      /* file with its struct disk_page; 0 if its disk never fails */
-	char *environment[3]; /* extra variables for its commands, NULL-terminated */
+	char **env;	      /* spec->env, expanded and NULL-terminated */
+	char *environment[3]; /* variables for its clock, NULL-terminated */
 	struct netns_id id;
 	const char *fault; /* the latest active fault that terminates its processes, or NULL */
 	unsigned int n_faults;

@@ -23,4 +23,11 @@ struct cluster_check {
  */
 int check_cluster__file(const char *file, const struct cluster_check *how, json_t *out);
 
+struct experiment;
+/*
+ * Prints what @e, which has no lab and has passed cli__precheck(), would affect. @idle is the result
+ * of cli__idle(). Returns the exit status.
+ */
+int check__show(const struct experiment *e, const json_t *idle, bool json);
+
 #endif

@@ -125,6 +125,14 @@ static bool is_address(const char *selector)
 	return is;
 }
 
+bool inject_line__lacks_sender(const struct inject_line *l)
+{
+	for (size_t i = 0; i < l->to.n; i++)
+		if (!is_address(l->to.v[i].text))
+			return false;
+	return l->to.n && !l->from.n;
+}
+
 /* Find the side with an address selector, since only addresses can be virtual. */
 static struct inject_side *addresses_of(struct inject_line *l)
 {

@@ -41,6 +41,8 @@ struct inject_line {
  * nothing.
  */
 int inject_line__assign_excludes(struct inject_line *l, struct error *err);
+/* True if --to has only addresses, and no other side is given. */
+bool inject_line__lacks_sender(const struct inject_line *l);
 /* The duration of the whole run in ns; 0: until it is stopped. */
 int64_t inject_line__duration(const struct inject_line *l);
 /*

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "cli/cli.h"
+#include "cli/inject/command.h"
 #include "cli/inject/experiment.h"
 #include "cli/inject/run.h"
 #include "lib/hits.h"
@@ -66,7 +67,8 @@ static void warn_idle(const struct experiment *e, const struct inject_run *how)
 {
 	const char *why = cli__idle_reason(how->idle, e->faults[0].name);
 
-	if (why && !how->allow_idle && !cli_quiet)
+	/* A command has not opened its connections yet. */
+	if (why && !how->allow_idle && !cli_quiet && !how->command)
 		fprintf(stderr, "chaos: this may hit nothing: %s\n", why);
 }
 
@@ -93,12 +95,15 @@ static int execute(const struct experiment *e, struct run_options *opts,
 		cli__print_json(res.faults);
 	else if (res.faults && !cli_quiet)
 		print_hits(res.faults);
-	if (status == EXIT_INTERRUPTED && how->endless)
+	if (status == EXIT_INTERRUPTED && how->command && !inject_command__has_exited(how->command))
+		fprintf(stderr, "chaos: the fault was stopped before the command had ended\n");
+	else if (status == EXIT_INTERRUPTED && (how->endless || how->command))
 		status = EXIT_PASS;
 	if (status == EXIT_EXPECTATION) /* the experiment has no expectations */
 		status = EXIT_PASS;
 	if (status == EXIT_PASS && !how->allow_idle && res.faults && hit_nothing(res.faults)) {
-		cli__report_idle("nothing was hit", how->idle, idle.reasons, e->faults[0].name);
+		cli__report_idle("nothing was hit", how->command ? NULL : how->idle, idle.reasons,
+				 e->faults[0].name);
 		status = how->endless ? EXIT_PASS : EXIT_EXPECTATION;
 	}
 	if (res.impairment) {
@@ -112,14 +117,28 @@ static int execute(const struct experiment *e, struct run_options *opts,
 	return status;
 }
 
+static void on_command_tick(void *command, const json_t *status)
+{
+	const json_t *fault = json_array_get(json_object_get(status, "faults"), 0);
+
+	if (json_is_true(json_object_get(fault, "active")))
+		inject_command__release(command);
+	/* The parent sends the same signal at once, unless it is stopped. */
+	if (inject_command__has_exited(command))
+		raise(SIGTERM);
+}
+
 int inject__run(const struct experiment *e, struct run_options *opts, const struct inject_run *how)
 {
-	struct progress *progress = progress__new(cli_quiet || how->json);
+	/* The terminal belongs to the command. */
+	struct progress *progress = progress__new(cli_quiet || how->json || how->command);
 	int status;
 
 	opts->stop = cli__catch_signals(&opts->wake_fd);
 	warn_idle(e, how);
 	progress__attach(progress, &opts->ui);
+	if (how->command)
+		opts->ui = (struct run_ui){.tick = on_command_tick, .arg = how->command};
 	status = execute(e, opts, how);
 	progress__free(progress);
 	return status;

@@ -6,12 +6,15 @@
 #include <jansson.h>
 #include <stdbool.h>
 
+struct inject_command;
+
 /* How a run of `chaos inject` is displayed, and how its exit status is determined. */
 struct inject_run {
 	bool json;	  /* print the counters as JSON */
 	bool allow_idle;  /* exit status 0 even if no packet was hit */
 	bool endless;	  /* no duration: Ctrl-C is the normal way to stop */
 	const char *text; /* the experiment; with @labels, for inject__translate_errors() */
+	struct inject_command *command; /* the fault lasts as long as it runs; or NULL */
 	const json_t *labels;
 	const json_t *idle; /* result of cli__idle() before the run; or NULL */
 };

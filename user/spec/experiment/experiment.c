@@ -88,6 +88,8 @@ static void free_node(struct lab_node *node)
 	free(node->files);
 	free(node->needs);
 	free_strings(node->run, node->n_run);
+	free_strings(node->env, node->n_env);
+	free(node->depends_on);
 	free(node->user);
 	free(node->ready.url);
 	free(node->ready.command);

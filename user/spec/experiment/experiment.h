@@ -66,6 +66,10 @@ struct lab_node {
 	bool sh;	     /* run each with /bin/sh -c instead of splitting it into argv */
 	char *user;	     /* owner of its commands, files and directory; NULL = the caller */
 	uint64_t disk_bytes; /* size of its own file system at ${dir}/disk; 0: none */
+	char **env;	     /* "NAME=VALUE", templates */
+	size_t n_env;
+	size_t *depends_on; /* indices of the nodes that must be ready before it starts; no cycles */
+	size_t n_depends_on;
 	struct ready ready;
 	struct lab_need *needs;
 	size_t n_needs;

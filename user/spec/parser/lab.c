@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* lab.c: parses `lab`, the servers that chaos starts for a run. */
 #include "spec/experiment/experiment.h"
+#include "spec/faults/endpoint_set.h"
 #include "spec/options/reader.h"
 #include "spec/parser/context.h"
 #include "spec/parser/sections.h"
@@ -96,6 +97,67 @@ static void node_needs(struct reader *r, const struct yaml_node *n, void *obj)
 	}
 }
 
+static void node_env(struct reader *r, const struct yaml_node *n, void *obj)
+{
+	struct lab_node *node = obj;
+	size_t n_pairs = reader__pairs(r, n, "variables with their values, e.g. {PORT: 8080}");
+
+	for (size_t i = 0; i < n_pairs; i++) {
+		const struct yaml_node *key = n->items[2 * i], *value = n->items[2 * i + 1];
+
+		if (!*key->text || strchr(key->text, '='))
+			reader__invalid(r, key,
+					"is not a valid variable; expected e.g. {PORT: 8080}");
+		else if (!yaml__is_string(value))
+			reader__expected(r, value, "the variable's value, or \"\" for none");
+		else if (parse_template(r, value))
+			*ARRAY_ADD(node->env, node->n_env) =
+				xasprintf("%s=%s", key->text, value->text);
+	}
+}
+
+/* True if node @from is @to or waits for it. @seen has an element for each node. */
+static bool waits_for(const struct experiment *e, size_t from, size_t to, bool *seen)
+{
+	if (from == to)
+		return true;
+	if (seen[from])
+		return false;
+	seen[from] = true;
+	for (size_t i = 0; i < e->nodes[from].n_depends_on; i++)
+		if (waits_for(e, e->nodes[from].depends_on[i], to, seen))
+			return true;
+	return false;
+}
+
+static void node_depends_on(struct reader *r, const struct yaml_node *n, void *obj)
+{
+	struct lab_node *node = obj;
+	size_t count;
+
+	if (n->kind == YAML_MAPPING) {
+		reader__expected(
+			r, n,
+			"a list such as `depends_on: [db]`; the condition is the `ready` of that node");
+		return;
+	}
+	count = reader__list(r, n, "a node or a list of them");
+	for (size_t i = 0; i < count; i++) {
+		/* The nodes are the only endpoints so far, and have the same indices. */
+		const size_t other = endpoint_scope__find(r, reader__item(n, i));
+		bool seen[NODES_MAX] = {0};
+
+		if (other == SIZE_MAX)
+			continue;
+		if (waits_for(r->e, other, (size_t)(node - r->e->nodes), seen))
+			reader__invalid(r, reader__item(n, i),
+					"waits for `%s`; expected dependencies without a cycle",
+					node->name);
+		else
+			*ARRAY_ADD(node->depends_on, node->n_depends_on) = other;
+	}
+}
+
 static const struct option_def ready_options[] = {
 	FIELD("tcp", PORT, ready, port, .help = "Ready when this port accepts connections."),
 	FIELD("http", STRING, ready, url, .example = "http://${ip}:8080/health",
@@ -147,6 +209,12 @@ static const struct option_def node_options[] = {
 	OPTION("run", CUSTOM, .parse = node_run, .value_type = OPTION_STRING,
 	       .forms = FORM_SCALAR | FORM_LIST, .example = "redis-server ${dir}/redis.conf",
 	       .help = "Command lines to start, in this order."),
+	OPTION("env", CUSTOM, .parse = node_env, .forms = FORM_NAMED,
+	       .example = "{DATABASE_URL: \"postgres://db/shop\"}",
+	       .help = "Environment variables of the commands, in addition to those of chaos."),
+	OPTION("depends_on", CUSTOM, .parse = node_depends_on, .value_type = OPTION_STRING,
+	       .forms = FORM_SCALAR | FORM_LIST, .example = "[db]",
+	       .help = "Nodes that must be ready before this one starts."),
 	FIELD("sh", BOOL, lab_node, sh, .def = "false",
 	      .help = "Run each command with /bin/sh -c."),
 	FIELD("user", STRING, lab_node, user, .example = "postgres",
@@ -210,7 +278,7 @@ static void lab_nodes(struct reader *r, const struct yaml_node *n, void *obj)
 static const struct option_def lab_options[] = {
 	OPTION("nodes", CUSTOM, .required = true, .parse = lab_nodes, .sub = &node_table,
 	       .forms = FORM_NAMED | FORM_MAP | FORM_NULL,
-	       .help = "Nodes by name. Each is a network namespace with its own address, and an endpoint of the same name."),
+	       .help = "Nodes by name. Each is a network namespace with its own address, and an endpoint of the same name. The names resolve in all nodes."),
 };
 const struct option_table lab_table = KEYS(
 	"a lab", "Servers that chaos starts on this host for the run. Not available in a cluster.",

@@ -1,0 +1,59 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# timeout: 400
+#
+# `chaos inject FAULT -- COMMAND`: the fault covers exactly the command, whose signals and exit status pass through.
+# shellcheck disable=SC2016 # what sh -c expands
+. "$(dirname "$0")/../lib/tap.sh"
+# shellcheck source=tests/netns/tools/pair.sh
+. "$(dirname "$0")/tools/pair.sh"
+
+serve "$B" 7000
+limit=30
+check "the server responds" wait_until 60 echoes "$A" 192.0.2.2 7000
+connect='exec 3<>/dev/tcp/192.0.2.2/7000 && echo hello >&3 && read -r line <&3 && echo "$line"'
+reset=("$CHAOS" inject reset --from "netns:$A" --to "netns:$B")
+
+out=$("${reset[@]}" -- ip netns exec "$A" bash -c "($connect) 2>/dev/null || { echo refused; exit 7; }" 2>"$tmp/err")
+is "the exit status is the command's" 7 $?
+is "its first packet is hit, and standard output is its own" refused "$out"
+like "the counters go to standard error" "reset: packets: [1-9]" "$(cat "$tmp/err")"
+check "the fault has ended with the command" echoes "$A" 192.0.2.2 7000
+
+out=$(echo input | "${reset[@]}" -- cat 2>"$tmp/err")
+is "a fault that hit nothing is a failure" "1 input" "$? $out"
+like "... with a message" "nothing was hit" "$(cat "$tmp/err")"
+
+out=$(nsenter --net="/run/netns/$A" "$CHAOS" inject delay 1ms --to 192.0.2.2:7000 -- bash -c "($connect)" 2>"$tmp/err")
+is "with only an address, the command and its children are the senders" "0 hello" "$? $out" || diag "$(cat "$tmp/err")"
+
+out=$(SUDO_UID=65534 SUDO_GID=65534 "${reset[@]}" --allow-idle -- \
+	sh -c 'echo $(id -u) $(id -G) $(grep CapPrm /proc/self/status) "$1"' _ -q 2>"$tmp/err")
+is "under sudo it runs as the invoking user" "0 65534 65534 CapPrm: 0000000000000000 -q" "$? $out"
+
+"$CHAOS" inject reset --to netns:no-such-$$ -- touch "$tmp/ran" 2>/dev/null
+is "a wrong selector is a usage error" 2 $?
+check "... and the command does not run" test ! -e "$tmp/ran"
+"${reset[@]}" -- no-such-program 2>/dev/null
+is "a command that does not exist" 127 $?
+
+# waiting: starts a command that writes its pid, and on SIGTERM tries to connect.
+waiting()
+{
+	rm -f "$tmp/pid"
+	"${reset[@]}" -- ip netns exec "$A" bash -c "trap '($connect) || exit 42; exit 0' TERM
+		echo \$\$ >$tmp/pid; while :; do sleep 0.1; done" >/dev/null 2>&1 &
+	fault=$!
+	wait_until 60 test -s "$tmp/pid"
+}
+waiting
+kill -TERM "$fault"
+wait "$fault"
+is "a signal reaches the command, which handles it under the fault" 42 $?
+
+waiting
+{ kill -KILL "$fault" && wait "$fault"; } 2>/dev/null
+fault=''
+check "if chaos is killed, the command ends" wait_until 60 gone "$(cat "$tmp/pid")"
+check "... and so does the fault" wait_until 60 echoes "$A" 192.0.2.2 7000
+finish

@@ -1,0 +1,73 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# timeout: 400
+#
+# Clients find their servers without `endpoints`, by name and by ${NAME.ip}. A lab has `env` and `depends_on`.
+. "$(dirname "$0")/../lib/tap.sh"
+command -v python3 >/dev/null || skip_all "no python3"
+# shellcheck source=tests/netns/tools/pair.sh
+. "$(dirname "$0")/tools/pair.sh"
+
+# served RUN WORKLOAD: prints true if a request of the workload has succeeded.
+served()
+{
+	jq -s --arg w "$2" 'any(.type == "op" and .workload == $w and .outcome == "ok")' "$tmp/$1/events.jsonl"
+}
+probed()
+{
+	jq -s 'any(.type == "probe" and .good)' "$tmp/$1/events.jsonl"
+}
+
+# `app` fails at once unless `db` is listening, which takes a while.
+cat >"$tmp/lab.yaml" <<'EOF'
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+spec:
+  duration: 2s
+  lab:
+    nodes:
+      app:
+        depends_on: [db]
+        env: {DB: db, OWN: "${node}", TZ: lab}
+        run: >-
+          bash -ec 'exec 3<>/dev/tcp/$DB/7000; echo "$OWN $TZ" >seen.log; exec python3 -m http.server 8080'
+        ready: {http: "http://app:8080/", within: 120s}
+      db:
+        run: >-
+          sh -c 'sleep 0.5; exec socat TCP-LISTEN:7000,fork,reuseaddr EXEC:cat'
+        ready: {tcp: 7000, within: 120s}
+  observe:
+    probes: [{name: up, http: "http://${app.ip}:8080/", timeout: 30s}]
+    workloads: [{name: visit, system: http, url: "http://app:8080/", rate: 3/s, timeout: 30s}]
+EOF
+hosts=$(cat /etc/hosts)
+out=$(TZ=UTC "$CHAOS" run "$tmp/lab.yaml" --out "$tmp/lab" 2>&1)
+is "a node starts after the one it depends on, finds it by name, and has its variables" "app lab" \
+	"$(cat "$tmp/lab/nodes/app/seen.log")" || diag "$out"
+is "clients run in a node of their own" true "$(served lab visit)"
+is "so does a probe of a node" true "$(probed lab)"
+is "the names of this machine are unchanged" "$hosts" "$(cat /etc/hosts)"
+
+ip netns exec "$B" python3 -m http.server -d "$tmp/lab" 8080 >/dev/null 2>&1 &
+bg+=($!)
+check "a server outside a lab" wait_until 120 ip netns exec "$A" bash -c 'exec 2>&- 3<>/dev/tcp/192.0.2.2/8080'
+cat >"$tmp/host.yaml" <<EOF
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+spec:
+  duration: 2s
+  endpoints: {web: "netns:$B", address: 192.0.2.2}
+  observe:
+    workloads:
+      - {name: name, system: http, url: "http://web:8080/", rate: 3/s, timeout: 30s}
+      - {name: ip, system: http, url: "http://\${web.ip}:8080/", rate: 3/s, timeout: 30s}
+      - {name: cidr, system: http, url: "http://\${address.ip}:8080/", rate: 3/s, timeout: 30s}
+EOF
+out=$(ip netns exec "$A" "$CHAOS" run - --out "$tmp/host" <"$tmp/host.yaml" 2>&1)
+for workload in name ip cidr; do
+	is "clients on this machine reach an endpoint by $workload" true "$(served host $workload)" || diag "$out"
+done
+sed -i 's|address: 192.0.2.2|address: 192.0.2.0/24|' "$tmp/host.yaml"
+like "a network is not an address" 'address.ip.*no single address' \
+	"$(ip netns exec "$A" "$CHAOS" run "$tmp/host.yaml" --out "$tmp/range" 2>&1)"
+finish

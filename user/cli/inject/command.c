@@ -1,0 +1,181 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "cli/inject/command.h"
+
+#include "cli/cli.h"
+#include "lab/lab.h"
+#include "lib/os/environment.h"
+#include "lib/os/process.h"
+#include "lib/os/wait.h"
+
+#include <fcntl.h>
+#include <grp.h>
+#include <pwd.h>
+#include <string.h>
+#include <sys/pidfd.h>
+#include <sys/wait.h>
+
+/* As in a shell and in timeout(1). */
+enum { EXIT_CANNOT_EXECUTE = 126, EXIT_NOT_FOUND = 127, EXIT_SIGNAL = 128 };
+
+/* ---- the command ---- */
+
+/* The number in the variable @name, which only counts under root; 0 if there is none. */
+static id_t sudo_id(const char *name)
+{
+	const char *text = geteuid() == 0 ? environment__get(name) : NULL;
+
+	return text ? (id_t)strtoul(text, NULL, 10) : 0;
+}
+
+/* Only the fault needs root. A test suite would otherwise leave files that belong to root. */
+static int become_invoking_user(void)
+{
+	const uid_t uid = sudo_id("SUDO_UID");
+	const gid_t gid = sudo_id("SUDO_GID");
+	const struct passwd *pw = uid ? getpwuid(uid) : NULL;
+
+	if (!uid)
+		return 0;
+	if (pw) {
+		setenv("HOME", pw->pw_dir, 1);
+		setenv("USER", pw->pw_name, 1);
+		setenv("LOGNAME", pw->pw_name, 1);
+	}
+	if ((pw ? initgroups(pw->pw_name, gid) : setgroups(0, NULL)) || setresgid(gid, gid, gid) ||
+	    setresuid(uid, uid, uid))
+		return -errno;
+	return 0;
+}
+
+static _Noreturn void command_main(char *const *argv, int gate, const sigset_t *mask, pid_t parent)
+{
+	char go;
+	int r;
+
+	sigprocmask(SIG_SETMASK, mask, NULL);
+	environ = environment__caller();
+	r = become_invoking_user();
+	if (r)
+		_exit(cli__error(EXIT_CANNOT_EXECUTE, "cannot become the user who ran sudo: %s",
+				 strerror(-r)));
+	/* If chaos is killed the fault ends, and the command must not pass without it. */
+	if (process__set_death_signal(SIGTERM, parent) ||
+	    TEMP_FAILURE_RETRY(read(gate, &go, 1)) != 1)
+		_exit(EXIT_RUNTIME);
+	execvp(argv[0], argv);
+	r = errno;
+	_exit(cli__error(r == ENOENT ? EXIT_NOT_FOUND : EXIT_CANNOT_EXECUTE, "%s: %s", argv[0],
+			 strerror(r)));
+}
+
+void inject_command__release(struct inject_command *c)
+{
+	if (c->gate < 0)
+		return;
+	(void)!write(c->gate, "", 1);
+	c->gate = safe_close(c->gate);
+}
+
+bool inject_command__has_exited(const struct inject_command *c)
+{
+	return wait__for(c->pidfd, POLLIN, 0) > 0;
+}
+
+/* ---- the parent of both ---- */
+
+/* Forwards signals to @command until it has exited. Returns its status as a shell would. */
+static int supervise(pid_t command, const sigset_t *signals)
+{
+	siginfo_t info;
+	int status = 0;
+
+	while (!waitpid(command, &status, WNOHANG)) {
+		const int sig = sigwaitinfo(signals, &info);
+
+		/* The terminal sends Ctrl-C to the whole process group, so the command has it. */
+		if (sig > 0 && sig != SIGCHLD && (info.si_code != SI_KERNEL || sig == SIGHUP))
+			kill(command, sig);
+	}
+	return WIFSIGNALED(status) ? EXIT_SIGNAL + WTERMSIG(status) : WEXITSTATUS(status);
+}
+
+static int wait_for_both(pid_t command, pid_t controller, const sigset_t *signals)
+{
+	const int of_command = supervise(command, signals);
+	int status = 0;
+
+	kill(controller, SIGTERM);
+	TEMP_FAILURE_RETRY(waitpid(controller, &status, 0));
+	if (WIFSIGNALED(status) && (WTERMSIG(status) != SIGTERM || !of_command))
+		return cli__error(EXIT_RUNTIME, "the process that held the fault has died: %s",
+				  strsignal(WTERMSIG(status)));
+	status = WIFEXITED(status) ? WEXITSTATUS(status) : 0;
+	/* Without the fault, the result of the command means nothing. */
+	return status == EXIT_USAGE || status == EXIT_RUNTIME ? status : of_command ?: status;
+}
+
+static void forwarded_signals(sigset_t *ret)
+{
+	static const int signals[] = {SIGINT, SIGTERM, SIGHUP, SIGQUIT, SIGUSR1, SIGUSR2, SIGCHLD};
+
+	sigemptyset(ret);
+	for (size_t i = 0; i < ARRAY_SIZE(signals); i++)
+		sigaddset(ret, signals[i]);
+}
+
+static int not_found(const char *program)
+{
+	return cli__error(
+		EXIT_NOT_FOUND, "%s: command not found%s", program,
+		sudo_id("SUDO_UID")
+			? "; sudo replaces PATH, so give its full path, or use `sudo env PATH=\"$PATH\" chaos ...`"
+			: "");
+}
+
+bool inject_command__fork(char *const *argv, bool keep_stdout, struct inject_command *ret,
+			  int *ret_status)
+{
+	const pid_t self = getpid();
+	pid_t command, controller;
+	sigset_t signals, mask;
+	int gate[2];
+
+	if (!strchr(argv[0], '/') && !program__is_installed(argv[0])) {
+		*ret_status = not_found(argv[0]);
+		return false;
+	}
+	/* If the caller ignores SIGCHLD, the kernel would discard both exit statuses. */
+	signal(SIGCHLD, SIG_DFL);
+	forwarded_signals(&signals);
+	sigprocmask(SIG_BLOCK, &signals, &mask);
+	command = pipe2(gate, O_CLOEXEC) ? -errno : process__fork(&(struct fork_options){0});
+	if (command < 0) {
+		*ret_status = cli__error(EXIT_RUNTIME, "%s: %s", argv[0], strerror(-command));
+		return false;
+	}
+	if (!command) {
+		close(gate[1]);
+		command_main(argv, gate[0], &mask, self);
+	}
+	close(gate[0]);
+	/* In a session of its own, the fault stays on while the command handles Ctrl-C. */
+	controller = process__fork(&(struct fork_options){
+		.flags = FORK_NEW_SESSION | FORK_RESET_SIGNALS,
+		.death_signal = SIGTERM,
+		.stdio = FORK_STDIO(FORK_DEV_NULL, keep_stdout ? STDOUT_FILENO : STDERR_FILENO,
+				    STDERR_FILENO),
+		.failure_status = EXIT_RUNTIME,
+	});
+	if (!controller) {
+		*ret = (struct inject_command){command, pidfd_open(command, 0), gate[1]};
+		return true;
+	}
+	close(gate[1]);
+	if (controller > 0) {
+		*ret_status = wait_for_both(command, controller, &signals);
+		return false;
+	}
+	supervise(command, &signals);
+	*ret_status = cli__error(EXIT_RUNTIME, "cannot start a process: %s", strerror(-controller));
+	return false;
+}
