@@ -25,6 +25,7 @@ spec:
   observe:
     workloads: [{name: set, system: redis, check: set, endpoints: [app], target: db, clients: 2, rate: 50/s, timeout: 300ms}]
   expect: [writes.lost == 0]
+  allow: [availability, requests, recovery]
 YAML
 explore() { "$CHAOS" explore --out "$tmp/out" --jobs 3 --seed 1 "$@" "$tmp/x.yaml" >"$tmp/said" 2>&1 </dev/null; }
 # Counts the trials, except the control run without faults.

@@ -30,7 +30,7 @@ struct search_ui {
 	/* Called at least once a second while the search waits for a trial. */
 	void (*progress)(const struct search_progress *p);
 	void (*trial_done)(size_t id, const struct trial_result *result, const char *faults);
-	/* Availability is poor even without faults, so only safety violations count from now on. */
+	/* Availability is poor even without faults, so such failures are inconclusive from now on. */
 	void (*overloaded)(void);
 };
 
@@ -58,6 +58,7 @@ struct search_example {
 struct search_result {
 	enum { SEARCH_NOTHING, SEARCH_FOUND, SEARCH_CONTROL_FAILED } outcome;
 	size_t n_trials; /* completed trials with faults */
+	size_t n_inconclusive; /* among them */
 	/* The failing trial's result, or that of the control run if it did not pass. */
 	struct trial_result failure;
 	struct search_example failing;

@@ -78,7 +78,7 @@ static void print_overloaded(void)
 {
 	if (!cli_quiet)
 		printf("      Availability is poor in some runs without faults too. "
-		       "From now on only lost or wrong data count.\n");
+		       "From now on a trial that only hurts availability is inconclusive.\n");
 }
 
 static void print_finding(const struct search_result *r, const char *dir)
@@ -139,6 +139,8 @@ int cli__explore_search(const struct experiment *e, const struct explore_options
 	}
 	printf("Nothing found in %zu trial%s. All trials: %s/explore.html\n", result.n_trials,
 	       result.n_trials == 1 ? "" : "s", o->out);
+	if (result.n_inconclusive)
+		printf("  Inconclusive: %zu of them\n", result.n_inconclusive);
 	return EXIT_PASS;
 }
 

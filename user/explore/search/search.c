@@ -108,21 +108,20 @@ static int repeat(struct trials *t, size_t id, bool *host_checked, struct error 
 	t->phase = "repeating";
 	if (availability_only && !*host_checked) {
 		r = trials__check_host(t, trials__duration(t, &trial), err);
-		*host_checked = !t->safety_only;
+		*host_checked = !t->overloaded;
 		if (r)
 			return r;
-		if (t->safety_only)
+		if (t->overloaded)
 			t->ui->overloaded();
 		return 0;
 	}
 	r = trials__repeat(t, &trial, REPEATS + 1, true, &repeated, err);
 	if (r || fails_mostly(t, &trial) <= 0)
 		return r;
-	/*
-	 * After a safety violation, a shrink candidate that only hurts availability does not count.
-	 */
-	t->safety_only |= !availability_only;
-	return fails_mostly(t, &trial) > 0;
+	t->violation_found = !availability_only;
+	r = fails_mostly(t, &trial) > 0;
+	t->violation_found &= r;
+	return r;
 }
 
 /*
@@ -212,6 +211,7 @@ static int shorten(struct trials *t, struct search_finding *f, size_t i, struct 
 
 	while (!trials__out_of_time(t) && (next = shrink__bisect(passes, f->trial.v[i].for_ns))) {
 		struct trial shorter = f->trial;
+		struct trial_tally all;
 
 		shorter.v[i].for_ns = next;
 		r = still_fails(t, &shorter, err);
@@ -221,7 +221,9 @@ static int shorten(struct trials *t, struct search_finding *f, size_t i, struct 
 			f->trial = shorter;
 		} else {
 			passes = next;
-			f->passes = shorter;
+			trials__count(t, &shorter, &all);
+			if (all.last_passed != SIZE_MAX)
+				f->passes = shorter;
 		}
 	}
 	return 0;
@@ -372,8 +374,7 @@ static size_t count_trials(const struct trials *t, bool conclusive)
 		const struct trial_entry *x = &t->log.v[i];
 
 		n += x->trial.n && x->result.verdict != RESULT_RUNNING &&
-		     (!conclusive || x->result.verdict == RESULT_PASS ||
-		      x->result.verdict == RESULT_FAIL);
+		     (!conclusive || trials__is_conclusive(t, x));
 	}
 	return n;
 }
@@ -439,6 +440,7 @@ int explore__search(const struct experiment *e, const struct explore_options *o,
 	/* A failed control run also finishes the log, so that the next search repeats it. */
 	trial_log__finish(&t.log, outcome_names[result.outcome]);
 	result.n_trials = count_trials(&t, false);
+	result.n_inconclusive = result.n_trials - count_trials(&t, true);
 	*ret = result;
 	return 0;
 }

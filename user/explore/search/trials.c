@@ -170,9 +170,16 @@ int trials__wait(struct trials *t, size_t *ret_id, struct error *err)
 		     : 0;
 }
 
+bool trials__is_conclusive(const struct trials *t, const struct trial_entry *x)
+{
+	if (x->result.verdict != RESULT_FAIL)
+		return x->result.verdict == RESULT_PASS;
+	return !x->result.availability_only || !(t->overloaded || t->violation_found);
+}
+
 bool trials__is_failure(const struct trials *t, const struct trial_entry *x)
 {
-	return x->result.verdict == RESULT_FAIL && !(t->safety_only && x->result.availability_only);
+	return x->result.verdict == RESULT_FAIL && trials__is_conclusive(t, x);
 }
 
 void trials__count(const struct trials *t, const struct trial *trial, struct trial_tally *ret)
@@ -187,7 +194,7 @@ void trials__count(const struct trials *t, const struct trial *trial, struct tri
 		if (trial__hash(&x->trial) != hash || x->result.verdict == RESULT_RUNNING)
 			continue;
 		ret->ended++;
-		if (x->result.verdict != RESULT_PASS && x->result.verdict != RESULT_FAIL)
+		if (!trials__is_conclusive(t, x))
 			continue;
 		failed = trials__is_failure(t, x);
 		ret->runs++;
@@ -244,7 +251,7 @@ int trials__check_host(struct trials *t, int64_t duration_ns, struct error *err)
 			return r;
 	}
 	for (size_t i = from; i < t->log.n; i++)
-		t->safety_only |= t->log.v[i].result.verdict != RESULT_PASS;
+		t->overloaded |= t->log.v[i].result.verdict != RESULT_PASS;
 	return 0;
 }
 

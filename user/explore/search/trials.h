@@ -18,11 +18,8 @@ struct trials {
 	int64_t start_ns;
 	int64_t warmup_ns; /* added to the start of all faults if clients are slow to start */
 	const char *phase; /* see struct search_progress */
-	/*
-	 * Ignore availability failures, because a safety violation was found or the host is
-	 * overloaded.
-	 */
-	bool safety_only;
+	bool overloaded;      /* runs without faults have failed too */
+	bool violation_found; /* the failure to shrink is one that no overload can cause */
 };
 
 /*
@@ -53,8 +50,8 @@ int trials__wait(struct trials *t, size_t *ret_id, struct error *err);
 
 /*
  * Check that the host is idle enough to judge availability in a run of this duration: run the
- * system three times without faults. If any of these runs fails, availability failures are ignored
- * from then on.
+ * system three times without faults. If any of these runs fails, availability failures are
+ * inconclusive from then on.
  */
 int trials__check_host(struct trials *t, int64_t duration_ns, struct error *err);
 
@@ -63,7 +60,12 @@ struct trial_tally {
 	size_t failures, runs;		 /* conclusive runs: the failed ones, and all */
 	size_t last_failed, last_passed; /* trial ids; SIZE_MAX: none */
 };
-/* True if @x failed in a way that counts; see safety_only. */
+/*
+ * Return whether the verdict of @x tells the search something. A run that failed only on availability
+ * does not if the host is overloaded, or if the search is shrinking another kind of failure. Like an
+ * unknown verdict, it then counts neither as a failure nor as a pass.
+ */
+bool trials__is_conclusive(const struct trials *t, const struct trial_entry *x);
 bool trials__is_failure(const struct trials *t, const struct trial_entry *x);
 void trials__count(const struct trials *t, const struct trial *trial, struct trial_tally *ret);
 /* Run @trial until it has @n runs in total, or with @majority until a majority of @n agrees. */
