@@ -149,6 +149,7 @@ check-truth: $(O)/chaos ## compare every metric and finding with the ground trut
 	$(Q)$(TRUTH)/run.py --seeds 0..$$(($(or $(SEEDS),2000) - 1)) --jobs $(JOBS) --gate
 
 check-defects: $(O)/chaos ## put each known defect of the verdict back, and see the ground-truth test catch it (as root)
+	$(Q)$(TRUTH)/run.py --real --family stalled --seeds 0..1
 	$(Q)$(TRUTH)/defects.py
 
 check-bpf: deps-unit ## the BPF programs on crafted packets (as root, like all below)

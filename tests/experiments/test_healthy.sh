@@ -14,7 +14,7 @@ rm -rf "$tmp"
 mkdir -p "$tmp" || exit 1
 
 # Findings that do not report a problem.
-sound='^(No acknowledged write was lost: |No split brain|Check [a-z-]+ passed: |[0-9,]+ writes? took effect)'
+sound='^(No acknowledged write was lost: |No split brain|Replicas refused |Check [a-z-]+ passed: |[0-9,]+ writes? took effect)'
 
 cat >"$tmp/etcd" <<'END'
   lab:

@@ -117,6 +117,27 @@ for signal in KILL STOP; do
 	check "and still has its report" test -s "$dir/report.html"
 done
 
+# --- clients that die, and a fault that cannot be applied ---
+
+sed 's|^  guard:.*|  observe: {workloads: [{name: w, system: http, url: "http://192.0.2.2/", endpoints: [a], rate: 2/s}]}|' \
+	"$tmp/guard.yaml" >"$tmp/clients.yaml"
+start run "$tmp/clients.yaml"
+wait_until 30 grep -q '"type":"op"' "$dir/events.jsonl"
+mapfile -t clients < <(pgrep -P "$fault" | grep -Fx "$(ip netns pids "$A")")
+kill -KILL "${clients[@]}"
+ended
+is "clients that die end the run" '3 true' "$status $(record 'any(.kind == "worker_lost")')"
+
+# A process can have only one tracer, and this one asks for its parent to be that.
+python3 -c 'import ctypes, time; ctypes.CDLL(None).ptrace(0, 0, 0, 0); time.sleep(1000)' &
+victim=$!
+wait_until 30 grep -q '^TracerPid:.[1-9]' "/proc/$victim/status"
+dir=$tmp/traced
+"$CHAOS" inject pause --to "pid:$victim" --for 1s -o "$dir" >"$tmp/fault" 2>&1
+is "a pause that cannot be applied" '1 true' "$? $(record 'any(.kind == "fault_failed")')" || diag "$(cat "$tmp/fault")"
+is "is not explained by idle targets" 1 "$(grep -c '^chaos: nothing was hit$' "$tmp/fault")"
+kill -KILL "$victim"
+
 # --- established connections in a lab, whose namespaces are reached through their processes ---
 
 cat >"$tmp/existing.yaml" <<'END'

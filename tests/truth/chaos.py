@@ -5,6 +5,7 @@ import json
 import os
 import subprocess
 import tempfile
+import threading
 
 from virtual.harness import simulate
 
@@ -19,13 +20,22 @@ class Failed(Exception):
     """chaos gave no verdict."""
 
 
-def call(*args, timeout=120):
-    """Returns the JSON that a command prints. Its exit status is the verdict, so it says nothing here."""
-    done = subprocess.run([PROGRAM, *args], capture_output=True, text=True, timeout=timeout, check=False)
+def call(*args, timeout=120, beside=None):
+    """
+    Returns the JSON that a command prints. Its exit status is the verdict, so it says nothing here. `beside(process)` runs in
+    a thread meanwhile.
+    """
+    with subprocess.Popen([PROGRAM, *args], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as process:
+        if beside:
+            threading.Thread(target=beside, args=[process], daemon=True).start()
+        try:
+            out, errors = process.communicate(timeout=timeout)
+        finally:
+            process.kill()
     try:
-        return json.loads(done.stdout)
+        return json.loads(out)
     except ValueError:
-        raise Failed(f"chaos {args[0]}: exit status {done.returncode}: {done.stderr.strip()[-1000:]}") from None
+        raise Failed(f"chaos {args[0]}: exit status {process.returncode}: {errors.strip()[-1000:]}") from None
 
 
 @functools.cache

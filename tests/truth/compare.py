@@ -5,7 +5,7 @@ import re
 from dataclasses import dataclass
 
 METRICS, FINDINGS, PROPERTIES, DEFECTS = {}, {}, {}, {}
-REAL_ONLY = set()  # the metrics that virtual time cannot cover
+REAL_ONLY = set()  # the metrics and findings that virtual time cannot cover
 
 
 def _register(table, names):
@@ -37,11 +37,13 @@ def metrics(pattern, names):
     return register
 
 
-def finding(name):
+def finding(name, real=False):
     """
     Registers `function(t)`, which returns whether the finding must be reported, or ANY in a borderline case. In place of
-    True it may return a regular expression that the text must match.
+    True it may return a regular expression that the text must match. For `real`, see metric().
     """
+    if real:
+        REAL_ONLY.add('finding ' + name)
     return _register(FINDINGS, [name])
 
 
@@ -177,7 +179,7 @@ def compare(t, run, only=''):
                 covered.add((name, 'value'))
     for name, function in FINDINGS.items():
         label = 'finding ' + name
-        expected = function(t) if label.startswith(only) else ANY
+        expected = function(t) if label.startswith(only) or t.s['sweep'] and name.startswith(only) else ANY
         if expected is ANY:
             continue
         texts = run.findings(name)

@@ -70,19 +70,14 @@ def scenarios(args):
 
 
 def coverage_problems(covered, real):
-    """What chaos lists, but no scenario has compared with the truth, must be exactly what the file `uncovered` lists."""
+    """Some scenario must have compared each metric and each finding that chaos lists with the truth."""
     wanted = [(row['path'], 'value') for row in chaos.table('metrics')]
     wanted += [('finding ' + row['id'], how) for row in chaos.table('findings') for how in ('present', 'absent')]
     known = {name for name, _ in wanted}
     ours = {name for name in known if real == (name in compare.REAL_ONLY)}
     missing = {name: how for name, how in wanted if name in ours and (name, how) not in covered}
     compared = [*compare.METRICS, *('finding ' + f for f in compare.FINDINGS)]
-    with open(os.path.join(HERE, 'uncovered'), encoding='utf-8') as f:
-        listed = [line for line in f.read().splitlines() if line and not line.startswith('#')]
-    return ([f"{name}: never compared {'with a value' if how == 'value' else 'when ' + how}"
-             for name, how in missing.items() if name not in listed] +
-            [f'{name}: covered, so remove it from tests/truth/uncovered' for name in listed if name in ours - missing.keys()] +
-            [f'{name}: in tests/truth/uncovered, but chaos does not list it' for name in listed if name not in known] +
+    return ([f"{name}: never compared {'with a value' if how == 'value' else 'when ' + how}" for name, how in missing.items()] +
             [f'{name}: compared, but chaos does not list it' for name in compared if name not in known])
 
 
@@ -123,7 +118,7 @@ def main():
     p.add_argument('--real', action='store_true', help='with real packets, as root')
     p.add_argument('--only', default='', metavar='PREFIX', help='only the comparisons whose names start so')
     p.add_argument('--keep', metavar='DIR', help='keep each run directory, with its scenario, as DIR/SEED')
-    p.add_argument('--gate', action='store_true', help='fail if a metric or a finding is neither covered nor listed as uncovered')
+    p.add_argument('--gate', action='store_true', help='fail if a metric or a finding is not covered')
     p.add_argument('--no-shrink', action='store_true')
     p.add_argument('-j', '--jobs', type=int, default=1)
     args = p.parse_args()
@@ -150,7 +145,7 @@ def main():
     for i, (name, cases) in enumerate(wrong.items()):
         tap.result(name, explain(name, cases, i < SHRUNK and not args.no_shrink))
     if args.gate:
-        tap.result('every metric and every finding is covered, or listed as uncovered', coverage_problems(covered, args.real))
+        tap.result('every metric and every finding is covered', coverage_problems(covered, args.real))
     return tap.finish()
 
 

@@ -45,6 +45,7 @@ def generate(seed, name, real):
         'roles': None,  # the interval of the role probes
         'traffic': None,  # the width of the traffic bins
         'busy_host': None,  # in virtual time: {lateness, stall: [from, to]} of clients that wait for a CPU
+        'stall': None,  # with real packets: for how long the controller is stopped, from the first fault on
         'sweep': False,  # it is for `chaos explore --links`
         'settle': None, 'expect': [], 'allow': [],
     }

@@ -4,7 +4,7 @@
 # cpus: 1
 # quiet
 #
-# The first thousand scenarios in virtual time agree with the truth, and cover every metric and finding that is not in `uncovered`.
+# The first thousand scenarios in virtual time agree with the truth, and cover every metric and finding.
 . "$(dirname "$0")/../lib/tap.sh"
 
 exec "$tap_root/tests/truth/run.py" --seeds 0..999 --gate

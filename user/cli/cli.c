@@ -20,7 +20,8 @@ bool cli_quiet;
 const char cli_exit_statuses[] =
 	"Exit status:\n"
 	"  0    all expectations passed\n"
-	"  1    an expectation failed or is unknown; `inject`: no packet was affected\n"
+	"  1    an expectation failed or is unknown; `inject`: no packet was affected,\n"
+	"       or the faults were not applied as requested\n"
 	"  2    usage error or invalid experiment file; nothing was changed\n"
 	"  3    runtime error; the network has been restored\n"
 	"  130  interrupted; the network has been restored\n";

@@ -57,7 +57,7 @@ struct search_example {
 
 struct search_result {
 	enum { SEARCH_NOTHING, SEARCH_FOUND, SEARCH_CONTROL_FAILED } outcome;
-	size_t n_trials; /* completed trials with faults */
+	size_t n_trials;       /* completed trials with faults */
 	size_t n_inconclusive; /* among them */
 	/* The failing trial's result, or that of the control run if it did not pass. */
 	struct trial_result failure;

@@ -297,6 +297,11 @@ json_t *injector__active_counts(const struct injector *inj)
 	return a;
 }
 
+size_t injector__n_servers(const struct injector *inj)
+{
+	return inj ? server_exits__count(inj->ctx.exits) : 0;
+}
+
 json_t *injector__results(const struct injector *inj)
 {
 	json_t *results = json_array();

@@ -139,5 +139,7 @@ uint64_t injector__status_hash(const struct injector *inj);
 json_t *injector__active_counts(const struct injector *inj);
 /* [{name, matched, dropped, hits, edges}], with {name, processes} for a process fault. */
 json_t *injector__results(const struct injector *inj);
+/* Returns the number of processes outside of the lab whose exit is recorded. Accepts NULL. */
+size_t injector__n_servers(const struct injector *inj);
 
 #endif

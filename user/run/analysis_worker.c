@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "run/analysis_worker.h"
 #include "judge/judge.h"
+#include "judge/verdict/expect.h"
 #include "judge/verdict/verdict.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
@@ -27,6 +28,7 @@ struct guard_results {
 	_Atomic uint64_t n; /* number of completed evaluations */
 	_Atomic int
 		fired; /* index of the first guard whose condition is true, or one of the above */
+	_Atomic bool source_lost;   /* @fired is instead a guard that has no data any more */
 	_Atomic int64_t elapsed_ns; /* CPU time of the last evaluation */
 };
 
@@ -79,6 +81,11 @@ static int first_that_fires(const struct analysis_worker *a, const json_t *hits)
 	for (i = 0; i < e->n_guards; i++)
 		if (verdict__evaluate(h, summary, e->guards[i].text, &err) == 1)
 			return (int)i;
+	for (i = 0; i < e->n_guards; i++)
+		if (expect__has_lost_source(e->guards[i].text, h)) {
+			a->results->source_lost = true;
+			return (int)i;
+		}
 	return NONE_FIRED;
 }
 
@@ -206,7 +213,7 @@ int analysis_worker__poll(struct analysis_worker *a, int *ret_guard, int64_t *re
 		return guard == UNREADABLE ? -EBADMSG : -ESRCH;
 	*ret_guard = guard >= 0 && (size_t)guard < a->e->n_guards ? guard : -1;
 	*ret_elapsed_ns = a->results->elapsed_ns;
-	return 1;
+	return *ret_guard >= 0 && a->results->source_lost ? -ENODATA : 1;
 }
 
 static json_t *await_report(struct analysis_worker *a)

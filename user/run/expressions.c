@@ -2,6 +2,7 @@
 /* expressions.c: validates the expressions of an experiment before it runs. */
 #include "run/run.h"
 
+#include "inject/selection/exits.h"
 #include "judge/verdict/defaults.h"
 #include "judge/verdict/expect.h"
 #include "lib/cleanup.h"
@@ -116,7 +117,7 @@ int expressions__check(const struct experiment *e, bool by_field, struct error *
 		.workloads = workloads,
 		.n_workloads = e->n_workloads,
 		.checks = checks,
-		.no_lab = !e->has_lab,
+		.no_servers = !e->has_lab,
 		.no_vrrp = true,
 	};
 
@@ -135,8 +136,11 @@ int expressions__check(const struct experiment *e, bool by_field, struct error *
 		workloads[i] = e->workloads[i].name;
 		checks[i] = e->workloads[i].check;
 	}
-	for (size_t i = 0; i < e->n_endpoints; i++)
+	for (size_t i = 0; i < e->n_endpoints; i++) {
 		endpoints[i] = e->endpoints[i].name;
+		for (size_t k = 0; k < e->endpoints[i].n_selectors; k++)
+			names.no_servers &= !server_exits__can_watch(&e->endpoints[i].selectors[k]);
+	}
 	if (endpoint_names_are_known(e)) {
 		names.endpoints = endpoints;
 		names.n_endpoints = e->n_endpoints;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "run/guards.h"
+#include "judge/verdict/expect.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 
@@ -57,6 +58,16 @@ static bool abort_unguarded(struct guards *g, const char *reason, int64_t now)
 	return true;
 }
 
+static bool abort_without_data(struct guards *g, const char *condition, int64_t now)
+{
+	_cleanup_free_ char *reason =
+		xasprintf("the clients or probes that `%.200s` needs have yielded no data for %d s",
+			  condition, SOURCE_LOST_S);
+
+	g->checked_ns = now - SOURCE_LOST_S * NS_PER_S;
+	return abort_unguarded(g, reason, now);
+}
+
 static int request_evaluation(struct guards *g, const struct injector *injector, int64_t now)
 {
 	json_auto_t *counts = injector__active_counts(injector);
@@ -93,6 +104,8 @@ bool guards__tick(struct guards *g, const struct injector *injector, int64_t now
 		return false;
 	g->tick_ns = now;
 	r = analysis_worker__poll(g->worker, &fired, &cost_ns);
+	if (r == -ENODATA)
+		return abort_without_data(g, g->e->guards[fired].text, now);
 	if (r < 0)
 		return abort_unguarded(
 			g, r == -EBADMSG ? "the record is unreadable" : "their process has died",

@@ -343,12 +343,9 @@ static int start_when_ready(struct run *run, struct error *err)
 
 	/* Both the record and the kernel's windows count from this moment. */
 	journal__start_now(run->journal);
-	r = begin_record(run, err);
-	if (r)
-		return r;
-	/* Arm the faults before the probes start, which takes long with many instances. */
+	/* Arm the faults first, because starting the analysis and the probes may take long. */
 	arm(run, journal__now(run->journal));
-	return 0;
+	return begin_record(run, err);
 }
 
 /*

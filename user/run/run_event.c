@@ -155,6 +155,9 @@ static json_t *workloads_json(const struct experiment *e)
 	for (size_t i = 0; i < e->n_workloads; i++) {
 		json_t *o = workload_json(&e->workloads[i]);
 
+		if (e->workloads[i].mode == LOAD_OPEN)
+			json_object_set_new(o, "max_clients",
+					    json_integer(e->workloads[i].max_clients));
 		if (routes(e, &e->workloads[i]))
 			json_object_set_new(o, "routes", json_true());
 		json_array_append_new(a, o);
@@ -226,6 +229,7 @@ json_t *run_event__build(const struct experiment *e, const char *run_id, const c
 	json_object_set_new(o, "resources", resources_json(e));
 	json_object_set_new(o, "probes", probes_json(e));
 	json_object_set_new(o, "workloads", workloads_json(e));
+	json_object_set_new(o, "servers", json_integer((json_int_t)injector__n_servers(injector)));
 	json_object_set_new(o, "expect", expect);
 	json_object_set_new(o, "allow", allow);
 	json_object_set_new(o, "exempt", exempt);

@@ -12,6 +12,7 @@ const char *const cause_names[CAUSE_COUNT + 1] = {
 	[CAUSE_WRONG_RESPONSE] = "wrong_response",
 	[CAUSE_CONFLICT] = "conflict",
 	[CAUSE_STALLED] = "stalled",
+	[CAUSE_READ_ONLY] = "read_only",
 	[CAUSE_OTHER] = "other",
 };
 

@@ -25,7 +25,8 @@ enum cause {
 	 * it no CPU time, or its pod was gone. This says nothing about the server.
 	 */
 	CAUSE_STALLED,
-	CAUSE_OTHER, /* an error in the client, or one that cannot be attributed */
+	CAUSE_READ_ONLY, /* the server refused a write because it is a read-only replica */
+	CAUSE_OTHER,	 /* an error in the client, or one that cannot be attributed */
 	CAUSE_COUNT
 };
 extern const char *const cause_names[CAUSE_COUNT + 1]; /* as recorded; ends with NULL */

@@ -294,14 +294,20 @@ def _(t):
 
 
 @fact
-def absences(t):
+def lost(t):
+    """Returns the writes that the final reads prove to be lost."""
+    return {k for f in finals(t) if f.sets and not f.changing and not f.unresponsive for k in f.acked - f.any}
+
+
+@fact
+def absences(t, with_lost=True):
     """Returns (server, acknowledged, start, end) for each time in which a server lacked an acknowledged write."""
     changes, found = defaultdict(list), []
     for e in t.entries('apply'):
         changes[e.node, e.workload, e.value].append(e)
     servers = {w['name']: servers_of(w) for w in t.workloads('kv')}
     for (name, value), ack in acked(t).items():
-        for node in servers[name]:
+        for node in servers[name] if with_lost or (name, value) not in lost(t) else ():
             copies, since = 0, ack
             for e in changes[node, name, value]:
                 if copies <= 0 and e.t > since:
@@ -322,15 +328,7 @@ def unobserved(t):
 
 def out_of_order(t):
     """The samples assume that writes arrive in order, so they may miss one that is lacking for a while."""
-    return any(e['what'] == 'forget' or e.get('then') == 'discard' for e in t.s['script']) or hidden_by_retry(t)
-
-
-@fact
-def hidden_by_retry(t):
-    """A known limit: a replica may have a retried write from its first attempt, and lack ones acknowledged before it."""
-    retried = {k for k in acked(t) if len(adds(t)[k]) > 1}
-    early = [(e.node, acked(t)[k]) for e in t.entries('apply') if (k := (e.workload, e.value)) in retried and e.t < (adds(t)[k][-1].sent or 0)]
-    return any(node == n and start < ack < end and end - start > SAMPLING for n, ack in early for node, _, start, end in absences(t))
+    return any(e['what'] == 'forget' or e.get('then') == 'discard' for e in t.s['script'])
 
 
 def unread(t):
@@ -338,7 +336,8 @@ def unread(t):
 
 
 def staleness(t):
-    return max([0] + [min(end, t.end) - ack for _, ack, start, end in absences(t) if start <= t.end])
+    """A lost write is no staleness."""
+    return max([0] + [min(end, t.end) - ack for _, ack, start, end in absences(t, False) if start <= t.end])
 
 
 @metric('reads.max_staleness_s')
@@ -346,11 +345,12 @@ def _(t):
     if not acked(t):
         return UNKNOWN
     true, slack = staleness(t), t.slack + 0.001
-    if out_of_order(t) or unread(t):
+    if out_of_order(t) or unread(t) or any_final(t, 'unclear'):
         # A final read may show that a write is gone, but not since when.
-        most = max([true] + [t.end - ack for _, ack, start, _ in absences(t) if start <= t.finished])
+        most = max([true] + [t.end - ack for _, ack, start, _ in absences(t, any_final(t, 'unclear')) if start <= t.finished])
         return one_of(between(0, most + slack), at_least(between(0, most + slack)))
-    if unobserved(t):
+    # A sample shows only the oldest write that is missing, so a lost one hides the others.
+    if unobserved(t) or lost(t):
         return one_of(between(true - BOUND - slack, true + slack), at_least(between(0, true + slack)))
     return between(true - SAMPLING - t.real * 0.2 - slack, true + slack)
 
@@ -393,7 +393,7 @@ def replicas_equal(t):
 @finding('reads.staleness')
 def _(t):
     true = staleness(t)
-    if out_of_order(t) or unread(t) or unobserved(t):
+    if out_of_order(t) or unread(t) or unobserved(t) or any_final(t, 'unclear') or lost(t) and true > NOTABLE - t.slack:
         return ANY if acked(t) else False
     return False if true < NOTABLE - t.slack else True if true > NOTABLE + SAMPLING + t.real * 0.2 + t.slack else ANY
 
@@ -459,3 +459,8 @@ defect('data: the run does not wait for late writes', 'user/observe/workload/fin
        'if (x->missing && (!quiet || x->remote))', 'if (false)', family='outbox', caught_by='waits_for_late_writes', real=True)
 defect('data: staleness and convergence are not sampled', 'user/judge/analysis/workload/replication.c',
        'if (s->workload == workload)', 'if (false)', family='replication', caught_by='reads.max_staleness')
+defect('data: a lost write is stale until the end', 'user/judge/analysis/workload/replication.c',
+       'return value != HISTORY_NONE && x->responded &&', 'return false &&', family='anomalies', caught_by='reads.max_staleness')
+defect('data: only replicas that differ at the end have a time of convergence', 'user/judge/analysis/workload/replication.c',
+       'if (all.n && x->is_replica[node])', 'if (x->differ && x->is_replica[node])', family='replication',
+       caught_by='availability.replicas_equal_s')

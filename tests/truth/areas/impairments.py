@@ -17,6 +17,15 @@ def impaired(rng, s):
     add_impairment(s, rng.choice(KINDS), rng.choice([fault['name'], None]), start, round(start + 0.4, 3))
 
 
+@family(virtual=False)
+def stalled(rng, s):
+    """The controller is stopped during the pulses of a partition. The kernel runs those of `every`, so none may be missing."""
+    add_nodes(s, 1, 1)
+    s['duration'], s['stall'] = 8, uniform(rng, 2.5, 3.5)
+    add_workload(s, 'http', ['c1'], 'n1', clients=4, timeout=0.3)
+    add_fault(s, 'partition', 1, 0.4, every=0.8, times=6, sides=isolate(s, 'n1'))
+
+
 @prop
 def impaired_run_never_passes(t, run):
     """This holds whatever is expected. An impairment alone is no failure either."""
@@ -31,3 +40,7 @@ def impaired_run_never_passes(t, run):
 
 defect('impairments: the verdict ignores them', 'user/judge/verdict/verdict.c', 'i < h->n_impairments; i++) {',
        'i < h->n_impairments && !h; i++) {', family='impaired', caught_by='impaired_run_never_passes')
+defect('impairments: a stopped controller misses pulses, and does not say so', 'user/inject/selection/plan.c',
+       'df->has_pulses = f->every_ns &&', 'df->has_pulses = false &&',
+       'user/inject/faults/timeline.c', 'fs->loaded_ns[k % CHAOS_WINDOWS] = current_time(tl);', '',
+       family='stalled', caught_by='partitions_are_on_the_wire', real=True)

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-only
 """`chaos explore --links`. A sweep runs its own trials, so it has no counterpart in virtual time."""
-from compare import ANY, UNKNOWN, metric, near
+from compare import ANY, REAL_ONLY, UNKNOWN, finding, metric, near, prop
 from scenario import add_episode, add_nodes, add_workload, family
 from truth import fact
 
@@ -8,7 +8,8 @@ LINK = 'n1>n2'
 CALLERS = [
     {'timeout': 0.2, 'attempts': 1, 'then': 'fallback'},
     {'timeout': 60, 'attempts': 1, 'then': 'error'},
-    {'timeout': 0.2, 'attempts': 3, 'then': 'error'},
+    # The first expectation fails only with a fault, and the second also without one.
+    {'timeout': 0.2, 'attempts': 4, 'then': 'error', 'expect': ['requests.failed == 0', 'servers.crashed > 0']},
     {'timeout': 0.2, 'attempts': 1, 'then': 'stuck'},
     {'timeout': 0.2, 'attempts': 1, 'then': 'exit'},
 ]
@@ -21,6 +22,7 @@ def sweep(_, s):
     s['duration'], s['sweep'] = 3, True
     add_workload(s, 'http', ['c1'], 'n1', clients=60, rate=10, timeout=8)
     add_episode(s, 'proxy', ['n1'], -1, upstream='n2', **CALLERS[s['seed'] % len(CALLERS)])
+    s['expect'] = s['script'][0].get('expect', [])
 
 
 @fact
@@ -28,13 +30,26 @@ def caller(t):
     return next(e for e in t.s['script'] if e['what'] == 'proxy')
 
 
+def is_starved(t):
+    """A call that timed out for lack of a CPU makes a trial, or the control run, behave as if there were a fault."""
+    return t.slack > caller(t)['timeout']
+
+
+@prop
+def links_of_a_starved_sweep_are_waived(t, run):
+    """Such a sweep compares nothing, and each is the only one of its kind, so the gate would fail for the host's load."""
+    for name in REAL_ONLY if t.s['sweep'] and is_starved(t) else ():
+        for how in ('value', 'present', 'absent'):
+            run.cover(name, how)
+    return ()
+
+
 def link_metric(name):
     def register(function):
         def expected(t):
             if not t.s['sweep']:
                 return UNKNOWN
-            # A call that timed out for lack of a CPU makes a trial, or the control run, behave as if there were a fault.
-            return ANY if t.slack > caller(t)['timeout'] else {LINK: function(caller(t))}
+            return ANY if is_starved(t) else {LINK: function(caller(t))}
         return metric('links[from>to].' + name, real=True)(expected)
     return register
 
@@ -85,10 +100,24 @@ def _(c):
 
 @link_metric('verdict')
 def _(c):
-    return 'fail' if c['then'] in ('stuck', 'exit') else 'pass'
+    return 'fail' if c['then'] in ('stuck', 'exit') or 'expect' in c else 'pass'
 
 
 @link_metric('retries')
 def _(c):
     """The calls of the last requests of a fault fall after its end, so the factor may be up to a quarter too low."""
     return near(c['attempts'], relative=0.25)
+
+
+def link_finding(name, function):
+    def expected(t):
+        return t.s['sweep'] and (ANY if is_starved(t) else function(caller(t)))
+    finding('links.' + name, real=True)(expected)
+
+
+link_finding('killed', lambda c: c['then'] == 'exit' and '^n1 exited')
+link_finding('no_recovery', lambda c: c['then'] in ('stuck', 'exit'))
+link_finding('no_timeout', lambda c: waits(c) and 'n1 waits for n2')
+link_finding('retry_storm', lambda c: c['attempts'] > 3 and 'n1 calls n2')
+link_finding('control_failed', lambda c: 'expect' in c)
+link_finding('run_failed', lambda c: 'expect' in c and 'requests.failed == 0')

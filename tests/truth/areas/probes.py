@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-only
 """Health probes."""
-from compare import UNKNOWN, finding, metric
+from compare import UNKNOWN, defect, finding, metric, prop
 from scenario import add_episode, add_nodes, add_probe, family, uniform
 
 
@@ -13,6 +13,8 @@ def health(rng, s):
     if rng.random() < 0.7:
         start = uniform(rng, 0, 3)
         add_episode(s, rng.choice(['errors', 'hang', 'wrong']), ['n1'], start, round(start + uniform(rng, 0.2, 4), 3))
+    elif not s['real'] and rng.random() < 0.3:
+        add_episode(s, 'hang', ['n1'])
 
 
 @metric('probes[name].answers')
@@ -52,3 +54,29 @@ def _(t):
 @finding('probe.errors')
 def _(t):
     return any('x' in outcomes_of(t, p) and not has_failed(t, p) for p in t.s['probes'])
+
+
+@finding('probe.no_results')
+def _(t):
+    return any(not t.probes[p['name']] for p in t.s['probes'])
+
+
+@prop
+def only_a_response_proves_a_violation(t, run):
+    """A probe with enough wrong responses in a row fails the run. One that never got a response leaves it unknown."""
+    results = {d['expr'].split()[0]: d['verdict'] for d in run.summary['defaults']}
+    for p in t.s['probes'] if not t.s['expect'] and not t.s['allow'] else ():
+        causes = [cause for _, _, cause in t.probes[p['name']]]
+        wrong = 'x' * p['failures'] in ''.join('x' if c in ('wrong_response', 'error_response') else ' ' for c in causes)
+        result = results.get(f"probes[{p['name']}].verdict")
+        if wrong and (result, run.summary['verdict']) != ('fail', 'fail'):
+            yield f"{p['name']} got wrong responses, and is {result}"
+        if set(causes) <= {'timeout', 'connection'} and result != 'unknown':
+            yield f"{p['name']} never got a response, and is {result}"
+
+
+defect('probes: a failed probe does not fail the run', 'user/judge/verdict/metrics.c',
+       '.by_default = "== pass",\n\t .default_needs = {&need_probe_start,', '.default_needs = {&need_probe_start,',
+       family='health', caught_by='only_a_response_proves_a_violation')
+defect('probes: no response is a violation', 'user/judge/verdict/evidence.c', 'return !t.failed || t.conclusive;',
+       'return true || t.failed;', family='health', caught_by='only_a_response_proves_a_violation')

@@ -9,6 +9,7 @@ import re
 
 import chaos
 from compare import ANY, OTHERS, UNKNOWN, agrees, near, pairs, prop, steps
+from virtual.faults import HITS
 from virtual.world import ns
 
 
@@ -52,6 +53,29 @@ def kernel(a):
     for name, value in (('accept_queue_max', max(queues)), ('backlog', 128), ('overflows', overflows[-1]), ('rst', len(samples)),
                         ('rtt_ms', near(sum(samples) / len(samples) / 1000, 1e-3))):
         a.metrics['traffic.services[service].' + name] = {f'{node}:99': value, OTHERS: ANY}
+
+
+def full_queue(a):
+    """Without the connections to a service, its full accept queue is no evidence of a storm."""
+    node = a.t.s['servers'][0]
+    a.add(1, 'listen', node=node, port=99, queue=129, backlog=128, overflows=0)
+    a.findings['herd.observation'] = f'^Load: the accept queue of {node}:99 was full: 129 connections'
+
+
+def hits(a):
+    """The model of the network only drops and delays packets. tests/netns/ compares the other counters with real ones."""
+    counts = {f['name']: {name: a.rng.randint(1, 999) for name in HITS} for f in a.header['faults']}
+    cleared = [e for e in a.events if e['type'] == 'fault' and e['event'] == 'cleared']
+    for e in cleared:
+        e['hits'] = counts[e['fault']]
+    for name in HITS:
+        a.metrics['faults[name].hits.' + name] = {**{e['fault']: e['hits'][name] for e in cleared}, OTHERS: ANY}
+
+
+def probe_without_results(a):
+    a.header['probes'] = a.header['probes'] + [{'name': 'idle', 'nodes': [], 'failures': 1, 'successes': 0, 'until_ns': ns(1)}]
+    a.metrics['probes[name].verdict'] = {'idle': UNKNOWN, OTHERS: ANY}
+    a.findings = {'probe.no_results': '^Probe idle has', 'run.inconclusive': 'probe `idle` has neither'}
 
 
 def cluster(a):
@@ -114,7 +138,7 @@ def register(a):
     a.findings = {'check.' + name: name == how and '^Check w ' for name in ('passed', 'failed', 'inconclusive')}
 
 
-AMENDMENTS = [recorder, kernel, cluster, early_end, nothing_observed, register]
+AMENDMENTS = [recorder, kernel, cluster, early_end, nothing_observed, register, full_queue, hits, probe_without_results]
 
 
 @prop

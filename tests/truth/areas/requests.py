@@ -101,6 +101,38 @@ def _(t):
     return bool(failed(t)) and f'^{len(failed(t)):,} of {len(operations(t)):,} requests? failed'
 
 
+@fact
+def declined(t):
+    """Returns the lowest and the highest number of requests that a replica refused while a leader accepted writes."""
+    refused = [o for o in failed(t) if o[0].op != 'request' and any(a.cause == 'error_response' for a in o)]
+    if sum(len(w['nodes']) for w in t.workloads('kv')) < 2:
+        return 0, 0
+    terms = [e for e in t.s['script'] if e['what'] == 'lead']
+    if not terms:
+        return 0, len(refused)
+    writes = [a for a in t.attempts if a.op == 'add' and a.outcome == 'ok']
+
+    def has_term(o, margin):
+        return any(o[0].server in e['nodes'] and e['from'] - margin < o[-1].ended and o[0].sent < e['to'] + margin for e in terms)
+
+    certain = [o for o in refused if o[0].op == 'add' and len(o) == 1 and o[0].node == o[0].server and not has_term(o, math.inf) and
+               any(a.workload == o[0].workload and o[0].ended - 1.9 < a.ended < o[0].ended for a in writes)]
+    # A leader that refuses is no replica. With real packets, its role may not have been sampled at that time.
+    margin = -0.6 - 2 * t.s['roles'] if t.s['roles'] and not t.real and not any(w.get('routes') for w in t.workloads()) else -math.inf
+    return len(certain) * (not t.real), sum(not has_term(o, margin) for o in refused)
+
+
+@metric('requests.declined')
+def _(t):
+    return between(*declined(t)) if operations(t) else UNKNOWN
+
+
+@finding('requests.declined')
+def _(t):
+    least, most = declined(t)
+    return bool(least) or bool(most) and ANY
+
+
 @finding('requests.client_limit')
 def _(t):
     return any(a.sent is None for a in t.attempts) if is_plain(t) else ANY
@@ -254,3 +286,13 @@ defect('latency: a timeout is an exact duration', WORKLOAD + 'latency.c', 'censo
        'censored ? &d->complete : &d->complete', family='web', caught_by='latency.intended_ms')
 defect('recovery: two thirds of the goodput are enough', WORKLOAD + 'recovery.c', '#define RECOVERED 0.9',
        '#define RECOVERED 0.5', family='comeback', caught_by='recovery.time_s')
+defect('requests: a leader that refuses all writes is a replica', WORKLOAD + 'outcomes.c',
+       'if (o->cause != CAUSE_READ_ONLY && !may_be_replica(c, o))', 'if (false && !may_be_replica(c, o))',
+       family='failover', caught_by='requests.declined')
+defect('requests: errors during a fault count against the service', WORKLOAD + 'requests.c',
+       '|| is_explained(t, x, recovery, &o))', '|| (is_explained(t, x, recovery, &o) && o.cause != CAUSE_ERROR_RESPONSE))',
+       family='web', caught_by='requests.failed_excess')
+defect('requests: a run does not say how many failed', 'user/judge/findings/requests.c', 'if (!failed)\n', 'if (!failed || timed_out)\n',
+       family='web', caught_by='finding requests.failed')
+defect('recovery: a service that never came back has a recovery time', WORKLOAD + 'recovery.c', 'if (is_still_down(&c, w))',
+       'if (is_still_down(&c, w) && !last)', family='comeback', caught_by='recovery.time_s')

@@ -83,6 +83,8 @@ class Drawn:
             limit = round(around * rng.choice([0.5, 0.99, 1.01, 2] + [1] * 2 * whole) + rng.choice([whole, 0.001]), 0 if whole else 3)
             self.limit, written = limit * size, f'{limit:.{0 if whole else 3}f}{self.unit}'
         self.text = f"{path}{' in ' * bool(window)}{window} {self.op} {written}"
+        if row['unit'] == 's' and (self.op, self.limit) == ('>=', 0) and not row['negative'] and not row['finite']:
+            self.op, self.limit = '<', math.inf  # it asks whether the time is not "never"
 
     def outcomes(self, value, bound):
         """Returns the results that the value allows."""

@@ -61,6 +61,19 @@ def disturbed(t, start, end):
             any(e.t < end + t.slack for e in t.entries('exit')))
 
 
+def assign(x, responses, taken, tried):
+    """Gives the exchange the first response that fits. If all are taken, it moves another exchange to one that is free."""
+    fits = [i for i, e in enumerate(responses)
+            if x.sent - 1e-6 <= e.received and e.t <= x.ended + 1e-6 and logged_status(e) == x.status]
+    for i in sorted(fits, key=lambda i: i in taken):
+        if i not in tried:
+            tried.add(i)
+            if i not in taken or assign(taken[i], responses, taken, tried):
+                taken[i] = x
+                return True
+    return False
+
+
 @prop
 def recorded_responses_were_sent(t, _):
     """And the other way round: a response that was sent in time, and met no fault, is recorded."""
@@ -68,15 +81,11 @@ def recorded_responses_were_sent(t, _):
         return
     responses = logged(t, 'response')
     for key, recorded in exchanges(t).items():
-        unused = responses[key]
-        # Of the responses that fit, the exchange that ends first takes the request that came first.
-        unused.sort(key=lambda e: e.received)
+        taken = {}
         for x in sorted((x for x in recorded if x.status), key=lambda x: (x.ended, -x.sent)):
-            fits = [e for e in unused if x.sent - 1e-6 <= e.received and e.t <= x.ended + 1e-6 and logged_status(e) == x.status]
-            if fits:
-                unused.remove(min(fits, key=lambda e: e.t))
-            else:
+            if not assign(x, responses[key], taken, set()):
                 yield f'{key}: the server sent no response for {x}'
+        unused = [e for i, e in enumerate(responses[key]) if i not in taken]
         timeout = recorded[0].timeout
         stalls = [a for a in t.attempts if a.cause == 'stalled'] if unused else []  # such a client reads no response
         for e in unused:

@@ -7,6 +7,8 @@ areas/wire.py checks each such statement against the logs.
 """
 import json
 import os
+import pathlib
+import signal
 import threading
 import time
 from types import SimpleNamespace
@@ -97,6 +99,14 @@ def was_hit(t, spec, windows):
                for first, last, edge in packets) or None
 
 
+def stall(process, record, length):
+    while process.poll() is None and not (record.exists() and b'"armed"' in record.read_bytes()):
+        time.sleep(0.05)
+    process.send_signal(signal.SIGSTOP)
+    time.sleep(length)
+    process.send_signal(signal.SIGCONT)
+
+
 def run_real(s, directory=None):
     """Returns the truth and the Run."""
     if not directory:
@@ -109,7 +119,8 @@ def run_real(s, directory=None):
     lateness = Lateness()
     command = ['explore', '--links', '--hold', '2s', '--jobs', '2'] if s['sweep'] else ['run']
     try:
-        summary = chaos.call(*command, '--json', '-o', os.path.join(directory, 'run'), os.path.join(directory, 'experiment.yaml'))
+        summary = chaos.call(*command, '--json', '-o', os.path.join(directory, 'run'), os.path.join(directory, 'experiment.yaml'),
+                             beside=s.get('stall') and (lambda p: stall(p, pathlib.Path(directory, 'run', 'events.jsonl'), s['stall'])))
     finally:
         lateness.stop.set()
     t = Truth({**s, 'impairments': []})

@@ -9,7 +9,7 @@ EVERY, BACKOFF, BATCH, INDETERMINATE = 0.1, 3, 0.05, 16
 
 
 class Ledger:
-    """The acknowledged writes of a workload, by the node of their client, as [first time, last time, last value]."""
+    """The acknowledged writes of a workload, by the node of their client, as [first time, last time, last value, last value that was not retried]."""
 
     def __init__(self, world, spec):
         self.attempts, self.name, self.seen = world.truth.attempts, spec['name'], 0
@@ -21,9 +21,10 @@ class Ledger:
                 self.indeterminate.append(a.value)
             elif a.workload == self.name and a.op == 'add' and a.outcome == 'ok':
                 batches = self.batches[a.node]
+                in_order = a.value if not a.number else batches[-1][3] if batches else None
                 if not batches or a.ended - batches[-1][0] >= BATCH:
-                    batches.append([a.ended, None, None])
-                batches[-1][1:] = a.ended, a.value
+                    batches.append([a.ended])
+                batches[-1][1:] = a.ended, a.value, in_order
         self.seen = len(self.attempts)
 
 
@@ -44,16 +45,20 @@ class Sampler:
                 not any(e['from'] <= self.world.now < e['to'] and all(e.get(k, v) == v for k, v in read.items())
                         for what in ('hang', 'errors', 'silent') for e in process.node.episodes(what)))
 
-    def oldest_missing(self, origin, has):
+    def oldest_missing(self, origin, values):
+        """Returns the times of the oldest batch that the server lacks, and the missing value."""
+        def lacked(batch):
+            return [v for v in batch[2:] if v is not None and values[v] <= 0]
+
         batches = self.ledger.batches[origin]
         lagged = self.lacks.pop(origin, None) is not None
-        if batches and (lagged or not has(batches[-1][2])):
+        if batches and (lagged or lacked(batches[-1])):
             start = self.had[origin]
-            start = start if not start or has(batches[start - 1][2]) else 0
+            start = start if not start or not lacked(batches[start - 1]) else 0
             for i in range(start, len(batches)):
-                if not has(batches[i][2]):
+                if lacked(batches[i]):
                     self.lacks[origin] = self.had[origin] = i
-                    return batches[i]
+                    return *batches[i][:2], lacked(batches[i])[0]
         self.had[origin] = max(0, len(batches) - 1)
         return None
 
@@ -66,10 +71,11 @@ class Sampler:
             return
         values = world.processes[self.server].node.store.values[self.spec['name']]
         self.ledger.update()
-        missing = [b for b in (self.oldest_missing(n, lambda v: values[v] > 0) for n in self.had) if b]
+        missing = [b for b in (self.oldest_missing(n, values) for n in self.had) if b]
         event = {'has_until_ns': ns(min([world.now] + [b[0] for b in missing]))}
         if missing:
-            event.update(lacks_from_ns=ns(min(b[1] for b in missing)), lacked_ns=ns(world.now))
+            _, acked, value = min(missing, key=lambda b: b[1])
+            event.update(lacks_from_ns=ns(acked), lacks=value, lacked_ns=ns(world.now))
         unknown = self.ledger.indeterminate
         self.cursor = max(self.cursor, len(unknown) - INDETERMINATE)
         if self.cursor < len(unknown):

@@ -148,13 +148,13 @@ static void sweeps_use_the_verdicts_of_their_runs(void **state)
 	} cases[] = {
 		{PASS, PASS, true, "pass", ""},
 		{PASS, PASS, false, "unknown",
-		 "The run with a reset between web and db is inconclusive: why."},
+		 "Inconclusive, because the run with a reset between web and db has no verdict: why."},
 		{EXIT, PASS, false, "fail",
 		 "web exited after a cut between web and db began: exit status 0."},
 		{EXIT, EXIT, true, "pass", ""},
 		{LOST, PASS, true, "fail",
 		 "The run with a cut between web and db failed: writes.lost == 0, found 7."},
-		{LOST, LOST, true, "fail", "The run without a fault failed. "},
+		{LOST, LOST, true, "fail", "The run without a fault failed."},
 	};
 
 	(void)state;

@@ -28,7 +28,7 @@ static void write_op(FILE *f, int i)
 		i + 1, i, i + 1, i + 1, i + 1);
 }
 
-static void write_record(FILE *f)
+static void write_record(FILE *f, int ops)
 {
 	fputs("{\"t_ns\":0,\"type\":\"run\",\"version\":1,\"name\":\"test\",\"seed\":1,"
 	      "\"duration_ns\":100000000000,\"traffic_bin_ns\":100000000,\"nodes\":[\"a\"],"
@@ -36,7 +36,7 @@ static void write_record(FILE *f)
 	      "\"check\":\"set\",\"nodes\":[\"a\"],\"clients\":1,\"rate_per_s\":100,\"reads\":0,"
 	      "\"timeout_ns\":1000000000}],\"expect\":[]}\n",
 	      f);
-	for (int i = 0; i < OPS; i++)
+	for (int i = 0; i < ops; i++)
 		write_op(f, i);
 	fflush(f);
 }
@@ -87,7 +87,7 @@ static void test_long_record(void **state)
 	snprintf(path, sizeof(path), "%s/events.jsonl", dir);
 	f = fopen(path, "we");
 	assert_non_null(f);
-	write_record(f);
+	write_record(f, OPS);
 	snprintf(when, sizeof(when), "writes.acked > %d", OPS);
 	assert_int_equal(analysis_worker__start(worker), 0);
 	before = bytes_read();
@@ -115,10 +115,44 @@ static void test_long_record(void **state)
 	assert_int_equal(system(remove), 0);
 }
 
+/* The error rate of clients that cannot run says nothing, so their guard could never fire. */
+static void test_lost_source(void **state)
+{
+	char dir[] = "/tmp/test_guard.XXXXXX", path[64], when[] = "writes.acked > 1000000";
+	struct expectation guard = {.text = when};
+	struct experiment e = {.guards = &guard, .n_guards = 1};
+	struct journal *journal = journal__new(NULL, NULL);
+	struct analysis_worker *worker = analysis_worker__new(&e, dir, true);
+	struct guards *guards = guards__new(&e, journal, worker);
+	FILE *f;
+
+	(void)state;
+	assert_non_null(mkdtemp(dir));
+	snprintf(path, sizeof(path), "%s/events.jsonl", dir);
+	f = fopen(path, "we");
+	assert_non_null(f);
+	write_record(f, 1);
+	fputs("{\"t_ns\":11000000000,\"type\":\"op\",\"workload\":\"w\",\"client\":0,\"node\":\"a\","
+	      "\"op\":\"add\",\"value\":2,\"intended_ns\":10000000000,\"invoke_ns\":null,"
+	      "\"return_ns\":11000000000,\"outcome\":\"fail\",\"cause\":\"stalled\"}\n",
+	      f);
+	fclose(f);
+	assert_int_equal(analysis_worker__start(worker), 0);
+	assert_true(fires(guards, 11 * NS_PER_S, 12000));
+	assert_int_equal(journal__outcome(journal), RUN_ABORTED);
+	assert_non_null(strstr(journal__impairment(journal), "have yielded no data for 10 s"));
+	guards__free(guards);
+	analysis_worker__free(worker);
+	journal__free(journal);
+	assert_int_equal(unlink(path), 0);
+	assert_int_equal(rmdir(dir), 0);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_long_record),
+		cmocka_unit_test(test_lost_source),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

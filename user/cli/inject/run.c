@@ -102,8 +102,12 @@ static int execute(const struct experiment *e, struct run_options *opts,
 	if (status == EXIT_EXPECTATION) /* the experiment has no expectations */
 		status = EXIT_PASS;
 	if (status == EXIT_PASS && !how->allow_idle && res.faults && hit_nothing(res.faults)) {
-		cli__report_idle("nothing was hit", how->command ? NULL : how->idle, idle.reasons,
-				 e->faults[0].name);
+		/* An impairment is the better explanation, and follows. */
+		if (res.impairment)
+			fputs("chaos: nothing was hit\n", stderr);
+		else
+			cli__report_idle("nothing was hit", how->command ? NULL : how->idle,
+					 idle.reasons, e->faults[0].name);
 		status = how->endless ? EXIT_PASS : EXIT_EXPECTATION;
 	}
 	if (res.impairment) {

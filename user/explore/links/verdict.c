@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* verdict.c: derives the findings and the verdict from the results of all links. */
+/* verdict.c: derives the verdict from the results of all links. */
 #include "explore/links/links.h"
 
+#include "judge/findings/findings.h"
+#include "judge/verdict/defaults.h"
 #include "judge/verdict/verdict.h"
 #include "lib/cleanup.h"
 #include "lib/json.h"
 
 #include <string.h>
-
-/* Calls per request, relative to the baseline, as in the default on links[].retries. */
-#define RETRY_STORM 3
 
 static enum link_impact impact_of(const json_t *fault)
 {
@@ -60,118 +59,39 @@ void link__aggregate(json_t *link)
 	json_object_set_new(link, "survives", any_trial(harmed || killed, all_known, false));
 	json_object_set_new(link, "hangs", any_trial(hangs, all_known, true));
 	json_object_set_new(link, "recovers", any_trial(no_recovery, all_known, false));
-	json_object_set_new(link, "retries",
-			    all_known || retries >= RETRY_STORM ? json_real(retries) : json_null());
+	json_object_set_new(link, "retries", json_real(retries));
+	if (!all_known && !defaults__missed("links.retries", json_object_get(link, "retries")))
+		json_object_set_new(link, "retries", json_null());
 }
 
-/* ---- findings ---- */
-
-static const json_t *fault_with(const json_t *link, enum link_impact impact)
+/* Returns why each run has no verdict, unless it has shown harm nevertheless. */
+static json_t *inconclusive_runs(const json_t *summary)
 {
-	const json_t *f;
-	size_t i;
-
-	json_array_foreach(json_object_get(link, "faults"), i, f)
-		if (impact_of(f) == impact)
-			return f;
-	return NULL;
-}
-
-static const json_t *most_retried(const json_t *link)
-{
-	const json_t *f, *most = NULL;
-	size_t i;
-
-	json_array_foreach(json_object_get(link, "faults"), i, f)
-		if (json__number(f, "retries", 0) > json__number(most, "retries", 0))
-			most = f;
-	return most;
-}
-
-static void add_findings(json_t *findings, const json_t *link)
-{
-	const char *from = json__text(link, "from", ""), *to = json__text(link, "to", "");
-	const json_t *f = fault_with(link, IMPACT_NO_RECOVERY);
-
-	if (f)
-		json_array_append_new(
-			findings,
-			json_sprintf(
-				"No recovery: after a %s between %s and %s, the service was still unavailable when the trial ended.",
-				json__text(f, "fault", ""), from, to));
-	f = fault_with(link, IMPACT_HANGS);
-	if (f)
-		json_array_append_new(
-			findings,
-			json_sprintf(
-				"No timeout: %s waits for %s as long as the %s lasts, and users wait with it. The last response came %.1f s after the end of the fault.",
-				from, to, json__text(f, "fault", ""),
-				json__number(f, "until_s", 0)));
-	f = most_retried(link);
-	if (f && json__number(f, "retries", 0) >= RETRY_STORM) {
-		const char *calls = json__text(f, "retried", ""), *at = strchr(calls, '>');
-
-		json_array_append_new(
-			findings,
-			json_sprintf(
-				"Retry storm: in a %s between %s and %s, %.*s calls %s %.0f times as often per request.",
-				json__text(f, "fault", ""), from, to, at ? (int)(at - calls) : 0,
-				calls, at ? at + 1 : "", json__number(f, "retries", 0)));
-	}
-}
-
-static void add_kills(json_t *findings, const json_t *link, const json_t *f)
-{
-	const json_t *x;
-	size_t i;
-
-	json_array_foreach(json_object_get(f, "killed"), i, x)
-		json_array_append_new(
-			findings,
-			json_sprintf("%s exited after a %s between %s and %s began: %s.",
-				     json__text(x, "node", ""), json__text(f, "fault", ""),
-				     json__text(link, "from", ""), json__text(link, "to", ""),
-				     json__text(x, "status", "")));
-}
-
-/* A kill, or a service that never came back, has a finding of its own. */
-static void add_verdict(json_t *findings, const json_t *link, const json_t *f)
-{
-	const enum verdict v = summary__verdict(f);
-
-	if (v == VERDICT_PASS || json_array_size(json_object_get(f, "killed")) ||
-	    impact_of(f) == IMPACT_NO_RECOVERY)
-		return;
-	json_array_append_new(findings,
-			      json_sprintf("The run with a %s between %s and %s %s: %s.",
-					   json__text(f, "fault", ""), json__text(link, "from", ""),
-					   json__text(link, "to", ""),
-					   v == VERDICT_FAIL ? "failed" : "is inconclusive",
-					   json__text(f, "reason", "")));
-}
-
-static void for_each_trial(const json_t *summary, json_t *findings,
-			   void (*add)(json_t *findings, const json_t *link, const json_t *f))
-{
+	json_t *reasons = json_array();
 	const json_t *link, *f;
 	size_t i, k;
 
 	json_array_foreach(json_object_get(summary, "links"), i, link)
 		json_array_foreach(json_object_get(link, "faults"), k, f)
-			add(findings, link, f);
+			if (summary__verdict(f) == VERDICT_UNKNOWN &&
+			    impact_of(f) != IMPACT_NO_RECOVERY &&
+			    !json_array_size(json_object_get(f, "killed")))
+				json_array_append_new(
+					reasons,
+					json_sprintf(
+						"the run with a %s between %s and %s has no verdict: %s",
+						json__text(f, "fault", ""),
+						json__text(link, "from", ""),
+						json__text(link, "to", ""),
+						json__text(f, "reason", "")));
+	return reasons;
 }
 
-/* ---- the verdict ---- */
-
 /* A service that fails without a fault fails the sweep, whatever its links show. */
-static void judge_control(json_t *summary, const json_t *control, json_t *findings)
+static void judge_control(json_t *summary, const json_t *control)
 {
-	const json_t *first = json_array_get(json_object_get(control, "findings"), 0);
-
 	if (summary__verdict(control) != VERDICT_FAIL)
 		return;
-	json_array_append_new(findings, json_sprintf("The run without a fault failed. %s",
-						     json_string_value(first) ?: ""));
 	json_array_append_new(json_object_get(summary, "verdict_reasons"),
 			      json_string("the run without a fault failed; see runs/control"));
 	json_object_set(summary, "verdict", json_object_get(control, "verdict"));
@@ -180,16 +100,13 @@ static void judge_control(json_t *summary, const json_t *control, json_t *findin
 void links__decide(json_t *summary, const json_t *control, const json_t *expect,
 		   const json_t *allow)
 {
-	json_t *findings = json_array(), *defaults, *x;
+	json_auto_t *inconclusive = inconclusive_runs(summary);
+	json_t *defaults;
 	size_t i;
 
 	verdict__decide_summary(summary, expect, allow);
-	for_each_trial(summary, findings, add_kills);
-	judge_control(summary, control, findings);
-	json_array_foreach(json_object_get(summary, "links"), i, x)
-		add_findings(findings, x);
-	for_each_trial(summary, findings, add_verdict);
-	json_object_set_new(summary, "findings", findings);
+	judge_control(summary, control);
+	findings__add_sweep(control, inconclusive, summary);
 	/* Only the defaults that do not pass are listed, because there are too many others. */
 	defaults = json_object_get(summary, "defaults");
 	for (i = json_array_size(defaults); i-- > 0;)

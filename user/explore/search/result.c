@@ -2,7 +2,7 @@
 #include "explore/search/result.h"
 
 #include "judge/verdict/expect.h"
-#include "judge/verdict/paths.h"
+#include "judge/verdict/metrics.h"
 #include "judge/verdict/verdict.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
@@ -67,7 +67,7 @@ static bool is_availability(const char *expr)
 	_cleanup_(cleanup_expect) struct expect *e = NULL;
 	struct error err = {0};
 
-	return !expect__parse(expr, &e, &err) && metric__is_performance(e->metric);
+	return !expect__parse(expr, &e, &err) && e->metric->performance;
 }
 
 /*

@@ -16,8 +16,8 @@ struct trials {
 	struct pool *pool;
 	uint64_t seed;
 	int64_t start_ns;
-	int64_t warmup_ns; /* added to the start of all faults if clients are slow to start */
-	const char *phase; /* see struct search_progress */
+	int64_t warmup_ns;    /* added to the start of all faults if clients are slow to start */
+	const char *phase;    /* see struct search_progress */
 	bool overloaded;      /* runs without faults have failed too */
 	bool violation_found; /* the failure to shrink is one that no overload can cause */
 };

@@ -10,6 +10,7 @@
 #include "lib/memory.h"
 
 #include <string.h>
+#include <sys/ioctl.h>
 
 /* This bounds the cost of polling if a selector matches a whole host. */
 enum { SERVERS_MAX = 256 };
@@ -17,6 +18,7 @@ enum { SERVERS_MAX = 256 };
 struct watched_server {
 	pid_t pid; /* 0 once its exit is recorded */
 	uint64_t start;
+	int pidfd; /* or negative */
 	const char *endpoint, *fault;
 	/* Arguments are not recorded, because they may contain secrets. */
 	char comm[DISCOVER_COMM];
@@ -82,13 +84,15 @@ static void add_servers(struct server_exits *x, const struct snapshot *s,
 		if (find(x, p->pid) || !is_server(s, selector->kind, &m, p))
 			continue;
 		w = ARRAY_ADD(x->v, x->n);
-		*w = (struct watched_server){
-			.pid = p->pid, .start = p->start, .endpoint = endpoint};
+		*w = (struct watched_server){.pid = p->pid,
+					     .start = p->start,
+					     .pidfd = discover_process__open(p->pid, p->start),
+					     .endpoint = endpoint};
 		memcpy(w->comm, p->comm, sizeof(w->comm));
 	}
 }
 
-static bool has_servers(const struct selector *s)
+bool server_exits__can_watch(const struct selector *s)
 {
 	return s->query && (s->kind == SELECTOR_PROCESS || s->kind == SELECTOR_CGROUP ||
 			    s->kind == SELECTOR_UNIT || s->kind == SELECTOR_CONTAINER ||
@@ -106,7 +110,7 @@ struct server_exits *server_exits__new(const struct selection *sel, struct journ
 	for (size_t i = 0; i < sel->n && journal__dir(journal); i++) {
 		const struct selection_member *m = &sel->v[i];
 
-		if (!has_servers(m->selector))
+		if (!server_exits__can_watch(m->selector))
 			continue;
 		if (!s && snapshot__take("", &own, &err))
 			break;
@@ -122,9 +126,17 @@ struct server_exits *server_exits__new(const struct selection *sel, struct journ
 
 void server_exits__free(struct server_exits *x)
 {
-	if (x)
-		free(x->v);
+	if (!x)
+		return;
+	for (size_t i = 0; i < x->n; i++)
+		safe_close(x->v[i].pidfd);
+	free(x->v);
 	free(x);
+}
+
+size_t server_exits__count(const struct server_exits *x)
+{
+	return x ? x->n : 0;
 }
 
 void server_exits__blame(struct server_exits *x, pid_t pid, const char *fault)
@@ -158,13 +170,36 @@ void server_exits__read(struct server_exits *x, const struct changes *c)
 	}
 }
 
+/* The first version of struct pidfd_info, which the headers of older kernels lack. */
+struct pidfd_exit_info {
+	uint64_t mask, cgroup;
+	uint32_t ids[11];
+	int32_t status;
+};
+#define GET_EXIT_INFO _IOWR(0xff, 11, struct pidfd_exit_info)
+#define EXIT_INFO_STATUS (1U << 3)
+
+/*
+ * Returns the status of a server that has been reaped, or -1 if the kernel does not keep it. That of a
+ * zombie in /proc is of no use: it reads as 0 without the privilege to trace the process.
+ */
+static int exit_status(const struct watched_server *w)
+{
+	struct pidfd_exit_info info = {.mask = EXIT_INFO_STATUS};
+
+	if (w->pidfd < 0 || ioctl(w->pidfd, GET_EXIT_INFO, &info) ||
+	    !(info.mask & EXIT_INFO_STATUS))
+		return -1;
+	return info.status;
+}
+
 void server_exits__poll(struct server_exits *x)
 {
 	for (size_t i = 0; x && i < x->n; i++) {
 		struct watched_server *w = &x->v[i];
 
 		if (w->pid && w->gone) {
-			record(x, w, -1);
+			record(x, w, exit_status(w));
 		} else if (w->pid && discover__start_time(w->pid) != w->start) {
 			w->gone = true;
 			w->gone_ns = journal__now(x->journal);

@@ -9,16 +9,22 @@
 #ifndef CHAOS_SELECTION_EXITS_H
 #define CHAOS_SELECTION_EXITS_H
 
+#include <stdbool.h>
 #include <sys/types.h>
 
 struct changes;
 struct journal;
 struct selection;
+struct selector;
 struct server_exits;
+
+/* Returns whether the processes that @s matches count as servers. */
+bool server_exits__can_watch(const struct selector *s);
 
 /* Returns NULL if @sel has no servers or nothing is recorded. The other functions accept NULL. */
 struct server_exits *server_exits__new(const struct selection *sel, struct journal *journal);
 void server_exits__free(struct server_exits *x);
+size_t server_exits__count(const struct server_exits *x);
 
 /* The fault named @fault, a borrowed string, has killed process @pid. */
 void server_exits__blame(struct server_exits *x, pid_t pid, const char *fault);
@@ -28,8 +34,9 @@ void server_exits__read(struct server_exits *x, const struct changes *c);
 
 /*
  * Records the exits of which there was no event, because the proc connector is not available or has
- * lost it. Their status is unknown. An event may follow the exit by a moment, so a server is
- * recorded by the second call that finds it gone. It costs one read of /proc for each server.
+ * lost it. Their status is from their pidfd, and unknown before Linux 6.15. An event may follow the
+ * exit by a moment, so a server is recorded by the second call that finds it gone. It costs one read
+ * of /proc for each server.
  */
 void server_exits__poll(struct server_exits *x);
 

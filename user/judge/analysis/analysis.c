@@ -32,7 +32,7 @@ void analysis__finish(struct analysis *a)
 	availability__compute(a->h, &a->timing, a->failovers, &a->outcomes, &a->availability);
 	replication__compute(a->h, &a->timing, &a->writes, NULL, &a->replication);
 	goodput__compute(a->h, &a->timing, &a->writes, &a->goodput);
-	clients__compute(a->h, &a->timing, a->claims, &a->outcomes, &a->recovery, &a->clients);
+	clients__compute(a->h, &a->timing, &a->outcomes, &a->recovery, &a->clients);
 	herd__compute(a->h, &a->timing, &a->recovery, &a->herd);
 }
 

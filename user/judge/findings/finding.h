@@ -34,7 +34,8 @@ struct finding {
 	const struct history *h;
 	const json_t *summary;
 	const json_t *inconclusive; /* the reasons why the verdict is unknown */
-	size_t index;		    /* of the element of @each */
+	const json_t *control; /* in a sweep of links: the summary of the run without a fault */
+	size_t index;	       /* of the element of @each */
 	const json_t *element;
 	struct text text; /* the sentence so far, without its full stop */
 
@@ -56,15 +57,17 @@ struct finding_type {
 	/* The evidence: @word is not called if one of these is unknown. */
 	const char *metrics[FINDING_METRICS_MAX];
 	const char *each; /* an array of the summary: @word is called for each element */
+	bool in_sweep;	  /* it needs no history, and is also reported for a sweep of links */
 };
 
 /* The areas. Findings of equal severity are reported in this order, and in that of their rows. */
-#define FINDING_AREAS(X) X(run) X(leadership) X(servers) X(data) X(herd) X(requests) X(faults)
+#define FINDING_AREAS(X) \
+	X(run) X(leadership) X(servers) X(data) X(herd) X(requests) X(faults) X(links)
 #define X(area) extern const struct finding_type area##_findings[];
 FINDING_AREAS(X)
 #undef X
 
-/* Appends the findings of @type to the array @details. @f has only its first four members set. */
+/* Appends the findings of @type to the array @details. @f has only its first five members set. */
 void finding__run(struct finding f, const struct finding_type *type, json_t *details);
 const char *severity__name(enum severity s);
 

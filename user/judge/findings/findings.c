@@ -12,21 +12,30 @@ static const struct finding_type *const areas[] = {
 #undef X
 };
 
-void findings__add(const struct analysis *a, const json_t *inconclusive, json_t *summary)
+static void add_all(struct finding f, json_t *summary)
 {
-	const struct finding f = {a, a->h, summary, inconclusive};
 	json_t *details = json_array(), *sentences = json_array(), *x;
 	size_t i;
 
 	for (enum severity s = 0; s < SEVERITIES; s++)
 		for (i = 0; i < ARRAY_SIZE(areas); i++)
 			for (const struct finding_type *t = areas[i]; t->id; t++)
-				if (t->severity == s)
+				if (t->severity == s && (f.a || t->in_sweep))
 					finding__run(f, t, details);
 	json_array_foreach(details, i, x)
 		json_array_append(sentences, json_object_get(x, "text"));
 	json_object_set_new(summary, "findings", sentences);
 	json_object_set_new(summary, "finding_details", details);
+}
+
+void findings__add(const struct analysis *a, const json_t *inconclusive, json_t *summary)
+{
+	add_all((struct finding){a, a->h, summary, inconclusive}, summary);
+}
+
+void findings__add_sweep(const json_t *control, const json_t *inconclusive, json_t *summary)
+{
+	add_all((struct finding){NULL, NULL, summary, inconclusive, control}, summary);
 }
 
 static json_t *row_json(const struct finding_type *t)

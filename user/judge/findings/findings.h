@@ -14,6 +14,8 @@ struct analysis;
  * The most severe come first. @inconclusive is the result of verdict__decide().
  */
 void findings__add(const struct analysis *a, const json_t *inconclusive, json_t *summary);
+/* The same for the summary of a sweep of links. @control is that of its run without a fault. */
+void findings__add_sweep(const json_t *control, const json_t *inconclusive, json_t *summary);
 
 /* Returns the table as [{id, severity, description, metrics []}] (new reference). */
 json_t *findings__table(void);

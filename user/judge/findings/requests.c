@@ -112,16 +112,40 @@ static void outage(struct finding *f)
 
 static void client_limit(struct finding *f)
 {
+	const int64_t *at_limit = f->a->requests.at_limit;
+	size_t n = 0, listed = 0;
+	int64_t sum = 0;
+
 	for (size_t i = 0; i < f->h->n_workloads; i++) {
-		if (!f->a->requests.at_limit[i])
-			continue;
+		n += at_limit[i] > 0;
+		sum += at_limit[i];
+	}
+	if (!n)
+		return;
+	finding__say(f, n > 1 ? "Workloads " : "Workload ");
+	for (size_t i = 0; i < f->h->n_workloads; i++)
+		if (at_limit[i]) {
+			listed++;
+			finding__say(f, "%s%s",
+				     listed == 1   ? ""
+				     : listed == n ? " and "
+						   : ", ",
+				     f->h->workloads[i].name);
+		}
+	finding__say(
+		f,
+		" reached %s limit of clients (max_clients): %s not sent because all were waiting for responses",
+		n > 1 ? "their" : "its", as_plural(sum, "request was", "requests were").v);
+}
+
+static void declined(struct finding *f)
+{
+	if (finding__count(f, "requests.declined"))
 		finding__say(
 			f,
-			"Workload %s reached its limit of clients (max_clients): %s not sent because all were waiting for responses",
-			f->h->workloads[i].name,
-			as_plural(f->a->requests.at_limit[i], "request was", "requests were").v);
-		finding__end(f);
-	}
+			"Replicas refused %s of %s while another node accepted writes; these do not count as failed",
+			as_count(finding__count(f, "requests.declined")).v,
+			as_plural(finding__count(f, "requests.due"), "request", "requests").v);
 }
 
 static void stalled(struct finding *f)
@@ -246,6 +270,8 @@ const struct finding_type requests_findings[] = {
 	 .metrics = {"requests.stalled"}},
 	{"recovery.unfinished", SEVERITY_WARNING, "The run ended before a recovery could be seen.",
 	 recovery_unfinished, .metrics = {"recovery.time_s"}},
+	{"requests.declined", SEVERITY_INFO, "Replicas refused requests, which is no failure.",
+	 declined, .metrics = {"requests.declined", "requests.due"}},
 	{"availability.gap", SEVERITY_INFO, "The longest time without a success, for each side.",
 	 unavailability, .metrics = {"availability.gap_s"}},
 	{"recovery.goodput", SEVERITY_INFO, "When goodput returned to its baseline.", recovered,

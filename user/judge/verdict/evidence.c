@@ -7,8 +7,11 @@
 #include "judge/analysis/probes.h"
 #include "judge/verdict/metrics.h"
 #include "record/reader/history.h"
+#include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/json.h"
+#include "lib/memory.h"
+#include "systems/system.h"
 
 #include <string.h>
 
@@ -52,11 +55,38 @@ static bool lists_workloads(const struct expect_names *x)
 	return x->n_workloads;
 }
 
+static int64_t lost_since(const struct history *h)
+{
+	return h->last_ns - SOURCE_LOST_S * NS_PER_S;
+}
+
+/* Slow clients may send nothing for long, so only those that could not run count as lost. */
+static bool clients_are_lost(const struct history *h)
+{
+	_cleanup_free_ struct {
+		bool stalled, ran;
+	} *recent = xcalloc(h->n_workloads + 1, sizeof(*recent));
+
+	for (size_t i = h->n_ops; lost_since(h) >= 0 && i-- > 0;) {
+		const struct history_op o = history__op(h, i);
+
+		if (o.return_ns < lost_since(h))
+			break;
+		recent[o.workload].stalled |= o.cause == CAUSE_STALLED;
+		recent[o.workload].ran |= o.cause != CAUSE_STALLED;
+	}
+	for (size_t w = 0; w < h->n_workloads; w++)
+		if (recent[w].stalled && !recent[w].ran)
+			return true;
+	return false;
+}
+
 const struct evidence need_workloads = {
 	.name = "a workload",
 	.holds = has_workloads,
 	.why = "there was no workload",
 	.optional = true,
+	.is_lost = clients_are_lost,
 	.possible = lists_workloads,
 	.impossible = "nothing measures it: there are no workloads in observe:",
 };
@@ -295,23 +325,40 @@ const struct evidence need_probe_response = {
 	.to_fail = true,
 };
 
-static bool has_lab(const struct metric_at *at)
+static bool has_probe_verdict(const struct metric_at *at)
 {
-	return at->a->h->n_node_events;
+	return json__text(at->json, "verdict", NULL);
 }
 
-static bool lists_lab(const struct expect_names *x)
+static void describe_pending_probe(const struct metric_at *at, struct text *t)
 {
-	return !x->no_lab;
+	text__add(t, "probe `%s` has neither passed nor failed", json__text(at->json, "name", ""));
 }
 
-const struct evidence need_lab = {
-	.name = "a lab",
-	.holds = has_lab,
-	.why = "no server of a lab was monitored",
+const struct evidence need_probe_verdict = {
+	.name = "enough results of the probe",
+	.holds = has_probe_verdict,
+	.explain = describe_pending_probe,
+};
+
+static bool has_servers(const struct metric_at *at)
+{
+	return at->a->h->n_node_events || at->a->h->monitors_servers;
+}
+
+static bool lists_servers(const struct expect_names *x)
+{
+	return !x->no_servers;
+}
+
+const struct evidence need_servers = {
+	.name = "a lab, or an endpoint that selects processes",
+	.holds = has_servers,
+	.why = "no server was monitored",
 	.optional = true,
-	.possible = lists_lab,
-	.impossible = "there is no lab, so no server is monitored",
+	.possible = lists_servers,
+	.impossible =
+		"there is no lab, and no endpoint selects processes, a unit, a container or a network namespace",
 };
 
 /* ---- faults ---- */
@@ -358,11 +405,39 @@ static bool lists_roles(const struct expect_names *x)
 	return x->n_resources;
 }
 
+/* That a server does not respond to its own probe is a result: it does not act as a leader. */
+static bool role_is_lost(const struct history *h, size_t resource)
+{
+	const struct system *system = system__find(h->resources[resource].system);
+	bool tried = false;
+
+	for (size_t i = 0; i < h->n_roles; i++) {
+		const struct history_role *s = &h->roles[i];
+
+		if (s->resource != (int)resource || s->recv_ns < lost_since(h))
+			continue;
+		if (s->role != ROLE_ERROR ||
+		    (system && system->role.queries_server && cause__is_no_response(s->cause)))
+			return false;
+		tried = true;
+	}
+	return tried;
+}
+
+static bool roles_are_lost(const struct history *h)
+{
+	for (size_t r = 0; r < h->n_resources && lost_since(h) >= 0; r++)
+		if (role_is_lost(h, r))
+			return true;
+	return false;
+}
+
 const struct evidence need_roles = {
 	.name = "a role probe",
 	.holds = has_roles,
 	.why = "no role was probed",
 	.optional = true,
+	.is_lost = roles_are_lost,
 	.possible = lists_roles,
 	.impossible = "nothing measures it: there are no roles in observe:",
 };

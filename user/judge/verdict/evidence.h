@@ -10,6 +10,7 @@
 
 struct analysis;
 struct expect_names;
+struct history;
 struct metric_at;
 
 struct evidence {
@@ -27,6 +28,9 @@ struct evidence {
 	bool to_fail; /* without it, a default cannot fail either */
 	bool final;   /* it exists only when the run has ended, so no guard can use it */
 
+	/* For a guard: whether it has stopped arriving in a run that goes on. May be NULL. */
+	bool (*is_lost)(const struct history *h);
+
 	/* In the experiment: whether a run can provide it, and the reason if it cannot. */
 	bool (*possible)(const struct expect_names *x);
 	const char *impossible;
@@ -35,9 +39,9 @@ struct evidence {
 extern const struct evidence need_workloads, need_checked_workloads, need_sets, need_final_reads,
 	need_final_state, need_replicas, need_whole_record, need_reads, need_set_reads,
 	need_lost_writes, need_requests, need_faults, need_roles, need_role_samples, need_rivals,
-	need_no_gaps, need_written_claimants, need_lab, need_probes, need_probe_results,
-	need_probe_start, need_probe_response, need_vrrp, need_check_result, need_other_than_set,
-	need_counters, need_herd_workload, need_herd_load;
+	need_no_gaps, need_written_claimants, need_servers, need_probe_verdict, need_probes,
+	need_probe_results, need_probe_start, need_probe_response, need_vrrp, need_check_result,
+	need_other_than_set, need_counters, need_herd_workload, need_herd_load;
 
 /* Returns the first of the at most @n conditions in @needs that does not hold at @at, or NULL. */
 const struct evidence *evidence__missing(const struct evidence *const *needs, size_t n,

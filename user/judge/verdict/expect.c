@@ -478,8 +478,8 @@ static int parse_value(struct expect_tokens *p, struct expect *e, bool unit, str
 		break;
 	}
 	/* Before `never` existed, `recovery.time >= 0s` asked whether there was a recovery. */
-	if (ok && kind == UNIT_SECONDS && !e->metric->negative && e->op == EXPECT_GE &&
-	    !e->number) {
+	if (ok && kind == UNIT_SECONDS && !e->metric->negative && !e->metric->finite &&
+	    e->op == EXPECT_GE && !e->number) {
 		e->op = EXPECT_LT;
 		e->number = INFINITY;
 	}
@@ -833,6 +833,19 @@ int expect__check(const char *text, const struct expect_names *names, int *ret_c
 	_cleanup_(cleanup_expect) struct expect *e = NULL;
 
 	return parse(text, names, &e, ret_col, err);
+}
+
+bool expect__has_lost_source(const char *text, const struct history *h)
+{
+	_cleanup_(cleanup_expect) struct expect *e = NULL;
+	struct error err = {0};
+
+	if (expect__parse(text, &e, &err) || e->metric->subject != SUBJECT_SYSTEM)
+		return false;
+	for (size_t i = 0; i < METRIC_NEEDS_MAX && e->metric->needs[i]; i++)
+		if (e->metric->needs[i]->is_lost && e->metric->needs[i]->is_lost(h))
+			return true;
+	return false;
 }
 
 bool expect__needs_final_reads(const char *text)

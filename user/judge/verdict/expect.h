@@ -70,8 +70,8 @@ struct expect_names {
 	size_t n_requested, n_endpoints;
 	const char *const *probes;
 	size_t n_probes;
-	bool no_lab, no_vrrp; /* there is no lab; no role has the system vrrp */
-	bool guard;	      /* the text is a guard, which is allowed to remain undecided */
+	bool no_servers, no_vrrp; /* no process is monitored; no role has the system vrrp */
+	bool guard;		  /* the text is a guard, which is allowed to remain undecided */
 };
 
 /*
@@ -86,5 +86,14 @@ int expect__check(const char *text, const struct expect_names *names, int *ret_c
  * it can never abort the run. @text must have passed expect__check().
  */
 bool expect__needs_final_reads(const char *text);
+
+struct history;
+
+/*
+ * Returns whether the clients or probes from which the metric of @text is computed have yielded no
+ * data in the last SOURCE_LOST_S seconds of @h, so that its value no longer follows the system.
+ */
+#define SOURCE_LOST_S 10
+bool expect__has_lost_source(const char *text, const struct history *h);
 
 #endif

@@ -84,13 +84,14 @@ static json_t *metric_json(const struct metric *m)
 			      metric_unit__name(m->unit), "description", m->help, "old_name",
 			      m->old_name, "choices", choices_json(m->choices), "good", m->good);
 
-	json_object_update_new(o, json_pack("{s:o,s:b,s:b,s:b}", "most",
+	json_object_update_new(o, json_pack("{s:o,s:b,s:b,s:b,s:b}", "most",
 					    m->most ? json_real(m->most) : json_null(), "negative",
-					    m->negative, "label", m->label, "any_percentile",
-					    m->any_percentile));
-	json_object_update_new(o, json_pack("{s:o,s:s,s:s?,s:o}", "needs", needs_json(m->needs),
-					    "subject", subjects[m->subject], "worse",
-					    directions[m->worse], "windows", windows_json(m)));
+					    m->negative, "finite", m->finite, "label", m->label,
+					    "any_percentile", m->any_percentile));
+	json_object_update_new(o, json_pack("{s:o,s:b,s:s,s:s?,s:o}", "needs", needs_json(m->needs),
+					    "performance", m->performance, "subject",
+					    subjects[m->subject], "worse", directions[m->worse],
+					    "windows", windows_json(m)));
 	json_object_update_new(o, json_pack("{s:s?,s:o,s:s?}", "default", m->by_default,
 					    "default_needs", needs_json(m->default_needs),
 					    "allow_as", m->allow_as));

@@ -308,6 +308,16 @@ static struct metric_value lateness(const struct metric_at *at)
 	return percentile(at, &at->a->latency.lateness);
 }
 
+static struct metric_value longest_leaderless(const struct metric_at *at)
+{
+	int64_t ns = HISTORY_NONE;
+
+	for (size_t r = 0; r < at->a->h->n_resources; r++)
+		if (at->a->failovers[r].leaderless_ns > ns)
+			ns = at->a->failovers[r].leaderless_ns;
+	return metric_value__of(ns, UNIT_SECONDS);
+}
+
 static struct metric_value servers_crashed(const struct metric_at *at)
 {
 	return count(servers__count_crashed(at->a->h));
@@ -596,7 +606,7 @@ static const struct metric_list links = {.names = NAMES_EDGES}; /* see explore/l
 		.path = "latency." name "_ms." step, .unit = UNIT_MS, .get = of, .quantile = q, \
 		.any_percentile = q == 0, .help = text, .needs = {&need_workloads},             \
 		.if_absent = "it was not measured for any operation", .worse = WORSE_HIGHER,    \
-		.samples = sampled, .scope = SCOPE_SCHEDULED                                    \
+		.samples = sampled, .scope = SCOPE_SCHEDULED, .performance = true               \
 	}
 #define LATENCY(name, of, sampled, what)                                                        \
 	PERCENTILE(name, of, "p50", 0.5, sampled, "Median " what "."),                          \
@@ -609,7 +619,7 @@ static const struct metric_list links = {.names = NAMES_EDGES}; /* see explore/l
 		PERCENTILE(name, of, "pN", 0, SAMPLES_NONE,                                     \
 			   "Any other percentile, such as p75 or p99.99, of the " what ".")
 
-#define LOAD(name) .path = "herd.metrics[metric@]." name, .list = &loads
+#define LOAD(name) .path = "herd.metrics[metric@]." name, .list = &loads, .performance = true
 #define OF_LOAD(member) MEMBER(struct herd_metric, member)
 #define OF_WORKLOAD(member) .field = OF_LOAD(member), .needs = {&need_herd_workload}
 #define BY_WINDOW(baseline, name)                                            \
@@ -630,10 +640,11 @@ static const struct metric_list links = {.names = NAMES_EDGES}; /* see explore/l
 #define HERD_WINDOW(name, of)                                                                 \
 	.path = "herd.windows." name "_s[#]", .unit = UNIT_SECONDS, .list = &ends, .get = of, \
 	.if_absent = "the run has no such window", .optional = true, .label = true,           \
-	.subject = SUBJECT_FAULT
+	.subject = SUBJECT_FAULT, .performance = true
 
-#define TRAFFIC(name) \
-	.path = "traffic.services[service]." name, .list = &services, .no_window = COUNTED
+#define TRAFFIC(name)                                                                       \
+	.path = "traffic.services[service]." name, .list = &services, .no_window = COUNTED, \
+	.performance = true
 #define FAULT(name)                                                              \
 	.path = "faults[name]." name, .list = &faults, .subject = SUBJECT_FAULT, \
 	.no_window = "hits are counted over the whole run"
@@ -796,7 +807,8 @@ const struct metric metric_table[] = {
 	 .unit = UNIT_SECONDS,
 	 .field = OF(replication.staleness.ns),
 	 .at_least = OF(replication.staleness.at_least),
-	 .help = "Highest age of the oldest acknowledged write that a replica still lacked, sampled every 100 ms.",
+	 .help = "Highest age of the oldest acknowledged write that a replica still lacked, sampled every 100 ms; lost writes do not count.",
+	 .finite = true,
 	 .needs = {&need_workloads, &need_sets},
 	 .if_absent = "no write was acknowledged, or no replica was read",
 	 .worse = WORSE_HIGHER,
@@ -813,14 +825,16 @@ const struct metric metric_table[] = {
 	 .worse = WORSE_HIGHER,
 	 .scope = SCOPE_COMPLETED,
 	 .by_default = "<= L2",
-	 .default_needs = {&need_rivals, &need_no_gaps, &need_written_claimants}},
+	 .limit_needs = &need_written_claimants,
+	 .default_needs = {&need_rivals, &need_no_gaps}},
 	{RESOURCE("system"), .unit = UNIT_STRING, .get = resource_system,
 	 .help = "The system of the resource."},
 	{RESOURCE("level"), .unit = UNIT_LEVEL, .most = 5,
 	 .field = MEMBER(struct split_resource, level),
 	 .at_least = MEMBER(struct split_resource, level_at_least),
 	 .help = "Severity of the worst split brain of one resource, L0 to L5.",
-	 .if_absent = NO_SAMPLE, .worse = WORSE_HIGHER, .scope = SCOPE_COMPLETED},
+	 .limit_needs = &need_written_claimants, .if_absent = NO_SAMPLE, .worse = WORSE_HIGHER,
+	 .scope = SCOPE_COMPLETED},
 	{RESOURCE("must_overlap_s"), .unit = UNIT_SECONDS,
 	 .field = MEMBER(struct split_resource, must_ns),
 	 .help = "Time in which two nodes were certainly both leader.", .if_absent = NO_SAMPLE,
@@ -936,6 +950,7 @@ const struct metric metric_table[] = {
 	 .worse = WORSE_HIGHER},
 
 	{.path = "availability.gap_s",
+	 .performance = true,
 	 .unit = UNIT_SECONDS,
 	 .get = longest_gap,
 	 .help = "Longest time without a successful operation.",
@@ -944,6 +959,7 @@ const struct metric metric_table[] = {
 	 .worse = WORSE_HIGHER,
 	 .scope = SCOPE_COMPLETED},
 	{.path = "availability.outage_s",
+	 .performance = true,
 	 .unit = UNIT_SECONDS,
 	 .field = OF(clients.outage_ns),
 	 .help = "Longest time without a successful operation while no fault was active.",
@@ -953,6 +969,7 @@ const struct metric metric_table[] = {
 	 .worse = WORSE_HIGHER,
 	 .by_default = "<= 10s"},
 	{.path = "availability.interrupted",
+	 .performance = true,
 	 .unit = UNIT_RATIO,
 	 .most = 1,
 	 .field = OF(clients.interrupted),
@@ -963,6 +980,7 @@ const struct metric metric_table[] = {
 	 .worse = WORSE_HIGHER,
 	 .by_default = "<= 10%"},
 	{.path = "availability.missing_at_end",
+	 .performance = true,
 	 .unit = UNIT_RATIO,
 	 .most = 1,
 	 .field = OF(clients.missing),
@@ -973,6 +991,7 @@ const struct metric metric_table[] = {
 	 .worse = WORSE_HIGHER,
 	 .by_default = "<= 50%"},
 	{.path = "availability.slow_s",
+	 .performance = true,
 	 .unit = UNIT_SECONDS,
 	 .field = OF(clients.slow_ns),
 	 .help = "Longest time in which the median service time was both ten times and 100 ms above its baseline while no fault was active.",
@@ -982,8 +1001,9 @@ const struct metric metric_table[] = {
 	 .worse = WORSE_HIGHER,
 	 .by_default = "<= 10s"},
 	{.path = "availability.leaderless_s",
+	 .performance = true,
 	 .unit = UNIT_SECONDS,
-	 .field = OF(clients.leaderless_ns),
+	 .get = longest_leaderless,
 	 .help = "Longest time after the first claim in which no node led while no fault was active.",
 	 .needs = {&need_roles},
 	 .if_absent = "no node ever led",
@@ -991,6 +1011,7 @@ const struct metric metric_table[] = {
 	 .worse = WORSE_HIGHER,
 	 .by_default = "<= 10s"},
 	{.path = "availability.sides[side].longest_gap_s",
+	 .performance = true,
 	 .list = &sides,
 	 .unit = UNIT_SECONDS,
 	 .get = side_gap,
@@ -999,6 +1020,7 @@ const struct metric metric_table[] = {
 	 .worse = WORSE_HIGHER,
 	 .scope = SCOPE_COMPLETED},
 	{.path = "availability.t_stepdown_s",
+	 .performance = true,
 	 .unit = UNIT_SECONDS,
 	 .field = OF(availability.stepdown_ns),
 	 .help = "Longest time from the start of a fault until the old leader stepped down.",
@@ -1007,6 +1029,7 @@ const struct metric metric_table[] = {
 	 .worse = WORSE_HIGHER,
 	 .no_window = FROM_FAULT},
 	{.path = "availability.t_elect_s",
+	 .performance = true,
 	 .unit = UNIT_SECONDS,
 	 .field = OF(availability.elect_ns),
 	 .help = "Longest time from the start of a fault until a new leader was elected.",
@@ -1015,6 +1038,7 @@ const struct metric metric_table[] = {
 	 .worse = WORSE_HIGHER,
 	 .no_window = FROM_FAULT},
 	{.path = "availability.heal_tail_s",
+	 .performance = true,
 	 .unit = UNIT_SECONDS,
 	 .negative = true,
 	 .field = OF(availability.heal_tail_ns),
@@ -1024,6 +1048,7 @@ const struct metric metric_table[] = {
 	 .worse = WORSE_HIGHER,
 	 .no_window = FROM_FAULT},
 	{.path = "availability.old_claim_end_after_heal_s",
+	 .performance = true,
 	 .unit = UNIT_SECONDS,
 	 .negative = true,
 	 .field = OF(availability.old_end_after_heal_ns),
@@ -1033,6 +1058,7 @@ const struct metric metric_table[] = {
 	 .worse = WORSE_HIGHER,
 	 .no_window = FROM_FAULT},
 	{.path = "availability.first_ack_everywhere_s",
+	 .performance = true,
 	 .unit = UNIT_SECONDS,
 	 .field = OF(availability.first_ack_everywhere_ns),
 	 .at_least = OF(availability.still_failing),
@@ -1042,6 +1068,7 @@ const struct metric metric_table[] = {
 	 .worse = WORSE_HIGHER,
 	 .no_window = FROM_FAULT},
 	{.path = "availability.replicas_equal_s",
+	 .performance = true,
 	 .unit = UNIT_SECONDS,
 	 .field = OF(replication.convergence.ns),
 	 .at_least = OF(replication.convergence.at_least),
@@ -1053,40 +1080,53 @@ const struct metric metric_table[] = {
 	 .no_window = FROM_FAULT},
 
 	{.path = "requests.due",
+	 .performance = true,
 	 .field = OF(requests.all.due),
 	 .help = "Requests that the workloads scheduled, whether or not they were sent; retries do not count.",
 	 .needs = NEEDS_REQUESTS,
 	 .scope = SCOPE_SCHEDULED},
 	{.path = "requests.sent",
+	 .performance = true,
 	 .field = OF(requests.all.sent),
 	 .help = "Requests that were sent at least once.",
 	 .needs = NEEDS_REQUESTS,
 	 .scope = SCOPE_SCHEDULED},
 	{.path = "requests.failed",
+	 .performance = true,
 	 .get = failed_requests,
 	 .help = "Requests that were due and had no successful response, except conflicts and writes that a replica refused.",
 	 .needs = NEEDS_REQUESTS,
 	 .worse = WORSE_HIGHER,
 	 .scope = SCOPE_SCHEDULED},
 	{.path = "requests.timed_out",
+	 .performance = true,
 	 .field = OF(requests.all.timed_out),
 	 .help = "Failed requests that got no response within the timeout.",
 	 .needs = NEEDS_REQUESTS,
 	 .worse = WORSE_HIGHER,
 	 .scope = SCOPE_SCHEDULED},
 	{.path = "requests.not_sent",
+	 .performance = true,
 	 .field = OF(requests.all.not_sent),
 	 .help = "Failed requests that no client could send within the timeout.",
 	 .needs = NEEDS_REQUESTS,
 	 .worse = WORSE_HIGHER,
 	 .scope = SCOPE_SCHEDULED},
+	{.path = "requests.declined",
+	 .performance = true,
+	 .field = OF(requests.all.declined),
+	 .help = "Requests that a replica refused while another node accepted writes; they do not count as failed.",
+	 .needs = NEEDS_REQUESTS,
+	 .scope = SCOPE_SCHEDULED},
 	{.path = "requests.stalled",
+	 .performance = true,
 	 .field = OF(requests.all.stalled),
 	 .help = "Requests that failed because their client got no CPU time, or its pod or container was gone.",
 	 .needs = NEEDS_REQUESTS,
 	 .subject = SUBJECT_RUN,
 	 .scope = SCOPE_SCHEDULED},
 	{.path = "requests.error_rate",
+	 .performance = true,
 	 .old_name = "failed_ratio",
 	 .unit = UNIT_RATIO,
 	 .most = 1,
@@ -1096,6 +1136,7 @@ const struct metric metric_table[] = {
 	 .worse = WORSE_HIGHER,
 	 .scope = SCOPE_SCHEDULED},
 	{.path = "requests.baseline_error_rate",
+	 .performance = true,
 	 .unit = UNIT_RATIO,
 	 .most = 1,
 	 .get = baseline_error_rate,
@@ -1105,6 +1146,7 @@ const struct metric metric_table[] = {
 	 .worse = WORSE_HIGHER,
 	 .no_window = "it is the error rate of the baseline"},
 	{.path = "requests.failed_excess",
+	 .performance = true,
 	 .unit = UNIT_RATIO,
 	 .most = 1,
 	 .field = OF(requests.excess.rate),
@@ -1118,22 +1160,26 @@ const struct metric metric_table[] = {
 	 .by_default = "<= 1%",
 	 .allow_as = "requests.failed"},
 	{.path = "requests.endpoints[endpoint].due",
+	 .performance = true,
 	 .list = &requested,
 	 .help = "Requests that were due for one target or, for a workload without a target, at one endpoint.",
 	 .needs = NEEDS_REQUESTS,
 	 .scope = SCOPE_SCHEDULED},
 	{.path = "requests.endpoints[endpoint].sent",
+	 .performance = true,
 	 .list = &requested,
 	 .help = "Sent requests of one such endpoint.",
 	 .needs = NEEDS_REQUESTS,
 	 .scope = SCOPE_SCHEDULED},
 	{.path = "requests.endpoints[endpoint].failed",
+	 .performance = true,
 	 .list = &requested,
 	 .help = "Failed requests of one such endpoint.",
 	 .needs = NEEDS_REQUESTS,
 	 .worse = WORSE_HIGHER,
 	 .scope = SCOPE_SCHEDULED},
 	{.path = "requests.endpoints[endpoint].error_rate",
+	 .performance = true,
 	 .old_name = "failed_ratio",
 	 .list = &requested,
 	 .unit = UNIT_RATIO,
@@ -1143,6 +1189,7 @@ const struct metric metric_table[] = {
 	 .worse = WORSE_HIGHER,
 	 .scope = SCOPE_SCHEDULED},
 	{.path = "requests.failed_by_status{status}",
+	 .performance = true,
 	 .list = &statuses,
 	 .help = "Failed requests with one HTTP status.",
 	 .needs = NEEDS_REQUESTS,
@@ -1152,8 +1199,9 @@ const struct metric metric_table[] = {
 	{.path = "servers.crashed",
 	 .get = servers_crashed,
 	 .help = "Servers that exited unexpectedly, by a signal or with a non-zero status.",
-	 .needs = {&need_lab},
-	 .if_absent = "a process has exited, and the record does not say whether that was a crash",
+	 .needs = {&need_servers},
+	 .if_absent =
+		 "a server has exited, and its exit status could not be read; `allow: [servers.crashed]` accepts that",
 	 .worse = WORSE_HIGHER,
 	 .no_window = COUNTED,
 	 .by_default = "== 0"},
@@ -1164,8 +1212,7 @@ const struct metric metric_table[] = {
 	 .choices = CHOICES("pass", "fail"),
 	 .good = "pass",
 	 .help = "Result of a probe: pass or fail.",
-	 .needs = {&need_probes},
-	 .if_absent = "the probe has neither passed nor failed",
+	 .needs = {&need_probes, &need_probe_verdict},
 	 .no_window = "the verdict is about the whole run",
 	 .by_default = "== pass",
 	 .default_needs = {&need_probe_start, &need_probe_response}},
@@ -1188,6 +1235,7 @@ const struct metric metric_table[] = {
 	 .scope = SCOPE_COMPLETED},
 
 	{.path = "recovery.time_s",
+	 .performance = true,
 	 .unit = UNIT_SECONDS,
 	 .field = OF(recovery.time.ns),
 	 .at_least = OF(recovery.time.at_least),
@@ -1199,6 +1247,7 @@ const struct metric metric_table[] = {
 	 .no_window = AGAINST_BASELINE,
 	 .by_default = "!= never"},
 	{.path = "recovery.goodput_baseline_per_s",
+	 .performance = true,
 	 .unit = UNIT_PER_S,
 	 .field = OF(goodput.baseline_per_s),
 	 .help = "Successful operations per second before the faults.",
@@ -1208,6 +1257,7 @@ const struct metric metric_table[] = {
 	 .samples = SAMPLES_GOODPUT_BEFORE,
 	 .no_window = AGAINST_BASELINE},
 	{.path = "recovery.goodput_after_per_s",
+	 .performance = true,
 	 .unit = UNIT_PER_S,
 	 .field = OF(goodput.after_per_s),
 	 .help = "Successful operations per second after the faults.",
@@ -1225,6 +1275,7 @@ const struct metric metric_table[] = {
 		"delay from when an operation was scheduled until it was sent"),
 
 	{.path = "herd.kind",
+	 .performance = true,
 	 .unit = UNIT_STRING,
 	 .get = herd_kind,
 	 .good = "none",
@@ -1234,6 +1285,7 @@ const struct metric metric_table[] = {
 	 .why = OF(herd.kind_unknown)},
 	/* This precedes the rows of herd.metrics, so that herd.metastable means the whole run. */
 	{.path = "herd.metastable",
+	 .performance = true,
 	 .unit = UNIT_BOOL,
 	 .field = OF(herd.metastable),
 	 .why = OF(herd.metastable_unknown),
@@ -1337,10 +1389,12 @@ const struct metric metric_table[] = {
 	 .if_absent = "the accept queue was not sampled", .worse = WORSE_HIGHER},
 	{TRAFFIC("port"), .help = "Port of the service.", .label = true},
 	{.path = "traffic.drops[reason@].packets",
+	 .performance = true,
 	 .list = &drops,
 	 .help = "Packets that the kernel dropped, by reason.",
 	 .no_window = COUNTED},
 	{.path = "traffic.resets[reason@].packets",
+	 .performance = true,
 	 .list = &resets,
 	 .help = "Resets that the kernel sent, by reason.",
 	 .no_window = COUNTED},

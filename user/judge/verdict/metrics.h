@@ -161,7 +161,8 @@ struct metric {
 	const char *good;	    /* the one of them that shows no harm */
 	double most;		    /* the highest possible value; 0 if there is none */
 	bool negative;		    /* it can be below 0 */
-	bool label; /* it names or dates something, so runs are not compared by it */
+	bool finite; /* a time that cannot be "never", even if only a lower bound is known */
+	bool label;  /* it names or dates something, so runs are not compared by it */
 
 	/* The value is @field, or what @get returns, or else what the list's analyzer wrote. */
 	const struct metric_list *list; /* the innermost one in @path */
@@ -173,12 +174,16 @@ struct metric {
 
 	/* Without one of these there is no value; the first that is missing gives the reason. */
 	const struct evidence *needs[METRIC_NEEDS_MAX];
+	/* Without this, a value above 0 may be too low, so it does not prove an upper limit. */
+	const struct evidence *limit_needs;
 	const char *if_absent;	 /* the reason if there is no value nevertheless */
 	struct metric_field why; /* a string in which the analyzer may give a better reason */
 	bool optional; /* @if_absent means that it does not apply, not that it is missing */
 	bool sampled;  /* it may be worse if nodes claimed during their sampling gaps */
 
 	enum metric_subject subject;
+	/* An overloaded host can make it worse, whereas it never makes a correct system lose data. */
+	bool performance;
 	enum metric_worse worse;
 	enum metric_samples samples;
 

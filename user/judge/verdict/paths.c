@@ -429,16 +429,3 @@ void metric__each(const struct metric *m, const json_t *summary, metric_value_fn
 	walk(&w, 0, summary, 0);
 	cleanup_text(&w.path);
 }
-
-bool metric__is_performance(const struct metric *m)
-{
-	static const char *const groups[] = {"availability", "requests", "latency",
-					     "recovery",     "herd",	 "traffic"};
-	struct metric_step steps[METRIC_STEPS_MAX];
-
-	metric__steps(m, steps);
-	for (size_t i = 0; i < ARRAY_SIZE(groups); i++)
-		if (!strcmp(steps[0].name, groups[i]))
-			return true;
-	return false;
-}

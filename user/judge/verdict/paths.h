@@ -25,11 +25,6 @@ struct metric_step {
 
 /* Returns the number of steps, at most METRIC_STEPS_MAX. */
 size_t metric__steps(const struct metric *m, struct metric_step *ret);
-/*
- * Returns whether @m is in a group of metrics that an overloaded host can make worse. Overload never
- * makes a correct system lose data or have two leaders.
- */
-bool metric__is_performance(const struct metric *m);
 /* Copies @path without its bracketed indexes, truncated to @size. */
 void metric__strip_indexes(const char *path, char *ret, size_t size);
 /* Returns the suffix "_s", "_ms", "_per_s" or "_bytes" of @name, or "". */

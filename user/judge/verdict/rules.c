@@ -59,6 +59,8 @@ static const struct {
 	{.rule = "While no fault is active, the median service time of a workload is not both ten times and 100 ms above its baseline for more than 10 s."},
 	/* test: requests_against_their_baseline */
 	{.rule = "The error rate is at most 1 %, also before the first fault. Errors and timeouts during a fault and in the 5 to 10 s after it do not count."},
+	/* test: only_a_replica_may_refuse */
+	{.rule = "A write that a read-only replica refuses is no error while another node accepts writes. A custom system has no typed errors: there, a node that refuses all writes counts as a replica unless it claims to lead, or has no role probe and refuses reads too."},
 	/* test: a_server_that_exits */
 	{.rule = "No server exits unexpectedly, by a signal or with a non-zero status."},
 	{.heading = "What makes a result unknown"},
@@ -73,11 +75,11 @@ static const struct {
 	/* test: each_workload_needs_a_success */
 	{.rule = "No write, no read or no request of some workload succeeded, or a check had no operations."},
 	/* test: two_leaders_without_a_client */
-	{.rule = "Several nodes claimed leadership for more than 1 s, without epochs, and no client wrote to one of them."},
+	{.rule = "Several nodes claimed leadership for more than 1 s, without epochs, and no client wrote to one of them. No upper limit on the level can pass then."},
 	/* test: vacuous_passes_are_unknown */
 	{.rule = "There was no final read."},
 	/* test: a_short_gap_is_a_bound */
-	{.rule = "A node that may have been the leader has a sampling gap of more than 1 s, or 10 samples. Shorter gaps are reported in the findings."},
+	{.rule = "A node that may have been the leader has a sampling gap of more than 1 s, or 10 samples, that may hide a higher level. Shorter gaps are reported in the findings."},
 	/* test: a_frozen_server_claims_nothing */
 	{.rule = "An unresponsive server, for example one that is paused or dead, is not counted as a leader."},
 	/* test: a_follower_of_one_epoch_did_not_lead */

@@ -293,10 +293,18 @@ static bool is_window_empty(const struct evaluation *j)
 static void check_vacuous(const struct judgement *x, struct evaluation *j)
 {
 	const struct expect *e = j->e;
+	const struct evidence *limit = e->metric->limit_needs;
+	const struct metric_at at = {.a = x->a};
 	struct error err = {0};
 
 	if (e->window != WINDOW_RUN && e->metric->window_needs && is_window_empty(j))
 		add_once(j->own, e->metric->if_window_empty);
+	if (limit && x->a && (e->op == EXPECT_LE || e->op == EXPECT_LT) && j->value.number > 0 &&
+	    !limit->holds(&at)) {
+		_cleanup_free_ char *why = evidence__reason(limit, &at);
+
+		add_once(j->own, why);
+	}
 	if (e->metric->sampled && x->a &&
 	    expect__test(e, expect__value(e, j->by.worst, NULL, &err)) != 1) {
 		_cleanup_(cleanup_text) struct text t = {0};

@@ -87,20 +87,22 @@ void ledger__expect(struct ledger *g, int64_t value)
 	mark(g, g->m->expected, value);
 }
 
-static void add_to_batch(struct ledger *g, struct batch_ring *r, int64_t value)
+static void add_to_batch(struct ledger *g, struct batch_ring *r, int64_t value, bool retried)
 {
 	struct write_batch *b;
-	int64_t now;
+	int64_t now, in_order;
 
 	lock(g);
 	now = clock__now();
 	b = &r->v[(r->n - 1) % BATCHES];
+	in_order = !retried ? value : r->n ? b->in_order : NOTHING;
 	if (!r->n || now - b->first_ns >= BATCH_NS) {
 		b = &r->v[r->n++ % BATCHES];
 		b->first_ns = now;
 	}
 	b->last_ns = now;
 	b->value = value;
+	b->in_order = in_order;
 	pthread_mutex_unlock(&g->m->lock);
 }
 
@@ -110,7 +112,7 @@ int64_t ledger__current(const struct ledger *g, const struct request *rq)
 }
 
 void ledger__enter(struct ledger *g, size_t instance, const struct request *rq,
-		   const struct response *a, int64_t overwritten)
+		   const struct response *a, int64_t overwritten, bool retried)
 {
 	struct ledger_memory *m = g->m;
 
@@ -123,7 +125,7 @@ void ledger__enter(struct ledger *g, size_t instance, const struct request *rq,
 	if (a->outcome != OUTCOME_OK)
 		return;
 	if (rq->action == ACTION_ADD)
-		add_to_batch(g, &m->rings[instance], rq->value);
+		add_to_batch(g, &m->rings[instance], rq->value, retried);
 	if (rq->action == ACTION_ADD || rq->action == ACTION_PUSH)
 		mark(g, m->expected, rq->value);
 	if (rq->action == ACTION_POP)

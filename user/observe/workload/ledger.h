@@ -13,6 +13,11 @@
 struct write_batch {
 	int64_t first_ns, last_ns; /* when the first and the last were acknowledged */
 	int64_t value;		   /* of the last */
+	/*
+	 * A retried write may be on a replica from an earlier attempt, ahead of the writes before it.
+	 * This is the last value up to @value that was not retried, or NOTHING.
+	 */
+	int64_t in_order;
 };
 
 struct ledger;
@@ -25,7 +30,7 @@ void ledger__free(struct ledger *g); /* accepts NULL */
 int64_t ledger__current(const struct ledger *g, const struct request *rq);
 /* Enter the response to @rq. @overwritten is what ledger__current() has returned. */
 void ledger__enter(struct ledger *g, size_t instance, const struct request *rq,
-		   const struct response *a, int64_t overwritten);
+		   const struct response *a, int64_t overwritten, bool retried);
 /* @value was read, so it must stay, even if its write was never acknowledged. */
 void ledger__expect(struct ledger *g, int64_t value);
 /* Return how many writes the final read @v lacks. */

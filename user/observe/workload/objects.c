@@ -170,7 +170,7 @@ void object__attempt(struct load_client *c, struct operation *op, const struct r
 	update_view(c, rq, op);
 	if (ledger)
 		ledger__enter(ledger, (size_t)(c->owner - c->load->instances), rq, &op->response,
-			      overwritten);
+			      overwritten, op->attempt > 0);
 	describe(c->load, rq, op);
 }
 

@@ -63,8 +63,11 @@ static bool has_batch(struct replica_reader *r, size_t instance, uint64_t i, str
 	struct write_batch b = ledger__batch(r->load->ledger, instance, i);
 
 	if (has(r, b.value)) {
-		p->newest = b.value;
-		return true;
+		if (b.in_order == b.value || b.in_order == NOTHING || has(r, b.in_order)) {
+			p->newest = b.value;
+			return true;
+		}
+		b.value = b.in_order;
 	}
 	p->lacks = b;
 	p->lacked_ns = r->read_ns;
@@ -180,6 +183,7 @@ static void record(const struct replica_reader *r, int64_t start_ns, int64_t fou
 	fields__int(o, "has_until_ns", until - t0);
 	if (behind && behind->lacked_ns >= start_ns) {
 		fields__int(o, "lacks_from_ns", behind->lacks.last_ns - t0);
+		fields__int(o, "lacks", behind->lacks.value);
 		fields__int(o, "lacked_ns", behind->lacked_ns - t0);
 	}
 	if (found != NOTHING)

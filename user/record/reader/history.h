@@ -258,6 +258,7 @@ struct history_replica_sample {
 	int64_t has_until_ns; /* it had all writes that were acknowledged before this */
 	/* at lacked_ns it lacked one that was acknowledged at lacks_from_ns; or HISTORY_NONE */
 	int64_t lacks_from_ns, lacked_ns;
+	int64_t lacks; /* the value of that write, or HISTORY_NONE */
 	int64_t found; /* a value that it had, whose write got no response; or HISTORY_NONE */
 };
 
@@ -459,7 +460,8 @@ struct history {
 	struct history_workload *workloads;
 	size_t n_workloads;
 	struct history_names expect, allow, exempt;
-	bool no_server_exits; /* the record is from a version without "server_exit" */
+	bool monitors_servers; /* outside of a lab */
+	bool no_server_exits;  /* the record is from a version without "server_exit" */
 
 	struct history_role *roles;
 	size_t n_roles;

@@ -350,6 +350,7 @@ static void parse_run(struct event_parser *ep, struct history *h, const json_t *
 	parse_strings(ep, o, "expect", &h->expect);
 	parse_strings(ep, o, "allow", &h->allow);
 	h->no_server_exits = !event__has(ep, o, "allow"); /* both were added in the same version */
+	h->monitors_servers = event__int(ep, o, "servers") > 0;
 	parse_strings(ep, o, "exempt", &h->exempt);
 	parse_list(ep, h, o, "faults", parse_fault_plan);
 	parse_list(ep, h, o, "resources", parse_resource);
@@ -769,6 +770,7 @@ static void parse_replica(struct event_parser *ep, struct history *h, const json
 	s->has_until_ns = event__int(ep, o, "has_until_ns");
 	s->lacks_from_ns = event__int(ep, o, "lacks_from_ns");
 	s->lacked_ns = event__int(ep, o, "lacked_ns");
+	s->lacks = event__int(ep, o, "lacks");
 	s->found = event__int(ep, o, "found");
 }
 

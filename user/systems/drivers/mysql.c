@@ -143,7 +143,8 @@ static bool query(MYSQL *m, const char *text, int64_t deadline_ns, MYSQL_RES **r
 	}
 	if (failed || error) {
 		a->outcome = mysql__outcome(error);
-		a->cause = CAUSE_ERROR_RESPONSE;
+		/* These are ER_OPTION_PREVENTS_STATEMENT, for read_only, and ER_READ_ONLY_MODE. */
+		a->cause = error == 1290 || error == 1836 ? CAUSE_READ_ONLY : CAUSE_ERROR_RESPONSE;
 		library__copy_message(maria.mysql_error(m), a->error, sizeof(a->error));
 		return false;
 	}

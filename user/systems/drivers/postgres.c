@@ -287,7 +287,8 @@ static void parse_result(struct postgres *p, PGresult *res, struct sql_result *r
 	severity = pq.PQresultErrorField(res, PG_DIAG_SEVERITY_NONLOCALIZED);
 	ret->no_table = state && !strcmp(state, "42P01");
 	a->outcome = postgres__outcome(severity, state);
-	a->cause = CAUSE_ERROR_RESPONSE;
+	/* This is read_only_sql_transaction, with which a standby refuses a write. */
+	a->cause = state && !strcmp(state, "25006") ? CAUSE_READ_ONLY : CAUSE_ERROR_RESPONSE;
 	library__copy_message(pq.PQresultErrorMessage(res), a->error, sizeof(a->error));
 	if (a->outcome == OUTCOME_UNKNOWN)
 		disconnect(p);

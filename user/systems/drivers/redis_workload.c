@@ -182,6 +182,9 @@ static redisReply *command(struct redis_store *s, const char **argv, struct resp
 		if (follow(s, reply->str, reply->len, &asking))
 			continue;
 		response__error(a, redis__error_outcome(reply->str, reply->len), "%s", reply->str);
+		/* The error of a script has the code in its middle before Redis 7. */
+		if (strstr(reply->str, "READONLY "))
+			a->cause = CAUSE_READ_ONLY;
 		return NULL;
 	}
 }

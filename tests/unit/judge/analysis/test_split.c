@@ -514,7 +514,7 @@ static void a_sampling_gap_may_hide_the_worst(void **state)
 	assert_int_equal(m.a.split.level, 0);
 	assert_int_equal(m.a.worst.level, 1);
 	assert_int_equal(m.a.worst.v[0].must_ns, MS(16001 - 11980));
-	assert_int_equal(m.a.worst.v[0].same_epoch, 1);
+	assert_int_equal(m.a.worst.v[0].same_epoch, 0);
 }
 
 /* ---- the sweep against counting every instant ---- */

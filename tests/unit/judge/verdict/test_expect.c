@@ -259,7 +259,7 @@ static void undecidable_expectations(void **state)
 		{"availability.outage < 0s", "it can never be true", APPLE},
 		{"servers.crashed == 0",
 		 "there is no lab",
-		 {.workloads = one, .n_workloads = 1, .no_lab = true}},
+		 {.workloads = one, .n_workloads = 1, .no_servers = true}},
 	};
 
 	(void)state;
@@ -472,9 +472,9 @@ static void verdicts(struct flaw f, const char *own, const char *run)
 static void a_gap_elsewhere_makes_only_the_run_unknown(void **state)
 {
 	(void)state;
-	/* whatever n2 claimed in the gap, the level is at most L1 */
+	/* whatever n2 claimed in the gap, the level is at most L1, and this replaces the default */
 	verdicts((struct flaw){GOOD, .expect = "split_brain.level <= L1", .gap = true}, "pass",
-		 "unknown");
+		 "pass");
 	verdicts((struct flaw){GOOD, .expect = "split_brain.must_overlap <= 5s", .gap = true},
 		 "pass", "unknown");
 	verdicts((struct flaw){GOOD, .expect = "writes.lost == 0", .gap = true}, "pass", "unknown");

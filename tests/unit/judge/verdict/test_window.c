@@ -79,8 +79,8 @@ static void each_window_has_its_own_metrics(void **state)
 		"writes.lost_window[0] in fault == 12050ms",
 		"reads.ok in recovery == 1",
 		"reads.stale in recovery == 1",
-		/* the lost write was acknowledged 17.95 s before the end */
-		"reads.max_staleness in recovery >= 17950ms",
+		/* the age of the write that the read missed; the lost one is older, but does not count */
+		"reads.max_staleness in recovery >= 12990ms",
 		/* by its scheduled time, so the heal does not hide it */
 		"latency.intended.max in fault == 2s",
 		"latency.intended.max in recovery <= 20ms",

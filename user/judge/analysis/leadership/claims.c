@@ -52,6 +52,35 @@ bool resource__serves(const struct history *h, size_t w, size_t r)
 	return true;
 }
 
+static bool is_sent_before(const struct history_role *s, int resource, int node, int64_t t_ns)
+{
+	if (s->resource != resource)
+		return s->resource < resource;
+	return s->node != node ? s->node < node : s->send_ns < t_ns;
+}
+
+bool roles__during(const struct history *h, size_t r, int node, const struct history_op *o,
+		   struct history_role *ret)
+{
+	/* The client and the probe may have been timed by different hosts. */
+	const int64_t error = 2 * history__clock_error(h, o->host);
+	const size_t last = LOWER_BOUND(
+		h->n_roles, i, is_sent_before(&h->roles[i], (int)r, node, o->return_ns + error));
+
+	for (size_t i = last + 1; last < h->n_roles && i-- > 0;) {
+		const struct history_role *s = &h->roles[i];
+
+		if (s->resource != (int)r || s->node != node || s->role == ROLE_ERROR ||
+		    s->claim != h->roles[last].claim || s->epoch != h->roles[last].epoch)
+			return false;
+		if (i < last && s->recv_ns <= o->invoke_ns - error) {
+			*ret = *s;
+			return true;
+		}
+	}
+	return false;
+}
+
 /* ---- unresponsive nodes ---- */
 
 /*

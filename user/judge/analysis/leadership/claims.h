@@ -71,6 +71,13 @@ const struct sampling_gap *claims__longest_gap(const struct claims *c);
  */
 bool claims__leaderless(const struct claims *c, int64_t start, int64_t end, struct window *ret);
 
+/*
+ * Returns whether @node reported the same claim and epoch of resource @r from before @o was sent
+ * until after it had completed. @ret is one of these samples.
+ */
+bool roles__during(const struct history *h, size_t r, int node, const struct history_op *o,
+		   struct history_role *ret);
+
 /* Returns whether workload @w uses the system of resource @r. */
 bool resource__serves(const struct history *h, size_t w, size_t r);
 

@@ -11,10 +11,11 @@
  *   L5  L3, and both still acknowledged writes more than a second after the heal
  *
  * An operation was served during an overlap if it lies entirely, from invocation to completion,
- * within a certain overlap. A claimant served it if the client sent it to that node, or if
- * partitions left it no other claimant to reach (connectivity.h). L5 allows one second because the
- * old leader needs a heartbeat interval to learn of the new one. An overlap that is only possible
- * does not raise the level, since every normal failover has one as long as a sampling interval.
+ * within a certain overlap. A claimant served it if the client sent it to that node or to a follower
+ * in its epoch, or if partitions left it no other claimant to reach (connectivity.h).
+ * L5 allows one second because the old leader needs a heartbeat interval to learn of the new one. An
+ * overlap that is only possible does not raise the level, since every normal failover has one as long
+ * as a sampling interval.
  *
  * A single sample proves a claim at one point in time. If another node certainly claimed throughout
  * the interval that contains this point, there was an overlap of unknown length, which counts as
@@ -189,6 +190,31 @@ static void add_claimants(const struct claimants *p, struct served *ret)
 	}
 }
 
+/*
+ * A follower forwards a write to the leader of its epoch. Returns that claimant of overlap @k, or
+ * NULL if it is not known.
+ */
+static struct claimant *forwarded_to(const struct split_builder *g, struct claimants *p, size_t k,
+				     const struct history_op *o)
+{
+	const int server = workload__server(g->h, (size_t)o->workload, o->node);
+	struct claimant key = {.overlap = k, .node = -1};
+	struct history_role role;
+
+	if (o->kind != OP_ADD || server < 0 ||
+	    !roles__during(g->h, g->resource, server, o, &role) || role.claim ||
+	    role.epoch == HISTORY_NONE)
+		return NULL;
+	for (const struct claim *x = g->c->v; x < g->c->v + g->c->n; x++) {
+		if (x->epoch != role.epoch)
+			continue;
+		if (key.node >= 0 && key.node != x->node)
+			return NULL;
+		key.node = x->node;
+	}
+	return p->n ? bsearch(&key, p->v, p->n, sizeof(*p->v), by_overlap_node) : NULL;
+}
+
 /* Adds what was served during the overlaps @must of @view. */
 static void find_served(struct split_builder *g, const struct clock_view *view,
 			const struct windows *must, int64_t heal_error_ns, struct claimants *p)
@@ -214,7 +240,7 @@ static void find_served(struct split_builder *g, const struct clock_view *view,
 		    o->return_ns + error > must->v[k].end_ns ||
 		    !resource__serves(h, (size_t)o->workload, g->resource))
 			continue;
-		claimant = served_by(p, k, o, &c);
+		claimant = served_by(p, k, o, &c) ?: forwarded_to(g, p, k, o);
 		if (!claimant) {
 			unattributed += o->kind != OP_READ;
 		} else if (o->kind == OP_READ) {
@@ -527,13 +553,25 @@ static void add_all_certain(struct split_builder *g, struct split_resource *s)
 			s->nodes[s->n_nodes++] = (int)i;
 }
 
+/*
+ * A node that has taken the epoch of another leader normally still claims it after a sampling gap,
+ * and the level covers what it may have served in the gap. Returns whether a gap has no sample after it.
+ */
+static bool ends_in_gap(const struct claims *c, const struct timing *t)
+{
+	for (const struct sampling_gap *u = c->gaps; u && u < c->gaps + c->n_gaps; u++)
+		if (!u->unresponsive && window__length(u->w) > c->tolerated_ns &&
+		    u->w.end_ns == t->end_ns)
+			return true;
+	return false;
+}
+
 static void one_resource(const struct history *h, const struct timing *t, const struct claims *c,
 			 size_t resource, const struct writes *w, bool worst_case,
 			 struct split_resource *s)
 {
 	_cleanup_free_ bool *in = xcalloc(h->nodes.n + 1, sizeof(*in));
 	struct split_builder g = {h, t, c, w, resource, worst_case, in, {0}};
-	const struct sampling_gap *gap = claims__longest_gap(c);
 
 	s->level = -1;
 	s->must_ns = s->may_ns = s->outlived_ns = HISTORY_NONE;
@@ -545,8 +583,7 @@ static void one_resource(const struct history *h, const struct timing *t, const 
 	s->may_ns = possible_overlap(h, c, worst_case, t->end_ns);
 	check_epochs(h, resource, c, s);
 	s->must_ns = windows__length(&s->must);
-	if (worst_case && s->must_ns && s->same_epoch == 0 && gap &&
-	    window__length(gap->w) > c->tolerated_ns)
+	if (worst_case && s->must_ns && s->same_epoch == 0 && ends_in_gap(c, t))
 		s->same_epoch = 1;
 	s->level = s->must_ns ? level_of(g.served, lost_data(h, resource, w)) : 0;
 	s->unattributed = g.served.unattributed;

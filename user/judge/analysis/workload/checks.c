@@ -753,6 +753,9 @@ static void explained__init(const struct history *h, size_t w, const struct hist
 	}
 }
 
+/* A final read may claim any number of values that nobody wrote. So many of them are counted. */
+#define INVENTED_MAX 10000
+
 /* Adds the operations of a set and its final values, except those that account for each other. */
 static void add_set(struct checks *c)
 {
@@ -774,8 +777,8 @@ static void add_set(struct checks *c)
 	}
 	n_ops = c->n;
 	for (size_t i = 0; i < n; i++)
-		for (int64_t v = ranges[i].first; v <= ranges[i].last && k < c->h->n_ops;
-		     v++, k++) {
+		for (int64_t v = ranges[i].first;
+		     v <= ranges[i].last && k < c->h->n_ops + INVENTED_MAX; v++, k++) {
 			struct check_op op = final_op(c, -1, CHECK_CONTAINS, v);
 
 			op.arg = 1;

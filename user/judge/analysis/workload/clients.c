@@ -15,8 +15,6 @@
  *                scheduled from 5 s to 1 s before the end, is below that before the first fault.
  *                Requests whose failure a fault would explain (requests.c) are left out
  *   slow         the longest slowdown; see below
- *   leaderless   the longest time after the first claim in which no node can have been the leader
- *                while no fault was active
  */
 #include "judge/analysis/workload/clients.h"
 #include "judge/analysis/intervals.h"
@@ -168,33 +166,6 @@ static void measure_end(const struct history *h, const struct timing *t,
 			continue;
 		s->missing = ratio;
 		s->missing_workload = (int)w;
-	}
-}
-
-/* ---- leaders ---- */
-
-static void find_leaderless(const struct history *h, const struct timing *t,
-			    const struct claims *claims, struct clients *s)
-{
-	const struct windows *faults = &t->faults;
-
-	for (size_t r = 0; r < h->n_resources; r++) {
-		const struct claims *c = &claims[r];
-		int64_t from = INT64_MAX;
-
-		for (size_t i = 0; i < c->n && c->leads; i++)
-			from = c->v[i].outer.start_ns < from ? c->v[i].outer.start_ns : from;
-		for (size_t i = 0; i <= faults->n && from < t->end_ns; i++) {
-			int64_t to = i < faults->n ? faults->v[i].start_ns : t->end_ns;
-			struct window w = {0};
-
-			s->leaderless_ns = s->leaderless_ns < 0 ? 0 : s->leaderless_ns;
-			if (from < to && claims__leaderless(c, from, to, &w) &&
-			    window__length(w) > s->leaderless_ns)
-				s->leaderless_ns = window__length(w);
-			if (i < faults->n && faults->v[i].end_ns > from)
-				from = faults->v[i].end_ns;
-		}
 	}
 }
 
@@ -352,14 +323,13 @@ static void find_slowdowns(const struct history *h, const struct timing *t, stru
 	}
 }
 
-void clients__compute(const struct history *h, const struct timing *t, const struct claims *claims,
+void clients__compute(const struct history *h, const struct timing *t,
 		      const struct outcomes *outcomes, const struct recovery *recovery,
 		      struct clients *ret)
 {
-	ret->outage_ns = ret->leaderless_ns = ret->slow_ns = HISTORY_NONE;
+	ret->outage_ns = ret->slow_ns = HISTORY_NONE;
 	ret->missing = ret->interrupted = -1;
 	find_outages(h, t, outcomes, ret);
 	measure_end(h, t, outcomes, recovery, ret);
 	find_slowdowns(h, t, ret);
-	find_leaderless(h, t, claims, ret);
 }

@@ -3,7 +3,6 @@
 #ifndef CHAOS_ANALYSIS_CLIENTS_H
 #define CHAOS_ANALYSIS_CLIENTS_H
 
-#include "judge/analysis/leadership/claims.h"
 #include "judge/analysis/timing.h"
 #include "judge/analysis/workload/outcomes.h"
 #include "judge/analysis/workload/recovery.h"
@@ -16,8 +15,7 @@ struct clients {
 	int64_t outage_ns; /* longest time without a success while no fault was active */
 	int64_t outage_from_ns;
 	int outage_workload;
-	int64_t leaderless_ns; /* longest time without a leader while no fault was active */
-	double missing;	       /* fraction of the baseline's successes that is missing at the end */
+	double missing; /* fraction of the baseline's successes that is missing at the end */
 	int missing_workload;
 	double interrupted; /* fraction of the time without a fault */
 	int interrupted_workload;
@@ -26,7 +24,7 @@ struct clients {
 	int slow_workload;
 };
 
-void clients__compute(const struct history *h, const struct timing *t, const struct claims *claims,
+void clients__compute(const struct history *h, const struct timing *t,
 		      const struct outcomes *outcomes, const struct recovery *recovery,
 		      struct clients *ret);
 

@@ -2,20 +2,27 @@
 /*
  * outcomes.c: classifies the requests.
  *
- * Every system words the refusal of a replica differently, so replicas are recognized by what they
- * do: while another node accepts writes, this one responds with an error to all of them. It does so
- * from the start of the run, or from some time after a fault until the end or another failover. A
- * node that accepts some writes and refuses others is no replica. In some systems only the leader
- * serves reads, so a replica that has not served them may refuse them too.
+ * A write that a replica refuses is no failure while another node accepts writes. A replica refuses
+ * all writes: from the start of the run, or from some time after a fault until the end or another
+ * failover. A broken server may do the same, so there must be more evidence:
+ *
+ * - A built-in driver knows the refusal of a replica, and names it by CAUSE_READ_ONLY.
+ * - With a custom system, or in a record without causes, any error may be one. It is none if the
+ *   node claims to be the leader. In some systems only the leader serves reads, so a node that is
+ *   known to be a follower may refuse them too. One that refuses them without a known role is broken.
  */
 #include "judge/analysis/workload/outcomes.h"
+#include "judge/analysis/connectivity.h"
 #include "judge/analysis/intervals.h"
+#include "judge/analysis/leadership/claims.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/memory.h"
+#include "systems/system.h"
 
 #include <math.h>
+#include <string.h>
 
 /* A replica may be promoted up to this long after a fault. */
 #define FAILOVER_NS (10 * NS_PER_S)
@@ -30,11 +37,12 @@
 
 /* The clients of one workload at one node. */
 struct site {
-	bool acked;		 /* it has had a write acknowledged */
-	int64_t refusing_ns;	 /* its first refused write since the last acknowledged one */
-	struct windows replica;	 /* when its server was a replica */
-	int64_t reads_pending;	 /* served since its last refused write */
-	int64_t replica_reads;	 /* served between two refused writes */
+	bool acked;		/* it has had a write acknowledged */
+	int64_t refusing_ns;	/* its first refused write since the last acknowledged one */
+	struct windows replica; /* when its server was a replica */
+	int64_t reads_pending;	/* served since its last refused write */
+	int64_t replica_reads;	/* served between two refused writes */
+	int64_t refused_reads;
 	int64_t last_failure_ns; /* when a request that was sent last failed */
 };
 
@@ -49,6 +57,7 @@ struct classifier {
 	const struct timing *t;
 	struct site *sites;
 	struct writer *writers; /* by workload */
+	bool *typed; /* by workload: its driver tells the refusal of a replica from other errors */
 	int64_t acks;
 };
 
@@ -58,6 +67,7 @@ static void cleanup_classifier(struct classifier *c)
 		free(c->sites[i].replica.v);
 	free(c->sites);
 	free(c->writers);
+	free(c->typed);
 }
 
 static struct site *site_of(const struct classifier *c, const struct history_op *o)
@@ -66,9 +76,36 @@ static struct site *site_of(const struct classifier *c, const struct history_op 
 }
 
 /* Records of earlier versions have CAUSE_OTHER for the error messages of servers. */
-static bool is_refused(const struct history_op *o, enum op_kind kind)
+static bool is_refused(const struct classifier *c, const struct history_op *o, enum op_kind kind)
 {
-	return o->kind == kind && (o->cause == CAUSE_ERROR_RESPONSE || o->cause == CAUSE_OTHER);
+	const bool error = o->cause == CAUSE_ERROR_RESPONSE || o->cause == CAUSE_OTHER;
+
+	return o->kind == kind &&
+	       (o->cause == CAUSE_READ_ONLY || (error && !c->typed[o->workload]));
+}
+
+/* Returns whether the server of @o is a replica, as far as its role and its reads show. */
+static bool may_be_replica(const struct classifier *c, const struct history_op *o)
+{
+	const struct site *s = site_of(c, o);
+	const bool serves_reads = s->replica_reads > READS_IN_FLIGHT;
+	const int server = workload__server(c->h, (size_t)o->workload, o->node);
+	bool follows = false;
+
+	for (size_t r = 0; r < c->h->n_resources && server >= 0; r++) {
+		struct history_role role;
+
+		if (!resource__serves(c->h, (size_t)o->workload, r) ||
+		    !strcmp(c->h->resources[r].system, "sentinel"))
+			continue;
+		if (roles__during(c->h, r, server, o, &role) && role.claim)
+			return false;
+		for (size_t i = 0; i < c->h->resources[r].nodes.n; i++)
+			follows |= c->h->resources[r].nodes.v[i] == c->h->endpoint_of[server];
+	}
+	if (o->kind == OP_READ)
+		return follows && !serves_reads;
+	return follows || serves_reads || s->refused_reads <= READS_IN_FLIGHT;
 }
 
 static bool follows_fault(const struct timing *t, int64_t at)
@@ -101,7 +138,8 @@ static void find_replicas(struct classifier *c)
 		struct site *s = site_of(c, &o);
 
 		s->reads_pending += o.kind == OP_READ && o.outcome == OP_OK;
-		if (is_refused(&o, OP_ADD)) {
+		s->refused_reads += is_refused(c, &o, OP_READ);
+		if (is_refused(c, &o, OP_ADD)) {
 			if (s->refusing_ns == HISTORY_NONE)
 				s->refusing_ns = o.return_ns;
 			else
@@ -127,11 +165,11 @@ static bool is_declined(const struct classifier *c, const struct history_op *o)
 	const struct writer *w = &c->writers[o->workload];
 	const size_t i = windows__after(replica, o->return_ns);
 	const int64_t last = w->node == o->node ? w->elsewhere_ns : w->last_ns;
-	const bool refused =
-		is_refused(o, OP_ADD) ||
-		(is_refused(o, OP_READ) && site_of(c, o)->replica_reads <= READS_IN_FLIGHT);
+	const bool refused = is_refused(c, o, OP_ADD) || is_refused(c, o, OP_READ);
 
 	if (!refused || i == replica->n || replica->v[i].start_ns > o->return_ns)
+		return false;
+	if (o->cause != CAUSE_READ_ONLY && !may_be_replica(c, o))
 		return false;
 	/* All clients of this workload use replicas, and another workload uses the primary. */
 	if (!w->acks)
@@ -228,6 +266,9 @@ void outcomes__compute(const struct history *h, const struct timing *t, struct o
 	c.writers = xcalloc(h->n_workloads + 1, sizeof(*c.writers));
 	ret->result = xcalloc(h->n_ops + 1, sizeof(*ret->result));
 	ret->series = xcalloc(2 * h->n_workloads + 1, sizeof(*ret->series));
+	c.typed = xcalloc(h->n_workloads + 1, sizeof(*c.typed));
+	for (size_t w = 0; w < h->n_workloads; w++)
+		c.typed[w] = h->version > 1 && system__find(h->workloads[w].system);
 	find_replicas(&c);
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);

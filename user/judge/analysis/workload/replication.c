@@ -4,7 +4,7 @@
  *
  *   staleness    of a replica at time t: t minus the time at which the oldest write that it still
  *                lacks was acknowledged. The metric is the maximum over all replicas, until the
- *                clients stop
+ *                clients stop. A lost write does not count, since no replica is ahead in it
  *   convergence  from a heal until every replica has all writes that were acknowledged before it.
  *                The metric is the maximum over all heals
  *
@@ -12,7 +12,8 @@
  * reads of the clients, and the final reads. It gives a lower and an upper bound. If they are within
  * RESOLUTION_NS, the value is exact; otherwise, as while a replica does not respond, it is a bound.
  * The samples of a cluster node cover only the writes of its own clients, so they give no upper
- * bound. Without a set, only the final reads show when the replicas converged.
+ * bound. Nor do those of a replica that lacks a lost write, since they show only the oldest.
+ * Without a set, only the final reads show when the replicas converged.
  */
 #include "judge/analysis/workload/replication.h"
 #include "judge/analysis/intervals.h"
@@ -32,6 +33,7 @@ struct observation {
 	int64_t t_ns, has_until_ns; /* by then it had all writes before this; or HISTORY_NONE */
 	/* at that time it lacked a write that was acknowledged at this; or HISTORY_NEVER */
 	int64_t lacked_ns, lacks_from_ns;
+	int64_t stale_from_ns; /* the same for a write that is not lost */
 };
 
 struct observations {
@@ -58,6 +60,12 @@ static void raise_to(int64_t *x, int64_t y)
 }
 
 /* ---- the evidence ---- */
+
+static bool is_lost(const struct finals *x, int64_t value)
+{
+	return value != HISTORY_NONE && x->responded && finals__prove_loss(x) &&
+	       !range_set__has(&x->any, value);
+}
 
 struct ack {
 	int64_t value, t_ns;
@@ -92,7 +100,19 @@ static struct ack *lacked_writes(const struct history *h, int workload, size_t *
 	return v;
 }
 
-static void add_final_reads(const struct history *h, int workload, struct observations *ret)
+/* Returns when the oldest of @v that @f lacks was acknowledged. With @x, it must not be lost. */
+static int64_t oldest_lacked(const struct history_final *f, const struct ack *v, size_t n,
+			     const struct finals *x)
+{
+	for (size_t i = 0; i < n; i++)
+		if (!ranges__find(f->ranges, f->n_ranges, v[i].value) &&
+		    !(x && is_lost(x, v[i].value)))
+			return v[i].t_ns;
+	return HISTORY_NEVER;
+}
+
+static void add_final_reads(const struct history *h, int workload, const struct finals *x,
+			    struct observations *ret)
 {
 	size_t n;
 	_cleanup_free_ struct ack *lacked = lacked_writes(h, workload, &n);
@@ -100,21 +120,25 @@ static void add_final_reads(const struct history *h, int workload, struct observ
 	for (size_t i = 0; i < h->n_finals; i++) {
 		const struct history_final *f = &h->finals[i];
 		int64_t oldest;
-		size_t k = 0;
 
 		if (f->workload != workload || !f->ok)
 			continue;
-		while (k < n && ranges__find(f->ranges, f->n_ranges, lacked[k].value))
-			k++;
-		oldest = k < n ? lacked[k].t_ns : HISTORY_NEVER;
-		*ARRAY_ADD(ret->v, ret->n) =
-			(struct observation){f->node, true, f->t_ns, oldest, f->t_ns, oldest};
+		oldest = oldest_lacked(f, lacked, n, NULL);
+		*ARRAY_ADD(ret->v, ret->n) = (struct observation){f->node,
+								  true,
+								  f->t_ns,
+								  oldest,
+								  f->t_ns,
+								  oldest,
+								  oldest_lacked(f, lacked, n, x)};
 	}
 }
 
 static void collect(const struct history *h, const struct writes *w, int workload,
 		    struct observations *ret)
 {
+	const struct finals *x = &w->workloads[workload].finals;
+
 	for (size_t i = 0; i < h->n_replica_samples; i++) {
 		const struct history_replica_sample *s = &h->replica_samples[i];
 		const bool lacks = s->lacks_from_ns != HISTORY_NONE && s->lacked_ns != HISTORY_NONE;
@@ -126,6 +150,8 @@ static void collect(const struct history *h, const struct writes *w, int workloa
 				.has_until_ns = h->n_hosts > 1 ? HISTORY_NONE : s->has_until_ns,
 				.lacked_ns = lacks ? s->lacked_ns : s->t_ns,
 				.lacks_from_ns = lacks ? s->lacks_from_ns : HISTORY_NEVER,
+				.stale_from_ns = lacks && !is_lost(x, s->lacks) ? s->lacks_from_ns
+										: HISTORY_NEVER,
 			};
 	}
 	for (size_t i = 0; w->reads_stale && i < h->n_ops; i++) {
@@ -141,9 +167,12 @@ static void collect(const struct history *h, const struct writes *w, int workloa
 				.has_until_ns = HISTORY_NONE,
 				.lacked_ns = o.invoke_ns,
 				.lacks_from_ns = o.invoke_ns - w->staleness_ns[i],
+				.stale_from_ns = is_lost(x, o.value)
+							 ? HISTORY_NEVER
+							 : o.invoke_ns - w->staleness_ns[i],
 			};
 	}
-	add_final_reads(h, workload, ret);
+	add_final_reads(h, workload, x, ret);
 	stable_sort(ret->v, ret->n, sizeof(*ret->v), by_node_and_time);
 }
 
@@ -178,7 +207,7 @@ static void replica_staleness(const struct observation *v, size_t n, int64_t fir
 	for (const struct observation *o = v; o < v + n; o++) {
 		/* It is taken to have lacked the write since the last sample that it had. */
 		raise_within(&e->lower, w, since < o->lacked_ns ? since : o->lacked_ns,
-			     o->lacked_ns, o->lacks_from_ns);
+			     o->lacked_ns, o->stale_from_ns);
 		if (o->has_until_ns == HISTORY_NONE)
 			continue;
 		raise_within(&e->upper, w, since, o->t_ns,

@@ -38,6 +38,7 @@ static void count(struct request_counts *c, const struct history_op *o, enum req
 
 	c->due++;
 	c->sent += sent;
+	c->declined += result == REQUEST_DECLINED;
 	if (!request__has_failed(result))
 		return;
 	c->failed++;

@@ -1,0 +1,41 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# timeout: 180
+#
+# servers.crashed counts the processes that endpoints select, without a lab, and also without the proc connector, which
+# exists only in the initial network namespace.
+. "$(dirname "$0")/../lib/tap.sh"
+command -v jq >/dev/null || skip_all "jq is not installed"
+. "$(dirname "$0")/tools/pair.sh"
+
+ip netns exec "$B" sleep 1000 &
+server=$!
+bg+=("$server")
+wait_until 30 grep -qx sleep "/proc/$server/comm"
+
+cat >"$tmp/e.yaml" <<END
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+metadata: {name: exits}
+spec:
+  duration: 100ms
+  endpoints: {b: {netns: $B}}
+  expect: [servers.crashed == 0]
+END
+ip netns exec "$A" "$CHAOS" run "$tmp/e.yaml" -o "$tmp/alive" >"$tmp/out" 2>&1
+is "a server that stays up has not crashed" '0 0' "$? $(jq .servers.crashed "$tmp/alive/summary.json")" || diag "$(cat "$tmp/out")"
+
+sed -i s/100ms/100s/ "$tmp/e.yaml"
+ip netns exec "$A" "$CHAOS" run "$tmp/e.yaml" -o "$tmp/dead" >"$tmp/out" 2>&1 &
+fault=$!
+wait_until 30 test -s "$tmp/dead/events.jsonl"
+# The server is reaped while chaos is stopped, so that no load can make chaos see a zombie.
+kill -STOP "$fault"
+{ kill -KILL "$server" && wait "$server"; } 2>/dev/null
+kill -CONT "$fault"
+wait_until 30 grep -q server_exit "$tmp/dead/events.jsonl"
+lift
+# An older kernel does not keep the status, so the count is unknown.
+expected=$(printf '6.15\n%s\n' "$(uname -r)" | sort -CV && echo 1 || echo null)
+is "one that is killed has" "$expected" "$(jq .servers.crashed "$tmp/dead/summary.json")" || diag "$(cat "$tmp/out")"
+finish

@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* test_roles.c: what the role of a server proves about the requests that it served or refused. */
+#include "events.h"
+
+#include "judge/verdict/expect.h"
+
+#define WORKLOAD_OF(system) \
+	"{\"name\":\"set\",\"system\":\"" system "\",\"check\":\"set\",\"nodes\":[\"n1\",\"n2\"]}"
+
+static void refuse(struct ev_record *e, const char *op, int ms, const char *cause)
+{
+	ev__line(
+		e,
+		"{\"t_ns\":%d000001,\"type\":\"op\",\"workload\":\"set\",\"client\":1,\"node\":\"n2\","
+		"\"op\":\"%s\",\"value\":%d,\"intended_ns\":%d000000,\"invoke_ns\":%d000000,"
+		"\"return_ns\":%d000001,\"outcome\":\"fail\",\"cause\":\"%s\",\"error\":\"no\"}",
+		ms, op, ms, ms, ms, ms, cause);
+}
+
+/* n1 accepts 40 writes, and n2 refuses as many. */
+static void only_a_replica_may_refuse(void **state)
+{
+	enum { NO_ROLES = -1, FOLLOWER, LEADER };
+	static const struct {
+		const char *workloads, *cause;
+		int role;
+		bool refuses_reads;
+		int declined;
+	} cases[] = {
+		{WORKLOAD_OF("redis"), "read_only", NO_ROLES, false, 40},
+		{WORKLOAD_OF("redis"), "error_response", FOLLOWER, false, 0},
+		{WORKLOAD_OF("own"), "error_response", NO_ROLES, false, 40},
+		{WORKLOAD_OF("own"), "error_response", NO_ROLES, true, 0},
+		{WORKLOAD_OF("own"), "error_response", FOLLOWER, true, 80},
+		{WORKLOAD_OF("own"), "error_response", LEADER, false, 0},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__open(&e);
+		ev__line(&e,
+			 "{\"t_ns\":0,\"type\":\"run\",\"version\":2,\"name\":\"test\","
+			 "\"duration_ns\":5000000000,\"traffic_bin_ns\":100000000,"
+			 "\"nodes\":[\"n1\",\"n2\"],\"resources\":[%s],\"workloads\":[%s]}",
+			 cases[i].role == NO_ROLES ? "" : ROLES, cases[i].workloads);
+		if (cases[i].role != NO_ROLES)
+			ev__roles(&e, "n2", 0, 5000, cases[i].role, -1);
+		for (int k = 1; k <= 40; k++) {
+			ev__add(&e, "n1", k, 100 * k, 100 * k + 1, "ok");
+			refuse(&e, "add", 100 * k + 10, cases[i].cause);
+			if (cases[i].refuses_reads)
+				refuse(&e, "read", 100 * k + 20, cases[i].cause);
+		}
+		s = ev__complete(&e, 5000);
+		assert_number(s, "requests.declined", cases[i].declined);
+		assert_number(s, "requests.failed",
+			      (cases[i].refuses_reads ? 80 : 40) - cases[i].declined);
+		assert_int_equal(ev__says(s, "Replicas refused"), cases[i].declined > 0);
+	}
+}
+
+static void a_follower_forwards_to_the_leader_of_its_epoch(void **state)
+{
+	static const char *const levels[] = {[1] = "L1", [2] = "L3", [3] = "L1"};
+
+	(void)state;
+	for (int epoch = 1; epoch <= 3; epoch++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){.faults = "", .resources = THREE_ROLES});
+		ev__roles(&e, "n1", 0, 5000, 1, 1);
+		ev__roles(&e, "n2", 0, 5000, 1, 2);
+		ev__roles(&e, "n3", 0, 5000, 0, epoch);
+		ev__add(&e, "n1", 1, 1000, 1010, "ok");
+		ev__add(&e, "n3", 2, 2000, 2050, "ok");
+		s = ev__complete(&e, 5000);
+		assert_word_at(s, "split_brain.level", levels[epoch]);
+		assert_number(s, "split_brain.resources.0.unattributed_writes", epoch == 3);
+	}
+}
+
+/* n1 steps down late, and n3 is not sampled for 2 s or until the end. */
+static void a_gap_that_ends_hides_no_shared_epoch(void **state)
+{
+	(void)state;
+	for (int returns = 0; returns < 2; returns++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e,
+			(struct ev_run){.faults = "", .resources = THREE_ROLES, .workloads = ""});
+		ev__roles(&e, "n1", 0, 2000, 1, 1);
+		ev__roles(&e, "n1", 2000, 5000, 0, 2);
+		ev__roles(&e, "n2", 0, 1500, 0, 1);
+		ev__roles(&e, "n2", 1500, 5000, 1, 2);
+		ev__roles(&e, "n3", 0, 1000, 0, 1);
+		if (returns)
+			ev__roles(&e, "n3", 3000, 5000, 0, 2);
+		s = ev__complete(&e, 5000);
+		assert_word_at(s, "verdict", returns ? "pass" : "unknown");
+	}
+}
+
+static void an_untested_overlap_proves_no_upper_limit(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){
+			    .faults = "",
+			    .workloads = "",
+			    .expect = "\"split_brain.level <= L1\",\"split_brain.level >= L1\""});
+	ev__roles(&e, "n1", 0, 5000, 1, -1);
+	ev__roles(&e, "n2", 0, 5000, 1, -1);
+	s = ev__complete(&e, 5000);
+	assert_word_at(s, "expectations.0.verdict", "unknown");
+	assert_word_at(s, "expectations.1.verdict", "pass");
+	assert_true(ev__says(s, "no client wrote to n1"));
+}
+
+/* All probes fail from 1 s on. */
+static void failing_probes_are_a_lost_source(void **state)
+{
+	(void)state;
+	for (int end = 10000; end <= 12000; end += 2000) {
+		_cleanup_(cleanup_history) struct history *h = NULL;
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){.faults = ""});
+		ev__roles(&e, "n1", 0, 1000, 1, 1);
+		ev__roles(&e, "n1", 1000, end, -1, -1);
+		h = ev__history(&e);
+		assert_int_equal(expect__has_lost_source("split_brain.level > L1", h), end > 11000);
+		assert_false(expect__has_lost_source("writes.failed > 10", h));
+	}
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(only_a_replica_may_refuse),
+		cmocka_unit_test(a_follower_forwards_to_the_leader_of_its_epoch),
+		cmocka_unit_test(a_gap_that_ends_hides_no_shared_epoch),
+		cmocka_unit_test(an_untested_overlap_proves_no_upper_limit),
+		cmocka_unit_test(failing_probes_are_a_lost_source),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
