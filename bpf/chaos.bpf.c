@@ -16,14 +16,15 @@
 #include "lib/maps.h"
 #include "lib/content.h"
 #include "lib/count.h"
+#include "lib/crossing.h"
 #include "lib/verdict_cache.h"
-#include "lib/http.h"
 #include "lib/flow_cache.h"
 #include "lib/mark.h"
 #include "lib/owner.h"
 #include "lib/parse.h"
 #include "lib/record.h"
 #include "lib/record_dropped.h"
+#include "lib/request.h"
 #include "lib/rule_hook.h"
 #include "lib/uapi.h"
 #include "lib/verdict.h"
@@ -96,8 +97,8 @@ static __always_inline int packet__handle(struct __sk_buff *skb, const struct ch
 		return RULE_NONE;
 	if (constants.have_content & CHAOS_MATCH_DNS)
 		content__classify(skb);
-	if (constants.have_content & CHAOS_MATCH_HTTP)
-		http__classify(skb);
+	if (constants.have_content & CHAOS_MATCH_REQUEST)
+		request__classify(skb);
 	new = flow_cache__lookup(hook, loopback, p, context, epoch);
 	meta__finalize(hook, meta);
 	if (constants.have_owners)
@@ -137,9 +138,10 @@ static __always_inline bool hook__already_processed(struct __sk_buff *skb,
 	if (skb->ifindex == LOOPBACK_IFINDEX && direction == CHAOS_EGRESS)
 		return true;
 	device = device__get(skb, hook);
-	if (device && (tag & CHAOS_LINE_PORT) == (device->veth_ifindex & CHAOS_LINE_PORT))
-		skb->tc_index =
-			hook->flags & CHAOS_HOOK_TUNNELS ? line__processed_tag(device, hook) : 0;
+	if (!device || (tag & CHAOS_LINE_PORT) != (device->veth_ifindex & CHAOS_LINE_PORT))
+		return true;
+	skb->tc_index = hook->flags & CHAOS_HOOK_TUNNELS ? line__processed_tag(device, hook) : 0;
+	crossing__add(-crossing__segs(skb));
 	return true;
 }
 
@@ -175,16 +177,10 @@ static __always_inline int hook__redirect(struct __sk_buff *skb, const struct ch
 			if (constants.have_owners)
 				meta__pack_owners(skb, meta);
 		}
-		if (bpf_clone_redirect(skb, device->veth_ifindex, 0) >= 0) {
-			/*
-			 * Packets that are redirected only to preserve order do not refresh this
-			 * timestamp. Otherwise a single GSO packet would keep a whole stream on the
-			 * delay line.
-			 */
-			if (result != RULE_DEFER || meta->segs > 1)
-				p->line_ns = bpf_ktime_get_ns();
+		crossing__add(meta->segs);
+		if (bpf_clone_redirect(skb, device->veth_ifindex, 0) >= 0)
 			return verdict__drop(direction);
-		}
+		crossing__add(-meta->segs);
 		skb->tc_index = old_tag;
 		if (constants.have_owners || result != RULE_DEFER)
 			bpf_set_hash_invalid(skb);

@@ -64,7 +64,7 @@ struct chaos_constants {
 	__u32 have_prefixes;   /* 0: there are no prefixes, and none will be added */
 	__u32 have_owners;     /* 0: no member is selected by socket */
 	__u32 have_content;    /* CHAOS_MATCH_* of the rules that inspect the payload */
-	__u32 have_faults;     /* 0: there are only partitions */
+	__u32 fault_types;     /* CHAOS_BIT_* of all rules */
 	__u32 have_triggers;   /* 0: no fault is triggered by a packet */
 	/* 1: the verdict depends only on addresses and nothing is recorded (lib/flow_cache.h). */
 	__u32 use_flow_cache;
@@ -269,7 +269,7 @@ enum {
 	/* Bits 0-13: the delay line port, an index into ports[]. */
 	CHAOS_LINE_PORT = (1 << 14) - 1,
 	CHAOS_LINE_COPY = 1 << 14, /* a duplicate, which is not duplicated again */
-	/* the rules have been applied and it needs no more queueing */
+	/* The rules have been applied, and the packet has been queued. */
 	CHAOS_LINE_RELEASED = 1 << 15,
 	/*
 	 * Both bits: the packet is returning to the hook that redirected it. Because several runs
@@ -363,8 +363,9 @@ struct chaos_stats {
 	__u64 no_line;	/* passed without a fault because the redirect to the delay line failed */
 	__u64 stray;	/* dropped on the delay line because it came from no hook of ours */
 	__u64 lost;	/* dropped because it could not be passed to the TAP queue */
+	__u64 line_busy_ns; /* time in which packets were crossing the delay line */
 };
-_Static_assert(sizeof(struct chaos_stats) == 56, "ABI");
+_Static_assert(sizeof(struct chaos_stats) == 64, "ABI");
 
 /*
  * Key of exempt: one side of a flow that no fault may affect, such as the user's SSH session, their

@@ -35,20 +35,20 @@ enum chaos_fault_side {
  * delay because a packet is serialized before it propagates. DNS follows delay so that its response
  * can be delayed.
  */
-#define CHAOS_FAULTS(X)                                                                    \
-	X(PARTITION, partition, CHAOS_AT_RECEIVER, CHAOS_NEEDS_HOOK, dropped)              \
-	X(DUPLICATE, duplicate, CHAOS_AT_RECEIVER, CHAOS_NEEDS_SEGMENTS, duplicated)       \
-	X(RESET, reset, CHAOS_AT_RECEIVER, CHAOS_NEEDS_CHECKSUM, reset)                    \
-	X(REJECT, reject, CHAOS_AT_RECEIVER, CHAOS_NEEDS_CHECKSUM, rejected)               \
-	X(MTU, mtu, CHAOS_AT_RECEIVER, CHAOS_NEEDS_CHECKSUM, dropped)                      \
-	X(LOSS, loss, CHAOS_AT_RECEIVER, CHAOS_NEEDS_SEGMENTS, dropped)                    \
-	X(CORRUPT, corrupt, CHAOS_AT_RECEIVER, CHAOS_NEEDS_CHECKSUM, corrupted)            \
-	X(ECN, ecn, CHAOS_AT_RECEIVER, CHAOS_NEEDS_SEGMENTS, marked)                       \
-	X(TTL, ttl, CHAOS_AT_SENDER, CHAOS_NEEDS_LINE, ttl_changed)                        \
-	X(RATE, rate, CHAOS_AT_RECEIVER, CHAOS_NEEDS_SEGMENTS | CHAOS_NEEDS_QUEUE, shaped) \
-	X(REORDER, reorder, CHAOS_AT_RECEIVER, CHAOS_NEEDS_SEGMENTS | CHAOS_NEEDS_QUEUE,   \
-	  reordered)                                                                       \
-	X(DELAY, delay, CHAOS_AT_RECEIVER, CHAOS_NEEDS_QUEUE, delayed)                     \
+#define CHAOS_FAULTS(X)                                                                  \
+	X(PARTITION, partition, CHAOS_AT_RECEIVER, CHAOS_NEEDS_HOOK, dropped)            \
+	X(DUPLICATE, duplicate, CHAOS_AT_RECEIVER, CHAOS_NEEDS_SEGMENTS, duplicated)     \
+	X(RESET, reset, CHAOS_AT_RECEIVER, CHAOS_NEEDS_CHECKSUM, reset)                  \
+	X(REJECT, reject, CHAOS_AT_RECEIVER, CHAOS_NEEDS_CHECKSUM, rejected)             \
+	X(MTU, mtu, CHAOS_AT_RECEIVER, CHAOS_NEEDS_CHECKSUM, dropped)                    \
+	X(LOSS, loss, CHAOS_AT_RECEIVER, CHAOS_NEEDS_SEGMENTS, dropped)                  \
+	X(CORRUPT, corrupt, CHAOS_AT_RECEIVER, CHAOS_NEEDS_CHECKSUM, corrupted)          \
+	X(ECN, ecn, CHAOS_AT_RECEIVER, CHAOS_NEEDS_SEGMENTS, marked)                     \
+	X(TTL, ttl, CHAOS_AT_SENDER, CHAOS_NEEDS_LINE, ttl_changed)                      \
+	X(RATE, rate, CHAOS_AT_RECEIVER, CHAOS_NEEDS_QUEUE, shaped)                      \
+	X(REORDER, reorder, CHAOS_AT_RECEIVER, CHAOS_NEEDS_SEGMENTS | CHAOS_NEEDS_QUEUE, \
+	  reordered)                                                                     \
+	X(DELAY, delay, CHAOS_AT_RECEIVER, CHAOS_NEEDS_QUEUE, delayed)                   \
 	X(DNS, dns, CHAOS_AT_SENDER, CHAOS_NEEDS_CHECKSUM, answered)
 
 /*
@@ -70,10 +70,15 @@ enum chaos_fault_side {
 	X(answered, packets, "DNS query was answered", "DNS queries were answered")    \
 	X(overflowed, packets, "packet overflowed the queue", "packets overflowed the queue")
 
-/* All counters of a fault on an edge: the packets that it matched, then its effects. */
-#define CHAOS_COUNTERS(X)                                        \
-	X(matched, packets, "packet matched", "packets matched") \
-	X(matched_bytes, bytes, "byte matched", "bytes matched") \
+/*
+ * All counters of a fault on an edge: the packets that it matched, those in which it could not look
+ * for HTTP requests, then its effects.
+ */
+#define CHAOS_COUNTERS(X)                                             \
+	X(matched, packets, "packet matched", "packets matched")      \
+	X(matched_bytes, bytes, "byte matched", "bytes matched")      \
+	X(tls, packets, "packet was TLS", "packets were TLS")         \
+	X(http2, packets, "packet was HTTP/2", "packets were HTTP/2") \
 	CHAOS_HITS(X)
 
 /* CHAOS_FAULT_LOSS is the fault's index in the list, CHAOS_BIT_LOSS its bit in chaos_rule.types. */

@@ -27,6 +27,7 @@
 #include "lib/maps.h"
 #include "lib/content.h"
 #include "lib/count.h"
+#include "lib/crossing.h"
 #include "lib/verdict_cache.h"
 #include "lib/meta.h"
 #include "lib/mark.h"
@@ -178,16 +179,21 @@ static __always_inline int line__to_tap(struct __sk_buff *skb, __u32 tap, __u32 
 	return verdict__drop(CHAOS_EGRESS);
 }
 
-/* Sends the packet on at @due_ns. @queued is true if a queueing fault was applied to it. */
+/* Sends the packet in @p on at its departure time. */
 static __always_inline int line__deliver(struct __sk_buff *skb, const struct chaos_control *ctl,
-					 __u32 tag, __u64 due_ns, bool queued)
+					 const struct scratch *p, __u32 tag)
 {
-	__u64 now_ns = bpf_ktime_get_ns();
+	__u64 now_ns = bpf_ktime_get_ns(), due_ns = p->out.due_ns;
 	__u32 tap = ctl->tap_ifindex;
 
-	if (!queued && due_ns <= now_ns) {
+	if (!p->out.queued && due_ns <= now_ns) {
 		skb->tstamp = 0;
 		return TC_VERDICT_PASS;
+	}
+	/* Duplicates and replies are not counted until line_return. */
+	if (!(tag & CHAOS_LINE_COPY)) {
+		crossing__add(-p->meta.segs);
+		skb->tc_index = tag | CHAOS_LINE_RELEASED;
 	}
 	/*
 	 * Even a packet that is already due is queued, because earlier ones may still be waiting.
@@ -232,7 +238,7 @@ int line_apply(struct __sk_buff *skb)
 	p->text_len = 0;
 	drop = line__rules(skb, p, port, t0_ns, copy);
 	due_ns = p->out.due_ns;
-	if (p->out.types & CHAOS_BIT_DUPLICATE)
+	if (faults__include(p->out.types, CHAOS_BIT_DUPLICATE))
 		duplicate__copy(skb, tag);
 	if (!drop)
 		faults__change(skb, p);
@@ -242,15 +248,17 @@ int line_apply(struct __sk_buff *skb)
 				capture__flags(drop, due_ns > now_ns, copy),
 				due_ns > now_ns ? due_ns - now_ns : 0);
 	}
+	if (drop && !copy)
+		crossing__add(-p->meta.segs);
 	if (drop) {
 		int verdict = faults__reply(skb, p, tag);
 
 		/* If the rule also has a delay, the DNS response is delayed. */
 		return verdict == TC_VERDICT_PASS && (p->out.types & CHAOS_BIT_DNS)
-			       ? line__deliver(skb, ctl, skb->tc_index, due_ns, p->out.queued)
+			       ? line__deliver(skb, ctl, p, skb->tc_index)
 			       : verdict;
 	}
-	return line__deliver(skb, ctl, tag, due_ns, p->out.queued);
+	return line__deliver(skb, ctl, p, tag);
 }
 
 /* --- redirects -------------------------------------------------------------------------------- */
@@ -299,6 +307,9 @@ int line_return(struct __sk_buff *skb)
 	bpf_set_hash_invalid(skb);
 	if (ctl && ctl->has_marks)
 		line__restore_mark(skb);
+	/* The hook subtracts every packet that returns, also from the queue or as a duplicate. */
+	if (skb->tc_index & (CHAOS_LINE_RELEASED | CHAOS_LINE_COPY))
+		crossing__add(crossing__segs(skb));
 	reply = (skb->tc_index & CHAOS_LINE_REPLY) == CHAOS_LINE_REPLY;
 	if (port->loopback && reply)
 		skb->mark = CHAOS_MARK_REPLY;

@@ -71,6 +71,9 @@ struct chaos_bins {
 	struct chaos_bin bin[CHAOS_BINS];
 };
 
+/* The kernel gives a namespace the lowest free inode number, so few of them collide. */
+enum { CHAOS_NETNS_FILTER = 2048 };
+
 /* recording[0], mmapped by user space. */
 struct chaos_recording {
 	__u32 n_series; /* series in use; the first is CHAOS_SERIES_OVERFLOW */
@@ -80,8 +83,10 @@ struct chaos_recording {
 	/* Packets and connections that were counted in an aggregate because no series was left. */
 	__u32 overflows;
 	__u64 last_syn_ns; /* CLOCK_MONOTONIC of the last SYN of any connection */
+	/* A Bloom filter of netns_endpoints: the entry of each key modulo CHAOS_NETNS_FILTER is 1. */
+	__u8 netns_filter[CHAOS_NETNS_FILTER];
 };
-_Static_assert(sizeof(struct chaos_recording) == 24, "ABI");
+_Static_assert(sizeof(struct chaos_recording) == 24 + CHAOS_NETNS_FILTER, "ABI");
 
 /* services[0], mmapped by user space: 1 for each port of a service. */
 struct chaos_services {

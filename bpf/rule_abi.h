@@ -26,8 +26,8 @@ enum chaos_match_flags {
 		1 << 4, /* also packets without ports, even if port lists are given */
 	CHAOS_MATCH_ESTABLISHED = 1 << 5, /* only connections in the established map */
 	CHAOS_MATCH_DNS = 1 << 6,	  /* only DNS queries whose name matches chaos_rule.text */
-	/* Only packets from an HTTP request that matches chaos_rule.http up to the next request. */
-	CHAOS_MATCH_HTTP = 1 << 7,
+	/* Only packets from a request that matches chaos_rule.http up to the next request. */
+	CHAOS_MATCH_REQUEST = 1 << 7,
 };
 
 /* FIN, PSH and CWR. GSO sets these flags only on the first or the last segment. */
@@ -64,7 +64,7 @@ struct chaos_match {
 	__u32 first;
 	__u32 ratio;
 	__u32 conn_seed;
-	/* 1: matches no packet, and only parses HTTP requests for the reverse direction's rule. */
+	/* 1: matches no packet, and only parses requests for the reverse direction's rule. */
 	__u32 observe_only;
 	/* Only packets after the connection has sent this many bytes in their direction; 0: all. */
 	__u64 after;
@@ -196,14 +196,15 @@ _Static_assert(sizeof(struct chaos_pattern) == 264, "ABI");
 
 enum { CHAOS_HEADER_MAX = 128 }; /* a power of two: it is used as a mask */
 
-/* Which HTTP requests a rule applies to. chaos_rule.text is "METHOD PATH", or the path alone. */
+/* Which requests a rule applies to. chaos_rule.text is "METHOD PATH", unless a flag says otherwise. */
 struct chaos_http {
 	/* "\nname:value" in lower case. If the value must end there, "\r" follows. */
 	__u8 header[CHAOS_HEADER_MAX];
-	__u32 n_header;	  /* 0: any */
-	__u32 n_name;	  /* length including the colon; spaces after it are ignored */
-	__u32 any_method; /* 1: text is the path alone */
-	__u32 ratio;	  /* fraction of the requests, 2^32 = 1; 0: all */
+	__u32 n_header;	   /* 0: any */
+	__u32 n_name;	   /* length including the colon; spaces after it are ignored */
+	__u16 any_method;  /* 1: text is the path alone */
+	__u16 server_name; /* 1: the request is a TLS ClientHello, and text is its server name */
+	__u32 ratio;	   /* fraction of the requests, 2^32 = 1; 0: all */
 };
 _Static_assert(sizeof(struct chaos_http) == 144, "ABI");
 

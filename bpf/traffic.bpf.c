@@ -3,7 +3,7 @@
  * traffic.bpf.c: tracepoints for what only the kernel's TCP stack knows: retransmissions,
  * connections opening and closing, and drop and reset reasons. Counts go to the same series as
  * those of the hooks; reasons go to separate maps. A socket in a namespace without hooks costs one
- * lookup.
+ * test of a Bloom filter.
  */
 #include "vmlinux.h"
 
@@ -46,10 +46,14 @@ static __always_inline __u64 now__run(void)
 	return t0_ns && run__has_started(now_ns, t0_ns) ? now_ns - t0_ns : 0;
 }
 
+/* The tracepoints fire for the whole host and in each run, so a miss must be cheap. */
 static __always_inline struct chaos_netns *netns__of(const struct net *net)
 {
-	__u32 inum = net->ns.inum;
+	__u32 inum = net->ns.inum, key = 0;
+	const struct chaos_recording *r = bpf_map_lookup_elem(&recording, &key);
 
+	if (!r || !r->netns_filter[inum % CHAOS_NETNS_FILTER])
+		return NULL;
 	return bpf_map_lookup_elem(&netns_endpoints, &inum);
 }
 

@@ -17,14 +17,24 @@
 #include "reset.h"
 #include "ttl.h"
 
+/* Tests a bit of @types, in such a way that the verifier skips a type that the run does not have. */
+static __always_inline bool faults__include(__u32 types, const __u32 bit)
+{
+	if (!run__has_faults(bit))
+		return false;
+	barrier_var(types); /* or the compiler would merge the two tests */
+	return types & bit;
+}
+
 /*
  * Applies the faults of a rule in list order. Returns true as soon as one drops the packet. @types
  * is a compile-time mask of the fault types that can occur here.
  */
 static __always_inline bool faults__decide(struct fault_ctx *f, const __u32 types)
 {
-#define X(NAME, name, ...)                                                    \
-	if ((f->rule->types & types & CHAOS_BIT_##NAME) && name##__decide(f)) \
+#define X(NAME, name, ...)                                                                     \
+	if ((types & CHAOS_BIT_##NAME) && faults__include(f->rule->types, CHAOS_BIT_##NAME) && \
+	    name##__decide(f))                                                                 \
 		return true;
 	CHAOS_FAULTS(X)
 #undef X
@@ -34,11 +44,11 @@ static __always_inline bool faults__decide(struct fault_ctx *f, const __u32 type
 /* Modifies a packet that is not dropped. Each fault that modifies packets is called from here. */
 static __always_inline void faults__change(struct __sk_buff *skb, const struct scratch *p)
 {
-	if (p->out.types & CHAOS_BIT_CORRUPT)
+	if (faults__include(p->out.types, CHAOS_BIT_CORRUPT))
 		corrupt__change(skb, &p->pkt, p->out.value[CHAOS_FAULT_CORRUPT]);
-	if (p->out.types & CHAOS_BIT_ECN)
+	if (faults__include(p->out.types, CHAOS_BIT_ECN))
 		ecn__change(skb, &p->pkt);
-	if (p->out.types & CHAOS_BIT_TTL)
+	if (faults__include(p->out.types, CHAOS_BIT_TTL))
 		ttl__change(skb, &p->pkt, p->out.value[CHAOS_FAULT_TTL]);
 }
 
@@ -49,13 +59,13 @@ static __always_inline int faults__reply(struct __sk_buff *skb, struct scratch *
 {
 	struct icmp_error e = {};
 
-	if (p->out.types & CHAOS_BIT_RESET)
+	if (faults__include(p->out.types, CHAOS_BIT_RESET))
 		return reset__reply(skb, p, tag);
-	if (p->out.types & CHAOS_BIT_DNS)
+	if (faults__include(p->out.types, CHAOS_BIT_DNS))
 		return dns__reply(skb, tag);
-	if (p->out.types & CHAOS_BIT_REJECT)
+	if (faults__include(p->out.types, CHAOS_BIT_REJECT))
 		reject__error(p, &e);
-	else if (p->out.types & CHAOS_BIT_MTU)
+	else if (faults__include(p->out.types, CHAOS_BIT_MTU))
 		mtu__error(p, &e);
 	else
 		return verdict__drop(CHAOS_EGRESS);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause) */
-/* content.h: parses the name in a DNS query, if a rule needs it. http.h does the same for HTTP. */
+/* content.h: parses the name in a DNS query, if a rule needs it. request.h does the same for HTTP and TLS. */
 #ifndef CONTENT_H
 #define CONTENT_H
 

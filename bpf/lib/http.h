@@ -1,18 +1,15 @@
 /* SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause) */
 /*
- * http.h: tracks the current request of a cleartext HTTP/1.1 connection. The hooks inspect each
- * packet whose payload starts like a request, and store in requests[] whether it matches a rule.
- * The result applies to all packets of the connection until the next request. A request that starts
- * in the middle of a packet is missed. Headers may continue in later packets.
+ * http.h: parses the request line and the headers of cleartext HTTP/1.1. A request that starts in
+ * the middle of a packet is missed. Headers may continue in later packets.
  *
- * HTTP/2, and therefore gRPC, is not supported: from the second request on, HPACK may replace the
+ * HTTP/2, and therefore gRPC, is only recognized: from the second request on, HPACK may replace the
  * path with an index.
  */
 #ifndef HTTP_H
 #define HTTP_H
 
 #include "content.h"
-#include "match.h"
 
 enum {
 	HTTP_METHOD_MAX = 16,
@@ -52,28 +49,26 @@ __global_func int http__parse_request_line(void)
 	       p->text[*path & (CHAOS_PATTERN_MAX - 1)] == 'h';
 }
 
-/*
- * At a hook, sets PACKET_REQUEST on the packet in scratch[0] if it may change its connection's
- * entry in requests[]. text_len is non-zero if a request starts in the packet.
- */
-__global_func int http__classify(struct __sk_buff *skb)
-{
-	struct scratch *p = scratch__get(0);
-	__u8 first;
+/* RFC 9113 4.1, 6.2 */
+enum {
+	HTTP2_FRAME_HEADER_LEN = 9,
+	HTTP2_HEADERS = 1,
+	HTTP2_END_STREAM = 0x01,
+	HTTP2_END_HEADERS = 0x04,
+	HTTP2_PRIORITY = 0x20,
+};
 
-	if (!p || !(p->pkt.flags & PACKET_TCP_FLAGS))
-		return 0;
-	p->text_len = 0;
-	if (!(p->pkt.tcp_flags & TCP_FLAG_SYN) && !packet__payload_len(&p->pkt))
-		return 0;
-	p->pkt.flags |= PACKET_REQUEST;
-	if (headers__load(skb, p->pkt.base, p->pkt.payload, &first, sizeof(first)) ||
-	    (__u8)(first - 'A') > 'Z' - 'A')
-		return 0;
-	if (!content__copy(skb, &p->pkt, 0, p->text, CHAOS_PATTERN_MAX) ||
-	    !http__parse_request_line())
-		p->text_len = 0;
-	return 0;
+/*
+ * Returns whether the HTTP2_FRAME_HEADER_LEN bytes at @start are the connection preface, or the
+ * header of a short HEADERS frame on a stream that a client has opened.
+ */
+static __always_inline bool http__is_version_2(const __u8 *start)
+{
+	if (start[0])
+		return start[0] == 'P' && start[1] == 'R' && start[2] == 'I' && start[4] == '*';
+	return start[3] == HTTP2_HEADERS &&
+	       (start[4] & ~(HTTP2_END_STREAM | HTTP2_PRIORITY)) == HTTP2_END_HEADERS &&
+	       (start[8] & 1);
 }
 
 /*
@@ -131,54 +126,6 @@ static __always_inline __u32 http__header(struct __sk_buff *skb, __u32 rule_id, 
 	for (i = 0; i < HTTP_CHUNKS_MAX && found == HTTP_END_OF_CHUNK; i++)
 		found = http__scan_chunk(skb, rule_id, i * HTTP_CHUNK_LEN);
 	return found == HTTP_END_OF_PACKET ? chunk->text_label : found;
-}
-
-/* Stores in requests[] whether the request in scratch[0] matches the rule. */
-__global_func int http__update_rule(struct __sk_buff *skb, __u32 rule_id)
-{
-	const struct chaos_rule *rule = bpf_map_lookup_elem(&rules, &rule_id);
-	struct scratch *p = scratch__get(0);
-	__u32 *old, result = 0;
-	__u64 key;
-
-	if (!rule || !p || !(rule->match.flags & CHAOS_MATCH_HTTP))
-		return 0;
-	key = packet__connection(&p->pkt, rule->match.conn_seed);
-	if (p->text_len) {
-		if (!pattern__matches(rule_id, 0, rule->http.any_method ? p->text_label : 0) ||
-		    (rule->http.ratio &&
-		     rng__mix(key + p->pkt.seq * RNG_STEP) >> 32 >= rule->http.ratio))
-			result = HTTP_NO_MATCH;
-	} else if (p->pkt.tcp_flags & TCP_FLAG_SYN) {
-		result = HTTP_NO_MATCH; /* an older connection may have had the same ports */
-	} else {
-		old = bpf_map_lookup_elem(&requests, &key);
-		if (!old || *old == HTTP_MATCH)
-			return 0;
-		result = *old;
-	}
-	if (result != HTTP_NO_MATCH)
-		result = rule->http.n_header ? http__header(skb, rule_id, result) : HTTP_MATCH;
-	if (result == HTTP_MATCH || result < HTTP_END_OF_CHUNK)
-		bpf_map_update_elem(&requests, &key, &result, BPF_ANY);
-	else
-		bpf_map_delete_elem(&requests, &key);
-	return 0;
-}
-
-/* Updates requests[] for all rules of the pair, if the packet in scratch[0] can affect it. */
-static __always_inline void http__update(struct __sk_buff *skb, const struct chaos_pair *pair)
-{
-	struct scratch *p = scratch__get(0);
-	__u32 i;
-
-	if (!p || !(p->pkt.flags & PACKET_REQUEST))
-		return;
-	for (i = 0; i < CHAOS_RULES_PER_PAIR; i++) {
-		if (i >= pair->n_rules)
-			break;
-		http__update_rule(skb, pair->rule[i]);
-	}
 }
 
 #endif

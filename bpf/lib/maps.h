@@ -102,11 +102,17 @@ struct {
 const volatile struct chaos_constants constants = {
 	.have_prefixes = 1,
 	.have_owners = 1,
-	.have_content = CHAOS_MATCH_DNS | CHAOS_MATCH_HTTP,
-	.have_faults = 1,
+	.have_content = CHAOS_MATCH_DNS | CHAOS_MATCH_REQUEST,
+	.fault_types = ~0U,
 	.have_triggers = 1,
 	.have_pulses = 1,
 };
+
+/* Returns whether the run has a fault of one of these types. If not, their code is not verified. */
+static __always_inline bool run__has_faults(__u32 types)
+{
+	return constants.fault_types & types;
+}
 
 static __always_inline struct chaos_control *control__get(void)
 {

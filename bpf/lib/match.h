@@ -96,13 +96,13 @@ static __always_inline bool match__after(const struct chaos_match *m, const stru
 	return (__s64)bytes > (__s64)m->after;
 }
 
-/* Returns whether the connection's current HTTP request matched, as recorded by http.h. */
+/* Returns whether the connection's current request matched, as recorded by request.h. */
 static __always_inline bool match__request(const struct chaos_match *m, const struct packet *pkt)
 {
 	__u32 *found;
 	__u64 key;
 
-	if (!(m->flags & CHAOS_MATCH_HTTP))
+	if (!(m->flags & CHAOS_MATCH_REQUEST))
 		return true;
 	if (m->observe_only || !(pkt->flags & PACKET_TCP_FLAGS))
 		return false;

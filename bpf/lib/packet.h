@@ -34,7 +34,9 @@ enum packet_flags {
 	PACKET_QUERY = 1 << 5,		/* an ICMP or ICMPv6 message that is not an error */
 	PACKET_LATER_FRAGMENT = 1 << 6, /* a fragment that is not the first */
 	PACKET_DNS = 1 << 7,		/* a DNS query; set only if a rule needs it (content.h) */
-	PACKET_REQUEST = 1 << 8,	/* starts a TCP connection or an HTTP request (http.h) */
+	PACKET_REQUEST = 1 << 8,	/* may change its connection's request (request.h) */
+	PACKET_TLS = 1 << 9,		/* starts with a TLS record; set like PACKET_REQUEST */
+	PACKET_HTTP2 = 1 << 10,		/* starts with cleartext HTTP/2; likewise */
 };
 
 enum {
@@ -138,15 +140,14 @@ struct scratch {
 	struct packet_meta meta;
 	struct fault_actions out;
 	__u8 quote[QUOTE_MAX];
-	/* The text that DNS and HTTP rules match against (content.h, http.h). */
+	/* The text that DNS, HTTP and TLS rules match against (content.h, request.h). */
 	__u8 text[CHAOS_PATTERN_MAX];
 	__u32 text_len;
 	__u32 text_label;
 	__u8 reply[REPLY_MAX + REPLY_SPARE]; /* faults/dns.h */
-	__u32 n_verdicts; /* verdicts that this CPU has passed to the delay line */
-	__u32 pad;
-	/* When a hook on this CPU last redirected a packet that later ones must not overtake. */
-	__u64 line_ns;
+	__u32 n_verdicts;  /* verdicts that this CPU has passed to the delay line */
+	__s32 crossing;	   /* wire packets that are crossing the delay line (crossing.h) */
+	__u64 crossing_ns; /* when that number last changed */
 };
 
 /* Prepare for a new packet. */

@@ -17,14 +17,21 @@ static __always_inline __u64 rng__mix(__u64 z)
 	return z ^ (z >> 31);
 }
 
-/* Returns the base of the random numbers for the packet at @offset between two endpoints. */
-static __always_inline __u64 rng__at(__u64 seed, __u32 src_endpoint, __u32 dst_endpoint,
-				     __u64 offset)
+/* Returns the generator's counter at @offset between two endpoints. It grows by RNG_STEP. */
+static __always_inline __u64 rng__counter(__u64 seed, __u32 src_endpoint, __u32 dst_endpoint,
+					  __u64 offset)
 {
 	__u64 edge =
 		rng__mix(rng__mix(seed) + (((__u64)src_endpoint << 32) | dst_endpoint) * RNG_STEP);
 
-	return rng__mix(edge + (offset + 1) * RNG_STEP);
+	return edge + (offset + 1) * RNG_STEP;
+}
+
+/* Returns the base of the random numbers for the packet at @offset between two endpoints. */
+static __always_inline __u64 rng__at(__u64 seed, __u32 src_endpoint, __u32 dst_endpoint,
+				     __u64 offset)
+{
+	return rng__mix(rng__counter(seed, src_endpoint, dst_endpoint, offset));
 }
 
 #endif

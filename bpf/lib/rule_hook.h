@@ -1,28 +1,21 @@
 /* SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause) */
 /*
  * rule_hook.h: evaluates rules at a hook. All faults that do not queue packets are decided here.
- * Most faults need individual segments, however, so GSO packets are deferred to the delay line,
- * which segments them and applies the rules.
+ * Most faults need individual segments, however, so a GSO packet that they may hit is deferred to the
+ * delay line, which segments it and applies the rules.
  */
 #ifndef RULE_HOOK_H
 #define RULE_HOOK_H
 
-#include "http.h"
+#include "crossing.h"
+#include "request.h"
+#include "segments.h"
 #include "stream_offset.h"
 #include "rule_apply.h"
 #include "trigger.h"
 
-/* The time within which a packet that is not queued crosses the delay line. */
-enum { LINE_CROSSED_NS = 1000000 };
-
-/*
- * Returns whether the packet must use the delay line regardless of the fault type. A GSO packet is
- * segmented there, and later packets must not overtake it, or TCP would infer a loss.
- */
-static __always_inline bool line__needed(const struct scratch *p, __u64 now_ns)
-{
-	return p->meta.segs > 1 || now_ns - p->line_ns < LINE_CROSSED_NS;
-}
+/* The faults that rule__apply_at_hook() applies. A partition needs it only after one of these. */
+#define HOOK_FAULTS (~(CHAOS_BIT_PARTITION | CHAOS_QUEUEING_FAULTS | CHAOS_BIT_DNS))
 
 /* Context for rule__at_hook(). */
 enum rule_flags {
@@ -40,12 +33,14 @@ __global_func int rule__at_hook(__u32 rule_id, __u32 i, __u64 now_ns, __u64 run_
 	const struct chaos_rule *rule = bpf_map_lookup_elem(&rules, &rule_id);
 	struct scratch *p = scratch__get(0);
 	struct chaos_edge_counts *counts;
-	bool line;
+	bool gso, behind;
 
 	if (!p || !rule)
 		return RULE_NONE;
-	line = line__needed(p, now_ns);
-	if (!match__packet(rule_id, run_ns, line ? MATCH_GSO : 0))
+	gso = p->meta.segs > 1;
+	/* A packet follows those on the delay line even if its length or flags do not match. */
+	behind = crossing__any(p, now_ns);
+	if (!match__packet(rule_id, run_ns, gso || behind ? MATCH_GSO : 0))
 		return RULE_NONE;
 	/* DNS faults also apply to exempt resolvers. The delay line parses the query. */
 	if (rule->match.flags & CHAOS_MATCH_DNS)
@@ -55,8 +50,8 @@ __global_func int rule__at_hook(__u32 rule_id, __u32 i, __u64 now_ns, __u64 run_
 	if (rule->types != CHAOS_BIT_PARTITION || p->out.pending) {
 		if (flags & RULE_F_PROCESSED)
 			return RULE_NONE;
-		if ((flags & RULE_F_TUNNELS) || (rule->types != CHAOS_BIT_PARTITION &&
-						 (line || (rule->types & CHAOS_QUEUEING_FAULTS))))
+		if ((flags & RULE_F_TUNNELS) || (rule->types & CHAOS_QUEUEING_FAULTS) || behind ||
+		    (gso && !segments__predictable(rule)))
 			return RULE_DEFER;
 		p->out.pending |= 1U << (i & 15);
 		return RULE_APPLIED;
@@ -74,19 +69,42 @@ __global_func int rule__at_hook(__u32 rule_id, __u32 i, __u64 now_ns, __u64 run_
 
 __global_func int rule__apply_at_hook(__u32 rule_id, __u32 i, __u64 now_ns, __u64 t0_ns)
 {
-	if (!constants.have_faults)
+	if (!run__has_faults(HOOK_FAULTS))
 		return RULE_NONE;
-	return rule__apply(rule_id, i, now_ns, t0_ns, 0, ~(CHAOS_QUEUEING_FAULTS | CHAOS_BIT_DNS));
+	return rule__apply(rule_id, i, now_ns, t0_ns, 0, HOOK_FAULTS | CHAOS_BIT_PARTITION);
 }
 
-/* Applies the rules in out.pending. Returns RULE_DROP or RULE_APPLIED. */
-static __always_inline int rules__apply_pending(const struct scratch *p,
+/* Returns whether a rule in out.pending may hit a segment of the GSO packet. */
+static __always_inline bool rules__hit_segment(const struct __sk_buff *skb, const struct scratch *p,
+					       const struct chaos_pair *pair, __u64 run_ns)
+{
+	__u32 i;
+
+	for (i = 0; i < CHAOS_RULES_PER_PAIR; i++) {
+		if (i >= pair->n_rules)
+			break;
+		if ((p->out.pending & 1U << i) &&
+		    segments__hit(pair->rule[i], skb->gso_size, run_ns))
+			return true;
+	}
+	return false;
+}
+
+/*
+ * Applies the rules in out.pending. Returns RULE_DROP, RULE_APPLIED or RULE_DEFER. A GSO packet that
+ * is not deferred gets the draws of its first segment, which miss, so the rules only count it.
+ */
+static __always_inline int rules__apply_pending(const struct __sk_buff *skb,
+						const struct scratch *p,
 						const struct chaos_pair *pair, __u64 now_ns,
 						__u64 t0_ns)
 {
 	__u32 i;
 
-	if (constants.have_faults)
+	if (run__has_faults(SEGMENTS_FAULTS) && p->meta.segs > 1 &&
+	    rules__hit_segment(skb, p, pair, now_ns - t0_ns))
+		return RULE_DEFER;
+	if (run__has_faults(HOOK_FAULTS))
 		packet__set_offset();
 	for (i = 0; i < CHAOS_RULES_PER_PAIR; i++) {
 		if (i >= pair->n_rules)
@@ -119,8 +137,8 @@ static __always_inline int rules__at_hook(struct __sk_buff *skb, struct scratch 
 	now_ns = bpf_ktime_get_ns();
 	if (!run__has_started(now_ns, t0_ns))
 		return RULE_NONE;
-	if (constants.have_content & CHAOS_MATCH_HTTP)
-		http__update(skb, pair);
+	if (constants.have_content & CHAOS_MATCH_REQUEST)
+		request__update(skb, pair, now_ns - t0_ns);
 	if (constants.have_triggers)
 		triggers__count(pair, now_ns - t0_ns);
 	for (i = 0; i < CHAOS_RULES_PER_PAIR; i++) {
@@ -134,7 +152,7 @@ static __always_inline int rules__at_hook(struct __sk_buff *skb, struct scratch 
 		if (result >= RULE_DROP)
 			return result;
 	}
-	return p->out.pending ? rules__apply_pending(p, pair, now_ns, t0_ns) : RULE_NONE;
+	return p->out.pending ? rules__apply_pending(skb, p, pair, now_ns, t0_ns) : RULE_NONE;
 }
 
 #endif

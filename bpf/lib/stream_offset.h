@@ -53,6 +53,26 @@ static __always_inline __u64 position__base(const struct packet *pkt,
 	return rng__mix(service + number * RNG_STEP);
 }
 
+/*
+ * Gets the offset that packet__set_offset() would give a TCP packet with new data, without
+ * advancing its flow. Returns false for other packets, and for the first one of a flow.
+ */
+static __always_inline bool packet__peek_offset(const struct packet *pkt, __u64 *ret)
+{
+	const struct flow_position *pos;
+	__u64 key;
+
+	if (!(pkt->flags & PACKET_TCP_FLAGS) || (pkt->tcp_flags & TCP_FLAG_SYN) ||
+	    !packet__payload_len(pkt))
+		return false;
+	key = position__key(pkt);
+	pos = bpf_map_lookup_elem(&flow_positions, &key);
+	if (!pos || (__s32)(pkt->seq - pos->next) < 0)
+		return false;
+	*ret = pos->base + (pkt->seq - pos->start);
+	return true;
+}
+
 /* Sets meta.offset of scratch[0]. Must be called once per packet. */
 __global_func int packet__set_offset(void)
 {

@@ -4,6 +4,7 @@
 
 #include "inject/flows/flows.h"
 #include "inject/selection/plan.h"
+#include "lib/hits.h"
 #include "lib/json.h"
 
 json_t *cli__idle(const struct plan *p, bool over)
@@ -44,6 +45,22 @@ bool cli__hit_nothing(const json_t *fault)
 	return !json__integer(fault, "matched", 0) && !json__integer(fault, "processes", 0);
 }
 
+/* What the kernel has seen replaces the guess from the sockets. */
+static void add_unreadable(json_t *reasons, const json_t *fault)
+{
+	const json_t *edge;
+	size_t i;
+
+	json_array_foreach(json_object_get(fault, "edges"), i, edge) {
+		const char *why = hits__unreadable(json__integer(edge, "tls", 0),
+						   json__integer(edge, "http2", 0));
+
+		if (why)
+			json_object_set_new(reasons, json__text(fault, "name", ""),
+					    json_pack("{s:s}", "why", why));
+	}
+}
+
 void cli__diagnose_idle(void *arg, const json_t *faults)
 {
 	struct idle_diagnosis *q = arg;
@@ -56,8 +73,11 @@ void cli__diagnose_idle(void *arg, const json_t *faults)
 	json_array_foreach(faults, i, f)
 		any |= cli__hit_nothing(f);
 	/* If a target has exited, no plan can be built, and there is no diagnosis. */
-	if (any && plan__build(q->e, NULL, NULL, &plan, &err) >= 0)
-		q->reasons = cli__idle(plan, true);
+	if (!any || plan__build(q->e, NULL, NULL, &plan, &err) < 0)
+		return;
+	q->reasons = cli__idle(plan, true);
+	json_array_foreach(faults, i, f)
+		add_unreadable(q->reasons, f);
 }
 
 void cli__report_idle(const char *what, const json_t *early, const json_t *late, const char *fault)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "inject/injector.h"
 #include "inject/context.h"
+#include "inject/faults/rate_check.h"
 #include "inject/faults/timeline.h"
 #include "inject/selection/dnat.h"
 #include "inject/selection/members_file.h"
@@ -18,6 +19,7 @@ struct injector {
 	void (*progress)(void *arg, const char *what, size_t done, size_t of);
 	void *progress_arg;
 	struct timeline *timeline;
+	struct rate_check *rate_check;
 	struct reconciler *reconciler; /* NULL if the members cannot change */
 	int64_t next_dnat_scan_ns;     /* CLOCK_MONOTONIC */
 	bool took_over; /* it took over the faults of an earlier process that was killed */
@@ -74,6 +76,7 @@ int injector__new(const struct injector_config *cfg, struct injector **ret, stru
 	plan->dp.progress_arg = inj;
 	inj->timeline =
 		timeline__new(&inj->ctx, (cfg->pin_dir ? LEASE_PINNED_S : LEASE_S) * NS_PER_S);
+	inj->rate_check = rate_check__new(&inj->ctx);
 	*ret = inj;
 	return 0;
 }
@@ -190,6 +193,7 @@ void injector__free(struct injector *inj)
 	if (!inj)
 		return;
 	injector__detach(inj);
+	rate_check__free(inj->rate_check);
 	timeline__free(inj->timeline);
 	impairments__free(inj->ctx.impairments);
 	plan__free(inj->ctx.plan);
@@ -253,6 +257,7 @@ void injector__tick(struct injector *inj, int64_t now)
 {
 	timeline__tick(inj->timeline, now);
 	update_phase(inj);
+	rate_check__tick(inj->rate_check, timeline__faults(inj->timeline), now);
 	if (impairments__tick(inj->ctx.impairments, inj->ctx.dp, last_faulted(inj, now), now))
 		inject_context__resync(&inj->ctx, true);
 }

@@ -31,3 +31,12 @@ void hits__describe(const int64_t hits[HITS], struct text *t)
 		separator = ", ";
 	}
 }
+
+const char *hits__unreadable(int64_t tls, int64_t http2)
+{
+	if (tls > 0)
+		return "the connections use TLS, and `http` reads only cleartext HTTP/1.1; match them by `sni` or by port";
+	if (http2 > 0)
+		return "the connections use HTTP/2 or gRPC, and `http` reads only HTTP/1.1; match them by port";
+	return NULL;
+}

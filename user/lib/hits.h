@@ -25,4 +25,10 @@ void hits__of(const struct chaos_edge_counts *c, int64_t ret[HITS]);
 /* Appends the counters above 0, as in "3 packets were dropped, 1 packet was delayed". */
 void hits__describe(const int64_t hits[HITS], struct text *t);
 
+/*
+ * Explains why an HTTP match has matched nothing, from the counters tls and http2 of its fault.
+ * Returns a constant string, or NULL if neither is above 0.
+ */
+const char *hits__unreadable(int64_t tls, int64_t http2);
+
 #endif

@@ -352,6 +352,8 @@ static const struct field_spec edge_hits[] = {
 	{"matched_bytes", COUNT, MERGE(SUM), .help = "Their size."},
 	{"dropped", COUNT, MERGE(SUM), .help = "The packets that it dropped."},
 	{"delayed", COUNT, MERGE(SUM), .help = "The packets that it delayed."},
+	{"tls", COUNT, SINCE(2), MERGE(SUM), .help = "The TLS packets that an HTTP match could not read."},
+	{"http2", COUNT, SINCE(2), MERGE(SUM), .help = "The HTTP/2 packets that it could not read."},
 	{"first_hit_ns", TIME, MERGE(MIN), .help = "The time of the first hit."},
 	{"last_hit_ns", TIME, MERGE(MAX), .help = "The time of the last hit."},
 	{0},

@@ -17,6 +17,8 @@
 	X(QUEUE_FULL, "queue_full")                                                              \
 	/* The delay line held packets for much longer than their fault says. */                 \
 	X(PACKETS_LATE, "packets_late")                                                          \
+	/* The delay line could not carry the bandwidth that a rate fault allows. */             \
+	X(RATE_NOT_REACHED, "rate_not_reached")                                                  \
 	/* Packets passed without the effect of their fault. */                                  \
 	X(UNFAULTED_PACKETS, "unfaulted_packets")                                                \
 	/* A device had no hook, or the rules in the kernel were out of date. */                 \

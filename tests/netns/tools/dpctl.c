@@ -274,7 +274,7 @@ static void set_effect(struct chaos_rule *r, const char *key, const char *v)
 		/* Drop the requests for this path. */
 		r->types = CHAOS_BIT_PARTITION;
 		r->match.proto = IPPROTO_TCP;
-		r->match.flags = CHAOS_MATCH_HTTP;
+		r->match.flags = CHAOS_MATCH_REQUEST;
 		r->http.any_method = 1;
 		r->text.whole = 1;
 		r->text.n_head = (__u16)strlen(v);

@@ -565,6 +565,7 @@ int dataplane__line_stats(struct dataplane *dp, struct dp_line_stats *ret)
 		return r;
 	s.no_line = stats.no_line;
 	s.overflowed += stats.lost;
+	s.busy_ns += stats.line_busy_ns;
 	*ret = s;
 	return 0;
 }

@@ -166,6 +166,8 @@ struct dp_line_stats {
 	uint64_t no_line;
 	/* The longest time by which the TAP queue has been behind its departure times. */
 	int64_t late_ns;
+	/* The CPU time that moving packets across the delay line has taken, on all CPUs. */
+	uint64_t busy_ns;
 };
 /* -ENOENT: there is no delay line. */
 int dataplane__line_stats(struct dataplane *dp, struct dp_line_stats *ret);

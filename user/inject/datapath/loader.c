@@ -231,7 +231,7 @@ static int size_map(const struct loader_input *in, const struct dp_maps *maps, e
 		[DP_MAP_established] = flags & CHAOS_MATCH_ESTABLISHED ? ESTABLISHED_MAX : 1,
 		[DP_MAP_streams] = has_after(in->plan) ? CHAOS_CONNS_MAX : 1,
 		[DP_MAP_flow_positions] = needs.any ? flows_needed() : 1,
-		[DP_MAP_requests] = flags & CHAOS_MATCH_HTTP ? CHAOS_CONNS_MAX : 1,
+		[DP_MAP_requests] = flags & CHAOS_MATCH_REQUEST ? CHAOS_CONNS_MAX : 1,
 		[DP_MAP_edges] = edge_entries_needed(in, false),
 		[DP_MAP_traffic] = c->n_endpoints + more,
 		[DP_MAP_series_ids] = series_needed(in),
@@ -350,11 +350,12 @@ static void set_constants(const struct loader_input *in, struct chaos_constants 
 	c->have_holders = plan->by_socket && has_helper(BPF_FUNC_check_mtu);
 	c->have_prefixes = in->tables->n_prefixes > 0;
 	c->have_owners = plan->by_socket;
-	c->have_content = match_flags(plan) & (CHAOS_MATCH_DNS | CHAOS_MATCH_HTTP);
-	c->have_faults = delay_line__needs(plan).any;
+	c->have_content = match_flags(plan) & (CHAOS_MATCH_DNS | CHAOS_MATCH_REQUEST);
 	c->have_triggers = n_triggers(plan) > 0;
-	for (size_t i = 0; i < plan->n_faults; i++)
+	for (size_t i = 0; i < plan->n_faults; i++) {
+		c->fault_types |= plan->faults[i].rule.types;
 		c->have_pulses |= plan->faults[i].has_pulses;
+	}
 	c->traffic_bin_ns = plan->traffic_bin_ns;
 	c->capture_snaplen = plan->capture_snaplen;
 	c->use_flow_cache = !c->have_owners && !c->have_content && !c->have_triggers &&

@@ -86,7 +86,7 @@ bool dp_fault__resets(const struct dp_fault *f, const struct dp_connection *c)
 	return f->rule.types & CHAOS_BIT_RESET && r->by_connection &&
 	       r->to == (CHAOS_RESET_SENDER | CHAOS_RESET_RECEIVER) && !m->tcp_mask &&
 	       !(m->flags &
-		 (CHAOS_MATCH_DSCP | CHAOS_MATCH_LENGTH | CHAOS_MATCH_DNS | CHAOS_MATCH_HTTP)) &&
+		 (CHAOS_MATCH_DSCP | CHAOS_MATCH_LENGTH | CHAOS_MATCH_DNS | CHAOS_MATCH_REQUEST)) &&
 	       m->nth <= 1 && !m->first && !m->after &&
 	       hash(c, m->conn_seed + 1ULL) >> 32 < r->probability.p.from;
 }

@@ -124,6 +124,7 @@ static int update_netns_endpoints(struct dp_series *s)
 		if (s->netns->v[i].fd < 0 || !endpoint_of(s, i, &value))
 			continue;
 		inum = (uint32_t)s->netns->v[i].id.ino;
+		s->recording->netns_filter[inum % CHAOS_NETNS_FILTER] = 1;
 		r = bpf_map_update_elem(fd, &inum, &value, BPF_ANY);
 		if (r)
 			return r;

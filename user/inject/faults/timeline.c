@@ -382,6 +382,11 @@ static json_t *hit_time(const struct timeline *tl, uint64_t mono_ns)
 		       : json_null();
 }
 
+static json_t *count_if_any(uint64_t n)
+{
+	return n ? json_integer((json_int_t)n) : NULL;
+}
+
 static json_t *edges_of(const struct timeline *tl, const struct fault_state *fs)
 {
 	_cleanup_free_ struct dp_edge_hits *hits = NULL;
@@ -393,12 +398,14 @@ static json_t *edges_of(const struct timeline *tl, const struct fault_state *fs)
 		const struct chaos_edge_counts *c = &hits[i].counts;
 
 		json_array_append_new(
-			a, json_pack("{s:s,s:s,s:I,s:I,s:I,s:I,s:o,s:o}", "from", hits[i].from,
-				     "to", hits[i].to, "matched", (json_int_t)c->matched,
-				     "matched_bytes", (json_int_t)c->matched_bytes, "dropped",
-				     (json_int_t)c->dropped, "delayed", (json_int_t)c->delayed,
-				     "first_hit_ns", hit_time(tl, c->first_hit_ns), "last_hit_ns",
-				     hit_time(tl, c->last_hit_ns)));
+			a,
+			json_pack("{s:s,s:s,s:I,s:I,s:I,s:I,s:o*,s:o*,s:o,s:o}", "from",
+				  hits[i].from, "to", hits[i].to, "matched", (json_int_t)c->matched,
+				  "matched_bytes", (json_int_t)c->matched_bytes, "dropped",
+				  (json_int_t)c->dropped, "delayed", (json_int_t)c->delayed, "tls",
+				  count_if_any(c->tls), "http2", count_if_any(c->http2),
+				  "first_hit_ns", hit_time(tl, c->first_hit_ns), "last_hit_ns",
+				  hit_time(tl, c->last_hit_ns)));
 	}
 	return a;
 }
@@ -522,6 +529,18 @@ static void end_window(struct timeline *tl, struct fault_state *fs, int64_t t_ns
 	tl->capacity_freed = true;
 }
 
+/* Warns once if an HTTP match has met only traffic that it cannot read. */
+static void check_unreadable(const struct timeline *tl, struct fault_state *fs)
+{
+	const char *why = hits__unreadable((int64_t)fs->total.tls, (int64_t)fs->total.http2);
+
+	if (!why || fs->total.matched || fs->warned_unreadable)
+		return;
+	fs->warned_unreadable = true;
+	journal__note(tl->ctx->journal, NOTE_WARNING, "%s: nothing has matched so far: %s",
+		      fs->f->name, why);
+}
+
 /*
  * The kernel has only the times of the first and the last hit of a fault, so in later windows the
  * first hit is the last one before the poll. @end_ns is the end of the active window.
@@ -534,8 +553,10 @@ static void check_hit(struct timeline *tl, struct fault_state *fs, int64_t end_n
 		check_process_hit(tl, fs, current_time(tl));
 		return;
 	}
-	if (dataplane__total(tl->ctx->dp, fs->i, &fs->total) < 0 || fs->hit ||
-	    !fs->total.last_hit_ns)
+	if (dataplane__total(tl->ctx->dp, fs->i, &fs->total) < 0 || fs->hit)
+		return;
+	check_unreadable(tl, fs);
+	if (!fs->total.last_hit_ns)
 		return;
 	t_ns = (int64_t)fs->total.first_hit_ns - journal__t0(tl->ctx->journal);
 	if (t_ns < fs->started_ns)

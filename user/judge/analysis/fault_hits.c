@@ -30,12 +30,29 @@ static bool is_between(const struct history_bins *b, const struct history_edge *
 	       (b->client == e->to && b->server == e->from);
 }
 
+/* Returns why the HTTP match of the fault could not read its packets, or NULL. */
+static const char *unreadable(const struct history *h, const struct history_fault *f)
+{
+	const char *why = NULL;
+
+	for (size_t i = 0; i < h->n_fault_events; i++) {
+		const struct history_fault_event *e = &h->fault_events[i];
+
+		for (size_t k = 0; e->fault == f - h->faults && k < e->n_edges && !why; k++)
+			why = hits__unreadable(e->edges[k].tls, e->edges[k].http2);
+	}
+	return why;
+}
+
 /* The guess is based on the traffic between the endpoints while the fault was active. */
 char *fault__likely_reason(const struct history *h, const struct history_fault *f)
 {
 	int64_t packets = 0, all = 0;
+	const char *why = unreadable(h, f);
 	int port = 0;
 
+	if (why)
+		return xasprintf(": %s", why);
 	for (size_t i = 0; i < h->n_bins; i++) {
 		const struct history_bins *b = &h->bins[i];
 		bool between = false;

@@ -344,6 +344,7 @@ struct history_reason_count {
 struct history_edge_hits {
 	struct history_edge edge;
 	int64_t matched, matched_bytes, dropped;
+	int64_t tls, http2; /* packets that an HTTP match could not read, or HISTORY_NONE */
 	int64_t first_hit_ns, last_hit_ns; /* or HISTORY_NONE */
 };
 

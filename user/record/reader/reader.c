@@ -550,6 +550,8 @@ static void parse_cleared(struct event_parser *ep, const json_t *o, struct histo
 		to->matched = event__int(ep, x, "matched");
 		to->matched_bytes = event__int(ep, x, "matched_bytes");
 		to->dropped = event__int(ep, x, "dropped");
+		to->tls = event__int(ep, x, "tls");
+		to->http2 = event__int(ep, x, "http2");
 		to->first_hit_ns = event__int(ep, x, "first_hit_ns");
 		to->last_hit_ns = event__int(ep, x, "last_hit_ns");
 	}

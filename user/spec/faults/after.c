@@ -15,10 +15,11 @@ static void after_match(struct reader *r, const struct yaml_node *n, void *match
 	const struct match *m = match;
 
 	match__parse(r, n, match);
-	if (m->connections > 0 || m->existing || m->after || m->nth || m->first || m->http.set)
+	if (m->connections > 0 || m->existing || m->after || m->nth || m->first ||
+	    match__has_request(m))
 		reader__error(
 			r, n->pos,
-			"a packet trigger only supports stateless matches; expected `match` without connections, requests, http, after, nth and first");
+			"a packet trigger only supports stateless matches; expected `match` without connections, requests, http, sni, after, nth and first");
 }
 
 static const struct option_def options[] = {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "spec/faults/fault_type.h"
+#include "spec/faults/match.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/units.h"
@@ -95,10 +96,10 @@ static void check_combination(struct reader *r, const struct yaml_node *fault,
 		reader__error(
 			r, pos,
 			"`delay` is given both in `dns` and in the fault; expected one of them");
-	if (f->match.http.set)
+	if (match__has_request(&f->match))
 		reader__error(
 			r, pos,
-			"`dns` cannot be combined with `http` in `match`; expected one of them");
+			"`dns` cannot be combined with `http` or `sni` in `match`; expected one of them");
 	else if (f->match.proto && f->match.proto != IPPROTO_UDP && f->match.proto != IPPROTO_TCP)
 		reader__error(r, pos, "`dns` needs udp or tcp, or no `proto` in `match`");
 }

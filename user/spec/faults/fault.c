@@ -47,6 +47,8 @@ void fault__reset(struct fault *f)
 	endpoint_set__reset(&f->except);
 	match__reset(&f->match);
 	after__reset(&f->after);
+	free(f->occurrences);
+	free(f->unsampled_name);
 	free(f->only_if.resource);
 	free(f->only_if.endpoint);
 	free(f->delay.table_file);
@@ -68,7 +70,7 @@ static size_t without_suffix(const char *name, size_t n, const char *suffix)
 
 size_t fault__written_length(const struct fault *f)
 {
-	const size_t all = strlen(f->name);
+	const size_t all = strlen(f->unsampled_name ?: f->name);
 	size_t n = f->only_if.endpoint ? without_suffix(f->name, all, f->only_if.endpoint) : all;
 
 	if (n == all || f->name[n - 1] != '-')
@@ -246,12 +248,12 @@ int fault__compile(const struct fault *f, uint64_t seed, const char *file, struc
 	if (r)
 		return error_at(file, f->pos, r, err);
 	ret->seed = seed;
-	http__compile(&f->match.http, ret);
+	match__compile_request(&f->match, ret);
 	r = after__compile(f, &ret->trigger, err);
 	if (r)
 		return error_at(file, f->pos, r, err);
-	if (ret->match.ratio || ret->match.after || f->match.existing || f->match.http.set ||
-	    f->types & CHAOS_BIT_RESET)
+	if (ret->match.ratio || ret->match.after || f->match.existing ||
+	    match__has_request(&f->match) || f->types & CHAOS_BIT_RESET)
 		ret->match.conn_seed = (__u32)(seed ^ seed >> 32);
 	/* The kernel divides the time by this: a ramp has at most 65,536 steps. */
 	ret->ramp_step_ns = f->ramp_ns ? (__u64)f->ramp_ns / 65536 + 1 : 0;

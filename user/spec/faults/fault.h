@@ -34,6 +34,7 @@ struct probability {
 struct endpoint_set {
 	char **names;
 	size_t n;
+	bool random; /* it was sampled */
 };
 
 enum partition_kind {
@@ -208,6 +209,7 @@ struct match {
 	uint32_t nth;		/* every nth packet of an edge that matches the above; 0, 1 = all */
 	uint32_t first;		/* of these, only the first N per occurrence; 0 = all */
 	struct http_match http; /* only packets of such a request and its response */
+	char sni[254];		/* only TLS connections to this name, in lower case; "" = all */
 };
 
 enum direction { DIRECTION_TO, DIRECTION_FROM, DIRECTION_BOTH };
@@ -226,6 +228,13 @@ struct fault {
 	int64_t for_ns;	    /* duration of one occurrence; -1 = until the end of the run */
 	int64_t every_ns;   /* 0 = once */
 	unsigned int times; /* number of occurrences; 0 with every_ns = unlimited */
+	/*
+	 * A repeating fault with random sets is expanded into NAME-SAMPLE for each distinct sample.
+	 * These are the occurrences that drew this one, from 0 and in order; none: all.
+	 */
+	unsigned int *occurrences;
+	size_t n_occurrences;
+	char *unsampled_name; /* without -SAMPLE; NULL if there is none */
 	/* Instead of every_ns: alternates between active and inactive for random durations. */
 	struct flap flap;
 
@@ -286,7 +295,7 @@ void fault__reset(struct fault *f); /* frees the members and zeroes the struct *
 bool fault__has_name(const struct fault *f, const char *name);
 /*
  * A fault on a role is expanded into NAME-ENDPOINT for each endpoint, and one on a random follower
- * into NAME-follower-of-LEADER. Returns the length of NAME.
+ * into NAME-follower-of-LEADER. Either may be followed by -SAMPLE. Returns the length of NAME.
  */
 #define FOLLOWER_OF "follower-of-"
 size_t fault__written_length(const struct fault *f);
@@ -294,6 +303,10 @@ size_t fault__written_length(const struct fault *f);
 /* The keys of the types: those of enum chaos_fault_type, then of enum process_fault_type. */
 extern const char *const fault_keys[FAULT_TYPES];
 extern const unsigned int fault_needs[CHAOS_FAULT_TYPES]; /* enum chaos_fault_needs */
+
+/* What comes nearest to an HTTP error response, for those who ask for one. */
+#define FAULT_NO_RESPONSES \
+	"`reset` (the request fails at once) or `delay` (it times out) with an `http` match: chaos acts on packets and does not rewrite responses, so only a proxy or the server can send a 503"
 
 /* Writes all keys as "partition, duplicate, ... or delay" to @buf and returns @buf. */
 const char *fault__list(char *buf, size_t size);

@@ -4,7 +4,6 @@
 #include "lib/cleanup.h"
 
 #include <ctype.h>
-#include <netinet/in.h>
 #include <string.h>
 
 /* RFC 9110 5.6.2 */
@@ -150,10 +149,6 @@ void http__compile(const struct http_match *h, struct chaos_rule *ret)
 {
 	char method[sizeof(h->method) + 1];
 
-	if (!h->set)
-		return;
-	ret->match.proto = IPPROTO_TCP;
-	ret->match.flags |= CHAOS_MATCH_HTTP;
 	snprintf(method, sizeof(method), "%s%s", h->method, *h->method ? " " : "");
 	fault_rule__pattern(&ret->text, method, *h->path ? h->path : "*");
 	ret->http.any_method = !*h->method;

@@ -175,6 +175,24 @@ static void match_requests(struct reader *r, const struct yaml_node *n, void *ma
 	match_ratio(r, n, "requests", &http->ratio);
 }
 
+static void match_sni(struct reader *r, const struct yaml_node *n, void *obj)
+{
+	struct match *m = obj;
+	const char *text = n->kind == YAML_SCALAR ? n->text : "";
+	size_t len = 0;
+
+	while (isalnum((unsigned char)text[len]) || (text[len] && strchr("-_.*", text[len])))
+		len++;
+	if (!len || text[len] || len >= sizeof(m->sni) || strchr(text, '*') != strrchr(text, '*')) {
+		reader__invalid(
+			r, n,
+			"is not a valid server name; expected a host name without scheme and port, with at most one `*`, e.g. api.example.org");
+		return;
+	}
+	for (size_t i = 0; i < len; i++)
+		m->sni[i] = (char)tolower((unsigned char)text[i]);
+}
+
 static const struct option_def not_options[] = {
 	FIELD("ports", CUSTOM, match, not_ports, .parse = parse_ports, PORTS_VALUE,
 	      .example = "[22, 8080]", .help = "Server ports, in either direction."),
@@ -215,6 +233,9 @@ static const struct option_def options[] = {
 	FIELD("requests", CUSTOM, match, http, .parse = match_requests,
 	      .value_type = OPTION_PROBABILITY, .example = "30%",
 	      .help = "Fraction of HTTP requests to match, sampled once per request."),
+	OPTION("sni", CUSTOM, .parse = match_sni, .value_type = OPTION_STRING,
+	       .example = "api.example.org",
+	       .help = "Server name (SNI) of TLS connections; `*` matches any string. A connection matches from its ClientHello on, if it was opened after the run started."),
 	FIELD("nth", UINT, match, nth, .lo = 1, .hi = UINT32_MAX, .unit = "packets",
 	      .help = "Selects every Nth matching packet."),
 	FIELD("first", UINT, match, first, .lo = 1, .hi = UINT32_MAX, .unit = "packets",
@@ -232,6 +253,7 @@ static void check_tcp(struct reader *r, const struct yaml_node *n, struct match 
 		: m->state != MATCH_ANY ? state
 		: m->after		? yaml__get(n, "after")
 		: m->existing		? yaml__get(n, "connections")
+		: *m->sni		? yaml__get(n, "sni")
 		: m->http.set		? yaml__get(n, m->http.ratio > 0 ? "requests" : "http")
 					: NULL;
 	bool syn = m->tcp_flags & TCP_SYN;
@@ -265,6 +287,10 @@ void match__parse(struct reader *r, const struct yaml_node *n, void *match)
 		reader__error(
 			r, yaml__get(n, "not")->pos,
 			"`ports` cannot be combined with `not: {ports: ...}`; expected one of them");
+	if (*m->sni && m->http.set)
+		reader__error(
+			r, yaml__get(n, "sni")->pos,
+			"`sni` cannot be combined with `http` or `requests`, because TLS hides the requests; expected one of them");
 	check_tcp(r, n, m);
 }
 
@@ -273,7 +299,7 @@ bool match__is_any(const struct match *m)
 	return !m->proto && !m->tcp_mask && !m->ports.n && !m->not_ports.n && !m->sports.n &&
 	       !m->dports.n && m->connections <= 0 && !m->existing && !m->length_lo &&
 	       m->length_hi == UINT16_MAX && m->dscp < 0 && m->state == MATCH_ANY && m->nth <= 1 &&
-	       !m->first && !m->after && !m->http.set;
+	       !m->first && !m->after && !match__has_request(m);
 }
 
 void match__reset(struct match *m)
@@ -331,6 +357,8 @@ void match__describe(const struct match *m, struct text *t)
 	if (m->existing)
 		text__add(t, " connections that exist at its start");
 	http__describe(&m->http, t);
+	if (*m->sni)
+		text__add(t, " TLS to %s", m->sni);
 	if (m->nth > 1)
 		text__add(t, " 1 in %u", m->nth);
 	if (m->first)
@@ -434,4 +462,17 @@ int match__compile(const struct match *m, struct chaos_match *ret, struct error 
 	compile_ports(ret->sport, &ret->n_sport, &m->sports);
 	compile_ports(ret->dport, &ret->n_dport, &m->dports);
 	return 0;
+}
+
+void match__compile_request(const struct match *m, struct chaos_rule *ret)
+{
+	if (!match__has_request(m))
+		return;
+	ret->match.proto = IPPROTO_TCP;
+	ret->match.flags |= CHAOS_MATCH_REQUEST;
+	ret->http.server_name = !m->http.set;
+	if (m->http.set)
+		http__compile(&m->http, ret);
+	else
+		fault_rule__pattern(&ret->text, "", m->sni);
 }

@@ -38,4 +38,13 @@ void match__describe(const struct match *m, struct text *t);
 /* Returns -EINVAL if there are more port ranges than a kernel rule can hold. */
 int match__compile(const struct match *m, struct chaos_match *ret, struct error *err);
 
+/* True if @m selects connections by their HTTP requests or their TLS server name. */
+static inline bool match__has_request(const struct match *m)
+{
+	return m->http.set || *m->sni;
+}
+
+/* Compiles that part of @m, after match__compile(). */
+void match__compile_request(const struct match *m, struct chaos_rule *ret);
+
 #endif

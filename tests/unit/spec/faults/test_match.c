@@ -158,7 +158,7 @@ static void http_requests(void **state)
 	rule = made(&f).rule;
 	assert_int_equal(rule.types, CHAOS_BIT_PARTITION);
 	assert_int_equal(rule.match.proto, IPPROTO_TCP);
-	assert_int_equal(rule.match.flags, CHAOS_MATCH_HTTP);
+	assert_int_equal(rule.match.flags, CHAOS_MATCH_REQUEST);
 	assert_int_equal(rule.match.conn_seed, 42);
 	assert_string_equal(rule.text.text, "GET /api/.js");
 	assert_int_equal(rule.text.n_head, 9);

@@ -1814,7 +1814,7 @@ static int expand_edge(struct compiler *c, const struct csr *set_groups, const s
 	r = edge_uses(c, set_groups, e, false, u);
 	if (r)
 		return r;
-	if (!(c->plan->faults[e->fault].rule.match.flags & CHAOS_MATCH_HTTP))
+	if (!(c->plan->faults[e->fault].rule.match.flags & CHAOS_MATCH_REQUEST))
 		return 0;
 	/* Whether a response matches depends on its request, so parse the reverse direction too. */
 	back.from = e->to;

@@ -34,6 +34,9 @@ enum {
 	LINE_DRAIN_POLL_MS = 2,
 	LINE_NAME_DIGITS = 8,
 	PACKET_BYTES_MAX = 65536,
+	/* See rate_needs_segments(). */
+	WHOLE_PACKET_NS = 1000000,
+	WHOLE_QUEUE_PACKETS = 16,
 	LINE_MTU = 65535, /* the maximum */
 };
 
@@ -73,6 +76,11 @@ static uint64_t larger(const struct chaos_param *p)
 	return p->from > p->to ? p->from : p->to;
 }
 
+static uint64_t smaller(const struct chaos_param *p)
+{
+	return p->from < p->to ? p->from : p->to;
+}
+
 /*
  * Returns the longest time that the rule queues a packet: the latency plus four standard deviations
  * of jitter (user tables may have more), plus a full rate queue and one maximum-size packet.
@@ -84,15 +92,30 @@ static uint64_t max_queue_time(const struct chaos_rule *r)
 	if (r->types & CHAOS_BIT_DELAY)
 		ns += larger(&r->delay.latency_ns) + 4 * larger(&r->delay.jitter_ns);
 	if (r->types & CHAOS_BIT_RATE) {
-		uint64_t slowest = r->rate.bytes_per_s.from < r->rate.bytes_per_s.to
-					   ? r->rate.bytes_per_s.from
-					   : r->rate.bytes_per_s.to;
+		uint64_t slowest = smaller(&r->rate.bytes_per_s);
 
 		ns += r->rate.queue_ns;
 		if (slowest)
 			ns += (r->rate.queue_bytes + PACKET_BYTES_MAX) * NS_PER_S / slowest;
 	}
 	return ns < LINE_LONGEST_NS ? ns : LINE_LONGEST_NS;
+}
+
+/*
+ * A GSO packet that is shaped whole arrives at once, with its last bit. That is close enough to a
+ * wire if even the largest one takes at most a millisecond, which is the burst that TCP's own pacing
+ * allows, and if the queue has room for many of them.
+ */
+static bool rate_needs_segments(const struct chaos_rate *r)
+{
+	const uint64_t slowest = smaller(&r->bytes_per_s);
+	const uint64_t packet_ns = PACKET_BYTES_MAX * NS_PER_S / (slowest ?: 1);
+
+	if (packet_ns > WHOLE_PACKET_NS)
+		return true;
+	if (r->queue_bytes)
+		return r->queue_bytes < (uint64_t)WHOLE_QUEUE_PACKETS * PACKET_BYTES_MAX;
+	return r->queue_ns && r->queue_ns < WHOLE_QUEUE_PACKETS * packet_ns;
 }
 
 /* Returns the enum chaos_fault_needs of the fault types of @r. */
@@ -103,6 +126,8 @@ static unsigned int rule_needs(const struct chaos_rule *r)
 #define X(NAME, key, side, needs, counter) n |= r->types & CHAOS_BIT_##NAME ? (needs) : 0;
 	CHAOS_FAULTS(X)
 #undef X
+	if ((r->types & CHAOS_BIT_RATE) && rate_needs_segments(&r->rate))
+		n |= CHAOS_NEEDS_SEGMENTS;
 	/* Only a constant delay is the same for a GSO packet and for each of its segments. */
 	if (n &&
 	    (is_set(&r->delay.jitter_ns) || r->match.nth || r->match.first || r->match.after ||
@@ -156,6 +181,21 @@ static int select_queue(struct delay_line *l, struct error *err)
 	return 0;
 }
 
+/*
+ * Attaches programs to a device of the delay line. Nobody else uses it, and it ends with this process,
+ * so tcx has no advantage here, but detaching each link would wait for an RCU grace period.
+ */
+static int attach_own(const struct delay_line *l, int netns, int ifindex, const char *ifname,
+		      const struct attach_progs *progs, struct attach *ret, struct error *err)
+{
+	struct error ignored = {0};
+
+	if (l->cfg.tcx && l->cfg.plan->mode != DP_ATTACH_TCX && !pins__enabled(l->cfg.pins) &&
+	    !attach__open(netns, ifindex, ifname, progs, false, ret, &ignored))
+		return 0;
+	return attach__open(netns, ifindex, ifname, progs, l->cfg.tcx, ret, err);
+}
+
 static int start_tap(struct delay_line *l, struct error *err)
 {
 	const struct tapq_limits limits = {.packets = LINE_PACKETS_MAX, .bytes = LINE_BYTES_MAX};
@@ -169,8 +209,7 @@ static int start_tap(struct delay_line *l, struct error *err)
 	tap = tapq__open_tap("hold", LINE_TAP_QUEUE, &l->tap_ifindex, err);
 	if (tap < 0)
 		return tap;
-	r = attach__open(l->netns, l->tap_ifindex, "the delay line", &progs, l->cfg.tcx,
-			 &l->tap_attach, err);
+	r = attach_own(l, l->netns, l->tap_ifindex, "the delay line", &progs, &l->tap_attach, err);
 	if (r)
 		return r;
 	r = tapq__start(tap, &limits, &l->tapq, err);
@@ -348,10 +387,10 @@ static int create_pair(struct delay_line *l, const struct compiled_hook *h, stru
 	if (r)
 		return err__set(err, r, "cannot activate the veth of the delay line: %m");
 	/* The return path must exist before packets can enter. */
-	r = attach__open(netns, p->veth, l->name, &veth, l->cfg.tcx, &p->veth_attach, err);
+	r = attach_own(l, netns, p->veth, l->name, &veth, &p->veth_attach, err);
 	if (r)
 		return r;
-	r = attach__open(l->netns, p->peer, peer_name, &peer, l->cfg.tcx, &p->peer_attach, err);
+	r = attach_own(l, l->netns, p->peer, peer_name, &peer, &p->peer_attach, err);
 	if (r)
 		return r;
 	if (l->pinned) {
@@ -506,6 +545,7 @@ int delay_line__stats(struct delay_line *l, struct dp_line_stats *ret)
 		s.late_ns = clock__now() - (int64_t)h->alive_ns;
 		if (s.late_ns < (int64_t)h->late_max_ns)
 			s.late_ns = (int64_t)h->late_max_ns;
+		s.busy_ns = h->busy_ns;
 		s.queued += h->queued;
 		s.overflowed += h->overflowed + h->failed + h->malformed;
 	}

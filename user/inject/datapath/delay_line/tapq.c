@@ -376,12 +376,15 @@ static void tapq_loop__run(struct tapq_loop *l)
 	l->lead_ns = 0;
 	l->more = true;
 	while (!r) {
+		const uint64_t frames = l->stats->received + l->stats->released;
 		bool busy;
 
 		now_ns = clock__now();
 		set_stat(&l->stats->alive_ns, (uint64_t)now_ns);
 		now_ns = write_due(l, now_ns);
 		r = read_batch(l, &now_ns);
+		if (l->stats->received + l->stats->released != frames)
+			add(&l->stats->busy_ns, (uint64_t)now_ns - l->stats->alive_ns);
 		update_queue_stats(l);
 		busy = l->more || tapq_order__due(&l->queue) <= (uint64_t)(now_ns + l->lead_ns);
 		if (r || (busy && now_ns - polled_ns < CTL_EVERY_NS))

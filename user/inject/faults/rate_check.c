@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "inject/faults/rate_check.h"
+#include "lib/clock.h"
+#include "lib/memory.h"
+
+#include <math.h>
+
+#define SAMPLE_NS (500 * NS_PER_MS)
+/* This many samples in a row must be limited, so that a slow moment of the host does not count. */
+#define LIMITED_SAMPLES 3
+#define REACHED_RATIO 0.9
+/* A saturated delay line does not fill a CPU, because TCP needs its share of it. */
+#define BUSY_RATIO 0.7
+/* Any host carries 100 Mbit/s. If the delay line is busy with less, it is with another fault. */
+#define CARRIED_MIN_BYTES_PER_S 12.5e6
+
+struct limited_samples {
+	uint64_t bytes; /* that the fault had matched at the last sample */
+	/* The limited samples in a row, and the run time and the bytes at their start. */
+	unsigned int limited;
+	int64_t from_ns;
+	uint64_t from_bytes;
+};
+
+struct rate_check {
+	const struct inject_context *ctx;
+	struct limited_samples *faults;
+	bool any; /* a fault allows more than any host carries */
+	int64_t sampled_ns;
+	uint64_t busy_ns;
+};
+
+/* The lowest bandwidth that @f allows, in bytes per second, or 0 if it has no rate. */
+static double asked_for(const struct fault *f)
+{
+	return fmin(f->rate.bytes_per_s.from, f->rate.bytes_per_s.to);
+}
+
+struct rate_check *rate_check__new(const struct inject_context *ctx)
+{
+	struct rate_check *c = xcalloc(1, sizeof(*c));
+
+	c->ctx = ctx;
+	c->faults = xcalloc(ctx->e->n_faults + 1, sizeof(*c->faults));
+	for (size_t i = 0; i < ctx->e->n_faults; i++)
+		c->any |= asked_for(&ctx->e->faults[i]) > CARRIED_MIN_BYTES_PER_S;
+	return c;
+}
+
+void rate_check__free(struct rate_check *c)
+{
+	free(c->faults);
+	free(c);
+}
+
+static double per_second(uint64_t n, int64_t ns)
+{
+	return (double)n * NS_PER_S / (double)ns;
+}
+
+static void record_limit(const struct rate_check *c, const struct fault *f,
+			 const struct limited_samples *s, int64_t now)
+{
+	const struct impairment event = {.kind = IMPAIRMENT_RATE_NOT_REACHED,
+					 .fault = f->name,
+					 .from_ns = s->from_ns,
+					 .to_ns = now};
+	const double gbit = 8 / 1e9;
+
+	journal__impair(c->ctx->journal, &event,
+			"%s: asked for %.3g Gbit/s; this machine shaped %.2g Gbit/s", f->name,
+			asked_for(f) * gbit,
+			per_second(s->bytes - s->from_bytes, now - s->from_ns) * gbit);
+}
+
+static void sample_fault(struct rate_check *c, const struct fault_state *fs, bool busy, int64_t now)
+{
+	struct limited_samples *s = &c->faults[fs->i];
+	const uint64_t before = s->bytes;
+	double carried;
+
+	if (s->limited == LIMITED_SAMPLES)
+		return;
+	s->bytes = fs->total.matched_bytes;
+	carried = per_second(s->bytes - before, now - c->sampled_ns);
+	if (!busy || !fs->active || fs->started_ns > c->sampled_ns ||
+	    carried < CARRIED_MIN_BYTES_PER_S || carried >= REACHED_RATIO * asked_for(fs->f)) {
+		s->limited = 0;
+		return;
+	}
+	if (!s->limited++) {
+		s->from_ns = c->sampled_ns;
+		s->from_bytes = before;
+	}
+	if (s->limited == LIMITED_SAMPLES)
+		record_limit(c, fs->f, s, now);
+}
+
+void rate_check__tick(struct rate_check *c, const struct fault_state *faults, int64_t now)
+{
+	struct dp_line_stats line;
+	bool busy;
+
+	if (!c->any || now - c->sampled_ns < SAMPLE_NS || dataplane__line_stats(c->ctx->dp, &line))
+		return;
+	busy = (double)(line.busy_ns - c->busy_ns) >= BUSY_RATIO * (double)(now - c->sampled_ns);
+	for (const struct fault_state *fs = faults; fs->f; fs++)
+		sample_fault(c, fs, busy, now);
+	c->sampled_ns = now;
+	c->busy_ns = line.busy_ns;
+}
