@@ -2056,7 +2056,7 @@ spec:
                             minimum: 1
                             maximum: 4096
                             type: integer
-                            description: "Number of endpoints to sample with the seed. With `role: follower`, the number of followers."
+                            description: "Number of endpoints to sample with the seed, again for each occurrence of `every`. With `role: follower`, the number of followers."
                           of:
                             minItems: 1
                             maxItems: 4096
@@ -2086,7 +2086,7 @@ spec:
                             minimum: 1
                             maximum: 4096
                             type: integer
-                            description: "Number of endpoints to sample with the seed. With `role: follower`, the number of followers."
+                            description: "Number of endpoints to sample with the seed, again for each occurrence of `every`. With `role: follower`, the number of followers."
                           of:
                             minItems: 1
                             maxItems: 4096
@@ -2120,7 +2120,7 @@ spec:
                             minimum: 1
                             maximum: 4096
                             type: integer
-                            description: "Number of endpoints to sample with the seed. With `role: follower`, the number of followers."
+                            description: "Number of endpoints to sample with the seed, again for each occurrence of `every`. With `role: follower`, the number of followers."
                           of:
                             minItems: 1
                             maxItems: 4096
@@ -2261,6 +2261,10 @@ spec:
                                 maximum: 1
                                 x-kubernetes-preserve-unknown-fields: true
                                 description: "Fraction of HTTP requests to match, sampled once per request."
+                              sni:
+                                minLength: 1
+                                type: string
+                                description: "Server name (SNI) of TLS connections; `*` matches any string. A connection matches from its ClientHello on, if it was opened after the run started."
                               nth:
                                 minimum: 1
                                 maximum: 4294967295
@@ -2438,6 +2442,10 @@ spec:
                             maximum: 1
                             x-kubernetes-preserve-unknown-fields: true
                             description: "Fraction of HTTP requests to match, sampled once per request."
+                          sni:
+                            minLength: 1
+                            type: string
+                            description: "Server name (SNI) of TLS connections; `*` matches any string. A connection matches from its ClientHello on, if it was opened after the run started."
                           nth:
                             minimum: 1
                             maximum: 4294967295
@@ -2486,7 +2494,7 @@ spec:
                                 minimum: 1
                                 maximum: 4096
                                 type: integer
-                                description: "Number of endpoints to sample with the seed. With `role: follower`, the number of followers."
+                                description: "Number of endpoints to sample with the seed, again for each occurrence of `every`. With `role: follower`, the number of followers."
                               of:
                                 minItems: 1
                                 maxItems: 4096
@@ -2519,7 +2527,7 @@ spec:
                                   minimum: 1
                                   maximum: 4096
                                   type: integer
-                                  description: "Number of endpoints to sample with the seed. With `role: follower`, the number of followers."
+                                  description: "Number of endpoints to sample with the seed, again for each occurrence of `every`. With `role: follower`, the number of followers."
                                 of:
                                   minItems: 1
                                   maxItems: 4096
@@ -2553,7 +2561,7 @@ spec:
                                   minimum: 1
                                   maximum: 4096
                                   type: integer
-                                  description: "Number of endpoints to sample with the seed. With `role: follower`, the number of followers."
+                                  description: "Number of endpoints to sample with the seed, again for each occurrence of `every`. With `role: follower`, the number of followers."
                                 of:
                                   minItems: 1
                                   maxItems: 4096
@@ -2584,7 +2592,7 @@ spec:
                                 minimum: 1
                                 maximum: 4096
                                 type: integer
-                                description: "Number of endpoints to sample with the seed. With `role: follower`, the number of followers."
+                                description: "Number of endpoints to sample with the seed, again for each occurrence of `every`. With `role: follower`, the number of followers."
                               of:
                                 minItems: 1
                                 maxItems: 4096
@@ -2614,7 +2622,7 @@ spec:
                                 minimum: 1
                                 maximum: 4096
                                 type: integer
-                                description: "Number of endpoints to sample with the seed. With `role: follower`, the number of followers."
+                                description: "Number of endpoints to sample with the seed, again for each occurrence of `every`. With `role: follower`, the number of followers."
                               of:
                                 minItems: 1
                                 maxItems: 4096
@@ -2646,7 +2654,7 @@ spec:
                                     minimum: 1
                                     maximum: 4096
                                     type: integer
-                                    description: "Number of endpoints to sample with the seed. With `role: follower`, the number of followers."
+                                    description: "Number of endpoints to sample with the seed, again for each occurrence of `every`. With `role: follower`, the number of followers."
                                   of:
                                     minItems: 1
                                     maxItems: 4096
@@ -2676,7 +2684,7 @@ spec:
                                     minimum: 1
                                     maximum: 4096
                                     type: integer
-                                    description: "Number of endpoints to sample with the seed. With `role: follower`, the number of followers."
+                                    description: "Number of endpoints to sample with the seed, again for each occurrence of `every`. With `role: follower`, the number of followers."
                                   of:
                                     minItems: 1
                                     maxItems: 4096
@@ -2709,7 +2717,7 @@ spec:
                                 minimum: 1
                                 maximum: 4096
                                 type: integer
-                                description: "Number of endpoints to sample with the seed. With `role: follower`, the number of followers."
+                                description: "Number of endpoints to sample with the seed, again for each occurrence of `every`. With `role: follower`, the number of followers."
                               of:
                                 minItems: 1
                                 maxItems: 4096

@@ -99,7 +99,7 @@ static size_t find_requested(const struct experiment *e, const char **ret)
 
 int expressions__check(const struct experiment *e, bool by_field, struct error *err)
 {
-	_cleanup_free_ const char **faults = xcalloc(e->n_faults + 1, sizeof(*faults));
+	_cleanup_free_ const char **faults = xcalloc(2 * e->n_faults + 1, sizeof(*faults));
 	_cleanup_free_ const char **resources = xcalloc(e->n_roles + 1, sizeof(*resources));
 	_cleanup_free_ const char **probes = xcalloc(e->n_probes + 1, sizeof(*probes));
 	_cleanup_free_ const char **workloads = xcalloc(e->n_workloads + 1, sizeof(*workloads));
@@ -126,6 +126,9 @@ int expressions__check(const struct experiment *e, bool by_field, struct error *
 	requested = xcalloc(max_requested, sizeof(*requested));
 	for (size_t i = 0; i < e->n_faults; i++)
 		faults[i] = e->faults[i].name;
+	for (size_t i = 0; i < e->n_faults; i++)
+		if (e->faults[i].n_occurrences && !e->faults[i].occurrences[0])
+			faults[e->n_faults + names.n_written++] = e->faults[i].unsampled_name;
 	for (size_t i = 0; i < e->n_probes; i++)
 		probes[i] = e->probes[i].resource;
 	for (size_t i = 0; i < e->n_roles; i++) {

@@ -270,9 +270,9 @@ static int build_fault(struct plan *p, size_t i, struct error *err)
 		return r;
 	df->side = dp_rule__side(&df->rule);
 	df->windows = &p->windows[i];
-	/* The excluded faults need the controller at the start of a window. */
-	df->has_pulses = f->every_ns && !fault__is_process(f) && !f->only_if.resource &&
-			 !f->match.existing && !f->after.packets;
+	/* The excluded faults are not periodic, or need the controller at the start of a window. */
+	df->has_pulses = f->every_ns && !f->n_occurrences && !fault__is_process(f) &&
+			 !f->only_if.resource && !f->match.existing && !f->after.packets;
 	r = add_windows_and_edges(p, i);
 	add_excluded(p, f, df);
 	if (r == -EPROTO)

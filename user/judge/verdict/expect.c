@@ -721,7 +721,7 @@ static int check_choice(const struct expect *e, struct error *err)
 static int check_defined(const struct expect *e, const struct expect_names *x, const char **ret_at,
 			 struct error *err)
 {
-	const struct name_list faults = {"fault", x->faults, x->n_faults};
+	const struct name_list faults = {"fault", x->faults, x->n_faults + x->n_written};
 	struct metric_step steps[METRIC_STEPS_MAX];
 	size_t n = metric__steps(e->metric, steps);
 	int r;

@@ -62,6 +62,7 @@ char *expect__format(const struct expect *e, struct metric_value v);
 struct expect_names {
 	const char *const *faults, *const *resources, *const *workloads;
 	size_t n_faults, n_resources, n_workloads;
+	size_t n_written; /* more names in @faults, which stand for several and are only windows */
 	const char *const *checks; /* of each workload: set, none ...; may be NULL */
 	/*
 	 * The endpoints with counted requests, and all endpoints; NULL if their members are pods.

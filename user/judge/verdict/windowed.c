@@ -45,18 +45,24 @@
 static int named_window(const struct history *h, const char *name, struct windows *ret,
 			struct error *why)
 {
+	bool found = false;
+
+	/* One fault of the experiment may be recorded as several. */
 	for (size_t i = 0; i < h->n_faults; i++) {
 		const struct history_fault *f = &h->faults[i];
 
-		if (strcmp(f->name, name) != 0)
+		if (strcmp(f->name, name) != 0 && strcmp(f->written_as ?: "", name) != 0)
 			continue;
-		if (!f->actual.n)
-			return err__set(why, -ENOENT, "fault `%.60s` was never armed", name);
+		found = true;
 		for (size_t k = 0; k < f->actual.n; k++)
 			*ARRAY_ADD(ret->v, ret->n) = f->actual.v[k];
-		return 0;
 	}
-	return err__set(why, -ENOENT, "there is no fault `%.60s`", name);
+	if (!found)
+		return err__set(why, -ENOENT, "there is no fault `%.60s`", name);
+	if (!ret->n)
+		return err__set(why, -ENOENT, "fault `%.60s` was never armed", name);
+	windows__merge(ret);
+	return 0;
 }
 
 static int find_window(const struct analysis *a, const struct expect *e, struct windows *ret,

@@ -53,14 +53,19 @@ static int flap_windows(const struct experiment *e, size_t fault, int64_t end, s
 static int fixed_windows(const struct fault *f, int64_t end, struct windows *w)
 {
 	unsigned int times = f->every_ns ? f->times : 1;
-	int64_t t = f->at_ns;
 
-	while (t < end && (!times || w->n < times)) {
-		int r = add_window(w, t, f->for_ns < 0 ? end : min(t + f->for_ns, end));
+	if (f->n_occurrences)
+		times = (unsigned int)f->n_occurrences;
+	while (!times || w->n < times) {
+		const int64_t k = f->n_occurrences ? f->occurrences[w->n] : (int64_t)w->n;
+		const int64_t t = f->at_ns + k * f->every_ns;
+		int r;
 
+		if (t >= end)
+			break;
+		r = add_window(w, t, f->for_ns < 0 ? end : min(t + f->for_ns, end));
 		if (r)
 			return r;
-		t += f->every_ns;
 	}
 	return 0;
 }

@@ -109,7 +109,7 @@ const char *const fault_role_names[] = {"leader", "holder", "follower", NULL};
 
 static const struct option_def random_options[] = {
 	OPTION("random", MANUAL, .value_type = OPTION_UINT, .lo = 1, .hi = LIST_MAX, .example = "1",
-	       .help = "Number of endpoints to sample with the seed. With `role: follower`, the number of followers."),
+	       .help = "Number of endpoints to sample with the seed, again for each occurrence of `every`. With `role: follower`, the number of followers."),
 	OPTION("of", MANUAL, .value_type = OPTION_STRING, .forms = FORM_SCALAR | FORM_LIST,
 	       .example = "[a, b, c]", .help = "Endpoints to sample from."),
 	OPTION("role", MANUAL, .value_type = OPTION_STRING, .choices = fault_role_names,
@@ -149,6 +149,7 @@ static void add_random(struct reader *r, const struct yaml_node *n, bool exclusi
 			      (unsigned long long)wanted, n_v);
 		return;
 	}
+	ret->random = true;
 	for (size_t i = 0; i < wanted; i++) {
 		size_t j = i + (size_t)rng__below(&r->endpoints->rng, n_v - i);
 		size_t drawn = v[j];

@@ -68,6 +68,7 @@ static void fill_bridge(struct reader *r, const struct yaml_node *n, struct part
 		struct endpoint_set *group = ARRAY_ADD(p->groups, p->n_groups);
 		size_t from = half ? rest.n / 2 : 0, to = half ? rest.n : rest.n / 2;
 
+		group->random = rest.random;
 		for (size_t i = from; i < to; i++)
 			*ARRAY_ADD(group->names, group->n) = TAKE_PTR(rest.names[i]);
 	}

@@ -250,6 +250,11 @@ static const struct option_def fault_options[] = {
 	FIELD("only_if", TABLE, fault, only_if, .sub = &only_if_table),
 	FIELD("ramp", DURATION, fault, ramp_ns, .lo = 1, .hi = TIME_MAX,
 	      .help = "Time over which values written as A..B change from A to B. Defaults to `for`."),
+	OPTION("status", UNSUPPORTED, .alternative = FAULT_NO_RESPONSES),
+	OPTION("abort", UNSUPPORTED, .alternative = FAULT_NO_RESPONSES),
+	OPTION("response", UNSUPPORTED, .alternative = FAULT_NO_RESPONSES),
+	OPTION("error", UNSUPPORTED, .alternative = FAULT_NO_RESPONSES),
+	OPTION("http", UNSUPPORTED, .alternative = FAULT_NO_RESPONSES),
 /* These are parsed by fault_type__parse(). */
 #define X(NAME, key, ...) \
 	OPTION(#key, MANUAL, .sub = &fault_type__##key.options, .forms = FORM_MAP | FORM_SCALAR),
@@ -292,22 +297,21 @@ static void check_ramp(struct reader *r, const struct yaml_node *n, struct fault
 		f->ramp_ns = f->for_ns;
 }
 
-static void parse_fault(struct reader *r, const struct yaml_node *n, size_t index)
+/* Appends the fault @n, whose random sets are the next ones of r->endpoints->rng. */
+static void add_fault(struct reader *r, const struct yaml_node *n)
 {
 	struct endpoint_scope *names = r->endpoints;
-	struct fault *f = &r->e->faults[index];
+	struct fault *f = ARRAY_ADD(r->e->faults, r->e->n_faults);
 	size_t errors = reader__errors(r);
 
 	f->pos = n->pos;
 	f->for_ns = -1;
 	f->match = MATCH_ALL;
 	r->has_ramp = false;
-	names->rng = rng__fork(r->e->seed, index);
 	for (size_t i = 0; i < names->n; i++)
 		names->used[i] = 0;
 	if (!reader__table(r, n, &fault_table, f))
 		return;
-	check_name(r, n, index);
 	fault_type__parse(r, n, f);
 	/* Values are only checked against each other if each of them is valid. */
 	if (reader__errors(r) != errors)
@@ -425,6 +429,118 @@ static void check_conflicts(struct reader *r, const struct yaml_node *faults)
 	}
 }
 
+/* --- random sets of a repeating fault --------------------------------------------------------- */
+
+/* Each draw parses the fault again, so a file may not ask for any number of them. */
+enum { DRAWS_MAX = 10000 };
+
+/* The RNG streams below this are those of the first occurrences, and of flapping (schedule.c). */
+#define DRAWS_PURPOSE (2ULL << 32)
+
+static int by_name(const void *a, const void *b)
+{
+	return strcmp(*(char *const *)a, *(char *const *)b);
+}
+
+static void describe_set(struct endpoint_set *set, bool ordered, struct text *t)
+{
+	if (!set->random)
+		return;
+	if (!ordered)
+		qsort(set->names, set->n, sizeof(*set->names), by_name);
+	for (size_t i = 0; i < set->n; i++)
+		text__add(t, " %s", set->names[i]);
+}
+
+/* Sorts the random sets of @f, and returns their names as " a b", or NULL if it has none. */
+static char *describe_sample(struct fault *f)
+{
+	struct text t = {0};
+
+	describe_set(&f->from, false, &t);
+	describe_set(&f->to, false, &t);
+	describe_set(&f->except, false, &t);
+	for (size_t i = 0; i < f->partition.n_groups; i++)
+		describe_set(&f->partition.groups[i],
+			     f->partition.kind == PARTITION_MAJORITIES_RING, &t);
+	return t.n ? text__take(&t) : NULL;
+}
+
+/* Names @f after its @sample or, if that name is too long or taken, after its first occurrence. */
+static void name_sample(struct reader *r, struct fault *f, const char *written, const char *sample)
+{
+	const struct experiment *e = r->e;
+	char *name = xasprintf("%s%s", written, sample);
+
+	for (char *space = name; (space = strchr(space, ' '));)
+		*space = '-';
+	for (unsigned int k = f->occurrences[0] + 1;
+	     INDEX_OF(e->faults, e->n_faults, name, name) < e->n_faults ||
+	     (strlen(name) > NAME_MAX_LEN && k == f->occurrences[0] + 1);
+	     k++) {
+		free(name);
+		name = xasprintf("%s-%u", written, k);
+	}
+	free(f->name);
+	f->name = name;
+	f->unsampled_name = xstrdup(written);
+}
+
+/* Gives occurrence @k to fault @index, or to the one in @samples that has the same sample. */
+static void assign_occurrence(struct reader *r, json_t *samples, const char *written, size_t index,
+			      unsigned int k)
+{
+	struct experiment *e = r->e;
+	struct fault *f = &e->faults[index];
+	_cleanup_free_ char *sample = describe_sample(f);
+	const json_t *same = json_object_get(samples, sample);
+
+	if (same) {
+		fault__reset(&e->faults[--e->n_faults]);
+		f = &e->faults[json_integer_value(same)];
+	}
+	*ARRAY_ADD(f->occurrences, f->n_occurrences) = k;
+	if (same)
+		return;
+	json_object_set_new_nocheck(samples, sample, json_integer((json_int_t)index));
+	name_sample(r, f, written, sample);
+}
+
+/*
+ * If fault @index repeats and has random sets, draws them again for each later occurrence. The
+ * rules in the kernel, the sides of a partition and the reports all belong to one set of targets, so
+ * each distinct sample becomes a fault of its own, at the end of the list.
+ */
+static void expand_samples(struct reader *r, const struct yaml_node *n, size_t index, size_t *draws)
+{
+	struct experiment *e = r->e;
+	struct fault *f = &e->faults[index];
+	_cleanup_free_ char *sample = NULL, *written = xstrdup(f->name);
+	json_auto_t *samples = json_object();
+	size_t times;
+
+	/* A packet trigger is counted between the endpoints, which must therefore stay the same. */
+	if (!f->every_ns || f->after.packets)
+		return;
+	times = f->times ?: (size_t)((e->duration_ns - f->at_ns - 1) / f->every_ns) + 1;
+	sample = times > 1 ? describe_sample(f) : NULL;
+	if (!sample)
+		return;
+	*draws += times;
+	r->endpoints->rng = rng__fork(e->seed, DRAWS_PURPOSE + index);
+	assign_occurrence(r, samples, written, index, 0);
+	for (unsigned int k = 1; k < times && !r->n_errors; k++) {
+		add_fault(r, n);
+		if (!r->n_errors)
+			assign_occurrence(r, samples, written, e->n_faults - 1, k);
+		if (*draws > DRAWS_MAX || e->n_faults > FAULTS_MAX)
+			reader__error(
+				r, yaml__get(n, "every")->pos,
+				"`random` is drawn for each of %zu occurrences; expected at most %d draws and %d distinct faults in one experiment",
+				times, DRAWS_MAX, FAULTS_MAX);
+	}
+}
+
 void parse_faults(struct reader *r, const struct yaml_node *n, void *obj)
 {
 	struct experiment *e = obj;
@@ -435,11 +551,14 @@ void parse_faults(struct reader *r, const struct yaml_node *n, void *obj)
 		return;
 	}
 	for (size_t i = 0; i < count; i++) {
-		ARRAY_ADD(e->faults, e->n_faults);
-		parse_fault(r, reader__item(n, i), i);
+		r->endpoints->rng = rng__fork(e->seed, i);
+		add_fault(r, reader__item(n, i));
+		check_name(r, reader__item(n, i), i);
 	}
 	if (!r->n_errors)
 		check_conflicts(r, n);
+	for (size_t i = 0, draws = 0; i < count && !r->n_errors; i++)
+		expand_samples(r, reader__item(n, i), i, &draws);
 }
 
 /* --- references to other sections ------------------------------------------------------------- */

@@ -338,14 +338,66 @@ static void test_size(void **state)
 	experiment__free(e);
 }
 
+/* Writes the node that is isolated in each second to @ret, as a string of digits. */
+static void victims(uint64_t seed, char ret[61])
+{
+	struct experiment *e = make_more(
+		3, "",
+		"{name: cut, at: 0s, for: 500ms, every: 1s, partition: {isolate: {random: 1}}}\n"
+		"  - {name: next, after: {fault: cut}, for: 1s, to: n0, delay: 1ms}",
+		seed);
+
+	memset(ret, 0, 61);
+	assert_int_equal(e->n_faults, 3 + 1);
+	for (size_t i = 0; i < e->n_faults; i++) {
+		const struct fault *f = &e->faults[i];
+		struct windows w = {0};
+
+		if (!fault__has_name(f, "cut"))
+			continue;
+		assert_string_equal(f->name + strlen("cut-"), f->partition.groups[0].names[0]);
+		assert_int_equal(schedule__windows(e, i, &w), 0);
+		for (size_t k = 0; k < w.n; k++) {
+			assert_int_equal(w.v[k].end_ns % S, 500 * MS);
+			assert_int_equal(ret[w.v[k].start_ns / S], 0);
+			ret[w.v[k].start_ns / S] = f->partition.groups[0].names[0][1];
+		}
+		free(w.v);
+	}
+	assert_int_equal(strlen(ret), 60);
+	experiment__free(e);
+}
+
+static void test_random_is_drawn_for_each_occurrence(void **state)
+{
+	char first[61], again[61], other[61];
+	struct experiment *e =
+		make(3, "{at: 0s, for: 1s, every: 2s, partition: {isolate: {random: 2}}}");
+
+	(void)state;
+	victims(42, first);
+	victims(42, again);
+	victims(43, other);
+	assert_string_equal(first, again);
+	assert_string_not_equal(first, other);
+	/* The order within a sample does not make another fault. */
+	assert_int_equal(e->n_faults, 3);
+	experiment__free(e);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_matrix),	       cmocka_unit_test(test_windows),
-		cmocka_unit_test(test_many_windows),   cmocka_unit_test(test_flap),
-		cmocka_unit_test(test_edges),	       cmocka_unit_test(test_partitions),
-		cmocka_unit_test(test_sides_of_names), cmocka_unit_test(test_ring),
+		cmocka_unit_test(test_matrix),
+		cmocka_unit_test(test_windows),
+		cmocka_unit_test(test_many_windows),
+		cmocka_unit_test(test_flap),
+		cmocka_unit_test(test_edges),
+		cmocka_unit_test(test_partitions),
+		cmocka_unit_test(test_sides_of_names),
+		cmocka_unit_test(test_ring),
 		cmocka_unit_test(test_size),
+		cmocka_unit_test(test_random_is_drawn_for_each_occurrence),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
