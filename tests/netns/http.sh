@@ -94,4 +94,22 @@ diag "$n of 60 requests were reset"
 # About 20, because curl retries when a reused connection is reset.
 check "a fraction of the requests" test "$n" -ge 6 -a "$n" -le 48
 lift
+
+# unreadable PATTERN CURL_OPTION...: the first bytes of a client suffice, so the server need not speak its protocol.
+unreadable()
+{
+	inject reset --http '/*' --from "netns:$A" --to "netns:$B"
+	ip netns exec "$A" curl -s -m 60 "${@:2}" >/dev/null
+	check "$1: a warning" wait_until 60 grep -q "nothing has matched so far: the connections use $1" "$tmp/fault"
+	lift
+	like "$1: the reason at the end" "nothing was hit: the connections use $1" "$(cat "$tmp/fault")"
+}
+unreadable TLS https://192.0.2.2:80/
+unreadable HTTP/2 --http2-prior-knowledge http://192.0.2.2/
+
+for words in 503 'http 503' 'abort --http /api' '--status 503'; do
+	# shellcheck disable=SC2086 # several words
+	like "$words: what comes nearest" "does not rewrite responses.*inject reset --http" \
+		"$("$CHAOS" inject $words --to "netns:$B" --for 1s 2>&1 | tr '\n' ' ')"
+done
 finish

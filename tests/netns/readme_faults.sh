@@ -43,8 +43,8 @@ while IFS= read -r line; do
 	fi
 	if ! out=$(hits "$line" 2>&1); then
 		fail "$line" "$out"
-	# There is no matching traffic here for TCP faults, ports, DNS queries or HTTP requests.
-	elif [[ $line =~ reset|--port|--http|dns ]] || jq -e 'map(.matched) | add > 0' <<<"$out" >/dev/null; then
+	# There is no matching traffic here for TCP faults, ports, DNS queries, HTTP requests or TLS.
+	elif [[ $line =~ reset|--port|--http|--sni|dns ]] || jq -e 'map(.matched) | add > 0' <<<"$out" >/dev/null; then
 		pass "$line"
 	else
 		fail "$line" "it matched no packet: $out"

@@ -25,6 +25,8 @@ enum {
 	KEY_BACK,
 	KEY_EVERY,
 	KEY_RAMP,
+	KEY_NAME,
+	KEY_STATUS,
 	KEY_MATCH = 0x2000, /* match_flags */
 	KEY_TYPES = 0x3000, /* flags of the fault types */
 };
@@ -36,6 +38,7 @@ struct inject_args {
 	struct fault_args *faults;	  /* faults of the direction being parsed */
 	struct inject_selector *selector; /* the most recent selector, to which --not applies */
 	char duration[64];		  /* argument of --for, with a unit */
+	const char *name;		  /* argument of --name, until its meaning is known */
 	char *text;			  /* the generated experiment */
 	struct inject_run run;
 	char **argv; /* of the command after `--`, or NULL */
@@ -68,6 +71,9 @@ static const struct argp_option common_options[] = {
 	{"allow-idle", CLI_INTO(struct inject_args, run.allow_idle), NULL, 0, "exit with status 0 even if no packet was affected", 4},
 	{"detach", CLI_INTO(struct inject_args, detach), NULL, 0, "return once the fault is active, and print the name of the run for `chaos stop`", 4},
 	{"dry-run", CLI_INTO(struct inject_args, dry_run), NULL, 0, "show what would be affected, as `chaos check` does, and change nothing", 4},
+	{"name", KEY_NAME, "NAME", 0, "with --detach: a name for `chaos stop`; a fault that already has this name is replaced without a gap. For dns: the name in the query, where `*` matches any string", 4},
+	{"id", CLI_INTO(struct inject_args, line.name), "NAME", 0, "the name for `chaos stop`, also for dns", 4},
+	{"status", KEY_STATUS, "CODE", OPTION_HIDDEN, NULL, 4},
 	{"out", 'o', "DIR", 0, "write a run directory with the record and the report", 4},
 	{"json", CLI_INTO(struct inject_args, run.json), NULL, 0, "print the counters of the faults as JSON", 4},
 	{0},
@@ -88,6 +94,7 @@ static const struct {
 	{"connections", "P|existing", "only this percentage of the connections, or those that are established when the fault starts", "connections"},
 	{"http", "REQUEST", "only these cleartext HTTP/1.1 requests and their responses: 'GET /api/*', 'POST', '/api/* X-Tenant: acme'", "http"},
 	{"requests", "P", "only this percentage of the HTTP requests", "requests"},
+	{"sni", "NAME", "only new TLS connections to this server name: api.example.org, '*.example.org'", "sni"},
 	{"after", "SIZE", "only the part of each TCP connection after this many bytes, such as 64kb", "after"},
 	{"length", "N|A..B", "only IP packets of this length in bytes, such as 1000.. or ..100", "length"},
 	{"dscp", "N|NAME", "only this DSCP, such as 46, ef, af41 or cs6", "dscp"},
@@ -117,8 +124,9 @@ static const struct argp_option *all_options(void)
 	for (size_t i = 0; i < n; i++)
 		/*
 		 * --every is also the old name of --nth for loss; parse_run() distinguishes them.
+		 * Likewise, --name is also an option of dns.
 		 */
-		if (strcmp(flags[i].name, "every") != 0)
+		if (strcmp(flags[i].name, "every") != 0 && strcmp(flags[i].name, "name") != 0)
 			v[at++] = (struct argp_option){.name = flags[i].name,
 						       .key = KEY_TYPES + (int)i,
 						       .arg = flags[i].value,
@@ -212,12 +220,31 @@ static void check_times(struct argp_state *state, const struct inject_line *l)
 		argp_error(state, "--times needs --every");
 }
 
+/* --name is the query of a dns fault, and otherwise the name of the run. */
+static void assign_name(struct argp_state *state, struct inject_args *a)
+{
+	struct error err = {0};
+
+	if (!a->name)
+		return;
+	if (a->faults->named & CHAOS_BIT_DNS) {
+		if (fault_args__parse_flag(a->faults, "name", a->name, &err))
+			argp_error(state, "%s", err.msg);
+	} else if (a->line.name) {
+		argp_error(state, "the fault has the name `%s` already", a->line.name);
+	} else {
+		a->line.name = a->name;
+	}
+	a->name = NULL;
+}
+
 static void validate_args(struct argp_state *state, struct inject_args *a)
 {
 	struct inject_line *l = &a->line;
 	bool partition = l->faults.named & CHAOS_BIT_PARTITION;
 	struct error err = {0};
 
+	assign_name(state, a);
 	if (fault_args__finish(&l->faults, &err) ||
 	    (a->faults == &l->back && fault_args__finish(&l->back, &err)))
 		argp_error(state, "%s", err.msg);
@@ -232,6 +259,8 @@ static void validate_args(struct argp_state *state, struct inject_args *a)
 		argp_error(state, "missing COMMAND after `--`, as in `-- pytest`");
 	if (a->argv && a->detach)
 		argp_error(state, "--detach cannot be combined with a command; use one of them");
+	if (l->name && !a->detach)
+		argp_error(state, "only a fault with --detach can be given a name");
 	/* A kill needs no duration. */
 	if (l->faults.named >> FAULT_KILL & 1 && !l->duration)
 		l->duration = "1s";
@@ -260,6 +289,7 @@ static void start_reverse(struct argp_state *state, struct inject_args *a)
 
 	if (a->faults == &l->back || !l->faults.named)
 		argp_error(state, "--back must follow a fault, and may be given only once");
+	assign_name(state, a);
 	a->faults = &l->back;
 	l->back.default_type = l->faults.type;
 }
@@ -309,6 +339,14 @@ static error_t parse_run(int key, char *arg, struct argp_state *state, struct in
 		return 0;
 	case KEY_RAMP:
 		json_object_set_new(a->line.extra, "ramp", string_or_exit(state, "--ramp", arg));
+		return 0;
+	case KEY_NAME:
+		assign_name(state, a);
+		a->name = arg;
+		return 0;
+	case KEY_STATUS:
+		fault_args__no_responses("--status", &err);
+		argp_error(state, "%s", err.msg);
 		return 0;
 	case 'o':
 		a->opts.out = arg;
@@ -459,6 +497,7 @@ static int inject(struct inject_args *a)
 	e->endless = !inject_line__duration(&a->line);
 	a->run.endless = e->endless && !a->argv;
 	a->run.text = a->text;
+	a->run.named = a->line.name;
 	a->run.idle = idle;
 	a->run.labels = a->line.faults.labels;
 	return a->detach ? inject__detach(e, &a->opts, &a->run) : inject__run(e, &a->opts, &a->run);

@@ -1,14 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "cli/cli.h"
 
-#include "lib/clock.h"
 #include "lib/json.h"
 #include "lib/str/suggest.h"
 #include "run/registry.h"
 
 #include <string.h>
-
-enum { STOP_TIMEOUT_S = 15 }; /* cleanup, including a lab, takes 1-2 s */
 
 struct stop_args {
 	const char *run;
@@ -39,16 +36,18 @@ static int stop_one(const struct registry_entry *s)
 		printf("%s: its faults have ended; it is writing its report\n", s->id);
 		return 0;
 	}
-	response = registry__request(s, "stop", &err);
-	if (!response)
+	if (registry__stop(s, &response, &err))
 		return cli__fail(EXIT_RUNTIME, &err);
-	if (registry__wait_exit(s, STOP_TIMEOUT_S * NS_PER_S) < 0)
-		return cli__error(EXIT_RUNTIME, "run `%s` has not ended within %d s", s->id,
-				  STOP_TIMEOUT_S);
 	printf("%s: ended", s->id);
 	print_effects(response);
 	printf("\n");
 	return 0;
+}
+
+/* A run is named by its ID, or by the name of its experiment, which `inject --name` sets. */
+static bool is_named(const struct registry_entry *s, const char *run)
+{
+	return !strcmp(s->id, run) || !strcmp(json__text(s->info, "name", s->id), run);
 }
 
 static int no_such_run(const char *run, const struct registry_entry *list, size_t n)
@@ -57,7 +56,7 @@ static int no_such_run(const char *run, const struct registry_entry *list, size_
 	char hint[HINT_SIZE];
 
 	for (size_t i = 0; i < n; i++) {
-		if (strcmp(list[i].id, run) != 0)
+		if (!is_named(&list[i], run))
 			continue;
 		return cli__error(
 			EXIT_USAGE,
@@ -78,7 +77,7 @@ static const struct argp argp = {
 	options,
 	cli__parse_operand,
 	"[RUN]",
-	"Stops a run and waits until the network is restored. RUN is a name from `chaos status`; it may be omitted if only one run is active.",
+	"Stops a run and waits until the network is restored. RUN is a name from `chaos status`, or that of `chaos inject --name` or of an experiment, which stops all its runs; it may be omitted if only one run is active.",
 };
 
 static int command(int argc, char **argv)
@@ -99,7 +98,7 @@ static int command(int argc, char **argv)
 		status = EXIT_USAGE;
 	} else {
 		for (size_t i = 0; i < n; i++) {
-			if (!list[i].alive || (a.run && strcmp(a.run, list[i].id) != 0))
+			if (!list[i].alive || (a.run && !is_named(&list[i], a.run)))
 				continue;
 			hit++;
 			if (stop_one(&list[i]))

@@ -36,7 +36,8 @@ enum {
 	OTHERS_MAX = 16,      /* runs listed per other user, so that no user can keep root busy */
 	INFO_MAX = 64 * 1024, /* bytes */
 	PUBLISHED_MAX = 32 << 20, /* fits the scope of a run with 100,000 members */
-	EXIT_POLL_MS = 20,
+	EXIT_POLL_MS = 1,
+	STOP_TIMEOUT_S = 15, /* cleanup, including a lab, takes 1-2 s */
 };
 
 /*
@@ -471,6 +472,20 @@ json_t *registry__request(const struct registry_entry *e, const char *request, s
 		err__set(err, -EPROTO, "run `%s` did not respond within 3 s (is it stopped?)",
 			 e->id);
 	return response;
+}
+
+int registry__stop(const struct registry_entry *e, json_t **ret_status, struct error *err)
+{
+	json_auto_t *status = registry__request(e, "stop", err);
+
+	/* A run that is already ending does not respond. */
+	if (!status)
+		return registry__wait_exit(e, NS_PER_S) ? err->code : 0;
+	if (registry__wait_exit(e, STOP_TIMEOUT_S * NS_PER_S))
+		return err__set(err, -ETIME, "run `%s` has not ended within %d s", e->id,
+				STOP_TIMEOUT_S);
+	*ret_status = TAKE_PTR(status);
+	return 0;
 }
 
 /* Binds through /proc/self/fd, because the real path may be too long for a socket address. */

@@ -77,6 +77,11 @@ void registry__free_list(struct registry_entry *v, size_t n);
  * The timeout is 3 s.
  */
 json_t *registry__request(const struct registry_entry *e, const char *request, struct error *err);
+/*
+ * Stops a live run, and waits at most 15 s for its end. @ret_status gets its last status, unless it
+ * has ended by itself meanwhile.
+ */
+int registry__stop(const struct registry_entry *e, json_t **ret_status, struct error *err);
 /* Reads the file @name that a run has published. Returns NULL if it is missing or unreadable. */
 json_t *registry__published(const struct registry_entry *e, const char *name);
 /*

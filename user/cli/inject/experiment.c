@@ -294,11 +294,11 @@ static json_t *fault_list_json(const struct inject_line *l)
 static void add_common_labels(struct inject_line *l)
 {
 	static const char *const labels[][2] = {
-		{"isolated", "--isolate"},    {"from", "--from"},   {"to", "--to"},
-		{"direction", "--direction"}, {"ramp", "--ramp"},   {"for", "--for"},
-		{"duration", "--for"},	      {"every", "--every"}, {"times", "--times"},
-		{"partition", "partition"},   {"seed", "--seed"},   {"not", "--not"},
-		{"spared", "--not"},
+		{"isolated", "--isolate"},    {"from", "--from"},     {"to", "--to"},
+		{"direction", "--direction"}, {"ramp", "--ramp"},     {"for", "--for"},
+		{"duration", "--for"},	      {"every", "--every"},   {"times", "--times"},
+		{"partition", "partition"},   {"seed", "--seed"},     {"not", "--not"},
+		{"spared", "--not"},	      {"metadata", "--name"},
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(labels); i++)
@@ -339,8 +339,8 @@ int inject_line__serialize(struct inject_line *l, char **ret, struct error *err)
 	snprintf(name, sizeof(name), "inject-%.56s", fault);
 	snprintf(duration, sizeof(duration), "%lldns", (long long)(ns ?: DURATION_MAX_NS));
 	doc = json_pack("{s:s,s:s,s:{s:s},s:{s:I,s:s,s:O,s:o}}", "apiVersion",
-			"netchaos.dev/v1alpha1", "kind", "Experiment", "metadata", "name", name,
-			"spec", "seed", (json_int_t)l->seed, "duration",
+			"netchaos.dev/v1alpha1", "kind", "Experiment", "metadata", "name",
+			l->name ?: name, "spec", "seed", (json_int_t)l->seed, "duration",
 			l->duration ? duration : "until-stopped", "endpoints", endpoints, "faults",
 			fault_list_json(l));
 	*ret = inject__serialize(doc);

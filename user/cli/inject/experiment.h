@@ -28,6 +28,7 @@ struct inject_line {
 	struct inject_side from, to, isolate;
 	/* Only its excludes are used: the --not selectors that overlap neither side. */
 	struct inject_selector except;
+	const char *name; /* of the run; NULL: it is named after its faults */
 	const char *direction;
 	const char *duration, *every, *times; /* with @every: length and number of repetitions */
 	json_t *match;			      /* `match` in file syntax */

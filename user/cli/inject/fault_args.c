@@ -298,11 +298,33 @@ static const char *fault_alias(const char *arg)
 	return NULL;
 }
 
+/* Returns whether @arg asks for an HTTP error response, as the fault injection of proxies does. */
+static bool is_response(const char *arg)
+{
+	static const char *const names[] = {"http",  "http-error", "status",
+					    "abort", "response",   "error"};
+
+	for (size_t i = 0; i < ARRAY_SIZE(names); i++)
+		if (!strcmp(arg, names[i]))
+			return true;
+	return strlen(arg) == 3 && (*arg == '4' || *arg == '5') && strspn(arg, "0123456789x") == 3;
+}
+
+int fault_args__no_responses(const char *arg, struct error *err)
+{
+	return err__set(
+		err, -EINVAL,
+		"`%.64s` is not supported; use %s.\nFor example: chaos inject reset --http 'GET /api/*' --requests 30%% --to SELECTOR",
+		arg, FAULT_NO_RESPONSES);
+}
+
 static int unknown_fault(const char *arg, struct error *err)
 {
 	const char *suggestion = fault_alias(arg) ?: suggest__closest(arg, fault_keys, FAULT_TYPES);
 	char list[FAULT_LIST_SIZE];
 
+	if (is_response(arg))
+		return fault_args__no_responses(arg, err);
 	if (strchr(arg, ':'))
 		return err__set(
 			err, -EINVAL,
@@ -376,6 +398,11 @@ static int start_fault(struct fault_args *args, size_t type, struct error *err)
 
 	if (r)
 		return r;
+	if (!fault_types[type]->forms[0].usage)
+		return err__set(
+			err, -EINVAL,
+			"`%s` acts on a lab node, so it needs an experiment file: see `chaos help %s`",
+			fault_keys[type], fault_keys[type]);
 	if (args->named >> type & 1)
 		return err__set(err, -EINVAL, "`%s` twice; expected it once", fault_keys[type]);
 	args->named |= 1U << type;

@@ -6,6 +6,7 @@
 #include "lib/hits.h"
 #include "lib/json.h"
 #include "lib/os/process.h"
+#include "run/registry.h"
 
 #include <fcntl.h>
 #include <string.h>
@@ -26,6 +27,8 @@ static void print_counts(const json_t *o)
 			printf(", %lld %s", (long long)n, hit_names[i]);
 		any |= n != 0;
 	}
+	/* An edge has only some of the counters, but it has the time of any hit. */
+	any |= json_is_integer(json_object_get(o, "first_hit_ns"));
 	printf("%s\n", matched && !any ? ", none hit" : "");
 }
 
@@ -170,6 +173,37 @@ static void on_tick(void *arg, const json_t *status)
 	safe_close(null);
 }
 
+/*
+ * Stops the earlier runs of `chaos inject` that have the name of @e, whose run @id is already active.
+ * Of two runs that replace a third at the same time, the later one remains.
+ */
+static int stop_namesakes(const struct experiment *e, const char *id)
+{
+	struct registry_entry *list = NULL;
+	size_t n = 0, own = 0;
+	int status = EXIT_PASS;
+
+	if (cli__list_runs(&list, &n))
+		return EXIT_RUNTIME;
+	while (own < n && (list[own].owner.uid != geteuid() || strcmp(list[own].id, id) != 0))
+		own++;
+	for (size_t i = 0; i < own && own < n; i++) {
+		const struct registry_entry *old = &list[i];
+		json_auto_t *last = NULL;
+		struct error err = {0};
+
+		if (old->alive && old->owner.uid == geteuid() &&
+		    !strcmp(json__text(old->info, "name", ""), e->name) &&
+		    !strcmp(json__text(old->info, "file", ""), e->file) &&
+		    registry__stop(old, &last, &err))
+			status =
+				cli__error(EXIT_RUNTIME, "the earlier `%s` is still active too: %s",
+					   e->name, err.msg);
+	}
+	registry__free_list(list, n);
+	return status;
+}
+
 int inject__detach(const struct experiment *e, struct run_options *opts,
 		   const struct inject_run *how)
 {
@@ -194,8 +228,9 @@ int inject__detach(const struct experiment *e, struct run_options *opts,
 	n = read(fds[0], id, sizeof(id));
 	safe_close(fds[0]);
 	if (n > 0) {
-		printf("%.*s", (int)n, id);
-		return EXIT_PASS;
+		id[n - 1] = '\0'; /* the newline */
+		printf("%s\n", how->named ? e->name : id);
+		return how->named ? stop_namesakes(e, id) : EXIT_PASS;
 	}
 	/* The run ended before its fault became active, and has printed the reason. */
 	if (waitpid(pid, &status, 0) != pid || !WIFEXITED(status))

@@ -13,6 +13,7 @@ struct inject_run {
 	bool json;	  /* print the counters as JSON */
 	bool allow_idle;  /* exit status 0 even if no packet was hit */
 	bool endless;	  /* no duration: Ctrl-C is the normal way to stop */
+	bool named;	  /* by --name, so it replaces the earlier run of that name */
 	const char *text; /* the experiment; with @labels, for inject__translate_errors() */
 	struct inject_command *command; /* the fault lasts as long as it runs; or NULL */
 	const json_t *labels;

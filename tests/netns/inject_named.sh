@@ -1,0 +1,53 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# timeout: 240
+#
+# A detached fault with a name is replaced without a gap, and stopped by that name.
+# shellcheck source=../lib/tap.sh
+. "$(dirname "$0")/../lib/tap.sh"
+# shellcheck source=tests/netns/tools/pair.sh
+. "$(dirname "$0")/tools/pair.sh"
+
+name=link$$ other=other$$
+# shellcheck disable=SC2317 # called on exit
+pair_cleanup()
+{
+	"$CHAOS" stop "$name" >/dev/null 2>&1
+	"$CHAOS" stop "$other" >/dev/null 2>&1
+}
+detach()
+{
+	"$CHAOS" inject "$@" --from "netns:$A" --to "netns:$B" --for 4m --detach 2>&1
+}
+runs()
+{
+	"$CHAOS" status | grep -c "^$1-"
+}
+pings()
+{
+	ip netns exec "$A" ping -nqc1 -W"$1" 192.0.2.2 >/dev/null
+}
+
+check "the link works" pings 60
+is "--id names a dns fault" "$other" "$(detach dns nxdomain --name db.example --id "$other")"
+is "--detach prints the name" "$name" "$(detach partition --name "$name")"
+ip netns exec "$A" ping -nq -i 0.002 192.0.2.2 >"$tmp/ping" &
+pinger=$!
+bg+=($!)
+for fault_args in "loss 100%" partition "loss 100%"; do
+	# shellcheck disable=SC2086 # the fault and its value
+	is "$fault_args replaces it" "$name" "$(detach $fault_args --name "$name")"
+done
+like "an invalid fault is refused" "out of range" "$(detach loss 200% --name "$name")"
+kill -INT $pinger
+wait $pinger
+like "no packet has passed meanwhile" "[1-9][0-9]* packets transmitted, 0 received" "$(cat "$tmp/ping")"
+is "one run has the name" 1 "$(runs "$name")"
+
+detach ttl 9 --name "$name" >/dev/null
+check "the earlier fault is gone" pings 60
+like "it is stopped by its name" "ended; ttl" "$("$CHAOS" stop "$name")"
+is "only that one" "0 1" "$(runs "$name") $(runs "$other")"
+like "a name needs --detach" "only a fault with --detach" "$("$CHAOS" inject loss 1% --to "netns:$B" --name x --for 1s 2>&1)"
+like "an invalid name" "^chaos: --name: " "$(detach loss 1% --name ../x)"
+finish
