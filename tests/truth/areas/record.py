@@ -164,3 +164,5 @@ def record_gives_its_facts(t, run):
             yield f'finding {name}: expected {pattern}, found {texts}'
     if amend is early_end and amended.summary['verdict'] == 'pass':
         yield 'a run that ended early passes'
+    if amend is early_end and any('did not complete' in text for text in amended.findings('run.inconclusive')):
+        yield 'the early end is stated twice'

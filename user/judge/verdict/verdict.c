@@ -496,6 +496,9 @@ json_t *verdict__decide(const struct analysis *a, json_t *summary)
 
 	find_evidence_gaps(a, &x.gaps);
 	decide(&x, json_object_get(summary, "defaults"));
+	/* An early end is the first reason, and has a finding of its own. */
+	if (strcmp(a->h->end.status, "complete") != 0)
+		json_array_remove(x.inconclusive, 0);
 	return TAKE_PTR(x.inconclusive);
 }
 
