@@ -13,23 +13,8 @@ done
 ip link set lo up
 # shellcheck source=tests/netns/tools/podman.sh
 . "$(dirname "$0")/tools/podman.sh"
-# The containers' DNS server is the only dnsmasq in this network namespace.
-podman_cleanup()
-{
-	pkill --ns $$ --nslist net -x dnsmasq
-}
-
-# The state of the network plugins is private to the test, like podman's storage.
-# shellcheck disable=SC2016
-inside 'for d in /var/lib/cni /run/netns; do [ ! -d $d ] || mount -t tmpfs none $d; done'
-cat >"$tmp/podman" <<EOF
-#!/bin/bash
-args=("\$@")
-[ "\$1" != run ] || args=(run --cgroup-parent "/$parent" "\${@:2}")
-exec podman --root "$tmp/store" --runroot "$tmp/run" --tmpdir "$tmp/libpod" --network-config-dir "$tmp/networks" \\
-	--cgroup-manager=cgroupfs --events-backend=none --runtime "$tmp/runtime" "\${args[@]}"
-EOF
-chmod +x "$tmp/podman"
+# shellcheck source=tests/netns/tools/compose.sh
+. "$(dirname "$0")/tools/compose.sh"
 
 # An image with the host's Python and its libraries.
 mkdir -p "$tmp/image/tmp" "$tmp/image/etc"
@@ -53,7 +38,7 @@ services:
   payment: *last
   stock: *last
 EOF
-out=$(inside "cd '$tmp' && podman-compose --podman-path '$tmp/podman' -p shop up -d" 2>&1)
+out=$(compose -p shop up -d 2>&1)
 is "the project starts" 0 $? || diag "$out"
 answers()
 {

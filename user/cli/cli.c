@@ -3,9 +3,11 @@
 #include "cli/cli.h"
 #include "cli/examples.h"
 
+#include "cli/init/services.h"
 #include "judge/verdict/expect.h"
 #include "lab/lab.h"
 #include "lib/str/secret.h"
+#include "lib/text.h"
 #include "systems/system.h"
 #include "inject/selection/plan.h"
 #include "run/registry.h"
@@ -15,6 +17,7 @@
 #include <sys/ioctl.h>
 #include <sys/random.h>
 
+const struct command *cli_command;
 bool cli_quiet;
 
 const char cli_exit_statuses[] =
@@ -29,11 +32,28 @@ const char cli_exit_statuses[] =
 static _Atomic int stop_signal;
 static int wake_fd = -1;
 
+static char *add_examples(int key, const char *text, void *input)
+{
+	struct text t = {0};
+
+	(void)input;
+	if (key != ARGP_KEY_HELP_EXTRA || !cli_command || !cli_command->examples[0].line)
+		return (char *)text;
+	text__add(&t, "Examples:\n");
+	for (size_t i = 0; i < ARRAY_SIZE(cli_command->examples); i++)
+		text__add(&t, "  # %s\n  %s\n", cli_command->examples[i].purpose,
+			  cli_command->examples[i].line);
+	return text__take(&t);
+}
+
 void cli__parse_with(const struct argp *argp, int argc, char **argv, unsigned int flags,
 		     void *input)
 {
+	struct argp with_examples = *argp;
+
+	with_examples.help_filter = add_examples;
 	argp_err_exit_status = EXIT_USAGE;
-	argp_parse(argp, argc, argv, flags, NULL, input);
+	argp_parse(&with_examples, argc, argv, flags, NULL, input);
 }
 
 void cli__parse(const struct argp *argp, int argc, char **argv, void *input)
@@ -205,6 +225,16 @@ int cli__need_privileges(uint64_t needed)
 		"chaos: run it as root, or as a user with them (`man chaos`, PRIVILEGES)\n",
 		privilege__names(missing, names, sizeof(names)));
 	return EXIT_USAGE;
+}
+
+int cli__check_selector(const char *text, struct error *err)
+{
+	_cleanup_(selector__reset) struct selector s = {0};
+	_cleanup_free_ char *guess = NULL;
+	const int r = selector__parse_short(text, &s, err);
+
+	guess = r ? app_services__guess(text) : NULL;
+	return guess ? err__set(err, r, "`%.64s` has no kind; did you mean `%s`?", text, guess) : r;
 }
 
 int cli__list_runs(struct registry_entry **ret, size_t *ret_n)

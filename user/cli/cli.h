@@ -10,9 +10,16 @@
 #include "lib/os/privilege.h"
 #include "lib/cleanup.h"
 #include "lib/error.h"
+#include "lib/str/suggest.h"
 #include "run/run.h"
 
 #include <argp.h>
+
+/* Both parts have at most 76 columns, or argp would wrap them. */
+struct command_example {
+	const char *purpose; /* a sentence without its full stop */
+	const char *line;
+};
 
 /*
  * A command. cmd_NAME.c defines it as cmd_NAME, and COMMANDS lists it. `chaos --help`, the shell
@@ -24,12 +31,15 @@ struct command {
 	const char *summary;	 /* one line for `chaos --help` */
 	const struct argp *argp; /* options and description */
 	const struct argp *(*build_argp)(void); /* instead of @argp, if that is built at run time */
+	struct command_example examples[2];
+	const struct foreign_spelling *foreign; /* options that other tools have; or NULL */
 	/* Returns an exit status as in run/run.h. argv[0] is "chaos NAME". */
 	int (*run)(int argc, char **argv);
 };
 
 /* In the order of `chaos --help`. */
 #define COMMANDS(X) \
+	X(init)     \
 	X(run)      \
 	X(inject)   \
 	X(check)    \
@@ -90,6 +100,15 @@ int cli__need_privileges(uint64_t needed);
  * `chaos clear` enters all namespaces, and finds all BPF programs and the processes that own them.
  */
 #define CAPS_CLEAR (CAP_BIT(CAP_NET_ADMIN) | CAP_BIT(CAP_SYS_ADMIN) | CAP_BIT(CAP_SYS_PTRACE))
+
+/* Listing the sockets of all processes, in all namespaces. */
+#define CAPS_SOCKETS (CAP_BIT(CAP_SYS_ADMIN) | CAP_BIT(CAP_SYS_PTRACE))
+
+/*
+ * Returns -EINVAL with a message if @text is not a selector. If it is the name or the port of
+ * something that runs here, the message has the selector for that.
+ */
+int cli__check_selector(const char *text, struct error *err);
 
 /* List all runs. On failure, prints an error and returns EXIT_RUNTIME. */
 struct registry_entry;
@@ -226,6 +245,7 @@ struct progress *progress__new(bool quiet);
 void progress__attach(struct progress *p, struct run_ui *ui);
 void progress__free(struct progress *p); /* also erases the display */
 
+extern const struct command *cli_command; /* the one that runs; --help ends with its examples */
 extern bool cli_quiet;
 extern const char cli_exit_statuses[];
 

@@ -165,5 +165,9 @@ const struct command cmd_agent = {
 	.args = "",
 	.summary = "run the Kubernetes node agent",
 	.argp = &argp,
+	.examples = {{"Run the agent of one node outside the cluster",
+		      "chaos agent --node worker-1 --kubeconfig admin.conf"},
+		     {"Handle only the objects of one namespace",
+		      "chaos agent --node worker-1 --namespace shop"}},
 	.run = command,
 };

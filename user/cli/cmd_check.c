@@ -207,10 +207,23 @@ static int command(int argc, char **argv)
 	return status;
 }
 
+/* clang-format off */
+static const struct foreign_spelling foreign_options[] = {
+	{"-f --file --filename --config", "the file is an operand, as in `chaos check FILE`"},
+	{"--dry-run", "leave it out: `chaos check FILE` changes nothing"},
+	{"-n", "use `--namespace shop`"},
+	{"-o --output --format", "use `--json`"},
+	{0},
+};
+/* clang-format on */
+
 const struct command cmd_check = {
 	.name = "check",
 	.args = "FILE...",
 	.summary = "validate experiments and show what they would affect",
 	.argp = &argp,
+	.examples = {{"Show what an experiment would affect", "chaos check first.yaml"},
+		     {"Read the experiment from standard input", "chaos init | chaos check -"}},
+	.foreign = foreign_options,
 	.run = command,
 };

@@ -126,5 +126,7 @@ const struct command cmd_clear = {
 	.args = "",
 	.summary = "stop all runs and clean up after crashed ones",
 	.argp = &argp,
+	.examples = {{"End all runs, and remove what they have left", "chaos clear"},
+		     {"Clean up only after runs that have crashed", "chaos clear --crashed"}},
 	.run = command,
 };

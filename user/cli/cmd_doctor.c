@@ -50,6 +50,7 @@ static const struct {
 	{"run, inject", CAPS_RUN, CAPS_SEE | CAPS_TIME},
 	{"inject partition on interface:DEV", CAPS_OWN, 0},
 	{"check, targets", 0, CAP_BIT(CAP_SYS_ADMIN) | CAPS_SEE},
+	{"init, watch", CAPS_SOCKETS, 0},
 	{"status, stop, report", 0, 0},
 	{"clear", CAPS_CLEAR, 0},
 };
@@ -267,5 +268,7 @@ const struct command cmd_doctor = {
 	.args = "",
 	.summary = "check kernel features, privileges and installed servers",
 	.argp = &argp,
+	.examples = {{"Show what works on this machine", "chaos doctor"},
+		     {"The same for a script or a bug report", "chaos doctor --json"}},
 	.run = command,
 };

@@ -219,5 +219,7 @@ const struct command cmd_examples = {
 	.args = "[NAME]",
 	.summary = "list the built-in example experiments, or write one for editing",
 	.argp = &argp,
+	.examples = {{"List the shipped experiments", "chaos examples"},
+		     {"Run one of them", "chaos run --example redis-sentinel-split-brain"}},
 	.run = command,
 };

@@ -278,5 +278,9 @@ const struct command cmd_explore = {
 	.args = "FILE",
 	.summary = "search for the smallest fault that breaks a system",
 	.argp = &argp,
+	.examples = {{"Search for ten minutes for a fault that breaks the expectations",
+		      "chaos explore cluster.yaml --for 10m"},
+		     {"Try each connection between the services of a Compose project",
+		      "chaos explore --links --url http://localhost:8080/ 'compose:shop/*'"}},
 	.run = command,
 };

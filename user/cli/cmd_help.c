@@ -187,5 +187,7 @@ const struct command cmd_help = {
 	.args = "[TOPIC]",
 	.summary = "explain a command, an experiment key or a metric",
 	.argp = &argp,
+	.examples = {{"Explain a key of the experiment file", "chaos help faults.delay"},
+		     {"List what fails a run by default", "chaos help verdict"}},
 	.run = command,
 };

@@ -5,6 +5,7 @@
  */
 #include "cli/check/check.h"
 #include "cli/cli.h"
+#include "cli/init/services.h"
 #include "cli/inject/command.h"
 #include "cli/inject/experiment.h"
 #include "cli/inject/run.h"
@@ -251,7 +252,9 @@ static void validate_args(struct argp_state *state, struct inject_args *a)
 	if (l->isolate.n && (l->from.n || l->to.n))
 		argp_error(state, "--isolate cannot be combined with --from or --to");
 	if (!l->isolate.n && !l->from.n && !l->to.n)
-		argp_error(state, "missing target; give --from, --to or --isolate");
+		argp_error(
+			state,
+			"missing target; give --from, --to or --isolate, as in `--to container:db`");
 	if (l->back.named && (partition || l->direction))
 		argp_error(state, "--back cannot be combined with %s",
 			   partition ? "a partition" : "--direction");
@@ -481,12 +484,32 @@ static bool fork_command(struct inject_args *a, int *ret_status)
 	return true;
 }
 
+/* Every namespace has the loopback addresses, so they identify no server. */
+static int refuse_loopback(const struct inject_line *l)
+{
+	for (size_t i = 0; i < l->to.n && inject_line__lacks_sender(l); i++) {
+		const char *text = l->to.v[i].text;
+		_cleanup_free_ char *host = NULL, *guess = NULL;
+
+		selector__split_port(text, &host);
+		guess = selector__is_local(host) ? app_services__guess(text) : NULL;
+		if (guess)
+			return cli__error(
+				EXIT_USAGE,
+				"--to: `%s` is a loopback address; select the server that listens there: `%s`",
+				text, guess);
+	}
+	return 0;
+}
+
 static int inject(struct inject_args *a)
 {
 	_cleanup_(cleanup_experiment) struct experiment *e = NULL;
 	json_auto_t *idle = NULL;
-	int status = 0;
+	int status = refuse_loopback(&a->line);
 
+	if (status)
+		return status;
 	if (a->argv && !a->dry_run && !fork_command(a, &status))
 		return status;
 	status = prepare(a, &e, &idle) ?: add_backends(a, &e, &idle);
@@ -531,10 +554,35 @@ static int command(int argc, char **argv)
 	return status;
 }
 
+/* clang-format off */
+static const struct foreign_spelling foreign_options[] = {
+	{"-d", "use `--for 30s`, or --detach"},
+	{"--time --latency", "give the value after the fault, as in `delay 100ms`"},
+	{"--percent --probability", "give the value after the fault, as in `loss 5%`"},
+	{"--interval", "use `--every 10s --for 2s`"},
+	{"--target --upstream --dst --destination --container --name", "use `--to container:db`"},
+	{"--source --src", "use `--from container:web`"},
+	{"-i --interface --dev --device", "use `--from interface:eth0`"},
+	{"-n --namespace -l --selector --label", "use `--to pods:shop/app=web`"},
+	{"--toxicity", "use `--connections 50%`"},
+	{"--downstream --stream --ingress", "use `--direction from`, or both"},
+	{"-p --egress-port --ingress-port", "use `--port 5432`"},
+	{"--protocol", "use `--proto tcp`"},
+	{"--exclude", "use `--not cidr:10.0.0.7`"},
+	{"-f --file --filename --config", "use `chaos run FILE`"},
+	{0},
+};
+/* clang-format on */
+
 const struct command cmd_inject = {
 	.name = "inject",
 	.args = "FAULT...",
 	.summary = "inject faults now, until --for has passed or Ctrl-C",
 	.build_argp = build_argp,
+	.examples = {{"Run a test suite while the database is slow",
+		      "chaos inject delay 200ms --to compose:shop/db -- pytest"},
+		     {"Separate two containers for half a minute",
+		      "chaos inject partition --from container:web --to container:db --for 30s"}},
+	.foreign = foreign_options,
 	.run = command,
 };

@@ -141,5 +141,8 @@ const struct command cmd_report = {
 	.args = "DIR",
 	.summary = "regenerate the reports of a run, or compare runs",
 	.argp = &argp,
+	.examples = {{"Write the report of a run again", "chaos report results"},
+		     {"Look for a regression between two versions",
+		      "chaos report --compare old1,old2,old3,old4 new1,new2,new3,new4"}},
 	.run = command,
 };

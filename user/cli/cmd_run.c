@@ -310,10 +310,26 @@ static int command(int argc, char **argv)
 	return worst;
 }
 
+/* clang-format off */
+static const struct foreign_spelling foreign_options[] = {
+	{"-f --file --filename --config", "the file is an operand, as in `chaos run FILE`"},
+	{"--dry-run", "use `chaos check FILE`"},
+	{"-n", "use `--namespace shop`"},
+	{"--output --output-dir", "use `--out DIR`"},
+	{"-e --env --var", "use `--set KEY=VALUE` for a value of `vars`"},
+	{"-d --detach", "a run stays in the foreground; `chaos inject` has --detach"},
+	{0},
+};
+/* clang-format on */
+
 const struct command cmd_run = {
 	.name = "run",
 	.args = "FILE...",
 	.summary = "run experiments and write their reports",
 	.argp = &argp,
+	.examples = {{"Run an experiment", "chaos run first.yaml"},
+		     {"Repeat it with a given seed, and choose the run directory",
+		      "chaos run first.yaml --seed 42 --out results"}},
+	.foreign = foreign_options,
 	.run = command,
 };

@@ -102,5 +102,7 @@ const struct command cmd_schema = {
 	.args = "[events]",
 	.summary = "print the JSON Schema of experiment files or of events",
 	.argp = &argp,
+	.examples = {{"Write the schema for an editor", "chaos schema >experiment.schema.json"},
+		     {"Print the schema of a recorded event", "chaos schema events"}},
 	.run = command,
 };

@@ -136,10 +136,20 @@ static int command(int argc, char **argv)
 	return r;
 }
 
+/* clang-format off */
+static const struct foreign_spelling foreign_options[] = {
+	{"-o --output --format", "use `--json`"},
+	{0},
+};
+/* clang-format on */
+
 const struct command cmd_status = {
 	.name = "status",
 	.args = "",
 	.summary = "show active runs and their faults",
 	.argp = &argp,
+	.examples = {{"Show the active faults", "chaos status"},
+		     {"The same for a script", "chaos status --json"}},
+	.foreign = foreign_options,
 	.run = command,
 };

@@ -118,5 +118,7 @@ const struct command cmd_stop = {
 	.args = "[RUN]",
 	.summary = "stop a run",
 	.argp = &argp,
+	.examples = {{"End the only active run", "chaos stop"},
+		     {"End all runs", "chaos stop --all"}},
 	.run = command,
 };

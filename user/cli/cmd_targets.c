@@ -50,7 +50,8 @@ static int command(int argc, char **argv)
 	/* Only LC_CTYPE, for the width of characters: the format of numbers must not change. */
 	setlocale(LC_CTYPE, "");
 	cli__parse(&argp, argc, argv, &a);
-	if (a.selector && selector_query__parse(a.selector, &t, &err) < 0)
+	if (a.selector && (cli__check_selector(a.selector, &err) ||
+			   selector_query__parse(a.selector, &t, &err) < 0))
 		return cli__fail(EXIT_USAGE, &err);
 	if (snapshot__take("", &s, &err))
 		return cli__fail(EXIT_RUNTIME, &err);
@@ -61,10 +62,21 @@ static int command(int argc, char **argv)
 	return 0;
 }
 
+/* clang-format off */
+static const struct foreign_spelling foreign_options[] = {
+	{"-o --output --format", "use `--json`"},
+	{"-n --namespace", "use `pods:shop`"},
+	{0},
+};
+/* clang-format on */
+
 const struct command cmd_targets = {
 	.name = "targets",
 	.args = "[SELECTOR]",
 	.summary = "list the targets on this host",
 	.argp = &argp,
+	.examples = {{"List everything that can be selected", "chaos targets"},
+		     {"Show what a selector matches", "chaos targets 'compose:shop/*'"}},
+	.foreign = foreign_options,
 	.run = command,
 };

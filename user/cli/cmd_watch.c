@@ -362,8 +362,13 @@ static int command(int argc, char **argv)
 	setlocale(LC_CTYPE, "");
 	cli__parse(&argp, argc, argv, &a);
 	selector = a.selector;
-	if (selector && selector_query__parse(selector, &w.t, &err) < 0)
+	if (selector && (cli__check_selector(selector, &err) ||
+			 selector_query__parse(selector, &w.t, &err) < 0))
 		return cli__fail(EXIT_USAGE, &err);
+	/* Without these, an empty table would look like a host without connections. */
+	r = privilege__missing(CAPS_SOCKETS) ? cli__need_privileges(CAPS_SOCKETS) : 0;
+	if (r)
+		return r;
 	w.full = !a.json && !a.once && cli__is_terminal();
 	w.view = (struct watch_view){.selector = selector,
 				     .every_ns = a.every_ns,
@@ -388,5 +393,8 @@ const struct command cmd_watch = {
 	.args = "[SELECTOR]",
 	.summary = "show live connections with their rates and faults",
 	.argp = &argp,
+	.examples = {{"Show all connections, with the most retransmissions first",
+		      "chaos watch --sort retransmits"},
+		     {"Print those of one container, once", "chaos watch --once container:db"}},
 	.run = command,
 };

@@ -79,7 +79,7 @@ _chaos_after()
 # The output of `chaos COMMAND --help`, from which commands, options and faults are taken.
 _chaos_help()
 {
-	"${COMP_WORDS[0]}" "$@" --help 2>/dev/null
+	"${COMP_WORDS[0]}" "$@" --help 2>/dev/null | sed '/^Examples:/,/^$/d'
 }
 
 # The commands.
@@ -191,7 +191,7 @@ _chaos()
 	run | check | explore) _chaos_files "yaml|yml|json" ;;
 	examples) _chaos_words "$(_chaos_examples)" ;;
 	inject) _chaos_fault_words ;;
-	targets | watch) _chaos_selector "$word" ;;
+	init | targets | watch) _chaos_selector "$word" ;;
 	stop) _chaos_words "$(ls /run/chaos 2>/dev/null)" ;;
 	help) _chaos_words "$(_chaos_commands) $("${COMP_WORDS[0]}" help --keys 2>/dev/null)" ;;
 	report)

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "cli/cli.h"
+#include "cli/usage.h"
 
 #include "commit.h"
 #include "inject/datapath/bpf_log.h"
-#include "spec/faults/fault.h"
 #include "lib/os/environment.h"
 #include "lib/log.h"
-#include "lib/str/suggest.h"
 
 #include <fcntl.h>
 #include <jansson.h>
@@ -29,6 +28,11 @@ static void print_help(FILE *f)
 		"\n  -v, --verbose      log more; twice for debug messages\n"
 		"  -q, --quiet        print only errors\n"
 		"      --version      print the version\n\n"
+		"Examples:\n"
+		"  # Run a test suite while the database is slow\n"
+		"  chaos inject delay 200ms --to compose:shop/db -- pytest\n"
+		"  # Get a verdict on the application that runs here\n"
+		"  chaos init >first.yaml && chaos run first.yaml\n\n"
 		"`chaos help TOPIC` explains a command, an experiment key or a metric.\n"
 		"See also `man chaos` and `man chaos-experiment`.\n\n"
 		"%s",
@@ -41,24 +45,6 @@ static const struct command *find_command(const char *name)
 		if (!strcmp(name, commands[i]->name))
 			return commands[i];
 	return NULL;
-}
-
-static int unknown_command(const char *name)
-{
-	const char *names[ARRAY_SIZE(commands)];
-	char hint[HINT_SIZE];
-
-	for (size_t i = 0; i < ARRAY_SIZE(commands); i++)
-		names[i] = commands[i]->name;
-	for (size_t i = 0; i < FAULT_TYPES; i++)
-		if (!strcmp(name, fault_keys[i]))
-			return cli__error(EXIT_USAGE,
-					  "unknown command `%s`; did you mean `chaos inject %s`?",
-					  name, name);
-	fprintf(stderr, "chaos: unknown %s `%s`%s\nTry `chaos --help`.\n",
-		name[0] == '-' ? "option" : "command", name,
-		suggest__hint(name, names, ARRAY_SIZE(commands), hint));
-	return EXIT_USAGE;
 }
 
 /* If descriptor 0, 1 or 2 is closed, the next file would reuse it and receive our output. */
@@ -132,7 +118,7 @@ int main(int argc, char **argv)
 			print_help(stdout);
 			return flush_stdout(0);
 		} else {
-			return unknown_command(argv[i]);
+			return usage__unknown_command(argv[i], commands, ARRAY_SIZE(commands));
 		}
 	}
 	if (cli_quiet)
@@ -155,9 +141,11 @@ int main(int argc, char **argv)
 	if (command) {
 		snprintf(name, sizeof(name), "chaos %s", command->name);
 		argv[i] = name;
-		status = command->run(argc - i, argv + i);
+		cli_command = command;
+		status = usage__check_options(command, argc - i, argv + i)
+				 ?: command->run(argc - i, argv + i);
 	}
 	if (status < 0)
-		status = unknown_command(argv[i]);
+		status = usage__unknown_command(argv[i], commands, ARRAY_SIZE(commands));
 	return flush_stdout(status);
 }

@@ -87,6 +87,9 @@ void man__print_commands(FILE *f)
 		print_description(f, argp->doc);
 		if (argp->options)
 			print_options(f, argp->options);
+		for (size_t k = 0; k < ARRAY_SIZE(c->examples) && c->examples[k].line; k++)
+			fprintf(f, ".Pp\n%s:\n.Bd -literal -offset indent -compact\n%s\n.Ed\n",
+				c->examples[k].purpose, c->examples[k].line);
 	}
 }
 

@@ -25,6 +25,11 @@ says "a group of metrics" "^  latency.intended_ms.p99 .ms.$" latency.intended
 says "the nearest key" "did you mean \`maxEndpoints\`" maxEndpoint
 says "the nearest key by its whole name" "did you mean \`lab.nodes\`" lab.node
 
+for command in '' $("$CHAOS" --help | sed -nE '/^Examples:/q; s/^  ([a-z]+) .*/\1/p'); do
+	is "chaos $command --help has two examples" 2 \
+		"$("$CHAOS" ${command:+"$command"} --help | sed -n '/^Examples:/,$p' | grep -A1 '^  # ' | grep -c '^  chaos ')"
+done
+
 if /usr/bin/python3 -c 'import jsonschema, yaml' 2>/dev/null; then
 	is "the schema accepts the shipped experiments and refuses mistakes" "all as expected" \
 		"$("$tap_root/tests/tools/schema_check.py" "$CHAOS" 2>&1)"

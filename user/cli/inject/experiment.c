@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "cli/inject/experiment.h"
 
+#include "cli/cli.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/json.h"
@@ -24,16 +25,8 @@ static int short_json(const char *text, const char *flag, json_t **ret, struct e
 {
 	json_auto_t *utf8 = json_string(text);
 	struct selector s = {0};
-	int r = selector__parse_short(text, &s, err);
+	int r = cli__check_selector(text, err) ?: selector__parse_short(text, &s, err);
 
-	if (r && !strpbrk(text, ":/") && strlen(text) < 64) {
-		char path[80];
-
-		snprintf(path, sizeof(path), "/run/netns/%s", text);
-		if (!access(path, F_OK))
-			return err__set(err, r, "%s: `%s` has no kind; did you mean `netns:%s`?",
-					flag, text, text);
-	}
 	if (r)
 		return err__prefix(err, "%s", flag);
 	if (utf8)

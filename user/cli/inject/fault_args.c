@@ -7,6 +7,7 @@
 #include "lib/units.h"
 #include "spec/faults/fault_type.h"
 
+#include <ctype.h>
 #include <string.h>
 
 /* ---- flags and their help ---- */
@@ -278,25 +279,26 @@ static int set_value(struct fault_args *args, size_t i, const char *value, bool 
 
 /* ---- arguments ---- */
 
-/* Map a name that other tools use to our fault type, for suggestions. */
-static const char *fault_alias(const char *arg)
-{
-	static const char *const names[][2] = {
-		{"latency", "delay"},	 {"lag", "delay"},	    {"slow", "delay"},
-		{"jitter", "delay"},	 {"drop", "loss"},	    {"packetloss", "loss"},
-		{"packet-loss", "loss"}, {"bandwidth", "rate"},	    {"throttle", "rate"},
-		{"limit", "rate"},	 {"dup", "duplicate"},	    {"isolate", "partition"},
-		{"cut", "partition"},	 {"block", "partition"},    {"blackhole", "partition"},
-		{"down", "partition"},	 {"disconnect", "reset"},   {"rst", "reset"},
-		{"refuse", "reject"},	 {"corruption", "corrupt"}, {"stop", "pause"},
-		{"freeze", "pause"},	 {"crash", "kill"},	    {"timeout", "partition"},
-	};
-
-	for (size_t i = 0; i < ARRAY_SIZE(names); i++)
-		if (!strcmp(arg, names[i][0]))
-			return names[i][1];
-	return NULL;
-}
+/* clang-format off */
+static const struct foreign_spelling foreign_faults[] = {
+	{"latency lag slow jitter", "use `delay 100ms 20ms`, where the second value is the jitter"},
+	{"drop packetloss packet-loss", "use `loss 5%`"},
+	{"loss-state loss-gemodel", "use `loss gemodel 1% 30%`, or loss state"},
+	{"bandwidth throttle limit tbf", "use `rate 1mbit`"},
+	{"dup", "use `duplicate 1%`"},
+	{"corruption", "use `corrupt 1%`"},
+	{"isolate cut block blackhole down timeout", "use `partition`"},
+	{"disconnect rst reset_peer", "use `reset`"},
+	{"limit_data", "use `reset --after 64kb`"},
+	{"slicer", "use `rate 8kbit`, which makes data arrive slowly"},
+	{"refuse", "use `reject`"},
+	{"stop freeze", "use `pause`"},
+	{"crash rm", "use `kill`"},
+	{"netem qdisc add root toxic", "leave it out, and begin with the fault, as in `delay 100ms`"},
+	{"dev", "use `--from interface:eth0`"},
+	{0},
+};
+/* clang-format on */
 
 /* Returns whether @arg asks for an HTTP error response, as the fault injection of proxies does. */
 static bool is_response(const char *arg)
@@ -320,7 +322,8 @@ int fault_args__no_responses(const char *arg, struct error *err)
 
 static int unknown_fault(const char *arg, struct error *err)
 {
-	const char *suggestion = fault_alias(arg) ?: suggest__closest(arg, fault_keys, FAULT_TYPES);
+	const char *suggestion = suggest__closest(arg, fault_keys, FAULT_TYPES);
+	const char *advice = suggest__foreign(foreign_faults, arg);
 	char list[FAULT_LIST_SIZE];
 
 	if (is_response(arg))
@@ -330,6 +333,8 @@ static int unknown_fault(const char *arg, struct error *err)
 			err, -EINVAL,
 			"`%.64s` is not a fault; to select a target, put --from or --to before it",
 			arg);
+	if (advice)
+		return err__set(err, -EINVAL, "unknown fault `%.64s`; %s", arg, advice);
 	if (suggestion)
 		return err__set(err, -EINVAL, "unknown fault `%.64s`; did you mean `%s`?", arg,
 				suggestion);
@@ -445,7 +450,14 @@ int fault_args__parse_arg(struct fault_args *args, const char *arg, struct error
 		if (r || known)
 			return r;
 	}
-	/* Values start with a digit or a decimal point. */
+	/* Values start with a digit or a decimal point. pumba takes its targets as operands. */
+	if (args->named && isalpha((unsigned char)*arg) && !strchr(arg, ':') &&
+	    !suggest__foreign(foreign_faults, arg) &&
+	    !suggest__closest(arg, fault_keys, FAULT_TYPES))
+		return err__set(
+			err, -EINVAL,
+			"unknown fault `%.64s`; for a target use `--to container:%.64s`, and for a command `-- %.64s`",
+			arg, arg, arg);
 	if (!strchr("0123456789.", *arg))
 		return unknown_fault(arg, err);
 	if (!args->named && args->default_type < FAULT_TYPES) {

@@ -268,15 +268,31 @@ static void list_top_levels(struct text *t)
 	}
 }
 
+/* clang-format off */
+static const struct foreign_spelling foreign_metrics[] = {
+	{"latency.p50 latency.median p50", "use `latency.intended.p50`, the response time"},
+	{"latency.p90 latency.p95 p90 p95", "use `latency.intended.p90` or p99, the response time"},
+	{"latency.p99 p99 http_req_duration response_time", "use `latency.intended.p99`, the response time"},
+	{"latency.p999 latency.max p999", "use `latency.intended.max` or p999, the response time"},
+	{"errors error_rate errors.rate http_req_failed success_rate", "use `requests.error_rate`"},
+	{"downtime outage uptime", "use `availability.outage`"},
+	{"mttr rto recovery_time", "use `recovery.time`"},
+	{"data_loss rpo lost_writes", "use `writes.lost`"},
+	{0},
+};
+/* clang-format on */
+
 static int unknown_path(struct expect_tokens *p, struct error *err)
 {
 	_cleanup_free_ char(*names)[PLAIN_MAX] = xcalloc(metric_table_size + 1, PLAIN_MAX);
 	_cleanup_free_ const char **choices = xcalloc(metric_table_size + 1, sizeof(*choices));
 	char own[PLAIN_MAX], some[400];
 	struct text t = text__in(some, sizeof(some));
-	const char *closest;
+	const char *closest, *advice = suggest__foreign(foreign_metrics, p->path);
 	size_t len;
 
+	if (advice)
+		return syntax_error(p, p->path, err, "unknown path `%.60s`; %s", p->path, advice);
 	bare_path(p->path, own, sizeof(own));
 	len = strlen(own);
 	for (size_t i = 0; i < metric_table_size; i++) {

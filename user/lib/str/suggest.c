@@ -76,3 +76,18 @@ const char *suggest__hint(const char *word, const char *const *words, size_t n, 
 		snprintf(buf, HINT_SIZE, "; did you mean `%s`?", closest);
 	return buf;
 }
+
+const char *suggest__foreign(const struct foreign_spelling *table, const char *word)
+{
+	const size_t len = strlen(word);
+
+	for (; table && table->words; table++)
+		for (const char *p = table->words; *p; p += *p == ' ') {
+			const size_t n = strcspn(p, " ");
+
+			if (n == len && !strncasecmp(p, word, n))
+				return table->advice;
+			p += n;
+		}
+	return NULL;
+}

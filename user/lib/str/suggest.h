@@ -18,4 +18,17 @@ const char *suggest__closest(const char *word, const char *const *words, size_t 
 const char *suggest__hint(const char *word, const char *const *words, size_t n,
 			  char buf[HINT_SIZE]);
 
+/*
+ * What users of other tools write, such as tc, pumba, Toxiproxy, Compose and kubectl, and the form
+ * that works here. A table of these stands next to the table of the valid names, and ends with {0}.
+ * tests/netns/refusals.sh tries the forms.
+ */
+struct foreign_spelling {
+	const char *words;  /* separated by spaces */
+	const char *advice; /* the end of a message: "use `for: 10s`" */
+};
+
+/* Returns the advice for @word, whatever its case, or NULL. @table may be NULL. */
+const char *suggest__foreign(const struct foreign_spelling *table, const char *word);
+
 #endif

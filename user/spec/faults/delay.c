@@ -177,8 +177,16 @@ static int compile(const struct fault *f, struct fault_compilation *c)
 	return 0;
 }
 
+/* clang-format off */
+static const struct foreign_spelling foreign_delay_keys[] = {
+	{"time delay duration ms value mean", "use `latency: 100ms`"},
+	{"variation variance deviation", "use `jitter: 20ms`"},
+	{0},
+};
+/* clang-format on */
+
 const struct fault_type fault_type__delay = {
-	.options = KEYS("a delay", "Delays packets.", options),
+	.options = KEYS("a delay", "Delays packets.", options, .foreign = foreign_delay_keys),
 	.offset = offsetof(struct fault, delay),
 	.check = check,
 	.describe = describe,

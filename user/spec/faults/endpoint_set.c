@@ -34,6 +34,13 @@ size_t endpoint_scope__find(struct reader *r, const struct yaml_node *n)
 	for (size_t i = 0; i < names->n; i++)
 		if (!strcmp(names->v[i], n->text))
 			return i;
+	if (strchr(n->text, ':')) {
+		reader__error(
+			r, n->pos,
+			"%s is a selector; name it under `endpoints`, as in `endpoints: {db: %.64s}`, and use that name here",
+			reader__describe(n, found), n->text);
+		return SIZE_MAX;
+	}
 	reader__hint(r, n->text, names->v, names->n, hint);
 	reader__error(r, n->pos, "unknown endpoint %s%s", reader__describe(n, found),
 		      *hint ? hint : expected_names(names, list, sizeof(list)));

@@ -313,8 +313,15 @@ static int compile(const struct fault *f, struct fault_compilation *c)
 	}
 }
 
+/* clang-format off */
+static const struct foreign_spelling foreign_loss_keys[] = {
+	{"percent percentage loss rate ratio random", "use `probability: 5%`"},
+	{0},
+};
+/* clang-format on */
+
 const struct fault_type fault_type__loss = {
-	.options = KEYS("a loss", "Drops packets.", options),
+	.options = KEYS("a loss", "Drops packets.", options, .foreign = foreign_loss_keys),
 	.offset = offsetof(struct fault, loss),
 	.defaults = defaults,
 	.check = check,

@@ -241,8 +241,18 @@ static const struct option_def options[] = {
 	FIELD("first", UINT, match, first, .lo = 1, .hi = UINT32_MAX, .unit = "packets",
 	      .help = "Selects the first N matching packets after the fault starts."),
 };
+
+/* clang-format off */
+static const struct foreign_spelling foreign_match_keys[] = {
+	{"protocol", "use `proto: tcp`"},
+	{"path url method", "use `http: GET /api/*`"},
+	{0},
+};
+/* clang-format on */
+
 const struct option_table match__options =
-	KEYS("a match", "Packet filter. By default, the fault applies to all packets.", options);
+	KEYS("a match", "Packet filter. By default, the fault applies to all packets.", options,
+	     .foreign = foreign_match_keys, .example = "`{ports: [5432]}`");
 
 /* Some options imply TCP. Flags and state must not contradict each other. */
 static void check_tcp(struct reader *r, const struct yaml_node *n, struct match *m)

@@ -213,8 +213,17 @@ static int compile(const struct fault *f, struct fault_compilation *c)
 	return 0;
 }
 
+/* clang-format off */
+static const struct foreign_spelling foreign_partition_keys[] = {
+	{"between sides nodes from to source target", "use `halves: [[web], [db]]`, or `simplex: {from: web, to: db}` for one direction"},
+	{0},
+};
+/* clang-format on */
+
 const struct fault_type fault_type__partition = {
-	.options = KEYS("a partition", "Partitions the network between endpoints.", options),
+	.options = KEYS("a partition", "Partitions the network between endpoints.", options,
+			.foreign = foreign_partition_keys,
+			.example = "`{halves: [[web], [db]]}` or `{isolate: db}`"),
 	.offset = offsetof(struct fault, partition),
 	.read = read_partition,
 	.check_combination = check_combination,

@@ -78,8 +78,18 @@ static int compile(const struct fault *f, struct fault_compilation *c)
 	return 0;
 }
 
+/* clang-format off */
+static const struct foreign_spelling foreign_rate_keys[] = {
+	{"rate speed", "use `bandwidth: 1mbit`"},
+	{"buffer", "use `burst: 16kb`"},
+	{"limit", "use `queue: 64kb`"},
+	{0},
+};
+/* clang-format on */
+
 const struct fault_type fault_type__rate = {
-	.options = KEYS("a rate", "Limits the bandwidth, and queues excess packets.", options),
+	.options = KEYS("a rate", "Limits the bandwidth, and queues excess packets.", options,
+			.foreign = foreign_rate_keys),
 	.offset = offsetof(struct fault, rate),
 	.defaults = defaults,
 	.describe = describe,

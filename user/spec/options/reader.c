@@ -610,8 +610,13 @@ static void unknown_key(struct reader *r, const struct yaml_node *map, const str
 {
 	const char *choices[64];
 	char hint[HINT_SIZE], list[KEYS_SIZE];
+	const char *advice = suggest__foreign(t->foreign, key->text);
 	size_t n = 0;
 
+	if (advice) {
+		reader__error(r, key->pos, "unknown key `%.64s`; %s", key->text, advice);
+		return;
+	}
 	for (size_t i = 0; i < t->n && n < ARRAY_SIZE(choices); i++)
 		if (!yaml__get(map, t->v[i].key))
 			choices[n++] = t->v[i].key;
@@ -715,6 +720,11 @@ bool reader__table(struct reader *r, const struct yaml_node *n, const struct opt
 {
 	char found[DESCRIPTION_SIZE], list[KEYS_SIZE];
 
+	if (n->kind != YAML_MAPPING && t->example) {
+		reader__error(r, n->pos, "found %s; expected %s, e.g. %s",
+			      reader__describe(n, found), t->what, t->example);
+		return false;
+	}
 	if (n->kind != YAML_MAPPING) {
 		reader__error(r, n->pos, "found %s; expected %s: %s", reader__describe(n, found),
 			      t->what, key_list(t, list));

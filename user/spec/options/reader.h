@@ -109,6 +109,8 @@ struct option_table {
 	bool or_true; /* FORM_SCALAR: `true` means all defaults */
 	/* FORM_SCALAR: regular expression for the scalar; NULL: it is the first key's value */
 	const char *scalar;
+	const char *example; /* a whole value, shown if the file has no mapping here; or NULL */
+	const struct foreign_spelling *foreign; /* keys that other tools have; or NULL */
 };
 
 /* The YAML forms that a value may have, as a bit mask. */

@@ -254,8 +254,20 @@ static int build_stream(struct yaml_builder *b)
 	return r;
 }
 
-/* Reports the error that libfyaml found, with its position. */
-static int syntax_error(struct yaml_builder *b, struct fy_diag *diag)
+/* True if line @number has ${...} after a { or [, where YAML takes its braces for a mapping. */
+static bool has_variable_in_flow(const char *text, size_t len, int number)
+{
+	const char *end = text + len, *next, *variable;
+
+	for (; (next = memchr(text, '\n', (size_t)(end - text))) && --number > 0; text = next + 1)
+		;
+	variable = memmem(text, (size_t)((next ?: end) - text), "${", 2);
+	return variable && (memchr(text, '{', (size_t)(variable - text)) ||
+			    memchr(text, '[', (size_t)(variable - text)));
+}
+
+/* Reports the error that libfyaml found in @text, with its position. */
+static int syntax_error(struct yaml_builder *b, struct fy_diag *diag, const char *text, size_t len)
 {
 	void *iter = NULL;
 	struct fy_diag_error *e = fy_diag_errors_iterate(diag, &iter);
@@ -264,7 +276,11 @@ static int syntax_error(struct yaml_builder *b, struct fy_diag *diag)
 		return err__set(b->err, -EINVAL, "invalid YAML 1.2 or JSON");
 	if (e->line > 0)
 		b->pos = (struct pos){e->line, e->column > 0 ? e->column : 1};
-	return err__set(b->err, -EINVAL, "invalid YAML 1.2 or JSON: %s", e->msg);
+	return err__set(
+		b->err, -EINVAL, "invalid YAML 1.2 or JSON: %s%s", e->msg,
+		has_variable_in_flow(text, len, e->line)
+			? "; inside {...} or [...], a value with ${...} needs quotes, as in `\"http://${web.ip}:8080/\"`"
+			: "");
 }
 
 int yaml__parse(const char *text, size_t len, struct yaml *ret, struct pos *ret_pos,
@@ -287,7 +303,7 @@ int yaml__parse(const char *text, size_t len, struct yaml *ret, struct pos *ret_
 	b.fyp = memory__check(fy_parser_create(&cfg));
 	r = fy_parser_set_string(b.fyp, text, len) ? -EBADMSG : build_stream(&b);
 	if (r == -EBADMSG)
-		r = syntax_error(&b, cfg.diag);
+		r = syntax_error(&b, cfg.diag, text, len);
 	if (!r && !y.root)
 		r = err__set(err, -ENODATA, "the file is empty");
 	clear_anchors(&b);

@@ -261,7 +261,34 @@ static const struct option_def fault_options[] = {
 	CHAOS_FAULTS(X) PROCESS_FAULTS(X)
 #undef X
 };
-const struct option_table fault_table = KEYS("a fault", "A fault.", fault_options);
+
+/* clang-format off */
+static const struct foreign_spelling foreign_fault_keys[] = {
+	{"duration length time", "use `for: 10s`"},
+	{"start begin offset start_at", "use `at: 5s`"},
+	{"interval period repeat cron", "use `every: 10s`"},
+	{"count", "use `times: 3`"},
+	{"target targets selector upstream dst destination container service endpoint endpoints", "use `to: db`, with a name of `endpoints` or a lab node"},
+	{"source src", "use `from: web`, with a name of `endpoints` or a lab node"},
+	{"stream", "use `direction: both`, or to or from"},
+	{"type action kind attributes", "the type of a fault is its key, as in `delay: 100ms`"},
+	{"latency lag", "use `delay: 100ms`"},
+	{"jitter", "use `delay: {latency: 100ms, jitter: 20ms}`"},
+	{"drop packet_loss packetLoss percent probability", "use `loss: 5%`"},
+	{"bandwidth throttle limit", "use `rate: 1mbit`"},
+	{"timeout blackhole down isolate disconnect", "use `partition: {isolate: db}`"},
+	{"reset_peer", "use `reset: true`"},
+	{"limit_data", "use `match: {after: 64kb}` together with `reset: true`"},
+	{"toxicity", "use `match: {connections: 50%}`"},
+	{"port ports dport sport", "use `match: {ports: [5432]}`"},
+	{"proto protocol", "use `match: {proto: tcp}`"},
+	{"stop crash", "use `kill: true`"},
+	{0},
+};
+/* clang-format on */
+
+const struct option_table fault_table =
+	KEYS("a fault", "A fault.", fault_options, .foreign = foreign_fault_keys);
 
 static void check_name(struct reader *r, const struct yaml_node *n, size_t index)
 {

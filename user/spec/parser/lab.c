@@ -100,7 +100,7 @@ static void node_needs(struct reader *r, const struct yaml_node *n, void *obj)
 static void node_env(struct reader *r, const struct yaml_node *n, void *obj)
 {
 	struct lab_node *node = obj;
-	size_t n_pairs = reader__pairs(r, n, "variables with their values, e.g. {PORT: 8080}");
+	size_t n_pairs = reader__pairs(r, n, "variables with their values, e.g. `{PORT: 8080}`");
 
 	for (size_t i = 0; i < n_pairs; i++) {
 		const struct yaml_node *key = n->items[2 * i], *value = n->items[2 * i + 1];
@@ -167,8 +167,20 @@ static const struct option_def ready_options[] = {
 	FIELD("within", DURATION, ready, within_ns, .lo = 1, .hi = READY_WITHIN_MAX_NS,
 	      .def = "10s", .help = "Timeout for becoming ready."),
 };
+
+/* clang-format off */
+static const struct foreign_spelling foreign_probe_keys[] = {
+	{"test exec", "use `command: redis-cli ping`"},
+	{"tcpSocket port", "use `tcp: 6379`"},
+	{"httpGet url", "use `http: http://localhost:8080/health`"},
+	{"timeout start_period retries interval", "use `within: 30s`; it is tried again until then"},
+	{0},
+};
+/* clang-format on */
+
 static const struct option_table ready_table =
-	KEYS("a readiness probe", "Readiness probe. One of tcp, http and command.", ready_options);
+	KEYS("a readiness probe", "Readiness probe. One of tcp, http and command.", ready_options,
+	     .foreign = foreign_probe_keys, .example = "`{tcp: 6379}`");
 
 static void node_disk(struct reader *r, const struct yaml_node *n, void *bytes)
 {
@@ -227,7 +239,22 @@ static const struct option_def node_options[] = {
 	       .example = "{redis-server: redis-server}",
 	       .help = "Programs that must be installed, each with its Debian package."),
 };
-static const struct option_table node_table = KEYS("a node", "A lab node.", node_options);
+
+/* clang-format off */
+static const struct foreign_spelling foreign_node_keys[] = {
+	{"command cmd entrypoint args", "use `run: redis-server --port 6379`"},
+	{"environment", "use `env: {PORT: 8080}`"},
+	{"healthcheck readinessProbe livenessProbe", "use `ready: {tcp: 6379}`"},
+	{"dependsOn links after requires", "use `depends_on: [db]`"},
+	{"volumes configs", "use `files: {app.conf: text}`, which creates them in ${dir}"},
+	{"ports expose networks", "remove it: each node has its own address, and reaches every port of the others"},
+	{"image build", "a lab runs programs of this machine, as in `run: redis-server --port 6379`; for containers, start them and use `chaos init`"},
+	{0},
+};
+/* clang-format on */
+
+static const struct option_table node_table =
+	KEYS("a node", "A lab node.", node_options, .foreign = foreign_node_keys);
 
 /* --- all nodes -------------------------------------------------------------------------------- */
 
@@ -280,9 +307,17 @@ static const struct option_def lab_options[] = {
 	       .forms = FORM_NAMED | FORM_MAP | FORM_NULL,
 	       .help = "Nodes by name. Each is a network namespace with its own address, and an endpoint of the same name. The names resolve in all nodes."),
 };
+
+/* clang-format off */
+static const struct foreign_spelling foreign_lab_keys[] = {
+	{"services containers hosts", "use `nodes: {db: {}}`"},
+	{0},
+};
+/* clang-format on */
+
 const struct option_table lab_table = KEYS(
 	"a lab", "Servers that chaos starts on this host for the run. Not available in a cluster.",
-	lab_options);
+	lab_options, .foreign = foreign_lab_keys);
 
 void parse_lab(struct reader *r, const struct yaml_node *n, void *obj)
 {

@@ -297,7 +297,20 @@ static const struct option_def probe_options[] = {
 	FIELD("successes", UINT, probe_spec, config.successes, .lo = 1, .hi = 1000000,
 	      .help = "Number of consecutive successes after which the probe passes and stops. It fails if its time ends first."),
 };
-static const struct option_table probe_table = KEYS("a probe", "A health probe.", probe_options);
+
+/* clang-format off */
+static const struct foreign_spelling foreign_probe_keys[] = {
+	{"url httpGet", "use `http: http://web:8080/health`"},
+	{"interval periodSeconds", "use `every: 1s`"},
+	{"retries failureThreshold", "use `failures: 3`"},
+	{"timeoutSeconds", "use `timeout: 1s`"},
+	{"exec test", "use `command: redis-cli ping`"},
+	{0},
+};
+/* clang-format on */
+
+static const struct option_table probe_table =
+	KEYS("a probe", "A health probe.", probe_options, .foreign = foreign_probe_keys);
 
 static void check_name(struct reader *r, struct pos pos, const struct probe_spec *w)
 {

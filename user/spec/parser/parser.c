@@ -129,8 +129,19 @@ static const struct option_def spec_options[] = {
 		.help = "Default expectations that may fail without failing the run, by metric or by group. `chaos help verdict` lists them."),
 };
 
-const struct option_table spec_table =
-	KEYS("spec", "Specification of the experiment.", spec_options);
+/* clang-format off */
+static const struct foreign_spelling foreign_spec_keys[] = {
+	{"services nodes", "use `lab: {nodes: {db: {}}}` for servers that chaos starts, or `endpoints` for those that are running"},
+	{"targets selector selectors proxies", "use `endpoints: {cache: container:redis}`"},
+	{"toxics attacks chaos method", "use `faults: [{at: 1s, to: db, delay: 100ms}]`"},
+	{"workloads workload clients load scenarios probes roles", "it belongs under `observe`, as in `observe: {workloads: [{name: users, system: http, url: http://web/}]}`"},
+	{"thresholds assert assertions checks slo", "use `expect: [requests.error_rate < 1%]`"},
+	{0},
+};
+/* clang-format on */
+
+const struct option_table spec_table = KEYS("spec", "Specification of the experiment.",
+					    spec_options, .foreign = foreign_spec_keys);
 
 static const char *const api_versions[] = {API_VERSION, NULL};
 static const char *const kinds[] = {"Experiment", NULL};
@@ -141,8 +152,18 @@ static const struct option_def root_options[] = {
 	OPTION("metadata", CUSTOM, .parse = read_metadata, .sub = &metadata_table),
 	OPTION("spec", TABLE, .required = true, .sub = &spec_table),
 };
+
+/* clang-format off */
+static const struct foreign_spelling foreign_experiment_keys[] = {
+	{"duration lab endpoints faults observe expect seed", "it belongs under `spec:`; `chaos init` prints a whole file"},
+	{"name description", "it belongs under `metadata:`"},
+	{0},
+};
+/* clang-format on */
+
 const struct option_table experiment_table =
-	KEYS("an experiment", "A fault-injection experiment.", root_options);
+	KEYS("an experiment", "A fault-injection experiment.", root_options,
+	     .foreign = foreign_experiment_keys, .example = "what `chaos init` prints");
 
 /* Checks apiVersion and kind. Returns false if further errors would not be useful. */
 static bool check_kind(struct reader *r, const struct yaml_node *root)
@@ -151,6 +172,12 @@ static bool check_kind(struct reader *r, const struct yaml_node *root)
 	const struct yaml_node *version = yaml__get(root, "apiVersion");
 	char found[DESCRIPTION_SIZE];
 
+	if (!kind && !yaml__get(root, "spec") && yaml__get(root, "services")) {
+		reader__error(
+			r, root->pos,
+			"this is a Compose file, not an experiment; start the project, and `chaos init` prints an experiment for it");
+		return false;
+	}
 	if (kind && !yaml__is(kind, "Experiment")) {
 		reader__error(r, kind->pos,
 			      "kind %s; expected Experiment, or a Chaos Mesh manifest",

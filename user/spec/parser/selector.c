@@ -386,8 +386,18 @@ static const struct option_def pods_options[] = {
 	OPTION("fields", CUSTOM, .parse = pod_fields, PAIRS, .example = "{status.podIP: 10.1.0.7}",
 	       .help = "Pods with all these fields. Only in a cluster."),
 };
+
+/* clang-format off */
+static const struct foreign_spelling foreign_pod_keys[] = {
+	{"matchLabels labelSelectors selector", "use `labels: {app: web}`"},
+	{"matchExpressions", "use `expressions: [{key: app, operator: Exists}]`"},
+	{0},
+};
+/* clang-format on */
+
 static const struct option_table pods_table =
-	KEYS("pods", "Kubernetes or podman pods, including those that start later.", pods_options);
+	KEYS("pods", "Kubernetes or podman pods, including those that start later.", pods_options,
+	     .foreign = foreign_pod_keys, .example = "`{namespace: shop, labels: {app: web}}`");
 
 static bool parse_pods(struct reader *r, const struct yaml_node *n, struct selector_query *t)
 {
@@ -531,9 +541,23 @@ static const struct option_def selector_options[] = {
 	OPTION("not", MANUAL, .sub = &exclude_table, .forms = FORM_MAP | FORM_SCALAR | FORM_LIST),
 	OPTION("pick", MANUAL, .sub = &pick_table, .forms = FORM_MAP | FORM_SCALAR),
 };
+
+/* clang-format off */
+static const struct foreign_spelling foreign_selector_keys[] = {
+	{"compose service", "use `container: {compose: shop/web}`, or the string compose:shop/web"},
+	{"docker name", "use `container: web`"},
+	{"comm pid exe", "use `process: {comm: nginx}`, or pid or exe in its place"},
+	{"pod labels matchLabels labelSelectors selector namespace deployment", "use `pods: {namespace: shop, labels: {app: web}}`"},
+	{"ip address addr", "use `cidr: 10.0.0.7`"},
+	{"hostname url upstream", "use `host: db.example.org`"},
+	{"dev device", "use `interface: eth0`"},
+	{0},
+};
+/* clang-format on */
+
 const struct option_table selector_table =
 	KEYS("a selector", "Target of faults. One of " KINDS_TEXT ".", selector_options,
-	     .scalar = SHORT_PATTERN);
+	     .scalar = SHORT_PATTERN, .foreign = foreign_selector_keys);
 
 /* --- one selector ----------------------------------------------------------------------------- */
 

@@ -445,8 +445,22 @@ static const struct option_def workload_options[] = {
 	FIELD("keys", CUSTOM, workload, http, .parse = read_keys, .sub = &keys_table,
 	      .forms = FORM_MAP | FORM_SCALAR),
 };
-const struct option_table workload_table =
-	KEYS("a workload", "A client workload.", workload_options);
+
+/* clang-format off */
+static const struct foreign_spelling foreign_workload_keys[] = {
+	{"vus users concurrency threads workers", "use `clients: 10`"},
+	{"rps qps throughput", "use `rate: 10/s`"},
+	{"type protocol driver", "use `system: http`"},
+	{"from endpoint", "use `endpoints: [web]`"},
+	{"to host server", "use `target: db`"},
+	{"retries", "use `retry: {policy: exponential, attempts: 3}`"},
+	{"status", "use `expect_status: [200]`"},
+	{0},
+};
+/* clang-format on */
+
+const struct option_table workload_table = KEYS("a workload", "A client workload.",
+						workload_options, .foreign = foreign_workload_keys);
 
 /* Reports options that this system does not support. */
 static void check_workload_system(struct reader *r, const struct yaml_node *n,

@@ -130,26 +130,107 @@ static char *split_filter(char *s)
 	return NULL;
 }
 
+/* clang-format off */
+static const struct foreign_spelling foreign_kinds[] = {
+	{"docker podman name re2", "use `container:web`, or a glob such as container:web-*"},
+	{"service svc", "use `compose:shop/web`, or unit:web for systemd"},
+	{"systemd", "use `unit:nginx`"},
+	{"process proc", "use `comm:nginx`, or pid:1234"},
+	{"deployment deploy statefulset label labels app", "use `pods:shop/app=web`"},
+	{"ip addr net", "use `cidr:10.0.0.7`"},
+	{"dev iface", "use `interface:eth0`"},
+	{"http https tcp dns", "use `host:db.example.org#443`"},
+	{"port", "put the port after its server, as in `comm:postgres#5432`"},
+	{0},
+};
+/* clang-format on */
+
+uint16_t selector__split_port(const char *s, char **ret_host)
+{
+	const char *digits = s + strlen(s);
+	struct port_range range = {0};
+
+	while (digits > s && isdigit((unsigned char)digits[-1]))
+		digits--;
+	if ((digits > s && !strchr(":#", digits[-1])) || !parse_port_range(digits, &range)) {
+		*ret_host = xstrdup(s);
+		return 0;
+	}
+	*ret_host = xstrndup(s, (size_t)(digits - s) - (digits > s));
+	return range.lo;
+}
+
+bool selector__is_local(const char *host)
+{
+	static const char *const names[] = {"", "localhost", "host:localhost", "127.0.0.1",
+					    "[::1]"};
+
+	for (size_t i = 0; i < ARRAY_SIZE(names); i++)
+		if (!strcmp(host, names[i]))
+			return true;
+	return false;
+}
+
+static bool is_prefix(const char *word)
+{
+	for (size_t i = 0; i < n_selector_prefixes; i++)
+		if (!strcmp(word, selector_prefixes[i]))
+			return true;
+	return !strcmp(word, "host");
+}
+
+/* Refuses NAME, HOST:PORT and :PORT, as a proxy or a client would take them. */
+static int check_has_kind(const char *s, struct error *err)
+{
+	_cleanup_free_ char *host = NULL;
+	const uint16_t port = selector__split_port(s, &host);
+	char ports[8] = "";
+
+	if (strchr(host, ':') ||
+	    (port && s[strlen(host)] == ':' && (is_prefix(host) || !strcmp(host, "port"))))
+		return 0;
+	if (port)
+		snprintf(ports, sizeof(ports), "#%u", port);
+	if (selector__is_local(host))
+		return err__set(
+			err, -EINVAL,
+			"`%.64s` is not a valid selector; select the server that listens there, e.g. `comm:NAME%s` or `container:NAME%s`",
+			s, ports, ports);
+	if (strchr(host, '='))
+		return err__set(
+			err, -EINVAL,
+			"`%.64s` is not a valid selector; for a label, use `pods:NAMESPACE/%.64s` or `container:%.64s`",
+			s, host, host);
+	return err__set(err, -EINVAL,
+			"`%.64s` is not a valid selector; expected KIND:VALUE, e.g. `%s:%.64s%s`",
+			s,
+			strchr(host, '/')   ? "compose"
+			: strchr(host, '.') ? "host"
+					    : "container",
+			host, ports);
+}
+
 /* True if @word is a selector prefix. Otherwise @err suggests the most similar one. */
 static bool is_kind(const char *word, struct error *err)
 {
-	const char *names[32], *nearest;
+	const char *names[32], *nearest, *advice = suggest__foreign(foreign_kinds, word);
 	size_t n = 0;
 
+	if (is_prefix(word))
+		return true;
 	for (; n < n_selector_prefixes; n++)
 		names[n] = selector_prefixes[n];
 	names[n++] = "host";
-	for (size_t i = 0; i < n; i++)
-		if (!strcmp(word, names[i]))
-			return true;
 	nearest = suggest__closest(word, names, n);
-	if (nearest)
+	if (advice)
+		err__set(err, -EINVAL, "unknown selector `%.64s:`; %s", word, advice);
+	else if (nearest)
 		err__set(err, -EINVAL, "unknown selector `%.64s:`; did you mean `%s:`?", word,
 			 nearest);
 	else
 		err__set(
 			err, -EINVAL,
-			"unknown selector `%.64s:`; expected pid, tree, comm, exe, args, user, cgroup, unit, container, pod, pods, netns, interface, cidr, host",
+			"unknown selector `%.64s:`; expected pid, tree, comm, exe, args, user, cgroup, unit, container, compose, pod, pods, netns, interface, cidr, host",
 			word);
 	return false;
 }
@@ -213,11 +294,7 @@ int selector__parse_short(const char *s, struct selector *ret, struct error *err
 
 	if (address)
 		return selector__parse_short(address, ret, err);
-	if (!s[strlen(kind)])
-		return err__set(
-			err, -EINVAL,
-			"`%.64s` is not a valid selector; expected KIND:VALUE, e.g. netns:n1", s);
-	if (!is_kind(kind, err))
+	if (check_has_kind(s, err) || !is_kind(kind, err))
 		return -EINVAL;
 	packets = split_filter(text);
 	r = !strcmp(kind, "host") ? parse_short_host(strchr(text, ':') + 1, &sel, err)

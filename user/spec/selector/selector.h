@@ -261,6 +261,14 @@ int selector__compare(const struct selector *a, const struct selector *b);
 /* Returns e.g. "comm:etcd but not user:postgres, port 80 tcp" in @buf, truncated to @size. */
 const char *selector__describe(const struct selector *s, char *buf, size_t size);
 
+/*
+ * Splits HOST:PORT, HOST#PORT or PORT. Returns the port, or 0 if there is none. The caller frees
+ * @ret_host, which is the rest.
+ */
+uint16_t selector__split_port(const char *s, char **ret_host);
+/* True if that rest means this machine: "", "localhost" or a loopback address. */
+bool selector__is_local(const char *host);
+
 /* True if @s is a valid DNS name. */
 bool selector__is_host(const char *s);
 /* Sets @s->value and @s->netns from @s->query. */

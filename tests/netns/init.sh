@@ -1,0 +1,45 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# timeout: 400
+#
+# `chaos init` finds a service and the server that it calls, and its file is valid. tests/long/init_compose.sh runs one.
+. "$(dirname "$0")/../lib/tap.sh"
+for program in python3 redis-server curl; do
+	command -v "$program" >/dev/null || skip_all "no $program"
+done
+# shellcheck source=tests/netns/tools/pair.sh
+. "$(dirname "$0")/tools/pair.sh"
+
+ip netns exec "$B" redis-server --protected-mode no --save '' --dir "$tmp" >/dev/null &
+redis=$!
+ip netns exec "$A" python3 "$(dirname "$0")/tools/shop.py" --reconnect redis=192.0.2.2 &
+web=$!
+ip netns exec "$A" socat TCP-LISTEN:7000,fork,reuseaddr EXEC:cat &
+unused=$!
+bg+=("$redis" "$web" "$unused")
+check "the service responds" wait_until 120 ip netns exec "$A" curl -sf http://127.0.0.1:8080/
+
+# init NAME ARGUMENT...: runs `chaos init` in the namespace of the service, and checks its file, which is then in $out.
+init()
+{
+	out=$(nsenter --net="/run/netns/$A" "$CHAOS" init "${@:2}" 2>&1)
+	is "$1: a file" 0 $? || diag "$out"
+	check "$1: it is valid" nsenter --net="/run/netns/$A" "$CHAOS" check - <<<"$out"
+}
+
+init "with a URL" "pid:$web" "netns:$B" "pid:$unused" --url http://localhost:8080/cart
+like "the server is recognized, with its caller" "^    $B: netns:$B +# Redis, port 6379; called by python3$" "$out"
+like "the call is cut" "^    - .*halves: \[\[python3\], \[$B\]\]" "$out"
+like "a server that the request does not use is left alone" "^    # - .*isolate: socat" "$out"
+like "the URL is the user's" "url: http://localhost:8080/cart$" "$out"
+
+init "without a URL" "pid:$web" "netns:$B"
+like "the service is found" "url: http://127.0.0.1:8080/ " "$out"
+like "the call is reset" "^    - .*from: \[python3\], to: $B, reset" "$out"
+
+init "a server alone" "netns:$B"
+like "gets the clients of chaos" "system: redis, check: set, target: $B, port: 6379" "$out"
+
+out=$(nsenter --net="/run/netns/$A" "$CHAOS" init "netns:$B" --url http://localhost:1/ 2>&1)
+like "a URL that does not respond is an error" "^2 .*Connection refused" "$? $out"
+finish

@@ -1,0 +1,290 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* cmd_init.c: prints a first experiment for the application that runs here. */
+#include "cli/cli.h"
+#include "cli/init/survey.h"
+
+#include "lib/text.h"
+
+#include <ctype.h>
+#include <string.h>
+
+/*
+ * The schedule, in seconds. TCP retransmits 6.2 s after a loss, so a healthy application is back
+ * soon after a partition of 5 s.
+ */
+enum { BASELINE_S = 5, CUT_S = 5, AFTER_CUT_S = 10, RESET_S = 2, AFTER_RESET_S = 8 };
+/* Further dependencies are left as comments, so that the first run stays short. */
+enum { DEPENDENCIES_MAX = 4 };
+
+struct init_args {
+	struct cli_files selectors;
+	const char *url;
+};
+
+static const struct argp_option options[] = {
+	{"url", CLI_INTO(struct init_args, url), "URL", 0,
+	 "the request that users send; choose one that uses the dependencies (default: / of the first service that speaks HTTP)"},
+	{0},
+};
+
+/* ---- parts of the file ---- */
+
+/* Appends @s as a YAML scalar. A JSON string is one, and needs no further escaping. */
+static void add_scalar(struct text *t, const char *s)
+{
+	json_auto_t *string = json_string(s);
+	_cleanup_free_ char *quoted = json_dumps(string, JSON_ENCODE_ANY);
+	bool plain = isalpha((unsigned char)*s) && s[strlen(s) - 1] != ':';
+
+	for (const char *p = s; *p; p++)
+		plain &= isalnum((unsigned char)*p) || strchr(":/._-@", *p);
+	text__add(t, "%s", plain ? s : quoted ?: "\"\"");
+}
+
+static bool is_relevant(const struct survey *v, const struct app_service *x)
+{
+	return x && v->relevant[x - v->services.v];
+}
+
+/* Appends the names of the services that call @x, separated by commas. Returns their number. */
+static size_t add_callers(struct text *t, const struct survey *v, const struct app_service *x)
+{
+	size_t n = 0;
+
+	for (const struct service_call *c = v->calls; c < v->calls + v->n_calls; c++)
+		if (c->to == x && is_relevant(v, c->from))
+			text__add(t, "%s%s", n++ ? ", " : "", c->from->name);
+	return n;
+}
+
+static void add_endpoint(struct text *t, const struct survey *v, const struct app_service *x)
+{
+	_cleanup_(cleanup_text) struct text callers = {0};
+
+	text__add(t, "    %s: ", x->name);
+	add_scalar(t, x->selector);
+	if (x->n_ports)
+		text__add(t, "  # %s%sport", x->known ? x->known->name : "", x->known ? ", " : "");
+	for (size_t i = 0; i < x->n_ports; i++)
+		text__add(t, " %u", x->ports[i]);
+	if (x->n_ports && add_callers(&callers, v, x))
+		text__add(t, "; called by %s", callers.v);
+	text__add(t, "\n");
+}
+
+/* Appends the faults on @x from time @at on, as comments unless @active. Returns when they end. */
+static int add_faults(struct text *t, const struct survey *v, const struct app_service *x, int at,
+		      bool active)
+{
+	_cleanup_(cleanup_text) struct text callers = {0};
+	const char *item = active ? "    - " : "    # - ";
+	const bool known = v->url && x != v->entry && add_callers(&callers, v, x);
+
+	text__add(t, "%s{name: %s-down, at: %ds, for: %ds, partition: ", item, x->name, at, CUT_S);
+	if (known)
+		text__add(t, "{halves: [[%s], [%s]]}}\n", callers.v, x->name);
+	else
+		text__add(t, "{isolate: %s}}\n", x->name);
+	at += CUT_S + AFTER_CUT_S;
+	text__add(t, "%s{name: %s-reset, at: %ds, for: %ds, ", item, x->name, at, RESET_S);
+	if (known)
+		text__add(t, "from: [%s], ", callers.v);
+	text__add(t, "to: %s, reset: true}\n", x->name);
+	return at + RESET_S + AFTER_RESET_S;
+}
+
+static bool is_used(const struct survey *v, const struct app_service *x)
+{
+	for (const struct service_call *c = v->calls; c < v->calls + v->n_calls; c++)
+		if (c->to == x && c->used && (!c->from || is_relevant(v, c->from)))
+			return x != v->entry;
+	return false;
+}
+
+/* Without HTTP, the subject is a server: preferably one for which chaos has clients. */
+static const struct app_service *subject_of(const struct survey *v)
+{
+	const struct app_service *found = NULL;
+
+	for (const struct app_service *x = v->services.v; x < v->services.v + v->services.n; x++) {
+		if (is_relevant(v, x) && !v->url && x->known && x->known->workload)
+			return x;
+		if (is_relevant(v, x) && (!found || (x->n_ports && !found->n_ports)))
+			found = x;
+	}
+	return v->entry ?: found;
+}
+
+/* Returns the duration of the run. A fault that hits nothing would make the verdict unknown. */
+static int add_schedule(struct text *t, const struct survey *v, const struct app_service *subject)
+{
+	_cleanup_(cleanup_text) struct text spare = {0};
+	int at = BASELINE_S, later;
+	size_t n = 0;
+
+	text__add(
+		t,
+		"  # Each server is unreachable for %d s, as in an outage. Later its connections are reset,\n"
+		"  # as in a restart or a failover. `chaos help faults` has the other faults.\n"
+		"  faults:\n",
+		CUT_S);
+	for (const struct app_service *x = v->services.v; x < v->services.v + v->services.n; x++)
+		if (v->url && is_relevant(v, x) && is_used(v, x) && n++ < DEPENDENCIES_MAX)
+			at = add_faults(t, v, x, at, true);
+	if (!n)
+		at = add_faults(t, v, subject, at, true);
+	later = at;
+	for (size_t i = 0, k = 0; i < v->services.n; i++) {
+		const struct app_service *x = &v->services.v[i];
+
+		if (is_relevant(v, x) && x->n_ports && x != subject &&
+		    (!v->url || !is_used(v, x) || k++ >= DEPENDENCIES_MAX))
+			later = add_faults(&spare, v, x, later, false);
+	}
+	if (spare.n)
+		text__add(
+			t,
+			"    # For these, add a request that uses the server, and set `duration` to %ds.\n%s",
+			later, spare.v);
+	return at;
+}
+
+static void add_http_workload(struct text *t, const struct survey *v)
+{
+	text__add(t, "      - name: users\n        system: http\n        url: ");
+	add_scalar(t, v->url);
+	text__add(t, "%s\n", v->guessed ? "  # a guess; `chaos init --url URL` takes yours" : "");
+	if (v->from_inside && v->entry)
+		text__add(t, "        endpoints: [%s]  # this machine cannot reach it\n",
+			  v->entry->name);
+	if (v->status >= 400 && v->status < 500)
+		text__add(t, "        expect_status: [%d]  # its response without a fault\n",
+			  v->status);
+	text__add(t, "        rate: 10/s\n        timeout: 2s\n");
+}
+
+static void add_clients(struct text *t, const struct survey *v, const struct app_service *x)
+{
+	if (!v->url && !(x->known && x->known->workload)) {
+		text__add(
+			t,
+			"  # Nothing here serves HTTP, so the faults hit only the traffic that exists anyway.\n"
+			"  # For a verdict on your application, add clients: `chaos help observe.workloads`.\n");
+		return;
+	}
+	text__add(t, "  observe:\n    workloads:\n");
+	if (v->url)
+		add_http_workload(t, v);
+	else
+		text__add(
+			t,
+			"      # These clients write keys of their own to the server, and check them at the end.\n"
+			"      - {name: chaos, %s, target: %s, port: %u, rate: 20/s}\n",
+			x->known->workload, x->name,
+			app_service__listens_on(x, x->known->port) ? x->known->port : x->ports[0]);
+	text__add(
+		t,
+		"  # Requests may fail during a fault. The run fails if errors or an outage outlast it\n"
+		"  # (`chaos help verdict`). Add what else must be true, for example:\n"
+		"  # expect:\n"
+		"  #   - recovery.time <= 3s\n"
+		"  #   - requests.error_rate <= 1%%  # if the application should work without these servers\n");
+}
+
+static void print_experiment(const struct survey *v, const struct app_service *subject)
+{
+	_cleanup_(cleanup_text) struct text t = {0};
+	int duration;
+
+	text__add(&t, "  endpoints:\n");
+	for (const struct app_service *x = v->services.v; x < v->services.v + v->services.n; x++)
+		if (is_relevant(v, x))
+			add_endpoint(&t, v, x);
+	duration = add_schedule(&t, v, subject);
+	add_clients(&t, v, subject);
+	printf("# Written by `chaos init`. `chaos check FILE` shows what it affects; `chaos run FILE` runs it.\n"
+	       "apiVersion: netchaos.dev/v1alpha1\n"
+	       "kind: Experiment\n"
+	       "metadata: {name: %s}\n"
+	       "spec:\n"
+	       "  duration: %ds\n%s",
+	       subject->name, duration, t.v);
+}
+
+/* ---- the command ---- */
+
+static error_t parse(int key, char *arg, struct argp_state *state)
+{
+	const struct init_args *a = state->input;
+
+	if (key == ARGP_KEY_END && a->url && strncmp(a->url, "http://", strlen("http://")) &&
+	    strncmp(a->url, "https://", strlen("https://")))
+		argp_error(state, "--url needs its scheme; use `--url http://%s`", a->url);
+	return key == ARGP_KEY_NO_ARGS ? 0 : cli__parse_files(key, arg, state);
+}
+
+static const struct argp argp = {
+	options,
+	parse,
+	"[SELECTOR...]",
+	"Prints a first experiment for the application that runs here: its services, clients, and faults on each server that it calls. "
+	"To see the calls, it sends a few GET requests to the application. It changes nothing else."
+	"\vWithout SELECTOR it takes one service that speaks HTTP, preferably of a Compose project, and all that belongs to it. "
+	"`chaos targets` lists what can be selected.",
+};
+
+static int command(int argc, char **argv)
+{
+	_cleanup_(survey__reset) struct survey v = {0};
+	const struct app_service *subject;
+	struct init_args a = {0};
+	struct error err = {0};
+	int status;
+
+	cli__parse(&argp, argc, argv, &a);
+	for (size_t i = 0; i < a.selectors.n; i++)
+		if (cli__check_selector(a.selectors.v[i], &err))
+			return cli__fail(EXIT_USAGE, &err);
+	status = cli__need_privileges(CAPS_SOCKETS);
+	if (status)
+		return status;
+	if (survey__take(a.selectors.v, a.selectors.n, a.url, &v, &err))
+		return cli__fail(EXIT_USAGE, &err);
+	if (v.status < 0 && !v.guessed)
+		return cli__error(
+			EXIT_USAGE,
+			"%s: %s; start the application first, or leave out --url to let chaos find it",
+			a.url, v.status == -EINVAL ? "unknown host" : strerror(-v.status));
+	subject = subject_of(&v);
+	if (!subject)
+		return cli__error(
+			EXIT_USAGE,
+			"found no application here; start it, or name it as in `chaos init container:web`. `chaos examples` lists experiments that start their own servers");
+	if (v.status >= 500 && !cli_quiet)
+		fprintf(stderr, "chaos: warning: %s responds with status %d even without a fault\n",
+			v.url, v.status);
+	print_experiment(&v, subject);
+	return 0;
+}
+
+/* clang-format off */
+static const struct foreign_spelling foreign_options[] = {
+	{"-f --file --filename --config", "chaos looks at what runs, not at its file; start the project and use `chaos init`"},
+	{"-p --project --project-name", "use `'compose:shop/*'`"},
+	{"-o --out --output", "use `chaos init >FILE`"},
+	{0},
+};
+/* clang-format on */
+
+const struct command cmd_init = {
+	.name = "init",
+	.args = "[SELECTOR...]",
+	.summary = "print a first experiment for what runs here",
+	.argp = &argp,
+	.examples = {{"Write an experiment for the application that runs here",
+		      "chaos init >first.yaml"},
+		     {"The same for one Compose project and one request",
+		      "chaos init 'compose:shop/*' --url http://localhost:8080/cart"}},
+	.foreign = foreign_options,
+	.run = command,
+};

@@ -1,0 +1,382 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "cli/init/services.h"
+
+#include "inject/datapath/chaos_abi_user.h"
+#include "inject/selection/selection.h"
+#include "lib/addr.h"
+#include "lib/cleanup.h"
+#include "systems/system.h"
+
+#include <arpa/inet.h>
+#include <ctype.h>
+#include <string.h>
+
+static const struct known_server known_servers[] = {
+	{"Redis", "redis-server valkey-server keydb-server", 6379, "system: redis, check: set"},
+	{"PostgreSQL", "postgres postmaster", 5432},
+	{"PgBouncer", "pgbouncer", 6432},
+	{"MySQL", "mysqld mariadbd", 3306},
+	{"MongoDB", "mongod mongos", 27017},
+	{"memcached", "memcached", 11211, "system: memcached, check: counter"},
+	{"etcd", "etcd", 2379, "system: etcd, check: set"},
+	{"Consul", "consul", 8500},
+	{"Vault", "vault", 8200},
+	{"NATS", "nats-server", 4222},
+	{"RabbitMQ", "", 5672},
+	{"Kafka", "", 9092},
+	{"ZooKeeper", "", 2181},
+	{"Elasticsearch", "", 9200},
+};
+
+/* A fault on these would cut the user off, or hit all containers at once. */
+static const char machine_daemons[] =
+	"sshd sshd-session systemd systemd-resolve systemd-network dnsmasq aardvark-dns dockerd docker-proxy containerd conmon rootlessport rootlesskit slirp4netns pasta kubelet cupsd rpcbind exim4 master tailscaled chaos";
+
+/* ---- which service a process belongs to ---- */
+
+static const char *label(const struct discover_container *c, const char *prefix)
+{
+	for (size_t i = 0; i < c->n_labels; i++)
+		if (!strncmp(c->labels[i], prefix, strlen(prefix)))
+			return c->labels[i] + strlen(prefix);
+	return NULL;
+}
+
+/* The first ancestor that runs the same program, since a server's workers belong to it. */
+static const struct discover_process *leader_of(const struct snapshot *s,
+						const struct discover_process *p)
+{
+	const struct discover_process *up;
+
+	for (size_t i = 0; i < s->n_processes; i++, p = up) {
+		up = snapshot__process(s, p->ppid);
+		if (!up || strcmp(up->comm, p->comm) != 0)
+			break;
+	}
+	return p;
+}
+
+/* A name outlives a restart, but two servers may both be called python3. */
+static char *program_selector(const struct snapshot *s, const struct discover_process *p)
+{
+	const struct discover_process *leader = leader_of(s, p);
+
+	for (size_t i = 0; i < s->n_processes; i++)
+		if (!strcmp(s->processes[i].comm, p->comm) &&
+		    leader_of(s, &s->processes[i]) != leader)
+			return xasprintf("tree:%d", leader->pid);
+	return strchr(p->comm, '#') ? xasprintf("tree:%d", leader->pid)
+				    : xasprintf("comm:%s", p->comm);
+}
+
+/* Returns the selector of the service of @p, and a name for it in @ret_name. */
+static char *selector_of(const struct snapshot *s, const struct discover_process *p,
+			 const char **ret_name)
+{
+	const struct discover_process *self = snapshot__process(s, s->self);
+	const struct discover_cgroup *cgroup = DISCOVER_AT(s->cgroups, p->cgroup);
+	const struct discover_container *c = process__container(s, p);
+	const struct discover_pod *pod = cgroup ? DISCOVER_AT(s->pods, cgroup->pod) : NULL;
+	const struct discover_netns *netns = &s->netns[p->netns];
+	const char *project = c ? label(c, "com.docker.compose.project=") : NULL;
+	/* The container or unit in which chaos runs, such as a CI job, is not one service. */
+	const bool ours = self && self->cgroup == p->cgroup;
+
+	if (!ours && project && (*ret_name = label(c, "com.docker.compose.service=")))
+		return xasprintf("compose:%s/%s", project, *ret_name);
+	if (!ours && pod && pod->ns && (*ret_name = pod->name))
+		return xasprintf("pod:%s/%s", pod->ns, pod->name);
+	if (!ours && c)
+		return xasprintf("container:%s", *ret_name = c->name ?: c->id);
+	if (!netns->self && !netns->host && (*ret_name = netns->name))
+		return xasprintf("netns:%s", netns->name);
+	if (!ours && cgroup && cgroup->unit && strstr(cgroup->unit, ".service") &&
+	    strncmp(cgroup->unit, "user@", strlen("user@")) != 0)
+		return xasprintf("unit:%s", *ret_name = cgroup->unit);
+	*ret_name = p->comm;
+	return program_selector(s, p);
+}
+
+static bool is_taken(const struct app_services *all, const char *name)
+{
+	for (size_t i = 0; i < all->n; i++)
+		if (!strcmp(all->v[i].name, name))
+			return true;
+	return system__has("all other localhost", name);
+}
+
+static void name_service(const struct app_services *all, const char *text, struct app_service *x)
+{
+	char base[40] = "";
+	size_t n = 0;
+
+	for (; *text && strcmp(text, ".service") != 0 && n < sizeof(base) - 1; text++)
+		if (n || isalnum((unsigned char)*text))
+			base[n++] = isalnum((unsigned char)*text) || *text == '_' ? *text : '-';
+	snprintf(x->name, sizeof(x->name), "%s", n ? base : "service");
+	for (int i = 2; is_taken(all, x->name); i++)
+		snprintf(x->name, sizeof(x->name), "%s-%d", base, i);
+}
+
+static void find_address(const struct discover_netns *netns, struct app_service *x)
+{
+	snprintf(x->ip, sizeof(x->ip), "127.0.0.1");
+	for (size_t i = netns->scan.n_addrs; !netns->self && i-- > 0;) {
+		const struct addr_info *a = &netns->scan.addrs[i];
+
+		if (a->family == AF_INET && a->addr[0] != 127)
+			inet_ntop(AF_INET, a->addr, x->ip, sizeof(x->ip));
+	}
+}
+
+/* Adds process @i to its service. @selector, unless NULL, replaces the one that it would get. */
+static void add_process(struct app_services *all, size_t i, const char *selector)
+{
+	const struct discover_process *p = &all->s->processes[i];
+	const struct discover_container *c = process__container(all->s, p);
+	_cleanup_free_ char *own = NULL;
+	struct app_service *x = all->v;
+	const char *name;
+
+	if (p->kernel || p->netns == DISCOVER_NONE || (c && c->infra) || all->of_process[i])
+		return;
+	own = selector_of(all->s, p, &name);
+	selector = selector ?: own;
+	while (x < all->v + all->n && strcmp(x->selector, selector) != 0)
+		x++;
+	if (x == all->v + all->n) {
+		const struct discover_netns *netns = &all->s->netns[p->netns];
+
+		*x = (struct app_service){.selector = xstrdup(selector), .netns = p->netns};
+		x->own_netns = !netns->self && !netns->host &&
+			       (c || !strncmp(selector, "netns:", strlen("netns:")));
+		name_service(all, name, x);
+		find_address(netns, x);
+		all->n++;
+	}
+	x->replicated |= x->netns != p->netns;
+	all->of_process[i] = x;
+}
+
+/* A container or pod selector may match several services. Any other stays as the user wrote it. */
+static int add_selector(struct app_services *all, const char *text, struct error *err)
+{
+	_cleanup_(discover_match__reset) struct discover_match m = {0};
+	_cleanup_(selector__reset) struct selector sel = {0};
+	bool several;
+	int r = selector__parse_short(text, &sel, err);
+
+	if (r)
+		return r;
+	if (!sel.query || sel.kind == SELECTOR_CIDR || sel.kind == SELECTOR_INTERFACE)
+		return err__set(
+			err, -EINVAL,
+			"`%.64s` selects no processes; expected e.g. `compose:shop/*`, `container:web` or `unit:app`",
+			text);
+	r = discover__match(all->s, sel.query, &m, err);
+	if (r)
+		return r;
+	several = sel.kind == SELECTOR_CONTAINER || sel.kind == SELECTOR_PODS ||
+		  (sel.kind == SELECTOR_UNIT && strpbrk(text, "*?"));
+	for (size_t i = 0; i < m.n_processes; i++)
+		add_process(all, m.processes[i], several ? NULL : text);
+	return 0;
+}
+
+/* ---- what they listen on ---- */
+
+bool app_service__listens_on(const struct app_service *x, uint16_t port)
+{
+	for (size_t i = 0; i < x->n_ports; i++)
+		if (x->ports[i] == port)
+			return true;
+	return false;
+}
+
+static void recognize(struct app_service *x, const char *comm, uint16_t port)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(known_servers) && !x->known; i++)
+		if (known_servers[i].port == port ||
+		    (*comm && system__has(known_servers[i].comms, comm)))
+			x->known = &known_servers[i];
+}
+
+static void add_ports(struct app_services *all)
+{
+	const struct snapshot *s = all->s;
+
+	for (const struct discover_owner *o = s->owners; o < s->owners + s->n_owners; o++) {
+		const struct discover_socket *k = &s->netns[o->netns].sockets[o->socket];
+		struct app_service *x = all->of_process[o->process];
+
+		if (!x || !k->listening || k->proto != DISCOVER_TCP)
+			continue;
+		recognize(x, s->processes[o->process].comm, k->local_port);
+		if (x->n_ports < SERVICE_PORTS_MAX && !app_service__listens_on(x, k->local_port))
+			x->ports[x->n_ports++] = k->local_port;
+	}
+}
+
+int app_services__find(const struct snapshot *s, const char *const *selectors, size_t n,
+		       struct app_services *ret, struct error *err)
+{
+	const struct discover_process *self = snapshot__process(s, s->self);
+	/* There is at most one service for each process, so pointers to them stay valid. */
+	_cleanup_(app_services__reset) struct app_services all = {
+		.s = s,
+		.v = xcalloc(s->n_processes + 1, sizeof(*all.v)),
+		.of_process = xcalloc(s->n_processes + 1, sizeof(struct app_service *)),
+	};
+
+	for (size_t i = 0; i < n; i++) {
+		int r = add_selector(&all, selectors[i], err);
+
+		if (r)
+			return r;
+	}
+	/* A process without sockets takes no part in any call. */
+	for (size_t i = 0; !n && i < s->n_owners; i++) {
+		const struct discover_process *p = &s->processes[s->owners[i].process];
+
+		if (!system__has(machine_daemons, p->comm) && !process__is_ancestor(s, p, self))
+			add_process(&all, s->owners[i].process, NULL);
+	}
+	add_ports(&all);
+	*ret = all;
+	all = (struct app_services){0};
+	return 0;
+}
+
+void app_services__reset(struct app_services *all)
+{
+	for (size_t i = 0; i < all->n; i++)
+		free(all->v[i].selector);
+	free(all->v);
+	free(all->of_process);
+	*all = (struct app_services){0};
+}
+
+/* ---- the services at the ends of a connection ---- */
+
+/* The service that has namespace @netns to itself, or NULL. */
+static struct app_service *tenant_of(const struct app_services *all, uint32_t netns)
+{
+	for (size_t i = 0; i < all->s->n_processes; i++)
+		if (all->s->processes[i].netns == netns && all->of_process[i] &&
+		    all->of_process[i]->own_netns)
+			return all->of_process[i];
+	return NULL;
+}
+
+struct app_service *app_services__owner(const struct app_services *all, uint32_t netns,
+					size_t socket)
+{
+	const struct snapshot *s = all->s;
+
+	for (const struct discover_owner *o = s->owners; o < s->owners + s->n_owners; o++)
+		if (o->netns == netns && o->socket == socket && all->of_process[o->process])
+			return all->of_process[o->process];
+	/* A closed connection has no owner, but stays for a minute in TIME_WAIT. */
+	return tenant_of(all, netns);
+}
+
+static bool has_address(const struct discover_netns *netns, const struct chaos_addr *addr)
+{
+	for (size_t i = 0; i < netns->scan.n_addrs; i++) {
+		const struct addr_info *a = &netns->scan.addrs[i];
+		const struct chaos_addr own = addr__from(a->family, a->addr);
+
+		if (addr__equal(&own, addr))
+			return true;
+	}
+	return false;
+}
+
+struct app_service *app_services__at(const struct app_services *all, uint8_t family,
+				     const uint8_t addr[16])
+{
+	const struct chaos_addr a = addr__from(family, addr);
+	struct app_service *found = NULL;
+
+	for (uint32_t i = 0; i < all->s->n_netns && !found && !addr__is_loopback(&a); i++)
+		if (has_address(&all->s->netns[i], &a))
+			found = tenant_of(all, i);
+	return found;
+}
+
+struct app_service *app_services__server(const struct app_services *all, uint32_t netns,
+					 uint8_t family, const uint8_t addr[16], uint16_t port)
+{
+	const struct snapshot *s = all->s;
+	const struct chaos_addr a = addr__from(family, addr);
+
+	for (const struct discover_owner *o = s->owners; o < s->owners + s->n_owners; o++) {
+		const struct discover_socket *k = &s->netns[o->netns].sockets[o->socket];
+
+		if (k->listening && k->proto == DISCOVER_TCP && k->local_port == port &&
+		    all->of_process[o->process] &&
+		    (addr__is_loopback(&a) ? o->netns == netns
+					   : has_address(&s->netns[o->netns], &a)))
+			return all->of_process[o->process];
+	}
+	return NULL;
+}
+
+/* ---- what a refused selector may mean ---- */
+
+/* A server of this machine is preferred to one in a container. */
+static char *guess_by_port(const struct app_services *all, uint16_t port)
+{
+	const struct app_service *found = NULL;
+
+	for (const struct app_service *x = all->v; x < all->v + all->n; x++)
+		if (app_service__listens_on(x, port) && (!found || all->s->netns[x->netns].self))
+			found = x;
+	return found ? xasprintf("%s#%u", found->selector, port) : NULL;
+}
+
+static bool matches(const struct snapshot *s, const char *selector)
+{
+	_cleanup_(selector_query__reset) struct selector_query t = {0};
+	_cleanup_(discover_match__reset) struct discover_match m = {0};
+	struct error ignored = {0};
+
+	return !selector_query__parse(selector, &t, &ignored) &&
+	       !discover__match(s, &t, &m, &ignored);
+}
+
+static char *guess_by_name(const struct app_services *all, const char *name)
+{
+	static const char *const kinds[] = {"container", "compose", "netns", "unit", "pod", "comm"};
+
+	for (const struct app_service *x = all->v; x < all->v + all->n; x++)
+		if (!strcmp(x->name, name) && !strncmp(x->selector, "compose:", strlen("compose:")))
+			return xstrdup(x->selector);
+	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++) {
+		_cleanup_free_ char *selector = xasprintf("%s:%s", kinds[i], name);
+
+		if (matches(all->s, selector))
+			return TAKE_PTR(selector);
+	}
+	return NULL;
+}
+
+char *app_services__guess(const char *text)
+{
+	_cleanup_(snapshot__reset) struct snapshot s = {0};
+	_cleanup_(app_services__reset) struct app_services all = {0};
+	_cleanup_free_ char *host = NULL, *selector = NULL;
+	const uint16_t port = selector__split_port(text, &host);
+	struct error ignored = {0};
+
+	if (strchr(host, ':') && !selector__is_local(host))
+		return NULL;
+	if (snapshot__take("", &s, &ignored))
+		return NULL;
+	snapshot__load(&s, SNAPSHOT_SOCKETS);
+	app_services__find(&s, NULL, 0, &all, &ignored);
+	if (selector__is_local(host))
+		return guess_by_port(&all, port);
+	selector = guess_by_name(&all, host);
+	return selector && port ? xasprintf("%s#%u", selector, port) : TAKE_PTR(selector);
+}

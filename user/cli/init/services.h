@@ -1,0 +1,67 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * services.h: groups the processes of a snapshot into services as a user would name them: Compose
+ * services, containers, pods, named namespaces, systemd units, and programs.
+ */
+#ifndef CHAOS_CLI_INIT_SERVICES_H
+#define CHAOS_CLI_INIT_SERVICES_H
+
+#include "inject/discover/discover.h"
+#include "spec/options/reader.h"
+
+enum { SERVICE_PORTS_MAX = 8 };
+
+/* A server that is recognized by its program or its port, and is not the application itself. */
+struct known_server {
+	const char *name;  /* for people: "PostgreSQL" */
+	const char *comms; /* separated by spaces */
+	uint16_t port;
+	const char *workload; /* `system` and `check` of clients that need no login, or NULL */
+};
+
+struct app_service {
+	char name[NAME_MAX_LEN + 1];	   /* valid and unique as the name of an endpoint */
+	char *selector;			   /* in the syntax of the command line */
+	const struct known_server *known;  /* or NULL */
+	uint32_t netns;			   /* of its first process; index in the snapshot */
+	bool own_netns;			   /* it has that namespace to itself */
+	bool replicated;		   /* it has several namespaces */
+	char ip[46];			   /* of that namespace, as seen from this machine */
+	uint16_t ports[SERVICE_PORTS_MAX]; /* TCP ports that it listens on */
+	size_t n_ports;
+};
+
+struct app_services {
+	const struct snapshot *s; /* borrowed; loaded with SNAPSHOT_SOCKETS or more */
+	struct app_service *v;
+	size_t n;
+	struct app_service **of_process; /* for each process of the snapshot; NULL: none */
+};
+
+/*
+ * Finds the services that the @n @selectors match, or without any, all but the machine's own
+ * daemons. Returns a negative errno with a message if a selector is invalid or matches nothing.
+ */
+int app_services__find(const struct snapshot *s, const char *const *selectors, size_t n,
+		       struct app_services *ret, struct error *err);
+void app_services__reset(struct app_services *all);
+
+bool app_service__listens_on(const struct app_service *x, uint16_t port);
+/* The service that socket @socket of namespace @netns belongs to, or NULL. */
+struct app_service *app_services__owner(const struct app_services *all, uint32_t netns,
+					size_t socket);
+/* The service that a client in @netns reaches at the address and port, or NULL. */
+struct app_service *app_services__server(const struct app_services *all, uint32_t netns,
+					 uint8_t family, const uint8_t addr[16], uint16_t port);
+/* The service that has the namespace with this address to itself, or NULL. */
+struct app_service *app_services__at(const struct app_services *all, uint8_t family,
+				     const uint8_t addr[16]);
+
+/*
+ * For a selector that was refused: returns a valid one for what @text seems to mean here, such as
+ * "compose:shop/db#5432" for ":5432" or "container:web" for "web". The caller frees it. Returns
+ * NULL if nothing fits.
+ */
+char *app_services__guess(const char *text);
+
+#endif

@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * survey.h: finds the application that runs here, and what it depends on. It sends a few GET
+ * requests to the application, and compares the TCP sockets before and after them. A connection
+ * that is new or has carried data is a call that these requests make.
+ */
+#ifndef CHAOS_CLI_INIT_SURVEY_H
+#define CHAOS_CLI_INIT_SURVEY_H
+
+#include "cli/init/services.h"
+
+struct service_call {
+	const struct app_service *from; /* NULL: not known */
+	const struct app_service *to;
+	bool used; /* during our requests; otherwise the connection was idle */
+};
+
+struct survey {
+	struct snapshot snapshot;
+	struct app_services services;
+	bool *relevant; /* for each service: it belongs to the application */
+	struct service_call *calls;
+	size_t n_calls;
+
+	const struct app_service *entry; /* the service that users call; NULL if it is not known */
+	char *url;			 /* for the experiment file; NULL if nothing serves HTTP */
+	bool guessed;			 /* the user has not given it */
+	bool from_inside;		 /* it responds only in the namespace of @entry */
+	int status;			 /* of its response, or a negative errno */
+};
+
+/*
+ * @selectors are as for app_services__find(). @url may be NULL. @ret must be zeroed, must not be moved,
+ * and needs survey__reset() also after an error.
+ */
+int survey__take(const char *const *selectors, size_t n, const char *url, struct survey *ret,
+		 struct error *err);
+void survey__reset(struct survey *v);
+
+#endif
