@@ -217,13 +217,13 @@ int cli__need_privileges(uint64_t needed)
 	if (needed && privilege__in_user_namespace())
 		return cli__error(
 			EXIT_USAGE,
-			"this is a user namespace, as in a rootless container: no BPF program can be loaded here; run chaos outside of it");
+			"this is a user namespace, as in a rootless container: no BPF program can be loaded here\n%s", cli__privilege_advice());
 	if (!missing)
 		return 0;
 	fprintf(stderr,
 		"chaos: missing privileges: %s\n"
-		"chaos: run it as root, or as a user with them (`man chaos`, PRIVILEGES)\n",
-		privilege__names(missing, names, sizeof(names)));
+		"chaos: %s\n",
+		privilege__names(missing, names, sizeof(names)), cli__privilege_advice());
 	return EXIT_USAGE;
 }
 

@@ -86,6 +86,8 @@ int cli__error(int status, const char *fmt, ...) __attribute__((format(printf, 2
  * returns EXIT_USAGE.
  */
 int cli__need_privileges(uint64_t needed);
+/* One line that says how to get them here: in a container, on a CI runner, under WSL, and so on. */
+const char *cli__privilege_advice(void);
 
 /* The kinds of selectors, for help texts. */
 #define SELECTORS_HELP                                                                            \

@@ -3,6 +3,7 @@
 
 #include "inject/datapath/dataplane.h"
 #include "lab/lab.h"
+#include "lib/text.h"
 #include "spec/faults/fault.h"
 
 #include <string.h>
@@ -78,7 +79,7 @@ static void print_privileges(void)
 		bool has = !privilege__missing(CAP_BIT(caps[i].cap));
 
 		printf("  %-20s %s%s\n", privilege__names(CAP_BIT(caps[i].cap), name, sizeof(name)),
-		       has ? "yes" : "MISSING  ", has ? "" : caps[i].without);
+		       has ? "yes" : CAP_BIT(caps[i].cap) & CAPS_RUN ? "MISSING  " : "no       ", has ? "" : caps[i].without);
 	}
 	printf("commands\n");
 	for (size_t i = 0; i < ARRAY_SIZE(commands); i++)
@@ -201,6 +202,50 @@ static json_t *as_json(const struct dp_feature *v, size_t n, const char *kernel)
 			 "features", features, "faults", faults_json(v, n), "programs", progs);
 }
 
+/* True if some fault is impossible without the feature @name, because nothing replaces it. */
+static bool is_needed(const struct dp_feature *v, size_t n, const char *name)
+{
+	if (!strcmp(name, "tcx") || !strcmp(name, "clsact"))
+		return !mechanism(v, n);
+	if (!strcmp(name, "fq") || !strcmp(name, "tap"))
+		return !has_feature(v, n, "fq") && !has_feature(v, n, "tap");
+	return !strcmp(name, "bpf") || !strcmp(name, "netns") || !strcmp(name, "veth") ||
+	       !strcmp(name, "line");
+}
+
+static bool lacks_privileges(void)
+{
+	return privilege__in_user_namespace() || privilege__missing(CAPS_RUN);
+}
+
+static bool can_inject(const struct dp_feature *v, size_t n)
+{
+	return mechanism(v, n) && has_feature(v, n, "bpf") && has_feature(v, n, "netns");
+}
+
+/* The last line of the output. The caller frees it. */
+static char *conclude(const struct dp_feature *v, size_t n)
+{
+	_cleanup_(cleanup_text) struct text faults = {0};
+	const char *need = NULL, *limit;
+
+	if (lacks_privileges())
+		return xasprintf("Not ready: privileges are missing; %s.", cli__privilege_advice());
+	for (size_t i = 0; i < n && !can_inject(v, n); i++)
+		if (!v[i].ok && is_needed(v, n, v[i].name))
+			return xasprintf("Not ready: %s: %s", v[i].name, v[i].detail);
+	for (size_t i = 0; i < CHAOS_FAULT_TYPES; i++)
+		if (!fault_mechanism(v, n, fault_needs[i], &limit)) {
+			text__add(&faults, "%s%s", faults.n ? ", " : "", fault_keys[i]);
+			need = limit;
+		}
+	if (need)
+		return xasprintf("Partly ready: %s need %s.", faults.v, need);
+	if (!has_feature(v, n, "processes") || !has_feature(v, n, "tracing"))
+		return xstrdup("Ready: all faults work here, within the limits that `tracing` and `processes` name above.");
+	return xstrdup("Ready: all faults work here.");
+}
+
 static void print_text(const struct dp_feature *v, size_t n, const char *kernel)
 {
 	const char *need;
@@ -208,21 +253,21 @@ static void print_text(const struct dp_feature *v, size_t n, const char *kernel)
 	print_privileges();
 	printf("kernel %s\n", kernel);
 	for (size_t i = 0; i < n; i++)
-		printf("  %-12s %-8s %s\n", v[i].name, v[i].ok ? "yes" : "MISSING",
+		printf("  %-12s %-8s %s\n", v[i].name, v[i].ok ? "yes" : lacks_privileges() ? "unknown" : is_needed(v, n, v[i].name) ? "MISSING" : "no",
 		       i && !v[i].ok && !strcmp(v[i].detail, v[i - 1].detail) ? "the same"
 									      : v[i].detail);
-	printf("faults\n");
-	for (size_t i = 0; i < CHAOS_FAULT_TYPES; i++) {
+	printf("faults%s\n", mechanism(v, n) ? "" : "\n  none is possible here");
+	for (size_t i = 0; i < CHAOS_FAULT_TYPES && mechanism(v, n); i++) {
 		const char *how = fault_mechanism(v, n, fault_needs[i], &need);
 
 		printf("  %-12s %s%s\n", fault_keys[i], how ?: "not possible here; needs ",
 		       how ? "" : need);
 	}
-	printf("programs\n");
+	printf("programs (only for examples; `chaos examples` shows what each needs)\n");
 	for (size_t i = 0; i < ARRAY_SIZE(programs); i++) {
 		bool found = program__is_installed(programs[i].program);
 
-		printf("  %-16s %-8s for the %s", programs[i].program, found ? "yes" : "MISSING",
+		printf("  %-16s %-8s for the %s", programs[i].program, found ? "yes" : "no",
 		       programs[i].what);
 		if (!found)
 			printf(": apt-get install %s", programs[i].package);
@@ -235,11 +280,12 @@ static const struct argp argp = {
 	cli__parse_option,
 	"",
 	"Checks privileges, kernel features and installed servers, and shows the mechanism that each fault would use. "
-	"Features are tested in a temporary network namespace.\vThe exit status is 0 if faults can be injected.",
+	"Features are tested in a temporary network namespace.\vThe last line says whether chaos is ready, and if not, what to do. The exit status is 0 if faults can be injected.",
 };
 
 static int command(int argc, char **argv)
 {
+	_cleanup_free_ char *conclusion = NULL;
 	struct dp_feature *v = NULL;
 	struct utsname u = {0};
 	struct doctor_args a = {0};
@@ -251,14 +297,17 @@ static int command(int argc, char **argv)
 	dataplane__features(&v, &n);
 	uname(&u);
 	snprintf(kernel, sizeof(kernel), "%.90s %.90s", u.release, u.machine);
+	conclusion = conclude(v, n);
 	if (a.json) {
 		json_auto_t *j = as_json(v, n, kernel);
 
+		json_object_set_new(j, "conclusion", json_string(conclusion));
 		cli__print_json(j);
 	} else {
 		print_text(v, n, kernel);
+		printf("\n%s\n", conclusion);
 	}
-	supported = mechanism(v, n) && has_feature(v, n, "bpf") && has_feature(v, n, "netns");
+	supported = can_inject(v, n);
 	free(v);
 	return supported ? 0 : EXIT_EXPECTATION;
 }
