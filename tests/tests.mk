@@ -13,6 +13,7 @@
 #   tests/vm/host.sh             every fault on this kernel; root
 #   tests/experiments/*.sh       the shipped experiments have their documented outcomes; root
 #   tests/explore/*.sh           the search finds the known bugs of a test store, and none where there is none; root
+#   tests/ci/*.sh                the GitHub action and the Compose service, in make test-all; root
 #   tests/kube/*.sh              the agents on a real two-node cluster; root
 #
 # The C tests are built with ASan and UBSan.
@@ -100,6 +101,7 @@ BPF_TESTS	 := $(BPF_TEST_BINS) $(wildcard tests/bpf/*.sh)
 NETNS_TESTS	 := $(sort $(wildcard tests/netns/*.sh))
 SAFETY_TESTS	 := $(sort $(wildcard tests/safety/test_*.sh))
 EXPERIMENT_TESTS := $(sort $(wildcard tests/experiments/test_*.sh tests/explore/test_*.sh))
+CI_TESTS	 := $(sort $(wildcard tests/ci/test_*.sh))
 # With the unit tests these cover most of the code: data path, delay line, selectors, lab, command line.
 QUICK_TESTS	 := $(patsubst %,tests/netns/%.sh,datapath_partition datapath_loss datapath_scan delay_line lab_fail \
 			lab_servers select_hosts readme_faults)
@@ -128,7 +130,7 @@ test: test-setup ## install, build everything, and run the tests that CI runs (a
 
 test-all: test-setup deps-image ## the same with clang-tidy, ThreadSanitizer, all kernels, all cluster tests and the image
 	+$(Q)$(MAKE) lint check-long check-tsan check-defects
-	$(Q)$(TEST_RUN) $(MAIN_TESTS) $(KUBE_TESTS) tests/kube/image.sh $(wildcard tests/long/*.sh)
+	$(Q)$(TEST_RUN) $(MAIN_TESTS) $(KUBE_TESTS) tests/kube/image.sh $(wildcard tests/long/*.sh) $(CI_TESTS)
 
 test-quick: deps-test ## a selection: unit tests, BPF programs, the main tests in network namespaces (as root)
 	+$(Q)$(REMAKE) $(UNIT_BINS) $(ALL_TOOLS)

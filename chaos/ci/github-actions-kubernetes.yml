@@ -5,8 +5,7 @@
 #
 # The secret KUBECONFIG is a kubeconfig of a service account that may create, get, list, watch, patch and delete
 # experiments.netchaos.dev and get results.netchaos.dev in its namespace, and nothing else. EXPERIMENT is a file in your repository.
-# To build chaos, set the repository variables CHAOS_REPOSITORY (OWNER/NAME of your copy of it) and CHAOS_REF
-# (the commit that you have reviewed). The runner needs root only to install packages.
+# Replace OWNER/chaos by the repository that you get chaos from.
 name: chaos in the cluster
 on: [push, pull_request]
 permissions:
@@ -18,22 +17,11 @@ jobs:
   chaos:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
-    env:
-      CHAOS: chaos/.output/chaos
     steps:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
-      - uses: actions/checkout@v4
-        with:
-          repository: ${{ vars.CHAOS_REPOSITORY }}
-          ref: ${{ vars.CHAOS_REF }}
-          path: chaos
-          persist-credentials: false
-      - name: Build
-        run: |
-          sudo make -C chaos deps
-          make -C chaos
+      - uses: OWNER/chaos/chaos/ci/action@v0.1.0
       # Exit status 0: every expectation passed; 1: one failed, or is unknown; 2: the file is invalid, or the agents refused it.
       # A run of the same name left by an earlier job is deleted first.
       - name: Run
@@ -41,7 +29,7 @@ jobs:
           KUBECONFIG_TEXT: ${{ secrets.KUBECONFIG }}
         run: |
           (umask 077 && printf '%s' "$KUBECONFIG_TEXT" > "$RUNNER_TEMP/kubeconfig")
-          "$CHAOS" run --kubeconfig "$RUNNER_TEMP/kubeconfig" --replace --out chaos-run "$EXPERIMENT"
+          chaos run --kubeconfig "$RUNNER_TEMP/kubeconfig" --replace --out chaos-run "$EXPERIMENT"
       - uses: actions/upload-artifact@v4
         if: always()
         with:

@@ -1,36 +1,87 @@
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# Fault injection as a stage of GitLab CI: `include` it, or copy it to .gitlab-ci.yml.
-#
-# To build chaos, set the CI/CD variables CHAOS_URL (the Git URL of your copy of it) and CHAOS_REF (the commit
-# that you have reviewed). EXPERIMENT is a file in your repository, PACKAGES lists the servers it needs.
-# It needs root and BPF on the runner's kernel. Use a dedicated runner, tagged `chaos`, whose Docker executor has
-# cap_add = ["BPF", "NET_ADMIN", "NET_RAW", "PERFMON", "SYS_ADMIN", "SYS_PTRACE", "SYS_RESOURCE"] and
-# security_opt = ["apparmor:unconfined", "seccomp:unconfined"]; or a shell executor in a virtual machine.
-# Merge requests show junit.xml by test case; the report is an artifact.
-chaos:
-  stage: test
-  image: debian:bookworm
-  tags: [chaos]
-  timeout: 20 minutes
-  interruptible: false
+# A GitLab CI/CD component; chaos/docs/ci.md shows how to include it. Merge requests show each expectation as a test
+# case, and link to the report.
+spec:
+  inputs:
+    experiment:
+      description: The experiment file.
+      default: chaos.yaml
+    set:
+      description: Values for the file's vars, one KEY=VALUE on each line.
+      default: ""
+    packages:
+      description: Debian packages that the experiment needs, separated by spaces.
+      default: ""
+    version:
+      description: The version of chaos.
+      default: 0.1.0
+    source:
+      description: The URL or directory that has the files of that release, or the URL or path of its archive.
+    sha256:
+      description: The checksum of the archive. By default, it is read from the file SHA256SUMS beside the archive.
+      default: ""
+    job:
+      description: The name of the job.
+      default: chaos
+    stage:
+      description: Its stage.
+      default: test
+    image:
+      description: Its image.
+      default: debian:bookworm-slim
+    tags:
+      description: The tags of a runner that has the privileges.
+      type: array
+      default: []
+---
+"$[[ inputs.job ]]":
+  stage: $[[ inputs.stage ]]
+  image: $[[ inputs.image ]]
+  tags: $[[ inputs.tags ]]
   variables:
-    CHAOS: chaos/.output/chaos
-    EXPERIMENT: chaos.yaml
-    PACKAGES: redis-server
-    GIT_DEPTH: "1"
-  before_script:
-    - apt-get update -q && apt-get install -qy --no-install-recommends ca-certificates git make $PACKAGES
-    - git clone -q "$CHAOS_URL" chaos && git -C chaos checkout -q "$CHAOS_REF"
-    - make -C chaos deps
-    - make -C chaos
+    CHAOS_EXPERIMENT: $[[ inputs.experiment ]]
+    CHAOS_SET: $[[ inputs.set ]]
+    CHAOS_PACKAGES: $[[ inputs.packages ]]
+    CHAOS_VERSION: $[[ inputs.version ]]
+    CHAOS_SOURCE: $[[ inputs.source ]]
+    CHAOS_SHA256: $[[ inputs.sha256 ]]
   script:
-    - $CHAOS check "$EXPERIMENT"
-    - $CHAOS run --out chaos-run "$EXPERIMENT"
+    - |
+      # Install the packages.
+      case $CHAOS_SOURCE in *://*) command -v curl >/dev/null || CHAOS_PACKAGES="$CHAOS_PACKAGES ca-certificates curl" ;; esac
+      if [ -n "$CHAOS_PACKAGES" ]; then
+        apt-get update -q
+        echo "$CHAOS_PACKAGES" | DEBIAN_FRONTEND=noninteractive xargs apt-get install -qy --no-install-recommends
+      fi
+    - |
+      # Fetch chaos.
+      case $CHAOS_SOURCE in
+      *.tar.gz) archive=$CHAOS_SOURCE ;;
+      *) archive=$CHAOS_SOURCE/chaos-$CHAOS_VERSION-linux-$(uname -m | sed 's/x86_64/amd64/; s/aarch64/arm64/').tar.gz ;;
+      esac
+      get() { case $1 in *://*) curl -fsSL --retry 3 "$1" ;; *) cat "$1" ;; esac; }
+      dir=$(mktemp -d)
+      get "$archive" >"$dir/archive"
+      [ -n "$CHAOS_SHA256" ] || CHAOS_SHA256=$(get "$(dirname "$archive")/SHA256SUMS" | awk -v name="${archive##*/}" '$2 == name { print $1 }')
+      if [ "$(sha256sum <"$dir/archive")" != "$CHAOS_SHA256  -" ]; then
+        echo "$archive does not have the checksum ${CHAOS_SHA256:-of any line in SHA256SUMS}" >&2
+        exit 1
+      fi
+      tar -xzf "$dir/archive" -C "$dir" chaos
+    - |
+      # Run the experiment.
+      set --
+      while IFS= read -r line; do
+        [ -z "$line" ] || set -- "$@" --set "$line"
+      done <<END
+      $CHAOS_SET
+      END
+      "$dir/chaos" run --out chaos-run "$@" -- "$CHAOS_EXPERIMENT"
   artifacts:
     when: always
     expire_in: 4 weeks
-    # the report, each event, the logs of all servers, and the experiment with its seed
-    paths: [chaos-run]
+    expose_as: chaos run
+    paths: [chaos-run/]
     reports:
       junit: chaos-run/junit.xml

@@ -1,13 +1,13 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 90
+# timeout: 180
 #
-# The CI examples for GitHub and GitLab: they parse, request minimal permissions, upload artifacts that a run really
-# writes, and their commands to check and run an experiment work verbatim.
+# The steps of the GitHub action and of the GitLab component work as written: they fetch a release, check it, run an
+# experiment, and leave its results. tests/ci has the heavier checks.
 # shellcheck disable=SC2016
 . "$(dirname "$0")/../lib/tap.sh"
 [ "$(id -u)" = 0 ] || skip_all "needs root"
-python3 -c 'import yaml' 2>/dev/null || skip_all "needs python3-yaml"
+/usr/bin/python3 -c 'import yaml' 2>/dev/null || skip_all "needs python3-yaml"
 
 tmp=$(mktemp -d)
 trap 'rm -rf "$tmp"' EXIT
@@ -17,62 +17,51 @@ apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 metadata: {name: ci-example}
 spec:
-  duration: 1500ms
-  lab:
-    nodes:
-      a: {run: ["ping -q -n -i 0.05 ${b.ip}"], needs: {ping: iputils-ping}}
-      b: {run: ["sleep 100"]}
-  faults: [{name: cut, at: 500ms, for: 500ms, partition: {halves: [[a], [b]]}}]
-  expect: ["faults[cut].hits.dropped > 0"]
+  vars: {goal: "== 0", note: none}
+  duration: 1s
+  lab: {nodes: {a: {run: "sh -c 'echo ${note}; exec sleep 600'"}}}
+  expect: ["servers.crashed ${goal}"]
 END
 
-# about FILE EXPR: evaluates a Python expression on the parsed file `y`. A list is printed one element per line.
-about()
+# A release whose binary is a script that runs the chaos under test.
+version=$(sed -n 's/^VERSION[[:space:]]*:= //p' "$tap_root/Makefile")
+release=$tmp/owner/chaos/releases/download/v$version
+archive=chaos-$version-linux-$(uname -m | sed 's/x86_64/amd64/; s/aarch64/arm64/').tar.gz
+mkdir -p "$release"
+printf '#!/bin/sh\nexec "%s" "$@"\n' "$CHAOS" >"$tmp/chaos" && chmod +x "$tmp/chaos"
+tar -czf "$release/$archive" -C "$tmp" chaos
+(cd "$release" && sha256sum "$archive" >SHA256SUMS)
+
+# job github|gitlab INPUT=VALUE...: runs the job in a new directory, $job, and returns its status.
+job()
 {
-	python3 - "$tap_root/chaos/ci/$1" "$2" <<'END'
-import sys, yaml
-y = yaml.safe_load(open(sys.argv[1]))
-v = eval(sys.argv[2])
-print('\n'.join(map(str, v)) if isinstance(v, list) else v)
-END
+	job=$(mktemp -d "$tmp/job.XXXXXX") && cp "$tmp/chaos.yaml" "$job" && cd "$job" &&
+		"$tap_root/tests/tools/ci_job.py" "$@" experiment=chaos.yaml >script &&
+		TMPDIR=$job RUNNER_TEMP=$job GITHUB_PATH=$job/path GITHUB_OUTPUT=$job/output GITHUB_STEP_SUMMARY=$job/summary \
+			GITHUB_SERVER_URL=file://$tmp sh script >log 2>&1
 }
 
-# run_lines NAME: runs the commands on standard input as the CI runner would, in a separate directory.
-run_lines()
-{
-	mkdir -p "$tmp/$1/chaos" "$tmp/$1/bin" && cp "$tmp/chaos.yaml" "$tmp/$1"
-	ln -s "$(dirname "$CHAOS")" "$tmp/$1/chaos/.output"
-	# A stub for the runner's sudo; the test is already root.
-	printf '#!/bin/sh\nexec "$@"\n' >"$tmp/$1/bin/sudo" && chmod +x "$tmp/$1/bin/sudo"
-	(cd "$tmp/$1" && GITHUB_STEP_SUMMARY=$tmp/$1/summary.md PATH=$tmp/$1/bin:$PATH CHAOS=chaos/.output/chaos EXPERIMENT=chaos.yaml bash -e) \
-		>"$tmp/$1/log" 2>&1
-}
+job github
+is "GitHub: by default it fetches its own release, and a pass passes the job" "0 verdict=pass" "$? $(cat output)" || diag "$(cat log)"
+job github source="$release/$archive" set=$'goal=== 7\nnote=two words\n'
+is "GitHub: a failed expectation fails the job" "1 verdict=fail" "$? $(cat output)" || diag "$(cat log)"
+like "GitHub: the job summary has it" '^\| \*\*fail\*\* \| servers.crashed == 7 \| 0 \|$' "$(cat summary)"
+check "GitHub: each line of \`set\` is one value" grep -q 'echo two words;' chaos-run/experiment.yaml
 
-# Checks that a job's artifacts exist, including the server's log and the experiment as it was run.
-kept()
-{
-	local f
+job gitlab source="file://$release" set=$'goal=== 7\nnote=two words'
+is "GitLab: a failed expectation fails the job" 1 $? || diag "$(cat log)"
+check "GitLab: it is a test case" grep -q '<testcase .*name="servers.crashed == 7"' chaos-run/junit.xml
+check "GitLab: each line of \`set\` is one value" grep -q 'echo two words;' chaos-run/experiment.yaml
 
-	[ -s "$tmp/$1"/chaos-run/experiment.yaml ] && ls "$tmp/$1"/chaos-run/nodes/*/*.log >/dev/null || return
-
-	while read -r f; do
-		[ -s "$tmp/$1/$f" ] || { echo "not there: $f"; return 1; }
-	done
-}
-
-github="y['jobs']['chaos']['steps']"
-is "GitHub: the token is read-only" "{'contents': 'read'}" "$(about github-actions.yml "y['permissions']")"
-is "GitHub: its variables" "chaos/.output/chaos chaos.yaml" \
-	"$(about github-actions.yml "[y['jobs']['chaos']['env'][k] for k in ('CHAOS', 'EXPERIMENT')]" | paste -sd ' ')"
-is "GitHub: the build's targets exist" "" "$(about github-actions.yml \
-	"[w for s in ${github} for l in s.get('run', '').splitlines() if 'make -C chaos' in l for w in l.split()[l.split().index('chaos') + 1:]]" |
-	while read -r t; do make -C "$tap_root" -n "$t" >/dev/null 2>&1 || echo "$t"; done)"
-about github-actions.yml "[s['run'] for s in ${github} if 'run' in s and 'make' not in s['run']]" | run_lines github
-is "GitHub: the check, run and publish commands work" 0 $?
-like "GitHub: expectations are in the job summary" '^\| `faults.cut..hits.dropped > 0` \| pass \| [0-9]+ \|$' \
-	"$(cat "$tmp/github/summary.md")"
-check "GitHub: its artifacts exist" kept github \
-	< <(about github-actions.yml "${github}[-1]['with']['path'].split()")
+for system in github gitlab; do
+	job $system source="$release" sha256=0123
+	like "$system: an archive without the given checksum is not run" '^1 .*does not have the checksum 0123$' "$? $(cat log)"
+done
+echo >>"$release/$archive"
+for system in github gitlab; do
+	job $system source="$release"
+	like "$system: nor is one that differs from SHA256SUMS" '^1 .*does not have the checksum [0-9a-f]{64}$' "$? $(cat log)"
+done
 
 # Ubuntu's bpftool wrapper, which needs a package for the running kernel, and a real bpftool from another kernel's
 # package.
@@ -80,13 +69,6 @@ mkdir -p "$tmp/tools/6.8.0-1-generic" "$tmp/wrapper"
 printf '#!/bin/sh\necho "WARNING: bpftool not found for kernel" >&2\nexit 2\n' >"$tmp/wrapper/bpftool"
 printf '#!/bin/sh\n' >"$tmp/tools/6.8.0-1-generic/bpftool"
 chmod +x "$tmp/wrapper/bpftool" "$tmp/tools/6.8.0-1-generic/bpftool"
-like "GitHub: the build finds a bpftool that works" "$tmp/tools/6.8.0-1-generic/bpftool gen skeleton" \
+like "on Ubuntu, the build finds a bpftool that works" "$tmp/tools/6.8.0-1-generic/bpftool gen skeleton" \
 	"$(PATH=$tmp/wrapper:$PATH make -C "$tap_root" -nB LINUX_TOOLS="$tmp/tools" O="$tmp/o" "$tmp/o/gen/line.skel.h" 2>&1)"
-
-is "GitLab: its variables" "chaos/.output/chaos chaos.yaml" \
-	"$(about gitlab-ci.yml "[y['chaos']['variables'][k] for k in ('CHAOS', 'EXPERIMENT')]" | paste -sd ' ')"
-about gitlab-ci.yml "y['chaos']['script']" | run_lines gitlab
-is "GitLab: the check and run commands work" 0 $?
-check "GitLab: its artifacts exist" kept gitlab < <(about gitlab-ci.yml \
-	"y['chaos']['artifacts']['paths'] + [y['chaos']['artifacts']['reports']['junit']]")
 finish

@@ -131,7 +131,7 @@ steps = yaml.safe_load(open(sys.argv[1]))['jobs']['chaos']['steps']
 print(next(s['run'] for s in steps if s.get('name') == 'Run'))
 END
 	agents
-	(cd "$tmp/ci" && RUNNER_TEMP=$tmp/ci KUBECONFIG_TEXT=$(<"$tmp/config") EXPERIMENT=chaos.yaml bash -e step >log 2>&1)
+	(cd "$tmp/ci" && PATH=$(dirname "$CHAOS"):$PATH RUNNER_TEMP=$tmp/ci KUBECONFIG_TEXT=$(<"$tmp/config") EXPERIMENT=chaos.yaml bash -e step >log 2>&1)
 	is "the pipeline's step runs it" 1 $?
 	check "and produces the report" test -s "$tmp/ci/chaos-run/report.html"
 	wait "$agent"

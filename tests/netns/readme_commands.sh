@@ -33,6 +33,11 @@ run_by()
 	"chaos report --compare"*) echo tests/unit/report/test_compare.sh ;;
 	"kubectl "*) echo tests/kube/test_quickstart.sh ;;
 	"chgrp "*) echo tests/safety/test_caps.sh ;;
+	"chaos explore --links --url "*) echo tests/netns/explore_compose.sh ;;
+	"chaos examples") echo tests/unit/cli/test_examples.sh ;;
+	"chaos run --example redis-sentinel-split-brain") echo tests/experiments/test_redis_sentinel.sh ;;
+	"chaos run --example redis-sentinel-split-brain --set cure=true") echo tests/long/cures.sh ;;
+	"chaos doctor") echo tests/netns/doctor.sh ;;
 	"chaos explore --links FILE") echo tests/netns/explore_links.sh ;;
 	"chaos explore FILE") echo tests/explore/test_search.sh ;;
 	"chaos check FILE" | "chaos run FILE") echo here ;;
@@ -43,7 +48,7 @@ while IFS= read -r line; do
 	by=$(run_by "$line")
 	check "$line: $by" test -n "$by" -a \( "$by" = here -o -e "$tap_root/$by" \)
 done < <(awk '/^```$/ { on = !on; next } /^```/ { on = 1; other = 1; next } on' "$readme" |
-	grep -E '^(make|ip|chaos|kubectl|chgrp) ' | sed 's/ \+#.*//' | sort -u)
+	sed 's/^sudo //' | grep -E '^(make|ip|chaos|kubectl|chgrp) ' | sed 's/ \+#.*//' | sort -u)
 
 check "chaos check FILE" "$CHAOS" check "$tmp/e.yaml"
 "$CHAOS" run "$tmp/e.yaml" --out "$tmp/run" >"$tmp/out" 2>&1

@@ -29,7 +29,9 @@ static const char *how_to_become_root(void)
 		return "write `sudo chaos` in this step; a hosted runner needs no password for it";
 	if (strcasestr(u.release, "microsoft") && !in_container())
 		return "run it with sudo or in `wsl --user root`; it needs WSL 2, with the targets in this distribution";
-	return in_container() ? "run it as root (`sudo chaos`, or start this container with `--user 0`)" : "run it as root (`sudo chaos`), or as a user with these capabilities (`man chaos`, PRIVILEGES)";
+	return in_container()
+		       ? "run it as root (`sudo chaos`, or start this container with `--user 0`)"
+		       : "run it as root (`sudo chaos`), or as a user with these capabilities (`man chaos`, PRIVILEGES)";
 }
 
 const char *cli__privilege_advice(void)

@@ -217,7 +217,8 @@ int cli__need_privileges(uint64_t needed)
 	if (needed && privilege__in_user_namespace())
 		return cli__error(
 			EXIT_USAGE,
-			"this is a user namespace, as in a rootless container: no BPF program can be loaded here\n%s", cli__privilege_advice());
+			"this is a user namespace, as in a rootless container: no BPF program can be loaded here\n%s",
+			cli__privilege_advice());
 	if (!missing)
 		return 0;
 	fprintf(stderr,

@@ -79,7 +79,10 @@ static void print_privileges(void)
 		bool has = !privilege__missing(CAP_BIT(caps[i].cap));
 
 		printf("  %-20s %s%s\n", privilege__names(CAP_BIT(caps[i].cap), name, sizeof(name)),
-		       has ? "yes" : CAP_BIT(caps[i].cap) & CAPS_RUN ? "MISSING  " : "no       ", has ? "" : caps[i].without);
+		       has				 ? "yes"
+		       : CAP_BIT(caps[i].cap) & CAPS_RUN ? "MISSING  "
+							 : "no       ",
+		       has ? "" : caps[i].without);
 	}
 	printf("commands\n");
 	for (size_t i = 0; i < ARRAY_SIZE(commands); i++)
@@ -242,7 +245,8 @@ static char *conclude(const struct dp_feature *v, size_t n)
 	if (need)
 		return xasprintf("Partly ready: %s need %s.", faults.v, need);
 	if (!has_feature(v, n, "processes") || !has_feature(v, n, "tracing"))
-		return xstrdup("Ready: all faults work here, within the limits that `tracing` and `processes` name above.");
+		return xstrdup(
+			"Ready: all faults work here, within the limits that `tracing` and `processes` name above.");
 	return xstrdup("Ready: all faults work here.");
 }
 
@@ -253,7 +257,11 @@ static void print_text(const struct dp_feature *v, size_t n, const char *kernel)
 	print_privileges();
 	printf("kernel %s\n", kernel);
 	for (size_t i = 0; i < n; i++)
-		printf("  %-12s %-8s %s\n", v[i].name, v[i].ok ? "yes" : lacks_privileges() ? "unknown" : is_needed(v, n, v[i].name) ? "MISSING" : "no",
+		printf("  %-12s %-8s %s\n", v[i].name,
+		       v[i].ok			    ? "yes"
+		       : lacks_privileges()	    ? "unknown"
+		       : is_needed(v, n, v[i].name) ? "MISSING"
+						    : "no",
 		       i && !v[i].ok && !strcmp(v[i].detail, v[i - 1].detail) ? "the same"
 									      : v[i].detail);
 	printf("faults%s\n", mechanism(v, n) ? "" : "\n  none is possible here");
