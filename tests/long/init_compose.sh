@@ -33,7 +33,8 @@ cat >"$tmp/db.sh" <<EOF
 $bin/initdb -N -A trust /tmp/db && echo 'host all all all trust' >>/tmp/db/pg_hba.conf &&
 	exec $bin/postgres -D /tmp/db -h '*' -k /tmp
 EOF
-echo 'exec /usr/bin/python3 /shop.py redis=cache postgres=db' >"$tmp/web.sh"
+web='exec /usr/bin/python3 /shop.py redis=cache postgres=db'
+echo "$web" >"$tmp/web.sh"
 cat >"$tmp/compose.yaml" <<'EOF'
 services:
   web: &service
@@ -77,7 +78,7 @@ out=$("$CHAOS" run "$tmp/first.yaml" --out "$tmp/bug" 2>&1)
 is "a service that never reconnects fails" fail "$(jq -r .verdict "$tmp/bug/summary.json")"
 diag "$out"
 
-sed 's/$/ --reconnect/' <<<"$(cat "$tmp/web.sh")" >"$tmp/web.sh"
+echo "$web --reconnect" >"$tmp/web.sh"
 inside "'$tmp/podman' restart -t 0 shop$$_web_1" >/dev/null
 check "the cured service is up" wait_until 120 curl -sf http://localhost:8000/
 out=$("$CHAOS" run "$tmp/first.yaml" --out "$tmp/cure" 2>&1)

@@ -163,7 +163,7 @@ is "periodic faults" 3 "$("$CHAOS" inject loss 100 "${ab[@]}" --every 200ms --fo
 like "a name that does not resolve: the error names the server" 'nosuch.invalid. does not resolve: .*(queried|no name server)' \
 	"$("$CHAOS" inject loss 1 --from netns:a --to host:nosuch.invalid 2>&1)"
 like "in a user namespace" 'this is a user namespace' "$(unshare -r "$CHAOS" inject loss 1 "${ab[@]}" 2>&1)"
-like "another tool's name for a fault" 'unknown fault .latency.; did you mean .delay.' "$("$CHAOS" inject latency 1ms 2>&1)"
+like "another tool's name for a fault" 'unknown fault .latency.; use .delay 100ms' "$("$CHAOS" inject latency 1ms 2>&1)"
 
 # --- in the background ------------------------------------------------------------------------------
 

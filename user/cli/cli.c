@@ -32,18 +32,21 @@ const char cli_exit_statuses[] =
 static _Atomic int stop_signal;
 static int wake_fd = -1;
 
-static char *add_examples(int key, const char *text, void *input)
+char *cli__examples(void)
 {
 	struct text t = {0};
 
-	(void)input;
-	if (key != ARGP_KEY_HELP_EXTRA || !cli_command || !cli_command->examples[0].line)
-		return (char *)text;
 	text__add(&t, "Examples:\n");
 	for (size_t i = 0; i < ARRAY_SIZE(cli_command->examples); i++)
 		text__add(&t, "  # %s\n  %s\n", cli_command->examples[i].purpose,
 			  cli_command->examples[i].line);
 	return text__take(&t);
+}
+
+static char *add_examples(int key, const char *text, void *input)
+{
+	(void)input;
+	return key == ARGP_KEY_HELP_EXTRA && cli_command ? cli__examples() : (char *)text;
 }
 
 void cli__parse_with(const struct argp *argp, int argc, char **argv, unsigned int flags,

@@ -64,7 +64,9 @@ COMMANDS(DECLARE_COMMAND)
 
 /* Parse the command line with argp. A usage error exits with EXIT_USAGE. */
 void cli__parse(const struct argp *argp, int argc, char **argv, void *input);
-/* The same with @flags for argp_parse(). */
+/* The examples of cli_command, for the end of its --help. The caller frees them. */
+char *cli__examples(void);
+/* Like cli__parse(), with @flags for argp_parse(). */
 void cli__parse_with(const struct argp *argp, int argc, char **argv, unsigned int flags,
 		     void *input);
 

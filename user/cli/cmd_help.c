@@ -149,8 +149,11 @@ static int command(int argc, char **argv)
 	struct error err = {0};
 
 	if (argc < 2 || !strcmp(argv[1], "--help")) {
+		_cleanup_free_ char *examples = cli__examples();
+
 		fputs(usage, stdout);
 		help__print_table(stdout, &spec_table);
+		printf("\n%s", examples);
 		return 0;
 	}
 	if (argc > 2 && !strcmp(argv[2], "--json") &&

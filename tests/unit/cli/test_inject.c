@@ -79,7 +79,7 @@ static const struct {
 } bad[] = {
 	{"", "missing fault; expected partition, <...>"},
 	{"los 1%", "unknown fault `los`; did you mean `loss`?"},
-	{"latency 1s", "unknown fault `latency`; did you mean `delay`?"},
+	{"latency 1s", "unknown fault `latency`; use `delay 100ms 20ms`, <...>"},
 	{"1%", "unknown fault `1%`; expected partition, <...>"},
 	{"loss often", "unknown fault `often`; expected partition, <...>"},
 	{"loss 1% dely 1s", "unknown fault `dely`; did you mean `delay`?"},

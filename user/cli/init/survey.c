@@ -53,7 +53,8 @@ static int get(const struct survey *v, const struct app_service *inside, const c
 	*q.status = -ETIMEDOUT;
 	r = worker__start(&w, &job, &ignored);
 	worker__join(&w, clock__now() + 2 * timeout_ns);
-	r = r ?: *q.status ?: -EPROTO;
+	if (!r)
+		r = *q.status ?: -EPROTO;
 	shared__free(q.status, sizeof(int));
 	return r;
 }

@@ -338,6 +338,12 @@ static int unknown_fault(const char *arg, struct error *err)
 	if (suggestion)
 		return err__set(err, -EINVAL, "unknown fault `%.64s`; did you mean `%s`?", arg,
 				suggestion);
+	/* pumba takes its targets as operands, and timeout(1) its command. */
+	if (isalpha((unsigned char)*arg))
+		return err__set(
+			err, -EINVAL,
+			"unknown fault `%.64s`; expected %s; for a target use `--to container:%.64s`, and for a command `-- %.64s`",
+			arg, fault__list(list, sizeof(list)), arg, arg);
 	return err__set(err, -EINVAL, "unknown fault `%.64s`; expected %s", arg,
 			fault__list(list, sizeof(list)));
 }
@@ -450,14 +456,7 @@ int fault_args__parse_arg(struct fault_args *args, const char *arg, struct error
 		if (r || known)
 			return r;
 	}
-	/* Values start with a digit or a decimal point. pumba takes its targets as operands. */
-	if (args->named && isalpha((unsigned char)*arg) && !strchr(arg, ':') &&
-	    !suggest__foreign(foreign_faults, arg) &&
-	    !suggest__closest(arg, fault_keys, FAULT_TYPES))
-		return err__set(
-			err, -EINVAL,
-			"unknown fault `%.64s`; for a target use `--to container:%.64s`, and for a command `-- %.64s`",
-			arg, arg, arg);
+	/* Values start with a digit or a decimal point. */
 	if (!strchr("0123456789.", *arg))
 		return unknown_fault(arg, err);
 	if (!args->named && args->default_type < FAULT_TYPES) {

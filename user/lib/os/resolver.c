@@ -28,15 +28,15 @@ static const struct {
 	[RESOLV_CONF] = {"/etc/resolv.conf", STAGE "/resolv.conf"},
 };
 
-struct resolver {
+struct resolver_files {
 	struct netns_id netns;
 	char *text[N_FILES]; /* NULL: the file of this machine */
 };
 
-static struct resolver *resolvers;
+static struct resolver_files *resolvers;
 static size_t n_resolvers;
 
-static struct resolver *find(int netns_fd)
+static struct resolver_files *find(int netns_fd)
 {
 	struct netns_id id;
 
@@ -50,7 +50,7 @@ static struct resolver *find(int netns_fd)
 
 void resolver__forget(int netns_fd)
 {
-	struct resolver *x = find(netns_fd);
+	struct resolver_files *x = find(netns_fd);
 
 	if (!x)
 		return;
@@ -64,7 +64,7 @@ void resolver__forget(int netns_fd)
 /* Takes ownership of the strings. */
 static void define(int netns_fd, char *hosts, char *resolv_conf)
 {
-	struct resolver x = {.text = {[HOSTS] = hosts, [RESOLV_CONF] = resolv_conf}};
+	struct resolver_files x = {.text = {[HOSTS] = hosts, [RESOLV_CONF] = resolv_conf}};
 
 	resolver__forget(netns_fd);
 	if (!netns__id(netns_fd, &x.netns)) {
@@ -127,7 +127,7 @@ static void mount_file(size_t i, const char *text)
 
 void resolver__enter(int netns_fd)
 {
-	const struct resolver *x = find(netns_fd);
+	const struct resolver_files *x = find(netns_fd);
 
 	if (!x || unshare(CLONE_NEWNS) || mount(NULL, "/", NULL, MS_REC | MS_SLAVE, NULL) ||
 	    mount("tmpfs", STAGE, "tmpfs", MS_NOSUID | MS_NODEV | MS_NOEXEC, "mode=755"))

@@ -191,6 +191,9 @@ static int check_has_kind(const char *s, struct error *err)
 		return 0;
 	if (port)
 		snprintf(ports, sizeof(ports), "#%u", port);
+	if (!*s)
+		return err__set(err, -EINVAL,
+				"an empty selector; expected KIND:VALUE, e.g. `container:web`");
 	if (selector__is_local(host))
 		return err__set(
 			err, -EINVAL,

@@ -24,9 +24,9 @@ static const struct error_case cases[] = {
 	{"\001\n",
 	 "f.yaml:1:1: byte 0x01 is not UTF-8 text"},
 	{"- 1\n",
-	 "f.yaml:1:1: found a list; expected an experiment: apiVersion, kind, metadata, spec"},
+	 "f.yaml:1:1: found a list; expected an experiment, e.g. what `chaos init` prints"},
 	{"just text\n",
-	 "f.yaml:1:1: found `just text`; expected an experiment: apiVersion, kind, metadata, spec"},
+	 "f.yaml:1:1: found `just text`; expected an experiment, e.g. what `chaos init` prints"},
 	{"[[[[[[[[[[[[[[[[[[[[[[[[[[[]]]]]]]]]]]]]]]]]]]]]]]]]]]\n",
 	 "f.yaml:1:25: nested deeper than 24 levels"},
 	{"kind: Experiment\n"
@@ -87,7 +87,7 @@ static const struct error_case cases[] = {
 	 "f.yaml:6:3: unknown key `fautls`; did you mean `faults`?"},
 	{HEAD "  duration: 1s\n"
 	 "  zzzzzz: []\n",
-	 "f.yaml:6:3: unknown key `zzzzzz`; expected seed, duration, ..."},
+	 "f.yaml:6:3: unknown key `zzzzzz`; expected vars, seed, ..."},
 	{HEAD "  duration: 1s\n"
 	 "  allowHost: yes\n",
 	 "f.yaml:6:14: `yes` is not a valid boolean; expected true or false"},
@@ -193,7 +193,7 @@ static const struct error_case cases[] = {
 	 "f.yaml:7:18: a selector needs one of "
 	 "netns, cidr, host, interface, process, cgroup, unit, container, pods"},
 	{LAB "  endpoints: {a: n1}\n",
-	 "f.yaml:7:18: `n1` is not a valid selector; expected KIND:VALUE, e.g. netns:n1"},
+	 "f.yaml:7:18: `n1` is not a valid selector; expected KIND:VALUE, e.g. `container:n1`"},
 	{LAB "  endpoints: {a: []}\n",
 	 "f.yaml:7:18: empty list; expected a selector or a list of them"},
 	{LAB "  endpoints: {a: {netns: x, cidr: 10.0.0.0/8}}\n",
@@ -330,7 +330,7 @@ static const struct error_case cases[] = {
 	{FAULT "  - {at: 1s, partition: {}}\n",
 	 "f.yaml:8:25: a partition needs one of isolate, halves, groups, bridge, majorities_ring, simplex"},
 	{FAULT "  - {at: 1s, partition: n1}\n",
-	 "f.yaml:8:25: found `n1`; expected a partition: isolate, halves, groups, bridge, majorities_ring, simplex, of, l2"},
+	 "f.yaml:8:25: found `n1`; expected a partition, e.g. `{halves: [[web], [db]]}` or `{isolate: db}`"},
 	{FAULT "  - {at: 1s, partition: {isolat: n1}}\n",
 	 "f.yaml:8:26: unknown key `isolat`; did you mean `isolate`?"},
 	{FAULT "  - {at: 1s, partition: {isolate: n1, bridge: n2}}\n",

@@ -95,8 +95,8 @@ static void test_good(void **state)
 	}
 }
 
-#define KINDS                                                                           \
-	"pid, tree, comm, exe, args, user, cgroup, unit, container, pod, pods, netns, " \
+#define KINDS                                                                                    \
+	"pid, tree, comm, exe, args, user, cgroup, unit, container, compose, pod, pods, netns, " \
 	"interface, cidr, host"
 #define PORT "expected 1 to 65535 or a range such as 8000-8100"
 #define NETNS "is not a valid network namespace; expected a name, a path or a pid"
@@ -107,11 +107,11 @@ static void test_bad(void **state)
 	static const struct {
 		const char *text, *expected;
 	} cases[] = {
-		{"n1", "`n1` is not a valid selector; expected KIND:VALUE, e.g. netns:n1"},
-		{"", "`` is not a valid selector; expected KIND:VALUE, e.g. netns:n1"},
+		{"n1", "`n1` is not a valid selector; expected KIND:VALUE, e.g. `container:n1`"},
+		{"", "an empty selector; expected KIND:VALUE, e.g. `container:web`"},
 		{"nets:n1", "unknown selector `nets:`; did you mean `netns:`?"},
 		{"hosts:n1", "unknown selector `hosts:`; did you mean `host:`?"},
-		{"process:etcd", "unknown selector `process:`; expected " KINDS},
+		{"process:etcd", "unknown selector `process:`; use `comm:nginx`, or pid:1234"},
 		{":n1", "unknown selector `:`; expected " KINDS},
 		{"netns:", "`netns:` needs a value"},
 		{"netns:#80", "`netns:` needs a value"},
