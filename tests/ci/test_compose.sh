@@ -3,7 +3,7 @@
 # timeout: 600
 #
 # The service of chaos/ci/compose.yaml, with only the privileges that it lists, injects faults into another service of
-# its project, and writes the run directory. The project's network is in a network namespace of this test.
+# its project, and its exit status is the verdict. The project's network is in a network namespace of this test.
 # shellcheck source=tests/lib/tap.sh disable=SC2016
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
@@ -65,12 +65,27 @@ compose()
 		-f test.yaml "$@" >"$tmp/log" 2>&1 </dev/null
 }
 
-# The API of podman 4.3 reports the exit status of `run --rm` as 0, so the verdict is read from the run directory.
+# `compose run` gets no exit status from the API of podman 4.3, so podman itself is asked for it.
+state()
+{
+	inside "podman_ inspect -f '{{.State.$1}}' $project-chaos-1"
+}
+has_exited()
+{
+	[ "$(state Running)" = false ]
+}
+run_service()
+{
+	compose up -d --force-recreate chaos && wait_until 120 has_exited || return 125
+	inside "podman_ logs $project-chaos-1" >>"$tmp/log" 2>&1
+	return "$(state ExitCode)"
+}
+
 check "the project starts" compose up -d web || diag "$(cat "$tmp/log")"
-compose run --rm -T chaos
-is "the faults hit the service, and the expectations pass" "pass pass" \
-	"$(jq -r '[.expectations[].verdict] | join(" ")' chaos-run/summary.json)" || diag "$(cat "$tmp/log")"
+run_service
+is "the faults hit the service, and the job passes" "0 pass pass" \
+	"$? $(jq -r '[.expectations[].verdict] | join(" ")' chaos-run/summary.json)" || diag "$(cat "$tmp/log")"
 rm -rf chaos-run && sed -i 's/goal: "> 0"/goal: "== 0"/' chaos.yaml
-compose run --rm -T chaos
-is "a failed expectation fails the run" fail "$(jq -r .verdict chaos-run/summary.json)" || diag "$(cat "$tmp/log")"
+run_service
+is "a failed expectation fails the job" "1 fail" "$? $(jq -r .verdict chaos-run/summary.json)" || diag "$(cat "$tmp/log")"
 finish
