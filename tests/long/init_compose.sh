@@ -62,6 +62,9 @@ is "the same without a URL" "cache-down cache-reset db-down db-reset" "$(faults_
 diag "$(cat "$tmp/first.yaml")"
 like "a service's name is explained" "did you mean .compose:shop$$/db" "$("$CHAOS" inject loss 1 --to db 2>&1)"
 
+out=$("$CHAOS" inject delay 200ms --to "compose:shop$$/db" -- curl -sf http://localhost:8000/ 2>&1)
+is "a command runs under a fault on a service" 0 $? || diag "$out"
+
 cat >"$tmp/inside.yaml" <<EOF
 apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
