@@ -39,7 +39,6 @@ run_by()
 	"chaos run --example redis-sentinel-split-brain") echo tests/experiments/test_redis_sentinel.sh ;;
 	"chaos run --example redis-sentinel-split-brain --set cure=true") echo tests/long/cures.sh ;;
 	"chaos doctor") echo tests/netns/doctor.sh ;;
-	"chaos init "* | "chaos run first.yaml") echo tests/netns/init.sh ;;
 	"chaos inject "*" -- "*) echo tests/netns/inject_command.sh ;;
 	"chaos explore --links FILE") echo tests/netns/explore_links.sh ;;
 	"chaos explore FILE") echo tests/explore/test_search.sh ;;
