@@ -138,7 +138,7 @@ $(O)/gen/commit.h: FORCE
 	@mkdir -p $(@D)
 	@line='#define CHAOS_COMMIT "$(COMMIT)"'; [ "$$line" = "$$(cat $@ 2>/dev/null)" ] || echo "$$line" >$@
 
-$(O)/user/cli/main.o $(O)/unit/user/cli/main.o: $(O)/gen/commit.h
+$(foreach d,user unit/user,$(O)/$(d)/cli/main.o $(O)/$(d)/run/remote/connection.o): $(O)/gen/commit.h
 
 $(O)/user/%.o: user/%.c | $(O)/libraries
 	$(call msg,CC,$@)

@@ -334,6 +334,10 @@ spec:
                             description: Pods with all these fields. Only in a cluster.
                         type: object
                         description: "Kubernetes or podman pods, including those that start later."
+                      ssh:
+                        minLength: 1
+                        type: string
+                        description: "Machine on which the selector is matched, as a destination of ssh. Alone, it selects that whole machine. Not available in a cluster."
                       ports:
                         minItems: 1
                         maxItems: 64

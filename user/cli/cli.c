@@ -396,6 +396,9 @@ int cli__precheck(const struct experiment *e, const char *members, json_t **ret_
 		return EXIT_USAGE;
 	if (e->has_lab && lab__check(e, err) < 0)
 		return err__prefix(err, "%s", e->file), EXIT_USAGE;
+	/* Each machine checks the rest for itself. */
+	if (experiment__is_coordinated(e))
+		return 0;
 	for (size_t i = 0; i < e->n_workloads; i++)
 		if (system__load(e->workloads[i].system, err) < 0)
 			return err__prefix(err, "%s:%d:%d: workload %s", e->file,

@@ -97,6 +97,7 @@ const char *cli__privilege_advice(void);
 	"  container:[[NS/]POD/]NAME container:KEY=VALUE compose:PROJECT/SERVICE\n"               \
 	"  pod:NS/NAME pods:NS/KEY=VALUE[,...] netns:NAME interface:[NETNS/]NAME\n"               \
 	"  cidr:10.0.0.0/8 host:NAME, or an address such as 10.0.0.1:80\n"                        \
+	"  ssh:[USER@]HOST for a whole machine, ssh:[USER@]HOST/SELECTOR for a part of it\n"      \
 	"Ports and a protocol may follow, as in netns:db#6379/tcp. Write ## for a # in a name.\n" \
 	"`chaos targets` lists what can be selected."
 
@@ -191,6 +192,24 @@ int cli__load(const char *path, const char *example, uint64_t default_seed,
 /* Parse the argument of @option as an integer from 1 to @max. */
 int64_t cli__parse_count(struct argp_state *state, const char *option, const char *arg,
 			 int64_t max);
+
+/*
+ * The option of a command that can be run on other machines. main() consumes it, so the command
+ * never sees it.
+ */
+enum { CLI_KEY_SSH = 0x7f00 };
+#define CLI_SSH_OPTION                                                    \
+	{                                                                 \
+		"ssh", CLI_KEY_SSH, "[USER@]HOST", 0,                     \
+			"do it on this machine, as root; may be repeated" \
+	}
+/*
+ * If @command has that option and @argv uses it, runs the command on those machines and returns the
+ * worst exit status. Otherwise returns -1.
+ */
+int cli__run_remotely(const struct command *command, int argc, char **argv);
+/* Serves a coordinator on the standard streams (run/remote/agent.h). */
+int cli__serve_coordinator(const char *ssh_connection, bool temporary);
 
 /* Resolve the current members of a selector; see experiment_members_fn. */
 int cli__members(const struct selector_query *t, json_t **ret, struct error *err);

@@ -17,12 +17,14 @@ enum {
 	KEY_KEEP_RUNS,
 	KEY_KEEP_AGE,
 	KEY_KEEP_SIZE,
+	KEY_STDIO,
 };
 
 struct agent_args {
 	struct agent_options opts;
 	const char *kubeconfig, *context;
-	bool archive;
+	bool archive, stdio, temporary;
+	const char *ssh_connection;
 	enum dp_rcu_mode rcu;
 	struct archive_limits keep;
 };
@@ -56,6 +58,11 @@ static const struct argp_option options[] = {
 	{"keep-size", KEY_KEEP_SIZE, "SIZE", 0, "with --archive: maximum total size, such as 4GiB"},
 	{"bucket", CLI_INTO(struct agent_args, keep.bucket), "URL", 0,
 	 "with --archive: also upload each report to this S3 bucket, such as https://s3.eu-central-1.amazonaws.com/BUCKET/PREFIX (default: $CHAOS_BUCKET)"},
+	/* Options with which the coordinator of an experiment with `ssh` starts its agents. */
+	{"stdio", KEY_STDIO, "SSH_CONNECTION", OPTION_HIDDEN | OPTION_ARG_OPTIONAL,
+	 "serve a coordinator on the standard input and output"},
+	{"temporary", CLI_INTO(struct agent_args, temporary), NULL, OPTION_HIDDEN,
+	 "remove this executable and its directory"},
 	{0},
 };
 
@@ -79,6 +86,10 @@ static error_t parse(int key, char *arg, struct argp_state *state)
 		return 0;
 	case KEY_LISTEN:
 		a->opts.listen = strcmp(arg, "none") != 0 ? arg : NULL;
+		return 0;
+	case KEY_STDIO:
+		a->stdio = true;
+		a->ssh_connection = arg;
 		return 0;
 	case KEY_ARCHIVE:
 		a->opts.dir = arg;
@@ -136,6 +147,8 @@ static int command(int argc, char **argv)
 	a.opts.pod = getenv("POD_NAME");
 	a.keep.bucket = getenv("CHAOS_BUCKET");
 	cli__parse(&argp, argc, argv, &a);
+	if (a.stdio)
+		return cli__serve_coordinator(a.ssh_connection, a.temporary);
 	a.opts.expedite_rcu = a.rcu == DP_RCU_ON;
 	if (!a.opts.node || !*a.opts.node) {
 		gethostname(host, sizeof(host) - 1);

@@ -4,6 +4,7 @@
 
 #include "inject/selection/plan.h"
 #include "lib/json.h"
+#include "run/remote/coordinator.h"
 
 struct check_args {
 	struct cli_files files;
@@ -134,15 +135,84 @@ static void print(const json_t *d)
 	printf("%sNothing was touched.\n", i ? "\n" : "");
 }
 
-int check__show(const struct experiment *e, const json_t *idle, bool json)
+/* Replaces the members of @endpoint by those that the machines of its selectors have found. */
+static void add_remote_members(const struct experiment *e, const json_t *machines, json_t *endpoint)
+{
+	const struct endpoint *ep = experiment__endpoint(e, json__text(endpoint, "endpoint", ""));
+	char text[512];
+
+	for (size_t i = 0; i < ep->n_selectors; i++) {
+		const struct selector *s = &ep->selectors[i];
+		const json_t *there = json_object_get(machines, selector__machine(s) ?: "");
+		json_t *member = json_array_get(
+			json_object_get(
+				json_object_get(json_object_get(there, "endpoints"), ep->name),
+				"members"),
+			i);
+
+		if (!member)
+			continue;
+		if (s->ssh) {
+			json_object_set_new(member, "ssh", json_string(s->ssh));
+			json_object_set_new(member, "match",
+					    json_string(selector__describe(s, text, sizeof(text))));
+			json_object_set_new(member, "where",
+					    json_string(s->whole_machine ? "a whole machine"
+									 : "on that machine"));
+		}
+		json_array_set(json_object_get(endpoint, "members"), i, member);
+	}
+}
+
+/* Checks @e on its machines, and adds what they have found to its description @d. */
+static int check_machines(const struct experiment *e, json_t *d, struct error *err)
+{
+	json_auto_t *machines = NULL, *seen = json_object();
+	int status = coordinator__check(e, &machines, err);
+	json_t *exempt = json_array(), *x, *what;
+	const char *name;
+	size_t i;
+
+	json_object_set_new(d, "exempt", exempt);
+	if (status)
+		return status;
+	json_array_foreach(json_object_get(d, "endpoints"), i, x)
+		add_remote_members(e, machines, x);
+	json_object_foreach(machines, name, x)
+		json_array_foreach(json_object_get(x, "exempt"), i, what)
+			if (json_is_string(what))
+				json_object_set(seen, json_string_value(what), what);
+	json_object_foreach(seen, name, what)
+		json_array_append(exempt, what);
+	return 0;
+}
+
+/* Returns an exit status, after printing the error. */
+static int build_description(const struct experiment *e, const json_t *idle, json_t **ret)
 {
 	_cleanup_(cleanup_plan) struct plan *p = NULL;
 	json_auto_t *d = NULL;
 	struct error err = {0};
+	int status;
 
-	if (plan__build(e, NULL, NULL, &p, &err) < 0 || dataplane__check(&p->dp, &err) < 0)
+	if (plan__build(e, NULL, NULL, &p, &err) < 0 ||
+	    (!e->has_lab && !e->has_ssh && dataplane__check(&p->dp, &err) < 0))
 		return cli__fail(EXIT_USAGE, &err);
 	d = describe(e, p, idle);
+	status = e->has_ssh ? check_machines(e, d, &err) : 0;
+	if (status)
+		return cli__fail(status, &err);
+	*ret = TAKE_PTR(d);
+	return 0;
+}
+
+int check__show(const struct experiment *e, const json_t *idle, bool json)
+{
+	json_auto_t *d = NULL;
+	int status = build_description(e, idle, &d);
+
+	if (status)
+		return status;
 	if (json)
 		cli__print_json(d);
 	else
@@ -153,19 +223,20 @@ int check__show(const struct experiment *e, const json_t *idle, bool json)
 static int check_file(const char *path, const struct check_args *a, json_t *out)
 {
 	_cleanup_(cleanup_experiment) struct experiment *e = NULL;
-	_cleanup_(cleanup_plan) struct plan *p = NULL;
 	json_auto_t *idle = NULL;
 	const struct experiment_mode mode = {.set = a->set.v, .members = cli__members};
 	struct error err = {0};
-	json_t *d;
+	json_t *d = NULL;
+	int status;
 
 	if (cli__load(path, a->files.example, cli__random_seed(), &mode, &e, &err) < 0)
 		return cli__fail(EXIT_USAGE, &err);
 	e->allow_host |= a->allow_host;
-	if (cli__precheck(e, NULL, &idle, &err) || plan__build(e, NULL, NULL, &p, &err) < 0 ||
-	    (!e->has_lab && dataplane__check(&p->dp, &err) < 0))
+	if (cli__precheck(e, NULL, &idle, &err))
 		return cli__fail(EXIT_USAGE, &err);
-	d = describe(e, p, idle);
+	status = build_description(e, idle, &d);
+	if (status)
+		return status;
 	if (a->json) {
 		json_array_append_new(out, d);
 	} else {

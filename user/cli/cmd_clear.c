@@ -16,6 +16,7 @@ static const struct argp_option options[] = {
 	 "only clean up after crashed runs; active runs continue"},
 	{"force", CLI_INTO(struct clear_args, force), NULL, 0,
 	 "also kill runs that are writing their report"},
+	CLI_SSH_OPTION,
 	{0},
 };
 

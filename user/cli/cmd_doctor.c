@@ -15,6 +15,7 @@ struct doctor_args {
 
 static const struct argp_option options[] = {
 	{"json", CLI_INTO(struct doctor_args, json), NULL, 0, "print JSON"},
+	CLI_SSH_OPTION,
 	{0},
 };
 

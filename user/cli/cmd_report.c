@@ -5,6 +5,7 @@
 
 #include "cli/report/cmd_report.h"
 #include "report/report.h"
+#include "run/remote/records.h"
 
 #include <libgen.h>
 #include <string.h>
@@ -18,12 +19,14 @@ struct report_args {
 	const char *dir, *after, *export, *workload, *history;
 	enum checker model;
 	int64_t initial;
-	bool json, compare;
+	bool json, compare, fetch;
 };
 
 static const struct argp_option options[] = {
 	{"compare", CLI_INTO(struct report_args, compare), NULL, 0,
 	 "compare runs before and after a change; separate several run directories with commas"},
+	{"fetch", CLI_INTO(struct report_args, fetch), NULL, 0,
+	 "for a run with `ssh`: first fetch the records that have stayed on their machines, and merge them again"},
 	{"export", CLI_INTO(struct report_args, export), "FILE", 0,
 	 "write the operations of a workload as a Jepsen history: as EDN if FILE ends in .edn, otherwise as JSON lines"},
 	{"workload", CLI_INTO(struct report_args, workload), "NAME", 0,
@@ -46,6 +49,8 @@ static void validate_args(const struct report_args *a, struct argp_state *state)
 		argp_error(state, "--history needs --model: " JEPSEN_MODELS);
 	if (!a->history && (a->model != CHECKER_COUNT || a->initial != CHECK_NIL))
 		argp_error(state, "--model and --initial are for --history");
+	if (a->fetch && (a->compare || a->history || a->export))
+		argp_error(state, "--fetch takes one run directory, and only --json beside it");
 	if (a->workload && !a->export)
 		argp_error(state, "--workload is for --export");
 	if (!a->dir && !a->history)
@@ -111,12 +116,17 @@ static int command(int argc, char **argv)
 	struct error err = {0};
 	json_auto_t *summary = NULL;
 	struct error read_err = {0};
-	int write_failed;
+	int write_failed, fetch_failed;
 
 	cli__parse(&argp, argc, argv, &a);
+	fetch_failed = a.fetch ? records__fetch(a.dir, &read_err) : 0;
+	if (cli__fail(fetch_failed, &read_err) == -EINVAL)
+		return EXIT_USAGE;
 	/* The record may be untrusted, so enter the sandbox before parsing it. */
 	if (confine_to_dirs(&a))
 		return cli__fail(EXIT_RUNTIME, &(struct error){.msg = "cannot drop privileges"});
+	if (a.fetch && records__merge(a.dir, &err))
+		return cli__fail(EXIT_RUNTIME, &err);
 	if (a.compare)
 		return compare__command(a.dir, a.after, a.json);
 	if (a.history)
@@ -131,7 +141,7 @@ static int command(int argc, char **argv)
 		cli__print_json(summary);
 	else if (!cli_quiet)
 		cli__print_summary(summary, a.dir);
-	if (write_failed)
+	if (write_failed || fetch_failed)
 		return cli__fail(EXIT_RUNTIME, &err);
 	return summary__verdict(summary) == VERDICT_PASS ? EXIT_PASS : EXIT_EXPECTATION;
 }

@@ -14,6 +14,7 @@ struct status_args {
 
 static const struct argp_option options[] = {
 	{"json", CLI_INTO(struct status_args, json), NULL, 0, "print JSON"},
+	CLI_SSH_OPTION,
 	{0},
 };
 

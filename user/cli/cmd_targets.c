@@ -13,6 +13,7 @@ struct targets_args {
 static const struct argp_option options[] = {
 	{"all", CLI_INTO(struct targets_args, all), NULL, 0, "do not truncate long lists"},
 	{"json", CLI_INTO(struct targets_args, json), NULL, 0, "print JSON"},
+	CLI_SSH_OPTION,
 	{0},
 };
 

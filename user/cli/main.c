@@ -143,7 +143,9 @@ int main(int argc, char **argv)
 		argv[i] = name;
 		cli_command = command;
 		status = usage__check_options(command, argc - i, argv + i)
-				 ?: command->run(argc - i, argv + i);
+				 ?: cli__run_remotely(command, argc - i, argv + i);
+		if (status < 0)
+			status = command->run(argc - i, argv + i);
 	}
 	if (status < 0)
 		status = usage__unknown_command(argv[i], commands, ARRAY_SIZE(commands));

@@ -498,6 +498,9 @@ void injector__add_status(struct injector *inj, bool full, json_t *status)
 	for (const struct fault_state *fs = timeline__faults(inj->timeline); fs->f; fs++) {
 		timeline__read_counts(inj->timeline, fs->i);
 		json_array_append_new(faults, fault_json(inj, fs, full));
+		if (fault__is_process(fs->f))
+			json_object_set_new(json_array_get(faults, fs->i), "processes",
+					    json_integer((json_int_t)fs->processes));
 	}
 	json_object_set_new(status, "mechanism", json_string(dataplane__mechanism(inj->ctx.dp)));
 	json_object_set_new(status, "faults", faults);

@@ -83,6 +83,19 @@ static bool has_label(const struct instance_matches *l, const char *label)
 	return false;
 }
 
+/* With `ssh`: the entry of the members file if @x matches only in the machine's own namespace. */
+static const struct member_pod *machine_entry(const struct selection *sel,
+					      const struct selection_member *x)
+{
+	size_t n = 0;
+	const struct member_pod *v =
+		sel->members && sel->e->has_ssh
+			? members_file__pods(sel->members, x->endpoint, x->index, &n)
+			: NULL;
+
+	return n == 1 && v->own && v->n_ips ? v : NULL;
+}
+
 /*
  * Adds the namespace that the member has to itself first, then those in which it only has sockets.
  */
@@ -101,6 +114,7 @@ static void find_namespaces(const struct selection *sel, const struct selection_
 			    has_netns(l, &f.netns))
 				continue;
 			f.selector = x->selector;
+			f.pod = machine_entry(sel, x);
 			*ARRAY_ADD(l->v, l->n) = f;
 		}
 }
@@ -113,7 +127,7 @@ static void find_remote_pods(const struct selection *sel, const struct selection
 		sel->members ? members_file__pods(sel->members, x->endpoint, x->index, &n) : NULL;
 
 	for (size_t i = 0; i < n; i++)
-		if (!has_label(l, v[i].instance))
+		if (!has_label(l, v[i].instance) && !(sel->e->has_ssh && v[i].here))
 			*ARRAY_ADD(l->v, l->n) = (struct instance_match){
 				.label = v[i].instance, .fd = -1, .pod = &v[i]};
 }
@@ -145,6 +159,8 @@ static bool may_be_multiple(const struct instances *set, size_t endpoint,
 
 		if (e->selectors[i].kind == SELECTOR_NODE)
 			return false;
+		if (set->e->has_ssh) /* all machines must agree, so only the members file counts */
+			break;
 		if (e->selectors[i].kind == SELECTOR_PODS && t && !t->name && t->n_pods != 1)
 			return true;
 	}
@@ -302,6 +318,8 @@ static bool move_to(struct instance *p, const struct instance_match *x)
 	p->generation++;
 	if (ip)
 		snprintf(p->ip, sizeof(p->ip), "%s", ip);
+	else if (x->pod) /* the first address of a machine may be one that the others have too */
+		addr__format(&x->pod->ips[0], p->ip, sizeof(p->ip));
 	else if (p->netns_fd >= 0)
 		p->addressless = !first_address(p->netns_fd, p->ip, sizeof(p->ip));
 	return true;
@@ -407,6 +425,7 @@ static bool update_address(const struct instances *set, struct instance *p)
 	if (!found || n > 1)
 		return false;
 	addr__format(&found->addr, p->ip, sizeof(p->ip));
+	p->generation++;
 	return true;
 }
 
@@ -509,7 +528,7 @@ static void update_names(struct instances *set)
 	_cleanup_free_ char *before = TAKE_PTR(set->hosts);
 	bool moved;
 
-	if (set->selection->members)
+	if (selection__lists_pods(set->selection))
 		return;
 	set->hosts = hosts_of(set);
 	/* An endpoint that is away keeps its address, so clients are restarted only for a new one. */
@@ -550,7 +569,7 @@ struct instances *instances__new(const struct selection *sel, struct journal *jo
 {
 	struct instances *set = xcalloc(1, sizeof(*set));
 	const struct experiment *e = sel->e;
-	const bool members = sel->members;
+	const bool members = selection__lists_pods(sel);
 
 	*set = (struct instances){.e = e, .selection = sel, .journal = journal};
 	set->own_fd = netns__open_self();
@@ -572,7 +591,10 @@ struct instances *instances__new(const struct selection *sel, struct journal *jo
 		if (!set->multiple[i]) {
 			p = add_instance(set, i, xstrdup(e->endpoints[i].name));
 			p->lab = sel->lab && lab__ip(sel->lab, p->name) ? sel->lab : NULL;
-			if (!e->endpoints[i].n_selectors)
+			if (!experiment__is_local(e))
+				p->remote = !e->endpoints[i].n_selectors ||
+					    endpoint__is_address(&e->endpoints[i]);
+			else if (!e->endpoints[i].n_selectors)
 				move_to_this_machine(p);
 		}
 		update_endpoint(set, i, false);
@@ -618,6 +640,14 @@ void instances__free(struct instances *set)
 	free(set);
 }
 
+int instance__worker_netns(const struct instance *p)
+{
+	const bool at_address = p->netns_fd < 0 && p->set && *p->ip && !p->remote &&
+				endpoint__is_address(&p->set->e->endpoints[p->endpoint]);
+
+	return at_address ? p->set->own_fd : p->netns_fd;
+}
+
 json_t *instances__json(const struct instances *set)
 {
 	json_t *a = json_array();
@@ -627,7 +657,7 @@ json_t *instances__json(const struct instances *set)
 
 		json_array_append_new(a, json_pack("{s:s,s:s,s:b}", "place", p->name, "endpoint",
 						   set->e->endpoints[p->endpoint].name, "here",
-						   p->netns_fd >= 0));
+						   instance__worker_netns(p) >= 0));
 	}
 	return a;
 }
@@ -638,7 +668,7 @@ const struct instance *instances__first_usable(const struct instances *set, cons
 	const struct instance *first = instances__next(set, name, NULL);
 
 	for (const struct instance *p = first; p; p = instances__next(set, name, p))
-		if (p->netns_fd >= 0 || *p->ip)
+		if (p->netns_fd >= 0 || *p->ip || (p->remote && set->e->has_ssh))
 			return p;
 	err__set(err, -EINVAL, "%s:%d:%d: `%s` %s to observe from", set->e->file, pos->line,
 		 pos->col, name, first ? "has no network namespace here" : "has no instance here");

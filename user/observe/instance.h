@@ -30,7 +30,7 @@ struct instance {
 	const struct instances *set;
 	const struct lab *lab; /* NULL unless it is a lab node */
 	size_t endpoint;       /* index into the experiment's endpoints */
-	bool remote;	       /* it is a pod on another node */
+	bool remote;	       /* it is on another node or machine */
 	int netns_fd;	       /* -1 while it has no namespace on this host */
 	struct netns_id netns;
 	unsigned int generation; /* changes with the namespace and with its first address */
@@ -79,6 +79,11 @@ bool instances__may_be_absent(const struct instances *set, const char *endpoint)
  * that is NULL, if the endpoint does not have exactly one.
  */
 const char *instance__address_of(const struct instance *from, const char *name, struct error *err);
+/*
+ * The namespace in which the probes and clients of @p run, or -1. For a server at an address, that
+ * is the one of chaos.
+ */
+int instance__worker_netns(const struct instance *p);
 /* The "places" of the "run" event. */
 json_t *instances__json(const struct instances *set);
 

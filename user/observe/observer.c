@@ -2,6 +2,7 @@
 #include "observe/observer.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
+#include "lib/json.h"
 #include "observe/capture.h"
 #include "observe/probe_set.h"
 #include "observe/sampler.h"
@@ -18,6 +19,7 @@ struct observer {
 	struct workload_set *workloads;
 	struct sampler *sampler; /* NULL without a record */
 	struct capture *capture; /* NULL unless the experiment asks for one */
+	uint64_t remote_writes;	 /* of the clients on other machines */
 };
 
 struct observer *observer__new(const struct observer_config *cfg)
@@ -78,7 +80,7 @@ static uint64_t writes(void *arg)
 {
 	const struct observer *o = arg;
 
-	return workload_set__writes(o->workloads);
+	return workload_set__writes(o->workloads) + o->remote_writes;
 }
 
 static void members_matched(void *arg, bool changed)
@@ -256,6 +258,12 @@ void observer__addresses_changed(struct observer *o)
 	members_matched(o, false);
 }
 
+void observer__set_view(struct observer *o, const json_t *view)
+{
+	probe_set__set_remote_roles(o->probes, json_object_get(view, "roles"));
+	o->remote_writes = (uint64_t)json__integer(view, "writes", (int64_t)o->remote_writes);
+}
+
 void observer__node_exited(struct observer *o, const char *node)
 {
 	set_exited(o, node, true);
@@ -285,6 +293,8 @@ void observer__add_status(const struct observer *o, json_t *status)
 		json_array_append_new(nodes, instance_status(o, p));
 	json_object_set_new(status, "nodes", nodes);
 	json_object_set_new(status, "workloads", workload_set__status(o->workloads));
+	json_object_set_new(status, "writes",
+			    json_integer((json_int_t)workload_set__writes(o->workloads)));
 }
 
 uint64_t observer__status_hash(const struct observer *o)

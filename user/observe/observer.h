@@ -20,6 +20,9 @@ struct observer_config {
 	const struct selection *selection;
 	const struct step_time *step_times; /* for each step; the caller keeps them up to date */
 	const char *node;		    /* this node of a cluster, or NULL */
+	/* As in struct load_peers (observe/workload/load.h); may be NULL. */
+	const json_t *(*exchange_reads)(void *arg, const char *workload, json_t *own);
+	void *exchange_arg;
 	const _Atomic int *signal; /* nonzero once a signal has asked chaos to stop; may be NULL */
 	const _Atomic int *cancel; /* nonzero once long waits should end */
 };
@@ -77,6 +80,11 @@ bool observer__check_failed(struct observer *o);
 void observer__steps_started(struct observer *o);
 /* Call it after addresses have changed: an instance may have got its first one. */
 void observer__addresses_changed(struct observer *o);
+/*
+ * Sets what the other machines observe, for the faults that follow a role or an event: {roles
+ * {instance: its "roles" in the status}, writes}.
+ */
+void observer__set_view(struct observer *o, const json_t *view);
 /* A command of lab node @node has exited on its own. */
 void observer__node_exited(struct observer *o, const char *node);
 

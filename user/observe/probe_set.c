@@ -3,6 +3,7 @@
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
+#include "lib/json.h"
 #include "observe/expand.h"
 #include "observe/probe.h"
 
@@ -32,6 +33,7 @@ struct probe_set {
 	struct instance_probe **probes;
 	size_t n_probes;
 	bool started;
+	json_t *remote_roles; /* see probe_set__set_remote_roles() */
 };
 
 struct probe_set *probe_set__new(const struct observer_config *cfg,
@@ -49,6 +51,7 @@ void probe_set__free(struct probe_set *ps)
 		expanded_system__reset(&ps->probes[i]->custom);
 		free(ps->probes[i]);
 	}
+	json_decref(ps->remote_roles);
 	free(ps->probes);
 	safe_close(ps->own.netns_fd);
 	free(ps);
@@ -107,10 +110,15 @@ static int start_probe(struct probe_set *ps, struct instance_probe *pr, struct e
 	if ((cfg.url && !(url = instance__expand(p, cfg.url, err))) ||
 	    (cfg.identity && !(identity = instance__expand(p, cfg.identity, err))))
 		return -EINVAL;
+	if (p->netns_fd < 0 && w->system && !strcmp(w->system, "vrrp"))
+		return err__set(
+			err, -EINVAL,
+			"%s:%d:%d: `%s` is only an address, and VRRP must be observed on the router; expected `ssh`",
+			ps->cfg->e->file, w->pos.line, w->pos.col, p->name);
 	cfg.resource = w->resource;
 	cfg.system = w->system;
 	cfg.node = p->name;
-	cfg.netns_fd = p->netns_fd;
+	cfg.netns_fd = instance__worker_netns(p);
 	cfg.ip = p->ip;
 	cfg.url = url;
 	cfg.identity = identity;
@@ -181,13 +189,14 @@ static int update_probe(struct probe_set *ps, struct instance_probe *pr, struct 
 	const struct instance *p = pr->instance;
 	int r;
 
-	if (pr->probe && (p->netns_fd < 0 || p->generation != pr->generation)) {
+	if (pr->probe && (instance__worker_netns(p) < 0 || p->generation != pr->generation)) {
 		probe__signal_stop(pr->probe);
 		join_stopping(pr); /* does not block: that probe was stopped long ago */
 		pr->stopping = pr->probe;
 		pr->probe = NULL;
 	}
-	if (pr->probe || p->netns_fd < 0 || (pr->failed && p->generation == pr->generation))
+	if (pr->probe || instance__worker_netns(p) < 0 ||
+	    (pr->failed && p->generation == pr->generation))
 		return 0;
 	/* Health probes start at run time 0. Only role probes start earlier. */
 	if (probe_spec__is_health(pr->spec) && (!journal__is_recording(ps->cfg->journal) ||
@@ -209,7 +218,7 @@ int probe_set__start(struct probe_set *ps, struct error *err)
 			if (!instances__may_be_absent(ps->instances, w->endpoints[j]) &&
 			    !instances__first_usable(ps->instances, w->endpoints[j], &w->pos, err))
 				return -EINVAL;
-	if (ps->cfg->e->n_probes && ps->own.netns_fd < 0)
+	if (ps->cfg->e->n_probes && ps->own.netns_fd < 0 && experiment__is_local(ps->cfg->e))
 		ps->own = (struct instance){.name = (char *)"",
 					    .set = ps->instances,
 					    .netns_fd = netns__open_self(),
@@ -361,6 +370,51 @@ bool probe_set__check_failed(struct probe_set *ps)
 	return false;
 }
 
+void probe_set__set_remote_roles(struct probe_set *ps, json_t *roles)
+{
+	json_decref(ps->remote_roles);
+	ps->remote_roles = json_incref(roles);
+}
+
+/* The state of a probe that another machine runs, as far as the roles of faults need it. */
+static void remote_state(const struct probe_set *ps, const struct instance_probe *pr,
+			 struct probe_state *ret)
+{
+	const json_t *x;
+	size_t i;
+
+	*ret = (struct probe_state){.role = probe_role_names[PROBE_ERROR], .epoch = -1};
+	json_array_foreach(json_object_get(ps->remote_roles, pr->instance->name), i, x) {
+		if (strcmp(json__text(x, "resource", ""), pr->spec->resource) != 0)
+			continue;
+		for (size_t k = 0; k <= PROBE_ERROR; k++)
+			if (!strcmp(json__text(x, "role", ""), probe_role_names[k]))
+				ret->role = probe_role_names[k];
+		ret->claim = json_is_true(json_object_get(x, "claim"));
+		ret->samples = json_is_true(json_object_get(x, "responded"));
+	}
+}
+
+/* Like next_probe(), but also returns the probes of other machines. */
+static struct instance_probe *next_role(const struct probe_set *ps, size_t *i, const char *resource,
+					struct probe_state *ret)
+{
+	while (*i < ps->n_probes) {
+		struct instance_probe *pr = ps->probes[(*i)++];
+
+		if (strcmp(pr->spec->resource, resource) != 0)
+			continue;
+		if (pr->probe)
+			probe__state(pr->probe, ret);
+		else if (pr->instance->remote && ps->cfg->e->has_ssh)
+			remote_state(ps, pr, ret);
+		else
+			continue;
+		return pr;
+	}
+	return NULL;
+}
+
 /* Returns true if @o names the endpoint of the probe. */
 static bool is_at_endpoint(const struct probe_set *ps, const struct instance_probe *pr,
 			   const struct only_if *o)
@@ -374,7 +428,7 @@ int probe_set__has_role(const struct probe_set *ps, const struct only_if *o)
 	const struct instance_probe *pr;
 	size_t n = 0;
 
-	for (size_t i = 0; (pr = next_probe(ps, &i, o->resource, &st));) {
+	for (size_t i = 0; (pr = next_role(ps, &i, o->resource, &st));) {
 		if (!is_at_endpoint(ps, pr, o))
 			continue;
 		found = st;
@@ -396,7 +450,7 @@ bool probe_set__lost_role(const struct probe_set *ps, const struct only_if *o)
 	struct probe_state st;
 	bool others = false;
 
-	for (size_t i = 0; (pr = next_probe(ps, &i, o->resource, &st));)
+	for (size_t i = 0; (pr = next_role(ps, &i, o->resource, &st));)
 		if (!is_at_endpoint(ps, pr, o))
 			others |= st.claim;
 		else if (strcmp(st.role, probe_role_names[PROBE_ERROR]) != 0)
@@ -409,7 +463,7 @@ const char *probe_set__leader(const struct probe_set *ps, const char *resource, 
 	const struct instance_probe *pr;
 	struct probe_state st;
 
-	for (size_t i = 0; (pr = next_probe(ps, &i, resource, &st));)
+	for (size_t i = 0; (pr = next_role(ps, &i, resource, &st));)
 		if (st.claim && (!except || strcmp(pr->instance->name, except) != 0))
 			return pr->instance->name;
 	return NULL;
@@ -459,8 +513,9 @@ json_t *probe_set__roles(const struct probe_set *ps, const struct instance *p)
 			continue;
 		probe__state(pr->probe, &st);
 		json_array_append_new(
-			a, json_pack("{s:s,s:s,s:b,s:o}", "resource", pr->spec->resource, "role",
-				     st.role, "claim", st.claim, "epoch",
+			a, json_pack("{s:s,s:b,s:s,s:b,s:o}", "resource", pr->spec->resource,
+				     "responded", st.samples != st.errors, "role", st.role, "claim",
+				     st.claim, "epoch",
 				     st.epoch < 0 ? json_null() : json_integer(st.epoch)));
 	}
 	return a;

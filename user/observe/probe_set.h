@@ -49,4 +49,7 @@ json_t *probe_set__roles(const struct probe_set *ps, const struct instance *p);
  */
 uint64_t probe_set__gaps(const struct probe_set *ps, int64_t *ret_sched_delay_ns);
 
+/* Keeps a reference to @roles, {instance: the result of probe_set__roles() on its machine}. */
+void probe_set__set_remote_roles(struct probe_set *ps, json_t *roles);
+
 #endif

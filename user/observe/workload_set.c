@@ -103,10 +103,10 @@ static int configure_clients(struct active_workload *aw, size_t i, struct error 
 	const struct http_workload *h = &aw->workload->http;
 
 	clients->generation = p->generation;
-	clients->suspended = p->netns_fd < 0;
+	clients->suspended = instance__worker_netns(p) < 0;
 	aw->configs[i] = (struct load_instance){
 		.node = p->name,
-		.netns_fd = p->netns_fd,
+		.netns_fd = instance__worker_netns(p),
 		.remote = p->remote,
 		.ip = server->ip,
 		.lookup = instance__lookup,
@@ -211,6 +211,7 @@ static int open_workload(struct workload_set *ws, struct active_workload *aw, in
 	if (journal__start_realtime(ws->cfg->journal) && ws->cfg->node) {
 		cfg.shared = (uint64_t)journal__start_realtime(ws->cfg->journal);
 		cfg.member = ws->cfg->node;
+		cfg.peers = (struct load_peers){ws->cfg->exchange_reads, ws->cfg->exchange_arg};
 		cfg.joined_ns = journal__joined(ws->cfg->journal);
 	}
 	return load__open(&cfg, &aw->load, err);
@@ -261,7 +262,8 @@ static void update_workload(struct workload_set *ws, struct active_workload *aw)
 
 	for (size_t i = 0; i < aw->n_instances; i++) {
 		const struct instance *p = aw->clients[i].instance;
-		bool gone = p->netns_fd < 0, other = p->generation != aw->clients[i].generation;
+		bool gone = instance__worker_netns(p) < 0,
+		     other = p->generation != aw->clients[i].generation;
 
 		if (!aw->clients[i].suspended && (gone || other || moved))
 			load__suspend(aw->load, i, p->remote);
@@ -273,8 +275,8 @@ static void update_workload(struct workload_set *ws, struct active_workload *aw)
 	for (size_t i = 0; i < aw->n_instances; i++) {
 		const struct instance *p = aw->clients[i].instance;
 
-		if (p->netns_fd >= 0 && (aw->clients[i].suspended || moved ||
-					 p->generation != aw->clients[i].generation))
+		if (instance__worker_netns(p) >= 0 && (aw->clients[i].suspended || moved ||
+						       p->generation != aw->clients[i].generation))
 			resume_clients(ws, aw, i);
 	}
 }

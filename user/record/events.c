@@ -141,6 +141,7 @@ static const struct field_spec host[] = {
 	{"run_id", STRING, .help = "The id of the run on this host."},
 	{"clock_offset_ns", TIME, .help = "Its CLOCK_REALTIME minus the reference clock."},
 	{"clock_epsilon_ns", COUNT, .help = "The error bound of the offset."},
+	{"clock_corrected", BOOL, SINCE(2), .help = "Its run time was corrected for the offset, so only the error bound remains."},
 	{"segments", ARRAY(OBJECT(segment)), .help = "Its records, one for each start of its agent."},
 	{0},
 };

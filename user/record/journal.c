@@ -69,6 +69,12 @@ void journal__start_at(struct journal *j, int64_t realtime_ns)
 	j->start_realtime_ns = realtime_ns;
 }
 
+void journal__start_synchronized(struct journal *j, int64_t realtime_ns, int64_t monotonic_ns)
+{
+	j->t0_ns = monotonic_ns;
+	j->start_realtime_ns = realtime_ns;
+}
+
 void journal__set_joined(struct journal *j, int64_t t_ns)
 {
 	j->joined_ns = t_ns;

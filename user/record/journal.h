@@ -41,6 +41,8 @@ void journal__start_now(struct journal *j);
  * so later steps of CLOCK_REALTIME do not move the run.
  */
 void journal__start_at(struct journal *j, int64_t realtime_ns);
+/* The same if a coordinator has measured that its @realtime_ns is @monotonic_ns here. */
+void journal__start_synchronized(struct journal *j, int64_t realtime_ns, int64_t monotonic_ns);
 /* This process joins the run at run time @t_ns, after its start. */
 void journal__set_joined(struct journal *j, int64_t t_ns);
 

@@ -36,7 +36,8 @@ struct analysis_worker {
 	const struct experiment *e;
 	const char *dir;
 	bool no_report;
-	struct job *job; /* NULL while there is no process */
+	int (*merge)(const char *dir, struct error *err); /* or NULL */
+	struct job *job;				  /* NULL while there is no process */
 	struct guard_results *results;
 	uint64_t n_requested;
 
@@ -62,6 +63,22 @@ static void add_counts(json_t *summary, const json_t *hits)
 			json_object_del(unknown, path);
 }
 
+/* Reads all that has been recorded so far. @forked: the reader of the parent must go on. */
+static int read_history(const struct analysis_worker *a, bool forked, struct history **ret,
+			struct error *err)
+{
+	int r = 0;
+
+	if (a->merge)
+		r = a->merge(a->dir, err);
+	else if (forked)
+		r = history_reader__forked(a->reader, err);
+	if (r < 0)
+		return r;
+	return a->merge ? history__load(a->dir, ret, err)
+			: history_reader__finish(a->reader, ret, err);
+}
+
 /* @hits has the counts so far of each active fault, and null for the others. */
 static int first_that_fires(const struct analysis_worker *a, const json_t *hits)
 {
@@ -71,8 +88,7 @@ static int first_that_fires(const struct analysis_worker *a, const json_t *hits)
 	json_t *summary;
 	size_t i;
 
-	if (history_reader__forked(a->reader, &err) < 0 ||
-	    history_reader__finish(a->reader, &h, &err) < 0) {
+	if (read_history(a, true, &h, &err) < 0) {
 		log_warn("guards not evaluated: %s", err.msg);
 		return UNREADABLE;
 	}
@@ -120,8 +136,7 @@ static json_t *write_report(struct analysis_worker *a)
 
 	if (a->no_report)
 		return json_object();
-	if (history_reader__finish(a->reader, &h, &err) < 0 ||
-	    report__write(a->dir, h, &summary, &err) < 0)
+	if (read_history(a, false, &h, &err) < 0 || report__write(a->dir, h, &summary, &err) < 0)
 		summary = h ? judge__summary(h) : NULL;
 	return json_pack("{s:o*,s:i,s:s}", "summary", summary, "code", err.code, "error", err.msg);
 }
@@ -135,12 +150,13 @@ static json_t *worker_main(void *arg, int input_fd)
 	struct error err;
 	size_t size = 0;
 
-	if (!f || history_reader__open(a->dir, &a->reader, &err))
+	if (!f || (!a->merge && history_reader__open(a->dir, &a->reader, &err)))
 		return NULL;
 	for (;;) {
 		int n = poll(&p, 1, POLL_MS);
 
-		history_reader__more(a->reader, LINES_PER_POLL);
+		if (a->reader)
+			history_reader__more(a->reader, LINES_PER_POLL);
 		reap_evaluator(a);
 		if (n <= 0)
 			continue;
@@ -148,6 +164,9 @@ static json_t *worker_main(void *arg, int input_fd)
 			break;
 		evaluate(a, line);
 	}
+	/* An evaluation that is still merging would replace the final record. */
+	if (a->merge && a->evaluator > 0)
+		waitpid(a->evaluator, NULL, 0);
 	return write_report(a);
 }
 
@@ -167,6 +186,12 @@ void analysis_worker__free(struct analysis_worker *a)
 	if (a)
 		analysis_worker__stop(a);
 	free(a);
+}
+
+void analysis_worker__set_merge(struct analysis_worker *a,
+				int (*merge)(const char *dir, struct error *err))
+{
+	a->merge = merge;
 }
 
 int analysis_worker__start(struct analysis_worker *a)

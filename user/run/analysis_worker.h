@@ -20,6 +20,13 @@ struct analysis_worker *analysis_worker__new(const struct experiment *e, const c
 /* Accepts NULL. */
 void analysis_worker__free(struct analysis_worker *a);
 
+/*
+ * For a run on several machines: the process calls @merge to write the record into the directory
+ * whenever it needs one, instead of following a record that grows.
+ */
+void analysis_worker__set_merge(struct analysis_worker *a,
+				int (*merge)(const char *dir, struct error *err));
+
 /* Starts the process. The record must exist. */
 int analysis_worker__start(struct analysis_worker *a);
 /* Kills the process if it is running. */

@@ -18,6 +18,8 @@ struct guards {
 	const struct experiment *e;
 	struct journal *journal;
 	struct analysis_worker *worker;
+	json_t *counts; /* of guards__set_counts(), or NULL */
+	const char *fired;
 	bool pending; /* an evaluation was requested, and its result not collected yet */
 	int64_t next_ns;
 	int64_t tick_ns;      /* the time of the previous tick */
@@ -38,7 +40,20 @@ struct guards *guards__new(const struct experiment *e, struct journal *journal,
 
 void guards__free(struct guards *g)
 {
+	if (g)
+		json_decref(g->counts);
 	free(g);
+}
+
+void guards__set_counts(struct guards *g, json_t *counts)
+{
+	json_decref(g->counts);
+	g->counts = counts;
+}
+
+const char *guards__fired(const struct guards *g)
+{
+	return g ? g->fired : NULL;
 }
 
 int64_t guards__next(const struct guards *g)
@@ -70,7 +85,7 @@ static bool abort_without_data(struct guards *g, const char *condition, int64_t 
 
 static int request_evaluation(struct guards *g, const struct injector *injector, int64_t now)
 {
-	json_auto_t *counts = injector__active_counts(injector);
+	json_auto_t *counts = json_incref(g->counts) ?: injector__active_counts(injector);
 
 	g->next_ns = now + INTERVAL_MS * NS_PER_MS;
 	g->pending = true;
@@ -116,7 +131,8 @@ bool guards__tick(struct guards *g, const struct injector *injector, int64_t now
 	if (g->pending) {
 		g->pending = false;
 		if (fired >= 0) {
-			fire(g->journal, g->e->guards[fired].text, now);
+			g->fired = g->e->guards[fired].text;
+			fire(g->journal, g->fired, now);
 			return true;
 		}
 		g->checked_ns = g->requested_ns;

@@ -28,4 +28,12 @@ bool guards__tick(struct guards *g, const struct injector *injector, int64_t now
 /* The run time at which the next evaluation is due. */
 int64_t guards__next(const struct guards *g);
 
+/*
+ * For a coordinator, which has no injector: takes ownership of @counts, and uses them in place of
+ * injector__active_counts().
+ */
+void guards__set_counts(struct guards *g, json_t *counts);
+/* The condition of the guard that has fired, or NULL. Accepts NULL. */
+const char *guards__fired(const struct guards *g);
+
 #endif

@@ -63,6 +63,8 @@ static bool selects_processes(const struct experiment *e)
  */
 uint64_t run__privileges(const struct experiment *e)
 {
+	if (experiment__is_coordinated(e))
+		return 0;
 	if (enters_other_netns(e))
 		return CAP_BIT(CAP_NET_ADMIN) | CAP_BIT(CAP_SYS_ADMIN);
 	return CAP_BIT(CAP_NET_ADMIN) | CAP_BIT(CAP_BPF) | CAP_BIT(CAP_PERFMON);

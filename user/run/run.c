@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * run.c: the order of a run. run__execute(), at the end of this file, goes through the stages in
+ * run.c: the order of a run. run_here(), at the end of this file, goes through the stages in
  * the order in which they appear here:
  *
  *   1. set up      run directory, registry, lab, plan; attach the data plane; start the lab
@@ -19,6 +19,7 @@
 #include "judge/verdict/verdict.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
+#include "lib/json.h"
 #include "lib/os/sandbox.h"
 #include "lib/log.h"
 #include "lib/os/privilege.h"
@@ -27,6 +28,7 @@
 #include "run/control.h"
 #include "run/guards.h"
 #include "run/lab_events.h"
+#include "run/remote/coordinator.h"
 #include "run/run_event.h"
 #include "run/status.h"
 #include "run/steps.h"
@@ -135,6 +137,7 @@ static int register_run(struct run *run, struct error *err)
 
 static int create_injector_and_observer(struct run *run, struct error *err)
 {
+	const struct run_coordinator *coordinator = run->opts->coordinator;
 	const struct injector_config cfg = {
 		.e = run->e,
 		.journal = run->journal,
@@ -161,6 +164,8 @@ static int create_injector_and_observer(struct run *run, struct error *err)
 		.selection = injector__plan(run->injector)->selection,
 		.step_times = step_tracker__times(run->steps),
 		.node = run->opts->node,
+		.exchange_reads = coordinator ? coordinator->exchange_reads : NULL,
+		.exchange_arg = coordinator ? coordinator->arg : NULL,
 		.signal = run->opts->stop,
 		.cancel = control__cancel_flag(run->control),
 	});
@@ -226,6 +231,22 @@ static bool worker_failed(struct run *run)
 	return check_workers(run);
 }
 
+/* Takes over what the coordinator has sent. Ends the run and returns true if that is gone. */
+static bool lost_coordinator(struct run *run)
+{
+	const struct run_coordinator *c = run->opts->coordinator;
+	json_auto_t *view = NULL;
+	struct error err = {0};
+
+	if (c && c->poll(c->arg, journal__start_realtime(run->journal), &view, &err)) {
+		journal__end(run->journal, RUN_FAILED, "%s", err.msg);
+		return true;
+	}
+	if (view)
+		observer__set_view(run->observer, view);
+	return false;
+}
+
 /* Returns true if the run must end now. The journal then has the reason. */
 static bool must_end(struct run *run)
 {
@@ -235,7 +256,7 @@ static bool must_end(struct run *run)
 		journal__end(j, RUN_INTERRUPTED, "SIG%s", sigabbrev_np(*run->opts->stop) ?: "?");
 	else if (control__stop_requested(run->control))
 		journal__end(j, RUN_INTERRUPTED, "chaos stop");
-	else if (journal__check_failed(j))
+	else if (journal__check_failed(j) || lost_coordinator(run))
 		return true;
 	else if (run->delay_line_failed)
 		journal__end(j, RUN_FAILED, "the process that queues delayed packets has died");
@@ -268,7 +289,7 @@ static int64_t earlier(int64_t a, int64_t b)
 /* Waits until run time @until, or until the selectors are due to be matched, or for an event. */
 static void wait_for_events(struct run *run, int64_t now, int64_t until)
 {
-	enum { SIGNAL, CONTROL, DEVICES, LAB, DELAY_LINE, PROCESSES, MEMBERS_FILE };
+	enum { SIGNAL, CONTROL, DEVICES, LAB, DELAY_LINE, PROCESSES, MEMBERS_FILE, COORDINATOR };
 	const int64_t left = earlier(until, injector__next_reconcile(run->injector)) - now;
 	const struct injector_fds injector = injector__fds(run->injector);
 	struct pollfd fds[] = {
@@ -277,9 +298,11 @@ static void wait_for_events(struct run *run, int64_t now, int64_t until)
 		[DEVICES] = {.fd = injector.devices, .events = POLLIN},
 		[LAB] = {.fd = run->lab ? lab__event_fd(run->lab) : -1, .events = POLLIN},
 		[DELAY_LINE] = {.fd = injector.failure, .events = POLLIN},
-		/* These only end the wait; reconcile() reads them. */
+		/* These only end the wait; reconcile() and must_end() read them. */
 		[PROCESSES] = {.fd = injector.processes, .events = POLLIN},
 		[MEMBERS_FILE] = {.fd = injector.members_file, .events = POLLIN},
+		[COORDINATOR] = {.fd = run->opts->coordinator ? run->opts->coordinator->fd : -1,
+				 .events = POLLIN},
 	};
 
 	if (poll(fds, ARRAY_SIZE(fds), left <= 0 ? 0 : (int)((left + NS_PER_MS - 1) / NS_PER_MS)) <=
@@ -361,9 +384,12 @@ static bool await_agreed_start(struct run *run)
 		if (must_end(run) || !reconcile(run))
 			return false;
 		run_status__tick(run->status, 0);
-		wait_for_events(run, 0, NS_PER_S);
+		if (!members || !members->start_ns)
+			wait_for_events(run, 0, NS_PER_S);
 	}
-	journal__start_at(run->journal, members->start_ns);
+	journal__start_synchronized(run->journal, members->start_ns,
+				    json__integer(members->root, "start_monotonic_ns",
+						  clock__from_realtime(members->start_ns)));
 	return true;
 }
 
@@ -678,8 +704,8 @@ static void run__free(struct run *run)
 	free(run->dir);
 }
 
-int run__execute(const struct experiment *e, const struct run_options *opts, struct run_result *ret,
-		 struct error *err)
+static int run_here(const struct experiment *e, const struct run_options *opts,
+		    struct run_result *ret, struct error *err)
 {
 	_cleanup_(run__free) struct run run = {.e = e, .opts = opts, .log_fd = -1};
 	struct sampling_losses losses;
@@ -721,6 +747,13 @@ int run__execute(const struct experiment *e, const struct run_options *opts, str
 
 	report(&run, ret, err);
 	return rejected ? EXIT_USAGE : exit_status(&run, ret);
+}
+
+int run__execute(const struct experiment *e, const struct run_options *opts, struct run_result *ret,
+		 struct error *err)
+{
+	return experiment__is_coordinated(e) ? coordinator__run(e, opts, ret, err)
+					     : run_here(e, opts, ret, err);
 }
 
 bool run__is_over(const struct experiment *e, const struct run_options *opts, int64_t *ret_since_ns)

@@ -39,8 +39,9 @@ enum {
  *   duration_s  null if the run lasts until it is stopped
  *   faults      [{name, active, start_s, end_s, until_ns, matched, dropped, effects,
  *                 hits {counter: n}, mechanism, first_hit_at_s, cleared_at_s}]
- *   nodes       [{node, roles [{resource, role, claim, epoch}], acks_per_s, fails_per_s,
- *                 exited}]
+ *   nodes       [{node, roles [{resource, responded, role, claim, epoch}], acks_per_s,
+ *                 fails_per_s, exited}]
+ *   writes      the successful writes and requests so far
  *   workloads   [{workload, intended_ms {p50, p99}, service_ms {p50, p99}}]
  *
  * start_s and end_s belong to the window that is active or comes next, and are null if there is
@@ -62,6 +63,19 @@ struct run_ui {
 	void (*step)(void *arg, const char *what, size_t done, size_t of);
 	/* Receives the status ten times a second. */
 	void (*tick)(void *arg, const json_t *status);
+	void *arg;
+};
+
+/* The coordinator of a run on several machines (run/remote/), as the part of one machine sees it. */
+struct run_coordinator {
+	int fd; /* readable when @poll has something to do */
+	/*
+	 * Is called at least once a second from the time when the run is ready. Sets @ret_view to a
+	 * new reference for observer__set_view() if one has arrived. An error ends the run.
+	 */
+	int (*poll)(void *arg, bool started, json_t **ret_view, struct error *err);
+	/* As in struct load_peers (observe/workload/load.h). */
+	const json_t *(*exchange_reads)(void *arg, const char *workload, json_t *own);
 	void *arg;
 };
 
@@ -90,6 +104,7 @@ struct run_options {
 	const char *members;
 	const char *live; /* file for the status of the run, or NULL */
 	const char *node; /* this node of a cluster, for the record; or NULL */
+	const struct run_coordinator *coordinator; /* or NULL */
 	enum dp_attach_mode mode;
 	enum dp_queue_mode queue;
 	enum dp_rcu_mode rcu;

@@ -222,7 +222,7 @@ static void print_escaped(const char *s)
 {
 	char buf[512];
 
-	printf("%s", printable__escape(s, false, buf, sizeof(buf)));
+	printf("%s", printable__escape(s ?: "", false, buf, sizeof(buf)));
 }
 
 static void print_item(const json_t *x)

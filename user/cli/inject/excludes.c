@@ -71,7 +71,10 @@ static bool overlaps(const struct snapshot *s, const char *selector, const char 
 	    a.query && b.query) {
 		const struct selector_query *x = a.query, *y = b.query;
 
-		if (x->kind == SELECTOR_CIDR && y->kind == SELECTOR_CIDR)
+		/* What runs on another machine is not known here, so any local selector narrows it. */
+		if (a.ssh || b.ssh)
+			found = !b.ssh && !a.whole_machine && y->kind != SELECTOR_CIDR;
+		else if (x->kind == SELECTOR_CIDR && y->kind == SELECTOR_CIDR)
 			found = x->family == y->family &&
 				same_prefix(x->addr, y->addr,
 					    x->prefixlen < y->prefixlen ? x->prefixlen

@@ -155,7 +155,7 @@ static int find_outside_lab(struct process_faults *pf, const struct fault *f,
 	for (size_t i = 0; i < sel->n; i++) {
 		const struct selection_member *x = &sel->v[i];
 
-		if (!x->selector->query ||
+		if (!x->selector->query || !experiment__is_here(sel->e, x->selector) ||
 		    !names__contain(f->to.names, f->to.n, pf->ctx->e->endpoints[x->endpoint].name))
 			continue;
 		if (!s.processes) {
@@ -164,7 +164,7 @@ static int find_outside_lab(struct process_faults *pf, const struct fault *f,
 			if (r)
 				return r;
 		}
-		if (sel->members && x->selector->kind == SELECTOR_PODS)
+		if (selection__lists_pods(sel) && x->selector->kind == SELECTOR_PODS)
 			add_members(pf, &s, x, f, ret);
 		else
 			add_matches(&s, x, f, ret);
@@ -277,6 +277,8 @@ unsigned int process_faults__begin(struct process_faults *pf, size_t fault, int6
 				    "%s: not all processes were killed: %s", f->name,
 				    strerror(-outside.error));
 	n += outside.n_pods + (r > 0 ? r : 0);
+	if (!n && pf->ctx->e->has_ssh) /* the processes may be on another machine */
+		return 0;
 	fault__describe(f, description, sizeof(description));
 	journal__log(pf->ctx->journal, t_ns, "%s: %s: %d %s%s", f->name, description, n,
 		     f->process.delete_pods ? "pod" : "process",

@@ -744,7 +744,7 @@ void timeline__prime(struct timeline *tl, int64_t now)
 	const struct experiment *e = tl->ctx->e;
 	const int64_t joined = journal__joined(tl->ctx->journal);
 
-	tl->leased = e->until_stopped || e->endless || e->n_guards ||
+	tl->leased = e->until_stopped || e->endless || e->n_guards || e->has_ssh ||
 		     dataplane__outlives_process(tl->ctx->dp);
 	tl->lease_end_ns = now + tl->lease_ns;
 	tl->tick_ns = now;

@@ -4,6 +4,7 @@
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/file.h"
+#include "lib/json.h"
 #include "inject/selection/members_file.h"
 #include "inject/selection/prefix.h"
 
@@ -111,6 +112,26 @@ void exempt__find(struct dp_plan *plan, bool host)
 	if (host && api)
 		add(plan, api, port ? (unsigned int)strtoul(port, NULL, 10) : 443, IPPROTO_TCP,
 		    "kubernetes api server");
+}
+
+void exempt__control_connections(struct dp_plan *plan, const struct members_file *m)
+{
+	const json_t *end;
+	size_t i;
+
+	json_array_foreach(json_object_get(m->root, "ssh"), i, end) {
+		const char *address = json__text(end, "address", "");
+		const int64_t port = json__integer(end, "port", 0);
+		struct dp_exempt x = {.port = (uint16_t)port, .proto = IPPROTO_TCP};
+
+		if (port < 1 || port > 65535 || addr__parse(address, &x.addr))
+			continue;
+		snprintf(x.what, sizeof(x.what), "ssh at %.46s", address);
+		append(plan, &x);
+		/* The connection also needs neighbour discovery, which may be that of a router. */
+		x.port = x.proto = 0;
+		append(plan, &x);
+	}
 }
 
 /* ---- the node's own addresses ---- */

@@ -19,6 +19,12 @@ void exempt__find(struct dp_plan *plan, bool host);
 struct members_file;
 struct dataplane;
 
+/*
+ * Exempts the SSH connections of the coordinator that @m lists, even if their addresses are targets.
+ * That includes the ports of the SSH servers, so that a new login works during a fault too.
+ */
+void exempt__control_connections(struct dp_plan *plan, const struct members_file *m);
+
 /* The addresses of the node that are currently exempt. */
 struct node_exempts {
 	struct chaos_addr *v;

@@ -101,6 +101,7 @@ static int parse_pod(struct members_parser *parser, const json_t *o, size_t endp
 	if (!json_is_boolean(here))
 		return invalid(parser, "here", "true or false");
 	p.here = json_is_true(here);
+	p.own = json_is_true(json_object_get(o, "own"));
 	p.instance = intern_label(parser->m, instance);
 	r = parse_addresses(parser, json_object_get(o, "ips"), "ips", &p.ips, &p.n_ips);
 	if (r)
@@ -145,7 +146,7 @@ static int parse_endpoint(struct members_parser *parser, const json_t *o, size_t
 	if (!json_is_integer(n) || json_integer_value(n) < 0 ||
 	    (size_t)json_integer_value(n) >= ep->n_selectors)
 		return invalid(parser, "selector", "the number of one of its selectors, from 0 on");
-	if (ep->selectors[json_integer_value(n)].kind != SELECTOR_PODS)
+	if (ep->selectors[json_integer_value(n)].kind != SELECTOR_PODS && !parser->m->e->has_ssh)
 		return invalid(parser, "selector", "the number of a `pods:` selector");
 	if (!json_is_array(pods))
 		return invalid(parser, "pods", "a list");

@@ -15,6 +15,11 @@
  * "steps" has the results of checks and tasks, in the form that steps__times() accepts. "off":
  * {"since_ns": ..., "why": "its process was killed"} is present if an earlier process of this run
  * exited prematurely.
+ *
+ * With `ssh`, the coordinator writes the file (run/remote/members.h). It lists the network
+ * namespaces of selectors of all kinds, with the inode as the "uid". "start_monotonic_ns" is the
+ * start by the clock of this machine, and "ssh" has the {address, port} of both ends of each
+ * control connection.
  */
 #ifndef CHAOS_MEMBERS_FILE_H
 #define CHAOS_MEMBERS_FILE_H
@@ -32,6 +37,7 @@ struct member_pod {
 	const char *instance; /* interned in members_file.labels, so pointers can be compared */
 	const char *ns, *name, *uid; /* borrowed from members_file.root */
 	bool here;
+	bool own; /* with `ssh`: it is the namespace of its machine, not of a container there */
 	/* {NAME: the first 16 digits of its ID}, borrowed from members_file.root; or NULL */
 	const json_t *containers;
 	struct chaos_addr *ips;

@@ -165,7 +165,7 @@ static int merge_proto(const struct plan *p, struct dp_fault *f, uint8_t from, u
  */
 static bool needs_sender_side(const struct plan *p, struct edge_end from)
 {
-	for (size_t i = 0; i < from.n && p->selection->members; i++) {
+	for (size_t i = 0; i < from.n && selection__lists_pods(p->selection); i++) {
 		const struct endpoint *ep = &p->e->endpoints[from.v[i]];
 
 		for (size_t k = 0; k < ep->n_selectors; k++)
@@ -175,6 +175,92 @@ static bool needs_sender_side(const struct plan *p, struct edge_end from)
 	}
 	return false;
 }
+
+/*
+ * ---- machines with `ssh` ----
+ *
+ * Exactly one machine applies a fault to the packets between two members, and knows the other one
+ * by its addresses. No lab is involved, so each selector has the member of the same index.
+ */
+
+static const struct selector *selector_of(const struct plan *p, size_t member)
+{
+	return p->selection->v[member].selector;
+}
+
+/*
+ * The receiver's machine applies it, as a loss on the wire would, unless the receiver has no machine,
+ * or the sender is a part of its machine that only this can identify.
+ */
+static bool applies_here(const struct plan *p, size_t from_member, size_t to_member)
+{
+	const struct selector *from = selector_of(p, from_member), *to = selector_of(p, to_member);
+	const bool at_sender =
+		!selector__machine(to) ||
+		(to->whole_machine && selector__machine(from) && !from->whole_machine);
+
+	return experiment__is_here(p->e, at_sender ? from : to);
+}
+
+/* Copies the ports of @s, but not its members. */
+static struct dp_side empty_side(const struct dp_side *s)
+{
+	struct dp_side copy = {.n_ports = s->n_ports};
+
+	copy.ports = xcalloc(s->n_ports + 1, sizeof(*copy.ports));
+	memcpy(copy.ports, s->ports, s->n_ports * sizeof(*copy.ports));
+	return copy;
+}
+
+/*
+ * For an edge between @named and everyone else. Its members on other machines are not "everyone
+ * else", and have the edge applied there.
+ */
+static void keep_local_members(const struct plan *p, struct dp_fault *f, struct dp_side *named)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < named->n_members; i++)
+		n += experiment__is_here(p->e, selector_of(p, named->members[i]));
+	if (!n)
+		named->n_members = 0;
+	n = 0;
+	for (size_t i = 0; i < named->n_members; i++)
+		if (experiment__is_here(p->e, selector_of(p, named->members[i])))
+			named->members[n++] = named->members[i];
+		else
+			*ARRAY_ADD(f->excluded, f->n_excluded) = named->members[i];
+	named->n_members = n;
+}
+
+/* Adds the parts of @e that this machine applies, and takes ownership of it. */
+static void add_own_parts(const struct plan *p, struct dp_fault *f, struct dp_edge *e)
+{
+	struct dp_side *named = e->from.any ? &e->to : e->to.any ? &e->from : NULL;
+
+	if (named)
+		keep_local_members(p, f, named);
+	if (named && named->n_members) {
+		*ARRAY_ADD(f->edges, f->n_edges) = *e;
+		return;
+	}
+	for (size_t k = 0; !named && k < e->to.n_members; k++) {
+		struct dp_edge part = {.from = empty_side(&e->from), .to = empty_side(&e->to)};
+
+		*ARRAY_ADD(part.to.members, part.to.n_members) = e->to.members[k];
+		for (size_t i = 0; i < e->from.n_members; i++)
+			if (applies_here(p, e->from.members[i], e->to.members[k]))
+				*ARRAY_ADD(part.from.members, part.from.n_members) =
+					e->from.members[i];
+		if (part.from.n_members)
+			*ARRAY_ADD(f->edges, f->n_edges) = part;
+		else
+			free_edge(&part);
+	}
+	free_edge(e);
+}
+
+/* ---- faults ---- */
 
 /* Adds an edge for each pair of port classes of its two ends. */
 static int add_edge(const struct plan *p, struct dp_fault *f, struct edge_end from,
@@ -190,7 +276,10 @@ static int add_edge(const struct plan *p, struct dp_fault *f, struct edge_end fr
 			int r = has_to ? merge_proto(p, f, from_proto, to_proto) : 0;
 
 			if (has_to && !r) {
-				*ARRAY_ADD(f->edges, f->n_edges) = e;
+				if (p->e->has_ssh)
+					add_own_parts(p, f, &e);
+				else
+					*ARRAY_ADD(f->edges, f->n_edges) = e;
 				continue;
 			}
 			free_edge(&e);
@@ -311,6 +400,8 @@ int plan__build(const struct experiment *e, const struct lab *lab, const char *m
 	exempt__find(&p->dp, p->selection->host_is_target);
 	if (p->selection->members)
 		exempt__node(&p->node_exempts, &p->dp, NULL, p->selection->members);
+	if (p->selection->members)
+		exempt__control_connections(&p->dp, p->selection->members);
 	*ret = TAKE_PTR(p);
 	return 0;
 }

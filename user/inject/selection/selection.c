@@ -30,7 +30,7 @@ enum picked_before { PICKED_NOT, PICKED_WHOLE, PICKED_SOCKETS };
 /* Returns true if the members file determines which pods @x matches. */
 static bool is_in_members_file(const struct selection *sel, const struct selection_member *x)
 {
-	return sel->members && x->selector->kind == SELECTOR_PODS;
+	return selection__lists_pods(sel) && x->selector->kind == SELECTOR_PODS;
 }
 
 static bool is_lab_node(const struct selection *sel, const char *name)
@@ -440,7 +440,8 @@ static int check_named(const struct selection *sel, const struct selector *s, co
 	bool found;
 	int r;
 
-	if (s->kind == SELECTOR_NETNS && !sel->e->allow_host && netns__same(fd, self))
+	if (s->kind == SELECTOR_NETNS && !sel->e->allow_host && !s->whole_machine &&
+	    netns__same(fd, self))
 		return err__set(
 			err, -EINVAL,
 			"`%s` is the namespace that chaos itself runs in: a fault on it may cut you off; name an interface, or allow it with `allowHost: true` or --allow-host",
@@ -684,6 +685,53 @@ static int find_pods(struct selection *sel, const struct selection_member *x,
 	return 0;
 }
 
+/* ---- machines with `ssh` ---- */
+
+/* An instance that has the name of its endpoint needs no label. */
+static const char *label_of(const struct selection *sel, const struct member_pod *p)
+{
+	return strcmp(p->instance, sel->e->endpoints[p->endpoint].name) ? p->instance : NULL;
+}
+
+/*
+ * A selector of another machine is a set of addresses here. They are not marked as remote, because
+ * the plan has only the edges that this machine applies.
+ */
+static int find_elsewhere(const struct selection *sel, const struct selection_member *x,
+			  struct dp_member *m)
+{
+	size_t n = 0;
+	const struct member_pod *v =
+		sel->members ? members_file__pods(sel->members, x->endpoint, x->index, &n) : NULL;
+
+	for (size_t i = 0; i < n; i++)
+		for (size_t k = 0; k < v[i].n_ips; k++)
+			*ARRAY_ADD(m->prefixes, m->n_prefixes) = (struct dp_prefix){
+				.addr = v[i].ips[k], .len = 128, .label = label_of(sel, &v[i])};
+	if (m->n_prefixes)
+		qsort(m->prefixes, m->n_prefixes, sizeof(*m->prefixes), prefix__order);
+	return 0;
+}
+
+/*
+ * Gives the namespaces on this machine the names by which the others know them. A container that
+ * is restarted has a new namespace, and keeps its name if it is the only one of its selector.
+ */
+static void label_instances(const struct selection *sel, const struct selection_member *x,
+			    struct dp_member *m)
+{
+	size_t n = 0;
+	const struct member_pod *v =
+		sel->members ? members_file__pods(sel->members, x->endpoint, x->index, &n) : NULL;
+	struct netns_id id;
+
+	for (size_t i = 0; i < m->n_instances; i++)
+		for (size_t k = 0; k < n && !netns__id(m->instances[i].netns_fd, &id); k++)
+			if ((n == 1 && m->n_instances == 1) ||
+			    strtoull(v[k].uid, NULL, 10) == id.ino)
+				m->instances[i].label = label_of(sel, &v[k]);
+}
+
 /* ---- all kinds of selectors ---- */
 
 static int find_by_kind(struct selection *sel, const struct selection_member *x,
@@ -692,6 +740,8 @@ static int find_by_kind(struct selection *sel, const struct selection_member *x,
 {
 	const struct selector *sr = x->selector;
 
+	if (!experiment__is_here(sel->e, sr))
+		return find_elsewhere(sel, x, &ret->m);
 	if (sr->kind == SELECTOR_NODE) {
 		if (sel->lab)
 			ARRAY_ADD(ret->m.instances, ret->m.n_instances)->netns_fd =
@@ -732,6 +782,8 @@ static int find_and_check(struct selection *sel, const struct selection_member *
 
 	if (r)
 		return r;
+	if (sel->e->has_ssh)
+		label_instances(sel, x, &ret->m);
 	return start ? check_target_device(x->selector, &ret->m, err) : 0;
 }
 
@@ -944,7 +996,7 @@ static void create_member(struct selection *sel, struct selection_member *x)
 		xstrdup(s->kind == SELECTOR_NODE ? s->value : sel->e->endpoints[x->endpoint].name);
 	if (s->kind == SELECTOR_INTERFACE)
 		device = s->value;
-	if (device)
+	if (device && experiment__is_here(sel->e, s))
 		m->ifname = xstrdup(device);
 }
 
@@ -960,10 +1012,10 @@ static void set_requirements(struct selection *sel, const struct selector *s)
 	if (s->kind == SELECTOR_NODE || s->kind == SELECTOR_CIDR || lab)
 		return;
 	sel->dynamic = true;
-	if (!selector_needs_snapshot(s))
+	if (!selector_needs_snapshot(s) || !experiment__is_here(sel->e, s))
 		return;
 	sel->needs_snapshot = true;
-	if (sel->members && s->kind == SELECTOR_PODS) {
+	if (selection__lists_pods(sel) && s->kind == SELECTOR_PODS) {
 		sel->dp->dynamic = true;
 		sel->dp->by_socket |= selector_query__is_partial(t);
 		return;
@@ -1041,7 +1093,8 @@ static size_t count_one(const struct selection *sel, const struct selection_memb
 
 	if (kind == SELECTOR_CIDR || kind == SELECTOR_NODE || kind == SELECTOR_INTERFACE)
 		return 1;
-	if (is_in_members_file(sel, x)) {
+	if (is_in_members_file(sel, x) ||
+	    (sel->members && !experiment__is_here(sel->e, x->selector))) {
 		members_file__pods(sel->members, x->endpoint, x->index, &n);
 		return n;
 	}
@@ -1152,7 +1205,8 @@ static int pick_pods(struct selection *sel, struct selection_member *x, struct e
 	const struct selector *s = x->selector;
 	struct selector_query t;
 
-	if (s->kind != SELECTOR_PODS || sel->members)
+	if (s->kind != SELECTOR_PODS || selection__lists_pods(sel) ||
+	    !experiment__is_here(sel->e, s))
 		return 0;
 	t = *s->query;
 	t.no_host_network &= !sel->e->allow_host;
@@ -1216,7 +1270,7 @@ int selection__open(const struct experiment *e, const struct lab *lab,
 		return r;
 	create_members(sel);
 	find_hosts(sel);
-	sel->only_pods = sel->members && !dp->by_socket;
+	sel->only_pods = selection__lists_pods(sel) && !dp->by_socket;
 	dp->as_of_ns = (uint64_t)clock__now();
 	r = match_initially(sel, opts->root, err);
 	if (r)

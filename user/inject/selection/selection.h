@@ -85,6 +85,12 @@ struct selection {
 	int (*open_netns)(const struct snapshot *s, uint32_t netns);
 };
 
+/* True on a node of a cluster, where the members file says which pods `pods:` selects. */
+static inline bool selection__lists_pods(const struct selection *sel)
+{
+	return sel->members && !sel->e->has_ssh;
+}
+
 /* A process, namespace or address has joined or left an endpoint. */
 struct member_change {
 	size_t endpoint;

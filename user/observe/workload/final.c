@@ -10,10 +10,12 @@
  *   - while a server does not respond, for at most 10 s;
  *   - or else for the time that the experiment has as `settle`.
  * A node of a cluster cannot compare its replicas with those of other nodes. It waits 30 s for the
- * writes of its own clients, and otherwise until nothing has changed for 3 s.
+ * writes of its own clients, and otherwise until nothing has changed for 3 s. Machines with a
+ * coordinator exchange the results of their reads, and so wait for the same as a single host.
  */
 #include "lib/cleanup.h"
 #include "lib/clock.h"
+#include "lib/json.h"
 #include "lib/memory.h"
 #include "record/fields.h"
 #include "systems/transport/http.h"
@@ -293,6 +295,9 @@ bool load__has_state(const struct load *l)
 struct final_state {
 	size_t responded, declined, unresponsive, remote;
 	bool differ, changed;
+	uint64_t digest; /* of the first replica that has responded */
+	/* It includes the reads of all remote instances, or those are still to come. */
+	enum { REMOTE_UNKNOWN, REMOTE_AWAITED, REMOTE_INCLUDED } peers;
 	int64_t missing; /* the most writes that a replica lacks */
 };
 
@@ -332,10 +337,53 @@ static struct final_state compare_reads(struct settling *s)
 		x.changed |= s->last[i].valid && s->last[i].digest != now.digest;
 		s->last[i] = now;
 		first = first ?: &s->last[i];
+		x.digest = first->digest;
 		x.differ |= first->digest != now.digest;
 		x.missing = missing > x.missing ? missing : x.missing;
 	}
 	return x;
+}
+
+/* Adds the latest reads of the other machines to @x. */
+static void add_peers(const struct load *l, struct final_state *x)
+{
+	const struct load_peers *peers = &l->cfg.peers;
+	size_t known = 0;
+	const json_t *all;
+	const char *name;
+	json_t *o;
+
+	if (!peers->exchange || !x->remote || x->remote == l->n_instances)
+		return;
+	all = peers->exchange(peers->arg, l->cfg.w.name,
+			      json_pack("{s:I,s:b,s:b,s:b,s:b,s:I,s:I}", "instances",
+					(json_int_t)(l->n_instances - x->remote), "responded",
+					x->responded > 0, "declined", x->declined > 0,
+					"unresponsive", x->unresponsive > 0, "differ", x->differ,
+					"digest", (json_int_t)x->digest, "missing",
+					(json_int_t)x->missing));
+	json_object_foreach((json_t *)all, name, o) {
+		const uint64_t digest = (uint64_t)json__integer(o, "digest", 0);
+		const int64_t missing = json__integer(o, "missing", 0);
+
+		known += (size_t)json__integer(o, "instances", 0);
+		x->declined += json_is_true(json_object_get(o, "declined"));
+		x->unresponsive += json_is_true(json_object_get(o, "unresponsive"));
+		if (!json_is_true(json_object_get(o, "responded")))
+			continue;
+		if (!x->responded++)
+			x->digest = digest;
+		x->differ |= digest != x->digest || json_is_true(json_object_get(o, "differ"));
+		x->missing = missing > x->missing ? missing : x->missing;
+	}
+	if (all)
+		x->peers = known >= x->remote ? REMOTE_INCLUDED : REMOTE_AWAITED;
+}
+
+/* True if the replicas of other nodes may have other values, for all that this node knows. */
+static bool lacks_remote_reads(const struct final_state *x)
+{
+	return x->remote && x->peers != REMOTE_INCLUDED;
 }
 
 static int64_t last_change(const struct settling *s)
@@ -356,7 +404,9 @@ static const char *waits_for(const struct settling *s, int64_t ns, int64_t settl
 		return NULL;
 	if (x->differ)
 		return "the replicas differ";
-	if (x->missing && (!quiet || x->remote))
+	if (x->peers == REMOTE_AWAITED)
+		return "another machine has not been read yet";
+	if (x->missing && (!quiet || lacks_remote_reads(x)))
 		return "acknowledged writes are missing";
 	if ((x->unresponsive || !x->responded) && waited < UNRESPONSIVE_NS)
 		return "a server does not respond";
@@ -399,8 +449,8 @@ static void record_settled(const struct settling *s, int64_t ns, int64_t settle_
 		return;
 	o = json_object();
 	fields__string(o, "workload", s->load->cfg.w.name);
-	fields__bool(o, "changing", changing && (x->differ || x->missing || x->remote));
-	fields__bool(o, "partial", x->remote && x->responded && !at_limit);
+	fields__bool(o, "changing", changing && (x->differ || x->missing || lacks_remote_reads(x)));
+	fields__bool(o, "partial", lacks_remote_reads(x) && x->responded && !at_limit);
 	journal__append(s->load->journal, EVENT_SETTLE, clock__now(), o);
 }
 
@@ -435,6 +485,7 @@ static bool settling__update(struct settling *s, int64_t ns, int64_t settle_ns)
 	const char *why;
 
 	s->state = compare_reads(s);
+	add_peers(s->load, &s->state);
 	s->first_ns = s->first_ns ?: now;
 	if (s->state.changed) {
 		if (now - last_change(s) > s->longest_pause_ns)

@@ -54,6 +54,16 @@ struct load_instance {
 };
 
 /* Everything that it points to is borrowed until the load is freed. */
+/*
+ * Lets the processes of a distributed workload compare their final reads. @exchange takes ownership
+ * of @own, and returns the latest ones of the others as a borrowed {NAME: theirs}, or NULL if the
+ * others cannot be reached.
+ */
+struct load_peers {
+	const json_t *(*exchange)(void *arg, const char *workload, json_t *own);
+	void *arg;
+};
+
 struct load_config {
 	struct workload w;		      /* without its endpoints, target and resource */
 	const struct custom_workload *custom; /* NULL: a built-in system */
@@ -72,6 +82,7 @@ struct load_config {
 	uint64_t shared;
 	const char *member;
 	int64_t joined_ns;
+	struct load_peers peers; /* optional */
 	/*
 	 * Before the start, poll the servers of all instances until each has responded, at most
 	 * until this time (CLOCK_MONOTONIC). 0: read once, and only for a set. Unused if @shared is

@@ -35,7 +35,8 @@ struct merge_segment {
 	size_t seq; /* number of the segment within its node */
 	bool last_segment;
 	int64_t clock_offset_ns, clock_epsilon_ns; /* or RECORD_CLOCK_UNKNOWN */
-	int64_t from_ns, last_ns;		   /* of its events after the run event */
+	bool clock_corrected;
+	int64_t from_ns, last_ns; /* of its events after the run event */
 	uint64_t events;
 	json_t *end;	 /* the end event, or NULL */
 	uint64_t phases; /* number of its current phase; see emit_phase() */
@@ -62,6 +63,7 @@ struct merge {
 	size_t n;
 	size_t n_nodes;
 	const json_t *missing; /* {node, why} of each; may be NULL */
+	const json_t *end;     /* see record__merge_coordinated() */
 	json_t *index;	       /* {name: index in faults} */
 	struct merged_fault *faults;
 	size_t n_faults;
@@ -427,6 +429,9 @@ static json_t *cluster_json(const struct merge *m)
 					  time_or_null(seg->clock_epsilon_ns), "segments",
 					  segments));
 		}
+		if (seg->clock_corrected)
+			json_object_set_new(json_array_get(nodes, seg->node_index),
+					    "clock_corrected", json_true());
 		json_array_append_new(segments, segment_json(seg));
 	}
 	return json_pack("{s:o,s:o}", "nodes", nodes, "missing",
@@ -485,6 +490,8 @@ static json_t *end_reason(const struct merge *m)
 	const json_t *x;
 	size_t k;
 
+	if (json__text(m->end, "reason", NULL))
+		return json_string(json__text(m->end, "reason", NULL));
 	json_array_foreach(m->missing, k, x)
 		text__add(&t, "%snode %s (%s)", k ? ", " : "no record came from ",
 			  json__text(x, "node", ""), json__text(x, "why", ""));
@@ -513,12 +520,23 @@ static json_t *recorder_totals(const struct merge *m)
 	return combine__fields(f->fields, all);
 }
 
+static int emit_guard(struct merge *m, int64_t t_ns)
+{
+	const char *condition = json__text(m->end, "guard", NULL);
+
+	if (!condition)
+		return 0;
+	return emit_event(m, EVENT_GUARD, json__integer(m->end, "t_ns", t_ns),
+			  json_pack("{s:s,s:s}", "expr", condition, "text",
+				    json__text(m->end, "reason", "")));
+}
+
 /* Writes nothing if no segment has an end event and no node is missing. */
 static int emit_end_event(struct merge *m)
 {
 	size_t worst = ARRAY_SIZE(statuses) - 1;
 	int64_t last = INT64_MIN;
-	bool missing = json_array_size(m->missing) > 0, any = missing, restored = true;
+	bool missing = json_array_size(m->missing) > 0, any = missing || m->end, restored = true;
 	int r;
 
 	for (size_t i = 0; i < m->n; i++) {
@@ -538,6 +556,11 @@ static int emit_end_event(struct merge *m)
 	/* A run that lacks the record of a node has failed, whatever the other nodes report. */
 	if (missing && worst == status_rank("complete"))
 		worst = status_rank("failed");
+	if (m->end)
+		worst = status_rank(json__text(m->end, "status", "failed"));
+	r = emit_guard(m, last);
+	if (r)
+		return r;
 	r = emit_event(m, EVENT_PHASE, last, json_pack("{s:s}", "phase", "end"));
 	if (r)
 		return r;
@@ -565,7 +588,8 @@ static void clamp_clock(struct merge_segment *seg)
 	    (seg->clock_offset_ns >= -CLOCK_MAX_NS && seg->clock_offset_ns <= CLOCK_MAX_NS))
 		return;
 	seg->clock_offset_ns = seg->clock_offset_ns < 0 ? -CLOCK_MAX_NS : CLOCK_MAX_NS;
-	seg->clock_epsilon_ns = CLOCK_MAX_NS;
+	if (!seg->clock_corrected)
+		seg->clock_epsilon_ns = CLOCK_MAX_NS;
 }
 
 static int parse_run_event(struct merge_segment *seg, const struct merge_input *from)
@@ -584,6 +608,7 @@ static int parse_run_event(struct merge_segment *seg, const struct merge_input *
 		from->clock_epsilon_ns != RECORD_CLOCK_UNKNOWN
 			? from->clock_epsilon_ns
 			: json__integer(seg->run, "clock_epsilon_ns", RECORD_CLOCK_UNKNOWN);
+	seg->clock_corrected = from->clock_corrected;
 	clamp_clock(seg);
 	return 0;
 }
@@ -914,9 +939,16 @@ static void cleanup_merge(struct merge *m)
 int record__merge(const struct merge_input *inputs, size_t n, const json_t *missing,
 		  const char *out, struct error *err)
 {
+	return record__merge_coordinated(inputs, n, missing, NULL, out, err);
+}
+
+int record__merge_coordinated(const struct merge_input *inputs, size_t n, const json_t *missing,
+			      const json_t *end, const char *out, struct error *err)
+{
 	struct error ignored = {0};
 	_cleanup_(cleanup_merge) struct merge m = {
 		.missing = missing,
+		.end = end,
 		.phase = -1,
 		.err = err ?: &ignored,
 	};

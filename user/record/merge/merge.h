@@ -26,6 +26,7 @@
 #include "lib/error.h"
 
 #include <jansson.h>
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -37,6 +38,7 @@ struct merge_input {
 	const char *node; /* NULL: as in the file */
 	/* The clock of the node minus the reference; RECORD_CLOCK_UNKNOWN: as in the file. */
 	int64_t clock_offset_ns, clock_epsilon_ns;
+	bool clock_corrected; /* its run time was corrected for the offset */
 };
 
 /*
@@ -47,5 +49,12 @@ struct merge_input {
  */
 int record__merge(const struct merge_input *inputs, size_t n, const json_t *missing,
 		  const char *out, struct error *err);
+
+/*
+ * The same for a run that a coordinator may have ended early. @end is NULL, or {status, reason,
+ * t_ns, guard (optional)}, and replaces what the nodes report, which were only told to stop.
+ */
+int record__merge_coordinated(const struct merge_input *inputs, size_t n, const json_t *missing,
+			      const json_t *end, const char *out, struct error *err);
 
 #endif

@@ -58,6 +58,7 @@ struct history_host {
 	const char *kernel, *mechanism; /* or NULL */
 	/* its clock minus the reference is offset +- epsilon; HISTORY_NONE: unknown */
 	int64_t offset_ns, epsilon_ns;
+	bool corrected; /* its timestamps do not contain the offset */
 	/*
 	 * bound on the error of its timestamps, relative to the midpoint of all clocks; 0: unknown
 	 */

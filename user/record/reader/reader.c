@@ -43,6 +43,7 @@ static void parse_host(struct event_parser *ep, struct history *h, const json_t 
 	x->mechanism = event__string(ep, o, "mechanism");
 	x->offset_ns = event__int(ep, o, "clock_offset_ns");
 	x->epsilon_ns = event__int(ep, o, "clock_epsilon_ns");
+	x->corrected = event__bool(ep, o, "clock_corrected");
 	a = event__json(ep, o, "segments");
 	json_array_foreach(a, i, s) {
 		struct history_segment *to = ARRAY_ADD(x->segments, x->n_segments);
@@ -54,6 +55,12 @@ static void parse_host(struct event_parser *ep, struct history *h, const json_t 
 	}
 }
 
+/* The offset that the timestamps of @x contain. */
+static int64_t remaining_offset(const struct history_host *x)
+{
+	return x->offset_ns == HISTORY_NONE || x->corrected ? 0 : x->offset_ns;
+}
+
 /*
  * Compute each host's error relative to the midpoint of all clocks. An offset that all hosts share
  * does not matter. The recorded times are not changed.
@@ -63,7 +70,7 @@ static void compute_clock_errors(struct history *h)
 	int64_t lo = INT64_MAX, hi = INT64_MIN, middle;
 
 	for (size_t i = 0; i < h->n_hosts; i++) {
-		int64_t offset = h->hosts[i].offset_ns == HISTORY_NONE ? 0 : h->hosts[i].offset_ns;
+		int64_t offset = remaining_offset(&h->hosts[i]);
 
 		lo = offset < lo ? offset : lo;
 		hi = offset > hi ? offset : hi;
@@ -74,8 +81,7 @@ static void compute_clock_errors(struct history *h)
 
 		if (h->n_hosts < 2 || x->epsilon_ns == HISTORY_NONE)
 			continue;
-		x->error_ns = x->epsilon_ns +
-			      llabs((x->offset_ns == HISTORY_NONE ? 0 : x->offset_ns) - middle);
+		x->error_ns = x->epsilon_ns + llabs(remaining_offset(x) - middle);
 	}
 }
 

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "spec/experiment/experiment.h"
 #include "spec/experiment/steps.h"
+#include "lib/array.h"
 #include "lib/cleanup.h"
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/socket.h>
 
 const char *const retry_policies[RETRY_POLICIES + 1] = {
 	[RETRY_NONE] = "none",
@@ -35,6 +37,89 @@ bool endpoint__is_named_in(const char *name, const char *text)
 			return true;
 	}
 	return false;
+}
+
+bool endpoint__is_address(const struct endpoint *ep)
+{
+	const struct selector *s = ep->selectors;
+
+	if (ep->n_selectors != 1)
+		return false;
+	return s->kind == SELECTOR_HOST ||
+	       (s->kind == SELECTOR_CIDR && s->query &&
+		s->query->prefixlen == (s->query->family == AF_INET ? 32 : 128));
+}
+
+bool experiment__is_here(const struct experiment *e, const struct selector *s)
+{
+	const char *machine = selector__machine(s);
+
+	return !e->has_ssh || !machine || (e->machine && !strcmp(machine, e->machine));
+}
+
+bool experiment__is_local(const struct experiment *e)
+{
+	return !e->machine || !strcmp(e->machine, MACHINE_LOCAL);
+}
+
+/* True if the probes or clients of these endpoints, or of none, include some on @machine. */
+static bool runs_on(const struct experiment *e, char *const *endpoints, size_t n,
+		    const char *machine)
+{
+	const bool local = !strcmp(machine, MACHINE_LOCAL);
+
+	for (size_t i = 0; i < n; i++) {
+		const struct endpoint *ep = experiment__endpoint(e, endpoints[i]);
+
+		if (local && (!ep->n_selectors || endpoint__is_address(ep)))
+			return true;
+		for (size_t k = 0; k < ep->n_selectors; k++)
+			if (!strcmp(selector__machine(&ep->selectors[k]) ?: "", machine))
+				return true;
+	}
+	return local && !n;
+}
+
+bool experiment__probes_on(const struct experiment *e, const struct probe_spec *p,
+			   const char *machine)
+{
+	return runs_on(e, p->endpoints, p->n_endpoints, machine);
+}
+
+static bool observes_locally(const struct experiment *e)
+{
+	bool any = false;
+
+	for (size_t i = 0; i < e->n_roles; i++)
+		any |= experiment__probes_on(e, &e->roles[i], MACHINE_LOCAL);
+	for (size_t i = 0; i < e->n_probes; i++)
+		any |= experiment__probes_on(e, &e->probes[i], MACHINE_LOCAL);
+	for (const struct workload *w = e->workloads; w < e->workloads + e->n_workloads; w++)
+		any |= runs_on(e, w->endpoints, w->n_endpoints, MACHINE_LOCAL);
+	return any;
+}
+
+const char **experiment__machines(const struct experiment *e, size_t *ret_n)
+{
+	bool local = observes_locally(e);
+	const char **v = NULL;
+	size_t n = 0;
+
+	for (size_t i = 0; i < e->n_endpoints; i++)
+		for (size_t k = 0; k < e->endpoints[i].n_selectors; k++) {
+			const struct selector *s = &e->endpoints[i].selectors[k];
+			size_t known = 0;
+
+			local |= !s->ssh && selector__machine(s);
+			while (s->ssh && known < n && strcmp(v[known], s->ssh) != 0)
+				known++;
+			if (s->ssh && known == n)
+				*ARRAY_ADD(v, n) = s->ssh;
+		}
+	if (local)
+		*ARRAY_ADD(v, n) = MACHINE_LOCAL;
+	*ret_n = n;
+	return v;
 }
 
 char **experiment__secret(const struct experiment *e, size_t i, const char **ret_ref)
@@ -201,6 +286,7 @@ void experiment__free(struct experiment *e)
 	free(e->file);
 	free_strings(e->system_files, e->n_system_files);
 	free(e->resolved);
+	free(e->machine);
 	free(e->recorded);
 	free(e);
 }

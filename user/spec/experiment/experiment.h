@@ -212,6 +212,10 @@ struct experiment {
 	int64_t settle_ns;
 	unsigned int max_endpoints; /* 0 = no bound */
 
+	bool has_ssh; /* some selectors are on other machines */
+	/* With @has_ssh: the machine whose part this process runs, or NULL in the coordinator. */
+	char *machine;
+
 	bool has_lab;
 	struct lab_node *nodes;
 	size_t n_nodes;
@@ -334,5 +338,29 @@ const struct endpoint *experiment__endpoint(const struct experiment *e, const ch
 
 /* True if @text refers to the endpoint @name, as ${NAME.ip} or as the host of a URL. */
 bool endpoint__is_named_in(const char *name, const char *text);
+
+/* True if the endpoint is one server that is known only by its address or DNS name. */
+bool endpoint__is_address(const struct endpoint *ep);
+
+/* --- machines --------------------------------------------------------------------------------- */
+
+/* True if this process only coordinates the machines of @e. */
+static inline bool experiment__is_coordinated(const struct experiment *e)
+{
+	return e->has_ssh && !e->machine;
+}
+
+/* True if this process matches @s. Each machine matches addresses, and the coordinator no others. */
+bool experiment__is_here(const struct experiment *e, const struct selector *s);
+/* True if this process runs the probes and clients that have no namespace of their own. */
+bool experiment__is_local(const struct experiment *e);
+/* True if @p runs in an instance on @machine. */
+bool experiment__probes_on(const struct experiment *e, const struct probe_spec *p,
+			   const char *machine);
+/*
+ * Lists the machines that have a part in @e, with MACHINE_LOCAL last if anything runs or is selected
+ * there. The caller frees the list, whose names are borrowed.
+ */
+const char **experiment__machines(const struct experiment *e, size_t *ret_n);
 
 #endif

@@ -96,7 +96,9 @@ static bool has_netns(const struct endpoint *ep)
 		case SELECTOR_CONTAINER:
 			return true;
 		default:
-			break;
+			/* On another machine, they run beside the processes that are selected. */
+			if (ep->selectors[i].ssh)
+				return true;
 		}
 	return false;
 }
@@ -113,12 +115,15 @@ void parse_netns_endpoints(struct reader *r, const struct yaml_node *n, void *fi
 
 		if (index == SIZE_MAX)
 			continue;
-		if (!has_netns(&r->e->endpoints[index])) {
+		/* A server at an address is reached from this machine. */
+		if (!has_netns(&r->e->endpoints[index]) &&
+		    (r->ctx->scope != EXPERIMENT_LOCAL ||
+		     !endpoint__is_address(&r->e->endpoints[index]))) {
 			reader__error(
 				r, item->pos,
 				"`%s` has no network namespace to run in; expected %s", item->text,
 				r->ctx->scope == EXPERIMENT_LOCAL
-					? "a lab node, a netns, pods or a container; without `endpoints` it runs on this machine"
+					? "a lab node, a netns, pods, a container or one address; without `endpoints` it runs on this machine"
 					: "pods");
 			continue;
 		}

@@ -68,6 +68,11 @@ static bool resolve_members(struct member_expansion *m, const struct yaml_node *
 	else if (!endpoint || endpoint->kind != YAML_MAPPING)
 		reader__error(m->r, n->pos, "`%s`: no `%s` in `endpoints` that has one selector",
 			      n->text, name);
+	else if (yaml__get(endpoint, "ssh"))
+		reader__error(
+			m->r, n->pos,
+			"`%s`: members cannot be listed on another machine; expected an endpoint for each",
+			n->text);
 	else if (parse_selector(m->r, endpoint, &s), s.query && !reader__errors(m->r)) {
 		r = m->r->ctx->members(s.query, &found, &err);
 		if (r)

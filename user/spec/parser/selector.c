@@ -534,6 +534,8 @@ static const struct option_def selector_options[] = {
 	OPTION("container", MANUAL, .id = SELECTOR_CONTAINER, .sub = &container_table,
 	       .forms = FORM_MAP | FORM_SCALAR),
 	OPTION("pods", MANUAL, .id = SELECTOR_PODS, .sub = &pods_table),
+	OPTION("ssh", MANUAL, .value_type = OPTION_STRING, .example = "admin@db1.example.org",
+	       .help = "Machine on which the selector is matched, as a destination of ssh. Alone, it selects that whole machine. Not available in a cluster."),
 	OPTION("ports", MANUAL, PORTS_VALUE, .example = "[6379, 8000-8100]",
 	       .help = "Restricts the selector to these local ports."),
 	OPTION("proto", MANUAL, PROTO_VALUE,
@@ -674,7 +676,7 @@ static void reject_duplicates(struct reader *r, const struct selector *v, size_t
 
 static void parse_exclude(struct reader *r, const struct yaml_node *n, struct selector *s)
 {
-	static const char *const refused[] = {"ports", "proto", "not", "pick"};
+	static const char *const refused[] = {"ports", "proto", "not", "pick", "ssh"};
 	const struct option_def *kind;
 	size_t before = r->n_errors;
 
@@ -740,9 +742,28 @@ static void parse_not(struct reader *r, const struct yaml_node *n, struct select
 	free(v);
 }
 
+static bool parse_machine(struct reader *r, const struct yaml_node *n, struct selector *s)
+{
+	if (!reader__string(r, n, "a machine: " MACHINE_FORMS, &s->ssh))
+		return false;
+	if (r->ctx->scope != EXPERIMENT_LOCAL)
+		reader__error(r, n->pos,
+			      "`ssh` is not available in a cluster; expected pods, cidr or host");
+	else if (r->e->has_lab)
+		reader__error(
+			r, n->pos,
+			"a lab has no route to other machines; expected either `lab` or `ssh`");
+	else if (!selector__is_machine(s->ssh))
+		reader__error(r, n->pos, "`%.64s` is not a machine; expected " MACHINE_FORMS,
+			      s->ssh);
+	else
+		return r->e->has_ssh = true;
+	return false;
+}
+
 void parse_selector(struct reader *r, const struct yaml_node *n, struct selector *s)
 {
-	const struct yaml_node *not = yaml__get(n, "not");
+	const struct yaml_node *not = yaml__get(n, "not"), *ssh = yaml__get(n, "ssh");
 	const struct option_def *kind;
 	size_t before = r->n_errors;
 
@@ -750,10 +771,22 @@ void parse_selector(struct reader *r, const struct yaml_node *n, struct selector
 	if (!reader__table(r, n, &selector_table, s))
 		return;
 	parse_packets(r, n, s);
-	kind = find_kind(r, n, r->n_errors != before);
-	if (!kind || !parse_kind(r, n, kind, s))
+	if (ssh && !parse_machine(r, ssh, s))
 		return;
-	if (not )
+	kind = find_kind(r, n, ssh || r->n_errors != before);
+	if (ssh && !kind)
+		selector__set_whole_machine(s);
+	else if (!kind || !parse_kind(r, n, kind, s))
+		return;
+	if (ssh && !selector__machine(s))
+		reader__error(r, ssh->pos,
+			      "an address is the same on all machines; expected `%s` without `ssh`",
+			      kind->key);
+	else if (not &&s->whole_machine)
+		reader__error(
+			r, not ->pos,
+			"`not` with a whole machine; expected `except` in the fault, or a selector beside `ssh`");
+	else if (not )
 		parse_not(r, not, s);
 }
 

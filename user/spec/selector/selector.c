@@ -22,6 +22,7 @@ void selector__reset(struct selector *s)
 	free(s->value);
 	free(s->path);
 	free(s->netns);
+	free(s->ssh);
 	free(s->ports.v);
 	*s = (struct selector){0};
 }
@@ -45,6 +46,39 @@ bool selector__is_host(const char *s)
 			return false;
 	}
 	return true;
+}
+
+bool selector__is_machine(const char *s)
+{
+	static const char scheme[] = "ssh://";
+	const bool is_uri = !strncmp(s, scheme, strlen(scheme));
+	const char *rest = is_uri ? s + strlen(scheme) : s, *colon = strchr(rest, ':');
+
+	if (!*rest || *rest == '-' || *rest == '@' || strstr(rest, "@-") || strlen(s) > 255)
+		return false;
+	/* Only a URI has a port. An IPv6 address has at least two colons. */
+	if (!is_uri && colon && colon == strrchr(rest, ':'))
+		return false;
+	for (; *rest; rest++)
+		if (!isalnum((unsigned char)*rest) && !strchr("._-@:%[]", *rest))
+			return false;
+	return true;
+}
+
+void selector__set_whole_machine(struct selector *s)
+{
+	s->whole_machine = true;
+	s->query = xcalloc(1, sizeof(*s->query));
+	s->kind = s->query->kind = SELECTOR_NETNS;
+	s->query->name = xstrdup("/proc/self/ns/net");
+	selector__fill(s);
+}
+
+const char *selector__machine(const struct selector *s)
+{
+	if (s->kind == SELECTOR_CIDR || s->kind == SELECTOR_HOST)
+		return NULL;
+	return s->ssh ?: MACHINE_LOCAL;
 }
 
 void selector__fill(struct selector *s)
@@ -176,7 +210,7 @@ static bool is_prefix(const char *word)
 	for (size_t i = 0; i < n_selector_prefixes; i++)
 		if (!strcmp(word, selector_prefixes[i]))
 			return true;
-	return !strcmp(word, "host");
+	return !strcmp(word, "host") || !strcmp(word, "ssh");
 }
 
 /* Refuses NAME, HOST:PORT and :PORT, as a proxy or a client would take them. */
@@ -224,6 +258,7 @@ static bool is_kind(const char *word, struct error *err)
 	for (; n < n_selector_prefixes; n++)
 		names[n] = selector_prefixes[n];
 	names[n++] = "host";
+	names[n++] = "ssh";
 	nearest = suggest__closest(word, names, n);
 	if (advice)
 		err__set(err, -EINVAL, "unknown selector `%.64s:`; %s", word, advice);
@@ -233,7 +268,7 @@ static bool is_kind(const char *word, struct error *err)
 	else
 		err__set(
 			err, -EINVAL,
-			"unknown selector `%.64s:`; expected pid, tree, comm, exe, args, user, cgroup, unit, container, compose, pod, pods, netns, interface, cidr, host",
+			"unknown selector `%.64s:`; expected pid, tree, comm, exe, args, user, cgroup, unit, container, compose, pod, pods, netns, interface, cidr, host, ssh",
 			word);
 	return false;
 }
@@ -259,6 +294,21 @@ static int parse_short_host(const char *name, struct selector *sel, struct error
 				name);
 	sel->kind = SELECTOR_HOST;
 	sel->value = xstrdup(name);
+	return 0;
+}
+
+/* Parses MACHINE or MACHINE/SELECTOR. */
+static int parse_short_ssh(const char *text, struct selector *sel, struct error *err)
+{
+	const char *slash = strchr(text + (strncmp(text, "ssh://", 6) ? 0 : 6), '/');
+
+	sel->ssh = slash ? xstrndup(text, (size_t)(slash - text)) : xstrdup(text);
+	if (!selector__is_machine(sel->ssh))
+		return err__set(err, -EINVAL, "`%.64s` is not a machine; expected " MACHINE_FORMS,
+				sel->ssh);
+	if (slash)
+		return parse_short_query(slash + 1, sel, err);
+	selector__set_whole_machine(sel);
 	return 0;
 }
 
@@ -300,8 +350,12 @@ int selector__parse_short(const char *s, struct selector *ret, struct error *err
 	if (check_has_kind(s, err) || !is_kind(kind, err))
 		return -EINVAL;
 	packets = split_filter(text);
-	r = !strcmp(kind, "host") ? parse_short_host(strchr(text, ':') + 1, &sel, err)
-				  : parse_short_query(text, &sel, err);
+	if (!strcmp(kind, "host"))
+		r = parse_short_host(strchr(text, ':') + 1, &sel, err);
+	else if (!strcmp(kind, "ssh"))
+		r = parse_short_ssh(strchr(text, ':') + 1, &sel, err);
+	else
+		r = parse_short_query(text, &sel, err);
 	if (r)
 		return r;
 	if (packets) {
@@ -334,6 +388,7 @@ int selector__compare(const struct selector *a, const struct selector *b)
 {
 	int c = CMP(a->kind, b->kind)
 			?: compare_strings(a->value, b->value)
+			?: compare_strings(a->ssh, b->ssh)
 			?: compare_strings(a->netns, b->netns)
 			?: CMP(a->proto, b->proto)
 			?: compare_ports(&a->ports, &b->ports);
@@ -350,8 +405,14 @@ const char *selector__describe(const struct selector *s, char *buf, size_t size)
 
 	if (!size)
 		return buf;
-	if (s->query)
-		selector_query__describe(s->query, buf, size);
+	n = s->ssh ? (size_t)snprintf(buf, size, "ssh:%s%s", s->ssh, s->whole_machine ? "" : "/")
+		   : 0;
+	if (n >= size)
+		return buf;
+	if (s->whole_machine)
+		buf[n] = '\0';
+	else if (s->query)
+		selector_query__describe(s->query, buf + n, size - n);
 	else if (s->kind == SELECTOR_INTERFACE)
 		snprintf(buf, size, "interface:%s/%s", s->netns, s->value);
 	else
@@ -430,9 +491,11 @@ static json_t *kind_json(const struct selector *s)
 json_t *selector__json(const struct selector *s)
 {
 	json_auto_t *ports = json_array();
-	json_t *o = kind_json(s);
+	json_t *o = s->whole_machine ? json_object() : kind_json(s);
 	char text[16];
 
+	if (s->ssh)
+		json_object_set_new(o, "ssh", json_string(s->ssh));
 	for (size_t i = 0; i < s->ports.n; i++)
 		json_array_append_new(ports,
 				      json_sprintf("%u-%u", s->ports.v[i].lo, s->ports.v[i].hi));

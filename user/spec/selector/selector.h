@@ -239,6 +239,8 @@ struct selector {
 	 * host names and interfaces of a lab node, which therefore cannot have `not:`.
 	 */
 	struct selector_query *query;
+	char *ssh; /* the machine on which it is matched, as a destination of ssh(1); or NULL */
+	bool whole_machine; /* `ssh` alone: the network namespace in which a login there starts */
 	/* Restricts the selector to this protocol and to these local ports. */
 	uint8_t proto; /* IPPROTO_*, 0 = any */
 	struct port_list ports;
@@ -268,6 +270,17 @@ const char *selector__describe(const struct selector *s, char *buf, size_t size)
 uint16_t selector__split_port(const char *s, char **ret_host);
 /* True if that rest means this machine: "", "localhost" or a loopback address. */
 bool selector__is_local(const char *host);
+
+/* The machine of the selectors without `ssh`. No destination of ssh(1) has this name. */
+#define MACHINE_LOCAL "this machine"
+#define MACHINE_FORMS "HOST, USER@HOST or ssh://USER@HOST:PORT"
+
+/* True if @s is one of MACHINE_FORMS, which neither ssh nor a shell takes for anything else. */
+bool selector__is_machine(const char *s);
+/* Makes @s, which has no kind yet, select its whole machine. */
+void selector__set_whole_machine(struct selector *s);
+/* The machine of @s. Addresses are the same everywhere, and have none. */
+const char *selector__machine(const struct selector *s);
 
 /* True if @s is a valid DNS name. */
 bool selector__is_host(const char *s);

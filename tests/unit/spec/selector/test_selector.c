@@ -97,7 +97,7 @@ static void test_good(void **state)
 
 #define KINDS                                                                                    \
 	"pid, tree, comm, exe, args, user, cgroup, unit, container, compose, pod, pods, netns, " \
-	"interface, cidr, host"
+	"interface, cidr, host, ssh"
 #define PORT "expected 1 to 65535 or a range such as 8000-8100"
 #define NETNS "is not a valid network namespace; expected a name, a path or a pid"
 #define PROTOS "expected tcp, udp, sctp, icmp, icmpv6, vrrp or 1 to 255"

@@ -1,0 +1,123 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# timeout: 300
+#
+# Nobody is locked out: no fault begins unless all machines are ready, and all of them heal by themselves when the
+# controller or one of them fails in the middle of a cut.
+. "$(dirname "$0")/../lib/tap.sh"
+. "$(dirname "$0")/../lib/machines.sh"
+need_root
+d=$machines_dir
+
+machines_init && machine_start m1 && machine_start m2 || exit
+
+# cut NAME MACHINE: writes an experiment that isolates m1 from the start, for longer than this test may take.
+cut()
+{
+	experiment "$1" <<-END
+		duration: 600s
+		endpoints: {a: {ssh: m1}, b: {ssh: "$2"}}
+		faults: [{name: cut, at: 0s, for: 600s, partition: {isolate: a}}]
+	END
+}
+
+# refused NAME MACHINE ERE: the run fails with this message about the machine, before anything begins.
+refused()
+{
+	local out
+
+	cut refused "$2"
+	out=$("${controller[@]}" timeout 100 "$CHAOS" run "$d/refused.yaml" --out "$d/refused" 2>&1)
+	is "$1: the run fails, without a fault or a directory" "3 0" "$? $(grep -c armed <<<"$out")$(ls "$d/refused" 2>/dev/null)"
+	like "$1: the message has the machine and the reason" "^chaos: $2: $3" "$out"
+}
+
+# start NAME: starts the cut, waits until it is active and has been recorded, and sets $pid.
+start()
+{
+	cut "$1" m2
+	"${controller[@]}" "$CHAOS" run "$d/$1.yaml" --out "$d/$1" >"$d/out" 2>&1 &
+	pid=$!
+	if ! wait_until 60 is_cut m2 m1 || ! wait_until 60 grep -q armed "$d/$1/machines/0.jsonl" ||
+		! wait_until 60 grep -q armed "$d/$1/machines/1.jsonl"; then
+		fail "the cut begins" "$(cat "$d/out")"
+		kill_own TERM $pid
+		finish
+	fi
+}
+
+fetch()
+{
+	"${controller[@]}" "$CHAOS" report --fetch "$d/$1" 2>&1
+}
+
+# ---- before the start ----
+
+printf 'Host changed\nHostName 10.77.0.2\nHostKeyAlias changed\nHost new\nHostName 10.77.0.2\nHostKeyAlias new\n' >>"$d/ssh_config"
+echo "changed $(cat "$d/key.pub")" >>"$d/known_hosts"
+cp "$d/known_hosts" "$d/known_hosts.before"
+refused "a wrong host key" changed 'its host key is unknown or has changed'
+refused "an unknown host key" new 'its host key is unknown or has changed'
+check "no key was accepted" cmp "$d/known_hosts" "$d/known_hosts.before"
+refused "no server" ssh://10.77.0.2:23 'cannot connect: .*refused'
+refused "no sudo" admin@m2 'chaos needs root there; .*sudo'
+
+# with_program NAME TEXT: gives m2 a script, in place of a program.
+with_program()
+{
+	# shellcheck disable=SC2016
+	on m2 sh -c 'rm -f /run/bin/*; printf "#!/bin/sh\n%s\n" "$2" >"/run/bin/$1"; chmod +x "/run/bin/$1"' sh "$@"
+}
+with_program uname 'echo Linux sparc64'
+refused "another architecture" m2 'its architecture is sparc64.*install chaos'
+with_program head '/usr/bin/head "$@" >/dev/null; echo "#!/lib/missing"'
+refused "a copy that does not run" m2 'the copy of this executable does not run there'
+with_program chaos "[ \$1 = agent ] || exec $CHAOS --version
+echo '{\"type\":\"hello\",\"version\":\"$("$CHAOS" --version | awk '{ print $2 }')\"}'
+printf '%s\\n' '{\"type\":\"ended\",\"error\":\"\\u001b]0;title\\u0007\"}'; cat >/dev/null"
+refused "a machine that sends terminal commands" m2 '\?]0;title\?$'
+on m2 ln -sf "$CHAOS" /run/bin/chaos
+check "nothing is left on the machines" wait_until 30 nothing_left m1 m2
+
+# ---- the controller is killed ----
+
+start killed
+kill_own KILL $pid
+check "the controller is killed: the machines heal" wait_until 30 reaches m2 m1
+wait_until 30 eval '! runs_chaos m1 && ! runs_chaos m2'
+check "they keep their records" test -s "$d"/m1/chaos-record-*/run/events.jsonl
+out=$(fetch killed)
+is "which can be fetched, and give no verdict" unknown "$(jq -r .verdict "$d/killed/summary.json")" || diag "$out"
+like "the report says why" 'coordinator' "$out"
+is "and has the packets that were dropped" true "$(jq '.faults[0].hits.dropped > 0' "$d/killed/summary.json")"
+check "then nothing is left" wait_until 30 nothing_left m1 m2
+
+# ---- the controller hangs, and so does the process that applies the cut ----
+
+start stopped
+mapfile -t pids < <(runs_chaos m1)
+kill -STOP "${pids[@]}" $pid
+check "nothing runs any more: the kernel ends the cut" wait_until 30 reaches m2 m1
+kill -CONT "${pids[@]}"
+wait_until 30 eval '! on m2 test -e /run/chaos'
+is "a machine that hears nothing ends its run" 0 $?
+kill -CONT $pid
+wait $pid
+is "the run has failed" "3 unknown" "$? $(jq -r .verdict "$d/stopped/summary.json")" || diag "$(cat "$d/out")"
+fetch stopped >/dev/null
+
+# ---- a machine reboots ----
+
+start reboot
+machine_kill m2
+wait $pid
+is "a machine is lost: the run ends without a verdict" "3 unknown" "$? $(jq -r .verdict "$d/reboot/summary.json")"
+check "the report says which one, and since when" grep -qE 'm2 is missing from [0-9.]+ s on' "$d/reboot/summary.json" ||
+	diag "$(cat "$d/out")"
+like "it cannot be fetched while it is down" '^chaos: m2: cannot connect' "$(fetch reboot)"
+machine_start m2
+check "the other machine has healed" wait_until 30 reaches m2 m1
+fetch reboot >/dev/null
+is "after the reboot its record is fetched" '[true,true]' "$(jq -c '[.machines[].complete]' "$d/reboot/machines/index.json")"
+check "and nothing is left" wait_until 30 nothing_left m1 m2
+finish

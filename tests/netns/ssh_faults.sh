@@ -1,0 +1,158 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# timeout: 300
+#
+# The commands on machines that chaos reaches by SSH: each fault is applied once, to what it names; triggers, steps and
+# guards use what all machines observe; and servers at an address are observed from the controller.
+. "$(dirname "$0")/../lib/tap.sh"
+. "$(dirname "$0")/../lib/machines.sh"
+need_root
+command -v redis-server >/dev/null || skip_all "needs redis-server"
+d=$machines_dir
+
+machines_init && machine_start m1 && machine_start m2 host-pids && machine_start m3 || exit
+for m in m1 m2; do
+	# Like the address of docker0, this one identifies no machine.
+	on $m ip addr add 172.17.0.1/16 dev lo
+	on $m redis-server --daemonize yes --dir /var/tmp --protected-mode no --save '' --pidfile /var/tmp/pid >/dev/null
+	wait_until 60 on $m redis-cli ping
+done
+
+chaos()
+{
+	"${controller[@]}" "$CHAOS" "$@" 2>&1
+}
+
+# run NAME: runs the experiment on the standard input, and sets $out and $status.
+run()
+{
+	experiment "$1"
+	out=$(chaos run "$d/$1.yaml" --out "$d/$1")
+	status=$?
+}
+
+# expect NAME RUN FILTER EXPECTED: compares a part of summary.json.
+expect()
+{
+	is "$1" "$4" "$(jq -c "$3" "$d/$2/summary.json")" || diag "$out"
+}
+
+# ---- inject, status, clear ----
+
+"${controller[@]}" "$CHAOS" inject partition --from ssh:m1 --to ssh:m2 >"$d/inject" 2>&1 &
+pid=$!
+check "inject cuts two machines apart" wait_until 60 is_cut m1 m2 || diag "$(cat "$d/inject")"
+check "the third is not affected" wait_until 10 reaches m1 m3
+like "status shows the part of a machine" ' (ACTIVE|active)' "$(chaos status --ssh m2)"
+is "status has a document for each machine" '[1,0]' "$(chaos status --json --ssh m1 --ssh m3 | jq -c '[.m1, .m3 | length]')"
+kill -TERM $pid
+wait $pid
+is "a signal is the normal end" 0 $?
+like "the counters of the machines are added up" 'packets: [1-9][0-9]* matched, [1-9][0-9]* dropped' "$(cat "$d/inject")"
+check "the cut has healed" wait_until 10 reaches m1 m2
+
+"${controller[@]}" "$CHAOS" inject partition --isolate ssh:m1 >"$d/inject" 2>&1 &
+pid=$!
+check "a machine is isolated" wait_until 60 is_cut m3 m1
+like "a new login still gets through, and clear ends the fault" '^ended 1 run' "$(chaos clear --ssh m1)"
+wait $pid
+like "the controller says where the run was stopped" 'm1: the run was stopped there' "$(cat "$d/inject")"
+
+# Every packet is duplicated, so a fault that both machines applied would make four of one.
+"${controller[@]}" "$CHAOS" inject duplicate 100% --proto udp --from ssh:m1 --to ssh:m2 --json >"$d/inject" 2>&1 &
+pid=$!
+is_active()
+{
+	chaos status --json --ssh m1 --ssh m2 | jq -e 'all(.m1, .m2; .[0].status.faults[0].active)'
+}
+wait_until 60 is_active
+on m1 bash -c 'echo >/dev/udp/10.77.0.2/9'
+udp_received()
+{
+	# shellcheck disable=SC2016
+	[ "$(on m2 awk '/^Udp: [0-9]/ { print $3 }' /proc/net/snmp)" -ge 2 ]
+}
+wait_until 30 udp_received
+kill -TERM $pid
+wait $pid
+is "a fault is applied by one machine only" '[1,1]' "$(jq -c '.[0] | [.matched, .hits.duplicated]' "$d/inject")"
+
+# ---- check, targets, doctor ----
+
+experiment check <<-'END'
+	duration: 1s
+	endpoints:
+	  db: {ssh: m1, process: redis-server}
+	  peer: {ssh: m2}
+	faults: [{name: cut, at: 0s, for: 1s, partition: {groups: [[db], [peer]]}}]
+END
+out=$(chaos check "$d/check.yaml")
+like "check lists the processes there" 'processes: [0-9]+ redis-server' "$out"
+like "and the exempt connections" 'exempt: .*ssh at 10\.77\.0\.1' "$out"
+sed -i 's/redis-server/etcd/' "$d/check.yaml"
+out=$(chaos check "$d/check.yaml")
+is "a selector that matches nothing there is a usage error" 2 $?
+like "with the machine and the position in the file" "^chaos: m1: $d/check.yaml:6:9: " "$out"
+like "targets lists what is there" 'redis-server' "$(chaos targets ssh:m1/comm:redis-server)"
+like "doctor examines the kernel there" "$(uname -r)" "$(chaos doctor --ssh m3)"
+
+# ---- triggers, guards, steps ----
+
+# Only m1 has clients, and only m2 has the process.
+run guard <<-END
+	duration: 120s
+	endpoints:
+	  client: {ssh: m1}
+	  db: {ssh: m2, process: {pid: $(cat "$d/m2/pid")}}
+	faults: [{name: freeze, after: {writes: 5}, for: 100s, to: db, pause: true}]
+	observe:
+	  workloads: [{name: set, system: redis, check: set, endpoints: [client], target: db, clients: 1, rate: 10/s}]
+	guard: [{when: writes.unknown > 0, then: abort}]
+END
+is "a guard aborts the run" 3 "$status" || diag "$out"
+like "it is named" 'guard: writes.unknown > 0' "$out"
+is "the merged record has it once" 1 "$(grep -c '"type":"guard"' "$d/guard/events.jsonl")"
+expect "a fault has followed the writes of another machine" guard '.faults[0].armed_at_s > 0' true
+check "the process runs again" on m2 timeout 30 redis-cli ping
+
+run steps <<-'END'
+	duration: 120s
+	endpoints: {a: ssh:m1, b: ssh:m2}
+	steps:
+	  - {name: all, run: serial}
+	  - {name: healthy, run: check, in: all, for: 100s}
+	  - {name: cut, run: wait, in: all, for: 1s}
+	faults: [{name: cut, after: {step: cut}, for: 1s, partition: {isolate: b}}]
+	observe:
+	  probes: [{name: ping, endpoints: [a], command: "true", step: healthy, successes: 1, every: 200ms}]
+END
+expect "a check on one machine starts the next step on all" steps '.faults[0].armed_at_s < 100 and .duration_s < 101' true
+
+# ---- servers at an address ----
+
+run address <<-'END'
+	duration: 2s
+	endpoints: {a: {cidr: 10.77.0.1}, b: {cidr: 10.77.0.2}}
+	observe:
+	  roles: [{resource: redis, system: redis, endpoints: [a, b]}]
+	  workloads: [{name: set, system: redis, check: set, endpoints: [b], clients: 1, rate: 10/s}]
+END
+expect "servers at an address report their roles" address '[.split_brain.resources[0].claims[].node] | unique' '["a","b"]'
+expect "clients use them" address '.writes | .acked > 0 and .lost == 0' true
+
+run mixed <<-'END'
+	duration: 2s
+	endpoints: {a: {cidr: 10.77.0.1}, b: {ssh: m2}}
+	observe:
+	  roles: [{resource: redis, system: redis, endpoints: [a, b]}]
+	  workloads: [{name: set, system: redis, check: set, target: b, clients: 1, rate: 10/s}]
+END
+expect "the controller takes part like another machine" mixed '[.cluster.nodes[].node]' '["m2","this machine"]'
+expect "it observes the address" mixed '[.split_brain.resources[0].claims[].node] | unique' '["a","b"]'
+expect "and runs the clients" mixed '.writes | .acked > 0 and .lost == 0' true
+
+echo '  faults: [{name: cut, at: 0s, for: 1s, partition: {groups: [[a], [b]]}}]' >>"$d/address.yaml"
+like "a fault between two addresses is refused" 'neither .*a.* nor .*b.* is on this host' "$(chaos check "$d/address.yaml")"
+
+check "nothing is left on the machines" wait_until 30 nothing_left m1 m2 m3
+finish

@@ -1,0 +1,416 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "run/remote/agent.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/file.h"
+#include "lib/json.h"
+#include "lib/os/process.h"
+#include "lib/str/base64.h"
+#include "run/remote/connection.h"
+#include "run/remote/members.h"
+#include "run/remote/package.h"
+#include "run/remote/part.h"
+#include "run/run.h"
+
+#include <libgen.h>
+#include <limits.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+
+#define MEMBERS_FILE "members.json"
+#define RUN_DIR "run"
+
+enum {
+	RECORD_CHUNK = 48 << 10,
+	RECORD_POLL_MS = 100,
+	OUTPUT_MAX = 2 << 20, /* of a command, for each of its two streams */
+	ARGV_MAX = 64,
+};
+
+struct ssh_agent {
+	const struct ssh_agent_options *opts;
+	struct channel *coordinator;
+	int64_t heard_ns;
+
+	char *dir; /* NULL until it is known to be ours */
+	json_t *request, *members;
+	struct experiment *e;
+	bool keep; /* the record has not been delivered */
+
+	struct channel *part; /* NULL unless the run's process is alive */
+	pid_t pid;
+	int record_fd;
+	json_t *ended; /* sent when the whole record has been */
+	bool done;     /* "ended" has been sent */
+};
+
+static void end_with_error(struct ssh_agent *a, int r, const struct error *err)
+{
+	json_decref(a->ended);
+	a->ended = json_pack("{s:i,s:o}", "exit", r == -EINVAL ? EXIT_USAGE : EXIT_RUNTIME, "error",
+			     part__string(err->msg));
+}
+
+/* ---- the directory ---- */
+
+static int directory_path(const json_t *request, char **ret, struct error *err)
+{
+	const char *id = json__text(request, "id", "");
+
+	if (!*id || id[strspn(id, "0123456789abcdef-")])
+		return err__set(err, -EPROTO, "`%.64s` is not the id of a record", id);
+	*ret = xasprintf(AGENT_DIR_PREFIX "%s", id);
+	return 0;
+}
+
+static int create_directory(struct ssh_agent *a, const json_t *request, struct error *err)
+{
+	_cleanup_free_ char *path = NULL;
+	int r = directory_path(request, &path, err);
+
+	if (r)
+		return r;
+	if (mkdir(path, 0700) < 0)
+		return err__set(err, -errno, "cannot create `%s`: %m", path);
+	a->dir = TAKE_PTR(path);
+	return 0;
+}
+
+static int write_members(const struct ssh_agent *a, struct error *err)
+{
+	_cleanup_close_ int dir = open(a->dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	int r = dir < 0 ? -errno : file__replace_json(dir, MEMBERS_FILE, 0600, a->members);
+
+	return r ? err__set(err, r, "cannot write into `%s`: %m", a->dir) : 0;
+}
+
+/* Returns true if all that has been recorded so far is on its way. */
+static bool send_record(struct ssh_agent *a)
+{
+	static char chunk[RECORD_CHUNK], text[BASE64_SIZE(RECORD_CHUNK)];
+
+	if (a->record_fd < 0 && a->keep) {
+		_cleanup_free_ char *path = xasprintf("%s/" RUN_DIR "/events.jsonl", a->dir);
+
+		a->record_fd = open(path, O_RDONLY | O_CLOEXEC);
+	}
+	while (channel__flush(a->coordinator) < CHANNEL_BACKLOG) {
+		ssize_t n = a->record_fd < 0 ? 0 : read(a->record_fd, chunk, sizeof(chunk));
+
+		if (n <= 0)
+			return true;
+		channel__send(a->coordinator, "record",
+			      json_pack("{s:s}", "data", base64__encode(text, chunk, (size_t)n)));
+	}
+	return false;
+}
+
+/* ---- requests ---- */
+
+static int on_prepare(struct ssh_agent *a, json_t *request, struct error *err)
+{
+	_cleanup_(cleanup_plan) struct plan *plan = NULL;
+	int r;
+
+	if (a->dir)
+		return err__set(err, -EPROTO, "a second experiment");
+	r = create_directory(a, request, err);
+	if (r)
+		return r;
+	a->request = json_incref(request);
+	r = package__open(json_object_get(request, "package"), json__text(request, "machine", ""),
+			  a->dir, &a->e, err);
+	if (r)
+		return r;
+	/* The coordinator evaluates the guards, since they are about the records of all machines. */
+	while (a->e->n_guards)
+		free(a->e->guards[--a->e->n_guards].text);
+	if (a->opts->precheck(a->e, err))
+		return -EINVAL;
+	r = plan__build(a->e, NULL, NULL, &plan, err);
+	if (r)
+		return r;
+	channel__send(a->coordinator, "inventory",
+		      inventory__take(plan->selection, a->opts->ssh_connection));
+	return 0;
+}
+
+static int accept_members(struct ssh_agent *a, json_t *members, struct error *err)
+{
+	if (!a->e || a->members)
+		return err__set(err, -EPROTO, "members out of order");
+	a->members = json_incref(members);
+	return write_members(a, err);
+}
+
+static int on_check(struct ssh_agent *a, json_t *members, struct error *err)
+{
+	_cleanup_(cleanup_plan) struct plan *plan = NULL;
+	_cleanup_free_ char *path = NULL;
+	int r = accept_members(a, members, err);
+
+	if (r)
+		return r;
+	path = xasprintf("%s/" MEMBERS_FILE, a->dir);
+	r = plan__build(a->e, NULL, path, &plan, err);
+	if (r)
+		return r;
+	r = dataplane__check(&plan->dp, err);
+	if (r)
+		return r;
+	a->ended =
+		json_pack("{s:i,s:o}", "exit", EXIT_PASS, "description", a->opts->describe(plan));
+	return 0;
+}
+
+static _Noreturn void run_part(const struct ssh_agent *a, int fd)
+{
+	_cleanup_free_ char *members = xasprintf("%s/" MEMBERS_FILE, a->dir),
+			    *out = xasprintf("%s/" RUN_DIR, a->dir);
+
+	part__run(a->e,
+		  &(struct run_options){
+			  .out = out,
+			  .no_dir = !json_is_true(json_object_get(a->request, "record")),
+			  .members = members,
+			  .mode = (enum dp_attach_mode)json__integer(a->request, "attach", 0),
+			  .queue = (enum dp_queue_mode)json__integer(a->request, "queue", 0),
+			  .rcu = (enum dp_rcu_mode)json__integer(a->request, "rcu", 0),
+			  .stop = a->opts->stop,
+			  .wake_fd = a->opts->wake_fd,
+		  },
+		  fd);
+	_exit(0);
+}
+
+static int on_members(struct ssh_agent *a, json_t *members, struct error *err)
+{
+	int fds[2], r = accept_members(a, members, err);
+
+	if (r)
+		return r;
+	if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, fds) < 0)
+		return err__set(err, -errno, "cannot create a socket: %m");
+	/* The child keeps the signal handlers, which set the flag that a run watches. */
+	a->pid = process__fork(&(struct fork_options){
+		.flags = FORK_CLOSE_FDS,
+		.death_signal = SIGTERM,
+		.stdio = FORK_STDIO_NULL,
+		.keep_fds = (const int[]){fds[1], a->opts->wake_fd},
+		.n_keep_fds = 2,
+	});
+	if (!a->pid)
+		run_part(a, fds[1]);
+	close(fds[1]);
+	if (a->pid < 0) {
+		close(fds[0]);
+		return err__set(err, a->pid, "cannot start a process: %m");
+	}
+	a->part = channel__new(fds[0], fds[0]);
+	return 0;
+}
+
+/* The run reads its start, and the results of steps, from the members file. */
+static int on_start(struct ssh_agent *a, json_t *fields, struct error *err)
+{
+	if (!a->part)
+		return 0;
+	a->keep = json_is_true(json_object_get(a->request, "record"));
+	json_object_update(a->members, fields);
+	return write_members(a, err);
+}
+
+static int on_fetch(struct ssh_agent *a, json_t *request, struct error *err)
+{
+	_cleanup_free_ char *path = NULL;
+	struct stat st;
+	int r = a->dir ? err__set(err, -EPROTO, "a second experiment")
+		       : directory_path(request, &path, err);
+
+	if (r)
+		return r;
+	/* Any user can create a directory of this name after ours is gone. */
+	if (lstat(path, &st) < 0 || !S_ISDIR(st.st_mode) || st.st_uid != geteuid())
+		return err__set(err, -ENOENT, "there is no record in `%s`", path);
+	a->dir = TAKE_PTR(path);
+	a->keep = true;
+	a->ended = json_pack("{s:i}", "exit", EXIT_PASS);
+	return 0;
+}
+
+static json_t *output_of(int fd)
+{
+	_cleanup_free_ char *text = xcalloc(1, OUTPUT_MAX + 1);
+
+	return pread(fd, text, OUTPUT_MAX, 0) < 0 ? json_string("") : part__string(text);
+}
+
+static int on_execute(struct ssh_agent *a, json_t *request, struct error *err)
+{
+	_cleanup_close_ int out = memfd_create("stdout", MFD_CLOEXEC),
+			    errors = memfd_create("stderr", MFD_CLOEXEC);
+	const json_t *args = json_object_get(request, "argv");
+	const char *argv[ARGV_MAX + 2] = {"chaos"};
+	int status = 0;
+	pid_t pid;
+
+	if (out < 0 || errors < 0)
+		return err__set(err, -errno, "cannot create a file: %m");
+	for (size_t i = 0; i < ARGV_MAX; i++)
+		argv[i + 1] = json_string_value(json_array_get(args, i));
+	pid = process__fork(&(struct fork_options){
+		.flags = FORK_RESET_SIGNALS | FORK_CLOSE_FDS,
+		.stdio = FORK_STDIO(FORK_DEV_NULL, out, errors),
+	});
+	if (pid < 0)
+		return err__set(err, pid, "cannot start a process: %m");
+	if (!pid) {
+		execv("/proc/self/exe", (char *const *)argv);
+		_exit(EXIT_RUNTIME);
+	}
+	TEMP_FAILURE_RETRY(waitpid(pid, &status, 0));
+	a->ended = json_pack("{s:i,s:o,s:o}", "exit",
+			     WIFEXITED(status) ? WEXITSTATUS(status) : EXIT_RUNTIME, "stdout",
+			     output_of(out), "stderr", output_of(errors));
+	return 0;
+}
+
+static int on_request(struct ssh_agent *a, json_t *m, struct error *err)
+{
+	if (message__is(m, "ping"))
+		channel__send(a->coordinator, "pong",
+			      json_pack("{s:I,s:I}", "monotonic_ns", (json_int_t)clock__now(),
+					"realtime_ns", (json_int_t)clock__realtime()));
+	else if (message__is(m, "view") && a->part && channel__flush(a->part) < CHANNEL_BACKLOG)
+		channel__send(a->part, "view", json_incref(m));
+	else if (message__is(m, "stop") && a->part)
+		kill(a->pid, SIGTERM);
+	else if (message__is(m, "remove"))
+		a->keep = false;
+	else if (message__is(m, "start") || message__is(m, "steps"))
+		return on_start(a, m, err);
+	else if (a->ended || a->done)
+		return 0;
+	else if (message__is(m, "prepare"))
+		return on_prepare(a, m, err);
+	else if (message__is(m, "members"))
+		return on_members(a, m, err);
+	else if (message__is(m, "check"))
+		return on_check(a, m, err);
+	else if (message__is(m, "fetch"))
+		return on_fetch(a, m, err);
+	else if (message__is(m, "execute"))
+		return on_execute(a, m, err);
+	return 0;
+}
+
+/* ---- the event loop ---- */
+
+/* Returns false if the coordinator is gone. */
+static bool serve_coordinator(struct ssh_agent *a)
+{
+	for (;;) {
+		json_auto_t *m = NULL;
+		struct error err = {0};
+		int r = channel__receive(a->coordinator, &m);
+
+		if (r <= 0)
+			return !r && clock__now() - a->heard_ns < CONNECTION_TIMEOUT_NS;
+		r = on_request(a, m, &err);
+		a->heard_ns = clock__now();
+		if (r && a->part)
+			kill(a->pid, SIGTERM);
+		if (r)
+			end_with_error(a, r, &err);
+	}
+}
+
+/* The end of its input ends the run, if that has not happened yet. */
+static void reap_part(struct ssh_agent *a)
+{
+	struct error err = {0};
+	int status = 0;
+
+	channel__free(TAKE_PTR(a->part));
+	TEMP_FAILURE_RETRY(waitpid(a->pid, &status, 0));
+	if (a->ended)
+		return;
+	err__set(&err, -EIO, "the process of the run has died (%s)",
+		 WIFSIGNALED(status) ? strsignal(WTERMSIG(status)) : "it has exited");
+	end_with_error(a, -EIO, &err);
+}
+
+static void serve_part(struct ssh_agent *a)
+{
+	while (a->part) {
+		json_auto_t *m = NULL;
+		int r = channel__receive(a->part, &m);
+
+		if (r < 0)
+			reap_part(a);
+		if (r <= 0)
+			return;
+		if (message__is(m, "ended"))
+			a->ended = a->ended ?: json_incref(m);
+		/* A status that cannot be sent now is soon replaced by the next one. */
+		else if (!message__is(m, "status") ||
+			 channel__flush(a->coordinator) < 2 * (size_t)CHANNEL_BACKLOG)
+			channel__send(a->coordinator, json__text(m, "type", ""), json_incref(m));
+	}
+}
+
+static void wait_for_input(struct ssh_agent *a)
+{
+	struct pollfd fds[2 * CHANNEL_FDS];
+	bool ready = channel__poll_fds(a->coordinator, fds);
+
+	if (a->part) {
+		channel__flush(a->part);
+		ready |= channel__poll_fds(a->part, fds + CHANNEL_FDS);
+	}
+	if (!ready)
+		poll(fds, a->part ? ARRAY_SIZE(fds) : CHANNEL_FDS, RECORD_POLL_MS);
+}
+
+/* The process keeps running, and nothing is left even if the machine loses power. */
+static void remove_executable(void)
+{
+	char path[PATH_MAX];
+
+	if (file__read_link(AT_FDCWD, "/proc/self/exe", path, sizeof(path)) > 0 && !unlink(path))
+		rmdir(dirname(path));
+}
+
+void ssh_agent__serve(const struct ssh_agent_options *opts)
+{
+	struct ssh_agent a = {.opts = opts, .record_fd = -1, .heard_ns = clock__now()};
+
+	if (opts->temporary)
+		remove_executable();
+	a.coordinator = channel__new(fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, 3),
+				     fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, 3));
+	dup2(STDERR_FILENO, STDOUT_FILENO);
+	channel__send(a.coordinator, "hello", json_pack("{s:s}", "version", CHAOS_VERSION));
+	while (!*opts->stop && serve_coordinator(&a)) {
+		serve_part(&a);
+		if (send_record(&a) && a.ended && !a.part) {
+			channel__send(a.coordinator, "ended", TAKE_PTR(a.ended));
+			a.done = true;
+		}
+		wait_for_input(&a);
+	}
+	if (a.part)
+		reap_part(&a);
+	if (a.dir && !a.keep)
+		run_dir__remove(a.dir);
+	channel__free(a.coordinator);
+	safe_close(a.record_fd);
+	experiment__free(a.e);
+	json_decref(a.request);
+	json_decref(a.members);
+	json_decref(a.ended);
+	free(a.dir);
+}

@@ -1,0 +1,437 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "run/remote/connection.h"
+#include "commit.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/json.h"
+#include "lib/os/environment.h"
+#include "lib/os/process.h"
+#include "lib/str/argv.h"
+#include "lib/text.h"
+#include "spec/selector/selector.h"
+
+#include <fcntl.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/utsname.h>
+#include <sys/wait.h>
+
+#define SELF "/proc/self/exe"
+#define GREETING "chaos-bootstrap "
+
+enum {
+	NOISE_LINES_MAX = 1000, /* that the login scripts may print before the greeting */
+	EXIT_WAIT_MS = 3000,
+	/* Exit statuses of the script, and of ssh itself. */
+	STATUS_NO_DIRECTORY = 97,
+	STATUS_CANNOT_RUN = 98,
+	STATUS_SSH = 255,
+};
+
+/*
+ * The script reports the system, and reads the size of the executable that follows, or 0 to use the
+ * installed one. It is a single line without single quotes, backslashes or exclamation marks,
+ * because the user's login shell, which may be any, has to pass it to sh. sudo would drop
+ * $SSH_CONNECTION, which is why it is an argument.
+ */
+static const char bootstrap[] =
+	"sh -c '"
+	"c=$(command -v chaos); o=; d=; s=; [ \"$(id -u)\" = 0 ] || s=\"sudo -n\"; "
+	"echo; echo \"" GREETING "$(uname -sm) $(${c:-true} --version 2>/dev/null </dev/null)\"; "
+	"read n || exit; "
+	"if [ \"$n\" -gt 0 ]; then "
+	"for b in /var/tmp /tmp \"$HOME\"; do "
+	"d=$(mktemp -d \"$b/chaos.XXXXXXXX\" 2>/dev/null) || continue; "
+	"c=$d/chaos; : >\"$c\"; chmod 700 \"$c\"; [ -x \"$c\" ] && break; rm -rf \"$d\"; d=; "
+	"done; "
+	"[ -n \"$d\" ] || exit 97; "
+	"clean() { rm -rf \"$d\"; }; trap clean EXIT; trap exit HUP TERM PIPE; "
+	"head -c \"$n\" >\"$c\" && \"$c\" --version >/dev/null || exit 98; o=--temporary; "
+	"fi; "
+	"$s \"$c\" agent --stdio=\"$SSH_CONNECTION\" $o'";
+
+/*
+ * Nothing may prompt, since many connections are opened at once: an unknown host key is an error,
+ * unless the user's configuration says otherwise. The machine gets no access to the user's keys.
+ */
+static const char *const ssh_options[] = {
+	"-T", "-a", "-x", "-oBatchMode=yes", "-oClearAllForwardings=yes", "-oRemoteCommand=none",
+	"--",
+};
+
+enum connection_state { AWAITING_GREETING, AWAITING_HELLO, ESTABLISHED };
+
+struct connection {
+	const char *machine;
+	enum connection_state state;
+	struct channel *channel;
+	pid_t pid;     /* 0 once it has been reaped */
+	int status;    /* of waitpid(), or -1 */
+	int stderr_fd; /* -1 after its end */
+	int upload_fd; /* the executable, while it is being sent */
+	unsigned int noise;
+	int64_t heard_ns;
+	char printed[2048]; /* the end of what has arrived on @stderr_fd */
+};
+
+/* ---- the process ---- */
+
+/* The caller frees the vector, whose strings are borrowed from @command. */
+static const char **ssh_argv(char **command, size_t n, const char *machine)
+{
+	const char **argv = xcalloc(n + ARRAY_SIZE(ssh_options) + 3, sizeof(*argv));
+
+	memcpy(argv, command, n * sizeof(*argv));
+	memcpy(argv + n, ssh_options, sizeof(ssh_options));
+	argv[n + ARRAY_SIZE(ssh_options)] = machine;
+	argv[n + ARRAY_SIZE(ssh_options) + 1] = bootstrap;
+	return argv;
+}
+
+static int spawn(struct connection *c, const char *file, const char *const *argv, struct error *err)
+{
+	_cleanup_close_ int ours = -1, theirs = -1, printed = -1, prints = -1;
+	int fds[2];
+
+	if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, fds) < 0)
+		return err__set(err, -errno, "cannot create a socket: %m");
+	ours = fds[0];
+	theirs = fds[1];
+	if (pipe2(fds, O_CLOEXEC) < 0)
+		return err__set(err, -errno, "cannot create a pipe: %m");
+	printed = fds[0];
+	prints = fds[1];
+	/* In a session of its own it survives Ctrl-C, after which the records are still needed. */
+	c->pid = process__fork(&(struct fork_options){
+		.flags = FORK_RESET_SIGNALS | FORK_NEW_SESSION | FORK_CLOSE_FDS,
+		.death_signal = c->state == AWAITING_GREETING ? SIGTERM : 0,
+		.stdio = FORK_STDIO(theirs, theirs, prints),
+	});
+	if (c->pid < 0)
+		return err__set(err, c->pid, "cannot start a process: %m");
+	if (!c->pid) {
+		execvpe(file, (char *const *)argv, environment__caller());
+		dprintf(STDERR_FILENO, "cannot run `%s`: %s\n", file, strerror(errno));
+		_exit(STATUS_SSH);
+	}
+	fcntl(printed, F_SETFL, O_NONBLOCK);
+	c->stderr_fd = TAKE_FD(printed);
+	c->channel = channel__new(ours, ours);
+	TAKE_FD(ours);
+	return 0;
+}
+
+static int spawn_ssh(struct connection *c, struct error *err)
+{
+	_cleanup_free_ const char **argv = NULL;
+	_cleanup_free_ char **command = NULL;
+	int n = argv__split(environment__get("CHAOS_SSH_COMMAND") ?: "ssh", &command);
+
+	if (n <= 0)
+		return err__set(err, -EINVAL,
+				"$CHAOS_SSH_COMMAND is not a command; expected e.g. `ssh -F FILE`");
+	argv = ssh_argv(command, (size_t)n, c->machine);
+	return spawn(c, argv[0], argv, err);
+}
+
+int connection__open(const char *machine, struct connection **ret, struct error *err)
+{
+	static const char *const local[] = {"chaos", "agent", "--stdio", NULL};
+	_cleanup_free_ struct connection *c = xcalloc(1, sizeof(*c));
+	const bool is_local = !strcmp(machine, MACHINE_LOCAL);
+	int r;
+
+	signal(SIGPIPE, SIG_IGN);
+	*c = (struct connection){
+		.machine = machine,
+		.state = is_local ? AWAITING_HELLO : AWAITING_GREETING,
+		.status = -1,
+		.upload_fd = -1,
+		.heard_ns = clock__now(),
+	};
+	r = is_local ? spawn(c, SELF, local, err) : spawn_ssh(c, err);
+	if (r)
+		return r;
+	*ret = TAKE_PTR(c);
+	return 0;
+}
+
+static void await_exit(struct connection *c, int timeout_ms)
+{
+	const int64_t deadline = clock__now() + timeout_ms * NS_PER_MS;
+
+	while (c->pid) {
+		if (waitpid(c->pid, &c->status, WNOHANG))
+			c->pid = 0;
+		else if (clock__now() >= deadline)
+			return;
+		else
+			poll(NULL, 0, 2);
+	}
+}
+
+void connection__close(struct connection *c, bool wait)
+{
+	if (!c)
+		return;
+	if (wait)
+		channel__drain(c->channel, EXIT_WAIT_MS);
+	channel__free(c->channel);
+	await_exit(c, wait ? EXIT_WAIT_MS : 0);
+	if (c->pid) {
+		/* The group includes a ProxyCommand. A local agent ends its run when it dies. */
+		kill(-c->pid, SIGKILL);
+		kill(c->pid, SIGKILL);
+		TEMP_FAILURE_RETRY(waitpid(c->pid, NULL, 0));
+	}
+	safe_close(c->stderr_fd);
+	safe_close(c->upload_fd);
+	free(c);
+}
+
+/* ---- untrusted text ---- */
+
+/* Replaces the C0 and C1 control characters of UTF-8 text, except for newlines and tabs. */
+static bool replace_controls(char *text)
+{
+	bool any = false;
+
+	for (unsigned char *s = (unsigned char *)text; *s; s++) {
+		const bool c1 = s[0] == 0xc2 && s[1] >= 0x80 && s[1] < 0xa0;
+
+		if (c1)
+			s[1] = '?';
+		if (c1 || *s == 0x7f || (*s < ' ' && *s != '\n' && *s != '\t')) {
+			*s = '?';
+			any = true;
+		}
+	}
+	return any;
+}
+
+/* The depth of the recursion is bounded by the parser. */
+static void sanitize(json_t *x)
+{
+	const char *key;
+	json_t *item;
+	size_t i;
+
+	if (json_is_string(x)) {
+		_cleanup_free_ char *text = xstrdup(json_string_value(x));
+
+		if (replace_controls(text))
+			json_string_set(x, text);
+	}
+	json_array_foreach(x, i, item)
+		sanitize(item);
+	json_object_foreach(x, key, item)
+		sanitize(item);
+}
+
+static void read_stderr(struct connection *c)
+{
+	char chunk[sizeof(c->printed) / 2];
+	size_t len = strlen(c->printed);
+	ssize_t n = c->stderr_fd < 0 ? -1 : read(c->stderr_fd, chunk, sizeof(chunk) - 1);
+
+	if (!n)
+		c->stderr_fd = safe_close(c->stderr_fd);
+	if (n <= 0)
+		return;
+	if (len > sizeof(chunk)) {
+		memmove(c->printed, c->printed + len - sizeof(chunk), sizeof(chunk));
+		len = sizeof(chunk);
+	}
+	for (ssize_t i = 0; i < n; i++)
+		if (chunk[i] == '\n' || (chunk[i] >= ' ' && chunk[i] < 0x7f))
+			c->printed[len++] = chunk[i];
+	c->printed[len] = '\0';
+}
+
+const char *connection__warnings(const struct connection *c)
+{
+	return c->printed;
+}
+
+/* ---- failures ---- */
+
+/* Joins the last two lines of what was printed, which is where these programs give the reason. */
+static const char *last_lines(const struct connection *c, char *buf, size_t size)
+{
+	_cleanup_free_ char *copy = xstrdup(c->printed);
+	const char *before = NULL, *last = NULL;
+	char *save = NULL;
+
+	for (char *l = strtok_r(copy, "\n", &save); l; l = strtok_r(NULL, "\n", &save)) {
+		before = last;
+		last = l;
+	}
+	snprintf(buf, size, "%s%s%s%s", last ? ": " : "", before ?: "", before ? " " : "",
+		 last ?: "");
+	return buf;
+}
+
+static int explain_end(struct connection *c, struct error *err)
+{
+	char why[400];
+	int status;
+
+	/* While a run is in progress, the other machines must not wait for this. */
+	await_exit(c, c->state == ESTABLISHED ? 100 : EXIT_WAIT_MS);
+	for (int i = 0; i < 64; i++)
+		read_stderr(c);
+	last_lines(c, why, sizeof(why));
+	status = !c->pid && WIFEXITED(c->status) ? WEXITSTATUS(c->status) : -1;
+	if (c->state == ESTABLISHED)
+		return err__set(err, -EPIPE, "the connection was closed%s", why);
+	if (c->state == AWAITING_GREETING && strstr(c->printed, "Host key verification failed"))
+		return err__set(
+			err, -EPERM,
+			"its host key is unknown or has changed, and chaos accepts none; check it with `ssh %s`%s",
+			c->machine, why);
+	if (c->state == AWAITING_GREETING)
+		return err__set(err, -EHOSTUNREACH, "cannot connect%s", why);
+	if (status == STATUS_NO_DIRECTORY)
+		return err__set(
+			err, -EROFS,
+			"chaos cannot be copied there, as none of /var/tmp, /tmp and $HOME can hold a program; install chaos %s there",
+			CHAOS_VERSION);
+	if (status == STATUS_CANNOT_RUN)
+		return err__set(
+			err, -ENOEXEC,
+			"the copy of this executable does not run there; use the self-contained one of a release, or install chaos %s there%s",
+			CHAOS_VERSION, why);
+	if (strstr(c->printed, "sudo") && status != STATUS_SSH)
+		return err__set(
+			err, -EPERM,
+			"chaos needs root there; log in as root, or as a user for whom `sudo -n` works%s",
+			why);
+	return err__set(err, -EIO, "chaos did not start there%s", why);
+}
+
+/* ---- starting the agent ---- */
+
+static void upload(struct connection *c)
+{
+	char chunk[65536];
+
+	while (c->upload_fd >= 0 && channel__flush(c->channel) < CHANNEL_BACKLOG) {
+		ssize_t n = read(c->upload_fd, chunk, sizeof(chunk));
+
+		if (n <= 0)
+			c->upload_fd = safe_close(c->upload_fd);
+		else
+			channel__write(c->channel, chunk, (size_t)n);
+		c->heard_ns = clock__now();
+	}
+}
+
+/* @text is "SYSTEM ARCHITECTURE", followed by the output of --version if chaos is installed. */
+static int answer_greeting(struct connection *c, const char *text, struct error *err)
+{
+	char system[32] = "", arch[32] = "", line[32];
+	struct utsname own = {0};
+	struct stat st = {0};
+
+	sscanf(text, "%31[A-Za-z0-9_-] %31[A-Za-z0-9_-]", system, arch);
+	uname(&own);
+	if (strcmp(system, own.sysname) != 0)
+		return err__set(err, -ENOEXEC, "it runs %s; expected Linux", system);
+	if (!strstr(text, " chaos " CHAOS_VERSION " (commit " CHAOS_COMMIT ",")) {
+		if (strcmp(arch, own.machine) != 0)
+			return err__set(
+				err, -ENOEXEC,
+				"its architecture is %s, and this executable is for %s; install chaos %s (commit %s) for %s there",
+				arch, own.machine, CHAOS_VERSION, CHAOS_COMMIT, arch);
+		c->upload_fd = open(SELF, O_RDONLY | O_CLOEXEC);
+		if (c->upload_fd < 0 || fstat(c->upload_fd, &st) < 0)
+			return err__set(err, -errno, "cannot read this executable to copy it: %m");
+	}
+	snprintf(line, sizeof(line), "%lld\n", (long long)st.st_size);
+	channel__write(c->channel, line, strlen(line));
+	c->state = AWAITING_HELLO;
+	return 0;
+}
+
+static int read_greeting(struct connection *c, struct error *err)
+{
+	const char *line;
+	int r;
+
+	while ((r = channel__line(c->channel, &line)) > 0) {
+		c->heard_ns = clock__now();
+		if (!strncmp(line, GREETING, strlen(GREETING)))
+			return answer_greeting(c, line + strlen(GREETING), err);
+		if (c->noise++ > NOISE_LINES_MAX)
+			return err__set(err, -EBADMSG, "its login shell does not run commands");
+	}
+	return r ? explain_end(c, err) : 0;
+}
+
+/* ---- messages ---- */
+
+void connection__send(struct connection *c, const char *type, json_t *fields)
+{
+	channel__send(c->channel, type, fields);
+}
+
+int connection__receive(struct connection *c, json_t **ret, struct error *err)
+{
+	json_auto_t *message = NULL;
+	int r;
+
+	read_stderr(c);
+	if (c->state == AWAITING_GREETING) {
+		r = read_greeting(c, err);
+		if (r || c->state == AWAITING_GREETING)
+			return r;
+	}
+	upload(c);
+	channel__flush(c->channel);
+	r = channel__receive(c->channel, &message);
+	if (r == -EPIPE)
+		return explain_end(c, err);
+	if (r < 0)
+		return err__set(err, r, "it has sent something that is not a message of chaos");
+	if (!r)
+		return 0;
+	if (c->state != ESTABLISHED &&
+	    (!message__is(message, "hello") ||
+	     strcmp(json__text(message, "version", ""), CHAOS_VERSION) != 0))
+		return err__set(err, -EPROTO, "its agent is not that of chaos %s", CHAOS_VERSION);
+	c->state = ESTABLISHED;
+	c->heard_ns = clock__now();
+	sanitize(message);
+	*ret = TAKE_PTR(message);
+	return 1;
+}
+
+bool connection__poll_fds(const struct connection *c, struct pollfd ret[CONNECTION_FDS])
+{
+	const bool ready = channel__poll_fds(c->channel, ret);
+
+	if (c->upload_fd >= 0)
+		ret[0].events |= POLLOUT;
+	ret[CHANNEL_FDS] = (struct pollfd){.fd = c->stderr_fd, .events = POLLIN};
+	return ready;
+}
+
+int64_t connection__last_heard(const struct connection *c)
+{
+	return c->heard_ns;
+}
+
+int connection__await(struct connection *c, json_t **ret, struct error *err)
+{
+	struct pollfd fds[CONNECTION_FDS];
+	int r;
+
+	while (!(r = connection__receive(c, ret, err))) {
+		if (clock__now() - c->heard_ns > CONNECTION_TIMEOUT_NS)
+			return err__set(err, -ETIMEDOUT, "it does not respond");
+		if (!connection__poll_fds(c, fds))
+			poll(fds, ARRAY_SIZE(fds), 1000);
+	}
+	return r < 0 ? r : 0;
+}

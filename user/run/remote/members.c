@@ -1,0 +1,278 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "run/remote/members.h"
+#include "lib/addr.h"
+#include "lib/cleanup.h"
+#include "lib/json.h"
+#include "lib/os/netns.h"
+
+#include <arpa/inet.h>
+#include <string.h>
+
+/* Bounds on an inventory: the addresses of a namespace, and the namespaces of a selector. */
+enum { ADDRESSES_MAX = 256, NAMESPACES_MAX = 1024 };
+
+/* ---- on a machine ---- */
+
+/* The global addresses of a namespace, those of IPv4 first. */
+static json_t *addresses_of(int netns_fd)
+{
+	_cleanup_(netns_scan__reset) struct netns_scan scan = {0};
+	json_t *list = json_array();
+	char text[INET6_ADDRSTRLEN];
+
+	netns__scan(netns_fd, &scan);
+	for (int v6 = 0; v6 < 2; v6++)
+		for (size_t i = 0; i < scan.n_addrs; i++) {
+			const struct addr_info *a = &scan.addrs[i];
+			const bool local =
+				v6 ? !a->addr[0] || a->addr[0] == 0xfe : a->addr[0] == 127;
+
+			if (a->family == (v6 ? AF_INET6 : AF_INET) && !local &&
+			    inet_ntop(a->family, a->addr, text, sizeof(text)))
+				json_array_append_new(list, json_string(text));
+		}
+	return list;
+}
+
+/*
+ * The first address of a machine is where clients and probes connect. That is the one at which it
+ * was reached, which the user can choose.
+ */
+static json_t *machine_addresses(int own_fd, const char *ssh_connection)
+{
+	json_t *list = addresses_of(own_fd), *x;
+	char server[INET6_ADDRSTRLEN] = "";
+	size_t i;
+
+	sscanf(ssh_connection ?: "", "%*s %*s %45s", server);
+	json_array_foreach(list, i, x)
+		if (!strcmp(json_string_value(x), server)) {
+			json_array_insert(list, 0, x);
+			json_array_remove(list, i + 1);
+		}
+	return list;
+}
+
+static json_t *namespaces_of(const struct dp_member *m, int own_fd)
+{
+	json_t *list = json_array();
+	struct netns_id id;
+
+	for (size_t i = 0; i < m->n_instances; i++) {
+		const int fd = m->instances[i].netns_fd;
+
+		if (!netns__id(fd, &id))
+			json_array_append_new(list, json_pack("{s:I,s:b,s:o}", "netns",
+							      (json_int_t)id.ino, "own",
+							      netns__same(fd, own_fd), "addresses",
+							      addresses_of(fd)));
+	}
+	return list;
+}
+
+json_t *inventory__take(const struct selection *sel, const char *ssh_connection)
+{
+	_cleanup_close_ int own_fd = netns__open_self();
+	json_t *endpoints = json_object();
+
+	for (const struct selection_member *x = sel->v; x < sel->v + sel->n; x++) {
+		const char *name = sel->e->endpoints[x->endpoint].name;
+
+		if (!x->index)
+			json_object_set_new(endpoints, name, json_array());
+		json_array_append_new(json_object_get(endpoints, name),
+				      namespaces_of(&sel->dp->members[x->member], own_fd));
+	}
+	return json_pack("{s:o,s:s*,s:o}", "addresses", machine_addresses(own_fd, ssh_connection),
+			 "ssh", ssh_connection, "endpoints", endpoints);
+}
+
+/* ---- in the coordinator ---- */
+
+struct member_combiner {
+	const struct experiment *e;
+	const json_t *inventories;
+	json_t *owners; /* {address: the machine that has it, or null if several do} */
+};
+
+/* The canonical form of element @i of @list in @buf, or NULL if that is not an address. */
+static const char *address_at(const json_t *list, size_t i, char buf[INET6_ADDRSTRLEN])
+{
+	const char *text = json_string_value(json_array_get(list, i));
+	struct chaos_addr addr;
+
+	if (i >= ADDRESSES_MAX || !text || addr__parse(text, &addr) || addr__is_loopback(&addr))
+		return NULL;
+	return addr__format(&addr, buf, INET6_ADDRSTRLEN);
+}
+
+static void claim_addresses(struct member_combiner *c, const char *machine, const json_t *of)
+{
+	const json_t *list = json_object_get(of, "addresses");
+	char buf[INET6_ADDRSTRLEN];
+
+	for (size_t i = 0; i < json_array_size(list); i++) {
+		if (!address_at(list, i, buf))
+			continue;
+		if (!json_object_get(c->owners, buf))
+			json_object_set_new(c->owners, buf, json_string(machine));
+		else if (strcmp(json__text(c->owners, buf, ""), machine) != 0)
+			json_object_set_new(c->owners, buf, json_null());
+	}
+}
+
+/* An address that several machines have, like that of docker0, identifies none of them. */
+static void add_unique(const struct member_combiner *c, const json_t *of, json_t *to)
+{
+	const json_t *list = json_object_get(of, "addresses");
+	char buf[INET6_ADDRSTRLEN];
+
+	for (size_t i = 0; i < json_array_size(list); i++)
+		if (address_at(list, i, buf) && json__text(c->owners, buf, NULL))
+			json_array_append_new(to, json_string(buf));
+}
+
+/* The namespaces of selector @k of @ep, according to the machine of that selector. */
+static const json_t *namespaces_at(const struct member_combiner *c, const struct endpoint *ep,
+				   size_t k)
+{
+	const char *machine = selector__machine(&ep->selectors[k]);
+	const json_t *inventory = machine ? json_object_get(c->inventories, machine) : NULL;
+	const json_t *list = json_array_get(
+		json_object_get(json_object_get(inventory, "endpoints"), ep->name), k);
+
+	return json_array_size(list) <= NAMESPACES_MAX ? list : NULL;
+}
+
+static void claim_all_addresses(struct member_combiner *c)
+{
+	const char *machine;
+	json_t *x;
+	size_t n;
+
+	json_object_foreach((json_t *)c->inventories, machine, x)
+		claim_addresses(c, machine, x);
+	for (const struct endpoint *ep = c->e->endpoints; ep < c->e->endpoints + c->e->n_endpoints;
+	     ep++)
+		for (size_t k = 0; k < ep->n_selectors; k++)
+			json_array_foreach(namespaces_at(c, ep, k), n, x)
+				claim_addresses(c, selector__machine(&ep->selectors[k]), x);
+}
+
+/*
+ * Other machines reach a container at a published port of its machine, and see its packets come
+ * from there, unless its own address is routed. So it has both, and the machine's come first.
+ */
+static json_t *instance_json(const struct member_combiner *c, const char *machine, const json_t *ns)
+{
+	const bool own = json_is_true(json_object_get(ns, "own"));
+	json_t *ips = json_array();
+
+	add_unique(c, json_object_get(c->inventories, machine), ips);
+	if (!own)
+		add_unique(c, ns, ips);
+	return json_pack("{s:s,s:s,s:o,s:s,s:o,s:b}", "namespace", "", "name", machine, "uid",
+			 json_sprintf("%lld", (long long)json__integer(ns, "netns", 0)), "node",
+			 machine, "ips", ips, "own", own);
+}
+
+/* The only instance has the name of its endpoint. Otherwise they are ENDPOINT/MACHINE[/NETNS]. */
+static void name_instances(const struct endpoint *ep, json_t *instances)
+{
+	json_auto_t *names = json_object();
+	json_t *x;
+	size_t i;
+
+	json_array_foreach(instances, i, x) {
+		const bool own = json_is_true(json_object_get(x, "own"));
+		json_t *name = json_sprintf("%s/%s%s%s", ep->name, json__text(x, "node", ""),
+					    own ? "" : "/", own ? "" : json__text(x, "uid", ""));
+
+		json_object_set_new(names, json_string_value(name), json_true());
+		json_object_set_new(x, "place", name);
+	}
+	json_array_foreach(instances, i, x)
+		if (json_object_size(names) == 1)
+			json_object_set_new(x, "place", json_string(ep->name));
+}
+
+static int add_endpoint(const struct member_combiner *c, const struct endpoint *ep, json_t *list,
+			struct error *err)
+{
+	json_auto_t *all = json_array();
+
+	for (size_t k = 0; k < ep->n_selectors; k++) {
+		const struct selector *s = &ep->selectors[k];
+		const char *machine = selector__machine(s);
+		json_auto_t *instances = json_array();
+		const json_t *ns;
+		size_t i;
+
+		if (!machine)
+			continue;
+		json_array_foreach(namespaces_at(c, ep, k), i, ns)
+			json_array_append_new(instances, instance_json(c, machine, ns));
+		if (s->ssh && json_object_size(c->inventories) > 1 &&
+		    !json_array_size(json_object_get(json_array_get(instances, 0), "ips")))
+			return err__set(
+				err, -EINVAL,
+				"%s:%d:%d: `%s` has no address that the other machines do not have too; expected one name for each machine, and none for the one whose endpoints have no `ssh`",
+				c->e->file, s->pos.line, s->pos.col, machine);
+		json_array_extend(all, instances);
+		json_array_append_new(list,
+				      json_pack("{s:s,s:I,s:O}", "endpoint", ep->name, "selector",
+						(json_int_t)k, "pods", instances));
+	}
+	name_instances(ep, all);
+	return 0;
+}
+
+/* Adds both ends of the SSH connection that @inventory reports. */
+static void add_ssh_ends(const json_t *inventory, json_t *list)
+{
+	char address[2][INET6_ADDRSTRLEN + 16], port[2][6];
+
+	if (sscanf(json__text(inventory, "ssh", ""), "%61s %5[0-9] %61s %5[0-9]", address[0],
+		   port[0], address[1], port[1]) != 4)
+		return;
+	for (size_t i = 0; i < 2; i++) {
+		address[i][strcspn(address[i], "%")] = '\0'; /* the zone of a link-local address */
+		json_array_append_new(list, json_pack("{s:s,s:I}", "address", address[i], "port",
+						      (json_int_t)strtol(port[i], NULL, 10)));
+	}
+}
+
+int members__combine(const struct experiment *e, const json_t *inventories, json_t **ret,
+		     struct error *err)
+{
+	json_auto_t *owners = json_object(), *endpoints = json_array(), *ssh = json_array();
+	struct member_combiner c = {.e = e, .inventories = inventories, .owners = owners};
+	const char *machine;
+	json_t *inventory;
+
+	claim_all_addresses(&c);
+	for (size_t i = 0; i < e->n_endpoints; i++) {
+		int r = add_endpoint(&c, &e->endpoints[i], endpoints, err);
+
+		if (r)
+			return r;
+	}
+	/* Each machine exempts the connections to all, because it may be their jump host. */
+	json_object_foreach((json_t *)inventories, machine, inventory)
+		add_ssh_ends(inventory, ssh);
+	*ret = json_pack("{s:O,s:O}", "endpoints", endpoints, "ssh", ssh);
+	return 0;
+}
+
+json_t *members__for(const json_t *members, const char *machine)
+{
+	json_t *file = json_deep_copy(members), *selector, *x;
+	size_t i, k;
+
+	json_array_foreach(json_object_get(file, "endpoints"), i, selector)
+		json_array_foreach(json_object_get(selector, "pods"), k, x)
+			json_object_set_new(
+				x, "here",
+				json_boolean(!strcmp(json__text(x, "node", ""), machine)));
+	return file;
+}

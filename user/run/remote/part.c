@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "run/remote/part.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/json.h"
+#include "run/remote/connection.h"
+
+struct machine_part {
+	struct channel *agent;
+	int64_t heard_ns;
+	bool ready;   /* the coordinator has been told */
+	json_t *view; /* the latest one, or NULL */
+};
+
+json_t *part__string(const char *text)
+{
+	_cleanup_free_ char *copy = NULL;
+	json_t *s = json_string(text);
+
+	if (s)
+		return s;
+	copy = xstrdup(text);
+	for (char *c = copy; *c; c++)
+		if (*c & 0x80)
+			*c = '?';
+	return json_string(copy);
+}
+
+static void on_event(void *arg, int64_t t_ns, const char *text)
+{
+	struct machine_part *p = arg;
+
+	channel__send(p->agent, "log",
+		      json_pack("{s:I,s:o}", "t_ns", (json_int_t)t_ns, "text", part__string(text)));
+}
+
+/* The instances of other machines have no roles and no clients here, and are left out. */
+static void on_tick(void *arg, const json_t *status)
+{
+	struct machine_part *p = arg;
+	json_t *copy, *nodes, *x;
+	size_t i;
+
+	if (channel__flush(p->agent) > CHANNEL_BACKLOG)
+		return;
+	copy = json_copy((json_t *)status);
+	nodes = json_array();
+	json_array_foreach(json_object_get(status, "nodes"), i, x)
+		if (json_array_size(json_object_get(x, "roles")) ||
+		    json_is_number(json_object_get(x, "acks_per_s")))
+			json_array_append(nodes, x);
+	json_object_set_new(copy, "nodes", nodes);
+	channel__send(p->agent, "status", copy);
+}
+
+static int receive_views(struct machine_part *p, int64_t timeout_ns, struct error *err)
+{
+	json_t *m;
+	int r;
+
+	while ((r = channel__receive(p->agent, &m)) > 0) {
+		json_decref(p->view);
+		p->view = m;
+		p->heard_ns = clock__now();
+	}
+	if (r)
+		return err__set(err, r, "the connection to the coordinator was closed");
+	if (clock__now() - p->heard_ns > timeout_ns)
+		return err__set(err, -ETIMEDOUT, "the coordinator does not respond");
+	return 0;
+}
+
+static int on_poll(void *arg, bool started, json_t **ret_view, struct error *err)
+{
+	struct machine_part *p = arg;
+	int r;
+
+	if (!p->ready)
+		channel__send(p->agent, "ready", NULL);
+	p->ready = true;
+	r = receive_views(p, started ? LEASE_S * NS_PER_S : CONNECTION_TIMEOUT_NS, err);
+	if (r)
+		return r;
+	*ret_view = json_incref(p->view);
+	return 0;
+}
+
+static const json_t *exchange_reads(void *arg, const char *workload, json_t *own)
+{
+	struct machine_part *p = arg;
+
+	channel__send(p->agent, "read",
+		      json_pack("{s:s,s:o}", "workload", workload, "result", own));
+	if (receive_views(p, LEASE_S * NS_PER_S, NULL))
+		return NULL;
+	return json_object_get(json_object_get(p->view, "reads"), workload) ?: json_null();
+}
+
+void part__run(const struct experiment *e, const struct run_options *opts, int fd)
+{
+	struct machine_part p = {.agent = channel__new(fd, fd), .heard_ns = clock__now()};
+	_cleanup_(run_result__reset) struct run_result res = {0};
+	struct run_options all = *opts;
+	struct error err = {0};
+	int status;
+
+	all.last = all.no_report = all.start_in_members = true;
+	all.node = e->machine;
+	all.ui = (struct run_ui){.event = on_event, .tick = on_tick, .arg = &p};
+	all.coordinator = &(struct run_coordinator){
+		.fd = fd, .poll = on_poll, .exchange_reads = exchange_reads, .arg = &p};
+	status = run__execute(e, &all, &res, &err);
+	channel__send(p.agent, "ended",
+		      json_pack("{s:i,s:o,s:O*,s:o*}", "exit", status, "error",
+				part__string(err.msg), "faults", res.faults, "impairment",
+				res.impairment ? part__string(res.impairment) : NULL));
+	channel__drain(p.agent, LEASE_S * 1000);
+	channel__free(p.agent);
+	json_decref(p.view);
+}

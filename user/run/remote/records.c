@@ -1,0 +1,211 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "run/remote/records.h"
+#include "lib/cleanup.h"
+#include "lib/file.h"
+#include "lib/json.h"
+#include "lib/str/base64.h"
+#include "record/merge/merge.h"
+#include "run/remote/connection.h"
+#include "spec/selector/selector.h"
+
+#include <string.h>
+#include <sys/stat.h>
+
+#define SUBDIR "/machines"
+#define INDEX "index.json"
+/* A machine must not be able to fill any disk. An hour at 1,000 operations per second is 1 GB. */
+#define RECORD_BYTES_MAX (64LL << 30)
+
+static char *record_path(const char *dir, size_t i)
+{
+	return xasprintf("%s" SUBDIR "/%zu.jsonl", dir, i);
+}
+
+/* Returns a descriptor of the subdirectory, which it creates if necessary. */
+static int open_subdir(const char *dir, struct error *err)
+{
+	_cleanup_free_ char *path = xasprintf("%s" SUBDIR, dir);
+	int fd;
+
+	mkdir(path, 0755);
+	fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	return fd < 0 ? err__set(err, -errno, "cannot create `%s`: %m", path) : fd;
+}
+
+int records__write_index(const char *dir, const json_t *index, struct error *err)
+{
+	_cleanup_close_ int fd = open_subdir(dir, err);
+	int r;
+
+	if (fd < 0)
+		return fd;
+	r = file__replace_json(fd, INDEX, 0644, index);
+	return r ? err__set(err, r, "cannot write into `%s`: %m", dir) : 0;
+}
+
+static int read_index(const char *dir, json_t **ret, struct error *err)
+{
+	_cleanup_free_ char *path = xasprintf("%s" SUBDIR "/" INDEX, dir);
+	json_t *index = json_load_file(path, 0, NULL);
+
+	if (!index)
+		return err__set(err, -EINVAL,
+				"cannot read `%s`; expected the directory of a run with `ssh`",
+				path);
+	*ret = index;
+	return 0;
+}
+
+static int create_file(const char *path, struct error *err)
+{
+	int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC, 0644);
+
+	return fd < 0 ? err__set(err, -errno, "cannot create `%s`: %m", path) : fd;
+}
+
+int records__create(const char *dir, size_t i, struct error *err)
+{
+	_cleanup_close_ int subdir = open_subdir(dir, err);
+	_cleanup_free_ char *path = record_path(dir, i);
+
+	return subdir < 0 ? subdir : create_file(path, err);
+}
+
+int records__append(int fd, const json_t *message, struct error *err)
+{
+	const char *text = json__text(message, "data", "");
+	const size_t len = strlen(text);
+	_cleanup_free_ char *data = xmalloc(len + 1);
+	const ssize_t n = base64__decode(data, len, text, len);
+	int r;
+
+	if (n < 0)
+		return err__set(err, -EBADMSG, "its record is not in base64");
+	r = lseek(fd, 0, SEEK_CUR) > RECORD_BYTES_MAX ? -EFBIG
+						      : file__write_all(fd, data, (size_t)n);
+	return r ? err__set(err, r, "cannot store its record: %m") : 0;
+}
+
+int records__merge(const char *dir, struct error *err)
+{
+	_cleanup_free_ char *out = xasprintf("%s/events.jsonl", dir);
+	json_auto_t *index = NULL, *missing = json_array();
+	_cleanup_free_ struct merge_input *inputs = NULL;
+	const json_t *machines, *m;
+	size_t i, n = 0;
+	int r = read_index(dir, &index, err);
+
+	if (r)
+		return r;
+	machines = json_object_get(index, "machines");
+	inputs = xcalloc(json_array_size(machines) + 1, sizeof(*inputs));
+	json_array_foreach(machines, i, m) {
+		_cleanup_free_ char *path = record_path(dir, i);
+		const char *name = json__text(m, "name", "");
+		struct stat st;
+
+		if (stat(path, &st) < 0 || !st.st_size) {
+			json_array_append_new(missing, json_pack("{s:s,s:s}", "node", name, "why",
+								 "none has arrived"));
+			continue;
+		}
+		inputs[n++] = (struct merge_input){
+			.file = TAKE_PTR(path),
+			.node = name,
+			.clock_offset_ns =
+				json__integer(m, "clock_offset_ns", RECORD_CLOCK_UNKNOWN),
+			.clock_epsilon_ns =
+				json__integer(m, "clock_epsilon_ns", RECORD_CLOCK_UNKNOWN),
+			.clock_corrected = true,
+		};
+	}
+	r = record__merge_coordinated(inputs, n, missing, json_object_get(index, "end"), out, err);
+	while (n)
+		free((char *)inputs[--n].file);
+	return r;
+}
+
+static int download(struct connection *c, const json_t *machine, int fd, struct error *err)
+{
+	for (;;) {
+		json_auto_t *m = NULL;
+		int r = connection__await(c, &m, err);
+
+		if (!r && message__is(m, "record"))
+			r = records__append(fd, m, err);
+		if (r)
+			return r;
+		if (message__is(m, "ended"))
+			return json__integer(m, "exit", -1)
+				       ? err__set(err, -EIO, "%s", json__text(m, "error", ""))
+				       : 0;
+		/* The agent gives up on a coordinator that is silent. */
+		if (message__is(m, "record"))
+			connection__send(c, "view", NULL);
+		else if (message__is(m, "hello"))
+			connection__send(c, "fetch",
+					 json_pack("{s:s}", "id", json__text(machine, "id", "")));
+	}
+}
+
+/* The part that arrived during the run is replaced only by a whole record that is no shorter. */
+static int replace_record(struct connection *c, const json_t *machine, const char *path,
+			  struct error *err)
+{
+	_cleanup_free_ char *tmp = xasprintf("%s" FILE_TMP_SUFFIX, path);
+	_cleanup_close_ int fd = create_file(tmp, err);
+	struct stat old = {0};
+	int r = fd < 0 ? fd : download(c, machine, fd, err);
+
+	stat(path, &old);
+	if (!r && lseek(fd, 0, SEEK_CUR) >= old.st_size && (fsync(fd) < 0 || rename(tmp, path) < 0))
+		r = err__set(err, -errno, "cannot write `%s`: %m", path);
+	unlink(tmp);
+	return r;
+}
+
+static int fetch_one(const char *dir, json_t *index, size_t i, struct error *err)
+{
+	json_t *machine = json_array_get(json_object_get(index, "machines"), i);
+	const char *name = json__text(machine, "name", "");
+	_cleanup_free_ char *path = record_path(dir, i);
+	struct connection *c;
+	int r;
+
+	/* The directory may come from someone else. */
+	if (strcmp(name, MACHINE_LOCAL) != 0 && !selector__is_machine(name))
+		return err__set(err, -EIO, "this is not the name of a machine");
+	r = connection__open(name, &c, err);
+	if (r)
+		return r;
+	r = replace_record(c, machine, path, err);
+	if (!r) {
+		json_object_set_new(machine, "complete", json_true());
+		r = records__write_index(dir, index, err);
+	}
+	if (!r)
+		connection__send(c, "remove", NULL);
+	connection__close(c, !r);
+	return r;
+}
+
+int records__fetch(const char *dir, struct error *err)
+{
+	json_auto_t *index = NULL;
+	const json_t *m;
+	size_t i;
+	int r = read_index(dir, &index, err);
+
+	if (r)
+		return r;
+	json_array_foreach(json_object_get(index, "machines"), i, m) {
+		struct error one = {0};
+
+		if (json_is_true(json_object_get(m, "complete")) || !fetch_one(dir, index, i, &one))
+			continue;
+		err__prefix(&one, "%s", json__text(m, "name", ""));
+		err__collect(err, &one);
+		r = -EIO;
+	}
+	return r;
+}
