@@ -591,7 +591,7 @@ size_t reader__count(const struct yaml_node *map, const struct option_def *optio
 
 /* --- tables ----------------------------------------------------------------------------------- */
 
-enum { KEYS_SIZE = 256 };
+enum { KEYS_SIZE = 512 };
 
 /* Lists the valid keys of @t as "a, b, c". */
 static const char *key_list(const struct option_table *t, char buf[KEYS_SIZE])
