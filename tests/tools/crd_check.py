@@ -104,7 +104,7 @@ def keyed_maps(schema, way=()):
 # Keys that the parser accepts only together with another key.
 BESIDE = {"pick": {"pods": {"name": "a"}}, "not": {"pods": {"name": "a"}}, "of": {"bridge": "a"}}
 # Keys that it lists but rejects there with a specific message. A match's `not` differs from a target's.
-NOT_IN = {"not": {"ports", "proto", "not", "pick"}}
+NOT_IN = {"not": {"ports", "proto", "not", "pick", "ssh"}}
 
 
 def keys_of_parser(chaos, way):
