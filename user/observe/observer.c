@@ -7,6 +7,7 @@
 #include "observe/probe_set.h"
 #include "observe/sampler.h"
 #include "observe/workload_set.h"
+#include "observe/command_set.h"
 
 #include <string.h>
 
@@ -17,6 +18,7 @@ struct observer {
 	struct instances *instances;
 	struct probe_set *probes;
 	struct workload_set *workloads;
+	struct command_set *commands;
 	struct sampler *sampler; /* NULL without a record */
 	struct capture *capture; /* NULL unless the experiment asks for one */
 	uint64_t remote_writes;	 /* of the clients on other machines */
@@ -30,6 +32,7 @@ struct observer *observer__new(const struct observer_config *cfg)
 	o->instances = instances__new(cfg->selection, cfg->journal);
 	o->probes = probe_set__new(&o->cfg, o->instances);
 	o->workloads = workload_set__new(&o->cfg, o->instances);
+	o->commands = command_set__new(&o->cfg, o->instances);
 	return o;
 }
 
@@ -80,7 +83,7 @@ static uint64_t writes(void *arg)
 {
 	const struct observer *o = arg;
 
-	return workload_set__writes(o->workloads) + o->remote_writes;
+	return workload_set__writes(o->workloads) + o->remote_writes + command_set__successes(o->commands);
 }
 
 static void members_matched(void *arg, bool changed)
@@ -163,7 +166,9 @@ int observer__start_probes(struct observer *o, struct error *err)
 
 int observer__start_clients(struct observer *o, struct error *err)
 {
-	return workload_set__start(o->workloads, err);
+	const int r = workload_set__start(o->workloads, err);
+
+	return r ?: command_set__start(o->commands, err);
 }
 
 void observer__finish_traffic(struct observer *o, int64_t now)
@@ -178,12 +183,20 @@ void observer__stop_clients(struct observer *o)
 
 bool observer__read_final(struct observer *o)
 {
-	if (!workload_set__stores_data(o->workloads))
-		return false;
-	journal__log(o->cfg.journal, journal__now(o->cfg.journal),
-		     "reading the final data of the servers");
-	workload_set__read_final(o->workloads);
-	return true;
+	struct journal *j = o->cfg.journal;
+	const bool commands = command_set__finish(o->commands);
+	const bool data = workload_set__stores_data(o->workloads);
+	const int64_t stopped_ns = clock__now();
+
+	if (data && !*o->cfg.cancel) {
+		journal__log(j, journal__now(j), "reading the final data of the servers");
+		workload_set__read_final(o->workloads);
+	}
+	if (o->cfg.e->n_invariants && !*o->cfg.cancel) {
+		journal__log(j, journal__now(j), "evaluating the invariants until they have settled");
+		probe_set__settle(o->probes, stopped_ns);
+	}
+	return commands || data || o->cfg.e->n_invariants;
 }
 
 struct sampling_losses observer__losses(const struct observer *o)
@@ -202,6 +215,7 @@ void observer__detach(struct observer *o)
 	if (!o)
 		return;
 	workload_set__stop(o->workloads);
+	command_set__stop(o->commands);
 	probe_set__stop(o->probes, false);
 	capture__close(TAKE_PTR(o->capture));
 }
@@ -213,6 +227,7 @@ void observer__free(struct observer *o)
 	observer__detach(o);
 	sampler__free(o->sampler);
 	workload_set__free(o->workloads);
+	command_set__free(o->commands);
 	probe_set__free(o->probes);
 	instances__free(o->instances);
 	free(o);
@@ -239,13 +254,14 @@ int64_t observer__next_sample(const struct observer *o)
 void observer__tick(struct observer *o, int64_t now)
 {
 	workload_set__tick(o->workloads);
+	probe_set__follow_faults(o->probes);
 	probe_set__log_claims(o->probes, now);
 	sampler__tick(o->sampler, now);
 }
 
 bool observer__check_failed(struct observer *o)
 {
-	return probe_set__check_failed(o->probes) || workload_set__check_failed(o->workloads);
+	return probe_set__check_failed(o->probes) || workload_set__check_failed(o->workloads) || command_set__check_failed(o->commands);
 }
 
 void observer__steps_started(struct observer *o)

@@ -52,7 +52,10 @@ int observer__start_clients(struct observer *o, struct error *err);
 /* Records the remaining traffic, after the faults were disarmed. */
 void observer__finish_traffic(struct observer *o, int64_t now);
 void observer__stop_clients(struct observer *o);
-/* Reads back the data that the workloads have stored. Returns false if none of them stores any. */
+/*
+ * Waits for the commands of workloads, reads back the data that the others have stored, and
+ * evaluates the invariants. Returns false if there was none of this to do.
+ */
 bool observer__read_final(struct observer *o);
 /* Accepts NULL. */
 struct sampling_losses observer__losses(const struct observer *o);

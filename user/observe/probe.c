@@ -10,6 +10,7 @@
 #include "observe/traffic/vrrp_monitor.h"
 #include "systems/system.h"
 #include "lib/str/secret.h"
+#include "spec/experiment/experiment.h"
 
 #include <sched.h>
 #include <string.h>
@@ -24,7 +25,7 @@
  */
 struct probe_shared {
 	_Atomic int role, verdict;
-	_Atomic bool claim;
+	_Atomic bool claim, settled;
 	_Atomic int64_t epoch;
 	_Atomic uint64_t samples, errors, gaps;
 	_Atomic int64_t sched_delay_ns;
@@ -50,6 +51,8 @@ struct probe {
 	unsigned int successes, failures; /* consecutive */
 	enum probe_role last_role;
 	int64_t last_recv_ns; /* 0 = no sample yet */
+	int64_t first_ns, changed_ns; /* of an invariant: its first result, and the last change */
+	struct sample previous;
 };
 
 /* ---- events ---- */
@@ -188,6 +191,23 @@ static int probe_open(void *arg, struct error *err)
 	return role__open(p->ops, &p->config, &p->role, err);
 }
 
+/* Returns whether @s is the final result of an invariant, by the rules of the final reads. */
+static bool has_settled(struct probe *p, const struct sample *s)
+{
+	const struct probe_config *c = &p->config;
+	const bool wrong = s->cause == CAUSE_WRONG_RESPONSE;
+
+	if (!p->first_ns || strcmp(s->error, p->previous.error) != 0)
+		p->changed_ns = s->send_ns;
+	p->first_ns = p->first_ns ?: s->send_ns;
+	p->previous = *s;
+	if (s->send_ns < c->earliest_ns || (s->role == PROBE_ERROR && s->send_ns <= c->due_ns))
+		return false;
+	if (s->role == PROBE_ERROR && !wrong)
+		return s->recv_ns - p->first_ns >= SETTLE_UNRESPONSIVE_NS;
+	return s->send_ns - p->changed_ns >= c->quiet_ns || s->recv_ns - p->first_ns >= SETTLE_MAX_NS;
+}
+
 static void probe_run(void *arg)
 {
 	struct probe *p = arg;
@@ -210,7 +230,8 @@ static void probe_run(void *arg)
 			p->state->verdict = -1;
 		if (c->successes && p->successes >= c->successes)
 			p->state->verdict = 1;
-		if (p->state->verdict > 0 || (c->once && p->state->verdict))
+		p->state->settled = c->settles && has_settled(p, &s);
+		if (p->state->settled || p->state->verdict > 0 || (c->once && p->state->verdict))
 			break;
 		/*
 		 * If recording was slow, the next request is late, and that counts as scheduling
@@ -319,6 +340,7 @@ void probe__state(const struct probe *p, struct probe_state *ret)
 		.samples = samples,
 		.verdict = (verdict > 0) - (verdict < 0),
 		.claim = claim,
+		.settled = st->settled,
 		.epoch = st->epoch,
 		.errors = st->errors,
 		.gaps = st->gaps,

@@ -24,6 +24,7 @@ struct probe_state {
 	 * neither
 	 */
 	int verdict;
+	bool settled; /* the result of an invariant is final */
 	uint64_t samples, errors, gaps;
 	char error[160]; /* the last error; "": no request has failed */
 	/* longest scheduling delay, from when a request was due until it was sent */

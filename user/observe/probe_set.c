@@ -11,6 +11,7 @@
 #include <string.h>
 
 enum { RESPONSE_POLL_MS = 10 };
+#define SETTLE_EVERY_NS (500 * NS_PER_MS)
 
 /* The probe of one entry of `roles` or `probes` at one instance. */
 struct instance_probe {
@@ -34,6 +35,9 @@ struct probe_set {
 	size_t n_probes;
 	bool started;
 	json_t *remote_roles; /* see probe_set__set_remote_roles() */
+	bool healed;	    /* a fault has ended, and none is active */
+	int64_t heal_ns;    /* when that became true, in CLOCK_MONOTONIC */
+	int64_t stopped_ns; /* when the clients stopped; 0 until the invariants settle */
 };
 
 struct probe_set *probe_set__new(const struct observer_config *cfg,
@@ -87,6 +91,14 @@ static void configure_request(const struct probe_set *ps, struct instance_probe 
 	cfg->exchange = &q->exchange;
 	cfg->lookup = instance__lookup;
 	cfg->lookup_arg = (void *)pr->instance;
+	if (ps->stopped_ns) {
+		cfg->settles = true;
+		cfg->every_ns = cfg->every_ns < SETTLE_EVERY_NS ? cfg->every_ns : SETTLE_EVERY_NS;
+		cfg->earliest_ns = ps->stopped_ns + ps->cfg->e->settle_ns;
+		cfg->quiet_ns = ps->cfg->e->has_settle ? 0 : SETTLE_QUIET_NS;
+		cfg->due_ns = (ps->healed ? ps->heal_ns : ps->stopped_ns) + q->within_ns;
+		return;
+	}
 	if (q->step) {
 		const struct step_time *t = step_time(ps, q->step);
 
@@ -183,20 +195,37 @@ static void join_stopping(struct instance_probe *pr)
 	pr->stopping = NULL;
 }
 
+static bool is_invariant(const struct instance_probe *pr)
+{
+	return pr->spec->config.purpose != PURPOSE_HEALTH;
+}
+
+/*
+ * An invariant with `within` is not evaluated during a fault, because a request that hangs would
+ * delay the first one after the heal.
+ */
+static bool is_due(const struct probe_set *ps, const struct instance_probe *pr)
+{
+	const enum probe_purpose purpose = pr->spec->config.purpose;
+
+	if (ps->stopped_ns)
+		return is_invariant(pr);
+	return purpose == PURPOSE_WITHIN ? ps->healed : purpose != PURPOSE_END;
+}
+
 /* Stops the probe if its instance has left the namespace, and starts one in the new namespace. */
 static int update_probe(struct probe_set *ps, struct instance_probe *pr, struct error *err)
 {
 	const struct instance *p = pr->instance;
 	int r;
 
-	if (pr->probe && (instance__worker_netns(p) < 0 || p->generation != pr->generation)) {
+	if (pr->probe && (instance__worker_netns(p) < 0 || p->generation != pr->generation || !is_due(ps, pr))) {
 		probe__signal_stop(pr->probe);
 		join_stopping(pr); /* does not block: that probe was stopped long ago */
 		pr->stopping = pr->probe;
 		pr->probe = NULL;
 	}
-	if (pr->probe || instance__worker_netns(p) < 0 ||
-	    (pr->failed && p->generation == pr->generation))
+	if (pr->probe || instance__worker_netns(p) < 0 || !is_due(ps, pr) || (pr->failed && p->generation == pr->generation))
 		return 0;
 	/* Health probes start at run time 0. Only role probes start earlier. */
 	if (probe_spec__is_health(pr->spec) && (!journal__is_recording(ps->cfg->journal) ||
@@ -242,23 +271,61 @@ bool probe_set__is_started(const struct probe_set *ps)
 	return ps->started;
 }
 
+static void update_or_report(struct probe_set *ps, struct instance_probe *pr)
+{
+	struct error err = {0};
+	const int r = update_probe(ps, pr, &err);
+
+	/* -EINVAL: a new instance may not have its address yet. */
+	if (r == -EINVAL)
+		journal__note(ps->cfg->journal, NOTE_WARNING, "%s: no probe at %s: %s",
+			      pr->spec->resource, pr->instance->name, err.msg);
+	else if (r)
+		journal__impair_now(ps->cfg->journal, IMPAIRMENT_WORKER_LOST, NULL,
+				    "%s: no probe at %s: %s", pr->spec->resource, pr->instance->name, err.msg);
+}
+
 void probe_set__update(struct probe_set *ps)
 {
 	add_all_probes(ps);
-	for (size_t i = 0; i < ps->n_probes; i++) {
-		struct error err = {0};
-		const int r = update_probe(ps, ps->probes[i], &err);
+	for (size_t i = 0; i < ps->n_probes; i++)
+		update_or_report(ps, ps->probes[i]);
+}
 
-		/* -EINVAL: a new instance may not have its address yet. */
-		if (r == -EINVAL)
-			journal__note(ps->cfg->journal, NOTE_WARNING, "%s: no probe at %s: %s",
-				      ps->probes[i]->spec->resource, ps->probes[i]->instance->name,
-				      err.msg);
-		else if (r)
-			journal__impair_now(ps->cfg->journal, IMPAIRMENT_WORKER_LOST, NULL,
-					    "%s: no probe at %s: %s", ps->probes[i]->spec->resource,
-					    ps->probes[i]->instance->name, err.msg);
-	}
+void probe_set__follow_faults(struct probe_set *ps)
+{
+	const bool healed = !strcmp(journal__phase(ps->cfg->journal), "recovery");
+
+	if (healed == ps->healed || !ps->started || !ps->cfg->e->n_invariants)
+		return;
+	ps->healed = healed;
+	ps->heal_ns = clock__now();
+	probe_set__update(ps);
+}
+
+static bool is_settling(const struct probe_set *ps, const struct instance_probe *pr, int64_t since_ns)
+{
+	struct probe_state st;
+	char how[64];
+
+	if (!is_invariant(pr) || !pr->probe || probe__has_failed(pr->probe, how, sizeof(how)))
+		return false;
+	probe__state(pr->probe, &st);
+	return !st.settled && !*ps->cfg->cancel &&
+	       clock__now() < since_ns + probe_spec__settle_ns(ps->cfg->e, pr->spec);
+}
+
+void probe_set__settle(struct probe_set *ps, int64_t stopped_ns)
+{
+	const int64_t since_ns = clock__now();
+
+	/* Other probes have done their job, and must not fail while the run waits. */
+	probe_set__stop(ps, false);
+	ps->stopped_ns = stopped_ns;
+	probe_set__update(ps);
+	for (size_t i = 0; i < ps->n_probes; i++)
+		while (is_settling(ps, ps->probes[i], since_ns))
+			poll(NULL, 0, RESPONSE_POLL_MS);
 }
 
 /* Sessions are treated specially because their program may be slow to start. */
@@ -276,6 +343,8 @@ void probe_set__stop(struct probe_set *ps, bool keep_sessions)
 	for (size_t i = 0; i < ps->n_probes; i++) {
 		if (keep_sessions && is_session(ps->probes[i]))
 			continue;
+		if (journal__is_recording(ps->cfg->journal))
+			add_gaps(ps->probes[i]->probe, &ps->probes[i]->gaps, &ps->probes[i]->sched_delay_ns);
 		probe__join(ps->probes[i]->probe);
 		ps->probes[i]->probe = NULL;
 		join_stopping(ps->probes[i]);
@@ -339,9 +408,9 @@ void probe_set__log_claims(struct probe_set *ps, int64_t now)
 			continue;
 		pr->claimed = st.claim;
 		if (probe_spec__is_health(pr->spec)) {
-			journal__log(ps->cfg->journal, now, "probe %s%s%s: %s", pr->spec->resource,
+			journal__log(ps->cfg->journal, now, "%s %s%s%s: %s", is_invariant(pr) ? "invariant" : "probe", pr->spec->resource,
 				     *pr->instance->name ? " at " : "", pr->instance->name,
-				     st.claim ? st.error : "responds again");
+				     st.claim ? st.error : is_invariant(pr) ? "true again" : "responds again");
 			continue;
 		}
 		epoch[0] = 0;

@@ -21,6 +21,13 @@ int probe_set__start(struct probe_set *ps, struct error *err);
 bool probe_set__is_started(const struct probe_set *ps);
 /* Stops the probes of instances that have left, and starts those of new instances and steps. */
 void probe_set__update(struct probe_set *ps);
+/* Call this regularly: it starts and stops the invariants that are evaluated after each heal. */
+void probe_set__follow_faults(struct probe_set *ps);
+/*
+ * Evaluates the invariants until their results are final, or the run is cancelled. The clients
+ * stopped at @stopped_ns (CLOCK_MONOTONIC).
+ */
+void probe_set__settle(struct probe_set *ps, int64_t stopped_ns);
 /* With @keep_sessions, probes whose program is slow to start keep running. */
 void probe_set__stop(struct probe_set *ps, bool keep_sessions);
 /*

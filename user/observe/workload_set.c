@@ -343,6 +343,8 @@ int workload_set__open(struct workload_set *ws, int64_t deadline_ns, struct erro
 		struct active_workload *aw = &ws->v[ws->n];
 		int r;
 
+		if (ws->cfg->e->workloads[i].command.line)
+			continue; /* see command_set.h */
 		aw->workload = &ws->cfg->e->workloads[i];
 		r = open_workload(ws, aw, deadline_ns, err);
 		if (r)

@@ -82,6 +82,9 @@ static const struct field_spec probe_plan[] = {
 	{"successes", COUNT, REQUIRED,
 	 .help = "It passes after so many consecutive successes; with 0, unless it has failed."},
 	{"until_ns", TIME, REQUIRED, .help = "When it stops."},
+	{"purpose", ENUM(purpose_names), SINCE(2),
+	 .help = "Any but `health` makes it an invariant, which only the cause `wrong_response` violates. Invariants are listed last."},
+	{"within_ns", DURATION, SINCE(2), .help = "How long after a heal an invariant may be false."},
 	{0},
 };
 
@@ -113,6 +116,10 @@ static const struct field_spec workload_plan[] = {
 	{"target", NODE, .help = "The endpoint that all clients send to; without it, each uses its own node."},
 	{"routes", BOOL, .help = "Its clients may use other servers than their own or the target."},
 	{"ordered", BOOL, .help = "The queue must be FIFO."},
+	{"at_ns", DURATION, SINCE(2), .help = "When it starts, if not with the run."},
+	{"for_ns", DURATION, SINCE(2), .help = "How long it runs, if not until the end."},
+	{"command", BOOL, SINCE(2), .help = "It is a program of the user, which reports its operations itself."},
+	{"reports", BOOL, SINCE(2), .help = "That program was told to write its results to a file."},
 	{0},
 };
 
@@ -252,6 +259,17 @@ static const struct field_spec load[] = {
 	{"lateness_counts", ARRAY(COUNT), .help = "The histogram of that delay, as bucket, count, bucket, count."},
 	{"intended_ns", OBJECT(quantiles), .help = "The response time of the attempts that succeeded."},
 	{"service_ns", OBJECT(quantiles), .help = "Their service time."},
+	{0},
+};
+
+static const struct field_spec command[] = {
+	{"workload", NAME("workload"), REQUIRED, .help = "The workload."},
+	{"status", INT(0, 255), .help = "Its exit status."},
+	{"signal", STRING, .help = "The signal that terminated it instead, such as SIGKILL."},
+	{"interrupted", BOOL, REQUIRED, .help = "Its time was up, so chaos had sent it SIGINT."},
+	{"last", STRING, .help = "The last line of its output."},
+	{"from_ns", TIME, .help = "The start of its first operation, if it reported any."},
+	{"to_ns", TIME, .help = "The end of its last operation."},
 	{0},
 };
 
@@ -590,6 +608,7 @@ const struct event_spec event_specs[EVENT_TYPES] = {
 	 .help = "A role probe sent nothing for longer than five intervals and 50 ms."},
 	[EVENT_PROBE_UNTIL] = {"probe_until", probe_until, .help = "The end of a health probe has become known."},
 	[EVENT_LOAD] = {"load", load, .help = "The totals of a workload, when its clients have stopped."},
+	[EVENT_COMMAND] = {"command", command, SINCE(2), .help = "The command of a workload has exited."},
 	[EVENT_FINAL] = {"final", final,
 	 .help = "A read of all values of a workload, after the clients have stopped."},
 	[EVENT_SETTLE] = {"settle", settle, SINCE(2),

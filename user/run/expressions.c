@@ -103,6 +103,7 @@ int expressions__check(const struct experiment *e, bool by_field, struct error *
 	_cleanup_free_ const char **resources = xcalloc(e->n_roles + 1, sizeof(*resources));
 	_cleanup_free_ const char **probes = xcalloc(e->n_probes + 1, sizeof(*probes));
 	_cleanup_free_ const char **workloads = xcalloc(e->n_workloads + 1, sizeof(*workloads));
+	_cleanup_free_ const char **commands = xcalloc(e->n_workloads + 1, sizeof(*commands));
 	_cleanup_free_ const char **checks = xcalloc(e->n_workloads + 1, sizeof(*checks));
 	_cleanup_free_ const char **endpoints = xcalloc(e->n_endpoints + 1, sizeof(*endpoints));
 	_cleanup_free_ const char **requested = NULL;
@@ -113,7 +114,10 @@ int expressions__check(const struct experiment *e, bool by_field, struct error *
 		.resources = resources,
 		.n_resources = e->n_roles,
 		.probes = probes,
-		.n_probes = e->n_probes,
+		.n_probes = e->n_probes - e->n_invariants,
+		.invariants = probes + e->n_probes - e->n_invariants,
+		.n_invariants = e->n_invariants,
+		.commands = commands,
 		.workloads = workloads,
 		.n_workloads = e->n_workloads,
 		.checks = checks,
@@ -138,6 +142,8 @@ int expressions__check(const struct experiment *e, bool by_field, struct error *
 	for (size_t i = 0; i < e->n_workloads; i++) {
 		workloads[i] = e->workloads[i].name;
 		checks[i] = e->workloads[i].check;
+		if (e->workloads[i].command.line)
+			commands[names.n_commands++] = e->workloads[i].name;
 	}
 	for (size_t i = 0; i < e->n_endpoints; i++) {
 		endpoints[i] = e->endpoints[i].name;

@@ -92,6 +92,9 @@ static bool runs_commands(const struct experiment *e)
 	for (size_t i = 0; i < e->n_probes; i++)
 		if (e->probes[i].health.exchange.via == VIA_COMMAND)
 			return true;
+	for (size_t i = 0; i < e->n_workloads; i++)
+		if (e->workloads[i].command.line)
+			return true;
 	return false;
 }
 

@@ -554,7 +554,7 @@ static void finish(struct run *run, struct run_result *ret)
 		check_workers(run);
 	journal__enter_phase(j, "final");
 	if (journal__outcome(j) == RUN_COMPLETE && observer__read_final(run->observer) &&
-	    *control__cancel_flag(run->control))
+	    !check_workers(run) && *control__cancel_flag(run->control))
 		journal__end(j, RUN_INTERRUPTED, "stopped during the final reads of the servers");
 }
 

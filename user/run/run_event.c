@@ -111,6 +111,8 @@ static json_t *probes_json(const struct experiment *e)
 				  (int)w->config.failures, "successes", (int)w->config.successes,
 				  "until_ns",
 				  (json_int_t)(q->for_ns ? q->at_ns + q->for_ns : e->duration_ns)));
+		if (w->config.purpose != PURPOSE_HEALTH)
+			json_object_update_new(json_array_get(a, i), json_pack("{s:s,s:I}", "purpose", purpose_names[w->config.purpose], "within_ns", (json_int_t)q->within_ns));
 	}
 	return a;
 }
@@ -140,6 +142,11 @@ static json_t *workload_json(const struct workload *w)
 				      : "even");
 }
 
+static json_t *command_json(const struct workload *w)
+{
+	return json_pack("{s:s,s:s,s:s,s:o,s:s?,s:b,s:b}", "name", w->name, "system", w->system, "check", w->check, "nodes", names_json(w->endpoints, w->n_endpoints), "target", w->target, "command", true, "reports", w->command.results || strstr(w->command.line, "${results}"));
+}
+
 static bool routes(const struct experiment *e, const struct workload *w)
 {
 	for (size_t i = 0; i < e->n_systems; i++)
@@ -153,11 +160,16 @@ static json_t *workloads_json(const struct experiment *e)
 	json_t *a = json_array();
 
 	for (size_t i = 0; i < e->n_workloads; i++) {
-		json_t *o = workload_json(&e->workloads[i]);
+		const struct workload *w = &e->workloads[i];
+		json_t *o = w->command.line ? command_json(w) : workload_json(w);
 
-		if (e->workloads[i].mode == LOAD_OPEN)
+		if (w->mode == LOAD_OPEN && !w->command.line)
 			json_object_set_new(o, "max_clients",
-					    json_integer(e->workloads[i].max_clients));
+					    json_integer(w->max_clients));
+		if (w->at_ns)
+			json_object_set_new(o, "at_ns", json_integer(w->at_ns));
+		if (w->for_ns)
+			json_object_set_new(o, "for_ns", json_integer(w->for_ns));
 		if (routes(e, &e->workloads[i]))
 			json_object_set_new(o, "routes", json_true());
 		json_array_append_new(a, o);

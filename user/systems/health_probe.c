@@ -1,14 +1,19 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * health_probe.c: the driver of health probes, which send an HTTP request or run a command. The
- * sample is an error if the response is not the expected one.
+ * health_probe.c: the driver of health probes and invariants, which send an HTTP request or a query,
+ * or run a command. The sample is an error if the response is not the expected one.
  */
+#include "lib/cleanup.h"
 #include "systems/custom/exchange.h"
 #include "systems/system.h"
+#include "lib/memory.h"
+
+#include <string.h>
 
 struct health_probe {
 	struct role_probe role;
 	struct store *store;
+	struct pattern *value; /* finds the numbers to compare; NULL: each is a line of its own */
 };
 
 static int health_open(void *state, struct error *err)
@@ -17,30 +22,102 @@ static int health_open(void *state, struct error *err)
 	const struct probe_config *c = q->role.config;
 	const struct store_spec spec = {
 		.ip = c->ip, .name = c->resource, .lookup = c->lookup, .lookup_arg = c->lookup_arg};
+	const char *value = c->exchange->patterns[CUSTOM_VALUE];
+	const int r = system__load(c->exchange->sql.system, err);
 
-	(void)err;
+	if (r)
+		return r;
 	q->store = store__open(&store_custom, &spec);
-	return 0;
+	return value ? pattern__compile(value, &q->value, err) : 0;
+}
+
+/* Returns the next candidate for a number from *@at on, for the caller to free, or NULL. */
+static char *next_value(const struct health_probe *q, const struct text *response, size_t *at)
+{
+	struct pattern_span m[2];
+
+	if (*at >= response->n)
+		return NULL;
+	if (!q->value)
+		m[0] = m[1] = (struct pattern_span){*at, *at + strcspn(response->v + *at, "\n")};
+	else if (!pattern__find(q->value, response->v, response->n, *at, m))
+		return NULL;
+	*at = m[0].to + (!q->value || m[0].to == m[0].from);
+	return m[1].from == SIZE_MAX ? xstrdup("") : xstrndup(response->v + m[1].from, m[1].to - m[1].from);
+}
+
+/* Each number of the response must satisfy the comparison, and there must be one. */
+static void compare(const struct health_probe *q, const struct match_result *match, struct sample *s)
+{
+	const char *comparison = q->role.config->exchange->comparison;
+	bool found = false;
+	size_t at = 0;
+	double x;
+
+	for (;;) {
+		_cleanup_free_ char *text = next_value(q, match->response, &at);
+
+		if (!text)
+			break;
+		if (!comparison__number(text, &x))
+			continue;
+		if (comparison__apply(comparison, x) <= 0)
+			return sample__fail(s, CAUSE_WRONG_RESPONSE, "expected %s, found %.15g", comparison, x);
+		found = true;
+	}
+	if (!found)
+		sample__fail(s, CAUSE_OTHER, "the response has no number to compare%s%.90s", *match->line ? ": " : "", match->line);
+}
+
+/*
+ * Returns whether an exchange that failed has shown an invariant to be false, as opposed to giving
+ * no result. Without a pattern or a comparison, the status is the result. Then 1 means false, as in
+ * test(1), and so does any HTTP status but those by which a request is turned away.
+ */
+static bool is_wrong(const struct custom_exchange *x, const struct match_result *match,
+		     const struct response *a)
+{
+	static const int turned_away[] = {401, 403, 407, 408, 429, 502, 503, 504};
+
+	if (!match->complete)
+		return false;
+	if (x->patterns[CUSTOM_OK] || x->comparison)
+		return a->cause == CAUSE_WRONG_RESPONSE;
+	for (size_t i = 0; i < ARRAY_SIZE(turned_away); i++)
+		if (match->status == turned_away[i])
+			return false;
+	return x->via == VIA_HTTP || match->status == 1;
 }
 
 static void health_query(void *state, int64_t deadline_ns, struct sample *s)
 {
 	struct health_probe *q = state;
+	const struct probe_config *c = q->role.config;
 	struct custom_store *custom = (struct custom_store *)q->store;
-	struct match_result match = {0};
+	_cleanup_(cleanup_text) struct text response = {0};
+	struct match_result match = {.response = &response};
 	struct response a = {0};
 
 	q->store->deadline_ns = deadline_ns;
 	custom->variables.value = (int64_t)++custom->variables.operation;
-	custom__exchange(custom, q->role.config->exchange, &match, &a);
-	if (a.outcome != OUTCOME_OK)
-		sample__fail(s, a.cause, "%s", a.error);
+	custom__exchange(custom, c->exchange, &match, &a);
+	if (a.outcome == OUTCOME_OK) {
+		if (c->exchange->comparison)
+			compare(q, &match, s);
+		return;
+	}
+	if (c->purpose != PURPOSE_HEALTH && is_wrong(c->exchange, &match, &a))
+		a.cause = CAUSE_WRONG_RESPONSE;
+	else if (c->purpose != PURPOSE_HEALTH && a.cause == CAUSE_WRONG_RESPONSE)
+		a.cause = CAUSE_OTHER;
+	sample__fail(s, a.cause, "%s", a.error);
 }
 
 static void health_close(void *state)
 {
 	struct health_probe *q = state;
 
+	pattern__free(q->value);
 	store__close(q->store);
 }
 

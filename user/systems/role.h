@@ -10,6 +10,7 @@
 #include "lib/error.h"
 #include "systems/cause.h"
 #include "systems/custom/description.h"
+#include "systems/purpose.h"
 
 #include <jansson.h>
 #include <stdbool.h>
@@ -49,6 +50,13 @@ struct probe_config {
 	int64_t timeout_ns, from_ns, until_ns;
 	unsigned int successes, failures;
 	bool once;
+	enum probe_purpose purpose;
+	/*
+	 * With @settles, the probe stops by itself once its result is final: not before @earliest_ns,
+	 * not with a wrong result before @due_ns, and when it has not changed for @quiet_ns.
+	 */
+	bool settles;
+	int64_t earliest_ns, due_ns, quiet_ns;
 };
 
 enum probe_role {

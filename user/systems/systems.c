@@ -41,6 +41,10 @@ const char *const probe_role_names[] = {
 	[PROBE_LEADER] = "leader", [PROBE_ERROR] = "error",
 };
 
+const char *const purpose_names[PURPOSE_COUNT] = {
+	[PURPOSE_HEALTH] = "health", [PURPOSE_END] = "end", [PURPOSE_ALWAYS] = "always", [PURPOSE_WITHIN] = "within",
+};
+
 /* ---- probe samples ---- */
 
 void sample__fail(struct sample *s, enum cause cause, const char *fmt, ...)

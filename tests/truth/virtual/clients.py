@@ -27,6 +27,8 @@ class Workload:
     def __init__(self, world, spec):
         self.world, self.spec = world, spec
         self.rng = world.rng(spec['name'])
+        self.start = max(START, spec['more'].get('at', 0))
+        self.until = min(world.s['duration'], spec['more'].get('at', 0) + spec['more'].get('for', math.inf))
         self.clients = [Client(self, i, spec['nodes'][i % len(spec['nodes'])]) for i in range(spec['clients'])]
         self.added = {node: [] for node in spec['nodes']}  # idle clients that an open workload has added
         self.backlog = {node: deque() for node in spec['nodes']}
@@ -37,10 +39,10 @@ class Workload:
         self.counts = Counter()
         self.times = {'lateness_ns': [], 'intended_ns': [], 'service_ns': []}
         if spec['mode'] == 'open':
-            world.at(START, self.arrive)
+            world.at(self.start, self.arrive)
         else:
             for client in self.clients:
-                self.think(client, START)
+                self.think(client, self.start)
 
     def describe(self):
         """Returns its entry in the event "run"."""
@@ -52,10 +54,11 @@ class Workload:
                 'mode': w['mode'], 'reads': float(w['reads']), 'timeout_ns': ns(w['timeout']),
                 'retry': {'policy': retry['policy'], 'delay_ns': ns(retry['delay']), 'base_ns': ns(retry['base']),
                           'cap_ns': ns(retry['cap']), 'attempts': retry['attempts'], 'budget': float(retry['budget'])},
-                'connections': w['connections'], 'target': w['target'], 'ordered': False, **pace}
+                'connections': w['connections'], 'target': w['target'], 'ordered': False, **pace,
+                **{key + '_ns': ns(w['more'][key]) for key in ('at', 'for') if key in w['more']}}
 
     def running(self):
-        return self.world.now < self.world.s['duration']
+        return self.world.now < self.until
 
     def number(self):
         self.operations += 1
@@ -83,7 +86,7 @@ class Workload:
             Client(self, self.size - 1, client.node).begin(operation, now)
         else:
             self.backlog[client.node].append((operation, now))
-        self.world.at(START + self.operations / w['rate'] if w['arrival'] == 'even' else
+        self.world.at(self.start + self.operations / w['rate'] if w['arrival'] == 'even' else
                       now + self.rng.expovariate(w['rate']), self.arrive)
 
     def release(self, client):

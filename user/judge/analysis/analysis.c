@@ -34,6 +34,7 @@ void analysis__finish(struct analysis *a)
 	goodput__compute(a->h, &a->timing, &a->writes, &a->goodput);
 	clients__compute(a->h, &a->timing, &a->outcomes, &a->recovery, &a->clients);
 	herd__compute(a->h, &a->timing, &a->recovery, &a->herd);
+	invariants__compute(a->h, &a->timing, &a->invariants);
 }
 
 void analysis__run(const struct history *h, struct analysis *a)
@@ -45,6 +46,7 @@ void analysis__run(const struct history *h, struct analysis *a)
 void analysis__free(struct analysis *a)
 {
 	json_decref(a->checks);
+	invariants__free(&a->invariants);
 	herd__free(&a->herd);
 	availability__free(&a->availability);
 	latency__free(&a->latency);

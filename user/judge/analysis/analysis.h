@@ -24,6 +24,7 @@
 #include "judge/analysis/workload/requests.h"
 #include "judge/analysis/workload/writes.h"
 #include "record/reader/history.h"
+#include "judge/analysis/invariants.h"
 
 /* The results, in the order in which they are computed. */
 struct analysis {
@@ -44,6 +45,7 @@ struct analysis {
 	struct goodput goodput;
 	struct clients clients;
 	struct herd herd;
+	struct invariants invariants;
 	json_t *checks; /* see checks__json(); the caller sets it if it needs it, and it is freed */
 };
 

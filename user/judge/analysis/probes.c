@@ -86,7 +86,7 @@ json_t *probes__json(const struct history *h)
 {
 	json_t *a = json_array();
 
-	for (size_t i = 0; i < h->n_probes; i++) {
+	for (size_t i = 0; i < h->n_probes && h->probes[i].purpose == PURPOSE_HEALTH; i++) {
 		struct probe_totals t = probes__totals(h, i);
 
 		json_array_append_new(a, json_pack("{s:s,s:s?,s:I,s:I,s:I,s:s?}", "name",

@@ -47,7 +47,13 @@ static bool may_check(const struct expect_names *x, const char *check, bool is)
 
 static bool has_workloads(const struct metric_at *at)
 {
-	return at->a->h->n_workloads;
+	const struct history *h = at->a->h;
+
+	/* A command need not report any operations. */
+	for (size_t i = 0; i < h->n_workloads; i++)
+		if (!h->workloads[i].command.exists)
+			return true;
+	return h->n_ops;
 }
 
 static bool lists_workloads(const struct expect_names *x)
@@ -323,6 +329,53 @@ const struct evidence need_probe_response = {
 	.why = "",
 	.explain = describe_probe,
 	.to_fail = true,
+};
+
+static bool lists_invariants(const struct expect_names *x)
+{
+	return x->n_invariants;
+}
+
+const struct evidence need_invariants = {
+	.name = "an invariant",
+	.optional = true,
+	.possible = lists_invariants,
+	.impossible = "nothing measures it: there are no invariants:",
+};
+
+static bool lists_commands(const struct expect_names *x)
+{
+	return x->n_commands;
+}
+
+const struct evidence need_commands = {
+	.name = "a workload with a command",
+	.optional = true,
+	.possible = lists_commands,
+	.impossible = "nothing measures it: no workload has a command",
+};
+
+/* After SIGINT, a status other than 0 may be about the signal. */
+static bool has_own_exit(const struct metric_at *at)
+{
+	const struct history_command *c = &at->a->h->workloads[at->i].command;
+
+	return c->status != HISTORY_NONE && (!c->interrupted || !c->status);
+}
+
+static void describe_exit(const struct metric_at *at, struct text *t)
+{
+	const struct history_workload *w = &at->a->h->workloads[at->i];
+
+	text__add(t, "the command of workload `%s` %s", w->name,
+		  w->command.interrupted ? "was interrupted because its time was up; give it more by `duration`, `for` or `timeout`" : "has not exited");
+}
+
+const struct evidence need_own_exit = {
+	.name = "a command that exited by itself",
+	.holds = has_own_exit,
+	.why = "",
+	.explain = describe_exit,
 };
 
 static bool has_probe_verdict(const struct metric_at *at)

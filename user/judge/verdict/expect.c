@@ -688,6 +688,8 @@ static int check_index(enum metric_names names, const char *index, const struct 
 	const struct name_list faults = {"fault", x->faults, x->n_faults},
 			       resources = {"resource", x->resources, x->n_resources},
 			       probes = {"probe", x->probes, x->n_probes},
+			       invariants = {"invariant", x->invariants, x->n_invariants},
+			       commands = {"command workload", x->commands, x->n_commands},
 			       requested = {"endpoint with requests", x->requested, x->n_requested,
 					    true},
 			       endpoints = {"endpoint", x->endpoints, x->n_endpoints, true},
@@ -703,6 +705,10 @@ static int check_index(enum metric_names names, const char *index, const struct 
 		return find_name(&resources, index, strlen(index), err);
 	case NAMES_PROBES:
 		return find_name(&probes, index, strlen(index), err);
+	case NAMES_INVARIANTS:
+		return find_name(&invariants, index, strlen(index), err);
+	case NAMES_COMMANDS:
+		return find_name(&commands, index, strlen(index), err);
 	case NAMES_CHECKS:
 		return find_check(x, index, err);
 	case NAMES_REQUESTED:

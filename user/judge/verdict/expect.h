@@ -69,8 +69,8 @@ struct expect_names {
 	 */
 	const char *const *requested, *const *endpoints;
 	size_t n_requested, n_endpoints;
-	const char *const *probes;
-	size_t n_probes;
+	const char *const *probes, *const *invariants, *const *commands;
+	size_t n_probes, n_invariants, n_commands;
 	bool no_servers, no_vrrp; /* no process is monitored; no role has the system vrrp */
 	bool guard;		  /* the text is a guard, which is allowed to remain undecided */
 };

@@ -549,9 +549,39 @@ static struct metric_value clock_error(const struct metric_at *at)
 
 /* ---- lists that their analyzers write ---- */
 
+static size_t n_invariants(const struct metric_at *outer)
+{
+	return outer->a->invariants.n;
+}
+
+static bool invariant(struct metric_at *at)
+{
+	const struct invariant *x = &at->a->invariants.v[at->i];
+
+	at->element = x;
+	set_name(at, "name", x->probe->name);
+	return true;
+}
+
+static size_t n_workloads(const struct metric_at *outer)
+{
+	return outer->a->h->n_workloads;
+}
+
+static bool command(struct metric_at *at)
+{
+	const struct history_workload *w = &at->a->h->workloads[at->i];
+
+	at->element = &w->command;
+	set_name(at, "name", w->name);
+	return w->command.exists;
+}
+
 static const struct metric_list routers, addresses, services, drops, resets;
 static const struct metric_list checks = {.names = NAMES_CHECKS};
 static const struct metric_list probes = {.names = NAMES_PROBES};
+static const struct metric_list invariants = {.names = NAMES_INVARIANTS, .count = n_invariants, .element = invariant};
+static const struct metric_list commands = {.names = NAMES_COMMANDS, .count = n_workloads, .element = command};
 static const struct metric_list requested = {.names = NAMES_REQUESTED};
 static const struct metric_list statuses = {.names = NAMES_STATUSES};
 static const struct metric_list links = {.names = NAMES_EDGES}; /* see explore/links/links.h */
@@ -1233,6 +1263,45 @@ const struct metric metric_table[] = {
 	 .needs = {&need_probes, &need_probe_results},
 	 .worse = WORSE_HIGHER,
 	 .scope = SCOPE_COMPLETED},
+
+	{.path = "invariants[name].verdict",
+	 .list = &invariants,
+	 .unit = UNIT_STRING,
+	 .choices = CHOICES("pass", "fail"),
+	 .good = "pass",
+	 .field = MEMBER(struct invariant, verdict),
+	 .help = "Result of an invariant: fail if it had a wrong result when it had to be true, pass if it was seen to be true.",
+	 .needs = {&need_invariants},
+	 .why = MEMBER(struct invariant, why),
+	 .no_window = "an invariant says itself when it must be true",
+	 .by_default = "== pass"},
+	{.path = "invariants[name].violations",
+	 .list = &invariants,
+	 .field = MEMBER(struct invariant, violations),
+	 .help = "Number of evaluations that had a wrong result when the invariant had to be true.",
+	 .needs = {&need_invariants},
+	 .why = MEMBER(struct invariant, why),
+	 .worse = WORSE_HIGHER,
+	 .no_window = "an invariant says itself when it must be true"},
+	{.path = "invariants[name].time_s",
+	 .list = &invariants,
+	 .unit = UNIT_SECONDS,
+	 .field = MEMBER(struct invariant, time_ns),
+	 .help = "With `within`: longest time from a heal until the invariant was seen to be true and stayed so; never if it was still false at the end.",
+	 .needs = {&need_invariants},
+	 .if_absent = "the invariant has no `within`, or no result after a heal",
+	 .worse = WORSE_HIGHER,
+	 .no_window = "it is measured from each heal"},
+
+	{.path = "commands[name].exit_status",
+	 .list = &commands,
+	 .field = MEMBER(struct history_command, status),
+	 .most = 255,
+	 .help = "Exit status of a workload's command, or 128 plus the number of the signal that terminated it.",
+	 .needs = {&need_commands, &need_own_exit},
+	 .worse = WORSE_HIGHER,
+	 .no_window = "a command exits once",
+	 .by_default = "== 0"},
 
 	{.path = "recovery.time_s",
 	 .performance = true,

@@ -172,8 +172,11 @@ static void check_workloads(const struct history *h, struct evidence_gaps *d)
 			h->n_workloads > 1 ? xasprintf(" of workload `%s`", h->workloads[w].name)
 					   : xstrdup("");
 		const struct op_tally *t = all[w];
+		const struct history_command *c = &h->workloads[w].command;
 
-		if (!t[OP_ADD].n && !t[OP_READ].n && !t[OP_REQUEST].n)
+		if (c->reports && !t[OP_REQUEST].n)
+			add_reason(d->workloads, "", "the command%s wrote no results; expected JUnit XML, the JSON output of k6, or JSON lines", of);
+		else if (!c->exists && !t[OP_ADD].n && !t[OP_READ].n && !t[OP_REQUEST].n)
 			add_reason(d->workloads, "", "no operation%s was attempted", of);
 		for (size_t k = 0; k < ARRAY_SIZE(kinds); k++)
 			if (t[k].n && !t[k].ok)

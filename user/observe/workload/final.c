@@ -34,8 +34,6 @@
 #define READ_TIMEOUT_NS (600 * NS_PER_S)
 /* The interval between retries to a server that does not respond yet. */
 #define RETRY_INTERVAL_NS (100 * NS_PER_MS)
-#define QUIET_NS (3 * NS_PER_S)
-#define UNRESPONSIVE_NS (10 * NS_PER_S)
 /* Servers that reject reads, as followers may, are ignored after this time. */
 #define DECLINED_NS (1500 * NS_PER_MS)
 #define PROGRESS_EVERY_NS (5 * NS_PER_S)
@@ -396,7 +394,7 @@ static const char *waits_for(const struct settling *s, int64_t ns, int64_t settl
 {
 	const struct final_state *x = &s->state;
 	const int64_t waited = ns > s->first_ns ? ns - s->first_ns : 0;
-	const bool quiet = ns - last_change(s) >= QUIET_NS;
+	const bool quiet = ns - last_change(s) >= SETTLE_QUIET_NS;
 
 	if (!x->responded && !x->declined && !x->unresponsive)
 		return NULL;
@@ -408,7 +406,7 @@ static const char *waits_for(const struct settling *s, int64_t ns, int64_t settl
 		return "another machine has not been read yet";
 	if (x->missing && (!quiet || lacks_remote_reads(x)))
 		return "acknowledged writes are missing";
-	if ((x->unresponsive || !x->responded) && waited < UNRESPONSIVE_NS)
+	if ((x->unresponsive || !x->responded) && waited < SETTLE_UNRESPONSIVE_NS)
 		return "a server does not respond";
 	if (x->declined && waited < DECLINED_NS)
 		return "a server rejects reads";
@@ -442,7 +440,7 @@ static void record_settled(const struct settling *s, int64_t ns, int64_t settle_
 	/* A system that delivers in batches has not stopped just because it is between two. */
 	const int64_t pause = at_limit ? s->longest_pause_ns * 3 / 2 : 0;
 	const bool changing =
-		s->changed_ns && ns - s->changed_ns < (pause > QUIET_NS ? pause : QUIET_NS);
+		s->changed_ns && ns - s->changed_ns < (pause > SETTLE_QUIET_NS ? pause : SETTLE_QUIET_NS);
 	json_t *o;
 
 	if (!s->load->journal)

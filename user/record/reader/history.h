@@ -19,6 +19,7 @@
 #include "lib/window.h"
 #include "record/impairment.h"
 #include "systems/cause.h"
+#include "systems/purpose.h"
 
 #include <jansson.h>
 #include <stdbool.h>
@@ -131,6 +132,16 @@ struct history_workload {
 	int target;
 	bool changing; /* values were still arriving when the final reads ended */
 	bool partial;  /* a host stopped reading early, without knowing the other replicas */
+	/* When it generates load; the end may be HISTORY_T_MAX. Of a command: as it reported. */
+	struct window active;
+	struct history_command {
+		bool exists;	    /* the workload is a program of the user */
+		bool reports;	    /* it was told to write its results to a file */
+		bool interrupted;   /* by chaos, because its time was up */
+		int64_t status;	    /* 128 + N for signal N; HISTORY_NONE: it has not exited */
+		const char *signal; /* or NULL */
+		const char *last;   /* the last line of its output, or NULL */
+	} command;
 };
 
 /* A health probe: a request that is repeated to check whether a service works. */
@@ -140,11 +151,13 @@ struct history_probe {
 	int64_t failures;	    /* failure threshold: consecutive failures */
 	int64_t successes;	    /* success threshold; 0: it passes unless it has failed */
 	int64_t until_ns;	    /* when it stops */
+	enum probe_purpose purpose;
+	int64_t within_ns; /* of PURPOSE_WITHIN */
 };
 
 /* Sorted by (probe, node, t_ns). */
 struct history_probe_result {
-	int64_t t_ns;
+	int64_t t_ns, send_ns;
 	int probe, node;   /* node: HISTORY_OTHER for the host that runs chaos */
 	enum cause cause;  /* CAUSE_NONE: success */
 	const char *error; /* for people; NULL: success */

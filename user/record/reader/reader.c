@@ -20,6 +20,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <signal.h>
 
 #define INSTANCES_MAX 100000
 
@@ -308,11 +309,15 @@ static void parse_workload(struct event_parser *ep, struct history *h, const jso
 	x->closed = mode && !strcmp(mode, "closed");
 	x->target = event__node(ep, o, "target");
 	x->retry = event__string(ep, event__json(ep, o, "retry"), "policy");
+	x->active.start_ns = event__has(ep, o, "at_ns") ? event__int(ep, o, "at_ns") : 0;
+	x->active.end_ns = event__has(ep, o, "for_ns") ? x->active.start_ns + event__int(ep, o, "for_ns") : HISTORY_T_MAX;
+	x->command = (struct history_command){.exists = event__bool(ep, o, "command"), .reports = event__bool(ep, o, "reports"), .status = HISTORY_NONE};
 }
 
 static void parse_probe(struct event_parser *ep, struct history *h, const json_t *o)
 {
 	struct history_probe *x = ARRAY_ADD(h->probes, h->n_probes);
+	const char *purpose = event__string(ep, o, "purpose");
 
 	x->name = event__string(ep, o, "name");
 	event__declare(ep, &ep->probes, x->name);
@@ -320,6 +325,11 @@ static void parse_probe(struct event_parser *ep, struct history *h, const json_t
 	x->failures = event__int(ep, o, "failures");
 	x->successes = event__int(ep, o, "successes");
 	x->until_ns = event__int(ep, o, "until_ns");
+	x->within_ns = event__has(ep, o, "within_ns") ? event__int(ep, o, "within_ns") : 0;
+	for (enum probe_purpose p = 0; p < PURPOSE_COUNT && purpose; p++)
+		x->purpose = strcmp(purpose, purpose_names[p]) ? x->purpose : p;
+	if (x > h->probes && x[-1].purpose != PURPOSE_HEALTH && x->purpose == PURPOSE_HEALTH)
+		event__error(ep, "`probes`: a health probe follows an invariant");
 }
 
 /* Parse each object of the array @key with @one. */
@@ -758,6 +768,32 @@ static void parse_final(struct event_parser *ep, struct history *h, const json_t
 	f->duplicates = parse_ranges(event__json(ep, o, "duplicates"), &f->n_duplicates);
 }
 
+/* The exit status that a shell gives for the signal @name. */
+static int64_t signal_status(const char *name)
+{
+	for (int sig = 1; sig < NSIG && !strncmp(name, "SIG", 3); sig++)
+		if (!strcmp(name + 3, sigabbrev_np(sig) ?: ""))
+			return 128 + sig;
+	return 128;
+}
+
+static void parse_command(struct event_parser *ep, struct history *h, const json_t *o)
+{
+	const int w = event__name(ep, &ep->workloads, o, "workload");
+	struct history_workload *x;
+
+	if (ep->err->code)
+		return;
+	x = &h->workloads[w];
+	x->command.interrupted = event__bool(ep, o, "interrupted");
+	x->command.signal = event__string(ep, o, "signal");
+	x->command.status = x->command.signal ? signal_status(x->command.signal) : event__int(ep, o, "status");
+	x->command.last = event__string(ep, o, "last");
+	x->active = (struct window){0};
+	if (event__has(ep, o, "from_ns") && event__has(ep, o, "to_ns"))
+		x->active = (struct window){event__int(ep, o, "from_ns"), event__int(ep, o, "to_ns")};
+}
+
 static void parse_settle(struct event_parser *ep, struct history *h, const json_t *o)
 {
 	int w = event__name(ep, &ep->workloads, o, "workload");
@@ -857,6 +893,7 @@ static void parse_probe_result(struct event_parser *ep, struct history *h, const
 	struct history_probe_result *a = ARRAY_ADD(h->probe_results, h->n_probe_results);
 
 	a->t_ns = ep->t_ns;
+	a->send_ns = event__has(ep, o, "send_ns") ? event__int(ep, o, "send_ns") : ep->t_ns;
 	a->probe = event__name(ep, &ep->probes, o, "probe");
 	a->node = event__node(ep, o, "node");
 	if (event__bool(ep, o, "good"))
@@ -940,6 +977,7 @@ static void (*const parsers[EVENT_TYPES])(struct event_parser *ep, struct histor
 	[EVENT_MEMBER] = parse_member,
 	[EVENT_PLACE] = parse_place,
 	[EVENT_LOAD] = parse_load,
+	[EVENT_COMMAND] = parse_command,
 	[EVENT_GUARD] = parse_note,
 	[EVENT_END] = parse_end,
 };

@@ -122,6 +122,11 @@ const char **experiment__machines(const struct experiment *e, size_t *ret_n)
 	return v;
 }
 
+int64_t probe_spec__settle_ns(const struct experiment *e, const struct probe_spec *w)
+{
+	return e->settle_ns + w->health.within_ns + SETTLE_MAX_NS + w->config.timeout_ns;
+}
+
 char **experiment__secret(const struct experiment *e, size_t i, const char **ret_ref)
 {
 	char **found = NULL;

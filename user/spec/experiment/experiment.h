@@ -83,6 +83,7 @@ struct health_probe_spec {
 	struct custom_exchange exchange;
 	int64_t at_ns, for_ns; /* when the probe runs; for_ns 0: until the end of the run */
 	char *step;	       /* if set, it runs during this step instead */
+	int64_t within_ns; /* PURPOSE_WITHIN */
 };
 
 struct probe_spec {
@@ -194,6 +195,10 @@ struct capture_options {
 
 /* How long a run without `settle` waits for the final state, at most. */
 #define SETTLE_MAX_NS (30 * 1000000000LL)
+/* A state is final when it has not changed for this long. */
+#define SETTLE_QUIET_NS (3 * 1000000000LL)
+/* How long a server that does not respond is tried at the end. */
+#define SETTLE_UNRESPONSIVE_NS (10 * 1000000000LL)
 
 struct experiment {
 	char *name;
@@ -233,6 +238,7 @@ struct experiment {
 	size_t n_roles;
 	struct probe_spec *probes; /* a probe without endpoints runs where chaos runs */
 	size_t n_probes;
+	size_t n_invariants; /* they are the last of @probes */
 	struct workload *workloads;
 	size_t n_workloads;
 	struct expectation *expect;
@@ -333,6 +339,9 @@ static inline void cleanup_experiment(struct experiment **e)
 {
 	experiment__free(*e);
 }
+
+/* The longest time for which invariant @w is evaluated after the clients have stopped. */
+int64_t probe_spec__settle_ns(const struct experiment *e, const struct probe_spec *w);
 
 const struct endpoint *experiment__endpoint(const struct experiment *e, const char *name);
 

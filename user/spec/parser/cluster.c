@@ -103,6 +103,7 @@ static void fill_urls(struct reader *r, struct yaml *y, struct yaml_node *n)
 		return;
 	fill_url(r, y, n, "url");
 	fill_url(r, y, n, "http");
+	fill_host(r, y, yaml__get(n, "sql"));
 	for (size_t i = 0; i < n->n; i++)
 		if (n->items[i] != headers)
 			fill_urls(r, y, n->items[i]);
@@ -117,6 +118,7 @@ void parse_cluster_namespaces(struct reader *r, struct yaml *y)
 		return;
 	fill_urls(r, y, yaml__get(spec, "observe"));
 	fill_urls(r, y, yaml__get(spec, "systems"));
+	fill_urls(r, y, yaml__get(spec, "invariants"));
 	if (!endpoints || endpoints->kind != YAML_MAPPING)
 		return;
 	for (size_t i = 1; i < endpoints->n; i += 2)
@@ -249,6 +251,9 @@ void parse_cluster_check(struct reader *r, const struct yaml *y)
 				r, e->probes[i].pos,
 				"the probe would run in the node's network namespace; expected `endpoints` to run it in");
 	}
+	for (size_t i = 0; i < e->n_workloads; i++)
+		if (e->workloads[i].command.line)
+			reader__error(r, e->workloads[i].pos, NO_COMMAND);
 	check_files(r, yaml__get(observe, "roles"), role_files, ARRAY_SIZE(role_files));
 	for (size_t i = 0; i < parse_count(faults); i++)
 		check_files(r, yaml__get(reader__item(faults, i), "delay"), delay_files,

@@ -13,6 +13,7 @@
 #include "lib/memory.h"
 #include "lib/text.h"
 #include "systems/system.h"
+#include "spec/parser/http.h"
 
 #include <ctype.h>
 #include <stdlib.h>
@@ -229,7 +230,7 @@ static const struct option_def promql_options[] = {
 	      .example = "http://prometheus.monitoring:9090", .help = "Base URL of the server."),
 	FIELD("query", STRING, promql, query, .required = true,
 	      .example = "rate(http_errors_total[1m]) < 5",
-	      .help = "PromQL comparison. The probe succeeds if it is true for any series."),
+	      .help = "PromQL comparison. It succeeds if it is true for any series. With `expect`: an expression, all of whose series are compared."),
 };
 static const struct option_table promql_table =
 	KEYS("a query", "Query to Prometheus or a compatible API.", promql_options);
@@ -246,7 +247,6 @@ static char *promql_url(const struct promql *q)
 	return text__take(&t);
 }
 
-/* The response lists the series for which the comparison is true, each with its value. */
 static void probe_promql(struct reader *r, const struct yaml_node *n, void *exchange)
 {
 	struct custom_exchange *x = exchange;
@@ -256,32 +256,124 @@ static void probe_promql(struct reader *r, const struct yaml_node *n, void *exch
 	if (reader__table(r, n, &promql_table, &q) && q.url && q.query) {
 		parse_check_url(r, yaml__get(n, "url")->pos, q.url, "http://prometheus:9090");
 		x->text = promql_url(&q);
-		x->patterns[CUSTOM_OK] = xstrdup("\"value\": *\\[");
 	}
 	free(q.url);
 	free(q.query);
+}
+
+/* The response lists the series, each with its time and its value. A comparison filters them. */
+static void set_promql_patterns(struct custom_exchange *x)
+{
+	if (x->comparison)
+		x->patterns[CUSTOM_VALUE] = xstrdup("\\[[0-9.]+, *\"([^\"]*)\"]");
+	else
+		x->patterns[CUSTOM_OK] = xstrdup("\"value\": *\\[");
+}
+
+/* --- SQL -------------------------------------------------------------------------------------- */
+
+static const char *const sql_systems[] = {"postgres", "mysql", NULL};
+
+static void sql_system(struct reader *r, const struct yaml_node *n, void *field)
+{
+	const int i = reader__enum(r, n, "SQL system", sql_systems, ARRAY_SIZE(sql_systems) - 1);
+
+	if (i >= 0)
+		*(char **)field = xstrdup(sql_systems[i]);
+}
+
+static void sql_template(struct reader *r, const struct yaml_node *n, void *text)
+{
+	if (reader__string(r, n, "a string", text))
+		free(parse_expand_template(r, n, true));
+}
+
+static void sql_password(struct reader *r, const struct yaml_node *n, void *login)
+{
+	struct workload_login *l = login;
+
+	parse_secret(r, n, &l->password, &l->password_ref);
+}
+
+static const struct option_def sql_options[] = {
+	FIELD("query", CUSTOM, custom_exchange, text, .required = true, .parse = sql_template,
+	      .value_type = OPTION_STRING, .example = "select count(*) from orders",
+	      .help = "The query. Its response is the first column, with a line for each row."),
+	FIELD("system", CUSTOM, custom_exchange, sql.system, .parse = sql_system,
+	      .choices = sql_systems, .def = "postgres", .help = "Protocol of the server."),
+	FIELD("host", CUSTOM, custom_exchange, sql.host, .parse = sql_template,
+	      .value_type = OPTION_STRING, .example = "db",
+	      .help = "Name or address of the server. Defaults to ${ip}."),
+	FIELD("port", PORT, custom_exchange, sql.port,
+	      .help = "Server port. Defaults to the system's standard port."),
+	FIELD("user", STRING, custom_exchange, sql.login.user, .help = "User to log in as."),
+	FIELD("password", CUSTOM, custom_exchange, sql.login, .parse = sql_password, SECRET_VALUE,
+	      .help = "Password of the user."),
+	FIELD("database", STRING, custom_exchange, sql.login.database, .help = "Database to log in to."),
+};
+static const struct option_table sql_table =
+	KEYS("an SQL query", "Query to PostgreSQL, MySQL or MariaDB.", sql_options);
+
+static void probe_sql(struct reader *r, const struct yaml_node *n, void *exchange)
+{
+	struct custom_exchange *x = exchange;
+
+	x->via = VIA_SQL;
+	reader__table(r, n, &sql_table, x);
+	x->sql.system = x->sql.system ?: xstrdup(sql_systems[0]);
 }
 
 /* --- health probes ---------------------------------------------------------------------------- */
 
 #define TIME_MAX (30LL * 24 * 3600 * NS_PER_S)
 
+static void read_comparison(struct reader *r, const struct yaml_node *n, void *field)
+{
+	static const char what[] = "a number or a comparison, e.g. 0 or \"<= 5\"";
+	_cleanup_free_ char *text = NULL;
+	char **comparison = field;
+	double x;
+
+	if (!reader__string(r, n, what, &text))
+		return;
+	*comparison = xasprintf("%s%s", comparison__number(text, &x) ? "== " : "", text);
+	if (comparison__apply(*comparison, 0) < 0)
+		reader__expected(r, n, what);
+}
+
+static void read_value(struct reader *r, const struct yaml_node *n, void *pattern)
+{
+	if (yaml__is_string(n) && strstr(n->text, "${"))
+		reader__invalid(r, n, "cannot have variables; expected them only in the request and in `ok`");
+	else
+		parse_pattern(r, n, false, 1, "the number", pattern);
+}
+
+/* The keys that probes and invariants have in common. */
+#define REQUEST_OPTIONS \
+	FIELD("name", STRING, probe_spec, resource, .required = true, .hi = NAME_MAX_LEN, \
+	      .pattern = NAME_PATTERN, .example = "shop", .help = "Name shown in reports."), \
+	NETNS_ENDPOINTS(probe_spec, .example = "[web]", \
+		.help = "Endpoints from which it runs. Defaults to the network namespace of chaos."), \
+	FIELD("http", CUSTOM, probe_spec, health.exchange, .parse = parse_http_exchange, \
+	      .sub = &exchange_http_table, .forms = FORM_MAP | FORM_SCALAR), \
+	OPTION("command", MANUAL, .value_type = OPTION_STRING, .example = "pg_isready -h ${ip}", \
+	       .help = "Command to run; exit status 0 is a success. Not available in a cluster."), \
+	OPTION("sh", MANUAL, .value_type = OPTION_BOOL, .def = "false", \
+	       .help = "Run the command with /bin/sh -c."), \
+	FIELD("sql", CUSTOM, probe_spec, health.exchange, .parse = probe_sql, .sub = &sql_table), \
+	FIELD("promql", CUSTOM, probe_spec, health.exchange, .parse = probe_promql, .sub = &promql_table), \
+	OPTION("ok", MANUAL, .value_type = OPTION_STRING, \
+	       .help = "Regular expression that a line of the response must match."), \
+	FIELD("expect", CUSTOM, probe_spec, health.exchange.comparison, .parse = read_comparison, \
+	      .example = "\"<= 5\"", \
+	      .help = "A number, or a comparison with ==, !=, <, <=, > or >=, that each number of the response must satisfy."), \
+	FIELD("value", CUSTOM, probe_spec, health.exchange.patterns[CUSTOM_VALUE], .parse = read_value, \
+	      .value_type = OPTION_STRING, \
+	      .help = "With `expect`: regular expression whose first group captures a number. Defaults to the lines that are only a number.")
+
 static const struct option_def probe_options[] = {
-	FIELD("name", STRING, probe_spec, resource, .required = true, .hi = NAME_MAX_LEN,
-	      .pattern = NAME_PATTERN, .example = "shop", .help = "Name shown in reports."),
-	NETNS_ENDPOINTS(
-		probe_spec, .example = "[web]",
-		.help = "Endpoints from which the probe runs. Defaults to this machine or, if the request names a lab node, to one more node, `client`."),
-	FIELD("http", CUSTOM, probe_spec, health.exchange, .parse = parse_http_exchange,
-	      .sub = &exchange_http_table, .forms = FORM_MAP | FORM_SCALAR),
-	OPTION("command", MANUAL, .value_type = OPTION_STRING, .example = "pg_isready -h ${ip}",
-	       .help = "Command to run; exit status 0 is a success. Not available in a cluster."),
-	OPTION("sh", MANUAL, .value_type = OPTION_BOOL, .def = "false",
-	       .help = "Run the command with /bin/sh -c."),
-	OPTION("ok", MANUAL, .value_type = OPTION_STRING,
-	       .help = "Regular expression that a line of the response must match."),
-	FIELD("promql", CUSTOM, probe_spec, health.exchange, .parse = probe_promql,
-	      .sub = &promql_table),
+	REQUEST_OPTIONS,
 	FIELD("every", DURATION, probe_spec, config.every_ns, .lo = 10 * NS_PER_MS,
 	      .hi = 3600 * NS_PER_S, .def = "1s", .help = "Interval between requests."),
 	FIELD("timeout", DURATION, probe_spec, config.timeout_ns, .lo = NS_PER_MS,
@@ -331,29 +423,84 @@ static bool refers_to_lab(const struct experiment *e, const char *request)
 	return false;
 }
 
-static void parse_probe(struct reader *r, const struct yaml_node *n, void *probe)
+static void check_request(struct reader *r, const struct yaml_node *n, struct probe_spec *w)
 {
-	struct probe_spec *w = probe;
-	const int kinds = (yaml__get(n, "http") != NULL) + (yaml__get(n, "command") != NULL) +
-			  (yaml__get(n, "promql") != NULL);
+	const int kinds = !!yaml__get(n, "http") + !!yaml__get(n, "command") + !!yaml__get(n, "sql") + !!yaml__get(n, "promql");
+	struct custom_exchange *x = &w->health.exchange;
 
 	w->pos = n->pos;
-	w->config.every_ns = w->config.timeout_ns = NS_PER_S;
-	w->config.failures = 3;
-	if (!reader__table(r, n, &probe_table, w))
-		return;
 	if (kinds != 1)
-		reader__error(r, n->pos, "expected one of http, command, promql; found %d", kinds);
-	if (yaml__get(n, "promql") && yaml__get(n, "ok"))
-		reader__error(
-			r, yaml__get(n, "ok")->pos,
-			"`ok` cannot be combined with `promql`, whose comparison defines success");
-	else
-		parse_probe_request(r, n, &w->health.exchange);
-	if (!yaml__get(n, "endpoints") && refers_to_lab(r->e, w->health.exchange.text))
+		reader__error(r, n->pos, "expected one of http, command, sql, promql; found %d", kinds);
+	if (yaml__get(n, "promql") && (yaml__get(n, "ok") || yaml__get(n, "value")))
+		reader__reject_key(r, n, yaml__get(n, "ok") ? "ok" : "value", "cannot be combined with `promql`, whose comparison defines success");
+	else if (yaml__get(n, "promql"))
+		set_promql_patterns(x);
+	else if (!x->comparison)
+		reader__reject_key(r, n, "value", "needs `expect`, e.g. \"== 0\"");
+	parse_probe_request(r, n, x);
+	if (!yaml__get(n, "endpoints") && (refers_to_lab(r->e, x->text) || parse_find_node(r->e, x->sql.host ?: "") || refers_to_lab(r->e, x->sql.host)))
 		parse_default_endpoint(r, n->pos, &w->endpoints, &w->n_endpoints);
 	if (w->resource)
 		check_name(r, yaml__get(n, "name")->pos, w);
+}
+
+static void parse_probe(struct reader *r, const struct yaml_node *n, void *probe)
+{
+	struct probe_spec *w = probe;
+
+	w->config.every_ns = w->config.timeout_ns = NS_PER_S;
+	w->config.failures = 3;
+	if (reader__table(r, n, &probe_table, w))
+		check_request(r, n, w);
+}
+
+/* --- invariants ------------------------------------------------------------------------------- */
+
+static const char *const invariant_times[] = {"end", "always", NULL};
+
+static void read_when(struct reader *r, const struct yaml_node *n, void *purpose)
+{
+	if (reader__enum(r, n, "time", invariant_times, ARRAY_SIZE(invariant_times) - 1) == 1)
+		*(enum probe_purpose *)purpose = PURPOSE_ALWAYS;
+}
+
+static const struct option_def invariant_options[] = {
+	REQUEST_OPTIONS,
+	FIELD("when", CUSTOM, probe_spec, config.purpose, .parse = read_when,
+	      .choices = invariant_times, .def = "end",
+	      .help = "It must be true when the clients have stopped and the system has settled (end), or all the time (always)."),
+	FIELD("within", DURATION, probe_spec, health.within_ns, .lo = NS_PER_MS, .hi = 3600 * NS_PER_S,
+	      .help = "Instead of `when`: it must be true from at most this long after each heal on."),
+	FIELD("every", DURATION, probe_spec, config.every_ns, .lo = 10 * NS_PER_MS,
+	      .hi = 3600 * NS_PER_S, .def = "500ms", .help = "Interval between evaluations."),
+	FIELD("timeout", DURATION, probe_spec, config.timeout_ns, .lo = NS_PER_MS,
+	      .hi = 600 * NS_PER_S, .def = "5s", .help = "Timeout per evaluation."),
+};
+const struct option_table invariant_table = KEYS("an invariant", "A rule about the state of the system.", invariant_options);
+
+void parse_invariant(struct reader *r, const struct yaml_node *n, void *probe)
+{
+	struct probe_spec *w = probe;
+	struct custom_exchange *x = &w->health.exchange;
+
+	r->e->n_invariants++;
+	w->config = (struct probe_config){.purpose = PURPOSE_END, .every_ns = 500 * NS_PER_MS, .timeout_ns = 5 * NS_PER_S, .failures = 3};
+	if (!reader__table(r, n, &invariant_table, w))
+		return;
+	check_request(r, n, w);
+	if (yaml__get(n, "within")) {
+		w->config.purpose = PURPOSE_WITHIN;
+		reader__reject_key(r, n, "when", "cannot be combined with `within`");
+		if (!r->e->n_faults)
+			reader__reject_key(r, n, "within", "counts from a heal, but there is no fault; expected `when: end` or `when: always`");
+	}
+	if (x->via == VIA_SQL && !yaml__get(n, "ok") && !x->comparison)
+		reader__error(r, n->pos, "an invariant with `sql` needs `expect` or `ok`; expected e.g. `expect: 0` for a query that counts violations");
+	/* The body of an error page is no result, whatever matches it. */
+	if (x->via == VIA_HTTP && !x->has_statuses) {
+		x->has_statuses = true;
+		statuses__add(&x->statuses, 200, 299);
+	}
 }
 
 /* --- observe ---------------------------------------------------------------------------------- */

@@ -114,6 +114,9 @@ static const struct option_def spec_options[] = {
 	OPTION("faults", CUSTOM, .parse = parse_faults, .sub = &fault_table, .forms = FORM_LIST,
 	       .items_max = FAULTS_MAX, .help = "Faults to inject, and their schedule."),
 	OPTION("observe", TABLE, .sub = &observe_table),
+	ARRAY_FIELD("invariants", "a list of invariants", experiment, probes, n_probes, parse_invariant,
+		    .sub = &invariant_table, .forms = FORM_LIST,
+		    .help = "Your own rules about the state of the system. A wrong result fails the run, and no result makes it unknown."),
 	ARRAY_FIELD("guard", "a list of guards", experiment, guards, n_guards, parse_guard,
 		    .sub = &guard_table, .forms = FORM_LIST,
 		    .help = "Conditions that abort the run."),
@@ -241,6 +244,8 @@ static bool redact_secrets(struct yaml *y, struct yaml_node *n)
 static void resolve(struct yaml *y, struct experiment *e)
 {
 	struct yaml_node *spec = yaml__get(y->root, "spec"), *meta = yaml__get(y->root, "metadata");
+	static const char *const with_secrets[] = {"systems", "observe", "invariants"};
+	bool redacted = false;
 	char seed[24];
 
 	snprintf(seed, sizeof(seed), "%" PRIu64, e->seed);
@@ -254,8 +259,10 @@ static void resolve(struct yaml *y, struct experiment *e)
 		yaml__prepend(y, meta, "name", yaml__new_scalar(y, e->name));
 	e->resolved = yaml__emit(y->root);
 	/* A lab starts its servers with the passwords in this file, so they are not redacted. */
-	spec = e->has_lab ? NULL : yaml__get(spec, "observe");
-	if (spec && redact_secrets(y, spec))
+	for (size_t i = 0; i < ARRAY_SIZE(with_secrets) && !e->has_lab; i++)
+		if (yaml__get(spec, with_secrets[i]))
+			redacted |= redact_secrets(y, yaml__get(spec, with_secrets[i]));
+	if (redacted)
 		e->recorded = yaml__emit(y->root);
 }
 

@@ -9,7 +9,7 @@
 #include "spec/options/reader.h"
 
 extern const struct option_table lab_table, included_file_table, step_table, fault_table,
-	system_table, observe_table, workload_table, guard_table;
+	system_table, observe_table, workload_table, invariant_table, guard_table;
 
 /* These parse a whole section into the experiment @obj. */
 void parse_lab(struct reader *r, const struct yaml_node *n, void *obj);
@@ -19,6 +19,7 @@ void parse_faults(struct reader *r, const struct yaml_node *n, void *obj);
 /* These parse one list item into a new array element. */
 void parse_system(struct reader *r, const struct yaml_node *n, void *system);
 void parse_workload(struct reader *r, const struct yaml_node *n, void *workload);
+void parse_invariant(struct reader *r, const struct yaml_node *n, void *probe);
 void parse_guard(struct reader *r, const struct yaml_node *n, void *guard);
 void parse_expectation(struct reader *r, const struct yaml_node *n, void *expectation);
 

@@ -44,6 +44,8 @@ static const char *lookup_request_variable(const char *name, void *reader)
 	const struct reader *r = reader;
 	struct request_variables any = {0};
 
+	if (r->ctx->in_command && !strcmp(name, "results"))
+		return "1";
 	if (!r->ctx->in_system && (!strcmp(name, "expect") || !strcmp(name, "lease_ms")))
 		return NULL;
 	return request_variables__lookup(name, &any) ? "1" : lookup_variable(name, r->e);
@@ -58,7 +60,7 @@ char *parse_expand_template(struct reader *r, const struct yaml_node *n, bool op
 	if (!text)
 		reader__error(r, n->pos, "%s; expected %s%s%s", err.msg,
 			      operation ? REQUEST_VARIABLES ", " : "",
-			      operation && r->ctx->in_system ? OPERATION_VARIABLES ", " : "",
+			      operation && r->ctx->in_system ? OPERATION_VARIABLES ", " : r->ctx->in_command ? "results, " : "",
 			      "ip, ip6, node, dir, ENDPOINT.ip, or NODE.ip6 of a lab node");
 	return text;
 }

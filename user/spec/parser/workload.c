@@ -19,6 +19,7 @@
 #include <string.h>
 
 #define KEYS_MAX 1000000
+#define COMMAND_TIMEOUT_NS (30 * NS_PER_S)
 #define ZIPF_MAX 10
 #define TIME_MAX (30LL * 24 * 3600 * NS_PER_S)
 /* The defaults of max_clients. PostgreSQL accepts 100 connections unless told otherwise. */
@@ -294,6 +295,37 @@ static void workload_password(struct reader *r, const struct yaml_node *n, void 
 	parse_secret(r, n, &l->password, &l->password_ref);
 }
 
+/* --- a command -------------------------------------------------------------------------------- */
+
+static void read_command(struct reader *r, const struct yaml_node *n, void *text)
+{
+	r->ctx->in_command = true;
+	if (reader__string(r, n, "a string", text))
+		request_template(r, n);
+	r->ctx->in_command = false;
+}
+
+static void check_command(struct reader *r, const struct yaml_node *n, struct workload *w)
+{
+	static const char keys[] = "name command sh results endpoints target at for timeout";
+
+	for (size_t i = 0; i < workload_table.n; i++)
+		if (!system__has(keys, workload_table.v[i].key))
+			reader__reject_key(r, n, workload_table.v[i].key, "does not apply to a workload with `command`, which generates its own load");
+	if (w->command.line && !w->command.sh)
+		parse_check_command(r, yaml__get(n, "command")->pos, w->command.line);
+	if (w->command.line && strstr(w->command.line, "${results}"))
+		reader__reject_key(r, n, "results", "is for a command that does not write to ${results}");
+	if (w->n_endpoints > 1)
+		reader__reject_key(r, n, "endpoints", "has several; expected one, because a command runs once");
+	if (!yaml__get(n, "timeout"))
+		w->timeout_ns = COMMAND_TIMEOUT_NS;
+	free(w->system);
+	free(w->check);
+	w->system = xstrdup("command");
+	w->check = xstrdup("none");
+}
+
 /* --- a workload ------------------------------------------------------------------------------- */
 
 static bool is_check(const struct workload *w, const char *check)
@@ -330,6 +362,8 @@ static void check_options(struct reader *r, const struct yaml_node *n, struct wo
 	const bool http = sends_http(w), custom = w->system && parse_find_system(r->e, w->system);
 	const struct yaml_node *check = yaml__get(n, "check");
 
+	reader__reject_key(r, n, "sh", "only applies to `command`");
+	reader__reject_key(r, n, "results", "only applies to `command`");
 	only_with(r, n, "rate", w->mode == LOAD_OPEN,
 		  "only applies to mode open; mode closed has `think`");
 	only_with(r, n, "arrival", w->mode == LOAD_OPEN,
@@ -371,9 +405,16 @@ static void check_options(struct reader *r, const struct yaml_node *n, struct wo
 static const struct option_def workload_options[] = {
 	FIELD("name", STRING, workload, name, .required = true, .hi = NAME_MAX_LEN,
 	      .pattern = NAME_PATTERN, .help = "Name shown in reports."),
-	OPTION("system", CUSTOM, .required = true, .parse = workload_system,
+	OPTION("system", CUSTOM, .required = true, .unless = "command", .parse = workload_system,
 	       .value_type = OPTION_STRING, .example = "redis",
 	       .help = "System under test: a name in `systems`, or one that `chaos help system` lists."),
+	FIELD("command", CUSTOM, workload, command.line, .parse = read_command,
+	      .value_type = OPTION_STRING, .example = "pytest --junitxml=${results}",
+	      .help = "Instead of `system`: your own program, such as a test suite or k6, which runs once. Its exit status is judged. JUnit XML, the JSON output of k6 or JSON lines in the file ${results} become operations. Not available in a cluster."),
+	FIELD("sh", BOOL, workload, command.sh, .def = "false", .help = "Run the command with /bin/sh -c."),
+	FIELD("results", CUSTOM, workload, command.results, .parse = read_command,
+	      .value_type = OPTION_STRING, .example = "target/surefire-reports/*.xml",
+	      .help = "With command: a glob pattern for the files to which it writes its results, if not to ${results}."),
 	FIELD("check", CUSTOM, workload, check, .parse = read_word, .choices = check_names,
 	      .unit = "check",
 	      .help = "Data type that the clients operate on, and against which their history is checked."),
@@ -418,7 +459,7 @@ static const struct option_def workload_options[] = {
 	      .help = "With mode closed: mean think time after a response."),
 	FIELD("reads", FRACTION, workload, reads, .help = "Fraction of operations that are reads."),
 	FIELD("timeout", DURATION, workload, timeout_ns, .lo = NS_PER_MS, .hi = 600 * NS_PER_S,
-	      .def = "1s", .help = "Timeout per attempt."),
+	      .def = "1s", .help = "Timeout per attempt. With command: how long it may go on after the end of the run, by default 30s."),
 	FIELD("retry", CUSTOM, workload, retry, .parse = read_retry, .sub = &retry_table,
 	      .forms = FORM_MAP | FORM_SCALAR),
 	FIELD("connections", ENUM, workload, connection_per_attempt, .choices = connection_modes,
@@ -573,14 +614,17 @@ void parse_workload(struct reader *r, const struct yaml_node *n, void *workload)
 	w->http.keys = 1;
 	if (!reader__table(r, n, &workload_table, w))
 		return;
-	check_options(r, n, w);
+	if (yaml__get(n, "command"))
+		check_command(r, n, w);
+	else
+		check_options(r, n, w);
 	if (r->e->duration_ns && w->at_ns >= r->e->duration_ns)
 		reader__reject_key(
 			r, n, "at",
 			"is not before the end of the run; expected less than `duration`");
 	if (!yaml__get(n, "reads"))
 		w->reads = default_reads(w);
-	if (w->system && w->check)
+	if (w->system && w->check && !yaml__get(n, "command"))
 		check_workload_system(r, n, w);
 	default_endpoints(r, n, w);
 	set_clients(r, n, w);

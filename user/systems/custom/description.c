@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "systems/custom/description.h"
+#include "lib/cleanup.h"
 
 #include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
+#include <errno.h>
+#include <math.h>
 
 const char *const custom_pattern_names[CUSTOM_PATTERNS] = {
 	[CUSTOM_UNKNOWN] = "unknown", [CUSTOM_FAIL] = "fail",	[CUSTOM_NONE] = "none",
@@ -42,6 +45,10 @@ bool custom__runs_commands(const struct custom_workload *w)
 
 char **custom_exchange__secret(struct custom_exchange *x, size_t *i, const char **ret_ref)
 {
+	if (x->sql.login.password_ref && !(*i)--) {
+		*ret_ref = x->sql.login.password_ref;
+		return &x->sql.login.password;
+	}
 	return http_options__secret(&x->http, i, ret_ref);
 }
 
@@ -53,6 +60,13 @@ void custom_exchange__reset(struct custom_exchange *x)
 	free(x->text);
 	free(x->method);
 	free(x->body);
+	free(x->comparison);
+	free(x->sql.system);
+	free(x->sql.host);
+	free(x->sql.login.user);
+	free(x->sql.login.password);
+	free(x->sql.login.password_ref);
+	free(x->sql.login.database);
 }
 
 void custom__free(struct custom_workload *w)
@@ -67,6 +81,36 @@ void custom__free(struct custom_workload *w)
 	free(w->hello);
 	free(w->ready);
 	free(w);
+}
+
+bool comparison__number(const char *text, double *ret)
+{
+	char *end;
+	const double x = strtod(text, &end);
+
+	if (end == text || end[strspn(end, " \t\r")] || !isfinite(x))
+		return false;
+	*ret = x;
+	return true;
+}
+
+int comparison__apply(const char *comparison, double x)
+{
+	static const struct {
+		const char *name;
+		bool less, equal, greater;
+	} operators[] = {{"==", false, true, false}, {"!=", true, false, true},
+			 {"<=", true, true, false},  {">=", false, true, true},
+			 {"<", true, false, false},  {">", false, false, true}};
+	double limit;
+
+	for (size_t i = 0; i < ARRAY_SIZE(operators); i++) {
+		const size_t n = strlen(operators[i].name);
+
+		if (!strncmp(comparison, operators[i].name, n) && comparison__number(comparison + n, &limit))
+			return x < limit ? operators[i].less : x > limit ? operators[i].greater : operators[i].equal;
+	}
+	return -EINVAL;
 }
 
 static int hex_value(char c)

@@ -17,6 +17,7 @@ enum custom_via {
 	VIA_COMMAND, /* one process for each operation */
 	VIA_HTTP,
 	VIA_SEND, /* a request on the client's persistent session or connection */
+	VIA_SQL, /* only for health probes */
 };
 
 enum custom_pattern {
@@ -30,6 +31,21 @@ enum custom_pattern {
 };
 extern const char *const custom_pattern_names[CUSTOM_PATTERNS];
 
+/* The credentials of a client. A member is NULL if the file does not set it. */
+struct workload_login {
+	char *user, *password, *database;
+	char *password_ref; /* "SECRET/KEY": where a Kubernetes Secret has the password */
+	char *queue_type;   /* rabbitmq: classic | quorum */
+};
+
+/* The server to which a probe sends its query. */
+struct sql_server {
+	char *system;  /* postgres | mysql */
+	char *host;    /* a template; NULL: ${ip} */
+	uint16_t port; /* 0: the system's default */
+	struct workload_login login;
+};
+
 struct custom_exchange {
 	const char *check;  /* "set" ...: static */
 	const char *action; /* "add" ...: static */
@@ -38,6 +54,8 @@ struct custom_exchange {
 	bool sh;    /* VIA_COMMAND: run it with /bin/sh -c instead of splitting it into argv */
 	char *method, *body;
 	struct http_options http;
+	struct sql_server sql;
+	char *comparison; /* health probes: for the numbers in the response, as "== 0"; or NULL */
 	bool has_statuses; /* VIA_HTTP: @statuses are a success, not 200..299 */
 	struct statuses statuses;
 	char *patterns[CUSTOM_PATTERNS]; /* POSIX extended; NULL = none */
@@ -75,6 +93,11 @@ void custom__free(struct custom_workload *w);
 char **custom_exchange__secret(struct custom_exchange *x, size_t *i, const char **ret_ref);
 void custom_exchange__reset(struct custom_exchange *x);
 
+/* Apply @comparison, such as "<= 1.5", to @x. Returns 1 if it is true, 0 if not, or -EINVAL. */
+int comparison__apply(const char *comparison, double x);
+/* Return whether @text is a finite number, apart from blanks around it. */
+bool comparison__number(const char *text, double *ret);
+
 /* Resolve \n \r \t \\ \" \xHH in place. Returns false for any other escape, and for a NUL. */
 bool custom__unescape(char *s);
 
@@ -101,13 +124,6 @@ struct custom_system {
 	bool has_probe; /* has the fields above; else the system is for workloads only */
 	struct custom_workload *workload; /* NULL = the system is for role probes only */
 	struct pos pos;
-};
-
-/* The credentials of a client. A member is NULL if the file does not set it. */
-struct workload_login {
-	char *user, *password, *database;
-	char *password_ref; /* "SECRET/KEY": where a Kubernetes Secret has the password */
-	char *queue_type;   /* rabbitmq: classic | quorum */
 };
 
 #endif

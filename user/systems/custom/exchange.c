@@ -9,10 +9,13 @@
 #include "lib/memory.h"
 #include "lib/str/argv.h"
 #include "systems/transport/sock.h"
+#include "systems/system.h"
+#include "systems/transport/sql.h"
 
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
+#include <netdb.h>
 
 /* Limit on the output of a command or the response of a server, for one operation. */
 #define RESPONSE_MAX (4U << 20)
@@ -318,6 +321,14 @@ static void set_status_error(int status, const struct match_result *match, struc
 		set_no_match_error(match, a);
 }
 
+static void keep_response(struct match_result *match, int status, const char *text, size_t len)
+{
+	match->complete = true;
+	match->status = status;
+	if (match->response)
+		text__put(match->response, text, len);
+}
+
 static void exchange_command(struct custom_store *s, const struct custom_exchange *x,
 			     const struct matcher *matcher, struct match_result *match,
 			     struct response *a)
@@ -339,6 +350,8 @@ static void exchange_command(struct custom_store *s, const struct custom_exchang
 	status = program__kill(&p);
 	if (r)
 		return response__errno(a, r, true);
+	if (WIFEXITED(status))
+		keep_response(match, WEXITSTATUS(status), text, len);
 	matcher__match_all(matcher, text, len, match);
 	/* Its output says `ok`, but its exit status is an error: the outcome is unknown. */
 	if (status && match->decided && match->by >= CUSTOM_NONE && !match->error)
@@ -383,6 +396,7 @@ static void exchange_http(struct custom_store *s, const struct custom_exchange *
 	curl_slist_free_all(rq.headers);
 	if (a->outcome != OUTCOME_OK)
 		return;
+	keep_response(match, (int)h->status, h->body, h->len);
 	/* The response as text: "HTTP STATUS" on a line of its own, then the body. */
 	text = xmalloc(h->len + 33);
 	len = (size_t)snprintf(text, 32, "HTTP %ld\n", h->status);
@@ -395,6 +409,48 @@ static void exchange_http(struct custom_store *s, const struct custom_exchange *
 		response__fail(a, OUTCOME_UNKNOWN,
 			       expected ? CAUSE_WRONG_RESPONSE : CAUSE_ERROR_RESPONSE,
 			       "HTTP %ld: %.90s", h->status, match->line);
+}
+
+/* Prefers IPv4, on which more servers listen. */
+static bool resolve(const char *host, char *ret_ip, size_t size)
+{
+	struct addrinfo *list, *best;
+	int r;
+
+	if (getaddrinfo(host, NULL, &(struct addrinfo){.ai_socktype = SOCK_STREAM}, &list))
+		return false;
+	for (best = list; best->ai_family != AF_INET && best->ai_next;)
+		best = best->ai_next;
+	r = getnameinfo(best->ai_addr, best->ai_addrlen, ret_ip, (socklen_t)size, NULL, 0, NI_NUMERICHOST);
+	freeaddrinfo(list);
+	return !r;
+}
+
+/* Each query has a connection of its own, so it finds a server that has moved. */
+static void exchange_sql(struct custom_store *s, const struct custom_exchange *x,
+			 const struct matcher *matcher, struct match_result *match, struct response *a)
+{
+	const struct store_ops *ops = system__find(x->sql.system)->store;
+	_cleanup_free_ char *host = expand(s, x->sql.host ?: "${ip}", a), *query = expand(s, x->text, a);
+	_cleanup_(cleanup_text) struct text rows = {0};
+	struct sql_result result = {.rows = &rows};
+	char ip[NI_MAXHOST];
+	struct sql_store *sql;
+
+	if (!host || !query)
+		return;
+	if (!resolve(host, ip, sizeof(ip)))
+		return response__fail(a, OUTCOME_FAIL, CAUSE_CONNECTION, "the name %.64s does not resolve", host);
+	sql = (struct sql_store *)store__open(ops, &(struct store_spec){.ip = ip, .port = x->sql.port ?: ops->port, .name = "", .login = &x->sql.login});
+	sql->store.deadline_ns = s->store.deadline_ns;
+	sql->run(sql, query, &result, a);
+	store__close(&sql->store);
+	if (a->outcome != OUTCOME_OK)
+		return;
+	keep_response(match, 0, rows.v ?: "", rows.n);
+	matcher__match_all(matcher, rows.v ?: "", rows.n, match);
+	if (!classify(match, a) && matcher->v[CUSTOM_OK])
+		set_no_match_error(match, a);
 }
 
 static void cleanup_patterns(char *(*patterns)[CUSTOM_PATTERNS])
@@ -437,6 +493,8 @@ void custom__exchange(struct custom_store *s, const struct custom_exchange *x,
 		exchange_command(s, x, &matcher, match, a);
 	} else if (x->via == VIA_HTTP) {
 		exchange_http(s, x, &matcher, match, a);
+	} else if (x->via == VIA_SQL) {
+		exchange_sql(s, x, &matcher, match, a);
 	} else {
 		text = expand(s, x->text, a);
 		if (text && custom__unescape(text))

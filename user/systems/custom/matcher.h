@@ -9,6 +9,7 @@
 #include "lib/str/pattern.h"
 #include "systems/custom/description.h"
 #include "systems/values.h"
+#include "lib/text.h"
 
 struct matcher {
 	struct pattern *v[CUSTOM_PATTERNS]; /* NULL: there is none */
@@ -23,6 +24,10 @@ struct match_result {
 	int64_t value;
 	struct values *all; /* collects all values; NULL = only the first one is needed */
 	int error;	    /* from adding to @all: -EMSGSIZE */
+	/* If set, the whole output of a command, or the body of an HTTP response, is added to it. */
+	struct text *response;
+	bool complete; /* the command has exited by itself, or the response has arrived */
+	int status;    /* then: the exit status, or the HTTP status */
 	char line[128];	    /* the line that decided, or the last one that is not empty */
 };
 

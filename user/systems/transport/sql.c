@@ -5,6 +5,8 @@
 #include <inttypes.h>
 #include <string.h>
 
+#define ROWS_MAX_BYTES (4U << 20)
+
 /* The syntax that differs between SQL dialects. */
 static const struct dialect {
 	const char *tables[2];
@@ -98,6 +100,10 @@ void sql__add_row(const char *text, struct sql_result *res, struct response *a)
 {
 	int64_t v;
 
+	if (res->rows && res->rows->n > ROWS_MAX_BYTES)
+		return response__errno(a, -EMSGSIZE, true);
+	if (res->rows)
+		text__add(res->rows, "%s\n", text ?: "");
 	if (!text || !value__parse(text, strlen(text), &v))
 		return;
 	a->found = true;

@@ -10,6 +10,7 @@
 
 #include "systems/role.h"
 #include "systems/store.h"
+#include "lib/text.h"
 
 #define SQL_TEXT 512
 
@@ -17,6 +18,7 @@ struct sql_result {
 	bool no_table;	    /* a table does not exist, so the statement certainly did nothing */
 	int64_t changed;    /* number of changed rows */
 	struct values *all; /* collects the values of all rows; NULL = not needed */
+	struct text *rows; /* collects the first column as lines; NULL = not needed */
 };
 
 /* Add a row with the value @text to a->found, a->value and res->all. */

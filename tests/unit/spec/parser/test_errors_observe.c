@@ -57,7 +57,7 @@ static const struct error_case cases[] = {
 	{LAB "  observe: {traffic: 100ms}\n",
 	 "f.yaml:7:22: found `100ms`; expected traffic: bin"},
 	{LAB "  observe: {probes: [{name: a}]}\n",
-	 "f.yaml:7:22: expected one of http, command, promql; found 0"},
+	 "f.yaml:7:22: expected one of http, command, sql, promql; found 0"},
 	{LAB "  observe: {probes: [{name: a, command: x}, {name: a, command: x}]}\n",
 	 "f.yaml:7:52: a second probe or role called `a`"},
 	{LAB "  observe: {probes: [{name: a, http: {url: 'http://x', status: 99}}]}\n",

@@ -396,11 +396,16 @@ static void load_spec(struct agent_run *r)
 static int64_t extra_settle_ns(const struct experiment *e)
 {
 	int64_t ns = e->has_settle ? e->settle_ns : SETTLE_MAX_NS;
+	int64_t invariants_ns = 0;
 
+	/* The invariants are evaluated after the final reads. */
+	for (size_t i = e->n_probes - e->n_invariants; i < e->n_probes; i++)
+		if (probe_spec__settle_ns(e, &e->probes[i]) > invariants_ns)
+			invariants_ns = probe_spec__settle_ns(e, &e->probes[i]);
 	for (size_t i = 0; i < e->n_workloads; i++)
 		if (!e->workloads[i].http.url && ns > 10 * NS_PER_S)
-			return ns - 10 * NS_PER_S;
-	return 0;
+			return ns - 10 * NS_PER_S + invariants_ns;
+	return invariants_ns;
 }
 
 static void update_times(struct agent_run *r)

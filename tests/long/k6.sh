@@ -1,0 +1,47 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# timeout: 600
+#
+# k6 as a workload: chaos counts the same requests and failures as k6's own summary, and places them in the fault. It
+# installs k6 from conda-forge into $CHAOS_KUBE_CACHE, so only `make test-all` runs it.
+. "$(dirname "$0")/../lib/tap.sh"
+need_root
+prefix=${CHAOS_KUBE_CACHE:-/var/cache/chaos-kube}/k6
+[ -x "$prefix/bin/k6" ] || micromamba create --yes --prefix "$prefix" --override-channels --channel conda-forge k6 >/dev/null 2>&1 ||
+	skip_all "k6 cannot be installed"
+tmp=$(mktemp -d "${TMPDIR:-/tmp}/k6-XXXXXX") || exit 1
+trap 'rm -rf "$tmp"' EXIT
+trap 'exit 1' HUP INT TERM
+cd "$tmp" || exit 1
+
+cat >load.js <<'END'
+import http from 'k6/http';
+export const options = {
+  scenarios: {open: {executor: 'constant-arrival-rate', rate: 10, duration: '12s', preAllocatedVUs: 5}},
+  thresholds: {http_req_failed: ['rate<0.01']},
+};
+export default () => http.get('http://web:8080/', {timeout: '1s'});
+END
+cat >e.yaml <<END
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+spec:
+  duration: 25s
+  lab:
+    nodes:
+      web: {run: python3 -m http.server 8080, ready: {tcp: 8080, within: 90s}}
+  faults:
+    - {name: cut, after: {writes: 20}, for: 3s, partition: {isolate: web}}
+  observe:
+    workloads:
+      - {name: k6, timeout: 4m, command: "$prefix/bin/k6 run -q --no-usage-report --summary-export k6.json --out json=\${results} load.js"}
+  expect: ["requests.failed in fault > 0"]
+END
+TZ=Asia/Kolkata "$CHAOS" run e.yaml --out run >out 2>&1
+is "a threshold of k6 fails the run" "1 99" "$? $(jq '.commands[0].exit_status' run/summary.json)" || diag "$(cat out)"
+is "requests, failures and dropped iterations are those of k6" \
+	"$(jq -r '.metrics | (.dropped_iterations.count // 0) as $d | "\(.http_reqs.count + $d) \(.http_req_failed.passes + $d) \($d)"' k6.json)" \
+	"$(jq -r '.requests | "\(.due) \(.failed) \(.not_sent)"' run/summary.json)"
+is "the failures are in the fault" pass "$(jq -r '.expectations[0].verdict' run/summary.json)"
+is "the time after k6 has exited is no outage" true "$(jq '.availability.outage_s < 10' run/summary.json)"
+finish

@@ -1,0 +1,111 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# timeout: 300
+#
+# Invariants by command, HTTP and SQL: a wrong result fails, and no result is unknown. A client that retries without an
+# idempotency key charges twice in a real PostgreSQL, and with one it does not.
+. "$(dirname "$0")/../lib/tap.sh"
+need_root
+bin=$(printf '%s\n' /usr/lib/postgresql/*/bin | tail -1)
+[ -x "$bin/postgres" ] || skip_all "postgresql is not installed"
+command -v jq >/dev/null || skip_all "jq is not installed"
+tmp=$(mktemp -d "${TMPDIR:-/tmp}/invariants-XXXXXX") || exit 1
+trap 'rm -rf "$tmp"' EXIT
+trap 'exit 1' HUP INT TERM
+chmod 755 "$tmp"
+cd "$tmp" || exit 1
+
+as_postgres()
+{
+	setpriv --reuid postgres --regid postgres --clear-groups "$@"
+}
+install -d -o postgres pg
+as_postgres "$bin/initdb" -D pg -U postgres --no-sync --locale=C -A trust >initdb.log 2>&1
+echo 'host all all all trust' >>pg/pg_hba.conf
+as_postgres "$bin/postgres" --single -F -D pg >>initdb.log 2>&1 <<<'create table plain (id text); create table keyed (id text unique)'
+mkdir www && echo '{"pending": 0, "stuck": 2}' >www/state
+
+cat >e.yaml <<END
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+spec:
+  duration: 5s
+  lab:
+    nodes:
+      db:
+        user: postgres
+        run: $bin/postgres -D $tmp/pg -F -h '*' -c unix_socket_directories= -c shared_buffers=16MB
+        ready: {command: "$bin/pg_isready -h \${ip}", within: 90s}
+      web: {run: /usr/bin/python3 -m http.server -d $tmp/www 8080, ready: {tcp: 8080, within: 90s}}
+  systems:
+    - name: shop # it charges, and then reports an error
+      workload:
+        request:
+          command: >-
+            $bin/psql -h db -U postgres -c "insert into \${workload} values ('\${id}') on conflict do nothing" -c "select 1/0"
+  faults:
+    - {name: slow, at: 1s, for: 1s, from: web, to: db, delay: 1ms}
+  observe:
+    workloads:
+      - {name: plain, system: shop, check: none, rate: 1/s, for: 2s, timeout: 60s, retry: {policy: immediate, attempts: 2}}
+      - {name: keyed, system: shop, check: none, rate: 1/s, for: 2s, timeout: 60s, retry: {policy: immediate, attempts: 2}}
+  invariants:
+END
+# invariant NAME KEYS
+invariant()
+{
+	echo "    - {name: $1, timeout: 60s, $2}" >>e.yaml
+}
+sql()
+{
+	echo "sql: {host: db, user: postgres, query: '$1'}"
+}
+invariant plain "$(sql 'select count(*) - count(distinct id) from plain'), expect: 0"
+invariant keyed "$(sql 'select count(*) - count(distinct id) from keyed'), expect: 0"
+invariant rows "$(sql 'values (1), (2), (7)'), expect: '< 5'"
+invariant no-table "$(sql 'select count(*) from absent'), expect: 0"
+invariant pending "http: 'http://web:8080/state', value: '\"pending\": ([0-9]+)', expect: 0"
+invariant stuck "http: 'http://web:8080/state', value: '\"stuck\": ([0-9]+)', expect: '<= 1'"
+invariant pattern "http: 'http://web:8080/state', ok: balanced"
+invariant error-page "http: 'http://web:8080/absent', ok: '.'"
+invariant refused "http: 'http://web:9/'"
+invariant status-1 "command: 'false'"
+invariant status-127 "command: absent-program, sh: true"
+invariant no-number "command: echo none, expect: 0"
+# These count their own evaluations, so that they do not depend on time.
+count="sh: true, command: 'echo >>$tmp/\${workload}.n; wc -l <$tmp/\${workload}.n'"
+invariant once-wrong "$count, expect: '!= 1', when: always"
+invariant always "$count, expect: '> 0', when: always"
+invariant settles "$count, expect: '> 2'"
+invariant restored "$count, expect: '> 2', within: 10m"
+invariant too-late "command: 'false', within: 1ms"
+
+"$CHAOS" run e.yaml --out run >out 2>&1
+is "the run fails" 1 $? || diag "$(cat out)"
+
+while read -r name expected; do
+	is "$name: $expected" "$expected" "$(jq -r --arg n "$name" '.invariants[] | select(.name == $n).verdict // "unknown"' run/summary.json)"
+done <<'END'
+plain fail
+keyed pass
+rows fail
+no-table unknown
+pending pass
+stuck fail
+pattern fail
+error-page unknown
+refused unknown
+status-1 fail
+status-127 unknown
+no-number unknown
+once-wrong fail
+always pass
+settles pass
+restored pass
+too-late fail
+END
+like "the finding has the wrong result" 'Invariant stuck was violated at the end: expected <= 1, found 2' "$(cat out)"
+is "the time until it was true is that of its third evaluation" true "$(jq -n --slurpfile e run/events.jsonl --slurpfile s run/summary.json '
+	($e | map(select(.probe == "restored"))[2].send_ns / 1e9) - $s[0].faults[0].cleared_at_s -
+	($s[0].invariants[] | select(.name == "restored").time_s) | fabs < 0.01')"
+finish

@@ -1,0 +1,84 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# timeout: 300
+#
+# The user's own programs as workloads: pytest with JUnit XML, and scripts with a JSON line per operation.
+. "$(dirname "$0")/../lib/tap.sh"
+need_root
+command -v jq >/dev/null || skip_all "jq is not installed"
+[ -x /usr/bin/pytest-3 ] || skip_all "python3-pytest is not installed"
+tmp=$(mktemp -d "${TMPDIR:-/tmp}/workload-command-XXXXXX") || exit 1
+trap 'rm -rf "$tmp"' EXIT
+trap 'exit 1' HUP INT TERM
+cd "$tmp" || exit 1
+
+cat >test_shop.py <<'END'
+import pytest, socket, urllib.request
+
+def test_page():
+    assert urllib.request.urlopen('http://web:8080/').status == 200
+
+def test_cut_off():
+    socket.create_connection(('web', 8081), timeout=0.3)
+
+@pytest.mark.skip
+def test_skipped():
+    pass
+END
+cat >lines.sh <<'END'
+echo "the token is $TOKEN"
+echo '{"ok": true, "duration": 0.001, "status": 200}'
+echo '{"ok": false, "duration": 0.002, "status": 503, "error": "busy"}'
+echo '{"ok": false, "duration": 0.003, "cause": "timeout", "error": "slow"}'
+END
+echo '<testsuite><testcase name="left by an earlier run"/></testsuite>' >old.xml
+touch -d yesterday old.xml
+cat >e.yaml <<'END'
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+spec:
+  duration: 2s
+  lab:
+    nodes:
+      web: {run: /usr/bin/python3 -m http.server 8080, ready: {tcp: 8080, within: 90s}}
+  observe:
+    probes: [{name: secret, for: 1ms, timeout: 60s, http: {url: "http://web:8080/", token: {env: TOKEN}}}]
+    workloads:
+      - {name: suite, timeout: 4m, command: "/usr/bin/pytest-3 -q -p no:cacheprovider --junitxml=${results}"}
+      - {name: lines, timeout: 4m, command: sh lines.sh, at: 1s}
+      - {name: files, timeout: 4m, sh: true, results: "*.xml", command: "echo '<testcase name=\"new\" time=\"0\"/>' >new.xml"}
+      - {name: silent, timeout: 4m, command: "true ${results}"}
+      - {name: killed, timeout: 4m, sh: true, command: "kill -SEGV $$$$"}
+      - {name: endless, timeout: 1ms, command: sleep 1000}
+END
+export TOKEN=token-$RANDOM$RANDOM PYTEST_DISABLE_PLUGIN_AUTOLOAD=1
+"$CHAOS" run e.yaml --out run >out 2>&1
+is "the run fails" 1 $? || diag "$(cat out)"
+
+operations()
+{
+	jq -rs --arg w "$1" 'map(select(.type == "op" and .workload == $w) | [.outcome, .status, .error] | map(values) | join(" ")) | join("; ")' run/events.jsonl
+}
+verdict()
+{
+	jq -r --arg e "commands[$1].exit_status == 0" '.. | objects | select(.expr == $e).verdict' run/summary.json
+}
+like "each test that ran is an operation" '^ok; fail test_cut_off: ConnectionRefusedError[^;]*$' "$(operations suite)"
+is "so is each JSON line" "ok 200; fail 503 busy; unknown slow" "$(operations lines)"
+is "a file of an earlier run is ignored" ok "$(operations files)"
+is "they count in the metrics" "6 3" "$(jq -r '.requests | "\(.due) \(.failed)"' run/summary.json)"
+is "a command starts at \`at\`" true "$(jq -s 'map(select(.workload == "lines" and .type == "op").intended_ns) | min >= 1e9' run/events.jsonl)"
+is "the exit status is judged, unless chaos has interrupted the command" "fail fail unknown" \
+	"$(verdict suite) $(verdict killed) $(verdict endless)"
+is "it is a metric" "1 0 0 0 139 null" "$(jq -r '.commands | map(.exit_status | tostring) | join(" ")' run/summary.json)"
+like "the finding quotes the output" 'suite exited with status 1 .*1 failed, 1 passed, 1 skipped' "$(jq -r '.finding_details[].text' run/summary.json)"
+like "results that are missing are missed" 'workload .silent. wrote no results' "$(cat run/summary.json)"
+like "the log has the output, without secrets" '^the token is \*+$' "$(cat run/workloads/lines.log)"
+
+sed -i -e '/probes:/d' -e '/name: suite/,$d' e.yaml
+echo "      - {name: only, timeout: 4m, command: 'true'}" >>e.yaml
+"$CHAOS" run e.yaml --out passed >out 2>&1
+is "a command needs no results to pass" 0 $? || diag "$(cat out)"
+sed -i "s/'true'/absent-program/" e.yaml
+like "a command that cannot start ends the run" 'cannot run absent-program: No such file' "$("$CHAOS" run e.yaml --out absent 2>&1)"
+finish

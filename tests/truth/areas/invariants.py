@@ -1,0 +1,139 @@
+# SPDX-License-Identifier: GPL-2.0-only
+"""Invariants, the commands of workloads, and workloads that cover only a part of the run."""
+import copy
+import random
+
+import chaos
+from compare import ANY, NEVER, UNKNOWN, between, finding, metric, prop
+from scenario import FOREVER, add_fault, add_nodes, add_workload, family, isolate, uniform
+from virtual.harness import extension
+from virtual.world import ns
+
+EVERY, QUIET, TOOK = 0.25, 3, 0.002
+
+
+@family(weight=0.5, real=False)
+def rules(rng, s):
+    """Each rule is false, or cannot be evaluated, for a while. A command exits or is interrupted."""
+    add_nodes(s, 1, 1)
+    s['duration'] = 10
+    add_workload(s, 'http', ['c1'], 'n1', rate=5, timeout=0.5)
+    add_fault(s, 'partition', 2, 2, sides=isolate(s, 'n1'))
+    s['invariants'] = [{'name': when, 'within': 2 if when == 'within' else 0, 'state': rng.choice(['false', 'false', 'silent']),
+                        'from': uniform(rng, 0.5, 3), 'to': rng.choice([0, uniform(rng, 4.5, 9), FOREVER])}
+                       for when in ('end', 'always', 'within')]
+    s['command'] = {'status': rng.choice([0, 0, 1, 99]), 'interrupted': rng.random() < 0.3}
+
+
+def heal(s):
+    return max((f['at'] + f['for'] for f in s['faults']), default=None)
+
+
+def rules_of(s):
+    return [r for r in s.get('invariants', []) if r['name'] != 'within' or heal(s)]
+
+
+@extension
+def evaluate(world):
+    """A model of the probes that evaluate the invariants, and of the supervisor of the command."""
+    s = world.s
+    for r in rules_of(s):
+        world.header['probes'].append({'name': r['name'], 'nodes': ['c1'], 'failures': 3, 'successes': 0, 'purpose': r['name'],
+                                       'until_ns': ns(s['duration']), 'within_ns': ns(r['within'])})
+        at = {'end': s['duration'] + 1, 'always': 0, 'within': heal(s)}[r['name']] + 0.01
+        while at < s['duration'] + QUIET:
+            cause = {'false': 'wrong_response', 'silent': 'connection'}[r['state']] if r['from'] <= at < r['to'] else None
+            world.record('probe', at + TOOK, probe=r['name'], node='c1', send_ns=ns(at), good=not cause,
+                         **({'cause': cause, 'error': r['state']} if cause else {}))
+            at += EVERY
+    if 'command' in s:
+        world.header['workloads'].append({'name': 'suite', 'system': 'command', 'check': 'none', 'nodes': ['c1'], 'command': True})
+        world.record('command', 1, workload='suite', **s['command'])
+
+
+def verdict(s, r):
+    if r['to'] <= r['from'] or r['name'] == 'end' and r['to'] < FOREVER:
+        return 'pass'
+    late = r['to'] - heal(s) - r['within'] if r['name'] == 'within' else FOREVER
+    if abs(late) <= EVERY + 0.02 or s['duration'] < 10:
+        return ANY
+    return 'pass' if late < 0 else 'fail' if r['state'] == 'false' else UNKNOWN
+
+
+@metric('invariants[name].verdict')
+def _(t):
+    return {r['name']: verdict(t.s, r) for r in rules_of(t.s)}
+
+
+def violations(s, r):
+    if verdict(s, r) != 'fail':
+        return 0 if verdict(s, r) == 'pass' else verdict(s, r)
+    if r['name'] == 'end':
+        return 1
+    length = min(r['to'], s['duration'] + QUIET) - (r['from'] if r['name'] == 'always' else heal(s) + r['within'])
+    return between(length / EVERY - 1, length / EVERY + 1)
+
+
+@metric('invariants[name].violations')
+def _(t):
+    return {r['name']: violations(t.s, r) for r in rules_of(t.s)}
+
+
+def time_until_true(s, r):
+    if r['name'] != 'within':
+        return UNKNOWN
+    if r['to'] == FOREVER:
+        return NEVER if r['state'] == 'false' else UNKNOWN
+    return between(max(0, r['to'] - heal(s)), max(0, r['to'] - heal(s)) + EVERY) if s['duration'] == 10 else ANY
+
+
+@metric('invariants[name].time_s')
+def _(t):
+    return {r['name']: time_until_true(t.s, r) for r in rules_of(t.s)}
+
+
+@finding('invariant.violated')
+def _(t):
+    verdicts = [verdict(t.s, r) for r in rules_of(t.s)]
+    return any(v == 'fail' for v in verdicts) or any(v is ANY for v in verdicts) and ANY
+
+
+@finding('invariant.restored')
+def _(t):
+    return any(r['name'] == 'within' and r['to'] < FOREVER for r in rules_of(t.s))
+
+
+def exit_status(s):
+    return UNKNOWN if s['command']['interrupted'] and s['command']['status'] else s['command']['status']
+
+
+@metric('commands[name].exit_status')
+def _(t):
+    return {'suite': exit_status(t.s)} if 'command' in t.s else {}
+
+
+@finding('command.failed')
+def _(t):
+    return 'command' in t.s and exit_status(t.s) not in (0, UNKNOWN)
+
+
+@prop
+def partial_workload(t, run):
+    """A healthy service has no outage while nobody sends to it, and the rate of its workload as its goodput."""
+    if t.s['family'] != 'rules' or not t.s['faults'] or not t.s['workloads']:
+        return
+    rng, s = random.Random(t.s['seed']), copy.deepcopy(t.s)
+    del s['invariants'], s['command']
+    s['duration'], s['expect'], s['allow'], s['impairments'], s['busy_host'] = 60, [], [], [], None
+    s['faults'][0]['at'] = 25
+    s['workloads'][0].update(rate=10, more={'at': uniform(rng, 12, 20), 'for': uniform(rng, 22, 25)})
+    summary = chaos.run_virtual(s)[1].summary
+    for name, value, low, high in (('gap', summary['availability']['gap_s'], 1.5, 3.5),
+                                   ('outage', summary['availability']['outage_s'], 0, 1.5),
+                                   ('baseline', summary['recovery']['goodput_baseline_per_s'], 9, 11),
+                                   ('goodput', summary['recovery']['goodput_after_per_s'], 9, 11),
+                                   ('recovery', summary['recovery']['time_s'], 0, 1.5)):
+        if not isinstance(value, (int, float)) or not low <= value <= high:
+            yield f"{name} is {value}, expected {low} to {high}, with {s['workloads'][0]['more']}"
+    if summary['verdict'] != 'pass' or summary['herd']['kind'] not in (None, 'none'):
+        yield f"the verdict is {summary['verdict']}, and the herd {summary['herd']['kind']}"

@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * invariants.c: an evaluation finds an invariant true, finds it false, or has no result. The final
+ * evaluation is the last one, if the run was complete and it began after the clients had stopped.
+ * A violation is a wrong result
+ *
+ *   end     of the final evaluation
+ *   always  of any evaluation
+ *   within  of one that began later than `within` after a heal, and ended before the next fault
+ *
+ * An invariant fails if it has a violation at any node. It passes if the final evaluation at each
+ * node found it true, and in addition
+ *
+ *   always  fewer evaluations in a row had no result than the failure threshold
+ *   within  after each heal it was seen to be true in time, unless the next fault came first
+ *
+ * Its time is the longest from a heal to the start of the first evaluation that found it true, and
+ * that no wrong result followed.
+ */
+#include "judge/analysis/invariants.h"
+#include "judge/analysis/format.h"
+#include "judge/analysis/intervals.h"
+#include "lib/array.h"
+#include "lib/memory.h"
+
+#include <string.h>
+
+/* The results of one invariant at one node, in order. */
+struct evaluations {
+	const struct history_probe_result *v;
+	size_t n;
+};
+
+static bool is_wrong(const struct history_probe_result *x)
+{
+	return x->cause == CAUSE_WRONG_RESPONSE;
+}
+
+static void add_violation(struct invariant *inv, const struct history_probe_result *x)
+{
+	inv->violations++;
+	if (!inv->first_violation || x->t_ns < inv->first_violation->t_ns)
+		inv->first_violation = x;
+}
+
+/* Keeps the first reason why @inv cannot pass, and takes ownership of @why. */
+static void add_doubt(struct invariant *inv, char *why)
+{
+	if (inv->why)
+		free(why);
+	else
+		inv->why = why;
+}
+
+static void judge_always(struct invariant *inv, struct evaluations e)
+{
+	int64_t missing = 0;
+
+	for (const struct history_probe_result *x = e.v; x < e.v + e.n; x++) {
+		if (is_wrong(x))
+			add_violation(inv, x);
+		missing = x->error && !is_wrong(x) ? missing + 1 : 0;
+		if (missing == inv->probe->failures)
+			add_doubt(inv, xasprintf("invariant `%s` had no result from %s on: %.200s", inv->probe->name, as_time(x[1 - missing].send_ns).v, x->error));
+	}
+}
+
+/* Judges the evaluations from index *@at on that fall into @w, which starts with a heal. */
+static void judge_heal(struct invariant *inv, struct evaluations e, size_t *at, struct window w, bool last)
+{
+	const int64_t within_ns = inv->probe->within_ns;
+	int64_t true_ns = HISTORY_NONE;
+	bool was_wrong = false;
+
+	for (; *at < e.n && e.v[*at].t_ns < w.end_ns; ++*at) {
+		const struct history_probe_result *x = &e.v[*at];
+
+		if (x->send_ns < w.start_ns)
+			continue;
+		if (is_wrong(x) && x->send_ns - w.start_ns > within_ns)
+			add_violation(inv, x);
+		if (is_wrong(x))
+			true_ns = HISTORY_NONE;
+		else if (!x->error && true_ns == HISTORY_NONE)
+			true_ns = x->send_ns - w.start_ns;
+		was_wrong |= is_wrong(x);
+	}
+	if (true_ns == HISTORY_NONE && last && was_wrong)
+		inv->time_ns = HISTORY_NEVER;
+	else if (true_ns > inv->time_ns)
+		inv->time_ns = true_ns;
+	if (true_ns == HISTORY_NONE ? last || window__length(w) > within_ns : true_ns > within_ns)
+		add_doubt(inv, xasprintf("invariant `%s` was not seen to be true within %s of the heal at %s, nor to be false after that", inv->probe->name, as_seconds(within_ns).v, as_time(w.start_ns).v));
+}
+
+static void judge_within(struct invariant *inv, struct evaluations e, const struct windows *faults)
+{
+	size_t at = 0;
+
+	if (!faults->n)
+		add_doubt(inv, xasprintf("invariant `%s` counts from a heal, but no fault was active", inv->probe->name));
+	for (size_t i = 0; i < faults->n; i++) {
+		const bool last = i + 1 == faults->n;
+
+		judge_heal(inv, e, &at, (struct window){faults->v[i].end_ns, last ? INT64_MAX : faults->v[i + 1].start_ns}, last);
+	}
+}
+
+static void judge_node(const struct history *h, const struct timing *t, struct invariant *inv, struct evaluations e)
+{
+	const struct history_probe_result *last = &e.v[e.n - 1];
+	const bool final = last->send_ns >= t->end_ns && !strcmp(h->end.status, "complete");
+
+	if (!final)
+		add_doubt(inv, xasprintf("invariant `%s` was not evaluated after the system had settled", inv->probe->name));
+	else if (last->error && !is_wrong(last))
+		add_doubt(inv, xasprintf("invariant `%s` has no result: %.200s", inv->probe->name, last->error));
+	if (inv->probe->purpose == PURPOSE_ALWAYS)
+		judge_always(inv, e);
+	else if (inv->probe->purpose == PURPOSE_WITHIN)
+		judge_within(inv, e, &t->faults);
+	else if (final && is_wrong(last))
+		add_violation(inv, last);
+}
+
+static void judge_invariant(const struct history *h, const struct timing *t, struct invariant *inv)
+{
+	const struct history_probe_result *v = h->probe_results;
+	const int probe = (int)(inv->probe - h->probes);
+	size_t nodes = 0;
+
+	for (size_t i = 0, end; i < h->n_probe_results; i = end) {
+		for (end = i; end < h->n_probe_results && v[end].probe == v[i].probe && v[end].node == v[i].node;)
+			end++;
+		if (v[i].probe != probe)
+			continue;
+		judge_node(h, t, inv, (struct evaluations){&v[i], end - i});
+		nodes++;
+	}
+	if (!nodes || nodes < inv->probe->nodes.n)
+		add_doubt(inv, xasprintf("invariant `%s` was not evaluated%s", inv->probe->name, nodes ? " at all of its endpoints" : ""));
+	inv->verdict = inv->violations ? "fail" : inv->why ? NULL : "pass";
+	if (!inv->verdict)
+		inv->violations = HISTORY_NONE;
+	if (!inv->verdict && inv->time_ns == HISTORY_NEVER)
+		inv->time_ns = HISTORY_NONE;
+}
+
+void invariants__compute(const struct history *h, const struct timing *t, struct invariants *ret)
+{
+	for (size_t i = 0; i < h->n_probes; i++) {
+		struct invariant *inv;
+
+		if (h->probes[i].purpose == PURPOSE_HEALTH)
+			continue;
+		inv = ARRAY_ADD(ret->v, ret->n);
+		*inv = (struct invariant){.probe = &h->probes[i], .time_ns = HISTORY_NONE};
+		judge_invariant(h, t, inv);
+	}
+}
+
+void invariants__free(struct invariants *x)
+{
+	for (size_t i = 0; i < x->n; i++)
+		free(x->v[i].why);
+	free(x->v);
+}

@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* invariants.h: judges the results of the probes that are invariants. */
+#ifndef CHAOS_ANALYSIS_INVARIANTS_H
+#define CHAOS_ANALYSIS_INVARIANTS_H
+
+#include "judge/analysis/timing.h"
+#include "record/reader/history.h"
+
+struct invariant {
+	const struct history_probe *probe;
+	const char *verdict; /* "pass", "fail", or NULL for the reason @why */
+	char *why;
+	int64_t violations; /* HISTORY_NONE without a verdict */
+	int64_t time_ns;    /* from a heal until it was true; may be HISTORY_NONE or HISTORY_NEVER */
+	const struct history_probe_result *first_violation; /* or NULL */
+};
+
+struct invariants {
+	struct invariant *v;
+	size_t n;
+};
+
+void invariants__compute(const struct history *h, const struct timing *t, struct invariants *ret);
+void invariants__free(struct invariants *x);
+
+#endif

@@ -1,0 +1,247 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "observe/workload/command.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/file.h"
+#include "lib/str/secret.h"
+#include "lib/text.h"
+#include "observe/workload/results.h"
+#include "record/fields.h"
+#include "systems/transport/program.h"
+
+#include <glob.h>
+#include <poll.h>
+#include <signal.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#define POLL_MS 100
+#define CHUNK 65536
+/* A longer line is passed on in pieces. */
+#define LINE_MAX_BYTES (1U << 20)
+#define XML_MAX_BYTES (256U << 20)
+#define LOG_MAX_BYTES (256U << 20)
+/* A file's timestamp comes from a clock that is updated once per tick. */
+#define MTIME_SLACK_NS (20 * NS_PER_MS)
+
+/* The output of the command, or a file of results. */
+struct result_stream {
+	int fd;
+	bool is_output;
+	bool is_xml;	     /* it is parsed as a whole when the command has exited */
+	bool has_data;	     /* its format is known */
+	struct text pending; /* an incomplete line */
+	struct result_parser parser;
+};
+
+struct supervisor {
+	const struct command_job *job;
+	struct program program;
+	int64_t started_ns;
+	int64_t realtime_offset_ns; /* CLOCK_REALTIME minus CLOCK_MONOTONIC */
+	int64_t operations, first_ns, last_ns;
+	size_t logged;
+	char last_line[160];
+};
+
+static int64_t clamp(int64_t x, int64_t lo, int64_t hi)
+{
+	return x < lo ? lo : x > hi ? hi : x;
+}
+
+static void record_result(const struct result *x, void *arg)
+{
+	struct supervisor *s = arg;
+	struct journal *j = s->job->journal;
+	const int64_t t0 = journal__shared_t0(j);
+	/* The command's clock is not trusted beyond its own lifetime. */
+	const int64_t end = clamp(x->end_ns - s->realtime_offset_ns, s->started_ns, clock__now());
+	const int64_t start = clamp(end - x->duration_ns, s->started_ns, end);
+	json_t *o = json_object();
+
+	s->first_ns = s->operations++ && s->first_ns < start ? s->first_ns : start;
+	s->last_ns = s->last_ns > end ? s->last_ns : end;
+	s->job->shared->successes += !x->cause;
+	fields__string(o, "workload", s->job->workload->name);
+	fields__int(o, "client", 0);
+	fields__string(o, "node", s->job->node);
+	fields__string(o, "op", "request");
+	fields__int(o, "intended_ns", start - t0);
+	if (x->cause != CAUSE_NOT_SENT)
+		fields__int(o, "invoke_ns", start - t0);
+	fields__int(o, "return_ns", end - t0);
+	if (x->status)
+		fields__int(o, "status", x->status);
+	fields__string(o, "outcome", !x->cause ? "ok" : cause__is_no_response(x->cause) ? "unknown" : "fail");
+	if (x->cause) {
+		fields__string(o, "cause", cause_names[x->cause]);
+		fields__redacted(o, "error", x->error);
+	}
+	journal__append(j, EVENT_OP, end, o);
+}
+
+static void log_line(struct supervisor *s, char *line, size_t n)
+{
+	const size_t blanks = strspn(line, " \t\r\n");
+
+	secret__redact(line, n);
+	if (blanks < n)
+		snprintf(s->last_line, sizeof(s->last_line), "%.*s", (int)strcspn(line + blanks, "\r\n"), line + blanks);
+	s->logged += n;
+	if (s->logged <= LOG_MAX_BYTES)
+		file__write_all(s->job->log_fd, line, n);
+}
+
+/* Passes on the complete lines of @in, or with @all also the rest. */
+static void use_lines(struct supervisor *s, struct result_stream *in, bool all)
+{
+	struct text *t = &in->pending;
+	size_t at = 0;
+
+	while (at < t->n) {
+		const char *nl = memchr(t->v + at, '\n', t->n - at);
+		const size_t n = nl ? (size_t)(nl - t->v) + 1 - at : t->n - at;
+
+		if (!nl && !all && n < LINE_MAX_BYTES)
+			break;
+		if (!results__parse_line(&in->parser, t->v + at, n, clock__realtime()) && in->is_output)
+			log_line(s, t->v + at, n);
+		at += n;
+	}
+	t->n -= at;
+	if (at)
+		memmove(t->v, t->v + at, t->n + 1);
+}
+
+/* Returns the number of bytes, 0 at the end of the data, or -1. */
+static ssize_t read_chunk(struct supervisor *s, struct result_stream *in)
+{
+	char buf[CHUNK];
+	const ssize_t n = in->fd < 0 ? 0 : read(in->fd, buf, sizeof(buf));
+
+	if (n <= 0)
+		return n;
+	if (in->pending.n < XML_MAX_BYTES)
+		text__put(&in->pending, buf, (size_t)n);
+	if (!in->has_data && !in->is_output)
+		in->is_xml = results__is_xml(in->pending.v);
+	in->has_data = true;
+	if (!in->is_xml)
+		use_lines(s, in, false);
+	return n;
+}
+
+static struct result_stream new_stream(struct supervisor *s, int fd, bool is_output)
+{
+	return (struct result_stream){.fd = fd, .is_output = is_output, .parser = {.found = record_result, .arg = s}};
+}
+
+static int64_t modified_ns(const struct stat *st)
+{
+	return st->st_mtim.tv_sec * NS_PER_S + st->st_mtim.tv_nsec;
+}
+
+static void read_rest(struct supervisor *s, struct result_stream *in)
+{
+	struct stat st;
+
+	while (read_chunk(s, in) > 0)
+		;
+	if (!in->is_xml)
+		use_lines(s, in, true);
+	else if (!fstat(in->fd, &st))
+		results__parse_junit(&in->parser, in->pending.v, s->started_ns + s->realtime_offset_ns, modified_ns(&st));
+	free(in->pending.v);
+}
+
+/* Reads a file unless an earlier run has left it. */
+static void read_file(struct supervisor *s, const char *path)
+{
+	_cleanup_close_ int fd = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+	struct result_stream in = new_stream(s, fd, false);
+	struct stat st;
+
+	if (fd >= 0 && !fstat(fd, &st) && S_ISREG(st.st_mode) &&
+	    modified_ns(&st) >= s->started_ns + s->realtime_offset_ns - MTIME_SLACK_NS)
+		read_rest(s, &in);
+}
+
+static void read_files(struct supervisor *s)
+{
+	glob_t found;
+
+	if (!s->job->files || glob(s->job->files, 0, NULL, &found))
+		return;
+	for (size_t i = 0; i < found.gl_pathc; i++)
+		read_file(s, found.gl_pathv[i]);
+	globfree(&found);
+}
+
+/* Follows the command until it exits or must be killed. Returns whether it was interrupted. */
+static bool follow(struct supervisor *s, struct result_stream *output, struct result_stream *file)
+{
+	const struct command_job *job = s->job;
+	struct pollfd p[] = {{.fd = s->program.pidfd, .events = POLLIN}, {.fd = output->fd, .events = POLLIN}};
+	int64_t interrupted_ns = 0;
+	bool more = false;
+
+	while (!p[0].revents && (!interrupted_ns || clock__now() < interrupted_ns + job->shared->grace_ns)) {
+		poll(p, ARRAY_SIZE(p), more ? 0 : POLL_MS);
+		if (p[1].revents && !read_chunk(s, output))
+			p[1].fd = -1;
+		more = read_chunk(s, file) > 0;
+		if (!interrupted_ns && !p[0].revents && (clock__now() >= job->until_ns || halt__is_set(job->halt))) {
+			interrupted_ns = clock__now();
+			kill(-s->program.pid, SIGINT);
+		}
+	}
+	return interrupted_ns;
+}
+
+static void record_exit(const struct supervisor *s, int64_t exited_ns, int status, bool interrupted)
+{
+	struct journal *j = s->job->journal;
+	const int64_t t0 = journal__shared_t0(j);
+	json_t *o = json_object();
+
+	fields__string(o, "workload", s->job->workload->name);
+	fields__exit_status(o, status);
+	fields__bool(o, "interrupted", interrupted);
+	fields__redacted(o, "last", s->last_line);
+	if (s->operations) {
+		fields__int(o, "from_ns", s->first_ns - t0);
+		fields__int(o, "to_ns", s->last_ns - t0);
+	}
+	journal__append(j, EVENT_COMMAND, exited_ns, o);
+}
+
+void command__run(void *arg)
+{
+	const struct command_job *job = arg;
+	struct supervisor s = {.job = job, .realtime_offset_ns = clock__realtime() - clock__now()};
+	_cleanup_close_ int file_fd = job->results ? open(job->results, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC) : -1;
+	_cleanup_close_ int output_fd = -1;
+	struct result_stream output, file = new_stream(&s, file_fd, false);
+	int64_t exited_ns;
+	bool interrupted;
+	int status;
+
+	if (halt__wait_until(job->halt, job->from_ns))
+		return;
+	s.started_ns = clock__now();
+	job->shared->exec_errno = -program__start(job->argv, PROGRAM_STDERR, &s.program);
+	if (job->shared->exec_errno)
+		return;
+	output_fd = TAKE_FD(s.program.out);
+	output = new_stream(&s, output_fd, true);
+	interrupted = follow(&s, &output, &file);
+	exited_ns = clock__now();
+	status = program__kill(&s.program);
+	read_rest(&s, &output);
+	read_rest(&s, &file);
+	/* The command may have replaced the file instead of writing to it. */
+	if (job->results && !file.has_data)
+		read_file(&s, job->results);
+	read_files(&s);
+	record_exit(&s, exited_ns, status, interrupted);
+}

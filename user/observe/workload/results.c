@@ -1,0 +1,252 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "observe/workload/results.h"
+#include "lib/array.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/json.h"
+#include "lib/text.h"
+#include "systems/transport/grpc.h"
+
+#include <math.h>
+#include <stdio.h>
+#include <string.h>
+#include <time.h>
+
+/* Until the year 2096, so that the sum of two times cannot overflow. */
+#define SECONDS_MAX 4e9
+
+static int64_t ns_of(double seconds)
+{
+	return (int64_t)(fmin(fmax(seconds, 0), SECONDS_MAX) * NS_PER_S);
+}
+
+static int to_status(double x)
+{
+	return x >= 100 && x <= 599 ? (int)x : 0;
+}
+
+/* ---- a JSON line per operation ---- */
+
+static bool parse_operation(struct result_parser *p, const json_t *o, int64_t now_ns)
+{
+	const json_t *ok = json_object_get(o, "ok"), *start = json_object_get(o, "start");
+	const char *cause = json__text(o, "cause", "");
+	struct result x = {.duration_ns = ns_of(json__number(o, "duration", 0)), .status = to_status(json__number(o, "status", 0))};
+
+	if (!json_is_boolean(ok) || !json_is_number(json_object_get(o, "duration")))
+		return false;
+	x.end_ns = json_is_number(start) ? ns_of(json_number_value(start)) + x.duration_ns : now_ns;
+	if (json_is_false(ok)) {
+		x.cause = CAUSE_ERROR_RESPONSE;
+		for (enum cause c = CAUSE_NOT_SENT; c <= CAUSE_WRONG_RESPONSE; c++)
+			x.cause = strcmp(cause, cause_names[c]) ? x.cause : c;
+		snprintf(x.error, sizeof(x.error), "%s", json__text(o, "error", "failed"));
+	}
+	p->found(&x, p->arg);
+	return true;
+}
+
+/* ---- k6 ---- */
+
+/* See "Error codes" in k6's documentation. */
+enum { K6_REQUEST_TIMEOUT = 1050, K6_DIAL_TIMEOUT = 1211 };
+#define K6_DROPPED_MAX 1000 /* in one sample */
+
+/* Parses RFC 3339 with a fraction, as Go writes it. Returns @otherwise for anything else. */
+static int64_t parse_time(const char *text, int64_t otherwise)
+{
+	struct tm tm = {0}, zone = {0};
+	char *rest = strptime(text, "%Y-%m-%dT%H:%M:%S", &tm);
+	const double fraction = rest && *rest == '.' ? strtod(rest, &rest) : 0;
+
+	if (!rest || !strptime(rest, "%z", &zone))
+		return otherwise;
+	return ns_of((double)(timegm(&tm) - zone.tm_gmtoff)) + ns_of(fraction);
+}
+
+/* k6 has all tags as strings. */
+static double k6_tag(const json_t *tags, const char *name)
+{
+	return strtod(json__text(tags, name, "0"), NULL);
+}
+
+static void classify_http(const json_t *tags, struct result *x)
+{
+	const double code = k6_tag(tags, "error_code");
+	const char *expected = json__text(tags, "expected_response", NULL);
+
+	x->status = to_status(k6_tag(tags, "status"));
+	if (expected ? !strcmp(expected, "true") : x->status >= 200 && x->status < 400)
+		return;
+	if (x->status) {
+		x->cause = CAUSE_ERROR_RESPONSE;
+		snprintf(x->error, sizeof(x->error), "status %d", x->status);
+		return;
+	}
+	x->cause = code == K6_REQUEST_TIMEOUT || code == K6_DIAL_TIMEOUT ? CAUSE_TIMEOUT : CAUSE_CONNECTION;
+	snprintf(x->error, sizeof(x->error), "%s", json__text(tags, "error", "no response"));
+}
+
+static void classify_grpc(const json_t *tags, struct result *x)
+{
+	const double tag = k6_tag(tags, "status");
+	const int status = tag >= 0 && tag < GRPC_STATUSES ? (int)tag : GRPC_UNKNOWN;
+
+	x->status = grpc__http_status(status);
+	if (status == GRPC_OK)
+		return;
+	x->cause = status == GRPC_DEADLINE_EXCEEDED ? CAUSE_TIMEOUT : CAUSE_ERROR_RESPONSE;
+	snprintf(x->error, sizeof(x->error), "gRPC status %s", grpc_status_names[status]);
+}
+
+/*
+ * The duration of an HTTP request excludes the wait for its connection, which is the next sample.
+ * Both have the time at which the request ended.
+ */
+static void parse_k6_sample(struct result_parser *p, const char *metric, const json_t *data, int64_t now_ns)
+{
+	const json_t *tags = json_object_get(data, "tags");
+	const double value = json__number(data, "value", 0);
+	struct result x = {parse_time(json__text(data, "time", ""), now_ns), ns_of(value / 1000)};
+
+	if (p->has_request) {
+		p->request.duration_ns += strcmp(metric, "http_req_blocked") ? 0 : x.duration_ns;
+		p->found(&p->request, p->arg);
+	}
+	p->has_request = !strcmp(metric, "http_req_duration");
+	if (p->has_request) {
+		classify_http(tags, &x);
+		p->request = x;
+	} else if (!strcmp(metric, "grpc_req_duration")) {
+		classify_grpc(tags, &x);
+		p->found(&x, p->arg);
+	} else if (!strcmp(metric, "dropped_iterations")) {
+		x = (struct result){x.end_ns, 0, CAUSE_NOT_SENT, 0, "not sent: k6 had no free VU"};
+		for (int i = 0; i < value && i < K6_DROPPED_MAX; i++)
+			p->found(&x, p->arg);
+	}
+}
+
+bool results__parse_line(struct result_parser *p, const char *line, size_t n, int64_t now_ns)
+{
+	json_auto_t *o = n && *line == '{' ? json_loadb(line, n, 0, NULL) : NULL;
+	const char *metric = json__text(o, "metric", NULL), *type = json__text(o, "type", "");
+
+	if (metric && !strcmp(type, "Point"))
+		parse_k6_sample(p, metric, json_object_get(o, "data"), now_ns);
+	else if (!metric || strcmp(type, "Metric") != 0)
+		return parse_operation(p, o, now_ns);
+	return true;
+}
+
+/* ---- JUnit XML ---- */
+
+/* Only start tags and their attributes matter, so this needs no XML library. */
+
+#define BLANKS " \t\r\n"
+
+bool results__is_xml(const char *text)
+{
+	return text[strspn(text, BLANKS "\xef\xbb\xbf")] == '<'; /* with a byte order mark */
+}
+
+/* Returns the name of the next tag from @s on, or NULL. Comments and CDATA are skipped. */
+static const char *next_tag(const char *s)
+{
+	while (s && (s = strchr(s, '<'))) {
+		if (!strncmp(s, "<!--", 4))
+			s = strstr(s, "-->");
+		else if (!strncmp(s, "<![CDATA[", 9))
+			s = strstr(s, "]]>");
+		else
+			return s + 1;
+	}
+	return NULL;
+}
+
+static bool is_tag(const char *tag, const char *name)
+{
+	const size_t n = strlen(name);
+
+	return !strncmp(tag, name, n) && strchr(BLANKS "/>", tag[n]);
+}
+
+/* Appends the first line of the text from @s to @end, with its entities resolved. */
+static void add_unescaped(struct text *t, const char *s, const char *end)
+{
+	static const char *const entities[] = {"<&lt;", ">&gt;", "&&amp;", "\"&quot;", "'&apos;", "\"&#34;", "'&#39;"};
+
+	while (s < end && *s != '\n' && strncmp(s, "&#10;", 5) != 0 && strncmp(s, "&#xA;", 5) != 0) {
+		size_t i = 0;
+
+		while (i < ARRAY_SIZE(entities) && strncmp(s, entities[i] + 1, strlen(entities[i] + 1)) != 0)
+			i++;
+		text__put(t, i < ARRAY_SIZE(entities) ? entities[i] : s, 1);
+		s += i < ARRAY_SIZE(entities) ? strlen(entities[i] + 1) : 1;
+	}
+}
+
+/* Appends the attribute @name of @tag to @t, if it has one. */
+static void add_attribute(struct text *t, const char *tag, const char *name)
+{
+	for (const char *s = tag + strcspn(tag, BLANKS "/><");;) {
+		const char *key = s + strspn(s, BLANKS), *quote = key + strcspn(key, "\"'><");
+		const char *end = *quote == '"' || *quote == '\'' ? strchr(quote + 1, *quote) : NULL;
+
+		if (!end)
+			return;
+		if (strcspn(key, BLANKS "=") == strlen(name) && !strncmp(key, name, strlen(name)))
+			return add_unescaped(t, quote + 1, end);
+		s = end + 1;
+	}
+}
+
+static int64_t duration_of(const char *testcase)
+{
+	char buf[32];
+	struct text t = text__in(buf, sizeof(buf));
+
+	add_attribute(&t, testcase, "time");
+	return ns_of(strtod(buf, NULL));
+}
+
+/* Returns false if the test was skipped. */
+static bool parse_testcase(const char *testcase, struct result *x)
+{
+	struct text error = text__in(x->error, sizeof(x->error));
+
+	for (const char *s = next_tag(testcase); s && !is_tag(s, "/testcase") && !is_tag(s, "testcase") && !is_tag(s, "/testsuite"); s = next_tag(s)) {
+		if (is_tag(s, "skipped"))
+			return false;
+		if (!is_tag(s, "failure") && !is_tag(s, "error"))
+			continue;
+		x->cause = CAUSE_WRONG_RESPONSE;
+		add_attribute(&error, testcase, "name");
+		text__add(&error, ": ");
+		add_attribute(&error, s, "message");
+		break;
+	}
+	return true;
+}
+
+void results__parse_junit(struct result_parser *p, const char *xml, int64_t from_ns, int64_t to_ns)
+{
+	double left = 0, scale;
+
+	for (const char *s = next_tag(xml); s; s = next_tag(s))
+		left += is_tag(s, "testcase") ? (double)duration_of(s) : 0;
+	scale = fmin(1, fmax(0, (double)(to_ns - from_ns)) / fmax(1, left));
+	for (const char *s = next_tag(xml); s; s = next_tag(s)) {
+		struct result x = {0};
+
+		if (!is_tag(s, "testcase"))
+			continue;
+		x.duration_ns = duration_of(s);
+		x.end_ns = to_ns - (int64_t)(left * scale) + x.duration_ns;
+		left -= (double)x.duration_ns;
+		if (x.end_ns > to_ns)
+			x.end_ns = to_ns;
+		if (parse_testcase(s, &x))
+			p->found(&x, p->arg);
+	}
+}

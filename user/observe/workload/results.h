@@ -1,0 +1,44 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * results.h: parses the operations that the command of a workload reports: JUnit XML, the JSON
+ * output of k6, and the JSON lines that chaos/docs/workloads.md defines. Times are in ns of
+ * CLOCK_REALTIME. No I/O.
+ */
+#ifndef CHAOS_WORKLOAD_RESULTS_H
+#define CHAOS_WORKLOAD_RESULTS_H
+
+#include "systems/cause.h"
+
+#include <stddef.h>
+#include <stdint.h>
+
+struct result {
+	int64_t end_ns, duration_ns;
+	enum cause cause; /* CAUSE_NONE: it succeeded */
+	int status;	  /* of HTTP, or 0 */
+	char error[200];
+};
+
+struct result_parser {
+	void (*found)(const struct result *x, void *arg);
+	void *arg;
+	bool has_request; /* k6 reports the rest of @request in a later line */
+	struct result request;
+};
+
+/*
+ * Parses the @n bytes of @line, which were read at @now_ns. Returns false if they have none of the
+ * formats.
+ */
+bool results__parse_line(struct result_parser *p, const char *line, size_t n, int64_t now_ns);
+
+/* Returns whether a file that starts with @text is XML. */
+bool results__is_xml(const char *text);
+/*
+ * Reports each test case of @xml that was not skipped. JUnit has only their durations, so they are
+ * taken to have run one after the other until @to_ns, and to overlap if they do not fit after
+ * @from_ns.
+ */
+void results__parse_junit(struct result_parser *p, const char *xml, int64_t from_ns, int64_t to_ns);
+
+#endif
