@@ -3331,7 +3331,7 @@ spec:
                             maxItems: 4096
                             minLength: 1
                             x-kubernetes-preserve-unknown-fields: true
-                            description: "Endpoints from which the probe runs. Defaults to this machine or, if the request names a lab node, to one more node, `client`."
+                            description: Endpoints from which it runs. Defaults to the network namespace of chaos.
                           http:
                             properties:
                               url: {minLength: 1, type: string, description: Request URL.}
@@ -3385,10 +3385,37 @@ spec:
                           sh:
                             type: boolean
                             description: "Run the command with /bin/sh -c. Default: false."
-                          ok:
-                            minLength: 1
-                            type: string
-                            description: Regular expression that a line of the response must match.
+                          sql:
+                            properties:
+                              query:
+                                minLength: 1
+                                type: string
+                                description: "The query. Its response is the first column, with a line for each row."
+                              system:
+                                type: string
+                                enum: [postgres, mysql]
+                                description: "Protocol of the server. Default: postgres."
+                              host:
+                                minLength: 1
+                                type: string
+                                description: "Name or address of the server. Defaults to ${ip}."
+                              port:
+                                minimum: 1
+                                maximum: 65535
+                                type: integer
+                                description: "Server port. Defaults to the system's standard port."
+                              user: {minLength: 1, type: string, description: User to log in as.}
+                              password:
+                                pattern: "."
+                                x-kubernetes-preserve-unknown-fields: true
+                                description: Password of the user.
+                              database:
+                                minLength: 1
+                                type: string
+                                description: Database to log in to.
+                            required: [query]
+                            type: object
+                            description: "Query to PostgreSQL, MySQL or MariaDB."
                           promql:
                             properties:
                               url:
@@ -3398,10 +3425,21 @@ spec:
                               query:
                                 minLength: 1
                                 type: string
-                                description: PromQL comparison. The probe succeeds if it is true for any series.
+                                description: "PromQL comparison. It succeeds if it is true for any series. With `expect`: an expression, all of whose series are compared."
                             required: [url, query]
                             type: object
                             description: Query to Prometheus or a compatible API.
+                          ok:
+                            minLength: 1
+                            type: string
+                            description: Regular expression that a line of the response must match.
+                          expect:
+                            x-kubernetes-preserve-unknown-fields: true
+                            description: "A number, or a comparison with ==, !=, <, <=, > or >=, that each number of the response must satisfy."
+                          value:
+                            minLength: 1
+                            type: string
+                            description: "With `expect`: regular expression whose first group captures a number. Defaults to the lines that are only a number."
                           every:
                             pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
                             minimum: 0
@@ -3448,6 +3486,7 @@ spec:
                       minItems: 1
                       maxItems: 4096
                       items:
+                        anyOf: [{required: [system]}, {required: [command]}]
                         properties:
                           name:
                             pattern: "^[A-Za-z0-9][A-Za-z0-9_.-]*$"
@@ -3459,6 +3498,17 @@ spec:
                             minLength: 1
                             type: string
                             description: "System under test: a name in `systems`, or one that `chaos help system` lists."
+                          command:
+                            minLength: 1
+                            type: string
+                            description: "Instead of `system`: your own program, such as a test suite or k6, which runs once. Its exit status is judged. JUnit XML, the JSON output of k6 or JSON lines in the file ${results} become operations. Not available in a cluster."
+                          sh:
+                            type: boolean
+                            description: "Run the command with /bin/sh -c. Default: false."
+                          results:
+                            minLength: 1
+                            type: string
+                            description: "With command: a glob pattern for the files to which it writes its results, if not to ${results}."
                           check:
                             type: string
                             enum: [set, register, cas, counter, queue, lock, none]
@@ -3551,7 +3601,7 @@ spec:
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
-                            description: "Timeout per attempt. Default: 1s."
+                            description: "Timeout per attempt. With command: how long it may go on after the end of the run, by default 30s. Default: 1s."
                           retry:
                             properties:
                               policy:
@@ -3666,12 +3716,157 @@ spec:
                             maximum: 1000000
                             x-kubernetes-preserve-unknown-fields: true
                             description: "With check none: the values of ${key}."
-                        required: [name, system]
+                        required: [name]
                         type: object
                       type: array
                       description: "Client workloads, whose history of operations is recorded and checked."
                   type: object
                   description: What is recorded during the run.
+                invariants:
+                  minItems: 1
+                  maxItems: 4096
+                  items:
+                    properties:
+                      name:
+                        pattern: "^[A-Za-z0-9][A-Za-z0-9_.-]*$"
+                        minLength: 1
+                        maxLength: 63
+                        type: string
+                        description: Name shown in reports.
+                      endpoints:
+                        minItems: 1
+                        maxItems: 4096
+                        minLength: 1
+                        x-kubernetes-preserve-unknown-fields: true
+                        description: Endpoints from which it runs. Defaults to the network namespace of chaos.
+                      http:
+                        properties:
+                          url: {minLength: 1, type: string, description: Request URL.}
+                          method:
+                            type: string
+                            enum: [GET, POST, PUT, DELETE, PATCH, HEAD]
+                            description: "HTTP method. Default: GET."
+                          headers:
+                            additionalProperties: {pattern: ".", x-kubernetes-preserve-unknown-fields: true}
+                            type: object
+                            description: Request headers. A value that is given by reference is never recorded.
+                          token:
+                            pattern: "."
+                            x-kubernetes-preserve-unknown-fields: true
+                            description: "Bearer token, which is sent in the Authorization header."
+                          ca_file:
+                            pattern: "."
+                            x-kubernetes-preserve-unknown-fields: true
+                            description: PEM file with the CA certificates for verifying the server.
+                          cert_file:
+                            pattern: "."
+                            x-kubernetes-preserve-unknown-fields: true
+                            description: PEM file with the client certificate.
+                          key_file:
+                            pattern: "."
+                            x-kubernetes-preserve-unknown-fields: true
+                            description: "PEM file with the key of the client certificate. Defaults to `cert_file`."
+                          insecure:
+                            type: boolean
+                            description: "Do not verify the certificate of the server. Default: false."
+                          http2:
+                            type: boolean
+                            description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
+                          body: {minLength: 1, type: string, description: Request body.}
+                          status:
+                            minItems: 1
+                            maxItems: 4096
+                            pattern: "^[1-5][0-9][0-9](\\.\\.[1-5][0-9][0-9])?$"
+                            minimum: 100
+                            maximum: 599
+                            x-kubernetes-preserve-unknown-fields: true
+                            description: "Status codes and ranges that count as success. Default: 200..299."
+                        required: [url]
+                        minLength: 1
+                        x-kubernetes-preserve-unknown-fields: true
+                        description: HTTP request to send.
+                      command:
+                        minLength: 1
+                        type: string
+                        description: "Command to run; exit status 0 is a success. Not available in a cluster."
+                      sh:
+                        type: boolean
+                        description: "Run the command with /bin/sh -c. Default: false."
+                      sql:
+                        properties:
+                          query:
+                            minLength: 1
+                            type: string
+                            description: "The query. Its response is the first column, with a line for each row."
+                          system:
+                            type: string
+                            enum: [postgres, mysql]
+                            description: "Protocol of the server. Default: postgres."
+                          host:
+                            minLength: 1
+                            type: string
+                            description: "Name or address of the server. Defaults to ${ip}."
+                          port:
+                            minimum: 1
+                            maximum: 65535
+                            type: integer
+                            description: "Server port. Defaults to the system's standard port."
+                          user: {minLength: 1, type: string, description: User to log in as.}
+                          password:
+                            pattern: "."
+                            x-kubernetes-preserve-unknown-fields: true
+                            description: Password of the user.
+                          database: {minLength: 1, type: string, description: Database to log in to.}
+                        required: [query]
+                        type: object
+                        description: "Query to PostgreSQL, MySQL or MariaDB."
+                      promql:
+                        properties:
+                          url: {minLength: 1, type: string, description: Base URL of the server.}
+                          query:
+                            minLength: 1
+                            type: string
+                            description: "PromQL comparison. It succeeds if it is true for any series. With `expect`: an expression, all of whose series are compared."
+                        required: [url, query]
+                        type: object
+                        description: Query to Prometheus or a compatible API.
+                      ok:
+                        minLength: 1
+                        type: string
+                        description: Regular expression that a line of the response must match.
+                      expect:
+                        x-kubernetes-preserve-unknown-fields: true
+                        description: "A number, or a comparison with ==, !=, <, <=, > or >=, that each number of the response must satisfy."
+                      value:
+                        minLength: 1
+                        type: string
+                        description: "With `expect`: regular expression whose first group captures a number. Defaults to the lines that are only a number."
+                      when:
+                        type: string
+                        enum: [end, always]
+                        description: "It must be true when the clients have stopped and the system has settled (end), or all the time (always). Default: end."
+                      within:
+                        pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
+                        minimum: 0
+                        maximum: 0
+                        x-kubernetes-int-or-string: true
+                        description: "Instead of `when`: it must be true from at most this long after each heal on."
+                      every:
+                        pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
+                        minimum: 0
+                        maximum: 0
+                        x-kubernetes-int-or-string: true
+                        description: "Interval between evaluations. Default: 500ms."
+                      timeout:
+                        pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
+                        minimum: 0
+                        maximum: 0
+                        x-kubernetes-int-or-string: true
+                        description: "Timeout per evaluation. Default: 5s."
+                    required: [name]
+                    type: object
+                  type: array
+                  description: "Your own rules about the state of the system. A wrong result fails the run, and no result makes it unknown."
                 guard:
                   minItems: 1
                   maxItems: 4096

@@ -407,7 +407,9 @@ int cli__precheck(const struct experiment *e, const char *members, json_t **ret_
 			       EXIT_USAGE;
 	for (const struct probe_spec *p = e->probes; p < e->probes + e->n_probes; p++)
 		if (system__load(p->health.exchange.sql.system, err) < 0)
-			return err__prefix(err, "%s:%d:%d: %s", e->file, p->pos.line, p->pos.col, p->resource), EXIT_USAGE;
+			return err__prefix(err, "%s:%d:%d: %s", e->file, p->pos.line, p->pos.col,
+					   p->resource),
+			       EXIT_USAGE;
 	/* A run started by the agent builds its plan immediately anyway. */
 	if (members)
 		return 0;

@@ -39,7 +39,8 @@ struct command_set *command_set__new(const struct observer_config *cfg,
 {
 	struct command_set *cs = xcalloc(1, sizeof(*cs));
 
-	*cs = (struct command_set){cfg, instances, xcalloc(cfg->e->n_workloads + 1, sizeof(*cs->v))};
+	*cs = (struct command_set){cfg, instances,
+				   xcalloc(cfg->e->n_workloads + 1, sizeof(*cs->v))};
 	return cs;
 }
 
@@ -54,7 +55,10 @@ static const char *look_up(const char *name, void *arg)
 static int expand_command(struct active_command *c, struct error *err)
 {
 	const struct command_workload *w = &c->job.workload->command;
-	struct request_variables v = {.run = request_variables__new_run(), .workload = c->job.workload->name, .lookup = look_up, .lookup_arg = c};
+	struct request_variables v = {.run = request_variables__new_run(),
+				      .workload = c->job.workload->name,
+				      .lookup = look_up,
+				      .lookup_arg = c};
 	char *const shell[] = {(char *)"/bin/sh", (char *)"-c", w->line};
 	_cleanup_free_ char **words = NULL;
 	const int n = w->sh ? (int)ARRAY_SIZE(shell) : argv__split(w->line, &words);
@@ -73,7 +77,8 @@ static int expand_command(struct active_command *c, struct error *err)
 }
 
 /* The run directory may belong to another user, so no link in it is followed. */
-static int create_file(const struct command_set *cs, const char *name, const char *suffix, struct error *err)
+static int create_file(const struct command_set *cs, const char *name, const char *suffix,
+		       struct error *err)
 {
 	_cleanup_free_ char *path = xasprintf("%s/workloads", journal__dir(cs->cfg->journal));
 	_cleanup_free_ char *file = xasprintf("%s.%s", name, suffix);
@@ -89,7 +94,8 @@ static int create_file(const struct command_set *cs, const char *name, const cha
 	return fd < 0 ? err__set(err, -errno, "%s/%s: %s", path, file, strerror(errno)) : fd;
 }
 
-static int start_worker(struct command_set *cs, struct active_command *c, int netns_fd, struct error *err)
+static int start_worker(struct command_set *cs, struct active_command *c, int netns_fd,
+			struct error *err)
 {
 	const struct workload *w = c->job.workload;
 	_cleanup_close_ int log_fd = create_file(cs, w->name, "log", err);
@@ -104,14 +110,20 @@ static int start_worker(struct command_set *cs, struct active_command *c, int ne
 		c->job.results = c->results;
 	}
 	c->job.log_fd = log_fd;
-	return worker__start(&c->worker,
-			     &(struct worker_job){.netns_fd = netns_fd, .keep_fds = {journal__fd(cs->cfg->journal), log_fd}, .runs_commands = true, .run = command__run, .arg = &c->job},
-			     err);
+	return worker__start(
+		&c->worker,
+		&(struct worker_job){.netns_fd = netns_fd,
+				     .keep_fds = {journal__fd(cs->cfg->journal), log_fd},
+				     .runs_commands = true,
+				     .run = command__run,
+				     .arg = &c->job},
+		err);
 }
 
 static int start_command(struct command_set *cs, const struct workload *w, struct error *err)
 {
-	const struct instance *p = instances__first_usable(cs->instances, w->endpoints[0], &w->pos, err);
+	const struct instance *p =
+		instances__first_usable(cs->instances, w->endpoints[0], &w->pos, err);
 	struct journal *j = cs->cfg->journal;
 	struct active_command *c;
 	int r;
@@ -148,9 +160,11 @@ int command_set__start(struct command_set *cs, struct error *err)
 }
 
 /* Returns whether the worker of @c has exited by @until_ns. */
-static bool await_exit(const struct command_set *cs, const struct active_command *c, int64_t until_ns)
+static bool await_exit(const struct command_set *cs, const struct active_command *c,
+		       int64_t until_ns)
 {
-	while (c->worker.pid && wait__for(c->worker.pidfd, POLLIN, clock__now() + CANCEL_POLL_NS) <= 0)
+	while (c->worker.pid &&
+	       wait__for(c->worker.pidfd, POLLIN, clock__now() + CANCEL_POLL_NS) <= 0)
 		if (*cs->cfg->cancel || clock__now() >= until_ns)
 			return false;
 	return true;
@@ -165,7 +179,9 @@ bool command_set__finish(struct command_set *cs)
 		const struct workload *w = c->job.workload;
 
 		if (!await_exit(cs, c, 0))
-			journal__log(j, journal__now(j), "workload %s: waiting at most %.0f s for its command to exit", w->name, (double)w->timeout_ns / NS_PER_S);
+			journal__log(j, journal__now(j),
+				     "workload %s: waiting at most %.0f s for its command to exit",
+				     w->name, (double)w->timeout_ns / NS_PER_S);
 		if (!await_exit(cs, c, end_ns + w->timeout_ns) && !*cs->cfg->cancel)
 			worker__signal_stop(&c->worker);
 	}
@@ -209,9 +225,13 @@ bool command_set__check_failed(struct command_set *cs)
 		const int error = c->job.shared->exec_errno;
 
 		if (error)
-			journal__end(cs->cfg->journal, RUN_FAILED, "workload %s: cannot run %s: %s", c->job.workload->name, c->job.argv[0], strerror(error));
+			journal__end(cs->cfg->journal, RUN_FAILED, "workload %s: cannot run %s: %s",
+				     c->job.workload->name, c->job.argv[0], strerror(error));
 		else if (worker__has_failed(&c->worker, how, sizeof(how)))
-			journal__end(cs->cfg->journal, RUN_FAILED, "workload %s: the process that supervises its command has died: %s", c->job.workload->name, how);
+			journal__end(
+				cs->cfg->journal, RUN_FAILED,
+				"workload %s: the process that supervises its command has died: %s",
+				c->job.workload->name, how);
 		else
 			continue;
 		return true;

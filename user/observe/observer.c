@@ -83,7 +83,8 @@ static uint64_t writes(void *arg)
 {
 	const struct observer *o = arg;
 
-	return workload_set__writes(o->workloads) + o->remote_writes + command_set__successes(o->commands);
+	return workload_set__writes(o->workloads) + o->remote_writes +
+	       command_set__successes(o->commands);
 }
 
 static void members_matched(void *arg, bool changed)
@@ -193,7 +194,8 @@ bool observer__read_final(struct observer *o)
 		workload_set__read_final(o->workloads);
 	}
 	if (o->cfg.e->n_invariants && !*o->cfg.cancel) {
-		journal__log(j, journal__now(j), "evaluating the invariants until they have settled");
+		journal__log(j, journal__now(j),
+			     "evaluating the invariants until they have settled");
 		probe_set__settle(o->probes, stopped_ns);
 	}
 	return commands || data || o->cfg.e->n_invariants;
@@ -261,7 +263,8 @@ void observer__tick(struct observer *o, int64_t now)
 
 bool observer__check_failed(struct observer *o)
 {
-	return probe_set__check_failed(o->probes) || workload_set__check_failed(o->workloads) || command_set__check_failed(o->commands);
+	return probe_set__check_failed(o->probes) || workload_set__check_failed(o->workloads) ||
+	       command_set__check_failed(o->commands);
 }
 
 void observer__steps_started(struct observer *o)

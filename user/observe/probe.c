@@ -50,7 +50,7 @@ struct probe {
 	struct role_probe *role;
 	unsigned int successes, failures; /* consecutive */
 	enum probe_role last_role;
-	int64_t last_recv_ns; /* 0 = no sample yet */
+	int64_t last_recv_ns;	      /* 0 = no sample yet */
 	int64_t first_ns, changed_ns; /* of an invariant: its first result, and the last change */
 	struct sample previous;
 };
@@ -205,7 +205,8 @@ static bool has_settled(struct probe *p, const struct sample *s)
 		return false;
 	if (s->role == PROBE_ERROR && !wrong)
 		return s->recv_ns - p->first_ns >= SETTLE_UNRESPONSIVE_NS;
-	return s->send_ns - p->changed_ns >= c->quiet_ns || s->recv_ns - p->first_ns >= SETTLE_MAX_NS;
+	return s->send_ns - p->changed_ns >= c->quiet_ns ||
+	       s->recv_ns - p->first_ns >= SETTLE_MAX_NS;
 }
 
 static void probe_run(void *arg)

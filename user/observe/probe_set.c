@@ -35,9 +35,9 @@ struct probe_set {
 	size_t n_probes;
 	bool started;
 	json_t *remote_roles; /* see probe_set__set_remote_roles() */
-	bool healed;	    /* a fault has ended, and none is active */
-	int64_t heal_ns;    /* when that became true, in CLOCK_MONOTONIC */
-	int64_t stopped_ns; /* when the clients stopped; 0 until the invariants settle */
+	bool healed;	      /* a fault has ended, and none is active */
+	int64_t heal_ns;      /* when that became true, in CLOCK_MONOTONIC */
+	int64_t stopped_ns;   /* when the clients stopped; 0 until the invariants settle */
 };
 
 struct probe_set *probe_set__new(const struct observer_config *cfg,
@@ -219,13 +219,15 @@ static int update_probe(struct probe_set *ps, struct instance_probe *pr, struct 
 	const struct instance *p = pr->instance;
 	int r;
 
-	if (pr->probe && (instance__worker_netns(p) < 0 || p->generation != pr->generation || !is_due(ps, pr))) {
+	if (pr->probe &&
+	    (instance__worker_netns(p) < 0 || p->generation != pr->generation || !is_due(ps, pr))) {
 		probe__signal_stop(pr->probe);
 		join_stopping(pr); /* does not block: that probe was stopped long ago */
 		pr->stopping = pr->probe;
 		pr->probe = NULL;
 	}
-	if (pr->probe || instance__worker_netns(p) < 0 || !is_due(ps, pr) || (pr->failed && p->generation == pr->generation))
+	if (pr->probe || instance__worker_netns(p) < 0 || !is_due(ps, pr) ||
+	    (pr->failed && p->generation == pr->generation))
 		return 0;
 	/* Health probes start at run time 0. Only role probes start earlier. */
 	if (probe_spec__is_health(pr->spec) && (!journal__is_recording(ps->cfg->journal) ||
@@ -282,7 +284,8 @@ static void update_or_report(struct probe_set *ps, struct instance_probe *pr)
 			      pr->spec->resource, pr->instance->name, err.msg);
 	else if (r)
 		journal__impair_now(ps->cfg->journal, IMPAIRMENT_WORKER_LOST, NULL,
-				    "%s: no probe at %s: %s", pr->spec->resource, pr->instance->name, err.msg);
+				    "%s: no probe at %s: %s", pr->spec->resource,
+				    pr->instance->name, err.msg);
 }
 
 void probe_set__update(struct probe_set *ps)
@@ -303,7 +306,8 @@ void probe_set__follow_faults(struct probe_set *ps)
 	probe_set__update(ps);
 }
 
-static bool is_settling(const struct probe_set *ps, const struct instance_probe *pr, int64_t since_ns)
+static bool is_settling(const struct probe_set *ps, const struct instance_probe *pr,
+			int64_t since_ns)
 {
 	struct probe_state st;
 	char how[64];
@@ -344,7 +348,8 @@ void probe_set__stop(struct probe_set *ps, bool keep_sessions)
 		if (keep_sessions && is_session(ps->probes[i]))
 			continue;
 		if (journal__is_recording(ps->cfg->journal))
-			add_gaps(ps->probes[i]->probe, &ps->probes[i]->gaps, &ps->probes[i]->sched_delay_ns);
+			add_gaps(ps->probes[i]->probe, &ps->probes[i]->gaps,
+				 &ps->probes[i]->sched_delay_ns);
 		probe__join(ps->probes[i]->probe);
 		ps->probes[i]->probe = NULL;
 		join_stopping(ps->probes[i]);
@@ -408,9 +413,12 @@ void probe_set__log_claims(struct probe_set *ps, int64_t now)
 			continue;
 		pr->claimed = st.claim;
 		if (probe_spec__is_health(pr->spec)) {
-			journal__log(ps->cfg->journal, now, "%s %s%s%s: %s", is_invariant(pr) ? "invariant" : "probe", pr->spec->resource,
+			journal__log(ps->cfg->journal, now, "%s %s%s%s: %s",
+				     is_invariant(pr) ? "invariant" : "probe", pr->spec->resource,
 				     *pr->instance->name ? " at " : "", pr->instance->name,
-				     st.claim ? st.error : is_invariant(pr) ? "true again" : "responds again");
+				     st.claim		? st.error
+				     : is_invariant(pr) ? "true again"
+							: "responds again");
 			continue;
 		}
 		epoch[0] = 0;

@@ -112,7 +112,10 @@ static json_t *probes_json(const struct experiment *e)
 				  "until_ns",
 				  (json_int_t)(q->for_ns ? q->at_ns + q->for_ns : e->duration_ns)));
 		if (w->config.purpose != PURPOSE_HEALTH)
-			json_object_update_new(json_array_get(a, i), json_pack("{s:s,s:I}", "purpose", purpose_names[w->config.purpose], "within_ns", (json_int_t)q->within_ns));
+			json_object_update_new(json_array_get(a, i),
+					       json_pack("{s:s,s:I}", "purpose",
+							 purpose_names[w->config.purpose],
+							 "within_ns", (json_int_t)q->within_ns));
 	}
 	return a;
 }
@@ -144,7 +147,10 @@ static json_t *workload_json(const struct workload *w)
 
 static json_t *command_json(const struct workload *w)
 {
-	return json_pack("{s:s,s:s,s:s,s:o,s:s?,s:b,s:b}", "name", w->name, "system", w->system, "check", w->check, "nodes", names_json(w->endpoints, w->n_endpoints), "target", w->target, "command", true, "reports", w->command.results || strstr(w->command.line, "${results}"));
+	return json_pack("{s:s,s:s,s:s,s:o,s:s?,s:b,s:b}", "name", w->name, "system", w->system,
+			 "check", w->check, "nodes", names_json(w->endpoints, w->n_endpoints),
+			 "target", w->target, "command", true, "reports",
+			 w->command.results || strstr(w->command.line, "${results}"));
 }
 
 static bool routes(const struct experiment *e, const struct workload *w)
@@ -164,8 +170,7 @@ static json_t *workloads_json(const struct experiment *e)
 		json_t *o = w->command.line ? command_json(w) : workload_json(w);
 
 		if (w->mode == LOAD_OPEN && !w->command.line)
-			json_object_set_new(o, "max_clients",
-					    json_integer(w->max_clients));
+			json_object_set_new(o, "max_clients", json_integer(w->max_clients));
 		if (w->at_ns)
 			json_object_set_new(o, "at_ns", json_integer(w->at_ns));
 		if (w->for_ns)

@@ -43,11 +43,13 @@ static char *next_value(const struct health_probe *q, const struct text *respons
 	else if (!pattern__find(q->value, response->v, response->n, *at, m))
 		return NULL;
 	*at = m[0].to + (!q->value || m[0].to == m[0].from);
-	return m[1].from == SIZE_MAX ? xstrdup("") : xstrndup(response->v + m[1].from, m[1].to - m[1].from);
+	return m[1].from == SIZE_MAX ? xstrdup("")
+				     : xstrndup(response->v + m[1].from, m[1].to - m[1].from);
 }
 
 /* Each number of the response must satisfy the comparison, and there must be one. */
-static void compare(const struct health_probe *q, const struct match_result *match, struct sample *s)
+static void compare(const struct health_probe *q, const struct match_result *match,
+		    struct sample *s)
 {
 	const char *comparison = q->role.config->exchange->comparison;
 	bool found = false;
@@ -62,11 +64,13 @@ static void compare(const struct health_probe *q, const struct match_result *mat
 		if (!comparison__number(text, &x))
 			continue;
 		if (comparison__apply(comparison, x) <= 0)
-			return sample__fail(s, CAUSE_WRONG_RESPONSE, "expected %s, found %.15g", comparison, x);
+			return sample__fail(s, CAUSE_WRONG_RESPONSE, "expected %s, found %.15g",
+					    comparison, x);
 		found = true;
 	}
 	if (!found)
-		sample__fail(s, CAUSE_OTHER, "the response has no number to compare%s%.90s", *match->line ? ": " : "", match->line);
+		sample__fail(s, CAUSE_OTHER, "the response has no number to compare%s%.90s",
+			     *match->line ? ": " : "", match->line);
 }
 
 /*

@@ -42,7 +42,10 @@ const char *const probe_role_names[] = {
 };
 
 const char *const purpose_names[PURPOSE_COUNT] = {
-	[PURPOSE_HEALTH] = "health", [PURPOSE_END] = "end", [PURPOSE_ALWAYS] = "always", [PURPOSE_WITHIN] = "within",
+	[PURPOSE_HEALTH] = "health",
+	[PURPOSE_END] = "end",
+	[PURPOSE_ALWAYS] = "always",
+	[PURPOSE_WITHIN] = "within",
 };
 
 /* ---- probe samples ---- */

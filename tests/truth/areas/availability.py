@@ -352,7 +352,7 @@ defect('availability: the longest outage is a repeated one', CLIENTS,
        's->interrupted = (double)(x->sum_ns - x->longest_ns) /', 's->interrupted = (double)x->sum_ns /',
        family='degraded', caught_by='availability.interrupted')
 defect('availability: an outage that lasts until the end is none', CLIENTS,
-       'add_success_gap(faults, (int)w, last[w], t->end_ns, t->end_ns, &state[w], s);', '',
+       'add_success_gap(faults, (int)w, last[w], end_ns, end_ns, &state[w], s);', '',
        family='degraded', caught_by='availability.outage_s')
 defect('availability: the longest gap ends with the heal', 'user/judge/analysis/workload/availability.c',
        '(struct window){0, t->end_ns}, t->cut_ns', '(struct window){0, t->heal_ns > 0 ? t->heal_ns : t->end_ns}, t->cut_ns',

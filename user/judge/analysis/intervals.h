@@ -26,6 +26,15 @@ static inline bool window__exists(struct window w)
 	return w.end_ns > w.start_ns;
 }
 
+/* If they do not overlap, the result has the length 0. */
+static inline struct window window__intersect(struct window a, struct window b)
+{
+	const int64_t start = a.start_ns > b.start_ns ? a.start_ns : b.start_ns;
+	const int64_t end = a.end_ns < b.end_ns ? a.end_ns : b.end_ns;
+
+	return (struct window){start, end > start ? end : start};
+}
+
 /* Returns the index of the first window that ends after @t, or w->n if none does. */
 static inline size_t windows__after(const struct windows *w, int64_t t)
 {

@@ -61,12 +61,15 @@ static void judge_always(struct invariant *inv, struct evaluations e)
 			add_violation(inv, x);
 		missing = x->error && !is_wrong(x) ? missing + 1 : 0;
 		if (missing == inv->probe->failures)
-			add_doubt(inv, xasprintf("invariant `%s` had no result from %s on: %.200s", inv->probe->name, as_time(x[1 - missing].send_ns).v, x->error));
+			add_doubt(inv, xasprintf("invariant `%s` had no result from %s on: %.200s",
+						 inv->probe->name,
+						 as_time(x[1 - missing].send_ns).v, x->error));
 	}
 }
 
 /* Judges the evaluations from index *@at on that fall into @w, which starts with a heal. */
-static void judge_heal(struct invariant *inv, struct evaluations e, size_t *at, struct window w, bool last)
+static void judge_heal(struct invariant *inv, struct evaluations e, size_t *at, struct window w,
+		       bool last)
 {
 	const int64_t within_ns = inv->probe->within_ns;
 	int64_t true_ns = HISTORY_NONE;
@@ -90,7 +93,11 @@ static void judge_heal(struct invariant *inv, struct evaluations e, size_t *at, 
 	else if (true_ns > inv->time_ns)
 		inv->time_ns = true_ns;
 	if (true_ns == HISTORY_NONE ? last || window__length(w) > within_ns : true_ns > within_ns)
-		add_doubt(inv, xasprintf("invariant `%s` was not seen to be true within %s of the heal at %s, nor to be false after that", inv->probe->name, as_seconds(within_ns).v, as_time(w.start_ns).v));
+		add_doubt(
+			inv,
+			xasprintf(
+				"invariant `%s` was not seen to be true within %s of the heal at %s, nor to be false after that",
+				inv->probe->name, as_seconds(within_ns).v, as_time(w.start_ns).v));
 }
 
 static void judge_within(struct invariant *inv, struct evaluations e, const struct windows *faults)
@@ -98,23 +105,32 @@ static void judge_within(struct invariant *inv, struct evaluations e, const stru
 	size_t at = 0;
 
 	if (!faults->n)
-		add_doubt(inv, xasprintf("invariant `%s` counts from a heal, but no fault was active", inv->probe->name));
+		add_doubt(inv,
+			  xasprintf("invariant `%s` counts from a heal, but no fault was active",
+				    inv->probe->name));
 	for (size_t i = 0; i < faults->n; i++) {
 		const bool last = i + 1 == faults->n;
 
-		judge_heal(inv, e, &at, (struct window){faults->v[i].end_ns, last ? INT64_MAX : faults->v[i + 1].start_ns}, last);
+		judge_heal(inv, e, &at,
+			   (struct window){faults->v[i].end_ns,
+					   last ? INT64_MAX : faults->v[i + 1].start_ns},
+			   last);
 	}
 }
 
-static void judge_node(const struct history *h, const struct timing *t, struct invariant *inv, struct evaluations e)
+static void judge_node(const struct history *h, const struct timing *t, struct invariant *inv,
+		       struct evaluations e)
 {
 	const struct history_probe_result *last = &e.v[e.n - 1];
 	const bool final = last->send_ns >= t->end_ns && !strcmp(h->end.status, "complete");
 
 	if (!final)
-		add_doubt(inv, xasprintf("invariant `%s` was not evaluated after the system had settled", inv->probe->name));
+		add_doubt(inv,
+			  xasprintf("invariant `%s` was not evaluated after the system had settled",
+				    inv->probe->name));
 	else if (last->error && !is_wrong(last))
-		add_doubt(inv, xasprintf("invariant `%s` has no result: %.200s", inv->probe->name, last->error));
+		add_doubt(inv, xasprintf("invariant `%s` has no result: %.200s", inv->probe->name,
+					 last->error));
 	if (inv->probe->purpose == PURPOSE_ALWAYS)
 		judge_always(inv, e);
 	else if (inv->probe->purpose == PURPOSE_WITHIN)
@@ -130,7 +146,8 @@ static void judge_invariant(const struct history *h, const struct timing *t, str
 	size_t nodes = 0;
 
 	for (size_t i = 0, end; i < h->n_probe_results; i = end) {
-		for (end = i; end < h->n_probe_results && v[end].probe == v[i].probe && v[end].node == v[i].node;)
+		for (end = i; end < h->n_probe_results && v[end].probe == v[i].probe &&
+			      v[end].node == v[i].node;)
 			end++;
 		if (v[i].probe != probe)
 			continue;
@@ -138,7 +155,8 @@ static void judge_invariant(const struct history *h, const struct timing *t, str
 		nodes++;
 	}
 	if (!nodes || nodes < inv->probe->nodes.n)
-		add_doubt(inv, xasprintf("invariant `%s` was not evaluated%s", inv->probe->name, nodes ? " at all of its endpoints" : ""));
+		add_doubt(inv, xasprintf("invariant `%s` was not evaluated%s", inv->probe->name,
+					 nodes ? " at all of its endpoints" : ""));
 	inv->verdict = inv->violations ? "fail" : inv->why ? NULL : "pass";
 	if (!inv->verdict)
 		inv->violations = HISTORY_NONE;

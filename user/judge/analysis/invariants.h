@@ -11,7 +11,7 @@ struct invariant {
 	const char *verdict; /* "pass", "fail", or NULL for the reason @why */
 	char *why;
 	int64_t violations; /* HISTORY_NONE without a verdict */
-	int64_t time_ns;    /* from a heal until it was true; may be HISTORY_NONE or HISTORY_NEVER */
+	int64_t time_ns; /* from a heal until it was true; may be HISTORY_NONE or HISTORY_NEVER */
 	const struct history_probe_result *first_violation; /* or NULL */
 };
 

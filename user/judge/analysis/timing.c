@@ -139,6 +139,11 @@ void timing__compute(const struct history *h, struct timing *ret)
 	find_sides(h, ret);
 }
 
+struct window timing__active(const struct history *h, const struct timing *t, size_t workload)
+{
+	return window__intersect(h->workloads[workload].active, (struct window){0, t->end_ns});
+}
+
 void timing__free(struct timing *t)
 {
 	for (size_t i = 0; t->side_names && i < t->n_sides; i++)

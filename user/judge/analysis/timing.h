@@ -33,6 +33,8 @@ struct timing {
 };
 
 void timing__compute(const struct history *h, struct timing *ret);
+/* Returns the part of the timeline in which @workload generates load. Its length may be 0. */
+struct window timing__active(const struct history *h, const struct timing *t, size_t workload);
 void timing__free(struct timing *t);
 
 #endif

@@ -95,30 +95,35 @@ static void invariant_violated(struct finding *f)
 	if (x->probe->purpose == PURPOSE_END)
 		finding__say(f, "at the end");
 	else if (x->probe->purpose == PURPOSE_ALWAYS)
-		finding__say(f, "from %s on, in %s of its evaluations", as_time(first->send_ns).v, as_count(finding__count(f, ".violations")).v);
+		finding__say(f, "from %s on, in %s of its evaluations", as_time(first->send_ns).v,
+			     as_count(finding__count(f, ".violations")).v);
 	else
-		finding__say(f, "at %s, more than %s after a heal", as_time(first->send_ns).v, as_seconds(x->probe->within_ns).v);
+		finding__say(f, "at %s, more than %s after a heal", as_time(first->send_ns).v,
+			     as_seconds(x->probe->within_ns).v);
 	finding__say(f, ": %.200s", first->error);
 }
 
 static void invariant_restored(struct finding *f)
 {
 	if (!finding__is_never(f, ".time_s"))
-		finding__say(f, "Invariant %s was true %s after the heal", json__text(f->element, "name", ""), finding__seconds(f, ".time_s").v);
+		finding__say(f, "Invariant %s was true %s after the heal",
+			     json__text(f->element, "name", ""), finding__seconds(f, ".time_s").v);
 }
 
 static void command_failed(struct finding *f)
 {
 	const char *name = json__text(f->element, "name", "");
 
-	for (const struct history_workload *w = f->h->workloads; w < f->h->workloads + f->h->n_workloads; w++) {
+	for (const struct history_workload *w = f->h->workloads;
+	     w < f->h->workloads + f->h->n_workloads; w++) {
 		if (strcmp(w->name, name) != 0 || !finding__count(f, ".exit_status"))
 			continue;
 		finding__say(f, "The command of workload %s ", name);
 		if (w->command.signal)
 			finding__say(f, "was killed by %s", w->command.signal);
 		else
-			finding__say(f, "exited with status %s", as_count(finding__count(f, ".exit_status")).v);
+			finding__say(f, "exited with status %s",
+				     as_count(finding__count(f, ".exit_status")).v);
 		finding__say(f, " (its output is in workloads/%s.log)", name);
 		if (w->command.last && *w->command.last)
 			finding__say(f, ": %.200s", w->command.last);
@@ -126,12 +131,13 @@ static void command_failed(struct finding *f)
 }
 
 const struct finding_type servers_findings[] = {
-	{"invariant.violated", SEVERITY_ERROR, "An invariant had a wrong result when it had to be true.", invariant_violated,
+	{"invariant.violated", SEVERITY_ERROR,
+	 "An invariant had a wrong result when it had to be true.", invariant_violated,
 	 .metrics = {".violations"}, .each = "invariants"},
-	{"invariant.restored", SEVERITY_INFO, "How long after a heal an invariant was true.", invariant_restored,
-	 .metrics = {".time_s"}, .each = "invariants"},
-	{"command.failed", SEVERITY_ERROR, "The command of a workload did not exit with status 0.", command_failed,
-	 .metrics = {".exit_status"}, .each = "commands"},
+	{"invariant.restored", SEVERITY_INFO, "How long after a heal an invariant was true.",
+	 invariant_restored, .metrics = {".time_s"}, .each = "invariants"},
+	{"command.failed", SEVERITY_ERROR, "The command of a workload did not exit with status 0.",
+	 command_failed, .metrics = {".exit_status"}, .each = "commands"},
 	{"server.crashed", SEVERITY_ERROR, "A server exited by a signal or with a non-zero status.",
 	 crashes, .metrics = {"servers.crashed"}},
 	{"server.exited", SEVERITY_ERROR,

@@ -367,8 +367,11 @@ static void describe_exit(const struct metric_at *at, struct text *t)
 {
 	const struct history_workload *w = &at->a->h->workloads[at->i];
 
-	text__add(t, "the command of workload `%s` %s", w->name,
-		  w->command.interrupted ? "was interrupted because its time was up; give it more by `duration`, `for` or `timeout`" : "has not exited");
+	text__add(
+		t, "the command of workload `%s` %s", w->name,
+		w->command.interrupted
+			? "was interrupted because its time was up; give it more by `duration`, `for` or `timeout`"
+			: "has not exited");
 }
 
 const struct evidence need_own_exit = {

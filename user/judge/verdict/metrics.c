@@ -580,8 +580,10 @@ static bool command(struct metric_at *at)
 static const struct metric_list routers, addresses, services, drops, resets;
 static const struct metric_list checks = {.names = NAMES_CHECKS};
 static const struct metric_list probes = {.names = NAMES_PROBES};
-static const struct metric_list invariants = {.names = NAMES_INVARIANTS, .count = n_invariants, .element = invariant};
-static const struct metric_list commands = {.names = NAMES_COMMANDS, .count = n_workloads, .element = command};
+static const struct metric_list invariants = {
+	.names = NAMES_INVARIANTS, .count = n_invariants, .element = invariant};
+static const struct metric_list commands = {
+	.names = NAMES_COMMANDS, .count = n_workloads, .element = command};
 static const struct metric_list requested = {.names = NAMES_REQUESTED};
 static const struct metric_list statuses = {.names = NAMES_STATUSES};
 static const struct metric_list links = {.names = NAMES_EDGES}; /* see explore/links/links.h */

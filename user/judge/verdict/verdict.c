@@ -175,7 +175,10 @@ static void check_workloads(const struct history *h, struct evidence_gaps *d)
 		const struct history_command *c = &h->workloads[w].command;
 
 		if (c->reports && !t[OP_REQUEST].n)
-			add_reason(d->workloads, "", "the command%s wrote no results; expected JUnit XML, the JSON output of k6, or JSON lines", of);
+			add_reason(
+				d->workloads, "",
+				"the command%s wrote no results; expected JUnit XML, the JSON output of k6, or JSON lines",
+				of);
 		else if (!c->exists && !t[OP_ADD].n && !t[OP_READ].n && !t[OP_REQUEST].n)
 			add_reason(d->workloads, "", "no operation%s was attempted", of);
 		for (size_t k = 0; k < ARRAY_SIZE(kinds); k++)

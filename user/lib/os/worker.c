@@ -66,7 +66,8 @@ static int setup(const struct worker_job *job, struct error *err)
 	if (!job->runs_commands)
 		return sandbox__enter_client();
 	/* The commands of root may write their results below another user's home directory. */
-	return privilege__drop_for_exec(CAP_BIT(CAP_KILL) | (getuid() ? 0 : CAP_BIT(CAP_DAC_OVERRIDE)));
+	return privilege__drop_for_exec(CAP_BIT(CAP_KILL) |
+					(getuid() ? 0 : CAP_BIT(CAP_DAC_OVERRIDE)));
 }
 
 static _Noreturn void worker_main(const struct worker_job *job, int status_w, pid_t parent)

@@ -72,7 +72,10 @@ static void record_result(const struct result *x, void *arg)
 	fields__int(o, "return_ns", end - t0);
 	if (x->status)
 		fields__int(o, "status", x->status);
-	fields__string(o, "outcome", !x->cause ? "ok" : cause__is_no_response(x->cause) ? "unknown" : "fail");
+	fields__string(o, "outcome",
+		       !x->cause			 ? "ok"
+		       : cause__is_no_response(x->cause) ? "unknown"
+							 : "fail");
 	if (x->cause) {
 		fields__string(o, "cause", cause_names[x->cause]);
 		fields__redacted(o, "error", x->error);
@@ -86,7 +89,8 @@ static void log_line(struct supervisor *s, char *line, size_t n)
 
 	secret__redact(line, n);
 	if (blanks < n)
-		snprintf(s->last_line, sizeof(s->last_line), "%.*s", (int)strcspn(line + blanks, "\r\n"), line + blanks);
+		snprintf(s->last_line, sizeof(s->last_line), "%.*s",
+			 (int)strcspn(line + blanks, "\r\n"), line + blanks);
 	s->logged += n;
 	if (s->logged <= LOG_MAX_BYTES)
 		file__write_all(s->job->log_fd, line, n);
@@ -104,7 +108,8 @@ static void use_lines(struct supervisor *s, struct result_stream *in, bool all)
 
 		if (!nl && !all && n < LINE_MAX_BYTES)
 			break;
-		if (!results__parse_line(&in->parser, t->v + at, n, clock__realtime()) && in->is_output)
+		if (!results__parse_line(&in->parser, t->v + at, n, clock__realtime()) &&
+		    in->is_output)
 			log_line(s, t->v + at, n);
 		at += n;
 	}
@@ -133,7 +138,8 @@ static ssize_t read_chunk(struct supervisor *s, struct result_stream *in)
 
 static struct result_stream new_stream(struct supervisor *s, int fd, bool is_output)
 {
-	return (struct result_stream){.fd = fd, .is_output = is_output, .parser = {.found = record_result, .arg = s}};
+	return (struct result_stream){
+		.fd = fd, .is_output = is_output, .parser = {.found = record_result, .arg = s}};
 }
 
 static int64_t modified_ns(const struct stat *st)
@@ -150,7 +156,8 @@ static void read_rest(struct supervisor *s, struct result_stream *in)
 	if (!in->is_xml)
 		use_lines(s, in, true);
 	else if (!fstat(in->fd, &st))
-		results__parse_junit(&in->parser, in->pending.v, s->started_ns + s->realtime_offset_ns, modified_ns(&st));
+		results__parse_junit(&in->parser, in->pending.v,
+				     s->started_ns + s->realtime_offset_ns, modified_ns(&st));
 	free(in->pending.v);
 }
 
@@ -181,16 +188,19 @@ static void read_files(struct supervisor *s)
 static bool follow(struct supervisor *s, struct result_stream *output, struct result_stream *file)
 {
 	const struct command_job *job = s->job;
-	struct pollfd p[] = {{.fd = s->program.pidfd, .events = POLLIN}, {.fd = output->fd, .events = POLLIN}};
+	struct pollfd p[] = {{.fd = s->program.pidfd, .events = POLLIN},
+			     {.fd = output->fd, .events = POLLIN}};
 	int64_t interrupted_ns = 0;
 	bool more = false;
 
-	while (!p[0].revents && (!interrupted_ns || clock__now() < interrupted_ns + job->shared->grace_ns)) {
+	while (!p[0].revents &&
+	       (!interrupted_ns || clock__now() < interrupted_ns + job->shared->grace_ns)) {
 		poll(p, ARRAY_SIZE(p), more ? 0 : POLL_MS);
 		if (p[1].revents && !read_chunk(s, output))
 			p[1].fd = -1;
 		more = read_chunk(s, file) > 0;
-		if (!interrupted_ns && !p[0].revents && (clock__now() >= job->until_ns || halt__is_set(job->halt))) {
+		if (!interrupted_ns && !p[0].revents &&
+		    (clock__now() >= job->until_ns || halt__is_set(job->halt))) {
 			interrupted_ns = clock__now();
 			kill(-s->program.pid, SIGINT);
 		}
@@ -219,7 +229,9 @@ void command__run(void *arg)
 {
 	const struct command_job *job = arg;
 	struct supervisor s = {.job = job, .realtime_offset_ns = clock__realtime() - clock__now()};
-	_cleanup_close_ int file_fd = job->results ? open(job->results, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC) : -1;
+	_cleanup_close_ int file_fd =
+		job->results ? open(job->results, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC)
+			     : -1;
 	_cleanup_close_ int output_fd = -1;
 	struct result_stream output, file = new_stream(&s, file_fd, false);
 	int64_t exited_ns;

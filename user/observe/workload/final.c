@@ -440,7 +440,8 @@ static void record_settled(const struct settling *s, int64_t ns, int64_t settle_
 	/* A system that delivers in batches has not stopped just because it is between two. */
 	const int64_t pause = at_limit ? s->longest_pause_ns * 3 / 2 : 0;
 	const bool changing =
-		s->changed_ns && ns - s->changed_ns < (pause > SETTLE_QUIET_NS ? pause : SETTLE_QUIET_NS);
+		s->changed_ns &&
+		ns - s->changed_ns < (pause > SETTLE_QUIET_NS ? pause : SETTLE_QUIET_NS);
 	json_t *o;
 
 	if (!s->load->journal)

@@ -31,7 +31,8 @@ static bool parse_operation(struct result_parser *p, const json_t *o, int64_t no
 {
 	const json_t *ok = json_object_get(o, "ok"), *start = json_object_get(o, "start");
 	const char *cause = json__text(o, "cause", "");
-	struct result x = {.duration_ns = ns_of(json__number(o, "duration", 0)), .status = to_status(json__number(o, "status", 0))};
+	struct result x = {.duration_ns = ns_of(json__number(o, "duration", 0)),
+			   .status = to_status(json__number(o, "status", 0))};
 
 	if (!json_is_boolean(ok) || !json_is_number(json_object_get(o, "duration")))
 		return false;
@@ -83,7 +84,8 @@ static void classify_http(const json_t *tags, struct result *x)
 		snprintf(x->error, sizeof(x->error), "status %d", x->status);
 		return;
 	}
-	x->cause = code == K6_REQUEST_TIMEOUT || code == K6_DIAL_TIMEOUT ? CAUSE_TIMEOUT : CAUSE_CONNECTION;
+	x->cause = code == K6_REQUEST_TIMEOUT || code == K6_DIAL_TIMEOUT ? CAUSE_TIMEOUT
+									 : CAUSE_CONNECTION;
 	snprintf(x->error, sizeof(x->error), "%s", json__text(tags, "error", "no response"));
 }
 
@@ -103,7 +105,8 @@ static void classify_grpc(const json_t *tags, struct result *x)
  * The duration of an HTTP request excludes the wait for its connection, which is the next sample.
  * Both have the time at which the request ended.
  */
-static void parse_k6_sample(struct result_parser *p, const char *metric, const json_t *data, int64_t now_ns)
+static void parse_k6_sample(struct result_parser *p, const char *metric, const json_t *data,
+			    int64_t now_ns)
 {
 	const json_t *tags = json_object_get(data, "tags");
 	const double value = json__number(data, "value", 0);
@@ -174,12 +177,15 @@ static bool is_tag(const char *tag, const char *name)
 /* Appends the first line of the text from @s to @end, with its entities resolved. */
 static void add_unescaped(struct text *t, const char *s, const char *end)
 {
-	static const char *const entities[] = {"<&lt;", ">&gt;", "&&amp;", "\"&quot;", "'&apos;", "\"&#34;", "'&#39;"};
+	static const char *const entities[] = {"<&lt;",	  ">&gt;",   "&&amp;", "\"&quot;",
+					       "'&apos;", "\"&#34;", "'&#39;"};
 
-	while (s < end && *s != '\n' && strncmp(s, "&#10;", 5) != 0 && strncmp(s, "&#xA;", 5) != 0) {
+	while (s < end && *s != '\n' && strncmp(s, "&#10;", 5) != 0 &&
+	       strncmp(s, "&#xA;", 5) != 0) {
 		size_t i = 0;
 
-		while (i < ARRAY_SIZE(entities) && strncmp(s, entities[i] + 1, strlen(entities[i] + 1)) != 0)
+		while (i < ARRAY_SIZE(entities) &&
+		       strncmp(s, entities[i] + 1, strlen(entities[i] + 1)) != 0)
 			i++;
 		text__put(t, i < ARRAY_SIZE(entities) ? entities[i] : s, 1);
 		s += i < ARRAY_SIZE(entities) ? strlen(entities[i] + 1) : 1;
@@ -191,7 +197,8 @@ static void add_attribute(struct text *t, const char *tag, const char *name)
 {
 	for (const char *s = tag + strcspn(tag, BLANKS "/><");;) {
 		const char *key = s + strspn(s, BLANKS), *quote = key + strcspn(key, "\"'><");
-		const char *end = *quote == '"' || *quote == '\'' ? strchr(quote + 1, *quote) : NULL;
+		const char *end =
+			*quote == '"' || *quote == '\'' ? strchr(quote + 1, *quote) : NULL;
 
 		if (!end)
 			return;
@@ -215,7 +222,9 @@ static bool parse_testcase(const char *testcase, struct result *x)
 {
 	struct text error = text__in(x->error, sizeof(x->error));
 
-	for (const char *s = next_tag(testcase); s && !is_tag(s, "/testcase") && !is_tag(s, "testcase") && !is_tag(s, "/testsuite"); s = next_tag(s)) {
+	for (const char *s = next_tag(testcase);
+	     s && !is_tag(s, "/testcase") && !is_tag(s, "testcase") && !is_tag(s, "/testsuite");
+	     s = next_tag(s)) {
 		if (is_tag(s, "skipped"))
 			return false;
 		if (!is_tag(s, "failure") && !is_tag(s, "error"))

@@ -310,8 +310,12 @@ static void parse_workload(struct event_parser *ep, struct history *h, const jso
 	x->target = event__node(ep, o, "target");
 	x->retry = event__string(ep, event__json(ep, o, "retry"), "policy");
 	x->active.start_ns = event__has(ep, o, "at_ns") ? event__int(ep, o, "at_ns") : 0;
-	x->active.end_ns = event__has(ep, o, "for_ns") ? x->active.start_ns + event__int(ep, o, "for_ns") : HISTORY_T_MAX;
-	x->command = (struct history_command){.exists = event__bool(ep, o, "command"), .reports = event__bool(ep, o, "reports"), .status = HISTORY_NONE};
+	x->active.end_ns = event__has(ep, o, "for_ns")
+				   ? x->active.start_ns + event__int(ep, o, "for_ns")
+				   : HISTORY_T_MAX;
+	x->command = (struct history_command){.exists = event__bool(ep, o, "command"),
+					      .reports = event__bool(ep, o, "reports"),
+					      .status = HISTORY_NONE};
 }
 
 static void parse_probe(struct event_parser *ep, struct history *h, const json_t *o)
@@ -787,11 +791,13 @@ static void parse_command(struct event_parser *ep, struct history *h, const json
 	x = &h->workloads[w];
 	x->command.interrupted = event__bool(ep, o, "interrupted");
 	x->command.signal = event__string(ep, o, "signal");
-	x->command.status = x->command.signal ? signal_status(x->command.signal) : event__int(ep, o, "status");
+	x->command.status =
+		x->command.signal ? signal_status(x->command.signal) : event__int(ep, o, "status");
 	x->command.last = event__string(ep, o, "last");
 	x->active = (struct window){0};
 	if (event__has(ep, o, "from_ns") && event__has(ep, o, "to_ns"))
-		x->active = (struct window){event__int(ep, o, "from_ns"), event__int(ep, o, "to_ns")};
+		x->active =
+			(struct window){event__int(ep, o, "from_ns"), event__int(ep, o, "to_ns")};
 }
 
 static void parse_settle(struct event_parser *ep, struct history *h, const json_t *o)

@@ -83,7 +83,7 @@ struct health_probe_spec {
 	struct custom_exchange exchange;
 	int64_t at_ns, for_ns; /* when the probe runs; for_ns 0: until the end of the run */
 	char *step;	       /* if set, it runs during this step instead */
-	int64_t within_ns; /* PURPOSE_WITHIN */
+	int64_t within_ns;     /* PURPOSE_WITHIN */
 };
 
 struct probe_spec {

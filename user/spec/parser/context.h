@@ -17,7 +17,7 @@ struct parse_context {
 	experiment_members_fn *members;
 	char default_endpoint[24]; /* see parse_default_endpoint(); "" until it is needed */
 	bool skip_unsupported;	   /* unsupported steps of a Workflow are skipped */
-	bool in_command; /* the command of a workload is being parsed */
+	bool in_command;	   /* the command of a workload is being parsed */
 	bool in_system;		   /* the operations of a custom system are being parsed */
 };
 

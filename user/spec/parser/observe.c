@@ -309,7 +309,8 @@ static const struct option_def sql_options[] = {
 	FIELD("user", STRING, custom_exchange, sql.login.user, .help = "User to log in as."),
 	FIELD("password", CUSTOM, custom_exchange, sql.login, .parse = sql_password, SECRET_VALUE,
 	      .help = "Password of the user."),
-	FIELD("database", STRING, custom_exchange, sql.login.database, .help = "Database to log in to."),
+	FIELD("database", STRING, custom_exchange, sql.login.database,
+	      .help = "Database to log in to."),
 };
 static const struct option_table sql_table =
 	KEYS("an SQL query", "Query to PostgreSQL, MySQL or MariaDB.", sql_options);
@@ -344,33 +345,39 @@ static void read_comparison(struct reader *r, const struct yaml_node *n, void *f
 static void read_value(struct reader *r, const struct yaml_node *n, void *pattern)
 {
 	if (yaml__is_string(n) && strstr(n->text, "${"))
-		reader__invalid(r, n, "cannot have variables; expected them only in the request and in `ok`");
+		reader__invalid(
+			r, n,
+			"cannot have variables; expected them only in the request and in `ok`");
 	else
 		parse_pattern(r, n, false, 1, "the number", pattern);
 }
 
 /* The keys that probes and invariants have in common. */
-#define REQUEST_OPTIONS \
-	FIELD("name", STRING, probe_spec, resource, .required = true, .hi = NAME_MAX_LEN, \
-	      .pattern = NAME_PATTERN, .example = "shop", .help = "Name shown in reports."), \
-	NETNS_ENDPOINTS(probe_spec, .example = "[web]", \
-		.help = "Endpoints from which it runs. Defaults to the network namespace of chaos."), \
-	FIELD("http", CUSTOM, probe_spec, health.exchange, .parse = parse_http_exchange, \
-	      .sub = &exchange_http_table, .forms = FORM_MAP | FORM_SCALAR), \
-	OPTION("command", MANUAL, .value_type = OPTION_STRING, .example = "pg_isready -h ${ip}", \
-	       .help = "Command to run; exit status 0 is a success. Not available in a cluster."), \
-	OPTION("sh", MANUAL, .value_type = OPTION_BOOL, .def = "false", \
-	       .help = "Run the command with /bin/sh -c."), \
-	FIELD("sql", CUSTOM, probe_spec, health.exchange, .parse = probe_sql, .sub = &sql_table), \
-	FIELD("promql", CUSTOM, probe_spec, health.exchange, .parse = probe_promql, .sub = &promql_table), \
-	OPTION("ok", MANUAL, .value_type = OPTION_STRING, \
-	       .help = "Regular expression that a line of the response must match."), \
-	FIELD("expect", CUSTOM, probe_spec, health.exchange.comparison, .parse = read_comparison, \
-	      .example = "\"<= 5\"", \
-	      .help = "A number, or a comparison with ==, !=, <, <=, > or >=, that each number of the response must satisfy."), \
-	FIELD("value", CUSTOM, probe_spec, health.exchange.patterns[CUSTOM_VALUE], .parse = read_value, \
-	      .value_type = OPTION_STRING, \
-	      .help = "With `expect`: regular expression whose first group captures a number. Defaults to the lines that are only a number.")
+#define REQUEST_OPTIONS                                                                                                                 \
+	FIELD("name", STRING, probe_spec, resource, .required = true, .hi = NAME_MAX_LEN,                                               \
+	      .pattern = NAME_PATTERN, .example = "shop", .help = "Name shown in reports."),                                            \
+		NETNS_ENDPOINTS(                                                                                                        \
+			probe_spec, .example = "[web]",                                                                                 \
+			.help = "Endpoints from which it runs. Defaults to the network namespace of chaos."),                           \
+		FIELD("http", CUSTOM, probe_spec, health.exchange, .parse = parse_http_exchange,                                        \
+		      .sub = &exchange_http_table, .forms = FORM_MAP | FORM_SCALAR),                                                    \
+		OPTION("command", MANUAL, .value_type = OPTION_STRING,                                                                  \
+		       .example = "pg_isready -h ${ip}",                                                                                \
+		       .help = "Command to run; exit status 0 is a success. Not available in a cluster."),                              \
+		OPTION("sh", MANUAL, .value_type = OPTION_BOOL, .def = "false",                                                         \
+		       .help = "Run the command with /bin/sh -c."),                                                                     \
+		FIELD("sql", CUSTOM, probe_spec, health.exchange, .parse = probe_sql,                                                   \
+		      .sub = &sql_table),                                                                                               \
+		FIELD("promql", CUSTOM, probe_spec, health.exchange, .parse = probe_promql,                                             \
+		      .sub = &promql_table),                                                                                            \
+		OPTION("ok", MANUAL, .value_type = OPTION_STRING,                                                                       \
+		       .help = "Regular expression that a line of the response must match."),                                           \
+		FIELD("expect", CUSTOM, probe_spec, health.exchange.comparison,                                                         \
+		      .parse = read_comparison, .example = "\"<= 5\"",                                                                  \
+		      .help = "A number, or a comparison with ==, !=, <, <=, > or >=, that each number of the response must satisfy."), \
+		FIELD("value", CUSTOM, probe_spec, health.exchange.patterns[CUSTOM_VALUE],                                              \
+		      .parse = read_value, .value_type = OPTION_STRING,                                                                 \
+		      .help = "With `expect`: regular expression whose first group captures a number. Defaults to the lines that are only a number.")
 
 static const struct option_def probe_options[] = {
 	REQUEST_OPTIONS,
@@ -425,20 +432,26 @@ static bool refers_to_lab(const struct experiment *e, const char *request)
 
 static void check_request(struct reader *r, const struct yaml_node *n, struct probe_spec *w)
 {
-	const int kinds = !!yaml__get(n, "http") + !!yaml__get(n, "command") + !!yaml__get(n, "sql") + !!yaml__get(n, "promql");
+	const int kinds = !!yaml__get(n, "http") + !!yaml__get(n, "command") +
+			  !!yaml__get(n, "sql") + !!yaml__get(n, "promql");
 	struct custom_exchange *x = &w->health.exchange;
 
 	w->pos = n->pos;
 	if (kinds != 1)
-		reader__error(r, n->pos, "expected one of http, command, sql, promql; found %d", kinds);
+		reader__error(r, n->pos, "expected one of http, command, sql, promql; found %d",
+			      kinds);
 	if (yaml__get(n, "promql") && (yaml__get(n, "ok") || yaml__get(n, "value")))
-		reader__reject_key(r, n, yaml__get(n, "ok") ? "ok" : "value", "cannot be combined with `promql`, whose comparison defines success");
+		reader__reject_key(
+			r, n, yaml__get(n, "ok") ? "ok" : "value",
+			"cannot be combined with `promql`, whose comparison defines success");
 	else if (yaml__get(n, "promql"))
 		set_promql_patterns(x);
 	else if (!x->comparison)
 		reader__reject_key(r, n, "value", "needs `expect`, e.g. \"== 0\"");
 	parse_probe_request(r, n, x);
-	if (!yaml__get(n, "endpoints") && (refers_to_lab(r->e, x->text) || parse_find_node(r->e, x->sql.host ?: "") || refers_to_lab(r->e, x->sql.host)))
+	if (!yaml__get(n, "endpoints") &&
+	    (refers_to_lab(r->e, x->text) || parse_find_node(r->e, x->sql.host ?: "") ||
+	     refers_to_lab(r->e, x->sql.host)))
 		parse_default_endpoint(r, n->pos, &w->endpoints, &w->n_endpoints);
 	if (w->resource)
 		check_name(r, yaml__get(n, "name")->pos, w);
@@ -469,14 +482,16 @@ static const struct option_def invariant_options[] = {
 	FIELD("when", CUSTOM, probe_spec, config.purpose, .parse = read_when,
 	      .choices = invariant_times, .def = "end",
 	      .help = "It must be true when the clients have stopped and the system has settled (end), or all the time (always)."),
-	FIELD("within", DURATION, probe_spec, health.within_ns, .lo = NS_PER_MS, .hi = 3600 * NS_PER_S,
+	FIELD("within", DURATION, probe_spec, health.within_ns, .lo = NS_PER_MS,
+	      .hi = 3600 * NS_PER_S,
 	      .help = "Instead of `when`: it must be true from at most this long after each heal on."),
 	FIELD("every", DURATION, probe_spec, config.every_ns, .lo = 10 * NS_PER_MS,
 	      .hi = 3600 * NS_PER_S, .def = "500ms", .help = "Interval between evaluations."),
 	FIELD("timeout", DURATION, probe_spec, config.timeout_ns, .lo = NS_PER_MS,
 	      .hi = 600 * NS_PER_S, .def = "5s", .help = "Timeout per evaluation."),
 };
-const struct option_table invariant_table = KEYS("an invariant", "A rule about the state of the system.", invariant_options);
+const struct option_table invariant_table =
+	KEYS("an invariant", "A rule about the state of the system.", invariant_options);
 
 void parse_invariant(struct reader *r, const struct yaml_node *n, void *probe)
 {
@@ -484,7 +499,10 @@ void parse_invariant(struct reader *r, const struct yaml_node *n, void *probe)
 	struct custom_exchange *x = &w->health.exchange;
 
 	r->e->n_invariants++;
-	w->config = (struct probe_config){.purpose = PURPOSE_END, .every_ns = 500 * NS_PER_MS, .timeout_ns = 5 * NS_PER_S, .failures = 3};
+	w->config = (struct probe_config){.purpose = PURPOSE_END,
+					  .every_ns = 500 * NS_PER_MS,
+					  .timeout_ns = 5 * NS_PER_S,
+					  .failures = 3};
 	if (!reader__table(r, n, &invariant_table, w))
 		return;
 	check_request(r, n, w);
@@ -492,10 +510,14 @@ void parse_invariant(struct reader *r, const struct yaml_node *n, void *probe)
 		w->config.purpose = PURPOSE_WITHIN;
 		reader__reject_key(r, n, "when", "cannot be combined with `within`");
 		if (!r->e->n_faults)
-			reader__reject_key(r, n, "within", "counts from a heal, but there is no fault; expected `when: end` or `when: always`");
+			reader__reject_key(
+				r, n, "within",
+				"counts from a heal, but there is no fault; expected `when: end` or `when: always`");
 	}
 	if (x->via == VIA_SQL && !yaml__get(n, "ok") && !x->comparison)
-		reader__error(r, n->pos, "an invariant with `sql` needs `expect` or `ok`; expected e.g. `expect: 0` for a query that counts violations");
+		reader__error(
+			r, n->pos,
+			"an invariant with `sql` needs `expect` or `ok`; expected e.g. `expect: 0` for a query that counts violations");
 	/* The body of an error page is no result, whatever matches it. */
 	if (x->via == VIA_HTTP && !x->has_statuses) {
 		x->has_statuses = true;

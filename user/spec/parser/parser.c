@@ -114,9 +114,10 @@ static const struct option_def spec_options[] = {
 	OPTION("faults", CUSTOM, .parse = parse_faults, .sub = &fault_table, .forms = FORM_LIST,
 	       .items_max = FAULTS_MAX, .help = "Faults to inject, and their schedule."),
 	OPTION("observe", TABLE, .sub = &observe_table),
-	ARRAY_FIELD("invariants", "a list of invariants", experiment, probes, n_probes, parse_invariant,
-		    .sub = &invariant_table, .forms = FORM_LIST,
-		    .help = "Your own rules about the state of the system. A wrong result fails the run, and no result makes it unknown."),
+	ARRAY_FIELD(
+		"invariants", "a list of invariants", experiment, probes, n_probes, parse_invariant,
+		.sub = &invariant_table, .forms = FORM_LIST,
+		.help = "Your own rules about the state of the system. A wrong result fails the run, and no result makes it unknown."),
 	ARRAY_FIELD("guard", "a list of guards", experiment, guards, n_guards, parse_guard,
 		    .sub = &guard_table, .forms = FORM_LIST,
 		    .help = "Conditions that abort the run."),

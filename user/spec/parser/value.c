@@ -60,7 +60,9 @@ char *parse_expand_template(struct reader *r, const struct yaml_node *n, bool op
 	if (!text)
 		reader__error(r, n->pos, "%s; expected %s%s%s", err.msg,
 			      operation ? REQUEST_VARIABLES ", " : "",
-			      operation && r->ctx->in_system ? OPERATION_VARIABLES ", " : r->ctx->in_command ? "results, " : "",
+			      operation && r->ctx->in_system ? OPERATION_VARIABLES ", "
+			      : r->ctx->in_command	     ? "results, "
+							     : "",
 			      "ip, ip6, node, dir, ENDPOINT.ip, or NODE.ip6 of a lab node");
 	return text;
 }

@@ -311,13 +311,17 @@ static void check_command(struct reader *r, const struct yaml_node *n, struct wo
 
 	for (size_t i = 0; i < workload_table.n; i++)
 		if (!system__has(keys, workload_table.v[i].key))
-			reader__reject_key(r, n, workload_table.v[i].key, "does not apply to a workload with `command`, which generates its own load");
+			reader__reject_key(
+				r, n, workload_table.v[i].key,
+				"does not apply to a workload with `command`, which generates its own load");
 	if (w->command.line && !w->command.sh)
 		parse_check_command(r, yaml__get(n, "command")->pos, w->command.line);
 	if (w->command.line && strstr(w->command.line, "${results}"))
-		reader__reject_key(r, n, "results", "is for a command that does not write to ${results}");
+		reader__reject_key(r, n, "results",
+				   "is for a command that does not write to ${results}");
 	if (w->n_endpoints > 1)
-		reader__reject_key(r, n, "endpoints", "has several; expected one, because a command runs once");
+		reader__reject_key(r, n, "endpoints",
+				   "has several; expected one, because a command runs once");
 	if (!yaml__get(n, "timeout"))
 		w->timeout_ns = COMMAND_TIMEOUT_NS;
 	free(w->system);
@@ -411,7 +415,8 @@ static const struct option_def workload_options[] = {
 	FIELD("command", CUSTOM, workload, command.line, .parse = read_command,
 	      .value_type = OPTION_STRING, .example = "pytest --junitxml=${results}",
 	      .help = "Instead of `system`: your own program, such as a test suite or k6, which runs once. Its exit status is judged. JUnit XML, the JSON output of k6 or JSON lines in the file ${results} become operations. Not available in a cluster."),
-	FIELD("sh", BOOL, workload, command.sh, .def = "false", .help = "Run the command with /bin/sh -c."),
+	FIELD("sh", BOOL, workload, command.sh, .def = "false",
+	      .help = "Run the command with /bin/sh -c."),
 	FIELD("results", CUSTOM, workload, command.results, .parse = read_command,
 	      .value_type = OPTION_STRING, .example = "target/surefire-reports/*.xml",
 	      .help = "With command: a glob pattern for the files to which it writes its results, if not to ${results}."),
@@ -459,7 +464,8 @@ static const struct option_def workload_options[] = {
 	      .help = "With mode closed: mean think time after a response."),
 	FIELD("reads", FRACTION, workload, reads, .help = "Fraction of operations that are reads."),
 	FIELD("timeout", DURATION, workload, timeout_ns, .lo = NS_PER_MS, .hi = 600 * NS_PER_S,
-	      .def = "1s", .help = "Timeout per attempt. With command: how long it may go on after the end of the run, by default 30s."),
+	      .def = "1s",
+	      .help = "Timeout per attempt. With command: how long it may go on after the end of the run, by default 30s."),
 	FIELD("retry", CUSTOM, workload, retry, .parse = read_retry, .sub = &retry_table,
 	      .forms = FORM_MAP | FORM_SCALAR),
 	FIELD("connections", ENUM, workload, connection_per_attempt, .choices = connection_modes,

@@ -107,8 +107,11 @@ int comparison__apply(const char *comparison, double x)
 	for (size_t i = 0; i < ARRAY_SIZE(operators); i++) {
 		const size_t n = strlen(operators[i].name);
 
-		if (!strncmp(comparison, operators[i].name, n) && comparison__number(comparison + n, &limit))
-			return x < limit ? operators[i].less : x > limit ? operators[i].greater : operators[i].equal;
+		if (!strncmp(comparison, operators[i].name, n) &&
+		    comparison__number(comparison + n, &limit))
+			return x < limit   ? operators[i].less
+			       : x > limit ? operators[i].greater
+					   : operators[i].equal;
 	}
 	return -EINVAL;
 }

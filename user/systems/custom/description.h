@@ -17,7 +17,7 @@ enum custom_via {
 	VIA_COMMAND, /* one process for each operation */
 	VIA_HTTP,
 	VIA_SEND, /* a request on the client's persistent session or connection */
-	VIA_SQL, /* only for health probes */
+	VIA_SQL,  /* only for health probes */
 };
 
 enum custom_pattern {
@@ -55,7 +55,7 @@ struct custom_exchange {
 	char *method, *body;
 	struct http_options http;
 	struct sql_server sql;
-	char *comparison; /* health probes: for the numbers in the response, as "== 0"; or NULL */
+	char *comparison;  /* health probes: for the numbers in the response, as "== 0"; or NULL */
 	bool has_statuses; /* VIA_HTTP: @statuses are a success, not 200..299 */
 	struct statuses statuses;
 	char *patterns[CUSTOM_PATTERNS]; /* POSIX extended; NULL = none */

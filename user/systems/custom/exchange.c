@@ -421,17 +421,20 @@ static bool resolve(const char *host, char *ret_ip, size_t size)
 		return false;
 	for (best = list; best->ai_family != AF_INET && best->ai_next;)
 		best = best->ai_next;
-	r = getnameinfo(best->ai_addr, best->ai_addrlen, ret_ip, (socklen_t)size, NULL, 0, NI_NUMERICHOST);
+	r = getnameinfo(best->ai_addr, best->ai_addrlen, ret_ip, (socklen_t)size, NULL, 0,
+			NI_NUMERICHOST);
 	freeaddrinfo(list);
 	return !r;
 }
 
 /* Each query has a connection of its own, so it finds a server that has moved. */
 static void exchange_sql(struct custom_store *s, const struct custom_exchange *x,
-			 const struct matcher *matcher, struct match_result *match, struct response *a)
+			 const struct matcher *matcher, struct match_result *match,
+			 struct response *a)
 {
 	const struct store_ops *ops = system__find(x->sql.system)->store;
-	_cleanup_free_ char *host = expand(s, x->sql.host ?: "${ip}", a), *query = expand(s, x->text, a);
+	_cleanup_free_ char *host = expand(s, x->sql.host ?: "${ip}", a),
+			    *query = expand(s, x->text, a);
 	_cleanup_(cleanup_text) struct text rows = {0};
 	struct sql_result result = {.rows = &rows};
 	char ip[NI_MAXHOST];
@@ -440,8 +443,13 @@ static void exchange_sql(struct custom_store *s, const struct custom_exchange *x
 	if (!host || !query)
 		return;
 	if (!resolve(host, ip, sizeof(ip)))
-		return response__fail(a, OUTCOME_FAIL, CAUSE_CONNECTION, "the name %.64s does not resolve", host);
-	sql = (struct sql_store *)store__open(ops, &(struct store_spec){.ip = ip, .port = x->sql.port ?: ops->port, .name = "", .login = &x->sql.login});
+		return response__fail(a, OUTCOME_FAIL, CAUSE_CONNECTION,
+				      "the name %.64s does not resolve", host);
+	sql = (struct sql_store *)store__open(ops,
+					      &(struct store_spec){.ip = ip,
+								   .port = x->sql.port ?: ops->port,
+								   .name = "",
+								   .login = &x->sql.login});
 	sql->store.deadline_ns = s->store.deadline_ns;
 	sql->run(sql, query, &result, a);
 	store__close(&sql->store);

@@ -26,9 +26,9 @@ struct match_result {
 	int error;	    /* from adding to @all: -EMSGSIZE */
 	/* If set, the whole output of a command, or the body of an HTTP response, is added to it. */
 	struct text *response;
-	bool complete; /* the command has exited by itself, or the response has arrived */
-	int status;    /* then: the exit status, or the HTTP status */
-	char line[128];	    /* the line that decided, or the last one that is not empty */
+	bool complete;	/* the command has exited by itself, or the response has arrived */
+	int status;	/* then: the exit status, or the HTTP status */
+	char line[128]; /* the line that decided, or the last one that is not empty */
 };
 
 /* Compile @patterns, skipping those that are NULL. Returns 0, or -EINVAL with a message. */

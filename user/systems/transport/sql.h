@@ -18,7 +18,7 @@ struct sql_result {
 	bool no_table;	    /* a table does not exist, so the statement certainly did nothing */
 	int64_t changed;    /* number of changed rows */
 	struct values *all; /* collects the values of all rows; NULL = not needed */
-	struct text *rows; /* collects the first column as lines; NULL = not needed */
+	struct text *rows;  /* collects the first column as lines; NULL = not needed */
 };
 
 /* Add a row with the value @text to a->found, a->value and res->all. */

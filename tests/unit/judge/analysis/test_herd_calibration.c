@@ -60,7 +60,7 @@ static struct policy_result run(enum policy policy, uint64_t seed)
 	};
 	struct window cut = {(int64_t)(CUT_S * NS_PER_S), (int64_t)(HEAL_S * NS_PER_S)};
 	struct history_fault fault = {.name = "cut", .actual = {&cut, 1}};
-	struct history_workload workload = {.name = "clients"};
+	struct history_workload workload = {.name = "clients", .active = {0, HISTORY_T_MAX}};
 	struct history h = {
 		.faults = &fault, .n_faults = 1, .workloads = &workload, .n_workloads = 1};
 	struct timing t = {.end_ns = (int64_t)(END_S * NS_PER_S),

@@ -123,10 +123,47 @@ static void test_services(void **state)
 	}
 }
 
+/* A tenant must not run a program on a node, or read a file or the environment of the agent. */
+static void test_no_access_to_the_node(void **state)
+{
+	static const struct {
+		const char *spec, *error;
+	} cases[] = {
+		{"observe: {workloads: [{name: w, endpoints: web, command: id}]}", "as root"},
+		{"invariants: [{name: i, endpoints: web, command: id}]", "as root"},
+		{"invariants: [{name: i, http: 'http://x/'}]", "node's network namespace"},
+		{"invariants: [{name: i, endpoints: web, http: {url: 'https://x/', cert_file: /k}}]",
+		 "files of its nodes"},
+		{"invariants: [{name: i, endpoints: web, expect: 0, sql: {query: x, password: {file: /k}}}]",
+		 "only supports Secrets"},
+		{"observe: {workloads: [{name: w, endpoints: web, system: http, url: 'http://x/', headers: {a: {env: K}}}]}",
+		 "only supports Secrets"},
+		{"observe: {workloads: [{name: w, endpoints: web, system: grpc, url: 'https://x', ca_file: {file: /k}}]}",
+		 "files of its nodes"},
+	};
+	const struct experiment_mode mode = {.scope = EXPERIMENT_CLUSTER, .ns = "shop"};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+		struct experiment *e = NULL;
+		struct error err = {0};
+		char file[600];
+
+		snprintf(file, sizeof(file),
+			 "apiVersion: netchaos.dev/v1alpha1\nkind: Experiment\nspec:\n"
+			 "  duration: 30s\n  endpoints: {web: {pods: {labels: {a: b}}}}\n  %s\n",
+			 cases[i].spec);
+		if (!experiment__parse_as("f", file, strlen(file), 7, NULL, &mode, &e, &err) ||
+		    !strstr(err.msg, cases[i].error))
+			fail_msg("%s: %s", cases[i].spec, err.msg);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {cmocka_unit_test(test_scopes),
-					   cmocka_unit_test(test_services)};
+					   cmocka_unit_test(test_services),
+					   cmocka_unit_test(test_no_access_to_the_node)};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -3,7 +3,8 @@
  * herd.c: detects many clients acting at the same time. For each service it uses the connection
  * attempts and bytes that the kernel counted, and for each workload the attempts of its clients.
  * Only the planned duration of the run is analyzed: after it the clients start no new operations,
- * which must not be mistaken for a drop in load.
+ * which must not be mistaken for a drop in load. Nor is a workload that starts or ends by its
+ * schedule a change in load, so the windows cover only the time in which all of them run.
  *
  * The windows are:
  *
@@ -68,13 +69,23 @@ static int64_t min_ns(int64_t a, int64_t b)
 static void find_windows(const struct history *h, const struct timing *t, struct herd *x)
 {
 	int64_t first = t->first_fault_ns, clear = t->last_clear_ns, end = t->end_ns, half, fifth;
+	int64_t start = 0;
 
 	if (h->duration_ns > 0)
 		end = min_ns(end, h->duration_ns);
+	for (size_t i = 0; i < h->n_workloads; i++) {
+		const struct window active = timing__active(h, t, i);
+
+		if (!window__exists(active))
+			continue;
+		start = active.start_ns > start ? active.start_ns : start;
+		end = min_ns(end, active.end_ns);
+	}
 	if (first == HISTORY_NONE || first > end)
 		first = end;
 	first = first > 0 ? first : 0;
-	x->baseline = (struct window){min_ns(first / 5, START_NS), first};
+	start = min_ns(start, first);
+	x->baseline = (struct window){start + min_ns((first - start) / 5, START_NS), first};
 	x->fault = x->recovery = x->heal = x->end = (struct window){end, end};
 	x->fault.start_ns = first;
 	if (clear == HISTORY_NONE || clear > end || clear < first)

@@ -16,6 +16,7 @@
 #include "judge/analysis/workload/writes.h"
 #include "lib/cleanup.h"
 #include "lib/memory.h"
+#include "lib/array.h"
 
 #include <stdlib.h>
 
@@ -26,17 +27,43 @@ static int64_t max_ns(int64_t a, int64_t b)
 
 /* ---- gaps ---- */
 
+/* Returns when a workload has clients on @side. The caller frees the result. */
+static struct windows load_of_side(const struct history *h, const struct timing *t, size_t side)
+{
+	struct windows w = {0};
+
+	for (size_t k = 0; k < h->n_workloads; k++) {
+		const struct window active = timing__active(h, t, k);
+		bool here = false;
+
+		for (size_t i = 0; i < h->workloads[k].nodes.n; i++)
+			here |= (size_t)t->side_of[h->workloads[k].nodes.v[i]] == side;
+		if (here && window__exists(active))
+			*ARRAY_ADD(w.v, w.n) = active;
+	}
+	windows__merge(&w);
+	return w;
+}
+
+/* Returns the longest part of @gap in which there was @load. */
+static int64_t longest_part(const struct windows *load, struct window gap)
+{
+	int64_t longest = 0;
+
+	for (size_t i = 0; i < load->n; i++)
+		longest = max_ns(longest, window__length(window__intersect(load->v[i], gap)));
+	return longest;
+}
+
 /* Computes the longest gap of each side in @w. Gaps count from the first success, or from @from. */
 static void longest_gaps(const struct history *h, const struct timing *t, struct window w,
 			 int64_t from, int64_t *ret)
 {
 	_cleanup_free_ int64_t *last = xcalloc(t->n_sides + 1, sizeof(*last));
-	_cleanup_free_ bool *clients = xcalloc(t->n_sides + 1, sizeof(*clients));
+	_cleanup_free_ struct windows *load = xcalloc(t->n_sides + 1, sizeof(*load));
 
-	for (size_t k = 0; k < h->n_workloads; k++)
-		for (size_t i = 0; i < h->workloads[k].nodes.n; i++)
-			clients[t->side_of[h->workloads[k].nodes.v[i]]] = true;
 	for (size_t s = 0; s < t->n_sides; s++) {
+		load[s] = load_of_side(h, t, s);
 		ret[s] = HISTORY_NONE;
 		last[s] = from;
 	}
@@ -48,14 +75,18 @@ static void longest_gaps(const struct history *h, const struct timing *t, struct
 		    o.return_ns > w.end_ns)
 			continue;
 		if (last[s] != HISTORY_NONE && o.return_ns >= last[s])
-			ret[s] = max_ns(ret[s], o.return_ns - last[s]);
+			ret[s] =
+				max_ns(ret[s], longest_part(&load[s],
+							    (struct window){last[s], o.return_ns}));
 		last[s] = o.return_ns;
 	}
 	for (size_t s = 0; s < t->n_sides; s++) {
 		if (last[s] != HISTORY_NONE && w.end_ns > last[s])
-			ret[s] = max_ns(ret[s], w.end_ns - last[s]);
-		if (!clients[s] || w.start_ns >= w.end_ns)
+			ret[s] = max_ns(ret[s],
+					longest_part(&load[s], (struct window){last[s], w.end_ns}));
+		if (!longest_part(&load[s], w))
 			ret[s] = HISTORY_NONE;
+		free(load[s].v);
 	}
 }
 
@@ -70,24 +101,30 @@ void availability__gaps(const struct history *h, const struct timing *t, const s
 static void first_acks(const struct history *h, const struct timing *t, const struct outcomes *x,
 		       struct availability *a)
 {
-	const int64_t tail = t->end_ns - t->heal_ns;
+	_cleanup_free_ int64_t *tails = xcalloc(t->n_sides + 1, sizeof(*tails));
 	_cleanup_free_ bool *served = xcalloc(t->n_sides + 1, sizeof(*served));
 	_cleanup_free_ bool *failing = xcalloc(t->n_sides + 1, sizeof(*failing));
 
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 		int s = t->side_of[o.node];
+		const struct window active = timing__active(h, t, (size_t)o.workload);
 
-		if (o.kind == OP_READ || o.return_ns < t->heal_ns || served[s])
+		/* A workload that starts later cannot tell when the service was back. */
+		if (o.kind == OP_READ || o.return_ns < t->heal_ns || served[s] ||
+		    active.start_ns > t->heal_ns)
 			continue;
+		tails[s] = max_ns(tails[s], active.end_ns - t->heal_ns);
 		served[s] = x->result[i] == REQUEST_SERVED;
 		failing[s] = x->result[i] >= REQUEST_FAILED;
 		if (served[s])
 			a->first_ack_everywhere_ns =
 				max_ns(a->first_ack_everywhere_ns, o.return_ns - t->heal_ns);
 	}
-	for (size_t s = 0; s < t->n_sides && tail > 0; s++) {
-		if (!failing[s])
+	for (size_t s = 0; s < t->n_sides; s++) {
+		const int64_t tail = tails[s];
+
+		if (!failing[s] || !tail)
 			continue;
 		a->still_failing = tail < RECOVERY_NEVER_NS;
 		a->first_ack_everywhere_ns =

@@ -88,9 +88,10 @@ static void find_outages(const struct history *h, const struct timing *t,
 		state[o.workload].min_ns += o.kind != OP_READ;
 	}
 	for (size_t w = 0; w < h->n_workloads; w++) {
+		const int64_t length = window__length(timing__active(h, t, w));
+
 		last[w] = HISTORY_NONE;
-		state[w].min_ns =
-			state[w].min_ns ? OUTAGE_MIN_OPS * (t->end_ns / state[w].min_ns) : 0;
+		state[w].min_ns = state[w].min_ns ? OUTAGE_MIN_OPS * (length / state[w].min_ns) : 0;
 	}
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op op = history__op(h, i), *o = &op;
@@ -110,10 +111,11 @@ static void find_outages(const struct history *h, const struct timing *t,
 	}
 	for (size_t w = 0; w < h->n_workloads; w++) {
 		const struct outage_state *x = &state[w];
+		const int64_t end_ns = timing__active(h, t, w).end_ns;
 
 		if (last[w] == HISTORY_NONE)
 			continue;
-		add_success_gap(faults, (int)w, last[w], t->end_ns, t->end_ns, &state[w], s);
+		add_success_gap(faults, (int)w, last[w], end_ns, end_ns, &state[w], s);
 		if (fault_free_ns <= 0 ||
 		    (double)(x->sum_ns - x->longest_ns) / (double)fault_free_ns < s->interrupted)
 			continue;
@@ -244,7 +246,8 @@ static void init_series(const struct history *h, const struct timing *t, struct 
 	for (size_t w = 0; w < n_series; w++) {
 		if (!n[w])
 			continue;
-		c[w].width_ns = t->end_ns / (n[w] / (2 * BUCKET_SAMPLES) + 1);
+		c[w].width_ns = window__length(timing__active(h, t, w / 2)) /
+				(n[w] / (2 * BUCKET_SAMPLES) + 1);
 		c[w].width_ns = c[w].width_ns > NS_PER_S ? c[w].width_ns : NS_PER_S;
 		c[w].hist = xcalloc(1, sizeof(*c[w].hist));
 		/* Each bucket has at least BUCKET_SAMPLES samples, which bounds their number. */

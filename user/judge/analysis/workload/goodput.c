@@ -3,7 +3,7 @@
  * goodput.c: computes goodput before and after the faults.
  *
  * Goodput counts successful requests, and acknowledged writes that were not lost later. Its
- * baseline is the mean before the first fault.
+ * baseline is the mean before the first fault. Each workload counts for the time in which it ran.
  */
 #include "judge/analysis/workload/goodput.h"
 #include "judge/analysis/arrivals.h"
@@ -12,6 +12,7 @@
 #include "record/reader/history.h"
 #include "lib/cleanup.h"
 #include "lib/window.h"
+#include "judge/analysis/intervals.h"
 
 /* Yields the completion times of the writes and requests that count as goodput. */
 static bool goodput_time(const struct time_source *m, size_t i, int64_t *ret)
@@ -19,34 +20,42 @@ static bool goodput_time(const struct time_source *m, size_t i, int64_t *ret)
 	const struct history_op o = history__op(m->h, i);
 
 	*ret = o.return_ns;
-	return o.kind != OP_READ && o.outcome == OP_OK && !m->writes->op_lost[i];
+	return o.workload == m->workload && o.kind != OP_READ && o.outcome == OP_OK &&
+	       !m->writes->op_lost[i];
 }
 
-/* Returns the rate in the last fifth of the time from @start to @end. */
-static double per_s_at_end(const struct arrivals *a, int64_t start, int64_t end)
+/* Adds the rate in @w to @sum, which is negative until a rate is known. */
+static void add_rate(const struct arrivals *a, struct window w, double *sum)
 {
-	return arrivals__per_s(a, (struct window){end - (end - start) / 5, end});
+	const double per_s = arrivals__per_s(a, w);
+
+	if (per_s >= 0)
+		*sum = (*sum > 0 ? *sum : 0) + per_s;
+}
+
+static struct window last_fifth(struct window w)
+{
+	return (struct window){w.end_ns - window__length(w) / 5, w.end_ns};
 }
 
 void goodput__compute(const struct history *h, const struct timing *t, const struct writes *w,
 		      struct goodput *g)
 {
-	struct time_source good = {.n = h->n_ops, .at = goodput_time, .h = h, .writes = w};
-	_cleanup_(arrivals__free) struct arrivals a = {0};
-	int64_t cut = t->first_fault_ns == HISTORY_NONE ? t->end_ns : t->first_fault_ns;
-	int64_t heal = t->last_clear_ns;
+	const int64_t cut = t->first_fault_ns == HISTORY_NONE ? t->end_ns : t->first_fault_ns;
+	const int64_t heal = t->last_clear_ns;
+	/* If the fault lasted until the end of the run, the end of the fault is used. */
+	const struct window after = {heal == HISTORY_NONE || heal >= t->end_ns ? cut : heal,
+				     t->end_ns};
 
-	arrivals__collect(&good, &a);
 	g->baseline_per_s = g->after_per_s = -1;
-	if (!w->attempted && !w->requests)
-		return;
-	g->baseline_per_s = arrivals__per_s(&a, (struct window){0, cut});
-	if (cut < t->end_ns && (heal == HISTORY_NONE || heal >= t->end_ns)) {
-		/* The fault lasted until the end of the run, so use the end of the fault. */
-		g->after_per_s = per_s_at_end(&a, cut, t->end_ns);
-		return;
+	for (size_t i = 0; i < h->n_workloads && (w->attempted || w->requests); i++) {
+		const struct time_source good = {h->n_ops, goodput_time, h, w, (int)i};
+		const struct window active = timing__active(h, t, i);
+		_cleanup_(arrivals__free) struct arrivals a = {0};
+
+		arrivals__collect(&good, &a);
+		add_rate(&a, window__intersect(active, (struct window){0, cut}),
+			 &g->baseline_per_s);
+		add_rate(&a, last_fifth(window__intersect(active, after)), &g->after_per_s);
 	}
-	if (heal == HISTORY_NONE || heal >= t->end_ns)
-		return;
-	g->after_per_s = per_s_at_end(&a, heal, t->end_ns);
 }

@@ -255,7 +255,10 @@ static void measure_series(const struct history *h, const struct timing *t, stru
 	for (size_t i = 0; i < 2 * h->n_workloads; i++)
 		x->series[i].slowest_ns = sums[i].slowest_ns[0] ?: sums[i].slowest_ns[1];
 	for (size_t w = 0; w < h->n_workloads; w++)
-		set_closed_loop(&h->workloads[w], baseline_ns, &sums[2 * w], &x->series[2 * w]);
+		set_closed_loop(&h->workloads[w],
+				window__length(window__intersect(h->workloads[w].active,
+								 (struct window){0, baseline_ns})),
+				&sums[2 * w], &x->series[2 * w]);
 }
 
 void outcomes__compute(const struct history *h, const struct timing *t, struct outcomes *ret)

@@ -19,6 +19,7 @@
 #include "judge/analysis/workload/recovery.h"
 #include "lib/cleanup.h"
 #include "lib/memory.h"
+#include "judge/analysis/intervals.h"
 
 #include <math.h>
 #include <stdlib.h>
@@ -165,11 +166,11 @@ static bool is_saturated(const struct goodput_series *s)
 	return s->crowded > CROWDED_CLOSED * s->due;
 }
 
-static struct cusum cusum__init(const struct goodput_series *s, bool closed, const struct timing *t,
+static struct cusum cusum__init(const struct goodput_series *s, bool closed, struct window active,
 				int64_t heal)
 {
 	const double ratio = s->served ? s->served / s->due : 1;
-	const double per_s = s->all * NS_PER_S / (double)t->end_ns;
+	const double per_s = s->all * NS_PER_S / (double)window__length(active);
 	struct cusum c = {.down_ns = HISTORY_NONE, .outage_ns = heal, .up_ns = heal};
 
 	c.need = ratio * (closed || is_saturated(s) ? RECOVERED_CLOSED : RECOVERED);
@@ -300,12 +301,19 @@ static void one_heal(const struct history *h, const struct timing *t, const stru
 
 	for (size_t i = 0; i < b->n; i++) {
 		const struct goodput_series *s = &b->v[i];
+		const struct window active = timing__active(h, t, i / 2);
+		const struct window seen = window__intersect(w, active);
+		const bool ends = last || seen.end_ns < w.end_ns;
 		struct recovery_time x;
 
+		/* Only a workload that runs at the heal, and for a while after it, sees the recovery. */
+		if (active.start_ns > w.start_ns || !window__exists(active) ||
+		    (seen.end_ns < w.end_ns && window__length(seen) < TAIL_MIN_NS))
+			continue;
 		if (!s->bins || w.start_ns < 0 || (last && w.end_ns - w.start_ns < TAIL_MIN_NS))
 			continue;
-		x = after_heal(b, s, cusum__init(s, h->workloads[i / 2].closed, t, w.start_ns), w,
-			       last);
+		x = after_heal(b, s, cusum__init(s, h->workloads[i / 2].closed, active, w.start_ns),
+			       seen, ends);
 		keep_longest(&longest, x);
 		keep_longest(&r->by_workload[i / 2], x);
 		if (keep_longest(&r->time, x))
