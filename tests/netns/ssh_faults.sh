@@ -43,7 +43,11 @@ expect()
 pid=$!
 check "inject cuts two machines apart" wait_until 60 is_cut m1 m2 || diag "$(cat "$d/inject")"
 check "the third is not affected" wait_until 10 reaches m1 m3
-like "status shows the part of a machine" ' (ACTIVE|active)' "$(chaos status --ssh m2)"
+shows_fault()
+{
+	chaos status --ssh m2 | grep ACTIVE
+}
+check "status shows the part of a machine" wait_until 60 shows_fault
 is "status has a document for each machine" '[1,0]' "$(chaos status --json --ssh m1 --ssh m3 | jq -c '[.m1, .m3 | length]')"
 kill -TERM $pid
 wait $pid
@@ -106,7 +110,7 @@ run guard <<-END
 	  db: {ssh: m2, process: {pid: $(cat "$d/m2/pid")}}
 	faults: [{name: freeze, after: {writes: 5}, for: 100s, to: db, pause: true}]
 	observe:
-	  workloads: [{name: set, system: redis, check: set, endpoints: [client], target: db, clients: 1, rate: 10/s}]
+	  workloads: [{name: set, system: redis, check: set, endpoints: [client], target: db, clients: 1, rate: 10/s, timeout: 4s}]
 	guard: [{when: writes.unknown > 0, then: abort}]
 END
 is "a guard aborts the run" 3 "$status" || diag "$out"

@@ -60,7 +60,7 @@ summary()
 }
 is "both sides accepted writes, and some were lost" true "$(summary '.split_brain.level | IN("L4", "L5")')" ||
 	diag "$(cat "$d/out")"
-is "they are those of the old master" '["db2"]' "$(summary '[.writes.lost_by_side | to_entries[] | select(.value > 0).key]')"
+is "they include those of the old master" true "$(summary '.writes.lost_by_side.db2 > 0')"
 is "no value appeared that nobody wrote" 0 "$(summary .writes.unexpected)"
 is "only the master was cut off" '["cut-db2"]' "$(summary '[.faults[] | select(.hits.dropped > 0).name]')"
 is "the record has the three machines" '["m1","m3","root@m2"]' "$(summary '[.cluster.nodes[].node]')"

@@ -31,26 +31,32 @@ enum {
 
 /*
  * The script reports the system, and reads the size of the executable that follows, or 0 to use the
- * installed one. It is a single line without single quotes, backslashes or exclamation marks,
+ * installed one. ssh joins its parts into one line, without single quotes, backslashes or exclamation marks,
  * because the user's login shell, which may be any, has to pass it to sh. sudo would drop
  * $SSH_CONNECTION, which is why it is an argument.
  */
-static const char bootstrap[] =
-	"sh -c '"
-	"c=$(command -v chaos); o=; d=; s=; [ \"$(id -u)\" = 0 ] || s=\"sudo -n\"; "
-	"echo; echo \"" GREETING "$(uname -sm) $(${c:-true} --version 2>/dev/null </dev/null)\"; "
-	"read n || exit; "
-	"if [ \"$n\" -gt 0 ]; then "
-	"for b in /var/tmp /tmp \"$HOME\"; do "
-	"d=$(mktemp -d \"$b/chaos.XXXXXXXX\" 2>/dev/null) || continue; "
-	"c=$d/chaos; : >\"$c\"; chmod 700 \"$c\"; [ -x \"$c\" ] && break; rm -rf \"$d\"; d=; "
-	"done; "
-	"[ -n \"$d\" ] || exit 97; "
-	"clean() { rm -rf \"$d\"; }; trap clean EXIT; trap exit HUP TERM PIPE; "
-	"head -c \"$n\" >\"$c\" && \"$c\" --version >/dev/null || exit 98; o=--temporary; "
-	"fi; "
-	"$s \"$c\" agent --stdio=\"$SSH_CONNECTION\" $o'";
-
+/* clang-format off */
+static const char *const bootstrap[] = {
+	"sh -c '",
+	"c=$(command -v chaos); o=; d=; s=;",
+	"[ \"$(id -u)\" = 0 ] || s=\"sudo -n\";",
+	"echo; echo \"" GREETING "$(uname -sm) $(${c:-true} --version 2>/dev/null </dev/null)\";",
+	"read n || exit;",
+	"if [ \"$n\" -gt 0 ]; then",
+		"for b in /var/tmp /tmp \"$HOME\"; do",
+			"d=$(mktemp -d \"$b/chaos.XXXXXXXX\" 2>/dev/null) || continue;",
+			"c=$d/chaos; : >\"$c\"; chmod 700 \"$c\";",
+			"[ -x \"$c\" ] && break;", /* not on a file system with noexec */
+			"rm -rf \"$d\"; d=;",
+		"done;",
+		"[ -n \"$d\" ] || exit 97;",
+		"clean() { rm -rf \"$d\"; }; trap clean EXIT; trap exit HUP TERM PIPE;",
+		"head -c \"$n\" >\"$c\" && \"$c\" --version >/dev/null || exit 98;",
+		"o=--temporary;",
+	"fi;",
+	"$s \"$c\" agent --stdio=\"$SSH_CONNECTION\" $o'",
+};
+/* clang-format on */
 /*
  * Nothing may prompt, since many connections are opened at once: an unknown host key is an error,
  * unless the user's configuration says otherwise. The machine gets no access to the user's keys.
@@ -80,12 +86,13 @@ struct connection {
 /* The caller frees the vector, whose strings are borrowed from @command. */
 static const char **ssh_argv(char **command, size_t n, const char *machine)
 {
-	const char **argv = xcalloc(n + ARRAY_SIZE(ssh_options) + 3, sizeof(*argv));
+	const char **argv =
+		xcalloc(n + ARRAY_SIZE(ssh_options) + ARRAY_SIZE(bootstrap) + 2, sizeof(*argv));
 
 	memcpy(argv, command, n * sizeof(*argv));
 	memcpy(argv + n, ssh_options, sizeof(ssh_options));
 	argv[n + ARRAY_SIZE(ssh_options)] = machine;
-	argv[n + ARRAY_SIZE(ssh_options) + 1] = bootstrap;
+	memcpy(argv + n + ARRAY_SIZE(ssh_options) + 1, bootstrap, sizeof(bootstrap));
 	return argv;
 }
 

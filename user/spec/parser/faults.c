@@ -155,7 +155,12 @@ static void check_processes(struct reader *r, const struct yaml_node *n, const s
 		for (size_t k = 0; ep && k < ep->n_selectors; k++) {
 			const struct selector *s = &ep->selectors[k];
 
-			if (!has_processes(s))
+			if (s->whole_machine)
+				reader__error(
+					r, yaml__get(n, "to")->pos,
+					"`%s` of the whole machine `%s`, whose processes include sshd; expected a selector beside `ssh`, such as `unit` or `process`",
+					what, s->ssh);
+			else if (!has_processes(s))
 				reader__error(
 					r, yaml__get(n, "to")->pos,
 					"`%s` of `%s`, which selects no processes; expected a lab node, or a process, cgroup, unit, container or pods, without ports",
@@ -633,6 +638,10 @@ void parse_check_after(struct reader *r)
 		if (a->set && !a->step && r->ctx->scope == EXPERIMENT_CLUSTER)
 			reader__error(r, e->faults[i].pos,
 				      "`after` with this event is not available in a cluster");
+		else if (a->packets && e->has_ssh)
+			reader__error(
+				r, e->faults[i].pos,
+				"`after: packets` with `ssh`: each machine sees only some of the packets; expected another event");
 		else if (a->packets &&
 			 (e->faults[i].only_if.resource || fault__is_process(&e->faults[i])))
 			reader__error(

@@ -22,8 +22,6 @@ void parse_cluster_namespaces(struct reader *r, struct yaml *y);
  */
 bool parse_expand_members(struct reader *r, struct yaml *y);
 bool parse_expand_faults(struct reader *r, struct yaml *y);
-/* Rejects the faults that cannot be applied to machines with `ssh`. */
-void parse_check_machines(struct reader *r);
 /* In a cluster, rejects what an agent cannot do, or must not do on behalf of an API user. */
 void parse_cluster_check(struct reader *r, const struct yaml *y);
 

@@ -257,7 +257,7 @@ static const struct error_case cases[] = {
 	 "f.yaml:7:54: unknown `${n9.ip}`; `$${` gives a `${`; expected id, uuid, key, value, client, workload, ip, ip6, node, dir, ENDPOINT.ip, or NODE.ip6 of a lab node"},
 	{LAB "  endpoints: {net: {cidr: 10.0.0.0/8}}\n"
 	 "  observe: {roles: [{resource: r, system: redis, endpoints: net}]}\n",
-	 "f.yaml:8:61: `net` has no network namespace to run in; expected a lab node, a netns, pods or a container; without `endpoints` it runs on this machine"},
+	 "f.yaml:8:61: `net` has no network namespace to run in; expected a lab node, a netns, pods, a container or one address; without `endpoints` it runs on this machine"},
 	{LAB "  guard: [{then: abort}]\n",
 	 "f.yaml:7:11: a guard needs `when`"},
 	{LAB "  guard: [{when: x, then: pause}]\n",

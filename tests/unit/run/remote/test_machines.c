@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* test_machines.c: what the coordinator accepts from the user, and makes of what machines report. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "lib/cleanup.h"
+#include "lib/json.h"
+#include "run/remote/clock_offset.h"
+#include "run/remote/members.h"
+#include "run/remote/overview.h"
+
+#include <string.h>
+
+#define HEAD "apiVersion: netchaos.dev/v1alpha1\nkind: Experiment\nspec:\n  duration: 9s\n"
+#define TWO "  endpoints: {a: {ssh: m1}, b: {ssh: m2}}\n"
+
+static int parse(const char *spec, struct experiment **ret, struct error *err)
+{
+	_cleanup_free_ char *text = xasprintf(HEAD "%s", spec);
+
+	return experiment__parse("f", text, strlen(text), 1, ret, err);
+}
+
+/* JSON with ' in place of ". */
+static json_t *load(const char *text)
+{
+	_cleanup_free_ char *copy = xstrdup(text);
+	json_t *j;
+
+	for (char *c = copy; (c = strchr(c, '\''));)
+		*c = '"';
+	j = json_loads(copy, 0, NULL);
+	assert_non_null(j);
+	return j;
+}
+
+static void test_refusals(void **state)
+{
+	static const char *const cases[][2] = {
+		{"  endpoints: {a: {ssh: -oProxyCommand=x}}\n", "is not a machine"},
+		{"  endpoints: {a: {ssh: 'db; id'}}\n", "is not a machine"},
+		{"  endpoints: {a: {ssh: 'db:22'}}\n", "ssh://USER@HOST:PORT"},
+		{"  endpoints: {a: {ssh: db, cidr: 10.0.0.1}}\n", "the same on all machines"},
+		{"  endpoints: {a: {ssh: db, not: {unit: x}}}\n", "`not` with a whole machine"},
+		{TWO "  faults: [{name: k, at: 1s, for: 1s, to: a, kill: true}]\n", "include sshd"},
+		{TWO "  faults: [{name: k, after: {packets: 1}, for: 1s, to: a, delay: 1ms}]\n",
+		 "only some of the packets"},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		_cleanup_(cleanup_experiment) struct experiment *e = NULL;
+		struct error err = {0};
+
+		if (!parse(cases[i][0], &e, &err) || !strstr(err.msg, cases[i][1]))
+			fail_msg("%s: %s", cases[i][0], err.msg);
+	}
+}
+
+/* The machine's clock is 5000 ahead. The second request takes 90 and its response 10. */
+static void test_clock_error_covers_asymmetry_and_drift(void **state)
+{
+	struct clock_offset before = {0}, after = {0};
+
+	(void)state;
+	assert_true(clock_offset__add(&before, &(struct clock_sample){0, 900, 900, 5100, 5100}));
+	assert_true(
+		clock_offset__add(&before, &(struct clock_sample){1000, 1100, 1100, 6090, 6090}));
+	assert_false(clock_offset__add(&before, &(struct clock_sample){0, 2, 2, INT64_MAX, 0}));
+	assert_int_equal(before.monotonic_ns, 5040);
+	assert_int_equal(before.error_ns, 50);
+	assert_int_equal(clock_offset__error(&before, &after, 1100 + 1000000), 50 + 500);
+	assert_true(clock_offset__add(&after, &(struct clock_sample){9000, 9020, 9020, 14350, 0}));
+	assert_int_equal(clock_offset__error(&before, &after, 9020), 300 + 10);
+}
+
+#define INVENTORY(addresses, endpoint)                            \
+	"{'addresses': [" addresses "], 'endpoints': {'" endpoint \
+	"': [[{'netns': 1, 'own': true}]]}}"
+
+static void test_shared_addresses_identify_no_machine(void **state)
+{
+	json_auto_t *distinct = load(
+		"{'m1': " INVENTORY("'10.0.2.15', 7, 'x', '10.1.0.1'",
+				    "a") ", 'm2': " INVENTORY("'10.0.2.15', '10.1.0.2'", "b") "}");
+	json_auto_t *same = load("{'m1': " INVENTORY("'10.0.2.15'", "a") ", 'm2': " INVENTORY(
+		"'10.0.2.15'", "b") "}");
+	json_auto_t *members = NULL, *expected = load("['10.1.0.1']");
+	_cleanup_(cleanup_experiment) struct experiment *e = NULL;
+	struct error err = {0};
+	const json_t *a;
+
+	(void)state;
+	assert_int_equal(parse(TWO, &e, &err), 0);
+	assert_int_equal(members__combine(e, same, &members, &err), -EINVAL);
+	assert_int_equal(members__combine(e, distinct, &members, &err), 0);
+	a = json_array_get(json_object_get(members, "endpoints"), 0);
+	a = json_array_get(json_object_get(a, "pods"), 0);
+	assert_string_equal(json__text(a, "place", ""), "a");
+	assert_true(json_equal(json_object_get(a, "ips"), expected));
+}
+
+static void test_a_machine_speaks_only_for_itself(void **state)
+{
+	json_auto_t *owners = load("{'a': 'm1', 'b': 'm2'}"), *reads = json_object();
+	json_auto_t *statuses = load(
+		"{'m1': {'nodes': [{'node': 'a', 'roles': [1]}], 'writes': 2}, 'm2': {'nodes': [{'node': 'a', 'roles': [2]}], 'faults': 7, 'writes': -5}}");
+	json_auto_t *expected = load("{'roles': {'a': [1]}, 'writes': 2, 'reads': {}}");
+	_cleanup_(cleanup_experiment) struct experiment *e = NULL;
+	json_auto_t *status = NULL, *view = NULL;
+
+	(void)state;
+	assert_int_equal(parse(TWO, &e, &(struct error){0}), 0);
+	status = overview__status(e, statuses, owners);
+	view = overview__view(status, statuses, reads, owners, "m3");
+	assert_true(json_equal(view, expected));
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_refusals),
+		cmocka_unit_test(test_clock_error_covers_asymmetry_and_drift),
+		cmocka_unit_test(test_shared_addresses_identify_no_machine),
+		cmocka_unit_test(test_a_machine_speaks_only_for_itself),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
