@@ -34,7 +34,7 @@ struct result_stream {
 	struct result_parser parser;
 };
 
-struct supervisor {
+struct command_run {
 	const struct command_job *job;
 	struct program program;
 	int64_t started_ns;
@@ -51,7 +51,7 @@ static int64_t clamp(int64_t x, int64_t lo, int64_t hi)
 
 static void record_result(const struct result *x, void *arg)
 {
-	struct supervisor *s = arg;
+	struct command_run *s = arg;
 	struct journal *j = s->job->journal;
 	const int64_t t0 = journal__shared_t0(j);
 	/* The command's clock is not trusted beyond its own lifetime. */
@@ -83,7 +83,7 @@ static void record_result(const struct result *x, void *arg)
 	journal__append(j, EVENT_OP, end, o);
 }
 
-static void log_line(struct supervisor *s, char *line, size_t n)
+static void log_line(struct command_run *s, char *line, size_t n)
 {
 	const size_t blanks = strspn(line, " \t\r\n");
 
@@ -97,7 +97,7 @@ static void log_line(struct supervisor *s, char *line, size_t n)
 }
 
 /* Passes on the complete lines of @in, or with @all also the rest. */
-static void use_lines(struct supervisor *s, struct result_stream *in, bool all)
+static void use_lines(struct command_run *s, struct result_stream *in, bool all)
 {
 	struct text *t = &in->pending;
 	size_t at = 0;
@@ -119,7 +119,7 @@ static void use_lines(struct supervisor *s, struct result_stream *in, bool all)
 }
 
 /* Returns the number of bytes, 0 at the end of the data, or -1. */
-static ssize_t read_chunk(struct supervisor *s, struct result_stream *in)
+static ssize_t read_chunk(struct command_run *s, struct result_stream *in)
 {
 	char buf[CHUNK];
 	const ssize_t n = in->fd < 0 ? 0 : read(in->fd, buf, sizeof(buf));
@@ -136,7 +136,7 @@ static ssize_t read_chunk(struct supervisor *s, struct result_stream *in)
 	return n;
 }
 
-static struct result_stream new_stream(struct supervisor *s, int fd, bool is_output)
+static struct result_stream new_stream(struct command_run *s, int fd, bool is_output)
 {
 	return (struct result_stream){
 		.fd = fd, .is_output = is_output, .parser = {.found = record_result, .arg = s}};
@@ -147,7 +147,7 @@ static int64_t modified_ns(const struct stat *st)
 	return st->st_mtim.tv_sec * NS_PER_S + st->st_mtim.tv_nsec;
 }
 
-static void read_rest(struct supervisor *s, struct result_stream *in)
+static void read_rest(struct command_run *s, struct result_stream *in)
 {
 	struct stat st;
 
@@ -162,7 +162,7 @@ static void read_rest(struct supervisor *s, struct result_stream *in)
 }
 
 /* Reads a file unless an earlier run has left it. */
-static void read_file(struct supervisor *s, const char *path)
+static void read_file(struct command_run *s, const char *path)
 {
 	_cleanup_close_ int fd = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
 	struct result_stream in = new_stream(s, fd, false);
@@ -173,7 +173,7 @@ static void read_file(struct supervisor *s, const char *path)
 		read_rest(s, &in);
 }
 
-static void read_files(struct supervisor *s)
+static void read_files(struct command_run *s)
 {
 	glob_t found;
 
@@ -185,7 +185,7 @@ static void read_files(struct supervisor *s)
 }
 
 /* Follows the command until it exits or must be killed. Returns whether it was interrupted. */
-static bool follow(struct supervisor *s, struct result_stream *output, struct result_stream *file)
+static bool follow(struct command_run *s, struct result_stream *output, struct result_stream *file)
 {
 	const struct command_job *job = s->job;
 	struct pollfd p[] = {{.fd = s->program.pidfd, .events = POLLIN},
@@ -208,7 +208,8 @@ static bool follow(struct supervisor *s, struct result_stream *output, struct re
 	return interrupted_ns;
 }
 
-static void record_exit(const struct supervisor *s, int64_t exited_ns, int status, bool interrupted)
+static void record_exit(const struct command_run *s, int64_t exited_ns, int status,
+			bool interrupted)
 {
 	struct journal *j = s->job->journal;
 	const int64_t t0 = journal__shared_t0(j);
@@ -228,7 +229,7 @@ static void record_exit(const struct supervisor *s, int64_t exited_ns, int statu
 void command__run(void *arg)
 {
 	const struct command_job *job = arg;
-	struct supervisor s = {.job = job, .realtime_offset_ns = clock__realtime() - clock__now()};
+	struct command_run s = {.job = job, .realtime_offset_ns = clock__realtime() - clock__now()};
 	_cleanup_close_ int file_fd =
 		job->results ? open(job->results, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC)
 			     : -1;

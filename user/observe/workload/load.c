@@ -238,7 +238,7 @@ int load__start(struct load *l, struct journal *journal, struct error *err)
 	int64_t ready_ns;
 
 	l->journal = journal;
-	l->until_ns = l->cfg.w.for_ns ? from_ns + l->cfg.w.for_ns : INT64_MAX;
+	l->until_ns = l->cfg.w.for_ns ? from_ns + l->cfg.w.for_ns : 0;
 	for (size_t i = 0; i < l->n_instances; i++) {
 		int e = l->instances[i].instance.netns_fd >= 0 ? start_at(l, &l->instances[i], err)
 							       : 0;

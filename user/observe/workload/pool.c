@@ -42,7 +42,7 @@ static void schedule_next(struct client_pool *p, size_t slot)
 {
 	const int64_t due_ns = client_pool__client(p, slot)->next_ns;
 
-	if (due_ns < p->load->until_ns)
+	if (!p->load->until_ns || due_ns < p->load->until_ns)
 		heap__set(&p->due, slot, due_ns);
 	else
 		heap__clear(&p->due, slot);

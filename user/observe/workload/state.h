@@ -108,7 +108,7 @@ struct load {
 	struct load_worker *instances;
 	size_t n_instances;
 	struct pacing pacing;
-	int64_t until_ns; /* no operation is due from then on */
+	int64_t until_ns; /* no operation is due from then on; 0: no limit */
 	struct keyspace keys;
 
 	struct load_client *clients; /* number I is in instance I modulo n_places */
