@@ -84,7 +84,7 @@ invariant too-late "command: 'false', within: 1ms"
 is "the run fails" 1 $? || diag "$(cat out)"
 
 while read -r name expected; do
-	is "$name: $expected" "$expected" "$(jq -r --arg n "$name" '.invariants[] | select(.name == $n).verdict // "unknown"' run/summary.json)"
+	is "$name: $expected" "$expected" "$(jq -r --arg n "$name" '.invariants[] | select(.name == $n) | .verdict // "unknown"' run/summary.json)"
 done <<'END'
 plain fail
 keyed pass
