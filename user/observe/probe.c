@@ -311,6 +311,7 @@ int probe__start(const struct probe_config *cfg, struct journal *journal, struct
 				  .runs_commands = p->is_health
 							   ? cfg->exchange->via == VIA_COMMAND
 							   : cfg->custom && cfg->custom->command,
+				  .exempt = !p->is_health,
 				  .open = probe_open,
 				  .run = probe_run,
 				  .arg = p,

@@ -2,6 +2,7 @@
 """Requests, latency, availability and recovery."""
 import math
 from collections import Counter
+from itertools import pairwise
 
 from compare import ANY, NEVER, OTHERS, UNKNOWN, agrees, at_least, between, defect, finding, metric, metrics, near, one_of, prop
 from scenario import add_episode, add_fault, add_nodes, add_workload, family, isolate, uniform
@@ -35,6 +36,18 @@ def comeback(rng, s):
         add_episode(s, rng.choice(['errors', 'hang']), ['n1'], 5, 6 + uniform(rng, 1, 4))
     else:
         add_episode(s, rng.choice(['errors', 'hang']), ['n1'], rng.choice([5, 9]), ratio=rng.choice([0.34, 1]))
+
+
+@family(weight=0.5, real=False)
+def repeated(rng, s):
+    """A partition recurs until the end of the run. The server survives it, or fails for good in one of the first two."""
+    add_nodes(s, 1, 1)
+    every, times = rng.choice([5, 6, 9]), 4
+    s['duration'] = 3 + every * (times - 1) + rng.choice([1, 2, 2.5])
+    add_workload(s, 'http', ['c1'], 'n1', rate=10, timeout=0.5)
+    add_fault(s, 'partition', 3, 2, every=every, times=times, sides=isolate(s, 'n1'))
+    if rng.random() < 0.6:
+        add_episode(s, rng.choice(['errors', 'hang']), ['n1'], 4 + rng.choice([0, every]))
 
 
 @family(weight=0.4, real=False)
@@ -279,6 +292,15 @@ def a_service_that_stays_down_fails(t, run):
             yield f"the verdict is {run.summary['verdict']}"
 
 
+@prop
+def a_service_that_is_down_between_faults_never_recovered(t, run):
+    last = max((a.ended for a in t.attempts if a.outcome == 'ok'), default=0)
+    idle = [b - a for (_, a), (b, _) in pairwise(fault_windows(t)) if a > last]
+    if is_plain(t) and last and not t.s['impairments'] and sum(x for x in idle if x > 2.1) > 5.1:
+        if run.summary['recovery']['time_s'] != 'never':
+            yield f"recovery.time is {run.summary['recovery']['time_s']}"
+
+
 WORKLOAD = 'user/judge/analysis/workload/'
 defect('requests: those never sent are no errors', WORKLOAD + 'requests.c', 'c->failed++;', 'c->failed += sent;',
        family='comeback', caught_by='requests.error_rate')
@@ -296,3 +318,5 @@ defect('requests: a run does not say how many failed', 'user/judge/findings/requ
        family='web', caught_by='finding requests.failed')
 defect('recovery: a service that never came back has a recovery time', WORKLOAD + 'recovery.c', 'if (is_still_down(&c, w))',
        'if (is_still_down(&c, w) && !last)', family='comeback', caught_by='recovery.time_s')
+defect('recovery: the next fault ends an outage', WORKLOAD + 'recovery.c', 'b.v[i].down_ns >= TAIL_MIN_NS', 'b.v[i].down_ns < 0',
+       family='repeated', caught_by='a_service_that_is_down_between_faults_never_recovered')

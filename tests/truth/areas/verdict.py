@@ -7,11 +7,12 @@ import math
 import operator
 import random
 import re
+from itertools import pairwise
 
 import chaos
 from compare import defect, elements, prop, steps
 from scenario import add_fault, add_impairment, add_nodes, add_workload, family, isolate, uniform
-from truth import fault_windows
+from truth import fault_windows, operations
 
 OPERATORS = {'<=': operator.le, '<': operator.lt, '>=': operator.ge, '>': operator.gt, '==': operator.eq, '!=': operator.ne}
 # How a value may be written, and the size of that unit in the unit of its metric.
@@ -186,12 +187,32 @@ def windows_count_their_own_writes(t, run):
     if end >= t.end or t.s['impairments']:
         return
     acked = [a.ended for a in t.attempts if a.op == 'add' and a.outcome == 'ok']
-    windows = {'baseline': (0, start), 'fault': (start, end)}
+    windows = {'baseline': [(0, start)], 'fault': fault_windows(t)}
     s = run.judge(expect=[f'writes.acked in {name} > 0' for name in windows])
-    for (name, (low, high)), result in zip(windows.items(), s['expectations']):
-        least, most = (sum(low + slack <= x < high - slack for x in acked) for slack in (t.slack, -t.slack))
+    for (name, parts), result in zip(windows.items(), s['expectations']):
+        least, most = (sum(low + slack <= x < high - slack for x in acked for low, high in parts) for slack in (t.slack, -t.slack))
         if not least <= (result['value'] or 0) <= most:
             yield f"{result['value']} writes in {name}, not {least}"
+
+
+@prop
+def windows_have_their_own_requests_and_gaps(t, run):
+    """A request that is due shortly before a fault may belong to it."""
+    if t.real or len(t.workloads()) != 1 or not t.workloads('http') or not fault_windows(t) or t.s['impairments']:
+        return
+    if t.s['seed'] % 3 and len(fault_windows(t)) == 1:
+        return
+    due, done = [o[0].due for o in operations(t)], [a.ended for a in t.attempts if a.outcome == 'ok']
+    lead = 0.2 + max((o[-1].ended - o[0].due for o in operations(t) if o[-1].outcome == 'ok'), default=0)
+    start = fault_windows(t)[0][0]
+    count, gap = (r['value'] for r in run.judge(expect=['requests.due in fault > 0', 'availability.gap in baseline < 1s'])['expectations'])
+    least, most = (sum(any(a - before <= x < b + after for a, b in fault_windows(t)) for x in due)
+                   for before, after in ((-t.slack, -t.slack), (lead, t.slack)))
+    if not least <= (count or 0) <= most:
+        yield f'{count} requests in the faults, not {least} to {most}'
+    longest = max(b - a for a, b in pairwise([0] + sorted(x for x in done if x < start) + [start]))
+    if len(t.workloads()[0]['nodes']) == 1 and start > 0 and gap is not None and abs(gap - longest) > 2 * t.slack + 1e-3:
+        yield f'a gap of {gap} s in the baseline, not {longest}'
 
 
 @prop
@@ -233,6 +254,11 @@ def unknown_values_have_a_reason(t, run):
             if value is None and not run.summary['unknown'].get(path):
                 yield f'{path} is null without a reason'
 
+
+WINDOWED = 'user/judge/verdict/windowed.c'
+defect('windows: the time outside of a window is an outage in it', WINDOWED, 'set_outage(&whole->clients, s, &a->clients);',
+       'set_outage(&a->clients, &(struct windows){&(struct window){0, INT64_MAX}, 1}, &(struct clients){0});',
+       family='repeated', caught_by='windows_have_their_own_requests_and_gaps')
 
 VERDICT = 'user/judge/verdict/verdict.c'
 defect('verdict: any expectation removes the defaults', VERDICT,

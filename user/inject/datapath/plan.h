@@ -137,7 +137,10 @@ struct dp_plan {
 	bool by_socket; /* some members are, or may become, sockets of processes */
 	/* Hundreds of instances and addresses may be added later, and none need be local yet. */
 	bool dynamic;
-	/* With by_socket: processes whose sockets are exempt, as are those of future children. */
+	/*
+	 * With by_socket: processes whose sockets are exempt. The first is the controller, whose
+	 * children are not; the future children of the others are.
+	 */
 	const pid_t *exempt_pids;
 	size_t n_exempt_pids;
 	uint64_t as_of_ns;  /* CLOCK_MONOTONIC: when the members' processes were listed */

@@ -179,7 +179,10 @@ struct snapshot {
 	/*
 	 * Our probes and clients (lib/os/worker.h) and their children, which are not in @processes.
 	 */
-	pid_t *workers;
+	struct discover_worker {
+		pid_t pid;
+		bool exempt; /* see worker_job.exempt */
+	} *workers;
 	size_t n_workers;
 	struct discover_skipped skipped;
 	struct arena *arena; /* holds all strings */

@@ -245,13 +245,23 @@ static const char *user_name(struct snapshot_builder *builder, uid_t uid)
 	return builder->users[i];
 }
 
-/* A worker runs in the namespace of a pod. When only workers are left, the pod is gone. */
-static bool is_worker(const struct snapshot *s, const struct discover_process *p)
+/*
+ * Adds @p to the workers if it is one, or the child of one. A worker runs in the namespace of a pod.
+ * When only workers are left, the pod is gone.
+ */
+static bool add_worker(struct snapshot *s, const struct discover_process *p)
 {
-	for (size_t i = 0; i < s->n_workers; i++)
-		if (s->workers[i] == p->ppid)
-			return true;
-	return p->ppid == s->self && !strcmp(p->comm, WORKER_NAME);
+	struct discover_worker w = {p->pid, !strcmp(p->comm, WORKER_NAME_EXEMPT)};
+	size_t parent = 0;
+
+	while (parent < s->n_workers && s->workers[parent].pid != p->ppid)
+		parent++;
+	if (parent < s->n_workers)
+		w.exempt = s->workers[parent].exempt;
+	else if (p->ppid != s->self || (!w.exempt && strcmp(p->comm, WORKER_NAME) != 0))
+		return false;
+	*ARRAY_ADD(s->workers, s->n_workers) = w;
+	return true;
 }
 
 /* If stat, comm or status cannot be read, the process has exited. Other files may be missing. */
@@ -267,7 +277,7 @@ static int read_process(struct snapshot_builder *builder, int dir, struct discov
 	r = read_uid(dir, p);
 	if (r)
 		return r;
-	if (is_worker(builder->s, p))
+	if (add_worker(builder->s, p))
 		return -ECHILD;
 	p->user = user_name(builder, p->uid);
 	argv = read_argv(builder, dir, p);
@@ -318,9 +328,7 @@ static void add_process(struct snapshot_builder *builder, const char *name)
 				 : read_process(builder, dir, &p);
 	if (!r)
 		*ARRAY_ADD(builder->s->processes, builder->s->n_processes) = p;
-	else if (r == -ECHILD)
-		*ARRAY_ADD(builder->s->workers, builder->s->n_workers) = p.pid;
-	else
+	else if (r != -ECHILD)
 		skipped__count(&builder->s->skipped, r);
 }
 

@@ -1159,18 +1159,20 @@ static void update_host_is_target(struct selection *sel)
 		}
 }
 
-/* Exempts chaos itself, its probes and its clients. */
+/* Exempts chaos itself and its role probes. Its clients and health probes measure the faults. */
 static void exempt_self(struct selection *sel, const struct snapshot *s)
 {
 	pid_t *pids = xcalloc(s->n_workers + 1, sizeof(*pids));
+	size_t n = 1;
 
 	pids[0] = getpid();
-	if (s->n_workers)
-		memcpy(pids + 1, s->workers, s->n_workers * sizeof(*pids));
+	for (size_t i = 0; i < s->n_workers; i++)
+		if (s->workers[i].exempt)
+			pids[n++] = s->workers[i].pid;
 	free(sel->exempt_pids);
 	sel->exempt_pids = pids;
 	sel->dp->exempt_pids = pids;
-	sel->dp->n_exempt_pids = s->n_workers + 1;
+	sel->dp->n_exempt_pids = n;
 }
 
 /* Swaps the members with @fresh, which afterwards has the old ones for the caller to free. */

@@ -69,14 +69,21 @@ static void never_recovered(struct finding *f)
 {
 	const struct timing *t = &f->a->timing;
 	double before, after;
+	int64_t tail_ns;
 
 	if (!finding__is_never(f, "recovery.time_s"))
 		return;
+	tail_ns = t->end_ns - t->faults.v[t->faults.n - 1].end_ns;
 	finding__say(f, "Goodput");
 	if (f->h->n_workloads > 1)
 		finding__say(f, " of %s", f->h->workloads[f->a->recovery.workload].name);
-	finding__say(f, " did not recover in the %s after the heal",
-		     as_seconds(t->end_ns - t->faults.v[t->faults.n - 1].end_ns).v);
+	finding__say(f, " %s", finding__has(f, "recovery.goodput_baseline_per_s")
+				       ? "did not recover"
+				       : "did not reach 90 % of the offered load");
+	if (tail_ns >= RECOVERY_NEVER_NS)
+		finding__say(f, " in the %s after the heal", as_seconds(tail_ns).v);
+	else
+		finding__say(f, " between the faults");
 	if (f->h->n_workloads > 1 || !finding__has(f, "recovery.goodput_baseline_per_s") ||
 	    !finding__has(f, "recovery.goodput_after_per_s"))
 		return;
@@ -104,10 +111,11 @@ static void outage(struct finding *f)
 	if (finding__misses_default(f, "availability.outage_s"))
 		finding__say(
 			f,
-			"Workload %s had an outage of %s from %s: no request succeeded although no fault was active",
+			"Workload %s had an outage of %s from %s: no %s succeeded although no fault was active",
 			f->h->workloads[s->outage_workload].name,
 			finding__seconds(f, "availability.outage_s").v,
-			as_time(s->outage_from_ns).v);
+			as_time(s->outage_from_ns).v,
+			f->a->writes.reads && f->a->writes.attempted ? "write" : "request");
 }
 
 static void client_limit(struct finding *f)
@@ -173,7 +181,7 @@ static void slowdown(struct finding *f)
 {
 	const struct clients *s = &f->a->clients;
 
-	if (finding__misses_default(f, "availability.slow_s"))
+	if (finding__misses_default(f, "availability.slow_s") || s->still_slow)
 		finding__say(
 			f,
 			"The median service time of %s rose from %s to %s for %s from %s, although no fault was active",

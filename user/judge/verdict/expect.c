@@ -166,6 +166,9 @@ static int split_path(struct expect_tokens *p, char *path, struct path_step *ste
 	char *s = path;
 	size_t n = 0;
 
+	/* `chaos help` writes the index of an object in braces, so those are accepted too. */
+	for (char *c = path; (c = strpbrk(c, "{}")); c++)
+		*c = *c == '{' ? '[' : ']';
 	for (;;) {
 		struct path_step *x = &steps[n];
 		size_t len = name_length(s);

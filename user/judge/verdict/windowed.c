@@ -3,8 +3,8 @@
  * windowed.c: summarizes a part of the run, for `PATH in WINDOW`.
  *
  *   baseline    from 0 to the first fault (the whole run if there was none)
- *   fault       from when the first fault was armed to when the last one was cleared
- *   recovery    from then to the end of the timeline; unknown if a fault was never cleared
+ *   fault       all times in which any fault was active
+ *   recovery    from the last heal to the end of the timeline; unknown if a fault was never cleared
  *   fault NAME  all times in which that fault was active
  *
  * The usual analyzers run on a slice of the history. It has the claims, clipped to the window, and
@@ -73,14 +73,16 @@ static int find_window(const struct analysis *a, const struct expect *e, struct 
 
 	if (e->window == WINDOW_NAMED)
 		return named_window(a->h, e->fault, ret, why);
-	start = t->first_fault_ns;
-	end = t->last_clear_ns == HISTORY_NONE ? t->end_ns : t->last_clear_ns;
 	if (e->window == WINDOW_BASELINE) {
 		start = 0;
 		end = t->first_fault_ns == HISTORY_NONE ? t->end_ns : t->first_fault_ns;
 	} else if (t->first_fault_ns == HISTORY_NONE) {
 		return err__set(why, -ENOENT, "no fault was armed");
-	} else if (e->window == WINDOW_RECOVERY) {
+	} else if (e->window == WINDOW_FAULT) {
+		for (size_t i = 0; i < t->faults.n; i++)
+			*ARRAY_ADD(ret->v, ret->n) = t->faults.v[i];
+		return 0;
+	} else {
 		if (t->last_clear_ns == HISTORY_NONE)
 			return err__set(why, -ENOENT,
 					"a fault was never cleared: there was no recovery");
@@ -228,6 +230,21 @@ static void set_side_gaps(struct analysis *a, const struct windows *s)
 	}
 }
 
+/* In a slice nothing succeeds outside of its windows, so the outage comes from the whole run. */
+static void set_outage(const struct clients *whole, const struct windows *s, struct clients *ret)
+{
+	const struct window outage = {whole->outage_from_ns,
+				      whole->outage_from_ns + whole->outage_ns};
+
+	ret->outage_ns = HISTORY_NONE;
+	for (size_t k = 0; k < s->n && whole->outage_ns > 0; k++) {
+		const struct window w = clip(&outage, &s->v[k]);
+
+		if (w.end_ns - w.start_ns > ret->outage_ns)
+			ret->outage_ns = w.end_ns - w.start_ns;
+	}
+}
+
 static void analyze(const struct analysis *whole, const struct windows *s, struct history_slice *p,
 		    struct analysis *a)
 {
@@ -242,6 +259,7 @@ static void analyze(const struct analysis *whole, const struct windows *s, struc
 	analysis__finish(a);
 	replication__compute(whole->h, &whole->timing, &whole->writes, s, &a->replication);
 	set_side_gaps(a, s);
+	set_outage(&whole->clients, s, &a->clients);
 }
 
 static void summarize(const struct analysis *a, const struct expect *e, json_t **ret,

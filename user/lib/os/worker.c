@@ -134,7 +134,7 @@ static pid_t spawn(const struct worker *w, const struct worker_job *job, int sta
 	pid_t pid = process__fork(&(struct fork_options){
 		.flags = FORK_BLOCK_SIGNALS | FORK_NEW_SESSION | FORK_LOG | FORK_CLOSE_FDS |
 			 FORK_UNMAP_BPF,
-		.name = WORKER_NAME,
+		.name = job->exempt ? WORKER_NAME_EXEMPT : WORKER_NAME,
 		.death_signal = SIGKILL,
 		.stdio = FORK_STDIO(FORK_DEV_NULL, FORK_DEV_NULL, STDERR_FILENO),
 		.keep_fds = keep,

@@ -27,7 +27,9 @@ bool halt__is_set(const struct halt *h);
 /* Sleep until the CLOCK_MONOTONIC time @ns or until @h is set. Returns whether it is set. */
 bool halt__wait_until(const struct halt *h, int64_t ns);
 
-#define WORKER_NAME "chaos-client" /* its comm */
+/* The comm of a worker, by which faults on processes tell the two kinds apart. */
+#define WORKER_NAME "chaos-client"
+#define WORKER_NAME_EXEMPT "chaos-probe"
 
 struct worker {
 	pid_t pid; /* 0 if it is not running */
@@ -40,6 +42,8 @@ struct worker_job {
 	int keep_fds[2]; /* stay open in the worker; 0 or less is ignored */
 	/* It executes the user's programs, as root if chaos is root, and so is not sandboxed. */
 	bool runs_commands;
+	/* It must reach its server under any fault on that process, as a role probe must. */
+	bool exempt;
 	/*
 	 * Called first, with all privileges, so it must not parse data from a server. May be NULL.
 	 */

@@ -102,8 +102,8 @@ static void any_includes_the_same_namespace(void **state)
 
 static void our_own_sockets_are_exempt(void **state)
 {
-	enum { SELF = 700, CLIENT = 701 };
-	static const pid_t ours[] = {SELF, CLIENT};
+	enum { SELF = 700, PROBE = 701 };
+	static const pid_t ours[] = {SELF, PROBE};
 	struct compile_world *w = *state;
 	size_t a = world__node(w, "10.0.0.1"), b = world__node(w, "10.0.0.2");
 	size_t x = world__job(w, "x", a, X);
@@ -118,12 +118,13 @@ static void our_own_sockets_are_exempt(void **state)
 	assert_int_equal(on_lo(w, a, NOBODY, X), 1);
 	assert_int_equal(on_lo(w, a, SELF, X), 0);
 	assert_int_equal(on_lo(w, a, X, SELF), 0);
-	assert_int_equal(on_lo(w, a, X, CLIENT), 0);
+	assert_int_equal(on_lo(w, a, X, PROBE), 0);
 	assert_int_equal(matches_at(w, a, "eth0", OUT, "10.0.0.1", SELF, "10.0.0.2", NOBODY), 0);
 	for (size_t i = 0; i < w->out.n_processes; i++)
-		if (w->out.processes[i].pid == SELF)
+		if (w->out.processes[i].pid == SELF || w->out.processes[i].pid == PROBE)
 			assert_int_equal(w->out.processes[i].inherited_owner,
-					 w->out.processes[i].owner);
+					 w->out.processes[i].pid == PROBE ? w->out.processes[i].owner
+									  : CHAOS_OWNER_NONE);
 }
 
 /* A socket is on the sides of its process and of its address. */

@@ -1035,7 +1035,7 @@ static int build_exempt(struct compiler *c)
 		*ARRAY_ADD(c->out->processes, c->out->n_processes) = (struct owner_process){
 			.pid = c->plan->exempt_pids[i],
 			.owner = c->exempt_owner,
-			.inherited_owner = c->exempt_owner,
+			.inherited_owner = i ? c->exempt_owner : CHAOS_OWNER_NONE,
 		};
 	return 0;
 }

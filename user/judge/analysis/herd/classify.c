@@ -59,6 +59,10 @@ static enum period_cause find_cause(const struct history *h, const struct herd *
 		if (!w->reach || (w->workload != m->workload && !herd_metric__reaches(h, w, m)))
 			continue;
 		spec = &h->workloads[w->workload];
+		/* The attempts of one request are no burst of several clients. */
+		if (w->offered.baseline > 0 &&
+		    is_near((int64_t)(NS_PER_S / w->offered.baseline), period, 0.15))
+			return PERIOD_GENERATOR;
 		/* The mean of random intervals is no period. */
 		if (w->attempts_per_op >= 1.5 && is_near(w->retry_interval_ns, period, 0.15) &&
 		    !(spec->retry && !strcmp(spec->retry, "full-jitter")))

@@ -156,7 +156,7 @@ static void measure_end(const struct history *h, const struct timing *t,
 		    o.intended_ns >= t->end_ns - IN_FLIGHT_NS ||
 		    (!late && o.intended_ns >= baseline))
 			continue;
-		v[o.workload].n[late]++;
+		v[o.workload].n[late] += fmax(1, round(outcomes__weight(outcomes, &o)));
 		v[o.workload].served[late] += result == REQUEST_SERVED;
 	}
 	for (size_t w = 0; w < h->n_workloads; w++) {
@@ -264,7 +264,7 @@ static bool is_fault_free(const struct windows *faults, int64_t from, int64_t to
 }
 
 static void find_slow(const struct slow_series *c, int workload, const struct windows *faults,
-		      struct clients *s)
+		      int64_t end_ns, struct clients *s)
 {
 	int64_t first_fault = faults->n ? faults->v[0].start_ns : INT64_MAX;
 	int64_t baseline = INT64_MAX, from = HISTORY_NONE, slowest = 0;
@@ -288,6 +288,9 @@ static void find_slow(const struct slow_series *c, int workload, const struct wi
 			continue;
 		from = from == HISTORY_NONE ? p->from_ns : from;
 		slowest = p->median_ns > slowest ? p->median_ns : slowest;
+		/* One slow bucket at the end may be a pause of this host. */
+		s->still_slow |= i + 1 == c->n && from < p->from_ns &&
+				 end_ns - p->to_ns < 2 * c->width_ns;
 		if (p->to_ns - from <= s->slow_ns)
 			continue;
 		s->slow_ns = p->to_ns - from;
@@ -322,7 +325,7 @@ static void find_slowdowns(const struct history *h, const struct timing *t, stru
 		if (!c[w].hist)
 			continue;
 		close_bucket(&c[w], c[w].last_ns);
-		find_slow(&c[w], (int)(w / 2), faults, ret);
+		find_slow(&c[w], (int)(w / 2), faults, t->end_ns, ret);
 	}
 }
 

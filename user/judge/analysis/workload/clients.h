@@ -22,6 +22,7 @@ struct clients {
 	int64_t slow_ns; /* longest slowdown while no fault was active */
 	int64_t slow_from_ns, slowest_ns, baseline_ns;
 	int slow_workload;
+	bool still_slow; /* a slowdown lasted until the end, so @slow_ns is a lower bound */
 };
 
 void clients__compute(const struct history *h, const struct timing *t,

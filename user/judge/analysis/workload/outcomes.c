@@ -252,8 +252,10 @@ static void measure_series(const struct history *h, const struct timing *t, stru
 		    !overlaps_fault(t, &o))
 			s->slowest_ns[later] = ns;
 	}
-	for (size_t i = 0; i < 2 * h->n_workloads; i++)
+	for (size_t i = 0; i < 2 * h->n_workloads; i++) {
 		x->series[i].slowest_ns = sums[i].slowest_ns[0] ?: sums[i].slowest_ns[1];
+		x->series[i].slowest_later_ns = sums[i].slowest_ns[1];
+	}
 	for (size_t w = 0; w < h->n_workloads; w++)
 		set_closed_loop(&h->workloads[w],
 				window__length(window__intersect(h->workloads[w].active,
@@ -292,13 +294,22 @@ int64_t outcomes__lead(const struct outcomes *x, const struct history_op *o)
 	return x->series[request__series(o)].slowest_ns + LEAD_MARGIN_NS;
 }
 
+int64_t outcomes__lead_of(const struct outcomes *x, const struct history_op *o, size_t k)
+{
+	const struct request_series *s = &x->series[request__series(o)];
+
+	if (k && s->slowest_later_ns > s->slowest_ns)
+		return s->slowest_later_ns + LEAD_MARGIN_NS;
+	return outcomes__lead(x, o);
+}
+
 int64_t outcomes__time(const struct outcomes *x, const struct timing *t, const struct history_op *o)
 {
 	const size_t i = windows__after(&t->faults, o->intended_ns);
 	const int64_t start = i < t->faults.n ? t->faults.v[i].start_ns : INT64_MAX;
 
 	if (o->intended_ns < start && start < o->return_ns &&
-	    start - o->intended_ns <= outcomes__lead(x, o))
+	    start - o->intended_ns <= outcomes__lead_of(x, o, i))
 		return start;
 	return o->intended_ns;
 }

@@ -44,6 +44,7 @@ struct request_series {
 	 * may have been hit by it.
 	 */
 	int64_t slowest_ns;
+	int64_t slowest_later_ns; /* for later faults, by when the service may have slowed down */
 	/* closed loop: the mean think time and response time before the first fault; else 0 */
 	double think_ns, response_ns;
 };
@@ -58,6 +59,8 @@ void outcomes__free(struct outcomes *x);
 
 /* Returns how long before a fault a request like @o can be due, and still be in flight. */
 int64_t outcomes__lead(const struct outcomes *x, const struct history_op *o);
+/* Returns the same for window @k of timing.faults. */
+int64_t outcomes__lead_of(const struct outcomes *x, const struct history_op *o, size_t k);
 /*
  * Returns the time that decides in which window @o is: when it was due or, if it was in flight at
  * the start of a fault, that start.

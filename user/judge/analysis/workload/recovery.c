@@ -13,8 +13,9 @@
  * Any busy host pauses now and then. So a service that has recovered, and has served every request
  * since, may exceed the limit by the requests of 1 s, for at most 2 s.
  *
- * If the next fault begins first, the time until then counts. If the run ends first, the recovery
- * time is "never", or a lower bound if that is too soon to tell.
+ * If the run ends first, the recovery time is "never", or a lower bound if that is too soon to tell.
+ * If the next fault begins first, the time until then counts, provided that the service recovers
+ * from a later heal. If it does not, the intervals between the faults add up towards "never".
  */
 #include "judge/analysis/workload/recovery.h"
 #include "lib/cleanup.h"
@@ -34,6 +35,8 @@
 #define TAIL_MIN_NS NS_PER_S
 /* A shorter outage at the end of the run may be a passing one. */
 #define DOWN_MIN_NS NS_PER_S
+/* TCP's backoff alone can keep a service down through a shorter interval between two faults. */
+#define INTERVAL_MIN_NS (2 * NS_PER_S)
 
 /* The limit of the deficit: more than two requests, and the requests of 0.2 s. */
 #define LIMIT_REQUESTS 2.5
@@ -75,6 +78,10 @@ struct goodput_series {
 	double crowded;		  /* of those that were due then */
 	double all;		  /* the requests of the whole run */
 	int64_t lead_ns;
+	/* Since it last recovered: the time without a fault, and what its heals have shown. */
+	int64_t down_ns;
+	int64_t dead_ns; /* the part of it in long intervals at whose end it was down */
+	struct recovery_time unrecovered;
 };
 
 struct goodput_bins {
@@ -261,15 +268,13 @@ static struct recovery_time after_heal(const struct goodput_bins *b, const struc
 	}
 	if (!c.due && !c.served)
 		return (struct recovery_time){HISTORY_NONE, false};
-	if (!last)
-		return (struct recovery_time){
-			(c.up_ns == HISTORY_NONE ? w.end_ns : c.up_ns) - w.start_ns, false};
 	if (has_recovered(&c, end))
 		return (struct recovery_time){c.up_ns - w.start_ns, false};
 	if (is_still_down(&c, w))
 		return (struct recovery_time){HISTORY_NEVER, false};
-	return (struct recovery_time){(c.up_ns == HISTORY_NONE ? c.down_ns : c.up_ns) - w.start_ns,
-				      true};
+	if (c.up_ns == HISTORY_NONE)
+		c.up_ns = last ? c.down_ns : w.end_ns;
+	return (struct recovery_time){c.up_ns - w.start_ns, true};
 }
 
 /* ---- all of them ---- */
@@ -291,6 +296,35 @@ static int64_t effect_length(int64_t recovery_ns)
 	return recovery_ns < EFFECT_MAX_NS ? recovery_ns : EFFECT_MAX_NS;
 }
 
+static void count_for(struct recovery *r, size_t series, struct recovery_time x)
+{
+	keep_longest(&r->by_workload[series / 2], x);
+	if (keep_longest(&r->time, x))
+		r->workload = (int)(series / 2);
+}
+
+/* Notes the result @x of the heal that @w follows. Returns what counts if a recovery comes later. */
+static struct recovery_time note_heal(struct goodput_series *s, struct window w, bool last,
+				      struct recovery_time x)
+{
+	if (x.ns == HISTORY_NONE)
+		return x;
+	if (x.ns != HISTORY_NEVER && !x.at_least) {
+		s->down_ns = s->dead_ns = 0;
+		s->unrecovered = (struct recovery_time){0};
+		return x;
+	}
+	s->down_ns += w.end_ns - w.start_ns;
+	if (w.end_ns - w.start_ns >= INTERVAL_MIN_NS && w.end_ns - w.start_ns - x.ns < DOWN_MIN_NS)
+		s->dead_ns += w.end_ns - w.start_ns;
+	keep_longest(&s->unrecovered, x);
+	if (s->dead_ns >= RECOVERY_NEVER_NS && w.end_ns - w.start_ns < s->dead_ns)
+		s->unrecovered = (struct recovery_time){HISTORY_NEVER, false};
+	if (last)
+		return x;
+	return (struct recovery_time){x.ns == HISTORY_NEVER ? w.end_ns - w.start_ns : x.ns, false};
+}
+
 static void one_heal(const struct history *h, const struct timing *t, const struct goodput_bins *b,
 		     size_t k, struct recovery *r)
 {
@@ -300,7 +334,7 @@ static void one_heal(const struct history *h, const struct timing *t, const stru
 	struct recovery_time longest = {HISTORY_NONE, false};
 
 	for (size_t i = 0; i < b->n; i++) {
-		const struct goodput_series *s = &b->v[i];
+		struct goodput_series *s = &b->v[i];
 		const struct window active = timing__active(h, t, i / 2);
 		const struct window seen = window__intersect(w, active);
 		const bool ends = last || seen.end_ns < w.end_ns;
@@ -314,10 +348,9 @@ static void one_heal(const struct history *h, const struct timing *t, const stru
 			continue;
 		x = after_heal(b, s, cusum__init(s, h->workloads[i / 2].closed, active, w.start_ns),
 			       seen, ends);
+		x = note_heal(s, seen, ends, x);
 		keep_longest(&longest, x);
-		keep_longest(&r->by_workload[i / 2], x);
-		if (keep_longest(&r->time, x))
-			r->workload = (int)(i / 2);
+		count_for(r, i, x);
 	}
 	r->effect_end_ns[k] = w.start_ns + effect_length(longest.ns);
 	if (k && r->effect_end_ns[k] < r->effect_end_ns[k - 1])
@@ -338,6 +371,9 @@ void recovery__compute(const struct history *h, const struct timing *t, const st
 		fill_bins(h, t, w, x, &b);
 	for (size_t k = 0; k < t->faults.n; k++)
 		one_heal(h, t, &b, k, ret);
+	for (size_t i = 0; i < b.n; i++)
+		if (b.v[i].down_ns >= TAIL_MIN_NS)
+			count_for(ret, i, b.v[i].unrecovered);
 }
 
 void recovery__free(struct recovery *r)

@@ -77,6 +77,7 @@ struct tally {
 
 struct fault_free {
 	struct tally part[2]; /* before the first fault, and after it */
+	struct window due[2]; /* from the first request of each part to the last */
 	double crowded, stalled;
 };
 
@@ -85,7 +86,7 @@ static bool is_explained(const struct timing *t, const struct outcomes *x,
 {
 	const size_t k = LOWER_BOUND(t->faults.n, i, recovery->effect_end_ns[i] <= o->intended_ns);
 
-	return k < t->faults.n && o->intended_ns >= t->faults.v[k].start_ns - outcomes__lead(x, o);
+	return k < t->faults.n && o->intended_ns >= t->faults.v[k].start_ns - outcomes__lead_of(x, o, k);
 }
 
 static void tally__add(struct tally *to, struct tally x, int sign)
@@ -139,18 +140,24 @@ static void find_bursts(const struct tally *v, size_t n, int64_t width_ns, int w
 	}
 }
 
-static void judge_series(const struct fault_free *s, const struct timing *t, int workload,
-			 struct error_excess *e)
+static void add_to_part(struct fault_free *s, int k, struct tally one, int64_t due_ns)
 {
-	const int64_t cut = t->faults.n ? t->first_fault_ns : t->end_ns;
-	const struct window parts[] = {{0, cut}, {cut, t->end_ns}};
+	if (!s->part[k].n || due_ns < s->due[k].start_ns)
+		s->due[k].start_ns = due_ns;
+	if (due_ns > s->due[k].end_ns)
+		s->due[k].end_ns = due_ns;
+	tally__add(&s->part[k], one, 1);
+}
+
+static void judge_series(const struct fault_free *s, int workload, struct error_excess *e)
+{
 	const double due = s->part[0].n + s->part[1].n + s->crowded + s->stalled;
 
 	if (due > 0 && e->rate < 0)
 		e->rate = 0;
 	for (int k = 0; k < 2; k++)
 		if (is_significant(s->part[k]))
-			keep_worst(e, workload, s->part[k], parts[k]);
+			keep_worst(e, workload, s->part[k], s->due[k]);
 	if (s->crowded + s->stalled > 2.5)
 		e->at_least |= s->crowded > CROWDED_MAX * due ||
 			       s->crowded + s->stalled > UNSERVED_MAX * due;
@@ -181,12 +188,12 @@ static void measure_excess(const struct history *h, const struct timing *t,
 			one.n = one.failed = fmax(1, round(outcomes__weight(x, &o)));
 		else if (x->result[i] != REQUEST_SERVED)
 			continue;
-		tally__add(&series[k].part[t->faults.n && o.intended_ns >= t->first_fault_ns], one,
-			   1);
+		add_to_part(&series[k], t->faults.n && o.intended_ns >= t->first_fault_ns, one,
+			    o.intended_ns);
 		tally__add(&seconds[k * n + (at < n ? at : n - 1)], one, 1);
 	}
 	for (size_t k = 0; k < n_series; k++) {
-		judge_series(&series[k], t, (int)(k / 2), e);
+		judge_series(&series[k], (int)(k / 2), e);
 		find_bursts(&seconds[k * n], n, width, (int)(k / 2), e);
 	}
 	if (e->when.end_ns > t->end_ns)
