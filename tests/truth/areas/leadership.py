@@ -477,7 +477,22 @@ def was_leaderless(t, in_fault):
     return ANY if brief(t) else bool(leaderless(t, in_fault, error(t))) or bool(leaderless(t, in_fault, -t.slack)) and ANY
 
 
-metric('availability.leaderless_s')(of_roles(lambda t: leaderless_time(t, False)))
+def leaderless_in_all(t):
+    """If nobody leads in the last second, which has no fault, the time is a lower bound."""
+    value = leaderless_time(t, False)
+    if value is UNKNOWN or value is ANY:
+        return value
+    since = max([c.end for c in claims(t)] + [end for _, end in fault_windows(t)])
+    return at_least(value) if since < t.end - 1 - error(t) else value if since > t.end - 1 + t.slack else one_of(value, at_least(value))
+
+
+@prop
+def a_resource_without_a_leader_never_passes(t, run):
+    if t.s['roles'] and not t.entries('lead') and not t.s['allow'] and not t.s['expect'] and run.summary['verdict'] == 'pass':
+        yield 'nobody ever led'
+
+
+metric('availability.leaderless_s')(of_roles(leaderless_in_all))
 resource_metric('leaderless_s')(lambda t: leaderless_time(t, False))
 resource_metric('leaderless_in_fault_s')(lambda t: leaderless_time(t, True))
 role_finding('leader.none')(lambda t: was_leaderless(t, False))

@@ -180,9 +180,9 @@ struct snapshot {
 	 * Our probes and clients (lib/os/worker.h) and their children, which are not in @processes.
 	 */
 	struct discover_worker {
-		pid_t pid;
+		pid_t pid, ppid;
 		bool exempt; /* see worker_job.exempt */
-	} *workers;
+	} * workers;
 	size_t n_workers;
 	struct discover_skipped skipped;
 	struct arena *arena; /* holds all strings */

@@ -251,7 +251,7 @@ static const char *user_name(struct snapshot_builder *builder, uid_t uid)
  */
 static bool add_worker(struct snapshot *s, const struct discover_process *p)
 {
-	struct discover_worker w = {p->pid, !strcmp(p->comm, WORKER_NAME_EXEMPT)};
+	struct discover_worker w = {p->pid, p->ppid, !strcmp(p->comm, WORKER_NAME_EXEMPT)};
 	size_t parent = 0;
 
 	while (parent < s->n_workers && s->workers[parent].pid != p->ppid)

@@ -1159,20 +1159,38 @@ static void update_host_is_target(struct selection *sel)
 		}
 }
 
-/* Exempts chaos itself and its role probes. Its clients and health probes measure the faults. */
-static void exempt_self(struct selection *sel, const struct snapshot *s)
+static bool is_exempt(const struct selection *sel, pid_t pid)
+{
+	for (size_t i = 0; sel->exempt_pids && i < sel->dp->n_exempt_pids; i++)
+		if (sel->exempt_pids[i] == pid)
+			return true;
+	return false;
+}
+
+/*
+ * Exempts chaos itself and its role probes; its clients and health probes measure the faults.
+ * Returns whether the kernel has to learn of a new probe. It follows the children of one by itself.
+ */
+static bool exempt_self(struct selection *sel, const struct snapshot *s)
 {
 	pid_t *pids = xcalloc(s->n_workers + 1, sizeof(*pids));
+	bool added = false;
 	size_t n = 1;
 
 	pids[0] = getpid();
-	for (size_t i = 0; i < s->n_workers; i++)
-		if (s->workers[i].exempt)
-			pids[n++] = s->workers[i].pid;
+	for (size_t i = 0; i < s->n_workers; i++) {
+		const struct discover_worker *w = &s->workers[i];
+
+		if (!w->exempt)
+			continue;
+		pids[n++] = w->pid;
+		added |= w->ppid == s->self && !is_exempt(sel, w->pid);
+	}
 	free(sel->exempt_pids);
 	sel->exempt_pids = pids;
 	sel->dp->exempt_pids = pids;
 	sel->dp->n_exempt_pids = n;
+	return added && sel->dp->by_socket;
 }
 
 /* Swaps the members with @fresh, which afterwards has the old ones for the caller to free. */
@@ -1308,7 +1326,7 @@ static int update_members(struct selection *sel, struct snapshot *s, member_chan
 	*ret_changed = false;
 	for (size_t i = 0; i < sel->n; i++)
 		*ret_changed |= compare_member(sel, &sel->v[i], in, &fresh.v[i], notify, arg);
-	exempt_self(sel, in);
+	*ret_changed |= exempt_self(sel, in);
 	swap_in(sel, fresh.v, s);
 	update_host_is_target(sel);
 	return 0;

@@ -126,7 +126,7 @@ static void same_epoch(struct finding *f)
 
 static void no_split_brain(struct finding *f)
 {
-	if (level(f) || f->h->resources[f->index].nodes.n < 2 ||
+	if (level(f) || f->h->resources[f->index].nodes.n < 2 || !f->a->claims[f->index].n ||
 	    (finding__has(f, ".same_epoch") && finding__is_true(f, ".same_epoch")))
 		return;
 	finding__say(f, "No split brain");

@@ -77,9 +77,10 @@ static void never_recovered(struct finding *f)
 	finding__say(f, "Goodput");
 	if (f->h->n_workloads > 1)
 		finding__say(f, " of %s", f->h->workloads[f->a->recovery.workload].name);
-	finding__say(f, " %s", finding__has(f, "recovery.goodput_baseline_per_s")
-				       ? "did not recover"
-				       : "did not reach 90 % of the offered load");
+	finding__say(f, " %s",
+		     finding__has(f, "recovery.goodput_baseline_per_s")
+			     ? "did not recover"
+			     : "did not reach 90 % of the offered load");
 	if (tail_ns >= RECOVERY_NEVER_NS)
 		finding__say(f, " in the %s after the heal", as_seconds(tail_ns).v);
 	else

@@ -509,6 +509,35 @@ const struct evidence need_role_samples = {
 	.why = "no role probe returned a valid result",
 };
 
+/* Returns the first resource that needs a leader and never had one, or the number of resources. */
+static size_t unclaimed_resource(const struct analysis *a)
+{
+	size_t r = 0;
+
+	while (r < a->h->n_resources && (!a->claims[r].leads || a->claims[r].n))
+		r++;
+	return r;
+}
+
+static bool has_leaders(const struct metric_at *at)
+{
+	return unclaimed_resource(at->a) == at->a->h->n_resources;
+}
+
+static void describe_unclaimed(const struct metric_at *at, struct text *t)
+{
+	text__add(
+		t,
+		"no node ever claimed %s: either none was elected, or the role probe does not recognize a leader",
+		at->a->h->resources[unclaimed_resource(at->a)].name);
+}
+
+const struct evidence need_leaders = {
+	.name = "a leader at some time",
+	.holds = has_leaders,
+	.explain = describe_unclaimed,
+};
+
 static bool has_rivals(const struct metric_at *at)
 {
 	for (size_t i = 0; i < at->a->h->n_resources; i++)

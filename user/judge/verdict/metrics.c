@@ -310,12 +310,19 @@ static struct metric_value lateness(const struct metric_at *at)
 
 static struct metric_value longest_leaderless(const struct metric_at *at)
 {
+	struct metric_value v;
 	int64_t ns = HISTORY_NONE;
+	bool still = false;
 
-	for (size_t r = 0; r < at->a->h->n_resources; r++)
+	for (size_t r = 0; r < at->a->h->n_resources; r++) {
 		if (at->a->failovers[r].leaderless_ns > ns)
 			ns = at->a->failovers[r].leaderless_ns;
-	return metric_value__of(ns, UNIT_SECONDS);
+		still |= at->a->failovers[r].still_leaderless;
+	}
+	v = metric_value__of(ns, UNIT_SECONDS);
+	if (still)
+		v.kind = VALUE_AT_LEAST;
+	return v;
 }
 
 static struct metric_value servers_crashed(const struct metric_at *at)
@@ -1038,8 +1045,8 @@ const struct metric metric_table[] = {
 	 .unit = UNIT_SECONDS,
 	 .get = longest_leaderless,
 	 .help = "Longest time after the first claim in which no node led while no fault was active.",
-	 .needs = {&need_roles},
-	 .if_absent = "no node ever led",
+	 .needs = {&need_roles, &need_leaders},
+	 .if_absent = "a fault was active whenever there was a leader",
 	 .optional = true,
 	 .worse = WORSE_HIGHER,
 	 .by_default = "<= 10s"},

@@ -123,8 +123,9 @@ static void our_own_sockets_are_exempt(void **state)
 	for (size_t i = 0; i < w->out.n_processes; i++)
 		if (w->out.processes[i].pid == SELF || w->out.processes[i].pid == PROBE)
 			assert_int_equal(w->out.processes[i].inherited_owner,
-					 w->out.processes[i].pid == PROBE ? w->out.processes[i].owner
-									  : CHAOS_OWNER_NONE);
+					 w->out.processes[i].pid == PROBE
+						 ? w->out.processes[i].owner
+						 : CHAOS_OWNER_NONE);
 }
 
 /* A socket is on the sides of its process and of its address. */

@@ -248,6 +248,7 @@ static void find_leaderless(const struct timing *t, const struct claims *c, stru
 	}
 	keep_longest(c, (struct window){from, t->end_ns}, &ret->leaderless_ns,
 		     &ret->leaderless_from_ns);
+	ret->still_leaderless = from <= t->end_ns - NS_PER_S && ends_leaderless(c, t);
 }
 
 static void find_gaps(const struct claims *c, struct failovers *ret)

@@ -34,6 +34,7 @@ struct failovers {
 	int64_t stepdown_ns, elect_ns, old_end_ns; /* the longest of them */
 	/* The longest time without a leader during a fault, and at other times; and their starts. */
 	int64_t leaderless_in_fault_ns, leaderless_ns;
+	bool still_leaderless; /* at the end, without a fault: @leaderless_ns is a lower bound */
 	int64_t leaderless_in_fault_from_ns, leaderless_from_ns;
 	int64_t sampling_gap_ns; /* the longest in which a node may have been the leader */
 	struct unresponsive_node *unresponsive; /* for longer than a tolerated sampling gap */

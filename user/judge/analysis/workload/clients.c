@@ -289,8 +289,8 @@ static void find_slow(const struct slow_series *c, int workload, const struct wi
 		from = from == HISTORY_NONE ? p->from_ns : from;
 		slowest = p->median_ns > slowest ? p->median_ns : slowest;
 		/* One slow bucket at the end may be a pause of this host. */
-		s->still_slow |= i + 1 == c->n && from < p->from_ns &&
-				 end_ns - p->to_ns < 2 * c->width_ns;
+		s->still_slow |=
+			i + 1 == c->n && from < p->from_ns && end_ns - p->to_ns < 2 * c->width_ns;
 		if (p->to_ns - from <= s->slow_ns)
 			continue;
 		s->slow_ns = p->to_ns - from;
@@ -325,7 +325,7 @@ static void find_slowdowns(const struct history *h, const struct timing *t, stru
 		if (!c[w].hist)
 			continue;
 		close_bucket(&c[w], c[w].last_ns);
-		find_slow(&c[w], (int)(w / 2), faults, t->end_ns, ret);
+		find_slow(&c[w], (int)(w / 2), faults, timing__active(h, t, w / 2).end_ns, ret);
 	}
 }
 

@@ -86,7 +86,8 @@ static bool is_explained(const struct timing *t, const struct outcomes *x,
 {
 	const size_t k = LOWER_BOUND(t->faults.n, i, recovery->effect_end_ns[i] <= o->intended_ns);
 
-	return k < t->faults.n && o->intended_ns >= t->faults.v[k].start_ns - outcomes__lead_of(x, o, k);
+	return k < t->faults.n &&
+	       o->intended_ns >= t->faults.v[k].start_ns - outcomes__lead_of(x, o, k);
 }
 
 static void tally__add(struct tally *to, struct tally x, int sign)
