@@ -149,7 +149,7 @@ $(O)/user/%.o: user/%.c | $(O)/libraries
 $(call objs,inject): | $(SKELS)
 
 # Each HTML report is embedded as two byte arrays: the markup before the data, and the scripts in execution order.
-PAGE	   = $(patsubst %,$(O)/gen/%.h,page_head page_code links_head links_code search_head search_code)
+PAGE	   = $(patsubst %,$(O)/gen/%.h,page_head page_code compare_code links_head links_code search_head search_code)
 # $(1): the array, $(2): its files, $(3) and $(4): the text before and after them
 define page_rule
 $(O)/gen/$(1).h: $(addprefix user/report/html/,$(2))
@@ -159,7 +159,8 @@ $(O)/gen/$(1).h: $(addprefix user/report/html/,$(2))
 		echo '}; static const unsigned int $(1)_len = sizeof($(1));') > $$@
 endef
 $(eval $(call page_rule,page_head,head.html style.css body.html))
-$(eval $(call page_rule,page_code,$(patsubst %,%.js,core glossary summary draw roles model timeline navigation phase tables),<script>,</script></body></html>))
+$(eval $(call page_rule,page_code,$(patsubst %,%.js,core glossary summary draw roles logs model timeline navigation phase tables live),<script>,</script></body></html>))
+$(eval $(call page_rule,compare_code,$(patsubst %,%.js,core glossary compare draw roles model timeline navigation),<script>,</script></body></html>))
 $(eval $(call page_rule,links_head,head.html style.css links.html))
 $(eval $(call page_rule,links_code,core.js links.js,<script>,</script></body></html>))
 $(eval $(call page_rule,search_head,head.html style.css search.html))

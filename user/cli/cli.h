@@ -223,6 +223,8 @@ const _Atomic int *cli__catch_signals(int *ret_fd);
 void cli__print_summary(const json_t *summary, const char *dir);
 /* For --quiet: print the reasons for the verdict to stderr, unless it is `pass`. */
 void cli__print_failed(const json_t *summary);
+/* Print rows of strings in aligned columns: the first to the left, the others to the right. */
+void cli__print_table(const json_t *table);
 
 /*
  * Validate as much as is possible without changing the system. @members is run_options.members.

@@ -2,6 +2,7 @@
 /* summary.c: prints the summary of a run. */
 #include "cli/cli.h"
 #include "lib/json.h"
+#include "report/report.h"
 
 #include <limits.h>
 #include <string.h>
@@ -72,6 +73,50 @@ static void print_expectations(const char *head, const json_t *list, bool tty)
 		print_expectation(x, i ? json_array_get(list, i - 1) : NULL, tty);
 }
 
+void cli__print_table(const json_t *table)
+{
+	const json_t *row, *cell;
+	int widths[16] = {0};
+	size_t i, k;
+
+	json_array_foreach(table, i, row)
+		for (k = 0; k < ARRAY_SIZE(widths) && (cell = json_array_get(row, k)); k++)
+			if (widths[k] < (int)json_string_length(cell))
+				widths[k] = (int)json_string_length(cell);
+	json_array_foreach(table, i, row) {
+		for (k = 0; k < ARRAY_SIZE(widths) && (cell = json_array_get(row, k)); k++)
+			printf("  %*s", k ? widths[k] + 1 : -widths[k], json_string_value(cell));
+		putchar('\n');
+	}
+}
+
+static void print_phases(const json_t *summary, bool tty)
+{
+	json_auto_t *table = report__phase_table(summary);
+	const json_t *x;
+	size_t i;
+
+	if (!json_array_size(table))
+		return;
+	printf("Requests by phase:\n");
+	cli__print_table(table);
+	json_array_foreach(json_object_get(summary, "phases"), i, x) {
+		if (!json__text(x, "change", NULL))
+			continue;
+		fputs(tty ? "\033[1m" : "", stdout);
+		print_wrapped("  ", json__text(x, "change", NULL));
+		fputs(tty ? "\033[0m" : "", stdout);
+	}
+}
+
+/* Errors are bold, and the counts of packets recede. */
+static const char *emphasis(const json_t *finding, bool tty)
+{
+	if (tty && !strcmp(json__text(finding, "severity", ""), "error"))
+		return "\033[1m";
+	return tty && !strcmp(json__text(finding, "id", ""), "fault.hits") ? "\033[2m" : "";
+}
+
 /* Print the path of a file, if it exists. It may be missing after the disk was full. */
 static void print_path(const char *what, const char *dir, const char *file)
 {
@@ -94,16 +139,17 @@ void cli__print_summary(const json_t *summary, const char *dir)
 	json_array_foreach(json_object_get(summary, "findings"), i, x) {
 		const json_t *details =
 			json_array_get(json_object_get(summary, "finding_details"), i);
-		bool bold = tty && !strcmp(json__text(details, "severity", ""), "error");
+		const char *style = emphasis(details, tty);
 
 		if (!json_is_string(x))
 			continue;
-		fputs(bold ? "\033[1m" : "", stdout);
+		fputs(style, stdout);
 		print_wrapped("  - ", json_string_value(x));
-		fputs(bold ? "\033[0m" : "", stdout);
+		fputs(*style ? "\033[0m" : "", stdout);
 	}
 	print_expectations("Expectations:", json_object_get(summary, "expectations"), tty);
 	print_expectations("By default:", json_object_get(summary, "defaults"), tty);
+	print_phases(summary, tty);
 	if (json__text(summary, "cure", NULL))
 		print_wrapped("Cure: ", json__text(summary, "cure", NULL));
 	if (dir) {

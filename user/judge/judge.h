@@ -10,4 +10,7 @@ struct history;
 /* Returns summary.json (new reference). The same events always give the same summary. */
 json_t *judge__summary(const struct history *h);
 
+/* The same with "phases" (verdict/phases.h), which costs another pass over the run. */
+json_t *judge__summary_with_phases(const struct history *h);
+
 #endif

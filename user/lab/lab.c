@@ -237,6 +237,14 @@ int lab__next_exit(struct lab *lab, struct lab_exit *ret)
 	return 0;
 }
 
+const char *lab__log(const struct lab *lab, size_t i, const char **ret_log)
+{
+	if (i >= lab->nodes->n_commands)
+		return NULL;
+	*ret_log = lab->nodes->commands[i].log;
+	return lab->nodes->commands[i].node->spec->name;
+}
+
 void lab__rotate_logs(struct lab *lab)
 {
 	for (size_t i = 0; i < lab->nodes->n_commands; i++) {

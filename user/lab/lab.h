@@ -130,6 +130,9 @@ char *lab__expand(const struct lab *lab, const char *node, const char *template,
 /* Returns the value of one of these variables for @node, or NULL. The lab owns it. */
 const char *lab__lookup(const struct lab *lab, const char *node, const char *name);
 
+/* Returns the node of command @i of the lab, and the path of its log; NULL after the last one. */
+const char *lab__log(const struct lab *lab, size_t i, const char **ret_log);
+
 /*
  * Rotates the logs, so that no server can fill the disk. If a log exceeds LAB_LOG_MAX, its start is
  * kept in PROGRAM.first.log and its end in PROGRAM.1.log. Call it once a second; lab__wait_ready()

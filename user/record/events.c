@@ -61,6 +61,7 @@ static const struct field_spec fault_plan[] = {
 	{"waits_for", STRING, .help = "The event that triggers it; it then has no planned windows."},
 	{"processes_of", ARRAY(NODE), .help = "The nodes whose processes it affects."},
 	{"filtered", BOOL, .help = "It affects only the packets that its `match` selects."},
+	{"match", STRING, SINCE(2), .help = "Its `match`, for people: `tcp port 6379`."},
 	{"written_as", STRING,
 	 .help = "The fault in the experiment file, if several recorded faults stand for it."},
 	{0},
@@ -550,6 +551,15 @@ static const struct field_spec place[] = {
 	{0},
 };
 
+static const struct field_spec log_line[] = {
+	{"node", NODE, REQUIRED, .help = "The endpoint."},
+	{"source", STRING, REQUIRED, .help = "The program, container or unit that wrote it."},
+	{"text", STRING, .help = "The line, without secrets, and cut after 500 bytes."},
+	{"omitted", INT(0, INT32_MAX),
+	 .help = "At least so many lines of this log were not recorded since its previous event."},
+	{0},
+};
+
 static const struct field_spec note[] = {
 	{"level", ONE_OF("info", "warning", "error"), REQUIRED, .help = "The severity."},
 	{"text", STRING, REQUIRED, MERGE(PREFIX), .help = "The message."},
@@ -627,6 +637,8 @@ const struct event_spec event_specs[EVENT_TYPES] = {
 	 .help = "A sender of VRRP advertisements appeared or stopped."},
 	[EVENT_GARP] = {"garp", garp,
 	 .help = "A gratuitous ARP or an unsolicited neighbour advertisement moved an address."},
+	[EVENT_LOG] = {"log", log_line, SINCE(2), .frequent = true,
+	 .help = "A line of a log, at the time at which it was read. The verdict does not depend on it."},
 	[EVENT_NOTE] = {"note", note, .help = "A message for people. The verdict does not depend on it."},
 	[EVENT_GUARD] = {"guard", guard, .help = "A guard fired, and the run is aborted."},
 	[EVENT_END] = {"end", end, .help = "The last event. A record without it is from a run that crashed or is not over."},

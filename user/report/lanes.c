@@ -5,10 +5,11 @@
  *
  *   version 1, from_us, to_us
  *   run {name, description, run_id, seed (a string: JavaScript's integers end at 2^53), kernel,
- *        tool, mechanism, start (UTC), duration_us, status, reason, restored}
+ *        tool, mechanism, start (UTC), start_us (Unix time), duration_us, status, reason, restored}
  *   phases [{phase, at_us}]
- *   faults [{name, parts [], mechanism, sides [[node]], dropped,
+ *   faults [{name, parts [], mechanism, sides [[node]], dropped, match, written_as,
  *            windows [{from_us, to_us, applied, first_hit_us}]}]; not applied: only planned
+ *   logs: see logs.c
  *   roles, ops, latency, traffic, groups, phase: see their sections below
  *   edges [{fault, from, to, matched, matched_bytes, dropped, first_hit_us, last_hit_us}]
  *   hosts {node: [the cluster hosts that it ran on, at most two]}
@@ -28,6 +29,7 @@
 #include "lib/json.h"
 #include "lib/text.h"
 #include "report/chart.h"
+#include "report/logs.h"
 #include "report/report.h"
 
 #include <inttypes.h>
@@ -43,7 +45,7 @@ static json_t *run_json(const struct history *h)
 
 	if (h->start_realtime_ns != HISTORY_NONE && gmtime_r(&s, &tm))
 		strftime(start, sizeof(start), "%Y-%m-%d %H:%M:%S UTC", &tm);
-	return json_pack("{s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:s, s:o, s:o}", "name",
+	return json_pack("{s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:s, s:o, s:o, s:o}", "name",
 			 json_utf8(h->name), "description", json_utf8(h->description), "run_id",
 			 json_utf8(h->run_id), "seed",
 			 seed && !json_is_null(h->seed) ? json_string(seed) : json_null(), "kernel",
@@ -52,7 +54,7 @@ static json_t *run_json(const struct history *h)
 			 *start ? json_string(start) : json_null(), "duration_us",
 			 chart__us(h->duration_ns), "status", h->end.status, "reason",
 			 json_utf8(h->end.reason), "restored",
-			 h->end.present ? json_boolean(h->end.restored) : json_null());
+			 h->end.present ? json_boolean(h->end.restored) : json_null(), "start_us", chart__us(h->start_realtime_ns));
 }
 
 static json_t *node_names(const struct history *h, const struct history_nodes *nodes)
@@ -140,7 +142,7 @@ static json_t *faults_json(const struct history *h, const struct chart_axis *a)
 		for (size_t i = 0; i < fault->n_sides; i++)
 			json_array_append_new(sides, node_names(h, &fault->sides[i]));
 		json_array_append_new(
-			out, json_pack("{s:s, s:o, s:o, s:o, s:o, s:o}", "name", fault->name,
+			out, json_pack("{s:s, s:s?, s:s?, s:o, s:o, s:o, s:o, s:o}", "name", fault->name, "match", fault->match, "written_as", fault->written_as,
 				       "parts", json_names(&fault->types), "mechanism",
 				       json_utf8(fault->mechanism), "sides", sides, "dropped",
 				       counted ? json_integer(t->hits[HIT_dropped]) : json_null(),
@@ -585,11 +587,13 @@ static void add_vrrp(const struct history *h, const struct chart_axis *a, json_t
  * ---- time series ----
  *
  *   ops {bin_us, checked (there is a workload with a check), nodes [{node, acked, failed,
- *        unknown, lost, stale, each with a _total, reads_total, lost_points, stale_points,
- *        errors}]}
+ *        unknown, lost, stale, declined, each with a _total, reads_total, lost_points,
+ *        stale_points, errors, outages}]}
  *     An operation counts in the bin in which it completed. acked, failed, unknown: all but reads.
  *     lost: acknowledged adds that are missing from the final read. stale: reads that missed a
  *     write that was acknowledged before they started. Points are [us, count].
+ *     declined: those of the failed that are no failed requests (outcomes.h), such as conflicts.
+ *     outages [[from_us, to_us]]: times between two successes in which requests failed.
  *     errors [{outcome, error, count}]: most frequent first.
  *   latency {bin_us, p50_us, p99_us, max_us, service_p50_us, service_p99_us, service_max_us}
  *     Nearest-rank percentiles of the response time (from the scheduled start) and the service time
@@ -658,8 +662,44 @@ static json_t *op_errors__json(struct op_errors *r)
 	return out;
 }
 
-enum { B_ACKED, B_FAILED, B_UNKNOWN, B_LOST, B_STALE, B_COUNT };
-static const char *const bin_names[B_COUNT] = {"acked", "failed", "unknown", "lost", "stale"};
+enum { B_ACKED, B_FAILED, B_UNKNOWN, B_LOST, B_STALE, B_DECLINED, B_COUNT };
+static const char *const bin_names[B_COUNT] = {"acked", "failed", "unknown", "lost", "stale", "declined"};
+
+/* A shorter time without a success, or one with a single failure, is left to the bars. */
+#define OUTAGE_MIN_NS (500 * NS_PER_MS)
+
+static void add_outage(json_t *out, int64_t from_ns, int64_t to_ns, int64_t failed)
+{
+	if (failed > 1 && to_ns - from_ns >= OUTAGE_MIN_NS && json_array_size(out) < CHART_POINTS_MAX)
+		json_array_append_new(out, window_json(from_ns, to_ns));
+}
+
+/*
+ * Clients that wait for their timeouts complete few requests, so the bars of a total outage are
+ * nearly empty. An outage starts when its first failed request was due.
+ */
+static json_t *outages_json(const struct analysis *an, int node)
+{
+	int64_t success_ns = 0, from_ns = 0, last_ns = 0, failed = 0;
+	json_t *out = json_array();
+
+	for (size_t i = 0; i < an->h->n_ops; i++) {
+		const struct history_op o = history__op(an->h, i);
+
+		if (o.node != node || o.kind == OP_READ)
+			continue;
+		last_ns = o.return_ns;
+		if (!request__has_failed(an->outcomes.result[i])) {
+			add_outage(out, from_ns, last_ns, failed);
+			success_ns = last_ns;
+			failed = 0;
+		} else if (!failed++) {
+			from_ns = o.intended_ns > success_ns ? o.intended_ns : success_ns;
+		}
+	}
+	add_outage(out, from_ns, last_ns, failed);
+	return out;
+}
 
 static json_t *node_ops(const struct analysis *an, const struct chart_axis *a, int node)
 {
@@ -687,6 +727,9 @@ static json_t *node_ops(const struct analysis *an, const struct chart_axis *a, i
 			reads++;
 		if (o->kind != OP_READ && o->outcome != OP_OK)
 			op_errors__add(&errors, o);
+		if (o->kind != OP_READ && o->outcome == OP_FAIL &&
+		    !request__has_failed(an->outcomes.result[i]))
+			b[B_DECLINED][bin]++;
 		if (an->writes.op_lost[i]) {
 			b[B_LOST][bin]++;
 			chart_points__add(&lost, o->return_ns, 1);
@@ -700,6 +743,7 @@ static json_t *node_ops(const struct analysis *an, const struct chart_axis *a, i
 	for (int i = 0; i < B_COUNT; i++)
 		set_counts(b[i], a, out, bin_names[i]);
 	json_object_set_new(out, "errors", op_errors__json(&errors));
+	json_object_set_new(out, "outages", outages_json(an, node));
 	json_object_set_new(out, "reads_total", json_integer(reads));
 	json_object_set_new(out, "lost_points", chart_points__finish(&lost));
 	json_object_set_new(out, "stale_points", chart_points__finish(&stale));
@@ -861,6 +905,31 @@ static void add_attempts(const struct history *h, const struct chart_axis *a, js
 		chart_row__add_series(row, a, "retries", "retry", "up", retries);
 		chart_row__add_series(row, a, "new connections", "syn", "down", conn);
 		chart_group__add_row(group, row, n > 0);
+	}
+	chart_groups__add(out, group);
+}
+
+/* ---- health probes ---- */
+
+static void add_probes(const struct history *h, const struct chart_axis *a, json_t *out)
+{
+	json_t *group = chart_group__new("probes", "Health probes",
+					 "The results of each probe. Below the line: failures.");
+	size_t i = 0;
+
+	for (size_t p = 0; p < h->n_probes && p < CHART_ROWS_MAX; p++) {
+		int64_t *passed = chart_values__new(a), *failed = chart_values__new(a);
+		json_t *row = chart_row__new(a, "bars", h->probes[p].name, NULL);
+		const size_t first = i;
+
+		for (; i < h->n_probe_results && h->probe_results[i].probe == (int)p; i++) {
+			const struct history_probe_result *x = &h->probe_results[i];
+
+			(x->cause == CAUSE_NONE ? passed : failed)[chart_axis__bin(a, x->t_ns)]++;
+		}
+		chart_row__add_series(row, a, "successful", "acked", "up", passed);
+		chart_row__add_series(row, a, "failed", "failed", "down", failed);
+		chart_group__add_row(group, row, i > first);
 	}
 	chart_groups__add(out, group);
 }
@@ -1131,6 +1200,7 @@ static json_t *groups_json(const struct history *h, const struct chart_axis *a)
 	json_t *out = json_array();
 
 	add_attempts(h, a, out);
+	add_probes(h, a, out);
 	add_services(h, a, out);
 	add_queues(h, a, out);
 	add_kernel_counters(h, a, out);
@@ -1284,12 +1354,13 @@ json_t *report__lanes(const struct history *h, const json_t *summary)
 	struct chart_axis a, t;
 
 	analysis__start(h, &an);
+	outcomes__compute(h, &an.timing, &an.outcomes);
 	chart_axis__init(&a, h);
 	t = a;
 	chart_axis__align(&t, h->traffic_bin_ns);
 	return json_pack(
-		"{s:i, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o}",
-		"version", 1, "from_us", chart__us(a.from_ns), "to_us", chart__us(a.to_ns), "run",
+		"{s:i, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o}",
+		"version", 1, "logs", logs__json(h, &a, an.timing.first_fault_ns), "from_us", chart__us(a.from_ns), "to_us", chart__us(a.to_ns), "run",
 		run_json(h), "hosts", hosts_json(h), "phases", phases_json(h), "faults",
 		faults_json(h, &a), "roles", roles_json(&an, &a), "ops", ops_json(&an, &a),
 		"latency", latency_json(h, &a), "traffic", traffic_json(h, &t), "edges",

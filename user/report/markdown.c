@@ -51,6 +51,28 @@ static void put_expectations(struct text *t, const char *title, const json_t *li
 	}
 }
 
+static void put_phases(struct text *t, const json_t *summary)
+{
+	json_auto_t *table = report__phase_table(summary);
+	json_auto_t *changes = json_array();
+	const json_t *row, *cell;
+	size_t i, k;
+
+	json_array_foreach(table, i, row) {
+		text__add(t, "%s|", i ? "" : "\n");
+		json_array_foreach(row, k, cell) {
+			text__add(t, " ");
+			put_text(t, json_string_value(cell));
+			text__add(t, " |");
+		}
+		text__add(t, "\n%s", i ? "" : "|---|--:|--:|--:|--:|--:|\n");
+	}
+	json_array_foreach(json_object_get(summary, "phases"), i, row)
+		if (json__text(row, "change", NULL))
+			json_array_append(changes, json_object_get(row, "change"));
+	put_list(t, changes);
+}
+
 char *report__markdown(const json_t *summary)
 {
 	const char *verdict = json__text(summary, "verdict", "unknown");
@@ -70,6 +92,7 @@ char *report__markdown(const json_t *summary)
 		put_text(&t, cure);
 		text__add(&t, "\n");
 	}
+	put_phases(&t, summary);
 	put_expectations(&t, "expectation", json_object_get(summary, "expectations"));
 	put_expectations(&t, "default expectation", json_object_get(summary, "defaults"));
 	return text__take(&t);

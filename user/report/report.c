@@ -186,7 +186,7 @@ int report__summary(const char *dir, json_t **ret_summary, struct error *err)
 
 	if (r)
 		return r;
-	*ret_summary = judge__summary(h);
+	*ret_summary = judge__summary_with_phases(h);
 	return 0;
 }
 
@@ -213,7 +213,7 @@ static json_t *analyse(const struct history *h, json_t **ret_lanes)
 	pthread_t thread;
 	bool threaded = !pthread_create(&thread, NULL, compute_lanes, &d);
 
-	summary = judge__summary(h);
+	summary = judge__summary_with_phases(h);
 	if (threaded)
 		pthread_join(thread, NULL);
 	else

@@ -35,6 +35,12 @@ char *report__markdown(const json_t *summary);
 char *report__series_csv(const struct history *h);
 char *report__junit(const struct history *h, const json_t *summary);
 
+/*
+ * Returns the "phases" of @summary as rows of strings (new reference). The first row has the
+ * headings; without phases there is no row.
+ */
+json_t *report__phase_table(const json_t *summary);
+
 /* The data for the charts of report.html (new reference); lanes.c describes it. */
 json_t *report__lanes(const struct history *h, const json_t *summary);
 /* report__lanes() with a @summary of NULL omits the phase plots. This adds them. */

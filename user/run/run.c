@@ -23,6 +23,7 @@
 #include "lib/os/sandbox.h"
 #include "lib/log.h"
 #include "lib/os/privilege.h"
+#include "observe/logs/collector.h"
 #include "observe/observer.h"
 #include "record/journal.h"
 #include "run/control.h"
@@ -61,6 +62,7 @@ struct run {
 	struct observer *observer;
 	struct analysis_worker *analysis; /* NULL without a directory */
 	struct guards *guards;		  /* likewise */
+	struct log_collector *logs;	  /* NULL if no log is followed */
 
 	int64_t next_rotation_ns;     /* run time */
 	int64_t next_worker_check_ns; /* CLOCK_MONOTONIC */
@@ -450,6 +452,14 @@ static int start_on_schedule(struct run *run, struct error *err)
 	return begin_record(run, err);
 }
 
+/* In a cluster, whoever may create an Experiment need not be allowed to read the logs of pods. */
+static void follow_logs(struct run *run)
+{
+	if (run->dir && run->e->logs && !run->opts->node)
+		run->logs = log_collector__start(injector__plan(run->injector)->selection,
+						 run->journal);
+}
+
 /* Returns 1 if the run has ended before run time 0. */
 static int start(struct run *run, struct error *err)
 {
@@ -465,6 +475,7 @@ static int start(struct run *run, struct error *err)
 	r = observer__start_probes(run->observer, err);
 	if (r)
 		return r;
+	follow_logs(run);
 	r = run__drop_privileges(run->e, run->dir, opts->last, err);
 	if (r)
 		return r;
@@ -595,6 +606,7 @@ static void tear_down(struct run *run)
 	injector__disarm(run->injector);
 	observer__detach(run->observer);
 	injector__detach(run->injector);
+	log_collector__stop(TAKE_PTR(run->logs));
 	lab__destroy(TAKE_PTR(run->lab));
 }
 

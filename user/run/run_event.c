@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "run/run_event.h"
+#include "record/fields.h"
+#include "spec/faults/match.h"
 #include "systems/system.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
@@ -67,8 +69,13 @@ static json_t *fault_json(const struct plan *plan, const struct dataplane *dp, s
 		      plan__edges(plan, i), "sides", fault_sides(e, i), "mechanism",
 		      fault__is_process(f) ? "signals" : mechanism, "written_as", written_as(f),
 		      "waits_for", fault__event(f, event, sizeof(event)));
-	if (!fault__is_process(f) && !match__is_any(&f->match))
+	if (!fault__is_process(f) && !match__is_any(&f->match)) {
+		_cleanup_(cleanup_text) struct text match = {0};
+
+		match__describe(&f->match, &match);
 		json_object_set_new(o, "filtered", json_true());
+		fields__string(o, "match", match.n ? match.v + 1 : NULL);
+	}
 	if (fault__is_process(f))
 		json_object_set_new(o, "processes_of", names_json(f->to.names, f->to.n));
 	return o;

@@ -46,7 +46,7 @@ static int run_set__load(const char *dirs, struct run_set *s, struct error *err)
 		r = history__load(dir, &s->h[s->n], err);
 		if (r)
 			return r;
-		s->summary[s->n] = judge__summary(s->h[s->n]);
+		s->summary[s->n] = judge__summary_with_phases(s->h[s->n]);
 		s->n++;
 	}
 	return s->n ? 0 : err__set(err, -EINVAL, "no run directory in `%s`", dirs);

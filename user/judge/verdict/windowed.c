@@ -65,7 +65,7 @@ static int named_window(const struct history *h, const char *name, struct window
 	return 0;
 }
 
-static int find_window(const struct analysis *a, const struct expect *e, struct windows *ret,
+int windowed__times(const struct analysis *a, const struct expect *e, struct windows *ret,
 		       struct error *why)
 {
 	const struct timing *t = &a->timing;
@@ -292,7 +292,7 @@ int windowed__summary(const struct analysis *a, const struct expect *e, json_t *
 	_cleanup_(cleanup_windows) struct windows s = {0};
 	int r;
 
-	r = e->window == WINDOW_RUN ? 0 : find_window(a, e, &s, why);
+	r = e->window == WINDOW_RUN ? 0 : windowed__times(a, e, &s, why);
 	if (r)
 		return r;
 	if (e->window == WINDOW_RUN || e->metric->scope == SCOPE_SIBLING)

@@ -9,6 +9,11 @@
 
 struct analysis;
 struct expect;
+struct windows;
+
+/* Adds the times of the window of @e to @ret. It fails as windowed__summary() does. */
+int windowed__times(const struct analysis *a, const struct expect *e, struct windows *ret,
+		    struct error *why);
 
 /*
  * Returns the summaries in which the path of @e is looked up (new references): the normal one, and

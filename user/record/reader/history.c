@@ -69,6 +69,7 @@ void history__free(struct history *h)
 	free(h->lateness);
 	free(h->phases);
 	free(h->node_events);
+	free(h->logs);
 	free(h->notes);
 	free(h->impairments);
 	json_decref(h->seed);

@@ -106,6 +106,7 @@ struct history_fault {
 	size_t n_sides;
 	struct history_nodes processes_of; /* nodes whose processes the fault affects */
 	const char *waits_for;		   /* description of the event that triggers it, or NULL */
+	const char *match;	/* description of the packets that it affects, or NULL */
 	const char *written_as; /* the fault in the experiment file that it is part of, or NULL */
 	struct windows actual;	/* as recorded; the last one may end with the record */
 	bool uncleared;		/* the last window was never cleared */
@@ -414,6 +415,14 @@ struct history_node_event {
 	bool status_unknown;
 };
 
+/* A line of a log. Sorted by time. */
+struct history_log {
+	int64_t t_ns;
+	const char *source;
+	const char *text; /* NULL: the event only counts omitted lines */
+	int node, omitted;
+};
+
 struct history_note {
 	int64_t t_ns;
 	const char *level, *text; /* "info", "warning", "error"; a guard that fired is an error */
@@ -519,6 +528,8 @@ struct history {
 	size_t n_phases;
 	struct history_node_event *node_events;
 	size_t n_node_events;
+	struct history_log *logs;
+	size_t n_logs;
 	struct history_note *notes;
 	size_t n_notes;
 	struct history_impairment *impairments;

@@ -270,6 +270,7 @@ static void parse_fault_plan(struct event_parser *ep, struct history *h, const j
 	parse_sides(ep, o, f);
 	f->waits_for = event__string(ep, o, "waits_for");
 	f->filtered = event__bool(ep, o, "filtered");
+	f->match = event__string(ep, o, "match");
 	f->written_as = event__string(ep, o, "written_as");
 	parse_node_list(ep, event__json(ep, o, "processes_of"), &f->processes_of);
 	for (size_t p = 0; p < f->types.n && !ep->err->code; p++)
@@ -859,6 +860,17 @@ static void parse_load(struct event_parser *ep, struct history *h, const json_t 
 	}
 }
 
+static void parse_log(struct event_parser *ep, struct history *h, const json_t *o)
+{
+	struct history_log *x = ARRAY_ADD(h->logs, h->n_logs);
+
+	x->t_ns = ep->t_ns;
+	x->node = event__name(ep, &ep->nodes, o, "node");
+	x->source = event__string(ep, o, "source");
+	x->text = event__string(ep, o, "text");
+	x->omitted = event__has(ep, o, "omitted") ? (int)event__int(ep, o, "omitted") : 0;
+}
+
 static void parse_note(struct event_parser *ep, struct history *h, const json_t *o)
 {
 	struct history_note *x = ARRAY_ADD(h->notes, h->n_notes);
@@ -978,6 +990,7 @@ static void (*const parsers[EVENT_TYPES])(struct event_parser *ep, struct histor
 	[EVENT_GARP] = parse_garp,
 	[EVENT_DROPS] = parse_drops,
 	[EVENT_RESETS] = parse_resets,
+	[EVENT_LOG] = parse_log,
 	[EVENT_NOTE] = parse_note,
 	[EVENT_IMPAIRMENT] = parse_impairment,
 	[EVENT_MEMBER] = parse_member,
@@ -1000,6 +1013,7 @@ ORDER_BY(cmp_fault_event, struct history_fault_event, t_ns, fault, occurrence, e
 ORDER_BY(cmp_gap, struct history_gap, from_ns, to_ns, resource, node);
 ORDER_BY(cmp_phase, struct history_phase, t_ns);
 ORDER_BY(cmp_node_event, struct history_node_event, t_ns);
+ORDER_BY(cmp_log, struct history_log, t_ns);
 ORDER_BY(cmp_note, struct history_note, t_ns);
 ORDER_BY(cmp_impairment, struct history_impairment, from_ns, to_ns, fault, kind);
 
@@ -1026,6 +1040,7 @@ static void sort_all(struct history *h)
 	sort_if_needed(h->gaps, h->n_gaps, sizeof(*h->gaps), cmp_gap);
 	sort_if_needed(h->phases, h->n_phases, sizeof(*h->phases), cmp_phase);
 	sort_if_needed(h->node_events, h->n_node_events, sizeof(*h->node_events), cmp_node_event);
+	sort_if_needed(h->logs, h->n_logs, sizeof(*h->logs), cmp_log);
 	sort_if_needed(h->notes, h->n_notes, sizeof(*h->notes), cmp_note);
 	sort_if_needed(h->impairments, h->n_impairments, sizeof(*h->impairments), cmp_impairment);
 }

@@ -14,6 +14,7 @@ document.documentElement.dataset.errors = 0;
 	if (R.S && R.S.herd && R.S.herd.kind === 'none')
 		R.S.herd.kind = null; // measured, but no herd was found
 	R.L = data.lanes;
+	R.before = R.S && R.S.before; // {summary, lanes} of the other run, in a comparison
 
 	function add(node, children) {
 		children.forEach((k) => {
@@ -69,9 +70,16 @@ document.documentElement.dataset.errors = 0;
 			return sign + Math.floor(a / 60) + '\u00a0min ' + Math.round(a % 60) + '\u00a0s';
 		return sign + Math.floor(a / 3600) + '\u00a0h ' + Math.round(a % 3600 / 60) + '\u00a0min';
 	};
+	// The clock of the time axis: 'run', 'UTC' or 'local'.
+	R.clock = 'run';
+	// What to add to a run time to get the time on that clock, in microseconds.
+	R.clockOffset = () => R.clock === 'run' ? 0 : R.L.run.start_us - (R.clock === 'UTC' ? 0 : new Date(R.L.run.start_us / 1e3).getTimezoneOffset() * 6e7);
+	R.unit = () => R.clock === 'run' && R.L.to_us < 6e8 ? ' s' : '';
 	// Formats a run time with enough decimals to resolve stepUs.
 	R.at = (us, stepUs) => {
 		const s = us / 1e6, d = stepUs >= 1e6 ? 0 : Math.min(6, Math.ceil(-Math.log10(stepUs / 1e6) - 1e-9));
+		if (R.clock !== 'run')
+			return new Date(Math.round((us + R.clockOffset()) / 1e3)).toISOString().slice(11, d ? 20 + Math.min(3, d) : 19);
 		if (R.L.to_us >= 6e8) {
 			const m = Math.floor(Math.abs(s) / 60), r = (Math.abs(s) % 60).toFixed(d);
 			return (s < 0 ? '\u2212' : '') + m + ':' + (parseFloat(r) < 10 ? '0' : '') + r;
@@ -97,21 +105,21 @@ document.documentElement.dataset.errors = 0;
 	R.ms = (v) => R.dur(v / 1e3);
 
 	// --- metrics, by their path in summary.json ---
-	R.get = (path) => (path.match(/\[[^\]]*\]|[^.[]+/g) || []).reduce((o, step) => {
+	R.get = (path, S = R.S) => (path.match(/\[[^\]]*\]|[^.[]+/g) || []).reduce((o, step) => {
 		if (!R.has(o))
 			return undefined;
 		return step[0] === '[' ? o.find((e) => [e.resource, e.side].includes(step.slice(1, -1))) : o[step];
-	}, R.S);
-	R.bound = (path) => (R.S.bounds || {})[path];
+	}, S);
+	R.bound = (path, S = R.S) => (S.bounds || {})[path];
 	R.whyUnknown = (path) => (R.S.unknown || {})[path];
 	// Formats a metric, with a sign in front if it is only a bound. Returns null if it is unknown.
-	R.metric = (path, format) => {
-		const v = R.get(path), sign = { 'at least': '\u2265\u00a0', 'at most': '\u2264\u00a0' }[R.bound(path)];
+	R.metric = (path, format, S = R.S) => {
+		const v = R.get(path, S), sign = { 'at least': '\u2265\u00a0', 'at most': '\u2264\u00a0' }[R.bound(path, S)];
 		return R.has(v) ? (sign || '') + format(v) : null;
 	};
 
 	R.icon = (verdict) => {
-		const d = { allowed: 'M3.5 8H12.5', pass: 'M3 8.5 6.5 12 13 4.5', fail: 'M4 4 12 12M12 4 4 12', unknown: 'M5 5.6C5 1.9 11 1.9 11 5.6 11 8 8 8 8 10.2M8 12.6V13.6' }[verdict];
+		const d = { running: 'M5 3 12 8 5 13Z', allowed: 'M3.5 8H12.5', pass: 'M3 8.5 6.5 12 13 4.5', fail: 'M4 4 12 12M12 4 4 12', unknown: 'M5 5.6C5 1.9 11 1.9 11 5.6 11 8 8 8 8 10.2M8 12.6V13.6' }[verdict];
 		return R.svg('svg', { viewBox: '0 0 16 16', 'aria-hidden': 'true' },
 			R.svg('path', { d: d, fill: 'none', stroke: 'currentColor', 'stroke-width': 2.4, 'stroke-linecap': 'round', 'stroke-linejoin': 'round' }));
 	};

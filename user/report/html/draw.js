@@ -3,14 +3,14 @@
 (() => {
 	const L = R.L;
 	// The visible time range, in microseconds, and the width of a plot in pixels.
-	const A = R.axis = { full: [L.from_us, Math.max(L.to_us, L.from_us + 1000)], view: null, W: 800, ratio: 1 };
+	const A = R.axis = { full: [L.from_us, Math.max(L.to_us, L.from_us + 1000, R.before ? R.before.lanes.to_us : 0, R.S.live ? R.S.live.until_us : 0)], view: null, W: 800, ratio: 1 };
 	A.view = A.full.slice();
 	const FONT = 'system-ui, -apple-system, "Segoe UI", Roboto, "Noto Sans", "Liberation Sans", Arial, sans-serif';
 
 	// --- series styles: colours are names of CSS variables; each style also differs by pattern or position ---
 	const STYLES = {
-		acked: { fill: 'ack', line: 'ack-line' }, lost: { fill: 'bad', hatch: 'white' }, failed: { fill: 'fail' },
-		unknown: { fill: 'sunk', hatch: 'unk' }, packets: { fill: 'pkt', line: 'pkt-line' }, dropped: { fill: 'bad', hatch: 'white' },
+		acked: { fill: 'ack', line: 'ack-line' }, lost: { fill: 'bad', hatch: 'white' }, failed: { fill: 'bad' }, declined: { fill: 'idle' },
+		unknown: { fill: 'card', hatch: 'bad', line: 'bad' }, packets: { fill: 'pkt', line: 'pkt-line' }, dropped: { fill: 'bad', hatch: 'white' },
 		syn: { fill: 'syn' }, syn_retransmit: { fill: 'card', hatch: 'syn', line: 'syn' }, rst: { fill: 'cand' }, retransmit: { fill: 'lat', line: 'lat' },
 		first_attempt: { fill: 'ack', line: 'ack-line' }, retry: { fill: 'warn', hatch: 'white' }, stale: { fill: 'syn' },
 		gauge: { fill: 'may', line: 'lead' }, limit: { fill: 'bad' }, p50: { fill: 'lat' }, p99: { fill: 'lat-band' }, max: { fill: 'lat' },
@@ -135,8 +135,9 @@
 
 	// --- bins ---
 	// Merges neighbouring bins until they are at least 3 px wide. They are aligned, so that panning does not flicker.
-	function bins(binUs, n) {
-		const px = A.W * binUs / (A.view[1] - A.view[0]), k = Math.max(1, Math.ceil(3 / px));
+	// With few events per bin, the bars would show only rounding, so @least of them are merged while that is below 24 px.
+	function bins(binUs, n, least = 1) {
+		const px = A.W * binUs / (A.view[1] - A.view[0]), k = Math.max(1, Math.ceil(3 / px), Math.min(least, Math.floor(24 / px)));
 		const first = Math.max(0, Math.floor((A.view[0] - L.from_us) / binUs));
 		return { k, from: Math.floor(first / k) * k, to: Math.min(n, Math.ceil((A.view[1] - L.from_us) / binUs)), bin: binUs, n };
 	}
@@ -214,24 +215,38 @@
 		return any;
 	}
 
+	// The bin in which a fault starts begins before it, but nothing was dropped then.
+	function clipToFaults(c, row, b) {
+		c.beginPath();
+		row.lanes.faults.forEach(f => f.windows.forEach(w => {
+			if (w.applied && inView(w.from_us, w.to_us + b.bin))
+				c.rect(clampX(w.from_us), 0, Math.max(1, clampX(w.to_us + b.bin) - clampX(w.from_us)), row.h);
+		}));
+		c.clip();
+	}
 	// Stacked bars above and below the zero line. A series with `over` is an overlay instead of a part of the stack.
 	function drawBars(c, row) {
 		const g = row.group, down = row.down, upH = g.hasDown ? Math.round(row.plot * (g.split || 0.62)) : row.plot, downH = row.plot - upH;
-		const b = bins(row.bin_us, row.bins), y0 = upH;
+		const b = bins(row.bin_us, row.bins, g.least), y0 = upH;
 		const top = scale(b, g.rows.filter(r => r.up).map(r => r.up), !g.clip), low = g.hasDown ? scale(b, g.rows.filter(r => r.down).map(r => r.down), !g.clip) : 0;
 		const per = top ? upH / top : 0, perDown = low ? downH / low : 0, lift = { up: null, down: null };
 		row.scaleText = [top ? row.amount(top) : '', low ? row.amount(low) : ''];
 		rule(c, 0);
+		(row.outages || []).forEach(o => box(c, o[0], o[1], 0, upH, { fill: 'outage' }));
 		row.series.forEach(s => {
 			const up = s.direction !== 'down', key = up ? 'up' : 'down';
 			if (s.direction === 'none')
 				return;
+			c.save();
+			if (s.style === 'dropped')
+				clipToFaults(c, row, b);
 			if (steps(c, b, s.values, y0, up ? -1 : 1, up ? per : perDown, up ? upH : downH, s.over ? null : lift[key])) {
 				const k = R.style(s.style);
 				paint(c, { fill: k.fill, hatch: k.hatch });
 				if (k.line && !lift[key])
 					outline(c, b, s.values, y0, up ? -1 : 1, up ? per : perDown, up ? upH : downH, k.line);
 			}
+			c.restore();
 			if (!s.over)
 				lift[key] = lift[key] ? lift[key].map((v, i) => v + s.values[i]) : s.values;
 		});
@@ -239,6 +254,11 @@
 		clipped = (down && notches(c, b, down, row.plot, perDown, downH, -1)) || clipped;
 		row.clipped = clipped;
 		rule(c, y0 - 0.5, 'mute');
+		(row.outages || []).forEach(o => {
+			const d = R.dur((o[1] - o[0]) / 1e6);
+			hline(c, o[0], o[1], 1.5, 'bad', 3);
+			inside(c, o[0], o[1], upH / 2 + 6, ['no success for ' + d, d], { fill: 'bad' });
+		});
 		drawPoints(c, row);
 	}
 	// A rug plot under the chart, with one line of ticks for each kind of event.

@@ -31,7 +31,8 @@
 		faults: 'When each fault was active, as applied by the kernel rather than as planned. The arrow marks the first packet that it hit. Its window is shaded in all lanes below.',
 		roles: 'A probe polled each node for its role. A solid bar means that it certainly claimed leadership (two samples confirm it); a pale edge, that it may have between two samples. Red means that two nodes claimed it at the same time. The number is the epoch or term.',
 		views: 'Which node each observer (a Sentinel) reports as the leader, and in which epoch.',
-		writes: 'Throughput of writes or requests, by completion time. Above the line: successful; red: acknowledged, but lost. Below the line: failed or indeterminate.',
+		writes: 'Throughput of writes or requests, by completion time. Above the line: successful; red: acknowledged, but lost. Below the line: failed or indeterminate. A red band is a time in which requests failed and none succeeded.',
+		logs: 'Grey: the number of lines, on a logarithmic scale. Blue: a line of a kind that no log had before the first fault; numbers, addresses and ids do not count. Red: a line with a word such as error or failed. A line has the time at which chaos read it, usually within 10 ms. A log with many lines is sampled, and rare kinds of lines are kept first.',
 		latency: 'Latency of successful operations on a logarithmic scale: the line is the median, the band extends to p99, and the dots are the maximum of each bin. Response time is measured from the scheduled start, service time from the actual send. The percentiles of the whole run include timeouts.',
 		traffic: 'Packets in and out of each node. Red: dropped by a fault. Below the line: the SYNs that this node sent.',
 		phase: 'A polar histogram of the arrivals after the fault: one full turn is the detected period. Equal wedges mean independent clients; a few long wedges mean synchronized ones.'
@@ -99,6 +100,7 @@
 	const stripes = name => svg('path', { d: 'M1 12 7 0M7 12 13 0M13 12 18 2', stroke: name === 'white' ? 'rgba(255,255,255,.6)' : 'var(--' + name + ')', 'stroke-width': 1.5 });
 	const stroke = (d, name, w, dash) => svg('path', { d, stroke: 'var(--' + name + ')', 'stroke-width': w, 'stroke-dasharray': dash || null, fill: 'none' });
 	const PICS = {
+		lines: () => [rect('idle', 6, { rx: 0 })], newline: () => [stroke('M9 4V12', 'lead', 2)], errorline: () => [stroke('M9 0V12', 'bad', 2)],
 		fault: () => [rect('fault', 12)], planned: () => [svg('rect', { x: .5, y: .5, width: 17, height: 11, rx: 2, fill: 'none', stroke: 'var(--fault)', 'stroke-dasharray': '3 2' })],
 		hit: () => [stroke('M9 1V11M6 4 9 1 12 4', 'ink', 1.4)], lead: () => [rect('lead', 12)], may: () => [rect('may', 12)],
 		maylead: () => [rect('may', 12), svg('rect', { x: 5, y: 0, width: 8, height: 12, fill: 'var(--lead)' })], two: () => [rect('bad', 12), stripes('white')],

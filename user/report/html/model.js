@@ -1,7 +1,7 @@
 // Builds the lanes from the data of lanes.c. A group is {id, title, description, legend, rows}. A row is {label, sub, kind, h,
 // series ...}, and formats its own value: for the whole run with overall(), and at the cursor with at().
 (() => {
-	const L = R.L, sum = a => a.reduce((p, v) => p + v, 0), spanAt = (list, t) => list.find(s => s[0] <= t && t < s[1]);
+	const sum = a => a.reduce((p, v) => p + v, 0), spanAt = (list, t) => list.find(s => s[0] <= t && t < s[1]);
 	const rate = (n, binUs) => R.rate(n / (binUs / 1e6));
 	const MAIN = 58, SMALL = 42;
 
@@ -20,10 +20,10 @@
 		return out.map((v, i) => Math.max(v, over[i]));
 	}
 	function binAt(row, t) {
-		const i = Math.floor((t - L.from_us) / row.bin_us);
+		const i = Math.floor((t - R.L.from_us) / row.bin_us);
 		return i >= 0 && i < row.bins ? i : -1;
 	}
-	const isBad = s => (s.style === 'lost' || s.style === 'dropped');
+	const isBad = s => ['lost', 'dropped', 'failed', 'unknown'].includes(s.style);
 	function barsRow(row) {
 		row.bins = row.series[0].values.length;
 		row.series.forEach(s => { s.total = R.has(s.total) ? s.total : sum(s.values); });
@@ -74,7 +74,7 @@
 		};
 		return row;
 	}
-	const DETAIL = ['connections', 'retransmits', 'timing', 'queues', 'drops', 'resets'];
+	const DETAIL = ['connections', 'retransmits', 'timing', 'queues', 'drops', 'resets', 'traffic'];
 	const ROW_BUILDERS = { bars: barsRow, log: logRow, gauge: gaugeRow };
 
 	// Computes what all rows of a group share: the legend, the scale, and whether any series is drawn downwards.
@@ -101,8 +101,10 @@
 			r.gap = R.has(r.gap) ? r.gap : r.kind === 'log' ? 14 : 8;
 		});
 		decades(g);
-		// Large groups of details start collapsed, unless they are evidence for a herd.
-		g.folded = g.rows.length > 5 && DETAIL.indexOf(g.id) >= 0 && !(R.S.herd || {}).kind;
+		// Details of packets start collapsed, unless they are evidence for a herd or all that was measured.
+		const herd = [R.S, R.before && R.before.summary].some(S => S && S.herd && S.herd.kind && S.herd.kind !== 'none');
+		g.folded = g.quiet || (g.id === 'attempts' && !g.rows.some(r => r.series[1].total)) ||
+			(DETAIL.includes(g.id) && (herd ? g.id === 'drops' || g.id === 'resets' : R.L.ops.nodes.length > 0 || R.L.roles.length > 0 || g.rows.length > 5 && g.id !== 'traffic'));
 		return g;
 	}
 	function decades(g) {
@@ -126,15 +128,21 @@
 	}
 
 	// --- faults and roles ---
-	function faultGroup() {
+	// A fault on a role is recorded once for each node that could have had it. Only those that were hit get a lane.
+	function shownFaults(L) {
+		const applied = f => f.windows.some(w => w.applied), family = f => L.faults.filter(g => g.written_as === f.written_as);
+		return L.faults.filter(f => !f.written_as || applied(f) || (!family(f).some(applied) && family(f)[0] === f));
+	}
+	function faultGroup(L) {
+		const faults = shownFaults(L), planned = R.S.live ? 'planned' : 'planned, not applied';
 		return { id: 'faults', title: 'Faults', legend: [
-			R.swatch('fault', 'active'), L.faults.some(f => f.windows.some(w => !w.applied)) ? R.swatch('planned', 'planned, not applied') : null,
+			R.swatch('fault', 'active'), faults.some(f => f.windows.some(w => !w.applied)) ? R.swatch('planned', planned) : null,
 			L.faults.some(f => f.windows.some(w => R.has(w.first_hit_us))) ? R.swatch('hit', 'first packet hit') : null],
-			rows: L.faults.map(f => ({
-				label: f.name, sub: f.mechanism, kind: 'fault', fault: f, h: 24, gap: 4,
+			rows: faults.map(f => ({
+				label: f.name, sub: f.mechanism, kind: 'fault', fault: f, planned, h: 24, gap: 4,
 				overall() {
 					const on = f.windows.filter(w => w.applied);
-					return [!on.length ? 'not applied' : f.dropped > 0 ? R.count(f.dropped) + ' packets dropped' :
+					return [!on.length ? (R.S.live ? 'planned' : 'not applied') : f.dropped > 0 ? R.count(f.dropped) + ' packets dropped' :
 						'active for ' + R.dur(sum(on.map(w => w.to_us - w.from_us)) / 1e6)];
 				},
 				at(t) {
@@ -143,12 +151,12 @@
 				}
 			})) };
 	}
-	function roleGroup(res) {
+	function roleGroup(L, res) {
 		const epochName = res.system === 'etcd' ? 'term' : 'epoch', over = res.overlaps.filter(o => o.certain);
 		const spans = name => res.nodes.some(n => n.spans.some(s => s[2] === name));
 		const may = res.nodes.some(n => n.claims.some(c => c.out_to_us - c.out_from_us > c.to_us - c.from_us));
 		const rows = res.nodes.map(n => ({
-			label: n.node, sub: hostOf(n.node), kind: 'role', node: n, res, over, epochName, h: hostOf(n.node) ? 34 : 28, gap: 0,
+			label: n.node, sub: hostOf(L, n.node), kind: 'role', node: n, res, over, epochName, h: hostOf(L, n.node) ? 34 : 28, gap: 0,
 			overall() {
 				const led = sum(n.claims.map(c => c.to_us - c.from_us)), s = n.spans[n.spans.length - 1];
 				return [led ? 'leader for ' + R.dur(led / 1e6) : !n.samples ? 'no samples' : res.leads ? 'never leader' : s && s[4] ? s[4] : 'no leader'];
@@ -166,7 +174,7 @@
 		if (res.overlaps.length)
 			rows.unshift({ label: '', kind: 'overlap', res, over, epochName, h: 18, gap: 0, overall: () => [''], at: () => [''] });
 		return { id: res.leads ? 'roles' : 'views', title: (res.leads ? 'Leadership claims: ' : 'Leader as seen by each observer: ') + res.resource,
-			rows, legend: [
+			quiet: !res.leads && res.nodes.every(n => n.spans.length < 2), rows, legend: [
 				res.leads ? R.swatch('lead', 'leader') : R.swatch('may', 'reported leader'),
 				may ? R.swatch('maylead', 'possibly leader (between samples)') : null, over.length ? R.swatch('two', 'split brain') : null,
 				res.leads ? R.swatch('follow', 'follower') : null, spans('candidate') ? R.swatch('candidate', 'candidate') : null,
@@ -174,39 +182,45 @@
 	}
 
 	// The cluster node that a pod ran on.
-	function hostOf(node) {
+	function hostOf(L, node) {
 		const on = (L.hosts || {})[node];
 		return on ? 'on ' + on.join(', then ') : null;
 	}
 	// Describes the side of the partition that a node was on.
-	function sideOf(node) {
-		const partition = L.faults.find(f => f.sides.length > 1), side = partition && partition.sides.find(s => s.indexOf(node) >= 0);
+	function sideOf(L, node) {
+		const partition = shownFaults(L).find(f => f.sides.length > 1), side = partition && partition.sides.find(s => s.indexOf(node) >= 0);
 		if (!side)
 			return null;
 		return side.length === 1 ? 'isolated' : side.length > 4 ? 'with ' + (side.length - 1) + ' others' :
 			'with ' + side.filter(n => n !== node).join(', ');
 	}
-	function writeGroup() {
-		const plain = L.ops.checked === false, ok = plain ? 'successful' : 'acknowledged';
-		return { id: 'writes', title: (plain ? 'Requests' : 'Writes') + ' by client node', split: 0.6, clip: true, rows: L.ops.nodes.map(n => ({
-			label: n.node, sub: [hostOf(n.node), sideOf(n.node)], kind: 'bars', bin_us: L.ops.bin_us,
+	// Without a check, it does not matter whether a failed request took effect.
+	function writeRow(L, n, plain) {
+		const ok = plain ? 'successful' : 'acknowledged', failed = n.failed.map((v, i) => v - n.declined[i] + (plain ? n.unknown[i] : 0));
+		const bad = n.failed_total - n.declined_total + n.unknown_total;
+		return {
+			label: n.node, sub: [hostOf(L, n.node), sideOf(L, n.node)], kind: 'bars', bin_us: L.ops.bin_us, outages: n.outages,
+			plot: L.ops.nodes.length < 3 ? 84 : null,
 			series: [{ name: ok, style: 'acked', values: n.acked, total: n.acked_total },
 				{ name: 'acknowledged, later lost', style: 'lost', values: n.lost, total: n.lost_total, over: true },
-				{ name: 'failed', style: 'failed', values: n.failed, total: n.failed_total, direction: 'down' },
-				{ name: 'indeterminate', style: 'unknown', values: n.unknown, total: n.unknown_total, direction: 'down' },
-				{ name: 'stale reads', style: 'stale', values: n.stale, total: n.stale_total, direction: 'none' }],
+				{ name: 'failed', style: 'failed', values: failed, direction: 'down' },
+				plain ? null : { name: 'indeterminate', style: 'unknown', values: n.unknown, total: n.unknown_total, direction: 'down' },
+				{ name: 'refused by a replica, or in conflict', style: 'declined', values: n.declined, total: n.declined_total, direction: 'down' },
+				{ name: 'stale reads', style: 'stale', values: n.stale, total: n.stale_total, direction: 'none' }].filter(Boolean),
 			points: [{ style: 'lost', name: 'lost writes, at their acknowledgement', at: n.lost_points }, { style: 'stale', name: 'stale reads', at: n.stale_points }],
-			overall() {
-				const bad = n.failed_total + n.unknown_total;
-				return [R.count(n.acked_total) + ' ' + ok, n.lost_total ? R.count(n.lost_total) + ' of them lost' : bad ?
-					R.count(bad) + ' failed or indeterminate' : plain ? 'none failed' : 'none lost, none failed', n.lost_total > 0];
-			}
-		})) };
+			overall: () => [R.count(n.acked_total) + ' ' + ok, n.lost_total ? R.count(n.lost_total) + ' of them lost' :
+				bad ? R.count(bad) + (plain ? ' failed' : ' failed or indeterminate') : n.declined_total ? R.count(n.declined_total) + ' refused' : 'none failed', n.lost_total > 0 || bad > 0]
+		};
 	}
-	function latencyGroup() {
+	function writeGroup(L) {
+		const plain = L.ops.checked === false, perBin = Math.max(0, ...L.ops.nodes.map(n => (n.acked_total + n.failed_total + n.unknown_total) / n.acked.length));
+		return { id: 'writes', title: (plain ? 'Requests' : 'Writes') + ' by client node', split: 0.6, clip: true, least: Math.ceil(5 / perBin),
+			rows: L.ops.nodes.map(n => writeRow(L, n, plain)) };
+	}
+	function latencyGroup(L, S) {
 		const l = L.latency, any = a => a && a.some(R.has);
 		function row(label, sub, p, path) {
-			const of = k => l[p + k + '_us'] || [], overall = k => R.has(R.get(path + k)) ? k + ' ' + R.metric(path + k, R.ms) : null;
+			const of = k => l[p + k + '_us'] || [], overall = k => R.has(R.get(path + k, S)) ? k + ' ' + R.metric(path + k, R.ms, S) : null;
 			return { label, sub, kind: 'log', bin_us: l.bin_us, plot: 64, none: 'no responses',
 				series: [{ name: 'p99', style: 'p99', values: of('p99') }, { name: 'max', style: 'max', values: of('max') }, { name: 'p50', style: 'p50', values: of('p50') }].filter(s => any(s.values)),
 				overall: () => [overall('p50') || '\u2013', overall('p99')] };
@@ -215,10 +229,10 @@
 			row('response time', 'incl. queueing', '', 'latency.intended_ms.'), row('service time', 'from send', 'service_', 'latency.service_ms.')
 		].filter(r => r.series.length) };
 	}
-	function trafficGroup() {
+	function trafficGroup(L) {
 		const T = L.traffic;
 		return { id: 'traffic', title: 'Packets by node', split: 0.7, rows: T.nodes.map(n => ({
-			label: n.node, sub: hostOf(n.node), kind: 'bars', bin_us: T.bin_us, plot: SMALL,
+			label: n.node, sub: hostOf(L, n.node), kind: 'bars', bin_us: T.bin_us, plot: SMALL,
 			series: [{ name: 'packets', style: 'packets', values: n.packets, total: n.packets_total },
 				{ name: 'dropped by faults', style: 'dropped', values: n.dropped, total: n.dropped_total, over: true },
 				{ name: 'SYN sent', style: 'syn', values: n.syn, total: n.syn_total, direction: 'down' }],
@@ -226,9 +240,29 @@
 		})) };
 	}
 
-	const lanes = test => (L.groups || []).filter(g => test(g.id));
-	R.groups = () => [faultGroup()].concat(L.roles.map(roleGroup), lanes(id => id === 'vrrp'), [writeGroup()], lanes(id => id === 'attempts'),
-		[latencyGroup()], lanes(id => id !== 'attempts' && id !== 'vrrp'), [trafficGroup()]).map(finish).filter(Boolean);
+	function groupsOf(L, S) {
+		const lanes = test => L.groups.filter(g => test(g.id)), EARLY = ['vrrp', 'probes', 'attempts'];
+		const groups = [faultGroup(L)].concat(L.roles.map(res => roleGroup(L, res)), lanes(id => id === 'vrrp'), [writeGroup(L)], lanes(id => id === 'probes'),
+			R.logGroup ? [R.logGroup()] : [], lanes(id => id === 'attempts'), [latencyGroup(L, S)], lanes(id => !EARLY.includes(id)), [trafficGroup(L)]);
+		groups.forEach(g => g.rows.forEach(r => { r.lanes = L; }));
+		return groups;
+	}
+	// In a comparison, the rows of both runs share a group, and so its scale. Charts of the same thing are adjacent.
+	function bothRuns() {
+		const groups = new Map();
+		[['before', R.before.lanes, R.before.summary], ['after', R.L, R.S]].forEach(([run, L, S]) => groupsOf(L, S).forEach(g => {
+			const into = groups.get(g.title) || Object.assign({}, g, { rows: [] }), paired = g.id !== 'roles' && g.id !== 'views';
+			groups.set(g.title, into);
+			into.quiet = into.quiet && g.quiet;
+			g.rows.forEach(r => {
+				const twin = paired ? into.rows.findIndex(o => o.label === r.label && o.run !== run && String(o.sub) === String(r.sub)) : -1;
+				r.run = run;
+				into.rows.splice(twin < 0 ? into.rows.length : twin + 1, 0, r);
+			});
+		}));
+		return [...groups.values()];
+	}
+	R.groups = () => (R.before ? bothRuns() : groupsOf(R.L, R.S)).map(finish).filter(Boolean);
 	// The acknowledgement times of all lost writes, sorted.
-	R.lost = () => [].concat(...L.ops.nodes.map(n => n.lost_points.map(p => ({ at: p[0], n: p[1], node: n.node })))).sort((a, b) => a.at - b.at);
+	R.lost = () => [].concat(...(R.before ? [] : R.L.ops.nodes).map(n => n.lost_points.map(p => ({ at: p[0], n: p[1], node: n.node })))).sort((a, b) => a.at - b.at);
 })();

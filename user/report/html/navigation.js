@@ -144,7 +144,7 @@
 		const row = [].concat(...T.groups.filter(g => g.id === 'writes').map(g => g.rows)).find(r => r.label === p.node);
 		if (row)
 			row.canvas.scrollIntoView({ block: 'nearest', behavior: matchMedia('(prefers-reduced-motion: reduce)').matches ? 'auto' : 'smooth' });
-		const message = (p.n > 1 ? R.count(p.n) + ' writes' : 'A write') + ' acknowledged on ' + p.node + ' at ' + R.at(p.at, 1e3) + (R.L.to_us >= 6e8 ? '' : ' s') + ', lost later';
+		const message = (p.n > 1 ? R.count(p.n) + ' writes' : 'A write') + ' acknowledged on ' + p.node + ' at ' + R.at(p.at, 1e3) + R.unit() + ', lost later';
 		$('lost-label').textContent = message;
 		$('announce').textContent = message;
 		document.documentElement.dataset.lost = index;
@@ -181,6 +181,20 @@
 	$('z-in').addEventListener('click', () => zoom(0.6));
 	$('z-out').addEventListener('click', () => zoom(1 / 0.6));
 	$('z-all').addEventListener('click', all);
+
+	$('clock').hidden = !R.has(R.L.run.start_us) || !!R.before;
+	$('clock').addEventListener('change', () => {
+		R.clock = $('clock').value;
+		T.redraw();
+	});
+	// Follows the link of a finding.
+	R.showInstant = t => {
+		const len = (A.full[1] - A.full[0]) / 3;
+		T.cur = t;
+		setView(t - len / 3, t + 2 * len / 3);
+		$('tl').scrollIntoView();
+		body.focus({ preventScroll: true });
+	};
 
 	document.documentElement.dataset.ready = 1;
 	const m = /^#t=([\d.]+),([\d.]+)$/.exec(location.hash); // deep link to a time range, in seconds

@@ -1,17 +1,17 @@
 // The lanes of faults and roles, drawn as labelled bars.
 (() => {
-	const L = R.L, A = R.axis, { x, box, hline, inside } = R;
+	const A = R.axis, { x, box, hline, inside } = R;
 
 	function describe(f) {
-		const sides = (f.sides || []).map(s => s.join(' ')).join('  |  '), types = f.parts.join(' + ');
-		return [f.name + ': ' + types + (sides ? '  ' + sides : ''), f.name + ': ' + types, f.name];
+		const sides = (f.sides || []).map(s => s.join(' ')).join('  |  '), types = f.parts.join(' + ') + (f.match ? ', ' + f.match : '');
+		return [f.name + ': ' + types + (sides ? '  ' + sides : ''), f.name + ': ' + types, types, (/ports? .*/.exec(f.match) || [f.name])[0], f.name];
 	}
 	R.kinds.fault = (c, row) => {
 		const f = row.fault;
 		f.windows.forEach(w => {
 			if (!w.applied) {
 				box(c, w.from_us, w.to_us, 2.5, 19, { stroke: 'fault', dash: [4, 3], r: 3 });
-				inside(c, w.from_us, w.to_us, 16, ['planned, not applied', 'not applied'], { fill: 'fault', bold: false });
+				inside(c, w.from_us, w.to_us, 16, [row.planned, row.planned.replace('planned, ', '')], { fill: 'fault', bold: false });
 				return;
 			}
 			box(c, w.from_us, w.to_us, 2, 20, { fill: 'fault', r: 3 });

@@ -1,10 +1,12 @@
 // The top of the report: verdict, findings, expectations and key metrics, all from summary.json.
 (() => {
 	const S = R.S, L = R.L, { el, table, get, metric } = R, $ = (id) => document.getElementById(id);
-	const verdict = S.verdict || 'unknown';
+	const verdict = S.live ? 'running' : S.verdict || 'unknown';
 
 	// --- header ---
 	function headline() {
+		if (S.live)
+			return 'At ' + R.dur(L.to_us / 1e6) + '. The verdict follows at the end of the run.';
 		const ex = S.expectations || [], n = { pass: 0, fail: 0, unknown: 0 };
 		const defaults = (S.defaults || []).filter((e) => e.verdict === 'fail').length;
 		ex.forEach(function (e) { n[e.verdict] = (n[e.verdict] || 0) + 1; });
@@ -22,37 +24,84 @@
 		return ex.length === 1 ? 'The expectation passed.' : ex.length === 2 ? 'Both expectations passed.' : 'All ' + R.count(ex.length) + ' expectations passed.';
 	}
 
+	// When what a finding describes began, in microseconds: the time in its text, or the first mark of that kind on the timeline.
+	function instantOf(f) {
+		const stated = /\+([\d,.]+) s\b/.exec(f.text), about = word => f.id.includes(word) || Object.keys(f.metrics || {}).some(m => m.includes(word));
+		const first = times => times.length ? times.reduce((a, b) => Math.min(a, b)) : null, ofNodes = pick => first(L.ops.nodes.flatMap(pick));
+		if (R.has(f.at_us))
+			return f.at_us;
+		if (about('split_brain'))
+			return first(L.roles.flatMap(r => r.overlaps.map(o => o.from_us)));
+		if (stated)
+			return stated[1].replace(/,/g, '') * 1e6;
+		if (about('writes.lost') || about('stale'))
+			return ofNodes(n => (about('stale') ? n.stale_points : n.lost_points).map(p => p[0]));
+		if (about('requests.failed'))
+			return ofNodes(n => n.failed.flatMap((v, i) => v - n.declined[i] + n.unknown[i] ? [i * L.ops.bin_us] : []));
+		return about('recovery.') ? ((S.phases || []).filter(p => p.window === 'recovery').map(p => p.from_s * 1e6)[0]) : null;
+	}
+	function link(t, label) {
+		const a = el('a', { href: '#tl', class: 'instant', title: 'Show this on the timeline' }, label || 'at\u00a0' + R.at(t, 1e5) + R.unit().replace(' ', '\u00a0'));
+		a.addEventListener('click', e => {
+			e.preventDefault();
+			R.showInstant(t);
+		});
+		return a;
+	}
+	// Harm comes first, then what each fault did. The first is the headline, and what is only informative is folded.
+	function findingList() {
+		const all = S.finding_details || [], of = severity => all.filter(f => f.severity === severity);
+		const changes = (S.phases || []).filter(p => p.change).sort((p, q) => q.error_rate - p.error_rate)
+			.map(p => ({ id: 'phase', severity: 'warning', text: p.change, at_us: p.from_s * 1e6 }));
+		const list = of('error').concat(changes, of('warning'), of('info')), open = Math.max(2, list.length - of('info').length);
+		const item = (f, lead) => el('li', { class: lead ? 'lead' : f.severity }, f.text, R.has(instantOf(f)) ? [' ', link(instantOf(f))] : null);
+		return !list.length ? null : el('div', {}, el('ul', { class: 'findings' }, list.slice(0, open).map((f, i) => item(f, !i))),
+			list.length > open ? el('details', {}, el('summary', {}, R.plural(list.length - open, 'more finding')),
+				el('ul', { class: 'findings' }, list.slice(open).map(f => item(f)))) : null);
+	}
+	function phaseTable() {
+		const cell = (p, key, format) => metric(key, format, p) || '\u2013', ms = key => p => cell(p, key, R.ms);
+		const columns = [p => link(p.from_s * 1e6, p.window), p => R.rate(p.requests_per_s).replace('/s', ''),
+			p => el('span', { class: p.error_rate >= 0.01 ? 'worse' : null }, cell(p, 'error_rate', R.ratio)), ms('p50_ms'), ms('p95_ms'), ms('p99_ms')];
+		return !(S.phases || []).length ? null : el('div', { id: 'phases' },
+			el('h2', { class: 'over' }, 'Requests by phase ', R.helpButton('Requests by phase', 'The values that an expectation such as `requests.error_rate in fault NAME` is judged by. A request counts in the phase in which it was due. Percentiles are of the response time, and include timeouts.')),
+			table([['Phase'], ['Requests/s', 'n'], ['Error rate', 'n'], ['p50', 'n'], ['p95', 'n'], ['p99', 'n']], S.phases.map(p => columns.map(c => c(p)))));
+	}
+
 	function header() {
-		const run = L.run, head = $('head'), findings = S.finding_details || [];
+		const run = L.run, head = $('head');
 		document.title = (run.name || 'run') + ': ' + verdict;
 		$('when').textContent = [run.start, run.tool].filter(Boolean).join('  \u00b7  ');
-		const left = el('div', { style: 'display:grid;gap:14px;align-content:start' },
+		const left = el('div', { class: 'stack' },
 			el('div', { class: 'title' },
 				el('span', { class: 'badge ' + verdict }, R.icon(verdict), verdict.toUpperCase()),
 				el('div', {}, el('h1', {}, run.name || 'unnamed run'), el('div', { class: 'why' }, headline()))),
-			run.status && run.status !== 'complete' ?
+			!S.live && run.status && run.status !== 'complete' ?
 				el('p', { class: 'banner' }, 'The run is not complete: ' + run.status + (run.reason ? ', ' + run.reason : '') + '.') : null,
-			// The most severe finding comes first, and is the headline.
-			findings.length ? el('ul', { class: 'findings' }, findings.map((f, i) => el('li', { class: i ? f.severity : 'lead' }, f.text))) : null);
+			findingList());
 		if (S.cure)
 			left.appendChild(el('p', { class: 'cure' }, el('b', {}, 'Cure: '), S.cure));
 		head.appendChild(left);
-		if (!(S.expectations || []).length && !(S.defaults || []).length && run.description) {
-			left.appendChild(el('p', { class: 'desc' }, run.description));
-		} else if ((S.expectations || []).length || (S.defaults || []).length) {
+		if (run.description)
+			left.appendChild(el('details', {}, el('summary', {}, 'About this experiment'), el('p', { class: 'desc' }, run.description)));
+		const right = [phaseTable(), expectations()].filter(Boolean);
+		if (right.length) {
 			head.classList.add('two');
-			head.appendChild(el('div', { class: 'exp' }, expectationTable('Expectations', S.expectations || []), expectationTable('Default expectations', S.defaults || []),
-				run.description ? el('p', { class: 'desc' }, run.description) : null));
+			head.appendChild(el('div', { class: 'exp stack' }, right));
 		}
 	}
 
-	function expectationTable(title, list) {
-		return !list.length ? null : [el('h2', { style: 'margin-bottom:10px' }, title),
-			table([['Verdict'], ['Expected'], ['Measured', 'n']], list.map((e) => {
-				return [el('span', { class: 'pill ' + e.verdict }, R.icon(e.verdict), e.verdict),
-					[el('code', {}, e.expr), ' ', R.helpButton(e.expr.split(' ')[0], e.definition), e.reason ? el('div', { class: 'mute' }, e.reason) : null],
-					e.found || '\u2013'];
-			}))];
+	// Defaults that passed are folded: there may be a dozen, and the timeline matters more.
+	function expectations() {
+		const defaults = S.defaults || [], passed = defaults.filter(e => e.verdict === 'pass');
+		const shown = (S.expectations || []).concat(defaults.filter(e => e.verdict !== 'pass'));
+		const rows = list => table([['Verdict'], ['Expected'], ['Measured', 'n']], list.map(e => [
+			el('span', { class: 'pill ' + e.verdict }, R.icon(e.verdict), e.verdict),
+			[el('code', {}, e.expr), ' ', R.helpButton(e.expr.split(' ')[0], e.definition), defaults.includes(e) ? el('span', { class: 'mute' }, ' by default') : null,
+				e.reason ? el('div', { class: 'mute' }, e.reason) : null],
+			e.found || '\u2013']));
+		return !shown.length && !passed.length ? null : el('div', {}, shown.length ? [el('h2', { class: 'over' }, 'Expectations'), rows(shown)] : null,
+			passed.length ? el('details', { id: 'passed' }, el('summary', {}, R.plural(passed.length, 'default expectation') + ' passed'), rows(passed)) : null);
 	}
 
 	// --- tiles: label, value and caption. The caption repeats what the colour conveys. ---
@@ -124,14 +173,14 @@
 
 		const herdTiles = herdMetricTiles();
 
-		if (L.roles.length || !(herdTiles.length || q.due)) {
+		if (L.roles.length) {
 			out.push(metricTile('Split-brain level', 'split_brain.level', String, LEVEL[level], tone(level >= 2, level === 0)));
 			out.push(tile('Leader overlap', seconds(must),
 				R.has(must) ? (same ? 'In the same term: a protocol violation. ' : '') +
 					(must > 0 ? 'Certain' + clockSkew() + '; at most ' + R.dur(may) + '.' : may > 0 ? 'Possible; at most ' + R.dur(may) + '.' : 'Never.') : null,
 				tone(must > 0 && level >= 2, must === 0)));
 		}
-		if (R.has(w.lost) || w.acked > 0 || !(herdTiles.length || q.due)) {
+		if (R.has(w.lost) || w.set_acked > 0) {
 			const side = Object.keys(w.lost_by_side || {}).filter((k) => w.lost_by_side[k]), bound = R.bound('writes.lost');
 			out.push(metricTile('Lost writes', 'writes.lost', R.count,
 				(w.lost ? R.pct(w.lost, w.set_acked) + ' ' : '') + 'of ' + R.count(w.set_acked) + ' acknowledged' +
@@ -142,12 +191,17 @@
 			out.push(metricTile(label, 'writes.' + key, R.count, caption, tone(R.bound('writes.' + key) !== 'at most', false))));
 		if (q.due)
 			out.push(metricTile('Error rate', 'requests.error_rate', R.ratio, R.count(q.failed) + ' of ' + R.plural(q.due, 'request') + ' failed.'));
+		if (q.due && !L.roles.length) {
+			out.push(metricTile('Response time, p99', 'latency.intended_ms.p99', R.ms, 'The median is ' + metric('latency.intended_ms.p50', R.ms) + '.'));
+			if (R.has(r.goodput_baseline_per_s))
+				out.push(metricTile('Goodput in the baseline', 'recovery.goodput_baseline_per_s', R.rate, 'Successful requests.'));
+		}
 		out.push(...herdTiles);
 		if (R.has(a.t_elect_s) || res.length)
 			out.push(metricTile('Failover time', 'availability.t_elect_s', R.dur,
 				R.has(a.t_stepdown_s) ? 'From the start of the fault; the old leader ' + (a.t_stepdown_s === 'never' ? 'never stepped down.' : 'stepped down after ' + R.dur(a.t_stepdown_s) + '.') :
 					'From the start of the fault to the next claim.'));
-		if (R.has(outlived) || res.length)
+		if (R.has(outlived))
 			out.push(tile('Overlap after heal', seconds(outlived),
 				outlived > 1 ? 'Two claims after the heal.' : outlived > 0 ? 'Two claims until just after the heal.' : R.has(outlived) ? 'No overlap outlived a heal.' : null, tone(level === 5, outlived === 0)));
 		(a.sides || []).forEach((s, i) => {
@@ -159,6 +213,8 @@
 			out.push(metricTile('Recovery time', 'recovery.time_s', R.dur, R.has(r.goodput_after_per_s) && R.has(r.goodput_baseline_per_s) ?
 				'Goodput ' + R.rate(r.goodput_baseline_per_s) + ' before, ' + R.rate(r.goodput_after_per_s) + ' after.' :
 				'From the heal until goodput is back at its baseline.', tone(r.time_s === 'never', false)));
+		if (!out.length)
+			return $('tiles').remove();
 		out.forEach(function (t) { $('tiles').appendChild(t); });
 		function fit() {
 			// as many columns as fit, in rows of nearly equal length
@@ -172,5 +228,8 @@
 	}
 
 	header();
-	tiles();
+	if (S.live)
+		$('tiles').remove();
+	else
+		tiles();
 })();

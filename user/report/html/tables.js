@@ -5,7 +5,8 @@
 	const pill = (verdict, label) => el('span', { class: 'pill ' + verdict }, R.icon(verdict), label || verdict);
 
 	function faultTables() {
-		const faults = S.faults || [], out = [];
+		const spare = name => L.faults.some(f => f.name === name && f.written_as && !f.windows.some(w => w.applied));
+		const faults = (S.faults || []).filter(f => !spare(f.name)), out = [];
 		if (faults.length)
 			out.push(card('Faults as applied by the kernel', table(
 				[['Fault'], ['Mechanism'], ['Armed', 'n'], ['First packet hit', 'n'], ['Cleared', 'n'], ['Hits']],
@@ -46,7 +47,12 @@
 	}
 	function errors() {
 		const rows = [].concat(...L.ops.nodes.map(n => n.errors.map(e => [n.node, e.outcome, R.count(e.count), e.error || 'no error recorded'])));
-		return rows.length ? card('Errors', table([['Client node'], ['Outcome'], ['Count', 'n'], ['Error']], rows)) : null;
+		return rows.length ? card('Errors', table([['Client node', 'id'], ['Outcome', 'id'], ['Count', 'n'], ['Error']], rows)) : null;
+	}
+
+	function probes() {
+		return !(S.probes || []).length ? null : card('Health probes', table([['Verdict'], ['Probe'], ['Results', 'n'], ['Failed', 'n'], ['Failed in a row', 'n'], ['Error']],
+			S.probes.map(p => [pill(p.verdict || 'unknown'), p.name, R.count(p.answers), R.count(p.failed), R.count(p.failed_in_row), p.error || ''])));
 	}
 
 	// --- herd ---
@@ -63,7 +69,7 @@
 			return null;
 		const rate = (x, v) => !R.has(v) ? '\u2013' : x.metric === 'bytes' ? R.rate(v).replace(/\/s$/, 'B/s').replace(/(\d)B/, '$1 B') : R.rate(v);
 		const why = R.whyUnknown('herd.kind');
-		const phases = (L.phase || []).filter(p => p && p.sectors && p.sectors.length);
+		const phases = (kind && L.phase || []).filter(p => p && p.sectors && p.sectors.length);
 		const sentences = (h.evidence || []).concat(h.observations || []).map(e => typeof e === 'string' ? e : e && e.words && ((/^[a-z]+ /.test(e.words) ? e.words[0].toUpperCase() + e.words.slice(1) : e.words) + '.')).filter(Boolean);
 		const numbers = !m.length ? null : table([['Metric'], [term('baseline', 'Baseline'), 'n'], ['Peak', 'n'], [term('PBR', 'Peak / baseline'), 'n'], [term('Fano factor'), 'n'],
 				[term('amplification', 'Amplification'), 'n'], [term('synchrony', 'Period'), 'n'], [term('synchrony', 'Synchrony R'), 'n']],
@@ -159,6 +165,6 @@
 	}
 
 	const cards = list => list.filter(Boolean), cols = list => cards(list).length ? el('div', { class: 'cols' }, cards(list)) : null;
-	cards([].concat(checks(), herd(), clusterNodes(), cols([requests(), operations(), availability(), runDetails(), recorder()]), errors(), faultTables(), notes(), R.glossary()))
+	cards(S.live ? [errors(), notes()] : [].concat(checks(), probes(), herd(), clusterNodes(), cols([requests(), operations(), availability(), runDetails(), recorder()]), errors(), faultTables(), notes(), R.glossary()))
 		.forEach(n => $('tables').appendChild(n));
 })();

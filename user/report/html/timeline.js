@@ -10,6 +10,7 @@
 	const backdrop = el('canvas', { class: 'backdrop', 'aria-hidden': 'true' }), atBox = el('div', { class: 'at' });
 	const axis = T.axis = el('canvas', { class: 'plot axisplot', 'aria-hidden': 'true' });
 	const cursor = el('div', { class: 'cursor' }), viewport = el('i', {});
+	const axisName = el('div', { class: 'name' });
 	T.brush = el('div', { class: 'brush' });
 
 	const observer = window.IntersectionObserver ? new IntersectionObserver(list => {
@@ -18,6 +19,8 @@
 			redraw(true);
 	}, { rootMargin: '300px' }) : null;
 
+	// A name may wrap only after punctuation.
+	const breakable = name => name.split(/(?<=[_/:.])/).map((part, i) => [i ? el('wbr') : null, part]);
 	function buildRow(r) {
 		const subs = [].concat(r.sub).filter(Boolean);
 		const marks = (r.marks || []).map(m => el('span', { class: 'mark tick', style: 'top:' + m[0] + 'px' }, m[1]));
@@ -29,8 +32,8 @@
 		r.visible = !observer;
 		if (observer)
 			observer.observe(r.canvas);
-		return el('div', { class: 'row3 lane k-' + r.kind + (r.h < 30 ? ' low' : ''), style: 'margin-bottom:' + r.gap + 'px;min-height:' + r.h + 'px' },
-			el('div', { class: 'lab', title: [r.label].concat(subs).join(', ') }, el('span', { class: 'nm' }, r.label), r.h > 30 ? subs.map(s => el('span', { class: 'sub' }, s)) : null, r.mark, r.foot, marks),
+		return el('div', { class: 'row3 lane k-' + r.kind + (r.run ? ' ' + r.run : '') + (r.h < 30 ? ' low' : ''), style: 'margin-bottom:' + r.gap + 'px;min-height:' + r.h + 'px' },
+			el('div', { class: 'lab', title: [r.label].concat(subs).join(', ') }, el('span', { class: 'nm' }, r.run && r.label ? el('b', {}, r.run + ' ') : null, breakable(r.label)), r.h > 30 ? subs.map(s => el('span', { class: 'sub' }, s)) : null, r.mark, r.foot, marks),
 			r.canvas, r.out);
 	}
 	function buildGroup(g, i) {
@@ -50,35 +53,39 @@
 	}
 	function build() {
 		body.append(backdrop, el('div', { class: 'axis' },
-			el('div', { class: 'row3' }, el('div', { class: 'name' }, L.to_us >= 6e8 ? 'run time, min:s' : 'run time, s'), axis, atBox),
+			el('div', { class: 'row3' }, axisName, axis, atBox),
 			el('div', { class: 'where' }, viewport)));
 		T.groups = R.groups();
-		T.groups.forEach((g, i) => body.appendChild(buildGroup(g, i)));
+		T.groups.forEach((g, i) => body.append(buildGroup(g, i), g.after || ''));
 		body.append(cursor, T.brush);
 	}
 
 	// --- the axis, and the annotations that span all lanes ---
 	function ticks() {
-		const want = (A.view[1] - A.view[0]) / Math.max(2, A.W / 95), p = 10 ** Math.floor(Math.log10(want));
+		const want = (A.view[1] - A.view[0]) / Math.max(2, A.W / (R.clock === 'run' ? 95 : 110)), p = 10 ** Math.floor(Math.log10(want));
 		let step = [1, 2, 5, 10].map(m => m * p).find(s => s >= want) || 10 * p;
-		if (L.to_us >= 6e8 && want > 1e7)
+		if ((L.to_us >= 6e8 || R.clock !== 'run') && want > 1e7)
 			step = [15e6, 30e6, 60e6, 120e6, 300e6, 600e6, 1800e6, 3600e6, 7200e6, 14400e6].find(s => s >= want) || step;
-		const out = [];
-		for (let t = Math.ceil(A.view[0] / step - 1e-9) * step; t <= A.view[1] + step * 1e-6; t += step)
+		const out = [], shift = R.clockOffset() % step;
+		for (let t = Math.ceil((A.view[0] + shift) / step - 1e-9) * step - shift; t <= A.view[1] + step * 1e-6; t += step)
 			out.push(t);
 		return { list: out, step };
 	}
 	// The start and the heal of a partition are lines through all lanes. Other faults are only shaded, and labelled once.
-	const edges = [].concat(...L.faults.map(f => {
+	// In a comparison, this is drawn only if both runs had their faults at the same times.
+	const times = lanes => lanes.faults.flatMap(f => f.windows.filter(w => w.applied).flatMap(w => [w.from_us, w.to_us])).sort((a, b) => a - b);
+	const own = times(L), other = R.before ? times(R.before.lanes) : own;
+	const shaded = own.length === other.length && own.every((t, i) => Math.abs(t - other[i]) < A.full[1] / 200) ? L.faults : [];
+	const edges = [].concat(...shaded.map(f => {
 		const partition = f.parts.indexOf('partition') >= 0;
 		return [].concat(...f.windows.filter(w => w.applied).map((w, i) => [
 			partition || !i ? { t: w.from_us, s: partition ? 'partition' : f.name, rank: partition ? 0 : 2, line: partition } : null,
-			partition && w.to_us < A.full[1] ? { t: w.to_us, s: 'heal', rank: 1, line: true } : null])).filter(Boolean);
+			partition && w.to_us < L.to_us ? { t: w.to_us, s: 'heal', rank: 1, line: true } : null])).filter(Boolean);
 	})).sort((a, b) => a.rank - b.rank || a.t - b.t);
 
 	// Draws the background, which is the same for all lanes: fault shading, grid lines and partition lines.
 	function drawBackground(c, h, tk) {
-		L.faults.forEach(f => f.windows.forEach(w => {
+		shaded.forEach(f => f.windows.forEach(w => {
 			if (w.applied)
 				R.box(c, w.from_us, w.to_us, 0, h, { fill: 'fault-band' });
 		}));
@@ -159,6 +166,7 @@
 		if (!T.printing)
 			drawBackground(back, 1, tk);
 		drawAxis(tk);
+		axisName.textContent = { UTC: 'UTC', local: 'local time' }[R.clock] || (R.unit() ? 'run time, s' : 'run time, min:s');
 		let lanes = 0, clipped = false;
 		T.groups.forEach(g => {
 			const folded = g.node.classList.contains('folded') && !T.printing;
@@ -191,10 +199,11 @@
 	// Updates the readout: each lane's value at the cursor, or its total if there is no cursor.
 	function read() {
 		const on = T.cur !== null && T.cur >= A.view[0] && T.cur <= A.view[1] && !T.printing;
-		atBox.replaceChildren(on ? el('span', {}, 'at ', el('b', {}, R.at(T.cur, Math.max(1e3, (A.view[1] - A.view[0]) / 2000)) + (L.to_us >= 6e8 ? '' : ' s'))) : el('span', {}, 'whole run'));
+		atBox.replaceChildren(on ? el('span', {}, 'at ', el('b', {}, R.at(T.cur, Math.max(1e3, (A.view[1] - A.view[0]) / 2000)) + R.unit())) : el('span', {}, 'whole run'));
 		cursor.style.display = on ? 'block' : 'none';
 		if (on)
 			cursor.style.left = T.left + x(T.cur) + 'px';
+		T.groups.filter(g => g.follow).forEach(g => g.follow(on ? T.cur : null));
 		T.groups.forEach(g => g.rows.forEach(r => {
 			const v = on ? r.at(T.cur) : r.overall(), text = v[0] + (v[1] ? ', ' + v[1] : '');
 			if (text === r.text)

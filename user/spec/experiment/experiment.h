@@ -232,6 +232,7 @@ struct experiment {
 	size_t n_faults;
 	struct custom_system *systems;
 	size_t n_systems;
+	bool logs;		/* record the logs of the endpoints; default true */
 	int64_t traffic_bin_ns; /* default 100 ms, 10 ms ... 10 s */
 	struct capture_options capture;
 	struct probe_spec *roles;

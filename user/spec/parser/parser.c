@@ -295,6 +295,7 @@ static struct experiment *new_experiment(const char *file, uint64_t default_seed
 	e->file = xstrdup(file);
 	e->seed = default_seed;
 	e->seed_generated = true;
+	e->logs = true;
 	e->traffic_bin_ns = 100 * NS_PER_MS;
 	e->capture.snaplen = 256;
 	e->capture.max = (struct ramp){.from = 64 << 20, .to = 64 << 20};

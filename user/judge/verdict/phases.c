@@ -1,0 +1,180 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * phases.c: evaluates a few metrics in each window exactly as an expectation does, so that the table
+ * of phases cannot contradict the verdict.
+ */
+#include "judge/verdict/phases.h"
+#include "judge/analysis/analysis.h"
+#include "judge/analysis/format.h"
+#include "judge/analysis/intervals.h"
+#include "judge/verdict/expect.h"
+#include "judge/verdict/paths.h"
+#include "judge/verdict/windowed.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/compare.h"
+#include "lib/json.h"
+
+#include <math.h>
+#include <string.h>
+
+/* Each window costs a pass over all operations, so more faults than this share one row. */
+#define FAULT_ROWS_MAX 16
+
+/* A smaller change than these is left to the table, because a busy host can cause it. */
+#define ERROR_RATE_STEP 0.01
+#define LATENCY_FACTOR 2
+#define LATENCY_STEP_MS 10
+
+/* Only the paths of these expectations are used. All of them count requests by when they were due. */
+static const struct {
+	const char *name, *expectation;
+} columns[] = {
+	{"requests", "requests.due > 0"},
+	{"error_rate", "requests.error_rate > 0%"},
+	{"p50_ms", "latency.intended_ms.p50 > 0ms"},
+	{"p95_ms", "latency.intended_ms.p95 > 0ms"},
+	{"p99_ms", "latency.intended_ms.p99 > 0ms"},
+};
+
+static void set_column(json_t *row, size_t column, const json_t *summary)
+{
+	_cleanup_(cleanup_expect) struct expect *e = NULL;
+	struct error ignored = {0};
+	struct metric_value v;
+
+	if (expect__parse(columns[column].expectation, &e, &ignored))
+		return;
+	v = expect__value(e, summary, NULL, &ignored);
+	json_object_set_new(row, columns[column].name, metric_value__json(v, e->metric->unit));
+	if (metric_value__bound(v))
+		json_object_set_new(json_object_get(row, "bounds"), columns[column].name,
+				    json_string(metric_value__bound(v)));
+}
+
+static const char *bound_of(const json_t *row, const char *name)
+{
+	return json__text(json_object_get(row, "bounds"), name, "");
+}
+
+static void describe_errors(const json_t *row, const json_t *baseline, struct text *t)
+{
+	const double rate = json__number(row, "error_rate", NAN);
+	const double before = json__number(baseline, "error_rate", 0);
+
+	if (!(rate >= before + ERROR_RATE_STEP) || *bound_of(row, "error_rate"))
+		return;
+	text__add(t, "%.1f %% of the requests failed", 100 * rate);
+	if (before >= ERROR_RATE_STEP)
+		text__add(t, " (%.1f %% in the baseline)", 100 * before);
+}
+
+static struct formatted as_latency(double ms)
+{
+	struct formatted f;
+
+	snprintf(f.v, sizeof(f.v), ms < 999.5 ? "%.3g ms" : "%.2f s", ms < 999.5 ? ms : ms / 1000);
+	return f;
+}
+
+static void describe_latency(const json_t *row, const json_t *baseline, struct text *t)
+{
+	static const char *const names[] = {"p50_ms", "p95_ms"};
+
+	for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
+		const double ms = json__number(row, names[i], NAN);
+		const double before = json__number(baseline, names[i], NAN);
+		const char *bound = bound_of(row, names[i]);
+
+		if (!(ms >= LATENCY_FACTOR * before && ms >= before + LATENCY_STEP_MS))
+			continue;
+		text__add(t, "%sthe %.3s response time rose from %s to %s%s%s", t->n ? ", and " : "",
+			  names[i], as_latency(before).v, bound,
+			  *bound ? " " : "", as_latency(ms).v);
+		return;
+	}
+}
+
+/* Faults may overlap, so the sentence says when it happened, and not what caused it. */
+static json_t *change_json(const json_t *row, const json_t *baseline)
+{
+	const char *window = json__text(row, "window", "");
+	_cleanup_(cleanup_text) struct text t = {0};
+
+	describe_errors(row, baseline, &t);
+	/* If most requests time out, the percentiles only repeat the timeout. */
+	if (json__number(row, "error_rate", 0) < 0.5)
+		describe_latency(row, baseline, &t);
+	if (!t.n || !strcmp(window, "baseline"))
+		return json_null();
+	if (!strcmp(window, "recovery"))
+		return json_sprintf("After the faults, %s.", t.v);
+	return json_sprintf("During %s, %s.", strcmp(window, "fault") ? window : "the faults", t.v);
+}
+
+static void add_row(const struct analysis *a, enum expect_window window, const char *kind,
+		    const char *fault, json_t *rows)
+{
+	_cleanup_(cleanup_expect) struct expect *parsed = NULL;
+	_cleanup_(cleanup_windows) struct windows times = {0};
+	json_auto_t *summary = NULL, *worst = NULL, *row = NULL;
+	const json_t *first = json_array_get(rows, 0);
+	struct error ignored = {0};
+	int64_t ns = 0;
+	struct expect e;
+
+	if (expect__parse(columns[0].expectation, &parsed, &ignored))
+		return;
+	e = *parsed;
+	e.window = window;
+	e.fault = (char *)fault;
+	if (windowed__times(a, &e, &times, &ignored))
+		return;
+	for (size_t i = 0; i < times.n; i++)
+		ns += times.v[i].end_ns - times.v[i].start_ns;
+	if (ns <= 0 || windowed__summary(a, &e, &summary, &worst, &ignored))
+		return;
+	row = json_pack("{s:o,s:o,s:o,s:{}}", "window",
+			json_sprintf("%s%s%s", kind, fault ? " " : "", fault ?: ""), "from_s",
+			json_seconds(times.v[0].start_ns), "duration_s", json_seconds(ns), "bounds");
+	for (size_t i = 0; i < ARRAY_SIZE(columns); i++)
+		set_column(row, i, summary);
+	if (!json__number(row, "requests", 0))
+		return;
+	json_object_set_new(row, "requests_per_s",
+			    json_rate(json__number(row, "requests", 0) * NS_PER_S / (double)ns));
+	json_object_set_new(
+		row, "change",
+		change_json(row, strcmp(json__text(first, "window", ""), "baseline") ? NULL : first));
+	json_array_append(rows, row);
+}
+
+static int by_start(const void *x, const void *y)
+{
+	const struct history_fault *const *f = x, *const *g = y;
+	const int64_t a = (*f)->actual.v[0].start_ns, b = (*g)->actual.v[0].start_ns;
+
+	return CMP(a, b) ?: CMP(*f, *g);
+}
+
+json_t *phases__json(const struct analysis *a)
+{
+	const struct history *h = a->h;
+	_cleanup_free_ const struct history_fault **active = xcalloc(h->n_faults + 1, sizeof(void *));
+	json_t *rows = json_array();
+	size_t n = 0;
+
+	if (!h->n_ops)
+		return rows;
+	for (size_t i = 0; i < h->n_faults; i++)
+		if (h->faults[i].actual.n)
+			active[n++] = &h->faults[i];
+	qsort(active, n, sizeof(void *), by_start);
+	add_row(a, WINDOW_BASELINE, "baseline", NULL, rows);
+	if (n > FAULT_ROWS_MAX)
+		add_row(a, WINDOW_FAULT, "fault", NULL, rows);
+	for (size_t i = 0; i < n && n <= FAULT_ROWS_MAX; i++)
+		add_row(a, WINDOW_NAMED, "fault", active[i]->name, rows);
+	add_row(a, WINDOW_RECOVERY, "recovery", NULL, rows);
+	return rows;
+}

@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* phases.h: what clients saw before, during and after each fault. */
+#ifndef CHAOS_VERDICT_PHASES_H
+#define CHAOS_VERDICT_PHASES_H
+
+#include <jansson.h>
+
+struct analysis;
+
+/*
+ * Returns the member "phases" of summary.json (new reference): an object for the baseline, for each
+ * fault that was active, and for the recovery. A window in which no request was due is left out.
+ *
+ *   window                  as an expectation names it: "baseline", "fault NAME", "recovery"
+ *   from_s, duration_s      its start, and the sum of its parts
+ *   requests                requests.due in this window
+ *   requests_per_s          the same, divided by the duration
+ *   error_rate              requests.error_rate in this window, or null
+ *   p50_ms, p95_ms, p99_ms  latency.intended_ms in this window, or null
+ *   bounds                  {member: "at least" or "at most"} for values that are only bounds
+ *   change                  a sentence if it is clearly worse than the baseline, or null
+ */
+json_t *phases__json(const struct analysis *a);
+
+#endif

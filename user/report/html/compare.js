@@ -1,0 +1,21 @@
+// The top of compare.html: both verdicts and what changed. cli/report/compare.c has already put it into words.
+(() => {
+	const { el, table, card } = R, C = R.S.comparison, $ = id => document.getElementById(id);
+	const badge = v => el('span', { class: 'badge ' + v }, R.icon(v), v.toUpperCase());
+	const grid = rows => table(rows[0].map((name, i) => [name, i ? 'n' : null]), rows.slice(1));
+	const section = (title, rows) => rows.length ? el('div', {}, el('h2', { class: 'over' }, title), grid(rows)) : null;
+
+	document.title = C.headline;
+	$('kind').textContent = 'comparison';
+	$('tiles').remove();
+	$('head').classList.add('two');
+	$('head').append(
+		el('div', { class: 'stack' },
+			el('div', { class: 'title' }, badge(R.before.summary.verdict), '\u2192', badge(R.S.verdict), el('h1', {}, R.L.run.name)),
+			el('ul', { class: 'findings' }, el('li', { class: 'lead' }, C.headline), C.warnings.map(w => el('li', { class: 'warning' }, w))),
+			el('p', { class: 'desc' }, 'The timeline shows ' + C.dirs[0] + ' (before) and ' + C.dirs[1] + ' (after).'),
+			section('Expectations whose verdict changed', C.expectations)),
+		el('div', { class: 'exp stack' }, section('Requests by phase', C.phases), section('Metrics that changed', C.changed)));
+	if (C.rest.length)
+		$('tables').append(card('Other differences', el('details', {}, el('summary', {}, R.plural(C.rest.length - 1, 'metric') + ' within the noise, or with unknown noise'), grid(C.rest))));
+})();
