@@ -9,6 +9,7 @@
 #include "cli/inject/command.h"
 #include "cli/inject/experiment.h"
 #include "cli/inject/run.h"
+#include "cli/listen/listen.h"
 
 #include "lib/json.h"
 #include "lib/text.h"
@@ -76,6 +77,7 @@ static const struct argp_option common_options[] = {
 	{"id", CLI_INTO(struct inject_args, line.name), "NAME", 0, "the name for `chaos stop`, also for dns", 4},
 	{"status", KEY_STATUS, "CODE", OPTION_HIDDEN, NULL, 4},
 	{"out", 'o', "DIR", 0, "write a run directory with the record and the report", 4},
+	{"listen", CLI_INTO(struct inject_args, run.listen), "[ADDRESS:]PORT", 0, LISTEN_HELP "; writes a run directory", 4},
 	{"json", CLI_INTO(struct inject_args, run.json), NULL, 0, "print the counters of the faults as JSON", 4},
 	{0},
 };

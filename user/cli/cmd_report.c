@@ -19,7 +19,7 @@ struct report_args {
 	const char *dir, *after, *export, *workload, *history;
 	enum checker model;
 	int64_t initial;
-	bool json, compare, fetch;
+	bool json, compare, fetch, all;
 };
 
 static const struct argp_option options[] = {
@@ -27,6 +27,8 @@ static const struct argp_option options[] = {
 	 "compare runs before and after a change; separate several run directories with commas"},
 	{"fetch", CLI_INTO(struct report_args, fetch), NULL, 0,
 	 "for a run with `ssh`: first fetch the records that have stayed on their machines, and merge them again"},
+	{"all", CLI_INTO(struct report_args, all), NULL, 0,
+	 "with --compare: also list the differences that are not significant"},
 	{"export", CLI_INTO(struct report_args, export), "FILE", 0,
 	 "write the operations of a workload as a Jepsen history: as EDN if FILE ends in .edn, otherwise as JSON lines"},
 	{"workload", CLI_INTO(struct report_args, workload), "NAME", 0,
@@ -51,6 +53,8 @@ static void validate_args(const struct report_args *a, struct argp_state *state)
 		argp_error(state, "--model and --initial are for --history");
 	if (a->fetch && (a->compare || a->history || a->export))
 		argp_error(state, "--fetch takes one run directory, and only --json beside it");
+	if (a->all && !a->compare)
+		argp_error(state, "--all is for --compare");
 	if (a->workload && !a->export)
 		argp_error(state, "--workload is for --export");
 	if (!a->dir && !a->history)
@@ -97,7 +101,8 @@ static error_t parse(int key, char *arg, struct argp_state *state)
 static int confine_to_dirs(const struct report_args *a)
 {
 	_cleanup_free_ char *export = a->export ? xstrdup(a->export) : NULL;
-	const char *const directories[] = {a->dir, a->after, export ? dirname(export) : NULL};
+	_cleanup_free_ char *after = a->after ? compare__first_dir(a->after) : NULL;
+	const char *const directories[] = {a->dir, after, export ? dirname(export) : NULL};
 
 	return sandbox__enter(directories, ARRAY_SIZE(directories));
 }
@@ -107,7 +112,7 @@ static const struct argp argp = {
 	parse,
 	"DIR\n--compare BEFORE[,BEFORE...] AFTER[,AFTER...]\n--history FILE --model MODEL",
 	"Regenerates summary.json, summary.md, series.csv, junit.xml and report.html of a run directory from its events.jsonl. With --compare, shows the statistically significant changes between two versions; use at least four runs of each. With --history, checks a history recorded by another program."
-	"\vWith --compare, the exit status is 1 if there is a regression.",
+	"\vWith --compare, a page with both runs is written to AFTER/compare.html, and the exit status is 1 if there is a regression.",
 };
 
 static int command(int argc, char **argv)
@@ -128,7 +133,7 @@ static int command(int argc, char **argv)
 	if (a.fetch && records__merge(a.dir, &err))
 		return cli__fail(EXIT_RUNTIME, &err);
 	if (a.compare)
-		return compare__command(a.dir, a.after, a.json);
+		return compare__command(a.dir, a.after, a.json, a.all);
 	if (a.history)
 		return jepsen__check(a.history, a.model, a.initial, a.json);
 	if (a.export)

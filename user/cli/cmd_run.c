@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "cli/cli.h"
+#include "cli/listen/listen.h"
 #include "cli/submit.h"
 
 #include "lib/clock.h"
@@ -23,6 +24,7 @@ struct run_args {
 	struct cli_files files;
 	struct cli_settings set;
 	struct run_options opts;
+	const char *listen;
 	bool json, capture, allow_host;
 	uint64_t seed; /* NO_SEED: a random seed for each file */
 	int secrets;   /* file descriptor; 0 if none */
@@ -45,6 +47,7 @@ static const struct argp_option options[] = {
 	 "allow faults in the network namespace of chaos itself"},
 	{"capture", CLI_INTO(struct run_args, capture), NULL, 0,
 	 "write packets to capture.pcapng, annotated with the effects of faults"},
+	{"listen", CLI_INTO(struct run_args, listen), "[ADDRESS:]PORT", 0, LISTEN_HELP},
 	{"json", CLI_INTO(struct run_args, json), NULL, 0,
 	 "print summary.json instead of progress"},
 	{"kubeconfig", CLI_INTO(struct run_args, submit.kubeconfig), "FILE", 0,
@@ -176,7 +179,7 @@ static int run_one(const struct experiment *e, const struct run_args *a, bool la
 		opts.ended_arg = &idle;
 	}
 	progress__attach(progress, &opts.ui);
-	status = run__execute(e, &opts, &res, &err);
+	status = listen__execute(a->listen, e, &opts, &res, &err);
 	progress__free(progress);
 	if (err.msg[0])
 		cli__fail(status, &err);
@@ -291,6 +294,10 @@ static int command(int argc, char **argv)
 				  a.files.n);
 	if (a.files.example && in_cluster(&a.submit))
 		return cli__error(EXIT_USAGE, CLI_EXAMPLE_IN_CLUSTER);
+	if (a.listen && in_cluster(&a.submit))
+		return cli__error(
+			EXIT_USAGE,
+			"--listen is for runs on this host; in a cluster, the agents serve /metrics");
 	if (a.opts.start_in_members && !a.opts.members)
 		return cli__error(EXIT_USAGE, "`--start-at members` needs --members");
 	list = xcalloc(a.files.n, sizeof(*list));

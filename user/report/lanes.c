@@ -45,16 +45,17 @@ static json_t *run_json(const struct history *h)
 
 	if (h->start_realtime_ns != HISTORY_NONE && gmtime_r(&s, &tm))
 		strftime(start, sizeof(start), "%Y-%m-%d %H:%M:%S UTC", &tm);
-	return json_pack("{s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:s, s:o, s:o, s:o}", "name",
-			 json_utf8(h->name), "description", json_utf8(h->description), "run_id",
-			 json_utf8(h->run_id), "seed",
+	return json_pack("{s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:s, s:o, s:o, s:o}",
+			 "name", json_utf8(h->name), "description", json_utf8(h->description),
+			 "run_id", json_utf8(h->run_id), "seed",
 			 seed && !json_is_null(h->seed) ? json_string(seed) : json_null(), "kernel",
 			 json_utf8(h->kernel), "tool", json_utf8(h->tool), "mechanism",
 			 json_utf8(h->mechanism), "start",
 			 *start ? json_string(start) : json_null(), "duration_us",
 			 chart__us(h->duration_ns), "status", h->end.status, "reason",
 			 json_utf8(h->end.reason), "restored",
-			 h->end.present ? json_boolean(h->end.restored) : json_null(), "start_us", chart__us(h->start_realtime_ns));
+			 h->end.present ? json_boolean(h->end.restored) : json_null(), "start_us",
+			 chart__us(h->start_realtime_ns));
 }
 
 static json_t *node_names(const struct history *h, const struct history_nodes *nodes)
@@ -142,11 +143,13 @@ static json_t *faults_json(const struct history *h, const struct chart_axis *a)
 		for (size_t i = 0; i < fault->n_sides; i++)
 			json_array_append_new(sides, node_names(h, &fault->sides[i]));
 		json_array_append_new(
-			out, json_pack("{s:s, s:s?, s:s?, s:o, s:o, s:o, s:o, s:o}", "name", fault->name, "match", fault->match, "written_as", fault->written_as,
-				       "parts", json_names(&fault->types), "mechanism",
-				       json_utf8(fault->mechanism), "sides", sides, "dropped",
-				       counted ? json_integer(t->hits[HIT_dropped]) : json_null(),
-				       "windows", fault_windows(h, a, f)));
+			out,
+			json_pack("{s:s, s:s?, s:s?, s:o, s:o, s:o, s:o, s:o}", "name", fault->name,
+				  "match", fault->match, "written_as", fault->written_as, "parts",
+				  json_names(&fault->types), "mechanism",
+				  json_utf8(fault->mechanism), "sides", sides, "dropped",
+				  counted ? json_integer(t->hits[HIT_dropped]) : json_null(),
+				  "windows", fault_windows(h, a, f)));
 	}
 	return out;
 }
@@ -663,14 +666,16 @@ static json_t *op_errors__json(struct op_errors *r)
 }
 
 enum { B_ACKED, B_FAILED, B_UNKNOWN, B_LOST, B_STALE, B_DECLINED, B_COUNT };
-static const char *const bin_names[B_COUNT] = {"acked", "failed", "unknown", "lost", "stale", "declined"};
+static const char *const bin_names[B_COUNT] = {"acked", "failed", "unknown",
+					       "lost",	"stale",  "declined"};
 
 /* A shorter time without a success, or one with a single failure, is left to the bars. */
 #define OUTAGE_MIN_NS (500 * NS_PER_MS)
 
 static void add_outage(json_t *out, int64_t from_ns, int64_t to_ns, int64_t failed)
 {
-	if (failed > 1 && to_ns - from_ns >= OUTAGE_MIN_NS && json_array_size(out) < CHART_POINTS_MAX)
+	if (failed > 1 && to_ns - from_ns >= OUTAGE_MIN_NS &&
+	    json_array_size(out) < CHART_POINTS_MAX)
 		json_array_append_new(out, window_json(from_ns, to_ns));
 }
 
@@ -1360,12 +1365,12 @@ json_t *report__lanes(const struct history *h, const json_t *summary)
 	chart_axis__align(&t, h->traffic_bin_ns);
 	return json_pack(
 		"{s:i, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o}",
-		"version", 1, "logs", logs__json(h, &a, an.timing.first_fault_ns), "from_us", chart__us(a.from_ns), "to_us", chart__us(a.to_ns), "run",
-		run_json(h), "hosts", hosts_json(h), "phases", phases_json(h), "faults",
-		faults_json(h, &a), "roles", roles_json(&an, &a), "ops", ops_json(&an, &a),
-		"latency", latency_json(h, &a), "traffic", traffic_json(h, &t), "edges",
-		edges_json(h), "notes", notes_json(h), "groups", groups_json(h, &a), "phase",
-		phase_plots_json(&an, summary));
+		"version", 1, "logs", logs__json(h, &a, an.timing.first_fault_ns), "from_us",
+		chart__us(a.from_ns), "to_us", chart__us(a.to_ns), "run", run_json(h), "hosts",
+		hosts_json(h), "phases", phases_json(h), "faults", faults_json(h, &a), "roles",
+		roles_json(&an, &a), "ops", ops_json(&an, &a), "latency", latency_json(h, &a),
+		"traffic", traffic_json(h, &t), "edges", edges_json(h), "notes", notes_json(h),
+		"groups", groups_json(h, &a), "phase", phase_plots_json(&an, summary));
 }
 
 void report__add_phase_plot(const struct history *h, const json_t *summary, json_t *lanes)

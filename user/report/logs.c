@@ -22,7 +22,7 @@ enum { SOURCES_MAX = 48, TEXT_BUDGET = 700 << 10 };
 
 /* The flags of a line; html/logs.js has the same. */
 enum {
-	LINE_NEW = 1,	/* no line before the first fault has its template */
+	LINE_NEW = 1, /* no line before the first fault has its template */
 	LINE_ERROR = 2,
 	LINE_FIRST = 4, /* marked, and the first of its template in its log */
 };
@@ -100,7 +100,8 @@ static void mark_lines(const struct history *h, const struct chart_axis *a, int6
 
 		m->lines[i].lane = (int8_t)(x->text ? lane : -1);
 		if (lane >= 0)
-			m->lanes[lane].values[chart_axis__bin(a, x->t_ns)] += x->omitted + !!x->text;
+			m->lanes[lane].values[chart_axis__bin(a, x->t_ns)] +=
+				x->omitted + !!x->text;
 		if (m->lines[i].lane < 0)
 			continue;
 		/* The lines are sorted by time, so the templates of the baseline get the first ids. */
@@ -139,8 +140,8 @@ static json_t *lines_json(const struct history *h, const struct log_marks *m)
 		if (x.lane < 0 || credit[r] < bytes)
 			continue;
 		credit[r] -= bytes;
-		json_array_append_new(out, json_pack("[o,i,i,o]", chart__us(h->logs[i].t_ns), x.lane,
-						     x.flags, json_utf8(h->logs[i].text)));
+		json_array_append_new(out, json_pack("[o,i,i,o]", chart__us(h->logs[i].t_ns),
+						     x.lane, x.flags, json_utf8(h->logs[i].text)));
 	}
 	return out;
 }
@@ -157,12 +158,12 @@ json_t *logs__json(const struct history *h, const struct chart_axis *a, int64_t 
 		int64_t total;
 		json_t *values = chart_values__json(l->values, a, &total);
 
-		json_array_append_new(
-			sources, json_pack("{s:s,s:s,s:o,s:I,s:I,s:I}", "node",
-					   history__node(h, l->first->node), "source",
-					   l->first->source, "values", values, "total",
-					   (json_int_t)total, "new", (json_int_t)l->n_new, "errors",
-					   (json_int_t)l->n_errors));
+		json_array_append_new(sources,
+				      json_pack("{s:s,s:s,s:o,s:I,s:I,s:I}", "node",
+						history__node(h, l->first->node), "source",
+						l->first->source, "values", values, "total",
+						(json_int_t)total, "new", (json_int_t)l->n_new,
+						"errors", (json_int_t)l->n_errors));
 	}
 	for (size_t i = 0; i < h->n_logs; i++)
 		all += h->logs[i].omitted + !!h->logs[i].text;

@@ -50,11 +50,11 @@ json_t *report__phase_table(const json_t *summary)
 		if (!i)
 			json_array_append_new(table, json_pack("[ssssss]", "phase", "requests/s",
 							       "error rate", "p50", "p95", "p99"));
-		json_array_append_new(table,
-				      json_pack("[sooooo]", json__text(row, "window", ""),
-						json_sprintf("%.*f", rate < 100, rate),
-						percentage(row, "error_rate"), duration(row, "p50_ms"),
-						duration(row, "p95_ms"), duration(row, "p99_ms")));
+		json_array_append_new(
+			table, json_pack("[sooooo]", json__text(row, "window", ""),
+					 json_sprintf("%.*f", rate < 100, rate),
+					 percentage(row, "error_rate"), duration(row, "p50_ms"),
+					 duration(row, "p95_ms"), duration(row, "p99_ms")));
 	}
 	return table;
 }

@@ -9,10 +9,14 @@
  */
 #include "report/report.h"
 
+#include "report/chart.h"
+#include "judge/analysis/format.h"
 #include "judge/judge.h"
+#include "lib/clock.h"
 #include "judge/verdict/verdict.h"
 #include "record/reader/history.h"
 #include "lib/cleanup.h"
+#include "compare_code.h"
 #include "links_code.h"
 #include "links_head.h"
 #include "search_code.h"
@@ -23,6 +27,8 @@
 #include <fcntl.h>
 #include <pthread.h>
 #include <string.h>
+
+#define LIVE_AXIS_NS (600 * NS_PER_S)
 
 struct report_dir {
 	int fd;
@@ -110,6 +116,8 @@ struct html_page {
 
 static const struct html_page run_page = {page_head, page_code, sizeof(page_head),
 					  sizeof(page_code)};
+static const struct html_page compare_page = {page_head, compare_code, sizeof(page_head),
+					      sizeof(compare_code)};
 static const struct html_page links_page = {links_head, links_code, sizeof(links_head),
 					    sizeof(links_code)};
 static const struct html_page search_page = {search_head, search_code, sizeof(search_head),
@@ -126,19 +134,24 @@ static int put_for_html(const char *s, size_t n, void *f)
 	return 0;
 }
 
+static void put_html(FILE *f, const struct html_page *page, json_t *summary, json_t *lanes)
+{
+	json_auto_t *data = json_pack("{s:O, s:O*}", "summary", summary, "lanes", lanes);
+
+	fwrite(page->head, 1, page->n_head, f);
+	fputs("<script id=\"data\" type=\"application/json\">", f);
+	json_dump_callback(data, put_for_html, f, JSON_COMPACT | JSON_ENSURE_ASCII);
+	fputs("</script>\n", f);
+	fwrite(page->code, 1, page->n_code, f);
+}
+
 static int write_html(const struct report_dir *d, const char *name, const struct html_page *page,
 		      json_t *summary, json_t *lanes, struct error *err)
 {
-	json_auto_t *data = json_pack("{s:O, s:O*}", "summary", summary, "lanes", lanes);
 	FILE *f = open_tmp(d, name);
 
-	if (f) {
-		fwrite(page->head, 1, page->n_head, f);
-		fputs("<script id=\"data\" type=\"application/json\">", f);
-		json_dump_callback(data, put_for_html, f, JSON_COMPACT | JSON_ENSURE_ASCII);
-		fputs("</script>\n", f);
-		fwrite(page->code, 1, page->n_code, f);
-	}
+	if (f)
+		put_html(f, page, summary, lanes);
 	return commit_tmp(d, name, f, err);
 }
 
@@ -177,6 +190,56 @@ int report__search(const char *dir, json_t *coverage, struct error *err)
 	if (r)
 		return r;
 	return write_html(&d, "explore.html", &search_page, coverage, NULL, err);
+}
+
+/* Two runs must fit into the size of one page, so it has no logs. */
+static json_t *lanes_without_logs(const struct report_run *run)
+{
+	json_t *lanes = report__lanes(run->h, run->summary);
+
+	json_object_del(lanes, "logs");
+	return lanes;
+}
+
+int report__compare(const char *dir, const struct report_run *before,
+		    const struct report_run *after, json_t *comparison, struct error *err)
+{
+	json_auto_t *lanes = lanes_without_logs(after), *summary = json_copy(after->summary);
+	_cleanup_(cleanup_dir) struct report_dir d;
+	int r = open_dir(dir, &d, err);
+
+	if (r)
+		return r;
+	json_object_set(summary, "comparison", comparison);
+	json_object_set_new(summary, "before",
+			    json_pack("{s:O, s:o}", "summary", before->summary, "lanes",
+				      lanes_without_logs(before)));
+	return write_html(&d, "compare.html", &compare_page, summary, lanes, err);
+}
+
+void report__live(FILE *f, const char *dir, const struct history *h)
+{
+	static const char *const judged[] = {"verdict", "finding_details", "expectations",
+					     "defaults"};
+	static const char policy[] = "default-src 'none';";
+	json_auto_t *summary = judge__summary_with_phases(h), *lanes = report__lanes(h, summary);
+	const unsigned char *at = memmem(page_head, sizeof(page_head), policy, strlen(policy));
+	struct html_page rest = run_page;
+
+	/* Half a run would be judged as one that crashed. */
+	for (size_t i = 0; i < ARRAY_SIZE(judged); i++)
+		json_object_del(summary, judged[i]);
+	/* A run that lasts until it is stopped has a nominal duration, too long for an axis. */
+	json_object_set_new(
+		summary, "live",
+		json_pack("{s:o, s:o}", "dir", json_utf8(dir), "until_us",
+			  chart__us(h->duration_ns <= LIVE_AXIS_NS ? h->duration_ns : 0)));
+	/* Unlike the file, this page asks its server whether the run goes on. */
+	fwrite(page_head, 1, (size_t)(at - page_head), f);
+	fputs("connect-src 'self'; ", f);
+	rest.head = at;
+	rest.n_head -= (size_t)(at - page_head);
+	put_html(f, &rest, summary, lanes);
 }
 
 int report__summary(const char *dir, json_t **ret_summary, struct error *err)

@@ -10,6 +10,7 @@
 #include "lib/error.h"
 
 #include <jansson.h>
+#include <stdio.h>
 
 /* Write all of these files for @dir. @ret_summary (may be NULL) gets a new reference. */
 int report__render(const char *dir, json_t **ret_summary, struct error *err);
@@ -26,6 +27,18 @@ int report__links(const char *dir, const struct history *h, json_t *summary, str
  * Write explore.html of a search. @coverage is from coverage__build() (explore/search/coverage.h).
  */
 int report__search(const char *dir, json_t *coverage, struct error *err);
+
+struct report_run {
+	const struct history *h;
+	json_t *summary;
+};
+
+/* Write compare.html into @dir. @comparison has the texts and tables that html/compare.js shows. */
+int report__compare(const char *dir, const struct report_run *before, const struct report_run *after,
+		    json_t *comparison, struct error *err);
+
+/* Write to @f the page of a run that is not over. @h is what @dir has recorded so far. */
+void report__live(FILE *f, const char *dir, const struct history *h);
 
 /* Compute only the summary, a new reference. Nothing is written, so @dir may be read-only. */
 int report__summary(const char *dir, json_t **ret_summary, struct error *err);

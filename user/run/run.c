@@ -730,6 +730,7 @@ static int run_here(const struct experiment *e, const struct run_options *opts,
 	r = run_status__open(e, run.journal, opts->live, &run.status, err);
 	if (r)
 		return EXIT_RUNTIME;
+	run_status__set_watch(run.status, opts->watch, opts->watch_arg);
 	if (run__is_over(e, opts, &ret->ended_ago_ns)) {
 		journal__end(run.journal, RUN_COMPLETE, "it was over before it could start here");
 		run_status__end(run.status, "end");

@@ -114,6 +114,9 @@ struct run_options {
 	/* Receives run_result.faults while the process still has its privileges. May be NULL. */
 	void (*ended)(void *arg, const json_t *faults);
 	void *ended_arg;
+	/* Receives what the file of --live would, when it would. It must not block. May be NULL. */
+	void (*watch)(void *arg, const json_t *status);
+	void *watch_arg;
 };
 
 struct run_result {

@@ -21,8 +21,10 @@ struct run_status {
 	int dir_fd;		 /* its directory, or -1 if there is no such file */
 	bool failed;		 /* it could not be written, and the user was warned */
 	json_t *last;		 /* what was written last, or NULL */
-	uint64_t hash;		 /* status_hash() at that time */
-	int64_t next_ns;	 /* run time at which to write again even without a change */
+	void (*watch)(void *arg, const json_t *status); /* or NULL */
+	void *watch_arg;
+	uint64_t hash;	 /* status_hash() at that time */
+	int64_t next_ns; /* run time at which to write again even without a change */
 };
 
 int run_status__open(const struct experiment *e, struct journal *journal, const char *path,
@@ -61,6 +63,13 @@ void run_status__free(struct run_status *s)
 void run_status__set_registration(struct run_status *s, struct registration *registration)
 {
 	s->registration = registration;
+}
+
+void run_status__set_watch(struct run_status *s, void (*watch)(void *arg, const json_t *status),
+			   void *arg)
+{
+	s->watch = watch;
+	s->watch_arg = arg;
 }
 
 void run_status__set_sources(struct run_status *s, struct injector *injector,
@@ -122,6 +131,8 @@ static void write_files(struct run_status *s)
 
 	if (s->registration)
 		registration__publish(s->registration, REGISTRY_LIVE, s->last);
+	if (s->watch)
+		s->watch(s->watch_arg, s->last);
 	if (s->dir_fd >= 0)
 		r = file__replace_json(s->dir_fd, s->name, 0644, s->last);
 	if (r && !s->failed)
@@ -138,7 +149,7 @@ void run_status__tick(struct run_status *s, int64_t now)
 	s->hash = hash;
 	s->next_ns = now + NS_PER_S;
 	json_decref(s->last);
-	s->last = build_status(s, now, s->dir_fd >= 0);
+	s->last = build_status(s, now, s->dir_fd >= 0 || s->watch);
 	write_files(s);
 }
 

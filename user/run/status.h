@@ -22,6 +22,9 @@ void run_status__set_registration(struct run_status *s, struct registration *reg
 /* Required, with the registration, before run_status__json() and run_status__tick(). */
 void run_status__set_sources(struct run_status *s, struct injector *injector,
 			     const struct observer *observer);
+/* See run_options.watch. */
+void run_status__set_watch(struct run_status *s, void (*watch)(void *arg, const json_t *status),
+			   void *arg);
 
 /* Returns a new reference to the status at run time @now. */
 json_t *run_status__json(struct run_status *s, int64_t now);

@@ -24,7 +24,14 @@ is "slower responses in all four runs: exit status 1" 1 $?
 check "the regressed metric is named" grep -q 'latency.intended_ms.p99 .*REGRESSION' out
 "$CHAOS" report --compare --json c1,c2,c3,c4 a1,a2,a3,a4 >out.json
 check "the other way round it is an improvement" jq -e '[.numbers[] | select(.path == "latency.service_ms.p50")][0] | .call == "improvement" and .better == "lower"' out.json
-is "comparing writes no report" "events.jsonl" "$(cd a1 && echo *)"
+is "comparing writes only its page, into the first run after" "compare.html events.jsonl, events.jsonl" "$(cd a1 && echo *), $(cd a2 && echo *)"
+"$tap_root/tests/lib/make_events.py" etcd good --duration 40 >/dev/null
+"$CHAOS" report --compare good a1 >out
+is "the verdicts come first" "The verdict went from pass to fail." "$(head -n 1 out)"
+check "then the expectation that changed" grep -q 'writes.lost == 0  *pass (0)  *fail ([1-9]' out
+is "inconclusive metrics are folded" 0 "$(grep -c inconclusive out)"
+"$CHAOS" report --compare --all good a1 >out
+check "--all lists them" grep -q inconclusive out
 
 # refused TEXT WORDS...: exit status 2 and the message.
 refused()

@@ -3,6 +3,7 @@
 #include "cli/inject/command.h"
 #include "cli/inject/experiment.h"
 #include "cli/inject/run.h"
+#include "cli/listen/listen.h"
 #include "lib/hits.h"
 #include "lib/json.h"
 #include "lib/os/process.h"
@@ -89,7 +90,7 @@ static int execute(const struct experiment *e, struct run_options *opts,
 	}
 	opts->no_dir = !opts->out;
 	opts->last = true;
-	status = run__execute(e, opts, &res, &err);
+	status = listen__execute(how->listen, e, opts, &res, &err);
 	if (err.msg[0]) {
 		inject__translate_errors(how->text, how->labels, &err);
 		cli__fail(status, &err);

@@ -10,6 +10,7 @@ struct inject_command;
 
 /* How a run of `chaos inject` is displayed, and how its exit status is determined. */
 struct inject_run {
+	const char *listen; /* the argument of --listen, or NULL */
 	bool json;	  /* print the counters as JSON */
 	bool allow_idle;  /* exit status 0 even if no packet was hit */
 	bool endless;	  /* no duration: Ctrl-C is the normal way to stop */

@@ -24,9 +24,12 @@ int jepsen__check(const char *file, enum checker model, int64_t initial, bool js
 int jepsen__export(const char *dir, const char *workload, const char *file);
 
 /*
- * Compare two comma-separated lists of run directories and print the result. Returns an exit
- * status, EXIT_EXPECTATION if there is a regression.
+ * Compare two comma-separated lists of run directories and print the result, with @all also the
+ * differences that are not significant. compare.html goes into the first directory of @after. Returns
+ * an exit status, EXIT_EXPECTATION if there is a regression.
  */
-int compare__command(const char *before, const char *after, bool json);
+int compare__command(const char *before, const char *after, bool json, bool all);
+/* Returns the first directory of such a list, which the caller frees. */
+char *compare__first_dir(const char *dirs);
 
 #endif

@@ -1,21 +1,21 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* compare.c: `chaos report --compare` prints a table of metrics, regressions first. */
+/* compare.c: `chaos report --compare` begins with the verdicts and what changed. */
 #include "cli/cli.h"
 #include "cli/report/cmd_report.h"
 
+#include "judge/analysis/format.h"
 #include "judge/judge.h"
 #include "record/reader/history.h"
 #include "judge/verdict/compare.h"
 #include "judge/verdict/verdict.h"
 #include "lib/clock.h"
 #include "lib/json.h"
+#include "lib/log.h"
 #include "lib/units.h"
+#include "report/report.h"
 
 #include <math.h>
 #include <string.h>
-
-/* Table width in columns. Without a terminal, it is wide enough for all reasons. */
-enum { WIDTH_MIN = 80, WIDTH = 160 };
 
 struct run_set {
 	struct history *h[COMPARE_RUNS_MAX];
@@ -103,115 +103,239 @@ static void format_change(const char *kind, double before, double change, char *
 	}
 }
 
-/* In the order of the table. */
-static const struct change_class {
-	const char *name, *label, *colour;
-} classes[] = {
-	{"regression", "REGRESSION", "\033[31m"}, {"improvement", "improvement", "\033[32m"},
-	{"changed", "changed", "\033[33m"},	  {"noise", "noise", ""},
-	{"unknown", "inconclusive", "\033[2m"},
-};
+/* ---- the tables, as rows of strings below a row of headings ---- */
+
+/* Takes ownership of both rows. */
+static void add_row(json_t *table, json_t *headings, json_t *row)
+{
+	if (!json_array_size(table))
+		json_array_append(table, headings);
+	json_decref(headings);
+	json_array_append_new(table, row);
+}
 
 static double median(const json_t *row, const char *key)
 {
 	return json__text(row, key, NULL) ? INFINITY : json__number(row, key, NAN);
 }
 
-static void print_row(const json_t *x, const struct change_class *class, unsigned int columns,
-		      bool colour)
+static void add_metric(json_t *table, const json_t *x, const char *label)
 {
-	char before[CELL], after[CELL], change[CELL], noise[CELL], tail[300] = "";
-	const char *kind = json__text(x, "kind", ""), *path = json__text(x, "path", "");
-	/* Four columns and their separators need 48; the rest is for the path and the reason. */
-	int wide = columns >= 120, path_width = (int)(wide ? 52 : columns - 48),
-	    len = (int)strlen(path);
+	char before[CELL], after[CELL], change[CELL], noise[CELL];
+	const char *kind = json__text(x, "kind", "");
+	const double p = json__number(x, "p", NAN);
 
 	format(kind, median(x, "before_median"), before, sizeof(before));
 	format(kind, median(x, "after_median"), after, sizeof(after));
 	format_change(kind, json__number(x, "before_median", NAN), json__number(x, "change", NAN),
 		      change, sizeof(change));
 	format(kind, json__number(x, "noise", NAN), noise, sizeof(noise));
-	if (wide && *json__text(x, "reason", ""))
-		snprintf(tail, sizeof(tail), "  %.*s", (int)columns - 102,
-			 json__text(x, "reason", ""));
-	else if (wide && !isnan(json__number(x, "p", NAN)))
-		snprintf(tail, sizeof(tail), "  p %.2g, spread %s", json__number(x, "p", NAN),
-			 noise);
-	else if (wide && !isnan(json__number(x, "noise", NAN)))
-		snprintf(tail, sizeof(tail), "  99 %% CI +-%s", noise);
-	/* Truncate the start of a long path, since its end is more specific. */
-	printf("%s%-*s %11s %11s %10s  %s%s%s%s\n", len > path_width ? "~" : "",
-	       path_width - (len > path_width),
-	       len > path_width ? path + len - path_width + 1 : path, before, after, change,
-	       colour ? class->colour : "", class->label, colour ? "\033[0m" : "", tail);
+	add_row(table,
+		json_pack("[sssssss]", "metric", "before", "after", "change", "noise", "p",
+			  "result"),
+		json_pack("[sssssos]", json__text(x, "path", ""), before, after, change, noise,
+			  isnan(p) ? json_string("-") : json_sprintf("%.2g", p), label));
 }
 
-static size_t print_all(const json_t *c, const struct change_class *class, unsigned int columns,
-			bool colour)
+/* Returns the metrics whose change is larger than the noise or, without @significant, the others. */
+static json_t *metrics_table(const json_t *c, bool significant)
+{
+	static const struct {
+		const char *call, *label;
+		bool significant;
+	} classes[] = {
+		{"regression", "REGRESSION", true}, {"improvement", "improvement", true},
+		{"changed", "changed", true},	    {"noise", "noise", false},
+		{"unknown", "inconclusive", false},
+	};
+	json_t *table = json_array();
+	const json_t *x;
+	size_t i;
+
+	for (size_t k = 0; k < ARRAY_SIZE(classes); k++)
+		json_array_foreach(json_object_get(c, "numbers"), i, x)
+			if (classes[k].significant == significant &&
+			    !strcmp(json__text(x, "call", ""), classes[k].call))
+				add_metric(table, x, classes[k].label);
+	return table;
+}
+
+/* Returns the element of @list whose member @key is @value, or NULL. */
+static const json_t *find(const json_t *list, const char *key, const char *value)
 {
 	const json_t *x;
-	size_t i, n = 0;
+	size_t i;
 
-	json_array_foreach(json_object_get(c, "numbers"), i, x)
-		if (!strcmp(json__text(x, "call", ""), class->name)) {
-			print_row(x, class, columns, colour);
-			n++;
-		}
-	return n;
+	json_array_foreach(list, i, x)
+		if (!strcmp(json__text(x, key, ""), value))
+			return x;
+	return NULL;
 }
 
-static void print_legend(const json_t *c)
+/* With a NULL @expr, returns the summary, which has a verdict too. */
+static const json_t *judged(const json_t *summary, const char *expr)
 {
-	size_t n = json_array_size(json_object_get(c, "before"));
-	size_t m = json_array_size(json_object_get(c, "after"));
+	if (!expr)
+		return summary;
+	return find(json_object_get(summary, "expectations"), "expr", expr)
+		       ?: find(json_object_get(summary, "defaults"), "expr", expr);
+}
 
+/* "pass" if all runs of @s agree, else "3 pass, 1 fail". The caller frees it. */
+static char *verdicts(const struct run_set *s, const char *expr)
+{
+	static const char *const names[] = {"pass", "fail", "unknown", "allowed", "not judged"};
+	struct text t = {0};
+
+	for (size_t k = 0; k < ARRAY_SIZE(names); k++) {
+		size_t n = 0;
+
+		for (size_t i = 0; i < s->n; i++)
+			n += !strcmp(
+				json__text(judged(s->summary[i], expr), "verdict", "not judged"),
+				names[k]);
+		if (n == s->n)
+			text__add(&t, "%s", names[k]);
+		else if (n)
+			text__add(&t, "%s%zu %s", t.n ? ", " : "", n, names[k]);
+	}
+	return text__take(&t);
+}
+
+static json_t *verdict_cell(const struct run_set *s, const char *expr, const char *verdict)
+{
+	const char *found =
+		s->n == 1 ? json__text(judged(s->summary[0], expr), "found", NULL) : NULL;
+
+	return found ? json_sprintf("%s (%s)", verdict, found) : json_string(verdict);
+}
+
+static void add_expectations(json_t *table, const json_t *list, const struct run_set *a,
+			     const struct run_set *b, json_t *seen)
+{
+	const json_t *x;
+	size_t i;
+
+	json_array_foreach(list, i, x) {
+		const char *expr = json__text(x, "expr", "");
+		_cleanup_free_ char *before = verdicts(a, expr), *after = verdicts(b, expr);
+
+		if (json_object_get(seen, expr) || !strcmp(before, after))
+			continue;
+		json_object_set_new(seen, expr, json_true());
+		add_row(table, json_pack("[sss]", "expectation", "before", "after"),
+			json_pack("[soo]", expr, verdict_cell(a, expr, before),
+				  verdict_cell(b, expr, after)));
+	}
+}
+
+static json_t *expectations_table(const struct run_set *a, const struct run_set *b)
+{
+	const json_t *const summaries[] = {b->summary[0], a->summary[0]};
+	json_auto_t *seen = json_object();
+	json_t *table = json_array();
+
+	for (size_t i = 0; i < ARRAY_SIZE(summaries); i++) {
+		add_expectations(table, json_object_get(summaries[i], "expectations"), a, b, seen);
+		add_expectations(table, json_object_get(summaries[i], "defaults"), a, b, seen);
+	}
+	return table;
+}
+
+static void add_phase(json_t *table, json_t *headings, const json_t *row, const char *side)
+{
+	json_t *copy = json_deep_copy(row);
+
+	json_array_set_new(copy, 0,
+			   json_sprintf("%s, %s", json_string_value(json_array_get(row, 0)), side));
+	add_row(table, json_incref(headings), copy);
+}
+
+/* The phases that the first run of each side has in common, in pairs. */
+static json_t *phases_table(const struct run_set *a, const struct run_set *b)
+{
+	json_auto_t *before = report__phase_table(a->summary[0]);
+	json_auto_t *after = report__phase_table(b->summary[0]);
+	json_t *table = json_array(), *x, *y;
+	size_t i, k;
+
+	json_array_foreach(before, i, x)
+		json_array_foreach(after, k, y) {
+			if (!i || !json_equal(json_array_get(x, 0), json_array_get(y, 0)))
+				continue;
+			add_phase(table, json_array_get(before, 0), x, "before");
+			add_phase(table, json_array_get(before, 0), y, "after");
+		}
+	return table;
+}
+
+static json_t *headline(const struct run_set *a, const struct run_set *b)
+{
+	_cleanup_free_ char *before = verdicts(a, NULL), *after = verdicts(b, NULL);
+
+	if (!strcmp(before, after))
+		return json_sprintf("The verdict did not change: %s.", before);
+	return json_sprintf("The verdict went from %s to %s.", before, after);
+}
+
+/* ---- the output ---- */
+
+static void print_table(const char *title, const json_t *table)
+{
+	if (!json_array_size(table))
+		return;
+	printf("\n%s:\n", title);
+	cli__print_table(table);
+}
+
+static void print(const json_t *c, const json_t *view, bool all)
+{
+	const size_t n = json_array_size(json_object_get(c, "before"));
+	const size_t m = json_array_size(json_object_get(c, "after"));
+	const json_t *rest = json_object_get(view, "rest"), *x;
+	const bool colour = cli__colour();
+	size_t i;
+
+	printf("%s%s%s\n", colour ? "\033[1m" : "", json__text(view, "headline", ""),
+	       colour ? "\033[0m" : "");
+	printf("Regressions: %lld, improvements: %lld\n",
+	       (long long)json__integer(c, "regressions", 0),
+	       (long long)json__integer(c, "improvements", 0));
+	json_array_foreach(json_object_get(c, "warnings"), i, x)
+		printf("Note: %s\n", json_string_value(x));
+	print_table("Expectations whose verdict changed", json_object_get(view, "expectations"));
+	print_table(n + m > 2 ? "Requests by phase, in the first run of each side"
+			      : "Requests by phase",
+		    json_object_get(view, "phases"));
+	print_table("Metrics that changed by more than the noise",
+		    json_object_get(view, "changed"));
+	if (all)
+		print_table("Other differences", rest);
+	putchar('\n');
+	if (!all && json_array_size(rest))
+		printf("Other differences, within the noise or with unknown noise: %zu; --all lists them.\n",
+		       json_array_size(rest) - 1);
 	if (n == 1 && m == 1)
-		printf("One run on each side: the noise is estimated from the variation within the runs\n"
-		       "(99 %% of block-bootstrap draws), but separate runs differ more. For other\n"
-		       "numbers, the noise is not known. Compare four runs on each side:\n"
-		       "--compare A1,A2,A3,A4 B1,B2,B3,B4\n");
+		printf("The noise is estimated within the two runs, but separate runs differ more. Compare four\n"
+		       "runs on each side: --compare A1,A2,A3,A4 B1,B2,B3,B4\n");
 	else
 		printf("%zu and %zu runs: medians. A difference is reported if the exact Mann-Whitney\n"
 		       "p <= 0.05 and the medians differ by more than the runs of either side do.\n",
 		       n, m);
 }
 
-static void print_verdicts(const json_t *c, const char *side)
+char *compare__first_dir(const char *dirs)
 {
-	const json_t *x;
-	size_t i;
-
-	printf("Verdicts %s:", side);
-	json_array_foreach(json_object_get(json_object_get(c, "verdicts"), side), i, x)
-		printf("%s %s", i ? "," : "", json_string_value(x));
-	putchar('\n');
+	dirs += strspn(dirs, ",");
+	return xstrndup(dirs, strcspn(dirs, ","));
 }
 
-static void print(const json_t *c, unsigned int columns, bool colour)
+int compare__command(const char *before, const char *after, bool json, bool all)
 {
-	size_t shown = 0, i, all = json_array_size(json_object_get(c, "numbers"));
-	const json_t *x;
-	int path_width = (int)(columns >= 120 ? 52 : columns - 48);
-
-	json_array_foreach(json_object_get(c, "warnings"), i, x)
-		printf("Note: %s\n", json_string_value(x));
-	printf("%-*s %11s %11s %10s\n", path_width, "", "before", "after", "change");
-	for (i = 0; i < ARRAY_SIZE(classes); i++)
-		shown += print_all(c, &classes[i], columns, colour);
-	printf("\n%zu more are the same on both sides, or measured on neither.\n", all - shown);
-	print_legend(c);
-	print_verdicts(c, "before");
-	print_verdicts(c, "after");
-	printf("Regressions: %lld, improvements: %lld\n",
-	       (long long)json__integer(c, "regressions", 0),
-	       (long long)json__integer(c, "improvements", 0));
-}
-
-int compare__command(const char *before, const char *after, bool json)
-{
+	_cleanup_free_ char *dir_a = compare__first_dir(before), *dir_b = compare__first_dir(after);
 	_cleanup_(cleanup_run_set) struct run_set a = {0}, b = {0};
+	json_auto_t *c = NULL, *view = NULL;
 	struct compare_side x, y;
-	json_auto_t *c = NULL;
 	struct error err = {0};
 
 	if (run_set__load(before, &a, &err) < 0 || run_set__load(after, &b, &err) < 0)
@@ -221,9 +345,20 @@ int compare__command(const char *before, const char *after, bool json)
 	y = (struct compare_side){(const struct history *const *)b.h,
 				  (const json_t *const *)b.summary, b.n};
 	c = compare__runs(&x, &y);
+	view = json_pack("{s:o,s:O,s:[oo],s:o,s:o,s:o,s:o}", "headline", headline(&a, &b),
+			 "warnings", json_object_get(c, "warnings"), "dirs", json_utf8(dir_a),
+			 json_utf8(dir_b), "expectations", expectations_table(&a, &b), "phases",
+			 phases_table(&a, &b), "changed", metrics_table(c, true), "rest",
+			 metrics_table(c, false));
 	if (json)
 		cli__print_json(c);
 	else if (!cli_quiet)
-		print(c, cli__columns(WIDTH_MIN, WIDTH), cli__colour());
+		print(c, view, all);
+	/* The runs may be read-only artifacts, and the result does not depend on the page. */
+	if (report__compare(dir_b, &(struct report_run){a.h[0], a.summary[0]},
+			    &(struct report_run){b.h[0], b.summary[0]}, view, &err))
+		log_warn("%s", err.msg);
+	else if (!json && !cli_quiet)
+		printf("Report: %s/compare.html\n", dir_b);
 	return summary__verdict(c) == VERDICT_PASS ? EXIT_PASS : EXIT_EXPECTATION;
 }

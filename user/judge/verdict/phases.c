@@ -88,8 +88,8 @@ static void describe_latency(const json_t *row, const json_t *baseline, struct t
 
 		if (!(ms >= LATENCY_FACTOR * before && ms >= before + LATENCY_STEP_MS))
 			continue;
-		text__add(t, "%sthe %.3s response time rose from %s to %s%s%s", t->n ? ", and " : "",
-			  names[i], as_latency(before).v, bound,
+		text__add(t, "%sthe %.3s response time rose from %s to %s%s%s",
+			  t->n ? ", and " : "", names[i], as_latency(before).v, bound,
 			  *bound ? " " : "", as_latency(ms).v);
 		return;
 	}
@@ -136,16 +136,18 @@ static void add_row(const struct analysis *a, enum expect_window window, const c
 		return;
 	row = json_pack("{s:o,s:o,s:o,s:{}}", "window",
 			json_sprintf("%s%s%s", kind, fault ? " " : "", fault ?: ""), "from_s",
-			json_seconds(times.v[0].start_ns), "duration_s", json_seconds(ns), "bounds");
+			json_seconds(times.v[0].start_ns), "duration_s", json_seconds(ns),
+			"bounds");
 	for (size_t i = 0; i < ARRAY_SIZE(columns); i++)
 		set_column(row, i, summary);
 	if (!json__number(row, "requests", 0))
 		return;
 	json_object_set_new(row, "requests_per_s",
 			    json_rate(json__number(row, "requests", 0) * NS_PER_S / (double)ns));
-	json_object_set_new(
-		row, "change",
-		change_json(row, strcmp(json__text(first, "window", ""), "baseline") ? NULL : first));
+	json_object_set_new(row, "change",
+			    change_json(row, strcmp(json__text(first, "window", ""), "baseline")
+						     ? NULL
+						     : first));
 	json_array_append(rows, row);
 }
 
@@ -160,7 +162,8 @@ static int by_start(const void *x, const void *y)
 json_t *phases__json(const struct analysis *a)
 {
 	const struct history *h = a->h;
-	_cleanup_free_ const struct history_fault **active = xcalloc(h->n_faults + 1, sizeof(void *));
+	_cleanup_free_ const struct history_fault **active =
+		xcalloc(h->n_faults + 1, sizeof(void *));
 	json_t *rows = json_array();
 	size_t n = 0;
 

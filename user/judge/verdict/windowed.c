@@ -66,7 +66,7 @@ static int named_window(const struct history *h, const char *name, struct window
 }
 
 int windowed__times(const struct analysis *a, const struct expect *e, struct windows *ret,
-		       struct error *why)
+		    struct error *why)
 {
 	const struct timing *t = &a->timing;
 	int64_t start, end;

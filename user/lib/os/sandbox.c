@@ -33,7 +33,8 @@ enum profile {
 	READONLY = 1 << 0,
 	ANALYSIS = 1 << 1,
 	CLIENT = 1 << 2,
-	ALL = READONLY | ANALYSIS | CLIENT,
+	SERVER = 1 << 3,
+	ALL = READONLY | ANALYSIS | CLIENT | SERVER,
 };
 
 /*
@@ -112,8 +113,8 @@ static const struct syscall_rule syscall_rules[] = {
 	/* Reading files. Landlock decides which. */
 	{ALL, "stat lstat fstat newfstatat statx statfs fstatfs access faccessat faccessat2"},
 	{ALL, "readlink readlinkat getdents64 getcwd"},
-	{READONLY | CLIENT, "open", {ARG_MASKED(1, OPEN_MODIFIES, O_RDONLY)}},
-	{READONLY | CLIENT, "openat", {ARG_MASKED(2, OPEN_MODIFIES, O_RDONLY)}},
+	{READONLY | CLIENT | SERVER, "open", {ARG_MASKED(1, OPEN_MODIFIES, O_RDONLY)}},
+	{READONLY | CLIENT | SERVER, "openat", {ARG_MASKED(2, OPEN_MODIFIES, O_RDONLY)}},
 
 	/* Writing files. Landlock decides where. */
 	{ANALYSIS, "open openat openat2 creat mkdir mkdirat rmdir unlink unlinkat umask"},
@@ -141,6 +142,13 @@ static const struct syscall_rule syscall_rules[] = {
 	{ANALYSIS, "landlock_create_ruleset landlock_add_rule landlock_restrict_self"},
 	{ANALYSIS, "prctl", {ARG_INT(0, PR_SET_NO_NEW_PRIVS)}},
 	{ANALYSIS, "prctl", {ARG_INT(0, PR_SET_SECCOMP)}},
+
+	/* A server has only TCP sockets and a connected pair, which ignore the address of a message. */
+	{SERVER,
+	 "accept accept4 shutdown getsockname getsockopt setsockopt recvfrom sendto sendmsg"},
+	{SERVER, "epoll_ctl epoll_wait epoll_pwait fork wait4 close_range"},
+	{SERVER, "clone", {ARG_MASKED(0, CLONE_NAMESPACES, 0)}},
+	{SERVER, "setpriority", {ARG_INT(0, PRIO_PROCESS), ARG_INT(1, 0)}},
 
 	{CLIENT, "clone", {ARG_MASKED(0, CLONE_THREAD | CLONE_NAMESPACES, CLONE_THREAD)}},
 	{CLIENT, "epoll_create epoll_create1 epoll_ctl epoll_wait epoll_pwait epoll_pwait2"},
@@ -369,6 +377,11 @@ int sandbox__enter(const char *const directories[], size_t n)
 int sandbox__enter_readonly(void)
 {
 	return enter(READONLY, CAP_BIT(CAP_DAC_OVERRIDE) | CAP_BIT(CAP_DAC_READ_SEARCH), NULL, 0);
+}
+
+int sandbox__enter_server(void)
+{
+	return enter(SERVER, CAP_BIT(CAP_DAC_READ_SEARCH), NULL, 0);
 }
 
 /*

@@ -28,6 +28,12 @@ int sandbox__enter(const char *const directories[], size_t n);
 int sandbox__enter_readonly(void);
 
 /*
+ * For serving HTTP on a socket that already listens. The process may fork, accept connections and
+ * read files, but cannot create a socket or open a file for writing.
+ */
+int sandbox__enter_server(void);
+
+/*
  * For probes and clients; the process must have one thread. It may open TCP and UDP connections,
  * but none to a Unix socket, and start threads, but no processes. It cannot open a file for
  * writing, and reads only system files (/etc, /usr ...). Root becomes the user "nobody" if it has

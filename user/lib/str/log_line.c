@@ -73,9 +73,9 @@ static bool has_empty_value(const char *rest)
 
 bool log_line__is_error(const char *line)
 {
-	static const char *const words[] = {"err",    "fatal",	 "panic",     "crit", "critical",
-					    "emerg",  "severe",	 "traceback", "fail", "failed",
-					    "failure", NULL};
+	static const char *const words[] = {"err",	"fatal",  "panic",   "crit",
+					    "critical", "emerg",  "severe",  "traceback",
+					    "fail",	"failed", "failure", NULL};
 	const char *request = strstr(line, " HTTP/");
 
 	if (request && (request = strstr(request, "\" ")) && request[2] == '5' &&
@@ -94,7 +94,8 @@ void log_line__strip_colours(char *line)
 	char *to = line;
 
 	while (*line) {
-		size_t n = line[0] == '\033' && line[1] == '[' ? 2 + strspn(line + 2, DIGITS ";") : 0;
+		size_t n =
+			line[0] == '\033' && line[1] == '[' ? 2 + strspn(line + 2, DIGITS ";") : 0;
 
 		if (n && line[n] == 'm')
 			line += n + 1;
@@ -133,8 +134,8 @@ static void redact_urls(char *line)
 
 void log_line__redact(char *line)
 {
-	static const char *const keys[] = {"password", "passwd", "pwd",	    "secret",
-					   "token",    "apikey", "api_key", "api-key",
+	static const char *const keys[] = {"password",	 "passwd",     "pwd",	     "secret",
+					   "token",	 "apikey",     "api_key",    "api-key",
 					   "access_key", "secret_key", "private_key"};
 	const char *word = line;
 

@@ -29,7 +29,7 @@
 #include <sys/wait.h>
 
 enum {
-	POLL_MS = 10,	       /* for up to SOURCES_PER_POLL logs; more are polled less often */
+	POLL_MS = 10, /* for up to SOURCES_PER_POLL logs; more are polled less often */
 	SOURCES_PER_POLL = 32,
 	STOP_MS = 2000,
 	TEXT_MAX = 500,	       /* bytes of a line that are recorded */
@@ -37,7 +37,7 @@ enum {
 	READ_BYTES = 64 << 10, /* of one log in one round */
 	BACKLOG_MAX = 4 << 20, /* older lines would get a wrong time, so they are skipped */
 	TEMPLATE_SLOTS = 1024,
-	BURST = 200,		  /* lines of one log */
+	BURST = 200,		 /* lines of one log */
 	RECORD_BYTES = 32 << 20, /* of all logs, in each class */
 };
 
@@ -217,7 +217,8 @@ static bool read_round(struct log_collector *c, struct log_tail *tails)
 
 	c->now_ns = clock__now();
 	for (struct log_tail *t = tails; t < tails + c->sources.n; t++) {
-		const double share = (double)(c->now_ns - before_ns) / NS_PER_S / (double)c->sources.n;
+		const double share =
+			(double)(c->now_ns - before_ns) / NS_PER_S / (double)c->sources.n;
 		const ssize_t n = read(t->source->fd, buf, sizeof(buf));
 
 		for (int k = 0; k < LINE_CLASSES; k++)

@@ -180,8 +180,8 @@ static bool add_runtime_files(struct log_sources *all, const struct wanted_conta
 	return found;
 }
 
-static void add_container(struct log_sources *all, const char *node, const struct snapshot *snapshot,
-			  const struct discover_container *c)
+static void add_container(struct log_sources *all, const char *node,
+			  const struct snapshot *snapshot, const struct discover_container *c)
 {
 	const struct discover_pod *pod = DISCOVER_AT(snapshot->pods, c->pod);
 	_cleanup_free_ char *short_id = xstrndup(c->id, 12);
@@ -219,8 +219,8 @@ static void add_member(struct log_sources *all, const struct selection *sel,
 			_cleanup_free_ char *match = xasprintf("--unit=%s", cgroup->unit);
 
 			add_journal(all, node, cgroup->unit, match);
-		} else if ((kind == SELECTOR_CONTAINER || kind == SELECTOR_PODS) && c && !c->infra &&
-			   !done[c - snapshot->containers]) {
+		} else if ((kind == SELECTOR_CONTAINER || kind == SELECTOR_PODS) && c &&
+			   !c->infra && !done[c - snapshot->containers]) {
 			done[c - snapshot->containers] = true;
 			add_container(all, node, snapshot, c);
 		}

@@ -61,7 +61,7 @@ static enum MHD_Result respond(struct MHD_Connection *c, struct http_page *p)
 	MHD_add_response_header(r, MHD_HTTP_HEADER_CONTENT_TYPE, p->type);
 	MHD_add_response_header(r, MHD_HTTP_HEADER_CACHE_CONTROL, "no-store");
 	MHD_add_response_header(r, MHD_HTTP_HEADER_CONNECTION, "close");
-	MHD_add_response_header(r, "Content-Security-Policy", POLICY);
+	MHD_add_response_header(r, "Content-Security-Policy", p->policy ?: POLICY);
 	MHD_add_response_header(r, "X-Content-Type-Options", "nosniff");
 	if (p->gzip)
 		MHD_add_response_header(r, MHD_HTTP_HEADER_CONTENT_ENCODING, "gzip");
@@ -112,7 +112,10 @@ static enum MHD_Result handle(void *arg, struct MHD_Connection *c, const char *p
 		*upload_size = 0;
 		return MHD_YES;
 	}
-	s->page(s->arg, &(struct http_query){path, token_of(c), v && v->local}, &p);
+	s->page(s->arg,
+		&(struct http_query){path, token_of(c), v && v->local,
+				     MHD_lookup_connection_value(c, MHD_HEADER_KIND, "Host")},
+		&p);
 	if (p.status == HTTP_LATER && v && clock__now() < v->end_ns) {
 		v->suspended = true;
 		MHD_suspend_connection(c);

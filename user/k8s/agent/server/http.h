@@ -22,6 +22,7 @@ struct http_query {
 	const char *path;  /* without the query string */
 	const char *token; /* from `Authorization: Bearer`, or NULL */
 	bool local;	   /* from a loopback address */
+	const char *host;  /* the Host header, or NULL */
 };
 
 struct http_page {
@@ -30,6 +31,7 @@ struct http_page {
 	char *body;	  /* from malloc(); the server takes ownership */
 	size_t len;
 	bool gzip; /* the body is compressed */
+	const char *policy; /* Content-Security-Policy; NULL: a sandbox without any connection */
 };
 
 #define HTTP_LATER (-1)

@@ -16,7 +16,7 @@
 #include <string.h>
 #include <sys/resource.h>
 
-/* A counter ends in _total; the other metrics are gauges. */
+/* A counter ends in _total; a histogram ends in _duration_seconds; the others are gauges. */
 static const struct metric_family {
 	const char *name, *labels[METRICS_LABELS_MAX + 1], *help;
 } families[METRIC_COUNT] = {
@@ -58,7 +58,27 @@ static const struct metric_family {
 	{"chaos_metrics_series_refused_total",
 	 {0},
 	 "Values that were not stored because the metric had too many series."},
+	{"chaos_requests_total",
+	 {"run", "workload"},
+	 "Requests of a workload that have ended; each retry counts."},
+	{"chaos_request_errors_total",
+	 {"run", "workload", "cause"},
+	 "Those that did not succeed, by cause."},
+	{"chaos_request_duration_seconds",
+	 {"run", "workload"},
+	 "Response time of successful requests, from when their first attempt was due."},
+	{"chaos_leader",
+	 {"run", "resource", "node"},
+	 "1 while the node claims to be the leader of the resource."},
 };
+
+static const double bucket_bounds[] = {0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1,
+				       0.25,  0.5,    1,     2.5,  5,	  10,	INFINITY};
+
+static bool is_histogram(const char *name)
+{
+	return strstr(name, "_duration_seconds");
+}
 
 static bool is_counter(const char *name)
 {
@@ -68,7 +88,8 @@ static bool is_counter(const char *name)
 struct metric_series {
 	char *labels; /* {a="x",b="y"} as in the exposition format, or "" */
 	double value, seen;
-	uint64_t round; /* the last round in which its run existed; 0 if it belongs to no run */
+	double *buckets; /* of a histogram, cumulative; @value is the sum of its samples */
+	uint64_t round;	 /* the last round in which its run existed; 0 if it belongs to no run */
 };
 
 struct metrics {
@@ -79,6 +100,7 @@ struct metrics {
 	} tables[METRIC_COUNT];
 	int64_t started_ns; /* CLOCK_REALTIME */
 	uint64_t round;
+	bool for_run;
 };
 
 /* ---- series ---- */
@@ -183,12 +205,27 @@ void metrics__mirror(struct metrics *m, enum agent_metric what, const char *cons
 	s->seen = value;
 }
 
+void metrics__observe(struct metrics *m, enum agent_metric what, const char *const *labels,
+		      double seconds)
+{
+	struct metric_series *s = series(m, what, labels);
+
+	if (!s)
+		return;
+	s->buckets = s->buckets ?: xcalloc(ARRAY_SIZE(bucket_bounds), sizeof(*s->buckets));
+	s->value += seconds;
+	for (size_t i = 0; i < ARRAY_SIZE(bucket_bounds); i++)
+		s->buckets[i] += seconds <= bucket_bounds[i];
+}
+
 void metrics__clear(struct metrics *m, enum agent_metric what)
 {
 	struct metric_table *t = &m->tables[what];
 
-	for (size_t i = 0; i < t->n; i++)
+	for (size_t i = 0; i < t->n; i++) {
 		free(t->v[i].labels);
+		free(t->v[i].buckets);
+	}
 	free(t->v);
 	json_object_clear(t->index);
 	t->v = NULL;
@@ -291,7 +328,36 @@ static void put_value(struct text *t, const char *name, const char *labels, doub
 static void put_header(struct text *t, const char *name, const char *help)
 {
 	text__add(t, "# HELP %s %s\n# TYPE %s %s\n", name, help, name,
-		  is_counter(name) ? "counter" : "gauge");
+		  is_counter(name)     ? "counter"
+		  : is_histogram(name) ? "histogram"
+				       : "gauge");
+}
+
+static void put_series(struct text *t, const char *name, const struct metric_series *s)
+{
+	const size_t last = ARRAY_SIZE(bucket_bounds) - 1;
+
+	if (!s->buckets) {
+		put_value(t, name, s->labels, s->value);
+		return;
+	}
+	for (size_t i = 0; i <= last; i++) {
+		text__add(t, "%s_bucket%.*s,le=\"", name, (int)strlen(s->labels) - 1, s->labels);
+		text__add(t, i == last ? "+Inf" : "%g", bucket_bounds[i]);
+		put_value(t, "", "\"}", s->buckets[i]);
+	}
+	text__add(t, "%s", name);
+	put_value(t, "_sum", s->labels, s->value);
+	text__add(t, "%s", name);
+	put_value(t, "_count", s->labels, s->buckets[last]);
+}
+
+static bool is_exposed(const struct metrics *m, enum agent_metric what)
+{
+	if (what >= METRIC_REQUESTS)
+		return m->for_run;
+	return !m->for_run || what == METRIC_BUILD_INFO || what == METRIC_RECORDER_LOST_EVENTS ||
+	       (what >= METRIC_FAULT_ACTIVE && what <= METRIC_FAULT_FIRST_HIT);
 }
 
 static size_t open_files(void)
@@ -346,12 +412,14 @@ char *metrics__text(const struct metrics *m, size_t *ret_len)
 	struct text t = {0};
 
 	for (size_t i = 0; i < METRIC_COUNT; i++) {
+		if (!is_exposed(m, (enum agent_metric)i))
+			continue;
 		put_header(&t, families[i].name, families[i].help);
 		for (size_t k = 0; k < m->tables[i].n; k++)
-			put_value(&t, families[i].name, m->tables[i].v[k].labels,
-				  m->tables[i].v[k].value);
+			put_series(&t, families[i].name, &m->tables[i].v[k]);
 	}
-	put_process(&t, m);
+	if (!m->for_run)
+		put_process(&t, m);
 	*ret_len = t.n;
 	return text__take(&t);
 }
@@ -367,6 +435,14 @@ struct metrics *metrics__new(void)
 	for (size_t i = 0; i < METRIC_COUNT; i++)
 		if (is_counter(families[i].name) && !families[i].labels[0])
 			metrics__add(m, (enum agent_metric)i, NO_LABELS, 0);
+	return m;
+}
+
+struct metrics *metrics__new_for_run(void)
+{
+	struct metrics *m = metrics__new();
+
+	m->for_run = true;
 	return m;
 }
 

@@ -31,6 +31,11 @@ enum agent_metric {
 	METRIC_RECORDER_LOST_EVENTS, /* kind, namespace, run */
 	METRIC_EVENTS_DROPPED,
 	METRIC_SERIES_REFUSED,
+	/* Only `--listen` has these; they are listed in chaos/docs/commands.md. */
+	METRIC_REQUESTS,	 /* run, workload */
+	METRIC_REQUEST_ERRORS,	 /* run, workload, cause */
+	METRIC_REQUEST_DURATION, /* run, workload */
+	METRIC_LEADER,		 /* run, resource, node */
 	METRIC_COUNT,
 };
 
@@ -40,6 +45,8 @@ enum agent_metric {
 
 struct metrics;
 struct metrics *metrics__new(void);
+/* The metrics of `--listen`: those of faults and workloads, without those of the agent itself. */
+struct metrics *metrics__new_for_run(void);
 void metrics__free(struct metrics *m);
 
 void metrics__set(struct metrics *m, enum agent_metric what, const char *const *labels,
@@ -49,6 +56,9 @@ void metrics__add(struct metrics *m, enum agent_metric what, const char *const *
 /* Mirror a counter that is kept elsewhere. A lower @value than before counts as a reset. */
 void metrics__mirror(struct metrics *m, enum agent_metric what, const char *const *labels,
 		     double value);
+/* Add a sample to a histogram. */
+void metrics__observe(struct metrics *m, enum agent_metric what, const char *const *labels,
+		      double seconds);
 void metrics__clear(struct metrics *m, enum agent_metric what);
 
 /*

@@ -1,0 +1,205 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * listen.c: the server is a sandboxed process of its own. The controller only sends it the status,
+ * and drops that if the socket is full, so no client can delay a fault or its end. Everything else
+ * comes from events.jsonl.
+ */
+#include "cli/listen/listen.h"
+#include "cli/cli.h"
+#include "cli/listen/live_page.h"
+#include "cli/listen/run_metrics.h"
+#include "k8s/agent/server/http.h"
+#include "lib/clock.h"
+#include "lib/json.h"
+#include "lib/os/process.h"
+#include "lib/os/sandbox.h"
+
+#include <arpa/inet.h>
+#include <poll.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+
+enum { POLL_MS = 200, EXIT_MS = 1000, STATUS_BYTES = 4 << 20 };
+
+/* ---- in the server ---- */
+
+struct listen_server {
+	struct http_server *http;
+	struct run_metrics *metrics;
+	struct live_page *page;
+	json_t *status; /* the latest, or NULL */
+	char hostname[256];
+};
+
+/*
+ * A web page can make a browser send requests here under a name of its own (DNS rebinding). It
+ * cannot do so with an address, or with a name that nobody can register.
+ */
+static bool is_own_name(const struct listen_server *s, const char *host)
+{
+	static const char *const reserved[] = {".localhost", ".local", ".internal"};
+	_cleanup_free_ char *name = *host == '[' ? xstrndup(host + 1, strcspn(host + 1, "]"))
+						 : xstrndup(host, strcspn(host, ":"));
+	const char *domain = strrchr(name, '.');
+	struct in6_addr a;
+
+	for (size_t i = 0; domain && i < ARRAY_SIZE(reserved); i++)
+		if (!strcasecmp(domain, reserved[i]))
+			return true;
+	return inet_pton(AF_INET, name, &a) == 1 || inet_pton(AF_INET6, name, &a) == 1 ||
+	       !strcasecmp(name, "localhost") || !strcasecmp(name, s->hostname);
+}
+
+static void on_request(void *arg, const struct http_query *rq, struct http_page *ret)
+{
+	struct listen_server *s = arg;
+
+	if (!rq->host || !is_own_name(s, rq->host))
+		http_page__printf(
+			ret, 403,
+			"unknown Host; use an IP address, localhost or the name of this host");
+	else if (!strcmp(rq->path, "/healthz"))
+		http_page__printf(ret, 200, "ok");
+	else if (!strcmp(rq->path, "/metrics"))
+		run_metrics__serve(s->metrics, ret);
+	else if (!strcmp(rq->path, "/"))
+		live_page__serve(s->page, s->status, ret);
+	else
+		http_page__printf(ret, 404, "not found; the paths are /, /metrics and /healthz");
+}
+
+/* Returns false once the run has ended. */
+static bool receive_status(struct listen_server *s, int fd, char *buf)
+{
+	ssize_t n;
+
+	while ((n = recv(fd, buf, STATUS_BYTES, MSG_DONTWAIT)) > 0) {
+		json_decref(s->status);
+		s->status = json_loadb(buf, (size_t)n, 0, NULL);
+		run_metrics__set_status(s->metrics, s->status);
+	}
+	return n < 0 && errno == EAGAIN;
+}
+
+struct listen_reply {
+	struct error err;
+	uint16_t port;
+};
+
+static _Noreturn void serve(const char *address, const struct experiment *e, int fd)
+{
+	struct listen_server s = {.metrics = run_metrics__new(e), .page = live_page__new()};
+	struct listen_reply reply = {0};
+	char *buf = xcalloc(1, STATUS_BYTES);
+
+	signal(SIGPIPE, SIG_IGN);
+	gethostname(s.hostname, sizeof(s.hostname) - 1);
+	if (!http_server__open(address, on_request, &s, &s.http, &reply.err) &&
+	    sandbox__enter_server())
+		err__set(&reply.err, -EPERM, "cannot drop privileges");
+	reply.port = s.http ? http_server__port(s.http) : 0;
+	if (write(fd, &reply, sizeof(reply)) < 0 || reply.err.code)
+		_exit(1);
+	while (receive_status(&s, fd, buf)) {
+		const bool behind = run_metrics__read(s.metrics);
+		struct pollfd fds[] = {{.fd = fd, .events = POLLIN},
+				       {.fd = http_server__fd(s.http), .events = POLLIN},
+				       {.fd = -1, .events = POLLIN}};
+		int64_t left;
+
+		if (live_page__step(s.page))
+			http_server__resume(s.http);
+		left = (http_server__step(s.http) - clock__now()) / NS_PER_MS;
+		fds[2].fd = live_page__fd(s.page);
+		poll(fds, ARRAY_SIZE(fds),
+		     behind || left < 0 ? 0
+		     : left < POLL_MS	? (int)left
+					: POLL_MS);
+	}
+	_exit(0);
+}
+
+/* ---- in the controller ---- */
+
+struct listener {
+	pid_t pid;
+	int fd;
+};
+
+static void send_status(void *arg, const json_t *status)
+{
+	const struct listener *l = arg;
+	_cleanup_free_ char *text = json_dumps(status, JSON_COMPACT);
+
+	if (text)
+		send(l->fd, text, strlen(text), MSG_DONTWAIT | MSG_NOSIGNAL);
+}
+
+/* The controller may be in a sandbox by now, where it cannot send a signal. */
+static void cleanup_listener(const struct listener *l)
+{
+	if (l->pid > 0) {
+		shutdown(l->fd, SHUT_WR);
+		if (poll(&(struct pollfd){.fd = l->fd, .events = POLLIN}, 1, EXIT_MS) > 0 ||
+		    !kill(l->pid, SIGKILL))
+			TEMP_FAILURE_RETRY(waitpid(l->pid, NULL, 0));
+	}
+	safe_close(l->fd);
+}
+
+static int start(struct listener *l, const char *given, const struct experiment *e,
+		 struct error *err)
+{
+	const char *port = given + (*given == ':');
+	_cleanup_free_ char *address = xasprintf(
+		"%s%s", *port && !port[strspn(port, "0123456789")] ? "127.0.0.1:" : "", port);
+	struct listen_reply reply = {0};
+	const int bytes = STATUS_BYTES;
+	int fds[2];
+
+	if (*address == ':' || http_server__check(address, &reply.err))
+		return err__set(
+			err, -EINVAL,
+			"--listen `%s`: expected PORT, ADDRESS:PORT or [IPv6 ADDRESS]:PORT, as 9797 or 0.0.0.0:9797",
+			given);
+	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, fds))
+		return err__set(err, -errno, "--listen: %s", strerror(errno));
+	l->fd = fds[0];
+	setsockopt(l->fd, SOL_SOCKET, SO_SNDBUFFORCE, &bytes, sizeof(bytes));
+	l->pid = process__fork(&(struct fork_options){
+		.flags = FORK_RESET_SIGNALS | FORK_NEW_SESSION | FORK_CLOSE_FDS | FORK_UNMAP_BPF,
+		.name = "chaos-listen",
+		.death_signal = SIGKILL,
+		.stdio = FORK_STDIO_NULL,
+		.keep_fds = &fds[1],
+		.n_keep_fds = 1,
+	});
+	if (!l->pid)
+		serve(address, e, fds[1]);
+	close(fds[1]);
+	if (TEMP_FAILURE_RETRY(read(l->fd, &reply, sizeof(reply))) != sizeof(reply))
+		return err__set(err, -EIO, "--listen: the server could not be started");
+	if (reply.err.code)
+		return err__set(err, reply.err.code, "--listen %s", reply.err.msg);
+	if (!cli_quiet)
+		fprintf(stderr, "chaos: the report is at http://%.*s:%u/\n",
+			(int)(strrchr(address, ':') - address), address, reply.port);
+	return 0;
+}
+
+int listen__execute(const char *address, const struct experiment *e, const struct run_options *opts,
+		    struct run_result *ret, struct error *err)
+{
+	_cleanup_(cleanup_listener) struct listener l = {.fd = -1};
+	struct run_options with = *opts;
+
+	if (!address)
+		return run__execute(e, opts, ret, err);
+	if (start(&l, address, e, err))
+		return EXIT_USAGE;
+	with.no_dir = false;
+	with.watch = send_status;
+	with.watch_arg = &l;
+	return run__execute(e, &with, ret, err);
+}

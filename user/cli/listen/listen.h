@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* listen.h: `--listen`, which serves the report and the metrics of a run while it lasts. */
+#ifndef CHAOS_CLI_LISTEN_H
+#define CHAOS_CLI_LISTEN_H
+
+#include "run/run.h"
+
+#define LISTEN_HELP \
+	"serve the report while it grows, and /metrics for Prometheus; on loopback unless there is an ADDRESS"
+
+/*
+ * Like run__execute(), with a server on @address meanwhile, unless that is NULL. It is "PORT",
+ * "ADDRESS:PORT" or "[ADDRESS]:PORT". If it cannot be used, the result is EXIT_USAGE and nothing is
+ * changed.
+ */
+int listen__execute(const char *address, const struct experiment *e, const struct run_options *opts,
+		    struct run_result *ret, struct error *err);
+
+#endif
