@@ -15,8 +15,7 @@ tmp=$(mktemp -d)
 pids=()
 cleanup()
 {
-	kill "${pids[@]}" 2>/dev/null
-	wait
+	kill_own TERM "${pids[@]}"
 	rm -rf "$tmp"
 }
 trap cleanup EXIT
@@ -37,7 +36,7 @@ spec:
       web: {run: ["python3 -u -m http.server 8080"], ready: {tcp: 8080, within: 100s}}
       client: {}
   endpoints:
-    other: {process: {pid: $process}}
+    app: {process: {pid: $process}}
   faults:
     - {name: slow, at: 1s, for: 370s, from: client, to: web, match: {proto: tcp, ports: [8080]}, delay: {latency: 30ms}}
   observe:
@@ -93,7 +92,7 @@ for i in range(20000):
     w(b'request %d served\n' % i)
 w(b'leader lost after the flood\n')
 END
-check "a rare line is recorded after a flood" wait_until 60 logged '"node":"other".*leader lost after the flood'
+check "a rare line is recorded after a flood" wait_until 60 logged '"node":"app".*leader lost after the flood'
 check "the page grows with the run" wait_until 120 serves / 'leader lost after the flood'
 check "it has no verdict yet" grep -q '"live":{' "$tmp/body"
 
@@ -105,7 +104,7 @@ wait "$run"
 is "the run ends on SIGINT" 130 $?
 exec {idle}>&-
 
-logs() { jq -s "[.[] | select(.type == \"log\" and .node == \"other\")] | $1" "$tmp/run/events.jsonl"; }
+logs() { jq -s "[.[] | select(.type == \"log\" and .node == \"app\")] | $1" "$tmp/run/events.jsonl"; }
 is "every line is recorded or counted" 20004 "$(logs 'map((.omitted // 0) + (if .text then 1 else 0 end)) | add')"
 is "the flood is sampled" true "$(logs 'length < 5000')"
 is "a long line is cut" 503 "$(logs 'map(.text | length) | max')"

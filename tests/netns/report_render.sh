@@ -120,6 +120,29 @@ page=$(dom "$tmp/bounds.html")
 like "a bound has its sign" 'Lost writes</dt><dd class="v">≤&nbsp;765<' "$page"
 like "a time can be never" 'Recovery time</dt><dd class="v">never<' "$page"
 
+# Logs, a link from a finding, the wall clock, and two runs on one axis.
+mkdir "$tmp/logs"
+{
+	head -n 1 "$tmp/redis/events.jsonl"
+	echo '{"t_ns":2000000000,"type":"log","node":"n2","source":"sentinel","text":"ping 1"}'
+	echo '{"t_ns":12000000000,"type":"log","node":"n2","source":"sentinel","text":"+odown </script><img src=x>"}'
+	echo '{"t_ns":12500000000,"type":"log","node":"n1","source":"server","text":"sync failed"}'
+	echo '{"t_ns":13000000000,"type":"log","node":"n2","source":"sentinel","text":"ping 2"}'
+	tail -n +2 "$tmp/redis/events.jsonl"
+} >"$tmp/logs/events.jsonl"
+"$CHAOS" report "$tmp/logs" >/dev/null
+sed "s|</body>|<script>document.querySelector('li.lead .instant').click(); R.clock = 'UTC'; R.draw();</script></body>|" \
+	"$tmp/logs/report.html" >"$tmp/logs.html"
+page=$(dom "$tmp/logs.html")
+is "logs: lanes, errors, elements" "14 0 0" "$(attr lanes "$page") $(attr errors "$page")$(attr error "$page") $(grep -c '<img' <<<"$page")"
+is "logs: the lines of all nodes are in one order, and marked" ",new,error," "$(grep -o 'class="flag">[a-z]*' <<<"$page" | cut -d'>' -f2 | paste -sd,)"
+like "logs: a finding leads to its instant, here on the wall clock" 'Lines of all logs around [0-9][0-9]:[0-9][0-9]:[0-9][0-9]\.' "$page"
+like "defaults that passed are folded" '<details id="passed"><summary>[0-9]* default expectations passed' "$page"
+"$CHAOS" report --compare "$tmp/etcd" "$tmp/logs" >/dev/null
+page=$(dom "$tmp/logs/compare.html")
+is "comparison: the lanes of both runs, no error" "24 0" "$(attr lanes "$page") $(attr errors "$page")$(attr error "$page")"
+like "comparison: the headline" 'class="lead">The verdict went from pass to fail' "$page"
+
 # driven SCRIPT: sets page to the DOM of the redis report after SCRIPT has run in it and it has been redrawn.
 driven()
 {

@@ -34,8 +34,8 @@ struct report_run {
 };
 
 /* Write compare.html into @dir. @comparison has the texts and tables that html/compare.js shows. */
-int report__compare(const char *dir, const struct report_run *before, const struct report_run *after,
-		    json_t *comparison, struct error *err);
+int report__compare(const char *dir, const struct report_run *before,
+		    const struct report_run *after, json_t *comparison, struct error *err);
 
 /* Write to @f the page of a run that is not over. @h is what @dir has recorded so far. */
 void report__live(FILE *f, const char *dir, const struct history *h);

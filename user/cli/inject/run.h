@@ -11,11 +11,11 @@ struct inject_command;
 /* How a run of `chaos inject` is displayed, and how its exit status is determined. */
 struct inject_run {
 	const char *listen; /* the argument of --listen, or NULL */
-	bool json;	  /* print the counters as JSON */
-	bool allow_idle;  /* exit status 0 even if no packet was hit */
-	bool endless;	  /* no duration: Ctrl-C is the normal way to stop */
-	bool named;	  /* by --name, so it replaces the earlier run of that name */
-	const char *text; /* the experiment; with @labels, for inject__translate_errors() */
+	bool json;	    /* print the counters as JSON */
+	bool allow_idle;    /* exit status 0 even if no packet was hit */
+	bool endless;	    /* no duration: Ctrl-C is the normal way to stop */
+	bool named;	    /* by --name, so it replaces the earlier run of that name */
+	const char *text;   /* the experiment; with @labels, for inject__translate_errors() */
 	struct inject_command *command; /* the fault lasts as long as it runs; or NULL */
 	const json_t *labels;
 	const json_t *idle; /* result of cli__idle() before the run; or NULL */

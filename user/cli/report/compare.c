@@ -316,8 +316,8 @@ static void print(const json_t *c, const json_t *view, bool all)
 		printf("Other differences, within the noise or with unknown noise: %zu; --all lists them.\n",
 		       json_array_size(rest) - 1);
 	if (n == 1 && m == 1)
-		printf("The noise is estimated within the two runs, but separate runs differ more. Compare four\n"
-		       "runs on each side: --compare A1,A2,A3,A4 B1,B2,B3,B4\n");
+		printf("With one run on each side, the noise is estimated within the runs, but separate runs differ more.\n"
+		       "Compare four runs on each side: --compare A1,A2,A3,A4 B1,B2,B3,B4\n");
 	else
 		printf("%zu and %zu runs: medians. A difference is reported if the exact Mann-Whitney\n"
 		       "p <= 0.05 and the medians differ by more than the runs of either side do.\n",

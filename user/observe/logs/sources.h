@@ -19,7 +19,7 @@ struct log_source {
 	char *name;	  /* the program, container or unit */
 	int fd;		  /* a file, positioned at its end; or a non-blocking pipe */
 	enum log_format format;
-	char *path;	 /* where a file that is rotated by renaming reappears, or NULL */
+	char *path;	  /* where a file that is rotated by renaming reappears, or NULL */
 	pid_t journalctl; /* the process that writes into the pipe, or 0 */
 };
 

@@ -106,7 +106,7 @@ struct history_fault {
 	size_t n_sides;
 	struct history_nodes processes_of; /* nodes whose processes the fault affects */
 	const char *waits_for;		   /* description of the event that triggers it, or NULL */
-	const char *match;	/* description of the packets that it affects, or NULL */
+	const char *match;		   /* description of the packets that it affects, or NULL */
 	const char *written_as; /* the fault in the experiment file that it is part of, or NULL */
 	struct windows actual;	/* as recorded; the last one may end with the record */
 	bool uncleared;		/* the last window was never cleared */

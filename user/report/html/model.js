@@ -189,7 +189,7 @@
 	// Describes the side of the partition that a node was on.
 	function sideOf(L, node) {
 		const partition = shownFaults(L).find(f => f.sides.length > 1), side = partition && partition.sides.find(s => s.indexOf(node) >= 0);
-		if (!side)
+		if (!side || partition.sides.every(s => s.length === 1))
 			return null;
 		return side.length === 1 ? 'isolated' : side.length > 4 ? 'with ' + (side.length - 1) + ' others' :
 			'with ' + side.filter(n => n !== node).join(', ');

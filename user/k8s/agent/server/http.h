@@ -30,7 +30,7 @@ struct http_page {
 	const char *type; /* Content-Type; not owned */
 	char *body;	  /* from malloc(); the server takes ownership */
 	size_t len;
-	bool gzip; /* the body is compressed */
+	bool gzip;	    /* the body is compressed */
 	const char *policy; /* Content-Security-Policy; NULL: a sandbox without any connection */
 };
 
