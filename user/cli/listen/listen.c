@@ -158,6 +158,10 @@ static int start(struct listener *l, const char *given, const struct experiment 
 	const int bytes = STATUS_BYTES;
 	int fds[2];
 
+	if (experiment__is_coordinated(e))
+		return err__set(
+			err, -EINVAL,
+			"--listen is for runs on this host: with `ssh`, the records stay on their machines until the end");
 	if (*address == ':' || http_server__check(address, &reply.err))
 		return err__set(
 			err, -EINVAL,
