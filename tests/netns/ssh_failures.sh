@@ -62,6 +62,17 @@ check "no key was accepted" cmp "$d/known_hosts" "$d/known_hosts.before"
 refused "no server" ssh://10.77.0.2:23 'cannot connect: .*refused'
 refused "no sudo" admin@m2 'chaos needs root there; .*sudo'
 
+experiment unprepared <<-'END'
+	duration: 600s
+	endpoints: {a: {ssh: m1}, b: {ssh: m2}, net: {cidr: 10.0.0.0/8}}
+	faults: [{name: cut, at: 0s, for: 600s, partition: {isolate: a}}]
+	observe:
+	  workloads: [{name: web, system: http, url: "http://${net.ip}/", endpoints: [b]}]
+END
+out=$("${controller[@]}" timeout 100 "$CHAOS" run "$d/unprepared.yaml" --out "$d/unprepared" 2>&1)
+like "clients that cannot be prepared are reported" '^chaos: m[12]: .*net\.ip' "$out"
+check "before the run starts" test ! -e "$d/unprepared"
+
 # with_program NAME TEXT: gives m2 a script, in place of a program.
 with_program()
 {

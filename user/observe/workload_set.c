@@ -208,8 +208,10 @@ static int open_workload(struct workload_set *ws, struct active_workload *aw, in
 		.ready_by_ns = deadline_ns,
 		.stop = ws->cfg->cancel,
 	};
-	if (journal__start_realtime(ws->cfg->journal) && ws->cfg->node) {
-		cfg.shared = (uint64_t)journal__start_realtime(ws->cfg->journal);
+	if (ws->cfg->node)
+		cfg.shared =
+			ws->cfg->run_number ?: (uint64_t)journal__start_realtime(ws->cfg->journal);
+	if (cfg.shared) {
 		cfg.member = ws->cfg->node;
 		cfg.peers = (struct load_peers){ws->cfg->exchange_reads, ws->cfg->exchange_arg};
 		cfg.joined_ns = journal__joined(ws->cfg->journal);

@@ -166,6 +166,7 @@ static int create_injector_and_observer(struct run *run, struct error *err)
 		.selection = injector__plan(run->injector)->selection,
 		.step_times = step_tracker__times(run->steps),
 		.node = run->opts->node,
+		.run_number = coordinator ? coordinator->run_number : 0,
 		.exchange_reads = coordinator ? coordinator->exchange_reads : NULL,
 		.exchange_arg = coordinator ? coordinator->arg : NULL,
 		.signal = run->opts->stop,
@@ -435,18 +436,31 @@ static bool await_scheduled_start(struct run *run)
 	return true;
 }
 
+/* A coordinator starts no fault unless the probes and clients of every machine could be prepared. */
+static int prepare_for_coordinator(struct run *run, struct error *err)
+{
+	int r = journal__open(run->journal, err);
+
+	if (r)
+		return r;
+	return observer__warm_up(run->observer, err);
+}
+
 /* Starts a run whose run time 0 is set from outside. Returns 1 if the run ends before then. */
 static int start_on_schedule(struct run *run, struct error *err)
 {
 	int r;
 
+	r = run->opts->coordinator ? prepare_for_coordinator(run, err) : 0;
+	if (r)
+		return r;
 	control__stop_thread(run->control);
 	if (!await_scheduled_start(run)) {
 		/* The record of such a run begins and ends now. */
 		journal__start_now(run->journal);
 		return 1;
 	}
-	r = observer__prepare_clients(run->observer, err);
+	r = run->opts->coordinator ? 0 : observer__prepare_clients(run->observer, err);
 	if (r)
 		return r;
 	return begin_record(run, err);

@@ -68,7 +68,8 @@ struct run_ui {
 
 /* The coordinator of a run on several machines (run/remote/), as the part of one machine sees it. */
 struct run_coordinator {
-	int fd; /* readable when @poll has something to do */
+	uint64_t run_number; /* the same on all machines, and in no other run; not 0 */
+	int fd;		     /* readable when @poll has something to do */
 	/*
 	 * Is called at least once a second from the time when the run is ready. Sets @ret_view to a
 	 * new reference for observer__set_view() if one has arrived. An error ends the run.

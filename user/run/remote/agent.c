@@ -182,7 +182,7 @@ static _Noreturn void run_part(const struct ssh_agent *a, int fd)
 			  .stop = a->opts->stop,
 			  .wake_fd = a->opts->wake_fd,
 		  },
-		  fd);
+		  (uint64_t)json__integer(a->request, "run_number", 1), fd);
 	_exit(0);
 }
 

@@ -7,7 +7,7 @@
  *   coordinator                      agent
  *                                    hello {version}
  *   prepare {id, machine, package}   inventory {...}          the selectors have matched
- *   members {...}                    ready                    the programs are attached
+ *   members {...}                    ready                    all is attached, and the servers respond
  *   ping                             pong {monotonic_ns, realtime_ns}
  *   start {...}                      status, log, record {data}
  *   view {roles, writes, reads}                               also the coordinator's heartbeat

@@ -74,6 +74,7 @@ struct coordinator {
 	struct machine *machines;
 	size_t n;
 	json_t *package;
+	int64_t run_number; /* see struct run_coordinator */
 	/* By the name of the machine: */
 	json_t *inventories, *statuses, *endings;
 	json_t *reads;	/* {workload: {machine: the result of its last final read}} */
@@ -215,7 +216,8 @@ static void on_hello(struct coordinator *c, struct machine *m)
 			 strstr(warnings, "Warning"));
 	m->stage = MACHINE_PREPARING;
 	connection__send(m->connection, "prepare",
-			 json_pack("{s:s,s:s,s:O,s:b,s:i,s:i,s:i}", "id", m->id, "machine", m->name,
+			 json_pack("{s:I,s:s,s:s,s:O,s:b,s:i,s:i,s:i}", "run_number",
+				   (json_int_t)c->run_number, "id", m->id, "machine", m->name,
 				   "package", c->package, "record", c->dir != NULL, "attach",
 				   (int)c->opts->mode, "queue", (int)c->opts->queue, "rcu",
 				   (int)c->opts->rcu));
@@ -438,6 +440,7 @@ static int connect_all(struct coordinator *c, struct error *err)
 
 	/* Other users of a machine must not be able to guess the name of the record's directory. */
 	(void)!getrandom(random, sizeof(random), 0);
+	c->run_number = clock__realtime();
 	c->machines = xcalloc(c->n, sizeof(*c->machines));
 	for (size_t i = 0; i < c->n; i++) {
 		struct machine *m = &c->machines[i];

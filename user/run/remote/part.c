@@ -96,7 +96,8 @@ static const json_t *exchange_reads(void *arg, const char *workload, json_t *own
 	return json_object_get(json_object_get(p->view, "reads"), workload) ?: json_null();
 }
 
-void part__run(const struct experiment *e, const struct run_options *opts, int fd)
+void part__run(const struct experiment *e, const struct run_options *opts, uint64_t run_number,
+	       int fd)
 {
 	struct machine_part p = {.agent = channel__new(fd, fd), .heard_ns = clock__now()};
 	_cleanup_(run_result__reset) struct run_result res = {0};
@@ -107,8 +108,11 @@ void part__run(const struct experiment *e, const struct run_options *opts, int f
 	all.last = all.no_report = all.start_in_members = true;
 	all.node = e->machine;
 	all.ui = (struct run_ui){.event = on_event, .tick = on_tick, .arg = &p};
-	all.coordinator = &(struct run_coordinator){
-		.fd = fd, .poll = on_poll, .exchange_reads = exchange_reads, .arg = &p};
+	all.coordinator = &(struct run_coordinator){.run_number = run_number,
+						    .fd = fd,
+						    .poll = on_poll,
+						    .exchange_reads = exchange_reads,
+						    .arg = &p};
 	status = run__execute(e, &all, &res, &err);
 	channel__send(p.agent, "ended",
 		      json_pack("{s:i,s:o,s:O*,s:o*}", "exit", status, "error",

@@ -10,7 +10,8 @@
 #include "run/run.h"
 
 /* Runs @e, and exchanges the messages of agent.h over @fd. The last one is "ended". */
-void part__run(const struct experiment *e, const struct run_options *opts, int fd);
+void part__run(const struct experiment *e, const struct run_options *opts, uint64_t run_number,
+	       int fd);
 
 /* Returns @text as JSON. If it is not valid UTF-8, the bytes beyond ASCII are replaced. */
 json_t *part__string(const char *text);
