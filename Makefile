@@ -66,7 +66,9 @@ PKG_CFLAGS  := $(shell $(PKG_CONFIG) --cflags $(PKGS) 2>/dev/null)
 LIBS	    := $(filter-out -lcurl%,$(shell $(PKG_CONFIG) --libs $(PKGS) 2>/dev/null)) -lelf -lz -lm
 ALL_LDFLAGS  = $(LDFLAGS) $(SAN) -pthread
 
-BPF_CFLAGS  := -g -O2 -std=gnu11 -target bpf -mcpu=v3 -Wall -Wextra $(WERROR) -Wno-unused-function -Ibpf -MMD -MP
+# BTF has the names of the source files, which must not depend on the directory of the build.
+BPF_CFLAGS  := -g -fdebug-compilation-dir=. -O2 -std=gnu11 -target bpf -mcpu=v3 -Wall -Wextra $(WERROR) \
+	       -Wno-unused-function -Ibpf -MMD -MP
 
 # A sanitized build never shares objects with a plain one. In a sub-make, $(O) already has the suffix.
 ifneq ($(SANITIZE),)
@@ -216,6 +218,7 @@ $(MAN): $(O)/%: user/cli/% user/cli/generate.awk $(O)/chaos
 	$(Q)awk -v chaos=$(O)/chaos -f user/cli/generate.awk $< >$@.tmp && mv $@.tmp $@
 
 include tests/tests.mk
+include chaos/dist/dist.mk
 
 -include $(shell find $(O) -path $(O)/dist-build -prune -o -type f -name '*.d' -print 2>/dev/null)
 

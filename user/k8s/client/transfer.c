@@ -223,10 +223,10 @@ static void add_headers(struct transfer *t)
 			   t->call.content_type ? t->call.content_type : "application/json");
 }
 
-/* Pass PEM from memory; libcurl copies it. Mbed TLS parses a key only with its terminating NUL. */
+/* Pass PEM from memory; libcurl copies it. */
 static void set_blob(CURL *c, CURLoption option, char *pem)
 {
-	struct curl_blob blob = {.data = pem, .len = strlen(pem) + 1, .flags = CURL_BLOB_COPY};
+	struct curl_blob blob = {.data = pem, .len = strlen(pem), .flags = CURL_BLOB_COPY};
 
 	curl_easy_setopt(c, option, &blob);
 }

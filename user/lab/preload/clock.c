@@ -88,7 +88,11 @@ int clock_gettime(clockid_t id, struct timespec *ts)
 	return r;
 }
 
+#if __GLIBC_PREREQ(2, 31)
 int gettimeofday(struct timeval *restrict tv, void *restrict tz)
+#else
+int gettimeofday(struct timeval *restrict tv, struct timezone *restrict tz)
+#endif
 {
 	struct timespec ts;
 
