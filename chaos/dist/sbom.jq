@@ -6,11 +6,11 @@
 #   library ROW                  a row of libraries.txt: it is linked into each binary
 #   image ARCH NAME VERSION      a Debian package in the image
 
-def id: "SPDXRef-" + (join("-") | gsub("[^A-Za-z0-9.-]"; "-"));
+def spdx_id: "SPDXRef-" + (join("-") | gsub("[^A-Za-z0-9.-]"; "-"));
 def package($id; $name; $version):
-	{SPDXID: ($id | id), name: $name, versionInfo: $version, downloadLocation: "NOASSERTION", filesAnalyzed: false};
+	{SPDXID: ($id | spdx_id), name: $name, versionInfo: $version, downloadLocation: "NOASSERTION", filesAnalyzed: false};
 def purl($url): {externalRefs: [{referenceCategory: "PACKAGE-MANAGER", referenceType: "purl", referenceLocator: $url}]};
-def relation($from; $type; $to): {spdxElementId: ($from | id), relationshipType: $type, relatedSpdxElement: ($to | id)};
+def relation($from; $type; $to): {spdxElementId: ($from | spdx_id), relationshipType: $type, relatedSpdxElement: ($to | spdx_id)};
 
 [inputs | [splits("\\s+")]] as $lines
 | [$lines[] | select(.[0] == "binary")] as $binaries

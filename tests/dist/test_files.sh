@@ -20,7 +20,7 @@ for arch in amd64 arm64; do
 		"$({ echo GLIBC_2.28; readelf -V "$binary" | grep -oE 'GLIBC_\w[0-9A-Z_.]*'; } | sort -V | tail -n 1)"
 	is "$arch: it exports nothing that could replace a function of a client library" '' \
 		"$(readelf -W --dyn-syms "$binary" | awk '$4 == "FUNC" && $7 != "UND"')"
-	is "$arch: it has no path of the build" 0 "$(grep -acF -e "$CHAOS_DIST_CACHE" -e "$O" "$binary")"
+	is "$arch: it has no path of the build" 0 "$(grep -acF -e "$CHAOS_DIST_CACHE" -e "$O" -e "$tap_root" "$binary")"
 	check "$arch: lintian accepts the package" lintian --fail-on error,warning "chaos_${VERSION}_$arch.deb"
 	dpkg-deb -x "chaos_${VERSION}_$arch.deb" "$work/deb-$arch"
 	check "$arch: the package has the same binary" cmp "$binary" "$work/deb-$arch/usr/bin/chaos"
@@ -62,6 +62,6 @@ done
 
 helm=$("$tap_root/tests/kube/build")/helm
 check "helm accepts the chart" "$helm" lint "chaos-$VERSION.tgz"
-is "and renders it like its source" "$("$helm" template chaos "$tap_root/chaos/k8s/chart" --set image=i 2>&1)" \
-	"$("$helm" template chaos "chaos-$VERSION.tgz" --set image=i)"
+"$helm" template chaos "$tap_root/chaos/k8s/chart" --set image=i >"$work/expected" 2>/dev/null
+check "and renders it like its source" diff "$work/expected" <("$helm" template chaos "chaos-$VERSION.tgz" --set image=i)
 finish
