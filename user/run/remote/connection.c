@@ -40,7 +40,7 @@ static const char *const bootstrap[] = {
 	"sh -c '",
 	"c=$(command -v chaos); o=; d=; s=;",
 	"[ \"$(id -u)\" = 0 ] || s=\"sudo -n\";",
-	"echo; echo \"" GREETING "$(uname -sm) $(${c:-true} --version 2>/dev/null </dev/null)\";",
+	("echo; echo \"" GREETING "$(uname -sm) $(${c:-true} --version 2>/dev/null </dev/null)\";"),
 	"read n || exit;",
 	"if [ \"$n\" -gt 0 ]; then",
 		"for b in /var/tmp /tmp \"$HOME\"; do",
