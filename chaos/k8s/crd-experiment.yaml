@@ -3228,6 +3228,9 @@ spec:
                           description: Endpoints at which to capture. Defaults to all endpoints of the faults.
                       type: object
                       description: "Captures packets to capture.pcapng, annotated with the faults applied to them."
+                    logs:
+                      type: boolean
+                      description: "Records the logs of lab nodes and of the selected processes, units, containers and pods, for the report. Not in a cluster. Default: true."
                     traffic:
                       properties:
                         bin:

@@ -14,7 +14,7 @@ machines_init && machine_start m1 && machine_start m2 host-pids && machine_start
 for m in m1 m2; do
 	# Like the address of docker0, this one identifies no machine.
 	on $m ip addr add 172.17.0.1/16 dev lo
-	on $m redis-server --daemonize yes --dir /var/tmp --protected-mode no --save '' --pidfile /var/tmp/pid >/dev/null
+	on $m sh -c "redis-server --dir /var/tmp --protected-mode no --save '' --pidfile pid --loglevel verbose >/var/tmp/log 2>&1 &"
 	wait_until 60 on $m redis-cli ping
 done
 
@@ -119,18 +119,19 @@ is "the merged record has it once" 1 "$(grep -c '"type":"guard"' "$d/guard/event
 expect "a fault has followed the writes of another machine" guard '.faults[0].armed_at_s > 0' true
 check "the process runs again" on m2 timeout 30 redis-cli ping
 
-run steps <<-'END'
+run steps <<-END
 	duration: 120s
-	endpoints: {a: ssh:m1, b: ssh:m2}
+	endpoints: {a: ssh:m1, b: ssh:m2/pid:$(cat "$d/m2/pid")}
 	steps:
 	  - {name: all, run: serial}
 	  - {name: healthy, run: check, in: all, for: 100s}
 	  - {name: cut, run: wait, in: all, for: 1s}
-	faults: [{name: cut, after: {step: cut}, for: 1s, partition: {isolate: b}}]
+	faults: [{name: cut, after: {step: cut}, for: 1s, partition: {isolate: a}}]
 	observe:
-	  probes: [{name: ping, endpoints: [a], command: "true", step: healthy, successes: 1, every: 200ms}]
+	  probes: [{name: ping, endpoints: [b], command: redis-cli ping, step: healthy, successes: 8, every: 200ms, timeout: 20s}]
 END
 expect "a check on one machine starts the next step on all" steps '.faults[0].armed_at_s < 100 and .duration_s < 101' true
+check "the log of the server there is in the record" grep -q '"type":"log".*Accepted.*"host":"m2"' "$d/steps/events.jsonl"
 
 # ---- servers at an address ----
 

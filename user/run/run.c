@@ -469,7 +469,7 @@ static int start_on_schedule(struct run *run, struct error *err)
 /* In a cluster, whoever may create an Experiment need not be allowed to read the logs of pods. */
 static void follow_logs(struct run *run)
 {
-	if (run->dir && run->e->logs && !run->opts->node)
+	if (run->dir && run->e->logs && (!run->opts->node || run->opts->coordinator))
 		run->logs = log_collector__start(injector__plan(run->injector)->selection,
 						 run->journal);
 }
