@@ -206,7 +206,7 @@ flood()
 flood flood
 is "flood: lanes, errors" "22 0" "$(attr lanes "$page") $(attr errors "$page")$(attr error "$page")"
 for id in vrrp attempts connections retransmits timing queues drops traffic; do
-	like "flood: a lane of $id" "class=\"grp g-$id\"" "$page"
+	like "flood: a lane of $id" "class=\"grp g-${id}[ \"]" "$page"
 done
 like "flood: the phase plot" 'class="wedge high"' "$page"
 like "flood: the kind of herd is explained" 'class="kind">Clients re-established their broken connections all at once' "$page"

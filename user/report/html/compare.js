@@ -15,7 +15,9 @@
 			el('ul', { class: 'findings' }, el('li', { class: 'lead' }, C.headline), C.warnings.map(w => el('li', { class: 'warning' }, w))),
 			el('p', { class: 'desc' }, 'The timeline shows ' + C.dirs[0] + ' (before) and ' + C.dirs[1] + ' (after).'),
 			section('Expectations whose verdict changed', C.expectations)),
-		el('div', { class: 'exp stack' }, section('Requests by phase', C.phases), section('Metrics that changed', C.changed)));
+		el('div', { class: 'exp stack' }, section('Requests by phase', C.phases)));
+	if (C.changed.length)
+		$('tables').append(card('Metrics that changed by more than the noise', grid(C.changed)));
 	if (C.rest.length)
 		$('tables').append(card('Other differences', el('details', {}, el('summary', {}, R.plural(C.rest.length - 1, 'metric') + ' within the noise, or with unknown noise'), grid(C.rest))));
 })();

@@ -55,6 +55,15 @@
 			S.probes.map(p => [pill(p.verdict || 'unknown'), p.name, R.count(p.answers), R.count(p.failed), R.count(p.failed_in_row), p.error || ''])));
 	}
 
+	function invariants() {
+		return !(S.invariants || []).length ? null : card('Invariants', table([['Verdict'], ['Invariant'], ['Violations', 'n'], ['True again after', 'n']],
+			S.invariants.map(x => [pill(x.verdict || 'unknown'), x.name, R.count(x.violations), R.dur(x.time_s)])));
+	}
+	function commands() {
+		return !(S.commands || []).length ? null : card('Command workloads', table([['Workload'], ['Exit status', 'n']],
+			S.commands.map(x => [x.name, el('span', { class: x.exit_status ? 'worse' : null }, R.count(x.exit_status))])));
+	}
+
 	// --- herd ---
 	const KIND = {
 		'cache stampede': 'A cache sent many fetches to its origin at once.',
@@ -165,6 +174,6 @@
 	}
 
 	const cards = list => list.filter(Boolean), cols = list => cards(list).length ? el('div', { class: 'cols' }, cards(list)) : null;
-	cards(S.live ? [errors(), notes()] : [].concat(checks(), probes(), herd(), clusterNodes(), cols([requests(), operations(), availability(), runDetails(), recorder()]), errors(), faultTables(), notes(), R.glossary()))
+	cards(S.live ? [errors(), notes()] : [].concat(checks(), invariants(), commands(), probes(), herd(), clusterNodes(), cols([requests(), operations(), availability(), runDetails(), recorder()]), errors(), faultTables(), notes(), R.glossary()))
 		.forEach(n => $('tables').appendChild(n));
 })();
