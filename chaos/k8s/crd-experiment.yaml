@@ -2081,7 +2081,7 @@ spec:
                             description: "With `role`: move the fault if another endpoint takes over the role while it is active. Default: false."
                         pattern: "^[A-Za-z0-9][A-Za-z0-9_.-]*$"
                         x-kubernetes-preserve-unknown-fields: true
-                        description: Source endpoints. Defaults to any source.
+                        description: "Source endpoints. Defaults to any source outside the `to` endpoint."
                       to:
                         minItems: 1
                         maxItems: 4096
@@ -2111,7 +2111,10 @@ spec:
                             description: "With `role`: move the fault if another endpoint takes over the role while it is active. Default: false."
                         pattern: "^[A-Za-z0-9][A-Za-z0-9_.-]*$"
                         x-kubernetes-preserve-unknown-fields: true
-                        description: Destination endpoints. Defaults to any destination.
+                        description: "Destination endpoints. Defaults to any destination outside the `from` endpoint."
+                      internal:
+                        type: boolean
+                        description: "With only `from` or only `to`: the fault also applies between the members of that endpoint, such as its pods. Default: false."
                       direction:
                         type: string
                         enum: [to, from, both]
@@ -2519,7 +2522,7 @@ spec:
                                 description: "With `role`: move the fault if another endpoint takes over the role while it is active. Default: false."
                             pattern: "^[A-Za-z0-9][A-Za-z0-9_.-]*$"
                             x-kubernetes-preserve-unknown-fields: true
-                            description: Isolates these endpoints from all other peers.
+                            description: Isolates these endpoints from all other peers. Their members still reach each other.
                           halves:
                             minItems: 2
                             maxItems: 2

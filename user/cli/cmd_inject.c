@@ -52,9 +52,9 @@ struct inject_args {
 /* clang-format off */
 static const struct argp_option common_options[] = {
 	{NULL, 0, NULL, 0, "Targets:", 1},
-	{"from", KEY_FROM, "SELECTOR", 0, "the senders; may be repeated (default: any)", 1},
-	{"to", KEY_TO, "SELECTOR", 0, "the receivers; may be repeated (default: any)", 1},
-	{"isolate", KEY_ISOLATE, "SELECTOR", 0, "all packets from and to this target; a partition isolates it", 1},
+	{"from", KEY_FROM, "SELECTOR", 0, "the senders; may be repeated (default: any that --to does not select)", 1},
+	{"to", KEY_TO, "SELECTOR", 0, "the receivers; may be repeated (default: any that --from does not select)", 1},
+	{"isolate", KEY_ISOLATE, "SELECTOR", 0, "all packets between this target and others, but not among its own members; a partition isolates it", 1},
 	{"not", KEY_NOT, "SELECTOR", 0, "exclude these targets from the preceding selector or, if it does not match them, from the other side", 1},
 	{"direction", CLI_INTO(struct inject_args, line.direction), "to|from|both", 0, "affect packets to --to, from it, or both (default: both for a partition, otherwise to)", 1},
 	{"back", KEY_BACK, NULL, 0, "apply what follows to the reverse direction, as in `rate 20mbit --back 5mbit`", 1},

@@ -89,6 +89,7 @@ struct dp_fault {
 	int16_t *table;
 	struct dp_edge *edges;
 	size_t n_edges;
+	bool internal;	  /* a side with @any includes the members of the other side */
 	size_t *excluded; /* members whose packets the fault does not affect */
 	size_t n_excluded;
 	/*

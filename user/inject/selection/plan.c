@@ -358,6 +358,7 @@ static int build_fault(struct plan *p, size_t i, struct error *err)
 	if (r)
 		return r;
 	df->side = dp_rule__side(&df->rule);
+	df->internal = f->internal;
 	df->windows = &p->windows[i];
 	/* The excluded faults are not periodic, or need the controller at the start of a window. */
 	df->has_pulses = f->every_ns && !f->n_occurrences && !fault__is_process(f) &&

@@ -22,4 +22,7 @@ bool chaosmesh__translate(struct reader *r, struct yaml *y);
 extern const struct option_table chaosmesh_network_table, chaosmesh_schedule_table,
 	chaosmesh_workflow_table;
 
+/* The endpoint of the pod that sends the StatusChecks of a Workflow. */
+#define CHAOSMESH_CHECK_ENDPOINT "checks"
+
 #endif

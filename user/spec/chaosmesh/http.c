@@ -9,13 +9,16 @@
 
 #include <jansson.h>
 
-/* The target is only validated, because a delay or an abort affects both directions. */
+/* With `Response`, the server must get the request, but our faults act on the request. */
 static void http_target(struct reader *r, const struct yaml_node *n, void *obj)
 {
 	static const char *const choices[] = {"Request", "Response"};
 
 	(void)obj;
-	reader__enum(r, n, "target", choices, ARRAY_SIZE(choices));
+	if (reader__enum(r, n, "target", choices, ARRAY_SIZE(choices)) == 1)
+		reader__error(
+			r, n->pos,
+			"`Response` is not supported: only requests can be aborted or delayed; expected Request");
 }
 
 static void read_headers(struct reader *r, const struct yaml_node *n, void *field)
@@ -67,6 +70,7 @@ static void emit_http(struct chaosmesh_output *out, const struct chaosmesh_fault
 	json_t *f = chaosmesh_output__new_fault(out, c, "", t);
 
 	json_object_set_new(f, "to", json_string(n->source));
+	json_object_set_new(f, "internal", json_true());
 	json_object_set_new(f, "match",
 			    json_pack("{s:{s:s*,s:s*,s:s*}}", "http", "method", h->method, "path",
 				      h->path || h->method || h->header ? h->path : "*", "header",

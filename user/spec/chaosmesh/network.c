@@ -429,6 +429,9 @@ static void put_sides(json_t *f, const struct chaosmesh_fault *c,
 
 	json_object_set_new(f, "from", json_pack("[s]", n->source));
 	json_object_set_new(f, "to", peers(c, n));
+	/* Without a target, the other selected pods are peers like any other. */
+	if (!json_object_get(f, "to"))
+		json_object_set_new(f, "internal", json_true());
 	json_object_set_new(f, "direction", json_string(directions[c->direction]));
 }
 

@@ -9,6 +9,7 @@
 
 #include <jansson.h>
 #include <stdio.h>
+#include <string.h>
 
 static const char *const pod_actions[] = {"pod-kill", "pod-failure", "container-kill", NULL};
 
@@ -70,6 +71,8 @@ static void emit_failure(struct chaosmesh_output *out, const struct chaosmesh_fa
 
 		json_object_set_new(f, "to", json_string(n->source));
 		json_object_set_new(f, parts[i][1], json_true());
+		if (!strcmp(parts[i][1], "reject"))
+			json_object_set_new(f, "internal", json_true());
 		chaosmesh_output__add_fault(out, c, f);
 	}
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "spec/chaosmesh/statuscheck.h"
+#include "spec/chaosmesh/chaosmesh.h"
 #include "spec/chaosmesh/emit.h"
 #include "spec/chaosmesh/fault.h"
 #include "spec/chaosmesh/value.h"
@@ -13,8 +14,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-
-#define CLIENT_ENDPOINT "checks"
 
 /*
  * A check is expanded each time its step runs. Without a limit, an object of 64 KB could expand to
@@ -148,7 +147,7 @@ void chaosmesh_check__emit(struct chaosmesh_output *out, const struct chaosmesh_
 	chaosmesh__unique_name(out->probes, name, own);
 	json_object_set_new(probe, "name", json_string_nocheck(own));
 	if (out->r->ctx->scope != EXPERIMENT_LOCAL)
-		json_object_set_new(probe, "endpoints", json_string(CLIENT_ENDPOINT));
+		json_object_set_new(probe, "endpoints", json_string(CHAOSMESH_CHECK_ENDPOINT));
 	http = json_pack("{s:s,s:s*,s:s*,s:o*,s:s}", "url", c->url, "method", c->method, "body",
 			 c->body, "headers", headers(c->headers), "status", c->status);
 	json_object_set_new(probe, "http", http);
@@ -210,5 +209,5 @@ void chaosmesh_check__add_client(struct chaosmesh_output *out)
 	pods = yaml__get(selector, "pods");
 	yaml__put(out->y, pods, "namespaces", out->namespaces);
 	yaml__put_json(out->y, pods, "hostNetwork", pos, json_false());
-	yaml__put(out->y, out->endpoints, CLIENT_ENDPOINT, selector);
+	yaml__put(out->y, out->endpoints, CHAOSMESH_CHECK_ENDPOINT, selector);
 }

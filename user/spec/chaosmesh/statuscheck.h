@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * statuscheck.h: translates a StatusCheck of a Workflow to a probe, and to a guard if it may abort
- * the run. In a cluster, one pod sends the requests, preferably a pod that no fault selects.
+ * the run. In a cluster, one pod that no fault selects sends the requests.
  */
 #ifndef CHAOS_CHAOSMESH_STATUSCHECK_H
 #define CHAOS_CHAOSMESH_STATUSCHECK_H

@@ -241,6 +241,7 @@ struct fault {
 	struct endpoint_set from, to; /* empty = any; unused for a partition */
 	struct endpoint_set except;   /* packets from or to these are exempt */
 	enum direction direction;
+	bool internal; /* "any" includes the members of the other side */
 	struct match match;
 
 	struct only_if {

@@ -132,7 +132,7 @@ static bool has_processes(const struct selector *s)
 /* In a process fault, `to` selects the processes, and the options for packets are not allowed. */
 static void check_processes(struct reader *r, const struct yaml_node *n, const struct fault *f)
 {
-	static const char *const others[] = {"from", "direction", "except", "match"};
+	static const char *const others[] = {"from", "direction", "internal", "except", "match"};
 	const int type = __builtin_ctz(f->types >> CHAOS_FAULT_TYPES) + CHAOS_FAULT_TYPES;
 	const char *what = fault_keys[type];
 
@@ -187,7 +187,7 @@ static void check_processes(struct reader *r, const struct yaml_node *n, const s
 
 static void check_edges(struct reader *r, const struct yaml_node *n, const struct fault *f)
 {
-	static const char *const sides[] = {"from", "to", "direction"};
+	static const char *const sides[] = {"from", "to", "direction", "internal"};
 
 	if (f->types & CHAOS_BIT_PARTITION) {
 		for (size_t i = 0; i < ARRAY_SIZE(sides); i++)
@@ -203,6 +203,12 @@ static void check_edges(struct reader *r, const struct yaml_node *n, const struc
 	if (!yaml__get(n, "from") && !yaml__get(n, "to"))
 		reader__error(r, n->pos,
 			      "the fault has no endpoints; expected `from`, `to` or both");
+	if (f->from.n && f->to.n)
+		reader__reject_key(r, n, "internal", "requires that `from` or `to` is omitted");
+	else if (r->e->has_ssh)
+		reader__reject_key(
+			r, n, "internal",
+			"is not available with `ssh`; expected a second fault with the same endpoint as `from` and `to`");
 	/* For any other endpoint, the fault is between its members. */
 	if (fault__is_intra_endpoint(f) && parse_find_node(r->e, f->to.names[0]))
 		reader__error(r, yaml__get(n, "to")->pos, "`%s` to itself", f->to.names[0]);
@@ -232,10 +238,12 @@ static const struct option_def fault_options[] = {
 	      .example = "cut", .help = "Name shown in reports."),
 	FIELD("from", CUSTOM, fault, from, .parse = endpoint_set__read,
 	      .sub = &endpoint_set__options, .forms = ENDPOINT_SET_FORMS,
-	      .help = "Source endpoints. Defaults to any source."),
+	      .help = "Source endpoints. Defaults to any source outside the `to` endpoint."),
 	OPTION("to", CUSTOM, .parse = fault_to, .sub = &endpoint_set__options,
 	       .forms = ENDPOINT_SET_FORMS,
-	       .help = "Destination endpoints. Defaults to any destination."),
+	       .help = "Destination endpoints. Defaults to any destination outside the `from` endpoint."),
+	FIELD("internal", BOOL, fault, internal, .def = "false",
+	      .help = "With only `from` or only `to`: the fault also applies between the members of that endpoint, such as its pods."),
 	FIELD("direction", ENUM, fault, direction, .choices = directions, .def = "to",
 	      .help = "Whether the fault applies to packets sent to the `to` endpoints, from them, or both."),
 	FIELD("except", CUSTOM, fault, except, .parse = endpoint_set__read,

@@ -32,7 +32,7 @@ static void test_kinds(void **state)
 		{KIND("HTTPChaos") "target: Request, port: 80, abort: true, path: /api/*, method: "
 				   "GET, duration: 1m}",
 		 "reset 100% to both ends; only tcp requests GET /api/*\n"},
-		{KIND("HTTPChaos") "target: Response, port: 80, delay: 2s, duration: 1m}",
+		{KIND("HTTPChaos") "target: Request, port: 80, delay: 2s, duration: 1m}",
 		 "delay 2s; only tcp requests *\n"},
 	};
 

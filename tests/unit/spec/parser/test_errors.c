@@ -384,7 +384,7 @@ static const struct error_case cases[] = {
 	{FAULT "  - {name: 'a b', at: 1s, partition: {isolate: n1}}\n",
 	 "f.yaml:8:12: `a b` is not a valid name; expected letters, digits, `-`, `_`, `.`, at most 63"},
 	{FAULT "  - cut\n",
-	 "f.yaml:8:5: found `cut`; expected a fault: name, from, to, direction, except, at, after, for, every, times, flap, match, only_if, ramp, <...>"},
+	 "f.yaml:8:5: found `cut`; expected a fault: name, from, to, internal, direction, except, at, after, for, every, times, flap, match, only_if, ramp, <...>"},
 	{FAULT "  - {name: a, at: 1s, partition: {isolate: n1}}\n"
 	 "  - {name: a, at: 2s, partition: {isolate: n2}}\n",
 	 "f.yaml:9:12: a second fault called `a`; the first is on line 8"},

@@ -1533,8 +1533,9 @@ static bool list_at(const struct compiler *c, const struct group_list *l, size_t
 static int edge_uses(struct compiler *c, const struct csr *set_groups, const struct set_edge *e,
 		     bool observe_only, struct edge_uses *u)
 {
-	struct group_list from = side_groups(c, set_groups, e->from, e->to);
-	struct group_list to = side_groups(c, set_groups, e->to, e->from);
+	const bool internal = c->plan->faults[e->fault].internal;
+	struct group_list from = side_groups(c, set_groups, e->from, internal ? SET_ANY : e->to);
+	struct group_list to = side_groups(c, set_groups, e->to, internal ? SET_ANY : e->from);
 	uint32_t s, d, excluded = c->excluded[e->fault];
 	int r;
 
