@@ -68,7 +68,8 @@ static int open_bracket(struct json_frame *f, char c)
 	}
 	if (f->kind == FRAME_LIST && !f->in_object && f->depth == 1 && c == '[' && f->at_items)
 		f->in_items = true;
-	return ++f->depth > KUBE_DEPTH_MAX ? -EMSGSIZE : 0;
+	/* kube_json__load() limits the depth within an object, which must not end the watch. */
+	return ++f->depth > KUBE_DEPTH_MAX && !f->in_object ? -EMSGSIZE : 0;
 }
 
 static int close_bracket(struct json_frame *f)

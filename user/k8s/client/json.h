@@ -6,7 +6,17 @@
 #include <jansson.h>
 #include <stddef.h>
 
-/* Returns NULL for invalid JSON, duplicate keys, or above KUBE_DEPTH_MAX or KUBE_VALUES_MAX. */
+#define KUBE_TRUNCATED "netchaos.dev/truncated"
+enum { KUBE_SPEC_VALUES_MAX = 16384 };
+
+/*
+ * Returns NULL for invalid JSON, duplicate keys, or above KUBE_DEPTH_MAX or KUBE_VALUES_MAX.
+ *
+ * Any tenant can create an object of 1 MB that takes 80 MB once it is parsed. So the parts of an
+ * object, or of the object in a watch event, that a tenant writes are limited first. Of a `spec`
+ * that is too large or too deep, only the first short scalars remain, and the key KUBE_TRUNCATED is
+ * added. Such a member of `metadata` becomes `false`.
+ */
 json_t *kube_json__load(const char *text, size_t len);
 
 /* A string of an object's metadata, such as "name" or "uid", or NULL. */

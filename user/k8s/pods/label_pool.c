@@ -25,7 +25,7 @@ uint32_t label_pool__find(const struct label_pool *t, const char *s)
 {
 	uint32_t i;
 
-	for (size_t at = 0; (i = hash_index__find(&t->index, hash__string(s), &at)) != HASH_NONE;)
+	for (size_t at = 0; (i = hash_index__find(&t->index, hash__seeded(s), &at)) != HASH_NONE;)
 		if (!strcmp(t->v[i]->s, s))
 			return i;
 	return LABEL_POOL_NONE;
@@ -48,7 +48,7 @@ uint32_t label_pool__acquire(struct label_pool *t, const char *s)
 		i = alloc_id(t);
 		t->v[i] = xcalloc(1, sizeof(struct label_pool_entry) + strlen(s) + 1);
 		strcpy(t->v[i]->s, s);
-		hash_index__add(&t->index, hash__string(s), i);
+		hash_index__add(&t->index, hash__seeded(s), i);
 	}
 	t->v[i]->refs++;
 	return i;
@@ -60,7 +60,7 @@ void label_pool__release(struct label_pool *t, uint32_t id)
 
 	if (!x || --x->refs)
 		return;
-	hash_index__remove(&t->index, hash__string(x->s), id);
+	hash_index__remove(&t->index, hash__seeded(x->s), id);
 	t->v[id] = NULL;
 	if (t->free_at > id)
 		t->free_at = id;

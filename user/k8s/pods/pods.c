@@ -418,7 +418,7 @@ size_t pods__count(const struct pods *p)
 
 static uint64_t hash_name(uint32_t ns, const char *name)
 {
-	return hash__update(hash__string(name), &ns, sizeof(ns));
+	return hash__update(hash__seeded(name), &ns, sizeof(ns));
 }
 
 static size_t find_uid(const struct pods *p, const char *uid)

@@ -13,6 +13,9 @@
 #include <sys/stat.h>
 #include <zlib.h>
 
+/* Events compress by a factor of about 20, while deflate allows 1,000. */
+enum { RATIO_MAX = 100, RATIO_FROM_BYTES = 16 << 20 };
+
 struct record_unpack {
 	char *path; /* DIR/NODE */
 	int dir_fd;
@@ -24,6 +27,7 @@ struct record_unpack {
 	char **done;
 	unsigned int chunks, segments;
 	uint64_t bytes, max; /* of events */
+	uint64_t compressed; /* the bytes of all chunks so far */
 	bool complete;
 	uint8_t raw[RECORD_CHUNK_BYTES], out[(size_t)128 * 1024];
 };
@@ -91,6 +95,8 @@ static int segment__write(struct record_unpack *u, size_t n, struct error *err)
 	if (u->bytes > u->max)
 		return err__set(err, -EFBIG, "%s: the record contains more than %s", u->path,
 				units__format_size(u->max, max, sizeof(max)));
+	if (u->bytes > RATIO_FROM_BYTES && u->bytes > RATIO_MAX * u->compressed)
+		return corrupt(u, err, "it expands to more than 100 times its size");
 	r = file__write_all(u->fd, u->out, n);
 	return r ? err__set(err, r, "%s/%s: cannot be written: %s", u->path, u->name, strerror(-r))
 		 : 0;
@@ -143,6 +149,7 @@ static int feed(struct record_unpack *u, size_t n, struct error *err)
 {
 	int r;
 
+	u->compressed += n;
 	u->z.next_in = u->raw;
 	u->z.avail_in = (uInt)n;
 	/*

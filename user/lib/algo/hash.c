@@ -4,6 +4,7 @@
 #include "lib/memory.h"
 
 #include <stdlib.h>
+#include <sys/auxv.h>
 
 struct hash_slot {
 	uint32_t hash; /* the result of mix() */
@@ -16,6 +17,15 @@ static uint32_t mix(uint64_t hash)
 	hash = (hash ^ (hash >> 30)) * 0xbf58476d1ce4e5b9ULL;
 	hash = (hash ^ (hash >> 27)) * 0x94d049bb133111ebULL;
 	return (uint32_t)(hash ^ (hash >> 31));
+}
+
+uint64_t hash__seeded(const char *s)
+{
+	/* The kernel gives each process 16 random bytes. */
+	/* NOLINTNEXTLINE(performance-no-int-to-ptr) */
+	const void *seed = (const void *)getauxval(AT_RANDOM);
+
+	return hash__update(hash__update(HASH_INIT, seed, 16), s, strlen(s));
 }
 
 uint32_t hash_index__find(const struct hash_index *x, uint64_t hash, size_t *at)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * hash.h: 64-bit FNV-1a, which is the same on every host and in every run, and a hash index of
- * array elements. Neither resists keys that an attacker chooses.
+ * array elements. Keys that an attacker may choose need hash__seeded().
  */
 #ifndef CHAOS_HASH_H
 #define CHAOS_HASH_H
@@ -28,6 +28,9 @@ static inline uint64_t hash__string(const char *s)
 {
 	return hash__update(HASH_INIT, s, strlen(s));
 }
+
+/* Like hash__string(), but with a random seed that differs for each process. */
+uint64_t hash__seeded(const char *s);
 
 /*
  * An index into an array that the caller owns. It stores only positions, and never reads the

@@ -128,7 +128,7 @@ static void test_refused(void **state)
 	memset(deep, '[', sizeof(deep) - 1);
 	deep[0] = '{';
 	deep[sizeof(deep) - 1] = '\0';
-	refuses(FRAME_STREAM, -EMSGSIZE, deep, 1000);
+	refuses(FRAME_LIST, -EMSGSIZE, deep, 1000);
 }
 
 static int stop(void *arg, const char *text, size_t len)
@@ -192,5 +192,38 @@ static void test_json(void **state)
 	json_decref(o);
 }
 
-UNIT_TESTS(cmocka_unit_test(test_stream), cmocka_unit_test(test_list),
+static json_t *with_many(const char *before, const char *item, size_t n, const char *after)
+{
+	char *text = malloc(strlen(before) + n * strlen(item) + strlen(after) + 1);
+	char *end = stpcpy(text, before);
+	json_t *o;
+
+	while (n--)
+		end = stpcpy(end, item);
+	end = stpcpy(end, after);
+	o = kube_json__load(text, (size_t)(end - text));
+	free(text);
+	assert_non_null(o);
+	return o;
+}
+
+static void test_large_parts(void **state)
+{
+	json_t *o = with_many("{\"object\":{\"spec\":{\"x\":[", "{},", 20000,
+			      "{}],\"nodeName\":\"a,}\"},\"status\":7}}");
+	const json_t *obj = json_object_get(o, "object"), *spec = json_object_get(obj, "spec");
+
+	(void)state;
+	assert_int_equal(json_object_size(spec), 2);
+	assert_non_null(json_object_get(spec, KUBE_TRUNCATED));
+	assert_string_equal(json_string_value(json_object_get(spec, "nodeName")), "a,}");
+	assert_int_equal(json_integer_value(json_object_get(obj, "status")), 7);
+	json_decref(o);
+	o = with_many("{\"metadata\": {\"finalizers\": [", "0,", 3000, "0], \"name\": \"a\"}}");
+	assert_true(json_is_false(json_object_get(json_object_get(o, "metadata"), "finalizers")));
+	assert_string_equal(kube__meta(o, "name"), "a");
+	json_decref(o);
+}
+
+UNIT_TESTS(cmocka_unit_test(test_large_parts), cmocka_unit_test(test_stream), cmocka_unit_test(test_list),
 	   cmocka_unit_test(test_refused), cmocka_unit_test(test_stop), cmocka_unit_test(test_json))
