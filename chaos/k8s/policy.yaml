@@ -44,7 +44,7 @@ spec:
 # namespace. With `@rights` in that annotation, a user who may create such an object in that namespace may also select its
 # pods from elsewhere. The agents rely on this policy for that check, so it fails closed. They trust it only for Experiment
 # and NetworkChaos, and objects that they create for a schedule get no such permission. The policy is evaluated once for each
-# namespace of the cluster, which is `params`.
+# namespace of the cluster, which is `params`. An object that is being deleted never starts, and may lose its finalizers.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata: {name: netchaos-namespaces}
@@ -97,7 +97,8 @@ spec:
         ? params.metadata.annotations['netchaos.dev/allow-from'].replace(' ', ',').split(',') : []
   validations:
     - expression: >-
-        !variables.chosen || variables.ns == request.namespace || '*' in variables.allowed
+        has(object.metadata.deletionTimestamp)
+        || !variables.chosen || variables.ns == request.namespace || '*' in variables.allowed
         || request.namespace in variables.allowed
         || '@rights' in variables.allowed && request.userInfo.username != 'system:serviceaccount:netchaos:chaos-agent'
         && authorizer.group(request.resource.group)

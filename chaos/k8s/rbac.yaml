@@ -12,7 +12,7 @@ kind: ClusterRole
 metadata:
   name: chaos-agent
 rules:
-  # The specs are read, and never changed.
+  # The objects that specify runs.
   - apiGroups: [netchaos.dev]
     resources: [experiments, experimentschedules]
     verbs: [list, watch]
@@ -27,6 +27,10 @@ rules:
     resources:
       [networkchaos/status, podchaos/status, dnschaos/status, httpchaos/status, schedules/status, workflows/status]
     verbs: [patch]
+  # To remove the finalizer that Chaos Mesh has left on an object that is being deleted.
+  - apiGroups: [chaos-mesh.org]
+    resources: [networkchaos, podchaos, dnschaos, httpchaos, workflows]
+    verbs: [patch]
   # A schedule creates an object when it is due, and deletes the oldest beyond its historyLimit.
   - apiGroups: [chaos-mesh.org]
     resources: [networkchaos, podchaos, dnschaos, httpchaos, workflows]
@@ -37,6 +41,10 @@ rules:
   # Permissions and quotas are annotations on namespaces, which tenants cannot write.
   - apiGroups: [""]
     resources: [namespaces]
+    verbs: [list, watch]
+  # `allow-from: @rights` is honored only if the admission policy that checks it is installed.
+  - apiGroups: [admissionregistration.k8s.io]
+    resources: [validatingadmissionpolicies, validatingadmissionpolicybindings]
     verbs: [list, watch]
   # To resolve selectors to pods, with their nodes and addresses.
   - apiGroups: [""]

@@ -99,5 +99,6 @@ spec:
       deadline: 60s
       networkChaos: {action: delay, mode: all, selector: {labelSelectors: {name: a}}, delay: {latency: 1ms}}
 END
-check "a StatusCheck does not reach the node's loopback" wait_until 60 eval '[[ $(status workflow/check .message) == *probes?health?.verdict\ ==\ fail* ]]'
+check "a StatusCheck is not sent from the node" wait_phase workflow/check Refused 30
+like "the status gives the reason" 'a StatusCheck needs a pod' "$(status workflow/check .message)"
 finish

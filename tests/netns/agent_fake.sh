@@ -293,7 +293,15 @@ check "an object of another namespace is refused" wait_until 30 theft_is '.statu
 check "the message names the rule" theft_is '.status.message | test("^spec.selector: .*`other` may not select pods of namespace `shop`.*allow-from")'
 check "no fault was injected" pings
 api POST /api/v1/namespaces '{"metadata": {"name": "shop", "annotations": {"netchaos.dev/allow-from": "qa, other"}}}'
-check "the namespace's annotation allows it" wait_until 60 no_ping
+# renew PATH OBJECT: a refusal is final, so an object has to be created again once it is allowed.
+renew()
+{
+	api DELETE "$1/$(jq -r .metadata.name <<<"$2")"
+	api POST "$1" "$2"
+	wait_until 20 no_ping
+}
+check "the namespace's annotation allows a new object" \
+	wait_until 60 renew "$theirs" "$(net_chaos theft 600s | jq '.metadata.namespace = "other"')"
 api PATCH /api/v1/namespaces/shop '{"metadata": {"annotations": null}}' application/merge-patch+json
 check "until the annotation is removed" wait_until 60 pings
 api DELETE "$theirs/theft"
@@ -304,7 +312,8 @@ api POST "$objects" "$(net_chaos outside 600s | jq '.spec.externalTargets = ["ga
 check "a Service is refused" wait_until 30 status_is outside .phase Refused
 check "the message has its full name" eval 'status outside .message | grep -q "may not select .gate\.shop\.svc"'
 api PATCH /api/v1/namespaces/shop '{"metadata": {"annotations": {"netchaos.dev/allow-networks": "gate.shop.svc"}}}' application/merge-patch+json
-check "once an administrator allows it, it is partitioned" wait_until 60 no_ping
+check "once an administrator allows it, it is partitioned" \
+	wait_until 60 renew "$objects" "$(net_chaos outside 600s | jq '.spec.externalTargets = ["gate"]')"
 api DELETE "$objects/outside"
 check "until the object is deleted" wait_until 60 pings
 

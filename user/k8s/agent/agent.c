@@ -12,6 +12,7 @@
 #include "k8s/client/json.h"
 #include "k8s/pods/access.h"
 #include "k8s/pods/pods.h"
+#include "k8s/resource/timestamp.h"
 #include "lib/addr.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
@@ -56,8 +57,10 @@ struct agent {
 	struct http_server *http; /* NULL without --listen */
 	struct metrics_auth *auth;
 	struct informer kinds[RUN_KINDS], schedules_of[SCHEDULE_KINDS], pod, node, namespace;
-	json_t *grants; /* of all namespaces, for access.h */
-	bool grants_known;
+	struct informer admission[ACCESS_ADMISSION_KINDS]; /* only once a namespace relies on it */
+	int64_t installed_ns; /* the creation time of the agents' namespace, or 0 */
+	json_t *grants;	      /* of all namespaces, for access.h */
+	bool grants_known, needs_admission;
 	bool uninstalled; /* the namespace of the agents is being deleted */
 	/* A new watch fills @next_pods, which replaces @pods when its list is complete. */
 	struct pods *pods, *next_pods;
@@ -152,6 +155,13 @@ static json_t *get_exempt(void *arg)
 	return json_deep_copy(a->exempt);
 }
 
+static int64_t get_installed_at(void *arg)
+{
+	const struct agent *a = arg;
+
+	return a->o->pod && !a->grants_known ? -1 : a->installed_ns;
+}
+
 static void emit_event(void *arg, const json_t *obj, bool warning, const char *reason,
 		       const char *message)
 {
@@ -174,6 +184,7 @@ static const struct runs_ops agent_ops = {
 	.api = &api_ops,
 	.clock = get_clock,
 	.exempt = get_exempt,
+	.installed_at = get_installed_at,
 	.event = emit_event,
 };
 
@@ -374,6 +385,27 @@ static void on_pod_or_node(void *arg, enum kube_event ev, const json_t *obj, con
 		pods_changed(s->a);
 }
 
+static void publish_grants(struct agent *a)
+{
+	if (a->pods)
+		pods__set_grants(a->pods, a->grants);
+	if (a->next_pods)
+		pods__set_grants(a->next_pods, a->grants);
+	runs__grants_changed(a->runs);
+	pods_changed(a);
+}
+
+static void on_admission(void *arg, enum kube_event ev, const json_t *obj, const char *message)
+{
+	struct informer *s = arg;
+	const size_t kind = (size_t)(s - s->a->admission);
+
+	track_connection(s, ev, message);
+	if (access__update_admission(s->a->grants, kind, obj, ev == KUBE_DELETED) &&
+	    s->a->grants_known)
+		publish_grants(s->a);
+}
+
 static void on_namespace(void *arg, enum kube_event ev, const json_t *obj, const char *message)
 {
 	struct informer *s = arg;
@@ -382,21 +414,18 @@ static void on_namespace(void *arg, enum kube_event ev, const json_t *obj, const
 
 	track_connection(s, ev, message);
 	a->grants_known |= changed;
-	/* The agents are being uninstalled, and will lose their RBAC permissions within seconds. */
-	if (ev == KUBE_UPDATED && a->o->pod && !strcmp(kube__meta(obj, "name"), a->o->kube.ns) &&
-	    kube__meta(obj, "deletionTimestamp"))
-		a->uninstalled = true;
+	if (ev == KUBE_UPDATED && a->o->pod && !strcmp(kube__meta(obj, "name"), a->o->kube.ns)) {
+		a->installed_ns =
+			timestamp__get(json_object_get(obj, "metadata"), "creationTimestamp");
+		/* The agents will then lose their RBAC permissions within seconds. */
+		a->uninstalled |= kube__meta(obj, "deletionTimestamp") != NULL;
+	}
 	if (ev == KUBE_UPDATED || ev == KUBE_DELETED)
 		changed = access__update_grants(a->grants, obj, ev == KUBE_DELETED) &&
 			  a->grants_known;
-	if (!changed)
-		return;
-	if (a->pods)
-		pods__set_grants(a->pods, a->grants);
-	if (a->next_pods)
-		pods__set_grants(a->next_pods, a->grants);
-	runs__grants_changed(a->runs);
-	pods_changed(a);
+	a->needs_admission |= ev == KUBE_UPDATED && access__needs_admission(obj);
+	if (changed)
+		publish_grants(a);
 }
 
 static int watch(struct agent *a, struct informer *s, const char *group_version, const char *plural,
@@ -438,6 +467,18 @@ static int watch_objects(struct agent *a)
 			return r;
 	}
 	return 0;
+}
+
+/* Most clusters do not use `@rights`, and those before 1.30 do not have these kinds. */
+static int watch_admission(struct agent *a)
+{
+	int r = 0;
+
+	for (size_t k = 0; a->needs_admission && !r && k < ACCESS_ADMISSION_KINDS; k++)
+		if (!a->admission[k].watch)
+			r = watch(a, &a->admission[k], "admissionregistration.k8s.io/v1",
+				  access_admission_kinds[k], NULL, on_admission);
+	return r;
 }
 
 static void unwatch(struct informer *s)
@@ -526,7 +567,7 @@ static int loop(struct agent *a)
 		/* Read the counters of a child before its successor restarts them from 0. */
 		if (clock__now() >= a->counted_ns + METRICS_EVERY_MS * NS_PER_MS)
 			update_metrics(a);
-		r = update_pod_watches(a);
+		r = watch_admission(a) ?: update_pod_watches(a);
 		if (r)
 			return r;
 		r = wait(a, next);

@@ -4,8 +4,11 @@
 #include "k8s/pods/quota.h"
 #include "k8s/pods/resolve_errors.h"
 #include "k8s/client/json.h"
+#include "k8s/resource/timestamp.h"
 #include "lib/addr.h"
 #include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/json.h"
 
 #include <string.h>
 #include <sys/socket.h>
@@ -13,6 +16,42 @@
 #define FROM "netchaos.dev/allow-from"
 #define NETWORKS "netchaos.dev/allow-networks"
 #define BY_RBAC "@rights"
+#define POLICY "netchaos-namespaces"
+#define CREATED "created" /* in the grants of a namespace: its creation time, in ns */
+/* The key of the grants that has the creation times of the policy and its binding; 0: missing. */
+#define ADMISSION "@admission"
+/* Timestamps are whole seconds, and admission reads policies and namespaces from a cache. */
+#define ADMISSION_LAG_NS (2 * NS_PER_S)
+
+const char *const access_admission_kinds[ACCESS_ADMISSION_KINDS] = {
+	"validatingadmissionpolicies", "validatingadmissionpolicybindings"};
+
+static int64_t created_at(const json_t *obj)
+{
+	return timestamp__get(json_object_get(obj, "metadata"), "creationTimestamp");
+}
+
+bool access__needs_admission(const json_t *ns)
+{
+	return strstr(kube__annotation(ns, FROM) ?: "", BY_RBAC) != NULL;
+}
+
+bool access__update_admission(json_t *grants, size_t kind, const json_t *obj, bool deleted)
+{
+	const char *key = access_admission_kinds[kind];
+	const int64_t at = obj && !deleted ? created_at(obj) : 0;
+	json_t *times = json_object_get(grants, ADMISSION);
+	const int64_t was = json__integer(times, key, -1);
+
+	if (obj ? strcmp(kube__meta(obj, "name") ?: "", POLICY) != 0 || was == at : was >= 0)
+		return false;
+	if (!times) {
+		times = json_object();
+		json_object_set_new(grants, ADMISSION, times);
+	}
+	json_object_set_new(times, key, json_integer(at));
+	return true;
+}
 
 bool access__update_grants(json_t *grants, const json_t *ns, bool deleted)
 {
@@ -30,6 +69,7 @@ bool access__update_grants(json_t *grants, const json_t *ns, bool deleted)
 					    json_string(kube__annotation(ns, keys[i])));
 	if (!json_object_size(annotations))
 		return !json_object_del(grants, name);
+	json_object_set_new(annotations, CREATED, json_integer(created_at(ns)));
 	changed = !json_equal(annotations, json_object_get(grants, name));
 	json_object_set(grants, name, annotations);
 	return changed;
@@ -135,12 +175,39 @@ static bool is_ambiguous_scalar(const char *ns)
 	       !strcmp(ns, "false");
 }
 
-/* `@rights` applies only to namespaces that the object names, because admission checked those. */
+/* `@rights` applies only to namespaces that the object names, because admission checks those. */
+static bool relies_on_admission(const struct access *a, const char *ns)
+{
+	return grants(a, ns, FROM, is_same, BY_RBAC) && !is_ambiguous_scalar(ns) &&
+	       names_namespace(a->e, ns);
+}
+
+/*
+ * Admission has checked the creator's permission in @ns only if the policy, its binding and @ns
+ * existed at that time. Returns 0 if so, -ENOENT if that is not known yet, and else -EPERM.
+ */
+static int check_admitted(const struct access *a, const char *ns)
+{
+	const json_t *all = pods__grants(a->pods);
+	int64_t latest = json__integer(json_object_get(all, ns), CREATED, 0);
+
+	if (a->created_ns == OBJECT_NOT_CREATED)
+		return 0;
+	for (size_t k = 0; k < ACCESS_ADMISSION_KINDS; k++) {
+		const int64_t at = json__integer(json_object_get(all, ADMISSION),
+						 access_admission_kinds[k], -1);
+
+		if (at <= 0)
+			return at ? -ENOENT : -EPERM;
+		latest = at > latest ? at : latest;
+	}
+	return a->created_ns - ADMISSION_LAG_NS >= latest ? 0 : -EPERM;
+}
+
 static bool may_select(const struct access *a, const char *ns)
 {
 	return !strcmp(ns, a->from) || grants(a, ns, FROM, is_same, a->from) ||
-	       (grants(a, ns, FROM, is_same, BY_RBAC) && !is_ambiguous_scalar(ns) &&
-		names_namespace(a->e, ns));
+	       (relies_on_admission(a, ns) && !check_admitted(a, ns));
 }
 
 const struct pod *access__next(const struct access *a, size_t *i)
@@ -166,6 +233,15 @@ static int check_namespace(const struct access *a, const char *path, const char 
 		return 0;
 	if (!pods__grants(a->pods))
 		return not_synced(path, err);
+	if (relies_on_admission(a, name) && check_admitted(a, name) == -ENOENT)
+		return err__set(err, -ENOENT, "%s: the admission policies are not known yet", path);
+	if (relies_on_admission(a, name))
+		return err__set(
+			err, -EPERM,
+			"%s: the creator's permission in namespace `%s` was not checked; " FROM
+			": " BY_RBAC " needs the admission policy " POLICY
+			", and an object that is at least 2 s newer than both the policy and that namespace",
+			path, name);
 	return err__set(
 		err, -EPERM,
 		"%s: an object of namespace `%s` may not select pods of namespace `%s`; an administrator can allow it there by the annotation " FROM

@@ -7,6 +7,7 @@
  *     On the namespace of the pods: objects in these namespaces may select its pods.
  *     `*` allows all objects. `@rights` allows an object whose creator has the RBAC permission
  *     to create it in that namespace too, which chaos/k8s/policy.yaml checks at admission.
+ *     So it applies only to objects that are newer than that policy and than the namespace.
  *   netchaos.dev/allow-networks: 192.0.2.0/24, db.example.org
  *     On the namespace of the object: what `cidr:` and `host:` may select. `*` allows anything.
  * This module does no I/O.
@@ -24,6 +25,7 @@ struct access {
 	 * The experiment, if chaos/k8s/policy.yaml checks all namespaces that it names; else NULL.
 	 */
 	const struct experiment *e;
+	int64_t created_ns; /* of the object; see struct cluster_object */
 };
 
 /* The first pod at index *@i or later that the object may select, or NULL. Updates *@i. */
@@ -41,5 +43,18 @@ int access__check_networks(const struct access *a, const struct cluster_object *
 
 /* Store the annotations of @ns in @grants, for pods__set_grants(). Returns true if they changed. */
 bool access__update_grants(json_t *grants, const json_t *ns, bool deleted);
+
+/* The resources of the admission policy and of its binding. */
+enum { ACCESS_ADMISSION_KINDS = 2 };
+extern const char *const access_admission_kinds[ACCESS_ADMISSION_KINDS];
+
+/* True if the namespace @ns has an annotation that relies on the admission policy. */
+bool access__needs_admission(const json_t *ns);
+
+/*
+ * Record an object of access_admission_kinds[@kind] in @grants. @obj is NULL when their list has
+ * ended or failed. Returns true if @grants changed.
+ */
+bool access__update_admission(json_t *grants, size_t kind, const json_t *obj, bool deleted);
 
 #endif

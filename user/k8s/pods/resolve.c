@@ -6,6 +6,8 @@
 #include "k8s/pods/resolve_errors.h"
 #include "lib/cleanup.h"
 #include "lib/compare.h"
+#include "lib/json.h"
+#include "spec/chaosmesh/chaosmesh.h"
 
 #include <string.h>
 
@@ -207,6 +209,11 @@ static int check_initial(struct resolver *r, const struct endpoint *ep, const st
 
 /* --- pick ------------------------------------------------------------------------------------- */
 
+static bool sends_checks(const struct cluster_object *o, const char *endpoint)
+{
+	return o->kind == &run_kinds[RUN_WORKFLOW] && !strcmp(endpoint, CHAOSMESH_CHECK_ENDPOINT);
+}
+
 /* Keep the pods that the seed picks. Terminating pods are not picked. */
 static int pick_now(struct resolver *r, const struct endpoint *ep, const struct selector *s,
 		    const char *key, struct pod_candidates *c)
@@ -228,6 +235,10 @@ static int pick_now(struct resolver *r, const struct endpoint *ep, const struct 
 		return err__set(r->err, -ENOENT, "%s: all pods that match are terminating",
 				resolve__path(ep, s));
 	qsort(c->v, n, sizeof(*c->v), by_rank);
+	if (c->v[0].selected && sends_checks(r->o, ep->name))
+		return err__set(
+			r->err, -EINVAL,
+			"spec.templates: a StatusCheck needs a pod to send it, but the faults select or target all pods of their namespaces; expected one more running pod there, without hostNetwork");
 	c->n = pod_pick__count(&s->query->pick, n, seed, key);
 	qsort(c->v, c->n, sizeof(*c->v), by_name);
 	list = json_array();
@@ -413,7 +424,7 @@ int resolve__pods(const struct pods *p, const struct cluster_object *o, const ch
 		o->kind == &run_kinds[RUN_EXPERIMENT] || o->kind == &run_kinds[RUN_NETWORKCHAOS];
 	struct resolver r = {
 		.p = p,
-		.access = {p, o->ns, checked ? o->e : NULL},
+		.access = {p, o->ns, checked ? o->e : NULL, o->created_ns},
 		.o = o,
 		.node = node,
 		.picked = picked,
@@ -445,4 +456,16 @@ json_t *resolve__nodes(const json_t *members)
 				json_object_set_new(set, node, json_true());
 		}
 	return set;
+}
+
+const char *resolve__check_node(const struct cluster_object *o, const json_t *members)
+{
+	const json_t *entry;
+	size_t i;
+
+	json_array_foreach(json_object_get(members, "endpoints"), i, entry)
+		if (sends_checks(o, json__text(entry, "endpoint", "")))
+			return json__text(json_array_get(json_object_get(entry, "pods"), 0), "node",
+					  "");
+	return NULL;
 }

@@ -44,4 +44,10 @@ int resolve__pods(const struct pods *p, const struct cluster_object *o, const ch
 /* {NODE: true} for each node that has a pod of @members. The caller frees it. */
 json_t *resolve__nodes(const json_t *members);
 
+/*
+ * The node of the pod that sends the StatusChecks of @o, borrowed from @members. Returns "" if that
+ * pod is gone, and NULL if @o has no StatusChecks.
+ */
+const char *resolve__check_node(const struct cluster_object *o, const json_t *members);
+
 #endif

@@ -79,6 +79,7 @@ static int read_metadata(const json_t *obj, struct cluster_object *o, struct err
 	r = copy_string(meta, "uid", &o->uid, err);
 	if (r)
 		return r;
+	o->created_ns = timestamp__get(meta, "creationTimestamp");
 	if (start && !json_is_null(start) && !timestamp__get(status, "startAt"))
 		return err__set(
 			err, -EINVAL,
@@ -156,6 +157,10 @@ static int serialize(const json_t *obj, const struct cluster_object *o, char **r
 	_cleanup_free_ char *text = NULL;
 	bool deep = false;
 
+	if (json_object_get(spec, KUBE_TRUNCATED))
+		return err__set(err, -EINVAL,
+				"spec: the limits are 64 KiB, %d values and a depth of %d",
+				KUBE_SPEC_VALUES_MAX, DEPTH_MAX);
 	if (spec && !json_is_null(spec))
 		json_object_set_new(doc, "spec", normalize(spec, 0, &deep));
 	if (deep)

@@ -28,11 +28,14 @@ extern const struct run_kind_info run_kinds[RUN_KINDS];
 /* Look up the kind and apiVersion of @obj. Returns NULL for other kinds. */
 const struct run_kind_info *run_kind__of(const json_t *obj);
 
+#define OBJECT_NOT_CREATED INT64_MAX
+
 struct cluster_object {
 	struct experiment *e;
 	const struct run_kind_info *kind;
 	char *ns, *name, *uid;
-	json_t *templates; /* spec.templates of a Workflow; else NULL */
+	int64_t created_ns; /* CLOCK_REALTIME; 0: not known; OBJECT_NOT_CREATED in a dry run */
+	json_t *templates;  /* spec.templates of a Workflow; else NULL */
 };
 
 /*

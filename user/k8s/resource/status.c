@@ -287,6 +287,17 @@ static void add_verdict(json_t *list, const json_t *obj, const struct object_sta
 	json_decref(explanation);
 }
 
+/* A CI job waits for this condition, so a Workflow that was aborted must never have it. */
+static void add_accomplished(json_t *list, const json_t *obj, const struct object_status_input *f,
+			     const char *phase)
+{
+	const json_t *stopped = kube__status(obj, "stopped");
+
+	add_condition(list, obj, f, "Accomplished",
+		      condition_status(!strcmp(phase, "Finished") && !json_is_object(stopped)),
+		      json__text(stopped, "reason", phase));
+}
+
 static json_t *conditions(const json_t *obj, const struct object_status_input *f,
 			  const struct node_tally *t, const char *phase)
 {
@@ -299,6 +310,8 @@ static json_t *conditions(const json_t *obj, const struct object_status_input *f
 	add_verdict(list, obj, f, phase);
 	if (!f->chaosmesh)
 		return list;
+	if (!strcmp(json__text(obj, "kind", ""), "Workflow"))
+		add_accomplished(list, obj, f, phase);
 	running = !final && started && t->running == t->n && t->n;
 	add_condition(list, obj, f, "Selected", condition_status(f->selected), phase);
 	add_condition(list, obj, f, "AllInjected",

@@ -147,6 +147,7 @@ int dry_run__resolve(const char *file, const struct dry_run_options *opts, json_
 	r = submission__load(file, opts->set, opts->ns, config.ns, &s, err);
 	if (r)
 		return r;
+	s.parsed.created_ns = OBJECT_NOT_CREATED;
 	r = kube__open(&config, &k, err);
 	if (r)
 		return r;

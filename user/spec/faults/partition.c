@@ -106,7 +106,9 @@ static const struct option_table simplex =
 	       __VA_ARGS__)
 
 static const struct option_def options[] = {
-	SET("isolate", "Isolates these endpoints from all other peers. Their members still reach each other.", .parse = add_group),
+	SET("isolate",
+	    "Isolates these endpoints from all other peers. Their members still reach each other.",
+	    .parse = add_group),
 	OPTION("halves", CUSTOM, .parse = read_halves, .sub = &endpoint_set__options,
 	       .forms = ENDPOINT_SET_FORMS | FORM_EACH, .items_min = 2, .items_max = 2,
 	       .example = "[[a], [b, c]]", .help = "Two sets that cannot reach each other."),

@@ -225,5 +225,6 @@ static void test_large_parts(void **state)
 	json_decref(o);
 }
 
-UNIT_TESTS(cmocka_unit_test(test_large_parts), cmocka_unit_test(test_stream), cmocka_unit_test(test_list),
-	   cmocka_unit_test(test_refused), cmocka_unit_test(test_stop), cmocka_unit_test(test_json))
+UNIT_TESTS(cmocka_unit_test(test_large_parts), cmocka_unit_test(test_stream),
+	   cmocka_unit_test(test_list), cmocka_unit_test(test_refused), cmocka_unit_test(test_stop),
+	   cmocka_unit_test(test_json))

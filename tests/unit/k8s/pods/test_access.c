@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* What an administrator allows an object of a namespace: pods of others, networks, quotas. */
+#include "lib/clock.h"
 #include "resolve.h"
 
 #define FORBIDDEN(ns)                                                                           \
@@ -9,6 +10,14 @@
 	"spec.endpoints.e: an object of namespace `shop` may not select `" what                 \
 	"`; an administrator can allow it by the annotation netchaos.dev/allow-networks: " what \
 	" of that namespace"
+
+static int resolves(const struct pods *p, const struct cluster_object *o)
+{
+	RESOLUTION r = {0};
+	struct error err = {0};
+
+	return resolve__pods(p, o, "n1", NULL, &r, &err);
+}
 
 /* By default an object reaches only its own namespace, and learns nothing about others. */
 static void test_foreign(void **state)
@@ -73,6 +82,19 @@ static void test_foreign(void **state)
 	}
 	/* admission has checked only the namespaces that the object names */
 	grant(grants, "other", "@rights", "");
+	/* and only if the policy and its binding existed when the object was created */
+	any.created_ns = 1800000000LL * NS_PER_S;
+	assert_int_equal(resolves(p, &any), -ENOENT);
+	for (size_t k = 0; k < ACCESS_ADMISSION_KINDS; k++)
+		assert_true(access__update_admission(grants, k, NULL, false));
+	assert_int_equal(resolves(p, &any), -EPERM);
+	told = json("{'metadata': {'name': 'netchaos-namespaces', 'creationTimestamp': "
+		    "'2027-01-15T08:00:00Z'}}");
+	for (size_t k = 0; k < ACCESS_ADMISSION_KINDS; k++)
+		assert_true(access__update_admission(grants, k, told, false));
+	json_decref(told);
+	assert_int_equal(resolves(p, &any), -EPERM);
+	any.created_ns += 2 * NS_PER_S;
 	comes_to(p, &any, none,
 		 "e/0: [e/other.web-1] [e/shop.db-0] e/shop.web-1 [e/shop.web-2] "
 		 "e/shop.web-3 [e/shop.web-4] e/shop.web-5");
@@ -86,7 +108,15 @@ static void test_foreign(void **state)
 	{
 		OBJECT o = object("'e': {'pods': {'namespace': 'other'}}", "");
 
+		o.created_ns = any.created_ns;
 		comes_to(p, &o, NULL, "e/0: [e/web-1]");
+		/* admission has not checked a namespace that was created later */
+		told = json("{'metadata': {'name': 'other', 'creationTimestamp': "
+			    "'2027-01-16T08:00:00Z', 'annotations': {'netchaos.dev/allow-from': "
+			    "'@rights'}}}");
+		assert_true(access__update_grants(grants, told, false));
+		json_decref(told);
+		assert_int_equal(resolves(p, &o), -EPERM);
 	}
 	grant(grants, "7", "@rights", "");
 	fails(p, "'e': {'pods': {'namespace': 7}}", "", -EPERM,

@@ -10,6 +10,8 @@ struct runs_ops {
 	const struct api_ops *api;
 	bool (*clock)(void *arg, int64_t *ret_lo_ns, int64_t *ret_hi_ns); /* see kube__clock() */
 	json_t *(*exempt)(void *arg); /* the node's addresses as strings, or NULL */
+	/* When chaos was installed (CLOCK_REALTIME); 0: not installed; -1: not known yet. */
+	int64_t (*installed_at)(void *arg);
 	/* Emit an Event on @obj, which is the run's object or the metadata of a pod. */
 	void (*event)(void *arg, const json_t *obj, bool warning, const char *reason,
 		      const char *message);

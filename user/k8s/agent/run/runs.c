@@ -20,6 +20,7 @@
 #include "k8s/pods/resolve.h"
 #include "k8s/pods/resolve_errors.h"
 #include "k8s/resource/coordinate.h"
+#include "k8s/resource/foreign.h"
 #include "k8s/results/collect.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
@@ -36,6 +37,7 @@ enum {
 	PENDING_FACTOR = 4,   /* pending runs of a namespace, as a multiple of its quota of runs */
 	PREPARING_MAX = 4,    /* children that load their BPF programs at a time */
 	PREPARING_PER_NS = 2, /* the same for one namespace, so that it cannot delay the others */
+	RELEASE_AFTER_S = 10, /* a running Chaos Mesh has this long to remove its own finalizer */
 	PREPARING_TIMEOUT_S = 20, /* a child that takes longer no longer counts */
 };
 
@@ -45,6 +47,7 @@ struct run_placement {
 	size_t n_local;		    /* pods on this node */
 	json_t *nodes; /* {NODE: true} for the nodes with selected pods; NULL if not known yet */
 	int64_t changed_ns; /* when @nodes last changed */
+	char *check_node;   /* see resolve__check_node() */
 };
 
 struct agent_run {
@@ -59,6 +62,9 @@ struct agent_run {
 	int64_t slot_wait_since_ns; /* since when it waits in may_prepare(), or 0 */
 	bool deferred;		    /* the last runs__step() had no time left for it */
 	bool spec_change_reported;
+	bool foreign;		  /* the object is left alone; see foreign.h */
+	struct api_call release;  /* removes the finalizer of Chaos Mesh */
+	int64_t release_since_ns; /* since when that finalizer blocks the deletion, or 0 */
 
 	struct supervisor *supervisor;
 	const struct supervisor_state *local; /* its state */
@@ -435,6 +441,7 @@ static void update_placement(struct agent_run *r, const struct resolution *res)
 	json_auto_t *nodes = resolve__nodes(res->members);
 
 	p->n_local = res->n_here;
+	replace_string(&p->check_node, resolve__check_node(&r->object.spec, res->members));
 	if (p->nodes && json_equal(p->nodes, nodes))
 		return;
 	json_decref(p->nodes);
@@ -823,9 +830,30 @@ static bool is_settled(const struct agent_run *r)
 	return true;
 }
 
+/* Only the node that sends the StatusChecks evaluates them, so the others must notice its loss. */
+static void abort_without_checks(struct agent_run *r)
+{
+	const char *node = r->placement.check_node, *phase;
+	const json_t *status;
+
+	if (!node || !r->object.spec.e->n_guards || is_over(r) || status__is_over(r->object.json))
+		return;
+	status = json_object_get(kube__status(r->object.json, "nodes"), node);
+	phase = json__text(status, "phase", "");
+	if (!*node)
+		status_writer__stop(r->status, "Aborted",
+				    "the pod that sends the StatusChecks is gone");
+	else if (status__is_missing(status) || !strcmp(phase, "Failed") ||
+		 !strcmp(phase, "Refused"))
+		status_writer__stop(
+			r->status, "Aborted",
+			"the node that sends the StatusChecks takes no part in the run");
+}
+
 static void reconcile_selected(struct agent_run *r)
 {
 	reconcile_local(r);
+	abort_without_checks(r);
 	pod_deleter__sync(r->deleter, r->local->live, r->local->members);
 	if (!is_over(r))
 		workflow_runner__sync(r->workflow, r->local->live, r->runs->pods,
@@ -836,10 +864,78 @@ static void reconcile_selected(struct agent_run *r)
 	sync_node_status(r);
 }
 
+static void on_released(struct api_call *c, const struct kube_response *a)
+{
+	struct agent_run *r = c->owner;
+
+	run_object__handle_response(&r->object, c, a);
+	r->release_since_ns = 0;
+}
+
+/* Without Chaos Mesh, nothing else removes its finalizer, and a deletion would never end. */
+static void release_finalizer(struct agent_run *r)
+{
+	json_auto_t *patch = foreign__release_patch(r->object.json);
+
+	if (patch &&
+	    run_object__has_waited(&r->object, &r->release_since_ns, RELEASE_AFTER_S * NS_PER_S) &&
+	    api_call__is_idle(&r->release))
+		api_call__send(&r->release, "PATCH", json_incref(patch), on_released, "%s",
+			       r->object.path);
+}
+
+/*
+ * Returns true if the object must not start. Its status is not written either, because that is the
+ * record of another controller, which may still be running.
+ */
+static bool leave_alone(struct agent_run *r)
+{
+	const struct runs_config *c = &r->runs->c;
+	const int64_t installed_ns = c->ops->installed_at(c->arg);
+	const char *reason;
+
+	if (installed_ns < 0 && !coordinate__is_selected(r->object.json)) {
+		run_object__requeue_at(&r->object, run_object__now(&r->object) + NS_PER_S);
+		return true;
+	}
+	reason = foreign__reason(r->object.json, installed_ns);
+	if (reason && !r->foreign)
+		run_object__event(&r->object, true, "Ignored", reason);
+	r->foreign = reason != NULL;
+	if (r->foreign)
+		unload_spec(r);
+	return r->foreign;
+}
+
+/*
+ * A refusal in the status is final until the spec changes. Otherwise a forgotten object would start
+ * when an administrator allows more for some other purpose.
+ */
+static void keep_refusal(struct agent_run *r)
+{
+	const json_t *status = json_object_get(r->object.json, "status");
+
+	if (strcmp(json__text(status, "phase", ""), "Refused") != 0 ||
+	    coordinate__is_selected(r->object.json) ||
+	    observed_generation(r->object.json) != generation_of(r->object.json))
+		return;
+	retry(r);
+	r->generation = generation_of(r->object.json);
+	refuse(r, AGENT_RUN_ON_REFUSE, json__text(status, "message", "refused"));
+	/* Refused objects count against no quota, and a new spec comes with a new version. */
+	json_object_del(r->object.json, "spec");
+}
+
 static void reconcile(struct agent_run *r)
 {
 	r->object.dirty = false;
 	r->object.due_ns = INT64_MAX;
+	release_finalizer(r);
+	if (is_unselected(r) && leave_alone(r)) {
+		run_object__requeue_retries(&r->object);
+		return;
+	}
+	keep_refusal(r);
 	enter_selected(r);
 	apply_run_quota(r);
 	/* There may be thousands of queued or settled runs, so their specs are freed. */
@@ -889,6 +985,7 @@ static struct agent_run *add_run(struct runs *runs, enum run_kind kind, const js
 	*r = (struct agent_run){
 		.runs = runs, .next = runs->first, .phase = AGENT_RUN_PENDING, .generation = -1};
 	run_object__init(&r->object, &runs->c, &run_kinds[kind], obj);
+	run_object__init_call(&r->object, &r->release, r, "the finalizer");
 	r->supervisor = supervisor__new(&r->object);
 	r->local = supervisor__state(r->supervisor);
 	r->status = status_writer__new(&r->object);
@@ -902,6 +999,7 @@ static struct agent_run *add_run(struct runs *runs, enum run_kind kind, const js
 
 static void agent_run__free(struct agent_run *r)
 {
+	api_call__cancel(&r->release);
 	collector__free(r->collector);
 	record_upload__free(r->upload);
 	pod_deleter__free(r->deleter);
@@ -911,6 +1009,7 @@ static void agent_run__free(struct agent_run *r)
 	supervisor__free(r->supervisor);
 	run_object__reset(&r->object);
 	json_decref(r->placement.nodes);
+	free(r->placement.check_node);
 	free(r->refusal);
 	free(r->waiting_for);
 	free(r);
@@ -1186,6 +1285,6 @@ size_t runs__children(const struct runs *runs)
 void runs__each(const struct runs *runs, runs_each_fn *fn, void *arg)
 {
 	for (const struct agent_run *r = runs->first; r; r = r->next)
-		if (r->phase != AGENT_RUN_DELETED)
+		if (r->phase != AGENT_RUN_DELETED && !r->foreign)
 			fn(arg, r->object.json, r->local->live);
 }

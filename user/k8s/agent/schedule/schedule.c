@@ -4,6 +4,7 @@
 #include "k8s/agent/schedule/cron.h"
 #include "k8s/client/json.h"
 #include "k8s/resource/coordinate.h"
+#include "k8s/resource/foreign.h"
 #include "k8s/resource/object.h"
 #include "k8s/resource/status.h"
 #include "k8s/resource/timestamp.h"
@@ -25,6 +26,7 @@ struct agent_schedule {
 	struct cron cron;
 	char *refused;
 	bool refusal_reported;
+	bool foreign; /* the schedule is left alone; see foreign.h */
 	int64_t refusal_due_ns;
 	int64_t last_s; /* the last scheduled time that was handled (Unix time) */
 	int64_t creating_s, due_ns;
@@ -358,12 +360,30 @@ static bool may_start(struct agent_schedule *x, const struct owned_objects *m, i
 	return !m->active || !strcmp(json__text(spec, "concurrencyPolicy", ""), "Allow");
 }
 
+static bool leave_alone(struct agent_schedule *x)
+{
+	const int64_t installed_ns = x->all->c.ops->installed_at(x->all->c.arg);
+	const char *reason;
+
+	if (installed_ns < 0) {
+		wake_at(x, now_ns(x->all) + NS_PER_S);
+		return true;
+	}
+	reason = foreign__reason(x->obj, installed_ns);
+	if (reason && !x->foreign)
+		event(x, true, "Ignored", reason);
+	x->foreign = reason != NULL;
+	return x->foreign;
+}
+
 static void step(struct agent_schedule *x, const struct runs *runs)
 {
 	struct owned_objects m = {.uid = x->uid};
 	int64_t real_ns = x->all->c.ops->api->realtime(x->all->c.arg), base, at_s, next;
 
 	x->due_ns = now_ns(x->all) + 60 * NS_PER_S;
+	if (leave_alone(x))
+		return;
 	read_spec(x);
 	report_refusal(x);
 	if (x->refused || coordinate__paused(x->obj) || coordinate__stop_requested(x->obj))

@@ -126,8 +126,18 @@ static inline void on_event(void *arg, const json_t *obj, bool warning, const ch
 }
 
 static const struct api_ops api_ops = {do_request, do_cancel, get_now, get_real};
-static const struct runs_ops ops = {
-	.api = &api_ops, .clock = get_clock, .exempt = get_exempt, .event = on_event};
+
+static inline int64_t get_installed_at(void *arg)
+{
+	(void)arg;
+	return 0;
+}
+
+static const struct runs_ops ops = {.installed_at = get_installed_at,
+				    .api = &api_ops,
+				    .clock = get_clock,
+				    .exempt = get_exempt,
+				    .event = on_event};
 
 struct runs_count {
 	size_t objects, children, refused, failed;

@@ -61,7 +61,15 @@ static void on_event(void *arg, const json_t *obj, bool warning, const char *rea
 }
 
 static const struct api_ops api_ops = {do_request, do_cancel, get_now, get_real};
-static const struct runs_ops ops = {.api = &api_ops, .event = on_event};
+
+static inline int64_t get_installed_at(void *arg)
+{
+	(void)arg;
+	return 0;
+}
+
+static const struct runs_ops ops = {
+	.installed_at = get_installed_at, .api = &api_ops, .event = on_event};
 
 static int setup(void **state)
 {

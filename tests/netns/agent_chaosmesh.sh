@@ -1,0 +1,138 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# timeout: 600
+#
+# agent_chaosmesh.sh: Chaos Mesh objects on two nodes. A fault without a target also applies between the selected pods.
+# Objects that Chaos Mesh has left, that are too large, or whose permission nobody has checked do not start. A
+# StatusCheck needs a pod that no fault selects.
+# shellcheck source=tests/lib/tap.sh
+. "$(dirname "$0")/../lib/tap.sh"
+# shellcheck source=tests/netns/tools/pods.sh
+. "$(dirname "$0")/tools/pods.sh"
+# shellcheck source=tests/netns/tools/agents.sh
+. "$(dirname "$0")/tools/agents.sh"
+
+merge=application/merge-patch+json
+networkchaos=$objects
+# cut_web NAME [FILTER]: creates a partition of the web pods without a target, modified by a jq filter.
+cut_web()
+{
+	api POST "$objects" "$(jq -n --arg name "$1" '{metadata: {name: $name}, spec: {action: "partition", mode: "all",
+		selector: {namespaces: ["shop"], labelSelectors: {app: "web"}}}} | '"${2-.}")"
+}
+# is_ignored NAME PATTERN
+is_ignored()
+{
+	curl -s "$url/api/v1/namespaces/shop/events" |
+		jq -r --arg name "$1" '.items[] | select(.reason == "Ignored" and .involvedObject.name == $name).message' | grep -q "$2"
+}
+all_open()
+{
+	reach 1 2 && reach 1 11 && reach 1 3
+}
+all_cut()
+{
+	no_reach 1 2 && no_reach 1 11 && no_reach 11 2 && no_reach 1 3
+}
+finalizers_are()
+{
+	[ "$(curl -s "$url$objects/$1" | jq -c .metadata.finalizers)" = "$2" ]
+}
+
+serve
+for n in 1 2 3; do
+	pod $n n1
+done
+pod 11 n2
+pod_object 1 n1 web
+pod_object 2 n1 web
+pod_object 11 n2 web
+pod_object 3 n1 db
+
+# ---- objects from before the installation
+
+cut_web old
+api PATCH "$objects/old" '{"metadata": {"creationTimestamp": "2020-01-01T00:00:00Z"}}' $merge
+api POST /api/v1/namespaces '{"metadata": {"name": "default"}}'
+cut_web handled '.metadata.finalizers = ["chaos-mesh/records"]'
+cut_web deleted '.metadata += {finalizers: ["chaos-mesh/records", "example.org/x"], deletionTimestamp: "2020-01-01T00:00:00Z"}'
+for node in n1 n2; do
+	POD_NAME=chaos-agent-$node start_agent $node
+done
+check "an object that is older than the installation is ignored" wait_until 60 is_ignored old older
+check "so is one that Chaos Mesh has handled" wait_until 60 is_ignored handled 'Chaos Mesh has handled'
+check "no fault is active" wait_until 60 all_open
+is "their status is not written" "null null" "$(status old .) $(status handled .)"
+
+# ---- no target
+
+api PATCH "$objects/handled" '{"metadata": {"annotations": {"netchaos.dev/adopt": "true"}}}' $merge
+check "an adopted object starts" wait_until 90 condition handled AllInjected True
+check "without a target, the selected pods reach neither each other nor other pods" wait_until 60 all_cut
+check "a pod still reaches itself" wait_until 60 reach 1 1
+api DELETE "$objects/handled"
+check "the network heals" wait_until 60 all_open
+
+# ---- a large object
+
+python3 -c 'print("{\"metadata\": {\"name\": \"big\"}, \"spec\": {\"x\": [" + "{}," * 330000 + "{}]}}")' >"$tmp/big"
+api POST "$objects" "@$tmp/big"
+check "an object of 1 MB is refused" wait_until 90 status_reports big Refused 'spec: the limits are'
+check "without being parsed, which takes 80 MB" test "$(awk '/VmHWM/ {print $2}' "/proc/${agents[n1]}/status")" -lt 60000
+api DELETE "$objects/big"
+
+# ---- permissions
+
+objects=${networkchaos/shop/other}
+api POST /api/v1/namespaces '{"metadata": {"name": "shop", "annotations": {"netchaos.dev/allow-from": "@rights"}}}'
+api PATCH /api/v1/namespaces/shop '{"metadata": {"creationTimestamp": "2020-01-01T00:00:00Z"}}' $merge
+is_unchecked()
+{
+	api DELETE "$objects/unchecked"
+	cut_web unchecked
+	wait_until 60 status_is unchecked .phase Refused && status_reports unchecked Refused '.* was not checked'
+}
+check "without the admission policy, @rights allows nothing" wait_until 90 is_unchecked
+for kind in validatingadmissionpolicies validatingadmissionpolicybindings; do
+	api POST /apis/admissionregistration.k8s.io/v1/$kind '{"metadata": {"name": "netchaos-namespaces"}}'
+	api PATCH /apis/admissionregistration.k8s.io/v1/$kind/netchaos-namespaces \
+		'{"metadata": {"creationTimestamp": "2020-01-01T00:00:00Z"}}' $merge
+done
+is_admitted()
+{
+	api DELETE "$objects/checked"
+	cut_web checked
+	wait_until 60 status_is checked '.phase == "Refused" or has("selectedAt")' true && status_is checked 'has("selectedAt")' true
+}
+check "with the policy, a new object starts" wait_until 90 is_admitted
+api DELETE "$objects/checked"
+check "the refused one stays refused" status_is unchecked .phase Refused
+
+# ---- StatusChecks
+
+objects=${networkchaos/networkchaos/workflows}
+# workflow NAME SELECTOR DEADLINE
+workflow()
+{
+	api POST "$objects" "$(jq -n --arg name "$1" --argjson selector "$2" --arg deadline "$3" '{metadata: {name: $name}, spec: {
+		entry: "all", templates: [
+			{name: "all", templateType: "Parallel", children: ["slow", "health"]},
+			{name: "slow", templateType: "NetworkChaos", deadline: $deadline,
+				networkChaos: {action: "loss", mode: "all", selector: $selector, loss: {loss: "1"}}},
+			{name: "health", templateType: "StatusCheck", deadline: $deadline, abortWithStatusCheck: true,
+				statusCheck: {type: "HTTP", intervalSeconds: 1, failureThreshold: 1000,
+					http: {url: "http://10.77.0.1/", criteria: {statusCode: "200"}}}}]}}')"
+}
+workflow crowded '{"namespaces": ["shop"]}' 600s
+check "a StatusCheck is refused if the faults select all pods" \
+	wait_until 60 status_reports crowded Refused 'spec.templates: a StatusCheck needs a pod'
+workflow orphan '{"labelSelectors": {"app": "web"}}' 600s
+check "with another pod the Workflow runs" wait_until 90 status_is orphan .phase Running
+api DELETE /api/v1/namespaces/shop/pods/p3
+check "it is aborted when that pod is gone" wait_until 60 status_reports orphan Aborted '.* StatusChecks is gone'
+check "and is not Accomplished" condition orphan Accomplished False
+
+objects=$networkchaos
+check "the finalizer of Chaos Mesh is removed from a deleted object" wait_until 60 finalizers_are deleted '["example.org/x"]'
+[ "$tap_bad" -eq 0 ] || diag "$(tail -n 30 "$tmp"/agent-*.log)"
+finish

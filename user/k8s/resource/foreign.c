@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "k8s/resource/foreign.h"
+
+#include "k8s/client/json.h"
+#include "k8s/resource/coordinate.h"
+#include "k8s/resource/timestamp.h"
+#include "lib/json.h"
+
+#include <string.h>
+
+#define ADOPT "netchaos.dev/adopt"
+#define HINT ", so it is ignored; to run it, set the annotation " ADOPT ": \"true\""
+
+static json_t *metadata(const json_t *obj, const char *key)
+{
+	return json_object_get(json_object_get(obj, "metadata"), key);
+}
+
+static bool is_mesh_finalizer(const json_t *name)
+{
+	return !strcmp(json_string_value(name) ?: "", "chaos-mesh/records");
+}
+
+static bool has_mesh_finalizer(const json_t *obj)
+{
+	const json_t *name;
+	size_t i;
+
+	json_array_foreach(metadata(obj, "finalizers"), i, name)
+		if (is_mesh_finalizer(name))
+			return true;
+	return false;
+}
+
+/* The agents write none of these fields, and create no WorkflowNodes. */
+static bool is_handled_by_mesh(const json_t *obj)
+{
+	const json_t *owner;
+	size_t i;
+
+	json_array_foreach(metadata(obj, "ownerReferences"), i, owner)
+		if (!strcmp(json__text(owner, "kind", ""), "WorkflowNode"))
+			return true;
+	return has_mesh_finalizer(obj) ||
+	       json_object_get(kube__status(obj, "experiment"), "containerRecords") ||
+	       kube__status(obj, "entryNode") || kube__status(obj, "active");
+}
+
+const char *foreign__reason(const json_t *obj, int64_t installed_ns)
+{
+	if (coordinate__is_selected(obj) || !strcmp(kube__annotation(obj, ADOPT) ?: "", "true"))
+		return NULL;
+	if (is_handled_by_mesh(obj))
+		return "Chaos Mesh has handled this object" HINT;
+	if (timestamp__get(json_object_get(obj, "metadata"), "creationTimestamp") < installed_ns)
+		return "this object is older than the installation of chaos" HINT;
+	return NULL;
+}
+
+json_t *foreign__release_patch(const json_t *obj)
+{
+	json_t *others, *name;
+	size_t i;
+
+	if (!kube__meta(obj, "deletionTimestamp") || !has_mesh_finalizer(obj))
+		return NULL;
+	others = json_array();
+	json_array_foreach(metadata(obj, "finalizers"), i, name)
+		if (!is_mesh_finalizer(name))
+			json_array_append(others, name);
+	return json_pack("{s:{s:s,s:o}}", "metadata", "resourceVersion",
+			 kube__meta(obj, "resourceVersion"), "finalizers", others);
+}

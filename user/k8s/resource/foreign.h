@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * foreign.h: objects that were in the cluster before chaos, or that Chaos Mesh has handled. They
+ * may describe faults that ended long ago, so they start only at the user's request. This module
+ * does no I/O.
+ */
+#ifndef CHAOS_K8S_RESOURCE_FOREIGN_H
+#define CHAOS_K8S_RESOURCE_FOREIGN_H
+
+#include <jansson.h>
+#include <stdint.h>
+
+/*
+ * A static message on why @obj must be left alone, or NULL if it may start or has started.
+ * @installed_ns is the time of the installation (CLOCK_REALTIME), or 0 if there is none.
+ */
+const char *foreign__reason(const json_t *obj, int64_t installed_ns);
+
+/*
+ * A merge patch that removes the finalizer of Chaos Mesh. Returns NULL unless @obj has it and is
+ * being deleted.
+ */
+json_t *foreign__release_patch(const json_t *obj);
+
+#endif
