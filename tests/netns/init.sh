@@ -37,6 +37,15 @@ init "without a URL" "pid:$web" "netns:$B"
 like "the service is found" "url: http://127.0.0.1:8080/ " "$out"
 like "the call is reset" "^    - .*from: \[python3\], to: $B, reset" "$out"
 
+# The name is unique, so that it matches nothing else on this machine.
+ln -s "$(command -v socat)" "$tmp/echo$$"
+nsenter --net="/run/netns/$A" "$tmp/echo$$" TCP-LISTEN:7001,fork,reuseaddr EXEC:cat &
+named=$!
+bg+=("$named")
+check "a server with a name of its own listens" wait_until 120 ip netns exec "$A" bash -c ': </dev/tcp/127.0.0.1/7001'
+init "a plain process" "comm:echo$$"
+like "is not selected by its name, which others may get" "^    echo$$: tree:$named " "$out"
+
 init "a server alone" "netns:$B"
 like "gets the clients of chaos" "system: redis, check: set, target: $B, port: 6379" "$out"
 

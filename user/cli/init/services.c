@@ -46,27 +46,21 @@ static const char *label(const struct discover_container *c, const char *prefix)
 static const struct discover_process *leader_of(const struct snapshot *s,
 						const struct discover_process *p)
 {
-	const struct discover_process *up;
+	const struct discover_process *self = snapshot__process(s, s->self), *up;
 
 	for (size_t i = 0; i < s->n_processes; i++, p = up) {
 		up = snapshot__process(s, p->ppid);
-		if (!up || strcmp(up->comm, p->comm) != 0)
+		if (!up || strcmp(up->comm, p->comm) != 0 || up->netns != p->netns ||
+		    process__is_ancestor(s, up, self))
 			break;
 	}
 	return p;
 }
 
-/* A name outlives a restart, but two servers may both be called python3. */
+/* A name would outlive a restart, but would also match any python3 that someone starts later. */
 static char *program_selector(const struct snapshot *s, const struct discover_process *p)
 {
-	const struct discover_process *leader = leader_of(s, p);
-
-	for (size_t i = 0; i < s->n_processes; i++)
-		if (!strcmp(s->processes[i].comm, p->comm) &&
-		    leader_of(s, &s->processes[i]) != leader)
-			return xasprintf("tree:%d", leader->pid);
-	return strchr(p->comm, '#') ? xasprintf("tree:%d", leader->pid)
-				    : xasprintf("comm:%s", p->comm);
+	return xasprintf("tree:%d", leader_of(s, p)->pid);
 }
 
 /* Returns the selector of the service of @p, and a name for it in @ret_name. */
@@ -158,7 +152,10 @@ static void add_process(struct app_services *all, size_t i, const char *selector
 	all->of_process[i] = x;
 }
 
-/* A container or pod selector may match several services. Any other stays as the user wrote it. */
+/*
+ * A container or pod selector may match several services, and a program name is replaced by the
+ * processes that have it now. Any other stays as the user wrote it.
+ */
 static int add_selector(struct app_services *all, const char *text, struct error *err)
 {
 	_cleanup_(discover_match__reset) struct discover_match m = {0};
@@ -178,8 +175,13 @@ static int add_selector(struct app_services *all, const char *text, struct error
 		return r;
 	several = sel.kind == SELECTOR_CONTAINER || sel.kind == SELECTOR_PODS ||
 		  (sel.kind == SELECTOR_UNIT && strpbrk(text, "*?"));
-	for (size_t i = 0; i < m.n_processes; i++)
-		add_process(all, m.processes[i], several ? NULL : text);
+	for (size_t i = 0; i < m.n_processes; i++) {
+		_cleanup_free_ char *tree =
+			sel.query->comm ? program_selector(all->s, &all->s->processes[m.processes[i]])
+					: NULL;
+
+		add_process(all, m.processes[i], several ? NULL : tree ?: text);
+	}
 	return 0;
 }
 
