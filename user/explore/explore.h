@@ -76,16 +76,21 @@ void search_result__reset(struct search_result *r);
 int explore__search(const struct experiment *e, const struct explore_options *o,
 		    const struct search_ui *ui, struct search_result *ret, struct error *err);
 
-/* Progress callback, may be NULL: @link is complete, which makes @done of @total links. */
-typedef void link_done_fn(const json_t *link, size_t done, size_t total);
+/*
+ * Progress callback, may be NULL: a run of @link has ended with @result, an element of its `faults`.
+ * It was trial @number of @total, and is run again if @repeated.
+ */
+typedef void link_trial_fn(const json_t *link, const json_t *result, size_t number, size_t total,
+			   bool repeated);
 
 /*
  * Test each link of @e, which needs workloads, and write the report. The directory runs/ in o->out
  * must exist and be empty. Returns 0, -EINTR if *o->stop was set, or another negative errno.
- * @ret_summary (links/links.h) is also set if only writing the report failed.
+ * @ret_summary (links/links.h) is also set if only writing the report failed, and with the results
+ * so far if the trials were interrupted.
  */
 int explore__links(const struct experiment *e, const struct explore_options *o,
-		   link_done_fn *link_done, json_t **ret_summary, struct error *err);
+		   link_trial_fn *trial_done, json_t **ret_summary, struct error *err);
 
 /* Create the pool that runs the trials, on this host or in a cluster. */
 int explore__pool(const struct explore_options *o, size_t jobs, struct pool **ret,

@@ -146,19 +146,14 @@ int cli__explore_search(const struct experiment *e, const struct explore_options
 
 /* ---- links ---- */
 
-static void print_link(const json_t *link, size_t done, size_t total)
+static void print_link(const json_t *link, const json_t *result, size_t number, size_t total,
+		       bool repeated)
 {
-	const json_t *f;
-	size_t k;
-
 	if (cli_quiet)
 		return;
-	printf("  %zu of %zu  %s > %s", done, total, json__text(link, "from", ""),
-	       json__text(link, "to", ""));
-	json_array_foreach(json_object_get(link, "faults"), k, f)
-		printf("%s %s: %s", k ? ";" : ":", json__text(f, "fault", ""),
-		       json__text(f, "says", ""));
-	printf("\n");
+	printf("  %zu of %zu  %s > %s: %s: %s%s\n", number, total, json__text(link, "from", ""),
+	       json__text(link, "to", ""), json__text(result, "fault", ""),
+	       json__text(result, "says", ""), repeated ? "; repeating it" : "");
 	fflush(stdout);
 }
 
@@ -192,7 +187,7 @@ static void print_table(const json_t *links)
 		printf(ROW, name, table_cell(link, "cut"), table_cell(link, "delay"),
 		       table_cell(link, "reset"));
 		if (retries >= 2)
-			printf(", calls %.0f-fold", retries);
+			printf(", retry amplification %.0fx", retries);
 		printf("\n");
 	}
 }
@@ -221,6 +216,7 @@ int cli__explore_links(const struct experiment *e, const struct explore_options 
 		print_table(json_object_get(summary, "links"));
 		cli__print_summary(summary, o->out);
 	}
+	fflush(stdout);
 	if (r == -EINTR)
 		return cli__error(EXIT_INTERRUPTED, "interrupted; the network has been restored");
 	if (r)

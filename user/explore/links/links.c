@@ -153,6 +153,21 @@ json_t *links__find(const struct history *h, const char *user)
 	return found;
 }
 
+bool link__connects_per_request(const json_t *link, const struct history *h)
+{
+	double connections = 0;
+
+	for (const struct history_bins *b = h->bins; b < h->bins + h->n_bins; b++) {
+		if (b->client == HISTORY_OTHER || b->server == HISTORY_OTHER ||
+		    strcmp(h->nodes.v[h->endpoint_of[b->client]], json__text(link, "from", "")) != 0 ||
+		    strcmp(h->nodes.v[h->endpoint_of[b->server]], json__text(link, "to", "")) != 0)
+			continue;
+		for (size_t i = 0; b->counts[BINS_SYN] && i < b->n; i++)
+			connections += (double)b->counts[BINS_SYN][i];
+	}
+	return h->n_ops && connections >= 0.9 * (double)h->n_ops;
+}
+
 /* ---- the faults ---- */
 
 /* Duration of the baseline before the first fault. */

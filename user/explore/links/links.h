@@ -14,6 +14,7 @@
  *     asked, failed: numbers of requests; waited: those still pending when the fault ended
  *     usual_ms, median_ms: median response time before and during the fault
  *     until_s: time from the end of the fault to the last response to a pending request
+ *     in_connect: true if they waited for a new connection; otherwise absent
  *     retries: retry amplification, in calls per request; retried: the link that shows it
  *   cut, delay, reset: `user` of this fault
  *   verdict, killed, survives, hangs, recovers, retries: aggregated over all faults
@@ -58,6 +59,9 @@ int links__experiment(const char *resolved, int64_t timeout_ns, char **ret, stru
  */
 json_t *links__find(const struct history *h, const char *user);
 
+/* Return whether, in the run @h without faults, @link had a new connection for each request. */
+bool link__connects_per_request(const json_t *link, const struct history *h);
+
 /* Return the number of trials of @link. Each has one fault. */
 size_t link__trials(const json_t *link);
 /* Return the name of the fault of trial @i. */
@@ -76,6 +80,9 @@ int64_t link__timeout(int64_t hold_ns);
 json_t *link__judge(const struct history *h, const json_t *summary, const json_t *control);
 /* Return an element of `faults` for a trial that could not be run, because of @reason. */
 json_t *link__not_tested(const char *fault, const char *reason);
+
+/* Return whether users were served at the end of @trial, an element of `faults`. */
+bool link__has_served_users(const json_t *trial);
 
 /* Fill in the values that are aggregated over all faults. */
 void link__aggregate(json_t *link);

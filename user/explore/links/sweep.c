@@ -20,12 +20,15 @@
 #define TICK_NS (500 * NS_PER_MS)
 /* A trial is repeated at most this often if an overloaded host could explain its result. */
 enum { REPEATS = 2 };
+/* A service counts as down if no request succeeds in a run of this length without a fault. */
+#define HEALTH_CHECK_NS (10 * NS_PER_S)
 
 struct link_trial {
 	json_t *link;
 	size_t number; /* of the link, from 1 */
 	size_t fault;  /* index into `faults` of the link */
 	int attempts;
+	bool users_served; /* at the end of the last attempt */
 	bool done;
 };
 
@@ -204,6 +207,8 @@ static json_t *judge_trial(struct sweep *s, const struct link_trial *t,
 	if (!load_history(s, name_of(t, name, sizeof(name)), res, &h, &err) && h->n_faults) {
 		o = link__judge(h, res->summary, s->control_summary);
 		json_object_set_new(o, "run", json_string(name));
+		if (json__integer(o, "waited", 0) && link__connects_per_request(t->link, s->control))
+			json_object_set_new(o, "in_connect", json_true());
 		return o;
 	}
 	for (size_t i = 0; i < ARRAY_SIZE(ends) && !s->e->has_lab; i++)
@@ -222,6 +227,7 @@ static bool process_trial(struct sweep *s, const struct pool_result *res)
 	const json_t *killed = json_object_get(o, "killed"), *x;
 	size_t i;
 
+	t->users_served = link__has_served_users(o);
 	/* A service that an earlier attempt has broken for good must not erase that result. */
 	if (summary__verdict(o) != VERDICT_UNKNOWN || json_array_size(killed) ||
 	    summary__verdict(json_array_get(faults, t->fault)) != VERDICT_FAIL)
@@ -233,24 +239,54 @@ static bool process_trial(struct sweep *s, const struct pool_result *res)
 	return !t->done;
 }
 
-static bool is_complete(const struct sweep *s, const json_t *link)
+/* Returns 1 if no request succeeds even without a fault, 0 if one does, or a negative errno. */
+static int is_down(struct sweep *s, struct error *err)
 {
-	for (size_t i = 0; i < s->n_trials; i++)
-		if (s->trials[i].link == link && !s->trials[i].done)
-			return false;
-	return true;
+	const struct variant v = {
+		.duration_ns = HEALTH_CHECK_NS, .seed = s->o->seed, .without = s->killed};
+	_cleanup_(cleanup_history) struct history *h = NULL;
+	_cleanup_free_ char *path = path_of(s, "health-check");
+	struct pool_result res = {0};
+	struct error ignored = {0};
+	int r;
+
+	run_dir__remove(path);
+	r = start_run(s, "health-check", &v, 0, err) ?: wait_any(s, &res);
+	if (r)
+		return r;
+	r = load_history(s, "health-check", &res, &h, &ignored);
+	json_decref(res.summary);
+	/* If no run can start, the remaining trials end at once, and give the reason. */
+	if (r)
+		return 0;
+	for (size_t i = 0; i < h->n_ops; i++)
+		if (history__op(h, i).outcome == OP_OK)
+			return 0;
+	return 1;
 }
 
-static int test_links(struct sweep *s, link_done_fn *link_done, struct error *err)
+/* Gives each trial that has no result yet @reason in its place. */
+static void skip_remaining(struct sweep *s, const char *reason)
 {
-	const size_t n = json_array_size(s->links);
+	for (const struct link_trial *t = s->trials; t < s->trials + s->n_trials; t++) {
+		json_t *faults = json_object_get(t->link, "faults");
+
+		if (json_is_null(json_array_get(faults, t->fault)))
+			json_array_set_new(
+				faults, t->fault,
+				link__not_tested(link__fault_name(t->link, t->fault), reason));
+	}
+}
+
+static int test_links(struct sweep *s, link_trial_fn *trial_done, struct error *err)
+{
 	size_t next = 0, done = 0;
 	int r;
 
 	plan_trials(s);
-	while (done < n) {
+	while (done < s->n_trials) {
 		struct pool_result res = {0};
-		json_t *link;
+		const struct link_trial *t;
 		bool again;
 
 		while (next < s->n_trials && pool__has_slot(s->pool)) {
@@ -263,16 +299,22 @@ static int test_links(struct sweep *s, link_done_fn *link_done, struct error *er
 			return r;
 		again = process_trial(s, &res);
 		json_decref(res.summary);
-		r = again ? start_trial(s, res.id, err) : 0;
+		t = &s->trials[res.id];
+		if (trial_done)
+			trial_done(t->link,
+				   json_array_get(json_object_get(t->link, "faults"), t->fault),
+				   done + 1, s->n_trials, again && (s->e->has_lab || t->users_served));
+		done += !again;
+		/* Each trial of a lab has servers of its own. */
+		r = s->e->has_lab || t->users_served || done == s->n_trials ? 0 : is_down(s, err);
+		if (r > 0) {
+			skip_remaining(s, "not run, because the service was down; restart it");
+			return 0;
+		}
+		if (!r && again)
+			r = start_trial(s, res.id, err);
 		if (r)
 			return r;
-		link = s->trials[res.id].link;
-		if (!is_complete(s, link))
-			continue;
-		link__aggregate(link);
-		done++;
-		if (link_done)
-			link_done(link, done, n);
 	}
 	return 0;
 }
@@ -299,7 +341,7 @@ static json_t *allowed(const struct history *h)
 }
 
 int explore__links(const struct experiment *e, const struct explore_options *o,
-		   link_done_fn *link_done, json_t **ret_summary, struct error *err)
+		   link_trial_fn *trial_done, json_t **ret_summary, struct error *err)
 {
 	_cleanup_(sweep__reset) struct sweep s = {.e = e, .o = o, .killed = json_object()};
 	/* Without a lab there is only one copy of the services, so trials cannot overlap. */
@@ -315,11 +357,14 @@ int explore__links(const struct experiment *e, const struct explore_options *o,
 	r = discover_links(&s, err);
 	if (r)
 		return r;
-	r = test_links(&s, link_done, err);
-	if (r)
+	r = test_links(&s, trial_done, err);
+	if (r && r != -EINTR)
 		return r;
+	skip_remaining(&s, "not run, because the sweep was interrupted");
+	for (size_t i = 0; i < json_array_size(s.links); i++)
+		link__aggregate(json_array_get(s.links, i));
 	allow = allowed(s.control);
 	links__decide(s.summary, s.control_summary, expect, allow);
 	*ret_summary = json_incref(s.summary);
-	return report__links(o->out, s.control, s.summary, err);
+	return report__links(o->out, s.control, s.summary, err) ?: r;
 }

@@ -20,6 +20,11 @@ static enum link_impact impact_of(const json_t *fault)
 	return IMPACT_UNKNOWN;
 }
 
+bool link__has_served_users(const json_t *trial)
+{
+	return json_object_get(trial, "asked") && impact_of(trial) != IMPACT_NO_RECOVERY;
+}
+
 /* What one trial has shown is true of the link. What none has shown is known only from all. */
 static json_t *any_trial(bool shown, bool all_known, bool value)
 {
