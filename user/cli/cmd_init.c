@@ -201,7 +201,9 @@ static void print_experiment(const struct survey *v, const struct app_service *s
 		if (is_relevant(v, x))
 			add_endpoint(&t, v, x);
 	if (strstr(t.v, ": tree:"))
-		text__add(&t, "  # tree:PID is that process and its descendants. After a restart, run `chaos init` again.\n");
+		text__add(
+			&t,
+			"  # tree:PID is that process and its descendants. After a restart, run `chaos init` again.\n");
 	duration = add_schedule(&t, v, subject);
 	add_clients(&t, v, subject);
 	printf("# Written by `chaos init`. `chaos check FILE` shows what it affects; `chaos run FILE` runs it.\n"

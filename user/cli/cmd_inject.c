@@ -403,7 +403,7 @@ static const char *help_text(void)
 		"P is a percentage: 1%%, or 1 as in tc. Most values can be ramped: `loss 0%%..10%% --ramp 30s`.\n\n"
 		"SELECTOR is one of\n" SELECTORS_HELP "\n\n"
 		"With a COMMAND, the fault is active before it starts and ends when it exits. "
-		"The exit status is that of the command, or 1 if it succeeded and the fault hit nothing. "
+		"The exit status is that of the command, or 1 if it succeeded and no packet or process matched the fault. "
 		"Under sudo, it runs as the invoking user. If --to has only addresses or host names, --from defaults to the command.\n\n"
 		"Without --for, the fault ends at most 5 s after chaos was killed or stopped.");
 	return text__take(&t);
@@ -489,7 +489,7 @@ static bool fork_command(struct inject_args *a, int *ret_status)
 /* Every namespace has the loopback addresses, so they identify no server. */
 static int refuse_loopback(const struct inject_line *l)
 {
-	for (size_t i = 0; i < l->to.n && inject_line__lacks_sender(l); i++) {
+	for (size_t i = 0; i < l->to.n; i++) {
 		const char *text = l->to.v[i].text;
 		_cleanup_free_ char *host = NULL, *guess = NULL;
 

@@ -177,8 +177,9 @@ static int add_selector(struct app_services *all, const char *text, struct error
 		  (sel.kind == SELECTOR_UNIT && strpbrk(text, "*?"));
 	for (size_t i = 0; i < m.n_processes; i++) {
 		_cleanup_free_ char *tree =
-			sel.query->comm ? program_selector(all->s, &all->s->processes[m.processes[i]])
-					: NULL;
+			sel.query->comm
+				? program_selector(all->s, &all->s->processes[m.processes[i]])
+				: NULL;
 
 		add_process(all, m.processes[i], several ? NULL : tree ?: text);
 	}

@@ -159,7 +159,8 @@ bool link__connects_per_request(const json_t *link, const struct history *h)
 
 	for (const struct history_bins *b = h->bins; b < h->bins + h->n_bins; b++) {
 		if (b->client == HISTORY_OTHER || b->server == HISTORY_OTHER ||
-		    strcmp(h->nodes.v[h->endpoint_of[b->client]], json__text(link, "from", "")) != 0 ||
+		    strcmp(h->nodes.v[h->endpoint_of[b->client]], json__text(link, "from", "")) !=
+			    0 ||
 		    strcmp(h->nodes.v[h->endpoint_of[b->server]], json__text(link, "to", "")) != 0)
 			continue;
 		for (size_t i = 0; b->counts[BINS_SYN] && i < b->n; i++)

@@ -207,7 +207,8 @@ static json_t *judge_trial(struct sweep *s, const struct link_trial *t,
 	if (!load_history(s, name_of(t, name, sizeof(name)), res, &h, &err) && h->n_faults) {
 		o = link__judge(h, res->summary, s->control_summary);
 		json_object_set_new(o, "run", json_string(name));
-		if (json__integer(o, "waited", 0) && link__connects_per_request(t->link, s->control))
+		if (json__integer(o, "waited", 0) &&
+		    link__connects_per_request(t->link, s->control))
 			json_object_set_new(o, "in_connect", json_true());
 		return o;
 	}
@@ -303,7 +304,8 @@ static int test_links(struct sweep *s, link_trial_fn *trial_done, struct error *
 		if (trial_done)
 			trial_done(t->link,
 				   json_array_get(json_object_get(t->link, "faults"), t->fault),
-				   done + 1, s->n_trials, again && (s->e->has_lab || t->users_served));
+				   done + 1, s->n_trials,
+				   again && (s->e->has_lab || t->users_served));
 		done += !again;
 		/* Each trial of a lab has servers of its own. */
 		r = s->e->has_lab || t->users_served || done == s->n_trials ? 0 : is_down(s, err);

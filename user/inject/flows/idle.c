@@ -314,6 +314,10 @@ static void examine_socket(struct diagnosis *d, uint32_t netns, uint32_t socket,
 
 	find_ends(d, (struct flow_socket){netns, socket}, &a, &b);
 	matched = matches(d, d->f, proto, &a, &b);
+	/* Only a fault on processes sees the connections within a namespace. */
+	if (!matched && !seen->ports.port && (d->by_process || !a.netns || a.netns != b.netns) &&
+	    matches(d, &d->any_port, proto, &a, &b))
+		seen->ports = k->accepted ? a : b;
 	if (a.netns && a.netns == b.netns) {
 		if (matched || is_side(d, a.netns))
 			seen->inside = a.netns;
@@ -321,8 +325,6 @@ static void examine_socket(struct diagnosis *d, uint32_t netns, uint32_t socket,
 	}
 	/* A connection that is closing may have nothing more to send. */
 	seen->matched += matched && d->s->netns[netns].traffic[socket].state == TCP_ESTABLISHED;
-	if (!matched && !seen->ports.port && matches(d, &d->any_port, proto, &a, &b))
-		seen->ports = k->accepted ? a : b;
 }
 
 static void find_connections(struct diagnosis *d, struct text *t)

@@ -77,7 +77,9 @@ static void no_timeout(struct finding *f)
 			json__text(trial, "fault", ""), json__number(trial, "until_s", 0));
 	if (json_is_true(json_object_get(trial, "in_connect")) &&
 	    !strcmp(json__text(trial, "fault", ""), "cut"))
-		finding__say(f, ". Each request opens a new connection, so it is the connect that has no timeout");
+		finding__say(
+			f,
+			". Each request opens a new connection, so it is the connect that has no timeout");
 }
 
 static void retry_storm(struct finding *f)

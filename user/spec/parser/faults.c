@@ -267,7 +267,9 @@ static const struct option_def fault_options[] = {
 	OPTION("abort", UNSUPPORTED, .alternative = FAULT_NO_RESPONSES),
 	OPTION("response", UNSUPPORTED, .alternative = FAULT_NO_RESPONSES),
 	OPTION("error", UNSUPPORTED, .alternative = FAULT_NO_RESPONSES),
-	OPTION("http", UNSUPPORTED, .alternative = FAULT_NO_RESPONSES),
+	OPTION("http", UNSUPPORTED,
+	       .alternative =
+		       "`match: {http: POST}` to choose requests. For an error, use " FAULT_NO_RESPONSES),
 /* These are parsed by fault_type__parse(). */
 #define X(NAME, key, ...) \
 	OPTION(#key, MANUAL, .sub = &fault_type__##key.options, .forms = FORM_MAP | FORM_SCALAR),
