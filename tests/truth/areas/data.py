@@ -456,7 +456,7 @@ defect('data: a value that was read may be gone', 'user/judge/analysis/workload/
 defect('data: late writes are lost', 'user/judge/analysis/workload/finals.c',
        'return !f->changing && (', 'return (', family='outbox', caught_by='writes.lost')
 defect('data: the run does not wait for late writes', 'user/observe/workload/final.c',
-       'if (x->missing && (!quiet || x->remote))', 'if (false)', family='outbox', caught_by='waits_for_late_writes', real=True)
+       'if (x->missing && (!quiet || lacks_remote_reads(x)))', 'if (false)', family='outbox', caught_by='waits_for_late_writes', real=True)
 defect('data: staleness and convergence are not sampled', 'user/judge/analysis/workload/replication.c',
        'if (s->workload == workload)', 'if (false)', family='replication', caught_by='reads.max_staleness')
 defect('data: a lost write is stale until the end', 'user/judge/analysis/workload/replication.c',

@@ -319,5 +319,5 @@ defect('herd: a new connection after a failure is a retry', HERD + 'retries.c', 
        'return before->of[BINS_SYN] + 0 * usual * growth * sent;', family='crowd', caught_by='herd.kind')
 defect('herd: the first attempts of a workload are a flood', HERD + 'connections.c', '(int64_t)fmax(0, rest);',
        'c->all.v[i] + 0 * (int64_t)rest;', family='crowd', caught_by='herd.kind')
-defect('herd: the timeout of a workload is a period of the system', HERD + 'classify.c', 'return PERIOD_GENERATOR;',
-       'return PERIOD_RETRIES;', family='crowd', caught_by='finding herd.synchrony')
+defect('herd: the timeout of a workload is a period of the system', HERD + 'classify.c', '(generated)\n\t\treturn PERIOD_GENERATOR;',
+       '(generated)\n\t\treturn PERIOD_RETRIES;', family='crowd', caught_by='finding herd.synchrony')

@@ -102,7 +102,7 @@ static void classify_grpc(const struct http_workload *h, struct loop_client *lc)
 	struct response *a = &lc->op.response;
 	const int status = lc->grpc_status;
 
-	if (status < 0)
+	if (status < 0 || status >= GRPC_STATUSES)
 		return response__error(a, OUTCOME_FAIL, "status %ld without a gRPC status",
 				       lc->status);
 	lc->status = grpc__http_status(status);

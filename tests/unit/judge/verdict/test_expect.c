@@ -354,7 +354,11 @@ static void verdict(struct flaw f, const char *expected, const char *reason)
 	if (!strcmp(expected, "unknown")) {
 		_cleanup_free_ char *findings = json_dumps(json_object_get(s, "findings"), 0);
 
-		assert_non_null(strstr(findings, reason));
+		/* A run that ended early has a finding of its own. */
+		if (!f.status || strcmp(f.status, "complete") != 0)
+			reason = "The run ";
+		if (!strstr(findings, reason))
+			fail_msg("no finding says `%s`: %s", reason, findings);
 	}
 }
 

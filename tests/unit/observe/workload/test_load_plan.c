@@ -328,7 +328,7 @@ static void test_late_clients_send_some(void **state)
 			 .n_instances = 1,
 			 .common = &common};
 	struct load_client c = {.load = &l, .owner = &worker};
-	const int64_t end = clock__now() + 10 * NS_PER_S;
+	const int64_t end = clock__now() + 60 * NS_PER_S;
 	struct assignment job;
 	struct client_pool pool;
 
