@@ -66,6 +66,7 @@ at: 1s, to: db, @ | reset_peer: {} | reset: true
 at: 1s, to: db, reset: true, @ | limit_data: 1000 | match: {after: 64kb}
 at: 1s, to: db, delay: 1s, @ | toxicity: 0.5 | match: {connections: 50%}
 at: 1s, to: db, delay: 1s, @ | port: 5432 | match: {ports: [5432]}
+at: 1s, to: db, delay: 1s, @ | http: POST | match: {http: POST}
 at: 1s, to: db, delay: 1s, @ | protocol: tcp | match: {proto: tcp}
 at: 1s, for: 1s, to: db, @ | stop: true | kill: true
 at: 1s, to: db, delay: {@} | time: 100 | latency: 100ms
@@ -129,7 +130,8 @@ EOF
 server=srv$$ port=$((20000 + $$ % 10000))
 cp "$(command -v socat)" "$server"
 nsenter --net="/run/netns/$A" "./$server" "TCP-LISTEN:$port,fork" EXEC:cat &
-bg+=($!)
+pid=$!
+bg+=("$pid")
 check "a server listens" wait_until 60 echoes "$A" 127.0.0.1 "$port"
 
 # shellcheck disable=SC2086 # the input is split into arguments
@@ -184,9 +186,9 @@ inject delay 1ms --to netns:$B @ | --interval 10s | --every 10s --for 2s
 inject delay 1ms --to netns:$B @ | --toxicity 0.5 | --connections 50%
 inject delay 1ms --to netns:$B @ | --downstream | --direction from
 inject delay 1ms --to netns:$B @ | --egress-port 5432 | --port 5432
-inject delay 1ms --to @ | localhost:$port | comm:$server#$port
-inject delay 1ms --to @ | :$port | comm:$server#$port
-inject delay 1ms --to @ | 127.0.0.1:$port | comm:$server#$port
+inject delay 1ms --to @ | localhost:$port | tree:$pid#$port
+inject delay 1ms --to @ | :$port | tree:$pid#$port
+inject delay 1ms --to @ | 127.0.0.1:$port | tree:$pid#$port
 inject delay 1ms --to @ | localhost:1 | comm:NAME#1
 inject delay 1ms --to @ | $B | netns:$B
 inject delay 1ms --to @ | $server:$port | comm:$server#$port

@@ -130,13 +130,42 @@ static int add_selector(json_t *endpoints, const struct snapshot *s, const char 
 	return 0;
 }
 
+/* Clients run in a network namespace, so processes stand for the one that they share. */
+static int users_endpoint(const struct snapshot *s, const char *text, json_t **ret, bool *ret_host,
+			  struct error *err)
+{
+	const struct inject_selector from = {.text = text};
+	_cleanup_(discover_match__reset) struct discover_match m = {0};
+	_cleanup_(selector_query__reset) struct selector_query t = {0};
+	const struct discover_netns *netns;
+	struct error why = {0};
+	int r;
+
+	if (selector_query__parse(text, &t, &why) ||
+	    (t.kind != SELECTOR_PROCESS && t.kind != SELECTOR_CGROUP && t.kind != SELECTOR_UNIT))
+		return inject_selector__json(&from, "--from", ret, err);
+	r = discover__match(s, &t, &m, err);
+	if (r)
+		return r;
+	if (m.n_netns != 1 || !m.n_processes)
+		return err__set(
+			err, -EINVAL,
+			"--from: `%.64s` is in %zu network namespaces; expected one, as with `netns:PID`",
+			text, m.n_netns);
+	netns = &s->netns[m.netns[0]];
+	*ret_host = netns->self || netns->host;
+	*ret = json_pack("{s:o}", "netns",
+			 json_sprintf("/proc/%d/ns/net", s->processes[m.processes[0]].pid));
+	return 0;
+}
+
 int explore_services__experiment(const struct explore_services *x, uint64_t seed,
 				 struct experiment **ret, struct error *err)
 {
 	/* The report also relies on the name EXPLORE_USER for the users' endpoint. */
 	json_auto_t *endpoints = json_object(), *doc = NULL;
 	_cleanup_(snapshot__reset) struct snapshot s = {0};
-	const struct inject_selector from = {.text = x->from};
+	bool allow_host = !x->from;
 	_cleanup_free_ char *text = NULL;
 	json_t *user = NULL;
 	int r = snapshot__take("", &s, err);
@@ -144,7 +173,7 @@ int explore_services__experiment(const struct explore_services *x, uint64_t seed
 	if (r)
 		return r;
 	if (x->from) {
-		r = inject_selector__json(&from, "--from", &user, err);
+		r = users_endpoint(&s, x->from, &user, &allow_host, err);
 		if (r)
 			return r;
 	} else {
@@ -158,7 +187,7 @@ int explore_services__experiment(const struct explore_services *x, uint64_t seed
 	}
 	doc = json_pack("{s:s,s:s,s:{s:s},s:{s:s,s:b,s:O,s:{s:[{s:s,s:s,s:s,s:s,s:i,s:s}]}}}",
 			"apiVersion", "netchaos.dev/v1alpha1", "kind", "Experiment", "metadata",
-			"name", "links", "spec", "duration", "4s", "allowHost", !x->from,
+			"name", "links", "spec", "duration", "4s", "allowHost", allow_host,
 			"endpoints", endpoints, "observe", "workloads", "name", "visit", "system",
 			"http", "url", x->url, "endpoints", EXPLORE_USER, "clients", 10, "rate",
 			"10/s");

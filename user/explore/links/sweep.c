@@ -2,6 +2,7 @@
 /* sweep.c: discovers the links in a control run, then runs the trials of each link. */
 #include "explore/explore.h"
 #include "explore/links/links.h"
+#include "explore/links/probe.h"
 #include "explore/runner/pool.h"
 #include "explore/variant.h"
 #include "judge/verdict/verdict.h"
@@ -18,6 +19,7 @@
 #include <sys/stat.h>
 
 #define TICK_NS (500 * NS_PER_MS)
+#define PROBE_NS (5 * NS_PER_S)
 /* A trial is repeated at most this often if an overloaded host could explain its result. */
 enum { REPEATS = 2 };
 /* A service counts as down if no request succeeds in a run of this length without a fault. */
@@ -131,6 +133,28 @@ static int run_control(struct sweep *s, struct error *err)
 	return load_history(s, "control", &res, &s->control, err);
 }
 
+static int probe_processes(struct sweep *s, struct error *err)
+{
+	struct variant v = {.duration_ns = PROBE_NS, .seed = s->o->seed};
+	_cleanup_(cleanup_history) struct history *h = NULL;
+	_cleanup_free_ char *text = NULL;
+	json_auto_t *faults = NULL;
+	struct pool_result res = {0};
+	int r = link_probe__faults(s->e, EXPLORE_USER, &faults, err);
+
+	if (r || !json_array_size(faults))
+		return r;
+	v.faults = text = json_dumps(faults, JSON_COMPACT);
+	r = start_run(s, "probe", &v, 0, err) ?: wait_any(s, &res);
+	if (r)
+		return r;
+	r = load_history(s, "probe", &res, &h, err);
+	json_decref(res.summary);
+	if (!r)
+		link_probe__add_links(faults, h, s->links);
+	return r;
+}
+
 static int discover_links(struct sweep *s, struct error *err)
 {
 	int r = run_control(s, err);
@@ -140,6 +164,9 @@ static int discover_links(struct sweep *s, struct error *err)
 	s->summary = links__find(s->control, s->e->has_lab ? NULL : EXPLORE_USER);
 	json_object_set_new(s->summary, "name", json_string(s->e->name));
 	s->links = json_object_get(s->summary, "links");
+	r = s->e->has_lab ? 0 : probe_processes(s, err);
+	if (r)
+		return r;
 	if (!json_array_size(s->links))
 		return err__set(
 			err, -ENODATA,
