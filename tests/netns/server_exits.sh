@@ -38,4 +38,25 @@ lift
 # An older kernel does not keep the status, so the count is unknown.
 expected=$(printf '6.15\n%s\n' "$(uname -r)" | sort -CV && echo 1 || echo null)
 is "one that is killed has" "$expected" "$(jq .servers.crashed "$tmp/dead/summary.json")" || diag "$(cat "$tmp/out")"
+
+# A parent that is stopped reaps its child late, like the init process of some containers.
+# shellcheck disable=SC2016
+sh -c 'ip netns exec "$1" sleep 1000 & echo $! >"$0"; wait' "$tmp/child" "$B" 2>/dev/null &
+parent=$!
+bg+=("$parent")
+wait_until 30 test -s "$tmp/child"
+child=$(cat "$tmp/child")
+bg+=("$child")
+wait_until 30 grep -qx sleep "/proc/$child/comm"
+ip netns exec "$A" "$CHAOS" run "$tmp/e.yaml" -o "$tmp/zombie" >"$tmp/out" 2>&1 &
+fault=$!
+wait_until 30 test -s "$tmp/zombie/events.jsonl"
+kill -STOP "$parent"
+kill -KILL "$child"
+# Nothing is to happen in this time, in which chaos polls at least twice unless the host is busy.
+sleep 2.5
+kill -CONT "$parent"
+wait_until 30 grep -q server_exit "$tmp/zombie/events.jsonl"
+lift
+is "also if it is reaped late" "$expected" "$(jq .servers.crashed "$tmp/zombie/summary.json")" || diag "$(cat "$tmp/out")"
 finish

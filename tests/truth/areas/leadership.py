@@ -1,8 +1,11 @@
 # SPDX-License-Identifier: GPL-2.0-only
 """Claims, split brains, failovers, minorities and VRRP."""
+import copy
 import itertools
+import random
 from collections import Counter, namedtuple
 
+import chaos
 from compare import ANY, NEVER, UNKNOWN, at_least, between, defect, finding, metric, near, one_of, prop
 from scenario import FOREVER, add_episode, add_fault, add_nodes, add_workload, edges, family, isolate, nodes, uniform
 from truth import fact, fault_windows
@@ -446,6 +449,23 @@ def new_claim_end(t, f):
 failover_metric('new_claim_end_after_heal_s', new_claim_end)
 
 
+@prop
+def a_fault_that_the_leader_outlasted_has_no_election(t, run):
+    """The leader resigns after a follower has rejoined, and the next fault finds none."""
+    if t.real or t.s['family'] != 'elections' or t.s['seed'] % 4:
+        return
+    rng, s = random.Random(t.s['seed']), copy.deepcopy(t.s)
+    s.update(duration=10, script=[], faults=[], impairments=[], expect=[], allow=[], busy_host=None, roles=0.2)
+    add_fault(s, 'partition', 1, 3, sides=isolate(s, 'n3'))
+    add_fault(s, 'pause', 6, 3, target='n1')
+    elected = uniform(rng, 0.5, 2)
+    add_episode(s, 'lead', ['n1'], 0, uniform(rng, 4.3, 5.5), epoch=1)
+    add_episode(s, 'lead', ['n2'], round(6 + elected, 3), epoch=2)
+    found = chaos.run_virtual(s)[1].summary['availability']['t_elect_s']
+    if not elected - 0.01 <= found <= elected + 0.5:
+        yield f't_elect is {found}, expected {elected}'
+
+
 @role_finding('leader.failover')
 def _(t):
     if failovers(t) is ANY:
@@ -620,5 +640,6 @@ defect('leadership: lost writes are L4 without writes on both sides', SPLIT, 'if
 defect("leadership: the client's node is taken for the server", CONNECTIVITY, 'x->target >= 0 ? x->target : node', 'node',
        family='failover', caught_by='split_brain.minorities')
 defect('leadership: every failover is measured from the first fault', 'user/judge/analysis/leadership/failover.c',
-       'next < w.n && !claim_at(c, w.v[next].start_ns);', 'next < w.n;', family='elections',
+       'next < w.n && prolongs(h, c, w.v[next - 1], w.v[next]);',
+       'next < w.n && (prolongs(h, c, w.v[next - 1], w.v[next]) || true);', family='elections',
        caught_by='availability.t_elect_s')

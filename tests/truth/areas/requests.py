@@ -1,9 +1,12 @@
 # SPDX-License-Identifier: GPL-2.0-only
 """Requests, latency, availability and recovery."""
+import copy
 import math
+import random
 from collections import Counter
 from itertools import pairwise
 
+import chaos
 from compare import ANY, NEVER, OTHERS, UNKNOWN, agrees, at_least, between, defect, finding, metric, metrics, near, one_of, prop
 from scenario import add_episode, add_fault, add_nodes, add_workload, family, isolate, uniform
 from truth import fact, fault_windows, operations
@@ -22,6 +25,16 @@ def web(rng, s):
     if rng.random() < 0.6:
         what, parameters = rng.choice([('errors', {'status': 500}), ('hang', {}), ('slow', {'seconds': 0.2})])
         add_episode(s, what, ['n1'], at, at + 2 * length, ratio=rng.choice([0.1, 0.5, 1]), **parameters)
+
+
+@family(weight=0.2, real=False)
+def mistyped(rng, s):
+    """Every request gets the same error, as with a wrong URL."""
+    add_nodes(s, 1, 1)
+    add_workload(s, 'http', ['c1'], 'n1', rate=10, timeout=0.5)
+    add_episode(s, 'errors', ['n1'], status=rng.choice([404, 500]))
+    if rng.random() < 0.5:
+        add_fault(s, 'partition', 2, 2, sides=isolate(s, 'n1'))
 
 
 @family(real=False)
@@ -299,6 +312,40 @@ def a_service_that_is_down_between_faults_never_recovered(t, run):
     if is_plain(t) and last and not t.s['impairments'] and sum(x for x in idle if x > 2.1) > 5.1:
         if run.summary['recovery']['time_s'] != 'never':
             yield f"recovery.time is {run.summary['recovery']['time_s']}"
+
+
+@finding('run.no_success')
+def _(t):
+    for w in t.workloads():
+        sent = [a for a in t.attempts if a.workload == w['name'] and a.sent is not None]
+        if sent and not any(a.outcome == 'ok' for a in sent):
+            status, n = Counter(a.status for a in sent).most_common(1)[0]
+            if not is_plain(t):
+                return ANY
+            return f"^No request of workload {w['name']} ever succeeded" + (f'.*status {status}' if status and n == len(sent) else '')
+    return False
+
+
+@prop
+def a_workload_that_ends_while_failing_shows_no_recovery(t, run):
+    """It ends in the fault or soon after it. Only a second workload can show that the server has come back."""
+    if t.s['family'] != 'comeback' or t.s['seed'] % 2:
+        return
+    rng, s = random.Random(t.s['seed']), copy.deepcopy(t.s)
+    s.update(duration=16, script=[], workloads=[], faults=[], probes=[], impairments=[], expect=[], allow=[], busy_host=None)
+    face, end, second = rng.choice(['http', 'kv']), rng.choice([5, 6, 6.5, 8]), rng.choice([None, 'same', 'same', 'other'])
+    add_nodes(s, 1 + (second == 'other'), 1)
+    add_fault(s, 'partition', 3, 3, sides=isolate(s, 'n1'))
+    add_episode(s, 'errors', ['n1'], 3, 9)
+    add_workload(s, face, ['c1'], 'n1', rate=10, timeout=0.5, reads=0, **{'for': end})
+    if second:
+        add_workload(s, 'http' if second == 'other' else face, ['c1'], s['servers'][-1], rate=10, timeout=0.5, reads=0,
+                     at=10 * (second == 'same'))
+    summary = chaos.run_virtual(s)[1].summary
+    result = next((d for d in summary['defaults'] if d['expr'].startswith('recovery.time')), {'verdict': 'pass'})
+    if result['verdict'] != ('pass' if second == 'same' else 'unknown') or second != 'same' and 'ended while' not in result['reason']:
+        yield f'{face} until {end}, second workload {second}: {result}'
+    yield from (text for text in summary['findings'] if 'its baseline of' in text or 'The run ended too soon' in text)
 
 
 WORKLOAD = 'user/judge/analysis/workload/'

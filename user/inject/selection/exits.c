@@ -7,6 +7,7 @@
 #include "record/journal.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
+#include "lib/clock.h"
 #include "lib/memory.h"
 
 #include <string.h>
@@ -14,6 +15,8 @@
 
 /* This bounds the cost of polling if a selector matches a whole host. */
 enum { SERVERS_MAX = 256 };
+/* The init process of a container may take seconds to reap an orphan. */
+#define REAP_NS (10 * NS_PER_S)
 
 struct watched_server {
 	pid_t pid; /* 0 once its exit is recorded */
@@ -193,13 +196,29 @@ static int exit_status(const struct watched_server *w)
 	return info.status;
 }
 
+static bool awaits_reaping(const struct server_exits *x, const struct watched_server *w)
+{
+	struct pidfd_exit_info info = {.mask = EXIT_INFO_STATUS};
+
+	return w->pidfd >= 0 && !ioctl(w->pidfd, GET_EXIT_INFO, &info) &&
+	       !(info.mask & EXIT_INFO_STATUS) && journal__now(x->journal) - w->gone_ns < REAP_NS;
+}
+
+void server_exits__finish(struct server_exits *x)
+{
+	for (size_t i = 0; x && i < x->n; i++)
+		if (x->v[i].pid && x->v[i].gone)
+			record(x, &x->v[i], exit_status(&x->v[i]));
+}
+
 void server_exits__poll(struct server_exits *x)
 {
 	for (size_t i = 0; x && i < x->n; i++) {
 		struct watched_server *w = &x->v[i];
 
 		if (w->pid && w->gone) {
-			record(x, w, exit_status(w));
+			if (!awaits_reaping(x, w))
+				record(x, w, exit_status(w));
 		} else if (w->pid && discover__start_time(w->pid) != w->start) {
 			w->gone = true;
 			w->gone_ns = journal__now(x->journal);

@@ -46,13 +46,46 @@ static void unavailability(struct finding *f)
 	}
 }
 
+/* Returns whether the baseline includes a workload that did not see the last recovery. */
+static bool baseline_is_outdated(const struct finding *f, int64_t recovery_ns)
+{
+	const struct timing *t = &f->a->timing;
+	const int64_t until = t->faults.v[t->faults.n - 1].end_ns;
+
+	for (size_t i = 0; i < f->h->n_workloads && f->h->n_workloads > 1; i++) {
+		const struct window active = timing__active(f->h, t, i);
+
+		if (active.start_ns < t->first_fault_ns && active.end_ns < t->end_ns - NS_PER_S &&
+		    active.end_ns - until < recovery_ns + NS_PER_S)
+			return true;
+	}
+	return false;
+}
+
 static void recovered(struct finding *f)
 {
+	const struct recovery *r = &f->a->recovery;
 	const double baseline = finding__number(f, "recovery.goodput_baseline_per_s");
 	const int64_t ns = finding__ns(f, "recovery.time_s");
 
-	if (ns == HISTORY_NEVER || f->a->recovery.time.at_least || baseline <= 0)
+	if (ns == HISTORY_NEVER || r->time.at_least || baseline <= 0)
 		return;
+	if (r->end == RECOVERY_NEXT_FAULT)
+		return finding__say(
+			f,
+			"Goodput was still below its baseline %s after the heal at %s; the next fault began before a recovery could be seen",
+			finding__seconds(f, "recovery.time_s").v, as_time(r->heal_ns).v);
+	if (r->end == RECOVERY_WORKLOAD)
+		return finding__say(
+			f,
+			"Workload %s ended before its goodput had recovered; another workload showed the recovery",
+			f->h->workloads[r->workload].name);
+	if (baseline_is_outdated(f, ns))
+		return finding__say(
+			f,
+			"The workloads that were still running had their usual goodput %s after the heal",
+			ns < IMMEDIATE_NS ? "immediately"
+					  : finding__seconds(f, "recovery.time_s").v);
 	if (ns < IMMEDIATE_NS)
 		finding__say(f, "Goodput was at its baseline of %s/s immediately after the heal",
 			     as_rate(baseline).v);
@@ -98,7 +131,13 @@ static void never_recovered(struct finding *f)
 
 static void recovery_unfinished(struct finding *f)
 {
-	if (f->a->recovery.time.at_least)
+	const struct recovery *r = &f->a->recovery;
+
+	if (r->time.at_least && r->unfinished >= 0)
+		finding__say(f, "Workload %s ended at %s, before its goodput had recovered",
+			     f->h->workloads[r->unfinished].name,
+			     as_time(f->h->workloads[r->unfinished].active.end_ns).v);
+	else if (r->time.at_least)
 		finding__say(
 			f,
 			"The run ended too soon after the heal to show that goodput recovered, which took %s",
@@ -277,8 +316,9 @@ const struct finding_type requests_findings[] = {
 	{"requests.stalled", SEVERITY_WARNING,
 	 "Requests failed because their clients could not run.", stalled,
 	 .metrics = {"requests.stalled"}},
-	{"recovery.unfinished", SEVERITY_WARNING, "The run ended before a recovery could be seen.",
-	 recovery_unfinished, .metrics = {"recovery.time_s"}},
+	{"recovery.unfinished", SEVERITY_WARNING,
+	 "The run or a workload ended before a recovery could be seen.", recovery_unfinished,
+	 .metrics = {"recovery.time_s"}},
 	{"requests.declined", SEVERITY_INFO, "Replicas refused requests, which is no failure.",
 	 declined, .metrics = {"requests.declined", "requests.due"}},
 	{"availability.gap", SEVERITY_INFO, "The longest time without a success, for each side.",

@@ -2,7 +2,10 @@
 /* run.c: the findings about the run itself and its record. */
 #include "judge/analysis/analysis.h"
 #include "judge/findings/finding.h"
+#include "lib/cleanup.h"
+#include "lib/json.h"
 
+#include <stdio.h>
 #include <string.h>
 
 static void incomplete(struct finding *f)
@@ -20,6 +23,54 @@ static void incomplete(struct finding *f)
 		return finding__say(f, " at %s", as_time(finding__ns(f, "duration_s")).v);
 	finding__say(f, "%s%s", e->present ? " at " : ": the record ends at ",
 		     as_time(e->present ? e->t_ns : f->h->last_ns).v);
+}
+
+/* Counts the failures of @workload by their description. Returns NULL at its first success. */
+static json_t *count_failures(const struct history *h, size_t workload)
+{
+	json_auto_t *counts = json_object();
+
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+		char what[200];
+
+		if ((size_t)o.workload != workload || o.invoke_ns == HISTORY_NONE)
+			continue;
+		if (request__is_served(&o))
+			return NULL;
+		if (o.status >= 300)
+			snprintf(what, sizeof(what), "status %d", o.status);
+		else
+			snprintf(what, sizeof(what), "%s", o.error ?: "unknown");
+		json_object_set_new_nocheck(
+			counts, what,
+			json_integer(json_integer_value(json_object_get(counts, what)) + 1));
+	}
+	return TAKE_PTR(counts);
+}
+
+/* This comes first, because it explains the other findings: the address may be mistyped. */
+static void no_success(struct finding *f)
+{
+	for (size_t i = 0; i < f->h->n_workloads; i++) {
+		json_auto_t *counts =
+			f->h->workloads[i].command.exists ? NULL : count_failures(f->h, i);
+		const char *what, *commonest = NULL;
+		json_int_t most = 0;
+		json_t *n;
+
+		json_object_foreach(counts, what, n)
+			if (json_integer_value(n) > most) {
+				most = json_integer_value(n);
+				commonest = what;
+			}
+		if (commonest)
+			finding__say(
+				f,
+				"No request of workload %s ever succeeded; the most common error was: %s",
+				f->h->workloads[i].name, commonest);
+		finding__end(f);
+	}
 }
 
 /* The timestamps of a host whose clock error is unknown are used uncorrected. */
@@ -104,6 +155,7 @@ static void nothing_judged(struct finding *f)
 const struct finding_type run_findings[] = {
 	{"run.incomplete", SEVERITY_ERROR, "The run ended early.", incomplete,
 	 .metrics = {"status"}},
+	{"run.no_success", SEVERITY_ERROR, "No request of a workload ever succeeded.", no_success},
 	{"run.record_gap", SEVERITY_WARNING,
 	 "A node of the cluster recorded nothing for some time.", record_gaps},
 	{"run.before_start", SEVERITY_WARNING, "There was a warning before run time 0.",

@@ -42,7 +42,8 @@ static void clean_exits(struct finding *f)
 	for (size_t i = 0; i < f->h->n_node_events; i++) {
 		const struct history_node_event *e = &f->h->node_events[i];
 
-		if (!strcmp(e->event, "server_exit") && !e->fault && !servers__crashed(e))
+		if (!strcmp(e->event, "server_exit") && !e->fault && !e->status_unknown &&
+		    !servers__crashed(e))
 			describe_exit(f, e);
 	}
 }

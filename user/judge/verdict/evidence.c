@@ -5,6 +5,7 @@
 #include "judge/analysis/intervals.h"
 #include "judge/verdict/expect.h"
 #include "judge/analysis/probes.h"
+#include "judge/analysis/servers.h"
 #include "judge/verdict/metrics.h"
 #include "record/reader/history.h"
 #include "lib/cleanup.h"
@@ -395,6 +396,54 @@ const struct evidence need_probe_verdict = {
 	.name = "enough results of the probe",
 	.holds = has_probe_verdict,
 	.explain = describe_pending_probe,
+};
+
+static bool recovery_was_seen(const struct metric_at *at)
+{
+	return at->a->recovery.unfinished < 0;
+}
+
+static void explain_recovery(const struct metric_at *at, struct text *t)
+{
+	text__add(
+		t,
+		"workload `%s` ended while its requests were failing, and nothing shows that the service recovered; give it a longer `for`",
+		at->a->h->workloads[at->a->recovery.unfinished].name);
+}
+
+const struct evidence need_recovery = {
+	.name = "a workload that runs until the service has recovered",
+	.holds = recovery_was_seen,
+	.explain = explain_recovery,
+};
+
+static const struct history_node_event *exit_without_status(const struct history *h)
+{
+	for (size_t i = 0; i < h->n_node_events; i++)
+		if (h->node_events[i].status_unknown && !h->node_events[i].fault)
+			return &h->node_events[i];
+	return NULL;
+}
+
+static bool has_exit_status(const struct metric_at *at)
+{
+	return !exit_without_status(at->a->h) || servers__count_crashed(at->a->h) > 0;
+}
+
+static void explain_exit_status(const struct metric_at *at, struct text *t)
+{
+	const struct history_node_event *e = exit_without_status(at->a->h);
+
+	text__add(
+		t,
+		"%.60s exited on %s at %s, and its exit status could not be read; `allow: [servers.crashed]` accepts that",
+		e->command ?: "a server", history__node(at->a->h, e->node), as_time(e->t_ns).v);
+}
+
+const struct evidence need_exit_status = {
+	.name = "the exit status of each server that has exited",
+	.holds = has_exit_status,
+	.explain = explain_exit_status,
 };
 
 static bool has_servers(const struct metric_at *at)

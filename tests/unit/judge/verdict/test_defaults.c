@@ -142,6 +142,24 @@ static void a_server_that_exits_under_load(void **state)
 		ev__says(s, "redis-server exited unexpectedly on n1 at +23.0 s: exit status 0"));
 }
 
+/* The same without a status: it may have been a normal exit. */
+static void an_unknown_status_is_no_crash(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){.faults = "", .resources = "", .workloads = AT_N1});
+	for (int i = 0; i < 300; i++)
+		ev__add(&e, "n1", i, i * 100, i * 100 + 5, i < 230 ? "ok" : "fail");
+	ev__line(&e, "{\"t_ns\":23000000000,\"type\":\"server_exit\",\"node\":\"n1\","
+		     "\"command\":\"python3\"}");
+	ev__phase(&e, 30000, "final");
+	s = ev__complete(&e, 31000);
+	assert_false(ev__says(s, "unexpectedly"));
+	assert_true(ev__says(s, "python3 exited on n1 at +23.0 s, and its exit status could not"));
+}
+
 /* Older records have no "server_exit": whether a server crashed is then unknown, never a pass. */
 static void a_server_that_exits_in_an_old_record(void **state)
 {
@@ -326,6 +344,7 @@ int main(void)
 		cmocka_unit_test(a_violated_check),
 		cmocka_unit_test(a_server_that_exits),
 		cmocka_unit_test(a_server_that_exits_under_load),
+		cmocka_unit_test(an_unknown_status_is_no_crash),
 		cmocka_unit_test(a_server_that_exits_in_an_old_record),
 		cmocka_unit_test(why_a_fault_hit_nothing),
 		cmocka_unit_test(a_partial_cut_has_no_minority),

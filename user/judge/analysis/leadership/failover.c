@@ -8,8 +8,9 @@
  *               another epoch; never if the run ends without a leader
  *
  * Each pulse of a fault counts as a fault. One that finds no leader prolongs the failover of the
- * one before it. Partitions and faults on the leader's processes take precedence: another fault,
- * such as a delay throughout the run, counts only if it overlaps none of them.
+ * one before it, unless that was another fault and the leader outlasted it. Partitions and faults on
+ * the leader's processes take precedence: another fault, such as a delay throughout the run, counts
+ * only if it overlaps none of them.
  */
 #include "judge/analysis/leadership/failover.h"
 #include "judge/analysis/intervals.h"
@@ -140,6 +141,23 @@ static struct windows fault_windows(const struct history *h, const struct claims
 	return all;
 }
 
+static bool is_next_pulse(const struct history *h, struct window before, struct window w)
+{
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
+		for (size_t k = 1; k < f->actual.n; k++)
+			if (f->actual.v[k].start_ns == w.start_ns &&
+			    f->actual.v[k - 1].end_ns == before.end_ns)
+				return true;
+	return false;
+}
+
+static bool prolongs(const struct history *h, const struct claims *c, struct window before,
+		     struct window w)
+{
+	return !claim_at(c, w.start_ns) &&
+	       (!claim_at(c, before.end_ns) || is_next_pulse(h, before, w));
+}
+
 /* ---- one failover ---- */
 
 static int64_t after_heal(const struct failover *v, int64_t t_ns)
@@ -156,9 +174,9 @@ static bool ends_leaderless(const struct claims *c, const struct timing *t)
 	return claims__leaderless(c, t->end_ns - NS_PER_S, t->end_ns, &w) && w.end_ns == t->end_ns;
 }
 
-/* Follows @old, which may be NULL, until @until_ns. */
+/* Follows @old, which may be NULL, until @until_ns. @led says that there has been a leader. */
 static void follow(const struct claims *c, const struct timing *t, const struct claim *old,
-		   int64_t until_ns, struct failover *v)
+		   bool led, int64_t until_ns, struct failover *v)
 {
 	const struct claim *next = successor(c, old, (struct window){v->at_ns, until_ns});
 	int64_t end = old ? end_of(c, old) : HISTORY_NONE;
@@ -181,7 +199,7 @@ static void follow(const struct claims *c, const struct timing *t, const struct 
 		v->elect_ns = next->inner.start_ns - v->at_ns;
 		if (end >= v->heal_ns && end <= until_ns)
 			v->elected_end_ns = after_heal(v, end);
-	} else if (old && until_ns == INT64_MAX && ends_leaderless(c, t)) {
+	} else if (led && until_ns == INT64_MAX && ends_leaderless(c, t)) {
 		v->elect_ns = HISTORY_NEVER;
 	}
 }
@@ -196,14 +214,14 @@ static void find_failovers(const struct history *h, const struct timing *t, cons
 				     .partition = t->partitioned && overlaps(&t->cut, w.v[i])};
 		const struct claim *old = claim_at(c, v.at_ns);
 
-		for (next = i + 1; next < w.n && !claim_at(c, w.v[next].start_ns);)
+		for (next = i + 1; next < w.n && prolongs(h, c, w.v[next - 1], w.v[next]);)
 			next++;
 		v.heal_ns = w.v[next - 1].end_ns;
 		if (next == w.n && (v.partition ? t->heal_ns : t->last_clear_ns) == HISTORY_NONE)
 			v.heal_ns = HISTORY_NONE;
 		if (!old && !i)
 			old = first_sampled_claim(h, c, r, v.at_ns);
-		follow(c, t, old, next < w.n ? w.v[next].start_ns : INT64_MAX, &v);
+		follow(c, t, old, old || i, next < w.n ? w.v[next].start_ns : INT64_MAX, &v);
 		if (v.stepdown_ns == HISTORY_NONE && v.elect_ns == HISTORY_NONE)
 			continue;
 		*ARRAY_ADD(ret->v, ret->n) = v;

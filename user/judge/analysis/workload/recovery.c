@@ -16,6 +16,9 @@
  * If the run ends first, the recovery time is "never", or a lower bound if that is too soon to tell.
  * If the next fault begins first, the time until then counts, provided that the service recovers
  * from a later heal. If it does not, the intervals between the faults add up towards "never".
+ *
+ * A workload that ends while its requests fail gives a lower bound too, unless another workload of
+ * the same service shows the recovery afterwards.
  */
 #include "judge/analysis/workload/recovery.h"
 #include "lib/cleanup.h"
@@ -24,6 +27,7 @@
 
 #include <math.h>
 #include <stdlib.h>
+#include <string.h>
 
 #define RECOVERED 0.9
 /* The goodput of a closed loop varies with every change in response time. */
@@ -296,11 +300,45 @@ static int64_t effect_length(int64_t recovery_ns)
 	return recovery_ns < EFFECT_MAX_NS ? recovery_ns : EFFECT_MAX_NS;
 }
 
-static void count_for(struct recovery *r, size_t series, struct recovery_time x)
+static void count_for(struct recovery *r, size_t series, struct recovery_time x, int64_t heal_ns,
+		      enum recovery_end end)
 {
 	keep_longest(&r->by_workload[series / 2], x);
-	if (keep_longest(&r->time, x))
-		r->workload = (int)(series / 2);
+	if (!keep_longest(&r->time, x))
+		return;
+	r->workload = (int)(series / 2);
+	r->heal_ns = heal_ns;
+	r->end = end;
+}
+
+bool recovery__stops_early(const struct history *h, const struct timing *t, size_t workload)
+{
+	return !h->workloads[workload].command.exists &&
+	       timing__active(h, t, workload).end_ns <= t->end_ns - TAIL_MIN_NS;
+}
+
+static bool is_recovered(struct recovery_time x)
+{
+	return x.ns != HISTORY_NONE && x.ns != HISTORY_NEVER && !x.at_least;
+}
+
+/* Returns the time from heal @k until the next fault or the end of the run. */
+static struct window after_fault(const struct timing *t, size_t k)
+{
+	const int64_t next = k + 1 < t->faults.n ? t->faults.v[k + 1].start_ns : t->end_ns;
+
+	return (struct window){t->faults.v[k].end_ns, next < t->end_ns ? next : t->end_ns};
+}
+
+/* Returns the recovery time of series @i as if there had been a heal at the start of @w. */
+static struct recovery_time recovery_in(const struct history *h, const struct timing *t,
+					const struct goodput_bins *b, size_t i, struct window w,
+					bool last)
+{
+	const struct cusum c = cusum__init(&b->v[i], h->workloads[i / 2].closed,
+					   timing__active(h, t, i / 2), w.start_ns);
+
+	return after_heal(b, &b->v[i], c, w, last);
 }
 
 /* Notes the result @x of the heal that @w follows. Returns what counts if a recovery comes later. */
@@ -309,7 +347,7 @@ static struct recovery_time note_heal(struct goodput_series *s, struct window w,
 {
 	if (x.ns == HISTORY_NONE)
 		return x;
-	if (x.ns != HISTORY_NEVER && !x.at_least) {
+	if (is_recovered(x)) {
 		s->down_ns = s->dead_ns = 0;
 		s->unrecovered = (struct recovery_time){0};
 		return x;
@@ -329,8 +367,7 @@ static void one_heal(const struct history *h, const struct timing *t, const stru
 		     size_t k, struct recovery *r)
 {
 	const bool last = k + 1 == t->faults.n || t->faults.v[k + 1].start_ns >= t->end_ns;
-	const struct window w = {t->faults.v[k].end_ns,
-				 last ? t->end_ns : t->faults.v[k + 1].start_ns};
+	const struct window w = after_fault(t, k);
 	struct recovery_time longest = {HISTORY_NONE, false};
 
 	for (size_t i = 0; i < b->n; i++) {
@@ -338,6 +375,7 @@ static void one_heal(const struct history *h, const struct timing *t, const stru
 		const struct window active = timing__active(h, t, i / 2);
 		const struct window seen = window__intersect(w, active);
 		const bool ends = last || seen.end_ns < w.end_ns;
+		enum recovery_end end = RECOVERY_OBSERVED;
 		struct recovery_time x;
 
 		/* Only a workload that runs at the heal, and for a while after it, sees the recovery. */
@@ -346,15 +384,119 @@ static void one_heal(const struct history *h, const struct timing *t, const stru
 			continue;
 		if (!s->bins || w.start_ns < 0 || (last && w.end_ns - w.start_ns < TAIL_MIN_NS))
 			continue;
-		x = after_heal(b, s, cusum__init(s, h->workloads[i / 2].closed, active, w.start_ns),
-			       seen, ends);
+		x = recovery_in(h, t, b, i, seen, ends);
+		if (!ends && !is_recovered(x))
+			end = RECOVERY_NEXT_FAULT;
 		x = note_heal(s, seen, ends, x);
+		/* Whether this remains a bound is up to after_workload(). */
+		if (x.at_least && recovery__stops_early(h, t, i / 2)) {
+			x.at_least = false;
+			end = RECOVERY_WORKLOAD;
+		}
 		keep_longest(&longest, x);
-		count_for(r, i, x);
+		count_for(r, i, x, w.start_ns, end);
 	}
 	r->effect_end_ns[k] = w.start_ns + effect_length(longest.ns);
 	if (k && r->effect_end_ns[k] < r->effect_end_ns[k - 1])
 		r->effect_end_ns[k] = r->effect_end_ns[k - 1];
+}
+
+/* ---- workloads that end before the run ---- */
+
+/*
+ * The record does not have the URL of an HTTP workload. One that runs beside @a probably has another,
+ * so only one that follows it counts.
+ */
+static bool same_service(const struct history_workload *a, const struct history_workload *b)
+{
+	size_t shared = 0;
+
+	if (!a->system || !b->system || strcmp(a->system, b->system) != 0 ||
+	    a->target != b->target || b->command.exists)
+		return false;
+	if (!strcmp(a->system, "http") && b->active.start_ns < a->active.end_ns)
+		return false;
+	for (size_t i = 0; i < a->nodes.n; i++)
+		for (size_t k = 0; k < b->nodes.n; k++)
+			shared += a->nodes.v[i] == b->nodes.v[k];
+	return shared >= a->nodes.n;
+}
+
+/* Returns from when on the reads and the writes of @workload were served in @w, or HISTORY_NONE. */
+static int64_t served_from(const struct history *h, const struct timing *t,
+			   const struct goodput_bins *b, size_t workload, struct window w)
+{
+	struct recovery_time x = {HISTORY_NONE, false};
+
+	w = window__intersect(w, timing__active(h, t, workload));
+	for (size_t i = 2 * workload; i < 2 * workload + 2; i++)
+		if (b->v[i].bins && window__length(w) >= TAIL_MIN_NS)
+			keep_longest(&x, recovery_in(h, t, b, i, w, w.end_ns == t->end_ns));
+	return is_recovered(x) ? w.start_ns + x.ns : HISTORY_NONE;
+}
+
+/* Returns when another workload showed the recovery of @workload's service, from heal @k on. */
+static int64_t shown_by_another(const struct history *h, const struct timing *t,
+				const struct goodput_bins *b, size_t workload, size_t k)
+{
+	const struct window later = {h->workloads[workload].active.end_ns, t->end_ns};
+	int64_t first = HISTORY_NONE;
+
+	for (; k < t->faults.n && first == HISTORY_NONE; k++)
+		for (size_t i = 0; i < h->n_workloads; i++) {
+			const struct window w = window__intersect(after_fault(t, k), later);
+			int64_t at;
+
+			if (!same_service(&h->workloads[workload], &h->workloads[i]))
+				continue;
+			at = served_from(h, t, b, i, w);
+			if (at != HISTORY_NONE && (first == HISTORY_NONE || at < first))
+				first = at;
+		}
+	return first;
+}
+
+/* Returns whether series @i had failures in @w, and had not recovered from them at its end. */
+static bool ends_failing(const struct history *h, const struct timing *t,
+			 const struct goodput_bins *b, size_t i, struct window w)
+{
+	bool failed = false;
+
+	for (int64_t at = w.start_ns > 0 ? w.start_ns : 0; at < w.end_ns; at += b->width_ns)
+		failed |= b->v[i].bins[at / b->width_ns].failed;
+	return failed && !is_recovered(recovery_in(h, t, b, i, w, true));
+}
+
+/* Decides what it means that series @i stopped early. Clears its @down_ns if it has recovered. */
+static void after_workload(const struct history *h, const struct timing *t,
+			   const struct goodput_bins *b, size_t i, struct recovery *r)
+{
+	const struct window active = timing__active(h, t, i / 2);
+	struct goodput_series *s = &b->v[i];
+	struct window fault, tail;
+	int64_t shown_ns;
+	size_t k = 0;
+
+	while (k + 1 < t->faults.n && t->faults.v[k + 1].start_ns < active.end_ns)
+		k++;
+	fault = t->faults.v[k];
+	tail = window__intersect(active, (struct window){fault.start_ns, t->end_ns});
+	if (s->unrecovered.ns == HISTORY_NEVER || fault.end_ns > t->end_ns - TAIL_MIN_NS)
+		return;
+	/* one_heal() has judged a workload that went on for long enough after the heal. */
+	if (s->down_ns < TAIL_MIN_NS &&
+	    (active.end_ns - fault.end_ns >= TAIL_MIN_NS || !ends_failing(h, t, b, i, tail)))
+		return;
+	shown_ns = shown_by_another(h, t, b, i / 2, k);
+	if (shown_ns == HISTORY_NONE) {
+		r->unfinished = (int)(i / 2);
+		count_for(r, i, (struct recovery_time){0, true}, fault.end_ns, RECOVERY_OBSERVED);
+		return;
+	}
+	s->down_ns = 0;
+	if (active.end_ns - fault.end_ns >= TAIL_MIN_NS && shown_ns < after_fault(t, k).end_ns)
+		count_for(r, i, (struct recovery_time){shown_ns - fault.end_ns, false},
+			  fault.end_ns, RECOVERY_WORKLOAD);
 }
 
 void recovery__compute(const struct history *h, const struct timing *t, const struct writes *w,
@@ -362,7 +504,7 @@ void recovery__compute(const struct history *h, const struct timing *t, const st
 {
 	_cleanup_(cleanup_bins) struct goodput_bins b = {0};
 
-	*ret = (struct recovery){.time = {HISTORY_NONE, false}};
+	*ret = (struct recovery){.time = {HISTORY_NONE, false}, .unfinished = -1};
 	ret->effect_end_ns = xcalloc(t->faults.n + 1, sizeof(*ret->effect_end_ns));
 	ret->by_workload = xcalloc(h->n_workloads + 1, sizeof(*ret->by_workload));
 	for (size_t i = 0; i < h->n_workloads; i++)
@@ -371,9 +513,12 @@ void recovery__compute(const struct history *h, const struct timing *t, const st
 		fill_bins(h, t, w, x, &b);
 	for (size_t k = 0; k < t->faults.n; k++)
 		one_heal(h, t, &b, k, ret);
-	for (size_t i = 0; i < b.n; i++)
+	for (size_t i = 0; i < b.n; i++) {
+		if (b.v[i].bins && recovery__stops_early(h, t, i / 2))
+			after_workload(h, t, &b, i, ret);
 		if (b.v[i].down_ns >= TAIL_MIN_NS)
-			count_for(ret, i, b.v[i].unrecovered);
+			count_for(ret, i, b.v[i].unrecovered, HISTORY_NONE, RECOVERY_OBSERVED);
+	}
 }
 
 void recovery__free(struct recovery *r)

@@ -14,12 +14,22 @@
 
 struct recovery_time {
 	int64_t ns;    /* HISTORY_NEVER; HISTORY_NONE if no request followed a heal */
-	bool at_least; /* the run ended too soon to tell more */
+	bool at_least; /* the run or the workload ended too soon to tell more */
+};
+
+/* What ended the measurement of a recovery time. */
+enum recovery_end {
+	RECOVERY_OBSERVED,   /* the recovery itself, or the end of the run */
+	RECOVERY_NEXT_FAULT, /* a recovery was seen only after a later heal */
+	RECOVERY_WORKLOAD,   /* the workload ended, and another one showed the recovery */
 };
 
 struct recovery {
 	struct recovery_time time; /* the longest of all heals and workloads */
 	int workload;		   /* the one with that time */
+	int64_t heal_ns;	   /* the heal that it is measured from */
+	enum recovery_end end;
+	int unfinished; /* a workload that ended before any showed that its service recovered, or -1 */
 	struct recovery_time *by_workload;
 	/* by window of timing.faults: until when failed requests are an effect of that fault */
 	int64_t *effect_end_ns;
@@ -27,6 +37,8 @@ struct recovery {
 
 void recovery__compute(const struct history *h, const struct timing *t, const struct writes *w,
 		       const struct outcomes *x, struct recovery *ret);
+/* Returns whether @workload stopped well before the end of the run, because of its `for`. */
+bool recovery__stops_early(const struct history *h, const struct timing *t, size_t workload);
 void recovery__free(struct recovery *r);
 
 #endif
