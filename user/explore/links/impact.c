@@ -163,7 +163,8 @@ static double most_retried(const struct link_episode *x, const struct history_bi
 			if (same(&x->h->bins[k], first))
 				count(x, &x->h->bins[k], &c);
 		f = amplification(x, &c);
-		if (f > highest) {
+		/* A call of a process also counts for the users' namespace, which comes first. */
+		if (f > 1 && f >= highest) {
 			highest = f;
 			*ret_of = first;
 		}

@@ -6,7 +6,7 @@
  *
  * A link is a JSON object, which the functions below fill in:
  *   from, to, proto (tcp, udp or both), ports
- *   probed: true if only probe.h has found it; it then has no `retries` of its own
+ *   probed: true if only probe.h has found it
  *   faults: an array of objects, one for each trial, with
  *     fault: its name; run: the directory of the run
  *     verdict: that of the run; reason: why it did not pass

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * probe.h: finds the links of services that are selected as processes. The recorder attributes
- * traffic to network namespaces, so it cannot tell them apart. A fault can: the edges of a harmless
- * delay count the packets from each service to the TCP ports of each other one.
+ * probe.h: finds the links of services that are selected as processes. Packets are attributed to
+ * processes only if a fault names them, so the control run cannot tell them apart. The edges of a
+ * harmless delay count the packets from each service to the TCP ports of each other one.
  */
 #ifndef CHAOS_EXPLORE_LINKS_PROBE_H
 #define CHAOS_EXPLORE_LINKS_PROBE_H

@@ -40,6 +40,7 @@ struct sweep {
 	struct pool *pool;
 	char *yaml; /* the experiment as YAML, shared by all runs */
 	struct history *control;
+	struct history *probe; /* NULL unless services are selected as processes */
 	json_t *control_summary;
 	json_t *links, *summary;
 	json_t *killed; /* the names of the endpoints whose servers a fault has killed, as keys */
@@ -56,6 +57,7 @@ static void sweep__reset(struct sweep *s)
 	json_decref(s->control_summary);
 	json_decref(s->killed);
 	history__free(s->control);
+	history__free(s->probe);
 }
 
 static char *path_of(const struct sweep *s, const char *name)
@@ -136,7 +138,6 @@ static int run_control(struct sweep *s, struct error *err)
 static int probe_processes(struct sweep *s, struct error *err)
 {
 	struct variant v = {.duration_ns = PROBE_NS, .seed = s->o->seed};
-	_cleanup_(cleanup_history) struct history *h = NULL;
 	_cleanup_free_ char *text = NULL;
 	json_auto_t *faults = NULL;
 	struct pool_result res = {0};
@@ -148,10 +149,10 @@ static int probe_processes(struct sweep *s, struct error *err)
 	r = start_run(s, "probe", &v, 0, err) ?: wait_any(s, &res);
 	if (r)
 		return r;
-	r = load_history(s, "probe", &res, &h, err);
+	r = load_history(s, "probe", &res, &s->probe, err);
 	json_decref(res.summary);
 	if (!r)
-		link_probe__add_links(faults, h, s->links);
+		link_probe__add_links(faults, s->probe, s->links);
 	return r;
 }
 
@@ -235,7 +236,7 @@ static json_t *judge_trial(struct sweep *s, const struct link_trial *t,
 		o = link__judge(h, res->summary, s->control_summary);
 		json_object_set_new(o, "run", json_string(name));
 		if (json__integer(o, "waited", 0) &&
-		    link__connects_per_request(t->link, s->control))
+		    link__connects_per_request(t->link, s->probe ?: s->control))
 			json_object_set_new(o, "in_connect", json_true());
 		return o;
 	}

@@ -67,12 +67,6 @@ void link__aggregate(json_t *link)
 	json_object_set_new(link, "retries", json_real(retries));
 	if (!all_known && !defaults__missed("links.retries", json_object_get(link, "retries")))
 		json_object_set_new(link, "retries", json_null());
-	/* The calls on such a link are not counted, so no trial can show that there are few. */
-	if (json_object_get(link, "probed") && retries <= 1) {
-		json_object_del(link, "retries");
-		json_array_foreach(json_object_get(link, "faults"), i, f)
-			json_object_del((json_t *)f, "retries");
-	}
 }
 
 /* Returns why each run has no verdict, unless it has shown harm nevertheless. */
