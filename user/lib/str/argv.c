@@ -65,3 +65,21 @@ int argv__split(const char *line, char ***ret)
 	*ret = TAKE_PTR(argv);
 	return (int)n;
 }
+
+char *argv__find_operator(const char *line)
+{
+	_cleanup_free_ char *unquoted = xmalloc(strlen(line) + 1);
+
+	for (;;) {
+		const char *word;
+
+		while (is_space(*line))
+			line++;
+		word = line;
+		if (!*word || !copy_argument(&line, unquoted))
+			return NULL;
+		if (strspn(word + strspn(word, "0123456789"), "|&;<>") ||
+		    (line[-1] == ';' && line[-2] != '\\'))
+			return xstrndup(word, (size_t)(line - word));
+	}
+}

@@ -11,4 +11,11 @@
  */
 int argv__split(const char *line, char ***ret);
 
+/*
+ * Find the first argument of @line in which a shell would see an operator: it begins with an
+ * unquoted | & ; < or >, possibly after a file descriptor, or it ends with an unquoted semicolon.
+ * Returns a copy of it for the caller to free, or NULL.
+ */
+char *argv__find_operator(const char *line);
+
 #endif

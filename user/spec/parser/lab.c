@@ -276,6 +276,19 @@ static bool node_name(struct reader *r, const struct yaml_node *key)
 	return ok;
 }
 
+static void check_commands(struct reader *r, const struct yaml_node *n, const struct lab_node *node)
+{
+	const struct yaml_node *run = yaml__get(n, "run");
+
+	if (node->sh)
+		return;
+	for (size_t i = 0; i < node->n_run; i++)
+		parse_check_command(r, reader__item(run, i)->pos, node->run[i]);
+	if (node->ready.command)
+		parse_check_command(r, yaml__get(yaml__get(n, "ready"), "command")->pos,
+				    node->ready.command);
+}
+
 static void lab_nodes(struct reader *r, const struct yaml_node *n, void *obj)
 {
 	struct experiment *e = obj;
@@ -297,8 +310,9 @@ static void lab_nodes(struct reader *r, const struct yaml_node *n, void *obj)
 		values[e->n_nodes - 1] = n->items[2 * i + 1];
 	}
 	for (size_t i = 0; i < e->n_nodes; i++) {
-		if (!yaml__is_null(values[i]))
-			reader__table(r, values[i], &node_table, &e->nodes[i]);
+		if (!yaml__is_null(values[i]) &&
+		    reader__table(r, values[i], &node_table, &e->nodes[i]))
+			check_commands(r, values[i], &e->nodes[i]);
 	}
 }
 

@@ -109,9 +109,15 @@ void parse_check_url(struct reader *r, struct pos pos, const char *url, const ch
 void parse_check_command(struct reader *r, struct pos pos, const char *command)
 {
 	_cleanup_free_ char **argv = NULL;
+	_cleanup_free_ char *word = argv__find_operator(command);
 
 	if (argv__split(command, &argv) <= 0)
 		reader__error(r, pos, "`%.64s`: empty command or unterminated quote", command);
+	else if (word)
+		reader__error(
+			r, pos,
+			"`%.64s` would be an argument, because the command runs without a shell; expected `sh: true` or sh -c '...', or quotes if it is an argument",
+			word);
 }
 
 bool parse_is_address(const char *s)

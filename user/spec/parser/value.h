@@ -25,7 +25,7 @@ void parse_pattern(struct reader *r, const struct yaml_node *n, bool operation, 
 
 /* Checks the scheme of @url. The error message shows @example. */
 void parse_check_url(struct reader *r, struct pos pos, const char *url, const char *example);
-/* Checks that @command can be split into arguments. */
+/* Checks that @command can be split into arguments, and does not need a shell. */
 void parse_check_command(struct reader *r, struct pos pos, const char *command);
 /* Checks the syntax of a step's condition (spec/experiment/condition.h). */
 void parse_check_condition(struct reader *r, struct pos pos, const char *text);

@@ -78,6 +78,34 @@ static void test_unfinished(void **state)
 	assert_null(joined("'"));
 }
 
+static void test_operators(void **state)
+{
+	static const char *const cases[][2] = {
+		{"a | b", "|"},
+		{"a && b", "&&"},
+		{"a 'x' || b", "||"},
+		{"a ; b", ";"},
+		{"a 'x'; b", "'x';"},
+		{"a > f", ">"},
+		{"a <f", "<f"},
+		{"a 2>&1", "2>&1"},
+		{"a &", "&"},
+		{"sh -c 'a | b; c'"},
+		{"a '|' \">\" \\;"},
+		{"a http://h/?x&y 12"},
+		{"a 'b;' c\\;"},
+		{"a '|"},
+		{""},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+		_cleanup_free_ char *word = argv__find_operator(cases[i][0]);
+
+		assert_string_equal(word ?: "", cases[i][1] ?: "");
+	}
+}
+
 /* Any input either splits or fails. The sanitizers check the writes. */
 static void test_any_text(void **state)
 {
@@ -109,6 +137,7 @@ int main(void)
 		cmocka_unit_test(test_blanks),	    cmocka_unit_test(test_quotes),
 		cmocka_unit_test(test_backslashes), cmocka_unit_test(test_no_expansion),
 		cmocka_unit_test(test_unfinished),  cmocka_unit_test(test_any_text),
+		cmocka_unit_test(test_operators),
 	};
 
 	return cmocka_run_group_tests_name("words", tests, NULL, NULL);
