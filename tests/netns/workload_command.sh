@@ -68,6 +68,8 @@ is "so is each JSON line" "ok 200; fail 503 busy; unknown slow" "$(operations li
 is "a file of an earlier run is ignored" ok "$(operations files)"
 is "they count in the metrics" "6 3" "$(jq -r '.requests | "\(.due) \(.failed)"' run/summary.json)"
 is "a command starts at \`at\`" true "$(jq -s 'map(select(.workload == "lines" and .type == "op").intended_ns) | min >= 1e9' run/events.jsonl)"
+is "silence counts until the exit, but not with JUnit" "true false" "$(jq -rs '[("lines", "suite") as $w |
+	.[] | select(.type == "command" and .workload == $w) | .to_ns >= .t_ns] | map(tostring) | join(" ")' run/events.jsonl)"
 is "the exit status is judged, unless chaos has interrupted the command" "fail fail unknown" \
 	"$(verdict suite) $(verdict killed) $(verdict endless)"
 is "it is a metric" "1 0 0 0 139 null" "$(jq -r '.commands | map(.exit_status | tostring) | join(" ")' run/summary.json)"

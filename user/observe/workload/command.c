@@ -39,7 +39,9 @@ struct command_run {
 	struct program program;
 	int64_t started_ns;
 	int64_t realtime_offset_ns; /* CLOCK_REALTIME minus CLOCK_MONOTONIC */
+	int64_t interrupted_ns;	    /* 0: it was not interrupted */
 	int64_t operations, first_ns, last_ns;
+	bool has_junit;
 	size_t logged;
 	char last_line[160];
 };
@@ -153,6 +155,7 @@ static void read_rest(struct command_run *s, struct result_stream *in)
 
 	while (read_chunk(s, in) > 0)
 		;
+	s->has_junit |= in->is_xml;
 	if (!in->is_xml)
 		use_lines(s, in, true);
 	else if (!fstat(in->fd, &st))
@@ -184,32 +187,40 @@ static void read_files(struct command_run *s)
 	globfree(&found);
 }
 
-/* Follows the command until it exits or must be killed. Returns whether it was interrupted. */
-static bool follow(struct command_run *s, struct result_stream *output, struct result_stream *file)
+/* Follows the command until it exits or must be killed. */
+static void follow(struct command_run *s, struct result_stream *output, struct result_stream *file)
 {
 	const struct command_job *job = s->job;
 	struct pollfd p[] = {{.fd = s->program.pidfd, .events = POLLIN},
 			     {.fd = output->fd, .events = POLLIN}};
-	int64_t interrupted_ns = 0;
 	bool more = false;
 
 	while (!p[0].revents &&
-	       (!interrupted_ns || clock__now() < interrupted_ns + job->shared->grace_ns)) {
+	       (!s->interrupted_ns || clock__now() < s->interrupted_ns + job->shared->grace_ns)) {
 		poll(p, ARRAY_SIZE(p), more ? 0 : POLL_MS);
 		if (p[1].revents && !read_chunk(s, output))
 			p[1].fd = -1;
 		more = read_chunk(s, file) > 0;
-		if (!interrupted_ns && !p[0].revents &&
+		if (!s->interrupted_ns && !p[0].revents &&
 		    (clock__now() >= job->until_ns || halt__is_set(job->halt))) {
-			interrupted_ns = clock__now();
+			s->interrupted_ns = clock__now();
 			kill(-s->program.pid, SIGINT);
 		}
 	}
-	return interrupted_ns;
 }
 
-static void record_exit(const struct command_run *s, int64_t exited_ns, int status,
-			bool interrupted)
+/*
+ * A command that has stopped reporting may be waiting for a response, so its silence counts until
+ * it exits or is told to. The times of JUnit are only estimates, and show no silence.
+ */
+static int64_t active_until(const struct command_run *s, int64_t exited_ns)
+{
+	const int64_t end_ns = s->interrupted_ns ?: exited_ns;
+
+	return s->has_junit || s->last_ns > end_ns ? s->last_ns : end_ns;
+}
+
+static void record_exit(const struct command_run *s, int64_t exited_ns, int status)
 {
 	struct journal *j = s->job->journal;
 	const int64_t t0 = journal__shared_t0(j);
@@ -217,11 +228,11 @@ static void record_exit(const struct command_run *s, int64_t exited_ns, int stat
 
 	fields__string(o, "workload", s->job->workload->name);
 	fields__exit_status(o, status);
-	fields__bool(o, "interrupted", interrupted);
+	fields__bool(o, "interrupted", s->interrupted_ns);
 	fields__redacted(o, "last", s->last_line);
 	if (s->operations) {
 		fields__int(o, "from_ns", s->first_ns - t0);
-		fields__int(o, "to_ns", s->last_ns - t0);
+		fields__int(o, "to_ns", active_until(s, exited_ns) - t0);
 	}
 	journal__append(j, EVENT_COMMAND, exited_ns, o);
 }
@@ -236,7 +247,6 @@ void command__run(void *arg)
 	_cleanup_close_ int output_fd = -1;
 	struct result_stream output, file = new_stream(&s, file_fd, false);
 	int64_t exited_ns;
-	bool interrupted;
 	int status;
 
 	if (halt__wait_until(job->halt, job->from_ns))
@@ -247,7 +257,7 @@ void command__run(void *arg)
 		return;
 	output_fd = TAKE_FD(s.program.out);
 	output = new_stream(&s, output_fd, true);
-	interrupted = follow(&s, &output, &file);
+	follow(&s, &output, &file);
 	exited_ns = clock__now();
 	status = program__kill(&s.program);
 	read_rest(&s, &output);
@@ -256,5 +266,5 @@ void command__run(void *arg)
 	if (job->results && !file.has_data)
 		read_file(&s, job->results);
 	read_files(&s);
-	record_exit(&s, exited_ns, status, interrupted);
+	record_exit(&s, exited_ns, status);
 }
