@@ -139,6 +139,7 @@ is "a server without HTTP/2 is an error" "the server does not support HTTP/2" "$
 is "another CA is not trusted" "the server's certificate is not trusted" "$(results untrusted)"
 is "the server needs the token" "status 401" "$(results no-token)"
 is "the body is checked" "the body does not match \`ok\`" "$(results wrong-body)"
+like "the finding counts wrong bodies" '[0-9]+ with a wrong body' "$(jq -r '.finding_details[].text' run/summary.json)"
 is "a service that is not serving fails its health check" "the health check does not report SERVING" "$(results draining)"
 is "the gRPC status is the outcome" "gRPC status NOT_FOUND: no such order" "$(results find)"
 is "the gRPC server gets the message and the metadata" "0a02633010ac021a0208012001200229000000000000f83f create" "$(sort -u calls.log)"

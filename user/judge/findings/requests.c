@@ -266,6 +266,11 @@ static void failed_requests(struct finding *f)
 		finding__say(f, ": %s with status %d", as_count(by_status[most]).v, most);
 		separator = ", ";
 	}
+	if (f->a->requests.wrong_body) {
+		finding__say(f, "%s%s with a wrong body", separator,
+			     as_count(f->a->requests.wrong_body).v);
+		separator = ", ";
+	}
 	if (timed_out) {
 		finding__say(f, "%s%s timed out", separator, as_count(timed_out).v);
 		separator = ", ";

@@ -486,7 +486,7 @@ static const struct option_def workload_options[] = {
 	      .value_type = OPTION_UINT, .lo = 100, .hi = 599,
 	      .pattern = "^([1-5][0-9][0-9](\\.\\.[1-5][0-9][0-9])?|[A-Z_]+)$",
 	      .forms = FORM_SCALAR | FORM_LIST, .def = "200..399",
-	      .help = "With http: the status codes and ranges that count as success, as in [200..399, 429]. With grpc: their names, as in [OK, NOT_FOUND]."),
+	      .help = "With http: the status codes and ranges that count as success, as in [200..399, 429]; with `ok`, the default is 200..299. With grpc: their names, as in [OK, NOT_FOUND]."),
 	FIELD("ok", CUSTOM, workload, http.ok, .parse = read_ok, .value_type = OPTION_STRING,
 	      .help = "With http and grpc: regular expression that the first MiB of the body must match, if the status is 2xx or OK."),
 	FIELD("keys", CUSTOM, workload, http, .parse = read_keys, .sub = &keys_table,
@@ -616,7 +616,8 @@ void parse_workload(struct reader *r, const struct yaml_node *n, void *workload)
 				  .base_ns = 100 * NS_PER_MS,
 				  .cap_ns = 10 * NS_PER_S,
 				  .attempts = 10};
-	statuses__add(&w->http.expected, 200, 399);
+	/* Only the body of a 2xx response is checked, so a redirect would evade `ok`. */
+	statuses__add(&w->http.expected, 200, yaml__get(n, "ok") ? 299 : 399);
 	w->http.keys = 1;
 	if (!reader__table(r, n, &workload_table, w))
 		return;

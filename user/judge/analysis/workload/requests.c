@@ -59,6 +59,8 @@ static void count_all(const struct history *h, const struct timing *t, const str
 		if (!t->faults.n || outcomes__time(x, t, &o) < t->first_fault_ns)
 			count(&r->baseline, &o, x->result[i]);
 		r->failed_by[o.status] += request__has_failed(x->result[i]);
+		r->wrong_body += request__has_failed(x->result[i]) && o.status / 100 == 2 &&
+				 o.cause == CAUSE_WRONG_RESPONSE;
 		r->at_limit[o.workload] +=
 			o.cause == CAUSE_NOT_SENT && !h->workloads[o.workload].command.exists;
 	}

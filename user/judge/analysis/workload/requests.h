@@ -32,6 +32,7 @@ struct requests {
 	struct request_counts *by_endpoint; /* by node */
 	int64_t *at_limit;		    /* by workload: not sent, for want of a client */
 	int64_t failed_by[HTTP_STATUSES];   /* by HTTP status; index 0 has those without one */
+	int64_t wrong_body;		    /* failed with a 2xx status, for their content */
 	struct error_excess excess;
 };
 
