@@ -3337,7 +3337,7 @@ spec:
                             maxItems: 4096
                             minLength: 1
                             x-kubernetes-preserve-unknown-fields: true
-                            description: Endpoints from which it runs. Defaults to the network namespace of chaos.
+                            description: "Endpoints from which it runs. Defaults to the network namespace of chaos; in a lab, to the node `client` if it names a node or is the command of an invariant."
                           http:
                             properties:
                               url: {minLength: 1, type: string, description: Request URL.}
@@ -3438,7 +3438,7 @@ spec:
                           ok:
                             minLength: 1
                             type: string
-                            description: Regular expression that a line of the response must match.
+                            description: "Regular expression that a line of the response must match; with `sql`, each row."
                           expect:
                             x-kubernetes-preserve-unknown-fields: true
                             description: "A number, or a comparison with ==, !=, <, <=, > or >=, that each number of the response must satisfy."
@@ -3699,7 +3699,7 @@ spec:
                             minimum: 100
                             maximum: 599
                             x-kubernetes-preserve-unknown-fields: true
-                            description: "With http: the status codes and ranges that count as success, as in [200..399, 429]. With grpc: their names, as in [OK, NOT_FOUND]. Default: 200..399."
+                            description: "With http: the status codes and ranges that count as success, as in [200..399, 429]; with `ok`, the default is 200..299. With grpc: their names, as in [OK, NOT_FOUND]. Default: 200..399."
                           ok:
                             minLength: 1
                             type: string
@@ -3744,7 +3744,7 @@ spec:
                         maxItems: 4096
                         minLength: 1
                         x-kubernetes-preserve-unknown-fields: true
-                        description: Endpoints from which it runs. Defaults to the network namespace of chaos.
+                        description: "Endpoints from which it runs. Defaults to the network namespace of chaos; in a lab, to the node `client` if it names a node or is the command of an invariant."
                       http:
                         properties:
                           url: {minLength: 1, type: string, description: Request URL.}
@@ -3839,7 +3839,7 @@ spec:
                       ok:
                         minLength: 1
                         type: string
-                        description: Regular expression that a line of the response must match.
+                        description: "Regular expression that a line of the response must match; with `sql`, each row."
                       expect:
                         x-kubernetes-preserve-unknown-fields: true
                         description: "A number, or a comparison with ==, !=, <, <=, > or >=, that each number of the response must satisfy."

@@ -63,6 +63,11 @@ sql()
 invariant plain "$(sql 'select count(*) - count(distinct id) from plain'), expect: 0"
 invariant keyed "$(sql 'select count(*) - count(distinct id) from keyed'), expect: 0"
 invariant rows "$(sql 'values (1), (2), (7)'), expect: '< 5'"
+invariant null-row "$(sql 'values (0), (null)'), expect: 0"
+invariant nan-row "$(sql "values (0::float), (''NaN'')"), expect: 0"
+invariant each-row "$(sql 'values (true), (false)'), ok: '^t'"
+invariant all-rows "$(sql 'values (true), (true)'), ok: '^t'"
+invariant int64 "$(sql 'select 9007199254740993'), expect: 9007199254740992"
 invariant no-table "$(sql 'select count(*) from absent'), expect: 0"
 invariant pending "http: 'http://web:8080/state', value: '\"pending\": ([0-9]+)', expect: 0"
 invariant stuck "http: 'http://web:8080/state', value: '\"stuck\": ([0-9]+)', expect: '<= 1'"
@@ -72,6 +77,9 @@ invariant refused "http: 'http://web:9/'"
 invariant status-1 "command: 'false'"
 invariant status-127 "command: absent-program, sh: true"
 invariant no-number "command: echo none, expect: 0"
+invariant count-0 "command: grep -c absent /dev/null, expect: 0"
+invariant count-error "command: 'echo failed; echo 0; false', sh: true, expect: 0"
+invariant by-name "command: $bin/pg_isready -t 50 -h db"
 # These count their own evaluations, so that they do not depend on time.
 count="sh: true, command: 'echo >>$tmp/\${workload}.n; wc -l <$tmp/\${workload}.n'"
 invariant once-wrong "$count, expect: '!= 1', when: always"
@@ -89,6 +97,11 @@ done <<'END'
 plain fail
 keyed pass
 rows fail
+null-row unknown
+nan-row unknown
+each-row fail
+all-rows pass
+int64 fail
 no-table unknown
 pending pass
 stuck fail
@@ -98,13 +111,16 @@ refused unknown
 status-1 fail
 status-127 unknown
 no-number unknown
+count-0 pass
+count-error unknown
+by-name pass
 once-wrong fail
 always pass
 settles pass
 restored pass
 too-late fail
 END
-like "the finding has the wrong result" 'Invariant stuck was violated at the end: expected <= 1, found 2' "$(cat out)"
+like "the finding has the wrong result" 'Invariant stuck was violated at the end: expected <= 1, found 2; .*settle:' "$(jq -r '.finding_details[].text' run/summary.json)"
 is "the time until it was true is that of its third evaluation" true "$(jq -n --slurpfile e run/events.jsonl --slurpfile s run/summary.json '
 	($e | map(select(.probe == "restored"))[2].send_ns / 1e9) - $s[0].faults[0].cleared_at_s -
 	($s[0].invariants[] | select(.name == "restored").time_s) | fabs < 0.01')"

@@ -82,6 +82,8 @@ static void record_health(const struct probe *p, const struct sample *s)
 
 	fields__int(o, "send_ns", s->send_ns - t0);
 	fields__bool(o, "good", s->role != PROBE_ERROR);
+	if (s->status)
+		fields__int(o, "status", s->status);
 	set_error(o, s);
 	journal__append(p->journal, EVENT_PROBE, s->recv_ns, o);
 }

@@ -270,7 +270,7 @@ static const struct field_spec command[] = {
 	{"interrupted", BOOL, REQUIRED, .help = "Its time was up, so chaos had sent it SIGINT."},
 	{"last", STRING, .help = "The last line of its output."},
 	{"from_ns", TIME, .help = "The start of its first operation, if it reported any."},
-	{"to_ns", TIME, .help = "The end of its last operation."},
+	{"to_ns", TIME, .help = "When it exited or was interrupted, or the end of its last operation if that is later or from JUnit."},
 	{0},
 };
 
@@ -345,6 +345,7 @@ static const struct field_spec probe[] = {
 	{"node", NODE, .help = "Where it ran, unless on the host that runs chaos."},
 	{"send_ns", TIME, .help = "When it was sent."},
 	{"good", BOOL, REQUIRED, .help = "It got the expected response."},
+	{"status", INT(0, 999), SINCE(2), .help = "The HTTP status."},
 	{"cause", CAUSE, SINCE(2), .help = "Why it failed."},
 	{"error", STRING, .help = "The error message."},
 	{0},

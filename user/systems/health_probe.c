@@ -47,30 +47,54 @@ static char *next_value(const struct health_probe *q, const struct text *respons
 				     : xstrndup(response->v + m[1].from, m[1].to - m[1].from);
 }
 
-/* Each number of the response must satisfy the comparison, and there must be one. */
+/*
+ * Each number of the response must satisfy the comparison, and there must be one. Other lines of a
+ * text are ignored, but a row or a captured value that is no number leaves the result open.
+ */
 static void compare(const struct health_probe *q, const struct match_result *match,
 		    struct sample *s)
 {
-	const char *comparison = q->role.config->exchange->comparison;
+	const struct custom_exchange *x = q->role.config->exchange;
+	_cleanup_free_ char *other = NULL;
 	bool found = false;
+	long double number;
 	size_t at = 0;
-	double x;
 
 	for (;;) {
 		_cleanup_free_ char *text = next_value(q, match->response, &at);
 
 		if (!text)
 			break;
-		if (!comparison__number(text, &x))
+		if (!comparison__number(text, &number)) {
+			if (!other && (q->value || x->via == VIA_SQL))
+				other = TAKE_PTR(text);
 			continue;
-		if (comparison__apply(comparison, x) <= 0)
-			return sample__fail(s, CAUSE_WRONG_RESPONSE, "expected %s, found %.15g",
-					    comparison, x);
+		}
+		if (comparison__apply(x->comparison, number) <= 0)
+			return sample__fail(s, CAUSE_WRONG_RESPONSE, "expected %s, found %.19Lg",
+					    x->comparison, number);
 		found = true;
 	}
-	if (!found)
+	if (other)
+		sample__fail(s, CAUSE_OTHER, "a value of the response is not a number: %.90s",
+			     *other ? other : "NULL or empty");
+	else if (!found)
 		sample__fail(s, CAUSE_OTHER, "the response has no number to compare%s%.90s",
 			     *match->line ? ": " : "", match->line);
+}
+
+/*
+ * Returns whether a command has printed only a number, and exited with status 1, as `grep -c` does
+ * for a count of 0. A command that has failed would also print a message.
+ */
+static bool is_count(const struct custom_exchange *x, const struct match_result *match)
+{
+	const struct text *t = match->response;
+	long double number;
+
+	return x->via == VIA_COMMAND && x->comparison && !x->patterns[CUSTOM_OK] &&
+	       match->complete && match->status == 1 && t->n && strcspn(t->v, "\n") + 1 >= t->n &&
+	       comparison__number(match->line, &number);
 }
 
 /*
@@ -105,7 +129,9 @@ static void health_query(void *state, int64_t deadline_ns, struct sample *s)
 	q->store->deadline_ns = deadline_ns;
 	custom->variables.value = (int64_t)++custom->variables.operation;
 	custom__exchange(custom, c->exchange, &match, &a);
-	if (a.outcome == OUTCOME_OK) {
+	if (c->exchange->via == VIA_HTTP)
+		s->status = match.status;
+	if (a.outcome == OUTCOME_OK || is_count(c->exchange, &match)) {
 		if (c->exchange->comparison)
 			compare(q, &match, s);
 		return;

@@ -73,6 +73,7 @@ struct sample {
 	int64_t send_ns, recv_ns;
 	enum probe_role role;
 	enum cause cause; /* only for PROBE_ERROR */
+	int status;	  /* of the HTTP response to a health probe; 0 = none */
 	bool claim;
 	int64_t epoch;	 /* -1 = none */
 	char leader[72]; /* "" = none; large enough for an IPv6 address and port */

@@ -43,7 +43,7 @@ def has_failed(t, p):
 
 @metric('probes[name].verdict')
 def _(t):
-    return {p['name']: 'fail' if has_failed(t, p) else 'pass' if '+' in outcomes_of(t, p) else UNKNOWN for p in t.s['probes']}
+    return {p['name']: 'fail' if has_failed(t, p) else 'pass' if outcomes_of(t, p).endswith('+') else UNKNOWN for p in t.s['probes']}
 
 
 @finding('probe.failed')

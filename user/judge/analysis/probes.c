@@ -2,11 +2,13 @@
 /*
  * probes.c: a probe fails when it reaches its threshold of consecutive failures at one node. A
  * probe with `successes` also fails if it does not get that many in time, and cannot fail once it
- * has.
+ * has. Any other probe passes only if its last result is a success.
  *
  * A wrong response shows that the probed condition is false. No response shows that only if the
  * probe had one before and no fault explains its absence, which makes it an outage. A failure is
  * conclusive if such results alone reach the threshold, or if the successes did not come in time.
+ * During a fault, a response that says "unavailable" counts as none, so that failing fast is not
+ * judged worse than hanging.
  */
 #include "judge/analysis/probes.h"
 #include "judge/analysis/intervals.h"
@@ -14,11 +16,6 @@
 
 /* A probe that was sent during a fault ends after it, and TCP may still be backing off. */
 #define AFTER_FAULT_NS (5 * NS_PER_S)
-
-static bool is_response(enum cause c)
-{
-	return !cause__is_no_response(c) && c != CAUSE_STALLED && c != CAUSE_NOT_SENT;
-}
 
 static bool near_fault(const struct history *h, int64_t t_ns)
 {
@@ -30,6 +27,17 @@ static bool near_fault(const struct history *h, int64_t t_ns)
 			return true;
 	}
 	return false;
+}
+
+static bool is_unavailable(const struct history *h, const struct history_probe_result *a)
+{
+	return a->error && a->status >= 502 && a->status <= 504 && near_fault(h, a->t_ns);
+}
+
+static bool is_response(const struct history *h, const struct history_probe_result *a)
+{
+	return !cause__is_no_response(a->cause) && a->cause != CAUSE_STALLED &&
+	       a->cause != CAUSE_NOT_SENT && !is_unavailable(h, a);
 }
 
 /* Counts the results of one node, starting at index @i. Returns the index after them. */
@@ -55,17 +63,19 @@ static size_t count_node(const struct history *h, const struct history_probe *p,
 		t->consecutive = failures > t->consecutive ? failures : t->consecutive;
 		passed |= successes >= needed;
 		failed |= !(p->successes && passed) && failures >= p->failures;
-		responded |= is_response(a->cause);
+		responded |= is_response(h, a);
+		t->unavailable |= is_unavailable(h, a);
 		if (!a->error)
 			conclusive = 0;
-		else if (is_response(a->cause) || (responded && !near_fault(h, a->t_ns)))
+		else if (is_response(h, a) || (responded && !near_fault(h, a->t_ns)))
 			conclusive++;
 		t->conclusive |= failed && conclusive >= p->failures;
 	}
 	if (p->successes && !passed && ended)
 		failed = t->conclusive = true;
 	t->failed |= failed;
-	t->pending |= !passed && !failed;
+	t->ends_failing |= failures && !p->successes;
+	t->pending |= (!passed && !failed) || t->ends_failing;
 	return i;
 }
 

@@ -102,6 +102,8 @@ static void invariant_violated(struct finding *f)
 		finding__say(f, "at %s, more than %s after a heal", as_time(first->send_ns).v,
 			     as_seconds(x->probe->within_ns).v);
 	finding__say(f, ": %.200s", first->error);
+	if (x->probe->purpose == PURPOSE_END)
+		finding__say(f, "; if the system needs more time, set `settle:` or `within:`");
 }
 
 static void invariant_restored(struct finding *f)

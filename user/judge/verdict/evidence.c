@@ -320,8 +320,12 @@ static bool has_probe_response(const struct metric_at *at)
 
 static void describe_probe(const struct metric_at *at, struct text *t)
 {
-	text__add(t, "probe `%s` got no response, which proves no violation: %.200s",
-		  json__text(at->json, "name", ""), json__text(at->json, "error", ""));
+	text__add(t, "probe `%s` %s, which proves no violation: %.200s",
+		  json__text(at->json, "name", ""),
+		  probes__totals(at->a->h, at->i).unavailable
+			  ? "found the service unavailable during a fault"
+			  : "got no response",
+		  json__text(at->json, "error", ""));
 }
 
 const struct evidence need_probe_response = {
@@ -390,6 +394,8 @@ static bool has_probe_verdict(const struct metric_at *at)
 static void describe_pending_probe(const struct metric_at *at, struct text *t)
 {
 	text__add(t, "probe `%s` has neither passed nor failed", json__text(at->json, "name", ""));
+	if (probes__totals(at->a->h, at->i).ends_failing)
+		text__add(t, ": it was failing when it stopped, but had not reached `failures`");
 }
 
 const struct evidence need_probe_verdict = {

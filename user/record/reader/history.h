@@ -161,6 +161,7 @@ struct history_probe_result {
 	int64_t t_ns, send_ns;
 	int probe, node;   /* node: HISTORY_OTHER for the host that runs chaos */
 	enum cause cause;  /* CAUSE_NONE: success */
+	int status;	   /* of HTTP; 0: none */
 	const char *error; /* for people; NULL: success */
 };
 

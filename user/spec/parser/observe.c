@@ -333,7 +333,7 @@ static void read_comparison(struct reader *r, const struct yaml_node *n, void *f
 	static const char what[] = "a number or a comparison, e.g. 0 or \"<= 5\"";
 	_cleanup_free_ char *text = NULL;
 	char **comparison = field;
-	double x;
+	long double x;
 
 	if (!reader__string(r, n, what, &text))
 		return;
@@ -353,30 +353,30 @@ static void read_value(struct reader *r, const struct yaml_node *n, void *patter
 }
 
 /* The keys that probes and invariants have in common. */
-#define REQUEST_OPTIONS                                                                                                                 \
-	FIELD("name", STRING, probe_spec, resource, .required = true, .hi = NAME_MAX_LEN,                                               \
-	      .pattern = NAME_PATTERN, .example = "shop", .help = "Name shown in reports."),                                            \
-		NETNS_ENDPOINTS(                                                                                                        \
-			probe_spec, .example = "[web]",                                                                                 \
-			.help = "Endpoints from which it runs. Defaults to the network namespace of chaos."),                           \
-		FIELD("http", CUSTOM, probe_spec, health.exchange, .parse = parse_http_exchange,                                        \
-		      .sub = &exchange_http_table, .forms = FORM_MAP | FORM_SCALAR),                                                    \
-		OPTION("command", MANUAL, .value_type = OPTION_STRING,                                                                  \
-		       .example = "pg_isready -h ${ip}",                                                                                \
-		       .help = "Command to run; exit status 0 is a success. Not available in a cluster."),                              \
-		OPTION("sh", MANUAL, .value_type = OPTION_BOOL, .def = "false",                                                         \
-		       .help = "Run the command with /bin/sh -c."),                                                                     \
-		FIELD("sql", CUSTOM, probe_spec, health.exchange, .parse = probe_sql,                                                   \
-		      .sub = &sql_table),                                                                                               \
-		FIELD("promql", CUSTOM, probe_spec, health.exchange, .parse = probe_promql,                                             \
-		      .sub = &promql_table),                                                                                            \
-		OPTION("ok", MANUAL, .value_type = OPTION_STRING,                                                                       \
-		       .help = "Regular expression that a line of the response must match."),                                           \
-		FIELD("expect", CUSTOM, probe_spec, health.exchange.comparison,                                                         \
-		      .parse = read_comparison, .example = "\"<= 5\"",                                                                  \
-		      .help = "A number, or a comparison with ==, !=, <, <=, > or >=, that each number of the response must satisfy."), \
-		FIELD("value", CUSTOM, probe_spec, health.exchange.patterns[CUSTOM_VALUE],                                              \
-		      .parse = read_value, .value_type = OPTION_STRING,                                                                 \
+#define REQUEST_OPTIONS                                                                                                                                                                            \
+	FIELD("name", STRING, probe_spec, resource, .required = true, .hi = NAME_MAX_LEN,                                                                                                          \
+	      .pattern = NAME_PATTERN, .example = "shop", .help = "Name shown in reports."),                                                                                                       \
+		NETNS_ENDPOINTS(                                                                                                                                                                   \
+			probe_spec, .example = "[web]",                                                                                                                                            \
+			.help = "Endpoints from which it runs. Defaults to the network namespace of chaos; in a lab, to the node `client` if it names a node or is the command of an invariant."), \
+		FIELD("http", CUSTOM, probe_spec, health.exchange, .parse = parse_http_exchange,                                                                                                   \
+		      .sub = &exchange_http_table, .forms = FORM_MAP | FORM_SCALAR),                                                                                                               \
+		OPTION("command", MANUAL, .value_type = OPTION_STRING,                                                                                                                             \
+		       .example = "pg_isready -h ${ip}",                                                                                                                                           \
+		       .help = "Command to run; exit status 0 is a success. Not available in a cluster."),                                                                                         \
+		OPTION("sh", MANUAL, .value_type = OPTION_BOOL, .def = "false",                                                                                                                    \
+		       .help = "Run the command with /bin/sh -c."),                                                                                                                                \
+		FIELD("sql", CUSTOM, probe_spec, health.exchange, .parse = probe_sql,                                                                                                              \
+		      .sub = &sql_table),                                                                                                                                                          \
+		FIELD("promql", CUSTOM, probe_spec, health.exchange, .parse = probe_promql,                                                                                                        \
+		      .sub = &promql_table),                                                                                                                                                       \
+		OPTION("ok", MANUAL, .value_type = OPTION_STRING,                                                                                                                                  \
+		       .help = "Regular expression that a line of the response must match; with `sql`, each row."),                                                                                \
+		FIELD("expect", CUSTOM, probe_spec, health.exchange.comparison,                                                                                                                    \
+		      .parse = read_comparison, .example = "\"<= 5\"",                                                                                                                             \
+		      .help = "A number, or a comparison with ==, !=, <, <=, > or >=, that each number of the response must satisfy."),                                                            \
+		FIELD("value", CUSTOM, probe_spec, health.exchange.patterns[CUSTOM_VALUE],                                                                                                         \
+		      .parse = read_value, .value_type = OPTION_STRING,                                                                                                                            \
 		      .help = "With `expect`: regular expression whose first group captures a number. Defaults to the lines that are only a number.")
 
 static const struct option_def probe_options[] = {
@@ -430,6 +430,23 @@ static bool refers_to_lab(const struct experiment *e, const char *request)
 	return false;
 }
 
+/*
+ * Only a node can reach the lab and resolve its names. An invariant is about the lab, whatever its
+ * script connects to. A probe may also watch this machine, so it must name a node, as in `-h db`.
+ */
+static bool command_needs_lab(const struct experiment *e, const struct probe_spec *w)
+{
+	_cleanup_free_ char *line = xstrdup(w->health.exchange.text ?: "");
+	char *rest = line;
+
+	if (w->config.purpose != PURPOSE_HEALTH)
+		return e->n_nodes;
+	while (rest)
+		if (parse_find_node(e, strsep(&rest, " \n=:'\"")))
+			return true;
+	return false;
+}
+
 static void check_request(struct reader *r, const struct yaml_node *n, struct probe_spec *w)
 {
 	const int kinds = !!yaml__get(n, "http") + !!yaml__get(n, "command") +
@@ -450,7 +467,8 @@ static void check_request(struct reader *r, const struct yaml_node *n, struct pr
 		reader__reject_key(r, n, "value", "needs `expect`, e.g. \"== 0\"");
 	parse_probe_request(r, n, x);
 	if (!yaml__get(n, "endpoints") &&
-	    (refers_to_lab(r->e, x->text) || parse_find_node(r->e, x->sql.host ?: "") ||
+	    ((yaml__get(n, "command") && command_needs_lab(r->e, w)) ||
+	     refers_to_lab(r->e, x->text) || parse_find_node(r->e, x->sql.host ?: "") ||
 	     refers_to_lab(r->e, x->sql.host)))
 		parse_default_endpoint(r, n->pos, &w->endpoints, &w->n_endpoints);
 	if (w->resource)

@@ -83,10 +83,10 @@ void custom__free(struct custom_workload *w)
 	free(w);
 }
 
-bool comparison__number(const char *text, double *ret)
+bool comparison__number(const char *text, long double *ret)
 {
 	char *end;
-	const double x = strtod(text, &end);
+	const long double x = strtold(text, &end);
 
 	if (end == text || end[strspn(end, " \t\r")] || !isfinite(x))
 		return false;
@@ -94,7 +94,7 @@ bool comparison__number(const char *text, double *ret)
 	return true;
 }
 
-int comparison__apply(const char *comparison, double x)
+int comparison__apply(const char *comparison, long double x)
 {
 	static const struct {
 		const char *name;
@@ -102,7 +102,7 @@ int comparison__apply(const char *comparison, double x)
 	} operators[] = {{"==", false, true, false}, {"!=", true, false, true},
 			 {"<=", true, true, false},  {">=", false, true, true},
 			 {"<", true, false, false},  {">", false, false, true}};
-	double limit;
+	long double limit;
 
 	for (size_t i = 0; i < ARRAY_SIZE(operators); i++) {
 		const size_t n = strlen(operators[i].name);

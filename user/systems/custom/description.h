@@ -94,9 +94,12 @@ char **custom_exchange__secret(struct custom_exchange *x, size_t *i, const char 
 void custom_exchange__reset(struct custom_exchange *x);
 
 /* Apply @comparison, such as "<= 1.5", to @x. Returns 1 if it is true, 0 if not, or -EINVAL. */
-int comparison__apply(const char *comparison, double x);
-/* Return whether @text is a finite number, apart from blanks around it. */
-bool comparison__number(const char *text, double *ret);
+int comparison__apply(const char *comparison, long double x);
+/*
+ * Return whether @text is a finite number, apart from blanks around it. Unlike a double, @ret holds
+ * every 64-bit integer exactly.
+ */
+bool comparison__number(const char *text, long double *ret);
 
 /* Resolve \n \r \t \\ \" \xHH in place. Returns false for any other escape, and for a NUL. */
 bool custom__unescape(char *s);

@@ -427,6 +427,24 @@ static bool resolve(const char *host, char *ret_ip, size_t size)
 	return !r;
 }
 
+/* There must be a row, and each must match the pattern `ok`. */
+static void match_rows(const struct matcher *matcher, const struct text *rows, struct response *a)
+{
+	if (!rows->n)
+		response__fail(a, OUTCOME_UNKNOWN, CAUSE_WRONG_RESPONSE,
+			       "the query returned no row");
+	for (size_t at = 0, n; at < rows->n; at += n + 1) {
+		struct match_result row = {0};
+
+		n = strcspn(rows->v + at, "\n");
+		matcher__match_line(matcher, rows->v + at, n, &row);
+		if (!row.decided)
+			return response__fail(a, OUTCOME_UNKNOWN, CAUSE_WRONG_RESPONSE,
+					      "a row does not match `ok`: %.80s",
+					      n ? row.line : "NULL or empty");
+	}
+}
+
 /* Each query has a connection of its own, so it finds a server that has moved. */
 static void exchange_sql(struct custom_store *s, const struct custom_exchange *x,
 			 const struct matcher *matcher, struct match_result *match,
@@ -456,9 +474,8 @@ static void exchange_sql(struct custom_store *s, const struct custom_exchange *x
 	if (a->outcome != OUTCOME_OK)
 		return;
 	keep_response(match, 0, rows.v ?: "", rows.n);
-	matcher__match_all(matcher, rows.v ?: "", rows.n, match);
-	if (!classify(match, a) && matcher->v[CUSTOM_OK])
-		set_no_match_error(match, a);
+	if (matcher->v[CUSTOM_OK])
+		match_rows(matcher, &rows, a);
 }
 
 static void cleanup_patterns(char *(*patterns)[CUSTOM_PATTERNS])

@@ -19,10 +19,11 @@ static const struct {
 } cases[] = {
 	{"", PROBE("3", "0"), NULL, 0, 0},
 	{"++", PROBE("3", "0"), "pass", 0, 0},
-	{"--+--", PROBE("3", "0"), "pass", 4, 2},
+	{"--+--+", PROBE("3", "0"), "pass", 4, 2},
+	{"--+--", PROBE("3", "0"), NULL, 4, 2}, /* it ends with failures */
 	{"+---+", PROBE("3", "0"), "fail", 3, 3},
-	{"--", PROBE("3", "0"), NULL, 2, 2},	   /* it has neither failed nor ever succeeded */
-	{"+g-b-b", PROBE("3", "0"), "pass", 4, 2}, /* consecutive failures are counted per node */
+	{"--", PROBE("3", "0"), NULL, 2, 2},	     /* it has neither failed nor ever succeeded */
+	{"+g-b-b+g", PROBE("3", "0"), "pass", 4, 2}, /* consecutive failures are counted per node */
 	{"gg---", PROBE("3", "0"), "fail", 3, 3},
 	{"+", PROBE("3", "2"), NULL, 0, 0},
 	{"-++", PROBE("3", "2"), "pass", 1, 1},

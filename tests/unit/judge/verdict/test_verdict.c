@@ -127,7 +127,10 @@ static void a_failed_probe_fails_the_run(void **state)
 
 static void no_response_proves_no_violation(void **state)
 {
-	/* One result a second from 1 s: `+` is a success, `t` a timeout, `w` a wrong response. */
+	/*
+	 * One result a second from 1 s: `+` is a success, `t` a timeout, `w` a wrong response, `u`
+	 * the status 503.
+	 */
 	static const struct {
 		const char *results;
 		bool cut; /* from 2 s to 8 s */
@@ -136,6 +139,8 @@ static void no_response_proves_no_violation(void **state)
 		{"tttt", false, "unknown"},	     {"+ttt+", false, "fail"},
 		{"++tttt+", true, "unknown"},	     {"++wtwtw+", true, "fail"},
 		{"++ttttttttttttttt", true, "fail"}, {"++tt+", true, "pass"},
+		{"++uuuu+", true, "unknown"},	     {"uuu+", false, "fail"},
+		{"++uuuuuuuuuuuuuuu", true, "fail"}, {"++uu", false, "unknown"},
 	};
 
 	(void)state;
@@ -156,7 +161,9 @@ static void no_response_proves_no_violation(void **state)
 				&e,
 				"{\"t_ns\":%d000000000,\"type\":\"probe\",\"probe\":\"a\",\"good\":%s}",
 				(int)(c - cases[i].results) + 1,
-				*c == '+'   ? "true"
+				*c == '+' ? "true"
+				: *c == 'u'
+					? "false,\"cause\":\"error_response\",\"status\":503,\"error\":\"e\""
 				: *c == 't' ? "false,\"cause\":\"timeout\",\"error\":\"e\""
 					    : "false,\"cause\":\"wrong_response\",\"error\":\"e\"");
 		s = ev__complete(&e, 30000);
