@@ -1,6 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 300
+# retry: eight labs start at once, and a stall of the host of a second rightly makes a trial unknown
 #
 # The search finds a known bug of the test store, shrinks the fault, and minimal.yaml reproduces it. In the store without bugs the
 # same trials find nothing.

@@ -96,7 +96,7 @@ run=''
 # shellcheck disable=SC2086 # words
 refused() { like "refused: $1" "$2" "$("$CHAOS" inject $1 --for 1s 2>&1)"; }
 refused "pause --to cidr:10.0.0.0/8" "selects no processes"
-refused "restart --to pid:$$" "only lab nodes can be restarted"
+refused "restart --to pid:$$" "acts on a lab node"
 refused "pause loss 1% --to pid:$$" "expected a fault for each"
 refused "pause --to pid:$$ --port 80" "applies to packets"
 finish

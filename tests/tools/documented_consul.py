@@ -5,7 +5,7 @@ to test a workload on a system that Debian does not package:
 
     documented_consul.py LOG STATE ADDRESS
 
-Acknowledged writes are fsynced to LOG and recovered on restart. Sessions then get their full TTL again, as they do from
+Acknowledged writes are appended to LOG and recovered on restart. Sessions then get their full TTL again, as they do from
 a new leader. STATE is a JSON file that is read for every request:
     {"leader": false}       there is no leader, and requests have no effect
     {"error": TEXT}         key writes take effect, but the response is status 500 with this text
@@ -62,7 +62,6 @@ class Store:
         if keep:
             self.log.write(json.dumps(entry).encode() + b"\n")
             self.log.flush()
-            os.fsync(self.log.fileno())
         self.apply(json.loads(json.dumps(entry)))
 
     def expire(self):

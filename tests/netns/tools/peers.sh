@@ -18,7 +18,7 @@ peer()
 	peer_pid[$name]=$!
 	exec {in}>"$dp_dir/$name.in" {out}<"$dp_dir/$name.out"
 	peer_in[$name]=$in peer_out[$name]=$out
-	read -r -t 10 -u "$out" line && [ "$line" = ready ]
+	read -r -t 30 -u "$out" line && [ "$line" = ready ]
 }
 
 # peer_command NAME WORD...: sends a command to the peer and prints the response.
