@@ -29,6 +29,17 @@ static struct experiment *parse(const char *text)
 	return e;
 }
 
+static void test_ok_expects_no_redirect(void **state)
+{
+	struct experiment *e =
+		parse(BEGIN "    - {name: w, system: http, url: 'http://${ip}', ok: x}\n");
+
+	(void)state;
+	assert_true(statuses__has(&e->workloads[0].http.expected, 299));
+	assert_false(statuses__has(&e->workloads[0].http.expected, 302));
+	experiment__free(e);
+}
+
 static void test_defaults(void **state)
 {
 	struct experiment *e =
@@ -150,9 +161,8 @@ static void test_retry(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_defaults),
-		cmocka_unit_test(test_http),
-		cmocka_unit_test(test_max_clients),
+		cmocka_unit_test(test_defaults), cmocka_unit_test(test_ok_expects_no_redirect),
+		cmocka_unit_test(test_http),	 cmocka_unit_test(test_max_clients),
 		cmocka_unit_test(test_retry),
 	};
 
