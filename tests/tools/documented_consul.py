@@ -17,7 +17,6 @@ Requests that a workload must not make are logged to stdout. Sources:
 import base64
 import http.server
 import json
-import os
 import re
 import sys
 import threading
