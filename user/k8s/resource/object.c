@@ -148,6 +148,38 @@ static json_t *normalize_metadata(const json_t *obj, const struct cluster_object
 	return copy;
 }
 
+static bool has_short_selector(const json_t *endpoint)
+{
+	const json_t *selector;
+	size_t i;
+
+	json_array_foreach(endpoint, i, selector)
+		if (json_is_string(selector))
+			return true;
+	return json_is_string(endpoint);
+}
+
+/*
+ * The admission policy decides by the namespaces that the object spells out, and the limits apply to
+ * its text. So the parser must not derive anything that neither has seen.
+ */
+static int check_literal(json_t *spec, struct error *err)
+{
+	const char *name;
+	json_t *endpoint;
+
+	if (json_object_get(spec, "vars"))
+		return err__set(
+			err, -EINVAL,
+			"spec.vars: an object in a cluster cannot have variables; `chaos run --kubeconfig` replaces them");
+	json_object_foreach(json_object_get(spec, "endpoints"), name, endpoint)
+		if (has_short_selector(endpoint))
+			return err__set(
+				err, -EINVAL,
+				"spec.endpoints: an object in a cluster needs selectors such as `{pods: {namespace: shop, labels: {app: web}}}`; `chaos run --kubeconfig` converts the short forms");
+	return 0;
+}
+
 static int serialize(const json_t *obj, const struct cluster_object *o, char **ret,
 		     struct error *err)
 {
@@ -183,6 +215,9 @@ static int parse(const json_t *obj, struct cluster_object *o, struct error *err)
 	if (r)
 		return r;
 	r = serialize(obj, o, &text, err);
+	if (r)
+		return r;
+	r = check_literal(json_object_get(obj, "spec"), err);
 	if (r)
 		return r;
 	mode.ns = o->ns;

@@ -183,8 +183,8 @@ static int read_object(const char *file, const char *const *set, struct submissi
 		return err__set(err, -EINVAL,
 				"%s:%d:%d: a second document; expected one object in a file", file,
 				y.extra_docs[0]->pos.line, y.extra_docs[0]->pos.col);
-	/* The API server validates the values, so it must not see variables. */
-	r = experiment__expand_vars(file, &y, set, err);
+	/* The API server validates the values, so it must not see variables or short selectors. */
+	r = experiment__expand(file, &y, set, err);
 	if (r)
 		return r;
 	s->obj = to_json(y.root);

@@ -315,12 +315,11 @@ int experiment__parse_as(const char *file, const char *text, size_t len, uint64_
 			 struct experiment **ret, struct error *err);
 
 /*
- * Expands the `vars` of the tree @y as experiment__parse_as() does, for a caller that passes the
- * tree on. @set is experiment_mode.set. Returns -EINVAL with all errors.
+ * Expands the `vars` and short selectors of the tree @y as experiment__parse_as() does, for a caller
+ * that passes the tree on. @set is experiment_mode.set. Returns -EINVAL with all errors.
  */
 struct yaml;
-int experiment__expand_vars(const char *file, struct yaml *y, const char *const *set,
-			    struct error *err);
+int experiment__expand(const char *file, struct yaml *y, const char *const *set, struct error *err);
 
 /* All keys of an experiment file, and of its `spec` alone. */
 extern const struct option_table experiment_table, spec_table;

@@ -334,11 +334,11 @@ bool parse_expand_vars(struct reader *r, struct yaml *y, const char *const *set)
 	return !reader__errors(r);
 }
 
-int experiment__expand_vars(const char *file, struct yaml *y, const char *const *set,
-			    struct error *err)
+int experiment__expand(const char *file, struct yaml *y, const char *const *set, struct error *err)
 {
 	struct reader r = {.file = file};
 
-	parse_expand_vars(&r, y, set);
+	if (parse_expand_vars(&r, y, set))
+		parse_expand_selectors(&r, y);
 	return reader__finish(&r, err);
 }

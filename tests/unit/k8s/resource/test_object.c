@@ -300,6 +300,30 @@ static void test_system(void **state)
 	assert_int_equal(n_wrong, 0);
 }
 
+/* The admission policy would not see the namespace `victim` in these. */
+static void test_hidden_namespaces(void **state)
+{
+	static const char *const cases[][2] = {
+		{"'vars': {'v': 'victim'}, 'endpoints': {'x': {'pods': {'namespace': '${v}'}}}",
+		 "spec.vars: "},
+		{"'endpoints': {'x': 'pods:victim/app=db'}", "spec.endpoints: "},
+		{"'endpoints': {'x': ['pod:victim/db-0']}", "spec.endpoints: "},
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		json_auto_t *j =
+			json("{'apiVersion': 'netchaos.dev/v1alpha1', 'kind': 'Experiment', " META
+			     ", 'spec': {'duration': '9s', %s}}",
+			     cases[i][0]);
+		struct cluster_object o = {0};
+		struct error err = {0};
+
+		assert_int_equal(object__load(j, &o, &err), -EINVAL);
+		if (strncmp(err.msg, cases[i][1], strlen(cases[i][1])) != 0)
+			fail_msg("%s: %s", cases[i][0], err.msg);
+	}
+}
+
 /* Hostile input: deeply nested, invalid UTF-8, huge. */
 static void test_hostile(void **state)
 {
@@ -347,4 +371,5 @@ static void test_hostile(void **state)
 
 UNIT_TESTS(cmocka_unit_test(test_experiment), cmocka_unit_test(test_mesh),
 	   cmocka_unit_test(test_refused), cmocka_unit_test(test_refused_mesh),
-	   cmocka_unit_test(test_system), cmocka_unit_test(test_hostile))
+	   cmocka_unit_test(test_system), cmocka_unit_test(test_hidden_namespaces),
+	   cmocka_unit_test(test_hostile))
