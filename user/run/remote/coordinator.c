@@ -95,6 +95,7 @@ struct coordinator {
 	struct guards *guards;
 
 	bool started;
+	bool checking;	     /* for `chaos check`: a machine ends with its description */
 	int64_t deadline_ns; /* of the current stage, in CLOCK_MONOTONIC */
 	int64_t ended_ns;    /* the run time at which it was ended early */
 	bool rejected;	     /* a machine has found the experiment invalid */
@@ -252,7 +253,9 @@ static void on_read(struct coordinator *c, const struct machine *m, const json_t
 static void on_ended(struct coordinator *c, struct machine *m, json_t *message)
 {
 	const int64_t status = json__integer(message, "exit", EXIT_RUNTIME);
-	const bool early = m->stage != MACHINE_RUNNING && !json_object_get(message, "description");
+	const bool checked = c->checking && m->stage >= MACHINE_ATTACHING &&
+			     json_object_get(message, "description");
+	const bool early = m->stage != MACHINE_RUNNING && !checked;
 	const char *text = json__text(message, "error", "");
 	struct error why = {0};
 
@@ -767,6 +770,8 @@ static void finish(struct coordinator *c, struct run_result *ret)
 {
 	struct error why = {0};
 
+	/* A machine that talks but does not respond to pings must not delay the report for long. */
+	c->deadline_ns = clock__now() + 3 * NS_PER_S * LEASE_S;
 	measure_clocks(c);
 	if (write_index(c, &why))
 		for_each_machine(c, m)
@@ -867,6 +872,7 @@ int coordinator__check(const struct experiment *e, json_t **ret, struct error *e
 	const struct run_options opts = {.no_dir = true};
 	_cleanup_(coordinator__free) struct coordinator c = coordinator__new(e, &opts, err);
 
+	c.checking = true;
 	if (!distribute(&c, "check") || !await_stage(&c, MACHINE_ENDED, ""))
 		return c.rejected ? EXIT_USAGE : EXIT_RUNTIME;
 	*ret = json_object();
