@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 240
 # cpus: 1
-# retry: nats-server 2.9.10 can panic under concurrent compare-and-set
+# retry: the failover of real servers has timers of its own, and a stall of the host can change its outcome
 #
 # Workloads on real NATS JetStream: a single server that is killed and restarted, then a cluster of three whose stream
 # leader is killed.
@@ -61,9 +61,10 @@ is "a stream of one replica" 1 "$(jsz 1 '.account_details[0].stream_detail[0].cl
 end_server "$server"
 killed_and_back nats 4222 up -k queue
 check "the queue's history is consistent with the final reads" queue_accounts "$killed" "$alone_ns"
-runs register -R 0.5
-runs cas -R 0.5
-runs counter -R 0.3
+# nats-server 2.9.10 can panic if it reads a key while another client replaces it, so these have one client.
+runs register -R 0.5 -c 1
+runs cas -R 0.5 -c 1
+runs counter -R 0.3 -c 1
 runs queue
 end_server "$server"
 
