@@ -155,7 +155,7 @@ error_t cli__parse_option(int key, char *arg, struct argp_state *state)
 		*(enum dp_rcu_mode *)member = parse_mode(state, "--rcu-expedited", rcu, arg);
 		return 0;
 	case CLI_HOLD:
-		*(enum dp_queue_mode *)member = parse_mode(state, "--hold", hold, arg);
+		*(enum dp_queue_mode *)member = parse_mode(state, "--queue-backend", hold, arg);
 		return 0;
 	default:
 		return ARGP_ERR_UNKNOWN;

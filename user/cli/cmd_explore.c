@@ -17,7 +17,7 @@ enum {
 	KEY_TRIALS,
 	KEY_JOBS,
 	KEY_FAULTS,
-	KEY_HOLD,
+	KEY_FAULT_DURATION,
 	KEY_STRATEGY,
 };
 
@@ -51,7 +51,9 @@ static const struct argp_option options[] = {
 	{"faults", KEY_FAULTS, "TYPE,...", 0, "try only these faults: " ACTIONS_HELP, 0},
 	{"links", CLI_INTO(struct explore_args, links), NULL, 0,
 	 "inject faults into each link between services in turn"},
-	{"hold", KEY_HOLD, "TIME", 0, "with --links: duration of each fault (default: 3s)"},
+	{"fault-duration", KEY_FAULT_DURATION, "TIME", 0,
+	 "with --links: duration of each fault (default: 3s)"},
+	{"hold", KEY_FAULT_DURATION, "TIME", OPTION_HIDDEN},
 	{"url", CLI_INTO(struct explore_args, running.url), "URL", 0,
 	 "with --links, instead of FILE: send requests to this URL; each SELECTOR is a running service"},
 	{"from", CLI_INTO(struct explore_args, running.from), "SELECTOR", 0,
@@ -163,9 +165,10 @@ static error_t parse(int key, char *arg, struct argp_state *state)
 	case KEY_FAULTS:
 		a->opts.actions = parse_actions(state, arg);
 		return 0;
-	case KEY_HOLD:
+	case KEY_FAULT_DURATION:
 		if (units__duration(arg, &a->opts.hold_ns) < 0 || a->opts.hold_ns < NS_PER_S)
-			argp_error(state, "--hold takes a time of 1s or more, not `%s`", arg);
+			argp_error(state, "--fault-duration takes a time of 1s or more, not `%s`",
+				   arg);
 		return 0;
 	case KEY_STRATEGY:
 		if (strcmp(arg, "guided") != 0 && strcmp(arg, "random") != 0)

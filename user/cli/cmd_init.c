@@ -9,10 +9,10 @@
 #include <string.h>
 
 /*
- * The schedule, in seconds. TCP retransmits 6.2 s after a loss, so a healthy application is back
- * soon after a partition of 5 s.
+ * The schedule, in seconds. With exponential backoff, TCP's fifth retransmission comes 6.2 s after a
+ * loss, so a healthy application is back soon after a partition of 5 s.
  */
-enum { BASELINE_S = 5, CUT_S = 5, AFTER_CUT_S = 10, RESET_S = 2, AFTER_RESET_S = 8 };
+enum { BASELINE_S = 5, PARTITION_S = 5, AFTER_PARTITION_S = 10, RESET_S = 2, AFTER_RESET_S = 8 };
 /* Further dependencies are left as comments, so that the first run stays short. */
 enum { DEPENDENCIES_MAX = 4 };
 
@@ -23,7 +23,7 @@ struct init_args {
 
 static const struct argp_option options[] = {
 	{"url", CLI_INTO(struct init_args, url), "URL", 0,
-	 "the request that users send; choose one that uses the dependencies (default: / of the first service that speaks HTTP)"},
+	 "the request that users send; choose one that uses the dependencies (default: /, /health or /healthz of the likeliest HTTP front end)"},
 	{0},
 };
 
@@ -78,16 +78,17 @@ static int add_faults(struct text *t, const struct survey *v, const struct app_s
 {
 	_cleanup_(cleanup_text) struct text callers = {0};
 	const char *item = active ? "    - " : "    # - ";
-	const bool known = v->url && x != v->entry && add_callers(&callers, v, x);
+	const bool has_callers = v->url && x != v->entry && add_callers(&callers, v, x);
 
-	text__add(t, "%s{name: %s-down, at: %ds, for: %ds, partition: ", item, x->name, at, CUT_S);
-	if (known)
+	text__add(t, "%s{name: %s-down, at: %ds, for: %ds, partition: ", item, x->name, at,
+		  PARTITION_S);
+	if (has_callers)
 		text__add(t, "{halves: [[%s], [%s]]}}\n", callers.v, x->name);
 	else
 		text__add(t, "{isolate: %s}}\n", x->name);
-	at += CUT_S + AFTER_CUT_S;
+	at += PARTITION_S + AFTER_PARTITION_S;
 	text__add(t, "%s{name: %s-reset, at: %ds, for: %ds, ", item, x->name, at, RESET_S);
-	if (known)
+	if (has_callers)
 		text__add(t, "from: [%s], ", callers.v);
 	text__add(t, "to: %s, reset: true}\n", x->name);
 	return at + RESET_S + AFTER_RESET_S;
@@ -101,8 +102,8 @@ static bool is_used(const struct survey *v, const struct app_service *x)
 	return false;
 }
 
-/* Without HTTP, the subject is a server: preferably one for which chaos has clients. */
-static const struct app_service *subject_of(const struct survey *v)
+/* Without HTTP, the target is a server: preferably one for which chaos has clients. */
+static const struct app_service *default_target(const struct survey *v)
 {
 	const struct app_service *found = NULL;
 
@@ -116,9 +117,9 @@ static const struct app_service *subject_of(const struct survey *v)
 }
 
 /* Returns the duration of the run. A fault that hits nothing would make the verdict unknown. */
-static int add_schedule(struct text *t, const struct survey *v, const struct app_service *subject)
+static int add_schedule(struct text *t, const struct survey *v, const struct app_service *target)
 {
-	_cleanup_(cleanup_text) struct text spare = {0};
+	_cleanup_(cleanup_text) struct text commented_out = {0};
 	int at = BASELINE_S, later;
 	size_t n = 0;
 
@@ -127,25 +128,25 @@ static int add_schedule(struct text *t, const struct survey *v, const struct app
 		"  # Each server is unreachable for %d s, as in an outage. Later its connections are reset,\n"
 		"  # as in a restart or a failover. `chaos help faults` has the other faults.\n"
 		"  faults:\n",
-		CUT_S);
+		PARTITION_S);
 	for (const struct app_service *x = v->services.v; x < v->services.v + v->services.n; x++)
 		if (v->url && is_relevant(v, x) && is_used(v, x) && n++ < DEPENDENCIES_MAX)
 			at = add_faults(t, v, x, at, true);
 	if (!n)
-		at = add_faults(t, v, subject, at, true);
+		at = add_faults(t, v, target, at, true);
 	later = at;
 	for (size_t i = 0, k = 0; i < v->services.n; i++) {
 		const struct app_service *x = &v->services.v[i];
 
-		if (is_relevant(v, x) && x->n_ports && x != subject &&
+		if (is_relevant(v, x) && x->n_ports && x != target &&
 		    (!v->url || !is_used(v, x) || k++ >= DEPENDENCIES_MAX))
-			later = add_faults(&spare, v, x, later, false);
+			later = add_faults(&commented_out, v, x, later, false);
 	}
-	if (spare.n)
+	if (commented_out.n)
 		text__add(
 			t,
 			"    # For these, add a request that uses the server, and set `duration` to %ds.\n%s",
-			later, spare.v);
+			later, commented_out.v);
 	return at;
 }
 
@@ -191,7 +192,7 @@ static void add_clients(struct text *t, const struct survey *v, const struct app
 		"  #   - requests.error_rate <= 1%%  # if the application should work without these servers\n");
 }
 
-static void print_experiment(const struct survey *v, const struct app_service *subject)
+static void print_experiment(const struct survey *v, const struct app_service *target)
 {
 	_cleanup_(cleanup_text) struct text t = {0};
 	int duration;
@@ -204,15 +205,15 @@ static void print_experiment(const struct survey *v, const struct app_service *s
 		text__add(
 			&t,
 			"  # tree:PID is that process and its descendants. After a restart, run `chaos init` again.\n");
-	duration = add_schedule(&t, v, subject);
-	add_clients(&t, v, subject);
+	duration = add_schedule(&t, v, target);
+	add_clients(&t, v, target);
 	printf("# Written by `chaos init`. `chaos check FILE` shows what it affects; `chaos run FILE` runs it.\n"
 	       "apiVersion: netchaos.dev/v1alpha1\n"
 	       "kind: Experiment\n"
 	       "metadata: {name: %s}\n"
 	       "spec:\n"
 	       "  duration: %ds\n%s",
-	       subject->name, duration, t.v);
+	       target->name, duration, t.v);
 }
 
 /* ---- the command ---- */
@@ -240,7 +241,7 @@ static const struct argp argp = {
 static int command(int argc, char **argv)
 {
 	_cleanup_(survey__reset) struct survey v = {0};
-	const struct app_service *subject;
+	const struct app_service *target;
 	struct init_args a = {0};
 	struct error err = {0};
 	int status;
@@ -259,21 +260,21 @@ static int command(int argc, char **argv)
 			EXIT_USAGE,
 			"%s: %s; start the application first, or leave out --url to let chaos find it",
 			a.url, v.status == -EINVAL ? "unknown host" : strerror(-v.status));
-	subject = subject_of(&v);
-	if (!subject)
+	target = default_target(&v);
+	if (!target)
 		return cli__error(
 			EXIT_USAGE,
 			"found no application here; start it, or name it as in `chaos init container:web`. `chaos examples` lists experiments that start their own servers");
 	if (v.status >= 500 && !cli_quiet)
 		fprintf(stderr, "chaos: warning: %s responds with status %d even without a fault\n",
 			v.url, v.status);
-	print_experiment(&v, subject);
+	print_experiment(&v, target);
 	return 0;
 }
 
 /* clang-format off */
 static const struct foreign_spelling foreign_options[] = {
-	{"-f --file --filename --config", "chaos looks at what runs, not at its file; start the project and use `chaos init`"},
+	{"-f --file --filename --config", "chaos inspects running services, not a Compose file; start the project and use `chaos init`"},
 	{"-p --project --project-name", "use `'compose:shop/*'`"},
 	{"-o --out --output", "use `chaos init >FILE`"},
 	{0},

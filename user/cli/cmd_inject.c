@@ -54,7 +54,7 @@ static const struct argp_option common_options[] = {
 	{NULL, 0, NULL, 0, "Targets:", 1},
 	{"from", KEY_FROM, "SELECTOR", 0, "the senders; may be repeated (default: any that --to does not select)", 1},
 	{"to", KEY_TO, "SELECTOR", 0, "the receivers; may be repeated (default: any that --from does not select)", 1},
-	{"isolate", KEY_ISOLATE, "SELECTOR", 0, "all packets between this target and others, but not among its own members; a partition isolates it", 1},
+	{"isolate", KEY_ISOLATE, "SELECTOR", 0, "all packets between this target and others, but not those among its own members", 1},
 	{"not", KEY_NOT, "SELECTOR", 0, "exclude these targets from the preceding selector or, if it does not match them, from the other side", 1},
 	{"direction", CLI_INTO(struct inject_args, line.direction), "to|from|both", 0, "affect packets to --to, from it, or both (default: both for a partition, otherwise to)", 1},
 	{"back", KEY_BACK, NULL, 0, "apply what follows to the reverse direction, as in `rate 20mbit --back 5mbit`", 1},
@@ -67,14 +67,15 @@ static const struct argp_option common_options[] = {
 	{"ramp", KEY_RAMP, "TIME", 0, "time over which a value A..B changes from A to B (default: --for)", 4},
 	{"seed", CLI_INTO(struct inject_args, line.seed), "N", 0, "random seed", 4},
 	{"attach", CLI_INTO(struct inject_args, opts.mode), "MODE", 0, "how to attach BPF programs: auto (default), tcx or clsact", 4},
-	{"hold", CLI_INTO(struct inject_args, opts.queue), "MODE", 0, "what queues delayed packets: auto (default), fq or tap", 4},
+	{"queue-backend", CLI_INTO(struct inject_args, opts.queue), "MODE", 0, "what queues delayed packets: auto (default), fq or tap", 4},
+	{"hold", CLI_INTO(struct inject_args, opts.queue), "MODE", OPTION_HIDDEN, NULL, 4},
 	{"rcu-expedited", CLI_INTO(struct inject_args, opts.rcu), "MODE", 0, "expedite RCU grace periods host-wide while attaching to or detaching from many devices: auto (default; means on), on or off. `on` interrupts all CPUs; with `off`, detaching takes about 30 ms per device", 4},
 	{"allow-host", CLI_INTO(struct inject_args, allow_host), NULL, 0, "allow faults in the network namespace of chaos itself", 4},
 	{"allow-idle", CLI_INTO(struct inject_args, run.allow_idle), NULL, 0, "exit with status 0 even if no packet was affected", 4},
 	{"detach", CLI_INTO(struct inject_args, detach), NULL, 0, "return once the fault is active, and print the name of the run for `chaos stop`", 4},
 	{"dry-run", CLI_INTO(struct inject_args, dry_run), NULL, 0, "show what would be affected, as `chaos check` does, and change nothing", 4},
 	{"name", KEY_NAME, "NAME", 0, "with --detach: a name for `chaos stop`; a fault that already has this name is replaced without a gap. For dns: the name in the query, where `*` matches any string", 4},
-	{"id", CLI_INTO(struct inject_args, line.name), "NAME", 0, "the name for `chaos stop`, also for dns", 4},
+	{"id", CLI_INTO(struct inject_args, line.name), "NAME", 0, "the name for `chaos stop`; use it with dns, where --name is the name in the query", 4},
 	{"status", KEY_STATUS, "CODE", OPTION_HIDDEN, NULL, 4},
 	{"out", 'o', "DIR", 0, "write a run directory with the record and the report", 4},
 	{"listen", CLI_INTO(struct inject_args, run.listen), "[ADDRESS:]PORT", 0, LISTEN_HELP "; writes a run directory", 4},
@@ -405,7 +406,7 @@ static const char *help_text(void)
 		"With a COMMAND, the fault is active before it starts and ends when it exits. "
 		"The exit status is that of the command, or 1 if it succeeded and no packet or process matched the fault. "
 		"Under sudo, it runs as the invoking user. If --to has only addresses or host names, --from defaults to the command.\n\n"
-		"Without --for, the fault ends at most 5 s after chaos was killed or stopped.");
+		"Without --for, the fault ends at most 5 s after chaos was killed or suspended.");
 	return text__take(&t);
 }
 

@@ -131,7 +131,7 @@ _chaos_value()
 
 	case $prev in
 	--from | --to | --isolate | --not) _chaos_selector "$word" ;;
-	--hold) _chaos_words "auto fq tap" ;;
+	--queue-backend) _chaos_words "auto fq tap" ;;
 	--rcu-expedited) _chaos_words "auto on off" ;;
 	--attach) _chaos_words "auto tcx clsact" ;;
 	--tcp-flags) _chaos_words "fin syn rst psh ack urg" ;;

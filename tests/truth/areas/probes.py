@@ -17,7 +17,7 @@ def health(rng, s):
         add_episode(s, 'hang', ['n1'])
 
 
-@metric('probes[name].answers')
+@metric('probes[name].samples')
 def _(t):
     return {p['name']: len(t.probes[p['name']]) for p in t.s['probes']}
 
@@ -27,7 +27,7 @@ def _(t):
     return {p['name']: sum(cause is not None for _, _, cause in t.probes[p['name']]) for p in t.s['probes']}
 
 
-@metric('probes[name].failed_in_row')
+@metric('probes[name].consecutive_failures')
 def _(t):
     outcomes = {p['name']: ''.join('x' if cause else ' ' for _, _, cause in t.probes[p['name']]) for p in t.s['probes']}
     return {name: max(map(len, text.split()), default=0) for name, text in outcomes.items()}

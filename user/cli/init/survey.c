@@ -203,7 +203,7 @@ static bool was_used(const struct snapshot *before, const struct discover_netns 
 	return true;
 }
 
-/* Either end shows a call. Of a closed connection, only the end that closed it first is left. */
+/* The socket at either end reveals a call. After a close, only the one in TIME_WAIT remains. */
 static void find_calls(struct survey *v, const struct snapshot *before)
 {
 	const struct app_services *all = &v->services;
@@ -257,7 +257,8 @@ static void mark_relevant(struct survey *v, bool selected)
 
 /* ---- the survey ---- */
 
-static int look(struct survey *v, const char *const *selectors, size_t n, struct error *err)
+static int discover_services(struct survey *v, const char *const *selectors, size_t n,
+			     struct error *err)
 {
 	int r = snapshot__take("", &v->snapshot, err);
 
@@ -282,7 +283,7 @@ int survey__take(const char *const *selectors, size_t n, const char *url, struct
 {
 	_cleanup_(survey__reset) struct survey before = {0};
 	_cleanup_free_ char *guess = NULL;
-	int r = look(&before, selectors, n, err);
+	int r = discover_services(&before, selectors, n, err);
 
 	if (r)
 		return r;
@@ -294,7 +295,7 @@ int survey__take(const char *const *selectors, size_t n, const char *url, struct
 	for (int i = 0; url && i < REQUESTS && before.status >= 0; i++)
 		before.status = get(&before, before.from_inside ? before.entry : NULL, url,
 				    REQUEST_TIMEOUT_NS);
-	r = look(ret, selectors, n, err);
+	r = discover_services(ret, selectors, n, err);
 	if (r)
 		return r;
 	find_calls(ret, &before.snapshot);

@@ -115,7 +115,7 @@ struct dp_exempt {
 
 enum dp_attach_mode { DP_ATTACH_AUTO, DP_ATTACH_TCX, DP_ATTACH_CLSACT };
 
-/* How delayed packets are queued (--hold). */
+/* How delayed packets are queued (--queue-backend). */
 enum dp_queue_mode { DP_QUEUE_AUTO, DP_QUEUE_FQ, DP_QUEUE_TAP };
 
 /* The values of --rcu-expedited. AUTO means on, except in the runs of a cluster's agent. */

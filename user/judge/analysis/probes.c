@@ -4,8 +4,8 @@
  * probe with `successes` also fails if it does not get that many in time, and cannot fail once it
  * has. Any other probe passes only if its last result is a success.
  *
- * A wrong response shows that the probed condition is false. No response shows that only if the
- * probe had one before and no fault explains its absence, which makes it an outage. A failure is
+ * A wrong response shows that the probed condition is false. A missing response shows that only if
+ * the probe got a response earlier and no fault explains it, which makes it an outage. A failure is
  * conclusive if such results alone reach the threshold, or if the successes did not come in time.
  * During a fault, a response that says "unavailable" counts as none, so that failing fast is not
  * judged worse than hanging.
@@ -104,8 +104,8 @@ json_t *probes__json(const struct history *h)
 						   t.failed		     ? "fail"
 						   : t.samples && !t.pending ? "pass"
 									     : NULL,
-						   "answers", (json_int_t)t.samples, "failed",
-						   (json_int_t)t.failures, "failed_in_row",
+						   "samples", (json_int_t)t.samples, "failed",
+						   (json_int_t)t.failures, "consecutive_failures",
 						   (json_int_t)t.consecutive, "error", t.error));
 	}
 	return a;

@@ -52,8 +52,8 @@ static void describe_failures(struct finding *f)
 {
 	finding__say(f, "Probe %s failed %s of %s, at most %s in a row; the last error was: %s",
 		     json__text(f->element, "name", ""), as_count(finding__count(f, ".failed")).v,
-		     as_plural(finding__count(f, ".answers"), "time", "times").v,
-		     as_count(finding__count(f, ".failed_in_row")).v,
+		     as_plural(finding__count(f, ".samples"), "time", "times").v,
+		     as_count(finding__count(f, ".consecutive_failures")).v,
 		     json__text(f->element, "error", ""));
 }
 
@@ -81,7 +81,7 @@ static void probe_errors(struct finding *f)
 
 static void probe_without_results(struct finding *f)
 {
-	if (!finding__count(f, ".answers"))
+	if (!finding__count(f, ".samples"))
 		finding__say(f, "Probe %s has no results", json__text(f->element, "name", ""));
 }
 
@@ -147,11 +147,11 @@ const struct finding_type servers_findings[] = {
 	 "A server exited with status 0, and requests failed at the end of the run.", clean_exits,
 	 .metrics = {"availability.missing_at_end"}},
 	{"probe.failed", SEVERITY_ERROR, "A probe failed.", probe_failed,
-	 .metrics = {".verdict", ".answers", ".failed", ".failed_in_row"}, .each = "probes"},
+	 .metrics = {".verdict", ".samples", ".failed", ".consecutive_failures"}, .each = "probes"},
 	{"probe.errors", SEVERITY_WARNING,
 	 "A probe had errors, but stayed below its failure threshold.", probe_errors,
-	 .metrics = {".answers", ".failed", ".failed_in_row"}, .each = "probes"},
+	 .metrics = {".samples", ".failed", ".consecutive_failures"}, .each = "probes"},
 	{"probe.no_results", SEVERITY_WARNING, "A probe never ran.", probe_without_results,
-	 .metrics = {".answers"}, .each = "probes"},
+	 .metrics = {".samples"}, .each = "probes"},
 	{0},
 };

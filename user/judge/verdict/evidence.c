@@ -284,7 +284,7 @@ const struct evidence need_probes = {
 
 static bool has_probe_results(const struct metric_at *at)
 {
-	return json__number(at->json, "answers", 0) > 0;
+	return json__number(at->json, "samples", 0) > 0;
 }
 
 const struct evidence need_probe_results = {

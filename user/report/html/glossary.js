@@ -20,7 +20,7 @@
 		'amplification': 'Attempts per operation. 1 means no retries; 3 means that the servers get three times the load.',
 		'metastable': 'The fault is over, but the system does not recover, because the load that the fault caused (retries, empty caches) keeps it overloaded.',
 		'baseline': 'The part of the run before the first fault, which shows the steady state.',
-		'heal': 'The end of a partition: its last fault is cleared.',
+		'heal': 'The end of a fault.',
 		'probe gap': 'A sampling gap: a node was not probed often enough, so its role during that time is unknown.',
 		'counterexample': 'A minimal set of operations that shows a violation: no correct system can return all these results.'
 	};

@@ -48,7 +48,7 @@
 		});
 		return a;
 	}
-	// Harm comes first, then what each fault did. The first is the headline, and what is only informative is folded.
+	// Errors come first, then what each fault did. The first is the headline, and what is only informative is collapsed.
 	function findingList() {
 		const all = S.finding_details || [], of = severity => all.filter(f => f.severity === severity);
 		const changes = (S.phases || []).filter(p => p.change).sort((p, q) => q.error_rate - p.error_rate)

@@ -52,7 +52,7 @@
 
 	function probes() {
 		return !(S.probes || []).length ? null : card('Health probes', table([['Verdict'], ['Probe'], ['Results', 'n'], ['Failed', 'n'], ['Failed in a row', 'n'], ['Error']],
-			S.probes.map(p => [pill(p.verdict || 'unknown'), p.name, R.count(p.answers), R.count(p.failed), R.count(p.failed_in_row), p.error || ''])));
+			S.probes.map(p => [pill(p.verdict || 'unknown'), p.name, R.count(p.samples), R.count(p.failed), R.count(p.consecutive_failures), p.error || ''])));
 	}
 
 	function invariants() {

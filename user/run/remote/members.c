@@ -106,9 +106,9 @@ static const char *address_at(const json_t *list, size_t i, char buf[INET6_ADDRS
 	return addr__format(&addr, buf, INET6_ADDRSTRLEN);
 }
 
-static void claim_addresses(struct member_combiner *c, const char *machine, const json_t *of)
+static void claim_addresses(struct member_combiner *c, const char *machine, const json_t *entry)
 {
-	const json_t *list = json_object_get(of, "addresses");
+	const json_t *list = json_object_get(entry, "addresses");
 	char buf[INET6_ADDRSTRLEN];
 
 	for (size_t i = 0; i < json_array_size(list); i++) {
@@ -122,9 +122,9 @@ static void claim_addresses(struct member_combiner *c, const char *machine, cons
 }
 
 /* An address that several machines have, like that of docker0, identifies none of them. */
-static void add_unique(const struct member_combiner *c, const json_t *of, json_t *to)
+static void add_unique(const struct member_combiner *c, const json_t *entry, json_t *to)
 {
-	const json_t *list = json_object_get(of, "addresses");
+	const json_t *list = json_object_get(entry, "addresses");
 	char buf[INET6_ADDRSTRLEN];
 
 	for (size_t i = 0; i < json_array_size(list); i++)
@@ -161,7 +161,8 @@ static void claim_all_addresses(struct member_combiner *c)
 
 /*
  * Other machines reach a container at a published port of its machine, and see its packets come
- * from there, unless its own address is routed. So it has both, and the machine's come first.
+ * from there, unless its own address is routed. An instance therefore lists the machine's
+ * addresses, and then the container's.
  */
 static json_t *instance_json(const struct member_combiner *c, const char *machine, const json_t *ns)
 {
@@ -176,7 +177,7 @@ static json_t *instance_json(const struct member_combiner *c, const char *machin
 			 machine, "ips", ips, "own", own);
 }
 
-/* The only instance has the name of its endpoint. Otherwise they are ENDPOINT/MACHINE[/NETNS]. */
+/* A single instance takes the name of its endpoint. Several are ENDPOINT/MACHINE[/NETNS]. */
 static void name_instances(const struct endpoint *ep, json_t *instances)
 {
 	json_auto_t *names = json_object();
@@ -216,7 +217,7 @@ static int add_endpoint(const struct member_combiner *c, const struct endpoint *
 		    !json_array_size(json_object_get(json_array_get(instances, 0), "ips")))
 			return err__set(
 				err, -EINVAL,
-				"%s:%d:%d: `%s` has no address that the other machines do not have too; expected one name for each machine, and none for the one whose endpoints have no `ssh`",
+				"%s:%d:%d: `%s` has no unique address; name each machine only once, and omit `ssh` for the local machine",
 				c->e->file, s->pos.line, s->pos.col, machine);
 		json_array_extend(all, instances);
 		json_array_append_new(list,
@@ -257,7 +258,7 @@ int members__combine(const struct experiment *e, const json_t *inventories, json
 		if (r)
 			return r;
 	}
-	/* Each machine exempts the connections to all, because it may be their jump host. */
+	/* Each machine exempts the SSH connections of all machines, because it may be a jump host. */
 	json_object_foreach((json_t *)inventories, machine, inventory)
 		add_ssh_ends(inventory, ssh);
 	*ret = json_pack("{s:O,s:O}", "endpoints", endpoints, "ssh", ssh);
