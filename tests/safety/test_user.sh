@@ -65,6 +65,25 @@ ends "the run ends" 10
 is "it loaded none of the user's libraries" "" "$(cat "$work/user/loaded" 2>/dev/null)"
 is "its servers have the user's environment" "/opt/java $work/user" "$(cat "$work/user/mysql/nodes/a/seen.log")"
 
+# --- files that the user names ---
+
+install -m 755 "$CHAOS" /run/chaos-reads
+setcap cap_dac_read_search+ep /run/chaos-reads
+echo text >"$work/included"
+cat >"$work/include.yaml" <<'EOF'
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+metadata: {name: include}
+spec: {duration: 1s, lab: {nodes: {a: {run: [sleep 1000], files: {x: {file: included}}}}}}
+EOF
+check "a file that the user may read is included" as_user /run/chaos-reads check "$work/include.yaml"
+for file in included include.yaml; do
+	chmod 600 "$work/$file"
+	like "CAP_DAC_READ_SEARCH does not read root's $file" "$file: Permission denied" \
+		"$(as_user /run/chaos-reads check "$work/include.yaml" 2>&1)"
+done
+rm /run/chaos-reads
+
 # --- commands that an experiment names ---
 
 cat >/run/rights <<'EOF'

@@ -3,6 +3,7 @@
 
 #include "lib/cleanup.h"
 #include "lib/memory.h"
+#include "lib/os/privilege.h"
 
 #include <limits.h>
 #include <poll.h>
@@ -116,7 +117,8 @@ int file__read_at(int dir, const char *name, size_t max, bool truncate, char **r
 
 int file__read(const char *path, size_t max, char **ret, size_t *ret_len)
 {
-	_cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
+	_cleanup_close_ int fd =
+		privilege__open_as_user(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
 
 	return read_all(fd, PIPE_TIMEOUT_MS, max, false, ret, ret_len);
 }

@@ -38,7 +38,10 @@ int file__replace_json(int dir, const char *name, mode_t mode, const json_t *j);
 int file__read_at(int dir, const char *name, size_t max, bool truncate, char **ret,
 		  size_t *ret_len);
 
-/* The same for a file that the user names. Each read from a pipe, as in <(...), may take 30 s. */
+/*
+ * The same for a file that the user names, which is opened with the user's own permissions. Each
+ * read from a pipe, as in <(...), may take 30 s.
+ */
 int file__read(const char *path, size_t max, char **ret, size_t *ret_len);
 
 /* Returns the first number after @key (such as "\nPPid:") in /proc/@pid/status, or -1. */

@@ -3,6 +3,7 @@
 #include "lib/cleanup.h"
 #include "lib/algo/dist.h"
 #include "lib/file.h"
+#include "lib/os/privilege.h"
 
 #include <fcntl.h>
 #include <ftw.h>
@@ -36,7 +37,7 @@ static int copy_table(const struct experiment *e, const char *dir, int dir_fd, c
 {
 	_cleanup_free_ char *from = fault__table_path(e->file, table);
 	_cleanup_free_ char *text = xcalloc(1, DIST_FILE_MAX + 1);
-	_cleanup_close_ int fd = open(from, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+	_cleanup_close_ int fd = privilege__open_as_user(from, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
 	char to[PATH_MAX];
 	int r;
 

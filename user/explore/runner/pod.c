@@ -89,7 +89,7 @@ int pod__run_trial(const char *file, const _Atomic int *stop, int wake_fd, json_
 	_cleanup_free_ char *yaml = NULL;
 	struct pool_result res = {0};
 	size_t len;
-	int r = file__read_at(AT_FDCWD, file, EXPERIMENT_MAX_BYTES, false, &yaml, &len);
+	int r = file__read(file, EXPERIMENT_MAX_BYTES, &yaml, &len);
 
 	/* The image may contain nothing but its server. */
 	mkdir("/run", 0755);

@@ -4,6 +4,7 @@
 #include "lib/array.h"
 #include "lib/algo/binary_search.h"
 #include "lib/cleanup.h"
+#include "lib/os/privilege.h"
 #include "lib/clock.h"
 #include "lib/compare.h"
 #include "lib/json.h"
@@ -216,7 +217,8 @@ static int apply(struct members_file *m, json_t *root, struct error *err)
 
 static int load(struct members_file *m, struct error *err)
 {
-	_cleanup_close_ int fd = open(m->path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+	_cleanup_close_ int fd =
+		privilege__open_as_user(m->path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
 	_cleanup_fclose_ FILE *f = NULL;
 	json_auto_t *root = NULL;
 	json_error_t je;

@@ -192,7 +192,7 @@ int dist__load(const char *path, int16_t **ret, size_t *ret_n, struct error *err
 		return err__set(err, S_ISDIR(st.st_mode) ? -EISDIR : -EINVAL,
 				"%.512s: found a %s; expected a file, a distribution table", path,
 				S_ISDIR(st.st_mode) ? "directory" : "device, pipe or socket");
-	r = file__read_at(AT_FDCWD, path, DIST_FILE_MAX, false, &text, &len);
+	r = file__read(path, DIST_FILE_MAX, &text, &len);
 	if (r == -EFBIG)
 		return err__set(err, r,
 				"%.512s: found more than %d bytes; expected at most that many",

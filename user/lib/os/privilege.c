@@ -4,6 +4,7 @@
 #include "lib/cleanup.h"
 #include "lib/text.h"
 
+#include <fcntl.h>
 #include <stdio.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
@@ -141,6 +142,26 @@ int privilege__lower(uint64_t keep)
 int privilege__restore(void)
 {
 	return privilege__lower(UINT64_MAX);
+}
+
+int privilege__open_as_user(const char *path, int flags)
+{
+	struct capability_sets held, none;
+	int fd, saved;
+
+	/* A sandbox denies capset(), so it is called only if there is something to lower. */
+	if (geteuid() == 0 || get(&held) || !(held.v[0].effective | held.v[1].effective))
+		return open(path, flags);
+	none = held;
+	for (int i = 0; i < WORDS; i++)
+		none.v[i].effective = 0;
+	if (set(&none))
+		return -1;
+	fd = open(path, flags);
+	saved = errno;
+	set(&held);
+	errno = saved;
+	return fd;
 }
 
 void privilege__set_undumpable(void)

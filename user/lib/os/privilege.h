@@ -58,6 +58,13 @@ int privilege__lower(uint64_t keep);
 int privilege__restore(void);
 
 /*
+ * open(2) for an existing file that the user names. Without root, no capability is effective during
+ * the call, so that CAP_DAC_READ_SEARCH does not read for the user. Returns -1 and sets errno on
+ * failure.
+ */
+int privilege__open_as_user(const char *path, int flags);
+
+/*
  * Clear PR_SET_DUMPABLE: no other process of the same user may trace this one, read its memory or
  * see its descriptors, and it dumps no core. Whoever can trace one thread can write the memory of
  * all, and so use the capabilities of the most privileged. Executed programs are dumpable again.

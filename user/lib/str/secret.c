@@ -48,7 +48,7 @@ static int read_pem(const char *path, char **ret, struct error *err)
 {
 	_cleanup_free_ char *text = NULL;
 	size_t n;
-	const int r = file__read_at(AT_FDCWD, path, PEM_MAX, false, &text, &n);
+	const int r = file__read(path, PEM_MAX, &text, &n);
 
 	if (r)
 		return err__set(err, r, "%s: %s", path, strerror(-r));
@@ -64,7 +64,7 @@ static int read_line(const char *ref, char **ret, struct error *err)
 	const char *value = name ? environment__get(name) : NULL;
 	_cleanup_free_ char *text = value ? xstrdup(value) : NULL;
 	size_t n;
-	int r = path ? file__read_at(AT_FDCWD, path, SECRET_MAX, false, &text, &n) : 0;
+	int r = path ? file__read(path, SECRET_MAX, &text, &n) : 0;
 
 	if (r)
 		return err__set(err, r, "%s: %s", path, strerror(-r));

@@ -84,7 +84,7 @@ int http__authorize(struct http *h, const char *user, const char *password, cons
 		h->own_headers = curl_slist_append(NULL, header);
 	if (!ca_file)
 		return 0;
-	r = file__read_at(AT_FDCWD, ca_file, CA_MAX, false, (char **)&h->ca.data, &h->ca.len);
+	r = file__read(ca_file, CA_MAX, (char **)&h->ca.data, &h->ca.len);
 	return r ? err__set(err, r, "%s: %s", ca_file, strerror(-r)) : 0;
 }
 
