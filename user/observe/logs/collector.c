@@ -12,6 +12,7 @@
 #include "lab/logs.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
+#include "lib/file.h"
 #include "lib/json.h"
 #include "lib/os/process.h"
 #include "lib/os/sandbox.h"
@@ -21,6 +22,7 @@
 #include "record/journal.h"
 
 #include <fcntl.h>
+#include <limits.h>
 #include <math.h>
 #include <poll.h>
 #include <string.h>
@@ -172,13 +174,23 @@ static void split_lines(struct log_collector *c, struct log_tail *t, const char 
 	}
 }
 
-/* The owner must stay the same, because the directory may be that of a rootless runtime. */
+/* Was @fd opened without following a symlink in @path? The sandbox does not allow openat2(). */
+static bool is_at(int fd, const char *path)
+{
+	char link[64], actual[PATH_MAX];
+
+	snprintf(link, sizeof(link), "/proc/self/fd/%d", fd);
+	return file__read_link(AT_FDCWD, link, actual, sizeof(actual)) > 0 && !strcmp(actual, path);
+}
+
+/* The owner and the path must stay the same, because a user may control the directory. */
 static void reopen_if_renamed(struct log_source *s, const struct stat *old)
 {
 	_cleanup_close_ int fd = lab_log__open(s->path, O_RDONLY);
 	struct stat st;
 
-	if (fd >= 0 && !fstat(fd, &st) && st.st_ino != old->st_ino && st.st_uid == old->st_uid)
+	if (fd >= 0 && !fstat(fd, &st) && st.st_ino != old->st_ino && st.st_uid == old->st_uid &&
+	    is_at(fd, s->path))
 		dup2(fd, s->fd);
 }
 

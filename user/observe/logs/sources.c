@@ -9,12 +9,14 @@
 #include "inject/selection/selection.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
+#include "lib/file.h"
 #include "lib/os/process.h"
 
 #include <fcntl.h>
 #include <limits.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 
 #define JOURNALS_MAX 16 /* each costs a process */
@@ -59,18 +61,44 @@ static void add_lab(struct log_sources *all, const struct lab *lab)
 	}
 }
 
-/*
- * Opens the file behind @link, an entry of /proc/PID/fd, if it is a regular file that is open for
- * writing. O_PATH comes first because opening a device or a FIFO has side effects.
- */
-static int open_written(const char *link)
+/* The real user ID, or -1. Anybody can get an effective ID of 0 by executing a setuid program. */
+static int64_t real_uid(pid_t pid)
 {
+	return file__process_status(pid, "\nUid:");
+}
+
+/*
+ * Is the descriptor @fd of @pid open for writing to @file? The process can replace it between any
+ * two system calls, so both are checked on a copy. Where the kernel gives none (Yama, or Linux before
+ * 5.6), the file must belong to the user of the process.
+ */
+static bool writes_to(pid_t pid, int fd, const struct stat *file)
+{
+	_cleanup_close_ int pidfd = (int)syscall(SYS_pidfd_open, pid, 0);
+	_cleanup_close_ int copy = pidfd < 0 ? -1 : (int)syscall(SYS_pidfd_getfd, pidfd, fd, 0);
+	struct stat st;
+
+	if (copy < 0)
+		return (errno == EPERM || errno == ENOSYS) && real_uid(pid) == file->st_uid;
+	return (fcntl(copy, F_GETFL) & O_ACCMODE) != O_RDONLY && !fstat(copy, &st) &&
+	       st.st_dev == file->st_dev && st.st_ino == file->st_ino;
+}
+
+/*
+ * Opens the file behind the descriptor @fd of @pid, if it is a regular file that is open for writing
+ * and, unless @owner is 0, belongs to @owner. O_PATH comes first because opening a device or a FIFO
+ * has side effects.
+ */
+static int open_written(pid_t pid, int fd, uid_t owner)
+{
+	_cleanup_free_ char *link = xasprintf("/proc/%d/fd/%d", (int)pid, fd);
 	_cleanup_close_ int handle = open(link, O_PATH | O_CLOEXEC);
-	struct stat file, mode, again;
+	struct stat file, mode;
 	char path[64];
 
 	if (handle < 0 || fstat(handle, &file) || !S_ISREG(file.st_mode) || lstat(link, &mode) ||
-	    !(mode.st_mode & S_IWUSR) || stat(link, &again) || again.st_ino != file.st_ino)
+	    !(mode.st_mode & S_IWUSR) || (owner && file.st_uid != owner) ||
+	    !writes_to(pid, fd, &file))
 		return -ENOENT;
 	snprintf(path, sizeof(path), "/proc/self/fd/%d", handle);
 	return open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
@@ -78,12 +106,8 @@ static int open_written(const char *link)
 
 static void add_output(struct log_sources *all, const char *node, const struct discover_process *p)
 {
-	for (int fd = STDOUT_FILENO; fd <= STDERR_FILENO; fd++) {
-		char link[64];
-
-		snprintf(link, sizeof(link), "/proc/%d/fd/%d", (int)p->pid, fd);
-		add_file(all, node, p->comm, open_written(link));
-	}
+	for (int fd = STDOUT_FILENO; fd <= STDERR_FILENO; fd++)
+		add_file(all, node, p->comm, open_written(p->pid, fd, 0));
 }
 
 static bool has_source(const struct log_sources *all, const char *node, const char *name)
@@ -132,6 +156,20 @@ static bool writes_container_logs(const struct discover_process *p)
 	       !strcmp(p->comm, "containerd");
 }
 
+/* Does the parent of a process of @c, such as its conmon or shim, run as @uid? */
+static bool is_started_by(const struct snapshot *s, const struct discover_container *c, int64_t uid)
+{
+	for (size_t i = 0; i < s->n_processes; i++) {
+		const struct discover_process *p = &s->processes[i];
+		const struct discover_process *parent =
+			process__container(s, p) == c ? snapshot__process(s, p->ppid) : NULL;
+
+		if (parent && parent->uid == uid)
+			return true;
+	}
+	return false;
+}
+
 /* The log of a container in a pod is .../NAMESPACE_POD_UID/CONTAINER/N.log. */
 static char *name_in_pod(const struct discover_pod *pod, const char *path)
 {
@@ -147,8 +185,9 @@ struct wanted_container {
 	const struct discover_pod *pod; /* of Kubernetes, or NULL */
 };
 
-/* Returns whether the runtime @pid has a log of @w open. */
-static bool add_runtime_files(struct log_sources *all, const struct wanted_container *w, pid_t pid)
+/* Returns whether the runtime @pid, of the user @uid, has a log of @w open. */
+static bool add_runtime_files(struct log_sources *all, const struct wanted_container *w, pid_t pid,
+			      uid_t uid)
 {
 	_cleanup_free_ char *fds = xasprintf("/proc/%d/fd", (int)pid);
 	_cleanup_closedir_ DIR *dir = opendir(fds);
@@ -171,7 +210,8 @@ static bool add_runtime_files(struct log_sources *all, const struct wanted_conta
 		if (strstr(path, "/local-logs/"))
 			continue;
 		found = true;
-		s = add_file(all, w->node, name ?: w->name, open_written(link));
+		s = add_file(all, w->node, name ?: w->name,
+			     open_written(pid, (int)strtol(entry->d_name, NULL, 10), uid));
 		if (!s)
 			continue;
 		s->format = strstr(path, "-json.log") ? LOG_DOCKER : LOG_CRI;
@@ -190,9 +230,14 @@ static void add_container(struct log_sources *all, const char *node,
 					   pod && !pod->podman ? pod : NULL};
 	bool found = false;
 
-	for (size_t i = 0; i < snapshot->n_processes; i++)
-		if (writes_container_logs(&snapshot->processes[i]))
-			found |= add_runtime_files(all, &w, snapshot->processes[i].pid);
+	for (size_t i = 0; i < snapshot->n_processes; i++) {
+		const struct discover_process *p = &snapshot->processes[i];
+		const int64_t uid = writes_container_logs(p) ? real_uid(p->pid) : -1;
+
+		/* Any user can give a process the name of a runtime. */
+		if (uid == 0 || (uid > 0 && is_started_by(snapshot, c, uid)))
+			found |= add_runtime_files(all, &w, p->pid, (uid_t)uid);
+	}
 	if (!found && !w.pod)
 		add_journal(all, node, w.name, match);
 }
