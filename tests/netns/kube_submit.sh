@@ -124,14 +124,14 @@ is "with its record" 0 "$(curl -s "$url/apis/netchaos.dev/v1alpha1/namespaces/sh
 # --- the CI pipeline's commands
 
 if python3 -c 'import yaml' 2>/dev/null; then
-	mkdir "$tmp/ci" && cp "$tmp/cut.yaml" "$tmp/ci/chaos.yaml"
+	mkdir "$tmp/ci" && cp "$tmp/cut.yaml" "$tmp/ci/chaos.yaml" && ln -s "$CHAOS" "$tmp/ci/chaos"
 	python3 - "$tap_root/chaos/ci/github-actions-kubernetes.yml" >"$tmp/ci/step" <<'END'
 import sys, yaml
 steps = yaml.safe_load(open(sys.argv[1]))['jobs']['chaos']['steps']
 print(next(s['run'] for s in steps if s.get('name') == 'Run'))
 END
 	agents
-	(cd "$tmp/ci" && PATH=$(dirname "$CHAOS"):$PATH RUNNER_TEMP=$tmp/ci KUBECONFIG_TEXT=$(<"$tmp/config") EXPERIMENT=chaos.yaml bash -e step >log 2>&1)
+	(cd "$tmp/ci" && PATH=$tmp/ci:$PATH RUNNER_TEMP=$tmp/ci KUBECONFIG_TEXT=$(<"$tmp/config") EXPERIMENT=chaos.yaml bash -e step >log 2>&1)
 	is "the pipeline's step runs it" 1 $?
 	check "and produces the report" test -s "$tmp/ci/chaos-run/report.html"
 	wait "$agent"

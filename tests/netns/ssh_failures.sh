@@ -125,7 +125,8 @@ wait $pid
 is "a machine is lost: the run ends without a verdict" "3 unknown" "$? $(jq -r .verdict "$d/reboot/summary.json")"
 check "the report says which one, and since when" grep -qE 'm2 is missing from [0-9.]+ s on' "$d/reboot/summary.json" ||
 	diag "$(cat "$d/out")"
-like "it cannot be fetched while it is down" '^chaos: m2: cannot connect' "$(fetch reboot)"
+# Whether the connection fails or times out depends on the state of the neighbour cache.
+like "it cannot be fetched while it is down" '^chaos: m2: (cannot connect|it does not respond)' "$(fetch reboot)"
 machine_start m2
 check "the other machine has healed" wait_until 30 reaches m2 m1
 fetch reboot >/dev/null
