@@ -106,6 +106,6 @@ is "a disk is filled while a server writes" "" "$(jq -r 'select(.type == "note" 
 like "a directory name that LD_PRELOAD would split is refused" "needs a path without spaces and colons" \
 	"$("$CHAOS" run -o "$tmp/a b" "$tmp/lab.yaml" 2>&1)"
 is "writes fail during the fault; a restarted server finds its data" "yes no yes data yes" \
-	"$(grep -v '^head' "$tmp/run/nodes/disk/sh.log" | uniq | paste -sd ' ')"
+	"$(grep -vE '^(head|Terminated)' "$tmp/run/nodes/disk/sh.log" | uniq | paste -sd ' ')"
 is "the file system is not mounted on the host" "" "$(grep "$tmp" /proc/mounts)"
 finish
