@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* Parsing API objects: the result, the field paths in errors, and the round trip to the child. */
 #include "unit/k8s/cluster.h"
-#include "lib/array.h"
+#include "lib/cleanup.h"
 
 #include "unit/like.h"
 
