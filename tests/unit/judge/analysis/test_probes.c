@@ -68,7 +68,7 @@ static void test_verdicts(void **state)
 				 verdict ? verdict : "nothing",
 				 cases[i].verdict ? cases[i].verdict : "nothing");
 		assert_int_equal(json_integer_value(json_object_get(p, "failed")), cases[i].bad);
-		assert_int_equal(json_integer_value(json_object_get(p, "failed_in_row")),
+		assert_int_equal(json_integer_value(json_object_get(p, "consecutive_failures")),
 				 cases[i].row);
 		json_decref(o);
 		history__free(h);
