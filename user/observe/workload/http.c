@@ -28,10 +28,10 @@ static size_t on_body(const char *data, size_t one, size_t n, void *arg)
 {
 	struct loop_client *lc = arg;
 	const struct http_workload *h = &lc->c->load->cfg.w.http;
-	const size_t room = RESPONSE_MAX - lc->response.n;
+	const size_t left = RESPONSE_MAX - lc->response.n;
 
 	if (h->ok || h->grpc)
-		text__put(&lc->response, data, n < room ? n : room);
+		text__put(&lc->response, data, n < left ? n : left);
 	return one * n;
 }
 

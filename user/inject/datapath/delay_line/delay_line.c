@@ -104,7 +104,7 @@ static uint64_t max_queue_time(const struct chaos_rule *r)
 /*
  * A GSO packet that is shaped whole arrives at once, with its last bit. That is close enough to a
  * wire if even the largest one takes at most a millisecond, which is the burst that TCP's own pacing
- * allows, and if the queue has room for many of them.
+ * allows, and if the queue can hold many of them.
  */
 static bool rate_needs_segments(const struct chaos_rate *r)
 {
