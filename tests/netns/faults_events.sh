@@ -1,6 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 120
+# retry: etcd elects by its own timers, and a stall of the probes for over a second rightly leaves a sampling gap
 #
 # Faults triggered by events: a leader change, a number of writes, the start or end of another fault. A killed leader no
 # longer claims its role.

@@ -281,9 +281,57 @@ static void a_frozen_server_claims_nothing(void **state)
 		assert_word_at(s, "verdict", known ? "pass" : "unknown");
 		assert_true(ev__says(s, way == 0   ? "n1 was unresponsive for 2.0 s from +1.0 s"
 					: way == 1 ? "db on n1 was not sampled for 2.0 s"
-					: way == 2 ? "db on n1 was not sampled for 4.0 s"
-						   : "n1 was unresponsive for 4.0 s"));
-		assert_int_equal(answers, ev__says(s, "No split brain longer than 2.0 s"));
+					: way == 2
+						? "db on n1 was not sampled for 2.0 s from +3.0 s"
+						: "n1 was unresponsive for 4.0 s"));
+		assert_int_equal(!known, ev__says(s, "No split brain longer than 2.0 s"));
+	}
+}
+
+/* n1 is dead from +1 s to +4 s. One irregularity must not make all of that time unknown. */
+static void a_dead_node_stays_unresponsive(void **state)
+{
+	enum { LATE_RESPONSE, SHORT_STALL, ERROR_RESPONSE, LONG_STALL, MOSTLY_ERRORS, N_CASES };
+	struct ev_record e;
+
+	(void)state;
+	for (int c = 0; c < N_CASES; c++) {
+		_cleanup_json_ json_t *s = NULL;
+
+		ev__run(&e, (struct ev_run){.faults = "",
+					    .workloads = c == LATE_RESPONSE ? CLIENTS : ""});
+		ev__roles(&e, "n1", 0, 1000, 1, 5);
+		for (int ms = 1000; ms < 4000; ms += 100) {
+			const bool responds = (c == ERROR_RESPONSE && ms == 3900) ||
+					      (c == MOSTLY_ERRORS && ms % 500);
+
+			if (ms >= 2000 && ms < (c == SHORT_STALL  ? 2700
+						: c == LONG_STALL ? 3300
+								  : 0))
+				continue;
+			ev__line(
+				&e,
+				"{\"t_ns\":%d" MS_JSON ",\"type\":\"role\",\"resource\":\"db\","
+				"\"node\":\"n1\",\"send_ns\":%d" MS_JSON ",\"recv_ns\":%d" MS_JSON
+				",\"role\":\"error\",\"claim\":false,\"epoch\":null,\"leader\":null,"
+				"\"error\":\"%s\"}",
+				ms + 90, ms, ms + 90,
+				responds ? "HTTP 503" : "no response within the timeout");
+		}
+		ev__roles(&e, "n1", 4000, 5000, 0, 6);
+		ev__roles(&e, "n2", 0, 1200, 0, 5);
+		ev__roles(&e, "n2", 1200, 5000, 1, 6);
+		if (c == LATE_RESPONSE)
+			ev__add(&e, "n1", 1, 990, 1100, "ok");
+		s = ev__complete(&e, 5000);
+		/* The workload has no final read, which makes the verdict unknown. */
+		if (c != LATE_RESPONSE)
+			assert_word_at(s, "verdict", c < LONG_STALL ? "pass" : "unknown");
+		assert_int_equal(c < LONG_STALL, ev__says(s, "n1 was unresponsive for"));
+		assert_int_equal(c == LONG_STALL,
+				 ev__says(s, "db on n1 was not sampled for 1.3 s"));
+		assert_int_equal(c == MOSTLY_ERRORS,
+				 ev__says(s, "db on n1 was not sampled for 3.0 s"));
 	}
 }
 
@@ -570,6 +618,7 @@ int main(void)
 		cmocka_unit_test(a_split_brain_ends_with_the_run),
 		cmocka_unit_test(a_short_gap_is_a_bound),
 		cmocka_unit_test(a_frozen_server_claims_nothing),
+		cmocka_unit_test(a_dead_node_stays_unresponsive),
 		cmocka_unit_test(a_follower_of_one_epoch_did_not_lead),
 		cmocka_unit_test(no_epochs_no_same_epoch),
 		cmocka_unit_test(two_leaders_without_a_client),

@@ -98,8 +98,13 @@ static bool got_no_response(const struct history_role *s)
 	return cause__is_no_response(s->cause);
 }
 
-/* Returns whether the clients confirm that @node was unresponsive during @w. */
-static bool clients_agree(const struct history *h, size_t resource, int node, struct window w)
+/*
+ * Returns whether the clients confirm that @node was unresponsive during @w. A response to an
+ * earlier request may have waited in a socket, so it does not contradict that. It only sets
+ * @since_ns to the time of its arrival.
+ */
+static bool clients_agree(const struct history *h, size_t resource, int node, struct window w,
+			  int64_t *since_ns)
 {
 	const struct system *system = system__find(h->resources[resource].system);
 	bool tried = system && system->role.queries_server;
@@ -114,39 +119,31 @@ static bool clients_agree(const struct history *h, size_t resource, int node, st
 		    o.invoke_ns == HISTORY_NONE ||
 		    !resource__serves(h, (size_t)o.workload, resource))
 			continue;
-		if (o.outcome == OP_OK && o.return_ns <= w.end_ns)
-			return false;
+		if (o.outcome == OP_OK && o.return_ns <= w.end_ns) {
+			if (o.invoke_ns >= w.start_ns)
+				return false;
+			*since_ns = o.return_ns;
+		}
 		tried |= o.outcome != OP_OK && o.invoke_ns < w.end_ns;
 	}
 	return tried;
 }
 
 /*
- * Returns whether the node was unresponsive between its valid sample @last and @until_ns. All
- * samples between @last and @next have failed. @ret is the time in which it cannot have responded.
+ * Returns whether the node was unresponsive during the probes from @first to @last, none of which
+ * got a response. @ret is the time in which it cannot have responded.
  */
-static bool was_unresponsive(const struct history *h, const struct history_role *last,
-			     const struct history_role *next, int64_t until_ns, int64_t limit_ns,
-			     struct window *ret)
+static bool was_unresponsive(const struct history *h, const struct history_role *first,
+			     const struct history_role *last, struct window *ret)
 {
-	const struct history_role *first = last + 1, *end = next - 1;
-	int64_t probed_ns = last->recv_ns;
-
-	if (first == next)
-		return false;
-	for (const struct history_role *s = first; s < next; s++) {
-		if (!got_no_response(s) || s->host != last->host ||
-		    s->send_ns - probed_ns > limit_ns)
-			return false;
-		probed_ns = s->recv_ns;
-	}
 	/* A responsive node would have responded to the first or the last probe. */
-	if (until_ns - probed_ns > limit_ns ||
-	    !clients_agree(h, (size_t)last->resource, last->node,
-			   (struct window){first->send_ns + (first->recv_ns - first->send_ns) / 4,
-					   end->recv_ns - (end->recv_ns - end->send_ns) / 4}))
+	const struct window w = {first->send_ns + (first->recv_ns - first->send_ns) / 4,
+				 last->recv_ns - (last->recv_ns - last->send_ns) / 4};
+	int64_t since_ns = first->send_ns;
+
+	if (!clients_agree(h, (size_t)first->resource, first->node, w, &since_ns))
 		return false;
-	*ret = (struct window){first->send_ns, end->recv_ns};
+	*ret = (struct window){since_ns, last->recv_ns};
 	return true;
 }
 
@@ -169,15 +166,15 @@ static bool same_epoch(int64_t a, int64_t b)
 struct claim_builder {
 	const struct history *h;
 	struct claims *c;
-	bool unresponsive; /* applies to the gaps that are added next */
 };
 
 /* Adds [@from, @to) as a gap, unless it is empty. */
-static void append_gap(struct claim_builder *b, int node, int64_t from, int64_t to)
+static void append_gap(struct claim_builder *b, int node, int64_t from, int64_t to,
+		       bool unresponsive)
 {
 	if (from < to)
 		*ARRAY_ADD(b->c->gaps, b->c->n_gaps) =
-			(struct sampling_gap){node, {from, to}, b->unresponsive};
+			(struct sampling_gap){node, {from, to}, unresponsive};
 }
 
 static const struct history_presence *presence_of(const struct history *h, int node, size_t *ret_n)
@@ -197,7 +194,7 @@ static const struct history_presence *presence_of(const struct history *h, int n
  * moves, its new host may record the start before the old host records the end, because their
  * clocks differ. So only the host that the pod joined last can report that it is gone.
  */
-static void add_gap(struct claim_builder *b, int node, int64_t from, int64_t to)
+static void add_gap(struct claim_builder *b, int node, int64_t from, int64_t to, bool unresponsive)
 {
 	size_t n;
 	const struct history_presence *p = presence_of(b->h, node, &n);
@@ -211,12 +208,59 @@ static void add_gap(struct claim_builder *b, int node, int64_t from, int64_t to)
 			present = true;
 			host = p->host;
 		} else if (present && (host == HISTORY_NO_HOST || host == p->host)) {
-			append_gap(b, node, from, p->t_ns < to ? p->t_ns : to);
+			append_gap(b, node, from, p->t_ns < to ? p->t_ns : to, unresponsive);
 			present = false;
 		}
 	}
 	if (present)
-		append_gap(b, node, from, to);
+		append_gap(b, node, from, to, unresponsive);
+}
+
+/*
+ * Adds the parts of @gap in which the node was unresponsive, and the sampling gaps between them.
+ * All samples between the valid sample @last and @next have failed, and the next probe after them
+ * was sent at @until_ns. A stall of the probe or an error response leaves only its own part of
+ * @gap unknown. Returns false, and adds nothing, if there is no such part. @ret spans all of them.
+ */
+static bool add_unresponsive(struct claim_builder *b, const struct history_role *last,
+			     const struct history_role *next, struct window gap, int64_t until_ns,
+			     struct window *ret)
+{
+	const int64_t limit = b->c->gap_ns;
+	int64_t probed_ns = last->recv_ns;
+	bool found = false;
+
+	for (const struct history_role *first = last + 1, *end; first < next; first = end) {
+		struct window w;
+		bool whole;
+
+		for (end = first; end < next && got_no_response(end) && end->host == last->host &&
+				  (end == first || end->send_ns - end[-1].recv_ns <= limit);)
+			end++;
+		if (end == first) {
+			end++;
+			continue;
+		}
+		if (!was_unresponsive(b->h, first, end - 1, &w))
+			continue;
+		/* Single failed probes must not cut a long gap into tolerated ones. */
+		whole = first == last + 1 && end == next && w.start_ns - probed_ns <= limit &&
+			until_ns - w.end_ns <= limit;
+		if (!whole && window__length(w) <= b->c->tolerated_ns / 2)
+			continue;
+		if (w.start_ns - probed_ns > limit)
+			add_gap(b, last->node, gap.start_ns, w.start_ns, false);
+		/* A node that does not respond until the record ends is unresponsive until then. */
+		if (end == next && gap.end_ns == until_ns && until_ns - w.end_ns <= limit)
+			w.end_ns = until_ns;
+		add_gap(b, last->node, w.start_ns, w.end_ns, true);
+		*ret = (struct window){found ? ret->start_ns : w.start_ns, w.end_ns};
+		probed_ns = gap.start_ns = w.end_ns;
+		found = true;
+	}
+	if (found && until_ns - probed_ns > limit)
+		add_gap(b, last->node, gap.start_ns, gap.end_ns, false);
+	return found;
 }
 
 /* Returns when the pod disappeared after @t, or @before if that is earlier. */
@@ -304,6 +348,7 @@ static void scan_samples(struct claim_builder *b, const struct history_role *s, 
 	const struct history_role *last = NULL; /* the last valid sample */
 	struct window silence = {0, 0};
 	struct claim *open = NULL;
+	bool unresponsive;
 	int64_t known_ns = 0; /* the last valid sample is true from this time on */
 
 	for (size_t i = 0; i < n; i++) {
@@ -314,13 +359,12 @@ static void scan_samples(struct claim_builder *b, const struct history_role *s, 
 		b->c->sampled = true;
 		gap = last ? s[i].recv_ns - known_ns > limit
 			   : s[i].recv_ns > limit && s[i].recv_ns > started_by(t);
-		b->unresponsive =
+		unresponsive =
 			gap && last &&
-			was_unresponsive(b->h, last, &s[i], s[i].send_ns, limit, &silence);
-		if (b->unresponsive)
-			add_gap(b, s[i].node, silence.start_ns, silence.end_ns);
-		else if (gap && !stayed_follower(last, &s[i], t))
-			add_gap(b, s[i].node, known_ns, s[i].recv_ns);
+			add_unresponsive(b, last, &s[i], (struct window){known_ns, s[i].recv_ns},
+					 s[i].send_ns, &silence);
+		if (gap && !unresponsive && !stayed_follower(last, &s[i], t))
+			add_gap(b, s[i].node, known_ns, s[i].recv_ns, false);
 		gap &= !last || s[i].recv_ns - known_ns > b->c->tolerated_ns;
 		/* A different host means a different pod, and a different clock. */
 		gap |= last && last->host != s[i].host;
@@ -331,30 +375,31 @@ static void scan_samples(struct claim_builder *b, const struct history_role *s, 
 		} else {
 			if (open)
 				end_claim(open,
-					  b->unresponsive ? silence.start_ns
-							  : latest_end(b->h, open, &s[i]),
+					  unresponsive ? silence.start_ns
+						       : latest_end(b->h, open, &s[i]),
 					  !s[i].claim				? CLAIM_DENIED
 					  : same_epoch(open->epoch, s[i].epoch) ? CLAIM_GAP
 										: CLAIM_EPOCH);
 			if (s[i].claim)
 				start_claim(b, &s[i],
-					    b->unresponsive
+					    unresponsive
 						    ? silence.end_ns
 						    : earliest_start(b->h, last, &s[i], &s[0]));
 			open = s[i].claim ? &b->c->v[b->c->n - 1] : NULL;
 		}
 		last = &s[i];
 		/* A paused server responds when it resumes, so the sample is true on arrival. */
-		known_ns = b->unresponsive ? last->recv_ns : last->send_ns;
+		known_ns = unresponsive ? last->recv_ns : last->send_ns;
 	}
-	b->unresponsive = last && s[n - 1].recv_ns - known_ns > limit &&
-			  was_unresponsive(b->h, last, &s[n], t->end_ns, limit, &silence);
-	if (open && b->unresponsive)
+	unresponsive = last && s[n - 1].recv_ns - known_ns > limit &&
+		       add_unresponsive(b, last, &s[n], (struct window){known_ns, t->end_ns},
+					t->end_ns, &silence);
+	if (open && unresponsive)
 		end_claim(open, silence.start_ns, CLAIM_GAP);
 	else if (open)
 		end_claim(open, s[n - 1].recv_ns, CLAIM_RECORD);
-	if (last && t->end_ns - known_ns > limit)
-		add_gap(b, last->node, b->unresponsive ? silence.start_ns : known_ns, t->end_ns);
+	if (last && !unresponsive && t->end_ns - known_ns > limit)
+		add_gap(b, last->node, known_ns, t->end_ns, false);
 }
 
 static void one_resource(const struct history *h, size_t resource, size_t *at,
@@ -384,10 +429,9 @@ static void one_resource(const struct history *h, size_t resource, size_t *at,
 			ret->sampled |= valid > 0;
 		*at += n;
 	}
-	b.unresponsive = false;
 	for (size_t i = 0; i < r->nodes.n && ret->leads; i++)
 		if (!responded[r->nodes.v[i]])
-			add_gap(&b, r->nodes.v[i], 0, t->end_ns);
+			add_gap(&b, r->nodes.v[i], 0, t->end_ns, false);
 }
 
 void claims__compute(const struct history *h, const struct timing *t, struct claims **ret)
