@@ -5,7 +5,7 @@
 #include "lib/clock.h"
 #include "run/registry.h"
 
-enum { STOP_TIMEOUT_S = 15, KILL_TIMEOUT_S = 3 };
+enum { STOP_TIMEOUT_S = 15, KILL_TIMEOUT_S = 15 };
 
 struct clear_args {
 	bool crashed, force;

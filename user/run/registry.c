@@ -458,16 +458,24 @@ json_t *registry__request(const struct registry_entry *e, const char *request, s
 {
 	int64_t end = clock__now() + RESPONSE_TIMEOUT_NS;
 	_cleanup_free_ char *text = xmalloc(RESPONSE_MAX);
-	_cleanup_close_ int fd = connect_to(e);
 	json_t *response;
+	size_t len = 0;
 
-	if (fd < 0 || send(fd, request, strlen(request), MSG_NOSIGNAL) < 0) {
-		int r = fd < 0 ? fd : -errno;
+	/*
+	 * The run closes a connection after SERVE_TIMEOUT_NS without a request. On a busy host we
+	 * may wait longer than that for a CPU, and then have to connect again.
+	 */
+	do {
+		_cleanup_close_ int fd = connect_to(e);
 
-		err__set(err, r, "run `%s` does not respond: %s", e->id, strerror(-r));
-		return NULL;
-	}
-	response = json_loadb(text, receive(fd, text, end), 0, NULL);
+		if (fd < 0) {
+			err__set(err, fd, "run `%s` does not respond: %s", e->id, strerror(-fd));
+			return NULL;
+		}
+		if (send(fd, request, strlen(request), MSG_NOSIGNAL) >= 0)
+			len = receive(fd, text, end);
+	} while (!len && clock__now() < end);
+	response = json_loadb(text, len, 0, NULL);
 	if (!response)
 		err__set(err, -EPROTO, "run `%s` did not respond within 3 s (is it stopped?)",
 			 e->id);
