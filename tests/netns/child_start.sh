@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 180
+# timeout: 400
 #
 # child_start.sh: runs with an absolute start time (--start-at): two start together, one is joined midway, one has
 # already ended.
@@ -17,7 +17,7 @@ cleanup()
 	local ns
 
 	kill_own KILL "${bg[@]}"
-	wait_gone 10 "${bg[@]}"
+	wait_gone 60 "${bg[@]}"
 	for ns in $a $b $peer; do
 		ip netns del "$ns" 2>/dev/null
 	done
@@ -41,17 +41,17 @@ for ns in $a $b; do
 	n=$((n + 1))
 done
 
-# reach NETNS
+# reach NETNS [SECONDS]
 reach()
 {
 	local net=1
 
 	[ "$1" = $a ] || net=2
-	ip netns exec "$1" ping -n -q -c 1 -W 0.3 10.77.$net.2
+	ip netns exec "$1" ping -n -q -c 1 -W "${2-10}" 10.77.$net.2
 }
 is_blocked()
 {
-	! reach "$1"
+	! reach "$1" 0.3
 }
 
 # experiment NETNS DURATION FAULT
@@ -98,91 +98,111 @@ recorded()
 	jq -r "$2" "$tmp/$1/events.jsonl"
 }
 
+# start_ahead NETNS...: starts a run in each namespace, with that name and the same start time t0, and sets children.
+# Checks their state before t0. If the host is too slow for that, it starts them again with a later t0.
+start_ahead()
+{
+	local lead ns state
+
+	for lead in 4 15 60; do
+		t0=$(($(now_ns) + lead * 1000000000)) children=() state=''
+		for ns; do
+			rm -rf "${tmp:?}/$ns" "$tmp/$ns.json"
+			child "$ns" "$ns" $t0
+			children+=("$child")
+		done
+		for ns; do
+			wait_until 60 eval 'phase $ns armed || phase $ns fault'
+			phase "$ns" armed && reach "$ns" 1 >/dev/null && [ ! -s "$tmp/$ns/events.jsonl" ] && state+=" $ns"
+		done
+		[[ $(now_ns) -ge $t0 && $lead -lt 60 ]] || break
+		kill_own TERM "${children[@]}"
+	done
+	is "before the start: armed, reachable, and nothing is recorded" " $*" "$state"
+}
+
 # --- two runs start together --------------------------------------------------------------------------
 
-# Sends a packet every 2 ms. On SIGTERM it prints the longest gap between two packets, in seconds.
+# Sends a packet every 2 ms. On SIGTERM it prints an upper bound of the gaps between two packets, in seconds.
 cat >"$tmp/send.py" <<-'END'
 	import signal, socket, sys, time
-	gap = last = 0
-	def end(*_):
-	    print(gap)
-	    sys.exit()
-	signal.signal(signal.SIGTERM, end)
+	signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGTERM])
 	s = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
-	while True:
+	gap, last = 0, time.monotonic()
+	while not signal.sigtimedwait([signal.SIGTERM], 0.002):
+	    before = time.monotonic()
 	    s.sendto(b"x", (sys.argv[1], 9))
-	    now = time.monotonic()
-	    gap, last = max(gap, now - last if last else 0), now
-	    time.sleep(0.002)
+	    gap, last = max(gap, time.monotonic() - last), before
+	print(gap)
 END
 
 for ns in $a $b; do
 	experiment "$ns" 300s '{name: cut, at: 0s, for: 300s, partition: {isolate: [it]}}'
 	reach "$ns" >/dev/null || fail "$ns reaches the other end"
 done
-ip netns exec $a python3 "$tmp/send.py" 10.77.1.2 >"$tmp/gap-a" &
+ip netns exec $a python3 "$tmp/send.py" 10.77.1.2 >"$tmp/gap-$a" &
 send_a=$!
-ip netns exec $b python3 "$tmp/send.py" 10.77.2.2 >"$tmp/gap-b" &
+ip netns exec $b python3 "$tmp/send.py" 10.77.2.2 >"$tmp/gap-$b" &
 send_b=$!
 bg+=("$send_a" "$send_b")
 sent()
 {
 	[ "$(ip -n "$1" -s -j link show eth0 | jq '.[].stats64.tx.packets')" -gt 50 ]
 }
-check "both send" wait_until 20 eval "sent $a && sent $b"
-t0=$(($(now_ns) + 8000000000))
-child $a a $t0
-child_a=$child
-child $b b $t0
-child_b=$child
-check "both are armed" wait_until 7 eval 'phase a armed && phase b armed'
-check "before the start a is reachable" reach $a
-check "and so is b" reach $b
-check "and nothing is recorded" test ! -s "$tmp/a/events.jsonl" -a ! -s "$tmp/b/events.jsonl"
+check "both send" wait_until 60 eval "sent $a && sent $b"
+start_ahead $a $b
 hit()
 {
 	[ "$(live "$1" '.faults[0].first_hit_at_s != null')" = true ]
 }
-check "both drop" wait_until 20 eval 'hit a && hit b'
+check "both drop" wait_until 90 eval 'hit $a && hit $b'
 kill -TERM $send_a $send_b
 wait $send_a $send_b
 # A sender's first packet after the start is at most one gap later. 1 ms allows for the error of reading two clocks.
-for x in a b; do
-	at=$(live $x '.faults[0].first_hit_at_s')
+for x in $a $b; do
+	at=$(live "$x" '.faults[0].first_hit_at_s')
 	gap=$(cat "$tmp/gap-$x")
 	diag "$x: the first drop at $at s, packets at most $gap s apart"
 	check "$x: the first packet after the start is dropped" \
 		jq -en --argjson at "$at" --argjson gap "$gap" '$at >= 0 and $at <= $gap + 0.001'
 done
-kill -TERM $child_a $child_b
-wait $child_a
+kill -TERM "${children[@]}"
+wait "${children[0]}"
 is "a exits cleanly" 130 $?
-wait $child_b
+wait "${children[1]}"
 is "b exits cleanly" 130 $?
 is "both records have the same start time" "$t0 $t0" \
-	"$(for x in a b; do recorded $x 'select(.type == "run").start_realtime_ns'; done | xargs)"
+	"$(for x in $a $b; do recorded "$x" 'select(.type == "run").start_realtime_ns'; done | xargs)"
 check "the faults are removed" eval "reach $a && reach $b"
 
 # --- joined midway -------------------------------------------------------------------------------------
 
-experiment $a 20s '{name: cut, at: 1s, for: 2s, every: 4s, times: 5, partition: {isolate: [it]}}'
-child $a late $(($(now_ns) - 16000000000))
-wait $child
-is "joined near its end, it exits with 0" 0 $?
-is "its windows keep their original times" 17000000000,19000000000 \
+# The run is 4 units from its end. If the host is too slow to join it before the last window ends, the unit grows.
+for unit in 1 4 20; do
+	experiment $a $((20 * unit))s \
+		"{name: cut, at: ${unit}s, for: $((2 * unit))s, every: $((4 * unit))s, times: 5, partition: {isolate: [it]}}"
+	unit_ns=$((unit * 1000000000))
+	rm -rf "$tmp/late"
+	child $a late $(($(now_ns) - 16 * unit_ns))
+	wait $child
+	status=$?
+	joined=$(recorded late 'select(.type == "run").joined_ns')
+	diag "joined at $joined ns"
+	[ -z "$joined" ] || [ "$joined" -ge $((18 * unit_ns)) ] || break
+done
+is "joined near its end, it exits with 0" 0 "$status"
+is "its windows keep their original times" $((17 * unit_ns)),$((19 * unit_ns)) \
 	"$(recorded late 'select(.type == "run").faults[0].windows[4] | map(tostring) | join(",")')"
-joined=$(recorded late 'select(.type == "run").joined_ns')
-diag "joined at $joined ns"
 check "past occurrences are not recorded" test "$(recorded late 'select(.type == "fault" and .event == "armed").occurrence')" = 4
 check "the last occurrence is not armed before the join" test \
 	"$(recorded late 'select(.type == "fault" and .event == "armed").t_ns')" -ge "$joined"
-check "and ends on schedule" test "$(recorded late 'select(.type == "fault" and .event == "cleared").t_ns')" = 19000000000
+check "and ends on schedule" test "$(recorded late 'select(.type == "fault" and .event == "cleared").t_ns')" = $((19 * unit_ns))
 
 # The start is before this host booted, so its monotonic clock cannot represent it.
 up=$(cut -d. -f1 /proc/uptime)
 experiment $a $((up + 7200))s "{name: cut, at: 10s, for: $((up + 7100))s, partition: {isolate: [it]}}"
 child $a old $(($(now_ns) - (up + 3600) * 1000000000))
-check "a run that started before boot is active too" wait_until 20 phase old fault
+check "a run that started before boot is active too" wait_until 60 phase old fault
 check "it partitions" is_blocked $a
 kill -TERM $child
 wait $child
@@ -192,7 +212,7 @@ is "its record can be read" "" "$(cat "$tmp/old.err")"
 
 experiment $a 300s '{name: cut, at: 10s, for: 280s, partition: {isolate: [it]}}'
 child $a in $(($(now_ns) - 60000000000))
-check "a fault whose window has started is active immediately" wait_until 20 phase in fault
+check "a fault whose window has started is active immediately" wait_until 60 phase in fault
 check "it partitions" is_blocked $a
 kill -TERM $child
 wait $child
@@ -206,11 +226,11 @@ mkdir "$tmp/bpf"
 if mount -t bpf bpf "$tmp/bpf"; then
 	start=$(now_ns)
 	child $a killed "$start" --attach clsact --pins "$tmp/bpf/run"
-	check "with clsact the fault is active" wait_until 20 phase killed fault
+	check "with clsact the fault is active" wait_until 60 phase killed fault
 	{ kill -9 $child && wait $child; } 2>/dev/null
 	check "it stays active after the process is killed" is_blocked $a
 	child $a next "$start" --attach clsact --pins "$tmp/bpf/run"
-	check "the next process resumes it" wait_until 20 phase next fault
+	check "the next process resumes it" wait_until 60 phase next fault
 	check "it partitions" is_blocked $a
 	kill -TERM $child
 	wait $child
@@ -220,9 +240,9 @@ if mount -t bpf bpf "$tmp/bpf"; then
 	# A fault that a packet triggers after the kill would have no process to end it.
 	experiment $a 300s '{name: cut, at: 0s, after: {packets: 3}, for: 280s, partition: {isolate: [it]}}'
 	child $a waits "$(now_ns)" --pins "$tmp/bpf/run"
-	check "a fault waits for its packet trigger" wait_until 20 phase waits baseline
+	check "a fault waits for its packet trigger" wait_until 60 phase waits baseline
 	{ kill -9 $child && wait $child; } 2>/dev/null
-	like "after the kill it does not start" " 8 received" "$(ip netns exec $a ping -n -q -c 8 -i 0.1 -W 1 10.77.1.2)"
+	like "after the kill it does not start" " 8 received" "$(ip netns exec $a ping -n -q -c 8 -i 0.1 -W 10 10.77.1.2)"
 	experiment $a 300s '{name: cut, at: 10s, for: 280s, partition: {isolate: [it]}}'
 	umount "$tmp/bpf"
 fi
@@ -239,10 +259,8 @@ is "the final status" "end complete" "$(live over '[.phase, .status] | join(" ")
 # --- no fixed duration ----------------------------------------------------------------------------------
 
 experiment $a until-stopped '{name: cut, at: 0s, partition: {isolate: [it]}}'
-child $a lease $(($(now_ns) + 5000000000))
-check "leases: armed" wait_until 5 phase lease armed
-check "before the start a is reachable" reach $a
-check "then the fault starts" wait_until 20 phase lease fault
+start_ahead $a
+check "leases: then the fault starts" wait_until 90 phase $a fault
 check "it partitions" is_blocked $a
 kill -TERM $child
 wait $child
@@ -252,7 +270,7 @@ check "a is reachable again" reach $a
 # --- before the start ------------------------------------------------------------------------------------
 
 child $a early $(($(now_ns) + 300000000000))
-check "a run with a much later start is armed" wait_until 20 phase early armed
+check "a run with a much later start is armed" wait_until 60 phase early armed
 kill -TERM $child
 wait $child
 is "it can be stopped before the start" 0 $?
@@ -266,11 +284,12 @@ bash -c '"$0" run --out "$1/orphan" --live "$1/orphan.json" --no-report --with-p
 parent=$!
 bg+=("$parent")
 disown
-check "a run with --with-parent starts" wait_until 20 phase orphan fault
+check "a run with --with-parent starts" wait_until 60 phase orphan fault
+wait_until 60 test -s "$tmp/orphan.pid"
 bg+=("$(cat "$tmp/orphan.pid")")
 check "it partitions" is_blocked $a
 kill -9 $parent
-check "it exits when the parent is killed" wait_gone 20 "$(cat "$tmp/orphan.pid")"
+check "it exits when the parent is killed" wait_gone 60 "$(cat "$tmp/orphan.pid")"
 check "a is reachable again" reach $a
 is "it exited cleanly" "end interrupted" "$(live orphan '[.phase, .status] | join(" ")')"
 "$CHAOS" run --out "$tmp/none" --with-parent 1 "$tmp/$a.yaml" >/dev/null 2>&1

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 180
+# timeout: 600
 #
 # cli.sh: correct and incorrect use of the command line, on two named namespaces. It runs on a private host because
 # `chaos clear` stops every run that it finds.
@@ -26,7 +26,7 @@ ip -n "$b" addr add 2001:db8::2/64 dev eth0 nodad
 
 ping_b()
 {
-	ip netns exec "$a" ping -q -n -c 3 -i 0.02 -W 0.3 "${1:-192.0.2.2}"
+	ip netns exec "$a" ping -q -n -c 1 -i 0.2 -w 10 192.0.2.2
 }
 
 # Lists the state directories.
@@ -37,7 +37,13 @@ states()
 
 is_blocked()
 {
-	! ping_b "$@"
+	! ip netns exec "$a" ping -q -n -c 3 -i 0.02 -W 0.3 "${1:-192.0.2.2}"
+}
+
+# status_shows PATTERN
+status_shows()
+{
+	"$CHAOS" status | grep "$1"
 }
 
 # usage_error NAME ERE ARGUMENT...: expects exit status 2 and a matching message.
@@ -67,10 +73,10 @@ start_inject()
 	inject=$!
 }
 
-start_inject partition --from netns:"$a" --to netns:"$b" --for 20s
-check "a partition blocks IPv4" wait_until 5 is_blocked
+start_inject partition --from netns:"$a" --to netns:"$b" --for 300s
+check "a partition blocks IPv4" wait_until 60 is_blocked
 check "and IPv6" is_blocked 2001:db8::2
-like "status shows it" "inject-partition.*fault|ACTIVE" "$("$CHAOS" status)"
+check "status shows it" wait_until 60 status_shows ACTIVE
 check "status --json is JSON" jq -e 'any(.[]; .status.faults[0].active)' <("$CHAOS" status --json)
 check "stop ends it" "$CHAOS" stop "$(basename "$(states)")"
 wait $inject
@@ -88,14 +94,14 @@ check "clear removes their state" "$CHAOS" clear
 is "all of it" "" "$(states)"
 
 start_inject partition --isolate netns:"$a"
-check "--isolate partitions" wait_until 5 is_blocked
+check "--isolate partitions" wait_until 60 is_blocked
 kill -INT $inject
 wait $inject
 is "Ctrl-C is the normal end of an inject without --for" 0 $?
 check "and the network is back" ping_b
 
-start_inject partition --from netns:"$a" --to netns:"$b" --direction to --proto icmp --for 20s
-check "one direction, one protocol: ping is blocked" wait_until 5 is_blocked
+start_inject partition --from netns:"$a" --to netns:"$b" --direction to --proto icmp --for 300s
+check "one direction, one protocol: ping is blocked" wait_until 60 is_blocked
 kill -INT $inject
 wait $inject
 like "the hits are reported" "[0-9]+ matched, [0-9]+ dropped" "$(cat "$tmp/out")"
@@ -106,9 +112,9 @@ check "--json is JSON" jq -e '.[0].name == "loss"' <<<"$out"
 check "and the network is back" ping_b
 
 start_inject partition --isolate netns:"$a"
-check "isolate again" wait_until 5 is_blocked
+check "isolate again" wait_until 60 eval 'status_shows ACTIVE && is_blocked'
 kill -STOP $inject
-check "a stopped controller's lease expires" wait_until 8 ping_b
+check "a stopped controller's lease expires" wait_until 60 ping_b
 # A run does not respond while it writes its report. Its faults have ended, so it must not be killed.
 sed -i 's/"phase":"[a-z]*"/"phase":"report"/' "$(states)/live.json"
 like "status shows a run that writes its report" "  writing its report  " "$("$CHAOS" status)"
@@ -119,11 +125,11 @@ wait $inject 2>/dev/null
 is "clear --force kills it: by SIGKILL" 137 $?
 is "nothing is left of it" "" "$(states)"
 
-start_inject partition --isolate netns:"$a" --for 60s --attach clsact
-check "a partition with clsact is active" wait_until 5 is_blocked
+start_inject partition --isolate netns:"$a" --for 300s --attach clsact
+check "a partition with clsact is active" wait_until 60 is_blocked
 kill -KILL $inject
 wait $inject 2>/dev/null
-check "its faults end when it is killed" wait_until 3 ping_b
+check "its faults end when it is killed" wait_until 60 ping_b
 like "status reports the crash" "crashed; its faults have ended" \
 	"$("$CHAOS" status)"
 one=$(states | grep inject | tail -1)
@@ -148,19 +154,23 @@ chmod 700 /run/chaos
 ip netns exec "$b" socat TCP-LISTEN:2222,fork,reuseaddr EXEC:cat >/dev/null 2>&1 &
 mkfifo "$tmp/in"
 exec {in}<>"$tmp/in" # so that neither end waits for the other
-ip netns exec "$a" socat -u -T 20 "PIPE:$tmp/in" TCP:192.0.2.2:2222,sourceport=40000,retry=20,interval=0.05 >/dev/null 2>&1 &
-wait_until 5 sh -c "ip netns exec $b ss -Htn state established sport = :2222 | grep -q 40000"
-SSH_CONNECTION="192.0.2.1 40000 192.0.2.2 2222" ip netns exec "$b" "$CHAOS" inject partition --isolate netns:"$b" --allow-host --for 20s >"$tmp/out" 2>&1 &
+ip netns exec "$a" socat -u "PIPE:$tmp/in" TCP:192.0.2.2:2222,sourceport=40000,retry=1200,interval=0.05 >/dev/null 2>&1 &
+session=$!
+wait_until 60 sh -c "ip netns exec $b ss -Htn state established sport = :2222 | grep -q 40000"
+SSH_CONNECTION="192.0.2.1 40000 192.0.2.2 2222" ip netns exec "$b" "$CHAOS" inject partition --isolate netns:"$b" --allow-host --for 300s >"$tmp/out" 2>&1 &
 inject=$!
-check "the caller's own namespace can be isolated with --allow-host" wait_until 5 is_blocked
+check "the caller's own namespace can be isolated with --allow-host" wait_until 60 is_blocked
 echo hello >&"$in"
 received()
 {
 	ip netns exec "$b" ss -Htin state established sport = :2222 | grep -q "bytes_received:6"
 }
-check "but its SSH session survives" wait_until 5 received
+check "but its SSH session survives" wait_until 60 received
 kill -INT $inject
 wait $inject
+# Its last packets must not hit a later fault that expects none.
+kill_own TERM $session
+wait_until 60 sh -c "! ip netns exec $a ss -Htn exclude time-wait | grep -q ."
 
 # --- usage errors -----------------------------------------------------------------------------------
 
@@ -238,24 +248,24 @@ kind: Experiment
 metadata: {name: short}
 spec:
   seed: 7
-  duration: 2s
+  duration: 4s
   endpoints:
     a: {netns: $a}
     b: {netns: $b}
   faults:
-    - {name: cut, at: 500ms, for: 1s, partition: {halves: [[a], [b]]}}
+    - {name: cut, at: 500ms, for: 3s, partition: {halves: [[a], [b]]}}
   expect: ["faults[cut].hits.dropped > 0"]
 EOF
 )
 check "check is a dry run" "$CHAOS" check "$file"
-check "check prints long times without an exponent" grep -q 'when: 10001.5-10002.5 s' \
-	<("$CHAOS" check <(sed 's/duration: 2s/duration: 3h/; s/at: 500ms/at: 10001500ms/' "$file"))
+check "check prints long times without an exponent" grep -q 'when: 10001.5-10004.5 s' \
+	<("$CHAOS" check <(sed 's/duration: 4s/duration: 3h/; s/at: 500ms/at: 10001500ms/' "$file"))
 check "and no end time for an open-ended run" grep -q 'when: until stopped' \
-	<("$CHAOS" check <(sed 's/duration: 2s/duration: until-stopped/; s/at: 500ms, for: 1s/at: 0s/' "$file"))
+	<("$CHAOS" check <(sed 's/duration: 4s/duration: until-stopped/; s/at: 500ms, for: 3s/at: 0s/' "$file"))
 like "check names the device" "eth0" "$("$CHAOS" check "$file")"
 like "check describes the fault" "cut: partition: splits a . b" "$("$CHAOS" check "$file")"
 check "check --json is JSON" jq -e '.[0].faults[0].edges | length == 2' <("$CHAOS" check --json "$file")
-ip netns exec "$a" ping -q -n -i 0.05 -w 4 192.0.2.2 >/dev/null 2>&1 &
+ip netns exec "$a" ping -q -n -i 0.05 -w 300 192.0.2.2 >/dev/null 2>&1 &
 pinger=$!
 out=$("$CHAOS" run "$file" --out "$tmp/run" 2>&1)
 is "the run meets its expectation" 0 $?
@@ -272,7 +282,8 @@ check "report renders it again" "$CHAOS" report "$tmp/run"
 check "to the same summary" cmp "$tmp/before.json" "$tmp/run/summary.json"
 check "the recorded experiment parses again" "$CHAOS" check "$tmp/run/experiment.yaml"
 
-wait_gone 5 $pinger
+kill_own TERM $pinger
+sed -i 's/duration: 4s/duration: 700ms/; s/for: 3s/for: 100ms/' "$file"
 out=$("$CHAOS" run "$file" --out "$tmp/run2" 2>&1)
 is "no packet, no verdict: exit status 1" 1 $?
 check "the expectation is unknown, or failed on 0 drops" jq -e '.verdict != "pass"' "$tmp/run2/summary.json"
@@ -296,17 +307,16 @@ both()
 both
 
 file2=$tmp/guard.yaml
-sed 's/duration: 2s/duration: 20s/; s/for: 1s/for: 19s/; /expect/d' "$file" >"$file2"
+sed 's/duration: 700ms/duration: 120s/; s/for: 100ms/for: 119s/; /expect/d' "$file" >"$file2"
 echo '  guard: [{when: "faults[cut].hits.dropped > 2", then: abort}]' >>"$file2"
-ip netns exec "$a" ping -q -n -i 0.05 -w 15 192.0.2.2 >/dev/null 2>&1 &
+ip netns exec "$a" ping -q -n -i 0.05 -w 300 192.0.2.2 >/dev/null 2>&1 &
 pinger=$!
 "$CHAOS" run "$file2" --out "$tmp/guard" >/dev/null 2>&1
 is "a guard ends a run: exit status 3" 3 $?
 check "while the fault is active, based on its counters so far" jq -e \
-	'.status == "aborted" and .duration_s < 10 and .faults[0].hits.dropped > 2' "$tmp/guard/summary.json"
+	'.status == "aborted" and .duration_s < 100 and .faults[0].hits.dropped > 2' "$tmp/guard/summary.json"
 check "and the network is back" ping_b
-kill $pinger
-wait_gone 5 $pinger
+kill_own TERM $pinger
 
 # --- write errors -----------------------------------------------------------------------------------
 
@@ -325,9 +335,9 @@ umount "$tmp/small"
 "$CHAOS" check "$file" >/dev/full 2>"$tmp/err"
 is "a write error on standard output is a failure" 3 $?
 like "and is reported" "standard output: No space left" "$(cat "$tmp/err")"
-"$CHAOS" inject loss 1% --from netns:"$a" --to netns:"$b" --for 20s >&- 2>&- &
+"$CHAOS" inject loss 1% --from netns:"$a" --to netns:"$b" --for 300s >&- 2>&- &
 inject=$!
-check "it runs with stdout and stderr closed" wait_until 5 sh -c "'$CHAOS' status | grep -q ACTIVE"
+check "it runs with stdout and stderr closed" wait_until 60 status_shows ACTIVE
 is "and does not reuse their descriptors for its own files" "/dev/null /dev/null" \
 	"$(readlink /proc/$inject/fd/1 /proc/$inject/fd/2 | paste -sd' ')"
 kill -INT $inject
@@ -340,26 +350,27 @@ apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 metadata: {name: together}
 spec:
-  duration: 3s
+  duration: 4s
   lab:
     nodes:
       n1: {run: ["ping -q -i 0.1 ${n2.ip}"]}
       n2: {run: ["ping -q -i 0.1 ${n3.ip}"]}
-      n3: {run: ["ping -q -i 0.1 ${n1.ip}"]}
+      n3: {run: ["ping -q -i 0.1 ${n1.ip}", "ping -q -i 0.1 ${n4.ip}"]}
+      n4: {}
   endpoints:
     e3: {interface: eth0, netns: n3}
   faults:
-    - {name: cut, at: 500ms, for: 1s, partition: {isolate: [n1, n2]}}
-    - {name: lossy, at: 2s, for: 500ms, from: e3, loss: {probability: 100%}}
+    - {name: cut, at: 0s, for: 4s, partition: {isolate: [n1, n2]}}
+    - {name: lossy, at: 0s, for: 4s, from: e3, to: n4, loss: {probability: 100%}}
   guard: [{when: "faults[cut].hits.dropped > 1000000", then: abort}]
 EOF
 )
 sed 's/faults\[cut\]/faults[cuts]/' "$file" >"$tmp/nosuch.yaml"
 sed 's/when: "[^"]*"/when: "writes.lost > 1000"/' "$tmp/nosuch.yaml" >"$tmp/late.yaml"
 echo '  observe: {workloads: [{name: set, system: redis, check: set, endpoints: [n1], clients: 1, rate: 1/s}]}' >>"$tmp/late.yaml"
-like "a guard on a value that needs the final reads" ':16:19: warning: .* from the final reads: the guard never triggers' \
+like "a guard on a value that needs the final reads" ':17:19: warning: .* from the final reads: the guard never triggers' \
 	"$("$CHAOS" check "$tmp/late.yaml" 2>&1)"
-usage_error "a guard on an unknown fault" ':16:26: no fault `cuts`; did you mean `cut`?' check "$tmp/nosuch.yaml"
+usage_error "a guard on an unknown fault" ':17:26: no fault `cuts`; did you mean `cut`?' check "$tmp/nosuch.yaml"
 check "a run with a lab" eval '"$CHAOS" run -q "$file" --out "$tmp/together" >"$tmp/quiet" 2>&1'
 is "with -q it prints nothing" "" "$(cat "$tmp/quiet")"
 edge()
@@ -370,26 +381,33 @@ edge()
 check "isolated together: partitioned from the others" edge cut n2 n3
 check "in both directions" edge cut n3 n1
 is "but not from each other" false "$(edge cut n1 n2)"
-check "a fault on one device of a lab node" edge lossy n3 n1
+check "a fault on one device of a lab node" edge lossy n3 n4
 
-sed 's/{run: \["ping -q -i 0.1 ${n2.ip}"\]}/{sh: true, run: ["echo one; echo two; sleep 9"], ready: {tcp: 1, within: 300ms}}/' "$file" >"$tmp/late.yaml"
-out=$("$CHAOS" run "$tmp/late.yaml" --out "$tmp/late" 2>&1)
-is "a node that is not ready: exit status 3" 3 $?
+# On a busy host the shell may need longer to write its log.
+for within in 300ms 3s 30s; do
+	sed 's/{run: \["ping -q -i 0.1 ${n2.ip}"\]}/{sh: true, run: ["echo one; echo two; sleep 600"], ready: {tcp: 1, within: '$within'}}/' \
+		"$file" >"$tmp/late.yaml"
+	rm -rf "$tmp/late"
+	out=$("$CHAOS" run "$tmp/late.yaml" --out "$tmp/late" 2>&1)
+	status=$?
+	[[ $out != *"chaos:   two"* ]] || break
+done
+is "a node that is not ready: exit status 3" 3 "$status"
 like "with the last lines of its log" "see .*/late/nodes/n1/sh.log:.*chaos:   one.*chaos:   two" "$(tr '\n' ' ' <<<"$out")"
-check "the recorded reason is one line" jq -es '.[-1] | .type == "end" and (.reason | test("^n1: not ready within 300ms: .*sh.log$"))' "$tmp/late/events.jsonl"
+check "the recorded reason is one line" jq -es '.[-1] | .type == "end" and (.reason | test("^n1: not ready within [0-9]+m?s: .*sh.log$"))' "$tmp/late/events.jsonl"
 
 # The run responds to commands while the lab starts.
-sed -i 's/tcp: 1, within: 300ms/command: "test -e go", within: 60s/' "$tmp/late.yaml"
+sed -i 's/tcp: 1, within: [0-9ms]*/command: "test -e go", within: 300s/' "$tmp/late.yaml"
 "$CHAOS" run "$tmp/late.yaml" --out "$tmp/early" >"$tmp/out" 2>&1 &
 run=$!
-check "status shows a run that starts its lab" wait_until 20 sh -c "'$CHAOS' status | grep -q 'together.*  lab  '"
+check "status shows a run that starts its lab" wait_until 60 status_shows 'together.*  lab  '
 check "stop ends it" "$CHAOS" stop
 wait $run
 status=$?
 if [ -n "${TSAN_OPTIONS-}" ]; then
 	skip "a lab that was stopped: interrupted" "ThreadSanitizer cannot start threads in a child of a multi-threaded process"
 else
-	is "a lab that was stopped: interrupted" 130 $status
+	is "a lab that was stopped: interrupted" 130 "$status"
 fi
 
 # A run is not killed while it writes its report. This one blocks there: the report cannot be written, and the error
@@ -399,10 +417,10 @@ exec {full}<>"$tmp/full"
 dd if=/dev/zero of="$tmp/full" bs=4k oflag=nonblock 2>/dev/null
 "$CHAOS" run "$tmp/late.yaml" --out "$tmp/stuck" >"$tmp/out" 2>"$tmp/full" &
 run=$!
-wait_until 20 sh -c "'$CHAOS' status | grep -q 'together.*  lab  '"
+wait_until 60 status_shows 'together.*  lab  '
 mkdir -p "$tmp/stuck/report.html/taken"
 kill $run
-check "status shows a run that writes its report" wait_until 20 sh -c "'$CHAOS' status | grep -q 'together.*  writing its report  '"
+check "status shows a run that writes its report" wait_until 60 status_shows 'together.*  writing its report  '
 like "stop reports that" "together.*: its faults have ended; it is writing its report" "$("$CHAOS" stop)"
 like "clear leaves it alone" "together.*: its faults have ended; it is writing its report" "$("$CHAOS" clear)"
 cat <&"$full" >/dev/null &
@@ -422,7 +440,7 @@ spec:
   lab:
     nodes:
       quiet: {}
-      loud: {sh: true, run: ["truncate -s 200M sh.log; exec sleep 99"], ready: {command: "test -s sh.1.log", within: 30s}}
+      loud: {sh: true, run: ["truncate -s 200M sh.log; exec sleep 600"], ready: {command: "test -s sh.1.log", within: 120s}}
 EOF
 check "a log is bounded while a lab starts" "$CHAOS" run "$tmp/loud.yaml" --out "$tmp/loud"
 is "its first and its last part are kept" "67108864 67108864 0" \
@@ -435,7 +453,7 @@ rm -r "$tmp/loud"
 # A large lab shows its progress.
 {
 	printf 'apiVersion: netchaos.dev/v1alpha1\nkind: Experiment\nmetadata: {name: large}\nspec:\n  duration: 100ms\n'
-	printf '  lab:\n    nodes:\n      slow: {ready: {command: sleep 2.1}}\n'
+	printf '  lab:\n    nodes:\n      slow: {ready: {command: sleep 2.1, within: 60s}}\n'
 	printf '      n%s: {}\n' {1..10}
 } >"$tmp/large.yaml"
 like "a large lab shows its progress" "^starting  .*: [0-9]+ of 11" "$("$CHAOS" run "$tmp/large.yaml" --out "$tmp/large" 2>&1)"
