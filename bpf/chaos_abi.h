@@ -68,8 +68,8 @@ struct chaos_constants {
 	__u32 have_triggers;   /* 0: no fault is triggered by a packet */
 	/* 1: the verdict depends only on addresses and nothing is recorded (lib/flow_cache.h). */
 	__u32 use_flow_cache;
-	__u32 have_holders;    /* the verifier allows a socket's address as a map key: Linux 5.12 */
-	__u32 have_set_tstamp; /* the kernel has bpf_skb_set_tstamp(): Linux 5.18 */
+	__u32 have_open_sockets; /* a socket's address can be a map key: Linux 5.12 */
+	__u32 have_set_tstamp;	 /* the kernel has bpf_skb_set_tstamp(): Linux 5.18 */
 	/* The prefix lengths, longest first. If the first is 0, prefixes[] is an LPM trie. */
 	struct chaos_prefix prefix_masks[CHAOS_PREFIX_LENGTHS];
 	__u32 have_pulses; /* 0: no fault has a chaos_windows.period_ns */
@@ -193,15 +193,15 @@ struct chaos_socket {
 _Static_assert(sizeof(struct chaos_socket) == 24, "ABI");
 
 /*
- * Value of holders, keyed by the kernel address of a socket: the process that had the socket open
- * at the last scan of all open files.
+ * Value of open_sockets, keyed by the kernel address of a socket: the process that had the socket
+ * open at the last scan of all open files.
  */
-struct chaos_holder {
+struct chaos_open_socket {
 	__u64 inode; /* of the socket, because a new socket may reuse the address */
 	__u32 tgid;
 	__u32 owner;
 };
-_Static_assert(sizeof(struct chaos_holder) == 16, "ABI");
+_Static_assert(sizeof(struct chaos_open_socket) == 16, "ABI");
 
 /*
  * Value of processes, keyed by tgid. The entry outlives the process, whose sockets may still send

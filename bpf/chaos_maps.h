@@ -10,7 +10,7 @@
 /*
  * X(name, type, flags, entries, key, value). The integer keys are the fault number in windows, the
  * endpoint number in traffic, the tgid in processes, the cgroup v2 ID in cgroups, the kernel
- * address of a socket in holders, and the inode number of a network namespace in netns_endpoints.
+ * address of a socket in open_sockets, and the inode number of a network namespace in netns_endpoints.
  * The entry counts are defaults; user space overrides those that depend on the experiment.
  */
 #define CHAOS_MAPS(X)                                                                           \
@@ -38,7 +38,7 @@
 	X(captures, PERCPU_ARRAY, 0, 1, __u32, struct chaos_capture)                            \
 	X(scratch, PERCPU_ARRAY, 0, 2, __u32, struct scratch)                                   \
 	X(sockets, SK_STORAGE, BPF_F_NO_PREALLOC | BPF_F_CLONE, 0, int, struct chaos_socket)    \
-	X(holders, HASH, BPF_F_NO_PREALLOC, 65536, __u64, struct chaos_holder)                  \
+	X(open_sockets, HASH, BPF_F_NO_PREALLOC, 65536, __u64, struct chaos_open_socket)        \
 	X(processes, HASH, BPF_F_NO_PREALLOC, 65536, __u32, struct chaos_process)               \
 	X(cgroups, HASH, BPF_F_NO_PREALLOC, 4096, __u64, __u32)                                 \
 	X(owner_idents, HASH, 0, 4096, struct chaos_owner_key, struct chaos_ident)              \

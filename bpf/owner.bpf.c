@@ -138,7 +138,7 @@ int owner_scan(struct bpf_iter__task_file *ctx)
 {
 	struct task_struct *task = ctx->task;
 	struct file *file = ctx->file;
-	struct chaos_holder new = {}, *old;
+	struct chaos_open_socket new = {}, *old;
 	struct socket *sock;
 	struct sock *sk;
 	__u16 family;
@@ -159,9 +159,9 @@ int owner_scan(struct bpf_iter__task_file *ctx)
 	new.inode = file->f_inode->i_ino;
 	new.tgid = task->tgid;
 	new.owner = process__owner(new.tgid);
-	old = bpf_map_lookup_elem(&holders, &at);
+	old = bpf_map_lookup_elem(&open_sockets, &at);
 	if (!old)
-		bpf_map_update_elem(&holders, &at, &new, BPF_NOEXIST);
+		bpf_map_update_elem(&open_sockets, &at, &new, BPF_NOEXIST);
 	else if ((!old->owner && new.owner) || old->inode != new.inode)
 		*old = new;
 	return 0;
@@ -178,7 +178,7 @@ static __always_inline __u64 socket__inode(const void *sk)
 static __always_inline int socket__update(void *sk)
 {
 	struct chaos_socket new = {}, *s;
-	struct chaos_holder *holder;
+	struct chaos_open_socket *open;
 	struct chaos_control *ctl;
 	__u32 epoch;
 	__u64 at;
@@ -188,19 +188,19 @@ static __always_inline int socket__update(void *sk)
 	/* The verifier needs this check first. The compiler must not move it. */
 	barrier_var(sk);
 	at = (__u64)sk;
-	holder = bpf_map_lookup_elem(&holders, &at);
+	open = bpf_map_lookup_elem(&open_sockets, &at);
 	ctl = control__get();
-	if (!holder || !ctl || holder->inode != socket__inode(sk))
+	if (!open || !ctl || open->inode != socket__inode(sk))
 		return 0;
-	new.tgid = holder->tgid;
+	new.tgid = open->tgid;
 	epoch = *(volatile __u32 *)&ctl->owners_epoch;
 	s = bpf_sk_storage_get(&sockets, sk, &new, BPF_SK_STORAGE_GET_F_CREATE);
 	/*
 	 * The owner is written even if the process is unchanged, because the socket's last packets
 	 * still need it after the process's entry has been deleted.
 	 */
-	if (s && (s->tgid != holder->tgid || s->owner != holder->owner || s->epoch != epoch))
-		socket__set_owner(s, holder->tgid, holder->owner, epoch);
+	if (s && (s->tgid != open->tgid || s->owner != open->owner || s->epoch != epoch))
+		socket__set_owner(s, open->tgid, open->owner, epoch);
 	return 0;
 }
 

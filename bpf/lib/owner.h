@@ -85,7 +85,7 @@ static __always_inline struct chaos_socket *socket__get(struct bpf_sock *sk)
 {
 	struct bpf_sock *full = bpf_sk_fullsock(sk);
 	struct chaos_socket new = {}, *s;
-	struct chaos_holder *holder;
+	struct chaos_open_socket *open;
 	__u64 at;
 
 	if (!full)
@@ -93,14 +93,14 @@ static __always_inline struct chaos_socket *socket__get(struct bpf_sock *sk)
 	if (!full)
 		return NULL;
 	s = bpf_sk_storage_get(&sockets, full, NULL, 0);
-	if (s || !constants.have_holders)
+	if (s || !constants.have_open_sockets)
 		return s;
 	/* The socket predates the run and was not yet bound when the iterators last ran. */
 	at = (__u64)full;
-	holder = bpf_map_lookup_elem(&holders, &at);
-	if (!holder)
+	open = bpf_map_lookup_elem(&open_sockets, &at);
+	if (!open)
 		return NULL;
-	new.tgid = holder->tgid;
+	new.tgid = open->tgid;
 	return bpf_sk_storage_get(&sockets, full, &new, BPF_SK_STORAGE_GET_F_CREATE);
 }
 

@@ -49,7 +49,7 @@ static void rig__load(struct owners_bench *rig)
 	}
 	rig->maps = (struct owner_maps){
 		.sockets = bpf_map__fd(rig->skel->maps.sockets),
-		.holders = bpf_map__fd(rig->skel->maps.holders),
+		.open_sockets = bpf_map__fd(rig->skel->maps.open_sockets),
 		.processes = bpf_map__fd(rig->skel->maps.processes),
 		.cgroups = bpf_map__fd(rig->skel->maps.cgroups),
 		.control = mmap(NULL, (size_t)sysconf(_SC_PAGESIZE), PROT_READ | PROT_WRITE,

@@ -75,7 +75,7 @@ struct rig rig__open(int how)
 			   bpf_map__fd(rig.skel->maps.control), 0);
 	assert_ptr_not_equal(rig.control, MAP_FAILED);
 	maps = (struct owner_maps){.sockets = bpf_map__fd(rig.skel->maps.sockets),
-				   .holders = bpf_map__fd(rig.skel->maps.holders),
+				   .open_sockets = bpf_map__fd(rig.skel->maps.open_sockets),
 				   .processes = bpf_map__fd(rig.skel->maps.processes),
 				   .cgroups = bpf_map__fd(rig.skel->maps.cgroups),
 				   .control = rig.control};

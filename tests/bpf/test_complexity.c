@@ -108,7 +108,7 @@ static void test_hooks(void **state)
 	(void)state;
 	assert_non_null(skel);
 	/* Enable owners, traffic recording and capture, which gives the longest path. */
-	skel->rodata->constants.have_holders =
+	skel->rodata->constants.have_open_sockets =
 		libbpf_probe_bpf_helper(BPF_PROG_TYPE_SCHED_CLS, BPF_FUNC_check_mtu, NULL) > 0;
 	skel->rodata->constants.traffic_bin_ns = BIN_NS;
 	skel->rodata->constants.capture_snaplen = SNAPLEN;

@@ -194,7 +194,7 @@ static int open_owners(struct dataplane *dp, struct error *err)
 {
 	const struct owner_maps maps = {
 		.sockets = dp->maps.fd[DP_MAP_sockets],
-		.holders = dp->maps.fd[DP_MAP_holders],
+		.open_sockets = dp->maps.fd[DP_MAP_open_sockets],
 		.processes = dp->maps.fd[DP_MAP_processes],
 		.cgroups = dp->maps.fd[DP_MAP_cgroups],
 		.control = dp->maps.control,

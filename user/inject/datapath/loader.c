@@ -220,7 +220,7 @@ static int size_map(const struct loader_input *in, const struct dp_maps *maps, e
 		[DP_MAP_prefixes] = at_least_1(c->n_prefixes),
 		[DP_MAP_owner_idents] = in->plan->by_socket ? HEADROOM(4 * c->n_owner_idents) : 1,
 		/* 0 selects the default of bpf/chaos_maps.h. */
-		[DP_MAP_holders] = !in->plan->by_socket,
+		[DP_MAP_open_sockets] = !in->plan->by_socket,
 		[DP_MAP_processes] = !in->plan->by_socket,
 		[DP_MAP_cgroups] = !in->plan->by_socket,
 		[DP_MAP_marks] = !needs.any ? 1
@@ -347,7 +347,7 @@ static void set_constants(const struct loader_input *in, struct chaos_constants 
 	 * Linux 5.12 was the first to allow pointers as map keys. It also added bpf_check_mtu(),
 	 * which is easier to probe for.
 	 */
-	c->have_holders = plan->by_socket && has_helper(BPF_FUNC_check_mtu);
+	c->have_open_sockets = plan->by_socket && has_helper(BPF_FUNC_check_mtu);
 	c->have_prefixes = in->tables->n_prefixes > 0;
 	c->have_owners = plan->by_socket;
 	c->have_content = match_flags(plan) & (CHAOS_MATCH_DNS | CHAOS_MATCH_REQUEST);

@@ -25,7 +25,7 @@
 	}
 
 	// When what a finding describes began, in microseconds: the time in its text, or the first mark of that kind on the timeline.
-	function instantOf(f) {
+	function timeOf(f) {
 		const stated = /\+([\d,.]+) s\b/.exec(f.text), about = word => f.id.includes(word) || Object.keys(f.metrics || {}).some(m => m.includes(word));
 		const first = times => times.length ? times.reduce((a, b) => Math.min(a, b)) : null, ofNodes = pick => first(L.ops.nodes.flatMap(pick));
 		if (R.has(f.at_us))
@@ -54,7 +54,7 @@
 		const changes = (S.phases || []).filter(p => p.change).sort((p, q) => q.error_rate - p.error_rate)
 			.map(p => ({ id: 'phase', severity: 'warning', text: p.change, at_us: p.from_s * 1e6 }));
 		const list = of('error').concat(changes, of('warning'), of('info')), open = Math.max(2, list.length - of('info').length);
-		const item = (f, lead) => el('li', { class: lead ? 'lead' : f.severity }, f.text, R.has(instantOf(f)) ? [' ', link(instantOf(f))] : null);
+		const item = (f, lead) => el('li', { class: lead ? 'lead' : f.severity }, f.text, R.has(timeOf(f)) ? [' ', link(timeOf(f))] : null);
 		return !list.length ? null : el('div', {}, el('ul', { class: 'findings' }, list.slice(0, open).map((f, i) => item(f, !i))),
 			list.length > open ? el('details', {}, el('summary', {}, R.plural(list.length - open, 'more finding')),
 				el('ul', { class: 'findings' }, list.slice(open).map(f => item(f)))) : null);

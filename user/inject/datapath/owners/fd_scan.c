@@ -16,11 +16,11 @@
 #include <sys/socket.h>
 #include <sys/syscall.h>
 
-struct socket_holder {
+struct socket_owner {
 	uint32_t tgid, owner;
 };
 
-ORDER_BY(by_tgid, struct socket_holder, tgid);
+ORDER_BY(by_tgid, struct socket_owner, tgid);
 
 struct fd_scan {
 	const struct owner_maps *maps;
@@ -54,7 +54,7 @@ static bool is_socket(int dir, const char *name, uint64_t *ret)
 	return true;
 }
 
-static int tag_socket(const struct fd_scan *l, int fd, const struct socket_holder *by)
+static int tag_socket(const struct fd_scan *l, int fd, const struct socket_owner *by)
 {
 	struct chaos_socket s = {.tgid = by->tgid};
 	socklen_t len = sizeof(int);
@@ -68,7 +68,7 @@ static int tag_socket(const struct fd_scan *l, int fd, const struct socket_holde
 }
 
 /* Processes are visited in PID order, and a socket is assigned to the first that has it open. */
-static int scan__socket(struct fd_scan *l, const struct socket_holder *by, int pid_fd, int target,
+static int scan__socket(struct fd_scan *l, const struct socket_owner *by, int pid_fd, int target,
 			uint64_t ino)
 {
 	const struct tagged_socket key = {.socket = ino, .tgid = by->tgid};
@@ -88,7 +88,7 @@ static int scan__socket(struct fd_scan *l, const struct socket_holder *by, int p
 	return 0;
 }
 
-static int scan__process(struct fd_scan *l, const struct socket_holder *by)
+static int scan__process(struct fd_scan *l, const struct socket_owner *by)
 {
 	_cleanup_close_ int pid_fd = (int)syscall(SYS_pidfd_open, (pid_t)by->tgid, 0);
 	_cleanup_closedir_ DIR *dir = NULL;
@@ -116,12 +116,12 @@ static int scan__process(struct fd_scan *l, const struct socket_holder *by)
 	return r;
 }
 
-static int read_holders(int map_fd, struct socket_holder **ret, size_t *ret_n)
+static int read_owners(int map_fd, struct socket_owner **ret, size_t *ret_n)
 {
 	_cleanup_(map_snapshot__reset) struct map_snapshot snapshot = {0};
 	const struct chaos_process *entry;
 	const uint32_t *key;
-	struct socket_holder *v;
+	struct socket_owner *v;
 	size_t n = 0;
 	int r = map_snapshot__read(map_fd, &snapshot);
 
@@ -132,7 +132,7 @@ static int read_holders(int map_fd, struct socket_holder **ret, size_t *ret_n)
 	entry = snapshot.values;
 	for (uint32_t i = 0; i < snapshot.n; i++)
 		if (entry[i].owner)
-			v[n++] = (struct socket_holder){.tgid = key[i], .owner = entry[i].owner};
+			v[n++] = (struct socket_owner){.tgid = key[i], .owner = entry[i].owner};
 	qsort(v, n, sizeof(*v), by_tgid);
 	*ret = v;
 	*ret_n = n;
@@ -142,10 +142,10 @@ static int read_holders(int map_fd, struct socket_holder **ret, size_t *ret_n)
 int fd_scan__run(const struct owner_maps *maps, struct intern *tagged, struct error *err)
 {
 	_cleanup_(scan__reset) struct fd_scan l = {.maps = maps, .before = tagged};
-	_cleanup_free_ struct socket_holder *v = NULL;
+	_cleanup_free_ struct socket_owner *v = NULL;
 	uint32_t bad = 0;
 	size_t n = 0;
-	int r = read_holders(maps->processes, &v, &n);
+	int r = read_owners(maps->processes, &v, &n);
 
 	if (r)
 		return err__set(err, r, "cannot read the processes map: %m");

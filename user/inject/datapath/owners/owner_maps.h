@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* owner_maps.h: reads and updates the processes, cgroups and holders maps. */
+/* owner_maps.h: reads and updates the processes, cgroups and open_sockets maps. */
 #ifndef CHAOS_DATAPATH_OWNER_MAPS_H
 #define CHAOS_DATAPATH_OWNER_MAPS_H
 

@@ -270,7 +270,7 @@ static int run_iterators(const struct owners *o)
 {
 	int r;
 
-	r = owner_maps__clear(o->maps.holders);
+	r = owner_maps__clear(o->maps.open_sockets);
 	if (r)
 		return r;
 	r = run_iterator(o->link.scan);

@@ -36,7 +36,7 @@ struct owner_cgroup {
 
 /* The maps that the programs share with the hooks. */
 struct owner_maps {
-	int sockets, holders, processes, cgroups;
+	int sockets, open_sockets, processes, cgroups;
 	struct chaos_control *control; /* mmapped */
 };
 
