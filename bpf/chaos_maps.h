@@ -10,8 +10,9 @@
 /*
  * X(name, type, flags, entries, key, value). The integer keys are the fault number in windows, the
  * endpoint number in traffic, the tgid in processes, the cgroup v2 ID in cgroups, the kernel
- * address of a socket in open_sockets, and the inode number of a network namespace in netns_endpoints.
- * The entry counts are defaults; user space overrides those that depend on the experiment.
+ * address of a socket in open_sockets, and the inode number of a network namespace in
+ * netns_endpoints. The entry counts are defaults; user space overrides those that depend on the
+ * experiment.
  */
 #define CHAOS_MAPS(X)                                                                           \
 	X(control, ARRAY, BPF_F_MMAPABLE, 1, __u32, struct chaos_control)                       \

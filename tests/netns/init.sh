@@ -46,6 +46,12 @@ check "a server with a name of its own listens" wait_until 120 ip netns exec "$A
 init "a plain process" "comm:echo$$"
 like "is not selected by its name, which others may get" "^    echo$$: tree:$named " "$out"
 
+ip netns exec "$A" socat -u TCP:127.0.0.1:7001 /dev/null &
+bg+=($!)
+check "it forks a worker" wait_until 120 pgrep -P "$named" -x "echo$$"
+init "a PID" "pid:$named"
+like "includes its workers" "^    echo$$: tree:$named " "$out"
+
 init "a server alone" "netns:$B"
 like "gets the clients of chaos" "system: redis, check: set, target: $B, port: 6379" "$out"
 

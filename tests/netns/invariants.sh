@@ -85,6 +85,7 @@ count="sh: true, command: 'echo >>$tmp/\${workload}.n; wc -l <$tmp/\${workload}.
 invariant once-wrong "$count, expect: '!= 1', when: always"
 invariant always "$count, expect: '> 0', when: always"
 invariant settles "$count, expect: '> 2'"
+invariant drains "${count%\'}; echo end', ok: '^(9|[0-9]{2,})\$'"
 invariant restored "$count, expect: '> 2', within: 10m"
 invariant too-late "command: 'false', within: 1ms"
 
@@ -117,6 +118,7 @@ by-name pass
 once-wrong fail
 always pass
 settles pass
+drains pass
 restored pass
 too-late fail
 END

@@ -268,6 +268,10 @@ static int command(int argc, char **argv)
 	if (v.status >= 500 && !cli_quiet)
 		fprintf(stderr, "chaos: warning: %s responds with status %d even without a fault\n",
 			v.url, v.status);
+	if ((v.status == 404 || v.status == 405) && !v.guessed && !cli_quiet)
+		fprintf(stderr,
+			"chaos: warning: GET %s responds with status %d; if it takes a POST, add `body:` to the workload and remove `expect_status`\n",
+			v.url, v.status);
 	print_experiment(&v, target);
 	return 0;
 }

@@ -199,7 +199,7 @@ static bool has_settled(struct probe *p, const struct sample *s)
 	const struct probe_config *c = &p->config;
 	const bool wrong = s->cause == CAUSE_WRONG_RESPONSE;
 
-	if (!p->first_ns || strcmp(s->error, p->previous.error) != 0)
+	if (!p->first_ns || s->hash != p->previous.hash || strcmp(s->error, p->previous.error) != 0)
 		p->changed_ns = s->send_ns;
 	p->first_ns = p->first_ns ?: s->send_ns;
 	p->previous = *s;

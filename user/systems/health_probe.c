@@ -3,6 +3,7 @@
  * health_probe.c: the driver of health probes and invariants, which send an HTTP request or a query,
  * or run a command. The sample is an error if the response is not the expected one.
  */
+#include "lib/algo/hash.h"
 #include "lib/cleanup.h"
 #include "systems/custom/exchange.h"
 #include "systems/system.h"
@@ -141,6 +142,8 @@ static void health_query(void *state, int64_t deadline_ns, struct sample *s)
 	else if (c->purpose != PURPOSE_HEALTH && a.cause == CAUSE_WRONG_RESPONSE)
 		a.cause = CAUSE_OTHER;
 	sample__fail(s, a.cause, "%s", a.error);
+	if (a.cause == CAUSE_WRONG_RESPONSE)
+		s->hash = hash__update(HASH_INIT, response.v, response.n);
 }
 
 static void health_close(void *state)

@@ -79,6 +79,7 @@ struct sample {
 	char leader[72]; /* "" = none; large enough for an IPv6 address and port */
 	char detail[72]; /* "" = none; Redis: replication id */
 	char error[160]; /* only for PROBE_ERROR */
+	uint64_t hash;	 /* of a whole response that did not match `ok`; else 0 */
 };
 
 /* Turn @s into an error sample with the given message. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* The pure parts of stores: the outcomes of errors and responses, SQL statements, and redirects. */
 #include "lib/cleanup.h"
+#include "systems/transport/http.h"
 #include "systems/parsers.h"
 #include "systems/custom/matcher.h"
 #include "systems/transport/sql.h"
@@ -493,6 +494,62 @@ static void test_first_line_decides(void **state)
 	matcher__reset(&ru);
 }
 
+static void test_http_status_is_not_body(void **state)
+{
+	static const struct {
+		const char *none, *ok, *body;
+		int status, by, value; /* -1: undecided; no value */
+	} cases[] = {
+		{NULL, "([0-9]+)", "{\"value\": 5}", 200, CUSTOM_OK, 5},
+		{NULL, "0", "7", 200, -1, -1},
+		{"0$", "(7)", "7", 200, CUSTOM_OK, 7},
+		{NULL, "UP", "DOWN, ping: UP", 503, -1, -1},
+		{NULL, "^HTTP 429$", "", 429, CUSTOM_OK, -1},
+		{"^HTTP 204", "(.+)", "", 204, CUSTOM_NONE, -1},
+		{"404", "(.+)", "", 404, CUSTOM_NONE, -1},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		struct matcher m =
+			make(NULL, NULL, (char *)cases[i].none, (char *)cases[i].ok, NULL);
+		struct match_result r = {0};
+
+		matcher__match_http(&m, cases[i].status, cases[i].status < 300, cases[i].body,
+				    strlen(cases[i].body), &r);
+		if ((r.decided ? (int)r.by : -1) != cases[i].by ||
+		    (r.has_value ? r.value : -1) != cases[i].value)
+			fail_msg("`ok: %s` on status %d", cases[i].ok, cases[i].status);
+		matcher__reset(&m);
+	}
+}
+
+static void test_json_body_has_its_type(void **state)
+{
+	struct http_header own = {.name = P("content-type"), .value = P("text/plain")};
+	const struct {
+		const char *body, *last;
+		size_t n_headers;
+	} cases[] = {
+		{" {}", "Content-Type: application/json", 0},
+		{"[]", "content-type: text/plain", 1},
+		{"a=1", "Expect:", 0},
+		{NULL, "Expect:", 0},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		const struct http_options o = {.headers = &own, .n_headers = cases[i].n_headers};
+		struct request_variables v = {0};
+		struct curl_slist *list = http__headers(&o, cases[i].body, &v, &err), *last = list;
+
+		while (last->next)
+			last = last->next;
+		assert_string_equal(last->data, cases[i].last);
+		curl_slist_free_all(list);
+	}
+}
+
 static void test_worst_match_wins(void **state)
 {
 	struct matcher ru = make(P("timeout"), P("refused"), NULL, P("^HTTP 200$"), NULL);
@@ -583,6 +640,8 @@ int main(void)
 		cmocka_unit_test(test_statements),
 		cmocka_unit_test(test_first_line_decides),
 		cmocka_unit_test(test_worst_match_wins),
+		cmocka_unit_test(test_json_body_has_its_type),
+		cmocka_unit_test(test_http_status_is_not_body),
 		cmocka_unit_test(test_values_of_a_long_line),
 		cmocka_unit_test(test_hostile),
 	};

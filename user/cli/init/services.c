@@ -152,9 +152,22 @@ static void add_process(struct app_services *all, size_t i, const char *selector
 	all->of_process[i] = x;
 }
 
+/* Returns whether @m is a single process that has forked workers, as PostgreSQL and nginx do. */
+static bool has_workers(const struct snapshot *s, const struct discover_match *m)
+{
+	const struct discover_process *parent =
+		m->n_processes == 1 ? &s->processes[m->processes[0]] : NULL;
+
+	for (size_t i = 0; parent && i < s->n_processes; i++)
+		if (s->processes[i].ppid == parent->pid &&
+		    !strcmp(s->processes[i].comm, parent->comm))
+			return true;
+	return false;
+}
+
 /*
- * A container or pod selector may match several services, and a program name is replaced by the
- * processes that have it now. Any other stays as the user wrote it.
+ * A container or pod selector may match several services, a program name is replaced by the
+ * processes that have it now, and a PID includes its workers. Any other stays as the user wrote it.
  */
 static int add_selector(struct app_services *all, const char *text, struct error *err)
 {
@@ -173,6 +186,11 @@ static int add_selector(struct app_services *all, const char *text, struct error
 	r = discover__match(all->s, sel.query, &m, err);
 	if (r)
 		return r;
+	if (!strncmp(text, "pid:", strlen("pid:")) && has_workers(all->s, &m)) {
+		_cleanup_free_ char *tree = xasprintf("tree:%s", text + strlen("pid:"));
+
+		return add_selector(all, tree, err);
+	}
 	several = sel.kind == SELECTOR_CONTAINER || sel.kind == SELECTOR_PODS ||
 		  (sel.kind == SELECTOR_UNIT && strpbrk(text, "*?"));
 	for (size_t i = 0; i < m.n_processes; i++) {

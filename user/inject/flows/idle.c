@@ -327,6 +327,19 @@ static void examine_socket(struct diagnosis *d, uint32_t netns, uint32_t socket,
 	seen->matched += matched && d->s->netns[netns].traffic[socket].state == TCP_ESTABLISHED;
 }
 
+/* Returns the PID of a member that is a single process with children, or 0. */
+static int single_parent(const struct diagnosis *d)
+{
+	for (const struct scope_member *m = d->r->members; m < d->r->members + d->r->n_members; m++)
+		for (size_t i = 0; m->n_processes == 1 && i < d->s->n_processes; i++) {
+			const struct discover_process *p = &d->s->processes[i];
+
+			if (m->processes[0] == (uint64_t)p->ppid && p->pid != d->s->self)
+				return p->ppid;
+		}
+	return 0;
+}
+
 static void find_connections(struct diagnosis *d, struct text *t)
 {
 	struct connection_summary seen = {0};
@@ -344,7 +357,13 @@ static void find_connections(struct diagnosis *d, struct text *t)
 		text__add(t, "the connections of %s do not leave it", netns_name(d, seen.inside));
 		text__add(&d->advice, "select it on both sides, or select the processes");
 	} else {
+		const int pid = single_parent(d);
+
 		text__add(t, "there is no connection between them");
+		if (pid)
+			text__add(&d->advice,
+				  "if a child of process %d has the connection, select `tree:%d`",
+				  pid, pid);
 	}
 }
 

@@ -364,6 +364,22 @@ static void exchange_command(struct custom_store *s, const struct custom_exchang
 		set_status_error(status, match, a);
 }
 
+/* Quotes the start of the body on one line, since the last line of JSON or HTML says nothing. */
+static void set_http_error(const struct http *h, enum cause cause, struct response *a)
+{
+	char start[91];
+	size_t n = 0;
+
+	for (size_t i = 0; i < h->len && n < sizeof(start) - 1; i++)
+		if ((unsigned char)h->body[i] > ' ')
+			start[n++] = h->body[i];
+		else if (n && start[n - 1] != ' ')
+			start[n++] = ' ';
+	n -= n && start[n - 1] == ' ';
+	response__fail(a, OUTCOME_UNKNOWN, cause, "HTTP %ld%s%.*s", h->status, n ? ": " : "",
+		       (int)n, start);
+}
+
 static void exchange_http(struct custom_store *s, const struct custom_exchange *x,
 			  const struct matcher *matcher, struct match_result *match,
 			  struct response *a)
@@ -373,13 +389,11 @@ static void exchange_http(struct custom_store *s, const struct custom_exchange *
 	struct http_request rq = {
 		.url = url, .method = x->method, .body = body, .options = &x->http};
 	struct error err = {0};
-	_cleanup_free_ char *text = NULL;
 	struct http *h = &s->http;
-	size_t len;
 	bool expected;
 	int r = 0;
 
-	rq.headers = http__headers(&x->http, &s->variables, &err);
+	rq.headers = http__headers(&x->http, body, &s->variables, &err);
 	if (!rq.headers)
 		response__fail(a, OUTCOME_FAIL, CAUSE_OTHER, "%s", err.msg);
 	if (a->outcome == OUTCOME_OK) {
@@ -397,18 +411,12 @@ static void exchange_http(struct custom_store *s, const struct custom_exchange *
 	if (a->outcome != OUTCOME_OK)
 		return;
 	keep_response(match, (int)h->status, h->body, h->len);
-	/* The response as text: "HTTP STATUS" on a line of its own, then the body. */
-	text = xmalloc(h->len + 33);
-	len = (size_t)snprintf(text, 32, "HTTP %ld\n", h->status);
-	memcpy(text + len, h->body, h->len + 1);
 	expected = x->has_statuses ? statuses__has(&x->statuses, h->status) : h->status / 100 == 2;
-	matcher__match_all(matcher, text, len + h->len, match);
+	matcher__match_http(matcher, (int)h->status, expected, h->body, h->len, match);
 	if ((expected || !x->has_statuses) && classify(match, a))
 		return;
 	if (matcher->v[CUSTOM_OK] || !expected)
-		response__fail(a, OUTCOME_UNKNOWN,
-			       expected ? CAUSE_WRONG_RESPONSE : CAUSE_ERROR_RESPONSE,
-			       "HTTP %ld: %.90s", h->status, match->line);
+		set_http_error(h, expected ? CAUSE_WRONG_RESPONSE : CAUSE_ERROR_RESPONSE, a);
 }
 
 /* Prefers IPv4, on which more servers listen. */

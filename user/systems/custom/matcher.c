@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "systems/custom/matcher.h"
 
+#include <stdio.h>
 #include <string.h>
 
 void matcher__reset(struct matcher *matcher)
@@ -21,6 +22,7 @@ int matcher__init(struct matcher *matcher, char *const patterns[CUSTOM_PATTERNS]
 			err__prefix(err, "pattern `%s`", patterns[i]);
 			return r;
 		}
+		matcher->names_status[i] = patterns[i] && strstr(patterns[i], "HTTP");
 	}
 	return 0;
 }
@@ -111,25 +113,54 @@ static const char *line_end(const char *at, const char *end)
 	return nl ? nl : end;
 }
 
-void matcher__match_all(const struct matcher *matcher, const char *text, size_t len,
+static void extract_all(const struct matcher *matcher, const char *text, size_t len,
 			struct match_result *match)
 {
-	const char *end = text + len, *eol;
-
-	for (const char *at = text; at < end; at = eol + 1) {
+	for (const char *at = text, *eol; at < text + len; at = eol + 1) {
 		size_t n;
 
-		eol = line_end(at, end);
+		eol = line_end(at, text + len);
 		n = without_cr(at, (size_t)(eol - at));
 		if (n)
 			save_line(at, n, match);
 		extract_values(matcher, at, n, match);
 	}
-	for (int p = CUSTOM_UNKNOWN; p <= CUSTOM_OK; p++)
-		for (const char *at = text; at < end; at = eol + 1) {
-			eol = line_end(at, end);
-			if (decide(matcher, (enum custom_pattern)p, at,
-				   without_cr(at, (size_t)(eol - at)), match))
-				return;
-		}
+}
+
+static bool decide_by_any_line(const struct matcher *matcher, enum custom_pattern p,
+			       const char *text, size_t len, struct match_result *match)
+{
+	for (const char *at = text, *eol; at < text + len; at = eol + 1) {
+		eol = line_end(at, text + len);
+		if (decide(matcher, p, at, without_cr(at, (size_t)(eol - at)), match))
+			return true;
+	}
+	return false;
+}
+
+void matcher__match_all(const struct matcher *matcher, const char *text, size_t len,
+			struct match_result *match)
+{
+	extract_all(matcher, text, len, match);
+	for (enum custom_pattern p = CUSTOM_UNKNOWN; p <= CUSTOM_OK; p++)
+		if (decide_by_any_line(matcher, p, text, len, match))
+			return;
+}
+
+void matcher__match_http(const struct matcher *matcher, int status, bool success, const char *body,
+			 size_t len, struct match_result *match)
+{
+	char line[32];
+	const size_t n = (size_t)snprintf(line, sizeof(line), "HTTP %d", status);
+
+	if (matcher->names_status[CUSTOM_VALUE])
+		extract_values(matcher, line, n, match);
+	extract_all(matcher, body, len, match);
+	for (enum custom_pattern p = CUSTOM_UNKNOWN; p <= CUSTOM_OK; p++) {
+		if ((matcher->names_status[p] || (!success && p != CUSTOM_OK)) &&
+		    decide(matcher, p, line, n, match))
+			return;
+		if ((success || p != CUSTOM_OK) && decide_by_any_line(matcher, p, body, len, match))
+			return;
+	}
 }

@@ -13,6 +13,7 @@
 
 struct matcher {
 	struct pattern *v[CUSTOM_PATTERNS]; /* NULL: there is none */
+	bool names_status[CUSTOM_PATTERNS]; /* the pattern contains "HTTP" */
 };
 
 /* What the patterns found in a response. */
@@ -45,5 +46,12 @@ void matcher__match_line(const struct matcher *matcher, const char *line, size_t
 /* Apply the patterns to a complete response. Their precedence is unknown, fail, none, ok. */
 void matcher__match_all(const struct matcher *matcher, const char *text, size_t len,
 			struct match_result *match);
+/*
+ * The same for an HTTP response, whose @status is a @success or not. The line "HTTP STATUS" is
+ * matched only by a pattern that contains "HTTP", so that `([0-9]+)` does not find 200 in it; and
+ * after an error also by `unknown`, `fail` and `none`. The body of an error never matches `ok`.
+ */
+void matcher__match_http(const struct matcher *matcher, int status, bool success, const char *body,
+			 size_t len, struct match_result *match);
 
 #endif

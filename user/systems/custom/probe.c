@@ -317,7 +317,10 @@ static void custom_query(void *state, int64_t deadline_ns, struct sample *s)
 	p->len = custom__clean(p->response, p->len);
 	s->role = role_of(p, p->len);
 	s->claim = s->role == PROBE_LEADER;
-	s->epoch = custom__epoch(p->epoch, p->response);
+	/* An HTTP status is not an epoch. */
+	s->epoch = custom__epoch(p->epoch, p->system->kind == EXCHANGE_HTTP
+						   ? strchrnul(p->response, '\n')
+						   : p->response);
 }
 
 const struct system system_custom = {

@@ -188,11 +188,13 @@ void http__configure(CURL *easy, const struct http_options *o)
 		curl_easy_setopt(easy, CURLOPT_HTTP_VERSION, CURL_HTTP_VERSION_2_PRIOR_KNOWLEDGE);
 }
 
-struct curl_slist *http__headers(const struct http_options *o, struct request_variables *v,
-				 struct error *err)
+struct curl_slist *http__headers(const struct http_options *o, const char *body,
+				 struct request_variables *v, struct error *err)
 {
 	/* No "Expect: 100-continue": libcurl would wait for a response before it sends the body. */
 	struct curl_slist *list = curl_slist_append(NULL, "Expect:");
+	const char *start = body ? body + strspn(body, " \t\r\n") : "";
+	bool is_json = *start == '{' || *start == '[';
 
 	for (const struct http_header *x = o->headers; x < o->headers + o->n_headers; x++) {
 		_cleanup_free_ char *value = request_variables__expand(v, x->value ?: "", err);
@@ -206,8 +208,10 @@ struct curl_slist *http__headers(const struct http_options *o, struct request_va
 		/* The value of a Secret often ends with a newline. */
 		line[strcspn(line, "\r\n")] = '\0';
 		list = curl_slist_append(list, line);
+		is_json &= strcasecmp(x->name, "Content-Type") != 0;
 	}
-	return list;
+	/* libcurl would call it a form, which frameworks do not parse as JSON. */
+	return is_json ? curl_slist_append(list, "Content-Type: application/json") : list;
 }
 
 bool http__repeats_preface(void)

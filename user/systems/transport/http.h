@@ -41,9 +41,12 @@ struct http {
 void http__prepare(CURL *easy, const char *method);
 /* Apply the TLS settings and the version of @o, which must outlive @easy, after http__prepare(). */
 void http__configure(CURL *easy, const struct http_options *o);
-/* Return the headers of @o for one request, or NULL with @err set if a variable is unknown. */
-struct curl_slist *http__headers(const struct http_options *o, struct request_variables *v,
-				 struct error *err);
+/*
+ * Return the headers of @o for one request with @body, which may be NULL. Returns NULL with @err set
+ * if a variable is unknown.
+ */
+struct curl_slist *http__headers(const struct http_options *o, const char *body,
+				 struct request_variables *v, struct error *err);
 /*
  * Return whether a request with prior knowledge of HTTP/2 fails on a connection that is reused.
  * libcurl 7.88, which Debian 12 has, then sends a second connection preface.
