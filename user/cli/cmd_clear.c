@@ -5,7 +5,7 @@
 #include "lib/clock.h"
 #include "run/registry.h"
 
-enum { STOP_TIMEOUT_S = 15, KILL_TIMEOUT_S = 15 };
+enum { STOP_TIMEOUT_S = 15, EXIT_TIMEOUT_S = 3 };
 
 struct clear_args {
 	bool crashed, force;
@@ -46,9 +46,10 @@ static size_t skip_reporting(struct registry_entry *list, size_t n)
 static unsigned int stop_runs(struct registry_entry *list, size_t n, bool force,
 			      unsigned int *ret_ended)
 {
-	int64_t stop_deadline = clock__now() + STOP_TIMEOUT_S * NS_PER_S, kill_deadline;
+	int64_t stop_deadline = clock__now() + STOP_TIMEOUT_S * NS_PER_S, exit_deadline;
 	_cleanup_free_ bool *requested = xcalloc(n + 1, sizeof(*requested));
 	unsigned int remaining = 0, ended = 0;
+	bool killed = false;
 	struct error err;
 
 	for (size_t i = 0; i < n; i++) {
@@ -62,12 +63,13 @@ static unsigned int stop_runs(struct registry_entry *list, size_t n, bool force,
 		    (!requested[i] ||
 		     registry__wait_exit(&list[i], stop_deadline - clock__now()) < 0) &&
 		    (force || !registry__is_reporting(&list[i])))
-			registry__kill(&list[i]);
-	kill_deadline = clock__now() + KILL_TIMEOUT_S * NS_PER_S;
+			killed |= !registry__kill(&list[i]);
+	/* A killed run releases its BPF links, which takes long on a busy host. */
+	exit_deadline = clock__now() + (killed ? STOP_TIMEOUT_S : EXIT_TIMEOUT_S) * NS_PER_S;
 	for (size_t i = 0; i < n; i++) {
 		if (!list[i].alive)
 			continue;
-		list[i].alive = registry__wait_exit(&list[i], kill_deadline - clock__now()) < 0;
+		list[i].alive = registry__wait_exit(&list[i], exit_deadline - clock__now()) < 0;
 		if (list[i].alive)
 			fprintf(stderr, "chaos: run `%s` of user %u %s\n", list[i].id,
 				(unsigned int)list[i].owner.uid,
