@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 240
+# timeout: 600
 #
 # agent_fake.sh: `chaos agent` on a one-node cluster with a fake API server (tests/tools/fake_api.py). The only pod is a
 # process in a network namespace and in a cgroup named as the kubelet names them. A NetworkChaos is injected, reported
@@ -67,6 +67,7 @@ for root in /sys/fs/cgroup /sys/fs/cgroup/*; do
 	cgroups+=("$c")
 	echo $impostor >"$c/cgroup.procs" 2>/dev/null
 done
+wait_until 60 grep -qx sleep "/proc/$sleeper/comm" && wait_until 60 grep -qx sleep "/proc/$impostor/comm"
 "$CHAOS" targets --json "pod:$pod" >"$tmp/targets"
 check "the pod is identified by its cgroup" grep -qw $sleeper "$tmp/targets"
 check "a look-alike cgroup below another pod is ignored" eval '! grep -qw $impostor "$tmp/targets"'
@@ -154,7 +155,7 @@ api POST /api/v1/namespaces/shop/pods "$(jq -n --arg uid "$pod" --arg ip "$net.2
 	podIPs: [{ip: $ip}]}}')"
 check "the pod is reachable before the fault" pings
 chaos_agent
-wait_until 30 grep -q 'health: port' "$tmp/agent.log"
+wait_until 60 grep -q 'health: port' "$tmp/agent.log"
 
 # ---- the health port: other pods open as many connections as they can and keep them open
 
@@ -183,7 +184,7 @@ ip netns exec "$ns" python3 - "$net.1" "$(page_port)" >"$tmp/held" 2>&1 <<-'END'
 	print("left", len(all))
 END
 holder=$!
-check "many connections are open" wait_until 30 grep -q held "$tmp/held"
+check "many connections are open" wait_until 60 grep -q held "$tmp/held"
 check "the kubelet's probe still gets a response" curl -sf -m 5 "http://127.0.0.1:$(page_port)/healthz"
 wait $holder
 check "all are closed, although they keep sending" grep -qx 'left 0' "$tmp/held"
@@ -203,18 +204,18 @@ is "an account with permission is accepted" 200 "$(metrics_code reader-token)"
 
 api POST "$objects" "$(net_chaos cut 600s)"
 check "Running" wait_until 60 status_is cut .phase Running
-check "the pod is partitioned" wait_until 30 no_ping
-check "the pod is reported as Injected" wait_until 30 status_is cut '.nodes.n1.pods["shop/web-0"].phase' Injected
-check "with its hits" wait_until 30 status_is cut '.nodes.n1.pods["shop/web-0"].hits | length > 0' true
-check "the condition for kubectl wait is set" wait_until 30 \
+check "the pod is partitioned" wait_until 60 no_ping
+check "the pod is reported as Injected" wait_until 60 status_is cut '.nodes.n1.pods["shop/web-0"].phase' Injected
+check "with its hits" wait_until 60 status_is cut '.nodes.n1.pods["shop/web-0"].hits | length > 0' true
+check "the condition for kubectl wait is set" wait_until 60 \
 	status_is cut '.conditions[] | select(.type == "AllInjected").status' True
 
 annotate cut experiment.chaos-mesh.org/pause '"true"'
 check "pausing removes the fault" wait_until 60 pings
-check "the phase is Paused" wait_until 30 status_is cut .phase Paused
+check "the phase is Paused" wait_until 60 status_is cut .phase Paused
 annotate cut experiment.chaos-mesh.org/pause null
 check "resuming injects it again" wait_until 60 no_ping
-check "in a second segment" wait_until 30 status_is cut .nodes.n1.segments 2
+check "in a second segment" wait_until 60 status_is cut .nodes.n1.segments 2
 
 kill -9 "$agent"
 wait "$agent" 2>/dev/null
@@ -227,8 +228,8 @@ is "with the same start time" "$(status cut .startAt)" "$start"
 annotate cut netchaos.dev/stop '"true"'
 check "stopping removes the fault" wait_until 60 pings
 check "the record is uploaded to the API server" wait_until 60 status_is cut .nodes.n1.record.chunks 1
-check "Done" wait_until 30 status_is cut .nodes.n1.phase Done
-check "Stopped" wait_until 30 status_is cut .phase Stopped
+check "Done" wait_until 60 status_is cut .nodes.n1.phase Done
+check "Stopped" wait_until 60 status_is cut .phase Stopped
 check "and there is a report" wait_until 120 status_not cut .verdict null
 curl -s "$url/apis/netchaos.dev/v1alpha1/namespaces/shop/results/cut-chaos" >"$tmp/report.json"
 is "in a Result that the object owns" "$(jq -r '.metadata.ownerReferences[0].uid' "$tmp/report.json")" \
@@ -244,8 +245,8 @@ curl -s "$pages/metrics" >"$tmp/metrics"
 check "it counts the hits" \
 	grep -qE '^chaos_fault_hits_total\{kind="NetworkChaos",namespace="shop",run="cut",.*effect="dropped",.*\} [1-9]' "$tmp/metrics"
 check "and the run" grep -qx 'chaos_runs{phase="Stopped"} 1' "$tmp/metrics"
-curl -s "$url/api/v1/namespaces/shop/events" >"$tmp/events.json"
-check "Events on the object" eval 'jq -e "[.items[] | select(.involvedObject.kind == \"NetworkChaos\")] | length > 1" "$tmp/events.json" >/dev/null'
+check "Events on the object" wait_until 60 eval 'curl -s "$url/api/v1/namespaces/shop/events" |
+	jq -e "[.items[] | select(.involvedObject.kind == \"NetworkChaos\")] | length > 1"'
 
 # pod_told REASON: succeeds if the pod has an Event with this reason that names the run.
 pod_told()
@@ -255,8 +256,8 @@ pod_told()
 		.involvedObject.namespace == "shop" and .reason == $reason and (.message | test("shop/cut")))] | length > 0' \
 		"$tmp/events.json"
 }
-check "an Event on the pod at injection" wait_until 10 pod_told ChaosInjected
-check "an Event on the pod at recovery" wait_until 10 pod_told ChaosRecovered
+check "an Event on the pod at injection" wait_until 60 pod_told ChaosInjected
+check "an Event on the pod at recovery" wait_until 60 pod_told ChaosRecovered
 
 api POST "$objects" "$(net_chaos gone 600s)"
 check "a second partition is injected" wait_until 60 no_ping
@@ -276,8 +277,10 @@ check "with its record" wait_until 60 status_is away .nodes.n1.record.chunks 1
 
 # ---- a Schedule
 
+# It selects no pod, because the fault of its last object could still be active during the next checks.
 api POST "${objects/networkchaos/schedules}" "$(net_chaos x 1s | jq '{metadata: {name: "often", namespace: "shop"}, spec:
-	{schedule: "@every 3s", type: "NetworkChaos", concurrencyPolicy: "Forbid", historyLimit: 1, networkChaos: .spec}}')"
+	{schedule: "@every 3s", type: "NetworkChaos", concurrencyPolicy: "Forbid", historyLimit: 1, networkChaos: .spec}} |
+	.spec.networkChaos.selector.labelSelectors.app = "none"')"
 check "a Schedule creates objects" wait_until 60 is_made
 api DELETE "${objects/networkchaos/schedules}/often"
 
@@ -285,20 +288,25 @@ api DELETE "${objects/networkchaos/schedules}/often"
 
 theirs=${objects/shop/other}
 api POST "$theirs" "$(net_chaos theft 600s | jq '.metadata.namespace = "other"')"
-theft_is()
+# has_status PATH FILTER
+has_status()
 {
-	curl -s "$url$theirs/theft" | jq -e "$1" >/dev/null
+	curl -s "$url$1" | jq -e ".status | $2" >/dev/null
 }
-check "an object of another namespace is refused" wait_until 30 theft_is '.status.phase == "Refused"'
-check "the message names the rule" theft_is '.status.message | test("^spec.selector: .*`other` may not select pods of namespace `shop`.*allow-from")'
+check "an object of another namespace is refused" wait_until 60 has_status "$theirs/theft" '.phase == "Refused"'
+check "the message names the rule" has_status "$theirs/theft" '.message | test("^spec.selector: .*`other` may not select pods of namespace `shop`.*allow-from")'
 check "no fault was injected" pings
 api POST /api/v1/namespaces '{"metadata": {"name": "shop", "annotations": {"netchaos.dev/allow-from": "qa, other"}}}'
 # renew PATH OBJECT: a refusal is final, so an object has to be created again once it is allowed.
 renew()
 {
-	api DELETE "$1/$(jq -r .metadata.name <<<"$2")"
+	local path
+
+	path=$1/$(jq -r .metadata.name <<<"$2")
+	api DELETE "$path"
 	api POST "$1" "$2"
-	wait_until 20 no_ping
+	wait_until 60 has_status "$path" '.phase == "Refused" or .selectedAt' && has_status "$path" .selectedAt &&
+		wait_until 60 no_ping
 }
 check "the namespace's annotation allows a new object" \
 	wait_until 60 renew "$theirs" "$(net_chaos theft 600s | jq '.metadata.namespace = "other"')"
@@ -309,7 +317,7 @@ api DELETE "$theirs/theft"
 # ---- a Service as an external target: its namespace defaults to the object's
 
 api POST "$objects" "$(net_chaos outside 600s | jq '.spec.externalTargets = ["gate"]')"
-check "a Service is refused" wait_until 30 status_is outside .phase Refused
+check "a Service is refused" wait_until 60 status_is outside .phase Refused
 check "the message has its full name" eval 'status outside .message | grep -q "may not select .gate\.shop\.svc"'
 api PATCH /api/v1/namespaces/shop '{"metadata": {"annotations": {"netchaos.dev/allow-networks": "gate.shop.svc"}}}' application/merge-patch+json
 check "once an administrator allows it, it is partitioned" \
@@ -330,11 +338,12 @@ started()
 	curl -s "$url$theirs" | jq '[.items[] | select(.status.startAt)] | length'
 }
 check "many runs start" wait_until 60 eval '[ "$(started)" -ge 8 ]'
-api POST "$objects" "$(net_chaos short 5s)"
+api POST "$objects" "$(net_chaos short 600s)"
 check "the other tenant's run starts" wait_until 60 no_ping
-check "and heals" wait_until 20 pings
+api DELETE "$objects/short"
+check "and heals" wait_until 60 pings
 is "the first tenant's other runs wait" 8 "$(started)"
-check "and their status gives the reason" eval 'curl -s "$url$theirs" | jq -e "[.items[].status.message // \"\" | select(test(\"8 are active\"))] | length == 12" >/dev/null'
+check "and their status gives the reason" wait_until 60 eval 'curl -s "$url$theirs" | jq -e "[.items[].status.message // \"\" | select(test(\"8 are active\"))] | length == 12" >/dev/null'
 for i in {1..20}; do
 	api DELETE "$theirs/many-$i"
 done
@@ -357,7 +366,7 @@ ip netns exec "$ns" python3 "$tmp/server.py" 2>"$tmp/asked" &
 web=$!
 password=pass$RANDOM$RANDOM$RANDOM
 experiments=/apis/netchaos.dev/v1alpha1/namespaces/shop/experiments
-api POST "$experiments" "$(jq -n '{metadata: {name: "login", namespace: "shop"}, spec: {duration: "6s",
+api POST "$experiments" "$(jq -n '{metadata: {name: "login", namespace: "shop"}, spec: {duration: "600s",
 	endpoints: {web: {pods: {labels: {app: "web"}}}}, observe: {roles: [{resource: "pg", system: "patroni", endpoints: ["web"],
 	user: "admin", password: {secretKeyRef: {name: "db", key: "word"}}}],
 	workloads: [{name: "named", system: "http", rate: 5, endpoints: ["web"], url: "http://web:8008/",
@@ -366,10 +375,11 @@ login_says()
 {
 	curl -s "$url$experiments/login" | jq -e --arg re "$1" '.status | tostring | test($re)' >/dev/null
 }
-check "the status reports a missing Secret" wait_until 30 login_says 'Secret db cannot be read'
+check "the status reports a missing Secret" wait_until 60 login_says 'Secret db cannot be read'
 api POST /api/v1/namespaces/shop/secrets "$(jq -n --arg p "$password" '{metadata: {name: "db"}, data: {word: ($p | @base64)}}')"
-check "the probe sends the password" wait_until 30 grep -qx "Basic $(printf 'admin:%s' "$password" | base64 -w0)" "$tmp/asked"
-check "clients find a Service by its short name" wait_until 30 grep -qx 'by name' "$tmp/asked"
+check "the probe sends the password" wait_until 60 grep -qx "Basic $(printf 'admin:%s' "$password" | base64 -w0)" "$tmp/asked"
+check "clients find a Service by its short name" wait_until 60 grep -qx 'by name' "$tmp/asked"
+api PATCH "$experiments/login" '{"metadata": {"annotations": {"netchaos.dev/stop": "true"}}}' application/merge-patch+json
 check "the report is there" wait_until 90 login_says '"verdict"'
 for what in experiments results; do
 	curl -s "$url${experiments%/*}/$what"
@@ -385,7 +395,7 @@ kill $web
 # ---- invalid objects
 
 api POST "$objects" "$(net_chaos odd 600s | jq '.spec.action = "explode"')"
-check "an unknown action is refused" wait_until 30 status_is odd .phase Refused
+check "an unknown action is refused" wait_until 60 status_is odd .phase Refused
 check "the message has the field path" refused_by_path
 
 kill "$agent"

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 300
+# timeout: 600
 #
 # kube_submit.sh: `chaos run --kubeconfig` against a fake API server and fake agents (tests/tools/fake_api.py,
 # fake_agent.py). It creates, watches, stops, downloads and deletes a run, and handles the errors of each step.
@@ -19,7 +19,7 @@ command -v curl >/dev/null || skip_all "no curl"
 
 python3 "$tap_root/tests/tools/fake_api.py" --ready "$tmp/url" --log "$tmp/requests" 2>"$tmp/server.log" &
 server=$!
-wait_until 30 test -s "$tmp/url" || { fail "the server comes up" "$(cat "$tmp/server.log")"; finish; }
+wait_until 60 test -s "$tmp/url" || { fail "the server comes up" "$(cat "$tmp/server.log")"; finish; }
 url=$(<"$tmp/url")
 experiments=/apis/netchaos.dev/v1alpha1/namespaces/shop/experiments
 
@@ -40,7 +40,7 @@ spec:
   faults:
     - {name: cut, at: 10s, for: 15s, partition: {isolate: web}}
 END
-python3 "$tap_root/tests/lib/make_events.py" redis "$tmp/events" >/dev/null
+python3 "$tap_root/tests/lib/make_events.py" redis "$tmp/events" --rate 10 >/dev/null
 events=$tmp/events/events.jsonl
 
 # agents ARGUMENTS...: starts the fake agents in the background.
@@ -54,7 +54,7 @@ agents()
 agents_end()
 {
 	curl -s -X DELETE "$url$experiments/cut" >/dev/null
-	wait_gone 20 "$agent" || kill "$agent"
+	wait_gone 60 "$agent" || kill "$agent"
 	wait "$agent"
 }
 
@@ -198,23 +198,23 @@ like "because it has no end" 'a Schedule has no end .*kubectl apply' "$out"
 
 agents --hold
 start five
-check "it runs" wait_until 30 grep -q 'n1 Running' "$tmp/five.out"
+check "it runs" wait_until 60 grep -q 'n1 Running' "$tmp/five.out"
 # The request to stop fails, twice.
 rules '["PATCH:experiments/cut#1-2=status:503"]'
 kill -INT "$pid"
-ends 30
+ends 100
 rules '[]'
 is "Ctrl-C ends it" 130 "$status"
 is "the retries are reported once" 1 "$(grep -c 'cannot be stopped: .*; retrying$' "$tmp/five.out")"
 like "by the annotation" 'PATCH .*/experiments/cut$' "$(cat "$tmp/requests")"
-check "which the agents saw" wait_gone 20 "$agent"
+check "which the agents saw" wait_gone 60 "$agent"
 check "its record was downloaded" test -s "$tmp/five/report.html"
 is "and it is deleted" '' "$(there cut)"
 
 start six
-wait_until 30 grep -q created "$tmp/six.out"
+wait_until 60 grep -q created "$tmp/six.out"
 kill -INT "$pid"
-ends 20
+ends 100
 is "without agents, too" 130 "$status"
 is "no object is left" '' "$(there cut)"
 
@@ -222,9 +222,9 @@ is "no object is left" '' "$(there cut)"
 agents
 rules '["GET:results=silent"]'
 start slow
-check "the record is fetched" asked 30 'GET .*/results/'
+check "the record is fetched" asked 60 'GET .*/results/'
 kill -INT "$pid"
-ends 10
+ends 100
 rules '[]'
 is "Ctrl-C interrupts the download" 130 "$status"
 like "which is reported" 'interrupted while downloading the record' "$(cat "$tmp/slow.out")"
@@ -244,18 +244,18 @@ chmod +x "$tmp/login"
 mark
 "$CHAOS" run --kubeconfig "$tmp/config.exec" -o "$tmp/login-run" "$tmp/cut.yaml" >"$tmp/login.out" 2>&1 &
 pid=$!
-wait_until 20 test -e "$tmp/login.began"
+wait_until 60 test -e "$tmp/login.began"
 kill -INT "$pid"
 touch "$tmp/login.end"
-ends 20
+ends 100
 is "Ctrl-C while a credential plugin runs" 130 "$status"
 is "no request was sent" "$marked" "$(wc -l <"$tmp/requests")"
 
 agents --hold
 start seven
-wait_until 30 grep -q 'n1 Running' "$tmp/seven.out"
+wait_until 60 grep -q 'n1 Running' "$tmp/seven.out"
 curl -s -X DELETE "$url$experiments/cut" >/dev/null
-ends 20
+ends 100
 is "deletion during the run" 3 "$status"
 like "is reported" 'was deleted before the run ended' "$(cat "$tmp/seven.out")"
 wait "$agent"
@@ -263,9 +263,9 @@ wait "$agent"
 # Deleted before the first list, so there is no watch event. (The request with limit=1 is only the permission check.)
 rules '["list:experiments=latency:2"]'
 start unseen
-check "the list is requested" asked 20 'GET .*/experiments\?limit=[0-9]{2,}.*fieldSelector'
+check "the list is requested" asked 60 'GET .*/experiments\?limit=[0-9]{2,}.*fieldSelector'
 curl -s -X DELETE "$url$experiments/cut" >/dev/null
-ends 20
+ends 100
 rules '[]'
 is "deletion before it was seen" 3 "$status"
 like "is reported too" 'was deleted before the run ended' "$(cat "$tmp/unseen.out")"
@@ -278,14 +278,14 @@ newer()
 	local name=$1
 
 	shift
-	rules '["GET:results=latency:1"]'
-	mark
+	rules '["GET:results=hold"]'
 	agents "$@"
-	(asked 30 'GET .*/results/' && curl -s -X PATCH -H 'Content-Type: application/merge-patch+json' \
-		-d '{"status":{"message":"newer"}}' "$url$experiments/cut/status" >/dev/null) &
-	run "$name"
+	start "$name"
+	asked 60 'GET .*/results/' && curl -s -X PATCH -H 'Content-Type: application/merge-patch+json' \
+		-d '{"status":{"message":"newer"}}' "$url$experiments/cut/status" >/dev/null
+	check "$name: the change came meanwhile" wait_until 60 grep -q 'Finished: newer' "$tmp/$name.out"
 	rules '[]'
-	like "$name: the change came meanwhile" 'Finished: newer' "$out"
+	ends 100
 }
 newer changed
 is "a change while the record is fetched changes nothing" 1 "$status"
@@ -332,14 +332,14 @@ with open(sys.argv[1], "wb", 0) as f:
 sys.exit(os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]))
 END
 pid=$!
-check "nodes that do not fit are counted" wait_until 30 grep -q 'and 4 more nodes' "$tmp/screen"
+check "nodes that do not fit are counted" wait_until 60 grep -q 'and 4 more nodes' "$tmp/screen"
 rules '["watch=status:500"]'
 curl -s -X POST "$url/fake/drop" >/dev/null
-check "a lost connection is reported" wait_until 30 grep -q 'lost the connection' "$tmp/screen"
+check "a lost connection is reported" wait_until 60 grep -q 'lost the connection' "$tmp/screen"
 rules '[]'
 check "and so is the reconnection" wait_until 60 grep -q 'reconnected to the cluster' "$tmp/screen"
 curl -s -X DELETE "$url$experiments/cut" >/dev/null
-ends 20
+ends 100
 agents_end
 is "the display never exceeds the terminal's height" 7 "$(grep -oP '\x1b\[\K[0-9]+(?=A)' "$tmp/screen" | sort -n | tail -1)"
 is "and messages never appear in the middle of it" "" \

@@ -23,6 +23,7 @@ query, and by #N (only the Nth such request), #N- (from the Nth on) or #N-M. The
   event:CODE             a watch: an ERROR event with this code       end              a watch: ends immediately
   junk                   a watch: a line that is not JSON             redirect:URL     302
   stale:SECONDS          the Date header is off by this many seconds
+  hold                   wait until the rules are replaced
 Control endpoints: POST /fake/rules (a JSON list that replaces all rules), /fake/compact (expires all versions so far: 410)
 and /fake/drop (aborts all watches); GET /fake/log lists the requests so far, one per line.
 """
@@ -196,6 +197,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
             name, arg = action[0], action[1] if len(action) > 1 else ""
             if name == "latency":
                 time.sleep(float(arg))
+            elif name == "hold":
+                while rule in self.server.rules:
+                    time.sleep(0.02)
             elif name == "cut":
                 self.cut = int(arg)
             elif name == "slow":
@@ -295,6 +299,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
     def serve(self):
         self.dropped = False
+        # A watch that has passed the old rules must not survive the /fake/drop that follows new ones.
+        self.epoch = self.server.store.epoch
         self.cut = self.slow = None
         self.split = False
         url = urlsplit(self.path)
@@ -457,7 +463,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
                 self.write(b"{]junk\n")
             if what != "junk":
                 return
-        seen, epoch = since, store.epoch
+        seen, epoch = since, self.epoch
         while time.monotonic() < end and not self.server.ending.is_set():
             with store.lock:
                 new = [e for e in self.after(store, seen) if e[1] == where]

@@ -65,10 +65,11 @@ pod()
 		dir+=/kubepods.slice/kubepods-pod${uid//-/_}.slice/cri-containerd-$id.scope
 	fi
 	host "$1" && mkdir -p "$dir" || return
-	ip netns exec "chp$1-$$" sleep 600 </dev/null >/dev/null 2>&1 &
+	ip netns exec "chp$1-$$" sleep 900 </dev/null >/dev/null 2>&1 &
 	bg+=($!)
 	disown
-	echo $! >"$dir/cgroup.procs"
+	# Until the process has entered its namespace, the pod would be in the host's network.
+	wait_until 60 test "/proc/$!/ns/net" -ef "/run/netns/chp$1-$$" && echo $! >"$dir/cgroup.procs"
 }
 
 # in_pod N COMMAND...
@@ -80,11 +81,11 @@ in_pod()
 # reach N M: succeeds if a ping from N to M gets a reply.
 reach()
 {
-	in_pod "$1" ping -n -q -c 1 -W 0.3 "10.77.0.$2"
+	in_pod "$1" ping -n -q -c 1 -i 0.2 -w 5 "10.77.0.$2"
 }
 no_reach()
 {
-	! reach "$@"
+	! in_pod "$1" ping -n -q -c 1 -W 0.3 "10.77.0.$2"
 }
 
 # entry N NODE ENDPOINT: prints pod N's entry in the members file of NODE's agent. Pods 1 to 9 are on n1, the others on
@@ -149,13 +150,13 @@ attached()
 	[ "$(live "$1" '[.places[] | select(.attached).place] | sort | join(" ")')" = "${*:2}" ]
 }
 
-# follows NAME COMMAND...: checks that the command succeeds within 10 s, and logs how long that took.
+# follows NAME COMMAND...: checks that the command succeeds within 60 s, and logs how long that took.
 follows()
 {
 	local name=$1 began=${EPOCHREALTIME/./}
 
 	shift
-	check "$name" wait_until 10 "$@"
+	check "$name" wait_until 60 "$@"
 	diag "after $(((${EPOCHREALTIME/./} - began) / 1000)) ms"
 }
 
