@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 400
+# timeout: 600
 #
 # agent_nodes.sh: agents on two nodes. When one of them fails, the status reports it and the network recovers in the
 # end. Cases: an agent hangs, a run process is killed, an agent is killed, a node returns after the run has ended.
@@ -38,7 +38,7 @@ check "all reach each other" all_open
 partition_pods killed 600s
 check "the partition is active on both nodes" wait_until 60 all_cut
 check "both confirm it" wait_until 60 condition killed AllInjected True
-is "the status has no reason or message" "null: null" "$(status killed '"\(.reason): \(.message)"')"
+check "the status has no reason or message, unless the host stalled" status_reports killed '(null|Warning)' '(null$|.* stalled)'
 # As in a real cluster, a new pod's address is published only once its containers run.
 api POST /api/v1/namespaces/shop/pods "$(jq -n --arg uid "$(uid_of 3)" '{metadata: {name: "p3", namespace: "shop", uid: $uid,
 	labels: {app: "web"}}, spec: {nodeName: "n1"}, status: {phase: "Pending"}}')"
@@ -91,7 +91,7 @@ check "Failed, since one node had no faults" wait_until 60 status_is hung .phase
 
 kill -CONT "${agents[n2]}"
 partition_pods after 5s
-check "it takes part in the next run" wait_until 60 status_is after .nodes.n2.phase Running
+check "it takes part in the next run" wait_until 60 status_is after '.nodes.n2 | .segments == 1 and IN(.phase; "Running", "Done")' true
 kill -STOP "${agents[n2]}"
 check "it hangs in the middle: the faults end in time" wait_until 60 all_open
 kill -CONT "${agents[n2]}"

@@ -18,7 +18,7 @@ trap 'cleanup_pins; cleanup' EXIT
 cleanup_pins()
 {
 	kill_own KILL "${bg[@]}"
-	wait_gone 10 "${bg[@]}"
+	wait_gone 60 "${bg[@]}"
 	umount -l "$pins"
 }
 
@@ -29,39 +29,43 @@ host 99
 export POD_NAME=chaos-agent-x7k2p
 start_agent n1 --pins "$pins/chaos"
 
-# Pod 1 pings pod 2 every 10 ms; the replies are logged.
-ip netns exec "chp1-$$" ping -n -D -i 0.01 10.77.0.2 >"$tmp/ping" 2>&1 &
+# Pod 1 pings pod 2 every 20 ms; the replies are logged.
+ip netns exec "chp1-$$" ping -n -i 0.02 10.77.0.2 >"$tmp/ping" 2>&1 &
+pinger=$!
 bg+=($!)
 disown
+# Prints the number of echo requests that pod 2 has received.
 arrived()
 {
-	grep -c 'bytes from' "$tmp/ping"
+	in_pod 2 awk '/^Icmp: [0-9]/ { print $10 }' /proc/net/snmp
 }
 is_cut()
 {
 	local before
 
 	before=$(arrived)
-	! reach 1 2 && [ "$(arrived)" = "$before" ]
+	no_reach 1 2 && [ "$(arrived)" = "$before" ]
 }
 # dropped SEGMENT: prints the number of dropped packets according to that segment of the run.
 dropped()
 {
 	jq .faults[0].dropped "$tmp/runs-n1/$(curl -s "$url$objects/stays" | jq -r .metadata.uid)/segment-$1.json"
 }
+# segments NAME N: succeeds if the Nth process of that run has attached its faults.
 segments()
 {
-	[ "$(status "$1" .nodes.n1.segments)" = "$2" ]
+	status_is "$1" '.nodes.n1 | select(any(.pods[]; .phase == "Injected")).segments' "$2"
 }
 
 # ---- the agent is killed with all its children, as when its container exits
 
+wait_until 60 grep -q 'bytes from' "$tmp/ping"
 partition_pods stays 600s
 check "partitioned" wait_until 60 is_cut
 check "confirmed" wait_until 60 condition stays AllInjected True
 before=$(arrived)
 kill -9 "${agents[n1]}"
-check "the agent and its run are gone" wait_until 30 eval '! pgrep -f "^chaos run .*--with-parent ${agents[n1]} " >/dev/null'
+check "the agent and its run are gone" wait_until 60 eval '! pgrep -f "^chaos run .*--with-parent ${agents[n1]} " >/dev/null'
 check "another host is reachable" reach 1 99
 check "the fault is still active" no_reach 1 2
 start_agent n1 --pins "$pins/chaos"
@@ -72,7 +76,7 @@ directories()
 {
 	[ "$(find "$pins/chaos" -mindepth 2 -maxdepth 2 | wc -l)" = "$1" ]
 }
-check "the first agent's pins are removed" wait_until 20 directories 1
+check "the first agent's pins are removed" wait_until 60 directories 1
 
 # ---- only the run process is killed
 
@@ -85,7 +89,7 @@ is "no packet passed" "$before" "$(arrived)"
 
 api POST /apis/apps/v1/namespaces/default/daemonsets '{"metadata": {"name": "chaos-agent"}}'
 kill "${agents[n1]}"
-check "the agent exits" wait_gone 30 "${agents[n1]}"
+check "the agent exits" wait_gone 60 "${agents[n1]}"
 check "the fault is still active" no_reach 1 2
 start_agent n1 --pins "$pins/chaos"
 check "the next one takes it over" wait_until 60 segments stays 4
@@ -93,12 +97,16 @@ is "no packet passed" "$before" "$(arrived)"
 api PATCH "$objects/stays" '{"metadata": {"annotations": {"netchaos.dev/stop": "true"}}}' application/merge-patch+json
 check "stopped: healed" wait_until 60 reach 1 2
 check "with its record" wait_until 60 status_is stays .phase Stopped
+wait_until 60 awk -v before="$(wc -l <"$tmp/ping")" 'END { exit NR < before + 2 }' "$tmp/ping"
+kill "$pinger"
 missing=$(awk -F '[= ]' '/bytes from/ { for (i = 1; i < NF; i++) if ($i == "icmp_seq") last = $(i + 1); n++ } END { print last - n }' "$tmp/ping")
 check "its four processes have counted each lost packet once ($(dropped 4), $missing are missing)" \
 	awk -v n="$(dropped 4)" -v missing="$missing" 'BEGIN { exit !(missing > 0 && n > missing * 0.99 && n < missing * 1.01 + 100) }'
-check "nothing is pinned" directories 0
+check "nothing is pinned" wait_until 60 directories 0
 
 # ---- faults that need the delay line
+
+# Without an agent, these checks wait for only half of the lease.
 
 # change NAME SPEC: creates a NetworkChaos for packets between web and db.
 change()
@@ -119,28 +127,28 @@ change double '{"action": "duplicate", "duplicate": {"duplicate": "100"}}'
 check "packets are duplicated" wait_until 60 doubled
 check "confirmed" wait_until 60 condition double AllInjected True
 kill -9 "${agents[n1]}"
-check "the agent is gone" wait_until 30 eval '! pgrep -f "^chaos run .*--with-parent ${agents[n1]} " >/dev/null'
-check "packets are still duplicated" doubled
+check "the agent is gone" wait_until 60 eval '! pgrep -f "^chaos run .*--with-parent ${agents[n1]} " >/dev/null'
+check "packets are still duplicated" wait_until 30 doubled
 start_agent n1 --pins "$pins/chaos"
 check "the next agent takes it over" wait_until 60 segments double 2
-check "packets are still duplicated" doubled
+check "packets are still duplicated" wait_until 30 doubled
 api DELETE "$objects/double"
 check "deleted: no duplicates" wait_until 60 eval '! doubled'
 lines()
 {
 	[ "$(ip -n "chp1-$$" -o link | grep -c chaos-)" = "$1" ]
 }
-check "no device is left" wait_until 20 lines 0
+check "no device is left" wait_until 60 lines 0
 
 change slow '{"action": "delay", "delay": {"latency": "100ms"}}'
 check "packets are delayed" wait_until 60 slow
 check "confirmed" wait_until 60 condition slow AllInjected True
 kill -9 "${agents[n1]}"
-check "the agent is gone" wait_until 30 eval '! pgrep -f "^chaos run .*--with-parent ${agents[n1]} " >/dev/null'
+check "the agent is gone" wait_until 60 eval '! pgrep -f "^chaos run .*--with-parent ${agents[n1]} " >/dev/null'
 if ip netns exec "chp99-$$" tc qdisc add dev lo root fq 2>/dev/null; then
-	check "packets are still delayed" slow
+	check "packets are still delayed" wait_until 30 slow
 else
-	check "without fq, packets pass on time" wait_until 5 eval 'reach 1 2 && ! slow'
+	check "without fq, packets pass on time" wait_until 30 eval 'reach 1 2 && ! slow'
 fi
 start_agent n1 --pins "$pins/chaos"
 check "the next agent resumes the run" wait_until 60 segments slow 2
@@ -179,10 +187,10 @@ of_pause()
 {
 	curl -s "$url$experiments/pause" | jq -r ".status | $1"
 }
-check "confirmed" wait_until 15 eval '[ "$(of_pause .nodes.n1.phase)" = Running ]'
+check "confirmed" wait_until 60 eval '[ "$(of_pause .nodes.n1.phase)" = Running ]'
 began=$SECONDS
 kill -9 "${agents[n1]}"
-check "it resumes when the agent is killed" wait_until 10 eval '! paused'
+check "it resumes when the agent is killed" wait_until 20 eval '! paused'
 wait_until 60 eval '[ $((SECONDS - began)) -gt 30 ]'
 start_agent n1 --pins "$pins/chaos"
 check "the next agent reports it after the end of the run" wait_until 60 eval 'of_pause .message |
@@ -195,13 +203,13 @@ check "partitioned" wait_until 60 is_cut
 check "confirmed" wait_until 60 condition last AllInjected True
 api DELETE /apis/apps/v1/namespaces/default/daemonsets/chaos-agent
 kill "${agents[n1]}"
-check "the agent exits after its DaemonSet is deleted: healed immediately" wait_until 20 reach 1 2
+check "the agent exits after its DaemonSet is deleted: healed immediately" wait_until 40 reach 1 2
 
 # ---- no agent returns
 
 start_agent n1 --pins "$pins/chaos"
 check "partitioned by the next agent" wait_until 60 is_cut
-check "confirmed" wait_until 60 condition last AllInjected True
+check "confirmed" wait_until 60 segments last 2
 kill -9 "${agents[n1]}"
 began=$SECONDS
 check "the fault is still active" no_reach 1 2

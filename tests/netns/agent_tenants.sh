@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 300
+# timeout: 600
 #
 # agent_tenants.sh: one agent serves eight runs from four namespaces within the memory limit of
 # chaos/k8s/daemonset.yaml. One namespace is hostile: it requests five times its quota of runs, each as expensive as the
@@ -26,7 +26,7 @@ done
 for f in limit_in_bytes max; do
 	[ ! -e "$cgroup/memory.$f" ] || echo $((limit << 20)) >"$cgroup/memory.$f"
 done
-trap 'cleanup; wait_until 10 rmdir "$cgroup"' EXIT
+trap 'cleanup; wait_until 60 rmdir "$cgroup"' EXIT
 
 serve
 # Pod N is in namespace tN and pings host 99, which is in no namespace.
@@ -74,22 +74,29 @@ make loss $((runs - 1)) "${others[@]}"
 check "the hostile tenant runs up to its quota" wait_until 500 all_are many "$runs" Running
 check "the other tenants' runs start too" wait_until 500 all_are loss $(((tenants - 1) * (runs - 1))) Running
 for n in "${others[@]}"; do
-	ip netns exec "chp$n-$$" ping -n -D -i 0.1 10.77.0.99 >"$tmp/ping-$n" 2>&1 &
+	ip netns exec "chp$n-$$" ping -n -D -O -i 0.1 10.77.0.99 >"$tmp/ping-$n" 2>&1 &
 	bg+=($!)
 	disown
 done
 make cut 1 "${others[@]}"
 check "$((tenants * runs)) runs are active at a time" wait_until 300 all_are cut $((tenants - 1)) Running
 check "they end" wait_until 100 all_are cut $((tenants - 1)) Finished
-# Finds the end of the last gap of more than a second between replies. On a busy host a partition can start late, but it
-# ends on time.
+# outage N: prints when the longest series of lost pings ended, in seconds after the end of the partition: a time before
+# its last ping was sent, and a time after the next reply. These bounds hold even if ping is stalled.
+outage()
+{
+	local start
+
+	start=$(date -d "$(curl -s "$url${objects/shop/t$1}/cut-0" | jq -r .status.startAt)" +%s.%N)
+	awk -v s="$start" -v len="$length" -F '[][]' '/no answer yet/ { n++; sent = last; last = $2 }
+		/bytes from/ { if (n > most) { most = n; from = sent; to = $2 } n = 0 }
+		END { if (most < 10) exit 1; printf "%.2f %.2f\n", from - s - len, to - s - len }' "$tmp/ping-$1"
+}
 late=$(for n in "${others[@]}"; do
-	start=$(date -d "$(curl -s "$url${objects/shop/t$n}/cut-0" | jq -r .status.startAt)" +%s.%N)
-	awk -v end="$(awk -v s="$start" -v len="$length" 'BEGIN { printf "%.3f", s + len }')" -F '[][]' '/bytes from/ { if (last && $2 - last > 1) open = $2
-		last = $2 } END { if (open) printf "%.2f\n", open - end }' "$tmp/ping-$n"
-done | sort -n)
-diag "open so many seconds after the end: $(tr '\n' ' ' <<<"$late")"
-check "each one heals on time" awk 'NF { n++; bad += $1 < -0.1 || $1 > 1.5 } END { exit !(n == '$((tenants - 1))' && !bad) }' <<<"$late"
+	wait_until 60 outage "$n" && outage "$n"
+done)
+diag "open between so many seconds after the end: $(paste -sd , <<<"$late")"
+check "each one heals on time" awk 'NF { n++; bad += $1 > 0.5 || $2 < -0.1 } END { exit !(n == '$((tenants - 1))' && !bad) }' <<<"$late"
 max=$(cat "$cgroup/memory.max_usage_in_bytes" "$cgroup/memory.peak" 2>/dev/null)
 diag "the agent and its runs had $((max >> 20)) MiB at most, of $limit"
 is "no process was killed" 0 "$(grep -c 'status -9' "$tmp/agent-n1.log")"

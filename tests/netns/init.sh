@@ -18,6 +18,12 @@ ip netns exec "$A" socat TCP-LISTEN:7000,fork,reuseaddr EXEC:cat &
 unused=$!
 bg+=("$redis" "$web" "$unused")
 check "the service responds" wait_until 120 ip netns exec "$A" curl -sf http://127.0.0.1:8080/
+# listens PORT: a connection would leave a child of socat behind for a while.
+listens()
+{
+	ip netns exec "$A" ss -Htln sport = ":$1" | grep .
+}
+check "the unused server listens" wait_until 120 listens 7000
 
 # init NAME ARGUMENT...: runs `chaos init` in the namespace of the service, and checks its file, which is then in $out.
 init()
@@ -42,7 +48,7 @@ ln -s "$(command -v socat)" "$tmp/echo$$"
 nsenter --net="/run/netns/$A" "$tmp/echo$$" TCP-LISTEN:7001,fork,reuseaddr EXEC:cat &
 named=$!
 bg+=("$named")
-check "a server with a name of its own listens" wait_until 120 ip netns exec "$A" bash -c ': </dev/tcp/127.0.0.1/7001'
+check "a server with a name of its own listens" wait_until 120 listens 7001
 init "a plain process" "comm:echo$$"
 like "is not selected by its name, which others may get" "^    echo$$: tree:$named " "$out"
 

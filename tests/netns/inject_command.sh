@@ -20,6 +20,8 @@ is "its first packet is hit, and standard output is its own" refused "$out"
 like "the counters go to standard error" "reset: packets: [1-9]" "$(cat "$tmp/err")"
 check "the fault has ended with the command" echoes "$A" 192.0.2.2 7000
 
+# The last packets of that connection would be hits.
+wait_until 60 sh -c "! ip netns exec $A ss -Htn exclude time-wait | grep -q ."
 out=$(echo input | "${reset[@]}" -- cat 2>"$tmp/err")
 is "a fault that hit nothing is a failure" "1 input" "$? $out"
 like "... with a message" "nothing was hit" "$(cat "$tmp/err")"

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 180
+# timeout: 400
 #
 # kube_api.sh: the Kubernetes API client against a misbehaving server (tests/tools/fake_api.py): responses that are
 # truncated, not JSON, huge, slow or missing, expired resource versions, and broken watch streams. The state that the
@@ -128,24 +128,24 @@ like "a stale resource version" '^409 Stale file handle' \
 # --- watches: a series of failures, after each of which the state is correct again
 
 watch w -v /api/v1/namespaces/x/things
-check "a watch starts with the existing objects" saw 20 w '^SYNCED'
+check "a watch starts with the existing objects" saw 60 w '^SYNCED'
 is "which are listed" taken "$(state w)"
 create a
 create b
-check "a creation is reported" saw 20 w '^PUT b'
+check "a creation is reported" saw 60 w '^PUT b'
 thing DELETE /a
-check "a deletion is reported" saw 20 w '^GONE a'
+check "a deletion is reported" saw 60 w '^GONE a'
 
 rules '["watch#1=cut:200,split"]'
 post drop
 create c
 create d
-check "a stream truncated in the middle of an event resumes" saw 20 w '^PUT d'
+check "a stream truncated in the middle of an event resumes" saw 60 w '^PUT d'
 
 # Objects are deleted while the watch is down, and the server compacts its history.
 rules '["watch=status:500"]'
 post drop
-check "a lost connection is reported" saw 20 w '^LOST watch .*: HTTP 500'
+check "a lost connection is reported" saw 60 w '^LOST watch .*: HTTP 500'
 thing DELETE /b
 thing DELETE /c
 create c
@@ -154,7 +154,7 @@ rules '[]'
 check "it reconnects after a relist" saw 60 w '^SYNCED' 2
 is "and reports the deletions that it missed" "c d taken" "$(state w)"
 is "a recreated object is a different object" 2 "$(awk '$1 == "PUT" && $2 == "c" { print $3 }' "$tmp/w" | sort -u | wc -l)"
-check "and the old one is reported as gone" saw 1 w '^GONE c'
+check "and the old one is reported as gone" saw 60 w '^GONE c'
 
 for what in event:410 event:500 junk end garbage wrong status:410 reset; do
 	rules "[\"watch#1-2=$what\"]"
@@ -164,7 +164,7 @@ for what in event:410 event:500 junk end garbage wrong status:410 reset; do
 	check "a watch resumes after $what" saw 60 w "^PUT $name "
 	# An event on the new stream resets the failure count.
 	create "on-$name"
-	saw 20 w "^PUT on-$name "
+	saw 60 w "^PUT on-$name "
 done
 unwatch
 rules '[]'
@@ -182,9 +182,11 @@ unwatch
 # from the first attempt.
 serve --nodes 1 --pods 4 --rule 'list:continue#1=latency:2,wrong-list' || fail "the server comes up again"
 watch v -v -p 2 /api/v1/pods
-check "a list whose second page is invalid" saw 20 v '^PUT web-000001'
+check "a list whose second page is invalid" saw 60 v '^PUT web-000001'
 curl -s -X DELETE "$url/api/v1/namespaces/shop/pods/web-000000" >/dev/null
 check "is read again" saw 60 v '^SYNCED'
+# If this script is late, the deletion follows the second list as an event.
+saw 60 v '^GONE web-000000'
 is "without the object that was deleted meanwhile" "web-000001 web-000002 web-000003" "$(state v)"
 rules '["watch=end"]'
 post drop
@@ -195,7 +197,7 @@ serve --nodes 1 --missing things --token "$tmp/token" || fail "the server comes 
 echo one >"$tmp/token"
 config "$url" "tokenFile: token"
 watch m -v /api/v1/namespaces/x/things
-check "a missing collection is LOST" saw 20 m '^LOST list .*HTTP 404'
+check "a missing collection is LOST" saw 60 m '^LOST list .*HTTP 404'
 unwatch
 like "the token file is read" '^200 ok' "$(kube request GET $node | head -1)"
 config "$url" "token: two"

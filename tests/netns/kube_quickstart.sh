@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 120
+# timeout: 300
 #
 # kube_quickstart.sh: the quick start's etcd without a cluster. Three servers start with the files from its ConfigMap,
 # and the command of its Job, run without a shell, makes etcd-0 the leader.
@@ -53,7 +53,7 @@ for i in 0 1 2; do
 done
 wait $first
 diag "its first attempt: exit status $?, $(tail -n 1 "$work/job.log")"
-check "the Job's command succeeds, possibly after retries" wait_until 30 env "${job[@]}"
+check "the Job's command succeeds, possibly after retries" wait_until 60 env "${job[@]}"
 leader()
 {
 	etcdctl --endpoints=10.0.0.10:2379,10.0.0.11:2379,10.0.0.12:2379 -w fields endpoint status |
@@ -61,10 +61,15 @@ leader()
 }
 gateway()
 {
-	curl -s -m 5 -d '{}' "http://10.0.0.1$1:2379/v3/maintenance/status" | jq -r '.header.member_id // empty'
+	curl -s -m 60 -d '{}' "http://10.0.0.1$1:2379/v3/maintenance/status" | jq -r '.header.member_id // empty'
 }
 for i in 0 1 2; do
 	like "etcd-$i reports its status through the JSON gateway" '^[0-9]+$' "$(gateway $i)"
 done
-is "etcd-0 is the leader" '"10.0.0.10:2379"' "$(ETCDCTL_API=3 leader)"
+# A stall of the host causes an election, after which the command has to run again.
+moves_leader()
+{
+	env "${job[@]}" && [ "$(ETCDCTL_API=3 leader)" = '"10.0.0.10:2379"' ]
+}
+check "etcd-0 is the leader" wait_until 60 moves_leader
 finish

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
+# timeout: 240
 #
 # memory.sh: a run with a lab, a delay and recorded traffic uses little anonymous memory.
 . "$(dirname "$0")/../lib/tap.sh"
@@ -14,11 +15,11 @@ apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 metadata: {name: memory}
 spec:
-  duration: 60s
+  duration: 200s
   lab:
     nodes:
       a: {run: ["ping -q -n -i 0.02 ${b.ip}"], needs: {ping: iputils-ping}}
-      b: {run: ["sleep 100"]}
+      b: {run: ["sleep 300"]}
   faults:
     - {name: slow, at: 500ms, from: a, to: b, delay: 10ms}
 END
@@ -30,7 +31,7 @@ recorded()
 {
 	[ "$(grep -c '"type":"drops"' "$tmp/run/events.jsonl" 2>/dev/null)" -gt 0 ]
 }
-check "drop reasons are recorded" wait_until 30 recorded
+check "drop reasons are recorded" wait_until 60 recorded
 anon=$(awk '/^RssAnon/ {print $2}' "/proc/$pid/status")
 check "it has less than 5 MiB of anonymous memory (${anon:-?} KiB)" test "${anon:-99999}" -lt 5120
 

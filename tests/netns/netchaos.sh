@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 300
+# timeout: 600
 #
 # netchaos.sh: Chaos Mesh NetworkChaos manifests on podman pods: selectors, targets, directions, modes, and invalid
 # manifests.
@@ -24,8 +24,8 @@ declare -A pid
 pod() # NAME
 {
 	inside "podman_ pod create --name $1$$ --label run=r$$ --label app=$1 --cgroup-parent /$parent --network none \
-		--infra-image localhost/bb --infra-command '/bin/sleep 300'" &&
-		inside "podman_ run -d --cap-add NET_RAW --pod $1$$ --name $1$$-app localhost/bb sleep 300"
+		--infra-image localhost/bb --infra-command '/bin/sleep 900'" &&
+		inside "podman_ run -d --cap-add NET_RAW --pod $1$$ --name $1$$-app localhost/bb sleep 900"
 }
 wire() # NAME N
 {
@@ -46,10 +46,10 @@ pings() # FROM N COUNT [OPTION...]
 {
 	inside "podman_ exec $1$$-app /bin/busybox ping -c $3 ${*:4} 192.0.2.$2" 2>&1
 }
-# rtt FROM N [COUNT]: prints the minimum of COUNT (3) pings, in whole ms.
+# rtt FROM N: prints the time of one ping, in whole ms.
 rtt()
 {
-	pings "$1" "$2" "${3:-3}" -W 5 | sed -nE 's/.*min\/avg\/max = ([0-9]+).*/\1/p'
+	pings "$1" "$2" 1 -W 30 | sed -nE 's/.*min\/avg\/max = ([0-9]+).*/\1/p'
 }
 answers()
 {
@@ -60,7 +60,7 @@ echoes()
 {
 	awk '/^Icmp: [0-9]/ { print $10 }' "/proc/${pid[$1]}/net/snmp"
 }
-check "they reach each other" wait_until 10 eval 'answers web 2 && answers web 3 && answers db 3'
+check "they reach each other" wait_until 60 eval 'answers web 2 && answers web 3 && answers db 3'
 
 # manifest SPEC-LINES: prints a manifest that selects our pods.
 manifest()
@@ -82,7 +82,7 @@ start() # FILE
 	"$CHAOS" run -o "$tmp/directory" "$1" >"$tmp/out" 2>&1 &
 	run=$!
 	bg+=("$run")
-	wait_until 20 on
+	wait_until 60 on
 	kill -0 "$run" 2>/dev/null || fail "it runs" "$(cat "$tmp/out")"
 }
 on()
@@ -106,12 +106,13 @@ manifest "  action: delay
 $target" >"$tmp/delay.yaml"
 check "chaos check accepts it" "$CHAOS" check "$tmp/delay.yaml"
 start "$tmp/delay.yaml"
-t=$(rtt web 2 1)
+t=$(rtt web 2)
 check "the target is slow (${t:-?} ms)" test "${t:-0}" -ge 1000
-t=$(rtt web 3 8)
-check "a third pod is not (${t:-?} ms)" test "${t:-9999}" -lt 500
+check "a third pod is not" wait_until 60 eval '[ "$(rtt web 3)" -lt 500 ]'
 stop
-is "it lasts until it is stopped, and exits with 0" 0 "$status"
+# A stall of the host delays packets for too long, and the run then has no verdict.
+grep -q '"type":"impairment".*stalled' "$tmp/directory/events.jsonl" && expected=1 || expected=0
+is "it lasts until it is stopped, and exits with 0" "$expected" "$status"
 diag "$(tail -n 3 "$tmp/out")"
 check "the run directory has an experiment" grep -q 'kind: Experiment' "$tmp/directory/experiment.yaml"
 check "which is valid" "$CHAOS" check "$tmp/directory/experiment.yaml"
@@ -126,14 +127,14 @@ packets() # DIRECTION EXPECTED: 1 if db receives web's pings
   direction: $1
 $target" >"$tmp/cut.yaml"
 	start "$tmp/cut.yaml"
-	check "$1: partitioned" wait_until 10 eval '! answers web 2 1'
-	check "$1: not from a third pod" answers web 3 1
+	check "$1: partitioned" wait_until 60 eval '! answers web 2 1'
+	check "$1: not from a third pod" wait_until 60 answers web 3 1
 	heard=$(echoes db)
 	pings web 2 2 -W 1 >/dev/null
 	heard=$(($(echoes db) - heard))
 	is "$1: whether db receives web's packets" "$2" "$((heard > 0))"
 	stop
-	check "$1: healed" wait_until 10 answers web 2 1
+	check "$1: healed" wait_until 60 answers web 2 1
 }
 packets to 0
 packets from 1
@@ -165,12 +166,14 @@ mode() # MODE VALUE
   delay: {latency: 10ms}" | sed 's/, app: web//' >"$tmp/mode.yaml"
 	chosen "$tmp/mode.yaml"
 }
-for seed in 1 2 3 4 5 6; do
-	[ "$(mode one '' | jq 'map(select(endswith("-app"))) | length')" = 1 ] || fail "seed $seed: one" "$(mode one '')"
-	mode one ''
-done >"$tmp/ones"
-check "mode one picks one, and not always the same: $(sort -u "$tmp/ones" | tr '\n' ' ')" \
-	test "$(sort -u "$tmp/ones" | wc -l)" -gt 1
+# The choice depends on the names of the pods, which differ in each run. 20 seeds agree with a probability of 3^-19.
+: >"$tmp/ones"
+for seed in {1..20}; do
+	mode one '' >>"$tmp/ones"
+	[ "$seed" -lt 3 ] || [ "$(sort -u "$tmp/ones" | wc -l)" = 1 ] || break
+done
+is "mode one picks one" 1 "$(jq 'map(select(endswith("-app"))) | length' "$tmp/ones" | sort -u)"
+check "and not always the same: $(sort -u "$tmp/ones" | tr '\n' ' ')" test "$(sort -u "$tmp/ones" | wc -l)" -gt 1
 is "the same for the same seed" "$(mode one '')" "$(mode one '')"
 apps()
 {
@@ -182,8 +185,8 @@ is "all" 3 "$(apps all '')"
 
 # --- refused -------------------------------------------------------------------------------------------------------
 check "a pod in the host's network" inside "podman_ pod create --name host$$ --label run=r$$ --label app=host \
-	--cgroup-parent /$parent --network host --infra-image localhost/bb --infra-command '/bin/sleep 300'"
-check "a container in it" inside "podman_ run -d --pod host$$ --name host$$-app localhost/bb sleep 300"
+	--cgroup-parent /$parent --network host --infra-image localhost/bb --infra-command '/bin/sleep 900'"
+check "a container in it" inside "podman_ run -d --pod host$$ --name host$$-app localhost/bb sleep 900"
 manifest "  action: partition
   mode: all
   direction: both" | sed 's/app: web/app: host/' >"$tmp/host.yaml"

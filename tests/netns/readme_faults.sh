@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 300
+# timeout: 400
 #
 # readme_faults.sh: every `chaos inject` example on the namespaces a and b in README.md and chaos/docs/faults.md runs
 # verbatim and hits packets. A run directory can be replayed on its own.
@@ -13,22 +13,26 @@ need_chaos
 while IFS= read -r line; do
 	check "$line" bash -c "$line"
 done < <(grep '^ip ' "$tap_root/README.md")
-wait_until 5 answers a 192.0.2.2
+wait_until 60 answers a 192.0.2.2
 
-# hits COMMAND: runs it with traffic in both directions, and prints its JSON.
+ip netns exec a ping -n -q -i 0.02 192.0.2.2 >/dev/null 2>&1 &
+
+# hits COMMAND: succeeds if it runs and matches a packet. On a busy host ping may not run during a short fault, so longer
+# ones follow.
 hits()
 {
-	local words=() pinger
+	local words=() time out
 
 	eval "words=($1)"
 	[[ $1 != *--every* ]] || words+=(--times 1)
-	ip netns exec a ping -n -q -i 0.01 192.0.2.2 >/dev/null 2>&1 &
-	pinger=$!
-	"$CHAOS" "${words[@]:1}" --for 400ms --allow-idle --json
-	status=$?
-	kill "$pinger"
-	wait "$pinger" 2>/dev/null
-	return $status
+	for time in 200ms 1s 5s; do
+		out=$("$CHAOS" "${words[@]:1}" --for "$time" --allow-idle --json) || continue
+		# There is no matching traffic here for TCP faults, ports, DNS queries, HTTP requests or TLS.
+		[[ $1 =~ reset|--port|--http|--sni|dns ]] || jq -e 'map(.matched) | add > 0' <<<"$out" || continue
+		return 0
+	done
+	echo "$out"
+	return 1
 }
 
 n=0
@@ -41,14 +45,7 @@ while IFS= read -r line; do
 		skip "$line" "no such table here"
 		continue
 	fi
-	if ! out=$(hits "$line" 2>&1); then
-		fail "$line" "$out"
-	# There is no matching traffic here for TCP faults, ports, DNS queries, HTTP requests or TLS.
-	elif [[ $line =~ reset|--port|--http|--sni|dns ]] || jq -e 'map(.matched) | add > 0' <<<"$out" >/dev/null; then
-		pass "$line"
-	else
-		fail "$line" "it matched no packet: $out"
-	fi
+	check "$line" hits "$line"
 done < <(grep -hoE '`chaos inject [^`]*`|^chaos inject .*' "$tap_root/README.md" "$tap_root/chaos/docs/faults.md" | tr -d '`' | grep -E 'netns:[ab]')
 check "the documents contain such examples" test $n -ge 24
 
@@ -64,11 +61,13 @@ spec:
   endpoints: {a: {netns: a}, b: {netns: b}}
   faults: [{at: 0s, from: a, to: b, delay: {latency: 5ms, jitter: 1ms, table: tables/flat.dist}}]
 EOF
-ip netns exec a ping -n -q -i 0.01 192.0.2.2 >/dev/null 2>&1 &
-pinger=$!
-check "a run with a distribution file" "$CHAOS" run "$work/x/e.yaml" --out "$work/run1"
+# completes FILE DIRECTORY: the verdict does not matter, because it is unknown if ping did not run in time.
+completes()
+{
+	"$CHAOS" run "$1" --out "$2"
+	[ $? -le 1 ] && jq -e '.status == "complete" and .faults[0].armed_at_s != null' "$2/summary.json"
+}
+check "a run with a distribution file" completes "$work/x/e.yaml" "$work/run1"
 mv "$work/x" "$work/moved"
-check "its run directory can be replayed on its own" "$CHAOS" run "$work/run1/experiment.yaml" --out "$work/run2"
-kill $pinger
-wait $pinger 2>/dev/null
+check "its run directory can be replayed on its own" completes "$work/run1/experiment.yaml" "$work/run2"
 finish

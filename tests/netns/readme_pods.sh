@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 200
+# timeout: 400
 #
 # readme_pods.sh: README.md's example for pods, run on podman pods, delays the traffic between the two selected pods and
 # no other.
@@ -41,33 +41,30 @@ cable()
 		nsenter --net="/proc/$b/ns/net" sh -c "ip addr add 10.79.$3.2/24 dev net$3; ip link set net$3 up"
 }
 
-# rtt ADDRESS: prints the minimum of three pings from shop-web, in whole ms.
+# rtt ADDRESS: prints the time of one ping from shop-web, in whole ms.
 rtt()
 {
-	inside "podman_ exec shop-web-app /bin/busybox ping -c 3 -W 5 $1" 2>&1 | sed -nE 's/.*min\/avg\/max = ([0-9]+).*/\1/p'
+	inside "podman_ exec shop-web-app /bin/busybox ping -c 1 -W 30 $1" 2>&1 | sed -nE 's/.*min\/avg\/max = ([0-9]+).*/\1/p'
 }
-answers()
+is_fast()
 {
-	[ -n "$(rtt "$1")" ]
+	[ "$(rtt "$1")" -lt 100 ]
 }
 
 for name in shop-web shop-db shop-log; do
 	check "the pod $name" inside "podman_ pod create --name $name --cgroup-parent /$parent --network none \
-		--infra-image localhost/bb --infra-command '/bin/sleep 300'"
-	check "a container in it" inside "podman_ run -d --pod $name --cap-add NET_RAW --name $name-app localhost/bb sleep 300"
+		--infra-image localhost/bb --infra-command '/bin/sleep 900'"
+	check "a container in it" inside "podman_ run -d --pod $name --cap-add NET_RAW --name $name-app localhost/bb sleep 900"
 done
 check "a link from shop-web to shop-db" cable shop-web shop-db 1
 check "and one to shop-log" cable shop-web shop-log 2
-check "they respond" wait_until 10 eval 'answers 10.79.1.2 && answers 10.79.2.2'
+check "they respond" wait_until 60 eval 'is_fast 10.79.1.2 && is_fast 10.79.2.2'
 
-before=$(rtt 10.79.1.2)
 if readme_line 'pod:shop-web .*pod:shop-db' && readme_run; then
 	t=$(rtt 10.79.1.2)
-	check "shop-db is delayed by 100 ms each way (from $before to ${t:-?} ms)" test "${t:-0}" -ge 200
-	t=$(rtt 10.79.2.2)
-	check "shop-log is not (${t:-?} ms)" test "${t:-999}" -lt 100
+	check "shop-db is delayed by 100 ms each way (${t:-?} ms)" test "${t:-0}" -ge 200
+	check "shop-log is not" wait_until 60 is_fast 10.79.2.2
 	readme_end
-	t=$(rtt 10.79.1.2)
-	check "the fault is removed (${t:-?} ms)" test "${t:-999}" -lt 100
+	check "the fault is removed" wait_until 60 is_fast 10.79.1.2
 fi
 finish

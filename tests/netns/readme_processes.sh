@@ -1,7 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 180
-# cpus: 1
+# timeout: 300
 #
 # readme_processes.sh: README.md's examples for processes and systemd units work as described: two processes are
 # partitioned on lo, a unit loses part of what it sends, and nothing else is affected. The test uses a private network
@@ -24,7 +23,7 @@ tmp=$(mktemp -d) bg=() unit='' slice=''
 cleanup()
 {
 	kill_own KILL "${bg[@]}"
-	[ -z "$unit" ] || wait_until 5 rmdir "$unit"
+	[ -z "$unit" ] || wait_until 60 rmdir "$unit"
 	[ -z "$slice" ] || rmdir "$slice" 2>/dev/null
 	rm -rf "$tmp"
 }
@@ -36,18 +35,18 @@ for name in shop-web shop-db; do
 	cp "$(command -v socat)" "$tmp/$name"
 done
 
-# echoes PORT: succeeds if a connection is established and echoes what is sent.
+# echoes PORT [SECONDS]: succeeds if a connection is established and echoes what is sent.
 echoes()
 {
-	timeout 1 bash -c 'exec 3<>"/dev/tcp/127.0.0.1/$0" && echo hello >&3 && read -r line <&3' "$1" 2>/dev/null
+	timeout "${2-30}" bash -c 'exec 3<>"/dev/tcp/127.0.0.1/$0" && echo hello >&3 && read -r line <&3' "$1" 2>/dev/null
 }
 accepts()
 {
-	timeout 1 bash -c 'exec 3<>"/dev/tcp/127.0.0.1/$0"' "$1" 2>/dev/null
+	timeout 30 bash -c 'exec 3<>"/dev/tcp/127.0.0.1/$0"' "$1" 2>/dev/null
 }
 silent()
 {
-	! echoes "$@"
+	! echoes "$1" 1
 }
 
 # --- a partition between two processes -----------------------------------------------------------------
@@ -59,15 +58,15 @@ bg+=($!)
 bg+=($!)
 socat TCP-LISTEN:7003,fork,reuseaddr EXEC:cat >/dev/null 2>&1 &
 bg+=($!)
-check "all are reachable" wait_until 10 eval 'echoes 7001 && echoes 7002 && echoes 7003'
+check "all are reachable" wait_until 60 eval 'echoes 7001 && echoes 7002 && echoes 7003'
 if readme_line 'comm:shop-web .*comm:shop-db' && readme_run; then
 	check "processes: shop-web does not get through to shop-db" silent 7001
 	check "processes: others reach shop-web" accepts 7001
 	check "processes: others reach shop-db" echoes 7002
 	check "processes: others reach others" echoes 7003
-	check "processes: ping on lo" ping -n -q -c 1 -W 1 127.0.0.1
+	check "processes: ping on lo" ping -n -q -c 1 -W 30 127.0.0.1
 	readme_end
-	check "processes: healed" wait_until 5 echoes 7001
+	check "processes: healed" wait_until 60 echoes 7001
 fi
 
 # --- a unit ----------------------------------------------------------------------------------------------
@@ -126,7 +125,7 @@ arrived()
 	python3 "$tmp/count" >"$tmp/count.out" 2>&1 &
 	counter=$!
 	: >"$tmp/$1.out"
-	wait_until 10 grep -q ready "$tmp/count.out" && echo go >&"$2" && wait_until 30 grep -q sent "$tmp/$1.out"
+	wait_until 60 grep -q ready "$tmp/count.out" && echo go >&"$2" && wait_until 60 grep -q sent "$tmp/$1.out"
 	python3 -c 'import socket; socket.socket(socket.AF_INET, socket.SOCK_DGRAM).sendto(b"end", ("127.0.0.1", 7010))'
 	wait $counter
 	sed -n 2p "$tmp/count.out"
@@ -135,7 +134,7 @@ in_unit()
 {
 	grep -q . "$unit/cgroup.procs"
 }
-check "a process is in the unit" wait_until 10 in_unit
+check "a process is in the unit" wait_until 60 in_unit
 if readme_line 'unit:shop-app' && readme_run; then
 	n=$(arrived app $app)
 	# 10 % of 4000, within 5 standard deviations.

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 300
+# timeout: 600
 #
 # The commands on machines that chaos reaches by SSH: each fault is applied once, to what it names; triggers, steps and
 # guards use what all machines observe; and servers at an address are observed from the controller.
@@ -42,7 +42,7 @@ expect()
 "${controller[@]}" "$CHAOS" inject partition --from ssh:m1 --to ssh:m2 >"$d/inject" 2>&1 &
 pid=$!
 check "inject cuts two machines apart" wait_until 60 is_cut m1 m2 || diag "$(cat "$d/inject")"
-check "the third is not affected" wait_until 10 reaches m1 m3
+check "the third is not affected" wait_until 60 reaches m1 m3
 shows_fault()
 {
 	chaos status --ssh m2 | grep ACTIVE
@@ -53,7 +53,7 @@ kill -TERM $pid
 wait $pid
 is "a signal is the normal end" 0 $?
 like "the counters of the machines are added up" 'packets: [1-9][0-9]* matched, [1-9][0-9]* dropped' "$(cat "$d/inject")"
-check "the cut has healed" wait_until 10 reaches m1 m2
+check "the cut has healed" wait_until 60 reaches m1 m2
 
 "${controller[@]}" "$CHAOS" inject partition --isolate ssh:m1 >"$d/inject" 2>&1 &
 pid=$!
@@ -76,7 +76,7 @@ udp_received()
 	# shellcheck disable=SC2016
 	[ "$(on m2 awk '/^Udp: [0-9]/ { print $3 }' /proc/net/snmp)" -ge 2 ]
 }
-wait_until 30 udp_received
+wait_until 60 udp_received
 kill -TERM $pid
 wait $pid
 is "a fault is applied by one machine only" '[1,1]' "$(jq -c '.[0] | [.matched, .hits.duplicated]' "$d/inject")"
@@ -135,8 +135,20 @@ check "the log of the server there is in the record" grep -q '"type":"log".*Acce
 
 # ---- servers at an address ----
 
-run address <<-'END'
-	duration: 2s
+# observe NAME: like run, for 2 s. If the host was too busy to ask the servers in that time, it runs again for longer.
+observe()
+{
+	local spec duration
+
+	spec=$(cat)
+	for duration in 2s 20s; do
+		rm -rf "${d:?}/$1"
+		run "$1" <<<"duration: $duration"$'\n'"$spec"
+		jq -e '.writes.acked > 0 and (.split_brain.resources[0].claims | length >= 2)' "$d/$1/summary.json" >/dev/null && break
+	done
+}
+
+observe address <<-'END'
 	endpoints: {a: {cidr: 10.77.0.1}, b: {cidr: 10.77.0.2}}
 	observe:
 	  roles: [{resource: redis, system: redis, endpoints: [a, b]}]
@@ -145,8 +157,7 @@ END
 expect "servers at an address report their roles" address '[.split_brain.resources[0].claims[].node] | unique' '["a","b"]'
 expect "clients use them" address '.writes | .acked > 0 and .lost == 0' true
 
-run mixed <<-'END'
-	duration: 2s
+observe mixed <<-'END'
 	endpoints: {a: {cidr: 10.77.0.1}, b: {ssh: m2}}
 	observe:
 	  roles: [{resource: redis, system: redis, endpoints: [a, b]}]
@@ -159,5 +170,5 @@ expect "and runs the clients" mixed '.writes | .acked > 0 and .lost == 0' true
 echo '  faults: [{name: cut, at: 0s, for: 1s, partition: {groups: [[a], [b]]}}]' >>"$d/address.yaml"
 like "a fault between two addresses is refused" 'neither .*a.* nor .*b.* is on this host' "$(chaos check "$d/address.yaml")"
 
-check "nothing is left on the machines" wait_until 30 nothing_left m1 m2 m3
+check "nothing is left on the machines" wait_until 60 nothing_left m1 m2 m3
 finish

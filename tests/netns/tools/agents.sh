@@ -60,9 +60,10 @@ pod_object()
 		status: {phase: "Running", podIP: "10.77.0.\($n)", podIPs: [{ip: "10.77.0.\($n)"}]}}')"
 }
 
-# start_agent NODE [OPTION...]
+# start_agent NODE [OPTION...]: starts the node's agent, once the previous one has exited.
 start_agent()
 {
+	[ -z "${agents[$1]-}" ] || wait_gone 60 "${agents[$1]}"
 	"$CHAOS" -v agent --node "$1" --kubeconfig "$tmp/config" --dir "$tmp/runs-$1" --listen 127.0.0.1:0 --lead 500ms \
 		"${@:2}" \
 		>>"$tmp/agent-$1.log" 2>&1 &

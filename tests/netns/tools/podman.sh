@@ -82,7 +82,7 @@ unshare -m --propagation private bash -c '
 	exec sleep 900' _ "$tmp" </dev/null >/dev/null 2>&1 &
 holder=$!
 disown
-wait_until 10 grep -q yes "$tmp/ready" || skip_all "the v2 cgroup hierarchy cannot be mounted"
+wait_until 60 grep -q yes "$tmp/ready" || skip_all "the v2 cgroup hierarchy cannot be mounted"
 
 # inside SCRIPT: runs the script in that mount namespace, where podman_ is podman with the test's storage.
 inside()

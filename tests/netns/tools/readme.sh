@@ -22,10 +22,10 @@ readme_run()
 
 	read -ra words <<<"$line"
 	: >"$tmp/out"
-	"$CHAOS" "${words[@]:1}" --for 120s >"$tmp/out" 2>&1 &
+	"$CHAOS" "${words[@]:1}" --for 600s >"$tmp/out" 2>&1 &
 	run=$!
 	bg+=("$run")
-	wait_until 15 grep -q "armed" "$tmp/out" && return
+	wait_until 60 grep -q "armed" "$tmp/out" && return
 	fail "$line" "$(cat "$tmp/out")"
 	return 1
 }
