@@ -16,13 +16,24 @@ jobs:
     timeout-minutes: 120
     steps:
       - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
       - uses: mamba-org/setup-micromamba@v2
       - name: The Makefile and the changelog have the version of the tag
         run: |
           grep -x "VERSION[[:space:]]*:= ${GITHUB_REF_NAME#v}" Makefile
           grep -x "## ${GITHUB_REF_NAME#v}" chaos/docs/CHANGELOG.md
       - name: make check-dist
-        run: sudo --preserve-env=CI env "PATH=$PATH" "IMAGE=ghcr.io/${GITHUB_REPOSITORY,,}" make check-dist
+        env:
+          MAINTAINER: ${{ vars.MAINTAINER }}
+        run: sudo --preserve-env=CI,MAINTAINER env "PATH=$PATH" "IMAGE=ghcr.io/${GITHUB_REPOSITORY,,}" make check-dist
+      - name: Upload the logs
+        if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: test-logs
+          path: .output/test-logs
+          include-hidden-files: true
       - uses: actions/upload-artifact@v4
         with:
           name: dist

@@ -31,7 +31,7 @@ pinned()
 }
 
 # debian SUITE ARCH ARGUMENT...: runs apt-get on the packages of another release or architecture, without changing the host.
-# The package lists are updated once a day.
+# The package lists are updated once a day, and when DEBIAN_MIRROR has changed.
 debian()
 {
 	local suite=$1 arch=$2 dir=$cache/apt/$1-$2 mirror
@@ -40,13 +40,13 @@ debian()
 	mkdir -p "$dir"
 	(
 		flock 9
-		if [ -z "$(find "$dir/updated" -mtime -1 2>/dev/null)" ]; then
+		if [ -z "$(find "$dir/updated" -mtime -1 2>/dev/null)" ] || [ "$(<"$dir/updated")" != "${DEBIAN_MIRROR-}" ]; then
 			configure_apt "$dir"
-			mirror=$(debian_mirror)
+			mirror=${DEBIAN_MIRROR:-$(debian_mirror)}
 			printf 'APT::Architecture "%s";\nAPT::Architectures { "%s"; };\n' "$arch" "$arch" >>"$dir/apt.conf"
 			printf "%s [signed-by=$debian_keyring] $mirror $suite main\n" deb deb-src >"$dir/sources.list"
 			apt-get -c "$dir/apt.conf" -qq --error-on=any update >&2 || exit
-			touch "$dir/updated"
+			echo "${DEBIAN_MIRROR-}" >"$dir/updated"
 		fi
 		apt-get -c "$dir/apt.conf" -qq "$@"
 	) 9>"$dir/lock"

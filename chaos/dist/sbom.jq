@@ -18,7 +18,7 @@ def relation($from; $type; $to): {spdxElementId: ($from | spdx_id), relationship
 | [$lines[] | select(.[0] == "image")] as $debs
 | {
 	spdxVersion: "SPDX-2.3", dataLicense: "CC0-1.0", SPDXID: "SPDXRef-DOCUMENT", name: "chaos-\(env.VERSION)",
-	documentNamespace: "https://netchaos.dev/sbom/\($binaries[0][2])",
+	documentNamespace: "https://spdx.org/spdxdocs/chaos-\($binaries[0][2])",
 	creationInfo: {created: (env.SOURCE_DATE_EPOCH | tonumber | todate), creators: ["Tool: chaos-dist-\(env.VERSION)"]},
 	packages: [
 		($binaries[]
