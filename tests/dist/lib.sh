@@ -7,9 +7,12 @@
 
 # shellcheck source=tests/lib/tap.sh
 . "$(dirname "${BASH_SOURCE[0]}")/../lib/tap.sh"
+# shellcheck source=tests/lib/apt.sh
+. "$tap_root/tests/lib/apt.sh"
 : "${VERSION:?run make check-dist}" "${CHAOS_DIST_CACHE:?}"
 need_root
 dist=$O/dist
+enter=$tap_root/tests/dist/enter
 work=$(mktemp -d)
 trap 'kill_own TERM $(jobs -p); rm -rf --one-file-system "$work"' EXIT
 
@@ -38,4 +41,18 @@ extract()
 	for d in "$debs"/*.deb; do
 		dpkg-deb --fsys-tarfile "$d" | tar -x --keep-directory-symlink -C "$3" || return
 	done
+}
+
+# bootstrap SUITE DIRECTORY PACKAGE,...: creates a Debian with only the essential packages and these. It is cached for a week.
+bootstrap()
+{
+	local tar=$CHAOS_DIST_CACHE/roots/$1-$3.tar
+
+	mkdir -p "${tar%/*}" "$2"
+	if [ -z "$(find "$tar" -mtime -7 2>/dev/null)" ]; then
+		mmdebstrap --quiet --variant=essential --include="$3" --format=tar \
+			--aptopt='Acquire::Check-Valid-Until "false"' "$1" "$tar.new" \
+			"deb [signed-by=$debian_keyring] $(debian_mirror) $1 main" >&2 && mv "$tar.new" "$tar" || return
+	fi
+	tar -xf "$tar" -C "$2"
 }

@@ -7,7 +7,6 @@
 [ "${1-}" = --unshared ] || [ "$(id -u)" -ne 0 ] || exec unshare --mount "$0" --unshared
 # shellcheck source=tests/dist/lib.sh
 . "$(dirname "$0")/lib.sh"
-enter=$tap_root/tests/dist/enter
 
 mount --mkdir -t tmpfs netns /run/netns
 add_netns a b

@@ -6,29 +6,10 @@
 # there to its verdict. SUITES selects among them.
 # shellcheck source=tests/dist/lib.sh
 . "$(dirname "$0")/lib.sh"
-# shellcheck source=tests/lib/apt.sh
-. "$tap_root/tests/lib/apt.sh"
-enter=$tap_root/tests/dist/enter
-
-# bootstrap SUITE: prints the path of an archive of its root file system, which is kept for a week.
-bootstrap()
-{
-	local tar=$CHAOS_DIST_CACHE/roots/$1.tar
-
-	mkdir -p "${tar%/*}"
-	if [ -z "$(find "$tar" -mtime -7 2>/dev/null)" ]; then
-		mmdebstrap --quiet --variant=essential --include=redis-server,redis-sentinel --format=tar \
-			--aptopt='Acquire::Check-Valid-Until "false"' "$1" "$tar.new" \
-			"deb [signed-by=$debian_keyring] $(debian_mirror) $1 main" >&2 && mv "$tar.new" "$tar" || return
-	fi
-	echo "$tar"
-}
 
 for suite in ${SUITES:-bullseye bookworm trixie sid}; do
 	root=$work/$suite
-	mkdir "$root"
-	tar=$(bootstrap "$suite") || { fail "$suite: a root file system can be built"; continue; }
-	tar -xf "$tar" -C "$root"
+	bootstrap "$suite" "$root" redis-server,redis-sentinel || { fail "$suite: a root file system can be built"; continue; }
 	cp "$dist/chaos_${VERSION}_amd64.deb" "$root/chaos.deb"
 	start=${EPOCHREALTIME/./}
 	check "$suite: the package installs, and needs no other" "$enter" "$root" dpkg -i /chaos.deb

@@ -56,7 +56,7 @@ for system in postgres mysql rabbitmq zookeeper kafka nats; do
 	  lab: {nodes: {n1: {}}}
 	  observe: {workloads: [{name: w, system: $system, check: $check, endpoints: [n1]}]}
 	END
-	check "the client library of $system loads in it" "$tap_root/tests/dist/enter" "$image" chaos check /check.yaml
+	check "the client library of $system loads in it" "$enter" "$image" chaos check /check.yaml
 done
 "${podman[@]}" image unmount "chaos:$VERSION" >/dev/null
 
