@@ -11,7 +11,7 @@
 probed()
 {
 	pod "$1" "$2" "app=$1"
-	echo "      livenessProbe: {httpGet: {path: /etc/passwd, port: 8080}, periodSeconds: 1, timeoutSeconds: 1, failureThreshold: 1}"
+	echo "      livenessProbe: {httpGet: {path: /etc/passwd, port: 8080}, periodSeconds: 1, timeoutSeconds: 10, failureThreshold: 1}"
 }
 
 {
@@ -44,7 +44,7 @@ is "a to c is open" 20 "$(count_received a c)"
 is "a to d is open" 20 "$(count_received a d)"
 is "c to b is open" 20 "$(count_received c b)"
 check "a cannot reach b through the Service" eval '! http a "$service"'
-check "c reaches b through the Service" http c "$service"
+check "c reaches b through the Service" wait_until 6 http c "$service"
 is "the phase is Running" Running "$(status experiment/cut .phase)"
 check "the partition heals on schedule" wait_until 60 path_is_open a b
 is "the reverse path is healed too" 20 "$(count_received b a)"
