@@ -126,14 +126,13 @@ workflow()
 workflow crowded '{"namespaces": ["shop"]}' 600s
 check "a StatusCheck is refused if the faults select all pods" \
 	wait_until 60 status_reports crowded Refused 'spec.templates: a StatusCheck needs a pod'
+workflow short '{"labelSelectors": {"app": "web"}}' 1s
+check "a Workflow that runs to its end is Accomplished" wait_until 120 condition short Accomplished True
 workflow orphan '{"labelSelectors": {"app": "web"}}' 600s
 check "with another pod the Workflow runs" wait_until 90 status_is orphan .phase Running
 api DELETE /api/v1/namespaces/shop/pods/p3
 check "it is aborted when that pod is gone" wait_until 60 status_reports orphan Aborted '.* StatusChecks is gone'
 check "and is not Accomplished" condition orphan Accomplished False
-pod_object 3 n1 db
-workflow short '{"labelSelectors": {"app": "web"}}' 1s
-check "a Workflow that runs to its end is Accomplished" wait_until 120 condition short Accomplished True
 
 objects=$networkchaos
 check "the finalizer of Chaos Mesh is removed from a deleted object" wait_until 60 finalizers_are deleted '["example.org/x"]'

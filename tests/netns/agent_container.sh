@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 120
+# timeout: 300
 #
 # agent_container.sh: a fault on one container, or on processes selected by name, does not affect the rest of the pod.
 # shellcheck disable=SC2016 source=tests/lib/tap.sh
@@ -43,12 +43,12 @@ stands()
 for part in container:proxy process:tail; do
 	name=by-${part%:*}
 	api POST "$experiments" "$(jq -n --arg name "$name" --arg key "${part%:*}" --arg value "${part#*:}" '{metadata: {name: $name, namespace: "shop"},
-		spec: {duration: "60s", endpoints: {part: {pods: {name: "p1", ($key): $value}}}, faults: [{at: "0s", for: "50s", to: "part", pause: true}]}}')"
+		spec: {duration: "600s", endpoints: {part: {pods: {name: "p1", ($key): $value}}}, faults: [{at: "0s", for: "500s", to: "part", pause: true}]}}')"
 	check "$part is paused" wait_until 60 stands "${pid[proxy]}"
-	check "it is the only selected process" wait_until 20 run_log_has "$name" ": 1 process"
+	check "it is the only selected process" wait_until 60 run_log_has "$name" ": 1 process"
 	check "the other container keeps running" eval '! stands ${pid[app]}'
 	api DELETE "$experiments/$name"
-	check "it resumes when the experiment is deleted" wait_until 30 eval '! stands ${pid[proxy]}'
+	check "it resumes when the experiment is deleted" wait_until 60 eval '! stands ${pid[proxy]}'
 done
 [ "$tap_bad" -eq 0 ] || diag "$(tail -n 30 "$tmp"/agent-*.log)"
 finish

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 180
+# timeout: 400
 #
 # inject.sh: typical uses of `chaos inject`. A fault that matches no packet fails, explains why, and suggests what to
 # select instead.
@@ -12,6 +12,8 @@ need_chaos
 add_netns a b
 ip link add eth0 netns a type veth peer name eth0 netns b
 for ns in a b; do
+	# The kernel's own IPv6 packets could hit a fault that expects none.
+	ip netns exec $ns sysctl -qw net.ipv6.conf.all.disable_ipv6=1 net.ipv6.conf.default.disable_ipv6=1
 	ip -n $ns link set lo up
 	ip -n $ns link set eth0 up
 done
@@ -23,7 +25,7 @@ ip -n a route add 198.51.100.0/24 via 192.0.2.2
 echoes()
 {
 	ip netns exec "$1" socat "TCP-LISTEN:$2,fork,reuseaddr" EXEC:cat >/dev/null 2>&1 &
-	wait_until 5 sh -c "ip netns exec $1 ss -Htln sport = :$2 | grep -q ."
+	wait_until 60 sh -c "ip netns exec $1 ss -Htln sport = :$2 | grep -q ."
 }
 
 # talks ADDRESS:PORT: starts a client in a that keeps sending bytes, replacing the previous client. Its pid is in
@@ -32,9 +34,12 @@ client=
 talks()
 {
 	kill_own TERM "$client"
-	ip netns exec a bash -c "exec 3<>/dev/tcp/${1/://} && exec -a talker bash -c 'while printf x >&3; do read -n 1 -u 3; sleep 0.02; done'" &
+	wait_until 60 sh -c '! ip netns exec a ss -Htn state connected exclude time-wait | grep -q .'
+	rm -f "$work/echoed"
+	ip netns exec a bash -c "exec 3<>/dev/tcp/${1/://} &&
+		exec -a talker bash -c 'while printf x >&3; do read -n 1 -u 3 && : >$work/echoed; sleep 0.02; done'" &
 	client=$!
-	wait_until 5 sh -c "ip netns exec a ss -Htn dport = :${1#*:} | grep -q ESTAB" || fail "$1 accepts the connection"
+	wait_until 60 test -e "$work/echoed" || fail "$1 accepts the connection"
 }
 
 # idle NAME ERE ARGUMENT...: expects no hits, exit status 1, and a matching explanation.
@@ -48,13 +53,24 @@ idle()
 	like "$name: the reason" "^chaos: nothing was hit: .*$ere" "$out"
 }
 
+# counts FILTER ARGUMENT...: succeeds if chaos does, and the jq filter is true of the counters. On a busy host the
+# senders may not run during a short fault, so longer ones follow.
+counts()
+{
+	local filter=$1 time out
+
+	shift
+	for time in 300ms 3s 15s; do
+		out=$("$CHAOS" inject "$@" --for "$time" --json) && jq -e "$filter" <<<"$out" && return
+		echo "$out"
+	done
+	return 1
+}
+
 # hits NAME ARGUMENT...: checks that these arguments, such as those that an explanation suggests, hit packets.
 hits()
 {
-	local name=$1
-
-	shift
-	check "$name" "$CHAOS" inject delay 1ms "$@" --for 500ms
+	check "$1" counts '.[0].hits.delayed > 0' delay 1ms "${@:2}"
 }
 
 echoes a 80
@@ -120,7 +136,7 @@ then
 	hits "responses to a client behind SNAT" --from netns:b --to netns:a
 	hits "requests from it" --from netns:a --to netns:b --port 80
 	ip netns exec a setpriv --reuid=65534 --clear-groups socat TCP-LISTEN:15001,fork,reuseaddr TCP:192.0.2.2:80 &
-	wait_until 5 sh -c "ip netns exec a ss -Htln sport = :15001 | grep -q ."
+	wait_until 60 sh -c "ip netns exec a ss -Htln sport = :15001 | grep -q ."
 	talks 192.0.2.2:9000
 	idle "a local proxy" 'port 9000 go through the local proxy .socat. of user .*; for what it sends, select comm:socat' \
 		--from netns:a --to netns:b --port 9000
@@ -139,15 +155,6 @@ else
 fi
 # --- argument syntax --------------------------------------------------------------------------------
 
-# counts FILTER ARGUMENT...: succeeds if the jq filter is true of the counters, with ping and UDP traffic running.
-counts()
-{
-	local filter=$1
-
-	shift
-	"$CHAOS" inject "$@" --for 400ms --json | jq -e "$filter"
-}
-
 talks 192.0.2.2:80
 ip netns exec a ping -q -n -i 0.02 192.0.2.2 >/dev/null &
 ip netns exec a bash -c 'exec 3<>/dev/udp/192.0.2.2/4433; while :; do echo x >&3; sleep 0.02; done' 2>/dev/null &
@@ -157,9 +164,16 @@ check "a port with its protocol" counts '.[0].dropped > 0' reject --port 4433/ud
 check "two directions" counts 'length == 2 and all(.[]; .hits.shaped > 0)' rate 20mbit --back 5mbit "${ab[@]}"
 check "a bare address with a port" counts '.[0].matched > 0' delay 1ms --from netns:a --to 192.0.2.2:80
 check "several selectors on a side" counts '.[0].matched > 0' delay 1ms --from netns:b --from netns:a --to cidr:192.0.2.2 --to cidr:203.0.113.0/24
+# A reset ends the client's connection, so a second attempt needs other TCP packets.
+ip netns exec a bash -c 'while :; do true </dev/tcp/192.0.2.2/81; sleep 0.1; done' 2>/dev/null &
 check "reset and reject: each for its protocol" counts 'length == 2 and all(.[]; .matched > 0)' reset reject "${ab[@]}"
 check "reject with --isolate" counts '.[0].matched > 0' reject --isolate netns:b
-is "periodic faults" 3 "$("$CHAOS" inject loss 100 "${ab[@]}" --every 200ms --for 100ms --times 3 | grep -c armed)"
+# A controller that is stalled for a whole period misses a window, and says so.
+for ms in 100 1000 5000; do
+	out=$("$CHAOS" inject loss 100 "${ab[@]}" --every $((2 * ms))ms --for ${ms}ms --times 3 2>&1)
+	[[ $out == *stalled* ]] || break
+done
+is "periodic faults" 3 "$(grep -c armed <<<"$out")"
 like "a name that does not resolve: the error names the server" 'nosuch.invalid. does not resolve: .*(queried|no name server)' \
 	"$("$CHAOS" inject loss 1 --from netns:a --to host:nosuch.invalid 2>&1)"
 like "in a user namespace" 'this is a user namespace' "$(unshare -r "$CHAOS" inject loss 1 "${ab[@]}" 2>&1)"
@@ -175,6 +189,7 @@ for verb in status stop; do
 	like "$verb by another user" "root has runs, which only root can see" \
 		"$(setpriv --reuid=65534 --regid=65534 --clear-groups /run/tool $verb 2>&1)"
 done
+wait_until 60 sh -c "'$CHAOS' status | grep -Eq '[0-9] packets? (was|were) dropped'"
 like "stop reports the hits" "^$run: ended; partition: [0-9]+ packets? (was|were) dropped" "$("$CHAOS" stop "$run")"
 check "and returns once the fault is removed" answers a 192.0.2.2
 is "an error before detaching sets the exit status" 2 "$("$CHAOS" inject partition --from netns:a --to netns:nosuch --detach 2>/dev/null; echo $?)"

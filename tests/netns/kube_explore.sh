@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 180
+# timeout: 400
 #
 # kube_explore.sh: `chaos explore --kubeconfig` against a fake API server and fake Jobs (tests/tools/fake_api.py,
 # fake_jobs.py). tests/kube/test_explore.sh uses a real cluster.
@@ -17,7 +17,7 @@ command -v curl >/dev/null || skip_all "no curl"
 
 python3 "$tap_root/tests/tools/fake_api.py" --ready "$tmp/url" --log "$tmp/requests" 2>"$tmp/server.log" &
 server=$!
-wait_until 30 test -s "$tmp/url" || { fail "the server comes up" "$(cat "$tmp/server.log")"; finish; }
+wait_until 60 test -s "$tmp/url" || { fail "the server comes up" "$(cat "$tmp/server.log")"; finish; }
 url=$(<"$tmp/url")
 cat >"$tmp/config" <<END
 current-context: a

@@ -7,7 +7,13 @@
 # A row is CONTEXT | WRONG | FORM. With WRONG in place of the @ in CONTEXT, chaos must exit with status 2 and show FORM in
 # backquotes. With FORM in its place, chaos must accept the input.
 # shellcheck disable=SC2016 # backquotes and ${...} are for chaos
-. "$(dirname "$0")/../lib/tap.sh"
+. "$(dirname "$0")/../safety/lib.sh"
+# The forms name containers and pods, which must not match those of other tests.
+private_host "$@"
+pair_cleanup()
+{
+	umount -l "$work/proc" && rmdir "$work/proc" "$work"
+}
 # shellcheck source=tests/netns/tools/pair.sh
 . "$(dirname "$0")/tools/pair.sh"
 cd "$tmp" || exit 2
@@ -126,8 +132,7 @@ endpoints: {a: {@}} | labelSelectors: {app: web} | pods: {namespace: shop, label
 endpoints: {a: {pods: {@}}} | matchLabels: {app: web} | labels: {app: web}
 EOF
 
-# A server with a name and a port that nothing else has.
-server=srv$$ port=$((20000 + $$ % 10000))
+server=srv port=7000
 cp "$(command -v socat)" "$server"
 nsenter --net="/run/netns/$A" "./$server" "TCP-LISTEN:$port,fork" EXEC:cat &
 pid=$!
