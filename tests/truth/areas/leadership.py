@@ -466,6 +466,27 @@ def a_fault_that_the_leader_outlasted_has_no_election(t, run):
         yield f't_elect is {found}, expected {elected}'
 
 
+@prop
+def a_failover_is_timed_from_the_fault_that_hit_the_leader(t, run):
+    """A partition throughout the run cuts off a follower or the first leader. Meanwhile another fault hits the leader."""
+    if t.real or t.s['family'] != 'elections' or t.s['seed'] % 4 != 1:
+        return
+    rng, s = random.Random(t.s['seed']), copy.deepcopy(t.s)
+    s.update(duration=11, script=[], faults=[], workloads=[], impairments=[], expect=[], allow=[], busy_host=None, roles=0.2)
+    add_nodes(s, 5)
+    first, elected = rng.choice(['n1', 'n5']), uniform(rng, 0.5, 2)
+    add_fault(s, 'partition', 1, 9, sides=isolate(s, first))
+    add_fault(s, *rng.choice([('partition', 6, 3), ('kill', 6, 3)]), sides=isolate(s, 'n2'), target='n2')
+    if first == 'n1':
+        add_episode(s, 'lead', ['n1'], 0, 2, epoch=1)
+    add_episode(s, 'lead', ['n2'], 2.5 * (first == 'n1'), 6.4, epoch=2)
+    add_episode(s, 'lead', ['n3'], round(6 + elected, 3), epoch=3)
+    expected = [(1, 1.5)] * (first == 'n1') + [(6, elected)]
+    found = [(f['at_s'], f['t_elect_s']) for f in chaos.run_virtual(s)[1].summary['split_brain']['resources'][0]['failovers']]
+    if len(found) != len(expected) or any(abs(a - b) > 0.25 for x, y in zip(found, expected) for a, b in zip(x, y)):
+        yield f'the failovers are {found}, expected {expected}'
+
+
 @role_finding('leader.failover')
 def _(t):
     if failovers(t) is ANY:
@@ -640,6 +661,6 @@ defect('leadership: lost writes are L4 without writes on both sides', SPLIT, 'if
 defect("leadership: the client's node is taken for the server", CONNECTIVITY, 'x->target >= 0 ? x->target : node', 'node',
        family='failover', caught_by='split_brain.minorities')
 defect('leadership: every failover is measured from the first fault', 'user/judge/analysis/leadership/failover.c',
-       'next < w.n && prolongs(h, c, w.v[next - 1], w.v[next]);',
+       'next < n && prolongs(h, c, d[next - 1], d[next]);',
        'next < w.n && (prolongs(h, c, w.v[next - 1], w.v[next]) || true);', family='elections',
        caught_by='availability.t_elect_s')

@@ -10,12 +10,15 @@
  * Each pulse of a fault counts as a fault. One that finds no leader prolongs the failover of the
  * one before it, unless that was another fault and the leader outlasted it. Partitions and faults on
  * the leader's processes take precedence: another fault, such as a delay throughout the run, counts
- * only if it overlaps none of them.
+ * only if it overlaps none of them. Faults that overlap count as one, until one of them hits a
+ * leader that the others did not: it stops its processes, or takes away its majority.
  */
 #include "judge/analysis/leadership/failover.h"
+#include "judge/analysis/connectivity.h"
 #include "judge/analysis/intervals.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
+#include "lib/compare.h"
 #include "lib/memory.h"
 
 #include <stdlib.h>
@@ -100,17 +103,13 @@ static const struct claim *successor(const struct claims *c, const struct claim 
 
 /* ---- the faults from which a failover is measured ---- */
 
-static bool takes_precedence(const struct history *h, const struct history_fault *f,
-			     const struct claims *c, int64_t at_ns)
-{
-	const struct claim *leader = f->processes_of.n ? claim_at(c, at_ns) : NULL;
+struct disruption {
+	int64_t start_ns, end_ns;
+	bool partition;
+	int hit; /* the leader that it hit, or -1 */
+};
 
-	for (size_t i = 0; leader && i < f->processes_of.n; i++)
-		if (f->processes_of.v[i] == leader->node ||
-		    f->processes_of.v[i] == h->endpoint_of[leader->node])
-			return true;
-	return f->partition;
-}
+ORDER_BY(by_start, struct disruption, start_ns, end_ns);
 
 static bool overlaps(const struct windows *all, struct window w)
 {
@@ -119,29 +118,77 @@ static bool overlaps(const struct windows *all, struct window w)
 	return i < all->n && all->v[i].start_ns < w.end_ns;
 }
 
-static struct windows fault_windows(const struct history *h, const struct claims *c)
+static bool is_in_minority(const struct connectivity *net, int node, int64_t t_ns)
 {
-	struct windows all = {0};
-	size_t first = 0;
+	const size_t i = windows__after(&net->periods, t_ns);
+	const struct components *g;
 
-	for (int pass = 0; pass < 2; pass++) {
-		for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
-			for (size_t k = 0; k < f->actual.n; k++) {
-				struct window w = f->actual.v[k];
-				bool precedes = takes_precedence(h, f, c, w.start_ns);
-
-				if (pass ? !precedes &&
-						    !overlaps(&(struct windows){all.v, first}, w)
-					 : precedes)
-					*ARRAY_ADD(all.v, all.n) = w;
-			}
-		windows__merge(&all);
-		first = all.n;
-	}
-	return all;
+	if (i == net->periods.n || net->periods.v[i].start_ns > t_ns)
+		return false;
+	g = &net->v[net->of_period[i]];
+	return g->of[node] >= 0 && 2 * g->size[g->of[node]] <= net->n_servers;
 }
 
-static bool is_next_pulse(const struct history *h, struct window before, struct window w)
+static struct disruption disruption_of(const struct connectivity *net, const struct claims *c,
+				       const struct history_fault *f, struct window w)
+{
+	const struct claim *leader = claim_at(c, w.start_ns);
+	bool hits = leader && f->partition && is_in_minority(net, leader->node, w.start_ns);
+
+	for (size_t i = 0; leader && i < f->processes_of.n; i++)
+		hits |= f->processes_of.v[i] == leader->node ||
+			f->processes_of.v[i] == net->h->endpoint_of[leader->node];
+	return (struct disruption){w.start_ns, w.end_ns, f->partition, hits ? leader->node : -1};
+}
+
+static bool takes_precedence(const struct disruption *d)
+{
+	return d->partition || d->hit >= 0;
+}
+
+/* Adds @d to the earlier disruption @to, unless it starts a failover of its own. */
+static bool absorb(struct disruption *to, const struct disruption *d)
+{
+	if (d->start_ns > to->end_ns ||
+	    (d->start_ns > to->start_ns && d->hit >= 0 && d->hit != to->hit))
+		return false;
+	to->end_ns = max_ns(to->end_ns, d->end_ns);
+	to->partition |= d->partition;
+	to->hit = to->hit >= 0 ? to->hit : d->hit;
+	return true;
+}
+
+/* Returns the disruptions of resource @r in order, for the caller to free. */
+static struct disruption *find_disruptions(const struct history *h, const struct claims *c,
+					   size_t r, size_t *ret_n)
+{
+	_cleanup_(connectivity__free) struct connectivity net = {0};
+	_cleanup_(cleanup_windows) struct windows preceding = {0};
+	struct disruption *v = NULL;
+	size_t all = 0, n = 0;
+
+	connectivity__compute(h, &h->resources[r].nodes, &net);
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
+		for (size_t k = 0; k < f->actual.n; k++) {
+			*ARRAY_ADD(v, all) = disruption_of(&net, c, f, f->actual.v[k]);
+			if (takes_precedence(&v[all - 1]))
+				*ARRAY_ADD(preceding.v, preceding.n) = f->actual.v[k];
+		}
+	windows__merge(&preceding);
+	if (all)
+		qsort(v, all, sizeof(*v), by_start);
+	for (size_t i = 0; i < all; i++) {
+		const struct window w = {v[i].start_ns, v[i].end_ns};
+
+		if ((takes_precedence(&v[i]) || !overlaps(&preceding, w)) &&
+		    !(n && absorb(&v[n - 1], &v[i])))
+			v[n++] = v[i];
+	}
+	*ret_n = n;
+	return v;
+}
+
+static bool is_next_pulse(const struct history *h, struct disruption before, struct disruption w)
 {
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
 		for (size_t k = 1; k < f->actual.n; k++)
@@ -151,8 +198,8 @@ static bool is_next_pulse(const struct history *h, struct window before, struct 
 	return false;
 }
 
-static bool prolongs(const struct history *h, const struct claims *c, struct window before,
-		     struct window w)
+static bool prolongs(const struct history *h, const struct claims *c, struct disruption before,
+		     struct disruption w)
 {
 	return !claim_at(c, w.start_ns) &&
 	       (!claim_at(c, before.end_ns) || is_next_pulse(h, before, w));
@@ -207,21 +254,21 @@ static void follow(const struct claims *c, const struct timing *t, const struct 
 static void find_failovers(const struct history *h, const struct timing *t, const struct claims *c,
 			   size_t r, struct failovers *ret)
 {
-	_cleanup_(cleanup_windows) struct windows w = fault_windows(h, c);
+	size_t n;
+	_cleanup_free_ struct disruption *d = find_disruptions(h, c, r, &n);
 
-	for (size_t i = 0, next; i < w.n; i = next) {
-		struct failover v = {.at_ns = w.v[i].start_ns,
-				     .partition = t->partitioned && overlaps(&t->cut, w.v[i])};
+	for (size_t i = 0, next; i < n; i = next) {
+		struct failover v = {.at_ns = d[i].start_ns, .partition = d[i].partition};
 		const struct claim *old = claim_at(c, v.at_ns);
 
-		for (next = i + 1; next < w.n && prolongs(h, c, w.v[next - 1], w.v[next]);)
+		for (next = i + 1; next < n && prolongs(h, c, d[next - 1], d[next]);)
 			next++;
-		v.heal_ns = w.v[next - 1].end_ns;
-		if (next == w.n && (v.partition ? t->heal_ns : t->last_clear_ns) == HISTORY_NONE)
+		v.heal_ns = d[next - 1].end_ns;
+		if (next == n && (v.partition ? t->heal_ns : t->last_clear_ns) == HISTORY_NONE)
 			v.heal_ns = HISTORY_NONE;
 		if (!old && !i)
 			old = first_sampled_claim(h, c, r, v.at_ns);
-		follow(c, t, old, old || i, next < w.n ? w.v[next].start_ns : INT64_MAX, &v);
+		follow(c, t, old, old || i, next < n ? d[next].start_ns : INT64_MAX, &v);
 		if (v.stepdown_ns == HISTORY_NONE && v.elect_ns == HISTORY_NONE)
 			continue;
 		*ARRAY_ADD(ret->v, ret->n) = v;
