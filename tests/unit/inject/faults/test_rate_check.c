@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * test_rate_check.c: when a rate that is not reached is an impairment. A real one would take several
+ * Gbit/s, so this file stands in for the data plane and the journal.
+ */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "inject/faults/rate_check.h"
+#include "lib/clock.h"
+
+#pragma GCC diagnostic ignored "-Wunused-parameter"
+
+#define STEP_NS (500 * NS_PER_MS)
+#define ASKED 1e9 /* bytes per second */
+
+static struct dp_line_stats line;
+static struct impairment recorded;
+static int n_recorded;
+
+int dataplane__line_stats(struct dataplane *dp, struct dp_line_stats *ret)
+{
+	*ret = line;
+	return 0;
+}
+
+void journal__impair(struct journal *j, const struct impairment *imp, const char *fmt, ...)
+{
+	recorded = *imp;
+	n_recorded++;
+}
+
+/*
+ * Returns the number of impairments. Each character is a sample: `x` is half of the rate with a busy
+ * delay line, `i` the same with an idle one, `r` the whole rate, and `l` very little.
+ */
+static int impairments_of(const char *samples)
+{
+	struct fault f = {.name = (char[]){"slow"},
+			  .rate.bytes_per_s = {.from = ASKED, .to = ASKED}};
+	struct experiment e = {.faults = &f, .n_faults = 1};
+	struct fault_state states[2] = {{.f = &f, .active = true}};
+	struct inject_context ctx = {.e = &e};
+	struct rate_check *c = rate_check__new(&ctx);
+
+	line = (struct dp_line_stats){0};
+	n_recorded = 0;
+	for (const char *s = samples; *s; s++) {
+		line.busy_ns += *s == 'i' ? 0 : STEP_NS;
+		states[0].total.matched_bytes += (uint64_t)(ASKED / (*s == 'r'	 ? 2
+								     : *s == 'l' ? 2000
+										 : 4));
+		rate_check__tick(c, states, (s - samples + 1) * STEP_NS);
+	}
+	rate_check__free(c);
+	return n_recorded;
+}
+
+static void a_saturated_delay_line_is_reported_once(void **state)
+{
+	assert_int_equal(impairments_of("rxxxxxxx"), 1);
+	assert_int_equal(recorded.kind, IMPAIRMENT_RATE_NOT_REACHED);
+	assert_int_equal(recorded.from_ns, STEP_NS);
+	assert_int_equal(recorded.to_ns, 4 * STEP_NS);
+}
+
+static void other_limits_are_no_impairment(void **state)
+{
+	assert_int_equal(impairments_of("rrrr"), 0);
+	assert_int_equal(impairments_of("iiii"), 0);
+	assert_int_equal(impairments_of("llll"), 0);
+	assert_int_equal(impairments_of("xxrxx"), 0);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_saturated_delay_line_is_reported_once),
+		cmocka_unit_test(other_limits_are_no_impairment),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
