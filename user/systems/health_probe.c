@@ -118,6 +118,16 @@ static bool is_wrong(const struct custom_exchange *x, const struct match_result 
 	return x->via == VIA_HTTP || match->status == 1;
 }
 
+/*
+ * Returns whether a command has failed without saying that its condition is false, by the rule for
+ * invariants. It may have got no response, as curl with the status 7 or 28.
+ */
+static bool has_no_result(const struct custom_exchange *x, const struct match_result *match,
+			  const struct response *a)
+{
+	return x->via == VIA_COMMAND && match->status && !is_wrong(x, match, a);
+}
+
 static void health_query(void *state, int64_t deadline_ns, struct sample *s)
 {
 	struct health_probe *q = state;
@@ -140,6 +150,8 @@ static void health_query(void *state, int64_t deadline_ns, struct sample *s)
 	if (c->purpose != PURPOSE_HEALTH && is_wrong(c->exchange, &match, &a))
 		a.cause = CAUSE_WRONG_RESPONSE;
 	else if (c->purpose != PURPOSE_HEALTH && a.cause == CAUSE_WRONG_RESPONSE)
+		a.cause = CAUSE_OTHER;
+	else if (has_no_result(c->exchange, &match, &a))
 		a.cause = CAUSE_OTHER;
 	sample__fail(s, a.cause, "%s", a.error);
 	if (a.cause == CAUSE_WRONG_RESPONSE)

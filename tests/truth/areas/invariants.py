@@ -4,7 +4,7 @@ import copy
 import random
 
 import chaos
-from compare import ANY, NEVER, UNKNOWN, between, finding, metric, prop
+from compare import ANY, NEVER, UNKNOWN, agrees, between, finding, metric, near, prop
 from scenario import FOREVER, add_fault, add_nodes, add_workload, family, isolate, uniform
 from virtual.harness import extension
 from virtual.world import ns
@@ -33,6 +33,10 @@ def rules_of(s):
     return [r for r in s.get('invariants', []) if r['name'] != 'within' or heal(s)]
 
 
+def is_off(r, at):
+    return any(start <= at < end for start, end in [(r['from'], r['to']), *r.get('again', [])])
+
+
 @extension
 def evaluate(world):
     """A model of the probes that evaluate the invariants, and of the supervisor of the command."""
@@ -42,7 +46,7 @@ def evaluate(world):
                                        'until_ns': ns(s['duration']), 'within_ns': ns(r['within'])})
         at = {'end': s['duration'] + 1, 'always': 0, 'within': heal(s)}[r['name']] + 0.01
         while at < s['duration'] + QUIET:
-            cause = {'false': 'wrong_response', 'silent': 'connection'}[r['state']] if r['from'] <= at < r['to'] else None
+            cause = {'false': 'wrong_response', 'silent': 'connection'}[r['state']] if is_off(r, at) else None
             world.record('probe', at + TOOK, probe=r['name'], node='c1', send_ns=ns(at), good=not cause,
                          **({'cause': cause, 'error': r['state']} if cause else {}))
             at += EVERY
@@ -115,6 +119,23 @@ def _(t):
 @finding('command.failed')
 def _(t):
     return 'command' in t.s and exit_status(t.s) not in (0, UNKNOWN)
+
+
+@prop
+def load_may_make_a_rule_false_for_a_while(t, run):
+    """The rule is true soon after the heal at 4 s. It turns false again, briefly or for too long, with or without load."""
+    if t.s['family'] != 'rules' or not t.s['faults'] or not t.s['workloads']:
+        return
+    rng, s = random.Random(t.s['seed']), copy.deepcopy(t.s)
+    length, loaded = rng.choice([0.3, 1.5, 1.5, 3, FOREVER]), rng.random() < 0.7
+    s.update(duration=16, expect=[], allow=[], impairments=[], busy_host=None)
+    s['invariants'] = [{'name': 'within', 'within': 2, 'state': 'false', 'from': 2, 'to': 4.5,
+                        'again': [(7.1, 7.4), (11.1, 11.1 + length)]}]
+    s['workloads'][0]['more'] = {} if loaded else {'for': 9}
+    found = chaos.run_virtual(s)[1].summary['invariants'][0]
+    time = NEVER if length == FOREVER else near(max(0.5, length) if loaded else 7.1 + length, EVERY)
+    if found['verdict'] != ('pass' if loaded and length < 2 else 'fail') or not agrees(time, found['time_s']):
+        yield f'false for {length} s, {loaded=}: {found}'
 
 
 @prop

@@ -3,6 +3,7 @@
 import copy
 import math
 import random
+import re
 from collections import Counter
 from itertools import pairwise
 
@@ -35,6 +36,18 @@ def mistyped(rng, s):
     add_episode(s, 'errors', ['n1'], status=rng.choice([404, 500]))
     if rng.random() < 0.5:
         add_fault(s, 'partition', 2, 2, sides=isolate(s, 'n1'))
+
+
+@family(weight=0.3, real=False)
+def wrong_bodies(rng, s):
+    """While a server is delayed, some of its responses have the wrong body. The clients may retry them."""
+    add_nodes(s, 1, 1)
+    s['duration'] = 10
+    w = add_workload(s, 'http', ['c1'], 'n1', rate=10, timeout=0.5, ok='^right$')
+    if rng.random() < 0.5:
+        w['retry'] = {**w['retry'], 'policy': 'immediate', 'attempts': 3}
+    add_fault(s, 'delay', 3, 2, source='c1', target='n1', latency=0.02)
+    add_episode(s, 'wrong', ['n1'], 3.2, 4.8, ratio=rng.choice([0.05, 0.3]))
 
 
 @family(real=False)
@@ -125,6 +138,26 @@ def _(t):
     if not is_plain(t):
         return ANY
     return bool(failed(t)) and f'^{len(failed(t)):,} of {len(operations(t)):,} requests? failed'
+
+
+def wrong_responses(t):
+    return sum(a.cause == 'wrong_response' for a in t.attempts)
+
+
+@metric('requests.wrong')
+def _(t):
+    return wrong_responses(t) if operations(t) else UNKNOWN
+
+
+@finding('requests.wrong')
+def _(t):
+    return bool(wrong_responses(t)) and f'^{wrong_responses(t)} responses? had'
+
+
+@prop
+def a_wrong_response_fails_the_run(t, run):
+    if wrong_responses(t) and not t.s['allow'] and not t.s['expect'] and run.summary['verdict'] != 'fail':
+        yield f"the verdict is {run.summary['verdict']}"
 
 
 @fact
@@ -348,6 +381,33 @@ def a_workload_that_ends_while_failing_shows_no_recovery(t, run):
     yield from (text for text in summary['findings'] if 'its baseline of' in text or 'The run ended too soon' in text)
 
 
+@prop
+def phases_say_what_their_requests_saw(t, run):
+    """A request that is due shortly before or after a window may belong to it."""
+    if t.real or not is_plain(t) or t.s['impairments'] or len(t.faults) != 1 or len(fault_windows(t)) != 1:
+        return
+    start, end = fault_windows(t)[0]
+    lead = 0.2 + max(o[-1].ended - o[0].due for o in operations(t))
+
+    def rates(low, high, margin):
+        """Returns the lowest and the highest error rate."""
+        inner, outer = ([o for o in operations(t) if low + m <= o[0].due < high - m] for m in (margin, -margin))
+        bad, good = (sum(served(o) == which for o in inner) for which in (False, True))
+        return bad / max(1, len(outer)), 1 - good / max(1, len(outer))
+
+    before = rates(-math.inf, start, lead)
+    for row in run.summary['phases']:
+        low, high = {'baseline': before, 'recovery': rates(end, math.inf, lead)}.get(row['window']) or rates(start, end, lead)
+        said = re.search(r'([\d.]+) % of the requests failed', row['change'] or '')
+        if said and not low - 0.001 <= float(said[1]) / 100 <= high + 0.001:
+            yield f"{row['change']} The error rate is {low:.3f} to {high:.3f}"
+        if not said and row['window'] != 'baseline' and low > before[1] + 0.011:
+            yield f"at least {low:.3f} of the requests failed in {row['window']}, which says {row['change']}"
+        rose = re.search(r'response time rose from .* to \D*([\d.]+) (m?s)', row['change'] or '')
+        if rose and float(rose[1]) / {'s': 1, 'ms': 1000}[rose[2]] > lead - 0.19:
+            yield f"{row['change']} No request took that long"
+
+
 WORKLOAD = 'user/judge/analysis/workload/'
 defect('requests: those never sent are no errors', WORKLOAD + 'requests.c', 'c->failed++;', 'c->failed += sent;',
        family='comeback', caught_by='requests.error_rate')
@@ -367,3 +427,5 @@ defect('recovery: a service that never came back has a recovery time', WORKLOAD 
        'if (is_still_down(&c, w) && !last)', family='comeback', caught_by='recovery.time_s')
 defect('recovery: the next fault ends an outage', WORKLOAD + 'recovery.c', 'b.v[i].down_ns >= TAIL_MIN_NS', 'b.v[i].down_ns < 0',
        family='repeated', caught_by='a_service_that_is_down_between_faults_never_recovered')
+defect('requests: a wrong response during a fault passes', 'user/judge/verdict/evidence.c', 'return at->a->requests.wrong;',
+       'return !at;', family='wrong_bodies', caught_by='a_wrong_response_fails_the_run')

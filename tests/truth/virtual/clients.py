@@ -213,7 +213,7 @@ class Client:
         self.connection.close()
         self.end()
 
-    def on_response(self, status, _):
+    def on_response(self, status, body):
         a = self.attempt
         if self.workload.is_stalled(a.sent):
             return
@@ -224,6 +224,8 @@ class Client:
             a.status = status
         if not self.is_success(status):
             a.outcome, a.cause = 'fail', 'error_response'
+        elif body == 'wrong' and 'ok' in self.spec['more']:
+            a.outcome, a.cause = 'fail', 'wrong_response'
         elif a.op == 'read':
             a.found = status == 'ok'
         elif a.op == 'add':

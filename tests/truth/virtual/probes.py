@@ -81,16 +81,16 @@ class HealthProbe:
 
     def on_response(self, status, body):
         self.end('connection' if status is None else 'error_response' if status != 200 else
-                 'wrong_response' if body != 'right' else None)
+                 'wrong_response' if body != 'right' else None, status)
 
-    def end(self, cause):
+    def end(self, cause, status=None):
         world, spec = self.world, self.spec
         self.connection.close()
         self.connection = None
         if world.observing:
             world.truth.probes[spec['name']].append((self.sent, world.now, cause))
         world.record('probe', probe=spec['name'], node=spec['node'], send_ns=ns(self.sent), good=not cause,
-                     **({'cause': cause, 'error': ERRORS[cause]} if cause else {}))
+                     **({'cause': cause, 'error': ERRORS[cause]} if cause else {}), **({'status': status} if status else {}))
         world.at(max(self.sent + spec['every'], world.now), self.send)
 
 

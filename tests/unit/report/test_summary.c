@@ -265,8 +265,9 @@ static void nobody_leads(void **state)
 	ev__roles(&e, "n2", 21000, 23900, 0, 2);
 	ev__roles(&e, "n2", 23900, 30000, 1, 13);
 	s = ev__until(&e, 30000, "final");
-	assert_true(
-		ev__says(s, "No node led db for 2.9 s from +21.0 s, while no fault was active."));
+	assert_true(ev__says(
+		s,
+		"No node led db for 2.9 s from +21.0 s, while no fault of this run was active."));
 	assert_true(ev__says(s, "No split brain: at no time did two nodes certainly claim db."));
 }
 

@@ -16,6 +16,10 @@
  *
  * Its time is the longest from a heal to the start of the first evaluation that found it true, and
  * that no wrong result followed.
+ *
+ * While clients run, each request may make a rule such as "the outbox is empty" false for a moment.
+ * So if it turns false under load, `within` and its time count anew from then, as from a heal. The
+ * final evaluation has no such grace.
  */
 #include "judge/analysis/invariants.h"
 #include "judge/analysis/format.h"
@@ -67,26 +71,49 @@ static void judge_always(struct invariant *inv, struct evaluations e)
 	}
 }
 
+static bool is_under_load(const struct history *h, const struct timing *t, int64_t t_ns)
+{
+	for (size_t i = 0; i < h->n_workloads; i++) {
+		const struct window w = timing__active(h, t, i);
+
+		if (w.start_ns <= t_ns && t_ns < w.end_ns)
+			return true;
+	}
+	return false;
+}
+
 /* Judges the evaluations from index *@at on that fall into @w, which starts with a heal. */
-static void judge_heal(struct invariant *inv, struct evaluations e, size_t *at, struct window w,
-		       bool last)
+static void judge_heal(const struct history *h, const struct timing *t, struct invariant *inv,
+		       struct evaluations e, size_t *at, struct window w)
 {
 	const int64_t within_ns = inv->probe->within_ns;
-	int64_t true_ns = HISTORY_NONE;
+	const bool last = w.end_ns == INT64_MAX;
+	int64_t true_ns = HISTORY_NONE, since_ns = w.start_ns;
+	const struct history_probe_result *held = NULL; /* the latest result, if it was true */
 	bool was_wrong = false;
 
 	for (; *at < e.n && e.v[*at].t_ns < w.end_ns; ++*at) {
 		const struct history_probe_result *x = &e.v[*at];
 
-		if (x->send_ns < w.start_ns)
+		if (x->send_ns < w.start_ns || (x->error && !is_wrong(x)))
 			continue;
-		if (is_wrong(x) && x->send_ns - w.start_ns > within_ns)
+		if (!x->error) {
+			if (!held && x->send_ns - since_ns > true_ns)
+				true_ns = x->send_ns - since_ns;
+			inv->relapsed |= since_ns != w.start_ns;
+			held = x;
+			continue;
+		}
+		if (held)
+			since_ns = is_under_load(h, t, held->send_ns) ? x->send_ns : w.start_ns;
+		if (*at + 1 == e.n)
+			since_ns = w.start_ns;
+		if (x->send_ns - since_ns > within_ns)
 			add_violation(inv, x);
-		if (is_wrong(x))
+		if (since_ns == w.start_ns)
 			true_ns = HISTORY_NONE;
-		else if (!x->error && true_ns == HISTORY_NONE)
-			true_ns = x->send_ns - w.start_ns;
-		was_wrong |= is_wrong(x);
+		held = NULL;
+		was_wrong = true;
 	}
 	if (true_ns == HISTORY_NONE && last && was_wrong)
 		inv->time_ns = HISTORY_NEVER;
@@ -100,22 +127,21 @@ static void judge_heal(struct invariant *inv, struct evaluations e, size_t *at, 
 				inv->probe->name, as_seconds(within_ns).v, as_time(w.start_ns).v));
 }
 
-static void judge_within(struct invariant *inv, struct evaluations e, const struct windows *faults)
+static void judge_within(const struct history *h, const struct timing *t, struct invariant *inv,
+			 struct evaluations e)
 {
+	const struct windows *faults = &t->faults;
 	size_t at = 0;
 
 	if (!faults->n)
 		add_doubt(inv,
 			  xasprintf("invariant `%s` counts from a heal, but no fault was active",
 				    inv->probe->name));
-	for (size_t i = 0; i < faults->n; i++) {
-		const bool last = i + 1 == faults->n;
-
-		judge_heal(inv, e, &at,
-			   (struct window){faults->v[i].end_ns,
-					   last ? INT64_MAX : faults->v[i + 1].start_ns},
-			   last);
-	}
+	for (size_t i = 0; i < faults->n; i++)
+		judge_heal(h, t, inv, e, &at,
+			   (struct window){faults->v[i].end_ns, i + 1 < faults->n
+									? faults->v[i + 1].start_ns
+									: INT64_MAX});
 }
 
 static void judge_node(const struct history *h, const struct timing *t, struct invariant *inv,
@@ -134,7 +160,7 @@ static void judge_node(const struct history *h, const struct timing *t, struct i
 	if (inv->probe->purpose == PURPOSE_ALWAYS)
 		judge_always(inv, e);
 	else if (inv->probe->purpose == PURPOSE_WITHIN)
-		judge_within(inv, e, &t->faults);
+		judge_within(h, t, inv, e);
 	else if (final && is_wrong(last))
 		add_violation(inv, last);
 }

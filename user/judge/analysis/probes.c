@@ -8,7 +8,8 @@
  * the probe got a response earlier and no fault explains it, which makes it an outage. A failure is
  * conclusive if such results alone reach the threshold, or if the successes did not come in time.
  * During a fault, a response that says "unavailable" counts as none, so that failing fast is not
- * judged worse than hanging.
+ * judged worse than hanging. So does a failure whose cause is not known, such as that of a command
+ * whose exit status does not mean "false".
  */
 #include "judge/analysis/probes.h"
 #include "judge/analysis/intervals.h"
@@ -31,7 +32,8 @@ static bool near_fault(const struct history *h, int64_t t_ns)
 
 static bool is_unavailable(const struct history *h, const struct history_probe_result *a)
 {
-	return a->error && a->status >= 502 && a->status <= 504 && near_fault(h, a->t_ns);
+	return a->error && (a->cause == CAUSE_OTHER || (a->status >= 502 && a->status <= 504)) &&
+	       near_fault(h, a->t_ns);
 }
 
 static bool is_response(const struct history *h, const struct history_probe_result *a)

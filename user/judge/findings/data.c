@@ -50,13 +50,6 @@ static void lost_writes(struct finding *f)
 		finding__say(f, " and %s", as_time(finding__ns(f, "writes.lost_window_s[1]")).v);
 }
 
-static const char *why_unproved(const struct finding *f)
-{
-	return f->a->writes.all.changing
-		       ? "values were still arriving when the run stopped waiting (see `settle`)"
-		       : "a replica did not respond to the final read";
-}
-
 static void missing_writes(struct finding *f)
 {
 	int64_t n = finding__count(f, "writes.lost");
@@ -67,7 +60,7 @@ static void missing_writes(struct finding *f)
 			     as_plural(finding__count(f, "writes.set_acked"), "acknowledged write",
 				       "acknowledged writes")
 				     .v,
-			     why_unproved(f));
+			     finals__loss_doubt(f->a->writes.all.changing));
 }
 
 static void unreplicated_writes(struct finding *f)
@@ -234,6 +227,36 @@ static void check_passed(struct finding *f)
 			     json__text(f->element, "words", ""));
 }
 
+static const struct messages *messages_of(const struct finding *f)
+{
+	return writes__messages(f->h, &f->a->writes, json__text(f->element, "name", ""));
+}
+
+static void lost_messages(struct finding *f)
+{
+	const struct messages *m = messages_of(f);
+
+	if (m->lost)
+		finding__say(f, "Queue %s lost %s%s", json__text(f->element, "name", ""),
+			     m->lost < m->undelivered ? "at least " : "",
+			     as_plural(finding__count(f, ".lost"), "acknowledged message",
+				       "acknowledged messages")
+				     .v);
+}
+
+static void missing_messages(struct finding *f)
+{
+	const struct messages *m = messages_of(f);
+
+	if (m->undelivered && !m->lost)
+		finding__say(f, "Queue %s never delivered %s, which does not prove a loss: %s",
+			     json__text(f->element, "name", ""),
+			     as_plural(finding__count(f, ".lost"), "acknowledged message",
+				       "acknowledged messages")
+				     .v,
+			     m->doubt);
+}
+
 const struct finding_type data_findings[] = {
 	{"writes.lost", SEVERITY_ERROR, "Acknowledged writes were lost.", lost_writes,
 	 .metrics = {"writes.lost", "writes.set_acked"}},
@@ -250,6 +273,8 @@ const struct finding_type data_findings[] = {
 	{"writes.unexpected", SEVERITY_ERROR,
 	 "The final reads have values that were never written.", unexpected_values,
 	 .metrics = {"writes.unexpected"}},
+	{"messages.lost", SEVERITY_ERROR, "A queue lost acknowledged messages.", lost_messages,
+	 .metrics = {".lost"}, .each = "checks"},
 	{"check.failed", SEVERITY_ERROR, "A check found violations.", check_failed,
 	 .metrics = {".verdict", ".violations"}, .each = "checks"},
 	{"check.inconclusive", SEVERITY_WARNING, "A check could not decide.", check_inconclusive,
@@ -261,6 +286,9 @@ const struct finding_type data_findings[] = {
 	{"writes.missing", SEVERITY_WARNING,
 	 "The final reads lack acknowledged writes, which may not be lost.", missing_writes,
 	 .metrics = {"writes.lost", "writes.set_acked"}},
+	{"messages.missing", SEVERITY_WARNING,
+	 "A queue never delivered acknowledged messages, which may not be lost.", missing_messages,
+	 .metrics = {".lost"}, .each = "checks"},
 	{"writes.none_acknowledged", SEVERITY_WARNING, "No write was acknowledged.",
 	 none_acknowledged, .metrics = {"writes.attempted", "writes.acked"}},
 	{"writes.no_final_read", SEVERITY_WARNING,

@@ -49,7 +49,7 @@ static void metastable(struct finding *f)
 
 	if (!finding__is_true(f, ".metastable"))
 		return;
-	finding__say(f, "Metastable failure: no fault was active at the end of the run, but ");
+	finding__say(f, "Metastable failure: no fault of this run was active at its end, but ");
 	if (m->service)
 		finding__say(
 			f,

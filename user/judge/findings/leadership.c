@@ -281,10 +281,10 @@ static void leaderless(struct finding *f)
 	int64_t from = f->a->failovers[f->index].leaderless_from_ns;
 
 	if (ns)
-		finding__say(f, "No node led %s for %s from %s%s, while no fault was active",
-			     resource_name(f), finding__seconds(f, ".leaderless_s").v,
-			     as_time(from).v,
-			     from + ns >= f->a->timing.end_ns ? " until the end" : "");
+		finding__say(
+			f, "No node led %s for %s from %s%s, while no fault of this run was active",
+			resource_name(f), finding__seconds(f, ".leaderless_s").v, as_time(from).v,
+			from + ns >= f->a->timing.end_ns ? " until the end" : "");
 }
 
 static void unresponsive_nodes(struct finding *f)

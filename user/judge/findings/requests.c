@@ -151,7 +151,7 @@ static void outage(struct finding *f)
 	if (finding__misses_default(f, "availability.outage_s"))
 		finding__say(
 			f,
-			"Workload %s had an outage of %s from %s: no %s succeeded although no fault was active",
+			"Workload %s had an outage of %s from %s: no %s succeeded although no fault of this run was active",
 			f->h->workloads[s->outage_workload].name,
 			finding__seconds(f, "availability.outage_s").v,
 			as_time(s->outage_from_ns).v,
@@ -212,7 +212,7 @@ static void repeated_outages(struct finding *f)
 	if (finding__misses_default(f, "availability.interrupted"))
 		finding__say(
 			f,
-			"Workload %s had repeated outages for %.0f %% of the time in which no fault was active, not counting the longest one",
+			"Workload %s had repeated outages for %.0f %% of the time in which no fault of this run was active, not counting the longest one",
 			f->h->workloads[f->a->clients.interrupted_workload].name,
 			100 * finding__number(f, "availability.interrupted"));
 }
@@ -224,7 +224,7 @@ static void slowdown(struct finding *f)
 	if (finding__misses_default(f, "availability.slow_s") || s->still_slow)
 		finding__say(
 			f,
-			"The median service time of %s rose from %s to %s for %s from %s, although no fault was active",
+			"The median service time of %s rose from %s to %s for %s from %s, although no fault of this run was active",
 			f->h->workloads[s->slow_workload].name, as_seconds(s->baseline_ns).v,
 			as_seconds(s->slowest_ns).v, finding__seconds(f, "availability.slow_s").v,
 			as_time(s->slow_from_ns).v);
@@ -242,7 +242,7 @@ static void missing_at_end(struct finding *f)
 		finding__say(f, "%.1f %% fewer successful responses than usual", 100 * missing);
 	else
 		finding__say(f, "no successful response");
-	finding__say(f, " in the last 5 s of the run, although no fault was active");
+	finding__say(f, " in the last 5 s of the run, although no fault of this run was active");
 }
 
 static void failed_requests(struct finding *f)
@@ -279,6 +279,18 @@ static void failed_requests(struct finding *f)
 		finding__say(f, "%s%s not sent", separator, as_plural(not_sent, "was", "were").v);
 }
 
+static void wrong_responses(struct finding *f)
+{
+	const struct requests *r = &f->a->requests;
+	const int64_t n = finding__count(f, "requests.wrong");
+
+	if (n)
+		finding__say(f, "%s%s a status of success and a body that does not match `ok`%s",
+			     r->wrong_at_least ? "At least " : "",
+			     as_plural(n, "response had", "responses had").v,
+			     r->wrong_at_most ? ", but a fault may have modified it" : "");
+}
+
 static void failed_outside_faults(struct finding *f)
 {
 	const struct error_excess *e = &f->a->requests.excess;
@@ -290,13 +302,15 @@ static void failed_outside_faults(struct finding *f)
 		     f->h->workloads[e->workload].name,
 		     100 * finding__number(f, "requests.failed_excess"),
 		     as_time(e->when.start_ns).v, as_time(e->when.end_ns).v,
-		     !t->faults.n ? "without any fault"
+		     !t->faults.n ? "in a run without faults"
 		     : e->when.end_ns <= t->first_fault_ns
 			     ? "before the first fault"
-			     : "not counting the failures that a fault explains");
+			     : "not counting the failures that a fault of this run explains");
 }
 
 const struct finding_type requests_findings[] = {
+	{"requests.wrong", SEVERITY_ERROR, "Responses with a status of success had a wrong body.",
+	 wrong_responses, .metrics = {"requests.wrong"}},
 	{"availability.outage", SEVERITY_ERROR,
 	 "A workload had a long outage while no fault was active.", outage,
 	 .metrics = {"availability.outage_s"}},

@@ -108,7 +108,14 @@ static void invariant_violated(struct finding *f)
 
 static void invariant_restored(struct finding *f)
 {
-	if (!finding__is_never(f, ".time_s"))
+	if (finding__is_never(f, ".time_s"))
+		return;
+	if (f->a->invariants.v[f->index].relapsed)
+		finding__say(
+			f,
+			"Invariant %s turned false again under load after the heal, and needed up to %s to become true",
+			json__text(f->element, "name", ""), finding__seconds(f, ".time_s").v);
+	else
 		finding__say(f, "Invariant %s was true %s after the heal",
 			     json__text(f->element, "name", ""), finding__seconds(f, ".time_s").v);
 }

@@ -240,6 +240,18 @@ const struct evidence need_requests = {
 	.optional = true,
 };
 
+/* The record does not say which workloads check the body, so only a wrong one shows that. */
+static bool has_wrong_response(const struct metric_at *at)
+{
+	return at->a->requests.wrong;
+}
+
+const struct evidence need_wrong_response = {
+	.name = "a response with a wrong body",
+	.holds = has_wrong_response,
+	.optional = true,
+};
+
 /* ---- checks, probes, servers ---- */
 
 static bool has_check_result(const struct metric_at *at)
@@ -268,6 +280,25 @@ const struct evidence need_other_than_set = {
 	.name = "a check other than `set`, which the defaults on writes cover",
 	.holds = is_other_than_set,
 	.optional = true,
+};
+
+static bool is_queue(const struct metric_at *at)
+{
+	return !strcmp(json__text(at->json, "check", ""), "queue");
+}
+
+static bool lists_queues(const struct expect_names *x)
+{
+	return may_check(x, "queue", true);
+}
+
+const struct evidence need_queue = {
+	.name = "the check `queue`",
+	.holds = is_queue,
+	.why = "it is measured only for a queue",
+	.optional = true,
+	.possible = lists_queues,
+	.impossible = "no workload has `check: queue`",
 };
 
 static bool lists_probes(const struct expect_names *x)
@@ -322,9 +353,8 @@ static void describe_probe(const struct metric_at *at, struct text *t)
 {
 	text__add(t, "probe `%s` %s, which proves no violation: %.200s",
 		  json__text(at->json, "name", ""),
-		  probes__totals(at->a->h, at->i).unavailable
-			  ? "found the service unavailable during a fault"
-			  : "got no response",
+		  probes__totals(at->a->h, at->i).unavailable ? "got no result during a fault"
+							      : "got no response",
 		  json__text(at->json, "error", ""));
 }
 

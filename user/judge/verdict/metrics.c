@@ -11,6 +11,7 @@
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/hits.h"
+#include "lib/json.h"
 
 #include <math.h>
 
@@ -90,6 +91,19 @@ static const struct metric_list client_sides = {
 static struct metric_value lost_by_side(const struct metric_at *at)
 {
 	return count(at->a->writes.lost_by_side[at->i]);
+}
+
+static struct metric_value lost_messages(const struct metric_at *at)
+{
+	const struct messages *m =
+		writes__messages(at->a->h, &at->a->writes, json__text(at->json, "name", ""));
+
+	if (!m)
+		return count(HISTORY_NONE);
+	if (m->lost == m->undelivered)
+		return count(m->lost);
+	return m->lost ? (struct metric_value){VALUE_AT_LEAST, (double)m->lost}
+		       : (struct metric_value){VALUE_AT_MOST, (double)m->undelivered};
 }
 
 /* ---- split brain ---- */
@@ -975,6 +989,15 @@ const struct metric metric_table[] = {
 	 .no_window = "a check needs the whole history",
 	 .by_default = "== 0",
 	 .default_needs = {&need_other_than_set}},
+	{.path = "checks[name].lost",
+	 .list = &checks,
+	 .get = lost_messages,
+	 .help = "Acknowledged messages of a queue that no client popped, and that are on no replica at the end; a bound if pops got no response.",
+	 .needs = {&need_workloads, &need_queue},
+	 .if_absent = "there was no final read",
+	 .worse = WORSE_HIGHER,
+	 .no_window = WHOLE_FINAL,
+	 .by_default = "== 0"},
 
 	{.path = "wire.vrrp[router].overlap_s",
 	 .list = &routers,
@@ -1165,6 +1188,16 @@ const struct metric metric_table[] = {
 	 .needs = NEEDS_REQUESTS,
 	 .subject = SUBJECT_RUN,
 	 .scope = SCOPE_SCHEDULED},
+	{.path = "requests.wrong",
+	 .field = OF(requests.wrong),
+	 .at_least = OF(requests.wrong_at_least),
+	 .at_most = OF(requests.wrong_at_most),
+	 .help = "Responses with a status of success whose body did not match `ok`, even if a retry succeeded; a bound if a fault may have modified them.",
+	 .needs = NEEDS_REQUESTS,
+	 .worse = WORSE_HIGHER,
+	 .scope = SCOPE_COMPLETED,
+	 .by_default = "== 0",
+	 .default_needs = {&need_wrong_response}},
 	{.path = "requests.error_rate",
 	 .performance = true,
 	 .old_name = "failed_ratio",
@@ -1299,7 +1332,7 @@ const struct metric metric_table[] = {
 	 .list = &invariants,
 	 .unit = UNIT_SECONDS,
 	 .field = MEMBER(struct invariant, time_ns),
-	 .help = "With `within`: longest time from a heal until the invariant was seen to be true and stayed so; never if it was still false at the end.",
+	 .help = "With `within`: longest time from a heal, or from a relapse under load, until the invariant was seen to be true; never if it was still false at the end.",
 	 .needs = {&need_invariants},
 	 .if_absent = "the invariant has no `within`, or no result after a heal",
 	 .worse = WORSE_HIGHER,

@@ -37,6 +37,10 @@ static const struct {
 	{.rule = "No acknowledged write to a set is lost or duplicated, no value that was read disappears, and the replicas are equal at the end. The set contains no value that was never written, or whose write definitely failed."},
 	/* test: a_violated_check */
 	{.rule = "No check finds a violation."},
+	/* test: lost_messages_are_counted */
+	{.rule = "A queue loses no acknowledged message. If pops without a response may have removed all that are missing, the run is unknown."},
+	/* test: a_wrong_response_fails_the_run */
+	{.rule = "No response with a status of success has a wrong body, not even during a fault."},
 	/* test: defaults_fail_a_run_without_expectations */
 	{.rule = "Two simultaneous leaders do not both accept writes (the level is below L3)."},
 	/* test: one_term_has_one_leader */
@@ -45,6 +49,8 @@ static const struct {
 	{.rule = "Every probe passes."},
 	/* test: no_response_proves_no_violation */
 	{.rule = "A probe that fails for lack of a response, during a fault or from the start, makes the run unknown instead."},
+	/* test: no_response_proves_no_violation */
+	{.rule = "During a fault, the status 502, 503 or 504 counts as no response. So does a command that exits with a status above 1, as curl does, or with any but 0 if it has `ok` or `expect`."},
 	/* test: an_outage_without_a_fault */
 	{.rule = "While no fault is active, no workload has an outage of more than 10 s."},
 	/* test: clients_that_are_late */
@@ -74,6 +80,8 @@ static const struct {
 	{.rule = "After such a fault, harm that was found still fails the run. An expectation that requires harm, or is about the fault itself, is unknown."},
 	/* test: each_workload_needs_a_success */
 	{.rule = "No write, no read or no request of some workload succeeded, or a check had no operations."},
+	/* test: a_workload_that_ends_while_failing */
+	{.rule = "A workload ended while its requests were failing, and no other one shows that the service recovered."},
 	/* test: two_leaders_without_a_client */
 	{.rule = "Several nodes claimed leadership for more than 1 s, without epochs, and no client wrote to one of them. No upper limit on the level can pass then."},
 	/* test: vacuous_passes_are_unknown */

@@ -194,6 +194,9 @@ static void classify(struct http_loop *lp, struct loop_client *lc, CURLcode code
 		response__errno(a, r, sent);
 	else
 		classify_response(lp, lc);
+	/* A transfer that broke off after its status has no body that could be wrong. */
+	if (r && lc->status && a->cause == CAUSE_WRONG_RESPONSE)
+		a->cause = CAUSE_OTHER;
 }
 
 static bool add_transfer(struct http_loop *lp, struct loop_client *lc, bool reuses)

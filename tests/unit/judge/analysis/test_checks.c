@@ -266,6 +266,39 @@ static void queues(void **state)
 	queue(NULL, "unknown", -1, "there was no final read");
 }
 
+/* Five messages are gone. Each pop without a response may have removed one of them. */
+static void lost_messages_are_counted(void **state)
+{
+	static const struct {
+		int pops, lost;
+		const char *bound, *verdict;
+	} cases[] = {
+		{0, 5, NULL, "fail"}, {2, 3, "at least", "fail"}, {5, 5, "at most", "unknown"}};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		start(&e, WORKLOAD("queue"), "\"checks[w].lost == 0\"");
+		for (int k = 1; k <= 6; k++)
+			op(&e, 1, 1000 * k, 1000 * k + 1, "push", (char[]){(char)('0' + k), 0},
+			   "ok", "");
+		op(&e, 2, 7000, 7001, "pop", "1", "ok", "");
+		for (int k = 0; k < cases[i].pops; k++)
+			op(&e, 2, 11000 + 1000 * k, 11500 + 1000 * k, "pop", "null", "unknown", "");
+		last(&e, "n1", "");
+		last(&e, "n2", "");
+		s = finish(&e);
+		assert_number(s, "checks.0.lost", cases[i].lost);
+		assert_string_equal(
+			cases[i].bound ?: "",
+			json_string_value(json_object_get(at(s, "bounds"), "checks[w].lost"))
+				?: "");
+		assert_word_at(s, "expectations.0.verdict", cases[i].verdict);
+	}
+}
+
 /* A table used as a queue delivers each row once, but not in order. */
 static void fifo_order_is_optional(void **state)
 {
@@ -627,6 +660,7 @@ int main(void)
 		cmocka_unit_test(stale_fencing_token),
 		cmocka_unit_test(lease_expired),
 		cmocka_unit_test(queues),
+		cmocka_unit_test(lost_messages_are_counted),
 		cmocka_unit_test(fifo_order_is_optional),
 		cmocka_unit_test(each_attempt_may_take_effect),
 		cmocka_unit_test(a_refused_attempt_starts_no_lease),

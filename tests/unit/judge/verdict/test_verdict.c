@@ -60,6 +60,40 @@ static void an_impaired_fault_never_passes(void **state)
 	assert_word_at(harm, "expectations.0.verdict", "fail");
 }
 
+static void a_wrong_response_fails_the_run(void **state)
+{
+	_cleanup_json_ json_t *s = web_run(
+		NULL, false, 5,
+		"{\"t_ns\":3210000000,\"type\":\"op\",\"workload\":\"web\",\"client\":0,\"node\":\"n1\","
+		"\"op\":\"request\",\"intended_ns\":3200000000,\"invoke_ns\":3200000000,"
+		"\"return_ns\":3210000000,\"outcome\":\"fail\",\"status\":200,\"cause\":\"wrong_response\"}");
+
+	(void)state;
+	assert_default(s, "requests.failed_excess <= 1%", "pass");
+	assert_default(s, "requests.wrong == 0", "fail");
+}
+
+static void a_workload_that_ends_while_failing(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	_cleanup_free_ char *reasons = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){
+			    .resources = "",
+			    .workloads = "{\"name\":\"web\",\"system\":\"http\",\"check\":\"none\","
+					 "\"nodes\":[\"n1\"],\"for_ns\":6000000000}"});
+	ev__armed(&e, "cut", 3000);
+	ev__cleared(&e, "cut", 6000, 5);
+	for (int i = 0; i < 60; i++)
+		request(&e, "n1", i * 100, i < 30 ? 200 : 500);
+	s = ev__complete(&e, 16000);
+	reasons = json_dumps(at(s, "verdict_reasons"), 0);
+	assert_word_at(s, "verdict", "unknown");
+	assert_non_null(strstr(reasons, "ended while its requests were failing"));
+}
+
 static void a_default_needs_its_evidence(void **state)
 {
 	_cleanup_json_ json_t *s = NULL, *web = web_run(NULL, false, 5, NULL);
@@ -129,7 +163,7 @@ static void no_response_proves_no_violation(void **state)
 {
 	/*
 	 * One result a second from 1 s: `+` is a success, `t` a timeout, `w` a wrong response, `u`
-	 * the status 503.
+	 * the status 503, `c` a command that exited with status 7.
 	 */
 	static const struct {
 		const char *results;
@@ -141,6 +175,7 @@ static void no_response_proves_no_violation(void **state)
 		{"++ttttttttttttttt", true, "fail"}, {"++tt+", true, "pass"},
 		{"++uuuu+", true, "unknown"},	     {"uuu+", false, "fail"},
 		{"++uuuuuuuuuuuuuuu", true, "fail"}, {"++uu", false, "unknown"},
+		{"++cccc+", true, "unknown"},	     {"+ccc+", false, "fail"},
 	};
 
 	(void)state;
@@ -164,6 +199,7 @@ static void no_response_proves_no_violation(void **state)
 				*c == '+' ? "true"
 				: *c == 'u'
 					? "false,\"cause\":\"error_response\",\"status\":503,\"error\":\"e\""
+				: *c == 'c' ? "false,\"cause\":\"other\",\"error\":\"e\""
 				: *c == 't' ? "false,\"cause\":\"timeout\",\"error\":\"e\""
 					    : "false,\"cause\":\"wrong_response\",\"error\":\"e\"");
 		s = ev__complete(&e, 30000);
@@ -249,6 +285,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(only_the_same_value_replaces_a_default),
 		cmocka_unit_test(an_impaired_fault_never_passes),
+		cmocka_unit_test(a_wrong_response_fails_the_run),
+		cmocka_unit_test(a_workload_that_ends_while_failing),
 		cmocka_unit_test(a_default_needs_its_evidence),
 		cmocka_unit_test(each_workload_needs_a_success),
 		cmocka_unit_test(a_failed_probe_fails_the_run),

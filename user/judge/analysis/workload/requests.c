@@ -13,6 +13,7 @@
  */
 #include "judge/analysis/workload/requests.h"
 #include "judge/analysis/format.h"
+#include "judge/analysis/intervals.h"
 #include "lib/algo/binary_search.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
@@ -21,6 +22,7 @@
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 /* Chance is measured against this error rate, which the default expectation accepts. */
 #define TOLERATED 0.01
@@ -47,6 +49,11 @@ static void count(struct request_counts *c, const struct history_op *o, enum req
 	c->stalled += result == REQUEST_STALLED;
 }
 
+static bool has_wrong_body(const struct history_op *o)
+{
+	return o->status / 100 == 2 && o->cause == CAUSE_WRONG_RESPONSE;
+}
+
 static void count_all(const struct history *h, const struct timing *t, const struct outcomes *x,
 		      struct requests *r)
 {
@@ -59,8 +66,7 @@ static void count_all(const struct history *h, const struct timing *t, const str
 		if (!t->faults.n || outcomes__time(x, t, &o) < t->first_fault_ns)
 			count(&r->baseline, &o, x->result[i]);
 		r->failed_by[o.status] += request__has_failed(x->result[i]);
-		r->wrong_body += request__has_failed(x->result[i]) && o.status / 100 == 2 &&
-				 o.cause == CAUSE_WRONG_RESPONSE;
+		r->wrong_body += request__has_failed(x->result[i]) && has_wrong_body(&o);
 		r->at_limit[o.workload] +=
 			o.cause == CAUSE_NOT_SENT && !h->workloads[o.workload].command.exists;
 	}
@@ -69,6 +75,44 @@ static void count_all(const struct history *h, const struct timing *t, const str
 bool requests__are_stalled(const struct request_counts *c)
 {
 	return 2 * c->stalled > c->failed;
+}
+
+/* ---- wrong responses ---- */
+
+static bool may_modify(const struct history_fault *f, const struct history_op *o, int endpoint)
+{
+	const size_t k = windows__after(&f->actual, o->invoke_ns);
+	bool modifies = false, at_client = !f->n_edges;
+
+	if (k == f->actual.n || f->actual.v[k].start_ns > o->return_ns)
+		return false;
+	for (size_t i = 0; i < f->types.n; i++)
+		modifies |= !strcmp(f->types.v[i], "corrupt") || !strcmp(f->types.v[i], "http");
+	for (const struct history_edge *e = f->edges; modifies && e < f->edges + f->n_edges; e++)
+		at_client |= e->from == o->node || e->to == o->node || e->from == endpoint ||
+			     e->to == endpoint;
+	return modifies && at_client;
+}
+
+/* A body that a fault may have changed on its way to the client proves nothing about the service. */
+static void count_wrong(const struct history *h, struct requests *r)
+{
+	int64_t modified = 0;
+	struct history_op o;
+
+	for (size_t i = 0; i < h->n_attempts; i++) {
+		bool doubtful = false;
+
+		if (!history__attempt(h, i, &o) || !has_wrong_body(&o))
+			continue;
+		for (size_t k = 0; k < h->n_faults && !doubtful; k++)
+			doubtful = may_modify(&h->faults[k], &o, h->endpoint_of[o.node]);
+		modified += doubtful;
+		r->wrong += !doubtful;
+	}
+	r->wrong_at_least = modified && r->wrong;
+	r->wrong_at_most = modified && !r->wrong;
+	r->wrong = r->wrong ?: modified;
 }
 
 /* ---- the error rate outside of the faults ---- */
@@ -210,6 +254,7 @@ void requests__compute(const struct history *h, const struct timing *t, const st
 	ret->by_endpoint = xcalloc(h->nodes.n + 1, sizeof(*ret->by_endpoint));
 	ret->at_limit = xcalloc(h->n_workloads + 1, sizeof(*ret->at_limit));
 	count_all(h, t, x, ret);
+	count_wrong(h, ret);
 	measure_excess(h, t, x, recovery, &ret->excess);
 }
 

@@ -33,6 +33,8 @@ struct requests {
 	int64_t *at_limit;		    /* by workload: not sent, for want of a client */
 	int64_t failed_by[HTTP_STATUSES];   /* by HTTP status; index 0 has those without one */
 	int64_t wrong_body;		    /* failed with a 2xx status, for their content */
+	int64_t wrong;			    /* such responses, also those that were retried */
+	bool wrong_at_least, wrong_at_most; /* a fault may have modified some of them, or all */
 	struct error_excess excess;
 };
 

@@ -298,6 +298,8 @@ static void one_workload(const struct history *h, const struct timing *t,
 	x->changing = x->finals.changing;
 	if (h->workloads[i].is_set || !strcmp(h->workloads[i].check, "queue"))
 		w->n_replicated += x->finals.responded + x->finals.unresponsive > 1;
+	if (!strcmp(h->workloads[i].check, "queue") && x->finals.responded)
+		x->messages = messages__count(h, i, &x->finals);
 	if (!h->workloads[i].is_set)
 		return; /* see checks.c */
 	w->n_sets++;
@@ -385,6 +387,15 @@ void writes__compute(const struct history *h, const struct timing *t, const stru
 		ret->all.diverged = -1;
 	bound_totals(ret);
 	ret->has_final &= ret->n_sets > 0;
+}
+
+const struct messages *writes__messages(const struct history *h, const struct writes *w,
+					const char *name)
+{
+	for (size_t i = 0; i < w->n_workloads; i++)
+		if (w->workloads[i].messages.doubt && !strcmp(h->workloads[i].name, name))
+			return &w->workloads[i].messages;
+	return NULL;
 }
 
 void writes__free(struct writes *w)

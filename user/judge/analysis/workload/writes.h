@@ -6,6 +6,7 @@
 #include "judge/analysis/leadership/claims.h"
 #include "judge/analysis/timing.h"
 #include "judge/analysis/workload/finals.h"
+#include "judge/analysis/workload/messages.h"
 #include "record/reader/history.h"
 #include "lib/window.h"
 
@@ -15,8 +16,9 @@
 
 /* writes.c defines the numbers. */
 struct workload_writes {
-	struct finals finals; /* not in the totals */
-	int diverged;	      /* 0, 1, or -1 if that is unknown */
+	struct finals finals;	  /* not in the totals */
+	struct messages messages; /* of a queue; not in the totals */
+	int diverged;		  /* 0, 1, or -1 if that is unknown */
 	int64_t final, lost, unreplicated, duplicated, vanished, recovered, failed_present,
 		unexpected;
 	int64_t duplicated_retries; /* duplicated values whose write was sent more than once */
@@ -46,6 +48,9 @@ struct writes {
 
 void writes__compute(const struct history *h, const struct timing *t, const struct claims *claims,
 		     struct writes *ret);
+/* Returns the messages of the queue @name, or NULL if there is none, or it had no final read. */
+const struct messages *writes__messages(const struct history *h, const struct writes *w,
+					const char *name);
 void writes__free(struct writes *w);
 
 #endif

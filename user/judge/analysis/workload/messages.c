@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * messages.c: counts the acknowledged messages of a queue that no client received. The checker does
+ * not show their number: to it, a final read that finds the queue empty is one violation however
+ * many are gone, and none if as many pops had no response. Such a pop may have removed one message,
+ * but nothing shows that it did, so the count is then a bound.
+ */
+#include "judge/analysis/workload/messages.h"
+#include "lib/array.h"
+#include "lib/cleanup.h"
+#include "lib/compare.h"
+
+#include <stdlib.h>
+
+ORDER_VALUES(by_value, int64_t);
+
+struct messages messages__count(const struct history *h, size_t workload, const struct finals *f)
+{
+	_cleanup_free_ int64_t *popped = NULL;
+	int64_t indeterminate = 0;
+	struct messages x = {0};
+	struct history_op o;
+	size_t n = 0;
+
+	for (size_t i = 0; i < h->n_attempts; i++) {
+		if (!history__attempt(h, i, &o) || o.workload != (int)workload ||
+		    o.verb != VERB_POP || o.outcome == OP_FAIL)
+			continue;
+		if (o.value != HISTORY_NONE)
+			*ARRAY_ADD(popped, n) = o.value;
+		else
+			indeterminate += o.outcome == OP_UNKNOWN;
+	}
+	if (n)
+		qsort(popped, n, sizeof(*popped), by_value);
+	for (size_t i = 0; i < h->n_ops; i++) {
+		o = history__op(h, i);
+		x.undelivered += o.workload == (int)workload && o.verb == VERB_PUSH &&
+				 o.outcome == OP_OK && !range_set__has(&f->any, o.value) &&
+				 !(n && bsearch(&o.value, popped, n, sizeof(*popped), by_value));
+	}
+	if (history__is_incomplete(h)) {
+		x.doubt = "operations are missing from the record";
+	} else if (!finals__prove_loss(f)) {
+		x.doubt = finals__loss_doubt(f->changing);
+	} else {
+		x.doubt = "pops that got no response may have removed them";
+		x.lost = x.undelivered > indeterminate ? x.undelivered - indeterminate : 0;
+	}
+	return x;
+}
