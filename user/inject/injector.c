@@ -235,6 +235,22 @@ void injector__renew_lease(struct injector *inj, int64_t now)
 	timeline__renew(inj->timeline, now);
 }
 
+static int64_t last_heal(const struct injector *inj)
+{
+	int64_t started_ns = -1, cleared_ns = -1;
+
+	for (const struct fault_state *fs = timeline__faults(inj->timeline); fs->f; fs++) {
+		if (fs->active &&
+		    (fault__is_process(fs->f) || fs->f->types >> CHAOS_FAULT_PARTITION & 1))
+			return -1;
+		if (fs->active && fs->started_ns > started_ns)
+			started_ns = fs->started_ns;
+		if (fs->cleared_ns > cleared_ns)
+			cleared_ns = fs->cleared_ns;
+	}
+	return cleared_ns > started_ns ? cleared_ns : -1;
+}
+
 static void update_phase(struct injector *inj)
 {
 	struct journal *journal = inj->ctx.journal;
@@ -246,6 +262,7 @@ static void update_phase(struct injector *inj)
 		done &= fs->next >= fs->windows->n;
 		skipped |= fs->first > 0; /* a window had ended before this node joined */
 	}
+	journal__set_heal(journal, last_heal(inj));
 	if (active)
 		journal__enter_phase(journal, "fault");
 	else if (done || !strcmp(phase, "fault") || (!*phase && skipped))

@@ -35,7 +35,8 @@ struct probe_set {
 	size_t n_probes;
 	bool started;
 	json_t *remote_roles; /* see probe_set__set_remote_roles() */
-	bool healed;	      /* a fault has ended, and none is active */
+	bool healed;	      /* a fault has ended, and at most a background fault is active */
+	int64_t cleared_ns;   /* the last result of journal__heal() */
 	int64_t heal_ns;      /* when that became true, in CLOCK_MONOTONIC */
 	int64_t stopped_ns;   /* when the clients stopped; 0 until the invariants settle */
 };
@@ -297,11 +298,15 @@ void probe_set__update(struct probe_set *ps)
 
 void probe_set__follow_faults(struct probe_set *ps)
 {
-	const bool healed = !strcmp(journal__phase(ps->cfg->journal), "recovery");
+	const int64_t cleared_ns = journal__heal(ps->cfg->journal);
+	const bool healed =
+		cleared_ns >= 0 || !strcmp(journal__phase(ps->cfg->journal), "recovery");
 
-	if (healed == ps->healed || !ps->started || !ps->cfg->e->n_invariants)
+	if ((healed == ps->healed && (!healed || cleared_ns == ps->cleared_ns)) || !ps->started ||
+	    !ps->cfg->e->n_invariants)
 		return;
 	ps->healed = healed;
+	ps->cleared_ns = cleared_ns;
 	ps->heal_ns = clock__now();
 	probe_set__update(ps);
 }

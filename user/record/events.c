@@ -116,6 +116,7 @@ static const struct field_spec workload_plan[] = {
 	{"connections", ONE_OF("keep", "new"), .help = "Whether each attempt opens a new connection."},
 	{"target", NODE, .help = "The endpoint that all clients send to; without it, each uses its own node."},
 	{"routes", BOOL, .help = "Its clients may use other servers than their own or the target."},
+	{"writes", BOOL, SINCE(2), .help = "Its HTTP requests change the state of the server, as their method says."},
 	{"ordered", BOOL, .help = "The queue must be FIFO."},
 	{"at_ns", DURATION, SINCE(2), .help = "When it starts, if not with the run."},
 	{"for_ns", DURATION, SINCE(2), .help = "How long it runs, if not until the end."},

@@ -27,6 +27,7 @@ struct journal {
 	char *impairment; /* the text of the first one */
 
 	const char *phase;
+	int64_t heal_ns;
 	enum run_end end;
 	char reason[MESSAGE_MAX];
 };
@@ -40,6 +41,7 @@ struct journal *journal__new(journal_log_fn *log, void *arg)
 	j->log = log;
 	j->log_arg = arg;
 	j->phase = "";
+	j->heal_ns = -1;
 	return j;
 }
 
@@ -328,6 +330,16 @@ void journal__show_phase(struct journal *j, const char *phase)
 const char *journal__phase(const struct journal *j)
 {
 	return j->phase;
+}
+
+void journal__set_heal(struct journal *j, int64_t t_ns)
+{
+	j->heal_ns = t_ns;
+}
+
+int64_t journal__heal(const struct journal *j)
+{
+	return j->heal_ns;
 }
 
 /* ---- the end of the run ---- */

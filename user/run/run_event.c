@@ -168,6 +168,16 @@ static bool routes(const struct experiment *e, const struct workload *w)
 	return system__routes(w->system);
 }
 
+static bool sends_writes(const struct http_workload *h)
+{
+	static const char *const methods[] = {"POST", "PUT", "PATCH", "DELETE"};
+
+	for (size_t i = 0; i < ARRAY_SIZE(methods) && h->url && !h->grpc; i++)
+		if (!strcmp(h->method ?: h->body ? "POST" : "GET", methods[i]))
+			return true;
+	return false;
+}
+
 static json_t *workloads_json(const struct experiment *e)
 {
 	json_t *a = json_array();
@@ -182,6 +192,8 @@ static json_t *workloads_json(const struct experiment *e)
 			json_object_set_new(o, "at_ns", json_integer(w->at_ns));
 		if (w->for_ns)
 			json_object_set_new(o, "for_ns", json_integer(w->for_ns));
+		if (sends_writes(&w->http))
+			json_object_set_new(o, "writes", json_true());
 		if (routes(e, &e->workloads[i]))
 			json_object_set_new(o, "routes", json_true());
 		json_array_append_new(a, o);

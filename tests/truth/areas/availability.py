@@ -171,9 +171,16 @@ def _(t):
 
 # Outages
 
-def fault_free_gaps(t, some):
-    """Yields the length of each fault-free time without a success, and whether it follows a heal."""
+def fault_free_gaps(t, some, certain=False):
+    """
+    Yields the length of each fault-free time without a success, and whether it follows a heal. In a closed loop, only a
+    request that fails for good makes it certain that the clients were not merely thinking.
+    """
+    w = next(w for w in t.workloads() if w['name'] == some[0][0].workload)
+    failures = [o[-1].ended for o in some if not served(o)]
     for start, end in pairwise(successes(t, some) + [t.end]):
+        if certain and w['mode'] == 'closed' and not any(start < x < end for x in failures):
+            continue
         healed = False
         for first, last in fault_windows(t):
             if first < end and last > start:
@@ -194,8 +201,9 @@ def outage(t):
     m, found = 2 * margin(t), []
     for some in by_workload(t):
         if successes(t, some):
-            longest, least = max((length for length, _ in fault_free_gaps(t, some)), default=0), ten_requests(t, some)
-            found.append(((longest - m) * (longest - m >= least and blames_the_service(t)), (longest + m) * (longest + m >= least)))
+            low, high = (max((x for x, _ in fault_free_gaps(t, some, certain)), default=0) for certain in (True, False))
+            least = ten_requests(t, some)
+            found.append(((low - m) * (low - m >= least and blames_the_service(t)), (high + m) * (high + m >= least)))
     return tuple(map(max, zip(*found))) or UNKNOWN
 
 
@@ -212,8 +220,8 @@ def interrupted(t):
         if some:
             least, all_gaps = max(1, ten_requests(t, some)), list(fault_free_gaps(t, some))
             # With real packets, it is not certain whether a success came just before a heal or just after it.
-            certain = [x - m for x, healed in all_gaps if x - m >= least and not healed and blames_the_service(t) and
-                       not (t.real and t.faults)]
+            certain = [x - m for x, healed in fault_free_gaps(t, some, True) if x - m >= least and not healed and
+                       blames_the_service(t) and not (t.real and t.faults)]
             possible = [x + m for x, healed in all_gaps if x + m >= least and (t.real or not healed)]
             found.append((sum(sorted(certain)[:-1]) / (fault_free + doubt), sum(sorted(possible)[:-1]) / (fault_free - doubt)))
     return ANY if m >= 1 else tuple(map(max, zip(*found)))

@@ -44,7 +44,7 @@ def evaluate(world):
     for r in rules_of(s):
         world.header['probes'].append({'name': r['name'], 'nodes': ['c1'], 'failures': 3, 'successes': 0, 'purpose': r['name'],
                                        'until_ns': ns(s['duration']), 'within_ns': ns(r['within'])})
-        at = {'end': s['duration'] + 1, 'always': 0, 'within': heal(s)}[r['name']] + 0.01
+        at = {'end': s['duration'] + 1, 'always': 0, 'within': r.get('since', heal(s))}[r['name']] + 0.01
         while at < s['duration'] + QUIET:
             cause = {'false': 'wrong_response', 'silent': 'connection'}[r['state']] if is_off(r, at) else None
             world.record('probe', at + TOOK, probe=r['name'], node='c1', send_ns=ns(at), good=not cause,
@@ -136,6 +136,20 @@ def load_may_make_a_rule_false_for_a_while(t, run):
     time = NEVER if length == FOREVER else near(max(0.5, length) if loaded else 7.1 + length, EVERY)
     if found['verdict'] != ('pass' if loaded and length < 2 else 'fail') or not agrees(time, found['time_s']):
         yield f'false for {length} s, {loaded=}: {found}'
+
+
+@prop
+def a_background_fault_does_not_extend_within(t, run):
+    """A delay begins before the partition, and ends long after its heal at 4 s."""
+    if t.s['family'] != 'rules' or t.s['seed'] % 2 or not t.s['faults']:
+        return
+    true, s = random.Random(t.s['seed']).choice([5, 8]), copy.deepcopy(t.s)
+    s.update(duration=12, expect=[], allow=[], impairments=[], busy_host=None)
+    s['invariants'] = [{'name': 'within', 'within': 2, 'state': 'false', 'from': 2, 'to': true, 'since': 4}]
+    add_fault(s, 'delay', 1, 9, source='c1', target='n1', latency=0.005)
+    found = chaos.run_virtual(s)[1].summary['invariants'][0]
+    if found['verdict'] != ('pass' if true == 5 else UNKNOWN) or not agrees(near(true - 4, EVERY), found['time_s']):
+        yield f'true from {true} s on: {found}'
 
 
 @prop

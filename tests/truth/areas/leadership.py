@@ -487,6 +487,22 @@ def a_failover_is_timed_from_the_fault_that_hit_the_leader(t, run):
         yield f'the failovers are {found}, expected {expected}'
 
 
+@prop
+def http_requests_are_writes_if_their_method_says_so(t, run):
+    """Two nodes lead until the end, and both respond to every request."""
+    if t.real or t.s['family'] != 'elections' or t.s['seed'] % 4 != 2:
+        return
+    method, s = random.Random(t.s['seed']).choice(['GET', 'POST']), copy.deepcopy(t.s)
+    s.update(duration=8, script=[], faults=[], workloads=[], impairments=[], expect=[], allow=[], busy_host=None, roles=0.2)
+    add_workload(s, 'http', ['n1', 'n2'], rate=10, method=method)
+    add_fault(s, 'partition', 1, 3, sides=isolate(s, 'n1'))
+    add_episode(s, 'lead', ['n1'], 0, epoch=1)
+    add_episode(s, 'lead', ['n2'], 2, epoch=2)
+    found = chaos.run_virtual(s)[1].summary['split_brain']['level']
+    if found != {'GET': 'L1', 'POST': 'L5'}[method]:
+        yield f'the level is {found} with {method}'
+
+
 @role_finding('leader.failover')
 def _(t):
     if failovers(t) is ANY:
@@ -662,5 +678,5 @@ defect("leadership: the client's node is taken for the server", CONNECTIVITY, 'x
        family='failover', caught_by='split_brain.minorities')
 defect('leadership: every failover is measured from the first fault', 'user/judge/analysis/leadership/failover.c',
        'next < n && prolongs(h, c, d[next - 1], d[next]);',
-       'next < w.n && (prolongs(h, c, w.v[next - 1], w.v[next]) || true);', family='elections',
+       'next < n && (prolongs(h, c, d[next - 1], d[next]) || true);', family='elections',
        caught_by='availability.t_elect_s')

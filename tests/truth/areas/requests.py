@@ -9,7 +9,7 @@ from itertools import pairwise
 
 import chaos
 from compare import ANY, NEVER, OTHERS, UNKNOWN, agrees, at_least, between, defect, finding, metric, metrics, near, one_of, prop
-from scenario import add_episode, add_fault, add_nodes, add_workload, family, isolate, uniform
+from scenario import FOREVER, add_episode, add_fault, add_nodes, add_workload, family, isolate, uniform
 from truth import fact, fault_windows, operations
 
 
@@ -379,6 +379,37 @@ def a_workload_that_ends_while_failing_shows_no_recovery(t, run):
     if result['verdict'] != ('pass' if second == 'same' else 'unknown') or second != 'same' and 'ended while' not in result['reason']:
         yield f'{face} until {end}, second workload {second}: {result}'
     yield from (text for text in summary['findings'] if 'its baseline of' in text or 'The run ended too soon' in text)
+
+
+@prop
+def a_background_fault_hides_no_heal(t, run):
+    """A delay lasts throughout the run. After a partition, the server comes back late or never."""
+    if t.s['family'] != 'comeback' or t.s['seed'] % 4 != 1:
+        return
+    back, s = random.Random(t.s['seed']).choice([5, 8, FOREVER]), copy.deepcopy(t.s)
+    s.update(duration=14, script=[], workloads=[], faults=[], probes=[], impairments=[], expect=[], allow=[], busy_host=None)
+    add_workload(s, 'http', ['c1'], 'n1', rate=10, timeout=0.5, connections='new')
+    add_fault(s, 'delay', 0, 14, source='c1', target='n1', latency=0.005)
+    add_fault(s, 'partition', 3, 2, sides=isolate(s, 'n1'))
+    add_episode(s, 'errors', ['n1'], 3, back)
+    summary = chaos.run_virtual(s)[1].summary
+    found = summary['recovery']['time_s']
+    if not agrees(NEVER if back == FOREVER else near(back - 5, 0.6), found) or (summary['verdict'] == 'fail') != (back == FOREVER):
+        yield f"back at {back} s: recovery.time is {found}, and the verdict {summary['verdict']}"
+
+
+@prop
+def clients_in_step_see_no_outage(t, run):
+    """The clients of a closed loop all wait for a server that is always slow."""
+    if t.s['family'] != 'comeback' or t.s['seed'] % 4 != 3:
+        return
+    s = copy.deepcopy(t.s)
+    s.update(duration=10, script=[], workloads=[], faults=[], probes=[], impairments=[], expect=[], allow=[], busy_host=None)
+    add_workload(s, 'http', ['c1'], 'n1', mode='closed', clients=20, think=0.001, timeout=5)
+    add_episode(s, 'slow', ['n1'], seconds=1.2)
+    summary = chaos.run_virtual(s)[1].summary
+    if summary['verdict'] != 'pass':
+        yield f"the verdict is {summary['verdict']}: {summary['verdict_reasons']}"
 
 
 @prop

@@ -25,6 +25,7 @@
 #include "judge/analysis/format.h"
 #include "judge/analysis/intervals.h"
 #include "lib/array.h"
+#include "lib/algo/binary_search.h"
 #include "lib/memory.h"
 
 #include <string.h>
@@ -127,6 +128,25 @@ static void judge_heal(const struct history *h, const struct timing *t, struct i
 				inv->probe->name, as_seconds(within_ns).v, as_time(w.start_ns).v));
 }
 
+/* The fault that is still active may be why it is false, so that is a doubt and no violation. */
+static void judge_inner_heal(const struct history *h, const struct timing *t, struct invariant *inv,
+			     struct evaluations e, struct window w)
+{
+	struct invariant own = {.probe = inv->probe, .time_ns = inv->time_ns};
+	size_t at = LOWER_BOUND(e.n, i, e.v[i].t_ns < w.start_ns);
+
+	judge_heal(h, t, &own, e, &at, w);
+	inv->time_ns = own.time_ns;
+	if (own.violations || own.why)
+		add_doubt(
+			inv,
+			xasprintf(
+				"invariant `%s` was not true within %s of the heal at %s, but another fault was still active",
+				inv->probe->name, as_seconds(inv->probe->within_ns).v,
+				as_time(w.start_ns).v));
+	free(own.why);
+}
+
 static void judge_within(const struct history *h, const struct timing *t, struct invariant *inv,
 			 struct evaluations e)
 {
@@ -137,6 +157,8 @@ static void judge_within(const struct history *h, const struct timing *t, struct
 		add_doubt(inv,
 			  xasprintf("invariant `%s` counts from a heal, but no fault was active",
 				    inv->probe->name));
+	for (size_t i = 0; i < t->n_inner_heals; i++)
+		judge_inner_heal(h, t, inv, e, t->inner_heals[i].after);
 	for (size_t i = 0; i < faults->n; i++)
 		judge_heal(h, t, inv, e, &at,
 			   (struct window){faults->v[i].end_ns, i + 1 < faults->n

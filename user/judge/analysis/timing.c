@@ -48,6 +48,46 @@ static struct windows active_windows(const struct history *h, bool partitions,
 	return w;
 }
 
+static bool is_background(const struct history *h, const struct history_fault *f, struct window w)
+{
+	if (f->partition || f->processes_of.n)
+		return false;
+	for (const struct history_fault *g = h->faults; g < h->faults + h->n_faults; g++) {
+		size_t k = windows__after(&g->actual, w.start_ns);
+
+		k += k < g->actual.n && g->actual.v[k].start_ns <= w.start_ns;
+		if (k < g->actual.n && g->actual.v[k].end_ns < w.end_ns)
+			return true;
+	}
+	return false;
+}
+
+static void find_inner_heals(const struct history *h, struct timing *t)
+{
+	_cleanup_(cleanup_windows) struct windows others = {0};
+
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
+		for (size_t k = 0; k < f->actual.n; k++)
+			if (!is_background(h, f, f->actual.v[k]))
+				*ARRAY_ADD(others.v, others.n) = f->actual.v[k];
+	windows__merge(&others);
+	for (size_t i = 0; i < others.n; i++) {
+		const int64_t heal_ns = others.v[i].end_ns;
+		const size_t k = windows__after(&t->faults, heal_ns);
+		int64_t next_ns = i + 1 < others.n ? others.v[i + 1].start_ns : INT64_MAX;
+		struct window before;
+
+		if (k == t->faults.n || t->faults.v[k].start_ns >= heal_ns || heal_ns >= t->end_ns)
+			continue;
+		if (k + 1 < t->faults.n && t->faults.v[k + 1].start_ns < next_ns)
+			next_ns = t->faults.v[k + 1].start_ns;
+		before.start_ns = t->faults.v[k].start_ns;
+		before.end_ns = others.v[windows__after(&others, before.start_ns)].start_ns;
+		*ARRAY_ADD(t->inner_heals, t->n_inner_heals) =
+			(struct inner_heal){before, {heal_ns, next_ns}};
+	}
+}
+
 struct node_side {
 	int side, part, node;
 };
@@ -136,6 +176,7 @@ void timing__compute(const struct history *h, struct timing *ret)
 		ret->partitioned |= h->faults[i].partition && h->faults[i].actual.n;
 	ret->faults = active_windows(h, false, &ret->first_fault_ns, &ret->last_clear_ns);
 	ret->cut = active_windows(h, ret->partitioned, &ret->cut_ns, &ret->heal_ns);
+	find_inner_heals(h, ret);
 	find_sides(h, ret);
 }
 
@@ -152,5 +193,6 @@ void timing__free(struct timing *t)
 	free(t->side_size);
 	free(t->side_of);
 	free(t->faults.v);
+	free(t->inner_heals);
 	free(t->cut.v);
 }

@@ -10,10 +10,21 @@
 #include <stddef.h>
 #include <stdint.h>
 
+/*
+ * The end of a fault after which only background faults are active. Such a fault, as a delay that
+ * models a WAN, is on packets, is no partition, and begins before and ends after another fault.
+ */
+struct inner_heal {
+	struct window before; /* in which only the background was active, before all other faults */
+	struct window after;  /* from the heal until the next fault, or INT64_MAX */
+};
+
 struct timing {
 	int64_t end_ns;			       /* end of the timeline; the final reads come later */
 	struct windows faults;		       /* when any fault was active */
 	int64_t first_fault_ns, last_clear_ns; /* start and end of @faults */
+	struct inner_heal *inner_heals;
+	size_t n_inner_heals;
 	/*
 	 * The cut is the time in which a partition was active, or any fault if the run had no
 	 * partition. cut_ns is the start of its first window, and heal_ns is the end of its last

@@ -86,7 +86,7 @@ static bool has_writers(const struct finding *f)
 {
 	for (size_t w = 0; w < f->h->n_workloads; w++)
 		if (resource__serves(f->h, w, f->index) &&
-		    strcmp(f->h->workloads[w].check, "none") != 0)
+		    (f->h->workloads[w].writes || strcmp(f->h->workloads[w].check, "none") != 0))
 			return true;
 	return false;
 }

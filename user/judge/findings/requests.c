@@ -107,6 +107,9 @@ static void never_recovered(struct finding *f)
 	if (!finding__is_never(f, "recovery.time_s"))
 		return;
 	tail_ns = t->end_ns - t->faults.v[t->faults.n - 1].end_ns;
+	if (tail_ns < RECOVERY_NEVER_NS && t->n_inner_heals &&
+	    t->inner_heals[t->n_inner_heals - 1].after.start_ns == f->a->recovery.heal_ns)
+		tail_ns = t->end_ns - f->a->recovery.heal_ns;
 	finding__say(f, "Goodput");
 	if (f->h->n_workloads > 1)
 		finding__say(f, " of %s", f->h->workloads[f->a->recovery.workload].name);

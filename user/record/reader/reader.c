@@ -300,6 +300,7 @@ static void parse_workload(struct event_parser *ep, struct history *h, const jso
 	x->is_set = x->check && !strcmp(x->check, "set");
 	/* Earlier versions did not record this. */
 	x->routes = event__bool(ep, o, "routes") || (x->system && system__routes(x->system));
+	x->writes = event__bool(ep, o, "writes");
 	x->ordered = event__bool(ep, o, "ordered");
 	parse_node_list(ep, event__json(ep, o, "nodes"), &x->nodes);
 	x->clients = event__int(ep, o, "clients");

@@ -201,7 +201,7 @@ static struct claimant *forwarded_to(const struct split_builder *g, struct claim
 	struct claimant key = {.overlap = k, .node = -1};
 	struct history_role role;
 
-	if (o->kind != OP_ADD || server < 0 ||
+	if (o->kind == OP_READ || server < 0 ||
 	    !roles__during(g->h, g->resource, server, o, &role) || role.claim ||
 	    role.epoch == HISTORY_NONE)
 		return NULL;
@@ -213,6 +213,12 @@ static struct claimant *forwarded_to(const struct split_builder *g, struct claim
 		key.node = x->node;
 	}
 	return p->n ? bsearch(&key, p->v, p->n, sizeof(*p->v), by_overlap_node) : NULL;
+}
+
+/* A redirection, or an error that the user expects, acknowledges nothing. */
+static bool is_http_write(const struct history *h, const struct history_op *o)
+{
+	return h->workloads[o->workload].writes && o->status / 100 == 2;
 }
 
 /* Adds what was served during the overlaps @must of @view. */
@@ -232,7 +238,7 @@ static void find_served(struct split_builder *g, const struct clock_view *view,
 		struct claimant *claimant;
 		size_t k;
 
-		if (o->outcome != OP_OK || o->kind == OP_REQUEST ||
+		if (o->outcome != OP_OK || (o->kind == OP_REQUEST && !is_http_write(h, o)) ||
 		    (o->kind == OP_READ && !g->w->op_stale[i]))
 			continue;
 		k = windows__after(must, o->invoke_ns - error);

@@ -7,7 +7,8 @@
  *                outage starts at a success or at the end of a fault, and ends at the next
  *                success, the next fault or the end of the run. It counts only after the
  *                workload's first success, and only if ten writes or requests were scheduled in
- *                it. If the clients themselves could not send, nothing is known about the server
+ *                it. If the clients themselves could not send, nothing is known about the server.
+ *                Clients that set their own pace have one only if a request failed or stalled
  *   interrupted  the fraction of the fault-free time that the worst workload spent in repeated
  *                outages of at least a second. The longest outage is excluded, and so are those
  *                that directly follow a fault
@@ -28,12 +29,15 @@
 #include <stdlib.h>
 
 #define OUTAGE_MIN_OPS 10
+#define STALL_FACTOR 3 /* times the mean duration of a successful operation */
 
 /* ---- outage ---- */
 
 struct outage_state {
 	int64_t min_ns; /* a shorter time without a success is not an outage */
 	int64_t sum_ns, longest_ns;
+	double served,
+		served_ns;   /* the successful operations of the run, and their total duration */
 	int64_t late, tried; /* operations since the last success: stalled or crowded; failed */
 };
 
@@ -74,6 +78,22 @@ static void add_success_gap(const struct windows *faults, int workload, int64_t 
 	x->late = x->tried = 0;
 }
 
+/*
+ * Returns whether the clients themselves explain why nothing succeeded from @from until @o did. In a
+ * closed loop or a command they may all think, or wait for a response of the usual duration, at once.
+ * A result without a status, such as a test that passed, has no usual duration.
+ */
+static bool is_own_pace(const struct history_workload *w, const struct history_op *o, int64_t from,
+			const struct outage_state *x)
+{
+	const int64_t took_ns = o->return_ns - o->invoke_ns;
+
+	if (x->tried || !(w->closed || w->command.exists))
+		return false;
+	return (w->command.exists && !o->status) || took_ns <= (o->return_ns - from) / 2 ||
+	       (double)took_ns * x->served <= STALL_FACTOR * x->served_ns;
+}
+
 static void find_outages(const struct history *h, const struct timing *t,
 			 const struct outcomes *outcomes, struct clients *s)
 {
@@ -86,6 +106,10 @@ static void find_outages(const struct history *h, const struct timing *t,
 		const struct history_op o = history__op(h, i);
 
 		state[o.workload].min_ns += o.kind != OP_READ;
+		if (o.kind == OP_READ || outcomes->result[i] != REQUEST_SERVED)
+			continue;
+		state[o.workload].served++;
+		state[o.workload].served_ns += (double)(o.return_ns - o.invoke_ns);
 	}
 	for (size_t w = 0; w < h->n_workloads; w++) {
 		const int64_t length = window__length(timing__active(h, t, w));
@@ -104,6 +128,9 @@ static void find_outages(const struct history *h, const struct timing *t,
 		}
 		if (last[o->workload] == HISTORY_NONE)
 			s->outage_ns = s->outage_ns == HISTORY_NONE ? 0 : s->outage_ns;
+		else if (is_own_pace(&h->workloads[o->workload], o, last[o->workload],
+				     &state[o->workload]))
+			state[o->workload].late = 0;
 		else
 			add_success_gap(faults, o->workload, last[o->workload], o->invoke_ns,
 					o->return_ns, &state[o->workload], s);

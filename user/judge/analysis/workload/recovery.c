@@ -401,6 +401,34 @@ static void one_heal(const struct history *h, const struct timing *t, const stru
 		r->effect_end_ns[k] = r->effect_end_ns[k - 1];
 }
 
+/* A background fault does not excuse a service that worked under it before the other faults. */
+static void one_inner_heal(const struct history *h, const struct timing *t,
+			   const struct goodput_bins *b, const struct inner_heal *heal,
+			   struct recovery *r)
+{
+	const struct window w = window__intersect(heal->after, (struct window){0, t->end_ns});
+	const bool last = w.end_ns == t->end_ns;
+
+	for (size_t i = 0; i < b->n && window__length(w) >= TAIL_MIN_NS; i++) {
+		const struct window active = timing__active(h, t, i / 2);
+		const struct window before = window__intersect(heal->before, active);
+		struct recovery_time x;
+
+		if (!b->v[i].bins || active.end_ns < w.end_ns ||
+		    window__length(before) < HEALTHY_NS)
+			continue;
+		x = recovery_in(h, t, b, i, before, false);
+		if (!is_recovered(x) || x.ns > window__length(before) / 2)
+			continue;
+		x = recovery_in(h, t, b, i, w, last);
+		if (last || is_recovered(x))
+			count_for(r, i, x, w.start_ns, RECOVERY_OBSERVED);
+		else if (x.ns != HISTORY_NONE)
+			count_for(r, i, (struct recovery_time){window__length(w), false},
+				  w.start_ns, RECOVERY_NEXT_FAULT);
+	}
+}
+
 /* ---- workloads that end before the run ---- */
 
 /*
@@ -513,6 +541,8 @@ void recovery__compute(const struct history *h, const struct timing *t, const st
 		fill_bins(h, t, w, x, &b);
 	for (size_t k = 0; k < t->faults.n; k++)
 		one_heal(h, t, &b, k, ret);
+	for (size_t k = 0; k < t->n_inner_heals; k++)
+		one_inner_heal(h, t, &b, &t->inner_heals[k], ret);
 	for (size_t i = 0; i < b.n; i++) {
 		if (b.v[i].bins && recovery__stops_early(h, t, i / 2))
 			after_workload(h, t, &b, i, ret);
