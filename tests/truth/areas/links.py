@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: GPL-2.0-only
 """`chaos explore --links`. A sweep runs its own trials, so it has no counterpart in virtual time."""
-from compare import ANY, REAL_ONLY, UNKNOWN, finding, metric, near, prop
+from compare import ANY, UNKNOWN, finding, metric, near, prop
 from scenario import add_episode, add_nodes, add_workload, family
 from truth import fact
 
 LINK = 'n1>n2'
+EXPECTED = {}  # by metric or finding: what it must be for a caller
 CALLERS = [
     {'timeout': 0.2, 'attempts': 1, 'then': 'fallback'},
     {'timeout': 60, 'attempts': 1, 'then': 'error'},
@@ -37,10 +38,15 @@ def is_starved(t):
 
 @prop
 def links_of_a_starved_sweep_are_waived(t, run):
-    """Such a sweep compares nothing, and each is the only one of its kind, so the gate would fail for the host's load."""
-    for name in REAL_ONLY if t.s['sweep'] and is_starved(t) else ():
-        for how in ('value', 'present', 'absent'):
-            run.cover(name, how)
+    """
+    Such a sweep compares nothing, and each is the only one of its kind, so the gate would fail for the host's load. Only
+    what it would have covered is waived, so a metric or a finding without a comparison still fails the gate.
+    """
+    for name, function in EXPECTED.items() if t.s['sweep'] and is_starved(t) else ():
+        if name.startswith('finding '):
+            run.cover(name, 'present' if function(caller(t)) else 'absent')
+        elif function(caller(t)):
+            run.cover(name)
     return ()
 
 
@@ -50,6 +56,7 @@ def link_metric(name):
             if not t.s['sweep']:
                 return UNKNOWN
             return ANY if is_starved(t) else {LINK: function(caller(t))}
+        EXPECTED['links[from>to].' + name] = function
         return metric('links[from>to].' + name, real=True)(expected)
     return register
 
@@ -112,6 +119,7 @@ def _(c):
 def link_finding(name, function):
     def expected(t):
         return t.s['sweep'] and (ANY if is_starved(t) else function(caller(t)))
+    EXPECTED['finding links.' + name] = function
     finding('links.' + name, real=True)(expected)
 
 
