@@ -180,7 +180,8 @@ start store 6s "store: {run: 'python3 $tmp/store.py', ready: {tcp: 8080, within:
 	"workloads: [$(use right-set set), $(use right-register register), $(use right-cas cas), $(use right-counter counter),
     $(use right-queue queue), $(use right-lock lock), $(use invents set), $(use empty set again), $(use stale register),
     $(use swaps cas), $(use miscounts counter), $(use loses queue), $(use twice queue), $(use shares lock)]" \
-	'  allow: [requests.failed] # how many fail while one store restarts depends on the host'
+	'  # How many requests fail, and when one store restarts, depends on the host.
+  allow: [requests.failed, availability.missing_at_end, "checks[loses].lost"]'
 wait
 verdict sound pass ""
 verdict half fail "requests.failed_excess <= 1%"
@@ -194,4 +195,5 @@ verdict forgets fail "writes.lost == 0"
 verdict two fail "split_brain.resources[db].same_epoch == false"
 verdict store fail "$(printf ', %s' 'writes.lost == 0' 'writes.unexpected == 0' \
 	checks\[{stale,swaps,miscounts,loses,twice,shares}'].violations == 0' | cut -c 3-)"
+is "store: the lost messages are counted" true "$(jq '.checks[] | select(.name == "loses") | .lost > 0' "$tmp/store/summary.json")"
 finish
