@@ -466,10 +466,9 @@ static int start_on_schedule(struct run *run, struct error *err)
 	return begin_record(run, err);
 }
 
-/* In a cluster, whoever may create an Experiment need not be allowed to read the logs of pods. */
 static void follow_logs(struct run *run)
 {
-	if (run->dir && run->e->logs && (!run->opts->node || run->opts->coordinator))
+	if (run->dir && run->e->logs)
 		run->logs = log_collector__start(injector__plan(run->injector)->selection,
 						 run->journal);
 }
@@ -508,6 +507,7 @@ static void tick(struct run *run, int64_t now)
 		run->next_rotation_ns = now + NS_PER_S;
 		lab_events__rotate_logs(run->lab, run->journal);
 	}
+	log_collector__check_access(run->logs, members_file(run));
 	injector__scan_dnat(run->injector);
 	if (ui->tick) {
 		json_auto_t *status = run_status__json(run->status, now);

@@ -14,7 +14,7 @@
  * addresses. "start_ns" is run time 0 in CLOCK_REALTIME, and is added when all nodes are ready.
  * "steps" has the results of checks and tasks, in the form that steps__times() accepts. "off":
  * {"since_ns": ..., "why": "its process was killed"} is present if an earlier process of this run
- * exited prematurely.
+ * exited prematurely. "logs": {"shop": true} has the namespaces whose logs may be recorded.
  *
  * With `ssh`, the coordinator writes the file (run/remote/members.h). It lists the network
  * namespaces of selectors of all kinds, with the inode as the "uid". "start_monotonic_ns" is the
@@ -85,6 +85,12 @@ bool members_file__drain(struct members_file *m);
  * they were and the error is returned, only once for that file.
  */
 int members_file__reload(struct members_file *m, struct error *err);
+
+/* Returns true if the logs of pods in the namespace @ns may be recorded. */
+static inline bool members_file__allows_logs(const struct members_file *m, const char *ns)
+{
+	return json_is_true(json_object_get(json_object_get(m->root, "logs"), ns));
+}
 
 /* The pods of selector @selector of endpoint @endpoint. */
 const struct member_pod *members_file__pods(const struct members_file *m, size_t endpoint,

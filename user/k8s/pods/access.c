@@ -15,6 +15,7 @@
 
 #define FROM "netchaos.dev/allow-from"
 #define NETWORKS "netchaos.dev/allow-networks"
+#define LOGS "netchaos.dev/allow-logs"
 #define BY_RBAC "@rights"
 #define POLICY "netchaos-namespaces"
 #define CREATED "created" /* in the grants of a namespace: its creation time, in ns */
@@ -55,7 +56,7 @@ bool access__update_admission(json_t *grants, size_t kind, const json_t *obj, bo
 
 bool access__update_grants(json_t *grants, const json_t *ns, bool deleted)
 {
-	static const char *const keys[] = {FROM, NETWORKS, QUOTA_ANNOTATION};
+	static const char *const keys[] = {FROM, NETWORKS, LOGS, QUOTA_ANNOTATION};
 	const char *name = kube__meta(ns, "name");
 	json_auto_t *annotations = NULL;
 	bool changed;
@@ -217,6 +218,18 @@ const struct pod *access__next(const struct access *a, size_t *i)
 	while ((pod = pods__at(a->pods, *i)) && !may_select(a, pod__info(a->pods, pod).ns))
 		++*i;
 	return pod;
+}
+
+json_t *access__log_namespaces(const struct access *a)
+{
+	json_t *set = json_object();
+	const json_t *annotations;
+	const char *ns;
+
+	json_object_foreach((json_t *)pods__grants(a->pods), ns, annotations)
+		if (grants(a, ns, LOGS, is_same, a->from) && may_select(a, ns))
+			json_object_set_new(set, ns, json_true());
+	return set;
 }
 
 static int not_synced(const char *path, struct error *err)

@@ -10,6 +10,10 @@
  *     So it applies only to objects that are newer than that policy and than the namespace.
  *   netchaos.dev/allow-networks: 192.0.2.0/24, db.example.org
  *     On the namespace of the object: what `cidr:` and `host:` may select. `*` allows anything.
+ *   netchaos.dev/allow-logs: shop, qa
+ *     On the namespace of the pods: objects in these namespaces record the logs of the pods that
+ *     they select. The namespace itself must be listed too, because the permission to create an
+ *     object does not imply the one to read logs. `*` allows all objects.
  * This module does no I/O.
  */
 #ifndef CHAOS_K8S_PODS_ACCESS_H
@@ -30,6 +34,9 @@ struct access {
 
 /* The first pod at index *@i or later that the object may select, or NULL. Updates *@i. */
 const struct pod *access__next(const struct access *a, size_t *i);
+
+/* The namespaces whose logs the object may record, as the keys of a new object. */
+json_t *access__log_namespaces(const struct access *a);
 
 /*
  * Check the selectors of @o. Returns -EPERM with the rule that forbids one, or -ENOENT if the

@@ -433,8 +433,11 @@ int resolve__pods(const struct pods *p, const struct cluster_object *o, const ch
 			.picked = json_object()},
 		.err = err,
 	};
+	json_auto_t *logs = access__log_namespaces(&r.access);
 	int e = resolve_all(&r);
 
+	if (json_object_size(logs))
+		json_object_set(r.ret.members, "logs", logs);
 	if (e)
 		resolution__reset(&r.ret);
 	else

@@ -9,10 +9,9 @@
  */
 #include "observe/logs/collector.h"
 #include "observe/logs/sources.h"
-#include "lab/logs.h"
+#include "inject/selection/members_file.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
-#include "lib/file.h"
 #include "lib/json.h"
 #include "lib/os/process.h"
 #include "lib/os/sandbox.h"
@@ -22,7 +21,6 @@
 #include "record/journal.h"
 
 #include <fcntl.h>
-#include <limits.h>
 #include <math.h>
 #include <poll.h>
 #include <string.h>
@@ -36,11 +34,13 @@ enum {
 	STOP_MS = 2000,
 	TEXT_MAX = 500,	       /* bytes of a line that are recorded */
 	LINE_BYTES = 5000,     /* that are examined: a secret that starts in the text is whole */
+	ENTRY_BYTES = 100000,  /* Docker splits lines at 16 KiB, and may escape each byte */
 	READ_BYTES = 64 << 10, /* of one log in one round */
 	BACKLOG_MAX = 4 << 20, /* older lines would get a wrong time, so they are skipped */
 	TEMPLATE_SLOTS = 1024,
 	BURST = 200,		 /* lines of one log */
 	RECORD_BYTES = 32 << 20, /* of all logs, in each class */
+	CLUSTER_BYTES = 8 << 20, /* the same for all nodes, whose records pass the API server */
 };
 
 /* A line is rare if no line with its template was recorded as rare within RARE_NS. */
@@ -50,9 +50,10 @@ static const double lines_per_s[LINE_CLASSES] = {40, 20}; /* of all logs togethe
 
 struct log_tail {
 	struct log_source *source;
-	char line[LINE_BYTES];
-	size_t n;
-	bool mid_line; /* the start of the current line was skipped */
+	char entry[ENTRY_BYTES]; /* a line of the file */
+	char line[LINE_BYTES];	 /* a line of the program, which may take several entries */
+	size_t n_entry, n_line;
+	bool mid_entry; /* the start of the current entry was skipped */
 	double tokens[LINE_CLASSES];
 	int64_t omitted, checked_ns;
 	struct {
@@ -69,36 +70,19 @@ struct log_collector {
 
 	/* Used only inside the process. */
 	int64_t now_ns;
-	size_t bytes[LINE_CLASSES];
+	int64_t bytes_left[LINE_CLASSES];
 };
 
 /* ---- in the process ---- */
-
-/* Removes what the container runtime has added to @line. */
-static void unwrap(enum log_format format, char *line)
-{
-	const char *text = line;
-
-	if (format == LOG_DOCKER) {
-		json_auto_t *o = json_loads(line, 0, NULL);
-
-		/* A long line was cut and is not valid JSON. It stays as it is. */
-		if (json__text(o, "log", NULL))
-			snprintf(line, LINE_BYTES, "%s", json__text(o, "log", NULL));
-	}
-	for (int i = 0; format == LOG_CRI && i < 3 && strchr(text, ' '); i++)
-		text = strchr(text, ' ') + 1;
-	memmove(line, text, strlen(text) + 1);
-}
 
 static bool spend(struct log_collector *c, struct log_tail *t, enum line_class class)
 {
 	enum { EVENT_OVERHEAD = 100 };
 
-	if (t->tokens[class] < 1 || c->bytes[class] >= RECORD_BYTES)
+	if (t->tokens[class] < 1 || c->bytes_left[class] <= 0)
 		return false;
 	t->tokens[class]--;
-	c->bytes[class] += strnlen(t->line, TEXT_MAX) + EVENT_OVERHEAD;
+	c->bytes_left[class] -= (int64_t)strnlen(t->line, TEXT_MAX) + EVENT_OVERHEAD;
 	return true;
 }
 
@@ -144,9 +128,8 @@ static void end_line(struct log_collector *c, struct log_tail *t)
 {
 	size_t n;
 
-	t->line[t->n] = '\0';
-	t->n = 0;
-	unwrap(t->source->format, t->line);
+	t->line[t->n_line] = '\0';
+	t->n_line = 0;
 	log_line__strip_colours(t->line);
 	for (n = strlen(t->line); n && strchr(" \t\r\n", t->line[n - 1]);)
 		t->line[--n] = '\0';
@@ -162,36 +145,74 @@ static void end_line(struct log_collector *c, struct log_tail *t)
 	record(c, t, t->line);
 }
 
-static void split_lines(struct log_collector *c, struct log_tail *t, const char *s, size_t n)
+/*
+ * Removes what the container runtime has added to an entry. The parts of a line are joined, since a
+ * secret may be split between them.
+ */
+static void end_entry(struct log_collector *c, struct log_tail *t)
+{
+	const enum log_format format = t->source->format;
+	const char *text = t->entry;
+	json_auto_t *o = NULL;
+	bool partial = false;
+	size_t n;
+
+	t->entry[t->n_entry] = '\0';
+	t->n_entry = 0;
+	if (format == LOG_DOCKER) {
+		o = json_loads(text, JSON_ALLOW_NUL, NULL);
+		text = json_string_value(json_object_get(o, "log")) ?: "";
+		n = json_string_length(json_object_get(o, "log"));
+		partial = n && text[n - 1] != '\n';
+	}
+	for (int i = 0; format == LOG_CRI && i < 3 && strchr(text, ' '); i++) {
+		partial = i == 2 && *text == 'P';
+		text = strchr(text, ' ') + 1;
+	}
+	n = strnlen(text, LINE_BYTES - 1 - t->n_line);
+	memcpy(t->line + t->n_line, text, n);
+	t->n_line += n;
+	if (!partial)
+		end_line(c, t);
+}
+
+static void split_entries(struct log_collector *c, struct log_tail *t, const char *s, size_t n)
 {
 	for (size_t i = 0; i < n; i++) {
 		if (s[i] == '\n') {
-			end_line(c, t);
-			t->mid_line = false;
-		} else if (s[i] && !t->mid_line && t->n < LINE_BYTES - 1) {
-			t->line[t->n++] = s[i];
+			end_entry(c, t);
+			t->mid_entry = false;
+		} else if (s[i] && !t->mid_entry && t->n_entry < ENTRY_BYTES - 1) {
+			t->entry[t->n_entry++] = s[i];
 		}
 	}
 }
 
-/* Was @fd opened without following a symlink in @path? The sandbox does not allow openat2(). */
-static bool is_at(int fd, const char *path)
+/*
+ * Continues with @file if it is not the present one. It must have the same owner and no other link,
+ * because a user may control the directory.
+ */
+static bool switch_to(struct log_source *s, const char *file, const struct stat *old)
 {
-	char link[64], actual[PATH_MAX];
-
-	snprintf(link, sizeof(link), "/proc/self/fd/%d", fd);
-	return file__read_link(AT_FDCWD, link, actual, sizeof(actual)) > 0 && !strcmp(actual, path);
-}
-
-/* The owner and the path must stay the same, because a user may control the directory. */
-static void reopen_if_renamed(struct log_source *s, const struct stat *old)
-{
-	_cleanup_close_ int fd = lab_log__open(s->path, O_RDONLY);
+	_cleanup_close_ int fd =
+		openat(s->dir_fd, file, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOFOLLOW);
 	struct stat st;
 
-	if (fd >= 0 && !fstat(fd, &st) && st.st_ino != old->st_ino && st.st_uid == old->st_uid &&
-	    is_at(fd, s->path))
-		dup2(fd, s->fd);
+	return fd >= 0 && !fstat(fd, &st) && S_ISREG(st.st_mode) && st.st_nlink == 1 &&
+	       st.st_ino != old->st_ino && st.st_uid == old->st_uid && dup2(fd, s->fd) >= 0;
+}
+
+/* A rotated log reappears under its name. A container of a pod that restarts gets the next N.log. */
+static void open_successor(struct log_source *s, const struct stat *old)
+{
+	char *end;
+	const unsigned long restarts = strtoul(s->file, &end, 10);
+	_cleanup_free_ char *next = xasprintf("%lu.log", restarts + 1);
+
+	if (switch_to(s, s->file, old) || strcmp(end, ".log") != 0 || !switch_to(s, next, old))
+		return;
+	free(s->file);
+	s->file = TAKE_PTR(next);
 }
 
 /* Follows a file that was rotated or that grows faster than it is read. @got is the last read. */
@@ -209,14 +230,14 @@ static void reposition(struct log_collector *c, struct log_tail *t, ssize_t got)
 		return;
 	if (st.st_size < at) {
 		lseek(s->fd, 0, SEEK_SET);
-		t->n = 0;
+		t->n_entry = t->n_line = 0;
 	} else if (st.st_size - at > BACKLOG_MAX) {
 		lseek(s->fd, st.st_size - READ_BYTES, SEEK_SET);
-		t->n = 0;
-		t->mid_line = true;
+		t->n_entry = t->n_line = 0;
+		t->mid_entry = true;
 		t->omitted++;
-	} else if (s->path && st.st_size == at) {
-		reopen_if_renamed(s, &st);
+	} else if (s->file && st.st_size == at) {
+		open_successor(s, &st);
 	}
 }
 
@@ -229,14 +250,14 @@ static bool read_round(struct log_collector *c, struct log_tail *tails)
 
 	c->now_ns = clock__now();
 	for (struct log_tail *t = tails; t < tails + c->sources.n; t++) {
-		const double share =
-			(double)(c->now_ns - before_ns) / NS_PER_S / (double)c->sources.n;
+		const double share = (double)(c->now_ns - before_ns) / NS_PER_S *
+				     (c->sources.share ?: 1) / (double)c->sources.n;
 		const ssize_t n = read(t->source->fd, buf, sizeof(buf));
 
 		for (int k = 0; k < LINE_CLASSES; k++)
 			t->tokens[k] = fmin(BURST, t->tokens[k] + share * lines_per_s[k]);
 		if (n > 0)
-			split_lines(c, t, buf, (size_t)n);
+			split_entries(c, t, buf, (size_t)n);
 		reposition(c, t, n);
 		more |= n == READ_BYTES;
 	}
@@ -250,6 +271,8 @@ static void follow(struct log_collector *c, int stop_fd)
 	int64_t deadline_ns;
 
 	c->now_ns = clock__now();
+	for (int k = 0; k < LINE_CLASSES; k++)
+		c->bytes_left[k] = (int64_t)(c->sources.share * CLUSTER_BYTES) ?: RECORD_BYTES;
 	for (size_t i = 0; i < c->sources.n; i++) {
 		tails[i].source = &c->sources.v[i];
 		tails[i].tokens[LINE_RARE] = tails[i].tokens[LINE_COMMON] = BURST;
@@ -269,13 +292,16 @@ static void follow(struct log_collector *c, int stop_fd)
 
 static int start_process(struct log_collector *c)
 {
-	int keep[LOG_SOURCES_MAX + 2], fds[2];
+	int keep[2 * LOG_SOURCES_MAX + 2], fds[2];
 	size_t n = 0;
 
 	if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, fds))
 		return -errno;
-	for (; n < c->sources.n; n++)
-		keep[n] = c->sources.v[n].fd;
+	for (const struct log_source *s = c->sources.v; s < c->sources.v + c->sources.n; s++) {
+		keep[n++] = s->fd;
+		if (s->dir_fd >= 0)
+			keep[n++] = s->dir_fd;
+	}
 	keep[n++] = journal__fd(c->journal);
 	keep[n++] = fds[1];
 	c->pid = process__fork(&(struct fork_options){
@@ -309,6 +335,13 @@ struct log_collector *log_collector__start(const struct selection *sel, struct j
 	if (r || !c->sources.n)
 		log_collector__stop(TAKE_PTR(c));
 	return c;
+}
+
+void log_collector__check_access(struct log_collector *c, const struct members_file *m)
+{
+	for (size_t i = 0; c && i < c->sources.n; i++)
+		if (c->sources.v[i].ns && !members_file__allows_logs(m, c->sources.v[i].ns))
+			shutdown(c->fd, SHUT_WR);
 }
 
 void log_collector__stop(struct log_collector *c)

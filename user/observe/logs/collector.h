@@ -9,6 +9,7 @@
 
 struct journal;
 struct log_collector;
+struct members_file;
 struct selection;
 
 /*
@@ -16,6 +17,8 @@ struct selection;
  * privileges. Returns NULL if there is no log to follow.
  */
 struct log_collector *log_collector__start(const struct selection *sel, struct journal *j);
+/* Ends the recording, without waiting, once @m no longer allows one of the logs. Accepts NULL. */
+void log_collector__check_access(struct log_collector *c, const struct members_file *m);
 /* Records the lines that have been written so far, which takes at most 2 s. Accepts NULL. */
 void log_collector__stop(struct log_collector *c);
 

@@ -6,6 +6,7 @@
  * themselves. What goes to the journal is read through journalctl(1).
  */
 #include "observe/logs/sources.h"
+#include "inject/selection/members_file.h"
 #include "inject/selection/selection.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
@@ -45,7 +46,7 @@ static struct log_source *add_file(struct log_sources *all, const char *node, co
 	}
 	lseek(fd, 0, SEEK_END);
 	s = ARRAY_ADD(all->v, all->n);
-	*s = (struct log_source){.node = node, .name = xstrdup(name), .fd = fd};
+	*s = (struct log_source){.node = node, .name = xstrdup(name), .fd = fd, .dir_fd = -1};
 	return s;
 }
 
@@ -170,20 +171,46 @@ static bool is_started_by(const struct snapshot *s, const struct discover_contai
 	return false;
 }
 
-/* The log of a container in a pod is .../NAMESPACE_POD_UID/CONTAINER/N.log. */
-static char *name_in_pod(const struct discover_pod *pod, const char *path)
-{
-	const char *container = strchr(strstr(path, pod->uid), '/');
-
-	container = container ? container + 1 : "";
-	return xasprintf("%s/%.*s", pod->name ?: pod->uid, (int)strcspn(container, "/"), container);
-}
-
 struct wanted_container {
 	const char *node, *name;
-	const struct discover_container *container;
-	const struct discover_pod *pod; /* of Kubernetes, or NULL */
+	const char *id;			/* or NULL for all containers of the pod */
+	const char *pod_uid, *pod_name; /* of Kubernetes, or NULL */
+	const char *ns;			/* as in struct log_source */
 };
+
+/*
+ * Returns the name of the log at @path if it belongs to @w, else NULL. The log of a container in a
+ * pod is .../NAMESPACE_POD_UID/CONTAINER/N.log, and none of these names can contain an underscore.
+ */
+static char *name_of_log(const struct wanted_container *w, const char *path)
+{
+	_cleanup_free_ char *pod = w->pod_uid ? xasprintf("_%s/", w->pod_uid) : NULL;
+	const char *container = pod ? strstr(path, pod) : NULL;
+
+	if (!container)
+		return w->id && strstr(path, w->id) ? xstrdup(w->name) : NULL;
+	container += strlen(pod);
+	return xasprintf("%s/%.*s", w->pod_name, (int)strcspn(container, "/"), container);
+}
+
+/*
+ * The directory is opened through the runtime, whose mounts an agent does not have. A user may
+ * control the path, so it counts only if the log is in it.
+ */
+static void open_directory(struct log_source *s, pid_t pid, const char *path)
+{
+	const char *file = strrchr(path, '/') + 1;
+	_cleanup_free_ char *dir =
+		xasprintf("/proc/%d/root%.*s", (int)pid, (int)(file - path), path);
+	_cleanup_close_ int fd = open(dir, O_PATH | O_DIRECTORY | O_CLOEXEC);
+	struct stat log, entry;
+
+	if (fd < 0 || fstat(s->fd, &log) || fstatat(fd, file, &entry, AT_SYMLINK_NOFOLLOW) ||
+	    log.st_dev != entry.st_dev || log.st_ino != entry.st_ino)
+		return;
+	s->dir_fd = TAKE_FD(fd);
+	s->file = xstrdup(file);
+}
 
 /* Returns whether the runtime @pid, of the user @uid, has a log of @w open. */
 static bool add_runtime_files(struct log_sources *all, const struct wanted_container *w, pid_t pid,
@@ -200,22 +227,21 @@ static bool add_runtime_files(struct log_sources *all, const struct wanted_conta
 		const ssize_t n = readlink(link, path, sizeof(path) - 1);
 		struct log_source *s;
 
-		if (n < 4 || strcmp(path + n - 4, ".log") != 0)
-			continue;
-		if (w->pod && strstr(path, w->pod->uid))
-			name = name_in_pod(w->pod, path);
-		else if (!strstr(path, w->container->id))
-			continue;
 		/* Docker's `local` driver has a binary format. */
-		if (strstr(path, "/local-logs/"))
+		if (n < 4 || *path != '/' || strcmp(path + n - 4, ".log") != 0 ||
+		    strstr(path, "/local-logs/"))
+			continue;
+		name = name_of_log(w, path);
+		if (!name)
 			continue;
 		found = true;
-		s = add_file(all, w->node, name ?: w->name,
+		s = add_file(all, w->node, name,
 			     open_written(pid, (int)strtol(entry->d_name, NULL, 10), uid));
 		if (!s)
 			continue;
 		s->format = strstr(path, "-json.log") ? LOG_DOCKER : LOG_CRI;
-		s->path = xstrdup(path);
+		s->ns = w->ns ? xstrdup(w->ns) : NULL;
+		open_directory(s, pid, path);
 	}
 	return found;
 }
@@ -226,10 +252,13 @@ static void add_container(struct log_sources *all, const char *node,
 	const struct discover_pod *pod = DISCOVER_AT(snapshot->pods, c->pod);
 	_cleanup_free_ char *short_id = xstrndup(c->id, 12);
 	_cleanup_free_ char *match = xasprintf("CONTAINER_ID_FULL=%s", c->id);
-	const struct wanted_container w = {node, c->name ?: short_id, c,
-					   pod && !pod->podman ? pod : NULL};
+	struct wanted_container w = {node, c->name ?: short_id, c->id};
 	bool found = false;
 
+	if (pod && !pod->podman) {
+		w.pod_uid = pod->uid;
+		w.pod_name = pod->name ?: pod->uid;
+	}
 	for (size_t i = 0; i < snapshot->n_processes; i++) {
 		const struct discover_process *p = &snapshot->processes[i];
 		const int64_t uid = writes_container_logs(p) ? real_uid(p->pid) : -1;
@@ -238,7 +267,7 @@ static void add_container(struct log_sources *all, const char *node,
 		if (uid == 0 || (uid > 0 && is_started_by(snapshot, c, uid)))
 			found |= add_runtime_files(all, &w, p->pid, (uid_t)uid);
 	}
-	if (!found && !w.pod)
+	if (!found && !w.pod_uid)
 		add_journal(all, node, w.name, match);
 }
 
@@ -272,8 +301,49 @@ static void add_member(struct log_sources *all, const struct selection *sel,
 	}
 }
 
+/* A process in a pod may be root and take the name of a runtime. */
+static bool is_runtime_of_node(const struct snapshot *s, const struct discover_process *p)
+{
+	const struct discover_cgroup *cgroup = DISCOVER_AT(s->cgroups, p->cgroup);
+
+	return writes_container_logs(p) && real_uid(p->pid) == 0 &&
+	       (!process__container(s, p) || cgroup->pod == DISCOVER_NONE);
+}
+
+/* In a cluster, only what `kubectl logs` shows is recorded, and only where the agent allows it. */
+static void add_cluster_pods(struct log_sources *all, const struct selection *sel)
+{
+	const struct members_file *m = sel->members;
+	struct snapshot s = {0};
+	struct error ignored = {0};
+	size_t allowed = 0, here = 0;
+
+	for (const struct member_pod *pod = m->pods; pod < m->pods + m->n_pods; pod++) {
+		const struct wanted_container w = {.node = sel->e->endpoints[pod->endpoint].name,
+						   .pod_uid = pod->uid,
+						   .pod_name = pod->name,
+						   .ns = pod->ns};
+
+		if (!members_file__allows_logs(m, pod->ns))
+			continue;
+		allowed++;
+		/* The snapshot of the selection may have only the processes of pods. */
+		if (!pod->here || (!here++ && snapshot__take("", &s, &ignored)))
+			continue;
+		for (size_t i = 0; i < s.n_processes; i++)
+			if (is_runtime_of_node(&s, &s.processes[i]))
+				add_runtime_files(all, &w, s.processes[i].pid, 0);
+	}
+	all->share = here ? (double)here / (double)allowed : 0;
+	snapshot__reset(&s);
+}
+
 void log_sources__open(const struct selection *sel, struct log_sources *ret)
 {
+	if (selection__lists_pods(sel)) {
+		add_cluster_pods(ret, sel);
+		return;
+	}
 	if (sel->lab)
 		add_lab(ret, sel->lab);
 	for (size_t i = 0; i < sel->n; i++)
@@ -288,8 +358,10 @@ void log_sources__close(struct log_sources *s)
 		if (x->journalctl > 0 && !kill(x->journalctl, SIGKILL))
 			TEMP_FAILURE_RETRY(waitpid(x->journalctl, NULL, 0));
 		safe_close(x->fd);
+		safe_close(x->dir_fd);
 		free(x->name);
-		free(x->path);
+		free(x->file);
+		free(x->ns);
 	}
 	free(s->v);
 	*s = (struct log_sources){0};

@@ -19,13 +19,17 @@ struct log_source {
 	char *name;	  /* the program, container or unit */
 	int fd;		  /* a file, positioned at its end; or a non-blocking pipe */
 	enum log_format format;
-	char *path;	  /* where a file that is rotated by renaming reappears, or NULL */
+	int dir_fd;	  /* where the file reappears when it is rotated by renaming, or -1 */
+	char *file;	  /* its name there, or NULL */
+	char *ns;	  /* in a cluster, the namespace of the pod; else NULL */
 	pid_t journalctl; /* the process that writes into the pipe, or 0 */
 };
 
 struct log_sources {
 	struct log_source *v;
 	size_t n;
+	/* In a cluster, this node's fraction of the pods whose logs are recorded; else 0. */
+	double share;
 };
 
 struct selection;

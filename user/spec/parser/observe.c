@@ -577,7 +577,7 @@ static void read_capture(struct reader *r, const struct yaml_node *n, void *capt
 static const struct option_def observe_options[] = {
 	FIELD("capture", CUSTOM, experiment, capture, .parse = read_capture, .sub = &capture_table),
 	FIELD("logs", BOOL, experiment, logs, .def = "true",
-	      .help = "Records the logs of lab nodes and of the selected processes, units, containers and pods, for the report. Not in a cluster."),
+	      .help = "Records the logs of lab nodes and of the selected processes, units, containers and pods, for the report. In a cluster, the namespace of the pods must allow it."),
 	OPTION("traffic", TABLE, .sub = &traffic_table),
 	ARRAY_FIELD("roles", "a list of roles", experiment, roles, n_roles, parse_role,
 		    .sub = &role_table, .forms = FORM_LIST,

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* What an administrator allows an object of a namespace: pods of others, networks, quotas. */
+#include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "resolve.h"
 
@@ -177,11 +178,51 @@ static void test_quota(void **state)
 	json_decref(grants);
 }
 
+/* Selecting a pod, even one of the object's own namespace, gives no access to its logs. */
+static void test_logs(void **state)
+{
+	static const struct {
+		const char *name, *ns, *from, *logs;
+		bool allowed;
+	} cases[] = {
+		{"its own namespace, by default", "shop", "*", "", false},
+		{"its own namespace", "shop", "", "shop", true},
+		{"allowed to others", "shop", "", "qa, shopping", false},
+		{"another namespace, by default", "other", "shop", "", false},
+		{"another namespace", "other", "shop", "qa, shop", true},
+		{"allowed to all", "other", "shop", "*", true},
+		{"pods that it may not select", "other", "qa", "shop", false},
+		{"admission does not check access to logs", "other", "shop", "@rights", false},
+	};
+	OBJECT o = object(WEB, "");
+	PODS p = cluster();
+
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		json_auto_t *grants = json_object();
+		json_auto_t *ns = json("{'metadata': {'name': '%s', 'annotations': {"
+				       "'netchaos.dev/allow-from': '%s', "
+				       "'netchaos.dev/allow-logs': '%s'}}}",
+				       cases[i].ns, cases[i].from, cases[i].logs);
+		json_auto_t *expected = cases[i].allowed ? json("{'%s': true}", cases[i].ns) : NULL;
+		struct error err = {0};
+		RESOLUTION r = {0};
+		const json_t *logs;
+
+		access__update_grants(grants, ns, false);
+		pods__set_grants(p, grants);
+		assert_int_equal(resolve__pods(p, &o, "n1", NULL, &r, &err), 0);
+		logs = json_object_get(r.members, "logs");
+		if (expected ? !json_equal(logs, expected) : logs != NULL)
+			fail_msg("%s", cases[i].name);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_foreign),
 		cmocka_unit_test(test_quota),
+		cmocka_unit_test(test_logs),
 	};
 
 	return cmocka_run_group_tests(tests, setup, teardown);
