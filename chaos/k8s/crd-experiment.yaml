@@ -3233,7 +3233,7 @@ spec:
                       description: "Captures packets to capture.pcapng, annotated with the faults applied to them."
                     logs:
                       type: boolean
-                      description: "Records the logs of lab nodes and of the selected processes, units, containers and pods, for the report. Not in a cluster. Default: true."
+                      description: "Records the logs of lab nodes and of the selected processes, units, containers and pods, for the report. In a cluster, the namespace of the pods must allow it. Default: true."
                     traffic:
                       properties:
                         bin:

@@ -11,6 +11,7 @@
 . "$(dirname "$0")/../netns/tools/agents.sh"
 
 serve
+api POST /api/v1/namespaces '{"metadata": {"name": "shop"}}'
 pod 1 n1
 pod 2 n1
 pod 11 n2

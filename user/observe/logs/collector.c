@@ -51,8 +51,12 @@ static const double lines_per_s[LINE_CLASSES] = {40, 20}; /* of all logs togethe
 struct log_tail {
 	struct log_source *source;
 	char entry[ENTRY_BYTES]; /* a line of the file */
-	char line[LINE_BYTES];	 /* a line of the program, which may take several entries */
-	size_t n_entry, n_line;
+	size_t n_entry;
+	/* A line of the program may take several entries. Its two streams are interleaved. */
+	struct pending_line {
+		char v[LINE_BYTES];
+		size_t n;
+	} streams[2];
 	bool mid_entry; /* the start of the current entry was skipped */
 	double tokens[LINE_CLASSES];
 	int64_t omitted, checked_ns;
@@ -75,28 +79,29 @@ struct log_collector {
 
 /* ---- in the process ---- */
 
-static bool spend(struct log_collector *c, struct log_tail *t, enum line_class class)
+static bool spend(struct log_collector *c, struct log_tail *t, const char *line,
+		  enum line_class class)
 {
 	enum { EVENT_OVERHEAD = 100 };
 
 	if (t->tokens[class] < 1 || c->bytes_left[class] <= 0)
 		return false;
 	t->tokens[class]--;
-	c->bytes_left[class] -= (int64_t)strnlen(t->line, TEXT_MAX) + EVENT_OVERHEAD;
+	c->bytes_left[class] -= (int64_t)strnlen(line, TEXT_MAX) + EVENT_OVERHEAD;
 	return true;
 }
 
-static bool is_sampled(struct log_collector *c, struct log_tail *t)
+static bool is_sampled(struct log_collector *c, struct log_tail *t, const char *line)
 {
-	const uint64_t hash = log_line__template(t->line);
+	const uint64_t hash = log_line__template(line);
 	__typeof__(&t->recent[0]) slot = &t->recent[hash % TEMPLATE_SLOTS];
 
-	if ((slot->hash != hash || slot->until_ns <= c->now_ns) && spend(c, t, LINE_RARE)) {
+	if ((slot->hash != hash || slot->until_ns <= c->now_ns) && spend(c, t, line, LINE_RARE)) {
 		slot->hash = hash;
 		slot->until_ns = c->now_ns + RARE_NS;
 		return true;
 	}
-	return spend(c, t, LINE_COMMON);
+	return spend(c, t, line, LINE_COMMON);
 }
 
 /* With a @text of NULL, the event only counts the omitted lines. */
@@ -124,25 +129,23 @@ static void shorten(char *line)
 	memcpy(line + n, "...", sizeof("..."));
 }
 
-static void end_line(struct log_collector *c, struct log_tail *t)
+static void end_line(struct log_collector *c, struct log_tail *t, char *line)
 {
 	size_t n;
 
-	t->line[t->n_line] = '\0';
-	t->n_line = 0;
-	log_line__strip_colours(t->line);
-	for (n = strlen(t->line); n && strchr(" \t\r\n", t->line[n - 1]);)
-		t->line[--n] = '\0';
+	log_line__strip_colours(line);
+	for (n = strlen(line); n && strchr(" \t\r\n", line[n - 1]);)
+		line[--n] = '\0';
 	if (!n)
 		return;
-	if (!is_sampled(c, t)) {
+	if (!is_sampled(c, t, line)) {
 		t->omitted++;
 		return;
 	}
-	secret__redact(t->line, n);
-	log_line__redact(t->line);
-	shorten(t->line);
-	record(c, t, t->line);
+	secret__redact(line, n);
+	log_line__redact(line);
+	shorten(line);
+	record(c, t, line);
 }
 
 /*
@@ -154,6 +157,7 @@ static void end_entry(struct log_collector *c, struct log_tail *t)
 	const enum log_format format = t->source->format;
 	const char *text = t->entry;
 	json_auto_t *o = NULL;
+	struct pending_line *line = t->streams;
 	bool partial = false;
 	size_t n;
 
@@ -164,16 +168,21 @@ static void end_entry(struct log_collector *c, struct log_tail *t)
 		text = json_string_value(json_object_get(o, "log")) ?: "";
 		n = json_string_length(json_object_get(o, "log"));
 		partial = n && text[n - 1] != '\n';
+		line += !strcmp(json__text(o, "stream", ""), "stderr");
 	}
 	for (int i = 0; format == LOG_CRI && i < 3 && strchr(text, ' '); i++) {
+		line += i == 1 && !strncmp(text, "stderr ", strlen("stderr "));
 		partial = i == 2 && *text == 'P';
 		text = strchr(text, ' ') + 1;
 	}
-	n = strnlen(text, LINE_BYTES - 1 - t->n_line);
-	memcpy(t->line + t->n_line, text, n);
-	t->n_line += n;
-	if (!partial)
-		end_line(c, t);
+	n = strnlen(text, LINE_BYTES - 1 - line->n);
+	memcpy(line->v + line->n, text, n);
+	line->n += n;
+	if (partial)
+		return;
+	line->v[line->n] = '\0';
+	line->n = 0;
+	end_line(c, t, line->v);
 }
 
 static void split_entries(struct log_collector *c, struct log_tail *t, const char *s, size_t n)
@@ -230,10 +239,10 @@ static void reposition(struct log_collector *c, struct log_tail *t, ssize_t got)
 		return;
 	if (st.st_size < at) {
 		lseek(s->fd, 0, SEEK_SET);
-		t->n_entry = t->n_line = 0;
+		t->n_entry = t->streams[0].n = t->streams[1].n = 0;
 	} else if (st.st_size - at > BACKLOG_MAX) {
 		lseek(s->fd, st.st_size - READ_BYTES, SEEK_SET);
-		t->n_entry = t->n_line = 0;
+		t->n_entry = t->streams[0].n = t->streams[1].n = 0;
 		t->mid_entry = true;
 		t->omitted++;
 	} else if (s->file && st.st_size == at) {
