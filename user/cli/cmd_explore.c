@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "cli/cli.h"
 #include "cli/explore/cmd_explore.h"
+#include "cli/listen/listen.h"
 #include "explore/runner/pod.h"
 
 #include "explore/search/trial.h"
@@ -35,7 +36,7 @@ struct explore_args {
 	struct cli_settings set;
 	struct explore_services running;
 	bool links, json;
-	const char *install, *in_pod;
+	const char *listen, *install, *in_pod;
 };
 
 static const struct argp_option options[] = {
@@ -60,6 +61,7 @@ static const struct argp_option options[] = {
 	 "with --url: where the clients run (default: the current network namespace)"},
 	{"json", CLI_INTO(struct explore_args, json), NULL, 0,
 	 "with --links: print the result as JSON"},
+	{"listen", CLI_INTO(struct explore_args, listen), "[ADDRESS:]PORT", 0, LISTEN_HELP},
 	{"strategy", KEY_STRATEGY, "guided|random", 0,
 	 "how trials are generated (default: guided); random is a baseline for comparison"},
 	{"kubeconfig", CLI_INTO(struct explore_args, opts.cluster.kubeconfig), "FILE", 0,
@@ -235,6 +237,7 @@ static const struct argp argp = {
 static int command(int argc, char **argv)
 {
 	_cleanup_(cleanup_experiment) struct experiment *e = NULL;
+	_cleanup_(cleanup_listener) struct listener listener = {.fd = -1};
 	_cleanup_free_ char *out = NULL;
 	const time_t now = time(NULL);
 	char stamp[32] = "";
@@ -265,6 +268,11 @@ static int command(int argc, char **argv)
 	status = a.opts.cluster.image ? 0 : check_host(e);
 	if (status)
 		return status;
+	if (a.listen) {
+		if (listener__start(&listener, a.listen, e, true, &err))
+			return cli__fail(EXIT_USAGE, &err);
+		a.opts.watch = (struct pool_watch){listener__send, &listener};
+	}
 	if (!a.opts.out) {
 		/* A search resumes in its old directory; a link sweep always gets a new one. */
 		if (a.links)

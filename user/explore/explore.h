@@ -44,8 +44,9 @@ struct explore_options {
 	int64_t hold_ns;      /* links: duration of each fault */
 	bool random;	      /* draw trials at random, as a baseline for the guided search */
 	struct cluster_spec cluster; /* .image NULL: trials run on this host */
-	const _Atomic int *stop;     /* set to the signal number by a signal handler */
-	int wake_fd;		     /* becomes readable when *stop is set */
+	struct pool_watch watch;
+	const _Atomic int *stop; /* set to the signal number by a signal handler */
+	int wake_fd;		 /* becomes readable when *stop is set */
 };
 
 /* A set of faults, and how many of its runs had the same outcome. */

@@ -17,45 +17,10 @@
 #include "lib/clock.h"
 #include "lib/text.h"
 #include "lib/json.h"
-#include "lib/str/utf8.h"
+#include "lib/str/escape.h"
 
 #include <string.h>
 #include <time.h>
-
-/* The length of the character at @s if XML 1.0 allows it, else 0. */
-static size_t xml_char_len(const char *s)
-{
-	uint32_t c = 0;
-	size_t n = utf8__decode(s, 4, &c);
-
-	return (c < 0x20 && c != '\t' && c != '\n' && c != '\r') || c == 0xfffe || c == 0xffff ? 0
-											       : n;
-}
-
-/* Write @s escaped, for content or an attribute value. Characters that XML forbids are dropped. */
-static void put_xml(struct text *t, const char *s)
-{
-	static const char *const entities[] = {
-		['<'] = "&lt;",
-		['>'] = "&gt;",
-		['&'] = "&amp;",
-		['"'] = "&quot;",
-		/* In an attribute, these would be normalized to spaces. */
-		['\t'] = "&#9;",
-		['\n'] = "&#10;",
-		['\r'] = "&#13;",
-	};
-
-	for (size_t n; *s; s += n ?: 1) {
-		unsigned char c = (unsigned char)*s;
-
-		n = xml_char_len(s);
-		if (c < ARRAY_SIZE(entities) && entities[c])
-			text__add(t, "%s", entities[c]);
-		else
-			text__put(t, s, n);
-	}
-}
 
 static void put_findings(struct text *t, const json_t *summary)
 {
@@ -64,7 +29,7 @@ static void put_findings(struct text *t, const json_t *summary)
 
 	json_array_foreach(json_object_get(summary, "findings"), i, s)
 		if (json_is_string(s)) {
-			put_xml(t, json_string_value(s));
+			escape__xml(t, json_string_value(s));
 			text__add(t, "\n");
 		}
 }
@@ -76,24 +41,24 @@ static void test_case(struct text *t, const json_t *summary, const char *name, c
 	const char *element = fail ? "failure" : "error", *prefix = fail ? "found " : "unknown: ";
 
 	text__add(t, "    <testcase classname=\"");
-	put_xml(t, json__text(summary, "name", ""));
+	escape__xml(t, json__text(summary, "name", ""));
 	text__add(t, "\" name=\"");
-	put_xml(t, name);
+	escape__xml(t, name);
 	text__add(t, "\" time=\"0\"");
 	if (!strcmp(verdict, "pass")) {
 		text__add(t, "%s", found ? ">\n      <system-out>found " : "/>\n");
 		if (found) {
-			put_xml(t, found);
+			escape__xml(t, found);
 			text__add(t, "</system-out>\n    </testcase>\n");
 		}
 		return;
 	}
 	text__add(t, ">\n      <%s message=\"%s", element, prefix);
-	put_xml(t, fail ? found ?: "" : reason);
+	escape__xml(t, fail ? found ?: "" : reason);
 	text__add(t, "\" type=\"%s\">", fail ? "expectation" : "unknown");
-	put_xml(t, name);
+	escape__xml(t, name);
 	text__add(t, ": %s", prefix);
-	put_xml(t, fail ? found ?: "" : reason);
+	escape__xml(t, fail ? found ?: "" : reason);
 	text__add(t, "\n");
 	put_findings(t, summary);
 	text__add(t, "</%s>\n    </testcase>\n", element);
@@ -126,7 +91,7 @@ static void property(struct text *t, const char *name, const char *value)
 	if (!value)
 		return;
 	text__add(t, "      <property name=\"%s\" value=\"", name);
-	put_xml(t, value);
+	escape__xml(t, value);
 	text__add(t, "\"/>\n");
 }
 
@@ -163,7 +128,7 @@ static void put_faults(struct text *t, const json_t *summary)
 
 	json_array_foreach(json_object_get(summary, "faults"), i, f) {
 		text__add(t, "fault ");
-		put_xml(t, json__text(f, "name", ""));
+		escape__xml(t, json__text(f, "name", ""));
 		put_time(t, f, "armed_at_s", "armed");
 		put_time(t, f, "first_hit_at_s", "first packet hit");
 		put_time(t, f, "cleared_at_s", "cleared");
@@ -193,9 +158,9 @@ static void put_defaults(struct text *t, const json_t *defaults)
 
 	json_array_foreach(defaults, i, x) {
 		text__add(t, "%s by default: ", json__text(x, "verdict", "unknown"));
-		put_xml(t, json__text(x, "expr", ""));
+		escape__xml(t, json__text(x, "expr", ""));
 		text__add(t, "%s", json__text(x, "found", NULL) ? ", found " : "");
-		put_xml(t, json__text(x, "found", ""));
+		escape__xml(t, json__text(x, "found", ""));
 		text__add(t, "\n");
 	}
 }
@@ -231,7 +196,7 @@ char *report__junit(const struct history *h, const json_t *summary)
 	text__add(&t, "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites %s time=\"%.3f\">\n",
 		  counted, seconds);
 	text__add(&t, "  <testsuite name=\"");
-	put_xml(&t, h->name);
+	escape__xml(&t, h->name);
 	text__add(&t, "\" %s skipped=\"0\" time=\"%.3f\"", counted, seconds);
 	timestamp(&t, h->start_realtime_ns);
 	text__add(&t, ">\n");

@@ -2,12 +2,11 @@
 /*
  * listen.c: the server is a sandboxed process of its own. The controller only sends it the status,
  * and drops that if the socket is full, so no client can delay a fault or its end. Everything else
- * comes from events.jsonl.
+ * comes from the files of the run.
  */
 #include "cli/listen/listen.h"
 #include "cli/cli.h"
-#include "cli/listen/live_page.h"
-#include "cli/listen/run_metrics.h"
+#include "cli/listen/served_runs.h"
 #include "k8s/agent/server/http.h"
 #include "lib/clock.h"
 #include "lib/json.h"
@@ -20,15 +19,13 @@
 #include <sys/socket.h>
 #include <sys/wait.h>
 
-enum { POLL_MS = 200, EXIT_MS = 1000, STATUS_BYTES = 4 << 20 };
+enum { EXIT_MS = 1000, STATUS_BYTES = 4 << 20 };
 
 /* ---- in the server ---- */
 
 struct listen_server {
 	struct http_server *http;
-	struct run_metrics *metrics;
-	struct live_page *page;
-	json_t *status; /* the latest, or NULL */
+	struct served_runs *runs;
 	char hostname[256];
 };
 
@@ -59,25 +56,19 @@ static void on_request(void *arg, const struct http_query *rq, struct http_page 
 		http_page__printf(
 			ret, 403,
 			"unknown Host; use an IP address, localhost or the name of this host");
-	else if (!strcmp(rq->path, "/healthz"))
-		http_page__printf(ret, 200, "ok");
-	else if (!strcmp(rq->path, "/metrics"))
-		run_metrics__serve(s->metrics, ret);
-	else if (!strcmp(rq->path, "/"))
-		live_page__serve(s->page, s->status, ret);
 	else
-		http_page__printf(ret, 404, "not found; the paths are /, /metrics and /healthz");
+		served_runs__serve(s->runs, rq->path, ret);
 }
 
 /* Returns false once the run has ended. */
-static bool receive_status(struct listen_server *s, int fd, char *buf)
+static bool receive(struct listen_server *s, int fd, char *buf)
 {
 	ssize_t n;
 
 	while ((n = recv(fd, buf, STATUS_BYTES, MSG_DONTWAIT)) > 0) {
-		json_decref(s->status);
-		s->status = json_loadb(buf, (size_t)n, 0, NULL);
-		run_metrics__set_status(s->metrics, s->status);
+		json_auto_t *message = json_loadb(buf, (size_t)n, 0, NULL);
+
+		served_runs__update(s->runs, message);
 	}
 	return n < 0 && errno == EAGAIN;
 }
@@ -87,9 +78,9 @@ struct listen_reply {
 	uint16_t port;
 };
 
-static _Noreturn void serve(const char *address, const struct experiment *e, int fd)
+static _Noreturn void serve(const char *address, const struct experiment *e, bool trials, int fd)
 {
-	struct listen_server s = {.metrics = run_metrics__new(e), .page = live_page__new()};
+	struct listen_server s = {.runs = served_runs__new(e, trials)};
 	struct listen_reply reply = {0};
 	char *buf = xcalloc(1, STATUS_BYTES);
 
@@ -101,43 +92,37 @@ static _Noreturn void serve(const char *address, const struct experiment *e, int
 	reply.port = s.http ? http_server__port(s.http) : 0;
 	if (write(fd, &reply, sizeof(reply)) < 0 || reply.err.code)
 		_exit(1);
-	while (receive_status(&s, fd, buf)) {
-		const bool behind = run_metrics__read(s.metrics);
+	while (receive(&s, fd, buf)) {
 		struct pollfd fds[] = {{.fd = fd, .events = POLLIN},
-				       {.fd = http_server__fd(s.http), .events = POLLIN},
-				       {.fd = -1, .events = POLLIN}};
+				       {.fd = http_server__fd(s.http), .events = POLLIN}};
+		bool resume;
+		int timeout_ms = served_runs__step(s.runs, &resume);
 		int64_t left;
 
-		if (live_page__step(s.page))
+		if (resume)
 			http_server__resume(s.http);
 		left = (http_server__step(s.http) - clock__now()) / NS_PER_MS;
-		fds[2].fd = live_page__fd(s.page);
 		poll(fds, ARRAY_SIZE(fds),
-		     behind || left < 0 ? 0
-		     : left < POLL_MS	? (int)left
-					: POLL_MS);
+		     left < 0		 ? 0
+		     : left < timeout_ms ? (int)left
+					 : timeout_ms);
 	}
 	_exit(0);
 }
 
 /* ---- in the controller ---- */
 
-struct listener {
-	pid_t pid;
-	int fd;
-};
-
-static void send_status(void *arg, const json_t *status)
+void listener__send(void *listener, const json_t *message)
 {
-	const struct listener *l = arg;
-	_cleanup_free_ char *text = json_dumps(status, JSON_COMPACT);
+	const struct listener *l = listener;
+	_cleanup_free_ char *text = json_dumps(message, JSON_COMPACT);
 
 	if (text)
 		send(l->fd, text, strlen(text), MSG_DONTWAIT | MSG_NOSIGNAL);
 }
 
 /* The controller may be in a sandbox by now, where it cannot send a signal. */
-static void cleanup_listener(const struct listener *l)
+void cleanup_listener(const struct listener *l)
 {
 	if (l->pid > 0) {
 		shutdown(l->fd, SHUT_WR);
@@ -148,8 +133,8 @@ static void cleanup_listener(const struct listener *l)
 	safe_close(l->fd);
 }
 
-static int start(struct listener *l, const char *given, const struct experiment *e,
-		 struct error *err)
+int listener__start(struct listener *l, const char *given, const struct experiment *e, bool trials,
+		    struct error *err)
 {
 	const char *port = given + (*given == ':');
 	_cleanup_free_ char *address = xasprintf(
@@ -180,7 +165,7 @@ static int start(struct listener *l, const char *given, const struct experiment 
 		.n_keep_fds = 1,
 	});
 	if (!l->pid)
-		serve(address, e, fds[1]);
+		serve(address, e, trials, fds[1]);
 	close(fds[1]);
 	if (TEMP_FAILURE_RETRY(read(l->fd, &reply, sizeof(reply))) != sizeof(reply))
 		return err__set(err, -EIO, "--listen: the server could not be started");
@@ -200,10 +185,10 @@ int listen__execute(const char *address, const struct experiment *e, const struc
 
 	if (!address)
 		return run__execute(e, opts, ret, err);
-	if (start(&l, address, e, err))
+	if (listener__start(&l, address, e, false, err))
 		return EXIT_USAGE;
 	with.no_dir = false;
-	with.watch = send_status;
+	with.watch = listener__send;
 	with.watch_arg = &l;
 	return run__execute(e, &with, ret, err);
 }

@@ -16,4 +16,16 @@
 int listen__execute(const char *address, const struct experiment *e, const struct run_options *opts,
 		    struct run_result *ret, struct error *err);
 
+struct listener {
+	pid_t pid;
+	int fd; /* -1 until it is started */
+};
+
+/* Starts the server for one run of @e, or for the @trials of `chaos explore`. */
+int listener__start(struct listener *l, const char *address, const struct experiment *e,
+		    bool trials, struct error *err);
+/* Passes @message to served_runs__update() in the server. It never blocks. */
+void listener__send(void *listener, const json_t *message);
+void cleanup_listener(const struct listener *l);
+
 #endif

@@ -3,7 +3,6 @@
 #include "k8s/agent/server/http.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
-#include "lib/json.h"
 #include "lib/os/process.h"
 #include "lib/text.h"
 #include "record/reader/history.h"
@@ -35,6 +34,13 @@ struct live_page *live_page__new(void)
 
 	p->fd = -1;
 	return p;
+}
+
+void live_page__free(struct live_page *p)
+{
+	history_reader__free(p->reader);
+	cleanup_text(&p->last);
+	free(p);
 }
 
 static _Noreturn void render(struct live_page *p, const char *dir, int fd)
@@ -71,24 +77,29 @@ static void start_renderer(struct live_page *p, const char *dir)
 	p->fd = fds[0];
 }
 
-void live_page__serve(struct live_page *p, const json_t *status, struct http_page *ret)
+void live_page__respond(int status, char *html, struct http_page *ret)
 {
-	if (p->fd < 0 && clock__now() >= p->fresh_until_ns)
-		start_renderer(p, json__text(status, "dir", NULL));
-	if (p->fd >= 0) {
-		ret->status = HTTP_LATER;
-		return;
-	}
-	*ret = (struct http_page){.status = p->last.n ? 200 : 503,
+	*ret = (struct http_page){.status = status,
 				  .type = "text/html; charset=utf-8",
 				  .policy = POLICY,
-				  .body = xstrdup(p->last.n ? p->last.v : WAITING)};
-	ret->len = strlen(ret->body);
+				  .body = html,
+				  .len = strlen(html)};
 }
 
-int live_page__fd(const struct live_page *p)
+void live_page__serve(struct live_page *p, const char *dir, struct http_page *ret)
 {
-	return p->fd;
+	if (p->fd < 0 && clock__now() >= p->fresh_until_ns)
+		start_renderer(p, dir);
+	if (p->fd >= 0)
+		ret->status = HTTP_LATER;
+	else
+		live_page__respond(p->last.n ? 200 : 503, xstrdup(p->last.n ? p->last.v : WAITING),
+				   ret);
+}
+
+bool live_page__is_rendering(const struct live_page *p)
+{
+	return p->fd >= 0;
 }
 
 bool live_page__step(struct live_page *p)

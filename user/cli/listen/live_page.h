@@ -3,21 +3,22 @@
 #ifndef CHAOS_CLI_LISTEN_LIVE_PAGE_H
 #define CHAOS_CLI_LISTEN_LIVE_PAGE_H
 
-#include <jansson.h>
 #include <stdbool.h>
 
 struct http_page;
 struct live_page;
 
-/* It lasts as long as the process. */
 struct live_page *live_page__new(void);
+/* @p must not be rendering. */
+void live_page__free(struct live_page *p);
 /*
- * Responds with a recent page, or with HTTP_LATER while one is rendered. @status is that of the run
- * (run/run.h), or NULL.
+ * Responds with a recent page of the run in @dir, or with HTTP_LATER while one is rendered. @dir is
+ * NULL until the run has one.
  */
-void live_page__serve(struct live_page *p, const json_t *status, struct http_page *ret);
-/* The descriptor to poll for POLLIN, or -1. */
-int live_page__fd(const struct live_page *p);
+void live_page__serve(struct live_page *p, const char *dir, struct http_page *ret);
+/* Responds with @html, and takes ownership of it. */
+void live_page__respond(int status, char *html, struct http_page *ret);
+bool live_page__is_rendering(const struct live_page *p);
 /* Does what is ready, without waiting. Returns true if a new page is complete. */
 bool live_page__step(struct live_page *p);
 

@@ -4,7 +4,6 @@
  * with retries has failed is known only later, and a counter cannot be corrected.
  */
 #include "cli/listen/run_metrics.h"
-#include "k8s/agent/server/http.h"
 #include "k8s/agent/server/metrics.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
@@ -13,27 +12,24 @@
 #include "systems/cause.h"
 
 #include <string.h>
-#include <sys/utsname.h>
 
 enum { LINES_PER_READ = 5000 };
 
 struct run_metrics {
 	struct metrics *metrics;
-	const char *run;
+	char *run;
 	json_t *object; /* what the agent would have got from the API server */
 	FILE *record;	/* NULL until the run has one */
 };
 
-struct run_metrics *run_metrics__new(const struct experiment *e)
+struct run_metrics *run_metrics__new(struct metrics *metrics, const struct experiment *e,
+				     const char *name)
 {
 	struct run_metrics *m = xcalloc(1, sizeof(*m));
-	struct utsname u = {0};
 
-	m->metrics = metrics__new_for_run();
-	m->run = e->name;
-	m->object = json_pack("{s:s,s:{s:s}}", "kind", "Experiment", "metadata", "name", e->name);
-	uname(&u);
-	metrics__set(m->metrics, METRIC_BUILD_INFO, LABELS(CHAOS_VERSION, u.release), 1);
+	m->metrics = metrics;
+	m->run = xstrdup(name);
+	m->object = json_pack("{s:s,s:{s:s}}", "kind", "Experiment", "metadata", "name", name);
 	/* rate() misses the first increase of a series that does not start at 0. */
 	for (size_t i = 0; i < e->n_workloads; i++) {
 		const char *workload = e->workloads[i].name;
@@ -46,20 +42,27 @@ struct run_metrics *run_metrics__new(const struct experiment *e)
 	return m;
 }
 
-void run_metrics__set_status(struct run_metrics *m, const json_t *status)
+void run_metrics__free(struct run_metrics *m)
+{
+	metrics__remove_run(m->metrics, m->run);
+	if (m->record)
+		fclose(m->record);
+	json_decref(m->object);
+	free(m->run);
+	free(m);
+}
+
+void run_metrics__set_status(struct run_metrics *m, const char *dir, const json_t *status)
 {
 	const json_t *node, *role;
 	size_t i, k;
 
-	if (!m->record && json__text(status, "dir", NULL)) {
-		_cleanup_free_ char *path =
-			xasprintf("%s/events.jsonl", json__text(status, "dir", ""));
+	if (!m->record && dir) {
+		_cleanup_free_ char *path = xasprintf("%s/events.jsonl", dir);
 
 		m->record = fopen(path, "re");
 	}
-	metrics__start_round(m->metrics);
 	metrics__run(m->metrics, m->object, status);
-	metrics__clear(m->metrics, METRIC_LEADER);
 	json_array_foreach(json_object_get(status, "nodes"), i, node)
 		json_array_foreach(json_object_get(node, "roles"), k, role)
 			metrics__set(m->metrics, METRIC_LEADER,
@@ -101,11 +104,4 @@ bool run_metrics__read(struct run_metrics *m)
 			count_attempt(m, event);
 	}
 	return m->record;
-}
-
-void run_metrics__serve(const struct run_metrics *m, struct http_page *ret)
-{
-	ret->status = 200;
-	ret->type = "text/plain; version=0.0.4; charset=utf-8";
-	ret->body = metrics__text(m->metrics, &ret->len);
 }

@@ -7,15 +7,20 @@
 #include <stdbool.h>
 
 struct experiment;
-struct http_page;
+struct metrics;
 struct run_metrics;
 
-/* It lasts as long as the process, and so must @e. */
-struct run_metrics *run_metrics__new(const struct experiment *e);
-/* @status is that of the run (run/run.h), with the edges of its faults. */
-void run_metrics__set_status(struct run_metrics *m, const json_t *status);
+/* Adds the series of a run of @e to @metrics, with @name as their label `run`. */
+struct run_metrics *run_metrics__new(struct metrics *metrics, const struct experiment *e,
+				     const char *name);
+/* Removes the series again. */
+void run_metrics__free(struct run_metrics *m);
+/*
+ * Call it in each round of the metrics. @status is that of the run (run/run.h), with the edges of its
+ * faults. @dir is NULL until the run has a directory.
+ */
+void run_metrics__set_status(struct run_metrics *m, const char *dir, const json_t *status);
 /* Counts a bounded part of what was added to the record. Returns true if there is more. */
 bool run_metrics__read(struct run_metrics *m);
-void run_metrics__serve(const struct run_metrics *m, struct http_page *ret);
 
 #endif

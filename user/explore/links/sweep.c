@@ -73,7 +73,7 @@ static int start_run(struct sweep *s, const char *name, const struct variant *v,
 
 	if (r)
 		return r;
-	return pool__start(s->pool, path, yaml, id, err);
+	return pool__start(s->pool, path, yaml, v->faults ? name : "without faults", id, err);
 }
 
 /* Wait until any run ends. Returns -EINTR if the user has interrupted the sweep. */

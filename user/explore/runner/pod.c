@@ -96,7 +96,7 @@ int pod__run_trial(const char *file, const _Atomic int *stop, int wake_fd, json_
 	mkdir("/tmp", 01777);
 	if (r)
 		return err__set(err, r, "cannot read %s: %s", file, strerror(-r));
-	r = pool__start(pool, dir, yaml, 0, err);
+	r = pool__start(pool, dir, yaml, "", 0, err);
 	if (r)
 		return r;
 	do

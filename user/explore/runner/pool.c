@@ -5,9 +5,11 @@
  */
 #include "explore/runner/pool.h"
 
+#include "judge/analysis/format.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/file.h"
+#include "lib/json.h"
 #include "lib/os/process.h"
 
 #include <poll.h>
@@ -32,6 +34,9 @@ struct local_pool {
 
 static void local_run__reset(struct local_run *j)
 {
+	_cleanup_free_ char *live = xasprintf("%s.live", j->dir);
+
+	unlink(live);
 	safe_close(j->fd);
 	free(j->dir);
 	*j = (struct local_run){0};
@@ -58,8 +63,9 @@ static pid_t run(const struct local_pool *h, const char *dir, const char *file, 
 {
 	const pid_t self = getpid();
 	char parent[16];
-	const char *const args[] = {"run",	     "--json", "--out", dir,
-				    "--with-parent", parent,   file,	NULL};
+	_cleanup_free_ char *live = h->pool.watch.event ? xasprintf("--live=%s.live", dir) : NULL;
+	const char *const args[] = {"run",  "--json", "--out", dir, "--with-parent",
+				    parent, file,     live,    NULL};
 	char *argv[PREFIX_ARGS_MAX + ARRAY_SIZE(args)] = {(char *)"chaos"};
 	size_t n = 1;
 	pid_t pid;
@@ -167,4 +173,40 @@ struct pool *pool__new(const char *const *chaos, size_t jobs)
 				.free = local_pool__free};
 	h->chaos = chaos;
 	return &h->pool;
+}
+
+static void notify(const struct pool *p, json_t *event)
+{
+	if (p->watch.event)
+		p->watch.event(p->watch.arg, event);
+	json_decref(event);
+}
+
+int pool__start(struct pool *p, const char *dir, const char *yaml, const char *faults, size_t id,
+		struct error *err)
+{
+	int r = p->start(p, dir, yaml, id, err);
+
+	if (r)
+		return r;
+	p->running++;
+	notify(p, json_pack("{s:I,s:o,s:o}", "id", (json_int_t)id, "dir", json_utf8(dir), "faults",
+			    json_utf8(faults)));
+	return 0;
+}
+
+int pool__wait(struct pool *p, int64_t timeout_ns, int wake_fd, struct pool_result *ret)
+{
+	int r = p->running ? p->wait(p, timeout_ns, wake_fd, ret) : -ECHILD;
+	const json_t *reasons;
+
+	if (r)
+		return r;
+	p->running--;
+	reasons = json_object_get(ret->summary, "verdict_reasons");
+	notify(p,
+	       json_pack("{s:I,s:s,s:o}", "id", (json_int_t)ret->id, "verdict",
+			 json__text(ret->summary, "verdict", "unknown"), "reason",
+			 json_utf8(json_string_value(json_array_get(reasons, 0)) ?: ret->message)));
+	return 0;
 }

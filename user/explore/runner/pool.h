@@ -28,8 +28,18 @@ struct pool_result {
 	char message[1024]; /* the last line of its output, if it failed */
 };
 
+/*
+ * Receives {id, dir, faults} when a run starts, and {id, verdict, reason} when it has ended. A local
+ * run writes its status (run/run.h) to DIR.live meanwhile.
+ */
+struct pool_watch {
+	void (*event)(void *arg, const json_t *event); /* may be NULL; must not block */
+	void *arg;
+};
+
 struct pool {
 	size_t jobs, running;
+	struct pool_watch watch;
 	/* The implementation, called by the functions below. */
 	int (*start)(struct pool *p, const char *dir, const char *yaml, size_t id,
 		     struct error *err);
@@ -62,29 +72,16 @@ static inline bool pool__has_slot(const struct pool *p)
 }
 
 /*
- * Start the experiment @yaml with the run directory @dir, which must not exist. pool__wait()
- * returns @id. Requires pool__has_slot().
+ * Start the experiment @yaml with the run directory @dir, which must not exist. @faults describes it
+ * for people. pool__wait() returns @id. Requires pool__has_slot().
  */
-static inline int pool__start(struct pool *p, const char *dir, const char *yaml, size_t id,
-			      struct error *err)
-{
-	int r = p->start(p, dir, yaml, id, err);
-
-	p->running += !r;
-	return r;
-}
+int pool__start(struct pool *p, const char *dir, const char *yaml, const char *faults, size_t id,
+		struct error *err);
 
 /*
  * Wait up to @timeout_ns for a run to end. Returns 0 with its result in @ret, -EAGAIN after the
  * timeout or a signal, and -ECHILD if there are no runs.
  */
-static inline int pool__wait(struct pool *p, int64_t timeout_ns, int wake_fd,
-			     struct pool_result *ret)
-{
-	int r = p->running ? p->wait(p, timeout_ns, wake_fd, ret) : -ECHILD;
-
-	p->running -= !r;
-	return r;
-}
+int pool__wait(struct pool *p, int64_t timeout_ns, int wake_fd, struct pool_result *ret);
 
 #endif

@@ -107,7 +107,7 @@ int trials__generate(const struct trials *t, const struct trial *trial, size_t i
 static int run(struct trials *t, size_t id, struct error *err)
 {
 	struct trial_entry *entry = &t->log.v[id];
-	_cleanup_free_ char *yaml = NULL;
+	_cleanup_free_ char *yaml = NULL, *faults = trials__describe(t, &entry->trial);
 	char name[TRIAL_PATH_SIZE], dir[4096];
 	int r = trials__generate(t, &entry->trial, id, &yaml, err);
 
@@ -117,7 +117,7 @@ static int run(struct trials *t, size_t id, struct error *err)
 	snprintf(dir, sizeof(dir), "%s/%s", t->o->out,
 		 trial_log__dir(entry, id, name, sizeof(name)));
 	run_dir__remove(dir); /* left behind by an interrupted trial */
-	return pool__start(t->pool, dir, yaml, id, err);
+	return pool__start(t->pool, dir, yaml, faults, id, err);
 }
 
 int trials__start(struct trials *t, const struct trial *trial, struct error *err)

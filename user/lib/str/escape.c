@@ -3,6 +3,7 @@
 
 #include "lib/cleanup.h"
 #include "lib/str/utf8.h"
+#include "lib/text.h"
 
 #include <ctype.h>
 #include <string.h>
@@ -111,4 +112,38 @@ void escape__string(const char *s, struct text *out)
 	if (e.n)
 		text__add(out, "\\ufffd");
 	text__put(out, "", 0);
+}
+
+/* The length of the character at @s if XML 1.0 allows it, else 0. */
+static size_t xml_char_len(const char *s)
+{
+	uint32_t c = 0;
+	size_t n = utf8__decode(s, 4, &c);
+
+	return (c < 0x20 && c != '\t' && c != '\n' && c != '\r') || c == 0xfffe || c == 0xffff ? 0
+											       : n;
+}
+
+void escape__xml(struct text *t, const char *s)
+{
+	static const char *const entities[] = {
+		['<'] = "&lt;",
+		['>'] = "&gt;",
+		['&'] = "&amp;",
+		['"'] = "&quot;",
+		/* In an attribute, these would be normalized to spaces. */
+		['\t'] = "&#9;",
+		['\n'] = "&#10;",
+		['\r'] = "&#13;",
+	};
+
+	for (size_t n; *s; s += n ?: 1) {
+		unsigned char c = (unsigned char)*s;
+
+		n = xml_char_len(s);
+		if (c < ARRAY_SIZE(entities) && entities[c])
+			text__add(t, "%s", entities[c]);
+		else
+			text__put(t, s, n);
+	}
 }

@@ -29,4 +29,12 @@ void escape__add(struct escape *e, const char *s, size_t n, struct text *out);
 /* The same for a whole string in the middle of a line. */
 void escape__string(const char *s, struct text *out);
 
+struct text;
+
+/*
+ * Appends @s as the content or an attribute value of XML or HTML. Characters that XML forbids are
+ * dropped.
+ */
+void escape__xml(struct text *t, const char *s);
+
 #endif

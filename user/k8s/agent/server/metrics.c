@@ -130,8 +130,11 @@ static char *format_labels(const struct metric_family *f, const char *const *val
 	return text__take(&t);
 }
 
-/* Remove the series of runs that no longer exist, which Prometheus has scraped long ago. */
-static void drop_stale(struct metrics *m, struct metric_table *t)
+/*
+ * Remove the series of runs that no longer exist, which Prometheus has scraped long ago, and those
+ * with the formatted @label, unless it is NULL.
+ */
+static void drop_stale(struct metrics *m, struct metric_table *t, const char *label)
 {
 	size_t n = 0;
 
@@ -139,9 +142,10 @@ static void drop_stale(struct metrics *m, struct metric_table *t)
 		struct metric_series s = t->v[i];
 
 		/* The run was missing in this round and in the one before. */
-		if (s.round && s.round + 1 < m->round) {
+		if ((s.round && s.round + 1 < m->round) || (label && strstr(s.labels, label))) {
 			json_object_del(t->index, s.labels);
 			free(s.labels);
+			free(s.buckets);
 			continue;
 		}
 		json_object_set_new(t->index, s.labels, json_integer((json_int_t)n));
@@ -161,7 +165,7 @@ static struct metric_series *series(struct metrics *m, enum agent_metric what,
 	if (at)
 		return &t->v[json_integer_value(at)];
 	if (t->n == METRICS_SERIES_MAX)
-		drop_stale(m, t);
+		drop_stale(m, t, NULL);
 	if (t->n == METRICS_SERIES_MAX) {
 		metrics__add(m, METRIC_SERIES_REFUSED, NO_LABELS, 1);
 		return NULL;
@@ -233,6 +237,17 @@ void metrics__clear(struct metrics *m, enum agent_metric what)
 }
 
 /* ---- runs ---- */
+
+void metrics__remove_run(struct metrics *m, const char *name)
+{
+	_cleanup_(cleanup_text) struct text label = {0};
+
+	text__add(&label, "run=\"");
+	put_escaped(&label, name);
+	text__add(&label, "\"");
+	for (size_t i = 0; i < METRIC_COUNT; i++)
+		drop_stale(m, &m->tables[i], label.v);
+}
 
 void metrics__start_round(struct metrics *m)
 {

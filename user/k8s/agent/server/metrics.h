@@ -60,6 +60,8 @@ void metrics__mirror(struct metrics *m, enum agent_metric what, const char *cons
 void metrics__observe(struct metrics *m, enum agent_metric what, const char *const *labels,
 		      double seconds);
 void metrics__clear(struct metrics *m, enum agent_metric what);
+/* Remove all series whose label `run` is @name. */
+void metrics__remove_run(struct metrics *m, const char *name);
 
 /*
  * Start a round; then call metrics__run() for each run that this node knows. METRIC_RUNS and the
