@@ -7,6 +7,7 @@ Reads lines `WHAT WIDTH HEIGHT URL FILE`, and prints FILE once it is written. WH
     dom     the document after its scripts ran
     shot    a screenshot (PNG)
     pdf     the printed document
+    paint   the milliseconds from the navigation to the first frame after its scripts ran
 
 It exits at EOF, or when a page takes more than PAGE_SECONDS, and terminates the browser.
 """
@@ -17,6 +18,10 @@ import signal
 import sys
 
 PAGE_SECONDS = 240  # on a busy host
+EXPRESSIONS = {
+    "dom": "document.documentElement.outerHTML",
+    "paint": "new Promise(done => requestAnimationFrame(() => setTimeout(() => done(performance.now().toFixed()))))",
+}
 
 
 class Browser:
@@ -86,8 +91,8 @@ def main():
         what, width, height, url, file = line.rstrip("\n").split(" ", 4)
         signal.alarm(PAGE_SECONDS)
         browser.open(int(width), int(height), url)
-        if what == "dom":
-            page = browser.call("Runtime.evaluate", expression="document.documentElement.outerHTML")
+        if what in EXPRESSIONS:
+            page = browser.call("Runtime.evaluate", expression=EXPRESSIONS[what], awaitPromise=True)
             made = page["result"]["value"].encode()
         else:
             page = browser.call("Page.captureScreenshot" if what == "shot" else "Page.printToPDF")

@@ -12,6 +12,16 @@ json_t *chart__us(int64_t ns)
 	return ns == HISTORY_NONE ? json_null() : json_integer(ns / NS_PER_US);
 }
 
+/* With bins that divide a second, or last whole seconds, a steady rate is drawn as a flat line. */
+static int64_t round_up_bin(int64_t ns)
+{
+	int64_t ms = (ns + NS_PER_MS - 1) / NS_PER_MS;
+
+	while (ms < 1000 && 1000 % ms)
+		ms++;
+	return ms < 1000 ? ms * NS_PER_MS : (ms + 999) / 1000 * NS_PER_S;
+}
+
 void chart_axis__init(struct chart_axis *a, const struct history *h)
 {
 	int64_t bin = h->duration_ns / CHART_BINS;
@@ -26,7 +36,7 @@ void chart_axis__init(struct chart_axis *a, const struct history *h)
 		bin = a->to_ns / CHART_BINS_MAX + 1;
 	if (bin < CHART_BIN_MIN_NS)
 		bin = CHART_BIN_MIN_NS;
-	bin += (NS_PER_MS - bin % NS_PER_MS) % NS_PER_MS;
+	bin = round_up_bin(bin);
 	a->bin_ns = bin;
 	a->n_bins = (size_t)((a->to_ns + bin - 1) / bin);
 }

@@ -918,7 +918,7 @@ static void add_attempts(const struct history *h, const struct chart_axis *a, js
 
 static void add_probes(const struct history *h, const struct chart_axis *a, json_t *out)
 {
-	json_t *group = chart_group__new("probes", "Health probes",
+	json_t *group = chart_group__new("probes", "Health probes and invariants",
 					 "The results of each probe. Below the line: failures.");
 	size_t i = 0;
 

@@ -135,9 +135,14 @@
 
 	// --- bins ---
 	// Merges neighbouring bins until they are at least 3 px wide. They are aligned, so that panning does not flicker.
-	// With few events per bin, the bars would show only rounding, so @least of them are merged while that is below 24 px.
+	// With few events per bin, the bars would show only rounding, so about @least of them are merged while that is below 48 px.
+	// A bar then divides a second or lasts whole seconds, like the intervals of a steady load.
 	function bins(binUs, n, least = 1) {
-		const px = A.W * binUs / (A.view[1] - A.view[0]), k = Math.max(1, Math.ceil(3 / px), Math.min(least, Math.floor(24 / px)));
+		const px = A.W * binUs / (A.view[1] - A.view[0]);
+		let k = Math.max(1, Math.ceil(3 / px));
+		for (let wider = k + 1; k < least && wider * px <= 48; wider++)
+			if (1e6 % (wider * binUs) === 0 || wider * binUs % 1e6 === 0)
+				k = wider;
 		const first = Math.max(0, Math.floor((A.view[0] - L.from_us) / binUs));
 		return { k, from: Math.floor(first / k) * k, to: Math.min(n, Math.ceil((A.view[1] - L.from_us) / binUs)), bin: binUs, n };
 	}
@@ -230,7 +235,8 @@
 		const b = bins(row.bin_us, row.bins, g.least), y0 = upH;
 		const top = scale(b, g.rows.filter(r => r.up).map(r => r.up), !g.clip), low = g.hasDown ? scale(b, g.rows.filter(r => r.down).map(r => r.down), !g.clip) : 0;
 		const per = top ? upH / top : 0, perDown = low ? downH / low : 0, lift = { up: null, down: null };
-		row.scaleText = [top ? row.amount(top) : '', low ? row.amount(low) : ''];
+		// The rate of a probe says only how often it was sent.
+		row.scaleText = g.id === 'probes' ? null : [top ? (low ? '\u2191' : '') + row.amount(top) : '', low ? '\u2193' + row.amount(low) : top && !g.hasDown ? '0' : ''];
 		rule(c, 0);
 		(row.outages || []).forEach(o => box(c, o[0], o[1], 0, upH, { fill: 'outage' }));
 		row.series.forEach(s => {
@@ -290,7 +296,7 @@
 
 	// Durations on a logarithmic scale, in microseconds: a band from p50 to p99, dots for the maximum, and lines.
 	function drawLog(c, row) {
-		const g = row.group, H = row.plot, b = bins(row.bin_us, row.bins), [e0, e1] = g.decades;
+		const g = row.group, H = row.plot, b = bins(row.bin_us, row.bins, g.least), [e0, e1] = g.decades;
 		const yOf = v => H - (Math.log10(Math.max(1, v)) - e0) / (e1 - e0) * H;
 		for (let e = e0; e <= e1; e++)
 			rule(c, Math.min(H - 1, yOf(10 ** e)));

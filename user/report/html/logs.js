@@ -11,12 +11,15 @@
 		const field = /"?(?:msg|message)"?[=:] ?"([^"]+)/.exec(text);
 		return field ? field[1] : text.replace(/^.{0,50}?\d\d:\d\d:\d\d[\d.,:+TZ-]*\]?(?: UTC)?(?: \[\d+\])?[\s#*.:|-]*/, '') || text;
 	}
-	// The first line of each kind is labelled, up to the next label.
+	// The first line of each kind is labelled, up to the next label. Where labels compete, an error wins.
 	function drawLabels(c, row) {
 		const shown = [];
-		row.marked.filter(l => l.flags & FIRST && R.inView(l.at, l.at + 1)).forEach(l => {
-			if (!shown.length || x(l.at) - x(shown[shown.length - 1].at) > 110)
+		row.marked.filter(l => l.flags & FIRST && R.inView(l.at, l.at + 1) && /\p{L}/u.test(l.text)).forEach(l => {
+			const last = shown[shown.length - 1];
+			if (!last || x(l.at) - x(last.at) > 110)
 				shown.push(l);
+			else if (l.flags & ~last.flags & ERROR)
+				shown[shown.length - 1] = l;
 		});
 		shown.forEach((l, i) => {
 			const space = (i + 1 < shown.length ? x(shown[i + 1].at) : A.W) - x(l.at) - 12, whole = message(l.text);

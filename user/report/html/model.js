@@ -212,9 +212,11 @@
 				bad ? R.count(bad) + (plain ? ' failed' : ' failed or indeterminate') : n.declined_total ? R.count(n.declined_total) + ' refused' : 'none failed', n.lost_total > 0 || bad > 0]
 		};
 	}
+	// The number of bins in which the busiest client node has @n operations.
+	const binsFor = (L, n) => Math.ceil(n / Math.max(0, ...L.ops.nodes.map(o => (o.acked_total + o.failed_total + o.unknown_total) / o.acked.length)));
 	function writeGroup(L) {
-		const plain = L.ops.checked === false, perBin = Math.max(0, ...L.ops.nodes.map(n => (n.acked_total + n.failed_total + n.unknown_total) / n.acked.length));
-		return { id: 'writes', title: (plain ? 'Requests' : 'Writes') + ' by client node', split: 0.6, clip: true, least: Math.ceil(5 / perBin),
+		const plain = L.ops.checked === false;
+		return { id: 'writes', title: (plain ? 'Requests' : 'Writes') + ' by client node', split: 0.6, clip: true, least: binsFor(L, 8),
 			rows: L.ops.nodes.map(n => writeRow(L, n, plain)) };
 	}
 	function latencyGroup(L, S) {
@@ -223,9 +225,9 @@
 			const of = k => l[p + k + '_us'] || [], overall = k => R.has(R.get(path + k, S)) ? k + ' ' + R.metric(path + k, R.ms, S) : null;
 			return { label, sub, kind: 'log', bin_us: l.bin_us, plot: 64, none: 'no responses',
 				series: [{ name: 'p99', style: 'p99', values: of('p99') }, { name: 'max', style: 'max', values: of('max') }, { name: 'p50', style: 'p50', values: of('p50') }].filter(s => any(s.values)),
-				overall: () => [overall('p50') || '\u2013', overall('p99')] };
+				overall: () => [overall('p50') || '\u2013', overall('p99') && overall('p99') + (R.get('requests.timed_out', S) ? ', including timeouts' : '')] };
 		}
-		return { id: 'latency', title: 'Latency of successful operations', rows: [
+		return { id: 'latency', title: 'Latency of successful operations', least: binsFor(L, 1.5), rows: [
 			row('response time', 'incl. queueing', '', 'latency.intended_ms.'), row('service time', 'from send', 'service_', 'latency.service_ms.')
 		].filter(r => r.series.length) };
 	}
@@ -242,8 +244,10 @@
 
 	function groupsOf(L, S) {
 		const lanes = test => L.groups.filter(g => test(g.id)), EARLY = ['vrrp', 'probes', 'attempts'];
+		// The logs follow what they explain: the roles if there are any, and else the latency too.
+		const logs = R.logGroup ? [R.logGroup()] : [], load = lanes(id => id === 'attempts').concat(latencyGroup(L, S));
 		const groups = [faultGroup(L)].concat(L.roles.map(res => roleGroup(L, res)), lanes(id => id === 'vrrp'), [writeGroup(L)], lanes(id => id === 'probes'),
-			R.logGroup ? [R.logGroup()] : [], lanes(id => id === 'attempts'), [latencyGroup(L, S)], lanes(id => !EARLY.includes(id)), [trafficGroup(L)]);
+			L.roles.length ? logs.concat(load) : load.concat(logs), lanes(id => !EARLY.includes(id)), [trafficGroup(L)]);
 		groups.forEach(g => g.rows.forEach(r => { r.lanes = L; }));
 		return groups;
 	}

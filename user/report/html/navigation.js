@@ -151,7 +151,7 @@
 	}
 	R.jumpLost = jump;
 	if (lost.length) {
-		$('lost').hidden = false;
+		$('lost').hidden = $('lost-keys').hidden = false;
 		$('lost-label').textContent = R.plural(lost.reduce((s, p) => s + p.n, 0), 'lost write');
 		$('lost-next').addEventListener('click', () => jump(1));
 		$('lost-prev').addEventListener('click', () => jump(-1));

@@ -2,6 +2,7 @@
 (() => {
 	const S = R.S, L = R.L, { el, table, get, metric } = R, $ = (id) => document.getElementById(id);
 	const verdict = S.live ? 'running' : S.verdict || 'unknown';
+	const withCode = text => text.split(/`([^`]*)`/).map((part, i) => i % 2 ? el('code', {}, part) : part);
 
 	// --- header ---
 	function headline() {
@@ -54,7 +55,7 @@
 		const changes = (S.phases || []).filter(p => p.change).sort((p, q) => q.error_rate - p.error_rate)
 			.map(p => ({ id: 'phase', severity: 'warning', text: p.change, at_us: p.from_s * 1e6 }));
 		const list = of('error').concat(changes, of('warning'), of('info')), open = Math.max(2, list.length - of('info').length);
-		const item = (f, lead) => el('li', { class: lead ? 'lead' : f.severity }, f.text, R.has(timeOf(f)) ? [' ', link(timeOf(f))] : null);
+		const item = (f, lead) => el('li', { class: lead ? 'lead' : f.severity }, withCode(f.text), R.has(timeOf(f)) ? [' ', link(timeOf(f))] : null);
 		return !list.length ? null : el('div', {}, el('ul', { class: 'findings' }, list.slice(0, open).map((f, i) => item(f, !i))),
 			list.length > open ? el('details', {}, el('summary', {}, R.plural(list.length - open, 'more finding')),
 				el('ul', { class: 'findings' }, list.slice(open).map(f => item(f)))) : null);
@@ -68,6 +69,13 @@
 			table([['Phase'], ['Requests/s', 'n'], ['Error rate', 'n'], ['p50', 'n'], ['p95', 'n'], ['p99', 'n']], S.phases.map(p => columns.map(c => c(p)))));
 	}
 
+	// A pass next to a high error rate needs an explanation.
+	function tolerated() {
+		const p = (S.phases || []).filter(q => q.window.startsWith('fault') && q.error_rate >= 0.01).sort((a, b) => b.error_rate - a.error_rate)[0];
+		return verdict === 'pass' && p && !(S.expectations || []).some(e => e.expr.startsWith('requests.')) ?
+			'By default, requests may fail while a fault is active. To forbid that, expect `requests.error_rate in ' + p.window + ' < 1%`.' : null;
+	}
+
 	function header() {
 		const run = L.run, head = $('head');
 		document.title = (run.name || 'run') + ': ' + verdict;
@@ -78,12 +86,12 @@
 				el('div', {}, el('h1', {}, run.name || 'unnamed run'), el('div', { class: 'why' }, headline()))),
 			!S.live && run.status && run.status !== 'complete' ?
 				el('p', { class: 'banner' }, 'The run is not complete: ' + run.status + (run.reason ? ', ' + run.reason : '') + '.') : null,
-			findingList());
+			findingList(), tolerated() ? el('p', { class: 'mute' }, withCode(tolerated())) : null);
 		if (S.cure)
-			left.appendChild(el('p', { class: 'cure' }, el('b', {}, 'Cure: '), S.cure));
+			left.appendChild(el('p', { class: 'cure' }, el('b', {}, 'Cure: '), withCode(S.cure)));
 		head.appendChild(left);
 		if (run.description)
-			left.appendChild(el('details', {}, el('summary', {}, 'About this experiment'), el('p', { class: 'desc' }, run.description)));
+			left.appendChild(el('details', {}, el('summary', {}, 'About this experiment'), el('p', { class: 'desc' }, withCode(run.description))));
 		const right = [phaseTable(), expectations()].filter(Boolean);
 		if (right.length) {
 			head.classList.add('two');

@@ -128,7 +128,7 @@
 		const list = (a.sides || []).map(s => ['longest gap at ' + s.side.replace(/,/g, ', '), time(`availability.sides[${s.side}].longest_gap_s`)]).concat([
 			['failover time', time('availability.t_elect_s')], ['step-down time', time('availability.t_stepdown_s')],
 			['end of the old claim after the heal', time('availability.old_claim_end_after_heal_s')],
-			['all sides served again', time('availability.first_ack_everywhere_s')], ['end of the outage and the old claim', time('availability.heal_tail_s')],
+			['all sides served again', time('availability.first_ack_everywhere_s')], ['end of the outage and the old claim', L.roles.length ? time('availability.heal_tail_s') : null],
 			['convergence time', time('availability.replicas_equal_s')], ['goodput recovery time', time('recovery.time_s')],
 			['goodput', R.has(r.goodput_baseline_per_s) ? R.rate(r.goodput_baseline_per_s) + ' before' + (R.has(r.goodput_after_per_s) ? ', ' + R.rate(r.goodput_after_per_s) + ' after' : '') : null]]);
 		return list.some(f => R.has(f[1])) ? card('Availability', facts(list)) : null;
@@ -160,12 +160,12 @@
 	// The recorder's own statistics. If it lost events, all other counts are lower bounds.
 	function recorder() {
 		const rec = S.recorder || {}, known = ['events', 'lost_events', 'probe_gaps', 'held_up_ms'];
-		const lost = rec.lost_events > 0, more = Object.keys(rec).filter(k => known.indexOf(k) < 0 && R.has(rec[k]) && typeof rec[k] !== 'object');
+		const lost = rec.lost_events > 0, probed = L.roles.length > 0, more = Object.keys(rec).filter(k => known.indexOf(k) < 0 && R.has(rec[k]) && typeof rec[k] !== 'object');
 		return card('Data quality', facts([
 			['status', R.has(rec.lost_events) ? pill(lost ? 'fail' : 'pass', lost ? 'events are missing' : 'complete') : pill('unknown', 'no end event')],
 			['events recorded', R.has(rec.events) ? R.count(rec.events) : null], ['events lost', R.has(rec.lost_events) ? R.count(rec.lost_events) : null],
-			[term('probe gap', 'probe gaps'), R.has(rec.probe_gaps) ? R.count(rec.probe_gaps) : null],
-			['max probe scheduling delay', R.has(rec.held_up_ms) ? R.dur(rec.held_up_ms / 1000) : null]].concat(more.map(k => [k.replace(/_/g, ' '), value(rec[k])]))),
+			[term('probe gap', 'probe gaps'), probed && R.has(rec.probe_gaps) ? R.count(rec.probe_gaps) : null],
+			['max probe scheduling delay', probed && R.has(rec.held_up_ms) ? R.dur(rec.held_up_ms / 1000) : null]].concat(more.map(k => [k.replace(/_/g, ' '), value(rec[k])]))),
 			lost ? el('p', { class: 'mute' }, 'Counts and rates are lower bounds.') : null);
 	}
 	function notes() {

@@ -79,7 +79,7 @@
 	const edges = [].concat(...shaded.map(f => {
 		const partition = f.parts.indexOf('partition') >= 0;
 		return [].concat(...f.windows.filter(w => w.applied).map((w, i) => [
-			partition || !i ? { t: w.from_us, s: partition ? 'partition' : f.name, rank: partition ? 0 : 2, line: partition } : null,
+			partition || !i ? { t: w.from_us, s: partition && L.faults.every(g => (g.written_as || g.name) === (f.written_as || f.name)) ? 'partition' : f.written_as || f.name, rank: partition ? 0 : 2, line: partition } : null,
 			partition && w.to_us < L.to_us ? { t: w.to_us, s: 'heal', rank: 1, line: true } : null])).filter(Boolean);
 	})).sort((a, b) => a.rank - b.rank || a.t - b.t);
 

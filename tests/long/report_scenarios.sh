@@ -1,0 +1,107 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# timeout: 900
+# cpus: 2
+# retry: the failover of real servers has timers of its own, and a stall of the host can change its outcome
+#
+# The pages of real runs in a browser: a split brain that is watched live, a service under two faults, and a retry storm
+# against its cure. The screenshots stay in $O/test-runs/. SCENARIOS="sentinel service storm" selects some.
+. "$(dirname "$0")/../experiments/lib.sh"
+. "$(dirname "$0")/../lib/browser.sh"
+
+tmp=$(mktemp -d) pid=''
+trap 'kill_own INT $pid; stop_browser; wait; rm -rf "$tmp"' EXIT
+shots=$O/test-runs
+mkdir -p "$shots"
+start_browser
+
+# look NAME PAGE: takes a screenshot, and sets page to what a reader sees, without the data and the scripts.
+look()
+{
+	page=$(dom "$2")
+	is "$1: drawn without an error" 0 "$(attr errors "$page")$(attr error "$page")"
+	page=$(python3 -c 'import re, sys; print(re.sub(r"(?s)<(script|style).*?</\1>", "", sys.stdin.read()))' <<<"$page")
+	browse shot "$2" "$shots/$1.png" 1400 2400
+}
+
+metrics() { curl -s --noproxy '*' "${url}metrics"; }
+fault_is() { metrics | grep -q "^chaos_fault_active{.*} $1$"; }
+has_leaders() { [ "$(metrics | grep -c '^chaos_leader{.*} 1$')" = "$1" ]; }
+# save MOMENT PATTERN: keeps the live page if it matches. The browser sees it later, since it may take longer than a phase.
+save() { curl -s --noproxy '*' "$url" >"$tmp/$1.html" && grep -q -e "$2" "$tmp/$1.html"; }
+
+sentinel()
+{
+	run=$shots/sentinel
+	rm -rf "$run"
+	"$CHAOS" run --example redis-sentinel-split-brain --listen 0 --out "$run" >"$run.out" 2>&1 &
+	pid=$!
+	wait_until 60 grep -q 'the report is at' "$run.out"
+	url=$(grep -om1 'http://.*' "$run.out")
+
+	check "before the fault: one leader" wait_until 60 has_leaders 1
+	check "before the fault: a page" wait_until 30 save before '"live":'
+	check "during the fault: two leaders" wait_until 60 has_leaders 2
+	check "during the fault: it is active" fault_is 1
+	check "during the fault: the page has Sentinel's line" wait_until 20 save during '+switch-master'
+	check "after the fault: it is inactive" wait_until 60 fault_is 0
+	check "after the fault: Sentinel demotes the old master" wait_until 30 save after '+convert-to-slave'
+	wait "$pid"
+	is "the run fails" 1 $?
+	pid=''
+
+	for moment in before during after; do
+		look "sentinel-$moment" "$tmp/$moment.html"
+		like "$moment the fault: no verdict" 'class="badge running"' "$page"
+	done
+	sed "s|</body>|<script>document.querySelector('li.lead .instant').click(); scrollTo(0, 0);</script></body>|" \
+		"$run/report.html" >"$tmp/pointed.html"
+	look sentinel "$tmp/pointed.html"
+	like "the main finding leads to Sentinel's lines" 'id="loglist".*\+(odown|elected-leader|promoted-slave|switch-master)' "$page"
+}
+
+service()
+{
+	run=$shots/service
+	rm -rf "$run"
+	cat >"$tmp/service.yaml" <<-'END'
+		apiVersion: netchaos.dev/v1alpha1
+		kind: Experiment
+		metadata: {name: shop}
+		spec:
+		  duration: 28s
+		  lab:
+		    nodes:
+		      web: {run: ["python3 -u -m http.server 8080"], ready: {tcp: 8080, within: 100s}}
+		      client: {}
+		  faults:
+		    - {name: slow, at: 5s, for: 5s, from: client, to: web, match: {proto: tcp, ports: [8080]}, delay: {latency: 100ms}}
+		    - {name: outage, at: 15s, for: 5s, partition: {isolate: web}}
+		  observe:
+		    workloads: [{name: get, system: http, endpoints: [client], target: web, url: "http://${web.ip}:8080/", rate: 20/s, clients: 40, timeout: 1s}]
+	END
+	"$CHAOS" run "$tmp/service.yaml" --out "$run" >"$run.out" 2>&1
+	look service "$run/report.html"
+	like "the table has each phase" 'baseline.*fault slow.*fault outage.*recovery' "$page"
+	like "the headline says which fault did what" 'class="lead">[^/]*outage' "$page"
+	check "a fault has its port" grep -q 'tcp port 8080' "$run/report.html"
+	is "nothing is shown that was not measured" "" "$(grep -oi 'not measured\|<dt[^>]*>\(split\|lost\)' <<<"$page")"
+}
+
+storm()
+{
+	local before
+
+	run_experiment retry-storm-haproxy
+	before=$run
+	look storm "$run/report.html"
+	run_experiment retry-storm-haproxy cure=true
+	like "the comparison begins with the verdicts" '^The verdict went from fail to pass' "$("$CHAOS" report --compare "$before" "$run")"
+	look compare "$run/compare.html"
+	like "so does its page" 'class="lead">The verdict went from fail to pass' "$page"
+}
+
+for scenario in ${SCENARIOS:-sentinel service storm}; do
+	$scenario
+done
+finish
