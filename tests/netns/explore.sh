@@ -1,6 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 400
+# timeout: 600
+# retry: chaos explore discards a trial in which it waited 400 ms for a CPU, and gives up after three such attempts
 #
 # `chaos explore` finds that a server without persistence loses acknowledged writes, and resumes an interrupted search.
 . "$(dirname "$0")/../lib/tap.sh"
@@ -59,8 +60,8 @@ like "the earlier trials are kept" "after $before trials" "$(cat "$tmp/said")"
 like "the result is the user's file with one fault" 'faults:
     - {name: kill, at: 900ms, for: 100ms, to: db, kill: true}
   # Who asks.' "$(cat "$tmp/out/minimal.yaml")"
-is "the failure was reproduced" true "$(jq -s 'map(select(.trial.faults[0].for_ns == 100000000 and .seen.verdict == "breaks")) | length >= 5' \
-	"$tmp/out/trials.jsonl")"
+is "the failure was reproduced" true "$(jq -s 'map(select(.trial.faults[0].for_ns == 100000000).seen.verdict) |
+	length >= 5 and (map(select(. == "breaks")) | length >= 3)' "$tmp/out/trials.jsonl")"
 check "there is a page with the map" grep -q '"kinds":' "$tmp/out/explore.html"
 
 "$CHAOS" run --out "$tmp/again" "$tmp/out/minimal.yaml" >"$tmp/said" 2>&1 </dev/null

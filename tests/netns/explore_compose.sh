@@ -1,6 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 400
+# timeout: 600
+# retry: the services have timeouts of 50 ms and the faults last 2 s, so a stall of the host changes what users see
 #
 # `chaos explore --links` on a running Compose project: the services of chaos/explore/shop.yaml, each in a container.
 . "$(dirname "$0")/../lib/tap.sh"
@@ -38,15 +39,17 @@ services:
   payment: *last
   stock: *last
 EOF
-out=$(compose -p shop up -d 2>&1)
+# The name is unique, because the selector would also match the containers of other tests.
+project=shop$$
+out=$(compose -p $project up -d 2>&1)
 is "the project starts" 0 $? || diag "$out"
 answers()
 {
 	curl -sf http://localhost:8080/
 }
-check "users are served" wait_until 60 answers || diag "$out" "$(inside "'$tmp/podman' ps -a; '$tmp/podman' logs shop_web_1" 2>&1)"
+check "users are served" wait_until 60 answers || diag "$out" "$(inside "'$tmp/podman' ps -a; '$tmp/podman' logs ${project}_web_1" 2>&1)"
 
-out=$("$CHAOS" explore --links --hold 2s -o "$tmp/out" --url http://localhost:8080/ 'compose:shop/*' 2>&1)
+out=$("$CHAOS" explore --links --hold 2s -o "$tmp/out" --url http://localhost:8080/ "compose:$project/*" 2>&1)
 is "something was found" 1 $? || diag "$out"
 links()
 {

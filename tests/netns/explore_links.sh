@@ -1,6 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 400
+# timeout: 600
+# retry: the services have timeouts of 50 ms and the faults last 2 s, so a stall of the host changes what users see
 # cpus: 1
 #
 # `chaos explore --links` on five small services reports the call without a timeout and the call that is retried, and
@@ -24,7 +25,9 @@ cleanup()
 }
 trap cleanup EXIT
 trap 'exit 1' HUP INT TERM
-file=$tap_root/chaos/explore/shop.yaml
+file=$tmp/shop.yaml
+# Twenty servers start at once, which can take longer than the default.
+sed 's/ready: {tcp: 8080}/ready: {tcp: 8080, within: 60s}/' "$tap_root/chaos/explore/shop.yaml" >"$file"
 
 # links FILTER: prints the links in the summary that match a jq filter.
 links()
@@ -61,7 +64,7 @@ answers()
 {
 	ip netns exec "$user" curl -sf http://192.0.2.2:8080/
 }
-check "two services run" wait_until 20 answers
+check "two services run" wait_until 60 answers
 ip netns exec "$worker" python3 -c 'import time, urllib.request
 while urllib.request.urlopen("http://192.0.2.10:8080/").read() is not None: time.sleep(0.2)' >/dev/null 2>&1 &
 "$CHAOS" explore --links --hold 2s --json -o "$tmp/running" --url http://192.0.2.2:8080/ --from "netns:$user" \
@@ -90,7 +93,7 @@ like "on running services: the worker that exited comes first" "^$worker exited 
 [ "$tap_bad" = 0 ] || diag "$out" "$(cat "$tmp/running.err")"
 
 if chromium=$(command -v chromium || command -v chromium-browser || command -v google-chrome); then
-	page=$(timeout -k 2 60 "$chromium" --headless --no-sandbox --disable-gpu --no-first-run --disable-background-networking \
+	page=$(timeout -k 2 200 "$chromium" --headless --no-sandbox --disable-gpu --no-first-run --disable-background-networking \
 		--user-data-dir="$tmp/profile" --dump-dom "file://$tmp/out/report.html" 2>/dev/null)
 	like "the page renders without an error" '<html[^>]* data-errors="0"' "$page"
 	like "the page shows the link that hangs" '<g class="link r3">.*<text [^>]*>hangs</text>' "$page"

@@ -47,8 +47,8 @@ spec:
     - {name: slow, at: 1s, for: 1s, from: web, to: db, delay: 1ms}
   observe:
     workloads:
-      - {name: plain, system: shop, check: none, rate: 1/s, for: 2s, timeout: 60s, retry: {policy: immediate, attempts: 2}}
-      - {name: keyed, system: shop, check: none, rate: 1/s, for: 2s, timeout: 60s, retry: {policy: immediate, attempts: 2}}
+      - {name: plain, system: shop, check: none, rate: 1/s, for: 4s, timeout: 60s, retry: {policy: immediate, attempts: 2}}
+      - {name: keyed, system: shop, check: none, rate: 1/s, for: 4s, timeout: 60s, retry: {policy: immediate, attempts: 2}}
   invariants:
 END
 # invariant NAME KEYS

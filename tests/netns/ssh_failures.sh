@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 300
+# timeout: 600
 #
 # Nobody is locked out: no fault begins unless all machines are ready, and all of them heal by themselves when the
 # controller or one of them fails in the middle of a cut.
@@ -15,9 +15,9 @@ machines_init && machine_start m1 && machine_start m2 || exit
 cut()
 {
 	experiment "$1" <<-END
-		duration: 600s
+		duration: 900s
 		endpoints: {a: {ssh: m1}, b: {ssh: "$2"}}
-		faults: [{name: cut, at: 0s, for: 600s, partition: {isolate: a}}]
+		faults: [{name: cut, at: 0s, for: 900s, partition: {isolate: a}}]
 	END
 }
 
@@ -63,9 +63,9 @@ refused "no server" ssh://10.77.0.2:23 'cannot connect: .*refused'
 refused "no sudo" admin@m2 'chaos needs root there; .*sudo'
 
 experiment unprepared <<-'END'
-	duration: 600s
+	duration: 900s
 	endpoints: {a: {ssh: m1}, b: {ssh: m2}, net: {cidr: 10.0.0.0/8}}
-	faults: [{name: cut, at: 0s, for: 600s, partition: {isolate: a}}]
+	faults: [{name: cut, at: 0s, for: 900s, partition: {isolate: a}}]
 	observe:
 	  workloads: [{name: web, system: http, url: "http://${net.ip}/", endpoints: [b]}]
 END
@@ -88,29 +88,29 @@ echo '{\"type\":\"hello\",\"version\":\"$("$CHAOS" --version | awk '{ print $2 }
 printf '%s\\n' '{\"type\":\"ended\",\"error\":\"\\u001b]0;title\\u0007\"}'; cat >/dev/null"
 refused "a machine that sends terminal commands" m2 '\?]0;title\?$'
 on m2 ln -sf "$CHAOS" /run/bin/chaos
-check "nothing is left on the machines" wait_until 30 nothing_left m1 m2
+check "nothing is left on the machines" wait_until 60 nothing_left m1 m2
 
 # ---- the controller is killed ----
 
 start killed
 kill_own KILL $pid
-check "the controller is killed: the machines heal" wait_until 30 reaches m2 m1
-wait_until 30 eval '! runs_chaos m1 && ! runs_chaos m2'
+check "the controller is killed: the machines heal" wait_until 60 reaches m2 m1
+wait_until 60 eval '! runs_chaos m1 && ! runs_chaos m2'
 check "they keep their records" test -s "$d"/m1/chaos-record-*/run/events.jsonl
 out=$(fetch killed)
 is "which can be fetched, and give no verdict" unknown "$(jq -r .verdict "$d/killed/summary.json")" || diag "$out"
 like "the report says why" 'coordinator' "$out"
 is "and has the packets that were dropped" true "$(jq '.faults[0].hits.dropped > 0' "$d/killed/summary.json")"
-check "then nothing is left" wait_until 30 nothing_left m1 m2
+check "then nothing is left" wait_until 60 nothing_left m1 m2
 
 # ---- the controller hangs, and so does the process that applies the cut ----
 
 start stopped
 mapfile -t pids < <(runs_chaos m1)
 kill -STOP "${pids[@]}" $pid
-check "nothing runs any more: the kernel ends the cut" wait_until 30 reaches m2 m1
+check "nothing runs any more: the kernel ends the cut" wait_until 60 reaches m2 m1
 kill -CONT "${pids[@]}"
-wait_until 30 eval '! on m2 test -e /run/chaos'
+wait_until 60 eval '! on m2 test -e /run/chaos'
 is "a machine that hears nothing ends its run" 0 $?
 kill -CONT $pid
 wait $pid
@@ -128,8 +128,8 @@ check "the report says which one, and since when" grep -qE 'm2 is missing from [
 # Whether the connection fails or times out depends on the state of the neighbour cache.
 like "it cannot be fetched while it is down" '^chaos: m2: (cannot connect|it does not respond)' "$(fetch reboot)"
 machine_start m2
-check "the other machine has healed" wait_until 30 reaches m2 m1
+check "the other machine has healed" wait_until 60 reaches m2 m1
 fetch reboot >/dev/null
 is "after the reboot its record is fetched" '[true,true]' "$(jq -c '[.machines[].complete]' "$d/reboot/machines/index.json")"
-check "and nothing is left" wait_until 30 nothing_left m1 m2
+check "and nothing is left" wait_until 60 nothing_left m1 m2
 finish

@@ -1,6 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 240
+# timeout: 400
+# retry: a Sentinel that is stalled for 2 s suspends failovers for 30 s, and a stalled master is replaced before the cut
 #
 # The split brain of Redis Sentinel on three machines that chaos reaches by SSH has the outcome of the lab. The fault finds
 # the master by its role. One machine has no chaos, and one is behind the master as its jump host.
@@ -68,5 +69,5 @@ is "their clocks, which are the same, agree within the measured error" true \
 	"$(summary 'all(.cluster.nodes[]; .clock_epsilon_ms > 0 and (.clock_offset_ms | fabs) <= .clock_epsilon_ms + 0.1)')"
 like "the progress shows the roles of the machines" 'db2 leads redis' "$(cat "$d/out")"
 check "there is a report" test -s "$d/split/report.html"
-check "nothing is left on the machines" wait_until 30 nothing_left m1 m2 m3
+check "nothing is left on the machines" wait_until 60 nothing_left m1 m2 m3
 finish
