@@ -51,8 +51,10 @@ sentinel()
 	pid=''
 
 	for moment in before during after; do
+		# Without its server, the page would say that the run has ended.
+		sed -i 's|</body>|<script>fetch = () => new Promise(() => {});</script></body>|' "$tmp/$moment.html"
 		look "sentinel-$moment" "$tmp/$moment.html"
-		like "$moment the fault: no verdict" 'class="badge running"' "$page"
+		like "$moment the fault: no verdict" 'class="badge running">.*RUNNING' "$page"
 	done
 	sed "s|</body>|<script>document.querySelector('li.lead .instant').click(); scrollTo(0, 0);</script></body>|" \
 		"$run/report.html" >"$tmp/pointed.html"
@@ -85,7 +87,7 @@ service()
 	like "the table has each phase" 'baseline.*fault slow.*fault outage.*recovery' "$page"
 	like "the headline says which fault did what" 'class="lead">[^/]*outage' "$page"
 	check "a fault has its port" grep -q 'tcp port 8080' "$run/report.html"
-	is "nothing is shown that was not measured" "" "$(grep -oi 'not measured\|<dt[^>]*>\(split\|lost\)' <<<"$page")"
+	is "nothing is shown that was not measured" "" "$(grep -oi 'not measured\|<dt title="\(split\|leader\|lost\)' <<<"$page")"
 }
 
 storm()
