@@ -114,6 +114,13 @@ def _(t):
     return bool(counts) and (len(t.faults) > 8 or f': {counts[0]:,} packet')
 
 
+@finding('fault.no_effect')
+def _(t):
+    if t.real:
+        return any(f.spec['kind'] == 'loss' or t.s['impairments'] for f in t.faults.values()) and ANY
+    return any(f.edges and not any(f.hits.values()) for f in t.faults.values())
+
+
 @metric('seed')
 def _(t):
     return t.s['seed']

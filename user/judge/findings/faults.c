@@ -91,7 +91,29 @@ static void hits(struct finding *f)
 	}
 }
 
+/* A fault that matched no packet makes the run unknown. One that matched may spare all by chance. */
+static void no_effect(struct finding *f)
+{
+	int64_t own[HITS] = {0}, affected = 0, matched = 0;
+	const json_t *edge;
+	size_t i;
+
+	add_hits(f->element, own);
+	for (size_t k = 0; k < HITS; k++)
+		affected += own[k];
+	json_array_foreach(json_object_get(f->element, "edges"), i, edge)
+		matched += json__integer(edge, "matched", 0);
+	if (matched && !affected)
+		finding__say(
+			f,
+			"Fault %s matched %s but affected none, so this run does not show its effect; make it stronger or longer, or send more traffic",
+			json__text(f->element, "name", ""),
+			as_plural(matched, "packet", "packets").v);
+}
+
 const struct finding_type faults_findings[] = {
+	{"fault.no_effect", SEVERITY_WARNING, "A fault matched packets, but affected none.",
+	 no_effect, .each = "faults"},
 	{"fault.processes", SEVERITY_INFO, "Which processes a fault affected, and when.",
 	 process_fault, .metrics = {".occurrences"}, .each = "faults"},
 	{"fault.hits", SEVERITY_INFO, "How many packets a fault affected.", hits},
