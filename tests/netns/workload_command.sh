@@ -30,6 +30,7 @@ echo "the token is $TOKEN"
 echo '{"ok": true, "duration": 0.001, "status": 200}'
 echo '{"ok": false, "duration": 0.002, "status": 503, "error": "busy"}'
 echo '{"ok": false, "duration": 0.003, "cause": "timeout", "error": "slow"}'
+echo '{"ok": false, "duration": null}'
 END
 echo '<testsuite><testcase name="left by an earlier run"/></testsuite>' >old.xml
 touch -d yesterday old.xml
@@ -75,7 +76,9 @@ is "the exit status is judged, unless chaos has interrupted the command" "fail f
 is "it is a metric" "1 0 0 0 139 null" "$(jq -r '.commands | map(.exit_status | tostring) | join(" ")' run/summary.json)"
 like "the finding quotes the output" 'suite exited with status 1 .*1 failed, 1 passed, 1 skipped' "$(jq -r '.finding_details[].text' run/summary.json)"
 like "results that are missing are missed" 'workload .silent. wrote no results' "$(cat run/summary.json)"
-like "the log has the output, without secrets" '^the token is \*+$' "$(cat run/workloads/lines.log)"
+like "so are those that cannot be parsed" 'workload .lines. wrote 1 result line that could not' "$(cat run/summary.json)"
+like "failed tests are named" 'Failed tests: test_cut_off: ConnectionRefusedError' "$(cat run/summary.json)"
+like "the log has the output, without secrets" '^the token is \*+$' "$(head -1 run/workloads/lines.log)"
 
 sed -i -e '/probes:/d' -e '/name: suite/,$d' e.yaml
 echo "      - {name: only, timeout: 4m, command: 'true'}" >>e.yaml

@@ -272,6 +272,8 @@ static const struct field_spec command[] = {
 	{"last", STRING, .help = "The last line of its output."},
 	{"from_ns", TIME, .help = "The start of its first operation, if it reported any."},
 	{"to_ns", TIME, .help = "When it exited or was interrupted, or the end of its last operation if that is later or from JUnit."},
+	{"junit", BOOL, .help = "Its operations are test cases from JUnit XML, whose times are estimates."},
+	{"malformed", COUNT, .help = "Lines that look like results, but could not be parsed."},
 	{0},
 };
 

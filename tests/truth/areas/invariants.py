@@ -23,6 +23,10 @@ def rules(rng, s):
                         'from': uniform(rng, 0.5, 3), 'to': rng.choice([0, uniform(rng, 4.5, 9), FOREVER])}
                        for when in ('end', 'always', 'within')]
     s['command'] = {'status': rng.choice([0, 0, 1, 99]), 'interrupted': rng.random() < 0.3}
+    s['command']['junit'], s['command_exits'] = rng.random() < 0.5, rng.choice([5, 12.5])
+    if rng.random() < 0.25:
+        s['faults'], s['invariants'], s['command_exits'] = [], [], 12.5
+        add_fault(s, 'loss', 2, 8, source='c1', target='n1', probability=1e-9)
 
 
 def heal(s):
@@ -52,7 +56,7 @@ def evaluate(world):
             at += EVERY
     if 'command' in s:
         world.header['workloads'].append({'name': 'suite', 'system': 'command', 'check': 'none', 'nodes': ['c1'], 'command': True})
-        world.record('command', 1, workload='suite', **s['command'])
+        world.record('command', s['command_exits'], workload='suite', **s['command'])
 
 
 def verdict(s, r):
@@ -121,10 +125,20 @@ def _(t):
     return 'command' in t.s and exit_status(t.s) not in (0, UNKNOWN)
 
 
+@finding('command.outlasted_faults')
+def _(t):
+    return 'command' in t.s and (heal(t.s) or 0) > t.s['duration'] - 1 and t.s['command_exits'] > t.s['duration'] + 1
+
+
+@finding('command.estimated_times')
+def _(t):
+    return 'command' in t.s and t.s['command']['junit'] and bool(t.s['faults'])
+
+
 @prop
 def load_may_make_a_rule_false_for_a_while(t, run):
     """The rule is true soon after the heal at 4 s. It turns false again, briefly or for too long, with or without load."""
-    if t.s['family'] != 'rules' or not t.s['faults'] or not t.s['workloads']:
+    if t.s['family'] != 'rules' or not t.s['faults'] or not t.s['workloads'] or not t.s['invariants']:
         return
     rng, s = random.Random(t.s['seed']), copy.deepcopy(t.s)
     length, loaded = rng.choice([0.3, 1.5, 1.5, 3, FOREVER]), rng.random() < 0.7
@@ -141,7 +155,7 @@ def load_may_make_a_rule_false_for_a_while(t, run):
 @prop
 def a_background_fault_does_not_extend_within(t, run):
     """A delay begins before the partition, and ends long after its heal at 4 s."""
-    if t.s['family'] != 'rules' or t.s['seed'] % 2 or not t.s['faults']:
+    if t.s['family'] != 'rules' or t.s['seed'] % 2 or not t.s['faults'] or not t.s['invariants']:
         return
     true, s = random.Random(t.s['seed']).choice([5, 8]), copy.deepcopy(t.s)
     s.update(duration=12, expect=[], allow=[], impairments=[], busy_host=None)
@@ -155,7 +169,7 @@ def a_background_fault_does_not_extend_within(t, run):
 @prop
 def partial_workload(t, run):
     """A healthy service has no outage while nobody sends to it, and the rate of its workload as its goodput."""
-    if t.s['family'] != 'rules' or not t.s['faults'] or not t.s['workloads']:
+    if t.s['family'] != 'rules' or not t.s['faults'] or not t.s['workloads'] or not t.s['invariants']:
         return
     rng, s = random.Random(t.s['seed']), copy.deepcopy(t.s)
     del s['invariants'], s['command']

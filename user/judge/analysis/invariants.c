@@ -11,6 +11,7 @@
  * An invariant fails if it has a violation at any node. It passes if the final evaluation at each
  * node found it true, and in addition
  *
+ *   end     it did not turn from true to false in the 3 s before that
  *   always  fewer evaluations in a row had no result than the failure threshold
  *   within  after each heal it was seen to be true in time, unless the next fault came first
  *
@@ -27,6 +28,7 @@
 #include "lib/array.h"
 #include "lib/algo/binary_search.h"
 #include "lib/memory.h"
+#include "spec/experiment/experiment.h"
 
 #include <string.h>
 
@@ -166,6 +168,24 @@ static void judge_within(const struct history *h, const struct timing *t, struct
 									: INT64_MAX});
 }
 
+/* Settling also ends at a time limit. If the result still alternates then, the last one is chance. */
+static void check_settled(struct invariant *inv, struct evaluations e)
+{
+	const struct history_probe_result *last = &e.v[e.n - 1];
+	bool was_true = false;
+
+	for (const struct history_probe_result *x = e.v; x < last; x++) {
+		was_true |= !x->error;
+		if (!was_true || !is_wrong(x) || last->send_ns - x->send_ns >= SETTLE_QUIET_NS)
+			continue;
+		return add_doubt(
+			inv,
+			xasprintf(
+				"invariant `%s` still alternated between true and false at %s: %.200s; replicas may differ, or the system needs a longer `settle`",
+				inv->probe->name, as_time(x->send_ns).v, x->error));
+	}
+}
+
 static void judge_node(const struct history *h, const struct timing *t, struct invariant *inv,
 		       struct evaluations e)
 {
@@ -185,6 +205,8 @@ static void judge_node(const struct history *h, const struct timing *t, struct i
 		judge_within(h, t, inv, e);
 	else if (final && is_wrong(last))
 		add_violation(inv, last);
+	else
+		check_settled(inv, e);
 }
 
 static void judge_invariant(const struct history *h, const struct timing *t, struct invariant *inv)

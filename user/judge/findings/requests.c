@@ -62,6 +62,15 @@ static bool baseline_is_outdated(const struct finding *f, int64_t recovery_ns)
 	return false;
 }
 
+/* A command chooses its own rate, so its recovery says only that its requests succeeded. */
+static bool has_command_results(const struct history *h)
+{
+	for (size_t i = 0; i < h->n_workloads; i++)
+		if (h->workloads[i].command.exists && h->workloads[i].active.end_ns)
+			return true;
+	return false;
+}
+
 static void recovered(struct finding *f)
 {
 	const struct recovery *r = &f->a->recovery;
@@ -80,6 +89,10 @@ static void recovered(struct finding *f)
 			f,
 			"Workload %s ended before its goodput had recovered; another workload showed the recovery",
 			f->h->workloads[r->workload].name);
+	if (has_command_results(f->h))
+		return finding__say(f, "Requests succeeded as usual %s after the heal",
+				    ns < IMMEDIATE_NS ? "immediately"
+						      : finding__seconds(f, "recovery.time_s").v);
 	if (baseline_is_outdated(f, ns))
 		return finding__say(
 			f,
@@ -136,7 +149,11 @@ static void recovery_unfinished(struct finding *f)
 {
 	const struct recovery *r = &f->a->recovery;
 
-	if (r->time.at_least && r->unfinished >= 0)
+	if (r->time.at_least && r->low_rate)
+		finding__say(f,
+			     "The goodput of workload %s stayed below its baseline after the heal",
+			     f->h->workloads[r->unfinished].name);
+	else if (r->time.at_least && r->unfinished >= 0)
 		finding__say(f, "Workload %s ended at %s, before its goodput had recovered",
 			     f->h->workloads[r->unfinished].name,
 			     as_time(f->h->workloads[r->unfinished].active.end_ns).v);

@@ -3,6 +3,7 @@
 #include "judge/analysis/analysis.h"
 #include "judge/findings/finding.h"
 #include "judge/analysis/servers.h"
+#include "lib/clock.h"
 #include "lib/json.h"
 
 #include <string.h>
@@ -120,24 +121,79 @@ static void invariant_restored(struct finding *f)
 			     json__text(f->element, "name", ""), finding__seconds(f, ".time_s").v);
 }
 
+/* Returns the workload of the current element of `commands`. */
+static const struct history_workload *command_workload(const struct finding *f)
+{
+	const struct history_workload *w = f->h->workloads;
+
+	while (w + 1 < f->h->workloads + f->h->n_workloads &&
+	       strcmp(w->name, json__text(f->element, "name", "")) != 0)
+		w++;
+	return w;
+}
+
+#define TESTS_LISTED_MAX 3
+
+static void list_failed_tests(struct finding *f, const struct history_workload *w)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < f->h->n_ops && n <= TESTS_LISTED_MAX; i++) {
+		const struct history_op o = history__op(f->h, i);
+
+		if (o.workload != w - f->h->workloads || !o.error)
+			continue;
+		if (n++ < TESTS_LISTED_MAX)
+			finding__say(f, "%s%.160s", n > 1 ? "; " : ". Failed tests: ", o.error);
+		else
+			finding__say(f, "; and more");
+	}
+}
+
 static void command_failed(struct finding *f)
 {
-	const char *name = json__text(f->element, "name", "");
+	const struct history_workload *w = command_workload(f);
 
-	for (const struct history_workload *w = f->h->workloads;
-	     w < f->h->workloads + f->h->n_workloads; w++) {
-		if (strcmp(w->name, name) != 0 || !finding__count(f, ".exit_status"))
-			continue;
-		finding__say(f, "The command of workload %s ", name);
-		if (w->command.signal)
-			finding__say(f, "was killed by %s", w->command.signal);
-		else
-			finding__say(f, "exited with status %s",
-				     as_count(finding__count(f, ".exit_status")).v);
-		finding__say(f, " (its output is in workloads/%s.log)", name);
-		if (w->command.last && *w->command.last)
-			finding__say(f, ": %.200s", w->command.last);
-	}
+	if (!finding__count(f, ".exit_status"))
+		return;
+	finding__say(f, "The command of workload %s ", w->name);
+	if (w->command.signal)
+		finding__say(f, "was killed by %s", w->command.signal);
+	else
+		finding__say(f, "exited with status %s",
+			     as_count(finding__count(f, ".exit_status")).v);
+	if (w->command.last && *w->command.last)
+		finding__say(f, " (its output is in workloads/%s.log): %.200s", w->name,
+			     w->command.last);
+	if (w->command.junit)
+		list_failed_tests(f, w);
+}
+
+/* A fault that ends, or a command that exits, this close to the end of the run does so with it. */
+#define AT_END_NS NS_PER_S
+
+static void command_outlasted(struct finding *f)
+{
+	const struct history_workload *w = command_workload(f);
+	const struct timing *t = &f->a->timing;
+
+	if (t->faults.n && t->faults.v[t->faults.n - 1].end_ns > t->end_ns - AT_END_NS &&
+	    w->command.exit_ns > t->end_ns + AT_END_NS)
+		finding__say(
+			f,
+			"The faults ended with the run at %s, and the command of workload %s ran without them until %s; set a longer `duration` to cover it",
+			as_time(t->end_ns).v, w->name, as_time(w->command.exit_ns).v);
+}
+
+static void command_estimated(struct finding *f)
+{
+	const struct history_workload *w = command_workload(f);
+
+	if (w->command.junit && f->a->timing.faults.n)
+		finding__say(
+			f,
+			"JUnit XML does not say when a test ran, so the numbers of workload %s for each phase and window are estimates",
+			w->name);
 }
 
 const struct finding_type servers_findings[] = {
@@ -148,6 +204,11 @@ const struct finding_type servers_findings[] = {
 	 invariant_restored, .metrics = {".time_s"}, .each = "invariants"},
 	{"command.failed", SEVERITY_ERROR, "The command of a workload did not exit with status 0.",
 	 command_failed, .metrics = {".exit_status"}, .each = "commands"},
+	{"command.outlasted_faults", SEVERITY_WARNING,
+	 "The command of a workload went on after the faults had ended with the run.",
+	 command_outlasted, .each = "commands"},
+	{"command.estimated_times", SEVERITY_INFO, "The times of a workload's tests are estimates.",
+	 command_estimated, .each = "commands"},
 	{"server.crashed", SEVERITY_ERROR, "A server exited by a signal or with a non-zero status.",
 	 crashes, .metrics = {"servers.crashed"}},
 	{"server.exited", SEVERITY_ERROR,

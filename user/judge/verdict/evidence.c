@@ -441,10 +441,19 @@ static bool recovery_was_seen(const struct metric_at *at)
 
 static void explain_recovery(const struct metric_at *at, struct text *t)
 {
+	const struct history_workload *w = &at->a->h->workloads[at->a->recovery.unfinished];
+
+	if (at->a->recovery.low_rate)
+		return text__add(
+			t,
+			"workload `%s` reported far fewer successes per second after the heal than before the faults, so its requests may hang; give them a timeout in the command, or set `allow: [recovery.time]` if it lowers its load on purpose",
+			w->name);
 	text__add(
 		t,
-		"workload `%s` ended while its requests were failing, and nothing shows that the service recovered; give it a longer `for`",
-		at->a->h->workloads[at->a->recovery.unfinished].name);
+		"workload `%s` ended while its requests were failing, and nothing shows that the service recovered; %s",
+		w->name,
+		w->command.exists ? "let its command run for longer, or end the fault earlier"
+				  : "give it a longer `for`");
 }
 
 const struct evidence need_recovery = {

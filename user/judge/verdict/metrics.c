@@ -1060,7 +1060,8 @@ const struct metric metric_table[] = {
 	 .help = "Longest time in which the median service time was both ten times and 100 ms above its baseline while no fault was active.",
 	 .needs = {&need_workloads},
 	 .optional = true,
-	 .if_absent = "too few operations succeeded before the first fault to give a baseline",
+	 .if_absent =
+		 "too few operations succeeded before the first fault to give a baseline, not counting test cases",
 	 .worse = WORSE_HIGHER,
 	 .by_default = "<= 10s"},
 	{.path = "availability.leaderless_s",

@@ -73,7 +73,7 @@ static const struct {
 	/* test: vacuous_passes_are_unknown */
 	{.rule = "The run did not complete, or events were lost."},
 	/* test: why_a_fault_hit_nothing */
-	{.rule = "A fault was never armed, or hit no packet. The likely reason is reported."},
+	{.rule = "A fault was never armed, or matched no packet. The likely reason is reported. One that matched packets and affected none, as a small loss may, gets a warning."},
 	/* test: an_impaired_fault_never_passes */
 	{.rule = "A fault was not in effect for all of its window, or missed packets."},
 	/* test: a_weak_fault_explains_missing_damage */
@@ -82,6 +82,14 @@ static const struct {
 	{.rule = "No write, no read or no request of some workload succeeded, or a check had no operations."},
 	/* test: a_workload_that_ends_while_failing */
 	{.rule = "A workload ended while its requests were failing, and no other one shows that the service recovered."},
+	/* test: a_command_that_misses_the_faults */
+	{.rule = "The command of a workload missed all faults, although `at` and `for` let it meet one."},
+	/* test: results_that_cannot_be_parsed */
+	{.rule = "Results of a command could not be parsed."},
+	/* test: a_command_whose_requests_hang */
+	{.rule = "After the heal, the successes per second of a command stayed below 75 % of those before the faults."},
+	/* test: an_invariant_that_alternates */
+	{.rule = "An invariant was true at the end, but had turned false in the 3 s before."},
 	/* test: two_leaders_without_a_client */
 	{.rule = "Several nodes claimed leadership for more than 1 s, without epochs, and no client wrote to one of them. No upper limit on the level can pass then."},
 	/* test: vacuous_passes_are_unknown */
@@ -102,7 +110,8 @@ static const struct {
 	/* test: one_sample_is_proof */
 	{.rule = "A single sample proves a claim at that point in time."},
 	/* test: every_level */
-	{.rule = "Two nodes that certainly claim at the same time are a split brain of level L1. Stale reads make it L2, and writes on both sides L3. L3 with lost writes is L4, and with writes on both sides more than a second after the heal L5."},
+	{
+		.rule = "Two nodes that certainly claim at the same time are a split brain of level L1. Stale reads make it L2, and writes on both sides L3. L3 with lost writes is L4, and with writes on both sides more than a second after the heal L5."},
 	{.heading = "Client histories"},
 	/* test: silent_before_the_start */
 	{.rule = "Run time starts when every server that is probed or used has responded once, or after 5 s. The findings name those that did not."},

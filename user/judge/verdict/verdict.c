@@ -7,6 +7,7 @@
 #include "judge/analysis/analysis.h"
 #include "judge/analysis/fault_hits.h"
 #include "judge/analysis/format.h"
+#include "judge/analysis/intervals.h"
 #include "judge/verdict/defaults.h"
 #include "judge/verdict/evidence.h"
 #include "judge/verdict/expect.h"
@@ -16,6 +17,7 @@
 #include "judge/verdict/windowed.h"
 #include "record/reader/history.h"
 #include "lib/cleanup.h"
+#include "lib/clock.h"
 #include "lib/error.h"
 #include "lib/json.h"
 #include "lib/memory.h"
@@ -49,7 +51,7 @@ enum verdict summary__verdict(const json_t *summary)
 struct evidence_gaps {
 	json_t *record;	   /* the record is incomplete, which affects every value */
 	json_t *faults;	   /* a fault was weaker than the experiment says */
-	json_t *workloads; /* a kind of operation never succeeded */
+	json_t *workloads; /* one had no success, missed the faults, or lost results */
 	json_t *roles;	   /* a role probe never succeeded */
 };
 
@@ -174,7 +176,12 @@ static void check_workloads(const struct history *h, struct evidence_gaps *d)
 		const struct op_tally *t = all[w];
 		const struct history_command *c = &h->workloads[w].command;
 
-		if (c->reports && !t[OP_REQUEST].n)
+		if (c->malformed)
+			add_reason(
+				d->workloads, "",
+				"the command%s wrote %s that could not be parsed; each must be one JSON object in which `ok` is true or false and `duration` is a number",
+				of, as_plural(c->malformed, "result line", "result lines").v);
+		else if (c->reports && !t[OP_REQUEST].n)
 			add_reason(
 				d->workloads, "",
 				"the command%s wrote no results; expected JUnit XML, the JSON output of k6, or JSON lines",
@@ -186,6 +193,61 @@ static void check_workloads(const struct history *h, struct evidence_gaps *d)
 				add_reason(d->workloads, t[k].error ?: "",
 					   "no %s%s succeeded (of %lld)", kinds[k], of,
 					   (long long)t[k].n);
+	}
+}
+
+static bool overlaps_faults(const struct timing *t, struct window w)
+{
+	const size_t i = windows__after(&t->faults, w.start_ns);
+
+	return window__exists(w) && i < t->faults.n && t->faults.v[i].start_ns < w.end_ns;
+}
+
+/* A fault may begin or end this much later than planned. */
+#define SCHEDULE_SLACK_NS (500 * NS_PER_MS)
+
+/* Returns whether `at` or `for` keeps the command of @w away from the faults on purpose. */
+static bool avoids_faults(const struct timing *t, const struct history_workload *w)
+{
+	struct window scheduled = w->command.scheduled;
+
+	scheduled.start_ns += scheduled.start_ns ? SCHEDULE_SLACK_NS : 0;
+	return window__exists(scheduled) && !overlaps_faults(t, scheduled);
+}
+
+/* Returns when @w sent requests. For a command without results, only its lifetime is known. */
+static struct window load_window(const struct history_workload *w)
+{
+	if (!w->command.exists || window__exists(w->active))
+		return w->active;
+	return (struct window){w->command.scheduled.start_ns, w->command.exit_ns};
+}
+
+/*
+ * A command keeps its own time, so it may miss the faults, which still hit the packets of others.
+ * One without results may only prepare the data for another workload.
+ */
+static void check_commands(const struct history *h, const struct timing *t, struct evidence_gaps *d)
+{
+	bool any_overlaps = false;
+
+	for (size_t i = 0; i < h->n_workloads; i++)
+		any_overlaps |= overlaps_faults(t, load_window(&h->workloads[i]));
+	for (size_t i = 0; i < h->n_workloads && t->faults.n; i++) {
+		const struct history_workload *w = &h->workloads[i];
+		const struct window load = load_window(w);
+		const bool reported = window__exists(w->active);
+
+		if (!w->command.exists || w->command.status == HISTORY_NONE ||
+		    overlaps_faults(t, load) || avoids_faults(t, w) || (!reported && any_overlaps))
+			continue;
+		add_reason(
+			d->workloads, "",
+			"the command of workload `%s` %s from %s to %s, when no fault was active; %s",
+			w->name, reported ? "had results only" : "ran", as_time(load.start_ns).v,
+			as_time(load.end_ns).v,
+			load.start_ns >= t->end_ns ? "set a longer `duration`"
+						   : "move it or the faults with `at` and `for`");
 	}
 }
 
@@ -214,6 +276,7 @@ static void find_evidence_gaps(const struct analysis *a, struct evidence_gaps *d
 	check_faults(h, d);
 	check_impairments(h, d);
 	check_workloads(h, d);
+	check_commands(h, &a->timing, d);
 	for (size_t r = 0; r < h->n_resources; r++)
 		if (!a->claims[r].sampled)
 			add_reason(d->roles, first_role_error(h, r),

@@ -40,7 +40,7 @@ struct command_run {
 	int64_t started_ns;
 	int64_t realtime_offset_ns; /* CLOCK_REALTIME minus CLOCK_MONOTONIC */
 	int64_t interrupted_ns;	    /* 0: it was not interrupted */
-	int64_t operations, first_ns, last_ns;
+	int64_t operations, malformed, first_ns, last_ns;
 	bool has_junit;
 	size_t logged;
 	char last_line[160];
@@ -152,15 +152,23 @@ static int64_t modified_ns(const struct stat *st)
 static void read_rest(struct command_run *s, struct result_stream *in)
 {
 	struct stat st;
+	int64_t malformed;
 
 	while (read_chunk(s, in) > 0)
 		;
+	malformed = in->parser.malformed;
 	s->has_junit |= in->is_xml;
 	if (!in->is_xml)
 		use_lines(s, in, true);
 	else if (!fstat(in->fd, &st))
 		results__parse_junit(&in->parser, in->pending.v,
 				     s->started_ns + s->realtime_offset_ns, modified_ns(&st));
+	/*
+	 * An interruption may cut off the last line. Output without any result is only a log, which
+	 * may well quote a response such as {"ok": true}.
+	 */
+	if (!in->is_output || in->parser.has_results)
+		s->malformed += s->interrupted_ns ? malformed : in->parser.malformed;
 	free(in->pending.v);
 }
 
@@ -233,7 +241,10 @@ static void record_exit(const struct command_run *s, int64_t exited_ns, int stat
 	if (s->operations) {
 		fields__int(o, "from_ns", s->first_ns - t0);
 		fields__int(o, "to_ns", active_until(s, exited_ns) - t0);
+		fields__bool(o, "junit", s->has_junit);
 	}
+	if (s->malformed)
+		fields__int(o, "malformed", s->malformed);
 	journal__append(j, EVENT_COMMAND, exited_ns, o);
 }
 

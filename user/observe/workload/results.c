@@ -130,15 +130,36 @@ static void parse_k6_sample(struct result_parser *p, const char *metric, const j
 	}
 }
 
+/* ---- lines of either format ---- */
+
+/* Returns whether @line has the @quoted string before a colon, even if it is not valid JSON. */
+static bool has_key(const char *line, size_t n, const char *quoted)
+{
+	const char *end = line + n;
+
+	for (const char *s = line; (s = memmem(s, (size_t)(end - s), quoted, strlen(quoted)));) {
+		for (s += strlen(quoted); s < end && *s == ' ';)
+			s++;
+		if (s < end && *s == ':')
+			return true;
+	}
+	return false;
+}
+
 bool results__parse_line(struct result_parser *p, const char *line, size_t n, int64_t now_ns)
 {
-	json_auto_t *o = n && *line == '{' ? json_loadb(line, n, 0, NULL) : NULL;
+	const size_t flags = JSON_ALLOW_NUL | JSON_DECODE_INT_AS_REAL;
+	json_auto_t *o = memchr(line, '{', n) ? json_loadb(line, n, flags, NULL) : NULL;
 	const char *metric = json__text(o, "metric", NULL), *type = json__text(o, "type", "");
 
-	if (metric && !strcmp(type, "Point"))
+	if (metric && !strcmp(type, "Point")) {
 		parse_k6_sample(p, metric, json_object_get(o, "data"), now_ns);
-	else if (!metric || strcmp(type, "Metric") != 0)
-		return parse_operation(p, o, now_ns);
+	} else if ((!metric || strcmp(type, "Metric") != 0) && !parse_operation(p, o, now_ns)) {
+		p->malformed += o ? !!json_object_get(o, "ok")
+				  : has_key(line, n, "\"ok\"") || has_key(line, n, "\"metric\"");
+		return false;
+	}
+	p->has_results = true;
 	return true;
 }
 

@@ -24,6 +24,8 @@ struct result_parser {
 	void *arg;
 	bool has_request; /* k6 reports the rest of @request in a later line */
 	struct result request;
+	bool has_results;  /* a line had one of the formats */
+	int64_t malformed; /* lines that have none, but the key `ok`, or k6's key `metric` */
 };
 
 /*

@@ -137,12 +137,16 @@ struct history_workload {
 	/* When it generates load; the end may be HISTORY_T_MAX. Of a command: as it reported. */
 	struct window active;
 	struct history_command {
-		bool exists;	    /* the workload is a program of the user */
-		bool reports;	    /* it was told to write its results to a file */
-		bool interrupted;   /* by chaos, because its time was up */
-		int64_t status;	    /* 128 + N for signal N; HISTORY_NONE: it has not exited */
-		const char *signal; /* or NULL */
-		const char *last;   /* the last line of its output, or NULL */
+		bool exists;		 /* the workload is a program of the user */
+		bool reports;		 /* it was told to write its results to a file */
+		bool interrupted;	 /* by chaos, because its time was up */
+		int64_t status;		 /* 128 + N for signal N; HISTORY_NONE: it has not exited */
+		const char *signal;	 /* or NULL */
+		const char *last;	 /* the last line of its output, or NULL */
+		bool junit;		 /* its operations are test cases, with estimated times */
+		int64_t malformed;	 /* lines of its results that could not be parsed */
+		int64_t exit_ns;	 /* if it has exited */
+		struct window scheduled; /* by `at` and `for`, if it has exited */
 	} command;
 };
 

@@ -796,6 +796,10 @@ static void parse_command(struct event_parser *ep, struct history *h, const json
 	x->command.status =
 		x->command.signal ? signal_status(x->command.signal) : event__int(ep, o, "status");
 	x->command.last = event__string(ep, o, "last");
+	x->command.junit = event__bool(ep, o, "junit");
+	x->command.malformed = event__has(ep, o, "malformed") ? event__int(ep, o, "malformed") : 0;
+	x->command.exit_ns = ep->t_ns;
+	x->command.scheduled = x->active;
 	x->active = (struct window){0};
 	if (event__has(ep, o, "from_ns") && event__has(ep, o, "to_ns"))
 		x->active =

@@ -209,7 +209,8 @@ static void measure_end(const struct history *h, const struct timing *t,
  * baseline is the fastest bucket before the first fault, or in the whole run if it has no fault. A
  * bucket is slow if it is ten times and at least 100 ms above the baseline; anything less is normal
  * on a busy host. All of these times are median service times of successful attempts. The reads and
- * the writes of a workload are evaluated separately, because only writes may wait for a disk.
+ * the writes of a workload are evaluated separately, because only writes may wait for a disk. The
+ * test cases of a suite are left out, because one is no baseline for another.
  */
 
 #define SLOW_FACTOR 10
@@ -345,7 +346,8 @@ static void find_slowdowns(const struct history *h, const struct timing *t, stru
 				close_bucket(&c[w], first_fault);
 		if (o.return_ns >= first_fault)
 			first_fault = INT64_MAX;
-		if (o.outcome == OP_OK && o.return_ns >= 0 && o.return_ns <= t->end_ns)
+		if (o.outcome == OP_OK && o.return_ns >= 0 && o.return_ns <= t->end_ns &&
+		    !h->workloads[o.workload].command.junit)
 			add_sample(&c[request__series(&o)], &o);
 	}
 	for (size_t w = 0; w < n; w++) {

@@ -18,7 +18,7 @@
  * from a later heal. If it does not, the intervals between the faults add up towards "never".
  *
  * A workload that ends while its requests fail gives a lower bound too, unless another workload of
- * the same service shows the recovery afterwards.
+ * the same service shows the recovery afterwards. So does a command whose rate stays low.
  */
 #include "judge/analysis/workload/recovery.h"
 #include "lib/cleanup.h"
@@ -112,15 +112,16 @@ static struct goodput_bin *bin_at(const struct goodput_bins *b, struct goodput_s
 
 /*
  * A response in the usual time counts when its request was due, so that the requests in flight
- * cause no deficit. A later one counts when it arrives.
+ * cause no deficit. A later one counts when it arrives. A test case has no usual time.
  */
 static void add_request(struct goodput_bins *b, const struct timing *t, const struct outcomes *x,
-			const struct history_op *o, enum request_result result, bool lost)
+			const struct history_op *o, enum request_result result, bool lost,
+			bool is_test)
 {
 	const bool served = result == REQUEST_SERVED && !lost;
 	struct goodput_series *s = &b->v[request__series(o)];
 	const double weight = served ? outcomes__weight(x, o) : fmax(1, outcomes__weight(x, o));
-	const bool late = o->return_ns - o->intended_ns > outcomes__lead(x, o);
+	const bool late = !is_test && o->return_ns - o->intended_ns > outcomes__lead(x, o);
 
 	s->all++;
 	s->lead_ns = outcomes__lead(x, o);
@@ -151,7 +152,8 @@ static void fill_bins(const struct history *h, const struct timing *t, const str
 		const struct history_op o = history__op(h, i);
 
 		if (x->result[i] != REQUEST_DECLINED && x->result[i] != REQUEST_STALLED)
-			add_request(b, t, x, &o, x->result[i], w->op_lost[i]);
+			add_request(b, t, x, &o, x->result[i], w->op_lost[i],
+				    h->workloads[o.workload].command.junit);
 	}
 }
 
@@ -313,8 +315,7 @@ static void count_for(struct recovery *r, size_t series, struct recovery_time x,
 
 bool recovery__stops_early(const struct history *h, const struct timing *t, size_t workload)
 {
-	return !h->workloads[workload].command.exists &&
-	       timing__active(h, t, workload).end_ns <= t->end_ns - TAIL_MIN_NS;
+	return timing__active(h, t, workload).end_ns <= t->end_ns - TAIL_MIN_NS;
 }
 
 static bool is_recovered(struct recovery_time x)
@@ -518,6 +519,7 @@ static void after_workload(const struct history *h, const struct timing *t,
 	shown_ns = shown_by_another(h, t, b, i / 2, k);
 	if (shown_ns == HISTORY_NONE) {
 		r->unfinished = (int)(i / 2);
+		r->low_rate = false;
 		count_for(r, i, (struct recovery_time){0, true}, fault.end_ns, RECOVERY_OBSERVED);
 		return;
 	}
@@ -525,6 +527,63 @@ static void after_workload(const struct history *h, const struct timing *t,
 	if (active.end_ns - fault.end_ns >= TAIL_MIN_NS && shown_ns < after_fault(t, k).end_ns)
 		count_for(r, i, (struct recovery_time){shown_ns - fault.end_ns, false},
 			  fault.end_ns, RECOVERY_WORKLOAD);
+}
+
+/* ---- commands whose requests may hang ---- */
+
+/* A rate is measured over this time, and at least over that of this many requests. */
+#define RATE_WINDOW_NS (3 * NS_PER_S)
+#define RATE_REQUESTS 20
+#define RATE_RECOVERED 0.75
+
+/* Returns the successes per second of @s in @w. */
+static double rate_in(const struct goodput_bins *b, const struct goodput_series *s, struct window w)
+{
+	double served = 0;
+
+	for (int64_t i = w.start_ns / b->width_ns; i < w.end_ns / b->width_ns; i++)
+		served += s->bins[i].served;
+	return served * NS_PER_S / (double)window__length(w);
+}
+
+/*
+ * A command reports only the requests that have ended, so all of them may succeed while most of its
+ * clients hang. Its rate shows that, but a command may also lower its load on purpose, so the
+ * recovery is only unknown. Tests differ too much in length to have a rate.
+ */
+static void check_command_rate(const struct history *h, const struct timing *t,
+			       const struct goodput_bins *b, size_t i, struct recovery *r)
+{
+	const struct history_command *c = &h->workloads[i / 2].command;
+	const struct window active = timing__active(h, t, i / 2);
+	const struct window before =
+		window__intersect(active, (struct window){0, t->first_fault_ns});
+	const struct goodput_series *s = &b->v[i];
+	struct window after, last = before;
+	double usual, expected;
+	int64_t width;
+	size_t k = 0;
+
+	while (k + 1 < t->faults.n && t->faults.v[k + 1].end_ns <= active.end_ns - RATE_WINDOW_NS)
+		k++;
+	after = window__intersect(active, after_fault(t, k));
+	if (!c->exists || c->junit || window__length(before) < NS_PER_S ||
+	    window__length(after) < RATE_WINDOW_NS)
+		return;
+	/* The load may have begun with a burst, or with a ramp. */
+	last.start_ns += window__length(before) / 2;
+	usual = fmin(rate_in(b, s, before), rate_in(b, s, last));
+	expected = usual * (double)window__length(after) / NS_PER_S;
+	/* Random arrivals may fall short by three standard deviations. */
+	if (expected < RATE_REQUESTS || rate_in(b, s, after) > usual * (1 - 3 / sqrt(expected)))
+		return;
+	width = (int64_t)fmax(RATE_WINDOW_NS, RATE_REQUESTS / usual * NS_PER_S);
+	for (int64_t end = after.end_ns; end - width >= after.start_ns; end -= width / 6)
+		if (rate_in(b, s, (struct window){end - width, end}) >= RATE_RECOVERED * usual)
+			return;
+	r->unfinished = (int)(i / 2);
+	r->low_rate = true;
+	count_for(r, i, (struct recovery_time){0, true}, after.start_ns, RECOVERY_OBSERVED);
 }
 
 void recovery__compute(const struct history *h, const struct timing *t, const struct writes *w,
@@ -546,6 +605,8 @@ void recovery__compute(const struct history *h, const struct timing *t, const st
 	for (size_t i = 0; i < b.n; i++) {
 		if (b.v[i].bins && recovery__stops_early(h, t, i / 2))
 			after_workload(h, t, &b, i, ret);
+		if (b.v[i].bins && ret->unfinished < 0)
+			check_command_rate(h, t, &b, i, ret);
 		if (b.v[i].down_ns >= TAIL_MIN_NS)
 			count_for(ret, i, b.v[i].unrecovered, HISTORY_NONE, RECOVERY_OBSERVED);
 	}

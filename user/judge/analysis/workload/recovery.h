@@ -30,6 +30,7 @@ struct recovery {
 	int64_t heal_ns;	   /* the heal that it is measured from */
 	enum recovery_end end;
 	int unfinished; /* a workload that ended before any showed that its service recovered, or -1 */
+	bool low_rate; /* @unfinished is a command that reported too few successes after the heal */
 	struct recovery_time *by_workload;
 	/* by window of timing.faults: until when failed requests are an effect of that fault */
 	int64_t *effect_end_ns;
@@ -37,7 +38,7 @@ struct recovery {
 
 void recovery__compute(const struct history *h, const struct timing *t, const struct writes *w,
 		       const struct outcomes *x, struct recovery *ret);
-/* Returns whether @workload stopped well before the end of the run, because of its `for`. */
+/* Returns whether @workload stopped well before the end of the run. */
 bool recovery__stops_early(const struct history *h, const struct timing *t, size_t workload);
 void recovery__free(struct recovery *r);
 

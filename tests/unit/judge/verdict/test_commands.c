@@ -1,0 +1,223 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* A command or an invariant passes only with evidence. The fault is from 10 to 20 s of 30 s. */
+#include "unit/judge/verdict/defaults.h"
+
+#define COMMAND(more)                                                                     \
+	"{\"name\":\"web\",\"system\":\"command\",\"check\":\"none\",\"nodes\":[\"n1\"]," \
+	"\"command\":true" more "}"
+#define JUNIT ",\"junit\":true"
+
+static void start(struct ev_record *e, const char *workloads, const char *more, int heal_ms)
+{
+	ev__open(e);
+	ev__line(e,
+		 "{\"t_ns\":0,\"type\":\"run\",\"version\":2,\"name\":\"test\",\"seed\":42,"
+		 "\"kernel\":\"6.18\",\"duration_ns\":30000000000,\"traffic_bin_ns\":100000000,"
+		 "\"nodes\":[\"n1\",\"n2\",\"n3\"],\"faults\":[" CUT "],\"resources\":[],"
+		 "\"workloads\":[%s],\"expect\":[]%s}",
+		 workloads, more);
+	ev__armed(e, "cut", 10000);
+	ev__cleared(e, "cut", heal_ms, 5);
+}
+
+static void operation(struct ev_record *e, int64_t ms, int64_t took_ms, const char *error)
+{
+	ev__line(
+		e,
+		"{\"t_ns\":%1$lld,\"type\":\"op\",\"workload\":\"web\",\"client\":0,\"node\":\"n1\","
+		"\"op\":\"request\",\"intended_ns\":%2$lld,\"invoke_ns\":%2$lld,"
+		"\"return_ns\":%1$lld,\"outcome\":\"%3$s%4$s\"}",
+		(long long)(ms + took_ms) * 1000000, (long long)ms * 1000000,
+		error ? "fail\",\"cause\":\"error_response\",\"error\":\"" : "ok", error ?: "");
+}
+
+static void operations(struct ev_record *e, int from_ms, int to_ms, int every_ms, const char *error)
+{
+	for (int ms = from_ms; ms < to_ms; ms += every_ms)
+		operation(e, ms, 5, error);
+}
+
+/* The command reported from @from_ms, or nothing if that is negative, and exited at @to_ms. */
+static json_t *finish(struct ev_record *e, int from_ms, int to_ms, int status, const char *more)
+{
+	char times[80] = "";
+
+	if (from_ms >= 0)
+		snprintf(times, sizeof(times), ",\"from_ns\":%lld,\"to_ns\":%lld",
+			 from_ms * 1000000LL, to_ms * 1000000LL);
+	ev__line(e,
+		 "{\"t_ns\":%lld,\"type\":\"command\",\"workload\":\"web\",\"status\":%d,"
+		 "\"interrupted\":false%s%s}",
+		 to_ms * 1000000LL, status, times, more);
+	ev__phase(e, 30000, "final");
+	return ev__complete(e, 60000);
+}
+
+/* Takes ownership of @summary. */
+#define assert_verdict(summary, verdict, says) check_verdict(__LINE__, summary, verdict, says)
+static void check_verdict(int line, json_t *summary, const char *verdict, const char *says)
+{
+	_cleanup_json_ json_t *s = summary;
+	_cleanup_free_ char *findings = json_dumps(at(s, "findings"), 0);
+	const char *found = json_string_value(at(s, "verdict"));
+
+	if (strcmp(found, verdict) != 0 || !strstr(findings, says))
+		fail_msg("line %d: %s, %s", line, found, findings);
+}
+
+static json_t *healthy(const char *workload, int heal_ms, int from_ms, int to_ms, const char *more)
+{
+	struct ev_record e;
+
+	start(&e, workload, "", heal_ms);
+	if (from_ms >= 0)
+		operations(&e, from_ms, to_ms - 5, 100, NULL);
+	return finish(&e, from_ms, to_ms, 0, more);
+}
+
+static void a_command_that_misses_the_faults(void **state)
+{
+	(void)state;
+	assert_verdict(
+		healthy(COMMAND(""), 30000, 31000, 35000, ""), "unknown",
+		"from +31.0 s to +35.0 s, when no fault was active; set a longer `duration`");
+	assert_verdict(healthy(COMMAND(""), 20000, 1000, 9000, JUNIT), "unknown", "with `at`");
+	assert_verdict(healthy(COMMAND(""), 20000, -1, 9000, ""), "unknown", "ran from +0.0 s");
+	assert_verdict(healthy(COMMAND(""), 20000, -1, 12000, ""), "pass", "");
+	assert_verdict(healthy(COMMAND(""), 20000, 1000, 12000, JUNIT), "pass", "are estimates");
+	assert_verdict(healthy(COMMAND(""), 30000, 1000, 35000, ""), "pass",
+		       "ran without them until +35.0 s");
+	assert_verdict(healthy(COMMAND(",\"at_ns\":19990000000"), 20000, 21000, 25000, ""), "pass",
+		       "");
+	assert_verdict(healthy(COMMAND(",\"for_ns\":10000000000"), 20000, 1000, 9000, ""), "pass",
+		       "");
+}
+
+static void results_that_cannot_be_parsed(void **state)
+{
+	(void)state;
+	assert_verdict(healthy(COMMAND(""), 20000, 0, 28000, ",\"malformed\":7"), "unknown",
+		       "7 result lines that could not be parsed");
+}
+
+/* It sends 20 requests per second, and after the heal one every @every_ms. */
+static json_t *slows_down(int every_ms, const char *run, const char *more)
+{
+	struct ev_record e;
+
+	start(&e, COMMAND(""), run, 20000);
+	operations(&e, 0, 20000, 50, NULL);
+	operations(&e, 20000, 28000, every_ms, NULL);
+	return finish(&e, 0, 28000, 0, more);
+}
+
+static void a_command_whose_requests_hang(void **state)
+{
+	struct ev_record e;
+
+	(void)state;
+	assert_verdict(slows_down(250, "", ""), "unknown", "its requests may hang");
+	assert_verdict(slows_down(75, "", ""), "unknown", "its requests may hang");
+	assert_verdict(slows_down(9000, "", ""), "unknown", "its requests may hang");
+	assert_verdict(slows_down(55, "", ""), "pass", "Requests succeeded as usual immediately");
+	assert_verdict(slows_down(250, ",\"allow\":[\"recovery.time\"]", ""), "pass", "");
+	assert_verdict(slows_down(250, "", JUNIT), "pass", "");
+
+	/* A burst at the start, and a ramp at the end, are no hang. */
+	start(&e, COMMAND(""), "", 20000);
+	operations(&e, 0, 1000, 2, NULL);
+	operations(&e, 1000, 23000, 50, NULL);
+	operations(&e, 23000, 29000, 500, NULL);
+	assert_verdict(finish(&e, 0, 29000, 0, ""), "pass", "");
+}
+
+static void a_command_that_ends_while_failing(void **state)
+{
+	(void)state;
+	for (int heal_ms = 20000; heal_ms <= 30000; heal_ms += 10000) {
+		struct ev_record e;
+
+		start(&e, COMMAND(""), "", heal_ms);
+		operations(&e, 0, 10000, 100, NULL);
+		operations(&e, 10000, 18000, 100, "status 500");
+		/* A fault that lasts to the end leaves no recovery to judge. */
+		assert_verdict(finish(&e, 0, 18000, 0, ""), heal_ms < 30000 ? "unknown" : "pass",
+			       heal_ms < 30000 ? "let its command run for longer" : "");
+	}
+}
+
+static void a_green_suite_may_end_with_slow_tests(void **state)
+{
+	struct ev_record e;
+
+	(void)state;
+	start(&e, COMMAND(""), "", 20000);
+	operations(&e, 0, 20000, 100, NULL);
+	operation(&e, 20000, 3000, NULL);
+	assert_verdict(finish(&e, 0, 23000, 0, JUNIT), "pass", "");
+
+	start(&e, COMMAND(""), "", 11000);
+	operations(&e, 0, 11000, 100, NULL);
+	for (int ms = 11000; ms < 29000; ms += 300)
+		operation(&e, ms, 300, NULL);
+	assert_verdict(finish(&e, 0, 29000, 0, JUNIT), "pass", "");
+}
+
+static void failed_tests_are_named(void **state)
+{
+	static const char *const errors[] = {"a: slow", "b: wrong", "c: lost", "d: gone"};
+	struct ev_record e;
+
+	(void)state;
+	start(&e, COMMAND(""), "", 20000);
+	for (int i = 0; i < 4; i++)
+		operation(&e, 11000 + i * 100, 5, errors[i]);
+	operations(&e, 12000, 28000, 100, NULL);
+	assert_verdict(finish(&e, 11000, 28000, 1, JUNIT), "fail",
+		       "with status 1. Failed tests: a: slow; b: wrong; c: lost; and more.");
+}
+
+/* Each character of @results is an evaluation, 500 ms after the one before: true, or false. */
+static json_t *settles(const char *results)
+{
+	struct ev_record e;
+
+	start(&e, "",
+	      ",\"probes\":[{\"name\":\"p\",\"nodes\":[\"n1\"],\"failures\":3,\"successes\":0,"
+	      "\"purpose\":\"end\",\"until_ns\":30000000000}]",
+	      20000);
+	ev__phase(&e, 30000, "final");
+	for (long long i = 0, ns = 30100000000; results[i]; i++, ns += 500000000)
+		ev__line(&e,
+			 "{\"t_ns\":%lld,\"type\":\"probe\",\"probe\":\"p\",\"node\":\"n1\","
+			 "\"send_ns\":%lld,\"good\":%s}",
+			 ns + 1000, ns,
+			 results[i] == 't'
+				 ? "true"
+				 : "false,\"cause\":\"wrong_response\",\"error\":\"found 1\"");
+	return ev__complete(&e, 60000);
+}
+
+static void an_invariant_that_alternates(void **state)
+{
+	(void)state;
+	assert_verdict(settles("ttfttfttftt"), "unknown", "alternated between true and false");
+	assert_verdict(settles("ttfttfttf"), "fail", "violated at the end");
+	assert_verdict(settles("ffffffft"), "pass", "");
+	assert_verdict(settles("tftfttttttt"), "pass", "");
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_command_that_misses_the_faults),
+		cmocka_unit_test(results_that_cannot_be_parsed),
+		cmocka_unit_test(a_command_whose_requests_hang),
+		cmocka_unit_test(a_command_that_ends_while_failing),
+		cmocka_unit_test(a_green_suite_may_end_with_slow_tests),
+		cmocka_unit_test(failed_tests_are_named),
+		cmocka_unit_test(an_invariant_that_alternates),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,181 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* The results of commands: JSON lines, the output of k6, and JUnit XML. */
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "observe/workload/results.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#define NOW_NS (100 * NS_PER_S)
+
+struct collected {
+	struct result v[8];
+	size_t n;
+};
+
+static void collect(const struct result *x, void *arg)
+{
+	struct collected *c = arg;
+
+	assert_true(c->n < ARRAY_SIZE(c->v));
+	c->v[c->n++] = *x;
+}
+
+/* The copy has no terminator, so that the sanitizer sees a read beyond the line. */
+static bool parse_prefix(struct result_parser *p, const char *line, size_t n)
+{
+	_cleanup_free_ char *copy = malloc(n);
+
+	assert_non_null(copy);
+	memcpy(copy, line, n);
+	return results__parse_line(p, copy, n, NOW_NS);
+}
+
+static bool parse(struct result_parser *p, const char *line)
+{
+	return parse_prefix(p, line, strlen(line));
+}
+
+static void json_lines(void **state)
+{
+	struct collected c = {0};
+	struct result_parser p = {.found = collect, .arg = &c};
+
+	(void)state;
+	assert_true(parse(&p, "{\"ok\": true, \"duration\": 0.25, \"status\": 200}\n"));
+	assert_true(
+		parse(&p, " {\"ok\":false,\"duration\":2,\"start\":7,\"cause\":\"timeout\"}\r\n"));
+	assert_true(parse(&p, "{\"ok\": false, \"duration\": 0, \"error\": \"bad\\u0000byte\"}"));
+	assert_true(parse(&p, "{\"ok\": false, \"duration\": 1e30, \"id\": 18446744073709551616}"));
+	assert_int_equal(c.n, 4);
+	assert_int_equal(p.malformed, 0);
+	assert_int_equal(c.v[0].cause, CAUSE_NONE);
+	assert_int_equal(c.v[0].status, 200);
+	assert_int_equal(c.v[0].end_ns, NOW_NS);
+	assert_int_equal(c.v[0].duration_ns, 250 * NS_PER_MS);
+	assert_int_equal(c.v[1].cause, CAUSE_TIMEOUT);
+	assert_int_equal(c.v[1].end_ns, 9 * NS_PER_S);
+	assert_int_equal(c.v[2].cause, CAUSE_ERROR_RESPONSE);
+	assert_string_equal(c.v[2].error, "bad");
+}
+
+static void malformed_lines_are_counted(void **state)
+{
+	static const struct {
+		const char *line;
+		int malformed;
+	} cases[] = {
+		{"{\"ok\": false, \"duration\": null}", 1},
+		{"{\"ok\": false, \"error\": \"refused\"}", 1},
+		{"{\"ok\" : 0, \"duration\": 1}", 1},
+		{"{\"ok\": false, \"duration\": NaN}", 1},
+		{"{\"ok\": false, \"duration\": 1, \"error\": \"\xff\"}", 1},
+		{"..{\"ok\": false, \"duration\": 1}", 1},
+		{"{\"ok\": true, \"duration\": 1}{\"ok\": false, \"duration\": 1}", 1},
+		{"{\"metric\":\"http_req_duration\",\"type\":\"Po", 1},
+		{"{\"level\": \"info\", \"status\": \"ok\"}", 0},
+		{"{\"metric\": \"cpu\", \"value\": 1}", 0},
+		{"{\"response\": {\"ok\": true}}", 0},
+		{"all is \"ok\"", 0},
+		{"\n", 0},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		struct collected c = {0};
+		struct result_parser p = {.found = collect, .arg = &c};
+
+		if (parse(&p, cases[i].line) || p.malformed != cases[i].malformed || p.has_results)
+			fail_msg("%s", cases[i].line);
+		assert_int_equal(c.n, 0);
+	}
+}
+
+#define POINT(metric, value, tags)                                          \
+	"{\"metric\":\"" metric "\",\"type\":\"Point\",\"data\":{\"time\":" \
+	"\"1970-01-01T05:30:10.5+05:30\",\"value\":" #value ",\"tags\":{" tags "}}}\n"
+
+static void k6(void **state)
+{
+	static const char *const lines[] = {
+		"{\"type\":\"Metric\",\"data\":{},\"metric\":\"http_reqs\"}\n",
+		POINT("http_req_duration", 250,
+		      "\"status\":\"404\",\"expected_response\":\"true\""),
+		POINT("http_req_blocked", 500, ""),
+		POINT("http_req_duration", 1000, "\"status\":\"0\",\"error_code\":\"1050\""),
+		POINT("grpc_req_duration", 1, "\"status\":\"14\""),
+		POINT("dropped_iterations", 2, ""),
+	};
+	struct collected c = {0};
+	struct result_parser p = {.found = collect, .arg = &c};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(lines); i++)
+		assert_true(parse(&p, lines[i]));
+	assert_int_equal(c.n, 5);
+	assert_int_equal(c.v[0].cause, CAUSE_NONE);
+	assert_int_equal(c.v[0].end_ns, 10500 * NS_PER_MS);
+	assert_int_equal(c.v[0].duration_ns, 750 * NS_PER_MS);
+	assert_int_equal(c.v[1].cause, CAUSE_TIMEOUT);
+	assert_int_equal(c.v[2].cause, CAUSE_ERROR_RESPONSE);
+	assert_int_equal(c.v[4].cause, CAUSE_NOT_SENT);
+	for (size_t n = 1; n < strlen(lines[1]) - 1; n++)
+		assert_false(parse_prefix(&p, lines[1], n));
+}
+
+static const char report[] =
+	"\xef\xbb\xbf<?xml version=\"1.0\"?><testsuite><!-- <testcase/> -->"
+	"<testcase classname='c' name='quick' time='1'/>"
+	"<testcase name=\"skipped\" time=\"0\"><skipped/></testcase>"
+	"<testcase name=\"quotes\" time=\"1\"><system-out><![CDATA[<failure/>]]></system-out></testcase>"
+	"<testcase name=\"a &lt; b\" time=\"2\"><failure message=\"first&#10;second\"/></testcase>"
+	"</testsuite>";
+
+static void junit(void **state)
+{
+	struct collected c = {0};
+	struct result_parser p = {.found = collect, .arg = &c};
+
+	(void)state;
+	assert_true(results__is_xml(report));
+	assert_false(results__is_xml("{}"));
+	results__parse_junit(&p, report, 0, NOW_NS);
+	assert_int_equal(c.n, 3);
+	assert_int_equal(c.v[0].end_ns, 97 * NS_PER_S);
+	assert_int_equal(c.v[1].cause, CAUSE_NONE);
+	assert_int_equal(c.v[2].end_ns, NOW_NS);
+	assert_int_equal(c.v[2].cause, CAUSE_WRONG_RESPONSE);
+	assert_string_equal(c.v[2].error, "a < b: first");
+}
+
+static void truncated_junit(void **state)
+{
+	(void)state;
+	for (size_t n = 0; n < sizeof(report); n++) {
+		_cleanup_free_ char *xml = strndup(report, n);
+		struct collected c = {0};
+		struct result_parser p = {.found = collect, .arg = &c};
+
+		results__parse_junit(&p, xml, NOW_NS - NS_PER_S, NOW_NS);
+		for (size_t i = 0; i < c.n; i++)
+			assert_in_range(c.v[i].end_ns, NOW_NS - NS_PER_S, NOW_NS);
+	}
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(json_lines),
+		cmocka_unit_test(malformed_lines_are_counted),
+		cmocka_unit_test(k6),
+		cmocka_unit_test(junit),
+		cmocka_unit_test(truncated_junit),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
