@@ -127,12 +127,19 @@ bool snapshot__has_conntrack(void)
 	return !access(COUNT_PATH, F_OK);
 }
 
-void snapshot__load_nat(struct snapshot *s)
+static void *load_all(void *arg)
 {
-	/* Without this check, our request would load the kernel's modules. */
-	if (!snapshot__has_conntrack())
-		return;
+	struct snapshot *s = arg;
+
 	for (size_t i = 0; i < s->n_netns; i++)
 		if (!s->netns[i].nat)
 			load(s, &s->netns[i]);
+	return NULL;
+}
+
+void snapshot__load_nat(struct snapshot *s)
+{
+	/* Without this check, our request would load the kernel's modules. */
+	if (snapshot__has_conntrack())
+		netns__visit(load_all, s);
 }

@@ -333,14 +333,27 @@ static void find_owners(struct snapshot *s)
 			find_sockets(s, i, &inodes, last);
 }
 
-void snapshot__load(struct snapshot *s, enum snapshot_detail detail)
+struct load_request {
+	struct snapshot *s;
+	enum snapshot_detail detail;
+};
+
+static void *load_all(void *arg)
 {
-	for (size_t i = 0; i < s->n_netns; i++) {
-		int r = load_netns(s, &s->netns[i], detail);
+	const struct load_request *q = arg;
+
+	for (size_t i = 0; i < q->s->n_netns; i++) {
+		int r = load_netns(q->s, &q->s->netns[i], q->detail);
 
 		if (r)
-			skipped__count(&s->skipped, r);
+			skipped__count(&q->s->skipped, r);
 	}
+	return NULL;
+}
+
+void snapshot__load(struct snapshot *s, enum snapshot_detail detail)
+{
+	netns__visit(load_all, &(struct load_request){s, detail});
 	if (detail != SNAPSHOT_LINKS)
 		find_owners(s);
 }

@@ -7,6 +7,7 @@
 #include <fcntl.h>
 #include <linux/magic.h>
 #include <linux/nsfs.h>
+#include <pthread.h>
 #include <sched.h>
 #include <string.h>
 #include <sys/ioctl.h>
@@ -163,4 +164,14 @@ void netns__leave(int *old)
 		abort();
 	*old = safe_close(*old);
 	errno = saved;
+}
+
+void netns__visit(void *(*fn)(void *arg), void *arg)
+{
+	pthread_t thread;
+
+	if (pthread_create(&thread, NULL, fn, arg))
+		fn(arg);
+	else
+		pthread_join(thread, NULL);
 }

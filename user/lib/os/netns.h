@@ -37,6 +37,12 @@ bool netns__same(int fd_a, int fd_b);
 /* Move the calling thread into @fd. Pass @ret_old to netns__leave() to return. */
 int netns__enter(int fd, int *ret_old);
 void netns__leave(int *old); /* sets *old to -1; accepts NULL and -1 */
+/*
+ * Calls @fn, which enters the namespaces of unrelated processes, in a thread of its own. A process
+ * is listed in the namespace of its main thread, so `ip netns pids NAME | xargs kill` would
+ * otherwise kill chaos, and other runs could select it.
+ */
+void netns__visit(void *(*fn)(void *arg), void *arg);
 
 /* Counters of a device since it was created. With GSO and GRO, up to 64 KiB count as one packet. */
 struct link_stats {
