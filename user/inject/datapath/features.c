@@ -15,7 +15,7 @@
 #include <sys/socket.h>
 
 /* Timeout for a packet to cross a veth pair on a busy host, including address resolution. */
-#define PACKET_TIMEOUT_NS (3 * NS_PER_S)
+#define PACKET_TIMEOUT_NS (10 * NS_PER_S)
 #define POLL_MS 5
 #define PROBE_DELAY_NS (5 * NS_PER_MS)
 
