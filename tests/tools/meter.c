@@ -4,8 +4,8 @@
  * JSON.
  *
  *   meter udp --to ADDRESS --port N [--send-netns NS] [--recv-netns NS] [--count N]
- *             [--interval 1ms] [--size BYTES] [--burst K] [--linger 500ms] [--kernel-stamps]
- *             [--dump FILE]
+ *             [--interval 1ms] [--size BYTES] [--burst K] [--linger 500ms] [--wait 0s]
+ *             [--kernel-stamps] [--dump FILE]
  *   meter tcp --to ADDRESS --port N [--send-netns NS] [--recv-netns NS] [--seconds N]
  *             [--congestion NAME]
  *   meter ks DUMP DUMP
@@ -16,7 +16,8 @@
  * recvmsg(), so it includes the receiver's wake-up latency. --kernel-stamps uses the receiving
  * kernel's SO_TIMESTAMPNS instead (CLOCK_REALTIME, converted with the current offset between the
  * clocks). A packet counts as lost if no copy of it, intact or corrupted, has arrived by `linger`
- * after the last one was sent. ks is the Kolmogorov-Smirnov test; see stats.h.
+ * after the last one was sent. While packets are missing, `wait` is added to that time: a long one
+ * costs nothing if all arrive. ks is the Kolmogorov-Smirnov test; see stats.h.
  */
 #include "lib/units.h"
 #include "tools/meter.h"
@@ -37,6 +38,7 @@ enum {
 	OPT_SIZE,
 	OPT_BURST,
 	OPT_LINGER,
+	OPT_WAIT,
 	OPT_STAMPS,
 	OPT_DUMP,
 	OPT_SECONDS,
@@ -65,6 +67,7 @@ static const struct option options[] = {
 	{"size", required_argument, NULL, OPT_SIZE},
 	{"burst", required_argument, NULL, OPT_BURST},
 	{"linger", required_argument, NULL, OPT_LINGER},
+	{"wait", required_argument, NULL, OPT_WAIT},
 	{"kernel-stamps", no_argument, NULL, OPT_STAMPS},
 	{"dump", required_argument, NULL, OPT_DUMP},
 	{"seconds", required_argument, NULL, OPT_SECONDS},
@@ -127,6 +130,9 @@ static int take(struct arguments *a, int key, const char *text, struct error *er
 		break;
 	case OPT_LINGER:
 		r = duration(text, &a->udp.linger_ns, err);
+		break;
+	case OPT_WAIT:
+		r = duration(text, &a->udp.wait_ns, err);
 		break;
 	case OPT_STAMPS:
 		a->udp.kernel_stamps = true;

@@ -34,7 +34,7 @@ struct udp_options {
 	const char *to, *dump;
 	uint16_t port;
 	uint32_t count, size, burst;
-	int64_t interval_ns, linger_ns;
+	int64_t interval_ns, linger_ns, wait_ns;
 	bool kernel_stamps;
 };
 

@@ -101,7 +101,16 @@ static void flow__take(struct flow *f, const char *buf, size_t size, int64_t now
 		p->delay_ns = p->stamp_ns;
 }
 
-/* Receives until nothing has arrived for linger_ns after the last packet was sent. */
+/* Returns whether nothing has arrived for long enough after the last packet was sent. */
+static bool flow__is_over(struct flow *f)
+{
+	int64_t end = atomic_load(&f->last_sent_ns), quiet = f->opts->linger_ns;
+
+	if (f->arrivals < f->opts->count)
+		quiet += f->opts->wait_ns;
+	return end && now_ns() - (end > f->last_ns ? end : f->last_ns) > quiet;
+}
+
 static void *flow__receive(void *arg)
 {
 	static char buf[UDP_SIZE_MAX + 1];
@@ -115,15 +124,16 @@ static void *flow__receive(void *arg)
 				     .msg_iovlen = 1,
 				     .msg_control = control,
 				     .msg_controllen = sizeof(control)};
+		/* Decide before reading, so that a stall of this thread leaves no packet unread. */
+		bool over = flow__is_over(f);
 		ssize_t n = recvmsg(f->s.recv, &msg, MSG_DONTWAIT);
-		int64_t now = now_ns(), end = atomic_load(&f->last_sent_ns);
+		int64_t now = now_ns();
 
 		if (n >= 0) {
 			flow__take(f, buf, (size_t)n, now, stamp_of(&msg, now));
 			continue;
 		}
-		end = end > f->last_ns ? end : f->last_ns;
-		if (atomic_load(&f->last_sent_ns) && now - end > f->opts->linger_ns)
+		if (over)
 			return NULL;
 		poll(&p, 1, STOP_POLL_MS);
 	}
