@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 600
+# timeout: 900
 #
 # coexist_programs.sh: third-party tcx, clsact and XDP programs on the device of a fault, ordered before or after ours,
 # and attached earlier or later. They see the expected packets before, during and after the fault, and the fault has its
@@ -34,7 +34,8 @@ flow()
 {
 	local name=$1 seen=$theirs
 
-	out=$(meter_udp --count $N --interval 300us --size 200 --linger 500ms 2>&1)
+	until_done "$3"
+	out=$(meter_udp --count $N --interval 300us --size 200 "${ending[@]}" 2>&1)
 	sent=$(value sent "$out")
 	received=$(value received "$out")
 	case $3 in

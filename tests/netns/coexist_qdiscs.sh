@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 300
+# timeout: 600
 #
 # coexist_qdiscs.sh: third-party root qdiscs and an nftables ruleset on the device of a fault keep working before,
 # during and after the fault, and their configuration never changes.
@@ -32,7 +32,8 @@ through()
 	local name=$1 before left
 
 	before=$(counted a)
-	out=$(meter_udp --count $N --interval 500us --size 200 --linger 500ms 2>&1)
+	until_done "$2"
+	out=$(meter_udp --count $N --interval 500us --size 200 "${ending[@]}" 2>&1)
 	left=$(value received "$out")
 	case $2 in
 	none) queue_check "$name: all arrive" ".lost.packets == 0" "$out" ;;
@@ -116,13 +117,20 @@ if add bfifo limit 400000; then beside; remove; fi
 if add fq limit 4321 flow_limit 234 quantum 4000; then beside; remove; fi
 if add fq_codel limit 4321 target 7ms interval 70ms; then beside; remove; fi
 
+# rate: prints the payload rate from the first send to the last arrival, or less. The rate between the first and the last
+# arrival is too high if the receiver is stalled at first.
+rate()
+{
+	meter_udp --count 2000 --interval 200us --size 250 | jq '.received * 250 * 8 / (.send_seconds + .delay_us.max / 1e6)'
+}
+
 # A token bucket still limits the rate of packets from the delay line.
 if add tbf rate 4mbit burst 3000 latency 400ms; then
 	how="tbf of 4 Mbit/s and a loss"
 	# 250 bytes of payload per 292-byte frame give 3.42 Mbit/s of payload, plus the burst. A slow host gets less.
-	fast=$(meter_udp --count 2000 --interval 200us --size 250 --linger 1s | jq .received_payload_bps)
+	fast=$(rate)
 	run loss loss 10% --from netns:a --to cidr:192.0.2.2/32 || fail "$how"
-	slow=$(meter_udp --count 2000 --interval 200us --size 250 --linger 1s | jq .received_payload_bps)
+	slow=$(rate)
 	end loss
 	check "$how: the rate is limited without the fault ($fast)" jq -ne "$fast < 3600000"
 	check "$how: and with the loss ($slow)" jq -ne "$slow < 3600000"
@@ -162,7 +170,8 @@ for mode in "${modes[@]}"; do
 			run $fault "${words[@]}" --from netns:a --to netns:b --attach "$mode" || continue
 		fi
 		seen=$(ruled)
-		out=$(meter_udp --count $N --interval 500us --size 200 --linger 500ms)
+		until_done $fault
+		out=$(meter_udp --count $N --interval 500us --size 200 "${ending[@]}")
 		is "$how: $fault by $mode: the ruleset counts the packets that we pass" "$(value received "$out")" $(($(ruled) - seen))
 		out=$("$METER" udp --send-netns a --recv-netns b --to 192.0.2.2 --port 5202 --count 100 --interval 500us)
 		is "$how: $fault by $mode: its drop rule still works" 0 "$(value received "$out")"

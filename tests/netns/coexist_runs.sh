@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 600
+# timeout: 1200
 #
 # coexist_runs.sh: the faults of two runs on one device add up, in either order and with either attach mode. Each run
 # removes only its own faults, whatever happens to the other.
@@ -58,6 +58,12 @@ delays()
 	end one
 }
 
+# carries BYTES [OPTION...]: succeeds if TCP carries more than that in a second, which it does not during a stall.
+carries()
+{
+	[ "$(value bytes "$(meter_tcp --seconds 1 "${@:2}")")" -gt "$1" ]
+}
+
 # A partition and a delay, in both orders. TCP is tested too; its GSO packets are not segmented.
 partitions()
 {
@@ -76,8 +82,7 @@ partitions()
 	run one delay 20ms "${e[@]}" --attach "$1" || return
 	check "$how: a later delay does not bypass the partition" silent a 192.0.2.2
 	end two
-	out=$(meter_tcp --seconds 1)
-	check "$how: TCP keeps its throughput under the remaining delay" test "$(value bytes "$out")" -gt 5000000
+	check "$how: TCP keeps its throughput under the remaining delay" wait_until 60 carries 5000000
 	end one
 }
 
@@ -88,8 +93,7 @@ opposite()
 	run one delay 20ms --from netns:a --to netns:b --attach "$1" || return
 	run two delay 30ms --from netns:b --to netns:a --attach "$2" || return
 	delayed "forward" 20
-	out=$("$METER" udp --send-netns b --recv-netns a --to 192.0.2.1 --port 5202 --count 200 --interval 2ms --linger 1s)
-	queue_check "reverse: 30 ms" ".lost.packets == 0 and .delay_us.min >= 30000 and .delay_us.min < 55000" "$out"
+	delayed "reverse" 30 --send-netns b --recv-netns a --to 192.0.2.1 --port 5202
 	end_all
 }
 
@@ -103,8 +107,7 @@ loopback()
 	for to in 127.0.0.1 192.0.2.1 2001:db8::1; do
 		local_lost "together" 0.44 $to
 	done
-	out=$("$METER" tcp --send-netns a --recv-netns a --to 127.0.0.1 --port 5203 --seconds 1)
-	check "$how: TCP makes progress" test "$(value bytes "$out")" -gt 0
+	check "$how: TCP makes progress" wait_until 120 carries 0 --recv-netns a --to 127.0.0.1 --port 5203
 	local_end one
 	if [ -n "${CHAOS_VM-}" ]; then
 		local_end two
@@ -155,12 +158,12 @@ lines_are()
 killed()
 {
 	how="$1 killed beside $2"
-	run one delay 20ms --from netns:a --to netns:b --for 60s --attach "$1" || return
+	run one delay 20ms --from netns:a --to netns:b --for 10m --attach "$1" || return
 	run two loss 30% --from netns:a --to netns:b --attach "$2" || return
 	end one KILL
 	# Its delay line disappears with its namespace, which the kernel destroys asynchronously. Until then a leftover
 	# clsact filter still redirects packets to it.
-	wait_until 10 lines_are 1
+	wait_until 60 lines_are 1
 	lost "the other continues" 0.3
 	out=$("$CHAOS" clear --crashed)
 	like "$how: clear --crashed cleans up the dead run" 'ended 0 runs; cleaned up 1 crashed run' "$out"
@@ -172,7 +175,7 @@ killed()
 
 	# The opposite case: the run that started first continues.
 	run one loss 30% --from netns:a --to netns:b --attach "$1" || return
-	run two partition --from netns:a --to netns:b --for 60s --attach "$2" || return
+	run two partition --from netns:a --to netns:b --for 10m --attach "$2" || return
 	end two KILL
 	check "$how: clear --crashed" "$CHAOS" clear --crashed
 	lost "the first continues" 0.3
@@ -196,7 +199,7 @@ named()
 		like "stop without a name ends neither" "2 runs are active; name one" "$(cat "$work/stop")"
 	fi
 	check "stop by name" "$CHAOS" stop "$id"
-	check "ends that one" wait_gone 10 "${run_pid[one]}"
+	check "ends that one" wait_gone 60 "${run_pid[one]}"
 	check "and no other" gone_not "${run_pid[two]}"
 	delayed "the remaining delay" 30
 	end_all

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 60
+# timeout: 180
 #
 # With --connections existing, a fault affects the connections that are established when it starts, including idle ones,
 # and no others.
@@ -12,9 +12,10 @@ for program in socat python3; do
 	command -v $program >/dev/null || skip_all "no $program"
 done
 
+limit=30
 for port in 8080 9090; do
 	serve "$B" $port
-	check "port $port responds" wait_until 10 echoes "$A" 192.0.2.2 $port
+	check "port $port responds" wait_until 60 echoes "$A" 192.0.2.2 $port
 done
 
 # Opens connections to ports 8080 and 9090. For each input line it prints the state of the connection to that port,
@@ -22,7 +23,7 @@ done
 cat >"$tmp/old" <<'EOT'
 import socket
 import sys
-old = {p: socket.create_connection(("192.0.2.2", int(p)), 5) for p in ("8080", "9090")}
+old = {p: socket.create_connection(("192.0.2.2", int(p)), 60) for p in ("8080", "9090")}
 print("open", flush=True)
 for line in sys.stdin:
     what, port, limit = line.split()
@@ -42,25 +43,25 @@ old()
 	local line=''
 
 	echo "$*" >&"${OLD[1]}"
-	read -r -t 30 -u "${OLD[0]}" line
+	read -r -t 60 -u "${OLD[0]}" line
 	echo "$line"
 }
 for what in partition reset; do
 	coproc OLD { ip netns exec "$A" python3 "$tmp/old"; }
 	pid=$OLD_PID
-	read -r -t 20 -u "${OLD[0]}" _
+	read -r -t 60 -u "${OLD[0]}" _
 	inject $what --from "netns:$A" --to "netns:$B" --port 8080 --connections existing ||
 		fail "$what of established connections: active"
 	if [ $what = partition ]; then
 		is "$what of established connections: no response" silence "$(old ask 8080 1)"
 	else
-		is "$what of established connections: idle ones are reset immediately" reset "$(old wait 8080 20)"
-		check "$what of established connections: counted" wait_until 10 grep -q "first packet hit" "$tmp/fault"
+		is "$what of established connections: idle ones are reset immediately" reset "$(old wait 8080 50)"
+		check "$what of established connections: counted" wait_until 60 grep -q "first packet hit" "$tmp/fault"
 	fi
-	is "$what of established connections: other ports are unaffected" answer "$(old ask 9090 20)"
-	check "$what of established connections: new connections work" wait_until 10 echoes "$A" 192.0.2.2 8080
+	is "$what of established connections: other ports are unaffected" answer "$(old ask 9090 50)"
+	check "$what of established connections: new connections work" wait_until 60 echoes "$A" 192.0.2.2 8080
 	lift
-	[ $what = reset ] || is "$what of established connections: the connection resumes afterwards" answer "$(old wait 8080 20)"
+	[ $what = reset ] || is "$what of established connections: the connection resumes afterwards" answer "$(old wait 8080 50)"
 	eval "exec ${OLD[1]}>&-"
 	wait "$pid" 2>/dev/null
 done

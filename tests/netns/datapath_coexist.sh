@@ -1,5 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
+# timeout: 300
+#
 # datapath_coexist.sh: third-party programs and qdiscs on the same device keep running, do not hide ours, and are still
 # there afterwards.
 # shellcheck source=tests/netns/tools/dp.sh
@@ -99,7 +101,7 @@ mkfifo "$dp_dir/second"
 ) <"$dp_dir/second" >"$dp_dir/second.out" &
 second=$!
 exec {second_in}>"$dp_dir/second"
-check "two at once: the second is ready" wait_until 10 grep -q ready "$dp_dir/second.out"
+check "two at once: the second is ready" wait_until 60 grep -q ready "$dp_dir/second.out"
 check "two at once: the first partitions a" no_reach "$A" 10.77.0.2
 check "two at once: the second partitions c" no_reach "$C" 10.77.0.2
 dp_stop

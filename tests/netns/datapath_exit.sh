@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
+# timeout: 300
 # alone
 #
 # datapath_exit.sh: the network recovers however the process that owns the faults exits.
@@ -37,16 +38,32 @@ check "tcx: partitioned" no_reach "$A" 10.77.0.2
 reap KILL
 check "tcx, killed: a reaches b" reach "$A" 10.77.0.2
 for id in $ids; do
-	wait_until 5 eval "! loaded $id" || fail "tcx, killed: program $id is gone"
+	wait_until 60 eval "! loaded $id" || fail "tcx, killed: program $id is gone"
 done
 as_before "tcx, killed: nothing is left" "$before" "$A" "$B" "$C"
 
+# stopped_in_window: stops dpctl in a window of 1.5 s, and succeeds if the partition continues. If this script was so slow that
+# the window may have ended, it tries a longer one.
+stopped_in_window()
+{
+	local ms start
+
+	for ms in 1500 6000 24000; do
+		start=${EPOCHREALTIME/./}
+		dp "window 0 ${ms}e-3"
+		kill -STOP "$dp_pid"
+		no_reach "$A" 10.77.0.2 && return
+		[ $((${EPOCHREALTIME/./} - start)) -ge $((ms * 1000)) ] || return
+		kill -CONT "$dp_pid"
+	done
+	return 1
+}
+
 for mode in tcx clsact; do
 	# shellcheck disable=SC2086
-	dp_start --mode $mode $members --cut a,b --end 1.5 || fail "starts"
-	kill -STOP "$dp_pid"
-	check "$mode, stopped: partitioned" no_reach "$A" 10.77.0.2
-	check "$mode, stopped: a reaches b when the window is over" wait_until 3 reach "$A" 10.77.0.2
+	dp_start --mode $mode $members --cut a,b || fail "starts"
+	check "$mode, stopped: partitioned" stopped_in_window
+	check "$mode, stopped: a reaches b when the window is over" wait_until 60 reach "$A" 10.77.0.2
 	like "$mode, stopped: it is still stopped" "^T" "$(sed 's/.*) //' /proc/"$dp_pid"/stat)"
 	kill -CONT "$dp_pid"
 	dp_stop
@@ -54,11 +71,12 @@ for mode in tcx clsact; do
 done
 
 # shellcheck disable=SC2086
-dp_start --mode clsact $members --cut a,b --end 1.5 || fail "starts"
+dp_start --mode clsact $members --cut a,b || fail "starts"
 check "clsact: partitioned" no_reach "$A" 10.77.0.2
+dp "window 0 1.5"
 reap KILL
 check "clsact, killed: filters are left" test "$before" != "$(state "$A" "$B" "$C")"
-check "clsact, killed: a reaches b when the window is over" wait_until 3 reach "$A" 10.77.0.2
+check "clsact, killed: a reaches b when the window is over" wait_until 60 reach "$A" 10.77.0.2
 # Clearing must not touch a live instance.
 dp_start --mode clsact -m "b=netns:$B" -m "c=netns:$C" --cut b,c || fail "starts"
 n=$("$DPCTL" clear)

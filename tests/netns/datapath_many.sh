@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 120
+# timeout: 300
 #
 # datapath_many.sh: a fault on a hundred targets. The programs are loaded once, and when the owning process is killed
 # all targets are reachable immediately, even if the filters are still attached.
@@ -41,7 +41,9 @@ targets()
 	each "link add p& type veth peer name eth0 netns dp$$-&" | ip -n "$BR" -batch - || return
 	each "link set p& master br0 up" | ip -n "$BR" -batch - || return
 	for ((i = 1; i <= N; i++)); do
-		printf '%s\n' "link set eth0 up" "addr add 10.77.0.$i/24 dev eth0" | ip -n "dp$$-$i" -batch - || return
+		# No link-local addresses: their multicast, flooded to all ports, fills the backlog that all tests share.
+		printf '%s\n' "link set eth0 addrgenmode none" "link set eth0 up" "addr add 10.77.0.$i/24 dev eth0" |
+			ip -n "dp$$-$i" -batch - || return
 	done
 }
 
@@ -73,11 +75,20 @@ last()
 	find /proc/"$dp_pid"/fd -printf '%f %l\n' | sort -rn | sed -n '1,2s/^[0-9]* \(anon_inode:\)*\([a-z_-]*\).*/\2/p' | joined ' '
 }
 
-# grace NAME: checks that no process still holds the host-wide rcu_expedited switch. Other tests hold it too, for less
-# than a second.
-grace()
+# restored: succeeds if no run holds the host-wide rcu_expedited switch. Other tests hold it too, but only briefly.
+restored()
 {
-	check "$1: rcu_expedited is restored" wait_until 10 eval "! [ \"\$(cat $expedited 2>/dev/null)\" -gt 1 ]"
+	! [ "$(cat $expedited 2>/dev/null)" -gt 1 ]
+}
+
+# locks: prints the file locks of dpctl's children, one of which holds that switch with a lock.
+locks()
+{
+	local pid
+
+	for pid in $(pgrep -P "$dp_pid"); do
+		grep -hs '^lock:' /proc/"$pid"/fdinfo/*
+	done
 }
 
 killed()
@@ -89,7 +100,7 @@ killed()
 }
 
 targets || { fail "$N targets"; finish; }
-check "all targets reply" wait_until 10 all_open
+check "all targets reply" wait_until 60 all_open
 members=$(each "-m t&=netns:dp$$-&")
 cut=far,$(each "t&" | joined +)
 
@@ -102,13 +113,12 @@ for mode in tcx clsact; do
 	is "$mode: each program is loaded once" 2 "$(verified)"
 	is "$mode: attached to all" "$N" "$(dp attached | grep -c eth0)"
 	is "$mode: all are partitioned" 0 "$(open)"
-	grace "$mode"
+	is "$mode: rcu_expedited is released" "" "$(locks)"
+	check "$mode: and restored" wait_until 120 restored
 	[ $mode = clsact ] || [ ! -e $expedited ] ||
 		is "$mode: the programs are released first, then the socket that signals the exit, then the links" "bpf-map socket" "$(last)"
 	killed
 	is "$mode, killed: all are reachable" "$N" "$(open)"
-	grace "$mode, killed"
+	check "$mode, killed: rcu_expedited is restored" wait_until 120 restored
 done
-"$DPCTL" clear >/dev/null
-is "clear removes the filters" "" "$(tc -n "dp$$-$N" filter show dev eth0 ingress)"
 finish

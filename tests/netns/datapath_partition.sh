@@ -1,5 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
+# timeout: 300
+#
 # datapath_partition.sh: a partition blocks the selected traffic and nothing else, with tcx and with clsact.
 # shellcheck source=tests/netns/tools/dp.sh
 . "$(dirname "$0")/tools/dp.sh"

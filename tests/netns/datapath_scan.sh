@@ -8,6 +8,8 @@ if ! add_netns "$A" "$B"; then
 	fail "two namespaces"
 	finish
 fi
+# No link-local addresses, which would appear between two scans.
+ip netns exec "$A" sysctl -qw net.ipv6.conf.default.addr_gen_mode=1
 ip -n "$A" link set lo up
 ip -n "$A" link add br0 type bridge
 ip -n "$A" link add v0 type veth peer name v1
@@ -43,10 +45,10 @@ done | ip -n "$A" -b -
 is "300 more addresses" 300 "$("$DPCTL" scan "$A" | grep -c '^addr .* 10\.10\.')"
 
 # By name, path and pid.
-ip netns exec "$A" sleep 60 &
+ip netns exec "$A" sleep 600 &
 sleeper=$!
 # shellcheck disable=SC2016
-wait_until 5 eval '[ "$(ip netns identify $sleeper)" = "$A" ]'
+wait_until 60 eval '[ "$(ip netns identify $sleeper)" = "$A" ]'
 is "by path" "$("$DPCTL" scan "$A")" "$("$DPCTL" scan "/run/netns/$A")"
 is "by pid" "$("$DPCTL" scan "$A")" "$("$DPCTL" scan $sleeper)"
 kill $sleeper

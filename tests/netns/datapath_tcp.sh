@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
+# timeout: 400
 # cpus: 1
 # retry: it compares retransmission times within 10 %, which a stall of the host exceeds
 #
@@ -10,6 +11,9 @@
 . "$(dirname "$0")/tools/dp.sh"
 
 WATCH_MS=5500
+# Real-time priority, where permitted, keeps other tests from delaying the polls.
+first=()
+if chrt -f 2 true 2>/dev/null; then first=(chrt -f 2); fi
 
 three_nodes || { fail "three nodes"; finish; }
 # Permanent neighbour entries keep a silent peer from becoming unreachable, which is a different error.
@@ -25,14 +29,14 @@ measure()
 {
 	local line
 
-	talk other "$NETIO" retrans "$A" 10.77.0.1 "$B" 10.77.0.2 $WATCH_MS
-	if ! read -r -t 10 line <&"$other_out" || [ "$line" != connected ]; then
+	talk other "${first[@]}" "$NETIO" retrans "$A" 10.77.0.1 "$B" 10.77.0.2 $WATCH_MS
+	if ! read -r -t 60 line <&"$other_out" || [ "$line" != connected ]; then
 		diag "$(cat "$dp_dir/other.err")"
 		return 1
 	fi
 	cut_now
 	echo >&"$other_in"
-	while read -r -t 15 line <&"$other_out"; do
+	while read -r -t 60 line <&"$other_out"; do
 		echo "$line"
 	done >"$dp_dir/$1"
 	other_stop
@@ -56,7 +60,7 @@ cable()
 	measure cable || fail "cable"
 	ip -n "$B" link set eth0 up
 	ip -n "$B" addr add fd77::2/64 dev eth0 nodad 2>/dev/null
-	wait_until 10 reach "$A" 10.77.0.2 || fail "the link is up again"
+	wait_until 60 reach "$A" 10.77.0.2 || fail "the link is up again"
 	ip -n "$B" neigh replace 10.77.0.1 lladdr "$(ip -n "$A" -o link show eth0 | sed 's/.*link.ether \([^ ]*\).*/\1/')" \
 		dev eth0 nud permanent
 }
@@ -80,6 +84,12 @@ for mode in tcx clsact; do
 	for where in receiver sender; do
 		name=$mode-at-the-$where
 		cut $mode $where
+		# A stall distorts a measurement, and it may have been that of the cable.
+		for _ in 1 2; do
+			{ alike $name data && alike $name syn; } >/dev/null && break
+			cable
+			cut $mode $where
+		done
 		for what in data syn; do
 			if words=$(alike $name $what); then pass "$name: $what"; else fail "$name: $what"; fi
 			diag "$words"

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 60
+# timeout: 180
 #
 # Packets on a device without a link-layer header (TUN) are parsed correctly, even if their bytes look like an Ethernet
 # frame that contains an IPv4 packet.

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 60
+# timeout: 300
 #
 # delay_line_startup.sh: the first packet after a fault starts gets through the delay line. The kernel activates the
 # qdisc on one end of a new veth pair asynchronously, and drops packets until then (rtnl__activate). `chaos doctor`

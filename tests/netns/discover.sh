@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 120
+# timeout: 400
 #
 # discover.sh: `chaos targets` on real namespaces, cgroups, sockets and processes with odd names.
 # shellcheck source=../lib/tap.sh disable=SC2016
@@ -8,6 +8,8 @@
 need_root
 
 a=disca$$ b=discb$$ empty=disce$$ left=/run/netns/discl$$
+# Selectors by address search the whole host, so no other test may have this subnet.
+net=100.$((64 + $$ / 256 % 64)).$(($$ % 256))
 tmp=$(mktemp -d)
 bg=()
 v2=$(awk '$0 ~ / - cgroup2 / { print $5; exit }' /proc/self/mountinfo)
@@ -22,7 +24,7 @@ cleanup()
 		ip netns pids "$ns" 2>/dev/null | xargs -r kill -9 2>/dev/null
 	done
 	kill_own KILL "${bg[@]}"
-	wait_gone 5 "${bg[@]}"
+	wait_gone 60 "${bg[@]}"
 	[ -z "$v2" ] || rmdir "$group/in side" "$group" 2>/dev/null
 	for ns in $a $b $empty; do
 		ip netns del "$ns" 2>/dev/null
@@ -37,8 +39,8 @@ for ns in $a $b $empty; do
 	ip -n "$ns" link set lo up
 done
 ip -n "$a" link add eth0 type veth peer name eth0 netns "$b"
-ip -n "$a" addr add 198.51.100.1/24 dev eth0
-ip -n "$b" addr add 198.51.100.2/24 dev eth0
+ip -n "$a" addr add "$net.1/24" dev eth0
+ip -n "$b" addr add "$net.2/24" dev eth0
 ip -n "$a" link set eth0 up
 ip -n "$b" link set eth0 up
 
@@ -79,33 +81,37 @@ refused()
 
 # --- sockets and their owners ---------------------------------------------------------------------
 
-in_ns "$a" socat TCP4-LISTEN:7001,reuseaddr,fork SYSTEM:'sleep 100'
+in_ns "$a" socat TCP4-LISTEN:7001,reuseaddr,fork SYSTEM:'sleep 1000'
 server=$!
-in_ns "$a" socat -u UDP4-RECV:7002,bind=198.51.100.1 OPEN:/dev/null
+in_ns "$a" socat -u "UDP4-RECV:7002,bind=$net.1" OPEN:/dev/null
 udp=$!
-wait_until 10 ip netns exec "$b" socat -u OPEN:/dev/null TCP4:198.51.100.1:7001
-in_ns "$b" socat TCP4:198.51.100.1:7001 EXEC:'sleep 100'
+wait_until 60 ip netns exec "$b" socat -u OPEN:/dev/null "TCP4:$net.1:7001"
+in_ns "$b" socat "TCP4:$net.1:7001" EXEC:'sleep 1000'
 client=$!
 connected()
 {
 	process "$client" | jq -e '.peers | length == 1'
 }
-check "the client connects" wait_until 10 connected
+check "the client connects" wait_until 60 connected
+wait_until 60 eval 'ip netns exec "$a" ss -Hlun | grep :7002'
 
 is "a TCP listener" '["tcp:7001"]' "$(process "$server" | jq -c .listens)"
-is "a UDP socket bound to one address" '["udp:198.51.100.1:7002"]' "$(process "$udp" | jq -c .listens)"
-is "a client and its peer" '[["198.51.100.1:7001",false,1]]' \
+is "a UDP socket bound to one address" "[\"udp:$net.1:7002\"]" "$(process "$udp" | jq -c .listens)"
+is "a client and its peer" "[[\"$net.1:7001\",false,1]]" \
 	"$(process "$client" | jq -c '[.peers[] | [.remote, .accepted, .connections]]')"
-is "an accepted connection belongs to the server's child" true \
-	"$(json "tree:$server" | jq -c '[.namespaces[].groups[].processes[].peers[]?] | any(.remote == "198.51.100.2")')"
-is "a namespace's devices and addresses" '["198.51.100.1/24"]' \
+accepted()
+{
+	json "tree:$server" | jq -e --arg peer "$net.2" '[.namespaces[].groups[].processes[].peers[]?] | any(.remote == $peer)'
+}
+check "an accepted connection belongs to the server's child" wait_until 60 accepted
+is "a namespace's devices and addresses" "[\"$net.1/24\"]" \
 	"$(json "netns:$a" | jq -c '.namespaces[0].devices[] | select(.name == "eth0") | .addresses | map(select(contains(".")))')"
-is "by address" "netns:$b" "$(json cidr:198.51.100.2/32 | jq -r '.namespaces[].selector')"
+is "by address" "netns:$b" "$(json "cidr:$net.2/32" | jq -r '.namespaces[].selector')"
 is "by device" "netns:$b" "$(json interface:"$b"/eth0 | jq -r '.namespaces[].selector')"
 is "a namespace without a process" 0 "$(json "netns:$empty" | jq '.namespaces[0].n_processes')"
 like "it is in the tree" "netns:$empty \(no process\)" "$("$CHAOS" targets)"
 like "the tree has the listener" "socat .* tcp:7001" "$("$CHAOS" targets "netns:$a")"
-like "the tree has the peer" "socat .*-> 198.51.100.1:7001" "$("$CHAOS" targets "netns:$b")"
+like "the tree has the peer" "socat .*-> $net.1:7001" "$("$CHAOS" targets "netns:$b")"
 
 # --- odd names ------------------------------------------------------------------------------------
 
@@ -113,8 +119,8 @@ sleep=$(command -v sleep)
 odd=("a) S (b" $'new\nline' $'esc\e[2Jape' "unicode-é" $'no\xffutf8' "-rf" "%s%n")
 for name in "${odd[@]}"; do
 	cp "$sleep" "$tmp/$name"
-	in_ns "$empty" "$tmp/$name" 100
-	wait_until 5 test "/proc/$!/exe" -ef "$tmp/$name" # wait until ip netns exec has executed it
+	in_ns "$empty" "$tmp/$name" 1000
+	wait_until 60 eval '[ "$(</proc/$!/comm)" = "$name" ]' # wait until ip netns exec has executed it
 	is "found by its name: $(printf %q "$name")" "$!" "$(found "comm:$name")"
 done
 out=$("$CHAOS" targets "netns:$empty")
@@ -129,12 +135,12 @@ check "the full listing is valid JSON" jq -e '.namespaces | length >= 4' "$tmp/a
 
 # --- other selectors ------------------------------------------------------------------------------
 
-in_ns "$empty" setpriv --reuid=65534 --clear-groups "$sleep" 101.5
+in_ns "$empty" setpriv --reuid=65534 --clear-groups "$sleep" 1001.$$
 user=$!
-wait_until 5 grep -qz 101.5 "/proc/$user/cmdline"
-wait_until 5 grep -q "^Uid:.65534" "/proc/$user/status"
+wait_until 60 test "/proc/$user/exe" -ef "$sleep"
+wait_until 60 grep -qz 1001.$$ "/proc/$user/cmdline"
 like "by user" "(^| )$user( |$)" "$(found user:nobody)"
-is "by arguments" "$user" "$(found 'args:*sleep 101.5')"
+is "by arguments" "$user" "$(found "args:*sleep 1001.$$")"
 is "by executable" "${#odd[@]}" "$(for n in "${odd[@]}"; do found "exe:$tmp/$n"; done | wc -l)"
 
 if [ -n "$v2" ] && mkdir "$group" "$group/in side" 2>/dev/null; then
@@ -154,12 +160,12 @@ fi
 # --- errors ---------------------------------------------------------------------------------------
 
 in_ns "$empty" python3 -c 'import threading, time
-t = threading.Thread(target=time.sleep, args=(100,), daemon=True)
+t = threading.Thread(target=time.sleep, args=(1000,), daemon=True)
 t.start()
 open("'"$tmp"'/tid", "w").write(str(t.native_id) + "\n")
 t.join()'
 threads=$!
-wait_until 10 grep -q . "$tmp/tid"
+wait_until 60 grep -q . "$tmp/tid"
 refused "a thread" "is a thread of process $threads \(python3" "pid:$(cat "$tmp/tid")"
 true &
 gone=$!

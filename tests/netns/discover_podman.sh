@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 300
+# timeout: 400
 #
 # discover_podman.sh: real containers and a real pod are discovered without calling podman.
 # shellcheck source=../lib/tap.sh disable=SC2016
@@ -11,12 +11,12 @@ need_root
 . "$(dirname "$0")/tools/podman.sh"
 
 run="run -d --network none --cgroup-parent /$parent"
-check "a container" inside "podman_ $run --label tier=web --label com.docker.compose.project=shop \
+check "a container" inside "podman_ $run --label tier=web$$ --label com.docker.compose.project=shop$$ \
 	--label com.docker.compose.service=front --name one$$ localhost/bb nc -l -p 7001"
-check "another" inside "podman_ $run --name two$$ localhost/bb sh -c 'sleep 100 & sleep 200; true'"
+check "another" inside "podman_ $run --name two$$ localhost/bb sh -c 'sleep 1000 & sleep 2000; true'"
 check "a pod" inside "podman_ pod create --name pod$$ --cgroup-parent /$parent --network none \
-	--infra-image localhost/bb --infra-command '/bin/sleep 300'"
-check "a container in it" inside "podman_ run -d --pod pod$$ --name in$$ localhost/bb sleep 400"
+	--infra-image localhost/bb --infra-command '/bin/sleep 3000'"
+check "a container in it" inside "podman_ run -d --pod pod$$ --name in$$ localhost/bb sleep 4000"
 one=$(inside "podman_ inspect -f '{{.Id}} {{.State.Pid}}' one$$")
 in=$(inside "podman_ inspect -f '{{.State.Pid}}' in$$")
 infra=$(inside "podman_ pod inspect pod$$" | jq -r .InfraContainerID)
@@ -33,8 +33,8 @@ found()
 
 is "by name" "${one#* }" "$(found "container:one$$")"
 is "by an id prefix" "${one#* }" "$(found "container:${one:0:12}")"
-is "by its label" "${one#* }" "$(found container:tier=web)"
-is "as a service of podman-compose" "${one#* }" "$(found compose:shop/front)"
+is "by its label" "${one#* }" "$(found container:tier=web$$)"
+is "as a service of podman-compose" "${one#* }" "$(found compose:shop$$/front)"
 # podman 5 uses an SQLite database, whose long records continue in overflow pages.
 python3 - "$tmp/store/db.sql" "${one% *}" <<'EOF'
 import json, sqlite3, sys
@@ -54,12 +54,12 @@ listens()
 {
 	json "container:one$$" | jq -e '.namespaces[0].groups[0].processes[0].listens == ["tcp:7001"]'
 }
-check "its port" wait_until 10 listens
+check "its port" wait_until 60 listens
 forked()
 {
 	[ "$(found "container:two$$" | wc -w)" = 3 ]
 }
-check "all processes of a container" wait_until 10 forked
+check "all processes of a container" wait_until 60 forked
 is "a pod's containers are distinguished" "$in" "$(found "container:in$$")"
 is "a pod by name" 2 "$(found "pod:pod$$" | wc -w)"
 is "a pod by its id" "$(found "pod:pod$$")" "$(found "pod:${pod:0:12}")"
@@ -79,7 +79,7 @@ again()
 
 	now=$(found "container:one$$") && [ -n "$now" ] && [ "$now" != "$before" ]
 }
-check "after a restart it is found with its new process" wait_until 10 again
+check "after a restart it is found with its new process" wait_until 60 again
 check "podman removes it" inside "podman_ rm -f -t 0 one$$"
 "$CHAOS" targets "container:one$$" >/dev/null 2>&1
 is "a removed container is not found" 2 $?

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 300
+# timeout: 400
 #
 # The dns fault, with real clients (dig, glibc) and a real server (dnsmasq).
 # shellcheck source=../lib/tap.sh
@@ -21,7 +21,7 @@ ask()
 {
 	local out
 
-	out=$(ip netns exec "$A" dig +tries=1 +time="${limit:-3}" "${@:3}" "@${server:-192.0.2.2}" "$1" "$2" 2>&1)
+	out=$(ip netns exec "$A" dig +tries=1 +time="${limit:-30}" "${@:3}" "@${server:-192.0.2.2}" "$1" "$2" 2>&1)
 	sed -nE 's/.*status: ([A-Z]+),.*/\1/p; s/^[^;].*IN\s+A+\s+//p; s/.*(timed out|connection reset|mismatch|malformed).*/\1/p' <<<"$out" |
 		sort -u | paste -sd' '
 }
@@ -35,19 +35,27 @@ slow()
 	diag "$got after $ms ms"
 	[ "$got" = "$2" ] && [ "$ms" -ge 700 ]
 }
+# fast NAME ANSWER: succeeds if the answer arrives sooner, which on a busy host may take several attempts.
+# shellcheck disable=SC2317 # called by wait_until
+fast()
+{
+	local from=$EPOCHREALTIME
+
+	[ "$(ask "$1" A)" = "$2" ] && [ $((${EPOCHREALTIME/./} - ${from/./})) -lt 700000 ]
+}
 # shellcheck disable=SC2317 # called by wait_until
 ready()
 {
 	[ "$(limit=1 ask www.example.org A)" = "192.0.2.80 NOERROR" ]
 }
-check "the server answers" wait_until 20 ready
+check "the server answers" wait_until 60 ready
 
 inject dns nxdomain --name '*.example.org' --from "netns:$A"
 is "nxdomain" NXDOMAIN "$(ask www.example.org A)"
 is "nxdomain: AAAA" NXDOMAIN "$(ask a.b.example.org AAAA)"
 is "nxdomain: over IPv6" NXDOMAIN "$(server=fd00:2::2 ask www.example.org A)"
 like "nxdomain: with EDNS, as the query" "EDNS: version: 0" \
-	"$(ip netns exec "$A" dig +tries=1 @192.0.2.2 www.example.org)"
+	"$(ip netns exec "$A" dig +tries=1 +time=30 @192.0.2.2 www.example.org)"
 is "nxdomain: without EDNS" NXDOMAIN "$(ask www.example.org A +noedns)"
 is "nxdomain: in capitals" NXDOMAIN "$(ask WwW.eXample.ORG A)"
 is "nxdomain: over TCP" NXDOMAIN "$(ask www.example.org A +tcp)"
@@ -86,7 +94,7 @@ pair_cleanup()
 {
 	rm -r "/etc/netns/$A"
 }
-printf 'search example.org\nnameserver 192.0.2.2\noptions timeout:1 attempts:1\n' >"/etc/netns/$A/resolv.conf"
+printf 'search example.org\nnameserver 192.0.2.2\noptions timeout:30 attempts:1\n' >"/etc/netns/$A/resolv.conf"
 # resolve NAME [ahostsv4]
 resolve()
 {
@@ -110,7 +118,7 @@ lift
 inject dns nxdomain delay 700ms --name 'www.example.org' --from "netns:$A"
 check "a delayed error" slow www.example.org NXDOMAIN
 check "a delayed error, over TCP" slow www.example.org NXDOMAIN +tcp
-is "other names are not delayed" "192.0.2.90 NOERROR" "$(limit=1 ask www.example.net A)"
+check "other names are not delayed" wait_until 60 fast www.example.net "192.0.2.90 NOERROR"
 lift
 
 # As in a container: the resolver is in the same namespace, behind DNAT of port 53. dnsmasq closes TCP connections to an
@@ -129,7 +137,7 @@ table ip dns {
 }
 EOT
 server=127.0.0.11
-check "a resolver on loopback" wait_until 20 ready
+check "a resolver on loopback" wait_until 60 ready
 inject dns nxdomain --name '*.example.org' --from "netns:$A"
 for port in 53 5300; do
 	is "a resolver on loopback: nxdomain from port $port" NXDOMAIN "$(ask www.example.org A -p $port)"

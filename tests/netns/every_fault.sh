@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 600
+# timeout: 900
 #
 # Every fault type and every key of `match` has the same effect through `chaos inject`, in a lab, and on `endpoints`. The
 # lists come from chaos itself, so the test fails until a new one has a case in tools/every_fault.py.

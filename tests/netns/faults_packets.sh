@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 60
+# timeout: 180
 #
 # A fault triggered by the Nth matching packet is active before the next packet, however soon that arrives.
 # shellcheck source=../lib/tap.sh
@@ -13,7 +13,7 @@ cat >"$tmp/x.yaml" <<EOF
 apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 spec:
-  duration: 20s
+  duration: 10m
   endpoints: {a: {netns: $A}, b: {netns: $B}}
   faults:
     - {name: ready, at: 0s, for: 1ms, from: a, to: b, ttl: 9}
@@ -26,12 +26,12 @@ answered()
 }
 "$CHAOS" run --out "$tmp/run" "$tmp/x.yaml" >"$tmp/fault" 2>&1 </dev/null &
 fault=$!
-wait_until 30 grep -q "ready: armed" "$tmp/fault"
+wait_until 60 grep -q "ready: armed" "$tmp/fault"
 is "other packets do not count" 10 "$(answered 10)"
-# Request, reply, request: the second reply is the first packet that is dropped.
-is "the third packet is the last to pass" 1 "$(answered 5 -s 300)"
-check "the run logs the trigger" wait_until 10 grep -q "cut: starts after 3 packets of icmp length 200..65535" "$tmp/fault"
-check "it ends" wait_until 10 grep -q "cut: cleared, [1-9][0-9]* packets were dropped" "$tmp/fault"
+# Request, reply, request: the second reply is the first packet that is dropped. The pings are sent without pauses.
+is "the third packet is the last to pass" 1 "$(answered 5 -l 5 -s 300)"
+check "the run logs the trigger" wait_until 60 grep -q "cut: starts after 3 packets of icmp length 200..65535" "$tmp/fault"
+check "it ends" wait_until 60 grep -q "cut: cleared, [1-9][0-9]* packets were dropped" "$tmp/fault"
 is "then packets pass" 5 "$(answered 5 -s 300)"
 kill -INT "$fault"
 wait "$fault"

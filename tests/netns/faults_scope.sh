@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 240
+# timeout: 400
 # cpus: 1
 #
 # A fault hits exactly the packets that the user intends, both between namespaces and within one.
@@ -16,13 +16,14 @@ C=mc$$ cgroup=''
 pair_cleanup()
 {
 	ip netns del "$C" 2>/dev/null
-	[ -z "$cgroup" ] || wait_until 5 rmdir "$cgroup"
+	[ -z "$cgroup" ] || wait_until 60 rmdir "$cgroup"
 }
 
 a() { ip netns exec "$A" "$@"; }
 b() { ip netns exec "$B" "$@"; }
 
-silent() { ! echoes "$@"; }
+limit=30
+silent() { ! limit=1 echoes "$@"; }
 
 add_netns "$C" || { fail "a third namespace"; finish; }
 ip link add eth0 netns "$C" type veth peer name eth1 netns "$B"
@@ -54,8 +55,7 @@ table inet filter {
 	}
 }
 EOT
-check "redirected: without a fault" wait_until 10 echoes "$A" 192.0.2.1 81
-limit=5
+check "redirected: without a fault" wait_until 60 echoes "$A" 192.0.2.1 81
 for what in "delay 100ms" "loss 1%" "rate 10mbit"; do
 	# shellcheck disable=SC2086
 	inject $what --to "pid:$server" || fail "redirected: $what is active"
@@ -79,7 +79,7 @@ ip -n "$A" route add local 198.18.0.0/24 dev lo table 100
 ip -n "$A" route add 198.18.0.0/24 via 192.0.2.2
 ip netns exec "$A" socat TCP4-LISTEN:15002,fork,reuseaddr,ip-transparent EXEC:cat >/dev/null 2>&1 &
 bg+=($!)
-if wait_until 5 echoes "$A" 198.18.0.5 15002; then
+if wait_until 60 echoes "$A" 198.18.0.5 15002; then
 	inject delay 100ms --to "pid:$!" || fail "routed by a mark: active"
 	check "routed by a mark: a delayed packet keeps its mark" echoes "$A" 198.18.0.5 15002
 	lift
@@ -87,7 +87,6 @@ else
 	skip "routed by a mark" "no such connection can be made here"
 fi
 a nft delete table ip mangle
-limit=1
 is "redirected: the sysctls of lo are restored" "0 0" "$(a sysctl -n net.ipv4.conf.lo.accept_local net.ipv4.conf.lo.route_localnet | xargs)"
 is "redirected: no rule is left" "table inet filter table ip nat" "$(a nft list tables | sort | xargs)"
 a nft flush ruleset
@@ -97,7 +96,7 @@ a nft flush ruleset
 serve "$B" 8080
 serve "$B" 9090
 serve "$A" 9090
-check "the servers respond" wait_until 10 eval 'echoes "$A" 192.0.2.2 8080 && echoes "$A" 192.0.2.2 9090 && echoes "$B" 192.0.2.1 9090'
+check "the servers respond" wait_until 60 eval 'echoes "$A" 192.0.2.2 8080 && echoes "$A" 192.0.2.2 9090 && echoes "$B" 192.0.2.1 9090'
 
 for ports in '!8080' 1-8079,8081-65535; do
 	inject partition --isolate "netns:$B" --port "$ports" || fail "port $ports: active"
@@ -117,7 +116,7 @@ import sys
 broken = 0
 for i in range(200):
     try:
-        s = socket.create_connection(("192.0.2.2", 8080), 5)
+        s = socket.create_connection(("192.0.2.2", 8080), 60)
         for j in range(10):
             s.sendall(b"x\n")
             if not s.recv(2):
@@ -156,10 +155,10 @@ if mkdir "${v2:-/none}/meant$$" 2>/dev/null; then
 	nsenter "--net=/run/netns/$C" bash -c \
 		'echo $$ >"$0/cgroup.procs"; exec socat TCP-LISTEN:7070,fork,reuseaddr EXEC:cat' "$cgroup" >/dev/null 2>&1 &
 	bg+=($!)
-	check "a service in a cgroup responds" wait_until 10 echoes "$B" 198.51.100.1 7070
+	check "a service in a cgroup responds" wait_until 60 echoes "$B" 198.51.100.1 7070
 	inject partition --isolate "cgroup:/meant$$" || fail "a service in a cgroup: active"
 	check "a service in a cgroup is isolated" silent "$B" 198.51.100.1 7070
-	ip netns exec "$C" sleep 100 &
+	ip netns exec "$C" sleep 1000 &
 	visitor=$!
 	bg+=("$visitor")
 	# Processes are rescanned at least once a second.
@@ -187,14 +186,15 @@ if sys.argv[1] == "send":
         s.sendto(b"x", (sys.argv[2], 7020))
     sys.exit()
 s.bind((sys.argv[2], 7020))
-s.settimeout(20)
+s.settimeout(60)
 print("ready", flush=True)
 n = 0
 try:
     while True:
         s.recv(10)
         n += 1
-        s.settimeout(1)
+        if n == 20:
+            s.settimeout(0.3)  # for surplus copies
 except socket.timeout:
     print(n, flush=True)
 EOT
@@ -205,7 +205,7 @@ copies()
 	: >"$tmp/copies.out"
 	b python3 "$tmp/copies" receive "$1" >"$tmp/copies.out" 2>&1 &
 	pid=$!
-	wait_until 10 grep -q ready "$tmp/copies.out" && a python3 "$tmp/copies" send "$1"
+	wait_until 60 grep -q ready "$tmp/copies.out" && a python3 "$tmp/copies" send "$1"
 	wait $pid
 	sed -n 2p "$tmp/copies.out"
 }
@@ -216,7 +216,7 @@ for ns in "$A" "$B"; do
 	n=$((n + 1))
 done
 if [ "$n" = 3 ] && ip -n "$B" link show tunnel >/dev/null 2>&1; then
-	check "the tunnel is up" wait_until 10 echoes "$A" 203.0.113.2 8080
+	check "the tunnel is up" wait_until 60 echoes "$A" 203.0.113.2 8080
 	for side in "--to netns:$B" "--from netns:$A"; do
 		# shellcheck disable=SC2086
 		inject duplicate 100% $side || fail "tunnel, $side: active"
@@ -251,15 +251,16 @@ list()
 	kind: Experiment
 	metadata: {name: list}
 	spec:
-	  duration: 6s
+	  duration: 10m
 	  endpoints: {a: {netns: $A}, b: {netns: $B}}
 	  faults:
 	EOT
 	for ((i = 0; i < $1; i++)); do
-		echo "  - {name: f$i, at: $((i * $2))ms, for: 300ms, loss: 100%, from: a, to: b}"
+		echo "  - {name: f$i, at: $((i * $2))ms, for: 100ms, loss: 100%, from: a, to: b}"
 	done
 }
-list 18 300 >"$tmp/list.yaml"
+# The last fault does not end, so that it is hit however late the pings are.
+list 18 100 | sed '$s/for: 100ms, //' >"$tmp/list.yaml"
 list 18 1 >"$tmp/heap.yaml"
 check "18 consecutive faults: check accepts them" "$CHAOS" check "$tmp/list.yaml"
 out=$("$CHAOS" check "$tmp/heap.yaml" 2>&1)
@@ -267,7 +268,9 @@ like "18 concurrent faults: check refuses them" "more than 15 rules at the same 
 is "run refuses them with the same message" "$out" "$("$CHAOS" run "$tmp/heap.yaml" --out "$tmp/heap" 2>&1)"
 a ping -q -i 0.02 192.0.2.2 >/dev/null 2>&1 &
 bg+=($!)
-check "18 consecutive faults: the run succeeds" "$CHAOS" run "$tmp/list.yaml" --out "$tmp/run"
-n=$(jq '[.faults[] | select(.name == "f15" or .name == "f16" or .name == "f17") | .hits.dropped] | add' "$tmp/run/summary.json")
-check "18 consecutive faults: the last ones hit as well ($n packets)" test "${n:-0}" -gt 0
+start_and_wait_armed run "$tmp/list.yaml" --out "$tmp/run"
+wait_until 60 grep -q "f17: first packet hit" "$tmp/fault"
+lift
+n=$(jq '.faults[] | select(.name == "f17").hits.dropped' "$tmp/run/summary.json")
+check "18 consecutive faults: the last one hits as well ($n packets)" test "${n:-0}" -gt 0 || diag "$(cat "$tmp/fault")"
 finish

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 240
+# timeout: 300
 #
 # A GSO packet is segmented only if a fault hits one of its segments, and the same segments are hit as if every packet
 # were segmented. A high rate is shaped without segmenting.
@@ -35,6 +35,9 @@ for i in range(300):
     s.sendall(bytes(14480))
     if (damage := s.makefile().readline()) != "[]\n":
         print(i, damage, end="")
+# Flows are numbered for their random draws, so no packet of this one may be left for the next run.
+s.shutdown(socket.SHUT_WR)
+s.recv(1)
 EOT
 }
 check "the server is up" wait_until 60 eval 'stream 2>/dev/null'

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 180
+# timeout: 400
 #
 # Whatever keeps chaos from applying its faults is recorded as an impairment: a stalled controller, a hook that another
 # program removes, and guards that can no longer be evaluated. Periodic pulses do not need the controller.
@@ -24,21 +24,23 @@ ended()
 }
 record() { jq -cs "$1" "$dir/events.jsonl"; }
 kinds() { record '[.[] | select(.type == "impairment").kind] | unique'; }
-is_impaired() { grep -q '"impairment"' "$dir/events.jsonl"; }
+# A stall of the host adds these kinds.
+other_kinds() { kinds | jq -c '. - ["member_missed", "window_missed"]'; }
+is_impaired() { grep -q '"not_attached"' "$dir/events.jsonl"; }
 answers() { ip netns exec "$A" ping -q -n -c 1 -W 0.2 192.0.2.2 >/dev/null; }
 silent() { ! answers; }
 # flips N: the network is cut and heals N times.
 flips()
 {
 	for _ in $(seq "$1"); do
-		wait_until 10 silent && wait_until 10 answers || return 1
+		wait_until 60 silent && wait_until 60 answers || return 1
 	done
 }
 
 # --- a stalled controller ---
 
 if "$CHAOS" inject partition --isolate "netns:$A" --for 1ms --attach tcx --allow-idle >/dev/null 2>&1; then
-	start inject partition --isolate "netns:$A" --for 600ms --every 1200ms --times 100 --attach tcx
+	start inject partition --isolate "netns:$A" --for 600ms --every 1200ms --times 400 --attach tcx
 	kill -STOP "$fault"
 	check "pulses go on while the controller is stopped" flips 4
 	kill -CONT "$fault"
@@ -48,11 +50,11 @@ if "$CHAOS" inject partition --isolate "netns:$A" --for 1ms --attach tcx --allow
 		"$(record '[.[] | select(.event == "armed" or .event == "cleared").t_ns / 1e6][:6]')"
 fi
 
-start inject partition --isolate "netns:$A" --for 100s --attach clsact
+start inject partition --isolate "netns:$A" --for 10m --attach clsact
 kill -STOP "$fault"
-check "the lease of a stopped controller ends" wait_until 10 answers
+check "the lease of a stopped controller ends" wait_until 60 answers
 kill -CONT "$fault"
-check "the fault resumes with the controller" wait_until 10 silent
+check "the fault resumes with the controller" wait_until 60 silent
 lift
 is "the lapse is an impairment" '["lease_lapsed"]' "$(kinds)"
 is "for which the fault is not recorded as armed" \
@@ -63,12 +65,18 @@ like "chaos inject says so" "the faults were not applied as requested" "$(cat "$
 sleep 1000 &
 victim=$!
 bg+=("$victim")
-start inject pause --to "pid:$victim" --for 2s
-kill -STOP "$fault"
+# If this script is stalled, the pause ends before the controller is stopped.
+for _ in {1..5}; do
+	start inject pause --to "pid:$victim" --for 2s
+	kill -STOP "$fault"
+	grep -q cleared "$tmp/fault" || break
+	kill -CONT "$fault"
+	ended
+done
 sleep 4 # the length of the stall
 kill -CONT "$fault"
 ended
-is "a pause that ends late is an impairment" '["window_overrun"]' "$(kinds)"
+is "a pause that ends late is an impairment" '["window_overrun"]' "$(other_kinds)"
 is "and is recorded with its real end" true "$(record 'any(.event == "cleared" and .t_ns >= 3e9)')"
 is "chaos inject then exits with 1" 1 "$status"
 
@@ -76,15 +84,15 @@ is "chaos inject then exits with 1" 1 "$status"
 
 start inject partition --isolate "netns:$A" --attach clsact
 ip -n "$A" link add extra type veth peer name extra-peer
-wait_until 10 eval "tc -n $A filter show dev extra egress | grep -q bpf"
+wait_until 60 eval "tc -n $A filter show dev extra egress | grep -q bpf"
 ip -n "$A" link del extra
-wait_until 10 grep -q "is gone" "$tmp/fault"
-is "a device that comes and goes is no impairment" '[]' "$(kinds)"
+wait_until 60 grep -q "is gone" "$tmp/fault"
+is "a device that comes and goes is no impairment" '[]' "$(other_kinds)"
 tc -n "$A" qdisc del dev eth0 clsact
-check "a hook that is removed is an impairment" wait_until 15 is_impaired
-check "and is attached again" wait_until 10 silent
+check "a hook that is removed is an impairment" wait_until 60 is_impaired
+check "and is attached again" wait_until 60 silent
 lift
-is "its kind" '["not_attached"]' "$(kinds)"
+is "its kind" '["not_attached"]' "$(other_kinds)"
 
 # --- guards ---
 
@@ -93,7 +101,7 @@ apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 metadata: {name: guard}
 spec:
-  duration: 100s
+  duration: 10m
   endpoints: {a: {netns: $A}, b: {netns: $B}}
   faults: [{name: cut, at: 0s, partition: {halves: [a, b]}}]
   guard: [{when: "faults[cut].dropped > 1000000"}]
@@ -109,9 +117,9 @@ find_worker()
 }
 for signal in KILL STOP; do
 	start run "$tmp/guard.yaml"
-	wait_until 10 find_worker
+	wait_until 60 find_worker
 	kill -$signal "$victim"
-	check "SIG$signal to the process that evaluates the guards heals the network" wait_until 30 answers
+	check "SIG$signal to the process that evaluates the guards heals the network" wait_until 60 answers
 	ended
 	is "the run is aborted" '3 ["guard_lost"] aborted' "$status $(kinds) $(record 'last.status' | tr -d '"')"
 	check "and still has its report" test -s "$dir/report.html"
@@ -122,7 +130,7 @@ done
 sed 's|^  guard:.*|  observe: {workloads: [{name: w, system: http, url: "http://192.0.2.2/", endpoints: [a], rate: 2/s}]}|' \
 	"$tmp/guard.yaml" >"$tmp/clients.yaml"
 start run "$tmp/clients.yaml"
-wait_until 30 grep -q '"type":"op"' "$dir/events.jsonl"
+wait_until 60 grep -q '"type":"op"' "$dir/events.jsonl"
 mapfile -t clients < <(pgrep -P "$fault" | grep -Fx "$(ip netns pids "$A")")
 kill -KILL "${clients[@]}"
 ended
@@ -131,7 +139,7 @@ is "clients that die end the run" '3 true' "$status $(record 'any(.kind == "work
 # A process can have only one tracer, and this one asks for its parent to be that.
 python3 -c 'import ctypes, time; ctypes.CDLL(None).ptrace(0, 0, 0, 0); time.sleep(1000)' &
 victim=$!
-wait_until 30 grep -q '^TracerPid:.[1-9]' "/proc/$victim/status"
+wait_until 60 grep -q '^TracerPid:.[1-9]' "/proc/$victim/status"
 dir=$tmp/traced
 "$CHAOS" inject pause --to "pid:$victim" --for 1s -o "$dir" >"$tmp/fault" 2>&1
 is "a pause that cannot be applied" '1 true' "$? $(record 'any(.kind == "fault_failed")')" || diag "$(cat "$tmp/fault")"
@@ -145,7 +153,7 @@ apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 metadata: {name: existing}
 spec:
-  duration: 100s
+  duration: 10m
   lab:
     nodes:
       db: {run: 'socat TCP-LISTEN:7,fork EXEC:cat', ready: {tcp: 7}}
@@ -153,6 +161,6 @@ spec:
   faults: [{name: dead, at: 0s, for: 1s, every: 2s, from: app, to: db, match: {connections: existing}, loss: 100%}]
 END
 start run "$tmp/existing.yaml"
-check "a fault on existing connections hits those of a lab" wait_until 30 grep -q "first packet hit" "$tmp/fault"
+check "a fault on existing connections hits those of a lab" wait_until 60 grep -q "first packet hit" "$tmp/fault"
 lift
 finish

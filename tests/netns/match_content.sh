@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 120
+# timeout: 180
 #
 # Faults that start after a connection has carried a number of bytes (--after).
 # shellcheck source=../lib/tap.sh
@@ -28,19 +28,21 @@ while True:
 EOT
 bg+=($!)
 
-# receive ADDRESS: prints the number of bytes received and how the stream ended: end, reset, or silence for a second.
+# receive ADDRESS [HOW]: prints the number of bytes received and how the stream ended: end, reset, or silence. If HOW is
+# silence, a second of it suffices once the bytes before the fault have arrived.
 receive()
 {
-	ip netns exec "$A" python3 - "$1" <<'EOT'
+	ip netns exec "$A" python3 - "$1" "${2-}" <<'EOT'
 import socket
 import sys
 n, how = 0, "end"
 try:
-    s = socket.create_connection((sys.argv[1], 8080), 10)
-    s.settimeout(1)
+    s = socket.create_connection((sys.argv[1], 8080), 30)
     s.sendall(b"x")
     while data := s.recv(65536):
         n += len(data)
+        if sys.argv[2] == "silence" and n > 65536 - 1500:
+            s.settimeout(1)
 except socket.timeout:
     how = "silence"
 except ConnectionResetError:
@@ -55,14 +57,14 @@ whole()
 {
 	[ "$(receive 192.0.2.2)" = "1000000 end" ]
 }
-check "the whole response arrives without a fault" wait_until 20 whole
+check "the whole response arrives without a fault" wait_until 60 whole
 
 # after ADDRESS HOW: succeeds if the response ends in that way, less than one packet before 64 KiB.
 after()
 {
 	local got
 
-	got=$(receive "$1")
+	got=$(receive "$1" "$2")
 	diag "$got"
 	[ "${got#* }" = "$2" ] && [ "${got% *}" -le 65536 ] && [ "${got% *}" -gt $((65536 - 1500)) ]
 }

@@ -8,14 +8,14 @@ command -v python3 >/dev/null || skip_all "no python3"
 # shellcheck source=tests/netns/tools/pair.sh
 . "$(dirname "$0")/tools/pair.sh"
 
-# served RUN WORKLOAD: prints true if a request of the workload has succeeded.
+# served RUN WORKLOAD: succeeds if a request of the workload has succeeded.
 served()
 {
-	jq -s --arg w "$2" 'any(.type == "op" and .workload == $w and .outcome == "ok")' "$tmp/$1/events.jsonl"
+	jq -se --arg w "$2" 'any(.type == "op" and .workload == $w and .outcome == "ok")' "$tmp/$1/events.jsonl"
 }
 probed()
 {
-	jq -s 'any(.type == "probe" and .good)' "$tmp/$1/events.jsonl"
+	jq -se 'any(.type == "probe" and .good)' "$tmp/$1/events.jsonl"
 }
 
 # `app` fails at once unless `db` is listening, which takes a while.
@@ -23,7 +23,7 @@ cat >"$tmp/lab.yaml" <<'EOF'
 apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 spec:
-  duration: 2s
+  duration: 10m
   lab:
     nodes:
       app:
@@ -41,12 +41,14 @@ spec:
     workloads: [{name: visit, system: http, url: "http://app:8080/", rate: 3/s, timeout: 30s}]
 EOF
 hosts=$(cat /etc/hosts)
-out=$(TZ=UTC "$CHAOS" run "$tmp/lab.yaml" --out "$tmp/lab" 2>&1)
+TZ=UTC "$CHAOS" run "$tmp/lab.yaml" --out "$tmp/lab" >"$tmp/fault" 2>&1 &
+fault=$!
+check "clients run in a node of their own" wait_until 120 served lab visit || diag "$(cat "$tmp/fault")"
+check "so does a probe of a node" wait_until 60 probed lab
 is "a node starts after the one it depends on, finds it by name, and has its variables" "app lab" \
-	"$(cat "$tmp/lab/nodes/app/seen.log")" || diag "$out"
-is "clients run in a node of their own" true "$(served lab visit)"
-is "so does a probe of a node" true "$(probed lab)"
+	"$(cat "$tmp/lab/nodes/app/seen.log")"
 is "the names of this machine are unchanged" "$hosts" "$(cat /etc/hosts)"
+lift
 
 ip netns exec "$B" python3 -m http.server -d "$tmp/lab" 8080 >/dev/null 2>&1 &
 bg+=($!)
@@ -55,7 +57,7 @@ cat >"$tmp/host.yaml" <<EOF
 apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 spec:
-  duration: 2s
+  duration: 10m
   endpoints: {web: "netns:$B", address: 192.0.2.2}
   observe:
     workloads:
@@ -63,10 +65,13 @@ spec:
       - {name: ip, system: http, url: "http://\${web.ip}:8080/", rate: 3/s, timeout: 30s}
       - {name: cidr, system: http, url: "http://\${address.ip}:8080/", rate: 3/s, timeout: 30s}
 EOF
-out=$(ip netns exec "$A" "$CHAOS" run - --out "$tmp/host" <"$tmp/host.yaml" 2>&1)
+ip netns exec "$A" "$CHAOS" run - --out "$tmp/host" <"$tmp/host.yaml" >"$tmp/fault" 2>&1 &
+fault=$!
 for workload in name ip cidr; do
-	is "clients on this machine reach an endpoint by $workload" true "$(served host $workload)" || diag "$out"
+	check "clients on this machine reach an endpoint by $workload" wait_until 60 served host $workload ||
+		diag "$(cat "$tmp/fault")"
 done
+lift
 sed -i 's|address: 192.0.2.2|address: 192.0.2.0/24|' "$tmp/host.yaml"
 like "a network is not an address" 'address.ip.*no single address' \
 	"$(ip netns exec "$A" "$CHAOS" run "$tmp/host.yaml" --out "$tmp/range" 2>&1)"

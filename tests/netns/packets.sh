@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 120
+# timeout: 400
 #
 # packets.sh: faults apply to packets of unusual size, shape and origin as they do to all others.
 # shellcheck source=tests/netns/tools/dp.sh
@@ -14,7 +14,7 @@ in_ns()
 	local ns=$1
 
 	shift
-	timeout 30 ip netns exec "$ns" python3 "$dp_dir/$1.py" "${@:2}"
+	timeout 120 ip netns exec "$ns" python3 "$dp_dir/$1.py" "${@:2}"
 }
 
 # listen PYTHON: starts the script in b and waits until it prints `ready`.
@@ -23,7 +23,7 @@ listen()
 	: >"$dp_dir/got"
 	in_ns "$B" "$1" from >"$dp_dir/got" &
 	listener=$!
-	wait_until 10 grep -q ready "$dp_dir/got"
+	wait_until 60 grep -q ready "$dp_dir/got"
 }
 
 # heard: waits for the listener and sets said to its last line. Do not call it in a subshell, which cannot wait for the
@@ -40,7 +40,7 @@ cat >"$dp_dir/large.py" <<'PY'
 import socket
 a, b = (socket.socket(socket.AF_INET, socket.SOCK_DGRAM) for _ in range(2))
 a.bind(("127.0.0.1", 0))
-a.settimeout(5)
+a.settimeout(30)
 arrived = 0
 for size in 1000, 15950, 16100, 17000, 40000, 65507:
     data = bytes(i * 7 % 251 for i in range(size))
@@ -98,7 +98,7 @@ nstat_forget()
 dp_start -m "a=netns:$A" -m "b=netns:$B" -f a,b,rate=125000000 || fail "a rate"
 is "1 Gbit/s: all arrives" 40000000 "$(stream)"
 # On a busy host, a sender that migrates between CPUs occasionally reorders its own packets, even without a fault.
-for _ in 1 2 3; do
+for _ in {1..8}; do
 	out_of_order=$(counted TcpExtTCPOFOQueue)
 	[ "$out_of_order" -gt 50 ] || break
 	nstat_forget
@@ -118,12 +118,12 @@ dp_stop
 # --- GSO packets from a virtual machine, which have no segment count ---
 
 cat >"$dp_dir/machine.py" <<'PY'
-import fcntl, os, socket, struct, subprocess
+import fcntl, os, socket, struct, subprocess, time
 tap = os.open("/dev/net/tun", os.O_RDWR)
 fcntl.ioctl(tap, 0x400454CA, struct.pack("16sH22x", b"vm0", 0x5002))  # TAP, NO_PI, VNET_HDR
 subprocess.check_call("ip link set vm0 address 02:00:00:00:00:01 up && ip addr add 10.78.0.1/24 dev vm0", shell=True)
 seen = socket.socket(socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_TCP)
-seen.settimeout(5)
+seen.settimeout(30)
 total = 10 * 1000
 def checksum(b):
     s = sum(struct.unpack("!%dH" % (len(b) // 2), b))
@@ -135,8 +135,12 @@ ip = ip[:10] + struct.pack("!H", ~checksum(ip) & 0xFFFF) + ip[12:]
 tcp = struct.pack("!HHIIBBHHH", 1000, 2000, 1, 1, 0x50, 0x10, 1000, checksum(ends + struct.pack("!HH", 6, 20 + total)), 0)
 # virtio: a checksum to fill in, TCP over IPv4, segments of 1000 bytes
 virtio = struct.pack("<BBHHHH", 1, 1, 54, 1000, 34, 16)
-os.write(tap, virtio + bytes.fromhex("020000000001 020000000002 0800") + ip + tcp + bytes(total))
-n = 0
+# The device is new, and packets stay whole until the hook is attached.
+for _ in range(1000):
+    os.write(tap, virtio + bytes.fromhex("020000000001 020000000002 0800") + ip + tcp + bytes(total))
+    if n := int(len(seen.recv(1 << 17)) == 1040):
+        break
+    time.sleep(0.05)
 try:
     while n < 10:
         n += len(seen.recv(1 << 17)) == 1040
@@ -146,12 +150,7 @@ print(n)
 PY
 if [ -c /dev/net/tun ]; then
 	dp_start -m "a=netns:$A" -m vm=cidr:10.78.0.2 -f vm,a,ecn=1 || fail "a virtual machine"
-	# The device is new, and packets are not matched until the hook is attached.
-	machine()
-	{
-		[ "$(in_ns "$A" machine)" = 10 ]
-	}
-	check "a virtual machine's GSO packet is segmented" wait_until 20 machine
+	is "a virtual machine's GSO packet is segmented" 10 "$(in_ns "$A" machine)"
 	dp_stop
 fi
 
@@ -191,7 +190,7 @@ done
 # --- `nth` does not count duplicates ---
 
 dp_start -m "a=netns:$A" -m "b=netns:$B" -f a,b,duplicate=1,nth=2 || fail "every second packet is duplicated"
-is "every second packet is duplicated" "1000 1500" "$("$NETIO" udp "$A" 10.77.0.1 "$B" 10.77.0.2 1000)"
+is "every second packet is duplicated" "1000 1500" "$("$NETIO" udp "$A" 10.77.0.1 "$B" 10.77.0.2 1000 7777 1500)"
 dp_stop
 
 # --- a delayed packet with two VLAN tags ---
@@ -206,7 +205,7 @@ if sys.argv[1] == "to":
     s.send(b"\xff" * 6 + b"\2\0\0\0\0\1" + behind)
     sys.exit()
 s.setsockopt(263, 8, 1)  # PACKET_AUXDATA: the outer tag
-s.settimeout(10)
+s.settimeout(60)
 print("ready", flush=True)
 while True:
     data, aux, _, _ = s.recvmsg(2000, 100)
@@ -236,7 +235,7 @@ s = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
 if sys.argv[1] == "to":
     sys.exit(s.sendto(str(time.monotonic()).encode(), ("10.77.0.2", 7000)) < 0)
 s.bind(("10.77.0.2", 7000))
-s.settimeout(10)
+s.settimeout(60)
 print("ready", flush=True)
 sent = float(s.recv(100))
 print("held" if time.monotonic() - sent >= 0.8 else "early")

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 120
+# timeout: 240
 #
 # rcu_expedited.sh: chaos writes the host-wide /sys/kernel/rcu_expedited only if --rcu-expedited allows it, and reports it.
 # shellcheck source=tests/netns/tools/dp.sh

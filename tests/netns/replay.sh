@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 240
+# timeout: 300
 #
 # With the same seed a fault hits the same packets of a flow, regardless of other traffic between the two ends.
 # shellcheck source=../lib/tap.sh
@@ -11,17 +11,13 @@ command -v python3 >/dev/null || skip_all "no python3"
 
 # The server logs each datagram, and the corrupted offsets in each TCP message.
 ip netns exec "$B" python3 - >"$tmp/got" <<'EOT' &
-import os, socket, threading
+import contextlib, socket
 udp = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
 udp.bind(("192.0.2.2", 7000))
+udp.setblocking(False)
 tcp = socket.create_server(("192.0.2.2", 7000))
-# Two threads write, so write each line with one call.
 def say(line):
-    os.write(1, f"{line}\n".encode())
-def datagrams():
-    while True:
-        say(udp.recv(100).decode())
-threading.Thread(target=datagrams, daemon=True).start()
+    print(line, flush=True)
 say("ready")
 while True:
     c, n = tcp.accept()[0], 0
@@ -31,10 +27,13 @@ while True:
             say(f"{n} {damage}")
         n += 1
         c.sendall(b"y")
+    with contextlib.suppress(BlockingIOError):
+        while True:
+            say(udp.recv(100).hex())
     say("end")
 EOT
 bg+=($!)
-check "the server is up" wait_until 20 grep -q ready "$tmp/got"
+check "the server is up" wait_until 60 grep -q ready "$tmp/got"
 
 cat >"$tmp/send.py" <<'EOT'
 import socket, subprocess, sys
@@ -57,10 +56,14 @@ run()
 	: >"$tmp/got"
 	inject "${@:3}" --seed "$1" --from "netns:$A" --to "netns:$B"
 	ip netns exec "$A" python3 "$tmp/send.py" "$2"
-	wait_until 10 grep -q end "$tmp/got"
+	wait_until 60 grep -q end "$tmp/got"
 	lift
 	tr -d '\0' <"$tmp/got" | sort
 }
+# A retransmission gets new random numbers, so a busy host must not cause any.
+ip netns exec "$A" sysctl -qw net.ipv4.tcp_early_retrans=0
+ip -n "$A" route add 192.0.2.2/32 dev eth0 rto_min 60s
+
 first=$(run 7 0 loss 30% --proto udp)
 n=$(wc -l <<<"$first")
 diag "$((n - 1)) of 60 datagrams came"
@@ -74,6 +77,7 @@ diag "$n of 60 messages were damaged"
 check "some messages are corrupted" test "$n" -gt 3 -a "$n" -lt 45
 is "the same ones again, at the same offsets" "$first" "$(run 7 3 corrupt 30% --kind silent | grep -F '[')"
 
-# A retransmission gets a new random decision, so no segment is dropped forever.
-check "a connection gets through 40 % loss" run 7 0 loss 40% --proto tcp
+# A retransmission gets a new random decision, so no segment is dropped forever. The timeout doubles with each loss.
+ip -n "$A" route change 192.0.2.2/32 dev eth0 rto_min 5ms
+like "a connection gets through 40 % loss" '^end$' "$(run 7 0 loss 40% --proto tcp)"
 finish

@@ -80,7 +80,7 @@ apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 metadata: {name: members}
 spec:
-  duration: 60s
+  duration: 10m
   endpoints: {all-five: {process: {args: '*$tmp/member.py*'}}}
   faults: [{name: cut, at: 0s, partition: {$2}}]
 END

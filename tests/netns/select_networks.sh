@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 400
+# timeout: 600
 #
 # select_networks.sh: faults on containers with each kind of network: bridge, macvlan, and the host network, where
 # containers are distinguished by their sockets. Unselected traffic is unaffected. The test uses a private network
@@ -60,30 +60,30 @@ address_of()
 reach()
 {
 	if [ "$1" = - ]; then
-		timeout 1 bash -c 'exec 3<>"/dev/tcp/$0/$1" && echo hello >&3 && read -r line <&3' "$2" "$3" 2>/dev/null
+		timeout "${limit:-30}" bash -c 'exec 3<>"/dev/tcp/$0/$1" && echo hello >&3 && read -r line <&3' "$2" "$3" 2>/dev/null
 	else
-		[ "$(inside "podman_ exec $1 sh -c 'echo hello | nc -w 1 $2 $3'" 2>/dev/null)" = hello ]
+		[ "$(inside "podman_ exec $1 sh -c 'echo hello | nc -w ${limit:-30} $2 $3'" 2>/dev/null)" = hello ]
 	fi
 }
 is_blocked()
 {
-	! reach "$@"
+	! limit=1 reach "$@"
 }
 
-# rtt CONTAINER ADDRESS: prints the minimum of three pings, in whole ms.
+# rtt CONTAINER ADDRESS: prints the round-trip time of a ping, in whole ms.
 rtt()
 {
-	inside "podman_ exec $1 /bin/busybox ping -c 3 -W 5 $2" >"$tmp/ping" 2>&1
+	inside "podman_ exec $1 /bin/busybox ping -c 1 -W 30 $2" >"$tmp/ping" 2>&1
 	sed -nE 's/.*min\/avg\/max = ([0-9]+).*/\1/p' "$tmp/ping"
 }
 
 inject()
 {
 	: >"$tmp/out"
-	"$CHAOS" inject "$@" --for 120s >"$tmp/out" 2>&1 &
+	"$CHAOS" inject "$@" --for 10m >"$tmp/out" 2>&1 &
 	run=$!
 	bg+=("$run")
-	wait_until 15 grep -q "armed" "$tmp/out" || fail "$*: it starts" "$(cat "$tmp/out")"
+	wait_until 60 grep -q "armed" "$tmp/out" || fail "$*: it starts" "$(cat "$tmp/out")"
 }
 lift()
 {
@@ -94,19 +94,21 @@ lift()
 # between KIND A B C: tests a delay and a partition between two of three containers on one network.
 between()
 {
-	local kind=$1 a=$2 b=$3 c=$4 to_b to_c before t
+	local kind=$1 a=$2 b=$3 c=$4 to_b to_c t
 
 	to_b=$(address_of "$b") to_c=$(address_of "$c")
-	check "$kind: they reach each other" wait_until 10 eval "reach $a $to_b 7001 && reach $a $to_c 7001"
-	before=$(rtt "$a" "$to_b")
+	check "$kind: they reach each other" wait_until 60 eval "reach $a $to_b 7001 && reach $a $to_c 7001"
 	inject delay 200ms --from "container:$a" --to "container:$b"
 	t=$(rtt "$a" "$to_b")
 	is_far()
 	{
 		[ "${t:-0}" -ge 200 ] || ! cat "$tmp/ping" "$tmp/out"
 	}
-	check "$kind: delayed by 200 ms (from ${before:-?} to ${t:-?} ms)" is_far
-	t=$(rtt "$a" "$to_c")
+	check "$kind: delayed by 200 ms (${t:-?} ms)" is_far
+	for _ in {1..10}; do # the host may be busy
+		t=$(rtt "$a" "$to_c")
+		[ "${t:-0}" -ge 200 ] || break
+	done
 	check "$kind: the third is not (${t:-?} ms)" test "${t:-999}" -lt 200
 	lift
 	inject partition --from "container:$a" --to "container:$b"
@@ -114,7 +116,7 @@ between()
 	check "$kind: the third is not" reach "$a" "$to_c" 7001
 	check "$kind: the third still reaches the second" reach "$c" "$to_b" 7001
 	lift
-	check "$kind: healed" wait_until 5 reach "$a" "$to_b" 7001
+	check "$kind: healed" wait_until 60 reach "$a" "$to_b" 7001
 	inject partition --isolate "container:$b"
 	check "$kind: isolated" eval "is_blocked $a $to_b 7001 && is_blocked $c $to_b 7001"
 	check "$kind: others are not" reach "$a" "$to_c" 7001
@@ -160,9 +162,9 @@ if container hosta$$ host 7001 && container hostb$$ host 7002; then
 	bg+=($!)
 	host_serves()
 	{
-		timeout 1 bash -c 'exec 3<>/dev/tcp/127.0.0.1/7003' 2>/dev/null
+		timeout 30 bash -c 'exec 3<>/dev/tcp/127.0.0.1/7003' 2>/dev/null
 	}
-	check "host: both are reachable" wait_until 10 eval 'reach - 127.0.0.1 7001 && reach - 127.0.0.1 7002 && host_serves'
+	check "host: both are reachable" wait_until 60 eval 'reach - 127.0.0.1 7001 && reach - 127.0.0.1 7002 && host_serves'
 	check "host: also from each other" reach hosta$$ 127.0.0.1 7002
 	inject partition --from container:hosta$$ --to container:hostb$$
 	check "host: partitioned from each other" is_blocked hosta$$ 127.0.0.1 7002
@@ -171,7 +173,7 @@ if container hosta$$ host 7001 && container hostb$$ host 7002; then
 	check "host: the second is reachable" reach - 127.0.0.1 7002
 	check "host: other servers are unaffected" host_serves
 	lift
-	check "host: healed" wait_until 5 reach hosta$$ 127.0.0.1 7002
+	check "host: healed" wait_until 60 reach hosta$$ 127.0.0.1 7002
 	inject partition --isolate container:hosta$$
 	check "host: the first is isolated" is_blocked - 127.0.0.1 7001
 	check "host: the second is not" reach - 127.0.0.1 7002

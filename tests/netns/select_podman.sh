@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 400
+# timeout: 600
 #
 # select_podman.sh: a fault on a container covers its whole network namespace if it has one to itself, and only its
 # sockets if it shares one in a pod. The fault also covers a container that replaces it.
@@ -31,20 +31,20 @@ reach()
 	*[!0-9]*) set -- "/run/netns/$1" "$2" "$3" ;;
 	*) set -- "/proc/$1/ns/net" "$2" "$3" ;;
 	esac
-	nsenter --net="$1" timeout 0.5 bash -c 'exec 3<>"/dev/tcp/$0/$1" && echo hello >&3 && read -r line <&3' "$2" "$3" 2>/dev/null
+	nsenter --net="$1" timeout "${limit:-30}" bash -c 'exec 3<>"/dev/tcp/$0/$1" && echo hello >&3 && read -r line <&3' "$2" "$3" 2>/dev/null
 }
 is_blocked()
 {
-	! reach "$@"
+	! limit=0.5 reach "$@"
 }
 
 inject()
 {
 	: >"$tmp/out"
-	"$CHAOS" inject partition "$@" --for 120s >"$tmp/out" 2>&1 &
+	"$CHAOS" inject partition "$@" --for 10m >"$tmp/out" 2>&1 &
 	run=$!
 	bg+=("$run")
-	wait_until 10 grep -q "armed" "$tmp/out"
+	wait_until 60 grep -q "armed" "$tmp/out"
 }
 lift()
 {
@@ -57,17 +57,23 @@ ms_since()
 	echo $(((${EPOCHREALTIME/./} - $1) / 1000))
 }
 
-# under NAME START PLACE ADDRESS PORT: checks that connections that start more than 1 s after START fail.
+# under NAME START PLACE ADDRESS PORT: checks that connections start to time out, and keeps the shortest time after START
+# at which the last one got through. A stall of the host makes any one of these times longer, but not all.
+fastest=60000
 under()
 {
-	local name=$1 start=$2 last=''
+	local name=$1 start=$2 last=0 timeouts=0
 
 	shift 2
-	while [ "$(ms_since "$start")" -lt 1000 ]; do
-		reach "$@" && last=$(ms_since "$start")
+	while [ $timeouts -lt 2 ] && [ "$(ms_since "$start")" -lt 60000 ]; do
+		limit=0.5 reach "$@"
+		case $? in
+		0) last=$(ms_since "$start") timeouts=0 ;;
+		124) timeouts=$((timeouts + 1)) ;;
+		esac
 	done
-	diag "$name: the last connection that got through ended ${last:-(none)}${last:+ ms} after"
-	check "$name" is_blocked "$@"
+	[ "$last" -ge "$fastest" ] || fastest=$last
+	is "$name (after $last ms)" 2 $timeouts
 }
 
 serve='nc -ll -p'
@@ -75,14 +81,14 @@ serve='nc -ll -p'
 # --- two containers of one pod -------------------------------------------------------------------------
 
 check "a pod" inside "podman_ pod create --name pod$$ --cgroup-parent /$parent --network none \
-	--infra-image localhost/bb --infra-command '/bin/sleep 300'"
+	--infra-image localhost/bb --infra-command '/bin/sleep 3000'"
 check "its first container" inside "podman_ run -d --pod pod$$ --name one$$ localhost/bb $serve 7001 -e cat"
 check "its second" inside "podman_ run -d --pod pod$$ --name two$$ localhost/bb $serve 7002 -e cat"
 two=$(pid_of two$$)
-check "both are reachable" wait_until 10 eval "reach $two 127.0.0.1 7001 && reach $two 127.0.0.1 7002"
+check "both are reachable" wait_until 60 eval "reach $two 127.0.0.1 7001 && reach $two 127.0.0.1 7002"
 
 inject --isolate "container:one$$" || fail "it starts" "$(cat "$tmp/out")"
-check "the first is isolated" wait_until 10 is_blocked "$two" 127.0.0.1 7001
+check "the first is isolated" wait_until 60 is_blocked "$two" 127.0.0.1 7001
 check "the other is not" reach "$two" 127.0.0.1 7002
 
 check "the first is removed" inside "podman_ rm -f -t 0 one$$"
@@ -94,9 +100,9 @@ check "the other still is not" reach "$two" 127.0.0.1 7002
 check "a process in it" inside "podman_ exec -d one$$ $serve 7003 -e cat"
 under "the fault applies to a process started in it later" "${EPOCHREALTIME/./}" "$two" 127.0.0.1 7003
 check "a process in the other" inside "podman_ exec -d two$$ $serve 7004 -e cat"
-check "is unaffected" wait_until 10 reach "$two" 127.0.0.1 7004
+check "is unaffected" wait_until 60 reach "$two" 127.0.0.1 7004
 lift
-check "healed" wait_until 5 reach "$two" 127.0.0.1 7001
+check "healed" wait_until 60 reach "$two" 127.0.0.1 7001
 
 # --- a whole namespace -----------------------------------------------------------------------------------
 
@@ -116,13 +122,13 @@ run="run -d --network none --cgroup-parent /$parent --name alone$$ localhost/bb 
 check "a container with its own namespace" inside "podman_ $run"
 start=$run
 check "its network" wire "$(pid_of alone$$)"
-check "it is reachable" wait_until 10 reach "$peer" 192.0.2.2 7001
+check "it is reachable" wait_until 60 reach "$peer" 192.0.2.2 7001
 cat >"$tmp/x.yaml" <<EOF
 apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 metadata: {name: alone}
 spec:
-  duration: 60s
+  duration: 10m
   endpoints:
     alone: {container: alone$$}
   faults:
@@ -131,12 +137,13 @@ EOF
 check "its whole namespace is selected" jq -e '.[0].endpoints[0].members[0] | .namespaces[0].whole and .containers[0].name == "alone'$$'"' \
 	<<<"$("$CHAOS" check --json "$tmp/x.yaml")"
 inject --isolate "container:alone$$" || fail "it starts" "$(cat "$tmp/out")"
-check "it is isolated" wait_until 10 is_blocked "$peer" 192.0.2.2 7001
+check "it is isolated" wait_until 60 is_blocked "$peer" 192.0.2.2 7001
 
 check "it is recreated" inside "podman_ rm -f -t 0 alone$$; podman_ $start"
 check "with a network" wire "$(pid_of alone$$)"
 under "the fault applies to its new namespace" "${EPOCHREALTIME/./}" "$peer" 192.0.2.2 7001
-check "the new member is logged" grep -q "network namespace .*joined" "$tmp/out"
+check "the new member is logged" wait_until 60 grep -q "network namespace .*joined" "$tmp/out"
 lift
-check "healed" wait_until 5 reach "$peer" 192.0.2.2 7001
+check "healed" wait_until 60 reach "$peer" 192.0.2.2 7001
+check "the fault follows within 1 s ($fastest ms)" test "$fastest" -lt 1000
 finish

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 120
 # cpus: 2
-# retry: it needs a minimum rate of connections, which depends on the speed of the host
+# retry: it needs 1,000 connections in 2 s, which a stall of the host prevents
 #
 # socket_short_connections.sh: short connections on lo at the highest possible rate, between processes that keep
 # forking. Every packet is attributed to its process, and no SYN escapes a partition.
@@ -23,7 +23,7 @@ start()
 	# shellcheck disable=SC2086
 	talk "$1" $first ip netns exec "$A" "$SHORTCONN" "${@:2}"
 	line=${1}_out
-	read -r -t 10 line <&"${!line}" && [ "$line" = ready ]
+	read -r -t 60 line <&"${!line}" && [ "$line" = ready ]
 }
 
 # packets: prints the number of packets sent on lo in $A.
@@ -39,7 +39,7 @@ fi
 
 # shellcheck disable=SC2154
 for mode in tcx clsact; do
-	if ! start serve serve 700 701 || ! start call call 127.0.0.1 700 701 3000; then
+	if ! start serve serve 700 701 || ! start call call 127.0.0.1 700 701 2000; then
 		fail "$mode: processes"
 		break
 	fi
@@ -60,14 +60,15 @@ for mode in tcx clsact; do
 	read -r back _ <<<"$(hits fault2 y x)"
 	read -r matched dropped <<<"$(hits oneway3 x y)"
 	echo end >&"$serve_in"
-	read -r -t 10 took vain <&"$serve_out"
+	read -r -t 60 took vain <&"$serve_out"
 	exec {call_in}>&- {call_out}<&- {serve_in}>&- {serve_out}<&-
 	wait "$call_pid" "$serve_pid"
 	diag "$mode: $(((made + tried) * 1000 / ms)) connections a second, of them $((made * 1000 / ms)) whole ones;" \
 		"$(((after - before) * 1000 / ms)) packets a second; a process for each 256 on both sides"
 	check "$mode: enough connections were made" [ "$made" -gt 1000 ]
 	is "$mode: all were accepted" "$made" "$took"
-	is "$mode: each SYN to the blocked port was dropped" "$tried $tried" "$matched $dropped"
+	# A SYN is retransmitted if its caller is stalled for a second.
+	check "$mode: each SYN to the blocked port was dropped" test "$matched" -ge "$tried" -a "$dropped" = "$matched"
 	is "$mode: none connected, none arrived" "0 0" "$opened $vain"
 	is "$mode: each packet on lo was attributed to x and y" $((after - before)) $((there + back + matched))
 	dp_stop

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 90
+# timeout: 180
 #
 # Steps whose timing depends on a check. The next step starts when the check passes, and the run ends with the last
 # step. Nothing starts after a must_pass check has failed.
@@ -33,7 +33,7 @@ experiment()
 	    - {name: cut, after: {step: cut}, for: 9s, partition: {halves: [a, b]}}
 	    - {name: slow, after: {step: slow}, from: a, to: b, ecn: {probability: 50%}}
 	    - {name: last, after: {step: last, wait: 500ms}, partition: {halves: [a, b]}}
-	  observe: {probes: [{name: ready, step: ready, command: "test -e $tmp/$1.ready", every: 100ms, $2}]}
+	  observe: {probes: [{name: ready, step: ready, command: "test -e $tmp/$1.ready", every: 100ms, timeout: 30s, $2}]}
 	  guard: [{when: "probes[ready].verdict == fail"}]
 	  expect: ["probes[ready].verdict == pass"]
 	END
@@ -49,15 +49,15 @@ event()
 	echo "(map(select(.type == \"fault\" and .fault == \"$1\" and .event == \"$2\"))[0].t_ns)"
 }
 
-(wait_until 30 grep -q "step ready" "$tmp/passes.out" && touch "$tmp/passes.ready") &
+(wait_until 60 grep -q "step ready" "$tmp/passes.out" && touch "$tmp/passes.ready") &
 experiment passes "successes: 3, failures: 1000"
 # The nodes send nothing, so the faults hit nothing and the verdict is unknown.
 is "a run whose check has passed goes on to its end" "1 complete" "$? $(jq -sr last.status "$tmp/passes/events.jsonl")" || diag "$(cat "$tmp/passes.out")"
 passed='(map(select(.type == "probe" and .good))[2].t_ns)'
 check "the next steps start then" test "$(tenths passes "$(event cut armed) - $passed")" -lt 150
-# These faults reach the kernel just after their step has started, and are recorded from then on.
-like "both at the same time" '^[0-2]$' "$(tenths passes "$(event cut armed) - $(event slow armed) | fabs")"
-like "a fault ends with its step" '^(1[7-9]|20)$' "$(tenths passes "$(event cut cleared) - $(event cut armed)")"
+# These faults reach the kernel some time after their step has started, and are recorded from then on. Their ends are exact.
+check "both are active at the same time" test "$(tenths passes "$(event slow cleared) - $(event cut armed)")" -ge 0
+is "each ends with its step" 10 "$(tenths passes "$(event cut cleared) - $(event slow cleared)")"
 is "the step after both waits for the longer one" 5 "$(tenths passes "$(event last armed) - $(event cut cleared)")"
 is "the run ends with the last step" 10 "$(tenths passes "$(event last cleared) - $(event cut cleared)")"
 

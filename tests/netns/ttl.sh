@@ -11,7 +11,7 @@
 # ttl_of ADDRESS: prints the TTL of the reply to a ping from A.
 ttl_of()
 {
-	ip netns exec "$A" ping -c 1 -W 2 "$1" | sed -nE 's/.*ttl=([0-9]+).*/\1/p'
+	ip netns exec "$A" ping -c 1 -W 30 "$1" | sed -nE 's/.*ttl=([0-9]+).*/\1/p'
 }
 
 is "a TTL without a fault" 64 "$(ttl_of 192.0.2.2)"
@@ -26,7 +26,7 @@ cat >"$tmp/ttl.yaml" <<END
 apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 spec:
-  duration: 60s
+  duration: 10m
   endpoints: {a: {netns: $A}, b: {netns: $B}}
   faults: [{name: short, at: 0s, from: b, to: a, ttl: 7}]
 END

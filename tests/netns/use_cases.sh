@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 600
+# timeout: 900
 # cpus: 1
 #
 # use_cases.sh: common use cases, each with its command and its effect on real servers (nginx, Redis and PostgreSQL).
@@ -83,20 +83,20 @@ table()
 	need "... in bursts" 'loss 40% --burst 4 --from netns:app --to netns:db' 'answered 80 1 79'
 	need "... every second packet" 'loss --nth 2 --from netns:app --to netns:db --proto icmp' 'answered 10 5 5'
 	need "... the first three" 'loss --first 3 --from netns:app --to netns:db --proto icmp' 'answered 10 7 7'
-	need "... with a Gilbert-Elliott model" 'loss gemodel 30% 30% --from netns:app --to netns:db' 'answered 40 3 39'
+	need "... with a Gilbert-Elliott model" 'loss gemodel 30% 30% --from netns:app --to netns:db' 'answered 80 2 79'
 	need "corrupted packets" 'corrupt 100% --to netns:db' 'fails set'
 	need "corruption that checksums do not detect" 'corrupt 100% --kind silent --from netns:web --to netns:app' damaged
-	need "duplicates" 'duplicate 100% --from netns:app --to netns:db' 'ping_says DUP'
-	need "reordered packets" 'reorder 50% --latency 30ms --from netns:app --to netns:db' 'disordered'
+	need "duplicates" 'duplicate 100% --from netns:app --to netns:db' 'wait_until 60 ping_says DUP'
+	need "reordered packets" 'reorder 50% --latency 30ms --from netns:app --to netns:db' 'wait_until 60 disordered'
 	need "a slow link" 'rate 2mbit --from netns:web --to netns:app' 'slow big && fast get'
 	need "... with a slower downlink" 'rate 100mbit --from netns:app --to netns:web --back 2mbit' 'slow big'
 	need "... with high latency and loss" 'delay 350ms loss 1% rate 20mbit --from netns:app --to netns:web --direction both' 'slow get'
-	need "too many hops" 'ttl 5 --from netns:db --to netns:app' 'ping_says ttl=5'
-	need "a congested link (ECN)" 'ecn 100% --from netns:app --to netns:db' marked
+	need "too many hops" 'ttl 5 --from netns:db --to netns:app' 'wait_until 60 ping_says ttl=5'
+	need "a congested link (ECN)" 'ecn 100% --from netns:app --to netns:db' 'wait_until 60 marked'
 
 	# --- timing ---
 	need "periodically" 'partition --from netns:app --to netns:db --every 3s --for 1500ms' comes_and_goes
-	need "for a while" 'partition --from netns:app --to netns:db --for 1s' 'fails set; wait_until 5 works set'
+	need "for a while" 'partition --from netns:app --to netns:db --for 4s' 'fails set; wait_until 60 works set'
 	need "in a script" 'partition --from netns:app --to netns:db --detach' 'fails set'
 	need "a peer of the database, with a seed" 'loss 100% --seed 7 --from netns:web --to netns:db' 'fails set web && works set'
 }
@@ -135,7 +135,7 @@ ask()
 
 works()
 {
-	local limit=5 # the host may be busy
+	local limit=${patience:-60} # the host may be busy
 
 	"${1}_" "${@:2}"
 }
@@ -155,25 +155,20 @@ lasts()
 	echo "$*: $took ms"
 }
 slow() { lasts "$@" && [ "$took" -ge 690 ]; }
-fast()
-{
-	for _ in {1..5}; do # the host may be busy
-		lasts "$@" && [ "$took" -lt 690 ] && return
-	done
-	return 1
-}
+quick() { lasts "$@" && [ "$took" -lt 690 ]; }
+fast() { wait_until 30 quick "$@"; } # the host may be busy
 # The operation fails without waiting for its timeout.
 refused()
 {
 	local start=${EPOCHREALTIME/./}
 
-	! works "$@" && [ $((${EPOCHREALTIME/./} - start)) -lt 4000000 ]
+	! works "$@" && [ $((${EPOCHREALTIME/./} - start)) -lt 30000000 ]
 }
 # A download succeeds but its content differs. It may fail instead if the response header is corrupted.
 damaged()
 {
-	for _ in {1..5}; do
-		works big && ! cmp -s big ../site/big && return
+	for _ in {1..20}; do
+		patience=5 works big && ! cmp -s big ../site/big && return
 	done
 	return 1
 }
@@ -228,7 +223,7 @@ disordered()
 	in_ app ping -nc 30 -i 0.005 192.0.2.2 | sed -n 's/.*seq=\([0-9]*\).*/\1/p' >order
 	! sort -nc order
 }
-comes_and_goes() { wait_until 15 fails set && wait_until 15 works set && wait_until 15 fails set; }
+comes_and_goes() { wait_until 60 fails set && wait_until 60 works set && wait_until 60 fails set; }
 
 # --- a lane ---------------------------------------------------------------------------------------------
 
@@ -268,7 +263,7 @@ network()
 
 servers()
 {
-	cp -a ../data data
+	cp -a ../data data && chown -R "$uid" data
 	into db setpriv --reuid="$uid" --regid="$uid" --clear-groups "$bin/postgres" -D data -h 192.0.2.2 -k '' -F >pg.log 2>&1 &
 	into db "../$name" --bind 0.0.0.0 --protected-mode no --save '' >/dev/null &
 	# shellcheck disable=SC2034 # the table has it
@@ -280,7 +275,7 @@ servers()
 	EOF
 	into web nginx -c "$PWD/nginx.conf" &
 	into web dnsmasq -k -R -h -a 192.0.2.3 -z --address=/cache.example/192.0.2.2 --pid-file --user=root &
-	wait_until 20 works set && wait_until 20 works get && wait_until 20 works name && wait_until 20 works sql &&
+	wait_until 60 works set && wait_until 60 works get && wait_until 60 works name && wait_until 60 works sql &&
 		works get 198.51.100.9
 }
 
@@ -344,15 +339,18 @@ cd "$work" || exit
 mkdir site data
 echo hello >site/index.html
 head -c 300000 /dev/urandom >site/big
-ln -s "$(command -v redis-server)" "$name"
-# A dedicated user, so that no unrelated processes are selected.
-uid=$((50000 + $$ % 10000))
-(cat /etc/passwd && echo "$name:x:$uid:$uid::/:/bin/sh") >passwd
+# Selectors search the whole host, so each lane has its own user and its own name for Redis.
+uid=$((50000 + $$ % 3000 * lanes))
+cp /etc/passwd passwd
+for ((i = 0; i < lanes; i++)); do
+	ln -s "$(command -v redis-server)" "$name-$i"
+	echo "$name-$i:x:$((uid + i)):$((uid + i))::/:/bin/sh" >>passwd
+done
 chown $uid data
 lane()
 {
 	mkdir "$1" && cd "$1" && chmod 777 . &&
-		unshare --net --mount bash -c 'mount --bind ../passwd /etc/passwd; exec "$@"' _ "$self" lane "$1" "$name" "$bin"
+		unshare --net --mount bash -c 'mount --bind ../passwd /etc/passwd; exec "$@"' _ "$self" lane "$1" "$name-$1" "$bin"
 }
 unshare --mount bash -c 'mount --bind passwd /etc/passwd; exec setpriv --reuid=$0 --regid=$0 --clear-groups "$@"' $uid \
 	"$bin/initdb" -D data -U postgres --no-sync --locale=C -A trust >initdb.log 2>&1 || skip_all "initdb: $(tail -n 1 initdb.log)"

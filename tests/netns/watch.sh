@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 240
+# timeout: 600
 # cpus: 1
 #
 # watch.sh: `chaos watch` on real traffic between two namespaces shows the peers, their rates and the active faults, and
@@ -11,6 +11,9 @@ need_root
 command -v python3 >/dev/null || skip_all "needs python3"
 
 a=wat$$a b=wat$$b c=wat$$c
+# Selectors by address search the whole host, so no other test may have this subnet.
+net=100.$((64 + $$ / 256 % 64)).$(($$ % 256))
+export SERVER=$net.2
 tmp=$(mktemp -d)
 bg=()
 
@@ -22,7 +25,7 @@ cleanup()
 	for ns in $a $b $c; do
 		ip netns pids "$ns" 2>/dev/null | xargs -r kill -9 2>/dev/null
 	done
-	wait_gone 5 "${bg[@]}"
+	wait_gone 60 "${bg[@]}"
 	for ns in $a $b $c; do
 		ip netns del "$ns" 2>/dev/null
 	done
@@ -35,12 +38,13 @@ for ns in $a $b $c; do
 	ip -n "$ns" link set lo up
 done
 ip -n "$a" link add eth0 type veth peer name eth0 netns "$b"
-ip -n "$a" addr add 198.51.100.1/24 dev eth0
-ip -n "$b" addr add 198.51.100.2/24 dev eth0
+ip -n "$a" addr add "$net.1/24" dev eth0
+ip -n "$b" addr add "$net.2/24" dev eth0
 ip -n "$a" link set eth0 up
 ip -n "$b" link set eth0 up
 
 cat >"$tmp/server.py" <<'EOF'
+import os
 import socket
 import threading
 
@@ -48,17 +52,18 @@ def serve(k):
     while k.recv(65536):
         pass
 
-s = socket.create_server(("198.51.100.2", 7001))
+s = socket.create_server((os.environ["SERVER"], 7001))
 open("/proc/self/comm", "w").write("sink")
 while True:
     threading.Thread(target=serve, args=(s.accept()[0],), daemon=True).start()
 EOF
 cat >"$tmp/client.py" <<'EOF'
+import os
 import socket
 import time
 
 open("/proc/self/comm", "w").write("esc\033[2Jape")
-k = socket.create_connection(("198.51.100.2", 7001))
+k = socket.create_connection((os.environ["SERVER"], 7001))
 while True:
     k.sendall(b"x" * 1000)
     time.sleep(0.01)
@@ -88,13 +93,13 @@ listening()
 {
 	[ -n "$(ip netns exec "$b" ss -Hltn 'sport = 7001')" ]
 }
-check "the server listens" wait_until 20 listening
+check "the server listens" wait_until 60 listening
 in_ns "$a" python3 "$tmp/client.py"
 flowing()
 {
 	[ "$(now "$flow | .out_bytes_per_s > 0")" = true ]
 }
-check "the client's traffic is shown" wait_until 30 flowing
+check "the client's traffic is shown" wait_until 60 flowing
 
 # --- peers and rates ------------------------------------------------------------------------------
 
@@ -119,14 +124,18 @@ is "a round-trip time" true "$(one "$flow | .rtt_ms > 0")"
 is "no fault" "[]" "$(one "$flow | .faults")"
 is "by namespace" 1 "$(now '.flows | length' "netns:$b")"
 is "by process" 1 "$(now '.flows | length' --netns "$a")"
-is "by address" 1 "$(now '.flows | length' cidr:198.51.100.0/24)"
+is "by address" 1 "$(now '.flows | length' "cidr:$net.0/24")"
 is "nothing elsewhere" 0 "$(now '.flows | length' "netns:$c")"
 
 out=$("$CHAOS" watch --once --every 300ms "netns:$a")
 is "--once: exit status" 0 $?
 like "--once: the row" "^ *$a/esc\\\\x1b\[2Jape +$b/sink +tcp:7001 +1 " "$out"
 is "--once: no escape codes" "" "$(tr -d '\n[:print:]' <<<"$out")"
-like "--devices" "^ *$a +eth0 " "$("$CHAOS" watch --once --devices --every 300ms)"
+devices()
+{
+	"$CHAOS" watch --once --devices --every 300ms | grep -E "^ *$a +eth0 "
+}
+check "--devices" wait_until 60 devices
 
 refused()
 {
@@ -148,9 +157,10 @@ brief()
 {
 	while :; do
 		ip netns exec "$a" python3 -c '
+import os
 import socket
 for i in range(50):
-    socket.create_connection(("198.51.100.2", 7001)).close()'
+    socket.create_connection((os.environ["SERVER"], 7001)).close()'
 	done
 }
 brief >/dev/null 2>&1 &
@@ -161,12 +171,12 @@ many()
 {
 	[ "$(now "[.flows[] | select(.port == 7001) | .new_per_s] | add > 5")" = true ]
 }
-check "connections that close between two samples are counted" wait_until 30 many
+check "connections that close between two samples are counted" wait_until 60 many
 kill -9 "$brief"
 
 # --- a fault --------------------------------------------------------------------------------------
 
-"$CHAOS" inject delay 20ms loss 5% --from "netns:$a" --to "netns:$b" --for 120s >"$tmp/inject" 2>&1 &
+"$CHAOS" inject delay 20ms loss 5% --from "netns:$a" --to "netns:$b" --for 10m >"$tmp/inject" 2>&1 &
 inject=$!
 bg+=("$inject")
 under()
@@ -174,7 +184,7 @@ under()
 	now . >"$tmp/one.json"
 	[ "$(one "$flow | .faults | length")" = 1 ]
 }
-check "the fault is marked" wait_until 30 under
+check "the fault is marked" wait_until 60 under
 is "with its direction" '["delay-loss","to"]' "$(one "$flow | .faults[0] | [.name, .direction]")"
 run=$(one "$flow | .faults[0].run" | jq -r .)
 fault=".runs[] | select(.id == \"$run\") | .faults[0]"
@@ -220,7 +230,7 @@ is "a crash" "first 24 resized 10 exit -6 restored left" "$(terminal SIGABRT)"
 "$CHAOS" watch >"$tmp/out" &
 watcher=$!
 bg+=("$watcher")
-check "no terminal: one table after another" wait_until 30 grep -q "tcp:7001" "$tmp/out"
+check "no terminal: one table after another" wait_until 60 grep -q "tcp:7001" "$tmp/out"
 is "without escape codes" "" "$(tr -d '\n[:print:]' <"$tmp/out")"
 kill "$watcher"
 wait "$watcher"

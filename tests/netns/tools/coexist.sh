@@ -55,23 +55,41 @@ end_all()
 	judge ''
 }
 
+# until_done WHAT: sets ending to the meter's options for a flow under a fault of this type, or with this loss ratio. If
+# all packets must arrive, it waits for them however late they are. A UDP packet that survives a loss is not queued.
+until_done()
+{
+	case $1 in
+	none | delay | 0) ending=(--linger 20ms --wait 30s) ;;
+	*) ending=(--linger 300ms) ;;
+	esac
+}
+
 # lost NAME P [OPTION...]: checks that a fraction P of N packets from a to b is lost, within four standard errors.
 lost()
 {
 	local name=$1 p=$2 out
 
 	shift 2
-	out=$(meter_udp --count $N --interval 500us --size 200 --linger 500ms "$@" 2>&1)
+	until_done "$p"
+	out=$(meter_udp --count $N --interval 500us --size 200 "${ending[@]}" "$@" 2>&1)
 	queue_check "$name: $p lost" ".lost.ratio | ratio($p; $N)" "$out"
 }
 
 # delayed NAME MS [OPTION...]: checks that none of 200 packets is lost, and that the fastest takes between MS and MS +
-# 25 ms. A busy or emulated host delays some packets further, but never all.
+# 25 ms. A stall of the host can delay all of them further, so the measurement is repeated in that case only.
 delayed()
 {
-	local name=$1 us=$(($2 * 1000)) out
+	local name=$1 us=$(($2 * 1000)) out fastest
 
-	out=$(meter_udp --count 200 --interval 2ms --size 200 --linger 1s "${@:3}" 2>&1)
+	until_done delay
+	for _ in {1..10}; do
+		out=$(meter_udp --count 200 --interval 2ms --size 200 "${ending[@]}" "${@:3}" 2>&1)
+		fastest=$(value min "$out")
+		if [ "$(value received "$out")" != 200 ] || [ "${fastest%.*}" -lt $((us + 25000)) ]; then
+			break
+		fi
+	done
 	queue_check "$name: $2 ms" \
 		".lost.packets == 0 and .delay_us.min >= $us and .delay_us.min < $us + 25000" "$out"
 }
@@ -87,7 +105,7 @@ queue_check()
 settled()
 {
 	judge ''
-	if wait_until 30 no_traces_here; then
+	if wait_until 60 no_traces_here; then
 		pass "$how: $1"
 	else
 		fail "$how: $1" "$(cat "$work/difference")"
@@ -119,7 +137,7 @@ other_start()
 	"$OTHER" "$ns" "$dev" "$kind" "$O/tests/netns/other.bpf.o" only=5201 "$@" <"$work/to" >"$work/from" 2>"$work/other" &
 	other_pid=$! other_what=("$ns" "$dev" "$kind")
 	exec {other_in}>"$work/to" {other_out}<"$work/from"
-	read -r -t 30 line <&"$other_out" && return
+	read -r -t 60 line <&"$other_out" && return
 	diag "$(cat "$work/other")"
 	other_end
 	return 1
@@ -130,7 +148,7 @@ other_counters()
 {
 	local line
 
-	echo >&"$other_in" && read -r -t 10 line <&"$other_out" && echo "$line"
+	echo >&"$other_in" && read -r -t 60 line <&"$other_out" && echo "$line"
 }
 
 # other_end: detaches them, and removes their qdisc, which must still exist.
@@ -188,7 +206,8 @@ local_end()
 # local_lost NAME P ADDRESS: checks the loss rate of the packets that a sends to itself.
 local_lost()
 {
+	until_done "$2"
 	out=$("$METER" udp --send-netns a --recv-netns a --to "$3" --port 5201 --count $N --interval 300us \
-		--linger 500ms 2>&1)
+		"${ending[@]}" 2>&1)
 	queue_check "$1: $2 of the packets to $3 are lost" ".lost.ratio | ratio($2; $N)" "$out"
 }

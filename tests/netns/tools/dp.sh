@@ -63,7 +63,7 @@ three_nodes()
 	done
 	# Wait until packets get through.
 	for ns in "$A" "$B" "$C"; do
-		wait_until 5 reach "$ns" 10.77.0.2 && wait_until 5 reach "$ns" fd77::1 || return
+		wait_until 60 reach "$ns" 10.77.0.2 && wait_until 60 reach "$ns" fd77::1 || return
 	done
 }
 
@@ -118,7 +118,7 @@ dp_start()
 	local line
 
 	talk dp "$DPCTL" "$@"
-	if ! read -r -t 20 line <&"$dp_out"; then
+	if ! read -r -t 60 line <&"$dp_out"; then
 		diag "$(cat "$dp_dir/dp.err")"
 		dp_stop
 		return 1
@@ -133,7 +133,7 @@ dp()
 	local line
 
 	echo "$1" >&"$dp_in" || return
-	while read -r -t 10 line <&"$dp_out"; do
+	while read -r -t 60 line <&"$dp_out"; do
 		[ "$line" != . ] || return 0
 		echo "$line"
 	done
@@ -163,7 +163,7 @@ other_start()
 	local line
 
 	talk other "$OTHER" "$1" "$2" "$3" "$OTHER_OBJ"
-	read -r -t 20 line <&"$other_out" && return
+	read -r -t 60 line <&"$other_out" && return
 	diag "$(cat "$dp_dir/other.err")"
 	other_stop
 	return 1
@@ -174,7 +174,7 @@ other_counters()
 {
 	local line
 
-	echo >&"$other_in" && read -r -t 10 line <&"$other_out" && echo "$line"
+	echo >&"$other_in" && read -r -t 60 line <&"$other_out" && echo "$line"
 }
 
 other_stop()

@@ -321,7 +321,7 @@ static const struct argp_option options[] = {
 	{"hold", KEY_HOLD, "auto|fq|tap", 0, "what holds delayed packets", 0},
 	{"rcu-expedited", KEY_EXPEDITE, NULL, 0, "allow setting /sys/kernel/rcu_expedited", 0},
 	{"start", KEY_FROM, "S", 0, "begin of the window, seconds after arming (0)", 0},
-	{"end", KEY_TO, "S", 0, "end of the window (60)", 0},
+	{"end", KEY_TO, "S", 0, "end of the window (600)", 0},
 	{"neighbour", KEY_NEIGHBOUR, NULL, 0, "ARP and ND too", 0},
 	{"traffic", KEY_TRAFFIC, NULL, 0, "count traffic", 0},
 	{"mode", KEY_MODE, "auto|tcx|clsact", 0, "mechanism", 0},
@@ -580,7 +580,7 @@ int main(int argc, char **argv)
 		options, parse, "\nfeatures\nclear\nscan NETNS", "A data plane by hand.", NULL,
 		NULL,	 NULL};
 	_cleanup_(cleanup_dataplane) struct dataplane *dp = NULL;
-	struct ctl c = {.to_s = 60};
+	struct ctl c = {.to_s = 600};
 	struct error err = {0};
 	int64_t t0;
 

@@ -41,7 +41,7 @@ enum {
 	PORT = 0x2abc,
 	ETHERTYPE_TEST = 0x88b5, /* IEEE 802: for local experiments */
 	RCVBUF = 64 << 20,
-	WAIT_MS = 5000,
+	WAIT_MS = 20000,
 	CLOCK_ERROR_NS = 20000, /* when converting between the two clocks */
 };
 
@@ -233,19 +233,35 @@ static int by_value(const void *a, const void *b)
 	return x < y ? -1 : x > y;
 }
 
+static uint64_t read_stat(const uint64_t *field)
+{
+	return __atomic_load_n(field, __ATOMIC_RELAXED);
+}
+
+/* Waits until the process has read @n frames in total. */
+static void await_received(struct tap_rig *w, uint64_t n)
+{
+	int64_t end = clock__now() + WAIT_MS * NS_PER_MS;
+
+	while (read_stat(&w->line->stats->received) < n && clock__now() < end)
+		poll(NULL, 0, 1);
+}
+
 /*
  * Sends @n frames, the first due in @ms. Due times are multiples of a millisecond, so that many are
- * equal. Returns false if the first was due before the last was sent.
+ * equal. Returns false if the first was due before the queue had read the last.
  */
 static bool send_spread(struct tap_rig *w, uint32_t n, int64_t ms, int64_t spread_ms, int64_t *due)
 {
 	int64_t base = clock__now() + ms * NS_PER_MS;
+	uint64_t before = read_stat(&w->line->stats->received);
 	struct rng rng = {.state = 7};
 
 	for (uint32_t i = 0; i < n; i++) {
 		due[i] = base + (int64_t)rng__below(&rng, (uint64_t)spread_ms + 1) * NS_PER_MS;
 		send_small(w, (uint64_t)due[i], i);
 	}
+	await_received(w, before + n);
 	return clock__now() < base;
 }
 
@@ -363,20 +379,6 @@ static int cmd_tag(uint16_t proto, uint16_t tci)
 }
 
 /* --- the whole line --------------------------------------------------------------------------- */
-
-static uint64_t read_stat(const uint64_t *field)
-{
-	return __atomic_load_n(field, __ATOMIC_RELAXED);
-}
-
-/* Waits until the process has read @n frames in total. */
-static void await_received(struct tap_rig *w, uint64_t n)
-{
-	int64_t end = clock__now() + WAIT_MS * NS_PER_MS;
-
-	while (read_stat(&w->line->stats->received) < n && clock__now() < end)
-		poll(NULL, 0, 1);
-}
 
 static uint32_t receive_all(struct tap_rig *w, struct back *b, int ms)
 {

@@ -2,9 +2,10 @@
 /*
  * netio: counts and times packets between two namespaces.
  *
- *   netio udp FROM_NETNS FROM_ADDR TO_NETNS TO_ADDR N [PORT]
+ *   netio udp FROM_NETNS FROM_ADDR TO_NETNS TO_ADDR N [PORT [EXPECTED]]
  *
- * sends N datagrams and prints `SENT RECEIVED`.
+ * sends N datagrams and prints `SENT RECEIVED`. It waits for EXPECTED of them, which is necessary
+ * if they cross the delay line.
  *
  *   netio retrans FROM_NETNS FROM_ADDR TO_NETNS TO_ADDR MS
  *
@@ -24,6 +25,7 @@
 #include <sys/socket.h>
 
 #define EVENTS_MAX 32
+#define WAIT_MS 30000
 
 static void die(const char *what)
 {
@@ -94,8 +96,12 @@ static int udp(char **argv)
 	uint16_t port = argv[5] ? (uint16_t)atoi(argv[5]) : 7777;
 	struct sa from = address(argv[1], 0), to = address(argv[3], port);
 	int tx = open_in(argv[0], &from, SOCK_DGRAM), rx = open_in(argv[2], &to, SOCK_DGRAM);
+	unsigned long expected = argv[5] && argv[6] ? strtoul(argv[6], NULL, 10) : 0;
+	struct pollfd p = {.fd = rx, .events = POLLIN};
+	const int buffer = 16 << 20;
 	bool ended = false;
 
+	setsockopt(rx, SOL_SOCKET, SO_RCVBUFFORCE, &buffer, sizeof(buffer));
 	while (sent < n) {
 		if (sendto(tx, "x", 1, 0, (const struct sockaddr *)&to.ss, to.len) == 1)
 			sent++;
@@ -107,14 +113,14 @@ static int udp(char **argv)
 	}
 	/* Everything has arrived once an end marker has. Markers can be lost too. */
 	for (int i = 0; i < 400 && !ended; i++) {
-		struct pollfd p = {.fd = rx, .events = POLLIN};
-
 		if (sendto(tx, "E", 1, 0, (const struct sockaddr *)&to.ss, to.len) < 0 &&
 		    errno != EAGAIN)
 			die("send");
 		poll(&p, 1, 5);
 		received += drain(rx, &ended);
 	}
+	while (received < expected && poll(&p, 1, WAIT_MS) > 0)
+		received += drain(rx, &ended);
 	printf("%lu %lu\n", sent, received);
 	close(tx);
 	close(rx);
@@ -125,7 +131,7 @@ static void wait_for(int fd, short events, const char *what)
 {
 	struct pollfd p = {.fd = fd, .events = events};
 
-	if (poll(&p, 1, 5000) != 1)
+	if (poll(&p, 1, WAIT_MS) != 1)
 		die(what);
 }
 

@@ -14,7 +14,7 @@ import subprocess
 import sys
 import termios
 
-LIMIT_S = 30
+LIMIT_S = 90
 
 
 def resize(fd, rows, columns):

@@ -25,7 +25,7 @@ start_and_wait_armed()
 	: >"$tmp/fault"
 	"$CHAOS" "$@" >"$tmp/fault" 2>&1 &
 	fault=$!
-	wait_until 30 grep -q "armed" "$tmp/fault" || { diag "$(cat "$tmp/fault")"; return 1; }
+	wait_until 60 grep -q "armed" "$tmp/fault" || { diag "$(cat "$tmp/fault")"; return 1; }
 }
 inject()
 {
@@ -62,3 +62,9 @@ for n in 1 2; do
 	ip -n "$ns" addr add 192.0.2.$n/24 dev eth0
 	ip -n "$ns" addr add fd00:2::$n/64 dev eth0 nodad
 done
+# The kernel activates an IPv6 address asynchronously, once the link is ready.
+has_ipv6()
+{
+	[ -n "$(ip -n "$1" -6 route show table local "$2")" ]
+}
+wait_until 60 has_ipv6 "$A" fd00:2::1 && wait_until 60 has_ipv6 "$B" fd00:2::2

@@ -7,6 +7,7 @@ peers are v4-mapped; `--v4 PORT` uses an IPv4 socket). It reads one command per 
     udp ADDR PORT     exchanges a datagram
     hold ADDR PORT    opens a connection and keeps it
     use               exchanges a message on that connection
+    briefly COMMAND...    runs the command with a short timeout
     fork COMMAND...   runs the command in a child
     pass PATH ADDR PORT   opens a connection and passes it to the listener on the Unix socket PATH
     take PATH         receives a connection there, for `use`
@@ -20,10 +21,13 @@ import array
 import os
 import selectors
 import socket
+import struct
 import sys
 import time
 
-WAIT = 0.7
+LONG_S = 30  # for what must happen, also on a busy host
+SHORT_S = 0.7  # for what must not
+wait_s = LONG_S
 TRIP_S = 0.0005
 TCPI_TOTAL_RETRANS = 100  # its offset in struct tcp_info (linux/tcp.h)
 sel = selectors.DefaultSelector()
@@ -75,7 +79,7 @@ def echo_datagram(s):
 def connect(addr, port, kind=socket.SOCK_STREAM):
     family = socket.AF_INET6 if ":" in addr else socket.AF_INET
     s = socket.socket(family, kind)
-    s.settimeout(WAIT)
+    s.settimeout(wait_s)
     s.connect((addr, int(port)))
     return s
 
@@ -110,12 +114,25 @@ def udp(addr, port):
 
 def hold(addr, port):
     global held
+    if held:
+        # Reset the old one. If it went through a partition, its FIN would arrive at an unknown time.
+        held.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+        held.close()
     held = connect(addr, port)
     return exchange(held)
 
 
 def use():
+    held.settimeout(wait_s)
     return exchange(held)
+
+
+def briefly(*words):
+    global wait_s
+    wait_s = SHORT_S
+    result = do(words)
+    wait_s = LONG_S
+    return result
 
 
 def fork(*words):
@@ -134,7 +151,7 @@ def fork(*words):
 def hand_over(path, addr, port):
     c = connect(addr, port)
     with socket.socket(socket.AF_UNIX) as u:
-        u.settimeout(5)
+        u.settimeout(LONG_S)
         u.connect(path)
         u.sendmsg([b"x"], [(socket.SOL_SOCKET, socket.SCM_RIGHTS, array.array("i", [c.fileno()]))])
     c.close()
@@ -144,15 +161,16 @@ def hand_over(path, addr, port):
 def take(path):
     global held
     with socket.socket(socket.AF_UNIX) as u:
-        u.bind(path)
+        # PATH exists only once it accepts connections.
+        u.bind(path + ".new")
         u.listen(1)
-        u.settimeout(5)
+        os.rename(path + ".new", path)
+        u.settimeout(LONG_S)
         c, _ = u.accept()
         _, anc, _, _ = c.recvmsg(1, socket.CMSG_SPACE(4))
         fd = array.array("i")
         fd.frombytes(anc[0][2])
         held = socket.socket(fileno=fd[0])
-        held.settimeout(WAIT)
     return "ok"
 
 
@@ -207,7 +225,7 @@ def ms(addr, port):
 def do(words):
     table = {"tcp": tcp, "udp": udp, "hold": hold, "use": use, "fork": fork, "pass": hand_over,
              "take": take, "ms": ms, "trips": trips,
-             "flood": flood, "eofs": eofs}
+             "briefly": briefly, "flood": flood, "eofs": eofs}
     return outcome(table[words[0]], *words[1:])
 
 

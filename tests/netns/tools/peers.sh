@@ -18,7 +18,7 @@ peer()
 	peer_pid[$name]=$!
 	exec {in}>"$dp_dir/$name.in" {out}<"$dp_dir/$name.out"
 	peer_in[$name]=$in peer_out[$name]=$out
-	read -r -t 30 -u "$out" line && [ "$line" = ready ]
+	read -r -t 60 -u "$out" line && [ "$line" = ready ]
 }
 
 # peer_command NAME WORD...: sends a command to the peer and prints the response.
@@ -28,7 +28,7 @@ peer_command()
 
 	shift
 	echo "$*" >&"${peer_in[$name]}"
-	read -r -t 15 -u "${peer_out[$name]}" line
+	read -r -t 60 -u "${peer_out[$name]}" line
 	echo "$line"
 }
 

@@ -37,9 +37,9 @@ cleanup()
 		while read -r member; do
 			kill -9 "$member" 2>/dev/null
 		done
-	[ ! -d "$v2/$parent" ] || wait_until 5 cgroup_is_empty
+	[ ! -d "$v2/$parent" ] || wait_until 60 cgroup_is_empty
 	find "$v2/$parent" -depth -type d -exec rmdir {} \; 2>/dev/null
-	wait_until 10 podman_gone
+	wait_until 60 podman_gone
 	rm -rf "$tmp"
 }
 trap cleanup EXIT
