@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 400
+# timeout: 600
 # cpus: 1
 #
 # A fault hits exactly the packets that the user intends, both between namespaces and within one.

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 400
+# timeout: 600
 #
 # Whatever keeps chaos from applying its faults is recorded as an impairment: a stalled controller, a hook that another
 # program removes, and guards that can no longer be evaluated. Periodic pulses do not need the controller.

@@ -58,17 +58,17 @@ ms_since()
 }
 
 # under NAME START PLACE ADDRESS PORT: checks that connections start to time out, and keeps the shortest time after START
-# at which the last one got through. A stall of the host makes any one of these times longer, but not all.
+# at which the last one that got through began. A stall of the host makes any one of these times longer, but not all.
 fastest=60000
 under()
 {
-	local name=$1 start=$2 last=0 timeouts=0
+	local name=$1 start=$2 last=0 timeouts=0 now
 
 	shift 2
-	while [ $timeouts -lt 2 ] && [ "$(ms_since "$start")" -lt 60000 ]; do
+	while [ $timeouts -lt 2 ] && now=$(ms_since "$start") && [ "$now" -lt 60000 ]; do
 		limit=0.5 reach "$@"
 		case $? in
-		0) last=$(ms_since "$start") timeouts=0 ;;
+		0) last=$now timeouts=0 ;;
 		124) timeouts=$((timeouts + 1)) ;;
 		esac
 	done

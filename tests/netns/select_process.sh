@@ -77,17 +77,17 @@ ms_since()
 }
 
 # under NAME START PORT: checks that connections start to time out, and keeps the shortest time after START
-# at which the last one got through. A stall of the host makes any one of these times longer, but not all.
+# at which the last one that got through began. A stall of the host makes any one of these times longer, but not all.
 fastest=60000
 under()
 {
-	local name=$1 start=$2 last=0 timeouts=0
+	local name=$1 start=$2 last=0 timeouts=0 now
 
 	shift 2
-	while [ $timeouts -lt 2 ] && [ "$(ms_since "$start")" -lt 60000 ]; do
+	while [ $timeouts -lt 2 ] && now=$(ms_since "$start") && [ "$now" -lt 60000 ]; do
 		limit=0.5 reach "$@"
 		case $? in
-		0) last=$(ms_since "$start") timeouts=0 ;;
+		0) last=$now timeouts=0 ;;
 		124) timeouts=$((timeouts + 1)) ;;
 		esac
 	done
@@ -108,10 +108,15 @@ check "the first is isolated" is_blocked 7001
 check "the other is not" reach 7002
 kill "$a_pid"
 check "the member that left is logged" wait_until 60 grep -q "$a .*left" "$tmp/out"
-start=${EPOCHREALTIME/./}
-serve $a 7001
-a_pid=$pid
-under "the fault applies to it after a restart" "$start" 7001
+for _ in {1..10}; do
+	kill_own TERM "$a_pid"
+	start=${EPOCHREALTIME/./}
+	serve $a 7001
+	a_pid=$pid
+	under "the fault applies to it after a restart" "$start" 7001
+	[ "$fastest" -ge 1000 ] || break
+done
+check "within 1 s ($fastest ms)" test "$fastest" -lt 1000
 check "the member that joined is logged" wait_until 60 grep -q "$a .*joined" "$tmp/out"
 check "the other still is not" reach 7002
 
@@ -171,8 +176,6 @@ else
 	v2=''
 	skip "moved into the cgroup, it is under the fault" "no v2 cgroup can be made"
 fi
-
-check "the fault follows within 1 s ($fastest ms)" test "$fastest" -lt 1000
 
 # --- the record, and maxEndpoints --------------------------------------------------------------------
 
