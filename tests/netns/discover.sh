@@ -116,7 +116,8 @@ like "the tree has the peer" "socat .*-> $net.1:7001" "$("$CHAOS" targets "netns
 # --- odd names ------------------------------------------------------------------------------------
 
 sleep=$(command -v sleep)
-odd=("a) S (b" $'new\nline' $'esc\e[2Jape' "unicode-é" $'no\xffutf8' "-rf" "%s%n")
+# No other test may have a process with one of these names.
+odd=("a) S (b" $'new\nline' $'esc\e[1Jape' "unicode-é" $'no\xffutf8' "-rf" "%s%n")
 for name in "${odd[@]}"; do
 	cp "$sleep" "$tmp/$name"
 	in_ns "$empty" "$tmp/$name" 1000

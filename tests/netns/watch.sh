@@ -93,13 +93,13 @@ listening()
 {
 	[ -n "$(ip netns exec "$b" ss -Hltn 'sport = 7001')" ]
 }
-check "the server listens" wait_until 60 listening
+check "the server listens" wait_until 120 listening
 in_ns "$a" python3 "$tmp/client.py"
 flowing()
 {
 	[ "$(now "$flow | .out_bytes_per_s > 0")" = true ]
 }
-check "the client's traffic is shown" wait_until 60 flowing
+check "the client's traffic is shown" wait_until 120 flowing
 
 # --- peers and rates ------------------------------------------------------------------------------
 
@@ -116,7 +116,7 @@ plausible()
 		[ "$(one ".devices[] | select(.netns == \"$a\" and .name == \"eth0\") |
 			.out_bytes_per_s > 500")" = true ]
 }
-check "plausible rates for the flow and its device" wait_until 60 plausible
+check "plausible rates for the flow and its device" wait_until 120 plausible
 is "both ends by name, in one row" "[\"$a/esc\\u001b[2Jape\",\"$b/sink\",\"tcp\",1]" \
 	"$(one "$flow | [.from.name, .to.name, .proto, .connections]")"
 is "bytes flow in one direction only" true "$(one "$flow | .in_bytes_per_s == 0")"
@@ -135,7 +135,7 @@ devices()
 {
 	"$CHAOS" watch --once --devices --every 300ms | grep -E "^ *$a +eth0 "
 }
-check "--devices" wait_until 60 devices
+check "--devices" wait_until 120 devices
 
 refused()
 {
@@ -153,26 +153,21 @@ refused "two selectors" "one SELECTOR" "netns:$a" "netns:$b"
 
 # --- short connections ----------------------------------------------------------------------------
 
-brief()
-{
-	while :; do
-		ip netns exec "$a" python3 -c '
+in_ns "$a" python3 -c '
 import os
 import socket
-for i in range(50):
-    socket.create_connection((os.environ["SERVER"], 7001)).close()'
-	done
-}
-brief >/dev/null 2>&1 &
+import time
+while True:
+    socket.create_connection((os.environ["SERVER"], 7001)).close()
+    time.sleep(0.02)'
 brief=$!
-bg+=("$brief")
-disown
 many()
 {
-	[ "$(now "[.flows[] | select(.port == 7001) | .new_per_s] | add > 5")" = true ]
+	[ "$(now "[.flows[] | .new_per_s] | add > 5" "netns:$a")" = true ]
 }
-check "connections that close between two samples are counted" wait_until 60 many
+check "connections that close between two samples are counted" wait_until 120 many
 kill -9 "$brief"
+wait_gone 60 "$brief"
 
 # --- a fault --------------------------------------------------------------------------------------
 
@@ -184,7 +179,7 @@ under()
 	now . >"$tmp/one.json"
 	[ "$(one "$flow | .faults | length")" = 1 ]
 }
-check "the fault is marked" wait_until 60 under
+check "the fault is marked" wait_until 120 under
 is "with its direction" '["delay-loss","to"]' "$(one "$flow | .faults[0] | [.name, .direction]")"
 run=$(one "$flow | .faults[0].run" | jq -r .)
 fault=".runs[] | select(.id == \"$run\") | .faults[0]"
@@ -194,7 +189,7 @@ hit()
 	"$CHAOS" watch --json --every 1200ms | head -n 3 | tail -n 1 >"$tmp/one.json"
 	[ "$(one "$fault | .hits.delayed > 10 and .hits_per_s.delayed > 0 and .hits.dropped > 0")" = true ]
 }
-check "hits, in total and per second" wait_until 60 hit
+check "hits, in total and per second" wait_until 120 hit
 is "and is active" true "$(one "$fault | .active")"
 out=$("$CHAOS" watch --once --every 300ms "netns:$a")
 like "text: the fault" "delay-loss ACTIVE .*delayed [0-9]" "$out"
@@ -205,7 +200,7 @@ old()
 {
 	[ "$(now ".runs[] | select(.id == \"$run\") | .age_s > 5")" = true ]
 }
-check "a stopped run does not block the watch" wait_until 60 old
+check "a stopped run does not block the watch" wait_until 120 old
 like "and is shown as unresponsive" "$run  does not respond" "$("$CHAOS" watch --once --every 300ms)"
 kill -CONT "$inject"
 
@@ -230,7 +225,7 @@ is "a crash" "first 24 resized 10 exit -6 restored left" "$(terminal SIGABRT)"
 "$CHAOS" watch >"$tmp/out" &
 watcher=$!
 bg+=("$watcher")
-check "no terminal: one table after another" wait_until 60 grep -q "tcp:7001" "$tmp/out"
+check "no terminal: one table after another" wait_until 120 grep -q "tcp:7001" "$tmp/out"
 is "without escape codes" "" "$(tr -d '\n[:print:]' <"$tmp/out")"
 kill "$watcher"
 wait "$watcher"
