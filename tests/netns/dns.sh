@@ -35,13 +35,15 @@ slow()
 	diag "$got after $ms ms"
 	[ "$got" = "$2" ] && [ "$ms" -ge 700 ]
 }
-# fast NAME ANSWER: succeeds if the answer arrives sooner, which on a busy host may take several attempts.
+# fast NAME ADDRESS: succeeds if the answer arrives sooner, by dig's own measurement. On a busy host that may take several
+# attempts.
 # shellcheck disable=SC2317 # called by wait_until
 fast()
 {
-	local from=$EPOCHREALTIME
+	local out
 
-	[ "$(ask "$1" A)" = "$2" ] && [ $((${EPOCHREALTIME/./} - ${from/./})) -lt 700000 ]
+	out=$(ip netns exec "$A" dig +tries=1 +time=30 @192.0.2.2 "$1")
+	[[ $out == *"$2"* && $out =~ Query\ time:\ ([0-9]+) ]] && [ "${BASH_REMATCH[1]}" -lt 600 ]
 }
 # shellcheck disable=SC2317 # called by wait_until
 ready()
@@ -118,7 +120,7 @@ lift
 inject dns nxdomain delay 700ms --name 'www.example.org' --from "netns:$A"
 check "a delayed error" slow www.example.org NXDOMAIN
 check "a delayed error, over TCP" slow www.example.org NXDOMAIN +tcp
-check "other names are not delayed" wait_until 60 fast www.example.net "192.0.2.90 NOERROR"
+check "other names are not delayed" wait_until 60 fast www.example.net 192.0.2.90
 lift
 
 # As in a container: the resolver is in the same namespace, behind DNAT of port 53. dnsmasq closes TCP connections to an
