@@ -231,7 +231,7 @@ deps-test: ## install the dependencies of tests, lint and fuzzing
 	@.ci/install build demo unit test lint
 
 # Targets with further dependencies use one of these, which installs the missing packages or, without root, lists them.
-deps-demo deps-unit deps-lint deps-bench deps-dist: deps-%:
+deps-demo deps-unit deps-lint deps-bench deps-image deps-dist: deps-%:
 	@.ci/install build $*
 
 # ---- demo ----
@@ -296,6 +296,6 @@ uninstall: ## remove the installed files
 clean: ## remove all build output
 	rm -rf $(O)
 
-.PHONY: all help check-layers bpf-arch deps deps-test deps-demo deps-unit deps-lint deps-bench deps-dist demo lint lint-c generate format vmlinux install uninstall clean FORCE
+.PHONY: all help check-layers bpf-arch deps deps-test deps-demo deps-unit deps-lint deps-bench deps-image deps-dist demo lint lint-c generate format vmlinux install uninstall clean FORCE
 .DELETE_ON_ERROR:
 FORCE:

@@ -128,7 +128,7 @@ test-setup: deps-unit
 test: test-setup ## install, build everything, and run the tests that CI runs (as root)
 	$(Q)KERNELS="$(or $(KERNELS),7.3 5.10)" $(TEST_RUN) $(MAIN_TESTS) $(KUBE_SMOKE)
 
-test-all: test-setup ## the same with clang-tidy, ThreadSanitizer, all kernels, all cluster tests and the image
+test-all: test-setup deps-image ## the same with clang-tidy, ThreadSanitizer, all kernels, all cluster tests and the image
 	+$(Q)$(MAKE) lint check-long check-tsan check-defects check-dist
 	$(Q)$(TEST_RUN) $(MAIN_TESTS) $(KUBE_TESTS) tests/kube/image.sh tests/vm/ssh.sh $(wildcard tests/long/*.sh) $(CI_TESTS)
 

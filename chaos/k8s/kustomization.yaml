@@ -2,7 +2,7 @@
 #
 # kubectl apply -k chaos/k8s
 #
-# Push the image that `make dist` writes to a registry. For a name other than chaos:0.1.0, write your own
+# Build the image with chaos/k8s/Dockerfile and push it to a registry. For a name other than chaos:0.1.0, write your own
 # kustomization with this directory as a resource:
 #
 #   resources: [chaos/k8s]

@@ -11,8 +11,7 @@ check-kube: deps-test ## the agents on a real cluster of two nodes (KUBE_VERSION
 	+$(Q)$(REMAKE) $(O)/chaos $(KUBE_TOOLS)
 	$(Q)$(TEST_RUN) $(KUBE_TESTS)
 
-check-image: deps-test ## run agents from the image of make dist on the cluster (as root)
-	+$(Q)$(MAKE) dist
+check-image: deps-test deps-image ## build chaos/k8s/Dockerfile, and run its agents on the cluster (as root, minutes)
 	+$(Q)$(REMAKE) $(O)/chaos $(KUBE_TOOLS)
 	$(Q)$(TEST_RUN) tests/kube/image.sh
 

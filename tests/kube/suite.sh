@@ -9,7 +9,7 @@
 #   suite.sh --keep DIR          only start the cluster and the agents, in DIR, for `KUBE_DIR=DIR tests/kube/test_x.sh`;
 #                                `tests/kube/cluster stop DIR` stops it
 #
-# AGENT_IMAGE=TAR: run the agents from this image (see image.sh) instead of one built from $CHAOS.
+# AGENT_IMAGE=TAR: run the agents from this image (see tests/kube/dockerfile) instead of one built from $CHAOS.
 # shellcheck source=tests/lib/tap.sh
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
