@@ -16,6 +16,7 @@ import json
 import os
 import signal
 import sys
+import time
 
 PAGE_SECONDS = 240  # on a busy host
 EXPRESSIONS = {
@@ -81,6 +82,9 @@ class Browser:
         # A URL that differs only in its fragment would not be reloaded.
         for address in "about:blank", url:
             self.call("Page.navigate", until="Page.loadEventFired", url=address)
+        # The load event may have been that of the previous document.
+        while self.call("Runtime.evaluate", expression="document.readyState")["result"]["value"] != "complete":
+            time.sleep(0.05)
 
 
 def main():
