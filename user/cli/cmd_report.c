@@ -112,7 +112,7 @@ static const struct argp argp = {
 	parse,
 	"DIR\n--compare BEFORE[,BEFORE...] AFTER[,AFTER...]\n--history FILE --model MODEL",
 	"Regenerates summary.json, summary.md, series.csv, junit.xml and report.html of a run directory from its events.jsonl. With --compare, shows the statistically significant changes between two versions; use at least four runs of each. With --history, checks a history recorded by another program."
-	"\vWith --compare, a page with both runs is written to AFTER/compare.html, and the exit status is 1 if there is a regression.",
+	"\vWith --compare, a page with both runs is written to AFTER/compare.html, and the exit status is 1 if there is a regression, unless the verdict went from fail to pass.",
 };
 
 static int command(int argc, char **argv)

@@ -119,6 +119,8 @@ static double median(const json_t *row, const char *key)
 	return json__text(row, key, NULL) ? INFINITY : json__number(row, key, NAN);
 }
 
+enum { P_COLUMN = 5 };
+
 static void add_metric(json_t *table, const json_t *x, const char *label)
 {
 	char before[CELL], after[CELL], change[CELL], noise[CELL];
@@ -148,8 +150,7 @@ static json_t *metrics_table(const json_t *c, bool significant)
 		{"changed", "changed", true},	    {"noise", "noise", false},
 		{"unknown", "inconclusive", false},
 	};
-	json_t *table = json_array();
-	const json_t *x;
+	json_t *table = json_array(), *x;
 	size_t i;
 
 	for (size_t k = 0; k < ARRAY_SIZE(classes); k++)
@@ -157,28 +158,19 @@ static json_t *metrics_table(const json_t *c, bool significant)
 			if (classes[k].significant == significant &&
 			    !strcmp(json__text(x, "call", ""), classes[k].call))
 				add_metric(table, x, classes[k].label);
+	/* Single runs have no p-value. */
+	if (json_array_size(json_object_get(c, "before")) +
+		    json_array_size(json_object_get(c, "after")) ==
+	    2)
+		json_array_foreach(table, i, x)
+			json_array_remove(x, P_COLUMN);
 	return table;
-}
-
-/* Returns the element of @list whose member @key is @value, or NULL. */
-static const json_t *find(const json_t *list, const char *key, const char *value)
-{
-	const json_t *x;
-	size_t i;
-
-	json_array_foreach(list, i, x)
-		if (!strcmp(json__text(x, key, ""), value))
-			return x;
-	return NULL;
 }
 
 /* With a NULL @expr, returns the summary, which has a verdict too. */
 static const json_t *judged(const json_t *summary, const char *expr)
 {
-	if (!expr)
-		return summary;
-	return find(json_object_get(summary, "expectations"), "expr", expr)
-		       ?: find(json_object_get(summary, "defaults"), "expr", expr);
+	return expr ? compare__expectation(summary, expr) : summary;
 }
 
 /* "pass" if all runs of @s agree, else "3 pass, 1 fail". The caller frees it. */
@@ -207,7 +199,8 @@ static json_t *verdict_cell(const struct run_set *s, const char *expr, const cha
 	const char *found =
 		s->n == 1 ? json__text(judged(s->summary[0], expr), "found", NULL) : NULL;
 
-	return found ? json_sprintf("%s (%s)", verdict, found) : json_string(verdict);
+	return found && strcmp(found, verdict) ? json_sprintf("%s (%s)", verdict, found)
+					       : json_string(verdict);
 }
 
 static void add_expectations(json_t *table, const json_t *list, const struct run_set *a,
@@ -288,6 +281,17 @@ static void print_table(const char *title, const json_t *table)
 	cli__print_table(table);
 }
 
+static void print_areas(const char *title, const json_t *areas, const char *end)
+{
+	const json_t *x;
+	size_t i;
+
+	printf("%s: %zu", title, json_array_size(areas));
+	json_array_foreach(areas, i, x)
+		printf("%s%s", i ? ", " : " (", json_string_value(x));
+	printf("%s%s", json_array_size(areas) ? ")" : "", end);
+}
+
 static void print(const json_t *c, const json_t *view, bool all)
 {
 	const size_t n = json_array_size(json_object_get(c, "before"));
@@ -298,9 +302,8 @@ static void print(const json_t *c, const json_t *view, bool all)
 
 	printf("%s%s%s\n", colour ? "\033[1m" : "", json__text(view, "headline", ""),
 	       colour ? "\033[0m" : "");
-	printf("Regressions: %lld, improvements: %lld\n",
-	       (long long)json__integer(c, "regressions", 0),
-	       (long long)json__integer(c, "improvements", 0));
+	print_areas("Regressions", json_object_get(c, "regressed"), ", ");
+	print_areas("improvements", json_object_get(c, "improved"), "\n");
 	json_array_foreach(json_object_get(c, "warnings"), i, x)
 		printf("Note: %s\n", json_string_value(x));
 	print_table("Expectations whose verdict changed", json_object_get(view, "expectations"));

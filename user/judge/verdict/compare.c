@@ -3,6 +3,7 @@
 #include "judge/verdict/compare.h"
 #include "judge/analysis/format.h"
 #include "judge/analysis/timing.h"
+#include "judge/analysis/workload/outcomes.h"
 #include "judge/verdict/metrics.h"
 #include "judge/verdict/paths.h"
 #include "judge/verdict/verdict.h"
@@ -11,6 +12,7 @@
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/compare.h"
+#include "lib/json.h"
 #include "lib/memory.h"
 #include "lib/algo/rng.h"
 #include "lib/text.h"
@@ -61,12 +63,15 @@ double compare__rank_test(const double *a, size_t n, const double *b, size_t m)
 #define CONFIDENCE 0.99
 #define BLOCKS_MAX 100
 #define BLOCK_NS NS_PER_S
-#define STRATA 3
+#define Z_SCORE 2.576 /* of CONFIDENCE */
+#define STRATA_MAX 33
+/* The bootstrap cannot tell the noise of a percentile with fewer samples above it. */
+#define TAIL_MIN 5
 /* Latencies are counted in histogram buckets that are 2 % wide, from 1 us to 20 minutes. */
 #define BUCKETS 1060
 #define BUCKET_WIDTH 1.02
 
-enum stat { STAT_RESPONSE, STAT_SERVICE, STAT_COUNT };
+enum stat { STAT_RESPONSE, STAT_SERVICE, STAT_COUNT, STAT_FAILED, STAT_TIMED_OUT };
 
 struct statistic {
 	enum stat stat;
@@ -74,7 +79,7 @@ struct statistic {
 	enum op_kind kind;
 	enum op_outcome outcome;
 	int only; /* the only phase that counts, or -1 */
-	bool per_s;
+	bool per_s, per_request;
 };
 
 static bool find_statistic(const struct metric *m, struct statistic *ret)
@@ -88,21 +93,29 @@ static bool find_statistic(const struct metric *m, struct statistic *ret)
 		[SAMPLES_READS] = {STAT_COUNT, 0, OP_READ, OP_OK, -1, false},
 		[SAMPLES_GOODPUT_BEFORE] = {STAT_COUNT, 0, OP_ADD, OP_OK, 0, true},
 		[SAMPLES_GOODPUT_AFTER] = {STAT_COUNT, 0, OP_ADD, OP_OK, 2, true},
+		[SAMPLES_FAILED_REQUESTS] = {.stat = STAT_FAILED, .only = -1},
+		[SAMPLES_TIMEOUTS] = {.stat = STAT_TIMED_OUT, .only = -1},
 	};
 
 	*ret = table[m->samples];
 	ret->quantile = m->quantile;
+	ret->per_request = m->unit == UNIT_RATIO;
 	return m->samples != SAMPLES_NONE;
 }
 
-/* A run, divided into blocks of time. The blocks of one phase are contiguous. */
+static bool is_latency(const struct statistic *w)
+{
+	return w->stat == STAT_RESPONSE || w->stat == STAT_SERVICE;
+}
+
+/* A run, divided into strata, and these into blocks of time. The blocks of one are contiguous. */
 struct blocks {
-	int64_t start_ns[STRATA], end_ns[STRATA], width_ns;
-	size_t first[STRATA], n[STRATA], all;
-	int64_t length_ns; /* of all blocks */
+	int64_t start_ns[STRATA_MAX + 1], width_ns; /* the last start is the end */
+	size_t strata, first[STRATA_MAX], n[STRATA_MAX], all;
+	size_t requests, counted;
 	size_t lo, hi;	   /* the lowest and the highest bucket that occur */
 	uint32_t *count;   /* by block */
-	uint32_t *buckets; /* by block, then bucket; NULL for STAT_COUNT */
+	uint32_t *buckets; /* by block, then bucket; only for latencies */
 };
 
 static void cleanup_blocks(struct blocks *b)
@@ -111,38 +124,57 @@ static void cleanup_blocks(struct blocks *b)
 	free(b->buckets);
 }
 
-static void divide_run(const struct timing *t, const struct statistic *w, struct blocks *b)
+/* Begins a stratum at @t, unless that would leave one shorter than half a block. */
+static void split_at(struct blocks *b, int64_t t)
+{
+	size_t s = 0;
+
+	while (s < b->strata && b->start_ns[s + 1] <= t)
+		s++;
+	if (s == b->strata || b->strata == STRATA_MAX || t - b->start_ns[s] < b->width_ns / 2 ||
+	    b->start_ns[s + 1] - t < b->width_ns / 2)
+		return;
+	memmove(&b->start_ns[s + 2], &b->start_ns[s + 1], (b->strata++ - s) * sizeof(t));
+	b->start_ns[s + 1] = t;
+}
+
+static void divide_run(const struct history *h, const struct timing *t, const struct statistic *w,
+		       struct blocks *b)
 {
 	int64_t first = t->first_fault_ns, clear = t->last_clear_ns;
-	int64_t tail;
 
 	first = first == HISTORY_NONE || first > t->end_ns ? t->end_ns : first > 0 ? first : 0;
 	clear = clear == HISTORY_NONE || clear > t->end_ns ? t->end_ns : clear;
 	clear = clear < first ? first : clear;
-	/* Goodput after the faults is from the last fifth of the recovery; see goodput.c. */
-	tail = w->per_s && w->only == 2 ? t->end_ns - (t->end_ns - clear) / 5 : clear;
 	b->width_ns = t->end_ns / BLOCKS_MAX > BLOCK_NS ? t->end_ns / BLOCKS_MAX : BLOCK_NS;
-	/* The last fifth is short, so use shorter blocks to have enough for resampling. */
-	if (tail != clear)
+	b->strata = 1;
+	b->start_ns[1] = w->only == 0 ? first : t->end_ns;
+	if (w->only == 2) {
+		/* Goodput after the faults is from the last fifth of the recovery; see goodput.c. */
+		b->start_ns[0] = t->end_ns - (t->end_ns - clear) / 5;
+		/* That is short, so use shorter blocks to have enough for resampling. */
 		b->width_ns /= 2;
-	b->end_ns[0] = b->start_ns[1] = first;
-	b->end_ns[1] = clear;
-	b->start_ns[2] = tail;
-	b->end_ns[2] = t->end_ns;
-	for (size_t s = 0; s < STRATA; s++) {
+	}
+	split_at(b, first);
+	split_at(b, clear);
+	/* What one fault does and another does not is no noise. */
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
+		for (size_t i = 0; i < f->actual.n; i++) {
+			split_at(b, f->actual.v[i].start_ns);
+			split_at(b, f->actual.v[i].end_ns);
+		}
+	for (size_t s = 0; s < b->strata; s++) {
 		b->first[s] = b->all;
-		if (w->only >= 0 && w->only != (int)s)
-			continue;
-		b->n[s] = (size_t)((b->end_ns[s] - b->start_ns[s] + b->width_ns - 1) / b->width_ns);
-		b->length_ns += b->end_ns[s] - b->start_ns[s];
+		b->n[s] = (size_t)((b->start_ns[s + 1] - b->start_ns[s] + b->width_ns - 1) /
+				   b->width_ns);
 		b->all += b->n[s];
 	}
 }
 
 static bool block_at(const struct blocks *b, int64_t t, size_t *ret)
 {
-	for (size_t s = 0; s < STRATA; s++)
-		if (b->n[s] && t >= b->start_ns[s] && t < b->end_ns[s]) {
+	for (size_t s = 0; s < b->strata; s++)
+		if (t >= b->start_ns[s] && t < b->start_ns[s + 1]) {
 			*ret = b->first[s] + (size_t)((t - b->start_ns[s]) / b->width_ns);
 			return true;
 		}
@@ -163,39 +195,65 @@ static void add_latency(struct blocks *b, size_t at, size_t c)
 	b->hi = c > b->hi ? c : b->hi;
 }
 
-/* Returns false if there are too few blocks to resample. */
+static bool is_sample(const struct statistic *w, const struct history_op *o,
+		      enum request_result result)
+{
+	switch (w->stat) {
+	case STAT_RESPONSE:
+		return true;
+	case STAT_SERVICE:
+		return o->service_ns != HISTORY_NONE;
+	case STAT_COUNT:
+		return o->outcome == w->outcome && o->kind == w->kind;
+	case STAT_FAILED:
+		return request__has_failed(result);
+	case STAT_TIMED_OUT:
+		return request__has_failed(result) && o->cause == CAUSE_TIMEOUT;
+	}
+	return false;
+}
+
+/* Returns false if there are too few blocks or samples to resample. */
 static bool fill_blocks(const struct history *h, const struct statistic *w, struct blocks *b)
 {
+	_cleanup_(outcomes__free) struct outcomes x = {0};
 	struct timing t = {0};
 	size_t at;
 
 	timing__compute(h, &t);
-	divide_run(&t, w, b);
+	divide_run(h, &t, w, b);
+	outcomes__compute(h, &t, &x);
 	timing__free(&t);
 	if (b->all < 5)
 		return false;
 	b->lo = BUCKETS - 1;
+	b->requests = h->n_ops;
 	b->count = xcalloc(b->all, sizeof(*b->count));
-	if (w->stat != STAT_COUNT)
+	if (is_latency(w))
 		b->buckets = xcalloc(b->all * BUCKETS, sizeof(*b->buckets));
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op op = history__op(h, i), *o = &op;
-		int64_t since = w->stat == STAT_RESPONSE ? o->intended_ns : o->invoke_ns;
 
-		if (o->outcome != w->outcome || (w->stat == STAT_COUNT && o->kind != w->kind) ||
-		    !block_at(b, o->return_ns, &at))
+		if (!is_sample(w, o, x.result[i]) ||
+		    !block_at(b, w->stat == STAT_COUNT ? o->return_ns : o->intended_ns, &at))
 			continue;
 		b->count[at]++;
-		if (b->buckets && since != HISTORY_NONE)
-			add_latency(b, at, bucket_of(o->return_ns - since));
+		b->counted++;
+		if (b->buckets)
+			add_latency(b, at,
+				    bucket_of(w->stat == STAT_RESPONSE
+						      ? o->return_ns - o->intended_ns
+						      : o->service_ns));
 	}
-	return true;
+	return !is_latency(w) || (1 - w->quantile) * (double)b->counted >= TAIL_MIN;
 }
 
-/* Converts @n operations to the unit of a count or a rate. */
+/* Converts @n operations to the unit of a count, a rate or a ratio. */
 static double to_unit(const struct blocks *b, const struct statistic *w, double n)
 {
-	return w->per_s ? n * NS_PER_S / (double)b->length_ns : n;
+	if (w->per_request)
+		return n / (double)(b->requests ?: 1);
+	return w->per_s ? n * NS_PER_S / (double)(b->start_ns[b->strata] - b->start_ns[0]) : n;
 }
 
 static double resample(const struct blocks *b, const struct statistic *w, struct rng *rng)
@@ -203,7 +261,7 @@ static double resample(const struct blocks *b, const struct statistic *w, struct
 	uint64_t sums[BUCKETS] = {0}, n = 0, below = 0;
 	size_t c = 0;
 
-	for (size_t s = 0; s < STRATA; s++)
+	for (size_t s = 0; s < b->strata; s++)
 		for (size_t i = 0; i < b->n[s]; i++) {
 			size_t at = b->first[s] + (size_t)rng__below(rng, b->n[s]);
 
@@ -211,7 +269,7 @@ static double resample(const struct blocks *b, const struct statistic *w, struct
 			for (size_t k = b->lo; b->buckets && k <= b->hi; k++)
 				sums[k] += b->buckets[at * BUCKETS + k];
 		}
-	if (w->stat == STAT_COUNT)
+	if (!is_latency(w))
 		return to_unit(b, w, (double)n);
 	while (c + 1 < BUCKETS && (double)(below + sums[c]) < w->quantile * (double)n)
 		below += sums[c++];
@@ -225,7 +283,7 @@ double compare__noise_within(const struct history *a, const struct history *b,
 {
 	_cleanup_(cleanup_blocks) struct blocks x = {0}, y = {0};
 	struct rng rng = rng__fork(1, 0); /* a fixed seed makes the report reproducible */
-	double d[RESAMPLES], mean = 0;
+	double d[RESAMPLES], mean = 0, least = 0;
 	struct statistic w;
 
 	if (!find_statistic(m, &w) || !fill_blocks(a, &w, &x) || !fill_blocks(b, &w, &y))
@@ -238,11 +296,25 @@ double compare__noise_within(const struct history *a, const struct history *b,
 		d[i] = fabs(d[i] - mean);
 	qsort(d, RESAMPLES, sizeof(*d), by_value);
 	/* A count is uncertain by one operation, which may fall on either side of a boundary. */
-	return fmax(d[(size_t)(CONFIDENCE * RESAMPLES)],
-		    w.stat == STAT_COUNT ? to_unit(&x, &w, 1) : 0);
+	if (w.stat == STAT_COUNT)
+		least = to_unit(&x, &w, 1);
+	/* A short fault has too few blocks to vary, but its failures vary as Poisson counts do. */
+	else if (!is_latency(&w))
+		least = Z_SCORE * hypot(to_unit(&x, &w, sqrt((double)x.counted)),
+					to_unit(&y, &w, sqrt((double)y.counted)));
+	return fmax(d[(size_t)(CONFIDENCE * RESAMPLES)], least);
 }
 
 #define ALPHA 0.05
+
+/*
+ * The smallest changes of performance that are reported, as fractions of the lower value. Single runs
+ * need more, because the load of the host differs between them, and above all changes the latency.
+ */
+#define EFFECT_GROUPS 0.05
+#define EFFECT_SINGLE 0.1
+#define EFFECT_SINGLE_LATENCY 0.5
+#define EFFECT_SINGLE_LATENCY_MS 10
 
 /* ---- the numbers of a summary, by path ---- */
 
@@ -347,6 +419,17 @@ static double binomial(size_t n, size_t m)
 	return c;
 }
 
+static double smallest_effect(const struct metric *m, const struct comparison *c, bool single)
+{
+	const double lower = fmin(fabs(c->before), fabs(c->after));
+
+	if (!single)
+		return m->performance ? EFFECT_GROUPS * lower : 0;
+	if (m->unit == UNIT_MS)
+		return fmax(EFFECT_SINGLE_LATENCY * lower, EFFECT_SINGLE_LATENCY_MS);
+	return EFFECT_SINGLE * lower;
+}
+
 static void compare_groups(const struct compare_row *row, const double *a, size_t n,
 			   const double *b, size_t m, struct comparison *c)
 {
@@ -355,6 +438,7 @@ static void compare_groups(const struct compare_row *row, const double *a, size_
 
 	c->p = compare__rank_test(a, n, b, m);
 	c->noise = fmax(a[n - 1] - a[0], b[m - 1] - b[0]);
+	c->noise = fmax(c->noise, smallest_effect(row->metric, c, false));
 	if (min_p > ALPHA) {
 		c->call = "unknown";
 		snprintf(
@@ -378,8 +462,8 @@ static void compare_single(const struct compare_row *row, const struct history *
 			 "one run on each side gives no estimate of the noise");
 		return;
 	}
-	c->noise = noise;
-	c->call = fabs(change) > noise ? direction(row->metric, change) : "noise";
+	c->noise = fmax(noise, smallest_effect(row->metric, c, true));
+	c->call = fabs(change) > c->noise ? direction(row->metric, change) : "noise";
 }
 
 /* @a and @b are sorted, and one of them ends with "never", which has no noise. */
@@ -456,6 +540,92 @@ static struct comparison compare_row(const struct compare_row *row,
 	}
 	check_evidence(row, before, after, &c);
 	return c;
+}
+
+/*
+ * An error may come sooner than a response, so a service that fails more can look faster, and its
+ * cure slower. The latency says nothing then.
+ */
+static void check_latencies(const struct compare_rows *rows, struct comparison *c)
+{
+	const char *errors = "";
+
+	for (size_t i = 0; i < rows->n; i++)
+		if (rows->v[i].metric->samples == SAMPLES_FAILED_REQUESTS &&
+		    rows->v[i].metric->unit == UNIT_RATIO)
+			errors = c[i].call;
+	for (size_t i = 0; i < rows->n; i++) {
+		const struct metric *m = rows->v[i].metric;
+		const double change = c[i].after - c[i].before;
+
+		if (!m->quantile || strcmp(c[i].call, direction(m, change)) != 0 ||
+		    strcmp(errors, direction(m, -change)) != 0)
+			continue;
+		c[i].call = "unknown";
+		snprintf(c[i].reason, sizeof(c[i].reason),
+			 "the error rate changed in the opposite direction");
+	}
+}
+
+/* ---- what regressed, and what improved ---- */
+
+/*
+ * Adds the first step of @path, which may be followed by a comparison, to the array @areas. The
+ * metrics below one step, such as the percentiles of the latency, mostly show the same fact.
+ */
+static void add_area(json_t *areas, const char *path)
+{
+	size_t n = strcspn(path, ".[ <>=!"), i;
+	_cleanup_free_ char *name = NULL;
+	const json_t *x;
+
+	if (path[n] == '[' && strchr(path, ']'))
+		n = (size_t)(strchr(path, ']') + 1 - path);
+	name = xstrndup(path, n);
+	json_array_foreach(areas, i, x)
+		if (!strcmp(json_string_value(x), name))
+			return;
+	json_array_append_new(areas, json_utf8(name));
+}
+
+static const char *const judged_lists[] = {"expectations", "defaults"};
+
+const json_t *compare__expectation(const json_t *summary, const char *expr)
+{
+	const json_t *x;
+	size_t i;
+
+	for (size_t k = 0; k < ARRAY_SIZE(judged_lists); k++)
+		json_array_foreach(json_object_get(summary, judged_lists[k]), i, x)
+			if (!strcmp(json__text(x, "expr", ""), expr))
+				return x;
+	return NULL;
+}
+
+static bool is_always(const struct compare_side *s, const char *expr, enum verdict v)
+{
+	for (size_t i = 0; i < s->n; i++)
+		if (strcmp(json__text(compare__expectation(s->summary[i], expr), "verdict", ""),
+			   verdict__name(v)) != 0)
+			return false;
+	return true;
+}
+
+/* Adds the expectations that pass in all runs of @good, and fail in all of @bad. */
+static void add_expectations(json_t *areas, const struct compare_side *good,
+			     const struct compare_side *bad)
+{
+	const json_t *x;
+	size_t i;
+
+	for (size_t k = 0; k < ARRAY_SIZE(judged_lists); k++)
+		json_array_foreach(json_object_get(good->summary[0], judged_lists[k]), i, x) {
+			const char *expr = json__text(x, "expr", "");
+
+			if (is_always(good, expr, VERDICT_PASS) &&
+			    is_always(bad, expr, VERDICT_FAIL))
+				add_area(areas, expr);
+		}
 }
 
 /* ---- as JSON ---- */
@@ -546,8 +716,12 @@ static json_t *verdicts(const struct compare_side *s)
 }
 
 static enum verdict verdict_of(const struct compare_side *before, const struct compare_side *after,
-			       int regressions)
+			       size_t regressions)
 {
+	/* A cure may have a price, and the expectations say which price is too high. */
+	if (count_verdict(before, VERDICT_FAIL) == before->n &&
+	    count_verdict(after, VERDICT_PASS) == after->n)
+		return VERDICT_PASS;
 	if (regressions || (count_verdict(before, VERDICT_PASS) == before->n &&
 			    count_verdict(after, VERDICT_FAIL)))
 		return VERDICT_FAIL;
@@ -561,22 +735,30 @@ json_t *compare__runs(const struct compare_side *before, const struct compare_si
 	_cleanup_(cleanup_rows) struct compare_rows rows = {
 		.runs = before->n + after->n, .n_before = before->n, .index = json_object()};
 	json_t *numbers = json_array(), *warnings = json_array();
-	int worse = 0, improved = 0;
+	json_t *worse = json_array(), *better = json_array();
+	_cleanup_free_ struct comparison *c = NULL;
 
 	for (size_t i = 0; i < rows.runs; i++)
 		read_summary(&rows, i,
 			     i < before->n ? before->summary[i] : after->summary[i - before->n]);
+	c = xcalloc(rows.n + 1, sizeof(*c));
+	for (size_t i = 0; i < rows.n; i++)
+		c[i] = compare_row(&rows.v[i], before, after);
+	check_latencies(&rows, c);
+	add_expectations(worse, before, after);
+	add_expectations(better, after, before);
 	for (size_t i = 0; i < rows.n; i++) {
-		struct comparison c = compare_row(&rows.v[i], before, after);
-
-		worse += !strcmp(c.call, "regression");
-		improved += !strcmp(c.call, "improvement");
-		json_array_append_new(numbers, row_json(&rows.v[i], before, after, &c));
+		if (!strcmp(c[i].call, "regression"))
+			add_area(worse, rows.v[i].path);
+		if (!strcmp(c[i].call, "improvement"))
+			add_area(better, rows.v[i].path);
+		json_array_append_new(numbers, row_json(&rows.v[i], before, after, &c[i]));
 	}
 	warn(warnings, before, after);
-	return json_pack("{s:s,s:{s:o,s:o},s:o,s:o,s:o,s:i,s:i,s:o}", "verdict",
-			 verdict__name(verdict_of(before, after, worse)), "verdicts", "before",
-			 verdicts(before), "after", verdicts(after), "before", names(before),
-			 "after", names(after), "warnings", warnings, "regressions", worse,
-			 "improvements", improved, "numbers", numbers);
+	return json_pack("{s:s,s:{s:o,s:o},s:o,s:o,s:o,s:i,s:i,s:o,s:o,s:o}", "verdict",
+			 verdict__name(verdict_of(before, after, json_array_size(worse))),
+			 "verdicts", "before", verdicts(before), "after", verdicts(after), "before",
+			 names(before), "after", names(after), "warnings", warnings, "regressions",
+			 (int)json_array_size(worse), "improvements", (int)json_array_size(better),
+			 "regressed", worse, "improved", better, "numbers", numbers);
 }

@@ -128,13 +128,68 @@ static void one_run_each(void **state)
 	called(same, "recovery.goodput_baseline_per_s", "regression", NULL);
 	/* and no replica ever has them */
 	called(same, "availability.replicas_equal_s", "regression", NULL);
-	assert_number(same, "regressions", 2);
+	/* the third is the default on writes.lost */
+	assert_number(same, "regressions", 3);
 	worse = compare(&a, &slow);
 	called(worse, "latency.intended_ms.p50", "regression", NULL);
 	called(worse, "latency.service_ms.p99", "regression", NULL);
 	called(worse, "writes.acked", "equal", NULL);
+	assert_number(worse, "regressions", 1);
 	back = compare(&slow, &a);
 	called(back, "latency.intended_ms.p50", "improvement", NULL);
+}
+
+/* Two faults of 5 s. All requests fail at once in the first @failing of them; others take @ms. */
+static void add_service(struct compared_runs *r, int ms, int failing)
+{
+	struct ev_record e;
+
+	ev__run(&e, (struct ev_run){.resources = ""});
+	ev__armed(&e, "cut", 2000);
+	ev__cleared(&e, "cut", 7000, 5);
+	ev__armed(&e, "cut", 20000);
+	ev__cleared(&e, "cut", 25000, 5);
+	for (int i = 0; i < 290; i++) {
+		const bool fails =
+			(failing > 0 && i >= 20 && i < 70) || (failing > 1 && i >= 200 && i < 250);
+
+		ev__add(&e, "n1", i, i * 100, i * 100 + (fails ? 1 : ms), fails ? "fail" : "ok");
+	}
+	ev__end(&e, 30000, "complete", 0);
+	r->h[r->n] = ev__history(&e);
+	r->s[r->n] = judge__summary(r->h[r->n]);
+	/* Without final reads, the verdict would be unknown. */
+	json_object_set_new(r->s[r->n++], "verdict", json_string("pass"));
+}
+
+static void errors_and_small_changes(void **state)
+{
+	static const struct {
+		int ms[2], failing[2];
+		const char *errors, *latency, *verdict;
+	} cases[] = {
+		{{20, 20}, {0, 1}, "regression", "equal", "fail"},
+		{{20, 20}, {1, 2}, "regression", "equal", "fail"},
+		{{700, 704}, {1, 1}, "equal", "noise", "pass"},
+		{{14, 19}, {0, 0}, "equal", "noise", "pass"},
+		{{90, 20}, {0, 2}, "regression", "unknown", "fail"},
+		{{20, 90}, {2, 0}, "improvement", "unknown", "pass"},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		_cleanup_(cleanup_runs) struct compared_runs a = {0}, b = {0};
+		_cleanup_json_ json_t *c = NULL;
+
+		add_service(&a, cases[i].ms[0], cases[i].failing[0]);
+		add_service(&b, cases[i].ms[1], cases[i].failing[1]);
+		c = compare(&a, &b);
+		called(c, "requests.error_rate", cases[i].errors, NULL);
+		called(c, "latency.intended_ms.p90", cases[i].latency, NULL);
+		if (cases[i].ms[0] != cases[i].ms[1])
+			called(c, "latency.intended_ms.p99", "unknown", "no estimate of the noise");
+		assert_word_at(c, "verdict", cases[i].verdict);
+	}
 }
 
 static void several_runs(void **state)
@@ -189,6 +244,8 @@ static void bounds_never_and_unknown_runs(void **state)
 		{TIME("fail", "\"never\"", ""), TIME("pass", "9", ""), "improvement", "pass"},
 		{TIME("pass", "9", ""), TIME("unknown", "0", ""), "unknown", "unknown"},
 		{TIME("pass", "9", ""), TIME("fail", "9", ""), "equal", "fail"},
+		{TIME("pass", "9", ""), TIME("pass", "9.05", ""), "noise", "pass"},
+		{TIME("fail", "1", ""), TIME("pass", "5", ""), "regression", "pass"},
 	};
 
 	(void)state;
@@ -198,6 +255,22 @@ static void bounds_never_and_unknown_runs(void **state)
 		called(c, "recovery.time_s", cases[i].call, NULL);
 		assert_word_at(c, "verdict", cases[i].verdict);
 	}
+}
+
+#define RULES(a, b)                                                                          \
+	TIME("fail", "1",                                                                    \
+	     ",\"defaults\":[{\"expr\":\"invariants[a.1].verdict == pass\",\"verdict\":\"" a \
+	     "\"}],\"expectations\":[{\"expr\":\"writes.lost<1\",\"verdict\":\"" b "\"}]")
+
+static void changed_expectations(void **state)
+{
+	_cleanup_json_ json_t *c = compare_times(RULES("fail", "pass"), RULES("pass", "fail"));
+
+	(void)state;
+	assert_string_equal(json_string_value(json_array_get(at(c, "improved"), 0)),
+			    "invariants[a.1]");
+	assert_string_equal(json_string_value(json_array_get(at(c, "regressed"), 0)), "writes");
+	assert_word_at(c, "verdict", "fail");
 }
 
 /* ---- false positives ---- */
@@ -247,7 +320,9 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(rank_test),
 		cmocka_unit_test(one_run_each),
+		cmocka_unit_test(errors_and_small_changes),
 		cmocka_unit_test(several_runs),
+		cmocka_unit_test(changed_expectations),
 		cmocka_unit_test(bounds_never_and_unknown_runs),
 		cmocka_unit_test(false_positives_are_rare),
 	};
