@@ -5,6 +5,7 @@
 #include "lib/compare.h"
 #include "observe/traffic/bins.h"
 #include "observe/traffic/listen.h"
+#include "observe/traffic/port_owners.h"
 
 #include <string.h>
 
@@ -30,6 +31,7 @@ struct sampler {
 	uint64_t unnamed_flows;		  /* connections that got no service row of their own */
 
 	struct listen_monitor *listens;
+	struct port_owners *owners;
 	uint64_t next_bin; /* the first bin that was not read yet */
 	int64_t next_reasons_ns, reasons_from_ns;
 	struct dp_reason *reasons[DP_N_REASON_KINDS]; /* the last ones that were recorded */
@@ -62,6 +64,7 @@ int sampler__open(const struct observer_config *cfg, const struct instances *ins
 	*t = (struct sampler){.cfg = cfg, .instances = instances, .dp = dp};
 	t->traffic = xcalloc(cfg->e->n_endpoints + 1, sizeof(*t->traffic));
 	t->listens = listen_monitor__new();
+	t->owners = port_owners__new(cfg->selection->dp);
 	r = add_instances(t, err);
 	if (r) {
 		sampler__free(t);
@@ -78,6 +81,7 @@ void sampler__free(struct sampler *t)
 	if (!t)
 		return;
 	listen_monitor__free(t->listens);
+	port_owners__free(t->owners);
 	for (size_t i = 0; i < DP_N_REASON_KINDS; i++)
 		free(t->reasons[i]);
 	free(t->traffic);
@@ -173,9 +177,12 @@ struct bin_batch {
 static void record_bins(const struct dp_bins *b, void *arg)
 {
 	const struct bin_batch *batch = arg;
+	struct dp_bins named = *b;
 
+	if (!port_owners__resolve(batch->sampler->owners, &named))
+		return;
 	journal__event(batch->sampler->cfg->journal, EVENT_BINS, batch->now,
-		       bins__event(b, batch->start_ns, batch->bin_ns));
+		       bins__event(&named, batch->start_ns, batch->bin_ns));
 }
 
 static uint64_t bins_per_event(int64_t bin_ns)
@@ -208,16 +215,26 @@ static void consume_bins(struct sampler *t, int64_t now, uint64_t end, uint64_t 
 
 /* ---- listening sockets ---- */
 
-static void record_listen(const struct listen_sample *s, void *arg)
+struct listen_round {
+	struct sampler *sampler;
+	int64_t now;
+};
+
+static bool record_listen(const struct listen_sample *s, void *arg)
 {
-	struct sampler *t = arg;
+	const struct listen_round *round = arg;
+	struct sampler *t = round->sampler;
+	const char *node = port_owners__name(t->owners, s, round->now);
 
 	dataplane__add_service(t->dp, s->port);
+	if (!node)
+		return false;
 	journal__event(t->cfg->journal, EVENT_LISTEN, journal__now(t->cfg->journal),
-		       json_pack("{s:s,s:i,s:I,s:I,s:I,s:I}", "node", s->node, "port", (int)s->port,
+		       json_pack("{s:s,s:i,s:I,s:I,s:I,s:I}", "node", node, "port", (int)s->port,
 				 "queue", (json_int_t)s->queue, "backlog", (json_int_t)s->backlog,
 				 "overflows", (json_int_t)s->overflows, "drops",
 				 (json_int_t)s->drops));
+	return true;
 }
 
 /* ---- reasons for drops and resets ---- */
@@ -257,7 +274,7 @@ void sampler__tick(struct sampler *t, int64_t now)
 	if (!t)
 		return;
 	bin_ns = t->cfg->e->traffic_bin_ns;
-	listen_monitor__sample(t->listens, record_listen, t);
+	listen_monitor__sample(t->listens, record_listen, &(struct listen_round){t, now});
 	if (now >= t->next_reasons_ns) {
 		record_reasons(t, now);
 		t->next_reasons_ns = now + REASONS_EVERY_NS;
@@ -274,7 +291,7 @@ void sampler__finish(struct sampler *t, int64_t now)
 
 	if (!t)
 		return;
-	listen_monitor__sample(t->listens, record_listen, t);
+	listen_monitor__sample(t->listens, record_listen, &(struct listen_round){t, now});
 	record_reasons(t, now);
 	consume_bins(t, now, (uint64_t)(now / t->cfg->e->traffic_bin_ns) + 1,
 		     bins_per_event(t->cfg->e->traffic_bin_ns));

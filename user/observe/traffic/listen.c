@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "lib/array.h"
-#include "lib/os/netns.h"
 #include "observe/traffic/listen.h"
 #include "lib/cleanup.h"
 #include "lib/os/netlink.h"
@@ -21,7 +20,7 @@ enum {
 
 struct listen_port {
 	uint16_t port;
-	uint32_t queue, backlog;
+	uint32_t inode, queue, backlog;
 	struct listen_sample reported; /* the last sample; .node is NULL before the first */
 };
 
@@ -134,6 +133,7 @@ static int on_listener(const struct nlmsghdr *h, void *arg)
 		return MNL_CB_OK;
 	p = port_of(arg, ntohs(m->id.idiag_sport));
 	if (p) {
+		p->inode = p->inode ?: m->idiag_inode;
 		p->queue += m->idiag_rqueue;
 		p->backlog += m->idiag_wqueue;
 	}
@@ -162,17 +162,21 @@ static void report_change(const struct monitored_netns *s, struct listen_port *p
 			  uint64_t overflows, uint64_t drops, listen_sample_fn *fn, void *arg)
 {
 	const struct listen_sample *last = &p->reported;
+	struct listen_sample now;
 
 	if (last->node && p->queue == last->queue && p->backlog == last->backlog &&
 	    overflows == last->overflows && drops == last->drops)
 		return;
-	p->reported = (struct listen_sample){.node = s->node,
-					     .port = p->port,
-					     .queue = p->queue,
-					     .backlog = p->backlog,
-					     .overflows = overflows,
-					     .drops = drops};
-	fn(&p->reported, arg);
+	now = (struct listen_sample){.node = s->node,
+				     .netns = s->id,
+				     .inode = p->inode,
+				     .port = p->port,
+				     .queue = p->queue,
+				     .backlog = p->backlog,
+				     .overflows = overflows,
+				     .drops = drops};
+	if (fn(&now, arg))
+		p->reported = now;
 }
 
 static void sample(struct monitored_netns *s, listen_sample_fn *fn, void *arg)
@@ -180,7 +184,7 @@ static void sample(struct monitored_netns *s, listen_sample_fn *fn, void *arg)
 	uint64_t overflows = 0, drops = 0;
 
 	for (size_t i = 0; i < s->n; i++)
-		s->ports[i].queue = s->ports[i].backlog = 0;
+		s->ports[i].inode = s->ports[i].queue = s->ports[i].backlog = 0;
 	if (dump(s, AF_INET) || dump(s, AF_INET6))
 		return;
 	read_overflows(s, &overflows, &drops);

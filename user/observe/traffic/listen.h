@@ -7,7 +7,9 @@
 #define CHAOS_OBSERVE_LISTEN_H
 
 #include "lib/error.h"
+#include "lib/os/netns.h"
 
+#include <stdbool.h>
 #include <stdint.h>
 
 struct listen_monitor;
@@ -15,12 +17,15 @@ struct listen_monitor;
 /* The sum of all listeners on one port of one namespace. */
 struct listen_sample {
 	const char *node;
+	struct netns_id netns;
 	uint16_t port;
+	uint32_t inode;		   /* of one of its listeners; 0 if it was closed */
 	uint32_t queue, backlog;   /* sums over its listeners */
 	uint64_t overflows, drops; /* of the namespace, since listen_monitor__add() */
 };
 
-typedef void listen_sample_fn(const struct listen_sample *s, void *arg);
+/* Returns false to get the sample again the next time, even if it has not changed. */
+typedef bool listen_sample_fn(const struct listen_sample *s, void *arg);
 
 struct listen_monitor *listen_monitor__new(void);
 void listen_monitor__free(struct listen_monitor *l); /* accepts NULL */
