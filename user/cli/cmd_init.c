@@ -15,6 +15,8 @@
 enum { BASELINE_S = 5, PARTITION_S = 5, AFTER_PARTITION_S = 10, RESET_S = 2, AFTER_RESET_S = 8 };
 /* Further dependencies are left as comments, so that the first run stays short. */
 enum { DEPENDENCIES_MAX = 4 };
+/* A tenth of the requests in a partition may time out, as do those that it catches in flight. */
+enum { RATE_PER_S = 10, TIMEOUT_S = 2, TIMEOUTS_MAX = RATE_PER_S * PARTITION_S / 10 };
 
 struct init_args {
 	struct cli_files selectors;
@@ -102,6 +104,11 @@ static bool is_used(const struct survey *v, const struct app_service *x)
 	return false;
 }
 
+static bool is_dependency(const struct survey *v, const struct app_service *x)
+{
+	return v->url && is_relevant(v, x) && is_used(v, x);
+}
+
 /* Without HTTP, the target is a server: preferably one for which chaos has clients. */
 static const struct app_service *default_target(const struct survey *v)
 {
@@ -130,7 +137,7 @@ static int add_schedule(struct text *t, const struct survey *v, const struct app
 		"  faults:\n",
 		PARTITION_S);
 	for (const struct app_service *x = v->services.v; x < v->services.v + v->services.n; x++)
-		if (v->url && is_relevant(v, x) && is_used(v, x) && n++ < DEPENDENCIES_MAX)
+		if (is_dependency(v, x) && n++ < DEPENDENCIES_MAX)
 			at = add_faults(t, v, x, at, true);
 	if (!n)
 		at = add_faults(t, v, target, at, true);
@@ -161,7 +168,39 @@ static void add_http_workload(struct text *t, const struct survey *v)
 	if (v->status >= 400 && v->status < 500)
 		text__add(t, "        expect_status: [%d]  # its response without a fault\n",
 			  v->status);
-	text__add(t, "        rate: 10/s\n        timeout: 2s\n");
+	text__add(t, "        rate: %d/s\n        timeout: %ds\n", RATE_PER_S, TIMEOUT_S);
+}
+
+static void add_expectations(struct text *t, const struct survey *v)
+{
+	const char *item;
+	size_t n = 0;
+
+	text__add(
+		t,
+		"  # Requests may fail during a fault. The run fails if errors or an outage outlast it\n"
+		"  # (`chaos help verdict`).\n");
+	for (const struct app_service *x = v->services.v; x < v->services.v + v->services.n; x++) {
+		if (!is_dependency(v, x) || n++ >= DEPENDENCIES_MAX)
+			continue;
+		if (n == 1)
+			text__add(
+				t,
+				"  expect:\n"
+				"    # While a server is unreachable, the application must still respond, if only with an error.\n"
+				"    # If its own timeouts are longer than %d s, raise `timeout` above, and `for` beyond that.\n",
+				TIMEOUT_S);
+		text__add(t, "    - requests.timed_out in fault %s-down <= %d\n", x->name,
+			  TIMEOUTS_MAX);
+	}
+	item = n ? "    # - " : "  #   - ";
+	text__add(t, "%s  # Add what else must be true, for example:\n%s", n ? "  " : "",
+		  n ? "" : "  # expect:\n");
+	text__add(
+		t,
+		"%srecovery.time <= 3s\n"
+		"%srequests.error_rate <= 1%%  # if the application should work without these servers\n",
+		item, item);
 }
 
 static void add_clients(struct text *t, const struct survey *v, const struct app_service *x)
@@ -183,13 +222,7 @@ static void add_clients(struct text *t, const struct survey *v, const struct app
 			"      - {name: chaos, %s, target: %s, port: %u, rate: 20/s}\n",
 			x->known->workload, x->name,
 			app_service__listens_on(x, x->known->port) ? x->known->port : x->ports[0]);
-	text__add(
-		t,
-		"  # Requests may fail during a fault. The run fails if errors or an outage outlast it\n"
-		"  # (`chaos help verdict`). Add what else must be true, for example:\n"
-		"  # expect:\n"
-		"  #   - recovery.time <= 3s\n"
-		"  #   - requests.error_rate <= 1%%  # if the application should work without these servers\n");
+	add_expectations(t, v);
 }
 
 static void print_experiment(const struct survey *v, const struct app_service *target)
