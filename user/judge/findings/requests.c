@@ -111,6 +111,32 @@ static void recovered(struct finding *f)
 			     as_rate(finding__number(f, "recovery.goodput_after_per_s")).v);
 }
 
+/* With several faults, names the one in which the workload had its last success, if there is one. */
+static void say_last_fault(struct finding *f, int workload)
+{
+	const struct history *h = f->h;
+	int64_t last_ns = HISTORY_NONE, start_ns = INT64_MIN;
+	const char *name = NULL;
+
+	for (size_t i = 0; i < h->n_ops && h->n_faults > 1; i++) {
+		const struct history_op o = history__op(h, i);
+
+		if (o.workload == workload && request__is_served(&o))
+			last_ns = o.return_ns;
+	}
+	if (last_ns == HISTORY_NONE || last_ns > f->a->timing.end_ns - RECOVERY_NEVER_NS)
+		return;
+	for (const struct history_fault *x = h->faults; x < h->faults + h->n_faults; x++)
+		for (const struct window *w = x->actual.v; w < x->actual.v + x->actual.n; w++)
+			if (w->start_ns > start_ns && w->start_ns <= last_ns + PAUSE_NS &&
+			    w->end_ns > last_ns) {
+				start_ns = w->start_ns;
+				name = x->name;
+			}
+	if (name)
+		finding__say(f, " (no request has succeeded since fault %s)", name);
+}
+
 static void never_recovered(struct finding *f)
 {
 	const struct timing *t = &f->a->timing;
@@ -134,6 +160,7 @@ static void never_recovered(struct finding *f)
 		finding__say(f, " in the %s after the heal", as_seconds(tail_ns).v);
 	else
 		finding__say(f, " between the faults");
+	say_last_fault(f, f->a->recovery.workload);
 	if (f->h->n_workloads > 1 || !finding__has(f, "recovery.goodput_baseline_per_s") ||
 	    !finding__has(f, "recovery.goodput_after_per_s"))
 		return;

@@ -19,6 +19,26 @@ static int64_t fails(struct ev_record *e, int64_t value, int64_t from_ms, int64_
 	return value;
 }
 
+static void names_the_fault_that_ended_the_service(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+	int64_t v;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){.faults = CUT_OF("down", "") "," CUT_OF("reset", "")});
+	ev__armed(&e, "down", 5000);
+	ev__cleared(&e, "down", 7000, 5);
+	ev__armed(&e, "reset", 18000);
+	ev__cleared(&e, "reset", 20000, 5);
+	v = acks(&e, "n2", 0, 0, 5000, 40);
+	v = fails(&e, v, 5000, 7000, 40);
+	v = acks(&e, "n2", v, 7000, 18000, 40);
+	fails(&e, v, 18000, 30000, 40);
+	s = ev__until(&e, 30000, "final");
+	assert_true(ev__says(s, "after the heal (no request has succeeded since fault reset)"));
+}
+
 static void recovery(void **state)
 {
 	struct ev_record e;
@@ -134,6 +154,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(recovery),
+		cmocka_unit_test(names_the_fault_that_ended_the_service),
 		cmocka_unit_test(a_pause_is_no_relapse),
 		cmocka_unit_test(latencies_are_order_statistics),
 	};
