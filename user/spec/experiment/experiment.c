@@ -24,6 +24,17 @@ const struct endpoint *experiment__endpoint(const struct experiment *e, const ch
 	return NULL;
 }
 
+/* Returns whether the key `host` of YAML or JSON is just before @p. */
+static bool follows_host_key(const char *text, const char *p)
+{
+	const size_t n = strlen("host");
+	bool colon = false;
+
+	while (p > text && strchr(" \"':", p[-1]))
+		colon |= *--p == ':';
+	return colon && (size_t)(p - text) >= n && !strncmp(p - n, "host", n);
+}
+
 bool endpoint__is_named_in(const char *name, const char *text)
 {
 	const size_t n = strlen(name);
@@ -34,6 +45,8 @@ bool endpoint__is_named_in(const char *name, const char *text)
 		if (!strncmp(p - 2, "${", 2) && !strncmp(p + n, ".ip", 3))
 			return true;
 		if ((!strncmp(p - 2, "//", 2) || p[-1] == '@') && strchr(":/?\"' \n", p[n]))
+			return true;
+		if (follows_host_key(text, p) && strchr(",}\"' \n", p[n]))
 			return true;
 	}
 	return false;

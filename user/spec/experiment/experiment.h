@@ -345,7 +345,7 @@ int64_t probe_spec__settle_ns(const struct experiment *e, const struct probe_spe
 
 const struct endpoint *experiment__endpoint(const struct experiment *e, const char *name);
 
-/* True if @text refers to the endpoint @name, as ${NAME.ip} or as the host of a URL. */
+/* True if @text refers to the endpoint @name, as ${NAME.ip}, as the host of a URL, or as `host`. */
 bool endpoint__is_named_in(const char *name, const char *text);
 
 /* True if the endpoint is one server that is known only by its address or DNS name. */

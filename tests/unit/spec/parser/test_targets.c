@@ -475,12 +475,22 @@ static void test_any_combination(void **state)
 	assert_true(refused < 100);
 }
 
+static void test_names_to_resolve(void **state)
+{
+	(void)state;
+	assert_true(endpoint__is_named_in("db", "url: http://db:80/"));
+	assert_true(endpoint__is_named_in("db", "sql: {host: db, user: shop}"));
+	assert_true(endpoint__is_named_in("db", "{\"host\":\"db\"}"));
+	assert_false(endpoint__is_named_in("db", "sql: {host: db.example, database: db}"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_good),
 		cmocka_unit_test(test_bad),
 		cmocka_unit_test(test_union),
+		cmocka_unit_test(test_names_to_resolve),
 		cmocka_unit_test(test_any_combination),
 	};
 
