@@ -29,10 +29,17 @@ web=$!
 bg+=("$web")
 check "the service responds" wait_until 120 ip netns exec "$A" curl -sf http://127.0.0.1:8080/
 
+ip netns exec "$A" socat TCP-LISTEN:7001 PIPE 2>/dev/null &
+unused=$!
+bg+=("$unused")
+check "a server that nobody calls listens" wait_until 120 sh -c "ip netns exec $A ss -Htln sport = :7001 | grep -q ."
+like "the connections of its neighbours do not explain why nothing was hit" "there is no connection between them" \
+	"$("$CHAOS" inject delay 1ms --to "tree:$unused" -- true 2>&1)"
+
 out=$("$CHAOS" explore --links --hold 2s -o "$tmp/out" --url http://127.0.0.1:8080/ --from "pid:$web" "tree:$web" "tree:$db" 2>&1)
 is "something was found: exit status" 1 $?
-is "the link and its port" "$web>$db 7000" "$(jq -r '.links[] | "\(.from)>\(.to) \(.ports[])"' "$tmp/out/summary.json")"
-like "the finding" "No recovery: after a reset between $web and $db" "$out"
+is "the link and its port" "python3>socat 7000" "$(jq -r '.links[] | "\(.from)>\(.to) \(.ports[])"' "$tmp/out/summary.json")"
+like "the finding" "No recovery: after a reset between python3 and socat" "$out"
 is "no trial runs against the broken service" "not tested,not tested" \
 	"$(jq -r '[.links[0].faults[1:][].says] | join(",")' "$tmp/out/summary.json")"
 [ "$tap_bad" = 0 ] || diag "$out"

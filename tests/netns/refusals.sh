@@ -82,6 +82,7 @@ at: 1s, to: db, rate: {@} | rate: 1mbit | bandwidth: 1mbit
 at: 1s, to: db, rate: {bandwidth: 1mbit, @} | buffer: 16kb | burst: 16kb
 at: 1s, to: db, rate: {bandwidth: 1mbit, @} | limit: 1000 | queue: 64kb
 at: 1s, partition: @ | [web, db] | {halves: [[web], [db]]}
+at: 1s, @ | from: db, to: web, partition: {isolate: db} | partition: {simplex: {from: db, to: web}}
 at: 1s, partition: @ | true | {isolate: db}
 at: 1s, partition: {@} | between: [web, db] | halves: [[web], [db]]
 at: 1s, partition: {@} | from: web, to: db | simplex: {from: web, to: db}
@@ -153,6 +154,7 @@ command_line()
 }
 check_file "$lab" >/dev/null
 echo 'services: {web: {image: nginx}}' >compose.yaml
+like "a run that is refused announces no report" "exists already" "$(command_line "run FILE -o . --listen 0" | grep -m 1 'exists already\|report is at')"
 rows command_line <<EOF
 @ | validate FILE | chaos check FILE
 @ | list | chaos status

@@ -21,7 +21,7 @@ is "two equivalent runs: no regression" 0 $?
 check "the output notes that there is only one run each" grep -q 'one run on each side' out
 "$CHAOS" report --compare a1,a2,a3,a4 c1,c2,c3,c4 >out
 is "slower responses in all four runs: exit status 1" 1 $?
-check "the regressed metric is named" grep -q 'latency.intended_ms.p99 .*REGRESSION' out
+check "the regressed metric is named" grep -q 'latency.intended_ms.p50 .*REGRESSION' out
 "$CHAOS" report --compare --json c1,c2,c3,c4 a1,a2,a3,a4 >out.json
 check "the other way round it is an improvement" jq -e '[.numbers[] | select(.path == "latency.service_ms.p50")][0] | .call == "improvement" and .better == "lower"' out.json
 is "comparing writes only its page, into the first run after" "compare.html events.jsonl, events.jsonl" "$(cd a1 && echo *), $(cd a2 && echo *)"

@@ -102,6 +102,20 @@ static void add_containers(json_t *endpoints, const struct snapshot *s,
 	}
 }
 
+/* Returns the process whose PID is in the selector @text, as in `tree:4711`, or NULL. */
+static const struct discover_process *
+process_named_by(const struct snapshot *s, const struct discover_match *m, const char *text)
+{
+	int pid;
+
+	if (sscanf(text, "pid:%d", &pid) != 1 && sscanf(text, "tree:%d", &pid) != 1)
+		return NULL;
+	for (size_t i = 0; i < m->n_processes; i++)
+		if (s->processes[m->processes[i]].pid == pid)
+			return &s->processes[m->processes[i]];
+	return NULL;
+}
+
 static int add_selector(json_t *endpoints, const struct snapshot *s, const char *text,
 			struct error *err)
 {
@@ -124,7 +138,10 @@ static int add_selector(json_t *endpoints, const struct snapshot *s, const char 
 	if (t.kind == SELECTOR_CONTAINER && has_several(s, &m)) {
 		add_containers(endpoints, s, &m);
 	} else {
-		name_for(endpoints, text, name);
+		const struct discover_process *p = process_named_by(s, &m, text);
+		_cleanup_free_ char *program = p ? xasprintf("comm:%s", p->comm) : NULL;
+
+		name_for(endpoints, program ?: text, name);
 		json_object_set(endpoints, name, o);
 	}
 	return 0;

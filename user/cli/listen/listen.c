@@ -183,7 +183,8 @@ int listen__execute(const char *address, const struct experiment *e, const struc
 	_cleanup_(cleanup_listener) struct listener l = {.fd = -1};
 	struct run_options with = *opts;
 
-	if (!address)
+	/* The run refuses a directory that exists, so there will be no report to announce. */
+	if (!address || (opts->out && !access(opts->out, F_OK)))
 		return run__execute(e, opts, ret, err);
 	if (listener__start(&l, address, e, false, err))
 		return EXIT_USAGE;

@@ -260,6 +260,7 @@ static bool is_side(const struct diagnosis *d, const struct discover_netns *n)
 
 		for (size_t k = 0; k < d->r->n_members; k++)
 			if (e->from.any != e->to.any && is_on(e->from.any ? &e->to : &e->from, k) &&
+			    !d->r->members[k].n_processes &&
 			    scope_member__has_netns(&d->r->members[k], n->id.ino))
 				return true;
 	}

@@ -151,7 +151,7 @@ static void read_partition(struct reader *r, const struct yaml_node *n, struct f
 	if (!kinds && reader__errors(r) == errors)
 		reader__error(
 			r, n->pos,
-			"a partition needs one of isolate, halves, groups, bridge, majorities_ring, simplex");
+			"a partition needs one of isolate, halves, groups, bridge, majorities_ring or, for one direction, `simplex: {from: db, to: web}`");
 	if (kinds && !yaml__get(n, "bridge"))
 		reader__reject_key(r, n, "of",
 				   "requires `bridge`; {random: N, of: [...]} has its own");
@@ -223,9 +223,11 @@ static const struct foreign_spelling foreign_partition_keys[] = {
 /* clang-format on */
 
 const struct fault_type fault_type__partition = {
-	.options = KEYS("a partition", "Partitions the network between endpoints.", options,
-			.foreign = foreign_partition_keys,
-			.example = "`{halves: [[web], [db]]}` or `{isolate: db}`"),
+	.options = KEYS(
+		"a partition", "Partitions the network between endpoints.", options,
+		.foreign = foreign_partition_keys,
+		.example =
+			"`{halves: [[web], [db]]}`, `{isolate: db}` or, for one direction, `{simplex: {from: db, to: web}}`"),
 	.offset = offsetof(struct fault, partition),
 	.read = read_partition,
 	.check_combination = check_combination,

@@ -193,7 +193,9 @@ static void check_edges(struct reader *r, const struct yaml_node *n, const struc
 		for (size_t i = 0; i < ARRAY_SIZE(sides); i++)
 			reader__reject_key(
 				r, n, sides[i],
-				"cannot be combined with a partition, which has its own sets");
+				yaml__get(n, "from") && yaml__get(n, "to")
+					? "cannot be combined with a partition; for one direction, use `partition: {simplex: {from: db, to: web}}`"
+					: "cannot be combined with a partition, which has its own sets");
 		return;
 	}
 	if (fault__is_process(f)) {
