@@ -33,7 +33,7 @@ run_by()
 	"chaos report --compare"*) echo tests/unit/report/test_compare.sh ;;
 	"kubectl "*) echo tests/kube/test_quickstart.sh ;;
 	"chgrp "*) echo tests/safety/test_caps.sh ;;
-	"chaos explore --links --url "*) echo tests/netns/explore_compose.sh ;;
+	"chaos explore --links --url "*) echo tests/long/explore_compose.sh ;;
 	"chaos init "* | "chaos run first.yaml" | "chaos inject "*compose:*" -- "*) echo tests/long/init_compose.sh ;;
 	"chaos examples") echo tests/unit/cli/test_examples.sh ;;
 	"chaos run --example redis-sentinel-split-brain") echo tests/experiments/test_redis_sentinel.sh ;;

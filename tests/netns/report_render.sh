@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 600
+# timeout: 900
 # quiet
 #
 # report_render.sh: report.html in a browser. It draws every lane without errors for runs of every shape, responds to

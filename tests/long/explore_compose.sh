@@ -13,9 +13,9 @@ done
 [ "${CHAOS_OWN_NET-}" ] || CHAOS_OWN_NET=1 exec unshare --net "$0" "$@"
 ip link set lo up
 # shellcheck source=tests/netns/tools/podman.sh
-. "$(dirname "$0")/tools/podman.sh"
+. "$(dirname "$0")/../netns/tools/podman.sh"
 # shellcheck source=tests/netns/tools/compose.sh
-. "$(dirname "$0")/tools/compose.sh"
+. "$(dirname "$0")/../netns/tools/compose.sh"
 
 # An image with the host's Python and its libraries.
 mkdir -p "$tmp/image/tmp" "$tmp/image/etc"
