@@ -6,7 +6,9 @@
 #include "fake.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
+#include "lib/os/wait.h"
 #include "systems/system.h"
+#include "systems/transport/program.h"
 
 #include <setjmp.h>
 #include <signal.h>
@@ -359,6 +361,27 @@ static void test_tcp(void **state)
 	assert_int_equal(OUTCOME_FAIL, by_tcp(&nobody, TIMEOUT_NS).outcome);
 }
 
+/* The caller was stalled beyond its deadline, while the program wrote and then exited or not. */
+static void test_output_after_the_deadline(void **state)
+{
+	char *exits[] = {P("echo"), P("leader"), NULL}, *continues[] = {P("yes"), NULL}, buf[16];
+	struct program p;
+	size_t len;
+
+	(void)state;
+	assert_int_equal(0, program__start(exits, 0, &p));
+	assert_true(wait__for(p.pidfd, POLLIN, clock__now() + TIMEOUT_NS) > 0);
+	assert_int_equal(0, program__collect(&p, clock__now() - 1, buf, sizeof(buf), &len));
+	assert_string_equal("leader\n", buf);
+	program__kill(&p);
+
+	assert_int_equal(0, program__start(continues, 0, &p));
+	assert_true(wait__for(p.out, POLLIN, clock__now() + TIMEOUT_NS) > 0);
+	assert_int_equal(-ETIMEDOUT,
+			 program__collect(&p, clock__now() - 1, buf, sizeof(buf), &len));
+	program__kill(&p);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -372,6 +395,7 @@ int main(void)
 		cmocka_unit_test(test_session_that_starts_slowly),
 		cmocka_unit_test(test_response_matches_no_pattern),
 		cmocka_unit_test(test_queue_without_list),
+		cmocka_unit_test(test_output_after_the_deadline),
 	};
 
 	signal(SIGPIPE, SIG_IGN);

@@ -14,6 +14,7 @@
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/memory.h"
+#include "lib/os/wait.h"
 #include "lib/str/pattern.h"
 #include "systems/parsers.h"
 #include "systems/transport/http.h"
@@ -212,15 +213,21 @@ static int read_session(struct custom_probe *p, int64_t deadline_ns)
 {
 	while (p->len < RESPONSE_MAX) {
 		const char *nl;
-		ssize_t n = sock__recv(p->session.out, p->response + p->len, RESPONSE_MAX - p->len,
-				       deadline_ns);
+		int r = wait__for(p->session.out, POLLIN, deadline_ns);
+		ssize_t n;
 
+		if (r < 0)
+			return r;
+		/* sock__recv() would discard late data, for which the next query would then wait. */
+		n = read(p->session.out, p->response + p->len, RESPONSE_MAX - p->len);
 		if (n <= 0)
-			return n ? (int)n : -ECONNRESET;
+			return n ? -errno : -ECONNRESET;
 		p->len = custom__clean(p->response, p->len + (size_t)n);
 		nl = memrchr(p->response, '\n', p->len);
 		if (nl && role_of(p, (size_t)(nl + 1 - p->response)) != PROBE_NONE)
 			return 0;
+		if (clock__now() > deadline_ns)
+			return -ETIMEDOUT;
 	}
 	return -EMSGSIZE;
 }

@@ -120,12 +120,18 @@ int program__kill(struct program *p)
 	return status;
 }
 
-/* Read all available data. Returns false at the end of the stream. */
-static bool drain(int fd, char *buf, size_t size, size_t *len, int64_t deadline_ns)
+/* The default of fs.pipe-max-size. */
+#define PIPE_MAX_BYTES (1 << 20)
+
+/*
+ * Read all that is in the pipe, but not all that a program may write meanwhile. Returns false at
+ * the end of the stream.
+ */
+static bool drain(int fd, char *buf, size_t size, size_t *len)
 {
 	char sink[4096];
 
-	while (clock__now() < deadline_ns) {
+	for (ssize_t total = 0; total < PIPE_MAX_BYTES;) {
 		bool keep = *len + 1 < size;
 		ssize_t n =
 			read(fd, keep ? buf + *len : sink, keep ? size - 1 - *len : sizeof(sink));
@@ -136,6 +142,7 @@ static bool drain(int fd, char *buf, size_t size, size_t *len, int64_t deadline_
 			return n < 0 && errno == EAGAIN;
 		if (keep)
 			*len += (size_t)n;
+		total += n;
 	}
 	return true;
 }
@@ -154,17 +161,17 @@ int program__collect(const struct program *p, int64_t deadline_ns, char *buf, si
 
 		if (n < 0 && errno != EINTR)
 			return -errno;
-		if (n <= 0 && left <= 0)
-			return -ETIMEDOUT;
-		if (n > 0 && fds[1].revents && !drain(p->out, buf, size, &len, deadline_ns))
+		if (n > 0 && fds[1].revents && !drain(p->out, buf, size, &len))
 			fds[1].fd = -1;
 		/* Its children may keep the pipe open, so do not wait for the end of the stream. */
 		if (n > 0 && fds[0].revents) {
 			if (fds[1].fd >= 0)
-				drain(p->out, buf, size, &len, deadline_ns);
+				drain(p->out, buf, size, &len);
 			buf[len] = '\0';
 			*ret_len = len;
 			return 0;
 		}
+		if (left <= 0)
+			return -ETIMEDOUT;
 	}
 }
