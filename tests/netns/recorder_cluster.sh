@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 60
+# timeout: 180
 #
 # A Redis Cluster workload whose clients connect to a node that serves no slots.
 . "$(dirname "$0")/../lib/tap.sh"
@@ -24,16 +24,20 @@ is_whole()
 }
 node 7001
 node 7002
-check "servers are up" wait_until 10 cli 7001 ping
-check "both are up" wait_until 10 cli 7002 ping
+check "servers are up" wait_until 60 cli 7001 ping
+check "both are up" wait_until 60 cli 7002 ping
 cli 7002 cluster addslotsrange 0 16383 >/dev/null
-cli 7001 cluster meet 127.0.0.1 7002 >/dev/null
-check "they form a cluster" wait_until 20 is_whole
+# A node gives up a handshake that takes longer than the node timeout.
+meet()
+{
+	cli 7001 cluster meet 127.0.0.1 7002 && wait_until 10 is_whole
+}
+check "they form a cluster" wait_until 60 meet
 up()
 {
 	[ -n "$first" ] || node 7002
 	first=
-	wait_until 20 is_whole
+	wait_until 60 is_whole
 }
 first=1
 killed_and_back redis-cluster 7001 up -R 0.1

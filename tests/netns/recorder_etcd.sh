@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 90
+# timeout: 240
 #
 # Role probes and a workload on a real three-member etcd cluster.
 . "$(dirname "$0")/../lib/tap.sh"
@@ -39,45 +39,32 @@ for n in 1 2 3; do probes+=(-p "etcd,n$n,127.0.0.$n,0"); done
 
 rec_up "${probes[@]}"
 is "probes start" 0 $?
-check "a server that is not up yet is an error" wait_until 5 role_is n1 error
-like "with the reason" 'refused' "$(role n1 error)"
+eventually "a server that is not up yet is an error, with the reason" has_error n1 refused
 for n in 1 2 3; do etcd $n; done
-check "the cluster is up" wait_until 20 ctl endpoint health
+check "the cluster is up" wait_until 60 ctl endpoint health
 
-# claims: prints the nodes whose latest sample claims leadership.
-claims()
+# A stall of the host may cause an election at any time, so each of these checks is about one moment.
+agrees()
 {
-	local n
+	local id is_leader term
 
-	for n in 1 2 3; do role_is n$n true claim && echo n$n; done
+	one_claim n1 n2 n3 && IFS=, read -r id is_leader term < <(status "${leader#n}" 2,5,7) &&
+		[ "$is_leader $term" = "true $epoch" ] && role_is "n$((${leader#n} % 3 + 1))" "follower $id" role leader
 }
-
-one_claim()
-{
-	[ "$(claims | wc -l)" -eq 1 ]
-}
-
-check "one member is the leader" wait_until 10 one_claim
-leader=$(claims)
-leader=${leader#n}
-follower=$((leader % 3 + 1))
-is "etcdctl agrees" true "$(status "$leader" 5)"
-check "the others are followers" wait_until 5 role_is n$follower follower
-is "and name the leader" "$(status "$leader" 2)" "$(role n$follower leader)"
-is "its epoch is the term" "$(status "$leader" 7)" "$(role n"$leader" epoch)"
-term=$(role n"$leader" epoch)
+eventually "one member is the leader; etcdctl agrees, its epoch is the term, and a follower names it" agrees
+old=${leader#n}
 
 # ---- the leader dies ----
 
-end_server "${pids[$leader]}"
-check "a dead leader is an error" wait_until 5 role_is n"$leader" error
-is "and claims nothing" "false null" "$(role n"$leader" claim) $(role n"$leader" epoch)"
-check "another member becomes the leader" wait_until 10 one_claim
-next=$(claims)
-check "in a higher term" test "$(role "$next" epoch)" -gt "$term"
-etcd "$leader"
-check "the old one comes back as a follower" wait_until 20 role_is n"$leader" follower
-check "in that term" test "$(role n"$leader" epoch)" -ge "$(role "$next" epoch)"
+end_server "${pids[old]}"
+eventually "a dead leader is an error, and claims nothing" role_is "n$old" "error false null" role claim epoch
+eventually "another member becomes the leader, in a higher term" leads_after "$epoch" n1 n2 n3
+etcd "$old"
+is_back()
+{
+	one_claim n1 n2 n3 && role_is "n$old" "$epoch" epoch
+}
+eventually "the old one comes back, in the leader's term" is_back
 rec_down
 is "clean shutdown" 0 $?
 is "no two members lead in one term" true "$(rec '[.[] | select(.type == "role" and .claim)] | group_by(.epoch) |
@@ -91,8 +78,8 @@ check "every event conforms to the schema" jq -s -e 'all(.[];
 
 rec_up -w etcd,2379,127.0.0.1,127.0.0.2,127.0.0.3 -c 6 -r 200 -R 0.1
 is "clients start" 0 $?
-sleep 5 # the duration of the workload
-check "final reads agree" rec_send final '^final 0$' 20
+check "operations succeed" wait_until 60 more_ok_than 700
+check "final reads agree" rec_send final '^final 0$'
 rec_down
 is "clean shutdown" 0 $?
 check "attempted = ok + fail + unknown; acknowledged writes are present" accounts
@@ -100,17 +87,18 @@ check "attempted = ok + fail + unknown; acknowledged writes are present" account
 # shellcheck disable=SC2016
 is "200 operations per second were offered" 5000000 "$(rec '[.[] | select(.type == "op").intended_ns] | sort |
 	[range(1; length) as $i | .[$i] - .[$i - 1]] | sort | .[length / 2 | floor]')"
-# On a busy host some operations are still queued at the end. They are recorded as failed, and were never sent.
-is "all that were sent succeed" ok "$(rec '[.[] | select(.type == "op" and .invoke_ns).outcome] | unique | join(" ")')"
+# On a busy host some operations are still queued at the end, and an election fails those that are in flight.
+is "all that were sent succeed" "" "$(rec '[.[] | select(.type == "op" and .invoke_ns).error | values |
+	select(test("timeout|timed out|leader") | not)] | unique | join("; ")')"
 is "reads are linearizable: each finds the acknowledged write" true \
-	"$(rec '[.[] | select(.type == "op" and .op == "read" and .invoke_ns).found] | length > 20 and all')"
+	"$(rec '[.[] | select(.type == "op" and .op == "read" and .outcome == "ok").found] | length > 20 and all')"
 
 # More keys than fit in one page. Keys left by an earlier run do not count for this one.
-n=$(rec '[.[] | select(.type == "op" and .invoke_ns).value] | max')
+n=$(rec '[.[] | select(.type == "final").values[]?[1]] | max')
 rec_up -w etcd,2379,127.0.0.1 -c 8 -r 700 -R 0
 is "clients start" 0 $?
-check "more than a thousand further writes succeed" wait_until 20 more_ok_than 1100
-check "final reads agree" rec_send final '^final 0$' 20
+check "more than a thousand further writes succeed" wait_until 60 more_ok_than 1100
+check "final reads agree" rec_send final '^final 0$'
 rec_down
 is "clean shutdown" 0 $?
 check "the history is consistent with final reads of several pages" accounts
@@ -118,21 +106,26 @@ is "the first value is above those of an earlier run" $((n + 1)) "$(rec '[.[] | 
 
 # ---- two members hang, and the minority cannot acknowledge writes ----
 
-leader=$(for n in 1 2 3; do [ "$(status $n 5)" = true ] && echo $n; done)
+find_leader()
+{
+	for leader in 1 2 3; do [ "$(status "$leader" 5)" != true ] || return 0; done
+	return 1
+}
+wait_until 60 find_leader
 follower=$((leader % 3 + 1)) third=$((6 - leader - (leader % 3 + 1)))
 rec_up -w "etcd,2379,127.0.0.$leader" -c 4 -r 100 -t 400
 is "clients start" 0 $?
-check "operations succeed" wait_until 5 more_ok_than 30
+check "operations succeed" wait_until 60 more_ok_than 30
 kill -STOP "${pids[$follower]}" "${pids[$third]}"
 unknown()
 {
 	[ "$(grep -c '"outcome":"unknown"' "$events")" -ge "$1" ]
 }
-check "without a majority, outcomes are unknown" wait_until 5 unknown 4
+check "without a majority, outcomes are unknown" wait_until 60 unknown 4
 kill -CONT "${pids[$follower]}" "${pids[$third]}"
 n=$(ops_ok)
-check "with a majority, operations succeed again" wait_until 10 more_ok_than $((n + 30))
-check "final reads agree" rec_send final '^final 0$' 20
+check "with a majority, operations succeed again" wait_until 60 more_ok_than $((n + 30))
+check "final reads agree" rec_send final '^final 0$'
 rec_down
 is "clean shutdown" 0 $?
 check "the history is consistent with the final reads" accounts

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 90
+# timeout: 180
 #
 # Counter, compare-and-set and register workloads on a real memcached.
 . "$(dirname "$0")/../lib/tap.sh"
@@ -13,13 +13,13 @@ memcached()
 }
 
 memcached
-check "memcached is up" wait_until 10 sh -c "ip netns exec $netns ss -ltn | grep -q :11211"
+check "memcached is up" wait_until 60 sh -c "ip netns exec $netns ss -ltn | grep -q :11211"
 
 # ---- a counter ----
 
 rec_up -w memcached,11211,127.0.0.1 -k counter -c 6 -r 300 -R 0.1
 is "clients start" 0 $?
-check "operations succeed" wait_until 10 more_ok_than 400
+check "operations succeed" wait_until 60 more_ok_than 400
 rec_down
 is "clean shutdown" 0 $?
 # A busy host may send some operations too late, or not at all.
@@ -31,16 +31,16 @@ is "each returns a distinct value" true \
 
 rec_up -w memcached,11211,127.0.0.1 -k cas -c 6 -r 300 -R 0.5
 is "clients start" 0 $?
-check "operations succeed" wait_until 10 more_ok_than 300
+check "operations succeed" wait_until 60 more_ok_than 300
 n=$(ops_ok)
 end_server "$server"
 failed()
 {
 	grep -q '"outcome":"fail".*refused' "$events"
 }
-check "without a server, they fail" wait_until 5 failed
+check "without a server, they fail" wait_until 60 failed
 memcached
-check "after a restart they succeed again" wait_until 10 more_ok_than $((n + 100))
+check "after a restart they succeed again" wait_until 60 more_ok_than $((n + 100))
 rec_down
 is "clean shutdown" 0 $?
 is "no value is replaced twice" true "$(rec '[.[] | select(.type == "op" and .op == "cas" and .outcome == "ok" and .expect) |
@@ -50,7 +50,7 @@ is "no value is replaced twice" true "$(rec '[.[] | select(.type == "op" and .op
 
 rec_up -w memcached,11211,127.0.0.1 -k register -c 4 -r 200 -R 0.5
 is "clients start" 0 $?
-check "operations succeed" wait_until 10 more_ok_than 200
+check "operations succeed" wait_until 60 more_ok_than 200
 rec_down
 is "clean shutdown" 0 $?
 # Each value is written once, so a read's value identifies the write that it observed.

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 90
+# timeout: 180
 #
 # A workload on a real MariaDB server that is killed and restarted.
 . "$(dirname "$0")/../lib/tap.sh"
@@ -11,6 +11,9 @@ rec_needs setpriv mariadbd mariadb-install-db
 chmod 711 "$tmp"
 mkdir "$tmp/db" && chown mysql "$tmp/db"
 as_user mysql
+# A server that starts removes the temporary tables of all others from its temporary directory.
+mkdir "$tmp/tables" && chown mysql "$tmp/tables"
+export TMPDIR=$tmp/tables
 "${as[@]}" mariadb-install-db --no-defaults --datadir="$tmp/db" --auth-root-authentication-method=normal \
 	--innodb-log-file-size=8M >"$tmp/install.log" 2>&1
 up()
@@ -18,7 +21,7 @@ up()
 	server db "${as[@]}" mariadbd --no-defaults --datadir="$tmp/db" --socket="$tmp/db/socket" \
 		--pid-file="$tmp/db/pid" --bind-address=127.0.0.1 --skip-name-resolve --skip-grant-tables \
 		--innodb-flush-log-at-trx-commit=2 --innodb-buffer-pool-size=32M --innodb-log-file-size=8M
-	wait_until 30 answers
+	wait_until 60 answers
 }
 answers()
 {

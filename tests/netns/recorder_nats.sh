@@ -32,8 +32,8 @@ runs()
 	shift
 	rec_up -w "nats,4222,127.0.0.1" -k "$check" -c 4 -r 200 "$@"
 	is "clients of a $check start" 0 $?
-	check "operations succeed" wait_until 10 more_ok_than 200 || diag "$(grep -m 1 -A 12 -E "^(panic|fatal error)" "$tmp/nats.log" || tail -n 5 "$tmp/nats.log")"
-	check "final reads agree" rec_send final '^final 0$' 15
+	check "operations succeed" wait_until 60 more_ok_than 200 || diag "$(grep -m 1 -A 12 -E "^(panic|fatal error)" "$tmp/nats.log" || tail -n 5 "$tmp/nats.log")"
+	check "final reads agree" rec_send final '^final 0$'
 	rec_down
 	is "clean shutdown" 0 $?
 	is "nothing failed except for compare-and-set conflicts" "" "$(rec '.[] | select(.type == "op" and .outcome != "ok" and .invoke_ns != null
@@ -52,7 +52,7 @@ among_three_ns=500000000
 up()
 {
 	server nats nats-server -a 127.0.0.1 -p 4222 -m 8222 -js -sd "$tmp/js"
-	wait_until 30 healthy 1
+	wait_until 60 healthy 1
 }
 killed_and_back nats 4222 up -R 0.1
 check "attempted = ok + fail + unknown; acknowledged writes are present" accounts
@@ -83,12 +83,11 @@ leader_of_stream()
 {
 	jsz "$1" '.account_details[0].stream_detail | max_by(.created) | .cluster.leader // "" | ltrimstr("s")'
 }
+# another_leads OLD SERVER: sets stream_leader.
 another_leads()
 {
-	local l
-
-	l=$(leader_of_stream "$2")
-	[ -n "$l" ] && [ "$l" != "$1" ]
+	stream_leader=$(leader_of_stream "$2")
+	[ -n "$stream_leader" ] && [ "$stream_leader" != "$1" ]
 }
 has_meta_leader()
 {
@@ -101,28 +100,29 @@ leader_killed()
 
 	rec_up -w nats,4222,127.0.0.1,127.0.0.2,127.0.0.3 -c 6 -r 150 -t 500 "$@"
 	is "clients of three servers start" 0 $?
-	check "operations succeed" wait_until 20 more_ok_than 150
-	leader=$(leader_of_stream 1)
+	check "operations succeed" wait_until 60 more_ok_than 150
+	wait_until 60 another_leads none 1
+	leader=$stream_leader
 	other=$((leader % 3 + 1))
 	is "the stream has three replicas" 2 "$(jsz "$leader" '.account_details[0].stream_detail | max_by(.created) | .cluster.replicas | length')"
 	end_server "${pids[leader]}"
 	now_ns
 	killed=$now
-	check "another server becomes its leader" wait_until 20 another_leads "$leader" "$other"
+	check "another server becomes its leader" wait_until 60 another_leads "$leader" "$other"
 	n=$(ops_ok)
-	check "operations succeed" wait_until 20 more_ok_than $((n + 200))
+	check "operations succeed" wait_until 60 more_ok_than $((n + 200))
 	node "$leader"
-	check "the killed one is back" wait_until 30 healthy 1 2 3
+	check "the killed one is back" wait_until 60 healthy 1 2 3
 	n=$(ops_ok)
-	check "operations succeed at all three" wait_until 20 more_ok_than $((n + 200))
-	check "final reads agree" rec_send final '^final 0$' 30
+	check "operations succeed at all three" wait_until 60 more_ok_than $((n + 200))
+	check "final reads agree" rec_send final '^final 0$'
 	rec_down
 	is "clean shutdown" 0 $?
 	check "refused connections are failures, never unknown" no_unknown_refusal
 }
 for n in 1 2 3; do node $n; done
-check "a cluster of three" wait_until 30 healthy 1 2 3
-check "with a leader" wait_until 20 has_meta_leader
+check "a cluster of three" wait_until 60 healthy 1 2 3
+check "with a leader" wait_until 60 has_meta_leader
 leader_killed -R 0.1
 check "acknowledged writes are present" accounts
 check "failed writes are absent" fails_are_absent

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 90
+# timeout: 180
 #
 # A workload on a real PostgreSQL server that is killed and restarted.
 . "$(dirname "$0")/../lib/tap.sh"
@@ -26,14 +26,14 @@ up()
 	# The resources of a killed server stay in use until its last child has exited.
 	for _ in $(seq 50); do
 		server pg "${as[@]}" "$bin/postgres" -D "$data"
-		wait_until 10 answers_or_ended && inside "$bin/pg_isready" -q -h 127.0.0.1 && return
+		wait_until 60 answers_or_ended && ! gone "$server" && return
 		sleep 0.2
 	done
 	return 1
 }
 answers_or_ended()
 {
-	inside "$bin/pg_isready" -q -h 127.0.0.1 || ! kill -0 "$server" 2>/dev/null
+	inside "$bin/pg_isready" -q -h 127.0.0.1 || gone "$server"
 }
 killed_and_back postgres 5432 up -R 0.1
 check "attempted = ok + fail + unknown; acknowledged writes are present" accounts

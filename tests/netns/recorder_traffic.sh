@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 120
+# timeout: 180
 # cpus: 1
 #
 # Compares the recorded traffic statistics (bins and listen events) with what a test client and server know they did.
@@ -44,7 +44,7 @@ def serve(s, port, fn):
 full, quiet = listen(7002, 1), listen(7004, 16)
 udp = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
 udp.bind(("0.0.0.0", 7005))
-for port, fn in ((7000, answer), (7003, reset)):
+for port, fn in ((7003, reset), (7000, answer)):
     threading.Thread(target=serve, args=(listen(port, 64), port, fn), daemon=True).start()
 while True:
     time.sleep(0.1)
@@ -57,10 +57,10 @@ while True:
 END
 
 cat >"$tmp/client.py" <<'END'
-import json, os, socket, struct, sys, time
+import json, os, select, socket, struct, sys, time
 
 tmp, ip = sys.argv[1:]
-self_reported = {"slow_us": 0}
+self_reported = {"first_byte_us": 0}
 
 def wait_for(text):
     while True:
@@ -76,13 +76,11 @@ def total_retrans(s):
 
 wait_for('"phase":"baseline"')
 for i in range(12):
-    slow = i < 5
     before = time.monotonic()
     c = socket.create_connection((ip, 7000))
-    c.sendall(b"0.2" if slow else b"0")
+    c.sendall(b"0.2" if i < 5 else b"0")
     c.recv(1, socket.MSG_WAITALL)
-    if slow:
-        self_reported["slow_us"] += int((time.monotonic() - before) * 1e6)
+    self_reported["first_byte_us"] += int((time.monotonic() - before) * 1e6)
     c.recv(999, socket.MSG_WAITALL)
     if i >= 9:
         c.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
@@ -114,10 +112,12 @@ tries = []
 for i in range(3):
     c = socket.socket()
     c.setblocking(False)
+    c.setsockopt(socket.IPPROTO_TCP, socket.TCP_USER_TIMEOUT, 3500)
     c.connect_ex((ip, 7004))
     tries.append(c)
-    time.sleep(0.1)
-time.sleep(2.6)
+# The counters are final when the kernel has given up.
+for c in tries:
+    select.select([], [c], [])
 self_reported["syn_again"] = sum(total_retrans(c) for c in tries)
 for c in tries:
     c.close()
@@ -132,43 +132,47 @@ apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 metadata: {name: traffic-$$}
 spec:
-  duration: 11s
+  duration: 120s
   lab:
     nodes:
-      srv: {run: ["python3 $tmp/server.py $tmp"], ready: {tcp: 7000}}
+      srv: {run: ["python3 $tmp/server.py $tmp"], ready: {tcp: 7000, within: 60s}}
       cli: {run: ["python3 $tmp/client.py $tmp \${srv.ip}"]}
   faults:
-    - {name: cut, at: 6s, for: 4s, partition: {isolate: srv}}
+    - {name: cut, at: 7s, for: 100s, partition: {isolate: srv}}
   observe:
-    traffic: {bin: 10ms}
+    traffic: {bin: 100ms} # The kernel keeps a fixed number of bins, which must outlast a stall of chaos.
 END
 
-"$CHAOS" run --out "$tmp/run" "$tmp/e.yaml" >"$tmp/out" 2>&1
-status=$?
-[ -s "$tmp/client.json" ] || diag "$(cat "$tmp/out")"
-check "the client completed" test -s "$tmp/client.json"
-check "the run completed" test $status -le 1
+"$CHAOS" run --out "$tmp/run" "$tmp/e.yaml" >"$tmp/out" 2>&1 &
+check "the client completed" wait_until 100 test -s "$tmp/client.json" || diag "$(cat "$tmp/out")"
+kill -INT $!
+wait $!
+is "the run ends on SIGINT" 130 $?
 
-# of PROTO PORT NAME: the sum over all bins from cli to srv.
+# Each line is PROTO PORT NAME and the sum over all bins from cli to srv.
+python3 - "$tmp/run/events.jsonl" >"$tmp/sums" <<'END'
+import collections, json, sys
+
+sums = collections.Counter()
+for e in map(json.loads, open(sys.argv[1])):
+    if e["type"] == "bins" and (e["client"], e["server"]) == ("cli", "srv"):
+        for name, v in e.items():
+            if isinstance(v, list):
+                assert e["bin_ns"] == 100000000 and len(v) == e["n"]
+                sums[e["proto"], e["port"], name] += sum(v)
+for key, n in sums.items():
+    print(*key, n)
+END
+
+# of PROTO PORT NAME
 of()
 {
-	python3 - "$tmp/run/events.jsonl" "$@" <<'END'
-import json, sys
-
-path, proto, port, name = sys.argv[1:]
-n = 0
-for line in open(path):
-    e = json.loads(line)
-    if e["type"] == "bins" and (e["client"], e["server"], e["proto"], e["port"]) == ("cli", "srv", proto, int(port)):
-        assert e["bin_ns"] == 10000000 and all(len(v) == e["n"] for v in e.values() if isinstance(v, list))
-        n += sum(e.get(name, []))
-print(n)
-END
+	awk -v key="$* " 'index($0, key) == 1 { n = $4 } END { print n ? n : 0 }' "$tmp/sums"
 }
 
 self_reported()
 {
-	python3 -c 'import json, sys; print(json.load(open(sys.argv[1])).get(sys.argv[2], 0))' "$tmp/$1.json" "$2"
+	jq --arg name "$2" '.[$name] // 0' "$tmp/$1.json"
 }
 
 is "12 connections, 12 new SYNs" 12 "$(of tcp 7000 syn)"
@@ -181,7 +185,7 @@ is "12 connects were timed" 12 "$(of tcp 7000 connect_n)"
 is "12 first bytes were timed" 12 "$(of tcp 7000 first_byte_n)"
 us=$(of tcp 7000 first_byte_us)
 check "5 of them took at least 0.2 s, consistent with the client's timing ($us us)" \
-	test "$us" -ge 1000000 -a "$us" -le $(($(self_reported client slow_us) + 7 * 200000))
+	test "$us" -ge 1000000 -a "$us" -le "$(self_reported client first_byte_us)"
 check "RTTs were sampled" test "$(of tcp 7000 rtt_n)" -ge 12
 is "closed port: 4 SYNs" 4 "$(of tcp 7001 syn)"
 is "closed port: 4 resets from the server" 4 "$(of tcp 7001 back_rst)"

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 30
+# timeout: 90
 # cpus: 1
 #
 # The vrrp probe reports whether a namespace holds a virtual IP, and runs inside that namespace.
@@ -23,32 +23,30 @@ rec_up -e 10 -p vrrp,n1,,0,$vip -p vrrp,n2,,0,$vip6/64
 is "probes start" 0 $?
 # Two processes per probe: one polls the address, one captures packets.
 check "each has its processes in the namespace" processes_inside 4
-check "the address is not assigned" wait_until 5 role_is n1 none
+check "the address is not assigned" wait_until 60 role_is n1 none
 is "and there is no claim" "false null" "$(role n1 claim) $(role n1 epoch)"
-now_ns
 inside ip addr add $vip/32 dev lo
 now_ns
 after=$now
-check "it is added: a claim" wait_until 5 role_is n1 leader
-at=$(rec '[.[] | select(.type == "role_change" and .node == "n1").t_ns][0]')
-check "within two intervals ($(((at - after) / 1000)) us after it was there)" test "$at" -le $((after + 20000000))
+check "it is added: a claim" wait_until 60 role_is n1 leader
+check "by the first sample after that" seen_at_once n1 none "$after"
 is "claimed" "true null" "$(role n1 claim) $(role n1 epoch)"
 is "an address of another family does not count" none "$(role n2)"
 inside ip addr del $vip/32 dev lo
-check "it is removed: none" wait_until 5 role_is n1 none
+check "it is removed: none" wait_until 60 role_is n1 none
 inside ip addr add $vip6/128 dev lo nodad
-check "IPv6 too" wait_until 5 role_is n2 leader
+check "IPv6 too" wait_until 60 role_is n2 leader
 inside ip addr add 192.0.2.1 peer $vip dev lo
 n=$(samples n1)
 more_samples()
 {
 	[ "$(samples n1)" -ge $((n + 5)) ]
 }
-check "sampling goes on" wait_until 5 more_samples
+check "sampling goes on" wait_until 60 more_samples
 is "a point-to-point peer address does not count" none "$(role n1)"
 ip netns del "$netns"
-n=$(samples n2)
-check "the namespace loses its name: the probe stays inside" wait_until 5 more_samples
+n=$(samples n1)
+check "the namespace loses its name: the probe stays inside" wait_until 60 more_samples
 is "and reports the same role" leader "$(role n2)"
 rec_down
 is "clean shutdown" 0 $?

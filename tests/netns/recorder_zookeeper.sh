@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 90
+# timeout: 180
 #
 # A workload on a real ZooKeeper server that is killed and restarted.
 . "$(dirname "$0")/../lib/tap.sh"
@@ -19,7 +19,7 @@ up()
 {
 	server zk java -Xmx128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp /usr/share/java/zookeeper.jar \
 		org.apache.zookeeper.server.quorum.QuorumPeerMain "$tmp/zoo.cfg"
-	wait_until 30 answers
+	wait_until 60 answers
 }
 answers()
 {

@@ -1,12 +1,13 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 60
+# timeout: 120
 #
 # Role probes for custom systems defined in the experiment file: the man page's Pacemaker example (with a stub for
 # crm_mon), and Redis through a TCP exchange with patterns for all roles.
 . "$(dirname "$0")/../lib/tap.sh"
+. "$(dirname "$0")/../lib/stalls.sh"
 need_root
-for program in redis-server jq; do
+for program in redis-server redis-cli jq; do
 	command -v "$program" >/dev/null || skip_all "$program is not installed"
 done
 
@@ -32,8 +33,9 @@ spec:
   duration: 4s
   lab:
     nodes:
-      n1: {run: ["redis-server --protected-mode no --repl-diskless-sync-delay 0 --bind \${ip} --save ''"], ready: {tcp: 6379, within: 10s}}
-      n2: {run: ["redis-server --protected-mode no --repl-diskless-sync-delay 0 --bind \${ip} --save '' --replicaof \${n1.ip} 6379"], ready: {tcp: 6379, within: 10s}}
+      n1: {run: ["redis-server --protected-mode no --repl-diskless-sync-delay 0 --bind \${ip} --save ''"], ready: {tcp: 6379, within: 60s}}
+      n2: {run: ["redis-server --protected-mode no --repl-diskless-sync-delay 0 --bind \${ip} --save '' --replicaof \${n1.ip} 6379"],
+           ready: {command: "sh -c 'redis-cli -h \${ip} info | grep -q link_status:up'", within: 60s}}
 $example
     - name: by-hand
       tcp: {port: 6379, send: "INFO replication\\\\r\\\\n"}
@@ -53,12 +55,12 @@ $example
       - {resource: redis, system: by-hand, endpoints: [n1, n2], every: 50ms}
 YAML
 PATH=$tmp:$PATH "$CHAOS" run --out "$tmp/run" "$tmp/x.yaml" >"$tmp/out" 2>&1 </dev/null
-is "the run succeeds" 0 $? || diag "$(cat "$tmp/out")"
+is "the run succeeds" pass "$(verdict_without_stalls "$tmp/run")" || diag "$(cat "$tmp/out")"
 [ -s "$tmp/run/events.jsonl" ] || diag "$(cat "$tmp/out")"
 
 roles()
 {
-	jq -s -r --arg r "$1" --arg n "$2" '[.[] | select(.type == "role" and .resource == $r and .node == $n and .t_ns > 2e9).role] |
+	jq -s -r --arg r "$1" --arg n "$2" '[.[] | select(.type == "role" and .resource == $r and .node == $n and .cause != "timeout").role] |
 		unique | join(" ")' "$tmp/run/events.jsonl"
 }
 is "the node that crm_mon names is the leader" leader "$(roles dc n1)"
@@ -68,6 +70,6 @@ is "its replica is a follower" follower "$(roles redis n2)"
 for resource in words shell echo; do
 	is "\${node} in commands and patterns: $resource" "leader follower" "$(roles $resource n1) $(roles $resource n2)"
 done
-is "the epoch is a number" number "$(jq -s -r '[.[] | select(.type == "role" and .resource == "redis" and .node == "n1" and .t_ns > 2e9).epoch | type] |
+is "the epoch is a number" number "$(jq -s -r '[.[] | select(.type == "role" and .resource == "redis" and .node == "n1" and .claim).epoch | type] |
 	unique | join(" ")' "$tmp/run/events.jsonl")"
 finish

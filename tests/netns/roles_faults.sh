@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 60
+# timeout: 180
 #
 # A fault on a role applies to the node that has the role when the fault starts, not when the run starts.
 . "$(dirname "$0")/../lib/tap.sh"
@@ -10,8 +10,15 @@ command -v jq >/dev/null || skip_all "no jq"
 tmp=$(mktemp -d) run=''
 trap '[ -z "$run" ] || kill -INT $run 2>/dev/null; wait; rm -rf "$tmp"' EXIT
 
-# The leader's name is in a file.
-echo n1 >"$tmp/leader"
+# The leader's name is in a file, which a probe may read at any time.
+elect()
+{
+	echo "$1" >"$tmp/next" && mv "$tmp/next" "$tmp/leader"
+}
+says()
+{
+	grep -q "$1" "$tmp/out" || gone "$run"
+}
 cat >"$tmp/x.yaml" <<YAML
 apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
@@ -22,22 +29,24 @@ spec:
     - {name: file, sh: true, command: "cat $tmp/leader", leader: "^\${node}$", follower: "^n"}
   observe: {roles: [{resource: it, system: file, endpoints: [n1, n2, n3], every: 100ms}]}
   faults:
-    - {name: cut, at: 10s, for: 2s, partition: {isolate: {role: leader}}}
-    - {name: slow, at: 10s, for: 2s, from: {role: follower}, to: [n1, n2, n3], delay: 10ms}
-    - {name: chase, at: 10s, for: 3900ms, to: {role: leader, follow: true}, pause: true}
+    - {name: cut, at: 7s, for: 6s, partition: {isolate: {role: leader}}}
+    - {name: slow, at: 7s, for: 6s, from: {role: follower}, to: [n1, n2, n3], delay: 10ms}
+    - {name: chase, at: 7s, for: 6900ms, to: {role: leader, follow: true}, pause: true}
 YAML
-"$CHAOS" run --out "$tmp/run" "$tmp/x.yaml" >"$tmp/out" 2>&1 </dev/null &
-run=$!
-check "n1 is the leader at first" wait_until 20 grep -q "n1 claims to lead" "$tmp/out"
-echo n2 >"$tmp/leader"
-check "then n2 is" wait_until 8 grep -q "n2 claims to lead" "$tmp/out"
-check "the fault starts" wait_until 20 grep -q "chase-n2: armed" "$tmp/out"
-echo n3 >"$tmp/leader"
-wait $run
-status=$?
+# A node whose probe has just timed out has no role. If a stall of the host causes that when the faults are due, run it again.
+for _ in 1 2 3; do
+	rm -rf "$tmp/run" "$tmp/out"
+	elect n1
+	"$CHAOS" run --out "$tmp/run" "$tmp/x.yaml" >"$tmp/out" 2>&1 </dev/null &
+	run=$!
+	wait_until 60 says "n1 claims to lead" && elect n2 && wait_until 60 says "chase-n2: armed" && elect n3
+	wait $run
+	status=$?
+	run=''
+	jq -se 'any(.type == "role" and .cause == "timeout" and .t_ns > 6e9 and .send_ns < 7.5e9)' "$tmp/run/events.jsonl" >/dev/null || break
+done
 # Exit status 1 is possible: the servers are probed one after another, so two may appear to claim leadership.
 check "the run ends by itself" test $status -le 1 || diag "$(cat "$tmp/out")"
-run=''
 is "faults apply only to the nodes that have the role" "chase-n2 chase-n3 cut-n2 slow-n1 slow-n3" \
 	"$(jq -r '.faults[] | select(.occurrences > 0) | .name' "$tmp/run/summary.json" | sort | xargs)"
 check "the leader's packets were dropped" \
@@ -51,7 +60,7 @@ cat >"$tmp/late.yaml" <<'YAML'
 apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 spec:
-  duration: 12s
+  duration: 6s
   lab: {nodes: {n1: {run: ["ping -q -i 0.1 ${n2.ip}"]}, n2: {run: ["ping -q -i 0.1 ${n1.ip}"]}}}
   systems:
     - name: late
@@ -59,12 +68,15 @@ spec:
       leader: "^I am n1$"
       follower: "^I am"
   observe: {roles: [{resource: it, system: late, endpoints: [n1, n2], every: 100ms}]}
-  faults: [{name: cut, at: 500ms, for: 11s, partition: {isolate: {role: leader}}}]
+  faults: [{name: cut, at: 500ms, for: 5s, partition: {isolate: {role: leader}}}]
 YAML
 "$CHAOS" run --out "$tmp/late" "$tmp/late.yaml" >"$tmp/out" 2>&1 </dev/null
 check "with a slow-starting probe program, the leader is known from the start" \
-	jq -e '[.faults[] | select(.occurrences > 0)] | length == 1 and .[0].name == "cut-n1" and .[0].armed_at_s < 2' \
-	"$tmp/late/summary.json" || diag "$(cat "$tmp/out")"
+	jq -e '[.faults[] | select(.occurrences > 0)] | length == 1 and .[0].name == "cut-n1"' "$tmp/late/summary.json" ||
+	diag "$(cat "$tmp/out")"
+# Otherwise the first request of the run would take 2 s.
+check "the run has waited for the program" jq -se 'map(select(.type == "role")) | group_by(.node) |
+	any(.[0] | .role != "error" and (.recv_ns < 2e9 or .recv_ns - .send_ns < 1.5e9))' "$tmp/late/events.jsonl"
 
 sed 's/observe:.*//' "$tmp/x.yaml" >"$tmp/y.yaml"
 like "without a role probe it is refused" "y.yaml:10:.*there is no role probe" "$("$CHAOS" check "$tmp/y.yaml" 2>&1)"

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 60
+# timeout: 180
 #
 # The role probes for Vault, Consul, Kafka (KRaft) and a Kubernetes Lease detect the leader, leader changes and epochs.
 # The servers are mocks written from each system's documentation (tests/tools/documented.py).
@@ -42,75 +42,75 @@ alone()
 
 only()
 {
-	check "$1 is the only leader" wait_until 15 alone "$@"
+	check "$1 is the only leader" wait_until 60 alone "$@"
 }
 
 # sees NODE ROLE LEADER EPOCH: succeeds if the node's latest sample has these values.
 sees()
 {
-	[ "$(role "$1") $(role "$1" leader) $(role "$1" epoch)" = "$2 $3 $4" ]
+	role_is "$1" "$2 $3 $4" role leader epoch
 }
 
 # ---- Vault ----
 
 only v1 v2 v3
-check "a standby is a follower, and names the active node" wait_until 5 sees v2 follower http://127.0.0.1:8200 null
+check "a standby is a follower, and names the active node" wait_until 60 sees v2 follower http://127.0.0.1:8200 null
 is "Vault has no epoch" null "$(role v1 epoch)"
 state vault '{"leader": 2}'
 only v2 v1 v3
 state vault '{"leader": 2, "acting": [1]}'
-check "a 200 from the health endpoint alone is not a claim" wait_until 5 role_is v1 none
+check "a 200 from the health endpoint alone is not a claim" wait_until 60 role_is v1 none
 is "which is recorded as such" false "$(role v1 claim)"
 state vault '{"leader": 2, "sealed": [3]}'
-check "a sealed server is an error" wait_until 5 role_is v3 error
+check "a sealed server is an error" wait_until 60 role_is v3 error
 state vault '{"leader": 0}'
-check "without an active node the servers are followers" wait_until 5 role_is v2 follower
+check "without an active node the servers are followers" wait_until 60 role_is v2 follower
 is "and none claims" "" "$(claims v1 v2 v3)"
 
 # ---- Consul ----
 
 only c1 c2 c3
 is "in its term" 5 "$(role c1 epoch)"
-check "a follower names it" wait_until 5 sees c2 follower 127.0.0.11:8300 5
-check "so does one whose ACL hides the term" wait_until 5 sees c3 follower 127.0.0.11:8300 null
+check "a follower names it" wait_until 60 sees c2 follower 127.0.0.11:8300 5
+check "so does one whose ACL hides the term" wait_until 60 sees c3 follower 127.0.0.11:8300 null
 state consul '{"leader": 0, "term": 6, "denied": [3]}'
-check "during an election there are candidates" wait_until 5 role_is c2 candidate
-check "also with the ACL" wait_until 5 role_is c3 candidate
+check "during an election there are candidates" wait_until 60 role_is c2 candidate
+check "also with the ACL" wait_until 60 role_is c3 candidate
 state consul '{"leader": 3, "term": 6, "denied": [3]}'
 only c3 c1 c2
 state consul '{"leader": 3, "term": 6}'
-check "with permission its term is seen" wait_until 5 role_is c3 6 epoch
+check "with permission its term is seen" wait_until 60 role_is c3 6 epoch
 
 # ---- Kafka ----
 
 only k1 k2 k3
 is "in its epoch" 7 "$(role k1 epoch)"
-check "the other controllers are followers" wait_until 5 role_is k2 follower
-check "with either kind of response" wait_until 5 role_is k3 follower
+check "the other controllers are followers" wait_until 60 role_is k2 follower
+check "with either kind of response" wait_until 60 role_is k3 follower
 only b1 b2 b3
-check "a broker forwards the request and names the leader" wait_until 5 sees b2 follower 1 7
+check "a broker forwards the request and names the leader" wait_until 60 sees b2 follower 1 7
 state kafka '{"leader": 3, "epoch": 8}'
 only k3 k1 k2
 is "in the next epoch" 8 "$(role k3 epoch)"
 only b3 b1 b2
 state kafka '{"leader": 0, "epoch": 9}'
-check "without a leader none claims" wait_until 5 role_is k3 follower
+check "without a leader none claims" wait_until 60 role_is k3 follower
 check "no request was refused" test ! -s "$tmp/kafka.log"
 
 # ---- Lease ----
 
 only l1 l2
 is "the epoch is leaseTransitions" 3 "$(role l1 epoch)"
-check "the other is a follower" wait_until 5 sees l2 follower l1_5e1f 3
-check "a missing Lease is an error" wait_until 5 role_is none error
+check "the other is a follower" wait_until 60 sees l2 follower l1_5e1f 3
+check "a missing Lease is an error" wait_until 60 role_is none error
 state lease '{"holder": "l2", "transitions": 4}'
 only l2 l1
 is "in the next epoch" 4 "$(role l2 epoch)"
 state lease '{"holder": "l2", "transitions": 4, "renew": false}'
-check "a lease that is not renewed expires" wait_until 10 role_is l2 none
+check "a lease that is not renewed expires" wait_until 60 role_is l2 none
 is "and so does the claim" "false false" "$(role l1 claim) $(role l2 claim)"
 state lease '{"holder": "", "transitions": 4}'
-check "a released lease has no holder" wait_until 5 role_is l1 none
+check "a released lease has no holder" wait_until 60 role_is l1 none
 
 rec_down
 is "clean shutdown" 0 $?

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 120
+# timeout: 300
 #
 # Role probes on real servers: a three-node JetStream cluster, a three-node ZooKeeper ensemble, and a Redis Cluster with
 # three masters and a replica.
@@ -19,8 +19,9 @@ for n in 1 2 3; do
 done
 for n in 1 2 3 4; do
 	mkdir "$tmp/rc$n"
-	server "rc$n" redis-server --bind "127.0.0.1$n" --port 7000 --cluster-enabled yes --cluster-node-timeout 1000 \
-		--cluster-config-file nodes.conf --dir "$tmp/rc$n" --save '' --cluster-announce-ip "127.0.0.1$n"
+	server "rc$n" redis-server --bind "127.0.0.1$n" --port 7000 --cluster-enabled yes --cluster-replica-validity-factor 0 \
+		--cluster-config-file nodes.conf --dir "$tmp/rc$n" --save '' --cluster-announce-ip "127.0.0.1$n" \
+		--repl-diskless-sync-delay 0
 	pids[10 + n]=$server
 done
 zoo=
@@ -29,7 +30,7 @@ if [ -f /usr/share/java/zookeeper.jar ] && command -v java >/dev/null; then
 	for n in 1 2 3; do
 		mkdir "$tmp/zk$n"
 		echo "$n" >"$tmp/zk$n/myid"
-		printf '%s\n' tickTime=500 initLimit=10 syncLimit=4 "dataDir=$tmp/zk$n" clientPort=2181 "clientPortAddress=127.0.0.2$n" \
+		printf '%s\n' tickTime=500 initLimit=20 syncLimit=20 "dataDir=$tmp/zk$n" clientPort=2181 "clientPortAddress=127.0.0.2$n" \
 			admin.enableServer=false \
 			server.1=127.0.0.21:2888:3888 server.2=127.0.0.22:2888:3888 server.3=127.0.0.23:2888:3888 >"$tmp/zk$n.cfg"
 		server "zk$n" java -Xmx64m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData \
@@ -47,59 +48,59 @@ is "probes start" 0 $?
 
 # ---- NATS ----
 
-check "one server is the JetStream leader" wait_until 20 one_claim s1 s2 s3
-leader=$(claims s1 s2 s3)
-leader=${leader#s}
-follower=s$((leader % 3 + 1))
-is "it is the one that the server names" "s$leader" "$(inside curl -s "http://127.0.0.$leader:8222/jsz" | jq -r .meta_cluster.leader)"
-check "another is a follower" wait_until 5 role_is "$follower" follower
-is "and names it" "s$leader" "$(role "$follower" leader)"
-end_server "${pids[leader]}"
-check "the leader dies: an error" wait_until 5 role_is "s$leader" error
-check "another becomes the leader" wait_until 20 another_claims "s$leader" s1 s2 s3
+# A stall of the host may cause an election at any time, so this is about one moment.
+agrees()
+{
+	one_claim s1 s2 s3 && role_is "s$((${leader#s} % 3 + 1))" "follower $leader" role leader &&
+		[ "$(inside curl -s "http://127.0.0.${leader#s}:8222/jsz" | jq -r .meta_cluster.leader)" = "$leader" ]
+}
+eventually "one server is the JetStream leader; the server agrees, and a follower names it" agrees
+end_server "${pids[${leader#s}]}"
+eventually "the leader dies: an error" role_is "$leader" error
+eventually "another becomes the leader" one_claim s1 s2 s3
 
 # ---- Redis Cluster ----
 
-check "the cluster's nodes respond" wait_until 10 inside redis-cli -h 127.0.0.14 -p 7000 ping
-check "before the cluster exists, no node serves the slot" wait_until 5 role_is r1 none
+# cli N COMMAND...
+cli()
+{
+	inside redis-cli -e -h "127.0.0.1$1" -p 7000 "${@:2}"
+}
+for n in 1 2 3 4; do check "node $n responds" wait_until 60 cli $n ping; done
+check "before the cluster exists, no node serves the slot" wait_until 60 role_is r1 none
 inside redis-cli --cluster create 127.0.0.11:7000 127.0.0.12:7000 127.0.0.13:7000 --cluster-yes >/dev/null
-check "the owner of the slot is the leader" wait_until 10 role_is r1 leader
-check "and the only one" wait_until 5 one_claim r1 r2 r3 r4
-check "another master is a follower" wait_until 5 role_is r2 follower
-is "and names the leader" 127.0.0.11:7000 "$(role r2 leader)"
-id=$(inside redis-cli -h 127.0.0.11 -p 7000 cluster myid)
-wait_until 10 inside redis-cli --cluster add-node 127.0.0.14:7000 127.0.0.11:7000 --cluster-slave --cluster-master-id "$id" >/dev/null
+check "the owner of the slot is the leader" wait_until 60 role_is r1 leader
+check "and the only one" wait_until 60 one_claim r1 r2 r3 r4
+eventually "another master is a follower, and names the leader" role_is r2 "follower 127.0.0.11:7000" role leader
+for n in 1 2 3; do cli 4 cluster meet "127.0.0.1$n" 7000 >/dev/null; done
+wait_until 60 cli 4 cluster replicate "$(cli 1 cluster myid)"
 replicates()
 {
-	inside redis-cli -h 127.0.0.14 -p 7000 role | head -n 4 | tr '\n' ' ' | grep -q 'slave 127.0.0.11 7000 connected'
+	cli 4 role | head -n 4 | tr '\n' ' ' | grep -q 'slave 127.0.0.11 7000 connected'
 }
-check "a replica joins" wait_until 10 replicates
+check "a replica joins" wait_until 60 replicates
 epoch=$(role r1 epoch)
 end_server "${pids[11]}"
-check "its master dies: the replica takes over" wait_until 15 role_is r4 leader
+# With this timeout from the start, a stall of the host would cause a failover.
+for n in 2 3 4; do cli $n config set cluster-node-timeout 1000 >/dev/null; done
+check "its master dies: the replica takes over" wait_until 60 role_is r4 leader
 check "in a higher epoch" test "$(role r4 epoch)" -gt "$epoch"
 end_server "${pids[12]}"
 end_server "${pids[13]}"
-check "without a majority it refuses requests: no claim" wait_until 15 role_is r4 candidate
+check "without a majority it refuses requests: no claim" wait_until 60 role_is r4 candidate
 is "although it owns the slot" "false 127.0.0.14:7000" "$(role r4 claim) $(role r4 leader)"
 
 # ---- ZooKeeper ----
 
 if [ "$zoo" ]; then
-	check "one ZooKeeper server is the leader" wait_until 40 one_claim z1 z2 z3
-	leader=$(claims z1 z2 z3)
-	leader=${leader#z}
-	follower=$((leader % 3 + 1)) third=$(((leader + 1) % 3 + 1))
-	check "another is a follower" wait_until 10 role_is "z$follower" follower
-	epoch=$(role "z$leader" epoch)
-	check "the epoch is reported ($epoch)" test "$epoch" -ge 1
-	end_server "${pids[20 + leader]}"
-	check "the leader dies: another takes over" wait_until 20 another_claims "z$leader" z1 z2 z3
-	next=$(claims z1 z2 z3)
-	check "in a higher epoch" test "$(role "$next" epoch)" -gt "$epoch"
+	eventually "one ZooKeeper server is the leader, with an epoch" leads_after 0 z1 z2 z3
+	old=${leader#z}
+	follower=$((old % 3 + 1)) third=$(((old + 1) % 3 + 1))
+	eventually "another is a follower" role_is "z$follower" follower
+	end_server "${pids[20 + old]}"
+	eventually "the leader dies: another takes over, in a higher epoch" leads_after "$epoch" z1 z2 z3
 	end_server "${pids[20 + third]}"
-	check "without a majority the last server is a candidate" wait_until 20 role_is "z$follower" candidate
-	is "without a claim" false "$(role "z$follower" claim)"
+	eventually "without a majority the last server is a candidate, without a claim" role_is "z$follower" "candidate false" role claim
 else
 	skip "ZooKeeper" "zookeeper is not installed"
 fi

@@ -69,7 +69,7 @@ rec_up()
 	exec 7<>"$tmp/in"
 	"$RECCTL" -d "$run" -n "/run/netns/$netns" "$@" <"$tmp/in" >"$tmp/out" 2>"$tmp/err" 7>&- &
 	rec_pid=$!
-	wait_until 10 rec_output_has '^(up|error)' || diag "$(cat "$tmp/out" "$tmp/err")"
+	wait_until 60 rec_output_has '^(up|error)' || diag "$(cat "$tmp/out" "$tmp/err")"
 	rec_output_has '^up'
 }
 
@@ -78,11 +78,11 @@ rec_output_has()
 	grep -qE -- "$1" "$tmp/out"
 }
 
-# rec_send COMMAND ANSWER [SECONDS]
+# rec_send COMMAND ANSWER
 rec_send()
 {
 	echo "$1" >&7
-	wait_until "${3:-10}" rec_output_has "$2"
+	wait_until 60 rec_output_has "$2"
 }
 
 # now_ns: sets now to the time since the start of the run.
@@ -92,7 +92,7 @@ now_ns()
 
 	n=$(grep -c '^now ' "$tmp/out")
 	echo now >&7
-	wait_until 10 has_now_replies $((n + 1))
+	wait_until 60 has_now_replies $((n + 1))
 	# shellcheck disable=SC2034 # for the caller
 	now=$(sed -n 's/^now //p' "$tmp/out" | tail -n 1)
 }
@@ -117,22 +117,48 @@ rec_down()
 	return 1
 }
 
-# rec FILTER: applies a jq filter to the array of all events.
+# rec FILTER: applies a jq filter to the array of all events. The last line may be incomplete while recctl runs.
 rec()
 {
-	jq -s -r "$1" "$events"
+	grep '}$' "$events" | jq -s -r "$1"
 }
 
-# role NODE [FIELD]: prints a field of the node's latest sample.
+# role NODE [FIELD...]: prints fields of the node's latest sample. It is polled, and jq would cost ten times the CPU time.
 role()
 {
-	grep '"type":"role"' "$events" | grep "\"node\":\"$1\"" | tail -n 1 | jq -r ".${2:-role}"
+	local sample field values=()
+
+	sample=$(tac "$events" | grep -m 1 "\"type\":\"role\".*\"node\":\"$1\".*}\$") || return
+	shift
+	for field in "${@:-role}"; do
+		[[ $sample =~ \"$field\":(\"([^\"]*)\"|([^,\}]*)) ]] && values+=("${BASH_REMATCH[2]}${BASH_REMATCH[3]}") || values+=(null)
+	done
+	echo "${values[*]}"
 }
 
-# role_is NODE VALUE [FIELD]
+# role_is NODE VALUES [FIELD...]
 role_is()
 {
-	[ "$(role "$1" "${3:-role}")" = "$2" ]
+	[ "$(role "$1" "${@:3}")" = "$2" ]
+}
+
+# has_error NODE ERE: succeeds if the node's latest sample is an error that matches.
+has_error()
+{
+	[[ $(role "$1" role error) =~ ^error\ .*($2) ]]
+}
+
+# seen_at_once NODE OLD_ROLE TIME: succeeds if no sample that was sent after this run time has the old role.
+seen_at_once()
+{
+	[ "$(rec "any(.type == \"role\" and .node == \"$1\" and .role == \"$2\" and .send_ns > $3)")" = false ]
+}
+
+# interval NODE: prints the median interval between the node's samples, rounded to 10 ms.
+interval()
+{
+	rec "map(select(.type == \"role\" and .node == \"$1\").send_ns) | [.[1:], .[:-1]] | transpose | map(.[0] - .[1]) |
+		sort | .[length / 2 | floor] / 1e7 | round * 10"
 }
 
 # claims NODE...: prints the nodes that claim leadership.
@@ -143,18 +169,34 @@ claims()
 	for n; do role_is "$n" true claim && echo "$n"; done
 }
 
+# one_claim NODE...: succeeds if exactly one of the nodes claims leadership. Sets leader and epoch, from the same sample.
 one_claim()
 {
-	[ "$(claims "$@" | wc -l)" -eq 1 ]
+	local n sample found=0
+
+	for n; do
+		sample=$(role "$n" claim epoch)
+		# shellcheck disable=SC2034 # for the caller
+		[[ $sample != true* ]] || leader=$n epoch=${sample#* } found=$((found + 1))
+	done
+	[ $found -eq 1 ]
 }
 
-# another_claims OLD NODE...: succeeds if exactly one of the nodes claims leadership, and it is not OLD.
-another_claims()
+# leads_after EPOCH NODE...: like one_claim, but only in a later epoch.
+leads_after()
 {
-	local old=$1
+	one_claim "${@:2}" && [ "$epoch" -gt "$1" ]
+}
 
-	shift
-	one_claim "$@" && ! role_is "$old" true claim
+# eventually NAME COMMAND...: checks that the command succeeds within a minute. Unlike with `check`, it can set variables.
+eventually()
+{
+	if wait_until 60 "${@:2}"; then
+		pass "$1"
+	else
+		fail "$1" "not within 60 s: ${*:2}
+$(tail -n 5 "$events")"
+	fi
 }
 
 # samples NODE: counts the node's samples.

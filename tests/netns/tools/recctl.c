@@ -2,11 +2,14 @@
 /*
  * recctl: runs role probes and one workload directly, for recorder_*.sh.
  *
- *   recctl -d DIR [-n NETNS] [-e EVERY_MS]
+ *   recctl -d DIR [-n NETNS] [-e EVERY_MS] [-T PROBE_TIMEOUT_MS]
  *          [-p SYSTEM,NODE,IP,PORT[,MASTER or VIP or KEY=VALUE...]]...
  *          [-w SYSTEM,PORT,IP[,IP]... [-k CHECK] [-q QUEUE_TYPE] [-c CLIENTS] [-r RATE]
- *              [-R READS] [-t TIMEOUT_MS] [-f FINAL_MS]]
+ *              [-R READS] [-t TIMEOUT_MS] [-i INITIAL_MS] [-f FINAL_MS]]
  *   recctl -d DIR -b EVENTS     measures the cost of recording an operation
+ *
+ * The default timeouts are long, so that a stall of the host causes no errors. With -T 0 a probe has
+ * the timeout that it has in a run. The initial read of a set is retried for INITIAL_MS.
  *
  * It prints "up", and then reads commands from stdin. "now" prints "now RUN_TIME_NS". "final" stops
  * the workload, reads from all instances, and prints "final RESULT". "quit" or EOF exits after
@@ -31,7 +34,7 @@ struct options {
 	char *probes[PROBES_MAX];
 	size_t n_probes;
 	char *workload;
-	int64_t every_ns, final_ns;
+	int64_t every_ns, probe_timeout_ns, initial_ns, final_ns;
 	struct load_config load;
 	long bench;
 };
@@ -43,21 +46,25 @@ static int parse(int argc, char **argv, struct options *o)
 	*o = (struct options){
 		.netns = "/proc/self/ns/net",
 		.every_ns = 20 * NS_PER_MS,
+		.probe_timeout_ns = 20 * NS_PER_S,
+		.initial_ns = 30 * NS_PER_S,
 		.final_ns = -1,
 		.load = {.w = {.name = (char *)"set",
 			       .check = (char *)"set",
 			       .clients = 1,
 			       .rate_per_s = 100,
-			       .timeout_ns = NS_PER_S},
+			       .timeout_ns = 20 * NS_PER_S},
 			 .seed = 42},
 	};
-	while ((c = getopt(argc, argv, "d:n:e:p:w:k:q:c:r:R:t:f:b:")) != -1) {
+	while ((c = getopt(argc, argv, "d:n:e:T:p:w:k:q:c:r:R:t:i:f:b:")) != -1) {
 		if (c == 'd')
 			o->dir = optarg;
 		else if (c == 'n')
 			o->netns = optarg;
 		else if (c == 'e')
 			o->every_ns = atol(optarg) * NS_PER_MS;
+		else if (c == 'T')
+			o->probe_timeout_ns = atol(optarg) * NS_PER_MS;
 		else if (c == 'p' && o->n_probes < PROBES_MAX)
 			o->probes[o->n_probes++] = optarg;
 		else if (c == 'w')
@@ -74,6 +81,8 @@ static int parse(int argc, char **argv, struct options *o)
 			o->load.w.reads = atof(optarg);
 		else if (c == 't')
 			o->load.w.timeout_ns = atol(optarg) * NS_PER_MS;
+		else if (c == 'i')
+			o->initial_ns = atol(optarg) * NS_PER_MS;
 		else if (c == 'f')
 			o->final_ns = atol(optarg) * NS_PER_MS;
 		else if (c == 'b')
@@ -116,6 +125,7 @@ static int start_probe(char *text, const struct options *o, int netns, struct jo
 {
 	struct probe_config cfg = {.resource = "res", .netns_fd = netns, .every_ns = o->every_ns};
 
+	cfg.timeout_ns = o->probe_timeout_ns;
 	cfg.system = next_field(&text);
 	cfg.node = next_field(&text);
 	cfg.ip = next_field(&text);
@@ -137,6 +147,8 @@ static int start_load(char *text, const struct options *o, int netns, struct jou
 	cfg.w.system = next_field(&text);
 	cfg.w.port = (uint16_t)atoi(next_field(&text));
 	cfg.instances = instance_list;
+	if (!strcmp(cfg.w.check, "set"))
+		cfg.ready_by_ns = clock__now() + o->initial_ns;
 	while (text && cfg.n_instances < INSTANCES_MAX) {
 		snprintf(names[cfg.n_instances], sizeof(names[0]), "n%zu", cfg.n_instances + 1);
 		instance_list[cfg.n_instances] = (struct load_instance){

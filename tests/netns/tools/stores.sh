@@ -70,19 +70,19 @@ killed_and_back()
 	is "$system is up" 0 $?
 	rec_up -w "$system,$port,127.0.0.1" -c 4 -r 100 -t 500 "$@"
 	is "clients of $system start" 0 $?
-	check "operations succeed" wait_until 10 more_ok_than 100
-	wait_until 20 may_be_killed || fail "$system has persisted what it needs to restart"
+	check "operations succeed" wait_until 60 more_ok_than 100
+	wait_until 60 may_be_killed || fail "$system has persisted what it needs to restart"
 	end_server "$server"
 	now_ns
 	# shellcheck disable=SC2034 # for the caller
 	killed=$now
 	n=$(failures)
-	check "operations fail while the server is down" wait_until 10 more_failures_than $((n + 20))
+	check "operations fail while the server is down" wait_until 60 more_failures_than $((n + 20))
 	n=$(ops_ok)
 	$up
 	is "$system is back" 0 $?
-	check "operations succeed again" wait_until 20 more_ok_than $((n + 100))
-	check "final reads agree" rec_send final '^final 0$' 15
+	check "operations succeed again" wait_until 60 more_ok_than $((n + 100))
+	check "final reads agree" rec_send final '^final 0$'
 	rec_down
 	is "clean shutdown" 0 $?
 	check "refused connections are failures, never unknown" no_unknown_refusal
