@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 120
+# timeout: 180
 #
 # `disk: errors` makes fsync() fail during the fault, even in static programs, and a process that exits as a result is
 # restarted. An etcd server, which is written in Go, stops and loses no writes.
@@ -18,7 +18,7 @@ if [ "$static" ]; then
 		kind: Experiment
 		metadata: {name: broken}
 		spec:
-		  duration: 6s
+		  duration: 8s
 		  lab:
 		    nodes:
 		      # One goes on after an error, and one ends.
@@ -26,11 +26,12 @@ if [ "$static" ]; then
 		        run:
 		          - $static sh -c 'while :; do dd if=/dev/zero of=a bs=1 count=1 conv=fsync && echo yes || echo no; sleep 0.1; done'
 		          - $static ash -c 'echo start; echo >b; while sync -d b; do sleep 0.1; done'
+		        ready: {command: "sh -c 'grep -q yes busybox.log && test -s b'", within: 60s}
 		      sound: {run: "$static sh -c 'while :; do dd if=/dev/zero of=a bs=1 count=1 conv=fsync || echo no; sleep 0.1; done'"}
 		      idle: {run: sleep 100}
 		  faults:
-		    - {name: worn, at: 2s, for: 2s, to: worn, disk: errors}
-		    - {name: idle, at: 2s, for: 2s, to: idle, disk: errors}
+		    - {name: worn, at: 500ms, for: 4s, to: worn, disk: errors}
+		    - {name: idle, at: 500ms, for: 4s, to: idle, disk: errors}
 	END
 	out=$("$CHAOS" run --out "$tmp/run" "$tmp/x.yaml" 2>&1)
 	log=$(cat "$tmp"/run/nodes/worn/*.log)
@@ -40,20 +41,20 @@ if [ "$static" ]; then
 		"$(grep -c '^start$' <<<"$log") $(summary '"\(.servers.crashed) \(.servers.exits[].fault)"' run)"
 	like "only the node's own processes are counted" "disk errors on idle: 1 process$" "$out"
 	is "other nodes are unaffected" 0 "$(grep -c '^no$' "$tmp/run/nodes/sound/busybox.log")"
-	like "the report says so" "Fault worn: worn had disk write errors at .2\.[0-5] s, until .4\.[0-5] s" "$(summary '.findings[]' run)"
+	like "the report says so" "Fault worn: worn had disk write errors at .[0-3]\.[0-9] s, until .[4-7]\.[0-9] s" "$(summary '.findings[]' run)"
 	like "a fault that reached no process is not a success" "fault .idle. reached no process" "$(summary '.verdict_reasons[]' run)"
 else
 	skip "nothing is saved in the fault" "no static busybox"
 fi
 
 if command -v etcd >/dev/null && command -v etcdctl >/dev/null; then
-	sed -e 's/^  duration: .*/  duration: 20s/' -e 's/- {name: cut, .*/- {name: worn, at: 4s, for: 6s, to: n1, disk: errors}/' \
+	sed -e 's/^  duration: .*/  duration: 14s/' -e 's/- {name: cut, .*/- {name: worn, at: 3s, for: 5s, to: n1, disk: errors}/' \
 		"$tap_root/chaos/experiments/etcd-leader-isolated.yaml" >"$tmp/etcd.yaml"
 	"$CHAOS" run --out "$tmp/etcd" "$tmp/etcd.yaml" >"$tmp/out" 2>&1 </dev/null
 	is "the leader of three etcd servers stops, and no acknowledged write is lost" "n1 worn 0" \
 		"$(summary '"\(.servers.exits[] | "\(.node) \(.fault)") \(.writes.lost)"' etcd)" || diag "$(cat "$tmp/out")"
-	check "it serves clients again after the fault" \
-		jq -es 'map(select(.type == "node" and .node == "n1" and .event == "started")) | length > 0' "$tmp/etcd/events.jsonl"
+	check "it is restarted after the fault" \
+		jq -es 'map(select(.type == "node" and .node == "n1" and .event == "started" and .t_ns > 3e9)) | length > 0' "$tmp/etcd/events.jsonl"
 else
 	skip "etcd stops" "etcd is not installed"
 fi

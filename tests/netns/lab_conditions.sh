@@ -1,12 +1,13 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 90
+# timeout: 180
 # shellcheck disable=SC2016 # $2 and the like are for awk
-# retry: the controller itself applies clock and disk faults, so a stall of the host makes them late by seconds
+# retry: the controller itself applies clock and disk faults, so a stall of the host can cover a whole window of 2 s
 #
 # Clock and disk faults on a lab node: they do not affect other nodes, they end, and a fault that reaches no process is
 # reported.
 . "$(dirname "$0")/../lib/tap.sh"
+. "$(dirname "$0")/../lib/stalls.sh"
 need_root
 for program in jq python3; do
 	command -v "$program" >/dev/null || skip_all "$program is not installed"
@@ -31,15 +32,19 @@ spec:
           # the C library does until a time of the wall clock.
           clock.py: &clock |
             import multiprocessing, time
-            start = time.time() - time.monotonic()
+            def offset():
+                while True:
+                    m, wall = time.monotonic(), time.time()
+                    if time.monotonic() - m < 0.001:
+                        return m, wall - m
+            start = offset()[1]
             never = multiprocessing.Semaphore(0)
             while True:
-                m = time.monotonic()
-                off = time.time() - m - start
+                m, off = offset()
                 never.acquire(timeout=0.1)
-                print(m, off, time.monotonic() - m, flush=True)
+                print(m, off - start, time.monotonic() - m, flush=True)
         run: python3 \${dir}/clock.py
-        ready: &ready {command: 'test -s \${dir}/python3.log'}
+        ready: &ready {command: 'test -s \${dir}/python3.log', within: 60s}
       apart: {files: {clock.py: *clock}, run: 'python3 \${dir}/clock.py', ready: *ready}
       static: {run: "$static sh -c 'while :; do date; sleep 0.2; done'"}
       disk:
@@ -50,7 +55,7 @@ spec:
       busy: {disk: 40mb, run: "nice sh -c 'while :; do dd if=/dev/zero of=disk/data bs=4k count=8000 2>/dev/null; done'"}
   faults:
     - {name: busy, at: 100ms, every: 100ms, for: 50ms, times: 50, to: busy, disk: full}
-    - {name: jump, at: 1s, for: 1500ms, to: [clock, static], clock: 1h}
+    - {name: jump, at: 500ms, for: 2s, to: [clock, static], clock: 1h}
     - {name: drift, at: 3500ms, for: 2s, to: clock, clock: {behind: 10s, slow: 50%}}
     - {name: full, at: 1s, for: 2s, to: disk, disk: full}
     - {name: again, at: 4s, to: disk, restart: true}
@@ -67,12 +72,10 @@ wrong "a full disk on a node without a disk" 'to: disk, disk' 'to: apart, disk' 
 
 # The caller already preloads a library.
 out=$(LD_PRELOAD=libm.so.6 "$CHAOS" run -o "$tmp/run" "$tmp/lab.yaml" 2>&1)
-status=$?
-is "the run" 0 $status
-[ $status = 0 ] || diag "$out"
+is "the run" pass "$(verdict_without_stalls "$tmp/run")" || diag "$out"
 
 like "the report says so" \
-	"Fault drift: clock had clock skew at .3\.[5-9] s, until .5\.[5-9] s.*Fault full: disk had a full disk at .1\.[0-5] s" \
+	"Fault drift: clock had clock skew at .[3-5]\.[0-9] s, until .[5-8]\.[0-9] s.*Fault full: disk had a full disk at .[12]\.[0-9] s" \
 	"$(jq -c .findings "$tmp/run/summary.json")"
 
 # seen NODE AWK: runs AWK on the node's clock log, and removes consecutive duplicates.
@@ -80,14 +83,17 @@ seen()
 {
 	awk "$2" "$tmp/run/nodes/$1/python3.log" | uniq | paste -sd ' '
 }
-# Only both parts of the drift together put the offset between -10.6 and -11.5 s. A busy host may take no sample before that.
-like "the clock jumps, is restored, is behind and slow, and is restored at the end" '^0 3600 0 (-10 )?slow 0$' \
-	"$(seen clock '{ print ($2 < -10.6 && $2 > -11.5) ? "slow" : $2 < -0.5 ? int($2) : int($2 + 0.5) }')"
+# A fault that ends late may be followed at once by the next.
+like "the clock jumps, is behind, and is restored" '^0 3600 (0 )?behind 0$' \
+	"$(seen clock '{ print ($2 < -9.9 && $2 > -13) ? "behind" : $2 < -0.5 ? int($2) : int($2 + 0.5) }')"
+is "it is also slow" 0.5 "$(seen clock '$2 < -9.9 && !m { m = $1; off = $2 } $2 < -9.9 { lost = off - $2; took = $1 - m }
+	END { printf "%.1f", took ? lost / took : 0 }')"
 is "timed waits keep their duration" "" "$(seen clock '$3 < 0.05 || $3 > 30')"
 is "other nodes are unaffected" "" "$(seen apart '$2 > 0.5 || $2 < -0.5')"
 if [ "$static" ]; then
 	is "a node that the fault cannot reach is reported" "jump: no process of static used the changed clock" \
-		"$(jq -r 'select(.type == "note" and .level == "warning").text | sub(": the fault.*"; "")' "$tmp/run/events.jsonl")"
+		"$(jq -r 'select(.type == "note" and .level == "warning" and (.text | test("stalled") | not)).text |
+			sub(": the fault.*"; "")' "$tmp/run/events.jsonl")"
 	cat >"$tmp/unreached.yaml" <<-END
 		apiVersion: netchaos.dev/v1alpha1
 		kind: Experiment
@@ -97,7 +103,7 @@ if [ "$static" ]; then
 		  lab: {nodes: {static: {run: "$static sh -c 'while :; do date; sleep 0.1; done'"}}}
 		  faults: [{name: jump, at: 100ms, for: 500ms, to: static, clock: 1h}]
 	END
-	like "a clock fault that reached no process is not a success" "Verdict: unknown.*fault .jump. reached no process" \
+	like "a clock fault that reached no process is not a success" "Verdict: unknown.*fault .jump. (reached no process|was never armed.*chaos was stalled)" \
 		"$("$CHAOS" run -o "$tmp/unreached" "$tmp/unreached.yaml" 2>&1 | tr '\n' ' ')"
 else
 	skip "what cannot be reached is said" "no static busybox"

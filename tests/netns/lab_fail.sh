@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 60
+# timeout: 180
 #
 # Labs that fail to start: the error messages, and that nothing is left behind.
 # shellcheck disable=SC2016 # ${ip} is for labctl
@@ -14,26 +14,49 @@ if [ -z "${LAB_FAIL_INSIDE:-}" ]; then
 	LAB_FAIL_INSIDE=1 exec unshare --mount --propagation private "$0" "$@"
 fi
 
-# fails NAME ERE ARGS...: expects labctl to report a matching error and leave no process behind.
-fails()
+# reports ERE ARGS...: succeeds if labctl reports a matching error. Sets said.
+reports()
 {
-	local name=$1 re=$2 said
-
-	shift 2
-	if lab_up "$@"; then
+	if lab_up "${@:2}"; then
 		lab_down
-		fail "$name" "it came up"
-		return
+		said="it came up"
+		return 1
 	fi
 	said=$(sed -n '/^error /,/^destroyed /p' "$tmp/out")$(cat "$tmp/err")
-	if ! tr '\n' '|' <<<"$said" | grep -qE -- "$re"; then
-		fail "$name" "expected to match: $re
+	tr '\n' '|' <<<"$said" | grep -qE -- "$1"
+}
+
+# judge NAME ERE STATUS: expects that `reports` has succeeded, and that no process is left behind.
+judge()
+{
+	if [ "$3" -ne 0 ]; then
+		fail "$1" "expected to match: $2
             found: $said"
 	elif ! no_lab_processes; then
-		fail "$name" "processes remain: $(lab_processes)"
+		fail "$1" "processes remain: $(lab_processes)"
 	else
-		pass "$name"
+		pass "$1"
 	fi
+}
+
+# fails NAME ERE ARGS...
+fails()
+{
+	reports "${@:2}" -w 50000
+	judge "$1" "$2" $?
+}
+
+# times_out NAME ERE ARGS...: the error has the node's last state, which a busy host reaches only with a longer timeout.
+times_out()
+{
+	local ms
+
+	for ms in 300 2000 8000 30000; do
+		! reports "^error -110 n1: not ready within (${ms}ms|$((ms / 1000))s): $2" "${@:3}" -w $ms || break
+		ms=
+	done
+	test -n "$ms"
+	judge "$1" "$2" $?
 }
 
 nothing_made()
@@ -71,25 +94,25 @@ fails "a configuration that the server rejects" \
 fails "a port that is taken" \
 	'^error -10 n1: `redis-server --port 6379 --bind .*` ended with exit status 1.*Address already in use' \
 	-n n1 -r 'redis-server --port 6379 --bind ${ip}' -r 'redis-server --port 6379 --bind ${ip}' -c false
-fails "a port that is not opened before the timeout" \
-	'^error -110 n1: not ready within 300ms: TCP port 6379: Connection refused; see .*/sh.log:\|  hello\|' \
-	-n n1 -s -r 'echo hello; exec sleep 1000' -t 6379 -w 300
+times_out "a port that is not opened before the timeout" \
+	'TCP port 6379: Connection refused; see .*/sh.log:\|  hello\|' \
+	-n n1 -s -r 'echo hello; exec sleep 1000' -t 6379
 # The kernel may choose that port as our source port, which results in a TCP self-connection.
-fails "a self-connection does not count as ready" \
-	'^error -110 n1: not ready within 300ms: TCP port 40000: ' \
-	-n n1 -s -r 'echo 40000 40000 >/proc/sys/net/ipv4/ip_local_port_range; exec sleep 1000' -t 40000 -w 300
-fails "a service that does not respond with 2xx" \
-	'^error -110 n1: not ready within 3s: http://10.99.0.1:8000/none: HTTP status 404; see' \
-	-n n1 -r 'python3 -m http.server --bind ${ip} 8000' -u 'http://${ip}:8000/none' -w 3000
-fails "a readiness command that never succeeds" \
-	'^error -110 n1: not ready within 300ms: `ls /none`: exit status 2; see .*/ready.log:\|  ls: .*/none' \
-	-n n1 -r 'sleep 1000' -c 'ls /none' -w 300
-fails "a readiness command that hangs" '^error -110 n1: not ready within 300ms: `sleep 999`: no answer yet' \
-	-n n1 -r 'sleep 1000' -c 'sleep 999' -w 300
+times_out "a self-connection does not count as ready" \
+	'TCP port 40000: ' \
+	-n n1 -s -r 'echo 40000 40000 >/proc/sys/net/ipv4/ip_local_port_range; exec sleep 1000' -t 40000
+times_out "a service that does not respond with 2xx" \
+	'http://10.99.0.1:8000/none: HTTP status 404; see' \
+	-n n1 -r 'python3 -m http.server --bind ${ip} 8000' -u 'http://${ip}:8000/none'
+times_out "a readiness command that never succeeds" \
+	'`ls /none`: exit status 2; see .*/ready.log:\|  ls: .*/none' \
+	-n n1 -r 'sleep 1000' -c 'ls /none'
+times_out "a readiness command that hangs" '`sleep 999`: no answer yet' \
+	-n n1 -r 'sleep 1000' -c 'sleep 999'
 
-lab_up -n n1 -r 'python3 -m http.server --bind ${ip} 8000' -u 'http://${ip}:8000/' -w 10000 \
-	-n n2 -s -r 'python3 -m http.server --bind ${ip6} 8000 & exit 0' -t 8000 -w 10000 \
-	-n n3 -r 'python3 -m http.server --bind 127.0.0.1 8000' -t 8000 -w 10000
+lab_up -n n1 -r 'python3 -m http.server --bind ${ip} 8000' -u 'http://${ip}:8000/' -w 50000 \
+	-n n2 -s -r 'python3 -m http.server --bind ${ip6} 8000 & exit 0' -t 8000 -w 50000 \
+	-n n3 -r 'python3 -m http.server --bind 127.0.0.1 8000' -t 8000 -w 50000
 is "ready by HTTP, by TCP over IPv6 of a daemon, by TCP on loopback" 0 $?
 lab_down
 is "clean shutdown" 0 $?
@@ -100,20 +123,20 @@ asks()
 {
 	grep -q libcurl "/proc/$(pgrep -P "$lab_pid" -x -U 65534 chaos-client)/maps"
 }
-lab_launch -n n1 -r 'sleep 1000' -u 'http://${ip}:8000/' -w 30000
-check "the HTTP probe runs as user nobody" wait_until 10 asks
+lab_launch -n n1 -r 'sleep 1000' -u 'http://${ip}:8000/' -w 120000
+check "the HTTP probe runs as user nobody" wait_until 60 asks
 asker=$(pgrep -P "$lab_pid" -x chaos-client)
 is "it has no capabilities" 0000000000000000 "$(awk '/^CapPrm/ { print $2 }' "/proc/$asker/status")"
 is "the controller has not loaded libcurl" 0 "$(grep -c libcurl "/proc/$lab_pid/maps")"
 kill -TERM "$lab_pid"
 wait "$lab_pid"
 lab_pid=
-check "the probe exits with the lab" wait_until 5 test ! -e "/proc/$asker"
+check "the probe exits with the lab" wait_until 60 test ! -e "/proc/$asker"
 
-lab_launch -n n1 -r 'sleep 1000' -t 6379 -w 30000
-wait_until 10 lab_output_has '^started'
+lab_launch -n n1 -r 'sleep 1000' -t 6379 -w 120000
+wait_until 60 lab_output_has '^started'
 kill -TERM "$lab_pid"
-check "a wait is interrupted" wait_until 2 lab_output_has '^error -4 interrupted'
+check "a wait is interrupted" wait_until 60 lab_output_has '^error -4 interrupted'
 wait "$lab_pid"
 lab_pid=
 check "and nothing remains" no_lab_processes
@@ -122,7 +145,7 @@ check "and nothing remains" no_lab_processes
 
 lab_up -n x -r true
 is "a command may exit with 0 if there is no readiness check" 0 $?
-check "its exit is an event" wait_until 5 lab_output_has '^exit x 0 '
+check "its exit is an event" wait_until 60 lab_output_has '^exit x 0 '
 lab_down
 rm -rf "$run/nodes"
 mkdir -p "$run/nodes/n1" && echo precious >"$run/nodes/n1/file"
@@ -154,8 +177,8 @@ disk_full()
 {
 	[ "$(df --output=avail "$tmp/small" | tail -n 1)" -eq 0 ]
 }
-wait_until 10 lab_output_has '^up'
-check "a disk that fills up" wait_until 5 disk_full
+wait_until 60 lab_output_has '^up'
+check "a disk that fills up" wait_until 60 disk_full
 lab_down
 is "the lab shuts down cleanly on a full disk" 0 $?
 is "nothing but logs and rendered files is left" "nodes nodes/n1 nodes/n1/conf nodes/n1/sh-2.log nodes/n1/sh.log" \

@@ -51,7 +51,7 @@ lab_output_has()
 lab_up()
 {
 	lab_launch "$@"
-	wait_until 30 lab_output_has '^(up|error) ' || diag "$(cat "$tmp/out" "$tmp/err")"
+	wait_until 60 lab_output_has '^(up|error) ' || diag "$(cat "$tmp/out" "$tmp/err")"
 	lab_output_has '^up ' && return
 	exec 7>&-
 	wait "$lab_pid"
@@ -63,7 +63,7 @@ lab_up()
 lab_send()
 {
 	echo "$1" >&7
-	[ $# -lt 2 ] || wait_until 5 lab_output_has "$2"
+	[ $# -lt 2 ] || wait_until 60 lab_output_has "$2"
 }
 
 # lab_down: shuts the lab down. Returns labctl's exit status, or 1 if it wrote to stderr. Do not call it in a subshell.
