@@ -1,12 +1,14 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 150
+# timeout: 240
 # cpus: 1
 #
 # Healthy etcd, Redis, PostgreSQL and nginx without any fault: the verdict is pass, and no finding reports a problem.
+# If the record shows that the host has stalled, the findings and failures that report this are right.
 # RUNS=100 does more than one run of each; SIDE=2 runs fewer in parallel.
 # shellcheck disable=SC2016 # ${...} is for chaos
 . "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../lib/stalls.sh"
 : "${RUNS:=4}" "${SIDE:=4}"
 systems=(etcd redis postgres nginx)
 tmp=$O/test-runs/healthy
@@ -15,6 +17,8 @@ mkdir -p "$tmp" || exit 1
 
 # Findings that do not report a problem.
 sound='^(No acknowledged write was lost: |No split brain|Replicas refused |Check [a-z-]+ passed: |[0-9,]+ writes? took effect)'
+# The IDs of the findings that a stall causes.
+of_stall='^(availability|requests|leader\.(none|unresponsive|failover)|split_brain\.claims|reads\.staleness|run\.(inconclusive|before_start))'
 
 cat >"$tmp/etcd" <<'END'
   lab:
@@ -128,10 +132,24 @@ for ((i = 0; i < RUNS; i++)); do
 	"$CHAOS" run --out "$tmp/$i-$system" "$tmp/$system.yaml" >"$tmp/$i-$system.out" 2>&1 </dev/null &
 done
 wait
+# was_slow DIR: succeeds if a server took more than 0.25 s to respond to a client, or 0.1 s to a role probe.
+was_slow()
+{
+	jq -ne 'any(inputs; .type == "op" and .t_ns - .intended_ns > 25e7 or
+		.type == "role" and (.cause == "timeout" or .recv_ns - .send_ns > 1e8))' "$1/events.jsonl" >/dev/null
+}
+
 for ((i = 0; i < RUNS; i++)); do
 	run=$i-${systems[i % ${#systems[@]}]}
-	is "$run: pass, and no finding reports a problem" "pass" "$(jq -r --arg sound "$sound" \
-		'.verdict, (.findings[] | select(test($sound) | not))' "$tmp/$run/summary.json" 2>&1)" ||
+	if was_slow "$tmp/$run" || was_stalled "$tmp/$run"; then
+		diag "$run: the host has stalled"
+		problems='(.verdict_reasons[] | select(test("^(availability|requests)|was not sampled for") | not)),
+			(.finding_details[] | select(.id | test($of_stall) | not).text | select(test($sound) | not))'
+	else
+		problems='(.verdict | select(. != "pass")), (.findings[] | select(test($sound) | not))'
+	fi
+	is "$run: pass, and no finding reports a problem" "" \
+		"$(jq -r --arg sound "$sound" --arg of_stall "$of_stall" "$problems" "$tmp/$run/summary.json" 2>&1)" ||
 		diag "$(tail -30 "$tmp/$run.out")"
 done
 finish

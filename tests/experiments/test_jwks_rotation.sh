@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 120
+# timeout: 180
 # cpus: 1
 #
 # After a key rotation, a service fetches the keys from a slow issuer either for every token with an unknown key, or
@@ -23,7 +23,8 @@ check "without: a storm" test "$each" -ge $((5 * single))
 holds "a cache stampede" '.herd.kind == "cache stampede"' .herd
 holds "from the service that fetches for every request" \
 	'.herd.evidence[0].words | test("^service had [0-9]+ connections to issuer:8081 open at once")' .herd.evidence
-holds "it is the first finding" '.findings[0] | test("^Cache stampede")' .findings
+holds "it is the first finding, except for those that a stall of the host causes" \
+	'.finding_details | map(select(.id | test("^(availability|requests|run.inconclusive)") | not))[0].text | test("^Cache stampede")' .findings
 check "hardly any token was rejected, so the fetches alone are the cause" jq -se 'map(select(.type == "op" and .status == 401)) | length <= 5' \
 	"$run/events.jsonl"
 

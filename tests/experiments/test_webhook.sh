@@ -1,10 +1,11 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 120
+# timeout: 180
 # cpus: 1
 #
 # Webhook events whose responses are lost are delivered again. With an idempotency key, each takes effect only once.
 . "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../lib/stalls.sh"
 
 run_experiment webhook-duplicates
 is "its expectations fail, as intended" 1 "$status"
@@ -25,6 +26,9 @@ holds "the checker finds it" '.checks[] | select(.name == "naive") | .verdict ==
 holds "and describes it" \
 	'.checks[] | select(.name == "naive") | .words | test("returned [0-9]+, but only [0-9]+ adds had been invoked when it completed")' .checks
 holds "with keys the check passes" '.checks[] | select(.name == "keyed") | .verdict == "pass"' .checks
-holds "the sender's retries are a small retry storm" '.herd.kind == "retry storm"' .herd
+# The storm is so small that a stall of the sender takes it below the threshold.
+storm='.herd.kind == "retry storm"'
+! was_stalled "$run" || storm+=' or any(.herd.metrics[]; .metric == "syn" and .amplification > 1)'
+holds "the sender's retries are a small retry storm" "$storm" .herd
 
 finish

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 120
+# timeout: 240
 #
 # observe_many.sh: an endpoint with two instances (network namespaces), each with a probe and a client. One instance
 # disappears and returns with the same name, in a new namespace and at a new address; its probe and client follow it.
@@ -33,7 +33,7 @@ server()
 	ip netns exec "$1" redis-server --bind "$2" --port 6379 --protected-mode no --save '' --dir "$tmp" >/dev/null 2>&1 &
 	server=$!
 	servers+=("$server")
-	wait_until 10 ip netns exec "$1" redis-cli -h "$2" ping
+	wait_until 60 ip netns exec "$1" redis-cli -h "$2" ping
 }
 
 events=$tmp/run/events.jsonl
@@ -57,9 +57,9 @@ kind: Experiment
 metadata: {name: many}
 spec:
   seed: 1
-  duration: 90s
+  duration: 230s
   endpoints: {db: [{netns: $a}, {netns: $b}]}
-  faults: [{name: cut, at: 80s, for: 1s, partition: {isolate: db}}]
+  faults: [{name: cut, at: 220s, for: 1s, partition: {isolate: db}}]
   observe:
     roles: [{resource: redis, system: redis, endpoints: [db], port: 6379, every: 50ms}]
     workloads:
@@ -68,9 +68,9 @@ END
 "$CHAOS" run --out "$tmp/run" "$tmp/x.yaml" >"$tmp/out" 2>&1 &
 run=$!
 
-check "the first has a probe of its own" wait_until 20 seen ".type == \"role\" and .node == \"db/$a\" and .claim"
-check "so has the second" wait_until 20 seen ".type == \"role\" and .node == \"db/$b\" and .claim"
-check "and a client" wait_until 20 seen ".type == \"op\" and .node == \"db/$b\" and .outcome == \"ok\""
+check "the first has a probe of its own" wait_until 60 seen ".type == \"role\" and .node == \"db/$a\" and .claim"
+check "so has the second" wait_until 60 seen ".type == \"role\" and .node == \"db/$b\" and .claim"
+check "and a client" wait_until 60 seen ".type == \"op\" and .node == \"db/$b\" and .outcome == \"ok\""
 
 # Probes have real-time priority so that they run on a busy host; clients do not.
 if chrt -r 1 true 2>/dev/null; then
@@ -80,23 +80,26 @@ fi
 # --- an instance leaves ---
 kill -9 "$server"
 ip netns del "$b"
-check "its departure is recorded" wait_until 20 seen ".type == \"place\" and .place == \"db/$b\" and .event == \"left\""
+check "its departure is recorded" wait_until 60 seen ".type == \"place\" and .place == \"db/$b\" and .event == \"left\""
 left=$(t_of '.type == "place" and .event == "left"')
-# By then the requests in flight have ended.
-check "the other instance continues" wait_until 20 seen ".type == \"role\" and .node == \"db/$a\" and .send_ns > $left + 1500000000"
-is "nothing is sent to the departed instance" 0 "$(jq -Rc "fromjson? | select((.type == \"role\" or .type == \"op\") and .node == \"db/$b\"
-	and (.send_ns // .invoke_ns // 0) > $left + 500000000)" "$events" | wc -l)"
+# The other instance's probe serves as the clock.
+is_silent()
+{
+	jq -Rne "[inputs | fromjson? | select(.type == \"role\" or .type == \"op\")] | group_by(.node) |
+		map(map(.send_ns // .invoke_ns // 0) | max) | .[0] > ([.[1], $left] | max) + 1.5e9" "$events"
+}
+check "the other instance continues, and nothing is sent to the departed one" wait_until 60 is_silent
 
 # --- and returns ---
 server "$b" 10.201.0.3
-check "its return is recorded" wait_until 20 seen ".type == \"place\" and .place == \"db/$b\" and .event == \"joined\""
+check "its return is recorded" wait_until 60 seen ".type == \"place\" and .place == \"db/$b\" and .event == \"joined\""
 joined=$(t_of '.type == "place" and .event == "joined"')
-check "with its new address" wait_until 20 seen '.type == "place" and .event == "joined" and .ip == "10.201.0.3"'
-check "its probe is back" wait_until 20 seen ".type == \"role\" and .node == \"db/$b\" and .claim and .send_ns > $joined"
-check "and its client" wait_until 20 seen ".type == \"op\" and .node == \"db/$b\" and .outcome == \"ok\" and (.invoke_ns // 0) > $joined"
+check "with its new address" wait_until 60 seen '.type == "place" and .event == "joined" and .ip == "10.201.0.3"'
+check "its probe is back" wait_until 60 seen ".type == \"role\" and .node == \"db/$b\" and .claim and .send_ns > $joined"
+check "and its client" wait_until 60 seen ".type == \"op\" and .node == \"db/$b\" and .outcome == \"ok\" and (.invoke_ns // 0) > $joined"
 diag "the first sample came $((($(jq -Rr "fromjson? | select(.type == \"role\" and .node == \"db/$b\" and .send_ns > $joined) |
 	.send_ns" "$events" | head -1) - joined) / 1000000)) ms after it joined"
-check "requests due meanwhile are recorded as not sent" seen ".type == \"op\" and .invoke_ns == null and
+check "requests due meanwhile are recorded as not sent" wait_until 60 seen ".type == \"op\" and .invoke_ns == null and
 	(.error | test(\"was gone\"))"
 
 kill -INT "$run"

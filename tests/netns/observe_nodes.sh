@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 150
+# timeout: 240
 #
 # observe_nodes.sh: two nodes run the same experiment, each with probes and clients only in its own pods. No client runs
 # on both nodes, no value is written twice, and a new pod gets a probe on its node.
@@ -16,7 +16,7 @@ serve()
 	ip netns exec "chp$1-$$" redis-server --bind "10.77.0.$1" --protected-mode no --save '' --dir "$tmp" </dev/null >/dev/null 2>&1 &
 	bg+=($!)
 	disown
-	wait_until 20 in_pod "$1" redis-cli -h "10.77.0.$1" ping
+	wait_until 60 in_pod "$1" redis-cli -h "10.77.0.$1" ping
 }
 
 # of NODE: prints its events. seen NODE JQ: succeeds if any of them matches.
@@ -41,31 +41,32 @@ kind: Experiment
 metadata: {name: many}
 spec:
   seed: 5
-  duration: 120s
+  duration: 230s
   endpoints:
     web: {pods: {namespace: shop, labels: {app: web}}}
     db: {pods: {namespace: shop, labels: {app: db}}}
-  faults: [{name: cut, at: 110s, for: 1s, partition: {isolate: web}}]
+  faults: [{name: cut, at: 220s, for: 1s, partition: {isolate: web}}]
   observe:
     roles: [{resource: redis, system: redis, endpoints: [web, db], port: 6379, every: 50ms}]
     workloads:
-      - {name: set, system: redis, check: set, endpoints: [web, db], clients: 4, rate: 40/s, timeout: 300ms}
+      - {name: set, system: redis, check: set, endpoints: [web, db], clients: 4, max_clients: 4, rate: 40/s, timeout: 300ms}
 END
 t0=$(($(now_ns) + 3000000000))
 child n1 many $t0
 child n2 many $t0
-check "n1 probes its own pod" wait_until 30 seen n1 '.type == "role" and .node == "web/p1" and .claim'
-check "n2 probes its own" wait_until 30 seen n2 '.type == "role" and .node == "db/p11" and .claim'
-check "n1 writes from its own" wait_until 30 seen n1 '.type == "op" and .node == "web/p1" and .outcome == "ok" and .op == "add"'
-check "n2 writes from its own" wait_until 30 seen n2 '.type == "op" and .node == "db/p11" and .outcome == "ok" and .op == "add"'
+check "n1 probes its own pod" wait_until 60 seen n1 '.type == "role" and .node == "web/p1" and .claim'
+check "n2 probes its own" wait_until 60 seen n2 '.type == "role" and .node == "db/p11" and .claim'
+check "n1 writes from its own" wait_until 60 seen n1 '.type == "op" and .node == "web/p1" and .outcome == "ok" and .op == "add"'
+check "n2 writes from its own" wait_until 60 seen n2 '.type == "op" and .node == "db/p11" and .outcome == "ok" and .op == "add"'
+for n in 0 1 2 3; do wait_until 60 seen n$((n % 2 + 1)) ".type == \"op\" and .client == $n" || break; done
 
 # --- a pod is added ---
 pod 12 n2 || fail "pod 12"
 serve 12
 members n1 1 "11 12"
 members n2 1 "11 12"
-check "the new pod has a probe" wait_until 20 seen n2 '.type == "role" and .node == "db/p12" and .claim'
-check "the other node knows of it" wait_until 20 seen n1 '.type == "place" and .place == "db/p12" and (.here | not)'
+check "the new pod has a probe" wait_until 60 seen n2 '.type == "role" and .node == "db/p12" and .claim'
+check "the other node knows of it" wait_until 60 seen n1 '.type == "place" and .place == "db/p12" and (.here | not)'
 
 kill -TERM "$child_n1" "$child_n2"
 wait "$child_n1" "$child_n2"

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 90
+# timeout: 180
 #
 # A fault on a process hits the clients and health probes of chaos, also over loopback, and spares its role probes.
 . "$(dirname "$0")/../lib/tap.sh"
@@ -15,7 +15,7 @@ is_up()
 {
 	[ "$(cat "/proc/$server/comm")" = redis-server ] && nsenter -t "$server" -n redis-cli ping
 }
-check "the server is up" wait_until 20 is_up
+check "the server is up" wait_until 60 is_up
 
 cat >"$tmp/e.yaml" <<END
 apiVersion: netchaos.dev/v1alpha1
@@ -23,19 +23,20 @@ kind: Experiment
 spec:
   duration: 7s
   endpoints: {db: {process: {pid: $server}}, host: {netns: "$server"}}
-  faults: [{name: cut, at: 2s, for: 3s, to: db, loss: 100%}]
+  faults: [{name: cut, at: 2s, for: 4500ms, to: db, loss: 100%}]
   observe:
     roles: [{resource: db, system: redis, endpoints: [host], every: 100ms}]
     workloads: [{name: set, system: redis, check: set, endpoints: [host], rate: 20/s, timeout: 500ms}]
 END
 "$CHAOS" run --out "$tmp/run" "$tmp/e.yaml" >"$tmp/out" 2>&1 </dev/null
-# in_cut FILTER: counts the events from the middle of the fault.
+# in_cut FILTER: counts the events of the time in which the fault was active.
 in_cut()
 {
-	jq -s "map(select(.t_ns > 3e9 and .t_ns < 4.9e9 and $1)) | length" "$tmp/run/events.jsonl"
+	jq -s "(map(select(.event == \"armed\"))[0].t_ns + 1e8) as \$armed |
+		map(select((.invoke_ns // .send_ns // 0) > \$armed and .t_ns < 6.4e9 and $1)) | length" "$tmp/run/events.jsonl"
 }
-check "requests succeed before the fault" jq -e '.writes.acked > 0' "$tmp/run/summary.json" || diag "$(cat "$tmp/out")"
-is "none that is sent during the fault does" 0 "$(in_cut '.type == "op" and .outcome == "ok" and .invoke_ns > 2.1e9')"
+check "requests succeed without the fault" jq -e '.writes.acked > 0' "$tmp/run/summary.json" || diag "$(cat "$tmp/out")"
+is "none that is sent during the fault does" 0 "$(in_cut '.type == "op" and .outcome == "ok"')"
 check "they time out" test "$(in_cut '.type == "op" and .cause == "timeout"')" -gt 0
-check "the role probe still sees the leader" test "$(in_cut '.type == "role" and .role == "leader" and .send_ns > 2.1e9')" -gt 0
+check "the role probe still sees the leader" test "$(in_cut '.type == "role" and .role == "leader"')" -gt 0
 finish

@@ -1,11 +1,12 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 180
+# timeout: 300
 #
 # Small servers that are broken on purpose, in experiments without explicit expectations. The default checks must still
 # reach the verdict that an expert would. Each run is one line of the table below.
 # shellcheck disable=SC2016 # ${...} is for chaos
 . "$(dirname "$0")/../lib/tap.sh"
+. "$(dirname "$0")/../lib/stalls.sh"
 need_root
 for program in ip jq python3 redis-server redis-cli; do
 	command -v "$program" >/dev/null || skip_all "$program is not installed"
@@ -14,25 +15,26 @@ tmp=$(mktemp -d "${TMPDIR:-/tmp}/broken-test-XXXXXX") || exit 1
 trap 'rm -rf "$tmp"' EXIT
 trap 'exit 1' HUP INT TERM
 
-# server.py MODE: an HTTP server that misbehaves according to MODE, starting 3 s after its first request.
+# server.py MODE: an HTTP server that misbehaves according to MODE, after some requests. It counts those, since a busy host may start
+# the clients late.
 cat >"$tmp/server.py" <<'END'
-import asyncio, os, sys, time
-mode, first, n = sys.argv[1], None, 0
+import asyncio, os, sys
+mode, n = sys.argv[1], 0
 async def serve(reader, writer):
-    global first, n
+    global n
     try:
         while True:
             await reader.readuntil(b"\r\n\r\n")
-            first, n = first or time.monotonic(), n + 1
-            broken = time.monotonic() - first > 3
+            n += 1
+            broken = n > 60
             # Crash early, so that clearly more than half of the requests fail at the end.
-            if mode == "crashes" and time.monotonic() - first > 1:
+            if mode == "crashes" and n > 25:
                 print("out of luck", flush=True)
                 os._exit(3)
             if mode == "stops" and broken:
                 await asyncio.sleep(1000)
             if mode == "slows" and broken:
-                await asyncio.sleep(0.16)
+                await asyncio.sleep(0.5)
             bad = mode == "half" and n % 2
             body = b"leader term=7"
             writer.write(b"HTTP/1.1 %s\r\nContent-Length: %d\r\n\r\n%s" % (b"500 No" if bad else b"200 OK", len(body), body))
@@ -62,7 +64,7 @@ def answer(workload, verb, *args):
         return trick and broken == name
     key, value = args[0] if args else None, args[-1] if args else None
     if verb == "list":
-        return "".join("v %s\n" % v for v in s.values + ["123456"] * (broken == "invents" and s.n > 99)) + "end " + value
+        return "".join("v %s\n" % v for v in s.values + ["123456"] * (broken == "invents" and bool(s.values))) + "end " + value
     if verb == "get":
         v = (s.before if is_broken("stale") else s.now).get(key)
         return "v " + v if v else "none"
@@ -101,7 +103,8 @@ async def main():
 asyncio.run(main())
 END
 
-# start NAME DURATION NODES OBSERVE [MORE]: runs an experiment made of these parts in the background.
+# start NAME DURATION NODES OBSERVE [ALLOW]: runs an experiment made of these parts in the background. Two stalls of the host
+# rightly count as repeated outages.
 start()
 {
 	cat >"$tmp/$1.yaml" <<END
@@ -138,15 +141,15 @@ spec:
           release: {send: '\${workload} unlock \${client}\n', ok: ^done, fail: ^busy}
   lab: {nodes: {$3}}
   observe: {$4}
-${5:-}
+  allow: [availability.interrupted${5:+, $5}]
 END
 	"$CHAOS" run --out "$tmp/$1" "$tmp/$1.yaml" >"$tmp/$1.out" 2>&1 </dev/null &
 }
 server()
 {
-	echo "$1: {run: 'python3 $tmp/server.py $2', ready: {tcp: 8080, within: 20s}}"
+	echo "$1: {run: 'python3 $tmp/server.py $2', ready: {tcp: 8080, within: 60s}}"
 }
-web='workloads: [{name: web, system: http, url: "http://${n1.ip}:8080/", endpoints: c, clients: 4, rate: 20/s, timeout: 1s}]'
+web='workloads: [{name: web, system: http, url: "http://${n1.ip}:8080/", endpoints: c, clients: 4, rate: 20/s, timeout: 20s}]'
 c='c: {run: sleep 1000}'
 
 # use NAME CHECK [NODE]: a workload on a store
@@ -158,30 +161,35 @@ use()
 # verdict NAME VERDICT DEFAULT: checks the verdict, and which default expectations failed.
 verdict()
 {
-	is "$1: $2" "$2 $3" "$(jq -r '"\(.verdict) \([.defaults[] | select(.verdict == "fail") | .expr] | join(", "))"' \
+	is "$1: $2" "$2 $3" "$(verdict_without_stalls "$tmp/$1") $(jq -r '[.defaults[] | select(.verdict == "fail") | .expr] | join(", ")' \
 		"$tmp/$1/summary.json" 2>&1)" || diag "$(tail -40 "$tmp/$1.out")"
+}
+
+# await RUN TEXT: prints a command that waits until the record of this run has the text.
+await()
+{
+	echo "until grep -qs $2 $tmp/$1/events.jsonl; do sleep 0.2; done; sleep 1"
 }
 
 start sound 6s "$(server n1 sound), $c" "$web"
 start half 6s "$(server n1 half), $c" "$web"
-start allowed 6s "$(server n1 half), $c" "$web" '  allow: [requests.failed]'
-start crashes 6s "$(server n1 crashes), $c" "$web" '  allow: [requests.failed]'
+start allowed 6s "$(server n1 half), $c" "$web" requests.failed
+start crashes 6s "$(server n1 crashes), $c" "$web" requests.failed
 wait
-start stops 17s "$(server n1 stops), $c" "$web" '  allow: [requests.failed]'
+start stops 17s "$(server n1 stops), $c" "${web/20s\}/1s\}}" requests.failed
 start slows 17s "$(server n1 slows), $c" "$web"
-start frozen 9s 'n1: {sh: true, run: "redis-server --bind ${ip} --protected-mode no --save \"\" & sleep 4; kill -STOP $!; sleep 3; kill -CONT $!; wait", ready: {tcp: 6379, within: 20s}},
-    n2: {run: "redis-server --bind ${ip} --protected-mode no --replicaof ${n1.ip} 6379", ready: {tcp: 6379, within: 20s}}' \
+start frozen 9s 'n1: {sh: true, run: "redis-server --bind ${ip} --protected-mode no --save \"\" & '"$(await frozen claim.:true)"'; kill -STOP $!; sleep 4; kill -CONT $!; wait", ready: {tcp: 6379, within: 60s}},
+    n2: {run: "redis-server --bind ${ip} --protected-mode no --replicaof ${n1.ip} 6379", ready: {tcp: 6379, within: 60s}}' \
 	'roles: [{resource: db, system: redis, endpoints: [n1, n2], every: 100ms}]'
 start two 5s "$(server n1 sound), $(server n2 sound)" 'roles: [{resource: db, system: little, endpoints: [n1, n2], every: 50ms}]'
-start forgets 8s 'n1: {sh: true, run: [redis-server --protected-mode no, "sleep 5; redis-cli flushall; sleep 1000"], ready: {tcp: 6379, within: 20s}}' \
-	'workloads: [{name: set, system: redis, check: set, endpoints: n1, clients: 2, rate: 40/s}]'
-start store 6s "store: {run: 'python3 $tmp/store.py', ready: {tcp: 8080, within: 20s}},
-    again: {sh: true, run: 'while :; do python3 $tmp/store.py 3; done', ready: {tcp: 8080, within: 20s}}, $c" \
+start forgets 8s 'n1: {sh: true, run: [redis-server --protected-mode no, "'"$(await forgets outcome.:.ok)"'; redis-cli flushall; sleep 1000"], ready: {tcp: 6379, within: 60s}}' \
+	'workloads: [{name: set, system: redis, check: set, endpoints: n1, clients: 2, rate: 40/s, timeout: 20s}]'
+start store 6s "store: {run: 'python3 $tmp/store.py', ready: {tcp: 8080, within: 60s}},
+    again: {sh: true, run: 'while :; do python3 $tmp/store.py 3; done', ready: {tcp: 8080, within: 60s}}, $c" \
 	"workloads: [$(use right-set set), $(use right-register register), $(use right-cas cas), $(use right-counter counter),
     $(use right-queue queue), $(use right-lock lock), $(use invents set), $(use empty set again), $(use stale register),
     $(use swaps cas), $(use miscounts counter), $(use loses queue), $(use twice queue), $(use shares lock)]" \
-	'  # How many requests fail, and when one store restarts, depends on the host.
-  allow: [requests.failed, availability.missing_at_end, "checks[loses].lost"]'
+	'requests.failed, availability, "checks[loses].lost"' # How long one store takes to restart depends on the host.
 wait
 verdict sound pass ""
 verdict half fail "requests.failed_excess <= 1%"
@@ -190,7 +198,10 @@ verdict crashes fail "availability.missing_at_end <= 50%, servers.crashed == 0"
 verdict stops fail "availability.outage <= 10s, availability.missing_at_end <= 50%"
 verdict slows fail "availability.slow <= 10s"
 verdict frozen pass ""
-like "frozen: the stall is reported" "n1 was unresponsive for" "$(jq -r '.findings[]' "$tmp/frozen/summary.json")"
+# If the probe itself was stalled meanwhile, chaos knows only that it has no samples.
+stall="was unresponsive for"
+! grep -q '"probe_gap".*"n1"' "$tmp/frozen/events.jsonl" || stall="was (unresponsive|not sampled) for"
+like "frozen: the stall is reported" "n1 $stall" "$(jq -r '.findings[]' "$tmp/frozen/summary.json")"
 verdict forgets fail "writes.lost == 0"
 verdict two fail "split_brain.resources[db].same_epoch == false"
 verdict store fail "$(printf ', %s' 'writes.lost == 0' 'writes.unexpected == 0' \

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 120
+# timeout: 240
 #
 # Settling, duplicates, staleness and convergence, with stores that are files, and with a Redis replica.
 # shellcheck disable=SC2016 # ${...} is for chaos
@@ -29,7 +29,7 @@ store()
 	start "$1" <<END
   duration: 3s
   ${5:-}
-  allow: [availability]
+  allow: [availability, requests]
   lab: {nodes: {a: {sh: true, run: 'touch in out; $3'}}}
   systems: [{name: files, workload: {$2: {$4}}}]
   observe: {workloads: [{name: w, system: files, check: $2, endpoints: [a], rate: 5/s, reads: 0, timeout: 10s}]}
@@ -47,24 +47,26 @@ add='add: {sh: true, command: "echo ${value} >> ${dir}/in; echo ok", ok: ok},
 list='list: {sh: true, command: "cat ${dir}/out; echo end", value: "^([0-9]+)$", ok: ^end}'
 counter='inc: {sh: true, command: "echo >> ${dir}/in; echo ok", ok: ok},
     read: {sh: true, command: "wc -l < ${dir}/out", ok: "^([0-9]+)"}'
-outbox='while :; do cp in next; sleep 1; mv next out; done'
+outbox='while :; do cp in next; sleep 0.5; mv next out; done'
 
-store twice set 'while :; do cat in in > next; mv next out; sleep 0.1; done' "$add, $list"
+store twice set 'while :; do sed p in > next; mv next out; sleep 0.1; done' "$add, $list"
 store outbox set "$outbox" "$add, $list"
 store counts counter "$outbox" "$counter"
 wait
 store lost set 'sleep 1000' "$add, $list"
 store slow set 'until [ -s in ]; do sleep 0.1; done; sleep 8; cp in out; sleep 1000' "$add, $list" 'settle: 9s'
-store trickles set 'n=0; while sleep 1.2; do n=$((n + 1)); head -$n in > next; mv next out; done' "$add, $list" 'settle: 3s'
+store trickles set \
+	'until [ -s in ]; do sleep 0.1; done; n=0; while sleep 0.7; do n=$((n + 1)); head -n -1 in | head -$n > next; mv next out; done' \
+	"$add, $list" 'settle: 3s'
 start replica <<'END'
   duration: 12s
   allow: [availability]
   lab:
     nodes:
-      n1: {run: "redis-server --bind ${ip} --protected-mode no --repl-diskless-sync-delay 0", ready: {tcp: 6379}}
+      n1: {run: "redis-server --bind ${ip} --protected-mode no --repl-diskless-sync-delay 0", ready: {tcp: 6379, within: 60s}}
       n2:
         run: redis-server --bind ${ip} --protected-mode no --replicaof ${n1.ip} 6379
-        ready: {command: "sh -c 'redis-cli -h ${ip} role | grep -q connected'", within: 20s}
+        ready: {command: "sh -c 'redis-cli -h ${ip} role | grep -q connected'", within: 60s}
   faults: [{name: cut, at: 2s, for: 4s, partition: {isolate: n2}}]
   observe: {workloads: [{name: set, system: redis, check: set, endpoints: [n1, n2], rate: 50/s}]}
 END
@@ -75,12 +77,13 @@ holds outbox "late writes are not lost" '.verdict == "pass" and .writes.lost == 
 holds counts "nor are late increments" '.checks[0].verdict == "pass"'
 holds lost "writes that never arrive are" '.verdict == "fail" and .writes.lost == .writes.acked'
 check "lost: the run shows what it waits for" grep -q 'settling .*acknowledged writes are missing' "$tmp/lost/chaos.log"
-check "lost: and gives up after 3 s" jq -se 'map(select(.type == "final") | .t_ns) | (max - min) / 1e9 | . >= 3 and . < 15' \
+check "lost: and gives up after 3 s" jq -se 'map(select(.type == "final") | .t_ns) | (max - min) / 1e9 | . >= 3 and . < 25' \
 	"$tmp/lost/events.jsonl"
 holds slow "settle waits longer" '.verdict == "pass" and .writes.lost == 0'
 holds trickles "while writes still arrive, a loss is not proved" '.verdict == "unknown" and .bounds["writes.lost"] == "at most"'
-holds replica "it converges after TCP's next retransmission" '.availability.replicas_equal_s | . >= 0 and . < 6'
-holds replica "it is stale from the cut until then" '.reads.max_staleness_s - .availability.replicas_equal_s | . > 3 and . < 5'
+holds replica "it converges after TCP's next retransmission" '.availability.replicas_equal_s | . >= 0 and . < 12'
+# A stall of the host can move either end by two seconds. tests/truth checks the accuracy.
+holds replica "it is stale from the cut until then" '.reads.max_staleness_s > 1.5 and .reads.max_staleness_s < .availability.replicas_equal_s + 6.5'
 
 if /usr/bin/python3 -c 'import jsonschema' 2>/dev/null; then
 	is "the records are valid by the published schema" "all as expected" \

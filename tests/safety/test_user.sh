@@ -42,7 +42,7 @@ apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 metadata: {name: mysql}
 spec:
-  duration: 20s
+  duration: 100s
   lab:
     nodes:
       a:
@@ -59,9 +59,9 @@ for name in OPENSSL_CONF OPENSSL_ENGINES OPENSSL_MODULES SASL_PATH SASL_CONF_PAT
 done
 # shellcheck disable=SC2086
 start as_user env $paths JAVA_HOME=/opt/java HOME="$work/user" $tool run --out mysql "$work/mysql.yaml"
-check "the MariaDB client library is in use" wait_until 10 test -e "$work/user/mysql/nodes/a/asked.log"
+check "the MariaDB client library is in use" wait_until 60 test -e "$work/user/mysql/nodes/a/asked.log"
 kill -INT "$(pgrep -xo chaos-for-all)"
-ends "the run ends" 10
+ends "the run ends" 60
 is "it loaded none of the user's libraries" "" "$(cat "$work/user/loaded" 2>/dev/null)"
 is "its servers have the user's environment" "/opt/java $work/user" "$(cat "$work/user/mysql/nodes/a/seen.log")"
 
@@ -101,12 +101,12 @@ apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 metadata: {name: commands}
 spec:
-  duration: 500ms
+  duration: 100s
   lab:
     nodes:
       a:
         run: ["sh -c '/run/rights run; exec sleep 1000'"]
-        ready: {command: /run/rights ready}
+        ready: {command: /run/rights ready, within: 60s}
   systems:
     - {name: role, command: /run/rights role, leader: 1}
     - {name: kept, session: {command: "sh -c '/run/rights role-session; exec cat'", send: 'x\n'}, leader: x, follower: y}
@@ -124,26 +124,37 @@ spec:
           read: {send: '1\n', ok: '^([0-9]+)$'}
   observe:
     roles:
-      - {resource: a, system: role, endpoints: [a], every: 5s}
-      - {resource: b, system: kept, endpoints: [a], every: 5s}
-    probes: [{name: p, endpoints: [a], command: /run/rights probe, timeout: 10s}]
+      - {resource: a, system: role, endpoints: [a], every: 1s}
+      - {resource: b, system: kept, endpoints: [a], every: 1s}
+    probes: [{name: p, endpoints: [a], command: /run/rights probe, timeout: 30s}]
     workloads:
-      - {name: c, system: client, check: counter, endpoints: [a], clients: 1, rate: 5/s, timeout: 10s}
-      - {name: s, system: session, check: register, endpoints: [a], clients: 1, rate: 5/s}
+      - {name: c, system: client, check: counter, endpoints: [a], clients: 1, rate: 5/s, timeout: 30s}
+      - {name: s, system: session, check: register, endpoints: [a], clients: 1, rate: 5/s, timeout: 30s}
 EOF
-# commands_have NAME CAPS: checks that each command of the last run had these capabilities and none of chaos's
-# descriptors.
+# interrupt_when COMMAND...: ends the run that was started last as soon as the command succeeds.
+interrupt_when()
+{
+	wait_until 60 "$@"
+	kill -INT "$(pgrep -xo chaos-for-all || echo "$pid")"
+	ended 60
+}
+all_have_run()
+{
+	sort -u /run/seen >"$work/seen" && [ "$(wc -l <"$work/seen")" -ge 8 ]
+}
+# commands_have NAME CAPS: checks that each command of the run has these capabilities and none of chaos's descriptors.
 commands_have()
 {
-	is "$1" "$(printf "%s $2\n" operation probe ready role role-session run session setup)" "$(sort -u /run/seen)"
+	interrupt_when all_have_run
+	is "$1" "$(printf "%s $2\n" operation probe ready role role-session run session setup)" "$(cat "$work/seen")"
 }
 install -m 666 /dev/null /run/seen
 check "the file is valid" "$CHAOS" check "$work/commands.yaml"
 is "chaos check runs no command" "" "$(cat /run/seen)"
-as_user $tool run --out commands "$work/commands.yaml" >"$work/out" 2>&1
+start as_user $tool run --out commands "$work/commands.yaml"
 commands_have "a command inherits none of the capabilities of chaos" 0000000000000000
 : >/run/seen
-"$CHAOS" run --out "$work/commands" "$work/commands.yaml" >"$work/out" 2>&1
+start "$CHAOS" run --out "$work/commands" "$work/commands.yaml"
 commands_have "only root's commands have root's capabilities" "$(awk '/^Cap(Inh|Prm)/ { print $2 }' /proc/self/status | xargs)"
 
 # --- the memory of the program ---
@@ -154,10 +165,10 @@ kind: Experiment
 metadata: {name: wait}
 spec:
   duration: 1s
-  lab: {nodes: {a: {run: ["sleep 1000"], ready: {tcp: 1}}}}
+  lab: {nodes: {a: {run: ["sleep 1000"], ready: {tcp: 1, within: 100s}}}}
 EOF
 start as_user $tool run --out wait "$work/wait.yaml"
-check "a run waits for its server" wait_until 10 pgrep -x sleep
+check "a run waits for its server" wait_until 60 pgrep -x sleep
 # Every process with a capability, and every thread of it.
 cat >"$work/open.py" <<'EOF'
 import glob
@@ -176,7 +187,7 @@ is "the user cannot open its memory, nor that of the lab's init" seen "$(cat "$w
 is "its environment and descriptors are inaccessible too" 0 \
 	"$(stat -c %u "/proc/$(pgrep -x chaos-lab)/environ" /proc/"$(pgrep -xo chaos-for-all)"/environ | sort -u)"
 kill -INT "$(pgrep -xo chaos-for-all)"
-ends "that run ends" 10
+ends "that run ends" 60
 
 # --- the run state directory ---
 
@@ -190,10 +201,14 @@ install -d -o $uid -m 700 /run/user/$uid
 install -d -o 4711 -m 700 /run/user/4711
 ln -s /run/netns /run/user/4711/chaos
 start as_user $tool inject partition --isolate netns:a
-check "with the user's own directory in /run/user the run works" wait_until 10 silent b 192.0.2.1
-like "root sees it" "^inject-partition.*user $uid" "$("$CHAOS" status)"
+check "with the user's own directory in /run/user the run works" wait_until 60 silent b 192.0.2.1
+is_listed()
+{
+	"$CHAOS" status | grep "^inject-partition.*user $uid"
+}
+check "root sees it" wait_until 60 is_listed
 check "the user stops it" as_user $tool stop
-ends "it ends" 10
+ends "it ends" 60
 is "and leaves nothing" "" "$(ls -A /run/user/$uid)"
 
 # --- root runs a lab with a node that belongs to this user ---
@@ -232,7 +247,7 @@ for i in 1 2; do
 	setpriv --reuid=$uid --regid=$uid --clear-groups /usr/bin/python3 "$work/swap.py" "$work/files$i/nodes/a" \
 		>"$work/swap" &
 	swapper=$!
-	wait_until 10 grep -q ready "$work/swap"
+	wait_until 60 grep -q ready "$work/swap"
 	"$CHAOS" run --out "$work/files$i" "$work/files.yaml" >"$work/out" 2>&1
 	kill $swapper
 	wait $swapper 2>/dev/null
@@ -263,7 +278,7 @@ apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 metadata: {name: answers}
 spec:
-  duration: 300ms
+  duration: 100s
   lab:
     nodes:
       a:
@@ -276,11 +291,12 @@ spec:
                 while c.recv(1000):
                     c.send(b"-ERR \033]0;owned\007 \302\2332J </script><script>owned() ##[owned]\r\n")
         run: ["/usr/bin/python3 serve.py"]
-        ready: {tcp: 6379}
+        ready: {tcp: 6379, within: 60s}
   observe:
     roles: [{resource: r, system: redis, endpoints: [a], every: 50ms}]
 EOF
-$CHAOS run --out "$work/answers" "$work/answers.yaml" >"$work/out" 2>&1
+start "$CHAOS" run --out "$work/answers" "$work/answers.yaml"
+interrupt_when grep -q '"type":"role".*owned' "$work/answers/events.jsonl"
 like "the server's response is in the record" owned "$(cat "$work/answers/events.jsonl")"
 is "no control character is printed or written" "" \
 	"$(cd "$work" && grep -rlP '[\x00-\x08\x0b\x0c\x0e-\x1f\x7f]|\xc2[\x80-\x9f]' out answers)"
@@ -289,7 +305,7 @@ strange=$work/$'x\n::error::'
 cp "$(type -P sleep)" "$strange"
 "$strange" 1000 &
 sleeper=$!
-wait_until 5 grep -q error /proc/$sleeper/comm
+wait_until 60 grep -q error /proc/$sleeper/comm
 "$CHAOS" targets >"$work/out"
 "$CHAOS" inject partition --isolate $'comm:\n::error::x\033[2J' >>"$work/out" 2>&1
 "$CHAOS" $'x\n::error::x' >>"$work/out" 2>&1
@@ -303,9 +319,9 @@ mkdir "$work/record"
 mkfifo "$work/record/events.jsonl"
 start "$CHAOS" report "$work/record"
 check "the reader of a record has only a file access capability, and a seccomp filter" \
-	wait_until 10 grep -qzP 'CapEff:\t0{15}2\n(.*\n)*Seccomp:\t2' /proc/$pid/status
+	wait_until 60 grep -qzP 'CapEff:\t0{15}2\n(.*\n)*Seccomp:\t2' /proc/$pid/status
 kill $pid
-ended 5
+ended 60
 
 # --- passwords ---
 
@@ -314,7 +330,8 @@ import base64, http.server, socketserver
 class Server(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
         login = base64.b64decode(self.headers.get("Authorization", "")[6:]).decode()
-        open("/run/asked", "w").write(login)
+        with open("/run/asked", "a") as f:
+            print(login, file=f)
         self.send_response(200)
         self.end_headers()
         self.wfile.write(b'{"role": "master", "patroni": {}}')
@@ -323,6 +340,10 @@ EOF
 ip netns exec a /usr/bin/python3 "$work/serve.py" 2>/dev/null &
 server=$!
 printf 'from-a-file\n' >/run/password
+has_passwords()
+{
+	[ "$(sort -u /run/asked | wc -l)" -ge "$1" ]
+}
 n=0
 for password in '{file: /run/password}' '{env: DB_PASSWORD}' written-down; do
 	n=$((n + 1))
@@ -331,19 +352,18 @@ apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 metadata: {name: login}
 spec:
-  duration: 300ms
+  duration: 100s
   endpoints: {here: {netns: a}}
   observe:
     roles: [{resource: r, system: patroni, endpoints: [here], every: 50ms, user: u, password: $password}]
 EOF
 	start env DB_PASSWORD=from-a-variable "$CHAOS" -v run --out "$work/login$n" "$work/login.yaml"
-	wait_until 5 test -e /run/asked
+	wait_until 60 has_passwords $n
 	cat /proc/[0-9]*/cmdline >"$work/login$n.processes" 2>/dev/null
-	ended 20
+	interrupt_when grep -q '"type":"role"' "$work/login$n/events.jsonl"
 	mv "$work/out" "$work/login$n.out"
-	mv /run/asked "/run/asked$n"
 done
-is "the server received each password" "u:from-a-file u:from-a-variable u:written-down" "$(cat /run/asked? | sed 's/u:/ u:/g' | xargs)"
+is "the server received each password" "u:from-a-file u:from-a-variable u:written-down" "$(uniq /run/asked | xargs)"
 is "no password is printed, written, or in the list of processes" "" \
 	"$(cd "$work" && grep -rlE 'from-a-file|from-a-variable|written-down' login?.processes login?.out login?/)"
 # A resource named like the password, and so many faults with that name that the output is written in several pieces.
@@ -358,7 +378,7 @@ export DB_PASSWORD=from-a-variable
 "$CHAOS" check "$work/named.yaml" >"$work/out" 2>&1
 like "check masks the password" '[*]-999: loss' "$(cat "$work/out")"
 is "and never the password" "" "$(grep -o from-a-variable "$work/out")"
-sed -i '/^  faults:/,$d' "$work/named.yaml"
+sed -i '/^  faults:/,$d; s/duration: 100s/duration: 300ms/' "$work/named.yaml"
 "$CHAOS" run --out "$work/named" "$work/named.yaml" >"$work/out" 2>&1
 is "a resource keeps its name in the report" from-a-variable "$(jq -r '.split_brain.resources[].resource' "$work/named/summary.json")"
 kill $server

@@ -20,7 +20,7 @@ class Failed(Exception):
     """chaos gave no verdict."""
 
 
-def call(*args, timeout=120, beside=None):
+def call(*args, timeout=500, beside=None):
     """
     Returns the JSON that a command prints. Its exit status is the verdict, so it says nothing here. `beside(process)` runs in
     a thread meanwhile.

@@ -352,7 +352,9 @@ def _(t):
     # A sample shows only the oldest write that is missing, so a lost one hides the others.
     if unobserved(t) or lost(t):
         return one_of(between(true - BOUND - slack, true + slack), at_least(between(0, true + slack)))
-    return between(true - SAMPLING - t.real * 0.2 - slack, true + slack)
+    exact = between(true - SAMPLING - t.real * 0.2 - slack, true + slack)
+    # A stall of a real host leaves a gap in the samples, and then only a bound is known.
+    return one_of(exact, at_least(between(0, true + slack))) if t.real else exact
 
 
 def heals(t):

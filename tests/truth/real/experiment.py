@@ -33,7 +33,8 @@ def percent(ratio):
 
 def server(s, name, directory):
     command = ['env', 'PYTHONPATH=' + SOURCES, sys.executable, '-B', '-S', '-m', 'real.server', directory, name]
-    return {'run': ' '.join([shlex.join(command)] + [f'{n}=${{{n}.ip}}' for n in s['servers']]), 'ready': {'tcp': KV_PORT}}
+    return {'run': ' '.join([shlex.join(command)] + [f'{n}=${{{n}.ip}}' for n in s['servers']]),
+            'ready': {'tcp': KV_PORT, 'within': '60s'}}
 
 
 def fault(f):
