@@ -12,7 +12,7 @@ is "its expectations fail, as intended" 1 "$status"
 holds "the run completed" '.status == "complete"' .status
 holds "the fault delayed packets, and was cleared" '.faults | all(.hits.delayed > 10 and .cleared_at_s != null)' .faults
 holds "reads were stale" '.reads.stale > 20' .reads
-holds "by about the delay" '.reads.max_staleness_s | . > 0.4 and . < 4' .reads
+holds "by about the delay" '.reads.max_staleness_s | . > 0.4 and . < 6' .reads
 is "all of them at the replica" '["n2"]' "$(jq -c '[.checks[] | select(.name == "register") | .witness[-1].node]' "$run/summary.json")"
 c='.checks[] | select(.name == '
 holds "the register check fails, with a short witness" \

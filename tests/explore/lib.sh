@@ -29,7 +29,7 @@ store_file()
 		    nodes:
 	YAML
 	for ((i = 1; i <= servers; i++)); do
-		echo "      n$i: {run: ['$STORE $((i - 1)) \${dir} $bugs$ips'], ready: {tcp: 7000}}"
+		echo "      n$i: {run: ['$STORE $((i - 1)) \${dir} $bugs$ips'], ready: {tcp: 7000, within: 60s}}"
 	done
 	cat <<-YAML
 		  systems:

@@ -24,8 +24,14 @@ explore sound --trials 3 &
 explore bug --for 30s
 is "a bug is found" 1 "$(cat "$tmp/bug.status")" || diag "$(cat "$tmp/bug.said")"
 like "the minimal experiment isolates the leader" 'partition: .*role: leader' "$(cat "$tmp/bug/minimal.yaml")"
-"$CHAOS" run --out "$tmp/again" "$tmp/bug/minimal.yaml" >"$tmp/said" 2>&1 </dev/null
-is "minimal.yaml reproduces it" 1 $? || diag "$(cat "$tmp/said")"
+# The search promises only that it fails in most runs.
+reproduces()
+{
+	rm -rf "$tmp/again"
+	"$CHAOS" run --out "$tmp/again" "$tmp/bug/minimal.yaml" >"$tmp/said" 2>&1 </dev/null
+	jq -e '.verdict == "fail"' "$tmp/again/summary.json"
+}
+check "minimal.yaml reproduces it" wait_until 60 reproduces || diag "$(cat "$tmp/said")"
 wait
 is "nothing is found in the correct store" 0 "$(cat "$tmp/sound.status")" || diag "$(cat "$tmp/sound.said")"
 is "followers that refuse reads and writes cause no errors" true "$(jq '.requests.error_rate < 0.3' "$tmp/sound/trials/0/summary.json")"

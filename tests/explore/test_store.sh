@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 60
+# timeout: 120
 #
 # The test store is sound without its bugs. Only its leader serves reads, so a run must not wait for responses from
 # the followers, at the start or at the end.

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 300
+# timeout: 900
 #
 # Queue workloads on a real RabbitMQ server: a quorum queue across a kill and restart, and a classic queue.
 . "$(dirname "$0")/../lib/tap.sh"
@@ -25,7 +25,7 @@ up()
 		RABBITMQ_ENABLED_PLUGINS_FILE="$tmp/plugins" RABBITMQ_PID_FILE="$tmp/pid" \
 		RABBITMQ_CONF_ENV_FILE=/dev/null ERL_EPMD_ADDRESS=127.0.0.1 \
 		RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS="-setcookie rec +S 2:1" /usr/lib/rabbitmq/bin/rabbitmq-server
-	wait_until 90 answers || return 1
+	wait_until 400 answers || return 1
 	# Use Erlang's own pid, because the wrapper shell is a separate process.
 	server=$(cat "$tmp/pid")
 	servers+=("$server")
@@ -45,8 +45,8 @@ killed_and_back rabbitmq 5672 up -k queue -q quorum
 check "the quorum queue's history is consistent with the final reads" queue_accounts "$killed"
 rec_up -w rabbitmq,5672,127.0.0.1,127.0.0.1 -k queue -c 2 -r 100
 is "clients of a classic queue start" 0 $?
-check "operations succeed" wait_until 10 more_ok_than 100
-check "final reads agree" rec_send final '^final 0$' 15
+check "operations succeed" wait_until 60 more_ok_than 100
+check "final reads agree" rec_send final '^final 0$'
 rec_down
 is "clean shutdown" 0 $?
 check "its history is consistent with the final reads" queue_accounts

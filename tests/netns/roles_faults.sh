@@ -46,7 +46,7 @@ for _ in 1 2 3; do
 	jq -se 'any(.type == "role" and .cause == "timeout" and .t_ns > 6e9 and .send_ns < 7.5e9)' "$tmp/run/events.jsonl" >/dev/null || break
 done
 # Exit status 1 is possible: the servers are probed one after another, so two may appear to claim leadership.
-check "the run ends by itself" test $status -le 1 || diag "$(cat "$tmp/out")"
+check "the run ends by itself" test "$status" -le 1 || diag "$(cat "$tmp/out")"
 is "faults apply only to the nodes that have the role" "chase-n2 chase-n3 cut-n2 slow-n1 slow-n3" \
 	"$(jq -r '.faults[] | select(.occurrences > 0) | .name' "$tmp/run/summary.json" | sort | xargs)"
 check "the leader's packets were dropped" \
