@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 180
 # cpus: 1
-# retry: the clients must be running during the one second in which the server stalls
+# retry: it bounds the median lateness of retries in wall-clock time, which a host that is overloaded for the whole run exceeds
 #
 # An experiment's HTTP clients against a real server that stalls. Checks from the record that the offered load is
 # independent of the responses, that response times show the stall, and that retry policies, the retry budget and think
@@ -30,22 +30,24 @@ spec:
     nodes:
       server:
         files:
-          # It listens a second before it can serve. Then it answers at once, but for a second, two seconds after the first
-          # request: then all wait for its end.
+          # It listens a second before it can serve. Then it responds at once, except that it holds one request of each of
+          # the 20 clients until a second after the last of them.
           server.py: |
             import asyncio, time
-            first = None
+            n, resumed = 0, asyncio.Event()
             begin = time.monotonic() + 1
             async def serve(reader, writer):
-                global first
+                global n
                 try:
                     while True:
                         head = await reader.readuntil(b"\r\n\r\n")
                         now = time.monotonic()
                         if head.startswith(b"GET /stall"):
-                            first = first or now
-                            if 2 <= now - first < 3:
-                                await asyncio.sleep(first + 3 - now)
+                            n += 1
+                            if n == 120:
+                                asyncio.get_running_loop().call_later(1, resumed.set)
+                            if n > 100:
+                                await resumed.wait()
                         if head.startswith(b"GET /slow"):
                             await asyncio.sleep(0.1)
                         status = b"503 No" if head.startswith(b"GET /no") or now < begin else b"200 OK"
