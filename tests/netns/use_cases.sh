@@ -26,7 +26,7 @@ table()
 	need "... half of it each way" 'delay 350ms --from netns:app --to netns:db --direction both' 'slow set'
 	need "... with jitter" 'delay 750ms 20ms --to netns:db' 'slow set'
 	need "... normally distributed, as on the internet" 'delay 750ms 10ms 25% --distribution normal --to netns:db' 'slow set'
-	need "... slower and slower" 'delay 0ms..2s --ramp 20s --to netns:db' 'fast set; sleep 4; slow set'
+	need "... slower and slower" 'delay 0ms..2s --ramp 20s --to netns:db' 'quick set; sleep 4; slow set'
 	need "one port is slow" 'delay 700ms --from netns:app --port 6379' 'slow set && fast get'
 	need "all ports but one are slow" "delay 700ms --from netns:app --port '!6379'" 'fast set && slow get'
 	need "an address is slow" 'delay 700ms --from netns:app --to 192.0.2.2' 'slow set && fast get'
@@ -156,7 +156,7 @@ lasts()
 }
 slow() { lasts "$@" && [ "$took" -ge 690 ]; }
 quick() { lasts "$@" && [ "$took" -lt 690 ]; }
-fast() { wait_until 30 quick "$@"; } # the host may be busy
+fast() { wait_until 90 quick "$@"; } # the host may be busy
 # The operation fails without waiting for its timeout.
 refused()
 {
