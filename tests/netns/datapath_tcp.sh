@@ -84,12 +84,6 @@ for mode in tcx clsact; do
 	for where in receiver sender; do
 		name=$mode-at-the-$where
 		cut $mode $where
-		# A stall distorts a measurement, and it may have been that of the cable.
-		for _ in 1 2; do
-			{ alike $name data && alike $name syn; } >/dev/null && break
-			cable
-			cut $mode $where
-		done
 		for what in data syn; do
 			if words=$(alike $name $what); then pass "$name: $what"; else fail "$name: $what"; fi
 			diag "$words"

@@ -1,6 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 300
+# retry: the controller itself applies process faults, so a stall of the host makes it miss a window of one second
 #
 # Process faults: pause, kill and restart. Paused processes resume when chaos is killed.
 . "$(dirname "$0")/../lib/tap.sh"
@@ -45,14 +46,8 @@ if command -v redis-server >/dev/null; then
 		    workloads:
 		      - {name: w, system: redis, check: set, endpoints: [n2], target: n1, clients: 2, rate: 50/s, timeout: 300ms}
 	YAML
-	# A stall makes chaos miss a window, or leaves a server no time to start or to exit. Such a run is repeated.
-	for _ in {1..6}; do
-		rm -rf "$tmp/run"
-		"$CHAOS" run --out "$tmp/run" "$tmp/x.yaml" >"$tmp/out" 2>&1 </dev/null
-		exits=$(summary '[.servers.exits[] | "\(.fault) \(.status)"] | sort | join(", ")')
-		! grep -q '"type":"impairment"' "$tmp/run/events.jsonl" && served && [ "$exits" = "$expected_exits" ] && break
-		diag "repeated; exits: $exits; $(grep stalled "$tmp/out")"
-	done
+	"$CHAOS" run --out "$tmp/run" "$tmp/x.yaml" >"$tmp/out" 2>&1 </dev/null
+	exits=$(summary '[.servers.exits[] | "\(.fault) \(.status)"] | sort | join(", ")')
 	is "a server that was paused, killed and restarted has not crashed, and keeps its data" "0 0" \
 		"$(summary '"\(.servers.crashed) \(.writes.lost)"')" || diag "$(cat "$tmp/out")"
 	is "every exit is attributed to a fault, including the forced one" "$expected_exits" "$exits"

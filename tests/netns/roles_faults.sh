@@ -1,6 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 180
+# retry: a node whose probe has just timed out has no role, which a stall of the host can cause when the faults are due
 #
 # A fault on a role applies to the node that has the role when the fault starts, not when the run starts.
 . "$(dirname "$0")/../lib/tap.sh"
@@ -33,18 +34,13 @@ spec:
     - {name: slow, at: 7s, for: 6s, from: {role: follower}, to: [n1, n2, n3], delay: 10ms}
     - {name: chase, at: 7s, for: 6900ms, to: {role: leader, follow: true}, pause: true}
 YAML
-# A node whose probe has just timed out has no role. If a stall of the host causes that when the faults are due, run it again.
-for _ in 1 2 3; do
-	rm -rf "$tmp/run" "$tmp/out"
-	elect n1
-	"$CHAOS" run --out "$tmp/run" "$tmp/x.yaml" >"$tmp/out" 2>&1 </dev/null &
-	run=$!
-	wait_until 60 says "n1 claims to lead" && elect n2 && wait_until 60 says "chase-n2: armed" && elect n3
-	wait $run
-	status=$?
-	run=''
-	jq -se 'any(.type == "role" and .cause == "timeout" and .t_ns > 6e9 and .send_ns < 7.5e9)' "$tmp/run/events.jsonl" >/dev/null || break
-done
+elect n1
+"$CHAOS" run --out "$tmp/run" "$tmp/x.yaml" >"$tmp/out" 2>&1 </dev/null &
+run=$!
+wait_until 60 says "n1 claims to lead" && elect n2 && wait_until 60 says "chase-n2: armed" && elect n3
+wait $run
+status=$?
+run=''
 # Exit status 1 is possible: the servers are probed one after another, so two may appear to claim leadership.
 check "the run ends by itself" test "$status" -le 1 || diag "$(cat "$tmp/out")"
 is "faults apply only to the nodes that have the role" "chase-n2 chase-n3 cut-n2 slow-n1 slow-n3" \
