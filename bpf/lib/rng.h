@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause) */
 /*
- * rng.h: reproducible random numbers. Each is a hash of the seed, the edge, the packet's stream
- * offset and its purpose. Each input goes through the finaliser of SplitMix64 (Steele, Lea, Flood,
- * OOPSLA 2014; variant 13 of Stafford's mixers), so similar seeds and offsets give independent
- * numbers.
+ * rng.h: reproducible random numbers. Each is a hash of the seed, the edge (a fault with one
+ * sender and one receiver), the packet's stream offset and its purpose. Each input goes through the
+ * finaliser of SplitMix64 (Steele, Lea, Flood, OOPSLA 2014; variant 13 of Stafford's mixers), so
+ * similar seeds and offsets give independent numbers.
  */
 #ifndef RNG_H
 #define RNG_H

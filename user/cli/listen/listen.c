@@ -48,12 +48,12 @@ static bool is_own_name(const struct listen_server *s, const char *host)
 	       !strcasecmp(name, "localhost") || !strcasecmp(name, s->hostname);
 }
 
-static void on_request(void *arg, const struct http_query *rq, struct http_page *ret)
+static void on_request(void *arg, const struct server_request *rq, struct server_response *ret)
 {
 	struct listen_server *s = arg;
 
 	if (!rq->host || !is_own_name(s, rq->host))
-		http_page__printf(
+		server_response__printf(
 			ret, 403,
 			"unknown Host; use an IP address, localhost or the name of this host");
 	else

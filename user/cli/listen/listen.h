@@ -6,7 +6,7 @@
 #include "run/run.h"
 
 #define LISTEN_HELP \
-	"serve the report while it grows, and /metrics for Prometheus; on loopback unless there is an ADDRESS"
+	"serve a live report, and /metrics for Prometheus; on loopback unless there is an ADDRESS"
 
 /*
  * Like run__execute(), with a server on @address meanwhile, unless that is NULL. It is "PORT",

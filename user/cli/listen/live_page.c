@@ -77,16 +77,16 @@ static void start_renderer(struct live_page *p, const char *dir)
 	p->fd = fds[0];
 }
 
-void live_page__respond(int status, char *html, struct http_page *ret)
+void live_page__respond(int status, char *html, struct server_response *ret)
 {
-	*ret = (struct http_page){.status = status,
-				  .type = "text/html; charset=utf-8",
-				  .policy = POLICY,
-				  .body = html,
-				  .len = strlen(html)};
+	*ret = (struct server_response){.status = status,
+					.type = "text/html; charset=utf-8",
+					.policy = POLICY,
+					.body = html,
+					.len = strlen(html)};
 }
 
-void live_page__serve(struct live_page *p, const char *dir, struct http_page *ret)
+void live_page__serve(struct live_page *p, const char *dir, struct server_response *ret)
 {
 	if (p->fd < 0 && clock__now() >= p->fresh_until_ns)
 		start_renderer(p, dir);

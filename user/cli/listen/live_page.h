@@ -5,7 +5,7 @@
 
 #include <stdbool.h>
 
-struct http_page;
+struct server_response;
 struct live_page;
 
 struct live_page *live_page__new(void);
@@ -15,9 +15,9 @@ void live_page__free(struct live_page *p);
  * Responds with a recent page of the run in @dir, or with HTTP_LATER while one is rendered. @dir is
  * NULL until the run has one.
  */
-void live_page__serve(struct live_page *p, const char *dir, struct http_page *ret);
+void live_page__serve(struct live_page *p, const char *dir, struct server_response *ret);
 /* Responds with @html, and takes ownership of it. */
-void live_page__respond(int status, char *html, struct http_page *ret);
+void live_page__respond(int status, char *html, struct server_response *ret);
 bool live_page__is_rendering(const struct live_page *p);
 /* Does what is ready, without waiting. Returns true if a new page is complete. */
 bool live_page__step(struct live_page *p);

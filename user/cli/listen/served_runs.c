@@ -192,19 +192,19 @@ static char *index_html(const struct served_runs *all)
 	return text__take(&t);
 }
 
-static void serve_report(struct served_run *run, struct http_page *ret)
+static void serve_report(struct served_run *run, struct server_response *ret)
 {
 	char *html = verdict_of(run) ? read_own_file(run->dir, "/report.html") : NULL;
 
 	if (html)
 		live_page__respond(200, html, ret);
 	else if (verdict_of(run))
-		http_page__printf(ret, 404, "this trial has no report");
+		server_response__printf(ret, 404, "this trial has no report");
 	else
 		live_page__serve(run->page, run->dir, ret);
 }
 
-void served_runs__serve(struct served_runs *all, const char *path, struct http_page *ret)
+void served_runs__serve(struct served_runs *all, const char *path, struct server_response *ret)
 {
 	struct served_run *run = all->trials ? NULL : all->v;
 	char *rest = NULL;
@@ -215,13 +215,14 @@ void served_runs__serve(struct served_runs *all, const char *path, struct http_p
 		path = rest;
 	}
 	if (!strcmp(path, "/healthz")) {
-		http_page__printf(ret, 200, "ok");
+		server_response__printf(ret, 200, "ok");
 	} else if (!strcmp(path, "/metrics")) {
-		*ret = (struct http_page){.status = 200,
-					  .type = "text/plain; version=0.0.4; charset=utf-8"};
+		*ret = (struct server_response){.status = 200,
+						.type = "text/plain; version=0.0.4; charset=utf-8"};
 		ret->body = metrics__text(all->metrics, &ret->len);
 	} else if (strcmp(path, "/") != 0) {
-		http_page__printf(ret, 404, "not found; the paths are /, /metrics and /healthz");
+		server_response__printf(ret, 404,
+					"not found; the paths are /, /metrics and /healthz");
 	} else if (run) {
 		serve_report(run, ret);
 	} else {

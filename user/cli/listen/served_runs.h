@@ -10,7 +10,7 @@
 #include <stdbool.h>
 
 struct experiment;
-struct http_page;
+struct server_response;
 struct served_runs;
 
 /* It lasts as long as the process, and so must @e. */
@@ -22,6 +22,6 @@ void served_runs__update(struct served_runs *all, json_t *message);
  * due, and sets @ret_resume if a page that was HTTP_LATER is complete.
  */
 int served_runs__step(struct served_runs *all, bool *ret_resume);
-void served_runs__serve(struct served_runs *all, const char *path, struct http_page *ret);
+void served_runs__serve(struct served_runs *all, const char *path, struct server_response *ret);
 
 #endif

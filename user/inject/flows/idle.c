@@ -295,7 +295,7 @@ static struct flow_socket find_ends(const struct diagnosis *d, struct flow_socke
 				    struct flow_end *a, struct flow_end *b)
 {
 	const struct discover_socket *k = &d->s->netns[here.netns].sockets[here.socket];
-	struct flow_socket there = peers__mirror(d->peers, here);
+	struct flow_socket there = peers__other_end(d->peers, here);
 
 	*a = end_of(d, here, k->family, k->local, k->local_port);
 	*b = end_of(d, there, k->family, k->remote, k->remote_port);

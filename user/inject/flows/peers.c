@@ -166,7 +166,7 @@ static struct flow_socket at(const struct peers *p, uint32_t number)
 				       : p->socket[number];
 }
 
-struct flow_socket peers__mirror(const struct peers *p, struct flow_socket k)
+struct flow_socket peers__other_end(const struct peers *p, struct flow_socket k)
 {
 	struct peer_key key = key_of(&p->s->netns[k.netns].sockets[k.socket], k.netns, true);
 	uint32_t number = peer_map__get(&p->connected, &key);

@@ -18,7 +18,7 @@ void peers__free(struct peers *p);
 /* The first process that has the socket open, or DISCOVER_NONE. */
 uint32_t peers__owner(const struct peers *p, struct flow_socket k);
 /* The other end of the same connection. */
-struct flow_socket peers__mirror(const struct peers *p, struct flow_socket k);
+struct flow_socket peers__other_end(const struct peers *p, struct flow_socket k);
 /* The namespace that has @addr, as seen from @from, or DISCOVER_NONE if none or several do. */
 uint32_t peers__netns(const struct peers *p, uint32_t from, const struct chaos_addr *addr);
 /* The socket that listens on @addr and @port in the namespace @netns. */

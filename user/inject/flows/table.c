@@ -117,7 +117,7 @@ static bool find_ends(struct table_builder *b, struct flow_socket k, struct flow
 {
 	const struct flow_socket none = {DISCOVER_NONE, DISCOVER_NONE};
 	const struct discover_socket *here = socket_of(b, k);
-	struct flow_socket mirror = peers__mirror(b->peers, k);
+	struct flow_socket mirror = peers__other_end(b->peers, k);
 
 	*f = (struct flow_connection){.client = k, .server = mirror, .proto = here->proto};
 	if (mirror.netns != DISCOVER_NONE) {

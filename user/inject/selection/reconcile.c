@@ -12,18 +12,18 @@
 #include <string.h>
 
 enum {
-	CHANGE_EVENTS_MAX = 64, /* changes that are recorded per match */
-	CHANGE_NAMES_MAX = 4,	/* members that are named in a log line, per match and endpoint */
-	DEBOUNCE_MS = 20,	/* events come in bursts; one match covers all of them */
+	CHANGE_EVENTS_MAX = 64, /* changes that are recorded per pass */
+	CHANGE_NAMES_MAX = 4,	/* members that are named in a log line, per pass and endpoint */
+	DEBOUNCE_MS = 20,	/* events come in bursts; one pass covers all of them */
 	/*
-	 * The pause after a match is this multiple of the CPU time that it took, so that matching
+	 * The pause after a pass is this multiple of the CPU time that it took, so that matching
 	 * uses at most a fifth of a CPU. No change waits longer than DEBOUNCE_MAX_MS, though.
 	 */
 	DEBOUNCE_COST_FACTOR = 4,
 	DEBOUNCE_MAX_MS = 300,
 	/*
 	 * Without an event, everything is matched after this interval, or after this multiple of
-	 * the CPU time of the last match. On a host with thousands of processes such changes are
+	 * the CPU time of the last pass. On a host with thousands of processes such changes are
 	 * found later, but cheaply.
 	 */
 	RESCAN_MS = 900,

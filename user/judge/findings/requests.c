@@ -298,6 +298,7 @@ static void failed_requests(struct finding *f)
 	const int64_t failed = finding__count(f, "requests.failed");
 	const int64_t timed_out = finding__count(f, "requests.timed_out");
 	const int64_t not_sent = finding__count(f, "requests.not_sent");
+	const double percent = 100 * finding__number(f, "requests.error_rate");
 	const char *separator = ": ";
 	int most = 1;
 
@@ -305,9 +306,9 @@ static void failed_requests(struct finding *f)
 		return;
 	for (int i = 1; i < HTTP_STATUSES; i++)
 		most = by_status[i] > by_status[most] ? i : most;
-	finding__say(f, "%s of %s failed (%.1f %%)", as_count(failed).v,
+	finding__say(f, "%s of %s failed (%s%.1f %%)", as_count(failed).v,
 		     as_plural(finding__count(f, "requests.due"), "request", "requests").v,
-		     100 * finding__number(f, "requests.error_rate"));
+		     percent < 0.05 ? "<" : "", percent < 0.05 ? 0.1 : percent);
 	/* With a status of success, it was the rest of the response that failed. */
 	if (by_status[most] && most >= 300) {
 		finding__say(f, ": %s with status %d", as_count(by_status[most]).v, most);

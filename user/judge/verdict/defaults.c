@@ -66,7 +66,7 @@ struct allow_indexes {
 };
 
 /*
- * Returns whether @name is the path of @m or of a group above it, by whole steps. Like an
+ * Returns whether @name is the path of @m, or a prefix of it that ends at a dot. Like an
  * expectation, it may omit the unit suffix, an index, or a list together with its index.
  */
 static bool names_metric(const char *name, const struct metric *m, struct allow_indexes *ret)

@@ -237,34 +237,34 @@ static void update_metrics(struct agent *a)
  * The agent is ready if an Experiment that is applied now would take effect. Without a connection
  * to the API server, it continues with its cache but is not ready.
  */
-static void serve_readiness(struct agent *a, struct http_page *p)
+static void serve_readiness(struct agent *a, struct server_response *p)
 {
 	const struct informer *s = &a->kinds[RUN_EXPERIMENT];
 
 	if (a->bpf_error[0])
-		http_page__printf(p, 503, "BPF programs cannot be loaded: %s", a->bpf_error);
+		server_response__printf(p, 503, "BPF programs cannot be loaded: %s", a->bpf_error);
 	else if (kube_watch__synced(s->watch))
-		http_page__printf(p, 200, "ready");
+		server_response__printf(p, 200, "ready");
 	else
-		http_page__printf(p, 503, "%s: %s", s->resource,
-				  s->error[0] ? s->error : "not listed yet");
+		server_response__printf(p, 503, "%s: %s", s->resource,
+					s->error[0] ? s->error : "not listed yet");
 }
 
 /* Metrics expose pod names of all namespaces. Returns false if @rq is not (yet) authorized. */
-static bool authorize(struct agent *a, const struct http_query *rq, struct http_page *ret)
+static bool authorize(struct agent *a, const struct server_request *rq, struct server_response *ret)
 {
 	int r = rq->local ? 1 : rq->token ? metrics_auth__check(a->auth, rq->token) : 0;
 
 	if (r == -EAGAIN)
 		ret->status = HTTP_LATER;
 	else if (!r)
-		http_page__printf(
+		server_response__printf(
 			ret, rq->token ? 403 : 401,
 			"metrics need the token of a service account that may `get` the path /metrics (ClusterRole chaos-metrics)");
 	return r == 1;
 }
 
-static void serve_page(void *arg, const struct http_query *rq, struct http_page *ret)
+static void serve_page(void *arg, const struct server_request *rq, struct server_response *ret)
 {
 	const char *path = rq->path;
 	struct agent *a = arg;
@@ -278,7 +278,7 @@ static void serve_page(void *arg, const struct http_query *rq, struct http_page 
 		ret->type = "text/plain; version=0.0.4";
 	} else if (!strcmp(path, "/healthz") || !strcmp(path, "/livez")) {
 		/* A response proves that the event loop is running. */
-		http_page__printf(ret, 200, "ok");
+		server_response__printf(ret, 200, "ok");
 	} else if (!strcmp(path, "/readyz")) {
 		serve_readiness(a, ret);
 	}

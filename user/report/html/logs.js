@@ -86,7 +86,7 @@
 	}
 	R.logGroup = () => ({
 		id: 'logs', title: 'Logs', after: panel, follow, quiet: !marked.length,
-		legend: [R.swatch('lines', 'lines'), R.swatch('newline', 'kind of line that the baseline did not have'), R.swatch('errorline', 'error')],
+		legend: [R.swatch('lines', 'lines'), R.swatch('newline', 'log pattern not in the baseline'), R.swatch('errorline', 'error')],
 		rows: logs.sources.slice().sort((a, b) => a.node.localeCompare(b.node) || a.source.localeCompare(b.source)).map(source => ({
 			label: source.node, sub: source.source, kind: 'lines', source, marked: marked.filter(l => l.source === source), h: 33, gap: 3,
 			overall: () => [R.plural(source.total, 'line'),

@@ -101,7 +101,7 @@
 	function requests() {
 		const q = S.requests || {};
 		return !R.has(q.due) ? null : card('Requests', facts([
-			['due', count('requests.due')], ['sent', count('requests.sent')], ['failed', count('requests.failed')],
+			['scheduled', count('requests.due')], ['sent', count('requests.sent')], ['failed', count('requests.failed')],
 			['timed out', count('requests.timed_out')], ['not sent', count('requests.not_sent')], ['client stalled', q.stalled ? count('requests.stalled') : null],
 			['error rate', metric('requests.error_rate', R.ratio)], ['baseline error rate', metric('requests.baseline_error_rate', R.ratio)],
 			['highest error rate outside faults', explained('requests.failed_excess', R.ratio)],
@@ -128,7 +128,7 @@
 		const list = (a.sides || []).map(s => ['longest gap at ' + s.side.replace(/,/g, ', '), time(`availability.sides[${s.side}].longest_gap_s`)]).concat([
 			['failover time', time('availability.t_elect_s')], ['step-down time', time('availability.t_stepdown_s')],
 			['end of the old claim after the heal', time('availability.old_claim_end_after_heal_s')],
-			['all sides served again', time('availability.first_ack_everywhere_s')], ['end of the outage and the old claim', L.roles.length ? time('availability.heal_tail_s') : null],
+			['time to a success on all sides', time('availability.first_ack_everywhere_s')], ['end of the outage and the old claim', L.roles.length ? time('availability.heal_tail_s') : null],
 			['convergence time', time('availability.replicas_equal_s')], ['goodput recovery time', time('recovery.time_s')],
 			['goodput', R.has(r.goodput_baseline_per_s) ? R.rate(r.goodput_baseline_per_s) + ' before' + (R.has(r.goodput_after_per_s) ? ', ' + R.rate(r.goodput_after_per_s) + ' after' : '') : null]]);
 		return list.some(f => R.has(f[1])) ? card('Availability', facts(list)) : null;

@@ -318,7 +318,7 @@ static void put_row(const struct archive *a, const struct archived_report *k, st
 	text__add(t, "\n");
 }
 
-static void index_page(const struct archive *a, struct http_page *ret)
+static void index_page(const struct archive *a, struct server_response *ret)
 {
 	struct text t = {0};
 	size_t n;
@@ -336,7 +336,7 @@ static void index_page(const struct archive *a, struct http_page *ret)
 	ret->type = "text/html; charset=utf-8";
 }
 
-static void page(void *arg, const struct http_query *rq, struct http_page *ret)
+static void page(void *arg, const struct server_request *rq, struct server_response *ret)
 {
 	const char *directory = rq->path + 1, *file = strchr(directory, '/');
 	const struct archive *a = arg;

@@ -24,7 +24,7 @@ struct http_connection {
 struct http_server {
 	struct http_connection connections[HTTP_CONNECTIONS_MAX];
 	struct MHD_Daemon *daemon;
-	http_page_fn *page;
+	server_handler_fn *handler;
 	void *arg;
 	int epoll_fd;
 	uint16_t port;
@@ -32,7 +32,7 @@ struct http_server {
 
 /* ---- one request ---- */
 
-void http_page__printf(struct http_page *p, int status, const char *fmt, ...)
+void server_response__printf(struct server_response *p, int status, const char *fmt, ...)
 {
 	_cleanup_free_ char *s = NULL;
 	va_list ap;
@@ -41,7 +41,7 @@ void http_page__printf(struct http_page *p, int status, const char *fmt, ...)
 	s = xvasprintf(fmt, ap);
 	va_end(ap);
 	free(TAKE_PTR(p->body));
-	*p = (struct http_page){.status = status, .type = "text/plain; charset=utf-8"};
+	*p = (struct server_response){.status = status, .type = "text/plain; charset=utf-8"};
 	p->body = xasprintf("%s\n", s);
 	p->len = strlen(p->body);
 }
@@ -50,7 +50,7 @@ void http_page__printf(struct http_page *p, int status, const char *fmt, ...)
 #define POLICY \
 	"sandbox allow-scripts; default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'"
 
-static enum MHD_Result respond(struct MHD_Connection *c, struct http_page *p)
+static enum MHD_Result respond(struct MHD_Connection *c, struct server_response *p)
 {
 	struct MHD_Response *r =
 		MHD_create_response_from_buffer(p->len, TAKE_PTR(p->body), MHD_RESPMEM_MUST_FREE);
@@ -96,7 +96,7 @@ static enum MHD_Result handle(void *arg, struct MHD_Connection *c, const char *p
 	static int seen;
 	struct http_server *s = arg;
 	struct http_connection *v = find(s, c);
-	struct http_page p = {0};
+	struct server_response p = {0};
 
 	(void)version;
 	(void)upload;
@@ -105,16 +105,17 @@ static enum MHD_Result handle(void *arg, struct MHD_Connection *c, const char *p
 		*state = &seen;
 		if (!strcmp(method, "GET") || !strcmp(method, "HEAD"))
 			return MHD_YES;
-		http_page__printf(&p, MHD_HTTP_METHOD_NOT_ALLOWED, "read only: GET or HEAD");
+		server_response__printf(&p, MHD_HTTP_METHOD_NOT_ALLOWED, "read only: GET or HEAD");
 		return respond(c, &p);
 	}
 	if (*upload_size) {
 		*upload_size = 0;
 		return MHD_YES;
 	}
-	s->page(s->arg,
-		&(struct http_query){path, token_of(c), v && v->local,
-				     MHD_lookup_connection_value(c, MHD_HEADER_KIND, "Host")},
+	s->handler(
+		s->arg,
+		&(struct server_request){path, token_of(c), v && v->local,
+					 MHD_lookup_connection_value(c, MHD_HEADER_KIND, "Host")},
 		&p);
 	if (p.status == HTTP_LATER && v && clock__now() < v->end_ns) {
 		v->suspended = true;
@@ -122,10 +123,10 @@ static enum MHD_Result handle(void *arg, struct MHD_Connection *c, const char *p
 		return MHD_YES;
 	}
 	if (p.status == HTTP_LATER)
-		http_page__printf(&p, MHD_HTTP_SERVICE_UNAVAILABLE, "timed out");
+		server_response__printf(&p, MHD_HTTP_SERVICE_UNAVAILABLE, "timed out");
 	if (!p.status)
-		http_page__printf(&p, MHD_HTTP_NOT_FOUND,
-				  "not found; the paths are /metrics, /healthz and /readyz");
+		server_response__printf(&p, MHD_HTTP_NOT_FOUND,
+					"not found; the paths are /metrics, /healthz and /readyz");
 	return respond(c, &p);
 }
 
@@ -278,8 +279,8 @@ static int start(struct http_server *s, int fd)
 	return 0;
 }
 
-int http_server__open(const char *address, http_page_fn *page, void *arg, struct http_server **ret,
-		      struct error *err)
+int http_server__open(const char *address, server_handler_fn *handler, void *arg,
+		      struct http_server **ret, struct error *err)
 {
 	struct sockaddr_storage a;
 	struct http_server *s;
@@ -291,7 +292,8 @@ int http_server__open(const char *address, http_page_fn *page, void *arg, struct
 	if (fd < 0)
 		return err__set(err, fd, "%s: cannot listen: %s", address, strerror(-fd));
 	s = xcalloc(1, sizeof(*s));
-	*s = (struct http_server){.page = page, .arg = arg, .epoll_fd = -1, .port = port_of(fd)};
+	*s = (struct http_server){
+		.handler = handler, .arg = arg, .epoll_fd = -1, .port = port_of(fd)};
 	r = start(s, fd);
 	if (r) {
 		if (!s->daemon)

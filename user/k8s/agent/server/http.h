@@ -18,14 +18,14 @@
 
 enum { HTTP_CONNECTIONS_MAX = 64 };
 
-struct http_query {
+struct server_request {
 	const char *path;  /* without the query string */
 	const char *token; /* from `Authorization: Bearer`, or NULL */
 	bool local;	   /* from a loopback address */
 	const char *host;  /* the Host header, or NULL */
 };
 
-struct http_page {
+struct server_response {
 	int status;	  /* an HTTP status, or HTTP_LATER to retry after http_server__resume() */
 	const char *type; /* Content-Type; not owned */
 	char *body;	  /* from malloc(); the server takes ownership */
@@ -37,27 +37,28 @@ struct http_page {
 #define HTTP_LATER (-1)
 
 /* Generate the requested page. If @ret stays zeroed, the response is 404. */
-typedef void http_page_fn(void *arg, const struct http_query *rq, struct http_page *ret);
+typedef void server_handler_fn(void *arg, const struct server_request *rq,
+			       struct server_response *ret);
 
 struct http_server;
 
 /* Returns -EINVAL unless @address is "ADDR:PORT", "[ADDR6]:PORT" or ":PORT" (all addresses). */
 int http_server__check(const char *address, struct error *err);
 /* Listen on @address. Returns -EINVAL for an invalid address, or an error of bind(). */
-int http_server__open(const char *address, http_page_fn *page, void *arg, struct http_server **ret,
-		      struct error *err);
+int http_server__open(const char *address, server_handler_fn *handler, void *arg,
+		      struct http_server **ret, struct error *err);
 void http_server__close(struct http_server *s);
 
 /* The descriptor to poll for POLLIN; -1 if @s is NULL. */
 int http_server__fd(const struct http_server *s);
 /* Handle what is ready. Returns when to call it again (CLOCK_MONOTONIC, ns; INT64_MAX: never). */
 int64_t http_server__step(struct http_server *s);
-/* Call the page function again for all requests that got HTTP_LATER. */
+/* Call the handler again for all requests that got HTTP_LATER. */
 void http_server__resume(struct http_server *s);
 uint16_t http_server__port(const struct http_server *s);
 
 /* Set @p to one line of plain text. @fmt has no trailing newline. */
-void http_page__printf(struct http_page *p, int status, const char *fmt, ...)
+void server_response__printf(struct server_response *p, int status, const char *fmt, ...)
 	__attribute__((format(printf, 3, 4)));
 
 #endif

@@ -21,19 +21,19 @@ static struct world {
 	unsigned int pages;
 } w;
 
-static void page(void *arg, const struct http_query *rq, struct http_page *ret)
+static void page(void *arg, const struct server_request *rq, struct server_response *ret)
 {
 	const char *path = rq->path;
 	struct world *x = arg;
 
 	x->pages++;
 	if (!strcmp(path, "/metrics")) {
-		*ret = (struct http_page){.status = 200, .type = "text/plain; version=0.0.4"};
+		*ret = (struct server_response){.status = 200, .type = "text/plain; version=0.0.4"};
 		ret->body = metrics__text(x->m, &ret->len);
 	} else if (!strcmp(path, "/healthz")) {
-		http_page__printf(ret, 200, "ok");
+		server_response__printf(ret, 200, "ok");
 	} else if (!strcmp(path, "/readyz")) {
-		http_page__printf(ret, 503, "%s", "not yet");
+		server_response__printf(ret, 503, "%s", "not yet");
 	}
 }
 
