@@ -87,7 +87,7 @@ shape redis 12 fail redis
 like "redis: the headline" 'class="lead">Split brain, in which both sides accepted writes.*: n1 and n2 both claimed redis for 22\.5' "$page"
 like "redis: lost writes can be navigated" 'id="lost-label">765 lost writes' "$page"
 like "redis: lost writes are shown next to the lane" '765 of them lost' "$page"
-like "redis: the requests that were due" '<dt>due</dt><dd>[1-9]' "$page"
+like "redis: the requests that were scheduled" '<dt>scheduled</dt><dd>[1-9]' "$page"
 like "redis: p95" 'p95&nbsp;[0-9]' "$page"
 shape etcd 12 pass etcd
 like "etcd: nothing was lost, so the lost-write navigation is hidden" 'id="lost" hidden' "$page"
