@@ -373,18 +373,21 @@ static void scan_samples(struct claim_builder *b, const struct history_role *s, 
 			if (open->epoch == HISTORY_NONE)
 				open->epoch = s[i].epoch;
 		} else {
+			/* A pod may also have been gone before or after it was unresponsive. */
+			int64_t until = open ? latest_end(b->h, open, &s[i]) : 0;
+			int64_t since = earliest_start(b->h, last, &s[i], &s[0]);
+
+			if (unresponsive && silence.start_ns < until)
+				until = silence.start_ns;
+			if (unresponsive && silence.end_ns > since)
+				since = silence.end_ns;
 			if (open)
-				end_claim(open,
-					  unresponsive ? silence.start_ns
-						       : latest_end(b->h, open, &s[i]),
+				end_claim(open, until,
 					  !s[i].claim				? CLAIM_DENIED
 					  : same_epoch(open->epoch, s[i].epoch) ? CLAIM_GAP
 										: CLAIM_EPOCH);
 			if (s[i].claim)
-				start_claim(b, &s[i],
-					    unresponsive
-						    ? silence.end_ns
-						    : earliest_start(b->h, last, &s[i], &s[0]));
+				start_claim(b, &s[i], since);
 			open = s[i].claim ? &b->c->v[b->c->n - 1] : NULL;
 		}
 		last = &s[i];
