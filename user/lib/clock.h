@@ -48,6 +48,15 @@ static inline int64_t clock__cpu(void)
 	return timespec_ns(&ts);
 }
 
+/* The CPU time of all threads of this process. */
+static inline int64_t clock__process_cpu(void)
+{
+	struct timespec ts;
+
+	clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &ts);
+	return timespec_ns(&ts);
+}
+
 /* Sleep until the absolute CLOCK_MONOTONIC time @ns. Interrupted sleeps are resumed. */
 static inline void clock__sleep_until(int64_t ns)
 {

@@ -165,6 +165,9 @@ static void put_row(struct text *t, const struct served_run *run, size_t number)
 
 	text__add(t, "<tr><td><a href=%zu/>", number);
 	escape__xml(t, strrchr(run->dir, '/') + 1);
+	/* In a cluster, the verdict comes from a pod. */
+	if (verdict[strspn(verdict, "abcdefghijklmnopqrstuvwxyz")])
+		verdict = "unknown";
 	text__add(t, "</a><td class=%s>%s<td>", verdict, verdict);
 	escape__xml(t, json__text(run->trial, "faults", ""));
 	text__add(t, "<td>");

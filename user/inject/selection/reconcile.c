@@ -231,7 +231,8 @@ static void exempt_node(struct reconciler *rc)
 
 static int match_all(struct reconciler *rc, struct error *err)
 {
-	int64_t cpu_start = clock__cpu(), cost, pause_ns, interval = RESCAN_MS * NS_PER_MS;
+	/* Namespaces are scanned in another thread. */
+	int64_t cpu_start = clock__process_cpu(), cost, pause_ns, interval = RESCAN_MS * NS_PER_MS;
 	bool changed = false;
 	int r;
 
@@ -247,7 +248,7 @@ static int match_all(struct reconciler *rc, struct error *err)
 		update_data_plane(rc);
 	if (rc->selection->members)
 		exempt_node(rc);
-	cost = clock__cpu() - cpu_start;
+	cost = clock__process_cpu() - cpu_start;
 	if (cost * RESCAN_COST_FACTOR > interval)
 		interval = cost * RESCAN_COST_FACTOR;
 	pause_ns = CLAMP(cost * DEBOUNCE_COST_FACTOR, DEBOUNCE_MS * NS_PER_MS,

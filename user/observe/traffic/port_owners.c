@@ -12,6 +12,7 @@
 
 /* Servers open their listeners first, and reading all descriptors would delay the controller. */
 #define FDS_MAX 256
+#define SCAN_FDS_MAX 8192 /* of all processes together */
 /* A process may listen before the selection has found it, but not for longer than this. */
 #define JOIN_NS (5 * NS_PER_S)
 
@@ -58,7 +59,7 @@ void port_owners__free(struct port_owners *o)
 	free(o);
 }
 
-static void add_sockets(struct port_owners *o, const struct dp_member *m, pid_t pid)
+static void add_sockets(struct port_owners *o, const struct dp_member *m, pid_t pid, size_t *n_fds)
 {
 	const struct dirent *d;
 	char text[64];
@@ -68,7 +69,7 @@ static void add_sockets(struct port_owners *o, const struct dp_member *m, pid_t 
 	dir = opendir(text);
 	if (!dir)
 		return;
-	for (size_t i = 0; i < FDS_MAX && (d = readdir(dir)); i++) {
+	for (size_t i = 0; i < FDS_MAX && (d = readdir(dir)); i++, ++*n_fds) {
 		const ssize_t n = readlinkat(dirfd(dir), d->d_name, text, sizeof(text) - 1);
 		uint32_t inode;
 
@@ -84,13 +85,15 @@ static const struct dp_member *member_with(struct port_owners *o, uint32_t inode
 	const struct dp_plan *plan = o->plan;
 
 	if (o->scanned_ns != now) {
+		size_t n_fds = 0;
+
 		free(TAKE_PTR(o->sockets));
 		o->n_sockets = 0;
 		o->scanned_ns = now;
 		for (const struct dp_member *m = plan->members; m < plan->members + plan->n_members;
 		     m++)
-			for (size_t i = 0; i < m->n_processes; i++)
-				add_sockets(o, m, m->processes[i].pid);
+			for (size_t i = 0; i < m->n_processes && n_fds < SCAN_FDS_MAX; i++)
+				add_sockets(o, m, m->processes[i].pid, &n_fds);
 	}
 	for (size_t i = 0; i < o->n_sockets; i++)
 		if (o->sockets[i].inode == inode)

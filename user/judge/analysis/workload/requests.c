@@ -90,7 +90,8 @@ static bool may_modify(const struct history_fault *f, const struct history_op *o
 		modifies |= !strcmp(f->types.v[i], "corrupt") || !strcmp(f->types.v[i], "http");
 	for (const struct history_edge *e = f->edges; modifies && e < f->edges + f->n_edges; e++)
 		at_client |= e->from == o->node || e->to == o->node || e->from == endpoint ||
-			     e->to == endpoint;
+			     e->to == endpoint || e->from == HISTORY_OTHER ||
+			     e->to == HISTORY_OTHER;
 	return modifies && at_client;
 }
 

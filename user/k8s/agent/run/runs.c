@@ -483,7 +483,10 @@ static void select_pods(struct agent_run *r)
 	status_writer__select(r->status, res.picked, res.left_out);
 }
 
-/* Follow changes of the pod cache during the run. After an error, the members stay as they are. */
+/*
+ * Follow changes of the pod cache during the run. After an error, the members stay as they are, but
+ * their logs are no longer recorded, since a withdrawn permission would not reach the run.
+ */
 static void refresh_members(struct agent_run *r)
 {
 	const json_t *picked = kube__status(r->object.json, "picked");
@@ -506,7 +509,7 @@ static void refresh_members(struct agent_run *r)
 	if (rc == -EPERM && !has_failed(r))
 		fail_locally(r, "NotAllowed", err.msg);
 	if (rc < 0)
-		return;
+		return supervisor__deny_logs(r->supervisor);
 	update_placement(r, &res);
 	if (res.n_here || r->local->members || r->local->segments)
 		supervisor__set_members(r->supervisor, json_incref(res.members));

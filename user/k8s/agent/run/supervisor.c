@@ -175,6 +175,17 @@ void supervisor__set_members(struct supervisor *s, json_t *members)
 	s->state.members = members;
 }
 
+void supervisor__deny_logs(struct supervisor *s)
+{
+	json_t *members;
+
+	if (!json_object_get(s->state.members, "logs"))
+		return;
+	members = json_deep_copy(s->state.members);
+	json_object_del(members, "logs");
+	supervisor__set_members(s, members);
+}
+
 void supervisor__update_members(struct supervisor *s)
 {
 	const json_t *steps = kube__status(s->object->json, "steps");

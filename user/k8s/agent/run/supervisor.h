@@ -24,6 +24,8 @@ void supervisor__unpin(struct supervisor *s);
 
 /* Replace members.json. Takes ownership of @members, which is as in struct resolution. */
 void supervisor__set_members(struct supervisor *s, json_t *members);
+/* Remove the permission to record logs from members.json. */
+void supervisor__deny_logs(struct supervisor *s);
 /* Add the start time and the results of steps to members.json, where the child waits for them. */
 void supervisor__update_members(struct supervisor *s);
 
