@@ -488,7 +488,7 @@ def a_failover_is_timed_from_the_fault_that_hit_the_leader(t, run):
 
 
 @prop
-def http_requests_are_writes_if_their_method_says_so(t, run):
+def http_requests_may_be_writes_if_their_method_says_so(t, run):
     """Two nodes lead until the end, and both respond to every request."""
     if t.real or t.s['family'] != 'elections' or t.s['seed'] % 4 != 2:
         return
@@ -498,9 +498,10 @@ def http_requests_are_writes_if_their_method_says_so(t, run):
     add_fault(s, 'partition', 1, 3, sides=isolate(s, 'n1'))
     add_episode(s, 'lead', ['n1'], 0, epoch=1)
     add_episode(s, 'lead', ['n2'], 2, epoch=2)
-    found = chaos.run_virtual(s)[1].summary['split_brain']['level']
-    if found != {'GET': 'L1', 'POST': 'L5'}[method]:
-        yield f'the level is {found} with {method}'
+    summary = chaos.run_virtual(s)[1].summary
+    found = summary['split_brain']['level'], summary['verdict'], 'if they only read' in str(summary['verdict_reasons'])
+    if found != {'GET': ('L1', 'pass', False), 'POST': ('L1', 'unknown', True)}[method]:
+        yield f'{found} with {method}'
 
 
 @role_finding('leader.failover')

@@ -63,6 +63,8 @@ def lost_messages_are_counted(t, run):
         run.cover('checks[name].lost')
     if own.summary['verdict'] != ('fail' if proved else 'unknown' if gone else 'pass'):
         yield f"{log}: the verdict is {own.summary['verdict']}: {own.summary['verdict_reasons']}"
+    if gone and not proved and 'allow: [checks.lost]' not in str(own.summary['findings']):
+        yield f'{log}: no finding says what to change'
     for name, due in (('messages.lost', proved > 0), ('messages.missing', gone > 0 and not proved)):
         if bool(own.findings(name)) != due:
             yield f"{log}: finding {name} is {'missing' if due else 'invented'}"

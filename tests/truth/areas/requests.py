@@ -393,8 +393,9 @@ def a_background_fault_hides_no_heal(t, run):
     add_fault(s, 'partition', 3, 2, sides=isolate(s, 'n1'))
     add_episode(s, 'errors', ['n1'], 3, back)
     summary = chaos.run_virtual(s)[1].summary
-    found = summary['recovery']['time_s']
-    if not agrees(NEVER if back == FOREVER else near(back - 5, 0.6), found) or (summary['verdict'] == 'fail') != (back == FOREVER):
+    found, bound = summary['recovery']['time_s'], summary['bounds'].get('recovery.time_s')
+    expected, verdict = (at_least(0), 'unknown') if back == FOREVER else (near(back - 5, 0.6), 'pass')
+    if not agrees(expected, found, bound) or summary['verdict'] != verdict:
         yield f"back at {back} s: recovery.time is {found}, and the verdict {summary['verdict']}"
 
 

@@ -20,7 +20,7 @@
  *
  * While clients run, each request may make a rule such as "the outbox is empty" false for a moment.
  * So if it turns false under load, `within` and its time count anew from then, as from a heal. The
- * final evaluation has no such grace.
+ * final evaluation has no such grace, and the rule of `end` about the last 3 s applies.
  */
 #include "judge/analysis/invariants.h"
 #include "judge/analysis/format.h"
@@ -169,13 +169,13 @@ static void judge_within(const struct history *h, const struct timing *t, struct
 }
 
 /* Settling also ends at a time limit. If the result still alternates then, the last one is chance. */
-static void check_settled(struct invariant *inv, struct evaluations e)
+static void check_settled(struct invariant *inv, struct evaluations e, int64_t from_ns)
 {
 	const struct history_probe_result *last = &e.v[e.n - 1];
 	bool was_true = false;
 
 	for (const struct history_probe_result *x = e.v; x < last; x++) {
-		was_true |= !x->error;
+		was_true |= !x->error && x->send_ns >= from_ns;
 		if (!was_true || !is_wrong(x) || last->send_ns - x->send_ns >= SETTLE_QUIET_NS)
 			continue;
 		return add_doubt(
@@ -206,7 +206,9 @@ static void judge_node(const struct history *h, const struct timing *t, struct i
 	else if (final && is_wrong(last))
 		add_violation(inv, last);
 	else
-		check_settled(inv, e);
+		check_settled(inv, e, INT64_MIN);
+	if (inv->relapsed)
+		check_settled(inv, e, t->faults.v[t->faults.n - 1].end_ns);
 }
 
 static void judge_invariant(const struct history *h, const struct timing *t, struct invariant *inv)

@@ -84,7 +84,7 @@ static void find_inner_heals(const struct history *h, struct timing *t)
 		before.start_ns = t->faults.v[k].start_ns;
 		before.end_ns = others.v[windows__after(&others, before.start_ns)].start_ns;
 		*ARRAY_ADD(t->inner_heals, t->n_inner_heals) =
-			(struct inner_heal){before, {heal_ns, next_ns}};
+			(struct inner_heal){before, {heal_ns, next_ns}, t->faults.v[k].end_ns};
 	}
 }
 

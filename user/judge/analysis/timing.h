@@ -17,6 +17,7 @@
 struct inner_heal {
 	struct window before; /* in which only the background was active, before all other faults */
 	struct window after;  /* from the heal until the next fault, or INT64_MAX */
+	int64_t clear_ns;     /* when the background ended */
 };
 
 struct timing {

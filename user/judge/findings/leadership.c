@@ -97,6 +97,10 @@ static void claims_only(struct finding *f)
 		return;
 	if (!has_writers(f))
 		say_overlap(f, "Overlapping claims, which no client tested with writes");
+	else if (f->a->split.v[f->index].unchecked_writes)
+		say_overlap(
+			f,
+			"Overlapping claims, during which both sides accepted HTTP requests that may be writes");
 	else if (finding__count(f, ".unattributed_writes"))
 		say_overlap(
 			f,

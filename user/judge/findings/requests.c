@@ -146,9 +146,6 @@ static void never_recovered(struct finding *f)
 	if (!finding__is_never(f, "recovery.time_s"))
 		return;
 	tail_ns = t->end_ns - t->faults.v[t->faults.n - 1].end_ns;
-	if (tail_ns < RECOVERY_NEVER_NS && t->n_inner_heals &&
-	    t->inner_heals[t->n_inner_heals - 1].after.start_ns == f->a->recovery.heal_ns)
-		tail_ns = t->end_ns - f->a->recovery.heal_ns;
 	finding__say(f, "Goodput");
 	if (f->h->n_workloads > 1)
 		finding__say(f, " of %s", f->h->workloads[f->a->recovery.workload].name);
@@ -180,6 +177,11 @@ static void recovery_unfinished(struct finding *f)
 		finding__say(f,
 			     "The goodput of workload %s stayed below its baseline after the heal",
 			     f->h->workloads[r->unfinished].name);
+	else if (r->time.at_least && r->unfinished < 0 && r->masked_ns != HISTORY_NONE)
+		finding__say(
+			f,
+			"Goodput stayed below its baseline after the heal at %s, but another fault was still active; end both together to measure the recovery",
+			as_time(r->masked_ns).v);
 	else if (r->time.at_least && r->unfinished >= 0)
 		finding__say(f, "Workload %s ended at %s, before its goodput had recovered",
 			     f->h->workloads[r->unfinished].name,
@@ -333,10 +335,13 @@ static void wrong_responses(struct finding *f)
 	const int64_t n = finding__count(f, "requests.wrong");
 
 	if (n)
-		finding__say(f, "%s%s a status of success and a body that does not match `ok`%s",
-			     r->wrong_at_least ? "At least " : "",
-			     as_plural(n, "response had", "responses had").v,
-			     r->wrong_at_most ? ", but a fault may have modified it" : "");
+		finding__say(
+			f, "%s%s a status of success and a body that does not match `ok`%s",
+			r->wrong_at_least ? "At least " : "",
+			as_plural(n, "response had", "responses had").v,
+			r->wrong_at_most
+				? ", but a fault may have modified or truncated it; `allow: [requests.wrong]` accepts that"
+				: "");
 }
 
 static void failed_outside_faults(struct finding *f)

@@ -436,13 +436,19 @@ const struct evidence need_probe_verdict = {
 
 static bool recovery_was_seen(const struct metric_at *at)
 {
-	return at->a->recovery.unfinished < 0;
+	return at->a->recovery.unfinished < 0 && !at->a->recovery.masked_to_end;
 }
 
 static void explain_recovery(const struct metric_at *at, struct text *t)
 {
-	const struct history_workload *w = &at->a->h->workloads[at->a->recovery.unfinished];
+	const struct history_workload *w;
 
+	if (at->a->recovery.unfinished < 0)
+		return text__add(
+			t,
+			"goodput did not recover after a heal, but another fault was still active; end that fault at least %s before the run ends",
+			as_seconds(RECOVERY_NEVER_NS).v);
+	w = &at->a->h->workloads[at->a->recovery.unfinished];
 	if (at->a->recovery.low_rate)
 		return text__add(
 			t,
@@ -718,12 +724,13 @@ static int unwritten_claimant(const struct analysis *a, size_t resource)
 	return -1;
 }
 
-/* Returns the first resource with such a node, or the number of resources. */
+/* Returns the first resource with such a node or unchecked writes, or the number of resources. */
 static size_t unwritten_resource(const struct analysis *a)
 {
 	size_t r = 0;
 
-	while (r < a->h->n_resources && unwritten_claimant(a, r) < 0)
+	while (r < a->h->n_resources && unwritten_claimant(a, r) < 0 &&
+	       !a->split.v[r].unchecked_writes)
 		r++;
 	return r;
 }
@@ -738,6 +745,11 @@ static void describe_claimant(const struct metric_at *at, struct text *t)
 	const struct history *h = at->a->h;
 	size_t r = unwritten_resource(at->a);
 
+	if (at->a->split.v[r].unchecked_writes)
+		return text__add(
+			t,
+			"two leaders of %s both accepted HTTP requests that may be writes; use a workload with a `check` to find out, or set `allow: [split_brain.level]` if they only read",
+			h->resources[r].name);
 	text__add(
 		t,
 		"several nodes claimed %s at once, and no client wrote to %s: it is not known whether that node would have accepted writes",

@@ -246,8 +246,9 @@ static void check_commands(const struct history *h, const struct timing *t, stru
 			"the command of workload `%s` %s from %s to %s, when no fault was active; %s",
 			w->name, reported ? "had results only" : "ran", as_time(load.start_ns).v,
 			as_time(load.end_ns).v,
-			load.start_ns >= t->end_ns ? "set a longer `duration`"
-						   : "move it or the faults with `at` and `for`");
+			load.start_ns >= t->end_ns
+				? "set a longer `duration`"
+				: "move it or the faults, or say with `at` and `for` that this is intended");
 	}
 }
 
@@ -358,22 +359,29 @@ static bool is_window_empty(const struct evaluation *j)
 	       expect__test(e, expect__value(e, j->by.summary, NULL, &err));
 }
 
-/* Adds the reasons why an expectation that is met proves nothing. */
-static void check_vacuous(const struct judgement *x, struct evaluation *j)
+static void check_limit(const struct judgement *x, struct evaluation *j)
 {
 	const struct expect *e = j->e;
 	const struct evidence *limit = e->metric->limit_needs;
 	const struct metric_at at = {.a = x->a};
-	struct error err = {0};
 
-	if (e->window != WINDOW_RUN && e->metric->window_needs && is_window_empty(j))
-		add_once(j->own, e->metric->if_window_empty);
 	if (limit && x->a && (e->op == EXPECT_LE || e->op == EXPECT_LT) && j->value.number > 0 &&
 	    !limit->holds(&at)) {
 		_cleanup_free_ char *why = evidence__reason(limit, &at);
 
 		add_once(j->own, why);
 	}
+}
+
+/* Adds the reasons why an expectation that is met proves nothing. */
+static void check_vacuous(const struct judgement *x, struct evaluation *j)
+{
+	const struct expect *e = j->e;
+	struct error err = {0};
+
+	if (e->window != WINDOW_RUN && e->metric->window_needs && is_window_empty(j))
+		add_once(j->own, e->metric->if_window_empty);
+	check_limit(x, j);
 	if (e->metric->sampled && x->a &&
 	    expect__test(e, expect__value(e, j->by.worst, NULL, &err)) != 1) {
 		_cleanup_(cleanup_text) struct text t = {0};
@@ -426,6 +434,7 @@ static void evaluate(const struct judgement *x, const char *text, const json_t *
 		_cleanup_free_ char *found = expect__format(j->e, j->value);
 
 		add_reason(j->own, "", "only a bound is known for `%s`: %s", j->path.v, found);
+		check_limit(x, j);
 	} else if (missing && (met || !can_fail)) {
 		add_once(j->own, missing);
 	} else if (met) {

@@ -124,7 +124,7 @@ struct history_workload {
 	struct history_nodes nodes;
 	bool is_set;  /* the check is `set` */
 	bool routes;  /* a client may send to another server than its own or its target */
-	bool writes;  /* its HTTP requests have a method that changes the state */
+	bool writes;  /* its HTTP requests have a method that may change the state */
 	bool ordered; /* a queue that must be FIFO */
 	bool closed;  /* closed loop: a client waits for the response, then for its think time */
 	int64_t clients, timeout_ns; /* HISTORY_NONE if not recorded */

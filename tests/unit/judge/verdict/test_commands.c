@@ -81,7 +81,8 @@ static void a_command_that_misses_the_faults(void **state)
 	assert_verdict(
 		healthy(COMMAND(""), 30000, 31000, 35000, ""), "unknown",
 		"from +31.0 s to +35.0 s, when no fault was active; set a longer `duration`");
-	assert_verdict(healthy(COMMAND(""), 20000, 1000, 9000, JUNIT), "unknown", "with `at`");
+	assert_verdict(healthy(COMMAND(""), 20000, 1000, 9000, JUNIT), "unknown",
+		       "that this is intended");
 	assert_verdict(healthy(COMMAND(""), 20000, -1, 9000, ""), "unknown", "ran from +0.0 s");
 	assert_verdict(healthy(COMMAND(""), 20000, -1, 12000, ""), "pass", "");
 	assert_verdict(healthy(COMMAND(""), 20000, 1000, 12000, JUNIT), "pass", "are estimates");
@@ -163,6 +164,20 @@ static void a_green_suite_may_end_with_slow_tests(void **state)
 	assert_verdict(finish(&e, 0, 29000, 0, JUNIT), "pass", "");
 }
 
+static void results_without_a_status_show_outages(void **state)
+{
+	struct ev_record e;
+
+	(void)state;
+	start(&e, COMMAND(""), ",\"allow\":[\"recovery.time\"]", 11000);
+	operations(&e, 0, 11000, 50, NULL);
+	for (int ms = 11000; ms < 29000; ms += 3000) {
+		operations(&e, ms, ms + 1000, 50, NULL);
+		operation(&e, ms + 1000, 1990, NULL);
+	}
+	assert_verdict(finish(&e, 0, 29000, 0, ""), "fail", "repeated outages");
+}
+
 static void failed_tests_are_named(void **state)
 {
 	static const char *const errors[] = {"a: slow", "b: wrong", "c: lost", "d: gone"};
@@ -207,6 +222,83 @@ static void an_invariant_that_alternates(void **state)
 	assert_verdict(settles("tftfttttttt"), "pass", "");
 }
 
+/* Under load, every second evaluation is false from the heal until @until_ms. */
+static json_t *relapses(int until_ms)
+{
+	struct ev_record e;
+
+	start(&e, WEB,
+	      ",\"probes\":[{\"name\":\"p\",\"nodes\":[\"n1\"],\"failures\":3,\"successes\":0,"
+	      "\"purpose\":\"within\",\"within_ns\":2000000000,\"until_ns\":30000000000}]",
+	      20000);
+	for (int ms = 0; ms < 30000; ms += 100)
+		request(&e, "n1", ms, 200);
+	for (long long ms = 20100; ms <= 30100; ms += 500)
+		ev__line(&e,
+			 "{\"t_ns\":%lld,\"type\":\"probe\",\"probe\":\"p\",\"node\":\"n1\","
+			 "\"send_ns\":%lld,\"good\":%s}",
+			 ms * 1000000 + 1000, ms * 1000000,
+			 ms % 1000 == 100 || ms > until_ms
+				 ? "true"
+				 : "false,\"cause\":\"wrong_response\",\"error\":\"found 1\"");
+	ev__phase(&e, 30000, "final");
+	return ev__complete(&e, 31000);
+}
+
+static void within_must_settle_too(void **state)
+{
+	(void)state;
+	assert_verdict(relapses(25000), "pass", "turned false again under load");
+	assert_verdict(relapses(30000), "unknown", "alternated between true and false");
+}
+
+#define DELAY                                                                    \
+	"{\"name\":\"wan\",\"parts\":[\"delay\"],\"windows\":[[0,30000000000]]," \
+	"\"edges\":[[\"n1\",\"n2\"]],\"sides\":[]}"
+
+/*
+ * The cut is from 10 to 12 s, and another fault from @from_ms to @to_ms. Every @nth request fails under
+ * the latter, and all fail from the cut until @back_ms.
+ */
+static json_t *in_background(int from_ms, int to_ms, int nth, int back_ms, const char *expect)
+{
+	struct ev_record e;
+
+	ev__run(&e, (struct ev_run){.faults = CUT "," DELAY,
+				    .resources = "",
+				    .workloads = WEB,
+				    .expect = expect});
+	ev__armed(&e, "wan", from_ms);
+	ev__armed(&e, "cut", 10000);
+	ev__cleared(&e, "cut", 12000, 5);
+	ev__cleared(&e, "wan", to_ms, 5);
+	for (int i = 0, ms = 0; ms < 30000; i++, ms += 50)
+		request(&e, "n1", ms,
+			(ms >= 10000 && ms < back_ms) ||
+					(nth && i % nth == 0 && ms >= from_ms && ms < to_ms)
+				? 500
+				: 200);
+	ev__phase(&e, 30000, "final");
+	return ev__complete(&e, 30000);
+}
+
+static void a_background_fault_may_explain_an_outage(void **state)
+{
+	const char *limit = "\"recovery.time <= 3s\"";
+
+	(void)state;
+	assert_verdict(in_background(2000, 20000, 0, 17000, limit), "fail", "5.0 s after the heal");
+	assert_verdict(in_background(2000, 20000, 0, 20200, limit), "pass", "");
+	assert_verdict(in_background(2000, 20000, 0, 22000, limit), "unknown", "end both together");
+	assert_verdict(in_background(2000, 20000, 0, 30000, NULL), "fail", "did not recover");
+	assert_verdict(in_background(0, 30000, 12, 12000, limit), "pass", "");
+	for (int from_ms = 9000; from_ms <= 11000; from_ms += 1000) {
+		assert_verdict(in_background(from_ms, 30000, 0, 30000, NULL), "unknown",
+			       "end that fault");
+		assert_verdict(in_background(from_ms, 30000, 0, 12000, NULL), "pass", "");
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -215,8 +307,11 @@ int main(void)
 		cmocka_unit_test(a_command_whose_requests_hang),
 		cmocka_unit_test(a_command_that_ends_while_failing),
 		cmocka_unit_test(a_green_suite_may_end_with_slow_tests),
+		cmocka_unit_test(results_without_a_status_show_outages),
 		cmocka_unit_test(failed_tests_are_named),
 		cmocka_unit_test(an_invariant_that_alternates),
+		cmocka_unit_test(within_must_settle_too),
+		cmocka_unit_test(a_background_fault_may_explain_an_outage),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -3,6 +3,7 @@
 #include "unit/judge/verdict/defaults.h"
 #include "judge/verdict/expect.h"
 #include "judge/verdict/paths.h"
+#include "lib/memory.h"
 
 #include <math.h>
 
@@ -71,6 +72,44 @@ static void a_wrong_response_fails_the_run(void **state)
 	(void)state;
 	assert_default(s, "requests.failed_excess <= 1%", "pass");
 	assert_default(s, "requests.wrong == 0", "fail");
+}
+
+/* A fault of @type is on @edges from 3 to 6 s. The request at @ms gets a wrong body after 200 ms. */
+static void check_wrong_body(const char *type, const char *edges, long long ms, const char *verdict)
+{
+	_cleanup_free_ char *fault = xasprintf(
+		"{\"name\":\"f\",\"parts\":[\"%s\"],\"windows\":[[3000000000,6000000000]],"
+		"\"edges\":[%s],\"sides\":[]}",
+		type, edges);
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	ev__run(&e, (struct ev_run){.faults = fault, .resources = "", .workloads = WEB});
+	ev__armed(&e, "f", 3000);
+	ev__cleared(&e, "f", 6000, 5);
+	for (int i = 0; i < 100; i++)
+		request(&e, "n1", i * 100, 200);
+	ev__line(
+		&e,
+		"{\"t_ns\":%1$lld,\"type\":\"op\",\"workload\":\"web\",\"client\":0,\"node\":\"n1\","
+		"\"op\":\"request\",\"intended_ns\":%2$lld,\"invoke_ns\":%2$lld,\"return_ns\":%1$lld,"
+		"\"outcome\":\"fail\",\"status\":200,\"cause\":\"wrong_response\"}",
+		(ms + 200) * 1000000, ms * 1000000);
+	s = ev__complete(&e, 10000);
+	assert_default(s, "requests.wrong == 0", verdict);
+}
+
+static void a_fault_may_have_changed_the_body(void **state)
+{
+	(void)state;
+	check_wrong_body("corrupt", "[\"n2\",\"other\"]", 4000, "unknown");
+	check_wrong_body("corrupt", "[\"other\",\"n2\"]", 4000, "unknown");
+	check_wrong_body("corrupt", "[\"n2\",\"other\"]", 7000, "fail");
+	check_wrong_body("corrupt", "[\"n2\",\"n3\"]", 4000, "fail");
+	check_wrong_body("delay", "[\"n2\",\"other\"]", 4000, "fail");
+	check_wrong_body("kill", "", 2900, "unknown");
+	check_wrong_body("kill", "", 2000, "fail");
+	check_wrong_body("kill", "", 5000, "fail");
 }
 
 static void a_workload_that_ends_while_failing(void **state)
@@ -286,6 +325,7 @@ int main(void)
 		cmocka_unit_test(only_the_same_value_replaces_a_default),
 		cmocka_unit_test(an_impaired_fault_never_passes),
 		cmocka_unit_test(a_wrong_response_fails_the_run),
+		cmocka_unit_test(a_fault_may_have_changed_the_body),
 		cmocka_unit_test(a_workload_that_ends_while_failing),
 		cmocka_unit_test(a_default_needs_its_evidence),
 		cmocka_unit_test(each_workload_needs_a_success),

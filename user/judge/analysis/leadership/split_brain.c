@@ -60,6 +60,7 @@ struct claimant {
 	size_t overlap;
 	int node;
 	bool stale, acked, acked_after_heal;
+	bool maybe_acked; /* an HTTP request that may be a write */
 };
 
 struct claimants {
@@ -132,7 +133,7 @@ static int64_t error_in(const struct history *h, const struct clock_view *v, int
 }
 
 struct served {
-	bool stale, both, both_after_heal;
+	bool stale, both, both_after_heal, maybe_both;
 	int64_t unattributed; /* acknowledged writes whose claimant is not known */
 };
 
@@ -177,13 +178,15 @@ static bool is_after_heal(const struct timing *t, const struct windows *must,
 
 static void add_claimants(const struct claimants *p, struct served *ret)
 {
-	size_t acked = 0, after_heal = 0;
+	size_t acked = 0, after_heal = 0, maybe = 0;
 
 	for (size_t i = 0; i < p->n; i++) {
 		if (i && p->v[i].overlap != p->v[i - 1].overlap)
-			acked = after_heal = 0;
+			acked = after_heal = maybe = 0;
 		acked += p->v[i].acked;
 		after_heal += p->v[i].acked_after_heal;
+		maybe += p->v[i].acked || p->v[i].maybe_acked;
+		ret->maybe_both |= maybe > 1;
 		ret->stale |= p->v[i].stale;
 		ret->both |= acked > 1;
 		ret->both_after_heal |= after_heal > 1;
@@ -215,8 +218,11 @@ static struct claimant *forwarded_to(const struct split_builder *g, struct claim
 	return p->n ? bsearch(&key, p->v, p->n, sizeof(*p->v), by_overlap_node) : NULL;
 }
 
-/* A redirection, or an error that the user expects, acknowledges nothing. */
-static bool is_http_write(const struct history *h, const struct history_op *o)
+/*
+ * The method is no proof, since many APIs read by POST. A redirection, or an error that the user
+ * expects, acknowledges nothing.
+ */
+static bool may_be_write(const struct history *h, const struct history_op *o)
 {
 	return h->workloads[o->workload].writes && o->status / 100 == 2;
 }
@@ -238,7 +244,7 @@ static void find_served(struct split_builder *g, const struct clock_view *view,
 		struct claimant *claimant;
 		size_t k;
 
-		if (o->outcome != OP_OK || (o->kind == OP_REQUEST && !is_http_write(h, o)) ||
+		if (o->outcome != OP_OK || (o->kind == OP_REQUEST && !may_be_write(h, o)) ||
 		    (o->kind == OP_READ && !g->w->op_stale[i]))
 			continue;
 		k = windows__after(must, o->invoke_ns - error);
@@ -251,6 +257,8 @@ static void find_served(struct split_builder *g, const struct clock_view *view,
 			unattributed += o->kind != OP_READ;
 		} else if (o->kind == OP_READ) {
 			claimant->stale = true;
+		} else if (o->kind == OP_REQUEST) {
+			claimant->maybe_acked = true;
 		} else {
 			claimant->acked = true;
 			claimant->acked_after_heal |=
@@ -593,7 +601,9 @@ static void one_resource(const struct history *h, const struct timing *t, const 
 		s->same_epoch = 1;
 	s->level = s->must_ns ? level_of(g.served, lost_data(h, resource, w)) : 0;
 	s->unattributed = g.served.unattributed;
-	s->level_at_least = s->level < 3 && s->unattributed && lost_data(h, resource, w);
+	s->unchecked_writes = s->level < 3 && g.served.maybe_both;
+	s->level_at_least = s->unchecked_writes ||
+			    (s->level < 3 && s->unattributed && lost_data(h, resource, w));
 }
 
 void split__compute(const struct history *h, const struct timing *t, const struct claims *claims,

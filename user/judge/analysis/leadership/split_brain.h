@@ -17,6 +17,8 @@ struct split_resource {
 	int level; /* -1 if no role was sampled */
 	/* Writes were lost, and it is not known which claimants acknowledged writes. */
 	bool level_at_least;
+	/* Below L3, two claimants accepted HTTP requests that may be writes. This is a bound too. */
+	bool unchecked_writes;
 	int64_t unattributed;	 /* writes that an unknown claimant acknowledged in an overlap */
 	struct windows must;	 /* the certain overlaps */
 	int64_t must_ns, may_ns; /* total length of the certain and of the possible overlaps */

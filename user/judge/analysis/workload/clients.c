@@ -81,7 +81,7 @@ static void add_success_gap(const struct windows *faults, int workload, int64_t 
 /*
  * Returns whether the clients themselves explain why nothing succeeded from @from until @o did. In a
  * closed loop or a command they may all think, or wait for a response of the usual duration, at once.
- * A result without a status, such as a test that passed, has no usual duration.
+ * A test case has no usual duration.
  */
 static bool is_own_pace(const struct history_workload *w, const struct history_op *o, int64_t from,
 			const struct outage_state *x)
@@ -90,7 +90,7 @@ static bool is_own_pace(const struct history_workload *w, const struct history_o
 
 	if (x->tried || !(w->closed || w->command.exists))
 		return false;
-	return (w->command.exists && !o->status) || took_ns <= (o->return_ns - from) / 2 ||
+	return w->command.junit || took_ns <= (o->return_ns - from) / 2 ||
 	       (double)took_ns * x->served <= STALL_FACTOR * x->served_ns;
 }
 

@@ -44,7 +44,8 @@ struct messages messages__count(const struct history *h, size_t workload, const 
 	} else if (!finals__prove_loss(f)) {
 		x.doubt = finals__loss_doubt(f->changing);
 	} else {
-		x.doubt = "pops that got no response may have removed them";
+		x.doubt =
+			"pops that got no response may have removed them; raise its `timeout`, or set `allow: [checks.lost]`";
 		x.lost = x.undelivered > indeterminate ? x.undelivered - indeterminate : 0;
 	}
 	return x;

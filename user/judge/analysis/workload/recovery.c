@@ -41,6 +41,8 @@
 #define DOWN_MIN_NS NS_PER_S
 /* TCP's backoff alone can keep a service down through a shorter interval between two faults. */
 #define INTERVAL_MIN_NS (2 * NS_PER_S)
+/* A service that comes back this soon after a fault has ended was down because of it. */
+#define AT_ONCE_NS NS_PER_S
 
 /* The limit of the deficit: more than two requests, and the requests of 0.2 s. */
 #define LIMIT_REQUESTS 2.5
@@ -402,7 +404,38 @@ static void one_heal(const struct history *h, const struct timing *t, const stru
 		r->effect_end_ns[k] = r->effect_end_ns[k - 1];
 }
 
-/* A background fault does not excuse a service that worked under it before the other faults. */
+/* Like recovery_in(), but the errors that a background fault caused in @before are normal. */
+static struct recovery_time recovery_under(const struct history *h, const struct timing *t,
+					   const struct goodput_bins *b, size_t i,
+					   struct window before, struct window w)
+{
+	struct goodput_series s = b->v[i];
+	struct cusum c;
+
+	s.due = s.served = s.crowded = 0;
+	for (int64_t k = before.start_ns > 0 ? before.start_ns / b->width_ns : 0;
+	     k < (before.end_ns - s.lead_ns) / b->width_ns; k++) {
+		s.due += s.bins[k].due;
+		s.served += s.bins[k].served;
+	}
+	s.served = fmin(s.served, s.due);
+	c = cusum__init(&s, h->workloads[i / 2].closed || is_saturated(&b->v[i]),
+			timing__active(h, t, i / 2), w.start_ns);
+	return after_heal(b, &b->v[i], c, w, w.end_ns == t->end_ns);
+}
+
+static void note_masked(struct recovery *r, size_t series, int64_t heal_ns, bool to_end)
+{
+	count_for(r, series, (struct recovery_time){0, true}, heal_ns, RECOVERY_OBSERVED);
+	r->masked_ns = heal_ns;
+	r->masked_to_end |= to_end;
+}
+
+/*
+ * Judges a service that worked under a background fault before the other faults. If it works under it
+ * again, that is its recovery. If it comes back as soon as the background ends, that was the cause.
+ * Otherwise either may be: a fault can take effect late, as when a cache expires.
+ */
 static void one_inner_heal(const struct history *h, const struct timing *t,
 			   const struct goodput_bins *b, const struct inner_heal *heal,
 			   struct recovery *r)
@@ -421,12 +454,59 @@ static void one_inner_heal(const struct history *h, const struct timing *t,
 		x = recovery_in(h, t, b, i, before, false);
 		if (!is_recovered(x) || x.ns > window__length(before) / 2)
 			continue;
-		x = recovery_in(h, t, b, i, w, last);
-		if (last || is_recovered(x))
+		x = recovery_under(h, t, b, i, before, w);
+		if (is_recovered(x) && w.start_ns + x.ns < heal->clear_ns)
 			count_for(r, i, x, w.start_ns, RECOVERY_OBSERVED);
-		else if (x.ns != HISTORY_NONE)
-			count_for(r, i, (struct recovery_time){window__length(w), false},
-				  w.start_ns, RECOVERY_NEXT_FAULT);
+		if (x.ns == HISTORY_NONE ||
+		    (is_recovered(x) && w.start_ns + x.ns - AT_ONCE_NS < heal->clear_ns))
+			continue;
+		note_masked(r, i, w.start_ns, last && x.ns == HISTORY_NEVER);
+	}
+}
+
+/*
+ * Returns the time from the last heal until the end of the run, if faults on packets hide that heal
+ * and were never active alone before it, so that one_inner_heal() has nothing to compare with.
+ */
+static struct window hidden_tail(const struct history *h, const struct timing *t)
+{
+	struct window tail = {0, t->end_ns};
+	int64_t began_ns = INT64_MIN;
+
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
+		for (const struct window *w = f->actual.v; w < f->actual.v + f->actual.n; w++) {
+			if (w->end_ns <= t->end_ns - TAIL_MIN_NS)
+				tail.start_ns =
+					w->end_ns > tail.start_ns ? w->end_ns : tail.start_ns;
+			else if (f->partition || f->processes_of.n)
+				return (struct window){0, 0};
+			else if (w->start_ns > began_ns)
+				began_ns = w->start_ns;
+		}
+	for (size_t k = 0; k < t->n_inner_heals; k++)
+		if (t->inner_heals[k].after.start_ns == tail.start_ns &&
+		    window__length(t->inner_heals[k].before) >= HEALTHY_NS)
+			return (struct window){0, 0};
+	return began_ns > INT64_MIN && began_ns < tail.start_ns ? tail : (struct window){0, 0};
+}
+
+/* Such faults may explain errors, but a service that serves nothing may not have survived the others. */
+static void check_hidden_heal(const struct history *h, const struct timing *t,
+			      const struct goodput_bins *b, struct recovery *r)
+{
+	const struct window w = hidden_tail(h, t);
+
+	for (size_t i = 0; i < b->n && window__length(w) >= RECOVERY_NEVER_NS; i++) {
+		const struct goodput_series *s = &b->v[i];
+		double due = 0, served = 0;
+
+		for (int64_t at = w.end_ns - RECOVERY_NEVER_NS; s->bins && at < w.end_ns;
+		     at += b->width_ns) {
+			due += s->bins[at / b->width_ns].due;
+			served += s->bins[at / b->width_ns].served;
+		}
+		if (due > LIMIT_REQUESTS && !served)
+			note_masked(r, i, w.start_ns, true);
 	}
 }
 
@@ -591,7 +671,8 @@ void recovery__compute(const struct history *h, const struct timing *t, const st
 {
 	_cleanup_(cleanup_bins) struct goodput_bins b = {0};
 
-	*ret = (struct recovery){.time = {HISTORY_NONE, false}, .unfinished = -1};
+	*ret = (struct recovery){
+		.time = {HISTORY_NONE, false}, .unfinished = -1, .masked_ns = HISTORY_NONE};
 	ret->effect_end_ns = xcalloc(t->faults.n + 1, sizeof(*ret->effect_end_ns));
 	ret->by_workload = xcalloc(h->n_workloads + 1, sizeof(*ret->by_workload));
 	for (size_t i = 0; i < h->n_workloads; i++)
@@ -602,6 +683,7 @@ void recovery__compute(const struct history *h, const struct timing *t, const st
 		one_heal(h, t, &b, k, ret);
 	for (size_t k = 0; k < t->n_inner_heals; k++)
 		one_inner_heal(h, t, &b, &t->inner_heals[k], ret);
+	check_hidden_heal(h, t, &b, ret);
 	for (size_t i = 0; i < b.n; i++) {
 		if (b.v[i].bins && recovery__stops_early(h, t, i / 2))
 			after_workload(h, t, &b, i, ret);

@@ -31,6 +31,9 @@ struct recovery {
 	enum recovery_end end;
 	int unfinished; /* a workload that ended before any showed that its service recovered, or -1 */
 	bool low_rate; /* @unfinished is a command that reported too few successes after the heal */
+	/* A heal after which goodput stayed low under a background fault, or HISTORY_NONE. */
+	int64_t masked_ns;
+	bool masked_to_end; /* it was still low at the end of the run */
 	struct recovery_time *by_workload;
 	/* by window of timing.faults: until when failed requests are an effect of that fault */
 	int64_t *effect_end_ns;

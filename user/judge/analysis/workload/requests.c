@@ -31,6 +31,8 @@
 /* With more of these than this fraction, the service was not given the load that was asked for. */
 #define CROWDED_MAX 0.1
 #define UNSERVED_MAX 0.25
+/* A process may still accept requests for this long after `kill` has begun. */
+#define DYING_NS NS_PER_S
 
 /* ---- counts ---- */
 
@@ -86,8 +88,13 @@ static bool may_modify(const struct history_fault *f, const struct history_op *o
 
 	if (k == f->actual.n || f->actual.v[k].start_ns > o->return_ns)
 		return false;
-	for (size_t i = 0; i < f->types.n; i++)
+	for (size_t i = 0; i < f->types.n; i++) {
+		/* A body without a length ends with its connection, so a truncated one looks complete. */
+		if (!strcmp(f->types.v[i], "kill") &&
+		    o->invoke_ns < f->actual.v[k].start_ns + DYING_NS)
+			return true;
 		modifies |= !strcmp(f->types.v[i], "corrupt") || !strcmp(f->types.v[i], "http");
+	}
 	for (const struct history_edge *e = f->edges; modifies && e < f->edges + f->n_edges; e++)
 		at_client |= e->from == o->node || e->to == o->node || e->from == endpoint ||
 			     e->to == endpoint || e->from == HISTORY_OTHER ||
