@@ -18,6 +18,13 @@ is "the rows" '["baseline","fault cut","recovery"]' "$(jq -c '[.phases[].window]
 is "their numbers are those of the expectations" "$(jq -c '[.expectations[].value]' summary.json)" \
 	"$(jq -c '[.phases[] | .requests, .error_rate, .p95_ms]' summary.json)"
 
+mkdir early
+end=$(jq '(.phases[2].from_s + 2) * 1e9 | floor' summary.json)
+jq -c --argjson last "$end" 'if .type == "run" then .workloads[].for_ns = $last else select(.type != "op" or .intended_ns < $last) end' \
+	plain/events.jsonl >early/events.jsonl
+is "a rate ends with its workload" true \
+	"$("$CHAOS" report --json early | jq '.phases | .[2].requests_per_s / .[0].requests_per_s | . > 0.8 and . < 1.2')"
+
 # Each of these characters takes six bytes in the page.
 mkdir noisy
 {

@@ -10,6 +10,7 @@
 #include "judge/verdict/expect.h"
 #include "judge/verdict/paths.h"
 #include "judge/verdict/windowed.h"
+#include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/compare.h"
@@ -112,6 +113,23 @@ static json_t *change_json(const json_t *row, const json_t *baseline)
 	return json_sprintf("During %s, %s.", strcmp(window, "fault") ? window : "the faults", t.v);
 }
 
+/* Returns for how long within @times any workload was running. */
+static int64_t loaded_time(const struct analysis *a, const struct windows *times)
+{
+	_cleanup_(cleanup_windows) struct windows loaded = {0};
+
+	for (size_t i = 0; i < a->h->n_workloads; i++)
+		for (size_t k = 0; k < times->n; k++) {
+			const struct window w =
+				window__intersect(a->h->workloads[i].active, times->v[k]);
+
+			if (window__exists(w))
+				*ARRAY_ADD(loaded.v, loaded.n) = w;
+		}
+	windows__merge(&loaded);
+	return windows__length(&loaded);
+}
+
 static void add_row(const struct analysis *a, enum expect_window window, const char *kind,
 		    const char *fault, json_t *rows)
 {
@@ -143,7 +161,8 @@ static void add_row(const struct analysis *a, enum expect_window window, const c
 	if (!json__number(row, "requests", 0))
 		return;
 	json_object_set_new(row, "requests_per_s",
-			    json_rate(json__number(row, "requests", 0) * NS_PER_S / (double)ns));
+			    json_rate(json__number(row, "requests", 0) * NS_PER_S /
+				      (double)(loaded_time(a, &times) ?: ns)));
 	json_object_set_new(row, "change",
 			    change_json(row, strcmp(json__text(first, "window", ""), "baseline")
 						     ? NULL
