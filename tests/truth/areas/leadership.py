@@ -499,8 +499,8 @@ def http_requests_may_be_writes_if_their_method_says_so(t, run):
     add_episode(s, 'lead', ['n1'], 0, epoch=1)
     add_episode(s, 'lead', ['n2'], 2, epoch=2)
     summary = chaos.run_virtual(s)[1].summary
-    found = summary['split_brain']['level'], summary['verdict'], 'if they only read' in str(summary['verdict_reasons'])
-    if found != {'GET': ('L1', 'pass', False), 'POST': ('L1', 'unknown', True)}[method]:
+    found = summary['split_brain']['level'], summary['bounds'].get('split_brain.level'), 'if they only read' in str(summary['verdict_reasons'])
+    if found != {'GET': ('L1', None, False), 'POST': ('L1', 'at least', True)}[method]:
         yield f'{found} with {method}'
 
 
