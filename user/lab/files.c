@@ -3,6 +3,7 @@
 
 #include "lib/cleanup.h"
 #include "lib/file.h"
+#include "lib/str/secret.h"
 
 #include <fcntl.h>
 #include <limits.h>
@@ -161,7 +162,9 @@ static void remove_in(const struct running_node *n, int dir, char *path, size_t 
 			continue;
 		memcpy(path + len, e->d_name, more + 1);
 		if (!S_ISDIR(st.st_mode)) {
-			if (!keep || !S_ISREG(st.st_mode) || !is_kept(n, path))
+			/* Servers write these files themselves, and may have repeated a secret. */
+			if (!keep || !S_ISREG(st.st_mode) || !is_kept(n, path) ||
+			    secret__redact_file(dir, e->d_name))
 				unlinkat(dir, e->d_name, 0);
 			continue;
 		}

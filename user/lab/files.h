@@ -14,7 +14,10 @@ int lab_files__create(struct lab_nodes *nodes, struct error *err);
 /* Returns a descriptor of the node's directory, or a negative errno. */
 int lab_files__open_dir(const struct running_node *n);
 
-/* Remove what lab_files__create() created. With @keep, logs and the experiment's files stay. */
+/*
+ * Remove what lab_files__create() created. With @keep, logs and the experiment's files stay, with
+ * the secrets in them overwritten; a file in which that fails is removed too.
+ */
 void lab_files__remove(struct lab_nodes *nodes, bool keep);
 
 #endif

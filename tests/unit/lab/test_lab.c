@@ -15,6 +15,7 @@
 #include "lab/files.h"
 #include "lib/cleanup.h"
 #include "lib/file.h"
+#include "lib/str/secret.h"
 
 static char path_1[] = "sleep 1", path_2[] = "sh -c 'exit 0'", bad_name[] = "echo ${n3.ip}",
 	    bad_quote[] = "echo 'x", empty[] = "  ", gone[] = "no-such-program-1 x",
@@ -268,6 +269,36 @@ static void test_files(void **state)
 	assert_false(exists(f, ""));
 }
 
+/* The second secret lies across the end of the first chunk, and the third behind a hole. */
+static void test_files_keep_no_secret(void **state)
+{
+	static const off_t offsets[] = {0, (1 << 20) - 9, 1 << 24};
+	static const char line[] = "a s3cret/long, s3cret%2Flong\n";
+	struct fixture *f = *state;
+	_cleanup_close_ int fd = -1;
+	char got[sizeof(line)] = "", path[256];
+
+	secret__register("s3cret");
+	secret__register("s3cret/long");
+	assert_int_equal(lab_files__create(f->lab, &f->err), 0);
+	fd = open(in(f, "n2/web.1.log"), O_RDWR | O_CREAT | O_CLOEXEC, 0644);
+	for (size_t i = 0; i < ARRAY_SIZE(offsets); i++)
+		assert_int_equal(pwrite(fd, line, strlen(line), offsets[i]), strlen(line));
+	put(f, "n2/linked.log");
+	snprintf(path, sizeof(path), "%s", in(f, "n2/linked.log"));
+	assert_int_equal(link(path, in(f, "other")), 0);
+
+	lab_files__remove(f->lab, true);
+	for (size_t i = 0; i < ARRAY_SIZE(offsets); i++) {
+		assert_int_equal(pread(fd, got, strlen(line), offsets[i]), strlen(line));
+		assert_string_equal(got, "a ***********, *************\n");
+	}
+	assert_true(exists(f, "n2/web.1.log"));
+	assert_false(exists(f, "n2/linked.log"));
+	assert_int_equal(unlink(in(f, "other")), 0);
+	lab_files__remove(f->lab, false);
+}
+
 static void test_files_refused(void **state)
 {
 	char *names[] = {name_out, name_abs, name_dots};
@@ -377,7 +408,7 @@ int main(void)
 		test(test_needs),	  test(test_check_commands),
 		test(test_files),	  test(test_tail),
 		test(test_files_refused), test(test_files_of_others),
-		test(test_rotate),
+		test(test_rotate),	  test(test_files_keep_no_secret),
 	};
 
 	return cmocka_run_group_tests_name("lab", tests, NULL, NULL);

@@ -28,6 +28,12 @@ void secret__redact(char *s, size_t n);
 /* The same for a message that may have been truncated in the middle of a secret. */
 void secret__redact_truncated(char *s, size_t n);
 
+/*
+ * The same in the file @name of @dir. Another user may have placed it there, so if there are secrets
+ * it fails for anything but a regular file with a single link.
+ */
+int secret__redact_file(int dir, const char *name);
+
 /* Erase and free @s. Accepts NULL. */
 void secret__free(char *s);
 
