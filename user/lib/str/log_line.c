@@ -41,8 +41,10 @@ static bool is_variable(const char *word, size_t n)
 					    "jan", "feb", "mar", "apr", "may", "jun", "jul",
 					    "aug", "sep", "oct", "nov", "dec", NULL};
 
-	return strcspn(word, DIGITS) < n || (n >= 4 && strspn(word, "abcdefABCDEF") >= n) ||
-	       is_one_of(word, n, dates);
+	for (size_t i = 0; i < n; i++)
+		if (isdigit((unsigned char)word[i]))
+			return true;
+	return (n >= 4 && strspn(word, "abcdefABCDEF") >= n) || is_one_of(word, n, dates);
 }
 
 uint64_t log_line__template(const char *line)
@@ -55,10 +57,14 @@ uint64_t log_line__template(const char *line)
 	return hash;
 }
 
-/* Structured logs have fields such as `error=nil` and `"failed": 0` in every line. */
+/*
+ * Structured logs have fields such as `error=nil` and `"failed": 0` in every line. In "panic: nil
+ * map" the word after the value is no key, so that is a sentence.
+ */
 static bool has_empty_value(const char *rest)
 {
 	static const char *const empty[] = {"nil", "null", "none", "false", "0", NULL};
+	const bool may_be_sentence = *rest == ':';
 	size_t n;
 
 	rest += *rest == '"';
@@ -68,7 +74,27 @@ static bool has_empty_value(const char *rest)
 	if (!strncmp(rest, "\"\"", 2))
 		return true;
 	n = next_word(&rest);
-	return is_one_of(rest, n, empty);
+	if (!is_one_of(rest, n, empty))
+		return false;
+	rest += n;
+	if (!may_be_sentence || *rest != ' ' || !isalpha((unsigned char)rest[1]))
+		return true;
+	n = next_word(&rest);
+	return rest[n] == ':' || rest[n] == '=' || rest[n] == '_';
+}
+
+/* These levels are not written as a word: "E1226 " of klog, and 50 and 60 of pino and Bunyan. */
+static bool has_error_level(const char *line)
+{
+	const char *level = strstr(line, "\"level\":");
+
+	if ((*line == 'E' || *line == 'F') && strspn(line + 1, DIGITS) == 4 && line[5] == ' ')
+		return true;
+	if (!level)
+		return false;
+	level += strlen("\"level\":");
+	level += *level == ' ';
+	return (*level == '5' || *level == '6') && strspn(level, DIGITS) == 2;
 }
 
 bool log_line__is_error(const char *line)
@@ -80,6 +106,9 @@ bool log_line__is_error(const char *line)
 
 	if (request && (request = strstr(request, "\" ")) && request[2] == '5' &&
 	    strspn(request + 2, DIGITS) == 3)
+		return true;
+	/* Without the brackets, "alert" is an ordinary word. */
+	if (has_error_level(line) || strcasestr(line, "[alert]"))
 		return true;
 	for (size_t n; (n = next_word(&line)); line += n)
 		if ((is_one_of(line, n, words) || ends_with(line, n, "error") ||
@@ -105,18 +134,92 @@ void log_line__strip_colours(char *line)
 	*to = '\0';
 }
 
-/* @rest follows a key. Without @whole_line, its value ends at a quote or a separator. */
-static void redact_value(char *rest, bool whole_line)
+/* Returns the length of the quote at @s, with the backslashes that escape it, or 0. */
+static size_t quote_length(const char *s)
 {
-	const char *end = whole_line ? "\"" : " \t&,;\"'";
+	const size_t n = strspn(s, "\\");
 
-	rest += strspn(rest, "\\\"' ");
-	if (*rest != '=' && *rest != ':')
-		return;
-	rest += 1 + strspn(rest + 1, "\\ ");
-	if (*rest == '"' || *rest == '\'')
-		end = *rest++ == '"' ? "\"" : "'";
-	memset(rest, '*', strcspn(rest, end));
+	return s[n] == '"' || s[n] == '\'' ? n + 1 : 0;
+}
+
+/*
+ * Returns the closing quote of the string that opens at @s, or the end of the line. In JSON within
+ * JSON, the quotes of a string have one backslash, and those in it three.
+ */
+static char *closing_quote(char *s)
+{
+	const size_t length = quote_length(s);
+	const char quote = s[length - 1];
+	size_t escapes = 0;
+
+	for (s += length; *s; s++) {
+		if (*s == quote && escapes % (2 * length) == length - 1)
+			return s - (length - 1);
+		escapes = *s == '\\' ? escapes + 1 : 0;
+	}
+	return s;
+}
+
+/*
+ * Returns the end of the value at @start: one of @separators outside of strings and brackets, or the
+ * quote that closes a string around the key. If in doubt, the value goes on.
+ */
+static char *value_end(char *start, const char *separators)
+{
+	size_t depth = 0;
+	char *s = start;
+
+	while (*s && (depth || !strchr(separators, *s))) {
+		const size_t quote = quote_length(s);
+
+		if (quote && !depth && s > start && s[-1] != '=' && strchr(" \t,;)]}", s[quote]))
+			break;
+		if (quote) {
+			s = closing_quote(s);
+			s += quote_length(s);
+			continue;
+		}
+		depth += !!strchr("([{", *s);
+		depth -= depth && strchr(")]}", *s);
+		s += strspn(s, "\\") ?: 1;
+	}
+	return s;
+}
+
+/* All that is scanned is overwritten, and so never scanned again: the time is linear. */
+static void redact_value(char *value, const char *separators)
+{
+	const size_t quote = quote_length(value);
+	char *end = value_end(value, quote || *value == '[' ? " \t&,;)]}" : separators);
+
+	if (quote && closing_quote(value) + quote == end)
+		end -= quote;
+	if (end > value + quote)
+		memset(value + quote, '*', (size_t)(end - value) - quote);
+}
+
+/* Returns where the name that ends at @end starts, with its hyphens. */
+static const char *name_start(const char *line, const char *end)
+{
+	while (end > line && (isalnum((unsigned char)end[-1]) || strchr("-_", end[-1])))
+		end--;
+	return end;
+}
+
+/* @rest follows a key, as in KEY=VALUE, "KEY": VALUE, [KEY] => VALUE, --KEY VALUE or <KEY>VALUE<. */
+static void redact_after_key(const char *line, char *rest, const char *separators)
+{
+	const char *name = *rest == ' ' || *rest == '>' ? name_start(line, rest) : line;
+	char *sign = rest + strspn(rest, "\\\"'] ");
+
+	if (*sign == '=' || *sign == ':') {
+		sign += 1 + (!strncmp(sign, "=>", 2) || !strncmp(sign, ":=", 2));
+		redact_value(sign + strspn(sign, " \t"), separators);
+	} else if (*rest == '>' && name > line && name[-1] == '<') {
+		memset(rest + 1, '*', strcspn(rest + 1, "<"));
+	} else if (*rest == ' ' && *name == '-' && rest[1] != '-') {
+		redact_value(rest + strspn(rest, " "), separators);
+	}
 }
 
 static void redact_urls(char *line)
@@ -145,9 +248,9 @@ void log_line__redact(char *line)
 
 		for (size_t i = 0; i < ARRAY_SIZE(keys); i++)
 			if (ends_with(line, end, keys[i]))
-				redact_value(line + end, false);
+				redact_after_key(line, line + end, " \t&,;");
 		if (ends_with(word, n, "authorization") || ends_with(word, n, "cookie"))
-			redact_value(line + end, true);
+			redact_after_key(line, line + end, "");
 		if (ends_with(word, n, "bearer") && word[n] == ' ')
 			memset(line + end + 1, '*', strcspn(word + n + 1, " \"'"));
 	}

@@ -12,7 +12,10 @@
  */
 uint64_t log_line__template(const char *line);
 
-/* Returns whether @line has a word such as "error" or "failed", or a 5xx status of an access log. */
+/*
+ * Returns whether @line has a word such as "error" or "failed", the level of an error, or a 5xx
+ * status of an access log.
+ */
 bool log_line__is_error(const char *line);
 
 /* Removes ANSI colour sequences from @line. */

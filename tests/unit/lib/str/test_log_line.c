@@ -6,6 +6,7 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <string.h>
 
 #include <cmocka.h>
 
@@ -37,6 +38,12 @@ static void test_is_error(void **state)
 	assert_true(log_line__is_error("java.net.ConnectException: refused"));
 	assert_true(log_line__is_error("{\"error\":\"timeout\"}"));
 	assert_false(log_line__is_error("{\"error\": null, \"failed\":0} err=<nil> error=\"\""));
+	assert_true(log_line__is_error("panic: nil map"));
+	assert_true(log_line__is_error("[ALERT] backend has no server available!"));
+	assert_true(log_line__is_error("E1226 07:00:00.1 1 a.go:1] no route"));
+	assert_true(log_line__is_error("{\"level\":50,\"msg\":\"no route\"}"));
+	assert_false(log_line__is_error("I1226 07:00:00.1 sent an alert {\"level\":30}"));
+	assert_false(log_line__is_error("failed: 0 passed: 3 err=nil done"));
 	assert_false(log_line__is_error("+failover-end"));
 	assert_false(log_line__is_error("\"GET / HTTP/1.1\" 200 500"));
 }
@@ -51,6 +58,25 @@ static void test_redact(void **state)
 		{"sent Bearer abc.def to", "sent Bearer ******* to"},
 		{"redis://u:p@ss@host:1/0", "redis://u:****@host:1/0"},
 		{"http://host:80/a@b password", "http://host:80/a@b password"},
+		{"{\"Authorization\":[\"Basic a\"],\"n\":1}",
+		 "{\"Authorization\":***********,\"n\":1}"},
+		{"map[Authorization:[Basic a] N:[1]]", "map[Authorization:********* N:[1]]"},
+		{"Authorization: Digest a=\"b\", c=\"d\"", "Authorization: *******************"},
+		{"\"Cookie: a=b; c=d\" 200", "\"Cookie: ********\" 200"},
+		{"{\"password\"=>\"abc\"}", "{\"password\"=>\"***\"}"},
+		{"[password] => abc", "[password] => ***"},
+		{"password=\"a\\\"b\" n=1", "password=\"****\" n=1"},
+		{"password=\"a\\\\\" n=1", "password=\"***\" n=1"},
+		{"{\\\"token\\\":\\\"a\\\\\\\" b\\\",1}", "{\\\"token\\\":\\\"*******\\\",1}"},
+		{"password='a''b' n=1", "password='***** n=1"},
+		{"token: Some(\"a b\"), n: 1", "token: ***********, n: 1"},
+		{"token=b'a b' n=1", "token=****** n=1"},
+		{"msg=\"token=abc\" n=1", "msg=\"token=***\" n=1"},
+		{"password=\"cut off", "password=\"*******"},
+		{"password=\"\" token=", "password=\"\" token="},
+		{"run --db-password abc --token --n 1", "run --db-password *** --token --n 1"},
+		{"<password>abc</password> n", "<password>***</password> n"},
+		{"the token has expired", "the token has expired"},
 	};
 	char line[100];
 
@@ -62,12 +88,34 @@ static void test_redact(void **state)
 	}
 }
 
+/* Nothing is timed: with a quadratic algorithm, these lines would exceed the timeout of the test. */
+static void test_hostile_lines(void **state)
+{
+	static const char *const parts[] = {"\\", "-token", "token=[", "token='"};
+	enum { SIZE = 1 << 20 };
+	_cleanup_free_ char *line = malloc(SIZE + 1);
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(parts); i++) {
+		const size_t n = strlen(parts[i]);
+
+		for (size_t k = 0; k < SIZE; k++)
+			line[k] = parts[i][k % n];
+		line[SIZE] = '\0';
+		if (i == 0)
+			memcpy(line, "token=", strlen("token="));
+		log_line__redact(line);
+		assert_int_equal(strlen(line), SIZE);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_template),
 		cmocka_unit_test(test_is_error),
 		cmocka_unit_test(test_redact),
+		cmocka_unit_test(test_hostile_lines),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
