@@ -5,6 +5,7 @@
 #include "lib/clock.h"
 
 #include <arpa/inet.h>
+#include <ctype.h>
 #include <microhttpd.h>
 #include <netinet/in.h>
 #include <stdarg.h>
@@ -89,6 +90,37 @@ static const char *token_of(struct MHD_Connection *c)
 	return s && !strncmp(s, scheme, strlen(scheme)) ? s + strlen(scheme) : NULL;
 }
 
+static enum MHD_Result count_hosts(void *n, enum MHD_ValueKind kind, const char *key,
+				   const char *value)
+{
+	(void)kind;
+	(void)value;
+	*(int *)n += !strcasecmp(key, "Host");
+	return MHD_YES;
+}
+
+/* Returns NULL unless there is one Host header, of the form NAME[:PORT] or [ADDRESS][:PORT]. */
+static const char *host_of(struct MHD_Connection *c)
+{
+	const char *host = MHD_lookup_connection_value(c, MHD_HEADER_KIND, "Host"), *s = host;
+	int n = 0;
+
+	MHD_get_connection_values(c, MHD_HEADER_KIND, count_hosts, &n);
+	if (!host || n != 1)
+		return NULL;
+	if (*s == '[') {
+		s += 1 + strspn(s + 1, "0123456789abcdefABCDEF:.");
+		if (*s++ != ']')
+			return NULL;
+	} else {
+		while (isalnum((unsigned char)*s) || (*s && strchr("-._", *s)))
+			s++;
+	}
+	if (*s == ':')
+		s += 1 + strspn(s + 1, "0123456789");
+	return *s ? NULL : host;
+}
+
 static enum MHD_Result handle(void *arg, struct MHD_Connection *c, const char *path,
 			      const char *method, const char *version, const char *upload,
 			      size_t *upload_size, void **state)
@@ -112,11 +144,8 @@ static enum MHD_Result handle(void *arg, struct MHD_Connection *c, const char *p
 		*upload_size = 0;
 		return MHD_YES;
 	}
-	s->handler(
-		s->arg,
-		&(struct server_request){path, token_of(c), v && v->local,
-					 MHD_lookup_connection_value(c, MHD_HEADER_KIND, "Host")},
-		&p);
+	s->handler(s->arg, &(struct server_request){path, token_of(c), v && v->local, host_of(c)},
+		   &p);
 	if (p.status == HTTP_LATER && v && clock__now() < v->end_ns) {
 		v->suspended = true;
 		MHD_suspend_connection(c);

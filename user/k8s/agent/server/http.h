@@ -22,7 +22,7 @@ struct server_request {
 	const char *path;  /* without the query string */
 	const char *token; /* from `Authorization: Bearer`, or NULL */
 	bool local;	   /* from a loopback address */
-	const char *host;  /* the Host header, or NULL */
+	const char *host;  /* the Host header; NULL if it is missing, repeated or malformed */
 };
 
 struct server_response {

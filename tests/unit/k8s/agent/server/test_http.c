@@ -32,6 +32,8 @@ static void page(void *arg, const struct server_request *rq, struct server_respo
 		ret->body = metrics__text(x->m, &ret->len);
 	} else if (!strcmp(path, "/healthz")) {
 		server_response__printf(ret, 200, "ok");
+	} else if (!strcmp(path, "/host")) {
+		server_response__printf(ret, rq->host ? 200 : 403, "checked");
 	} else if (!strcmp(path, "/readyz")) {
 		server_response__printf(ret, 503, "%s", "not yet");
 	}
@@ -107,6 +109,27 @@ static void assert_response(const char *got, const char *status, const char *mes
 	assert_int_equal(strncmp(got, "HTTP/1.1 ", 9), 0);
 	assert_int_equal(strncmp(got + 9, status, strlen(status)), 0);
 	assert_non_null(strstr(got, message));
+}
+
+static void test_host(void **state)
+{
+	/* Some versions of the library reject a request themselves, with another status. */
+	static const char *const cases[][2] = {
+		{"localhost", "200"},
+		{"a-b.local:80", "200"},
+		{"[::1]:80", "200"},
+		{"localhost:1@evil.com", "4"},
+		{"evil.com/.local", "4"},
+		{"[::1]evil.com", "4"},
+		{"[::1", "4"},
+		{"localhost\r\nhost: evil.com", "4"},
+	};
+	char text[128];
+
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		snprintf(text, sizeof(text), "GET /host HTTP/1.1\r\nHost: %s\r\n\r\n", cases[i][0]);
+		assert_response(request_bytes(text, strlen(text)), cases[i][1], "");
+	}
 }
 
 static void test_pages(void **state)
@@ -201,6 +224,7 @@ static void test_listen_address(void **state)
 }
 
 UNIT_TESTS(cmocka_unit_test_setup_teardown(test_pages, setup, teardown),
+	   cmocka_unit_test_setup_teardown(test_host, setup, teardown),
 	   cmocka_unit_test_setup_teardown(test_hostile, setup, teardown),
 	   cmocka_unit_test_setup_teardown(test_many, setup, teardown),
 	   cmocka_unit_test_setup_teardown(test_listen_address, setup, teardown))
