@@ -126,7 +126,7 @@ mkdir "$tmp/logs"
 	head -n 1 "$tmp/redis/events.jsonl"
 	echo '{"t_ns":2000000000,"type":"log","node":"n2","source":"sentinel","text":"ping 1"}'
 	echo '{"t_ns":12000000000,"type":"log","node":"n2","source":"sentinel","text":"+odown </script><img src=x>"}'
-	echo '{"t_ns":12500000000,"type":"log","node":"n1","source":"server","text":"sync failed"}'
+	echo '{"t_ns":12500000000,"type":"log","node":"n1","source":"server","text":"sync failed","omitted":9}'
 	echo '{"t_ns":13000000000,"type":"log","node":"n2","source":"sentinel","text":"ping 2"}'
 	tail -n +2 "$tmp/redis/events.jsonl"
 } >"$tmp/logs/events.jsonl"
@@ -137,11 +137,13 @@ page=$(dom "$tmp/logs.html")
 is "logs: lanes, errors, elements" "14 0 0" "$(attr lanes "$page") $(attr errors "$page")$(attr error "$page") $(grep -c '<img' <<<"$page")"
 is "logs: the lines of all nodes are in one order, and marked" ",new,error," "$(grep -o 'class="flag">[a-z]*' <<<"$page" | cut -d'>' -f2 | paste -sd,)"
 like "logs: a finding leads to its instant, here on the wall clock" 'Lines of all logs around [0-9][0-9]:[0-9][0-9]:[0-9][0-9]\.' "$page"
+like "goodput says what it leaves out" '<dt>goodput without reads</dt>' "$page"
 like "defaults that passed are folded" '<details id="passed"><summary>[0-9]* default expectations passed' "$page"
 "$CHAOS" report --compare "$tmp/etcd" "$tmp/logs" >/dev/null
 page=$(dom "$tmp/logs/compare.html")
 is "comparison: the lanes of both runs, no error" "24 0" "$(attr lanes "$page") $(attr errors "$page")$(attr error "$page")"
 like "comparison: the headline" 'class="lead">The verdict went from pass to fail' "$page"
+like "logs: with omitted lines, the marked ones are a lower bound" '>≥&nbsp;1 new, ≥&nbsp;1 error<' "$(dom "$tmp/logs/report.html")"
 
 # driven SCRIPT: sets page to the DOM of the redis report after SCRIPT has run in it and it has been redrawn.
 driven()

@@ -90,29 +90,20 @@ void cli__print_table(const json_t *table)
 	}
 }
 
-static void print_phases(const json_t *summary, bool tty)
+static void print_phases(const json_t *summary)
 {
 	json_auto_t *table = report__phase_table(summary);
-	const json_t *x;
-	size_t i;
 
 	if (!json_array_size(table))
 		return;
 	printf("Requests by phase:\n");
 	cli__print_table(table);
-	json_array_foreach(json_object_get(summary, "phases"), i, x) {
-		if (!json__text(x, "change", NULL))
-			continue;
-		fputs(tty ? "\033[1m" : "", stdout);
-		print_wrapped("  ", json__text(x, "change", NULL));
-		fputs(tty ? "\033[0m" : "", stdout);
-	}
 }
 
-/* Errors are bold, and the counts of packets recede. */
-static const char *emphasis(const json_t *finding, bool tty)
+/* The headline and errors are bold, and the counts of packets recede. */
+static const char *emphasis(const json_t *finding, bool headline, bool tty)
 {
-	if (tty && !strcmp(json__text(finding, "severity", ""), "error"))
+	if (tty && (headline || !strcmp(json__text(finding, "severity", ""), "error")))
 		return "\033[1m";
 	return tty && !strcmp(json__text(finding, "id", ""), "fault.hits") ? "\033[2m" : "";
 }
@@ -131,25 +122,22 @@ void cli__print_summary(const json_t *summary, const char *dir)
 {
 	bool tty = cli__colour();
 	const char *verdict = json__text(summary, "verdict", NULL);
+	json_auto_t *findings = report__findings(summary);
 	json_t *x;
 	size_t i;
 
 	printf("\nVerdict: %s%s%s\n", colour(verdict ?: "", tty), verdict ?: "?",
 	       tty ? "\033[0m" : "");
-	json_array_foreach(json_object_get(summary, "findings"), i, x) {
-		const json_t *details =
-			json_array_get(json_object_get(summary, "finding_details"), i);
-		const char *style = emphasis(details, tty);
+	json_array_foreach(findings, i, x) {
+		const char *style = emphasis(x, !i, tty);
 
-		if (!json_is_string(x))
-			continue;
 		fputs(style, stdout);
-		print_wrapped("  - ", json_string_value(x));
+		print_wrapped("  - ", json__text(x, "text", ""));
 		fputs(*style ? "\033[0m" : "", stdout);
 	}
 	print_expectations("Expectations:", json_object_get(summary, "expectations"), tty);
 	print_expectations("By default:", json_object_get(summary, "defaults"), tty);
-	print_phases(summary, tty);
+	print_phases(summary);
 	if (json__text(summary, "cure", NULL))
 		print_wrapped("Cure: ", json__text(summary, "cure", NULL));
 	if (dir) {

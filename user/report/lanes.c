@@ -7,7 +7,7 @@
  *   run {name, description, run_id, seed (a string: JavaScript's integers end at 2^53), kernel,
  *        tool, mechanism, start (UTC), start_us (Unix time), duration_us, status, reason, restored}
  *   phases [{phase, at_us}]
- *   faults [{name, parts [], mechanism, sides [[node]], dropped, match, written_as,
+ *   faults [{name, parts [], mechanism, sides [[node]], hits (a text), match, written_as,
  *            windows [{from_us, to_us, applied, first_hit_us}]}]; not applied: only planned
  *   logs: see logs.c
  *   roles, ops, latency, traffic, groups, phase: see their sections below
@@ -26,6 +26,7 @@
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/compare.h"
+#include "lib/hits.h"
 #include "lib/json.h"
 #include "lib/text.h"
 #include "report/chart.h"
@@ -138,18 +139,19 @@ static json_t *faults_json(const struct history *h, const struct chart_axis *a)
 		const struct history_fault *fault = &h->faults[f];
 		const struct history_fault_event *t = history__totals(h, f);
 		json_t *sides = json_array();
-		bool counted = t && t->hits[HIT_dropped] != HISTORY_NONE;
+		_cleanup_(cleanup_text) struct text hits = {0};
 
+		if (t)
+			hits__describe(t->hits, &hits);
 		for (size_t i = 0; i < fault->n_sides; i++)
 			json_array_append_new(sides, node_names(h, &fault->sides[i]));
-		json_array_append_new(
-			out,
-			json_pack("{s:s, s:s?, s:s?, s:o, s:o, s:o, s:o, s:o}", "name", fault->name,
-				  "match", fault->match, "written_as", fault->written_as, "parts",
-				  json_names(&fault->types), "mechanism",
-				  json_utf8(fault->mechanism), "sides", sides, "dropped",
-				  counted ? json_integer(t->hits[HIT_dropped]) : json_null(),
-				  "windows", fault_windows(h, a, f)));
+		json_array_append_new(out, json_pack("{s:s, s:s?, s:s?, s:o, s:o, s:o, s:o, s:o}",
+						     "name", fault->name, "match", fault->match,
+						     "written_as", fault->written_as, "parts",
+						     json_names(&fault->types), "mechanism",
+						     json_utf8(fault->mechanism), "sides", sides,
+						     "hits", json_string(hits.n ? hits.v : ""),
+						     "windows", fault_windows(h, a, f)));
 	}
 	return out;
 }
@@ -596,11 +598,13 @@ static void add_vrrp(const struct history *h, const struct chart_axis *a, json_t
  *     lost: acknowledged adds that are missing from the final read. stale: reads that missed a
  *     write that was acknowledged before they started. Points are [us, count].
  *     declined: those of the failed that are no failed requests (outcomes.h), such as conflicts.
- *     outages [[from_us, to_us]]: times between two successes in which requests failed.
+ *     outages [[from_us, to_us, gap_us]]: times in which requests failed, and the time between the
+ *     successes around them.
  *     errors [{outcome, error, count}]: most frequent first.
  *   latency {bin_us, p50_us, p99_us, max_us, service_p50_us, service_p99_us, service_max_us}
  *     Nearest-rank percentiles of the response time (from the scheduled start) and the service time
  *     (of the successful attempt) of the operations that succeeded in each bin, or null.
+ *     `overall` has the same members for the whole run, each an array of one element.
  *   traffic {bin_us, nodes [{node, packets, dropped, syn, each with a _total}]}
  *     Packets in both directions, and the SYNs that the node sent.
  */
@@ -672,11 +676,13 @@ static const char *const bin_names[B_COUNT] = {"acked", "failed", "unknown",
 /* A shorter time without a success, or one with a single failure, is left to the bars. */
 #define OUTAGE_MIN_NS (500 * NS_PER_MS)
 
-static void add_outage(json_t *out, int64_t from_ns, int64_t to_ns, int64_t failed)
+static void add_outage(json_t *out, int64_t success_ns, int64_t from_ns, int64_t to_ns,
+		       int64_t failed)
 {
 	if (failed > 1 && to_ns - from_ns >= OUTAGE_MIN_NS &&
 	    json_array_size(out) < CHART_POINTS_MAX)
-		json_array_append_new(out, window_json(from_ns, to_ns));
+		json_array_append_new(out, json_pack("[ooo]", chart__us(from_ns), chart__us(to_ns),
+						     chart__us(to_ns - success_ns)));
 }
 
 /*
@@ -695,14 +701,19 @@ static json_t *outages_json(const struct analysis *an, int node)
 			continue;
 		last_ns = o.return_ns;
 		if (!request__has_failed(an->outcomes.result[i])) {
-			add_outage(out, from_ns, last_ns, failed);
+			add_outage(out, success_ns, from_ns, last_ns, failed);
 			success_ns = last_ns;
 			failed = 0;
 		} else if (!failed++) {
+			const int64_t start_ns = an->h->workloads[o.workload].active.start_ns;
+
+			/* The time before the load began is no gap. */
+			if (success_ns < start_ns && start_ns <= o.intended_ns)
+				success_ns = start_ns;
 			from_ns = o.intended_ns > success_ns ? o.intended_ns : success_ns;
 		}
 	}
-	add_outage(out, from_ns, last_ns, failed);
+	add_outage(out, success_ns, from_ns, last_ns, failed);
 	return out;
 }
 
@@ -803,18 +814,29 @@ static void latencies__flush(struct bin_latencies *l, json_t *const *arrays)
 	}
 }
 
+static void latencies__add(struct bin_latencies *l, const struct history_op *o)
+{
+	hist__add(&l->response, o->return_ns - o->intended_ns);
+	if (o->service_ns != HISTORY_NONE)
+		hist__add(&l->service, o->service_ns);
+}
+
 static json_t *latency_json(const struct history *h, const struct chart_axis *a)
 {
 	static const char *const names[6] = {"p50_us",	       "p99_us",	 "max_us",
 					     "service_p50_us", "service_p99_us", "service_max_us"};
 	_cleanup_free_ struct bin_latencies *l = xcalloc(1, sizeof(*l));
-	json_t *out = json_object(), *arrays[6];
+	_cleanup_free_ struct bin_latencies *all = xcalloc(1, sizeof(*all));
+	json_t *out = json_object(), *overall = json_object(), *arrays[6], *totals[6];
 	size_t i = 0;
 
 	json_object_set_new(out, "bin_us", chart__us(a->bin_ns));
+	json_object_set_new(out, "overall", overall);
 	for (int k = 0; k < 6; k++) {
 		arrays[k] = json_array();
+		totals[k] = json_array();
 		json_object_set_new(out, names[k], arrays[k]);
+		json_object_set_new(overall, names[k], totals[k]);
 	}
 	/* Operations are sorted by return time, so those of a bin are adjacent. */
 	for (size_t bin = 0; bin < a->n_bins; bin++) {
@@ -825,12 +847,12 @@ static json_t *latency_json(const struct history *h, const struct chart_axis *a)
 				break;
 			if (o.outcome != OP_OK)
 				continue;
-			hist__add(&l->response, o.return_ns - o.intended_ns);
-			if (o.service_ns != HISTORY_NONE)
-				hist__add(&l->service, o.service_ns);
+			latencies__add(l, &o);
+			latencies__add(all, &o);
 		}
 		latencies__flush(l, arrays);
 	}
+	latencies__flush(all, totals);
 	return out;
 }
 

@@ -2,7 +2,7 @@
 /*
  * logs.c: the logs on the timeline of report.html.
  *
- *   logs {bin_us, sources [{node, source, values [lines in each bin], total, new, errors}],
+ *   logs {bin_us, sources [{node, source, values [lines in each bin], total, new, errors, omitted}],
  *         lines [[us, index of the source, flags, text]], total}
  *
  * The counts include the lines that the collector omitted; `new` and `errors` count recorded lines.
@@ -32,7 +32,7 @@ enum line_rank { RANK_FIRST, RANK_MARKED, RANK_PLAIN, RANKS };
 
 struct log_lane {
 	const struct history_log *first;
-	int64_t *values, n_new, n_errors;
+	int64_t *values, n_new, n_errors, n_omitted;
 };
 
 struct log_marks {
@@ -99,9 +99,11 @@ static void mark_lines(const struct history *h, const struct chart_axis *a, int6
 		unsigned int flags;
 
 		m->lines[i].lane = (int8_t)(x->text ? lane : -1);
-		if (lane >= 0)
+		if (lane >= 0) {
 			m->lanes[lane].values[chart_axis__bin(a, x->t_ns)] +=
 				x->omitted + !!x->text;
+			m->lanes[lane].n_omitted += x->omitted;
+		}
 		if (m->lines[i].lane < 0)
 			continue;
 		/* The lines are sorted by time, so the templates of the baseline get the first ids. */
@@ -159,11 +161,12 @@ json_t *logs__json(const struct history *h, const struct chart_axis *a, int64_t 
 		json_t *values = chart_values__json(l->values, a, &total);
 
 		json_array_append_new(sources,
-				      json_pack("{s:s,s:s,s:o,s:I,s:I,s:I}", "node",
+				      json_pack("{s:s,s:s,s:o,s:I,s:I,s:I,s:I}", "node",
 						history__node(h, l->first->node), "source",
 						l->first->source, "values", values, "total",
 						(json_int_t)total, "new", (json_int_t)l->n_new,
-						"errors", (json_int_t)l->n_errors));
+						"errors", (json_int_t)l->n_errors, "omitted",
+						(json_int_t)l->n_omitted));
 	}
 	for (size_t i = 0; i < h->n_logs; i++)
 		all += h->logs[i].omitted + !!h->logs[i].text;

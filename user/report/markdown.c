@@ -54,7 +54,6 @@ static void put_expectations(struct text *t, const char *title, const json_t *li
 static void put_phases(struct text *t, const json_t *summary)
 {
 	json_auto_t *table = report__phase_table(summary);
-	json_auto_t *changes = json_array();
 	const json_t *row, *cell;
 	size_t i, k;
 
@@ -67,10 +66,19 @@ static void put_phases(struct text *t, const json_t *summary)
 		}
 		text__add(t, "\n%s", i ? "" : "|---|--:|--:|--:|--:|--:|\n");
 	}
-	json_array_foreach(json_object_get(summary, "phases"), i, row)
-		if (json__text(row, "change", NULL))
-			json_array_append(changes, json_object_get(row, "change"));
-	put_list(t, changes);
+}
+
+static void put_findings(struct text *t, const json_t *summary)
+{
+	json_auto_t *list = report__findings(summary);
+	const json_t *x;
+	size_t i;
+
+	json_array_foreach(list, i, x) {
+		text__add(t, "%s", !i ? "\n**" : i == 1 ? "\n- " : "- ");
+		put_text(t, json__text(x, "text", ""));
+		text__add(t, "%s\n", i ? "" : "**");
+	}
 }
 
 char *report__markdown(const json_t *summary)
@@ -82,7 +90,7 @@ char *report__markdown(const json_t *summary)
 	text__add(&t, "## ");
 	put_text(&t, json__text(summary, "name", "chaos"));
 	text__add(&t, ": %s\n", verdict);
-	put_list(&t, json_object_get(summary, "findings"));
+	put_findings(&t, summary);
 	if (!strcmp(verdict, "unknown")) {
 		text__add(&t, "\nThe verdict is unknown because:\n");
 		put_list(&t, json_object_get(summary, "verdict_reasons"));

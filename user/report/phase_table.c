@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* phase_table.c: the table of phases as text, which the terminal and summary.md share. */
+/* phase_table.c: the phases as a table and as findings, for the terminal and summary.md. */
 #include "report/report.h"
 #include "lib/json.h"
 
@@ -57,4 +57,46 @@ json_t *report__phase_table(const json_t *summary)
 					 duration(row, "p95_ms"), duration(row, "p99_ms")));
 	}
 	return table;
+}
+
+/* The phase with the highest error rate comes first. */
+static void insert_changes(const json_t *summary, json_t *list, size_t first)
+{
+	size_t i, end = first;
+	const json_t *row;
+
+	json_array_foreach(json_object_get(summary, "phases"), i, row) {
+		const double rate = json__number(row, "error_rate", 0);
+		const char *change = json__text(row, "change", NULL);
+		size_t at = first;
+
+		if (!change)
+			continue;
+		while (at < end && json__number(json_array_get(list, at), "error_rate", 0) >= rate)
+			at++;
+		json_array_insert_new(list, at,
+				      json_pack("{s:s,s:f}", "text", change, "error_rate", rate));
+		end++;
+	}
+}
+
+json_t *report__findings(const json_t *summary)
+{
+	const json_t *details = json_object_get(summary, "finding_details"), *text;
+	json_t *list = json_array();
+	size_t i, errors = 0;
+
+	json_array_foreach(json_object_get(summary, "findings"), i, text) {
+		const json_t *x = json_array_get(details, i);
+		const char *severity = json__text(x, "severity", "");
+
+		if (!json_is_string(text))
+			continue;
+		errors += !strcmp(severity, "error");
+		json_array_append_new(list, json_pack("{s:s,s:s,s:s}", "text",
+						      json_string_value(text), "severity", severity,
+						      "id", json__text(x, "id", "")));
+	}
+	insert_changes(summary, list, errors);
+	return list;
 }

@@ -54,6 +54,13 @@ char *report__junit(const struct history *h, const json_t *summary);
  */
 json_t *report__phase_table(const json_t *summary);
 
+/*
+ * Returns the findings of @summary and the changes of its phases in the order of report.html, each
+ * with its `text` (new reference). Errors come first, then what each fault did. The first is the
+ * headline.
+ */
+json_t *report__findings(const json_t *summary);
+
 /* The data for the charts of report.html (new reference); lanes.c describes it. */
 json_t *report__lanes(const struct history *h, const json_t *summary);
 /* report__lanes() with a @summary of NULL omits the phase plots. This adds them. */

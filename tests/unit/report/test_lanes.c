@@ -126,6 +126,58 @@ static void latency_of_each_bin(void **state)
 	assert_number(l, "latency.p50_us.20", 4997);
 	assert_number(l, "latency.p99_us.20", 10000);
 	assert_null_at(l, "latency.p50_us.19");
+	assert_number(l, "latency.overall.p99_us.0", 10000);
+}
+
+/* It is drawn from the first failed request, but its length is the gap between the successes. */
+static void an_outage_has_its_gap(void **state)
+{
+	_cleanup_json_ json_t *l = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){0});
+	ev__add(&e, "n1", 0, 9890, 9900, "ok");
+	ev__add(&e, "n1", 1, 10000, 11000, "unknown");
+	ev__add(&e, "n1", 2, 12000, 13000, "unknown");
+	ev__add(&e, "n1", 3, 13990, 14000, "ok");
+	ev__end(&e, 30000, "complete", 0);
+	l = lanes_of(&e);
+
+	assert_number(l, "ops.nodes.0.outages.0.0", 10000000);
+	assert_number(l, "ops.nodes.0.outages.0.2", 4100000);
+}
+
+static void live_rates_are_lower_bounds(void **state)
+{
+	_cleanup_(cleanup_history) struct history *h = NULL;
+	_cleanup_free_ char *page = NULL;
+	struct ev_record e;
+	size_t n;
+	FILE *f = open_memstream(&page, &n);
+
+	(void)state;
+	ev__run(&e, (struct ev_run){0});
+	ev__add(&e, "n1", 0, 100, 101, "ok");
+	h = ev__history(&e);
+	report__live(f, "run", h);
+	fclose(f);
+	assert_non_null(strstr(page, "\"requests_per_s\":\"at least\""));
+}
+
+static void the_headline_says_what_a_fault_did(void **state)
+{
+	_cleanup_json_ json_t *s = json_loads(
+		"{\"findings\":[\"Lost.\",\"Hits.\"],\"finding_details\":[{\"severity\":\"error\"},{}],"
+		"\"phases\":[{},{\"change\":\"Slow.\"},{\"change\":\"Down.\",\"error_rate\":1}]}",
+		0, NULL);
+	_cleanup_free_ char *with_error = report__markdown(s), *without = NULL;
+
+	(void)state;
+	assert_non_null(strstr(with_error, "\n**Lost.**\n\n- Down.\n- Slow.\n- Hits.\n"));
+	json_object_del(s, "finding_details");
+	without = report__markdown(s);
+	assert_non_null(strstr(without, "\n**Down.**\n\n- Slow.\n- Lost.\n"));
 }
 
 static void lost_writes_are_points(void **state)
@@ -317,7 +369,7 @@ static void faults_as_they_happened(void **state)
 	assert_number(l, "faults.0.windows.1.from_us", 20000000);
 	assert_false(json_is_true(at(l, "faults.0.windows.1.applied")));
 	assert_null_at(l, "faults.0.windows.1.first_hit_us");
-	assert_number(l, "faults.0.dropped", 7);
+	assert_word_at(l, "faults.0.hits", "7 packets were dropped");
 	assert_number(l, "edges.0.dropped", 7);
 	assert_null_at(l, "edges.0.first_hit_us");
 	assert_word_at(l, "run.status", "interrupted");
@@ -372,6 +424,9 @@ int main(void)
 		cmocka_unit_test(bins_add_up),
 		cmocka_unit_test(reasons_are_counted),
 		cmocka_unit_test(latency_of_each_bin),
+		cmocka_unit_test(an_outage_has_its_gap),
+		cmocka_unit_test(live_rates_are_lower_bounds),
+		cmocka_unit_test(the_headline_says_what_a_fault_did),
 		cmocka_unit_test(lost_writes_are_points),
 		cmocka_unit_test(points_are_bounded),
 		cmocka_unit_test(claims_are_intervals),

@@ -128,7 +128,7 @@ static void markdown_has_no_foreign_markup(void **state)
 
 	(void)state;
 	assert_string_equal(text, "## a: fail\n\n"
-				  "- \\<img\\> \\[x\\](http\\://y) \\@z\n\n"
+				  "**\\<img\\> \\[x\\](http\\://y) \\@z**\n\n"
 				  "**Cure:** Wait.\n\n"
 				  "| verdict | expectation | found |\n|---|---|---|\n"
 				  "| **unknown** | a\\|b | no data |\n");

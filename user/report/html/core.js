@@ -117,6 +117,8 @@ document.documentElement.dataset.errors = 0;
 		const v = R.get(path, S), sign = { 'at least': '\u2265\u00a0', 'at most': '\u2264\u00a0' }[R.bound(path, S)];
 		return R.has(v) ? (sign || '') + format(v) : null;
 	};
+	// Goodput does not count the reads of a workload, unlike the rate of requests, and has to say so if there are any.
+	R.withoutReads = () => R.L.ops.nodes.some(n => n.reads_total) ? ' without reads' : '';
 
 	R.icon = (verdict) => {
 		const d = { running: 'M5 3 12 8 5 13Z', allowed: 'M3.5 8H12.5', pass: 'M3 8.5 6.5 12 13 4.5', fail: 'M4 4 12 12M12 4 4 12', unknown: 'M5 5.6C5 1.9 11 1.9 11 5.6 11 8 8 8 8 10.2M8 12.6V13.6' }[verdict];

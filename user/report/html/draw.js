@@ -261,7 +261,7 @@
 		row.clipped = clipped;
 		rule(c, y0 - 0.5, 'mute');
 		(row.outages || []).forEach(o => {
-			const d = R.dur((o[1] - o[0]) / 1e6);
+			const d = R.dur(o[2] / 1e6);
 			hline(c, o[0], o[1], 1.5, 'bad', 3);
 			inside(c, o[0], o[1], upH / 2 + 6, ['no success for ' + d, d], { fill: 'bad' });
 		});

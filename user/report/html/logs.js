@@ -86,11 +86,12 @@
 	}
 	R.logGroup = () => ({
 		id: 'logs', title: 'Logs', after: panel, follow, quiet: !marked.length,
-		legend: [R.swatch('lines', 'lines'), R.swatch('newline', 'log pattern not in the baseline'), R.swatch('errorline', 'error')],
+		legend: [R.swatch('lines', 'lines since the start of the run'), R.swatch('newline', 'log pattern not in the baseline'), R.swatch('errorline', 'error')],
 		rows: logs.sources.slice().sort((a, b) => a.node.localeCompare(b.node) || a.source.localeCompare(b.source)).map(source => ({
 			label: source.node, sub: source.source, kind: 'lines', source, marked: marked.filter(l => l.source === source), h: 33, gap: 3,
 			overall: () => [R.plural(source.total, 'line'),
-				[source.new ? R.count(source.new) + ' new' : null, source.errors ? R.plural(source.errors, 'error') : null].filter(Boolean).join(', ')],
+				[source.new ? R.count(source.new) + ' new' : null, source.errors ? R.plural(source.errors, 'error') : null].filter(Boolean)
+					.map(count => (source.omitted ? '\u2265\u00a0' : '') + count).join(', ')],
 			at: t => [R.plural(source.values[Math.floor(t / logs.bin_us)] || 0, 'line') + ' in ' + R.dur(logs.bin_us / 1e6)]
 		}))
 	});

@@ -142,7 +142,9 @@
 				label: f.name, sub: f.mechanism, kind: 'fault', fault: f, planned, h: 24, gap: 4,
 				overall() {
 					const on = f.windows.filter(w => w.applied);
-					return [!on.length ? (R.S.live ? 'planned' : 'not applied') : f.dropped > 0 ? R.count(f.dropped) + ' packets dropped' :
+					if (on.length && f.hits)
+						return f.hits.replace(/ (was|were) /g, ' ').split(/, (.*)/, 2);
+					return [!on.length ? (R.S.live ? 'planned' : 'not applied') :
 						'active for ' + R.dur(sum(on.map(w => w.to_us - w.from_us)) / 1e6)];
 				},
 				at(t) {
@@ -219,16 +221,16 @@
 		return { id: 'writes', title: (plain ? 'Requests' : 'Writes') + ' by client node', split: 0.6, clip: true, least: binsFor(L, 8),
 			rows: L.ops.nodes.map(n => writeRow(L, n, plain)) };
 	}
-	function latencyGroup(L, S) {
+	function latencyGroup(L) {
 		const l = L.latency, any = a => a && a.some(R.has);
-		function row(label, sub, p, path) {
-			const of = k => l[p + k + '_us'] || [], overall = k => R.has(R.get(path + k, S)) ? k + ' ' + R.metric(path + k, R.ms, S) : null;
+		function row(label, sub, p) {
+			const of = k => l[p + k + '_us'] || [], overall = k => k + ' ' + R.dur(l.overall[p + k + '_us'][0] / 1e6);
 			return { label, sub, kind: 'log', bin_us: l.bin_us, plot: 64, none: 'no responses',
 				series: [{ name: 'p99', style: 'p99', values: of('p99') }, { name: 'max', style: 'max', values: of('max') }, { name: 'p50', style: 'p50', values: of('p50') }].filter(s => any(s.values)),
-				overall: () => [overall('p50') || '\u2013', overall('p99') && overall('p99') + (R.get('requests.timed_out', S) ? ', including timeouts' : '')] };
+				overall: () => [overall('p50'), overall('p99')] };
 		}
 		return { id: 'latency', title: 'Latency of successful operations', least: binsFor(L, 1.5), rows: [
-			row('response time', 'incl. queueing', '', 'latency.intended_ms.'), row('service time', 'from send', 'service_', 'latency.service_ms.')
+			row('response time', 'incl. queueing', ''), row('service time', 'from send', 'service_')
 		].filter(r => r.series.length) };
 	}
 	function trafficGroup(L) {
@@ -245,7 +247,7 @@
 	function groupsOf(L, S) {
 		const lanes = test => L.groups.filter(g => test(g.id)), EARLY = ['vrrp', 'probes', 'attempts'];
 		// The logs follow what they explain: the roles if there are any, and else the latency too.
-		const logs = R.logGroup ? [R.logGroup()] : [], load = lanes(id => id === 'attempts').concat(latencyGroup(L, S));
+		const logs = R.logGroup ? [R.logGroup()] : [], load = lanes(id => id === 'attempts').concat(latencyGroup(L));
 		const groups = [faultGroup(L)].concat(L.roles.map(res => roleGroup(L, res)), lanes(id => id === 'vrrp'), [writeGroup(L)], lanes(id => id === 'probes'),
 			L.roles.length ? logs.concat(load) : load.concat(logs), lanes(id => !EARLY.includes(id)), [trafficGroup(L)]);
 		groups.forEach(g => g.rows.forEach(r => { r.lanes = L; }));

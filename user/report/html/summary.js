@@ -62,11 +62,12 @@
 	}
 	function phaseTable() {
 		const cell = (p, key, format) => metric(key, format, p) || '\u2013', ms = key => p => cell(p, key, R.ms);
-		const columns = [p => link(p.from_s * 1e6, p.window), p => R.rate(p.requests_per_s).replace('/s', ''),
+		const columns = [p => link(p.from_s * 1e6, p.window), p => cell(p, 'requests_per_s', R.rate).replace('/s', ''),
 			p => el('span', { class: p.error_rate >= 0.01 ? 'worse' : null }, cell(p, 'error_rate', R.ratio)), ms('p50_ms'), ms('p95_ms'), ms('p99_ms')];
 		return !(S.phases || []).length ? null : el('div', { id: 'phases' },
 			el('h2', { class: 'over' }, 'Requests by phase ', R.helpButton('Requests by phase', 'The values that an expectation such as `requests.error_rate in fault NAME` is judged by. A request counts in the phase in which it was due. Percentiles are of the response time, and include timeouts.')),
-			table([['Phase'], ['Requests/s', 'n'], ['Error rate', 'n'], ['p50', 'n'], ['p95', 'n'], ['p99', 'n']], S.phases.map(p => columns.map(c => c(p)))));
+			table([['Phase'], ['Requests/s', 'n'], ['Error rate', 'n'], ['p50', 'n'], ['p95', 'n'], ['p99', 'n']], S.phases.map(p => columns.map(c => c(p)))),
+			S.live ? el('p', { class: 'mute' }, 'Requests in flight are not counted yet.') : null);
 	}
 
 	// A pass next to a high error rate needs an explanation.
@@ -106,7 +107,7 @@
 		const rows = list => table([['Verdict'], ['Expected'], ['Measured', 'n']], list.map(e => [
 			el('span', { class: 'pill ' + e.verdict }, R.icon(e.verdict), e.verdict),
 			[el('code', {}, e.expr), ' ', R.helpButton(e.expr.split(' ')[0], e.definition), defaults.includes(e) ? el('span', { class: 'mute' }, ' by default') : null,
-				e.reason ? el('div', { class: 'mute' }, e.reason) : null],
+				e.reason ? el('div', { class: 'mute' }, withCode(e.reason.replace(/(\d) (ms|s|%)(?!\w)/g, '$1\u00a0$2'))) : null],
 			e.found || '\u2013']));
 		return !shown.length && !passed.length ? null : el('div', {}, shown.length ? [el('h2', { class: 'over' }, 'Expectations'), rows(shown)] : null,
 			passed.length ? el('details', { id: 'passed' }, el('summary', {}, R.plural(passed.length, 'default expectation') + ' passed'), rows(passed)) : null);
@@ -202,7 +203,7 @@
 		if (q.due && !L.roles.length) {
 			out.push(metricTile('Response time, p99', 'latency.intended_ms.p99', R.ms, 'The median is ' + metric('latency.intended_ms.p50', R.ms) + '.'));
 			if (R.has(r.goodput_baseline_per_s))
-				out.push(metricTile('Goodput in the baseline', 'recovery.goodput_baseline_per_s', R.rate, 'Successful requests.'));
+				out.push(metricTile('Goodput in the baseline', 'recovery.goodput_baseline_per_s', R.rate, 'Successful requests' + R.withoutReads() + '.'));
 		}
 		out.push(...herdTiles);
 		if (R.has(a.t_elect_s) || res.length)
@@ -219,7 +220,7 @@
 		});
 		if (R.has(r.time_s) || (q.due && (S.faults || []).length))
 			out.push(metricTile('Recovery time', 'recovery.time_s', R.dur, R.has(r.goodput_after_per_s) && R.has(r.goodput_baseline_per_s) ?
-				'Goodput ' + R.rate(r.goodput_baseline_per_s) + ' before, ' + R.rate(r.goodput_after_per_s) + ' after.' :
+				'Goodput' + (R.withoutReads() ? R.withoutReads() + ': ' : ' ') + R.rate(r.goodput_baseline_per_s) + ' before, ' + R.rate(r.goodput_after_per_s) + ' after.' :
 				'From the heal until goodput is back at its baseline.', tone(r.time_s === 'never', false)));
 		if (!out.length)
 			return $('tiles').remove();

@@ -130,7 +130,7 @@
 			['end of the old claim after the heal', time('availability.old_claim_end_after_heal_s')],
 			['time to a success on all sides', time('availability.first_ack_everywhere_s')], ['end of the outage and the old claim', L.roles.length ? time('availability.heal_tail_s') : null],
 			['convergence time', time('availability.replicas_equal_s')], ['goodput recovery time', time('recovery.time_s')],
-			['goodput', R.has(r.goodput_baseline_per_s) ? R.rate(r.goodput_baseline_per_s) + ' before' + (R.has(r.goodput_after_per_s) ? ', ' + R.rate(r.goodput_after_per_s) + ' after' : '') : null]]);
+			['goodput' + R.withoutReads(), R.has(r.goodput_baseline_per_s) ? R.rate(r.goodput_baseline_per_s) + ' before' + (R.has(r.goodput_after_per_s) ? ', ' + R.rate(r.goodput_after_per_s) + ' after' : '') : null]]);
 		return list.some(f => R.has(f[1])) ? card('Availability', facts(list)) : null;
 	}
 	function runDetails() {
