@@ -21,6 +21,9 @@ spec:
       n1: &node
         user: postgres
         files: &files
+          start.sh: |
+            PATH=$(dirname $(ls -v /usr/lib/postgresql/*/bin/postgres | tail -n 1)):$PATH
+            exec patroni "$1/patroni.yml"
           patroni.yml: |
             scope: lab
             name: ${node}
@@ -37,7 +40,6 @@ spec:
             postgresql:
               listen: "${ip},127.0.0.1:5432"
               connect_address: "${ip}:5432"
-              bin_dir: /usr/lib/postgresql/15/bin
               data_dir: "${dir}/data"
               pgpass: "${dir}/pgpass"
               pg_hba: [host all all 0.0.0.0/0 trust, host replication all 0.0.0.0/0 trust]
@@ -46,17 +48,17 @@ spec:
                 replication: {username: replicator}
                 rewind: {username: postgres}
               parameters: {unix_socket_directories: "", shared_buffers: 16MB, fsync: "off", wal_sender_timeout: 3s}
-        run: "sh -c 'until curl -fso health http://${dcs.ip}:2379/health; do sleep 0.2; done; exec patroni ${dir}/patroni.yml'"
+        run: "sh -c 'until curl -fso health http://${dcs.ip}:2379/health; do sleep 0.2; done; exec sh ${dir}/start.sh ${dir}'"
         ready:
           if: cure
           then: {command: "sh -c 'curl -fs http://${ip}:8008/cluster | grep -q sync_standby'", within: 90s}
           else: {http: "http://${ip}:8008/primary", within: 60s}
-        needs: &needs {patroni: patroni, curl: curl, /usr/lib/postgresql/15/bin/postgres: postgresql-15}
+        needs: &needs {patroni: patroni, curl: curl, /usr/lib/postgresql/*/bin/postgres: postgresql}
       n2: &standby
         user: postgres
         files: *files
         # n1 must be the initial primary.
-        run: "sh -c 'until curl -fso primary http://${n1.ip}:8008/primary; do sleep 0.2; done; exec patroni ${dir}/patroni.yml'"
+        run: "sh -c 'until curl -fso primary http://${n1.ip}:8008/primary; do sleep 0.2; done; exec sh ${dir}/start.sh ${dir}'"
         ready: {http: "http://${ip}:8008/replica", within: 60s}
         needs: *needs
       n3: *standby

@@ -30,10 +30,11 @@ spec:
             fsync = off
         run:
           - >-
-            sh -c '/usr/lib/postgresql/15/bin/initdb -D data -U postgres --no-sync --locale=C -E UTF8 >initdb.log 2>&1 &&
-            exec /usr/lib/postgresql/15/bin/postgres -D data -c config_file=${dir}/postgresql.conf'
+            sh -c 'PATH=$(dirname $(ls -v /usr/lib/postgresql/*/bin/postgres | tail -n 1)):$PATH;
+            initdb -D data -U postgres --no-sync --locale=C -E UTF8 >initdb.log 2>&1 &&
+            exec postgres -D data -c config_file=${dir}/postgresql.conf'
         ready: {tcp: 5432, within: 60s}
-        needs: &needs {/usr/lib/postgresql/15/bin/postgres: postgresql-15, psql: postgresql-client-15}
+        needs: &needs {/usr/lib/postgresql/*/bin/postgres: postgresql, psql: postgresql-client}
       n2:
         user: postgres
         files:
@@ -48,9 +49,10 @@ spec:
             host all all 0.0.0.0/0 trust
         run:
           - >-
-            sh -c 'until /usr/lib/postgresql/15/bin/pg_basebackup -h ${n1.ip} -U postgres -D data -c fast --no-sync;
+            sh -c 'PATH=$(dirname $(ls -v /usr/lib/postgresql/*/bin/postgres | tail -n 1)):$PATH;
+            until pg_basebackup -h ${n1.ip} -U postgres -D data -c fast --no-sync;
             do rm -rf data; sleep 0.3; done; touch data/standby.signal;
-            exec /usr/lib/postgresql/15/bin/postgres -D data -c config_file=${dir}/postgresql.conf'
+            exec postgres -D data -c config_file=${dir}/postgresql.conf'
         ready:
           command: sh -c 'psql -h ${ip} -U postgres -Atc "select status from pg_stat_wal_receiver" | grep -q streaming'
           within: 60s

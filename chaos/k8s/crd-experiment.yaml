@@ -140,7 +140,7 @@ spec:
                           needs:
                             additionalProperties: {type: string}
                             type: object
-                            description: "Programs that must be installed, each with its Debian package."
+                            description: "Programs that must be installed, each with its Debian package. A path may contain `*`."
                         nullable: true
                         type: object
                       type: object

@@ -8,6 +8,7 @@
 #include "lib/str/argv.h"
 #include "lib/text.h"
 
+#include <glob.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -39,12 +40,25 @@ static bool is_program(const char *path)
 	return !stat(path, &st) && S_ISREG(st.st_mode) && !access(path, X_OK);
 }
 
+/* A distribution may have the version of a server in its path. */
+static bool matches_program(const char *pattern)
+{
+	glob_t paths = {0};
+	bool found = false;
+
+	glob(pattern, 0, NULL, &paths);
+	for (size_t i = 0; i < paths.gl_pathc; i++)
+		found |= is_program(paths.gl_pathv[i]);
+	globfree(&paths);
+	return found;
+}
+
 bool program__is_installed(const char *program)
 {
 	const char *path = getenv("PATH"), *end;
 
 	if (strchr(program, '/'))
-		return is_program(program);
+		return is_program(program) || matches_program(program);
 	for (path = path ? path : "/bin:/usr/bin"; *path; path = *end ? end + 1 : end) {
 		char full[4096];
 

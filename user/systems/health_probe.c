@@ -149,9 +149,8 @@ static void health_query(void *state, int64_t deadline_ns, struct sample *s)
 	}
 	if (c->purpose != PURPOSE_HEALTH && is_wrong(c->exchange, &match, &a))
 		a.cause = CAUSE_WRONG_RESPONSE;
-	else if (c->purpose != PURPOSE_HEALTH && a.cause == CAUSE_WRONG_RESPONSE)
-		a.cause = CAUSE_OTHER;
-	else if (has_no_result(c->exchange, &match, &a))
+	else if ((c->purpose != PURPOSE_HEALTH && a.cause == CAUSE_WRONG_RESPONSE) ||
+		 has_no_result(c->exchange, &match, &a))
 		a.cause = CAUSE_OTHER;
 	sample__fail(s, a.cause, "%s", a.error);
 	if (a.cause == CAUSE_WRONG_RESPONSE)
