@@ -280,6 +280,9 @@ install: $(O)/chaos $(MAN) ## install to $(DESTDIR)$(PREFIX): program, man pages
 	install -D -m 644 $(O)/chaos.1 $(DESTDIR)$(PREFIX)/share/man/man1/chaos.1
 	install -D -m 644 $(O)/chaos-experiment.5 $(DESTDIR)$(PREFIX)/share/man/man5/chaos-experiment.5
 	install -D -m 644 -t $(DESTDIR)$(PREFIX)/share/doc/chaos chaos/docs/*
+	install -D -m 644 -t $(DESTDIR)$(PREFIX)/share/doc/chaos/ci $(wildcard chaos/ci/*.*)
+	install -D -m 644 -t $(DESTDIR)$(PREFIX)/share/doc/chaos/ci/action chaos/ci/action/action.yml
+	sed -i -E -f chaos/dist/links.sed $(DESTDIR)$(PREFIX)/share/doc/chaos/*.md
 	install -D -m 644 user/cli/completion.bash $(DESTDIR)$(PREFIX)/share/bash-completion/completions/chaos
 	install -D -m 644 user/cli/completion.zsh $(DESTDIR)$(PREFIX)/share/zsh/site-functions/_chaos
 	install -D -m 644 user/cli/completion.fish $(DESTDIR)$(PREFIX)/share/fish/vendor_completions.d/chaos.fish

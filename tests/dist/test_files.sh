@@ -31,6 +31,8 @@ for arch in amd64 arm64; do
 done
 check "the package has man pages, completions and documents" \
 	ls "$work"/deb-amd64/usr/share/{man/man1/chaos.1.gz,bash-completion/completions/chaos,doc/chaos/faults.md}
+is "the links of its documents lead to files in it" "" "$(cd "$work/deb-amd64/usr/share/doc/chaos" &&
+	grep -ohE '\]\([^):#]+[)#]' ./*.md | sed 's/^..//; s/.$//' | sort -u | while read -r f; do [ -e "$f" ] || echo "$f"; done)"
 is "each library in the SBOM has its licence in the archive" \
 	"$(jq -r '.packages[] | select(.primaryPackagePurpose == "LIBRARY") | "\(.name) \(.versionInfo)"' "$sbom")" \
 	"$(tar -xzOf "chaos-$VERSION-linux-amd64.tar.gz" THIRD-PARTY-LICENSES | sed -n 's/^==== \(.*\), used under.*/\1/p')"
