@@ -279,6 +279,7 @@ install: $(O)/chaos $(MAN) ## install to $(DESTDIR)$(PREFIX): program, man pages
 	install -D -m 755 $(O)/chaos $(DESTDIR)$(PREFIX)/bin/chaos
 	install -D -m 644 $(O)/chaos.1 $(DESTDIR)$(PREFIX)/share/man/man1/chaos.1
 	install -D -m 644 $(O)/chaos-experiment.5 $(DESTDIR)$(PREFIX)/share/man/man5/chaos-experiment.5
+	sed -i 's,/usr/local/share,$(PREFIX)/share,' $(addprefix $(DESTDIR)$(PREFIX)/share/man/,man1/chaos.1 man5/chaos-experiment.5)
 	install -D -m 644 -t $(DESTDIR)$(PREFIX)/share/doc/chaos chaos/docs/*
 	install -D -m 644 -t $(DESTDIR)$(PREFIX)/share/doc/chaos/ci $(wildcard chaos/ci/*.*)
 	install -D -m 644 -t $(DESTDIR)$(PREFIX)/share/doc/chaos/ci/action chaos/ci/action/action.yml

@@ -93,6 +93,9 @@ for system in rhel8 bullseye bookworm trixie sid; do
 	check "$system: they are connected afterwards" wait_until 60 reaches 5
 	check "$system: a delay slows them down" under "$root" is_slow delay 300ms
 
+	experiment 'system: http, url: "https://b/", insecure: true' >"$root/name.yaml"
+	check "$system: without /etc/hosts, the name of an endpoint resolves" "$enter" "$root" chaos run --out /name /name.yaml
+
 	echo '192.0.2.2 server.test' >"$root/etc/hosts"
 	echo 'hosts: files' >"$root/etc/nsswitch.conf"
 	to=host:server.test check "$system: a host name is resolved" under "$root" is_cut partition

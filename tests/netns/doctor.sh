@@ -26,5 +26,6 @@ like "on a hosted runner" 'write `sudo chaos` in this step' \
 	"$(setpriv --reuid 65534 --regid 65534 --clear-groups env -i GITHUB_ACTIONS=true /proc/self/fd/3 doctor 3<"$CHAOS" 2>&1 | tail -n 1)"
 if unshare -Ur true 2>/dev/null; then
 	like "in a rootless container" 'start the container as root' "$(unshare -Ur "${inject[@]}" 2>&1 | tail -n 1)"
+	like "doctor says so too" '^Not ready: .*start the container as root' "$(unshare -Ur "$CHAOS" doctor 2>&1 | tail -n 1)"
 fi
 finish

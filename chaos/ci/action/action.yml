@@ -85,7 +85,9 @@ runs:
         if [ -d "$OUT" ] && [ "$(id -u)" != 0 ]; then
           sudo chown -hR "$(id -u):$(id -g)" "$OUT"
         fi
-        if [ -f "$OUT/summary.md" ]; then
+        # The directory may be that of an earlier step, which chaos refuses to overwrite.
+        if [ -f "$OUT/summary.md" ] && [ ! -e "$OUT/.summarized" ]; then
+          touch "$OUT/.summarized"
           cat "$OUT/summary.md" >>"$GITHUB_STEP_SUMMARY"
           sed -n 's/^  "verdict": "\(.*\)",\?$/verdict=\1/p' "$OUT/summary.json" >>"$GITHUB_OUTPUT"
         else

@@ -104,7 +104,8 @@ int netns__create(void)
 
 	if (old < 0)
 		return old;
-	if (unshare(CLONE_NEWNET) < 0) {
+	/* Root of a user namespace could leave a namespace that it does not own, but not return. */
+	if (setns(old, CLONE_NEWNET) < 0 || unshare(CLONE_NEWNET) < 0) {
 		r = -errno;
 		old = safe_close(old);
 		return r;

@@ -135,5 +135,8 @@ void resolver__enter(int netns_fd)
 	for (size_t i = 0; i < N_FILES; i++)
 		if (x->text[i])
 			mount_file(i, x->text[i]);
+	/* A bind mount needs a file to cover, and a bare system has none. */
+	if (x->text[HOSTS] && access(files[HOSTS].path, F_OK))
+		mount("overlay", "/etc", "overlay", MS_RDONLY, "lowerdir=" STAGE ":/etc");
 	umount2(STAGE, MNT_DETACH);
 }
