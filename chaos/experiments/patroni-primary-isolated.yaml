@@ -53,7 +53,7 @@ spec:
           if: cure
           then: {command: "sh -c 'curl -fs http://${ip}:8008/cluster | grep -q sync_standby'", within: 90s}
           else: {http: "http://${ip}:8008/primary", within: 60s}
-        needs: &needs {patroni: patroni, curl: curl, /usr/lib/postgresql/*/bin/postgres: postgresql}
+        needs: &needs {patroni: patroni python3-etcd, curl: curl, /usr/lib/postgresql/*/bin/postgres: postgresql}
       n2: &standby
         user: postgres
         files: *files

@@ -108,7 +108,7 @@ spec:
                           user:
                             minLength: 1
                             type: string
-                            description: User that runs the commands and owns the files. Defaults to the user who runs chaos.
+                            description: "User that runs the commands and owns the files; it needs access to the run directory. Defaults to the user who runs chaos."
                           disk:
                             pattern: "^ *[0-9]+(\\.[0-9]+)? ?(([kKmMgG][iI]?)?([bB]([iI][tT])?)?)(\\.\\.[0-9]+(\\.[0-9]+)? ?(([kKmMgG][iI]?)?([bB]([iI][tT])?)?))? *$"
                             minimum: 0

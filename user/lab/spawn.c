@@ -223,8 +223,11 @@ static int wait_for_exec(int fd, const char *program, pid_t *ret_pid, pid_t *ret
 	}
 	if (first.step != SPAWN_STARTED)
 		bad = first;
-	return err__set(err, -bad.code, "%s: %s: %s", program, step_names[bad.step],
-			strerror(bad.code));
+	return err__set(
+		err, -bad.code, "%s: %s: %s%s", program, step_names[bad.step], strerror(bad.code),
+		bad.step == SPAWN_DIR && bad.code == EACCES
+			? "; the node's `user` cannot reach a run directory in a private one such as /root, so use e.g. `--out /var/tmp/chaos-run`"
+			: "");
 }
 
 /*

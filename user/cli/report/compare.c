@@ -244,21 +244,35 @@ static void add_phase(json_t *table, json_t *headings, const json_t *row, const 
 	add_row(table, json_incref(headings), copy);
 }
 
-/* The phases that the first run of each side has in common, in pairs. */
+static const json_t *find_phase(const json_t *table, const json_t *row)
+{
+	for (size_t i = 1; i < json_array_size(table); i++)
+		if (json_equal(json_array_get(json_array_get(table, i), 0), json_array_get(row, 0)))
+			return json_array_get(table, i);
+	return NULL;
+}
+
+/*
+ * The phases of the first run of each side, in pairs. A fault on a role has the name of the node that
+ * it hit, so it may have no partner.
+ */
 static json_t *phases_table(const struct run_set *a, const struct run_set *b)
 {
 	json_auto_t *before = report__phase_table(a->summary[0]);
 	json_auto_t *after = report__phase_table(b->summary[0]);
-	json_t *table = json_array(), *x, *y;
-	size_t i, k;
+	json_t *table = json_array();
 
-	json_array_foreach(before, i, x)
-		json_array_foreach(after, k, y) {
-			if (!i || !json_equal(json_array_get(x, 0), json_array_get(y, 0)))
-				continue;
-			add_phase(table, json_array_get(before, 0), x, "before");
+	for (size_t i = 1; i < json_array_size(before); i++) {
+		const json_t *x = json_array_get(before, i), *y = find_phase(after, x);
+
+		add_phase(table, json_array_get(before, 0), x, "before");
+		if (y)
 			add_phase(table, json_array_get(before, 0), y, "after");
-		}
+	}
+	for (size_t i = 1; i < json_array_size(after); i++)
+		if (!find_phase(before, json_array_get(after, i)))
+			add_phase(table, json_array_get(after, 0), json_array_get(after, i),
+				  "after");
 	return table;
 }
 

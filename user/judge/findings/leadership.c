@@ -199,7 +199,8 @@ static void say_after_start(struct finding *f, size_t i, const char *name)
 
 static void say_stepdown(struct finding *f, size_t i, const char *what)
 {
-	const struct failover *v = &f->a->failovers[f->index].v[i];
+	const struct failovers *all = &f->a->failovers[f->index];
+	const struct failover *v = &all->v[i];
 
 	finding__say(f, "%s stopped claiming %s ", history__node(f->h, v->old), what);
 	if (v->old_end_ns > 0)
@@ -209,6 +210,12 @@ static void say_stepdown(struct finding *f, size_t i, const char *what)
 				.v);
 	else
 		say_after_start(f, i, "t_stepdown_s");
+	/* A paused or dead leader has not stepped down. */
+	for (size_t k = 0; k < all->n_unresponsive; k++)
+		if (all->unresponsive[k].node == v->old &&
+		    llabs(all->unresponsive[k].from_ns - v->at_ns - v->stepdown_ns) <=
+			    f->a->claims[f->index].gap_ns)
+			finding__say(f, ", when it became unresponsive");
 }
 
 static void say_failover(struct finding *f, size_t i)

@@ -553,7 +553,9 @@ static void check_latencies(const struct compare_rows *rows, struct comparison *
 	for (size_t i = 0; i < rows->n; i++)
 		if (rows->v[i].metric->samples == SAMPLES_FAILED_REQUESTS &&
 		    rows->v[i].metric->unit == UNIT_RATIO)
-			errors = c[i].call;
+			/* Even within the noise, that many more errors can explain a faster tail. */
+			errors = c[i].after > 1.5 * c[i].before && c[i].after > 0.01 ? "regression"
+										     : c[i].call;
 	for (size_t i = 0; i < rows->n; i++) {
 		const struct metric *m = rows->v[i].metric;
 		const double change = c[i].after - c[i].before;

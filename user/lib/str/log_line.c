@@ -206,17 +206,40 @@ static const char *name_start(const char *line, const char *end)
 	return end;
 }
 
+/* Returns whether @name is that of a start tag, with or without a namespace prefix. */
+static bool is_tag(const char *line, const char *name)
+{
+	if (name > line && name[-1] == ':')
+		name = name_start(line, name - 1);
+	return name > line && name[-1] == '<';
+}
+
+/* @rest follows the name in a start tag, which may have attributes. */
+static void redact_element(char *rest)
+{
+	char *text = rest + strcspn(rest, "<>");
+
+	if (*text++ != '>')
+		return;
+	if (!strncmp(text, "<![CDATA[", strlen("<![CDATA["))) {
+		text += strlen("<![CDATA[");
+		memset(text, '*', (size_t)((strstr(text, "]]>") ?: strchr(text, 0)) - text));
+	} else {
+		memset(text, '*', strcspn(text, "<"));
+	}
+}
+
 /* @rest follows a key, as in KEY=VALUE, "KEY": VALUE, [KEY] => VALUE, --KEY VALUE or <KEY>VALUE<. */
 static void redact_after_key(const char *line, char *rest, const char *separators)
 {
 	const char *name = *rest == ' ' || *rest == '>' ? name_start(line, rest) : line;
-	char *sign = rest + strspn(rest, "\\\"'] ");
+	char *sign = rest + strspn(rest, "\\\"'] \t");
 
 	if (*sign == '=' || *sign == ':') {
 		sign += 1 + (!strncmp(sign, "=>", 2) || !strncmp(sign, ":=", 2));
 		redact_value(sign + strspn(sign, " \t"), separators);
-	} else if (*rest == '>' && name > line && name[-1] == '<') {
-		memset(rest + 1, '*', strcspn(rest + 1, "<"));
+	} else if (is_tag(line, name)) {
+		redact_element(rest);
 	} else if (*rest == ' ' && *name == '-' && rest[1] != '-') {
 		redact_value(rest + strspn(rest, " "), separators);
 	}
@@ -237,9 +260,10 @@ static void redact_urls(char *line)
 
 void log_line__redact(char *line)
 {
-	static const char *const keys[] = {"password",	 "passwd",     "pwd",	     "secret",
-					   "token",	 "apikey",     "api_key",    "api-key",
-					   "access_key", "secret_key", "private_key"};
+	static const char *const keys[] = {"password",	 "passwd",     "pwd",	      "secret",
+					   "token",	 "apikey",     "api_key",     "api-key",
+					   "access_key", "secret_key", "private_key", "accesskey",
+					   "secretkey",	 "privatekey"};
 	const char *word = line;
 
 	redact_urls(line);

@@ -230,7 +230,7 @@ static const struct option_def node_options[] = {
 	FIELD("sh", BOOL, lab_node, sh, .def = "false",
 	      .help = "Run each command with /bin/sh -c."),
 	FIELD("user", STRING, lab_node, user, .example = "postgres",
-	      .help = "User that runs the commands and owns the files. Defaults to the user who runs chaos."),
+	      .help = "User that runs the commands and owns the files; it needs access to the run directory. Defaults to the user who runs chaos."),
 	FIELD("disk", CUSTOM, lab_node, disk_bytes, .parse = node_disk, .value_type = OPTION_SIZE,
 	      .example = "100mb",
 	      .help = "Size of a dedicated in-memory file system at ${dir}/disk, which a `disk` fault can fill."),

@@ -76,6 +76,10 @@ static void test_redact(void **state)
 		{"password=\"\" token=", "password=\"\" token="},
 		{"run --db-password abc --token --n 1", "run --db-password *** --token --n 1"},
 		{"<password>abc</password> n", "<password>***</password> n"},
+		{"<w:Password T=\"x\">a</w:Password> n", "<w:Password T=\"x\">*</w:Password> n"},
+		{"<token><![CDATA[a<b]]></token>", "<token><![CDATA[***]]></token>"},
+		{"{\"SecretAccessKey\":\"a\"}", "{\"SecretAccessKey\":\"*\"}"},
+		{"password\t= a", "password\t= *"},
 		{"the token has expired", "the token has expired"},
 	};
 	char line[100];
@@ -91,7 +95,7 @@ static void test_redact(void **state)
 /* Nothing is timed: with a quadratic algorithm, these lines would exceed the timeout of the test. */
 static void test_hostile_lines(void **state)
 {
-	static const char *const parts[] = {"\\", "-token", "token=[", "token='"};
+	static const char *const parts[] = {"\\", "-token", "token=[", "token='", "<a:token "};
 	enum { SIZE = 1 << 20 };
 	_cleanup_free_ char *line = malloc(SIZE + 1);
 

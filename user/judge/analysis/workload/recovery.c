@@ -473,8 +473,11 @@ static struct window hidden_tail(const struct history *h, const struct timing *t
 	struct window tail = {0, t->end_ns};
 	int64_t began_ns = INT64_MIN;
 
-	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
-		for (const struct window *w = f->actual.v; w < f->actual.v + f->actual.n; w++) {
+	for (size_t i = 0; i < h->n_faults; i++)
+		for (size_t k = 0; k < h->faults[i].actual.n; k++) {
+			const struct history_fault *f = &h->faults[i];
+			const struct window *w = &f->actual.v[k];
+
 			if (w->end_ns <= t->end_ns - TAIL_MIN_NS)
 				tail.start_ns =
 					w->end_ns > tail.start_ns ? w->end_ns : tail.start_ns;
