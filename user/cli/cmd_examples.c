@@ -107,6 +107,7 @@ static void print_list(const json_t *all)
 				print_example(x);
 	}
 	printf("\nEach line ends with the Debian packages that it needs%s.\n"
+	       "The outcomes are those of the servers in Debian 12; other versions may behave differently.\n"
 	       "  chaos run --example NAME                   runs one\n"
 	       "  chaos run --example NAME --set cure=true   runs one that is marked `cure` with its fix\n"
 	       "  chaos examples NAME                        writes its files, for editing\n",

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-only
 
-# Your image, built by chaos/k8s/Dockerfile.
+# The image in your registry: that of a release, or one built by chaos/k8s/Dockerfile.
 image: chaos:0.1.0
 
 # Install the CRDs of Chaos Mesh. Set this to false where Chaos Mesh is installed; the agents then ignore its objects.
