@@ -20,6 +20,10 @@ for name in trusted other; do
 done
 ip netns exec b openssl s_server -quiet -www -accept 443 -cert "$work/trusted.crt" -key "$work/trusted.key" >/dev/null 2>&1 &
 wait_until 60 ip netns exec a curl -sk https://192.0.2.2/
+openssl req -x509 -newkey rsa:2048 -nodes -days 2 -subj /CN=rsa -addext subjectAltName=IP:192.0.2.2 \
+	-keyout "$work/rsa.key" -out "$work/rsa.crt" 2>/dev/null
+ip netns exec b openssl s_server -quiet -www -accept 444 -tls1_2 -cert "$work/rsa.crt" -key "$work/rsa.key" >/dev/null 2>&1 &
+wait_until 60 ip netns exec a curl -sk https://192.0.2.2:444/
 
 # experiment WORKLOAD: prints an experiment whose clients in a use the server in b.
 experiment()
@@ -36,11 +40,11 @@ experiment()
 	END
 }
 
-# https ROOT BUNDLE CERTIFICATE: runs an HTTPS workload with that CA bundle, and prints the outcomes of its requests.
+# https ROOT BUNDLE CERTIFICATE [PORT]: runs an HTTPS workload with that CA bundle, and prints the outcomes of its requests.
 https()
 {
 	install -D -m 644 "$work/$3.crt" "$1$2"
-	experiment 'system: http, url: "https://192.0.2.2/"' >"$1/https.yaml"
+	experiment "system: http, url: 'https://192.0.2.2:${4:-443}/'" >"$1/https.yaml"
 	rm -rf "$1/out"
 	"$enter" "$1" chaos run --out /out /https.yaml >"$work/log" 2>&1
 	jq -r 'select(.type == "op" and .outcome) | .outcome' "$1/out/events.jsonl" | sort -u | xargs
@@ -103,6 +107,7 @@ for system in rhel8 bullseye bookworm trixie sid; do
 	is "$system: HTTPS trusts the system's CA certificates" ok "$(https "$root" $bundle trusted)" || diag "$(<"$work/log")"
 	check "$system: the report is written" test -s "$root/out/report.html"
 	is "$system: and no others" fail "$(https "$root" $bundle other)"
+	is "$system: TLS 1.2 with RSA" ok "$(https "$root" $bundle rsa 444)"
 
 	experiment 'system: mysql, check: set' >"$root/mysql.yaml"
 	like "$system: a missing client library is named with its package" "install the package $package\$" \
