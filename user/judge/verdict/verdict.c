@@ -428,15 +428,13 @@ static void evaluate(const struct judgement *x, const char *text, const json_t *
 	}
 	if (j->value.kind == VALUE_UNKNOWN) {
 		add_once(j->own, err.msg);
-	} else if (met < 0 && missing) {
+	} else if (missing && (met || !can_fail)) {
 		add_once(j->own, missing);
 	} else if (met < 0) {
 		_cleanup_free_ char *found = expect__format(j->e, j->value);
 
 		add_reason(j->own, "", "only a bound is known for `%s`: %s", j->path.v, found);
 		check_limit(x, j);
-	} else if (missing && (met || !can_fail)) {
-		add_once(j->own, missing);
 	} else if (met) {
 		check_vacuous(x, j);
 	}

@@ -143,12 +143,11 @@ static size_t quote_length(const char *s)
 }
 
 /*
- * Returns the closing quote of the string that opens at @s, or the end of the line. In JSON within
- * JSON, the quotes of a string have one backslash, and those in it three.
+ * Returns the closing quote of the string that opens with @length bytes at @s, or the end of the
+ * line. In JSON within JSON, the quotes of a string have one backslash, and those in it three.
  */
-static char *closing_quote(char *s)
+static char *closing_quote(char *s, size_t length)
 {
-	const size_t length = quote_length(s);
 	const char quote = s[length - 1];
 	size_t escapes = 0;
 
@@ -175,7 +174,7 @@ static char *value_end(char *start, const char *separators)
 		if (quote && !depth && s > start && s[-1] != '=' && strchr(" \t,;)]}", s[quote]))
 			break;
 		if (quote) {
-			s = closing_quote(s);
+			s = closing_quote(s, quote);
 			s += quote_length(s);
 			continue;
 		}
@@ -192,7 +191,7 @@ static void redact_value(char *value, const char *separators)
 	const size_t quote = quote_length(value);
 	char *end = value_end(value, quote || *value == '[' ? " \t&,;)]}" : separators);
 
-	if (quote && closing_quote(value) + quote == end)
+	if (quote && closing_quote(value, quote) + quote == end)
 		end -= quote;
 	if (end > value + quote)
 		memset(value + quote, '*', (size_t)(end - value) - quote);
