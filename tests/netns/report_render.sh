@@ -8,51 +8,12 @@
 # generates the runs.
 # shellcheck source=../lib/tap.sh
 . "$(dirname "$0")/../lib/tap.sh"
-
-chromium=$(command -v chromium || command -v chromium-browser || command -v google-chrome) ||
-	skip_all "no chromium; apt-get install chromium"
-command -v python3 >/dev/null || skip_all "no python3"
+# shellcheck source=tests/lib/browser.sh
+. "$tap_root/tests/lib/browser.sh"
 
 tmp=$(mktemp -d)
-cleanup()
-{
-	local requests=${browser[1]-}
-
-	if [ "$requests" ]; then
-		exec {requests}>&-
-		# shellcheck disable=SC2154
-		wait "$browser_PID"
-	fi
-	rm -rf "$tmp"
-}
-trap cleanup EXIT
-
-coproc browser {
-	exec python3 "$tap_root/tests/lib/browser.py" "$chromium" --headless --no-sandbox --disable-gpu --disable-quic \
-		--no-first-run --disable-background-networking --disable-component-update --disable-sync \
-		--user-data-dir="$tmp/profile" 2>"$tmp/browser"
-}
-
-# browse dom|pdf|shot PAGE FILE [WIDTH HEIGHT]
-browse()
-{
-	local written
-
-	[ -n "${browser[1]-}" ] || return
-	echo "$1 ${4:-1400} ${5:-1000} file://$2 $3" >&"${browser[1]}" && read -r written <&"${browser[0]}" && [ "$written" = "$3" ]
-}
-
-# dom PAGE [WIDTH HEIGHT]: prints the rendered DOM.
-dom()
-{
-	browse dom "$1" "$tmp/dom" "${@:2}" && cat "$tmp/dom"
-}
-
-# attr NAME DOM: a data attribute of the page
-attr()
-{
-	grep -o '<html[^>]*>' <<<"$2" | head -1 | sed -n "s/.* data-$1=\"\([^\"]*\)\".*/\1/p"
-}
+trap 'stop_browser; rm -rf "$tmp"' EXIT
+start_browser
 
 # render NAME ARGUMENTS-OF-make_events...: writes a run to $tmp/NAME, and sets page to its DOM.
 render()
