@@ -80,10 +80,11 @@ void parse_pem(struct reader *r, const struct yaml_node *n, void *secret)
 
 void parse_check_tls(struct reader *r, const struct yaml_node *n, const char *url)
 {
-	static const char *const of_tls[] = {"ca_file", "cert_file", "key_file"};
+	static const char *const of_tls[] = {"ca_file", "cert_file", "key_file", "insecure"};
 
 	for (size_t i = 0; url && !strncmp(url, "http://", 7) && i < ARRAY_SIZE(of_tls); i++)
-		reader__reject_key(r, n, of_tls[i], "only applies to a URL with https://");
+		if (!yaml__is(yaml__get(n, of_tls[i]), "false"))
+			reader__reject_key(r, n, of_tls[i], "only applies to a URL with https://");
 	if (url)
 		reader__reject_key(r, n, "tls",
 				   "does not apply with a URL; expected https:// in it");

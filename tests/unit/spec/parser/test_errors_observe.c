@@ -290,6 +290,8 @@ static const struct error_case cases[] = {
 	 "f.yaml:7:92: unknown `${lease_ms}`; ..."},
 	{LAB "  observe: {workloads: [{name: w, endpoints: n1, system: http, url: http://x, ca_file: ca.pem}]}\n",
 	 "f.yaml:7:88: `ca_file` only applies to a URL with https://"},
+	{LAB "  observe: {workloads: [{name: w, endpoints: n1, system: http, url: http://x, insecure: true}]}\n",
+	 "f.yaml:7:89: `insecure` only applies to a URL with https://"},
 	{LAB "  observe: {workloads: [{name: w, endpoints: n1, system: http, url: http://x, at: 60s}]}\n",
 	 "f.yaml:7:83: `at` is not before the end of the run; ..."},
 	{LAB "  observe: {workloads: [{name: w, endpoints: n1, system: grpc, url: http://x, message: {user: a}}]}\n",
