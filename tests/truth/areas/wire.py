@@ -132,7 +132,11 @@ def every_due_operation_is_recorded(t, run):
         step = 1 / w['rate']
         yield from (f"{w['name']}: nothing is due between {a:.3f} s and {b:.3f} s" for a, b in zip(due, due[1:])
                     if b - a > 1.01 * step and b < t.s['duration'] - t.slack)
-        if not due or due[0] > 0.5 + 2 * t.slack or due[-1] < t.s['duration'] - step - t.slack - 0.001:
+        # The clients start when the host lets them, but the numbers show whether the first operations are missing.
+        numbers = sorted(o[0].operation for o in operations(t) if o[0].workload == w['name'])
+        if numbers[:1] != [0]:
+            yield f"{w['name']}: the first operations have the numbers {numbers[:3]}"
+        if not due or due[-1] < t.s['duration'] - step - t.slack - 0.001:
             yield f"{w['name']}: the operations are due from {due[:1]} to {due[-1:]}"
 
 
