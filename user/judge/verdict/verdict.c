@@ -229,23 +229,26 @@ static struct window load_window(const struct history_workload *w)
 /*
  * A slow test is no outage, so the silence of a suite counts in no metric. But if chaos had to end
  * that silence, status 0 says nothing about the test that was running. Any other status is unknown
- * anyway.
+ * anyway. JUnit XML has only durations, so its silence is all the time that no test accounts for.
  */
-static bool was_hanging(const struct history *h, size_t workload)
+static int64_t hanging_ns(const struct history *h, size_t workload)
 {
 	const struct history_workload *w = &h->workloads[workload];
-	int64_t longest_ns = 0;
+	int64_t longest_ns = 0, silent_ns;
 
 	if (!w->command.tests || !w->command.interrupted || w->command.status ||
 	    !window__exists(w->active))
-		return false;
+		return 0;
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 
 		if ((size_t)o.workload == workload && o.return_ns - o.intended_ns > longest_ns)
 			longest_ns = o.return_ns - o.intended_ns;
 	}
-	return w->command.exit_ns - w->active.end_ns > longest_ns + SHUTDOWN_NS;
+	silent_ns = w->command.exit_ns - w->active.end_ns;
+	if (w->command.junit)
+		silent_ns += w->active.start_ns - w->command.scheduled.start_ns;
+	return silent_ns > longest_ns + SHUTDOWN_NS ? silent_ns : 0;
 }
 
 /*
@@ -258,19 +261,20 @@ static void check_commands(const struct history *h, const struct timing *t, stru
 
 	for (size_t i = 0; i < h->n_workloads; i++)
 		any_overlaps |= overlaps_faults(t, load_window(&h->workloads[i]));
-	for (size_t i = 0; i < h->n_workloads && t->faults.n; i++) {
+	for (size_t i = 0; i < h->n_workloads; i++) {
 		const struct history_workload *w = &h->workloads[i];
 		const struct window load = load_window(w);
 		const bool reported = window__exists(w->active);
+		const int64_t silent_ns = hanging_ns(h, i);
 
-		if (was_hanging(h, i)) {
+		if (silent_ns) {
 			add_reason(
 				d->workloads, "",
-				"the command of workload `%s` reported no test from %s until it was interrupted at %s, so a test may hang; give the tests a timeout, or the command more time",
-				w->name, as_time(load.end_ns).v, as_time(w->command.exit_ns).v);
+				"the command of workload `%s` reported no test for %s, and was interrupted at %s, so a test may hang; give the tests a timeout, or the command more time",
+				w->name, as_seconds(silent_ns).v, as_time(w->command.exit_ns).v);
 			continue;
 		}
-		if (!w->command.exists || w->command.status == HISTORY_NONE ||
+		if (!t->faults.n || !w->command.exists || w->command.status == HISTORY_NONE ||
 		    overlaps_faults(t, load) || avoids_faults(t, w) || (!reported && any_overlaps))
 			continue;
 		add_reason(

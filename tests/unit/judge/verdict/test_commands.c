@@ -179,17 +179,17 @@ static void json_lines_may_be_slow_tests(void **state)
 	}
 }
 
-/* The suite reports until @last_ms, and exits with status 0 when it is interrupted at 29 s. */
-static json_t *interrupted_suite(int last_ms)
+/* The suite reports from @first_ms to @last_ms, and exits with status 0 when it is interrupted at 29 s. */
+static json_t *interrupted_suite(int first_ms, int last_ms, const char *more)
 {
 	struct ev_record e;
 
 	start(&e, COMMAND(""), "", 20000);
-	operations(&e, 0, last_ms, 100, NULL);
+	operations(&e, first_ms, last_ms, 100, NULL);
 	ev__line(&e,
 		 "{\"t_ns\":29000000000,\"type\":\"command\",\"workload\":\"web\",\"status\":0,"
-		 "\"interrupted\":true,\"tests\":true,\"from_ns\":0,\"to_ns\":%lld}",
-		 last_ms * 1000000LL);
+		 "\"interrupted\":true,\"tests\":true,\"from_ns\":%lld,\"to_ns\":%lld%s}",
+		 first_ms * 1000000LL, last_ms * 1000000LL, more);
 	ev__phase(&e, 30000, "final");
 	return ev__complete(&e, 30100);
 }
@@ -197,9 +197,12 @@ static json_t *interrupted_suite(int last_ms)
 static void a_suite_that_hangs_until_it_is_interrupted(void **state)
 {
 	(void)state;
-	assert_verdict(interrupted_suite(9000), "unknown", "a test may hang");
-	assert_verdict(interrupted_suite(12000), "unknown", "a test may hang");
-	assert_verdict(interrupted_suite(27000), "pass", "");
+	assert_verdict(interrupted_suite(0, 9000, ""), "unknown", "a test may hang");
+	assert_verdict(interrupted_suite(0, 12000, ""), "unknown", "a test may hang");
+	assert_verdict(interrupted_suite(0, 27000, ""), "pass", "");
+	/* The tests of JUnit XML are placed so that they end when it is written. */
+	assert_verdict(interrupted_suite(15000, 28900, JUNIT), "unknown", "a test may hang");
+	assert_verdict(interrupted_suite(2000, 28900, JUNIT), "pass", "");
 }
 
 static void a_command_may_declare_a_response_wrong(void **state)
