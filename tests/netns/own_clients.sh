@@ -46,13 +46,21 @@ apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 spec:
   duration: 200ms
-  endpoints: {db: {process: {pid: $server}}}
+  endpoints: {db: {process: {pid: $server}}, api: {netns: /proc/$server/ns/net, ports: 6379}}
+  faults: [{name: cut, at: 0s, partition: {isolate: db}}, {name: lossy, at: 0s, to: api, loss: 1%}]
   observe:
+    probes: [{name: health, endpoints: [db], http: "http://127.0.0.2:8081/"}]
     workloads:
-      - {name: own, system: http, endpoints: [db], url: "http://127.0.0.2:6379/", rate: 5/s, timeout: 500ms}
-      - {name: other, system: http, endpoints: [db], url: "http://127.0.0.2:8081/a:6379", rate: 5/s, timeout: 500ms}
+      - {name: own, system: http, endpoints: [db, api], url: "http://127.0.0.2:6379/", rate: 5/s, timeout: 500ms}
+      - {name: store, system: redis, check: set, endpoints: [db], rate: 5/s, timeout: 500ms}
+      - {name: port, system: http, endpoints: [db], url: "http://127.0.0.2:8081/a:6379", rate: 5/s, timeout: 500ms}
+      - {name: bound, system: http, endpoints: [db], url: "http://127.0.0.3:6379/", rate: 5/s, timeout: 500ms}
+      - {name: remote, system: http, endpoints: [api], url: "http://192.0.2.2:6379/", rate: 5/s, timeout: 500ms}
+      - {name: suite, endpoints: [db], command: "true"}
 END
 "$CHAOS" run --out "$tmp/other" "$tmp/other.yaml" >"$tmp/out" 2>&1 </dev/null
-like "clients that call another server get a warning" "workload other: no process of .db. listens on port 8081" "$(cat "$tmp/out")"
-is "those of its own server do not" 0 "$(grep -c 'workload own: no process' "$tmp/out")"
+is "clients that may call another server are an impairment, and those of its own server are not" \
+	"bound:cut health:cut port:cut remote:lossy suite:cut" \
+	"$(jq -rs 'map(select(.kind == "unfaulted_packets") | (.text | split("`")[3]) + ":" + .fault) | sort | join(" ")' \
+		"$tmp/other/events.jsonl")" || diag "$(cat "$tmp/out")"
 finish

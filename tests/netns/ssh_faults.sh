@@ -84,7 +84,24 @@ check "it still reaches its container" on m3 ping -qc1 -W30 172.18.0.2
 check "the other machine does not" eval '! reaches_box m1'
 kill -TERM $pid
 wait $pid
-on m3 sh -c 'ip link del docker0; ip netns del box'
+
+# A server in that container is part of the machine, but not once its device is routed instead.
+on m3 ip netns exec box redis-server --dir /var/tmp --save '' --daemonize yes --pidfile box.pid >/dev/null
+wait_until 60 on m3 ip netns exec box redis-cli ping
+missed()
+{
+	run "$1" <<-'END'
+		duration: 200ms
+		endpoints: {a: {ssh: m3}}
+		faults: [{name: cut, at: 0s, partition: {isolate: a}}]
+		observe: {probes: [{name: up, endpoints: [a], command: "true"}]}
+	END
+	jq '[.verdict_reasons[] | select(test("misses the container at 172.18.0.2"))] | length' "$d/$1/summary.json"
+}
+is "a fault does not miss a container behind a bridge" 0 "$(missed bridged)"
+on m3 sh -c 'ip link del docker0; ip route add 172.18.0.2 dev box'
+is "one that it misses is a reason for the verdict" 1 "$(missed routed)"
+on m3 sh -c 'ip netns exec box redis-cli shutdown; ip netns del box'
 
 # Every packet is duplicated, so a fault that both machines applied would make four of one.
 "${controller[@]}" "$CHAOS" inject duplicate 100% --proto udp --from ssh:m1 --to ssh:m2 --json >"$d/inject" 2>&1 &

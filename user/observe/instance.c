@@ -89,52 +89,6 @@ static void use_listening_address(struct instance *p, const struct selector_quer
 	p->addressless = false;
 }
 
-/* Returns the port that @url names or implies, or 0 if it is a variable. */
-static unsigned long url_port(const char *url)
-{
-	const char *host = strstr(url, "://") ? strstr(url, "://") + strlen("://") : url;
-
-	for (const char *c = host + strcspn(host, "/?#"); c > host && !strchr("]@", c[-1]); c--)
-		if (c[-1] == ':')
-			return strtoul(c, NULL, 10);
-	return strncmp(url, "https:", strlen("https:")) ? 80 : 443;
-}
-
-static bool listens_on(const struct discover_match *m, const struct snapshot *s, unsigned long port)
-{
-	for (size_t i = 0; i < s->n_owners; i++) {
-		const struct discover_owner *o = &s->owners[i];
-		const struct discover_socket *k = &s->netns[o->netns].sockets[o->socket];
-
-		for (size_t n = 0; k->listening && k->local_port == port && n < m->n_processes; n++)
-			if (m->processes[n] == o->process)
-				return true;
-	}
-	return false;
-}
-
-/* The parser refuses another endpoint as the server of these clients, but cannot tell by an address. */
-static void check_own_server(const struct instances *set, const struct endpoint *ep,
-			     const struct snapshot *s)
-{
-	_cleanup_(discover_match__reset) struct discover_match m = {0};
-	struct error ignored = {0};
-
-	if (discover__match(s, ep->selectors->query, &m, &ignored) || !m.n_processes)
-		return;
-	for (size_t i = 0; i < set->e->n_workloads; i++) {
-		const struct workload *w = &set->e->workloads[i];
-		const unsigned long port = w->http.url ? url_port(w->http.url) : 0;
-
-		for (size_t k = 0; port && k < w->n_endpoints; k++)
-			if (!strcmp(w->endpoints[k], ep->name) && !listens_on(&m, s, port))
-				journal__note(
-					set->journal, NOTE_WARNING,
-					"workload %s: no process of `%s` listens on port %lu, and the clients are not among its processes, so a fault on `%s` does not hit their connections",
-					w->name, ep->name, port, ep->name);
-	}
-}
-
 /* The snapshot of the selection has no sockets, so this takes another, if any endpoint needs it. */
 static void use_listening_addresses(struct instances *set)
 {
@@ -157,8 +111,6 @@ static void use_listening_addresses(struct instances *set)
 			snapshot__load(&s, SNAPSHOT_SOCKETS);
 		}
 		use_listening_address(set->v[i], x->query, &s);
-		if (!i || set->v[i - 1]->endpoint != set->v[i]->endpoint)
-			check_own_server(set, ep, &s);
 	}
 }
 

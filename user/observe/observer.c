@@ -6,6 +6,7 @@
 #include "observe/actions.h"
 #include "observe/capture.h"
 #include "observe/probe_set.h"
+#include "observe/reach.h"
 #include "observe/sampler.h"
 #include "observe/workload_set.h"
 #include "observe/command_set.h"
@@ -23,6 +24,7 @@ struct observer {
 	struct actions *actions;
 	struct sampler *sampler; /* NULL without a record */
 	struct capture *capture; /* NULL unless the experiment asks for one */
+	json_t *gaps;		 /* of reach__find_gaps(), until the clients start */
 	uint64_t remote_writes;	 /* of the clients on other machines */
 };
 
@@ -170,6 +172,7 @@ static int await_responses(struct observer *o, struct error *err)
 		return r;
 	probe_set__await_responses(o->probes, deadline_ns, WARM_UP_S);
 	workload_set__warn_unresponsive(o->workloads, WARM_UP_S);
+	o->gaps = reach__find_gaps(o->cfg.selection, o->instances);
 	return 0;
 }
 
@@ -184,6 +187,7 @@ int observer__warm_up(struct observer *o, struct error *err)
 
 int observer__prepare_clients(struct observer *o, struct error *err)
 {
+	o->gaps = reach__find_gaps(o->cfg.selection, o->instances);
 	return workload_set__open(o->workloads, 0, err);
 }
 
@@ -192,10 +196,30 @@ int observer__start_probes(struct observer *o, struct error *err)
 	return probe_set__start(o->probes, err);
 }
 
+/* If nothing is observed, no result depends on what a fault misses, so a warning is enough. */
+static void record_gaps(struct observer *o)
+{
+	const struct experiment *e = o->cfg.e;
+	json_auto_t *gaps = TAKE_PTR(o->gaps);
+	const json_t *x;
+	size_t i;
+
+	json_array_foreach(gaps, i, x) {
+		const char *text = json_string_value(json_array_get(x, 1));
+
+		if (e->n_roles || e->n_workloads || e->n_probes)
+			journal__impair_now(o->cfg.journal, IMPAIRMENT_UNFAULTED_PACKETS,
+					    json_string_value(json_array_get(x, 0)), "%s", text);
+		else
+			journal__note(o->cfg.journal, NOTE_WARNING, "%s", text);
+	}
+}
+
 int observer__start_clients(struct observer *o, struct error *err)
 {
 	const int r = workload_set__start(o->workloads, err);
 
+	record_gaps(o);
 	return r ?: command_set__start(o->commands, err);
 }
 
@@ -260,6 +284,7 @@ void observer__free(struct observer *o)
 	actions__free(o->actions);
 	probe_set__free(o->probes);
 	instances__free(o->instances);
+	json_decref(o->gaps);
 	free(o);
 }
 

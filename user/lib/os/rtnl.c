@@ -10,6 +10,7 @@
 #include <linux/if_addr.h>
 #include <linux/gen_stats.h>
 #include <linux/if_link.h>
+#include <linux/net_namespace.h>
 #include <linux/pkt_sched.h>
 #include <linux/rtnetlink.h>
 #include <linux/veth.h>
@@ -104,6 +105,26 @@ int rtnl__ifindex(struct mnl_socket *nl, const char *name)
 	if (r)
 		return r;
 	return link.ifindex;
+}
+
+static int on_nsid(const struct nlmsghdr *h, void *known)
+{
+	struct netlink_attrs a = {0};
+
+	if (mnl_attr_parse(h, sizeof(struct rtgenmsg), netlink__on_attr, &a) >= 0 &&
+	    a.v[NETNSA_NSID] && !mnl_attr_validate(a.v[NETNSA_NSID], MNL_TYPE_U32))
+		*(bool *)known = (int32_t)mnl_attr_get_u32(a.v[NETNSA_NSID]) >= 0;
+	return MNL_CB_OK;
+}
+
+bool rtnl__knows_netns(struct mnl_socket *nl, int netns_fd)
+{
+	_cleanup_free_ struct nlmsghdr *h = request(RTM_GETNSID, NLM_F_ACK);
+	bool known = false;
+
+	mnl_nlmsg_put_extra_header(h, sizeof(struct rtgenmsg));
+	mnl_attr_put_u32(h, NETNSA_FD, (uint32_t)netns_fd);
+	return !netlink__request(nl, h, on_nsid, &known) && known;
 }
 
 int rtnl__up(struct mnl_socket *nl, int ifindex)

@@ -17,6 +17,12 @@ int rtnl__open(int netns_fd, struct mnl_socket **ret);
 /* The index of @name; -ENODEV if there is none. */
 int rtnl__ifindex(struct mnl_socket *nl, const char *name);
 
+/*
+ * Returns whether the namespace has an ID for @netns_fd. It gets one when it lists a device whose
+ * peer or parent is there.
+ */
+bool rtnl__knows_netns(struct mnl_socket *nl, int netns_fd);
+
 int rtnl__up(struct mnl_socket *nl, int ifindex);
 
 /*

@@ -682,8 +682,7 @@ static void found_entries(struct compiler *c, size_t ns)
 	}
 }
 
-/* Returns whether @link is a bridge that leads only to other namespaces, like docker0. */
-static bool is_container_bridge(const struct netns_scan *s, const struct link_info *link)
+bool compile__is_container_bridge(const struct netns_scan *s, const struct link_info *link)
 {
 	if (!link || strcmp(link->kind, "bridge") != 0)
 		return false;
@@ -733,7 +732,8 @@ static void container_entries(struct compiler *c, size_t instance)
 			.containers = true,
 		};
 
-		if (e.len >= 128 || addr_info__is_link_local(a) || !is_container_bridge(s, link) ||
+		if (e.len >= 128 || addr_info__is_link_local(a) ||
+		    !compile__is_container_bridge(s, link) ||
 		    !is_on(&c->plan->members[p->member], link))
 			continue;
 		e.addr = masked(&e.addr, e.len);
