@@ -10,6 +10,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#define LAB_CLIENT "client"
+
 struct endpoint *parse_new_endpoint(struct reader *r, const struct yaml_node *name)
 {
 	struct endpoint *ep = ARRAY_ADD(r->e->endpoints, r->e->n_endpoints);
@@ -38,26 +40,62 @@ void parse_new_node(struct reader *r, const struct yaml_node *key)
 	s->pos = key->pos;
 }
 
-/*
- * A lab has no route to this machine, so its default is one more node. Faults are parsed earlier,
- * and so never name or sample this endpoint.
- */
-void parse_default_endpoint(struct reader *r, struct pos pos, char ***names, size_t *n_names)
+/* A lab has no route to this machine, so its default is one more node. No fault samples it. */
+static void define_default_endpoint(struct reader *r, struct pos pos)
 {
+	const size_t n_default = r->endpoints->n_default;
 	struct parse_context *ctx = r->ctx;
 	struct yaml_node key = {.kind = YAML_SCALAR, .pos = pos};
-	const char *base = r->e->n_nodes ? "client" : "localhost";
+	const char *base = r->e->n_nodes ? LAB_CLIENT : "localhost";
 
-	if (!*ctx->default_endpoint) {
-		key.text = strcpy(ctx->default_endpoint, base);
-		for (int i = 2; experiment__endpoint(r->e, key.text); i++)
-			snprintf(key.text, sizeof(ctx->default_endpoint), "%s-%d", base, i);
-		if (r->e->n_nodes)
-			parse_new_node(r, &key);
-		else
-			parse_new_endpoint(r, &key);
+	key.text = strcpy(ctx->default_endpoint, base);
+	for (int i = 2; experiment__endpoint(r->e, key.text); i++)
+		snprintf(key.text, sizeof(ctx->default_endpoint), "%s-%d", base, i);
+	if (r->e->n_nodes)
+		parse_new_node(r, &key);
+	else
+		parse_new_endpoint(r, &key);
+	r->endpoints->n_default = n_default;
+}
+
+void parse_default_endpoint(struct reader *r, struct pos pos, char ***names, size_t *n_names)
+{
+	if (!*r->ctx->default_endpoint)
+		define_default_endpoint(r, pos);
+	r->ctx->unused_client = NULL;
+	*ARRAY_ADD(*names, *n_names) = xstrdup(r->ctx->default_endpoint);
+}
+
+/* Returns the first scalar within @n that is @text, or NULL. */
+static const struct yaml_node *find_scalar(const struct yaml_node *n, const char *text)
+{
+	const struct yaml_node *found = yaml__is(n, text) ? n : NULL;
+
+	for (size_t i = 0; n && n->kind != YAML_SCALAR && i < n->n && !found; i++)
+		found = find_scalar(n->items[i], text);
+	return found;
+}
+
+void parse_client_of_fault(struct reader *r, const struct yaml_node *fault)
+{
+	static const char *const sets[] = {"from", "to", "except", "partition"};
+
+	for (size_t i = 0; i < ARRAY_SIZE(sets) && r->e->n_nodes; i++) {
+		const struct yaml_node *at = find_scalar(yaml__get(fault, sets[i]), LAB_CLIENT);
+
+		if (!at || experiment__endpoint(r->e, LAB_CLIENT))
+			continue;
+		define_default_endpoint(r, at->pos);
+		r->ctx->unused_client = at;
 	}
-	*ARRAY_ADD(*names, *n_names) = xstrdup(ctx->default_endpoint);
+}
+
+void parse_check_client(struct reader *r)
+{
+	if (r->ctx->unused_client && !r->n_errors)
+		reader__error(
+			r, r->ctx->unused_client->pos,
+			"nothing runs in `client`; expected a workload without `endpoints`, or a lab node of that name");
 }
 
 size_t parse_count(const struct yaml_node *n)

@@ -19,6 +19,8 @@ struct parse_context {
 	bool skip_unsupported;	   /* unsupported steps of a Workflow are skipped */
 	bool in_command;	   /* the command of a workload is being parsed */
 	bool in_system;		   /* the operations of a custom system are being parsed */
+	/* where a fault names the lab's `client`, until something runs there */
+	const struct yaml_node *unused_client;
 };
 
 #define FAULTS_MAX 1000
@@ -43,6 +45,10 @@ void parse_new_node(struct reader *r, const struct yaml_node *key);
  * the first call: this machine, or in a lab a node without servers.
  */
 void parse_default_endpoint(struct reader *r, struct pos pos, char ***names, size_t *n_names);
+/* Defines that node of a lab early if @fault names it, since the clients are parsed later. */
+void parse_client_of_fault(struct reader *r, const struct yaml_node *fault);
+/* Reports it if no client or probe has used it since. */
+void parse_check_client(struct reader *r);
 /* These return NULL if @name is not defined. */
 const struct lab_node *parse_find_node(const struct experiment *e, const char *name);
 const struct custom_system *parse_find_system(const struct experiment *e, const char *name);

@@ -622,6 +622,7 @@ void parse_faults(struct reader *r, const struct yaml_node *n, void *obj)
 	}
 	for (size_t i = 0; i < count; i++) {
 		r->endpoints->rng = rng__fork(e->seed, i);
+		parse_client_of_fault(r, reader__item(n, i));
 		add_fault(r, reader__item(n, i));
 		check_name(r, reader__item(n, i), i);
 	}

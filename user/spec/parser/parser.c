@@ -371,6 +371,7 @@ int experiment__parse_as(const char *file, const char *text, size_t len, uint64_
 			parse_check_after(&reader);
 			parse_check_addresses(&reader);
 			parse_check_logs(&reader);
+			parse_check_client(&reader);
 		}
 		if (mode->scope == EXPERIMENT_CLUSTER)
 			parse_cluster_check(&reader, &y);

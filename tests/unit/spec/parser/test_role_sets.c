@@ -98,10 +98,39 @@ static void test_two_leaders(void **state)
 	}
 }
 
+static void test_implicit_client(void **state)
+{
+	(void)state;
+	for (int used = 0; used <= 1; used++) {
+		_cleanup_(cleanup_experiment) struct experiment *e = NULL;
+		struct error err = {0};
+		char text[512];
+
+		snprintf(
+			text, sizeof(text),
+			"apiVersion: netchaos.dev/v1alpha1\nkind: Experiment\nspec:\n"
+			"  duration: 9s\n  lab: {nodes: {a: {run: x}, b: {run: x}, c: {}, d: {}}}\n"
+			"  faults: [{name: f, at: 1s, from: client, to: a, loss: 5%%},\n"
+			"           {name: g, at: 1s, partition: {majorities_ring: all}}]\n"
+			"  observe: {workloads: [{name: w, system: http, url: 'http://a/'%s}]}\n",
+			used ? "" : ", endpoints: b");
+		experiment__parse("f.yaml", text, strlen(text), 1, &e, &err);
+		if (!used) {
+			assert_non_null(strstr(err.msg, "nothing runs in `client`"));
+			continue;
+		}
+		assert_string_equal(err.msg, "");
+		assert_int_equal(e->n_nodes, 5);
+		assert_string_equal(e->workloads[0].endpoints[0], e->faults[0].from.names[0]);
+		assert_int_equal(e->faults[1].partition.groups[0].n, 4);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_leader_and_followers),
+		cmocka_unit_test(test_implicit_client),
 		cmocka_unit_test(test_one_follower),
 		cmocka_unit_test(test_two_leaders),
 	};
