@@ -93,11 +93,12 @@ is "status sorts runs by start time" "c a b" "$("$CHAOS" status | awk '{ printf 
 check "clear removes their state" "$CHAOS" clear
 is "all of it" "" "$(states)"
 
-start_inject partition --isolate netns:"$a"
+start_inject partition --isolate netns:"$a" --out "$tmp/endless"
 check "--isolate partitions" wait_until 60 is_blocked
 kill -INT $inject
 wait $inject
 is "Ctrl-C is the normal end of an inject without --for" 0 $?
+is "its record is complete" complete "$(jq -r .status "$tmp/endless/summary.json")"
 check "and the network is back" ping_b
 
 start_inject partition --from netns:"$a" --to netns:"$b" --direction to --proto icmp --for 300s

@@ -69,6 +69,7 @@ on m3 sh -ec 'ip netns add box
 	ip link add box up master docker0 type veth peer eth0 netns box
 	ip -n box addr add 172.18.0.2/16 dev eth0
 	ip -n box link set eth0 up
+	ip -n box link set lo up
 	ip -n box route add default via 172.18.0.1
 	echo 1 >/proc/sys/net/ipv4/ip_forward'
 on m1 ip route add 172.18.0.0/16 via 10.77.0.3
@@ -77,13 +78,14 @@ reaches_box()
 	on "$1" ping -qc1 -W1 172.18.0.2
 }
 check "another machine reaches a container" wait_until 60 reaches_box m1
-"${controller[@]}" "$CHAOS" inject partition --isolate ssh:m3 >"$d/inject" 2>&1 &
+"${controller[@]}" "$CHAOS" inject partition --isolate ssh:m3 --out "$d/endless" >"$d/inject" 2>&1 &
 pid=$!
 check "the machine of the container is isolated" wait_until 60 is_cut m1 m3
 check "it still reaches its container" on m3 ping -qc1 -W30 172.18.0.2
 check "the other machine does not" eval '! reaches_box m1'
 kill -TERM $pid
 wait $pid
+is "a signal completes the record of an inject without a duration" complete "$(jq -r .status "$d/endless/summary.json")"
 
 # A server in that container is part of the machine, but not once its device is routed instead.
 on m3 ip netns exec box redis-server --dir /var/tmp --save '' --daemonize yes --pidfile box.pid >/dev/null

@@ -66,6 +66,7 @@ struct run {
 
 	int64_t next_rotation_ns;     /* run time */
 	int64_t next_worker_check_ns; /* CLOCK_MONOTONIC */
+	bool stopped;		      /* an interruption was its normal end */
 	bool delay_line_failed;	      /* the process that queues delayed packets has died */
 };
 
@@ -607,6 +608,10 @@ static int run_experiment(struct run *run, struct run_result *ret, struct error 
 		return 0;
 	event_loop(run);
 	finish(run, ret);
+	/* An endless run has no other end, so its record is complete. */
+	run->stopped = run->e->endless && journal__outcome(run->journal) == RUN_INTERRUPTED;
+	if (run->stopped)
+		journal__end(run->journal, RUN_COMPLETE, "%s", "");
 	return 0;
 }
 
@@ -697,7 +702,7 @@ static int exit_status(const struct run *run, const struct run_result *res)
 {
 	if (res->report_failed) /* the verdict is not available to anyone */
 		return EXIT_RUNTIME;
-	if (journal__outcome(run->journal) == RUN_INTERRUPTED)
+	if (journal__outcome(run->journal) == RUN_INTERRUPTED || run->stopped)
 		return EXIT_INTERRUPTED;
 	if (journal__outcome(run->journal) != RUN_COMPLETE)
 		return EXIT_RUNTIME;

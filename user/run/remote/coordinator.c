@@ -530,7 +530,10 @@ static int set_up(struct coordinator *c, struct error *err)
 /* How the run has ended, unless it is complete or still in progress. */
 static json_t *end_json(const struct coordinator *c)
 {
-	if (!is_ending(c) || journal__outcome(c->journal) == RUN_COMPLETE)
+	const enum run_end end = journal__outcome(c->journal);
+
+	/* The machines of an endless run say themselves whether the interruption was its normal end. */
+	if (!is_ending(c) || end == RUN_COMPLETE || (end == RUN_INTERRUPTED && c->e->endless))
 		return NULL;
 	return json_pack("{s:s,s:o?,s:s*,s:I}", "status", journal__outcome_name(c->journal),
 			 "reason", json_string(journal__reason(c->journal)), "guard",
