@@ -169,6 +169,32 @@ static void find_sides(const struct history *h, struct timing *t)
 	name_sides(h, t, partitioned);
 }
 
+int64_t timing__host_end(const struct history *h, int host)
+{
+	const struct history_segment *last;
+
+	if (host == HISTORY_NO_HOST || !h->hosts[host].n_segments)
+		return INT64_MAX;
+	last = &h->hosts[host].segments[h->hosts[host].n_segments - 1];
+	return last->status && !strcmp(last->status, "complete") ? INT64_MAX : last->to_ns;
+}
+
+static void find_recorded(const struct history *h, struct timing *t)
+{
+	if (!h->n_hosts)
+		return;
+	t->recorded_ns = xcalloc(h->n_workloads + 1, sizeof(*t->recorded_ns));
+	for (size_t i = 0; i < h->n_workloads; i++)
+		t->recorded_ns[i] = INT64_MAX;
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+		const int64_t end_ns = timing__host_end(h, o.host);
+
+		if (end_ns < t->recorded_ns[o.workload])
+			t->recorded_ns[o.workload] = end_ns;
+	}
+}
+
 void timing__compute(const struct history *h, struct timing *ret)
 {
 	ret->end_ns = timeline_end(h);
@@ -178,17 +204,25 @@ void timing__compute(const struct history *h, struct timing *ret)
 	ret->cut = active_windows(h, ret->partitioned, &ret->cut_ns, &ret->heal_ns);
 	find_inner_heals(h, ret);
 	find_sides(h, ret);
+	find_recorded(h, ret);
+}
+
+struct window timing__scheduled(const struct history *h, const struct timing *t, size_t workload)
+{
+	return window__intersect(h->workloads[workload].active, (struct window){0, t->end_ns});
 }
 
 struct window timing__active(const struct history *h, const struct timing *t, size_t workload)
 {
-	return window__intersect(h->workloads[workload].active, (struct window){0, t->end_ns});
+	return window__intersect(timing__scheduled(h, t, workload),
+				 (struct window){0, timing__record_end(t, workload)});
 }
 
 void timing__free(struct timing *t)
 {
 	for (size_t i = 0; t->side_names && i < t->n_sides; i++)
 		free(t->side_names[i]);
+	free(t->recorded_ns);
 	free(t->side_names);
 	free(t->side_size);
 	free(t->side_of);

@@ -42,10 +42,22 @@ struct timing {
 	char **side_names; /* the node names, separated by commas */
 	size_t *side_size;
 	size_t n_sides;
+	int64_t *recorded_ns; /* by workload, for timing__record_end(); NULL with one machine */
 };
+
+/* Returns when the record of @host breaks off, or INT64_MAX if it is complete. */
+int64_t timing__host_end(const struct history *h, int host);
+
+/* Returns when the first record of a machine with clients of @workload breaks off, or INT64_MAX. */
+static inline int64_t timing__record_end(const struct timing *t, size_t workload)
+{
+	return t->recorded_ns ? t->recorded_ns[workload] : INT64_MAX;
+}
 
 void timing__compute(const struct history *h, struct timing *ret);
 /* Returns the part of the timeline in which @workload generates load. Its length may be 0. */
+struct window timing__scheduled(const struct history *h, const struct timing *t, size_t workload);
+/* Returns the part of that for which the record has all of its clients. */
 struct window timing__active(const struct history *h, const struct timing *t, size_t workload);
 void timing__free(struct timing *t);
 

@@ -233,6 +233,28 @@ static void a_missing_record_is_no_gap(void **state)
 	}
 }
 
+/* Both hosts serve ten writes per second, but the record of host a ends at 5 s. */
+static void a_missing_record_is_no_loss_of_goodput(void **state)
+{
+	(void)state;
+	for (int hosts = 1; hosts <= 2; hosts++) {
+		_cleanup_made_ struct finished_record m = {0};
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){
+				    .more = ",\"cluster\":{\"nodes\":[{\"node\":\"a\",\"segments\":"
+					    "[{\"from_ns\":0,\"to_ns\":5000" MS_JSON
+					    ",\"status\":null}]},{\"node\":\"b\"}]}"});
+		for (int ms = 50; ms < 10000; ms += 100)
+			for (int host = ms > 5000; host < hosts; host++)
+				acked(&e, host, host, ms + host, ms - 1, ms);
+		ev__phase(&e, 10000, "end");
+		make(&e, &m);
+		assert_true(m.a.clients.outage_ns < NS_PER_S);
+		assert_float_equal(m.a.goodput.baseline_per_s, 10 * hosts, 0.5);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -240,6 +262,7 @@ int main(void)
 		cmocka_unit_test(served_by_another_host),
 		cmocka_unit_test(a_claim_ends_at_another_host),
 		cmocka_unit_test(a_missing_record_is_no_gap),
+		cmocka_unit_test(a_missing_record_is_no_loss_of_goodput),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

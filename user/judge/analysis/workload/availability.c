@@ -26,17 +26,6 @@ static int64_t max_ns(int64_t a, int64_t b)
 	return a > b ? a : b; /* HISTORY_NONE is the lowest value */
 }
 
-/* Returns when the record of @host breaks off, or INT64_MAX if it is complete. */
-static int64_t record_end(const struct history *h, int host)
-{
-	const struct history_segment *last;
-
-	if (host == HISTORY_NO_HOST || !h->hosts[host].n_segments)
-		return INT64_MAX;
-	last = &h->hosts[host].segments[h->hosts[host].n_segments - 1];
-	return last->status && !strcmp(last->status, "complete") ? INT64_MAX : last->to_ns;
-}
-
 /*
  * Returns for each node until when its clients were recorded. Nothing is known about them
  * afterwards, so that time is no gap. The caller frees the result.
@@ -49,7 +38,7 @@ static int64_t *recorded_until(const struct history *h)
 	for (size_t i = 0; h->n_hosts && i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 
-		until[o.node] = max_ns(until[o.node], record_end(h, o.host));
+		until[o.node] = max_ns(until[o.node], timing__host_end(h, o.host));
 	}
 	/* The operations of a node that has none may be in the part that is missing. */
 	for (size_t i = 0; i < h->nodes.n; i++)
@@ -73,7 +62,7 @@ static struct windows load_of_side(const struct history *h, const struct timing 
 		for (size_t i = 0; i < nodes->n; i++)
 			if ((size_t)t->side_of[nodes->v[i]] == side)
 				active.end_ns = max_ns(active.end_ns, until[nodes->v[i]]);
-		active = window__intersect(active, timing__active(h, t, k));
+		active = window__intersect(active, timing__scheduled(h, t, k));
 		if (window__length(active) > 0)
 			*ARRAY_ADD(w.v, w.n) = active;
 	}
@@ -146,8 +135,8 @@ static void first_acks(const struct history *h, const struct timing *t, const st
 		const struct history_op o = history__op(h, i);
 		int s = t->side_of[o.node];
 		const struct window active =
-			window__intersect(timing__active(h, t, (size_t)o.workload),
-					  (struct window){0, record_end(h, o.host)});
+			window__intersect(timing__scheduled(h, t, (size_t)o.workload),
+					  (struct window){0, timing__host_end(h, o.host)});
 
 		/* A workload that starts later cannot tell when the service was back. */
 		if (o.kind == OP_READ || o.return_ns < t->heal_ns || served[s] ||

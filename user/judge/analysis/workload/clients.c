@@ -126,6 +126,8 @@ static void find_outages(const struct history *h, const struct timing *t,
 		const struct history_op op = history__op(h, i), *o = &op;
 		const enum request_result result = outcomes->result[i];
 
+		if (o->return_ns > timing__record_end(t, (size_t)o->workload))
+			continue;
 		if (o->kind == OP_READ || result != REQUEST_SERVED || o->return_ns > t->end_ns) {
 			state[o->workload].late += result > REQUEST_FAILED;
 			state[o->workload].tried += result == REQUEST_FAILED;

@@ -709,6 +709,13 @@ static void after_workload(const struct history *h, const struct timing *t,
 	tail = window__intersect(active, (struct window){fault.start_ns, t->end_ns});
 	if (s->unrecovered.ns == HISTORY_NEVER || lasts_to_the_end(h, t, fault))
 		return;
+	/* The workload did not end, but its record did, which is a reason of its own. */
+	if (active.end_ns == timing__record_end(t, i / 2)) {
+		if (s->down_ns || active.end_ns - fault.end_ns < TAIL_MIN_NS || k + 1 < t->faults.n)
+			count_for(r, i, (struct recovery_time){0, true}, fault.end_ns,
+				  RECOVERY_OBSERVED);
+		return;
+	}
 	/* one_heal() has judged a workload that went on for long enough after the heal. */
 	if (s->down_ns < TAIL_MIN_NS &&
 	    (active.end_ns - fault.end_ns >= TAIL_MIN_NS || !ends_failing(h, t, b, i, tail)))
