@@ -177,6 +177,11 @@ def delay(t, some):
     return fastest if fastest >= 0.1 else 0
 
 
+def least_delay(t, some):
+    fastest = min((o[-1].ended - o[-1].sent for o in some if o[-1].outcome == 'ok'), default=0) - t.slack - 1e-6
+    return fastest if fastest >= 0.1 else 0
+
+
 def fault_free_gaps(t, some, certain=False):
     """
     Yields the length of each fault-free time without a success, and whether it follows a heal. In a closed loop, only a
@@ -184,11 +189,13 @@ def fault_free_gaps(t, some, certain=False):
     """
     w = next(w for w in t.workloads() if w['name'] == some[0][0].workload)
     failures = [o[-1].ended for o in some if not served(o)]
+    lag = delay(t, some) if certain else least_delay(t, some)
     for start, end in pairwise(successes(t, some) + [t.end]):
         if certain and w['mode'] == 'closed' and not any(start < x < end for x in failures):
             continue
-        healed = certain and any(0 <= start - last < delay(t, some) for _, last in fault_windows(t))
+        healed = certain and any(0 <= start - last < lag for _, last in fault_windows(t))
         for first, last in fault_windows(t):
+            last += lag  # no response can arrive earlier
             if first < end and last > start:
                 if first > start:
                     yield first - start, healed

@@ -224,6 +224,20 @@ static void a_command_may_declare_a_response_wrong(void **state)
 	}
 }
 
+/* Each response takes 11 s, so none arrives for that long after a heal. */
+static void a_slow_service_has_no_outage_after_the_heal(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	start(&e, COMMAND(""), "", 15000);
+	for (int ms = 0; ms < 18000; ms += 100)
+		operation(&e, ms, 11000, ms > 3500 && ms < 15000 ? "status 500" : NULL);
+	s = finish(&e, 0, 29000, 0, "");
+	assert_true(json_number_value(at(s, "availability.outage_s")) < 1);
+}
+
 static void failures_are_listed_by_cause(void **state)
 {
 	struct ev_record e;
@@ -479,6 +493,7 @@ int main(void)
 		cmocka_unit_test(json_lines_may_be_slow_tests),
 		cmocka_unit_test(a_suite_that_hangs_until_it_is_interrupted),
 		cmocka_unit_test(a_command_may_declare_a_response_wrong),
+		cmocka_unit_test(a_slow_service_has_no_outage_after_the_heal),
 		cmocka_unit_test(failures_are_listed_by_cause),
 		cmocka_unit_test(results_without_a_status_show_outages),
 		cmocka_unit_test(failed_tests_are_named),

@@ -4,10 +4,11 @@
  *
  *   outage       the longest time in which no write or request of a workload succeeded while no
  *                fault was active. A refused lock or compare-and-set counts as a success. An
- *                outage starts at a success or at the end of a fault, and ends at the next
- *                success, the next fault or the end of the run. It counts only after the
- *                workload's first success, and only if ten writes or requests were scheduled in
- *                it. If the clients themselves could not send, nothing is known about the server.
+ *                outage starts at a success, or when a response can have arrived after the end of
+ *                a fault, and ends at the next success, the next fault or the end of the run. It
+ *                counts only after the workload's first success, and only if ten writes or
+ *                requests were scheduled in it. If the clients themselves could not send, nothing
+ *                is known about the server.
  *                Clients that set their own pace have one only if a request failed or stalled
  *   interrupted  the fraction of the fault-free time that the worst workload spent in repeated
  *                outages of at least a second. The longest outage is excluded, and so are those
@@ -36,7 +37,7 @@
 
 struct outage_state {
 	int64_t min_ns;	  /* a shorter time without a success is not an outage */
-	int64_t delay_ns; /* goodput__delay() */
+	int64_t delay_ns; /* goodput__response_time() */
 	int64_t sum_ns, longest_ns;
 	double served,
 		served_ns;   /* the successful operations of the run, and their total duration */
@@ -51,6 +52,8 @@ static void add_outage(const struct windows *faults, int workload, int64_t from,
 	/* The responses of a slow service are missing for a while after the fault has ended. */
 	bool healed = next && from - faults->v[next - 1].end_ns < x->delay_ns;
 
+	if (healed)
+		from = faults->v[next - 1].end_ns + x->delay_ns;
 	for (size_t i = next; from < to; i++) {
 		bool fault = i < faults->n && faults->v[i].start_ns < to;
 		int64_t until = fault ? faults->v[i].start_ns : to;
@@ -66,7 +69,7 @@ static void add_outage(const struct windows *faults, int workload, int64_t from,
 				x->longest_ns = until - from;
 		}
 		healed = fault;
-		from = fault ? faults->v[i].end_ns : to;
+		from = fault ? faults->v[i].end_ns + x->delay_ns : to;
 	}
 }
 
@@ -119,7 +122,7 @@ static void find_outages(const struct history *h, const struct timing *t,
 		const int64_t length = window__length(timing__active(h, t, w));
 
 		last[w] = HISTORY_NONE;
-		state[w].delay_ns = goodput__delay(h, w);
+		state[w].delay_ns = goodput__response_time(h, w);
 		state[w].min_ns = state[w].min_ns ? OUTAGE_MIN_OPS * (length / state[w].min_ns) : 0;
 	}
 	for (size_t i = 0; i < h->n_ops; i++) {

@@ -42,12 +42,10 @@ static struct window last_fifth(struct window w)
 	return (struct window){w.end_ns - window__length(w) / 5, w.end_ns};
 }
 
-int64_t goodput__delay(const struct history *h, size_t workload)
+int64_t goodput__response_time(const struct history *h, size_t workload)
 {
 	int64_t ns = INT64_MAX;
 
-	if (h->workloads[workload].closed || h->workloads[workload].command.exists)
-		return 0;
 	for (size_t i = 0; i < h->n_ops && ns >= DELAY_MIN_NS; i++) {
 		const struct history_op o = history__op(h, i);
 
@@ -56,6 +54,14 @@ int64_t goodput__delay(const struct history *h, size_t workload)
 			ns = o.return_ns - o.invoke_ns;
 	}
 	return ns >= DELAY_MIN_NS && ns < INT64_MAX ? ns : 0;
+}
+
+/* Returns by how much the goodput of an open loop lags behind its load. */
+static int64_t lag(const struct history *h, size_t workload)
+{
+	const struct history_workload *w = &h->workloads[workload];
+
+	return w->closed || w->command.exists ? 0 : goodput__response_time(h, workload);
 }
 
 void goodput__compute(const struct history *h, const struct timing *t, const struct writes *w,
@@ -73,7 +79,7 @@ void goodput__compute(const struct history *h, const struct timing *t, const str
 	for (size_t i = 0; i < h->n_workloads && (w->attempted || w->requests); i++) {
 		const struct time_source good = {h->n_ops, goodput_time, h, w, (int)i};
 		const struct window active = timing__active(h, t, i);
-		const struct window before = {active.start_ns + goodput__delay(h, i), cut};
+		const struct window before = {active.start_ns + lag(h, i), cut};
 		_cleanup_(arrivals__free) struct arrivals a = {0};
 
 		arrivals__collect(&good, &a);

@@ -11,11 +11,8 @@ struct goodput {
 	double baseline_per_s, after_per_s; /* -1 if unknown */
 };
 
-/*
- * Returns by how many ns the goodput of an open loop lags behind its load: the duration of its fastest
- * successful write or request. Returns 0 if that is below 100 ms, and for other workloads.
- */
-int64_t goodput__delay(const struct history *h, size_t workload);
+/* Returns the duration of the fastest successful write or request, or 0 if that is below 100 ms. */
+int64_t goodput__response_time(const struct history *h, size_t workload);
 void goodput__compute(const struct history *h, const struct timing *t, const struct writes *w,
 		      struct goodput *g);
 
