@@ -275,6 +275,8 @@ static struct metric_value of_failures(const struct request_counts *c, double x)
 {
 	if (!c->due)
 		return count(HISTORY_NONE);
+	if (requests__are_pending(c) && !requests__are_stalled(c))
+		return (struct metric_value){VALUE_AT_LEAST, x};
 	return (struct metric_value){requests__are_stalled(c) ? VALUE_AT_MOST : VALUE_EXACT, x};
 }
 
@@ -298,6 +300,16 @@ static struct metric_value error_rate(const struct metric_at *at)
 static struct metric_value baseline_error_rate(const struct metric_at *at)
 {
 	return error_rate_of(&at->a->requests.baseline);
+}
+
+static struct metric_value endpoint_error_rate(const struct metric_at *at)
+{
+	const struct history *h = at->a->h;
+
+	for (size_t i = 0; i < h->nodes.n; i++)
+		if (!strcmp(h->nodes.v[i], json__text(at->json, "endpoint", "")))
+			return error_rate_of(&at->a->requests.by_endpoint[i]);
+	return count(HISTORY_NONE);
 }
 
 static struct metric_value percentile(const struct metric_at *at, const struct latencies *of)
@@ -645,6 +657,9 @@ static const struct metric_list statuses = {.names = NAMES_STATUSES};
 static const struct metric_list links = {.names = NAMES_EDGES}; /* see explore/links/links.h */
 
 /* ---- the table ---- */
+
+#define PENDING \
+	"a fault held requests until the run ended; end it earlier, or give them a shorter `timeout`"
 
 /* clang-format off: related columns share a line */
 #define OF(member) MEMBER(struct analysis, member)
@@ -1239,6 +1254,7 @@ const struct metric metric_table[] = {
 	{.path = "requests.failed",
 	 .performance = true,
 	 .get = failed_requests,
+	 .if_at_least = PENDING,
 	 .samples = SAMPLES_FAILED_REQUESTS,
 	 .help = "Requests that were due and had no successful response, except conflicts and writes that a replica refused.",
 	 .needs = NEEDS_REQUESTS,
@@ -1288,8 +1304,9 @@ const struct metric metric_table[] = {
 	 .unit = UNIT_RATIO,
 	 .most = 1,
 	 .get = error_rate,
+	 .if_at_least = PENDING,
 	 .samples = SAMPLES_FAILED_REQUESTS,
-	 .help = "Failed requests divided by those that were due; timeouts and unsent requests count as failed.",
+	 .help = "Failed requests divided by those that were due; timeouts and unsent requests count as failed; a lower bound if a fault held requests until the run ended.",
 	 .needs = NEEDS_REQUESTS,
 	 .worse = WORSE_HIGHER,
 	 .scope = SCOPE_SCHEDULED},
@@ -1342,6 +1359,8 @@ const struct metric metric_table[] = {
 	 .list = &requested,
 	 .unit = UNIT_RATIO,
 	 .most = 1,
+	 .get = endpoint_error_rate,
+	 .if_at_least = PENDING,
 	 .help = "Error rate of one endpoint.",
 	 .needs = NEEDS_REQUESTS,
 	 .worse = WORSE_HIGHER,

@@ -7,17 +7,23 @@
 	"\"command\":true" more "}"
 #define JUNIT ",\"junit\":true"
 
-static void start(struct ev_record *e, const char *workloads, const char *more, int heal_ms)
+static void start_expecting(struct ev_record *e, const char *workloads, const char *expect,
+			    const char *more, int heal_ms)
 {
 	ev__open(e);
 	ev__line(e,
 		 "{\"t_ns\":0,\"type\":\"run\",\"version\":2,\"name\":\"test\",\"seed\":42,"
 		 "\"kernel\":\"6.18\",\"duration_ns\":30000000000,\"traffic_bin_ns\":100000000,"
 		 "\"nodes\":[\"n1\",\"n2\",\"n3\"],\"faults\":[" CUT "],\"resources\":[],"
-		 "\"workloads\":[%s],\"expect\":[]%s}",
-		 workloads, more);
+		 "\"workloads\":[%s],\"expect\":[%s]%s}",
+		 workloads, expect, more);
 	ev__armed(e, "cut", 10000);
 	ev__cleared(e, "cut", heal_ms, 5);
+}
+
+static void start(struct ev_record *e, const char *workloads, const char *more, int heal_ms)
+{
+	start_expecting(e, workloads, "", more, heal_ms);
 }
 
 static void operation(struct ev_record *e, int64_t ms, int64_t took_ms, const char *error)
@@ -236,6 +242,30 @@ static void a_slow_service_has_no_outage_after_the_heal(void **state)
 		operation(&e, ms, 11000, ms > 3500 && ms < 15000 ? "status 500" : NULL);
 	s = finish(&e, 0, 29000, 0, "");
 	assert_true(json_number_value(at(s, "availability.outage_s")) < 1);
+}
+
+/* The fault holds all requests, which succeed when it ends. */
+static void requests_that_are_pending_at_the_end(void **state)
+{
+	static const char *const metrics[] = {"error_rate", "error_rate in fault",
+					      "endpoints[n1].error_rate"};
+
+	(void)state;
+	for (size_t i = 0; i < 2 * ARRAY_SIZE(metrics); i++) {
+		const int heal_ms = i % 2 ? 30000 : 20000;
+		struct ev_record e;
+		char expect[128];
+
+		snprintf(expect, sizeof(expect), "\"requests.%s < 1%%\"", metrics[i / 2]);
+		start_expecting(&e, WEB, expect, "", heal_ms);
+		operations(&e, 0, 10000, 100, NULL);
+		for (int ms = 10000; ms < heal_ms; ms += 100)
+			operation(&e, ms, heal_ms + 1 - ms, NULL);
+		operations(&e, heal_ms, 30000, 100, NULL);
+		ev__phase(&e, 30010, "final");
+		assert_verdict(ev__complete(&e, 30100), i % 2 ? "unknown" : "pass",
+			       i % 2 ? "held requests until the run ended" : "");
+	}
 }
 
 static void failures_are_listed_by_cause(void **state)
@@ -494,6 +524,7 @@ int main(void)
 		cmocka_unit_test(a_suite_that_hangs_until_it_is_interrupted),
 		cmocka_unit_test(a_command_may_declare_a_response_wrong),
 		cmocka_unit_test(a_slow_service_has_no_outage_after_the_heal),
+		cmocka_unit_test(requests_that_are_pending_at_the_end),
 		cmocka_unit_test(failures_are_listed_by_cause),
 		cmocka_unit_test(results_without_a_status_show_outages),
 		cmocka_unit_test(failed_tests_are_named),

@@ -3,6 +3,8 @@
  * requests.c: every request that was due counts once, whatever its attempts.
  *
  *   error rate  failed / due. Errors, timeouts and requests that were never sent have failed
+ *   pending     requests that a fault held until the run ended, and that then succeeded. They might
+ *               have failed in a longer run, so the error rate is only a lower bound
  *   excess      the error rate that no fault explains. A fault explains the failure of a request
  *               that was due while it was active, just before it (outcomes__lead()), or in the 5 to
  *               10 s after it (recovery.c). Only the due time decides, so an error and a timeout
@@ -31,6 +33,10 @@
 /* With more of these than this fraction, the service was not given the load that was asked for. */
 #define CROWDED_MAX 0.1
 #define UNSERVED_MAX 0.25
+/* A request is held if it has waited this much longer than twice the slowest response. */
+#define HELD_NS NS_PER_S
+/* Fewer pending requests than this fraction of the failed ones do not matter. */
+#define PENDING_MAX 0.1
 /* A process may still accept requests for this long after `kill` has begun. */
 #define DYING_NS NS_PER_S
 
@@ -72,6 +78,35 @@ static void count_all(const struct history *h, const struct timing *t, const str
 		r->at_limit[o.workload] +=
 			o.cause == CAUSE_NOT_SENT && !h->workloads[o.workload].command.exists;
 	}
+}
+
+static void count_pending(const struct history *h, const struct timing *t, const struct outcomes *x,
+			  struct requests *r)
+{
+	_cleanup_free_ int64_t *slowest = xcalloc(h->n_workloads + 1, sizeof(*slowest));
+	const int64_t end = t->last_clear_ns;
+
+	if (h->duration_ns <= 0 || end < h->duration_ns)
+		return;
+	/* The operations are in the order of their ends. */
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+		const struct history_workload *w = &h->workloads[o.workload];
+
+		if (x->result[i] != REQUEST_SERVED || w->command.tests)
+			continue;
+		if (o.return_ns < end && o.return_ns - o.intended_ns > slowest[o.workload])
+			slowest[o.workload] = o.return_ns - o.intended_ns;
+		if (o.return_ns < end || end - o.intended_ns <= 2 * slowest[o.workload] + HELD_NS)
+			continue;
+		r->all.pending++;
+		r->by_endpoint[w->target < 0 ? o.node : w->target].pending++;
+	}
+}
+
+bool requests__are_pending(const struct request_counts *c)
+{
+	return (double)c->pending > PENDING_MAX * (double)c->failed;
 }
 
 bool requests__are_stalled(const struct request_counts *c)
@@ -277,6 +312,7 @@ void requests__compute(const struct history *h, const struct timing *t, const st
 	ret->by_endpoint = xcalloc(h->nodes.n + 1, sizeof(*ret->by_endpoint));
 	ret->at_limit = xcalloc(h->n_workloads + 1, sizeof(*ret->at_limit));
 	count_all(h, t, x, ret);
+	count_pending(h, t, x, ret);
 	count_wrong(h, ret);
 	measure_excess(h, t, x, recovery, &ret->excess);
 }

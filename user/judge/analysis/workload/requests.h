@@ -17,6 +17,7 @@ struct request_counts {
 	int64_t declined;	     /* refused by a replica, which is no failure */
 	int64_t timed_out, not_sent; /* among the failed */
 	int64_t stalled;	     /* among the failed: their client could not run */
+	int64_t pending;	     /* served only because the end of the run ended their fault */
 };
 
 /* The worst error rate outside of the faults; see requests.c. */
@@ -42,6 +43,8 @@ struct requests {
 void requests__compute(const struct history *h, const struct timing *t, const struct outcomes *x,
 		       const struct recovery *recovery, struct requests *ret);
 void requests__free(struct requests *r);
+/* Returns whether so many in @c are pending that its failures are a lower bound. */
+bool requests__are_pending(const struct request_counts *c);
 /* Returns whether most failures in @c are of chaos's own making, so that they are an upper bound. */
 bool requests__are_stalled(const struct request_counts *c);
 /* Returns the lists in the member "requests" of summary.json (new reference). */
