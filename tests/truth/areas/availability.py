@@ -205,8 +205,10 @@ def fault_free_gaps(t, some, certain=False):
 
 
 def ten_requests(t, some):
-    """An outage is at least as long as the time in which ten requests are due."""
-    return 10 * t.end / len(some)
+    """An outage is at least as long as the time in which ten requests are due, without those that a fault made a closed loop send."""
+    closed = next(w for w in t.workloads() if w['name'] == some[0][0].workload)['mode'] == 'closed'
+    hurried = sum(closed and not served(o) and any(a <= o[0].due < b for a, b in fault_windows(t)) for o in some)
+    return 10 * t.end / max(1, len(some) - hurried)
 
 
 @fact

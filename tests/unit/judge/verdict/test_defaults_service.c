@@ -397,6 +397,39 @@ static void a_slow_closed_loop_recovers(void **state)
 	closed_loop(uneven, (const int[]){1500, 6000, 0}, 30000, "unknown");
 }
 
+/* The request that meets the cut has taken @waited_ms by then, and those of the baseline 100 ms. */
+static void a_slow_request_of_a_closed_loop_meets_the_fault(void **state)
+{
+	(void)state;
+	for (int waited_ms = 900; waited_ms < 9000; waited_ms += 6000) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){
+				    .resources = "",
+				    .workloads = "{\"name\":\"web\",\"system\":\"http\",\"check\":"
+						 "\"none\",\"nodes\":[\"n1\"],\"clients\":1,"
+						 "\"mode\":\"closed\"}"});
+		ev__armed(&e, "cut", 10000);
+		ev__cleared(&e, "cut", 15000, 5);
+		for (long long ms = 0, back; ms < 30000; ms = back) {
+			const bool hit = ms == 10000 - waited_ms;
+
+			back = hit ? 15000 : ms + (ms == 20000 ? 600 : 100);
+			ev__line(
+				&e,
+				"{\"t_ns\":%1$lld,\"type\":\"op\",\"workload\":\"web\",\"client\":0,"
+				"\"node\":\"n1\",\"op\":\"request\",\"intended_ns\":%2$lld,"
+				"\"invoke_ns\":%2$lld,\"return_ns\":%1$lld,\"outcome\":\"%3$s\"}",
+				back * 1000000, ms * 1000000, hit ? "unknown" : "ok");
+		}
+		ev__phase(&e, 30000, "final");
+		s = ev__complete(&e, 60000);
+		assert_default(s, "requests.failed_excess <= 1%",
+			       waited_ms < 1000 ? "pass" : "fail");
+	}
+}
+
 static void requests_in(int during, int after, const char *verdict)
 {
 	_cleanup_json_ json_t *s = NULL;
@@ -436,6 +469,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_fast_recovery_accepts_no_outage),
 		cmocka_unit_test(a_slow_closed_loop_recovers),
+		cmocka_unit_test(a_slow_request_of_a_closed_loop_meets_the_fault),
 		cmocka_unit_test(an_outage_without_a_fault),
 		cmocka_unit_test(responses_that_become_slow),
 		cmocka_unit_test(latency_replaces_no_default),

@@ -101,6 +101,16 @@ static bool is_own_pace(const struct history_workload *w, const struct history_o
 	       (double)took_ns * x->served <= STALL_FACTOR * x->served_ns;
 }
 
+/* A closed loop that fails fast during a fault sends far more than at its usual pace. */
+static bool is_hurried(const struct history *h, const struct timing *t, const struct history_op *o,
+		       enum request_result result)
+{
+	const size_t k = windows__after(&t->faults, o->intended_ns);
+
+	return h->workloads[o->workload].closed && result == REQUEST_FAILED && k < t->faults.n &&
+	       t->faults.v[k].start_ns <= o->intended_ns;
+}
+
 static void find_outages(const struct history *h, const struct timing *t,
 			 const struct outcomes *outcomes, struct clients *s)
 {
@@ -112,7 +122,8 @@ static void find_outages(const struct history *h, const struct timing *t,
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 
-		state[o.workload].min_ns += o.kind != OP_READ;
+		state[o.workload].min_ns +=
+			o.kind != OP_READ && !is_hurried(h, t, &o, outcomes->result[i]);
 		if (o.kind == OP_READ || outcomes->result[i] != REQUEST_SERVED)
 			continue;
 		state[o.workload].served++;

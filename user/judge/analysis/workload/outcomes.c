@@ -308,6 +308,15 @@ int64_t outcomes__lead_of(const struct outcomes *x, const struct history_op *o, 
 	return outcomes__lead(x, o);
 }
 
+bool outcomes__may_be_hit(const struct outcomes *x, const struct history_op *o, int64_t start_ns)
+{
+	const struct request_series *s = &x->series[request__series(o)];
+	const int64_t waited_ns = start_ns - o->intended_ns;
+
+	return s->response_ns && o->return_ns > start_ns &&
+	       (waited_ns / 2 <= s->slowest_ns || waited_ns / 2 <= s->slowest_later_ns);
+}
+
 int64_t outcomes__time(const struct outcomes *x, const struct timing *t, const struct history_op *o)
 {
 	const size_t i = windows__after(&t->faults, o->intended_ns);

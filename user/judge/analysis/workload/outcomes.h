@@ -62,6 +62,11 @@ int64_t outcomes__lead(const struct outcomes *x, const struct history_op *o);
 /* Returns the same for window @k of timing.faults. */
 int64_t outcomes__lead_of(const struct outcomes *x, const struct history_op *o, size_t k);
 /*
+ * Returns whether @o is of a closed loop, and was in flight at @start_ns without being overdue. Such
+ * a client is most likely found in one of its slowest requests, which a short baseline lacks.
+ */
+bool outcomes__may_be_hit(const struct outcomes *x, const struct history_op *o, int64_t start_ns);
+/*
  * Returns the time that decides in which window @o is: when it was due or, if it was in flight at
  * the start of a fault, that start.
  */

@@ -297,6 +297,8 @@ static struct recovery_time after_heal(const struct goodput_bins *b, const struc
 #define SPARSE_PER_S 100
 /* A difference of this many standard errors is significant. */
 #define SIGNIFICANT 3
+/* With f degrees of freedom, Student's t needs about 1 + STUDENT / f times as many. */
+#define STUDENT 3
 /* A response may take this many times as long as the slowest of a short baseline. */
 #define SLOWEST_FACTOR 2
 
@@ -328,14 +330,27 @@ static bool is_slower(const struct weight_sums *before, const struct weight_sums
 		return false;
 	variance = (relative_spread(before) + relative_spread(after)) / freedom;
 	return log(RECOVERED_CLOSED * after->sum / after->n) >
-	       SIGNIFICANT * sqrt(variance / before->n + variance / after->n);
+	       SIGNIFICANT * (1 + STUDENT / freedom) *
+		       sqrt(variance / before->n + variance / after->n);
 }
 
 struct sparse_series {
 	struct weight_sums before, after; /* the baseline; those due after the heal */
 	int64_t failed_ns;		  /* when the last failure of those ended, or the heal */
 	int64_t held_ns;		  /* the same for the requests in flight at the heal too */
+	/* How long after the heal that was, beyond what the backoff of TCP explains. */
+	int64_t overdue_ns;
 };
+
+/* The next retransmission may come as long after the heal as the request has waited before it. */
+static void note_held(struct sparse_series *s, const struct history_op *o, bool served,
+		      int64_t heal_ns)
+{
+	const int64_t ns = o->return_ns - heal_ns - (served ? heal_ns - o->intended_ns : 0);
+
+	s->held_ns = o->return_ns;
+	s->overdue_ns = ns > s->overdue_ns ? ns : s->overdue_ns;
+}
 
 static struct sparse_series sum_up(const struct history *h, const struct timing *t,
 				   const struct goodput_bins *b, size_t series, struct window w)
@@ -355,7 +370,7 @@ static struct sparse_series sum_up(const struct history *h, const struct timing 
 		else if (served && o.intended_ns >= w.start_ns)
 			weight_sums__add(&s.after, outcomes__weight(b->outcomes, &o));
 		else if (o.return_ns > w.start_ns)
-			s.held_ns = o.return_ns;
+			note_held(&s, &o, served, w.start_ns);
 		if (!served && o.intended_ns >= w.start_ns)
 			s.failed_ns = o.return_ns;
 	}
@@ -381,7 +396,7 @@ static struct recovery_time review_sparse(const struct history *h, const struct 
 	s = sum_up(h, t, b, i, w);
 	ns = s.held_ns - w.start_ns;
 	if (s.failed_ns - w.start_ns > window__length(w) / 2 ||
-	    (ns > window__length(w) / 2 && ns / SLOWEST_FACTOR > b->v[i].lead_ns))
+	    (ns > window__length(w) / 2 && s.overdue_ns / SLOWEST_FACTOR > b->v[i].lead_ns))
 		return x;
 	if (s.after.n && RECOVERED_CLOSED * s.after.sum <= s.after.n)
 		return (struct recovery_time){ns, false};

@@ -6,7 +6,7 @@
  *   pending     requests that a fault held until the run ended, and that then succeeded. They might
  *               have failed in a longer run, so the error rate is only a lower bound
  *   excess      the error rate that no fault explains. A fault explains the failure of a request
- *               that was due while it was active, just before it (outcomes__lead()), or in the 5 to
+ *               that was due while it was active, just before it (outcomes.h), or in the 5 to
  *               10 s after it (recovery.c). Only the due time decides, so an error and a timeout
  *               are treated alike. For each series of requests (outcomes.h), the other requests
  *               give an error rate before the first fault, one after it, and one for every 10 s, so
@@ -190,7 +190,8 @@ static bool is_explained(const struct timing *t, const struct outcomes *x,
 	const size_t k = LOWER_BOUND(t->faults.n, i, recovery->effect_end_ns[i] <= o->intended_ns);
 
 	return k < t->faults.n &&
-	       o->intended_ns >= t->faults.v[k].start_ns - outcomes__lead_of(x, o, k);
+	       (o->intended_ns >= t->faults.v[k].start_ns - outcomes__lead_of(x, o, k) ||
+		outcomes__may_be_hit(x, o, t->faults.v[k].start_ns));
 }
 
 static void tally__add(struct tally *to, struct tally x, int sign)
