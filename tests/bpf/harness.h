@@ -27,7 +27,7 @@
 #include <linux/if_ether.h>
 #include <netinet/in.h>
 
-#include "inject/datapath/chaos_abi_user.h"
+#include "lib/abi.h"
 #include "chaos.skel.h"
 #include "line.skel.h"
 #include "frame.h"

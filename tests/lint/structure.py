@@ -57,6 +57,17 @@ def diagram():
             ["the table is not in the order of MODULES"] * ([n for n in listed if "/" not in n] != modules))
 
 
+def includes():
+    """The linker does not notice a type or a constant that is taken from another module."""
+    allowed = {}
+    for module, deps in re.findall(r"^DEPS_(\w+)\s*:=(.*)", Path("Makefile").read_text(), re.M):
+        inherited = [allowed[name] for name in re.findall(r"DEPS_(\w+)", deps)]
+        allowed[module] = {module, *deps.split()}.union(*inherited)
+    return [f"{path} includes from {module}/" for path in sources()
+            for module in re.findall(r'^#include "(?:\.\./)*(\w+)/', path.read_text(), re.M)
+            if module in allowed and module not in allowed[path.parts[1]]]
+
+
 def tags():
     files = collections.defaultdict(list)
     for path in sources() + sorted(Path("bpf").rglob("*.[ch]")):
@@ -88,6 +99,6 @@ def links():
 
 
 if __name__ == "__main__":
-    check = {f.__name__: f for f in (cycles, diagram, tags, literals, links)}[sys.argv[1]]
+    check = {f.__name__: f for f in (cycles, diagram, includes, tags, literals, links)}[sys.argv[1]]
     for offender in check(*sys.argv[2:]):
         print(offender)

@@ -15,6 +15,7 @@ structure()
 
 is "no call cycle spans more than three files" "" "$(structure cycles "$O")"
 is "the diagram in user/README.md shows the modules of the Makefile, in their order" "" "$(structure diagram)"
+is "a module includes only the modules in its DEPS" "" "$(structure includes)"
 is "no two structs have the same tag" "" "$(structure tags)"
 is "no message is split across string literals" "" "$(structure literals)"
 is "links and paths in documents exist" "" "$(structure links)"

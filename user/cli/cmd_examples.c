@@ -42,9 +42,9 @@ static void add_once(json_t *list, const char *text)
 }
 
 /* A program that Debian lacks has a sentence instead of a package, and is listed by its name. */
-static const char *package_name(const struct lab_need *need)
+static const char *package_name(const struct lab_dependency *dep)
 {
-	return strchr(need->package, ' ') ? need->program : need->package;
+	return strchr(dep->package, ' ') ? dep->program : dep->package;
 }
 
 static void add_library(json_t *list, const char *system, bool only_missing)
@@ -62,7 +62,7 @@ static json_t *packages(const struct experiment *e, bool only_missing)
 
 	for (const struct lab_node *n = e->nodes; n < e->nodes + e->n_nodes; n++)
 		for (size_t i = 0; i < n->n_needs; i++)
-			if (!only_missing || !lab_need__is_installed(&n->needs[i]))
+			if (!only_missing || !lab_dependency__is_installed(&n->needs[i]))
 				add_once(list, package_name(&n->needs[i]));
 	for (size_t i = 0; i < e->n_workloads; i++)
 		add_library(list, e->workloads[i].system, only_missing);

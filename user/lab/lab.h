@@ -26,8 +26,8 @@ struct lab;
 int lab__check(const struct experiment *e, struct error *err);
 /* Is @program in PATH? Searches as execvp() does. */
 bool program__is_installed(const char *program);
-/* Is the program of @need installed? It may also be an absolute path to a directory. */
-bool lab_need__is_installed(const struct lab_need *need);
+/* Is the program of @dep installed? It may also be an absolute path to a directory. */
+bool lab_dependency__is_installed(const struct lab_dependency *dep);
 
 /*
  * Create the namespaces, the bridge, the addresses and the files, but start no command yet.

@@ -71,12 +71,12 @@ bool program__is_installed(const char *program)
 	return false;
 }
 
-bool lab_need__is_installed(const struct lab_need *need)
+bool lab_dependency__is_installed(const struct lab_dependency *dep)
 {
 	struct stat st;
 
-	return (need->program[0] == '/' && !stat(need->program, &st) && S_ISDIR(st.st_mode)) ||
-	       program__is_installed(need->program);
+	return (dep->program[0] == '/' && !stat(dep->program, &st) && S_ISDIR(st.st_mode)) ||
+	       program__is_installed(dep->program);
 }
 
 static void add_missing(struct missing_programs *all, const char *node, const char *program)
@@ -112,7 +112,7 @@ static void check_command(struct missing_programs *m, const struct lab_node *n, 
 static void check_node(struct missing_programs *m, const struct lab_node *n)
 {
 	for (size_t i = 0; i < n->n_needs; i++)
-		if (!lab_need__is_installed(&n->needs[i]))
+		if (!lab_dependency__is_installed(&n->needs[i]))
 			add_missing(m, n->name, n->needs[i].program);
 	for (size_t i = 0; i < n->n_run; i++)
 		check_command(m, n, n->run[i]);

@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "lib/addr.h"
+#include "lib/abi.h"
 
 #include <arpa/inet.h>
 #include <errno.h>
-#include <linux/types.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <string.h>
-
-#include "../../bpf/chaos_abi.h"
 
 bool addr__is_v4(const struct chaos_addr *addr)
 {

@@ -16,7 +16,7 @@
  *                         each input line: `taken T released R held H lost L late_max_us M`
  *   lose                  kills the process: `exit_fd readable flush ERRNO device gone`
  */
-#include "inject/datapath/chaos_abi_user.h"
+#include "lib/abi.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/algo/rng.h"

@@ -153,7 +153,7 @@ static void test_needs(void **state)
 {
 	static char prog[] = "no-such-program-1", package[] = "package-1", sh[] = "sh";
 	static char directory[] = "/usr/lib";
-	struct lab_need needs[] = {{sh, package}, {prog, package}};
+	struct lab_dependency needs[] = {{sh, package}, {prog, package}};
 	struct fixture *f = *state;
 
 	forget(f);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "cli/init/services.h"
 
-#include "inject/datapath/chaos_abi_user.h"
+#include "lib/abi.h"
 #include "inject/selection/selection.h"
 #include "lib/addr.h"
 #include "lib/cleanup.h"

@@ -3,7 +3,7 @@
 #ifndef CHAOS_DATAPATH_CAPTURE_H
 #define CHAOS_DATAPATH_CAPTURE_H
 
-#include "inject/datapath/chaos_abi_user.h"
+#include "lib/abi.h"
 #include "lib/error.h"
 
 #include <stdint.h>

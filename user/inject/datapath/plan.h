@@ -6,7 +6,7 @@
 #ifndef CHAOS_DATAPATH_PLAN_H
 #define CHAOS_DATAPATH_PLAN_H
 
-#include "inject/datapath/chaos_abi_user.h"
+#include "lib/abi.h"
 #include "lib/window.h"
 
 #include <stdbool.h>

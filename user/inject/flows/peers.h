@@ -3,7 +3,7 @@
 #ifndef CHAOS_FLOWS_PEERS_H
 #define CHAOS_FLOWS_PEERS_H
 
-#include "inject/datapath/chaos_abi_user.h"
+#include "lib/abi.h"
 #include "inject/discover/discover.h"
 
 /* A socket of the snapshot. */

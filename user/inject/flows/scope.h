@@ -3,7 +3,7 @@
 #ifndef CHAOS_FLOWS_SCOPE_H
 #define CHAOS_FLOWS_SCOPE_H
 
-#include "inject/datapath/chaos_abi_user.h"
+#include "lib/abi.h"
 #include "inject/discover/discover.h"
 #include "lib/hits.h"
 

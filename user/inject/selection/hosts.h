@@ -6,7 +6,7 @@
 #ifndef CHAOS_HOSTS_H
 #define CHAOS_HOSTS_H
 
-#include "inject/datapath/chaos_abi_user.h"
+#include "lib/abi.h"
 #include "lib/error.h"
 
 #include <stdbool.h>

@@ -28,7 +28,7 @@
 #include "lib/array.h"
 #include "lib/algo/binary_search.h"
 #include "lib/memory.h"
-#include "spec/experiment/experiment.h"
+#include "systems/settle.h"
 
 #include <string.h>
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* netns_scan.c: lists the devices and addresses of a namespace, and reports changes (rtnetlink). */
 #include "lib/os/netns.h"
+#include "lib/abi.h"
 
 #include "lib/addr.h"
 #include "lib/array.h"
@@ -15,8 +16,6 @@
 #include <linux/rtnetlink.h>
 #include <string.h>
 #include <sys/socket.h>
-
-#include "../../../bpf/chaos_abi.h"
 
 /*
  * If something changes during a dump, the dump may be inconsistent, and we try again. After this

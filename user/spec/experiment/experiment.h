@@ -11,6 +11,7 @@
 #include "spec/faults/fault.h"
 #include "systems/consumer.h"
 #include "systems/role.h"
+#include "systems/settle.h"
 #include "systems/topic.h"
 #include "spec/selector/selector.h"
 #include "lib/error.h"
@@ -43,7 +44,7 @@ struct lab_file {
 	struct pos pos;
 };
 
-struct lab_need {
+struct lab_dependency {
 	char *program;
 	char *package; /* Debian package that provides it or, with a space in it, how to get it */
 };
@@ -73,7 +74,7 @@ struct lab_node {
 	size_t *depends_on; /* indices of the nodes that must be ready before it starts; no cycles */
 	size_t n_depends_on;
 	struct ready ready;
-	struct lab_need *needs;
+	struct lab_dependency *needs;
 	size_t n_needs;
 	struct pos pos;
 };
@@ -200,13 +201,6 @@ struct capture_options {
 	char **endpoints;     /* capture at their devices; none: at all devices that have hooks */
 	size_t n_endpoints;
 };
-
-/* How long a run without `settle` waits for the final state, at most. */
-#define SETTLE_MAX_NS (30 * 1000000000LL)
-/* A state is final when it has not changed for this long. */
-#define SETTLE_QUIET_NS (3 * 1000000000LL)
-/* How long a server that does not respond is tried at the end. */
-#define SETTLE_UNRESPONSIVE_NS (10 * 1000000000LL)
 
 struct experiment {
 	char *name;

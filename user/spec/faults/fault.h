@@ -7,7 +7,7 @@
 #ifndef CHAOS_FAULT_H
 #define CHAOS_FAULT_H
 
-#include "inject/datapath/chaos_abi_user.h"
+#include "lib/abi.h"
 #include "lib/error.h"
 #include "spec/options/ports.h"
 #include "spec/options/ramp.h"

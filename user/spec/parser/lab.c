@@ -90,10 +90,10 @@ static void node_needs(struct reader *r, const struct yaml_node *n, void *obj)
 	size_t n_pairs = reader__pairs(r, n, "programs with their Debian packages");
 
 	for (size_t i = 0; i < n_pairs; i++) {
-		struct lab_need *need = ARRAY_ADD(node->needs, node->n_needs);
+		struct lab_dependency *dep = ARRAY_ADD(node->needs, node->n_needs);
 
-		need->program = xstrdup(n->items[2 * i]->text);
-		reader__string(r, n->items[2 * i + 1], "a Debian package", &need->package);
+		dep->program = xstrdup(n->items[2 * i]->text);
+		reader__string(r, n->items[2 * i + 1], "a Debian package", &dep->package);
 	}
 }
 

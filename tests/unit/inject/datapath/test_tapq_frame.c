@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* The conversion of frames: tags, offsets, and frames that are not ours. */
-#include "inject/datapath/chaos_abi_user.h"
+#include "lib/abi.h"
 #include "lib/cleanup.h"
 #include "lib/algo/rng.h"
 #include "inject/datapath/delay_line/tapq_frame.h"

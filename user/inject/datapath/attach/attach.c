@@ -2,7 +2,7 @@
 #include "inject/datapath/attach/attach.h"
 
 #include "inject/datapath/bpf_log.h"
-#include "inject/datapath/chaos_abi_user.h"
+#include "lib/abi.h"
 #include "lib/os/netns.h"
 #include "lib/cleanup.h"
 

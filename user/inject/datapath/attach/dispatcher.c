@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "inject/datapath/attach/dispatcher.h"
 
-#include "inject/datapath/chaos_abi_user.h"
+#include "lib/abi.h"
 #include "lib/cleanup.h"
 
 #include <bpf/bpf.h>

@@ -7,7 +7,7 @@
 #ifndef CHAOS_DATAPATH_PORTS_H
 #define CHAOS_DATAPATH_PORTS_H
 
-#include "inject/datapath/chaos_abi_user.h"
+#include "lib/abi.h"
 
 #include <stdbool.h>
 #include <stddef.h>

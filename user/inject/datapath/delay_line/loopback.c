@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "inject/datapath/delay_line/loopback.h"
 
-#include "inject/datapath/chaos_abi_user.h"
+#include "lib/abi.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/os/netlink.h"

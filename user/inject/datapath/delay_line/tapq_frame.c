@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "inject/datapath/delay_line/tapq_frame.h"
 
-#include "inject/datapath/chaos_abi_user.h"
+#include "lib/abi.h"
 
 #include <arpa/inet.h>
 #include <errno.h>

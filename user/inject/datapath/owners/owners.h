@@ -13,7 +13,7 @@
 #ifndef CHAOS_OWNERS_H
 #define CHAOS_OWNERS_H
 
-#include "inject/datapath/chaos_abi_user.h"
+#include "lib/abi.h"
 #include "lib/error.h"
 
 #include <stddef.h>

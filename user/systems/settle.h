@@ -1,0 +1,13 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* settle.h: when the state of a system counts as final. The observer and the judge must agree. */
+#ifndef CHAOS_SYSTEMS_SETTLE_H
+#define CHAOS_SYSTEMS_SETTLE_H
+
+/* How long a run without `settle` waits for the final state, at most. */
+#define SETTLE_MAX_NS (30 * 1000000000LL)
+/* A state is final when it has not changed for this long. */
+#define SETTLE_QUIET_NS (3 * 1000000000LL)
+/* How long a server that does not respond is tried at the end. */
+#define SETTLE_UNRESPONSIVE_NS (10 * 1000000000LL)
+
+#endif
