@@ -4013,7 +4013,7 @@ spec:
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
-                            description: "Timeout per attempt. With command: how long it may go on after the end of the run, by default 30s. Default: 1s."
+                            description: "Timeout per attempt. With command: how long it may continue after the end of the run, by default 30s. Default: 1s."
                           retry:
                             properties:
                               policy:

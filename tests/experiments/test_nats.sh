@@ -11,7 +11,7 @@ run_experiment nats-stream-leader-isolated
 is "its expectation fails, as intended" 1 "$status"
 holds "the run completed" '.status == "complete"' .status
 holds "one server was cut off" '[.faults[] | select(.hits.dropped > 0)] | length == 1' .faults
-holds "it was the only one that ever led the stream" '.split_brain.resources[0].claims | map(.node) | unique | length == 1' .split_brain
+holds "it was the only leader that the stream ever had" '.split_brain.resources[0].claims | map(.node) | unique | length == 1' .split_brain
 holds "the stream was unavailable" '.expectations[0].verdict == "fail"' .expectations
 holds "the settings are those of the server, except for the file's" \
 	'[.settings[] | select(.name == "storage" or .name == "num_replicas" or .name == "billing: ack_wait") | [.value, .source]] | sort ==

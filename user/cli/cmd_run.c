@@ -314,7 +314,7 @@ static int run_in_one_lab(const struct experiment *e, const struct run_args *arg
 	size_t n = 0;
 	int status;
 
-	a.opts.kept_lab = &lab;
+	a.opts.shared_lab = &lab;
 	status = run_one(e, &a, false);
 	while (lab && status <= EXIT_EXPECTATION && !*a.opts.stop) {
 		const char byte = (char)status;

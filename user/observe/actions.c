@@ -147,14 +147,14 @@ static int expand_command(struct action *a, const struct instance *p, struct err
 {
 	const struct command_fault *c = &a->f->command;
 	char *const shell[] = {(char *)"/bin/sh", (char *)"-c", c->line};
-	_cleanup_free_ char **words = NULL;
-	const int n = c->sh ? (int)ARRAY_SIZE(shell) : argv__split(c->line, &words);
+	_cleanup_free_ char **args = NULL;
+	const int n = c->sh ? (int)ARRAY_SIZE(shell) : argv__split(c->line, &args);
 
 	if (n <= 0)
 		return err__set(err, -EINVAL, "empty command or unterminated quote");
 	a->argv = xcalloc((size_t)n + 1, sizeof(*a->argv));
 	for (int i = 0; i < n; i++) {
-		a->argv[i] = instance__expand(p, c->sh ? shell[i] : words[i], err);
+		a->argv[i] = instance__expand(p, c->sh ? shell[i] : args[i], err);
 		if (!a->argv[i])
 			return -EINVAL;
 	}
@@ -237,7 +237,7 @@ static const char *failure(const struct action *a, const struct action_result *x
 		return buf;
 	}
 	if (x->killed)
-		return "it was still running when its time was up, and was killed";
+		return "it was still running at its timeout, and was killed";
 	if (x->status < 0)
 		return "the process that supervises it has died";
 	return x->status ? exit__describe(x->status, buf, size) : NULL;

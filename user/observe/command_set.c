@@ -68,14 +68,14 @@ static int expand_command(struct active_command *c, struct error *err)
 				      .lookup = look_up,
 				      .lookup_arg = c};
 	char *const shell[] = {(char *)"/bin/sh", (char *)"-c", w->line};
-	_cleanup_free_ char **words = NULL;
-	const int n = w->sh ? (int)ARRAY_SIZE(shell) : argv__split(w->line, &words);
+	_cleanup_free_ char **args = NULL;
+	const int n = w->sh ? (int)ARRAY_SIZE(shell) : argv__split(w->line, &args);
 
 	if (n <= 0)
 		return err__set(err, -EINVAL, "empty command or unterminated quote");
 	c->job.argv = xcalloc((size_t)n + 1, sizeof(*c->job.argv));
 	for (int i = 0; i < n; i++) {
-		c->job.argv[i] = request_variables__expand(&v, w->sh ? shell[i] : words[i], err);
+		c->job.argv[i] = request_variables__expand(&v, w->sh ? shell[i] : args[i], err);
 		if (!c->job.argv[i])
 			return -EINVAL;
 	}

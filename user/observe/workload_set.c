@@ -29,8 +29,8 @@ struct active_workload {
 	struct instance_clients *clients;
 	struct load_instance *configs;
 	size_t n_instances;
-	const struct instance *target, *second; /* or NULL; see load_config.second_ip */
-	char target_ip[46], second_ip[46];	/* the addresses that the clients use */
+	const struct instance *target, *aux; /* or NULL; see load_config.aux_ip */
+	char target_ip[46], aux_ip[46];	     /* the addresses that the clients use */
 	bool too_few; /* the user was warned that the clients cannot reach the rate */
 };
 
@@ -138,7 +138,7 @@ static int list_instances(struct workload_set *ws, struct active_workload *aw, s
 static void copy_addresses(struct active_workload *aw)
 {
 	snprintf(aw->target_ip, sizeof(aw->target_ip), "%s", aw->target ? aw->target->ip : "");
-	snprintf(aw->second_ip, sizeof(aw->second_ip), "%s", aw->second ? aw->second->ip : "");
+	snprintf(aw->aux_ip, sizeof(aw->aux_ip), "%s", aw->aux ? aw->aux->ip : "");
 }
 
 /*
@@ -167,7 +167,7 @@ static int find_servers(const struct workload_set *ws, struct active_workload *a
 	r = find_server(ws, w, w->target, &aw->target, err);
 	if (r)
 		return r;
-	return find_server(ws, w, w->resource ?: w->read_from, &aw->second, err);
+	return find_server(ws, w, w->resource ?: w->read_from, &aw->aux, err);
 }
 
 static const struct load *find_load(const struct workload_set *ws, const char *name)
@@ -215,7 +215,7 @@ static int open_workload(struct workload_set *ws, struct active_workload *aw, in
 		.log = log,
 		.instances = aw->configs,
 		.n_instances = aw->n_instances,
-		.second_ip = aw->second ? aw->second_ip : NULL,
+		.aux_ip = aw->aux ? aw->aux_ip : NULL,
 		.seed = ws->cfg->e->seed,
 		.ready_by_ns = deadline_ns,
 		.stop = ws->cfg->cancel,
@@ -248,7 +248,7 @@ static int restart_clients(struct active_workload *aw, size_t i, struct error *e
 	r = configure_clients(aw, i, err);
 	if (r)
 		return r;
-	return load__resume(aw->load, i, &aw->configs[i], aw->second ? aw->second_ip : NULL, err);
+	return load__resume(aw->load, i, &aw->configs[i], aw->aux ? aw->aux_ip : NULL, err);
 }
 
 static void resume_clients(struct workload_set *ws, struct active_workload *aw, size_t i)
@@ -270,7 +270,7 @@ static void update_workload(struct workload_set *ws, struct active_workload *aw)
 {
 	bool moved =
 		(aw->target && *aw->target->ip && strcmp(aw->target_ip, aw->target->ip) != 0) ||
-		(aw->second && *aw->second->ip && strcmp(aw->second_ip, aw->second->ip) != 0);
+		(aw->aux && *aw->aux->ip && strcmp(aw->aux_ip, aw->aux->ip) != 0);
 
 	for (size_t i = 0; i < aw->n_instances; i++) {
 		const struct instance *p = aw->clients[i].instance;

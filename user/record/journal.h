@@ -33,7 +33,7 @@ void journal__free(struct journal *j);
 
 /* ---- run time ---- */
 
-/* Makes the present moment run time 0. */
+/* Sets run time 0 to now. */
 void journal__start_now(struct journal *j);
 /*
  * Makes @realtime_ns run time 0. Runs on several hosts agree on a start in CLOCK_REALTIME, which

@@ -179,7 +179,7 @@ static int create_injector_and_observer(struct run *run, struct error *err)
 
 static int set_up(struct run *run, struct error *err)
 {
-	const bool lab_is_running = run->opts->kept_lab && *run->opts->kept_lab;
+	const bool lab_is_running = run->opts->shared_lab && *run->opts->shared_lab;
 	struct injector_hooks hooks;
 	int r;
 
@@ -191,7 +191,7 @@ static int set_up(struct run *run, struct error *err)
 		return r;
 	if (lab_is_running) {
 		start_control_thread(run, PHASE_LAB);
-		run->lab = TAKE_PTR(*run->opts->kept_lab);
+		run->lab = TAKE_PTR(*run->opts->shared_lab);
 	} else if (run->e->has_lab) {
 		start_control_thread(run, PHASE_LAB);
 		r = lab__create(run->e, run->dir, on_progress, run, &run->lab, err);
@@ -365,7 +365,7 @@ static void arm(struct run *run, int64_t now)
 	injector__arm(run->injector, now);
 }
 
-/* Run time 0 is the moment at which all servers have responded. */
+/* Run time 0 is when all servers have responded. */
 static int start_when_ready(struct run *run, struct error *err)
 {
 	int r;
@@ -379,7 +379,7 @@ static int start_when_ready(struct run *run, struct error *err)
 		return r;
 	control__stop_thread(run->control);
 
-	/* Both the record and the kernel's windows count from this moment. */
+	/* Both the record and the kernel's windows count from now. */
 	journal__start_now(run->journal);
 	/* Arm the faults first, because starting the analysis and the probes may take long. */
 	arm(run, journal__now(run->journal));
@@ -637,8 +637,8 @@ static void tear_down(struct run *run)
 	observer__detach(run->observer);
 	injector__detach(run->injector);
 	log_collector__stop(TAKE_PTR(run->logs));
-	if (run->lab && run->opts->kept_lab && journal__outcome(run->journal) == RUN_COMPLETE)
-		*run->opts->kept_lab = TAKE_PTR(run->lab);
+	if (run->lab && run->opts->shared_lab && journal__outcome(run->journal) == RUN_COMPLETE)
+		*run->opts->shared_lab = TAKE_PTR(run->lab);
 	lab__destroy(TAKE_PTR(run->lab));
 }
 

@@ -35,7 +35,7 @@ enum {
  *
  *   id, name, dir, phase, mechanism, warnings [string], lost_events
  *   t_s         run time
- *   at_ns       the same moment in CLOCK_MONOTONIC
+ *   at_ns       the same point in time in CLOCK_MONOTONIC
  *   duration_s  null if the run lasts until it is stopped
  *   faults      [{name, active, start_s, end_s, until_ns, matched, dropped, effects,
  *                 hits {counter: n}, mechanism, first_hit_at_s, cleared_at_s}]
@@ -109,11 +109,11 @@ struct run_options {
 	const char *node; /* this node of a cluster, for the record; or NULL */
 	const struct run_coordinator *coordinator; /* or NULL */
 	/*
-	 * If set, a run that completes leaves its lab running in *@kept_lab, and one that finds a lab
+	 * If set, a run that completes leaves its lab running in *@shared_lab, and one that finds a lab
 	 * there uses it. All these experiments must have the same nodes and no clock or disk faults,
 	 * and must outlive the lab, which the caller destroys.
 	 */
-	struct lab **kept_lab;
+	struct lab **shared_lab;
 	enum dp_attach_mode mode;
 	enum dp_queue_mode queue;
 	enum dp_rcu_mode rcu;

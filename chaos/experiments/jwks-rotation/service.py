@@ -10,9 +10,9 @@ fetching = {}  # port -> the fetch in flight
 async def fetch(port):
     reader, writer = await asyncio.open_connection(sys.argv[1], port)
     writer.write(b"GET /.well-known/jwks.json HTTP/1.1\r\nHost: issuer\r\n\r\n")
-    answer = await reader.read()
+    response = await reader.read()
     writer.close()
-    known[port].add(answer.split(b"\r\n\r\n")[1])
+    known[port].add(response.split(b"\r\n\r\n")[1])
 
 
 async def check(port, key):

@@ -315,8 +315,8 @@ defect('herd: a server that hangs is metastable', HERD + 'metastable.c', 'else i
 defect('herd: a server that returns 500 is metastable', HERD + 'metastable.c', 'fails_fast(h, x, m->workload))\n\t\treturn;',
        'fails_fast(h, x, m->workload))\n\t\tm->metastable = !!(m->overload.service = "n1");', family='overload',
        caught_by='herd.metastable')
-defect('herd: a new connection after a failure is a retry', HERD + 'retries.c', 'return fmax(usual * growth, sent);',
-       'return before->of[BINS_SYN] + 0 * usual * growth * sent;', family='crowd', caught_by='herd.kind')
+defect('herd: a new connection after a failure is a retry', HERD + 'retries.c', 'return fmax(base * growth, sent);',
+       'return before->of[BINS_SYN] + 0 * base * growth * sent;', family='crowd', caught_by='herd.kind')
 defect('herd: the first attempts of a workload are a flood', HERD + 'connections.c', '(int64_t)fmax(0, rest);',
        'c->all.v[i] + 0 * (int64_t)rest;', family='crowd', caught_by='herd.kind')
 defect('herd: the timeout of a workload is a period of the system', HERD + 'classify.c', '(generated)\n\t\treturn PERIOD_GENERATOR;',

@@ -316,7 +316,7 @@ def _(t):
 
 @fact
 def implausible(t):
-    """The nodes that led in a lower epoch than before."""
+    """The nodes that were leader in a lower epoch than before."""
     return {b.node for a, b in itertools.combinations(claims(t), 2) if a.node == b.node and a.epoch and b.epoch < a.epoch}
 
 
@@ -509,7 +509,7 @@ def _(t):
     if failovers(t) is ANY:
         return ANY
     last = failovers(t)[-1] if failovers(t) else None
-    return last and (f'{last.new.node} (took over|led)' if last.new else f'{last.old.node} stopped claiming')
+    return last and (f'{last.new.node} (took over|became leader)' if last.new else f'{last.old.node} stopped claiming')
 
 
 @fact
@@ -547,7 +547,7 @@ def leaderless_in_all(t):
 @prop
 def a_resource_without_a_leader_never_passes(t, run):
     if t.s['roles'] and not t.entries('lead') and not t.s['allow'] and not t.s['expect'] and run.summary['verdict'] == 'pass':
-        yield 'nobody ever led'
+        yield 'there never was a leader'
 
 
 metric('availability.leaderless_s')(of_roles(leaderless_in_all))

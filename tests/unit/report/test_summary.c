@@ -267,7 +267,7 @@ static void nobody_leads(void **state)
 	s = ev__until(&e, 30000, "final");
 	assert_true(ev__says(
 		s,
-		"No node led db for 2.9 s from +21.0 s, while no fault of this run was active."));
+		"There was no leader of db for 2.9 s from +21.0 s, while no fault of this run was active."));
 	assert_true(ev__says(s, "No split brain: at no time did two nodes certainly claim db."));
 }
 

@@ -81,7 +81,7 @@ static void print_overloaded(void)
 {
 	if (!cli_quiet)
 		printf("      Availability is poor in some runs without faults too. "
-		       "From now on a trial that only hurts availability is inconclusive.\n");
+		       "From now on a trial that only affects availability is inconclusive.\n");
 }
 
 static const struct search_ui progress_ui = {.resumed = print_resumed,

@@ -227,7 +227,7 @@ static int users_endpoint(const struct snapshot *s, const char *text, json_t **r
  * users in its namespace. That does not matter if they request only this service: then they run in
  * its endpoint. Returns the endpoint of the users.
  */
-static const char *place_users(json_t *endpoints, const char *service, const char *url)
+static const char *add_users_endpoint(json_t *endpoints, const char *service, const char *url)
 {
 	if (!*service)
 		return EXPLORE_USER;
@@ -270,12 +270,13 @@ int explore_services__experiment(const struct explore_services *x, uint64_t seed
 		if (r)
 			return r;
 	}
-	doc = json_pack(
-		"{s:s,s:s,s:{s:s},s:{s:s,s:b,s:O,s:{s:[{s:s,s:s,s:s,s:s,s:i,s:s}]}}}", "apiVersion",
-		"netchaos.dev/v1alpha1", "kind", "Experiment", "metadata", "name", "links", "spec",
-		"duration", "4s", "allowHost", allow_host, "endpoints", endpoints, "observe",
-		"workloads", "name", "visit", "system", "http", "url", x->url, "endpoints",
-		place_users(endpoints, users.service, x->url), "clients", 10, "rate", "10/s");
+	doc = json_pack("{s:s,s:s,s:{s:s},s:{s:s,s:b,s:O,s:{s:[{s:s,s:s,s:s,s:s,s:i,s:s}]}}}",
+			"apiVersion", "netchaos.dev/v1alpha1", "kind", "Experiment", "metadata",
+			"name", "links", "spec", "duration", "4s", "allowHost", allow_host,
+			"endpoints", endpoints, "observe", "workloads", "name", "visit", "system",
+			"http", "url", x->url, "endpoints",
+			add_users_endpoint(endpoints, users.service, x->url), "clients", 10, "rate",
+			"10/s");
 	text = inject__serialize(doc);
 	return experiment__parse("links", text, strlen(text), seed, ret, err);
 }

@@ -117,7 +117,8 @@ static int execute(const struct experiment *e, struct run_options *opts,
 		status = EXIT_PASS;
 	else if (status <= EXIT_EXPECTATION && how->command &&
 		 !inject_command__has_exited(how->command))
-		fprintf(stderr, "chaos: the fault has ended, and the command goes on without it\n");
+		fprintf(stderr,
+			"chaos: the fault has ended, and the command continues without it\n");
 	if (status == EXIT_EXPECTATION) /* the experiment has no expectations */
 		status = EXIT_PASS;
 	if (status == EXIT_PASS && !how->allow_idle && res.faults && hit_nothing(e, res.faults)) {

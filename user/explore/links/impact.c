@@ -270,13 +270,13 @@ static bool has_element(const json_t *list, const json_t *x, const char *key, co
 /* A worker that gives up at the first error may exit with status 0, so every status counts. */
 static json_t *killed_servers(const json_t *summary, const json_t *control, int64_t from_ns)
 {
-	const json_t *usual = json_object_get(json_object_get(control, "servers"), "exits");
+	const json_t *control_exits = json_object_get(json_object_get(control, "servers"), "exits");
 	json_t *killed = json_array(), *x;
 	size_t i;
 
 	json_array_foreach(json_object_get(json_object_get(summary, "servers"), "exits"), i, x)
 		if (json__number(x, "at_s", 0) * NS_PER_S >= (double)from_ns &&
-		    !has_element(usual, x, "node", "command"))
+		    !has_element(control_exits, x, "node", "command"))
 			json_array_append(killed, x);
 	return killed;
 }

@@ -33,7 +33,7 @@ static json_t *any_trial(bool shown, bool all_known, bool value)
 
 void link__aggregate(json_t *link)
 {
-	bool all_known = true, hangs = false, no_recovery = false, harmed = false;
+	bool all_known = true, hangs = false, no_recovery = false, impacted = false;
 	bool failed = false, passed = true;
 	double retries = 0;
 	size_t i, killed = 0;
@@ -53,7 +53,7 @@ void link__aggregate(json_t *link)
 			continue;
 		hangs |= impact == IMPACT_HANGS;
 		no_recovery |= impact == IMPACT_NO_RECOVERY;
-		harmed |= impact > IMPACT_SLOWER;
+		impacted |= impact > IMPACT_SLOWER;
 		if (json__number(f, "retries", 0) > retries)
 			retries = json__number(f, "retries", 0);
 	}
@@ -61,7 +61,7 @@ void link__aggregate(json_t *link)
 			    failed || passed ? json_string(failed ? "fail" : "pass") : json_null());
 	json_object_set_new(link, "killed",
 			    killed || all_known ? json_integer((json_int_t)killed) : json_null());
-	json_object_set_new(link, "survives", any_trial(harmed || killed, all_known, false));
+	json_object_set_new(link, "survives", any_trial(impacted || killed, all_known, false));
 	json_object_set_new(link, "hangs", any_trial(hangs, all_known, true));
 	json_object_set_new(link, "recovers", any_trial(no_recovery, all_known, false));
 	json_object_set_new(link, "retries", json_real(retries));
@@ -69,7 +69,7 @@ void link__aggregate(json_t *link)
 		json_object_set_new(link, "retries", json_null());
 }
 
-/* Returns why each run has no verdict, unless it has shown harm nevertheless. */
+/* Returns why each run has no verdict, unless it has shown an impact nevertheless. */
 static json_t *inconclusive_runs(const json_t *summary)
 {
 	json_t *reasons = json_array();

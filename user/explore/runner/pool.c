@@ -23,7 +23,7 @@
 struct local_run {
 	pid_t pid; /* 0: the slot is free */
 	int fd;	   /* pidfd */
-	int sock;  /* standard input of a process that keeps its lab, or -1 */
+	int sock;  /* standard input of a process that reuses its lab, or -1 */
 	unsigned int lab_runs;
 	size_t id; /* of the current or the last run */
 	char *dir; /* NULL: the run has ended, and the process waits for the next */
@@ -89,7 +89,7 @@ static void local_pool__drop_lab(struct pool *p, size_t id)
 }
 
 /*
- * Start `chaos run` for @file, with its output in @log. It keeps its lab unless @sock is -1. Returns
+ * Start `chaos run` for @file, with its output in @log. It reuses its lab unless @sock is -1. Returns
  * its pid or a negative errno.
  */
 static pid_t run(const struct local_pool *h, const char *dir, const char *file, int log, int sock)

@@ -44,7 +44,7 @@ struct pool {
 	/* The implementation, called by the functions below. */
 	int (*start)(struct pool *p, const char *dir, const char *yaml, size_t id,
 		     struct error *err);
-	/* These two are NULL if the pool cannot keep labs. */
+	/* These two are NULL if the pool cannot reuse labs. */
 	int (*start_shared)(struct pool *p, const char *dir, const char *yaml, size_t id,
 			    struct error *err);
 	void (*drop_lab)(struct pool *p, size_t id);
@@ -86,7 +86,7 @@ int pool__start(struct pool *p, const char *dir, const char *yaml, const char *f
 /*
  * The same, but in the lab that an earlier such run has left, if there is one. The lab then keeps
  * running until pool__drop_lab() is called with the @id of its last run, or its slot is needed. See
- * run_options.kept_lab for which experiments may share a lab. In a cluster no lab is kept.
+ * run_options.shared_lab for which experiments may share a lab. In a cluster no lab is reused.
  */
 int pool__start_shared(struct pool *p, const char *dir, const char *yaml, const char *faults,
 		       size_t id, struct error *err);

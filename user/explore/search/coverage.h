@@ -9,7 +9,7 @@
 
 /*
  * Returns {name, classes: [sentence], kinds: [description], trials: [{id, dir, verdict, broke, words,
- * faults: [{kind, moment, for_s, wait_s}]}]}, a new reference. `classes` says which classes of trials
+ * faults: [{kind, moment, for_s, wait_s}]}]}, a new reference. `moment` is the trigger. `classes` says which classes of trials
  * were tried, and how long the rest would take with @jobs at a time. A kind is a fault type with the
  * servers that it targets; `kind` is an index into `kinds`.
  */

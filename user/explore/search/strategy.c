@@ -396,7 +396,7 @@ static void extend(struct trial_choice *c, size_t i, const struct fault_kinds *k
 	const int novelty = was_novel(c->s, i) ? COST_NOVEL : 0;
 
 	/*
-	 * Extend only trials that passed or hurt only availability, which host load may have
+	 * Extend only trials that passed or affected only availability, which host load may have
 	 * caused.
 	 */
 	if (!t.n || t.n == TRIAL_FAULTS || before->origin != ORIGIN_SEARCH ||
@@ -443,7 +443,7 @@ static void consider_singles(struct trial_choice *c, const struct fault_kinds *k
 }
 
 /*
- * Consider trials in which followers fall behind, and the leader fails at the moment when they are
+ * Consider trials in which followers fall behind, and the leader fails just when they are
  * back. Each of the two faults is harmless alone, but only stale servers are left to elect.
  */
 static void consider_stale_followers(struct trial_choice *c)

@@ -134,7 +134,7 @@ static bool has_settled(const struct trial *trial, const struct trial_result *re
 	       !has_action(trial, 1u << TRIAL_KILL | 1u << TRIAL_RESTART);
 }
 
-/* Keep or drop the lab of a run that has ended. Returns true if the trial needs a fresh one. */
+/* Reuse or destroy the lab of a run that has ended. Returns true if the trial needs a fresh one. */
 static bool release_lab(struct trials *t, const struct pool_result *res,
 			const struct trial_result *result)
 {

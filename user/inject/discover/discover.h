@@ -305,7 +305,7 @@ enum change_kind { CHANGE_STARTED, CHANGE_EXEC, CHANGE_EXITED, CHANGE_RENAMED };
 struct change {
 	enum change_kind kind;
 	pid_t pid;  /* the thread group ID */
-	pid_t ppid; /* CHANGE_STARTED: its parent at that moment */
+	pid_t ppid; /* CHANGE_STARTED: its parent at that time */
 	int status; /* CHANGE_EXITED: as from waitpid() */
 };
 

@@ -301,7 +301,7 @@ unsigned int process_faults__begin(struct process_faults *pf, size_t fault, int6
 			    ? ptrace_stop__begin(outside.v, outside.n, &fs->stopped)
 			    : (int)outside.n;
 	for (size_t i = 0; i < outside.n && has_type(f, FAULT_KILL); i++)
-		server_exits__blame(pf->ctx->exits, outside.v[i], f->name);
+		server_exits__attribute(pf->ctx->exits, outside.v[i], f->name);
 	free(outside.v);
 	if (r < 0)
 		journal__impair_now(

@@ -31,7 +31,7 @@ struct rate_check {
 };
 
 /* The lowest bandwidth that @f allows, in bytes per second, or 0 if it has no rate. */
-static double asked_for(const struct fault *f)
+static double requested_rate(const struct fault *f)
 {
 	return fmin(f->rate.bytes_per_s.from, f->rate.bytes_per_s.to);
 }
@@ -43,7 +43,7 @@ struct rate_check *rate_check__new(const struct inject_context *ctx)
 	c->ctx = ctx;
 	c->faults = xcalloc(ctx->e->n_faults + 1, sizeof(*c->faults));
 	for (size_t i = 0; i < ctx->e->n_faults; i++)
-		c->any |= asked_for(&ctx->e->faults[i]) > CARRIED_MIN_BYTES_PER_S;
+		c->any |= requested_rate(&ctx->e->faults[i]) > CARRIED_MIN_BYTES_PER_S;
 	return c;
 }
 
@@ -68,8 +68,8 @@ static void record_limit(const struct rate_check *c, const struct fault *f,
 	const double gbit = 8 / 1e9;
 
 	journal__impair(c->ctx->journal, &event,
-			"%s: asked for %.3g Gbit/s; this machine shaped %.2g Gbit/s", f->name,
-			asked_for(f) * gbit,
+			"%s: requested %.3g Gbit/s; this machine shaped %.2g Gbit/s", f->name,
+			requested_rate(f) * gbit,
 			per_second(s->bytes - s->from_bytes, now - s->from_ns) * gbit);
 }
 
@@ -84,7 +84,7 @@ static void sample_fault(struct rate_check *c, const struct fault_state *fs, boo
 	s->bytes = fs->total.matched_bytes;
 	carried = per_second(s->bytes - before, now - c->sampled_ns);
 	if (!busy || !fs->active || fs->started_ns > c->sampled_ns ||
-	    carried < CARRIED_MIN_BYTES_PER_S || carried >= REACHED_RATIO * asked_for(fs->f)) {
+	    carried < CARRIED_MIN_BYTES_PER_S || carried >= REACHED_RATIO * requested_rate(fs->f)) {
 		s->limited = 0;
 		return;
 	}

@@ -233,7 +233,7 @@ static const char *find_leader(const struct timeline *tl, const char *resource, 
 	return tl->ctx->hooks.leader(tl->ctx->hooks.arg, resource, except);
 }
 
-/* Returns true if there is a leader other than the one that led when the fault started to wait. */
+/* Returns true if there is a leader other than the one that was leader when the fault started to wait. */
 static bool leader_changed(const struct timeline *tl, struct fault_state *fs, const char *resource)
 {
 	if (!fs->leader)

@@ -142,7 +142,7 @@ size_t server_exits__count(const struct server_exits *x)
 	return x ? x->n : 0;
 }
 
-void server_exits__blame(struct server_exits *x, pid_t pid, const char *fault)
+void server_exits__attribute(struct server_exits *x, pid_t pid, const char *fault)
 {
 	struct watched_server *w = find(x, pid);
 

@@ -27,7 +27,7 @@ void server_exits__free(struct server_exits *x);
 size_t server_exits__count(const struct server_exits *x);
 
 /* The fault named @fault, a borrowed string, has killed process @pid. */
-void server_exits__blame(struct server_exits *x, pid_t pid, const char *fault);
+void server_exits__attribute(struct server_exits *x, pid_t pid, const char *fault);
 
 /* Records the exits among @c, with their status. */
 void server_exits__read(struct server_exits *x, const struct changes *c);

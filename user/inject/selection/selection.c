@@ -15,7 +15,7 @@
 #include <signal.h>
 #include <string.h>
 
-/* What a selector matches at one moment: a member without its names. */
+/* What a selector matches at one point in time: a member without its names. */
 struct selector_match {
 	struct dp_member m;
 	struct discover_match match;

@@ -14,26 +14,26 @@ static const struct consumption *consumption_of(const struct finding *f)
 	return &f->a->consumers[f->index];
 }
 
-static void say_subject(struct finding *f)
+static void describe_subject(struct finding *f)
 {
 	const struct history_consumers *plan = consumption_of(f)->plan;
 
-	finding__say(f, "%s %s ", plan->group ? "Consumer group" : "Consumers", plan->name);
+	finding__add(f, "%s %s ", plan->group ? "Consumer group" : "Consumers", plan->name);
 }
 
-static void say_first(struct finding *f, const struct history_consumer_event *e)
+static void describe_first(struct finding *f, const struct history_consumer_event *e)
 {
-	finding__say(f, "; the first was value %lld at offset %lld of partition %d, on %s at %s",
+	finding__add(f, "; the first was value %lld at offset %lld of partition %d, on %s at %s",
 		     (long long)e->value, (long long)e->offset, e->partition,
 		     history__node(f->h, e->node), as_time(e->t_ns).v);
 }
 
-static void say_last_error(struct finding *f)
+static void describe_last_error(struct finding *f)
 {
 	const struct history_consumer_event *e = consumption_of(f)->last_error;
 
 	if (e)
-		finding__say(f, "; the last error was on %s at %s: %.200s",
+		finding__add(f, "; the last error was on %s at %s: %.200s",
 			     history__node(f->h, e->node), as_time(e->t_ns).v, e->error);
 }
 
@@ -48,8 +48,8 @@ static void missed(struct finding *f)
 
 	if (!x->missed)
 		return;
-	say_subject(f);
-	finding__say(f,
+	describe_subject(f);
+	finding__add(f,
 		     "skipped %s%s that the log has; the first was value %lld, acknowledged at %s",
 		     x->pending ? "at least " : "", count_of(f, ".missed").v,
 		     (long long)x->first_missed, as_time(x->first_missed_ns).v);
@@ -61,28 +61,28 @@ static void behind(struct finding *f)
 
 	if (x->missed || !x->pending)
 		return;
-	say_subject(f);
-	finding__say(f, "had yet to receive %s when the run stopped waiting (see `settle`)",
+	describe_subject(f);
+	finding__add(f, "had yet to receive %s when the run stopped waiting (see `settle`)",
 		     count_of(f, ".missed").v);
-	say_last_error(f);
+	describe_last_error(f);
 }
 
 static void unexpected(struct finding *f)
 {
 	if (!finding__count(f, ".unexpected"))
 		return;
-	say_subject(f);
-	finding__say(f, "received %s that no producer sent", count_of(f, ".unexpected").v);
-	say_first(f, consumption_of(f)->first_unexpected);
+	describe_subject(f);
+	finding__add(f, "received %s that no producer sent", count_of(f, ".unexpected").v);
+	describe_first(f, consumption_of(f)->first_unexpected);
 }
 
 static void reordered(struct finding *f)
 {
 	if (!consumption_of(f)->plan->ordered || !finding__count(f, ".reordered"))
 		return;
-	say_subject(f);
-	finding__say(f, "received %s out of order", count_of(f, ".reordered").v);
-	say_first(f, consumption_of(f)->first_reordered);
+	describe_subject(f);
+	finding__add(f, "received %s out of order", count_of(f, ".reordered").v);
+	describe_first(f, consumption_of(f)->first_reordered);
 }
 
 static void stalled(struct finding *f)
@@ -91,24 +91,24 @@ static void stalled(struct finding *f)
 
 	if (finding__ns(f, ".stall_s") < NOTABLE_STALL_NS)
 		return;
-	say_subject(f);
-	finding__say(f, "stalled for %s from %s, while acknowledged messages waited",
+	describe_subject(f);
+	finding__add(f, "stalled for %s from %s, while acknowledged messages waited",
 		     finding__seconds(f, ".stall_s").v, as_time(x->stall_from_ns).v);
 	if (x->stall_end)
-		finding__say(f, " in partition %d for the consumer on %s", x->stall_end->partition,
+		finding__add(f, " in partition %d for the consumer on %s", x->stall_end->partition,
 			     history__node(f->h, (x->stall_before ?: x->stall_end)->node));
 	if (x->stall_end && x->stall_before && x->stall_before->client != x->stall_end->client)
-		finding__say(f, ", until another consumer on %s took over",
+		finding__add(f, ", until another consumer on %s took over",
 			     history__node(f->h, x->stall_end->node));
-	finding__say(f, "; the lag reached %s", count_of(f, ".lag").v);
+	finding__add(f, "; the lag reached %s", count_of(f, ".lag").v);
 }
 
 static void duplicates(struct finding *f)
 {
 	if (!finding__count(f, ".duplicates"))
 		return;
-	say_subject(f);
-	finding__say(
+	describe_subject(f);
+	finding__add(
 		f,
 		"received %s, which at-least-once delivery allows, so processing must be idempotent",
 		as_plural(finding__count(f, ".duplicates"), "duplicate", "duplicates").v);
@@ -118,8 +118,8 @@ static void rebalanced(struct finding *f)
 {
 	if (!finding__count(f, ".rebalances"))
 		return;
-	say_subject(f);
-	finding__say(f, "had %s",
+	describe_subject(f);
+	finding__add(f, "had %s",
 		     as_plural(finding__count(f, ".rebalances"), "rebalance", "rebalances").v);
 }
 
@@ -127,8 +127,8 @@ static void complete(struct finding *f)
 {
 	if (finding__count(f, ".missed"))
 		return;
-	say_subject(f);
-	finding__say(f, "missed no message of the log; the median delivery delay was %s",
+	describe_subject(f);
+	finding__add(f, "missed no message of the log; the median delivery delay was %s",
 		     as_seconds(llround(finding__number(f, ".delay_ms.p50") * NS_PER_MS)).v);
 }
 

@@ -23,10 +23,10 @@ static void by_sides(struct finding *f, int64_t lost)
 		if (!n)
 			continue;
 		if (n == lost) {
-			finding__say(f, ", all %s %s", by, side);
+			finding__add(f, ", all %s %s", by, side);
 			return;
 		}
-		finding__say(f, ", %s%s%s (%s)", first ? by : "", first ? " " : "", side,
+		finding__add(f, ", %s%s%s (%s)", first ? by : "", first ? " " : "", side,
 			     as_count(n).v);
 		first = false;
 	}
@@ -39,15 +39,15 @@ static void lost_writes(struct finding *f)
 
 	if (!lost || f->a->writes.all.lost_at_most)
 		return;
-	finding__say(f, "%s%s of %s (%.1f %%) %s", f->a->writes.lost_at_least ? "At least " : "",
+	finding__add(f, "%s%s of %s (%.1f %%) %s", f->a->writes.lost_at_least ? "At least " : "",
 		     as_count(lost).v,
 		     as_plural(acked, "acknowledged write", "acknowledged writes").v,
 		     100.0 * (double)lost / (double)acked, lost == 1 ? "was lost" : "were lost");
 	by_sides(f, lost);
-	finding__say(f, "%s%s", lost == 1 ? " at " : " between ",
+	finding__add(f, "%s%s", lost == 1 ? " at " : " between ",
 		     as_time(finding__ns(f, "writes.lost_window_s[0]")).v);
 	if (lost > 1)
-		finding__say(f, " and %s", as_time(finding__ns(f, "writes.lost_window_s[1]")).v);
+		finding__add(f, " and %s", as_time(finding__ns(f, "writes.lost_window_s[1]")).v);
 }
 
 static void missing_writes(struct finding *f)
@@ -55,7 +55,7 @@ static void missing_writes(struct finding *f)
 	int64_t n = finding__count(f, "writes.lost");
 
 	if (f->a->writes.all.lost_at_most)
-		finding__say(f, "The final reads lack %s of %s, which does not prove a loss: %s",
+		finding__add(f, "The final reads lack %s of %s, which does not prove a loss: %s",
 			     as_count(n).v,
 			     as_plural(finding__count(f, "writes.set_acked"), "acknowledged write",
 				       "acknowledged writes")
@@ -68,7 +68,7 @@ static void unreplicated_writes(struct finding *f)
 	int64_t n = finding__count(f, "writes.unreplicated");
 
 	if (n)
-		finding__say(f, "%s%s of %s reached only some of the replicas",
+		finding__add(f, "%s%s of %s reached only some of the replicas",
 			     f->a->writes.all.unresponsive ? "At least " : "", as_count(n).v,
 			     as_plural(finding__count(f, "writes.set_acked"), "acknowledged write",
 				       "acknowledged writes")
@@ -82,10 +82,10 @@ static void duplicated_writes(struct finding *f)
 
 	if (!n)
 		return;
-	finding__say(f, "%s in the final reads more than once",
+	finding__add(f, "%s in the final reads more than once",
 		     as_plural(n, "value is", "values are").v);
 	if (retried)
-		finding__say(f, "; the clients had retried the writes of %s of them",
+		finding__add(f, "; the clients had retried the writes of %s of them",
 			     as_count(retried).v);
 }
 
@@ -94,7 +94,7 @@ static void vanished_writes(struct finding *f)
 	int64_t n = finding__count(f, "writes.vanished");
 
 	if (n && !f->a->writes.all.vanished_at_most)
-		finding__say(
+		finding__add(
 			f, "%s read, but on no replica at the end",
 			as_plural(n, "unacknowledged write was", "unacknowledged writes were").v);
 }
@@ -104,7 +104,7 @@ static void failed_present(struct finding *f)
 	int64_t n = finding__count(f, "writes.failed_present");
 
 	if (n)
-		finding__say(f, "%s took effect although %s definitely failed",
+		finding__add(f, "%s took effect although %s definitely failed",
 			     as_plural(n, "write", "writes").v, n == 1 ? "it had" : "they had");
 }
 
@@ -113,7 +113,7 @@ static void none_acknowledged(struct finding *f)
 	int64_t attempted = finding__count(f, "writes.attempted");
 
 	if (attempted && !finding__count(f, "writes.acked"))
-		finding__say(f, "None of %s was acknowledged",
+		finding__add(f, "None of %s was acknowledged",
 			     as_plural(attempted, "write", "writes").v);
 }
 
@@ -122,7 +122,7 @@ static void no_final_read(struct finding *f)
 	int64_t acked = finding__count(f, "writes.set_acked");
 
 	if (acked && !finding__has(f, "writes.final"))
-		finding__say(f, "Whether any of %s was lost is unknown: there was no final read",
+		finding__add(f, "Whether any of %s was lost is unknown: there was no final read",
 			     as_plural(acked, "acknowledged write", "acknowledged writes").v);
 }
 
@@ -132,7 +132,7 @@ static void none_lost(struct finding *f)
 
 	if (!acked || finding__count(f, "writes.lost"))
 		return;
-	finding__say(f, "No acknowledged write was lost: all %s are %s", as_count(acked).v,
+	finding__add(f, "No acknowledged write was lost: all %s are %s", as_count(acked).v,
 		     f->a->writes.all.unreplicated ? "on at least one replica"
 						   : "in the final reads");
 }
@@ -140,7 +140,7 @@ static void none_lost(struct finding *f)
 static void diverged(struct finding *f)
 {
 	if (finding__is_true(f, "writes.diverged"))
-		finding__say(f, "The replicas still differed in their final reads");
+		finding__add(f, "The replicas still differed in their final reads");
 }
 
 static void unexpected_values(struct finding *f)
@@ -148,7 +148,7 @@ static void unexpected_values(struct finding *f)
 	int64_t n = finding__count(f, "writes.unexpected");
 
 	if (n)
-		finding__say(f, "%s appeared in the final reads without having been written",
+		finding__add(f, "%s appeared in the final reads without having been written",
 			     as_plural(n, "value", "values").v);
 }
 
@@ -158,7 +158,7 @@ static void recovered_writes(struct finding *f)
 	int64_t n = finding__count(f, "writes.recovered");
 
 	if (n)
-		finding__say(f, "%s took effect without having been acknowledged",
+		finding__add(f, "%s took effect without having been acknowledged",
 			     as_plural(n, "write", "writes").v);
 }
 
@@ -168,7 +168,7 @@ static void stale_reads(struct finding *f)
 
 	if (!stale)
 		return;
-	finding__say(f, "%s of %s missed an acknowledged write", as_count(stale).v,
+	finding__add(f, "%s of %s missed an acknowledged write", as_count(stale).v,
 		     as_plural(finding__count(f, "reads.set_ok"), "read", "reads").v);
 }
 
@@ -180,7 +180,7 @@ static void stale_replica(struct finding *f)
 	const int node = f->a->replication.stalest;
 
 	if (node >= 0 && finding__ns(f, "reads.max_staleness_s") >= NOTABLE_LAG_NS)
-		finding__say(f, "The data read through %s was stale by %s%s",
+		finding__add(f, "The data read through %s was stale by %s%s",
 			     history__node(f->h, node),
 			     f->a->replication.staleness.at_least ? "" : "up to ",
 			     finding__seconds(f, "reads.max_staleness_s").v);
@@ -193,7 +193,7 @@ static void converged(struct finding *f)
 
 	if (!finding__is_never(f, path) && !t->at_least && !t->at_most &&
 	    finding__ns(f, path) >= NOTABLE_LAG_NS)
-		finding__say(f, "%s %s after the heal",
+		finding__add(f, "%s %s after the heal",
 			     f->a->writes.n_replicated ? "The replicas converged"
 						       : "All earlier writes could be read",
 			     finding__seconds(f, path).v);
@@ -210,7 +210,7 @@ static bool check_is(struct finding *f, const char *verdict)
 static void check_failed(struct finding *f)
 {
 	if (check_is(f, "fail"))
-		finding__say(
+		finding__add(
 			f, "Check %s failed (%s): %s", json__text(f->element, "name", ""),
 			as_plural(finding__count(f, ".violations"), "violation", "violations").v,
 			json__text(f->element, "words", ""));
@@ -219,14 +219,14 @@ static void check_failed(struct finding *f)
 static void check_inconclusive(struct finding *f)
 {
 	if (check_is(f, "unknown"))
-		finding__say(f, "Check %s is inconclusive: %s", json__text(f->element, "name", ""),
+		finding__add(f, "Check %s is inconclusive: %s", json__text(f->element, "name", ""),
 			     json__text(f->element, "words", ""));
 }
 
 static void check_passed(struct finding *f)
 {
 	if (check_is(f, "pass"))
-		finding__say(f, "Check %s passed: %s", json__text(f->element, "name", ""),
+		finding__add(f, "Check %s passed: %s", json__text(f->element, "name", ""),
 			     json__text(f->element, "words", ""));
 }
 
@@ -240,7 +240,7 @@ static void lost_messages(struct finding *f)
 	const struct messages *m = messages_of(f);
 
 	if (m->lost)
-		finding__say(f, "Queue %s lost %s%s", json__text(f->element, "name", ""),
+		finding__add(f, "Queue %s lost %s%s", json__text(f->element, "name", ""),
 			     m->lost < m->undelivered ? "at least " : "",
 			     as_plural(finding__count(f, ".lost"), "acknowledged message",
 				       "acknowledged messages")
@@ -252,7 +252,7 @@ static void missing_messages(struct finding *f)
 	const struct messages *m = messages_of(f);
 
 	if (m->undelivered && !m->lost)
-		finding__say(f, "Queue %s never delivered %s, which does not prove a loss: %s",
+		finding__add(f, "Queue %s never delivered %s, which does not prove a loss: %s",
 			     json__text(f->element, "name", ""),
 			     as_plural(finding__count(f, ".lost"), "acknowledged message",
 				       "acknowledged messages")

@@ -29,33 +29,33 @@ static void process_fault(struct finding *f)
 
 	if (!x->processes_of.n || x->command || !x->actual.n || !x->types.n)
 		return;
-	finding__say(f, "Fault %s: ", x->name);
+	finding__add(f, "Fault %s: ", x->name);
 	for (size_t i = 0; i < x->processes_of.n; i++)
-		finding__say(f, "%s%s", i ? ", " : "", history__node(h, x->processes_of.v[i]));
+		finding__add(f, "%s%s", i ? ", " : "", history__node(h, x->processes_of.v[i]));
 	for (size_t i = 0; i < ARRAY_SIZE(phrases); i++)
 		if (!strcmp(x->types.v[0], phrases[i][0]))
-			finding__say(f, " %s", phrases[i][x->processes_of.n > 1 ? 2 : 1]);
+			finding__add(f, " %s", phrases[i][x->processes_of.n > 1 ? 2 : 1]);
 	for (size_t i = 0; i < x->actual.n && x->actual.n <= OCCURRENCES_MAX; i++) {
-		finding__say(f, "%s at %s, until %s", i ? ", and" : "",
+		finding__add(f, "%s at %s, until %s", i ? ", and" : "",
 			     as_time(x->actual.v[i].start_ns).v, as_time(x->actual.v[i].end_ns).v);
 	}
 	if (x->actual.n > OCCURRENCES_MAX)
-		finding__say(f, " %s times", as_count(finding__count(f, ".occurrences")).v);
+		finding__add(f, " %s times", as_count(finding__count(f, ".occurrences")).v);
 	if (finding__has(f, ".syncs"))
-		finding__say(f, "; it affected %s",
+		finding__add(f, "; it affected %s",
 			     as_plural(finding__count(f, ".syncs"), "sync call", "sync calls").v);
 }
 
-static void say_action(struct finding *f, const struct history_fault *x,
-		       const struct history_action *a)
+static void describe_action(struct finding *f, const struct history_fault *x,
+			    const struct history_action *a)
 {
 	const char *newline = a->output ? strrchr(a->output, '\n') : NULL;
 
-	finding__say(f, "Action %s: `%.200s` ran in %s from %s to %s and %s%s", x->name, a->command,
+	finding__add(f, "Action %s: `%.200s` ran in %s from %s to %s and %s%s", x->name, a->command,
 		     history__node(f->h, a->node), as_time(a->ran.start_ns).v,
 		     as_time(a->ran.end_ns).v, a->error ? "failed: " : "succeeded", a->error ?: "");
 	if (a->output && *a->output)
-		finding__say(f, "; its last line was `%.200s`", newline ? newline + 1 : a->output);
+		finding__add(f, "; its last line was `%.200s`", newline ? newline + 1 : a->output);
 	finding__end(f);
 }
 
@@ -67,11 +67,11 @@ static void actions(struct finding *f)
 
 	for (size_t i = 0; i < x->n_actions; i++) {
 		if (x->n_actions <= OCCURRENCES_MAX || !i || (x->actions[i].error && !failed))
-			say_action(f, x, &x->actions[i]);
+			describe_action(f, x, &x->actions[i]);
 		failed += x->actions[i].error != NULL;
 	}
 	if (x->n_actions > OCCURRENCES_MAX)
-		finding__say(f, "Action %s: %s of its %s executions failed", x->name,
+		finding__add(f, "Action %s: %s of its %s executions failed", x->name,
 			     as_count(failed).v, as_count((int64_t)x->n_actions).v);
 }
 
@@ -108,7 +108,7 @@ static void hits(struct finding *f)
 
 		hits__describe(total, &t);
 		if (t.n)
-			finding__say(f, "All %zu faults together: %s", n, t.v);
+			finding__add(f, "All %zu faults together: %s", n, t.v);
 		return;
 	}
 	json_array_foreach(faults, i, x) {
@@ -119,7 +119,7 @@ static void hits(struct finding *f)
 		add_hits(x, own);
 		hits__describe(own, &t);
 		if (t.n && finding__value(f, path))
-			finding__say(f, "Fault %s: %s", json__text(x, "name", ""), t.v);
+			finding__add(f, "Fault %s: %s", json__text(x, "name", ""), t.v);
 		finding__end(f);
 	}
 }
@@ -137,7 +137,7 @@ static void no_effect(struct finding *f)
 	json_array_foreach(json_object_get(f->element, "edges"), i, edge)
 		matched += json__integer(edge, "matched", 0);
 	if (matched && !affected)
-		finding__say(
+		finding__add(
 			f,
 			"Fault %s matched %s but affected none, so this run does not show its effect; make it stronger or longer, or send more traffic",
 			json__text(f->element, "name", ""),

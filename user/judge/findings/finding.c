@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* finding.c: words one row of the table, and gives it access to the summary. */
+/* finding.c: formats one row of the table, and gives it access to the summary. */
 #include "judge/findings/finding.h"
 #include "judge/verdict/defaults.h"
 #include "lib/cleanup.h"
@@ -143,7 +143,7 @@ bool finding__misses_default(struct finding *f, const char *path)
 
 /* ---- sentences ---- */
 
-void finding__say(struct finding *f, const char *fmt, ...)
+void finding__add(struct finding *f, const char *fmt, ...)
 {
 	va_list ap;
 
@@ -166,7 +166,7 @@ void finding__end(struct finding *f)
 {
 	if (f->text.n && !f->lacks_evidence) {
 		if (!strchr(".?", f->text.v[f->text.n - 1]))
-			finding__say(f, ".");
+			finding__add(f, ".");
 		json_array_append_new(f->details,
 				      json_pack("{s:s,s:s,s:o,s:O}", "id", f->type->id, "severity",
 						severity__name(f->type->severity), "text",

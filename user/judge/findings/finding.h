@@ -3,7 +3,7 @@
  * finding.h: one row of the table of findings, and what its function may call. Each other file of
  * this directory has the rows of one area.
  *
- * A finding puts metrics into words. It reads every number from the summary, so that it cannot
+ * A finding describes metrics in a sentence. It reads every number from the summary, so that it cannot
  * contradict it, and it is dropped if one of them is unknown. A number that is not yet a metric
  * must become one. The history supplies only names, quoted messages and timestamps.
  *
@@ -22,8 +22,8 @@
 #include <stdint.h>
 
 enum severity {
-	SEVERITY_ERROR,	  /* harm, whether or not the experiment expects it */
-	SEVERITY_WARNING, /* a risk of harm, or something that weakens the run */
+	SEVERITY_ERROR,	  /* a violation, whether or not the experiment expects it */
+	SEVERITY_WARNING, /* a risk of a violation, or something that weakens the run */
 	SEVERITY_INFO,
 	SEVERITIES
 };
@@ -72,7 +72,7 @@ void finding__run(struct finding f, const struct finding_type *type, json_t *det
 const char *severity__name(enum severity s);
 
 /* Appends to the sentence. */
-void finding__say(struct finding *f, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
+void finding__add(struct finding *f, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 /* Ends the sentence, so that another can follow. The last one ends by itself. */
 void finding__end(struct finding *f);
 

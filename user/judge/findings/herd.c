@@ -21,9 +21,9 @@ static void herd_kind(struct finding *f)
 
 	if (x->kind == HERD_NONE)
 		return;
-	finding__say(f, "%s. Evidence: %s", what[x->kind], x->evidence[0].text);
+	finding__add(f, "%s. Evidence: %s", what[x->kind], x->evidence[0].text);
 	for (size_t i = 1; i < x->n_evidence && x->evidence[i].kind == x->kind && i < 3; i++)
-		finding__say(f, "; %s", x->evidence[i].text);
+		finding__add(f, "; %s", x->evidence[i].text);
 }
 
 /* Adds one sentence for each other kind that has evidence. */
@@ -33,7 +33,7 @@ static void other_herd_kinds(struct finding *f)
 
 	for (size_t i = 1; i < x->n_evidence && x->evidence[i].kind != HERD_NONE; i++) {
 		if (x->evidence[i].kind != x->evidence[i - 1].kind)
-			finding__say(f, "There are also signs of a %s: %s",
+			finding__add(f, "There are also signs of a %s: %s",
 				     herd_kind__name(x->evidence[i].kind), x->evidence[i].text);
 		finding__end(f);
 	}
@@ -41,7 +41,7 @@ static void other_herd_kinds(struct finding *f)
 
 static void observation(struct finding *f)
 {
-	finding__say(f, "Load: %s", finding__string(f, ".words"));
+	finding__add(f, "Load: %s", finding__string(f, ".words"));
 }
 
 static void metastable(struct finding *f)
@@ -50,20 +50,20 @@ static void metastable(struct finding *f)
 
 	if (!finding__is_true(f, ".metastable"))
 		return;
-	finding__say(f, "Metastable failure: no fault of this run was active at its end, but ");
+	finding__add(f, "Metastable failure: no fault of this run was active at its end, but ");
 	if (m->service)
-		finding__say(
+		finding__add(
 			f,
 			"most responses of %s came after their clients had gone, and it still got ",
 			m->service);
 	else
-		finding__say(
+		finding__add(
 			f,
 			"the clients of %s completed only %s requests/s (%s/s before the fault) and still sent ",
 			herd_metric__name(f->h, m),
 			as_rate(finding__number(f, ".goodput_end_per_s")).v,
 			as_rate(finding__number(f, ".goodput_baseline_per_s")).v);
-	finding__say(
+	finding__add(
 		f,
 		"%s attempts/s, %.1f times as many as before the fault. %s responded to %s/s, enough for the original load: the additional attempts kept it overloaded",
 		as_rate(finding__number(f, ".attempts_end_per_s")).v,
@@ -78,7 +78,7 @@ static void synchrony(struct finding *f)
 
 	if (m != x->periodic)
 		return;
-	finding__say(
+	finding__add(
 		f,
 		"%s of %s arrived in synchronized bursts every %s (R = %.2f, where 1 is fully synchronized and 0 is evenly spread)",
 		m->connects		       ? "Connections"
@@ -87,11 +87,11 @@ static void synchrony(struct finding *f)
 		herd_metric__name(f->h, m), finding__seconds(f, ".synchrony_period_s").v,
 		finding__number(f, ".synchrony_r"));
 	if (x->period_cause == PERIOD_RETRIES)
-		finding__say(
+		finding__add(
 			f,
 			": this is the interval at which the clients retry; jitter would spread them");
 	else if (x->period_cause == PERIOD_RESPONSES)
-		finding__say(f, ": this is about the response time");
+		finding__add(f, ": this is about the response time");
 }
 
 const struct finding_type herd_findings[] = {

@@ -28,58 +28,58 @@ static int level(struct finding *f)
 	return finding__string(f, ".level")[1] - '0';
 }
 
-static void say_nodes(struct finding *f, const int *v, size_t n)
+static void describe_nodes(struct finding *f, const int *v, size_t n)
 {
 	size_t shown = n > 6 ? 5 : n;
 
 	for (size_t i = 0; i < shown; i++)
-		finding__say(f, "%s%s",
+		finding__add(f, "%s%s",
 			     !i		  ? ""
 			     : i + 1 == n ? " and "
 					  : ", ",
 			     history__node(f->h, v[i]));
 	if (shown < n)
-		finding__say(f, " and %zu more", n - shown);
+		finding__add(f, " and %zu more", n - shown);
 }
 
-/* Says the @harm, then the level, then who claimed for how long. */
-static void say_overlap(struct finding *f, const char *harm)
+/* Writes the @headline, then the level, then who claimed for how long. */
+static void describe_overlap(struct finding *f, const char *headline)
 {
 	const struct split_resource *s = &f->a->split.v[f->index];
 
-	finding__say(f, "%s (%sL%d): ", harm, s->level_at_least ? "at least " : "", level(f));
-	say_nodes(f, s->nodes, s->n_nodes);
-	finding__say(f, " %sclaimed %s ", s->n_nodes == 2 ? "both " : "", resource_name(f));
+	finding__add(f, "%s (%sL%d): ", headline, s->level_at_least ? "at least " : "", level(f));
+	describe_nodes(f, s->nodes, s->n_nodes);
+	finding__add(f, " %sclaimed %s ", s->n_nodes == 2 ? "both " : "", resource_name(f));
 	if (finding__ns(f, ".must_overlap_s") < NS_PER_US)
-		finding__say(f, "at the time of one sample, and possibly for %s",
+		finding__add(f, "at the time of one sample, and possibly for %s",
 			     finding__seconds(f, ".may_overlap_s").v);
 	else
-		finding__say(f, "for %s (certain), %s (possible)",
+		finding__add(f, "for %s (certain), %s (possible)",
 			     finding__seconds(f, ".must_overlap_s").v,
 			     finding__seconds(f, ".may_overlap_s").v);
 	if (finding__has(f, ".outlived_heal_s") &&
 	    finding__ns(f, ".outlived_heal_s") >= OUTLIVED_NS)
-		finding__say(f, "; the overlap outlived the heal by %s",
+		finding__add(f, "; the overlap outlived the heal by %s",
 			     finding__seconds(f, ".outlived_heal_s").v);
 }
 
 static void writes_on_both_sides(struct finding *f)
 {
 	if (level(f) == 5)
-		say_overlap(f,
-			    "Split brain, in which both sides accepted writes even after the heal");
+		describe_overlap(
+			f, "Split brain, in which both sides accepted writes even after the heal");
 	else if (level(f) == 4)
-		say_overlap(
+		describe_overlap(
 			f,
 			"Split brain, in which both sides accepted writes, and writes were lost or diverged");
 	else if (level(f) == 3)
-		say_overlap(f, "Split brain, in which both sides accepted writes");
+		describe_overlap(f, "Split brain, in which both sides accepted writes");
 }
 
 static void stale_reads(struct finding *f)
 {
 	if (level(f) == 2)
-		say_overlap(f, "Split brain, in which stale reads were served");
+		describe_overlap(f, "Split brain, in which stale reads were served");
 }
 
 static bool has_writers(const struct finding *f)
@@ -96,17 +96,18 @@ static void claims_only(struct finding *f)
 	if (level(f) != 1)
 		return;
 	if (!has_writers(f))
-		say_overlap(f, "Overlapping claims, which no client tested with writes");
+		describe_overlap(f, "Overlapping claims, which no client tested with writes");
 	else if (f->a->split.v[f->index].unchecked_writes)
-		say_overlap(
+		describe_overlap(
 			f,
 			"Overlapping claims, during which both sides accepted HTTP requests that may be writes");
 	else if (finding__count(f, ".unattributed_writes"))
-		say_overlap(
+		describe_overlap(
 			f,
 			"Overlapping claims, during which it is not known which leader accepted writes");
 	else
-		say_overlap(f, "Overlapping claims, during which at most one side accepted writes");
+		describe_overlap(
+			f, "Overlapping claims, during which at most one side accepted writes");
 }
 
 static void same_epoch(struct finding *f)
@@ -116,14 +117,14 @@ static void same_epoch(struct finding *f)
 	if (!finding__is_true(f, ".same_epoch"))
 		return;
 	if (s->reused_epoch == HISTORY_NONE)
-		finding__say(
+		finding__add(
 			f,
 			"Two nodes claimed %s in the same epoch at the same time, which violates the protocol",
 			resource_name(f));
 	else
-		finding__say(
+		finding__add(
 			f,
-			"%s and %s both led %s in term %lld, although a term has at most one leader",
+			"%s and %s were both leader of %s in term %lld, although a term has at most one leader",
 			history__node(f->h, s->reused_by[0]), history__node(f->h, s->reused_by[1]),
 			resource_name(f), (long long)s->reused_epoch);
 }
@@ -133,13 +134,13 @@ static void no_split_brain(struct finding *f)
 	if (level(f) || f->h->resources[f->index].nodes.n < 2 || !f->a->claims[f->index].n ||
 	    (finding__has(f, ".same_epoch") && finding__is_true(f, ".same_epoch")))
 		return;
-	finding__say(f, "No split brain");
+	finding__add(f, "No split brain");
 	if (finding__ns(f, ".sampling_gap_s"))
-		finding__say(f, " longer than %s, the longest sampling gap",
+		finding__add(f, " longer than %s, the longest sampling gap",
 			     finding__seconds(f, ".sampling_gap_s").v);
-	finding__say(f, ": at no time did two nodes certainly claim %s", resource_name(f));
+	finding__add(f, ": at no time did two nodes certainly claim %s", resource_name(f));
 	if (finding__ns(f, ".may_overlap_s"))
-		finding__say(f, " (possible for %s, between samples)",
+		finding__add(f, " (possible for %s, between samples)",
 			     finding__seconds(f, ".may_overlap_s").v);
 }
 
@@ -152,13 +153,13 @@ static void implausible_epochs(struct finding *f)
 
 		if (!epochs__implausible(f->h, f->index, res->nodes.v[i], &d))
 			continue;
-		finding__say(
+		finding__add(
 			f,
 			"The epochs of %s on %s are implausible and are ignored: the node claimed in epoch ",
 			res->name, history__node(f->h, res->nodes.v[i]));
 		if (d.before != HISTORY_NONE)
-			finding__say(f, "%lld and then in ", (long long)d.before);
-		finding__say(f, "%lld at %s", (long long)d.now, as_time(d.t_ns).v);
+			finding__add(f, "%lld and then in ", (long long)d.before);
+		finding__add(f, "%lld at %s", (long long)d.now, as_time(d.t_ns).v);
 		finding__end(f);
 	}
 }
@@ -177,7 +178,7 @@ static struct formatted member(const char *list, size_t i, const char *name)
 	return path;
 }
 
-static bool led_before(const struct claims *c, int node, int64_t t_ns)
+static bool was_leader_before(const struct claims *c, int node, int64_t t_ns)
 {
 	for (size_t i = 0; i < c->n; i++)
 		if (c->v[i].node == node && c->v[i].inner.start_ns < t_ns)
@@ -185,40 +186,40 @@ static bool led_before(const struct claims *c, int node, int64_t t_ns)
 	return false;
 }
 
-static void say_after_start(struct finding *f, size_t i, const char *name)
+static void describe_after_start(struct finding *f, size_t i, const char *name)
 {
 	const struct failover *v = &f->a->failovers[f->index].v[i];
 
-	finding__say(f, "%s after the %s", finding__seconds(f, member("failovers", i, name).v).v,
+	finding__add(f, "%s after the %s", finding__seconds(f, member("failovers", i, name).v).v,
 		     v->partition ? "partition" : "fault");
 	if (f->a->timing.faults.n > 1 || f->a->timing.first_fault_ns != v->at_ns)
-		finding__say(f, " at %s",
+		finding__add(f, " at %s",
 			     as_time(finding__ns(f, member("failovers", i, "at_s").v)).v);
-	finding__say(f, " began");
+	finding__add(f, " began");
 }
 
-static void say_stepdown(struct finding *f, size_t i, const char *what)
+static void describe_stepdown(struct finding *f, size_t i, const char *what)
 {
 	const struct failovers *all = &f->a->failovers[f->index];
 	const struct failover *v = &all->v[i];
 
-	finding__say(f, "%s stopped claiming %s ", history__node(f->h, v->old), what);
+	finding__add(f, "%s stopped claiming %s ", history__node(f->h, v->old), what);
 	if (v->old_end_ns > 0)
-		finding__say(
+		finding__add(
 			f, "%s after the heal",
 			finding__seconds(f, member("failovers", i, "old_claim_end_after_heal_s").v)
 				.v);
 	else
-		say_after_start(f, i, "t_stepdown_s");
+		describe_after_start(f, i, "t_stepdown_s");
 	/* A paused or dead leader has not stepped down. */
 	for (size_t k = 0; k < all->n_unresponsive; k++)
 		if (all->unresponsive[k].node == v->old &&
 		    llabs(all->unresponsive[k].from_ns - v->at_ns - v->stepdown_ns) <=
 			    f->a->claims[f->index].gap_ns)
-			finding__say(f, ", when it became unresponsive");
+			finding__add(f, ", when it became unresponsive");
 }
 
-static void say_failover(struct finding *f, size_t i)
+static void describe_failover(struct finding *f, size_t i)
 {
 	const struct failover *v = &f->a->failovers[f->index].v[i];
 	const bool stepped_down = v->stepdown_ns != HISTORY_NONE && v->stepdown_ns != HISTORY_NEVER;
@@ -226,27 +227,29 @@ static void say_failover(struct finding *f, size_t i)
 
 	if (v->elected < 0) {
 		if (stepped_down)
-			say_stepdown(f, i, name);
+			describe_stepdown(f, i, name);
 		return;
 	}
 	if (v->elected == v->old && stepped_down) {
-		say_stepdown(f, i, name);
-		finding__say(f, "; %s led %s again ", history__node(f->h, v->elected), name);
-		say_after_start(f, i, "t_elect_s");
+		describe_stepdown(f, i, name);
+		finding__add(f, "; %s became leader of %s again ", history__node(f->h, v->elected),
+			     name);
+		describe_after_start(f, i, "t_elect_s");
 		return;
 	}
-	finding__say(f,
-		     led_before(&f->a->claims[f->index], v->elected, v->at_ns) ? "%s led %s again "
-									       : "%s took over %s ",
+	finding__add(f,
+		     was_leader_before(&f->a->claims[f->index], v->elected, v->at_ns)
+			     ? "%s became leader of %s again "
+			     : "%s took over %s ",
 		     history__node(f->h, v->elected), name);
-	say_after_start(f, i, "t_elect_s");
+	describe_after_start(f, i, "t_elect_s");
 	if (stepped_down) {
-		finding__say(f, "; ");
-		say_stepdown(f, i, "it");
+		finding__add(f, "; ");
+		describe_stepdown(f, i, "it");
 	} else if (v->stepdown_ns == HISTORY_NEVER) {
-		finding__say(f, "; %s never stopped claiming it", history__node(f->h, v->old));
+		finding__add(f, "; %s never stopped claiming it", history__node(f->h, v->old));
 	} else if (v->old_throughout && v->elected_end_ns != HISTORY_NONE) {
-		finding__say(
+		finding__add(
 			f, " and gave it up %s after the heal; %s claimed it throughout",
 			finding__seconds(f, member("failovers", i, "new_claim_end_after_heal_s").v)
 				.v,
@@ -263,17 +266,17 @@ static void failovers(struct finding *f)
 		slowest = all->v[i].elect_ns > all->v[slowest].elect_ns ? i : slowest;
 		if (all->n > FAILOVERS_LISTED_MAX)
 			continue;
-		say_failover(f, i);
+		describe_failover(f, i);
 		finding__end(f);
 	}
 	if (all->n <= FAILOVERS_LISTED_MAX)
 		return;
-	say_failover(f, slowest);
+	describe_failover(f, slowest);
 	if (f->text.n)
-		finding__say(f, " (the slowest of %zu failovers)", all->n);
+		finding__add(f, " (the slowest of %zu failovers)", all->n);
 }
 
-/* Returns the node that led until @from_ns and then did not respond, or -1. It may still have led. */
+/* Returns the last leader before @from_ns if it then did not respond, or -1. It may still be one. */
 static int silent_leader(const struct finding *f, int64_t from_ns)
 {
 	const struct claims *c = &f->a->claims[f->index];
@@ -294,16 +297,18 @@ static int silent_leader(const struct finding *f, int64_t from_ns)
 }
 
 /* Begins the sentence about the time without a leader that starts at @from_ns. */
-static void say_no_leader(struct finding *f, const char *path, int64_t from_ns)
+static void describe_no_leader(struct finding *f, const char *path, int64_t from_ns)
 {
 	const int node = silent_leader(f, from_ns);
 
 	if (node < 0)
-		finding__say(f, "No node led %s", resource_name(f));
+		finding__add(f, "There was no leader of %s", resource_name(f));
 	else
-		finding__say(f, "The leader %s did not respond, and no node was seen to lead %s",
-			     history__node(f->h, node), resource_name(f));
-	finding__say(f, " for %s", finding__seconds(f, path).v);
+		finding__add(
+			f,
+			"The leader %s did not respond, and no other node was seen as leader of %s",
+			history__node(f->h, node), resource_name(f));
+	finding__add(f, " for %s", finding__seconds(f, path).v);
 }
 
 static void leaderless_in_fault(struct finding *f)
@@ -315,8 +320,8 @@ static void leaderless_in_fault(struct finding *f)
 
 	if (!finding__ns(f, ".leaderless_in_fault_s"))
 		return;
-	say_no_leader(f, ".leaderless_in_fault_s", from);
-	finding__say(f, " during the %s, from %s", partition ? "partition" : "fault",
+	describe_no_leader(f, ".leaderless_in_fault_s", from);
+	finding__add(f, " during the %s, from %s", partition ? "partition" : "fault",
 		     as_time(from).v);
 }
 
@@ -327,8 +332,8 @@ static void leaderless(struct finding *f)
 
 	if (!ns)
 		return;
-	say_no_leader(f, ".leaderless_s", from);
-	finding__say(f, " from %s%s, while no fault of this run was active", as_time(from).v,
+	describe_no_leader(f, ".leaderless_s", from);
+	finding__add(f, " from %s%s, while no fault of this run was active", as_time(from).v,
 		     from + ns >= f->a->timing.end_ns ? " until the end" : "");
 }
 
@@ -341,7 +346,7 @@ static void unresponsive_nodes(struct finding *f)
 		_cleanup_free_ char *path =
 			xasprintf(".unresponsive[%s].longest_s", history__node(f->h, x->node));
 
-		finding__say(
+		finding__add(
 			f,
 			"%s was unresponsive for %s from %s, so it is not counted as a leader of %s during that time",
 			history__node(f->h, x->node), finding__seconds(f, path).v,
@@ -357,7 +362,7 @@ static void minority_writes(struct finding *f)
 	int64_t n = finding__count(f, ".acked");
 
 	if (n)
-		finding__say(f, "%s, a minority, acknowledged %s during the partition",
+		finding__add(f, "%s, a minority, acknowledged %s during the partition",
 			     json__text(f->element, "nodes", ""),
 			     as_plural(n, "write", "writes").v);
 }
@@ -371,7 +376,7 @@ static void no_minority_writes(struct finding *f)
 		if (json__integer(x, "acked", 0))
 			return;
 	if (json_array_size(all))
-		finding__say(f, "No minority acknowledged a write during the partition");
+		finding__add(f, "No minority acknowledged a write during the partition");
 }
 
 static void bridged(struct finding *f)
@@ -379,7 +384,7 @@ static void bridged(struct finding *f)
 	const int *nodes = f->a->minorities.bridged;
 
 	if (nodes[0] >= 0)
-		finding__say(
+		finding__add(
 			f,
 			"%s and %s could not reach each other during the partition, but other servers connected them: neither was a minority",
 			history__node(f->h, nodes[0]), history__node(f->h, nodes[1]));
@@ -395,16 +400,16 @@ static void two_masters(struct finding *f)
 	if (!finding__ns(f, ".overlap_s"))
 		return;
 	vrrp__find(f->h, &v);
-	finding__say(
+	finding__add(
 		f,
 		"Two masters advertised VRRP router %lld (%s) at the same time for %s, starting at %s",
 		(long long)r->vrid, f->h->resources[r->resource].name,
 		finding__seconds(f, ".overlap_s").v, as_time(r->both.v[0].start_ns).v);
 	/* Of more senders, the first two need not be those that overlapped. */
 	if (r->n_names == 2)
-		finding__say(f, ": %s and %s", r->names[0], r->names[1]);
+		finding__add(f, ": %s and %s", r->names[0], r->names[1]);
 	else
-		finding__say(f, "; there were %zu senders in all", r->n_names);
+		finding__add(f, "; there were %zu senders in all", r->n_names);
 }
 
 static void address_moves(struct finding *f)
@@ -416,7 +421,7 @@ static void address_moves(struct finding *f)
 	if (!moves)
 		return;
 	vrrp__find(f->h, &v);
-	finding__say(
+	finding__add(
 		f,
 		"The address %s was announced from another MAC address %s (seen by %s, the last time at %s), %s",
 		a->address, as_plural(moves, "time", "times").v, history__node(f->h, a->node),
@@ -436,7 +441,7 @@ const struct finding_type leadership_findings[] = {
 	 RESOURCES},
 	{"split_brain.same_epoch",
 	 SEVERITY_ERROR,
-	 "Two nodes led in the same epoch.",
+	 "Two nodes were leader in the same epoch.",
 	 same_epoch,
 	 {".same_epoch"},
 	 RESOURCES},
@@ -448,7 +453,7 @@ const struct finding_type leadership_findings[] = {
 	 RESOURCES},
 	{"split_brain.claims",
 	 SEVERITY_WARNING,
-	 "Two nodes claimed to lead at once, and no harm was seen (L1).",
+	 "Two nodes claimed leadership at once, and clients saw no anomaly (L1).",
 	 claims_only,
 	 {OVERLAP},
 	 RESOURCES},
@@ -472,7 +477,7 @@ const struct finding_type leadership_findings[] = {
 	 RESOURCES},
 	{"leader.none",
 	 SEVERITY_WARNING,
-	 "No node was seen to lead while no fault was active.",
+	 "No leader was seen while no fault was active.",
 	 leaderless,
 	 {".leaderless_s"},
 	 RESOURCES},
@@ -503,7 +508,7 @@ const struct finding_type leadership_findings[] = {
 	 RESOURCES},
 	{"leader.none_in_fault",
 	 SEVERITY_INFO,
-	 "No node was seen to lead during a fault.",
+	 "No leader was seen during a fault.",
 	 leaderless_in_fault,
 	 {".leaderless_in_fault_s"},
 	 RESOURCES},

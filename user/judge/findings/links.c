@@ -30,7 +30,7 @@ static const json_t *trial_with(const struct finding *f, const char *impact)
 
 static void name_trial(struct finding *f, const char *before, const json_t *trial)
 {
-	finding__say(f, "%s a %s between %s and %s", before, json__text(trial, "fault", ""),
+	finding__add(f, "%s a %s between %s and %s", before, json__text(trial, "fault", ""),
 		     json__text(f->element, "from", ""), json__text(f->element, "to", ""));
 }
 
@@ -41,9 +41,9 @@ static void killed(struct finding *f)
 
 	json_array_foreach(trials(f), i, trial)
 		json_array_foreach(json_object_get(trial, "killed"), k, x) {
-			finding__say(f, "%s", json__text(x, "node", ""));
+			finding__add(f, "%s", json__text(x, "node", ""));
 			name_trial(f, " exited after", trial);
-			finding__say(f, " began: %s", json__text(x, "status", ""));
+			finding__add(f, " began: %s", json__text(x, "status", ""));
 			finding__end(f);
 		}
 }
@@ -53,7 +53,7 @@ static void control_failed(struct finding *f)
 	const json_t *first = json_array_get(json_object_get(f->control, "findings"), 0);
 
 	if (summary__verdict(f->control) == VERDICT_FAIL)
-		finding__say(f, "The run without a fault failed%s%s", first ? ". " : "",
+		finding__add(f, "The run without a fault failed%s%s", first ? ". " : "",
 			     json_string_value(first) ?: "");
 }
 
@@ -62,7 +62,7 @@ static void no_recovery(struct finding *f)
 	if (finding__is_true(f, ".recovers"))
 		return;
 	name_trial(f, "No recovery: after", trial_with(f, "never came back"));
-	finding__say(f, ", the service was still unavailable when the trial ended");
+	finding__add(f, ", the service was still unavailable when the trial ended");
 }
 
 static void no_timeout(struct finding *f)
@@ -70,14 +70,14 @@ static void no_timeout(struct finding *f)
 	const json_t *trial = trial_with(f, "hangs");
 
 	if (finding__is_true(f, ".hangs"))
-		finding__say(
+		finding__add(
 			f,
 			"No timeout: %s waits for %s as long as the %s lasts, and users wait with it. The last response came %.1f s after the end of the fault",
 			json__text(f->element, "from", ""), json__text(f->element, "to", ""),
 			json__text(trial, "fault", ""), json__number(trial, "until_s", 0));
 	if (json_is_true(json_object_get(trial, "in_connect")) &&
 	    !strcmp(json__text(trial, "fault", ""), "cut"))
-		finding__say(
+		finding__add(
 			f,
 			". Each request opens a new connection, so it is the connect that has no timeout");
 }
@@ -96,7 +96,7 @@ static void retry_storm(struct finding *f)
 	calls = json__text(most, "retried", "");
 	at = strchr(calls, '>');
 	name_trial(f, "Retry storm: in", most);
-	finding__say(f, ", %.*s calls %s %.0f times as often per request",
+	finding__add(f, ", %.*s calls %s %.0f times as often per request",
 		     at ? (int)(at - calls) : 0, calls, at ? at + 1 : "",
 		     finding__number(f, ".retries"));
 }
@@ -113,7 +113,7 @@ static void run_failed(struct finding *f)
 		    json_array_size(json_object_get(trial, "killed")))
 			continue;
 		name_trial(f, "The run with", trial);
-		finding__say(f, " failed: %s", json__text(trial, "reason", ""));
+		finding__add(f, " failed: %s", json__text(trial, "reason", ""));
 		finding__end(f);
 	}
 }

@@ -24,14 +24,14 @@ static bool has_clients(const struct history *h, int node)
 }
 
 /* Names the nodes of @side at which clients ran. */
-static void say_clients(struct finding *f, size_t side)
+static void describe_clients(struct finding *f, size_t side)
 {
 	size_t n = 0;
 
 	for (size_t i = 0; i < f->h->nodes.n; i++)
 		if (f->a->timing.side_of[i] == (int)side && has_clients(f->h, (int)i))
-			finding__say(f, "%s%s", n++ ? "," : "", f->h->nodes.v[i]);
-	finding__say(f, "%s ", n ? "" : f->a->timing.side_names[side]);
+			finding__add(f, "%s%s", n++ ? "," : "", f->h->nodes.v[i]);
+	finding__add(f, "%s ", n ? "" : f->a->timing.side_names[side]);
 }
 
 /* A gap ends with the record of its host, but may span the time between two segments of it. */
@@ -65,19 +65,19 @@ static void unavailability(struct finding *f)
 	for (size_t s = 0; s < p->n_sides && listed < 6; s++) {
 		if (f->a->availability.side_gap[s] == HISTORY_NONE)
 			continue;
-		finding__say(f, listed++ ? ", those at " : "Clients at ");
-		say_clients(f, s);
+		finding__add(f, listed++ ? ", those at " : "Clients at ");
+		describe_clients(f, s);
 		if (!served[s]) {
-			finding__say(f, "never had %s", success);
+			finding__add(f, "never had %s", success);
 			continue;
 		}
 		if (!described)
-			finding__say(f, "went without %s ", success);
-		finding__say(f, "for %s", as_seconds(f->a->availability.side_gap[s]).v);
+			finding__add(f, "went without %s ", success);
+		finding__add(f, "for %s", as_seconds(f->a->availability.side_gap[s]).v);
 		described = true;
 	}
 	if (listed && history__is_incomplete(f->h) && has_resumed_record(f->h))
-		finding__say(f, ", but this may include time that is missing from the record");
+		finding__add(f, ", but this may include time that is missing from the record");
 }
 
 /* Returns whether the baseline includes a workload that did not see the last recovery. */
@@ -114,39 +114,39 @@ static void recovered(struct finding *f)
 	if (ns == HISTORY_NEVER || r->time.at_least || baseline <= 0)
 		return;
 	if (r->end == RECOVERY_NEXT_FAULT)
-		return finding__say(
+		return finding__add(
 			f,
 			"Goodput was still below its baseline %s after the heal at %s; the next fault began before a recovery could be seen",
 			finding__seconds(f, "recovery.time_s").v, as_time(r->heal_ns).v);
 	if (r->end == RECOVERY_WORKLOAD)
-		return finding__say(
+		return finding__add(
 			f,
 			"Workload %s ended before its goodput had recovered; another workload showed the recovery",
 			f->h->workloads[r->workload].name);
 	if (has_command_results(f->h))
-		return finding__say(f, "Requests succeeded as usual %s after the heal",
+		return finding__add(f, "Requests succeeded as usual %s after the heal",
 				    ns < IMMEDIATE_NS ? "immediately"
 						      : finding__seconds(f, "recovery.time_s").v);
 	if (baseline_is_outdated(f, ns))
-		return finding__say(
+		return finding__add(
 			f,
-			"The workloads that were still running had their usual goodput %s after the heal",
+			"The workloads that were still running had their baseline goodput %s after the heal",
 			ns < IMMEDIATE_NS ? "immediately"
 					  : finding__seconds(f, "recovery.time_s").v);
 	if (ns < IMMEDIATE_NS)
-		finding__say(f, "Goodput was at its baseline of %s/s immediately after the heal",
+		finding__add(f, "Goodput was at its baseline of %s/s immediately after the heal",
 			     as_rate(baseline).v);
 	else
-		finding__say(f, "Goodput returned to its baseline of %s/s %s after the heal",
+		finding__add(f, "Goodput returned to its baseline of %s/s %s after the heal",
 			     as_rate(baseline).v, finding__seconds(f, "recovery.time_s").v);
 	if (finding__number(f, "recovery.goodput_after_per_s") < 0.5 * baseline &&
 	    f->a->requests.excess.rate > 0)
-		finding__say(f, ", but it was %s/s at the end",
+		finding__add(f, ", but it was %s/s at the end",
 			     as_rate(finding__number(f, "recovery.goodput_after_per_s")).v);
 }
 
 /* With several faults, names the one in which the workload had its last success, if there is one. */
-static void say_last_fault(struct finding *f, int workload)
+static void describe_last_fault(struct finding *f, int workload)
 {
 	const struct history *h = f->h;
 	int64_t last_ns = HISTORY_NONE, start_ns = INT64_MIN;
@@ -168,7 +168,7 @@ static void say_last_fault(struct finding *f, int workload)
 				name = x->name;
 			}
 	if (name)
-		finding__say(f, " (no request has succeeded since fault %s)", name);
+		finding__add(f, " (no request has succeeded since fault %s)", name);
 }
 
 static void never_recovered(struct finding *f)
@@ -180,18 +180,18 @@ static void never_recovered(struct finding *f)
 	if (!finding__is_never(f, "recovery.time_s"))
 		return;
 	tail_ns = t->end_ns - t->faults.v[t->faults.n - 1].end_ns;
-	finding__say(f, "Goodput");
+	finding__add(f, "Goodput");
 	if (f->h->n_workloads > 1)
-		finding__say(f, " of %s", f->h->workloads[f->a->recovery.workload].name);
-	finding__say(f, " %s",
+		finding__add(f, " of %s", f->h->workloads[f->a->recovery.workload].name);
+	finding__add(f, " %s",
 		     finding__has(f, "recovery.goodput_baseline_per_s")
 			     ? "did not recover"
 			     : "did not reach 90 % of the offered load");
 	if (tail_ns >= RECOVERY_NEVER_NS)
-		finding__say(f, " in the %s after the heal", as_seconds(tail_ns).v);
+		finding__add(f, " in the %s after the heal", as_seconds(tail_ns).v);
 	else
-		finding__say(f, " between the faults");
-	say_last_fault(f, f->a->recovery.workload);
+		finding__add(f, " between the faults");
+	describe_last_fault(f, f->a->recovery.workload);
 	if (f->h->n_workloads > 1 || !finding__has(f, "recovery.goodput_baseline_per_s") ||
 	    !finding__has(f, "recovery.goodput_after_per_s"))
 		return;
@@ -199,7 +199,7 @@ static void never_recovered(struct finding *f)
 	after = finding__number(f, "recovery.goodput_after_per_s");
 	/* These rates omit the reads, which may be all that still fails, as at a dead replica. */
 	if (after < 0.9 * before)
-		finding__say(f, ": %s/s at the end, %s/s before the fault", as_rate(after).v,
+		finding__add(f, ": %s/s at the end, %s/s before the fault", as_rate(after).v,
 			     as_rate(before).v);
 }
 
@@ -208,25 +208,25 @@ static void recovery_unfinished(struct finding *f)
 	const struct recovery *r = &f->a->recovery;
 
 	if (r->unhealed)
-		finding__say(
+		finding__add(
 			f,
 			"Requests were still failing under fault %s, which lasted until the end of the run, so the recovery from it was not measured",
 			r->unhealed->name);
 	else if (r->time.at_least && r->low_rate)
-		finding__say(f,
+		finding__add(f,
 			     "The goodput of workload %s stayed below its baseline after the heal",
 			     f->h->workloads[r->unfinished].name);
 	else if (r->time.at_least && r->unfinished < 0 && r->masked_ns != HISTORY_NONE)
-		finding__say(
+		finding__add(
 			f,
 			"Goodput stayed below its baseline after the heal at %s, but another fault was still active; end both together to measure the recovery",
 			as_time(r->masked_ns).v);
 	else if (r->time.at_least && r->unfinished >= 0)
-		finding__say(f, "Workload %s ended at %s, before its goodput had recovered",
+		finding__add(f, "Workload %s ended at %s, before its goodput had recovered",
 			     f->h->workloads[r->unfinished].name,
 			     as_time(f->h->workloads[r->unfinished].active.end_ns).v);
 	else if (r->time.at_least)
-		finding__say(
+		finding__add(
 			f,
 			"The run ended too soon after the heal to show that goodput recovered, which took %s; set a longer `duration`, or end the fault earlier",
 			finding__seconds(f, "recovery.time_s").v);
@@ -236,7 +236,7 @@ static void recovery_unfinished(struct finding *f)
  * The clients failed all the same, so the verdict stands. Any host's firewall drops some packets, and
  * nothing shows whose these were, so this says only what was counted.
  */
-static void say_firewall_drops(struct finding *f, struct window when)
+static void describe_firewall_drops(struct finding *f, struct window when)
 {
 	int64_t packets = 0;
 	int node = HISTORY_OTHER;
@@ -253,7 +253,7 @@ static void say_firewall_drops(struct finding *f, struct window when)
 		packets += packets < HISTORY_N_MAX ? x->packets : 0;
 	}
 	if (packets)
-		finding__say(f, "; around that time, firewall rules on %s%s dropped %s",
+		finding__add(f, "; around that time, firewall rules on %s%s dropped %s",
 			     history__node(f->h, node), elsewhere ? " and other nodes" : "",
 			     as_plural(packets, "packet", "packets").v);
 }
@@ -264,7 +264,7 @@ static void suggest_tests(struct finding *f, int workload)
 	const struct history_command *c = &f->h->workloads[workload].command;
 
 	if (c->exists && !c->tests && !f->a->requests.all.failed)
-		finding__say(f, "; if its results are test cases, name each with the key `test`");
+		finding__add(f, "; if its results are test cases, name each with the key `test`");
 }
 
 static void outage(struct finding *f)
@@ -273,13 +273,14 @@ static void outage(struct finding *f)
 
 	if (!finding__misses_default(f, "availability.outage_s"))
 		return;
-	finding__say(
+	finding__add(
 		f,
 		"Workload %s had an outage of %s from %s: no %s succeeded although no fault of this run was active",
 		f->h->workloads[s->outage_workload].name,
 		finding__seconds(f, "availability.outage_s").v, as_time(s->outage_from_ns).v,
 		f->a->writes.reads && f->a->writes.attempted ? "write" : "request");
-	say_firewall_drops(f, (struct window){s->outage_from_ns, s->outage_from_ns + s->outage_ns});
+	describe_firewall_drops(
+		f, (struct window){s->outage_from_ns, s->outage_from_ns + s->outage_ns});
 	suggest_tests(f, s->outage_workload);
 }
 
@@ -295,17 +296,17 @@ static void client_limit(struct finding *f)
 	}
 	if (!n)
 		return;
-	finding__say(f, n > 1 ? "Workloads " : "Workload ");
+	finding__add(f, n > 1 ? "Workloads " : "Workload ");
 	for (size_t i = 0; i < f->h->n_workloads; i++)
 		if (at_limit[i]) {
 			listed++;
-			finding__say(f, "%s%s",
+			finding__add(f, "%s%s",
 				     listed == 1   ? ""
 				     : listed == n ? " and "
 						   : ", ",
 				     f->h->workloads[i].name);
 		}
-	finding__say(
+	finding__add(
 		f,
 		" reached %s limit of clients (max_clients): %s not sent because all were waiting for responses",
 		n > 1 ? "their" : "its", as_plural(sum, "request was", "requests were").v);
@@ -314,7 +315,7 @@ static void client_limit(struct finding *f)
 static void declined(struct finding *f)
 {
 	if (finding__count(f, "requests.declined"))
-		finding__say(
+		finding__add(
 			f,
 			"Replicas refused %s of %s while another node accepted writes; these do not count as failed",
 			as_count(finding__count(f, "requests.declined")).v,
@@ -324,7 +325,7 @@ static void declined(struct finding *f)
 static void stalled(struct finding *f)
 {
 	if (finding__count(f, "requests.stalled"))
-		finding__say(
+		finding__add(
 			f,
 			"%s on the client side: the clients got no CPU time, or their pod or container was gone",
 			as_plural(finding__count(f, "requests.stalled"), "request failed",
@@ -336,7 +337,7 @@ static void repeated_outages(struct finding *f)
 {
 	if (!finding__misses_default(f, "availability.interrupted"))
 		return;
-	finding__say(
+	finding__add(
 		f,
 		"Workload %s had repeated outages for %.0f %% of the time in which no fault of this run was active, not counting the longest one",
 		f->h->workloads[f->a->clients.interrupted_workload].name,
@@ -349,7 +350,7 @@ static void slowdown(struct finding *f)
 	const struct clients *s = &f->a->clients;
 
 	if (finding__misses_default(f, "availability.slow_s") || s->still_slow)
-		finding__say(
+		finding__add(
 			f,
 			"The median service time of %s rose from %s to %s for %s from %s, although no fault of this run was active",
 			f->h->workloads[s->slow_workload].name, as_seconds(s->baseline_ns).v,
@@ -363,13 +364,14 @@ static void missing_at_end(struct finding *f)
 
 	if (!finding__misses_default(f, "availability.missing_at_end"))
 		return;
-	finding__say(f, "The clients of %s got ",
+	finding__add(f, "The clients of %s got ",
 		     f->h->workloads[f->a->clients.missing_workload].name);
 	if (missing < 1)
-		finding__say(f, "%.1f %% fewer successful responses than usual", 100 * missing);
+		finding__add(f, "%.1f %% fewer successful responses than in the baseline",
+			     100 * missing);
 	else
-		finding__say(f, "no successful response");
-	finding__say(f, " in the last 5 s of the run, although no fault of this run was active");
+		finding__add(f, "no successful response");
+	finding__add(f, " in the last 5 s of the run, although no fault of this run was active");
 }
 
 #define CAUSES_LISTED_MAX 4
@@ -438,7 +440,7 @@ static void add_errors(const struct finding *f, enum cause cause, const char *wh
 		add_cause(c, n, "with %s", what);
 }
 
-static void say_causes(struct finding *f)
+static void describe_causes(struct finding *f)
 {
 	static const char *const errors[CAUSE_COUNT] = {
 		[CAUSE_CONNECTION] = "a connection error",
@@ -464,11 +466,11 @@ static void say_causes(struct finding *f)
 	if (c.n)
 		qsort(c.v, c.n, sizeof(*c.v), by_frequency);
 	for (size_t i = 0; i < c.n && i < CAUSES_LISTED_MAX; i++) {
-		finding__say(f, "%s%s %s", i ? ", " : ": ", as_count(c.v[i].n).v, c.v[i].text);
+		finding__add(f, "%s%s %s", i ? ", " : ": ", as_count(c.v[i].n).v, c.v[i].text);
 		rest -= c.v[i].n;
 	}
 	if (c.n > CAUSES_LISTED_MAX && rest > 0)
-		finding__say(f, ", %s for other reasons", as_count(rest).v);
+		finding__add(f, ", %s for other reasons", as_count(rest).v);
 	free(c.v);
 }
 
@@ -479,10 +481,10 @@ static void failed_requests(struct finding *f)
 
 	if (!failed)
 		return;
-	finding__say(f, "%s of %s failed (%s%.1f %%)", as_count(failed).v,
+	finding__add(f, "%s of %s failed (%s%.1f %%)", as_count(failed).v,
 		     as_plural(finding__count(f, "requests.due"), "request", "requests").v,
 		     percent < 0.05 ? "<" : "", percent < 0.05 ? 0.1 : percent);
-	say_causes(f);
+	describe_causes(f);
 }
 
 static void wrong_responses(struct finding *f)
@@ -491,7 +493,7 @@ static void wrong_responses(struct finding *f)
 	const int64_t n = finding__count(f, "requests.wrong");
 
 	if (n)
-		finding__say(
+		finding__add(
 			f, "%s%s %s%s", r->wrong_at_least ? "At least " : "",
 			as_plural(n, "response had", "responses had").v,
 			r->wrong_declared
@@ -509,7 +511,7 @@ static void failed_outside_faults(struct finding *f)
 
 	if (!finding__misses_default(f, "requests.failed_excess"))
 		return;
-	finding__say(f, "Workload %s had an error rate of %.1f %% between %s and %s, %s",
+	finding__add(f, "Workload %s had an error rate of %.1f %% between %s and %s, %s",
 		     f->h->workloads[e->workload].name,
 		     100 * finding__number(f, "requests.failed_excess"),
 		     as_time(e->when.start_ns).v, as_time(e->when.end_ns).v,
@@ -517,7 +519,7 @@ static void failed_outside_faults(struct finding *f)
 		     : e->when.end_ns <= t->first_fault_ns
 			     ? "before the first fault"
 			     : "not counting the failures that a fault of this run explains");
-	say_firewall_drops(f, e->when);
+	describe_firewall_drops(f, e->when);
 }
 
 const struct finding_type requests_findings[] = {

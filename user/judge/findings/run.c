@@ -15,13 +15,13 @@ static void incomplete(struct finding *f)
 
 	if (!strcmp(e->status, "complete"))
 		return;
-	finding__say(f, "The run %s%s", own ? "" : "was ", e->status);
+	finding__add(f, "The run %s%s", own ? "" : "was ", e->status);
 	if (e->reason)
-		finding__say(f, " (%s)", e->reason);
+		finding__add(f, " (%s)", e->reason);
 	/* The last event follows the teardown, which takes time. */
 	if (e->present && f->a->timing.end_ns > 0 && f->a->timing.end_ns < f->h->duration_ns)
-		return finding__say(f, " at %s", as_time(finding__ns(f, "duration_s")).v);
-	finding__say(f, "%s%s", e->present ? " at " : ": the record ends at ",
+		return finding__add(f, " at %s", as_time(finding__ns(f, "duration_s")).v);
+	finding__add(f, "%s%s", e->present ? " at " : ": the record ends at ",
 		     as_time(e->present ? e->t_ns : f->h->last_ns).v);
 }
 
@@ -65,7 +65,7 @@ static void no_success(struct finding *f)
 				commonest = what;
 			}
 		if (commonest)
-			finding__say(
+			finding__add(
 				f,
 				"No request of workload %s ever succeeded; the most common error was: %s",
 				f->h->workloads[i].name, commonest);
@@ -83,13 +83,13 @@ static void clocks(struct finding *f)
 		n += h->hosts[i].epsilon_ns == HISTORY_NONE;
 	if (h->n_hosts < 2 || !n)
 		return;
-	finding__say(f, "The clock %s of ", n == 1 ? "error" : "errors");
+	finding__add(f, "The clock %s of ", n == 1 ? "error" : "errors");
 	for (size_t i = 0; i < h->n_hosts; i++)
 		if (h->hosts[i].epsilon_ns == HISTORY_NONE && listed++ < 3)
-			finding__say(f, "%s%s", listed > 1 ? ", " : "", h->hosts[i].name);
+			finding__add(f, "%s%s", listed > 1 ? ", " : "", h->hosts[i].name);
 	if (n > 3)
-		finding__say(f, " and %zu more", n - 3);
-	finding__say(f, " %s not known, so comparisons of times across nodes may be wrong",
+		finding__add(f, " and %zu more", n - 3);
+	finding__add(f, " %s not known, so comparisons of times across nodes may be wrong",
 		     n == 1 ? "is" : "are");
 }
 
@@ -107,7 +107,7 @@ static void record_gaps(struct finding *f)
 
 			if (n++ >= RECORD_GAPS_MAX)
 				continue;
-			finding__say(f, "%s recorded nothing between %s and %s; %s",
+			finding__add(f, "%s recorded nothing between %s and %s; %s",
 				     h->hosts[i].name, as_time(s[-1].to_ns).v,
 				     as_time(s->from_ns).v,
 				     s->took_over ? "its faults stayed active"
@@ -115,7 +115,7 @@ static void record_gaps(struct finding *f)
 			finding__end(f);
 		}
 	if (n > RECORD_GAPS_MAX)
-		finding__say(f, "There are %zu more gaps in the record; see the notes",
+		finding__add(f, "There are %zu more gaps in the record; see the notes",
 			     n - RECORD_GAPS_MAX);
 }
 
@@ -126,7 +126,7 @@ static void before_start(struct finding *f)
 
 	for (size_t i = 0; i < h->n_notes && h->notes[i].t_ns < 0; i++) {
 		if (!strcmp(h->notes[i].level, "warning"))
-			finding__say(f, "Before the start: %s", h->notes[i].text);
+			finding__add(f, "Before the start: %s", h->notes[i].text);
 		finding__end(f);
 	}
 }
@@ -150,7 +150,7 @@ static void single_replica(struct finding *f)
 	for (size_t i = 0; i < f->h->n_workloads; i++) {
 		if (!has_single_replica(f->h, i))
 			continue;
-		finding__say(
+		finding__add(
 			f,
 			"The server keeps a single replica of the data of workload %s, so the run does not test replication; to choose the number, set `replicas`",
 			f->h->workloads[i].name);
@@ -164,7 +164,7 @@ static void inconclusive(struct finding *f)
 	size_t i;
 
 	json_array_foreach(f->inconclusive, i, s) {
-		finding__say(f, "Inconclusive, because %s", json_string_value(s));
+		finding__add(f, "Inconclusive, because %s", json_string_value(s));
 		finding__end(f);
 	}
 }
@@ -174,7 +174,7 @@ static void nothing_judged(struct finding *f)
 	const struct history *h = f->h;
 
 	if (!h->expect.n && !h->n_workloads && !h->n_resources && !h->n_node_events && !h->n_probes)
-		finding__say(
+		finding__add(
 			f,
 			"Nothing was judged: the experiment has no expectations, workloads, roles or servers");
 }

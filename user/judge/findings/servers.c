@@ -19,12 +19,12 @@ static const char *last_line(const char *lines)
 
 static void describe_exit(struct finding *f, const struct history_node_event *e)
 {
-	finding__say(f, "%.*s%s exited unexpectedly on %s at %s: %s", COMMAND_MAX,
+	finding__add(f, "%.*s%s exited unexpectedly on %s at %s: %s", COMMAND_MAX,
 		     e->command ? e->command : "A server",
 		     e->command && strlen(e->command) > COMMAND_MAX ? "..." : "",
 		     history__node(f->h, e->node), as_time(e->t_ns).v, e->status);
 	if (e->output_tail && *e->output_tail)
-		finding__say(f, "; its last output was: %.300s", last_line(e->output_tail));
+		finding__add(f, "; its last output was: %.300s", last_line(e->output_tail));
 	finding__end(f);
 }
 
@@ -51,7 +51,7 @@ static void clean_exits(struct finding *f)
 
 static void describe_failures(struct finding *f)
 {
-	finding__say(f, "Probe %s failed %s of %s, at most %s in a row; the last error was: %s",
+	finding__add(f, "Probe %s failed %s of %s, at most %s in a row; the last error was: %s",
 		     json__text(f->element, "name", ""), as_count(finding__count(f, ".failed")).v,
 		     as_plural(finding__count(f, ".samples"), "time", "times").v,
 		     as_count(finding__count(f, ".consecutive_failures")).v,
@@ -70,7 +70,7 @@ static void probe_failed(struct finding *f)
 	if (finding__count(f, ".failed"))
 		describe_failures(f);
 	else
-		finding__say(f, "Probe %s did not succeed often enough in time",
+		finding__add(f, "Probe %s did not succeed often enough in time",
 			     json__text(f->element, "name", ""));
 }
 
@@ -83,7 +83,7 @@ static void probe_errors(struct finding *f)
 static void probe_without_results(struct finding *f)
 {
 	if (!finding__count(f, ".samples"))
-		finding__say(f, "Probe %s has no results", json__text(f->element, "name", ""));
+		finding__add(f, "Probe %s has no results", json__text(f->element, "name", ""));
 }
 
 static void invariant_violated(struct finding *f)
@@ -93,18 +93,18 @@ static void invariant_violated(struct finding *f)
 
 	if (!finding__count(f, ".violations"))
 		return;
-	finding__say(f, "Invariant %s was violated ", x->probe->name);
+	finding__add(f, "Invariant %s was violated ", x->probe->name);
 	if (x->probe->purpose == PURPOSE_END)
-		finding__say(f, "at the end");
+		finding__add(f, "at the end");
 	else if (x->probe->purpose == PURPOSE_ALWAYS)
-		finding__say(f, "from %s on, in %s of its evaluations", as_time(first->send_ns).v,
+		finding__add(f, "from %s on, in %s of its evaluations", as_time(first->send_ns).v,
 			     as_count(finding__count(f, ".violations")).v);
 	else
-		finding__say(f, "at %s, more than %s after a heal", as_time(first->send_ns).v,
+		finding__add(f, "at %s, more than %s after a heal", as_time(first->send_ns).v,
 			     as_seconds(x->probe->within_ns).v);
-	finding__say(f, ": %.200s", first->error);
+	finding__add(f, ": %.200s", first->error);
 	if (x->probe->purpose == PURPOSE_END)
-		finding__say(f, "; if the system needs more time, set `settle:` or `within:`");
+		finding__add(f, "; if the system needs more time, set `settle:` or `within:`");
 }
 
 static void invariant_restored(struct finding *f)
@@ -112,12 +112,12 @@ static void invariant_restored(struct finding *f)
 	if (finding__is_never(f, ".time_s"))
 		return;
 	if (f->a->invariants.v[f->index].relapsed)
-		finding__say(
+		finding__add(
 			f,
 			"Invariant %s turned false again under load after the heal, and needed up to %s to become true",
 			json__text(f->element, "name", ""), finding__seconds(f, ".time_s").v);
 	else
-		finding__say(f, "Invariant %s was true %s after the heal",
+		finding__add(f, "Invariant %s was true %s after the heal",
 			     json__text(f->element, "name", ""), finding__seconds(f, ".time_s").v);
 }
 
@@ -144,9 +144,9 @@ static void list_failed_tests(struct finding *f, const struct history_workload *
 		if (o.workload != w - f->h->workloads || !o.error)
 			continue;
 		if (n++ < TESTS_LISTED_MAX)
-			finding__say(f, "%s%.160s", n > 1 ? "; " : ". Failed tests: ", o.error);
+			finding__add(f, "%s%.160s", n > 1 ? "; " : ". Failed tests: ", o.error);
 		else
-			finding__say(f, "; and more");
+			finding__add(f, "; and more");
 	}
 }
 
@@ -156,14 +156,14 @@ static void command_failed(struct finding *f)
 
 	if (!finding__count(f, ".exit_status"))
 		return;
-	finding__say(f, "The command of workload %s ", w->name);
+	finding__add(f, "The command of workload %s ", w->name);
 	if (w->command.signal)
-		finding__say(f, "was killed by %s", w->command.signal);
+		finding__add(f, "was killed by %s", w->command.signal);
 	else
-		finding__say(f, "exited with status %s",
+		finding__add(f, "exited with status %s",
 			     as_count(finding__count(f, ".exit_status")).v);
 	if (w->command.last && *w->command.last)
-		finding__say(f, " (its output is in workloads/%s.log): %.200s", w->name,
+		finding__add(f, " (its output is in workloads/%s.log): %.200s", w->name,
 			     w->command.last);
 	if (w->command.tests)
 		list_failed_tests(f, w);
@@ -179,7 +179,7 @@ static void command_outlasted(struct finding *f)
 
 	if (t->faults.n && t->faults.v[t->faults.n - 1].end_ns > t->end_ns - AT_END_NS &&
 	    w->command.exit_ns > t->end_ns + AT_END_NS)
-		finding__say(
+		finding__add(
 			f,
 			"The faults ended with the run at %s, and the command of workload %s ran without them until %s; set a longer `duration` to cover it",
 			as_time(t->end_ns).v, w->name, as_time(w->command.exit_ns).v);
@@ -190,7 +190,7 @@ static void command_estimated(struct finding *f)
 	const struct history_workload *w = command_workload(f);
 
 	if (w->command.junit && f->a->timing.faults.n)
-		finding__say(
+		finding__add(
 			f,
 			"JUnit XML does not say when a test ran, so the numbers of workload %s for each phase and window are estimates",
 			w->name);
@@ -205,7 +205,7 @@ const struct finding_type servers_findings[] = {
 	{"command.failed", SEVERITY_ERROR, "The command of a workload did not exit with status 0.",
 	 command_failed, .metrics = {".exit_status"}, .each = "commands"},
 	{"command.outlasted_faults", SEVERITY_WARNING,
-	 "The command of a workload went on after the faults had ended with the run.",
+	 "The command of a workload continued after the faults had ended with the run.",
 	 command_outlasted, .each = "commands"},
 	{"command.estimated_times", SEVERITY_INFO, "The times of a workload's tests are estimates.",
 	 command_estimated, .each = "commands"},

@@ -442,7 +442,7 @@ static void describe_exit(const struct metric_at *at, struct text *t)
 	text__add(
 		t, "the command of workload `%s` %s", w->name,
 		w->command.interrupted
-			? "was interrupted because its time was up; give it more by `duration`, `for` or `timeout`"
+			? "was interrupted because it timed out; give it more time with `duration`, `for` or `timeout`"
 			: "has not exited");
 }
 
@@ -686,7 +686,7 @@ const struct evidence need_leaders = {
 	.explain = describe_unclaimed,
 };
 
-static bool has_rivals(const struct metric_at *at)
+static bool has_candidates(const struct metric_at *at)
 {
 	for (size_t i = 0; i < at->a->h->n_resources; i++)
 		if (at->a->claims[i].leads && at->a->h->resources[i].nodes.n > 1)
@@ -694,9 +694,9 @@ static bool has_rivals(const struct metric_at *at)
 	return false;
 }
 
-const struct evidence need_rivals = {
+const struct evidence need_candidates = {
 	.name = "several nodes that can lead",
-	.holds = has_rivals,
+	.holds = has_candidates,
 	.optional = true,
 };
 

@@ -953,14 +953,14 @@ int expect__test(const struct expect *e, struct metric_value v)
 	return met == missed ? -1 : met;
 }
 
-bool expect__shows_harm(const struct expect *e, struct metric_value v)
+bool expect__is_worse(const struct expect *e, struct metric_value v)
 {
 	const struct metric *m = e->metric;
 	int side = sign(v.number, e->number);
 
 	if (m->unit == UNIT_STRING)
 		return m->good && strcmp(v.string, m->good) != 0;
-	/* At the limit itself, the operator says which way was wanted: `lost != 0` asks for harm. */
+	/* At the limit itself, the operator says which way was wanted: `lost != 0` expects a violation. */
 	if (!side && e->op == EXPECT_NE)
 		side = e->number > 0 ? 1 : -1;
 	else if (!side)

@@ -50,8 +50,8 @@ struct metric_value expect__value(const struct expect *e, const json_t *summary,
 
 /* Returns 1 if @v meets @e, 0 if it does not, or -1 if it is unknown or a bound that allows both. */
 int expect__test(const struct expect *e, struct metric_value v);
-/* Returns whether @v, which does not meet @e, misses it in the direction that shows harm. */
-bool expect__shows_harm(const struct expect *e, struct metric_value v);
+/* Returns whether @v, which does not meet @e, misses it in the direction that is worse. */
+bool expect__is_worse(const struct expect *e, struct metric_value v);
 /*
  * Formats the known value @v in the unit in which @e is written, with enough digits to tell it from
  * the limit: "17.8 %", "at least 1,000 ms". The caller frees the result.

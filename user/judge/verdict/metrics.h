@@ -49,7 +49,7 @@ enum metric_unit {
  */
 enum metric_scope { SCOPE_RUN, SCOPE_COMPLETED, SCOPE_SCHEDULED, SCOPE_SIBLING };
 
-/* The direction in which a value shows harm. True is higher than false. */
+/* The direction in which a value is worse. True is higher than false. */
 enum metric_worse { WORSE_NEITHER, WORSE_HIGHER, WORSE_LOWER };
 
 /* What a metric describes. Only the first depends on the faults having had their effect. */
@@ -163,7 +163,7 @@ struct metric {
 	const char *help;     /* the definition, in one sentence */
 	enum metric_unit unit;
 	const char *const *choices; /* the values of a string, up to NULL */
-	const char *good;	    /* the one of them that shows no harm */
+	const char *good;	    /* the one of them that is no violation */
 	double most;		    /* the highest possible value; 0 if there is none */
 	bool negative;		    /* it can be below 0 */
 	bool finite; /* a time that cannot be "never", even if only a lower bound is known */

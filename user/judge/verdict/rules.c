@@ -76,7 +76,7 @@ static const struct {
 	/* test: requests_against_their_baseline */
 	{.rule = "The error rate is at most 1 %, also before the first fault. Errors and timeouts during a fault and in the 5 to 10 s after it do not count."},
 	/* test: only_a_replica_may_refuse */
-	{.rule = "A write that a read-only replica refuses is no error while another node accepts writes. A custom system has no typed errors: there, a node that refuses all writes counts as a replica unless it claims to lead, or has no role probe and refuses reads too."},
+	{.rule = "A write that a read-only replica refuses is no error while another node accepts writes. A custom system has no typed errors: there, a node that refuses all writes counts as a replica unless it claims leadership, or has no role probe and refuses reads too."},
 	/* test: a_server_that_exits */
 	{.rule = "No server exits unexpectedly, by a signal or with a non-zero status."},
 	{.heading = "What makes a result unknown"},
@@ -87,13 +87,13 @@ static const struct {
 	/* test: an_impaired_fault_never_passes */
 	{.rule = "A fault was not in effect for all of its window, or missed packets."},
 	/* test: a_weak_fault_explains_missing_damage */
-	{.rule = "After such a fault, harm that was found still fails the run. An expectation that requires harm, or is about the fault itself, is unknown."},
+	{.rule = "After such a fault, a violation that was found still fails the run. An expectation that requires a violation, or is about the fault itself, is unknown."},
 	/* test: each_workload_needs_a_success */
 	{.rule = "No write, no read or no request of some workload succeeded, or a check had no operations."},
 	/* test: a_workload_that_ends_while_failing */
 	{.rule = "A workload ended while its requests were failing, and no other one shows that the service recovered."},
 	/* test: a_slow_closed_loop_recovers */
-	{.rule = "A closed loop was slower after the last heal, but had too few responses to rule out chance."},
+	{.rule = "A closed loop was slower after the last heal, but had too few responses for that to be significant."},
 	/* test: a_command_that_misses_the_faults */
 	{.rule = "The command of a workload missed all faults, although `at` and `for` let it meet one."},
 	/* test: results_that_cannot_be_parsed */
@@ -167,7 +167,7 @@ static void print_defaults(FILE *f)
 		if (d)
 			fprintf(f, "    %s\n", json__text(d, "expr", ""));
 	}
-	fputs("  `chaos help METRIC` defines each of them. In words:\n", f);
+	fputs("  `chaos help METRIC` defines each of them. In short:\n", f);
 }
 
 void verdict__print_rules(FILE *f)

@@ -430,15 +430,15 @@ static void check_vacuous(const struct judgement *x, struct evaluation *j)
 }
 
 /*
- * A fault that was too weak explains why the damage that was asked for did not occur, and why its
- * own counters are off. It does not explain harm.
+ * A fault that was too weak explains why an expected violation did not occur, and why its
+ * own counters are off. It does not explain a violation.
  */
 static bool is_excused(const struct judgement *x, const struct evaluation *j)
 {
 	enum metric_subject subject = j->e->metric->subject;
 
 	return json_array_size(x->gaps.faults) && subject != SUBJECT_RUN &&
-	       (subject == SUBJECT_FAULT || !expect__shows_harm(j->e, j->value));
+	       (subject == SUBJECT_FAULT || !expect__is_worse(j->e, j->value));
 }
 
 /* For a default, @pending says which further evidence is missing. It is NULL otherwise. */

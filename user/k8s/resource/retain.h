@@ -17,7 +17,7 @@ enum {
 };
 
 /* The message for an object whose spec does not fit. */
-#define RETAIN_NO_ROOM \
+#define RETAIN_OVER_LIMIT \
 	"spec: the objects of this namespace that have not ended would need more than 16 MiB in each agent; delete some, and create this one again"
 
 /*

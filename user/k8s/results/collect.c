@@ -237,10 +237,10 @@ static void unpack_chunk(struct collector *c, const json_t *result_obj, struct e
 {
 	const json_t *chunk = json_object_get(json_object_get(result_obj, "binaryData"), "chunk"),
 		     *labels = json_object_get(json_object_get(result_obj, "metadata"), "labels");
-	char mine[RECORD_NAME_MAX];
+	char own_label[RECORD_NAME_MAX];
 
-	record__label(meta(c, "uid"), mine, sizeof(mine));
-	if (strcmp(json__text(labels, RECORD_LABEL_RUN, ""), mine) != 0)
+	record__label(meta(c, "uid"), own_label, sizeof(own_label));
+	if (strcmp(json__text(labels, RECORD_LABEL_RUN, ""), own_label) != 0)
 		err__set(err, -EBADMSG, "chunk %u belongs to another run", c->chunk);
 	else if (!json_is_string(chunk))
 		err__set(err, -EBADMSG, "chunk %u has no data", c->chunk);

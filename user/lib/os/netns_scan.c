@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* netns_scan.c: lists the devices and addresses of a namespace, and reports changes (rtnetlink). */
 #include "lib/os/netns.h"
-#include "lib/abi.h"
 
+#include "lib/abi.h"
 #include "lib/addr.h"
 #include "lib/array.h"
-
 #include "lib/cleanup.h"
 #include "lib/os/netlink.h"
 #include "lib/os/rtnl.h"

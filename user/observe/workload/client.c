@@ -80,9 +80,9 @@ static void add_thread(struct dispatcher *d)
 
 	*t = (struct client_thread){.dispatcher = d, .c = c};
 	c->store = store__open(l->ops, &spec);
-	spec.ip = l->cfg.second_ip;
+	spec.ip = l->cfg.aux_ip;
 	if (spec.ip)
-		c->second = store__open(l->ops, &spec);
+		c->aux_store = store__open(l->ops, &spec);
 	sem_init(&t->assigned, 0, 0);
 	r = pthread_create(&t->thread, NULL, client_run, t);
 	if (r)
@@ -153,7 +153,7 @@ void clients__run(struct load *l, struct load_worker *p)
 		sem_post(&t->assigned);
 		pthread_join(t->thread, NULL);
 		store__close(t->c->store);
-		store__close(t->c->second);
+		store__close(t->c->aux_store);
 	}
 	if (samples)
 		pthread_join(sampler, NULL);

@@ -435,8 +435,8 @@ const char *load__has_failed(const struct load *l, char *buf, size_t size)
 	return l->unrecorded;
 }
 
-int load__resume(struct load *l, size_t index, const struct load_instance *from,
-		 const char *second_ip, struct error *err)
+int load__resume(struct load *l, size_t index, const struct load_instance *from, const char *aux_ip,
+		 struct error *err)
 {
 	struct load_worker *p = &l->instances[index];
 
@@ -445,8 +445,8 @@ int load__resume(struct load *l, size_t index, const struct load_instance *from,
 	p->resumed_ns = clock__now();
 	p->instance = with_defaults(from);
 	p->instance.remote = false;
-	if (second_ip && l->cfg.second_ip)
-		l->cfg.second_ip = second_ip;
+	if (aux_ip && l->cfg.aux_ip)
+		l->cfg.aux_ip = aux_ip;
 	return start_at(l, p, err);
 }
 

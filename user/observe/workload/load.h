@@ -75,7 +75,7 @@ struct load_config {
 	const struct load *log;		      /* the workload that w.consumer.log names, or NULL */
 	const struct load_instance *instances;
 	size_t n_instances;
-	const char *second_ip; /* the server of `resource` or of `read_from`; NULL: none */
+	const char *aux_ip; /* the auxiliary server, of `resource` or `read_from`; or NULL */
 	uint64_t seed;
 	/*
 	 * For a workload that is distributed over several processes, each with some of the
@@ -136,13 +136,13 @@ const char *load__has_failed(const struct load *l, char *buf, size_t size);
  * (@remote). load__suspend() signals its clients to stop. load__join() waits for them, at most one
  * timeout. load__resume() restarts them in the new namespace. In the open model, operations that
  * were due in between are recorded as failed and never sent; after @remote they are skipped.
- * @second_ip is the new address for all clients, or NULL if unchanged. If load__resume() fails,
+ * @aux_ip is the new address for all clients, or NULL if unchanged. If load__resume() fails,
  * the clients stay stopped.
  */
 void load__suspend(struct load *l, size_t instance, bool remote);
 void load__join(struct load *l, size_t instance);
-int load__resume(struct load *l, size_t instance, const struct load_instance *p,
-		 const char *second_ip, struct error *err);
+int load__resume(struct load *l, size_t instance, const struct load_instance *p, const char *aux_ip,
+		 struct error *err);
 /* Start no new operations, wait for the attempts in flight, then write the "load" event. */
 void load__stop(struct load *l);
 /*

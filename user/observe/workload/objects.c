@@ -88,7 +88,7 @@ static void choose(struct load_client *c, uint64_t i, int64_t now, struct reques
 						   : ACTION_RELEASE;
 		rq->value = c->hold;
 		rq->lease_ns = l->cfg.w.lease_ns ?: l->ops->lease_ns ?: LOAD_LEASE_NS;
-		if (c->hold != NOTHING && c->second && !c->used) {
+		if (c->hold != NOTHING && c->aux_store && !c->used) {
 			rq->action = ACTION_USE;
 			rq->value = c->token;
 			rq->fenced = l->cfg.w.fenced;
@@ -203,8 +203,8 @@ void object__choose(struct load_client *c, struct operation *op, struct request 
 
 void object__attempt(struct load_client *c, struct operation *op, const struct request *rq)
 {
-	const bool second = rq->action == ACTION_USE || (rq->action == ACTION_READ && c->second);
-	struct store *s = second ? c->second : c->store;
+	const bool on_aux = rq->action == ACTION_USE || (rq->action == ACTION_READ && c->aux_store);
+	struct store *s = on_aux ? c->aux_store : c->store;
 	struct ledger *ledger = c->load->ledger;
 	const int64_t overwritten = ledger ? ledger__current(ledger, rq) : NOTHING;
 

@@ -59,7 +59,7 @@ struct load_client {
 	int64_t release_ns;	 /* it renews the lease until then */
 	int64_t token;		 /* fencing token of that lock */
 	bool used;		 /* it has written to the resource with that token */
-	struct store *second;	 /* connection to load_config.second_ip, or NULL */
+	struct store *aux_store; /* connection to load_config.aux_ip, or NULL */
 };
 #define UNSEEN (-2)
 

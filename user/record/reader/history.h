@@ -160,7 +160,7 @@ struct history_workload {
 	struct history_command {
 		bool exists;	    /* the workload is a program of the user */
 		bool reports;	    /* it was told to write its results to a file */
-		bool interrupted;   /* by chaos, because its time was up */
+		bool interrupted;   /* by chaos, because it timed out */
 		int64_t status;	    /* 128 + N for signal N; HISTORY_NONE: it has not exited */
 		const char *signal; /* or NULL */
 		const char *last;   /* the last line of its output, or NULL */

@@ -1,4 +1,4 @@
-// The top of compare.html: both verdicts and what changed. cli/report/compare.c has already put it into words.
+// The top of compare.html: both verdicts and what changed. cli/report/compare.c has already formatted it.
 (() => {
 	const { el, table, card } = R, C = R.S.comparison, $ = id => document.getElementById(id);
 	const badge = v => el('span', { class: 'badge ' + v }, R.icon(v), v.toUpperCase());

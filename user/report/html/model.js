@@ -160,8 +160,8 @@
 		const rows = res.nodes.map(n => ({
 			label: n.node, sub: hostOf(L, n.node), kind: 'role', node: n, res, over, epochName, h: hostOf(L, n.node) ? 34 : 28, gap: 0,
 			overall() {
-				const led = sum(n.claims.map(c => c.to_us - c.from_us)), s = n.spans[n.spans.length - 1];
-				return [led ? 'leader for ' + R.dur(led / 1e6) : !n.samples ? 'no samples' : res.leads ? 'never leader' : s && s[4] ? s[4] : 'no leader'];
+				const leaderUs = sum(n.claims.map(c => c.to_us - c.from_us)), s = n.spans[n.spans.length - 1];
+				return [leaderUs ? 'leader for ' + R.dur(leaderUs / 1e6) : !n.samples ? 'no samples' : res.leads ? 'never leader' : s && s[4] ? s[4] : 'no leader'];
 			},
 			at(t) {
 				const s = spanAt(n.spans, t), gap = spanAt(n.gaps, t), epoch = s && R.has(s[3]) ? ', ' + epochName + ' ' + s[3] : '';

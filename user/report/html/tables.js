@@ -5,8 +5,8 @@
 	const pill = (verdict, label) => el('span', { class: 'pill ' + verdict }, R.icon(verdict), label || verdict);
 
 	function faultTables() {
-		const spare = name => L.faults.some(f => f.name === name && f.written_as && !f.windows.some(w => w.applied));
-		const faults = (S.faults || []).filter(f => !spare(f.name)), out = [];
+		const unapplied = name => L.faults.some(f => f.name === name && f.written_as && !f.windows.some(w => w.applied));
+		const faults = (S.faults || []).filter(f => !unapplied(f.name)), out = [];
 		if (faults.length)
 			out.push(card('Faults as applied by the kernel', table(
 				[['Fault'], ['Mechanism'], ['Armed', 'n'], ['First packet hit', 'n'], ['Cleared', 'n'], ['Hits']],

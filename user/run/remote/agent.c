@@ -33,7 +33,7 @@ enum {
 struct ssh_agent {
 	const struct ssh_agent_options *opts;
 	struct channel *coordinator;
-	int64_t heard_ns;
+	int64_t received_ns;
 
 	char *dir; /* NULL until it is known to be ours */
 	json_t *request, *members;
@@ -318,9 +318,9 @@ static bool serve_coordinator(struct ssh_agent *a)
 		int r = channel__receive(a->coordinator, &m);
 
 		if (r <= 0)
-			return !r && clock__now() - a->heard_ns < CONNECTION_TIMEOUT_NS;
+			return !r && clock__now() - a->received_ns < CONNECTION_TIMEOUT_NS;
 		r = on_request(a, m, &err);
-		a->heard_ns = clock__now();
+		a->received_ns = clock__now();
 		if (r && a->part)
 			kill(a->pid, SIGTERM);
 		if (r)
@@ -386,7 +386,7 @@ static void remove_executable(void)
 
 void ssh_agent__serve(const struct ssh_agent_options *opts)
 {
-	struct ssh_agent a = {.opts = opts, .record_fd = -1, .heard_ns = clock__now()};
+	struct ssh_agent a = {.opts = opts, .record_fd = -1, .received_ns = clock__now()};
 
 	if (opts->temporary)
 		remove_executable();

@@ -79,7 +79,7 @@ struct connection {
 	int stderr_fd; /* -1 after its end */
 	int upload_fd; /* the executable, while it is being sent */
 	unsigned int noise;
-	int64_t heard_ns;
+	int64_t received_ns;
 	char printed[2048]; /* the end of what has arrived on @stderr_fd */
 };
 
@@ -157,7 +157,7 @@ int connection__open(const char *machine, struct connection **ret, struct error 
 		.state = is_local ? AWAITING_HELLO : AWAITING_GREETING,
 		.status = -1,
 		.upload_fd = -1,
-		.heard_ns = clock__now(),
+		.received_ns = clock__now(),
 	};
 	r = is_local ? spawn(c, SELF, local, err) : spawn_ssh(c, err);
 	if (r)
@@ -336,12 +336,12 @@ static void upload(struct connection *c)
 			c->upload_fd = safe_close(c->upload_fd);
 		else
 			channel__write(c->channel, chunk, (size_t)n);
-		c->heard_ns = clock__now();
+		c->received_ns = clock__now();
 	}
 }
 
 /* @text is "SYSTEM ARCHITECTURE", followed by the output of --version if chaos is installed. */
-static int answer_greeting(struct connection *c, const char *text, struct error *err)
+static int handle_greeting(struct connection *c, const char *text, struct error *err)
 {
 	char system[32] = "", arch[32] = "", line[32];
 	struct utsname own = {0};
@@ -373,9 +373,9 @@ static int read_greeting(struct connection *c, struct error *err)
 	int r;
 
 	while ((r = channel__line(c->channel, &line)) > 0) {
-		c->heard_ns = clock__now();
+		c->received_ns = clock__now();
 		if (!strncmp(line, GREETING, strlen(GREETING)))
-			return answer_greeting(c, line + strlen(GREETING), err);
+			return handle_greeting(c, line + strlen(GREETING), err);
 		if (c->noise++ > NOISE_LINES_MAX)
 			return err__set(err, -EBADMSG, "its login shell does not run commands");
 	}
@@ -414,7 +414,7 @@ int connection__receive(struct connection *c, json_t **ret, struct error *err)
 	     strcmp(json__text(message, "version", ""), CHAOS_VERSION) != 0))
 		return err__set(err, -EPROTO, "its agent is not that of chaos %s", CHAOS_VERSION);
 	c->state = ESTABLISHED;
-	c->heard_ns = clock__now();
+	c->received_ns = clock__now();
 	sanitize(message);
 	*ret = TAKE_PTR(message);
 	return 1;
@@ -430,9 +430,9 @@ bool connection__poll_fds(const struct connection *c, struct pollfd ret[CONNECTI
 	return ready;
 }
 
-int64_t connection__last_heard(const struct connection *c)
+int64_t connection__last_received(const struct connection *c)
 {
-	return c->heard_ns;
+	return c->received_ns;
 }
 
 int connection__await(struct connection *c, json_t **ret, struct error *err)
@@ -441,7 +441,7 @@ int connection__await(struct connection *c, json_t **ret, struct error *err)
 	int r;
 
 	while (!(r = connection__receive(c, ret, err))) {
-		if (clock__now() - c->heard_ns > CONNECTION_TIMEOUT_NS)
+		if (clock__now() - c->received_ns > CONNECTION_TIMEOUT_NS)
 			return err__set(err, -ETIMEDOUT, "it does not respond");
 		if (!connection__poll_fds(c, fds))
 			poll(fds, ARRAY_SIZE(fds), 1000);

@@ -148,7 +148,7 @@ static void fail(struct coordinator *c, struct error *why)
 
 static void lose(struct coordinator *c, struct machine *m, struct error *why)
 {
-	const int64_t since_ns = connection__last_heard(m->connection) - journal__t0(c->journal);
+	const int64_t since_ns = connection__last_received(m->connection) - journal__t0(c->journal);
 
 	connection__close(TAKE_PTR(m->connection), false);
 	m->samples_left = 0;
@@ -306,7 +306,7 @@ static int check_silence(const struct coordinator *c, const struct machine *m, s
 	const int64_t limit = c->started ? LEASE_S * NS_PER_S : CONNECTION_TIMEOUT_NS;
 	const int64_t now = clock__now();
 
-	if (now - connection__last_heard(m->connection) > limit)
+	if (now - connection__last_received(m->connection) > limit)
 		return err__set(err, -ETIMEDOUT, "it has not responded for %lld s",
 				limit / NS_PER_S);
 	if (now > c->deadline_ns)
@@ -571,7 +571,7 @@ static int create_records(struct coordinator *c, struct error *err)
 	return write_index(c, err);
 }
 
-/* Each machine gets the same moment in its own CLOCK_MONOTONIC, by which its kernel switches. */
+/* Each machine gets the same point in time in its own CLOCK_MONOTONIC, by which its kernel switches. */
 static void start(struct coordinator *c)
 {
 	int64_t round_trip_ns = 0, start_ns;

@@ -7,7 +7,7 @@
 
 struct machine_part {
 	struct channel *agent;
-	int64_t heard_ns;
+	int64_t received_ns;
 	bool ready;   /* the coordinator has been told */
 	json_t *view; /* the latest one, or NULL */
 };
@@ -61,11 +61,11 @@ static int receive_views(struct machine_part *p, int64_t timeout_ns, struct erro
 	while ((r = channel__receive(p->agent, &m)) > 0) {
 		json_decref(p->view);
 		p->view = m;
-		p->heard_ns = clock__now();
+		p->received_ns = clock__now();
 	}
 	if (r)
 		return err__set(err, r, "the connection to the coordinator was closed");
-	if (clock__now() - p->heard_ns > timeout_ns)
+	if (clock__now() - p->received_ns > timeout_ns)
 		return err__set(err, -ETIMEDOUT, "the coordinator does not respond");
 	return 0;
 }
@@ -99,7 +99,7 @@ static const json_t *exchange_reads(void *arg, const char *workload, json_t *own
 void part__run(const struct experiment *e, const struct run_options *opts, uint64_t run_number,
 	       int fd)
 {
-	struct machine_part p = {.agent = channel__new(fd, fd), .heard_ns = clock__now()};
+	struct machine_part p = {.agent = channel__new(fd, fd), .received_ns = clock__now()};
 	_cleanup_(run_result__reset) struct run_result res = {0};
 	struct run_options all = *opts;
 	struct error err = {0};

@@ -663,7 +663,7 @@ static const struct option_def workload_options[] = {
 	FIELD("reads", FRACTION, workload, reads, .help = "Fraction of operations that are reads."),
 	FIELD("timeout", DURATION, workload, timeout_ns, .lo = NS_PER_MS, .hi = 600 * NS_PER_S,
 	      .def = "1s",
-	      .help = "Timeout per attempt. With command: how long it may go on after the end of the run, by default 30s."),
+	      .help = "Timeout per attempt. With command: how long it may continue after the end of the run, by default 30s."),
 	FIELD("retry", CUSTOM, workload, retry, .parse = read_retry, .sub = &retry_table,
 	      .forms = FORM_MAP | FORM_SCALAR),
 	FIELD("connections", ENUM, workload, connection_per_attempt, .choices = connection_modes,

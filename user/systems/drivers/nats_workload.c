@@ -432,14 +432,14 @@ static void nats_list(void *store, struct values *ret, struct response *a)
 	struct nats_store *n = store;
 
 	do {
-		size_t had = ret->n;
+		size_t n_before = ret->n;
 
 		before = total;
 		if (!nats__connect(n, a) || !list_page(n, offset, ret, &count, &total, a))
 			return;
 		offset += count;
 		n->store.deadline_ns =
-			values__deadline(ret, had, n->store.deadline_ns, clock__now());
+			values__deadline(ret, n_before, n->store.deadline_ns, clock__now());
 		if (total < before)
 			return response__error(a, OUTCOME_FAIL,
 					       "values disappeared while the list was read");

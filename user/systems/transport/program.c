@@ -17,7 +17,7 @@
  * of a pipe is closed, the kernel signals the owner of the other. After exec, only the parent holds
  * the two ends, so its death kills our process group, whichever end is closed first.
  */
-static bool arm_lifeline(const int *ends)
+static bool arm_death_pipe(const int *ends)
 {
 	for (int i = 0; i < 2 && ends[i] >= 0; i++)
 		if (fcntl(ends[i], F_SETOWN, -getpid()) || fcntl(ends[i], F_SETSIG, SIGKILL) ||
@@ -27,12 +27,12 @@ static bool arm_lifeline(const int *ends)
 }
 
 /* Runs in the child of a threaded process: only system calls, and glibc's execvp(), are safe. */
-static _Noreturn void child(char *const *argv, char **env, const int *lifeline, int report)
+static _Noreturn void child(char *const *argv, char **env, const int *death_pipe, int report)
 {
 	int e;
 
 	environ = env;
-	if (arm_lifeline(lifeline))
+	if (arm_death_pipe(death_pipe))
 		execvp(argv[0], argv);
 	e = errno;
 	if (write(report, &e, sizeof(e)) < 0)
@@ -83,7 +83,7 @@ static int start(char *const *argv, char **env, unsigned int pipes, int err, str
 			return r;
 	}
 	if (!foreground) {
-		r = open_pipe(&p.lifeline[0], &p.lifeline[1]);
+		r = open_pipe(&p.death_pipe[0], &p.death_pipe[1]);
 		if (r)
 			return r;
 	}
@@ -100,7 +100,7 @@ static int start(char *const *argv, char **env, unsigned int pipes, int err, str
 		return r;
 	}
 	if (!p.pid)
-		child(argv, env, p.lifeline, rep_w);
+		child(argv, env, p.death_pipe, rep_w);
 	rep_w = safe_close(rep_w);
 	p.pidfd = pidfd_open(p.pid, 0);
 	r = p.pidfd < 0 ? -errno : read_exec_errno(rep_r);
@@ -140,8 +140,8 @@ int program__kill(struct program *p)
 	safe_close(p->pidfd);
 	safe_close(p->in);
 	safe_close(p->out);
-	safe_close(p->lifeline[0]);
-	safe_close(p->lifeline[1]);
+	safe_close(p->death_pipe[0]);
+	safe_close(p->death_pipe[1]);
 	*p = PROGRAM_NONE;
 	return status;
 }

@@ -12,12 +12,12 @@ struct program {
 	pid_t pid; /* 0 = none; leader of a process group of its own */
 	int pidfd;
 	/* For sock__send() and sock__recv(). */
-	int in;		 /* write end of its stdin; -1 = it reads /dev/null */
-	int out;	 /* read end of its stdout */
-	int lifeline[2]; /* closing either end of this pipe kills the process group */
+	int in;		   /* write end of its stdin; -1 = it reads /dev/null */
+	int out;	   /* read end of its stdout */
+	int death_pipe[2]; /* closing either end of this pipe kills the process group */
 };
 
-#define PROGRAM_NONE ((struct program){.pidfd = -1, .in = -1, .out = -1, .lifeline = {-1, -1}})
+#define PROGRAM_NONE ((struct program){.pidfd = -1, .in = -1, .out = -1, .death_pipe = {-1, -1}})
 
 /*
  * Run @argv (looked up in PATH) in the namespaces of the calling thread. The program is killed when

@@ -174,7 +174,8 @@ static void one_term_has_one_leader(void **state)
 	assert_word_at(s, "split_brain.level", "L0");
 	assert_word_at(s, "verdict", "fail");
 	assert_true(ev__says(
-		s, "n1 and n2 both led db in term 5, although a term has at most one leader"));
+		s,
+		"n1 and n2 were both leader of db in term 5, although a term has at most one leader"));
 	assert_false(ev__says(s, "No split brain"));
 }
 

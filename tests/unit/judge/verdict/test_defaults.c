@@ -287,7 +287,7 @@ static void a_reelected_leader_is_not_a_failover(void **state)
 	ev__roles(&e, "n2", 26800, 30000, 1, 2);
 	s = ev__complete(&e, 30000);
 	assert_false(ev__says(s, "took over"));
-	assert_true(ev__says(s, "n2 led db again 16.8 s after the partition began"));
+	assert_true(ev__says(s, "n2 became leader of db again 16.8 s after the partition began"));
 }
 
 /* A guard ended the run 2 s into its fault. */

@@ -302,9 +302,9 @@ static void nobody_leads_without_a_fault(void **state)
 
 	(void)state;
 	assert_default(s, "availability.leaderless <= 10s", "fail");
-	assert_true(ev__says(s, "No node led db for 22.0 s from +8.0 s until the end"));
+	assert_true(ev__says(s, "There was no leader of db for 22.0 s from +8.0 s until the end"));
 	assert_default(brief, "availability.leaderless <= 10s", "pass");
-	assert_true(ev__says(brief, "No node led db for 4.0 s from +8.0 s"));
+	assert_true(ev__says(brief, "There was no leader of db for 4.0 s from +8.0 s"));
 }
 
 /* The leader is paused from second 8 on, and no node takes over. */
@@ -326,7 +326,8 @@ static void a_paused_leader_does_not_count(void **state)
 	ev__roles(&e, "n2", 0, 30000, 0, 5);
 	s = ev__complete(&e, 30000);
 	assert_default(s, "availability.leaderless <= 10s", "fail");
-	assert_true(ev__says(s, "The leader n1 did not respond, and no node was seen to lead db"));
+	assert_true(ev__says(
+		s, "The leader n1 did not respond, and no other node was seen as leader of db"));
 	assert_word_at(s, "verdict", "fail");
 }
 

@@ -1339,7 +1339,7 @@ static int select_earliest(const struct compiler *c, const struct fit_rule *v, s
 static int compiler__fit(struct compiler *c, const struct fit_rule *v, size_t n,
 			 struct chaos_pair *ret)
 {
-	size_t had = c->fitted.n;
+	size_t n_before = c->fitted.n;
 	uint32_t id;
 	int r;
 
@@ -1352,8 +1352,8 @@ static int compiler__fit(struct compiler *c, const struct fit_rule *v, size_t n,
 	c->out->has_deferred_rules = true;
 	/* Many pairs have the same rules. */
 	id = intern__put(&c->fitted, v, n * sizeof(*v));
-	if (id == had) {
-		ARRAY_ADD(c->fits, had);
+	if (id == n_before) {
+		ARRAY_ADD(c->fits, n_before);
 		r = select_earliest(c, v, n, &c->fits[id]);
 		if (r)
 			return r;
@@ -1763,7 +1763,7 @@ static int rules_for(struct compiler *c, struct rule_lists *l, const struct edge
 		     const struct rule_list **ret)
 {
 	_cleanup_free_ uint32_t *key = xmalloc((n + 2) * sizeof(*key));
-	size_t n_key = 2, had = l->keys.n;
+	size_t n_key = 2, n_before = l->keys.n;
 	uint32_t id;
 	int r;
 
@@ -1773,8 +1773,8 @@ static int rules_for(struct compiler *c, struct rule_lists *l, const struct edge
 		if (n_key == 2 || key[n_key - 1] != u[i].box)
 			key[n_key++] = u[i].box;
 	id = intern__put(&l->keys, key, n_key * sizeof(*key));
-	if (id == had) {
-		ARRAY_ADD(l->v, had);
+	if (id == n_before) {
+		ARRAY_ADD(l->v, n_before);
 		r = build_rules(c, key, n_key, &l->v[id]);
 		if (r)
 			return r;

@@ -119,9 +119,9 @@ static int bursts_in(const struct bin_counts *c, struct window w, double height)
 	return n;
 }
 
-static bool exceeds(double n, double usual, double times, double deviations)
+static bool exceeds(double n, double baseline, double times, double deviations)
 {
-	return n >= times * usual && n >= usual + deviations * sqrt(usual);
+	return n >= times * baseline && n >= baseline + deviations * sqrt(baseline);
 }
 
 /* ---- whose connections they are ---- */

@@ -6,7 +6,7 @@
 
 #define EVIDENCE_MAX 8 /* for each sign */
 
-void herd__add_evidence(struct herd *x, enum herd_sign sign, double measured, double usual,
+void herd__add_evidence(struct herd *x, enum herd_sign sign, double measured, double baseline,
 			struct text *t)
 {
 	static const enum herd_kind proves[HERD_SIGNS] = {
@@ -20,8 +20,8 @@ void herd__add_evidence(struct herd *x, enum herd_sign sign, double measured, do
 	for (size_t i = 0; i < x->n_evidence; i++)
 		n += x->evidence[i].sign == sign;
 	if (n < EVIDENCE_MAX)
-		*ARRAY_ADD(x->evidence, x->n_evidence) =
-			(struct herd_evidence){sign, proves[sign], measured, usual, text__take(t)};
+		*ARRAY_ADD(x->evidence, x->n_evidence) = (struct herd_evidence){
+			sign, proves[sign], measured, baseline, text__take(t)};
 	free(t->v);
 }
 

@@ -8,7 +8,7 @@
 #include "lib/text.h"
 
 /* Adds @sign with the sentence @t, which it frees. Only the first few of each sign are kept. */
-void herd__add_evidence(struct herd *x, enum herd_sign sign, double measured, double usual,
+void herd__add_evidence(struct herd *x, enum herd_sign sign, double measured, double baseline,
 			struct text *t);
 bool herd__has_evidence(const struct herd *x, enum herd_kind kind);
 

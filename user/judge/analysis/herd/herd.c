@@ -517,7 +517,7 @@ static json_t *evidence_json(const struct herd_evidence *e)
 
 	return json_pack("{s:s*,s:s,s:o,s:o,s:o}", "kind", herd_kind__name(e->kind), "sign",
 			 signs[e->sign], "measured", json_rate(e->measured), "usual",
-			 json_rate(e->usual), "words", json_utf8(e->text));
+			 json_rate(e->baseline), "words", json_utf8(e->text));
 }
 
 json_t *herd__evidence_json(const struct herd *x)

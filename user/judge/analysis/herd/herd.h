@@ -20,7 +20,7 @@
 #define HERD_BIN_NS 100000000LL
 /* A herd after the heal must appear within this time, and a recovery must last this long. */
 #define HERD_HEAL_NS 5000000000LL
-/* A shorter baseline does not show what is usual. */
+/* A shorter baseline is not representative. */
 #define HERD_BASELINE_MIN_NS 1000000000LL
 #define HERD_NO_BASELINE \
 	"the load before the first fault was too short or too unsteady to compare with"
@@ -94,7 +94,7 @@ struct herd_evidence {
 	enum herd_sign sign;
 	enum herd_kind kind; /* the kind that the sign proves, or HERD_NONE */
 	/* Fetches or connections at once, or a rate per second; and the same without a herd. */
-	double measured, usual;
+	double measured, baseline;
 	char *text;
 };
 

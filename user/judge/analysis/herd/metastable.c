@@ -55,22 +55,22 @@ static bool is_capacity(double responses, double load)
 /* Returns whether nearly all attempts that failed at the end did so without waiting. */
 static bool fails_fast(const struct history *h, const struct herd *x, int workload)
 {
-	double usual_ns = 0, n = 0, failed = 0, slow = 0;
+	double baseline_ns = 0, n = 0, failed = 0, slow = 0;
 	struct history_op a;
 
 	for (size_t i = 0; i < h->n_attempts; i++)
 		if (history__attempt(h, i, &a) && a.workload == workload && a.outcome == OP_OK &&
 		    a.return_ns < x->baseline.end_ns) {
-			usual_ns += (double)(a.return_ns - a.invoke_ns);
+			baseline_ns += (double)(a.return_ns - a.invoke_ns);
 			n++;
 		}
-	usual_ns /= fmax(1, n);
+	baseline_ns /= fmax(1, n);
 	for (size_t i = 0; i < h->n_attempts; i++)
 		if (history__attempt(h, i, &a) && a.workload == workload && a.outcome != OP_OK &&
 		    a.invoke_ns >= x->end.start_ns) {
 			failed++;
 			slow += a.cause == CAUSE_TIMEOUT ||
-				(double)(a.return_ns - a.invoke_ns) > 2 * usual_ns + FAST_NS;
+				(double)(a.return_ns - a.invoke_ns) > 2 * baseline_ns + FAST_NS;
 		}
 	return failed > 0 && 10 * slow < failed;
 }

@@ -91,12 +91,12 @@ static double expected_requests(const struct history *h, const struct herd *x,
 {
 	struct window tail = {x->baseline.end_ns - window__length(x->baseline) / 3,
 			      x->baseline.end_ns};
-	double usual = fmax(before->requests, service__rates(h, m->bins, tail).requests);
+	double base = fmax(before->requests, service__rates(h, m->bins, tail).requests);
 	double growth = 1, sent = 0;
 
 	/* Load that is still served long after the heal rose for a reason of its own. */
 	if (x->metastable != 1 && x->end.start_ns >= x->heal.end_ns)
-		usual = fmax(usual, service__rates(h, m->bins, x->end).responses);
+		base = fmax(base, service__rates(h, m->bins, x->end).responses);
 	for (size_t i = 0; i < x->n; i++) {
 		enum service_reach reach = herd_metric__reaches(h, &x->v[i], m);
 
@@ -105,7 +105,7 @@ static double expected_requests(const struct history *h, const struct herd *x,
 		if (reach == REACH_DIRECT)
 			sent += x->v[i].load.fault;
 	}
-	return fmax(usual * growth, sent);
+	return fmax(base * growth, sent);
 }
 
 /*

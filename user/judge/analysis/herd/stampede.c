@@ -6,7 +6,7 @@
  * (upstream). The fetches in flight are the opened minus the closed connections from the cache to
  * the upstream service. If the downstream clients record their keys, the pigeonhole principle gives
  * a proof: with more fetches in flight than distinct keys, some key has two. Without keys, the
- * evidence is a spike. At its peak, 5 times as many fetches are in flight as usual, and in the
+ * evidence is a spike. At its peak, 5 times as many fetches are in flight as in the baseline, and in the
  * surrounding second 5 times as many are opened, relative to the downstream traffic, as in the rest
  * of the run. So the cache forwarded more although its clients did not request more. Downstream
  * traffic is measured in bytes, because one connection may carry many requests, or in connections

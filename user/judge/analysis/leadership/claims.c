@@ -474,23 +474,25 @@ const struct sampling_gap *claims__longest_gap(const struct claims *c)
 
 bool claims__leaderless(const struct claims *c, int64_t start, int64_t end, struct window *ret)
 {
-	_cleanup_(cleanup_windows) struct windows led = {0};
+	_cleanup_(cleanup_windows) struct windows with_leader = {0};
 	struct window longest = {0, 0};
 	int64_t covered = start;
 
 	for (size_t i = 0; i < c->n; i++)
-		*ARRAY_ADD(led.v, led.n) = c->v[i].outer;
+		*ARRAY_ADD(with_leader.v, with_leader.n) = c->v[i].outer;
 	for (size_t i = 0; i < c->n_gaps; i++)
 		if (!c->gaps[i].unresponsive)
-			*ARRAY_ADD(led.v, led.n) = c->gaps[i].w;
-	windows__merge(&led);
-	for (size_t i = 0; i <= led.n && covered < end; i++) {
-		int64_t next = i < led.n && led.v[i].start_ns < end ? led.v[i].start_ns : end;
+			*ARRAY_ADD(with_leader.v, with_leader.n) = c->gaps[i].w;
+	windows__merge(&with_leader);
+	for (size_t i = 0; i <= with_leader.n && covered < end; i++) {
+		int64_t next = i < with_leader.n && with_leader.v[i].start_ns < end
+				       ? with_leader.v[i].start_ns
+				       : end;
 
 		if (next - covered > window__length(longest))
 			longest = (struct window){covered, next};
-		if (i < led.n && led.v[i].end_ns > covered)
-			covered = led.v[i].end_ns;
+		if (i < with_leader.n && with_leader.v[i].end_ns > covered)
+			covered = with_leader.v[i].end_ns;
 	}
 	*ret = longest;
 	return window__length(longest) >= LEADERLESS_NS;

@@ -221,9 +221,9 @@ static bool ends_leaderless(const struct claims *c, const struct timing *t)
 	return claims__leaderless(c, t->end_ns - NS_PER_S, t->end_ns, &w) && w.end_ns == t->end_ns;
 }
 
-/* Follows @old, which may be NULL, until @until_ns. @led says that there has been a leader. */
+/* Follows @old, which may be NULL, until @until_ns. @had_leader says that there has been a leader. */
 static void follow(const struct claims *c, const struct timing *t, const struct claim *old,
-		   bool led, int64_t until_ns, struct failover *v)
+		   bool had_leader, int64_t until_ns, struct failover *v)
 {
 	const struct claim *next = successor(c, old, (struct window){v->at_ns, until_ns});
 	int64_t end = old ? end_of(c, old) : HISTORY_NONE;
@@ -246,7 +246,7 @@ static void follow(const struct claims *c, const struct timing *t, const struct 
 		v->elect_ns = next->inner.start_ns - v->at_ns;
 		if (end >= v->heal_ns && end <= until_ns)
 			v->elected_end_ns = after_heal(v, end);
-	} else if (led && until_ns == INT64_MAX && ends_leaderless(c, t)) {
+	} else if (had_leader && until_ns == INT64_MAX && ends_leaderless(c, t)) {
 		v->elect_ns = HISTORY_NEVER;
 	}
 }

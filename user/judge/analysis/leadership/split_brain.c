@@ -24,7 +24,7 @@
  * If an epoch is a term, as in Raft, it has at most one leader. Two nodes that lead in the same
  * term violate this, no matter how far apart in time. A node may report its new role before its new
  * term, so a claim that turns directly into a claim of another epoch does not prove that the node
- * led in the first one.
+ * was leader in the first one.
  *
  * In a cluster, times come from the clocks of several hosts. Each clock has a known error bound
  * relative to a reference clock in the middle of all of them (history.h). On the reference clock,
@@ -359,7 +359,7 @@ static bool is_single(const struct claim *c)
 }
 
 /*
- * Finds two nodes that led in the same term, one after the other. @v is sorted by node, then time.
+ * Finds two nodes that were leader in the same term, one after the other. @v is sorted by node, then time.
  * @scratch has space for @n elements.
  */
 static void find_reused_term(const struct claim *const *v, size_t n, struct term_span *scratch,
@@ -384,7 +384,7 @@ static void find_reused_term(const struct claim *const *v, size_t n, struct term
 		}
 }
 
-/* Determines whether two nodes led in the same epoch. */
+/* Determines whether two nodes were leader in the same epoch. */
 static void check_epochs(const struct history *h, size_t resource, const struct claims *c,
 			 struct split_resource *s)
 {

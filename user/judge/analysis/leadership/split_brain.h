@@ -23,10 +23,10 @@ struct split_resource {
 	struct windows must;	 /* the certain overlaps */
 	int64_t must_ns, may_ns; /* total length of the certain and of the possible overlaps */
 	int64_t outlived_ns;	 /* longest overlap after a heal; HISTORY_NONE if there was none */
-	int same_epoch;		 /* two nodes led in the same epoch: 0, 1, or -1 without epochs */
-	int64_t reused_epoch;	 /* in which two nodes led one after the other, or HISTORY_NONE */
-	int reused_by[2];	 /* those two nodes */
-	int *nodes;		 /* the nodes of the certain overlaps */
+	int same_epoch; /* two nodes were leader in the same epoch: 0, 1, or -1 without epochs */
+	int64_t reused_epoch; /* in which two nodes were leader one after the other, or HISTORY_NONE */
+	int reused_by[2];     /* those two nodes */
+	int *nodes;	      /* the nodes of the certain overlaps */
 	size_t n_nodes;
 };
 

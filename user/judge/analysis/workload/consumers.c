@@ -529,24 +529,24 @@ static void amend_check(const struct history *h, const struct consumption *x, js
 	const int64_t violations =
 		x->missed + x->unexpected + (x->plan->ordered ? x->reordered : 0);
 	const char *verdict = json__text(result, "verdict", "");
-	_cleanup_(cleanup_text) struct text words = {0};
+	_cleanup_(cleanup_text) struct text message = {0};
 
 	/* Without the final reads, a missed message may be a lost one. */
 	if (!strcmp(verdict, "unknown"))
 		return;
-	text__add(&words, "%s; `%s` ", json__text(result, "words", ""), x->plan->name);
+	text__add(&message, "%s; `%s` ", json__text(result, "words", ""), x->plan->name);
 	if (violations && !history__is_incomplete(h)) {
-		text__add(&words, "had %s", as_plural(violations, "violation", "violations").v);
+		text__add(&message, "had %s", as_plural(violations, "violation", "violations").v);
 		json_object_set_new(result, "verdict", json_string("fail"));
 		json_object_set_new(
 			result, "violations",
 			json_integer(json__integer(result, "violations", 0) + violations));
 	} else if (!violations && !x->pending && x->started) {
-		text__add(&words, "received all that the log has");
+		text__add(&message, "received all that the log has");
 	} else {
-		text__add(&words, "may not have received all that the log has");
+		text__add(&message, "may not have received all that the log has");
 	}
-	json_object_set_new(result, "words", json_utf8(words.v));
+	json_object_set_new(result, "words", json_utf8(message.v));
 }
 
 static bool is_decided(const struct history *h, const struct consumption *x)

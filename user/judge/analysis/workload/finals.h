@@ -45,7 +45,7 @@ void finals__free(struct finals *f);
 int finals__diverged(const struct finals *f);
 /* Returns whether a value that no final read has is certainly gone. */
 bool finals__prove_loss(const struct finals *f);
-/* Returns why it is not, in words; see finals.changing. */
+/* Returns why it is not, as a message; see finals.changing. */
 const char *finals__why_loss_unknown(bool changing);
 /* Returns whether both reads succeeded and returned the same values. */
 bool finals__agree(const struct history_final *a, const struct history_final *b);

@@ -62,8 +62,8 @@
  * The last successes prove a recovery if a service that is still down would have them this rarely.
  * If it would have them often, it is still down.
  */
-#define CHANCE_RECOVERED 0.001
-#define CHANCE_DOWN 0.01
+#define P_VALUE_RECOVERED 0.001
+#define P_VALUE_DOWN 0.01
 #define PROOF_MAX 30 /* this many successes always suffice */
 
 /*
@@ -232,7 +232,7 @@ static void cusum__add(struct cusum *c, const struct goodput_bin *b, int64_t at)
 }
 
 /* Returns the chance that a service that is still down does as well as this one has since. */
-static double chance_if_down(const struct cusum *c)
+static double p_value_if_down(const struct cusum *c)
 {
 	const double successes = fmin(c->surplus / (1 - c->need), c->served - c->down_served);
 	const double ratio = fmin((c->down_served + 1) / (c->down_due + 2), c->need);
@@ -249,13 +249,13 @@ static bool has_recovered(const struct cusum *c, int64_t now)
 {
 	if (c->healthy)
 		return true;
-	return c->up_ns != HISTORY_NONE && chance_if_down(c) < CHANCE_RECOVERED &&
+	return c->up_ns != HISTORY_NONE && p_value_if_down(c) < P_VALUE_RECOVERED &&
 	       now - c->up_ns >= c->longest_up_ns;
 }
 
 static bool is_still_down(const struct cusum *c, struct window w)
 {
-	return w.end_ns - w.start_ns >= RECOVERY_NEVER_NS && chance_if_down(c) >= CHANCE_DOWN &&
+	return w.end_ns - w.start_ns >= RECOVERY_NEVER_NS && p_value_if_down(c) >= P_VALUE_DOWN &&
 	       c->down_due - c->down_served > LIMIT_REQUESTS &&
 	       c->down_ns - c->outage_ns >= DOWN_MIN_NS;
 }
@@ -804,7 +804,7 @@ static void check_command_rate(const struct history *h, const struct timing *t,
 		window__intersect(active, (struct window){0, t->first_fault_ns});
 	const struct goodput_series *s = &b->v[i];
 	struct window after, last = before;
-	double usual, expected;
+	double baseline, expected;
 	int64_t width;
 	size_t k = 0;
 
@@ -816,14 +816,14 @@ static void check_command_rate(const struct history *h, const struct timing *t,
 		return;
 	/* The load may have begun with a burst, or with a ramp. */
 	last.start_ns += window__length(before) / 2;
-	usual = fmin(rate_in(b, s, before), rate_in(b, s, last));
-	expected = usual * (double)window__length(after) / NS_PER_S;
+	baseline = fmin(rate_in(b, s, before), rate_in(b, s, last));
+	expected = baseline * (double)window__length(after) / NS_PER_S;
 	/* Random arrivals may fall short by three standard deviations. */
-	if (expected < RATE_REQUESTS || rate_in(b, s, after) > usual * (1 - 3 / sqrt(expected)))
+	if (expected < RATE_REQUESTS || rate_in(b, s, after) > baseline * (1 - 3 / sqrt(expected)))
 		return;
-	width = (int64_t)fmax(RATE_WINDOW_NS, RATE_REQUESTS / usual * NS_PER_S);
+	width = (int64_t)fmax(RATE_WINDOW_NS, RATE_REQUESTS / baseline * NS_PER_S);
 	for (int64_t end = after.end_ns; end - width >= after.start_ns; end -= width / 6)
-		if (rate_in(b, s, (struct window){end - width, end}) >= RATE_RECOVERED * usual)
+		if (rate_in(b, s, (struct window){end - width, end}) >= RATE_RECOVERED * baseline)
 			return;
 	r->unfinished = (int)(i / 2);
 	r->low_rate = true;

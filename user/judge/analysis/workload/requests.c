@@ -30,7 +30,7 @@
 #define TOLERATED 0.01
 #define BURST_SECONDS 10
 #define SECONDS_MAX 200000 /* of all series together; beyond that, the bins get wider */
-/* With more of these than this fraction, the service was not given the load that was asked for. */
+/* With more of these than this fraction, the service was not given the requested load. */
 #define CROWDED_MAX 0.1
 #define UNSERVED_MAX 0.25
 /* A request is held if it has waited this much longer than twice the slowest response. */

@@ -65,7 +65,7 @@ struct agent_run {
 	bool deferred;		    /* the last runs__step() had no time left for it */
 	bool spec_change_reported;
 	size_t spec_bytes;	  /* what its spec counts against RETAIN_SPEC_BYTES */
-	bool no_room;		  /* its spec was dropped because of that limit */
+	bool over_limit;	  /* its spec was dropped because of that limit */
 	bool foreign;		  /* the object is left alone; see foreign.h */
 	struct api_call release;  /* removes the finalizer of Chaos Mesh */
 	int64_t release_since_ns; /* since when that finalizer blocks the deletion, or 0 */
@@ -218,7 +218,7 @@ static void apply_run_quota(struct agent_run *r)
 {
 	unsigned long limit, active = 0, pending = 0, queued = 0;
 
-	if (!is_unselected(r) || r->no_room)
+	if (!is_unselected(r) || r->over_limit)
 		return;
 	limit = quota__of(r->runs->pods, r->object.ns, QUOTA_RUNS);
 	for (const struct agent_run *x = r->runs->first; x; x = x->next) {
@@ -396,9 +396,9 @@ static void load_spec(struct agent_run *r)
 		report_spec_change(r);
 		return;
 	}
-	if (r->no_room && !coordinate__is_selected(r->object.json)) {
+	if (r->over_limit && !coordinate__is_selected(r->object.json)) {
 		retry(r);
-		refuse(r, AGENT_RUN_ON_REFUSE, RETAIN_NO_ROOM);
+		refuse(r, AGENT_RUN_ON_REFUSE, RETAIN_OVER_LIMIT);
 		return;
 	}
 	spec = effective_object(r);
@@ -1111,19 +1111,19 @@ static void limit_spec(struct agent_run *r)
 	if (is_refused(obj) || is_settled(r) ||
 	    (selected && observed_generation(obj) &&
 	     observed_generation(obj) != generation_of(obj))) {
-		r->no_room = false;
+		r->over_limit = false;
 		drop_spec(r);
 		return;
 	}
 	/* A version that the watch has delivered late was not cached. */
-	if (r->no_room && !json_object_get(obj, "spec"))
+	if (r->over_limit && !json_object_get(obj, "spec"))
 		return;
 	r->spec_bytes = retain__spec_bytes(obj);
 	for (const struct agent_run *x = r->runs->first; x && !selected; x = x->next)
 		if (!strcmp(x->object.ns, r->object.ns))
 			sum += x->spec_bytes;
-	r->no_room = sum > RETAIN_SPEC_BYTES;
-	if (r->no_room)
+	r->over_limit = sum > RETAIN_SPEC_BYTES;
+	if (r->over_limit)
 		drop_spec(r);
 }
 

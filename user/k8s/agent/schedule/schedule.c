@@ -26,7 +26,7 @@ struct agent_schedule {
 	json_int_t generation; /* of the spec that was parsed, or -1 */
 	struct cron cron;
 	size_t spec_bytes; /* what its spec counts against RETAIN_SPEC_BYTES */
-	bool no_room;	   /* its spec was dropped because of that limit */
+	bool over_limit;   /* its spec was dropped because of that limit */
 	char *refused;
 	bool refusal_reported;
 	bool foreign; /* the schedule is left alone; see foreign.h */
@@ -308,8 +308,8 @@ static void read_spec(struct agent_schedule *x)
 	x->refused = NULL;
 	x->refusal_reported = false;
 	x->refusal_due_ns = 0;
-	if (x->no_room)
-		x->refused = xstrdup(RETAIN_NO_ROOM);
+	if (x->over_limit)
+		x->refused = xstrdup(RETAIN_OVER_LIMIT);
 	else if (schedule__load(x->obj, &x->cron, &o, &err))
 		x->refused = xstrdup(err.msg);
 }
@@ -482,8 +482,8 @@ static void limit_spec(struct agent_schedule *x, size_t others)
 			  json__integer(json_object_get(x->obj, "metadata"), "generation", 0);
 
 	x->spec_bytes = retain__spec_bytes(x->obj);
-	x->no_room = (same && x->no_room) || others + x->spec_bytes > RETAIN_SPEC_BYTES;
-	if (!x->no_room)
+	x->over_limit = (same && x->over_limit) || others + x->spec_bytes > RETAIN_SPEC_BYTES;
+	if (!x->over_limit)
 		return;
 	json_object_del(x->obj, "spec");
 	x->spec_bytes = 0;
