@@ -129,9 +129,9 @@ def pid_of(n):
 def request(method, path, kind, body):
     api.request(method, "/api/v1/namespaces/shop/pods" + path, json.dumps(body), {
         "Content-Type": "application/" + kind, "Authorization": "Bearer " + token})
-    answer = api.getresponse()
-    text = answer.read()
-    if answer.status >= 300:
+    response = api.getresponse()
+    text = response.read()
+    if response.status >= 300:
         sys.exit("%s %s: %s" % (method, path, text))
     return json.loads(text)
 

@@ -287,7 +287,7 @@ void frame__finish(struct frame *f)
 
 /* --- the receiver ----------------------------------------------------------------------------- */
 
-static void look_ipv4(const struct frame *f, struct parsed_frame *s)
+static void parse_ipv4(const struct frame *f, struct parsed_frame *s)
 {
 	size_t ihl = (size_t)(f->data[s->l3] & 0xf) * 4, total = frame__get16(f, s->l3 + 2);
 
@@ -298,7 +298,7 @@ static void look_ipv4(const struct frame *f, struct parsed_frame *s)
 		      !fold(sum16(f->data + s->l3, ihl, 0));
 }
 
-static void look_ipv6(const struct frame *f, struct parsed_frame *s)
+static void parse_ipv6(const struct frame *f, struct parsed_frame *s)
 {
 	s->l4 = s->l3 + 40;
 	s->end = s->l4 + frame__get16(f, s->l3 + 4);
@@ -311,7 +311,7 @@ static void look_ipv6(const struct frame *f, struct parsed_frame *s)
 	}
 }
 
-struct parsed_frame frame__look(const struct frame *f)
+struct parsed_frame frame__parse(const struct frame *f)
 {
 	struct parsed_frame s = {.l3 = 14};
 	size_t at;
@@ -325,9 +325,9 @@ struct parsed_frame frame__look(const struct frame *f)
 	else
 		return s;
 	if (s.version == 4)
-		look_ipv4(f, &s);
+		parse_ipv4(f, &s);
 	else
-		look_ipv6(f, &s);
+		parse_ipv6(f, &s);
 	if (!s.ip_right)
 		return s;
 	at = sum_offset(s.proto);

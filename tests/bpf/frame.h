@@ -59,7 +59,7 @@ struct parsed_frame {
 	bool ip_right; /* the lengths are consistent and the header checksum is valid */
 	bool l4_right; /* the transport checksum is valid, or a UDP checksum of 0 */
 };
-struct parsed_frame frame__look(const struct frame *f);
+struct parsed_frame frame__parse(const struct frame *f);
 uint16_t frame__get16(const struct frame *f, size_t at);
 uint32_t frame__get32(const struct frame *f, size_t at);
 

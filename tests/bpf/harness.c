@@ -25,7 +25,7 @@ static struct bench_slot {
 	struct line_bpf *line;
 	struct chaos_bpf *skel;
 	bool taken;
-} places[BENCHES_MAX];
+} slots[BENCHES_MAX];
 static struct chaos_bpf *attached; /* whose delay line programs are attached */
 static int tap_fd = -1;
 static int tap_ifindex;
@@ -67,8 +67,8 @@ int harness__teardown(void **state)
 {
 	(void)state;
 	for (size_t i = 0; i < BENCHES_MAX; i++) {
-		chaos_bpf__destroy(places[i].skel);
-		line_bpf__destroy(places[i].line);
+		chaos_bpf__destroy(slots[i].skel);
+		line_bpf__destroy(slots[i].line);
 	}
 	return close(tap_fd);
 }
@@ -168,7 +168,7 @@ static void set_constants(struct chaos_bpf *s)
 	}
 }
 
-static void place__load(struct bench_slot *p)
+static void slot__load(struct bench_slot *p)
 {
 	libbpf_set_print(print_nothing);
 	p->line = line_bpf__open();
@@ -184,24 +184,24 @@ static void place__load(struct bench_slot *p)
 
 void harness__load(void)
 {
-	place__load(&places[0]);
+	slot__load(&slots[0]);
 }
 
-static struct bench_slot *place__take(void)
+static struct bench_slot *slot__take(void)
 {
-	struct bench_slot *p = places;
+	struct bench_slot *p = slots;
 
-	while (p < places + BENCHES_MAX &&
+	while (p < slots + BENCHES_MAX &&
 	       (p->taken ||
 		(p->skel && (p->skel->rodata->constants.traffic_bin_ns != harness__bin_ns ||
 			     p->skel->rodata->constants.use_flow_cache != harness__plain))))
 		p++;
-	if (p == places + BENCHES_MAX)
+	if (p == slots + BENCHES_MAX)
 		fail_msg("more than %d benches", BENCHES_MAX);
 	if (p->skel) {
 		object__forget(p->skel->obj);
 	} else {
-		place__load(p);
+		slot__load(p);
 	}
 	p->taken = true;
 	return p;
@@ -210,7 +210,7 @@ static struct bench_slot *place__take(void)
 void bench__open(struct bench *b, const struct chaos_hook *hook)
 {
 	struct chaos_port port = {.peer_ifindex = 1, .ifindex = (uint32_t)tap_ifindex};
-	struct bench_slot *place = place__take();
+	struct bench_slot *place = slot__take();
 	uint32_t key = 0;
 
 	if (hook)
@@ -246,7 +246,7 @@ static void detach_line(void)
 
 uint32_t harness__prefix_len;
 
-void bench__open_for(struct bench *b, const struct chaos_hook *hook, uint32_t room)
+void bench__open_for(struct bench *b, const struct chaos_hook *hook, uint32_t capacity)
 {
 	struct chaos_bpf *skel = chaos_bpf__open();
 	uint32_t key = 0;
@@ -264,7 +264,7 @@ void bench__open_for(struct bench *b, const struct chaos_hook *hook, uint32_t ro
 		bpf_map__set_type(skel->maps.prefixes, BPF_MAP_TYPE_HASH);
 	}
 	for (size_t i = 0; i < sizeof(maps) / sizeof(maps[0]); i++)
-		assert_int_equal(bpf_map__set_max_entries(maps[i], room), 0);
+		assert_int_equal(bpf_map__set_max_entries(maps[i], capacity), 0);
 	assert_int_equal(chaos_bpf__load(skel), 0);
 	if (hook)
 		put(skel->maps.hooks, &key, hook);
@@ -282,8 +282,8 @@ void bench__close(struct bench *b)
 		detach_line();
 	if (b->line) {
 		for (size_t i = 0; i < BENCHES_MAX; i++)
-			if (places[i].skel == b->skel)
-				places[i].taken = false;
+			if (slots[i].skel == b->skel)
+				slots[i].taken = false;
 	} else {
 		chaos_bpf__destroy(b->skel);
 	}

@@ -96,8 +96,8 @@ extern uint32_t harness__prefix_len;
  * from this hook's egress.
  */
 void bench__open(struct bench *b, const struct chaos_hook *hook);
-/* With a capacity of @room rules, pairs, addresses, prefixes and edges. */
-void bench__open_for(struct bench *b, const struct chaos_hook *hook, uint32_t room);
+/* With a capacity of @capacity rules, pairs, addresses, prefixes and edges. */
+void bench__open_for(struct bench *b, const struct chaos_hook *hook, uint32_t capacity);
 int bench__prog_fd(const struct bench *b);
 void bench__close(struct bench *b);
 /*
@@ -176,7 +176,7 @@ bool harness__receive(struct frame *ret);
  * Asserts that @hits of @n trials is within 4 standard errors of probability @p. That would fail by
  * chance once in 16,000, but the seeds are fixed.
  */
-void assert_share(const char *what, double hits, double p, double n);
+void assert_ratio(const char *what, double hits, double p, double n);
 /* @got within 4 standard errors of @want. */
 void assert_near(const char *what, double got, double want, double standard_error);
 double autocorrelation(const bool *x, size_t n, size_t lag);
@@ -184,7 +184,7 @@ static inline struct chaos_param still(double v)
 {
 	return (struct chaos_param){(uint64_t)v, (uint64_t)v};
 }
-static inline struct chaos_probability chance_of(double p)
+static inline struct chaos_probability probability_of(double p)
 {
 	return (struct chaos_probability){.p = still(p * 0x1p32)};
 }

@@ -69,7 +69,7 @@ void assert_near(const char *what, double got, double want, double standard_erro
 		fail_msg("%s: %.9g, not %.9g +- 4 * %.3g", what, got, want, standard_error);
 }
 
-void assert_share(const char *what, double hits, double p, double n)
+void assert_ratio(const char *what, double hits, double p, double n)
 {
 	assert_near(what, hits / n, p, sqrt(p * (1 - p) / n));
 }

@@ -191,7 +191,7 @@ static void keep_what_comes(int from)
 	_exit(1);
 }
 
-void child__hear(const struct rig_child *child)
+void child__wait_ready(const struct rig_child *child)
 {
 	char byte;
 
@@ -214,20 +214,20 @@ struct rig_child child__start(void)
 	}
 	close(pair[1]);
 	child.to = pair[0];
-	child__hear(&child);
+	child__wait_ready(&child);
 	return child;
 }
 
 void child__give(const struct rig_child *child, int fd)
 {
 	assert_int_equal(send_fd(child->to, fd), 0);
-	child__hear(child);
+	child__wait_ready(child);
 }
 
 void child__let_go(const struct rig_child *child)
 {
 	assert_int_equal(write(child->to, "c", 1), 1);
-	child__hear(child);
+	child__wait_ready(child);
 }
 
 void child__terminate(const struct rig_child *child)

@@ -54,7 +54,7 @@ void child__give(const struct rig_child *child, int fd);
 void child__let_go(const struct rig_child *child);
 void child__terminate(const struct rig_child *child);
 /* Waits for the child's acknowledgement. */
-void child__hear(const struct rig_child *child);
+void child__wait_ready(const struct rig_child *child);
 
 /* Runs @f in a child and fails the test if it fails. */
 void in_child(bool (*f)(const struct rig *rig), const struct rig *rig);

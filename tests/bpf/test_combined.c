@@ -29,8 +29,8 @@ static void test_all_in_one(void **state)
 			 CHAOS_BIT_LOSS | CHAOS_BIT_CORRUPT | CHAOS_BIT_ECN | CHAOS_BIT_RATE |
 			 CHAOS_BIT_DELAY,
 		.seed = 1,
-		.corrupt = {chance_of(1), .silent = 1},
-		.ecn = chance_of(1),
+		.corrupt = {probability_of(1), .silent = 1},
+		.ecn = probability_of(1),
 		.mtu = {still(1500)},
 		.rate = {.bytes_per_s = still(1000000)},
 		.delay = {.latency_ns = still(20 * MS)},
@@ -46,7 +46,7 @@ static void test_all_in_one(void **state)
 	bench__open_usual(&b);
 	bench__fault(&b, &r);
 	d = model__decide(&b, &f, &ns);
-	s = frame__look(&d.out);
+	s = frame__parse(&d.out);
 	/* Serialization time, then propagation delay. */
 	assert_int_equal(ns, 21 * MS);
 	assert_true(s.ip_right && s.l4_right);
@@ -82,12 +82,12 @@ static void test_a_drop_ends(void **state)
 		struct chaos_rule r = {
 			.types = cases[i].actions | CHAOS_BIT_CORRUPT | CHAOS_BIT_ECN |
 				 CHAOS_BIT_RATE | CHAOS_BIT_DELAY,
-			.reset = {chance_of(1), CHAOS_RESET_SENDER},
-			.reject = {chance_of(1)},
+			.reset = {probability_of(1), CHAOS_RESET_SENDER},
+			.reject = {probability_of(1)},
 			.mtu = {still(500)},
-			.loss = {.probability = chance_of(1)},
-			.corrupt = {chance_of(1)},
-			.ecn = chance_of(1),
+			.loss = {.probability = probability_of(1)},
+			.corrupt = {probability_of(1)},
+			.ecn = probability_of(1),
 			.rate = {.bytes_per_s = still(1)},
 			.delay = {.latency_ns = still(MS)},
 		};
@@ -112,11 +112,11 @@ static void test_a_drop_ends(void **state)
 static void test_two_losses(void **state)
 {
 	struct chaos_rule rules[] = {
-		{.types = CHAOS_BIT_LOSS, .seed = 1, .loss = {.probability = chance_of(0.2)}},
+		{.types = CHAOS_BIT_LOSS, .seed = 1, .loss = {.probability = probability_of(0.2)}},
 		{.fault = 1,
 		 .types = CHAOS_BIT_LOSS,
 		 .seed = 2,
-		 .loss = {.probability = chance_of(0.5)}}};
+		 .loss = {.probability = probability_of(0.5)}}};
 	struct frame f = packet(10);
 	double arrived = 0;
 	_bench_ struct bench b;
@@ -126,10 +126,10 @@ static void test_two_losses(void **state)
 	bench__faults(&b, rules, 2);
 	for (int i = 0; i < PACKETS; i++)
 		arrived += !bench__lost(&b, &f);
-	assert_share("arrived", arrived, 0.8 * 0.5, PACKETS);
-	assert_share("first", (double)edge(&b, 0).dropped, 0.2, PACKETS);
+	assert_ratio("arrived", arrived, 0.8 * 0.5, PACKETS);
+	assert_ratio("first", (double)edge(&b, 0).dropped, 0.2, PACKETS);
 	assert_int_equal(edge(&b, 1).matched, PACKETS - edge(&b, 0).dropped);
-	assert_share("second", (double)edge(&b, 1).dropped, 0.5, (double)edge(&b, 1).matched);
+	assert_ratio("second", (double)edge(&b, 1).dropped, 0.5, (double)edge(&b, 1).matched);
 }
 
 /* Rules apply in order, so a packet delayed by one reaches the next later. */
@@ -234,7 +234,7 @@ static void test_stray(void **state)
 /* Once disarmed, packets pass the delay line immediately. */
 static void test_disarmed(void **state)
 {
-	struct chaos_rule r = {.types = CHAOS_BIT_LOSS, .loss = {.probability = chance_of(1)}};
+	struct chaos_rule r = {.types = CHAOS_BIT_LOSS, .loss = {.probability = probability_of(1)}};
 	struct frame f = packet(10);
 	_bench_ struct bench b;
 

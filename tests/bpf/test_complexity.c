@@ -41,7 +41,7 @@ static unsigned int processed(const char *log)
 }
 
 /* Enables verifier statistics for the programs of @obj. Returns their number. */
-static size_t ask(struct bpf_object *obj, char *logs[PROGRAMS_MAX])
+static size_t request_logs(struct bpf_object *obj, char *logs[PROGRAMS_MAX])
 {
 	struct bpf_program *prog;
 	size_t n = 0;
@@ -112,7 +112,7 @@ static void test_hooks(void **state)
 		libbpf_probe_bpf_helper(BPF_PROG_TYPE_SCHED_CLS, BPF_FUNC_check_mtu, NULL) > 0;
 	skel->rodata->constants.traffic_bin_ns = BIN_NS;
 	skel->rodata->constants.capture_snaplen = SNAPLEN;
-	assert_int_equal(ask(skel->obj, logs), 1);
+	assert_int_equal(request_logs(skel->obj, logs), 1);
 	must_load(chaos_bpf__load(skel), skel->obj, logs);
 	compare(skel->obj, logs);
 	chaos_bpf__destroy(skel);
@@ -127,7 +127,7 @@ static void test_line(void **state)
 	assert_non_null(line);
 	line->rodata->constants.traffic_bin_ns = BIN_NS;
 	line->rodata->constants.capture_snaplen = SNAPLEN;
-	assert_int_equal(ask(line->obj, logs), 4);
+	assert_int_equal(request_logs(line->obj, logs), 4);
 	must_load(line_bpf__load(line), line->obj, logs);
 	compare(line->obj, logs);
 	line_bpf__destroy(line);
@@ -148,7 +148,7 @@ static int load_owner(bool scan, char *logs[PROGRAMS_MAX], struct owner_bpf **re
 	int r;
 
 	assert_non_null(owner);
-	assert_int_equal(ask(owner->obj, logs), 6);
+	assert_int_equal(request_logs(owner->obj, logs), 6);
 	bpf_program__set_autoload(owner->progs.owner_scan, scan);
 	bpf_program__set_autoload(owner->progs.owner_tcp, scan);
 	bpf_program__set_autoload(owner->progs.owner_udp, scan);
@@ -181,7 +181,7 @@ static int load_traffic(bool drops, bool resets, char *logs[PROGRAMS_MAX], struc
 	struct traffic_bpf *t = traffic_bpf__open();
 
 	assert_non_null(t);
-	assert_int_equal(ask(t->obj, logs), 5);
+	assert_int_equal(request_logs(t->obj, logs), 5);
 	bpf_program__set_autoload(t->progs.traffic_drop, drops);
 	bpf_program__set_autoload(t->progs.traffic_reset, resets);
 	*ret = t;

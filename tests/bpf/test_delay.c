@@ -286,7 +286,7 @@ static void test_not_before_it_came(void **state)
 		assert_true(delays[i] >= 0);
 		at_once += !delays[i];
 	}
-	assert_share("at once", at_once, normal_cdf(-0.1), packets);
+	assert_ratio("at once", at_once, normal_cdf(-0.1), packets);
 }
 
 /* --- order ------------------------------------------------------------------------------------ */
@@ -348,7 +348,7 @@ static void test_correlation(void **state)
 static void test_in_order(void **state)
 {
 	struct chaos_rule r = delay_rule(100 * MS, 50 * MS, 50);
-	uint64_t at = 0, due = 0, waited = 0, told = 0, n = 1000;
+	uint64_t at = 0, due = 0, waited = 0, notified = 0, n = 1000;
 	struct frame f = packet();
 	_bench_ struct bench b;
 
@@ -369,13 +369,13 @@ static void test_in_order(void **state)
 		waited += due == was;
 		if (now_ns() >= at)
 			continue;
-		told++;
+		notified++;
 		if (alone > was + 4)
 			assert_in_range(due, alone - 4, alone + 4);
 		else if (alone + 4 < was)
 			assert_int_equal(due, was);
 	}
-	assert_true(told > n / 2);
+	assert_true(notified > n / 2);
 	/* Of n the expected number of maxima is ln n in each stretch. */
 	assert_true(waited > n / 2);
 }
@@ -408,12 +408,12 @@ static void test_reorder(void **state)
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct chaos_rule r = delay_rule(20 * MS, 0, 60 + i);
 		uint32_t gap = cases[i].gap ? cases[i].gap : 1, counter = 0;
-		double p = cases[i].p, ahead = 0, share = p ? 1 / (gap - 1 + 1 / p) : 0;
+		double p = cases[i].p, ahead = 0, ratio = p ? 1 / (gap - 1 + 1 / p) : 0;
 		_bench_ struct bench b;
 
 		r.types |= CHAOS_BIT_REORDER;
 		r.reorder.gap = cases[i].gap;
-		r.reorder.probability = chance_of(p);
+		r.reorder.probability = probability_of(p);
 		open_rule(&b, &r);
 		for (size_t k = 0; k < packets; k++) {
 			bool hit = model__draw(r.seed, k, CHAOS_BIT_REORDER) < p * 0x1p32;
@@ -427,8 +427,8 @@ static void test_reorder(void **state)
 		assert_int_equal(bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).delayed,
 				 packets - ahead);
 		/* A renewal process: its distances vary by sqrt(1 - p) / p. */
-		assert_near("overtaking", ahead / packets, share,
-			    p ? sqrt((1 - p) / (p * p) * pow(share, 3) / packets) + 1.0 / packets
+		assert_near("overtaking", ahead / packets, ratio,
+			    p ? sqrt((1 - p) / (p * p) * pow(ratio, 3) / packets) + 1.0 / packets
 			      : 0);
 	}
 }

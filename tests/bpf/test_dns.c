@@ -77,9 +77,9 @@ static void open_dns(struct bench *b, const char *head, const char *tail, bool w
 }
 
 /* Checks that @got is a response to @f: addressed to its sender, with its question. */
-static void assert_answer(const struct frame *f, size_t n, bool tcp, const struct frame *got)
+static void assert_response(const struct frame *f, size_t n, bool tcp, const struct frame *got)
 {
-	struct parsed_frame s = frame__look(got), was = frame__look(f);
+	struct parsed_frame s = frame__parse(got), was = frame__parse(f);
 	const uint8_t *q = f->data + was.payload + 2 * tcp, *a = got->data + s.payload + 2 * tcp;
 
 	assert_true(s.ip_right && s.l4_right);
@@ -118,11 +118,11 @@ static void test_answers(void **state)
 			/* The server's end of a TCP connection is reset. */
 			if (tcp) {
 				assert_true(harness__receive(&got));
-				assert_true(got.data[frame__look(&got).l4 + 13] & TCP_RST);
+				assert_true(got.data[frame__parse(&got).l4 + 13] & TCP_RST);
 			}
 			if (!harness__receive(&got))
 				fail_msg("no answer for a name of %zu bytes, case %d", len, i);
-			assert_answer(&f, query_len, tcp, &got);
+			assert_response(&f, query_len, tcp, &got);
 			assert_false(harness__receive(&got));
 			assert_int_equal(bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).answered, ++n);
 		}
@@ -185,7 +185,7 @@ static void test_no_queries(void **state)
 	open_dns(&b, ".", "", false);
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		query(&f, 0, false, "www.example.org", 0);
-		f.data[frame__look(&f).payload + cases[i].at] = cases[i].value;
+		f.data[frame__parse(&f).payload + cases[i].at] = cases[i].value;
 		harness__send(&f, 0);
 		assert_true(harness__receive(&got));
 		if (got.len != f.len || memcmp(got.data, f.data, f.len) != 0)

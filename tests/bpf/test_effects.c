@@ -55,7 +55,7 @@ static bool untouched(struct bench *b, const struct frame *f)
 
 static void test_duplicate(void **state)
 {
-	struct chaos_rule rule = {.types = CHAOS_BIT_DUPLICATE, .duplicate = chance_of(1)};
+	struct chaos_rule rule = {.types = CHAOS_BIT_DUPLICATE, .duplicate = probability_of(1)};
 	struct frame f = whole(0, IPPROTO_UDP, 100), copy;
 	_bench_ struct bench b;
 
@@ -82,8 +82,8 @@ static void test_duplicate_and_lose(void **state)
 	enum { PACKETS = 4000 };
 	struct chaos_rule rule = {.types = CHAOS_BIT_DUPLICATE | CHAOS_BIT_LOSS,
 				  .seed = 3,
-				  .duplicate = chance_of(0.4),
-				  .loss = {.probability = chance_of(0.3)}};
+				  .duplicate = probability_of(0.4),
+				  .loss = {.probability = probability_of(0.3)}};
 	struct frame f = whole(1, IPPROTO_TCP, 100), got;
 	double arrived[4] = {0}, copies;
 	_bench_ struct bench b;
@@ -102,10 +102,10 @@ static void test_duplicate_and_lose(void **state)
 		arrived[n]++;
 	}
 	copies = (double)edge(&b).duplicated;
-	assert_share("duplicated", copies, 0.4, PACKETS);
-	assert_share("both arrive", arrived[2], 0.4 * 0.7 * 0.7, PACKETS);
-	assert_share("none arrives", arrived[0], 0.6 * 0.3 + 0.4 * 0.3 * 0.3, PACKETS);
-	assert_share("lost", (double)edge(&b).dropped, 0.3, PACKETS + copies);
+	assert_ratio("duplicated", copies, 0.4, PACKETS);
+	assert_ratio("both arrive", arrived[2], 0.4 * 0.7 * 0.7, PACKETS);
+	assert_ratio("none arrives", arrived[0], 0.6 * 0.3 + 0.4 * 0.3 * 0.3, PACKETS);
+	assert_ratio("lost", (double)edge(&b).dropped, 0.3, PACKETS + copies);
 	assert_int_equal(edge(&b).matched, PACKETS);
 	assert_int_equal(edge(&b).dropped, PACKETS + copies - arrived[1] - 2 * arrived[2]);
 }
@@ -127,7 +127,7 @@ static unsigned int differing_bits(const struct frame *a, const struct frame *b,
 static void open_corrupt(struct bench *b, double p, uint32_t silent)
 {
 	struct chaos_rule rule = {
-		.types = CHAOS_BIT_CORRUPT, .seed = 5, .corrupt = {chance_of(p), silent}};
+		.types = CHAOS_BIT_CORRUPT, .seed = 5, .corrupt = {probability_of(p), silent}};
 
 	bench__open_usual(b);
 	bench__fault(b, &rule);
@@ -153,9 +153,9 @@ static void test_corrupt_detected(void **state)
 			assert_false(d.lost);
 			assert_int_equal(differing_bits(&f, &d.out, 0, f.len), 1);
 			assert_int_equal(differing_bits(&f, &d.out, f.l4, f.len), 1);
-			assert_true(frame__look(&d.out).ip_right);
+			assert_true(frame__parse(&d.out).ip_right);
 			/* The bit may be in the TCP header length. */
-			assert_false(frame__look(&d.out).l4_right);
+			assert_false(frame__parse(&d.out).l4_right);
 			for (size_t k = f.l4; k < f.len; k++)
 				if (f.data[k] != d.out.data[k]) {
 					hits[k]++;
@@ -169,7 +169,7 @@ static void test_corrupt_detected(void **state)
 		assert_near("chi squared of bytes", chi2, (double)(n - 1),
 			    sqrt(2.0 * (double)(n - 1)));
 		for (int k = 0; k < 8; k++)
-			assert_share("bit", bits[k], 1 / 8.0, PACKETS);
+			assert_ratio("bit", bits[k], 1 / 8.0, PACKETS);
 		assert_int_equal(edge(&b).corrupted, PACKETS);
 		assert_int_equal(edge(&b).dropped, 0);
 	}
@@ -188,7 +188,7 @@ static void test_corrupt_share(void **state)
 
 		changed += !same(&f, &d.out);
 	}
-	assert_share("corrupted", changed, 0.2, 4000);
+	assert_ratio("corrupted", changed, 0.2, 4000);
 	assert_int_equal(edge(&b).corrupted, changed);
 }
 
@@ -212,7 +212,7 @@ static void test_corrupt_silent(void **state)
 			for (int i = 0; i < 600; i++) {
 				const struct frame *f = &frames[i % 3];
 				struct line_result d = bench__apply(&b, f);
-				struct parsed_frame s = frame__look(&d.out), was = frame__look(f);
+				struct parsed_frame s = frame__parse(&d.out), was = frame__parse(f);
 				size_t sum = checksum_at(f);
 
 				assert_true(was.l4_right);
@@ -328,7 +328,7 @@ static void test_vlan(void **state)
 				assert_true(harness__receive(&got));
 				assert_int_equal(differing_bits(&f, &got, 0, f.l4 + 6), 0);
 				assert_int_equal(differing_bits(&f, &got, f.l4 + 8, f.len), 1);
-				assert_true(frame__look(&got).l4_right);
+				assert_true(frame__parse(&got).l4_right);
 			}
 		}
 }
@@ -356,7 +356,7 @@ static void assert_marks(struct bench *b, const struct frame *plain, unsigned in
 		f = tagged(&f, tags);
 		marked = tagged(&marked, tags);
 		got = bench__apply(b, &f).out;
-		assert_true(frame__look(&got).ip_right);
+		assert_true(frame__parse(&got).ip_right);
 		assert_true(same(&got, &marked));
 		/* The same with real skbs, whose first tag is offloaded. */
 		harness__send(&f, 0);
@@ -367,7 +367,7 @@ static void assert_marks(struct bench *b, const struct frame *plain, unsigned in
 
 static void test_ecn(void **state)
 {
-	struct chaos_rule rule = {.types = CHAOS_BIT_ECN, .ecn = chance_of(1)};
+	struct chaos_rule rule = {.types = CHAOS_BIT_ECN, .ecn = probability_of(1)};
 
 	(void)state;
 	for (int v6 = 0; v6 < 2; v6++)
@@ -386,7 +386,7 @@ static void test_ecn(void **state)
 
 static void test_ecn_share(void **state)
 {
-	struct chaos_rule rule = {.types = CHAOS_BIT_ECN, .seed = 8, .ecn = chance_of(0.3)};
+	struct chaos_rule rule = {.types = CHAOS_BIT_ECN, .seed = 8, .ecn = probability_of(0.3)};
 	struct frame f = whole(0, IPPROTO_TCP, 30);
 	_bench_ struct bench b;
 
@@ -396,7 +396,7 @@ static void test_ecn_share(void **state)
 	set_ecn(&f, 2);
 	for (int i = 0; i < 4000; i++)
 		bench__apply(&b, &f);
-	assert_share("marked", (double)edge(&b).marked, 0.3, 4000);
+	assert_ratio("marked", (double)edge(&b).marked, 0.3, 4000);
 }
 
 /* The new TTL or hop limit, with right checksums. */
@@ -418,7 +418,7 @@ static void test_ttl(void **state)
 		frame__payload(f, 10);
 		frame__finish(f);
 		d = bench__apply_at(&b, f, now_ns());
-		s = frame__look(&d.out);
+		s = frame__parse(&d.out);
 		assert_true(s.ip_right && s.l4_right);
 		assert_int_equal(d.out.data[f->l3 + (i ? 7 : 8)], 3);
 	}

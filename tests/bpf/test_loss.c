@@ -10,7 +10,7 @@ enum { DRAWS = 100000, DECISIONS = 4000 };
 static struct chaos_rule loss_rule(double p, uint64_t seed)
 {
 	return (struct chaos_rule){
-		.types = CHAOS_BIT_LOSS, .seed = seed, .loss = {.probability = chance_of(p)}};
+		.types = CHAOS_BIT_LOSS, .seed = seed, .loss = {.probability = probability_of(p)}};
 }
 
 static struct frame packet(void)
@@ -35,7 +35,7 @@ static void test_share(void **state)
 			bench__apply_times(&b, &f, DRAWS);
 			c = bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B);
 			assert_int_equal(c.matched, DRAWS);
-			assert_share("lost", (double)c.dropped, ps[i], DRAWS);
+			assert_ratio("lost", (double)c.dropped, ps[i], DRAWS);
 		}
 }
 
@@ -60,8 +60,8 @@ static void test_never_and_always(void **state)
 	}
 }
 
-/* The fate of each packet at p = 1/2. */
-static void decide(uint64_t seed, enum chaos_direction dir, bool fate[DECISIONS])
+/* Whether each packet is lost at p = 1/2. */
+static void decide(uint64_t seed, enum chaos_direction dir, bool is_lost[DECISIONS])
 {
 	struct chaos_rule rule = loss_rule(0.5, seed);
 	struct frame f = packet();
@@ -71,7 +71,7 @@ static void decide(uint64_t seed, enum chaos_direction dir, bool fate[DECISIONS]
 	bench__port(&b, dir);
 	bench__fault(&b, &rule);
 	for (size_t i = 0; i < DECISIONS; i++)
-		fate[i] = bench__lost(&b, &f);
+		is_lost[i] = bench__lost(&b, &f);
 }
 
 static double equal(const bool *a, const bool *b, size_t n)
@@ -96,21 +96,21 @@ static void test_seed_decides(void **state)
 	 * SplitMix64 would give the same sequence shifted by one.
 	 */
 	decide(43, CHAOS_INGRESS, near);
-	assert_share("equal", equal(a, near, DECISIONS), 0.5, DECISIONS);
+	assert_ratio("equal", equal(a, near, DECISIONS), 0.5, DECISIONS);
 	decide(42 + 0x9e3779b97f4a7c15ULL, CHAOS_INGRESS, shifted);
-	assert_share("equal", equal(a, shifted, DECISIONS), 0.5, DECISIONS);
-	assert_share("equal", equal(a + 1, shifted, DECISIONS - 1), 0.5, DECISIONS - 1);
+	assert_ratio("equal", equal(a, shifted, DECISIONS), 0.5, DECISIONS);
+	assert_ratio("equal", equal(a + 1, shifted, DECISIONS - 1), 0.5, DECISIONS - 1);
 }
 
-/* A packet's fate is independent of that of later ones. */
+/* The loss of a packet is independent of that of later ones. */
 static void test_independent(void **state)
 {
-	bool fate[DECISIONS];
+	bool is_lost[DECISIONS];
 
 	(void)state;
-	decide(7, CHAOS_INGRESS, fate);
+	decide(7, CHAOS_INGRESS, is_lost);
 	for (size_t lag = 1; lag <= 16; lag++)
-		assert_share("equal", equal(fate, fate + lag, DECISIONS - lag), 0.5,
+		assert_ratio("equal", equal(is_lost, is_lost + lag, DECISIONS - lag), 0.5,
 			     (double)(DECISIONS - lag));
 }
 
@@ -134,9 +134,9 @@ static void test_two_rules(void **state)
 	bench__apply_times(&b, &f, DRAWS);
 	one = bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B);
 	two = bench__edge(&b, 1, ENDPOINT_A, ENDPOINT_B);
-	assert_share("first rule", (double)one.dropped, 0.3, DRAWS);
+	assert_ratio("first rule", (double)one.dropped, 0.3, DRAWS);
 	assert_int_equal(two.matched, DRAWS - one.dropped);
-	assert_share("second rule", (double)two.dropped, 0.3, (double)two.matched);
+	assert_ratio("second rule", (double)two.dropped, 0.3, (double)two.matched);
 }
 
 /*
@@ -163,7 +163,7 @@ static void test_gso(void **state)
 	assert_int_equal(c.matched, (uint64_t)SEGS * SKBS);
 	assert_int_equal(c.matched_bytes, (f.len + (SEGS - 1) * (ETH_HLEN + 20 + 20)) * SKBS);
 	assert_int_equal(c.dropped % SEGS, 0);
-	assert_share("lost", (double)c.dropped / SEGS, 0.01, SKBS);
+	assert_ratio("lost", (double)c.dropped / SEGS, 0.01, SKBS);
 
 	/* Some kernels do not count the packets of a virtual machine. */
 	b.gso_segs = 0;

@@ -19,7 +19,7 @@ static struct frame packet(void)
 	return udp_frame("10.0.0.1", 1, "10.0.0.2", 2);
 }
 
-static void draw_fates(const struct chaos_loss *loss, uint64_t seed)
+static void draw_losses(const struct chaos_loss *loss, uint64_t seed)
 {
 	struct chaos_rule rule = {.types = CHAOS_BIT_LOSS, .seed = seed, .loss = *loss};
 	struct frame f = packet();
@@ -56,7 +56,7 @@ static double standard_error(double (*statistic)(const bool *x, size_t n))
 	return sqrt((squares / BATCHES - pow(sum / BATCHES, 2)) / (BATCHES - 1));
 }
 
-static void assert_ratio(double want)
+static void assert_loss_ratio(double want)
 {
 	assert_near("ratio", ratio(lost, PACKETS), want, standard_error(ratio));
 }
@@ -108,11 +108,11 @@ static void test_correlation(void **state)
 	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		double p = cases[i].p, rho = cases[i].rho;
-		struct chaos_loss loss = {.probability = chance_of(p)};
+		struct chaos_loss loss = {.probability = probability_of(p)};
 
 		loss.probability.correlation = (uint64_t)(rho * 0x1p32);
-		draw_fates(&loss, i + 1);
-		assert_ratio(p);
+		draw_losses(&loss, i + 1);
+		assert_loss_ratio(p);
 		assert_autocorrelation(rho);
 		/* A burst ends with (1 - p)(1 - rho). */
 		assert_mean_burst(1 / ((1 - p) * (1 - rho)));
@@ -138,8 +138,8 @@ static void assert_chain(const struct markov_loss *c, uint64_t seed)
 {
 	struct chaos_loss loss = loss_of(c);
 
-	draw_fates(&loss, seed);
-	assert_ratio(markov_loss__ratio(c));
+	draw_losses(&loss, seed);
+	assert_loss_ratio(markov_loss__ratio(c));
 	assert_mean_burst(markov_loss__mean_burst(c));
 	assert_autocorrelation(markov_loss__autocorrelation(c));
 }
@@ -205,7 +205,7 @@ static void test_every(void **state)
 	for (uint32_t every = 1; every <= 7; every += 3) {
 		struct chaos_loss loss = {.every = every};
 
-		draw_fates(&loss, 1);
+		draw_losses(&loss, 1);
 		for (size_t i = 0; i < PACKETS; i++)
 			assert_int_equal(lost[i], (i + 1) % every == 0);
 	}

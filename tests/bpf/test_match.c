@@ -27,7 +27,7 @@ static void set_dscp(struct frame *f, unsigned int dscp)
 static void open_loss(struct bench *b, const struct chaos_match *m)
 {
 	struct chaos_rule rule = {
-		.types = CHAOS_BIT_LOSS, .match = *m, .loss = {.probability = chance_of(1)}};
+		.types = CHAOS_BIT_LOSS, .match = *m, .loss = {.probability = probability_of(1)}};
 
 	bench__open_usual(b);
 	bench__fault(b, &rule);
@@ -134,7 +134,7 @@ static void test_nth_of_each_edge(void **state)
 {
 	struct chaos_rule rule = {.types = CHAOS_BIT_LOSS,
 				  .match = {.nth = 2},
-				  .loss = {.probability = chance_of(1)}};
+				  .loss = {.probability = probability_of(1)}};
 	struct frame ab = udp_frame("10.0.0.1", 1, "10.0.0.2", 2),
 		     cb = udp_frame("10.0.0.3", 1, "10.0.0.2", 2);
 	struct chaos_pair pair = {.n_rules = 1};

@@ -15,7 +15,7 @@
 
 /* --- processes ------------------------------------------------------------------------------------------------ */
 
-static bool is_heir(const struct rig *rig)
+static bool is_child_selected(const struct rig *rig)
 {
 	struct chaos_process p;
 
@@ -23,14 +23,14 @@ static bool is_heir(const struct rig *rig)
 	       p.fork_ns && p.fork_ns <= now_ns();
 }
 
-static bool is_heirs_heir(const struct rig *rig)
+static bool is_grandchild_selected(const struct rig *rig)
 {
 	int status;
 	pid_t pid = fork();
 
 	if (!pid)
-		_exit(is_heir(rig) ? 0 : 1);
-	return pid > 0 && waitpid(pid, &status, 0) == pid && !status && is_heir(rig);
+		_exit(is_child_selected(rig) ? 0 : 1);
+	return pid > 0 && waitpid(pid, &status, 0) == pid && !status && is_child_selected(rig);
 }
 
 static bool is_nobodys(const struct rig *rig)
@@ -49,8 +49,8 @@ static void test_fork(void **state)
 
 	(void)state;
 	rig__set(&rig, &with, 1);
-	in_child(is_heir, &rig);
-	in_child(is_heirs_heir, &rig);
+	in_child(is_child_selected, &rig);
+	in_child(is_grandchild_selected, &rig);
 	assert_true(rig__process(&rig, getpid(), &p));
 	assert_int_equal(p.owner, 5);
 	rig__set(&rig, &without, 1);
@@ -123,7 +123,7 @@ static void *outlive_leader(void *arg)
 	 */
 	while (!access("/proc/self/task/self", F_OK))
 		;
-	_exit(is_heir(o->rig) ? 0 : 1);
+	_exit(is_child_selected(o->rig) ? 0 : 1);
 }
 
 static bool lives_without_leader(const struct rig *rig)
@@ -133,7 +133,7 @@ static bool lives_without_leader(const struct rig *rig)
 
 	o = (struct outlives){.rig = rig, .leader = pthread_self()};
 	if (pthread_create(&thread, NULL, nothing, NULL) || pthread_join(thread, NULL) ||
-	    !is_heir(rig) || pthread_create(&thread, NULL, outlive_leader, &o))
+	    !is_child_selected(rig) || pthread_create(&thread, NULL, outlive_leader, &o))
 		return false;
 	pthread_exit(NULL);
 }

@@ -10,7 +10,7 @@
 
 enum { MS = 1000000, TRIES = 3000 };
 
-static const double PLACES[] = {0, 0.25, 0.5, 1};
+static const double POSITIONS[] = {0, 0.25, 0.5, 1};
 static struct model_tables tables;
 
 /* t0 is 1 ns. */
@@ -21,11 +21,12 @@ static double ramp_at(const struct chaos_rule *r, uint64_t clock_ns)
 	return fmin(done, 65536) / 65536;
 }
 
-static void set_place(struct chaos_rule *r, double place)
+static void set_position(struct chaos_rule *r, double position)
 {
-	r->ramp_step_ns = place == 0 ? UINT64_MAX
-				     : (uint64_t)((double)now_ns() / (65536 * place)) + (place < 1);
-	if (place == 1)
+	r->ramp_step_ns =
+		position == 0 ? UINT64_MAX
+			      : (uint64_t)((double)now_ns() / (65536 * position)) + (position < 1);
+	if (position == 1)
 		r->ramp_step_ns /= 2; /* and it stays there */
 }
 
@@ -74,7 +75,7 @@ static void test_latency(void **state)
 		int64_t got;
 
 		r.delay.latency_ns = i & 1 ? up : down;
-		set_place(&r, PLACES[i / 2]);
+		set_position(&r, POSITIONS[i / 2]);
 		open_rule(&b, &r);
 		before = now_ns();
 		got = model__delay(&b, &f);
@@ -96,7 +97,7 @@ static void test_jitter(void **state)
 		r.delay.table_len = CHAOS_TABLE_LEN;
 		bench__open_usual(&b);
 		model__load(&b, &tables);
-		set_place(&r, PLACES[i]);
+		set_position(&r, POSITIONS[i]);
 		bench__fault(&b, &r);
 		for (uint64_t k = 0; k < 100; k++) {
 			uint32_t u = model__draw(r.seed, k, CHAOS_BIT_DELAY);
@@ -123,7 +124,7 @@ static void test_rate(void **state)
 		int64_t got;
 
 		r.rate.bytes_per_s = i & 1 ? up : down;
-		set_place(&r, PLACES[i / 2]);
+		set_position(&r, POSITIONS[i / 2]);
 		open_rule(&b, &r);
 		before = now_ns();
 		got = model__delay(&b, &f);
@@ -141,7 +142,7 @@ static void test_mtu(void **state)
 		_bench_ struct bench b;
 		uint64_t before;
 
-		set_place(&r, PLACES[i]);
+		set_position(&r, POSITIONS[i]);
 		open_rule(&b, &r);
 		before = now_ns();
 		for (size_t length = 400; length <= 1600; length += 4) {
@@ -183,19 +184,19 @@ static void test_probabilities(void **state)
 			struct chaos_edge_counts counts;
 			_bench_ struct bench b;
 			uint64_t before, n;
-			double share;
+			double ratio;
 
 			*p = (struct chaos_param){ALWAYS / 10, ALWAYS * 9 / 10};
-			set_place(&r, PLACES[i]);
+			set_position(&r, POSITIONS[i]);
 			open_rule(&b, &r);
 			before = now_ns();
 			for (int k = 0; k < TRIES; k++)
 				bench__lost(&b, &f);
 			counts = bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B);
 			memcpy(&n, (char *)&counts + cases[c].count, sizeof(n));
-			share = (double)n / TRIES;
-			assert_between(&r, p, share, before, 0x1p-32,
-				       4 * sqrt(share * (1 - share) / TRIES));
+			ratio = (double)n / TRIES;
+			assert_between(&r, p, ratio, before, 0x1p-32,
+				       4 * sqrt(ratio * (1 - ratio) / TRIES));
 		}
 }
 
@@ -208,7 +209,7 @@ static void test_chain(void **state)
 	for (size_t i = 0; i < 4; i++) {
 		struct chaos_rule r = {.types = CHAOS_BIT_LOSS, .seed = 5};
 		struct chaos_loss *l = &r.loss;
-		double lost = 0, share;
+		double lost = 0, ratio;
 		_bench_ struct bench b;
 		uint64_t before;
 
@@ -219,13 +220,13 @@ static void test_chain(void **state)
 				l->transition[s][j] =
 					j ? still(0x1p32) : (struct chaos_param){ALWAYS, 0};
 		l->lost[1] = still(0x1p31);
-		set_place(&r, PLACES[i]);
+		set_position(&r, POSITIONS[i]);
 		open_rule(&b, &r);
 		before = now_ns();
 		for (int k = 0; k < TRIES; k++)
 			lost += bench__lost(&b, &f);
-		share = 1 - 2 * lost / TRIES;
-		assert_between(&r, &l->transition[0][0], share, before, 0x1p-32,
+		ratio = 1 - 2 * lost / TRIES;
+		assert_between(&r, &l->transition[0][0], ratio, before, 0x1p-32,
 			       4 * 2 * sqrt(lost / TRIES * (1 - lost / TRIES) / TRIES));
 	}
 }

@@ -130,7 +130,7 @@ static void test_queue(void **state)
 			assert_int_equal(passes(&b, &f, 0), i <= 6 ? i * SEND_NS : -1);
 		assert_int_equal(edge(&b).overflowed, 4);
 		assert_int_equal(edge(&b).dropped, 4);
-		/* One has gone, so there is room for one. */
+		/* One has left the queue, so one more fits. */
 		assert_int_equal(passes(&b, &f, SEND_NS), 7 * SEND_NS);
 		assert_int_equal(passes(&b, &f, SEND_NS), -1);
 		assert_int_equal(edge(&b).shaped, 7);

@@ -188,7 +188,7 @@ static void test_once(void **state)
 static void test_other_protocols(void **state)
 {
 	struct frame udp = udp_frame(here, CLIENT_PORT, there, 53);
-	struct frame answer = udp_frame(there, 53, here, CLIENT_PORT);
+	struct frame response = udp_frame(there, 53, here, CLIENT_PORT);
 	struct frame icmp = {.len = 0};
 	_bench_ struct bench b;
 	struct chaos_bin bin;
@@ -200,7 +200,7 @@ static void test_other_protocols(void **state)
 	frame__icmp(&icmp, 8);
 	frame__finish(&icmp);
 	bench__run_times(&b, CHAOS_EGRESS, &udp, 3);
-	bench__run_times(&b, CHAOS_INGRESS, &answer, 2);
+	bench__run_times(&b, CHAOS_INGRESS, &response, 2);
 	bench__run(&b, CHAOS_INGRESS, &icmp);
 	bin = bin_of(&b, HERE, THERE, IPPROTO_UDP, 53);
 	assert_int_equal(bin.packets, 3);

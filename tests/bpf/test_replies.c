@@ -55,18 +55,18 @@ static struct chaos_edge_counts edge(struct bench *b)
 }
 
 /* The addresses of @f, and of what came back for it. */
-static void assert_between(const struct frame *f, const struct frame *answer, bool to_sender)
+static void assert_between(const struct frame *f, const struct frame *reply, bool to_sender)
 {
-	struct parsed_frame s = frame__look(answer);
+	struct parsed_frame s = frame__parse(reply);
 	size_t n = s.version == 4 ? 4 : 16, src = s.l3 + (s.version == 4 ? 12 : 8),
 	       was = f->l3 + (s.version == 4 ? 12 : 8);
 
 	assert_true(s.ip_right && s.l4_right);
-	assert_int_equal(s.end, answer->len);
-	assert_memory_equal(answer->data + src, f->data + was + (to_sender ? n : 0), n);
-	assert_memory_equal(answer->data + src + n, f->data + was + (to_sender ? 0 : n), n);
-	assert_memory_equal(answer->data, f->data + (to_sender ? 6 : 0), 6);
-	assert_memory_equal(answer->data + 6, f->data + (to_sender ? 0 : 6), 6);
+	assert_int_equal(s.end, reply->len);
+	assert_memory_equal(reply->data + src, f->data + was + (to_sender ? n : 0), n);
+	assert_memory_equal(reply->data + src + n, f->data + was + (to_sender ? 0 : n), n);
+	assert_memory_equal(reply->data, f->data + (to_sender ? 6 : 0), 6);
+	assert_memory_equal(reply->data + 6, f->data + (to_sender ? 0 : 6), 6);
 }
 
 /* --- reset ------------------------------------------------------------------------------------ */
@@ -74,7 +74,7 @@ static void assert_between(const struct frame *f, const struct frame *answer, bo
 static void open_reset(struct bench *b, uint32_t ends, double p)
 {
 	struct chaos_rule rule = {
-		.types = CHAOS_BIT_RESET, .seed = 4, .reset = {chance_of(p), ends}};
+		.types = CHAOS_BIT_RESET, .seed = 4, .reset = {probability_of(p), ends}};
 
 	bench__open_usual(b);
 	bench__fault(b, &rule);
@@ -84,7 +84,7 @@ static void open_reset(struct bench *b, uint32_t ends, double p)
 static void assert_rst(const struct frame *f, uint8_t flags, size_t payload, bool to_sender,
 		       const struct frame *rst)
 {
-	struct parsed_frame s = frame__look(rst);
+	struct parsed_frame s = frame__parse(rst);
 	size_t th = s.l4;
 	uint32_t length = (uint32_t)payload + !!(flags & TCP_SYN) + !!(flags & TCP_FIN);
 
@@ -216,7 +216,7 @@ static void test_reset_share(void **state)
 
 		n += !!(d.out.data[f.l4 + 13] & TCP_RST);
 	}
-	assert_share("reset", n, 0.1, 4000);
+	assert_ratio("reset", n, 0.1, 4000);
 	assert_int_equal(edge(&b).reset, n);
 }
 
@@ -226,7 +226,7 @@ static void test_reset_connections(void **state)
 	enum { CONNECTIONS = 2000 };
 	struct chaos_rule rule = {.types = CHAOS_BIT_RESET,
 				  .match = {.conn_seed = 9},
-				  .reset = {chance_of(0.1), CHAOS_RESET_SENDER, 1}};
+				  .reset = {probability_of(0.1), CHAOS_RESET_SENDER, 1}};
 	double n = 0;
 	_bench_ struct bench b;
 
@@ -242,7 +242,7 @@ static void test_reset_connections(void **state)
 		assert_memory_equal(first.out.data, second.out.data, f.len);
 		n += !!(first.out.data[f.l4 + 13] & TCP_RST);
 	}
-	assert_share("reset", n, 0.1, CONNECTIONS);
+	assert_ratio("reset", n, 0.1, CONNECTIONS);
 	harness__summed = false;
 }
 
@@ -252,10 +252,11 @@ enum { HOST4 = 1, HOST6 = 3 };
 
 static void open_reject(struct bench *b, uint8_t match_flags)
 {
-	struct chaos_rule rule = {
-		.types = CHAOS_BIT_REJECT,
-		.match = {.flags = match_flags},
-		.reject = {.probability = chance_of(1), .icmp4_code = HOST4, .icmp6_code = HOST6}};
+	struct chaos_rule rule = {.types = CHAOS_BIT_REJECT,
+				  .match = {.flags = match_flags},
+				  .reject = {.probability = probability_of(1),
+					     .icmp4_code = HOST4,
+					     .icmp6_code = HOST6}};
 
 	bench__open_usual(b);
 	bench__fault(b, &rule);
@@ -264,22 +265,22 @@ static void open_reject(struct bench *b, uint8_t match_flags)
 
 /* An ICMP error about @f. @info: its second word. */
 static void assert_icmp(const struct frame *f, uint8_t type, uint8_t code, uint32_t info,
-			const struct frame *answer)
+			const struct frame *reply)
 {
-	struct parsed_frame s = frame__look(answer);
+	struct parsed_frame s = frame__parse(reply);
 	size_t length = f->len - f->l3, quoted = length < QUOTE_MAX ? length : QUOTE_MAX;
 
-	assert_between(f, answer, true);
+	assert_between(f, reply, true);
 	assert_int_equal(s.proto, s.version == 4 ? IPPROTO_ICMP : IPPROTO_ICMPV6);
-	assert_int_equal(answer->data[s.l4], type);
-	assert_int_equal(answer->data[s.l4 + 1], code);
-	assert_int_equal(frame__get32(answer, s.l4 + 4), info);
+	assert_int_equal(reply->data[s.l4], type);
+	assert_int_equal(reply->data[s.l4 + 1], code);
+	assert_int_equal(frame__get32(reply, s.l4 + 4), info);
 	/* RFC 792: the IP header and 8 bytes at least. */
 	assert_int_equal(s.end - s.payload, quoted);
 	assert_true(quoted >= f->l4 - f->l3 + 8);
-	assert_memory_equal(answer->data + s.payload, f->data + f->l3, quoted);
+	assert_memory_equal(reply->data + s.payload, f->data + f->l3, quoted);
 	/* Each has the initial TTL of a host's own packet. */
-	assert_int_equal(answer->data[s.l3 + (s.version == 4 ? 8 : 7)], 64);
+	assert_int_equal(reply->data[s.l3 + (s.version == 4 ? 8 : 7)], 64);
 }
 
 static void test_reject(void **state)
@@ -430,9 +431,9 @@ static void test_reject_first_fragment(void **state)
 static void test_mtu(void **state)
 {
 	(void)state;
-	for (int told = 0; told < 2; told++) {
+	for (int with_icmp = 0; with_icmp < 2; with_icmp++) {
 		struct chaos_rule rule = {.types = CHAOS_BIT_MTU,
-					  .mtu = {still(1000), .icmp = told}};
+					  .mtu = {still(1000), .icmp = with_icmp}};
 		uint64_t dropped = 0;
 		_bench_ struct bench b;
 
@@ -450,13 +451,13 @@ static void test_mtu(void **state)
 				continue;
 			}
 			dropped++;
-			assert_int_equal(d.lost, !told);
-			if (told)
+			assert_int_equal(d.lost, !with_icmp);
+			if (with_icmp)
 				assert_icmp(&f, v6 ? 2 : 3, v6 ? 0 : 4, 1000, &d.out);
 		}
 		assert_int_equal(dropped, 2);
 		assert_int_equal(edge(&b).dropped, dropped);
-		assert_int_equal(edge(&b).rejected, told ? dropped : 0);
+		assert_int_equal(edge(&b).rejected, with_icmp ? dropped : 0);
 		assert_int_equal(edge(&b).matched, 6);
 	}
 }

@@ -8,13 +8,13 @@
 enum { PACKETS = 300, MS = 1000000 };
 
 /* What was decided for one packet. */
-struct fate {
+struct outcome {
 	bool lost, changed;
 	int64_t delay_ns;
 	struct frame out;
 };
 
-static struct fate fates[3][PACKETS];
+static struct outcome outcomes[3][PACKETS];
 static struct model_tables tables;
 
 static const struct {
@@ -64,23 +64,23 @@ static struct frame packet(const char *src)
 	return f;
 }
 
-static struct fate decide(struct bench *b, const struct frame *f)
+static struct outcome decide(struct bench *b, const struct frame *f)
 {
-	struct fate fate;
-	struct line_result d = model__decide(b, f, &fate.delay_ns);
+	struct outcome outcome;
+	struct line_result d = model__decide(b, f, &outcome.delay_ns);
 
-	fate.lost = d.lost;
-	fate.out = d.out;
-	fate.changed = d.out.len != f->len || memcmp(d.out.data, f->data, f->len);
-	return fate;
+	outcome.lost = d.lost;
+	outcome.out = d.out;
+	outcome.changed = d.out.len != f->len || memcmp(d.out.data, f->data, f->len);
+	return outcome;
 }
 
 /*
  * Runs packets from a to b through the rule. With @others, a varying number of packets of another
  * edge is interleaved.
  */
-static void run(const struct chaos_rule *rule, uint64_t seed, bool others, struct fate *ret,
-		struct fate *ret_others)
+static void run(const struct chaos_rule *rule, uint64_t seed, bool others, struct outcome *ret,
+		struct outcome *ret_others)
 {
 	struct frame f = packet("10.0.0.1"), other = packet("10.0.0.3");
 	struct chaos_rule r = *rule;
@@ -103,7 +103,7 @@ static void run(const struct chaos_rule *rule, uint64_t seed, bool others, struc
 }
 
 /* Counts the packets whose decisions agree, and with @bits, whose output does too. */
-static size_t equal(const struct fate *a, const struct fate *b, bool bits)
+static size_t equal(const struct outcome *a, const struct outcome *b, bool bits)
 {
 	size_t n = 0;
 
@@ -119,7 +119,8 @@ static size_t equal(const struct fate *a, const struct fate *b, bool bits)
  * Independent decisions agree in 50 % of the packets (58 % for the Markov model), and delays never,
  * so 3/4 is 6 standard errors away. test_duplicates() covers duplicates.
  */
-static void assert_others(const struct chaos_rule *r, const struct fate *a, const struct fate *b)
+static void assert_others(const struct chaos_rule *r, const struct outcome *a,
+			  const struct outcome *b)
 {
 	if (r->types != CHAOS_BIT_DUPLICATE)
 		assert_true(equal(a, b, false) < PACKETS * 3 / 4);
@@ -130,11 +131,11 @@ static void test_same_seed(void **state)
 	(void)state;
 	for (size_t i = 0; i < N_FAULTS; i++) {
 		print_message("# %s\n", FAULTS[i].name);
-		run(&FAULTS[i].rule, 42, false, fates[0], NULL);
-		run(&FAULTS[i].rule, 42, false, fates[1], NULL);
-		assert_int_equal(equal(fates[0], fates[1], true), PACKETS);
-		run(&FAULTS[i].rule, 43, false, fates[2], NULL);
-		assert_others(&FAULTS[i].rule, fates[0], fates[2]);
+		run(&FAULTS[i].rule, 42, false, outcomes[0], NULL);
+		run(&FAULTS[i].rule, 42, false, outcomes[1], NULL);
+		assert_int_equal(equal(outcomes[0], outcomes[1], true), PACKETS);
+		run(&FAULTS[i].rule, 43, false, outcomes[2], NULL);
+		assert_others(&FAULTS[i].rule, outcomes[0], outcomes[2]);
 	}
 }
 
@@ -143,11 +144,11 @@ static void test_other_edges(void **state)
 	(void)state;
 	for (size_t i = 0; i < N_FAULTS; i++) {
 		print_message("# %s\n", FAULTS[i].name);
-		run(&FAULTS[i].rule, 42, false, fates[0], NULL);
-		run(&FAULTS[i].rule, 42, true, fates[1], fates[2]);
-		assert_int_equal(equal(fates[0], fates[1], true), PACKETS);
+		run(&FAULTS[i].rule, 42, false, outcomes[0], NULL);
+		run(&FAULTS[i].rule, 42, true, outcomes[1], outcomes[2]);
+		assert_int_equal(equal(outcomes[0], outcomes[1], true), PACKETS);
 		/* And the other edge has draws of its own. */
-		assert_others(&FAULTS[i].rule, fates[0], fates[2]);
+		assert_others(&FAULTS[i].rule, outcomes[0], outcomes[2]);
 	}
 }
 
@@ -186,8 +187,8 @@ static void test_purposes_are_independent(void **state)
 {
 	struct chaos_rule r = {.types = CHAOS_BIT_CORRUPT | CHAOS_BIT_ECN | CHAOS_BIT_DELAY,
 			       .seed = 11,
-			       .corrupt = {chance_of(0.5), .silent = 1},
-			       .ecn = chance_of(0.5)};
+			       .corrupt = {probability_of(0.5), .silent = 1},
+			       .ecn = probability_of(0.5)};
 	struct frame f = packet("10.0.0.1");
 	double both = 0, ahead = 0;
 	enum { MANY = 4000 };
@@ -196,19 +197,19 @@ static void test_purposes_are_independent(void **state)
 	(void)state;
 	r.delay.latency_ns = still(MS);
 	r.types |= CHAOS_BIT_REORDER;
-	r.reorder.probability = chance_of(0.5);
+	r.reorder.probability = probability_of(0.5);
 	bench__open_usual(&b);
 	bench__fault(&b, &r);
 	for (int i = 0; i < MANY; i++) {
-		struct fate fate = decide(&b, &f);
-		bool marked = (fate.out.data[f.l3 + 1] & 3) == 3,
-		     corrupt = !!memcmp(fate.out.data + f.l4, f.data + f.l4, f.len - f.l4);
+		struct outcome outcome = decide(&b, &f);
+		bool marked = (outcome.out.data[f.l3 + 1] & 3) == 3,
+		     corrupt = !!memcmp(outcome.out.data + f.l4, f.data + f.l4, f.len - f.l4);
 
 		both += marked && corrupt;
-		ahead += marked && !fate.delay_ns;
+		ahead += marked && !outcome.delay_ns;
 	}
-	assert_share("marked and corrupted", both, 0.25, MANY);
-	assert_share("marked and ahead", ahead, 0.25, MANY);
+	assert_ratio("marked and corrupted", both, 0.25, MANY);
+	assert_ratio("marked and ahead", ahead, 0.25, MANY);
 }
 
 int main(void)

@@ -314,15 +314,15 @@ static void test_counts(void **state)
 static void test_map_full(void **state)
 {
 	struct chaos_edge_counts *cpus = calloc((size_t)libbpf_num_possible_cpus(), sizeof(*cpus));
-	uint32_t room, made = 0;
+	uint32_t capacity, made = 0;
 	_bench_ struct bench b;
 
 	(void)state;
 	bench__open_usual(&b);
 	bench__cut(&b, NULL);
-	room = bpf_map__max_entries(b.skel->maps.edges);
+	capacity = bpf_map__max_entries(b.skel->maps.edges);
 	assert_non_null(cpus);
-	for (struct chaos_edge_key key = {.fault = 7}; made < room; made++) {
+	for (struct chaos_edge_key key = {.fault = 7}; made < capacity; made++) {
 		key.src_endpoint = made;
 		assert_int_equal(bpf_map_update_elem(bpf_map__fd(b.skel->maps.edges), &key, cpus,
 						     BPF_NOEXIST),

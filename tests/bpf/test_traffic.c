@@ -75,7 +75,7 @@ static void test_not_loopback(void **state)
 	assert_int_equal(t.rx_packets + t.tx_packets, 0);
 }
 
-static void test_only_if_asked(void **state)
+static void test_only_if_enabled(void **state)
 {
 	struct chaos_hook hook = COUNTING;
 	struct frame f = udp_frame("10.0.0.1", 1, "10.0.0.2", 2);
@@ -115,8 +115,9 @@ static void test_dropped(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		bpf_test(test_directions),   bpf_test(test_tcp_flags),	   bpf_test(test_unparsed),
-		bpf_test(test_not_loopback), bpf_test(test_only_if_asked), bpf_test(test_dropped),
+		bpf_test(test_directions),	bpf_test(test_tcp_flags),
+		bpf_test(test_unparsed),	bpf_test(test_not_loopback),
+		bpf_test(test_only_if_enabled), bpf_test(test_dropped),
 	};
 
 	return harness__main("traffic", tests, sizeof(tests) / sizeof(tests[0]));

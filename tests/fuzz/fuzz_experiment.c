@@ -69,13 +69,13 @@ static void check_edges(const struct experiment *e, const struct edges *edges)
 /* Values are within their bounds, and both faults have the same description. */
 static void check_parts(const struct fault *f, const struct fault *again)
 {
-	char words[2][256];
+	char message[2][256];
 	bool moves;
 
 	MUST(f->types && f->types == again->types);
-	MUST(!strcmp(fault__describe(f, words[0], sizeof(words[0])),
-		     fault__describe(again, words[1], sizeof(words[1]))));
-	fault__describe(f, words[1], 20);
+	MUST(!strcmp(fault__describe(f, message[0], sizeof(message[0])),
+		     fault__describe(again, message[1], sizeof(message[1]))));
+	fault__describe(f, message[1], 20);
 	MUST(f->delay.latency_ns.to + 4 * f->delay.jitter_ns.to <= 60e9);
 	MUST(f->loss.probability.p.from >= 0 && f->loss.probability.p.from <= 1);
 	MUST(f->delay.correlation >= 0 && f->delay.correlation < 1);
@@ -114,7 +114,7 @@ static void check_fault(const struct experiment *e, const struct experiment *aga
 /* The endpoint survives the round trip, and `not` is nested at most once. */
 static void check_endpoint(const struct endpoint *ep, const struct endpoint *again)
 {
-	char words[300];
+	char message[300];
 
 	MUST(ep->n_selectors == again->n_selectors);
 	for (size_t i = 0; i < ep->n_selectors; i++) {
@@ -122,7 +122,7 @@ static void check_endpoint(const struct endpoint *ep, const struct endpoint *aga
 
 		MUST(!selector__compare(s, &again->selectors[i]));
 		MUST(*s->value &&
-		     strlen(selector__describe(s, words, sizeof(words))) < sizeof(words));
+		     strlen(selector__describe(s, message, sizeof(message))) < sizeof(message));
 		for (size_t k = 0; s->query && k < s->query->n_excludes; k++)
 			MUST(!s->query->excludes[k].n_excludes);
 	}

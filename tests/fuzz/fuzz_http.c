@@ -84,15 +84,15 @@ static void try_custom(const uint8_t *data, size_t size)
 {
 	static struct pattern *pattern;
 	struct error err = {0};
-	char *answer = fuzz__string(data, size);
+	char *reply = fuzz__string(data, size);
 	size_t n;
 
 	if (!pattern)
 		MUST(!pattern__compile("^(epoch|term)[ :=]+([0-9]+)$|^([0-9]+)$", &pattern, &err));
-	n = custom__clean(answer, size);
-	MUST(n <= size && strlen(answer) == n && !strchr(answer, '\r'));
-	MUST(custom__epoch(pattern, answer) >= -1);
-	free(answer);
+	n = custom__clean(reply, size);
+	MUST(n <= size && strlen(reply) == n && !strchr(reply, '\r'));
+	MUST(custom__epoch(pattern, reply) >= -1);
+	free(reply);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

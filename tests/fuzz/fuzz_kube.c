@@ -15,12 +15,12 @@ struct count {
 	size_t there;
 };
 
-static void on_tell(void *arg, enum kube_event ev, const json_t *obj, const char *words)
+static void on_notify(void *arg, enum kube_event ev, const json_t *obj, const char *description)
 {
 	struct count *c = arg;
 	const json_t *meta = json_object_get(obj, "metadata");
 
-	MUST(!words && json_is_string(json_object_get(meta, "name")));
+	MUST(!description && json_is_string(json_object_get(meta, "name")));
 	MUST(ev == KUBE_UPDATED || ev == KUBE_DELETED);
 	MUST(ev != KUBE_DELETED || c->there > 0 || !json_object_size(c->cache.known));
 }
@@ -67,7 +67,7 @@ static void try_server(const uint8_t *data, size_t size, enum frame_kind kind, s
 	int r[2];
 
 	for (size_t i = 0; i < 2; i++) {
-		struct count c = {.cache = {.notify = on_tell, .arg = &c}};
+		struct count c = {.cache = {.notify = on_notify, .arg = &c}};
 		char *more = NULL, *version = NULL;
 		struct json_frame f;
 

@@ -81,7 +81,7 @@ static bool same_bytes(const char *a, const char *b)
 	return x == y;
 }
 
-static void look_at(const char *file, bool whole)
+static void inspect(const char *file, bool whole)
 {
 	FILE *f = fopen(file, "re");
 	struct history *h = NULL;
@@ -133,7 +133,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	MUST(r == s);
 	if (r == 0) {
 		MUST(same_bytes(out, again));
-		look_at(out, whole);
+		inspect(out, whole);
 	}
 	unlink(out);
 	unlink(again);

@@ -10,7 +10,7 @@
 
 #include <errno.h>
 
-static void check_words(const struct error *err)
+static void check_message(const struct error *err)
 {
 	json_t *j = json_string(err->msg);
 
@@ -103,7 +103,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	MUST(r == 0 || r == -EINVAL);
 	if (r) {
 		MUST(!o.e && err.code == r);
-		check_words(&err);
+		check_message(&err);
 	} else {
 		json_t *grants = json_object();
 		struct pods *p = nl ? read_pods(nl + 1, data + size, grants) : pods__new();

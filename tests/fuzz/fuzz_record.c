@@ -71,7 +71,7 @@ static json_t *encoded(const uint8_t *data, size_t n)
 	return s;
 }
 
-static void unpack_parcel(json_t *archive)
+static void unpack_archive(json_t *archive)
 {
 	struct pool_result res = {0};
 	struct error err = {0};
@@ -88,7 +88,7 @@ static void unpack_parcel(json_t *archive)
 }
 
 /* A file whose name is the first line of @data. */
-static void try_parcel(const uint8_t *data, size_t size)
+static void try_archive(const uint8_t *data, size_t size)
 {
 	const uint8_t *end = memchr(data, '\n', size);
 	size_t name = end ? (size_t)(end - data) : size, len = end ? size - name - 1 : 0;
@@ -96,11 +96,11 @@ static void try_parcel(const uint8_t *data, size_t size)
 	uint8_t *packed = malloc(n);
 
 	MUST(packed && compress(packed, &n, data + size - len, len) == Z_OK);
-	unpack_parcel(
+	unpack_archive(
 		json_pack("{s:i, s:o}", "status", 0, "files",
 			  json_pack("{s%:[i, o]}", data, name, (int)len, encoded(packed, n))));
 	free(packed);
-	unpack_parcel(json_loadb((const char *)data, size, 0, NULL));
+	unpack_archive(json_loadb((const char *)data, size, 0, NULL));
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
@@ -113,7 +113,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		atexit(remove_dir);
 		made = true;
 	}
-	try_parcel(data, size);
+	try_archive(data, size);
 	unpack(json_pack("[o]", json_stringn_nocheck((const char *)data, size)));
 	if (size < 2)
 		return 0;

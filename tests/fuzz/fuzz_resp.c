@@ -21,7 +21,7 @@ static void check_sample(const struct sample *s)
 		MUST(*c > ' ' && *c <= '~');
 }
 
-static void read_answer(const redisReply *reply)
+static void read_reply(const redisReply *reply)
 {
 	struct sample s = {.epoch = -1};
 	struct values values = {0};
@@ -65,7 +65,7 @@ static size_t read_all(const uint8_t *data, size_t size, size_t first)
 		if (len && redisReaderFeed(c.reader, at, len) != REDIS_OK)
 			break;
 		while (!(r = resp__next(&c, &reply))) {
-			read_answer(reply);
+			read_reply(reply);
 			freeReplyObject(reply);
 			n++;
 		}

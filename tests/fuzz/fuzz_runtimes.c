@@ -13,7 +13,7 @@
 #define HEX(c) c c c c c c c c c c c c c c c c
 #define ID(a, b, c, d) HEX(a) HEX(b) HEX(c) HEX(d)
 
-static const char *const places[] = {
+static const char *const cgroups[] = {
 	"/machine.slice/libpod-" ID("a", "a", "a", "a") ".scope/container",
 	"/machine.slice/machine-libpod_pod_" ID("e", "e", "e", "e") ".slice/libpod-" ID(
 		"e", "e", "e", "f") ".scope",
@@ -37,8 +37,8 @@ static void machine__make(struct machine *m)
 	memset(m, 0, sizeof(*m));
 	m->s = (struct snapshot){.root = "", .arena = arena__new(), .self = 999};
 	m->t = (struct snapshot_builder){.s = &m->s, .proc = -1};
-	m->s.processes = calloc(ARRAY_SIZE(places), sizeof(*m->s.processes));
-	for (size_t i = 0; i < ARRAY_SIZE(places); i++) {
+	m->s.processes = calloc(ARRAY_SIZE(cgroups), sizeof(*m->s.processes));
+	for (size_t i = 0; i < ARRAY_SIZE(cgroups); i++) {
 		struct discover_process *p = &m->s.processes[m->s.n_processes++];
 
 		*p = (struct discover_process){.pid = (pid_t)i + 1,
@@ -46,9 +46,9 @@ static void machine__make(struct machine *m)
 					       .exe = "",
 					       .argv = "",
 					       .netns = DISCOVER_NONE};
-		p->cgroup = snapshot_builder__cgroup(&m->t, places[i], NULL);
+		p->cgroup = snapshot_builder__cgroup(&m->t, cgroups[i], NULL);
 	}
-	MUST(m->s.n_containers == ARRAY_SIZE(places) && m->s.n_pods == 2);
+	MUST(m->s.n_containers == ARRAY_SIZE(cgroups) && m->s.n_pods == 2);
 }
 
 static void machine__reset(struct machine *m)

@@ -43,7 +43,7 @@ static void try_selector(const char *s)
 {
 	struct selector sel;
 	struct error err = {0};
-	char words[248];
+	char message[248];
 	int r = selector__parse_short(s, &sel, &err);
 
 	MUST(!r || (r == -EINVAL && *err.msg));
@@ -51,8 +51,8 @@ static void try_selector(const char *s)
 		return;
 	MUST(sel.value && *sel.value);
 	MUST(!sel.query == (sel.kind == SELECTOR_HOST) && !selector__compare(&sel, &sel));
-	for (size_t n = 0; n <= sizeof(words); n += n < 8 ? 1 : 120)
-		MUST(!n || strlen(selector__describe(&sel, words, n)) < n);
+	for (size_t n = 0; n <= sizeof(message); n += n < 8 ? 1 : 120)
+		MUST(!n || strlen(selector__describe(&sel, message, n)) < n);
 	for (size_t i = 0; i < sel.ports.n; i++)
 		MUST(sel.ports.v[i].lo && sel.ports.v[i].lo <= sel.ports.v[i].hi);
 	selector__reset(&sel);
@@ -66,7 +66,7 @@ static const char *lookup(const char *name, void *arg)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	static const char *const words[] = {"from", "to", "faults", "majorities_ring", ""};
+	static const char *const message[] = {"from", "to", "faults", "majorities_ring", ""};
 	char *s = malloc(size + 1), *expanded;
 	struct error err = {0};
 
@@ -76,7 +76,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	s[size] = '\0';
 	try_units(s);
 	try_selector(s);
-	suggest__closest(s, words, sizeof(words) / sizeof(words[0]));
+	suggest__closest(s, message, sizeof(message) / sizeof(message[0]));
 	expanded = template__expand(s, lookup, NULL, &err);
 	MUST(expanded || *err.msg);
 	free(expanded);

@@ -9,7 +9,7 @@
 
 start_pods b:n1 c:n2
 # Two containers that keep sending requests to b and c, and log a line for each response.
-asker()
+client_container()
 {
 	cat <<-END2
 	    - name: $1
@@ -26,8 +26,8 @@ spec:
   nodeSelector: {kubernetes.io/hostname: n1}
   terminationGracePeriodSeconds: 0
   containers:
-$(asker app)
-$(asker proxy)
+$(client_container app)
+$(client_container proxy)
 END2
 pods_run a
 

@@ -29,8 +29,8 @@ class Browser:
     """The DevTools protocol over two pipes, as NUL-terminated JSON. The browser reads descriptor 3 and writes to 4."""
 
     def __init__(self, command):
-        (read_end, self.requests), (answers, write_end) = os.pipe(), os.pipe()
-        self.answers = os.fdopen(answers, "rb")
+        (read_end, self.requests), (responses, write_end) = os.pipe(), os.pipe()
+        self.responses = os.fdopen(responses, "rb")
         self.kept = b""
         self.last = 0
         self.session = None
@@ -50,7 +50,7 @@ class Browser:
 
     def message(self):
         while b"\0" not in self.kept:
-            part = self.answers.read1(1 << 20)
+            part = self.responses.read1(1 << 20)
             if not part:
                 sys.exit("the browser has ended")
             self.kept += part

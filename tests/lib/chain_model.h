@@ -66,14 +66,14 @@ static inline double markov_loss__ratio(const struct markov_loss *c)
  */
 static inline double markov_loss__pairs(const struct markov_loss *c, int again)
 {
-	double w[MARKOV_STATES], share = 0;
+	double w[MARKOV_STATES], fraction = 0;
 
 	markov_loss__shares(c, w);
 	for (unsigned int i = 0; i < c->n; i++)
 		for (unsigned int j = 0; j < c->n; j++)
-			share += w[i] * c->loss[i] * c->transition[i][j] *
-				 (again ? c->loss[j] : 1 - c->loss[j]);
-	return share;
+			fraction += w[i] * c->loss[i] * c->transition[i][j] *
+				    (again ? c->loss[j] : 1 - c->loss[j]);
+	return fraction;
 }
 
 /*

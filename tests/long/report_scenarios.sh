@@ -15,8 +15,8 @@ shots=$O/test-runs
 mkdir -p "$shots"
 start_browser
 
-# look NAME PAGE: takes a screenshot, and sets page to what a reader sees, without the data and the scripts.
-look()
+# screenshot NAME PAGE: takes a screenshot, and sets page to what a reader sees, without the data and the scripts.
+screenshot()
 {
 	page=$(dom "$2")
 	is "$1: drawn without an error" 0 "$(attr errors "$page")$(attr error "$page")"
@@ -27,7 +27,7 @@ look()
 metrics() { curl -s --noproxy '*' "${url}metrics"; }
 fault_is() { metrics | grep -q "^chaos_fault_active{.*} $1$"; }
 has_leaders() { [ "$(metrics | grep -c '^chaos_leader{.*} 1$')" = "$1" ]; }
-# save MOMENT PATTERN: keeps the live page if it matches. The browser sees it later, since it may take longer than a phase.
+# save PHASE PATTERN: keeps the live page if it matches. The browser sees it later, since it may take longer than a phase.
 save() { curl -s --noproxy '*' "$url" >"$tmp/$1.html" && grep -q -e "$2" "$tmp/$1.html"; }
 
 sentinel()
@@ -50,15 +50,15 @@ sentinel()
 	is "the run fails" 1 $?
 	pid=''
 
-	for moment in before during after; do
+	for phase in before during after; do
 		# Without its server, the page would say that the run has ended.
-		sed -i 's|</body>|<script>fetch = () => new Promise(() => {});</script></body>|' "$tmp/$moment.html"
-		look "sentinel-$moment" "$tmp/$moment.html"
-		like "$moment the fault: no verdict" 'class="badge running">.*RUNNING' "$page"
+		sed -i 's|</body>|<script>fetch = () => new Promise(() => {});</script></body>|' "$tmp/$phase.html"
+		screenshot "sentinel-$phase" "$tmp/$phase.html"
+		like "$phase the fault: no verdict" 'class="badge running">.*RUNNING' "$page"
 	done
 	sed "s|</body>|<script>document.querySelector('li.lead .instant').click(); scrollTo(0, 0);</script></body>|" \
 		"$run/report.html" >"$tmp/pointed.html"
-	look sentinel "$tmp/pointed.html"
+	screenshot sentinel "$tmp/pointed.html"
 	like "the main finding leads to Sentinel's lines" 'id="loglist".*\+(odown|elected-leader|promoted-slave|switch-master)' "$page"
 }
 
@@ -83,7 +83,7 @@ service()
 		    workloads: [{name: get, system: http, endpoints: [client], target: web, url: "http://${web.ip}:8080/", rate: 20/s, clients: 40, timeout: 1s}]
 	END
 	"$CHAOS" run "$tmp/service.yaml" --out "$run" >"$run.out" 2>&1
-	look service "$run/report.html"
+	screenshot service "$run/report.html"
 	like "the table has each phase" 'baseline.*fault slow.*fault outage.*recovery' "$page"
 	like "the headline says which fault did what" 'class="lead">[^/]*outage' "$page"
 	check "a fault has its port" grep -q 'tcp port 8080' "$run/report.html"
@@ -96,10 +96,10 @@ storm()
 
 	run_experiment retry-storm-haproxy
 	before=$run
-	look storm "$run/report.html"
+	screenshot storm "$run/report.html"
 	run_experiment retry-storm-haproxy cure=true
 	like "the comparison begins with the verdicts" '^The verdict went from fail to pass' "$("$CHAOS" report --compare "$before" "$run")"
-	look compare "$run/compare.html"
+	screenshot compare "$run/compare.html"
 	like "so does its page" 'class="lead">The verdict went from fail to pass' "$page"
 }
 

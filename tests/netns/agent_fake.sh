@@ -248,16 +248,16 @@ check "and the run" grep -qx 'chaos_runs{phase="Stopped"} 1' "$tmp/metrics"
 check "Events on the object" wait_until 60 eval 'curl -s "$url/api/v1/namespaces/shop/events" |
 	jq -e "[.items[] | select(.involvedObject.kind == \"NetworkChaos\")] | length > 1"'
 
-# pod_told REASON: succeeds if the pod has an Event with this reason that names the run.
-pod_told()
+# pod_has_event REASON: succeeds if the pod has an Event with this reason that names the run.
+pod_has_event()
 {
 	curl -s "$url/api/v1/namespaces/shop/events" >"$tmp/events.json"
 	jq -e --arg reason "$1" '[.items[] | select(.involvedObject.kind == "Pod" and .involvedObject.name == "web-0" and
 		.involvedObject.namespace == "shop" and .reason == $reason and (.message | test("shop/cut")))] | length > 0' \
 		"$tmp/events.json"
 }
-check "an Event on the pod at injection" wait_until 60 pod_told ChaosInjected
-check "an Event on the pod at recovery" wait_until 60 pod_told ChaosRecovered
+check "an Event on the pod at injection" wait_until 60 pod_has_event ChaosInjected
+check "an Event on the pod at recovery" wait_until 60 pod_has_event ChaosRecovered
 
 api POST "$objects" "$(net_chaos gone 600s)"
 check "a second partition is injected" wait_until 60 no_ping

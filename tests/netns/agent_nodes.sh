@@ -79,11 +79,11 @@ partition_pods hung 8s
 check "the others start without it" wait_until 60 no_reach 1 2
 check "the node is named" wait_until 60 status_reports hung NoAgent 'node n2: no agent has responded'
 check "and AllInjected is False" condition hung AllInjected False
-told_once()
+reported_once()
 {
 	[ "$(curl -s "$url/api/v1/namespaces/shop/events" | jq '[.items[] | select(.reason == ("NoAgent", "NodeSilent"))] | length')" = 1 ]
 }
-check "exactly one Event reports it" wait_until 60 told_once
+check "exactly one Event reports it" wait_until 60 reported_once
 check "healed" wait_until 60 all_open
 check "Failed, since one node had no faults" wait_until 60 status_is hung .phase Failed
 

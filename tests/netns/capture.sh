@@ -41,7 +41,7 @@ record()
 	ip netns exec "$A" bash -c 'for port in 700{1,2,3}; do for _ in {1..5}; do echo "$0" >/dev/udp/192.0.2.2/$port; done; done' "$1"
 	wait_until 60 sh -c "[ \$(grep -cx $1 $tmp/received) -ge 5 ]"
 	ip netns exec "$A" ping -n -q -f -c 400 192.0.2.2 >/dev/null
-	lift
+	heal
 	tshark -r "$tmp/$1/capture.pcapng" -T fields -e frame.comment -e frame.interface_name -e frame.time_epoch \
 		-e frame.cap_len >"$tmp/$1.fields" 2>"$tmp/err"
 }
@@ -78,7 +78,7 @@ record small "capture: {max: 64kb, snaplen: 64, endpoints: [b]}"
 check "the size limit is honoured" test "$(stat -c %s "$tmp/small/capture.pcapng")" -le 65536
 is "only the selected endpoint is captured" "b/eth0" "$(cut -f 2 "$tmp/small.fields" | sort -u)"
 is "packets are truncated to the snaplen" "64" "$(cut -f 4 "$tmp/small.fields" | sort -n | tail -n 1)"
-start_and_wait_armed run --out "$tmp/none" "$tmp/flag.yaml" && lift
+start_and_wait_armed run --out "$tmp/none" "$tmp/flag.yaml" && heal
 check "no capture by default" test -e "$tmp/none/summary.json" -a ! -e "$tmp/none/capture.pcapng"
 out=$("$CHAOS" check <(experiment "capture: {snaplen: 9999}") 2>&1)
 is "an out-of-range snaplen is refused" 2 $?

@@ -10,7 +10,7 @@
 private_host "$@"
 need_meter
 need_other
-make_cable || { fail "two namespaces and a veth pair"; finish; }
+make_veth_pair || { fail "two namespaces and a veth pair"; finish; }
 
 # What the third-party program sees of a flow of which the fault passes $received packets:
 #   left    it runs after ours: the packets that ours passed
@@ -44,12 +44,12 @@ flow()
 	loss) queue_check "$name: 30 % are lost" ".lost.ratio | ratio(0.3; $N)" "$out" ;;
 	delay) queue_check "$name: all are delayed" ".lost.packets == 0 and .delay_us.min >= 20000" "$out" ;;
 	esac
-	look
+	read_counter
 	is "$how: $name: the other program sees the expected packets" "$(expected "$2" "$3")" "$((theirs - seen))"
 }
 
-# look: sets theirs to the number of packets to the meter's port that the third-party program at $side has seen.
-look()
+# read_counter: sets theirs to the number of packets to the meter's port that the third-party program at $side has seen.
+read_counter()
 {
 	read -r -a theirs_seen <<<"$(other_counters)"
 	theirs=${theirs_seen[$side]-0}
@@ -63,7 +63,7 @@ there_first()
 	shift
 	other_start "$at" eth0 "$@" || { fail "$how: the other program attaches"; return; }
 	traces >"$work/before"
-	look
+	read_counter
 	flow before left none
 	for fault in partition loss delay; do
 		read -ra words <<<"${faults[$fault]}"
@@ -84,7 +84,7 @@ there_later()
 	shift
 	run loss loss 30% "${edge[@]}" --attach "$mode" || return
 	if other_start "$at" eth0 "$@"; then
-		look
+		read_counter
 		flow loss "$what" loss
 		end loss
 		flow after left none
@@ -105,10 +105,10 @@ xdp()
 	how="xdp that drops, ours by $mode"
 	run loss loss 30% "${edge[@]}" --attach "$mode" || return
 	other_start b eth0 xdp drop=5201 || { fail "$how: the other program attaches"; return; }
-	look
+	read_counter
 	out=$(meter_udp --count 200 --interval 300us --linger 200ms)
 	queue_check "none arrives" ".received == 0" "$out"
-	is "$how: the other program has seen all" 200 "$((-theirs + $(look; echo "$theirs")))"
+	is "$how: the other program has seen all" 200 "$((-theirs + $(read_counter; echo "$theirs")))"
 	other_end
 	lost "after it is detached, our fault continues" 0.3
 	end loss

@@ -8,7 +8,7 @@
 . "$(dirname "$0")/tools/coexist.sh"
 private_host "$@"
 need_meter
-make_cable || { fail "two namespaces and a veth pair"; finish; }
+make_veth_pair || { fail "two namespaces and a veth pair"; finish; }
 N=1000
 declare -A faults=([partition]="partition --direction to" [loss]="loss 30%" [delay]="delay 20ms")
 

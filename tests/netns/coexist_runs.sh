@@ -8,7 +8,7 @@
 . "$(dirname "$0")/tools/coexist.sh"
 private_host "$@"
 need_meter
-make_cable || { fail "two namespaces and a veth pair"; finish; }
+make_veth_pair || { fail "two namespaces and a veth pair"; finish; }
 traces >"$work/before"
 
 # Where the rules apply: at b's ingress if both ends are local, at a's egress if only the sender is.

@@ -60,7 +60,7 @@ for what in partition reset; do
 	fi
 	is "$what of established connections: other ports are unaffected" answer "$(old ask 9090 50)"
 	check "$what of established connections: new connections work" wait_until 60 echoes "$A" 192.0.2.2 8080
-	lift
+	heal
 	[ $what = reset ] || is "$what of established connections: the connection resumes afterwards" answer "$(old wait 8080 50)"
 	eval "exec ${OLD[1]}>&-"
 	wait "$pid" 2>/dev/null

@@ -54,11 +54,11 @@ ctl_start()
 
 ctl()
 {
-	local answer
+	local response
 
 	echo "$1" >&"$ctl_in"
-	read -r -t 60 answer <&"$ctl_out"
-	echo "$answer"
+	read -r -t 60 response <&"$ctl_out"
+	echo "$response"
 }
 
 # holdctl exits at the end of its input.

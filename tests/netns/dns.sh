@@ -65,29 +65,29 @@ is "nxdomain: over TCP and IPv6" NXDOMAIN "$(server=fd00:2::2 ask www.example.or
 is "not the parent domain" "192.0.2.80 NOERROR" "$(ask example.org A)"
 is "not other names" "192.0.2.90 NOERROR" "$(ask www.example.net A)"
 is "not other names, over TCP" "192.0.2.90 NOERROR" "$(ask www.example.net A +tcp)"
-lift
+heal
 like "the queries were counted" "[1-9][0-9]* answered" "$(cat "$tmp/fault")"
 
 inject dns 192.0.2.7 --name 'www.*' --from "netns:$A"
 is "an address" "192.0.2.7 NOERROR" "$(ask www.example.org A)"
 is "an address: none of the other family" NOERROR "$(ask www.example.org AAAA)"
 is "an address: over TCP" "192.0.2.7 NOERROR" "$(ask www.example.org A +tcp)"
-lift
+heal
 inject dns --answer fd00:2::7 --name www.example.org --from "netns:$A"
 is "an IPv6 address" "NOERROR fd00:2::7" "$(ask www.example.org AAAA)"
 is "an IPv6 address: none of the other family" NOERROR "$(ask www.example.org A)"
 is "without a wildcard: that name only" "192.0.2.80 NOERROR" "$(ask www2.example.org A)"
-lift
+heal
 inject dns timeout --name '*.example.org' --from "netns:$A"
 is "timeout" "timed out" "$(limit=1 ask www.example.org A)"
 is "timeout: not other names" "192.0.2.90 NOERROR" "$(ask www.example.net A)"
-lift
+heal
 
 # A multicast DNS query has no single server whose response could be forged.
 ip -n "$A" route add 224.0.0.0/4 dev eth0
 inject dns timeout --name '*.local' --from "netns:$A"
 server=224.0.0.251 limit=1 ask printer.local A -p 5353 >/dev/null
-lift
+heal
 like "multicast DNS does not match" "no packet was hit" "$(cat "$tmp/fault")"
 
 # glibc, with a private resolv.conf.
@@ -106,22 +106,22 @@ is "glibc: without a fault" "192.0.2.80 fd00:2::80" "$(resolve www)"
 inject dns servfail --name 'www.example.org' --from "netns:$A"
 is "glibc: servfail" "" "$(resolve www)"
 is "glibc: other names" "192.0.2.80 fd00:2::80" "$(resolve db)"
-lift
+heal
 inject dns 192.0.2.7 --name 'www.example.org' --from "netns:$A"
 is "glibc: an address, by a search domain" 192.0.2.7 "$(resolve www)"
 echo "options use-vc" >>"/etc/netns/$A/resolv.conf"
 is "glibc: an address, over TCP" 192.0.2.7 "$(resolve www ahostsv4)"
 is "glibc: two queries in one TCP segment" 192.0.2.7 "$(resolve www)"
-lift
+heal
 
 inject dns delay 700ms --name 'www.example.org' --from "netns:$A"
 check "a delay alone" slow www.example.org "192.0.2.80 NOERROR"
-lift
+heal
 inject dns nxdomain delay 700ms --name 'www.example.org' --from "netns:$A"
 check "a delayed error" slow www.example.org NXDOMAIN
 check "a delayed error, over TCP" slow www.example.org NXDOMAIN +tcp
 check "other names are not delayed" wait_until 60 fast www.example.net 192.0.2.90
-lift
+heal
 
 # As in a container: the resolver is in the same namespace, behind DNAT of port 53. dnsmasq closes TCP connections to an
 # address that is not assigned to a device.
@@ -147,9 +147,9 @@ for port in 53 5300; do
 done
 is "a resolver on loopback: other names" "192.0.2.90 NOERROR" "$(ask www.example.net A)"
 is "a resolver on loopback: other names over TCP" "192.0.2.90 NOERROR" "$(ask www.example.net A +tcp)"
-lift
+heal
 inject dns nxdomain delay 700ms --name '*.example.org' --from "netns:$A"
 check "a resolver on loopback: a delayed error" slow www.example.org NXDOMAIN
 check "a resolver on loopback: a delayed error, over TCP" slow www.example.org NXDOMAIN +tcp
-lift
+heal
 finish

@@ -62,7 +62,7 @@ for what in "delay 100ms" "loss 1%" "rate 10mbit"; do
 	check "redirected: $what, directly" echoes "$A" 192.0.2.1 15001
 	check "redirected: $what, through the NAT port" echoes "$A" 192.0.2.1 81
 	check "redirected: $what, through 127.0.0.1" echoes "$A" 127.0.0.1 81
-	lift
+	heal
 done
 # Policy routing: 198.18.0.0/24 is local only for marked packets.
 a sysctl -qw net.ipv4.conf.all.rp_filter=0
@@ -82,7 +82,7 @@ bg+=($!)
 if wait_until 60 echoes "$A" 198.18.0.5 15002; then
 	inject delay 100ms --to "pid:$!" || fail "routed by a mark: active"
 	check "routed by a mark: a delayed packet keeps its mark" echoes "$A" 198.18.0.5 15002
-	lift
+	heal
 else
 	skip "routed by a mark" "no such connection can be made here"
 fi
@@ -102,12 +102,12 @@ for ports in '!8080' 1-8079,8081-65535; do
 	inject partition --isolate "netns:$B" --port "$ports" || fail "port $ports: active"
 	check "port $ports: 8080 is reachable" echoes "$A" 192.0.2.2 8080
 	check "port $ports: 9090 is not" silent "$A" 192.0.2.2 9090
-	lift
+	heal
 done
 inject partition --from "netns:$A" --to "netns:$B" --direction to --state new || fail "new: active"
 check "new connections to B fail" silent "$A" 192.0.2.2 8080
 check "new connections from B succeed" echoes "$B" 192.0.2.1 9090
-lift
+heal
 
 # Opens 200 connections, sends ten lines on each, and prints how many fail.
 cat >"$tmp/many" <<'EOT'
@@ -131,7 +131,7 @@ for share in "reset 30%" "reset --connections 30%"; do
 	n=$(a python3 "$tmp/many")
 	# 30 % of 200, within 5 standard deviations
 	check "$share: that fraction of connections fails ($n of 200)" test "$n" -ge 28 -a "$n" -le 92
-	lift
+	heal
 done
 
 # --- exclusions ---------------------------------------------------------------------------------------------
@@ -140,7 +140,7 @@ for side in --from --isolate; do
 	inject partition $side "netns:$B" --not "netns:$C" || fail "$side B but not C: active"
 	check "$side B but not C: A does not reach B" silent "$A" 192.0.2.2 8080
 	check "$side B but not C: C does" echoes "$C" 198.51.100.2 8080
-	lift
+	heal
 done
 like "--not that excludes nothing is refused" "excludes nothing" \
 	"$("$CHAOS" inject loss 1% --from "netns:$A" --to "netns:$B" --not "netns:$C" --for 1s 2>&1)"
@@ -169,7 +169,7 @@ if mkdir "${v2:-/none}/meant$$" 2>/dev/null; then
 	check "... and so is the unrelated process" silent "$C" 198.51.100.2 8080
 	kill $visitor
 	check "... and after it has exited" silent "$B" 198.51.100.1 7070
-	lift
+	heal
 else
 	skip "a visitor in the target's namespace" "no v2 cgroup can be made"
 fi
@@ -222,7 +222,7 @@ if [ "$n" = 3 ] && ip -n "$B" link show tunnel >/dev/null 2>&1; then
 		inject duplicate 100% $side || fail "tunnel, $side: active"
 		is "tunnel, $side: each packet is duplicated once" 20 "$(copies 203.0.113.2)"
 		is "tunnel, $side: outside the tunnel too" 20 "$(copies 192.0.2.2)"
-		lift
+		heal
 	done
 else
 	skip "a tunnel in the namespace" "this kernel has no VXLAN"
@@ -233,11 +233,11 @@ fi
 inject partition --from "netns:$A" --to cidr:::/0 || fail "::/0: active"
 check "::/0 is IPv6" silent "$A" fd00:2::2 8080
 check "::/0 is not IPv4" echoes "$A" 192.0.2.2 8080
-lift
+heal
 inject partition --from "netns:$A" --to cidr:0.0.0.0/0 || fail "0.0.0.0/0: active"
 check "0.0.0.0/0 is IPv4" silent "$A" 192.0.2.2 8080
 check "0.0.0.0/0 is not IPv6" echoes "$A" fd00:2::2 8080
-lift
+heal
 
 # --- more faults than the kernel's rule table holds --------------------------------------------------------
 
@@ -270,7 +270,7 @@ a ping -q -i 0.02 192.0.2.2 >/dev/null 2>&1 &
 bg+=($!)
 start_and_wait_armed run "$tmp/list.yaml" --out "$tmp/run"
 wait_until 60 grep -q "f17: first packet hit" "$tmp/fault"
-lift
+heal
 n=$(jq '.faults[] | select(.name == "f17").hits.dropped' "$tmp/run/summary.json")
 check "18 consecutive faults: the last one hits as well ($n packets)" test "${n:-0}" -gt 0 || diag "$(cat "$tmp/fault")"
 finish

@@ -48,7 +48,7 @@ run()
 	inject "$@" --seed 7 --from "netns:$A" --to "netns:$B" --for 10m
 	damage=$(stream)
 	crossed=$(ip -n "$B" -j -s link | jq 'map(select(.ifname | startswith("chaos-")).stats64.tx.packets) | add')
-	lift
+	heal
 	matched=$(sed -n 's/.*packets: \([0-9]*\) matched.*/\1/p' "$tmp/fault")
 	diag "$*: $matched packets matched, $crossed crossed the delay line, $(wc -l <<<"$damage") messages were damaged"
 }

@@ -68,7 +68,7 @@ is "reset: over IPv6" 000 "$(server='[fd00:2::2]' ask /api/users)"
 is "not another path" 200 "$(ask /apis)"
 is "not another method" 200 "$(ask -X DELETE /api/users)"
 is "a later request on a connection" "200 200 000 200" "$(ask / /apis /api/users /)"
-lift
+heal
 like "the hits are counted" "[1-9][0-9]* reset" "$(cat "$tmp/fault")"
 
 inject delay 700ms --http '/slow*.html' --from "netns:$A" --to "netns:$B"
@@ -76,7 +76,7 @@ check "delay: any method" slow -d x=1 /slow/7.html
 check "delay: the end of the path must match" wait_until 60 fast /slow/7.htm
 ask /slow.html >/dev/null
 check "delay: not the next request" wait_until 60 fast /
-lift
+heal
 
 # The server has processed the request, but the client gets no response.
 inject partition --direction from --http POST --from "netns:$A" --to "netns:$B"
@@ -87,7 +87,7 @@ done
 is "no response to a POST" 000 "$got"
 is "the server received it" "POST /order" "$(tail -n 1 "$tmp/access")"
 is "a GET gets its response" 200 "$(ask /order)"
-lift
+heal
 
 inject partition --http '/* X-Tenant: acme' --from "netns:$A" --to "netns:$B"
 is "a header" 000 "$(limit=1 ask -H 'x-tenant:  ACME' /)"
@@ -95,7 +95,7 @@ is "a header after 1,500 bytes" 000 "$(limit=1 ask -H "Cookie: $(printf '%01500d
 is "not another value" 200 "$(ask -H 'X-Tenant: acme2' /)"
 is "not in the body" 200 "$(ask -d $'\r\nX-Tenant: acme\r\n' /)"
 is "not without the header" 200 "$(ask /)"
-lift
+heal
 
 inject reset --requests 50% --seed 1 --from "netns:$A" --to "netns:$B"
 # shellcheck disable=SC2046 # 60 words
@@ -104,7 +104,7 @@ n=$(grep -o 000 <<<"$got" | wc -l)
 diag "$n of 60 requests were reset"
 # About 20, because curl retries when a reused connection is reset. Less than one seed in a million is out of range.
 check "a fraction of the requests" test "$n" -ge 2 -a "$n" -le 48
-lift
+heal
 
 # unreadable PATTERN CURL_OPTION...: the first bytes of a client suffice, so the server need not speak its protocol.
 unreadable()
@@ -112,7 +112,7 @@ unreadable()
 	inject reset --http '/*' --from "netns:$A" --to "netns:$B"
 	ip netns exec "$A" curl -s -m 60 "${@:2}" >/dev/null
 	check "$1: a warning" wait_until 60 grep -q "nothing has matched so far: the connections use $1" "$tmp/fault"
-	lift
+	heal
 	like "$1: the reason at the end" "nothing was hit: the connections use $1" "$(cat "$tmp/fault")"
 }
 unreadable TLS https://192.0.2.2:80/

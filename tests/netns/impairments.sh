@@ -44,7 +44,7 @@ if "$CHAOS" inject partition --isolate "netns:$A" --for 1ms --attach tcx --allow
 	kill -STOP "$fault"
 	check "pulses go on while the controller is stopped" flips 4
 	kill -CONT "$fault"
-	lift
+	heal
 	is "which is no impairment" '[]' "$(kinds)"
 	is "each is recorded at its time" '[0,600,1200,1800,2400,3000]' \
 		"$(record '[.[] | select(.event == "armed" or .event == "cleared").t_ns / 1e6][:6]')"
@@ -55,7 +55,7 @@ kill -STOP "$fault"
 check "the lease of a stopped controller ends" wait_until 60 answers
 kill -CONT "$fault"
 check "the fault resumes with the controller" wait_until 60 silent
-lift
+heal
 is "the lapse is an impairment" '["lease_lapsed"]' "$(kinds)"
 is "for which the fault is not recorded as armed" \
 	"$(record '[.[] | select(.type == "impairment") | .from_ns, .to_ns]')" \
@@ -91,7 +91,7 @@ is "a device that comes and goes is no impairment" '[]' "$(other_kinds)"
 tc -n "$A" qdisc del dev eth0 clsact
 check "a hook that is removed is an impairment" wait_until 60 is_impaired
 check "and is attached again" wait_until 60 silent
-lift
+heal
 is "its kind" '["not_attached"]' "$(other_kinds)"
 
 # --- guards ---
@@ -162,5 +162,5 @@ spec:
 END
 start run "$tmp/existing.yaml"
 check "a fault on existing connections hits those of a lab" wait_until 60 grep -q "first packet hit" "$tmp/fault"
-lift
+heal
 finish

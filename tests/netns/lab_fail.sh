@@ -119,19 +119,19 @@ is "clean shutdown" 0 $?
 
 # The process that parses responses from a possibly hostile server is unprivileged. The controller does not even load
 # libcurl.
-asks()
+is_probing()
 {
 	grep -q libcurl "/proc/$(pgrep -P "$lab_pid" -x -U 65534 chaos-client)/maps"
 }
 lab_launch -n n1 -r 'sleep 1000' -u 'http://${ip}:8000/' -w 120000
-check "the HTTP probe runs as user nobody" wait_until 60 asks
-asker=$(pgrep -P "$lab_pid" -x chaos-client)
-is "it has no capabilities" 0000000000000000 "$(awk '/^CapPrm/ { print $2 }' "/proc/$asker/status")"
+check "the HTTP probe runs as user nobody" wait_until 60 is_probing
+prober=$(pgrep -P "$lab_pid" -x chaos-client)
+is "it has no capabilities" 0000000000000000 "$(awk '/^CapPrm/ { print $2 }' "/proc/$prober/status")"
 is "the controller has not loaded libcurl" 0 "$(grep -c libcurl "/proc/$lab_pid/maps")"
 kill -TERM "$lab_pid"
 wait "$lab_pid"
 lab_pid=
-check "the probe exits with the lab" wait_until 60 test ! -e "/proc/$asker"
+check "the probe exits with the lab" wait_until 60 test ! -e "/proc/$prober"
 
 lab_launch -n n1 -r 'sleep 1000' -t 6379 -w 120000
 wait_until 60 lab_output_has '^started'

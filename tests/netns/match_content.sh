@@ -71,14 +71,14 @@ after()
 inject reset --after 64kb --from "netns:$B" --to "netns:$A"
 check "after: reset" after 192.0.2.2 reset
 check "after: reset, IPv6" after fd00:2::2 reset
-lift
+heal
 inject partition --after 64kb --from "netns:$B" --to "netns:$A"
 check "after: silence" after 192.0.2.2 silence
 check "after: each connection is counted separately" after 192.0.2.2 silence
-lift
+heal
 inject reset --after 64kb --from "netns:$A" --to "netns:$B"
 check "after: bytes from the other side do not count" whole
-lift
+heal
 like "after: TCP only" "udp has no connections" \
 	"$("$CHAOS" inject loss 1% --proto udp --after 1kb --to "netns:$B" --for 1s 2>&1)"
 finish

@@ -48,7 +48,7 @@ check "so does a probe of a node" wait_until 60 probed lab
 is "a node starts after the one it depends on, finds it by name, and has its variables" "app lab" \
 	"$(cat "$tmp/lab/nodes/app/seen.log")"
 is "the names of this machine are unchanged" "$hosts" "$(cat /etc/hosts)"
-lift
+heal
 
 ip netns exec "$B" python3 -m http.server -d "$tmp/lab" 8080 >/dev/null 2>&1 &
 bg+=($!)
@@ -71,7 +71,7 @@ for workload in name ip cidr; do
 	check "clients on this machine reach an endpoint by $workload" wait_until 60 served host $workload ||
 		diag "$(cat "$tmp/fault")"
 done
-lift
+heal
 sed -i 's|address: 192.0.2.2|address: 192.0.2.0/24|' "$tmp/host.yaml"
 like "a network is not an address" 'address.ip.*no single address' \
 	"$(ip netns exec "$A" "$CHAOS" run "$tmp/host.yaml" --out "$tmp/range" 2>&1)"

@@ -43,7 +43,7 @@ eventually "a server that is not up yet is an error, with the reason" has_error 
 for n in 1 2 3; do etcd $n; done
 check "the cluster is up" wait_until 60 ctl endpoint health
 
-# A stall of the host may cause an election at any time, so each of these checks is about one moment.
+# A stall of the host may cause an election at any time, so each of these checks is about one point in time.
 agrees()
 {
 	local id is_leader term

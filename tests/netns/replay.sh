@@ -57,7 +57,7 @@ run()
 	inject "${@:3}" --seed "$1" --from "netns:$A" --to "netns:$B"
 	ip netns exec "$A" python3 "$tmp/send.py" "$2"
 	wait_until 60 grep -q end "$tmp/got"
-	lift
+	heal
 	tr -d '\0' <"$tmp/got" | sort
 }
 # A retransmission gets new random numbers, so a busy host must not cause any.

@@ -48,7 +48,7 @@ is "probes start" 0 $?
 
 # ---- NATS ----
 
-# A stall of the host may cause an election at any time, so this is about one moment.
+# A stall of the host may cause an election at any time, so this is about one point in time.
 agrees()
 {
 	one_claim s1 s2 s3 && role_is "s$((${leader#s} % 3 + 1))" "follower $leader" role leader &&

@@ -85,7 +85,7 @@ inject()
 	bg+=("$run")
 	wait_until 60 grep -q "armed" "$tmp/out" || fail "$*: it starts" "$(cat "$tmp/out")"
 }
-lift()
+heal()
 {
 	kill -INT "$run"
 	wait "$run"
@@ -110,17 +110,17 @@ between()
 		[ "${t:-0}" -ge 200 ] || break
 	done
 	check "$kind: the third is not (${t:-?} ms)" test "${t:-999}" -lt 200
-	lift
+	heal
 	inject partition --from "container:$a" --to "container:$b"
 	check "$kind: partitioned" is_blocked "$a" "$to_b" 7001
 	check "$kind: the third is not" reach "$a" "$to_c" 7001
 	check "$kind: the third still reaches the second" reach "$c" "$to_b" 7001
-	lift
+	heal
 	check "$kind: healed" wait_until 60 reach "$a" "$to_b" 7001
 	inject partition --isolate "container:$b"
 	check "$kind: isolated" eval "is_blocked $a $to_b 7001 && is_blocked $c $to_b 7001"
 	check "$kind: others are not" reach "$a" "$to_c" 7001
-	lift
+	heal
 }
 
 # three KIND NETWORK: starts three containers on the network.
@@ -172,14 +172,14 @@ if container hosta$$ host 7001 && container hostb$$ host 7002; then
 	check "host: the first is reachable" reach - 127.0.0.1 7001
 	check "host: the second is reachable" reach - 127.0.0.1 7002
 	check "host: other servers are unaffected" host_serves
-	lift
+	heal
 	check "host: healed" wait_until 60 reach hosta$$ 127.0.0.1 7002
 	inject partition --isolate container:hosta$$
 	check "host: the first is isolated" is_blocked - 127.0.0.1 7001
 	check "host: the second is not" reach - 127.0.0.1 7002
 	check "host: nor is a host process" host_serves
 	check "host: nor ping" ping -n -c 1 -W 1 127.0.0.1
-	lift
+	heal
 	t=$("$CHAOS" check --json <(cat <<END
 apiVersion: netchaos.dev/v1alpha1
 kind: Experiment

@@ -46,7 +46,7 @@ inject()
 	bg+=("$run")
 	wait_until 60 grep -q "armed" "$tmp/out"
 }
-lift()
+heal()
 {
 	kill -INT "$run"
 	wait "$run"
@@ -101,7 +101,7 @@ check "a process in it" inside "podman_ exec -d one$$ $serve 7003 -e cat"
 under "the fault applies to a process started in it later" "${EPOCHREALTIME/./}" "$two" 127.0.0.1 7003
 check "a process in the other" inside "podman_ exec -d two$$ $serve 7004 -e cat"
 check "is unaffected" wait_until 60 reach "$two" 127.0.0.1 7004
-lift
+heal
 check "healed" wait_until 60 reach "$two" 127.0.0.1 7001
 
 # --- a whole namespace -----------------------------------------------------------------------------------
@@ -143,7 +143,7 @@ check "it is recreated" inside "podman_ rm -f -t 0 alone$$; podman_ $start"
 check "with a network" wire "$(pid_of alone$$)"
 under "the fault applies to its new namespace" "${EPOCHREALTIME/./}" "$peer" 192.0.2.2 7001
 check "the new member is logged" wait_until 60 grep -q "network namespace .*joined" "$tmp/out"
-lift
+heal
 check "healed" wait_until 60 reach "$peer" 192.0.2.2 7001
 check "the fault follows within 1 s ($fastest ms)" test "$fastest" -lt 1000
 finish

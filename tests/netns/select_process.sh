@@ -65,7 +65,7 @@ inject()
 {
 	start "$CHAOS" inject partition "$@" --for 10m
 }
-lift()
+heal()
 {
 	kill -INT "$run"
 	wait "$run"
@@ -127,7 +127,7 @@ wait_until 60 gone "$a_pid"
 bg+=($!)
 a_pid=$!
 check "a process that does not match is unaffected" wait_until 60 reach 7001
-lift
+heal
 check "healed" wait_until 60 reach 7002
 kill "$a_pid"
 wait_gone 60 "$a_pid"
@@ -152,7 +152,7 @@ check "its child listens" wait_until 60 listens 7003
 check "and is isolated from the first packet" is_blocked 7003
 check "and stays isolated" is_blocked 7003
 check "another process is not" reach 7002
-lift
+heal
 check "tree: healed" wait_until 60 reach 7003
 echo 'kill $child' >&"$ctl"
 
@@ -170,7 +170,7 @@ if [ -n "$v2" ] && mkdir "$v2/$group" 2>/dev/null; then
 	under "moved into the cgroup, the fault applies to it" "$start" 7002
 	echo "$b_pid" >"$v2/cgroup.procs"
 	check "moved out again, it is reachable" wait_until 60 reach 7002
-	lift
+	heal
 	kill "${bg[-2]}" 2>/dev/null
 else
 	v2=''
@@ -259,7 +259,7 @@ claims()
 		map(select(.type == "role" and .claim and .send_ns > $armed)) | length >= 5' "$tmp/run3/events.jsonl"
 }
 check "the probe gets responses" wait_until 60 claims
-lift
+heal
 check "other traffic was dropped" jq -es 'any(.[]; .type == "fault" and .event == "cleared" and .hits.dropped > 0)' "$tmp/run3/events.jsonl"
 
 # --- chaos check -------------------------------------------------------------------------------------
@@ -289,5 +289,5 @@ received()
 }
 check "the caller's SSH session survives" wait_until 60 received
 check "other connections to that server are blocked" is_blocked 2222
-lift
+heal
 finish

@@ -34,7 +34,7 @@ kill -STOP "$fault"
 { kill -KILL "$server" && wait "$server"; } 2>/dev/null
 kill -CONT "$fault"
 wait_until 30 grep -q server_exit "$tmp/dead/events.jsonl"
-lift
+heal
 # An older kernel does not keep the status, so the count is unknown.
 expected=$(printf '6.15\n%s\n' "$(uname -r)" | sort -CV && echo 1 || echo null)
 is "one that is killed has" "$expected" "$(jq .servers.crashed "$tmp/dead/summary.json")" || diag "$(cat "$tmp/out")"
@@ -57,6 +57,6 @@ kill -KILL "$child"
 sleep 2.5
 kill -CONT "$parent"
 wait_until 30 grep -q server_exit "$tmp/zombie/events.jsonl"
-lift
+heal
 is "also if it is reaped late" "$expected" "$(jq .servers.crashed "$tmp/zombie/summary.json")" || diag "$(cat "$tmp/out")"
 finish

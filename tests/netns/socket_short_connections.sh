@@ -60,7 +60,7 @@ for mode in tcx clsact; do
 	read -r back _ <<<"$(hits fault2 y x)"
 	read -r matched dropped <<<"$(hits oneway3 x y)"
 	echo end >&"$serve_in"
-	read -r -t 60 took vain <&"$serve_out"
+	read -r -t 60 took arrived <&"$serve_out"
 	exec {call_in}>&- {call_out}<&- {serve_in}>&- {serve_out}<&-
 	wait "$call_pid" "$serve_pid"
 	diag "$mode: $(((made + tried) * 1000 / ms)) connections a second, of them $((made * 1000 / ms)) whole ones;" \
@@ -69,7 +69,7 @@ for mode in tcx clsact; do
 	is "$mode: all were accepted" "$made" "$took"
 	# A SYN is retransmitted if its caller is stalled for a second.
 	check "$mode: each SYN to the blocked port was dropped" test "$matched" -ge "$tried" -a "$dropped" = "$matched"
-	is "$mode: none connected, none arrived" "0 0" "$opened $vain"
+	is "$mode: none connected, none arrived" "0 0" "$opened $arrived"
 	is "$mode: each packet on lo was attributed to x and y" $((after - before)) $((there + back + matched))
 	dp_stop
 	is "$mode: it exits with 0" 0 $?

@@ -19,7 +19,7 @@ is "a TTL without a fault" 64 "$(ttl_of 192.0.2.2)"
 inject ttl 5 --from "netns:$B" --to "netns:$A"
 is "inject: IPv4" 5 "$(ttl_of 192.0.2.2)"
 is "inject: IPv6" 5 "$(ttl_of fd00:2::2)"
-lift
+heal
 like "the packets were counted" "[2-9] ttl_changed" "$(cat "$tmp/fault")"
 
 cat >"$tmp/ttl.yaml" <<END
@@ -33,6 +33,6 @@ END
 check "check describes the fault" grep -q "short: ttl 7" <<<"$("$CHAOS" check "$tmp/ttl.yaml")"
 start_and_wait_armed run --out "$tmp/run" "$tmp/ttl.yaml"
 is "from a file" 7 "$(ttl_of 192.0.2.2)"
-lift
+heal
 check "the summary has the counter" jq -e '.faults[0].hits.ttl_changed >= 1' "$tmp/run/summary.json"
 finish

@@ -30,7 +30,7 @@ class Http(http.server.BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
 
     def do_GET(self):
-        status, body = self.server.answer(self.server.node, self.path, state())
+        status, body = self.server.respond(self.server.node, self.path, state())
         text = json.dumps(body).encode() if not isinstance(body, bytes) else body
         self.send_response(status)
         self.send_header("Content-Type", "application/json")
@@ -114,12 +114,12 @@ class Kafka(socketserver.BaseRequestHandler):
         try:
             while True:
                 (size,) = struct.unpack(">i", self.exactly(4))
-                answer = self.answer(self.exactly(size))
-                self.request.sendall(struct.pack(">i", len(answer)) + answer)
+                response = self.respond(self.exactly(size))
+                self.request.sendall(struct.pack(">i", len(response)) + response)
         except (EOFError, OSError):
             pass
 
-    def answer(self, request):
+    def respond(self, request):
         """A malformed request closes the connection, as in Kafka."""
         key, version, number, name = struct.unpack(">hhih", request[:10])
         rest = request[10 + name:]
@@ -152,7 +152,7 @@ def main():
     for node, address in enumerate(addresses, 1):
         for port in {"vault": [8200], "consul": [8500], "lease": [8001], "kafka": [9092, 9093]}[system]:
             server = (TcpServer if system == "kafka" else HttpServer)((address, port), Kafka if system == "kafka" else Http)
-            server.node, server.answer = node, {"vault": vault, "consul": consul, "lease": lease}.get(system)
+            server.node, server.respond = node, {"vault": vault, "consul": consul, "lease": lease}.get(system)
             threading.Thread(target=server.serve_forever).start()
 
 

@@ -108,17 +108,17 @@ class Handler(http.server.BaseHTTPRequestHandler):
                 raise Refused(500, "No cluster leader")
             with store.lock:
                 store.expire()
-                answer = what(url.path, query, body, not state.get("forgets"))
-            done = self.command == "PUT" and url.path.startswith("/v1/kv/") and answer is True
+                response = what(url.path, query, body, not state.get("forgets"))
+            done = self.command == "PUT" and url.path.startswith("/v1/kv/") and response is True
             if done and state.get("silent"):
                 self.close_connection = True
                 return
             if done and "error" in state:
                 raise Refused(500, state["error"])
-            if answer is None:
+            if response is None:
                 self.say(404, b"")
             else:
-                self.say(200, json.dumps(answer).encode())
+                self.say(200, json.dumps(response).encode())
         except Refused as e:
             self.say(e.args[0], e.args[1].encode() if isinstance(e.args[1], str) else json.dumps(e.args[1]).encode())
 

@@ -17,8 +17,8 @@ def call(method, path, body=None, kind="application/json"):
     data = json.dumps(body).encode() if body is not None else None
     rq = urllib.request.Request(a.url + path, data, {"Content-Type": kind}, method=method)
     try:
-        with urllib.request.urlopen(rq, timeout=20) as answer:
-            return json.load(answer)
+        with urllib.request.urlopen(rq, timeout=20) as response:
+            return json.load(response)
     except urllib.error.HTTPError as e:
         if e.code == 404:
             return None

@@ -218,7 +218,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
                 return self.gone()
             elif name == "status":
                 code, _, after = arg.partition(":")
-                self.answer(int(code), status(int(code), "the rule says %s" % code), after)
+                self.respond(int(code), status(int(code), "the rule says %s" % code), after)
                 return False
             elif name == "redirect":
                 self.send_response(302)
@@ -271,7 +271,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.end_headers()
         self.write(body)
 
-    def answer(self, code, obj, after=""):
+    def respond(self, code, obj, after=""):
         self.raw(code, json.dumps(obj, separators=(",", ":")).encode() if not isinstance(obj, bytes) else obj, after)
 
     # --- the API
@@ -325,9 +325,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
                 return self.list(where, ns, query)
             with self.server.store.lock:
                 code, obj = getattr(self, "do_one_" + self.command.lower())(where, ns, name, sub, body, query)
-            return self.answer(code, obj)
+            return self.respond(code, obj)
         except Refused as e:
-            return self.answer(e.code, status(e.code, e.message))
+            return self.respond(e.code, status(e.code, e.message))
         except (ConnectionError, TimeoutError, ValueError) as e:
             if isinstance(e, ValueError) and not self.wfile.closed:
                 raise
@@ -355,7 +355,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
                 return self.raw(200, ("\n".join(self.server.requests) + "\n").encode())
         else:
             raise Refused(404, "no /fake/" + what)
-        return self.answer(200, {})
+        return self.respond(200, {})
 
     def known(self, where, ns, name):
         text = self.server.store.collections.get(where, {}).get((ns, name))

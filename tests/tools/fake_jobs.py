@@ -15,8 +15,8 @@ import argparse, base64, json, time, urllib.request, zlib
 def call(method, path, body=None):
     data = json.dumps(body).encode() if body is not None else None
     rq = urllib.request.Request(a.url + path, data, {"Content-Type": "application/json"}, method=method)
-    with urllib.request.urlopen(rq, timeout=20) as answer:
-        return json.load(answer)
+    with urllib.request.urlopen(rq, timeout=20) as response:
+        return json.load(response)
 
 
 def result(experiment):

@@ -25,7 +25,7 @@ static json_t *number(double v)
 }
 
 /* @us is in the order of sending. */
-static json_t *delay_words(double *us, size_t n)
+static json_t *delay_json(double *us, size_t n)
 {
 	static const struct {
 		const char *name;
@@ -48,7 +48,7 @@ static json_t *delay_words(double *us, size_t n)
 	return o;
 }
 
-static json_t *loss_words(const bool *lost, size_t n)
+static json_t *loss_json(const bool *lost, size_t n)
 {
 	size_t bins[BURST_BINS], bursts, total = 0;
 	_cleanup_free_ double *v = array(n, sizeof(*v));
@@ -70,7 +70,7 @@ static json_t *loss_words(const bool *lost, size_t n)
 			 "burst_histogram", histogram);
 }
 
-static json_t *reorder_words(const struct packet *packets, uint32_t n, uint32_t received)
+static json_t *reorder_json(const struct packet *packets, uint32_t n, uint32_t received)
 {
 	_cleanup_free_ uint64_t *order = array(received, sizeof(*order));
 	size_t extent, late;
@@ -87,7 +87,7 @@ static json_t *reorder_words(const struct packet *packets, uint32_t n, uint32_t 
  * A kernel timestamp lies between sending and receiving. One outside that range is not a receive
  * time, but a departure time that was written into the packet and never cleared.
  */
-static json_t *stamp_words(const struct packet *packets, uint32_t n, bool used)
+static json_t *timestamps_json(const struct packet *packets, uint32_t n, bool used)
 {
 	json_int_t have = 0, future = 0, past = 0;
 
@@ -125,12 +125,12 @@ json_t *report__udp(const struct udp_options *opts, const struct packet *packets
 	}
 	return json_pack("{sI sI sI so sI sf so sI sf so so ss}", "sent", (json_int_t)sent,
 			 "unsent", (json_int_t)(n - sent), "received", (json_int_t)received, "lost",
-			 loss_words(lost, sent), "duplicates", duplicates, "duplicate_ratio",
+			 loss_json(lost, sent), "duplicates", duplicates, "duplicate_ratio",
 			 sent ? (double)duplicates / sent : 0, "reordered",
-			 reorder_words(packets, n, received), "corrupted", corrupted,
+			 reorder_json(packets, n, received), "corrupted", corrupted,
 			 "corrupted_ratio", sent ? (double)corrupted / sent : 0, "delay_us",
-			 delay_words(us, received), "stamps",
-			 stamp_words(packets, n, opts->kernel_stamps), "clock",
+			 delay_json(us, received), "stamps",
+			 timestamps_json(packets, n, opts->kernel_stamps), "clock",
 			 opts->kernel_stamps ? "kernel receive stamp, from CLOCK_REALTIME"
 					     : "CLOCK_MONOTONIC when recvmsg() returns");
 }
@@ -158,7 +158,7 @@ int dump__read(const char *path, double **ret, size_t *ret_n, struct error *err)
 {
 	_cleanup_fclose_ FILE *f = fopen(path, "re");
 	_cleanup_free_ double *v = NULL;
-	size_t n = 0, room = 0;
+	size_t n = 0, capacity = 0;
 	char line[128], *end, *delay;
 
 	if (!f)
@@ -170,8 +170,9 @@ int dump__read(const char *path, double **ret, size_t *ret_n, struct error *err)
 		delay++;
 		if (*delay == 'l' || *delay == 'c')
 			continue;
-		if (n == room) {
-			double *more = realloc(v, (room = room ? 2 * room : 4096) * sizeof(*v));
+		if (n == capacity) {
+			double *more = realloc(v, (capacity = capacity ? 2 * capacity : 4096) *
+							  sizeof(*v));
 
 			if (!more)
 				return err__set(err, -ENOMEM, "out of memory");

@@ -27,7 +27,7 @@ struct flow {
 	struct packet *packets;
 	uint32_t run;
 	_Atomic(int64_t) last_sent_ns; /* 0: still sending */
-	uint32_t arrivals, strangers;
+	uint32_t arrivals, unexpected;
 	int64_t first_ns, last_ns; /* of the arrivals */
 	uint64_t bytes;
 	int send_errno;
@@ -80,7 +80,7 @@ static void flow__take(struct flow *f, const char *buf, size_t size, int64_t now
 	seq = majority(w.seq);
 	/* In a corrupted packet, the flipped bit may be in the run id. */
 	if (seq >= f->opts->count || (whole && w.run != f->run)) {
-		f->strangers++;
+		f->unexpected++;
 		return;
 	}
 	p = &f->packets[seq];
@@ -200,7 +200,7 @@ static int flow__report(struct flow *f, int64_t began, const struct kernel_count
 	json_t *doc = report__udp(f->opts, f->packets, f->opts->count);
 
 	sockets__counts(&f->s, &after);
-	json_object_set_new(doc, "strangers", json_integer(f->strangers));
+	json_object_set_new(doc, "unexpected", json_integer(f->unexpected));
 	json_object_set_new(doc, "send_seconds", json_real(seconds));
 	json_object_set_new(doc, "received_payload_bps",
 			    json_real(taken > 0 ? 8 * (double)f->bytes / taken : 0));

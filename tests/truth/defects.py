@@ -31,7 +31,7 @@ def write(path, text):
         f.write(text)
 
 
-def misfits(defect):
+def mismatches(defect):
     return [f'{path} does not have this text exactly once: {right}' for path, right, _ in defect.edits
             if not os.path.exists(os.path.join(chaos.ROOT, path)) or read(os.path.join(chaos.ROOT, path)).count(right) != 1]
 
@@ -84,12 +84,12 @@ def main():
     tap = run.Tap()
     if args.fit:
         for name, defect in chosen.items():
-            tap.result(f'can be put back: {name}', misfits(defect))
+            tap.result(f'can be put back: {name}', mismatches(defect))
         return tap.finish()
     with tempfile.TemporaryDirectory(prefix='chaos-defects-') as tree:
         copy_tree(tree)
         for name, defect in chosen.items():
-            message, problems = (None, misfits(defect)) if misfits(defect) else try_defect(defect, tree)
+            message, problems = (None, mismatches(defect)) if mismatches(defect) else try_defect(defect, tree)
             tap.result(f'caught: {name}', problems)
             if message:
                 print('# ' + message)

@@ -79,27 +79,27 @@ def add_episode(s, what, on, start=0, end=FOREVER, **parameters):
     return _add(s, 'script', {'what': what, 'nodes': list(on), 'from': start, 'to': end, **parameters})
 
 
-def add_workload(s, face, on, target=None, *, clients=None, mode='open', rate=20, arrival='even', think=0.1, reads=0.2,
+def add_workload(s, api, on, target=None, *, clients=None, mode='open', rate=20, arrival='even', think=0.1, reads=0.2,
                  timeout=1, connections='keep', retry=None, **more):
     """
-    Clients on the nodes `on` use the face 'kv' or 'http' of `target`, or of their own node. `retry` has the keys of an
+    Clients on the nodes `on` use the API 'kv' or 'http' of `target`, or of their own node. `retry` has the keys of an
     experiment. So has `more`, which goes into the experiment as it is.
     """
     retry = {'policy': 'none', 'delay': 1, 'base': 0.1, 'cap': 10, 'attempts': 10, 'budget': 0, **(retry or {})}
     return _add(s, 'workloads', {
-        'name': f"{face}{len(s['workloads']) + 1}", 'face': face, 'nodes': list(on), 'target': target,
+        'name': f"{api}{len(s['workloads']) + 1}", 'api': api, 'nodes': list(on), 'target': target,
         'clients': clients or len(on), 'mode': mode, 'rate': rate, 'arrival': arrival, 'think': think, 'reads': reads,
         'timeout': timeout, 'connections': connections, 'retry': retry, 'more': more})
 
 
-def add_fault(s, kind, at, length, *, every=None, times=1, unhit=False, **parameters):
+def add_fault(s, kind, at, length, *, every=None, times=1, no_hits=False, **parameters):
     """
     partition: sides; delay: source, target, latency; loss: source, target, probability; kill and pause: target.
     command: target, status; disk latency: target, syncs in each occurrence.
-    An unhit fault matches a port that nothing uses.
+    A fault with `no_hits` matches a port that nothing uses.
     """
     return _add(s, 'faults', {'name': f"{kind.split()[0]}{len(s['faults']) + 1}", 'kind': kind, 'at': at, 'for': length,
-                              'every': every, 'times': times, 'unhit': unhit, **parameters})
+                              'every': every, 'times': times, 'no_hits': no_hits, **parameters})
 
 
 def isolate(s, *some):

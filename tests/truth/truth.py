@@ -60,8 +60,8 @@ class Truth:
             self.facts[kinds] = [e for e in self.log if e.kind in kinds]
         return self.facts[kinds]
 
-    def workloads(self, face=None):
-        return [w for w in self.s['workloads'] if face in (None, w['face'])]
+    def workloads(self, api=None):
+        return [w for w in self.s['workloads'] if api in (None, w['api'])]
 
 
 def fact(function):

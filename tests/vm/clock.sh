@@ -10,7 +10,7 @@
 [ "${CHAOS_VM-}" = 1 ] || skip_all "sets the clock; tests/vm/run 6.1 tests/vm/clock.sh"
 private_host "$@"
 need_meter
-make_cable || { fail "two namespaces and a veth pair"; finish; }
+make_veth_pair || { fail "two namespaces and a veth pair"; finish; }
 
 cat >"$work/clock.yaml" <<END
 apiVersion: netchaos.dev/v1alpha1

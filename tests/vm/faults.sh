@@ -11,7 +11,7 @@
 . "$(dirname "$0")/lib.sh"
 private_host "$@"
 need_meter
-make_cable || { fail "two namespaces and a veth pair"; finish; }
+make_veth_pair || { fail "two namespaces and a veth pair"; finish; }
 
 # make_vlan: adds a VLAN on the same link, if the kernel supports it.
 make_vlan()

@@ -7,7 +7,7 @@
 . "$(dirname "$0")/lib.sh"
 private_host "$@"
 need_meter
-make_cable || { fail "two namespaces and a veth pair"; finish; }
+make_veth_pair || { fail "two namespaces and a veth pair"; finish; }
 
 # cuts NAME OPTION...: checks that the fault blocks traffic and heals.
 cuts()

@@ -28,7 +28,7 @@ can()
 	[[ " $features " == *" $1 "* ]]
 }
 
-make_cable()
+make_veth_pair()
 {
 	local ns
 

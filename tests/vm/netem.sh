@@ -12,7 +12,7 @@
 . "$(dirname "$0")/lib.sh"
 private_host "$@"
 need_meter
-make_cable || exit 1
+make_veth_pair || exit 1
 : "${COUNT:=5000}"
 
 release=$(uname -r)

@@ -79,13 +79,13 @@ def create(r, version):
         say(f"create {name} partitions {partitions} replicas {replicas}{''.join(config)}")
         return name
 
-    answers = []
+    responses = []
     for name in r.list(topic):
         error = errors.pop() if errors else 0
         if error in (0, EXISTS):
             topics.add(name)
-        answers.append(text(name) + number("h", error) + text(None))
-    return number("i", 0) + array(answers)
+        responses.append(text(name) + number("h", error) + text(None))
+    return number("i", 0) + array(responses)
 
 
 def produce(r, version):
@@ -107,7 +107,7 @@ def produce(r, version):
     return array(r.list(topic)) + number("i", 0)
 
 
-ANSWERS = {API_VERSIONS: api_versions, METADATA: metadata, CREATE_TOPICS: create, PRODUCE: produce}
+HANDLERS = {API_VERSIONS: api_versions, METADATA: metadata, CREATE_TOPICS: create, PRODUCE: produce}
 
 
 async def serve(reader, writer):
@@ -117,8 +117,8 @@ async def serve(reader, writer):
             r = Request(await reader.readexactly(size))
             key, version, correlation = r.number("h"), r.number("h"), r.number("i")
             r.text()
-            answer = number("i", correlation) + ANSWERS[key](r, version)
-            writer.write(number("i", len(answer)) + answer)
+            response = number("i", correlation) + HANDLERS[key](r, version)
+            writer.write(number("i", len(response)) + response)
     except (asyncio.IncompleteReadError, ConnectionError):
         pass
     writer.close()

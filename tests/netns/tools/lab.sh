@@ -59,7 +59,7 @@ lab_up()
 	return 1
 }
 
-# lab_send LINE [ANSWER]: sends a command to labctl, and waits for a matching line.
+# lab_send LINE [RESPONSE]: sends a command to labctl, and waits for a matching line.
 lab_send()
 {
 	echo "$1" >&7

@@ -146,7 +146,7 @@ static void warm_up_rtt(int a, int b)
 		wait_for(b, POLLIN, "no byte");
 		if (recv(b, &c, 1, 0) != 1 || send(b, &c, 1, MSG_NOSIGNAL) != 1)
 			die("echo");
-		wait_for(a, POLLIN, "no answer");
+		wait_for(a, POLLIN, "no response");
 		if (recv(a, &c, 1, 0) != 1)
 			die("recv");
 	}

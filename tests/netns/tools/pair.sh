@@ -31,7 +31,7 @@ inject()
 {
 	start_and_wait_armed inject "$@"
 }
-lift()
+heal()
 {
 	kill -INT "$fault" && wait "$fault" 2>/dev/null
 	fault=''

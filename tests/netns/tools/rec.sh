@@ -78,7 +78,7 @@ rec_output_has()
 	grep -qE -- "$1" "$tmp/out"
 }
 
-# rec_send COMMAND ANSWER
+# rec_send COMMAND RESPONSE
 rec_send()
 {
 	echo "$1" >&7

@@ -74,7 +74,7 @@ def by_workload(t):
 
 
 @fact
-def blames_the_service(t):
+def counts_against_the_service(t):
     """Returns whether each failure is certainly one of the service: not of the clients, nor the refusal of a replica."""
     has_replicas = sum(len(w['nodes']) for w in t.workloads('kv')) > 1
     return not any(a.sent is None or a.cause == 'stalled' or has_replicas and a.op == 'add' and a.cause == 'error_response'
@@ -152,7 +152,7 @@ def first_ack(t):
     for some in sides(t).values():
         times = [o[-1].ended for o in some if served(o) and o[-1].ended >= heal - m]
         if not any(x >= heal + m for x in times):
-            if times or len(sides(t)) > 1 or not blames_the_service(t) or not any(o[0].due > heal + m for o in some):
+            if times or len(sides(t)) > 1 or not counts_against_the_service(t) or not any(o[0].due > heal + m for o in some):
                 return ANY
             tail = t.end - heal
             return ANY if abs(tail - 5) <= m else NEVER if tail > 5 else at_least(near(tail, m))
@@ -218,7 +218,7 @@ def outage(t):
         if successes(t, some):
             low, high = (max((x for x, _ in fault_free_gaps(t, some, certain)), default=0) for certain in (True, False))
             least = ten_requests(t, some)
-            found.append(((low - m) * (low - m >= least and blames_the_service(t)), (high + m) * (high + m >= least)))
+            found.append(((low - m) * (low - m >= least and counts_against_the_service(t)), (high + m) * (high + m >= least)))
     return tuple(map(max, zip(*found))) or UNKNOWN
 
 
@@ -226,19 +226,19 @@ def outage(t):
 def interrupted(t):
     m, found = 2 * margin(t), []
     fault_free = t.end - sum(end - start for start, end in fault_windows(t))
-    doubt = m * len(fault_windows(t))
+    uncertainty = m * len(fault_windows(t))
     if outage(t) is UNKNOWN:
         return UNKNOWN
-    if fault_free <= doubt:
+    if fault_free <= uncertainty:
         return ANY
     for some in by_workload(t):
         if some:
             least, all_gaps = max(1, ten_requests(t, some)), list(fault_free_gaps(t, some))
             # With real packets, it is not certain whether a success came just before a heal or just after it.
             certain = [x - m for x, healed in fault_free_gaps(t, some, True) if x - m >= least and not healed and
-                       blames_the_service(t) and not (t.real and t.faults)]
+                       counts_against_the_service(t) and not (t.real and t.faults)]
             possible = [x + m for x, healed in all_gaps if x + m >= least and (t.real or not healed)]
-            found.append((sum(sorted(certain)[:-1]) / (fault_free + doubt), sum(sorted(possible)[:-1]) / (fault_free - doubt)))
+            found.append((sum(sorted(certain)[:-1]) / (fault_free + uncertainty), sum(sorted(possible)[:-1]) / (fault_free - uncertainty)))
     return ANY if m >= 1 else tuple(map(max, zip(*found)))
 
 
@@ -251,7 +251,7 @@ def missing_at_end(t):
         return UNKNOWN
     if all(served(o) for o in updates(t) if o[0].due >= max(start, heal + 5) - m):
         return NONE_OR_ZERO
-    if heal + 10 + m > start or not blames_the_service(t) or t.real and t.faults:
+    if heal + 10 + m > start or not counts_against_the_service(t) or t.real and t.faults:
         return ANY
     found = []
     for some in by_workload(t):
@@ -276,7 +276,7 @@ def slowdown(t):
     if not slow:
         return NONE_OR_ZERO
     w, first, last = t.workloads()[0], slow[0].ended, slow[-1].ended
-    if (t.real or t.faults or failed(t) or len(t.workloads()) > 1 or (w['face'], w['mode'], w['arrival']) != ('http', 'open', 'even') or
+    if (t.real or t.faults or failed(t) or len(t.workloads()) > 1 or (w['api'], w['mode'], w['arrival']) != ('http', 'open', 'even') or
             w['rate'] < 20 or first < 3 or
             not all(0.11 < a.ended - a.sent < 0.5 if slow[0].sent <= a.sent <= slow[-1].sent else a.ended - a.sent < 0.01 for a in good)):
         return ANY
@@ -333,7 +333,7 @@ def _(t):
 def ends_too_soon(t):
     """Returns whether nothing has been served since the last heal, which was 1 to 5 s before the end."""
     heal, m = fault_windows(t)[-1][1], margin(t)
-    return (1 + m < t.end - heal < 5 - m and blames_the_service(t) and
+    return (1 + m < t.end - heal < 5 - m and counts_against_the_service(t) and
             sum(heal + m < o[0].due < t.end - 1 for o in updates(t)) >= 10 * len(t.workloads()) and
             not any(served(o) and o[-1].ended > heal - m for o in operations(t)))
 
@@ -365,7 +365,7 @@ def _(t):
     certain = [served(o) for o in operations(t) if o[-1].ended < start - m]
     possible = [served(o) for o in operations(t) if o[-1].ended >= start - m and o[0].due < start + m and
                 not (o[0].due > start - 0.1 + m and o[-1].ended > start + m)]
-    if not certain or not is_plain(t) or not blames_the_service(t):
+    if not certain or not is_plain(t) or not counts_against_the_service(t):
         return ANY
     bad, more = certain.count(False), possible.count(False)
     return between(bad / (len(certain) + len(possible)), (bad + more) / (len(certain) + more))

@@ -15,7 +15,7 @@ DURATION, EVERY, RTT = 20, 0.1, 0.01
 CUT = (3, 6)
 TICK = 0.05  # consumers poll so often, out of step with the producer
 STOP = DURATION - 0.5  # when they stop
-MISHAPS = ['none', 'stall', 'long stall', 'stuck', 'skip', 'swap', 'rebalance', 'rewind', 'invent', 'lose']
+ANOMALIES = ['none', 'stall', 'long stall', 'stuck', 'skip', 'swap', 'rebalance', 'rewind', 'invent', 'lose']
 
 
 class Subscription:
@@ -29,11 +29,11 @@ class Subscription:
 
 @extension
 def produce_and_consume(world):
-    """A model of a partitioned log. One mishap befalls partition 0 of the first subscription."""
+    """A model of a partitioned log. One anomaly affects partition 0 of the first subscription."""
     spec = world.s.get('log')
     if not spec:
         return
-    n, mishap, group = spec['partitions'], spec['mishap'], spec['group']
+    n, anomaly, group = spec['partitions'], spec['anomaly'], spec['group']
     world.header['workloads'].append({'name': 'orders', 'system': 'truth', 'check': 'log', 'nodes': ['n1']})
     world.header['consumers'] = [{'name': 'billing', 'workload': 'orders', 'nodes': ['c1'], 'clients': 2, 'group': group,
                                   'ordered': spec['ordered']}]
@@ -42,7 +42,7 @@ def produce_and_consume(world):
     for m in messages:
         world.record('op', m.acked, workload='orders', client=0, node='n1', op='add', value=m.value, outcome='ok',
                      intended_ns=ns(m.sent), invoke_ns=ns(m.sent), return_ns=ns(m.acked))
-    stored = [m for m in messages if not (mishap == 'lose' and CUT[0] < m.sent < CUT[1])]
+    stored = [m for m in messages if not (anomaly == 'lose' and CUT[0] < m.sent < CUT[1])]
     world.record('final', DURATION, workload='orders', node='n1', ok=True, attempt=1, values=ranges(m.value for m in stored))
     partitions = [[m for m in stored if m.value % n == p] for p in range(n)]
     truth = SimpleNamespace(received=0, missed=0, pending=0, unexpected=0, duplicates=0, reordered=0, rebalances=0, lag=0,
@@ -57,7 +57,7 @@ def produce_and_consume(world):
         if group:
             record(0.01, client, 'assigned')
     pause = {'stall': (CUT[0], CUT[1] + 1), 'long stall': (CUT[0], CUT[1] + 11), 'stuck': (STOP - 4, math.inf),
-             'rebalance': (CUT[0], CUT[0] + 2)}.get(mishap, (0, 0))
+             'rebalance': (CUT[0], CUT[0] + 2)}.get(anomaly, (0, 0))
     for index in range(1 if group else 2):
         s, skipped, due = Subscription(n), set(), index == 0
         for tick in range(int(STOP / TICK)):
@@ -73,21 +73,21 @@ def produce_and_consume(world):
                     continue
                 offsets = list(range(s.position[p], len(ready[p])))
                 if due and p == 0 and now > CUT[0] and offsets:
-                    if mishap == 'swap' and len(offsets) < 2:
+                    if anomaly == 'swap' and len(offsets) < 2:
                         continue
                     due = False
-                    if mishap == 'skip':
+                    if anomaly == 'skip':
                         skipped.add(ready[p][offsets.pop(0)].value)
                         s.idle_since[p] = None
-                    elif mishap == 'swap':
+                    elif anomaly == 'swap':
                         offsets.reverse()
                         truth.reordered += 1
-                    elif mishap == 'invent':
+                    elif anomaly == 'invent':
                         record(now, client, 'received', partition=p, offset=offsets[0], value=10 ** 6)
                         truth.unexpected += 1
-                    elif mishap in ('rebalance', 'rewind'):
+                    elif anomaly in ('rebalance', 'rewind'):
                         offsets = list(range(s.position[p] - 3, len(ready[p])))
-                        if mishap == 'rebalance' and group:
+                        if anomaly == 'rebalance' and group:
                             record(now, client, 'assigned')
                             truth.rebalances += 1
                         else:
@@ -135,9 +135,9 @@ def consumers_are_measured(t, run):
         return
     rng, s = random.Random(t.s['seed']), generate(t.s['seed'], 'health', False)
     # The mishaps take turns, so that a hundred seeds cover them.
-    spec = {'mishap': MISHAPS[t.s['seed'] // 8 % len(MISHAPS)], 'partitions': rng.choice([1, 2, 3])}
-    spec['group'] = rng.random() < 0.5 or spec['mishap'] == 'rebalance'
-    spec['ordered'] = rng.random() < 0.7 or spec['mishap'] == 'swap'
+    spec = {'anomaly': ANOMALIES[t.s['seed'] // 8 % len(ANOMALIES)], 'partitions': rng.choice([1, 2, 3])}
+    spec['group'] = rng.random() < 0.5 or spec['anomaly'] == 'rebalance'
+    spec['ordered'] = rng.random() < 0.7 or spec['anomaly'] == 'swap'
     s.update(duration=DURATION, script=[], probes=[], faults=[], impairments=[], workloads=[], roles=None, traffic=None,
              busy_host=None, allow=['availability', 'requests', 'recovery'], expect=[], log=spec)
     add_nodes(s, 1, 1)
@@ -154,11 +154,11 @@ def consumers_are_measured(t, run):
     longest = max(end - start for start, end in x.stalls)
     if own.summary['availability']['gap_s'] < longest - 0.5:
         yield f"{spec}: consumers stalled for {longest} s, but the longest gap is {own.summary['availability']['gap_s']} s"
-    violated = x.missed or x.unexpected or x.reordered and spec['ordered'] or spec['mishap'] == 'lose'
+    violated = x.missed or x.unexpected or x.reordered and spec['ordered'] or spec['anomaly'] == 'lose'
     check = 'fail' if violated else 'unknown' if x.pending else 'pass'
     if own.summary['checks'][0]['verdict'] != check:
         yield f"{spec}: the check is not {check}: {own.summary['checks'][0]['words']}"
-    if own.summary['verdict'] != ('fail' if spec['mishap'] == 'long stall' else check):
+    if own.summary['verdict'] != ('fail' if spec['anomaly'] == 'long stall' else check):
         yield f"{spec}: the verdict is {own.summary['verdict']}: {own.summary['verdict_reasons']}"
     for name, due in {'missed': x.missed, 'unexpected': x.unexpected, 'reordered': x.reordered and spec['ordered'],
                       'stalled': longest >= 1, 'behind': x.pending, 'duplicates': x.duplicates, 'rebalanced': x.rebalances,

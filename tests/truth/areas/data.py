@@ -407,8 +407,8 @@ def _(t):
         return False
     if expected is ANY or ' or ' in expected.text:
         return ANY
-    answers = {x >= NOTABLE for x in (i / 100 for i in range(6000)) if expected.accepts(x, None)}
-    return ANY if len(answers) > 1 else answers == {True}
+    results = {x >= NOTABLE for x in (i / 100 for i in range(6000)) if expected.accepts(x, None)}
+    return ANY if len(results) > 1 else results == {True}
 
 
 # ---- checks ----

@@ -255,14 +255,14 @@ def kinds(t):
 
 
 def kinds_of(t, w):
-    name, usual, during = w['name'], rate(t, w['name'], 'sent', 'baseline'), rate(t, w['name'], 'sent', 'fault')
-    if not usual or not during:
+    name, baseline_rate, during = w['name'], rate(t, w['name'], 'sent', 'baseline'), rate(t, w['name'], 'sent', 'fault')
+    if not baseline_rate or not during:
         return None, None
-    factor = min(during / usual, 1 + rate(t, name, 'retried', 'fault') / max(rate(t, name, 'offered', 'fault'), 1e-9))
-    storm = True if factor > 1.5 and during * length(t, 'fault') > 30 else False if during / usual < 1.1 else None
+    factor = min(during / baseline_rate, 1 + rate(t, name, 'retried', 'fault') / max(rate(t, name, 'offered', 'fault'), 1e-9))
+    storm = True if factor > 1.5 and during * length(t, 'fault') > 30 else False if during / baseline_rate < 1.1 else None
     burst = max(bins(t, name, 'heal', 'reconnected'))
     flood = (False if max(bins(t, name, 'later', 'retried')) < 10 else
-             True if burst >= 32 and burst > 5 * during * BIN and w['connections'] == 'keep' and w['face'] == 'http' else None)
+             True if burst >= 32 and burst > 5 * during * BIN and w['connections'] == 'keep' and w['api'] == 'http' else None)
     return storm, flood
 
 
@@ -305,8 +305,8 @@ def _(t):
 
 def one_burst(t):
     start, end = spans(t)['baseline']
-    usual = sum(start <= x < end for counters in t.traffic.values() for x in counters.get('syn', ())) / (end - start) * BIN
-    return 'after the heal' if max(bins(t, t.workloads()[0]['name'], 'heal', 'reconnected')) > 3.5 * usual else ANY
+    baseline_rate = sum(start <= x < end for counters in t.traffic.values() for x in counters.get('syn', ())) / (end - start) * BIN
+    return 'after the heal' if max(bins(t, t.workloads()[0]['name'], 'heal', 'reconnected')) > 3.5 * baseline_rate else ANY
 
 
 HERD = 'user/judge/analysis/herd/'

@@ -293,8 +293,8 @@ def _(t):
 
 @resource_metric('may_overlap_s')
 def _(t):
-    unseen = len(stops(t)) + (sum(c.end > t.end for c in claims(t)) > 1)  # claims that end with their last sample
-    return between(overlap_time(t, -t.slack) - unseen * error(t), overlap_time(t, error(t)))
+    truncated = len(stops(t)) + (sum(c.end > t.end for c in claims(t)) > 1)  # claims that end with their last sample
+    return between(overlap_time(t, -t.slack) - truncated * error(t), overlap_time(t, error(t)))
 
 
 @resource_metric('outlived_heal_s')

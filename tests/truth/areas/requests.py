@@ -366,18 +366,18 @@ def a_workload_that_ends_while_failing_shows_no_recovery(t, run):
         return
     rng, s = random.Random(t.s['seed']), copy.deepcopy(t.s)
     s.update(duration=16, script=[], workloads=[], faults=[], probes=[], impairments=[], expect=[], allow=[], busy_host=None)
-    face, end, second = rng.choice(['http', 'kv']), rng.choice([5, 6, 6.5, 8]), rng.choice([None, 'same', 'same', 'other'])
+    api, end, second = rng.choice(['http', 'kv']), rng.choice([5, 6, 6.5, 8]), rng.choice([None, 'same', 'same', 'other'])
     add_nodes(s, 1 + (second == 'other'), 1)
     add_fault(s, 'partition', 3, 3, sides=isolate(s, 'n1'))
     add_episode(s, 'errors', ['n1'], 3, 9)
-    add_workload(s, face, ['c1'], 'n1', rate=10, timeout=0.5, reads=0, **{'for': end})
+    add_workload(s, api, ['c1'], 'n1', rate=10, timeout=0.5, reads=0, **{'for': end})
     if second:
-        add_workload(s, 'http' if second == 'other' else face, ['c1'], s['servers'][-1], rate=10, timeout=0.5, reads=0,
+        add_workload(s, 'http' if second == 'other' else api, ['c1'], s['servers'][-1], rate=10, timeout=0.5, reads=0,
                      at=10 * (second == 'same'))
     summary = chaos.run_virtual(s)[1].summary
     result = next((d for d in summary['defaults'] if d['expr'].startswith('recovery.time')), {'verdict': 'pass'})
     if result['verdict'] != ('pass' if second == 'same' else 'unknown') or second != 'same' and 'ended while' not in result['reason']:
-        yield f'{face} until {end}, second workload {second}: {result}'
+        yield f'{api} until {end}, second workload {second}: {result}'
     yield from (text for text in summary['findings'] if 'its baseline of' in text or 'The run ended too soon' in text)
 
 

@@ -20,7 +20,7 @@ def faults(rng, s):
         pulses = {'every': round(length + 0.5, 3), 'times': 2 if s['real'] else 3} if rng.random() < 0.3 else {}
         path = dict(zip(('source', 'target'), rng.sample(['c1', 'n1'], 2)))
         add_fault(s, kind, at, length, **pulses, **{
-            'partition': {'sides': isolate(s, 'n1'), 'unhit': rng.random() < 0.3},
+            'partition': {'sides': isolate(s, 'n1'), 'no_hits': rng.random() < 0.3},
             'delay': {**path, 'latency': uniform(rng, 0.02, 0.2)},
             'loss': {**path, 'probability': rng.choice([0.2, 0.5])},
         }.get(kind, {'target': 'n1'}))

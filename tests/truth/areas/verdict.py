@@ -27,11 +27,11 @@ def weakened(rng, s):
     add_nodes(s, 1, 1)
     s['duration'] = 6 if s['real'] else rng.randint(9, 12)
     add_workload(s, rng.choice(['http', 'kv']), ['c1'], 'n1', clients=4, timeout=0.5)
-    at, how = uniform(rng, 1.5, 2.5), rng.choice(['whole', 'unhit', 'impaired', 'spared'])
-    if how == 'spared':
+    at, how = uniform(rng, 1.5, 2.5), rng.choice(['whole', 'no_hits', 'impaired', 'unaffected'])
+    if how == 'unaffected':
         fault = add_fault(s, 'loss', at, 1, source='c1', target='n1', probability=0.001)
     else:
-        fault = add_fault(s, 'partition', at, 1, sides=isolate(s, 'n1'), unhit=how == 'unhit')
+        fault = add_fault(s, 'partition', at, 1, sides=isolate(s, 'n1'), no_hits=how == 'no_hits')
     if how == 'impaired' and not s['real']:
         add_impairment(s, rng.choice(['lease_lapsed', 'window_missed']), fault['name'], at + 0.4, at + 0.8)
     s['expect'] = rng.choice([[], ['duration > 1s'], ['recorder.lost_events == 0']])
@@ -99,14 +99,14 @@ class Drawn:
         low, high = sorted([x, end])
         return {OPERATORS[self.op](y, self.limit) for y in (low, high, self.limit) if low <= y <= high}
 
-    def shows_harm(self, value):
+    def is_worse(self, value):
         x = number(self.row, value)
         if self.row['unit'] == 'string':
             return self.row['good'] not in (None, x)
         too_high = x > self.limit if x != self.limit else self.op == '<' or self.op == '!=' and x > 0
         return self.row['worse'] == ('higher' if too_high else 'lower')
 
-    def verdicts(self, result, weak, in_doubt):
+    def verdicts(self, result, weak, uncertain):
         """Returns the verdicts that are right for @result, an element of "expectations"."""
         value, found, subject = result['value'], result['found'] or '', self.row['subject']
         bound = found[:8].strip() if found.startswith('at ') else None
@@ -116,8 +116,8 @@ class Drawn:
         if outcomes == {True}:
             if weak and subject == 'system':
                 return {'unknown'}
-            return {'pass', 'unknown'} if in_doubt or self.window or weak is None else {'pass'}
-        if subject == 'run' or subject == 'system' and self.shows_harm(value) or weak is False:
+            return {'pass', 'unknown'} if uncertain or self.window or weak is None else {'pass'}
+        if subject == 'run' or subject == 'system' and self.is_worse(value) or weak is False:
             return {'fail'}
         return {'unknown'} if weak else {'fail', 'unknown'}
 
@@ -139,7 +139,7 @@ def draw(t, run):
 
 
 def check_printed(e, result):
-    """The printed value is in the unit that was asked for, and on the same side of the limit as the value."""
+    """The printed value is in the unit of the expectation, and on the same side of the limit as the value."""
     if e.unit is None or result['value'] in (None, 'never'):
         return
     match = re.fullmatch(r'(?:at \w+ )?(-?[\d,.e+-]+) ?(.*)', result['found'])
@@ -162,11 +162,11 @@ def expectations_follow_the_rules(t, run):
     plain = run.judge(expect=[]) if t.s['expect'] else run.summary
     s = run.judge(expect=[e.text for e, _ in drawn])
     # Without any, a default is unknown for the same reasons as an expectation that is met.
-    in_doubt = any(d['verdict'] != 'pass' and d['reason'] for d in plain['defaults']) or plain['verdict'] == 'unknown'
+    uncertain = any(d['verdict'] != 'pass' and d['reason'] for d in plain['defaults']) or plain['verdict'] == 'unknown'
     for (e, value), result in zip(drawn, s['expectations']):
         if not e.window and not e.row['any_percentile'] and result['value'] != value:
             yield f"`{e.text}` is judged by {result['value']}, but summary.json has {value}"
-        if result['verdict'] not in e.verdicts(result, weak, in_doubt):
+        if result['verdict'] not in e.verdicts(result, weak, uncertain):
             yield f"`{e.text}` is {result['verdict']}: found {result['found']}, reason {result['reason']}"
         if result['verdict'] == 'unknown' and not result['reason']:
             yield f'`{e.text}` is unknown without a reason'
@@ -274,6 +274,6 @@ defect('verdict: a loss that dropped nothing passes', 'user/judge/analysis/fault
        family='weakened', caught_by='weakened_fault_never_passes')
 defect('verdict: impairments are not read', VERDICT, 'i < h->n_impairments; i++', 'i < h->n_impairments && false; i++',
        family='weakened', caught_by='weakened_fault_never_passes')
-defect('verdict: a value is not printed in the unit that was asked for', 'user/judge/verdict/expect.c',
+defect('verdict: a value is not printed in the unit of the expectation', 'user/judge/verdict/expect.c',
        'add_number(&t, v.number / e->scale, e->number / e->scale);', 'add_number(&t, v.number, e->number);',
        family='weakened', caught_by='expectations_follow_the_rules')

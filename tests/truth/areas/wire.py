@@ -151,7 +151,7 @@ def partitions_are_on_the_wire(t, _):
     if any(f['kind'] in ('delay', 'pause') for f in t.s['faults']):
         crossed = crossed[len(t.entries('received')):]
     for name, f in t.faults.items():
-        if f.spec['kind'] == 'partition' and not f.spec['unhit']:
+        if f.spec['kind'] == 'partition' and not f.spec['no_hits']:
             edges = scenario.edges(f.spec)
             yield from (f'{name}: a packet crossed {edge} at {last:.3f} s' for first, last, edge in crossed if edge in edges and
                         any(start + t.slack < first and last < end - t.slack for start, end in f.windows))

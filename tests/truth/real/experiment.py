@@ -41,7 +41,7 @@ def fault(f):
     out = {'name': f['name'], 'at': duration(f['at']), 'for': duration(f['for'])}
     if f['every']:
         out.update(every=duration(f['every']), times=f['times'])
-    if f['unhit']:
+    if f['no_hits']:
         out['match'] = {'proto': 'tcp', 'ports': [UNUSED_PORT]}
     if 'source' in f:
         out['from'] = f['source']
@@ -66,7 +66,7 @@ def workload(w):
         out['target'] = w['target']
     if w['retry']['policy'] != 'none':
         out['retry'] = retry(w['retry'])
-    if w['face'] == 'kv':
+    if w['api'] == 'kv':
         out.update(system='truth', check='set', reads=percent(w['reads']))
     else:
         out.update(system='http', url=f"http://${{ip}}:{HTTP_PORT}/request/{w['name']}", connections=w['connections'])

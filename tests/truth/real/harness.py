@@ -85,11 +85,11 @@ def server_lateness(t):
 def was_hit(t, spec, windows):
     """Returns None if the logs cannot tell."""
     edges = scenario.edges(spec)
-    if spec['unhit'] or not windows:
+    if spec['no_hits'] or not windows:
         return False
     if not edges:
         return True
-    if spec['kind'] == 'loss':  # it may have spared every packet
+    if spec['kind'] == 'loss':  # it may have dropped no packet
         return None
     packets = [(e.t, e.t, (e.node, e.peer)) for e in t.entries('sent')]
     packets += [(a.sent, a.sent, (a.node, a.server)) for a in t.attempts if a.sent]

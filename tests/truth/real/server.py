@@ -184,12 +184,12 @@ class Stream:
 
 
 class Lines(Stream):
-    """The key-value face: `OP WORKLOAD [VALUE [CLIENT]]` gets `STATUS [RESULT]`, after the values of a list."""
+    """The key-value API: `OP WORKLOAD [VALUE [CLIENT]]` gets `STATUS [RESULT]`, after the values of a list."""
     SEPARATOR = b'\n'
 
     def handle(self, words):
         numbers = {'value': None, **dict(zip(('value', 'client'), map(int, words[2:])))}
-        self.server.node.request({'face': 'kv', 'op': words[0], 'workload': words[1], **numbers}, self.reply)
+        self.server.node.request({'api': 'kv', 'op': words[0], 'workload': words[1], **numbers}, self.reply)
 
     def reply(self, status, result):
         if isinstance(result, list):
@@ -199,7 +199,7 @@ class Lines(Stream):
 
 
 class Http(Stream):
-    """The HTTP face: GET /OP/WORKLOAD, and GET /role."""
+    """The HTTP API: GET /OP/WORKLOAD, and GET /role."""
     SEPARATOR = b'\r\n\r\n'
 
     def handle(self, words):
@@ -209,7 +209,7 @@ class Http(Stream):
         elif path[1] == 'role':
             self.server.node.request({'op': 'role'}, lambda role, epoch: self.reply(200, f'{role} epoch {epoch}'))
         else:
-            self.server.node.request({'face': 'http', 'op': path[1], 'workload': path[2], 'value': None}, self.reply)
+            self.server.node.request({'api': 'http', 'op': path[1], 'workload': path[2], 'value': None}, self.reply)
 
     def reply(self, status, body):
         self.write(f"HTTP/1.1 {status} Scripted\r\nContent-Length: {len(body or '')}\r\n\r\n{body or ''}")

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-only
 """
-What happens to a request of either face before it is performed: errors, latency, hangs, and a queue.
+What happens to a request of either API before it is performed: errors, latency, hangs, and a queue.
 
 `scenario['queue']`, if it is set, is {workers, seconds, limit}: each request occupies a worker for that long, also if
 its client has given up. A request that finds `limit` others waiting is refused.
@@ -8,8 +8,8 @@ its client has given up. A request that finds `limit` others waiting is refused.
 Log:
     queue    length     the number of waiting requests has changed
 
-Episodes, each optionally with `ratio`, `face`, `op` and `workload`:
-    errors   status     the request is refused; the status is for the HTTP face
+Episodes, each optionally with `ratio`, `api`, `op` and `workload`:
+    errors   status     the request is refused; the status is for the HTTP API
     slow     seconds    it takes that much longer
     hang                it gets no response, and has no effect
     silent              it is performed, but gets no response
@@ -41,7 +41,7 @@ class Frontend:
 
     @staticmethod
     def refuse(request, respond, status):
-        respond(status if request['face'] == 'http' else 'fail')
+        respond(status if request['api'] == 'http' else 'fail')
 
     def enqueue(self, request, respond):
         if not self.queue:

@@ -12,12 +12,12 @@ In come `request(request, reply)`, `receive(peer, message)` and timers. Everythi
     env.log(kind, **fields)          an entry of the truth; env adds `t` and `node`
     env.exit(status)                 ends the process
 
-A request has `face` ('kv' or 'http'), `op`, `workload` and `value`. A reply is `reply(status, value)`, where the status
-is 'ok', 'none' or 'fail' on the key-value face, and a number on the HTTP face.
+A request has `api` ('kv' or 'http'), `op`, `workload` and `value`. A reply is `reply(status, value)`, where the status
+is 'ok', 'none' or 'fail' on the key-value API, and a number on the HTTP API.
 
 Log:
     start                                             the process has started, or was restarted
-    request   face, op, workload, value               a request has arrived
+    request   api, op, workload, value               a request has arrived
     response  the same, and received, status, result  its response was sent
     exit      status                                  the process exits by itself
 
@@ -56,11 +56,11 @@ class Node:
         return self.script.get(what, ())
 
     def active(self, what, request=None):
-        """Returns the episode that applies now. One with `face`, `op` or `workload` applies only to such requests."""
+        """Returns the episode that applies now. One with `api`, `op` or `workload` applies only to such requests."""
         for episode in self.script.get(what, ()):
             if not episode['from'] <= self.env.now < episode['to']:
                 continue
-            if request and any(episode.get(k, request[k]) != request[k] for k in ('face', 'op', 'workload')):
+            if request and any(episode.get(k, request[k]) != request[k] for k in ('api', 'op', 'workload')):
                 continue
             if 'ratio' not in episode or self.rng.random() < episode['ratio']:
                 return episode
@@ -94,7 +94,7 @@ class Node:
 
     def execute(self, request, respond):
         """Performs a request that has passed the front end."""
-        if request['face'] == 'kv':
+        if request['api'] == 'kv':
             self.store.execute(request, respond)
         elif episode := self.active('proxy', request):
             self.proxy.forward(episode, respond)

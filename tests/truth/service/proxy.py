@@ -33,7 +33,7 @@ class Proxy:
             respond(502)
             return
         env.log('call', upstream=upstream, attempt=attempt)
-        env.call(upstream, {'face': 'http', 'op': 'upstream', 'workload': self.node.name, 'value': None},
+        env.call(upstream, {'api': 'http', 'op': 'upstream', 'workload': self.node.name, 'value': None},
                  episode['timeout'], done)
 
     def give_up(self, then, respond):

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-only
 """
-The key-value face: for each workload a collection of values, which is replicated asynchronously.
+The key-value API: for each workload a collection of values, which is replicated asynchronously.
 
 Each node numbers the changes that it accepts, and sends them to every peer until the peer has confirmed them.
 

@@ -49,8 +49,8 @@ class Workload:
         w, retry = self.spec, self.spec['retry']
         pace = ({'rate_per_s': float(w['rate']), 'arrival': w['arrival']} if w['mode'] == 'open' else
                 {'think_ns': ns(w['think'])})
-        return {'name': w['name'], 'system': 'http' if w['face'] == 'http' else 'truth',
-                'check': 'none' if w['face'] == 'http' else 'set', 'nodes': w['nodes'], 'clients': w['clients'],
+        return {'name': w['name'], 'system': 'http' if w['api'] == 'http' else 'truth',
+                'check': 'none' if w['api'] == 'http' else 'set', 'nodes': w['nodes'], 'clients': w['clients'],
                 'mode': w['mode'], 'reads': float(w['reads']), 'timeout_ns': ns(w['timeout']),
                 'retry': {'policy': retry['policy'], 'delay_ns': ns(retry['delay']), 'base_ns': ns(retry['base']),
                           'cap_ns': ns(retry['cap']), 'attempts': retry['attempts'], 'budget': float(retry['budget'])},
@@ -110,7 +110,7 @@ class Workload:
 
     def choose(self):
         """Returns the next operation and its value."""
-        if self.spec['face'] == 'http':
+        if self.spec['api'] == 'http':
             return 'request', None
         if self.rng.random() < self.spec['reads'] and self.last_acked is not None:
             return 'read', self.last_acked
@@ -199,9 +199,9 @@ class Client:
         w = self.spec
         self.attempt, a.sent = a, self.world.now
         if not self.connection or self.connection.closed:
-            self.connection = Connection(self.world, self.node, self.server, KV_PORT if w['face'] == 'kv' else HTTP_PORT)
+            self.connection = Connection(self.world, self.node, self.server, KV_PORT if w['api'] == 'kv' else HTTP_PORT)
             a.connected = True
-        self.connection.exchange({'face': w['face'], 'op': a.op, 'workload': a.workload, 'value': a.value},
+        self.connection.exchange({'api': w['api'], 'op': a.op, 'workload': a.workload, 'value': a.value},
                                  self.on_response)
         self.world.after(w['timeout'], self.on_timeout, a)
 
@@ -236,7 +236,7 @@ class Client:
         self.end()
 
     def is_success(self, status):
-        return status != 'fail' if self.spec['face'] == 'kv' else 200 <= status <= 399
+        return status != 'fail' if self.spec['api'] == 'kv' else 200 <= status <= 399
 
     def end(self):
         a, self.attempt = self.attempt, None

@@ -45,7 +45,7 @@ class Injector:
                 process.kill(self.name)
             else:
                 process.pause()
-        elif not self.spec['unhit']:
+        elif not self.spec['no_hits']:
             for edge in self.edges:
                 self.world.network.faults.setdefault(edge, []).append(self)
 
@@ -62,7 +62,7 @@ class Injector:
             self.world.record('action', fault=self.name, node=self.spec['target'], command='promote', from_ns=ns(start),
                               to_ns=ns(end), status=status, error=f'exit status {status}' if status else None,
                               output='first\nlast')
-        elif not self.spec['unhit']:
+        elif not self.spec['no_hits']:
             for edge in self.edges:
                 self.world.network.faults[edge].remove(self)
         syncs = {'syncs': self.spec['syncs'] * (occurrence + 1)} if 'syncs' in self.spec else {}

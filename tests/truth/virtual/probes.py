@@ -71,7 +71,7 @@ class HealthProbe:
             return
         self.sent = world.now
         self.connection = Connection(world, spec['node'], spec['target'], HTTP_PORT)
-        self.connection.exchange({'face': 'http', 'op': 'health', 'workload': spec['name'], 'value': None},
+        self.connection.exchange({'api': 'http', 'op': 'health', 'workload': spec['name'], 'value': None},
                                  self.on_response)
         world.after(spec['timeout'], self.on_timeout, self.connection)
 

@@ -19,7 +19,7 @@ def read(world, workload, node, attempt):
     """Returns how often each value is on the server that the clients of `node` use, 'declined' or 'unresponsive'."""
     process, replies = world.processes[workload['target'] or node], []
     if process.alive and process.held is None:
-        process.node.request({'face': 'kv', 'op': 'list', 'workload': workload['name'], 'value': None},
+        process.node.request({'api': 'kv', 'op': 'list', 'workload': workload['name'], 'value': None},
                              lambda _, values: replies.append(values))
     event = {'workload': workload['name'], 'node': node, 'attempt': attempt}
     if not replies or replies[0] is None:

@@ -91,14 +91,15 @@ static void test_excludes(void **state)
 				       .n_excludes = 3};
 	struct experiment *e = NULL;
 	struct error err = {0};
-	char words[128];
+	char description[128];
 	json_t *o;
 
 	(void)state;
 	if (inject_selector__json(&side, "--to", &o, &err) || read_back(o, &e, &err))
 		fail_msg("%s", err.msg);
-	assert_string_equal(selector__describe(e->endpoints[0].selectors, words, sizeof(words)),
-			    "unit:nginx but not user:root, container:log, netns:db, port 80");
+	assert_string_equal(
+		selector__describe(e->endpoints[0].selectors, description, sizeof(description)),
+		"unit:nginx but not user:root, container:log, netns:db, port 80");
 	experiment__free(e);
 }
 

@@ -11,7 +11,7 @@
 
 #include <cmocka.h>
 
-struct scene {
+struct fixture {
 	struct snapshot s;
 	struct scopes scopes;
 	struct flow_table t;
@@ -28,7 +28,7 @@ struct scene {
 
 static int setup(void **state)
 {
-	struct scene *c = calloc(1, sizeof(*c));
+	struct fixture *c = calloc(1, sizeof(*c));
 
 	if (!c || !setlocale(LC_CTYPE, "C.UTF-8"))
 		return -1;
@@ -47,14 +47,14 @@ static int setup(void **state)
 
 static int teardown(void **state)
 {
-	struct scene *c = *state;
+	struct fixture *c = *state;
 
 	free(c->text);
 	free(c);
 	return 0;
 }
 
-static struct flow_row *add_row(struct scene *c, const char *from, const char *to)
+static struct flow_row *add_row(struct fixture *c, const char *from, const char *to)
 {
 	struct flow_row *r = &c->rows[c->t.n_rows++];
 
@@ -68,7 +68,7 @@ static struct flow_row *add_row(struct scene *c, const char *from, const char *t
 	return r;
 }
 
-static void add_fault(struct scene *c, const char *name)
+static void add_fault(struct fixture *c, const char *name)
 {
 	static char id[] = "run-1", phase[] = "fault", does[] = "delay 100ms";
 
@@ -89,7 +89,7 @@ static void add_fault(struct scene *c, const char *name)
 	c->t.n_active = 1;
 }
 
-static const char *print(struct scene *c)
+static const char *print(struct fixture *c)
 {
 	size_t size = 0;
 	FILE *f;
@@ -104,7 +104,7 @@ static const char *print(struct scene *c)
 }
 
 /* Assert that every line fits, and return the number of lines. */
-static size_t lines(const struct scene *c, size_t width)
+static size_t lines(const struct fixture *c, size_t width)
 {
 	const char *s = c->text;
 	size_t n = 0;
@@ -127,7 +127,7 @@ static size_t lines(const struct scene *c, size_t width)
 static void it_fits_any_terminal(void **state)
 {
 	static const size_t widths[] = {60, 79, 80, 81, 100, 132, 200, 400};
-	struct scene *c = *state;
+	struct fixture *c = *state;
 
 	for (int i = 0; i < 40; i++) {
 		add_row(c, "namespace-of-some-length/redis-server",
@@ -154,7 +154,7 @@ static void it_fits_any_terminal(void **state)
 
 static void important_columns_are_kept(void **state)
 {
-	struct scene *c = *state;
+	struct fixture *c = *state;
 
 	add_row(c, "a-namespace/client-with-a-name", "b-namespace/server-with-a-name");
 	c->p.width = 200;
@@ -170,7 +170,7 @@ static void important_columns_are_kept(void **state)
 
 static void names_cannot_move_the_cursor(void **state)
 {
-	struct scene *c = *state;
+	struct fixture *c = *state;
 
 	add_row(c, "a/\033[2Jx\ny\t\x07\xff",
 		"\xc2\x9b"
@@ -194,7 +194,7 @@ static void names_cannot_move_the_cursor(void **state)
 static void it_scrolls_to_the_end_and_no_further(void **state)
 {
 	static char names[100][8];
-	struct scene *c = *state;
+	struct fixture *c = *state;
 
 	for (int i = 0; i < 100; i++) {
 		snprintf(names[i], sizeof(names[i]), "row%d", i);
@@ -220,7 +220,7 @@ static void it_scrolls_to_the_end_and_no_further(void **state)
 
 static void faults_and_hits_are_shown(void **state)
 {
-	struct scene *c = *state;
+	struct fixture *c = *state;
 
 	add_row(c, "a", "b")->faults[FLOW_FORWARD] = 1;
 	add_row(c, "a", "c")->faults[FLOW_REVERSE] = 1;
@@ -243,7 +243,7 @@ static void faults_and_hits_are_shown(void **state)
 
 static void devices_have_a_page(void **state)
 {
-	struct scene *c = *state;
+	struct fixture *c = *state;
 
 	snprintf(c->link.name, sizeof(c->link.name), "eth0");
 	c->devices[0] = (struct flow_device){"a", &c->link, true, 1500, 2e6, 3, 4, 5};

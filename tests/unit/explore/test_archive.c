@@ -20,7 +20,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-static char root[] = "/tmp/parcel-XXXXXX";
+static char root[] = "/tmp/archive-XXXXXX";
 
 static const char *in(const char *name)
 {

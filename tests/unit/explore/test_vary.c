@@ -221,7 +221,7 @@ static void test_no_turn(void **state)
 		     "No turn of the verdict was found: of 9 points tried, 9 passed and 0 broke"));
 }
 
-/* Only a fault that ends during the election does harm. */
+/* Only a fault that ends during the election causes a violation. */
 static enum trial_verdict window(double x, double y)
 {
 	(void)y;

@@ -245,7 +245,7 @@ static void test_bandwidth(void **state)
 		const char *text;
 		int r;
 		double bytes_per_s;
-		const char *words;
+		const char *message;
 	} cases[] = {
 		{"10mbit", 0, 1250000, "10 Mbit/s"},
 		{"10Mbit", 0, 1250000, "10 Mbit/s"},
@@ -284,7 +284,7 @@ static void test_bandwidth(void **state)
 			fail_msg("`%s`: %d, %g", cases[i].text, r, x);
 		if (!r)
 			assert_string_equal(units__format_bandwidth(x, buf, sizeof(buf)),
-					    cases[i].words);
+					    cases[i].message);
 	}
 }
 
@@ -293,7 +293,7 @@ static void test_size(void **state)
 	static const struct {
 		const char *text;
 		int64_t bytes; /* < 0: the error */
-		const char *words;
+		const char *message;
 	} cases[] = {
 		{"0", 0, "0 B"},
 		{"1500", 1500, "1500 B"},
@@ -330,7 +330,7 @@ static void test_size(void **state)
 			fail_msg("`%s`: %d, %llu", cases[i].text, r, (unsigned long long)x);
 		if (!r)
 			assert_string_equal(units__format_size(x, buf, sizeof(buf)),
-					    cases[i].words);
+					    cases[i].message);
 	}
 }
 

@@ -240,8 +240,8 @@ static void test_command_hangs(void **state)
 
 static void test_tcp(void **state)
 {
-	struct fake f = {.serve = fake__answer_once, .answer = TEXT("Mode: leader\nZxid: 77\n")};
-	struct fake open_end = {.serve = fake__answer, .answer = TEXT("STATE follower 9\r\n")};
+	struct fake f = {.serve = fake__respond_once, .response = TEXT("Mode: leader\nZxid: 77\n")};
+	struct fake open_end = {.serve = fake__respond, .response = TEXT("STATE follower 9\r\n")};
 	struct probe_state st;
 
 	(void)state;
@@ -272,8 +272,8 @@ static void test_tcp(void **state)
 
 static void test_http(void **state)
 {
-	struct fake f = {.serve = fake__answer,
-			 .answer =
+	struct fake f = {.serve = fake__respond,
+			 .response =
 				 TEXT("HTTP/1.1 503 No\r\nContent-Length: 11\r\n\r\ntimeline 12")};
 	char url[64];
 	struct custom_system c = {.kind = EXCHANGE_HTTP,
@@ -290,7 +290,8 @@ static void test_http(void **state)
 	fake__end(&f);
 	assert_string_equal(st.role, "none");
 	assert_int_equal(st.epoch, 12);
-	f = (struct fake){.serve = fake__flood, .answer = TEXT("HTTP/1.1 200 OK\r\n\r\nx leader")};
+	f = (struct fake){.serve = fake__flood,
+			  .response = TEXT("HTTP/1.1 200 OK\r\n\r\nx leader")};
 	assert_int_equal(0, fake__start(&f));
 	snprintf(url, sizeof(url), "http://127.0.0.1:%u/primary", f.port);
 	custom(c, 1, &st); /* an endless body: only its start is used */

@@ -4,7 +4,7 @@
 #include "judge/judge.h"
 #include "record/reader/history.h"
 #include "report/report.h"
-#include "unit/report/scene.h"
+#include "unit/report/fixture.h"
 
 /* Hits are summed, the first hit is the earliest, edges are united, and phases are written once. */
 static void faults_are_summed(void **state)
@@ -13,11 +13,11 @@ static void faults_are_summed(void **state)
 				  "\"occurrence\":0,\"event\":\"first_hit\"}";
 	_cleanup_(cleanup_history) struct history *h = NULL;
 	_cleanup_json_ json_t *sum = NULL;
-	struct scene s;
+	struct fixture s;
 	struct ev_record e;
 
 	(void)state;
-	scene__open(&s);
+	fixture__open(&s);
 	for (int i = 0; i < 2; i++) {
 		run_of(&e, i ? "b" : "a", "");
 		ev__phase(&e, i, "baseline");
@@ -35,9 +35,9 @@ static void faults_are_summed(void **state)
 			 i ? "" : ",{\"from\":\"n2\",\"to\":\"n1\",\"matched\":1}");
 		ev__phase(&e, 30000, "end");
 		ev__end(&e, 30000, "complete", i);
-		scene__take(&s, &e);
+		fixture__take(&s, &e);
 	}
-	h = scene__merge(&s);
+	h = fixture__merge(&s);
 	assert_int_equal(h->n_fault_events, 3);
 	assert_int_equal(h->n_phases, 4);
 	assert_string_equal(h->phases[3].phase, "end");
@@ -54,7 +54,7 @@ static void faults_are_summed(void **state)
 	assert_int_equal(h->fault_events[2].edges[0].first_hit_ns, 900);
 	assert_int_equal(h->fault_events[2].edges[0].last_hit_ns, 950);
 	assert_null(note_with(h, "record ends"));
-	scene__close(&s);
+	fixture__close(&s);
 }
 
 /* ---- one record, distributed over nodes ---- */
@@ -138,16 +138,16 @@ static void split_and_merge_round_trip(void **state)
 {
 	_cleanup_(cleanup_history) struct history *h = NULL;
 	_cleanup_json_ json_t *x = NULL, *y = NULL, *lanes = NULL;
-	struct scene s;
+	struct fixture s;
 	struct deal d;
 
 	(void)state;
-	scene__open(&s);
+	fixture__open(&s);
 	deal__run(&d);
 	deal__life(&d);
 	for (int i = 0; i < 3; i++)
-		scene__take(&s, &d.of[i]);
-	h = scene__merge(&s);
+		fixture__take(&s, &d.of[i]);
+	h = fixture__merge(&s);
 	x = judge__summary(h);
 	y = ev__summary(&d.all);
 	same_numbers(x, y);
@@ -159,7 +159,7 @@ static void split_and_merge_round_trip(void **state)
 	assert_word_at(lanes, "hosts.n1.0", "a");
 	assert_word_at(lanes, "hosts.n2.0", "b");
 	assert_int_equal(json_array_size(at(lanes, "hosts.n2")), 1);
-	scene__close(&s);
+	fixture__close(&s);
 }
 
 /* Wherever a node's record is truncated, the merged one is readable and reports where it ends. */
@@ -181,21 +181,21 @@ static void truncated_anywhere(void **state)
 		_cleanup_(cleanup_history) struct history *h = NULL;
 		_cleanup_json_ json_t *sum = NULL;
 		const char *note;
-		struct scene s;
+		struct fixture s;
 
 		if (d.of[1].text[len - 1] == '\n')
 			len--; /* a whole last line without its newline is read */
-		scene__open(&s);
-		scene__bytes(&s, d.of[0].text, d.of[0].len);
-		scene__bytes(&s, d.of[1].text, len);
-		h = scene__merge(&s);
+		fixture__open(&s);
+		fixture__bytes(&s, d.of[0].text, d.of[0].len);
+		fixture__bytes(&s, d.of[1].text, len);
+		h = fixture__merge(&s);
 		sum = judge__summary(h);
 		assert_word_at(sum, "status", "failed");
 		note = note_with(h, "b: its record ends at");
 		assert_non_null(note);
 		assert_true(json_integer_value(at(sum, "faults.0.hits.dropped")) <= 20);
 		assert_true(json_integer_value(at(sum, "faults.0.hits.dropped")) >= 10);
-		scene__close(&s);
+		fixture__close(&s);
 	}
 	for (int i = 0; i < 3; i++)
 		free(d.of[i].text);
@@ -207,11 +207,11 @@ static void a_packet_between_nodes_is_counted_once(void **state)
 {
 	_cleanup_(cleanup_history) struct history *h = NULL;
 	int64_t packets = 0, back = 0, opened = 0, dropped = 0;
-	struct scene s;
+	struct fixture s;
 	struct ev_record e;
 
 	(void)state;
-	scene__open(&s);
+	fixture__open(&s);
 	for (int i = 0; i < 2; i++) {
 		run_of(&e, i ? "b" : "a",
 		       i ? ",\"places\":[{\"place\":\"n2/x\",\"endpoint\":\"n2\",\"here\":true},"
@@ -225,9 +225,9 @@ static void a_packet_between_nodes_is_counted_once(void **state)
 			 "\"back_packets\":[5],\"opened\":[1],\"dropped\":[%d]}",
 			 i ? 2 : 1);
 		ev__end(&e, 30000, "complete", 0);
-		scene__take(&s, &e);
+		fixture__take(&s, &e);
 	}
-	h = scene__merge(&s);
+	h = fixture__merge(&s);
 	assert_int_equal(h->n_bins, 2);
 	for (size_t i = 0; i < h->n_bins; i++) {
 		packets += h->bins[i].counts[BINS_PACKETS] ? h->bins[i].counts[BINS_PACKETS][0] : 0;
@@ -241,7 +241,7 @@ static void a_packet_between_nodes_is_counted_once(void **state)
 	assert_int_equal(back, 5);
 	assert_int_equal(opened, 1);
 	assert_int_equal(dropped, 3); /* each node counts its own */
-	scene__close(&s);
+	fixture__close(&s);
 }
 
 /* ---- instances ---- */
@@ -256,12 +256,12 @@ static void pods_are_on_the_side_of_their_endpoint(void **state)
 				    "\"endpoint\":\"n1\",\"event\":\"%s\",\"here\":true}";
 	_cleanup_(cleanup_history) struct history *h = NULL;
 	_cleanup_json_ json_t *sum = NULL;
-	struct scene s;
+	struct fixture s;
 	struct ev_record e;
 	double may;
 
 	(void)state;
-	scene__open(&s);
+	fixture__open(&s);
 	run_of(&e, "a",
 	       ",\"places\":[{\"place\":\"n1/x\",\"endpoint\":\"n1\",\"here\":true},"
 	       "{\"place\":\"n2\",\"endpoint\":\"n2\",\"here\":true}]");
@@ -278,8 +278,8 @@ static void pods_are_on_the_side_of_their_endpoint(void **state)
 	ev__final(&e, "n1/x", 0, 30100, true, "[0,6]");
 	ev__final(&e, "n2", 0, 30100, true, "[0,6]");
 	ev__end(&e, 30200, "complete", 0);
-	scene__take(&s, &e);
-	h = scene__merge(&s);
+	fixture__take(&s, &e);
+	h = fixture__merge(&s);
 	sum = judge__summary(h);
 	assert_number(sum, "writes.lost", 3);
 	assert_number(sum, "writes.lost_by_side.n1/x", 3);
@@ -288,24 +288,24 @@ static void pods_are_on_the_side_of_their_endpoint(void **state)
 	may = json_number_value(at(sum, "split_brain.resources.0.may_overlap_s"));
 	/* 12 s before it left and 5 s after it returned, but not the 3 s in between */
 	assert_true(may > 16.9 && may < 17.1);
-	scene__close(&s);
+	fixture__close(&s);
 }
 
 /* ---- invalid input ---- */
 
-static void refuses(const char *a, const char *b, const char *words)
+static void refuses(const char *a, const char *b, const char *message)
 {
-	struct scene s;
+	struct fixture s;
 
-	scene__open(&s);
-	scene__bytes(&s, a, strlen(a));
+	fixture__open(&s);
+	fixture__bytes(&s, a, strlen(a));
 	if (b)
-		scene__bytes(&s, b, strlen(b));
-	assert_int_equal(scene__try(&s), -EINVAL);
-	if (!strstr(s.err.msg, words))
-		fail_msg("`%s` has no `%s`", s.err.msg, words);
+		fixture__bytes(&s, b, strlen(b));
+	assert_int_equal(fixture__try(&s), -EINVAL);
+	if (!strstr(s.err.msg, message))
+		fail_msg("`%s` has no `%s`", s.err.msg, message);
 	assert_int_equal(access(s.out, F_OK), -1);
-	scene__close(&s);
+	fixture__close(&s);
 }
 
 static void bad_records(void **state)

@@ -3,17 +3,17 @@
  * test_merge_nodes.c: the nodes of a merged record: their clocks, their segments, and those that
  * are missing.
  */
-#include "unit/report/scene.h"
+#include "unit/report/fixture.h"
 #include "judge/judge.h"
 #include "record/reader/history.h"
 
-static bool says(const json_t *summary, const char *words)
+static bool says(const json_t *summary, const char *message)
 {
 	const json_t *x;
 	size_t i;
 
 	json_array_foreach(at(summary, "findings"), i, x)
-		if (strstr(json_string_value(x), words))
+		if (strstr(json_string_value(x), message))
 			return true;
 	return false;
 }
@@ -33,10 +33,10 @@ static void claims_of_two_clocks(void **state)
 			_cleanup_(cleanup_history) struct history *h = NULL;
 			_cleanup_json_ json_t *sum = NULL;
 			struct ev_record e[2];
-			struct scene s;
+			struct fixture s;
 			double must, may, widened = !known ? 0 : same ? 0.2 : 0.4;
 
-			scene__open(&s);
+			fixture__open(&s);
 			for (int i = 0; i < 2; i++) {
 				run_of(&e[i], i ? "b" : "a", known ? clock[i] : "");
 			}
@@ -49,9 +49,9 @@ static void claims_of_two_clocks(void **state)
 			ev__roles(&e[same ? 0 : 1], "n2", 14000, 20000, 1, 2);
 			for (int i = 0; i < 2; i++) {
 				ev__end(&e[i], 20000, "complete", 0);
-				scene__take(&s, &e[i]);
+				fixture__take(&s, &e[i]);
 			}
-			h = scene__merge(&s);
+			h = fixture__merge(&s);
 			sum = judge__summary(h);
 			must = json_number_value(at(sum, "split_brain.resources.0.must_overlap_s"));
 			may = json_number_value(at(sum, "split_brain.resources.0.may_overlap_s"));
@@ -64,7 +64,7 @@ static void claims_of_two_clocks(void **state)
 			assert_true(must < (known && !same ? 1.580 : 1.980));
 			/* from 11980 to 14001 */
 			assert_true(may - widened > 2.02 && may - widened < 2.022);
-			scene__close(&s);
+			fixture__close(&s);
 		}
 }
 
@@ -80,9 +80,9 @@ static void extreme_clock_offset(void **state)
 		_cleanup_(cleanup_history) struct history *h = NULL;
 		_cleanup_json_ json_t *sum = NULL;
 		bool unknown = k == 2;
-		struct scene s;
+		struct fixture s;
 
-		scene__open(&s);
+		fixture__open(&s);
 		for (int i = 0; i < 2; i++) {
 			char more[128];
 			struct ev_record e;
@@ -92,16 +92,16 @@ static void extreme_clock_offset(void **state)
 			run_of(&e, i ? "b" : "a", more);
 			ev__roles(&e, i ? "n2" : "n1", 1000, 5000, 1, 1 + i);
 			ev__end(&e, 20000, "complete", 0);
-			scene__take(&s, &e);
+			fixture__take(&s, &e);
 		}
-		h = scene__merge(&s);
+		h = fixture__merge(&s);
 		sum = judge__summary(h);
 		assert_int_equal(h->hosts[1].epsilon_ns == HISTORY_NONE, unknown);
 		assert_int_equal(
 			json_number_value(at(sum, "split_brain.resources.0.must_overlap_s")) > 0,
 			unknown);
 		assert_int_equal(says(sum, "The clock error of b is not known"), unknown);
-		scene__close(&s);
+		fixture__close(&s);
 	}
 }
 
@@ -111,11 +111,11 @@ static void killed_and_started_again(void **state)
 {
 	_cleanup_(cleanup_history) struct history *h = NULL;
 	_cleanup_json_ json_t *sum = NULL;
-	struct scene s;
+	struct fixture s;
 	struct ev_record e;
 
 	(void)state;
-	scene__open(&s);
+	fixture__open(&s);
 	/* The later one comes first, and is sorted by time. */
 	run_of(&e, "a", "");
 	ev__phase(&e, 14000, "fault");
@@ -123,18 +123,18 @@ static void killed_and_started_again(void **state)
 	ev__phase(&e, 20000, "recovery");
 	ev__cleared(&e, "cut", 20000, 4);
 	ev__end(&e, 30000, "complete", 0);
-	scene__take(&s, &e);
+	fixture__take(&s, &e);
 	run_of(&e, "a", "");
 	ev__phase(&e, 0, "baseline");
 	ev__phase(&e, 10000, "fault");
 	ev__armed(&e, "cut", 10000);
 	ev__role(&e, "n1", 11999, 1, 1);
-	scene__take(&s, &e);
+	fixture__take(&s, &e);
 	/* killed again before it recorded any event */
 	run_of(&e, "a", ",\"joined_ns\":13000" MS_JSON);
-	scene__take(&s, &e);
-	scene__bytes(&s, "{\"t_ns\":0,\"type\":\"ru", 20); /* killed before it wrote a line */
-	h = scene__merge(&s);
+	fixture__take(&s, &e);
+	fixture__bytes(&s, "{\"t_ns\":0,\"type\":\"ru", 20); /* killed before it wrote a line */
+	h = fixture__merge(&s);
 	sum = judge__summary(h);
 	assert_word_at(sum, "status", "complete");
 	assert_number(sum, "faults.0.hits.dropped", 4);
@@ -148,7 +148,7 @@ static void killed_and_started_again(void **state)
 	assert_null(h->hosts[0].segments[0].status);
 	assert_true(says(
 		sum, "a recorded nothing between +12.0 s and +13.0 s; no fault was active there"));
-	scene__close(&s);
+	fixture__close(&s);
 }
 
 /* The next agent has taken over the faults, with their counts. */
@@ -156,27 +156,27 @@ static void killed_and_taken_over(void **state)
 {
 	_cleanup_(cleanup_history) struct history *h = NULL;
 	_cleanup_json_ json_t *sum = NULL;
-	struct scene s;
+	struct fixture s;
 	struct ev_record e;
 
 	(void)state;
-	scene__open(&s);
+	fixture__open(&s);
 	run_of(&e, "a", "");
 	ev__armed(&e, "cut", 1000);
 	ev__cleared(&e, "cut", 2000, 3);
 	ev__role(&e, "n1", 11999, 1, 1);
-	scene__take(&s, &e);
+	fixture__take(&s, &e);
 	run_of(&e, "a", ",\"joined_ns\":13000" MS_JSON ",\"took_over\":true");
 	ev__armed(&e, "cut", 14000);
 	ev__cleared(&e, "cut", 20000, 7);
 	ev__end(&e, 30000, "complete", 0);
-	scene__take(&s, &e);
-	h = scene__merge(&s);
+	fixture__take(&s, &e);
+	h = fixture__merge(&s);
 	sum = judge__summary(h);
 	assert_number(sum, "faults.0.hits.dropped", 7);
 	assert_true(says(
 		sum, "a recorded nothing between +12.0 s and +14.0 s; its faults stayed active"));
-	scene__close(&s);
+	fixture__close(&s);
 }
 
 /* The fault was armed on one node only, whose agent was killed, so it ended with that process. */
@@ -184,11 +184,11 @@ static void an_armed_fault_ends_with_its_process(void **state)
 {
 	_cleanup_(cleanup_history) struct history *h = NULL;
 	_cleanup_json_ json_t *sum = NULL;
-	struct scene s;
+	struct fixture s;
 	struct ev_record e;
 
 	(void)state;
-	scene__open(&s);
+	fixture__open(&s);
 	for (int i = 0; i < 2; i++) {
 		run_of(&e, i ? "b" : "a", "");
 		if (!i) {
@@ -197,15 +197,15 @@ static void an_armed_fault_ends_with_its_process(void **state)
 		} else {
 			ev__end(&e, 30000, "interrupted", 0);
 		}
-		scene__take(&s, &e);
+		fixture__take(&s, &e);
 	}
-	h = scene__merge(&s);
+	h = fixture__merge(&s);
 	sum = judge__summary(h);
 	assert_number(sum, "faults.0.cleared_at_s", 12);
 	assert_null_at(sum, "faults.0.hits.dropped");
 	assert_word_at(sum, "status", "failed");
 	assert_string_equal(h->end.reason, "a: its record has no end; b: interrupted");
-	scene__close(&s);
+	fixture__close(&s);
 }
 
 /* A missing node is reported first. It has no end event, and here neither have the others. */
@@ -220,15 +220,15 @@ static void a_node_is_missing(void **state)
 		_cleanup_json_ json_t *sum = NULL;
 		struct merge_input part = {.clock_offset_ns = RECORD_CLOCK_UNKNOWN,
 					   .clock_epsilon_ns = RECORD_CLOCK_UNKNOWN};
-		struct scene s;
+		struct fixture s;
 		struct ev_record e;
 
-		scene__open(&s);
+		fixture__open(&s);
 		run_of(&e, "a", "");
 		ev__role(&e, "n1", 11999, 1, 1);
 		if (ended)
 			ev__end(&e, 30000, "complete", 0);
-		scene__take(&s, &e);
+		fixture__take(&s, &e);
 		part.file = s.paths[0];
 		assert_int_equal(record__merge(&part, 1, missing, s.out, &s.err), 0);
 		assert_int_equal(history__load(s.dir, &h, &s.err), 0);
@@ -240,7 +240,7 @@ static void a_node_is_missing(void **state)
 			      : "no record came from node b (it has not reported its end); "
 				"a: its record has no end");
 		assert_word_at(sum, "cluster.missing.0.node", "b");
-		scene__close(&s);
+		fixture__close(&s);
 	}
 }
 

@@ -305,7 +305,7 @@ static void syn_bins(void **state)
  * Nothing distinguishes two holders of an address. The newcomer yields when it hears the other
  * again.
  */
-static void a_rival_that_yields(void **state)
+static void a_second_master_that_yields(void **state)
 {
 	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
@@ -592,7 +592,7 @@ int main(void)
 		cmocka_unit_test(initial_leader_is_no_failover),
 		cmocka_unit_test(nobody_leads),
 		cmocka_unit_test(syn_bins),
-		cmocka_unit_test(a_rival_that_yields),
+		cmocka_unit_test(a_second_master_that_yields),
 		cmocka_unit_test(client_findings),
 		cmocka_unit_test(minority_acks),
 		cmocka_unit_test(sides_of_two_partitions),

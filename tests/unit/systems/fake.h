@@ -19,8 +19,8 @@
 struct fake {
 	/* Serves the connection @fd. Must check @f->stop at least every 50 ms. */
 	void (*serve)(struct fake *f, int fd);
-	const char *answer; /* for serve functions */
-	size_t answer_len;
+	const char *response; /* for serve functions */
+	size_t response_len;
 	_Atomic int running, stop, accepted, closed;
 	int listener;
 	uint16_t port;
@@ -122,18 +122,18 @@ static inline void fake__hang_up(struct fake *f, int fd)
 }
 
 /* Sends the response to each request. */
-static inline void fake__answer(struct fake *f, int fd)
+static inline void fake__respond(struct fake *f, int fd)
 {
 	while (fake__request(f, fd) > 0)
-		if (send(fd, f->answer, f->answer_len, MSG_NOSIGNAL) < 0)
+		if (send(fd, f->response, f->response_len, MSG_NOSIGNAL) < 0)
 			return;
 }
 
 /* Sends the response once, followed by EOF. */
-static inline void fake__answer_once(struct fake *f, int fd)
+static inline void fake__respond_once(struct fake *f, int fd)
 {
 	fake__request(f, fd);
-	if (send(fd, f->answer, f->answer_len, MSG_NOSIGNAL) < 0)
+	if (send(fd, f->response, f->response_len, MSG_NOSIGNAL) < 0)
 		return;
 	shutdown(fd, SHUT_WR);
 	fake__request(f, fd);
@@ -147,7 +147,7 @@ static inline void fake__drip(struct fake *f, int fd)
 	struct pollfd p = {.fd = fd, .events = POLLRDHUP};
 
 	for (size_t i = 0; !f->stop && !(p.revents & (POLLRDHUP | POLLERR)); i++) {
-		if (send(fd, f->answer + i % f->answer_len, 1, MSG_NOSIGNAL) < 0)
+		if (send(fd, f->response + i % f->response_len, 1, MSG_NOSIGNAL) < 0)
 			return;
 		poll(&p, 1, 5);
 	}
@@ -159,7 +159,7 @@ static inline void fake__flood(struct fake *f, int fd)
 	struct timeval limit = {.tv_usec = 20000};
 
 	setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof(limit));
-	while (!f->stop && send(fd, f->answer, f->answer_len, MSG_NOSIGNAL) > 0)
+	while (!f->stop && send(fd, f->response, f->response_len, MSG_NOSIGNAL) > 0)
 		;
 }
 

@@ -330,13 +330,13 @@ static void test_tcp(void **state)
 {
 	static const struct {
 		void (*serve)(struct fake *f, int fd);
-		const char *answer;
+		const char *response;
 		enum outcome outcome;
 	} cases[] = {
-		{fake__answer, "+OK\r\n", OUTCOME_OK},
-		{fake__answer, "-READONLY no\r\n", OUTCOME_FAIL},
-		{fake__answer, "+OK", OUTCOME_UNKNOWN}, /* an incomplete line */
-		{fake__answer, "-ERR what\r\n", OUTCOME_UNKNOWN},
+		{fake__respond, "+OK\r\n", OUTCOME_OK},
+		{fake__respond, "-READONLY no\r\n", OUTCOME_FAIL},
+		{fake__respond, "+OK", OUTCOME_UNKNOWN}, /* an incomplete line */
+		{fake__respond, "-ERR what\r\n", OUTCOME_UNKNOWN},
 		{fake__silent, "", OUTCOME_UNKNOWN},
 		{fake__hang_up, "", OUTCOME_UNKNOWN},
 		{fake__flood, "xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx",
@@ -348,8 +348,8 @@ static void test_tcp(void **state)
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
 		struct fake f = {.serve = cases[i].serve,
-				 .answer = cases[i].answer,
-				 .answer_len = strlen(cases[i].answer)};
+				 .response = cases[i].response,
+				 .response_len = strlen(cases[i].response)};
 		struct response a;
 
 		assert_int_equal(0, fake__start(&f));

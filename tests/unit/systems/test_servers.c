@@ -19,7 +19,7 @@
 struct behaviour {
 	const char *name;
 	void (*serve)(struct fake *f, int fd);
-	const char *answer;
+	const char *response;
 	size_t len;
 	bool no_ack; /* a store must not treat the response as acknowledging an add */
 };
@@ -48,7 +48,7 @@ static void mariadb(struct fake *f, int fd)
 	send(fd, TEXT(GREETING), MSG_NOSIGNAL);
 	if (fake__request(f, fd) > 0)
 		send(fd, TEXT(OK_PACKET), MSG_NOSIGNAL);
-	fake__answer(f, fd);
+	fake__respond(f, fd);
 }
 
 /* Declines TLS and accepts the login, then sends the response to each query. */
@@ -58,31 +58,31 @@ static void postgres(struct fake *f, int fd)
 		send(fd, "N", 1, MSG_NOSIGNAL);
 	if (fake__request(f, fd) > 0)
 		send(fd, TEXT(PG_READY), MSG_NOSIGNAL);
-	fake__answer(f, fd);
+	fake__respond(f, fd);
 }
 
 static const struct behaviour bad[] = {
 	{"closes", fake__close, TEXT(""), true},
 	{"silent", fake__silent, TEXT(""), true},
 	{"hangs up", fake__hang_up, TEXT(""), true},
-	{"garbage", fake__answer, TEXT("\0\xff\x80 garbage \r\n\r\n"), true},
-	{"half an answer", fake__answer_once, TEXT("*3\r\n$6\r\nmas"), true},
-	{"half HTTP", fake__answer_once, TEXT("HTTP/1.1 200 OK\r\nContent-Length: 99\r\n\r\n{"),
+	{"garbage", fake__respond, TEXT("\0\xff\x80 garbage \r\n\r\n"), true},
+	{"half a response", fake__respond_once, TEXT("*3\r\n$6\r\nmas"), true},
+	{"half HTTP", fake__respond_once, TEXT("HTTP/1.1 200 OK\r\nContent-Length: 99\r\n\r\n{"),
 	 true},
-	{"wrong HTTP", fake__answer_once, TEXT("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}"),
+	{"wrong HTTP", fake__respond_once, TEXT("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}"),
 	 true},
 	{"drips RESP", fake__drip, TEXT("$1000000\r\nx"), true},
 	{"drips digits", fake__drip, TEXT("1"), true},
 	{"floods a line", fake__flood,
 	 TEXT("xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx"), true},
 	{"floods arrays", fake__flood, TEXT("*65536\r\n"), true},
-	{"huge array", fake__answer, TEXT("*2147483647\r\n"), true},
-	{"huge bulk", fake__answer, TEXT("$536870912\r\nx"), true},
-	{"negative bulk", fake__answer, TEXT("$-5\r\n"), true},
-	{"deep arrays", fake__answer,
+	{"huge array", fake__respond, TEXT("*2147483647\r\n"), true},
+	{"huge bulk", fake__respond, TEXT("$536870912\r\nx"), true},
+	{"negative bulk", fake__respond, TEXT("$-5\r\n"), true},
+	{"deep arrays", fake__respond,
 	 TEXT("*1\r\n*1\r\n*1\r\n*1\r\n*1\r\n*1\r\n*1\r\n*1\r\n*1\r\n*1\r\n:1\r\n"), true},
-	{"integer overflow", fake__answer, TEXT(":99999999999999999999999\r\n"), true},
-	{"an error", fake__answer, TEXT("-ERR no\r\n"), true},
+	{"integer overflow", fake__respond, TEXT(":99999999999999999999999\r\n"), true},
+	{"an error", fake__respond, TEXT("-ERR no\r\n"), true},
 	{"is MariaDB, and lies about lengths", mariadb, TEXT("\1\0\0\1\xfc\xff\xff\xff\0\0\2\3xyz"),
 	 true},
 	{"is MariaDB, and has no such thing", mariadb, TEXT(OK_PACKET), true},
@@ -147,7 +147,8 @@ static void test_probes_bad(void **state)
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(bad); i++) {
 		const struct behaviour *b = &bad[i];
-		struct fake f = {.serve = b->serve, .answer = b->answer, .answer_len = b->len};
+		struct fake f = {
+			.serve = b->serve, .response = b->response, .response_len = b->len};
 
 		assert_int_equal(0, fake__start(&f));
 		for (size_t k = 0; k < n_systems; k++) {
@@ -179,7 +180,7 @@ static void redis(struct fake *f, int fd)
 	while ((n = fake__read(f, fd, buf, sizeof(buf) - 1)) > 0) {
 		buf[n] = '\0';
 		if (strstr(buf, "ROLE"))
-			send(fd, f->answer, f->answer_len, MSG_NOSIGNAL);
+			send(fd, f->response, f->response_len, MSG_NOSIGNAL);
 		if (strstr(buf, "INFO"))
 			send(fd, TEXT(info), MSG_NOSIGNAL);
 	}
@@ -187,7 +188,7 @@ static void redis(struct fake *f, int fd)
 
 static void test_probe_dead_then_back(void **state)
 {
-	struct fake f = {.serve = redis, .answer = TEXT("*3\r\n$6\r\nmaster\r\n:0\r\n*0\r\n")};
+	struct fake f = {.serve = redis, .response = TEXT("*3\r\n$6\r\nmaster\r\n:0\r\n*0\r\n")};
 	struct sample s;
 	struct role_probe *p;
 
@@ -220,7 +221,8 @@ static void test_stores_bad(void **state)
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(bad); i++) {
 		const struct behaviour *b = &bad[i];
-		struct fake f = {.serve = b->serve, .answer = b->answer, .answer_len = b->len};
+		struct fake f = {
+			.serve = b->serve, .response = b->response, .response_len = b->len};
 
 		assert_int_equal(0, fake__start(&f));
 		for (size_t k = 0; k < n_systems; k++) {
@@ -291,9 +293,9 @@ static void test_long_list(void **state)
 }
 
 static enum outcome add_to(const struct store_ops *ops, void (*serve)(struct fake *, int),
-			   const char *answer, size_t len)
+			   const char *response, size_t len)
 {
-	struct fake f = {.serve = serve, .answer = answer, .answer_len = len};
+	struct fake f = {.serve = serve, .response = response, .response_len = len};
 	struct response a;
 	struct store *s;
 
@@ -320,32 +322,33 @@ static void test_outcomes(void **state)
 	assert_int_equal(OUTCOME_UNKNOWN, add_to(&store_consul, fake__silent, NULL, 0));
 	assert_int_equal(OUTCOME_UNKNOWN, add_to(&store_consul, fake__hang_up, NULL, 0));
 	/* the server reports that it rejected the request */
-	assert_int_equal(OUTCOME_FAIL, add_to(&store_redis, fake__answer, TEXT("-READONLY x\r\n")));
 	assert_int_equal(OUTCOME_FAIL,
-			 add_to(&store_redis, fake__answer, TEXT("-NOREPLICAS x\r\n")));
-	assert_int_equal(OUTCOME_FAIL, add_to(&store_etcd, fake__answer,
+			 add_to(&store_redis, fake__respond, TEXT("-READONLY x\r\n")));
+	assert_int_equal(OUTCOME_FAIL,
+			 add_to(&store_redis, fake__respond, TEXT("-NOREPLICAS x\r\n")));
+	assert_int_equal(OUTCOME_FAIL, add_to(&store_etcd, fake__respond,
 					      HTTP("503 Service Unavailable", "33",
 						   "{\"error\":\"etcdserver: no leader\"}")));
 	assert_int_equal(OUTCOME_UNKNOWN,
-			 add_to(&store_etcd, fake__answer,
+			 add_to(&store_etcd, fake__respond,
 				HTTP("503 Service Unavailable", "43",
 				     "{\"message\":\"etcdserver: request timed out\"}")));
 	assert_int_equal(OUTCOME_FAIL,
-			 add_to(&store_consul, fake__answer,
+			 add_to(&store_consul, fake__respond,
 				HTTP("500 Internal Server Error", "17", "No cluster leader")));
 	assert_int_equal(OUTCOME_FAIL,
-			 add_to(&store_consul, fake__answer, HTTP("200 OK", "5", "false")));
+			 add_to(&store_consul, fake__respond, HTTP("200 OK", "5", "false")));
 	/* an acknowledgement */
-	assert_int_equal(OUTCOME_OK, add_to(&store_redis, fake__answer, TEXT(":1\r\n")));
-	assert_int_equal(OUTCOME_OK, add_to(&store_etcd, fake__answer,
+	assert_int_equal(OUTCOME_OK, add_to(&store_redis, fake__respond, TEXT(":1\r\n")));
+	assert_int_equal(OUTCOME_OK, add_to(&store_etcd, fake__respond,
 					    HTTP("200 OK", "13", "{\"header\":{}}")));
 	/* not an acknowledgement: a 200 from some other kind of server */
 	assert_int_equal(OUTCOME_UNKNOWN,
-			 add_to(&store_etcd, fake__answer, HTTP("200 OK", "2", "{}")));
+			 add_to(&store_etcd, fake__respond, HTTP("200 OK", "2", "{}")));
 	assert_int_equal(OUTCOME_OK,
-			 add_to(&store_consul, fake__answer, HTTP("200 OK", "5", "true\n")));
+			 add_to(&store_consul, fake__respond, HTTP("200 OK", "5", "true\n")));
 	assert_int_equal(OUTCOME_UNKNOWN,
-			 add_to(&store_consul, fake__answer, HTTP("200 OK", "2", "{}")));
+			 add_to(&store_consul, fake__respond, HTTP("200 OK", "2", "{}")));
 }
 
 /*
@@ -356,7 +359,7 @@ static void lose_the_second(struct fake *f, int fd)
 {
 	if (fake__request(f, fd) <= 0)
 		return;
-	send(fd, f->answer, f->answer_len, MSG_NOSIGNAL);
+	send(fd, f->response, f->response_len, MSG_NOSIGNAL);
 	fake__request(f, fd);
 }
 
@@ -369,8 +372,8 @@ static void is_not_sent_twice(const struct store_ops *ops, const char *body)
 
 	snprintf(text, sizeof(text), "HTTP/1.1 200 OK\r\nContent-Length: %zu\r\n\r\n%s",
 		 strlen(body), body);
-	f.answer = text;
-	f.answer_len = strlen(f.answer);
+	f.response = text;
+	f.response_len = strlen(f.response);
 	assert_int_equal(0, fake__start(&f));
 	s = open_store(ops, f.port);
 	assert_int_equal(act(s, ACTION_ADD, 1, NS_PER_S).outcome, OUTCOME_OK);
@@ -393,7 +396,7 @@ static void test_not_sent_twice(void **state)
 static void forget_the_index(struct fake *f, int fd)
 {
 	if (fake__request(f, fd) > 0)
-		send(fd, f->answer, f->answer_len, MSG_NOSIGNAL);
+		send(fd, f->response, f->response_len, MSG_NOSIGNAL);
 	if (fake__request(f, fd) > 0)
 		send(fd, TEXT("HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n"), MSG_NOSIGNAL);
 }
@@ -404,8 +407,8 @@ static void test_consul_header(void **state)
 	struct store *s;
 
 	(void)state;
-	f.answer = "HTTP/1.1 404 Not Found\r\nx-consul-index: 1\r\nContent-Length: 0\r\n\r\n";
-	f.answer_len = strlen(f.answer);
+	f.response = "HTTP/1.1 404 Not Found\r\nx-consul-index: 1\r\nContent-Length: 0\r\n\r\n";
+	f.response_len = strlen(f.response);
 	assert_int_equal(0, fake__start(&f));
 	s = open_store(&store_consul, f.port);
 	assert_int_equal(act(s, ACTION_FIND, 7, NS_PER_S).outcome, OUTCOME_OK);
@@ -419,7 +422,7 @@ static void test_consul_header(void **state)
 static void test_consul_absent(void **state)
 {
 	static const struct {
-		const char *answer;
+		const char *response;
 		enum outcome outcome;
 	} cases[] = {
 		{"HTTP/1.1 404 Not Found\r\nX-Consul-Index: 1\r\nContent-Length: 0\r\n\r\n",
@@ -431,9 +434,9 @@ static void test_consul_absent(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-		struct fake f = {.serve = fake__answer,
-				 .answer = cases[i].answer,
-				 .answer_len = strlen(cases[i].answer)};
+		struct fake f = {.serve = fake__respond,
+				 .response = cases[i].response,
+				 .response_len = strlen(cases[i].response)};
 		struct response a;
 		struct store *s;
 
@@ -469,14 +472,14 @@ static void test_refused(void **state)
 static void respond_then_close(struct fake *f, int fd)
 {
 	if (fake__request(f, fd) > 0)
-		send(fd, f->answer, f->answer_len, MSG_NOSIGNAL);
+		send(fd, f->response, f->response_len, MSG_NOSIGNAL);
 }
 
 static void test_closed_between(void **state)
 {
 	static const struct {
 		const struct store_ops *ops;
-		const char *answer;
+		const char *response;
 		size_t len;
 	} cases[] = {{&store_redis, TEXT(":1\r\n")},
 		     {&store_etcd, HTTP("200 OK", "13", "{\"header\":{}}")},
@@ -485,8 +488,8 @@ static void test_closed_between(void **state)
 	(void)state;
 	for (size_t k = 0; k < ARRAY_SIZE(cases); k++) {
 		struct fake f = {.serve = respond_then_close,
-				 .answer = cases[k].answer,
-				 .answer_len = cases[k].len};
+				 .response = cases[k].response,
+				 .response_len = cases[k].len};
 		struct store *s;
 
 		assert_int_equal(0, fake__start(&f));

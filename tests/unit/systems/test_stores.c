@@ -80,7 +80,7 @@ static void test_kafka(void **state)
 	 * after it has appended the message: unknown error, unknown topic, not leader, storage
 	 * error, timed out, not enough replicas after append.
 	 */
-	static const int doubtful[] = {-1, 3, 5, 6, 7, 20, 56, 9999};
+	static const int indeterminate[] = {-1, 3, 5, 6, 7, 20, 56, 9999};
 
 	(void)state;
 	assert_int_equal(kafka__outcome(0, PERSISTED, 1), OUTCOME_OK);
@@ -102,8 +102,9 @@ static void test_kafka(void **state)
 		/* on the second attempt; the first may have succeeded */
 		assert_int_equal(kafka__outcome(refused[i], NOT_PERSISTED, 2), OUTCOME_UNKNOWN);
 	}
-	for (size_t i = 0; i < ARRAY_SIZE(doubtful); i++)
-		assert_int_equal(kafka__outcome(doubtful[i], NOT_PERSISTED, 1), OUTCOME_UNKNOWN);
+	for (size_t i = 0; i < ARRAY_SIZE(indeterminate); i++)
+		assert_int_equal(kafka__outcome(indeterminate[i], NOT_PERSISTED, 1),
+				 OUTCOME_UNKNOWN);
 }
 
 static void test_kafka_topic(void **state)

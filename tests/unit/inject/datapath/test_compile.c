@@ -343,8 +343,8 @@ static void one_instance_is_cut_from_the_others(void **state)
 	struct dp_fault *f = world__fault(w, "cut", CHAOS_BIT_PARTITION);
 	size_t all = world__member(w, "all", 0, NULL);
 
-	world__place(w, all, 1, false);
-	world__place(w, all, 2, false);
+	world__instance(w, all, 1, false);
+	world__instance(w, all, 2, false);
 	world__edge(f, world__side(0), world__side(all));
 	world__edge(f, world__side(all), world__side(0));
 	assert_int_equal(world__compile(w), 0);

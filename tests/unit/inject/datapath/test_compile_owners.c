@@ -168,7 +168,7 @@ static void children_inherit_only_inheritable_members(void **state)
 	size_t ns = world__node(w, "10.0.0.1"), x = world__job(w, "x", ns, X);
 	size_t y = world__member(w, "y", -1, NULL);
 
-	world__place(w, y, ns, true);
+	world__instance(w, y, ns, true);
 	world__process(w, y, Y, false);
 	/* Children of X inherit its membership of x, but not that of y. */
 	world__process(w, y, X, false);
@@ -260,11 +260,11 @@ static void a_namespace_joins_and_leaves(void **state)
 	cut(w, x, m);
 	assert_int_equal(world__compile(w), 0);
 	b = world__node(w, "10.0.0.2");
-	world__place(w, m, b, false);
+	world__instance(w, m, b, false);
 	w->again = true;
 	assert_int_equal(world__compile(w), 0);
 	assert_int_equal(between(w, a, "10.0.0.1", X, b, "10.0.0.2", NOBODY), 1);
-	w->n_places--;
+	w->n_instances--;
 	assert_int_equal(world__compile(w), 0);
 	assert_null(world__hook(w, b, "eth0"));
 	assert_int_equal(matches_at(w, a, "eth0", OUT, "10.0.0.1", X, "10.0.0.2", NOBODY), 0);

@@ -52,8 +52,9 @@ static ssize_t find_address(const struct compile_world *w, const struct chaos_ad
 
 static bool is_in(const struct compile_world *w, size_t m, size_t ns)
 {
-	for (size_t i = 0; i < w->n_places; i++)
-		if (w->places[i].member == m && w->places[i].netns == ns && !w->places[i].by_socket)
+	for (size_t i = 0; i < w->n_instances; i++)
+		if (w->instances[i].member == m && w->instances[i].netns == ns &&
+		    !w->instances[i].by_socket)
 			return true;
 	return false;
 }
@@ -266,10 +267,10 @@ static void describe(const struct compile_world *w)
 		const struct dp_member *m = &w->plan.members[i];
 
 		print_message("# member %zu %s %s", i, m->name, m->ifname ? m->ifname : "");
-		for (size_t j = 0; j < w->n_places; j++)
-			if (w->places[j].member == i)
-				print_message(" netns %u%s", w->places[j].netns,
-					      w->places[j].by_socket ? " by socket" : "");
+		for (size_t j = 0; j < w->n_instances; j++)
+			if (w->instances[j].member == i)
+				print_message(" netns %u%s", w->instances[j].netns,
+					      w->instances[j].by_socket ? " by socket" : "");
 		for (size_t j = 0; j < m->n_prefixes; j++)
 			print_message(" %s",
 				      addr__format_prefix(&m->prefixes[j].addr, m->prefixes[j].len,

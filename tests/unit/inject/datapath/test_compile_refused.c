@@ -2,11 +2,11 @@
 /* test_compile_refused.c: contradictory plans and their error messages. */
 #include "world.h"
 
-static void refused(struct compile_world *w, const char *words)
+static void refused(struct compile_world *w, const char *message)
 {
 	assert_int_equal(world__compile(w), -EINVAL);
-	if (!strstr(w->err.msg, words))
-		fail_msg("expected `%s` in: %s", words, w->err.msg);
+	if (!strstr(w->err.msg, message))
+		fail_msg("expected `%s` in: %s", message, w->err.msg);
 }
 
 static void too_many_rules(void **state)
@@ -52,7 +52,7 @@ static void only_rules_at_the_same_time_count(void **state)
 		for (int i = over; i < over + 10 && i < FAULTS; i++)
 			w->plan.faults[i].next_window = 1;
 	}
-	/* One more at any moment is too many. */
+	/* One more at any time is too many. */
 	for (int i = 0; i < FAULTS; i++)
 		w->plan.faults[i].next_window = 0;
 	w_of[70].end_ns++;
@@ -63,11 +63,11 @@ static void excluded_members(void **state)
 {
 	struct compile_world *w = world__three(state);
 	struct dp_fault *f = world__fault(w, "cut", CHAOS_BIT_PARTITION);
-	size_t spared = 2;
+	size_t excluded = 2;
 
 	world__edge(f, world__side(0), world__any());
 	world__edge(f, world__any(), world__side(0));
-	f->excluded = &spared;
+	f->excluded = &excluded;
 	f->n_excluded = 1;
 	assert_int_equal(world__compile(w), 0);
 	assert_int_equal(world__hits_at(w, 1, IN, "10.0.0.1", "10.0.0.2"), 1);

@@ -5,9 +5,9 @@
  */
 #include "world.h"
 
-static void label_instance(struct compile_world *w, size_t place, const char *label)
+static void label_instance(struct compile_world *w, size_t instance, const char *label)
 {
-	w->places[place].label = label;
+	w->instances[instance].label = label;
 }
 
 /* Adds a remote address to @member, under @label. */
@@ -143,7 +143,7 @@ static void each_instance_has_its_name(void **state)
 {
 	struct compile_world *w = two_hosts(state);
 
-	world__place(w, 0, world__node(w, "10.0.1.3"), false);
+	world__instance(w, 0, world__node(w, "10.0.1.3"), false);
 	assert_int_equal(world__compile(w), 0);
 	assert_string_equal(name_of(w, "10.0.1.1"), "web/a");
 	assert_string_equal(name_of(w, "10.0.2.1"), "web/b");

@@ -27,8 +27,8 @@ struct compile_world {
 	struct netns_scan *scans;
 	struct compile_netns *netns;
 	uint64_t **since;
-	struct compile_instance *places;
-	size_t n_places;
+	struct compile_instance *instances;
+	size_t n_instances;
 	size_t n_netns;
 	struct compile_numbers numbers;
 	struct compiled out;
@@ -127,10 +127,11 @@ static inline size_t world__node(struct compile_world *w, const char *ip)
 }
 
 /* Instances are added in member order. */
-static inline void world__place(struct compile_world *w, size_t member, size_t ns, bool by_socket)
+static inline void world__instance(struct compile_world *w, size_t member, size_t ns,
+				   bool by_socket)
 {
-	w->places = world__more(w->places, w->n_places, sizeof(*w->places));
-	w->places[w->n_places++] =
+	w->instances = world__more(w->instances, w->n_instances, sizeof(*w->instances));
+	w->instances[w->n_instances++] =
 		(struct compile_instance){(uint32_t)member, (uint32_t)ns, by_socket};
 }
 
@@ -144,7 +145,7 @@ static inline size_t world__member(struct compile_world *w, const char *name, ss
 	m->name = strdup(name);
 	m->ifname = ifname ? strdup(ifname) : NULL;
 	if (ns >= 0)
-		world__place(w, w->plan.n_members, (size_t)ns, false);
+		world__instance(w, w->plan.n_members, (size_t)ns, false);
 	return w->plan.n_members++;
 }
 
@@ -169,7 +170,7 @@ static inline size_t world__job(struct compile_world *w, const char *name, size_
 {
 	size_t m = world__member(w, name, -1, NULL);
 
-	world__place(w, m, ns, true);
+	world__instance(w, m, ns, true);
 	world__process(w, m, pid, true);
 	return m;
 }
@@ -241,8 +242,8 @@ static inline int world__compile(struct compile_world *w)
 	struct compile_input in = {
 		.plan = &w->plan,
 		.n_netns = w->n_netns,
-		.instances = w->places,
-		.n_instances = w->n_places,
+		.instances = w->instances,
+		.n_instances = w->n_instances,
 		.recompile = w->again,
 	};
 	int r;
@@ -272,7 +273,7 @@ static inline void world__reset(struct compile_world *w)
 	free(w->scans);
 	free(w->since);
 	free(w->netns);
-	free(w->places);
+	free(w->instances);
 	*w = (struct compile_world){0};
 }
 

@@ -64,13 +64,13 @@ static void assert_selects(const struct snapshot *s, const char *text, const cha
 		fail_msg("%s: %s, expected %s", text, found, pids);
 }
 
-static void refuses(const struct snapshot *s, const char *text, int code, const char *words)
+static void refuses(const struct snapshot *s, const char *text, int code, const char *message)
 {
 	_cleanup_(discover_match__reset) struct discover_match m = {0};
 	struct error err = {0};
 	int r = match(s, text, &m, &err);
 
-	if (r != code || !strstr(err.msg, words))
+	if (r != code || !strstr(err.msg, message))
 		fail_msg("%s: %d, %s", text, r, err.msg);
 }
 
@@ -249,7 +249,7 @@ static void ids_and_nodes(void **state)
 	const struct {
 		struct selector_query t;
 		int r;
-		const char *words;
+		const char *message;
 	} cases[] = {
 		{{.kind = SELECTOR_CONTAINER, .name = id, .by_id = true}, 0, ""},
 		{{.kind = SELECTOR_CONTAINER, .name = etcd, .by_id = true}, -ENOENT, "no running"},
@@ -265,7 +265,7 @@ static void ids_and_nodes(void **state)
 		struct error err = {0};
 
 		if (discover__match(&s, &cases[i].t, &m, &err) != cases[i].r ||
-		    !strstr(err.msg, cases[i].words))
+		    !strstr(err.msg, cases[i].message))
 			fail_msg("%zu: %s", i, err.msg);
 	}
 	snapshot__reset(&s);

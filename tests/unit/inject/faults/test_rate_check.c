@@ -16,7 +16,7 @@
 #pragma GCC diagnostic ignored "-Wunused-parameter"
 
 #define STEP_NS (500 * NS_PER_MS)
-#define ASKED 1e9 /* bytes per second */
+#define REQUESTED 1e9 /* bytes per second */
 
 static struct dp_line_stats line;
 static struct impairment recorded;
@@ -41,7 +41,7 @@ void journal__impair(struct journal *j, const struct impairment *imp, const char
 static int impairments_of(const char *samples)
 {
 	struct fault f = {.name = (char[]){"slow"},
-			  .rate.bytes_per_s = {.from = ASKED, .to = ASKED}};
+			  .rate.bytes_per_s = {.from = REQUESTED, .to = REQUESTED}};
 	struct experiment e = {.faults = &f, .n_faults = 1};
 	struct fault_state states[2] = {{.f = &f, .active = true}};
 	struct inject_context ctx = {.e = &e};
@@ -51,9 +51,9 @@ static int impairments_of(const char *samples)
 	n_recorded = 0;
 	for (const char *s = samples; *s; s++) {
 		line.busy_ns += *s == 'i' ? 0 : STEP_NS;
-		states[0].total.matched_bytes += (uint64_t)(ASKED / (*s == 'r'	 ? 2
-								     : *s == 'l' ? 2000
-										 : 4));
+		states[0].total.matched_bytes += (uint64_t)(REQUESTED / (*s == 'r'   ? 2
+									 : *s == 'l' ? 2000
+										     : 4));
 		rate_check__tick(c, states, (s - samples + 1) * STEP_NS);
 	}
 	rate_check__free(c);

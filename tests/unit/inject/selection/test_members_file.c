@@ -264,7 +264,7 @@ static void a_bad_file_changes_nothing(void **state)
 static void invalid_files(void **state)
 {
 	static const struct {
-		const char *text, *words;
+		const char *text, *message;
 	} rows[] = {
 		{"", ":1:"},
 		{"[]", "expected an object"},
@@ -296,7 +296,7 @@ static void invalid_files(void **state)
 		struct members_fixture o = {0};
 		int r = one__open(&o, *state, rows[i].text);
 
-		if (r != -EINVAL || !strstr(o.err.msg, rows[i].words))
+		if (r != -EINVAL || !strstr(o.err.msg, rows[i].message))
 			fail_msg("%s: %d, %s", rows[i].text, r, o.err.msg);
 		one__close(&o);
 	}

@@ -148,12 +148,12 @@ static void becomes(const struct fake *f, const char *text, const char * not, co
 	one__close(&o);
 }
 
-static void refused(const struct fake *f, const char *text, const char * not, const char *words)
+static void refused(const struct fake *f, const char *text, const char * not, const char *message)
 {
 	struct selection_fixture o = {0};
 	int r = one__open(&o, f, text, not, false);
 
-	if (r != -EINVAL || !strstr(o.err.msg, words) ||
+	if (r != -EINVAL || !strstr(o.err.msg, message) ||
 	    strncmp(o.err.msg, "x.yaml:3:5: ", 12) != 0)
 		fail_msg("%s: %d, %s", text, r, o.err.msg);
 	one__close(&o);

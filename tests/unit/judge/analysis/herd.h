@@ -79,8 +79,8 @@ struct herd_series {
 	int n;
 	int (*syn)(int i), (*opened)(int i), (*closed)(int i), (*first_us)(int i), (*bytes)(int i),
 		(*packets)(int i), (*data)(int i), (*responses)(int i), (*rst)(int i);
-	int (*answered)(
-		int i); /* connections with a first byte; NULL: all, if there is @first_us */
+	/* Connections with a first byte; NULL: all, if there is @first_us. */
+	int (*first_bytes)(int i);
 };
 
 static inline void array(struct ev_record *e, const char *name, int n, int (*of)(int i))
@@ -108,7 +108,7 @@ static inline void bins(struct ev_record *e, struct herd_series s)
 	array(e, "back_data_packets", s.n, s.responses);
 	array(e, "rst", s.n, s.rst);
 	array(e, "first_byte_us", s.n, s.first_us);
-	array(e, "first_byte_n", s.n, s.answered ?: s.first_us ? s.syn : NULL);
+	array(e, "first_byte_n", s.n, s.first_bytes ?: s.first_us ? s.syn : NULL);
 	fprintf(e->f, "}\n");
 }
 

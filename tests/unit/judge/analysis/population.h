@@ -83,12 +83,12 @@ struct simulated_client {
 	int64_t intent;
 };
 
-struct crowd {
+struct simulation {
 	struct history_op *ops, *attempts;
 	size_t n_ops, n_attempts;
 };
 
-static inline void population__attempt(struct crowd *h, const struct simulated_client *c,
+static inline void population__attempt(struct simulation *h, const struct simulated_client *c,
 				       int client, double end, bool ok)
 {
 	assert_true(h->n_attempts < ATTEMPTS_MAX);
@@ -105,8 +105,8 @@ static inline void population__attempt(struct crowd *h, const struct simulated_c
 	};
 }
 
-static inline void population__op(struct crowd *h, const struct simulated_client *c, int client,
-				  double end)
+static inline void population__op(struct simulation *h, const struct simulated_client *c,
+				  int client, double end)
 {
 	assert_true(h->n_ops < ATTEMPTS_MAX);
 	h->ops[h->n_ops++] = (struct history_op){
@@ -143,7 +143,7 @@ static inline void client__connected(struct simulated_client *c, double now,
 	c->attempt = 0;
 }
 
-static inline void crowd__store(struct crowd *x, struct history *h)
+static inline void crowd__store(struct simulation *x, struct history *h)
 {
 	for (size_t i = 0; i < x->n_ops; i++) {
 		x->ops[i].merged = true;
@@ -165,8 +165,8 @@ static inline void population__run(const struct population *p, enum policy polic
 	struct heap heap = {0};
 	double free_at = 0;
 	int64_t intents = 0;
-	struct crowd all = {calloc(ATTEMPTS_MAX, sizeof(*all.ops)),
-			    calloc(ATTEMPTS_MAX, sizeof(*all.attempts)), 0, 0};
+	struct simulation all = {calloc(ATTEMPTS_MAX, sizeof(*all.ops)),
+				 calloc(ATTEMPTS_MAX, sizeof(*all.attempts)), 0, 0};
 
 	assert_true(all.attempts && all.ops);
 	heap__init(&heap, POPULATION);

@@ -39,7 +39,7 @@ static json_t *finish(struct ev_record *e)
 }
 
 static void assert_check(const json_t *s, size_t i, const char *name, const char *verdict,
-			 int violations, const char *words)
+			 int violations, const char *message)
 {
 	const json_t *c = json_array_get(json_object_get(s, "checks"), i);
 
@@ -50,7 +50,7 @@ static void assert_check(const json_t *s, size_t i, const char *name, const char
 		assert_null_at(c, "violations");
 	else
 		assert_number(c, "violations", violations);
-	assert_word_at(c, "words", words);
+	assert_word_at(c, "words", message);
 }
 
 /* A final read that lacks a write is a violation only if the system had settled. */
@@ -234,7 +234,7 @@ static void lease_expired(void **state)
 	assert_word_at(s, "checks.1.verdict", "pass");
 }
 
-static void queue(const char *final, const char *verdict, int violations, const char *words)
+static void queue(const char *final, const char *verdict, int violations, const char *message)
 {
 	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
@@ -249,7 +249,7 @@ static void queue(const char *final, const char *verdict, int violations, const 
 		last(&e, "n2", final);
 	}
 	s = finish(&e);
-	assert_check(s, 0, "w", verdict, violations, words);
+	assert_check(s, 0, "w", verdict, violations, message);
 }
 
 static void queues(void **state)
@@ -481,7 +481,7 @@ static void set_check_with_write_accounting(void **state)
 		       "the final read found 5 at 3.001 s in w, which was never added");
 }
 
-static void refused(const char *check, const char *op_line, const char *words)
+static void refused(const char *check, const char *op_line, const char *message)
 {
 	struct ev_record e;
 	struct history *h = NULL;
@@ -496,7 +496,7 @@ static void refused(const char *check, const char *op_line, const char *words)
 	fclose(e.f);
 	f = fmemopen(e.text, e.len, "r");
 	assert_int_equal(-EINVAL, history__read(f, "e", &h, &err));
-	assert_string_equal(words, err.msg);
+	assert_string_equal(message, err.msg);
 	free(e.text);
 }
 

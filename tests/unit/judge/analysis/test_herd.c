@@ -75,12 +75,12 @@ static void a_mass_close(void **state)
 		says(at(s, "herd.evidence"), "words", "100 connections closed at once at +15.0 s"));
 }
 
-static int asked_twice(int i)
+static int requested_twice(int i)
 {
 	return i == 150 || i == 180 ? 100 : i % 2;
 }
 
-static int answered_twice(int i)
+static int first_bytes_twice(int i)
 {
 	return i == 152 || i == 182 ? 100 : 0;
 }
@@ -93,8 +93,8 @@ static void short_connections_are_not_a_mass_close(void **state)
 
 	(void)state;
 	ev__run(&e, (struct ev_run){.faults = "", .workloads = HTTP});
-	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, asked_twice, asked_twice,
-				      answered_twice, NULL});
+	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, requested_twice, requested_twice,
+				      first_bytes_twice, NULL});
 	s = ev__until(&e, 30000, "end");
 	assert_word_at(s, "herd.kind", "none");
 }
@@ -135,7 +135,7 @@ static void a_connection_storm(void **state)
 
 	(void)state;
 	a_cut(&e, NULL);
-	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, surge, .answered = surge});
+	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, surge, .first_bytes = surge});
 	listen(&e, 100, 3, 0);
 	listen(&e, 20500, 129, 40);
 	listen(&e, 21000, 0, 40);
@@ -178,7 +178,7 @@ static void a_full_queue_is_not_a_connection_storm(void **state)
 
 		a_cut(&e, NULL);
 		bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, hangs ? surge : steady,
-					      .answered = hangs ? until_the_fault : steady});
+					      .first_bytes = hangs ? until_the_fault : steady});
 		listen(&e, 20500, 129, 40);
 		s = ev__until(&e, 30000, "end");
 		assert_false(says(at(s, "herd.evidence"), "kind", "connection storm"));
@@ -337,7 +337,7 @@ static void more_connections_need_not_be_retries(void **state)
 		/* The baseline has only the connections of clients that start. */
 		{{"n2", "n3", 80, 100, 300, starting}},
 		/* All of them were served. */
-		{{"n2", "n3", 80, 100, 300, anew, .answered = anew}},
+		{{"n2", "n3", 80, 100, 300, anew, .first_bytes = anew}},
 	};
 
 	(void)state;
@@ -412,7 +412,7 @@ static void a_metastable_failure(void **state)
 				 "n1", "n2", 80, 100, 300, tripled, .first_us = queueing_us,
 				 .bytes = tripled, .data = tripled, .responses = cases[i].responses,
 				 .rst = cases[i].responses == doubled ? too_late : NULL,
-				 .answered = cases[i].responses});
+				 .first_bytes = cases[i].responses});
 		if (cases[i].cause)
 			retried(&e, true, cases[i].cause);
 		s = cases[i].cause ? ev__summary(&e) : ev__until(&e, 30000, "end");
@@ -473,12 +473,12 @@ static int each_400_ms(int i)
 	return i % 8 ? 0 : i >= 200 ? 12 : 1;
 }
 
-static int answered_in_380_ms(int i)
+static int response_in_380_ms(int i)
 {
 	return each_400_ms(i) * 380000;
 }
 
-static int answered_in_3_ms(int i)
+static int response_in_3_ms(int i)
 {
 	return each_400_ms(i) * 3000;
 }
@@ -493,7 +493,7 @@ static void batches_are_not_a_retry_period(void **state)
 
 		a_cut(&e, NULL);
 		bins(&e, (struct herd_series){"n1", "n2", 80, 50, 600, each_400_ms, NULL, NULL,
-					      fast ? answered_in_3_ms : answered_in_380_ms});
+					      fast ? response_in_3_ms : response_in_380_ms});
 		s = ev__until(&e, 30000, "end");
 		assert_float_equal(json_number_value(at(metric(s, "syn", "service", "n2:80"),
 							"synchrony_period_s")),

@@ -13,7 +13,7 @@
  * The record continues to 30 s only after an `e`.
  */
 static const struct {
-	const char *answers, *probe;
+	const char *responses, *probe;
 	const char *verdict; /* NULL: not known yet */
 	int bad, row;
 } cases[] = {
@@ -43,8 +43,8 @@ static void test_verdicts(void **state)
 		const char *verdict;
 
 		ev__run(&e, (struct ev_run){.more = cases[i].probe});
-		for (size_t k = 0; cases[i].answers[k]; k++) {
-			char c = cases[i].answers[k];
+		for (size_t k = 0; cases[i].responses[k]; k++) {
+			char c = cases[i].responses[k];
 			bool good = c == '+' || c == 'g';
 
 			if (c == 'e')
@@ -64,7 +64,7 @@ static void test_verdicts(void **state)
 		verdict = json_string_value(json_object_get(p, "verdict"));
 		if (!verdict != !cases[i].verdict ||
 		    (verdict && strcmp(verdict, cases[i].verdict) != 0))
-			fail_msg("`%s`: found %s, expected %s", cases[i].answers,
+			fail_msg("`%s`: found %s, expected %s", cases[i].responses,
 				 verdict ? verdict : "nothing",
 				 cases[i].verdict ? cases[i].verdict : "nothing");
 		assert_int_equal(json_integer_value(json_object_get(p, "failed")), cases[i].bad);

@@ -259,10 +259,10 @@ static void a_frozen_server_claims_nothing(void **state)
 	(void)state;
 	/* 0: it resumes; 1: a client got a response; 2: its record ends; 3: it stays paused */
 	for (int way = 0; way < 4; way++) {
-		bool answers = way == 1, known = way == 0 || way == 3;
+		bool has_clients = way == 1, known = way == 0 || way == 3;
 		_cleanup_json_ json_t *s = NULL;
 
-		ev__run(&e, (struct ev_run){.faults = "", .workloads = answers ? CLIENTS : ""});
+		ev__run(&e, (struct ev_run){.faults = "", .workloads = has_clients ? CLIENTS : ""});
 		ev__roles(&e, "n1", 0, 1000, 1, 5);
 		for (int ms = 1000; ms < (way == 3 ? 5000 : 3000); ms += 100)
 			ev__line(&e,
@@ -276,7 +276,7 @@ static void a_frozen_server_claims_nothing(void **state)
 			ev__roles(&e, "n1", 3000, 5000, 0, 6);
 		ev__roles(&e, "n2", 0, 1200, 0, 5);
 		ev__roles(&e, "n2", 1200, 5000, 1, 6);
-		if (answers)
+		if (has_clients)
 			ev__add(&e, "n1", 1, 2000, 2001, "ok");
 		s = ev__complete(&e, 5000);
 		assert_word_at(s, "verdict", known ? "pass" : "unknown");

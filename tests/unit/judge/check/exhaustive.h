@@ -49,7 +49,7 @@ static inline void object__take(struct model_state *x, size_t i)
 static inline bool object__do(enum checker c, struct model_state *x, const struct check_op *o,
 			      size_t choice)
 {
-	bool answered = o->outcome == CHECK_OK;
+	bool completed = o->outcome == CHECK_OK;
 	size_t i;
 
 	switch ((enum check_kind)o->kind) {
@@ -76,7 +76,7 @@ static inline bool object__do(enum checker c, struct model_state *x, const struc
 	case CHECK_ADD:
 		if (c == CHECKER_COUNTER) {
 			x->value += o->arg;
-			return !answered || o->value == CHECK_NIL || o->value == x->value;
+			return !completed || o->value == CHECK_NIL || o->value == x->value;
 		}
 		if (object__find(x, o->value) == x->n)
 			x->items[x->n++] = o->value;
@@ -87,7 +87,7 @@ static inline bool object__do(enum checker c, struct model_state *x, const struc
 		x->items[x->n++] = o->value;
 		return true;
 	case CHECK_POP:
-		if (answered && o->value == CHECK_NIL)
+		if (completed && o->value == CHECK_NIL)
 			return !x->n;
 		if (o->value != CHECK_NIL)
 			i = object__find(x, o->value);

@@ -89,7 +89,7 @@ static void test_equal_instants(void **state)
 	assert_int_equal(CHECK_VIOLATION, VERDICT(FIFO, none));
 }
 
-static void refused(enum checker c, struct check_op op, const char *words)
+static void refused(enum checker c, struct check_op op, const char *expected)
 {
 	struct check_result none = {0};
 	struct check_op ops[] = {op, op};
@@ -99,7 +99,7 @@ static void refused(enum checker c, struct check_op op, const char *words)
 	ops[0].kind = c == CHECKER_QUEUE ? CHECK_PUSH : CHECK_WRITE;
 	ops[0].outcome = CHECK_OK;
 	assert_int_equal(-EINVAL, check__history(c, ops, 2, NULL, NULL, &none, &err));
-	assert_string_equal(words, err.msg);
+	assert_string_equal(expected, err.msg);
 	assert_null(none.witness);
 }
 
@@ -237,13 +237,13 @@ static void test_many_indeterminate(void **state)
 
 #define S 1000000000LL
 
-static void says(enum checker c, const struct check_op *ops, size_t n, const char *words)
+static void says(enum checker c, const struct check_op *ops, size_t n, const char *expected)
 {
 	assert_int_equal(CHECK_VIOLATION, verdict(c, ops, n));
-	assert_string_equal(words, res.message);
+	assert_string_equal(expected, res.message);
 }
 
-#define SAYS(c, ops, words) says(CHECKER_##c, ops, ARRAY_SIZE(ops), words)
+#define SAYS(c, ops, expected) says(CHECKER_##c, ops, ARRAY_SIZE(ops), expected)
 
 static void test_messages(void **state)
 {

@@ -23,13 +23,13 @@
 #define SEEDS 12
 #define PROCESSES 6
 #define KEYS 3
-#define ROOM (N + 8) /* plus the injected operations */
+#define CAPACITY (N + 8) /* plus the injected operations */
 
 struct sim {
 	struct rng rng;
 	enum checker c;
-	struct check_op ops[ROOM];
-	int64_t at[ROOM];
+	struct check_op ops[CAPACITY];
+	int64_t at[CAPACITY];
 	size_t n;
 	/* the object, by key */
 	int64_t value[KEYS];
@@ -48,7 +48,7 @@ static bool chance(struct sim *s, unsigned int percent)
 	return rng__below(&s->rng, 100) < percent;
 }
 
-static void ask(struct sim *s, size_t i)
+static void invoke(struct sim *s, size_t i)
 {
 	static const struct {
 		enum check_kind one, other;
@@ -78,7 +78,7 @@ static void ask(struct sim *s, size_t i)
 		o->value = CHECK_NIL;
 }
 
-static void answer(struct sim *s, struct check_op *o)
+static void complete(struct sim *s, struct check_op *o)
 {
 	int64_t *v = &s->value[o->key];
 
@@ -156,7 +156,7 @@ static void simulate(struct sim *s, enum checker c, uint64_t seed)
 		o->complete_ns = s->at[i] + upto(s, 10);
 		now[p] = o->complete_ns + 1;
 		order[i] = i;
-		ask(s, i);
+		invoke(s, i);
 	}
 	for (size_t i = 1; i < N; i++)
 		for (size_t k = i; k && s->at[order[k]] < s->at[order[k - 1]]; k--) {
@@ -168,7 +168,7 @@ static void simulate(struct sim *s, enum checker c, uint64_t seed)
 	for (size_t i = 0; i < N; i++) {
 		struct check_op *o = &s->ops[order[i]];
 
-		answer(s, o);
+		complete(s, o);
 		/*
 		 * Otherwise locks would never be acquired again, and most values would never be
 		 * known.
@@ -301,10 +301,10 @@ static bool violates(enum checker c, const struct check_op *ops, size_t n)
 
 static void assert_least(const struct sim *s, const struct check_result *res)
 {
-	static struct check_op own[ROOM], relaxed[ROOM];
-	static bool keep[ROOM];
+	static struct check_op own[CAPACITY], relaxed[CAPACITY];
+	static bool keep[CAPACITY];
 	uint32_t key = s->ops[res->witness[0]].key;
-	size_t at[ROOM], n = 0, m;
+	size_t at[CAPACITY], n = 0, m;
 
 	for (size_t i = 0; i < s->n; i++) {
 		at[i] = n;
@@ -328,7 +328,7 @@ static void assert_least(const struct sim *s, const struct check_result *res)
 
 ORDER_BY(by_end, struct check_op, complete_ns);
 
-static bool in_piece; /* the last history had an invalid segment */
+static bool in_segment; /* the last history had an invalid segment */
 
 /* Returns whether the history passes the streaming checker, in segments of a few operations. */
 static bool streams(const struct sim *s)
@@ -348,8 +348,8 @@ static bool streams(const struct sim *s)
 		check_stream__add(stream, &ops[i]);
 	pass = check_stream__passes(stream, &keys);
 	assert_true(!pass || keys == KEYS);
-	in_piece = check_stream__failure(stream).n;
-	assert_false(pass && in_piece);
+	in_segment = check_stream__failure(stream).n;
+	assert_false(pass && in_segment);
 	check_stream__free(stream);
 	free(ops);
 	return pass;
@@ -377,10 +377,10 @@ static void planted(void **state)
 		assert_int_equal(KEYS, res.keys);
 		assert_int_equal(0, res.n_witness);
 		streamed += can && streams(s);
-		assert_false(in_piece);
+		assert_false(in_segment);
 		wrong = plant(s);
 		assert_false(can && streams(s));
-		in_piece = false;
+		in_segment = false;
 		assert_int_equal(0, check__history(c, s->ops, s->n, NULL, NULL, &res, NULL));
 		assert_int_equal(CHECK_VIOLATION, res.verdict);
 		assert_int_equal(1, res.keys_invalid);
@@ -437,9 +437,9 @@ static void the_streaming_verdict_is_correct(void **state)
 			streamed[s->c]++;
 			assert_int_equal(res.verdict, CHECK_PASS);
 		}
-		if (in_piece)
+		if (in_segment)
 			assert_int_equal(res.verdict, CHECK_VIOLATION);
-		found += in_piece;
+		found += in_segment;
 		check_result__free(&res);
 	}
 	for (size_t i = 0; i < ARRAY_SIZE(checkers); i++) {

@@ -279,16 +279,16 @@ static void undecidable_expectations(void **state)
  * The defects of an otherwise good run: two nodes, a partition that hits packets, and writes and
  * reads that succeed.
  */
-struct flaw {
+struct run_defects {
 	const char *expect; /* one expectation, or NULL */
 	const char *status;
 	int lost_events, dropped;
 	bool twice;    /* the fault is recorded as two, of which the second hits nothing */
 	bool left_out; /* skipped because of a task's result */
-	bool not_armed, no_final, no_acks, no_reads, no_roles, deaf, gap, no_clients;
+	bool not_armed, no_final, no_acks, no_reads, no_roles, unresponsive, gap, no_clients;
 };
 
-static json_t *run_with(const struct flaw *f)
+static json_t *run_with(const struct run_defects *f)
 {
 	char expect[200] = "";
 	struct ev_record e;
@@ -313,9 +313,9 @@ static json_t *run_with(const struct flaw *f)
 	if (!f->no_roles) {
 		/* often enough for a probe gap of 150 ms */
 		for (int64_t t = 0; t < 30000; t += 120) {
-			ev__role(&e, "n1", t, f->deaf ? -1 : 1, 1);
+			ev__role(&e, "n1", t, f->unresponsive ? -1 : 1, 1);
 			if (!f->gap || t <= 12000 || t >= 15960)
-				ev__role(&e, "n2", t, f->deaf ? -1 : 0, 1);
+				ev__role(&e, "n2", t, f->unresponsive ? -1 : 0, 1);
 		}
 	}
 	if (!f->no_clients) {
@@ -332,7 +332,7 @@ static json_t *run_with(const struct flaw *f)
 	return ev__summary(&e);
 }
 
-static void verdict(struct flaw f, const char *expected, const char *reason)
+static void verdict(struct run_defects f, const char *expected, const char *reason)
 {
 	_cleanup_json_ json_t *s = run_with(&f);
 	const json_t *x = json_array_get(json_object_get(s, "expectations"), 0);
@@ -380,60 +380,68 @@ static void a_good_run_passes(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(good); i++)
-		verdict((struct flaw){GOOD, .expect = good[i]}, "pass", NULL);
-	verdict((struct flaw){GOOD}, "pass", NULL);
-	verdict((struct flaw){GOOD, .no_clients = true}, "pass", NULL);
+		verdict((struct run_defects){GOOD, .expect = good[i]}, "pass", NULL);
+	verdict((struct run_defects){GOOD}, "pass", NULL);
+	verdict((struct run_defects){GOOD, .no_clients = true}, "pass", NULL);
 }
 
 static void vacuous_passes_are_unknown(void **state)
 {
 	(void)state;
 	/* an operation type that never succeeded */
-	verdict((struct flaw){GOOD, .expect = "writes.lost == 0", .no_acks = true}, "unknown",
-		"no write succeeded (of 1): full");
-	verdict((struct flaw){GOOD, .expect = "reads.stale == 0", .no_reads = true}, "unknown",
-		"no read succeeded (of 1)");
-	verdict((struct flaw){GOOD, .expect = "split_brain.level == L0", .no_reads = true},
+	verdict((struct run_defects){GOOD, .expect = "writes.lost == 0", .no_acks = true},
+		"unknown", "no write succeeded (of 1): full");
+	verdict((struct run_defects){GOOD, .expect = "reads.stale == 0", .no_reads = true},
+		"unknown", "no read succeeded (of 1)");
+	verdict((struct run_defects){GOOD, .expect = "split_brain.level == L0", .no_reads = true},
 		"unknown", "no read succeeded (of 1)");
 	/* a fault that hit no packet */
-	verdict((struct flaw){.status = "complete", .expect = "writes.lost == 0"}, "unknown",
+	verdict((struct run_defects){.status = "complete", .expect = "writes.lost == 0"}, "unknown",
 		"fault `cut` hit no packet");
-	verdict((struct flaw){GOOD, .expect = "writes.lost == 0", .not_armed = true}, "unknown",
-		"fault `cut` was never armed");
-	verdict((struct flaw){GOOD, .expect = "writes.lost == 0", .not_armed = true,
-			      .left_out = true},
+	verdict((struct run_defects){GOOD, .expect = "writes.lost == 0", .not_armed = true},
+		"unknown", "fault `cut` was never armed");
+	verdict((struct run_defects){GOOD, .expect = "writes.lost == 0", .not_armed = true,
+				     .left_out = true},
 		"pass", NULL);
 	/* one of the two leaders was already isolated */
-	verdict((struct flaw){GOOD, .expect = "writes.lost == 0", .twice = true}, "pass", NULL);
-	verdict((struct flaw){.status = "complete", .expect = "writes.lost == 0", .twice = true},
+	verdict((struct run_defects){GOOD, .expect = "writes.lost == 0", .twice = true}, "pass",
+		NULL);
+	verdict((struct run_defects){.status = "complete",
+				     .expect = "writes.lost == 0",
+				     .twice = true},
 		"unknown", "fault `cut-2` hit no packet");
 	/* a sampling gap that may hide a violation */
-	verdict((struct flaw){GOOD, .expect = "split_brain.level == L0", .gap = true}, "unknown",
-		"db on n2 was not sampled for 4.0 s from +12.0 s");
-	verdict((struct flaw){GOOD, .expect = "split_brain.must_overlap <= 1s", .gap = true},
+	verdict((struct run_defects){GOOD, .expect = "split_brain.level == L0", .gap = true},
+		"unknown", "db on n2 was not sampled for 4.0 s from +12.0 s");
+	verdict((struct run_defects){GOOD, .expect = "split_brain.must_overlap <= 1s", .gap = true},
 		"unknown", "not sampled");
 	/* no final read */
-	verdict((struct flaw){GOOD, .expect = "writes.lost == 0", .no_final = true}, "unknown",
-		"there was no final read");
-	verdict((struct flaw){GOOD, .expect = "writes.unexpected == 0", .no_final = true},
+	verdict((struct run_defects){GOOD, .expect = "writes.lost == 0", .no_final = true},
+		"unknown", "there was no final read");
+	verdict((struct run_defects){GOOD, .expect = "writes.unexpected == 0", .no_final = true},
 		"unknown", "there was no final read");
 	/* lost events */
-	verdict((struct flaw){GOOD, .expect = "writes.lost == 0", .lost_events = 3}, "unknown",
-		"events were lost by the recorder: 3");
+	verdict((struct run_defects){GOOD, .expect = "writes.lost == 0", .lost_events = 3},
+		"unknown", "events were lost by the recorder: 3");
 	/* a run that did not complete, or of which the end is missing */
-	verdict((struct flaw){.dropped = 5, .status = "interrupted", .expect = "writes.lost == 0"},
+	verdict((struct run_defects){.dropped = 5,
+				     .status = "interrupted",
+				     .expect = "writes.lost == 0"},
 		"unknown", "the run did not complete: it was interrupted");
-	verdict((struct flaw){.dropped = 5, .status = "failed", .expect = "writes.lost == 0"},
+	verdict((struct run_defects){.dropped = 5,
+				     .status = "failed",
+				     .expect = "writes.lost == 0"},
 		"unknown", "it failed");
-	verdict((struct flaw){.dropped = 5, .expect = "writes.lost == 0"}, "unknown", "it crashed");
+	verdict((struct run_defects){.dropped = 5, .expect = "writes.lost == 0"}, "unknown",
+		"it crashed");
 	/* nothing measured */
-	verdict((struct flaw){GOOD, .expect = "split_brain.level == L0", .no_roles = true},
+	verdict((struct run_defects){GOOD, .expect = "split_brain.level == L0", .no_roles = true},
 		"unknown", "no role probe returned a valid result");
-	verdict((struct flaw){GOOD, .expect = "herd.metastable == false"}, "unknown",
+	verdict((struct run_defects){GOOD, .expect = "herd.metastable == false"}, "unknown",
 		"too few requests succeeded");
-	verdict((struct flaw){GOOD, .expect = "writes.lost == 0", .no_clients = true}, "unknown",
-		"there was no workload");
-	verdict((struct flaw){GOOD, .expect = "no such thing"}, "unknown", "column");
+	verdict((struct run_defects){GOOD, .expect = "writes.lost == 0", .no_clients = true},
+		"unknown", "there was no workload");
+	verdict((struct run_defects){GOOD, .expect = "no such thing"}, "unknown", "column");
 }
 
 /* Any one of the first three proves a hit. A packet that was only matched is none. */
@@ -465,7 +473,7 @@ static void any_evidence_proves_a_hit(void **state)
 }
 
 /* Checks the verdict of the expectation itself, and that of the run. */
-static void verdicts(struct flaw f, const char *own, const char *run)
+static void verdicts(struct run_defects f, const char *own, const char *run)
 {
 	_cleanup_json_ json_t *s = run_with(&f);
 
@@ -478,58 +486,64 @@ static void a_gap_elsewhere_makes_only_the_run_unknown(void **state)
 {
 	(void)state;
 	/* whatever n2 claimed in the gap, the level is at most L1, and this replaces the default */
-	verdicts((struct flaw){GOOD, .expect = "split_brain.level <= L1", .gap = true}, "pass",
-		 "pass");
-	verdicts((struct flaw){GOOD, .expect = "split_brain.must_overlap <= 5s", .gap = true},
+	verdicts((struct run_defects){GOOD, .expect = "split_brain.level <= L1", .gap = true},
+		 "pass", "pass");
+	verdicts(
+		(struct run_defects){GOOD, .expect = "split_brain.must_overlap <= 5s", .gap = true},
+		"pass", "unknown");
+	verdicts((struct run_defects){GOOD, .expect = "writes.lost == 0", .gap = true}, "pass",
+		 "unknown");
+	verdicts((struct run_defects){GOOD, .expect = "writes.lost == 0", .unresponsive = true},
 		 "pass", "unknown");
-	verdicts((struct flaw){GOOD, .expect = "writes.lost == 0", .gap = true}, "pass", "unknown");
-	verdicts((struct flaw){GOOD, .expect = "writes.lost == 0", .deaf = true}, "pass",
-		 "unknown");
-	verdicts((struct flaw){GOOD, .expect = "split_brain.level == L0", .no_final = true}, "pass",
-		 "unknown");
+	verdicts((struct run_defects){GOOD, .expect = "split_brain.level == L0", .no_final = true},
+		 "pass", "unknown");
 	/* a fault's counters are known even if they are 0 */
-	verdicts((struct flaw){.status = "complete", .expect = "faults.hits.dropped == 0"}, "pass",
-		 "unknown");
+	verdicts((struct run_defects){.status = "complete", .expect = "faults.hits.dropped == 0"},
+		 "pass", "unknown");
 }
 
 static void a_fail_stays_a_fail(void **state)
 {
 	(void)state;
-	verdict((struct flaw){.expect = "writes.acked >= 2", .no_final = true, .lost_events = 4},
+	verdict((struct run_defects){.expect = "writes.acked >= 2",
+				     .no_final = true,
+				     .lost_events = 4},
 		"fail", NULL);
-	verdict((struct flaw){.status = "failed", .expect = "status == complete"}, "fail", NULL);
-	verdict((struct flaw){GOOD, .expect = "split_brain.level != L0", .gap = true}, "fail",
+	verdict((struct run_defects){.status = "failed", .expect = "status == complete"}, "fail",
 		NULL);
+	verdict((struct run_defects){GOOD, .expect = "split_brain.level != L0", .gap = true},
+		"fail", NULL);
 }
 
 static void a_weak_fault_explains_missing_damage(void **state)
 {
-	static const char *const asked[] = {"writes.lost > 0",
-					    "writes.lost != 0",
-					    "writes.lost >= 1",
-					    "writes.acked == 0",
-					    "split_brain.level == L3",
-					    "writes.diverged == true",
-					    "checks[set].verdict == fail",
-					    "faults.hits.dropped > 0"};
+	static const char *const violations[] = {"writes.lost > 0",
+						 "writes.lost != 0",
+						 "writes.lost >= 1",
+						 "writes.acked == 0",
+						 "split_brain.level == L3",
+						 "writes.diverged == true",
+						 "checks[set].verdict == fail",
+						 "faults.hits.dropped > 0"};
 
 	(void)state;
-	for (size_t i = 0; i < ARRAY_SIZE(asked); i++)
-		verdict((struct flaw){.status = "complete", .expect = asked[i]}, "unknown",
-			"fault `cut` hit no packet");
+	for (size_t i = 0; i < ARRAY_SIZE(violations); i++)
+		verdict((struct run_defects){.status = "complete", .expect = violations[i]},
+			"unknown", "fault `cut` hit no packet");
 }
 
 static void too_little_observed_without_expectations(void **state)
 {
 	(void)state;
-	verdict((struct flaw){.status = "complete"}, "unknown", "hit no packet");
-	verdict((struct flaw){GOOD, .no_final = true}, "unknown", "no final read");
-	verdict((struct flaw){GOOD, .no_acks = true}, "unknown", "no write succeeded");
-	verdict((struct flaw){GOOD, .lost_events = 1}, "unknown", "lost by the recorder: 1");
-	verdict((struct flaw){GOOD, .gap = true}, "unknown", "not sampled");
-	verdict((struct flaw){GOOD, .no_roles = true}, "unknown", "no valid role sample");
-	verdict((struct flaw){GOOD, .deaf = true}, "unknown", "no valid role sample: deaf");
-	verdict((struct flaw){.dropped = 5}, "unknown", "crashed");
+	verdict((struct run_defects){.status = "complete"}, "unknown", "hit no packet");
+	verdict((struct run_defects){GOOD, .no_final = true}, "unknown", "no final read");
+	verdict((struct run_defects){GOOD, .no_acks = true}, "unknown", "no write succeeded");
+	verdict((struct run_defects){GOOD, .lost_events = 1}, "unknown", "lost by the recorder: 1");
+	verdict((struct run_defects){GOOD, .gap = true}, "unknown", "not sampled");
+	verdict((struct run_defects){GOOD, .no_roles = true}, "unknown", "no valid role sample");
+	verdict((struct run_defects){GOOD, .unresponsive = true}, "unknown",
+		"no valid role sample: deaf");
+	verdict((struct run_defects){.dropped = 5}, "unknown", "crashed");
 }
 
 static void the_worst_verdict_wins(void **state)

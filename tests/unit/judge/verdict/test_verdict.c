@@ -51,14 +51,14 @@ static void an_impaired_fault_never_passes(void **state)
 	_cleanup_json_ json_t *good = web_run(expect, false, 5, NULL);
 	_cleanup_json_ json_t *unhit = web_run(expect, false, 0, NULL);
 	_cleanup_json_ json_t *lapsed = web_run(expect, false, 5, lapse);
-	_cleanup_json_ json_t *harm = web_run(expect, true, 5, lapse);
+	_cleanup_json_ json_t *violated = web_run(expect, true, 5, lapse);
 
 	(void)state;
 	assert_word_at(good, "verdict", "pass");
 	assert_word_at(unhit, "verdict", "unknown");
 	assert_word_at(lapsed, "verdict", "unknown");
 	assert_word_at(lapsed, "verdict_reasons.0", "fault `cut` lapsed");
-	assert_word_at(harm, "expectations.0.verdict", "fail");
+	assert_word_at(violated, "expectations.0.verdict", "fail");
 }
 
 static void a_wrong_response_fails_the_run(void **state)
@@ -279,7 +279,7 @@ static void a_bound_decides_one_side(void **state)
 	assert_int_equal(judge("recovery.time != never", VALUE_AT_LEAST, 3, NULL), -1);
 }
 
-static void values_print_as_they_were_asked_for(void **state)
+static void values_print_in_the_expected_unit(void **state)
 {
 	(void)state;
 	judge("requests.error_rate <= 1%", VALUE_EXACT, 0.17777, "17.8 %");
@@ -315,7 +315,7 @@ static void the_table_is_consistent(void **state)
 		if (m->help[strlen(m->help) - 1] != '.')
 			fail_msg("%s: its definition is not a sentence", m->path);
 		if (m->by_default && !m->good && m->worse == WORSE_NEITHER)
-			fail_msg("%s has a default, but no direction of harm", m->path);
+			fail_msg("%s has a default, but no direction that is worse", m->path);
 	}
 }
 
@@ -332,7 +332,7 @@ int main(void)
 		cmocka_unit_test(a_failed_probe_fails_the_run),
 		cmocka_unit_test(no_response_proves_no_violation),
 		cmocka_unit_test(a_bound_decides_one_side),
-		cmocka_unit_test(values_print_as_they_were_asked_for),
+		cmocka_unit_test(values_print_in_the_expected_unit),
 		cmocka_unit_test(the_table_is_consistent),
 	};
 

@@ -257,7 +257,7 @@ static bool is_one_of(const char *name, const char *const *words, size_t n)
 	return false;
 }
 
-static void can_be_said(const char *path)
+static void can_be_written(const char *path)
 {
 	/* one of these values fits any type */
 	static const char *const values[] = {"0", "true", "L0", "x"};
@@ -310,7 +310,7 @@ static void walk(const char *path, const json_t *v)
 		return;
 	}
 	if (!json_is_object(v)) {
-		can_be_said(path);
+		can_be_written(path);
 		return;
 	}
 	json_object_foreach((json_t *)v, key, x) {

@@ -77,7 +77,7 @@ static void write_file(struct fixture *f, const char *name, const char *text)
 	fclose(file);
 }
 
-#define assert_words(err, want)                                          \
+#define assert_message(err, want)                                        \
 	do {                                                             \
 		if (!strstr((err).msg, want))                            \
 			fail_msg("expected %s in: %s", want, (err).msg); \
@@ -233,7 +233,7 @@ static void test_wrong(void **state)
 				 kube_config__parse("/etc/k/config", bad[i].text,
 						    strlen(bad[i].text), bad[i].context, &c, &err));
 		assert_string_equal(c.server, "untouched");
-		assert_words(err, bad[i].want);
+		assert_message(err, bad[i].want);
 	}
 }
 
@@ -244,10 +244,10 @@ static void test_in_cluster(void **state)
 	unsetenv("KUBERNETES_SERVICE_HOST");
 	setenv("KUBERNETES_SERVICE_PORT", "443", 1);
 	assert_int_equal(-ENOENT, in_cluster(f));
-	assert_words(f->err, "KUBERNETES_SERVICE_HOST");
+	assert_message(f->err, "KUBERNETES_SERVICE_HOST");
 	setenv("KUBERNETES_SERVICE_HOST", "fd00::1", 1);
 	assert_int_equal(-ENOENT, in_cluster(f));
-	assert_words(f->err, "/token: No such file");
+	assert_message(f->err, "/token: No such file");
 
 	write_file(f, "token", "secret\n");
 	assert_int_equal(0, in_cluster(f));
@@ -280,11 +280,11 @@ static void test_found(void **state)
 	assert_string_equal(f->c.server, "https://10.0.0.1:6443");
 	setenv("KUBECONFIG", "/nonexistent/one", 1);
 	assert_int_equal(-ENOENT, load(f, NULL));
-	assert_words(f->err, "/nonexistent/one: No such file");
+	assert_message(f->err, "/nonexistent/one: No such file");
 	unsetenv("KUBECONFIG");
 	setenv("HOME", "/nonexistent", 1);
 	assert_int_equal(-ENOENT, load(f, NULL));
-	assert_words(f->err, "/nonexistent/.kube/config: No such file");
+	assert_message(f->err, "/nonexistent/.kube/config: No such file");
 }
 
 /* Process substitution, <(...), gives a pipe that has no data yet when it is opened. */

@@ -54,7 +54,7 @@ static int request(void *arg, const struct kube_request *r)
 	return 0;
 }
 
-static void asked__free(struct sent_request *a)
+static void request__free(struct sent_request *a)
 {
 	json_decref(a->body);
 	free(a->method);
@@ -75,7 +75,7 @@ static void cancel(void *arg, const void *who)
 			continue;
 		}
 		*at = a->next;
-		asked__free(a);
+		request__free(a);
 	}
 }
 
@@ -161,7 +161,7 @@ static int do_map(const struct sent_request *a, json_t **ret)
 	return 200;
 }
 
-static bool answer_one(void)
+static bool serve_one(void)
 {
 	struct sent_request *a = w.first;
 	struct kube_response respond = {0};
@@ -183,7 +183,7 @@ static bool answer_one(void)
 	if (respond.status >= 400)
 		snprintf(respond.message, sizeof(respond.message), "status %d", respond.status);
 	a->rq.done(a->rq.arg, &respond);
-	asked__free(a);
+	request__free(a);
 	return true;
 }
 
@@ -201,7 +201,7 @@ static void drive(struct collector *c, int64_t limit_ns)
 					 1);
 			continue;
 		}
-		if (answer_one()) {
+		if (serve_one()) {
 			collector__put(c, w.obj);
 			continue;
 		}
@@ -254,7 +254,7 @@ static json_t *nodes(void)
 	return json_object_get(json_object_get(w.obj, "status"), "nodes");
 }
 
-static void tell(const char *node, const char *phase, unsigned int chunks)
+static void notify(const char *node, const char *phase, unsigned int chunks)
 {
 	json_object_set_new(nodes(), node,
 			    json_pack("{s:s,s:{s:{}},s:{s:i,s:i},s:{s:f,s:f}}", "phase", phase,
@@ -308,7 +308,7 @@ static void record(const char *node)
 			    json_pack("{s:{s:{s:s}},s:{s:s}}", "metadata", "labels",
 				      RECORD_LABEL_RUN, record__label(UID, label, sizeof(label)),
 				      "binaryData", "chunk", base64));
-	tell(node, "Done", 1);
+	notify(node, "Done", 1);
 }
 
 static const json_t *status(const char *key)

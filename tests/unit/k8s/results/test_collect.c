@@ -41,7 +41,7 @@ static void test_one_collector_wins(void **state)
 	a = collector("n1");
 	b = collector("n2");
 	collector__step(a);
-	assert_true(answer_one()); /* n1 has acquired the lease */
+	assert_true(serve_one()); /* n1 has acquired the lease */
 	collector__put(b, w.obj);
 	drive(b, 30 * S);
 	assert_false(collector__done(b));
@@ -97,7 +97,7 @@ static void test_missing(void **state)
 
 	record("n1");
 	record("n2");
-	tell("n3", "Running", 0);
+	notify("n3", "Running", 0);
 	/* the chunks that n2 reports do not exist */
 	json_object_del(w.maps, "chaos-0b1c2d3e-n2-00");
 	c = collector_with("n1", "{\"n1\":true,\"n4\":true}");
@@ -126,7 +126,7 @@ static void test_nothing_recorded(void **state)
 {
 	struct collector *c;
 
-	tell("n1", "Refused", 0);
+	notify("n1", "Refused", 0);
 	c = collector("n1");
 	drive(c, 100 * S);
 	assert_true(collector__done(c));
@@ -148,14 +148,14 @@ static void test_hostile_record(void **state)
 		char name[16], map[64];
 
 		snprintf(name, sizeof(name), "x%zu", i);
-		tell(name, "Done", 1);
+		notify(name, "Done", 1);
 		json_object_set_new(w.maps, record__result_name(UID, name, 0, map, sizeof(map)),
 				    json_pack("{s:{s:{s:s}},s:{s:s}}", "metadata", "labels",
 					      RECORD_LABEL_RUN, UID, "binaryData", "chunk",
 					      bad[i]));
 	}
-	tell("../../x", "Done", 1);
-	tell("y", "Done", 1);
+	notify("../../x", "Done", 1);
+	notify("y", "Done", 1);
 	json_object_set_new(w.maps, "chaos-0b1c2d3e-y-00", json_pack("[]"));
 	c = collector("n1");
 	drive(c, 100 * S);
@@ -206,7 +206,7 @@ static void test_other_object(void **state)
 			break;
 		if (fd >= 0)
 			poll(&(struct pollfd){.fd = fd, .events = POLLIN}, 1, -1);
-		else if (answer_one())
+		else if (serve_one())
 			collector__put(c, w.obj);
 		else
 			w.now = due;
@@ -214,7 +214,7 @@ static void test_other_object(void **state)
 	json_object_set_new(json_object_get(w.obj, "metadata"), "uid", json_string("another"));
 	json_object_clear(json_object_get(w.obj, "status"));
 	set_version();
-	answer_one();
+	serve_one();
 	assert_null(status("verdict"));
 	assert_false(collector__done(c));
 	collector__free(c);
@@ -229,8 +229,8 @@ static void test_check(void **state)
 	assert_int_equal(collect__check(w.obj, NULL, INT64_MAX, 0, &at, &have, &missing),
 			 COLLECT_NOT_YET);
 	assert_true(at == INT64_MAX);
-	tell("n1", "Done", 65);
-	tell("n2", "Paused", 0);
+	notify("n1", "Done", 65);
+	notify("n2", "Paused", 0);
 	assert_int_equal(collect__check(w.obj, NULL, 10 * S, 40 * S - 1, &at, &have, &missing),
 			 COLLECT_NOT_YET);
 	assert_true(at == 40 * S);

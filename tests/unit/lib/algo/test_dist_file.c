@@ -60,7 +60,7 @@ static void test_reads(void **state)
 	READS("1\n#", 1);
 }
 
-static void refuses(const char *text, size_t len, int code, const char *words)
+static void refuses(const char *text, size_t len, int code, const char *message)
 {
 	int16_t *t = (int16_t *)&code;
 	struct error err = {0};
@@ -68,11 +68,11 @@ static void refuses(const char *text, size_t len, int code, const char *words)
 
 	assert_int_equal(parse(text, len, &t, &n, &err), code);
 	assert_int_equal(err.code, code);
-	assert_string_equal(err.msg, words);
+	assert_string_equal(err.msg, message);
 	assert_true((void *)t == (void *)&code && n == 77);
 }
 
-#define REFUSES(text, code, words) refuses((text), sizeof(text) - 1, (code), "x.dist:" words)
+#define REFUSES(text, code, message) refuses((text), sizeof(text) - 1, (code), "x.dist:" message)
 #define RANGE "; expected a whole number from -32768 to 32767"
 
 static void test_refuses(void **state)
@@ -166,7 +166,7 @@ static int teardown(void **state)
 	return rmdir(dir);
 }
 
-static void load_fails(const char *file, int code, const char *words)
+static void load_fails(const char *file, int code, const char *message)
 {
 	struct error err = {0};
 	int16_t *t = NULL;
@@ -174,7 +174,7 @@ static void load_fails(const char *file, int code, const char *words)
 	size_t n = 77;
 
 	assert_int_equal(dist__load(file, &t, &n, &err), code);
-	snprintf(expected, sizeof(expected), "%s%s", file, words);
+	snprintf(expected, sizeof(expected), "%s%s", file, message);
 	assert_string_equal(err.msg, expected);
 	assert_true(!t && n == 77);
 }

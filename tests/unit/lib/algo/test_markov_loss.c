@@ -210,10 +210,11 @@ static void test_edges(void **state)
 	four_states(0.7, 0.6, 0.4, 1, 0.3);
 }
 
-static void refused(int r, const struct error *err, const struct markov_loss *c, const char *words)
+static void refused(int r, const struct error *err, const struct markov_loss *c,
+		    const char *message)
 {
 	assert_int_equal(r, -EINVAL);
-	assert_string_equal(err->msg, words);
+	assert_string_equal(err->msg, message);
 	assert_int_equal(c->n, 99);
 }
 
@@ -223,7 +224,7 @@ static void test_refuses(void **state)
 	struct error e = {0};
 
 	(void)state;
-#define REFUSED(call, words) refused((call), &e, &c, (words))
+#define REFUSED(call, message) refused((call), &e, &c, (message))
 	REFUSED(markov_loss__burst(-0.1, 2, &c, &e),
 		"the loss probability is -0.1; expected a probability from 0 to 1");
 	REFUSED(markov_loss__burst(1, 2, &c, &e),

@@ -14,14 +14,14 @@
 #include <string.h>
 #include <sys/stat.h>
 
-static void refused(const char *name, int code, const char *words)
+static void refused(const char *name, int code, const char *message)
 {
 	struct error err = {0};
 
 	assert_int_equal(netns__open(name, &err), code);
 	assert_int_equal(err.code, code);
-	if (!strstr(err.msg, words))
-		fail_msg("expected `%s` in: %s", words, err.msg);
+	if (!strstr(err.msg, message))
+		fail_msg("expected `%s` in: %s", message, err.msg);
 	/* The error message is optional. */
 	assert_int_equal(netns__open(name, NULL), code);
 }

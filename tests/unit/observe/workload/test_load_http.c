@@ -6,7 +6,7 @@
 #include "start.h"
 #include "web.h"
 
-#define OK_ANSWER "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok"
+#define OK_RESPONSE "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok"
 #define MS NS_PER_MS
 
 /* --- a workload and its record --------------------------------------------------------------- */
@@ -111,7 +111,7 @@ static void all_are(const json_t *all, const char *outcome, const char *error)
 
 static void test_responses(void **state)
 {
-	struct web w = {.answer = OK_ANSWER};
+	struct web w = {.response = OK_RESPONSE};
 	struct http_header headers[] = {{.name = (char *)"X-Test", .value = (char *)"yes"}};
 	json_t *all, *o;
 	size_t i;
@@ -155,7 +155,7 @@ static void test_responses(void **state)
 /* Each client has a connection of its own. */
 static void test_connections(void **state)
 {
-	struct web w = {.answer = OK_ANSWER};
+	struct web w = {.response = OK_RESPONSE};
 
 	(void)state;
 	client.cfg.w.clients = 50;
@@ -167,7 +167,7 @@ static void test_connections(void **state)
 
 static void test_connection_per_attempt(void **state)
 {
-	struct web w = {.answer = OK_ANSWER};
+	struct web w = {.response = OK_RESPONSE};
 	json_t *all, *o;
 	size_t i;
 
@@ -186,7 +186,7 @@ static void test_connection_per_attempt(void **state)
  */
 static void test_reconnects(void **state)
 {
-	struct web w = {.behaviour = WEB_ONE_EACH, .answer = OK_ANSWER};
+	struct web w = {.behaviour = WEB_ONE_EACH, .response = OK_RESPONSE};
 	json_t *all, *o;
 	size_t i;
 
@@ -201,7 +201,7 @@ static void test_reconnects(void **state)
 /* If the connection closes after a request was sent, the same attempt does not resend it. */
 static void test_not_resent(void **state)
 {
-	struct web w = {.behaviour = WEB_LOSE, .answer = OK_ANSWER};
+	struct web w = {.behaviour = WEB_LOSE, .response = OK_RESPONSE};
 	json_t *all, *o;
 	size_t i;
 
@@ -220,7 +220,7 @@ static void test_not_resent(void **state)
 
 static void test_status(void **state)
 {
-	struct web w = {.answer = "HTTP/1.1 503 No\r\nContent-Length: 0\r\n\r\n"}, same = w;
+	struct web w = {.response = "HTTP/1.1 503 No\r\nContent-Length: 0\r\n\r\n"}, same = w;
 	json_t *all;
 
 	(void)state;
@@ -241,11 +241,11 @@ static void test_garbage(void **state)
 {
 	static const struct {
 		enum behaviour behaviour;
-		const char *answer, *outcome, *error;
+		const char *response, *outcome, *error;
 	} cases[] = {
-		{WEB_ANSWER, "\x01\x02 garbage \r\n\r\n\xff\xfe", "unknown", "malformed response"},
-		{WEB_ANSWER, "HTTP/1.1 banana\r\n\r\n", "unknown", "malformed response"},
-		{WEB_ANSWER, "HTTP/1.1 200 OK\r\nContent-Length: -7\r\n\r\n", "unknown",
+		{WEB_RESPOND, "\x01\x02 garbage \r\n\r\n\xff\xfe", "unknown", "malformed response"},
+		{WEB_RESPOND, "HTTP/1.1 banana\r\n\r\n", "unknown", "malformed response"},
+		{WEB_RESPOND, "HTTP/1.1 200 OK\r\nContent-Length: -7\r\n\r\n", "unknown",
 		 "malformed response"},
 		{WEB_HANG_UP, NULL, "unknown", "the server closed the connection"},
 		{WEB_ONE_EACH, "HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\nab", "unknown",
@@ -254,7 +254,7 @@ static void test_garbage(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-		struct web w = {.behaviour = cases[i].behaviour, .answer = cases[i].answer};
+		struct web w = {.behaviour = cases[i].behaviour, .response = cases[i].response};
 		json_t *all;
 
 		client.cfg.w.think_ns = MS;
@@ -272,13 +272,13 @@ static void test_timeouts(void **state)
 		"HTTP/1.1 200 OK\r\nContent-Length: 100000000\r\n\r\nabcdefgh";
 	static const struct {
 		enum behaviour behaviour;
-		const char *answer;
+		const char *response;
 	} cases[] = {
-		{WEB_SILENT, NULL}, {WEB_DRIP, "HTTP/1.1 200 OK\r\n\r\n"}, {WEB_ANSWER, endless}};
+		{WEB_SILENT, NULL}, {WEB_DRIP, "HTTP/1.1 200 OK\r\n\r\n"}, {WEB_RESPOND, endless}};
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-		struct web w = {.behaviour = cases[i].behaviour, .answer = cases[i].answer};
+		struct web w = {.behaviour = cases[i].behaviour, .response = cases[i].response};
 		json_t *all, *o;
 		size_t k;
 
@@ -338,7 +338,7 @@ static void test_stop(void **state)
 /* Killed clients may have unrecorded operations. The failure is still reported after the stop. */
 static void test_killed(void **state)
 {
-	struct web w = {.answer = OK_ANSWER};
+	struct web w = {.response = OK_RESPONSE};
 	struct load *l = NULL;
 	char command[64], how[64];
 
@@ -367,7 +367,7 @@ static void test_killed(void **state)
  */
 static void test_begin_together(void **state)
 {
-	struct web w = {.answer = OK_ANSWER};
+	struct web w = {.response = OK_RESPONSE};
 	struct load_instance instance_list[31];
 	struct load *l = NULL;
 
@@ -394,7 +394,7 @@ static void test_retries(void **state)
 
 	(void)state;
 	for (int policy = RETRY_NONE; policy <= RETRY_FULL_JITTER; policy++) {
-		struct web w = {.answer = "HTTP/1.1 500 Oh\r\nContent-Length: 0\r\n\r\n"};
+		struct web w = {.response = "HTTP/1.1 500 Oh\r\nContent-Length: 0\r\n\r\n"};
 		int64_t last = 0, intent = -1;
 		json_t *all, *o;
 		int attempt = 0;
@@ -425,7 +425,7 @@ static void test_retries(void **state)
 
 static void test_budget(void **state)
 {
-	struct web w = {.answer = "HTTP/1.1 500 Oh\r\nContent-Length: 0\r\n\r\n"};
+	struct web w = {.response = "HTTP/1.1 500 Oh\r\nContent-Length: 0\r\n\r\n"};
 	json_int_t intents = 0, retries = 0;
 	json_t *all, *o;
 	size_t i;

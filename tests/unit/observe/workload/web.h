@@ -24,18 +24,18 @@
 #define WEB_CONNECTIONS 256
 
 enum behaviour {
-	WEB_ANSWER,   /* responds to each request with `answer` */
+	WEB_RESPOND,  /* responds to each request with `response` */
 	WEB_SILENT,   /* reads requests and never responds */
 	WEB_HANG_UP,  /* reads a request and closes */
 	WEB_CLOSE,    /* closes at once */
-	WEB_DRIP,     /* sends `answer`, then one byte per poll, forever */
+	WEB_DRIP,     /* sends `response`, then one byte per poll, forever */
 	WEB_ONE_EACH, /* responds to one request per connection, then closes it */
 	WEB_LOSE,     /* closes the connection after reading every second request */
 };
 
 struct web {
 	enum behaviour behaviour;
-	const char *answer;
+	const char *response;
 	uint16_t port;
 	_Atomic int up, stop, accepted, most; /* most: the peak of concurrent connections */
 	unsigned int requests;
@@ -55,8 +55,8 @@ static inline bool web__serve(struct web *w, int fd)
 		snprintf(w->first, sizeof(w->first), "%.*s", (int)n, buf);
 	if (w->behaviour == WEB_LOSE && ++w->requests % 2 == 0)
 		return false;
-	if (w->behaviour == WEB_ANSWER || w->behaviour == WEB_ONE_EACH || w->behaviour == WEB_LOSE)
-		send(fd, w->answer, strlen(w->answer), MSG_NOSIGNAL);
+	if (w->behaviour == WEB_RESPOND || w->behaviour == WEB_ONE_EACH || w->behaviour == WEB_LOSE)
+		send(fd, w->response, strlen(w->response), MSG_NOSIGNAL);
 	return w->behaviour != WEB_HANG_UP && w->behaviour != WEB_ONE_EACH;
 }
 
@@ -72,7 +72,7 @@ static inline void web__accept(struct web *w, struct pollfd *p, int *n)
 		return;
 	}
 	if (w->behaviour == WEB_DRIP)
-		send(fd, w->answer, strlen(w->answer), MSG_NOSIGNAL);
+		send(fd, w->response, strlen(w->response), MSG_NOSIGNAL);
 	p[(*n)++] = (struct pollfd){.fd = fd, .events = POLLIN};
 	if (*n - 1 > w->most)
 		w->most = *n - 1;

@@ -18,7 +18,7 @@ static struct experiment *parse_spec(const char *rest)
 static void test_kinds(void **state)
 {
 	static const struct {
-		const char *text, *words;
+		const char *text, *described_as;
 	} cases[] = {
 		{KIND("PodChaos") "action: pod-kill, gracePeriod: 3}",
 		 "kill by deleting its pods on selected\n"},
@@ -41,15 +41,15 @@ static void test_kinds(void **state)
 	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct experiment *e = parse(cases[i].text);
-		char words[1024] = "", one[256];
+		char described_as[1024] = "", one[256];
 
 		for (size_t k = 0; k < e->n_faults; k++) {
-			strcat(words, fault__describe(&e->faults[k], one, sizeof(one)));
-			strcat(words, "\n");
+			strcat(described_as, fault__describe(&e->faults[k], one, sizeof(one)));
+			strcat(described_as, "\n");
 		}
-		if (strcmp(words, cases[i].words) != 0)
-			fail_msg("%s\nfound:    %s\nexpected: %s", cases[i].text, words,
-				 cases[i].words);
+		if (strcmp(described_as, cases[i].described_as) != 0)
+			fail_msg("%s\nfound:    %s\nexpected: %s", cases[i].text, described_as,
+				 cases[i].described_as);
 		experiment__free(e);
 	}
 }
@@ -60,13 +60,13 @@ static void test_peak(void **state)
 	struct experiment *e =
 		parse_spec("action: bandwidth, bandwidth: {rate: 1mbps, limit: 20000, "
 			   "buffer: 10000, peakrate: 16000000, minburst: 1600}");
-	char words[256];
+	char described_as[256];
 
 	(void)state;
 	assert_int_equal(e->n_faults, 2);
 	assert_string_equal(e->faults[1].name, "x-peak");
 	assert_string_equal(e->faults[1].from.names[0], "selected");
-	assert_string_equal(fault__describe(&e->faults[1], words, sizeof(words)),
+	assert_string_equal(fault__describe(&e->faults[1], described_as, sizeof(described_as)),
 			    "rate 16 Mbit/s burst 1600 B queue 1s");
 	experiment__free(e);
 }
@@ -75,7 +75,7 @@ static void test_peak(void **state)
 static void test_actions(void **state)
 {
 	static const struct {
-		const char *spec, *words;
+		const char *spec, *described_as;
 	} cases[] = {
 		{"action: delay, delay: {latency: 0.5ms}", "delay 500us"},
 		{"action: delay, delay: {latency: 1s500ms, jitter: 10ms, correlation: '25'}",
@@ -122,13 +122,13 @@ static void test_actions(void **state)
 	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct experiment *e = parse_spec(cases[i].spec);
-		char words[256];
+		char described_as[256];
 
 		assert_int_equal(e->n_faults, 1);
-		fault__describe(&e->faults[0], words, sizeof(words));
-		if (strcmp(words, cases[i].words) != 0)
-			fail_msg("%s\nfound:    %s\nexpected: %s", cases[i].spec, words,
-				 cases[i].words);
+		fault__describe(&e->faults[0], described_as, sizeof(described_as));
+		if (strcmp(described_as, cases[i].described_as) != 0)
+			fail_msg("%s\nfound:    %s\nexpected: %s", cases[i].spec, described_as,
+				 cases[i].described_as);
 		experiment__free(e);
 	}
 }
@@ -178,7 +178,7 @@ static void test_kill_is_short(void **state)
 static void test_selectors(void **state)
 {
 	static const struct {
-		const char *spec, *words;
+		const char *spec, *described_as;
 	} cases[] = {
 		{"mode: all, selector: {}", "pods:of default"},
 		{"mode: all, selector: {namespaces: [shop, b]}", "pods:of b,shop"},
@@ -202,17 +202,18 @@ static void test_selectors(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-		char text[512], words[256];
+		char text[512], described_as[256];
 		struct experiment *e;
 
 		snprintf(text, sizeof(text), META "spec: {action: partition, %s}\n", cases[i].spec);
 		e = parse(text);
 		assert_string_equal(e->endpoints[0].name, "selected");
 		assert_true(e->endpoints[0].selectors[0].query->no_host_network);
-		selector__describe(&e->endpoints[0].selectors[0], words, sizeof(words));
-		if (strcmp(words, cases[i].words) != 0)
-			fail_msg("%s\nfound:    %s\nexpected: %s", cases[i].spec, words,
-				 cases[i].words);
+		selector__describe(&e->endpoints[0].selectors[0], described_as,
+				   sizeof(described_as));
+		if (strcmp(described_as, cases[i].described_as) != 0)
+			fail_msg("%s\nfound:    %s\nexpected: %s", cases[i].spec, described_as,
+				 cases[i].described_as);
 		experiment__free(e);
 	}
 }
@@ -237,15 +238,16 @@ static void test_externals(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-		char text[256], words[256];
+		char text[256], described_as[256];
 		struct experiment *e;
 
 		snprintf(text, sizeof(text), "action: partition, externalTargets: ['%s']",
 			 cases[i][0]);
 		e = parse_spec(text);
 		assert_string_equal(e->endpoints[1].name, "external");
-		selector__describe(&e->endpoints[1].selectors[0], words, sizeof(words));
-		assert_string_equal(words, cases[i][1]);
+		selector__describe(&e->endpoints[1].selectors[0], described_as,
+				   sizeof(described_as));
+		assert_string_equal(described_as, cases[i][1]);
 		experiment__free(e);
 	}
 }

@@ -61,14 +61,14 @@ static inline void assert_param(struct chaos_param p, uint64_t from, uint64_t to
 	assert_int_equal(p.to, to);
 }
 
-static inline void refused(const struct fault *f, const char *file, const char *words)
+static inline void refused(const struct fault *f, const char *file, const char *message)
 {
 	struct compiled d = {0};
 	struct error err = {0};
 
 	assert_true(fault__compile(f, 42, file, &d.rule, &d.table, &err) < 0);
-	if (!strstr(err.msg, words))
-		fail_msg("expected `%s` in: %s", words, err.msg);
+	if (!strstr(err.msg, message))
+		fail_msg("expected `%s` in: %s", message, err.msg);
 	free(d.table);
 }
 

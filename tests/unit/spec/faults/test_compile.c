@@ -280,14 +280,14 @@ static void bad_table_reports_position(void **state)
 {
 	struct fault f = table_fault("own.dist");
 	_dir_ struct directory dir;
-	char words[256];
+	char message[256];
 
 	(void)state;
 	rundir__make(&dir, "1 2\n3 four\n");
-	snprintf(words, sizeof(words), "%s:9:5", dir.experiment);
-	refused(&f, dir.experiment, words);
-	snprintf(words, sizeof(words), "%s:2:3", dir.table);
-	refused(&f, dir.experiment, words);
+	snprintf(message, sizeof(message), "%s:9:5", dir.experiment);
+	refused(&f, dir.experiment, message);
+	snprintf(message, sizeof(message), "%s:2:3", dir.table);
+	refused(&f, dir.experiment, message);
 	f.delay.table_file = (char *)(uintptr_t) "none.dist";
 	refused(&f, dir.experiment, "none.dist");
 }

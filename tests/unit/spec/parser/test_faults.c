@@ -38,7 +38,7 @@ static struct experiment *parse(const char *fault)
 
 /* clang-format off */
 static const struct {
-	const char *fault, *words;
+	const char *fault, *description;
 } described[] = {
 	{"loss: 1%", "loss 1%"},
 	{"loss: {probability: 0.5%, correlation: 25%}", "loss 0.5% correlation 25%"},
@@ -103,7 +103,7 @@ static const struct {
 static const struct {
 	const char *fault;
 	int col;
-	const char *words;
+	const char *description;
 } refused[] = {
 	{"loss: {}", 7, "no value; expected one of probability, gemodel (or p, r, h, k), state, every, first"},
 	{"loss: {probability: 1%, every: 3}", 7, "several loss models; expected one of probability, gemodel (or p, r, h, k), state, every, first"},
@@ -216,16 +216,17 @@ static void test_described(void **state)
 
 		e = parse(described[i].fault);
 		fault__describe(&e->faults[0], buf, sizeof(buf));
-		if (strcmp(buf, described[i].words))
+		if (strcmp(buf, described[i].description))
 			fail_msg("%s\nis:       %s\nexpected: %s", described[i].fault, buf,
-				 described[i].words);
+				 described[i].description);
 		/* Nothing is written past the buffer, whatever its size. */
-		for (size_t size = 0; size < strlen(described[i].words); size++) {
+		for (size_t size = 0; size < strlen(described[i].description); size++) {
 			memset(buf, 'x', sizeof(buf));
 			fault__describe(&e->faults[0], buf, size);
 			assert_int_equal(buf[size], 'x');
 			if (size)
-				assert_int_equal(strncmp(buf, described[i].words, size - 1), 0);
+				assert_int_equal(strncmp(buf, described[i].description, size - 1),
+						 0);
 		}
 		experiment__free(e);
 	}
@@ -244,7 +245,7 @@ static void test_refused(void **state)
 
 		snprintf(text, sizeof(text), HEAD "%s}\n", refused[i].fault);
 		snprintf(expected, sizeof(expected), "f.yaml:7:%d: %s", COLUMN + refused[i].col,
-			 refused[i].words);
+			 refused[i].description);
 		r = experiment__parse("f.yaml", text, strlen(text), 1, &e, &err);
 		if (r != -EINVAL || strcmp(err.msg, expected))
 			wrong++, print_error("%s\nfound:    %s\nexpected: %s\n", refused[i].fault,
@@ -365,9 +366,9 @@ static void test_processes(void **state)
 		"  - {name: k, at: 1s, for: 2s, to: [n1, n2], kill: redis-server}\n"
 		"  - {name: p, after: {fault: k, ends: 2s}, to: n1, pause: true}\n"
 		"  - {name: r, after: {fault: p, begins: 0s, within: 9s}, to: n2, restart: {}}\n";
-	static const char *const words[][2] = {{"kill redis-server on n1,n2", NULL},
-					       {"pause on n1", "the end of k and 2s"},
-					       {"restart on n2", "the start of p"}};
+	static const char *const description[][2] = {{"kill redis-server on n1,n2", NULL},
+						     {"pause on n1", "the end of k and 2s"},
+						     {"restart on n2", "the start of p"}};
 	struct experiment *e = NULL;
 	struct error err = {0};
 	char buf[128];
@@ -378,10 +379,11 @@ static void test_processes(void **state)
 	for (size_t i = 0; i < 3; i++) {
 		const char *event;
 
-		assert_string_equal(fault__describe(&e->faults[i], buf, sizeof(buf)), words[i][0]);
+		assert_string_equal(fault__describe(&e->faults[i], buf, sizeof(buf)),
+				    description[i][0]);
 		event = fault__event(&e->faults[i], buf, sizeof(buf));
-		if (words[i][1])
-			assert_string_equal(event, words[i][1]);
+		if (description[i][1])
+			assert_string_equal(event, description[i][1]);
 		else
 			assert_null(event);
 	}

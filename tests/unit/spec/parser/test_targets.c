@@ -54,7 +54,7 @@ static void check_replays(const struct experiment *e, const char *text)
 static const struct {
 	const char *text;
 	enum selector_kind kind;
-	const char *value, *words;
+	const char *value, *description;
 } good[] = {
 	{"{process: etcd}", SELECTOR_PROCESS, "comm:etcd", "comm:etcd"},
 	{"{process: '12'}", SELECTOR_PROCESS, "comm:12", "comm:12"},
@@ -172,13 +172,14 @@ static void test_good(void **state)
 		struct error err = {0};
 		struct experiment *e = parse(good[i].text, &err);
 		const struct selector *s = e ? e->endpoints[A].selectors : NULL;
-		char words[256];
+		char description[256];
 
 		if (!e)
 			fail_msg("%s\n%s", good[i].text, err.msg);
 		assert_int_equal(s->kind, good[i].kind);
 		assert_string_equal(s->value, good[i].value);
-		assert_string_equal(selector__describe(s, words, sizeof(words)), good[i].words);
+		assert_string_equal(selector__describe(s, description, sizeof(description)),
+				    good[i].description);
 		assert_int_equal(!s->query, s->kind == SELECTOR_HOST || s->kind == SELECTOR_NODE ||
 						    (s->netns && !strcmp(s->netns, "n1")));
 		check_replays(e, good[i].text);

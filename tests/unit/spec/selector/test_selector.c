@@ -16,7 +16,7 @@ static void test_good(void **state)
 	static const struct {
 		const char *text;
 		enum selector_kind kind;
-		const char *value, *netns, *words;
+		const char *value, *netns, *description;
 	} cases[] = {
 		{"netns:n1", SELECTOR_NETNS, "n1", NULL, "netns:n1"},
 		{"netns:/proc/1/ns/net", SELECTOR_NETNS, "/proc/1/ns/net", NULL,
@@ -75,12 +75,13 @@ static void test_good(void **state)
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct selector s;
 		struct error err = {0};
-		char words[128];
+		char description[128];
 
 		if (selector__parse_short(cases[i].text, &s, &err))
 			fail_msg("%s: %s", cases[i].text, err.msg);
 		assert_int_equal(s.kind, cases[i].kind);
-		assert_string_equal(selector__describe(&s, words, sizeof(words)), cases[i].words);
+		assert_string_equal(selector__describe(&s, description, sizeof(description)),
+				    cases[i].description);
 		/* with the container's pod left out */
 		assert_string_equal(s.value, cases[i].value);
 		assert_int_equal(!s.query, s.kind == SELECTOR_HOST);

@@ -59,12 +59,12 @@ static void stop_injected(struct world *w)
 static void a_pod_gets_one_recovered_event(void **state)
 {
 	struct world *w = *state;
-	const char *told;
+	const char *event;
 
 	stop_injected(w);
-	told = strstr(w->events, "ChaosRecovered: NetworkChaos shop/cut has ended on this pod");
-	assert_non_null(told);
-	assert_null(strstr(told + 1, "ChaosRecovered"));
+	event = strstr(w->events, "ChaosRecovered: NetworkChaos shop/cut has ended on this pod");
+	assert_non_null(event);
+	assert_null(strstr(event + 1, "ChaosRecovered"));
 	assert_null(strstr(w->events, "ChaosInjected"));
 }
 

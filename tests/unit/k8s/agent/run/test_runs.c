@@ -194,8 +194,8 @@ static void write_dropped(struct world *w, int n)
 	json_decref(live);
 }
 
-/* Answer the patch of the status of n1. */
-static void answer_status_patch(struct world *w, json_t *obj)
+/* Respond to the patch of the status of n1. */
+static void respond_to_status_patch(struct world *w, json_t *obj)
 {
 	struct sent_request *a = expect(w, "PATCH", PATH "/status", "nodes");
 	json_t *meta = json_object_get(obj, "metadata");
@@ -217,24 +217,24 @@ static void counters_are_sent_less_often_with_more_nodes_and_time(void **state)
 	for (int i = 0; i < 10; i++) {
 		pass(w, 1 * NS_PER_S);
 		if (find(w, "PATCH", PATH, "nodes"))
-			answer_status_patch(w, obj);
+			respond_to_status_patch(w, obj);
 	}
 	write_dropped(w, 2);
 	pass(w, 1 * NS_PER_S);
-	answer_status_patch(w, obj);
+	respond_to_status_patch(w, obj);
 	write_dropped(w, 3);
 	pass(w, 3 * NS_PER_S);
 	assert_null(find(w, "PATCH", PATH, "nodes"));
 	pass(w, 1 * NS_PER_S);
-	answer_status_patch(w, obj);
+	respond_to_status_patch(w, obj);
 	write_dropped(w, 4);
 	pass(w, 6 * NS_PER_S);
-	answer_status_patch(w, obj);
+	respond_to_status_patch(w, obj);
 	write_dropped(w, 5);
 	pass(w, 4 * NS_PER_S);
 	assert_null(find(w, "PATCH", PATH, "nodes"));
 	pass(w, 2 * NS_PER_S);
-	answer_status_patch(w, obj);
+	respond_to_status_patch(w, obj);
 	json_decref(obj);
 }
 

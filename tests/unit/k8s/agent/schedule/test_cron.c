@@ -152,26 +152,26 @@ static void draw_item(struct rng *r, unsigned int lo, unsigned int hi, struct dr
 	unsigned int step = 1 + below(r, 9), form = below(r, 10);
 	size_t n = strlen(f->text);
 	char *at = f->text + n;
-	size_t room = sizeof(f->text) - n;
+	size_t size = sizeof(f->text) - n;
 
 	if (form < 3) {
-		snprintf(at, room, "*");
+		snprintf(at, size, "*");
 		a = lo, b = hi, step = 1;
 		f->star = true;
 	} else if (form == 3) {
-		snprintf(at, room, "*/%u", step);
+		snprintf(at, size, "*/%u", step);
 		a = lo, b = hi;
 		f->star |= step == 1;
 	} else if (form == 4) {
-		snprintf(at, room, "%u/%u", a, step);
+		snprintf(at, size, "%u/%u", a, step);
 		b = hi;
 	} else if (form == 5) {
-		snprintf(at, room, "%u-%u/%u", a, b, step);
+		snprintf(at, size, "%u-%u/%u", a, b, step);
 	} else if (form == 6) {
-		snprintf(at, room, "%u-%u", a, b);
+		snprintf(at, size, "%u-%u", a, b);
 		step = 1;
 	} else {
-		snprintf(at, room, "%u", a);
+		snprintf(at, size, "%u", a);
 		b = a;
 	}
 	for (unsigned int v = lo; v <= hi; v++)

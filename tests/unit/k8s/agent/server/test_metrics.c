@@ -78,10 +78,10 @@ static double value_of(struct metrics *m, const char *want)
 {
 	size_t len = 0;
 	_cleanup_free_ char *text = metrics__text(m, &len), *all = NULL;
-	char family[128] = "", type[16] = "", told[8192] = " ";
+	char family[128] = "", type[16] = "", declared[8192] = " ";
 	double found = NAN;
-	size_t room = 0;
-	FILE *seen = open_memstream(&all, &room);
+	size_t size = 0;
+	FILE *seen = open_memstream(&all, &size);
 
 	assert_non_null(text);
 	assert_int_equal(strlen(text), len);
@@ -100,8 +100,8 @@ static double value_of(struct metrics *m, const char *want)
 			assert_null(strchr(help, '\\'));
 			assert_in_range(snprintf(name, sizeof(name), " %s ", family), 3,
 					sizeof(name) - 1);
-			assert_null(strstr(told, name)); /* each family once, in one piece */
-			strcat(told, name + 1);
+			assert_null(strstr(declared, name)); /* each family once, in one piece */
+			strcat(declared, name + 1);
 			type[0] = 0;
 			continue;
 		}

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* scene.h: a fixture with the records of several nodes, and their merged history. */
-#ifndef TESTS_REPORT_SCENE_H
-#define TESTS_REPORT_SCENE_H
+/* fixture.h: a fixture with the records of several nodes, and their merged history. */
+#ifndef TESTS_REPORT_FIXTURE_H
+#define TESTS_REPORT_FIXTURE_H
 
 #include "record/merge/merge.h"
 #include "record/reader/history.h"
@@ -11,7 +11,7 @@
 
 #define FILES_MAX 8
 
-struct scene {
+struct fixture {
 	char dir[64];
 	char *paths[FILES_MAX];
 	size_t n;
@@ -19,15 +19,15 @@ struct scene {
 	struct error err;
 };
 
-static inline void scene__open(struct scene *s)
+static inline void fixture__open(struct fixture *s)
 {
-	*s = (struct scene){0};
+	*s = (struct fixture){0};
 	snprintf(s->dir, sizeof(s->dir), "/tmp/test_merge.XXXXXX");
 	assert_non_null(mkdtemp(s->dir));
 	assert_true(asprintf(&s->out, "%s/events.jsonl", s->dir) > 0);
 }
 
-static inline void scene__close(struct scene *s)
+static inline void fixture__close(struct fixture *s)
 {
 	for (size_t i = 0; i < s->n; i++) {
 		unlink(s->paths[i]);
@@ -39,7 +39,7 @@ static inline void scene__close(struct scene *s)
 }
 
 /* Save the first @len bytes of the events as a separate file. */
-static inline void scene__bytes(struct scene *s, const char *text, size_t len)
+static inline void fixture__bytes(struct fixture *s, const char *text, size_t len)
 {
 	_cleanup_fclose_ FILE *f = NULL;
 
@@ -52,17 +52,17 @@ static inline void scene__bytes(struct scene *s, const char *text, size_t len)
 }
 
 /* Save the events as a file, and clear them. */
-static inline void scene__take(struct scene *s, struct ev_record *e)
+static inline void fixture__take(struct fixture *s, struct ev_record *e)
 {
 	fclose(e->f);
-	scene__bytes(s, e->text, e->len);
+	fixture__bytes(s, e->text, e->len);
 	free(e->text);
 }
 
 /*
  * Merge the files without overriding nodes or clocks. Returns 0, or a negative errno with s->err.
  */
-static inline int scene__try(struct scene *s)
+static inline int fixture__try(struct fixture *s)
 {
 	struct merge_input parts[FILES_MAX];
 
@@ -72,11 +72,11 @@ static inline int scene__try(struct scene *s)
 	return record__merge(parts, s->n, NULL, s->out, &s->err);
 }
 
-static inline struct history *scene__merge(struct scene *s)
+static inline struct history *fixture__merge(struct fixture *s)
 {
 	struct history *h = NULL;
 
-	if (scene__try(s))
+	if (fixture__try(s))
 		fail_msg("%s", s->err.msg);
 	if (history__load(s->dir, &h, &s->err))
 		fail_msg("%s", s->err.msg);
