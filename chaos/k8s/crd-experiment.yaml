@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# Experiments: the same file that `chaos run` takes. What has two forms there (100ms or {latency: 100ms}) has no type
-# here, only the bounds of each form; the agents look at all of it again, and refuse with the field's path and a reason.
+# Experiments: the same file that `chaos run` takes. A field with two forms (100ms or {latency: 100ms}) has no type
+# here, only the bounds of each form; the agents validate the spec again, and refuse it with the field's path and a reason.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata: {name: experiments.netchaos.dev}
@@ -4336,7 +4336,7 @@ spec:
             status:
               description: Written by the agents.
               type: object
-              # Else the server notes for each field who has written it: that takes it longer than all else.
+              # Otherwise the API server tracks the manager of each field (managedFields), which dominates the cost of a write.
               x-kubernetes-map-type: atomic
               properties:
                 phase: {type: string, enum: [Pending, Running, Paused, Interrupted, Finished, Failed, Refused, Stopped]}

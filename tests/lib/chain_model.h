@@ -37,7 +37,7 @@ static inline void markov_loss__square(double m[MARKOV_STATES][MARKOV_STATES], u
  * aperiodic, so the powers of its matrix converge. 2^64 steps are enough for the rarest transition,
  * whose probability is 2^-32. Absorbing states are handled too.
  */
-static inline void markov_loss__shares(const struct markov_loss *c, double ret[MARKOV_STATES])
+static inline void markov_loss__stationary(const struct markov_loss *c, double ret[MARKOV_STATES])
 {
 	double m[MARKOV_STATES][MARKOV_STATES] = {0};
 
@@ -54,7 +54,7 @@ static inline double markov_loss__ratio(const struct markov_loss *c)
 {
 	double w[MARKOV_STATES], ratio = 0;
 
-	markov_loss__shares(c, w);
+	markov_loss__stationary(c, w);
 	for (unsigned int i = 0; i < c->n; i++)
 		ratio += w[i] * c->loss[i];
 	return ratio;
@@ -68,7 +68,7 @@ static inline double markov_loss__pairs(const struct markov_loss *c, int again)
 {
 	double w[MARKOV_STATES], fraction = 0;
 
-	markov_loss__shares(c, w);
+	markov_loss__stationary(c, w);
 	for (unsigned int i = 0; i < c->n; i++)
 		for (unsigned int j = 0; j < c->n; j++)
 			fraction += w[i] * c->loss[i] * c->transition[i][j] *

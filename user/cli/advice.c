@@ -14,7 +14,7 @@ static bool in_container(void)
 }
 
 /* If the bounding set has the capabilities, becoming root is enough, also in a container. */
-static bool root_would_do(void)
+static bool root_is_sufficient(void)
 {
 	return geteuid() != 0 && prctl(PR_CAPBSET_READ, CAP_NET_ADMIN) == 1 &&
 	       prctl(PR_CAPBSET_READ, CAP_SYS_ADMIN) == 1;
@@ -38,7 +38,7 @@ const char *cli__privilege_advice(void)
 {
 	if (privilege__in_user_namespace())
 		return "start the container as root (`sudo podman`, or Docker's system daemon), or run `sudo chaos` on the host";
-	if (root_would_do())
+	if (root_is_sufficient())
 		return how_to_become_root();
 	if (getenv("KUBERNETES_SERVICE_HOST"))
 		return "in a pod, use the agents with `chaos run --kubeconfig FILE`, or add NET_ADMIN, SYS_ADMIN and SYS_PTRACE to securityContext.capabilities and run as user 0";

@@ -62,7 +62,7 @@ static const struct field_spec fault_plan[] = {
 	{"waits_for", STRING, .help = "The event that triggers it; it then has no planned windows."},
 	{"processes_of", ARRAY(NODE), .help = "The nodes whose processes it affects."},
 	{"filtered", BOOL, .help = "It affects only the packets that its `match` selects."},
-	{"match", STRING, SINCE(2), .help = "Its `match`, for people: `tcp port 6379`."},
+	{"match", STRING, SINCE(2), .help = "Its `match` as text: `tcp port 6379`."},
 	{"written_as", STRING,
 	 .help = "The fault in the experiment file, if several recorded faults stand for it."},
 	{0},
@@ -311,7 +311,7 @@ static const struct field_spec final[] = {
 	{"negative_total", INT(-HISTORY_N_MAX, -1), SINCE(2),
 	 .help = "The total of a bank, if it is below zero. `values` is then empty."},
 	{"no_replica", BOOL, SINCE(2),
-	 .help = "The read failed because the node is gone or rejects reads, not for want of a response."},
+	 .help = "The read failed because the node is gone or rejects reads, not because of a timeout."},
 	{0},
 };
 
@@ -590,7 +590,7 @@ static const struct field_spec node[] = {
 	{"event", ONE_OF("started", "ready", "exited", "ended", "gone"), REQUIRED,
 	 .help = "What happened; a command has `exited` by itself, or was `ended` by a fault."},
 	{"command", STRING, .help = "The command that is no longer running."},
-	{"status", STRING, .help = "Its exit status, in words."},
+	{"status", STRING, .help = "Its exit status as text."},
 	{0},
 };
 
@@ -715,7 +715,7 @@ const struct event_spec event_specs[EVENT_TYPES] = {
 	 .help = "A gratuitous ARP or an unsolicited neighbour advertisement moved an address."},
 	[EVENT_LOG] = {"log", log_line, SINCE(2), .frequent = true,
 	 .help = "A line of a log, at the time at which it was read. The verdict does not depend on it."},
-	[EVENT_NOTE] = {"note", note, .help = "A message for people. The verdict does not depend on it."},
+	[EVENT_NOTE] = {"note", note, .help = "A human-readable message. The verdict does not depend on it."},
 	[EVENT_GUARD] = {"guard", guard, .help = "A guard fired, and the run is aborted."},
 	[EVENT_END] = {"end", end, .help = "The last event. A record without it is from a run that crashed or is not over."},
 };

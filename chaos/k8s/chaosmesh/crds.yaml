@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# The kinds of Chaos Mesh that the agents take, with what they accept of them. Anything else is refused by the API server,
+# The kinds of Chaos Mesh that the agents run, with the fields that they support. Anything else is refused by the API server,
 # or by the agents with the field's path and a reason.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition

@@ -60,11 +60,11 @@ static void faults_are_summed(void **state)
 /* ---- one record, distributed over nodes ---- */
 
 /* One line of the whole, and the node that has it. */
-struct deal {
+struct split_record {
 	struct ev_record all, of[3];
 };
 
-static void deal__run(struct deal *d)
+static void split_record__run(struct split_record *d)
 {
 	static const char *const names[] = {"a", "b", "c"};
 
@@ -81,7 +81,7 @@ static void deal__run(struct deal *d)
 	} while (0)
 
 /* The claims and writes of n1 (on a) and n2 (on b). c only takes part. */
-static void deal__life(struct deal *d)
+static void split_record__events(struct split_record *d)
 {
 	for (int i = 0; i < 3; i++) {
 		ev__phase(&d->of[i], 0, "baseline");
@@ -139,12 +139,12 @@ static void split_and_merge_round_trip(void **state)
 	_cleanup_(cleanup_history) struct history *h = NULL;
 	_cleanup_json_ json_t *x = NULL, *y = NULL, *lanes = NULL;
 	struct fixture s;
-	struct deal d;
+	struct split_record d;
 
 	(void)state;
 	fixture__open(&s);
-	deal__run(&d);
-	deal__life(&d);
+	split_record__run(&d);
+	split_record__events(&d);
 	for (int i = 0; i < 3; i++)
 		fixture__take(&s, &d.of[i]);
 	h = fixture__merge(&s);
@@ -166,11 +166,11 @@ static void split_and_merge_round_trip(void **state)
 static void truncated_anywhere(void **state)
 {
 	struct rng rng = rng__fork(7, 0);
-	struct deal d;
+	struct split_record d;
 
 	(void)state;
-	deal__run(&d);
-	deal__life(&d);
+	split_record__run(&d);
+	split_record__events(&d);
 	for (int i = 0; i < 3; i++)
 		fclose(d.of[i].f);
 	fclose(d.all.f);

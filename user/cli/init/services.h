@@ -13,7 +13,7 @@ enum { SERVICE_PORTS_MAX = 8 };
 
 /* A server that is recognized by its program or its port, and is not the application itself. */
 struct known_server {
-	const char *name;  /* for people: "PostgreSQL" */
+	const char *name;  /* display name: "PostgreSQL" */
 	const char *comms; /* separated by spaces */
 	uint16_t port;
 	const char *workload; /* `system` and `check` of clients that need no login, or NULL */

@@ -199,7 +199,7 @@ static void on_tick(void *arg, const json_t *status)
  * Stops the earlier runs of `chaos inject` that have the name of @e, whose run @id is already active.
  * Of two runs that replace a third at the same time, the later one remains.
  */
-static int stop_namesakes(const struct experiment *e, const char *id)
+static int stop_runs_of_same_name(const struct experiment *e, const char *id)
 {
 	struct registry_entry *list = NULL;
 	size_t n = 0, own = 0;
@@ -252,7 +252,7 @@ int inject__detach(const struct experiment *e, struct run_options *opts,
 	if (n > 0) {
 		id[n - 1] = '\0'; /* the newline */
 		printf("%s\n", how->named ? e->name : id);
-		return how->named ? stop_namesakes(e, id) : EXIT_PASS;
+		return how->named ? stop_runs_of_same_name(e, id) : EXIT_PASS;
 	}
 	/* The run ended before its fault became active, and has printed the reason. */
 	if (waitpid(pid, &status, 0) != pid || !WIFEXITED(status))

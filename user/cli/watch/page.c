@@ -270,7 +270,7 @@ static size_t natural_width(const struct page_printer *g, const struct column *c
 }
 
 /* Narrow the name columns, widest first, until the table fits. */
-static void squeeze(struct column_layout *l, size_t width)
+static void shrink_columns(struct column_layout *l, size_t width)
 {
 	enum { MIN_WIDTH = 3 };
 
@@ -304,7 +304,7 @@ static void lay_out(const struct page_printer *g, size_t from, size_t to, struct
 	while (g->p->width && total(l) > g->p->width && drop_column(l))
 		;
 	if (g->p->width)
-		squeeze(l, g->p->width);
+		shrink_columns(l, g->p->width);
 	for (size_t i = 0; i < l->n; i++)
 		want[i] = natural_width(g, l->v[i], from, to);
 	capacity = g->p->width ? g->p->width : SIZE_MAX;

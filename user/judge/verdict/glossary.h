@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* glossary.h: the table of metrics for people and for programs: `chaos help`, and the report. */
+/* glossary.h: the table of metrics as text and as JSON: `chaos help`, and the report. */
 #ifndef CHAOS_VERDICT_GLOSSARY_H
 #define CHAOS_VERDICT_GLOSSARY_H
 

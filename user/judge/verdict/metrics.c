@@ -558,7 +558,7 @@ static struct metric_value probe_gaps(const struct metric_at *at)
 	return count(h->end.probe_gaps == HISTORY_NONE ? (int64_t)h->n_gaps : h->end.probe_gaps);
 }
 
-static struct metric_value held_up(const struct metric_at *at)
+static struct metric_value probe_delay(const struct metric_at *at)
 {
 	return metric_value__of(at->a->h->end.sched_delay_ns, UNIT_MS);
 }
@@ -1682,7 +1682,7 @@ const struct metric metric_table[] = {
 	{RECORDER("late_bins", late_bins), .help = "Traffic intervals that were read late."},
 	{RECORDER("unnamed_flows", unnamed_flows),
 	 .help = "Flows without a known process or service."},
-	{RECORDER("held_up_ms", held_up), .unit = UNIT_MS,
+	{RECORDER("held_up_ms", probe_delay), .unit = UNIT_MS,
 	 .help = "Longest delay of a role probe because `chaos` got no CPU time."},
 
 	{.path = "cluster.clock_epsilon_ms",

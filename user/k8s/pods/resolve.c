@@ -235,7 +235,7 @@ static bool is_impaired(const struct experiment *e, const struct endpoint *ep)
  * True if all faults on packets are between selected pods. They would then not affect the checks of
  * another pod. So a selected pod gets the same results if its checks are exempt from the faults.
  */
-static bool spares_other_pods(const struct experiment *e)
+static bool affects_only_selected_pods(const struct experiment *e)
 {
 	for (const struct fault *f = e->faults; f < e->faults + e->n_faults; f++)
 		if (f->internal)
@@ -270,7 +270,7 @@ static int pick_now(struct resolver *r, const struct endpoint *ep, const struct 
 				resolve__path(ep, s));
 	qsort(c->v, n, sizeof(*c->v), by_rank);
 	if (c->v[0].selected && sends_checks(r->o, ep->name) &&
-	    (c->v[0].impaired || !spares_other_pods(r->o->e)))
+	    (c->v[0].impaired || !affects_only_selected_pods(r->o->e)))
 		return err__set(
 			r->err, -EINVAL,
 			"spec.templates: a StatusCheck needs a pod to send it, but the faults would affect the check in all pods of their namespaces; expected one more running pod there, without hostNetwork");
@@ -384,7 +384,8 @@ static json_t *member(const struct resolver *r, const struct endpoint *ep,
 
 	if (here && needs_containers(r->o->e, ep))
 		json_object_set_new(m, "containers", containers_of(r, c->pod));
-	if (r->selected[c->at] && sends_checks(r->o, ep->name) && spares_other_pods(r->o->e))
+	if (r->selected[c->at] && sends_checks(r->o, ep->name) &&
+	    affects_only_selected_pods(r->o->e))
 		json_object_set_new(m, "exempt_ports", json_true());
 	return m;
 }

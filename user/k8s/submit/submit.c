@@ -502,7 +502,7 @@ static int open_client(struct submit_client *sc, const char *file, struct kube_c
 	if (opts->out && !access(opts->out, F_OK))
 		return err__set(
 			err, -EINVAL,
-			"run directory `%s` exists already; a record is never written over: choose another with --out, or move it away",
+			"run directory `%s` exists already; a record is never overwritten: choose another with --out, or move it away",
 			opts->out);
 	return kube__open(c, &sc->k, err);
 }

@@ -175,7 +175,7 @@ static void missing_and_host_network_pods(void **state)
 	one__close(&o);
 }
 
-static void take_news(void *arg, const struct member_change *changes_from)
+static void on_change(void *arg, const struct member_change *changes_from)
 {
 	struct members_fixture *o = arg;
 	size_t n = strlen(o->changes_from);
@@ -193,7 +193,7 @@ static const char *changes_from(struct members_fixture *o, const char *text)
 	o->changes_from[0] = 0;
 	assert_true(members_file__drain(o->sel->members));
 	assert_int_equal(members_file__reload(o->sel->members, &o->err), 1);
-	assert_int_equal(selection__update(o->sel, NULL, take_news, o, &changed, &o->err), 0);
+	assert_int_equal(selection__update(o->sel, NULL, on_change, o, &changed, &o->err), 0);
 	assert_int_equal(changed, o->changes_from[0] != 0);
 	return o->changes_from;
 }
@@ -234,7 +234,7 @@ static void changes_are_applied(void **state)
 	process(f, 60, 1, "0::/ck-1-n1/kubepods/pod" UID_(6) "/" ID_D "\n", NETNS(6));
 	assert_int_equal(selection__snapshot(o.sel, f->root, &s, &o.err), 0);
 	o.changes_from[0] = 0;
-	assert_int_equal(selection__update(o.sel, &s, take_news, &o, &changed, &o.err), 0);
+	assert_int_equal(selection__update(o.sel, &s, on_change, &o, &changed, &o.err), 0);
 	assert_string_equal(o.changes_from, "joined web/d");
 	one__close(&o);
 }

@@ -33,7 +33,7 @@ static int in_child(int (*f)(void))
 	return WIFEXITED(status) ? WEXITSTATUS(status) : -1;
 }
 
-static int give_all_up(void)
+static int drop_all(void)
 {
 	if (privilege__drop(0) || privilege__effective())
 		return 1;
@@ -57,7 +57,7 @@ static int keep_one(void)
 	return 0;
 }
 
-static int put_aside(void)
+static int drop_temporarily(void)
 {
 	const uint64_t had = privilege__effective();
 
@@ -142,7 +142,7 @@ static int begin(void)
 static void test_drop(void **state)
 {
 	(void)state;
-	assert_int_equal(in_child(give_all_up), 0);
+	assert_int_equal(in_child(drop_all), 0);
 	assert_int_equal(in_child(keep_one), 0);
 	assert_int_equal(in_child(limit_runner), 0);
 	assert_int_equal(in_child(begin), 0);
@@ -153,7 +153,7 @@ static void test_drop(void **state)
 static void test_temporary_drop(void **state)
 {
 	(void)state;
-	assert_int_equal(in_child(put_aside), 0);
+	assert_int_equal(in_child(drop_temporarily), 0);
 }
 
 static int stands_for(void)

@@ -26,7 +26,7 @@ static enum bpf_tc_attach_point attach_point(int direction)
 }
 
 /* A missing clsact qdisc or device is not an error. */
-static int unless_gone(int r)
+static int ignore_missing(int r)
 {
 	return r == -ENOENT || r == -ENODEV || r == -EINVAL ? 0 : r;
 }
@@ -104,7 +104,7 @@ static int tc__filters(int ifindex, int direction, struct tc_filters *ret)
 	r = dump(RTM_GETTFILTER, &tcm, tc_filters__on_message, ret);
 	if (r)
 		tc_filters__reset(ret);
-	return unless_gone(r);
+	return ignore_missing(r);
 }
 
 int tc_clsacts__on_message(const struct nlmsghdr *h, void *data)
@@ -285,7 +285,7 @@ int tc__detach(int ifindex, int direction, const struct tc_filter_id *filter)
 		opts.prog_id = 0;
 		r = bpf_tc_detach(&hook, &opts);
 	}
-	return unless_gone(r);
+	return ignore_missing(r);
 }
 
 int tc__remove(int ifindex, tc_which_fn *which, void *arg, unsigned int *removed, bool *ret_created)
@@ -333,5 +333,5 @@ int tc__drop_empty_clsact(int ifindex)
 	}
 	if (n)
 		return 0;
-	return unless_gone(bpf_tc_hook_destroy(&hook));
+	return ignore_missing(bpf_tc_hook_destroy(&hook));
 }

@@ -118,7 +118,7 @@ static int put_process(int fd, const struct owner_process *p, uint64_t flags)
  * Removes the owner of a process. If it is still running, its entry gets owner 0, which its sockets
  * then pick up. If it has exited, the entry is deleted and its sockets keep their owner.
  */
-static int disown_process(int fd, const struct owner_process *p, uint32_t old_owner)
+static int clear_process_owner(int fd, const struct owner_process *p, uint32_t old_owner)
 {
 	uint32_t key = (uint32_t)p->pid;
 
@@ -149,7 +149,7 @@ static int change_processes(int fd, const struct map_snapshot *snapshot,
 		if (entry->fork_ns > as_of_ns || entry->inherited_owner == CHAOS_PROCESS_EXITED)
 			continue;
 		if (!p)
-			failed = disown_process(fd, &want, entry->owner);
+			failed = clear_process_owner(fd, &want, entry->owner);
 		else if (entry->owner != p->owner || entry->inherited_owner != p->inherited_owner)
 			failed = put_process(fd, p, BPF_EXIST);
 		else

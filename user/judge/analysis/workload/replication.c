@@ -72,7 +72,7 @@ struct ack {
 };
 
 /* Returns the acknowledged writes that any final read lacks, in the order of time. */
-static struct ack *lacked_writes(const struct history *h, int workload, size_t *ret_n)
+static struct ack *missing_acks(const struct history *h, int workload, size_t *ret_n)
 {
 	_cleanup_(range_set__free) struct range_set always = {0};
 	const struct history_final *previous = NULL;
@@ -115,7 +115,7 @@ static void add_final_reads(const struct history *h, int workload, const struct 
 			    struct observations *ret)
 {
 	size_t n;
-	_cleanup_free_ struct ack *lacked = lacked_writes(h, workload, &n);
+	_cleanup_free_ struct ack *lacked = missing_acks(h, workload, &n);
 
 	for (size_t i = 0; i < h->n_finals; i++) {
 		const struct history_final *f = &h->finals[i];

@@ -125,7 +125,7 @@ static size_t saw_newer(const struct sessions *s, size_t read, size_t last)
 										       : NO_OP;
 }
 
-static void see(struct sessions *s, size_t i)
+static void mark_seen(struct sessions *s, size_t i)
 {
 	struct session_op *write = &s->v[s->v[i].write];
 	size_t *newest = &s->v[write->first].newest;
@@ -166,7 +166,7 @@ void session__check(const struct check_op *ops, size_t n, struct key_result *ret
 		} else if (reads && saw_newer(&s, i, last) != NO_OP) {
 			report(&s, i, saw_newer(&s, i, last), ret);
 		} else if (s.v[i].write != NO_OP && ops[i].complete_ns != T_INF) {
-			see(&s, i);
+			mark_seen(&s, i);
 			last = i;
 		}
 	}

@@ -909,7 +909,7 @@ static void release_finalizer(struct agent_run *r)
  * Returns true if the object must not start. Its status is not written either, because that is the
  * record of another controller, which may still be running.
  */
-static bool leave_alone(struct agent_run *r)
+static bool must_ignore(struct agent_run *r)
 {
 	const struct runs_config *c = &r->runs->c;
 	const int64_t installed_ns = c->ops->installed_at(c->arg);
@@ -957,7 +957,7 @@ static void reconcile(struct agent_run *r)
 	r->object.dirty = false;
 	r->object.due_ns = INT64_MAX;
 	release_finalizer(r);
-	if (is_unselected(r) && leave_alone(r)) {
+	if (is_unselected(r) && must_ignore(r)) {
 		run_object__requeue_retries(&r->object);
 		return;
 	}

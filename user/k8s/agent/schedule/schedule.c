@@ -374,7 +374,7 @@ static bool may_start(struct agent_schedule *x, const struct owned_objects *m, i
 	return !m->active || !strcmp(json__text(spec, "concurrencyPolicy", ""), "Allow");
 }
 
-static bool leave_alone(struct agent_schedule *x)
+static bool must_ignore(struct agent_schedule *x)
 {
 	const int64_t installed_ns = x->all->c.ops->installed_at(x->all->c.arg);
 	const char *reason;
@@ -396,7 +396,7 @@ static void step(struct agent_schedule *x, const struct runs *runs)
 	int64_t real_ns = x->all->c.ops->api->realtime(x->all->c.arg), base, at_s, next;
 
 	x->due_ns = now_ns(x->all) + 60 * NS_PER_S;
-	if (leave_alone(x))
+	if (must_ignore(x))
 		return;
 	read_spec(x);
 	report_refusal(x);
