@@ -151,6 +151,35 @@ static void killed_and_started_again(void **state)
 	fixture__close(&s);
 }
 
+/* A fault that follows a role returns within one occurrence, and is not active in between. */
+static void armed_twice(void **state)
+{
+	static const int64_t windows_ms[][2] = {{3000, 5010}, {20000, 25010}};
+	_cleanup_(cleanup_history) struct history *h = NULL;
+	struct scene s;
+
+	(void)state;
+	scene__open(&s);
+	for (int i = 0; i < 2; i++) {
+		struct ev_record e;
+
+		run_of(&e, i ? "b" : "a", "");
+		ev__armed(&e, "cut", 3000 + 10 * i);
+		ev__cleared(&e, "cut", 5000 + 10 * i, 4);
+		ev__armed(&e, "cut", 20000 + 10 * i);
+		ev__cleared(&e, "cut", 25000 + 10 * i, 6);
+		ev__end(&e, 30000, "complete", 0);
+		scene__take(&s, &e);
+	}
+	h = scene__merge(&s);
+	assert_int_equal(h->faults[0].actual.n, ARRAY_SIZE(windows_ms));
+	for (size_t i = 0; i < ARRAY_SIZE(windows_ms); i++) {
+		assert_int_equal(h->faults[0].actual.v[i].start_ns, windows_ms[i][0] * NS_PER_MS);
+		assert_int_equal(h->faults[0].actual.v[i].end_ns, windows_ms[i][1] * NS_PER_MS);
+	}
+	scene__close(&s);
+}
+
 /* The next agent has taken over the faults, with their counts. */
 static void killed_and_taken_over(void **state)
 {
@@ -250,6 +279,7 @@ int main(void)
 		cmocka_unit_test(claims_of_two_clocks),
 		cmocka_unit_test(extreme_clock_offset),
 		cmocka_unit_test(killed_and_started_again),
+		cmocka_unit_test(armed_twice),
 		cmocka_unit_test(killed_and_taken_over),
 		cmocka_unit_test(an_armed_fault_ends_with_its_process),
 		cmocka_unit_test(a_node_is_missing),

@@ -48,7 +48,11 @@ struct merge_segment {
 /* One occurrence of a fault, over all segments. */
 struct merged_occurrence {
 	int64_t armed_ns, hit_ns, cleared_ns;
-	uint32_t pending; /* segments that have not cleared it yet */
+	uint32_t pending; /* how often segments have yet to clear it */
+	uint32_t active;  /* segments in which it is armed now */
+	const struct merge_segment *armed_by;
+	/* A segment arms it more than once, as when it follows a role, so it has several windows. */
+	bool repeats;
 	bool armed_written, hit_written;
 };
 
@@ -257,8 +261,11 @@ static int scan_fault(struct merge *m, struct merge_segment *seg)
 	switch ((enum fault_event)event__enum(&seg->in, "event")) {
 	case FAULT_ARMED:
 		x->armed_ns = seg->in.t_ns < x->armed_ns ? seg->in.t_ns : x->armed_ns;
-		if (seg->open[fault] != (int64_t)i)
+		if (seg->open[fault] != (int64_t)i) {
 			x->pending++;
+			x->repeats |= x->armed_by == seg;
+		}
+		x->armed_by = seg;
 		seg->open[fault] = (int64_t)i;
 		return 0;
 	case FAULT_FIRST_HIT:
@@ -319,13 +326,22 @@ static int emit_cleared(struct merge *m, size_t fault, size_t i)
 	return emit_event(m, EVENT_FAULT, m->faults[fault].v[i].cleared_ns, o);
 }
 
-static int clear_on_segment(struct merge *m, size_t fault, size_t i)
+static int clear_on_segment(struct merge *m, struct merge_segment *seg, size_t fault, size_t i,
+			    int64_t t_ns)
 {
 	struct merged_occurrence *x = &m->faults[fault].v[i];
 
 	if (x->pending)
 		x->pending--;
-	return x->pending ? 0 : emit_cleared(m, fault, i);
+	if (x->active && seg->open[fault] == (int64_t)i)
+		x->active--;
+	seg->open[fault] = -1;
+	if (t_ns > x->cleared_ns)
+		x->cleared_ns = t_ns;
+	if (x->repeats ? x->active : x->pending)
+		return 0;
+	x->armed_written = x->hit_written = false;
+	return emit_cleared(m, fault, i);
 }
 
 static int emit_fault(struct merge *m, struct merge_segment *seg)
@@ -338,23 +354,27 @@ static int emit_fault(struct merge *m, struct merge_segment *seg)
 		return m->err->code;
 	switch ((enum fault_event)event__enum(&seg->in, "event")) {
 	case FAULT_ARMED:
+		x->active += seg->open[fault] != (int64_t)i;
 		seg->open[fault] = (int64_t)i;
 		if (x->armed_written)
 			return 0;
 		x->armed_written = true;
+		if (x->repeats)
+			x->armed_ns = x->cleared_ns = seg->in.t_ns;
 		return emit_event(m, EVENT_FAULT, x->armed_ns,
 				  fault_event_json(m, fault, i, "armed"));
 	case FAULT_FIRST_HIT:
 		if (x->hit_written)
 			return 0;
 		x->hit_written = true;
+		if (x->repeats)
+			x->hit_ns = seg->in.t_ns;
 		return emit_event(m, EVENT_FAULT, x->hit_ns,
 				  fault_event_json(m, fault, i, "first_hit"));
 	case FAULT_CLEARED:
-		seg->open[fault] = -1;
 		json_decref(seg->cleared[fault]);
 		seg->cleared[fault] = event__fields(&seg->in);
-		return clear_on_segment(m, fault, i);
+		return clear_on_segment(m, seg, fault, i, seg->in.t_ns);
 	}
 	return 0;
 }
@@ -362,11 +382,13 @@ static int emit_fault(struct merge *m, struct merge_segment *seg)
 static int clear_open_faults(struct merge *m, struct merge_segment *seg)
 {
 	for (size_t i = 0; i < m->n_faults; i++) {
-		int r = seg->open[i] >= 0 ? clear_on_segment(m, i, (size_t)seg->open[i]) : 0;
+		int r;
 
+		if (seg->open[i] < 0)
+			continue;
+		r = clear_on_segment(m, seg, i, (size_t)seg->open[i], seg->last_ns);
 		if (r)
 			return r;
-		seg->open[i] = -1;
 	}
 	return 0;
 }
