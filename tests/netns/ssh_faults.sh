@@ -232,5 +232,14 @@ run jump <<-'END'
 END
 expect "the connection to a jump host survives a cut that is longer than the lease" jump .status '"complete"'
 
+# The control connection ends on the loopback device of m3, and only sshd knows the hop that carries it.
+printf 'Host itself\nHostName 127.0.0.1\nHostKeyAlias 10.77.0.3\nProxyJump m3\n' >>"$d/ssh_config"
+run itself <<-'END'
+	duration: 9s
+	endpoints: {a: {ssh: itself}}
+	faults: [{name: cut, at: 0s, for: 8s, partition: {isolate: a}}]
+END
+expect "so does that to an isolated machine which is its own jump host" itself .status '"complete"'
+
 check "nothing is left on the machines" wait_until 60 nothing_left m1 m2 m3
 finish

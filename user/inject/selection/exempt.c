@@ -128,8 +128,9 @@ static void append_ssh(struct dp_plan *plan, const struct chaos_addr *addr, uint
 }
 
 /*
- * The two ends of a control connection do not know the hops between jump hosts, which ssh and sshd
- * open. Each is exempted by its own port, so other connections to the same server are not.
+ * The two ends of a control connection do not know the hops to and between jump hosts, which ssh
+ * and sshd have open. Each is exempted by the port of its client, so other connections to the same
+ * server are not.
  */
 static void add_ssh_hops(struct dp_plan *plan)
 {
@@ -144,11 +145,11 @@ static void add_ssh_hops(struct dp_plan *plan)
 		const char *comm = s.processes[s.owners[i].process].comm;
 		struct chaos_addr addr;
 
-		if (!n->self || k->proto != DISCOVER_TCP || k->listening || k->accepted ||
+		if (!n->self || k->proto != DISCOVER_TCP || k->listening ||
 		    (strcmp(comm, "ssh") != 0 && strncmp(comm, "sshd", strlen("sshd")) != 0))
 			continue;
-		addr = addr__from(k->family, k->local);
-		append_ssh(plan, &addr, k->local_port);
+		addr = addr__from(k->family, k->accepted ? k->remote : k->local);
+		append_ssh(plan, &addr, k->accepted ? k->remote_port : k->local_port);
 	}
 }
 
