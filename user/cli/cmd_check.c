@@ -131,7 +131,7 @@ static void print(const json_t *d)
 	printf("faults\n");
 	print_faults(json_object_get(d, "faults"), until_stopped);
 	json_array_foreach(json_object_get(d, "exempt"), i, x)
-		printf("%s%s", i ? " " : "exempt: ", json_string_value(x));
+		printf("%s%s", i ? ", " : "exempt: ", json_string_value(x));
 	printf("%sNothing was touched.\n", i ? "\n" : "");
 }
 

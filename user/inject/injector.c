@@ -334,7 +334,7 @@ json_t *injector__results(const struct injector *inj)
 		json_t *o;
 
 		/* A fault with only_if never started if its endpoint did not have the role. */
-		if (packets && fs->f->only_if.resource && fs->cleared_ns < 0)
+		if (fs->f->only_if.resource && fs->cleared_ns < 0 && !fs->processes)
 			continue;
 		o = packets ? json_pack("{s:s,s:I,s:I}", "name", fs->f->name, "matched",
 					(json_int_t)fs->total.matched, "dropped",
