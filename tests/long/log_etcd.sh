@@ -4,7 +4,7 @@
 # cpus: 1
 #
 # The check `log` on a real etcd: two watches receive every put once and in order, although one is cut off and then
-# loses its connection. A compaction during the cut makes that watch skip messages.
+# loses its connection. After a compaction during the cut, that consumer reads the keys instead.
 . "$(dirname "$0")/../experiments/lib.sh"
 command -v etcd >/dev/null || skip_all "no etcd"
 tmp=$(mktemp -d)
@@ -48,6 +48,9 @@ holds "that is the longest gap" '.availability.gap_s >= .consumers[1].stall_s' .
 
 run=$tmp/compacted
 "$CHAOS" run --out "$run" --set retention=1s "$tmp/log.yaml" 2>&1 | sed 's/^/# /'
-holds "after a compaction, it has skipped messages" '.verdict == "fail" and .consumers[1].missed > 0' .consumers
-holds "which the log still has" '.writes.lost == 0' .writes
+check "a compaction ends the watch" grep -q '"consumers":"far".*were compacted\|were compacted.*"consumers":"far"' "$run/events.jsonl"
+holds "the check still passes" '.checks[0].verdict == "pass"' .checks
+# shellcheck disable=SC2016
+holds "the consumer has received every message once, in order" '.writes.final as $n | .consumers[1] |
+	.received == $n and .missed == 0 and .duplicates == 0 and .reordered == 0' '[.writes, .consumers]'
 finish

@@ -144,7 +144,10 @@ int etcd__key_after(const char *last, char ret_key64[ETCD_KEY_SIZE]); /* 0 or -E
 /* Parse one page of a range. @ret_last is its last key (base64), "" if it has none. */
 int etcd__page(const json_t *o, size_t prefix_len, struct values *ret, bool *ret_more,
 	       char *ret_last, size_t last_size);
-/* Parse an event of a watch. The value is NOTHING if no workload wrote it. Returns 0 or -EPROTO. */
+/*
+ * Parse an event of a watch, or a key of a range. The value is NOTHING if no workload wrote it.
+ * Returns 0 or -EPROTO.
+ */
 int etcd__event(const json_t *event, struct log_message *ret);
 /* The outcome of an unsuccessful Consul response, from its HTTP status and body. */
 enum outcome consul__outcome(long status, const char *text, size_t len);

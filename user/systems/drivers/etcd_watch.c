@@ -4,6 +4,9 @@
  * gateway, which sends one response on each line. The offset of a message is its revision. If the
  * connection breaks, a new watch begins after the last revision, as in etcd's own client. Like
  * that client by default, it does not require a leader, so a member that is cut off is just silent.
+ *
+ * A watch cannot begin at a revision that was compacted. The consumer then reads the keys of these
+ * revisions, as an informer of Kubernetes lists again. Each message has its own key, so none is lost.
  */
 #include "lib/cleanup.h"
 #include "lib/clock.h"
@@ -18,21 +21,26 @@
 #include <string.h>
 
 #define PREFIX_MAX 320
+#define RANGE_SIZE (2 * BASE64_SIZE(PREFIX_MAX) + 32)
 #define UNREAD_MAX (16 * 1024 * 1024) /* a response has up to 1,000 events of some 200 bytes */
+#define PAGE 1000		      /* keys */
 
 struct etcd_watch {
 	struct store store;
 	struct http http;
 	bool watching;
 	uint64_t next_revision;
-	json_t *response; /* the last one, or NULL */
+	uint64_t compacted; /* a watch cannot begin before this revision */
+	json_t *events;	    /* the events or keys of the last response, or NULL */
 	size_t next_event;
-	char request[2 * BASE64_SIZE(PREFIX_MAX) + 128];
+	char base[96];
+	char range[RANGE_SIZE]; /* the members of a request that select the keys */
+	char request[RANGE_SIZE + 256];
 };
 
 int etcd__event(const json_t *event, struct log_message *ret)
 {
-	const json_t *kv = json_object_get(event, "kv");
+	const json_t *kv = json_object_get(event, "kv") ?: event;
 	uint64_t revision = 0;
 
 	if (http__u64(kv, "mod_revision", &revision) || !revision || revision > VALUE_MAX)
@@ -44,40 +52,70 @@ int etcd__event(const json_t *event, struct log_message *ret)
 	return 0;
 }
 
-static int start_watch(struct etcd_watch *w)
+/* This ends an earlier stream, whose token may have expired. */
+static int connect_again(struct etcd_watch *w)
 {
 	const struct store_spec *spec = &w->store.spec;
-	char prefix[PREFIX_MAX], from[BASE64_SIZE(PREFIX_MAX)], end[BASE64_SIZE(PREFIX_MAX)];
-	char base[96], url[128];
-	const struct etcd_login login = {base, spec->login->user, spec->login->password};
-	size_t len;
-	int r;
+	const struct etcd_login login = {w->base, spec->login->user, spec->login->password};
 
-	/* This ends an earlier stream, whose token may have expired. */
 	http__reset(&w->http);
 	http__init(&w->http, UNREAD_MAX);
 	http__authorize(&w->http, NULL, NULL, spec->tls);
-	http__base(base, sizeof(base), spec->ip, spec->port, spec->tls);
-	r = login.user ? etcd__log_in(&w->http, &login, w->store.deadline_ns) : 0;
+	http__base(w->base, sizeof(w->base), spec->ip, spec->port, spec->tls);
+	return login.user ? etcd__log_in(&w->http, &login, w->store.deadline_ns) : 0;
+}
+
+static int start_watch(struct etcd_watch *w)
+{
+	const int r = connect_again(w);
+	char url[128];
+
 	if (r)
 		return r;
-	snprintf(prefix, sizeof(prefix), "chaos/%s/", w->store.spec.name);
-	len = strlen(prefix);
-	base64__encode(from, prefix, len);
-	prefix[len - 1]++;
-	base64__encode(end, prefix, len);
-	snprintf(
-		w->request, sizeof(w->request),
-		"{\"create_request\":{\"key\":\"%s\",\"range_end\":\"%s\",\"start_revision\":\"%" PRIu64
-		"\"}}",
-		from, end, w->next_revision);
-	snprintf(url, sizeof(url), "%s/v3/watch", base);
+	snprintf(w->request, sizeof(w->request),
+		 "{\"create_request\":{%s,\"start_revision\":\"%" PRIu64 "\"}}", w->range,
+		 w->next_revision);
+	snprintf(url, sizeof(url), "%s/v3/watch", w->base);
 	http__start_stream(
 		&w->http,
 		&(struct http_request){.url = url, .body = w->request, .headers = w->http.headers},
 		w->store.deadline_ns);
 	w->watching = true;
 	return 0;
+}
+
+/* @events may be NULL. */
+static void set_events(struct etcd_watch *w, json_t *events)
+{
+	json_decref(w->events);
+	w->events = json_incref(events);
+	w->next_event = 0;
+}
+
+/* Read the next page of the keys whose revisions were compacted, in the order of these. */
+static void read_compacted(struct etcd_watch *w, struct response *a)
+{
+	json_auto_t *o = NULL;
+	int r = connect_again(w);
+	char url[128];
+
+	snprintf(w->request, sizeof(w->request),
+		 "{%s,\"min_mod_revision\":\"%" PRIu64 "\",\"max_mod_revision\":\"%" PRIu64
+		 "\",\"sort_target\":\"MOD\",\"sort_order\":\"ASCEND\",\"limit\":%d}",
+		 w->range, w->next_revision, w->compacted - 1, PAGE);
+	snprintf(url, sizeof(url), "%s/v3/kv/range", w->base);
+	if (!r)
+		r = http__request(&w->http, url, w->request, w->store.deadline_ns);
+	if (r)
+		return response__errno(a, r, false);
+	if (w->http.status != 200)
+		return etcd__error(w->http.status, w->http.body, w->http.len, a);
+	o = json_loadb(w->http.body, w->http.len, 0, NULL);
+	if (!json_object_get(o, "header"))
+		return response__errno(a, -EPROTO, false);
+	set_events(w, json_object_get(o, "kvs"));
+	if (!json_array_size(w->events))
+		w->next_revision = w->compacted;
 }
 
 /* Set @a if @o, a response, ends the watch. */
@@ -91,8 +129,7 @@ static void check_response(struct etcd_watch *w, const json_t *o, struct respons
 				json__text(json_is_object(error) ? error : o, "message",
 					   "malformed response"));
 	} else if (compacted > w->next_revision) {
-		/* Messages before that revision are skipped, which the check finds. */
-		w->next_revision = compacted;
+		w->compacted = compacted;
 		response__error(a, OUTCOME_FAIL, "the revisions before %" PRIu64 " were compacted",
 				compacted);
 	} else if (json_is_true(json_object_get(result, "canceled"))) {
@@ -101,18 +138,11 @@ static void check_response(struct etcd_watch *w, const json_t *o, struct respons
 	}
 }
 
-static const json_t *events_of(const json_t *response)
-{
-	return json_object_get(json_object_get(response, "result"), "events");
-}
-
 static void take_events(struct etcd_watch *w, struct poll_result *ret, struct response *a)
 {
-	const json_t *events = events_of(w->response);
-
-	while (w->next_event < json_array_size(events) && ret->n < POLL_MESSAGES) {
+	while (w->next_event < json_array_size(w->events) && ret->n < POLL_MESSAGES) {
 		struct log_message *m = &ret->messages[ret->n];
-		const int r = etcd__event(json_array_get(events, w->next_event++), m);
+		const int r = etcd__event(json_array_get(w->events, w->next_event++), m);
 
 		if (r)
 			return response__errno(a, r, false);
@@ -121,42 +151,49 @@ static void take_events(struct etcd_watch *w, struct poll_result *ret, struct re
 	}
 }
 
-static void read_response(struct etcd_watch *w, struct response *a)
+static void read_watch(struct etcd_watch *w, struct response *a)
 {
 	_cleanup_free_ char *line = NULL;
-	const int r = http__read_line(&w->http, clock__now() + POLL_WAIT_NS, &line);
+	json_auto_t *o = NULL;
+	int r = w->watching ? 0 : start_watch(w);
 
+	if (!r)
+		r = http__read_line(&w->http, clock__now() + POLL_WAIT_NS, &line);
 	if (r == -EAGAIN)
 		return;
 	if (r)
 		return response__errno(a, r, false);
-	json_decref(w->response);
-	w->response = json_loads(line, 0, NULL);
-	w->next_event = 0;
-	check_response(w, w->response, a);
+	o = json_loads(line, 0, NULL);
+	set_events(w, json_object_get(json_object_get(o, "result"), "events"));
+	check_response(w, o, a);
 }
 
 static void watch_poll(void *store, struct poll_result *ret, struct response *a)
 {
 	struct etcd_watch *w = store;
-	const int r = w->watching ? 0 : start_watch(w);
 
-	if (r)
-		return response__errno(a, r, false);
-	if (w->next_event >= json_array_size(events_of(w->response)))
-		read_response(w, a);
+	if (w->next_event >= json_array_size(w->events))
+		(w->next_revision < w->compacted ? read_compacted : read_watch)(w, a);
 	if (a->outcome == OUTCOME_OK)
 		take_events(w, ret, a);
 	if (a->outcome == OUTCOME_OK)
 		return;
 	w->watching = false;
-	json_decref(TAKE_PTR(w->response));
+	set_events(w, NULL);
 }
 
 static void watch_open(void *store)
 {
+	char prefix[PREFIX_MAX], from[BASE64_SIZE(PREFIX_MAX)], end[BASE64_SIZE(PREFIX_MAX)];
 	struct etcd_watch *w = store;
+	size_t len;
 
+	snprintf(prefix, sizeof(prefix), "chaos/%s/", w->store.spec.name);
+	len = strlen(prefix);
+	base64__encode(from, prefix, len);
+	prefix[len - 1]++;
+	base64__encode(end, prefix, len);
+	snprintf(w->range, sizeof(w->range), "\"key\":\"%s\",\"range_end\":\"%s\"", from, end);
 	w->next_revision = 1;
 }
 
@@ -164,7 +201,7 @@ static void watch_close(void *store)
 {
 	struct etcd_watch *w = store;
 
-	json_decref(w->response);
+	set_events(w, NULL);
 	http__reset(&w->http);
 }
 
