@@ -35,6 +35,17 @@ workload()
 	echo "      - {name: $1, system: $system, target: db, clients: 1, rate: 2/s, timeout: 10s, $2}"
 }
 
+# probe NAME KEYS: for the current $system.
+probe()
+{
+	echo "      - {resource: $1, system: $system, endpoints: db, every: 500ms, $2}"
+}
+
+has_only_roles()
+{
+	[[ $system =~ sentinel|patroni|vault ]]
+}
+
 experiment()
 {
 	local login='user: chaos, password' keys='check: register' user=root role='' duration=10s
@@ -47,6 +58,7 @@ experiment()
 	nats) login=token ;;
 	rabbitmq) keys='check: queue' ;;
 	consul) role=, login=token ;;
+	patroni) user=postgres ;;
 	kafka) role=', topic: orders,' keys='check: set, topic: orders' duration=40s ;;
 	esac
 	cat <<END
@@ -65,6 +77,16 @@ spec:
         ready: {command: "test -e \${dir}/ready", within: 240s}
   observe:
 END
+	if has_only_roles; then
+		login=", $login: {env: SECRET}"
+		[ "$system" != vault ] || login=
+		echo "    roles:"
+		probe trusted "ca_file: ca.crt, $client$login"
+		probe insecure "insecure: true, $client$login"
+		probe untrusted "ca_file: other.crt, $client$login"
+		probe denied "ca_file: ca.crt$login"
+		return
+	fi
 	[ -z "$role" ] ||
 		echo "    roles: [{resource: db, system: $system$role endpoints: db, every: 500ms, ca_file: ca.crt, $client, $login: {env: SECRET}}]"
 	echo "    workloads:"
@@ -96,17 +118,23 @@ setting()
 	is "$system: $1 is recorded" "$2 $3" "$(events "select(.type == \"setting\" and .workload == \"trusted\" and .name == \"$1\") | .value + \" \" + .source")"
 }
 
-for system in ${SYSTEMS:-redis memcached etcd postgres mysql nats rabbitmq consul kafka}; do
-	[ "$system" != consul ] || PATH=$("$tap_root/tests/tools/conda" consul):$PATH
+for system in ${SYSTEMS:-redis sentinel memcached etcd postgres patroni mysql nats rabbitmq consul vault kafka}; do
+	[[ ! $system =~ consul|vault ]] || PATH=$("$tap_root/tests/tools/conda" "$system"):$PATH
 	[ "$system" != kafka ] || KAFKA_HOME=$("$tap_root/tests/tools/kafka" 3.9.1)
 	experiment >"$system.yaml"
 	"$CHAOS" run -q --out "$system" "$system.yaml" >"$system.log" 2>&1
-	if ! grep -qs '"type":"op"' "$system/events.jsonl"; then
+	if ! grep -qsE '"type":"(op|role)"' "$system/events.jsonl"; then
 		fail "$system: the run starts"
 		diag "$(tail -n 30 "$system.log")"
 		continue
 	fi
 	diag "$(jq -r 'select(.error) | "\(.workload // .resource // .type): \(.error)"' "$system/events.jsonl" | sort -u)"
+	if has_only_roles; then
+		is "$system: the right probes succeed" "insecure trusted" "$(events 'select(.type == "role" and .role != "error").resource')"
+		is "$system: the others have tried" "denied untrusted" \
+			"$(events 'select(.type == "role").resource | select(. == "denied" or . == "untrusted")')"
+		continue
+	fi
 	is "$system: the right clients succeed" "insecure trusted" \
 		"$(events 'select(.type == "op" and .outcome == "ok" and (.workload | test("renews|log|reader") | not)).workload')"
 	is "$system: the others have tried" "denied untrusted" \
