@@ -25,6 +25,8 @@ spec:
     coordinator: false
   duration: 90s
   lab:
+    # A new cluster opens its ports long before it can serve.
+    warm_up: 120s
     nodes:
       n1: &node
         files:

@@ -24,6 +24,8 @@ spec:
     cure: false
   duration: 60s
   lab:
+    # A new cluster opens its ports long before it can serve.
+    warm_up: 120s
     nodes:
       n1: &node
         files:

@@ -23,6 +23,8 @@ spec:
     major: {if: cure, then: 4, else: 3}
   duration: 28s
   lab:
+    # A new cluster opens its ports long before it can serve.
+    warm_up: 120s
     nodes:
       n1: &node
         files:

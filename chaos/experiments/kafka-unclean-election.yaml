@@ -7,7 +7,7 @@ metadata:
     risk: Lost writes
     system: Kafka {kafka} ×3
     expected: Writes that were acknowledged with acks=all are lost.
-    source: Jepsen, Kafka; Kafka's documentation, "Unclean leader election"
+    source: Jepsen, Kafka, 2013; Kafka's documentation, "Unclean leader election"
     setup: kafka
     fails: writes.lost
   description: >-
@@ -25,6 +25,8 @@ spec:
     unclean: {if: cure, then: false, else: true}
   duration: 60s
   lab:
+    # A new cluster opens its ports long before it can serve.
+    warm_up: 120s
     nodes:
       n1: &node
         files:

@@ -13,7 +13,8 @@
 
 #include <string.h>
 
-enum { WARM_UP_S = 5 }; /* after this time the run starts even if a server has not responded */
+/* By default the run starts after this time even if a server has not responded. */
+#define WARM_UP_NS (5 * NS_PER_S)
 
 struct observer {
 	struct observer_config cfg;
@@ -161,7 +162,9 @@ int observer__attach(struct observer *o, struct dataplane *dp, const char *run_i
 
 static int await_responses(struct observer *o, struct error *err)
 {
-	const int64_t deadline_ns = clock__now() + WARM_UP_S * NS_PER_S;
+	const int64_t wait_ns = o->cfg.e->warm_up_ns ?: WARM_UP_NS;
+	const int64_t deadline_ns = clock__now() + wait_ns;
+	const int wait_s = (int)(wait_ns / NS_PER_S);
 	int r;
 
 	r = probe_set__start(o->probes, err);
@@ -170,8 +173,8 @@ static int await_responses(struct observer *o, struct error *err)
 	r = workload_set__open(o->workloads, deadline_ns, err);
 	if (r)
 		return r;
-	probe_set__await_responses(o->probes, deadline_ns, WARM_UP_S);
-	workload_set__warn_unresponsive(o->workloads, WARM_UP_S);
+	probe_set__await_responses(o->probes, deadline_ns, wait_s);
+	workload_set__warn_unresponsive(o->workloads, wait_s);
 	o->gaps = reach__find_gaps(o->cfg.selection, o->instances);
 	return 0;
 }

@@ -256,6 +256,8 @@ struct experiment {
 	/* The file as YAML with seed, name and included systems. Running it reproduces the run. */
 	char *resolved;
 	char *recorded; /* the same for the run directory, without secrets; NULL if it is equal */
+
+	int64_t warm_up_ns; /* `lab.warm_up`; 0 = the default */
 };
 
 /*

@@ -320,6 +320,9 @@ static const struct option_def lab_options[] = {
 	OPTION("nodes", CUSTOM, .required = true, .parse = lab_nodes, .sub = &node_table,
 	       .forms = FORM_NAMED | FORM_MAP | FORM_NULL,
 	       .help = "Nodes by name. Each is a network namespace with its own address, and an endpoint of the same name. The names resolve in all nodes."),
+	FIELD("warm_up", DURATION, experiment, warm_up_ns, .lo = NS_PER_S,
+	      .hi = READY_WITHIN_MAX_NS, .def = "5s",
+	      .help = "How long the run waits, after the nodes are ready, for the first response to each role probe and workload. It then starts regardless."),
 };
 
 /* clang-format off */
