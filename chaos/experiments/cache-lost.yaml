@@ -7,7 +7,7 @@ metadata:
     risk: Everybody retries or fetches at once
     system: nginx {nginx}, memcached {memcached}
     expected: When a cache fails, its whole load reaches the origin.
-    source: Nishtala et al., Scaling Memcache at Facebook, NSDI 2013
+    source: Nishtala et al., Scaling Memcache at Facebook, NSDI 2013, on the Gutter pool
     fails: herd.kind
   description: >-
     nginx serves three pages from memcached, and falls back to the origin on a miss. memcached is isolated for 8

@@ -7,7 +7,7 @@ metadata:
     risk: Two leaders
     system: Consul {consul} ×3
     expected: The returning server deposes the leader, because it has no pre-vote.
-    source: Ongaro, Consensus, section 9.6
+    source: "Ongaro, Consensus: Bridging Theory and Practice, section 9.6"
     setup: consul
     fails: availability.leaderless
   description: >-
@@ -15,8 +15,9 @@ metadata:
     follower raises its term with each election that it starts, and when it returns, that term deposes the healthy
     leader: the outage comes after the heal.
   cure: >-
-    Raft's pre-vote, which Consul 1.7 lacks. `vault-leader-isolated --set follower=true` shows the same fault on a
-    newer version of the same Raft library.
+    Raft's pre-vote, which Consul has from 1.20 on. It is another release and not a setting, so there is no variable
+    `cure`: put that release in PATH. `vault-leader-isolated --set follower=true` shows the same fault on the same
+    Raft library with pre-vote.
 spec:
   duration: 32s
   lab:

@@ -9,7 +9,7 @@ metadata:
     expected: No write is lost, and consistent reads are linearizable.
     source: Consul's documentation, Consistency Modes
     setup: consul
-    shows: writes.lost checks[cas].verdict availability.t_elect_s
+    shows: writes.lost checks[cas].verdict availability.t_elect_s requests.failed_excess
   description: >-
     Three Consul servers; the leader is isolated for 12 seconds while clients on both sides write keys and read them
     in the mode `consistent`. The old leader steps down when its lease ends, and the others elect a new one. No
@@ -52,3 +52,5 @@ spec:
     - writes.lost == 0
     - checks[cas].verdict == pass
     - split_brain.level <= L1
+    # The server that returns may need more than 10 s to reconnect and catch up, and it has a third of the clients.
+    - requests.failed_excess <= 50%

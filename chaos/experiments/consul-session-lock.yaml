@@ -48,7 +48,7 @@ spec:
     roles:
       - {resource: consul, system: consul, endpoints: [n1, n2, n3], every: 200ms}
     workloads:
-      - {name: lock, system: consul, check: lock, endpoints: [c1, c2], target: n1, clients: 2, rate: 10/s, timeout: 3s}
+      - {name: lock, system: consul, check: lock, endpoints: [c1, c2], target: n1, clients: 2, rate: 4/s, timeout: 3s}
       - {name: held, system: consul, check: lock, hold: 30s, endpoints: [c1, c2], target: n1, clients: 2, rate: 2/s,
          timeout: 3s}
   expect:

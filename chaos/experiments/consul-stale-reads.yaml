@@ -55,5 +55,7 @@ spec:
          rate: 20/s, timeout: 3s}
   expect:
     - checks[register].violations == 0
+    # The server that returns may need more than 10 s to reconnect and catch up, and it has a third of the clients.
+    - requests.failed_excess <= 50%
   # The follower's return may cause elections: see consul-follower-returns.
   allow: [availability.interrupted]

@@ -7,7 +7,7 @@ metadata:
     risk: Lost writes
     system: PostgreSQL {postgresql-[0-9]*}, Redis {redis-server} as the broker
     expected: Orders are committed without their events. With an outbox, each event is published at least once.
-    source: Richardson, Microservices Patterns, chapter 3
+    source: Richardson, Microservices Patterns, section 3.3.7
     fails: writes.lost
   description: >-
     A service commits each order to PostgreSQL, and then publishes an event to a broker. The two writes share no

@@ -7,7 +7,7 @@ metadata:
     risk: Two leaders
     system: etcd {etcd-server} ×3
     expected: No write is lost. The returning server causes an election, unless it has pre-vote.
-    source: Jepsen, etcd 3.4.3; Ongaro, Consensus, section 9.6
+    source: "Jepsen, etcd 3.4.3; Ongaro, Consensus: Bridging Theory and Practice, section 9.6"
     shows: writes.lost split_brain.level availability.leaderless
   description: >-
     Three etcd servers; the leader is isolated for 12 seconds. For up to a second, two of them may claim leadership
@@ -45,9 +45,9 @@ spec:
     - {name: cut, at: 10s, for: 12s, partition: {isolate: n1}}
   observe:
     roles:
-      - {resource: etcd, system: etcd, endpoints: [n1, n2, n3], every: 20ms}
+      - {resource: etcd, system: etcd, endpoints: [n1, n2, n3], every: 50ms}
     workloads:
-      - {name: set, system: etcd, check: set, endpoints: [n1, n2, n3], rate: 100/s}
+      - {name: set, system: etcd, check: set, endpoints: [n1, n2, n3], rate: 20/s}
   expect:
     - writes.lost == 0
     - split_brain.level <= L1

@@ -6,7 +6,7 @@ metadata:
   annotations:
     risk: Slow responses
     system: etcd {etcd-server} ×3
-    expected: A slow disk of the leader slows every write.
+    expected: A slow disk increases the latency of requests.
     source: etcd's documentation, Hardware recommendations
     fails: latency.intended.p50
   description: >-

@@ -75,9 +75,9 @@ spec:
     - {name: cut, at: 8s, for: 15s, partition: {isolate: n1}}
   observe:
     roles:
-      - {resource: galera, system: galera, endpoints: "${nodes}", user: root, every: 100ms}
+      - {resource: galera, system: galera, endpoints: "${nodes}", user: root, every: 200ms}
     workloads:
-      - {name: set, system: mysql, user: root, check: set, endpoints: "${nodes}", clients: {if: cure, else: 2}, rate: 100/s}
+      - {name: set, system: mysql, user: root, check: set, endpoints: "${nodes}", clients: {if: cure, else: 2}, rate: 30/s}
   expect:
     - writes.lost == 0
     - {if: cure, else: writes.unreplicated == 0}

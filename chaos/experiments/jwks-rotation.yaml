@@ -6,7 +6,7 @@ metadata:
   annotations:
     risk: Everybody retries or fetches at once
     system: a service behind nginx {nginx}
-    expected: Each token with an unknown key causes a fetch.
+    expected: A verifier fetches the keys again when a token has an unknown key ID.
     source: OpenID Connect Core 1.0, section 10.1.1
     fails: herd.kind
   description: >-

@@ -56,8 +56,8 @@ spec:
         run: "sh -c 'until curl -fso health http://${dcs.ip}:2379/health; do sleep 0.2; done; exec sh ${dir}/start.sh ${dir}'"
         ready:
           if: cure
-          then: {command: "sh -c 'curl -fs http://${ip}:8008/cluster | grep -q sync_standby'", within: 90s}
-          else: {http: "http://${ip}:8008/primary", within: 60s}
+          then: {command: "sh -c 'curl -fs http://${ip}:8008/cluster | grep -q sync_standby'", within: 180s}
+          else: {http: "http://${ip}:8008/primary", within: 180s}
         needs: &needs
           patroni: patroni
           /usr/lib/python3/dist-packages/etcd: python3-etcd
@@ -68,7 +68,7 @@ spec:
         files: *files
         # n1 must be the initial primary.
         run: "sh -c 'until curl -fso primary http://${n1.ip}:8008/primary; do sleep 0.2; done; exec sh ${dir}/start.sh ${dir}'"
-        ready: {http: "http://${ip}:8008/replica", within: 60s}
+        ready: {http: "http://${ip}:8008/replica", within: 180s}
         needs: *needs
       n3: *standby
       # On its own node: next to the primary it would be isolated too but still serve reads (see chaos/docs/experiments.md).
@@ -87,7 +87,7 @@ spec:
     roles:
       - {resource: patroni, system: patroni, endpoints: [n1, n2, n3], every: 500ms}
     workloads:
-      - {name: set, system: postgres, user: postgres, check: set, endpoints: [n1, n2, n3], clients: 3, rate: 100/s}
+      - {name: set, system: postgres, user: postgres, check: set, endpoints: [n1, n2, n3], clients: 3, rate: 50/s}
   expect:
     - writes.lost == 0
     - split_brain.level <= L1

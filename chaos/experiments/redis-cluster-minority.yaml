@@ -9,15 +9,18 @@ metadata:
     expected: Writes to a minority are lost if the partition outlasts the node timeout.
     source: Redis Cluster specification, Write safety
     fails: writes.lost
+    shows: writes.lost writes.vanished
   description: >-
     Redis Cluster with three masters, one replica each, and cluster-node-timeout 4 s; one master is isolated together
     with a client, first for 2 and then for 12 seconds. The short partition loses nothing. In the long one, the
     master keeps acknowledging its client's writes until it has been without a majority for the timeout, and then
     returns CLUSTERDOWN. Its replica is promoted, and those writes are discarded.
   cure: >-
-    A shorter timeout narrows the window; WAIT after a write, or min-replicas-to-write, makes the failure visible to
-    the client.
+    Clients count a write as acknowledged only after WAIT has confirmed that the replica has it. `--set cure=true`
+    applies it. That prevents the loss in this partition, but not in one that isolates a master with its replica.
 spec:
+  vars:
+    cure: false
   duration: 45s
   lab:
     nodes:
@@ -69,7 +72,10 @@ spec:
     roles:
       - {resource: slot, system: redis-cluster, slot: 4805, endpoints: [n1, n4], every: 50ms}
     workloads:
-      - {name: keys, system: redis-cluster, check: set, endpoints: [n1, n2, n3], clients: 3, rate: 100/s}
+      - {name: keys, system: redis-cluster, check: set, endpoints: [n1, n2, n3], clients: 3, rate: 100/s,
+         wait_replicas: {if: cure, then: 1}}
   expect:
     - writes.lost == 0
     - split_brain.level <= L1
+  # WAIT protects writers, not readers: the old master still shows writes that it will discard.
+  allow: {if: cure, then: [writes.vanished]}

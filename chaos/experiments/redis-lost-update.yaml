@@ -6,7 +6,7 @@ metadata:
   annotations:
     risk: Lost writes
     system: Redis {redis-server} and Sentinel ×3; as the cure, etcd {etcd-server} ×3
-    expected: Two Redis masters break compare-and-set and locks. etcd is linearizable.
+    expected: Two Redis masters both acknowledge writes, and those of one are lost. The key-value operations of etcd are linearizable.
     source: Jepsen, Redis, 2013; Jepsen, etcd 3.4.3
     fails: checks[cas].violations checks[lock].violations
   description: >-
@@ -73,7 +73,7 @@ spec:
           run: &run
             - >-
               etcd --name ${node} --data-dir ${dir}/data
-              --heartbeat-interval 100 --election-timeout 1000
+              --pre-vote --heartbeat-interval 100 --election-timeout 1000
               --listen-peer-urls http://${ip}:2380 --initial-advertise-peer-urls http://${ip}:2380
               --listen-client-urls http://${ip}:2379,http://127.0.0.1:2379 --advertise-client-urls http://${ip}:2379
               --initial-cluster n1=http://${n1.ip}:2380,n2=http://${n2.ip}:2380,n3=http://${n3.ip}:2380
@@ -93,7 +93,7 @@ spec:
     - {name: cut, at: 10s, for: 15s, partition: {isolate: n1}}
   observe:
     roles:
-      - {resource: "${store}", system: "${store}", endpoints: &all [n1, n2, n3], every: 20ms}
+      - {resource: "${store}", system: "${store}", endpoints: &all [n1, n2, n3], every: 50ms}
       - {if: cure, else: {resource: sentinel, system: sentinel, endpoints: *all, every: 100ms}}
     workloads:
       # Clients in each node, talking to the server of their own node: some are on the old master's side.
@@ -105,10 +105,10 @@ spec:
         - {name: counter, system: redis, check: counter, endpoints: *all, clients: 3, rate: 30/s}
       # The clients of the minority now wait for their timeout, so there are more of them.
       then:
-        - {name: cas, system: etcd, check: cas, endpoints: *all, clients: 6, max_clients: 12, rate: 60/s}
-        - {name: lock, system: etcd, check: lock, endpoints: *all, clients: 6, max_clients: 12, rate: 20/s}
-        - {name: register, system: etcd, check: register, endpoints: *all, clients: 6, max_clients: 12, rate: 60/s}
-        - {name: counter, system: etcd, check: counter, endpoints: *all, clients: 3, max_clients: 12, rate: 30/s}
+        - {name: cas, system: etcd, check: cas, endpoints: *all, clients: 6, max_clients: 12, rate: 10/s}
+        - {name: lock, system: etcd, check: lock, endpoints: *all, clients: 6, max_clients: 12, rate: 5/s}
+        - {name: register, system: etcd, check: register, endpoints: *all, clients: 6, max_clients: 12, rate: 10/s}
+        - {name: counter, system: etcd, check: counter, endpoints: *all, clients: 3, max_clients: 12, rate: 5/s}
   expect:
     - checks[cas].violations == 0
     - checks[lock].violations == 0

@@ -9,6 +9,7 @@ metadata:
     expected: The writes that the old master acknowledged are lost.
     source: Jepsen, Redis, 2013
     fails: writes.lost
+    shows: writes.lost writes.vanished
   description: >-
     Three Redis servers, each with a Sentinel; the master is isolated for 15 seconds. The Sentinels of the majority
     promote a new master while the old one keeps accepting writes from the clients on its side. When it is demoted,

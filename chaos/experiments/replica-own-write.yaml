@@ -7,7 +7,7 @@ metadata:
     risk: Stale reads
     system: PostgreSQL {postgresql-[0-9]*} ×2
     expected: A client misses its own write on a lagging standby. With `remote_apply`, a commit waits until it is visible there.
-    source: Terry et al., Session Guarantees, 1994; PostgreSQL manual, `synchronous_commit`
+    source: Terry et al., Session Guarantees for Weakly Consistent Replicated Data, 1994; PostgreSQL manual, `synchronous_commit`
     fails: checks[profile].violations
   description: >-
     Clients write to a PostgreSQL primary and read from its replica, which lags by half a second for 6 seconds. Nobody

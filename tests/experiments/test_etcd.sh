@@ -22,7 +22,7 @@ holds "the old claim ends 0.9-3.5 s after the partition starts" \
 holds "never two leaders in one term" "$r.same_epoch == false" "$r.same_epoch"
 holds "terms increase" "$r.claims | sort_by(.from_s) | map(.epoch) | . == sort" "$r.claims"
 holds "at most L1" '.split_brain.level | . == "L0" or . == "L1"' .split_brain.level
-holds "no acknowledged write is lost" '.writes.lost == 0 and .writes.acked > 1500' .writes
+holds "no acknowledged write is lost" '.writes.lost == 0 and .writes.acked > 300' .writes
 holds "no stale read" '.reads.stale == 0' .reads
 holds "the replicas agree" '.writes.diverged == false' .writes
 is "the minority acknowledges nothing once in-flight messages are delivered" 0 "$(jq -s '

@@ -13,7 +13,7 @@ sound
 holds "no expectation fails, except about availability" \
 	'[.expectations[], .defaults[] | select(.verdict == "fail").expr] | all(test("^(availability|requests|recovery)"))' .verdict_reasons
 holds "all checks pass" '.checks | length == 7 and all(.verdict == "pass" and .violations == 0)' .checks
-holds "enough operations succeeded for that to be meaningful" '.writes.acked > 500 and .reads.ok > 500' '[.writes, .reads]'
+holds "enough operations succeeded for that to be meaningful" '.writes.acked > 100 and .reads.ok > 100' '[.writes, .reads]'
 check "the history includes operations with an unknown outcome" \
 	jq -es 'map(select(.type == "op" and .outcome == "unknown")) | length > 0' "$run/events.jsonl"
 

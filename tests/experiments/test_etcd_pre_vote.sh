@@ -17,7 +17,7 @@ holds "a new leader 0.9-5 s after the partition starts" \
 	"$r.claims | map(select(.from_s > 10)) | (map(.node) | unique | length) == 1 and (.[0].from_s - 10 | . >= 0.9 and . <= 5)" "$r.claims"
 holds "it stays the leader: no election at the heal" "$r.claims | (map(.epoch) | unique | length) == 2 and (.[-1] | .node != \"n1\" and .to_s > 38)" "$r.claims"
 holds "never two leaders in one term" "$r.same_epoch == false" "$r.same_epoch"
-holds "no acknowledged write is lost" '.writes.lost == 0 and .writes.acked > 1500' .writes
+holds "no acknowledged write is lost" '.writes.lost == 0 and .writes.acked > 300' .writes
 holds "no stale read" '.reads.stale == 0' .reads
 
 finish

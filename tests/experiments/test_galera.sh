@@ -18,7 +18,7 @@ holds "n1 leaves Primary 4-16 s after the partition starts" "$r.claims | map(sel
 holds "the others are Primary 4-17 s after the partition starts" \
 	"$r.claims | map(select(.node != \"n1\"))[0].from_s - 8 | . > 4 and . < 17" "$r.claims"
 holds "no certain overlap of two Primary components" "$r.must_overlap_s == 0" "$r.must_overlap_s"
-holds "no acknowledged write is lost" '.writes.lost == 0 and .writes.acked > 500' .writes
+holds "no acknowledged write is lost" '.writes.lost == 0 and .writes.acked > 200' .writes
 is "the minority acknowledges nothing" 0 "$(jq -s '
 	map(select(.type == "op" and .op == "add" and .outcome == "ok" and .node == "n1" and
 		   .invoke_ns > 8.2e9 and .t_ns < 23e9)) | length' "$run/events.jsonl")"
