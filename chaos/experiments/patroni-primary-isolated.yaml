@@ -46,6 +46,8 @@ spec:
               listen: "${ip},127.0.0.1:5432"
               connect_address: "${ip}:5432"
               data_dir: "${dir}/data"
+              # Otherwise the second standby may wait minutes for a spread checkpoint.
+              basebackup: {checkpoint: fast}
               pgpass: "${dir}/pgpass"
               pg_hba: [host all all 0.0.0.0/0 trust, host replication all 0.0.0.0/0 trust]
               authentication:
