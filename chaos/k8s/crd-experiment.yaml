@@ -145,6 +145,12 @@ spec:
                         type: object
                       type: object
                       description: "Nodes by name. Each is a network namespace with its own address, and an endpoint of the same name. The names resolve in all nodes."
+                    warm_up:
+                      pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
+                      minimum: 0
+                      maximum: 0
+                      x-kubernetes-int-or-string: true
+                      description: "How long the run waits, after the nodes are ready, for the first response to each role probe and workload. It then starts regardless. Default: 5s."
                   required: [nodes]
                   type: object
                   description: Servers that chaos starts on this host for the run. Not available in a cluster.
