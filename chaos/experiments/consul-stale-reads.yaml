@@ -10,6 +10,7 @@ metadata:
     source: Consul's documentation, Consistency Modes
     setup: consul
     fails: checks[register].violations
+    shows: checks[register].violations requests.failed_excess
   description: >-
     Three Consul servers; a follower is isolated for 6 seconds. Clients read from their local server in the mode
     `stale`, as Consul's DNS interface does by default. The isolated server goes on responding with the values that it

@@ -9,6 +9,7 @@ metadata:
     expected: An asynchronous failover loses the last commits; a synchronous one does not.
     source: Patroni documentation, Replication modes
     fails: writes.lost
+    shows: writes.lost requests.failed_excess
   description: >-
     PostgreSQL with two standbys under Patroni, and one etcd; the primary is isolated for 20 seconds. Its Patroni
     cannot renew the leader lock and demotes PostgreSQL before the lock (ttl 8 s) expires, so there are never two
@@ -20,7 +21,7 @@ metadata:
 spec:
   vars:
     cure: false
-  duration: 45s
+  duration: 60s
   lab:
     nodes:
       n1: &node
@@ -93,3 +94,5 @@ spec:
   expect:
     - writes.lost == 0
     - split_brain.level <= L1
+    # The old primary may need more than 10 s for pg_rewind and its restart, and it has a third of the clients.
+    - requests.failed_excess <= 40%

@@ -8,14 +8,14 @@ metadata:
     system: ZooKeeper {zookeeper} ×3
     expected: No write is lost, but a follower serves stale reads.
     source: ZooKeeper Programmer's Guide, Consistency Guarantees
-    shows: writes.lost split_brain.level reads.stale
+    shows: writes.lost split_brain.level reads.stale requests.failed_excess
   description: >-
     Three ZooKeeper servers. First, the leader's messages to one follower are delayed by 0.3 seconds. Reads there are
     stale by that much, because a follower serves its local state (a client that cannot accept that calls sync
     first). Then the leader is isolated for 12 seconds. The others elect a new leader after syncLimit ticks, and the
     old one steps down at about the same time. Since it cannot commit, no write is duplicated or lost.
 spec:
-  duration: 40s
+  duration: 50s
   lab:
     warm_up: 60s
     nodes:
@@ -72,3 +72,5 @@ spec:
   expect:
     - writes.lost == 0
     - split_brain.level <= L1
+    # The old leader may need more than 5 s to rejoin, and it has half of the clients of `lag`.
+    - requests.failed_excess <= 50%

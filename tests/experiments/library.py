@@ -172,6 +172,12 @@ def write_row(name, text, names):
     TABLE.write_text("\n".join(head + [rows[n] for n in sorted(rows) if n in names]) + "\n")
 
 
+def runs_in_table(name):
+    """Returns the number of runs in the row of an example: the lower one of bug and cure, or 0 without a row."""
+    line = next((line for line in TABLE.read_text().splitlines() if line.startswith(f"| `{name}` |")), "")
+    return min(map(int, re.findall(r"\*\* \d+/(\d+)", line)), default=0)
+
+
 def report(number, example, variant, runs):
     """Prints one result of TAP, and returns whether it is a success."""
     wrong = [run for run in runs if run.problem()]
@@ -189,7 +195,7 @@ def main():
     parser.add_argument("--runs", type=int, default=os.environ.get("RUNS", "5"), help="of each (default: $RUNS, or 5)")
     parser.add_argument("--jobs", type=int, default=1, help="runs at the same time (default: 1)")
     parser.add_argument("--write", action="store_true", help=f"replace their rows in {TABLE.relative_to(ROOT)}")
-    parser.add_argument("--missing", action="store_true", help="run only those that have no row yet")
+    parser.add_argument("--missing", action="store_true", help="run only those whose row is missing or has fewer runs")
     args = parser.parse_args()
     listed = {x["name"]: x for x in json.loads(subprocess.check_output([CHAOS, "examples", "--json"]))}
     for name in set(args.names) - set(listed):
@@ -197,7 +203,7 @@ def main():
     if args.runs < 1 or args.jobs < 1:
         parser.error("--runs and --jobs must be at least 1")
     examples = [Example(listed[name]) for name in dict.fromkeys(args.names or listed)
-                if not args.missing or f"\n| `{name}` |" not in TABLE.read_text()]
+                if not args.missing or runs_in_table(name) < args.runs]
 
     sys.stdout.reconfigure(line_buffering=True)
     results = []
