@@ -7,7 +7,7 @@ import math
 from itertools import pairwise
 
 from areas.requests import downtime, ends_well, failed, has_backlog, is_down_for_good, is_plain, served
-from compare import ANY, NEVER, UNKNOWN, at_least, between, defect, finding, metric, near, one_of
+from compare import ANY, NEVER, UNKNOWN, at_least, at_most, between, defect, finding, metric, near, one_of
 from scenario import add_episode, add_fault, add_nodes, add_workload, family, isolate, nodes, uniform
 from truth import fact, fault_windows, operations
 
@@ -103,33 +103,55 @@ def sides(t):
             if any(node in w['nodes'] for node in group for w in t.workloads())}
 
 
+def has_stalled(t):
+    return any(a.cause == 'stalled' for a in t.attempts)
+
+
+def unless_stalled(t, expected):
+    """If clients could not run, a time without a success may be an upper bound."""
+    if expected is ANY or not has_stalled(t):
+        return expected
+    return one_of(expected, at_most(expected))
+
+
+def pauses(t, some):
+    """A gap counts from the first success, or from the cut if that is earlier."""
+    times = successes(t, some)
+    return list(pairwise([start for start, _ in sorted(cut(t))[:1] if not times or start < times[0]] + times + [t.end]))
+
+
 @fact
 def gaps(t):
-    """A gap counts from the first success, or from the cut if that is earlier."""
-    found = {}
+    """The successes of one workload do not hide the gap of another, certainly not if that one's requests fail."""
+    found, m = {}, 2 * margin(t)
     for name, some in sides(t).items():
-        times = successes(t, some)
-        if times := [start for start, _ in sorted(cut(t))[:1] if not times or start < times[0]] + times:
-            longest = max(b - a for a, b in pairwise(times + [t.end]))
-            found[name] = (longest - 2 * margin(t), longest + 2 * margin(t))
+        if all_gaps := pauses(t, some):
+            low = high = max(b - a for a, b in all_gaps)
+            for workload in {o[0].workload for o in some}:
+                own = [o for o in some if o[0].workload == workload]
+                failures = [o[-1].ended for o in own if not served(o) and counts_against_the_service(t)]
+                for a, b in pauses(t, own):
+                    high = max(high, b - a)
+                    if b - a > low and any(a + m < x < b - m for x in failures):
+                        low = b - a
+            found[name] = (low - m, high + m)
     return found
 
 
 @metric('availability.sides[side].longest_gap_s')
 def _(t):
-    return {name: between(*bounds) for name, bounds in gaps(t).items()}
+    return {name: unless_stalled(t, between(*bounds)) for name, bounds in gaps(t).items()}
 
 
 @fact
 def gap(t):
-    """One workload may have an outage while another on its side is served."""
     found = list(gaps(t).values()) + [outage(t)] * bool(outage(t))
     return tuple(map(max, zip(*found))) or UNKNOWN
 
 
 @metric('availability.gap_s')
 def _(t):
-    return within(gap(t))
+    return unless_stalled(t, within(gap(t)))
 
 
 @finding('availability.gap')
@@ -160,13 +182,13 @@ def first_ack(t):
     return between(low - 2 * m, high + 2 * m)
 
 
-metric('availability.first_ack_everywhere_s')(first_ack)
+metric('availability.first_ack_everywhere_s')(lambda t: unless_stalled(t, first_ack(t)))
 
 
 @metric('availability.heal_tail_s')
 def _(t):
     """With roles it also covers the old claim, which leadership.py compares."""
-    return ANY if t.s['roles'] else first_ack(t)
+    return ANY if t.s['roles'] else unless_stalled(t, first_ack(t))
 
 
 # Outages
@@ -286,8 +308,9 @@ def slowdown(t):
 
 for path, name, function, limit in (('outage_s', 'outage', outage, 10), ('interrupted', 'repeated_outages', interrupted, 0.1),
                                     ('missing_at_end', 'missing_at_end', missing_at_end, 0.5), ('slow_s', 'slow', slowdown, 10)):
-    metric('availability.' + path)(lambda t, function=function: within(function(t)))
-    finding('availability.' + name)(lambda t, function=function, limit=limit: exceeds(function(t), limit))
+    metric('availability.' + path)(lambda t, function=function: unless_stalled(t, within(function(t))))
+    finding('availability.' + name)(lambda t, function=function, limit=limit:
+                                    ANY if has_stalled(t) else exceeds(function(t), limit))
 
 
 @finding('server.exited')

@@ -271,7 +271,7 @@ static void outage(struct finding *f)
 {
 	const struct clients *s = &f->a->clients;
 
-	if (!finding__misses_default(f, "availability.outage_s"))
+	if (s->stalled || !finding__misses_default(f, "availability.outage_s"))
 		return;
 	finding__add(
 		f,
@@ -335,7 +335,7 @@ static void stalled(struct finding *f)
 
 static void repeated_outages(struct finding *f)
 {
-	if (!finding__misses_default(f, "availability.interrupted"))
+	if (f->a->clients.stalled || !finding__misses_default(f, "availability.interrupted"))
 		return;
 	finding__add(
 		f,

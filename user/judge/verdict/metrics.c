@@ -250,24 +250,35 @@ static bool side_with_gap(struct metric_at *at)
 static const struct metric_list sides = {
 	.names = NAMES_SIDES, .count = n_sides, .element = side_with_gap};
 
-static struct metric_value side_gap(const struct metric_at *at)
+/* Clients that could not run leave only an upper bound. */
+static struct metric_value gap_of_clients(const struct analysis *a, int64_t ns)
 {
-	return seconds(at->a->availability.side_gap[at->i]);
+	struct metric_value v = seconds(ns);
+
+	if (a->clients.stalled && v.kind == VALUE_EXACT)
+		v.kind = VALUE_AT_MOST;
+	return v;
 }
 
-/* A side may have several workloads, so the outage of one may be longer than its gaps. */
+static struct metric_value side_gap(const struct metric_at *at)
+{
+	return gap_of_clients(at->a, at->a->availability.side_gap[at->i]);
+}
+
+/* An outage may be longer than the gaps, which leave out some pauses of a single workload. */
 static struct metric_value longest_gap(const struct metric_at *at)
 {
 	const struct analysis *a = at->a;
 	int64_t longest = a->clients.outage_ns > 0 ? a->clients.outage_ns : HISTORY_NONE;
+	int64_t stall = 0;
 
 	for (size_t s = 0; s < a->timing.n_sides; s++)
 		if (a->availability.side_gap[s] > longest)
 			longest = a->availability.side_gap[s];
 	for (size_t i = 0; i < a->h->n_consumers; i++)
-		if (a->consumers[i].stall_ns > 0 && a->consumers[i].stall_ns > longest)
-			longest = a->consumers[i].stall_ns;
-	return seconds(longest);
+		if (a->consumers[i].stall_ns > stall)
+			stall = a->consumers[i].stall_ns;
+	return stall > 0 && stall > longest ? seconds(stall) : gap_of_clients(a, longest);
 }
 
 /* Failures of chaos's own making must not fail the service, so they leave only an upper bound. */
@@ -1111,7 +1122,7 @@ const struct metric metric_table[] = {
 	 .performance = true,
 	 .unit = UNIT_SECONDS,
 	 .get = longest_gap,
-	 .help = "Longest time without a successful operation, or longest stall of the consumers of a log.",
+	 .help = "Longest time in which a workload had no successful operation on one side, or longest stall of the consumers of a log.",
 	 .needs = {&need_workloads},
 	 .if_absent = "no operation succeeded",
 	 .worse = WORSE_HIGHER,
@@ -1120,6 +1131,7 @@ const struct metric metric_table[] = {
 	 .performance = true,
 	 .unit = UNIT_SECONDS,
 	 .field = OF(clients.outage_ns),
+	 .at_most = OF(clients.stalled),
 	 .help = "Longest time without a successful operation while no fault was active; after a heal, it begins when the fastest response can have arrived.",
 	 .needs = {&need_workloads},
 	 .if_absent = "no write or request succeeded",
@@ -1131,6 +1143,7 @@ const struct metric metric_table[] = {
 	 .unit = UNIT_RATIO,
 	 .most = 1,
 	 .field = OF(clients.interrupted),
+	 .at_most = OF(clients.stalled),
 	 .help = "Fraction of the fault-free time that a workload spent in repeated outages.",
 	 .needs = {&need_workloads},
 	 .optional = true,
@@ -1175,7 +1188,7 @@ const struct metric metric_table[] = {
 	 .list = &sides,
 	 .unit = UNIT_SECONDS,
 	 .get = side_gap,
-	 .help = "Longest time without a successful operation on one side.",
+	 .help = "Longest time in which a workload had no successful operation on one side.",
 	 .needs = {&need_workloads},
 	 .worse = WORSE_HIGHER,
 	 .scope = SCOPE_COMPLETED},
@@ -1203,6 +1216,7 @@ const struct metric metric_table[] = {
 	 .negative = true,
 	 .field = OF(availability.heal_tail_ns),
 	 .at_least = OF(availability.still_failing),
+	 .at_most = OF(clients.stalled),
 	 .help = "Time from the end of the fault until operations succeeded on every side and the old leader had stepped down.",
 	 .if_absent = "no fault ended, or nothing succeeded after it",
 	 .worse = WORSE_HIGHER,
@@ -1222,6 +1236,7 @@ const struct metric metric_table[] = {
 	 .unit = UNIT_SECONDS,
 	 .field = OF(availability.first_ack_everywhere_ns),
 	 .at_least = OF(availability.still_failing),
+	 .at_most = OF(clients.stalled),
 	 .help = "Time from the end of the fault until an operation had succeeded on every side.",
 	 .needs = {&need_workloads},
 	 .if_absent = "no write or request followed a heal",

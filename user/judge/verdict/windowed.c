@@ -253,7 +253,7 @@ static void set_side_gaps(struct analysis *a, const struct windows *s)
 	for (size_t i = 0; i < a->timing.n_sides; i++)
 		a->availability.side_gap[i] = HISTORY_NONE;
 	for (size_t k = 0; k < s->n; k++) {
-		availability__gaps(a->h, &a->timing, &s->v[k], v);
+		availability__gaps(a->h, &a->timing, &a->outcomes, &s->v[k], v);
 		for (size_t i = 0; i < a->timing.n_sides; i++)
 			if (v[i] > a->availability.side_gap[i])
 				a->availability.side_gap[i] = v[i];
@@ -267,6 +267,7 @@ static void set_outage(const struct clients *whole, const struct windows *s, str
 				      whole->outage_from_ns + whole->outage_ns};
 
 	ret->outage_ns = HISTORY_NONE;
+	ret->stalled |= whole->stalled;
 	for (size_t k = 0; k < s->n && whole->outage_ns > 0; k++) {
 		const struct window w = clip(&outage, &s->v[k]);
 

@@ -225,6 +225,63 @@ static void clients_that_are_late(void **state)
 	assert_true(ev__says(s, "190 of 300 requests failed (63.3 %): 190 were not sent."));
 }
 
+/* A write of workload @name at n1 that is due at @ms, and fails with @cause unless that is NULL. */
+static void write_of(struct ev_record *e, const char *name, int ms, const char *cause)
+{
+	ev__line(e,
+		 "{\"t_ns\":%d" MS_JSON ",\"type\":\"op\",\"workload\":\"%s\",\"client\":0,"
+		 "\"node\":\"n1\",\"op\":\"add\",\"value\":%d,\"intended_ns\":%d" MS_JSON
+		 ",\"invoke_ns\":%d" MS_JSON ",\"return_ns\":%d" MS_JSON ",\"outcome\":\"%s%s\"}",
+		 ms + 5, name, ms, ms, ms, ms + 5, cause ? "fail\",\"cause\":\"" : "ok",
+		 cause ?: "");
+}
+
+/* Workload `set` fails with @cause from 10 s to 22 s, while `other` is served every @other_ms. */
+static json_t *one_of_two_fails(const char *cause, int other_ms)
+{
+	struct ev_record e;
+
+	ev__run(&e, (struct ev_run){.faults = "",
+				    .resources = "",
+				    .workloads = AT_N1
+				    ",{\"name\":\"other\",\"system\":\"etcd\",\"check\":\"set\","
+				    "\"nodes\":[\"n1\"],\"clients\":1,\"rate_per_s\":1}"});
+	for (int ms = 100; ms < 30000; ms += 100) {
+		write_of(&e, "set", ms, ms > 10000 && ms < 22000 ? cause : NULL);
+		if (ms % other_ms == 100)
+			write_of(&e, "other", ms, NULL);
+	}
+	return ev__complete(&e, 30000);
+}
+
+static void one_workload_hides_no_gap_of_another(void **state)
+{
+	_cleanup_json_ json_t *s = one_of_two_fails("timeout", 1000);
+	_cleanup_json_ json_t *low_rate = one_of_two_fails(NULL, 9000);
+
+	(void)state;
+	assert_number(s, "availability.sides.0.longest_gap_s", 12);
+	assert_default(s, "availability.outage <= 10s", "fail");
+	assert_number(low_rate, "availability.gap_s", 0.1);
+}
+
+static void stalled_clients_prove_no_outage(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){.faults = "", .resources = "", .workloads = AT_N1});
+	for (int ms = 100; ms < 30000; ms += 100)
+		write_of(&e, "set", ms,
+			 ms <= 10000 || ms >= 22000 ? NULL
+			 : ms < 11000		    ? "timeout"
+						    : "stalled");
+	s = ev__complete(&e, 30000);
+	assert_default(s, "availability.outage <= 10s", "unknown");
+	assert_null(ev__finding(s, "availability.outage"));
+}
+
 static void an_outage_and_its_fault(void **state)
 {
 	_cleanup_json_ json_t *with = silent(NULL, 10000, 21000);
@@ -478,6 +535,8 @@ int main(void)
 		cmocka_unit_test(slow_writes_among_fast_reads),
 		cmocka_unit_test(few_writes_among_reads),
 		cmocka_unit_test(clients_that_are_late),
+		cmocka_unit_test(one_workload_hides_no_gap_of_another),
+		cmocka_unit_test(stalled_clients_prove_no_outage),
 		cmocka_unit_test(an_outage_and_its_fault),
 		cmocka_unit_test(an_outage_until_the_end),
 		cmocka_unit_test(a_server_that_keeps_crashing),

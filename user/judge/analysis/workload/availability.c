@@ -2,9 +2,9 @@
 /*
  * availability.c: measures write availability and failover around the cut and the heal.
  *
- *   longest gap     for each side, the longest time in which no write or request of its clients was
- *                   served, during a fault or not. It is measured from the first success, or from
- *                   the cut if that is earlier, to the end of the run
+ *   longest gap     for each side, the longest time in which no write or request of one of its
+ *                   workloads was served, during a fault or not. It is measured from the first
+ *                   success, or from the cut if that is earlier, to the end of the run
  *   heal tail       the longer of two times after the heal: until the possible end of the claim
  *                   that existed at the cut, and until the first acknowledgement on the slowest
  *                   side. Sides whose writes only a replica refuses are left out. If the requests
@@ -49,9 +49,11 @@ static int64_t *recorded_until(const struct history *h)
 
 /* ---- gaps ---- */
 
-/* Returns when a workload has clients on @side. The caller frees the result. */
+#define ALL_WORKLOADS (-1)
+
+/* Returns when @workload, or any, has clients on @side. The caller frees the result. */
 static struct windows load_of_side(const struct history *h, const struct timing *t,
-				   const int64_t *until, size_t side)
+				   const int64_t *until, size_t side, int workload)
 {
 	struct windows w = {0};
 
@@ -59,6 +61,8 @@ static struct windows load_of_side(const struct history *h, const struct timing 
 		const struct history_nodes *nodes = &h->workloads[k].nodes;
 		struct window active = {0};
 
+		if (workload != ALL_WORKLOADS && k != (size_t)workload)
+			continue;
 		for (size_t i = 0; i < nodes->n; i++)
 			if ((size_t)t->side_of[nodes->v[i]] == side)
 				active.end_ns = max_ns(active.end_ns, until[nodes->v[i]]);
@@ -80,46 +84,78 @@ static int64_t longest_part(const struct windows *load, struct window gap)
 	return longest;
 }
 
-/* Computes the longest gap of each side in @w. Gaps count from the first success, or from @from. */
-static void longest_gaps(const struct history *h, const struct timing *t, struct window w,
-			 int64_t from, int64_t *ret)
+/* The successes of one workload on one side, or of all that side's workloads. */
+struct success_series {
+	struct windows load;
+	int64_t last_ns, longest_ns;
+	bool failed; /* a request has failed since @last_ns */
+	bool served, declined;
+};
+
+/*
+ * Accounts for the gap that ends at @to, with a request that took @waited_ns. A single workload may
+ * just have a low rate, so its gap counts only if a request failed or waited for most of it.
+ */
+static void end_gap(struct success_series *x, bool single, int64_t to, int64_t waited_ns)
 {
-	_cleanup_free_ int64_t *last = xcalloc(t->n_sides + 1, sizeof(*last));
-	_cleanup_free_ struct windows *load = xcalloc(t->n_sides + 1, sizeof(*load));
+	if (x->last_ns != HISTORY_NONE && to >= x->last_ns &&
+	    (!single || x->failed || waited_ns > (to - x->last_ns) / 2))
+		x->longest_ns = max_ns(x->longest_ns,
+				       longest_part(&x->load, (struct window){x->last_ns, to}));
+	x->last_ns = to;
+	x->failed = false;
+}
+
+/* Computes the longest gap of each side in @w. Gaps count from the first success, or from @from. */
+static void longest_gaps(const struct history *h, const struct timing *t,
+			 const struct outcomes *outcomes, struct window w, int64_t from,
+			 int64_t *ret)
+{
+	/* Each side has one series for all its workloads, followed by one for each of them. */
+	const size_t n = h->n_workloads + 1;
+	_cleanup_free_ struct success_series *v = xcalloc(t->n_sides * n + 1, sizeof(*v));
 	_cleanup_free_ int64_t *until = recorded_until(h);
 
-	for (size_t s = 0; s < t->n_sides; s++) {
-		load[s] = load_of_side(h, t, until, s);
-		ret[s] = HISTORY_NONE;
-		last[s] = from;
-	}
+	for (size_t i = 0; i < t->n_sides * n; i++)
+		v[i] = (struct success_series){
+			.load = load_of_side(h, t, until, i / n, (int)(i % n) + ALL_WORKLOADS),
+			.last_ns = from,
+			.longest_ns = HISTORY_NONE};
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
-		int s = t->side_of[o.node];
+		struct success_series *all = &v[(size_t)t->side_of[o.node] * n];
+		struct success_series *own = &all[o.workload + 1];
+		const enum request_result result = outcomes->result[i];
 
-		if (o.kind == OP_READ || !request__is_served(&o) || o.return_ns < w.start_ns ||
-		    o.return_ns > w.end_ns)
+		if (o.kind == OP_READ || o.return_ns < w.start_ns)
 			continue;
-		if (last[s] != HISTORY_NONE && o.return_ns >= last[s])
-			ret[s] =
-				max_ns(ret[s], longest_part(&load[s],
-							    (struct window){last[s], o.return_ns}));
-		last[s] = o.return_ns;
+		own->failed |= result == REQUEST_FAILED;
+		own->declined |= result == REQUEST_DECLINED;
+		own->served |= result == REQUEST_SERVED;
+		if (result != REQUEST_SERVED || o.return_ns > w.end_ns)
+			continue;
+		end_gap(all, false, o.return_ns, 0);
+		end_gap(own, true, o.return_ns, o.return_ns - o.invoke_ns);
 	}
-	for (size_t s = 0; s < t->n_sides; s++) {
-		if (last[s] != HISTORY_NONE && w.end_ns > last[s])
-			ret[s] = max_ns(ret[s],
-					longest_part(&load[s], (struct window){last[s], w.end_ns}));
-		if (!longest_part(&load[s], w))
-			ret[s] = HISTORY_NONE;
-		free(load[s].v);
+	for (size_t i = 0; i < t->n_sides * n; i++) {
+		struct success_series *x = &v[i];
+		const bool single = i % n;
+
+		if (!single)
+			ret[i / n] = HISTORY_NONE;
+		if (w.end_ns > x->last_ns)
+			end_gap(x, single, w.end_ns, 0);
+		/* A workload that only uses replicas has no write that could succeed. */
+		if (longest_part(&x->load, w) && (x->served || !x->declined))
+			ret[i / n] = max_ns(ret[i / n], x->longest_ns);
+		free(x->load.v);
 	}
 }
 
-void availability__gaps(const struct history *h, const struct timing *t, const struct window *w,
-			int64_t *ret)
+void availability__gaps(const struct history *h, const struct timing *t, const struct outcomes *x,
+			const struct window *w, int64_t *ret)
 {
-	longest_gaps(h, t, *w, w->start_ns, ret);
+	longest_gaps(h, t, x, *w, w->start_ns, ret);
 }
 
 /* ---- after the heal ---- */
@@ -188,7 +224,7 @@ void availability__compute(const struct history *h, const struct timing *t,
 		ret->elect_ns = max_ns(ret->elect_ns, s->elect_ns);
 		ret->old_end_after_heal_ns = max_ns(ret->old_end_after_heal_ns, s->old_end_ns);
 	}
-	longest_gaps(h, t, (struct window){0, t->end_ns}, t->cut_ns, ret->side_gap);
+	longest_gaps(h, t, x, (struct window){0, t->end_ns}, t->cut_ns, ret->side_gap);
 	if (t->heal_ns != HISTORY_NONE)
 		after_heal(h, t, x, ret);
 }

@@ -25,7 +25,7 @@ void availability__free(struct availability *a);
  * Computes for each side the longest time in @w without an acknowledgement, or HISTORY_NONE if the
  * side has no clients.
  */
-void availability__gaps(const struct history *h, const struct timing *t, const struct window *w,
-			int64_t *ret);
+void availability__gaps(const struct history *h, const struct timing *t, const struct outcomes *x,
+			const struct window *w, int64_t *ret);
 
 #endif

@@ -172,6 +172,24 @@ static void find_outages(const struct history *h, const struct timing *t,
 	}
 }
 
+/*
+ * Returns whether more than a tenth of some workload's failures are stalls of its own clients. Fewer
+ * change an outage too little to leave it undecided.
+ */
+static bool have_stalled(const struct history *h, const struct outcomes *outcomes)
+{
+	_cleanup_free_ int64_t *excess = xcalloc(h->n_workloads + 1, sizeof(*excess));
+
+	for (size_t i = 0; i < h->n_ops; i++)
+		if (request__has_failed(outcomes->result[i]))
+			excess[history__op(h, i).workload] +=
+				10 * (outcomes->result[i] == REQUEST_STALLED) - 1;
+	for (size_t w = 0; w < h->n_workloads; w++)
+		if (excess[w] > 0)
+			return true;
+	return false;
+}
+
 /* ---- the end of the run ---- */
 
 #define AT_END_NS (5 * NS_PER_S)
@@ -385,6 +403,7 @@ void clients__compute(const struct history *h, const struct timing *t,
 {
 	ret->outage_ns = ret->slow_ns = HISTORY_NONE;
 	ret->missing = ret->interrupted = -1;
+	ret->stalled = have_stalled(h, outcomes);
 	find_outages(h, t, outcomes, ret);
 	measure_end(h, t, outcomes, recovery, ret);
 	find_slowdowns(h, t, ret);

@@ -23,6 +23,7 @@ struct clients {
 	int64_t slow_from_ns, slowest_ns, baseline_ns;
 	int slow_workload;
 	bool still_slow; /* a slowdown lasted until the end, so @slow_ns is a lower bound */
+	bool stalled;	 /* clients could not run, so times without a success are upper bounds */
 };
 
 void clients__compute(const struct history *h, const struct timing *t,
