@@ -94,5 +94,6 @@ spec:
   expect:
     - writes.lost == 0
     - split_brain.level <= L1
-    # The old primary may need more than 10 s for pg_rewind and its restart, and it has a third of the clients.
-    - requests.failed_excess <= 40%
+    # The old primary may need more than 10 s for pg_rewind and its restart. Since the standby refuses
+    # its client, which does not count, that is about half of the requests.
+    - requests.failed_excess <= 60%

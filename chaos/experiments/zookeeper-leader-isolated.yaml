@@ -68,7 +68,7 @@ spec:
       # The first requests to a new JVM are slow.
       - {name: set, system: zookeeper, check: set, endpoints: [n1, n2, n3], rate: 15/s, reads: 0.1, timeout: 3s}
       # Mostly reads, so that many of them are stale.
-      - {name: lag, system: zookeeper, check: set, endpoints: [n1, n3], clients: 6, rate: 30/s, reads: 0.93, timeout: 3s}
+      - {name: lag, system: zookeeper, check: set, endpoints: [n1, n3], clients: 6, rate: 60/s, reads: 0.93, timeout: 3s}
   expect:
     - writes.lost == 0
     - split_brain.level <= L1
