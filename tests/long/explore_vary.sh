@@ -41,18 +41,18 @@ explore --vary hundreds=2..5 --json
 is "the next search keeps the earlier trials" "$earlier" "$(result '.trials[:2]')"
 check "--json prints vary.json" cmp "$tmp/said" "$tmp/out/vary.json"
 # shellcheck disable=SC2016 # a variable of jq
-is "the verdict turns at the limit" '[true,["3",3,"4",3]]' \
-	"$(result '. as $r | [.complete, (.turns[] | [($r.points[.from] | .values.hundreds, .passed), ($r.points[.to] | .values.hundreds, .failed)])]')"
-is "the curve follows the delay" true "$(result '.points | all(.metrics["latency.intended_ms.p99"].value >= (.values.hundreds | tonumber) * 100)')"
+is "the threshold is at the limit" '[true,["3",3,"4",3]]' \
+	"$(result '. as $r | [.complete, (.thresholds[] | [($r.points[.from] | .values.hundreds, .passed), ($r.points[.to] | .values.hundreds, .failed)])]')"
+is "the latency follows the delay" true "$(result '.points | all(.metrics["latency.intended_ms.p99"].value >= (.values.hundreds | tonumber) * 100)')"
 
 start_browser
 page=$(dom "$tmp/out/explore.html")
-is "the curves are drawn without an error" 0 "$(attr errors "$page")" || diag "$(attr error "$page")"
-like "with the interval of the turn" 'class="band"' "$page"
+is "the plots are drawn without an error" 0 "$(attr errors "$page")" || diag "$(attr error "$page")"
+like "with the interval of the threshold" 'class="band"' "$page"
 
 explore --vary hundreds=2..3 --vary limit=1..2 --trials 5
-like "two variables give a map" '2 \|  o  X' "$(cat "$tmp/said")"
+like "two variables give a heat map" '2 \|  o  X' "$(cat "$tmp/said")"
 page=$(dom "$tmp/out/explore.html")
-is "the map is drawn without an error" 0 "$(attr errors "$page")" || diag "$(attr error "$page")"
-like "with its turns" 'class="turn"' "$page"
+is "the heat map is drawn without an error" 0 "$(attr errors "$page")" || diag "$(attr error "$page")"
+like "with its thresholds" 'class="threshold"' "$page"
 finish

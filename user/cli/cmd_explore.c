@@ -60,7 +60,7 @@ static const struct argp_option options[] = {
 	 "result directory (default: chaos-runs/explore-NAME); an interrupted search resumes there"},
 	{"faults", KEY_FAULTS, "TYPE,...", 0, "try only these faults: " ACTIONS_HELP, 0},
 	{"vary", KEY_VARY, "NAME=LO..HI", 0,
-	 "keep the faults, and find the value of this variable of `vars` at which the verdict turns; twice for a map"},
+	 "keep the faults, and find the failure threshold of this variable of `vars`; twice for a heat map"},
 	{"links", CLI_INTO(struct explore_args, links), NULL, 0,
 	 "inject faults into each link between services in turn"},
 	{"fault-duration", KEY_FAULT_DURATION, "TIME", 0,

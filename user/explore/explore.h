@@ -2,7 +2,7 @@
 /*
  * explore.h: `chaos explore` runs many variants of one experiment. search/ looks for the faults
  * that break a replicated system, and shrinks them. links/ injects faults into each link between
- * services. vary/ finds the values of variables at which the verdict turns. runner/ executes the
+ * services. vary/ finds the values of variables at which the verdict changes. runner/ executes the
  * runs, as local processes or as pods.
  */
 #ifndef CHAOS_EXPLORE_H
@@ -108,7 +108,7 @@ int vary_options__check(const struct vary_options *vary, struct error *err);
 /*
  * Run @e, with its faults, at several values of its variables, and write vary.json and explore.html.
  * Returns 0, -EINTR if *o->stop was set, -EINVAL if a value gives an invalid experiment, or another
- * negative errno. @ret (vary/curve.h) is also set if the trials were interrupted, or if only writing
+ * negative errno. @ret (vary/summary.h) is also set if the trials were interrupted, or if only writing
  * the files failed.
  */
 int explore__vary(const struct experiment *e, const struct vary_options *vary,

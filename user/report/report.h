@@ -28,7 +28,7 @@ int report__links(const char *dir, const struct history *h, json_t *summary, str
  */
 int report__search(const char *dir, json_t *coverage, struct error *err);
 
-/* Write vary.json and explore.html of `chaos explore --vary`; see explore/vary/curve.h. */
+/* Write vary.json and explore.html of `chaos explore --vary`; see explore/vary/summary.h. */
 int report__vary(const char *dir, json_t *result, struct error *err);
 
 struct report_run {

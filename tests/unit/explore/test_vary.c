@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_vary.c: the values of `--vary`, and the search for the border on simulated systems. */
+/* test_vary.c: the values of `--vary`, and the search for the boundary on simulated systems. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "explore/vary/curve.h"
+#include "explore/vary/summary.h"
 #include "lib/algo/rng.h"
 #include "lib/cleanup.h"
 #include "lib/json.h"
@@ -71,7 +71,7 @@ enum { TRIALS_MAX = 300 };
 typedef enum trial_verdict system_fn(double x, double y);
 
 static struct axis axes[AXES_MAX];
-static struct border_trial trials[TRIALS_MAX];
+static struct boundary_trial trials[TRIALS_MAX];
 static struct rng rng;
 static double edge;
 static double down_above = INFINITY; /* the system never recovers above this value of x */
@@ -81,7 +81,7 @@ static enum trial_verdict fails_if(bool condition)
 	return condition ? RESULT_FAIL : RESULT_PASS;
 }
 
-static void finish(struct curve *c, system_fn *system, size_t i)
+static void finish(struct vary_summary *c, system_fn *system, size_t i)
 {
 	const struct grid_point p = trials[i].point;
 	struct trial_result result = {
@@ -95,8 +95,8 @@ static void finish(struct curve *c, system_fn *system, size_t i)
 				    axes[0].v[p.at[0]].number > down_above
 					    ? json_pack("{s:s}", "time_s", "never")
 					    : json_pack("{s:f}", "time_s", 2.0));
-	line = curve__trial(c, i, p, &result, summary);
-	assert_true(curve__read_trial(c, line, &trials[i]));
+	line = vary_summary__trial(c, i, p, &result, summary);
+	assert_true(vary_summary__read_trial(c, line, &trials[i]));
 	json_array_append_new(c->trials, line);
 }
 
@@ -104,8 +104,8 @@ static void finish(struct curve *c, system_fn *system, size_t i)
 static json_t *search(system_fn *system, const char *x, const char *y, size_t jobs, size_t limit)
 {
 	json_auto_t *done = json_array();
-	struct curve c = {"simulated", axes, y ? 2 : 1, {.v = trials}, done};
-	struct border *b = &c.border;
+	struct vary_summary c = {"simulated", axes, y ? 2 : 1, {.v = trials}, done};
+	struct boundary_search *b = &c.boundary;
 	struct grid_point p;
 
 	assert_int_equal(axis__parse(x, &axes[0], NULL), 0);
@@ -113,10 +113,10 @@ static json_t *search(system_fn *system, const char *x, const char *y, size_t jo
 	b->size[0] = axes[0].n;
 	b->size[1] = y ? axes[1].n : 1;
 	for (size_t ended = 0;; ended++) {
-		while (b->n < ended + jobs && b->n < limit && border__next(b, &p))
-			trials[b->n++] = (struct border_trial){p};
+		while (b->n < ended + jobs && b->n < limit && boundary__next(b, &p))
+			trials[b->n++] = (struct boundary_trial){p};
 		if (ended == b->n)
-			return curve__result(&c);
+			return vary_summary__json(&c);
 		finish(&c, system, ended);
 	}
 }
@@ -126,12 +126,12 @@ static size_t count(const json_t *result, const char *key)
 	return json_array_size(json_object_get(result, key));
 }
 
-/* Return the value on @axis at one @end, "from" or "to", of turn @i. */
-static double turn_at(const json_t *result, size_t i, const char *end, size_t axis)
+/* Return the value on @axis at one @end, "from" or "to", of threshold @i. */
+static double threshold_at(const json_t *result, size_t i, const char *end, size_t axis)
 {
-	const json_t *turn = json_array_get(json_object_get(result, "turns"), i);
+	const json_t *threshold = json_array_get(json_object_get(result, "thresholds"), i);
 	const json_t *point = json_array_get(json_object_get(result, "points"),
-					     (size_t)json__integer(turn, end, -1));
+					     (size_t)json__integer(threshold, end, -1));
 
 	assert_non_null(point);
 	return axes[axis]
@@ -167,9 +167,9 @@ static void test_threshold(void **state)
 			edge = last;
 			result = search(threshold, "rate=10..50", NULL, jobs, TRIALS_MAX);
 			assert_true(is_complete(result));
-			assert_int_equal(count(result, "turns"), 1);
-			assert_true(turn_at(result, 0, "from", 0) == edge);
-			assert_true(turn_at(result, 0, "to", 0) == edge + 1);
+			assert_int_equal(count(result, "thresholds"), 1);
+			assert_true(threshold_at(result, 0, "from", 0) == edge);
+			assert_true(threshold_at(result, 0, "to", 0) == edge + 1);
 			assert_in_range(count(result, "trials"), 9, 17 + 2 * (jobs - 1));
 			assert_true(says(result, "which passes in 3 of 3 runs, and "));
 			assert_true(says(result, "which breaks in 3 of 3 runs: why."));
@@ -199,16 +199,16 @@ static void test_limit_of_recovery(void **state)
 	down_above = edge;
 	same = search(threshold, "rate=10..50", NULL, 1, TRIALS_MAX);
 	down_above = INFINITY;
-	assert_int_equal(count(later, "turns"), 2);
+	assert_int_equal(count(later, "thresholds"), 2);
 	assert_true(says(
 		later,
-		"The limit of recovery is between rate=43, which recovers in 3 of 3 runs, and 44, which stays down in 3 of 3 runs."));
-	assert_int_equal(count(same, "turns"), 1);
+		"The recovery threshold is between rate=43, which recovers in 3 of 3 runs, and 44, which stays down in 3 of 3 runs."));
+	assert_int_equal(count(same, "thresholds"), 1);
 	assert_true(
 		says(same, "23, which breaks in 3 of 3 runs: why. It stays down in 3 of 3 runs."));
 }
 
-static void test_no_turn(void **state)
+static void test_no_threshold(void **state)
 {
 	json_auto_t *result = NULL;
 
@@ -216,9 +216,8 @@ static void test_no_turn(void **state)
 	edge = 100;
 	result = search(threshold, "rate=10..50", NULL, 1, TRIALS_MAX);
 	assert_true(is_complete(result));
-	assert_true(
-		says(result,
-		     "No turn of the verdict was found: of 9 points tried, 9 passed and 0 broke"));
+	assert_true(says(
+		result, "No failure threshold was found: of 9 points tried, 9 passed and 0 broke"));
 }
 
 /* Only a fault that ends during the election causes a violation. */
@@ -233,8 +232,9 @@ static void test_not_monotonic(void **state)
 	json_auto_t *result = search(window, "x=10..50", NULL, 1, TRIALS_MAX);
 
 	(void)state;
-	assert_true(says(result, "not monotonic in x: it turns 2 times"));
-	assert_true(turn_at(result, 0, "to", 0) == 23 && turn_at(result, 1, "from", 0) == 27);
+	assert_true(says(result, "not monotonic in x: it has 2 thresholds"));
+	assert_true(threshold_at(result, 0, "to", 0) == 23 &&
+		    threshold_at(result, 1, "from", 0) == 27);
 }
 
 static enum trial_verdict unknown_above(double x, double y)
@@ -250,12 +250,13 @@ static void test_unknown_is_no_failure(void **state)
 	(void)state;
 	edge = 50;
 	none = search(unknown_above, "x=10..50", NULL, 1, TRIALS_MAX);
-	assert_int_equal(count(none, "turns"), 0);
+	assert_int_equal(count(none, "thresholds"), 0);
 	assert_true(says(none, " and 0 broke") && says(none, "nor a failure. At x=26: why."));
 	edge = 36;
 	between = search(unknown_above, "x=10..50", NULL, 1, TRIALS_MAX);
-	assert_int_equal(count(between, "turns"), 1);
-	assert_true(turn_at(between, 0, "from", 0) == 25 && turn_at(between, 0, "to", 0) == 37);
+	assert_int_equal(count(between, "thresholds"), 1);
+	assert_true(threshold_at(between, 0, "from", 0) == 25 &&
+		    threshold_at(between, 0, "to", 0) == 37);
 }
 
 static enum trial_verdict overloaded(double x, double y)
@@ -288,7 +289,7 @@ static void test_outlier(void **state)
 	(void)state;
 	edge = 0;
 	result = search(fails_once, "x=10..50", NULL, 1, TRIALS_MAX);
-	assert_int_equal(count(result, "turns"), 0);
+	assert_int_equal(count(result, "thresholds"), 0);
 	assert_int_equal(count(result, "trials"), 10);
 	assert_true(says(result, "The runs disagree at x=30, which breaks in 1 of 2 runs"));
 }
@@ -314,8 +315,8 @@ static void test_noise(void **state)
 		result = search(noisy, "x=10..50", NULL, 1 + seed % 4, TRIALS_MAX);
 		assert_true(is_complete(result));
 		assert_in_range(count(result, "trials"), 9, 40);
-		from = turn_at(result, 0, "from", 0);
-		to = turn_at(result, count(result, "turns") - 1, "to", 0);
+		from = threshold_at(result, 0, "from", 0);
+		to = threshold_at(result, count(result, "thresholds") - 1, "to", 0);
 		assert_true(from >= 27 && to <= 34);
 		covered += from < 30.5 && to > 30.5;
 	}
@@ -329,7 +330,7 @@ static enum trial_verdict storm(double rate, double outage)
 	return fails_if(rate > 25 && rate * outage > 4 * (50 - rate));
 }
 
-static void test_map(void **state)
+static void test_two_variables(void **state)
 {
 	(void)state;
 	for (size_t jobs = 1; jobs <= 4; jobs += 3) {
@@ -341,10 +342,10 @@ static void test_map(void **state)
 		assert_in_range(n, 20, 70);
 		assert_true(says(
 			result,
-			"With rate=30, the verdict turns between outage=2.5s, which passes in 2 of 2 runs, and 2.8s"));
+			"With rate=30, the failure threshold is between outage=2.5s, which passes in 2 of 2 runs, and 2.8s"));
 		assert_true(says(
 			result,
-			"With outage=20s, the verdict turns between rate=25, which passes in 2 of 2 runs, and 26"));
+			"With outage=20s, the failure threshold is between rate=25, which passes in 2 of 2 runs, and 26"));
 		/* Most trials are within a tenth of each axis from the other verdict. */
 		for (size_t i = 0; i < n; i++) {
 			const double x = axes[0].v[trials[i].point.at[0]].number,
@@ -356,7 +357,7 @@ static void test_map(void **state)
 	}
 }
 
-static void test_uniform_map(void **state)
+static void test_uniform_grid(void **state)
 {
 	json_auto_t *result = NULL;
 
@@ -374,13 +375,13 @@ static void test_metrics(void **state)
 		"\"bounds\": {\"latency.intended_ms.p99\": \"at least\"}}",
 		0, NULL);
 	json_auto_t *trial = NULL;
-	const struct curve c = {.axes = axes, .n_axes = 1};
+	const struct vary_summary c = {.axes = axes, .n_axes = 1};
 	const json_t *all;
 
 	(void)state;
 	assert_int_equal(axis__parse("x=1..2", &axes[0], NULL), 0);
-	trial = curve__trial(&c, 1, (struct grid_point){0}, &(struct trial_result){RESULT_FAIL},
-			     summary);
+	trial = vary_summary__trial(&c, 1, (struct grid_point){0},
+				    &(struct trial_result){RESULT_FAIL}, summary);
 	all = json_object_get(trial, "metrics");
 	assert_int_equal(json_object_size(all), 3);
 	assert_string_equal(json__text(json_object_get(all, "requests.error_rate"), "text", ""),
@@ -399,15 +400,15 @@ int main(void)
 		cmocka_unit_test(test_invalid_ranges),
 		cmocka_unit_test(test_threshold),
 		cmocka_unit_test(test_budget),
-		cmocka_unit_test(test_no_turn),
+		cmocka_unit_test(test_no_threshold),
 		cmocka_unit_test(test_not_monotonic),
 		cmocka_unit_test(test_unknown_is_no_failure),
 		cmocka_unit_test(test_invalid_runs),
 		cmocka_unit_test(test_outlier),
 		cmocka_unit_test(test_noise),
-		cmocka_unit_test(test_map),
+		cmocka_unit_test(test_two_variables),
 		cmocka_unit_test(test_limit_of_recovery),
-		cmocka_unit_test(test_uniform_map),
+		cmocka_unit_test(test_uniform_grid),
 		cmocka_unit_test(test_metrics),
 	};
 

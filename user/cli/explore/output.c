@@ -192,7 +192,7 @@ static size_t index_of(const json_t *point, size_t axis)
 	return (size_t)json_integer_value(json_array_get(json_object_get(point, "at"), axis));
 }
 
-static void print_curve(const json_t *result)
+static void print_points(const json_t *result)
 {
 	const json_t *variable = json_array_get(json_object_get(result, "variables"), 0),
 		     *metrics = json_object_get(result, "metrics"), *point, *m;
@@ -243,8 +243,8 @@ static char mark_at(const json_t *points, size_t x, size_t y)
 	return ' ';
 }
 
-/* The map has a row or a column for each value that was tried. */
-static void print_map(const json_t *result)
+/* The heat map has a row or a column for each value that was tried. */
+static void print_heat_map(const json_t *result)
 {
 	const json_t *variables = json_object_get(result, "variables"),
 		     *points = json_object_get(result, "points"),
@@ -276,9 +276,9 @@ static void print_variation(const json_t *result, const char *dir)
 	size_t i;
 
 	if (json_array_size(json_object_get(result, "variables")) > 1)
-		print_map(result);
+		print_heat_map(result);
 	else
-		print_curve(result);
+		print_points(result);
 	printf("\n");
 	json_array_foreach(json_object_get(result, "findings"), i, finding)
 		printf("%s\n", json_string_value(finding));

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* vary.c: runs an experiment with the values of its variables that border.c selects. */
+/* vary.c: runs an experiment with the values of its variables that boundary.c selects. */
 #include "explore/explore.h"
 #include "explore/trials_file.h"
-#include "explore/vary/curve.h"
+#include "explore/vary/summary.h"
 #include "lib/algo/hash.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
@@ -18,7 +18,7 @@ struct variation {
 	const struct vary_options *vary;
 	const struct explore_options *o;
 	const struct search_ui *ui;
-	struct curve curve;
+	struct vary_summary summary;
 	struct pool *pool;
 	int fd; /* trials.jsonl */
 	uint64_t seed;
@@ -31,13 +31,13 @@ static void variation__reset(struct variation *v)
 {
 	pool__free(v->pool);
 	safe_close(v->fd);
-	free(v->curve.border.v);
-	json_decref(v->curve.trials);
+	free(v->summary.boundary.v);
+	json_decref(v->summary.trials);
 }
 
 static size_t count_started(const struct variation *v)
 {
-	return v->curve.border.n - v->n_earlier;
+	return v->summary.boundary.n - v->n_earlier;
 }
 
 /* Parse and check the experiment with the values of @p. */
@@ -104,18 +104,18 @@ int vary_options__check(const struct vary_options *vary, struct error *err)
 
 static void resume(struct variation *v, const json_t *earlier)
 {
-	struct border *b = &v->curve.border;
-	struct border_trial trial;
+	struct boundary_search *b = &v->summary.boundary;
+	struct boundary_trial trial;
 	json_t *line;
 	size_t i;
 
 	json_array_foreach(earlier, i, line) {
 		const size_t id = (size_t)json__integer(line, "id", 0);
 
-		if (!curve__read_trial(&v->curve, line, &trial))
+		if (!vary_summary__read_trial(&v->summary, line, &trial))
 			continue;
 		*ARRAY_ADD(b->v, b->n) = trial;
-		json_array_append(v->curve.trials, line);
+		json_array_append(v->summary.trials, line);
 		if (id >= v->first_id)
 			v->first_id = id + 1;
 	}
@@ -153,13 +153,13 @@ static int start_trial(struct variation *v, struct grid_point p, struct error *e
 	if (r)
 		return r;
 	run_dir__remove(dir); /* left behind by an earlier search */
-	ARRAY_ADD(v->curve.border.v, v->curve.border.n)->point = p;
+	ARRAY_ADD(v->summary.boundary.v, v->summary.boundary.n)->point = p;
 	return pool__start(v->pool, dir, e->resolved, values, id, err);
 }
 
 static int finish_trial(struct variation *v, const struct pool_result *res, struct error *err)
 {
-	struct border_trial *trial = &v->curve.border.v[v->n_earlier + res->id - v->first_id];
+	struct boundary_trial *trial = &v->summary.boundary.v[v->n_earlier + res->id - v->first_id];
 	_cleanup_free_ char *values = axes__describe(v->vary->axes, v->vary->n_axes, trial->point);
 	struct trial_result result;
 	double load_average;
@@ -169,11 +169,11 @@ static int finish_trial(struct variation *v, const struct pool_result *res, stru
 	if (res->status == POOL_REFUSED)
 		return err__set(err, -EINVAL, "with %s: %s", values, res->message);
 	trial_result__from_summary(res->summary, res->status, &result);
-	line = curve__trial(&v->curve, res->id, trial->point, &result, res->summary);
+	line = vary_summary__trial(&v->summary, res->id, trial->point, &result, res->summary);
 	if (!v->o->cluster.image && getloadavg(&load_average, 1) == 1)
 		json_object_set_new(line, "load_per_cpu", json_real(load_average / get_nprocs()));
-	curve__read_trial(&v->curve, line, trial);
-	json_array_append_new(v->curve.trials, line);
+	vary_summary__read_trial(&v->summary, line, trial);
+	json_array_append_new(v->summary.trials, line);
 	v->ui->trial_done(res->id, &result, values);
 	r = trials_file__append(v->fd, line);
 	return r ? err__set(err, r, "cannot write %s/trials.jsonl: %m", v->o->out) : 0;
@@ -192,7 +192,7 @@ static int run_trials(struct variation *v, struct error *err)
 		struct grid_point next;
 		int r = 0;
 
-		while (!r && may_start(v) && border__next(&v->curve.border, &next))
+		while (!r && may_start(v) && boundary__next(&v->summary.boundary, &next))
 			r = start_trial(v, next, err);
 		if (r)
 			return r;
@@ -222,11 +222,12 @@ int explore__vary(const struct experiment *e, const struct vary_options *vary,
 		.vary = vary,
 		.o = o,
 		.ui = ui,
-		.curve = {.name = e->name,
-			  .axes = vary->axes,
-			  .n_axes = vary->n_axes,
-			  .border.size = {vary->axes[0].n, vary->n_axes > 1 ? vary->axes[1].n : 1},
-			  .trials = json_array()},
+		.summary = {.name = e->name,
+			    .axes = vary->axes,
+			    .n_axes = vary->n_axes,
+			    .boundary.size = {vary->axes[0].n,
+					      vary->n_axes > 1 ? vary->axes[1].n : 1},
+			    .trials = json_array()},
 		.fd = -1,
 		.seed = o->seed,
 		.start_ns = clock__now(),
@@ -239,7 +240,7 @@ int explore__vary(const struct experiment *e, const struct vary_options *vary,
 	stopped = run_trials(&v, err);
 	if (stopped && stopped != -EINTR)
 		return stopped;
-	*ret = curve__result(&v.curve);
+	*ret = vary_summary__json(&v.summary);
 	r = report__vary(o->out, *ret, err);
 	if (r)
 		return r;

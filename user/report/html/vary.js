@@ -1,4 +1,4 @@
-// The result of `chaos explore --vary`: with one variable a curve for each metric, with two a map of the verdicts.
+// The result of `chaos explore --vary`: with one variable a plot for each metric, with two a heat map of the verdicts.
 (() => {
 	const S = R.S, { el, svg, table, card } = R, [X, Y] = S.variables;
 	const MARKS = { pass: '\u25cf', fail: '\u2715', down: '\u25a0', mixed: '\u25d0', unknown: '?' };
@@ -36,7 +36,7 @@
 		svg('title', {}, `${named(p)}: ${detail}${p.reason ? '; ' + p.reason : ''}`),
 		svg('text', { class: 'mark ' + look(p), x: x, y: y }, MARKS[look(p)]));
 
-	function curve(metric) {
+	function plot(metric) {
 		const W = 440, H = 240, left = 66, right = W - 22, top = 12, bottom = H - 44, x = scale(X, left, right);
 		const of = (p) => p.metrics[metric.path], runs = S.trials.filter(of), never = runs.some((t) => of(t).value === 'never');
 		const most = Math.max(0, ...runs.map((t) => of(t).value).filter(Number.isFinite)) || 1;
@@ -53,14 +53,14 @@
 				xAxis(x, top, bottom),
 				[...Array(steps + 1).keys()].map((k) => yTick(y(k * step), left, right, FORMATS[metric.unit](k * step))),
 				never ? yTick(top, left, right, 'never') : null,
-				S.turns.map((t) => [x(S.points[t.from].at[0]), x(S.points[t.to].at[0])])
+				S.thresholds.map((t) => [x(S.points[t.from].at[0]), x(S.points[t.to].at[0])])
 					.map(([a, b]) => svg('rect', { class: 'band', x: a, y: top, width: b - a, height: bottom - top })),
 				svg('path', { class: 'median', d: path }),
 				runs.map((t) => [mark(t, x(t.at[0]), y(of(t).value), of(t).text),
 					of(t).bound ? svg('text', { x: x(t.at[0]) + 7, y: y(of(t).value) - 2 }, of(t).bound === 'at least' ? '\u2191' : '\u2193') : null])));
 	}
 
-	function map() {
+	function heatMap() {
 		const W = 860, H = 560, left = 80, right = W - 30, top = 34, bottom = H - 50, CELLS = 100;
 		const x = scale(X, left, right), y = scale(Y, bottom, top), w = (right - left) / CELLS, h = (bottom - top) / CELLS;
 		const xy = (p) => [x(p.at[0]), y(p.at[1])], shading = [];
@@ -81,12 +81,12 @@
 		return svg('svg', { class: 'area', viewBox: `0 0 ${W} ${H}`, role: 'img', 'aria-label': `The verdict over ${X.name} and ${Y.name}` },
 			shading, xAxis(x, top, bottom), ticks(Y, y, 36).map((i) => yTick(y(i), left, right, Y.values[i].text)),
 			svg('text', { x: 4, y: 14 }, Y.name + (Y.logarithmic ? ' (logarithmic)' : '')),
-			S.turns.map((t) => [...xy(S.points[t.from]), ...xy(S.points[t.to])]).map(([x1, y1, x2, y2]) => svg('line', { class: 'turn', x1, y1, x2, y2 })),
+			S.thresholds.map((t) => [...xy(S.points[t.from]), ...xy(S.points[t.to])]).map(([x1, y1, x2, y2]) => svg('line', { class: 'threshold', x1, y1, x2, y2 })),
 			S.points.map((p) => mark(p, ...xy(p), `${p.passed} passed, ${p.failed} failed, ${p.inconclusive} inconclusive`)));
 	}
 
 	const any = (key) => S.points.some((p) => p[key]);
-	const [verdict, headline] = S.turns.some((t) => t.of === 'verdict') ? ['fail', 'TURNS'] : any('failed') ? ['fail', 'BREAKS'] : any('passed') ? ['pass', 'NOTHING FOUND'] : ['unknown', 'UNKNOWN'];
+	const [verdict, headline] = S.thresholds.some((t) => t.of === 'verdict') ? ['fail', 'THRESHOLD FOUND'] : any('failed') ? ['fail', 'BREAKS'] : any('passed') ? ['pass', 'NOTHING FOUND'] : ['unknown', 'UNKNOWN'];
 	const byPosition = (a, b) => a.at[0] - b.at[0] || a.at[1] - b.at[1] || a.id - b.id;
 
 	document.title = `${S.name}: the verdict over ${S.variables.map((v) => v.name).join(' and ')}`;
@@ -95,9 +95,9 @@
 			el('div', { class: 'title' }, el('span', { class: 'badge ' + verdict }, R.icon(verdict), headline), el('h1', {}, document.title)),
 			el('ul', { class: 'findings' }, S.findings.map((f) => el('li', {}, f))),
 			S.complete ? null : el('p', { class: 'banner' }, 'The search is not complete; run the same command to continue it.'))),
-		Y ? card('Map', el('p', { class: 'hint' }, `${LEGEND}, \u25d0 has runs that disagree. The verdict or the recovery turns along each amber bar. The background has the colour of the nearest point, and is only an estimate.`), map())
-			: card('Curves', el('p', { class: 'hint' }, `Each mark is a run: ${LEGEND}. An arrow marks a value that is only a bound. The line connects the medians. The verdict or the recovery turns in an amber interval.`),
-				el('div', { class: 'plots' }, S.metrics.map(curve))),
+		Y ? card('Heat map', el('p', { class: 'hint' }, `${LEGEND}, \u25d0 has runs that disagree. Each amber bar contains a threshold of failure or of recovery. The background has the colour of the nearest point, and is only an estimate.`), heatMap())
+			: card('Plots', el('p', { class: 'hint' }, `Each mark is a run: ${LEGEND}. An arrow marks a value that is only a bound. The line connects the medians. An amber interval contains a threshold of failure or of recovery.`),
+				el('div', { class: 'plots' }, S.metrics.map(plot))),
 		card('Trials', table([['Trial', 'n'], ...S.variables.map((v) => [v.name, 'n']), ['Verdict'], ...S.metrics.map((m) => [m.label, 'n']), ['Reason']],
 			[...S.trials].sort(byPosition).map((t) => [el('a', { href: t.dir + '/report.html' }, t.id), ...S.variables.map((v) => t.values[v.name]),
 				el('span', { class: 'pill ' + t.verdict }, t.verdict), ...S.metrics.map((m) => t.metrics[m.path] ? t.metrics[m.path].text : '\u2013'), t.reason]))),

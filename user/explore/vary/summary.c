@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-#include "explore/vary/curve.h"
+#include "explore/vary/summary.h"
 
 #include "judge/analysis/format.h"
 #include "judge/verdict/expect.h"
@@ -21,7 +21,7 @@ static const char *const verdict_names[] = {[RESULT_PASS] = "pass",
 					    [RESULT_UNKNOWN] = "unknown",
 					    [RESULT_INVALID] = "invalid"};
 
-static const struct curve_metric {
+static const struct vary_summary_metric {
 	const char *path, *label;
 	enum metric_unit unit;
 } metrics[] = {
@@ -35,13 +35,13 @@ static const struct curve_metric {
 
 /* ---- one trial ---- */
 
-static const char *text_at(const struct curve *c, struct grid_point p, size_t axis)
+static const char *text_at(const struct vary_summary *c, struct grid_point p, size_t axis)
 {
 	return c->axes[axis].v[p.at[axis]].text;
 }
 
 /* Return {at, values}. */
-static json_t *position_json(const struct curve *c, struct grid_point p)
+static json_t *position_json(const struct vary_summary *c, struct grid_point p)
 {
 	json_t *at = json_array(), *values = json_object();
 
@@ -91,8 +91,8 @@ static json_t *measure(const json_t *summary)
 	return all;
 }
 
-json_t *curve__trial(const struct curve *c, size_t id, struct grid_point p,
-		     const struct trial_result *result, const json_t *summary)
+json_t *vary_summary__trial(const struct vary_summary *c, size_t id, struct grid_point p,
+			    const struct trial_result *result, const json_t *summary)
 {
 	json_t *trial =
 		json_pack("{s:I,s:o}", "id", (json_int_t)id, "dir", json_sprintf("trials/%zu", id));
@@ -115,18 +115,19 @@ static enum trial_verdict recovery_of(const json_t *trial)
 	return json_is_number(json_object_get(time, "value")) ? RESULT_PASS : RESULT_FAIL;
 }
 
-static struct border recovery_border(const struct curve *c)
+static struct boundary_search recovery_boundary(const struct vary_summary *c)
 {
-	struct border b = c->border;
+	struct boundary_search b = c->boundary;
 
 	b.of_recovery = true;
 	return b;
 }
 
-bool curve__read_trial(const struct curve *c, const json_t *trial, struct border_trial *ret)
+bool vary_summary__read_trial(const struct vary_summary *c, const json_t *trial,
+			      struct boundary_trial *ret)
 {
 	const json_t *at = json_object_get(trial, "at");
-	struct border_trial t = {0};
+	struct boundary_trial t = {0};
 
 	for (size_t i = 0; i < c->n_axes; i++) {
 		t.point.at[i] = (size_t)json_integer_value(json_array_get(at, i));
@@ -146,7 +147,7 @@ bool curve__read_trial(const struct curve *c, const json_t *trial, struct border
 /* ---- points ---- */
 
 /* Return the elements of @list, which are trials or points, that are at @p, as a new array. */
-static json_t *select_at(const struct curve *c, const json_t *list, struct grid_point p)
+static json_t *select_at(const struct vary_summary *c, const json_t *list, struct grid_point p)
 {
 	json_auto_t *position = position_json(c, p);
 	json_t *found = json_array(), *x;
@@ -158,16 +159,17 @@ static json_t *select_at(const struct curve *c, const json_t *list, struct grid_
 	return found;
 }
 
-struct curve_sample {
+struct vary_summary_sample {
 	double number;
 	json_t *value;
 };
-ORDER_BY(by_number, struct curve_sample, number);
+ORDER_BY(by_number, struct vary_summary_sample, number);
 
 /* Of an even number of runs, the median is the higher of the two in the middle. */
 static json_t *medians(const json_t *runs)
 {
-	_cleanup_free_ struct curve_sample *v = xcalloc(json_array_size(runs) + 1, sizeof(*v));
+	_cleanup_free_ struct vary_summary_sample *v =
+		xcalloc(json_array_size(runs) + 1, sizeof(*v));
 	json_t *all = json_object(), *run;
 
 	for (size_t m = 0; m < ARRAY_SIZE(metrics); m++) {
@@ -178,8 +180,8 @@ static json_t *medians(const json_t *runs)
 				json_object_get(json_object_get(run, "metrics"), metrics[m].path);
 
 			if (x)
-				v[n++] = (struct curve_sample){json__number(x, "value", INFINITY),
-							       x};
+				v[n++] = (struct vary_summary_sample){
+					json__number(x, "value", INFINITY), x};
 		}
 		qsort(v, n, sizeof(*v), by_number);
 		if (n)
@@ -202,7 +204,8 @@ static const json_t *typical_run(const json_t *runs)
 	return json_array_get(runs, 0);
 }
 
-static json_t *point_json(const struct curve *c, struct grid_point p, const struct point_tally *t)
+static json_t *point_json(const struct vary_summary *c, struct grid_point p,
+			  const struct point_tally *t)
 {
 	static const char *const names[] = {[POINT_UNTRIED] = "unknown",
 					    [POINT_PASS] = "pass",
@@ -211,8 +214,8 @@ static json_t *point_json(const struct curve *c, struct grid_point p, const stru
 					    [POINT_UNKNOWN] = "unknown"};
 	json_auto_t *runs = select_at(c, c->trials, p);
 	const json_t *typical = typical_run(runs);
-	const struct border b = recovery_border(c);
-	const struct point_tally recovery = border__tally(&b, p);
+	const struct boundary_search b = recovery_boundary(c);
+	const struct point_tally recovery = boundary__tally(&b, p);
 	json_t *point = position_json(c, p);
 
 	json_object_update_new(
@@ -226,14 +229,14 @@ static json_t *point_json(const struct curve *c, struct grid_point p, const stru
 	return point;
 }
 
-static json_t *points_json(const struct curve *c)
+static json_t *points_json(const struct vary_summary *c)
 {
 	json_t *points = json_array();
 
-	for (size_t x = 0; x < c->border.size[0]; x++)
-		for (size_t y = 0; y < c->border.size[1]; y++) {
+	for (size_t x = 0; x < c->boundary.size[0]; x++)
+		for (size_t y = 0; y < c->boundary.size[1]; y++) {
 			const struct grid_point p = {{x, y}};
-			const struct point_tally t = border__tally(&c->border, p);
+			const struct point_tally t = boundary__tally(&c->boundary, p);
 
 			if (t.passed + t.failed + t.unknown + t.invalid)
 				json_array_append_new(points, point_json(c, p, &t));
@@ -242,7 +245,7 @@ static json_t *points_json(const struct curve *c)
 }
 
 /* Return the index of @p in @points, or SIZE_MAX. */
-static size_t find_point(const struct curve *c, const json_t *points, struct grid_point p)
+static size_t find_point(const struct vary_summary *c, const json_t *points, struct grid_point p)
 {
 	json_auto_t *found = select_at(c, points, p);
 
@@ -279,7 +282,8 @@ static void add_finding(json_t *result, const struct text *t)
 }
 
 /* Write "With rate=30, the" or "The". */
-static void describe_line(const struct curve *c, const struct grid_line *line, struct text *t)
+static void describe_line(const struct vary_summary *c, const struct grid_line *line,
+			  struct text *t)
 {
 	if (c->n_axes > 1)
 		text__add(t, "With %s=%s, the", c->axes[!line->axis].name,
@@ -298,24 +302,24 @@ static void describe_recovery(const json_t *point, struct text *t)
 	text__plural(t, up + down, "run", "runs");
 }
 
-static bool has_turn(const json_t *result, size_t from, size_t to)
+static bool has_threshold(const json_t *result, size_t from, size_t to)
 {
-	const json_t *turn;
+	const json_t *threshold;
 	size_t i;
 
-	json_array_foreach(json_object_get(result, "turns"), i, turn)
-		if ((size_t)json__integer(turn, "from", 0) == from &&
-		    (size_t)json__integer(turn, "to", 0) == to)
+	json_array_foreach(json_object_get(result, "thresholds"), i, threshold)
+		if ((size_t)json__integer(threshold, "from", 0) == from &&
+		    (size_t)json__integer(threshold, "to", 0) == to)
 			return true;
 	return false;
 }
 
-static void add_turn(const struct curve *c, const struct grid_line *line, struct border_turn turn,
-		     bool of_recovery, json_t *result)
+static void add_threshold(const struct vary_summary *c, const struct grid_line *line,
+			  struct threshold threshold, bool of_recovery, json_t *result)
 {
 	const json_t *points = json_object_get(result, "points");
-	const size_t from = find_point(c, points, grid_line__point(line, turn.from)),
-		     to = find_point(c, points, grid_line__point(line, turn.to));
+	const size_t from = find_point(c, points, grid_line__point(line, threshold.from)),
+		     to = find_point(c, points, grid_line__point(line, threshold.to));
 	const json_t *low = json_array_get(points, from), *high = json_array_get(points, to),
 		     *failing = has_verdict(low, "fail") ? low : high;
 	void (*const describe)(const json_t *, struct text *) =
@@ -324,17 +328,17 @@ static void add_turn(const struct curve *c, const struct grid_line *line, struct
 	const struct axis *axis = &c->axes[line->axis];
 	_cleanup_(cleanup_text) struct text t = {0};
 
-	if (has_turn(result, from, to))
+	if (has_threshold(result, from, to))
 		return;
-	json_array_append_new(json_object_get(result, "turns"),
+	json_array_append_new(json_object_get(result, "thresholds"),
 			      json_pack("{s:s,s:s,s:I,s:I}", "of", subject, "variable", axis->name,
 					"from", (json_int_t)from, "to", (json_int_t)to));
 	describe_line(c, line, &t);
 	text__add(&t, " %s between %s=%s, which",
-		  of_recovery ? "limit of recovery is" : "verdict turns", axis->name,
-		  axis->v[turn.from].text);
+		  of_recovery ? "recovery threshold is" : "failure threshold is", axis->name,
+		  axis->v[threshold.from].text);
 	describe(low, &t);
-	text__add(&t, ", and %s, which", axis->v[turn.to].text);
+	text__add(&t, ", and %s, which", axis->v[threshold.to].text);
 	describe(high, &t);
 	if (!of_recovery)
 		text__add(&t, ": %s", json__text(failing, "reason", "?"));
@@ -346,21 +350,21 @@ static void add_turn(const struct curve *c, const struct grid_line *line, struct
 	add_finding(result, &t);
 }
 
-static void add_turns(const struct curve *c, const struct border *b, const struct grid_line *line,
-		      json_t *result)
+static void add_thresholds(const struct vary_summary *c, const struct boundary_search *b,
+			   const struct grid_line *line, json_t *result)
 {
-	struct border_turn turns[AXIS_VALUES_MAX];
-	const size_t n = border__turns(b, line, turns);
+	struct threshold thresholds[AXIS_VALUES_MAX];
+	const size_t n = boundary__thresholds(b, line, thresholds);
 	_cleanup_(cleanup_text) struct text t = {0};
 
 	if (n > 1) {
 		describe_line(c, line, &t);
-		text__add(&t, " %s is not monotonic in %s: it turns %zu times.",
+		text__add(&t, " %s is not monotonic in %s: it has %zu thresholds.",
 			  b->of_recovery ? "recovery" : "verdict", c->axes[line->axis].name, n);
 		add_finding(result, &t);
 	}
 	for (size_t i = 0; i < n; i++)
-		add_turn(c, line, turns[i], b->of_recovery, result);
+		add_threshold(c, line, thresholds[i], b->of_recovery, result);
 }
 
 static size_t count_points(const json_t *points, const char *verdict)
@@ -384,24 +388,24 @@ static void describe_values(const json_t *point, struct text *t)
 	}
 }
 
-static bool has_verdict_turn(const json_t *result)
+static bool has_verdict_threshold(const json_t *result)
 {
-	const json_t *turn;
+	const json_t *threshold;
 	size_t i;
 
-	json_array_foreach(json_object_get(result, "turns"), i, turn)
-		if (!strcmp(json__text(turn, "of", ""), "verdict"))
+	json_array_foreach(json_object_get(result, "thresholds"), i, threshold)
+		if (!strcmp(json__text(threshold, "of", ""), "verdict"))
 			return true;
 	return false;
 }
 
-/* Without a turn, say what was seen instead. It holds only for the points that were tried. */
-static void add_no_turn(json_t *result)
+/* Without a threshold, say what was seen instead. It holds only for the points that were tried. */
+static void add_no_threshold(json_t *result)
 {
 	const json_t *points = json_object_get(result, "points");
 	_cleanup_(cleanup_text) struct text t = {0};
 
-	text__add(&t, "No turn of the verdict was found: of ");
+	text__add(&t, "No failure threshold was found: of ");
 	text__plural(&t, (int64_t)json_array_size(points), "point", "points");
 	text__add(&t, " tried, %zu passed and %zu broke the system.", count_points(points, "pass"),
 		  count_points(points, "fail"));
@@ -467,7 +471,7 @@ static void add_host_load(json_t *result)
 
 /* ---- the result ---- */
 
-static json_t *variables_json(const struct curve *c)
+static json_t *variables_json(const struct vary_summary *c)
 {
 	json_t *all = json_array();
 
@@ -484,7 +488,7 @@ static json_t *variables_json(const struct curve *c)
 	return all;
 }
 
-static json_t *metrics_json(const struct curve *c)
+static json_t *metrics_json(const struct vary_summary *c)
 {
 	json_auto_t *measured = medians(c->trials);
 	json_t *all = json_array();
@@ -498,24 +502,24 @@ static json_t *metrics_json(const struct curve *c)
 	return all;
 }
 
-json_t *curve__result(const struct curve *c)
+json_t *vary_summary__json(const struct vary_summary *c)
 {
-	struct grid_line lines[BORDER_LINES_MAX];
-	const size_t n = border__lines(&c->border, lines);
-	const struct border recovery = recovery_border(c);
+	struct grid_line lines[BOUNDARY_LINES_MAX];
+	const size_t n = boundary__lines(&c->boundary, lines);
+	const struct boundary_search recovery = recovery_boundary(c);
 	struct grid_point next;
 	json_t *result = json_pack(
 		"{s:s,s:b,s:[],s:[],s:o,s:O,s:o,s:o}", "name", c->name, "complete",
-		c->border.n == json_array_size(c->trials) && !border__next(&c->border, &next),
-		"findings", "turns", "points", points_json(c), "trials", c->trials, "metrics",
+		c->boundary.n == json_array_size(c->trials) && !boundary__next(&c->boundary, &next),
+		"findings", "thresholds", "points", points_json(c), "trials", c->trials, "metrics",
 		metrics_json(c), "variables", variables_json(c));
 
 	for (size_t i = 0; i < n; i++) {
-		add_turns(c, &c->border, &lines[i], result);
-		add_turns(c, &recovery, &lines[i], result);
+		add_thresholds(c, &c->boundary, &lines[i], result);
+		add_thresholds(c, &recovery, &lines[i], result);
 	}
-	if (!has_verdict_turn(result))
-		add_no_turn(result);
+	if (!has_verdict_threshold(result))
+		add_no_threshold(result);
 	add_mixed(result);
 	add_unknown(result);
 	add_host_load(result);

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
-#include "explore/vary/border.h"
+#include "explore/vary/boundary.h"
 
 enum {
-	RUNS_ON_CURVE = 3, /* of each point next to a turn */
-	RUNS_ON_MAP = 2,   /* the same with two variables, where other lines add evidence */
+	RUNS_1D = 3,	 /* of each point next to a threshold */
+	RUNS_2D = 2,	 /* the same with two variables, where other lines add evidence */
 	INVALID_MAX = 3, /* a point is given up after so many runs that host load has invalidated */
 	EIGHTHS = 8,
 };
@@ -19,24 +19,24 @@ enum {
 #define PRIORITY_REPEAT (0.1 / AXIS_VALUES_MAX)
 #define PRIORITY_FILL (PRIORITY_REPEAT / 10)
 
-struct border_choice {
-	const struct border *b;
+struct boundary_choice {
+	const struct boundary_search *b;
 	struct grid_point best;
 	double priority; /* 0: there is no candidate */
-	bool bisecting;	 /* the interval of some turn can still shrink */
+	bool bisecting;	 /* the interval of some threshold can still shrink */
 };
 
-static bool is_map(const struct border *b)
+static bool is_2d(const struct boundary_search *b)
 {
 	return b->size[1] > 1;
 }
 
-struct point_tally border__tally(const struct border *b, struct grid_point p)
+struct point_tally boundary__tally(const struct boundary_search *b, struct grid_point p)
 {
 	struct point_tally t = {0};
 
 	for (size_t i = 0; i < b->n; i++) {
-		const struct border_trial *x = &b->v[i];
+		const struct boundary_trial *x = &b->v[i];
 		const enum trial_verdict verdict = b->of_recovery ? x->recovery : x->verdict;
 
 		if (x->point.at[0] != p.at[0] || x->point.at[1] != p.at[1])
@@ -59,23 +59,25 @@ static bool is_clear(enum point_verdict v)
 	return v == POINT_PASS || v == POINT_FAIL;
 }
 
-static enum point_verdict verdict_at(const struct border *b, const struct grid_line *line, size_t i)
+static enum point_verdict verdict_at(const struct boundary_search *b, const struct grid_line *line,
+				     size_t i)
 {
-	return border__tally(b, grid_line__point(line, i)).verdict;
+	return boundary__tally(b, grid_line__point(line, i)).verdict;
 }
 
 /* Return the index at @eighths / 8 of @axis. */
-static size_t index_at(const struct border *b, size_t axis, size_t eighths)
+static size_t index_at(const struct boundary_search *b, size_t axis, size_t eighths)
 {
 	return ((b->size[axis] - 1) * eighths + EIGHTHS / 2) / EIGHTHS;
 }
 
-static struct grid_point point_at(const struct border *b, size_t x_eighths, size_t y_eighths)
+static struct grid_point point_at(const struct boundary_search *b, size_t x_eighths,
+				  size_t y_eighths)
 {
 	return (struct grid_point){{index_at(b, 0, x_eighths), index_at(b, 1, y_eighths)}};
 }
 
-size_t border__lines(const struct border *b, struct grid_line ret[BORDER_LINES_MAX])
+size_t boundary__lines(const struct boundary_search *b, struct grid_line ret[BOUNDARY_LINES_MAX])
 {
 	size_t n = 0;
 
@@ -90,8 +92,8 @@ size_t border__lines(const struct border *b, struct grid_line ret[BORDER_LINES_M
 	return n;
 }
 
-size_t border__turns(const struct border *b, const struct grid_line *line,
-		     struct border_turn ret[AXIS_VALUES_MAX])
+size_t boundary__thresholds(const struct boundary_search *b, const struct grid_line *line,
+			    struct threshold ret[AXIS_VALUES_MAX])
 {
 	enum point_verdict before = POINT_UNTRIED;
 	size_t n = 0, last = 0;
@@ -102,7 +104,7 @@ size_t border__turns(const struct border *b, const struct grid_line *line,
 		if (!is_clear(v))
 			continue;
 		if (is_clear(before) && v != before)
-			ret[n++] = (struct border_turn){last, i};
+			ret[n++] = (struct threshold){last, i};
 		before = v;
 		last = i;
 	}
@@ -112,13 +114,13 @@ size_t border__turns(const struct border *b, const struct grid_line *line,
 /* ---- the next trial ---- */
 
 /* Make @p a candidate unless it has @runs runs. */
-static void consider(struct border_choice *c, struct grid_point p, size_t runs, double priority)
+static void consider(struct boundary_choice *c, struct grid_point p, size_t runs, double priority)
 {
 	struct point_tally t;
 
 	if (priority <= c->priority)
 		return;
-	t = border__tally(c->b, p);
+	t = boundary__tally(c->b, p);
 	if (t.passed + t.failed + t.unknown + t.running >= runs || t.invalid >= INVALID_MAX)
 		return;
 	c->best = p;
@@ -126,7 +128,7 @@ static void consider(struct border_choice *c, struct grid_point p, size_t runs, 
 }
 
 /* True if the verdicts differ among the corners of the quadrants that touch a point. */
-static bool is_near_border(const struct border *b, size_t x_eighths, size_t y_eighths)
+static bool is_near_boundary(const struct boundary_search *b, size_t x_eighths, size_t y_eighths)
 {
 	unsigned int seen = 0;
 
@@ -134,16 +136,16 @@ static bool is_near_border(const struct border *b, size_t x_eighths, size_t y_ei
 		for (size_t y = 0; y <= EIGHTHS; y += 4)
 			if (x + 2 >= x_eighths && x <= x_eighths + 2 && y + 2 >= y_eighths &&
 			    y <= y_eighths + 2)
-				seen |= 1u << border__tally(b, point_at(b, x, y)).verdict;
+				seen |= 1u << boundary__tally(b, point_at(b, x, y)).verdict;
 	seen &= ~(1u << POINT_UNTRIED);
 	return seen & (seen - 1);
 }
 
 /*
- * A curve starts with five points. A map starts with three by three, and gets the points between
+ * One variable starts with five points. Two start with three by three, and get the points between
  * them only where those disagree.
  */
-static void consider_coarse(struct border_choice *c)
+static void consider_coarse(struct boundary_choice *c)
 {
 	for (size_t x = 0; x <= EIGHTHS; x += 2)
 		for (size_t y = 0; y <= EIGHTHS; y += 2) {
@@ -153,7 +155,7 @@ static void consider_coarse(struct border_choice *c)
 				consider(c, p, 1, PRIORITY_CORNER);
 			else if (x % 4 == 0 && y % 4 == 0)
 				consider(c, p, 1, PRIORITY_HALF);
-			else if (!is_map(c->b) || is_near_border(c->b, x, y))
+			else if (!is_2d(c->b) || is_near_boundary(c->b, x, y))
 				consider(c, p, 1, PRIORITY_QUARTER);
 		}
 }
@@ -163,14 +165,14 @@ static void consider_coarse(struct border_choice *c)
  * or -1. Running trials divide that interval further. If nothing is between the two, repeat @from.
  * @weight scales the priority of a bisection.
  */
-static void consider_side(struct border_choice *c, const struct grid_line *line, size_t from,
+static void consider_side(struct boundary_choice *c, const struct grid_line *line, size_t from,
 			  int step, double weight)
 {
 	const size_t size = c->b->size[line->axis];
 	size_t last = from, width = 0;
 
 	for (size_t i = from + (size_t)step; i < size; i += (size_t)step) {
-		const struct point_tally t = border__tally(c->b, grid_line__point(line, i));
+		const struct point_tally t = boundary__tally(c->b, grid_line__point(line, i));
 		const size_t gap = step > 0 ? i - last : last - i;
 
 		if (t.verdict == POINT_UNTRIED && !t.running)
@@ -185,15 +187,15 @@ static void consider_side(struct border_choice *c, const struct grid_line *line,
 	}
 	c->bisecting |= width > 1;
 	if (width == 1 && verdict_at(c->b, line, last) != POINT_UNTRIED)
-		consider(c, grid_line__point(line, from),
-			 is_map(c->b) ? RUNS_ON_MAP : RUNS_ON_CURVE, PRIORITY_REPEAT * weight);
+		consider(c, grid_line__point(line, from), is_2d(c->b) ? RUNS_2D : RUNS_1D,
+			 PRIORITY_REPEAT * weight);
 }
 
 /*
  * If the results at an end of @line are mixed or unknown, find where the clear ones stop. That says
- * less than a turn, so it has a lower priority.
+ * less than a threshold, so it has a lower priority.
  */
-static void consider_end(struct border_choice *c, const struct grid_line *line, int step)
+static void consider_end(struct boundary_choice *c, const struct grid_line *line, int step)
 {
 	const size_t size = c->b->size[line->axis];
 	bool unclear = false;
@@ -209,35 +211,36 @@ static void consider_end(struct border_choice *c, const struct grid_line *line, 
 	}
 }
 
-static void consider_line(struct border_choice *c, const struct grid_line *line)
+static void consider_line(struct boundary_choice *c, const struct grid_line *line)
 {
-	struct border_turn turns[AXIS_VALUES_MAX];
-	const size_t n = border__turns(c->b, line, turns);
+	struct threshold thresholds[AXIS_VALUES_MAX];
+	const size_t n = boundary__thresholds(c->b, line, thresholds);
 
 	for (size_t i = 0; i < n; i++) {
 		/* A point that differs from both neighbours may be noise, so repeat it first. */
-		if (i && turns[i].from == turns[i - 1].to)
-			consider(c, grid_line__point(line, turns[i].from), 2, PRIORITY_OUTLIER);
-		consider_side(c, line, turns[i].from, 1, 1);
-		consider_side(c, line, turns[i].to, -1, 1);
+		if (i && thresholds[i].from == thresholds[i - 1].to)
+			consider(c, grid_line__point(line, thresholds[i].from), 2,
+				 PRIORITY_OUTLIER);
+		consider_side(c, line, thresholds[i].from, 1, 1);
+		consider_side(c, line, thresholds[i].to, -1, 1);
 	}
 }
 
-/* True if all five points with which a curve starts have a result. */
-static bool has_outline(const struct border *b)
+/* True if all five points with which one variable starts have a result. */
+static bool has_outline(const struct boundary_search *b)
 {
 	for (size_t x = 0; x <= EIGHTHS; x += 2)
-		if (border__tally(b, point_at(b, x, 0)).verdict == POINT_UNTRIED)
+		if (boundary__tally(b, point_at(b, x, 0)).verdict == POINT_UNTRIED)
 			return false;
 	return true;
 }
 
-bool border__next(const struct border *b, struct grid_point *ret)
+bool boundary__next(const struct boundary_search *b, struct grid_point *ret)
 {
-	const struct border recovery = {{b->size[0], b->size[1]}, b->v, b->n, true};
-	struct grid_line lines[BORDER_LINES_MAX];
-	const size_t n = border__lines(b, lines);
-	struct border_choice c = {.b = b};
+	const struct boundary_search recovery = {{b->size[0], b->size[1]}, b->v, b->n, true};
+	struct grid_line lines[BOUNDARY_LINES_MAX];
+	const size_t n = boundary__lines(b, lines);
+	struct boundary_choice c = {.b = b};
 
 	consider_coarse(&c);
 	for (size_t i = 0; i < n; i++) {
@@ -249,8 +252,8 @@ bool border__next(const struct border *b, struct grid_point *ret)
 	consider_coarse(&c);
 	for (size_t i = 0; i < n; i++)
 		consider_line(&c, &lines[i]);
-	/* Finally, a curve gets nine points at equal distances. */
-	for (size_t x = 1; x < EIGHTHS && !is_map(b) && !c.bisecting && has_outline(b); x += 2)
+	/* Finally, one variable gets nine points at equal distances. */
+	for (size_t x = 1; x < EIGHTHS && !is_2d(b) && !c.bisecting && has_outline(b); x += 2)
 		consider(&c, point_at(b, x, 0), 1, PRIORITY_FILL);
 	if (c.priority == 0)
 		return false;
