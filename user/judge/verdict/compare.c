@@ -2,6 +2,7 @@
 /* compare.c: decides for each metric whether it changed between two groups of runs. */
 #include "judge/verdict/compare.h"
 #include "judge/analysis/format.h"
+#include "judge/analysis/intervals.h"
 #include "judge/analysis/timing.h"
 #include "judge/analysis/workload/outcomes.h"
 #include "judge/verdict/metrics.h"
@@ -80,6 +81,7 @@ struct statistic {
 	enum op_outcome outcome;
 	int only; /* the only phase that counts, or -1 */
 	bool per_s, per_request;
+	const json_t *phase; /* the only row of the table of phases that counts, or NULL */
 };
 
 static bool find_statistic(const struct metric *m, struct statistic *ret)
@@ -213,6 +215,32 @@ static bool is_sample(const struct statistic *w, const struct history_op *o,
 	return false;
 }
 
+static bool is_active(const struct history_fault *f, int64_t t_ns)
+{
+	const size_t k = windows__after(&f->actual, t_ns);
+
+	return k < f->actual.n && f->actual.v[k].start_ns <= t_ns;
+}
+
+/* A phase may have several parts: it is the time in which exactly its faults are active. */
+static bool is_in_phase(const struct history *h, const json_t *phase, int64_t t_ns)
+{
+	const json_t *faults = json_object_get(phase, "faults"), *name;
+	const double s = (double)t_ns / NS_PER_S - json__number(phase, "from_s", 0);
+	size_t i, active = 0, named = 0;
+
+	if (s < 0 || !json_array_size(faults))
+		return s >= 0 && s < json__number(phase, "duration_s", 0);
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
+		if (!is_active(f, t_ns))
+			continue;
+		active++;
+		json_array_foreach(faults, i, name)
+			named += !strcmp(json_string_value(name), f->name);
+	}
+	return named == active && named == json_array_size(faults);
+}
+
 /* Returns false if there are too few blocks or samples to resample. */
 static bool fill_blocks(const struct history *h, const struct statistic *w, struct blocks *b)
 {
@@ -235,6 +263,7 @@ static bool fill_blocks(const struct history *h, const struct statistic *w, stru
 		const struct history_op op = history__op(h, i), *o = &op;
 
 		if (!is_sample(w, o, x.result[i]) ||
+		    (w->phase && !is_in_phase(h, w->phase, o->intended_ns)) ||
 		    !block_at(b, w->stat == STAT_COUNT ? o->return_ns : o->intended_ns, &at))
 			continue;
 		b->count[at]++;
@@ -278,16 +307,26 @@ static double resample(const struct blocks *b, const struct statistic *w, struct
 
 ORDER_VALUES(by_value, double);
 
-double compare__noise_within(const struct history *a, const struct history *b,
-			     const struct metric *m)
+/*
+ * Returns the half-width of the confidence interval for the difference of metric @m between the
+ * two runs, in its unit. It is negative if single runs cannot provide one. @phases has the phase of
+ * each run to which the metric is limited, or NULL.
+ */
+static double noise_within(const struct history *a, const struct history *b, const struct metric *m,
+			   const json_t *const phases[2])
 {
 	_cleanup_(cleanup_blocks) struct blocks x = {0}, y = {0};
 	struct rng rng = rng__fork(1, 0); /* a fixed seed makes the report reproducible */
 	double d[RESAMPLES], mean = 0, least = 0;
 	struct statistic w;
 
-	if (!find_statistic(m, &w) || !fill_blocks(a, &w, &x) || !fill_blocks(b, &w, &y))
+	if (!find_statistic(m, &w))
 		return -1;
+	for (size_t i = 0; i < 2; i++) {
+		w.phase = phases[i];
+		if (!fill_blocks(i ? b : a, &w, i ? &y : &x))
+			return -1;
+	}
 	for (size_t i = 0; i < RESAMPLES; i++) {
 		d[i] = resample(&y, &w, &rng) - resample(&x, &w, &rng);
 		mean += d[i] / RESAMPLES;
@@ -324,6 +363,7 @@ struct compare_row {
 	const struct metric *metric;
 	double *v; /* by run, first "before", then "after"; NAN if not measured */
 	bool at_least[2], at_most[2]; /* a value before, or after, is such a bound */
+	const json_t *phases[2]; /* the phase of the value, in a run before and after, or NULL */
 };
 
 struct compare_rows {
@@ -369,12 +409,48 @@ static void read_value(void *arg, const struct metric *m, const char *path, stru
 	row->at_most[r->run >= r->n_before] |= v.kind == VALUE_AT_MOST;
 }
 
+/*
+ * A percentile of the whole run hides what a short fault does, and jumps if a fault lasts for half of
+ * the run. So the response times of each phase are compared too.
+ */
+static void read_phase(struct compare_rows *r, const json_t *phase, const char *percentile)
+{
+	_cleanup_free_ char *whole = xasprintf("latency.intended_ms.%s", percentile);
+	_cleanup_free_ char *path = xasprintf("%s in %s", whole, json__text(phase, "window", ""));
+	_cleanup_free_ char *key = xasprintf("%s_ms", percentile);
+	const char *bound = json__text(json_object_get(phase, "bounds"), key, "");
+	const json_t *at = json_object_get(r->index, whole);
+	const bool after = r->run >= r->n_before;
+	struct compare_row *row;
+
+	/* If most requests fail, the percentiles only say how long an error takes. */
+	if (!at || json__number(phase, "error_rate", 0) >= 0.5)
+		return;
+	row = row_of(r, path, r->v[json_integer_value(at)].metric);
+	row->v[r->run] = json__number(phase, key, NAN);
+	row->phases[after] = phase;
+	row->at_least[after] |= !strcmp(bound, "at least");
+	row->at_most[after] |= !strcmp(bound, "at most");
+}
+
 static void read_summary(struct compare_rows *r, size_t run, const json_t *summary)
 {
+	const json_t *phase;
+	size_t i;
+
 	r->run = run;
 	for (const struct metric *m = metric_table; m < metric_table + metric_table_size; m++)
 		if (m->unit != UNIT_STRING && !m->label && !m->any_percentile)
 			metric__each(m, summary, read_value, r);
+	json_array_foreach(json_object_get(summary, "phases"), i, phase) {
+		/* Only the phases with named faults, the first and the last can be resampled. */
+		if (!json_array_size(json_object_get(phase, "faults")) &&
+		    strcmp(json__text(phase, "window", ""), "baseline") != 0 &&
+		    strcmp(json__text(phase, "window", ""), "recovery") != 0)
+			continue;
+		read_phase(r, phase, "p50");
+		read_phase(r, phase, "p95");
+	}
 }
 
 /* ---- the decision ---- */
@@ -454,7 +530,7 @@ static void compare_groups(const struct compare_row *row, const double *a, size_
 static void compare_single(const struct compare_row *row, const struct history *a,
 			   const struct history *b, struct comparison *c)
 {
-	double noise = compare__noise_within(a, b, row->metric), change = c->after - c->before;
+	double noise = noise_within(a, b, row->metric, row->phases), change = c->after - c->before;
 
 	c->call = "unknown";
 	if (noise < 0) {

@@ -27,7 +27,6 @@
 #define COMPARE_RUNS_MAX 10 /* per group: there are 184,756 ways to split 20 */
 
 struct history;
-struct metric;
 
 struct compare_side {
 	const struct history *const *h; /* [n], 1 to COMPARE_RUNS_MAX */
@@ -48,7 +47,7 @@ struct compare_side {
  *                               metric or the verdict of an expectation got worse, or better
  *   regressions, improvements   their counts
  *   numbers                     one object for each metric:
- *     path
+ *     path                      for a response time in one phase, with " in WINDOW"
  *     kind                      its unit: s, ms, us, per_s, bytes, ratio, level, bool or count
  *     better                    "lower", "higher" or null
  *     before, after             for each run, a number, "never" or null
@@ -66,12 +65,5 @@ const json_t *compare__expectation(const json_t *summary, const char *expr);
 
 /* Returns the p-value of the exact two-sided test; n + m <= 2 * COMPARE_RUNS_MAX. */
 double compare__rank_test(const double *a, size_t n, const double *b, size_t m);
-
-/*
- * Returns the half-width of the confidence interval for the difference of metric @m between the
- * two runs, in its unit. It is negative if single runs cannot provide one.
- */
-double compare__noise_within(const struct history *a, const struct history *b,
-			     const struct metric *m);
 
 #endif

@@ -139,6 +139,41 @@ static void one_run_each(void **state)
 	called(back, "latency.intended_ms.p50", "improvement", NULL);
 }
 
+/* A fault of 3 s in a run of 30 s, in which requests take @ms instead of 2 ms. */
+static void add_short_fault(struct compared_runs *r, int ms)
+{
+	struct ev_record e;
+
+	ev__run(&e, (struct ev_run){.resources = ""});
+	ev__armed(&e, "cut", 10000);
+	ev__cleared(&e, "cut", 13000, 5);
+	for (int i = 0; i < 290; i++)
+		ev__add(&e, "n1", i, i * 100 + 1, i * 100 + (i >= 100 && i < 130 ? ms : 2) + i % 7,
+			"ok");
+	ev__end(&e, 30000, "complete", 0);
+	r->h[r->n] = ev__history(&e);
+	r->s[r->n] = judge__summary_with_phases(r->h[r->n]);
+	json_object_set_new(r->s[r->n++], "verdict", json_string("pass"));
+}
+
+static void rise_in_one_phase(void **state)
+{
+	_cleanup_(cleanup_runs) struct compared_runs a = {0}, b = {0}, slow = {0};
+	_cleanup_json_ json_t *same = NULL, *worse = NULL;
+
+	(void)state;
+	add_short_fault(&a, 30);
+	add_short_fault(&b, 35);
+	add_short_fault(&slow, 80);
+	same = compare(&a, &b);
+	called(same, "latency.intended_ms.p50 in fault cut", "noise", NULL);
+	worse = compare(&a, &slow);
+	called(worse, "latency.intended_ms.p50", "equal", NULL);
+	called(worse, "latency.intended_ms.p50 in baseline", "equal", NULL);
+	called(worse, "latency.intended_ms.p50 in fault cut", "regression", NULL);
+	assert_number(worse, "regressions", 1);
+}
+
 /* Two faults of 5 s. All requests fail at once in the first @failing of them; others take @ms. */
 static void add_service(struct compared_runs *r, int ms, int failing)
 {
@@ -320,6 +355,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(rank_test),
 		cmocka_unit_test(one_run_each),
+		cmocka_unit_test(rise_in_one_phase),
 		cmocka_unit_test(errors_and_small_changes),
 		cmocka_unit_test(several_runs),
 		cmocka_unit_test(changed_expectations),
