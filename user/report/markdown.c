@@ -10,10 +10,32 @@
 
 #include <string.h>
 
-/* Findings quote servers, so no character of @s may become markup, a link or a new line. */
+/*
+ * Returns the length of the code span that starts at @s, or 0. Nothing can be escaped within one, so
+ * it must have no character that ends a table cell or a line, and touch no other backtick.
+ */
+static size_t code_span(const char *start, const char *s)
+{
+	size_t n = 1;
+
+	if (*s != '`' || (s > start && s[-1] == '`'))
+		return 0;
+	while ((unsigned char)s[n] >= ' ' && s[n] != '`' && s[n] != '|')
+		n++;
+	return n > 1 && s[n] == '`' && s[n + 1] != '`' ? n + 1 : 0;
+}
+
+/* Findings quote servers, so no character of @s may become a link, a new line or markup but code. */
 static void put_text(struct text *t, const char *s)
 {
-	for (; *s; s++) {
+	for (const char *start = s; *s; s++) {
+		const size_t code = code_span(start, s);
+
+		if (code) {
+			text__put(t, s, code);
+			s += code - 1;
+			continue;
+		}
 		if (strchr("\\`*_[]<>|&~#$@", *s) || (*s == ':' && s[1] == '/'))
 			text__put(t, "\\", 1);
 		text__put(t, (unsigned char)*s < ' ' ? " " : s, 1);
@@ -42,10 +64,12 @@ static void put_expectations(struct text *t, const char *title, const json_t *li
 	json_array_foreach(list, i, x) {
 		const char *verdict = json__text(x, "verdict", "unknown");
 		const bool unknown = !strcmp(verdict, "unknown");
+		_cleanup_free_ char *code = xasprintf("`%s`", json__text(x, "expr", ""));
 		const char *bold = unknown || !strcmp(verdict, "fail") ? "**" : "";
 
 		text__add(t, "| %s%s%s | ", bold, verdict, bold);
-		put_text(t, json__text(x, "expr", ""));
+		put_text(t,
+			 code_span(code, code) == strlen(code) ? code : json__text(x, "expr", ""));
 		text__add(t, " | ");
 		put_text(t, json__text(x, unknown ? "reason" : "found", ""));
 		text__add(t, " |\n");

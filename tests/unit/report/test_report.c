@@ -153,18 +153,19 @@ static void settings_are_listed_once_for_each_value(void **state)
 
 static void markdown_has_no_foreign_markup(void **state)
 {
-	_cleanup_json_ json_t *summary =
-		json_pack("{s:s,s:s,s:s,s:[s],s:[{s:s,s:s,s:s}]}", "name", "a", "verdict", "fail",
-			  "cure", "Wait.", "findings", "<img>\n[x](http://y) @z", "expectations",
-			  "expr", "a|b", "verdict", "unknown", "reason", "no data");
+	_cleanup_json_ json_t *summary = json_pack(
+		"{s:s,s:s,s:s,s:[s],s:[{s:s,s:s,s:s}]}", "name", "a", "verdict", "fail", "cure",
+		"Set `a_b: [1]`, not `c|d` or ``<e>`.", "findings", "<img>\n[x](http://y) @z",
+		"expectations", "expr", "a|b", "verdict", "unknown", "reason", "no data");
 	_cleanup_free_ char *text = report__markdown(summary);
 
 	(void)state;
-	assert_string_equal(text, "## a: fail\n\n"
-				  "**\\<img\\> \\[x\\](http\\://y) \\@z**\n\n"
-				  "**Cure:** Wait.\n\n"
-				  "| verdict | expectation | found |\n|---|---|---|\n"
-				  "| **unknown** | a\\|b | no data |\n");
+	assert_string_equal(text,
+			    "## a: fail\n\n"
+			    "**\\<img\\> \\[x\\](http\\://y) \\@z**\n\n"
+			    "**Cure:** Set `a_b: [1]`, not \\`c\\|d\\` or \\`\\`\\<e\\>\\`.\n\n"
+			    "| verdict | expectation | found |\n|---|---|---|\n"
+			    "| **unknown** | a\\|b | no data |\n");
 }
 
 /* Extract the data of the page as a browser would: up to the first "</script". */
