@@ -146,6 +146,11 @@
 		const first = Math.max(0, Math.floor((A.view[0] - L.from_us) / binUs));
 		return { k, from: Math.floor(first / k) * k, to: Math.min(n, Math.ceil((A.view[1] - L.from_us) / binUs)), bin: binUs, n };
 	}
+	// While the run goes on, the last bar is not over, and the mean of its first bins is not yet its rate.
+	function completeBars(b) {
+		const n = R.S.live ? Math.floor((L.to_us - L.from_us) / (b.bin * b.k)) * b.k : b.n;
+		return Object.assign(b, { to: Math.min(b.to, n) });
+	}
 	function merged(a, i, k) {
 		const e = Math.min(a.length, i + k);
 		let s = 0;
@@ -232,7 +237,7 @@
 	// Stacked bars above and below the zero line. A series with `over` is an overlay instead of a part of the stack.
 	function drawBars(c, row) {
 		const g = row.group, down = row.down, upH = g.hasDown ? Math.round(row.plot * (g.split || 0.62)) : row.plot, downH = row.plot - upH;
-		const b = bins(row.bin_us, row.bins, g.least), y0 = upH;
+		const b = completeBars(bins(row.bin_us, row.bins, g.least)), y0 = upH;
 		const top = scale(b, g.rows.filter(r => r.up).map(r => r.up), !g.clip), low = g.hasDown ? scale(b, g.rows.filter(r => r.down).map(r => r.down), !g.clip) : 0;
 		const per = top ? upH / top : 0, perDown = low ? downH / low : 0, lift = { up: null, down: null };
 		// The rate of a probe says only how often it was sent.

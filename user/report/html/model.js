@@ -98,7 +98,7 @@
 			const rugs = (r.points || []).filter(p => p.at.length).length;
 			r.plot = r.plot || (g.rows.length > 6 ? SMALL : MAIN);
 			r.h = r.h || r.plot + 8 * rugs + (rugs ? 2 : 0);
-			r.gap = R.has(r.gap) ? r.gap : r.kind === 'log' ? 14 : 8;
+			r.gap = R.has(r.gap) ? r.gap : r.kind === 'log' ? 22 : 8;
 		});
 		decades(g);
 		// Details of packets start collapsed, unless they are evidence for a herd or all that was measured.

@@ -105,8 +105,6 @@
 
 	// --- statistics ---
 	const count = path => metric(path, R.count), time = path => metric(path, R.dur);
-	const quantiles = path => ['p50', 'p90', 'p95', 'p99', 'p999', 'max'].filter(k => R.has(R.get(path + '.' + k)))
-		.map(k => k.replace('p999', 'p99.9') + '\u00a0' + metric(path + '.' + k, R.ms)).join(' \u00b7 ');
 	// Formats a metric or, for one whose absence needs an explanation, the reason.
 	const explained = (path, format) => metric(path, format) || el('span', { class: 'mute' }, 'unknown: ' + (R.whyUnknown(path) || 'it was not measured'));
 	function requests() {
@@ -115,9 +113,14 @@
 			['scheduled', count('requests.due')], ['sent', count('requests.sent')], ['failed', count('requests.failed')],
 			['timed out', count('requests.timed_out')], ['not sent', count('requests.not_sent')], ['client stalled', q.stalled ? count('requests.stalled') : null],
 			['error rate', metric('requests.error_rate', R.ratio)], ['baseline error rate', metric('requests.baseline_error_rate', R.ratio)],
-			['highest error rate outside faults', explained('requests.failed_excess', R.ratio)],
-			[term('response time'), quantiles('latency.intended_ms')], [term('service time'), quantiles('latency.service_ms')],
-			['load generator lag', quantiles('latency.lateness_ms')]]));
+			['highest error rate outside faults', explained('requests.failed_excess', R.ratio)]]));
+	}
+	function latency() {
+		const values = k => ['intended', 'service', 'lateness'].map(kind => metric(`latency.${kind}_ms.${k}`, R.ms));
+		const rows = ['p50', 'p90', 'p95', 'p99', 'p999', 'max'].filter(k => values(k).some(Boolean));
+		return !rows.length ? null : card('Latency', table(
+			[['Percentile'], [term('response time', 'Response'), 'n'], [term('service time', 'Service'), 'n'], ['Send delay', 'n']],
+			rows.map(k => [k.replace('p999', 'p99.9'), ...values(k).map(v => v || '\u2013')])));
 	}
 	function operations() {
 		const w = S.writes || {}, sets = R.has(w.set_acked);
@@ -185,6 +188,6 @@
 	}
 
 	const cards = list => list.filter(Boolean), cols = list => cards(list).length ? el('div', { class: 'cols' }, cards(list)) : null;
-	cards(S.live ? [errors(), notes()] : [].concat(checks(), consumers(), invariants(), commands(), probes(), herd(), clusterNodes(), cols([requests(), operations(), availability(), runDetails(), recorder()]), errors(), settings(), faultTables(), notes(), R.glossary()))
+	cards(S.live ? [errors(), notes()] : [].concat(checks(), consumers(), invariants(), commands(), probes(), herd(), clusterNodes(), cols([requests(), latency(), operations(), availability(), runDetails(), recorder()]), errors(), settings(), faultTables(), notes(), R.glossary()))
 		.forEach(n => $('tables').appendChild(n));
 })();

@@ -199,7 +199,7 @@
 	// Updates the readout: each lane's value at the cursor, or its total if there is no cursor.
 	function read() {
 		const on = T.cur !== null && T.cur >= A.view[0] && T.cur <= A.view[1] && !T.printing;
-		atBox.replaceChildren(on ? el('span', {}, 'at ', el('b', {}, R.at(T.cur, Math.max(1e3, (A.view[1] - A.view[0]) / 2000)) + R.unit())) : el('span', {}, 'whole run'));
+		atBox.replaceChildren(on ? el('span', {}, 'at ', el('b', {}, R.at(T.cur, Math.max(1e3, (A.view[1] - A.view[0]) / 2000)) + R.unit())) : el('span', {}, R.S.live ? 'so far' : 'whole run'));
 		cursor.style.display = on ? 'block' : 'none';
 		if (on)
 			cursor.style.left = T.left + x(T.cur) + 'px';
