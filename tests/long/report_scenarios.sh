@@ -5,7 +5,7 @@
 # retry: the failover of real servers has timers of its own, and a stall of the host can change its outcome
 #
 # The pages of real runs in a browser: a split brain that is watched live, a service under two faults, and a retry storm
-# against its cure. The screenshots stay in $O/test-runs/. SCENARIOS="sentinel service storm" selects some.
+# against its cure. The screenshots stay in $O/test-runs/. SCENARIOS="sentinel service progress storm" selects some.
 . "$(dirname "$0")/../experiments/lib.sh"
 . "$(dirname "$0")/../lib/browser.sh"
 
@@ -90,6 +90,33 @@ service()
 	is "nothing is shown that was not measured" "" "$(grep -oi 'not measured\|<dt title="\(split\|leader\|lost\)' <<<"$page")"
 }
 
+# The terminal while a command reports results, a server forks for each connection, and two faults have a pause between them.
+progress()
+{
+	local server
+
+	unshare -n sh -c 'ip link set lo up && while :; do sleep 0.5; done' &
+	server=$!
+	cat >"$tmp/progress.yaml" <<-END
+		apiVersion: netchaos.dev/v1alpha1
+		kind: Experiment
+		spec:
+		  duration: 16s
+		  lab: {nodes: {a: {}, b: {}}}
+		  endpoints: {forks: {process: {pid: $server, tree: true}}}
+		  faults:
+		    - {name: first, at: 1s, for: 1s, partition: {isolate: a}}
+		    - {name: second, at: 14s, for: 1s, partition: {isolate: forks}}
+		  observe:
+		    workloads: [{name: own, endpoints: [b], sh: true, command: "echo '{\\"ok\\": false}'"}]
+	END
+	"$CHAOS" run "$tmp/progress.yaml" --out "$tmp/progress" >"$shots/progress.out" 2>&1
+	kill "$server"
+	like "the terminal names the phase as the table does" 'between faults:' "$(cat "$shots/progress.out")"
+	like "it has the results of a command" 'own 0 ok 1 failed' "$(cat "$shots/progress.out")"
+	is "it lists only the first processes that join or leave" 4 "$(grep -cE 'forks: .* (joined|left)$' "$shots/progress.out")"
+}
+
 storm()
 {
 	local before
@@ -103,7 +130,7 @@ storm()
 	like "so does its page" 'class="lead">The verdict went from fail to pass' "$page"
 }
 
-for scenario in ${SCENARIOS:-sentinel service storm}; do
+for scenario in ${SCENARIOS:-sentinel service progress storm}; do
 	$scenario
 done
 finish

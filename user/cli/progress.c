@@ -18,7 +18,7 @@
 
 /* The block must fit on the screen, because lines that have scrolled off cannot be redrawn. */
 enum { FAULT_LINES = 6, NODE_LINES = 12 };
-enum { BAR_CELLS = 36, PLAIN_EVERY_S = 5, STEP_TTY_MS = 100, STEP_PLAIN_MS = 2000 };
+enum { BAR_CELLS = 30, PLAIN_EVERY_S = 5, STEP_TTY_MS = 100, STEP_PLAIN_MS = 2000 };
 
 struct progress {
 	bool quiet, tty, colour, utf8;
@@ -89,12 +89,25 @@ static void draw_bar(struct progress *p, double part)
 	}
 }
 
+/* The record has "recovery" after every heal, but the table of phases only after the last one. */
+static const char *phase_name(const json_t *status)
+{
+	const char *phase = json__text(status, "phase", "");
+	const json_t *f;
+	size_t i;
+
+	json_array_foreach(json_object_get(status, "faults"), i, f)
+		if (!strcmp(phase, "recovery") && json__number(f, "start_s", -1) >= 0)
+			return "between faults";
+	return phase;
+}
+
 static void draw_head(struct progress *p, const json_t *status)
 {
 	double t = json__number(status, "t_s", 0), duration = json__number(status, "duration_s", 0);
-	const char *phase = json__text(status, "phase", "");
+	const char *phase = phase_name(status);
 
-	text__add(&p->out, "%s%s%s  %s%-8s%s  ", BOLD, json__text(status, "name", ""), OFF,
+	text__add(&p->out, "%s%s%s  %s%-14s%s  ", BOLD, json__text(status, "name", ""), OFF,
 		  !strcmp(phase, "fault") ? RED : GREEN, phase, OFF);
 	if (duration > 0) {
 		draw_bar(p, t / duration);
@@ -217,13 +230,23 @@ static void draw_workload(struct progress *p, const json_t *l)
 	end_line(p);
 }
 
+/* A command may report its results late and in batches, so it has totals instead of rates. */
+static void draw_command(struct progress *p, const json_t *c)
+{
+	const long long ok = json__integer(c, "ok", 0), failed = json__integer(c, "failed", 0);
+
+	text__add(&p->out, "  %-12.12s %s%lld ok%s, %s%lld failed%s so far",
+		  json__text(c, "workload", ""), ok ? GREEN : DIM, ok, OFF, failed ? YELLOW : DIM,
+		  failed, OFF);
+	end_line(p);
+}
+
 static void plain_status(struct progress *p, const json_t *status)
 {
 	const json_t *n, *r, *f;
 	size_t i, k;
 
-	text__add(&p->out, "%+8.1fs  %s:", json__number(status, "t_s", 0),
-		  json__text(status, "phase", ""));
+	text__add(&p->out, "%+8.1fs  %s:", json__number(status, "t_s", 0), phase_name(status));
 	json_array_foreach(json_object_get(status, "nodes"), i, n) {
 		const char *name = json__text(n, "node", "");
 
@@ -236,6 +259,10 @@ static void plain_status(struct progress *p, const json_t *status)
 				  json__number(n, "acks_per_s", 0),
 				  json__number(n, "fails_per_s", 0));
 	}
+	json_array_foreach(json_object_get(status, "commands"), i, n)
+		text__add(&p->out, " %s %lld ok %lld failed so far;", json__text(n, "workload", ""),
+			  (long long)json__integer(n, "ok", 0),
+			  (long long)json__integer(n, "failed", 0));
 	/* Finished faults are skipped: their effects were reported when they ended. */
 	json_array_foreach(json_object_get(status, "faults"), i, f)
 		if (json_is_true(json_object_get(f, "active")))
@@ -263,6 +290,8 @@ static void draw(struct progress *p)
 	}
 	json_array_foreach(json_object_get(p->status, "workloads"), i, x)
 		draw_workload(p, x);
+	json_array_foreach(json_object_get(p->status, "commands"), i, x)
+		draw_command(p, x);
 	text__add(&p->out, "\033[?7h");
 }
 

@@ -314,3 +314,19 @@ uint64_t command_set__successes(const struct command_set *cs)
 		n += cs->v[i].job.shared->successes;
 	return n;
 }
+
+json_t *command_set__status(const struct command_set *cs)
+{
+	json_t *a = json_array();
+
+	for (const struct active_command *c = cs->v; c < cs->v + cs->n; c++) {
+		const json_int_t ok = (json_int_t)c->job.shared->successes;
+		const json_int_t failed = (json_int_t)c->job.shared->failures;
+
+		if (ok || failed)
+			json_array_append_new(a, json_pack("{s:s,s:I,s:I}", "workload",
+							   c->job.workload->name, "ok", ok,
+							   "failed", failed));
+	}
+	return a;
+}

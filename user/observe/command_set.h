@@ -28,5 +28,7 @@ void command_set__free(struct command_set *cs);
 bool command_set__check_failed(struct command_set *cs);
 /* The number of successful operations that the commands have reported so far. */
 uint64_t command_set__successes(const struct command_set *cs);
+/* The member `commands` of the status (run/run.h), as a new reference. */
+json_t *command_set__status(const struct command_set *cs);
 
 #endif

@@ -368,6 +368,7 @@ void observer__add_status(const struct observer *o, json_t *status)
 		json_array_append_new(nodes, instance_status(o, p));
 	json_object_set_new(status, "nodes", nodes);
 	json_object_set_new(status, "workloads", workload_set__status(o->workloads));
+	json_object_set_new(status, "commands", command_set__status(o->commands));
 	json_object_set_new(status, "writes",
 			    json_integer((json_int_t)workload_set__writes(o->workloads)));
 }

@@ -43,6 +43,7 @@ enum {
  *                 fails_per_s, exited}]
  *   writes      the successful writes and requests so far
  *   workloads   [{workload, intended_ms {p50, p99}, service_ms {p50, p99}}]
+ *   commands    [{workload, ok, failed}]: the totals of the commands that have reported operations
  *
  * start_s and end_s belong to the window that is active or comes next, and are null if there is
  * none. until_ns is 0, or the CLOCK_MONOTONIC time until which the fault lasts if chaos does

@@ -14,7 +14,9 @@
 enum {
 	CHANGE_EVENTS_MAX = 64, /* changes that are recorded per pass */
 	CHANGE_NAMES_MAX = 4,	/* members that are named in a log line, per pass and endpoint */
-	DEBOUNCE_MS = 20,	/* events come in bursts; one pass covers all of them */
+	CHURN_LINES = 4,	/* log lines about the processes of an endpoint, until they pause */
+	CHURN_PAUSE_S = 30,
+	DEBOUNCE_MS = 20, /* events come in bursts; one pass covers all of them */
 	/*
 	 * The pause after a pass is this multiple of the CPU time that it took, so that matching
 	 * uses at most a fifth of a CPU. No change waits longer than DEBOUNCE_MAX_MS, though.
@@ -30,7 +32,14 @@ enum {
 	RESCAN_COST_FACTOR = 20,
 };
 
+/* A server such as PostgreSQL forks for each connection, which would flood the terminal. */
+struct churn {
+	int64_t last_ns;
+	size_t lines;
+};
+
 struct reconciler {
+	struct churn *churn; /* by endpoint */
 	const struct inject_context *ctx;
 	struct selection *selection;
 	struct host_watch *watch; /* NULL with selection.only_pods */
@@ -59,14 +68,17 @@ int reconciler__open(const struct inject_context *ctx, struct reconciler **ret, 
 		free(rc);
 		return err__set(err, r, "cannot watch processes and cgroups: %s", strerror(-r));
 	}
+	rc->churn = xcalloc(ctx->e->n_endpoints + 1, sizeof(*rc->churn));
 	*ret = rc;
 	return 0;
 }
 
 void reconciler__close(struct reconciler *rc)
 {
-	if (rc)
-		host_watch__close(rc->watch);
+	if (!rc)
+		return;
+	host_watch__close(rc->watch);
+	free(rc->churn);
 	free(rc);
 }
 
@@ -104,7 +116,25 @@ struct change_log {
 	/* Index 0 is for members that left, index 1 for those that joined. */
 	size_t n[2];
 	char names[2][256];
+	bool has_others; /* some of them are not processes */
 };
+
+/* Counts a line about the processes of an endpoint, and returns true if it is one too many. */
+static bool is_churn(const struct change_log *changes)
+{
+	const struct inject_context *ctx = changes->rc->ctx;
+	struct churn *c = &changes->rc->churn[changes->endpoint];
+	const int64_t now = journal__now(ctx->journal);
+
+	if (now - c->last_ns > CHURN_PAUSE_S * NS_PER_S)
+		c->lines = 0;
+	c->last_ns = now;
+	if (c->lines++ == CHURN_LINES)
+		journal__log(ctx->journal, now,
+			     "%s: processes keep joining and leaving; the rest are not shown",
+			     ctx->e->endpoints[changes->endpoint].name);
+	return c->lines > CHURN_LINES;
+}
 
 static void log_endpoint(struct change_log *changes)
 {
@@ -114,7 +144,7 @@ static void log_endpoint(struct change_log *changes)
 		size_t n = changes->n[joined];
 		char more[32] = "";
 
-		if (!n)
+		if (!n || (!changes->has_others && is_churn(changes)))
 			continue;
 		if (n > CHANGE_NAMES_MAX)
 			snprintf(more, sizeof(more), " and %zu more", n - CHANGE_NAMES_MAX);
@@ -123,6 +153,7 @@ static void log_endpoint(struct change_log *changes)
 			     more, joined ? "joined" : "left");
 	}
 	changes->n[0] = changes->n[1] = 0;
+	changes->has_others = false;
 	changes->names[0][0] = changes->names[1][0] = 0;
 }
 
@@ -139,6 +170,7 @@ static void report_change(void *arg, const struct member_change *change)
 	if (change->endpoint != changes->endpoint)
 		log_endpoint(changes);
 	changes->endpoint = change->endpoint;
+	changes->has_others |= !change->pid;
 	if (change->joined)
 		impairments__added(ctx->impairments, journal__now(ctx->journal));
 	escape__string(change->what, &safe);

@@ -65,6 +65,7 @@ static void record_result(const struct result *x, void *arg)
 	s->last_ns = s->last_ns > end ? s->last_ns : end;
 	s->has_tests |= x->is_test;
 	s->job->shared->successes += !x->cause;
+	s->job->shared->failures += !!x->cause;
 	fields__string(o, "workload", s->job->workload->name);
 	fields__int(o, "client", 0);
 	fields__string(o, "node", s->job->node);

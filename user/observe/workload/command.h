@@ -12,7 +12,7 @@
 
 struct command_shared {
 	_Atomic int64_t grace_ns; /* from SIGINT to SIGKILL; the controller may change it */
-	_Atomic uint64_t successes;
+	_Atomic uint64_t successes, failures;
 	_Atomic int exec_errno; /* why the command could not be started, or 0 */
 };
 

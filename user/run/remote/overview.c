@@ -118,6 +118,7 @@ static json_t *slowest(const char *name, size_t i, const json_t *statuses)
 json_t *overview__status(const struct experiment *e, const json_t *statuses, const json_t *owners)
 {
 	json_t *faults = json_array(), *nodes = json_array(), *workloads = json_array(), *x;
+	json_t *commands = json_array();
 	const char *phase = "baseline", *name;
 
 	for (size_t i = 0; i < e->n_faults; i++)
@@ -130,12 +131,14 @@ json_t *overview__status(const struct experiment *e, const json_t *statuses, con
 		json_array_append(nodes, find(json_object_get(status, "nodes"), "node", name, 0));
 	}
 	json_object_foreach((json_t *)statuses, name, x)
+		json_array_extend(commands, json_object_get(x, "commands"));
+	json_object_foreach((json_t *)statuses, name, x)
 		if (!strcmp(json__text(x, "phase", ""), "fault"))
 			phase = "fault";
 		else if (!strcmp(json__text(x, "phase", ""), "recovery") && *phase == 'b')
 			phase = "recovery";
-	return json_pack("{s:s,s:o,s:o,s:o}", "phase", phase, "faults", faults, "nodes", nodes,
-			 "workloads", workloads);
+	return json_pack("{s:s,s:o,s:o,s:o,s:o}", "phase", phase, "faults", faults, "nodes", nodes,
+			 "workloads", workloads, "commands", commands);
 }
 
 json_t *overview__view(const json_t *status, const json_t *statuses, const json_t *reads,
