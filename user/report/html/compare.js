@@ -2,7 +2,7 @@
 (() => {
 	const { el, table, card } = R, C = R.S.comparison, $ = id => document.getElementById(id);
 	const badge = v => el('span', { class: 'badge ' + v }, R.icon(v), v.toUpperCase());
-	const cell = text => el('span', { class: /^fail\b/.test(text) ? 'worse' : null }, text);
+	const cell = text => el('span', { class: /^fail\b/.test(text) ? 'worse' : null }, text.replace(/^>= /, '\u2265 ').replace(/^<= /, '\u2264 '));
 	const grid = rows => table(rows[0].map((name, i) => [name, i ? 'n' : null]), rows.slice(1).map(row => row.map(cell)));
 	const section = (title, rows) => rows.length ? el('div', {}, el('h2', { class: 'over' }, title), grid(rows)) : null;
 

@@ -39,7 +39,8 @@
 			return ofNodes(n => (about('stale') ? n.stale_points : n.lost_points).map(p => p[0]));
 		if (about('requests.failed'))
 			return ofNodes(n => n.failed.flatMap((v, i) => v - n.declined[i] + n.unknown[i] ? [i * L.ops.bin_us] : []));
-		return about('recovery.') ? ((S.phases || []).filter(p => p.window === 'recovery').map(p => p.from_s * 1e6)[0]) : null;
+		const phase = name => first((S.phases || []).filter(p => p.window.startsWith(name)).map(p => p.from_s * 1e6));
+		return about('recovery.') || about('metastable') ? phase('recovery') : about('herd.') ? phase('fault') : null;
 	}
 	function link(t, label) {
 		const a = el('a', { href: '#tl', class: 'instant', title: 'Show this on the timeline' }, label || 'at\u00a0' + R.at(t, 1e5) + R.unit().replace(' ', '\u00a0'));
@@ -205,7 +206,7 @@
 		if (q.due && !L.roles.length) {
 			out.push(metricTile('Response time, p99', 'latency.intended_ms.p99', R.ms, 'The median is ' + metric('latency.intended_ms.p50', R.ms) + '.'));
 			if (R.has(r.goodput_baseline_per_s))
-				out.push(metricTile('Goodput in the baseline', 'recovery.goodput_baseline_per_s', R.rate, 'Successful requests' + R.withoutReads() + '.'));
+				out.push(metricTile('Baseline goodput', 'recovery.goodput_baseline_per_s', R.rate, 'Successful requests' + R.withoutReads() + '.'));
 		}
 		out.push(...herdTiles);
 		if (R.has(a.t_elect_s) || res.length)
