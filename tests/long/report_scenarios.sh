@@ -93,7 +93,7 @@ service()
 # The terminal while a command reports results, a server forks for each connection, and two faults have a pause between them.
 progress()
 {
-	local server
+	local server out=$shots/progress.out
 
 	unshare -n sh -c 'ip link set lo up && while :; do sleep 0.5; done' &
 	server=$!
@@ -101,20 +101,25 @@ progress()
 		apiVersion: netchaos.dev/v1alpha1
 		kind: Experiment
 		spec:
-		  duration: 16s
+		  duration: 400s
 		  lab: {nodes: {a: {}, b: {}}}
 		  endpoints: {forks: {process: {pid: $server, tree: true}}}
 		  faults:
-		    - {name: first, at: 1s, for: 1s, partition: {isolate: a}}
-		    - {name: second, at: 14s, for: 1s, partition: {isolate: forks}}
+		    - {name: first, at: 1s, for: 3s, partition: {isolate: a}}
+		    - {name: second, at: 390s, for: 1s, partition: {isolate: forks}}
 		  observe:
-		    workloads: [{name: own, endpoints: [b], sh: true, command: "echo '{\\"ok\\": false}'"}]
+		    workloads: [{name: own, endpoints: [b], sh: true, command: "echo '{\\"ok\\": false, \\"duration\\": 0.001}'"}]
 	END
-	"$CHAOS" run "$tmp/progress.yaml" --out "$tmp/progress" >"$shots/progress.out" 2>&1
+	"$CHAOS" run "$tmp/progress.yaml" --out "$tmp/progress" >"$out" 2>&1 &
+	pid=$!
+	check "the terminal names the phase as the table does" wait_until 60 grep -q 'between faults:' "$out"
+	check "it has the results of a command" wait_until 60 grep -q 'own 0 ok 1 failed' "$out"
+	check "it says that processes keep changing" wait_until 120 grep -q 'forks: processes keep joining' "$out"
+	kill -INT "$pid"
+	wait "$pid"
+	pid=''
 	kill "$server"
-	like "the terminal names the phase as the table does" 'between faults:' "$(cat "$shots/progress.out")"
-	like "it has the results of a command" 'own 0 ok 1 failed' "$(cat "$shots/progress.out")"
-	is "it lists only the first processes that join or leave" 4 "$(grep -cE 'forks: .* (joined|left)$' "$shots/progress.out")"
+	is "it lists only the first of them" 4 "$(grep -cE 'forks: .* (joined|left)$' "$out")"
 }
 
 storm()

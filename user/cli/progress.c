@@ -89,17 +89,22 @@ static void draw_bar(struct progress *p, double part)
 	}
 }
 
-/* The record has "recovery" after every heal, but the table of phases only after the last one. */
+/*
+ * Names the phase as the table of phases does. The record has "recovery" after every heal, and stays
+ * in "baseline" if a fault has started and ended between two ticks.
+ */
 static const char *phase_name(const json_t *status)
 {
 	const char *phase = json__text(status, "phase", "");
+	bool healed = !strcmp(phase, "recovery"), pending = false;
 	const json_t *f;
 	size_t i;
 
-	json_array_foreach(json_object_get(status, "faults"), i, f)
-		if (!strcmp(phase, "recovery") && json__number(f, "start_s", -1) >= 0)
-			return "between faults";
-	return phase;
+	json_array_foreach(json_object_get(status, "faults"), i, f) {
+		healed |= !strcmp(phase, "baseline") && json__number(f, "cleared_at_s", -1) >= 0;
+		pending |= json__number(f, "start_s", -1) >= 0;
+	}
+	return healed && pending ? "between faults" : phase;
 }
 
 static void draw_head(struct progress *p, const json_t *status)
