@@ -49,7 +49,7 @@ like "redis: the headline" 'class="lead">Split brain, in which both sides accept
 like "redis: lost writes can be navigated" 'id="lost-label">765 lost writes' "$page"
 like "redis: lost writes are shown next to the lane" '765 of them lost' "$page"
 like "redis: the requests that were scheduled" '<dt>scheduled</dt><dd>[1-9]' "$page"
-like "redis: p95" 'p95&nbsp;[0-9]' "$page"
+like "redis: p95" '<td>p95</td><td class="n">[0-9]' "$page"
 shape etcd 12 pass etcd
 like "etcd: nothing was lost, so the lost-write navigation is hidden" 'id="lost" hidden' "$page"
 shape nine-nodes 31 fail redis --nodes 9 --faults 2
