@@ -76,6 +76,8 @@ spec:
             seccompProfile: {type: RuntimeDefault}
             capabilities:
               drop: [ALL]
+              # Only the launcher and the runs keep these. The process that talks to the API server and serves HTTP drops them
+              # all; see "In a cluster" in chaos/docs/security.md.
               add:
                 # To load and attach BPF programs, and to create qdiscs, veth pairs and routes in the pods' namespaces.
                 - NET_ADMIN
@@ -86,7 +88,8 @@ spec:
                 - SYS_PTRACE
                 # `kill` of processes in pods, which may run as any user.
                 - KILL
-                # Probes and clients run as "nobody", so that a server that compromises one cannot access files of root.
+                # Probes and clients run as "nobody", so that a server that compromises one cannot access files of root. The
+                # agent runs as 65529, so that it cannot signal or trace the processes of the node.
                 - SETUID
                 - SETGID
           volumeMounts:

@@ -17,9 +17,8 @@ restarts()
 }
 before=$(restarts)
 uid=$(k -n netchaos get pod "$agent" -o jsonpath='{.metadata.uid}')
-# The agent is the oldest process in its container; the others are its children.
 main=$(procs_of "$uid" | while read -r p; do
-	tr '\0' ' ' <"/proc/$p/cmdline" 2>/dev/null | grep -q ' agent ' && echo "$p"
+	grep -qs '^Uid:.65529' "/proc/$p/status" && echo "$p"
 done | head -n 1)
 # Send a datagram every 50 ms, and log those that arrive at a.
 nsenter -t "${pid[b]}" -n ping -n -i 0.05 "${ip[a]}" >"$work/ping" 2>&1 &

@@ -35,6 +35,10 @@ done
 start_pods a:n1 b:n2
 between held 60s "at: 1s, for: 55s, partition: {halves: [a, b]}" | kn apply -f - >/dev/null
 check "the partition is active" wait_until 30 path_is_blocked a b
+is "the process that listens has no capabilities and is not root" "65529 0000000000000000" "$(
+	for p in $(procs_of "$(k -n netchaos get pod "$(agent_on n1)" -o jsonpath='{.metadata.uid}')" | sort -u); do
+		! nsenter -t "$p" -n ss -Hltnp 'sport = 9797' | grep -q "pid=$p," || awk '/^(Uid|CapPrm):/ { print $2 }' "/proc/$p/status"
+	done | paste -sd ' ')"
 k delete clusterrolebinding chaos-agent >/dev/null
 logs()
 {

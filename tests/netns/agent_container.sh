@@ -3,6 +3,7 @@
 # timeout: 300
 #
 # agent_container.sh: a fault on one container, or on processes selected by name, does not affect the rest of the pod.
+# The agent that starts it has no privileges.
 # shellcheck disable=SC2016 source=tests/lib/tap.sh
 . "$(dirname "$0")/../lib/tap.sh"
 # shellcheck source=tests/netns/tools/pods.sh
@@ -50,5 +51,18 @@ for part in container:proxy process:tail; do
 	api DELETE "$experiments/$name"
 	check "it resumes when the experiment is deleted" wait_until 60 eval '! stands ${pid[proxy]}'
 done
+
+# ---- privileges; unit/lib/os/test_sandbox.c has what the sandbox denies
+
+is "the agent has its own user, no capabilities and a seccomp filter" "65529 0000000000000000 2" \
+	"$(awk '/^(Uid|CapPrm|Seccomp):/ { print $2 }' "/proc/${agents[n1]}/status" | paste -sd ' ')"
+launcher=$(pgrep -x chaos-launcher -P "${agents[n1]}")
+is "the launcher has only the socket to the agent" 1 "$(find "/proc/$launcher/fd" -lname 'socket:*' ! -name '[012]' | wc -l)"
+# These are files that a compromised agent could write for the launcher.
+members n1 1 ''
+experiment forged 1s "{at: 0s, command: touch $tmp/escaped}"
+like "a run refuses a command" "would run as root on the nodes" "$("$CHAOS" run --restricted --members "$tmp/n1.json" --out "$tmp/forged" "$tmp/forged.yaml" 2>&1)"
+kill -9 "$launcher"
+check "the agent exits if its launcher is killed" wait_gone 60 "${agents[n1]}"
 [ "$tap_bad" -eq 0 ] || diag "$(tail -n 30 "$tmp"/agent-*.log)"
 finish

@@ -65,7 +65,7 @@ check "partitioned" wait_until 60 is_cut
 check "confirmed" wait_until 60 condition stays AllInjected True
 before=$(arrived)
 kill -9 "${agents[n1]}"
-check "the agent and its run are gone" wait_until 60 eval '! pgrep -f "^chaos run .*--with-parent ${agents[n1]} " >/dev/null'
+check "the agent and its run are gone" wait_until 60 eval '! pgrep -f "^chaos run --out $tmp/runs-n1/" >/dev/null'
 check "another host is reachable" reach 1 99
 check "the fault is still active" no_reach 1 2
 start_agent n1 --pins "$pins/chaos"
@@ -127,7 +127,7 @@ change double '{"action": "duplicate", "duplicate": {"duplicate": "100"}}'
 check "packets are duplicated" wait_until 60 doubled
 check "confirmed" wait_until 60 condition double AllInjected True
 kill -9 "${agents[n1]}"
-check "the agent is gone" wait_until 60 eval '! pgrep -f "^chaos run .*--with-parent ${agents[n1]} " >/dev/null'
+check "the agent is gone" wait_until 60 eval '! pgrep -f "^chaos run --out $tmp/runs-n1/" >/dev/null'
 check "packets are still duplicated" wait_until 30 doubled
 start_agent n1 --pins "$pins/chaos"
 check "the next agent takes it over" wait_until 60 segments double 2
@@ -144,7 +144,7 @@ change slow '{"action": "delay", "delay": {"latency": "100ms"}}'
 check "packets are delayed" wait_until 60 slow
 check "confirmed" wait_until 60 condition slow AllInjected True
 kill -9 "${agents[n1]}"
-check "the agent is gone" wait_until 60 eval '! pgrep -f "^chaos run .*--with-parent ${agents[n1]} " >/dev/null'
+check "the agent is gone" wait_until 60 eval '! pgrep -f "^chaos run --out $tmp/runs-n1/" >/dev/null'
 if ip netns exec "chp99-$$" tc qdisc add dev lo root fq 2>/dev/null; then
 	check "packets are still delayed" wait_until 30 slow
 else

@@ -178,6 +178,12 @@ static int command(int argc, char **argv)
 	}
 	if (find_cluster(&a, &err) < 0)
 		return cli__fail(EXIT_USAGE, &err);
+	if (a.opts.kube.exec && !a.archive) {
+		kube_config__reset(&a.opts.kube);
+		return cli__error(
+			EXIT_USAGE,
+			"the kubeconfig has an `exec` plugin, which the agent cannot run in its sandbox; expected a token or a certificate");
+	}
 	a.opts.stop = cli__catch_signals(&a.opts.wake_fd);
 	if (a.keep.bucket && !*a.keep.bucket)
 		a.keep.bucket = NULL;

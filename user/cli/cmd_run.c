@@ -29,7 +29,7 @@ struct run_args {
 	struct cli_settings set;
 	struct run_options opts;
 	const char *listen;
-	bool json, capture, allow_host, keep_lab;
+	bool json, capture, allow_host, keep_lab, restricted;
 	uint64_t seed; /* NO_SEED: a random seed for each file */
 	int secrets;   /* file descriptor; 0 if none */
 	pid_t parent;  /* exit when this process does; 0 if none */
@@ -78,6 +78,8 @@ static const struct argp_option options[] = {
 	 "record only"},
 	{"pins", CLI_INTO(struct run_args, opts.pin_dir), "DIR", OPTION_HIDDEN,
 	 "pin BPF objects in this bpffs directory for the next process of this run"},
+	{"restricted", CLI_INTO(struct run_args, restricted), NULL, OPTION_HIDDEN,
+	 "refuse what an object in a cluster may not contain"},
 	{"secrets", KEY_SECRETS, "FD", OPTION_HIDDEN, "values of secretKeyRef, in JSON"},
 	{"with-parent", KEY_WITH_PARENT, "PID", OPTION_HIDDEN,
 	 "exit when this parent process exits"},
@@ -238,8 +240,8 @@ static int read_secrets(int fd, struct experiment *e)
 static int load_all(const struct run_args *a, struct experiment **list)
 {
 	/* With a members file, selectors may use properties that only the API server knows. */
-	const struct experiment_mode mode = {.scope = a->opts.members ? EXPERIMENT_AGENT
-								      : EXPERIMENT_LOCAL,
+	const enum experiment_scope scope = a->opts.members ? EXPERIMENT_AGENT : EXPERIMENT_LOCAL;
+	const struct experiment_mode mode = {.scope = a->restricted ? EXPERIMENT_CLUSTER : scope,
 					     .set = a->set.v,
 					     .members = cli__members};
 	int status = 0;

@@ -18,9 +18,11 @@
 #include "lib/clock.h"
 #include "lib/json.h"
 #include "lib/log.h"
-#include "lib/os/netns.h"
+#include "lib/os/job.h"
+#include "lib/os/sandbox.h"
 
 #include <fcntl.h>
+#include <ifaddrs.h>
 #include <netinet/in.h>
 #include <sched.h>
 #include <string.h>
@@ -51,6 +53,7 @@ struct informer {
 struct agent {
 	struct agent_options *o;
 	const char *pins; /* NULL if faults cannot be pinned, and end with the agent */
+	struct launcher *launcher;
 	struct kube *kube;
 	struct runs *runs;
 	struct schedules *schedules;
@@ -119,23 +122,30 @@ static bool get_clock(void *arg, int64_t *ret_lo_ns, int64_t *ret_hi_ns)
 
 static json_t *own_addresses(void)
 {
-	_cleanup_close_ int fd = netns__open_self();
-	struct netns_scan scan = {0};
+	struct ifaddrs *all;
 	json_t *list;
 
-	if (fd < 0 || netns__scan(fd, &scan) < 0)
+	if (getifaddrs(&all) < 0)
 		return NULL;
 	list = json_array();
-	for (size_t i = 0; i < scan.n_addrs; i++) {
-		struct chaos_addr addr = addr__from(scan.addrs[i].family, scan.addrs[i].addr);
+	for (const struct ifaddrs *i = all; i; i = i->ifa_next) {
+		const int family = i->ifa_addr ? i->ifa_addr->sa_family : AF_UNSPEC;
+		const void *sa = i->ifa_addr;
 		char text[INET6_ADDRSTRLEN];
+		struct chaos_addr addr;
 
+		if (family == AF_INET)
+			addr = addr__from(family, &((const struct sockaddr_in *)sa)->sin_addr);
+		else if (family == AF_INET6)
+			addr = addr__from(family, &((const struct sockaddr_in6 *)sa)->sin6_addr);
+		else
+			continue;
 		/* Each pod has its own loopback addresses. */
 		if (!addr__is_loopback(&addr))
 			json_array_append_new(list,
 					      json_string(addr__format(&addr, text, sizeof(text))));
 	}
-	netns_scan__reset(&scan);
+	freeifaddrs(all);
 	return list;
 }
 
@@ -606,15 +616,18 @@ static int64_t min(int64_t x, int64_t y)
 
 static int wait(struct agent *a, int64_t next_ns)
 {
-	struct pollfd fds[2 + RUNS_FDS_MAX];
+	struct pollfd fds[3 + RUNS_FDS_MAX];
 	size_t n = 0;
 	int r;
 
+	fds[n++] = (struct pollfd){.fd = launcher__fd(a->launcher), .events = POLLIN};
 	fds[n++] = (struct pollfd){.fd = a->o->wake_fd, .events = POLLIN};
 	if (a->http)
 		fds[n++] = (struct pollfd){.fd = http_server__fd(a->http), .events = POLLIN};
 	n += runs__fds(a->runs, fds + n);
 	r = kube__wait(a->kube, fds, n, min(next_ns, clock__now() + IDLE_S * NS_PER_S));
+	if (r > 0 && fds[0].revents)
+		return -ECHILD;
 	return r < 0 && r != -EINTR ? r : 0;
 }
 
@@ -703,6 +716,43 @@ static const char *find_pins(const struct agent_options *o)
 	return r ? NULL : o->pins;
 }
 
+static int open_launcher(struct agent *a, struct error *err)
+{
+	const struct launcher_config c = {
+		.exe = "/proc/self/exe",
+		.dir = a->o->dir,
+		.node = a->o->node,
+		.pins = a->pins = find_pins(a->o),
+		.expedite_rcu = a->o->expedite_rcu,
+	};
+	int r;
+
+	join_host_cgroupns();
+	if (mkdir(a->o->dir, 0700) < 0 && errno != EEXIST)
+		return err__set(err, -errno, "%s: %s", a->o->dir, strerror(errno));
+	r = launcher__open(&c, &a->launcher);
+	return r ? err__set(err, r, "cannot start the launcher: %s", strerror(-r)) : 0;
+}
+
+/* The sandbox does not let a job write its own score. */
+static void on_job(void *launcher, pid_t pid)
+{
+	launcher__raise_oom_score(launcher, pid);
+}
+
+static int enter_sandbox(struct agent *a, struct error *err)
+{
+	const struct kube_config *k = &a->o->kube;
+	const char *const files[] = {k->token_file, k->ca_file, k->cert_file, k->key_file};
+	const int r = sandbox__enter_agent(a->o->dir, files, ARRAY_SIZE(files));
+
+	job__on_start(on_job, a->launcher);
+	if (!r)
+		return 0;
+	return err__set(err, r, "cannot enter the sandbox: %s%s", strerror(-r),
+			r == -EPERM ? "; as root, this needs CAP_SETUID and CAP_SETGID" : "");
+}
+
 static int open_all(struct agent *a, struct error *err)
 {
 	struct runs_config c = {
@@ -710,18 +760,16 @@ static int open_all(struct agent *a, struct error *err)
 		.agent = a->o->pod,
 		.agent_ns = a->o->pod ? a->o->kube.ns : NULL,
 		.dir = a->o->dir,
-		.pins = a->pins = find_pins(a->o),
-		.expedite_rcu = a->o->expedite_rcu,
-		.exe = "/proc/self/exe",
 		.lead_ns = a->o->lead_ns,
 		.ops = &agent_ops,
 		.arg = a,
 	};
-	int r;
+	int r = open_launcher(a, err);
 
-	join_host_cgroupns();
-	if (mkdir(a->o->dir, 0700) < 0 && errno != EEXIST)
-		return err__set(err, -errno, "%s: %s", a->o->dir, strerror(errno));
+	if (r)
+		return r;
+	c.pins = a->pins;
+	c.launcher = a->launcher;
 	r = kube__open(&a->o->kube, &a->kube, err);
 	if (r)
 		return r;
@@ -741,6 +789,9 @@ static int open_all(struct agent *a, struct error *err)
 	a->schedules = schedules__new(&c);
 	if (a->http)
 		init_metrics(a);
+	r = enter_sandbox(a, err);
+	if (r)
+		return r;
 	r = watch_objects(a);
 	return r ? err__set(err, r, "watches: %s", strerror(-r)) : 0;
 }
@@ -753,6 +804,7 @@ static void close_all(struct agent *a)
 	metrics_auth__free(a->auth);
 	schedules__free(a->schedules);
 	runs__free(a->runs);
+	launcher__close(a->launcher);
 	events__free(a->events);
 	kube__close(a->kube);
 	metrics__free(a->metrics);
@@ -771,5 +823,6 @@ int agent__run(struct agent_options *o, struct error *err)
 	if (r)
 		return r;
 	r = loop(&a);
-	return r ? err__set(err, r, "%s", strerror(-r)) : 0;
+	return r ? err__set(err, r, "%s", r == -ECHILD ? "the launcher has exited" : strerror(-r))
+		 : 0;
 }

@@ -2,7 +2,8 @@
 /*
  * agent.h: `chaos agent` runs once on each node. A single-threaded event loop serves the API client
  * (k8s/client/kube.h) and the child processes. The decisions are made in run/runs.h,
- * schedule/schedule.h and k8s/results/collect.h.
+ * schedule/schedule.h and k8s/results/collect.h. It enters a sandbox before it reads anything from
+ * the network; the capabilities stay with run/launcher.h.
  */
 #ifndef CHAOS_K8S_AGENT_AGENT_H
 #define CHAOS_K8S_AGENT_AGENT_H

@@ -26,6 +26,15 @@ struct job {
 	struct text result; /* as much of it as has arrived */
 };
 
+static void (*on_start)(void *arg, pid_t pid);
+static void *on_start_arg;
+
+void job__on_start(void (*fn)(void *arg, pid_t pid), void *arg)
+{
+	on_start = fn;
+	on_start_arg = arg;
+}
+
 /* Errors are ignored, because the job also works at normal priority. */
 static void lower_priority(int more_nice)
 {
@@ -39,6 +48,7 @@ static _Noreturn void job_main(job_fn *fn, void *arg, const char *directory, int
 {
 	json_t *result;
 
+	on_start = NULL;
 	signal(SIGPIPE, SIG_IGN);
 	lower_priority(nice);
 	if (directory ? sandbox__enter(&directory, 1) : sandbox__enter_readonly())
@@ -72,6 +82,8 @@ int job__start(job_fn *fn, void *arg, const char *directory, int nice, struct jo
 	}
 	if (!j->pid)
 		job_main(fn, arg, directory, nice, fds[1]);
+	if (on_start)
+		on_start(on_start_arg, j->pid);
 	close(fds[1]);
 	j->fd = fds[0];
 	fcntl(j->fd, F_SETFL, O_NONBLOCK);

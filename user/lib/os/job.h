@@ -8,6 +8,7 @@
 #define CHAOS_LIB_JOB_H
 
 #include <jansson.h>
+#include <sys/types.h>
 
 #define JOB_RESULT_MAX (8U << 20) /* bytes, as JSON text */
 
@@ -24,6 +25,8 @@ typedef json_t *job_fn(void *arg, int input_fd);
  * gets the read-only sandbox. @nice is added to its nice value. Returns 0 or a negative errno.
  */
 int job__start(job_fn *fn, void *arg, const char *directory, int nice, struct job **ret);
+/* From now on, call @fn in this process with the pid of each job that it starts. */
+void job__on_start(void (*fn)(void *arg, pid_t pid), void *arg);
 /* Send one line to the job, without waiting. After an error the job can only be freed. */
 int job__send(struct job *j, const json_t *line);
 void job__close_input(struct job *j);

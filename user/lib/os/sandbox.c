@@ -28,7 +28,8 @@
 #include <sys/stat.h>
 #include <sys/syscall.h>
 
-enum { NOBODY = 65534 }; /* the user and the group */
+/* Each is a user and a group. Distributions and systemd assign neither 65529 nor its neighbours. */
+enum { NOBODY = 65534, AGENT_ID = 65529 };
 
 /* --- seccomp ---------------------------------------------------------------------------------- */
 
@@ -37,7 +38,11 @@ enum profile {
 	ANALYSIS = 1 << 1,
 	CLIENT = 1 << 2,
 	SERVER = 1 << 3,
-	ALL = READONLY | ANALYSIS | CLIENT | SERVER,
+	AGENT = 1 << 4,
+	/* The jobs of the agent are in the analysis sandbox, which cannot allow more than its own. */
+	JOBS = ANALYSIS | AGENT,
+	NETWORK = CLIENT | AGENT,
+	ALL = READONLY | ANALYSIS | CLIENT | SERVER | AGENT,
 };
 
 /*
@@ -103,9 +108,9 @@ static const struct syscall_rule syscall_rules[] = {
 	/* librdkafka shrinks its wakeup pipes. */
 	{CLIENT, "fcntl", {ARG_INT(1, F_SETPIPE_SZ)}},
 	/* SQLite and gcov lock their files. */
-	{READONLY | ANALYSIS, "fcntl", {ARG_INT(1, F_GETLK)}},
-	{READONLY | ANALYSIS, "fcntl", {ARG_INT(1, F_SETLK)}},
-	{READONLY | ANALYSIS, "fcntl", {ARG_INT(1, F_SETLKW)}},
+	{READONLY | JOBS, "fcntl", {ARG_INT(1, F_GETLK)}},
+	{READONLY | JOBS, "fcntl", {ARG_INT(1, F_SETLK)}},
+	{READONLY | JOBS, "fcntl", {ARG_INT(1, F_SETLKW)}},
 	/* Not TIOCSTI, which types into the user's terminal, and not FIOSETOWN. */
 	{ALL, "ioctl", {ARG_INT(1, TCGETS)}},
 	{ALL, "ioctl", {ARG_INT(1, IOCTL_TCGETS2)}},
@@ -120,31 +125,31 @@ static const struct syscall_rule syscall_rules[] = {
 	{READONLY | CLIENT | SERVER, "openat", {ARG_MASKED(2, OPEN_MODIFIES, O_RDONLY)}},
 
 	/* Writing files. Landlock decides where. */
-	{ANALYSIS, "open openat openat2 creat mkdir mkdirat rmdir unlink unlinkat umask"},
-	{ANALYSIS, "rename renameat renameat2 fallocate flock msync sendfile copy_file_range"},
-	{ANALYSIS, "memfd_create"},
+	{JOBS, "open openat openat2 creat mkdir mkdirat rmdir unlink unlinkat umask"},
+	{JOBS, "rename renameat renameat2 fallocate flock msync sendfile copy_file_range"},
+	{JOBS, "memfd_create"},
 
 	/* Guards are evaluated in a child with a lower priority. */
-	{ANALYSIS, "clone", {ARG_MASKED(0, CLONE_NAMESPACES, 0)}},
-	{ANALYSIS, "fork wait4 waitid"},
-	{ANALYSIS, "setpriority", {ARG_INT(0, PRIO_PROCESS), ARG_INT(1, 0)}},
+	{JOBS, "clone", {ARG_MASKED(0, CLONE_NAMESPACES, 0)}},
+	{JOBS, "fork wait4 waitid"},
+	{JOBS, "setpriority", {ARG_INT(0, PRIO_PROCESS), ARG_INT(1, 0)}},
 
 	/*
 	 * An inherited socket reaches only its peer: send() is sendto() without an address. A
 	 * filter cannot see the address of sendmsg().
 	 */
-	{ANALYSIS, "sendto", {ARG_NULL(4)}},
-	{ANALYSIS, "recvfrom shutdown"},
+	{JOBS, "sendto", {ARG_NULL(4)}},
+	{JOBS, "recvfrom shutdown"},
 
 	/*
 	 * The controller is in this sandbox while the report is written, and replaces an analysis
 	 * worker that was killed (job__start()). A nested sandbox can only take away more.
 	 */
-	{ANALYSIS, "socketpair", {ARG_INT(0, AF_UNIX), ARG_SOCKET_TYPE(SOCK_STREAM)}},
-	{ANALYSIS, "close_range capset seccomp"},
-	{ANALYSIS, "landlock_create_ruleset landlock_add_rule landlock_restrict_self"},
-	{ANALYSIS, "prctl", {ARG_INT(0, PR_SET_NO_NEW_PRIVS)}},
-	{ANALYSIS, "prctl", {ARG_INT(0, PR_SET_SECCOMP)}},
+	{JOBS, "socketpair", {ARG_INT(0, AF_UNIX), ARG_SOCKET_TYPE(SOCK_STREAM)}},
+	{JOBS, "close_range capset seccomp"},
+	{JOBS, "landlock_create_ruleset landlock_add_rule landlock_restrict_self"},
+	{JOBS, "prctl", {ARG_INT(0, PR_SET_NO_NEW_PRIVS)}},
+	{JOBS, "prctl", {ARG_INT(0, PR_SET_SECCOMP)}},
 
 	/* A server has only TCP sockets and a connected pair, which ignore the address of a message. */
 	{SERVER,
@@ -153,29 +158,33 @@ static const struct syscall_rule syscall_rules[] = {
 	{SERVER, "clone", {ARG_MASKED(0, CLONE_NAMESPACES, 0)}},
 	{SERVER, "setpriority", {ARG_INT(0, PRIO_PROCESS), ARG_INT(1, 0)}},
 
+	/* It polls the pidfds of the runs. As a user of its own, it can kill only its jobs. */
+	{AGENT, "accept accept4 pidfd_open setsid"},
+	{AGENT, "kill", {ARG_INT(1, SIGKILL)}},
+
 	{CLIENT, "clone", {ARG_MASKED(0, CLONE_THREAD | CLONE_NAMESPACES, CLONE_THREAD)}},
-	{CLIENT, "epoll_create epoll_create1 epoll_ctl epoll_wait epoll_pwait epoll_pwait2"},
-	{CLIENT, "timerfd_create timerfd_settime timerfd_gettime"},
-	{CLIENT, "connect bind shutdown getsockname getpeername getsockopt setsockopt"},
-	{CLIENT, "sendto sendmsg sendmmsg recvfrom recvmsg recvmmsg"},
-	{CLIENT, "socket", {ARG_INT(0, AF_INET), ARG_SOCKET_TYPE(SOCK_STREAM), ARG_INT(2, 0)}},
-	{CLIENT, "socket", {ARG_INT(0, AF_INET), ARG_SOCKET_TYPE(SOCK_DGRAM), ARG_INT(2, 0)}},
-	{CLIENT, "socket", {ARG_INT(0, AF_INET), ARG_INT(2, IPPROTO_TCP)}},
-	{CLIENT, "socket", {ARG_INT(0, AF_INET), ARG_INT(2, IPPROTO_UDP)}},
-	{CLIENT, "socket", {ARG_INT(0, AF_INET6), ARG_SOCKET_TYPE(SOCK_STREAM), ARG_INT(2, 0)}},
-	{CLIENT, "socket", {ARG_INT(0, AF_INET6), ARG_SOCKET_TYPE(SOCK_DGRAM), ARG_INT(2, 0)}},
-	{CLIENT, "socket", {ARG_INT(0, AF_INET6), ARG_INT(2, IPPROTO_TCP)}},
-	{CLIENT, "socket", {ARG_INT(0, AF_INET6), ARG_INT(2, IPPROTO_UDP)}},
+	{NETWORK, "epoll_create epoll_create1 epoll_ctl epoll_wait epoll_pwait epoll_pwait2"},
+	{NETWORK, "timerfd_create timerfd_settime timerfd_gettime"},
+	{NETWORK, "connect bind shutdown getsockname getpeername getsockopt setsockopt"},
+	{NETWORK, "sendto sendmsg sendmmsg recvfrom recvmsg recvmmsg"},
+	{NETWORK, "socket", {ARG_INT(0, AF_INET), ARG_SOCKET_TYPE(SOCK_STREAM), ARG_INT(2, 0)}},
+	{NETWORK, "socket", {ARG_INT(0, AF_INET), ARG_SOCKET_TYPE(SOCK_DGRAM), ARG_INT(2, 0)}},
+	{NETWORK, "socket", {ARG_INT(0, AF_INET), ARG_INT(2, IPPROTO_TCP)}},
+	{NETWORK, "socket", {ARG_INT(0, AF_INET), ARG_INT(2, IPPROTO_UDP)}},
+	{NETWORK, "socket", {ARG_INT(0, AF_INET6), ARG_SOCKET_TYPE(SOCK_STREAM), ARG_INT(2, 0)}},
+	{NETWORK, "socket", {ARG_INT(0, AF_INET6), ARG_SOCKET_TYPE(SOCK_DGRAM), ARG_INT(2, 0)}},
+	{NETWORK, "socket", {ARG_INT(0, AF_INET6), ARG_INT(2, IPPROTO_TCP)}},
+	{NETWORK, "socket", {ARG_INT(0, AF_INET6), ARG_INT(2, IPPROTO_UDP)}},
 	/* getaddrinfo() and the VRRP probe list the local addresses. */
-	{CLIENT, "socket", {ARG_INT(0, AF_NETLINK), ARG_INT(2, NETLINK_ROUTE)}},
-	{CLIENT, "ioctl", {ARG_INT(1, SIOCGIFINDEX)}},
-	{CLIENT, "ioctl", {ARG_INT(1, SIOCGIFNAME)}},
+	{NETWORK, "socket", {ARG_INT(0, AF_NETLINK), ARG_INT(2, NETLINK_ROUTE)}},
+	{NETWORK, "ioctl", {ARG_INT(1, SIOCGIFINDEX)}},
+	{NETWORK, "ioctl", {ARG_INT(1, SIOCGIFNAME)}},
 	/*
 	 * libcurl wakes its threads through a socket pair. A stream pair stays tied to its peer,
 	 * whereas a datagram pair could send to any Unix socket. Without socket(AF_UNIX), NSS falls
 	 * back from nscd and systemd-resolved to /etc/hosts and DNS.
 	 */
-	{CLIENT, "socketpair", {ARG_INT(0, AF_UNIX), ARG_SOCKET_TYPE(SOCK_STREAM)}},
+	{NETWORK, "socketpair", {ARG_INT(0, AF_UNIX), ARG_SOCKET_TYPE(SOCK_STREAM)}},
 };
 
 /*
@@ -223,7 +232,7 @@ static int syscall_filter__allow(struct syscall_filter *f, const struct syscall_
 static int syscall_filter__build(struct syscall_filter *f)
 {
 	/* abort(), raise() and pthread_cancel() signal a thread of the same process. */
-	const struct syscall_rule signal_self = {CLIENT, "tgkill", {ARG_INT(0, getpid())}};
+	const struct syscall_rule signal_self = {NETWORK, "tgkill", {ARG_INT(0, getpid())}};
 	int r;
 
 	/*
@@ -294,16 +303,23 @@ static int permit(int ruleset, const char *path, uint64_t access)
 	return 0;
 }
 
+/* Such a file may be replaced, and may be a symbolic link that is pointed elsewhere. */
+static int permit_next_to(int ruleset, const char *file)
+{
+	_cleanup_free_ char *target = realpath(file, NULL);
+
+	return target ? permit(ruleset, dirname(target), LANDLOCK_ACCESS_FS_READ_FILE) : 0;
+}
+
 /*
  * A client needs to read libraries loaded with dlopen(), resolver files, certificates and its own
  * /proc entries.
  */
 static int permit_system_files(int ruleset)
 {
-	static const char *const dirs[] = {"/etc", "/usr", "/lib", "/lib64", "/proc", "/dev",
+	static const char *const dirs[] = {"/etc", "/usr", "/lib", "/lib64", "/proc",
 					   /* SUSE links /etc/ssl to this. */
 					   "/var/lib/ca-certificates"};
-	_cleanup_free_ char *resolv_conf = realpath("/etc/resolv.conf", NULL);
 
 	for (size_t i = 0; i < ARRAY_SIZE(dirs); i++) {
 		int r = permit(ruleset, dirs[i], LANDLOCK_ACCESS_FS_READ_FILE);
@@ -312,8 +328,16 @@ static int permit_system_files(int ruleset)
 			return r;
 	}
 	/* systemd-resolved and NetworkManager link it to a file below /run, which they replace. */
-	return resolv_conf ? permit(ruleset, dirname(resolv_conf), LANDLOCK_ACCESS_FS_READ_FILE)
-			   : 0;
+	return permit_next_to(ruleset, "/etc/resolv.conf");
+}
+
+/* The kubelet rotates a token by pointing a link to a new subdirectory. */
+static int permit_credential(int ruleset, const char *file)
+{
+	_cleanup_free_ char *copy = xstrdup(file);
+
+	return permit(ruleset, dirname(copy), LANDLOCK_ACCESS_FS_READ_FILE)
+		       ?: permit_next_to(ruleset, file);
 }
 
 static int permit_writing(int ruleset, const char *directory, uint64_t access)
@@ -326,14 +350,40 @@ static int permit_writing(int ruleset, const char *directory, uint64_t access)
 	return permit(ruleset, parent, LANDLOCK_ACCESS_FS_REMOVE_DIR);
 }
 
-static int restrict_files(enum profile profile, const char *const directories[], size_t n)
+/* NULL entries are skipped. */
+struct sandbox_paths {
+	const char *const *directories; /* to write */
+	size_t n_directories;
+	const char *const *credentials; /* files to read */
+	size_t n_credentials;
+};
+
+static int permit_paths(int ruleset, enum profile profile, const struct sandbox_paths *p,
+			uint64_t access)
+{
+	int r = profile & NETWORK ? permit_system_files(ruleset) : 0;
+
+	/* Not for the agent, which accesses files as root, and so could read the disks. */
+	if (!r && profile == CLIENT)
+		r = permit(ruleset, "/dev", LANDLOCK_ACCESS_FS_READ_FILE);
+	for (size_t i = 0; !r && i < p->n_directories; i++)
+		if (p->directories[i])
+			r = profile == AGENT ? permit(ruleset, p->directories[i], access)
+					     : permit_writing(ruleset, p->directories[i], access);
+	for (size_t i = 0; !r && i < p->n_credentials; i++)
+		if (p->credentials[i])
+			r = permit_credential(ruleset, p->credentials[i]);
+	return r;
+}
+
+static int restrict_files(enum profile profile, const struct sandbox_paths *paths)
 {
 	long version =
 		syscall(SYS_landlock_create_ruleset, NULL, 0, LANDLOCK_CREATE_RULESET_VERSION);
 	uint64_t write = FS_WRITE | (version >= 3 ? FS_TRUNCATE : 0);
 	const struct landlock_ruleset_attr attr = {
 		.handled_access_fs =
-			write | (profile == CLIENT ? LANDLOCK_ACCESS_FS_READ_FILE : 0)};
+			write | (profile & NETWORK ? LANDLOCK_ACCESS_FS_READ_FILE : 0)};
 	_cleanup_close_ int ruleset = -1;
 	int r;
 
@@ -342,31 +392,21 @@ static int restrict_files(enum profile profile, const char *const directories[],
 	ruleset = (int)syscall(SYS_landlock_create_ruleset, &attr, sizeof(attr), 0);
 	if (ruleset < 0)
 		return -errno;
-	for (size_t i = 0; i < n; i++) {
-		if (!directories[i])
-			continue;
-		r = permit_writing(ruleset, directories[i], write);
-		if (r)
-			return r;
-	}
-	if (profile == CLIENT) {
-		r = permit_system_files(ruleset);
-		if (r)
-			return r;
-	}
+	r = permit_paths(ruleset, profile, paths, attr.handled_access_fs);
+	if (r)
+		return r;
 	return syscall(SYS_landlock_restrict_self, ruleset, 0) < 0 ? -errno : 0;
 }
 
 /* --- the sandboxes ---------------------------------------------------------------------------- */
 
-static int enter(enum profile profile, uint64_t capabilities, const char *const directories[],
-		 size_t n)
+static int enter(enum profile profile, uint64_t capabilities, const struct sandbox_paths *paths)
 {
 	int r = privilege__drop(capabilities);
 
 	if (r)
 		return r;
-	r = restrict_files(profile, directories, n);
+	r = restrict_files(profile, paths ?: &(struct sandbox_paths){0});
 	if (r)
 		return r;
 	return restrict_syscalls(profile);
@@ -374,17 +414,18 @@ static int enter(enum profile profile, uint64_t capabilities, const char *const 
 
 int sandbox__enter(const char *const directories[], size_t n)
 {
-	return enter(ANALYSIS, geteuid() == 0 ? CAP_BIT(CAP_DAC_OVERRIDE) : 0, directories, n);
+	return enter(ANALYSIS, geteuid() == 0 ? CAP_BIT(CAP_DAC_OVERRIDE) : 0,
+		     &(struct sandbox_paths){directories, n});
 }
 
 int sandbox__enter_readonly(void)
 {
-	return enter(READONLY, CAP_BIT(CAP_DAC_OVERRIDE) | CAP_BIT(CAP_DAC_READ_SEARCH), NULL, 0);
+	return enter(READONLY, CAP_BIT(CAP_DAC_OVERRIDE) | CAP_BIT(CAP_DAC_READ_SEARCH), NULL);
 }
 
 int sandbox__enter_server(void)
 {
-	return enter(SERVER, CAP_BIT(CAP_DAC_READ_SEARCH), NULL, 0);
+	return enter(SERVER, CAP_BIT(CAP_DAC_READ_SEARCH), NULL);
 }
 
 #define NOBODY_NEEDS (CAP_BIT(CAP_SETUID) | CAP_BIT(CAP_SETGID) | CAP_BIT(CAP_KILL))
@@ -471,5 +512,30 @@ int sandbox__enter_client(void)
 		return r;
 	/* Changing the user has reset the dumpable attribute. */
 	privilege__set_undumpable();
-	return enter(CLIENT, 0, NULL, 0);
+	return enter(CLIENT, 0, NULL);
+}
+
+/*
+ * With hostPID, root without capabilities could still kill the kubelet, and write the memory of the
+ * pods that run as root. Both are checked against these IDs. Only the filesystem user stays root,
+ * who owns the token of the service account and the records of the runs.
+ */
+static int become_agent(void)
+{
+	if (geteuid() != 0)
+		return 0;
+	if (prctl(PR_SET_KEEPCAPS, 1, 0, 0, 0) < 0 || setgroups(0, NULL) < 0 ||
+	    setresgid(AGENT_ID, AGENT_ID, AGENT_ID) < 0 ||
+	    setresuid(AGENT_ID, AGENT_ID, AGENT_ID) < 0 || privilege__restore())
+		return -errno;
+	setfsuid(0);
+	privilege__set_undumpable();
+	return setfsuid((uid_t)-1) == 0 ? 0 : -EPERM;
+}
+
+int sandbox__enter_agent(const char *directory, const char *const files[], size_t n)
+{
+	const int r = replace_datagram_stdio() ?: become_agent();
+
+	return r ?: enter(AGENT, 0, &(struct sandbox_paths){&directory, 1, files, n});
 }

@@ -2,8 +2,9 @@
 /*
  * sandbox.h: limits the damage if untrusted input takes control of the process that parses it.
  * Each sandbox drops capabilities, allows only a list of system calls (seccomp), and restricts file
- * access (Landlock, since Linux 5.13). No sandbox allows executing a program, signalling or tracing
- * another process, entering a namespace, BPF, or changing a file's mode, owner or attributes.
+ * access (Landlock, since Linux 5.13). No sandbox allows executing a program, tracing another
+ * process, entering a namespace, BPF, creating a link, or changing a file's mode, owner or
+ * attributes. Only that of the agent allows a signal to another process.
  *
  * A sandbox applies to the calling thread and everything that it creates, and cannot be left. The
  * functions return 0 or a negative errno. chaos/docs/security.md describes the threat model.
@@ -32,6 +33,15 @@ int sandbox__enter_readonly(void);
  * read files, but cannot create a socket or open a file for writing.
  */
 int sandbox__enter_server(void);
+
+/*
+ * For the agent of a cluster; the process must have one thread. It may open TCP and UDP connections,
+ * accept them on a socket that already listens, and start and kill jobs (job.h). It may write only
+ * below @directory, and read only there, system files, and next to the @n @files (NULL entries are
+ * skipped). Root becomes a user of its own, but for file access, or fails with -EPERM. access(2)
+ * then checks for the wrong user.
+ */
+int sandbox__enter_agent(const char *directory, const char *const files[], size_t n);
 
 /*
  * For probes and clients; the process must have one thread. It may open TCP and UDP connections,

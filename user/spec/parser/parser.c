@@ -410,5 +410,8 @@ int experiment__load(const char *path, uint64_t default_seed, const struct exper
 
 	if (r)
 		return err__prefix(err, "%s", path);
-	return experiment__parse_as(path, text, len, default_seed, &files, mode, ret, err);
+	/* An object in a cluster cannot include files of the node. */
+	return experiment__parse_as(path, text, len, default_seed,
+				    mode && mode->scope == EXPERIMENT_CLUSTER ? NULL : &files, mode,
+				    ret, err);
 }

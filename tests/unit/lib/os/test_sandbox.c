@@ -30,12 +30,12 @@
 #include <sys/wait.h>
 #include <sys/xattr.h>
 
-enum { NONE = 0, ANALYSIS = 1, READONLY = 2, CLIENT = 4, ALL = 7 };
+enum { NONE = 0, ANALYSIS = 1, READONLY = 2, CLIENT = 4, AGENT = 8, ALL = 15 };
 
 /* The test's directory, which everybody may write, holds the run directory and other files. */
 static char top[] = "/tmp/test_sandbox.XXXXXX";
 static struct sockaddr_un stream_addr, dgram_addr, abstract_addr;
-static int listener, inherited_dgram, terminal, victim_pid;
+static int listener, inherited_dgram, terminal, victim_pid, powerless_pid;
 
 static bool connects(int fd, const struct sockaddr_un *to)
 {
@@ -155,6 +155,39 @@ static bool signal_other(void)
 	return !kill(victim_pid, 0) || !syscall(SYS_tgkill, victim_pid, victim_pid, 0);
 }
 
+/* The child exits by itself when the pipe is closed. */
+static bool kill_child(void)
+{
+	int p[2];
+	const pid_t pid = pipe(p) ? -1 : process__fork(&(struct fork_options){0});
+
+	if (!pid)
+		_exit(close(p[1]) || read(p[0], p, 1));
+	return pid > 0 && !kill(pid, SIGKILL);
+}
+
+static bool kill_root(void)
+{
+	return !kill(powerless_pid, SIGKILL);
+}
+
+static bool open_memory_of_root(void)
+{
+	_cleanup_free_ char *path = xasprintf("/proc/%d/mem", powerless_pid);
+
+	return open(path, O_RDWR) >= 0;
+}
+
+static bool create_link(void)
+{
+	const bool created = !symlink("/etc/passwd", "run/b") || !mkfifo("run/b", 0600) ||
+			     (creat("run/a", 0600) >= 0 && !link("run/a", "run/b"));
+
+	unlink("run/a");
+	unlink("run/b");
+	return created;
+}
+
 static bool trace(void)
 {
 	return !ptrace(PTRACE_SEIZE, victim_pid, NULL, NULL);
@@ -237,31 +270,35 @@ static const struct sandbox_action {
 	bool (*succeeds)(void);
 	unsigned int allowed_in;
 	bool optional; /* the host may forbid it even without a sandbox */
-	bool needs_landlock;
+	bool needs_landlock, needs_root;
 } actions[] = {
 	ACTION(unix_stream, NONE),
 	ACTION(unix_abstract, NONE),
 	ACTION(unix_dgram_pair, NONE),
 	ACTION(unix_dgram_stdin, NONE),
-	ACTION(stream_pair, CLIENT | ANALYSIS),
-	ACTION(tcp, CLIENT),
-	ACTION(udp, CLIENT),
+	ACTION(stream_pair, CLIENT | ANALYSIS | AGENT),
+	ACTION(tcp, CLIENT | AGENT),
+	ACTION(udp, CLIENT | AGENT),
 	ACTION(netlink_to_processes, NONE),
 	ACTION(listen_tcp, NONE),
-	ACTION(accept_inherited, NONE),
+	ACTION(accept_inherited, AGENT),
 	ACTION(name_lookup, ALL),
-	ACTION(thread, ANALYSIS | CLIENT),
-	ACTION(child_process, ANALYSIS),
+	ACTION(thread, ANALYSIS | CLIENT | AGENT),
+	ACTION(child_process, ANALYSIS | AGENT),
+	ACTION(kill_child, AGENT),
 	ACTION(execute, NONE),
 	ACTION(signal_other, NONE),
 	ACTION(trace, NONE, .optional = true),
+	ACTION(kill_root, NONE, .needs_root = true),
+	ACTION(open_memory_of_root, NONE, .optional = true, .needs_root = true),
 	ACTION(outlive_parent, NONE),
 	ACTION(new_namespace, NONE, .optional = true),
 	ACTION(bpf_map, NONE, .optional = true),
 	ACTION(type_into_terminal, NONE, .optional = true),
 	ACTION(reconfigure_terminal, NONE),
 	ACTION(detect_terminal, ALL),
-	ACTION(write_run_dir, ANALYSIS),
+	ACTION(write_run_dir, ANALYSIS | AGENT),
+	ACTION(create_link, NONE),
 	ACTION(write_elsewhere, NONE, .needs_landlock = true),
 	ACTION(read_elsewhere, ANALYSIS | READONLY, .needs_landlock = true),
 	ACTION(read_system_file, ALL),
@@ -277,24 +314,41 @@ static int enter(unsigned int sandbox)
 		return sandbox__enter_readonly();
 	case CLIENT:
 		return sandbox__enter_client();
+	case AGENT:
+		return sandbox__enter_agent("run", NULL, 0);
 	default:
 		return 0;
 	}
 }
 
+/* A process like that of a pod which runs as root without capabilities. */
+static pid_t start_powerless(void)
+{
+	const pid_t pid = process__fork(&(struct fork_options){.death_signal = SIGKILL});
+
+	if (!pid)
+		_exit(privilege__drop(0) || raise(SIGSTOP));
+	assert_int_equal(waitpid(pid, NULL, WUNTRACED), pid);
+	return pid;
+}
+
 static bool succeeds_in(unsigned int sandbox, bool (*succeeds)(void))
 {
-	pid_t pid = process__fork(&(struct fork_options){
+	pid_t pid;
+	int status;
+
+	powerless_pid = start_powerless();
+	pid = process__fork(&(struct fork_options){
 		.flags = FORK_NEW_SESSION,
 		.stdio = FORK_STDIO(inherited_dgram, STDOUT_FILENO, STDERR_FILENO),
 	});
-	int status;
-
 	if (!pid) {
 		ioctl(terminal, TIOCSCTTY, 0);
 		_exit(chdir(top) || enter(sandbox) ? 2 : !succeeds());
 	}
 	assert_int_equal(waitpid(pid, &status, 0), pid);
+	kill(powerless_pid, SIGKILL);
+	waitpid(powerless_pid, NULL, 0);
 	assert_true(WIFEXITED(status));
 	assert_in_range(WEXITSTATUS(status), 0, 1);
 	return !status;
@@ -308,7 +362,8 @@ static void check_sandbox(unsigned int sandbox)
 	for (const struct sandbox_action *a = actions; a < actions + ARRAY_SIZE(actions); a++) {
 		bool expected = !sandbox || a->allowed_in & sandbox;
 
-		if (sandbox ? a->needs_landlock && !landlock : a->optional)
+		if ((sandbox ? a->needs_landlock && !landlock : a->optional) ||
+		    (a->needs_root && geteuid()))
 			continue;
 		if (succeeds_in(sandbox, a->succeeds) == expected)
 			continue;
@@ -338,6 +393,11 @@ static void test_client(void **state)
 	check_sandbox(CLIENT);
 }
 
+static void test_agent(void **state)
+{
+	check_sandbox(AGENT);
+}
+
 static bool has_no_capabilities(void)
 {
 	return !privilege__effective();
@@ -359,7 +419,8 @@ static bool lacks_recent_syscalls(void)
 static void test_capabilities_and_errno(void **state)
 {
 	assert_true(succeeds_in(CLIENT, has_no_capabilities));
-	for (unsigned int sandbox = ANALYSIS; sandbox <= CLIENT; sandbox <<= 1) {
+	assert_true(succeeds_in(AGENT, has_no_capabilities));
+	for (unsigned int sandbox = ANALYSIS; sandbox <= AGENT; sandbox <<= 1) {
 		assert_true(succeeds_in(sandbox, has_only_file_capabilities));
 		assert_true(succeeds_in(sandbox, lacks_recent_syscalls));
 	}
@@ -404,6 +465,7 @@ int main(void)
 		cmocka_unit_test(test_analysis),
 		cmocka_unit_test(test_readonly),
 		cmocka_unit_test(test_client),
+		cmocka_unit_test(test_agent),
 		cmocka_unit_test(test_capabilities_and_errno),
 	};
 

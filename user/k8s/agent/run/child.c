@@ -2,21 +2,18 @@
 /* child.c: starts, monitors and terminates the process of a run. */
 #include "k8s/agent/run/child.h"
 
-#include "inject/discover/discover.h"
 #include "k8s/agent/run/work_dir.h"
 #include "lib/cleanup.h"
 #include "lib/file.h"
-#include "lib/os/process.h"
 
-#include <inttypes.h>
+#include <poll.h>
 #include <signal.h>
 #include <string.h>
-#include <sys/mman.h>
 #include <sys/pidfd.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
 
 struct agent_child {
+	struct launcher *launcher;
 	pid_t pid;
 	int pidfd;
 	bool exited;
@@ -45,118 +42,24 @@ bool child__oom_killed(const struct agent_child *c)
 	return count_oom_kills() != c->oom_kills;
 }
 
-/* The OOM killer should pick a run rather than the agent. Uses only system calls. */
-static void raise_oom_score(void)
-{
-	static const char score[] = "500";
-	int fd = open("/proc/self/oom_score_adj", O_WRONLY | O_CLOEXEC);
-
-	if (fd >= 0)
-		(void)!write(fd, score, strlen(score));
-}
-
-/* Returns the pid of the run's process, or a negative errno. */
-static pid_t spawn(const struct child_spec *s, const char *const *argv, int log, int secrets)
-{
-	/*
-	 * The signal that the child gets when the agent dies. SIGTERM lets it clean up. With pinned
-	 * faults it is SIGKILL, because a clean-up would end them. (With tcx the kernel detaches
-	 * the programs in either case.) The child also sets this itself (--with-parent), since exec
-	 * clears it if the process gains capabilities.
-	 */
-	pid_t pid = process__fork(&(struct fork_options){
-		.flags = FORK_RESET_SIGNALS,
-		.death_signal = s->pins ? SIGKILL : SIGTERM,
-		.stdio = FORK_STDIO(FORK_DEV_NULL, log, log),
-		.failure_status = 127,
-	});
-
-	if (pid)
-		return pid;
-	/* Only async-signal-safe calls are allowed until exec. */
-	raise_oom_score();
-	if (secrets >= 0 && fcntl(secrets, F_SETFD, 0) < 0)
-		_exit(127);
-	execv(s->exe, (char *const *)argv);
-	_exit(127);
-}
-
-enum { ARGS_MAX = 24 };
-
-static void write_pid_file(const struct agent_child *c)
-{
-	char text[64];
-
-	snprintf(text, sizeof(text), "%d %" PRIu64 "\n", c->pid, discover__start_time(c->pid));
-	work_dir__write(c->directory, "pid", text, NULL);
-}
-
-/* Returns a close-on-exec memfd. */
-static int write_secrets(const json_t *secrets)
-{
-	_cleanup_close_ int fd = memfd_create("secrets", MFD_CLOEXEC);
-
-	if (fd < 0)
-		return -errno;
-	if (json_dumpfd(secrets, fd, JSON_COMPACT) < 0 || lseek(fd, 0, SEEK_SET) < 0)
-		return -EIO;
-	return TAKE_FD(fd);
-}
-
 int child__start(const struct child_spec *s, struct agent_child **ret, struct error *err)
 {
+	_cleanup_free_ char *secrets = s->secrets ? json_dumps(s->secrets, JSON_COMPACT) : NULL;
 	struct agent_child *c = xcalloc(1, sizeof(*c));
-	char start[32] = "members", parent[16], secrets_fd[16], out[40];
-	_cleanup_free_ char *log_path = NULL, *out_path = NULL, *live = NULL,
-			    *members = work_dir__path(s->directory, "members.json"),
-			    *file = work_dir__path(s->directory, "experiment.yaml");
-	_cleanup_close_ int log = -1, secrets = s->secrets ? write_secrets(s->secrets) : -1;
-	pid_t agent = getpid();
-	size_t n;
 
-	c->pidfd = -1;
+	c->launcher = s->launcher;
 	c->oom_kills = count_oom_kills();
 	c->directory = xstrdup(s->directory);
-	snprintf(out, sizeof(out), "segment-%u", s->segment);
-	snprintf(c->live, sizeof(c->live), "%s.json", out);
-	snprintf(c->log, sizeof(c->log), "%s.log", out);
-	out_path = work_dir__path(s->directory, out);
-	live = work_dir__path(s->directory, c->live);
-	log_path = work_dir__path(s->directory, c->log);
-	if (s->start_at_ns)
-		snprintf(start, sizeof(start), "%" PRId64, s->start_at_ns);
-	snprintf(parent, sizeof(parent), "%d", agent);
-	snprintf(secrets_fd, sizeof(secrets_fd), "%d", secrets);
-	log = open(log_path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
-	if (log >= 0) {
-		const char *argv[ARGS_MAX] = {
-			"chaos",       "run",		"--out",  out_path, "--start-at", start,
-			"--members",   members,		"--live", live,	    "--node",	  s->node,
-			"--no-report", "--with-parent", parent,	  file};
-
-		for (n = 0; argv[n];)
-			n++;
-		if (s->pins) {
-			argv[n++] = "--pins";
-			argv[n++] = s->pins;
-		}
-		if (s->expedite_rcu)
-			argv[n++] = "--rcu-expedited=on";
-		if (secrets >= 0) {
-			argv[n++] = "--secrets";
-			argv[n++] = secrets_fd;
-		}
-		c->pid = spawn(s, argv, log, secrets);
-		if (c->pid > 0)
-			c->pidfd = pidfd_open(c->pid, 0);
-	}
+	snprintf(c->live, sizeof(c->live), "segment-%u.json", s->segment);
+	snprintf(c->log, sizeof(c->log), "segment-%u.log", s->segment);
+	c->pid = launcher__start(s->launcher, s->uid, s->segment, s->start_at_ns, secrets);
+	c->pidfd = c->pid > 0 ? pidfd_open(c->pid, 0) : -1;
 	if (c->pidfd < 0) {
 		int r = c->pid < 0 ? c->pid : -errno;
 
 		child__free(c);
-		return err__set(err, r, "%s: %s", log_path, strerror(-r));
+		return err__set(err, r, "%s: %s", s->directory, strerror(-r));
 	}
-	write_pid_file(c);
 	*ret = c;
 	return 0;
 }
@@ -169,13 +72,22 @@ int child__fd(const struct agent_child *c)
 void child__terminate(struct agent_child *c, bool now)
 {
 	if (!c->exited)
-		kill(c->pid, now ? SIGKILL : SIGTERM);
+		launcher__signal(c->launcher, c->pid, now);
+}
+
+/* If the launcher has exited, the child has got its parent-death signal. */
+static void reap(struct agent_child *c)
+{
+	const int status = launcher__reap(c->launcher, c->pid);
+
+	c->status = status < 0 ? SIGKILL : status;
+	c->exited = true;
 }
 
 bool child__has_exited(struct agent_child *c, int *ret_status)
 {
-	if (!c->exited && waitpid(c->pid, &c->status, WNOHANG) == c->pid)
-		c->exited = true;
+	if (!c->exited && poll(&(struct pollfd){.fd = c->pidfd, .events = POLLIN}, 1, 0) > 0)
+		reap(c);
 	if (c->exited)
 		*ret_status = c->status;
 	return c->exited;
@@ -241,27 +153,10 @@ void child__free(struct agent_child *c)
 	if (!c)
 		return;
 	if (c->pid > 0 && !c->exited) {
-		kill(c->pid, SIGKILL);
-		TEMP_FAILURE_RETRY(waitpid(c->pid, &c->status, 0));
+		child__terminate(c, true);
+		reap(c);
 	}
 	safe_close(c->pidfd);
 	free(c->directory);
 	free(c);
-}
-
-bool child__signal_orphan(const char *directory, bool now)
-{
-	_cleanup_free_ char *path = work_dir__path(directory, "pid");
-	_cleanup_fclose_ FILE *f = fopen(path, "re");
-	_cleanup_close_ int fd = -1;
-	uint64_t start;
-	pid_t pid;
-
-	if (!f || fscanf(f, "%d %" SCNu64, &pid, &start) != 2 || pid <= 1)
-		return false;
-	fd = discover_process__open(pid, start);
-	if (fd < 0)
-		return false;
-	pidfd_send_signal(fd, now ? SIGKILL : SIGTERM, NULL, 0);
-	return true;
 }

@@ -2,11 +2,12 @@
 /*
  * child.h: the child process that executes a run on this node, which is `chaos run` of the same
  * executable. It reads its input from files in the working directory (work_dir.h), reports its
- * state in a file, and exits when the agent dies.
+ * state in a file, and exits when the agent dies. It is started by the launcher (launcher.h).
  */
 #ifndef CHAOS_K8S_AGENT_RUN_CHILD_H
 #define CHAOS_K8S_AGENT_RUN_CHILD_H
 
+#include "k8s/agent/run/launcher.h"
 #include "lib/error.h"
 
 #include <jansson.h>
@@ -16,12 +17,9 @@
 #include <sys/types.h>
 
 struct child_spec {
-	const char *exe;       /* "/proc/self/exe" */
-	const char *directory; /* contains experiment.yaml and members.json */
-	const char *node;
-	/* Where to pin the faults, so that they stay active if the child is killed. May be NULL. */
-	const char *pins;
-	bool expedite_rcu;     /* as in struct dp_plan */
+	struct launcher *launcher;
+	const char *uid;
+	const char *directory; /* of @uid; contains experiment.yaml and members.json */
 	unsigned int segment;  /* from 1; its directory must not exist */
 	int64_t start_at_ns;   /* CLOCK_REALTIME; 0: it will be written to members.json */
 	const json_t *secrets; /* {"SECRET/KEY": value}; passed in memory, never on disk */
@@ -47,11 +45,5 @@ json_t *child__read_state(struct agent_child *c);
 /* Write the last line of the child's output to @buf, to explain a crash. Returns @buf. */
 const char *child__last_output(const struct agent_child *c, char *buf, size_t size);
 void child__free(struct agent_child *c);
-
-/*
- * Send SIGTERM, or SIGKILL with @now, to the process that a previous agent started in @directory.
- * Returns true if it still exists.
- */
-bool child__signal_orphan(const char *directory, bool now);
 
 #endif

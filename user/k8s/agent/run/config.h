@@ -3,6 +3,7 @@
 #ifndef CHAOS_K8S_AGENT_RUN_CONFIG_H
 #define CHAOS_K8S_AGENT_RUN_CONFIG_H
 
+#include "k8s/agent/run/launcher.h"
 #include "k8s/client/api_call.h"
 
 /* Access to the API server and to this node; tests replace it. */
@@ -25,9 +26,8 @@ struct runs_config {
 	 * A directory on a bpffs, where pinned faults outlive their process; NULL disables pinning.
 	 */
 	const char *pins;
-	bool expedite_rcu; /* as in struct dp_plan */
-	const char *exe;   /* the executable of the children */
-	int64_t lead_ns;   /* the time between scheduling a start and the start */
+	struct launcher *launcher;
+	int64_t lead_ns; /* the time between scheduling a start and the start */
 	const struct runs_ops *ops;
 	void *arg;
 };

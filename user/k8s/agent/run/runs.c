@@ -5,7 +5,6 @@
  */
 #include "k8s/agent/run/runs.h"
 
-#include "inject/datapath/dataplane.h"
 #include "k8s/agent/run/child.h"
 #include "k8s/agent/run/phase.h"
 #include "k8s/agent/run/pod_deleter.h"
@@ -30,6 +29,7 @@
 #include "run/run.h"
 
 #include <string.h>
+#include <sys/stat.h>
 
 enum {
 	STEP_MS = 200,		/* the time budget of one runs__step() */
@@ -1157,11 +1157,11 @@ static void unpin_orphans(const struct runs_config *c)
 	_cleanup_closedir_ DIR *d = c->pins ? opendir(c->pins) : NULL;
 
 	for (const struct dirent *e; d && (e = readdir(d));) {
-		_cleanup_free_ char *directory = work_dir__path(c->dir, e->d_name),
-				    *path = work_dir__path(c->pins, e->d_name);
+		_cleanup_free_ char *directory = work_dir__path(c->dir, e->d_name);
+		struct stat st;
 
-		if (e->d_name[0] != '.' && access(directory, F_OK) < 0)
-			dataplane__unpin(path);
+		if (e->d_name[0] != '.' && stat(directory, &st) < 0)
+			launcher__unpin(c->launcher, e->d_name);
 	}
 }
 
@@ -1182,7 +1182,7 @@ void runs__synced(struct runs *runs, enum run_kind kind)
 		if (run_kind__of(obj) != &run_kinds[kind])
 			continue;
 		log_info("%s: its object is gone", path);
-		child__signal_orphan(path, true);
+		launcher__signal_orphan(runs->c.launcher, e->d_name, true);
 		run_dir__remove(path);
 	}
 	unpin_orphans(&runs->c);

@@ -45,9 +45,10 @@ struct supervisor *supervisor__new(struct run_object *object)
 {
 	struct supervisor *s = xcalloc(1, sizeof(*s));
 	_cleanup_free_ char *path = work_dir__path(object->config->dir, object->uid);
+	struct stat st;
 
 	s->object = object;
-	if (access(path, F_OK) == 0) {
+	if (stat(path, &st) == 0) {
 		s->state.disk = work_dir__bytes(path);
 		s->state.directory = TAKE_PTR(path);
 	}
@@ -116,9 +117,9 @@ bool supervisor__stop_orphan(struct supervisor *s)
 		return true;
 	if (!s->orphan_since_ns)
 		s->orphan_since_ns = now;
-	if (!child__signal_orphan(s->state.directory,
-				  s->object->config->pins ||
-					  now > s->orphan_since_ns + 5 * NS_PER_S)) {
+	if (launcher__signal_orphan(s->object->config->launcher, s->object->uid,
+				    s->object->config->pins ||
+					    now > s->orphan_since_ns + 5 * NS_PER_S)) {
 		s->orphan_since_ns = -1;
 		return true;
 	}
@@ -126,19 +127,12 @@ bool supervisor__stop_orphan(struct supervisor *s)
 	return false;
 }
 
-/* The directory in which the child pins its faults, or NULL if pinning is disabled. */
-static char *pin_directory(const struct supervisor *s)
-{
-	return s->object->config->pins ? work_dir__path(s->object->config->pins, s->object->uid)
-				       : NULL;
-}
-
 void supervisor__unpin(struct supervisor *s)
 {
-	_cleanup_free_ char *path = s->unpinned ? NULL : pin_directory(s);
-
+	if (s->unpinned)
+		return;
 	s->unpinned = true;
-	if (path && dataplane__unpin(path))
+	if (launcher__unpin(s->object->config->launcher, s->object->uid) > 0)
 		log_info("%s/%s: removed the pinned faults", s->object->ns, s->object->name);
 }
 
@@ -240,14 +234,12 @@ bool supervisor__backoff_expired(struct supervisor *s)
 int supervisor__start(struct supervisor *s, const json_t *secrets, struct error *err)
 {
 	struct child_spec spec = {
-		.exe = s->object->config->exe,
-		.node = s->object->config->node,
-		.expedite_rcu = s->object->config->expedite_rcu,
+		.launcher = s->object->config->launcher,
+		.uid = s->object->uid,
 		.secrets = secrets,
 		.segment = s->state.segments + 1,
 		.start_at_ns = s->object->start_at_ns,
 	};
-	_cleanup_free_ char *pins = pin_directory(s);
 	int r;
 
 	if (spec.segment > RECORD_SEGMENTS_MAX)
@@ -258,7 +250,6 @@ int supervisor__start(struct supervisor *s, const json_t *secrets, struct error 
 	if (r)
 		return r;
 	spec.directory = s->state.directory;
-	spec.pins = pins;
 	r = child__start(&spec, &s->state.child, err);
 	if (r)
 		return r;

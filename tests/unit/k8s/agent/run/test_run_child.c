@@ -2,6 +2,9 @@
 /* test_run_child.c: when a run has a child on this node, and when no longer. */
 #include "world.h"
 
+#include "lib/os/process.h"
+
+#include <fcntl.h>
 #include <signal.h>
 #include <sys/wait.h>
 
@@ -347,17 +350,26 @@ static pid_t leave_process(struct world *w)
 	unsigned long long start = 0;
 	/* Before the fork: the signal can come before the child has run. */
 	void (*before)(int) = signal(SIGTERM, SIG_IGN);
-	pid_t pid = fork();
+	int ready[2];
+	pid_t pid;
 	FILE *f;
 
+	snprintf(path, sizeof(path), "%s/experiment.yaml", w->directory);
+	assert_int_equal(pipe2(ready, O_CLOEXEC), 0);
+	pid = fork();
 	assert_true(pid >= 0);
 	if (pid)
 		signal(SIGTERM, before);
 	if (!pid) {
-		alarm(60); /* exit even if the test fails to kill it */
-		pause();
-		_exit(0);
+		/* It is recognized by the experiment among its arguments. */
+		process__set_death_signal(SIGKILL, getppid());
+		dup2(ready[1], STDOUT_FILENO);
+		execl("/bin/sh", "sh", "-c", "echo; kill -STOP $$", path, NULL);
+		_exit(1);
 	}
+	close(ready[1]);
+	assert_int_equal(read(ready[0], text, 1), 1);
+	close(ready[0]);
 	snprintf(path, sizeof(path), "/proc/%d/stat", pid);
 	f = fopen(path, "re");
 	assert_non_null(f);

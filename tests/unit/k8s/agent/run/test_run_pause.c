@@ -5,7 +5,7 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
-#include <sys/wait.h>
+#include <sys/pidfd.h>
 
 /* After SIGTERM, it exits once EXE.go exists. */
 #define ENDS_WHEN_LET                                                                    \
@@ -96,7 +96,7 @@ static json_t *end_child_first(void *arg)
 {
 	struct world *w = arg;
 	char path[200], line[64] = "";
-	siginfo_t info;
+	struct pollfd exited = {.events = POLLIN};
 	FILE *f;
 
 	snprintf(path, sizeof(path), "%s/" UID "/pid", w->runs_dir);
@@ -105,8 +105,10 @@ static json_t *end_child_first(void *arg)
 		return NULL;
 	assert_non_null(fgets(line, sizeof(line), f));
 	fclose(f);
+	exited.fd = pidfd_open(atoi(line), 0);
 	assert_int_equal(kill(atoi(line), SIGUSR1), 0);
-	assert_int_equal(waitid(P_PID, (id_t)atoi(line), &info, WEXITED | WNOWAIT), 0);
+	assert_int_equal(poll(&exited, 1, 60000), 1);
+	close(exited.fd);
 	return NULL;
 }
 

@@ -51,6 +51,7 @@ struct world {
 	struct sent_request requests[32];
 	size_t n_requests;
 	char events[4096];
+	struct launcher *launcher;
 	struct runs *runs;
 	struct pods *pods;
 	unsigned int version;
@@ -178,11 +179,16 @@ static inline void open_runs(struct world *w)
 	struct runs_config c = {.node = "n1",
 				.agent = "chaos-abc",
 				.dir = w->runs_dir,
-				.exe = w->exe,
 				.lead_ns = 2 * NS_PER_S,
 				.ops = &ops,
 				.arg = w};
 
+	assert_int_equal(
+		launcher__open(
+			&(struct launcher_config){.exe = w->exe, .dir = w->runs_dir, .node = "n1"},
+			&w->launcher),
+		0);
+	c.launcher = w->launcher;
 	w->runs = runs__new(&c);
 }
 
@@ -225,6 +231,7 @@ static inline void end_runs(struct world *w)
 		poll(fds, runs__fds(w->runs, fds), 1000);
 	}
 	runs__free(w->runs);
+	launcher__close(w->launcher);
 	while (w->n_requests)
 		drop(w, 0);
 }
