@@ -3674,7 +3674,7 @@ spec:
                           command:
                             minLength: 1
                             type: string
-                            description: "Command to run; exit status 0 is a success. Not available in a cluster."
+                            description: "Command to run; exit status 0 is a success. In a cluster, use `exec`."
                           sh:
                             type: boolean
                             description: "Run the command with /bin/sh -c. Default: false."
@@ -3740,6 +3740,45 @@ spec:
                             required: [url, query]
                             type: object
                             description: Query to Prometheus or a compatible API.
+                          exec:
+                            properties:
+                              command:
+                                minLength: 1
+                                type: string
+                                description: "Command line, without variables; exit status 0 is a success."
+                              container:
+                                minLength: 1
+                                type: string
+                                description: "Container to run it in, if the pod has several."
+                            required: [command]
+                            type: object
+                            description: "In a cluster: a command that runs in each pod of `endpoints`, as with kubectl exec."
+                          state:
+                            properties:
+                              apiVersion:
+                                minLength: 1
+                                type: string
+                                description: API group and version.
+                              resource:
+                                minLength: 1
+                                type: string
+                                description: "Resource, in the plural."
+                              name: {minLength: 1, type: string, description: Name of the object.}
+                              condition:
+                                minLength: 1
+                                type: string
+                                description: Type of a condition that must be True.
+                              field:
+                                minLength: 1
+                                type: string
+                                description: "Instead of `condition`: the field whose value is the response, for `ok` or `expect`."
+                              default:
+                                minLength: 1
+                                type: string
+                                description: "Value if the field is missing; Kubernetes omits many that are 0. Without it, there is no result."
+                            required: [apiVersion, resource, name]
+                            type: object
+                            description: "In a cluster: a condition or a field of an object in the experiment's namespace."
                           ok:
                             minLength: 1
                             type: string
@@ -4209,7 +4248,7 @@ spec:
                       command:
                         minLength: 1
                         type: string
-                        description: "Command to run; exit status 0 is a success. Not available in a cluster."
+                        description: "Command to run; exit status 0 is a success. In a cluster, use `exec`."
                       sh:
                         type: boolean
                         description: "Run the command with /bin/sh -c. Default: false."
@@ -4269,6 +4308,39 @@ spec:
                         required: [url, query]
                         type: object
                         description: Query to Prometheus or a compatible API.
+                      exec:
+                        properties:
+                          command:
+                            minLength: 1
+                            type: string
+                            description: "Command line, without variables; exit status 0 is a success."
+                          container:
+                            minLength: 1
+                            type: string
+                            description: "Container to run it in, if the pod has several."
+                        required: [command]
+                        type: object
+                        description: "In a cluster: a command that runs in each pod of `endpoints`, as with kubectl exec."
+                      state:
+                        properties:
+                          apiVersion: {minLength: 1, type: string, description: API group and version.}
+                          resource: {minLength: 1, type: string, description: "Resource, in the plural."}
+                          name: {minLength: 1, type: string, description: Name of the object.}
+                          condition:
+                            minLength: 1
+                            type: string
+                            description: Type of a condition that must be True.
+                          field:
+                            minLength: 1
+                            type: string
+                            description: "Instead of `condition`: the field whose value is the response, for `ok` or `expect`."
+                          default:
+                            minLength: 1
+                            type: string
+                            description: "Value if the field is missing; Kubernetes omits many that are 0. Without it, there is no result."
+                        required: [apiVersion, resource, name]
+                        type: object
+                        description: "In a cluster: a condition or a field of an object in the experiment's namespace."
                       ok:
                         minLength: 1
                         type: string

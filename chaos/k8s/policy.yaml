@@ -190,3 +190,74 @@ metadata: {name: netchaos-tasks}
 spec:
   policyName: netchaos-tasks
   validationActions: [Deny]
+---
+# The agents run the command of a probe with `exec`, and read the object of one with `state`, with their own permissions. So
+# the creator needs them too. The agents refuse such an object unless this policy has checked it. They would themselves be the
+# creator of a schedule's objects, so a schedule cannot have these probes.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata: {name: netchaos-probes}
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [netchaos.dev]
+        apiVersions: ["*"]
+        operations: [CREATE, UPDATE]
+        resources: [experiments, experimentschedules]
+  matchConditions:
+    - {name: new-spec, expression: oldObject == null || object.spec != oldObject.spec}
+  variables:
+    - name: experiment
+      expression: "object.kind == 'Experiment' ? object.spec : object.spec.experiment"
+    - name: probes
+      expression: >-
+        (has(variables.experiment.observe) && has(variables.experiment.observe.probes) ? variables.experiment.observe.probes : [])
+        + (has(variables.experiment.invariants) ? variables.experiment.invariants : [])
+    - {name: execs, expression: "variables.probes.exists(p, has(p.exec))"}
+    - {name: states, expression: "variables.probes.filter(p, has(p.state)).map(p, p.state)"}
+    - name: groups
+      expression: "variables.states.map(s, s.apiVersion.contains('/') ? s.apiVersion.split('/')[0] : '')"
+  validations:
+    - expression: >-
+        !variables.execs && size(variables.states) == 0
+        || object.kind == 'Experiment' && request.userInfo.username != 'system:serviceaccount:netchaos:chaos-agent'
+      message: a schedule cannot have probes with `exec` or `state`
+    - expression: >-
+        !variables.execs
+        || authorizer.group('').resource('pods').subresource('exec').namespace(request.namespace).check('create').allowed()
+      message: a probe with `exec` needs the permission to create pods/exec in this namespace
+    # The cost limit of an expression allows only two checks, so they cannot be made in a loop.
+    - expression: size(variables.states) <= 6
+      message: at most 6 probes and invariants can have `state`
+    - expression: >-
+        size(variables.states) <= 0 || authorizer.group(variables.groups[0]).resource(variables.states[0].resource)
+        .namespace(request.namespace).name(variables.states[0].name).check('get').allowed()
+      message: a probe with `state` needs the permission to get that object
+    - expression: >-
+        size(variables.states) <= 1 || authorizer.group(variables.groups[1]).resource(variables.states[1].resource)
+        .namespace(request.namespace).name(variables.states[1].name).check('get').allowed()
+      message: a probe with `state` needs the permission to get that object
+    - expression: >-
+        size(variables.states) <= 2 || authorizer.group(variables.groups[2]).resource(variables.states[2].resource)
+        .namespace(request.namespace).name(variables.states[2].name).check('get').allowed()
+      message: a probe with `state` needs the permission to get that object
+    - expression: >-
+        size(variables.states) <= 3 || authorizer.group(variables.groups[3]).resource(variables.states[3].resource)
+        .namespace(request.namespace).name(variables.states[3].name).check('get').allowed()
+      message: a probe with `state` needs the permission to get that object
+    - expression: >-
+        size(variables.states) <= 4 || authorizer.group(variables.groups[4]).resource(variables.states[4].resource)
+        .namespace(request.namespace).name(variables.states[4].name).check('get').allowed()
+      message: a probe with `state` needs the permission to get that object
+    - expression: >-
+        size(variables.states) <= 5 || authorizer.group(variables.groups[5]).resource(variables.states[5].resource)
+        .namespace(request.namespace).name(variables.states[5].name).check('get').allowed()
+      message: a probe with `state` needs the permission to get that object
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata: {name: netchaos-probes}
+spec:
+  policyName: netchaos-probes
+  validationActions: [Deny]

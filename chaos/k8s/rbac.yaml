@@ -42,7 +42,7 @@ rules:
   - apiGroups: [""]
     resources: [namespaces]
     verbs: [list, watch]
-  # `allow-from: @rights` is honored only if the admission policy that checks it is installed.
+  # `allow-from: @rights`, `exec` and `state` are honored only if the admission policy that checks them is installed.
   - apiGroups: [admissionregistration.k8s.io]
     resources: [validatingadmissionpolicies, validatingadmissionpolicybindings]
     verbs: [list, watch]
@@ -79,6 +79,20 @@ rules:
   - apiGroups: [authorization.k8s.io]
     resources: [subjectaccessreviews]
     verbs: [create]
+---
+# For probes with `exec`. This role is unbound until an administrator binds it to the agents in one namespace:
+#
+#   kubectl -n shop create rolebinding chaos-exec --clusterrole=chaos-agent-exec --serviceaccount=netchaos:chaos-agent
+#
+# With a ClusterRoleBinding, an attacker who compromises one agent could run commands in any pod of the cluster.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: chaos-agent-exec
+rules:
+  - apiGroups: [""]
+    resources: [pods/exec]
+    verbs: [get, create]
 ---
 # For the service account whose token Prometheus sends. The agents have no TLS, so give it no other permission.
 apiVersion: rbac.authorization.k8s.io/v1

@@ -321,6 +321,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
                 return None
             if watch:
                 return self.watch(where, ns, name, query)
+            if sub == "exec":
+                return self.exec(where, ns, name, query)
             if kind == "list":
                 return self.list(where, ns, query)
             with self.server.store.lock:
@@ -368,15 +370,33 @@ class Handler(http.server.BaseHTTPRequestHandler):
         # A pod's log is whatever fake_jobs.py stored in it.
         return 200, json.loads(text)["log"] if sub == "log" else text.encode()
 
+    def exec(self, where, ns, name, query):
+        """Runs no command: it prints the pod's name and its arguments, and exits with the last one if that is a number."""
+        self.known(where, ns, name)
+        if self.headers.get("Accept") == "application/json":
+            raise Refused(406, "Not Acceptable")
+        argv = query["command"]
+        result = {"status": "Success"}
+        if argv[-1].isdigit():
+            result = {"status": "Failure", "details": {"causes": [{"reason": "ExitCode", "message": argv[-1]}]}}
+        self.send_response(101)
+        self.end_headers()
+        for message in b"\1", b"\1" + "|".join([name] + argv).encode(), b"\3" + json.dumps(result).encode():
+            self.write(struct.pack("!BBH", 0x82, 126, len(message)) + message)
+        self.write(b"\x88\0")
+        self.close_connection = True
+
     def review(self, what, spec):
-        """The token `NAME-token` belongs to account NAME, and only `reader` is authorized."""
+        """The token `NAME-token` belongs to account NAME, and only `reader` is authorized. The caller may do all but read Secrets."""
         if what == "tokenreviews":
             name, known, _ = spec["token"].partition("-token")
             return {"authenticated": bool(known), "user": {"username": name, "groups": ["all"]} if known else {}}
+        if what == "selfsubjectaccessreviews":
+            return {"allowed": spec["resourceAttributes"]["resource"] != "secrets"}
         return {"allowed": spec["user"] == "reader" and spec["nonResourceAttributes"] == {"path": "/metrics", "verb": "get"}}
 
     def do_one_post(self, where, ns, name, sub, body, query):
-        if where[1] in ("tokenreviews", "subjectaccessreviews"):
+        if where[1] in ("tokenreviews", "subjectaccessreviews", "selfsubjectaccessreviews"):
             return 201, dict(body, metadata={}, status=self.review(where[1], body["spec"]))
         if not isinstance(body, dict) or not isinstance(body.get("metadata"), dict):
             raise Refused(422, "metadata is missing")

@@ -9,6 +9,7 @@
 #include "lib/json.h"
 #include "lib/log.h"
 #include "lib/str/secret.h"
+#include "systems/transport/agent_link.h"
 
 #include <fcntl.h>
 #include <signal.h>
@@ -28,7 +29,7 @@ struct run_args {
 	struct cli_files files;
 	struct cli_settings set;
 	struct run_options opts;
-	const char *listen;
+	const char *listen, *agent;
 	bool json, capture, allow_host, keep_lab, restricted;
 	uint64_t seed; /* NO_SEED: a random seed for each file */
 	int secrets;   /* file descriptor; 0 if none */
@@ -78,6 +79,8 @@ static const struct argp_option options[] = {
 	 "record only"},
 	{"pins", CLI_INTO(struct run_args, opts.pin_dir), "DIR", OPTION_HIDDEN,
 	 "pin BPF objects in this bpffs directory for the next process of this run"},
+	{"agent", CLI_INTO(struct run_args, agent), "SOCKET", OPTION_HIDDEN,
+	 "where probes with `exec` or `state` reach the agent"},
 	{"restricted", CLI_INTO(struct run_args, restricted), NULL, OPTION_HIDDEN,
 	 "refuse what an object in a cluster may not contain"},
 	{"secrets", KEY_SECRETS, "FD", OPTION_HIDDEN, "values of secretKeyRef, in JSON"},
@@ -368,6 +371,7 @@ static int command(int argc, char **argv)
 		return submit_all(&a);
 	if (!exit_with_parent(a.parent, a.opts.pin_dir))
 		return cli__error(EXIT_INTERRUPTED, "the parent process has exited");
+	agent_link__set_path(a.agent);
 	worst = load_all(&a, list);
 	for (size_t i = 0; i < a.files.n && worst < EXIT_USAGE; i++) {
 		status = a.keep_lab ? run_in_one_lab(list[i], &a)

@@ -7,6 +7,7 @@
 #include "lib/cleanup.h"
 #include "systems/custom/exchange.h"
 #include "systems/system.h"
+#include "systems/transport/agent_link.h"
 #include "systems/transport/http.h"
 #include "lib/memory.h"
 
@@ -31,6 +32,13 @@ static int health_open(void *state, struct error *err)
 		return r;
 	http__bind_ports(c->local_port, c->n_local_ports);
 	q->store = store__open(&store_custom, &spec);
+	if (agent_link__is_used_by(c->exchange)) {
+		const int fd = agent_link__connect(c->resource, c->node);
+
+		if (fd < 0)
+			return err__set(err, fd, "cannot connect to the agent: %s", strerror(-fd));
+		((struct custom_store *)q->store)->fd = fd;
+	}
 	return value ? pattern__compile(value, &q->value, err) : 0;
 }
 
@@ -86,6 +94,11 @@ static void compare(const struct health_probe *q, const struct match_result *mat
 			     *match->line ? ": " : "", match->line);
 }
 
+static bool has_exit_status(const struct custom_exchange *x)
+{
+	return x->via == VIA_COMMAND || agent_link__is_used_by(x);
+}
+
 /*
  * Returns whether a command has printed only a number, and exited with status 1, as `grep -c` does
  * for a count of 0. A command that has failed would also print a message.
@@ -95,8 +108,8 @@ static bool is_count(const struct custom_exchange *x, const struct match_result 
 	const struct text *t = match->response;
 	long double number;
 
-	return x->via == VIA_COMMAND && x->comparison && !x->patterns[CUSTOM_OK] &&
-	       match->complete && match->status == 1 && t->n && strcspn(t->v, "\n") + 1 >= t->n &&
+	return has_exit_status(x) && x->comparison && !x->patterns[CUSTOM_OK] && match->complete &&
+	       match->status == 1 && t->n && strcspn(t->v, "\n") + 1 >= t->n &&
 	       comparison__number(match->line, &number);
 }
 
@@ -127,7 +140,7 @@ static bool is_wrong(const struct custom_exchange *x, const struct match_result 
 static bool has_no_result(const struct custom_exchange *x, const struct match_result *match,
 			  const struct response *a)
 {
-	return x->via == VIA_COMMAND && match->status && !is_wrong(x, match, a);
+	return has_exit_status(x) && match->status && !is_wrong(x, match, a);
 }
 
 static void health_query(void *state, int64_t deadline_ns, struct sample *s)

@@ -4,6 +4,7 @@
 
 #include "inject/datapath/dataplane.h"
 #include "k8s/agent/events.h"
+#include "k8s/agent/run/probe_server.h"
 #include "k8s/agent/run/runs.h"
 #include "k8s/agent/schedule/schedule.h"
 #include "k8s/agent/server/http.h"
@@ -56,13 +57,14 @@ struct agent {
 	struct launcher *launcher;
 	struct kube *kube;
 	struct runs *runs;
+	struct probe_server *probes;
 	struct schedules *schedules;
 	struct events *events;
 	struct metrics *metrics;
 	struct http_server *http; /* NULL without --listen */
 	struct metrics_auth *auth;
 	struct informer kinds[RUN_KINDS], schedules_of[SCHEDULE_KINDS], pod, node, namespace;
-	struct informer admission[ACCESS_ADMISSION_KINDS]; /* only once a namespace relies on it */
+	struct informer admission[ACCESS_ADMISSION_KINDS]; /* only once something relies on it */
 	struct informer account; /* the agents' ServiceAccount; only in a cluster */
 	bool account_known;
 	/* When the agents' namespace or their account was created, whichever is later; or 0. */
@@ -543,7 +545,7 @@ static int watch_objects(struct agent *a)
 	return 0;
 }
 
-/* Most clusters do not use `@rights`, and those before 1.30 do not have these kinds. */
+/* Most clusters do not rely on admission, and those before 1.30 do not have these kinds. */
 static int watch_admission(struct agent *a)
 {
 	int r = 0;
@@ -568,6 +570,7 @@ static int update_pod_watches(struct agent *a)
 	const char *ns = a->o->ns ? a->o->ns : w.ns[0] ? w.ns : NULL;
 	int r;
 
+	a->needs_admission |= w.admission;
 	if (w.pods == a->scope.pods &&
 	    (!w.pods || (w.nodes == a->scope.nodes && (a->o->ns || !strcmp(w.ns, a->scope.ns)))))
 		return 0;
@@ -616,12 +619,13 @@ static int64_t min(int64_t x, int64_t y)
 
 static int wait(struct agent *a, int64_t next_ns)
 {
-	struct pollfd fds[3 + RUNS_FDS_MAX];
+	struct pollfd fds[4 + RUNS_FDS_MAX];
 	size_t n = 0;
 	int r;
 
 	fds[n++] = (struct pollfd){.fd = launcher__fd(a->launcher), .events = POLLIN};
 	fds[n++] = (struct pollfd){.fd = a->o->wake_fd, .events = POLLIN};
+	fds[n++] = (struct pollfd){.fd = probe_server__fd(a->probes), .events = POLLIN};
 	if (a->http)
 		fds[n++] = (struct pollfd){.fd = http_server__fd(a->http), .events = POLLIN};
 	n += runs__fds(a->runs, fds + n);
@@ -638,6 +642,7 @@ static int loop(struct agent *a)
 		int r;
 
 		next = min(next, runs__step(a->runs));
+		probe_server__step(a->probes);
 		next = min(next, schedules__step(a->schedules, a->runs));
 		next = min(next, events__step(a->events));
 		if (a->http)
@@ -645,7 +650,7 @@ static int loop(struct agent *a)
 		/* Read the counters of a child before its successor restarts them from 0. */
 		if (clock__now() >= a->counted_ns + METRICS_EVERY_MS * NS_PER_MS)
 			update_metrics(a);
-		r = watch_admission(a) ?: update_pod_watches(a);
+		r = update_pod_watches(a) ?: watch_admission(a);
 		if (r)
 			return r;
 		r = wait(a, next);
@@ -789,7 +794,7 @@ static int open_all(struct agent *a, struct error *err)
 	a->schedules = schedules__new(&c);
 	if (a->http)
 		init_metrics(a);
-	r = enter_sandbox(a, err);
+	r = probe_server__open(&c, a->runs, a->grants, &a->probes, err) ?: enter_sandbox(a, err);
 	if (r)
 		return r;
 	r = watch_objects(a);
@@ -798,6 +803,7 @@ static int open_all(struct agent *a, struct error *err)
 
 static void close_all(struct agent *a)
 {
+	probe_server__close(a->probes);
 	if (a->runs)
 		stop_children(a);
 	http_server__close(a->http);

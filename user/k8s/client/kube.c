@@ -154,6 +154,10 @@ static void request_done(struct transfer *t, CURLcode code)
 		memcpy(text, t->body.v, t->body.n < TEXT_MAX ? t->body.n : TEXT_MAX);
 		a.text = text;
 	}
+	if (t->status == 101 && !t->error && t->body.n) {
+		a.frames = t->body.v;
+		a.frames_len = t->body.n;
+	}
 	if (p.k->on_response)
 		p.k->on_response(p.k->on_response_arg, t->status);
 	p.done(p.arg, &a);
@@ -174,6 +178,8 @@ int kube__request(struct kube *k, const struct kube_request *r)
 	call.content_type = r->content_type ? xstrdup(r->content_type) : NULL;
 	call.body = r->body ? json_dumps(r->body, JSON_COMPACT | JSON_ENCODE_ANY) : NULL;
 	call.timeout_ns = r->timeout_ns > 0 ? r->timeout_ns : REQUEST_TIMEOUT_NS;
+	call.response_max = r->response_max;
+	call.websocket = r->websocket;
 	p = xcalloc(1, sizeof(*p));
 	*p = (struct pending_request){.next = k->requests,
 				      .k = k,

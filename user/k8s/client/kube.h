@@ -117,7 +117,9 @@ struct kube_response {
 	int error;	    /* why there was no response, such as -ETIMEDOUT; else 0 */
 	const json_t *body; /* NULL if empty, not JSON, incomplete or above the limits */
 	const char *text;   /* the first 4 KiB of a response that is not JSON; else NULL */
-	char message[256];  /* Status.message or libcurl's error; "" on success */
+	const char *frames; /* all that the server has sent on a WebSocket; else NULL */
+	size_t frames_len;
+	char message[256]; /* Status.message or libcurl's error; "" on success */
 };
 
 typedef void kube_done_fn(void *arg, const struct kube_response *a);
@@ -129,6 +131,9 @@ struct kube_request {
 	const char *content_type; /* of the body; NULL: application/json */
 	const json_t *body;	  /* may be NULL; serialized before kube__request() returns */
 	int64_t timeout_ns;	  /* of the whole request; 0: 30 s */
+	size_t response_max;	  /* bytes; 0: KUBE_RESPONSE_MAX */
+	/* Upgrade to a WebSocket with this static subprotocol, and read until the server closes it. */
+	const char *websocket;
 	kube_done_fn *done;
 	void *arg;
 };

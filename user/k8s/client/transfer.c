@@ -120,9 +120,11 @@ static size_t on_body(const char *data, size_t one, size_t n, void *arg)
 	struct transfer *t = arg;
 
 	if (!t->dead)
-		t->error = t->on_data && t->status == 200
-				   ? t->on_data(t, data, one * n)
-				   : frame__append(&t->body, KUBE_RESPONSE_MAX, data, one * n);
+		t->error =
+			t->on_data && t->status == 200
+				? t->on_data(t, data, one * n)
+				: frame__append(&t->body, t->call.response_max ?: KUBE_RESPONSE_MAX,
+						data, one * n);
 	/* libcurl aborts the transfer unless all data is accepted. */
 	return t->dead || t->error ? 0 : one * n;
 }
@@ -154,8 +156,8 @@ static size_t on_header(const char *line, size_t one, size_t n, void *arg)
 	/* An empty line ends the headers. */
 	if (!t->dead && n * one <= 2)
 		curl_easy_getinfo(t->easy, CURLINFO_RESPONSE_CODE, &status);
-	/* 1xx statuses precede the final one. */
-	if (status >= 200 && !t->status) {
+	/* Other 1xx statuses precede the final one. */
+	if ((status >= 200 || (status == 101 && t->call.websocket)) && !t->status) {
 		t->status = (int)status;
 		sample_clock(t);
 		if (t->on_headers)
@@ -213,9 +215,18 @@ static void add_token(struct transfer *t)
 static void add_headers(struct transfer *t)
 {
 	add_token(t);
-	add_header(t, "%s", "Accept: application/json");
+	/* The kubelet responds to an `exec` that asks for JSON with 406. */
+	add_header(t, "Accept: %s", t->call.websocket ? "*/*" : "application/json");
 	/* Suppress "Expect: 100-continue", which would cost a round trip. */
 	add_header(t, "%s", "Expect:");
+	/* libcurl passes on what follows the 101 as the body. The key only defeats caches. */
+	if (t->call.websocket) {
+		add_header(t, "%s", "Connection: Upgrade");
+		add_header(t, "%s", "Upgrade: websocket");
+		add_header(t, "%s", "Sec-WebSocket-Version: 13");
+		add_header(t, "%s", "Sec-WebSocket-Key: Y2hhb3MtYWdlbnQtcHJvYg==");
+		add_header(t, "Sec-WebSocket-Protocol: %s", t->call.websocket);
+	}
 	if (t->transport->host)
 		add_header(t, "%s", t->transport->host);
 	if (t->call.body)
@@ -302,6 +313,9 @@ static void start_transfer(struct transfer *t)
 	curl_easy_setopt(e, CURLOPT_USERAGENT, "chaos/" CHAOS_VERSION);
 	curl_easy_setopt(e, CURLOPT_HTTPHEADER, t->headers);
 	curl_easy_setopt(e, CURLOPT_CONNECT_TO, t->transport->connect_to);
+	/* libcurl resends a request if a reused connection breaks, and would run a command twice. */
+	curl_easy_setopt(e, CURLOPT_FRESH_CONNECT, t->call.websocket ? 1L : 0L);
+	curl_easy_setopt(e, CURLOPT_FORBID_REUSE, t->call.websocket ? 1L : 0L);
 	set_identity(e, t->transport->config);
 	set_method(t);
 	t->sent_ns = clock__now();

@@ -22,6 +22,8 @@ struct transfer_call {
 	char *path, *content_type, *body; /* owned */
 	int64_t timeout_ns;		  /* for the whole exchange */
 	int64_t header_timeout_ns;	  /* for the status line; 0: none */
+	size_t response_max;		  /* as in struct kube_request */
+	const char *websocket;
 };
 
 struct transfer {

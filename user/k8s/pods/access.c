@@ -4,6 +4,7 @@
 #include "k8s/pods/quota.h"
 #include "k8s/pods/resolve_errors.h"
 #include "k8s/client/json.h"
+#include "k8s/resource/api_probe.h"
 #include "k8s/resource/timestamp.h"
 #include "lib/addr.h"
 #include "lib/cleanup.h"
@@ -21,8 +22,9 @@
 #define OPT_IN "@opt-in" /* the key of the grants that is present if namespaces must opt in */
 #define BY_RBAC "@rights"
 #define POLICY "netchaos-namespaces"
+#define PROBES_POLICY "netchaos-probes"
 #define CREATED "created" /* in the grants of a namespace: its creation time, in ns */
-/* The key of the grants that has the creation times of the policy and its binding; 0: missing. */
+/* The key of the grants that has {RESOURCE: 0} once it is listed, and {RESOURCE/NAME: creation time}. */
 #define ADMISSION "@admission"
 /* Timestamps are whole seconds, and admission reads policies and namespaces from a cache. */
 #define ADMISSION_LAG_NS (2 * NS_PER_S)
@@ -42,12 +44,14 @@ bool access__needs_admission(const json_t *ns)
 
 bool access__update_admission(json_t *grants, size_t kind, const json_t *obj, bool deleted)
 {
-	const char *key = access_admission_kinds[kind];
+	const char *name = kube__meta(obj, "name") ?: "";
+	_cleanup_free_ char *key =
+		xasprintf("%s%s%s", access_admission_kinds[kind], obj ? "/" : "", name);
 	const int64_t at = obj && !deleted ? created_at(obj) : 0;
 	json_t *times = json_object_get(grants, ADMISSION);
-	const int64_t was = json__integer(times, key, -1);
 
-	if (obj ? strcmp(kube__meta(obj, "name") ?: "", POLICY) != 0 || was == at : was >= 0)
+	if ((obj && strcmp(name, POLICY) != 0 && strcmp(name, PROBES_POLICY) != 0) ||
+	    json__integer(times, key, -1) == at)
 		return false;
 	if (!times) {
 		times = json_object();
@@ -202,25 +206,33 @@ static bool relies_on_admission(const struct access *a, const char *ns)
 }
 
 /*
- * Admission has checked the creator's permission in @ns only if the policy, its binding and @ns
- * existed at that time. Returns 0 if so, -ENOENT if that is not known yet, and else -EPERM.
+ * @policy has checked an object of the time @created_ns only if it and its binding existed then, and
+ * if that was after @latest. Returns 0 if so, -ENOENT if that is not known yet, and else -EPERM.
  */
+static int check_policy(const json_t *all, const char *policy, int64_t created_ns, int64_t latest)
+{
+	const json_t *times = json_object_get(all, ADMISSION);
+
+	if (created_ns == OBJECT_NOT_CREATED)
+		return 0;
+	for (size_t k = 0; k < ACCESS_ADMISSION_KINDS; k++) {
+		_cleanup_free_ char *key = xasprintf("%s/%s", access_admission_kinds[k], policy);
+		const int64_t at = json__integer(times, key, 0);
+
+		if (at <= 0)
+			return json_object_get(times, access_admission_kinds[k]) ? -EPERM : -ENOENT;
+		latest = at > latest ? at : latest;
+	}
+	return created_ns - ADMISSION_LAG_NS >= latest ? 0 : -EPERM;
+}
+
+/* The policy is evaluated for each namespace, so @ns must have existed too. */
 static int check_admitted(const struct access *a, const char *ns)
 {
 	const json_t *all = pods__grants(a->pods);
-	int64_t latest = json__integer(json_object_get(all, ns), CREATED, 0);
 
-	if (a->created_ns == OBJECT_NOT_CREATED)
-		return 0;
-	for (size_t k = 0; k < ACCESS_ADMISSION_KINDS; k++) {
-		const int64_t at = json__integer(json_object_get(all, ADMISSION),
-						 access_admission_kinds[k], -1);
-
-		if (at <= 0)
-			return at ? -ENOENT : -EPERM;
-		latest = at > latest ? at : latest;
-	}
-	return a->created_ns - ADMISSION_LAG_NS >= latest ? 0 : -EPERM;
+	return check_policy(all, POLICY, a->created_ns,
+			    json__integer(json_object_get(all, ns), CREATED, 0));
 }
 
 static bool may_select(const struct access *a, const char *ns)
@@ -338,9 +350,49 @@ static int check(const struct access *a, const struct cluster_object *o, bool po
 	return 0;
 }
 
+static bool names_other_namespace(const struct endpoint *ep, const char *own)
+{
+	const char *ns;
+	size_t len;
+
+	for (size_t k = 0; k < ep->n_selectors; k++)
+		for (size_t i = 0; ep->selectors[k].kind == SELECTOR_PODS &&
+				   (ns = nth_namespace(ep->selectors[k].query, i, &len));
+		     i++)
+			if (len && (len != strlen(own) || strncmp(ns, own, len) != 0))
+				return true;
+	return false;
+}
+
+int access__check_probes(const json_t *all, const struct cluster_object *o, struct error *err)
+{
+	const int r = api_probe__any(o->e) ? check_policy(all, PROBES_POLICY, o->created_ns, 0) : 0;
+
+	if (r == -ENOENT)
+		return err__set(err, r, "the admission policies are not known yet");
+	if (r)
+		return err__set(
+			err, r,
+			"the creator's permissions for `exec` and `state` were not checked; this needs the admission policy " PROBES_POLICY
+			", and an object that is at least 2 s newer");
+	for (size_t i = 0; i < o->e->n_probes; i++) {
+		const struct probe_spec *p = &o->e->probes[i];
+		json_auto_t *request = api_probe__request(p);
+
+		for (size_t k = 0; api_probe__is_exec(request) && k < p->n_endpoints; k++)
+			if (names_other_namespace(experiment__endpoint(o->e, p->endpoints[k]),
+						  o->ns))
+				return err__set(
+					err, -EPERM,
+					"probe `%s`: `exec` runs only in pods of the object's namespace, but `%s` selects others",
+					p->resource, p->endpoints[k]);
+	}
+	return 0;
+}
+
 int access__check(const struct access *a, const struct cluster_object *o, struct error *err)
 {
-	return check(a, o, true, err);
+	return check(a, o, true, err) ?: access__check_probes(pods__grants(a->pods), o, err);
 }
 
 int access__check_networks(const struct access *a, const struct cluster_object *o,

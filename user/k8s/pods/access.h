@@ -51,13 +51,19 @@ int access__check(const struct access *a, const struct cluster_object *o, struct
 int access__check_networks(const struct access *a, const struct cluster_object *o,
 			   struct error *err);
 
+/*
+ * Check that admission has verified the creator's permissions for the probes of @o that have `exec`
+ * or `state`. Returns -EPERM if it has not, or -ENOENT if that is not known yet. @grants may be NULL.
+ */
+int access__check_probes(const json_t *grants, const struct cluster_object *o, struct error *err);
+
 /* Store the annotations of @ns in @grants, for pods__set_grants(). Returns true if they changed. */
 bool access__update_grants(json_t *grants, const json_t *ns, bool deleted);
 
 /* Allow only the pods of namespaces that have opted in. */
 void access__require_opt_in(json_t *grants);
 
-/* The resources of the admission policy and of its binding. */
+/* The resources of the admission policies and of their bindings. */
 enum { ACCESS_ADMISSION_KINDS = 2 };
 extern const char *const access_admission_kinds[ACCESS_ADMISSION_KINDS];
 

@@ -2,6 +2,7 @@
 #include "k8s/resource/object.h"
 
 #include "k8s/client/json.h"
+#include "k8s/resource/api_probe.h"
 #include "k8s/resource/status.h"
 #include "k8s/resource/timestamp.h"
 #include "lib/cleanup.h"
@@ -180,6 +181,35 @@ static int check_literal(json_t *spec, struct error *err)
 	return 0;
 }
 
+/* The same for the probes, whose permissions the policy checks by these keys. */
+static int check_literal_probes(const json_t *spec, const struct cluster_object *o,
+				struct error *err)
+{
+	static const char *const keys[] = {"apiVersion", "resource", "name"};
+	const json_t *probes = json_object_get(json_object_get(spec, "observe"), "probes"),
+		     *invariants = json_object_get(spec, "invariants");
+	const size_t n = o->e->n_probes - o->e->n_invariants;
+
+	for (size_t i = 0; i < o->e->n_probes; i++) {
+		const json_t *item =
+			i < n ? json_array_get(probes, i) : json_array_get(invariants, i - n);
+		json_auto_t *request = api_probe__request(&o->e->probes[i]);
+		const bool exec = api_probe__is_exec(request);
+		const json_t *given = json_object_get(item, exec ? "exec" : "state");
+		bool same = given && o->kind == &run_kinds[RUN_EXPERIMENT];
+
+		for (size_t k = 0; !exec && k < ARRAY_SIZE(keys); k++)
+			same &= json_equal(json_object_get(given, keys[k]),
+					   json_object_get(request, keys[k]));
+		if (request && !same)
+			return err__set(
+				err, -EINVAL,
+				"probe `%s`: expected `exec` or `state` with plain strings, in a list of an Experiment",
+				o->e->probes[i].resource);
+	}
+	return 0;
+}
+
 static int serialize(const json_t *obj, const struct cluster_object *o, char **ret,
 		     struct error *err)
 {
@@ -226,7 +256,8 @@ static int parse(const json_t *obj, struct cluster_object *o, struct error *err)
 	r = experiment__parse_as(file, text, strlen(text), seed, NULL, &mode, &o->e, err);
 	if (r)
 		return r;
-	r = expressions__check(o->e, true, err);
+	r = expressions__check(o->e, true, err)
+		    ?: check_literal_probes(json_object_get(obj, "spec"), o, err);
 	if (r)
 		return r;
 	if (o->kind == &run_kinds[RUN_WORKFLOW])

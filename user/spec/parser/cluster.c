@@ -10,6 +10,8 @@
 #include "spec/parser/context.h"
 #include "spec/parser/passes.h"
 #include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "systems/transport/agent_link.h"
 
 #include <ctype.h>
 #include <jansson.h>
@@ -250,7 +252,13 @@ void parse_cluster_check(struct reader *r, const struct yaml *y)
 		check_system(r, &e->systems[i]);
 	for (size_t i = 0; i < e->n_probes; i++) {
 		if (e->probes[i].health.exchange.via == VIA_COMMAND)
-			reader__error(r, e->probes[i].pos, NO_COMMAND);
+			reader__error(r, e->probes[i].pos,
+				      RUNS_AS_ROOT "; expected `exec`, which runs it in the pod");
+		if (agent_link__is_used_by(&e->probes[i].health.exchange) &&
+		    e->probes[i].config.every_ns < 500 * NS_PER_MS)
+			reader__error(
+				r, e->probes[i].pos,
+				"each evaluation is a request to the API server; expected `every` of at least 500ms");
 		if (!e->probes[i].n_endpoints)
 			reader__error(
 				r, e->probes[i].pos,

@@ -4,6 +4,7 @@
  */
 #include "spec/experiment/experiment.h"
 #include "spec/options/reader.h"
+#include "spec/parser/api_probe.h"
 #include "spec/parser/context.h"
 #include "spec/parser/sections.h"
 #include "spec/parser/system.h"
@@ -383,13 +384,15 @@ static void read_value(struct reader *r, const struct yaml_node *n, void *patter
 		      .sub = &exchange_http_table, .forms = FORM_MAP | FORM_SCALAR),                                                                                                               \
 		OPTION("command", MANUAL, .value_type = OPTION_STRING,                                                                                                                             \
 		       .example = "pg_isready -h ${ip}",                                                                                                                                           \
-		       .help = "Command to run; exit status 0 is a success. Not available in a cluster."),                                                                                         \
+		       .help = "Command to run; exit status 0 is a success. In a cluster, use `exec`."),                                                                                           \
 		OPTION("sh", MANUAL, .value_type = OPTION_BOOL, .def = "false",                                                                                                                    \
 		       .help = "Run the command with /bin/sh -c."),                                                                                                                                \
 		FIELD("sql", CUSTOM, probe_spec, health.exchange, .parse = probe_sql,                                                                                                              \
 		      .sub = &sql_table),                                                                                                                                                          \
 		FIELD("promql", CUSTOM, probe_spec, health.exchange, .parse = probe_promql,                                                                                                        \
 		      .sub = &promql_table),                                                                                                                                                       \
+		OPTION("exec", MANUAL, .sub = &exec_table),                                                                                                                                        \
+		OPTION("state", MANUAL, .sub = &state_table),                                                                                                                                      \
 		OPTION("ok", MANUAL, .value_type = OPTION_STRING,                                                                                                                                  \
 		       .help = "Regular expression that a line of the response must match; with `sql`, each row."),                                                                                \
 		FIELD("expect", CUSTOM, probe_spec, health.exchange.comparison,                                                                                                                    \
@@ -423,7 +426,7 @@ static const struct foreign_spelling foreign_probe_keys[] = {
 	{"interval periodSeconds", "use `every: 1s`"},
 	{"retries failureThreshold", "use `failures: 3`"},
 	{"timeoutSeconds", "use `timeout: 1s`"},
-	{"exec test", "use `command: redis-cli ping`"},
+	{"test", "use `command: redis-cli ping`"},
 	{0},
 };
 /* clang-format on */
@@ -470,12 +473,14 @@ static bool command_needs_lab(const struct experiment *e, const struct probe_spe
 static void check_request(struct reader *r, const struct yaml_node *n, struct probe_spec *w)
 {
 	const int kinds = !!yaml__get(n, "http") + !!yaml__get(n, "command") +
-			  !!yaml__get(n, "sql") + !!yaml__get(n, "promql");
+			  !!yaml__get(n, "sql") + !!yaml__get(n, "promql") +
+			  !!yaml__get(n, "exec") + !!yaml__get(n, "state");
 	struct custom_exchange *x = &w->health.exchange;
 
 	w->pos = n->pos;
 	if (kinds != 1)
-		reader__error(r, n->pos, "expected one of http, command, sql, promql; found %d",
+		reader__error(r, n->pos,
+			      "expected one of http, command, sql, promql, exec, state; found %d",
 			      kinds);
 	if (yaml__get(n, "promql") && (yaml__get(n, "ok") || yaml__get(n, "value")))
 		reader__reject_key(
@@ -486,6 +491,7 @@ static void check_request(struct reader *r, const struct yaml_node *n, struct pr
 	else if (!x->comparison)
 		reader__reject_key(r, n, "value", "needs `expect`, e.g. \"== 0\"");
 	parse_probe_request(r, n, x);
+	parse_api_probe(r, n, x);
 	parse_check_own_server(r, n, w->endpoints, w->n_endpoints);
 	if (!yaml__get(n, "endpoints") &&
 	    ((yaml__get(n, "command") && command_needs_lab(r->e, w)) ||

@@ -8,6 +8,7 @@
 #include "lib/clock.h"
 #include "lib/memory.h"
 #include "lib/str/argv.h"
+#include "systems/transport/agent_link.h"
 #include "systems/transport/sock.h"
 #include "systems/system.h"
 #include "systems/transport/sql.h"
@@ -329,6 +330,24 @@ static void keep_response(struct match_result *match, int status, const char *te
 		text__put(match->response, text, len);
 }
 
+/* @status is the wait status of the command that has printed @text. */
+static void classify_output(const struct matcher *matcher, int status, const char *text, size_t len,
+			    struct match_result *match, struct response *a)
+{
+	if (WIFEXITED(status))
+		keep_response(match, WEXITSTATUS(status), text, len);
+	matcher__match_all(matcher, text, len, match);
+	/* Its output says `ok`, but its exit status is an error: the outcome is unknown. */
+	if (status && match->decided && match->by >= CUSTOM_NONE && !match->error)
+		return set_status_error(status, match, a);
+	if (classify(match, a))
+		return;
+	if (!status && !matcher->v[CUSTOM_OK])
+		a->outcome = OUTCOME_OK;
+	else
+		set_status_error(status, match, a);
+}
+
 static void exchange_command(struct custom_store *s, const struct custom_exchange *x,
 			     const struct matcher *matcher, struct match_result *match,
 			     struct response *a)
@@ -350,18 +369,27 @@ static void exchange_command(struct custom_store *s, const struct custom_exchang
 	status = program__kill(&p);
 	if (r)
 		return response__errno(a, r, true);
-	if (WIFEXITED(status))
-		keep_response(match, WEXITSTATUS(status), text, len);
-	matcher__match_all(matcher, text, len, match);
-	/* Its output says `ok`, but its exit status is an error: the outcome is unknown. */
-	if (status && match->decided && match->by >= CUSTOM_NONE && !match->error)
-		return set_status_error(status, match, a);
-	if (classify(match, a))
-		return;
-	if (!status && !matcher->v[CUSTOM_OK])
-		a->outcome = OUTCOME_OK;
-	else
-		set_status_error(status, match, a);
+	classify_output(matcher, status, text, len, match, a);
+}
+
+/* The agent has run a command in the pod, or read an object and given the result a status. */
+static void exchange_agent(struct custom_store *s, const struct matcher *matcher,
+			   struct match_result *match, struct response *a)
+{
+	_cleanup_free_ struct agent_response *r = xcalloc(1, sizeof(*r) + 1); /* with a NUL */
+	const ssize_t len = agent_link__request(s->fd, (uint32_t)s->variables.operation,
+						s->store.deadline_ns, r);
+	char *text = (char *)r + offsetof(struct agent_response, text);
+
+	if (len == -ETIMEDOUT)
+		return response__errno(a, -ETIMEDOUT, true);
+	if (len < 0)
+		return response__fail(a, OUTCOME_UNKNOWN, CAUSE_OTHER, "the agent: %s",
+				      strerror((int)-len));
+	text[len] = '\0';
+	if (r->status < 0)
+		return response__fail(a, OUTCOME_UNKNOWN, CAUSE_OTHER, "%s", text);
+	classify_output(matcher, W_EXITCODE(r->status & 0xff, 0), text, (size_t)len, match, a);
 }
 
 /* Quotes the start of the body on one line, since the last line of JSON or HTML says nothing. */
@@ -529,6 +557,8 @@ void custom__exchange(struct custom_store *s, const struct custom_exchange *x,
 		exchange_http(s, x, &matcher, match, a);
 	} else if (x->via == VIA_SQL) {
 		exchange_sql(s, x, &matcher, match, a);
+	} else if (!s->store.spec.custom) {
+		exchange_agent(s, &matcher, match, a);
 	} else {
 		text = expand(s, x->text, a);
 		if (text && custom__unescape(text))

@@ -61,7 +61,7 @@ static const struct error_case cases[] = {
 	{HEAD "  duration: 60s\n  lab: {nodes: {n1: {run: [x, x && y]}, n2: {run: x && y, sh: true}}}\n",
 	 "f.yaml:6:31: `&&` would be an argument, because the command runs without a shell; expected `sh: true` or sh -c '...', or quotes if it is an argument"},
 	{LAB "  observe: {probes: [{name: a}]}\n",
-	 "f.yaml:7:22: expected one of http, command, sql, promql; found 0"},
+	 "f.yaml:7:22: expected one of http, command, sql, promql, exec, state; found 0"},
 	{LAB "  observe: {probes: [{name: a, command: x}, {name: a, command: x}]}\n",
 	 "f.yaml:7:52: a second probe or role called `a`"},
 	{LAB "  observe: {probes: [{name: a, http: {url: 'http://x', status: 99}}]}\n",

@@ -64,6 +64,11 @@ int child__start(const struct child_spec *s, struct agent_child **ret, struct er
 	return 0;
 }
 
+pid_t child__pid(const struct agent_child *c)
+{
+	return c->pid;
+}
+
 int child__fd(const struct agent_child *c)
 {
 	return c->pidfd;

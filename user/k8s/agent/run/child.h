@@ -28,6 +28,7 @@ struct child_spec {
 struct agent_child;
 
 int child__start(const struct child_spec *s, struct agent_child **ret, struct error *err);
+pid_t child__pid(const struct agent_child *c);
 int child__fd(const struct agent_child *c);
 /*
  * Send SIGTERM, upon which the child removes its faults. With @now, send SIGKILL: pinned faults

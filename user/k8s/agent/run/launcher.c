@@ -17,7 +17,7 @@
 #include <sys/socket.h>
 #include <sys/wait.h>
 
-enum { ARGS_MAX = 24, SECRETS_MAX = 16 << 20, CMDLINE_MAX = 8 * PATH_MAX };
+enum { ARGS_MAX = 26, SECRETS_MAX = 16 << 20, CMDLINE_MAX = 8 * PATH_MAX };
 
 enum launch_op {
 	LAUNCH_START,
@@ -133,6 +133,7 @@ static pid_t start(const struct launcher_config *c, const struct launch_request 
 			    *pins = c->pins ? work_dir__path(c->pins, rq->uid) : NULL;
 	_cleanup_close_ int secrets_fd = -1,
 			    log = open(log_path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
+	_cleanup_free_ char *agent = xasprintf("--agent=%s/" WORK_DIR_SOCKET, c->dir);
 	char at[32] = "members", parent[16], number[16];
 	const char *argv[ARGS_MAX] = {"chaos",	     "run",
 				      "--out",	     out,
@@ -153,6 +154,7 @@ static pid_t start(const struct launcher_config *c, const struct launch_request 
 	snprintf(parent, sizeof(parent), "%d", getpid());
 	while (argv[n])
 		n++;
+	argv[n++] = agent;
 	if (pins) {
 		argv[n++] = "--pins";
 		argv[n++] = pins;

@@ -9,7 +9,7 @@
 #include "k8s/agent/run/config.h"
 #include "k8s/resource/object.h"
 
-enum { RUN_OBJECT_CALLS_MAX = 10 };
+enum { RUN_OBJECT_CALLS_MAX = 11 };
 
 struct run_object {
 	const struct runs_config *config;

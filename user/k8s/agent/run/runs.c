@@ -18,6 +18,7 @@
 #include "k8s/pods/quota.h"
 #include "k8s/pods/resolve.h"
 #include "k8s/pods/resolve_errors.h"
+#include "k8s/resource/api_probe.h"
 #include "k8s/resource/coordinate.h"
 #include "k8s/resource/foreign.h"
 #include "k8s/resource/retain.h"
@@ -69,6 +70,8 @@ struct agent_run {
 	bool foreign;		  /* the object is left alone; see foreign.h */
 	struct api_call release;  /* removes the finalizer of Chaos Mesh */
 	int64_t release_since_ns; /* since when that finalizer blocks the deletion, or 0 */
+	struct api_call review;	  /* of the agents' permission for the request of a probe */
+	size_t n_reviewed;	  /* the probes for which they have it */
 
 	struct supervisor *supervisor;
 	const struct supervisor_state *local; /* its state */
@@ -131,6 +134,8 @@ static bool is_unselected(const struct agent_run *r)
 static void unload_spec(struct agent_run *r)
 {
 	cluster_object__reset(&r->object.spec);
+	api_call__cancel(&r->review);
+	r->n_reviewed = 0;
 	task_runner__reset(workflow_runner__tasks(r->workflow));
 }
 
@@ -466,6 +471,48 @@ static void update_placement(struct agent_run *r, const struct resolution *res)
 	p->changed_ns = run_object__realtime(&r->object);
 }
 
+static void on_reviewed(struct api_call *c, const struct kube_response *a)
+{
+	struct agent_run *r = c->owner;
+	const struct probe_spec *p = &r->object.spec.e->probes[r->n_reviewed];
+	json_auto_t *request = api_probe__request(p);
+	_cleanup_free_ char *message = NULL;
+	const bool exec = api_probe__is_exec(request);
+
+	if (!run_object__handle_response(&r->object, c, a) || !is_unselected(r))
+		return;
+	if (json_is_true(kube__status(a->body, "allowed"))) {
+		r->n_reviewed++;
+		return;
+	}
+	message = xasprintf(
+		"probe `%s`: the agents may not %s; an administrator can allow it: kubectl -n %s create rolebinding %s --serviceaccount=%s:chaos-agent",
+		p->resource, exec ? "run commands in pods" : "get this object", r->object.ns,
+		exec ? "chaos-exec --clusterrole=chaos-agent-exec"
+		     : "chaos-state --clusterrole=view",
+		r->object.config->agent_ns ?: "netchaos");
+	refuse(r, AGENT_RUN_ON_REFUSE, message);
+}
+
+/* Returns true once the agents are known to have the permissions. Without, probes would just fail. */
+static bool review_probes(struct agent_run *r)
+{
+	for (; r->n_reviewed < r->object.spec.e->n_probes; r->n_reviewed++) {
+		json_auto_t *request = api_probe__request(&r->object.spec.e->probes[r->n_reviewed]);
+
+		if (!request)
+			continue;
+		if (api_call__is_idle(&r->review))
+			api_call__send(&r->review, "POST",
+				       json_pack("{s:{s:o}}", "spec", "resourceAttributes",
+						 api_probe__permission(request, r->object.ns)),
+				       on_reviewed,
+				       "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews");
+		return false;
+	}
+	return true;
+}
+
 /* Select the pods of a pending run, as soon as all of its selectors match. */
 static void select_pods(struct agent_run *r)
 {
@@ -490,7 +537,7 @@ static void select_pods(struct agent_run *r)
 	if (rc)
 		return;
 	update_placement(r, &res);
-	if (!status_writer__may_select(r->status, r->placement.nodes))
+	if (!status_writer__may_select(r->status, r->placement.nodes) || !review_probes(r))
 		return;
 	rc = task_runner__check(workflow_runner__tasks(r->workflow), &task_error);
 	if (rc == -EPERM)
@@ -1014,6 +1061,7 @@ static struct agent_run *add_run(struct runs *runs, enum run_kind kind, const js
 		.runs = runs, .next = runs->first, .phase = AGENT_RUN_PENDING, .generation = -1};
 	run_object__init(&r->object, &runs->c, &run_kinds[kind], obj);
 	run_object__init_call(&r->object, &r->release, r, "the finalizer");
+	run_object__init_call(&r->object, &r->review, r, "the permissions for probes");
 	r->supervisor = supervisor__new(&r->object);
 	r->local = supervisor__state(r->supervisor);
 	r->status = status_writer__new(&r->object);
@@ -1028,6 +1076,7 @@ static struct agent_run *add_run(struct runs *runs, enum run_kind kind, const js
 static void agent_run__free(struct agent_run *r)
 {
 	api_call__cancel(&r->release);
+	api_call__cancel(&r->review);
 	collector__free(r->collector);
 	record_upload__free(r->upload);
 	pod_deleter__free(r->deleter);
@@ -1236,6 +1285,7 @@ static void add_run_to_scope(const struct agent_run *r, struct watch_scope *w)
 
 	if (!r->object.spec.e || is_over(r) || r->phase == AGENT_RUN_DELETED)
 		return;
+	w->admission |= api_probe__any(e);
 	for (size_t i = 0; i < e->n_endpoints; i++)
 		for (size_t k = 0; k < e->endpoints[i].n_selectors; k++) {
 			const struct selector *s = &e->endpoints[i].selectors[k];
@@ -1364,6 +1414,17 @@ size_t runs__children(const struct runs *runs)
 	for (const struct agent_run *r = runs->first; r; r = r->next)
 		n += r->local->child != NULL;
 	return n;
+}
+
+const struct cluster_object *runs__find_child(const struct runs *runs, pid_t pid,
+					      const json_t **ret_members)
+{
+	for (const struct agent_run *r = runs->first; r; r = r->next)
+		if (r->local->child && child__pid(r->local->child) == pid && r->object.spec.e) {
+			*ret_members = r->local->members;
+			return &r->object.spec;
+		}
+	return NULL;
 }
 
 void runs__each(const struct runs *runs, runs_each_fn *fn, void *arg)

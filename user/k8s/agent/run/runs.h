@@ -38,7 +38,7 @@ void runs__synced(struct runs *r, enum run_kind kind);
 
 /* What the agent must watch for its runs. */
 struct watch_scope {
-	bool pods, nodes;
+	bool pods, nodes, admission;
 	char ns[256]; /* the namespace of the pods; "": all */
 };
 struct watch_scope runs__watch_scope(const struct runs *r);
@@ -69,6 +69,9 @@ bool runs__shut_down(struct runs *r, bool keep_pinned, bool now);
 bool runs__report_shutdown(struct runs *r);
 
 size_t runs__children(const struct runs *r);
+/* The spec of the run whose child is @pid, or NULL. @ret_members gets its members.json. */
+const struct cluster_object *runs__find_child(const struct runs *r, pid_t pid,
+					      const json_t **ret_members);
 
 /* Call @fn with the current object of each run. @live is the state file of its child, or NULL. */
 typedef void runs_each_fn(void *arg, const json_t *obj, const json_t *live);

@@ -9,6 +9,7 @@
  *   DIR/UID/segment-N/        the run directory of the Nth child (events.jsonl etc.)
  *   DIR/UID/segment-N.json    its state file
  *   DIR/UID/segment-N.log     its output
+ *   DIR/.probes               the socket of probe_server.h
  */
 #ifndef CHAOS_K8S_AGENT_RUN_WORK_DIR_H
 #define CHAOS_K8S_AGENT_RUN_WORK_DIR_H
@@ -17,6 +18,8 @@
 
 #include <jansson.h>
 #include <stdint.h>
+
+#define WORK_DIR_SOCKET ".probes"
 
 /* Create @dir/@uid. @uid must be a file name other than "." and "..". */
 int work_dir__create(const char *dir, const char *uid, char **ret, struct error *err);

@@ -117,8 +117,8 @@ static void it_gets_its_options_and_exits_cleanly(void **state)
 	snprintf(
 		expected, sizeof(expected),
 		"run --out %s/segment-1 --start-at 77 --members %s/members.json --live "
-		"%s/segment-1.json --node n1 --no-report --with-parent %d --restricted %s/experiment.yaml",
-		directory, directory, directory, parent_of(directory), directory);
+		"%s/segment-1.json --node n1 --no-report --with-parent %d --restricted %s/experiment.yaml --agent=%s/.probes",
+		directory, directory, directory, parent_of(directory), directory, dir);
 	assert_string_equal(json__text(live, "args", ""), expected);
 	json_decref(live);
 	assert_null(child__read_state(c)); /* not changed since */
