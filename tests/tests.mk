@@ -114,7 +114,7 @@ TEST_RUN     = O=$(abspath $(O)) CHAOS=$(abspath $(O)/chaos) tests/run -l $(O)/t
 	       $(if $(ALLOWED_SKIPS),-s $(ALLOWED_SKIPS))
 MAIN_TESTS   = $(LINT_TESTS) $(UNIT_TESTS) $(FUZZ_TESTS) $(TRUTH_TESTS) $(BPF_TESTS) $(NETNS_TESTS) $(SAFETY_TESTS) \
 	       $(EXPERIMENT_TESTS) $(VM_TESTS)
-ALL_TOOLS    = $(O)/chaos $(BPF_TEST_BINS) $(NETNS_TOOLS) $(METER) $(STORE) $(STRATEGIES) $(CRAFTED)
+ALL_TOOLS    = $(O)/chaos $(BPF_TEST_BINS) $(NETNS_TOOLS) $(METER) $(STORE) $(STRATEGIES) $(CRAFTED) $(TO_PEER)
 
 test-tools: $(NETNS_TOOLS) $(METER) $(STORE) $(STRATEGIES)
 
