@@ -6,6 +6,7 @@
  */
 #include "../unit/k8s/results/unpack.h"
 #include "explore/runner/archive.h"
+#include "fuzz_budget.h"
 #include "lib/str/base64.h"
 #include "fuzz.h"
 
@@ -103,7 +104,7 @@ static void try_archive(const uint8_t *data, size_t size)
 	unpack_archive(json_loadb((const char *)data, size, 0, NULL));
 }
 
-int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+static void try_record(const uint8_t *data, size_t size)
 {
 	static bool made;
 	int one, two;
@@ -116,11 +117,19 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	try_archive(data, size);
 	unpack(json_pack("[o]", json_stringn_nocheck((const char *)data, size)));
 	if (size < 2)
-		return 0;
+		return;
 	one = unpack(json_pack("[o]", encoded(data, size)));
 	two = unpack(json_pack("[o, o]", encoded(data, size / 2),
 			       encoded(data + size / 2, size - size / 2)));
 	/* The split point affects only which of two errors is found first. */
 	MUST(!one == !two);
-	return 0;
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+	/* The size of a chunk. */
+	static const struct fuzz_budget budget = {
+		.input_max = 700 << 10, .heap_mib = 16, .cpu_ms = 5000};
+
+	return fuzz__within(&budget, try_record, data, size);
 }
