@@ -9,6 +9,9 @@
 #include "inject/discover/mounts.h"
 #include "lib/algo/intern.h"
 
+/* For snapshot__take(), snapshot__take_pods() and snapshot__take_netns(). */
+enum snapshot_scope { SNAPSHOT_OF_ALL, SNAPSHOT_OF_PODS, SNAPSHOT_OF_NETNS };
+
 struct snapshot_builder {
 	struct snapshot *s;
 	int proc; /* the directory /proc */
@@ -21,7 +24,7 @@ struct snapshot_builder {
 	struct mounts mounts;
 	/* If we run in a pod, the cgroup path that precedes `kubepods`, such as "/". Else NULL. */
 	const char *kubelet;
-	bool only_pods; /* for snapshot__take_pods() */
+	enum snapshot_scope scope;
 };
 
 /* Store @str in the snapshot's arena. Equal strings get the same pointer. */

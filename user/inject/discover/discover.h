@@ -201,6 +201,12 @@ int snapshot__take(const char *root, struct snapshot *ret, struct error *err);
 int snapshot__take_pods(const char *root, struct snapshot *ret, struct error *err);
 
 /*
+ * Like snapshot__take(), but reads only the network namespace of each process, which takes 3 system
+ * calls instead of 23. That is enough for snapshot__load_nat(). No namespace is marked as the host's.
+ */
+int snapshot__take_netns(const char *root, struct snapshot *ret, struct error *err);
+
+/*
  * Copy from @earlier the labels of podman's pods and containers that could not be read this time,
  * because podman was writing to its database. Labels never change, and without them a pod or
  * container would lose its fault.

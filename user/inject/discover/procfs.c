@@ -304,7 +304,6 @@ static int read_pod_process(struct snapshot_builder *builder, int dir, struct di
 
 	if (p->pid != KTHREADD && (r || builder->s->cgroups[p->cgroup].pod == DISCOVER_NONE))
 		return -ESRCH;
-	p->user = "";
 	r = read_stat(dir, "stat", p);
 	if (r)
 		return r;
@@ -313,8 +312,13 @@ static int read_pod_process(struct snapshot_builder *builder, int dir, struct di
 
 static void add_process(struct snapshot_builder *builder, const char *name)
 {
+	static int (*const readers[])(struct snapshot_builder *, int, struct discover_process *) = {
+		[SNAPSHOT_OF_ALL] = read_process,
+		[SNAPSHOT_OF_PODS] = read_pod_process,
+		[SNAPSHOT_OF_NETNS] = read_netns,
+	};
 	struct discover_process p = {
-		.exe = "", .argv = "", .netns = DISCOVER_NONE, .cgroup = DISCOVER_NONE};
+		.user = "", .exe = "", .argv = "", .netns = DISCOVER_NONE, .cgroup = DISCOVER_NONE};
 	_cleanup_close_ int dir = -1;
 	uint64_t pid;
 	int r;
@@ -323,9 +327,7 @@ static void add_process(struct snapshot_builder *builder, const char *name)
 		return;
 	p.pid = (pid_t)pid;
 	dir = openat(builder->proc, name, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	r = dir < 0		 ? -errno
-	    : builder->only_pods ? read_pod_process(builder, dir, &p)
-				 : read_process(builder, dir, &p);
+	r = dir < 0 ? -errno : readers[builder->scope](builder, dir, &p);
 	if (!r)
 		*ARRAY_ADD(builder->s->processes, builder->s->n_processes) = p;
 	else if (r != -ECHILD)

@@ -212,17 +212,18 @@ static int build(struct snapshot_builder *builder)
 	add_mounted(builder);
 	count_unmounted(builder);
 	sort_netns(builder);
-	if (!builder->only_pods)
+	if (builder->scope == SNAPSHOT_OF_ALL)
 		runtimes__describe(builder);
 	return 0;
 }
 
-static int take_snapshot(const char *root, bool only_pods, struct snapshot *ret, struct error *err)
+static int take_snapshot(const char *root, enum snapshot_scope scope, struct snapshot *ret,
+			 struct error *err)
 {
 	struct snapshot s = {.self = getpid(), .arena = arena__new()};
 	_cleanup_free_ char *path = xasprintf("%s/proc", root);
-	_cleanup_(snapshot_builder__reset) struct snapshot_builder builder = {
-		.s = &s, .only_pods = only_pods};
+	_cleanup_(snapshot_builder__reset) struct snapshot_builder builder = {.s = &s,
+									      .scope = scope};
 	int r;
 
 	s.root = arena__str(s.arena, root);
@@ -238,12 +239,17 @@ static int take_snapshot(const char *root, bool only_pods, struct snapshot *ret,
 
 int snapshot__take(const char *root, struct snapshot *ret, struct error *err)
 {
-	return take_snapshot(root, false, ret, err);
+	return take_snapshot(root, SNAPSHOT_OF_ALL, ret, err);
 }
 
 int snapshot__take_pods(const char *root, struct snapshot *ret, struct error *err)
 {
-	return take_snapshot(root, true, ret, err);
+	return take_snapshot(root, SNAPSHOT_OF_PODS, ret, err);
+}
+
+int snapshot__take_netns(const char *root, struct snapshot *ret, struct error *err)
+{
+	return take_snapshot(root, SNAPSHOT_OF_NETNS, ret, err);
 }
 
 void snapshot__reset(struct snapshot *s)

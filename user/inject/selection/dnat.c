@@ -57,7 +57,7 @@ bool dnat__scan(struct dp_plan *dp, int64_t *next_ns)
 	 * selection__snapshot() would not do: the namespace that translates may contain no process
 	 * of a pod.
 	 */
-	if (snapshot__take("", &s, &err))
+	if (snapshot__take_netns("", &s, &err))
 		return false;
 	snapshot__load_nat(&s);
 	v = list_servers(&s, &n);
