@@ -416,6 +416,12 @@ static void test_result(void **state)
 	json_object_del(summary, "defaults");
 	trial_result__from_summary(summary, 1, &s);
 	assert_true(s.availability_only);
+	trial_result__require_baseline(&s, summary);
+	assert_int_equal(s.verdict, RESULT_FAIL);
+	json_object_set_new(summary, "requests", json_pack("{s:f}", "baseline_error_rate", 0.88));
+	trial_result__require_baseline(&s, summary);
+	assert_int_equal(s.verdict, RESULT_INVALID);
+	assert_string_equal(s.reason, "88 % of the requests had failed before the first fault");
 	json_object_set_new(json_object_get(summary, "recorder"), "held_up_ms", json_integer(900));
 	trial_result__from_summary(summary, 1, &s);
 	assert_int_equal(s.verdict, RESULT_INVALID);

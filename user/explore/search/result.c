@@ -250,6 +250,18 @@ void trial_result__from_summary(const json_t *summary, int status, struct trial_
 	*ret = s;
 }
 
+void trial_result__require_baseline(struct trial_result *r, const json_t *summary)
+{
+	const double failed =
+		json__number(json_object_get(summary, "requests"), "baseline_error_rate", 0);
+
+	if (r->verdict != RESULT_FAIL || !r->availability_only || failed <= 0.5)
+		return;
+	r->verdict = RESULT_INVALID;
+	snprintf(r->reason, sizeof(r->reason),
+		 "%.0f %% of the requests had failed before the first fault", failed * 100);
+}
+
 json_t *trial_result__to_json(const struct trial_result *s)
 {
 	json_t *violations = json_array();

@@ -61,6 +61,12 @@ bool trial_result__lacks_only_fault(const json_t *summary);
 /* @summary is NULL if the run wrote none. @status is its exit status. */
 void trial_result__from_summary(const json_t *summary, int status, struct trial_result *ret);
 
+/*
+ * Invalidate @r if only availability has suffered, and most requests had failed before the first fault.
+ * A busy host can push a system into a metastable failure, which then says nothing about the fault.
+ */
+void trial_result__require_baseline(struct trial_result *r, const json_t *summary);
+
 json_t *trial_result__to_json(const struct trial_result *s);
 /* Missing values become 0. */
 void trial_result__from_json(const json_t *j, struct trial_result *ret);

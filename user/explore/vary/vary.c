@@ -2,6 +2,7 @@
 /* vary.c: runs an experiment with the values of its variables that boundary.c selects. */
 #include "explore/explore.h"
 #include "explore/trials_file.h"
+#include "explore/variant.h"
 #include "explore/vary/summary.h"
 #include "lib/algo/hash.h"
 #include "lib/array.h"
@@ -23,6 +24,7 @@ struct variation {
 	int fd; /* trials.jsonl */
 	uint64_t seed;
 	int64_t start_ns;
+	bool only_faults; /* all trials are the same until their first fault */
 	/* The trials of this process have the ids from @first_id, and the positions from @n_earlier. */
 	size_t first_id, n_earlier;
 };
@@ -72,34 +74,45 @@ static int load(const struct vary_options *vary, struct grid_point p, uint64_t s
 
 /*
  * Load the corners of the grid, so that an invalid range is refused before anything starts. The hash
- * of them and of all values identifies this search.
+ * of them and of all values identifies this search. @ret_only_faults: they differ in nothing else.
  */
-static int check_corners(const struct vary_options *vary, uint64_t *ret_hash, struct error *err)
+static int check_corners(const struct vary_options *vary, uint64_t *ret_hash, bool *ret_only_faults,
+			 struct error *err)
 {
+	_cleanup_free_ char *first = NULL;
 	uint64_t hash = HASH_INIT;
+	bool only_faults = true;
 
 	for (size_t i = 0; i < 1u << vary->n_axes; i++) {
 		const struct grid_point p = {
 			{i & 1 ? vary->axes[0].n - 1 : 0, i & 2 ? vary->axes[1].n - 1 : 0}};
 		_cleanup_(cleanup_experiment) struct experiment *e = NULL;
+		_cleanup_free_ char *plain = NULL;
 		int r = load(vary, p, 0, &e, err);
 
 		if (r)
 			return r;
+		r = variant__generate(e->resolved, &(struct variant){0}, &plain, err);
+		if (r)
+			return r;
+		first = first ?: xstrdup(plain);
+		only_faults &= !strcmp(first, plain);
 		hash = hash__update(hash, e->resolved, strlen(e->resolved));
 	}
 	for (const struct axis *a = vary->axes; a < vary->axes + vary->n_axes; a++)
 		for (size_t i = 0; i < a->n; i++)
 			hash = hash__update(hash, a->v[i].text, strlen(a->v[i].text));
 	*ret_hash = hash;
+	*ret_only_faults = only_faults;
 	return 0;
 }
 
 int vary_options__check(const struct vary_options *vary, struct error *err)
 {
+	bool only_faults;
 	uint64_t hash;
 
-	return check_corners(vary, &hash, err);
+	return check_corners(vary, &hash, &only_faults, err);
 }
 
 static void resume(struct variation *v, const json_t *earlier)
@@ -128,7 +141,7 @@ static int open_variation(struct variation *v, struct error *err)
 {
 	json_auto_t *earlier = NULL;
 	uint64_t hash;
-	int r = check_corners(v->vary, &hash, err);
+	int r = check_corners(v->vary, &hash, &v->only_faults, err);
 
 	if (r)
 		return r;
@@ -169,6 +182,8 @@ static int finish_trial(struct variation *v, const struct pool_result *res, stru
 	if (res->status == POOL_REFUSED)
 		return err__set(err, -EINVAL, "with %s: %s", values, res->message);
 	trial_result__from_summary(res->summary, res->status, &result);
+	if (v->only_faults)
+		trial_result__require_baseline(&result, res->summary);
 	line = vary_summary__trial(&v->summary, res->id, trial->point, &result, res->summary);
 	if (!v->o->cluster.image && getloadavg(&load_average, 1) == 1)
 		json_object_set_new(line, "load_per_cpu", json_real(load_average / get_nprocs()));
