@@ -3,7 +3,7 @@
 #
 # faults.sh: part of tests/bench/run. Measures the side effects of `chaos inject`: on a fast stream, on the time that a script
 # waits for it, and on the rest of the host.
-# shellcheck disable=SC2154 # run, work and has_nft are set by that script
+# shellcheck disable=SC2154 # root, run, tools, work and has_nft are set by that script
 
 # inject_on WIRE FAULT...: start a fault that lasts until this part ends.
 inject_on()
@@ -29,6 +29,16 @@ stream()
 	talkers "$1" "$name"
 }
 
+# fast_targets GROUP TEXT: TEXT is that of the first row.
+fast_targets()
+{
+	target "$2" "$1" 'loss 0.0001%' 'no fault' '>= 0.8' ratio
+	target 'The same, with corruption' "$1" 'corrupt 0.0001%' 'no fault' '>= 0.8' ratio
+	# The headers take 4.4 % of the rate.
+	target 'The same, limited to 5 Gbit/s' "$1" 'rate 5gbit' - '>= 4.7' value
+	target 'The same, limited to 10 Gbit/s' "$1" 'rate 10gbit' - '>= 9.4' value
+}
+
 fast()
 {
 	printf '#group\tfast\tTCP throughput under a fault\tGbit/s\t-\tno fault\n'
@@ -39,11 +49,26 @@ fast()
 	stream 'rate 10gbit' rate 10gbit
 	"$tools/talk" -r "$ROUNDS" -t 300 "${talk_rows[@]}" >"$work/talk" || die "talk"
 	sed -n 's/^tcp\t/fast\t/p' "$work/talk"
-	target 'TCP throughput under a loss of 0.0001 %' fast 'loss 0.0001%' 'no fault' '>= 0.8' ratio
-	target 'The same, with corruption' fast 'corrupt 0.0001%' 'no fault' '>= 0.8' ratio
-	# The headers take 4.4 % of the rate.
-	target 'The same, limited to 5 Gbit/s' fast 'rate 5gbit' - '>= 4.7' value
-	target 'The same, limited to 10 Gbit/s' fast 'rate 10gbit' - '>= 9.4' value
+	fast_targets fast 'TCP throughput under a loss of 0.0001 %'
+}
+
+# The same in a VM whose kernel has the fq qdisc. Without KVM, its one CPU is emulated, and takes 2 ns for an instruction.
+fq()
+{
+	local kernel=6.12 status
+
+	printf '#group\tfq\tLinux %s with fq in qemu, TCP throughput under a fault\tGbit/s\t-\tno fault\n' "$kernel"
+	install -D -t "$work/tree/chaos/.output/bench" "$tools/talk" "$tools/blast"
+	VM_TREE=$work/tree VM_FILES=$(type -P getconf) "$root/tests/vm/run" -t 1200 "$kernel" \
+		bash -c 'ROUNDS=2 tests/bench/run fast >/dev/null && cat .output/bench/samples.tsv' >"$work/fq" 2>"$work/fq.log"
+	status=$?
+	if [ $status -eq 3 ]; then
+		note "Not measured: throughput with fq. No VM can be started here: $(tail -n 1 "$work/fq.log")"
+	elif [ $status -ne 0 ] || ! grep -q '^fast' "$work/fq"; then
+		die "fq: $(tail -n 3 "$work/fq" "$work/fq.log")"
+	fi
+	sed -n 's/^fast\t/fq\t/p' "$work/fq"
+	fast_targets fq 'With fq in a VM, under a loss of 0.0001 %'
 }
 
 detach()
