@@ -86,7 +86,9 @@ static const struct argp_option options[] = {
 	{"secrets", KEY_SECRETS, "FD", OPTION_HIDDEN, "values of secretKeyRef, in JSON"},
 	{"with-parent", KEY_WITH_PARENT, "PID", OPTION_HIDDEN,
 	 "exit when this parent process exits"},
-	/* An option that `chaos explore` uses for its trials. */
+	/* Options that `chaos explore` uses for its trials. */
+	{"until-steady", CLI_INTO(struct run_args, opts.until_steady), NULL, OPTION_HIDDEN,
+	 "end the run once the system is steady after its last fault"},
 	{"keep-lab", CLI_INTO(struct run_args, keep_lab), NULL, OPTION_HIDDEN,
 	 "keep the lab for further runs, which arrive on standard input"},
 	{0},

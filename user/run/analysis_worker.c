@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "run/analysis_worker.h"
 #include "judge/judge.h"
+#include "judge/steady.h"
 #include "judge/verdict/expect.h"
 #include "judge/verdict/verdict.h"
 #include "lib/cleanup.h"
@@ -29,13 +30,14 @@ struct guard_results {
 	_Atomic int
 		fired; /* index of the first guard whose condition is true, or one of the above */
 	_Atomic bool source_lost;   /* @fired is instead a guard that has no data any more */
+	_Atomic bool steady;	    /* judge__is_steady(), if that was asked for */
 	_Atomic int64_t elapsed_ns; /* CPU time of the last evaluation */
 };
 
 struct analysis_worker {
 	const struct experiment *e;
 	const char *dir;
-	bool no_report;
+	bool no_report, tests_steady;
 	int (*merge)(const char *dir, struct error *err); /* or NULL */
 	struct job *job;				  /* NULL while there is no process */
 	struct guard_results *results;
@@ -92,6 +94,9 @@ static int first_that_fires(const struct analysis_worker *a, const json_t *hits)
 		log_warn("guards not evaluated: %s", err.msg);
 		return UNREADABLE;
 	}
+	a->results->steady = a->tests_steady && judge__is_steady(h);
+	if (!e->n_guards)
+		return NONE_FIRED;
 	summary = judge__summary(h);
 	add_counts(summary, hits);
 	for (i = 0; i < e->n_guards; i++)
@@ -192,6 +197,16 @@ void analysis_worker__set_merge(struct analysis_worker *a,
 				int (*merge)(const char *dir, struct error *err))
 {
 	a->merge = merge;
+}
+
+void analysis_worker__test_steady(struct analysis_worker *a)
+{
+	a->tests_steady = true;
+}
+
+bool analysis_worker__is_steady(const struct analysis_worker *a)
+{
+	return a->results->steady;
 }
 
 int analysis_worker__start(struct analysis_worker *a)

@@ -27,6 +27,11 @@ void analysis_worker__free(struct analysis_worker *a);
 void analysis_worker__set_merge(struct analysis_worker *a,
 				int (*merge)(const char *dir, struct error *err));
 
+/* Before the start: makes each evaluation call judge__is_steady() too. */
+void analysis_worker__test_steady(struct analysis_worker *a);
+/* Its result in the last complete evaluation. */
+bool analysis_worker__is_steady(const struct analysis_worker *a);
+
 /* Starts the process. The record must exist. */
 int analysis_worker__start(struct analysis_worker *a);
 /* Kills the process if it is running. */

@@ -20,6 +20,7 @@ struct guards {
 	struct analysis_worker *worker;
 	json_t *counts; /* of guards__set_counts(), or NULL */
 	const char *fired;
+	bool until_steady;
 	bool pending; /* an evaluation was requested, and its result not collected yet */
 	int64_t next_ns;
 	int64_t tick_ns;      /* the time of the previous tick */
@@ -45,6 +46,12 @@ void guards__free(struct guards *g)
 	free(g);
 }
 
+void guards__end_when_steady(struct guards *g)
+{
+	g->until_steady = true;
+	analysis_worker__test_steady(g->worker);
+}
+
 void guards__set_counts(struct guards *g, json_t *counts)
 {
 	json_decref(g->counts);
@@ -68,6 +75,10 @@ static bool abort_unguarded(struct guards *g, const char *reason, int64_t now)
 		.kind = IMPAIRMENT_GUARD_LOST, .from_ns = g->checked_ns, .to_ns = now};
 
 	analysis_worker__stop(g->worker);
+	/* Without guards, the run merely loses the chance to end early. */
+	g->until_steady = false;
+	if (!g->e->n_guards)
+		return false;
 	journal__end(g->journal, RUN_ABORTED, "the guards can no longer be evaluated: %s", reason);
 	journal__impair(g->journal, &event, "%s", journal__reason(g->journal));
 	return true;
@@ -115,7 +126,7 @@ bool guards__tick(struct guards *g, const struct injector *injector, int64_t now
 	int64_t cost_ns;
 	int fired, r;
 
-	if (!g->e->n_guards)
+	if (!g->e->n_guards && !g->until_steady)
 		return false;
 	g->tick_ns = now;
 	r = analysis_worker__poll(g->worker, &fired, &cost_ns);
@@ -133,6 +144,12 @@ bool guards__tick(struct guards *g, const struct injector *injector, int64_t now
 		if (fired >= 0) {
 			g->fired = g->e->guards[fired].text;
 			fire(g->journal, g->fired, now);
+			return true;
+		}
+		if (analysis_worker__is_steady(g->worker)) {
+			journal__end(g->journal, RUN_COMPLETE, "%s", "");
+			journal__log(g->journal, now,
+				     "the system is steady again: the run ends here");
 			return true;
 		}
 		g->checked_ns = g->requested_ns;

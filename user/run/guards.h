@@ -21,6 +21,12 @@ struct guards *guards__new(const struct experiment *e, struct journal *journal,
 void guards__free(struct guards *g);
 
 /*
+ * Makes guards__tick() also end the run, as complete, once judge__is_steady() holds. Call it before
+ * the worker starts.
+ */
+void guards__end_when_steady(struct guards *g);
+
+/*
  * Collects the last evaluation and requests the next one if it is due. Ends the run as aborted and
  * returns true if a guard has fired, or if the guards can no longer be evaluated.
  */

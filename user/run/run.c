@@ -114,6 +114,8 @@ static int create_directory(struct run *run, struct error *err)
 	journal__set_dir(run->journal, run->dir);
 	run->analysis = analysis_worker__new(run->e, run->dir, run->opts->no_report);
 	run->guards = guards__new(run->e, run->journal, run->analysis);
+	if (run->opts->until_steady)
+		guards__end_when_steady(run->guards);
 	r = run_dir__populate(run->dir, run->e, &run->log_fd, err);
 	if (r)
 		return r;

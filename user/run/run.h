@@ -115,6 +115,7 @@ struct run_options {
 	 * and must outlive the lab, which the caller destroys.
 	 */
 	struct lab **shared_lab;
+	bool until_steady; /* end as soon as judge__is_steady() holds; needs a report */
 	enum dp_attach_mode mode;
 	enum dp_queue_mode queue;
 	enum dp_rcu_mode rcu;

@@ -99,7 +99,7 @@ static pid_t run(const struct local_pool *h, const char *dir, const char *file, 
 	_cleanup_free_ char *live = h->pool.watch.event ? xasprintf("--live=%s.live", dir) : NULL;
 	const char *const args[] = {"run",  "--json", "--out", dir, "--with-parent",
 				    parent, file,     live,    NULL};
-	char *argv[PREFIX_ARGS_MAX + ARRAY_SIZE(args) + 1] = {(char *)"chaos"};
+	char *argv[PREFIX_ARGS_MAX + ARRAY_SIZE(args) + 2] = {(char *)"chaos"};
 	size_t n = 1;
 	pid_t pid;
 
@@ -108,6 +108,8 @@ static pid_t run(const struct local_pool *h, const char *dir, const char *file, 
 		argv[n++] = (char *)h->chaos[i];
 	for (size_t i = 0; args[i]; i++)
 		argv[n++] = (char *)args[i];
+	if (h->pool.until_steady)
+		argv[n++] = (char *)"--until-steady";
 	argv[n] = sock < 0 ? NULL : (char *)"--keep-lab";
 	/* Ctrl-C in the terminal must reach only the parent, which then stops the runs in order. */
 	pid = process__fork(&(struct fork_options){

@@ -52,6 +52,7 @@ int trials__open(struct trials *t, const struct experiment *e, const struct expl
 	r = explore__pool(o, o->jobs, &t->pool, err);
 	if (r)
 		return r;
+	t->pool->until_steady = true;
 	r = variant__generate(e->resolved, &plain, &yaml, err);
 	if (r)
 		return r;

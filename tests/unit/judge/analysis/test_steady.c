@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* test_steady.c: a trial ends early only if the system has been steady since its faults ended. */
+#include "events.h"
+#include "judge/steady.h"
+
+/* The fault lasts from 10 to 20 s, and n1 is the leader. Times are in ms; 0 means never. */
+struct steady_case {
+	const char *name;
+	bool steady;
+	int64_t end, failure, two_leaders_until, epoch_change, probe_error;
+	struct ev_run run;
+};
+
+static bool is_steady(const struct steady_case *c)
+{
+	_cleanup_(cleanup_history) struct history *h = NULL;
+	struct ev_record e;
+
+	ev__run(&e, c->run);
+	for (int64_t t = 0; t < c->end; t += 20) {
+		const int64_t epoch = c->epoch_change && t >= c->epoch_change ? 2 : 1;
+
+		if (t == 10000)
+			ev__armed(&e, "cut", t);
+		if (t == 20000)
+			ev__cleared(&e, "cut", t, 5);
+		if (!c->run.resources) {
+			ev__role(&e, "n1", t, 1, epoch);
+			ev__role(&e, "n2", t,
+				 t && t == c->probe_error ? -1
+							  : t > 10000 && t < c->two_leaders_until,
+				 epoch);
+		}
+		ev__add(&e, "n1", t / 20, t, t + 1, t && t == c->failure ? "fail" : "ok");
+	}
+	h = ev__history(&e);
+	return judge__is_steady(h);
+}
+
+static void test_steady(void **state)
+{
+	static const struct steady_case cases[] = {
+		{"5 s after the heal", true, 25100},
+		{"before the fault", false, 9000},
+		{"during the fault", false, 19000},
+		{"4 s after the heal", false, 24000},
+		{"a second fault has not started", false, 26000,
+		 .run.faults = CUT "," CUT_OF("later", "")},
+		{"a request has just failed", false, 26000, .failure = 22000},
+		{"5 s after a failure", true, 27100, .failure = 22000},
+		{"two leaders", false, 28000, .two_leaders_until = 28000},
+		{"4 s after two leaders", false, 28000, .two_leaders_until = 24000},
+		{"5 s after two leaders", true, 29100, .two_leaders_until = 24000},
+		{"an election", false, 26000, .epoch_change = 23000},
+		{"a server did not answer", false, 26000, .probe_error = 23000},
+		{"no roles", false, 26000, .run.resources = ""},
+		{"an error rate that more requests would lower", false, 26000, .failure = 15000,
+		 .run.expect = "\"requests.error_rate < 0.07%\""},
+		{"the same with more requests", true, 29900, .failure = 15000,
+		 .run.expect = "\"requests.error_rate < 0.07%\""},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++)
+		if (is_steady(&cases[i]) != cases[i].steady)
+			fail_msg("%s", cases[i].name);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {cmocka_unit_test(test_steady)};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

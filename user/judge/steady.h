@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* steady.h: decides whether the rest of a run could still change its verdict. */
+#ifndef CHAOS_JUDGE_STEADY_H
+#define CHAOS_JUDGE_STEADY_H
+
+#include <stdbool.h>
+
+struct history;
+
+/*
+ * @h is the record so far. Returns true if all faults have ended, and the system has since been in a
+ * steady state for 5 s, or for the longest timeout of a client:
+ *
+ * - every server has answered every role probe, always with the same role, epoch and leader;
+ * - each resource has one leader, with as many replicas in sync as before the faults;
+ * - the clients have recovered, and none of their requests has failed.
+ *
+ * Without a leader and clients, nothing shows that the servers agree again, so that is false. So it is
+ * while an expectation on availability fails or has no value, because a longer run could meet it.
+ */
+bool judge__is_steady(const struct history *h);
+
+#endif
