@@ -89,14 +89,15 @@ static void warn_idle(const struct experiment *e, const struct inject_run *how)
 }
 
 static int execute(const struct experiment *e, struct run_options *opts,
-		   const struct inject_run *how)
+		   const struct inject_run *how, bool detached)
 {
 	struct idle_diagnosis idle = {.e = e};
 	struct run_result res = {0};
 	struct error err = {0};
 	int status;
 
-	if (!how->allow_idle) {
+	/* Nobody would read the diagnosis of a detached run, and `chaos stop` would wait for it. */
+	if (!how->allow_idle && !detached) {
 		opts->ended = cli__diagnose_idle;
 		opts->ended_arg = &idle;
 	}
@@ -168,7 +169,7 @@ int inject__run(const struct experiment *e, struct run_options *opts, const stru
 	progress__attach(progress, &opts->ui);
 	if (how->command)
 		opts->ui = (struct run_ui){.tick = on_command_tick, .arg = how->command};
-	status = execute(e, opts, how);
+	status = execute(e, opts, how, false);
 	progress__free(progress);
 	return status;
 }
@@ -244,7 +245,7 @@ int inject__detach(const struct experiment *e, struct run_options *opts,
 		opts->stop = cli__catch_signals(&opts->wake_fd);
 		cli_quiet = true;
 		opts->ui = (struct run_ui){.tick = on_tick, .arg = &fds[1]};
-		_exit(execute(e, opts, how));
+		_exit(execute(e, opts, how, true));
 	}
 	safe_close(fds[1]);
 	n = read(fds[0], id, sizeof(id));
