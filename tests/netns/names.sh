@@ -58,8 +58,9 @@ apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 spec:
   duration: 10m
-  endpoints: {web: "netns:$B", address: 192.0.2.2}
+  endpoints: {web: "netns:$B", address: 192.0.2.2, unnamed: 192.0.2.7}
   observe:
+    probes: [{name: lookup, command: getent hosts unnamed, ok: 192.0.2.7, every: 1s, timeout: 30s}]
     workloads:
       - {name: name, system: http, url: "http://web:8080/", rate: 3/s, timeout: 30s}
       - {name: ip, system: http, url: "http://\${web.ip}:8080/", rate: 3/s, timeout: 30s}
@@ -71,6 +72,7 @@ for workload in name ip cidr; do
 	check "clients on this machine reach an endpoint by $workload" wait_until 60 served host $workload ||
 		diag "$(cat "$tmp/fault")"
 done
+check "a command resolves a name that no URL has" wait_until 60 probed host
 heal
 sed -i 's|address: 192.0.2.2|address: 192.0.2.0/24|' "$tmp/host.yaml"
 like "a network is not an address" 'address.ip.*no single address' \

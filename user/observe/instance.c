@@ -7,6 +7,7 @@
 #include "lib/compare.h"
 #include "lib/os/resolver.h"
 #include "lib/text.h"
+#include "spec/experiment/commands.h"
 
 #include <arpa/inet.h>
 #include <fcntl.h>
@@ -21,7 +22,9 @@ struct instances {
 	bool *multiple; /* for each endpoint: its instances have names of their own */
 	int own_fd;	/* the namespace of chaos */
 	struct netns_id own_netns;
-	char *hosts; /* the endpoints that the experiment refers to by name, as in /etc/hosts */
+	char *hosts;   /* the endpoints that the experiment refers to by name, as in /etc/hosts */
+	char *defined; /* the same; if there are commands, which may use any name, all endpoints */
+	unsigned int names_generation;
 };
 
 /*
@@ -554,7 +557,7 @@ const char *instance__address_of(const struct instance *from, const char *name, 
 	return NULL;
 }
 
-static char *hosts_of(const struct instances *set)
+static char *hosts_of(const struct instances *set, bool all)
 {
 	const struct experiment *e = set->e;
 	struct text t = {0};
@@ -564,7 +567,8 @@ static char *hosts_of(const struct instances *set)
 		const struct instance *p;
 		size_t n;
 
-		if (!e->endpoints[i].n_selectors || !endpoint__is_named_in(name, e->resolved))
+		if (!e->endpoints[i].n_selectors ||
+		    !(all || endpoint__is_named_in(name, e->resolved)))
 			continue;
 		p = only_address(set, name, &n);
 		if (p && !p->lab)
@@ -588,22 +592,39 @@ static pid_t container_process(const struct snapshot *s, const struct instance *
 	return 0;
 }
 
+/* Replaces *@hosts. An endpoint that is away keeps its address, so only a new one returns true. */
+static bool replace_hosts(char **hosts, char *now)
+{
+	_cleanup_free_ char *before = *hosts;
+
+	*hosts = now;
+	for (const char *line = now, *end; before && (end = strchr(line, '\n')); line = end + 1)
+		if (!memmem(before, strlen(before), line, (size_t)(end + 1 - line)))
+			return true;
+	return false;
+}
+
+unsigned int instances__names_generation(const struct instances *set)
+{
+	return set->names_generation;
+}
+
 /*
  * In a container, names resolve as they do for its own processes. Elsewhere, the names of endpoints
  * resolve too. A lab defines its names itself, and in a cluster the parser has qualified them.
  */
 static void update_names(struct instances *set)
 {
-	_cleanup_free_ char *before = TAKE_PTR(set->hosts);
 	bool moved;
 
 	if (selection__lists_pods(set->selection))
 		return;
-	set->hosts = hosts_of(set);
-	/* An endpoint that is away keeps its address, so clients are restarted only for a new one. */
-	moved = before && strcmp(before, set->hosts) != 0 && !strstr(before, set->hosts);
-	if (*set->hosts)
-		resolver__add_hosts(set->own_fd, set->hosts);
+	/* Clients are restarted only for the names that they are known to use. */
+	moved = replace_hosts(&set->hosts, hosts_of(set, false));
+	set->names_generation +=
+		replace_hosts(&set->defined, hosts_of(set, experiment__runs_commands(set->e)));
+	if (*set->defined)
+		resolver__add_hosts(set->own_fd, set->defined);
 	for (size_t i = 0; i < set->n; i++) {
 		struct instance *p = set->v[i];
 		pid_t pid;
@@ -614,8 +635,8 @@ static void update_names(struct instances *set)
 		pid = container_process(&set->selection->snapshot, p);
 		if (pid)
 			resolver__copy(p->netns_fd, pid);
-		else if (*set->hosts)
-			resolver__add_hosts(p->netns_fd, set->hosts);
+		else if (*set->defined)
+			resolver__add_hosts(p->netns_fd, set->defined);
 	}
 }
 
@@ -706,6 +727,7 @@ void instances__free(struct instances *set)
 	resolver__forget(set->own_fd);
 	safe_close(set->own_fd);
 	free(set->hosts);
+	free(set->defined);
 	free(set->multiple);
 	free(set);
 }

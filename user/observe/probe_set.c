@@ -220,17 +220,21 @@ static bool is_due(const struct probe_set *ps, const struct instance_probe *pr)
 static int update_probe(struct probe_set *ps, struct instance_probe *pr, struct error *err)
 {
 	const struct instance *p = pr->instance;
+	const bool is_command =
+		probe_spec__is_health(pr->spec) && pr->spec->health.exchange.via == VIA_COMMAND;
+	const unsigned int generation =
+		p->generation + (is_command ? instances__names_generation(ps->instances) : 0);
 	int r;
 
 	if (pr->probe &&
-	    (instance__worker_netns(p) < 0 || p->generation != pr->generation || !is_due(ps, pr))) {
+	    (instance__worker_netns(p) < 0 || generation != pr->generation || !is_due(ps, pr))) {
 		probe__signal_stop(pr->probe);
 		join_stopping(pr); /* does not block: that probe was stopped long ago */
 		pr->stopping = pr->probe;
 		pr->probe = NULL;
 	}
 	if (pr->probe || instance__worker_netns(p) < 0 || !is_due(ps, pr) ||
-	    (pr->failed && p->generation == pr->generation))
+	    (pr->failed && generation == pr->generation))
 		return 0;
 	/* Health probes start at run time 0. Only role probes start earlier. */
 	if (probe_spec__is_health(pr->spec) && (!journal__is_recording(ps->cfg->journal) ||
@@ -238,7 +242,7 @@ static int update_probe(struct probe_set *ps, struct instance_probe *pr, struct 
 		return 0;
 	join_stopping(pr);
 	r = start_probe(ps, pr, err);
-	pr->generation = p->generation;
+	pr->generation = generation;
 	pr->failed = r < 0;
 	return r;
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "run/privileges.h"
 #include "lib/os/privilege.h"
+#include "spec/experiment/commands.h"
 
 #include <string.h>
 #include <unistd.h>
@@ -80,28 +81,6 @@ static bool reads_vrrp(const struct experiment *e)
 }
 
 /*
- * Returns true if the run executes the user's programs. They may start at any time, even after the
- * last fault.
- */
-static bool runs_commands(const struct experiment *e)
-{
-	for (size_t i = 0; i < e->n_systems; i++)
-		if (e->systems[i].command ||
-		    (e->systems[i].workload && custom__runs_commands(e->systems[i].workload)))
-			return true;
-	for (size_t i = 0; i < e->n_probes; i++)
-		if (e->probes[i].health.exchange.via == VIA_COMMAND)
-			return true;
-	for (size_t i = 0; i < e->n_workloads; i++)
-		if (e->workloads[i].command.line)
-			return true;
-	for (size_t i = 0; i < e->n_faults; i++)
-		if (e->faults[i].command.line)
-			return true;
-	return false;
-}
-
-/*
  * The run must still be able to attach programs to new devices, create links and veth pairs, enter
  * their namespaces, and tear everything down.
  */
@@ -134,7 +113,7 @@ int run__drop_privileges(const struct experiment *e, bool has_dir, bool permanen
 		keep |= CAP_BIT(CAP_DAC_OVERRIDE) | CAP_BIT(CAP_SETUID) | CAP_BIT(CAP_SETGID) |
 			CAP_BIT(CAP_KILL);
 	/* If chaos runs as root, commands keep all privileges of root (lib/os/privilege.h). */
-	if (permanently && runs_commands(e))
+	if (permanently && experiment__runs_commands(e))
 		r = privilege__drop_for_exec(keep);
 	else
 		r = permanently ? privilege__drop(keep) : privilege__lower(keep);
