@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* finding.c: formats one row of the table, and gives it access to the summary. */
 #include "judge/findings/finding.h"
+#include "judge/analysis/analysis.h"
 #include "judge/verdict/defaults.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
@@ -212,4 +213,13 @@ void finding__run(struct finding f, const struct finding_type *type, json_t *det
 	}
 	json_decref(f.metrics);
 	cleanup_text(&f.text);
+}
+
+int finding__grpc_status(const struct history_op *o)
+{
+	static const char prefix[] = "gRPC status ";
+
+	if (o->status < 300 || !o->error || strncmp(o->error, prefix, strlen(prefix)) != 0)
+		return 0;
+	return (int)strcspn(o->error, ":");
 }

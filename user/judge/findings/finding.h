@@ -99,4 +99,11 @@ int64_t finding__ns(struct finding *f, const char *path); /* of seconds; "never"
 /* Formats seconds, with "at least" or "at most" if the value is a bound. */
 struct formatted finding__seconds(struct finding *f, const char *path);
 
+/*
+ * The record has a gRPC status as its HTTP equivalent. If @o failed with one, returns the length of
+ * "gRPC status NAME", with which its error begins; otherwise 0.
+ */
+struct history_op;
+int finding__grpc_status(const struct history_op *o);
+
 #endif

@@ -440,6 +440,36 @@ static void add_errors(const struct finding *f, enum cause cause, const char *wh
 		add_cause(c, n, "with %s", what);
 }
 
+/* Adds the failures that have a status of failure. A gRPC status is given by its own name. */
+static void add_statuses(const struct finding *f, struct failure_causes *c)
+{
+	json_auto_t *grpc = json_object();
+	int64_t http[HTTP_STATUSES];
+	const char *name;
+	json_t *n;
+
+	memcpy(http, f->a->requests.failed_by, sizeof(http));
+	for (size_t i = 0; i < f->h->n_ops; i++) {
+		const struct history_op o = history__op(f->h, i);
+		char status[64];
+
+		if (!finding__grpc_status(&o) || !request__has_failed(f->a->outcomes.result[i]))
+			continue;
+		http[o.status]--;
+		/* DEADLINE_EXCEEDED is among those that timed out. */
+		if (o.cause == CAUSE_TIMEOUT)
+			continue;
+		snprintf(status, sizeof(status), "%.*s", finding__grpc_status(&o), o.error);
+		json_object_set_new_nocheck(grpc, status,
+					    json_integer(json__integer(grpc, status, 0) + 1));
+	}
+	/* With a status of success, it was the rest of the response that failed. */
+	for (int status = 300; status < HTTP_STATUSES; status++)
+		add_cause(c, http[status], "with status %d", status);
+	json_object_foreach(grpc, name, n)
+		add_cause(c, json_integer_value(n), "with %s", name);
+}
+
 static void describe_causes(struct finding *f)
 {
 	static const char *const errors[CAUSE_COUNT] = {
@@ -454,9 +484,7 @@ static void describe_causes(struct finding *f)
 	struct failure_causes c = {0};
 	int64_t rest = r->all.failed;
 
-	/* With a status of success, it was the rest of the response that failed. */
-	for (int status = 300; status < HTTP_STATUSES; status++)
-		add_cause(&c, r->failed_by[status], "with status %d", status);
+	add_statuses(f, &c);
 	add_cause(&c, r->wrong_body, "with a wrong body");
 	add_cause(&c, finding__count(f, "requests.timed_out"), "timed out");
 	add_cause(&c, not_sent, "%s not sent", not_sent == 1 ? "was" : "were");

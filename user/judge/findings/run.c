@@ -38,7 +38,9 @@ static json_t *count_failures(const struct history *h, size_t workload)
 			continue;
 		if (request__is_served(&o))
 			return NULL;
-		if (o.status >= 300)
+		if (finding__grpc_status(&o))
+			snprintf(what, sizeof(what), "%.*s", finding__grpc_status(&o), o.error);
+		else if (o.status >= 300)
 			snprintf(what, sizeof(what), "status %d", o.status);
 		else
 			snprintf(what, sizeof(what), "%s", o.error ?: "unknown");

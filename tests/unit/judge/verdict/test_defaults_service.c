@@ -388,6 +388,34 @@ static void a_paused_leader_does_not_count(void **state)
 	assert_word_at(s, "verdict", "fail");
 }
 
+static void grpc_statuses_have_their_names(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){.faults = "", .resources = "", .workloads = WEB});
+	for (long long ns = 0; ns < 3000000000; ns += 1000000000)
+		ev__line(
+			&e,
+			"{\"t_ns\":%lld,\"type\":\"op\",\"workload\":\"web\",\"client\":0,"
+			"\"node\":\"n1\",\"op\":\"request\",\"value\":null,\"intended_ns\":%lld,"
+			"\"invoke_ns\":%lld,\"return_ns\":%lld,\"outcome\":\"fail\",\"status\":501,"
+			"\"cause\":\"error_response\",\"error\":\"gRPC status UNIMPLEMENTED: %lld\"}",
+			ns + 1000, ns, ns, ns + 1000, ns);
+	request(&e, "n1", 4000, 501);
+	ev__line(&e, "{\"t_ns\":5000001000,\"type\":\"op\",\"workload\":\"web\",\"client\":0,"
+		     "\"node\":\"n1\",\"op\":\"request\",\"value\":null,\"intended_ns\":5000000000,"
+		     "\"invoke_ns\":5000000000,\"return_ns\":5000001000,\"outcome\":\"fail\","
+		     "\"status\":200,\"cause\":\"wrong_response\"}");
+	ev__phase(&e, 31000, "final");
+	s = ev__complete(&e, 32000);
+	assert_number(s, "requests.failed_by_status.501", 4);
+	assert_true(ev__says(s, "the most common error was: gRPC status UNIMPLEMENTED."));
+	assert_true(ev__says(
+		s, ": 3 with gRPC status UNIMPLEMENTED, 1 with status 501, 1 with a wrong body."));
+}
+
 static void half_of_all_responses_are_errors(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
@@ -542,6 +570,7 @@ int main(void)
 		cmocka_unit_test(a_server_that_keeps_crashing),
 		cmocka_unit_test(nobody_leads_without_a_fault),
 		cmocka_unit_test(a_paused_leader_does_not_count),
+		cmocka_unit_test(grpc_statuses_have_their_names),
 		cmocka_unit_test(half_of_all_responses_are_errors),
 		cmocka_unit_test(requests_against_their_baseline),
 	};
