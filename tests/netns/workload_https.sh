@@ -109,6 +109,8 @@ auth='ca_file: ca.crt, token: {env: TOKEN}'
 	workload late http web "url: $url/, $auth, at: 2s, for: 3s"
 	workload unchecked described web 'check: none'
 	workload untrusted http web "url: $url/, ca_file: client.crt"
+	workload misnamed http web 'url: "https://${ip}:8443/", ca_file: ca.crt'
+	workload early grpc rpc 'url: "http://${ip}:50051", method: shop.Orders/Missing'
 	workload health grpc rpc 'url: "http://${ip}:50051"'
 	workload tls grpc rpc 'url: "https://127.0.0.1:50052", ca_file: ca.crt'
 	workload draining grpc rpc 'url: "http://${ip}:50051", message: {1: draining}'
@@ -136,10 +138,19 @@ for name in mtls h2 h2c insecure expected late unchecked health tls create absen
 	is "$name succeeds" ok "$(results $name)"
 done
 is "a server without HTTP/2 is an error" "the server does not support HTTP/2" "$(results no-h2)"
-is "another CA is not trusted" "the server's certificate is not trusted" "$(results untrusted)"
+is "another CA is not trusted" "the server's certificate is not trusted; check \`ca_file\` and the host name" "$(results untrusted)"
+# Only OpenSSL tells the two apart.
+if grep -qa 'Mbed TLS\|mbedTLS' "$CHAOS"; then
+	skip "the certificate is for another name" "this binary has Mbed TLS"
+else
+	is "the certificate is for another name" "the server's certificate is for another host name or address" "$(results misnamed)"
+fi
+is "a response that precedes the request's body is the outcome" "gRPC status UNIMPLEMENTED: Method not found!" "$(results early)"
+like "the finding names the gRPC status" 'early ever succeeded; the most common error was: gRPC status UNIMPLEMENTED\.' \
+	"$(jq -r '.finding_details[].text' run/summary.json)"
 is "the server needs the token" "status 401" "$(results no-token)"
 is "the body is checked" "the body does not match \`ok\`" "$(results wrong-body)"
-like "the finding counts wrong bodies" '[0-9]+ with a wrong body' "$(jq -r '.finding_details[].text' run/summary.json)"
+like "the finding counts wrong bodies" '[0-9]+ responses had a status of success and a body that does not match' "$(jq -r '.finding_details[].text' run/summary.json)"
 is "a service that is not serving fails its health check" "the health check does not report SERVING" "$(results draining)"
 is "the gRPC status is the outcome" "gRPC status NOT_FOUND: no such order" "$(results find)"
 is "the gRPC server gets the message and the metadata" "0a02633010ac021a0208012001200229000000000000f83f create" "$(sort -u calls.log)"

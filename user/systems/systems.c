@@ -84,7 +84,9 @@ static const char *errno_text(int r)
 	case -EPROTO:
 		return "malformed response";
 	case -EKEYREJECTED:
-		return "the server's certificate is not trusted";
+		return "the server's certificate is not trusted; check `ca_file` and the host name";
+	case -ENOTUNIQ:
+		return "the server's certificate is for another host name or address";
 	case -ENOTCONN:
 		return "the connection or its TLS handshake failed";
 	case -ENOKEY:

@@ -334,6 +334,9 @@ static void complete(struct transfer *t, CURLcode code)
 	/* The name of the server may resolve later. */
 	t->network_error =
 		code == CURLE_COULDNT_RESOLVE_HOST ? -EHOSTUNREACH : http__errno(t->easy, code);
+	/* Callers print strerror(), which says nothing of certificates for this one. */
+	if (t->network_error == -ENOTUNIQ)
+		t->network_error = -EKEYREJECTED;
 	if (s > 0)
 		t->retry_after_ns =
 			s < RETRY_AFTER_MAX_NS / NS_PER_S ? s * NS_PER_S : RETRY_AFTER_MAX_NS;

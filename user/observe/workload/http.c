@@ -16,6 +16,8 @@
 #include "systems/transport/grpc.h"
 
 #include <inttypes.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <string.h>
 #include <sys/epoll.h>
 #include <strings.h>
@@ -181,12 +183,32 @@ bool http__end(struct http_loop *lp, struct loop_client *lc)
 	return sent > 0;
 }
 
+/* A server may respond before it has read the request, and then refuse the rest (RFC 9113, 8.1). */
+static bool has_whole_response(const struct loop_client *lc)
+{
+	curl_off_t length = -1, received = 0;
+
+	curl_easy_getinfo(lc->easy, CURLINFO_CONTENT_LENGTH_DOWNLOAD_T, &length);
+	curl_easy_getinfo(lc->easy, CURLINFO_SIZE_DOWNLOAD_T, &received);
+	if (lc->status < 200)
+		return false;
+	/* The status of a call comes last, and one that succeeds has a message. */
+	if (lc->c->load->cfg.w.http.grpc)
+		return lc->grpc_status > GRPC_OK || (lc->grpc_status == GRPC_OK && received);
+	return lc->status == 204 || received == length;
+}
+
 static void classify(struct http_loop *lp, struct loop_client *lc, CURLcode code)
 {
 	struct response *a = &lc->op.response;
 	int r = http__errno(lc->easy, code);
 	bool sent = http__end(lp, lc) || lc->tries > 1;
 
+	/* libcurl wanted to resend the request, and on_open_socket() refused. */
+	if (lc->needs_connection && lc->tries)
+		r = -ECONNRESET;
+	if (r == -ECONNRESET && has_whole_response(lc))
+		r = 0;
 	if (code == CURLE_COULDNT_RESOLVE_HOST)
 		response__fail(a, OUTCOME_FAIL, CAUSE_CONNECTION,
 			       "the host name in the URL does not resolve");
@@ -194,6 +216,8 @@ static void classify(struct http_loop *lp, struct loop_client *lc, CURLcode code
 		response__errno(a, r, sent);
 	else
 		classify_response(lp, lc);
+	if (r && code == CURLE_HTTP2_STREAM)
+		snprintf(a->error, sizeof(a->error), "the HTTP/2 stream was reset");
 	/* A transfer that broke off after its status has no body that could be wrong. */
 	if (r && lc->status && a->cause == CAUSE_WRONG_RESPONSE)
 		a->cause = CAUSE_OTHER;
@@ -216,7 +240,39 @@ static curl_socket_t on_open_socket(void *arg, curlsocktype purpose, struct curl
 
 	(void)purpose;
 	lc->needs_connection = lc->reuses;
-	return lc->reuses ? CURL_SOCKET_BAD : socket(a->family, a->socktype, a->protocol);
+	if (lc->reuses)
+		return CURL_SOCKET_BAD;
+	lc->fd = socket(a->family, a->socktype, a->protocol);
+	return lc->fd;
+}
+
+static void set_cork(const struct loop_client *lc, int on)
+{
+	setsockopt(lc->fd, IPPROTO_TCP, TCP_CORK, &on, sizeof(on));
+}
+
+/*
+ * libcurl 7.88 reads between sending the headers and the body. If it then finds a response and the
+ * RST_STREAM that refuses the body, it discards the response. So the two are sent together, as
+ * later versions do.
+ */
+static void cork(struct loop_client *lc)
+{
+	set_cork(lc, 1);
+	lc->next_corked = lc->loop->corked;
+	lc->loop->corked = lc;
+}
+
+static void send_corked(struct http_loop *lp)
+{
+	struct loop_client *lc;
+	int running;
+
+	while ((lc = lp->corked)) {
+		lp->corked = lc->next_corked;
+		curl_multi_socket_action(lp->multi, lc->fd, CURL_CSELECT_OUT, &running);
+		set_cork(lc, 0);
+	}
 }
 
 static void act(struct http_loop *lp, curl_socket_t fd, int what)
@@ -226,6 +282,7 @@ static void act(struct http_loop *lp, curl_socket_t fd, int what)
 	CURLMsg *m;
 
 	curl_multi_socket_action(lp->multi, fd, what, &running);
+	send_corked(lp);
 	while ((m = curl_multi_info_read(lp->multi, &left))) {
 		CURLcode code = m->data.result;
 
@@ -255,7 +312,11 @@ static int on_request(void *arg, char *ip, char *local_ip, int port, int local_p
 	struct loop_client *lc = arg;
 
 	(void)ip, (void)local_ip, (void)port, (void)local_port;
-	return lc->tries++ ? CURL_PREREQFUNC_ABORT : CURL_PREREQFUNC_OK;
+	if (lc->tries++)
+		return CURL_PREREQFUNC_ABORT;
+	if (lc->loop->repeats_preface && lc->body.n)
+		cork(lc);
+	return CURL_PREREQFUNC_OK;
 }
 
 /* --- an attempt ------------------------------------------------------------------------------- */
@@ -324,6 +385,7 @@ void http__add(struct http_loop *lp, struct loop_client *lc)
 	const struct http_workload *h = &cfg->w.http;
 	CURL *e = curl_easy_init();
 
+	lc->loop = lp;
 	lc->easy = e;
 	lc->share = curl_share_init();
 	curl_share_setopt(lc->share, CURLSHOPT_SHARE, CURL_LOCK_DATA_CONNECT);

@@ -15,6 +15,7 @@
 struct pattern;
 
 struct loop_client {
+	struct http_loop *loop;
 	struct load_client *c;
 	struct operation op;
 	int64_t due_ns;
@@ -33,6 +34,8 @@ struct loop_client {
 	/* The attempt may only reuse the connection, and has asked for another; see http_loop. */
 	bool reuses, needs_connection;
 	unsigned int tries; /* how often libcurl tried to send the request */
+	int fd;		    /* its latest socket, if http_loop.repeats_preface */
+	struct loop_client *next_corked;
 };
 
 struct http_loop {
@@ -51,7 +54,8 @@ struct http_loop {
 	 * on an existing connection, and starts again with it if libcurl asks for a socket.
 	 */
 	bool repeats_preface;
-	struct pattern *ok; /* for the body, unless it depends on the request; or NULL */
+	struct loop_client *corked; /* a list of those whose request is held back by TCP_CORK */
+	struct pattern *ok;	    /* for the body, unless it depends on the request; or NULL */
 };
 
 /* Run the clients of @p until it is told to stop and no attempt is in flight. */

@@ -21,7 +21,8 @@ struct conn {
 /*
  * Close @c, and connect it again. @tls may be NULL, and must outlive the connection. Beyond the
  * errors of sock__connect(), this returns -EKEYREJECTED if the server's certificate is not trusted,
- * -ENOKEY if the client's is unusable, and -ENOTCONN if the handshake fails otherwise.
+ * -ENOTUNIQ if it is known to be for another host, -ENOKEY if the client's is unusable, and
+ * -ENOTCONN if the handshake fails otherwise.
  */
 int conn__open(struct conn *c, const char *ip, uint16_t port, const struct tls_options *tls,
 	       int64_t deadline_ns);

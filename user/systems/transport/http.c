@@ -9,6 +9,9 @@
 #include <fcntl.h>
 #include <string.h>
 
+/* X509_V_ERR_UNSPECIFIED: libcurl's initial result, which any error in the chain replaces. */
+#define OPENSSL_NO_CHAIN_ERROR 1
+
 static size_t on_body(const char *data, size_t one, size_t n, void *arg)
 {
 	struct http *h = arg;
@@ -114,7 +117,7 @@ static void authorize(struct http *h)
 
 int http__errno(CURL *easy, CURLcode code)
 {
-	long os = 0, request_size = 0;
+	long os = 0, request_size = 0, verified = 0;
 
 	switch (code) {
 	case CURLE_OK:
@@ -142,6 +145,9 @@ int http__errno(CURL *easy, CURLcode code)
 	case CURLE_COULDNT_RESOLVE_HOST:
 		return -EINVAL;
 	case CURLE_PEER_FAILED_VERIFICATION:
+		/* Only with OpenSSL can a wrong name be told from a chain that is not trusted. */
+		curl_easy_getinfo(easy, CURLINFO_SSL_VERIFYRESULT, &verified);
+		return verified == OPENSSL_NO_CHAIN_ERROR ? -ENOTUNIQ : -EKEYREJECTED;
 	case CURLE_SSL_CACERT_BADFILE:
 		return -EKEYREJECTED;
 	case CURLE_SSL_CERTPROBLEM:
@@ -162,8 +168,21 @@ int http__request(struct http *h, const char *url, const char *json, int64_t dea
 	return http__send(h, &rq, deadline_ns);
 }
 
+/*
+ * With a CA directory, libcurl does not cache the CA bundle, and parses it for each connection.
+ * Distributions that have both generate them from the same certificates.
+ */
+static void use_only_ca_bundle(CURL *easy)
+{
+	char *bundle = NULL;
+
+	if (!curl_easy_getinfo(easy, CURLINFO_CAINFO, &bundle) && bundle)
+		curl_easy_setopt(easy, CURLOPT_CAPATH, NULL);
+}
+
 void http__prepare(CURL *easy, const char *method)
 {
+	use_only_ca_bundle(easy);
 	curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "http,https");
 	curl_easy_setopt(easy, CURLOPT_PROXY, ""); /* ignore proxies in the environment */
 	curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
