@@ -4,6 +4,7 @@
 #include "cli/examples.h"
 
 #include "cli/init/services.h"
+#include "cli/loopback.h"
 #include "judge/verdict/expect.h"
 #include "lab/lab.h"
 #include "lib/str/secret.h"
@@ -390,6 +391,8 @@ int cli__precheck(const struct experiment *e, const char *members, json_t **ret_
 	_cleanup_(cleanup_plan) struct plan *plan = NULL;
 
 	if (expressions__check(e, false, err) < 0)
+		return EXIT_USAGE;
+	if (!members && cli__refuse_loopback(e, err))
 		return EXIT_USAGE;
 	warn_ineffective_guards(e);
 	if (read_secrets(e, err))

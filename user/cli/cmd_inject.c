@@ -5,7 +5,6 @@
  */
 #include "cli/check/check.h"
 #include "cli/cli.h"
-#include "cli/init/services.h"
 #include "cli/inject/command.h"
 #include "cli/inject/experiment.h"
 #include "cli/inject/run.h"
@@ -487,32 +486,12 @@ static bool fork_command(struct inject_args *a, int *ret_status)
 	return true;
 }
 
-/* Every namespace has the loopback addresses, so they identify no server. */
-static int refuse_loopback(const struct inject_line *l)
-{
-	for (size_t i = 0; i < l->to.n; i++) {
-		const char *text = l->to.v[i].text;
-		_cleanup_free_ char *host = NULL, *guess = NULL;
-
-		selector__split_port(text, &host);
-		guess = selector__is_local(host) ? app_services__guess(text) : NULL;
-		if (guess)
-			return cli__error(
-				EXIT_USAGE,
-				"--to: `%s` is a loopback address; select the server that listens there: `%s`",
-				text, guess);
-	}
-	return 0;
-}
-
 static int inject(struct inject_args *a)
 {
 	_cleanup_(cleanup_experiment) struct experiment *e = NULL;
 	json_auto_t *idle = NULL;
-	int status = refuse_loopback(&a->line);
+	int status;
 
-	if (status)
-		return status;
 	if (a->argv && !a->dry_run && !fork_command(a, &status))
 		return status;
 	status = prepare(a, &e, &idle) ?: add_backends(a, &e, &idle);
