@@ -4,7 +4,7 @@
 #
 # `chaos init` finds a service and the server that it calls, and its file is valid. tests/long/init_compose.sh runs one.
 . "$(dirname "$0")/../lib/tap.sh"
-for program in python3 redis-server curl; do
+for program in python3 redis-server curl openssl; do
 	command -v "$program" >/dev/null || skip_all "no $program"
 done
 # shellcheck source=tests/netns/tools/pair.sh
@@ -28,8 +28,8 @@ check "the unused server listens" wait_until 120 listens 7000
 # init NAME ARGUMENT...: runs `chaos init` in the namespace of the service, and checks its file, which is then in $out.
 init()
 {
-	out=$(nsenter --net="/run/netns/$A" "$CHAOS" init "${@:2}" 2>&1)
-	is "$1: a file" 0 $? || diag "$out"
+	out=$(nsenter --net="/run/netns/$A" "$CHAOS" init "${@:2}" 2>"$tmp/stderr")
+	is "$1: a file" 0 $? || diag "$(cat "$tmp/stderr")"
 	check "$1: it is valid" nsenter --net="/run/netns/$A" "$CHAOS" check - <<<"$out"
 }
 
@@ -58,6 +58,44 @@ bg+=($!)
 check "it forks a worker" wait_until 120 pgrep -P "$named" -x "echo$$"
 init "a PID" "pid:$named"
 like "includes its workers" "^    echo$$: tree:$named " "$out"
+
+# Its program has the name of the service above, which is not part of this application.
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=shop -keyout "$tmp/tls.pem" -out "$tmp/tls.pem" 2>/dev/null
+ip netns exec "$A" python3 - "$tmp/tls.pem" <<'END' 2>/dev/null &
+import http.server, ssl, sys
+class Handler(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        self.send_error(401)
+server, context = http.server.HTTPServer(('', 8443), Handler), ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+context.load_cert_chain(sys.argv[1])
+server.socket = context.wrap_socket(server.socket, server_side=True)
+server.serve_forever()
+END
+secure=$!
+bg+=("$secure")
+check "an HTTPS server listens" wait_until 120 listens 8443
+init "HTTPS" "pid:$secure"
+like "is found" "url: https://127.0.0.1:8443/ " "$out"
+init "a private CA" --url https://localhost:8443/
+like "needs no ca_file to run" "^        insecure: true " "$out"
+like "a rejected request shows where the token goes" "^        # token: \{env: TOKEN\}" "$out"
+like "other services do not change the name" "^    python3: tree:$secure " "$out"
+
+if /usr/bin/python3 -c 'import grpc' 2>/dev/null; then
+	ip netns exec "$A" /usr/bin/python3 -c 'import concurrent.futures, grpc
+server = grpc.server(concurrent.futures.ThreadPoolExecutor(1))
+server.add_insecure_port("0.0.0.0:50051")
+server.start()
+server.wait_for_termination()' &
+	rpc=$!
+	bg+=("$rpc")
+	check "a gRPC server listens" wait_until 120 listens 50051
+	init "gRPC" "pid:$rpc"
+	like "is found" "^        system: grpc$" "$out"
+	init "a gRPC URL" "pid:$rpc" --url grpc://localhost:50051
+	like "becomes that of a workload" "url: http://localhost:50051$" "$out"
+	like "the server needs no health check" "expect_status: \[UNIMPLEMENTED\]" "$out"
+fi
 
 init "a server alone" "netns:$B"
 like "gets the clients of chaos" "system: redis, check: set, target: $B, port: 6379" "$out"

@@ -4,6 +4,7 @@
 #include "cli/init/survey.h"
 
 #include "lib/text.h"
+#include "systems/transport/grpc.h"
 
 #include <ctype.h>
 #include <string.h>
@@ -25,7 +26,7 @@ struct init_args {
 
 static const struct argp_option options[] = {
 	{"url", CLI_INTO(struct init_args, url), "URL", 0,
-	 "the request that users send; choose one that uses the dependencies (default: /, /health or /healthz of the likeliest HTTP front end)"},
+	 "the request that users send, with http, https, grpc or grpcs; choose one that uses the dependencies (default: /, /health or /healthz of the likeliest HTTP front end)"},
 	{0},
 };
 
@@ -157,17 +158,48 @@ static int add_schedule(struct text *t, const struct survey *v, const struct app
 	return at;
 }
 
+/* The workload accepts the response that the survey got, so that the file runs as it stands. */
+static void add_status(struct text *t, const struct survey *v)
+{
+	const struct survey_response *r = &v->response;
+	const int status = v->grpc ? grpc__http_status(r->grpc_status) : r->status;
+	/* A gRPC server need not implement the health check. */
+	const bool rejected = (status >= 400 && status < 500) || (v->grpc && status == 501);
+
+	if (rejected && v->grpc)
+		text__add(t, "        expect_status: [%s]", grpc_status_names[r->grpc_status]);
+	else if (rejected)
+		text__add(t, "        expect_status: [%d]", status);
+	if (rejected)
+		text__add(t, "  # its response without a fault\n");
+	if (status == 401 || status == 403)
+		text__add(
+			t,
+			"        # A request that is rejected may not reach the dependencies. Replace `expect_status` with:\n"
+			"        # token: {env: TOKEN}  # a bearer token; `headers` takes other credentials\n");
+}
+
 static void add_http_workload(struct text *t, const struct survey *v)
 {
-	text__add(t, "      - name: users\n        system: http\n        url: ");
+	text__add(t, "      - name: users\n        system: %s\n        url: ",
+		  v->grpc ? "grpc" : "http");
 	add_scalar(t, v->url);
 	text__add(t, "%s\n", v->guessed ? "  # a guess; `chaos init --url URL` takes yours" : "");
+	if (v->grpc)
+		text__add(
+			t,
+			"        # This calls the standard health check. For a call that uses the dependencies, add:\n"
+			"        # method: shop.v1.Orders/Create\n"
+			"        # message: {1: text, 2: 42}  # protobuf fields by number\n");
+	if (v->response.untrusted)
+		text__add(
+			t,
+			"        insecure: true  # its certificate is not trusted; to verify it, replace this with:\n"
+			"        # ca_file: ca.pem\n");
 	if (v->from_inside && v->entry)
 		text__add(t, "        endpoints: [%s]  # this machine cannot reach it\n",
 			  v->entry->name);
-	if (v->status >= 400 && v->status < 500)
-		text__add(t, "        expect_status: [%d]  # its response without a fault\n",
-			  v->status);
+	add_status(t, v);
 	text__add(t, "        rate: %d/s\n        timeout: %ds\n", RATE_PER_S, TIMEOUT_S);
 }
 
@@ -208,7 +240,7 @@ static void add_clients(struct text *t, const struct survey *v, const struct app
 	if (!v->url && !(x->known && x->known->workload)) {
 		text__add(
 			t,
-			"  # Nothing here serves HTTP, so the faults hit only the traffic that exists anyway.\n"
+			"  # No HTTP or gRPC server has responded, so the faults hit only the traffic that exists anyway.\n"
 			"  # For a verdict on your application, add clients: `chaos help observe.workloads`.\n");
 		return;
 	}
@@ -251,13 +283,47 @@ static void print_experiment(const struct survey *v, const struct app_service *t
 
 /* ---- the command ---- */
 
+static void check_url(struct argp_state *state, const char *url)
+{
+	const char *host = strstr(url, "://"),
+		   *path = host ? strchr(host + strlen("://"), '/') : NULL;
+
+	if (!host)
+		argp_error(state, "--url needs its scheme; use `--url http://%s`", url);
+	else if (!survey__knows_scheme(url))
+		argp_error(
+			state,
+			"--url takes http://, https://, grpc:// or grpcs://; for another server, select it, as in `chaos init container:db`");
+	else if (!strncmp(url, "grpc", strlen("grpc")) && path && path[1])
+		argp_error(state,
+			   "a gRPC URL has no path; use `--url %.*s`, and set `method` in the file",
+			   (int)(path - url), url);
+}
+
+/* Says why the user's @url has not responded. Returns the exit status. */
+static int refuse_url(const char *url, int r)
+{
+	if (r == -EKEYREJECTED)
+		return cli__error(
+			EXIT_USAGE,
+			"the server's certificate is not trusted; leave the password out of --url, and add it and `ca_file` to the file");
+	if (r == -EPROTO || r == -ECONNRESET || r == -ENOTCONN)
+		return cli__error(
+			EXIT_USAGE,
+			"%s: the server accepts connections, but not this request; check the scheme (http, https, grpc or grpcs). If it needs a client certificate, leave out --url and add a workload with `cert_file`",
+			url);
+	return cli__error(
+		EXIT_USAGE,
+		"%s: %s; start the application first, or leave out --url to let chaos find it", url,
+		r == -EINVAL ? "unknown host" : strerror(-r));
+}
+
 static error_t parse(int key, char *arg, struct argp_state *state)
 {
 	const struct init_args *a = state->input;
 
-	if (key == ARGP_KEY_END && a->url && strncmp(a->url, "http://", strlen("http://")) &&
-	    strncmp(a->url, "https://", strlen("https://")))
-		argp_error(state, "--url needs its scheme; use `--url http://%s`", a->url);
+	if (key == ARGP_KEY_END && a->url)
+		check_url(state, a->url);
 	return key == ARGP_KEY_NO_ARGS ? 0 : cli__parse_files(key, arg, state);
 }
 
@@ -266,8 +332,8 @@ static const struct argp argp = {
 	parse,
 	"[SELECTOR...]",
 	"Prints a first experiment for the application that runs here: its services, clients, and faults on each server that it calls. "
-	"To see the calls, it sends a few GET requests to the application. It changes nothing else."
-	"\vWithout SELECTOR it takes one service that speaks HTTP, preferably of a Compose project, and all that belongs to it. "
+	"To see the calls, it sends a few GET requests or gRPC health checks to the application. It changes nothing else."
+	"\vWithout SELECTOR it takes one service that speaks HTTP or gRPC, preferably of a Compose project, and all that belongs to it. "
 	"`chaos targets` lists what can be selected.",
 };
 
@@ -288,23 +354,28 @@ static int command(int argc, char **argv)
 		return status;
 	if (survey__take(a.selectors.v, a.selectors.n, a.url, &v, &err))
 		return cli__fail(EXIT_USAGE, &err);
-	if (v.status < 0 && !v.guessed)
-		return cli__error(
-			EXIT_USAGE,
-			"%s: %s; start the application first, or leave out --url to let chaos find it",
-			a.url, v.status == -EINVAL ? "unknown host" : strerror(-v.status));
+	if (v.response.status < 0 && !v.guessed)
+		return refuse_url(a.url, v.response.status);
 	target = default_target(&v);
 	if (!target)
 		return cli__error(
 			EXIT_USAGE,
 			"found no application here; start it, or name it as in `chaos init container:web`. `chaos examples` lists experiments that start their own servers");
-	if (v.status >= 500 && !cli_quiet)
+	if (v.response.status >= 500 && !cli_quiet)
 		fprintf(stderr, "chaos: warning: %s responds with status %d even without a fault\n",
-			v.url, v.status);
-	if ((v.status == 404 || v.status == 405) && !v.guessed && !cli_quiet)
+			v.url, v.response.status);
+	if ((v.response.status == 404 || v.response.status == 405) && !v.guessed && !cli_quiet)
 		fprintf(stderr,
 			"chaos: warning: GET %s responds with status %d; if it takes a POST, add `body:` to the workload and remove `expect_status`\n",
-			v.url, v.status);
+			v.url, v.response.status);
+	if (v.grpc && v.response.grpc_status != GRPC_OK && !cli_quiet)
+		fprintf(stderr,
+			"chaos: warning: the health check of %s responds with %s; set `method` or `token` in the workload, and remove any `expect_status`\n",
+			v.url, grpc_status_names[v.response.grpc_status]);
+	if (v.response.untrusted && !cli_quiet)
+		fprintf(stderr,
+			"chaos: warning: the certificate of %s is not trusted, so the workload has `insecure: true`; `ca_file` verifies it\n",
+			v.url);
 	print_experiment(&v, target);
 	return 0;
 }

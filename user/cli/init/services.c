@@ -99,17 +99,38 @@ static bool is_taken(const struct app_services *all, const char *name)
 	return system__has("all other localhost", name);
 }
 
+static void set_unique_name(const struct app_services *all, struct app_service *x)
+{
+	char name[sizeof(x->name)];
+
+	snprintf(name, sizeof(name), "%s", x->base);
+	for (int i = 2; is_taken(all, name); i++)
+		snprintf(name, sizeof(name), "%s-%d", x->base, i);
+	memcpy(x->name, name, sizeof(name));
+}
+
 static void name_service(const struct app_services *all, const char *text, struct app_service *x)
 {
-	char base[40] = "";
 	size_t n = 0;
 
-	for (; *text && strcmp(text, ".service") != 0 && n < sizeof(base) - 1; text++)
+	for (; *text && strcmp(text, ".service") != 0 && n < sizeof(x->base) - 1; text++)
 		if (n || isalnum((unsigned char)*text))
-			base[n++] = isalnum((unsigned char)*text) || *text == '_' ? *text : '-';
-	snprintf(x->name, sizeof(x->name), "%s", n ? base : "service");
-	for (int i = 2; is_taken(all, x->name); i++)
-		snprintf(x->name, sizeof(x->name), "%s-%d", base, i);
+			x->base[n++] = isalnum((unsigned char)*text) || *text == '_' ? *text : '-';
+	if (!n)
+		snprintf(x->base, sizeof(x->base), "service");
+	set_unique_name(all, x);
+}
+
+void app_services__rename(struct app_services *all, const bool *keep)
+{
+	for (size_t i = 0; i < all->n; i++)
+		all->v[i].name[0] = '\0';
+	for (size_t i = 0; i < all->n; i++)
+		if (keep[i])
+			set_unique_name(all, &all->v[i]);
+	for (size_t i = 0; i < all->n; i++)
+		if (!keep[i])
+			set_unique_name(all, &all->v[i]);
 }
 
 static void find_address(const struct discover_netns *netns, struct app_service *x)

@@ -21,6 +21,7 @@ struct known_server {
 
 struct app_service {
 	char name[NAME_MAX_LEN + 1];	   /* valid and unique as the name of an endpoint */
+	char base[40];			   /* @name without the suffix that makes it unique */
 	char *selector;			   /* in the syntax of the command line */
 	const struct known_server *known;  /* or NULL */
 	uint32_t netns;			   /* of its first process; index in the snapshot */
@@ -45,6 +46,8 @@ struct app_services {
 int app_services__find(const struct snapshot *s, const char *const *selectors, size_t n,
 		       struct app_services *ret, struct error *err);
 void app_services__reset(struct app_services *all);
+/* Names the services again, so that those with @keep set need to differ only from each other. */
+void app_services__rename(struct app_services *all, const bool *keep);
 
 bool app_service__listens_on(const struct app_service *x, uint16_t port);
 /* The service that socket @socket of namespace @netns belongs to, or NULL. */

@@ -8,6 +8,7 @@
 #include "lib/text.h"
 #include "spec/experiment/experiment.h"
 #include "systems/system.h"
+#include "systems/transport/grpc.h"
 #include "systems/transport/http.h"
 
 #include <ctype.h>
@@ -19,44 +20,163 @@
 #define REQUEST_TIMEOUT_NS (10 * NS_PER_S)
 /* More than one, because a cache or a load balancer may hide a dependency from the first. */
 enum { REQUESTS = 5, BODY_MAX = 4096 };
+enum { GRPC_ATTEMPTS = 20 };
 
 /* ---- requests ---- */
+
+/* In the order in which they are tried on a port. */
+static const struct scheme {
+	const char *name;
+	const char *in_file; /* a workload has only http and https, and `system` says the rest */
+	bool grpc;
+} schemes[] = {
+	{"http://", "http://"},
+	{"https://", "https://"},
+	{"grpc://", "http://", true},
+	{"grpcs://", "https://", true},
+};
+
+static const struct scheme *scheme_of(const char *url)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(schemes); i++)
+		if (!strncmp(url, schemes[i].name, strlen(schemes[i].name)))
+			return &schemes[i];
+	return NULL;
+}
+
+bool survey__knows_scheme(const char *url)
+{
+	return scheme_of(url);
+}
+
+/* Returns @url as the key `url` of a workload has it. */
+static char *workload_url(const char *url)
+{
+	const struct scheme *s = scheme_of(url);
+	const char *rest = url + strlen(s->name);
+
+	return xasprintf("%s%.*s", s->in_file, (int)strcspn(rest, s->grpc ? "/" : ""), rest);
+}
 
 struct survey_request {
 	const char *url;
 	int64_t timeout_ns;
-	int *status; /* shared with the worker */
+	struct survey_response *response; /* shared with the worker */
 };
+
+/* The status is in a trailer, or in a header if there is no message. */
+static size_t on_grpc_header(char *line, size_t one, size_t n, void *status)
+{
+	_cleanup_free_ char *text = xstrndup(line, one * n);
+	const char *name = "grpc-status:";
+
+	if (!strncmp(text, name, strlen(name))) {
+		const unsigned long value = strtoul(text + strlen(name), NULL, 10);
+
+		*(int *)status = value < GRPC_STATUSES ? (int)value : GRPC_UNKNOWN;
+	}
+	return one * n;
+}
+
+static size_t discard(char *data, size_t one, size_t n, void *arg)
+{
+	(void)data, (void)arg;
+	return one * n;
+}
+
+/* Calls the standard health check. http__send() cannot, because the body has NUL bytes. */
+static int check_health(const struct survey_request *q, const char *server)
+{
+	static const char empty_message[5];
+	const struct http_options options = {.tls.insecure = q->response->untrusted, .http2 = true};
+	_cleanup_free_ char *url = xasprintf("%s/%s", server, GRPC_HEALTH_CHECK);
+	struct curl_slist *headers = curl_slist_append(NULL, "Content-Type: application/grpc");
+	CURL *c = curl_easy_init();
+	CURLcode code;
+	int r;
+
+	headers = curl_slist_append(headers, "TE: trailers");
+	q->response->grpc_status = -1;
+	http__prepare(c, NULL);
+	http__configure(c, &options);
+	curl_easy_setopt(c, CURLOPT_URL, url);
+	curl_easy_setopt(c, CURLOPT_HTTPHEADER, headers);
+	curl_easy_setopt(c, CURLOPT_POSTFIELDSIZE, (long)sizeof(empty_message));
+	curl_easy_setopt(c, CURLOPT_POSTFIELDS, empty_message);
+	curl_easy_setopt(c, CURLOPT_HEADERFUNCTION, on_grpc_header);
+	curl_easy_setopt(c, CURLOPT_HEADERDATA, &q->response->grpc_status);
+	curl_easy_setopt(c, CURLOPT_WRITEFUNCTION, discard);
+	curl_easy_setopt(c, CURLOPT_TIMEOUT_MS, (long)(q->timeout_ns / NS_PER_MS));
+	code = curl_easy_perform(c);
+	r = http__errno(c, code);
+	curl_easy_cleanup(c);
+	curl_slist_free_all(headers);
+	if (code == CURLE_HTTP2_STREAM)
+		return -EAGAIN;
+	return r ?: q->response->grpc_status < 0 ? -EPROTO : 200;
+}
+
+/*
+ * A server that rejects a call before it has read the request also resets the stream. If both arrive
+ * together, libcurl 7.88 discards the response.
+ */
+static int send_grpc(const struct survey_request *q, const char *server)
+{
+	int r = -EAGAIN;
+
+	for (int i = 0; i < GRPC_ATTEMPTS && r == -EAGAIN; i++)
+		r = check_health(q, server);
+	return r == -EAGAIN ? -ECONNRESET : r;
+}
+
+static int send_get(const struct survey_request *q, const char *url)
+{
+	_cleanup_(http__reset) struct http h;
+
+	http__init(&h, BODY_MAX);
+	h.any_certificate = q->response->untrusted;
+	return http__request(&h, url, NULL, clock__now() + q->timeout_ns) ?: (int)h.status;
+}
 
 static void send_request(void *arg)
 {
 	const struct survey_request *q = arg;
-	struct http h;
+	_cleanup_free_ char *url = workload_url(q->url);
+	const bool grpc = scheme_of(q->url)->grpc;
+	int r = grpc ? send_grpc(q, url) : send_get(q, url);
 
-	http__init(&h, BODY_MAX);
-	*q->status = http__request(&h, q->url, NULL, clock__now() + q->timeout_ns) ?: (int)h.status;
+	/* A password in the URL must not go to a server that has not been verified. */
+	if (r == -EKEYREJECTED && !memchr(url, '@', strcspn(url, "?#"))) {
+		q->response->untrusted = true;
+		r = grpc ? send_grpc(q, url) : send_get(q, url);
+	}
+	q->response->status = r ?: -EPROTO;
 }
 
-/* GETs @url from the namespace of @inside, or of chaos. Returns the status or a negative errno. */
-static int get(const struct survey *v, const struct app_service *inside, const char *url,
-	       int64_t timeout_ns)
+/* Sends a request to @url from the namespace of @inside, or of chaos. */
+static struct survey_response request(const struct survey *v, const struct app_service *inside,
+				      const char *url, int64_t timeout_ns)
 {
 	_cleanup_free_ char *path = xasprintf(
 		"/proc/%d/ns/net", inside ? v->snapshot.netns[inside->netns].pid : getpid());
 	_cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC);
-	struct survey_request q = {url, timeout_ns, shared__new(sizeof(int))};
+	struct survey_response response;
+	struct survey_request q = {url, timeout_ns, shared__new(sizeof(response))};
 	const struct worker_job job = {.netns_fd = fd, .run = send_request, .arg = &q};
 	struct error ignored = {0};
 	struct worker w = {0};
 	int r;
 
-	*q.status = -ETIMEDOUT;
+	*q.response = (struct survey_response){.status = -ETIMEDOUT};
 	r = worker__start(&w, &job, &ignored);
-	worker__join(&w, clock__now() + 2 * timeout_ns);
-	if (!r)
-		r = *q.status ?: -EPROTO;
-	shared__free(q.status, sizeof(int));
-	return r;
+	worker__join(&w, clock__now() + 3 * timeout_ns);
+	response = *q.response;
+	response.status = r ?: response.status;
+	/* The worker has read what a server sent, so its results are not trusted. */
+	if (response.grpc_status < 0 || response.grpc_status >= GRPC_STATUSES)
+		response.grpc_status = GRPC_UNKNOWN;
+	shared__free(q.response, sizeof(response));
+	return response;
 }
 
 /* The experiment may name a service in its URL, so these requests must resolve it too. */
@@ -74,36 +194,68 @@ static void define_names(const struct app_services *all, const char *url)
 
 /* ---- the entry point ---- */
 
+/* Returns the URL of the first scheme that @port speaks, or NULL. @ret is the response to it. */
+static char *find_scheme(const struct survey *v, const struct app_service *inside, const char *ip,
+			 uint16_t port, struct survey_response *ret)
+{
+	char *found = NULL;
+
+	for (const struct scheme *s = schemes; s < schemes + ARRAY_SIZE(schemes); s++) {
+		_cleanup_free_ char *url = xasprintf("%s%s:%u", s->name, ip, port);
+		/* After the first, the port is known to react, and TLS takes time on a busy host. */
+		const struct survey_response r = request(
+			v, inside, url, s == schemes ? GUESS_TIMEOUT_NS : REQUEST_TIMEOUT_NS);
+		/* With these, a TLS server rejects plain HTTP, and a gRPC server a GET. */
+		const bool wrong_protocol = r.status == 400 || r.status == 415;
+
+		if (r.status > 0 && (!found || !wrong_protocol)) {
+			free(found);
+			found = TAKE_PTR(url);
+			*ret = r;
+		}
+		/* Each further scheme would only wait for a silent port again. */
+		if ((r.status > 0 && !wrong_protocol) || r.status == -ETIMEDOUT ||
+		    r.status == -ECONNREFUSED)
+			break;
+	}
+	return found;
+}
+
 /* Returns the URL that has responded on @port of @x, and fills in @v; or NULL. */
 static char *try_port(struct survey *v, const struct app_service *x, uint16_t port)
 {
-	static const char *const paths[] = {"/", "/health", "/healthz"};
-	const char *ip = x->ip, *path = paths[0];
-	_cleanup_free_ char *url = xasprintf("http://%s:%u/", ip, port);
-	int status = get(v, NULL, url, GUESS_TIMEOUT_NS);
+	static const char *const paths[] = {"/health", "/healthz"};
+	_cleanup_free_ char *server = find_scheme(v, NULL, x->ip, port, &v->response);
 	/* A rootless container, or one on an internal network, has no route from this machine. */
-	const bool inside = status < 0 && x->own_netns;
+	const struct app_service *inside = !server && x->own_netns ? x : NULL;
+	const char *path = "/";
 
 	if (inside)
-		ip = "127.0.0.1";
-	for (size_t i = !inside; i < ARRAY_SIZE(paths) && (!i || status >= 400); i++) {
-		_cleanup_free_ char *other = xasprintf("http://%s:%u%s", ip, port, paths[i]);
-		const int r = get(v, inside ? x : NULL, other, GUESS_TIMEOUT_NS);
+		server = find_scheme(v, inside, "127.0.0.1", port, &v->response);
+	if (!server)
+		return NULL;
+	for (size_t i = 0; i < ARRAY_SIZE(paths) && v->response.status >= 400; i++) {
+		_cleanup_free_ char *url = xasprintf("%s%s", server, paths[i]);
+		const struct survey_response r = request(v, inside, url, GUESS_TIMEOUT_NS);
 
-		if (!i || (r > 0 && r < 400)) {
-			status = r;
+		if (r.status > 0 && r.status < 400) {
+			v->response = r;
 			path = paths[i];
 		}
 	}
-	if (status < 0)
-		return NULL;
 	v->entry = x;
-	v->status = status;
 	v->from_inside = inside;
-	v->url = x->own_netns && !inside && !x->replicated
-			 ? xasprintf("http://${%s.ip}:%u%s", x->name, port, path)
-			 : xasprintf("http://%s:%u%s", ip, port, path);
-	return xasprintf("http://%s:%u%s", ip, port, path);
+	return xasprintf("%s%s", server, path);
+}
+
+/* Returns the URL that was guessed with ${NAME.ip}, if a restart may change its address. */
+static char *with_variable(const struct survey *v, const char *url)
+{
+	const struct app_service *x = v->entry;
+
+	if (!x || !x->own_netns || v->from_inside || x->replicated)
+		return xstrdup(url);
+	return xasprintf("%s${%s.ip}%s", scheme_of(url)->name, x->name, strrchr(url, ':'));
 }
 
 static bool is_compose(const struct app_service *x)
@@ -144,7 +296,7 @@ static uint16_t port_of(const char *url)
 
 	if (colon && isdigit((unsigned char)colon[1]))
 		return (uint16_t)strtoul(colon + 1, NULL, 10);
-	return strncmp(url, "https", strlen("https")) ? 80 : 443;
+	return strcmp(scheme_of(url)->in_file, "https://") ? 80 : 443;
 }
 
 /* The service behind the user's URL: by its name, its address, a published port, or its port. */
@@ -282,7 +434,7 @@ int survey__take(const char *const *selectors, size_t n, const char *url, struct
 		 struct error *err)
 {
 	_cleanup_(survey__reset) struct survey before = {0};
-	_cleanup_free_ char *guess = NULL;
+	_cleanup_free_ char *guess = NULL, *written = NULL;
 	int r = discover_services(&before, selectors, n, err);
 
 	if (r)
@@ -292,21 +444,29 @@ int survey__take(const char *const *selectors, size_t n, const char *url, struct
 		define_names(&before.services, url);
 	else
 		url = guess = guess_url(&before);
-	for (int i = 0; url && i < REQUESTS && before.status >= 0; i++)
-		before.status = get(&before, before.from_inside ? before.entry : NULL, url,
-				    REQUEST_TIMEOUT_NS);
+	for (int i = 0; url && i < REQUESTS && before.response.status >= 0; i++)
+		before.response = request(&before, before.from_inside ? before.entry : NULL, url,
+					  REQUEST_TIMEOUT_NS);
 	r = discover_services(ret, selectors, n, err);
 	if (r)
 		return r;
 	find_calls(ret, &before.snapshot);
 	ret->guessed = guess;
 	ret->from_inside = before.from_inside;
-	ret->status = before.status;
-	ret->url = guess ? TAKE_PTR(before.url) : url ? xstrdup(url) : NULL;
+	ret->response = before.response;
 	ret->entry = guess ? same_service(&ret->services, before.entry)
 		     : url ? entry_of(ret, url)
 			   : NULL;
 	mark_relevant(ret, n);
+	/* The user's URL may have the name of a service, which must then stay. */
+	if (!url || guess || !ret->entry || !endpoint__is_named_in(ret->entry->name, url) ||
+	    !strcmp(ret->entry->name, ret->entry->base))
+		app_services__rename(&ret->services, ret->relevant);
+	if (!url)
+		return 0;
+	written = guess ? with_variable(ret, url) : xstrdup(url);
+	ret->url = workload_url(written);
+	ret->grpc = scheme_of(url)->grpc;
 	return 0;
 }
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * survey.h: finds the application that runs here, and what it depends on. It sends a few GET
- * requests to the application, and compares the TCP sockets before and after them. A connection
- * that is new or has carried data is a call that these requests make.
+ * requests or gRPC health checks to the application, and compares the TCP sockets before and after
+ * them. A connection that is new or has carried data is a call that these requests make.
  */
 #ifndef CHAOS_CLI_INIT_SURVEY_H
 #define CHAOS_CLI_INIT_SURVEY_H
@@ -13,6 +13,12 @@ struct service_call {
 	const struct app_service *from; /* NULL: not known */
 	const struct app_service *to;
 	bool used; /* during our requests; otherwise the connection was idle */
+};
+
+struct survey_response {
+	int status;	/* of HTTP, or a negative errno */
+	bool untrusted; /* the server's certificate could not be verified, and was ignored */
+	int grpc_status;
 };
 
 struct survey {
@@ -26,12 +32,16 @@ struct survey {
 	char *url;			 /* for the experiment file; NULL if nothing serves HTTP */
 	bool guessed;			 /* the user has not given it */
 	bool from_inside;		 /* it responds only in the namespace of @entry */
-	int status;			 /* of its response, or a negative errno */
+	bool grpc;			 /* @url is that of a gRPC server */
+	struct survey_response response;
 };
 
+/* True if @url starts with http://, https://, grpc:// or, for gRPC over TLS, grpcs://. */
+bool survey__knows_scheme(const char *url);
+
 /*
- * @selectors are as for app_services__find(). @url may be NULL. @ret must be zeroed, must not be moved,
- * and needs survey__reset() also after an error.
+ * @selectors are as for app_services__find(). @url is NULL or has a known scheme. @ret must be zeroed,
+ * must not be moved, and needs survey__reset() also after an error.
  */
 int survey__take(const char *const *selectors, size_t n, const char *url, struct survey *ret,
 		 struct error *err);
