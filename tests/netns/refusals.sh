@@ -125,6 +125,14 @@ $lab, observe: {workloads: [{name: w, system: http, url: http://web/, @}]} | rps
 $lab, observe: {workloads: [{name: w, system: redis, check: set, @}]} | server: db | target: db
 $lab, observe: {workloads: [{name: w, system: kafka, check: set, target: db, @}]} | replication_factor: 3 | replicas: 3
 $lab, observe: {workloads: [{name: w, system: kafka, check: set, target: db, @}]} | min.insync.replicas: 2 | topic_config: {min.insync.replicas: 2}
+$lab, observe: {workloads: [{name: w, system: http, url: http://web/, @}]} | headers: {Authorization: Bearer \$PATH} | token: {env: PATH}
+$lab, observe: {workloads: [{name: w, system: http, url: http://web/, @}]} | headers: {Authorization: "Bearer \${PATH}"} | token: {env: PATH}
+$lab, observe: {probes: [{name: p, http: {url: http://web/, headers: {@}}}]} | X-Key: \$PATH | X-Key: {env: PATH}
+$lab, observe: {workloads: [{name: w, system: http, url: http://web/, body: @}]} | {id: 1} | '{"id": 1}'
+$lab, observe: {probes: [{name: p, http: {url: http://web/, body: @}}]} | {id: 1} | '{"id": 1}'
+$lab, observe: {workloads: [{name: w, command: @}]} | CURE=1 true | env CURE=1 true
+$lab, observe: {workloads: [{name: w, @}]} | command: pytest, env: {A: b} | command: env NAME=VALUE pytest
+$lab, invariants: [{name: i, http: http://web/, expect: 0, @}] | json: .count | value: '"count": *([0-9]+)'
 endpoints: {a: @} | web | container:web
 endpoints: {a: @} | shop/web | compose:shop/web
 endpoints: {a: @} | db.invalid:5432 | host:db.invalid#5432
@@ -141,6 +149,23 @@ nsenter --net="/run/netns/$A" "./$server" "TCP-LISTEN:$port,fork" EXEC:cat &
 pid=$!
 bg+=("$pid")
 check "a server listens" wait_until 60 echoes "$A" 127.0.0.1 "$port"
+
+# beside_server SPEC: checks an experiment in the namespace of that server.
+beside_server()
+{
+	printf 'apiVersion: netchaos.dev/v1alpha1\nkind: Experiment\nspec: {duration: 60s, %s}\n' "$1" >FILE
+	nsenter --net="/run/netns/$A" "$CHAOS" check FILE
+}
+cut='faults: [{at: 1s, partition: {halves: [a, b]}}]'
+rows beside_server <<EOF
+endpoints: {a: @, b: netns:$B}, $cut | 127.0.0.1:$port | tree:$pid#$port
+endpoints: {a: @, b: netns:$B}, $cut | host:localhost#$port | tree:$pid#$port
+endpoints: {a: @}, faults: [{at: 1s, from: a, loss: 1%}] | "[::1]:$port" | tree:$pid#$port
+EOF
+like "a loopback address is refused with its position" "^chaos: FILE:3:38: " "$(beside_server "endpoints: {a: 127.0.0.0/8, b: pid:$pid}, $cut" 2>&1)"
+check "another loopback address is accepted" beside_server "endpoints: {a: 127.0.0.2:$port, b: pid:$pid}, $cut"
+check "so is a prefix that has more" beside_server "endpoints: {a: 0.0.0.0/0#$port, b: pid:$pid}, $cut"
+check "so is 127.0.0.1 outside the faults" beside_server "endpoints: {a: netns:$B, b: pid:$pid, c: 127.0.0.1:$port}, $cut"
 
 # shellcheck disable=SC2086 # the input is split into arguments
 command_line()
@@ -173,6 +198,7 @@ rows command_line <<EOF
 @ | check compose.yaml | chaos init
 @ | init -f compose.yaml | chaos init
 init @ | --url localhost:8080 | --url http://localhost:8080
+init @ | --url grpc://localhost:50051/shop.Orders/Create | --url grpc://localhost:50051
 run FILE @ | -n shop | --namespace shop
 status @ | -o json | --json
 status @ | --jsno | --json
@@ -198,6 +224,7 @@ inject delay 1ms --to netns:$B @ | --egress-port 5432 | --port 5432
 inject delay 1ms --to @ | localhost:$port | tree:$pid#$port
 inject delay 1ms --to @ | :$port | tree:$pid#$port
 inject delay 1ms --to @ | 127.0.0.1:$port | tree:$pid#$port
+inject delay 1ms --from @ | 127.0.0.1:$port | tree:$pid#$port
 inject delay 1ms --to @ | localhost:1 | comm:NAME#1
 inject delay 1ms --to @ | $B | netns:$B
 inject delay 1ms --to @ | $server:$port | comm:$server#$port

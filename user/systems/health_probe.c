@@ -90,7 +90,10 @@ static void compare(const struct health_probe *q, const struct match_result *mat
 		sample__fail(s, CAUSE_OTHER, "a value of the response is not a number: %.90s",
 			     *other ? other : "NULL or empty");
 	else if (!found)
-		sample__fail(s, CAUSE_OTHER, "the response has no number to compare%s%.90s",
+		sample__fail(s, CAUSE_OTHER, "the response has no number to compare%s%s%.90s",
+			     !q->value && strpbrk(match->line, "0123456789")
+				     ? " (capture it with `value:`)"
+				     : "",
 			     *match->line ? ": " : "", match->line);
 }
 

@@ -4,6 +4,7 @@
 #include "lib/cleanup.h"
 #include "systems/system.h"
 
+#include <ctype.h>
 #include <string.h>
 #include <strings.h>
 
@@ -18,6 +19,32 @@ bool parse_is_token(const char *s)
 	return true;
 }
 
+/*
+ * Reports a header whose last word is $NAME or ${NAME}, which a shell would expand. The name must be
+ * in upper case, unlike our variables and the $ in a query language or a password hash.
+ */
+static bool refuse_environment(struct reader *r, const struct yaml_node *n, const char *header)
+{
+	const char *space = strrchr(n->text, ' '), *word = space ? space + 1 : n->text;
+	const bool braces = !strncmp(word, "${", 2);
+	const char *name = word + (*word == '$') + braces;
+	const int len = (int)strspn(name, "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_");
+	_cleanup_free_ char *form = NULL;
+
+	if (*word != '$' || !isupper((unsigned char)*name) ||
+	    strcmp(name + len, braces ? "}" : "") != 0)
+		return false;
+	if (!strcasecmp(header, "Authorization") && !strncasecmp(n->text, "Bearer ", 7))
+		form = xasprintf("`token: {env: %.*s}` instead of the header", len, name);
+	else
+		form = xasprintf("`%.64s: {env: %.*s}`%s", header, len, name,
+				 space ? " with the whole value in the variable" : "");
+	reader__error(r, n->pos,
+		      "`%.64s`: environment variables are not expanded; use %s; `$$` gives a `$`",
+		      word, form);
+	return true;
+}
+
 static void read_value(struct reader *r, const struct yaml_node *n, struct http_header *x)
 {
 	if (n->kind == YAML_MAPPING)
@@ -26,7 +53,7 @@ static void read_value(struct reader *r, const struct yaml_node *n, struct http_
 		return;
 	if (strpbrk(x->value, "\r\n"))
 		reader__error(r, n->pos, "a header value must be a single line");
-	else
+	else if (!refuse_environment(r, n, x->name))
 		free(parse_expand_template(r, n, true));
 }
 
@@ -45,6 +72,14 @@ void parse_headers(struct reader *r, const struct yaml_node *n, void *options)
 				      name->text);
 		read_value(r, n->items[2 * i + 1], x);
 	}
+}
+
+void parse_body(struct reader *r, const struct yaml_node *n, void *text)
+{
+	if (n->kind != YAML_SCALAR)
+		reader__expected(r, n, "a string; put JSON in quotes, as in `'{\"id\": 1}'`");
+	else if (reader__string(r, n, "the data to send", text))
+		free(parse_expand_template(r, n, true));
 }
 
 void parse_token(struct reader *r, const struct yaml_node *n, void *options)

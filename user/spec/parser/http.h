@@ -43,6 +43,7 @@
 /* NOLINTEND(bugprone-macro-parentheses) */
 
 void parse_headers(struct reader *r, const struct yaml_node *n, void *options);
+void parse_body(struct reader *r, const struct yaml_node *n, void *text);
 void parse_token(struct reader *r, const struct yaml_node *n, void *options);
 void parse_pem(struct reader *r, const struct yaml_node *n, void *secret);
 /* Reports the TLS keys of the mapping @n that contradict each other, or @url, which may be NULL. */

@@ -421,12 +421,21 @@ static const struct option_def probe_options[] = {
 };
 
 /* clang-format off */
+#define FOREIGN_JSON \
+	{"json jsonpath jsonPath json_path jq field", "capture the number with a regular expression, as in `value: '\"count\": *([0-9]+)'`"}
+
 static const struct foreign_spelling foreign_probe_keys[] = {
 	{"url httpGet", "use `http: http://web:8080/health`"},
 	{"interval periodSeconds", "use `every: 1s`"},
 	{"retries failureThreshold", "use `failures: 3`"},
 	{"timeoutSeconds", "use `timeout: 1s`"},
 	{"test", "use `command: redis-cli ping`"},
+	FOREIGN_JSON,
+	{0},
+};
+
+static const struct foreign_spelling foreign_invariant_keys[] = {
+	FOREIGN_JSON,
 	{0},
 };
 /* clang-format on */
@@ -536,7 +545,8 @@ static const struct option_def invariant_options[] = {
 	      .hi = 600 * NS_PER_S, .def = "5s", .help = "Timeout per evaluation."),
 };
 const struct option_table invariant_table =
-	KEYS("an invariant", "A rule about the state of the system.", invariant_options);
+	KEYS("an invariant", "A rule about the state of the system.", invariant_options,
+	     .foreign = foreign_invariant_keys);
 
 void parse_invariant(struct reader *r, const struct yaml_node *n, void *probe)
 {

@@ -76,11 +76,6 @@ static void exchange_url(struct reader *r, const struct yaml_node *n, void *fiel
 		parse_check_url(r, n->pos, *url, "http://${ip}:8080/kv/${key}");
 }
 
-static void exchange_body(struct reader *r, const struct yaml_node *n, void *text)
-{
-	read_text(r, n, "the body", text);
-}
-
 static void exchange_status(struct reader *r, const struct yaml_node *n, void *obj)
 {
 	struct custom_exchange *x = obj;
@@ -96,7 +91,7 @@ static const struct option_def http_options[] = {
 	FIELD("method", CUSTOM, custom_exchange, method, .parse = exchange_method,
 	      .choices = methods, .def = "GET", .help = "HTTP method."),
 	HTTP_OPTIONS(custom_exchange, http),
-	FIELD("body", CUSTOM, custom_exchange, body, .parse = exchange_body,
+	FIELD("body", CUSTOM, custom_exchange, body, .parse = parse_body,
 	      .value_type = OPTION_STRING, .help = "Request body."),
 	OPTION("status", CUSTOM, .parse = exchange_status, STATUS_VALUE, .def = "200..299",
 	       .forms = FORM_SCALAR | FORM_LIST,

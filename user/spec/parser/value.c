@@ -12,6 +12,7 @@
 #include "systems/variables.h"
 
 #include <arpa/inet.h>
+#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -108,6 +109,17 @@ void parse_check_url(struct reader *r, struct pos pos, const char *url, const ch
 		reader__error(r, pos, "`%.64s` is not a valid URL; expected e.g. %s", url, example);
 }
 
+/* True if a shell would take the first word of @command for NAME=VALUE. */
+static bool starts_with_assignment(const char *command)
+{
+	const char *name = command + strspn(command, " \t\n"), *end = name;
+
+	while (isalpha((unsigned char)*end) || *end == '_' ||
+	       (end > name && isdigit((unsigned char)*end)))
+		end++;
+	return end > name && *end == '=';
+}
+
 void parse_check_command(struct reader *r, struct pos pos, const char *command)
 {
 	_cleanup_free_ char **argv = NULL;
@@ -120,6 +132,11 @@ void parse_check_command(struct reader *r, struct pos pos, const char *command)
 			r, pos,
 			"`%.64s` would be an argument, because the command runs without a shell; expected `sh: true` or sh -c '...', or quotes if it is an argument",
 			word);
+	else if (starts_with_assignment(command))
+		reader__error(
+			r, pos,
+			"`%.64s` would be the program, because the command runs without a shell; put `env` before it, as in `env %.64s`",
+			argv[0], command);
 }
 
 bool parse_is_address(const char *s)

@@ -120,12 +120,6 @@ static void read_method(struct reader *r, const struct yaml_node *n, void *http)
 			      h->method, h->grpc ? "shop.v1.Orders/Create" : "GET or PUT");
 }
 
-static void read_body(struct reader *r, const struct yaml_node *n, void *text)
-{
-	if (reader__string(r, n, "the data to send", text))
-		request_template(r, n);
-}
-
 static void read_ok(struct reader *r, const struct yaml_node *n, void *pattern)
 {
 	parse_pattern(r, n, true, 0, NULL, pattern);
@@ -674,7 +668,7 @@ static const struct option_def workload_options[] = {
 	      .help = "With http: the request URL. With grpc: the URL of the server, without a path."),
 	FIELD("method", CUSTOM, workload, http, .parse = read_method, .value_type = OPTION_STRING,
 	      .help = "With http: the request method. Defaults to GET, or to POST if there is a body. With grpc: SERVICE/METHOD. Defaults to the standard health check."),
-	FIELD("body", CUSTOM, workload, http.body, .parse = read_body, .value_type = OPTION_STRING,
+	FIELD("body", CUSTOM, workload, http.body, .parse = parse_body, .value_type = OPTION_STRING,
 	      .help = "With http: the request body."),
 	FIELD("message", CUSTOM, workload, http.message, .parse = read_message,
 	      .example = "{1: alice, 2: 42}",
@@ -703,6 +697,7 @@ static const struct foreign_spelling foreign_workload_keys[] = {
 	{"replication replication_factor", "use `replicas: 3`"},
 	{"min.insync.replicas min_insync_replicas", "use `topic_config: {min.insync.replicas: 2}`"},
 	{"status", "use `expect_status: [200]`"},
+	{"env environment", "set variables in the command, as in `command: env NAME=VALUE pytest`"},
 	{0},
 };
 /* clang-format on */
