@@ -59,6 +59,7 @@ kind: Experiment
 spec:
   duration: 10m
   endpoints: {web: "netns:$B", address: 192.0.2.2, unnamed: 192.0.2.7}
+  faults: [{name: act, at: 1s, to: web, command: {run: "readlink /proc/self/ns/mnt >$tmp/mnt", sh: true}}]
   observe:
     probes: [{name: lookup, command: getent hosts unnamed, ok: 192.0.2.7, every: 1s, timeout: 30s}]
     workloads:
@@ -73,6 +74,8 @@ for workload in name ip cidr; do
 		diag "$(cat "$tmp/fault")"
 done
 check "a command resolves a name that no URL has" wait_until 60 probed host
+wait_until 60 test -s "$tmp/mnt"
+is "an action that needs no name sees the mounts of chaos" "$(readlink "/proc/$fault/ns/mnt")" "$(cat "$tmp/mnt")"
 heal
 sed -i 's|address: 192.0.2.2|address: 192.0.2.0/24|' "$tmp/host.yaml"
 like "a network is not an address" 'address.ip.*no single address' \

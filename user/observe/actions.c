@@ -163,8 +163,11 @@ static int expand_command(struct action *a, const struct instance *p, struct err
 
 static int start_worker(struct action *a, const struct instance *p, struct error *err)
 {
+	/* An action such as `podman restart` mounts file systems that the host must see. */
+	const bool needs_names = p->lab || instances__are_named_in(p->set, a->f->command.line);
 	const struct worker_job job = {.netns_fd = instance__worker_netns(p),
 				       .runs_commands = true,
+				       .host_mounts = !needs_names,
 				       .run = run_command,
 				       .arg = a};
 	int r = expand_command(a, p, err);

@@ -604,6 +604,14 @@ static bool replace_hosts(char **hosts, char *now)
 	return false;
 }
 
+bool instances__are_named_in(const struct instances *set, const char *text)
+{
+	for (size_t i = 0; i < set->e->n_endpoints; i++)
+		if (endpoint__is_named_in(set->e->endpoints[i].name, text))
+			return true;
+	return false;
+}
+
 unsigned int instances__names_generation(const struct instances *set)
 {
 	return set->names_generation;

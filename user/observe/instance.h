@@ -54,6 +54,8 @@ void instances__free(struct instances *set);
 bool instances__update(struct instances *set);
 /* Changes when the name of an endpoint gets a new address, which only new processes see. */
 unsigned int instances__names_generation(const struct instances *set);
+/* Returns true if @text refers to some endpoint; see endpoint__is_named_in(). */
+bool instances__are_named_in(const struct instances *set, const char *text);
 /* Returns true if an instance has no address yet, so that a new address calls for an update. */
 bool instances__lack_address(const struct instances *set);
 

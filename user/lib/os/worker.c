@@ -42,19 +42,20 @@ bool halt__wait_until(const struct halt *h, int64_t ns)
 
 /* --- the worker's side ------------------------------------------------------------------------ */
 
-static int enter(int netns_fd, struct error *err)
+static int enter(const struct worker_job *job, struct error *err)
 {
-	int old = -1, r = netns__enter(netns_fd, &old);
+	int old = -1, r = netns__enter(job->netns_fd, &old);
 
-	resolver__enter(netns_fd);
+	if (!job->host_mounts)
+		resolver__enter(job->netns_fd);
 	safe_close(old);
-	safe_close(netns_fd);
+	safe_close(job->netns_fd);
 	return r ? err__set(err, r, "entering the network namespace: %s", strerror(-r)) : 0;
 }
 
 static int setup(const struct worker_job *job, struct error *err)
 {
-	int r = enter(job->netns_fd, err);
+	int r = enter(job, err);
 
 	if (r)
 		return r;
