@@ -240,7 +240,8 @@ def outage(t):
         if successes(t, some):
             low, high = (max((x for x, _ in fault_free_gaps(t, some, certain)), default=0) for certain in (True, False))
             least = ten_requests(t, some)
-            found.append(((low - m) * (low - m >= least and counts_against_the_service(t)), (high + m) * (high + m >= least)))
+            possible = high + m >= least or sum(not served(o) for o in some) >= 2
+            found.append(((low - m) * (low - m >= least and counts_against_the_service(t)), (high + m) * possible))
     return tuple(map(max, zip(*found))) or UNKNOWN
 
 
@@ -280,7 +281,7 @@ def missing_at_end(t):
         before = [served(o) for o in some if o[0].due < baseline_end]
         last = [served(o) for o in some if start <= o[0].due < t.end - 1]
         expected = len(last) * sum(before) / max(1, len(before))
-        if 9 <= expected < 11:
+        if 9 <= expected < 11 or expected < 9 and not all(last):
             return ANY
         if expected >= 11:  # the tolerance is one request at the edge of a window
             share, tolerance = max(0, 1 - sum(last) / expected), 1 / expected + 1 / sum(before)

@@ -323,7 +323,11 @@ def fails_outside_faults(t):
 
 @metric('requests.failed_excess')
 def _(t):
-    return {True: between(0.05, 1), False: 0}.get(fails_outside_faults(t), ANY)
+    """The baseline alone does not make it 0 if requests fail after a heal."""
+    windows = fault_windows(t)
+    later = [o for o in operations(t) if windows and o[0].due >= windows[0][1] - t.slack]
+    undecided = not all(map(served, later)) and all(any(a - 3 <= o[0].due < b + 10 for a, b in windows) for o in later)
+    return {True: between(0.05, 1), False: one_of(0, UNKNOWN) if undecided else 0}.get(fails_outside_faults(t), ANY)
 
 
 @finding('requests.failed_outside_faults')

@@ -265,6 +265,71 @@ static void one_workload_hides_no_gap_of_another(void **state)
 	assert_number(low_rate, "availability.gap_s", 0.1);
 }
 
+/*
+ * In a run of 30 s, `set` writes once a second and fails in [@from_ms, @to_ms), while `other` is
+ * served ten times a second.
+ */
+static json_t *low_rate_fails(int from_ms, int to_ms)
+{
+	struct ev_record e;
+
+	ev__run(&e, (struct ev_run){.faults = "",
+				    .resources = "",
+				    .workloads = AT_N1
+				    ",{\"name\":\"other\",\"system\":\"etcd\",\"check\":\"set\","
+				    "\"nodes\":[\"n1\"],\"clients\":1,\"rate_per_s\":10}"});
+	for (int ms = 100; ms < 30000; ms += 100) {
+		write_of(&e, "other", ms, NULL);
+		if (ms % 1000 == 500)
+			write_of(&e, "set", ms, ms >= from_ms && ms < to_ms ? "timeout" : NULL);
+	}
+	return ev__complete(&e, 30000);
+}
+
+static void few_requests_that_fail(void **state)
+{
+	_cleanup_json_ json_t *seven = low_rate_fails(10000, 17000);
+	_cleanup_json_ json_t *two = low_rate_fails(10000, 12000);
+	_cleanup_json_ json_t *one = low_rate_fails(27000, 28000);
+	_cleanup_json_ json_t *down = low_rate_fails(24000, 30000);
+
+	(void)state;
+	assert_number(seven, "availability.outage_s", 8);
+	assert_number(seven, "availability.missing_at_end", 0);
+	assert_number(two, "availability.outage_s", 1);
+	assert_number(one, "availability.outage_s", 0);
+	assert_null(by_default(one, "availability.missing_at_end <= 50%"));
+	assert_number(down, "availability.missing_at_end", 1);
+}
+
+/* One write per second, with a fault from 4 to 6 s. From then on, a write takes @ms or fails. */
+static json_t *after_a_small_baseline(int ms, const char *outcome, int end_ms)
+{
+	struct ev_record e;
+
+	ev__run(&e, (struct ev_run){.resources = "", .workloads = AT_N1});
+	ev__armed(&e, "cut", 4000);
+	ev__cleared(&e, "cut", 6000, 5);
+	for (int at = 100; at + ms < end_ms; at += 1000)
+		ev__add(&e, "n1", at, at, at + (at < 6000 ? 5 : ms), at < 6000 ? "ok" : outcome);
+	ev__phase(&e, end_ms, "final");
+	return ev__complete(&e, end_ms);
+}
+
+static void a_small_baseline_hides_nothing(void **state)
+{
+	_cleanup_json_ json_t *slow = after_a_small_baseline(2000, "ok", 30000);
+	_cleanup_json_ json_t *busy = after_a_small_baseline(400, "ok", 30000);
+	_cleanup_json_ json_t *fails = after_a_small_baseline(5, "fail", 10000);
+	_cleanup_json_ json_t *sound = after_a_small_baseline(5, "ok", 10000);
+
+	(void)state;
+	assert_default(slow, "availability.slow <= 10s", "fail");
+	assert_null(by_default(busy, "availability.slow <= 10s"));
+	assert_null(by_default(fails, "requests.failed_excess <= 1%"));
+	assert_default(sound, "requests.failed_excess <= 1%", "pass");
+}
+
 static void stalled_clients_prove_no_outage(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
@@ -564,6 +629,8 @@ int main(void)
 		cmocka_unit_test(few_writes_among_reads),
 		cmocka_unit_test(clients_that_are_late),
 		cmocka_unit_test(one_workload_hides_no_gap_of_another),
+		cmocka_unit_test(few_requests_that_fail),
+		cmocka_unit_test(a_small_baseline_hides_nothing),
 		cmocka_unit_test(stalled_clients_prove_no_outage),
 		cmocka_unit_test(an_outage_and_its_fault),
 		cmocka_unit_test(an_outage_until_the_end),

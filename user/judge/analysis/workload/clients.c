@@ -7,12 +7,12 @@
  *                outage starts at a success, or when a response can have arrived after the end of
  *                a fault, and ends at the next success, the next fault or the end of the run. It
  *                counts only after the workload's first success, and only if ten writes or
- *                requests were scheduled in it. If the clients themselves could not send, nothing
- *                is known about the server.
+ *                requests were scheduled in it, or two that failed (sparse_outage()). If the
+ *                clients themselves could not send, nothing is known about the server.
  *                Clients that set their own pace have one only if a request failed or stalled
  *   interrupted  the fraction of the fault-free time that the worst workload spent in repeated
  *                outages of at least a second. The longest outage is excluded, and so are those
- *                that directly follow a fault
+ *                that directly follow a fault or have fewer than ten requests
  *   missing      by how much the success rate of the worst workload, over the writes and requests
  *                scheduled from 5 s to 1 s before the end, is below that before the first fault.
  *                Requests whose failure a fault would explain (requests.c) are left out
@@ -21,6 +21,7 @@
 #include "judge/analysis/workload/clients.h"
 #include "judge/analysis/intervals.h"
 #include "judge/analysis/workload/goodput.h"
+#include "lib/algo/binary_search.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/algo/hist.h"
@@ -42,7 +43,25 @@ struct outage_state {
 	double served,
 		served_ns;   /* the successful operations of the run, and their total duration */
 	int64_t late, tried; /* operations since the last success: stalled or crowded; failed */
+	int64_t *failed_ns;  /* when each failed write or request of the run was due, sorted */
+	size_t n_failed;
 };
+
+/*
+ * Returns the outage in @gap, which is too short for ten requests. Failed requests prove one from the
+ * first to the last. If that is half of the gap, all of it counts, as it does at a higher rate.
+ */
+static struct window sparse_outage(const struct outage_state *x, struct window gap)
+{
+	const size_t first = LOWER_BOUND(x->n_failed, i, x->failed_ns[i] < gap.start_ns);
+	const size_t end = LOWER_BOUND(x->n_failed, i, x->failed_ns[i] < gap.end_ns);
+	struct window proven;
+
+	if (end < first + 2)
+		return (struct window){0};
+	proven = (struct window){x->failed_ns[first], x->failed_ns[end - 1]};
+	return 2 * window__length(proven) >= window__length(gap) ? gap : proven;
+}
 
 /* Accounts for the fault-free parts of [@from, @to), in which nothing succeeded. */
 static void add_outage(const struct windows *faults, int workload, int64_t from, int64_t to,
@@ -57,10 +76,13 @@ static void add_outage(const struct windows *faults, int workload, int64_t from,
 	for (size_t i = next; from < to; i++) {
 		bool fault = i < faults->n && faults->v[i].start_ns < to;
 		int64_t until = fault ? faults->v[i].start_ns : to;
+		struct window outage = {from, until};
 
-		if (until - from > s->outage_ns && until - from >= x->min_ns) {
-			s->outage_ns = until - from;
-			s->outage_from_ns = from;
+		if (until - from < x->min_ns)
+			outage = sparse_outage(x, outage);
+		if (outage.end_ns - outage.start_ns > s->outage_ns) {
+			s->outage_ns = outage.end_ns - outage.start_ns;
+			s->outage_from_ns = outage.start_ns;
 			s->outage_workload = workload;
 		}
 		if (until - from >= NS_PER_S && until - from >= x->min_ns && !healed) {
@@ -111,12 +133,60 @@ static bool is_hurried(const struct history *h, const struct timing *t, const st
 	       t->faults.v[k].start_ns <= o->intended_ns;
 }
 
+static int compare_times(const void *a, const void *b)
+{
+	const int64_t x = *(const int64_t *)a, y = *(const int64_t *)b;
+
+	return (x > y) - (x < y);
+}
+
+/* A test case that fails says little about the time until the next one. */
+static bool is_failed_update(const struct history *h, const struct history_op *o,
+			     enum request_result result)
+{
+	return o->kind != OP_READ && result == REQUEST_FAILED &&
+	       !h->workloads[o->workload].command.tests;
+}
+
+/* Sets failed_ns of each of @state, and returns the memory that they point into. */
+static int64_t *list_failures(const struct history *h, const struct outcomes *outcomes,
+			      struct outage_state *state)
+{
+	size_t n = 0;
+	int64_t *all;
+
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+		const bool failed = is_failed_update(h, &o, outcomes->result[i]);
+
+		state[o.workload].n_failed += failed;
+		n += failed;
+	}
+	all = xcalloc(n + 1, sizeof(*all));
+	for (size_t w = 0, at = 0; w < h->n_workloads; w++) {
+		state[w].failed_ns = all + at;
+		at += state[w].n_failed;
+		state[w].n_failed = 0;
+	}
+	for (size_t i = 0; n && i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+		struct outage_state *x = &state[o.workload];
+
+		if (is_failed_update(h, &o, outcomes->result[i]))
+			x->failed_ns[x->n_failed++] = o.intended_ns;
+	}
+	for (size_t w = 0; w < h->n_workloads; w++)
+		qsort(state[w].failed_ns, state[w].n_failed, sizeof(*all), compare_times);
+	return all;
+}
+
 static void find_outages(const struct history *h, const struct timing *t,
 			 const struct outcomes *outcomes, struct clients *s)
 {
 	const struct windows *faults = &t->faults;
 	_cleanup_free_ int64_t *last = xcalloc(h->n_workloads + 1, sizeof(*last));
 	_cleanup_free_ struct outage_state *state = xcalloc(h->n_workloads + 1, sizeof(*state));
+	_cleanup_free_ int64_t *failures = list_failures(h, outcomes, state);
 	int64_t fault_free_ns = t->end_ns - windows__length(faults);
 
 	for (size_t i = 0; i < h->n_ops; i++) {
@@ -195,11 +265,21 @@ static bool have_stalled(const struct history *h, const struct outcomes *outcome
 #define AT_END_NS (5 * NS_PER_S)
 #define IN_FLIGHT_NS NS_PER_S /* operations scheduled later may complete after the end */
 #define AT_END_MIN_OPS 10
+#define DOWN_MIN_OPS 3 /* suffice if all of them failed */
+#define DOWN_MIN_NS (2 * NS_PER_S)
 
 struct success_counts {
 	double n[2], served[2]; /* before the first fault, and at the end */
 	bool tried;		/* an operation at the end was sent and failed */
+	int64_t failed, others; /* at the end, including its last second */
 };
+
+/* Returns whether a workload that was mostly served in the baseline had only failures at the end. */
+static bool is_down(const struct success_counts *d)
+{
+	return d->failed >= DOWN_MIN_OPS && !d->others && d->n[1] >= 2 && d->served[0] >= 2 &&
+	       2 * d->served[0] >= d->n[0];
+}
 
 static void measure_end(const struct history *h, const struct timing *t,
 			const struct outcomes *outcomes, const struct recovery *recovery,
@@ -209,6 +289,7 @@ static void measure_end(const struct history *h, const struct timing *t,
 	_cleanup_free_ struct success_counts *v = xcalloc(h->n_workloads + 1, sizeof(*v));
 	int64_t from = t->end_ns - AT_END_NS;
 	int64_t baseline = faults->n ? faults->v[0].start_ns : from;
+	bool in_doubt = false;
 
 	if (faults->n && recovery->effect_end_ns[faults->n - 1] > from)
 		from = recovery->effect_end_ns[faults->n - 1];
@@ -218,6 +299,10 @@ static void measure_end(const struct history *h, const struct timing *t,
 		bool late = o.intended_ns >= from;
 
 		v[o.workload].tried |= o.kind != OP_READ && late && result == REQUEST_FAILED;
+		if (late && is_failed_update(h, &o, result))
+			v[o.workload].failed++;
+		else if (late && o.kind != OP_READ)
+			v[o.workload].others++;
 		if (o.kind == OP_READ || result == REQUEST_DECLINED || result == REQUEST_STALLED ||
 		    o.intended_ns >= t->end_ns - IN_FLIGHT_NS ||
 		    (!late && o.intended_ns >= baseline))
@@ -230,11 +315,18 @@ static void measure_end(const struct history *h, const struct timing *t,
 		double expected = d->n[0] ? d->n[1] * d->served[0] / d->n[0] : 0;
 		double ratio = d->tried ? fmax(0, 1 - d->served[1] / expected) : 0;
 
-		if (expected < AT_END_MIN_OPS || ratio <= s->missing)
+		if (expected < AT_END_MIN_OPS && !(is_down(d) && t->end_ns - from >= DOWN_MIN_NS)) {
+			in_doubt |= expected > 0 && ratio > 0;
+			continue;
+		}
+		if (ratio <= s->missing)
 			continue;
 		s->missing = ratio;
 		s->missing_workload = (int)w;
 	}
+	/* A healthy workload does not vouch for one that has failures among too few requests. */
+	if (in_doubt && s->missing == 0)
+		s->missing = -1;
 }
 
 /* ---- slowdowns ---- */
@@ -250,6 +342,10 @@ static void measure_end(const struct history *h, const struct timing *t,
  * on a busy host. All of these times are median service times of successful attempts. The reads and
  * the writes of a workload are evaluated separately, because only writes may wait for a disk. The
  * test cases of a suite are left out, because one is no baseline for another.
+ *
+ * Too few responses for a bucket still show a slowdown if it is beyond doubt: at least three in a row,
+ * over at least 2 s, each ten times and a second above the baseline. For that purpose, three
+ * responses are enough for a baseline.
  */
 
 #define SLOW_FACTOR 10
@@ -257,6 +353,16 @@ static void measure_end(const struct history *h, const struct timing *t,
 #define BUCKET_SAMPLES 10	/* for a meaningful median */
 #define IDLE_FACTOR 3		/* times the minimum length of a bucket */
 #define AFTER_NS (5 * NS_PER_S) /* a slowdown up to this long after a fault is attributed to it */
+#define STREAK_SAMPLES 3
+#define STREAK_MARGIN_NS NS_PER_S
+#define STREAK_MIN_NS (2 * NS_PER_S) /* after a pause of this host, the responses arrive at once */
+
+/* Consecutive responses that are all slow. */
+struct slow_streak {
+	int64_t n, from_ns, last_ns;
+	int64_t fastest_ns;
+	bool counts;
+};
 
 struct slow_bucket {
 	int64_t from_ns, to_ns, median_ns;
@@ -268,6 +374,8 @@ struct slow_series {
 	struct hist *hist;	  /* of the current bucket; NULL if there are no operations */
 	struct slow_bucket *v;
 	size_t n;
+	int64_t baseline_ns; /* INT64_MAX if there is none */
+	struct slow_streak streak;
 	bool last; /* marks the end of the array */
 };
 
@@ -330,7 +438,19 @@ static bool is_fault_free(const struct windows *faults, int64_t from, int64_t to
 	return i == faults->n || faults->v[i].start_ns >= to;
 }
 
-static void find_slow(const struct slow_series *c, int workload, const struct windows *faults,
+static void keep_slowdown(struct clients *s, int workload, struct window w, int64_t slowest_ns,
+			  int64_t baseline_ns)
+{
+	if (w.end_ns - w.start_ns <= s->slow_ns)
+		return;
+	s->slow_ns = w.end_ns - w.start_ns;
+	s->slow_from_ns = w.start_ns;
+	s->slow_workload = workload;
+	s->slowest_ns = slowest_ns;
+	s->baseline_ns = baseline_ns;
+}
+
+static void find_slow(struct slow_series *c, int workload, const struct windows *faults,
 		      int64_t end_ns, struct clients *s)
 {
 	int64_t first_fault = faults->n ? faults->v[0].start_ns : INT64_MAX;
@@ -338,6 +458,7 @@ static void find_slow(const struct slow_series *c, int workload, const struct wi
 
 	for (size_t i = 0; i < c->n && c->v[i].to_ns <= first_fault; i++)
 		baseline = c->v[i].median_ns < baseline ? c->v[i].median_ns : baseline;
+	c->baseline_ns = baseline;
 	if (baseline == INT64_MAX)
 		return;
 	s->slow_ns = s->slow_ns < 0 ? 0 : s->slow_ns;
@@ -358,13 +479,70 @@ static void find_slow(const struct slow_series *c, int workload, const struct wi
 		/* One slow bucket at the end may be a pause of this host. */
 		s->still_slow |=
 			i + 1 == c->n && from < p->from_ns && end_ns - p->to_ns < 2 * c->width_ns;
-		if (p->to_ns - from <= s->slow_ns)
-			continue;
-		s->slow_ns = p->to_ns - from;
-		s->slow_from_ns = from;
-		s->slow_workload = workload;
-		s->slowest_ns = slowest;
-		s->baseline_ns = baseline;
+		keep_slowdown(s, workload, (struct window){from, p->to_ns}, slowest, baseline);
+	}
+}
+
+static bool is_sample(const struct history *h, const struct timing *t, const struct history_op *o)
+{
+	return o->outcome == OP_OK && o->return_ns >= 0 && o->return_ns <= t->end_ns &&
+	       !h->workloads[o->workload].command.tests;
+}
+
+static void add_to_streak(struct slow_series *c, const struct windows *faults,
+			  const struct history_op *o, struct clients *s)
+{
+	struct slow_streak *x = &c->streak;
+	const int64_t sent = o->return_ns - o->service_ns;
+	const size_t k = windows__after(faults, x->n && x->last_ns < sent ? x->last_ns : sent);
+	struct window w;
+
+	if (o->service_ns / SLOW_FACTOR < c->baseline_ns ||
+	    o->service_ns - STREAK_MARGIN_NS < c->baseline_ns ||
+	    (k < faults->n && faults->v[k].start_ns < o->return_ns)) {
+		*x = (struct slow_streak){0};
+		return;
+	}
+	if (!x->n || sent - x->last_ns > IDLE_FACTOR * c->width_ns)
+		*x = (struct slow_streak){.from_ns = o->return_ns, .fastest_ns = o->service_ns};
+	x->n++;
+	x->last_ns = o->return_ns;
+	x->fastest_ns = o->service_ns < x->fastest_ns ? o->service_ns : x->fastest_ns;
+	w = (struct window){x->from_ns, x->last_ns};
+	if (k && w.start_ns < faults->v[k - 1].end_ns + AFTER_NS)
+		w.start_ns = faults->v[k - 1].end_ns + AFTER_NS;
+	x->counts = x->n >= STREAK_SAMPLES && w.end_ns - w.start_ns >= STREAK_MIN_NS;
+	if (x->counts)
+		keep_slowdown(s, o->workload, w, x->fastest_ns, c->baseline_ns);
+}
+
+/* The buckets are closed by now, so their histograms are free to collect the small baselines. */
+static void find_streaks(const struct history *h, const struct timing *t, struct slow_series *c,
+			 struct clients *s)
+{
+	const int64_t first_fault = t->faults.n ? t->faults.v[0].start_ns : INT64_MAX;
+
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+		struct slow_series *x = &c[request__series(&o)];
+
+		if (x->baseline_ns == INT64_MAX && o.return_ns < first_fault && is_sample(h, t, &o))
+			hist__add(x->hist, o.service_ns);
+	}
+	for (struct slow_series *x = c; !x->last; x++)
+		if (x->hist && x->hist->n >= STREAK_SAMPLES)
+			x->baseline_ns = hist__quantile(x->hist, 0.5);
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+
+		if (is_sample(h, t, &o))
+			add_to_streak(&c[request__series(&o)], &t->faults, &o, s);
+	}
+	for (size_t w = 0; !c[w].last; w++) {
+		const struct slow_streak *x = &c[w].streak;
+
+		s->still_slow |= x->counts && timing__active(h, t, w / 2).end_ns - x->last_ns <
+						      c[w].width_ns + x->fastest_ns;
 	}
 }
 
@@ -385,8 +563,7 @@ static void find_slowdowns(const struct history *h, const struct timing *t, stru
 				close_bucket(&c[w], first_fault);
 		if (o.return_ns >= first_fault)
 			first_fault = INT64_MAX;
-		if (o.outcome == OP_OK && o.return_ns >= 0 && o.return_ns <= t->end_ns &&
-		    !h->workloads[o.workload].command.tests)
+		if (is_sample(h, t, &o))
 			add_sample(&c[request__series(&o)], &o);
 	}
 	for (size_t w = 0; w < n; w++) {
@@ -395,6 +572,7 @@ static void find_slowdowns(const struct history *h, const struct timing *t, stru
 		close_bucket(&c[w], c[w].last_ns);
 		find_slow(&c[w], (int)(w / 2), faults, timing__active(h, t, w / 2).end_ns, ret);
 	}
+	find_streaks(h, t, c, ret);
 }
 
 void clients__compute(const struct history *h, const struct timing *t,

@@ -11,7 +11,9 @@
  *               are treated alike. For each series of requests (outcomes.h), the other requests
  *               give an error rate before the first fault, one after it, and one for every 10 s, so
  *               that a long run does not dilute a burst. The excess is the highest of these. A few
- *               isolated failures, as any busy host causes, count as 0
+ *               isolated failures, as any busy host causes, count as 0. If requests kept failing
+ *               after a heal, and a fault explains all that were due, the baseline alone does not
+ *               make it 0
  */
 #include "judge/analysis/workload/requests.h"
 #include "judge/analysis/format.h"
@@ -268,6 +270,25 @@ static void judge_series(const struct fault_free *s, int workload, struct error_
 			       s->crowded + s->stalled > UNSERVED_MAX * due;
 }
 
+/* Returns whether requests failed after a heal, and none was due late enough to count. */
+static bool is_undecided(const struct history *h, const struct timing *t, const struct outcomes *x,
+			 const struct fault_free *series)
+{
+	struct tally healed = {0};
+
+	for (size_t k = 0; k < 2 * h->n_workloads; k++)
+		if (series[k].part[1].n)
+			return false;
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+		const size_t k = windows__after(&t->faults, o.intended_ns);
+
+		if (k && (k == t->faults.n || o.return_ns < t->faults.v[k].start_ns))
+			tally__add(&healed, (struct tally){1, x->result[i] == REQUEST_FAILED}, 1);
+	}
+	return is_significant(healed);
+}
+
 static void measure_excess(const struct history *h, const struct timing *t,
 			   const struct outcomes *x, const struct recovery *recovery,
 			   struct error_excess *e)
@@ -301,6 +322,8 @@ static void measure_excess(const struct history *h, const struct timing *t,
 		judge_series(&series[k], (int)(k / 2), e);
 		find_bursts(&seconds[k * n], n, width, (int)(k / 2), e);
 	}
+	if (e->rate == 0 && !e->at_least && is_undecided(h, t, x, series))
+		e->rate = -1;
 	/* A command may report failures after the end of the run. */
 	if (e->when.end_ns > t->end_ns && e->when.start_ns < t->end_ns)
 		e->when.end_ns = t->end_ns;

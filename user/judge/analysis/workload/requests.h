@@ -22,7 +22,7 @@ struct request_counts {
 
 /* The worst error rate outside of the faults; see requests.c. */
 struct error_excess {
-	double rate;   /* -1 if no request was due then */
+	double rate;   /* -1 if it is unknown */
 	bool at_least; /* too many were not sent, through no fault of the service */
 	int workload;
 	struct window when;
