@@ -156,10 +156,10 @@ static void armed_twice(void **state)
 {
 	static const int64_t windows_ms[][2] = {{3000, 5010}, {20000, 25010}};
 	_cleanup_(cleanup_history) struct history *h = NULL;
-	struct scene s;
+	struct fixture s;
 
 	(void)state;
-	scene__open(&s);
+	fixture__open(&s);
 	for (int i = 0; i < 2; i++) {
 		struct ev_record e;
 
@@ -169,15 +169,15 @@ static void armed_twice(void **state)
 		ev__armed(&e, "cut", 20000 + 10 * i);
 		ev__cleared(&e, "cut", 25000 + 10 * i, 6);
 		ev__end(&e, 30000, "complete", 0);
-		scene__take(&s, &e);
+		fixture__take(&s, &e);
 	}
-	h = scene__merge(&s);
+	h = fixture__merge(&s);
 	assert_int_equal(h->faults[0].actual.n, ARRAY_SIZE(windows_ms));
 	for (size_t i = 0; i < ARRAY_SIZE(windows_ms); i++) {
 		assert_int_equal(h->faults[0].actual.v[i].start_ns, windows_ms[i][0] * NS_PER_MS);
 		assert_int_equal(h->faults[0].actual.v[i].end_ns, windows_ms[i][1] * NS_PER_MS);
 	}
-	scene__close(&s);
+	fixture__close(&s);
 }
 
 /* The next agent has taken over the faults, with their counts. */
