@@ -285,24 +285,33 @@ def _(t):
     return len(t.s['servers']) > 1 and not same_epoch(t) and level_is(t, 0)
 
 
+def unless_ongoing(t, expected):
+    """An overlap that lasts until the clients have stopped has only a lower bound."""
+    if all(end < t.end - 3 * error(t) for _, end, _ in overlaps(t, t.slack)):
+        return expected
+    if not stops(t) and any(start < t.end - 1 and end >= t.end for start, end, _ in overlaps(t, -error(t))):
+        return at_least(expected)
+    return one_of(expected, at_least(expected))
+
+
 @resource_metric('must_overlap_s')
 def _(t):
     """It is never more than the truth, and misses at most one sampling interval at each end of an overlap."""
-    return between(overlap_time(t, -error(t)), overlap_time(t, t.slack))
+    return unless_ongoing(t, between(overlap_time(t, -error(t)), overlap_time(t, t.slack)))
 
 
 @resource_metric('may_overlap_s')
 def _(t):
     truncated = len(stops(t)) + (sum(c.end > t.end for c in claims(t)) > 1)  # claims that end with their last sample
-    return between(overlap_time(t, -t.slack) - truncated * error(t), overlap_time(t, error(t)))
+    return unless_ongoing(t, between(overlap_time(t, -t.slack) - truncated * error(t), overlap_time(t, error(t))))
 
 
 @resource_metric('outlived_heal_s')
 def _(t):
     if not cuts(t):
         return UNKNOWN
-    return between(*(max((overlap_time(t, margin, *w) for w in healed(t, margin)), default=0)
-                     for margin in (-error(t), t.slack)))
+    return unless_ongoing(t, between(*(max((overlap_time(t, margin, *w) for w in healed(t, margin)), default=0)
+                                       for margin in (-error(t), t.slack))))
 
 
 @resource_metric('unattributed_writes')

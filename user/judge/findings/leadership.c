@@ -61,6 +61,8 @@ static void describe_overlap(struct finding *f, const char *headline)
 	    finding__ns(f, ".outlived_heal_s") >= OUTLIVED_NS)
 		finding__add(f, "; the overlap outlived the heal by %s",
 			     finding__seconds(f, ".outlived_heal_s").v);
+	if (s->ongoing)
+		finding__add(f, "; it had not ended when the clients stopped");
 }
 
 static void writes_on_both_sides(struct finding *f)

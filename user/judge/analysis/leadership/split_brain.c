@@ -606,6 +606,8 @@ static void one_resource(const struct history *h, const struct timing *t, const 
 	s->may_ns = possible_overlap(h, c, worst_case, t->end_ns);
 	check_epochs(h, resource, c, s);
 	s->must_ns = windows__length(&s->must);
+	s->ongoing = s->must.n && t->end_ns - s->must.v[s->must.n - 1].end_ns <=
+					  2 * h->resources[resource].every_ns;
 	if (worst_case && s->must_ns && s->same_epoch == 0 && ends_in_gap(c, t))
 		s->same_epoch = 1;
 	s->level = s->must_ns ? level_of(g.served, lost_data(h, resource, w)) : 0;
