@@ -114,6 +114,11 @@ def unless_stalled(t, expected):
     return one_of(expected, at_most(expected))
 
 
+def drained(t, start, end, within):
+    """Returns the earliest end of a gap: the wait for the last responses need not count if there was a success just before."""
+    return min(end, max(start, t.s['duration'])) if start > t.s['duration'] - within - 2 * margin(t) else end
+
+
 def pauses(t, some):
     """A gap counts from the first success, or from the cut if that is earlier."""
     times = successes(t, some)
@@ -126,14 +131,14 @@ def gaps(t):
     found, m = {}, 2 * margin(t)
     for name, some in sides(t).items():
         if all_gaps := pauses(t, some):
-            low = high = max(b - a for a, b in all_gaps)
+            low, high = max(drained(t, a, b, 1) - a for a, b in all_gaps), max(b - a for a, b in all_gaps)
             for workload in {o[0].workload for o in some}:
                 own = [o for o in some if o[0].workload == workload]
                 failures = [o[-1].ended for o in own if not served(o) and counts_against_the_service(t)]
                 for a, b in pauses(t, own):
                     high = max(high, b - a)
                     if b - a > low and any(a + m < x < b - m for x in failures):
-                        low = b - a
+                        low = max(low, drained(t, a, b, 1) - a)
             found[name] = (low - m, high + m)
     return found
 
@@ -215,6 +220,8 @@ def fault_free_gaps(t, some, certain=False):
     for start, end in pairwise(successes(t, some) + [t.end]):
         if certain and w['mode'] == 'closed' and not any(start < x < end for x in failures):
             continue
+        if certain and end > t.s['duration']:
+            end = drained(t, start, end, ten_requests(t, some))
         healed = certain and any(0 <= start - last < lag for _, last in fault_windows(t))
         for first, last in fault_windows(t):
             last += lag  # no response can arrive earlier
@@ -340,17 +347,22 @@ def goodput(t, start, end, lag=0):
 
 @metric('recovery.goodput_baseline_per_s')
 def _(t):
-    return goodput(t, 0, fault_windows(t)[0][0] if fault_windows(t) else t.end,
-                   max((delay(t, some) for some in by_workload(t)), default=0))
+    lag = max((delay(t, some) for some in by_workload(t)), default=0)
+    if not fault_windows(t) and lag:
+        return ANY
+    return goodput(t, 0, fault_windows(t)[0][0] if fault_windows(t) else t.s['duration'], lag)
 
 
 @metric('recovery.goodput_after_per_s')
 def _(t):
-    """It covers the last fifth of the time after the last heal."""
+    """It covers the last fifth of the time after the last heal in which requests were due, or later for a slow service."""
     if not fault_windows(t):
         return UNKNOWN
     heal = fault_windows(t)[-1][1]
-    return goodput(t, t.end - (t.end - heal) / 5, t.end) if heal < t.s['duration'] else ANY
+    end = t.s['duration']
+    if heal >= end or any(delay(t, some) for some in by_workload(t)):
+        return ANY
+    return goodput(t, end - (end - heal) / 5, end)
 
 
 @fact

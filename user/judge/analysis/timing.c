@@ -218,6 +218,21 @@ struct window timing__active(const struct history *h, const struct timing *t, si
 				 (struct window){0, timing__record_end(t, workload)});
 }
 
+int64_t timing__load_end(const struct history *h, const struct timing *t, size_t workload)
+{
+	const int64_t end_ns = timing__scheduled(h, t, workload).end_ns;
+	const bool planned = h->duration_ns > 0 && !h->workloads[workload].command.exists;
+
+	return planned && h->duration_ns < end_ns ? h->duration_ns : end_ns;
+}
+
+int64_t timing__gap_end(struct window gap, int64_t load_end_ns, int64_t margin_ns)
+{
+	if (gap.start_ns <= load_end_ns - margin_ns || gap.end_ns <= load_end_ns)
+		return gap.end_ns;
+	return gap.start_ns > load_end_ns ? gap.start_ns : load_end_ns;
+}
+
 void timing__free(struct timing *t)
 {
 	for (size_t i = 0; t->side_names && i < t->n_sides; i++)

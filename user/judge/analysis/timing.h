@@ -59,6 +59,13 @@ void timing__compute(const struct history *h, struct timing *ret);
 struct window timing__scheduled(const struct history *h, const struct timing *t, size_t workload);
 /* Returns the part of that for which the record has all of its clients. */
 struct window timing__active(const struct history *h, const struct timing *t, size_t workload);
+/* Returns until when requests of @workload were due. The run goes on while some are in flight. */
+int64_t timing__load_end(const struct history *h, const struct timing *t, size_t workload);
+/*
+ * Returns until when @gap, a time without a success, counts. If the last success was less than
+ * @margin_ns before @load_end_ns, the wait for the last slow responses is left out.
+ */
+int64_t timing__gap_end(struct window gap, int64_t load_end_ns, int64_t margin_ns);
 void timing__free(struct timing *t);
 
 #endif

@@ -15,6 +15,7 @@
 #include "judge/analysis/workload/recovery.h"
 #include "judge/analysis/workload/writes.h"
 #include "lib/cleanup.h"
+#include "lib/clock.h"
 #include "lib/memory.h"
 #include "lib/array.h"
 
@@ -74,6 +75,16 @@ static struct windows load_of_side(const struct history *h, const struct timing 
 	return w;
 }
 
+static int64_t load_end(const struct history *h, const struct timing *t, int workload)
+{
+	int64_t end_ns = 0;
+
+	for (size_t k = 0; k < h->n_workloads; k++)
+		if (workload == ALL_WORKLOADS || k == (size_t)workload)
+			end_ns = max_ns(end_ns, timing__load_end(h, t, k));
+	return end_ns;
+}
+
 /* Returns the longest part of @gap in which there was @load. */
 static int64_t longest_part(const struct windows *load, struct window gap)
 {
@@ -87,7 +98,7 @@ static int64_t longest_part(const struct windows *load, struct window gap)
 /* The successes of one workload on one side, or of all that side's workloads. */
 struct success_series {
 	struct windows load;
-	int64_t last_ns, longest_ns;
+	int64_t load_end_ns, last_ns, longest_ns;
 	bool failed; /* a request has failed since @last_ns */
 	bool served, declined;
 };
@@ -98,10 +109,12 @@ struct success_series {
  */
 static void end_gap(struct success_series *x, bool single, int64_t to, int64_t waited_ns)
 {
+	struct window gap = {x->last_ns, to};
+
+	gap.end_ns = timing__gap_end(gap, x->load_end_ns, NS_PER_S);
 	if (x->last_ns != HISTORY_NONE && to >= x->last_ns &&
 	    (!single || x->failed || waited_ns > (to - x->last_ns) / 2))
-		x->longest_ns = max_ns(x->longest_ns,
-				       longest_part(&x->load, (struct window){x->last_ns, to}));
+		x->longest_ns = max_ns(x->longest_ns, longest_part(&x->load, gap));
 	x->last_ns = to;
 	x->failed = false;
 }
@@ -119,6 +132,7 @@ static void longest_gaps(const struct history *h, const struct timing *t,
 	for (size_t i = 0; i < t->n_sides * n; i++)
 		v[i] = (struct success_series){
 			.load = load_of_side(h, t, until, i / n, (int)(i % n) + ALL_WORKLOADS),
+			.load_end_ns = load_end(h, t, (int)(i % n) + ALL_WORKLOADS),
 			.last_ns = from,
 			.longest_ns = HISTORY_NONE};
 	for (size_t i = 0; i < h->n_ops; i++) {

@@ -37,8 +37,9 @@
 /* ---- outage ---- */
 
 struct outage_state {
-	int64_t min_ns;	  /* a shorter time without a success is not an outage */
-	int64_t delay_ns; /* goodput__response_time() */
+	int64_t min_ns;	     /* a shorter time without a success is not an outage */
+	int64_t delay_ns;    /* goodput__response_time() */
+	int64_t load_end_ns; /* timing__load_end() */
 	int64_t sum_ns, longest_ns;
 	double served,
 		served_ns;   /* the successful operations of the run, and their total duration */
@@ -102,8 +103,10 @@ static void add_outage(const struct windows *faults, int workload, int64_t from,
 static void add_success_gap(const struct windows *faults, int workload, int64_t from, int64_t sent,
 			    int64_t to, struct outage_state *x, struct clients *s)
 {
+	const int64_t until = timing__gap_end((struct window){from, to}, x->load_end_ns, x->min_ns);
+
 	if (!x->late || x->tried || to - sent > (to - from) / 2)
-		add_outage(faults, workload, from, to, x, s);
+		add_outage(faults, workload, from, until, x, s);
 	x->late = x->tried = 0;
 }
 
@@ -203,6 +206,7 @@ static void find_outages(const struct history *h, const struct timing *t,
 		const int64_t length = window__length(timing__active(h, t, w));
 
 		last[w] = HISTORY_NONE;
+		state[w].load_end_ns = timing__load_end(h, t, w);
 		state[w].delay_ns = goodput__response_time(h, w);
 		state[w].min_ns = state[w].min_ns ? OUTAGE_MIN_OPS * (length / state[w].min_ns) : 0;
 	}

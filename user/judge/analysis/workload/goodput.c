@@ -4,7 +4,7 @@
  *
  * Goodput counts successful requests, and acknowledged writes that were not lost later. Its
  * baseline is the mean before the first fault, from when a response can have arrived. Each workload
- * counts for the time in which it ran.
+ * counts for the time in which it ran, without the wait for its last responses.
  */
 #include "judge/analysis/workload/goodput.h"
 #include "judge/analysis/arrivals.h"
@@ -79,11 +79,13 @@ void goodput__compute(const struct history *h, const struct timing *t, const str
 	for (size_t i = 0; i < h->n_workloads && (w->attempted || w->requests); i++) {
 		const struct time_source good = {h->n_ops, goodput_time, h, w, (int)i};
 		const struct window active = timing__active(h, t, i);
+		const struct window load = {active.start_ns, timing__load_end(h, t, i) + lag(h, i)};
+		const struct window served = window__intersect(active, load);
 		const struct window before = {active.start_ns + lag(h, i), cut};
 		_cleanup_(arrivals__free) struct arrivals a = {0};
 
 		arrivals__collect(&good, &a);
-		add_rate(&a, window__intersect(active, before), &g->baseline_per_s);
-		add_rate(&a, last_fifth(window__intersect(active, after)), &g->after_per_s);
+		add_rate(&a, window__intersect(served, before), &g->baseline_per_s);
+		add_rate(&a, last_fifth(window__intersect(served, after)), &g->after_per_s);
 	}
 }
