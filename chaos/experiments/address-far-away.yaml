@@ -19,7 +19,7 @@ metadata:
 spec:
   vars:
     cure: false
-    host: localhost
+    host: 192.0.2.2 # an address for documentation; set that of your server
     port: 80
   duration: 12s
   allowHost: true # The fault acts on this machine, but only on the packets to that port.
