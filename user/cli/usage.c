@@ -66,10 +66,12 @@ static bool is_last(const struct argp_option *o)
 static const struct argp_option *find_option(const struct argp_option *o, const char *word,
 					     bool abbreviated)
 {
+	const char *name = word + 2;
+
 	for (; !is_last(o); o++)
 		if (word[1] != '-' ? o->key == word[1]
-				   : o->name && !strncmp(o->name, word + 2,
-							 strlen(word + 2) + !abbreviated))
+				   : o->name && !strncmp(o->name, name, strlen(name)) &&
+					     (abbreviated || !o->name[strlen(name)]))
 			return o;
 	return NULL;
 }
