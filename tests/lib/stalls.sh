@@ -5,10 +5,12 @@
 
 # verdict_without_stalls DIR: prints the verdict of this run, and pass if it is unknown only because of a stall: chaos was late
 # with a fault, which may then have hit nothing, a role was sampled late, or the clients could not send. A defect gives the same
-# reasons, so the record must show the stall.
+# reasons, so the record must show the stall. tests/run counts the test as flaky then.
 verdict_without_stalls()
 {
-	jq -rn --slurpfile summary "$1/summary.json" '
+	local verdict
+
+	verdict=$(jq -rn --slurpfile summary "$1/summary.json" '
 		def is_late: .cause == "stalled" or .cause == "not_sent" or .attempt == null and (.invoke_ns // .t_ns) - .intended_ns > 25e7;
 		# The times in which a role probe waited: for a CPU, or for a response that was then valid or timed out.
 		def wait: if .type == "probe_gap" then {resource, node, from: .from_ns, to: .to_ns}
@@ -26,7 +28,10 @@ verdict_without_stalls()
 				$late and test("was never armed|hit no packet") or
 				($late or ($waits | any(.late))) and test("only a bound is known for `(requests|recovery|availability)"))
 			then "pass" else "unknown" end
-		end' "$1/events.jsonl"
+		end' "$1/events.jsonl")
+	[ "$verdict" != pass ] ||
+		jq -r 'select(.verdict == "unknown") | "# flaky: the verdict was unknown: \(.verdict_reasons[0])"' "$1/summary.json" >&2
+	echo "$verdict"
 }
 
 # was_stalled DIR: succeeds if the record of this run shows that a role probe was late, or a client by more than 0.25 s.

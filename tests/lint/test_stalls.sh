@@ -13,12 +13,13 @@ verdict()
 {
 	jq -n --arg reason "$1" '{verdict: "unknown", verdict_reasons: [$reason]}' >"$tmp/summary.json"
 	jq -nc "$2" >"$tmp/events.jsonl"
-	verdict_without_stalls "$tmp"
+	verdict_without_stalls "$tmp" 2>"$tmp/stderr"
 }
 gap='split_brain.level < L3: db on n1 was not sampled for 2.0 s from +3.0 s'
 late='{type: "probe_gap", resource: "db", node: "n1", from_ns: 3e9, to_ns: 5e9}'
 slow='{type: "role", resource: "db", node: "n1", send_ns: 3e9, recv_ns: 5e9, role: "error", cause: "timeout"}'
 is "a probe that ran late" pass "$(verdict "$gap" "$late")"
+like "which makes the test flaky" '^# flaky: .*was not sampled' "$(cat "$tmp/stderr")"
 is "a server that responded late" pass "$(verdict "$gap" "$slow")"
 is "a probe that stopped" unknown "$(verdict "$gap" empty)"
 is "responses that the driver did not understand" unknown "$(verdict "$gap" "$slow | .cause = \"wrong_response\"")"
