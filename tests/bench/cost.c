@@ -51,28 +51,28 @@ static void address(char text[16], uint32_t addr)
 	assert_non_null(inet_ntop(AF_INET, &a, text, 16));
 }
 
-static void fill(struct bench *b, const struct fill *f, const struct chaos_hook *hook)
+static void fill(struct fixture *b, const struct fill *f, const struct chaos_hook *hook)
 {
 	struct chaos_rule rule = {.types = f->actions};
 	char text[16];
 
-	bench__open_for(b, hook, f->n + 1);
+	fixture__open_for(b, hook, f->n + 1);
 	address(text, BASE - 1);
-	bench__ident(b, text, GROUP_B, ENDPOINT_B);
+	fixture__ident(b, text, GROUP_B, ENDPOINT_B);
 	for (uint32_t i = 0; i < f->n; i++) {
 		uint32_t group_id = f->one_class ? 1000 : 1000 + i, endpoint = group_id;
 
 		address(text, BASE + i);
 		if (f->by_prefix)
-			bench__prefix(b, text, 32, group_id, endpoint);
+			fixture__prefix(b, text, 32, group_id, endpoint);
 		else
-			bench__ident(b, text, group_id, endpoint);
+			fixture__ident(b, text, group_id, endpoint);
 		rule.seed = i;
 		if (!f->no_rule && (!i || !f->one_class))
-			bench__rule_on(b, group_id, GROUP_B, CHAOS_INGRESS, &rule);
+			fixture__rule_on(b, group_id, GROUP_B, CHAOS_INGRESS, &rule);
 	}
-	bench__window(b, 0, 0, 0, FOREVER);
-	bench__arm(b, 1);
+	fixture__window(b, 0, 0, 0, FOREVER);
+	fixture__arm(b, 1);
 }
 
 static void group__add(struct group *g, const char *name, int prog_fd, uint32_t first, uint32_t n)
@@ -84,10 +84,10 @@ static void group__add(struct group *g, const char *name, int prog_fd, uint32_t 
 	snprintf(r->name, sizeof(r->name), "%s", name);
 }
 
-static void group__bench(struct group *g, const char *name, const struct bench *b, uint32_t first,
+static void group__bench(struct group *g, const char *name, const struct fixture *b, uint32_t first,
 			 uint32_t n)
 {
-	group__add(g, name, bench__prog_fd(b), first, n);
+	group__add(g, name, fixture__prog_fd(b), first, n);
 }
 
 static double measure(const struct cost_row *row)
@@ -138,7 +138,7 @@ static bool wanted(const char *group)
 	return !only || !strcmp(only, group);
 }
 
-static void begin_recording(struct bench *b)
+static void begin_recording(struct fixture *b)
 {
 	const struct chaos_recording rec = {.n_series = 1, .max = 64};
 	uint32_t key = 0;
@@ -155,14 +155,15 @@ static void passing(void)
 	const struct fill known = {.n = 1, .no_rule = true};
 	const struct fill many = {.n = 100000, .no_rule = true};
 	struct group g = group__begin("run-pass");
-	struct bench idle, idle_counting, one, all, one_counting, by_address, recording, sent_here;
+	struct fixture idle, idle_counting, one, all, one_counting, by_address, recording,
+		sent_here;
 
 	if (!wanted(g.name))
 		return;
 	fill(&idle, &few, &at_b);
-	bench__arm(&idle, 0);
+	fixture__arm(&idle, 0);
 	fill(&idle_counting, &few, &counting);
-	bench__arm(&idle_counting, 0);
+	fixture__arm(&idle_counting, 0);
 	fill(&one, &few, &at_b);
 	fill(&one_counting, &few, &counting);
 	fill(&by_address, &few, NULL);
@@ -172,7 +173,7 @@ static void passing(void)
 	harness__bin_ns = 0;
 	begin_recording(&recording);
 	begin_recording(&sent_here);
-	bench__ident(&sent_here, "10.0.0.0", GROUP_C, ENDPOINT_C | CHAOS_ENDPOINT_LOCAL);
+	fixture__ident(&sent_here, "10.0.0.0", GROUP_C, ENDPOINT_C | CHAOS_ENDPOINT_LOCAL);
 	fill(&all, &many, &at_b);
 	group__bench(&g, "idle", &idle, BASE, 1);
 	group__bench(&g, "idle, counting traffic", &idle_counting, BASE, 1);
@@ -184,21 +185,21 @@ static void passing(void)
 	group__bench(&g, "armed, no rule, 1 of 100000", &all, BASE, 1);
 	group__bench(&g, "armed, no rule, all 100000", &all, BASE, 100000);
 	group__measure(&g);
-	bench__close(&idle);
-	bench__close(&idle_counting);
-	bench__close(&one);
-	bench__close(&one_counting);
-	bench__close(&by_address);
-	bench__close(&recording);
-	bench__close(&sent_here);
-	bench__close(&all);
+	fixture__close(&idle);
+	fixture__close(&idle_counting);
+	fixture__close(&one);
+	fixture__close(&one_counting);
+	fixture__close(&by_address);
+	fixture__close(&recording);
+	fixture__close(&sent_here);
+	fixture__close(&all);
 }
 
 /*
  * For each table size, adds a row with one source address and a row that cycles through all of
  * them.
  */
-static void add_counts(struct group *g, struct bench b[N_COUNTS], struct fill f)
+static void add_counts(struct group *g, struct fixture b[N_COUNTS], struct fill f)
 {
 	const char *what = f.by_prefix ? " prefixes" : "";
 	char row[64];
@@ -219,7 +220,7 @@ static void add_counts(struct group *g, struct bench b[N_COUNTS], struct fill f)
 static void by_count(const char *name, struct fill f, bool prefixes)
 {
 	struct group g = group__begin(name);
-	struct bench b[N_COUNTS], p[N_COUNTS];
+	struct fixture b[N_COUNTS], p[N_COUNTS];
 
 	if (!wanted(name))
 		return;
@@ -232,9 +233,9 @@ static void by_count(const char *name, struct fill f, bool prefixes)
 	}
 	group__measure(&g);
 	for (size_t i = 0; i < N_COUNTS && prefixes; i++)
-		bench__close(&p[i]);
+		fixture__close(&p[i]);
 	for (size_t i = 0; i < N_COUNTS; i++)
-		bench__close(&b[i]);
+		fixture__close(&b[i]);
 }
 
 static error_t parse(int key, char *arg, struct argp_state *state)

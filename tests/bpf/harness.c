@@ -12,20 +12,20 @@
 #include <sys/uio.h>
 #include <time.h>
 
-enum { BENCHES_MAX = 8 };
+enum { FIXTURES_MAX = 8 };
 
 uint64_t harness__bin_ns;
 
 /*
  * Loading takes half a second, or ten seconds under emulation, so the programs are reused by the
- * next bench of the process, with empty maps. (A failed assertion skips a test's cleanup; the
+ * next fixture of the process, with empty maps. (A failed assertion skips a test's cleanup; the
  * teardown frees these.)
  */
-static struct bench_slot {
+static struct fixture_slot {
 	struct line_bpf *line;
 	struct chaos_bpf *skel;
 	bool taken;
-} slots[BENCHES_MAX];
+} slots[FIXTURES_MAX];
 static struct chaos_bpf *attached; /* whose delay line programs are attached */
 static int tap_fd = -1;
 static int tap_ifindex;
@@ -66,7 +66,7 @@ int harness__setup(void **state)
 int harness__teardown(void **state)
 {
 	(void)state;
-	for (size_t i = 0; i < BENCHES_MAX; i++) {
+	for (size_t i = 0; i < FIXTURES_MAX; i++) {
 		chaos_bpf__destroy(slots[i].skel);
 		line_bpf__destroy(slots[i].line);
 	}
@@ -168,7 +168,7 @@ static void set_constants(struct chaos_bpf *s)
 	}
 }
 
-static void slot__load(struct bench_slot *p)
+static void slot__load(struct fixture_slot *p)
 {
 	libbpf_set_print(print_nothing);
 	p->line = line_bpf__open();
@@ -187,17 +187,17 @@ void harness__load(void)
 	slot__load(&slots[0]);
 }
 
-static struct bench_slot *slot__take(void)
+static struct fixture_slot *slot__take(void)
 {
-	struct bench_slot *p = slots;
+	struct fixture_slot *p = slots;
 
-	while (p < slots + BENCHES_MAX &&
+	while (p < slots + FIXTURES_MAX &&
 	       (p->taken ||
 		(p->skel && (p->skel->rodata->constants.traffic_bin_ns != harness__bin_ns ||
 			     p->skel->rodata->constants.use_flow_cache != harness__plain))))
 		p++;
-	if (p == slots + BENCHES_MAX)
-		fail_msg("more than %d benches", BENCHES_MAX);
+	if (p == slots + FIXTURES_MAX)
+		fail_msg("more than %d fixtures", FIXTURES_MAX);
 	if (p->skel) {
 		object__forget(p->skel->obj);
 	} else {
@@ -207,22 +207,22 @@ static struct bench_slot *slot__take(void)
 	return p;
 }
 
-void bench__open(struct bench *b, const struct chaos_hook *hook)
+void fixture__open(struct fixture *b, const struct chaos_hook *hook)
 {
 	struct chaos_port port = {.peer_ifindex = 1, .ifindex = (uint32_t)tap_ifindex};
-	struct bench_slot *place = slot__take();
+	struct fixture_slot *place = slot__take();
 	uint32_t key = 0;
 
 	if (hook)
 		put(place->skel->maps.hooks, &key, hook);
-	*b = (struct bench){.ifindex = tap_ifindex, .skel = place->skel, .line = place->line};
+	*b = (struct fixture){.ifindex = tap_ifindex, .skel = place->skel, .line = place->line};
 	if (hook)
 		port.hook = *hook;
 	put(b->line->maps.ports, &key, &port);
-	bench__port(b, CHAOS_EGRESS);
+	fixture__port(b, CHAOS_EGRESS);
 }
 
-void bench__port(struct bench *b, enum chaos_direction dir)
+void fixture__port(struct fixture *b, enum chaos_direction dir)
 {
 	int fd = bpf_map__fd(b->line->maps.ports);
 	struct chaos_port port;
@@ -246,7 +246,7 @@ static void detach_line(void)
 
 uint32_t harness__prefix_len;
 
-void bench__open_for(struct bench *b, const struct chaos_hook *hook, uint32_t capacity)
+void fixture__open_for(struct fixture *b, const struct chaos_hook *hook, uint32_t capacity)
 {
 	struct chaos_bpf *skel = chaos_bpf__open();
 	uint32_t key = 0;
@@ -268,20 +268,20 @@ void bench__open_for(struct bench *b, const struct chaos_hook *hook, uint32_t ca
 	assert_int_equal(chaos_bpf__load(skel), 0);
 	if (hook)
 		put(skel->maps.hooks, &key, hook);
-	*b = (struct bench){.ifindex = tap_ifindex, .skel = skel};
+	*b = (struct fixture){.ifindex = tap_ifindex, .skel = skel};
 }
 
-int bench__prog_fd(const struct bench *b)
+int fixture__prog_fd(const struct fixture *b)
 {
 	return bpf_program__fd(b->skel->progs.chaos_hook);
 }
 
-void bench__close(struct bench *b)
+void fixture__close(struct fixture *b)
 {
 	if (b->skel && attached == b->skel)
 		detach_line();
 	if (b->line) {
-		for (size_t i = 0; i < BENCHES_MAX; i++)
+		for (size_t i = 0; i < FIXTURES_MAX; i++)
 			if (slots[i].skel == b->skel)
 				slots[i].taken = false;
 	} else {
@@ -291,17 +291,17 @@ void bench__close(struct bench *b)
 	b->line = NULL;
 }
 
-void bench__open_usual(struct bench *b)
+void fixture__open_default(struct fixture *b)
 {
-	bench__open(b, NULL);
-	bench__ident(b, "10.0.0.1", GROUP_A, ENDPOINT_A);
-	bench__ident(b, "2001:db8::1", GROUP_A, ENDPOINT_A);
-	bench__ident(b, "10.0.0.2", GROUP_B, ENDPOINT_B);
-	bench__ident(b, "2001:db8::2", GROUP_B, ENDPOINT_B);
-	bench__ident(b, "10.0.0.3", GROUP_C, ENDPOINT_C);
-	bench__ident(b, "2001:db8::3", GROUP_C, ENDPOINT_C);
-	bench__window(b, 0, 0, 0, FOREVER);
-	bench__arm(b, 1);
+	fixture__open(b, NULL);
+	fixture__ident(b, "10.0.0.1", GROUP_A, ENDPOINT_A);
+	fixture__ident(b, "2001:db8::1", GROUP_A, ENDPOINT_A);
+	fixture__ident(b, "10.0.0.2", GROUP_B, ENDPOINT_B);
+	fixture__ident(b, "2001:db8::2", GROUP_B, ENDPOINT_B);
+	fixture__ident(b, "10.0.0.3", GROUP_C, ENDPOINT_C);
+	fixture__ident(b, "2001:db8::3", GROUP_C, ENDPOINT_C);
+	fixture__window(b, 0, 0, 0, FOREVER);
+	fixture__arm(b, 1);
 }
 
 struct chaos_addr addr_of(const char *text)
@@ -315,7 +315,7 @@ struct chaos_addr addr_of(const char *text)
 	return a;
 }
 
-static struct chaos_control bench__control(struct bench *b)
+static struct chaos_control fixture__control(struct fixture *b)
 {
 	struct chaos_control c;
 	uint32_t key = 0;
@@ -325,9 +325,9 @@ static struct chaos_control bench__control(struct bench *b)
 }
 
 /* Like dp_maps__invalidate(). */
-static void bench__changed(struct bench *b)
+static void fixture__changed(struct fixture *b)
 {
-	struct chaos_control c = bench__control(b);
+	struct chaos_control c = fixture__control(b);
 	uint32_t zero = 0;
 
 	c.epoch++;
@@ -335,37 +335,38 @@ static void bench__changed(struct bench *b)
 }
 
 /* Writes an entry that the flow cache depends on. */
-static void bench__put(struct bench *b, struct bpf_map *map, const void *key, const void *value)
+static void fixture__put(struct fixture *b, struct bpf_map *map, const void *key, const void *value)
 {
 	put(map, key, value);
-	bench__changed(b);
+	fixture__changed(b);
 }
 
-void bench__move(struct bench *b, int ifindex)
+void fixture__move(struct fixture *b, int ifindex)
 {
 	b->ifindex = ifindex;
-	bench__changed(b);
+	fixture__changed(b);
 }
 
-void bench__ident(struct bench *b, const char *addr, uint32_t group_id, uint32_t endpoint)
+void fixture__ident(struct fixture *b, const char *addr, uint32_t group_id, uint32_t endpoint)
 {
 	struct chaos_addr key = addr_of(addr);
 	struct chaos_ident value = {.group_id = group_id, .endpoint = endpoint};
 
-	bench__put(b, b->skel->maps.idents, &key, &value);
+	fixture__put(b, b->skel->maps.idents, &key, &value);
 }
 
-void bench__prefix(struct bench *b, const char *addr, uint32_t len, uint32_t group_id,
-		   uint32_t endpoint)
+void fixture__prefix(struct fixture *b, const char *addr, uint32_t len, uint32_t group_id,
+		     uint32_t endpoint)
 {
 	struct chaos_prefix key = {.prefixlen = strchr(addr, ':') ? len : 96 + len,
 				   .addr = addr_of(addr)};
 	struct chaos_ident value = {.group_id = group_id, .endpoint = endpoint};
 
-	bench__put(b, b->skel->maps.prefixes, &key, &value);
+	fixture__put(b, b->skel->maps.prefixes, &key, &value);
 }
 
-void bench__window(struct bench *b, uint32_t fault, unsigned int slot, uint64_t start, uint64_t end)
+void fixture__window(struct fixture *b, uint32_t fault, unsigned int slot, uint64_t start,
+		     uint64_t end)
 {
 	struct chaos_windows w;
 
@@ -374,10 +375,10 @@ void bench__window(struct bench *b, uint32_t fault, unsigned int slot, uint64_t 
 	put(b->skel->maps.windows, &fault, &w);
 }
 
-void bench__exempt(struct bench *b, const char *addr, uint16_t port, uint8_t proto)
+void fixture__exempt(struct fixture *b, const char *addr, uint16_t port, uint8_t proto)
 {
 	struct chaos_exempt_key key = {.addr = addr_of(addr), .port = port, .proto = proto};
-	struct chaos_control c = bench__control(b);
+	struct chaos_control c = fixture__control(b);
 	uint32_t zero = 0;
 	uint8_t one = 1;
 
@@ -390,9 +391,9 @@ void bench__exempt(struct bench *b, const char *addr, uint16_t port, uint8_t pro
 	put(b->skel->maps.control, &zero, &c);
 }
 
-void bench__arm(struct bench *b, uint64_t t0_ns)
+void fixture__arm(struct fixture *b, uint64_t t0_ns)
 {
-	struct chaos_control c = bench__control(b);
+	struct chaos_control c = fixture__control(b);
 	uint32_t zero = 0;
 
 	c.t0_ns = t0_ns;
@@ -407,63 +408,63 @@ uint64_t now_ns(void)
 	return (uint64_t)ts.tv_sec * 1000000000ULL + (uint64_t)ts.tv_nsec;
 }
 
-uint32_t bench__rule(struct bench *b, const struct chaos_rule *rule)
+uint32_t fixture__rule(struct fixture *b, const struct chaos_rule *rule)
 {
-	bench__put(b, b->skel->maps.rules, &b->n_rules, rule);
+	fixture__put(b, b->skel->maps.rules, &b->n_rules, rule);
 	return b->n_rules++;
 }
 
-void bench__pair(struct bench *b, uint32_t src, uint32_t dst, enum chaos_direction dir,
-		 const struct chaos_pair *pair)
+void fixture__pair(struct fixture *b, uint32_t src, uint32_t dst, enum chaos_direction dir,
+		   const struct chaos_pair *pair)
 {
 	struct chaos_pair_key key = {.src_group = src, .dst_group = dst, .direction = dir};
 
-	bench__put(b, b->skel->maps.pairs, &key, pair);
+	fixture__put(b, b->skel->maps.pairs, &key, pair);
 }
 
-uint32_t bench__rule_on(struct bench *b, uint32_t src, uint32_t dst, enum chaos_direction dir,
-			const struct chaos_rule *rule)
+uint32_t fixture__rule_on(struct fixture *b, uint32_t src, uint32_t dst, enum chaos_direction dir,
+			  const struct chaos_rule *rule)
 {
-	struct chaos_pair pair = {.n_rules = 1, .rule = {bench__rule(b, rule)}};
+	struct chaos_pair pair = {.n_rules = 1, .rule = {fixture__rule(b, rule)}};
 
-	bench__pair(b, src, dst, dir, &pair);
+	fixture__pair(b, src, dst, dir, &pair);
 	return pair.rule[0];
 }
 
-void bench__cut(struct bench *b, const struct chaos_match *match)
+void fixture__partition(struct fixture *b, const struct chaos_match *match)
 {
 	struct chaos_rule rule = {.types = CHAOS_BIT_PARTITION};
 
 	if (match)
 		rule.match = *match;
-	bench__rule_on(b, GROUP_A, GROUP_B, CHAOS_INGRESS, &rule);
+	fixture__rule_on(b, GROUP_A, GROUP_B, CHAOS_INGRESS, &rule);
 }
 
-uint32_t bench__line_rule(struct bench *b, uint32_t src, uint32_t dst,
-			  const struct chaos_rule *rule)
+uint32_t fixture__line_rule(struct fixture *b, uint32_t src, uint32_t dst,
+			    const struct chaos_rule *rule)
 {
-	return bench__rule_on(b, src, dst, b->port, rule);
+	return fixture__rule_on(b, src, dst, b->port, rule);
 }
 
-uint32_t bench__fault(struct bench *b, const struct chaos_rule *rule)
+uint32_t fixture__fault(struct fixture *b, const struct chaos_rule *rule)
 {
-	return bench__line_rule(b, GROUP_A, GROUP_B, rule);
+	return fixture__line_rule(b, GROUP_A, GROUP_B, rule);
 }
 
-void bench__faults(struct bench *b, const struct chaos_rule *rules, uint32_t n)
+void fixture__faults(struct fixture *b, const struct chaos_rule *rules, uint32_t n)
 {
 	struct chaos_pair pair = {.n_rules = n};
 
 	for (uint32_t i = 0; i < n; i++) {
-		pair.rule[i] = bench__rule(b, &rules[i]);
-		bench__window(b, rules[i].fault, 0, 0, FOREVER);
+		pair.rule[i] = fixture__rule(b, &rules[i]);
+		fixture__window(b, rules[i].fault, 0, 0, FOREVER);
 	}
-	bench__pair(b, GROUP_A, GROUP_B, b->port, &pair);
+	fixture__pair(b, GROUP_A, GROUP_B, b->port, &pair);
 }
 
 /* --- the device ------------------------------------------------------------------------------- */
 
-void harness__attach_line(struct bench *b)
+void harness__attach_line(struct fixture *b)
 {
 	LIBBPF_OPTS(bpf_tc_hook, hook, .ifindex = tap_ifindex,
 		    .attach_point = BPF_TC_INGRESS | BPF_TC_EGRESS);

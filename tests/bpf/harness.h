@@ -54,7 +54,7 @@ static const uint64_t FOREVER = UINT64_MAX;
 /* The fixed-point unit of probabilities and correlations. */
 static const uint64_t ALWAYS = 1ULL << 32;
 
-struct bench {
+struct fixture {
 	struct chaos_bpf *skel;
 	struct line_bpf *line; /* the same maps */
 	uint32_t n_rules;      /* added so far */
@@ -70,11 +70,11 @@ int harness__setup(void **state);
 int harness__teardown(void **state);
 int harness__ifindex(void);
 
-/* For benches opened from now on: the bin length for recording traffic, or 0. */
+/* For fixtures opened from now on: the bin length for recording traffic, or 0. */
 extern uint64_t harness__bin_ns;
 
 /*
- * For benches opened from now on: the programs use only addresses and rules, as with `chaos
+ * For fixtures opened from now on: the programs use only addresses and rules, as with `chaos
  * inject`.
  */
 extern bool harness__plain;
@@ -86,7 +86,7 @@ extern bool harness__plain;
 extern bool harness__summed;
 
 /*
- * For benches opened from now on: all IPv4 prefixes have this length and are in a hash map; 0 = a
+ * For fixtures opened from now on: all IPv4 prefixes have this length and are in a hash map; 0 = a
  * trie.
  */
 extern uint32_t harness__prefix_len;
@@ -95,51 +95,52 @@ extern uint32_t harness__prefix_len;
  * Loads the programs. @hook may be NULL for one without an identity. Packets on the delay line come
  * from this hook's egress.
  */
-void bench__open(struct bench *b, const struct chaos_hook *hook);
+void fixture__open(struct fixture *b, const struct chaos_hook *hook);
 /* With a capacity of @capacity rules, pairs, addresses, prefixes and edges. */
-void bench__open_for(struct bench *b, const struct chaos_hook *hook, uint32_t capacity);
-int bench__prog_fd(const struct bench *b);
-void bench__close(struct bench *b);
+void fixture__open_for(struct fixture *b, const struct chaos_hook *hook, uint32_t capacity);
+int fixture__prog_fd(const struct fixture *b);
+void fixture__close(struct fixture *b);
 /*
  * The default setup, armed, with window 0 always active. a is 10.0.0.1 and 2001:db8::1, b is
  * 10.0.0.2 and 2001:db8::2, and c is 10.0.0.3 and 2001:db8::3, all looked up by address.
  */
-void bench__open_usual(struct bench *b);
-#define _bench_ __attribute__((cleanup(bench__close)))
+void fixture__open_default(struct fixture *b);
+#define _fixture_ __attribute__((cleanup(fixture__close)))
 
 /* Moves subsequent packets to another device whose hook has the same number. */
-void bench__move(struct bench *b, int ifindex);
+void fixture__move(struct fixture *b, int ifindex);
 struct chaos_addr addr_of(const char *text);
-void bench__ident(struct bench *b, const char *addr, uint32_t group_id, uint32_t endpoint);
-void bench__prefix(struct bench *b, const char *addr, uint32_t len, uint32_t group_id,
-		   uint32_t endpoint);
-void bench__window(struct bench *b, uint32_t fault, unsigned int slot, uint64_t start,
-		   uint64_t end);
-void bench__exempt(struct bench *b, const char *addr, uint16_t port, uint8_t proto);
-void bench__arm(struct bench *b, uint64_t t0_ns);
+void fixture__ident(struct fixture *b, const char *addr, uint32_t group_id, uint32_t endpoint);
+void fixture__prefix(struct fixture *b, const char *addr, uint32_t len, uint32_t group_id,
+		     uint32_t endpoint);
+void fixture__window(struct fixture *b, uint32_t fault, unsigned int slot, uint64_t start,
+		     uint64_t end);
+void fixture__exempt(struct fixture *b, const char *addr, uint16_t port, uint8_t proto);
+void fixture__arm(struct fixture *b, uint64_t t0_ns);
 uint64_t now_ns(void);
 
 /* Adds a rule, returns its index. */
-uint32_t bench__rule(struct bench *b, const struct chaos_rule *rule);
-void bench__pair(struct bench *b, uint32_t src, uint32_t dst, enum chaos_direction dir,
-		 const struct chaos_pair *pair);
+uint32_t fixture__rule(struct fixture *b, const struct chaos_rule *rule);
+void fixture__pair(struct fixture *b, uint32_t src, uint32_t dst, enum chaos_direction dir,
+		   const struct chaos_pair *pair);
 /* Adds a rule as the only one of its pair. */
-uint32_t bench__rule_on(struct bench *b, uint32_t src, uint32_t dst, enum chaos_direction dir,
-			const struct chaos_rule *rule);
+uint32_t fixture__rule_on(struct fixture *b, uint32_t src, uint32_t dst, enum chaos_direction dir,
+			  const struct chaos_rule *rule);
 /* Adds a partition as fault 0 from a to b at ingress, with @match (NULL: all packets). */
-void bench__cut(struct bench *b, const struct chaos_match *match);
+void fixture__partition(struct fixture *b, const struct chaos_match *match);
 
 /* Runs the program @repeat times and returns its result. An error fails the test. */
-int bench__run_times(struct bench *b, enum chaos_direction dir, const struct frame *f, int repeat);
-int bench__run(struct bench *b, enum chaos_direction dir, const struct frame *f);
+int fixture__run_times(struct fixture *b, enum chaos_direction dir, const struct frame *f,
+		       int repeat);
+int fixture__run(struct fixture *b, enum chaos_direction dir, const struct frame *f);
 /* Returns false if BPF_PROG_TEST_RUN rejects the packet (newer kernels: a truncated IP header). */
-bool bench__try(struct bench *b, enum chaos_direction dir, const struct frame *f, int *ret);
-bool bench__drops(struct bench *b, enum chaos_direction dir, const struct frame *f);
+bool fixture__try(struct fixture *b, enum chaos_direction dir, const struct frame *f, int *ret);
+bool fixture__drops(struct fixture *b, enum chaos_direction dir, const struct frame *f);
 
 /* --- on the delay line ------------------------------------------------------------------------ */
 
 /* Makes packets on the delay line come from the hook in direction @dir. */
-void bench__port(struct bench *b, enum chaos_direction dir);
+void fixture__port(struct fixture *b, enum chaos_direction dir);
 /* The result of line_apply for a packet. */
 struct line_result {
 	bool lost;	 /* dropped, without a reply */
@@ -147,24 +148,24 @@ struct line_result {
 	struct frame out;
 };
 /* @pace_ns: the delivery time that its sender gave; 0 = none. */
-struct line_result bench__apply_at(struct bench *b, const struct frame *f, uint64_t pace_ns);
-struct line_result bench__apply(struct bench *b, const struct frame *f);
-bool bench__lost(struct bench *b, const struct frame *f);
+struct line_result fixture__apply_at(struct fixture *b, const struct frame *f, uint64_t pace_ns);
+struct line_result fixture__apply(struct fixture *b, const struct frame *f);
+bool fixture__lost(struct fixture *b, const struct frame *f);
 /* Runs the same packet repeatedly and ignores the output. */
-void bench__apply_times(struct bench *b, const struct frame *f, int repeat);
+void fixture__apply_times(struct fixture *b, const struct frame *f, int repeat);
 /* Adds the only rule of the pair from @src to @dst at the port's hook. */
-uint32_t bench__line_rule(struct bench *b, uint32_t src, uint32_t dst,
-			  const struct chaos_rule *rule);
+uint32_t fixture__line_rule(struct fixture *b, uint32_t src, uint32_t dst,
+			    const struct chaos_rule *rule);
 /* From a to b. */
-uint32_t bench__fault(struct bench *b, const struct chaos_rule *rule);
+uint32_t fixture__fault(struct fixture *b, const struct chaos_rule *rule);
 /* Several on the pair from a to b, in this order. */
-void bench__faults(struct bench *b, const struct chaos_rule *rules, uint32_t n);
+void fixture__faults(struct fixture *b, const struct chaos_rule *rules, uint32_t n);
 
 /*
  * Attaches line_hairpin and line_apply to the device. A frame that is written to it passes both as
  * a real skb and can be read back. The host's own frames (neighbour discovery) are disabled.
  */
-void harness__attach_line(struct bench *b);
+void harness__attach_line(struct fixture *b);
 /* @gso_size is the size of the TCP or UDP segments, or 0 for no GSO. */
 void harness__send(const struct frame *f, uint16_t gso_size);
 /* The next frame that left the device; false: there is none. */
@@ -189,13 +190,14 @@ static inline struct chaos_probability probability_of(double p)
 	return (struct chaos_probability){.p = still(p * 0x1p32)};
 }
 
-struct chaos_stats bench__stats(struct bench *b);
-struct chaos_traffic bench__traffic(struct bench *b, uint32_t endpoint);
+struct chaos_stats fixture__stats(struct fixture *b);
+struct chaos_traffic fixture__traffic(struct fixture *b, uint32_t endpoint);
 /* Zeroes if nothing was counted. */
-struct chaos_edge_counts bench__edge(struct bench *b, uint32_t fault, uint32_t src, uint32_t dst);
+struct chaos_edge_counts fixture__edge(struct fixture *b, uint32_t fault, uint32_t src,
+				       uint32_t dst);
 
 #define bpf_test(t) cmocka_unit_test(t)
-/* Loads the programs ahead of the first bench, which otherwise does so itself. */
+/* Loads the programs ahead of the first fixture, which otherwise does so itself. */
 void harness__load(void);
 /* Scales a kernel-independent repetition count: @n, or a tenth of that under emulation. */
 static inline size_t harness__times(size_t n)

@@ -22,7 +22,7 @@ static bool sum_cpus(struct bpf_map *map, const void *key, uint64_t *sum, size_t
 	return found;
 }
 
-struct chaos_stats bench__stats(struct bench *b)
+struct chaos_stats fixture__stats(struct fixture *b)
 {
 	struct chaos_stats s;
 	uint32_t key = 0;
@@ -31,7 +31,7 @@ struct chaos_stats bench__stats(struct bench *b)
 	return s;
 }
 
-struct chaos_traffic bench__traffic(struct bench *b, uint32_t endpoint)
+struct chaos_traffic fixture__traffic(struct fixture *b, uint32_t endpoint)
 {
 	struct chaos_traffic t;
 
@@ -39,7 +39,8 @@ struct chaos_traffic bench__traffic(struct bench *b, uint32_t endpoint)
 	return t;
 }
 
-struct chaos_edge_counts bench__edge(struct bench *b, uint32_t fault, uint32_t src, uint32_t dst)
+struct chaos_edge_counts fixture__edge(struct fixture *b, uint32_t fault, uint32_t src,
+				       uint32_t dst)
 {
 	struct chaos_edge_key key = {.fault = fault, .src_endpoint = src, .dst_endpoint = dst};
 	int cpus = libbpf_num_possible_cpus();

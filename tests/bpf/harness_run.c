@@ -22,7 +22,7 @@ static int run(int prog, struct bpf_test_run_opts *opts)
 }
 
 /* @out, @ret_ctx: may be NULL. */
-static int run_prog(struct bench *b, const struct bpf_program *prog, const struct frame *f,
+static int run_prog(struct fixture *b, const struct bpf_program *prog, const struct frame *f,
 		    int repeat, uint64_t tstamp, struct frame *out, struct __sk_buff *ret_ctx,
 		    int *ret_verdict)
 {
@@ -55,14 +55,14 @@ static int run_prog(struct bench *b, const struct bpf_program *prog, const struc
 	return 0;
 }
 
-static int test_run(struct bench *b, enum chaos_direction dir, const struct frame *f, int repeat,
+static int test_run(struct fixture *b, enum chaos_direction dir, const struct frame *f, int repeat,
 		    int *ret_verdict)
 {
 	b->direction = dir;
 	return run_prog(b, b->skel->progs.chaos_hook, f, repeat, 0, NULL, NULL, ret_verdict);
 }
 
-struct line_result bench__apply_at(struct bench *b, const struct frame *f, uint64_t pace_ns)
+struct line_result fixture__apply_at(struct fixture *b, const struct frame *f, uint64_t pace_ns)
 {
 	struct line_result d = {.out = {.len = 0}};
 	struct __sk_buff ctx;
@@ -76,12 +76,12 @@ struct line_result bench__apply_at(struct bench *b, const struct frame *f, uint6
 	return d;
 }
 
-struct line_result bench__apply(struct bench *b, const struct frame *f)
+struct line_result fixture__apply(struct fixture *b, const struct frame *f)
 {
-	return bench__apply_at(b, f, 0);
+	return fixture__apply_at(b, f, 0);
 }
 
-bool bench__lost(struct bench *b, const struct frame *f)
+bool fixture__lost(struct fixture *b, const struct frame *f)
 {
 	int verdict;
 
@@ -89,7 +89,7 @@ bool bench__lost(struct bench *b, const struct frame *f)
 	return verdict == REDIRECTED;
 }
 
-void bench__apply_times(struct bench *b, const struct frame *f, int repeat)
+void fixture__apply_times(struct fixture *b, const struct frame *f, int repeat)
 {
 	int verdict;
 
@@ -99,7 +99,8 @@ void bench__apply_times(struct bench *b, const struct frame *f, int repeat)
 
 /* --- at the hooks ----------------------------------------------------------------------------- */
 
-int bench__run_times(struct bench *b, enum chaos_direction dir, const struct frame *f, int repeat)
+int fixture__run_times(struct fixture *b, enum chaos_direction dir, const struct frame *f,
+		       int repeat)
 {
 	int verdict;
 
@@ -107,7 +108,7 @@ int bench__run_times(struct bench *b, enum chaos_direction dir, const struct fra
 	return verdict;
 }
 
-bool bench__try(struct bench *b, enum chaos_direction dir, const struct frame *f, int *ret)
+bool fixture__try(struct fixture *b, enum chaos_direction dir, const struct frame *f, int *ret)
 {
 	int r = test_run(b, dir, f, 1, ret);
 
@@ -115,14 +116,14 @@ bool bench__try(struct bench *b, enum chaos_direction dir, const struct frame *f
 	return !r;
 }
 
-int bench__run(struct bench *b, enum chaos_direction dir, const struct frame *f)
+int fixture__run(struct fixture *b, enum chaos_direction dir, const struct frame *f)
 {
-	return bench__run_times(b, dir, f, 1);
+	return fixture__run_times(b, dir, f, 1);
 }
 
-bool bench__drops(struct bench *b, enum chaos_direction dir, const struct frame *f)
+bool fixture__drops(struct fixture *b, enum chaos_direction dir, const struct frame *f)
 {
-	int verdict = bench__run(b, dir, f);
+	int verdict = fixture__run(b, dir, f);
 
 	assert_true(verdict == PASSED || verdict == (dir == CHAOS_INGRESS ? SHOT : REDIRECTED));
 	return verdict != PASSED;

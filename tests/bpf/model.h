@@ -37,14 +37,14 @@ struct model_tables {
 	uint32_t phi[CHAOS_TABLE_LEN];
 };
 
-static inline void model__put(struct bench *b, uint32_t i, int32_t value)
+static inline void model__put(struct fixture *b, uint32_t i, int32_t value)
 {
 	assert_int_equal(
 		bpf_map_update_elem(bpf_map__fd(b->line->maps.tables), &i, &value, BPF_ANY), 0);
 }
 
 /* Writes the distributions to the tables map of @b. */
-static inline void model__load(struct bench *b, struct model_tables *t)
+static inline void model__load(struct fixture *b, struct model_tables *t)
 {
 	assert_int_equal(dist__build(DIST_NORMAL, t->normal, CHAOS_TABLE_LEN), 0);
 	assert_int_equal(dist__build(DIST_PARETO, t->pareto, CHAOS_TABLE_LEN), 0);
@@ -64,11 +64,11 @@ static inline void model__load(struct bench *b, struct model_tables *t)
  */
 enum { MODEL_AHEAD_NS = 900000000 };
 
-static inline struct line_result model__decide(struct bench *b, const struct frame *f,
+static inline struct line_result model__decide(struct fixture *b, const struct frame *f,
 					       int64_t *ret_delay_ns)
 {
 	uint64_t pace_ns = now_ns() + MODEL_AHEAD_NS;
-	struct line_result d = bench__apply_at(b, f, pace_ns);
+	struct line_result d = fixture__apply_at(b, f, pace_ns);
 
 	if (now_ns() >= pace_ns)
 		fail_msg("this machine stood still for nearly a second");
@@ -76,7 +76,7 @@ static inline struct line_result model__decide(struct bench *b, const struct fra
 	return d;
 }
 
-static inline int64_t model__delay(struct bench *b, const struct frame *f)
+static inline int64_t model__delay(struct fixture *b, const struct frame *f)
 {
 	int64_t ns;
 

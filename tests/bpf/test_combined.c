@@ -16,9 +16,9 @@ static struct frame packet(size_t payload)
 	return f;
 }
 
-static struct chaos_edge_counts edge(struct bench *b, uint32_t fault)
+static struct chaos_edge_counts edge(struct fixture *b, uint32_t fault)
 {
-	return bench__edge(b, fault, ENDPOINT_A, ENDPOINT_B);
+	return fixture__edge(b, fault, ENDPOINT_A, ENDPOINT_B);
 }
 
 /* All faults that a packet can survive, at once. */
@@ -38,13 +38,13 @@ static void test_all_in_one(void **state)
 	struct frame f = packet(946); /* 1000 bytes */
 	struct line_result d;
 	struct parsed_frame s;
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 	int64_t ns;
 
 	(void)state;
 	assert_int_equal(f.len, 1000);
-	bench__open_usual(&b);
-	bench__fault(&b, &r);
+	fixture__open_default(&b);
+	fixture__fault(&b, &r);
 	d = model__decide(&b, &f, &ns);
 	s = frame__parse(&d.out);
 	/* Serialization time, then propagation delay. */
@@ -92,12 +92,12 @@ static void test_a_drop_ends(void **state)
 			.delay = {.latency_ns = still(MS)},
 		};
 		struct chaos_edge_counts c;
-		_bench_ struct bench b;
+		_fixture_ struct fixture b;
 		uint64_t n;
 
-		bench__open_usual(&b);
-		bench__fault(&b, &r);
-		bench__apply(&b, &f);
+		fixture__open_default(&b);
+		fixture__fault(&b, &r);
+		fixture__apply(&b, &f);
 		c = edge(&b, 0);
 		memcpy(&n, (char *)&c + cases[i].counter, sizeof(n));
 		assert_int_equal(n, 1);
@@ -119,13 +119,13 @@ static void test_two_losses(void **state)
 		 .loss = {.probability = probability_of(0.5)}}};
 	struct frame f = packet(10);
 	double arrived = 0;
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
-	bench__open_usual(&b);
-	bench__faults(&b, rules, 2);
+	fixture__open_default(&b);
+	fixture__faults(&b, rules, 2);
 	for (int i = 0; i < PACKETS; i++)
-		arrived += !bench__lost(&b, &f);
+		arrived += !fixture__lost(&b, &f);
 	assert_ratio("arrived", arrived, 0.8 * 0.5, PACKETS);
 	assert_ratio("first", (double)edge(&b, 0).dropped, 0.2, PACKETS);
 	assert_int_equal(edge(&b, 1).matched, PACKETS - edge(&b, 0).dropped);
@@ -145,15 +145,15 @@ static void test_rules_in_order(void **state)
 	(void)state;
 	for (int slow_first = 0; slow_first < 2; slow_first++) {
 		struct chaos_rule rules[] = {slow_first ? slow : thin, slow_first ? thin : slow};
-		_bench_ struct bench b;
+		_fixture_ struct fixture b;
 		uint64_t pace;
 
-		bench__open_usual(&b);
-		bench__faults(&b, rules, 2);
+		fixture__open_default(&b);
+		fixture__faults(&b, rules, 2);
 		/* Loading takes time. */
 		pace = now_ns() + MODEL_AHEAD_NS / 2;
 		for (uint64_t i = 1; i <= 10; i++)
-			assert_int_equal(bench__apply_at(&b, &f, pace).due_ns - pace,
+			assert_int_equal(fixture__apply_at(&b, &f, pace).due_ns - pace,
 					 (20 + (i > 5 ? i - 5 : 0)) * MS);
 	}
 }
@@ -163,7 +163,7 @@ static void test_full_pair(void **state)
 {
 	struct chaos_rule rules[CHAOS_RULES_PER_PAIR] = {{.fault = 0}};
 	struct frame f = packet(10);
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 	int64_t want = 0;
 
 	(void)state;
@@ -173,13 +173,13 @@ static void test_full_pair(void **state)
 		rules[i].delay.latency_ns = still(1 << i);
 		want += 1 << i;
 	}
-	bench__open_usual(&b);
-	bench__faults(&b, rules, CHAOS_RULES_PER_PAIR);
+	fixture__open_default(&b);
+	fixture__faults(&b, rules, CHAOS_RULES_PER_PAIR);
 	assert_int_equal(model__delay(&b, &f), want);
 	for (uint32_t i = 0; i < CHAOS_RULES_PER_PAIR; i++)
 		assert_int_equal(edge(&b, i).delayed, 1);
 	/* The last one's window ends. */
-	bench__window(&b, CHAOS_RULES_PER_PAIR - 1, 0, 0, 1);
+	fixture__window(&b, CHAOS_RULES_PER_PAIR - 1, 0, 0, 1);
 	assert_int_equal(model__delay(&b, &f), want - (1 << (CHAOS_RULES_PER_PAIR - 1)));
 }
 
@@ -189,7 +189,7 @@ static void test_shapes(void **state)
 	struct chaos_rule r = {.types = CHAOS_BIT_DELAY | CHAOS_BIT_LOSS,
 			       .delay = {.latency_ns = still(7 * MS)}};
 	struct frame frames[6];
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	frames[0] = packet(10);
@@ -208,8 +208,8 @@ static void test_shapes(void **state)
 	frame__eth(&frames[5], ETH_P_IP);
 	frame__ipv4(&frames[5], "10.0.0.1", "10.0.0.2", 112, 0, 0);
 	frame__payload(&frames[5], 20);
-	bench__open_usual(&b);
-	bench__fault(&b, &r);
+	fixture__open_default(&b);
+	fixture__fault(&b, &r);
 	for (size_t i = 0; i < 6; i++)
 		assert_int_equal(model__delay(&b, &frames[i]), 7 * MS);
 	assert_int_equal(edge(&b, 0).delayed, 6);
@@ -221,14 +221,14 @@ static void test_stray(void **state)
 	struct chaos_port none = {.peer_ifindex = 0};
 	struct frame f = packet(10);
 	uint32_t key = 0;
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
-	bench__open_usual(&b);
+	fixture__open_default(&b);
 	assert_int_equal(bpf_map_update_elem(bpf_map__fd(b.line->maps.ports), &key, &none, BPF_ANY),
 			 0);
-	assert_true(bench__lost(&b, &f));
-	assert_int_equal(bench__stats(&b).stray, 1);
+	assert_true(fixture__lost(&b, &f));
+	assert_int_equal(fixture__stats(&b).stray, 1);
 }
 
 /* Once disarmed, packets pass the delay line immediately. */
@@ -236,16 +236,16 @@ static void test_disarmed(void **state)
 {
 	struct chaos_rule r = {.types = CHAOS_BIT_LOSS, .loss = {.probability = probability_of(1)}};
 	struct frame f = packet(10);
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
-	bench__open_usual(&b);
-	bench__fault(&b, &r);
-	assert_true(bench__lost(&b, &f));
-	bench__arm(&b, 0);
-	assert_false(bench__lost(&b, &f));
-	bench__arm(&b, now_ns() + 3600 * 1000 * (uint64_t)MS);
-	assert_false(bench__lost(&b, &f));
+	fixture__open_default(&b);
+	fixture__fault(&b, &r);
+	assert_true(fixture__lost(&b, &f));
+	fixture__arm(&b, 0);
+	assert_false(fixture__lost(&b, &f));
+	fixture__arm(&b, now_ns() + 3600 * 1000 * (uint64_t)MS);
+	assert_false(fixture__lost(&b, &f));
 	assert_int_equal(edge(&b, 0).matched, 1);
 }
 

@@ -22,11 +22,11 @@ static struct frame packet(void)
 	return udp_frame("10.0.0.1", 1, "10.0.0.2", 2);
 }
 
-static void open_rule(struct bench *b, const struct chaos_rule *rule)
+static void open_rule(struct fixture *b, const struct chaos_rule *rule)
 {
-	bench__open_usual(b);
+	fixture__open_default(b);
 	model__load(b, &tables);
-	bench__fault(b, rule);
+	fixture__fault(b, rule);
 }
 
 static struct chaos_rule delay_rule(int64_t latency_ns, int64_t jitter_ns, uint64_t seed)
@@ -40,7 +40,7 @@ static struct chaos_rule delay_rule(int64_t latency_ns, int64_t jitter_ns, uint6
 static void draw_delays(const struct chaos_rule *rule)
 {
 	struct frame f = packet();
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	open_rule(&b, rule);
 	for (size_t i = 0; i < packets; i++)
@@ -57,14 +57,14 @@ static void test_constant(void **state)
 	(void)state;
 	for (size_t i = 0; i < sizeof(latencies) / sizeof(latencies[0]); i++) {
 		struct chaos_rule rule = delay_rule(latencies[i], 0, 1);
-		_bench_ struct bench b;
+		_fixture_ struct fixture b;
 		struct line_result d;
 		uint64_t before;
 
 		open_rule(&b, &rule);
 		assert_int_equal(model__delay(&b, &f), latencies[i]);
 		before = now_ns();
-		d = bench__apply(&b, &f);
+		d = fixture__apply(&b, &f);
 		/* A delay of one nanosecond has expired by the time the packet is sent. */
 		if (latencies[i] < MS)
 			continue;
@@ -72,9 +72,9 @@ static void test_constant(void **state)
 				now_ns() + (uint64_t)latencies[i]);
 		assert_int_equal(d.out.len, f.len);
 		assert_memory_equal(d.out.data, f.data, f.len);
-		assert_int_equal(bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).delayed, 2);
-		assert_int_equal(bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).dropped, 0);
-		assert_in_range(bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).last_hit_ns, before,
+		assert_int_equal(fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).delayed, 2);
+		assert_int_equal(fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).dropped, 0);
+		assert_in_range(fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).last_hit_ns, before,
 				now_ns());
 	}
 }
@@ -83,15 +83,15 @@ static void test_none(void **state)
 {
 	struct chaos_rule rule = delay_rule(0, 0, 1);
 	struct frame f = packet();
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	open_rule(&b, &rule);
 	/* It is still queued briefly (FQ_MIN_DELAY_NS). */
-	assert_true(bench__apply(&b, &f).due_ns <= now_ns() + 5000);
-	assert_int_equal(bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).matched, 1);
-	assert_int_equal(bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).delayed, 0);
-	assert_int_equal(bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).first_hit_ns, 0);
+	assert_true(fixture__apply(&b, &f).due_ns <= now_ns() + 5000);
+	assert_int_equal(fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).matched, 1);
+	assert_int_equal(fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).delayed, 0);
+	assert_int_equal(fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).first_hit_ns, 0);
 }
 
 /*
@@ -103,25 +103,25 @@ static void test_pacing(void **state)
 	struct chaos_rule rule = delay_rule(20 * MS, 0, 1);
 	struct frame f = packet(), other = udp_frame("10.0.0.3", 1, "10.0.0.2", 2);
 	uint64_t soon, before, due;
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	open_rule(&b, &rule);
 	/* Loading may take seconds in an emulated machine. */
 	soon = now_ns() + 500 * (uint64_t)MS;
-	assert_int_equal(bench__apply_at(&b, &other, soon).due_ns, soon);
-	assert_int_equal(bench__apply_at(&b, &f, soon).due_ns, soon + 20 * (uint64_t)MS);
+	assert_int_equal(fixture__apply_at(&b, &other, soon).due_ns, soon);
+	assert_int_equal(fixture__apply_at(&b, &f, soon).due_ns, soon + 20 * (uint64_t)MS);
 	for (int i = 0; i < 2; i++) {
-		uint64_t nonsense = i ? 1 : 1700000000ULL * 1000 * (uint64_t)MS;
+		uint64_t invalid = i ? 1 : 1700000000ULL * 1000 * (uint64_t)MS;
 
 		before = now_ns();
-		due = bench__apply_at(&b, &f, nonsense).due_ns;
+		due = fixture__apply_at(&b, &f, invalid).due_ns;
 		assert_in_range(due, before + 20 * (uint64_t)MS, now_ns() + 20 * (uint64_t)MS);
-		assert_int_equal(bench__apply_at(&b, &other, nonsense).due_ns, 0);
+		assert_int_equal(fixture__apply_at(&b, &other, invalid).due_ns, 0);
 	}
 	/* A released packet has no timestamp either. */
-	bench__arm(&b, 0);
-	assert_int_equal(bench__apply_at(&b, &f, soon).due_ns, 0);
+	fixture__arm(&b, 0);
+	assert_int_equal(fixture__apply_at(&b, &f, soon).due_ns, 0);
 }
 
 /*
@@ -133,12 +133,12 @@ static void test_way_back(void **state)
 	struct chaos_rule rule = delay_rule(20 * MS, 0, 1);
 	struct frame f = packet();
 	uint64_t left_hook;
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	open_rule(&b, &rule);
 	left_hook = now_ns() - (uint64_t)MS;
-	assert_int_equal(bench__apply_at(&b, &f, left_hook).due_ns,
+	assert_int_equal(fixture__apply_at(&b, &f, left_hook).due_ns,
 			 left_hook + 20 * (uint64_t)MS - 75000);
 }
 
@@ -146,15 +146,15 @@ static void test_rules_add_up(void **state)
 {
 	struct chaos_rule rules[] = {delay_rule(20 * MS, 0, 1), delay_rule(3 * MS, 0, 1)};
 	struct frame f = packet();
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	rules[1].fault = 1;
-	bench__open_usual(&b);
-	bench__faults(&b, rules, 2);
+	fixture__open_default(&b);
+	fixture__faults(&b, rules, 2);
 	assert_int_equal(model__delay(&b, &f), 23 * MS);
-	assert_int_equal(bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).delayed, 1);
-	assert_int_equal(bench__edge(&b, 1, ENDPOINT_A, ENDPOINT_B).delayed, 1);
+	assert_int_equal(fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).delayed, 1);
+	assert_int_equal(fixture__edge(&b, 1, ENDPOINT_A, ENDPOINT_B).delayed, 1);
 }
 
 /* --- distributions ---------------------------------------------------------------------------- */
@@ -256,7 +256,7 @@ static void test_own_table(void **state)
 	struct chaos_rule r = delay_rule(10 * MS, MS, 20);
 	int16_t own[100];
 	struct frame f = packet();
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	r.delay.table = CHAOS_TABLE_PARETO + 17;
@@ -350,7 +350,7 @@ static void test_in_order(void **state)
 	struct chaos_rule r = delay_rule(100 * MS, 50 * MS, 50);
 	uint64_t at = 0, due = 0, waited = 0, notified = 0, n = 1000;
 	struct frame f = packet();
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	r.delay.in_order = 1;
@@ -364,7 +364,7 @@ static void test_in_order(void **state)
 			at = now_ns() + MODEL_AHEAD_NS;
 		alone = at + (uint64_t)dist__delay(NULL, 0, 100 * MS, 50 * MS,
 						   model__draw(r.seed, i, CHAOS_BIT_DELAY));
-		due = bench__apply_at(&b, &f, at).due_ns;
+		due = fixture__apply_at(&b, &f, at).due_ns;
 		assert_true(due >= was);
 		waited += due == was;
 		if (now_ns() >= at)
@@ -409,7 +409,7 @@ static void test_reorder(void **state)
 		struct chaos_rule r = delay_rule(20 * MS, 0, 60 + i);
 		uint32_t gap = cases[i].gap ? cases[i].gap : 1, counter = 0;
 		double p = cases[i].p, ahead = 0, ratio = p ? 1 / (gap - 1 + 1 / p) : 0;
-		_bench_ struct bench b;
+		_fixture_ struct fixture b;
 
 		r.types |= CHAOS_BIT_REORDER;
 		r.reorder.gap = cases[i].gap;
@@ -423,8 +423,8 @@ static void test_reorder(void **state)
 			assert_int_equal(model__delay(&b, &f), overtakes ? 0 : 20 * MS);
 			ahead += overtakes;
 		}
-		assert_int_equal(bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).reordered, ahead);
-		assert_int_equal(bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).delayed,
+		assert_int_equal(fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).reordered, ahead);
+		assert_int_equal(fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).delayed,
 				 packets - ahead);
 		/* A renewal process: its distances vary by sqrt(1 - p) / p. */
 		assert_near("overtaking", ahead / packets, ratio,

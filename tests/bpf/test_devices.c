@@ -49,9 +49,9 @@ static void device__open(struct tun_device *d, int flags)
 	close(s);
 }
 
-static void attach(struct bench *b, struct tun_device *d)
+static void attach(struct fixture *b, struct tun_device *d)
 {
-	const struct attach_progs progs = {{bench__prog_fd(b), bench__prog_fd(b)}};
+	const struct attach_progs progs = {{fixture__prog_fd(b), fixture__prog_fd(b)}};
 	LIBBPF_OPTS(bpf_tc_hook, hook, .ifindex = d->ifindex,
 		    .attach_point = BPF_TC_INGRESS | BPF_TC_EGRESS);
 	LIBBPF_OPTS(bpf_tc_opts, in);
@@ -71,23 +71,23 @@ static void attach(struct bench *b, struct tun_device *d)
 	attach_progs__close(&entry);
 }
 
-static void open_cut(struct bench *b, struct tun_device *d, const struct chaos_match *m)
+static void open_cut(struct fixture *b, struct tun_device *d, const struct chaos_match *m)
 {
 	struct chaos_rule rule = {.types = CHAOS_BIT_PARTITION, .match = *m};
 
-	bench__open_usual(b);
-	bench__cut(b, m);
-	bench__rule_on(b, GROUP_A, GROUP_B, CHAOS_EGRESS, &rule);
+	fixture__open_default(b);
+	fixture__partition(b, m);
+	fixture__rule_on(b, GROUP_A, GROUP_B, CHAOS_EGRESS, &rule);
 	attach(b, d);
 }
 
-static uint64_t dropped(struct bench *b)
+static uint64_t dropped(struct fixture *b)
 {
-	return bench__edge(b, 0, ENDPOINT_A, ENDPOINT_B).dropped;
+	return fixture__edge(b, 0, ENDPOINT_A, ENDPOINT_B).dropped;
 }
 
 /* Reception is done when write() returns, except by NAPI, which may leave it to ksoftirqd. */
-static void assert_received_and_dropped(struct bench *b, uint64_t want)
+static void assert_received_and_dropped(struct fixture *b, uint64_t want)
 {
 	for (uint64_t limit = now_ns() + 5000000000ULL; dropped(b) < want && now_ns() < limit;)
 		poll(NULL, 0, 1);
@@ -114,7 +114,7 @@ static void tagged(struct frame *f, unsigned int tags, uint16_t vid)
 static void test_vlan_at_ingress(void **state)
 {
 	_device_ struct tun_device d;
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 	struct frame f;
 
 	(void)state;
@@ -128,7 +128,7 @@ static void test_vlan_at_ingress(void **state)
 	tagged(&f, 4, 5);
 	receive(&d, &f);
 	assert_int_equal(dropped(&b), 4);
-	assert_int_equal(bench__stats(&b).unparsed, 1);
+	assert_int_equal(fixture__stats(&b).unparsed, 1);
 }
 
 static void test_vlan_skipped_at_ingress(void **state)
@@ -136,17 +136,17 @@ static void test_vlan_skipped_at_ingress(void **state)
 	struct chaos_hook hook = {.flags = CHAOS_HOOK_SKIP_TAGGED};
 	struct chaos_rule rule = {.types = CHAOS_BIT_PARTITION};
 	_device_ struct tun_device d;
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 	struct frame f;
 
 	(void)state;
 	device__open(&d, IFF_TAP);
-	bench__open(&b, &hook);
-	bench__ident(&b, "10.0.0.1", GROUP_A, ENDPOINT_A);
-	bench__ident(&b, "10.0.0.2", GROUP_B, ENDPOINT_B);
-	bench__rule_on(&b, GROUP_A, GROUP_B, CHAOS_INGRESS, &rule);
-	bench__window(&b, 0, 0, 0, FOREVER);
-	bench__arm(&b, 1);
+	fixture__open(&b, &hook);
+	fixture__ident(&b, "10.0.0.1", GROUP_A, ENDPOINT_A);
+	fixture__ident(&b, "10.0.0.2", GROUP_B, ENDPOINT_B);
+	fixture__rule_on(&b, GROUP_A, GROUP_B, CHAOS_INGRESS, &rule);
+	fixture__window(&b, 0, 0, 0, FOREVER);
+	fixture__arm(&b, 1);
 	attach(&b, &d);
 	for (unsigned int tags = 1; tags <= 2; tags++) {
 		tagged(&f, tags, 5);
@@ -161,7 +161,7 @@ static void test_vlan_skipped_at_ingress(void **state)
 static void test_no_link_header(void **state)
 {
 	_device_ struct tun_device d;
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 	struct frame f, bare = {.len = 0};
 
 	(void)state;
@@ -171,7 +171,7 @@ static void test_no_link_header(void **state)
 	frame__bytes(&bare, f.data + ETH_HLEN, f.len - ETH_HLEN);
 	receive(&d, &bare);
 	assert_received_and_dropped(&b, 1);
-	assert_int_equal(bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).matched_bytes, bare.len);
+	assert_int_equal(fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).matched_bytes, bare.len);
 	f = udp_frame("2001:db8::1", 9, "2001:db8::2", 80);
 	bare.len = 0;
 	frame__bytes(&bare, f.data + ETH_HLEN, f.len - ETH_HLEN);
@@ -186,7 +186,7 @@ static void test_truncated(void **state)
 				udp_frame("2001:db8::1", 9, "2001:db8::2", 80)};
 	uint64_t drops = 0, n = 0;
 	_device_ struct tun_device d;
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	device__open(&d, IFF_TAP);
@@ -201,9 +201,9 @@ static void test_truncated(void **state)
 			drops += f.len >= needed;
 			assert_received_and_dropped(&b, drops);
 		}
-	assert_true(bench__stats(&b).packets >= n);
+	assert_true(fixture__stats(&b).packets >= n);
 	/* Those without their addresses. */
-	assert_true(bench__stats(&b).unparsed >= 20 + 40);
+	assert_true(fixture__stats(&b).unparsed >= 20 + 40);
 }
 
 /* Some drivers leave all but the link header in the skb's fragments. */
@@ -212,7 +212,7 @@ static void test_headers_in_fragments(void **state)
 	struct chaos_match m = {.flags = CHAOS_MATCH_NEIGHBOUR};
 	struct frame frames[4] = {{.len = 0}};
 	_device_ struct tun_device d;
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	device__open(&d, IFF_TAP | IFF_NAPI | IFF_NAPI_FRAGS);
@@ -244,7 +244,7 @@ static void test_headers_in_fragments(void **state)
 		       2),
 		frames[0].len);
 	for (uint64_t limit = now_ns() + 5000000000ULL;
-	     !bench__stats(&b).unparsed && now_ns() < limit;)
+	     !fixture__stats(&b).unparsed && now_ns() < limit;)
 		poll(NULL, 0, 1);
 	assert_int_equal(dropped(&b), 4);
 }
@@ -281,7 +281,7 @@ static void test_egress(void **state)
 	int s = socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC, 0);
 	uint64_t drops = 0;
 	_device_ struct tun_device d;
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 	struct frame f;
 
 	(void)state;
@@ -311,7 +311,7 @@ static void test_egress_without_link_header(void **state)
 	int s = socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 	struct frame f = udp_frame("10.0.0.1", 9, "10.0.0.2", 80);
 	_device_ struct tun_device d;
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	assert_int_not_equal(s, -1);
@@ -319,7 +319,7 @@ static void test_egress_without_link_header(void **state)
 	open_cut(&b, &d, &PORT_80);
 	send_packet(s, d.ifindex, ETH_P_IP, f.data + ETH_HLEN, f.len - ETH_HLEN);
 	assert_int_equal(dropped(&b), 1);
-	assert_int_equal(bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).matched_bytes,
+	assert_int_equal(fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).matched_bytes,
 			 f.len - ETH_HLEN);
 	assert_int_equal(frames_out(&d, 80), 0);
 	close(s);

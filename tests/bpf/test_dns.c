@@ -60,7 +60,7 @@ static size_t query(struct frame *f, int v6, bool tcp, const char *name, size_t 
 }
 
 /* Names have a leading dot, as user/spec/faults/dns.c generates them. */
-static void open_dns(struct bench *b, const char *head, const char *tail, bool whole)
+static void open_dns(struct fixture *b, const char *head, const char *tail, bool whole)
 {
 	struct chaos_rule rule = {.types = CHAOS_BIT_DNS,
 				  .match = {.flags = CHAOS_MATCH_DNS},
@@ -71,8 +71,8 @@ static void open_dns(struct bench *b, const char *head, const char *tail, bool w
 
 	memcpy(rule.text.text, head, strlen(head));
 	memcpy(rule.text.text + strlen(head), tail, strlen(tail));
-	bench__open_usual(b);
-	bench__fault(b, &rule);
+	fixture__open_default(b);
+	fixture__fault(b, &rule);
 	harness__attach_line(b);
 }
 
@@ -98,7 +98,7 @@ static void test_answers(void **state)
 {
 	char name[260];
 	uint64_t n = 0;
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	open_dns(&b, ".", ".org", false);
@@ -124,7 +124,8 @@ static void test_answers(void **state)
 				fail_msg("no answer for a name of %zu bytes, case %d", len, i);
 			assert_response(&f, query_len, tcp, &got);
 			assert_false(harness__receive(&got));
-			assert_int_equal(bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).answered, ++n);
+			assert_int_equal(fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).answered,
+					 ++n);
 		}
 }
 
@@ -154,7 +155,7 @@ static void test_names(void **state)
 	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct frame f, got;
-		_bench_ struct bench b;
+		_fixture_ struct fixture b;
 
 		open_dns(&b, cases[i].head, cases[i].tail, cases[i].whole);
 		query(&f, 0, false, cases[i].name, 0);
@@ -179,7 +180,7 @@ static void test_no_queries(void **state)
 		{"a pointer", HEADER, 0xc0}, {"a label behind the end", HEADER, 60},
 	};
 	struct frame f, got;
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	open_dns(&b, ".", "", false);

@@ -34,9 +34,9 @@ static struct frame echo(int v6, size_t payload)
 	return f;
 }
 
-static struct chaos_edge_counts edge(struct bench *b)
+static struct chaos_edge_counts edge(struct fixture *b)
 {
-	return bench__edge(b, 0, ENDPOINT_A, ENDPOINT_B);
+	return fixture__edge(b, 0, ENDPOINT_A, ENDPOINT_B);
 }
 
 static bool same(const struct frame *a, const struct frame *b)
@@ -44,9 +44,9 @@ static bool same(const struct frame *a, const struct frame *b)
 	return a->len == b->len && !memcmp(a->data, b->data, a->len);
 }
 
-static bool untouched(struct bench *b, const struct frame *f)
+static bool untouched(struct fixture *b, const struct frame *f)
 {
-	struct line_result d = bench__apply(b, f);
+	struct line_result d = fixture__apply(b, f);
 
 	return !d.lost && same(&d.out, f);
 }
@@ -57,11 +57,11 @@ static void test_duplicate(void **state)
 {
 	struct chaos_rule rule = {.types = CHAOS_BIT_DUPLICATE, .duplicate = probability_of(1)};
 	struct frame f = whole(0, IPPROTO_UDP, 100), copy;
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
-	bench__open_usual(&b);
-	bench__fault(&b, &rule);
+	fixture__open_default(&b);
+	fixture__fault(&b, &rule);
 	harness__attach_line(&b);
 	for (int i = 0; i < 10; i++) {
 		harness__send(&f, 0);
@@ -86,11 +86,11 @@ static void test_duplicate_and_lose(void **state)
 				  .loss = {.probability = probability_of(0.3)}};
 	struct frame f = whole(1, IPPROTO_TCP, 100), got;
 	double arrived[4] = {0}, copies;
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
-	bench__open_usual(&b);
-	bench__fault(&b, &rule);
+	fixture__open_default(&b);
+	fixture__fault(&b, &rule);
 	harness__attach_line(&b);
 	for (int i = 0; i < PACKETS; i++) {
 		size_t n = 0;
@@ -124,13 +124,13 @@ static unsigned int differing_bits(const struct frame *a, const struct frame *b,
 	return n;
 }
 
-static void open_corrupt(struct bench *b, double p, uint32_t silent)
+static void open_corrupt(struct fixture *b, double p, uint32_t silent)
 {
 	struct chaos_rule rule = {
 		.types = CHAOS_BIT_CORRUPT, .seed = 5, .corrupt = {probability_of(p), silent}};
 
-	bench__open_usual(b);
-	bench__fault(b, &rule);
+	fixture__open_default(b);
+	fixture__fault(b, &rule);
 }
 
 /* Flips one bit, uniformly distributed over what the checksum covers. */
@@ -144,11 +144,11 @@ static void test_corrupt_detected(void **state)
 		double hits[FRAME_MAX] = {0}, bits[8] = {0};
 		size_t n = f.len - f.l4;
 		double chi2 = 0;
-		_bench_ struct bench b;
+		_fixture_ struct fixture b;
 
 		open_corrupt(&b, 1, 0);
 		for (int i = 0; i < PACKETS; i++) {
-			struct line_result d = bench__apply(&b, &f);
+			struct line_result d = fixture__apply(&b, &f);
 
 			assert_false(d.lost);
 			assert_int_equal(differing_bits(&f, &d.out, 0, f.len), 1);
@@ -179,12 +179,12 @@ static void test_corrupt_share(void **state)
 {
 	struct frame f = whole(0, IPPROTO_UDP, 100);
 	double changed = 0;
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	open_corrupt(&b, 0.2, 0);
 	for (int i = 0; i < 4000; i++) {
-		struct line_result d = bench__apply(&b, &f);
+		struct line_result d = fixture__apply(&b, &f);
 
 		changed += !same(&f, &d.out);
 	}
@@ -206,12 +206,12 @@ static void test_corrupt_silent(void **state)
 			struct frame frames[] = {whole(v6, IPPROTO_TCP, payload),
 						 whole(v6, IPPROTO_UDP, payload),
 						 echo(v6, payload)};
-			_bench_ struct bench b;
+			_fixture_ struct fixture b;
 
 			open_corrupt(&b, 1, 1);
 			for (int i = 0; i < 600; i++) {
 				const struct frame *f = &frames[i % 3];
-				struct line_result d = bench__apply(&b, f);
+				struct line_result d = fixture__apply(&b, f);
 				struct parsed_frame s = frame__parse(&d.out), was = frame__parse(f);
 				size_t sum = checksum_at(f);
 
@@ -231,13 +231,13 @@ static void test_corrupt_silent_without_checksum(void **state)
 {
 	struct frame f = whole(0, IPPROTO_UDP, 50);
 	struct line_result d;
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	open_corrupt(&b, 1, 1);
 	f.data[f.l4 + 6] = 0;
 	f.data[f.l4 + 7] = 0;
-	d = bench__apply(&b, &f);
+	d = fixture__apply(&b, &f);
 	assert_int_equal(differing_bits(&f, &d.out, 0, f.l4 + 8), 0);
 	assert_int_equal(differing_bits(&f, &d.out, f.l4 + 8, f.len), 1);
 }
@@ -249,7 +249,7 @@ static void test_corrupt_silent_without_checksum(void **state)
 static void test_corrupt_silent_spares(void **state)
 {
 	struct frame bare = whole(0, IPPROTO_TCP, 0), padded = whole(0, IPPROTO_UDP, 0), later[2];
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	open_corrupt(&b, 1, 1);
@@ -278,7 +278,7 @@ static void test_corrupt_silent_spares(void **state)
 static void test_corrupt_fragment(void **state)
 {
 	struct frame f;
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	open_corrupt(&b, 1, 0);
@@ -287,7 +287,7 @@ static void test_corrupt_fragment(void **state)
 	frame__payload(&f, 64);
 	frame__finish(&f);
 	for (int i = 0; i < 50; i++) {
-		struct line_result d = bench__apply(&b, &f);
+		struct line_result d = fixture__apply(&b, &f);
 
 		assert_int_equal(differing_bits(&f, &d.out, ETH_HLEN + 20, f.len), 1);
 		assert_int_equal(differing_bits(&f, &d.out, 0, ETH_HLEN + 20), 0);
@@ -318,7 +318,7 @@ static void test_vlan(void **state)
 	for (unsigned int tags = 1; tags <= 2; tags++)
 		for (int v6 = 0; v6 < 2; v6++) {
 			struct frame f = whole(v6, IPPROTO_UDP, 60), got;
-			_bench_ struct bench b;
+			_fixture_ struct fixture b;
 
 			f = tagged(&f, tags);
 			open_corrupt(&b, 1, 1);
@@ -346,7 +346,7 @@ static void set_ecn(struct frame *f, unsigned int ecn)
 	frame__finish(f);
 }
 
-static void assert_marks(struct bench *b, const struct frame *plain, unsigned int tags)
+static void assert_marks(struct fixture *b, const struct frame *plain, unsigned int tags)
 {
 	for (unsigned int ecn = 0; ecn < 4; ecn++) {
 		struct frame f = *plain, marked = *plain, got;
@@ -355,7 +355,7 @@ static void assert_marks(struct bench *b, const struct frame *plain, unsigned in
 		set_ecn(&marked, ecn == 1 || ecn == 2 ? 3 : ecn);
 		f = tagged(&f, tags);
 		marked = tagged(&marked, tags);
-		got = bench__apply(b, &f).out;
+		got = fixture__apply(b, &f).out;
 		assert_true(frame__parse(&got).ip_right);
 		assert_true(same(&got, &marked));
 		/* The same with real skbs, whose first tag is offloaded. */
@@ -373,10 +373,10 @@ static void test_ecn(void **state)
 	for (int v6 = 0; v6 < 2; v6++)
 		for (unsigned int tags = 0; tags <= 2; tags++) {
 			struct frame f = whole(v6, IPPROTO_TCP, 30);
-			_bench_ struct bench b;
+			_fixture_ struct fixture b;
 
-			bench__open_usual(&b);
-			bench__fault(&b, &rule);
+			fixture__open_default(&b);
+			fixture__fault(&b, &rule);
 			harness__attach_line(&b);
 			assert_marks(&b, &f, tags);
 			assert_int_equal(edge(&b).marked, 4);
@@ -388,14 +388,14 @@ static void test_ecn_share(void **state)
 {
 	struct chaos_rule rule = {.types = CHAOS_BIT_ECN, .seed = 8, .ecn = probability_of(0.3)};
 	struct frame f = whole(0, IPPROTO_TCP, 30);
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
-	bench__open_usual(&b);
-	bench__fault(&b, &rule);
+	fixture__open_default(&b);
+	fixture__fault(&b, &rule);
 	set_ecn(&f, 2);
 	for (int i = 0; i < 4000; i++)
-		bench__apply(&b, &f);
+		fixture__apply(&b, &f);
 	assert_ratio("marked", (double)edge(&b).marked, 0.3, 4000);
 }
 
@@ -405,11 +405,11 @@ static void test_ttl(void **state)
 	const struct chaos_rule rule = {.types = CHAOS_BIT_TTL, .ttl = {3, 3}};
 	struct frame frames[] = {tcp_frame("10.0.0.1", 1, "10.0.0.2", 2, TCP_ACK),
 				 tcp_frame("2001:db8::1", 1, "2001:db8::2", 2, TCP_ACK)};
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
-	bench__open_usual(&b);
-	bench__fault(&b, &rule);
+	fixture__open_default(&b);
+	fixture__fault(&b, &rule);
 	for (size_t i = 0; i < 2; i++) {
 		struct frame *f = &frames[i];
 		struct line_result d;
@@ -417,7 +417,7 @@ static void test_ttl(void **state)
 
 		frame__payload(f, 10);
 		frame__finish(f);
-		d = bench__apply_at(&b, f, now_ns());
+		d = fixture__apply_at(&b, f, now_ns());
 		s = frame__parse(&d.out);
 		assert_true(s.ip_right && s.l4_right);
 		assert_int_equal(d.out.data[f->l3 + (i ? 7 : 8)], 3);

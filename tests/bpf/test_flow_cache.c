@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * The fast path (lib/flow_cache.h) reaches the same verdicts as the slow path. Two benches have the
+ * The fast path (lib/flow_cache.h) reaches the same verdicts as the slow path. Two fixtures have the
  * same rules. One has the flow cache enabled, and gets each packet three times so that it is
  * cached.
  */
@@ -10,19 +10,19 @@ enum { ROUNDS = 40, PACKETS = 60, TIMES = 3 };
 
 enum { ALL_STEPS, QUICK };
 
-static void open_both(struct bench b[2])
+static void open_both(struct fixture b[2])
 {
 	harness__plain = false;
-	bench__open_usual(&b[ALL_STEPS]);
+	fixture__open_default(&b[ALL_STEPS]);
 	harness__plain = true;
-	bench__open_usual(&b[QUICK]);
+	fixture__open_default(&b[QUICK]);
 	harness__plain = false;
 }
 
-static void close_both(struct bench b[2])
+static void close_both(struct fixture b[2])
 {
-	bench__close(&b[ALL_STEPS]);
-	bench__close(&b[QUICK]);
+	fixture__close(&b[ALL_STEPS]);
+	fixture__close(&b[QUICK]);
 }
 
 /* --- what may be random ----------------------------------------------------------------------------- */
@@ -95,7 +95,7 @@ static struct chaos_match some_match(void)
 
 /* --- the same for both ------------------------------------------------------------------------------ */
 
-static void add_rules(struct bench b[2])
+static void add_rules(struct fixture b[2])
 {
 	static const uint32_t groups[] = {CHAOS_GROUP_OTHER, GROUP_A, GROUP_B, GROUP_C};
 	const uint32_t src = groups[pick(4)], dst = groups[pick(4)];
@@ -104,58 +104,59 @@ static void add_rules(struct bench b[2])
 		{.types = CHAOS_BIT_PARTITION, .fault = pick(3), .match = some_match()}};
 	const uint32_t n = 1 + pick(2);
 
-	for (struct bench *x = b; x < b + 2; x++) {
+	for (struct fixture *x = b; x < b + 2; x++) {
 		struct chaos_pair pair = {.n_rules = n};
 
 		for (uint32_t i = 0; i < n; i++)
-			pair.rule[i] = bench__rule(x, &rule[i]);
-		bench__pair(x, src, dst, CHAOS_INGRESS, &pair);
+			pair.rule[i] = fixture__rule(x, &rule[i]);
+		fixture__pair(x, src, dst, CHAOS_INGRESS, &pair);
 	}
 }
 
-static void change(struct bench b[2])
+static void change(struct fixture b[2])
 {
 	const uint32_t fault = pick(3), who = pick(4);
 	const uint64_t end = pick(3) ? FOREVER : 0;
 	const uint32_t what = pick(8);
 
 	add_rules(b);
-	for (struct bench *x = b; x < b + 2; x++) {
-		bench__window(x, fault, 0, 0, end);
+	for (struct fixture *x = b; x < b + 2; x++) {
+		fixture__window(x, fault, 0, 0, end);
 		if (!what)
-			bench__exempt(x, addresses[who][0], 80, IPPROTO_TCP);
+			fixture__exempt(x, addresses[who][0], 80, IPPROTO_TCP);
 		if (what == 1)
-			bench__ident(x, addresses[who][0], GROUP_C, ENDPOINT_C);
+			fixture__ident(x, addresses[who][0], GROUP_C, ENDPOINT_C);
 	}
 }
 
-static void compare(struct bench b[2])
+static void compare(struct fixture b[2])
 {
 	const struct frame f = some_frame();
 	const enum chaos_direction dir = pick(4) ? CHAOS_INGRESS : CHAOS_EGRESS;
 
 	for (int i = 0; i < TIMES; i++) {
-		bool want = bench__drops(&b[ALL_STEPS], dir, &f);
+		bool want = fixture__drops(&b[ALL_STEPS], dir, &f);
 
-		if (bench__drops(&b[QUICK], dir, &f) != want)
+		if (fixture__drops(&b[QUICK], dir, &f) != want)
 			fail_msg("%s, but all steps say the opposite",
 				 want ? "passes" : "is dropped");
 	}
 }
 
-static void compare_counts(struct bench b[2])
+static void compare_counts(struct fixture b[2])
 {
-	const struct chaos_stats all = bench__stats(&b[ALL_STEPS]), quick = bench__stats(&b[QUICK]);
+	const struct chaos_stats all = fixture__stats(&b[ALL_STEPS]),
+				 quick = fixture__stats(&b[QUICK]);
 
 	assert_int_equal(all.packets, quick.packets);
 	assert_int_equal(all.exempted, quick.exempted);
 	for (uint32_t fault = 0; fault < 3; fault++)
 		for (uint32_t src = 0; src < 4; src++)
 			for (uint32_t dst = 0; dst < 4; dst++) {
-				struct chaos_edge_counts x = bench__edge(&b[ALL_STEPS], fault, src,
-									 dst),
-							 y = bench__edge(&b[QUICK], fault, src,
-									 dst);
+				struct chaos_edge_counts x = fixture__edge(&b[ALL_STEPS], fault,
+									   src, dst),
+							 y = fixture__edge(&b[QUICK], fault, src,
+									   dst);
 
 				assert_int_equal(x.matched, y.matched);
 				assert_int_equal(x.matched_bytes, y.matched_bytes);
@@ -166,7 +167,7 @@ static void compare_counts(struct bench b[2])
 
 static void test_same_decisions(void **state)
 {
-	struct bench b[2];
+	struct fixture b[2];
 
 	(void)state;
 	srand(1);
@@ -184,19 +185,19 @@ static void test_same_decisions(void **state)
 static void test_window_ends(void **state)
 {
 	const struct frame f = udp_frame("10.0.0.1", 1, "10.0.0.2", 2);
-	struct bench b[2];
+	struct fixture b[2];
 
 	(void)state;
 	open_both(b);
-	bench__cut(&b[QUICK], NULL);
+	fixture__partition(&b[QUICK], NULL);
 	for (int i = 0; i < TIMES; i++)
-		assert_true(bench__drops(&b[QUICK], CHAOS_INGRESS, &f));
-	bench__window(&b[QUICK], 0, 0, 0, now_ns());
-	assert_false(bench__drops(&b[QUICK], CHAOS_INGRESS, &f));
-	bench__window(&b[QUICK], 0, 1, 0, FOREVER);
-	assert_true(bench__drops(&b[QUICK], CHAOS_INGRESS, &f));
-	bench__arm(&b[QUICK], 0);
-	assert_false(bench__drops(&b[QUICK], CHAOS_INGRESS, &f));
+		assert_true(fixture__drops(&b[QUICK], CHAOS_INGRESS, &f));
+	fixture__window(&b[QUICK], 0, 0, 0, now_ns());
+	assert_false(fixture__drops(&b[QUICK], CHAOS_INGRESS, &f));
+	fixture__window(&b[QUICK], 0, 1, 0, FOREVER);
+	assert_true(fixture__drops(&b[QUICK], CHAOS_INGRESS, &f));
+	fixture__arm(&b[QUICK], 0);
+	assert_false(fixture__drops(&b[QUICK], CHAOS_INGRESS, &f));
 	close_both(b);
 }
 

@@ -18,7 +18,7 @@ static struct frame packet(void)
 	return udp_frame("10.0.0.1", 1, "10.0.0.2", 2);
 }
 
-static void test_share(void **state)
+static void test_ratio(void **state)
 {
 	static const double ps[] = {0.0001, 0.001, 0.01, 0.1, 0.25, 0.5, 0.9, 0.999};
 	struct frame f = packet();
@@ -28,12 +28,12 @@ static void test_share(void **state)
 		for (uint64_t seed = 0; seed < 3; seed++) {
 			struct chaos_rule rule = loss_rule(ps[i], seed);
 			struct chaos_edge_counts c;
-			_bench_ struct bench b;
+			_fixture_ struct fixture b;
 
-			bench__open_usual(&b);
-			bench__fault(&b, &rule);
-			bench__apply_times(&b, &f, DRAWS);
-			c = bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B);
+			fixture__open_default(&b);
+			fixture__fault(&b, &rule);
+			fixture__apply_times(&b, &f, DRAWS);
+			c = fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B);
 			assert_int_equal(c.matched, DRAWS);
 			assert_ratio("lost", (double)c.dropped, ps[i], DRAWS);
 		}
@@ -49,14 +49,15 @@ static void test_never_and_always(void **state)
 	(void)state;
 	for (size_t i = 0; i < 3; i++) {
 		struct chaos_rule rule = loss_rule(0, 1);
-		_bench_ struct bench b;
+		_fixture_ struct fixture b;
 
 		rule.loss.probability.p =
 			(struct chaos_param){cases[i].threshold, cases[i].threshold};
-		bench__open_usual(&b);
-		bench__fault(&b, &rule);
-		bench__apply_times(&b, &f, DRAWS);
-		assert_int_equal(bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).dropped, cases[i].lost);
+		fixture__open_default(&b);
+		fixture__fault(&b, &rule);
+		fixture__apply_times(&b, &f, DRAWS);
+		assert_int_equal(fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).dropped,
+				 cases[i].lost);
 	}
 }
 
@@ -65,13 +66,13 @@ static void decide(uint64_t seed, enum chaos_direction dir, bool is_lost[DECISIO
 {
 	struct chaos_rule rule = loss_rule(0.5, seed);
 	struct frame f = packet();
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
-	bench__open_usual(&b);
-	bench__port(&b, dir);
-	bench__fault(&b, &rule);
+	fixture__open_default(&b);
+	fixture__port(&b, dir);
+	fixture__fault(&b, &rule);
 	for (size_t i = 0; i < DECISIONS; i++)
-		is_lost[i] = bench__lost(&b, &f);
+		is_lost[i] = fixture__lost(&b, &f);
 }
 
 static double equal(const bool *a, const bool *b, size_t n)
@@ -121,19 +122,19 @@ static void test_two_rules(void **state)
 	struct chaos_pair pair = {.n_rules = 2};
 	struct chaos_edge_counts one, two;
 	struct frame f = packet();
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	second.fault = 1;
 	second.seed = 2;
-	bench__open_usual(&b);
-	bench__window(&b, 1, 0, 0, FOREVER);
-	pair.rule[0] = bench__rule(&b, &first);
-	pair.rule[1] = bench__rule(&b, &second);
-	bench__pair(&b, GROUP_A, GROUP_B, b.port, &pair);
-	bench__apply_times(&b, &f, DRAWS);
-	one = bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B);
-	two = bench__edge(&b, 1, ENDPOINT_A, ENDPOINT_B);
+	fixture__open_default(&b);
+	fixture__window(&b, 1, 0, 0, FOREVER);
+	pair.rule[0] = fixture__rule(&b, &first);
+	pair.rule[1] = fixture__rule(&b, &second);
+	fixture__pair(&b, GROUP_A, GROUP_B, b.port, &pair);
+	fixture__apply_times(&b, &f, DRAWS);
+	one = fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B);
+	two = fixture__edge(&b, 1, ENDPOINT_A, ENDPOINT_B);
 	assert_ratio("first rule", (double)one.dropped, 0.3, DRAWS);
 	assert_int_equal(two.matched, DRAWS - one.dropped);
 	assert_ratio("second rule", (double)two.dropped, 0.3, (double)two.matched);
@@ -148,18 +149,18 @@ static void test_gso(void **state)
 	struct frame f = tcp_frame("10.0.0.1", 1, "10.0.0.2", 2, TCP_ACK);
 	struct chaos_rule rule = loss_rule(0.01, 5);
 	struct chaos_edge_counts c;
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
-	bench__open_usual(&b);
-	bench__fault(&b, &rule);
+	fixture__open_default(&b);
+	fixture__fault(&b, &rule);
 	frame__bytes(&f, NULL, PAYLOAD);
 	f.data[ETH_HLEN + 2] = (20 + 20 + PAYLOAD) >> 8; /* the IP length, for the link's */
 	f.data[ETH_HLEN + 3] = (20 + 20 + PAYLOAD) & 255;
 	b.gso_segs = SEGS;
 	b.gso_size = 1448;
-	bench__apply_times(&b, &f, SKBS);
-	c = bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B);
+	fixture__apply_times(&b, &f, SKBS);
+	c = fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B);
 	assert_int_equal(c.matched, (uint64_t)SEGS * SKBS);
 	assert_int_equal(c.matched_bytes, (f.len + (SEGS - 1) * (ETH_HLEN + 20 + 20)) * SKBS);
 	assert_int_equal(c.dropped % SEGS, 0);
@@ -168,14 +169,14 @@ static void test_gso(void **state)
 	/* Some kernels do not count the packets of a virtual machine. */
 	b.gso_segs = 0;
 	b.gso_size = 99;
-	bench__apply_times(&b, &f, 1);
-	assert_int_equal(bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).matched - c.matched, 6);
+	fixture__apply_times(&b, &f, 1);
+	assert_int_equal(fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).matched - c.matched, 6);
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		bpf_test(test_share),	     bpf_test(test_never_and_always),
+		bpf_test(test_ratio),	     bpf_test(test_never_and_always),
 		bpf_test(test_seed_decides), bpf_test(test_independent),
 		bpf_test(test_two_rules),    bpf_test(test_gso),
 	};

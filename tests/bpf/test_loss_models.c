@@ -24,13 +24,13 @@ static void draw_losses(const struct chaos_loss *loss, uint64_t seed)
 	struct chaos_rule rule = {.types = CHAOS_BIT_LOSS, .seed = seed, .loss = *loss};
 	struct frame f = packet();
 	uint64_t n = 0;
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
-	bench__open_usual(&b);
-	bench__fault(&b, &rule);
+	fixture__open_default(&b);
+	fixture__fault(&b, &rule);
 	for (size_t i = 0; i < PACKETS; i++)
-		n += lost[i] = bench__lost(&b, &f);
-	assert_int_equal(bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).dropped, n);
+		n += lost[i] = fixture__lost(&b, &f);
+	assert_int_equal(fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).dropped, n);
 }
 
 static double ratio(const bool *x, size_t n)
@@ -217,23 +217,23 @@ static void test_first(void **state)
 	struct chaos_rule rule = {.types = CHAOS_BIT_LOSS, .loss = {.first = 3}};
 	struct frame f = packet(), other = udp_frame("10.0.0.3", 1, "10.0.0.2", 2);
 	struct chaos_pair pair = {.n_rules = 1};
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
-	bench__open_usual(&b);
-	pair.rule[0] = bench__fault(&b, &rule);
-	bench__pair(&b, GROUP_C, GROUP_B, b.port, &pair);
+	fixture__open_default(&b);
+	pair.rule[0] = fixture__fault(&b, &rule);
+	fixture__pair(&b, GROUP_C, GROUP_B, b.port, &pair);
 	for (uint64_t window = 0; window < 3; window++) {
-		bench__window(&b, 0, window & 1, window, FOREVER);
-		bench__window(&b, 0, ~window & 1, 0, 0);
+		fixture__window(&b, 0, window & 1, window, FOREVER);
+		fixture__window(&b, 0, ~window & 1, 0, 0);
 		for (size_t i = 0; i < 10; i++) {
-			assert_int_equal(bench__lost(&b, &f), i < 3);
+			assert_int_equal(fixture__lost(&b, &f), i < 3);
 			if (i & 1)
-				assert_int_equal(bench__lost(&b, &other), i / 2 < 3);
+				assert_int_equal(fixture__lost(&b, &other), i / 2 < 3);
 		}
 	}
-	assert_int_equal(bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).dropped, 9);
-	assert_int_equal(bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).matched, 30);
+	assert_int_equal(fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).dropped, 9);
+	assert_int_equal(fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).matched, 30);
 }
 
 int main(void)

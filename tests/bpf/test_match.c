@@ -24,20 +24,20 @@ static void set_dscp(struct frame *f, unsigned int dscp)
 	}
 }
 
-static void open_loss(struct bench *b, const struct chaos_match *m)
+static void open_loss(struct fixture *b, const struct chaos_match *m)
 {
 	struct chaos_rule rule = {
 		.types = CHAOS_BIT_LOSS, .match = *m, .loss = {.probability = probability_of(1)}};
 
-	bench__open_usual(b);
-	bench__fault(b, &rule);
+	fixture__open_default(b);
+	fixture__fault(b, &rule);
 }
 
 static void test_length(void **state)
 {
 	struct chaos_match m = {.flags = CHAOS_MATCH_LENGTH, .length_lo = 100, .length_hi = 200};
 	struct frame arp;
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	open_loss(&b, &m);
@@ -46,19 +46,19 @@ static void test_length(void **state)
 			static const size_t lengths[] = {99, 100, 200, 201};
 			struct frame f = sized(v6, lengths[i]);
 
-			assert_int_equal(bench__lost(&b, &f), i == 1 || i == 2);
+			assert_int_equal(fixture__lost(&b, &f), i == 1 || i == 2);
 			/* Padding does not count towards the length. */
 			frame__bytes(&f, NULL, 50);
-			assert_int_equal(bench__lost(&b, &f), i == 1 || i == 2);
+			assert_int_equal(fixture__lost(&b, &f), i == 1 || i == 2);
 		}
 	/* Without an IP header there is no length. */
 	m.flags |= CHAOS_MATCH_NEIGHBOUR;
 	m.length_lo = 0;
 	frame__eth(&arp, ETH_P_ARP);
 	frame__arp(&arp, 1, "10.0.0.1", "10.0.0.2");
-	bench__close(&b);
+	fixture__close(&b);
 	open_loss(&b, &m);
-	assert_false(bench__lost(&b, &arp));
+	assert_false(fixture__lost(&b, &arp));
 }
 
 /* A GSO packet's length does not give that of its segments, so the hook redirects it. */
@@ -66,16 +66,16 @@ static void test_length_at_the_hook(void **state)
 {
 	struct chaos_match m = {.flags = CHAOS_MATCH_LENGTH, .length_lo = 100, .length_hi = 200};
 	struct frame f = sized(0, 1000);
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	open_loss(&b, &m);
-	assert_int_equal(bench__run(&b, CHAOS_EGRESS, &f), PASSED);
-	assert_int_equal(bench__stats(&b).no_line, 0);
+	assert_int_equal(fixture__run(&b, CHAOS_EGRESS, &f), PASSED);
+	assert_int_equal(fixture__stats(&b).no_line, 0);
 	b.gso_segs = 9;
-	assert_int_equal(bench__run(&b, CHAOS_EGRESS, &f), PASSED);
+	assert_int_equal(fixture__run(&b, CHAOS_EGRESS, &f), PASSED);
 	/* It would be segmented on the delay line, which this test does not have. */
-	assert_int_equal(bench__stats(&b).no_line, 1);
+	assert_int_equal(fixture__stats(&b).no_line, 1);
 }
 
 static void test_dscp(void **state)
@@ -84,17 +84,18 @@ static void test_dscp(void **state)
 	for (uint8_t want = 0; want < 64; want = (uint8_t)(want * 3 + 1)) {
 		struct chaos_match m = {.flags = CHAOS_MATCH_DSCP, .dscp = want};
 		struct chaos_rule cut = {.types = CHAOS_BIT_PARTITION, .match = m};
-		_bench_ struct bench b;
+		_fixture_ struct fixture b;
 
 		open_loss(&b, &m);
-		bench__rule_on(&b, GROUP_A, GROUP_B, CHAOS_INGRESS, &cut);
+		fixture__rule_on(&b, GROUP_A, GROUP_B, CHAOS_INGRESS, &cut);
 		for (int v6 = 0; v6 < 2; v6++)
 			for (unsigned int dscp = 0; dscp < 64; dscp++) {
 				struct frame f = sized(v6, 100);
 
 				set_dscp(&f, dscp);
-				assert_int_equal(bench__lost(&b, &f), dscp == want);
-				assert_int_equal(bench__drops(&b, CHAOS_INGRESS, &f), dscp == want);
+				assert_int_equal(fixture__lost(&b, &f), dscp == want);
+				assert_int_equal(fixture__drops(&b, CHAOS_INGRESS, &f),
+						 dscp == want);
 			}
 	}
 }
@@ -113,20 +114,20 @@ static void test_nth_and_first(void **state)
 			.proto = IPPROTO_UDP, .nth = cases[i].nth, .first = cases[i].first};
 		uint32_t nth = m.nth ? m.nth : 1;
 		uint64_t taken = 0;
-		_bench_ struct bench b;
+		_fixture_ struct fixture b;
 
 		open_loss(&b, &m);
 		for (uint64_t window = 0; window < 2; window++) {
-			bench__window(&b, 0, 0, window, FOREVER);
+			fixture__window(&b, 0, 0, window, FOREVER);
 			for (uint32_t n = 1; n <= 40; n++) {
 				bool takes = n % nth == 0 && (!m.first || n / nth <= m.first);
 
-				assert_int_equal(bench__lost(&b, &f), takes);
-				assert_false(bench__lost(&b, &tcp));
+				assert_int_equal(fixture__lost(&b, &f), takes);
+				assert_false(fixture__lost(&b, &tcp));
 				taken += takes;
 			}
 		}
-		assert_int_equal(bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).matched, taken);
+		assert_int_equal(fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).matched, taken);
 	}
 }
 
@@ -138,16 +139,16 @@ static void test_nth_of_each_edge(void **state)
 	struct frame ab = udp_frame("10.0.0.1", 1, "10.0.0.2", 2),
 		     cb = udp_frame("10.0.0.3", 1, "10.0.0.2", 2);
 	struct chaos_pair pair = {.n_rules = 1};
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
-	bench__open_usual(&b);
-	pair.rule[0] = bench__fault(&b, &rule);
-	bench__pair(&b, GROUP_C, GROUP_B, b.port, &pair);
+	fixture__open_default(&b);
+	pair.rule[0] = fixture__fault(&b, &rule);
+	fixture__pair(&b, GROUP_C, GROUP_B, b.port, &pair);
 	for (int i = 1; i <= 10; i++) {
-		assert_int_equal(bench__lost(&b, &ab), i % 2 == 0);
+		assert_int_equal(fixture__lost(&b, &ab), i % 2 == 0);
 		if (i % 3 == 0)
-			assert_int_equal(bench__lost(&b, &cb), i / 3 % 2 == 0);
+			assert_int_equal(fixture__lost(&b, &cb), i / 3 % 2 == 0);
 	}
 }
 
@@ -161,16 +162,16 @@ static void test_tcp_state(void **state)
 
 	(void)state;
 	for (int new = 0; new < 2; new ++) {
-		_bench_ struct bench b;
+		_fixture_ struct fixture b;
 
 		m.tcp_flags = new ? TCP_SYN : 0;
 		open_loss(&b, &m);
 		for (unsigned int flags = 0; flags < 64; flags++) {
 			struct frame f = tcp_frame("10.0.0.1", 1, "10.0.0.2", 2, (uint8_t)flags);
 
-			assert_int_equal(bench__lost(&b, &f), !!(flags & TCP_SYN) == new);
+			assert_int_equal(fixture__lost(&b, &f), !!(flags & TCP_SYN) == new);
 		}
-		assert_false(bench__lost(&b, &udp));
+		assert_false(fixture__lost(&b, &udp));
 	}
 }
 
@@ -213,28 +214,28 @@ static void test_after(void **state)
 	};
 	struct chaos_match m = {.after = 2000};
 	struct frame other = segment(2, TCP_ACK, 5000, 1000), udp = sized(0, 100);
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	open_loss(&b, &m);
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct frame f = segment(1, cases[i].flags, first + cases[i].at, cases[i].length);
 
-		if (bench__lost(&b, &f) != cases[i].takes)
+		if (fixture__lost(&b, &f) != cases[i].takes)
 			fail_msg("%s: expected to be %s", cases[i].name,
 				 cases[i].takes ? "taken" : "left alone");
 	}
 	/* For a connection that predates the fault, bytes count from the fault's start. */
-	assert_false(bench__lost(&b, &other));
+	assert_false(fixture__lost(&b, &other));
 	other = segment(2, TCP_ACK, 6000, 1001);
-	assert_true(bench__lost(&b, &other));
-	assert_false(bench__lost(&b, &udp));
+	assert_true(fixture__lost(&b, &other));
+	assert_false(fixture__lost(&b, &udp));
 }
 
 /* --- the redirect ----------------------------------------------------------------------------- */
 
 /* The test's device serves as its own delay veth, so redirected packets can be read there. */
-static void connect_line(struct bench *b)
+static void connect_line(struct fixture *b)
 {
 	struct chaos_device_key key = {.ifindex = (uint32_t)harness__ifindex()};
 	struct chaos_device device = {.veth_ifindex = (uint32_t)harness__ifindex()};
@@ -251,29 +252,29 @@ static void test_detour(void **state)
 	struct chaos_match m = {.proto = IPPROTO_UDP};
 	struct frame f = sized(0, 100), tcp = tcp_frame("10.0.0.1", 1, "10.0.0.2", 2, TCP_ACK), got;
 	struct chaos_rule rule = {.types = CHAOS_BIT_DELAY, .match = m};
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	open_loss(&b, &m);
-	bench__rule_on(&b, GROUP_A, GROUP_B, CHAOS_INGRESS, &rule);
-	bench__rule_on(&b, GROUP_A, GROUP_B, CHAOS_EGRESS, &rule);
+	fixture__rule_on(&b, GROUP_A, GROUP_B, CHAOS_INGRESS, &rule);
+	fixture__rule_on(&b, GROUP_A, GROUP_B, CHAOS_EGRESS, &rule);
 	connect_line(&b);
 	/* A clone is redirected, and the original is dropped in the way of that direction. */
 	for (int dir = 0; dir < 2; dir++) {
-		assert_int_equal(bench__run(&b, (enum chaos_direction)dir, &f),
+		assert_int_equal(fixture__run(&b, (enum chaos_direction)dir, &f),
 				 dir == CHAOS_INGRESS ? SHOT : REDIRECTED);
 		assert_true(harness__receive(&got));
 		assert_int_equal(got.len, f.len);
 		assert_memory_equal(got.data, f.data, f.len);
-		assert_int_equal(bench__run(&b, (enum chaos_direction)dir, &tcp), PASSED);
+		assert_int_equal(fixture__run(&b, (enum chaos_direction)dir, &tcp), PASSED);
 		assert_false(harness__receive(&got));
 	}
 	/* It is counted where the rules are applied. */
-	assert_int_equal(bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).matched, 0);
-	assert_int_equal(bench__stats(&b).no_line, 0);
+	assert_int_equal(fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).matched, 0);
+	assert_int_equal(fixture__stats(&b).no_line, 0);
 	/* Outside the window nothing is redirected. */
-	bench__window(&b, 0, 0, 0, 0);
-	assert_int_equal(bench__run(&b, CHAOS_EGRESS, &f), PASSED);
+	fixture__window(&b, 0, 0, 0, 0);
+	assert_int_equal(fixture__run(&b, CHAOS_EGRESS, &f), PASSED);
 	assert_false(harness__receive(&got));
 }
 
@@ -285,23 +286,23 @@ static void test_no_overtaking(void **state)
 	struct chaos_rule rule = {.types = CHAOS_BIT_LOSS};
 	struct frame f = sized(0, 100);
 	int verdict = PASSED;
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
-	bench__open_usual(&b);
-	bench__fault(&b, &rule);
+	fixture__open_default(&b);
+	fixture__fault(&b, &rule);
 	connect_line(&b);
-	assert_int_equal(bench__run(&b, CHAOS_EGRESS, &f), PASSED);
+	assert_int_equal(fixture__run(&b, CHAOS_EGRESS, &f), PASSED);
 	/* This process may lose its CPU in between. */
 	for (int tries = 0; tries < 100 && verdict == PASSED; tries++) {
 		b.gso_segs = 9;
-		assert_int_equal(bench__run(&b, CHAOS_EGRESS, &f), REDIRECTED);
+		assert_int_equal(fixture__run(&b, CHAOS_EGRESS, &f), REDIRECTED);
 		b.gso_segs = 0;
-		verdict = bench__run(&b, CHAOS_EGRESS, &f);
+		verdict = fixture__run(&b, CHAOS_EGRESS, &f);
 	}
 	assert_int_equal(verdict, REDIRECTED);
 	usleep(2000);
-	assert_int_equal(bench__run(&b, CHAOS_EGRESS, &f), PASSED);
+	assert_int_equal(fixture__run(&b, CHAOS_EGRESS, &f), PASSED);
 }
 
 /* Exempt packets are not redirected, which would delay and reorder them. */
@@ -310,18 +311,18 @@ static void test_exempt_takes_no_detour(void **state)
 	struct chaos_rule rule = {.types = CHAOS_BIT_DELAY};
 	struct frame f = sized(0, 100), got;
 	struct chaos_match all = {.proto = 0};
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	open_loss(&b, &all);
-	bench__rule_on(&b, GROUP_A, GROUP_B, CHAOS_EGRESS, &rule);
+	fixture__rule_on(&b, GROUP_A, GROUP_B, CHAOS_EGRESS, &rule);
 	connect_line(&b);
-	assert_int_equal(bench__run(&b, CHAOS_EGRESS, &f), REDIRECTED);
+	assert_int_equal(fixture__run(&b, CHAOS_EGRESS, &f), REDIRECTED);
 	assert_true(harness__receive(&got));
-	bench__exempt(&b, "10.0.0.2", 2, IPPROTO_UDP);
-	assert_int_equal(bench__run(&b, CHAOS_EGRESS, &f), PASSED);
+	fixture__exempt(&b, "10.0.0.2", 2, IPPROTO_UDP);
+	assert_int_equal(fixture__run(&b, CHAOS_EGRESS, &f), PASSED);
 	assert_false(harness__receive(&got));
-	assert_int_equal(bench__stats(&b).exempted, 1);
+	assert_int_equal(fixture__stats(&b).exempted, 1);
 }
 
 /*
@@ -338,19 +339,20 @@ static void test_partition_and_others(void **state)
 	(void)state;
 	for (int cut_first = 0; cut_first < 2; cut_first++) {
 		struct chaos_rule rules[] = {cut_first ? cut : slow, cut_first ? slow : cut};
-		_bench_ struct bench b;
+		_fixture_ struct fixture b;
 
-		bench__open_usual(&b);
-		bench__faults(&b, rules, 2);
+		fixture__open_default(&b);
+		fixture__faults(&b, rules, 2);
 		connect_line(&b);
-		assert_int_equal(bench__run(&b, CHAOS_EGRESS, &udp), REDIRECTED);
+		assert_int_equal(fixture__run(&b, CHAOS_EGRESS, &udp), REDIRECTED);
 		assert_int_equal(harness__receive(&got), !cut_first);
-		assert_int_equal(bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).dropped, cut_first);
-		assert_int_equal(bench__run(&b, CHAOS_EGRESS, &tcp), REDIRECTED);
+		assert_int_equal(fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).dropped, cut_first);
+		assert_int_equal(fixture__run(&b, CHAOS_EGRESS, &tcp), REDIRECTED);
 		assert_true(harness__receive(&got));
-		assert_true(bench__lost(&b, &udp));
-		assert_false(bench__lost(&b, &tcp));
-		assert_int_equal(bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).dropped, cut_first + 1);
+		assert_true(fixture__lost(&b, &udp));
+		assert_false(fixture__lost(&b, &tcp));
+		assert_int_equal(fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).dropped,
+				 cut_first + 1);
 	}
 }
 

@@ -17,10 +17,10 @@ static const struct chaos_match HTTP = {.proto = IPPROTO_TCP,
 
 static const char A4[] = "10.0.0.1", B4[] = "10.0.0.2", A6[] = "2001:db8::1", B6[] = "2001:db8::2";
 
-static void with_match(struct bench *b, const struct chaos_match *m)
+static void with_match(struct fixture *b, const struct chaos_match *m)
 {
-	bench__open_usual(b);
-	bench__cut(b, m);
+	fixture__open_default(b);
+	fixture__partition(b, m);
 }
 
 static void syn(struct frame *f)
@@ -28,33 +28,33 @@ static void syn(struct frame *f)
 	frame__tcp(f, 40000, 80, TCP_SYN);
 }
 
-static void assert_parsed(struct bench *b, const struct frame *f)
+static void assert_parsed(struct fixture *b, const struct frame *f)
 {
-	uint64_t unparsed = bench__stats(b).unparsed;
+	uint64_t unparsed = fixture__stats(b).unparsed;
 
-	assert_true(bench__drops(b, CHAOS_INGRESS, f));
-	assert_int_equal(bench__stats(b).unparsed, unparsed);
+	assert_true(fixture__drops(b, CHAOS_INGRESS, f));
+	assert_int_equal(fixture__stats(b).unparsed, unparsed);
 }
 
-static void assert_unparsed(struct bench *b, const struct frame *f)
+static void assert_unparsed(struct fixture *b, const struct frame *f)
 {
-	uint64_t unparsed = bench__stats(b).unparsed;
+	uint64_t unparsed = fixture__stats(b).unparsed;
 
-	assert_false(bench__drops(b, CHAOS_INGRESS, f));
-	assert_int_equal(bench__stats(b).unparsed, unparsed + 1);
+	assert_false(fixture__drops(b, CHAOS_INGRESS, f));
+	assert_int_equal(fixture__stats(b).unparsed, unparsed + 1);
 }
 
 /*
  * Truncated to less than @needed bytes, it passes a rule that matches all its fields. Nothing
  * beyond those bytes is read.
  */
-static void assert_truncated_passes(struct bench *b, const struct frame *whole, size_t needed)
+static void assert_truncated_passes(struct fixture *b, const struct frame *whole, size_t needed)
 {
 	struct frame f = *whole;
 	int verdict;
 
 	for (f.len = ETH_HLEN + 1; f.len < needed; f.len++)
-		if (bench__try(b, CHAOS_INGRESS, &f, &verdict))
+		if (fixture__try(b, CHAOS_INGRESS, &f, &verdict))
 			assert_int_equal(verdict, PASSED);
 		else
 			assert_true(f.len < ETH_HLEN + 40);
@@ -65,24 +65,24 @@ static void assert_truncated_passes(struct bench *b, const struct frame *whole, 
 static void test_ipv4_tcp(void **state)
 {
 	struct frame f = tcp_frame(A4, 40000, B4, 80, TCP_SYN);
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	with_match(&b, &HTTP);
 	assert_parsed(&b, &f);
 	assert_truncated_passes(&b, &f, ETH_HLEN + 20 + 14);
 	f = tcp_frame(A4, 40000, B4, 81, TCP_SYN);
-	assert_false(bench__drops(&b, CHAOS_INGRESS, &f));
+	assert_false(fixture__drops(&b, CHAOS_INGRESS, &f));
 	f = tcp_frame(A4, 40000, B4, 80, TCP_SYN | TCP_ACK);
-	assert_false(bench__drops(&b, CHAOS_INGRESS, &f));
+	assert_false(fixture__drops(&b, CHAOS_INGRESS, &f));
 	f = tcp_frame(B4, 40000, A4, 80, TCP_SYN);
-	assert_false(bench__drops(&b, CHAOS_INGRESS, &f));
+	assert_false(fixture__drops(&b, CHAOS_INGRESS, &f));
 }
 
 static void test_ipv6_tcp(void **state)
 {
 	struct frame f = tcp_frame(A6, 40000, B6, 80, TCP_SYN);
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	with_match(&b, &HTTP);
@@ -92,7 +92,7 @@ static void test_ipv6_tcp(void **state)
 
 static void test_ipv4_options(void **state)
 {
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 	struct frame f;
 
 	(void)state;
@@ -106,10 +106,10 @@ static void test_ipv4_options(void **state)
 	}
 }
 
-static void test_ipv4_nonsense(void **state)
+static void test_ipv4_malformed(void **state)
 {
 	struct frame f = tcp_frame(A4, 40000, B4, 80, TCP_SYN);
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	with_match(&b, NULL);
@@ -136,12 +136,12 @@ static void test_ipv4_nonsense(void **state)
 }
 
 /* Addresses are enough for a rule that names no ports. */
-static void test_cut_short(void **state)
+static void test_truncated(void **state)
 {
 	const struct frame whole[] = {tcp_frame(A4, 40000, B4, 80, TCP_SYN),
 				      tcp_frame(A6, 40000, B6, 80, TCP_SYN),
 				      udp_frame(A4, 40000, B4, 80)};
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	with_match(&b, NULL);
@@ -156,7 +156,7 @@ static void test_cut_short(void **state)
 static void test_mpls(void **state)
 {
 	static const uint8_t label[] = {0, 1, 0, 64}, last[] = {0, 1, 1, 64};
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	with_match(&b, &HTTP);
@@ -182,7 +182,7 @@ static void test_mpls(void **state)
 static void test_vlan_in_frame(void **state)
 {
 	static const uint16_t tpids[] = {ETH_P_8021Q, ETH_P_8021AD};
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 	struct frame f;
 
 	(void)state;
@@ -218,33 +218,33 @@ static void test_vlan_in_frame(void **state)
 static void test_vlan_skipped(void **state)
 {
 	struct chaos_hook hook = {.flags = CHAOS_HOOK_SKIP_TAGGED};
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 	struct frame f;
 
 	(void)state;
-	bench__open(&b, &hook);
-	bench__ident(&b, A4, GROUP_A, ENDPOINT_A);
-	bench__ident(&b, B4, GROUP_B, ENDPOINT_B);
-	bench__cut(&b, NULL);
-	bench__window(&b, 0, 0, 0, FOREVER);
-	bench__arm(&b, 1);
+	fixture__open(&b, &hook);
+	fixture__ident(&b, A4, GROUP_A, ENDPOINT_A);
+	fixture__ident(&b, B4, GROUP_B, ENDPOINT_B);
+	fixture__partition(&b, NULL);
+	fixture__window(&b, 0, 0, 0, FOREVER);
+	fixture__arm(&b, 1);
 	for (unsigned int vid = 0; vid < 4096; vid += 273) {
-		uint64_t seen = bench__stats(&b).packets;
+		uint64_t seen = fixture__stats(&b).packets;
 
 		frame__eth(&f, ETH_P_8021Q);
 		frame__vlan(&f, (uint16_t)(0xe000 | vid), ETH_P_IP); /* priority 7 */
 		frame__ipv4(&f, A4, B4, IPPROTO_TCP, 0, 0);
 		syn(&f);
 		/* VLAN 0 belongs to the device itself. */
-		assert_int_equal(bench__drops(&b, CHAOS_INGRESS, &f), vid == 0);
-		assert_int_equal(bench__stats(&b).packets, seen + (vid == 0));
+		assert_int_equal(fixture__drops(&b, CHAOS_INGRESS, &f), vid == 0);
+		assert_int_equal(fixture__stats(&b).packets, seen + (vid == 0));
 	}
 }
 
 static void test_fragments(void **state)
 {
 	struct chaos_match udp = {.proto = IPPROTO_UDP}, port = {.n_port = 1, .port = {{53, 53}}};
-	_bench_ struct bench all, ported;
+	_fixture_ struct fixture all, ported;
 	struct frame first, later;
 
 	(void)state;
@@ -268,16 +268,16 @@ static void test_fragments(void **state)
 		assert_parsed(&all, &first);
 		assert_parsed(&all, &later);
 		assert_parsed(&ported, &first);
-		assert_false(bench__drops(&ported, CHAOS_INGRESS, &later));
+		assert_false(fixture__drops(&ported, CHAOS_INGRESS, &later));
 	}
-	assert_int_equal(bench__stats(&ported).unparsed, 0);
+	assert_int_equal(fixture__stats(&ported).unparsed, 0);
 }
 
 static void test_ipv6_extensions(void **state)
 {
 	static const uint8_t kinds[] = {IPPROTO_HOPOPTS, IPPROTO_ROUTING, IPPROTO_DSTOPTS,
 					IPPROTO_AH};
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 	struct frame f;
 
 	(void)state;
@@ -307,7 +307,7 @@ static void test_ipv6_extensions(void **state)
 
 static void test_ipv6_extensions_end(void **state)
 {
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 	struct frame f;
 
 	(void)state;
@@ -342,7 +342,7 @@ static void test_ports_of(void **state)
 		.n_sport = 1, .n_dport = 1, .sport = {{1000, 1000}}, .dport = {{2000, 2000}}};
 	static const uint8_t with[] = {IPPROTO_UDP, IPPROTO_SCTP, IPPROTO_DCCP, IPPROTO_UDPLITE};
 	static const uint8_t without[] = {IPPROTO_ICMP, 112 /* VRRP */, IPPROTO_GRE, 89 /* OSPF */};
-	_bench_ struct bench b, any;
+	_fixture_ struct fixture b, any;
 	struct frame f;
 
 	(void)state;
@@ -359,7 +359,7 @@ static void test_ports_of(void **state)
 		frame__eth(&f, ETH_P_IP);
 		frame__ipv4(&f, A4, B4, without[i], 0, 0);
 		frame__sctp(&f, 1000, 2000);
-		assert_false(bench__drops(&b, CHAOS_INGRESS, &f));
+		assert_false(fixture__drops(&b, CHAOS_INGRESS, &f));
 		assert_parsed(&any, &f);
 		/* Nothing behind the IP header is needed. */
 		assert_truncated_passes(&any, &f, ETH_HLEN + 20);
@@ -369,7 +369,7 @@ static void test_ports_of(void **state)
 static void test_vrrp_by_protocol(void **state)
 {
 	struct chaos_match vrrp = {.proto = 112};
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 	struct frame f;
 
 	(void)state;
@@ -379,14 +379,14 @@ static void test_vrrp_by_protocol(void **state)
 	frame__bytes(&f, NULL, 20);
 	assert_parsed(&b, &f);
 	f = tcp_frame(A4, 1, B4, 2, 0);
-	assert_false(bench__drops(&b, CHAOS_INGRESS, &f));
+	assert_false(fixture__drops(&b, CHAOS_INGRESS, &f));
 }
 
 static void test_arp(void **state)
 {
 	struct chaos_match neighbours = {.flags = CHAOS_MATCH_NEIGHBOUR},
 			   tcp = {.flags = CHAOS_MATCH_NEIGHBOUR, .proto = IPPROTO_TCP};
-	_bench_ struct bench all, ip, other;
+	_fixture_ struct fixture all, ip, other;
 	struct frame f, bad;
 
 	(void)state;
@@ -398,10 +398,10 @@ static void test_arp(void **state)
 		frame__arp(&f, op, A4, B4);
 		assert_parsed(&all, &f);
 		assert_truncated_passes(&all, &f, ETH_HLEN + 28);
-		assert_false(bench__drops(&ip, CHAOS_INGRESS, &f));
-		assert_false(bench__drops(&other, CHAOS_INGRESS, &f));
+		assert_false(fixture__drops(&ip, CHAOS_INGRESS, &f));
+		assert_false(fixture__drops(&other, CHAOS_INGRESS, &f));
 	}
-	assert_int_equal(bench__stats(&ip).unparsed, 0);
+	assert_int_equal(fixture__stats(&ip).unparsed, 0);
 	for (size_t i = 2; i < 6; i++) { /* protocol and both lengths */
 		bad = f;
 		bad.data[ETH_HLEN + i] ^= 1;
@@ -412,7 +412,7 @@ static void test_arp(void **state)
 static void test_neighbour_discovery(void **state)
 {
 	struct chaos_match neighbours = {.flags = CHAOS_MATCH_NEIGHBOUR, .proto = IPPROTO_ICMPV6};
-	_bench_ struct bench all, ip;
+	_fixture_ struct fixture all, ip;
 	struct frame f;
 
 	(void)state;
@@ -424,7 +424,7 @@ static void test_neighbour_discovery(void **state)
 		frame__icmp(&f, (uint8_t)type);
 		assert_parsed(&all, &f);
 		/* MLD and neighbour discovery */
-		assert_int_equal(bench__drops(&ip, CHAOS_INGRESS, &f),
+		assert_int_equal(fixture__drops(&ip, CHAOS_INGRESS, &f),
 				 type < 130 || (type > 137 && type != 143));
 	}
 	assert_truncated_passes(&all, &f, ETH_HLEN + 40);
@@ -439,7 +439,7 @@ static void test_other_protocols_pass(void **state)
 {
 	static const uint16_t types[] = {0x88cc /* LLDP */, 0x8864 /* PPPoE */, 0x8035 /* RARP */,
 					 0x0026 /* 802.3 length */};
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 	struct frame f;
 
 	(void)state;
@@ -457,7 +457,7 @@ static void test_noise(void **state)
 {
 	static const uint16_t types[] = {ETH_P_IP, ETH_P_IPV6, ETH_P_ARP, ETH_P_8021Q,
 					 ETH_P_8021AD};
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 	uint32_t x = 1, ran = 0;
 	size_t rounds = harness__times(5000);
 	int verdict;
@@ -474,13 +474,13 @@ static void test_noise(void **state)
 		}
 		if (round % 3 == 0 && f.len > 21) /* valid often enough to reach deeper code */
 			f.data[14] = round % 5 == 1 ? 0x60 : 0x45;
-		if (bench__try(&b, CHAOS_INGRESS, &f, &verdict)) {
+		if (fixture__try(&b, CHAOS_INGRESS, &f, &verdict)) {
 			assert_true(verdict == PASSED || verdict == SHOT);
 			ran++;
 		}
 	}
 	assert_true(ran > rounds / 2);
-	assert_int_equal(bench__stats(&b).packets, ran);
+	assert_int_equal(fixture__stats(&b).packets, ran);
 }
 
 int main(void)
@@ -489,8 +489,8 @@ int main(void)
 		bpf_test(test_ipv4_tcp),
 		bpf_test(test_ipv6_tcp),
 		bpf_test(test_ipv4_options),
-		bpf_test(test_ipv4_nonsense),
-		bpf_test(test_cut_short),
+		bpf_test(test_ipv4_malformed),
+		bpf_test(test_truncated),
 		bpf_test(test_mpls),
 		bpf_test(test_vlan_in_frame),
 		bpf_test(test_vlan_skipped),

@@ -35,10 +35,10 @@ static double value_at(const struct chaos_param *p, double progress)
 	return (double)p->from + ((double)p->to - (double)p->from) * progress;
 }
 
-static void open_rule(struct bench *b, const struct chaos_rule *rule)
+static void open_rule(struct fixture *b, const struct chaos_rule *rule)
 {
-	bench__open_usual(b);
-	bench__fault(b, rule);
+	fixture__open_default(b);
+	fixture__fault(b, rule);
 }
 
 static struct frame packet(size_t length)
@@ -70,7 +70,7 @@ static void test_latency(void **state)
 	for (size_t i = 0; i < 8; i++) {
 		struct chaos_rule r = {.types = CHAOS_BIT_DELAY};
 		struct chaos_param up = {10 * MS, 1000 * MS}, down = {1000 * MS, 10 * MS};
-		_bench_ struct bench b;
+		_fixture_ struct fixture b;
 		uint64_t before;
 		int64_t got;
 
@@ -90,15 +90,15 @@ static void test_jitter(void **state)
 	(void)state;
 	for (size_t i = 0; i < 4; i++) {
 		struct chaos_rule r = {.types = CHAOS_BIT_DELAY, .seed = 9};
-		_bench_ struct bench b;
+		_fixture_ struct fixture b;
 
 		r.delay.latency_ns = still(1000 * MS);
 		r.delay.jitter_ns = (struct chaos_param){0, 50 * MS};
 		r.delay.table_len = CHAOS_TABLE_LEN;
-		bench__open_usual(&b);
+		fixture__open_default(&b);
 		model__load(&b, &tables);
 		set_position(&r, POSITIONS[i]);
-		bench__fault(&b, &r);
+		fixture__fault(&b, &r);
 		for (uint64_t k = 0; k < 100; k++) {
 			uint32_t u = model__draw(r.seed, k, CHAOS_BIT_DELAY);
 			double scale = tables.normal[u >> 20] / 8192.0;
@@ -119,7 +119,7 @@ static void test_rate(void **state)
 	for (size_t i = 0; i < 8; i++) {
 		struct chaos_rule r = {.types = CHAOS_BIT_RATE};
 		struct chaos_param up = {100000, 1000000}, down = {1000000, 100000};
-		_bench_ struct bench b;
+		_fixture_ struct fixture b;
 		uint64_t before;
 		int64_t got;
 
@@ -139,7 +139,7 @@ static void test_mtu(void **state)
 	for (size_t i = 0; i < 4; i++) {
 		struct chaos_rule r = {.types = CHAOS_BIT_MTU, .mtu = {.bytes = {1500, 500}}};
 		size_t longest = 0;
-		_bench_ struct bench b;
+		_fixture_ struct fixture b;
 		uint64_t before;
 
 		set_position(&r, POSITIONS[i]);
@@ -148,7 +148,7 @@ static void test_mtu(void **state)
 		for (size_t length = 400; length <= 1600; length += 4) {
 			struct frame f = packet(length);
 
-			if (!bench__lost(&b, &f))
+			if (!fixture__lost(&b, &f))
 				longest = length;
 		}
 		assert_between(&r, &r.mtu.bytes, (double)longest, before, 1, 4);
@@ -182,7 +182,7 @@ static void test_probabilities(void **state)
 			struct chaos_rule r = {.types = cases[c].action, .seed = 77 + c};
 			struct chaos_param *p = (void *)((char *)&r + cases[c].p);
 			struct chaos_edge_counts counts;
-			_bench_ struct bench b;
+			_fixture_ struct fixture b;
 			uint64_t before, n;
 			double ratio;
 
@@ -191,8 +191,8 @@ static void test_probabilities(void **state)
 			open_rule(&b, &r);
 			before = now_ns();
 			for (int k = 0; k < TRIES; k++)
-				bench__lost(&b, &f);
-			counts = bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B);
+				fixture__lost(&b, &f);
+			counts = fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B);
 			memcpy(&n, (char *)&counts + cases[c].count, sizeof(n));
 			ratio = (double)n / TRIES;
 			assert_between(&r, p, ratio, before, 0x1p-32,
@@ -210,7 +210,7 @@ static void test_chain(void **state)
 		struct chaos_rule r = {.types = CHAOS_BIT_LOSS, .seed = 5};
 		struct chaos_loss *l = &r.loss;
 		double lost = 0, ratio;
-		_bench_ struct bench b;
+		_fixture_ struct fixture b;
 		uint64_t before;
 
 		l->n_states = 2;
@@ -224,7 +224,7 @@ static void test_chain(void **state)
 		open_rule(&b, &r);
 		before = now_ns();
 		for (int k = 0; k < TRIES; k++)
-			lost += bench__lost(&b, &f);
+			lost += fixture__lost(&b, &f);
 		ratio = 1 - 2 * lost / TRIES;
 		assert_between(&r, &l->transition[0][0], ratio, before, 0x1p-32,
 			       4 * 2 * sqrt(lost / TRIES * (1 - lost / TRIES) / TRIES));
@@ -237,7 +237,7 @@ static void test_of_each_window(void **state)
 	struct chaos_rule r = {.types = CHAOS_BIT_DELAY};
 	struct frame f = packet(100);
 	uint64_t start;
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	r.delay.latency_ns = (struct chaos_param){0, 65536000};
@@ -247,8 +247,8 @@ static void test_of_each_window(void **state)
 		int64_t got;
 
 		start = now_ns() - 1; /* run time, t0 being 1 */
-		bench__window(&b, 0, i, start, FOREVER);
-		bench__window(&b, 0, i ^ 1, 0, 0);
+		fixture__window(&b, 0, i, start, FOREVER);
+		fixture__window(&b, 0, i ^ 1, 0, 0);
 		got = model__delay(&b, &f);
 		assert_true(got <= (int64_t)(now_ns() - start) / 100);
 		while (now_ns() - start < 20 * MS)

@@ -24,26 +24,26 @@ static struct chaos_rule rate_rule(double bytes_per_s)
 				   .rate = {.bytes_per_s = still(bytes_per_s)}};
 }
 
-static void open_rule(struct bench *b, const struct chaos_rule *rule)
+static void open_rule(struct fixture *b, const struct chaos_rule *rule)
 {
-	bench__open_usual(b);
-	bench__fault(b, rule);
+	fixture__open_default(b);
+	fixture__fault(b, rule);
 	base_ns = now_ns() + 300 * MS;
 }
 
 /* Sends a packet @at ns after the base time. Returns when it leaves, or -1 if it is dropped. */
-static int64_t passes(struct bench *b, const struct frame *f, uint64_t at)
+static int64_t passes(struct fixture *b, const struct frame *f, uint64_t at)
 {
-	struct line_result d = bench__apply_at(b, f, base_ns + at);
+	struct line_result d = fixture__apply_at(b, f, base_ns + at);
 
 	if (now_ns() >= base_ns + at)
 		fail_msg("this machine stood still");
 	return d.lost ? -1 : (int64_t)(d.due_ns - base_ns);
 }
 
-static struct chaos_edge_counts edge(struct bench *b)
+static struct chaos_edge_counts edge(struct fixture *b)
 {
-	return bench__edge(b, 0, ENDPOINT_A, ENDPOINT_B);
+	return fixture__edge(b, 0, ENDPOINT_A, ENDPOINT_B);
 }
 
 /* A packet arrives with its last bit, and the next one's first bit follows. */
@@ -51,7 +51,7 @@ static void test_spacing(void **state)
 {
 	struct chaos_rule rule = rate_rule(SPEED);
 	struct frame f = packet("10.0.0.1");
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	open_rule(&b, &rule);
@@ -79,7 +79,7 @@ static void test_bandwidths(void **state)
 		struct chaos_rule rule = rate_rule(speeds[i]);
 		double want = 200 * (SIZE * 1e9 / speeds[i]);
 		int64_t last = 0;
-		_bench_ struct bench b;
+		_fixture_ struct fixture b;
 
 		open_rule(&b, &rule);
 		for (int k = 0; k < 200; k++)
@@ -93,7 +93,7 @@ static void test_burst(void **state)
 {
 	struct chaos_rule rule = rate_rule(SPEED);
 	struct frame f = packet("10.0.0.1");
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	rule.rate.burst_bytes = 10 * SIZE;
@@ -119,7 +119,7 @@ static void test_queue(void **state)
 	(void)state;
 	for (int in_ns = 0; in_ns < 2; in_ns++) {
 		struct chaos_rule rule = rate_rule(SPEED);
-		_bench_ struct bench b;
+		_fixture_ struct fixture b;
 
 		if (in_ns)
 			rule.rate.queue_ns = 5 * SEND_NS;
@@ -144,18 +144,18 @@ static void test_links(void **state)
 	struct chaos_rule rule = rate_rule(SPEED);
 	struct frame f = packet("10.0.0.1"), other = packet("10.0.0.3");
 	struct chaos_pair pair = {.n_rules = 1};
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
-	bench__open_usual(&b);
-	pair.rule[0] = bench__fault(&b, &rule);
-	bench__pair(&b, GROUP_C, GROUP_B, b.port, &pair);
+	fixture__open_default(&b);
+	pair.rule[0] = fixture__fault(&b, &rule);
+	fixture__pair(&b, GROUP_C, GROUP_B, b.port, &pair);
 	base_ns = now_ns() + 300 * MS;
 	for (int64_t i = 1; i <= 10; i++) {
 		assert_int_equal(passes(&b, &f, 0), i * SEND_NS);
 		assert_int_equal(passes(&b, &other, 0), i * SEND_NS);
 	}
-	bench__window(&b, 0, 0, 1, FOREVER);
+	fixture__window(&b, 0, 0, 1, FOREVER);
 	assert_int_equal(passes(&b, &f, 0), SEND_NS);
 }
 
@@ -164,7 +164,7 @@ static void test_gso(void **state)
 {
 	struct chaos_rule rule = rate_rule(SPEED);
 	struct frame f = tcp_frame("10.0.0.1", 1, "10.0.0.2", 2, TCP_ACK);
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	frame__payload(&f, 900);

@@ -13,25 +13,25 @@ static const char *const here = "10.0.0.1", *const there = "10.0.0.2", *const lo
 /*
  * Endpoint 1 is the hook's whole namespace, 2 is remote, and 3 is behind another hook of the run.
  */
-static void open_bench(struct bench *b)
+static void open_fixture(struct fixture *b)
 {
 	const struct chaos_hook hook = {.ident = {GROUP_A, HERE}, .flags = CHAOS_HOOK_FIXED};
 	struct chaos_recording rec = {.n_series = 1, .max = 8, .reserve = 2};
 	uint32_t key = 0;
 
 	harness__bin_ns = HOUR_S * 1000000000ULL;
-	bench__open(b, &hook);
-	bench__ident(b, here, GROUP_A, HERE | CHAOS_ENDPOINT_LOCAL);
-	bench__ident(b, there, GROUP_B, THERE);
-	bench__ident(b, local, GROUP_C, LOCAL | CHAOS_ENDPOINT_LOCAL);
+	fixture__open(b, &hook);
+	fixture__ident(b, here, GROUP_A, HERE | CHAOS_ENDPOINT_LOCAL);
+	fixture__ident(b, there, GROUP_B, THERE);
+	fixture__ident(b, local, GROUP_C, LOCAL | CHAOS_ENDPOINT_LOCAL);
 	assert_int_equal(bpf_map_update_elem(bpf_map__fd(b->skel->maps.recording), &key, &rec, 0),
 			 0);
-	bench__window(b, 0, 0, 0, FOREVER);
-	bench__arm(b, 1);
+	fixture__window(b, 0, 0, 0, FOREVER);
+	fixture__arm(b, 1);
 }
 
 /* Sum over all bins; zeroes for a series that is not there. */
-static struct chaos_bin bin_of(struct bench *b, uint32_t client, uint32_t server, uint8_t proto,
+static struct chaos_bin bin_of(struct fixture *b, uint32_t client, uint32_t server, uint8_t proto,
 			       uint16_t port)
 {
 	const struct chaos_series s = {
@@ -67,20 +67,20 @@ static struct frame segment(bool to_server, uint8_t flags, uint32_t seq, size_t 
 	return f;
 }
 
-static void pass(struct bench *b, bool to_server, uint8_t flags, uint32_t seq, size_t payload)
+static void pass(struct fixture *b, bool to_server, uint8_t flags, uint32_t seq, size_t payload)
 {
 	struct frame f = segment(to_server, flags, seq, payload);
 
-	bench__run(b, to_server ? CHAOS_EGRESS : CHAOS_INGRESS, &f);
+	fixture__run(b, to_server ? CHAOS_EGRESS : CHAOS_INGRESS, &f);
 }
 
 static void test_connection(void **state)
 {
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 	struct chaos_bin bin;
 
 	(void)state;
-	open_bench(&b);
+	open_fixture(&b);
 	pass(&b, true, TCP_SYN, 1000, 0);
 	pass(&b, true, TCP_SYN, 1000, 0);
 	pass(&b, false, TCP_SYN | TCP_ACK, 5000, 0);
@@ -114,11 +114,11 @@ static void test_connection(void **state)
 /* The same tuple with another ISN is another attempt, and has a first byte of its own. */
 static void test_tuple_again(void **state)
 {
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 	struct chaos_bin bin;
 
 	(void)state;
-	open_bench(&b);
+	open_fixture(&b);
 	for (uint32_t isn = 1; isn <= 3; isn++) {
 		pass(&b, true, TCP_SYN, isn, 0);
 		pass(&b, false, TCP_SYN | TCP_ACK, 0, 0);
@@ -133,11 +133,11 @@ static void test_tuple_again(void **state)
 
 static void test_resets(void **state)
 {
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 	struct chaos_bin bin;
 
 	(void)state;
-	open_bench(&b);
+	open_fixture(&b);
 	pass(&b, true, TCP_SYN, 1, 0);
 	for (int i = 0; i < 3; i++)
 		pass(&b, true, TCP_RST, 2, 0);
@@ -153,13 +153,13 @@ static void test_high_service(void **state)
 {
 	struct frame syn = tcp_frame(there, 1024, here, 50051, TCP_SYN);
 	struct frame data = tcp_frame(here, 50051, there, 1024, TCP_ACK);
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 	struct chaos_bin bin;
 
 	(void)state;
-	open_bench(&b);
-	bench__run(&b, CHAOS_INGRESS, &syn);
-	bench__run(&b, CHAOS_EGRESS, &data);
+	open_fixture(&b);
+	fixture__run(&b, CHAOS_INGRESS, &syn);
+	fixture__run(&b, CHAOS_EGRESS, &data);
 	bin = bin_of(&b, THERE, HERE, IPPROTO_TCP, 50051);
 	assert_int_equal(bin.packets, 1);
 	assert_int_equal(bin.back_packets, 1);
@@ -170,13 +170,13 @@ static void test_once(void **state)
 {
 	struct frame in = tcp_frame(local, CLIENT_PORT, here, PORT, TCP_SYN);
 	struct frame out = tcp_frame(here, PORT, local, CLIENT_PORT, TCP_SYN | TCP_ACK);
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 	struct chaos_bin bin;
 
 	(void)state;
-	open_bench(&b);
-	bench__run(&b, CHAOS_INGRESS, &in);
-	bench__run(&b, CHAOS_EGRESS, &out);
+	open_fixture(&b);
+	fixture__run(&b, CHAOS_INGRESS, &in);
+	fixture__run(&b, CHAOS_EGRESS, &out);
 	bin = bin_of(&b, LOCAL, HERE, IPPROTO_TCP, PORT);
 	assert_int_equal(bin.packets + bin.syn, 0);
 	assert_int_equal(bin.back_packets, 1);
@@ -190,18 +190,18 @@ static void test_other_protocols(void **state)
 	struct frame udp = udp_frame(here, CLIENT_PORT, there, 53);
 	struct frame response = udp_frame(there, 53, here, CLIENT_PORT);
 	struct frame icmp = {.len = 0};
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 	struct chaos_bin bin;
 
 	(void)state;
-	open_bench(&b);
+	open_fixture(&b);
 	frame__eth(&icmp, ETH_P_IP);
 	frame__ipv4(&icmp, there, here, IPPROTO_ICMP, 0, 0);
 	frame__icmp(&icmp, 8);
 	frame__finish(&icmp);
-	bench__run_times(&b, CHAOS_EGRESS, &udp, 3);
-	bench__run_times(&b, CHAOS_INGRESS, &response, 2);
-	bench__run(&b, CHAOS_INGRESS, &icmp);
+	fixture__run_times(&b, CHAOS_EGRESS, &udp, 3);
+	fixture__run_times(&b, CHAOS_INGRESS, &response, 2);
+	fixture__run(&b, CHAOS_INGRESS, &icmp);
 	bin = bin_of(&b, HERE, THERE, IPPROTO_UDP, 53);
 	assert_int_equal(bin.packets, 3);
 	assert_int_equal(bin.back_packets, 2);
@@ -213,13 +213,13 @@ static void test_other_protocols(void **state)
 static void test_ipv6(void **state)
 {
 	struct frame f = tcp_frame("2001:db8::1", CLIENT_PORT, "2001:db8::2", PORT, TCP_SYN);
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 	struct chaos_bin bin;
 
 	(void)state;
-	open_bench(&b);
-	bench__ident(&b, "2001:db8::2", GROUP_B, THERE);
-	bench__run_times(&b, CHAOS_EGRESS, &f, 2);
+	open_fixture(&b);
+	fixture__ident(&b, "2001:db8::2", GROUP_B, THERE);
+	fixture__run_times(&b, CHAOS_EGRESS, &f, 2);
 	bin = bin_of(&b, HERE, THERE, IPPROTO_TCP, PORT);
 	assert_int_equal(bin.syn, 1);
 	assert_int_equal(bin.syn_again, 1);
@@ -230,14 +230,14 @@ static void test_gso(void **state)
 {
 	struct frame f = segment(true, TCP_ACK, 1, 1000);
 	size_t headers = segment(true, TCP_ACK, 1, 0).len;
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 	struct chaos_bin bin;
 
 	(void)state;
-	open_bench(&b);
+	open_fixture(&b);
 	b.gso_segs = 10;
 	b.gso_size = 100;
-	bench__run(&b, CHAOS_EGRESS, &f);
+	fixture__run(&b, CHAOS_EGRESS, &f);
 	bin = bin_of(&b, HERE, THERE, IPPROTO_TCP, PORT);
 	assert_int_equal(bin.packets, 10);
 	assert_int_equal(bin.bytes, 10 * headers + 1000);
@@ -246,13 +246,13 @@ static void test_gso(void **state)
 static void test_dropped(void **state)
 {
 	const struct chaos_rule cut = {.types = CHAOS_BIT_PARTITION};
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 	struct chaos_bin bin;
 
 	(void)state;
-	open_bench(&b);
-	bench__rule_on(&b, GROUP_A, GROUP_B, CHAOS_EGRESS, &cut);
-	bench__rule_on(&b, GROUP_B, GROUP_A, CHAOS_INGRESS, &cut);
+	open_fixture(&b);
+	fixture__rule_on(&b, GROUP_A, GROUP_B, CHAOS_EGRESS, &cut);
+	fixture__rule_on(&b, GROUP_B, GROUP_A, CHAOS_INGRESS, &cut);
 	pass(&b, true, TCP_SYN, 1, 0);
 	pass(&b, false, TCP_SYN | TCP_ACK, 1, 0);
 	bin = bin_of(&b, HERE, THERE, IPPROTO_TCP, PORT);
@@ -269,14 +269,14 @@ static void test_dropped_on_line(void **state)
 	const struct chaos_rule lose = {.types = CHAOS_BIT_LOSS | CHAOS_BIT_DELAY,
 					.loss = {.probability = {.p = {1ULL << 32, 1ULL << 32}}}};
 	struct frame f = segment(true, TCP_ACK, 1, 10);
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 	struct chaos_bin bin;
 
 	(void)state;
-	open_bench(&b);
-	bench__line_rule(&b, GROUP_A, GROUP_B, &lose);
-	bench__run(&b, CHAOS_EGRESS, &f);
-	assert_true(bench__lost(&b, &f));
+	open_fixture(&b);
+	fixture__line_rule(&b, GROUP_A, GROUP_B, &lose);
+	fixture__run(&b, CHAOS_EGRESS, &f);
+	assert_true(fixture__lost(&b, &f));
 	bin = bin_of(&b, HERE, THERE, IPPROTO_TCP, PORT);
 	assert_int_equal(bin.packets, 1);
 	assert_int_equal(bin.dropped, 1);
@@ -286,15 +286,15 @@ static void test_dropped_on_line(void **state)
 static void test_too_many(void **state)
 {
 	struct chaos_recording rec;
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 	uint32_t key = 0;
 
 	(void)state;
-	open_bench(&b);
+	open_fixture(&b);
 	for (uint16_t port = 1; port <= 7; port++) {
 		struct frame f = udp_frame(here, CLIENT_PORT, there, port);
 
-		bench__run(&b, CHAOS_EGRESS, &f);
+		fixture__run(&b, CHAOS_EGRESS, &f);
 	}
 	for (uint16_t port = 1; port <= 5; port++)
 		assert_int_equal(bin_of(&b, HERE, THERE, IPPROTO_UDP, port).packets, 1);
@@ -308,11 +308,11 @@ static void test_too_many(void **state)
 /* Nothing is recorded before run time 0 or while disarmed. */
 static void test_not_armed(void **state)
 {
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
-	open_bench(&b);
-	bench__arm(&b, 0);
+	open_fixture(&b);
+	fixture__arm(&b, 0);
 	pass(&b, true, TCP_SYN, 1, 0);
 	assert_int_equal(bin_of(&b, HERE, THERE, IPPROTO_TCP, PORT).packets, 0);
 }

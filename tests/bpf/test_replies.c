@@ -49,9 +49,9 @@ static struct frame datagram(int v6, size_t payload, enum shape shape)
 	return f;
 }
 
-static struct chaos_edge_counts edge(struct bench *b)
+static struct chaos_edge_counts edge(struct fixture *b)
 {
-	return bench__edge(b, 0, ENDPOINT_A, ENDPOINT_B);
+	return fixture__edge(b, 0, ENDPOINT_A, ENDPOINT_B);
 }
 
 /* The addresses of @f, and of what came back for it. */
@@ -71,13 +71,13 @@ static void assert_between(const struct frame *f, const struct frame *reply, boo
 
 /* --- reset ------------------------------------------------------------------------------------ */
 
-static void open_reset(struct bench *b, uint32_t ends, double p)
+static void open_reset(struct fixture *b, uint32_t ends, double p)
 {
 	struct chaos_rule rule = {
 		.types = CHAOS_BIT_RESET, .seed = 4, .reset = {probability_of(p), ends}};
 
-	bench__open_usual(b);
-	bench__fault(b, &rule);
+	fixture__open_default(b);
+	fixture__fault(b, &rule);
 	harness__attach_line(b);
 }
 
@@ -122,7 +122,7 @@ static void test_reset(void **state)
 		bool receiver = ends[e] & CHAOS_RESET_RECEIVER,
 		     sender = ends[e] & CHAOS_RESET_SENDER;
 		uint64_t n = 0;
-		_bench_ struct bench b;
+		_fixture_ struct fixture b;
 
 		open_reset(&b, ends[e], 1);
 		for (size_t i = 0; i < sizeof(kinds) * 2 * SHAPES; i++) {
@@ -153,11 +153,11 @@ static void test_reset_in_a_test_run(void **state)
 {
 	struct frame f = segment(0, TCP_ACK, 100, PLAIN);
 	struct line_result d;
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	open_reset(&b, CHAOS_RESET_SENDER, 1);
-	d = bench__apply(&b, &f);
+	d = fixture__apply(&b, &f);
 	assert_false(d.lost);
 	assert_rst(&f, TCP_ACK, 100, true, &d.out);
 	assert_int_equal(d.due_ns, 0);
@@ -167,7 +167,7 @@ static void test_reset_in_a_test_run(void **state)
 static void test_reset_tagged(void **state)
 {
 	struct frame f = segment(1, TCP_ACK, 100, PLAIN), tagged = {.len = 0}, got, bare;
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	open_reset(&b, CHAOS_RESET_SENDER, 1);
@@ -188,12 +188,12 @@ static void test_reset_spares(void **state)
 {
 	struct frame frames[] = {segment(0, TCP_RST, 0, PLAIN),
 				 segment(1, TCP_RST | TCP_ACK, 0, PLAIN), datagram(0, 10, PLAIN)};
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	open_reset(&b, CHAOS_RESET_SENDER | CHAOS_RESET_RECEIVER, 1);
 	for (size_t i = 0; i < 3; i++) {
-		struct line_result d = bench__apply(&b, &frames[i]);
+		struct line_result d = fixture__apply(&b, &frames[i]);
 
 		assert_false(d.lost);
 		assert_int_equal(d.out.len, frames[i].len);
@@ -207,12 +207,12 @@ static void test_reset_share(void **state)
 {
 	struct frame f = segment(0, TCP_ACK, 0, PLAIN);
 	double n = 0;
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	open_reset(&b, CHAOS_RESET_SENDER, 0.1);
 	for (int i = 0; i < 4000; i++) {
-		struct line_result d = bench__apply(&b, &f);
+		struct line_result d = fixture__apply(&b, &f);
 
 		n += !!(d.out.data[f.l4 + 13] & TCP_RST);
 	}
@@ -228,16 +228,16 @@ static void test_reset_connections(void **state)
 				  .match = {.conn_seed = 9},
 				  .reset = {probability_of(0.1), CHAOS_RESET_SENDER, 1}};
 	double n = 0;
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	harness__summed = true;
-	bench__open_usual(&b);
-	bench__fault(&b, &rule);
+	fixture__open_default(&b);
+	fixture__fault(&b, &rule);
 	harness__attach_line(&b);
 	for (uint16_t i = 0; i < CONNECTIONS; i++) {
 		struct frame f = tcp_frame("10.0.0.1", 40000 + i, "10.0.0.2", 80, TCP_ACK);
-		struct line_result first = bench__apply(&b, &f), second = bench__apply(&b, &f);
+		struct line_result first = fixture__apply(&b, &f), second = fixture__apply(&b, &f);
 
 		assert_memory_equal(first.out.data, second.out.data, f.len);
 		n += !!(first.out.data[f.l4 + 13] & TCP_RST);
@@ -250,7 +250,7 @@ static void test_reset_connections(void **state)
 
 enum { HOST4 = 1, HOST6 = 3 };
 
-static void open_reject(struct bench *b, uint8_t match_flags)
+static void open_reject(struct fixture *b, uint8_t match_flags)
 {
 	struct chaos_rule rule = {.types = CHAOS_BIT_REJECT,
 				  .match = {.flags = match_flags},
@@ -258,8 +258,8 @@ static void open_reject(struct bench *b, uint8_t match_flags)
 					     .icmp4_code = HOST4,
 					     .icmp6_code = HOST6}};
 
-	bench__open_usual(b);
-	bench__fault(b, &rule);
+	fixture__open_default(b);
+	fixture__fault(b, &rule);
 	harness__attach_line(b);
 }
 
@@ -286,7 +286,7 @@ static void assert_icmp(const struct frame *f, uint8_t type, uint8_t code, uint3
 static void test_reject(void **state)
 {
 	uint64_t n = 0;
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	open_reject(&b, 0);
@@ -310,12 +310,12 @@ static void test_reject_padded(void **state)
 {
 	struct frame f = datagram(0, 0, PLAIN), padded = f;
 	struct line_result d;
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	open_reject(&b, 0);
 	frame__bytes(&padded, NULL, 60 - padded.len);
-	d = bench__apply(&b, &padded);
+	d = fixture__apply(&b, &padded);
 	assert_icmp(&f, 3, HOST4, 0, &d.out);
 }
 
@@ -337,14 +337,14 @@ static struct frame icmp(int v6, uint8_t type, const char *dst)
 static void test_no_error_about_an_error(void **state)
 {
 	uint64_t n = 0, answered = 0;
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	open_reject(&b, CHAOS_MATCH_NEIGHBOUR);
 	for (unsigned int type = 0; type < 256; type++)
 		for (int v6 = 0; v6 < 2; v6++) {
 			struct frame f = icmp(v6, (uint8_t)type, HOSTS[v6].dst);
-			struct line_result d = bench__apply(&b, &f);
+			struct line_result d = fixture__apply(&b, &f);
 			bool error4 = (type >= 3 && type <= 5) || type == 11 || type == 12,
 			     error6 = type < 128,
 			     /* Neighbour discovery, and reports of multicast listeners. */
@@ -363,12 +363,12 @@ static void test_no_error_about_an_error(void **state)
 static void test_no_error_about(void **state)
 {
 	struct frame frames[5];
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	open_reject(&b, CHAOS_MATCH_NEIGHBOUR);
-	bench__ident(&b, "224.0.0.251", GROUP_B, ENDPOINT_B);
-	bench__ident(&b, "ff02::fb", GROUP_B, ENDPOINT_B);
+	fixture__ident(&b, "224.0.0.251", GROUP_B, ENDPOINT_B);
+	fixture__ident(&b, "ff02::fb", GROUP_B, ENDPOINT_B);
 	frames[0] = udp_frame(HOSTS[0].src, 5353, "224.0.0.251", 5353);
 	frames[1] = udp_frame(HOSTS[1].src, 5353, "ff02::fb", 5353);
 	frame__eth(&frames[2], ETH_P_IP);
@@ -383,7 +383,7 @@ static void test_no_error_about(void **state)
 	for (uint64_t i = 0; i < 5; i++) {
 		if (i < 4)
 			frame__finish(&frames[i]);
-		assert_true(bench__lost(&b, &frames[i]));
+		assert_true(fixture__lost(&b, &frames[i]));
 		assert_int_equal(edge(&b).dropped, i + 1);
 	}
 	assert_int_equal(edge(&b).rejected, 0);
@@ -393,7 +393,7 @@ static void test_no_error_about(void **state)
 static void test_no_error_about_tagged(void **state)
 {
 	struct frame f;
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	open_reject(&b, 0);
@@ -402,7 +402,7 @@ static void test_no_error_about_tagged(void **state)
 	frame__ipv4(&f, HOSTS[0].src, HOSTS[0].dst, IPPROTO_UDP, 0, 0);
 	frame__udp(&f, 1, 2);
 	frame__finish(&f);
-	assert_true(bench__lost(&b, &f));
+	assert_true(fixture__lost(&b, &f));
 	assert_int_equal(edge(&b).dropped, 1);
 	assert_int_equal(edge(&b).rejected, 0);
 }
@@ -412,7 +412,7 @@ static void test_reject_first_fragment(void **state)
 {
 	struct frame f;
 	struct line_result d;
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	open_reject(&b, 0);
@@ -421,7 +421,7 @@ static void test_reject_first_fragment(void **state)
 	frame__udp(&f, 1, 2);
 	frame__payload(&f, 64);
 	frame__finish(&f);
-	d = bench__apply(&b, &f);
+	d = fixture__apply(&b, &f);
 	assert_false(d.lost);
 	assert_icmp(&f, 3, HOST4, 0, &d.out);
 }
@@ -435,15 +435,15 @@ static void test_mtu(void **state)
 		struct chaos_rule rule = {.types = CHAOS_BIT_MTU,
 					  .mtu = {still(1000), .icmp = with_icmp}};
 		uint64_t dropped = 0;
-		_bench_ struct bench b;
+		_fixture_ struct fixture b;
 
-		bench__open_usual(&b);
-		bench__fault(&b, &rule);
+		fixture__open_default(&b);
+		fixture__fault(&b, &rule);
 		for (int i = 0; i < 2 * 3; i++) {
 			int v6 = i & 1;
 			size_t headers = v6 ? 48 : 28, length = 999 + (size_t)i / 2;
 			struct frame f = datagram(v6, length - headers, PLAIN);
-			struct line_result d = bench__apply(&b, &f);
+			struct line_result d = fixture__apply(&b, &f);
 
 			if (length <= 1000) {
 				assert_false(d.lost);

@@ -64,7 +64,7 @@ static struct frame packet(const char *src)
 	return f;
 }
 
-static struct outcome decide(struct bench *b, const struct frame *f)
+static struct outcome decide(struct fixture *b, const struct frame *f)
 {
 	struct outcome outcome;
 	struct line_result d = model__decide(b, f, &outcome.delay_ns);
@@ -86,15 +86,15 @@ static void run(const struct chaos_rule *rule, uint64_t seed, bool others, struc
 	struct chaos_rule r = *rule;
 	struct chaos_pair pair = {.n_rules = 1};
 	size_t n = 0;
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	r.seed = seed;
-	bench__open_usual(&b);
-	/* The next bench has the same tables. */
+	fixture__open_default(&b);
+	/* The next fixture has the same tables. */
 	if (!tables.phi[0])
 		model__load(&b, &tables);
-	pair.rule[0] = bench__fault(&b, &r);
-	bench__pair(&b, GROUP_C, GROUP_B, b.port, &pair);
+	pair.rule[0] = fixture__fault(&b, &r);
+	fixture__pair(&b, GROUP_C, GROUP_B, b.port, &pair);
 	for (size_t i = 0; i < PACKETS; i++) {
 		ret[i] = decide(&b, &f);
 		for (size_t k = 0; others && k < i % 4 && n < PACKETS; k++, n++)
@@ -163,16 +163,16 @@ static void test_duplicates(void **state)
 	assert_int_equal(r.types, CHAOS_BIT_DUPLICATE);
 	for (int i = 0; i < 2; i++) {
 		uint64_t before = 0;
-		_bench_ struct bench b;
+		_fixture_ struct fixture b;
 
 		r.seed = 7;
-		bench__open_usual(&b);
-		bench__fault(&b, &r);
+		fixture__open_default(&b);
+		fixture__fault(&b, &r);
 		for (size_t k = 0; k < PACKETS; k++) {
 			uint64_t after;
 
-			bench__apply(&b, &f);
-			after = bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).duplicated;
+			fixture__apply(&b, &f);
+			after = fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).duplicated;
 			copied[i][k] = after != before;
 			before = after;
 			assert_int_equal(copied[i][k],
@@ -192,14 +192,14 @@ static void test_purposes_are_independent(void **state)
 	struct frame f = packet("10.0.0.1");
 	double both = 0, ahead = 0;
 	enum { MANY = 4000 };
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	r.delay.latency_ns = still(MS);
 	r.types |= CHAOS_BIT_REORDER;
 	r.reorder.probability = probability_of(0.5);
-	bench__open_usual(&b);
-	bench__fault(&b, &r);
+	fixture__open_default(&b);
+	fixture__fault(&b, &r);
 	for (int i = 0; i < MANY; i++) {
 		struct outcome outcome = decide(&b, &f);
 		bool marked = (outcome.out.data[f.l3 + 1] & 3) == 3,

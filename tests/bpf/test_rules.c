@@ -2,17 +2,17 @@
 /* Which packets a rule matches, the order of rules, exemptions, and counters. */
 #include "harness.h"
 
-static bool drops(struct bench *b, const struct frame *f)
+static bool drops(struct fixture *b, const struct frame *f)
 {
-	return bench__drops(b, CHAOS_INGRESS, f);
+	return fixture__drops(b, CHAOS_INGRESS, f);
 }
 
 static bool cut_drops(const struct chaos_match *m, const struct frame *f)
 {
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
-	bench__open_usual(&b);
-	bench__cut(&b, m);
+	fixture__open_default(&b);
+	fixture__partition(&b, m);
 	return drops(&b, f);
 }
 
@@ -33,7 +33,7 @@ static void test_proto(void **state)
 	assert_true(cut_drops(&m, &udp));
 }
 
-static bool ports_drop(struct bench *b, uint16_t sport, uint16_t dport)
+static bool ports_drop(struct fixture *b, uint16_t sport, uint16_t dport)
 {
 	struct frame f = udp_frame("10.0.0.1", sport, "10.0.0.2", dport);
 
@@ -48,11 +48,11 @@ static void test_ports(void **state)
 				   .n_dport = 1,
 				   .sport = {{1024, 65535}},
 				   .dport = {{0, 79}}};
-	_bench_ struct bench e, s, d;
+	_fixture_ struct fixture e, s, d;
 
 	(void)state;
-	bench__open_usual(&e);
-	bench__cut(&e, &either);
+	fixture__open_default(&e);
+	fixture__partition(&e, &either);
 	assert_true(ports_drop(&e, 80, 9));
 	assert_true(ports_drop(&e, 9, 80));
 	assert_true(ports_drop(&e, 9, 1000));
@@ -60,13 +60,13 @@ static void test_ports(void **state)
 	assert_false(ports_drop(&e, 999, 2001));
 	assert_false(ports_drop(&e, 79, 81));
 
-	bench__open_usual(&s);
-	bench__cut(&s, &source);
+	fixture__open_default(&s);
+	fixture__partition(&s, &source);
 	assert_true(ports_drop(&s, 53, 9));
 	assert_false(ports_drop(&s, 9, 53));
 
-	bench__open_usual(&d);
-	bench__cut(&d, &both);
+	fixture__open_default(&d);
+	fixture__partition(&d, &both);
 	assert_true(ports_drop(&d, 65535, 0));
 	assert_true(ports_drop(&d, 1024, 79));
 	assert_false(ports_drop(&d, 1023, 79));
@@ -78,38 +78,38 @@ static void test_all_ports_but(void **state)
 	struct chaos_match m = {
 		.flags = CHAOS_MATCH_NOT_PORT, .n_port = 2, .port = {{80, 80}, {1000, 2000}}};
 	struct frame ping;
-	_bench_ struct bench b, p;
+	_fixture_ struct fixture b, p;
 
 	(void)state;
 	frame__eth(&ping, ETH_P_IP);
 	frame__ipv4(&ping, "10.0.0.1", "10.0.0.2", IPPROTO_ICMP, 0, 0);
 	frame__icmp(&ping, 8);
 	frame__finish(&ping);
-	bench__open_usual(&b);
-	bench__cut(&b, &m);
+	fixture__open_default(&b);
+	fixture__partition(&b, &m);
 	assert_false(ports_drop(&b, 80, 9));
 	assert_false(ports_drop(&b, 9, 80));
 	assert_false(ports_drop(&b, 9, 2000));
 	assert_true(ports_drop(&b, 81, 9));
 	assert_false(drops(&b, &ping));
 	m.flags |= CHAOS_MATCH_PORTLESS;
-	bench__open_usual(&p);
-	bench__cut(&p, &m);
+	fixture__open_default(&p);
+	fixture__partition(&p, &m);
 	assert_true(drops(&p, &ping));
 	assert_false(ports_drop(&p, 9, 80));
 }
 
 /* A fraction of the connections matches, each entirely and in both directions. */
-static void test_share(void **state)
+static void test_ratio(void **state)
 {
 	enum { CONNECTIONS = 2000 };
 	struct chaos_match m = {.ratio = (__u32)(0.3 * 0x1p32), .conn_seed = 7};
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 	int n = 0;
 
 	(void)state;
-	bench__open_usual(&b);
-	bench__cut(&b, &m);
+	fixture__open_default(&b);
+	fixture__partition(&b, &m);
 	for (uint16_t i = 0; i < CONNECTIONS; i++) {
 		struct frame f = tcp_frame("10.0.0.1", 40000 + i, "10.0.0.2", 80, TCP_SYN);
 		struct frame data = tcp_frame("10.0.0.1", 40000 + i, "10.0.0.2", 80, TCP_ACK);
@@ -131,11 +131,11 @@ static void test_port_list_length(void **state)
 	for (uint16_t i = 0; i < CHAOS_PORTS_PER_MATCH; i++)
 		m.dport[i] = (struct chaos_port_range){(uint16_t)(100 + i), (uint16_t)(100 + i)};
 	for (uint8_t n = 1; n <= CHAOS_PORTS_PER_MATCH; n++) {
-		_bench_ struct bench b;
+		_fixture_ struct fixture b;
 
 		m.n_dport = n;
-		bench__open_usual(&b);
-		bench__cut(&b, &m);
+		fixture__open_default(&b);
+		fixture__partition(&b, &m);
 		for (uint16_t i = 0; i < CHAOS_PORTS_PER_MATCH; i++)
 			assert_int_equal(ports_drop(&b, 9, (uint16_t)(100 + i)), i < n);
 	}
@@ -145,11 +145,11 @@ static void test_tcp_flags(void **state)
 {
 	struct chaos_match m = {.tcp_mask = TCP_SYN | TCP_ACK, .tcp_flags = TCP_SYN};
 	struct frame udp = udp_frame("10.0.0.1", 1, "10.0.0.2", 2);
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
-	bench__open_usual(&b);
-	bench__cut(&b, &m);
+	fixture__open_default(&b);
+	fixture__partition(&b, &m);
 	for (unsigned int flags = 0; flags < 256; flags++) {
 		struct frame f = tcp_frame("10.0.0.1", 1, "10.0.0.2", 2, (uint8_t)flags);
 
@@ -166,15 +166,15 @@ static void test_pair_is_exact(void **state)
 	struct frame ab = udp_frame("10.0.0.1", 1, "10.0.0.2", 2),
 		     ba = udp_frame("10.0.0.2", 1, "10.0.0.1", 2),
 		     ac = udp_frame("10.0.0.1", 1, "10.0.0.3", 2);
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
-	bench__open_usual(&b);
-	bench__cut(&b, NULL);
+	fixture__open_default(&b);
+	fixture__partition(&b, NULL);
 	assert_true(drops(&b, &ab));
 	assert_false(drops(&b, &ba));
 	assert_false(drops(&b, &ac));
-	assert_false(bench__drops(&b, CHAOS_EGRESS, &ab));
+	assert_false(fixture__drops(&b, CHAOS_EGRESS, &ab));
 }
 
 static void test_verdicts(void **state)
@@ -182,16 +182,16 @@ static void test_verdicts(void **state)
 	struct chaos_rule all = {.types = CHAOS_BIT_PARTITION};
 	struct frame ab = udp_frame("10.0.0.1", 1, "10.0.0.2", 2),
 		     ac = udp_frame("10.0.0.1", 1, "10.0.0.3", 2);
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
-	bench__open_usual(&b);
-	bench__cut(&b, NULL);
-	bench__rule_on(&b, GROUP_A, GROUP_B, CHAOS_EGRESS, &all);
-	assert_int_equal(bench__run(&b, CHAOS_INGRESS, &ab), SHOT);
-	assert_int_equal(bench__run(&b, CHAOS_EGRESS, &ab), REDIRECTED);
-	assert_int_equal(bench__run(&b, CHAOS_INGRESS, &ac), PASSED);
-	assert_int_equal(bench__run(&b, CHAOS_EGRESS, &ac), PASSED);
+	fixture__open_default(&b);
+	fixture__partition(&b, NULL);
+	fixture__rule_on(&b, GROUP_A, GROUP_B, CHAOS_EGRESS, &all);
+	assert_int_equal(fixture__run(&b, CHAOS_INGRESS, &ab), SHOT);
+	assert_int_equal(fixture__run(&b, CHAOS_EGRESS, &ab), REDIRECTED);
+	assert_int_equal(fixture__run(&b, CHAOS_INGRESS, &ac), PASSED);
+	assert_int_equal(fixture__run(&b, CHAOS_EGRESS, &ac), PASSED);
 }
 
 /*
@@ -201,10 +201,10 @@ static void test_verdicts(void **state)
 static void test_order(void **state)
 {
 	struct chaos_pair pair = {.n_rules = CHAOS_RULES_PER_PAIR};
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
-	bench__open_usual(&b);
+	fixture__open_default(&b);
 	for (uint32_t i = 0; i < CHAOS_RULES_PER_PAIR; i++) {
 		/* The highest port first. */
 		uint16_t port = (uint16_t)(CHAOS_RULES_PER_PAIR - i);
@@ -212,16 +212,16 @@ static void test_order(void **state)
 					  .types = CHAOS_BIT_PARTITION,
 					  .match = {.n_dport = 1, .dport = {{port, UINT16_MAX}}}};
 
-		bench__window(&b, i, 0, 0, FOREVER);
-		pair.rule[i] = bench__rule(&b, &rule);
+		fixture__window(&b, i, 0, 0, FOREVER);
+		pair.rule[i] = fixture__rule(&b, &rule);
 	}
-	bench__pair(&b, GROUP_A, GROUP_B, CHAOS_INGRESS, &pair);
+	fixture__pair(&b, GROUP_A, GROUP_B, CHAOS_INGRESS, &pair);
 	for (uint16_t port = 1; port <= CHAOS_RULES_PER_PAIR; port++)
 		for (uint16_t times = 0; times < port; times++)
 			assert_true(ports_drop(&b, 9, port));
 	assert_false(ports_drop(&b, 9, 0));
 	for (uint32_t i = 0; i < CHAOS_RULES_PER_PAIR; i++)
-		assert_int_equal(bench__edge(&b, i, ENDPOINT_A, ENDPOINT_B).dropped,
+		assert_int_equal(fixture__edge(&b, i, ENDPOINT_A, ENDPOINT_B).dropped,
 				 CHAOS_RULES_PER_PAIR - i);
 }
 
@@ -234,20 +234,20 @@ static void test_goes_on(void **state)
 				   .match = {.proto = IPPROTO_TCP}},
 			  idle = {.fault = 2}, cut = {.fault = 0, .types = CHAOS_BIT_PARTITION};
 	struct chaos_pair pair = {.n_rules = 4};
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
-	bench__open_usual(&b);
-	bench__window(&b, 2, 0, 0, FOREVER);
-	pair.rule[0] = bench__rule(&b, &off);
-	pair.rule[1] = bench__rule(&b, &other);
-	pair.rule[2] = bench__rule(&b, &idle);
-	pair.rule[3] = bench__rule(&b, &cut);
-	bench__pair(&b, GROUP_A, GROUP_B, CHAOS_INGRESS, &pair);
+	fixture__open_default(&b);
+	fixture__window(&b, 2, 0, 0, FOREVER);
+	pair.rule[0] = fixture__rule(&b, &off);
+	pair.rule[1] = fixture__rule(&b, &other);
+	pair.rule[2] = fixture__rule(&b, &idle);
+	pair.rule[3] = fixture__rule(&b, &cut);
+	fixture__pair(&b, GROUP_A, GROUP_B, CHAOS_INGRESS, &pair);
 	assert_true(ports_drop(&b, 1, 2));
-	assert_int_equal(bench__edge(&b, 1, ENDPOINT_A, ENDPOINT_B).matched, 0);
-	assert_int_equal(bench__edge(&b, 2, ENDPOINT_A, ENDPOINT_B).matched, 1);
-	assert_int_equal(bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).dropped, 1);
+	assert_int_equal(fixture__edge(&b, 1, ENDPOINT_A, ENDPOINT_B).matched, 0);
+	assert_int_equal(fixture__edge(&b, 2, ENDPOINT_A, ENDPOINT_B).matched, 1);
+	assert_int_equal(fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).dropped, 1);
 }
 
 /* Likewise on the delay line: a fault without an effect counts the packet and passes it on. */
@@ -257,18 +257,18 @@ static void test_goes_on_on_the_line(void **state)
 				     {.fault = 2, .types = CHAOS_BIT_LOSS},
 				     {.fault = 0, .types = CHAOS_BIT_PARTITION}};
 	struct frame f = udp_frame("10.0.0.1", 1, "10.0.0.2", 2);
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
-	bench__open_usual(&b);
-	bench__faults(&b, rules, 3);
-	bench__window(&b, 1, 0, 0, 0);
-	assert_true(bench__lost(&b, &f));
-	assert_int_equal(bench__edge(&b, 1, ENDPOINT_A, ENDPOINT_B).matched, 0);
-	assert_int_equal(bench__edge(&b, 2, ENDPOINT_A, ENDPOINT_B).matched, 1);
-	assert_int_equal(bench__edge(&b, 2, ENDPOINT_A, ENDPOINT_B).dropped, 0);
-	assert_int_equal(bench__edge(&b, 2, ENDPOINT_A, ENDPOINT_B).first_hit_ns, 0);
-	assert_int_equal(bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).dropped, 1);
+	fixture__open_default(&b);
+	fixture__faults(&b, rules, 3);
+	fixture__window(&b, 1, 0, 0, 0);
+	assert_true(fixture__lost(&b, &f));
+	assert_int_equal(fixture__edge(&b, 1, ENDPOINT_A, ENDPOINT_B).matched, 0);
+	assert_int_equal(fixture__edge(&b, 2, ENDPOINT_A, ENDPOINT_B).matched, 1);
+	assert_int_equal(fixture__edge(&b, 2, ENDPOINT_A, ENDPOINT_B).dropped, 0);
+	assert_int_equal(fixture__edge(&b, 2, ENDPOINT_A, ENDPOINT_B).first_hit_ns, 0);
+	assert_int_equal(fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).dropped, 1);
 }
 
 /* Out-of-range indices pass the packet. */
@@ -276,14 +276,14 @@ static void test_bad_tables(void **state)
 {
 	struct chaos_pair pair = {.n_rules = UINT32_MAX};
 	struct chaos_rule rule = {.fault = UINT32_MAX, .types = CHAOS_BIT_PARTITION};
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
-	bench__open_usual(&b);
-	pair.rule[0] = bench__rule(&b, &rule);
+	fixture__open_default(&b);
+	pair.rule[0] = fixture__rule(&b, &rule);
 	for (size_t i = 1; i < CHAOS_RULES_PER_PAIR; i++)
 		pair.rule[i] = UINT32_MAX - (uint32_t)i;
-	bench__pair(&b, GROUP_A, GROUP_B, CHAOS_INGRESS, &pair);
+	fixture__pair(&b, GROUP_A, GROUP_B, CHAOS_INGRESS, &pair);
 	assert_false(ports_drop(&b, 1, 2));
 }
 
@@ -292,34 +292,34 @@ static void test_counts(void **state)
 	struct frame f = udp_frame("10.0.0.1", 1, "10.0.0.2", 2);
 	struct chaos_edge_counts c;
 	uint64_t before, between;
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
-	bench__open_usual(&b);
-	bench__cut(&b, NULL);
+	fixture__open_default(&b);
+	fixture__partition(&b, NULL);
 	before = now_ns();
 	assert_true(drops(&b, &f));
 	between = now_ns();
 	assert_true(drops(&b, &f));
-	c = bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B);
+	c = fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B);
 	assert_int_equal(c.matched, 2);
 	assert_int_equal(c.matched_bytes, 2 * f.len);
 	assert_int_equal(c.dropped, 2);
 	assert_in_range(c.first_hit_ns, before, between);
 	assert_in_range(c.last_hit_ns, between, now_ns());
-	assert_int_equal(bench__stats(&b).packets, 2);
-	assert_int_equal(bench__stats(&b).map_full, 0);
+	assert_int_equal(fixture__stats(&b).packets, 2);
+	assert_int_equal(fixture__stats(&b).map_full, 0);
 }
 
 static void test_map_full(void **state)
 {
 	struct chaos_edge_counts *cpus = calloc((size_t)libbpf_num_possible_cpus(), sizeof(*cpus));
 	uint32_t capacity, made = 0;
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
-	bench__open_usual(&b);
-	bench__cut(&b, NULL);
+	fixture__open_default(&b);
+	fixture__partition(&b, NULL);
 	capacity = bpf_map__max_entries(b.skel->maps.edges);
 	assert_non_null(cpus);
 	for (struct chaos_edge_key key = {.fault = 7}; made < capacity; made++) {
@@ -330,35 +330,35 @@ static void test_map_full(void **state)
 	}
 	free(cpus);
 	assert_true(ports_drop(&b, 1, 2)); /* uncounted, dropped all the same */
-	assert_int_equal(bench__stats(&b).map_full, 1);
+	assert_int_equal(fixture__stats(&b).map_full, 1);
 }
 
 static void test_exempt(void **state)
 {
 	struct frame arp;
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
-	bench__open_usual(&b);
-	bench__cut(&b, &(struct chaos_match){.flags = CHAOS_MATCH_NEIGHBOUR});
+	fixture__open_default(&b);
+	fixture__partition(&b, &(struct chaos_match){.flags = CHAOS_MATCH_NEIGHBOUR});
 	assert_true(ports_drop(&b, 53, 9));
-	bench__exempt(&b, "10.0.0.1", 53, IPPROTO_UDP);
+	fixture__exempt(&b, "10.0.0.1", 53, IPPROTO_UDP);
 	assert_false(ports_drop(&b, 53, 9));
 	assert_true(ports_drop(&b, 9, 53)); /* the port is of the other side */
-	bench__exempt(&b, "10.0.0.2", 53, IPPROTO_UDP);
+	fixture__exempt(&b, "10.0.0.2", 53, IPPROTO_UDP);
 	assert_false(ports_drop(&b, 9, 53));
 	assert_true(ports_drop(&b, 9, 54));
-	bench__exempt(&b, "10.0.0.2", 0, IPPROTO_TCP);
+	fixture__exempt(&b, "10.0.0.2", 0, IPPROTO_TCP);
 	assert_true(ports_drop(&b, 9, 54)); /* that is TCP's */
-	bench__exempt(&b, "10.0.0.2", 0, IPPROTO_UDP);
+	fixture__exempt(&b, "10.0.0.2", 0, IPPROTO_UDP);
 	assert_false(ports_drop(&b, 9, 54));
-	assert_int_equal(bench__stats(&b).exempted, 3);
-	assert_int_equal(bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).matched, 4);
+	assert_int_equal(fixture__stats(&b).exempted, 3);
+	assert_int_equal(fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).matched, 4);
 
 	frame__eth(&arp, ETH_P_ARP);
 	frame__arp(&arp, 1, "10.0.0.1", "10.0.0.2");
 	assert_true(drops(&b, &arp));
-	bench__exempt(&b, "10.0.0.1", 0, 0);
+	fixture__exempt(&b, "10.0.0.1", 0, 0);
 	assert_false(drops(&b, &arp));
 }
 
@@ -366,31 +366,31 @@ static void test_exempt(void **state)
 static void test_exempt_is_last(void **state)
 {
 	struct chaos_match m = {.proto = IPPROTO_TCP};
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
-	bench__open_usual(&b);
-	bench__cut(&b, &m);
-	bench__exempt(&b, "10.0.0.1", 0, IPPROTO_UDP);
+	fixture__open_default(&b);
+	fixture__partition(&b, &m);
+	fixture__exempt(&b, "10.0.0.1", 0, IPPROTO_UDP);
 	assert_false(ports_drop(&b, 1, 2));
-	assert_int_equal(bench__stats(&b).exempted, 0);
+	assert_int_equal(fixture__stats(&b).exempted, 0);
 }
 
 /* With full maps, the packet still finds its rule. */
 static void test_many_pairs(void **state)
 {
 	struct chaos_rule all = {.types = CHAOS_BIT_PARTITION};
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 	uint32_t n;
 
 	(void)state;
-	bench__open_usual(&b);
+	fixture__open_default(&b);
 	n = bpf_map__max_entries(b.skel->maps.pairs);
-	bench__rule_on(&b, GROUP_C, GROUP_A, CHAOS_INGRESS, &all);
+	fixture__rule_on(&b, GROUP_C, GROUP_A, CHAOS_INGRESS, &all);
 	for (uint32_t i = 1; i < n; i++) {
 		struct chaos_pair pair = {.n_rules = 1, .rule = {0}};
 
-		bench__pair(&b, 1000 + i, 2000 + i % 7, CHAOS_EGRESS, &pair);
+		fixture__pair(&b, 1000 + i, 2000 + i % 7, CHAOS_EGRESS, &pair);
 	}
 	for (int i = 1; i <= 3; i++)
 		for (int k = 1; k <= 3; k++) {
@@ -410,7 +410,7 @@ int main(void)
 		bpf_test(test_proto),
 		bpf_test(test_ports),
 		bpf_test(test_all_ports_but),
-		bpf_test(test_share),
+		bpf_test(test_ratio),
 		bpf_test(test_port_list_length),
 		bpf_test(test_tcp_flags),
 		bpf_test(test_pair_is_exact),

@@ -9,72 +9,72 @@ static struct frame packet(void)
 	return udp_frame("10.0.0.1", 1, "10.0.0.2", 2);
 }
 
-static bool drops_now(struct bench *b)
+static bool drops_now(struct fixture *b)
 {
 	struct frame f = packet();
 
-	return bench__drops(b, CHAOS_INGRESS, &f);
+	return fixture__drops(b, CHAOS_INGRESS, &f);
 }
 
-static void open_cut(struct bench *b)
+static void open_cut(struct fixture *b)
 {
-	bench__open_usual(b);
-	bench__cut(b, NULL);
-	bench__window(b, 0, 0, 0, 0);
+	fixture__open_default(b);
+	fixture__partition(b, NULL);
+	fixture__window(b, 0, 0, 0, 0);
 }
 
 static void test_not_armed(void **state)
 {
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	open_cut(&b);
-	bench__window(&b, 0, 0, 0, FOREVER);
+	fixture__window(&b, 0, 0, 0, FOREVER);
 	assert_true(drops_now(&b));
-	bench__arm(&b, 0);
+	fixture__arm(&b, 0);
 	assert_false(drops_now(&b));
-	assert_int_equal(bench__stats(&b).packets, 1);
-	bench__arm(&b, 1);
+	assert_int_equal(fixture__stats(&b).packets, 1);
+	fixture__arm(&b, 1);
 	assert_true(drops_now(&b));
 }
 
 static void test_before_t0(void **state)
 {
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	open_cut(&b);
-	bench__window(&b, 0, 0, 0, FOREVER);
-	bench__arm(&b, now_ns() + HOUR);
+	fixture__window(&b, 0, 0, 0, FOREVER);
+	fixture__arm(&b, now_ns() + HOUR);
 	assert_false(drops_now(&b));
-	bench__arm(&b, now_ns());
+	fixture__arm(&b, now_ns());
 	assert_true(drops_now(&b));
 }
 
 /* A run that started before the host booted has a negative t0. */
 static void test_before_the_clock(void **state)
 {
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 	uint64_t run;
 
 	(void)state;
 	open_cut(&b);
-	bench__arm(&b, -HOUR);
+	fixture__arm(&b, -HOUR);
 	run = now_ns() + HOUR;
-	bench__window(&b, 0, 0, 0, FOREVER);
+	fixture__window(&b, 0, 0, 0, FOREVER);
 	assert_true(drops_now(&b));
-	bench__window(&b, 0, 0, run - HOUR / 2, run + HOUR);
+	fixture__window(&b, 0, 0, run - HOUR / 2, run + HOUR);
 	assert_true(drops_now(&b));
-	bench__window(&b, 0, 0, run / 2, run - 1);
+	fixture__window(&b, 0, 0, run / 2, run - 1);
 	assert_false(drops_now(&b));
-	bench__window(&b, 0, 0, run + HOUR / 2, run + HOUR);
+	fixture__window(&b, 0, 0, run + HOUR / 2, run + HOUR);
 	assert_false(drops_now(&b));
 }
 
 /* Both slots apply, but not those of another fault. */
 static void test_slots(void **state)
 {
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 	uint64_t run;
 
 	(void)state;
@@ -82,23 +82,23 @@ static void test_slots(void **state)
 	run = now_ns(); /* t0 is 1: run time is the clock */
 	assert_false(drops_now(&b));
 	for (unsigned int slot = 0; slot < CHAOS_WINDOWS; slot++) {
-		bench__window(&b, 0, slot, run / 2, run + HOUR);
+		fixture__window(&b, 0, slot, run / 2, run + HOUR);
 		assert_true(drops_now(&b));
-		bench__window(&b, 0, slot, run + HOUR, run + 2 * HOUR);
+		fixture__window(&b, 0, slot, run + HOUR, run + 2 * HOUR);
 		assert_false(drops_now(&b));
-		bench__window(&b, 0, slot, run / 4, run / 2);
+		fixture__window(&b, 0, slot, run / 4, run / 2);
 		assert_false(drops_now(&b));
-		bench__window(&b, 0, slot, run / 2, 0);
+		fixture__window(&b, 0, slot, run / 2, 0);
 		assert_false(drops_now(&b));
-		bench__window(&b, 0, slot, run + HOUR, run / 2);
+		fixture__window(&b, 0, slot, run + HOUR, run / 2);
 		assert_false(drops_now(&b));
-		bench__window(&b, 0, slot, 0, 0);
+		fixture__window(&b, 0, slot, 0, 0);
 	}
-	bench__window(&b, 1, 0, 0, FOREVER);
+	fixture__window(&b, 1, 0, 0, FOREVER);
 	assert_false(drops_now(&b));
 }
 
-static void set_pulses(struct bench *b, uint64_t start, uint64_t end)
+static void set_pulses(struct fixture *b, uint64_t start, uint64_t end)
 {
 	const struct chaos_windows w = {
 		.slot = {{start, end}}, .period_ns = 3 * HOUR, .on_ns = 2 * HOUR};
@@ -110,11 +110,11 @@ static void set_pulses(struct bench *b, uint64_t start, uint64_t end)
 /* The run time is 100 h. Pulses of 2 h start every 3 h, but only within their slot. */
 static void test_pulses(void **state)
 {
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 
 	(void)state;
 	open_cut(&b);
-	bench__arm(&b, now_ns() - 100 * HOUR);
+	fixture__arm(&b, now_ns() - 100 * HOUR);
 	for (uint64_t start = 0; start <= 100; start++) {
 		set_pulses(&b, start * HOUR, FOREVER);
 		assert_int_equal(drops_now(&b), (100 - start) % 3 < 2);
@@ -134,13 +134,13 @@ static bool flips_at_the_instant(uint64_t start, uint64_t end)
 {
 	unsigned int before = 0, inside = 0, behind = 0;
 	struct chaos_edge_counts counts;
-	_bench_ struct bench b;
+	_fixture_ struct fixture b;
 	uint64_t t0;
 
 	open_cut(&b);
-	bench__window(&b, 0, 1, start, end);
+	fixture__window(&b, 0, 1, start, end);
 	t0 = now_ns();
-	bench__arm(&b, t0);
+	fixture__arm(&b, t0);
 	while (behind < 10) {
 		uint64_t a = now_ns() - t0;
 		bool dropped = drops_now(&b);
@@ -157,7 +157,7 @@ static bool flips_at_the_instant(uint64_t start, uint64_t end)
 	}
 	if (!before || !inside)
 		return false;
-	counts = bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B);
+	counts = fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B);
 	assert_in_range(counts.first_hit_ns, t0 + start, t0 + end - 1);
 	assert_in_range(counts.last_hit_ns, counts.first_hit_ns, t0 + end - 1);
 	assert_in_range(counts.dropped, inside, inside + 2);

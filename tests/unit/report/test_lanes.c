@@ -98,10 +98,10 @@ static void reasons_are_counted(void **state)
 
 	errors = at(l, "ops.nodes.0.errors");
 	assert_int_equal(json_array_size(errors), 9);
-	assert_word_at(errors, "0.outcome", "unknown");
-	assert_word_at(errors, "0.error", "reason 0");
+	assert_string_at(errors, "0.outcome", "unknown");
+	assert_string_at(errors, "0.error", "reason 0");
 	assert_number(errors, "0.count", 20);
-	assert_word_at(errors, "1.error", "(other errors)");
+	assert_string_at(errors, "1.error", "(other errors)");
 	for (size_t i = 0; i < json_array_size(errors); i++)
 		n += json_integer_value(at(json_array_get(errors, i), "count"));
 	assert_int_equal(n, 50);
@@ -257,10 +257,10 @@ static void claims_are_intervals(void **state)
 
 	/* its roles: two consecutive spans */
 	assert_int_equal(json_array_size(at(l, "roles.0.nodes.0.spans")), 2);
-	assert_word_at(l, "roles.0.nodes.0.spans.0.2", "leader");
+	assert_string_at(l, "roles.0.nodes.0.spans.0.2", "leader");
 	assert_number(l, "roles.0.nodes.0.spans.0.1", 12001000);
 	assert_number(l, "roles.0.nodes.0.spans.1.0", 12001000);
-	assert_word_at(l, "roles.0.nodes.0.spans.1.2", "follower");
+	assert_string_at(l, "roles.0.nodes.0.spans.1.2", "follower");
 
 	assert_int_equal(json_array_size(at(l, "roles.0.overlaps")), 1);
 	assert_number(l, "roles.0.overlaps.0.from_us", 11401000);
@@ -317,7 +317,7 @@ static void a_leader_is_named_by_its_node(void **state)
 			cases[i][0]);
 		ev__end(&e, 30000, "complete", 0);
 		l = lanes_of(&e);
-		assert_word_at(l, "roles.0.nodes.0.spans.0.4", cases[i][1]);
+		assert_string_at(l, "roles.0.nodes.0.spans.0.4", cases[i][1]);
 	}
 }
 
@@ -362,7 +362,7 @@ static void traffic_adds_up(void **state)
 
 	/* chart bins are multiples of recorded ones, so all are equal */
 	assert_number(l, "traffic.bin_us", 100000);
-	assert_word_at(l, "traffic.nodes.0.node", "n2");
+	assert_string_at(l, "traffic.nodes.0.node", "n2");
 	assert_int_equal(sum(at(l, "traffic.nodes.0.packets")), 2100);
 	assert_number(l, "traffic.nodes.0.packets.0", 7);
 	assert_number(l, "traffic.nodes.0.packets.299", 7);
@@ -399,10 +399,10 @@ static void faults_as_they_happened(void **state)
 	assert_number(l, "faults.0.windows.1.from_us", 20000000);
 	assert_false(json_is_true(at(l, "faults.0.windows.1.applied")));
 	assert_null_at(l, "faults.0.windows.1.first_hit_us");
-	assert_word_at(l, "faults.0.hits", "7 packets were dropped");
+	assert_string_at(l, "faults.0.hits", "7 packets were dropped");
 	assert_number(l, "edges.0.dropped", 7);
 	assert_null_at(l, "edges.0.first_hit_us");
-	assert_word_at(l, "run.status", "interrupted");
+	assert_string_at(l, "run.status", "interrupted");
 }
 
 /* The bare minimum of a record: no role, no workload, no fault, no end. */
@@ -426,8 +426,8 @@ static void an_empty_run_has_empty_lanes(void **state)
 		assert_int_equal(json_array_size(at(l, empty[i])), 0);
 	assert_int_equal(json_array_size(at(l, "ops.nodes")), 0);
 	assert_int_equal(json_array_size(at(l, "traffic.nodes")), 0);
-	assert_word_at(l, "run.seed", "18446744073709");
-	assert_word_at(l, "run.status", "crashed");
+	assert_string_at(l, "run.seed", "18446744073709");
+	assert_string_at(l, "run.status", "crashed");
 	assert_null_at(l, "run.restored");
 	assert_true(json_integer_value(at(l, "to_us")) > json_integer_value(at(l, "from_us")));
 }

@@ -68,16 +68,16 @@ static void services_add_up(void **state)
 
 	rows = json_object_get(group(l, "connections"), "rows");
 	assert_int_equal(json_array_size(rows), 2);
-	assert_word_at(rows, "0.label", "n2:80");
-	assert_word_at(rows, "0.series.0.style", "syn");
+	assert_string_at(rows, "0.label", "n2:80");
+	assert_string_at(rows, "0.series.0.style", "syn");
 	assert_number(rows, "0.series.0.total", 13);
 	assert_int_equal(sum(at(rows, "0.series.0.values")), 13);
 	assert_number(rows, "0.series.0.values.20", 13);
 	assert_number(rows, "0.series.1.total", 5);
-	assert_word_at(rows, "0.series.2.direction", "down");
+	assert_string_at(rows, "0.series.2.direction", "down");
 	assert_number(rows, "0.series.2.total", 3);
 	/* counts beyond the end of the record go into its last bin */
-	assert_word_at(rows, "1.label", "n2:443");
+	assert_string_at(rows, "1.label", "n2:443");
 	assert_number(rows, "1.series.0.total", 4);
 	rows = json_object_get(group(l, "retransmits"), "rows");
 	assert_int_equal(json_array_size(rows), 1);
@@ -111,8 +111,8 @@ static void services_are_bounded(void **state)
 	l = lanes_with(&e, NULL);
 	rows = json_object_get(group(l, "connections"), "rows");
 	assert_int_equal(json_array_size(rows), 12);
-	assert_word_at(rows, "0.label", "n2:289");
-	assert_word_at(rows, "11.label", "n2:300");
+	assert_string_at(rows, "0.label", "n2:289");
+	assert_string_at(rows, "11.label", "n2:300");
 }
 
 static void attempt(struct ev_record *e, int intent, int number, int64_t ms, const char *outcome)
@@ -219,14 +219,14 @@ static void drops_by_reason(void **state)
 	l = lanes_with(&e, NULL);
 	rows = json_object_get(group(l, "drops"), "rows");
 	assert_int_equal(json_array_size(rows), 2);
-	assert_word_at(rows, "0.label", "TCP_OVERFLOW");
+	assert_string_at(rows, "0.label", "TCP_OVERFLOW");
 	assert_number(rows, "0.series.0.total", 7);
 	assert_number(rows, "0.series.0.values.20", 3);
 	assert_number(rows, "0.series.0.values.22", 2);
 	assert_number(rows, "1.series.0.total", 3);
 	rows = json_object_get(group(l, "resets"), "rows");
 	assert_int_equal(json_array_size(rows), 1);
-	assert_word_at(rows, "0.label", "TCP_STATE");
+	assert_string_at(rows, "0.label", "TCP_STATE");
 	assert_number(rows, "0.series.0.total", 3);
 	assert_number(rows, "0.series.0.values.22", 1);
 }
@@ -254,7 +254,7 @@ static void phase_plot(void **state)
 	ev__end(&e, 30000, "complete", 0);
 	l = lanes_with(&e, summary);
 	assert_int_equal(json_array_size(at(l, "phase")), 1);
-	assert_word_at(l, "phase.0.metric", "attempts");
+	assert_string_at(l, "phase.0.metric", "attempts");
 	assert_number(l, "phase.0.period_us", 2000000);
 	assert_int_equal(json_array_size(at(l, "phase.0.sectors")), 48);
 	assert_number(l, "phase.0.sectors.12", 9);

@@ -152,12 +152,12 @@ static void split_and_merge_round_trip(void **state)
 	y = ev__summary(&d.all);
 	same_numbers(x, y);
 	assert_int_equal(h->n_hosts, 3);
-	assert_word_at(x, "cluster.nodes.1.node", "b");
-	assert_word_at(x, "cluster.nodes.1.status", "complete");
+	assert_string_at(x, "cluster.nodes.1.node", "b");
+	assert_string_at(x, "cluster.nodes.1.status", "complete");
 	assert_null_at(x, "cluster.clock_epsilon_ms"); /* not recorded */
 	lanes = report__lanes(h, x);
-	assert_word_at(lanes, "hosts.n1.0", "a");
-	assert_word_at(lanes, "hosts.n2.0", "b");
+	assert_string_at(lanes, "hosts.n1.0", "a");
+	assert_string_at(lanes, "hosts.n2.0", "b");
 	assert_int_equal(json_array_size(at(lanes, "hosts.n2")), 1);
 	fixture__close(&s);
 }
@@ -190,7 +190,7 @@ static void truncated_anywhere(void **state)
 		fixture__bytes(&s, d.of[1].text, len);
 		h = fixture__merge(&s);
 		sum = judge__summary(h);
-		assert_word_at(sum, "status", "failed");
+		assert_string_at(sum, "status", "failed");
 		note = note_with(h, "b: its record ends at");
 		assert_non_null(note);
 		assert_true(json_integer_value(at(sum, "faults.0.hits.dropped")) <= 20);
@@ -283,7 +283,7 @@ static void pods_are_on_the_side_of_their_endpoint(void **state)
 	sum = judge__summary(h);
 	assert_number(sum, "writes.lost", 3);
 	assert_number(sum, "writes.lost_by_side.n1/x", 3);
-	assert_word_at(sum, "availability.sides.0.side", "n1/x");
+	assert_string_at(sum, "availability.sides.0.side", "n1/x");
 	assert_int_equal(json_array_size(at(sum, "availability.sides")), 2);
 	may = json_number_value(at(sum, "split_brain.resources.0.may_overlap_s"));
 	/* 12 s before it left and 5 s after it returned, but not the 3 s in between */

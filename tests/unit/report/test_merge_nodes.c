@@ -136,7 +136,7 @@ static void killed_and_started_again(void **state)
 	fixture__bytes(&s, "{\"t_ns\":0,\"type\":\"ru", 20); /* killed before it wrote a line */
 	h = fixture__merge(&s);
 	sum = judge__summary(h);
-	assert_word_at(sum, "status", "complete");
+	assert_string_at(sum, "status", "complete");
 	assert_number(sum, "faults.0.hits.dropped", 4);
 	assert_number(sum, "faults.0.occurrences", 1);
 	assert_number(sum, "faults.0.cleared_at_s", 20);
@@ -232,7 +232,7 @@ static void an_armed_fault_ends_with_its_process(void **state)
 	sum = judge__summary(h);
 	assert_number(sum, "faults.0.cleared_at_s", 12);
 	assert_null_at(sum, "faults.0.hits.dropped");
-	assert_word_at(sum, "status", "failed");
+	assert_string_at(sum, "status", "failed");
 	assert_string_equal(h->end.reason, "a: its record has no end; b: interrupted");
 	fixture__close(&s);
 }
@@ -262,13 +262,13 @@ static void a_node_is_missing(void **state)
 		assert_int_equal(record__merge(&part, 1, missing, s.out, &s.err), 0);
 		assert_int_equal(history__load(s.dir, &h, &s.err), 0);
 		sum = judge__summary(h);
-		assert_word_at(sum, "status", "failed");
+		assert_string_at(sum, "status", "failed");
 		assert_string_equal(
 			h->end.reason,
 			ended ? "no record came from node b (it has not reported its end)"
 			      : "no record came from node b (it has not reported its end); "
 				"a: its record has no end");
-		assert_word_at(sum, "cluster.missing.0.node", "b");
+		assert_string_at(sum, "cluster.missing.0.node", "b");
 		fixture__close(&s);
 	}
 }

@@ -111,7 +111,7 @@ static void names_and_units(void **state)
 	assert_number(s, "split_brain.resources.0.claims.0.from_s", 0.021);
 	assert_number(s, "split_brain.resources.0.claims.0.to_s", 0.040);
 	assert_number(s, "split_brain.resources.0.claims.0.epoch", 3);
-	assert_word_at(s, "status", "crashed");
+	assert_string_at(s, "status", "crashed");
 }
 
 static void gaps_by_side(void **state)
@@ -133,9 +133,9 @@ static void gaps_by_side(void **state)
 	ev__add(&e, "n2", 8, 19900, 19910, "ok");
 	ev__add(&e, "n2", 9, 20200, 20300, "ok");
 	s = ev__until(&e, 30000, "final");
-	assert_word_at(s, "availability.sides.0.side", "n1");
+	assert_string_at(s, "availability.sides.0.side", "n1");
 	assert_number(s, "availability.sides.0.longest_gap_s", 12.5);
-	assert_word_at(s, "availability.sides.1.side", "n2,n3");
+	assert_string_at(s, "availability.sides.1.side", "n2,n3");
 	/* the time after the heal counts too: from 20.3 s to the end */
 	assert_number(s, "availability.sides.1.longest_gap_s", 9.7);
 	/* the slower side is back 1.5 s after the heal */
@@ -217,12 +217,12 @@ static void who_steps_down_and_who_takes_over(void **state)
 	assert_number(s, "availability.t_elect_s", 2.601);
 	assert_number(s, "availability.old_claim_end_after_heal_s", 4.001);
 	assert_number(s, "availability.heal_tail_s", 4.001);
-	assert_true(ev__says(
+	assert_true(ev__has_finding(
 		s, "n2 took over db 2.6 s after the partition began; n1 stopped claiming it 4.0 s "
 		   "after the heal."));
-	assert_true(ev__says(s, "(L1): n1 and n2 both claimed db for 11.4 s (certain), "
-				"11.4 s (possible); "
-				"the overlap outlived the heal by 4.0 s."));
+	assert_true(ev__has_finding(s, "(L1): n1 and n2 both claimed db for 11.4 s (certain), "
+				       "11.4 s (possible); "
+				       "the overlap outlived the heal by 4.0 s."));
 }
 
 static void an_old_leader_seen_again_has_not_stepped_down(void **state)
@@ -265,10 +265,11 @@ static void nobody_leads(void **state)
 	ev__roles(&e, "n2", 21000, 23900, 0, 2);
 	ev__roles(&e, "n2", 23900, 30000, 1, 13);
 	s = ev__until(&e, 30000, "final");
-	assert_true(ev__says(
+	assert_true(ev__has_finding(
 		s,
 		"There was no leader of db for 2.9 s from +21.0 s, while no fault of this run was active."));
-	assert_true(ev__says(s, "No split brain: at no time did two nodes certainly claim db."));
+	assert_true(
+		ev__has_finding(s, "No split brain: at no time did two nodes certainly claim db."));
 }
 
 static void syn_bins(void **state)
@@ -319,7 +320,7 @@ static void a_second_master_that_yields(void **state)
 	s = ev__until(&e, 30000, "final");
 	assert_null_at(s, "availability.t_stepdown_s");
 	assert_number(s, "availability.t_elect_s", 3.001);
-	assert_true(ev__says(
+	assert_true(ev__has_finding(
 		s,
 		"n2 took over db 3.0 s after the partition began and gave it up 0.40 s after the "
 		"heal; n1 claimed it "
@@ -341,21 +342,22 @@ static void client_findings(void **state)
 	ev__phase(&e, 21000, "final");
 	ev__final(&e, "n1", 1, 21000, true, "[1,5]");
 	s = ev__summary(&e);
-	assert_true(ev__says(s,
-			     "Clients at n1 went without an acknowledgement for 12.0 s, those at "
-			     "n2 for 8.5 s."));
-	assert_true(ev__says(s, "No acknowledged write was lost: all 4 are in the final reads."));
-	assert_true(ev__says(s, "1 write took effect without having been acknowledged."));
+	assert_true(ev__has_finding(
+		s, "Clients at n1 went without an acknowledgement for 12.0 s, those at "
+		   "n2 for 8.5 s."));
+	assert_true(ev__has_finding(
+		s, "No acknowledged write was lost: all 4 are in the final reads."));
+	assert_true(ev__has_finding(s, "1 write took effect without having been acknowledged."));
 
 	ev__cut(&e);
 	ev__add(&e, "n2", 3, 9500, 9500, "ok");
 	t = ev__until(&e, 21000, "final");
-	assert_true(ev__says(
+	assert_true(ev__has_finding(
 		t, "Clients at n1 never had an acknowledgement, those at n2 went without an "
 		   "acknowledgement for 11.5 s."));
-	assert_true(
-		ev__says(t, "Whether any of 1 acknowledged write was lost is unknown: there was no "
-			    "final read."));
+	assert_true(ev__has_finding(
+		t, "Whether any of 1 acknowledged write was lost is unknown: there was no "
+		   "final read."));
 }
 
 /* A cut of n1 from the two other servers. */
@@ -377,12 +379,13 @@ static void minority_acks(void **state)
 	ev__add(&e, "n1", 3, 15000, 15010, "fail");
 	ev__add(&e, "n2", 2, 15000, 15010, "ok");
 	s = ev__summary(&e);
-	assert_true(ev__says(s, "No minority acknowledged a write during the partition."));
+	assert_true(ev__has_finding(s, "No minority acknowledged a write during the partition."));
 
 	cut_of_three(&e, NULL);
 	ev__add(&e, "n1", 1, 15000, 15010, "ok");
 	t = ev__summary(&e);
-	assert_true(ev__says(t, "n1, a minority, acknowledged 1 write during the partition."));
+	assert_true(
+		ev__has_finding(t, "n1, a minority, acknowledged 1 write during the partition."));
 
 	/* The client runs on n1, but its server is n2. */
 	cut_of_three(
@@ -415,7 +418,7 @@ static void sides_of_two_partitions(void **state)
 	ev__add(&e, "n3", 1, 10, 20, "ok");
 	s = ev__until(&e, 30000, "final");
 	assert_int_equal(json_array_size(at(s, "availability.sides")), 3);
-	assert_word_at(s, "availability.sides.2.side", "n3");
+	assert_string_at(s, "availability.sides.2.side", "n3");
 }
 
 static void without_a_partition_every_node_is_a_side(void **state)
@@ -435,11 +438,11 @@ static void without_a_partition_every_node_is_a_side(void **state)
 	ev__add(&e, "n1", 2, 12000, 12000, "ok");
 	ev__add(&e, "n1", 3, 25000, 25000, "ok");
 	s = ev__until(&e, 30000, "final");
-	assert_word_at(s, "availability.sides.0.side", "n1");
+	assert_string_at(s, "availability.sides.0.side", "n1");
 	assert_number(s, "availability.sides.0.longest_gap_s", 13);
-	assert_word_at(s, "availability.sides.1.side", "n2");
+	assert_string_at(s, "availability.sides.1.side", "n2");
 	assert_null_at(s, "split_brain.resources.0.outlived_heal_s");
-	assert_word_at(s, "faults.0.edges.0.from", "n1");
+	assert_string_at(s, "faults.0.edges.0.from", "n1");
 }
 
 static void a_crashed_run(void **state)
@@ -452,8 +455,8 @@ static void a_crashed_run(void **state)
 	ev__armed(&e, "cut", 10000);
 	ev__add(&e, "n1", 1, 12000, 12300, "ok");
 	s = ev__summary(&e);
-	assert_word_at(s, "status", "crashed");
-	assert_word_at(s, "verdict", "unknown");
+	assert_string_at(s, "status", "crashed");
+	assert_string_at(s, "verdict", "unknown");
 	assert_number(s, "duration_s", 12.3);
 	assert_null_at(s, "faults.0.cleared_at_s");
 	assert_null_at(s, "faults.0.edges.0.matched");

@@ -258,7 +258,7 @@ static inline void ev__cut(struct ev_record *e)
 }
 
 /* Returns whether one of the findings contains @what. */
-static inline bool ev__says(const json_t *summary, const char *what)
+static inline bool ev__has_finding(const json_t *summary, const char *what)
 {
 	const json_t *s;
 	size_t i;
@@ -294,24 +294,24 @@ static inline void assert_double_near(int line, const json_t *v, const char *pat
 }
 
 #define assert_null_at(j, path) assert_true(json_is_null(at(j, path)))
-#define assert_word_at(j, path, s) assert_string_equal(json_string_value(at(j, path)), s)
+#define assert_string_at(j, path, s) assert_string_equal(json_string_value(at(j, path)), s)
 
 struct finished_record {
 	struct history *h;
 	struct analysis a;
 };
 
-static inline void make(struct ev_record *e, struct finished_record *m)
+static inline void ev__analyze(struct ev_record *e, struct finished_record *m)
 {
 	*m = (struct finished_record){.h = ev__history(e)};
 	analysis__run(m->h, &m->a);
 }
 
-static inline void unmake(struct finished_record *m)
+static inline void finished_record__reset(struct finished_record *m)
 {
 	analysis__free(&m->a);
 	history__free(m->h);
 }
-#define _cleanup_made_ _cleanup_(unmake)
+#define _cleanup_finished_ _cleanup_(finished_record__reset)
 
 #endif

@@ -44,13 +44,13 @@ static void assert_check(const json_t *s, size_t i, const char *name, const char
 	const json_t *c = json_array_get(json_object_get(s, "checks"), i);
 
 	assert_non_null(c);
-	assert_word_at(c, "name", name);
-	assert_word_at(c, "verdict", verdict);
+	assert_string_at(c, "name", name);
+	assert_string_at(c, "verdict", verdict);
 	if (violations < 0)
 		assert_null_at(c, "violations");
 	else
 		assert_number(c, "violations", violations);
-	assert_word_at(c, "words", message);
+	assert_string_at(c, "words", message);
 }
 
 /* A final read that lacks a write is a violation only if the system had settled. */
@@ -78,7 +78,7 @@ static void unsettled_final_reads(void **state)
 			"{\"t_ns\":25000000000,\"type\":\"settle\",\"workload\":\"w\",\"changing\":%s,\"partial\":false}",
 			i % 2 ? "true" : "false");
 		s = finish(&e);
-		assert_word_at(s, "checks.0.verdict", i % 2 ? "unknown" : "fail");
+		assert_string_at(s, "checks.0.verdict", i % 2 ? "unknown" : "fail");
 	}
 }
 
@@ -101,13 +101,13 @@ static void stale_register(void **state)
 		     "read of w/3 by client 2 on n2 at 12.300 s returned 4, but 7 had been "
 		     "acknowledged at 11.900 s and nothing wrote 4 after it");
 	assert_int_equal(3, json_array_size(at(s, "checks.0.witness")));
-	assert_word_at(s, "checks.0.witness.2.op", "read");
-	assert_word_at(s, "checks.0.witness.2.node", "n2");
+	assert_string_at(s, "checks.0.witness.2.op", "read");
+	assert_string_at(s, "checks.0.witness.2.node", "n2");
 	assert_number(s, "checks.0.witness.2.client", 2);
 	assert_number(s, "checks.0.witness.2.value", 4);
 	assert_number(s, "checks.0.witness.2.return_s", 12.3);
 	assert_check(s, 1, "w-final", "pass", 0, "all final reads agree on 4 operations on 2 keys");
-	assert_word_at(s, "verdict", "fail");
+	assert_string_at(s, "verdict", "fail");
 	assert_number(s, "expectations.0.value", 1);
 	/* a workload without a set has no set metrics */
 	assert_number(s, "writes.acked", 3);
@@ -170,7 +170,7 @@ static void lost_update(void **state)
 		     "w/0 has different values in the final reads: the final read on n1 read 2 at "
 		     "13.002 s, the "
 		     "final read on n2 read 3 at 13.002 s");
-	assert_word_at(s, "checks.1.witness.0.op", "final read");
+	assert_string_at(s, "checks.1.witness.0.op", "final read");
 	assert_null_at(s, "checks.1.witness.0.client");
 }
 
@@ -187,7 +187,7 @@ static void lock_held_twice(void **state)
 	s = finish(&e);
 	assert_int_equal(2, json_array_size(json_object_get(s, "checks")));
 	assert_string_equal("lock", json_string_value(at(s, "checks.0.check")));
-	assert_word_at(s, "checks.0.verdict", "fail");
+	assert_string_at(s, "checks.0.verdict", "fail");
 	assert_check(
 		s, 1, "w-tokens", "fail", 1,
 		"token 5 was granted to client 2 on n2 at 12.001 s after 5 had been granted to "
@@ -208,13 +208,13 @@ static void stale_fencing_token(void **state)
 	op(&e, 1, 11002, 15002, "use", "5", "ok", ",\"place\":2");
 	op(&e, 1, 16002, 16003, "use", "4", "fail", "");
 	s = finish(&e);
-	assert_word_at(s, "checks.0.verdict", "pass");
-	assert_word_at(s, "checks.1.verdict", "pass");
+	assert_string_at(s, "checks.0.verdict", "pass");
+	assert_string_at(s, "checks.1.verdict", "pass");
 	assert_check(
 		s, 2, "w-fence", "fail", 1,
 		"token 5 was accepted from client 1 on n1 at 15.002 s after 6 had been accepted "
 		"from client 2 on n2 at 14.103 s");
-	assert_word_at(s, "checks.2.witness.0.op", "use");
+	assert_string_at(s, "checks.2.witness.0.op", "use");
 	assert_number(s, "expectations.0.value", 1);
 }
 
@@ -230,8 +230,8 @@ static void lease_expired(void **state)
 	op(&e, 1, 12500, 12501, "release", "1", "fail", "");
 	op(&e, 2, 12000, 14000, "acquire", "2", "ok", ",\"token\":6,\"lease_ns\":3000000000");
 	s = finish(&e);
-	assert_word_at(s, "checks.0.verdict", "pass");
-	assert_word_at(s, "checks.1.verdict", "pass");
+	assert_string_at(s, "checks.0.verdict", "pass");
+	assert_string_at(s, "checks.1.verdict", "pass");
 }
 
 static void queue(const char *final, const char *verdict, int violations, const char *message)
@@ -295,7 +295,7 @@ static void lost_messages_are_counted(void **state)
 			cases[i].bound ?: "",
 			json_string_value(json_object_get(at(s, "bounds"), "checks[w].lost"))
 				?: "");
-		assert_word_at(s, "expectations.0.verdict", cases[i].verdict);
+		assert_string_at(s, "expectations.0.verdict", cases[i].verdict);
 	}
 }
 
@@ -319,7 +319,7 @@ static void fifo_order_is_optional(void **state)
 		last(&e, "n1", "");
 		last(&e, "n2", "");
 		s = finish(&e);
-		assert_word_at(s, "checks.0.verdict", ordered ? "fail" : "pass");
+		assert_string_at(s, "checks.0.verdict", ordered ? "fail" : "pass");
 	}
 }
 
@@ -338,7 +338,7 @@ static void each_attempt_may_take_effect(void **state)
 	op(&e, 2, 3000, 3100, "write", "6", "ok", ",\"key\":1" TRY(2, 0));
 	op(&e, 2, 4000, 4100, "read", "5", "ok", ",\"key\":1,\"found\":true" TRY(3, 0));
 	late = finish(&e);
-	assert_word_at(late, "checks.0.verdict", "pass");
+	assert_string_at(late, "checks.0.verdict", "pass");
 	/*
 	 * The acknowledged attempt did not take effect, so the write is lost whatever the first
 	 * did.
@@ -349,7 +349,7 @@ static void each_attempt_may_take_effect(void **state)
 	op(&e, 1, 2300, 2400, "write", "5", "ok", ",\"key\":1" TRY(1, 1));
 	op(&e, 2, 4000, 4100, "read", "6", "ok", ",\"key\":1,\"found\":true" TRY(3, 0));
 	lost = finish(&e);
-	assert_word_at(lost, "checks.0.verdict", "fail");
+	assert_string_at(lost, "checks.0.verdict", "fail");
 	/* pushed twice, so it may be popped twice, but not three times */
 	for (int pops = 2; pops < 4; pops++) {
 		start(&e, WORKLOAD("queue"), NULL);
@@ -361,7 +361,7 @@ static void each_attempt_may_take_effect(void **state)
 		last(&e, "n2", "");
 		json_decref(twice);
 		twice = finish(&e);
-		assert_word_at(twice, "checks.0.verdict", pops == 2 ? "pass" : "fail");
+		assert_string_at(twice, "checks.0.verdict", pops == 2 ? "pass" : "fail");
 	}
 }
 
@@ -380,7 +380,7 @@ static void a_refused_attempt_starts_no_lease(void **state)
 	op(&e, 1, 11000, 11010, "acquire", "1", "ok", ",\"lease_ns\":3000000000" TRY(1, 1));
 	op(&e, 2, 13000, 13100, "acquire", "2", "ok", ",\"lease_ns\":3000000000" TRY(2, 0));
 	s = finish(&e);
-	assert_word_at(s, "checks.0.verdict", "fail");
+	assert_string_at(s, "checks.0.verdict", "fail");
 }
 
 static void final_reads_and_refusals(void **state)
@@ -394,14 +394,14 @@ static void final_reads_and_refusals(void **state)
 	last(&e, "n1", "[77,77]");
 	last(&e, "n2", "[77,77]");
 	garbage = finish(&e);
-	assert_word_at(garbage, "checks.0.verdict", "fail");
+	assert_string_at(garbage, "checks.0.verdict", "fail");
 	/* only this client wrote, and yet its compare-and-set finds a different value */
 	start(&e, WORKLOAD("cas"), NULL);
 	op(&e, 1, 1000, 1001, "write", "5", "ok", ",\"key\":1");
 	op(&e, 1, 2000, 2001, "cas", "6", "fail",
 	   ",\"key\":1,\"expect\":5,\"error\":\"the current value is not the expected one\"");
 	refused = finish(&e);
-	assert_word_at(refused, "checks.0.verdict", "fail");
+	assert_string_at(refused, "checks.0.verdict", "fail");
 	/* an indeterminate write may have changed the value */
 	start(&e, WORKLOAD("cas"), NULL);
 	op(&e, 1, 1000, 1001, "write", "5", "ok", ",\"key\":1");
@@ -409,7 +409,7 @@ static void final_reads_and_refusals(void **state)
 	op(&e, 1, 2000, 2001, "cas", "6", "fail",
 	   ",\"key\":1,\"expect\":5,\"error\":\"the current value is not the expected one\"");
 	open = finish(&e);
-	assert_word_at(open, "checks.0.verdict", "pass");
+	assert_string_at(open, "checks.0.verdict", "pass");
 }
 
 /* Records of version 0.1.0 have other errors for refusals. */
@@ -426,7 +426,7 @@ static void refusals_in_old_records(void **state)
 	op(&e, 1, 2000, 2001, "cas", "6", "fail",
 	   ",\"key\":1,\"expect\":5,\"error\":\"the value was another one\"");
 	cas = finish(&e);
-	assert_word_at(cas, "checks.0.verdict", "fail");
+	assert_string_at(cas, "checks.0.verdict", "fail");
 	/* A server that refuses the lock is available. */
 	for (size_t i = 0; i < 2; i++) {
 		_cleanup_json_ json_t *s = NULL;
@@ -454,9 +454,9 @@ static void counter(void **state)
 	last(&e, "n1", "[1,1]");
 	last(&e, "n2", "[3,3]");
 	s = finish(&e);
-	assert_word_at(s, "checks.0.verdict", "fail");
-	assert_word_at(s, "checks.0.witness.1.op", "final read");
-	assert_word_at(s, "checks.0.witness.1.node", "n1");
+	assert_string_at(s, "checks.0.verdict", "fail");
+	assert_string_at(s, "checks.0.witness.1.op", "final read");
+	assert_string_at(s, "checks.0.witness.1.node", "n1");
 }
 
 static void set_check_with_write_accounting(void **state)
@@ -477,8 +477,8 @@ static void set_check_with_write_accounting(void **state)
 	assert_number(s, "writes.unexpected", 1);
 	assert_number(s, "reads.stale", 1);
 	assert_number(s, "checks.0.violations", 2);
-	assert_word_at(s, "checks.0.words",
-		       "the final read found 5 at 3.001 s in w, which was never added");
+	assert_string_at(s, "checks.0.words",
+			 "the final read found 5 at 3.001 s in w, which was never added");
 }
 
 static void refused(const char *check, const char *op_line, const char *message)
@@ -545,7 +545,7 @@ static void unrecorded_writes_explain_their_values(void **state)
 		last(&e, "n1", lost ? "[1,1],[9,9]" : "[1,2],[9,9]");
 		last(&e, "n2", lost ? "[1,1],[9,9]" : "[1,2],[9,9]");
 		set = finish(&e);
-		assert_word_at(set, "checks.0.verdict", lost ? "fail" : "pass");
+		assert_string_at(set, "checks.0.verdict", lost ? "fail" : "pass");
 		assert_number(set, "writes.lost", lost);
 		assert_null_at(set, "writes.unexpected");
 
@@ -555,7 +555,7 @@ static void unrecorded_writes_explain_their_values(void **state)
 		op(&e, 1, 1200, 1201, "write", "6", "ok", ",\"key\":3");
 		op(&e, 2, 1300, 1301, "read", lost ? "4" : "6", "ok", ",\"key\":3,\"found\":true");
 		reg = finish(&e);
-		assert_word_at(reg, "checks.0.verdict", lost ? "fail" : "pass");
+		assert_string_at(reg, "checks.0.verdict", lost ? "fail" : "pass");
 	}
 }
 
@@ -570,10 +570,10 @@ static void unrecorded_operations_may_explain_a_lock(void **state)
 	op(&e, 2, 12000, 12001, "acquire", "2", "ok", ",\"token\":5,\"lease_ns\":3000000000");
 	op(&e, 1, 12500, 12501, "release", "1", "ok", "");
 	s = finish(&e);
-	assert_word_at(s, "checks.0.verdict", "unknown");
+	assert_string_at(s, "checks.0.verdict", "unknown");
 	assert_null_at(s, "checks.0.violations");
 	/* a duplicate token is a violation, whatever is missing */
-	assert_word_at(s, "checks.1.verdict", "fail");
+	assert_string_at(s, "checks.1.verdict", "fail");
 }
 
 struct odd_op {
@@ -642,10 +642,10 @@ static void violations_across_segments(void **state)
 	_cleanup_json_ json_t *queue = long_history(WORKLOAD("queue"), "push", twice);
 
 	(void)state;
-	assert_word_at(s, "checks.0.verdict", "fail");
+	assert_string_at(s, "checks.0.verdict", "fail");
 	assert_number(s, "checks.0.violations", 1);
-	assert_word_at(right, "checks.0.verdict", "pass");
-	assert_word_at(queue, "checks.0.verdict", "fail");
+	assert_string_at(right, "checks.0.verdict", "pass");
+	assert_string_at(queue, "checks.0.verdict", "fail");
 }
 
 int main(void)

@@ -145,11 +145,11 @@ static void what_is_certain_is_true(void **state)
 	for (int round = 0; round < 1000; round++) {
 		struct truth w;
 		struct ev_record e;
-		_cleanup_made_ struct finished_record m;
+		_cleanup_finished_ struct finished_record m;
 
 		imagine(&w, &r);
 		write_down(&e, &w, &r);
-		make(&e, &m);
+		ev__analyze(&e, &m);
 		check(&w, &m.a.split.v[0], round);
 		found += m.a.split.v[0].must_ns > 0;
 		shared += m.a.split.v[0].same_epoch == 1;
@@ -170,7 +170,7 @@ static void served_by_another_host(void **state)
 	(void)state;
 	for (int sure = 0; sure < 2; sure++) {
 		struct ev_record e;
-		_cleanup_made_ struct finished_record m;
+		_cleanup_finished_ struct finished_record m;
 
 		begin(&e, epsilon);
 		for (int t = 20; t < 5000; t += 20)
@@ -178,7 +178,7 @@ static void served_by_another_host(void **state)
 				sample(&e, 0, n, t, t >= 2000 && t < 4000 ? n + 1 : -1);
 		acked(&e, 1, 0, 1, 3000, 3010);
 		acked(&e, 1, 1, 2, sure ? 2200 : 2190, 2210);
-		make(&e, &m);
+		ev__analyze(&e, &m);
 		assert_int_equal(m.a.split.v[0].must_ns, 1980 * NS_PER_MS);
 		assert_int_equal(m.a.split.level, sure ? 3 : 1);
 	}
@@ -191,7 +191,7 @@ static void a_claim_ends_at_another_host(void **state)
 {
 	static const int epsilon[HOSTS] = {100, 100};
 	struct ev_record e;
-	_cleanup_made_ struct finished_record m;
+	_cleanup_finished_ struct finished_record m;
 	const struct claim *c;
 
 	(void)state;
@@ -201,7 +201,7 @@ static void a_claim_ends_at_another_host(void **state)
 	sample(&e, 0, 0, 1020, 1);
 	sample(&e, 1, 0, 1040, -1);
 	sample(&e, 1, 0, 1060, 1);
-	make(&e, &m);
+	ev__analyze(&e, &m);
 	assert_int_equal(m.a.claims[0].n, 2);
 	c = m.a.claims[0].v;
 	/* split_brain.c adds the other half of the combined error, that of the claim's own clock */
@@ -215,7 +215,7 @@ static void a_missing_record_is_no_gap(void **state)
 {
 	(void)state;
 	for (int complete = 0; complete < 2; complete++) {
-		_cleanup_made_ struct finished_record m = {0};
+		_cleanup_finished_ struct finished_record m = {0};
 		struct ev_record e;
 		char cluster[256];
 
@@ -227,7 +227,7 @@ static void a_missing_record_is_no_gap(void **state)
 		acked(&e, 0, 0, 1, 3990, 4000);
 		acked(&e, 1, 1, 2, 3990, 4000);
 		ev__phase(&e, 10000, "end");
-		make(&e, &m);
+		ev__analyze(&e, &m);
 		assert_int_equal(m.a.availability.side_gap[0], (complete ? 6 : 1) * NS_PER_S);
 		assert_int_equal(m.a.availability.side_gap[1], 6 * NS_PER_S);
 	}
@@ -238,7 +238,7 @@ static void a_missing_record_is_no_loss_of_goodput(void **state)
 {
 	(void)state;
 	for (int hosts = 1; hosts <= 2; hosts++) {
-		_cleanup_made_ struct finished_record m = {0};
+		_cleanup_finished_ struct finished_record m = {0};
 		struct ev_record e;
 
 		ev__run(&e, (struct ev_run){
@@ -249,7 +249,7 @@ static void a_missing_record_is_no_loss_of_goodput(void **state)
 			for (int host = ms > 5000; host < hosts; host++)
 				acked(&e, host, host, ms + host, ms - 1, ms);
 		ev__phase(&e, 10000, "end");
-		make(&e, &m);
+		ev__analyze(&e, &m);
 		assert_true(m.a.clients.outage_ns < NS_PER_S);
 		assert_float_equal(m.a.goodput.baseline_per_s, 10 * hosts, 0.5);
 	}

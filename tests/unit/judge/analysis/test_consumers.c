@@ -81,9 +81,9 @@ static void a_stall_is_no_service(void **state)
 	assert_number(s, "consumers.0.lag", 49);
 	assert_number(s, "consumers.0.delay_ms.max", 49010);
 	assert_number(s, "expectations.0.value", 9.99);
-	assert_word_at(s, "expectations.1.verdict", "pass");
-	assert_word_at(s, "verdict", "fail");
-	assert_true(ev__says(s, "Consumer group c stalled for 49.0 s from +10.0 s"));
+	assert_string_at(s, "expectations.1.verdict", "pass");
+	assert_string_at(s, "verdict", "fail");
+	assert_true(ev__has_finding(s, "Consumer group c stalled for 49.0 s from +10.0 s"));
 }
 
 static void a_stall_names_the_consumer_that_had_the_partition(void **state)
@@ -99,7 +99,8 @@ static void a_stall_names_the_consumer_that_had_the_partition(void **state)
 		"{\"t_ns\":15000000000,\"type\":\"consumer\",\"consumers\":\"c\",\"client\":1,\"node\":\"n3\",\"event\":\"received\",\"offset\":10,\"value\":10}");
 	receive(&e, 0, 11, MESSAGES, 15010);
 	s = finish(&e, "[1,59]", false);
-	assert_true(ev__says(s, "for the consumer on n2, until another consumer on n3 took over"));
+	assert_true(ev__has_finding(
+		s, "for the consumer on n2, until another consumer on n3 took over"));
 }
 
 static void messages_of_a_silent_partition_are_pending(void **state)
@@ -115,9 +116,9 @@ static void messages_of_a_silent_partition_are_pending(void **state)
 	for (int i = 2; i <= MESSAGES; i += 2)
 		receive(&e, 0, i, i, 0);
 	s = finish(&e, "[1,59]", false);
-	assert_word_at(s, "checks.0.verdict", "unknown");
-	assert_true(ev__says(s, "had yet to receive 30 messages"));
-	assert_false(ev__says(s, "skipped"));
+	assert_string_at(s, "checks.0.verdict", "unknown");
+	assert_true(ev__has_finding(s, "had yet to receive 30 messages"));
+	assert_false(ev__has_finding(s, "skipped"));
 }
 
 static void waiting_for_the_producer_is_no_stall(void **state)
@@ -130,8 +131,8 @@ static void waiting_for_the_producer_is_no_stall(void **state)
 	receive(&e, 0, 1, MESSAGES, 0);
 	s = finish(&e, "[1,59]", false);
 	assert_number(s, "consumers.0.stall_s", 0.01);
-	assert_word_at(s, "checks.0.verdict", "pass");
-	assert_word_at(s, "verdict", "pass");
+	assert_string_at(s, "checks.0.verdict", "pass");
+	assert_string_at(s, "verdict", "pass");
 }
 
 static void the_start_up_is_no_stall(void **state)
@@ -159,7 +160,7 @@ static void the_start_up_is_no_stall(void **state)
 		s = stop(&e, "[1,59]", false);
 		assert_number(s, "consumers.0.stall_s", cases[i].stall_s);
 		assert_number(s, "consumers.0.outage_s", cases[i].outage_s);
-		assert_word_at(s, "verdict", cases[i].verdict);
+		assert_string_at(s, "verdict", cases[i].verdict);
 	}
 }
 
@@ -176,7 +177,7 @@ static void a_member_that_left_has_not_drained_the_log(void **state)
 	receive(&e, 0, 1, MESSAGES - 1, 0);
 	s = finish(&e, "[1,59]", false);
 	assert_string_equal(bound(s, "consumers[c].missed"), "at most");
-	assert_word_at(s, "verdict", "unknown");
+	assert_string_at(s, "verdict", "unknown");
 }
 
 static void a_single_replica_is_pointed_out(void **state)
@@ -203,7 +204,7 @@ static void a_single_replica_is_pointed_out(void **state)
 		receive(&e, 0, 1, MESSAGES, 0);
 		s = finish(&e, "[1,59]", false);
 		assert_int_equal(!!ev__finding(s, "run.single_replica"), cases[i].warns);
-		assert_word_at(s, "verdict", "pass");
+		assert_string_at(s, "verdict", "pass");
 	}
 }
 
@@ -233,8 +234,8 @@ static void a_skipped_message_fails_the_run(void **state)
 		s = finish(&e, cases[i].final, cases[i].drained);
 		assert_number(s, "consumers.0.missed", cases[i].missed);
 		assert_string_equal(bound(s, "consumers[c].missed"), cases[i].bound);
-		assert_word_at(s, "checks.0.verdict", cases[i].verdict);
-		assert_word_at(s, "verdict", cases[i].verdict);
+		assert_string_at(s, "checks.0.verdict", cases[i].verdict);
+		assert_string_at(s, "verdict", cases[i].verdict);
 	}
 }
 
@@ -256,7 +257,7 @@ static void duplicates_after_a_rebalance_are_reported(void **state)
 		assert_number(s, "consumers.0.rebalances", rebalanced);
 		assert_number(s, "consumers.0.reordered", !rebalanced);
 		assert_non_null(ev__finding(s, "consumers.duplicates"));
-		assert_word_at(s, "verdict", rebalanced ? "pass" : "fail");
+		assert_string_at(s, "verdict", rebalanced ? "pass" : "fail");
 	}
 }
 

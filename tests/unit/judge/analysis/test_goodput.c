@@ -36,7 +36,8 @@ static void names_the_fault_that_ended_the_service(void **state)
 	v = acks(&e, "n2", v, 7000, 18000, 40);
 	fails(&e, v, 18000, 30000, 40);
 	s = ev__until(&e, 30000, "final");
-	assert_true(ev__says(s, "after the heal (no request has succeeded since fault reset)"));
+	assert_true(
+		ev__has_finding(s, "after the heal (no request has succeeded since fault reset)"));
 }
 
 static void recovery(void **state)
@@ -56,7 +57,8 @@ static void recovery(void **state)
 	assert_number(s, "recovery.goodput_baseline_per_s", 40);
 	assert_number(s, "recovery.time_s", 3.5);
 	assert_number(s, "recovery.goodput_after_per_s", 40);
-	assert_true(ev__says(s, "Goodput returned to its baseline of 40/s 3.5 s after the heal."));
+	assert_true(ev__has_finding(
+		s, "Goodput returned to its baseline of 40/s 3.5 s after the heal."));
 
 	/* it recovered, and dropped again */
 	ev__cut(&e);
@@ -64,9 +66,9 @@ static void recovery(void **state)
 	v = acks(&e, "n2", v, 20000, 26000, 40);
 	fails(&e, v, 26000, 30000, 40);
 	w = ev__until(&e, 30000, "final");
-	assert_word_at(w, "recovery.time_s", "never");
+	assert_string_at(w, "recovery.time_s", "never");
 	assert_number(w, "recovery.goodput_after_per_s", 0);
-	assert_true(ev__says(w, "Goodput did not recover"));
+	assert_true(ev__has_finding(w, "Goodput did not recover"));
 
 	/* lost writes are not goodput */
 	ev__cut(&e);
@@ -77,10 +79,11 @@ static void recovery(void **state)
 	ev__final(&e, "n2", 1, 30000, true, "[0,399]");
 	t = ev__summary(&e);
 	assert_number(t, "writes.lost", 400);
-	assert_word_at(t, "recovery.time_s", "never");
+	assert_string_at(t, "recovery.time_s", "never");
 	assert_number(t, "recovery.goodput_after_per_s", 0);
-	assert_true(ev__says(t, "Goodput did not recover in the 10.0 s after the heal: 0/s at the "
-				"end, 40/s before the fault."));
+	assert_true(ev__has_finding(
+		t, "Goodput did not recover in the 10.0 s after the heal: 0/s at the "
+		   "end, 40/s before the fault."));
 
 	/* a low rate is enough */
 	ev__cut(&e);

@@ -38,11 +38,11 @@ static void numbers_of_a_service(void **state)
 	assert_number(s, "herd.windows.baseline_s.0", 2);
 	assert_number(s, "herd.windows.fault_s.1", 20);
 	assert_number(s, "herd.windows.heal_s.1", 25);
-	assert_word_at(s, "herd.kind", "reconnect flood");
+	assert_string_at(s, "herd.kind", "reconnect flood");
 	assert_true(says(at(s, "herd.evidence"), "words", "n2:80 peaked at 1,200/s, 60.0 times"));
 	assert_true(says(at(s, "findings"), NULL, "Reconnect flood"));
 	assert_number(s, "traffic.services.0.syn", 2.0 * (100 + 200 + 99 + 60));
-	assert_word_at(s, "traffic.services.0.service", "n2:80");
+	assert_string_at(s, "traffic.services.0.service", "n2:80");
 }
 
 static int steady(int i)
@@ -70,7 +70,7 @@ static void a_mass_close(void **state)
 	ev__run(&e, (struct ev_run){.faults = "", .workloads = HTTP});
 	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, reopen, reopen, close_all});
 	s = ev__until(&e, 30000, "end");
-	assert_word_at(s, "herd.kind", "reconnect flood");
+	assert_string_at(s, "herd.kind", "reconnect flood");
 	assert_true(
 		says(at(s, "herd.evidence"), "words", "100 connections closed at once at +15.0 s"));
 }
@@ -96,7 +96,7 @@ static void short_connections_are_not_a_mass_close(void **state)
 	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, requested_twice, requested_twice,
 				      first_bytes_twice, NULL});
 	s = ev__until(&e, 30000, "end");
-	assert_word_at(s, "herd.kind", "none");
+	assert_string_at(s, "herd.kind", "none");
 }
 
 static void steady_traffic_is_not_a_herd(void **state)
@@ -108,7 +108,7 @@ static void steady_traffic_is_not_a_herd(void **state)
 	a_cut(&e, NULL);
 	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, steady, steady, steady});
 	s = ev__until(&e, 30000, "end");
-	assert_word_at(s, "herd.kind", "none");
+	assert_string_at(s, "herd.kind", "none");
 	assert_int_equal(json_array_size(at(s, "herd.evidence")), 0);
 	assert_null_at(s, "herd.metastable");
 }
@@ -148,18 +148,18 @@ static void a_connection_storm(void **state)
 	ev__line(&e, "{\"t_ns\":23000000000,\"type\":\"resets\",\"node\":\"n1\",\"from_ns\":0,"
 		     "\"reasons\":{\"NO_SOCKET\":1}}");
 	s = ev__until(&e, 30000, "end");
-	assert_word_at(s, "herd.kind", "connection storm");
+	assert_string_at(s, "herd.kind", "connection storm");
 	assert_true(says(at(s, "herd.evidence"), "words",
 			 "n2:80 was full: 129 connections waited at +20.5 s with a backlog of "
 			 "128, and 40 overflowed"));
 	assert_number(s, "traffic.services.0.accept_queue_max", 129);
 	assert_number(s, "traffic.services.0.overflows", 40);
 	assert_int_equal(json_array_size(at(s, "traffic.drops")), 2);
-	assert_word_at(s, "traffic.drops.1.reason", "TCP_OVERWINDOW");
+	assert_string_at(s, "traffic.drops.1.reason", "TCP_OVERWINDOW");
 	assert_number(s, "traffic.drops.1.packets", 5);
 	assert_int_equal(json_array_size(at(s, "traffic.resets")), 2);
-	assert_word_at(s, "traffic.resets.1.node", "n2");
-	assert_word_at(s, "traffic.resets.1.reason", "NO_SOCKET");
+	assert_string_at(s, "traffic.resets.1.node", "n2");
+	assert_string_at(s, "traffic.resets.1.reason", "NO_SOCKET");
 	assert_number(s, "traffic.resets.1.packets", 4);
 }
 
@@ -200,7 +200,7 @@ static void a_periodic_job_is_no_herd(void **state)
 	a_cut(&e, NULL);
 	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, every_3_s});
 	s = ev__until(&e, 30000, "end");
-	assert_word_at(s, "herd.kind", "none");
+	assert_string_at(s, "herd.kind", "none");
 	assert_false(says(at(s, "findings"), NULL, "synchronized"));
 }
 
@@ -254,7 +254,7 @@ static void a_retry_storm(void **state)
 	a_cut(&e, NULL);
 	retried(&e, false, "");
 	s = ev__summary(&e);
-	assert_word_at(s, "herd.kind", "retry storm");
+	assert_string_at(s, "herd.kind", "retry storm");
 	m = metric(s, "attempts", "workload", "web");
 	assert_number(m, "attempts_per_intent", 3);
 	assert_number(m, "amplification", 3);
@@ -292,7 +292,7 @@ static void a_few_retries_are_not_a_storm(void **state)
 	s = ev__until(&e, 30000, "end");
 	assert_number(metric(s, "attempts", "workload", "web"), "attempts_per_intent", 1.12);
 	assert_number(metric(s, "syn", "service", "n2:80"), "amplification", 5.6);
-	assert_word_at(s, "herd.kind", "none");
+	assert_string_at(s, "herd.kind", "none");
 }
 
 /* Without a workload, the same connections are retries, because they exceed the requests before. */
@@ -305,7 +305,7 @@ static void an_intermediary_retries(void **state)
 	a_cut(&e, NULL);
 	bins(&e, (struct herd_series){"n2", "n3", 80, 100, 300, anew});
 	s = ev__until(&e, 30000, "end");
-	assert_word_at(s, "herd.kind", "retry storm");
+	assert_string_at(s, "herd.kind", "retry storm");
 	assert_true(says(at(s, "herd.evidence"), "words", "n3:80 got 30 new connections/s"));
 }
 
@@ -349,7 +349,7 @@ static void more_connections_need_not_be_retries(void **state)
 		bins(&e, cases[i].series);
 		s = ev__until(&e, 30000, "end");
 		if (cases[i].kind)
-			assert_word_at(s, "herd.kind", cases[i].kind);
+			assert_string_at(s, "herd.kind", cases[i].kind);
 		else
 			assert_null_at(s, "herd.kind");
 		assert_true(says(at(s, "findings"), NULL, "got 30 new connections/s") ==
@@ -417,7 +417,7 @@ static void a_metastable_failure(void **state)
 			retried(&e, true, cases[i].cause);
 		s = cases[i].cause ? ev__summary(&e) : ev__until(&e, 30000, "end");
 		assert_true(json_equal(at(s, "herd.metastable"), expected));
-		assert_word_at(s, "herd.kind", "retry storm");
+		assert_string_at(s, "herd.kind", "retry storm");
 		assert_true(says(at(s, "findings"), NULL, "Metastable") ==
 			    (cases[i].metastable == 1));
 		assert_true(

@@ -44,7 +44,7 @@ static void a_cache_stampede(void **state)
 
 		fetches(&e, keys, 1);
 		s = ev__summary(&e);
-		assert_word_at(s, "herd.kind", "cache stampede");
+		assert_string_at(s, "herd.kind", "cache stampede");
 		assert_true(says(at(s, "herd.evidence"), "words",
 				 "n2 had 12 connections to n3:8080 open at once at +15.0 s"));
 		assert_true(says(at(s, "herd.evidence"), "words",
@@ -67,7 +67,7 @@ static void cluster_members_are_not_caches(void **state)
 	bins(&e, (struct herd_series){"n3", "n2", 2380, 100, 300, upstream, upstream, upstream_end,
 				      NULL, NULL});
 	s = ev__until(&e, 30000, "end");
-	assert_word_at(s, "herd.kind", "none");
+	assert_string_at(s, "herd.kind", "none");
 }
 
 /* With as many fetches as distinct keys, each key may have had only one. */
@@ -79,7 +79,7 @@ static void many_keys_are_not_a_stampede(void **state)
 	(void)state;
 	fetches(&e, true, 16);
 	s = ev__summary(&e);
-	assert_word_at(s, "herd.kind", "none");
+	assert_string_at(s, "herd.kind", "none");
 }
 
 static int filled(int i)
@@ -204,10 +204,10 @@ static void a_stampede_behind_persistent_connections(void **state)
 					      upstream_end});
 		s = ev__until(&e, 30000, "end");
 		if (more) {
-			assert_word_at(s, "herd.kind", "none");
+			assert_string_at(s, "herd.kind", "none");
 			continue;
 		}
-		assert_word_at(s, "herd.kind", "cache stampede");
+		assert_string_at(s, "herd.kind", "cache stampede");
 		/* 13 in 1.1 s, against 5 in the other 28.9 s; see forwarding_ratio() */
 		assert_true(says(at(s, "herd.evidence"), "words", "it fetched 63 times as often"));
 	}

@@ -58,7 +58,7 @@ static void only_a_replica_may_refuse(void **state)
 		assert_number(s, "requests.declined", cases[i].declined);
 		assert_number(s, "requests.failed",
 			      (cases[i].refuses_reads ? 80 : 40) - cases[i].declined);
-		assert_int_equal(ev__says(s, "Replicas refused"), cases[i].declined > 0);
+		assert_int_equal(ev__has_finding(s, "Replicas refused"), cases[i].declined > 0);
 	}
 }
 
@@ -78,7 +78,7 @@ static void a_follower_forwards_to_the_leader_of_its_epoch(void **state)
 		ev__add(&e, "n1", 1, 1000, 1010, "ok");
 		ev__add(&e, "n3", 2, 2000, 2050, "ok");
 		s = ev__complete(&e, 5000);
-		assert_word_at(s, "split_brain.level", levels[epoch]);
+		assert_string_at(s, "split_brain.level", levels[epoch]);
 		assert_number(s, "split_brain.resources.0.unattributed_writes", epoch == 3);
 	}
 }
@@ -101,7 +101,7 @@ static void a_gap_that_ends_hides_no_shared_epoch(void **state)
 		if (returns)
 			ev__roles(&e, "n3", 3000, 5000, 0, 2);
 		s = ev__complete(&e, 5000);
-		assert_word_at(s, "verdict", returns ? "pass" : "unknown");
+		assert_string_at(s, "verdict", returns ? "pass" : "unknown");
 	}
 }
 
@@ -118,9 +118,9 @@ static void an_untested_overlap_proves_no_upper_limit(void **state)
 	ev__roles(&e, "n1", 0, 5000, 1, -1);
 	ev__roles(&e, "n2", 0, 5000, 1, -1);
 	s = ev__complete(&e, 5000);
-	assert_word_at(s, "expectations.0.verdict", "unknown");
-	assert_word_at(s, "expectations.1.verdict", "pass");
-	assert_true(ev__says(s, "no client wrote to n1"));
+	assert_string_at(s, "expectations.0.verdict", "unknown");
+	assert_string_at(s, "expectations.1.verdict", "pass");
+	assert_true(ev__has_finding(s, "no client wrote to n1"));
 }
 
 /* All probes fail from 1 s on. */

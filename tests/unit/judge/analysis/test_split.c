@@ -16,7 +16,7 @@ static void start(struct ev_record *e)
 static void a_claim_between_its_samples(void **state)
 {
 	struct ev_record e;
-	_cleanup_made_ struct finished_record m;
+	_cleanup_finished_ struct finished_record m;
 	const struct claim *c;
 
 	(void)state;
@@ -30,7 +30,7 @@ static void a_claim_between_its_samples(void **state)
 	ev__role(&e, "n1", 120, 1, 6); /* once */
 	ev__role(&e, "n1", 140, 1, 7);
 	ev__role(&e, "n1", 160, 1, 7);
-	make(&e, &m);
+	ev__analyze(&e, &m);
 	assert_int_equal(m.a.claims[0].n, 3);
 	c = m.a.claims[0].v;
 	assert_int_equal(c[0].inner.start_ns, MS(21));
@@ -55,7 +55,7 @@ static void a_claim_between_its_samples(void **state)
 static void errors_for_longer_than_a_gap_split_a_claim(void **state)
 {
 	struct ev_record e;
-	_cleanup_made_ struct finished_record m;
+	_cleanup_finished_ struct finished_record m;
 	const struct claim *c;
 
 	(void)state;
@@ -69,7 +69,7 @@ static void errors_for_longer_than_a_gap_split_a_claim(void **state)
 	ev__roles(&e, "n1", 2000, 2100, 1, 5); /* 580 .. 2001: a long one */
 	ev__roles(&e, "n2", 0, 2100, 0, -1);
 	ev__phase(&e, 2100, "final");
-	make(&e, &m);
+	ev__analyze(&e, &m);
 	c = m.a.claims[0].v;
 	assert_int_equal(m.a.claims[0].n, 2);
 	assert_int_equal(c[0].inner.end_ns, MS(580));
@@ -85,13 +85,13 @@ static void errors_for_longer_than_a_gap_split_a_claim(void **state)
 static void a_node_that_never_responds_is_one_long_gap(void **state)
 {
 	struct ev_record e;
-	_cleanup_made_ struct finished_record m;
+	_cleanup_finished_ struct finished_record m;
 
 	(void)state;
 	start(&e);
 	ev__roles(&e, "n1", 0, 1000, -1, -1);
 	ev__phase(&e, 1000, "final");
-	make(&e, &m);
+	ev__analyze(&e, &m);
 	assert_int_equal(m.a.claims[0].n_gaps, 2);
 	assert_false(m.a.claims[0].sampled);
 	assert_int_equal(m.a.claims[0].gaps[0].w.end_ns, MS(1000));
@@ -101,7 +101,7 @@ static void a_node_that_never_responds_is_one_long_gap(void **state)
 static void must_and_may(void **state)
 {
 	struct ev_record e;
-	_cleanup_made_ struct finished_record m;
+	_cleanup_finished_ struct finished_record m;
 	const struct split_resource *s;
 
 	(void)state;
@@ -111,7 +111,7 @@ static void must_and_may(void **state)
 	ev__roles(&e, "n2", 0, 300, 0, 5);
 	ev__roles(&e, "n2", 300, 1000, 1, 6);
 	ev__phase(&e, 1000, "final");
-	make(&e, &m);
+	ev__analyze(&e, &m);
 	s = &m.a.split.v[0];
 	/* n1: certain to 480, possible to 501; n2: certain from 301, possible from 280 */
 	assert_int_equal(s->must_ns, MS(480 - 301));
@@ -125,7 +125,7 @@ static void must_and_may(void **state)
 static void a_clean_failover_is_l0(void **state)
 {
 	struct ev_record e;
-	_cleanup_made_ struct finished_record m;
+	_cleanup_finished_ struct finished_record m;
 
 	(void)state;
 	start(&e);
@@ -134,7 +134,7 @@ static void a_clean_failover_is_l0(void **state)
 	ev__roles(&e, "n2", 10, 500, 0, 5);
 	ev__roles(&e, "n2", 510, 1000, 1, 6);
 	ev__phase(&e, 1000, "final");
-	make(&e, &m);
+	ev__analyze(&e, &m);
 	assert_int_equal(m.a.split.level, 0);
 	assert_int_equal(m.a.split.v[0].must_ns, 0);
 	assert_true(m.a.split.v[0].may_ns > 0);
@@ -143,7 +143,7 @@ static void a_clean_failover_is_l0(void **state)
 static void two_leaders_in_one_epoch(void **state)
 {
 	struct ev_record e;
-	_cleanup_made_ struct finished_record m;
+	_cleanup_finished_ struct finished_record m;
 	_cleanup_json_ json_t *j = NULL;
 
 	(void)state;
@@ -152,7 +152,7 @@ static void two_leaders_in_one_epoch(void **state)
 	ev__roles(&e, "n2", 0, 300, 0, 5);
 	ev__roles(&e, "n2", 300, 500, 1, 5);
 	ev__phase(&e, 500, "final");
-	make(&e, &m);
+	ev__analyze(&e, &m);
 	assert_int_equal(m.a.split.v[0].same_epoch, 1);
 	j = summary__numbers(&m.a);
 	assert_true(json_is_true(at(j, "split_brain.resources.0.same_epoch")));
@@ -171,19 +171,19 @@ static void one_term_has_one_leader(void **state)
 	ev__roles(&e, "n2", 1000, 1500, 1, 5);
 	s = ev__complete(&e, 1500);
 	assert_true(json_is_true(at(s, "split_brain.resources.0.same_epoch")));
-	assert_word_at(s, "split_brain.level", "L0");
-	assert_word_at(s, "verdict", "fail");
-	assert_true(ev__says(
+	assert_string_at(s, "split_brain.level", "L0");
+	assert_string_at(s, "verdict", "fail");
+	assert_true(ev__has_finding(
 		s,
 		"n1 and n2 were both leader of db in term 5, although a term has at most one leader"));
-	assert_false(ev__says(s, "No split brain"));
+	assert_false(ev__has_finding(s, "No split brain"));
 }
 
 /* etcd reports its new role at once, but its new term only with the first entry of that term. */
 static void a_term_that_is_reported_late(void **state)
 {
 	struct ev_record e;
-	_cleanup_made_ struct finished_record m;
+	_cleanup_finished_ struct finished_record m;
 
 	(void)state;
 	start(&e);
@@ -193,14 +193,14 @@ static void a_term_that_is_reported_late(void **state)
 	ev__roles(&e, "n2", 0, 1000, 0, 5);
 	ev__roles(&e, "n2", 1000, 1040, 1, 5);
 	ev__roles(&e, "n2", 1040, 1500, 1, 6);
-	make(&e, &m);
+	ev__analyze(&e, &m);
 	assert_int_equal(m.a.split.v[0].same_epoch, 0);
 }
 
 static void one_sample_is_proof(void **state)
 {
 	struct ev_record e;
-	_cleanup_made_ struct finished_record m;
+	_cleanup_finished_ struct finished_record m;
 
 	(void)state;
 	start(&e);
@@ -209,7 +209,7 @@ static void one_sample_is_proof(void **state)
 	ev__role(&e, "n2", 500, 1, 6);
 	ev__roles(&e, "n2", 520, 1000, 0, 6);
 	ev__phase(&e, 1000, "final");
-	make(&e, &m);
+	ev__analyze(&e, &m);
 	assert_int_equal(m.a.split.v[0].level, 1);
 	assert_int_equal(m.a.split.v[0].must_ns, 1);
 	assert_int_equal(m.a.split.v[0].n_nodes, 2);
@@ -219,7 +219,7 @@ static void one_sample_is_proof(void **state)
 static void a_split_brain_ends_with_the_run(void **state)
 {
 	struct ev_record e;
-	_cleanup_made_ struct finished_record m;
+	_cleanup_finished_ struct finished_record m;
 
 	(void)state;
 	start(&e);
@@ -227,7 +227,7 @@ static void a_split_brain_ends_with_the_run(void **state)
 	ev__roles(&e, "n2", 0, 500, 0, 5);
 	ev__roles(&e, "n2", 500, 3000, 1, 6);
 	ev__phase(&e, 1000, "final");
-	make(&e, &m);
+	ev__analyze(&e, &m);
 	assert_int_equal(m.a.split.v[0].must_ns, MS(1000 - 501));
 	assert_int_equal(m.a.split.v[0].may_ns, MS(1000 - 480));
 }
@@ -244,8 +244,9 @@ static void a_short_gap_is_a_bound(void **state)
 	ev__roles(&e, "n2", 700, 1020, 0, -1); /* its first response came late */
 	ev__roles(&e, "n2", 1240, 3000, 0, -1);
 	s = ev__complete(&e, 3000);
-	assert_word_at(s, "verdict", "pass");
-	assert_true(ev__says(s, "No split brain longer than 0.24 s, the longest sampling gap"));
+	assert_string_at(s, "verdict", "pass");
+	assert_true(
+		ev__has_finding(s, "No split brain longer than 0.24 s, the longest sampling gap"));
 }
 
 /*
@@ -279,13 +280,13 @@ static void a_frozen_server_claims_nothing(void **state)
 		if (has_clients)
 			ev__add(&e, "n1", 1, 2000, 2001, "ok");
 		s = ev__complete(&e, 5000);
-		assert_word_at(s, "verdict", known ? "pass" : "unknown");
-		assert_true(ev__says(s, way == 0   ? "n1 was unresponsive for 2.0 s from +1.0 s"
-					: way == 1 ? "db on n1 was not sampled for 2.0 s"
-					: way == 2
-						? "db on n1 was not sampled for 2.0 s from +3.0 s"
-						: "n1 was unresponsive for 4.0 s"));
-		assert_int_equal(!known, ev__says(s, "No split brain longer than 2.0 s"));
+		assert_string_at(s, "verdict", known ? "pass" : "unknown");
+		assert_true(ev__has_finding(
+			s, way == 0   ? "n1 was unresponsive for 2.0 s from +1.0 s"
+			   : way == 1 ? "db on n1 was not sampled for 2.0 s"
+			   : way == 2 ? "db on n1 was not sampled for 2.0 s from +3.0 s"
+				      : "n1 was unresponsive for 4.0 s"));
+		assert_int_equal(!known, ev__has_finding(s, "No split brain longer than 2.0 s"));
 	}
 }
 
@@ -327,12 +328,12 @@ static void a_dead_node_stays_unresponsive(void **state)
 		s = ev__complete(&e, 5000);
 		/* The workload has no final read, which makes the verdict unknown. */
 		if (c != LATE_RESPONSE)
-			assert_word_at(s, "verdict", c < LONG_STALL ? "pass" : "unknown");
-		assert_int_equal(c < LONG_STALL, ev__says(s, "n1 was unresponsive for"));
+			assert_string_at(s, "verdict", c < LONG_STALL ? "pass" : "unknown");
+		assert_int_equal(c < LONG_STALL, ev__has_finding(s, "n1 was unresponsive for"));
 		assert_int_equal(c == LONG_STALL,
-				 ev__says(s, "db on n1 was not sampled for 1.3 s"));
+				 ev__has_finding(s, "db on n1 was not sampled for 1.3 s"));
 		assert_int_equal(c == MOSTLY_ERRORS,
-				 ev__says(s, "db on n1 was not sampled for 3.0 s"));
+				 ev__has_finding(s, "db on n1 was not sampled for 3.0 s"));
 	}
 }
 
@@ -350,20 +351,20 @@ static void a_follower_of_one_epoch_did_not_lead(void **state)
 		ev__roles(&e, "n2", 0, 1000, 0, 5);
 		ev__roles(&e, "n2", 3000, 5000, 0, epoch);
 		s = ev__complete(&e, 5000);
-		assert_word_at(s, "verdict", epoch == 5 ? "pass" : "unknown");
+		assert_string_at(s, "verdict", epoch == 5 ? "pass" : "unknown");
 	}
 }
 
 static void no_epochs_no_same_epoch(void **state)
 {
 	struct ev_record e;
-	_cleanup_made_ struct finished_record m;
+	_cleanup_finished_ struct finished_record m;
 
 	(void)state;
 	start(&e);
 	ev__roles(&e, "n1", 0, 500, 1, -1);
 	ev__roles(&e, "n2", 0, 500, 1, -1);
-	make(&e, &m);
+	ev__analyze(&e, &m);
 	assert_int_equal(m.a.split.v[0].same_epoch, -1);
 }
 
@@ -390,17 +391,17 @@ static void two_leaders_without_a_client(void **state)
 		for (size_t k = 0; i && k < i; k++)
 			ev__final(&e, k ? "n2" : "n1", 1, 5100, true, "[0,49]");
 		s = ev__complete(&e, 5200);
-		assert_word_at(s, "split_brain.level", "L1");
-		assert_word_at(s, "verdict", cases[i].verdict);
-		assert_int_equal(
-			i < 2, ev__says(s, i ? "no client wrote to n2" : "no client wrote to n1"));
+		assert_string_at(s, "split_brain.level", "L1");
+		assert_string_at(s, "verdict", cases[i].verdict);
+		assert_int_equal(i < 2, ev__has_finding(s, i ? "no client wrote to n2"
+							     : "no client wrote to n1"));
 	}
 }
 
 static void a_sentinel_never_claims(void **state)
 {
 	struct ev_record e;
-	_cleanup_made_ struct finished_record m;
+	_cleanup_finished_ struct finished_record m;
 	_cleanup_json_ json_t *j = NULL;
 
 	(void)state;
@@ -411,7 +412,7 @@ static void a_sentinel_never_claims(void **state)
 				"\"n2\"],\"every_ns\":20000000}"});
 	ev__roles(&e, "n1", 0, 500, 1, 1);
 	ev__roles(&e, "n2", 0, 500, 1, 1);
-	make(&e, &m);
+	ev__analyze(&e, &m);
 	assert_int_equal(m.a.split.level, -1);
 	j = summary__numbers(&m.a);
 	assert_int_equal(json_array_size(at(j, "split_brain.resources")), 1);
@@ -434,11 +435,11 @@ static void both_claim(struct ev_record *e, int64_t until_ms)
 
 static int level(struct ev_record *e)
 {
-	_cleanup_made_ struct finished_record m;
+	_cleanup_finished_ struct finished_record m;
 
 	ev__phase(e, 30000, "final");
 	ev__end(e, 31000, "complete", 0);
-	make(e, &m);
+	ev__analyze(e, &m);
 	return m.a.split.level;
 }
 
@@ -537,12 +538,12 @@ static void every_level(void **state)
 static void it_outlives_the_last_heal(void **state)
 {
 	struct ev_record e;
-	_cleanup_made_ struct finished_record m;
+	_cleanup_finished_ struct finished_record m;
 
 	(void)state;
 	both_claim(&e, 23000);
 	ev__phase(&e, 30000, "final");
-	make(&e, &m);
+	ev__analyze(&e, &m);
 	/* the last positive sample was sent at 22.98 s */
 	assert_int_equal(m.a.split.v[0].outlived_ns, MS(2980));
 	assert_int_equal(m.a.split.v[0].must_ns, MS(22980 - 12001));
@@ -551,7 +552,7 @@ static void it_outlives_the_last_heal(void **state)
 static void a_sampling_gap_may_hide_the_worst(void **state)
 {
 	struct ev_record e;
-	_cleanup_made_ struct finished_record m;
+	_cleanup_finished_ struct finished_record m;
 
 	(void)state;
 	start(&e);
@@ -559,7 +560,7 @@ static void a_sampling_gap_may_hide_the_worst(void **state)
 	ev__roles(&e, "n1", 16000, 30000, 0, 2);
 	ev__roles(&e, "n2", 0, 30000, 1, 1);
 	ev__phase(&e, 30000, "final");
-	make(&e, &m);
+	ev__analyze(&e, &m);
 	assert_int_equal(m.a.split.level, 0);
 	assert_int_equal(m.a.worst.level, 1);
 	assert_int_equal(m.a.worst.v[0].must_ns, MS(16001 - 11980));

@@ -152,9 +152,10 @@ static void only_what_no_replica_has_is_lost(void **state)
 	assert_number(s, "writes.lost", 1);
 	assert_string_equal(bound_of(s, "writes.lost"), "");
 	assert_number(s, "writes.unreplicated", 2);
-	assert_word_at(s, "availability.replicas_equal_s", "never");
-	assert_true(ev__says(s, "2 of 4 acknowledged writes reached only some of the replicas"));
-	assert_true(ev__says(s, "1 of 4 acknowledged writes (25.0 %) was lost"));
+	assert_string_at(s, "availability.replicas_equal_s", "never");
+	assert_true(
+		ev__has_finding(s, "2 of 4 acknowledged writes reached only some of the replicas"));
+	assert_true(ev__has_finding(s, "1 of 4 acknowledged writes (25.0 %) was lost"));
 }
 
 static void an_unsettled_system_proves_nothing(void **state)
@@ -165,7 +166,7 @@ static void an_unsettled_system_proves_nothing(void **state)
 	assert_string_equal(bound_of(s, "writes.lost"), "at most");
 	assert_null_at(s, "writes.diverged");
 	assert_null_at(s, "writes.unreplicated");
-	assert_word_at(s, "checks.0.verdict", "unknown");
+	assert_string_at(s, "checks.0.verdict", "unknown");
 	assert_string_equal(bound_of(s, "availability.replicas_equal_s"), "at least");
 	assert_null(ev__finding(s, "writes.lost"));
 	assert_non_null(ev__finding(s, "writes.missing"));

@@ -49,7 +49,7 @@ static inline void assert_default(const json_t *s, const char *expr, const char 
 
 	if (!x)
 		fail_msg("%s was not judged", expr);
-	assert_word_at(x, "verdict", verdict);
+	assert_string_at(x, "verdict", verdict);
 }
 
 #endif

@@ -290,9 +290,10 @@ static void failures_are_listed_by_cause(void **state)
 		     "\"from_ns\":22000000000,\"reasons\":{\"NETFILTER_DROP\":7,\"NO_SOCKET\":1}}");
 	_cleanup_json_ json_t *s = finish(&e, 0, 24100, 0, "");
 
-	assert_true(ev__says(s, "90 of 250 requests failed (36.0 %): 50 with a connection error "
-				"(refused), 40 with an error response (most often: full)."));
-	assert_true(ev__says(s, "around that time, firewall rules on n2 dropped 7 packets"));
+	assert_true(
+		ev__has_finding(s, "90 of 250 requests failed (36.0 %): 50 with a connection error "
+				   "(refused), 40 with an error response (most often: full)."));
+	assert_true(ev__has_finding(s, "around that time, firewall rules on n2 dropped 7 packets"));
 }
 
 static void results_without_a_status_show_outages(void **state)

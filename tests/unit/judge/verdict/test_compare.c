@@ -223,7 +223,7 @@ static void errors_and_small_changes(void **state)
 		called(c, "latency.intended_ms.p90", cases[i].latency, NULL);
 		if (cases[i].ms[0] != cases[i].ms[1])
 			called(c, "latency.intended_ms.p99", "unknown", "no estimate of the noise");
-		assert_word_at(c, "verdict", cases[i].verdict);
+		assert_string_at(c, "verdict", cases[i].verdict);
 	}
 }
 
@@ -288,7 +288,7 @@ static void bounds_never_and_unknown_runs(void **state)
 		_cleanup_json_ json_t *c = compare_times(cases[i].before, cases[i].after);
 
 		called(c, "recovery.time_s", cases[i].call, NULL);
-		assert_word_at(c, "verdict", cases[i].verdict);
+		assert_string_at(c, "verdict", cases[i].verdict);
 	}
 }
 
@@ -305,7 +305,7 @@ static void changed_expectations(void **state)
 	assert_string_equal(json_string_value(json_array_get(at(c, "improved"), 0)),
 			    "invariants[a.1]");
 	assert_string_equal(json_string_value(json_array_get(at(c, "regressed"), 0)), "writes");
-	assert_word_at(c, "verdict", "fail");
+	assert_string_at(c, "verdict", "fail");
 }
 
 /* ---- false positives ---- */

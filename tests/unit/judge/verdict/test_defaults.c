@@ -31,7 +31,7 @@ static void defaults_fail_a_run_without_expectations(void **state)
 	_cleanup_json_ json_t *s = split_and_lost(NULL, NULL);
 
 	(void)state;
-	assert_word_at(s, "verdict", "fail");
+	assert_string_at(s, "verdict", "fail");
 	assert_default(s, "writes.lost == 0", "fail");
 	assert_default(s, "split_brain.level <= L2", "fail");
 	assert_default(s, "writes.unexpected == 0", "pass");
@@ -45,9 +45,9 @@ static void allowed_defaults_do_not_fail(void **state)
 		split_and_lost(NULL, ",\"allow\":[\"split_brain\",\"writes.lost\"]");
 
 	(void)state;
-	assert_word_at(one, "verdict", "fail");
+	assert_string_at(one, "verdict", "fail");
 	assert_default(one, "split_brain.level <= L2", "allowed");
-	assert_word_at(both, "verdict", "pass");
+	assert_string_at(both, "verdict", "pass");
 }
 
 static void an_expectation_replaces_its_default(void **state)
@@ -58,10 +58,10 @@ static void an_expectation_replaces_its_default(void **state)
 
 	(void)state;
 	/* it says nothing of the two leaders */
-	assert_word_at(one, "expectations.0.verdict", "pass");
-	assert_word_at(one, "verdict", "fail");
+	assert_string_at(one, "expectations.0.verdict", "pass");
+	assert_string_at(one, "verdict", "fail");
 	assert_null(by_default(one, "writes.lost == 0"));
-	assert_word_at(both, "verdict", "pass");
+	assert_string_at(both, "verdict", "pass");
 }
 
 static void a_violated_check(void **state)
@@ -86,7 +86,7 @@ static void a_violated_check(void **state)
 		 "\"op\":\"read\",\"value\":1,\"intended_ns\":300,\"invoke_ns\":300,"
 		 "\"return_ns\":400,\"outcome\":\"ok\"}");
 	s = ev__complete(&e, 31000);
-	assert_word_at(s, "verdict", "fail");
+	assert_string_at(s, "verdict", "fail");
 	assert_default(s, "checks[r].violations == 0", "fail");
 }
 
@@ -116,10 +116,11 @@ static void a_server_that_exits(void **state)
 			 "\"command\":\"redis-server\",\"last\":\"bye\\nout of memory\",%s}",
 			 cases[i].how);
 		s = ev__complete(&e, 31000);
-		assert_word_at(s, "verdict", cases[i].verdict);
-		assert_int_equal(ev__says(s, "redis-server exited unexpectedly on n2 at +12.3 s: "),
-				 fails);
-		assert_int_equal(ev__says(s, "; its last output was: out of memory"), fails);
+		assert_string_at(s, "verdict", cases[i].verdict);
+		assert_int_equal(
+			ev__has_finding(s, "redis-server exited unexpectedly on n2 at +12.3 s: "),
+			fails);
+		assert_int_equal(ev__has_finding(s, "; its last output was: out of memory"), fails);
 	}
 }
 
@@ -137,9 +138,9 @@ static void a_server_that_exits_under_load(void **state)
 		     "\"command\":\"redis-server\",\"last\":\"bye\",\"status\":0}");
 	ev__phase(&e, 30000, "final");
 	s = ev__complete(&e, 31000);
-	assert_word_at(s, "verdict", "fail");
-	assert_true(
-		ev__says(s, "redis-server exited unexpectedly on n1 at +23.0 s: exit status 0"));
+	assert_string_at(s, "verdict", "fail");
+	assert_true(ev__has_finding(
+		s, "redis-server exited unexpectedly on n1 at +23.0 s: exit status 0"));
 }
 
 /* The same without a status: it may have been a normal exit. */
@@ -156,8 +157,9 @@ static void an_unknown_status_is_no_crash(void **state)
 		     "\"command\":\"python3\"}");
 	ev__phase(&e, 30000, "final");
 	s = ev__complete(&e, 31000);
-	assert_false(ev__says(s, "unexpectedly"));
-	assert_true(ev__says(s, "python3 exited on n1 at +23.0 s, and its exit status could not"));
+	assert_false(ev__has_finding(s, "unexpectedly"));
+	assert_true(ev__has_finding(
+		s, "python3 exited on n1 at +23.0 s, and its exit status could not"));
 }
 
 /* Older records have no "server_exit": whether a server crashed is then unknown, never a pass. */
@@ -182,7 +184,7 @@ static void a_server_that_exits_in_an_old_record(void **state)
 			 "\"event\":\"exited\",\"command\":\"redis-server\",\"status\":\"%s\"}",
 			 cases[i].status);
 		s = ev__complete(&e, 31000);
-		assert_word_at(s, "defaults.0.verdict", cases[i].verdict);
+		assert_string_at(s, "defaults.0.verdict", cases[i].verdict);
 	}
 }
 
@@ -211,8 +213,8 @@ static void why_a_fault_hit_nothing(void **state)
 			 "\"bin_ns\":100000000,\"n\":2,\"packets\":[3,4]}",
 			 bins[i]);
 		s = ev__complete(&e, 31000);
-		assert_word_at(s, "verdict", "unknown");
-		assert_true(ev__says(s, why[i]));
+		assert_string_at(s, "verdict", "unknown");
+		assert_true(ev__has_finding(s, why[i]));
 	}
 }
 
@@ -236,8 +238,8 @@ static void a_fault_that_affected_no_packet(void **state)
 			"\"event\":\"cleared\",\"hits\":{\"dropped\":0},\"edges\":[{\"from\":\"n1\","
 			"\"to\":\"n2\",\"matched\":12,\"matched_bytes\":900,\"dropped\":0}]}");
 		s = ev__complete(&e, 31000);
-		assert_word_at(s, "verdict", cases[i][1]);
-		assert_true(ev__says(s, "matched 12 packets but affected none"));
+		assert_string_at(s, "verdict", cases[i][1]);
+		assert_true(ev__has_finding(s, "matched 12 packets but affected none"));
 	}
 }
 
@@ -262,11 +264,12 @@ static void a_partial_cut_has_no_minority(void **state)
 		for (int i = 0; i < 30; i++)
 			ev__add(&e, "n1", i, i * 1000, i * 1000 + 5, "ok");
 		s = ev__complete(&e, 31000);
-		assert_int_equal(ev__says(s, "n1, a minority, acknowledged 10 writes"), isolated);
+		assert_int_equal(ev__has_finding(s, "n1, a minority, acknowledged 10 writes"),
+				 isolated);
 		assert_int_equal(
-			ev__says(s,
-				 "n1 and n2 could not reach each other during the partition, but "
-				 "other servers connected them"),
+			ev__has_finding(
+				s, "n1 and n2 could not reach each other during the partition, but "
+				   "other servers connected them"),
 			!isolated);
 	}
 }
@@ -286,8 +289,9 @@ static void a_reelected_leader_is_not_a_failover(void **state)
 	ev__roles(&e, "n2", 12000, 26800, 0, 1);
 	ev__roles(&e, "n2", 26800, 30000, 1, 2);
 	s = ev__complete(&e, 30000);
-	assert_false(ev__says(s, "took over"));
-	assert_true(ev__says(s, "n2 became leader of db again 16.8 s after the partition began"));
+	assert_false(ev__has_finding(s, "took over"));
+	assert_true(ev__has_finding(
+		s, "n2 became leader of db again 16.8 s after the partition began"));
 }
 
 /* A guard ended the run 2 s into its fault. */
@@ -317,9 +321,9 @@ static void nothing_was_observed(void **state)
 	(void)state;
 	ev__run(&e, (struct ev_run){.faults = "", .resources = "", .workloads = ""});
 	s = ev__complete(&e, 31000);
-	assert_word_at(s, "verdict", "pass");
+	assert_string_at(s, "verdict", "pass");
 	assert_int_equal(json_array_size(at(s, "defaults")), 0);
-	assert_true(ev__says(s, "Nothing was judged"));
+	assert_true(ev__has_finding(s, "Nothing was judged"));
 }
 
 static void silent_before_the_start(void **state)
@@ -334,8 +338,8 @@ static void silent_before_the_start(void **state)
 	ev__line(&e,
 		 "{\"t_ns\":5,\"type\":\"note\",\"level\":\"warning\",\"text\":\"n2 is silent\"}");
 	s = ev__complete(&e, 31000);
-	assert_true(ev__says(s, "Before the start: n1 is silent."));
-	assert_false(ev__says(s, "n2 is silent"));
+	assert_true(ev__has_finding(s, "Before the start: n1 is silent."));
+	assert_false(ev__has_finding(s, "n2 is silent"));
 }
 
 static void names_that_may_be_allowed(void **state)

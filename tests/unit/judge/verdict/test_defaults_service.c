@@ -40,10 +40,10 @@ static void a_fast_recovery_accepts_no_outage(void **state)
 	_cleanup_json_ json_t *slow = silent_but("\"recovery.time <= 15s\"", NULL, 10000, 30000);
 
 	(void)state;
-	assert_word_at(s, "expectations.0.verdict", "fail"); /* the recovery did not last */
+	assert_string_at(s, "expectations.0.verdict", "fail"); /* the recovery did not last */
 	assert_default(s, "availability.outage <= 10s", "pass");
 	assert_default(s, "availability.missing_at_end <= 50%", "fail");
-	assert_word_at(s, "verdict", "fail");
+	assert_string_at(s, "verdict", "fail");
 	assert_non_null(by_default(slow, "availability.outage <= 10s"));
 }
 
@@ -54,8 +54,8 @@ static void an_outage_without_a_fault(void **state)
 	(void)state;
 	assert_number(s, "availability.outage_s", 12.7);
 	assert_default(s, "availability.outage <= 10s", "fail");
-	assert_word_at(s, "verdict", "fail");
-	assert_true(ev__says(s, "Workload set had an outage of 12.7 s from +11.9 s"));
+	assert_string_at(s, "verdict", "fail");
+	assert_true(ev__has_finding(s, "Workload set had an outage of 12.7 s from +11.9 s"));
 }
 
 static void latency_replaces_no_default(void **state)
@@ -114,7 +114,8 @@ static void responses_that_become_slow(void **state)
 		assert_default(s, "availability.slow <= 10s", cases[i].verdict);
 		assert_int_equal(
 			cases[i].said,
-			ev__says(s, "The median service time of set rose from 5 ms to 0.40 s"));
+			ev__has_finding(s,
+					"The median service time of set rose from 5 ms to 0.40 s"));
 	}
 }
 
@@ -221,8 +222,8 @@ static void clients_that_are_late(void **state)
 	s = ev__complete(&e, 31000);
 	assert_default(s, "availability.outage <= 10s", "pass");
 	assert_default(s, "availability.missing_at_end <= 50%", "pass");
-	assert_word_at(s, "verdict", "unknown");
-	assert_true(ev__says(s, "190 of 300 requests failed (63.3 %): 190 were not sent."));
+	assert_string_at(s, "verdict", "unknown");
+	assert_true(ev__has_finding(s, "190 of 300 requests failed (63.3 %): 190 were not sent."));
 }
 
 /* A write of workload @name at n1 that is due at @ms, and fails with @cause unless that is NULL. */
@@ -354,11 +355,11 @@ static void an_outage_and_its_fault(void **state)
 
 	(void)state;
 	assert_default(with, "availability.outage <= 10s", "pass");
-	assert_word_at(with, "verdict", "pass");
+	assert_string_at(with, "verdict", "pass");
 	assert_number(with, "availability.outage_s", 2.005);
 	/* it never recovered */
 	assert_number(after, "availability.outage_s", 11);
-	assert_word_at(after, "verdict", "fail");
+	assert_string_at(after, "verdict", "fail");
 }
 
 /* An outage that is short, because the run ended. */
@@ -371,13 +372,13 @@ static void an_outage_until_the_end(void **state)
 	(void)state;
 	assert_default(s, "availability.outage <= 10s", "pass");
 	assert_default(s, "availability.missing_at_end <= 50%", "fail");
-	assert_word_at(s, "verdict", "fail");
-	assert_true(ev__says(
+	assert_string_at(s, "verdict", "fail");
+	assert_true(ev__has_finding(
 		s, "The clients of set got no successful response in the last 5 s of the run"));
 	assert_default(after, "availability.missing_at_end <= 50%", "pass");
 	/* the longest gap counts even if it is unrelated to the fault */
 	assert_number(later, "availability.gap_s", 6.1);
-	assert_word_at(after, "verdict", "pass");
+	assert_string_at(after, "verdict", "pass");
 }
 
 /* There is an outage of 1.5 s every 5 s, @times times. */
@@ -399,7 +400,7 @@ static void a_server_that_keeps_crashing(void **state)
 
 	(void)state;
 	assert_default(s, "availability.interrupted <= 10%", "fail");
-	assert_true(ev__says(s, "Workload set had repeated outages"));
+	assert_true(ev__has_finding(s, "Workload set had repeated outages"));
 	assert_default(once, "availability.interrupted <= 10%", "pass");
 }
 
@@ -424,9 +425,10 @@ static void nobody_leads_without_a_fault(void **state)
 
 	(void)state;
 	assert_default(s, "availability.leaderless <= 10s", "fail");
-	assert_true(ev__says(s, "There was no leader of db for 22.0 s from +8.0 s until the end"));
+	assert_true(ev__has_finding(
+		s, "There was no leader of db for 22.0 s from +8.0 s until the end"));
 	assert_default(brief, "availability.leaderless <= 10s", "pass");
-	assert_true(ev__says(brief, "There was no leader of db for 4.0 s from +8.0 s"));
+	assert_true(ev__has_finding(brief, "There was no leader of db for 4.0 s from +8.0 s"));
 }
 
 /* The leader is paused from second 8 on, and no node takes over. */
@@ -448,9 +450,9 @@ static void a_paused_leader_does_not_count(void **state)
 	ev__roles(&e, "n2", 0, 30000, 0, 5);
 	s = ev__complete(&e, 30000);
 	assert_default(s, "availability.leaderless <= 10s", "fail");
-	assert_true(ev__says(
+	assert_true(ev__has_finding(
 		s, "The leader n1 did not respond, and no other node was seen as leader of db"));
-	assert_word_at(s, "verdict", "fail");
+	assert_string_at(s, "verdict", "fail");
 }
 
 static void grpc_statuses_have_their_names(void **state)
@@ -476,8 +478,8 @@ static void grpc_statuses_have_their_names(void **state)
 	ev__phase(&e, 31000, "final");
 	s = ev__complete(&e, 32000);
 	assert_number(s, "requests.failed_by_status.501", 4);
-	assert_true(ev__says(s, "the most common error was: gRPC status UNIMPLEMENTED."));
-	assert_true(ev__says(
+	assert_true(ev__has_finding(s, "the most common error was: gRPC status UNIMPLEMENTED."));
+	assert_true(ev__has_finding(
 		s, ": 3 with gRPC status UNIMPLEMENTED, 1 with status 501, 1 with a wrong body."));
 }
 
@@ -494,15 +496,15 @@ static void half_of_all_responses_are_errors(void **state)
 		request(&e, i % 3 ? "n1" : "n2", i * 100, i % 2 ? 200 : 500);
 	ev__phase(&e, 31000, "final");
 	s = ev__complete(&e, 32000);
-	assert_word_at(s, "verdict", "fail");
+	assert_string_at(s, "verdict", "fail");
 	assert_number(s, "requests.sent", 300);
 	assert_number(s, "requests.failed", 150);
 	assert_number(s, "requests.failed_ratio", 0.5);
 	assert_number(s, "requests.failed_by_status.500", 150);
 	assert_number(s, "requests.endpoints.0.sent", 200);
 	assert_default(s, "requests.failed_excess <= 1%", "fail");
-	assert_true(ev__says(s, "150 of 300 requests failed (50.0 %): 150 with status 500"));
-	assert_true(ev__says(s, "went without a successful response"));
+	assert_true(ev__has_finding(s, "150 of 300 requests failed (50.0 %): 150 with status 500"));
+	assert_true(ev__has_finding(s, "went without a successful response"));
 }
 
 /*
@@ -533,7 +535,7 @@ static void closed_loop(const int *before, const int *after, int end_ms, const c
 	}
 	ev__phase(&e, end_ms, "final");
 	s = ev__complete(&e, 60000);
-	assert_word_at(s, "verdict", verdict);
+	assert_string_at(s, "verdict", verdict);
 }
 
 static void a_slow_closed_loop_recovers(void **state)
@@ -602,9 +604,9 @@ static void requests_in(int during, int after, const char *verdict)
 				  : after);
 	ev__phase(&e, 31000, "final");
 	s = ev__complete(&e, 32000);
-	assert_word_at(s, "expectations.0.verdict", "pass");
-	assert_word_at(s, "expectations.1.verdict", "pass");
-	assert_word_at(s, "verdict", verdict);
+	assert_string_at(s, "expectations.0.verdict", "pass");
+	assert_string_at(s, "expectations.1.verdict", "pass");
+	assert_string_at(s, "verdict", verdict);
 }
 
 static void requests_against_their_baseline(void **state)

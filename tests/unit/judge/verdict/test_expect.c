@@ -343,7 +343,7 @@ static void verdict(struct run_defects f, const char *expected, const char *reas
 		fail_msg("%s: %s %s, expected %s", f.expect ? f.expect : "no expectation",
 			 json_string_value(at(s, "verdict")), reasons, expected);
 	if (f.expect)
-		assert_word_at(x, "verdict", expected);
+		assert_string_at(x, "verdict", expected);
 	if (f.expect && reason && (!why || !strstr(why, reason)))
 		fail_msg("%s: %s", f.expect, why ? why : "no reason");
 	if (reason && !strstr(reasons, reason))
@@ -468,7 +468,7 @@ static void any_evidence_proves_a_hit(void **state)
 			 "\"occurrence\":0,%s}",
 			 proofs[i]);
 		s = ev__complete(&e, 30000);
-		assert_word_at(s, "verdict", i < 3 ? "pass" : "unknown");
+		assert_string_at(s, "verdict", i < 3 ? "pass" : "unknown");
 	}
 }
 
@@ -477,8 +477,8 @@ static void verdicts(struct run_defects f, const char *own, const char *run)
 {
 	_cleanup_json_ json_t *s = run_with(&f);
 
-	assert_word_at(s, "expectations.0.verdict", own);
-	assert_word_at(s, "verdict", run);
+	assert_string_at(s, "expectations.0.verdict", own);
+	assert_string_at(s, "verdict", run);
 }
 
 /* The expectation is decided, but a default or a fault still lacks its evidence. */
@@ -561,12 +561,12 @@ static void the_worst_verdict_wins(void **state)
 	ev__cleared(&e, "cut", 20000, 5);
 	ev__add(&e, "n1", 1, 5000, 5010, "ok");
 	s = ev__complete(&e, 31000);
-	assert_word_at(s, "expectations.0.verdict", "unknown");
-	assert_word_at(s, "expectations.1.verdict", "fail");
-	assert_word_at(s, "expectations.2.verdict", "pass");
+	assert_string_at(s, "expectations.0.verdict", "unknown");
+	assert_string_at(s, "expectations.1.verdict", "fail");
+	assert_string_at(s, "expectations.2.verdict", "pass");
 	assert_null_at(s, "expectations.0.value");
 	assert_number(s, "expectations.1.value", 1);
-	assert_word_at(s, "verdict", "fail");
+	assert_string_at(s, "verdict", "fail");
 	assert_int_equal(summary__verdict(s), VERDICT_FAIL);
 
 	ev__run(&e, (struct ev_run){.expect = "\"writes.lost == 0\",\"writes.acked == 1\"",

@@ -35,9 +35,9 @@ static void only_the_same_value_replaces_a_default(void **state)
 	for (size_t i = 0; i < ARRAY_SIZE(others); i++) {
 		_cleanup_json_ json_t *s = web_run(others[i], true, 5, NULL);
 
-		assert_word_at(s, "expectations.0.verdict", "pass");
+		assert_string_at(s, "expectations.0.verdict", "pass");
 		assert_default(s, "requests.failed_excess <= 1%", "fail");
-		assert_word_at(s, "verdict", "fail");
+		assert_string_at(s, "verdict", "fail");
 	}
 	assert_null(by_default(same, "requests.failed_excess <= 1%"));
 }
@@ -54,11 +54,11 @@ static void an_impaired_fault_never_passes(void **state)
 	_cleanup_json_ json_t *violated = web_run(expect, true, 5, lapse);
 
 	(void)state;
-	assert_word_at(good, "verdict", "pass");
-	assert_word_at(unhit, "verdict", "unknown");
-	assert_word_at(lapsed, "verdict", "unknown");
-	assert_word_at(lapsed, "verdict_reasons.0", "fault `cut` lapsed");
-	assert_word_at(violated, "expectations.0.verdict", "fail");
+	assert_string_at(good, "verdict", "pass");
+	assert_string_at(unhit, "verdict", "unknown");
+	assert_string_at(lapsed, "verdict", "unknown");
+	assert_string_at(lapsed, "verdict_reasons.0", "fault `cut` lapsed");
+	assert_string_at(violated, "expectations.0.verdict", "fail");
 }
 
 static void a_wrong_response_fails_the_run(void **state)
@@ -129,7 +129,7 @@ static void a_workload_that_ends_while_failing(void **state)
 		request(&e, "n1", i * 100, i < 30 ? 200 : 500);
 	s = ev__complete(&e, 16000);
 	reasons = json_dumps(at(s, "verdict_reasons"), 0);
-	assert_word_at(s, "verdict", "unknown");
+	assert_string_at(s, "verdict", "unknown");
 	assert_non_null(strstr(reasons, "ended while its requests were failing"));
 }
 
@@ -143,10 +143,10 @@ static void a_default_needs_its_evidence(void **state)
 		(struct ev_run){.expect = "\"writes.acked >= 1\"", .faults = "", .resources = ""});
 	ev__add(&e, "n1", 1, 5000, 5010, "ok");
 	s = ev__complete(&e, 31000);
-	assert_word_at(s, "expectations.0.verdict", "pass");
+	assert_string_at(s, "expectations.0.verdict", "pass");
 	assert_default(s, "writes.lost == 0", "unknown");
-	assert_word_at(s, "verdict", "unknown");
-	assert_word_at(s, "verdict_reasons.0", "writes.lost == 0: there was no final read");
+	assert_string_at(s, "verdict", "unknown");
+	assert_string_at(s, "verdict_reasons.0", "writes.lost == 0: there was no final read");
 	assert_null(by_default(web, "writes.lost == 0"));
 }
 
@@ -165,8 +165,8 @@ static void each_workload_needs_a_success(void **state)
 		request(&e, "n1", i * 100, 200);
 	s = ev__complete(&e, 30000);
 	reasons = json_dumps(at(s, "verdict_reasons"), 0);
-	assert_word_at(s, "checks.0.verdict", "unknown");
-	assert_word_at(s, "verdict", "unknown");
+	assert_string_at(s, "checks.0.verdict", "unknown");
+	assert_string_at(s, "verdict", "unknown");
 	assert_non_null(strstr(reasons, "no operation of workload `r` was attempted"));
 }
 
@@ -192,10 +192,10 @@ static void a_failed_probe_fails_the_run(void **state)
 			 "\"cause\":\"wrong_response\",\"error\":\"exit status 1\"}",
 			 i + 1, "ab"[i % 2]);
 	s = ev__complete(&e, 30000);
-	assert_word_at(s, "expectations.0.verdict", "pass");
+	assert_string_at(s, "expectations.0.verdict", "pass");
 	assert_null(by_default(s, "probes[a].verdict == pass"));
 	assert_default(s, "probes[b].verdict == pass", "fail");
-	assert_word_at(s, "verdict", "fail");
+	assert_string_at(s, "verdict", "fail");
 }
 
 static void no_response_proves_no_violation(void **state)
@@ -243,7 +243,7 @@ static void no_response_proves_no_violation(void **state)
 					    : "false,\"cause\":\"wrong_response\",\"error\":\"e\"");
 		s = ev__complete(&e, 30000);
 		assert_default(s, "probes[a].verdict == pass", cases[i].verdict);
-		assert_word_at(s, "verdict", cases[i].verdict);
+		assert_string_at(s, "verdict", cases[i].verdict);
 	}
 }
 

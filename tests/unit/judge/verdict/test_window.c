@@ -78,7 +78,7 @@ static void a_matrix_has_the_window_of_its_cells(void **state)
 	ev__add(&e, "n1", 1, 5000, 5010, "ok");
 	ev__add(&e, "n1", 2, 12000, 12010, "ok");
 	s = ev__complete(&e, 30000);
-	assert_word_at(s, "expectations.0.verdict", "pass");
+	assert_string_at(s, "expectations.0.verdict", "pass");
 }
 
 static void each_window_has_its_own_metrics(void **state)
@@ -174,11 +174,11 @@ static void verdicts_of_windows(void **state)
 	_cleanup_json_ json_t *s = judge__summary(h);
 
 	(void)state;
-	assert_word_at(s, "expectations.0.verdict", "fail");
+	assert_string_at(s, "expectations.0.verdict", "fail");
 	assert_number(s, "expectations.0.value", 1);
-	assert_word_at(s, "expectations.1.verdict", "pass");
-	assert_word_at(s, "expectations.2.verdict", "pass");
-	assert_word_at(s, "expectations.3.verdict", "fail");
+	assert_string_at(s, "expectations.1.verdict", "pass");
+	assert_string_at(s, "expectations.2.verdict", "pass");
+	assert_string_at(s, "expectations.3.verdict", "fail");
 	assert_number(s, "expectations.3.value", 9);
 }
 
