@@ -95,7 +95,7 @@ static void vanished_writes(struct finding *f)
 
 	if (n && !f->a->writes.all.vanished_at_most)
 		finding__add(
-			f, "%s read, but on no replica at the end",
+			f, "%s read, but found on no replica at the end",
 			as_plural(n, "unacknowledged write was", "unacknowledged writes were").v);
 }
 

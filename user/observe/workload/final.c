@@ -439,13 +439,13 @@ static void show_progress(struct settling *s, const char *why, int64_t limit_ns)
 {
 	struct journal *j = s->load->journal;
 	const int64_t now = clock__now();
-	char missing[48] = "";
+	char missing[64] = "";
 
 	if (!j || now - s->shown_ns < PROGRESS_EVERY_NS)
 		return;
 	s->shown_ns = now;
 	if (s->state.missing)
-		snprintf(missing, sizeof(missing), " (a replica lacks %" PRId64 ")",
+		snprintf(missing, sizeof(missing), " (writes missing on a replica: %" PRId64 ")",
 			 s->state.missing);
 	journal__log(j, journal__now(j), "workload %s: settling for at most %.0f s more: %s%s",
 		     s->load->cfg.w.name, (double)(s->first_ns + limit_ns - now) / NS_PER_S, why,
