@@ -121,13 +121,13 @@ void parse_api_probe(struct reader *r, const struct yaml_node *n, struct custom_
 
 	if ((!exec && !state) || x->text)
 		return;
+	request = exec ? read_exec(r, exec, x->sh)
+		       : read_state(r, state, x->comparison || yaml__get(n, "ok"));
 	if (r->ctx->scope == EXPERIMENT_LOCAL) {
 		reader__reject_key(r, n, exec ? "exec" : "state",
 				   "is only available in a cluster; use `command: redis-cli ping`");
 		return;
 	}
-	request = exec ? read_exec(r, exec, x->sh)
-		       : read_state(r, state, x->comparison || yaml__get(n, "ok"));
 	x->via = VIA_SEND;
 	x->text = request ? json_dumps(request, JSON_COMPACT) : NULL;
 }
