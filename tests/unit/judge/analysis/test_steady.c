@@ -7,7 +7,7 @@
 struct steady_case {
 	const char *name;
 	bool steady;
-	int64_t end, failure, two_leaders_until, epoch_change, probe_error;
+	int64_t end, failure, two_leaders_until, epoch_change, probe_error, slow_from;
 	struct ev_run run;
 };
 
@@ -31,7 +31,8 @@ static bool is_steady(const struct steady_case *c)
 							  : t > 10000 && t < c->two_leaders_until,
 				 epoch);
 		}
-		ev__add(&e, "n1", t / 20, t, t + 1, t && t == c->failure ? "fail" : "ok");
+		ev__add(&e, "n1", t / 20, c->slow_from && t >= c->slow_from ? t - 300 : t, t + 1,
+			t && t == c->failure ? "fail" : "ok");
 	}
 	h = ev__history(&e);
 	return judge__is_steady(h);
@@ -48,6 +49,7 @@ static void test_steady(void **state)
 		 .run.faults = CUT "," CUT_OF("later", "")},
 		{"a request has just failed", false, 26000, .failure = 22000},
 		{"5 s after a failure", true, 27100, .failure = 22000},
+		{"responses have become slow", false, 25100, .slow_from = 19000},
 		{"two leaders", false, 28000, .two_leaders_until = 28000},
 		{"4 s after two leaders", false, 28000, .two_leaders_until = 24000},
 		{"5 s after two leaders", true, 29100, .two_leaders_until = 24000},

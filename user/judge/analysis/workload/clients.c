@@ -368,6 +368,11 @@ struct slow_streak {
 	bool counts;
 };
 
+bool clients__is_slow(int64_t ns, int64_t baseline_ns)
+{
+	return ns >= SLOW_FACTOR * baseline_ns && ns >= baseline_ns + SLOW_MARGIN_NS;
+}
+
 struct slow_bucket {
 	int64_t from_ns, to_ns, median_ns;
 };
@@ -468,8 +473,7 @@ static void find_slow(struct slow_series *c, int workload, const struct windows 
 	s->slow_ns = s->slow_ns < 0 ? 0 : s->slow_ns;
 	for (size_t i = 0; i < c->n; i++) {
 		const struct slow_bucket *p = &c->v[i];
-		bool slow = p->median_ns >= SLOW_FACTOR * baseline &&
-			    p->median_ns >= baseline + SLOW_MARGIN_NS &&
+		bool slow = clients__is_slow(p->median_ns, baseline) &&
 			    is_fault_free(faults, p->from_ns, p->to_ns);
 
 		if (!slow || (i && p->from_ns != p[-1].to_ns)) {

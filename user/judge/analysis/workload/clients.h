@@ -29,5 +29,7 @@ struct clients {
 void clients__compute(const struct history *h, const struct timing *t,
 		      const struct outcomes *outcomes, const struct recovery *recovery,
 		      struct clients *ret);
+/* Returns whether a service time of @ns counts as a slowdown. */
+bool clients__is_slow(int64_t ns, int64_t baseline_ns);
 
 #endif
