@@ -49,7 +49,9 @@ spec:
   endpoints: {db: {process: {pid: $server}}, api: {netns: /proc/$server/ns/net, ports: 6379}}
   faults: [{name: cut, at: 0s, partition: {isolate: db}}, {name: lossy, at: 0s, to: api, loss: 1%}]
   observe:
-    probes: [{name: health, endpoints: [db], http: "http://127.0.0.2:8081/"}]
+    probes:
+      - {name: health, endpoints: [db], http: "http://127.0.0.2:8081/"}
+      - {name: query, endpoints: [db], sql: {query: select 1, host: 192.0.2.2}, ok: "1"}
     workloads:
       - {name: own, system: http, endpoints: [db, api], url: "http://127.0.0.2:6379/", rate: 5/s, timeout: 500ms}
       - {name: store, system: redis, check: set, endpoints: [db], rate: 5/s, timeout: 500ms}
@@ -60,7 +62,7 @@ spec:
 END
 "$CHAOS" run --out "$tmp/other" "$tmp/other.yaml" >"$tmp/out" 2>&1 </dev/null
 is "clients that may call another server are an impairment, and those of its own server are not" \
-	"bound:cut health:cut port:cut remote:lossy suite:cut" \
+	"bound:cut health:cut port:cut query:cut remote:lossy suite:cut" \
 	"$(jq -rs 'map(select(.kind == "unfaulted_packets") | (.text | split("`")[3]) + ":" + .fault) | sort | join(" ")' \
 		"$tmp/other/events.jsonl")" || diag "$(cat "$tmp/out")"
 finish

@@ -95,6 +95,18 @@ static struct destination url_destination(const struct instance *p, const char *
 	return d;
 }
 
+static struct destination sql_destination(const struct instance *p, const struct sql_server *sql)
+{
+	struct destination d = {.port = sql->port ?: system__find(sql->system)->store->port};
+	struct error ignored = {0};
+	_cleanup_free_ char *host = instance__expand(p, sql->host ?: "${ip}", &ignored);
+
+	if (!host)
+		return (struct destination){0};
+	snprintf(d.host, sizeof(d.host), "%s", host);
+	return d;
+}
+
 /* The server of a command, of a custom system, or of a client that chooses it, is not known. */
 static struct destination workload_destination(const struct instance *p, const struct workload *w)
 {
@@ -227,11 +239,17 @@ static void check_clients(struct reach_search *x, const struct instance *p)
 	for (const struct workload *w = e->workloads; w && w < e->workloads + e->n_workloads; w++)
 		if (names__contain(w->endpoints, w->n_endpoints, own))
 			check_client(x, p, "workload", w->name, workload_destination(p, w));
-	for (const struct probe_spec *w = e->probes; w && w < e->probes + e->n_probes; w++)
-		if (w->health.exchange.via == VIA_HTTP && w->config.purpose == PURPOSE_HEALTH &&
-		    names__contain(w->endpoints, w->n_endpoints, own))
-			check_client(x, p, "probe", w->resource,
-				     url_destination(p, w->health.exchange.text));
+	for (const struct probe_spec *w = e->probes; w && w < e->probes + e->n_probes; w++) {
+		const struct custom_exchange *rq = &w->health.exchange;
+
+		if (w->config.purpose != PURPOSE_HEALTH ||
+		    !names__contain(w->endpoints, w->n_endpoints, own))
+			continue;
+		if (rq->via == VIA_HTTP)
+			check_client(x, p, "probe", w->resource, url_destination(p, rq->text));
+		else if (rq->via == VIA_SQL)
+			check_client(x, p, "probe", w->resource, sql_destination(p, &rq->sql));
+	}
 }
 
 /* ---- containers ---- */
