@@ -248,7 +248,7 @@ static int load_all(const struct run_args *a, struct experiment **list)
 	const enum experiment_scope scope = a->opts.members ? EXPERIMENT_AGENT : EXPERIMENT_LOCAL;
 	const struct experiment_mode mode = {.scope = a->restricted ? EXPERIMENT_CLUSTER : scope,
 					     .set = a->set.v,
-					     .members = cli__members};
+					     .members = a->restricted ? NULL : cli__members};
 	int status = 0;
 
 	for (size_t i = 0; i < a->files.n; i++) {

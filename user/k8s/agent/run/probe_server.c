@@ -146,10 +146,10 @@ static void start_request(struct probe_client *c)
 		}
 	if (!request || (api_probe__is_exec(request) && !pod))
 		return fail(c, "the agent does not know this probe or its pod");
-	if (access__check_probes(s->grants, o, &err))
-		return fail(c, err.msg);
 	if (count_in_flight(s, o->ns) >= IN_FLIGHT_PER_NS)
 		return fail(c, "32 requests of this namespace's probes are in flight on this node");
+	if (access__check_probes(s->grants, o, &err))
+		return fail(c, err.msg);
 	rq.path = path = api_probe__path(request, o->ns, pod);
 	rq.websocket = api_probe__is_exec(request) ? API_PROBE_PROTOCOL : NULL;
 	if (s->c.ops->api->request(s->c.arg, &rq))
