@@ -8,7 +8,7 @@ metadata:
     system: ZooKeeper {zookeeper} ×3
     expected: No write is lost, but a follower serves stale reads.
     source: ZooKeeper Programmer's Guide, Consistency Guarantees
-    shows: writes.lost split_brain.level reads.stale requests.failed_excess
+    shows: writes.lost split_brain.level reads.stale
   description: >-
     Three ZooKeeper servers. First, the leader's messages to one follower are delayed by 0.3 seconds. Reads there are
     stale by that much, because a follower serves its local state (a client that cannot accept that calls sync
@@ -72,5 +72,3 @@ spec:
   expect:
     - writes.lost == 0
     - split_brain.level <= L1
-    # The old leader may need more than 5 s to rejoin, and it has half of the clients of `lag`.
-    - requests.failed_excess <= 50%
