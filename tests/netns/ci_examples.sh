@@ -45,7 +45,7 @@ job github
 is "GitHub: by default it fetches its own release, and a pass passes the job" "0 verdict=pass" "$? $(cat output)" || diag "$(cat log)"
 job github source="$release/$archive" set=$'goal=== 7\nnote=two words\n'
 is "GitHub: a failed expectation fails the job" "1 verdict=fail" "$? $(cat output)" || diag "$(cat log)"
-like "GitHub: the job summary has it" '^\| \*\*fail\*\* \| servers.crashed == 7 \| 0 \|$' "$(cat summary)"
+like "GitHub: the job summary has it" '^\| \*\*fail\*\* \| `servers.crashed == 7` \| 0 \|$' "$(cat summary)"
 check "GitHub: each line of \`set\` is one value" grep -q 'echo two words;' chaos-run/experiment.yaml
 
 job gitlab source="file://$release" set=$'goal=== 7\nnote=two words'
