@@ -181,15 +181,19 @@
 		const may = largest(res.map((x) => x.may_overlap_s));
 		const outlived = largest(res.map((x) => x.outlived_heal_s));
 		const same = res.some((x) => x.same_epoch === true);
+		// An overlap that had not ended when the clients stopped has only a lower bound.
+		const ongoing = Object.keys(S.bounds || {}).some((path) => path.endsWith('.must_overlap_s'));
+		const overlap = (x) => R.has(x) ? (ongoing ? '\u2265\u00a0' : '') + seconds(x) : seconds(x);
 		const out = [];
 
 		const herdTiles = herdMetricTiles();
 
 		if (L.roles.length) {
 			out.push(metricTile('Split-brain level', 'split_brain.level', String, LEVEL[level], tone(level >= 2, level === 0)));
-			out.push(tile('Leader overlap', seconds(must),
+			out.push(tile('Leader overlap', overlap(must),
 				R.has(must) ? (same ? 'In the same term: a protocol violation. ' : '') +
-					(must > 0 ? 'Certain' + clockSkew() + '; at most ' + R.dur(may) + '.' : may > 0 ? 'Possible; at most ' + R.dur(may) + '.' : 'Never.') : null,
+					(must > 0 ? 'Certain' + clockSkew() + (ongoing ? '; it had not ended.' : '; at most ' + R.dur(may) + '.') :
+						may > 0 ? 'Possible; at most ' + R.dur(may) + '.' : 'Never.') : null,
 				tone(must > 0 && level >= 2, must === 0)));
 		}
 		if (R.has(w.lost) || w.set_acked > 0) {
@@ -214,7 +218,7 @@
 				R.has(a.t_stepdown_s) ? 'From the start of the fault; the old leader ' + (a.t_stepdown_s === 'never' ? 'never stepped down.' : 'stepped down after ' + R.dur(a.t_stepdown_s) + '.') :
 					'From the start of the fault to the next claim.'));
 		if (R.has(outlived))
-			out.push(tile('Overlap after heal', seconds(outlived),
+			out.push(tile('Overlap after heal', overlap(outlived),
 				outlived > 1 ? 'Two claims after the heal.' : outlived > 0 ? 'Two claims until just after the heal.' : R.has(outlived) ? 'No overlap outlived a heal.' : null, tone(level === 5, outlived === 0)));
 		(a.sides || []).forEach((s, i) => {
 			if (i < 4)
