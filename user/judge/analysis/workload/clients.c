@@ -24,6 +24,7 @@
 #include "lib/algo/binary_search.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
+#include "lib/compare.h"
 #include "lib/algo/hist.h"
 #include "lib/memory.h"
 #include "lib/window.h"
@@ -136,12 +137,7 @@ static bool is_hurried(const struct history *h, const struct timing *t, const st
 	       t->faults.v[k].start_ns <= o->intended_ns;
 }
 
-static int compare_times(const void *a, const void *b)
-{
-	const int64_t x = *(const int64_t *)a, y = *(const int64_t *)b;
-
-	return (x > y) - (x < y);
-}
+ORDER_VALUES(compare_times, int64_t);
 
 /* A test case that fails says little about the time until the next one. */
 static bool is_failed_update(const struct history *h, const struct history_op *o,
