@@ -37,7 +37,7 @@ found: $(jq -c "${3:-.}" "$run/summary.json" 2>&1)"
 }
 
 # Checks that apply to every complete run on a host that keeps up.
-sound()
+sanity_checks()
 {
 	holds "the run completed" '.status == "complete"' .status
 	holds "no event was lost" '.recorder.lost_events == 0' .recorder

@@ -9,7 +9,7 @@
 
 run_experiment cache-lost
 is "its expectation fails, as intended" 1 "$status"
-sound
+sanity_checks
 # fetches PORT: counts the fetches at the origin during the whole run.
 fetches()
 {

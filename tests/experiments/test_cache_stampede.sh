@@ -10,7 +10,7 @@
 
 run_experiment cache-stampede
 is "its expectation fails, as intended" 1 "$status"
-sound
+sanity_checks
 # fetches PORT: counts the fetches at the origin during the whole run.
 fetches()
 {

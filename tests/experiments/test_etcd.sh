@@ -10,7 +10,7 @@
 
 run_experiment etcd-leader-isolated
 is "its expectations hold" 0 "$status"
-sound
+sanity_checks
 holds "verdict pass" '.verdict == "pass"' .expectations
 r='.split_brain.resources[0]'
 holds "n1 was the leader before the partition" "$r.claims | any(.node == \"n1\" and .from_s < 10)" "$r.claims"

@@ -8,7 +8,7 @@
 . "$(dirname "$0")/lib.sh"
 
 run_experiment redis-lost-update cure=true
-sound
+sanity_checks
 # Each stall of the host can cause an election, and so an outage.
 holds "no expectation fails, except about availability" \
 	'[.expectations[], .defaults[] | select(.verdict == "fail").expr] | all(test("^(availability|requests|recovery)"))' .verdict_reasons

@@ -10,7 +10,7 @@
 
 run_experiment etcd-leader-isolated cure=true
 is "its expectations hold" 0 "$status"
-sound
+sanity_checks
 r='.split_brain.resources[0]'
 holds "n1 was the leader before the partition" "$r.claims | any(.node == \"n1\" and .from_s < 10)" "$r.claims"
 holds "a new leader 0.9-5 s after the partition starts" \

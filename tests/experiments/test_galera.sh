@@ -12,7 +12,7 @@ r='.split_brain.resources[0]'
 
 run_experiment galera-ignore-sb cure=true
 is "its expectations hold" 0 "$status"
-sound
+sanity_checks
 holds "n1's component was Primary" "$r.claims | any(.node == \"n1\" and .from_s < 8)" "$r.claims"
 holds "n1 leaves Primary 4-16 s after the partition starts" "$r.claims | map(select(.node == \"n1\"))[0].to_s - 8 | . > 4 and . < 16" "$r.claims"
 holds "the others are Primary 4-17 s after the partition starts" \
@@ -26,7 +26,7 @@ holds "the nodes agree in the end" '.writes.diverged == false' .writes
 
 run_experiment galera-ignore-sb
 is "with ignore_sb its expectations fail, as intended" 1 "$status"
-sound
+sanity_checks
 holds "L5: the split outlives the heal" '.split_brain.level == "L5"' .split_brain.level
 holds "two Primary components for more than 10 s" "$r.must_overlap_s > 10" "$r.must_overlap_s"
 holds "each side lacks the writes that the other acknowledged" \

@@ -9,7 +9,7 @@
 
 run_experiment jwks-rotation
 is "its expectation fails, as intended" 1 "$status"
-sound
+sanity_checks
 # fetches PORT: counts the fetches at the issuer during the whole run. There are at most seven keys in 28 s.
 fetches()
 {

@@ -11,7 +11,7 @@
 
 run_experiment keepalived-dual-vip
 is "its expectation fails" 1 "$status"
-sound
+sanity_checks
 r='.split_brain.resources[0]'
 holds "L1: two masters" '.split_brain.level == "L1"' .split_brain.level
 holds "n2 takes the address 2.2-4.2 s after the fault starts" \

@@ -11,7 +11,7 @@
 
 run_experiment patroni-primary-isolated
 is "its expectations fail, as intended" 1 "$status"
-sound
+sanity_checks
 r='.split_brain.resources[] | select(.resource == "patroni")'
 holds "n1 had the lock" "$r | .claims | any(.node == \"n1\" and .from_s < 8)" "[$r.claims]"
 holds "it releases the lock within 12 s of the partition" "$r | [.claims[] | select(.node == \"n1\" and .from_s < 8)] | .[-1].to_s | . > 9 and . < 20" "[$r.claims]"

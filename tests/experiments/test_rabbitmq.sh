@@ -21,7 +21,7 @@ c='.checks[] | select(.name == "queue")'
 
 run_experiment rabbitmq-ignore
 is "ignore: its expectations fail, as intended" 1 "$status"
-sound
+sanity_checks
 holds "ignore: L5, the split outlives the heal" '.split_brain.level == "L5"' .split_brain.level
 holds "ignore: until the end of the run" "$r.outlived_heal_s > 10" "$r"
 holds "ignore: two leaders for more than 10 s" "$r.must_overlap_s > 10" "$r.must_overlap_s"

@@ -26,7 +26,7 @@ of_syn()
 policy()
 {
 	run_experiment reconnect-flood "${@:2}"
-	sound
+	sanity_checks
 	diag "$1: $(jq -c '.herd.metrics[] | select(.service == "server:80" and .metric == "syn")' "$run/summary.json")"
 	declare -g "amplification_$1=$(of_syn amplification)" "pbr_$1=$(of_syn recovery_pbr)" "fano_$1=$(of_syn fano)"
 }

@@ -13,7 +13,7 @@ c='.checks[] | select(.name == '
 
 run_experiment redis-stale-register
 is "its expectation fails" 1 "$status"
-sound
+sanity_checks
 holds "the register is violated" "$c\"register\") | .verdict == \"fail\" and .violations > 0" .checks
 holds "the witness is short, and ends with a read at the partitioned replica" \
 	"$c\"register\") | .witness | length <= 4 and (.[-1] | .op == \"read\" and .node == \"n2\")" .checks
@@ -24,7 +24,7 @@ check "the report has it" grep -qF '"witness":[{' "$run/report.html"
 
 run_experiment redis-lost-update
 is "its expectations fail" 1 "$status"
-sound
+sanity_checks
 for name in cas lock lock-tokens queue counter; do
 	holds "$name is violated, with a witness of at most 8 operations" \
 		"$c\"$name\") | .verdict == \"fail\" and (.witness | length >= 1 and length <= 8)" .checks

@@ -11,7 +11,7 @@
 
 run_experiment redis-cluster-minority
 is "its expectations fail, as intended" 1 "$status"
-sound
+sanity_checks
 holds "acknowledged writes are lost, 1-20 % of them" '.writes.lost / .writes.acked | . > 0.01 and . < 0.2' .writes
 holds "all by the minority" \
 	'.writes.lost_by_side | to_entries | map(select(.value > 0)) | length == 1 and (.[0].key | test("n1"))' .writes

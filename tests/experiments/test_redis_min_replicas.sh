@@ -13,7 +13,7 @@
 
 run_experiment redis-sentinel-split-brain min_replicas=1 outage=20s duration=50s
 is "its expectations fail" 1 "$status"
-sound
+sanity_checks
 holds "acknowledged writes are lost" '.writes.lost > 100' .writes
 holds "the last lost write is 9-13 s after the partition starts" '.writes.lost_window_s[1] - 10 | . >= 9 and . <= 13' .writes.lost_window_s
 is "after that the old master acknowledges nothing during the partition" 0 "$(jq -s '

@@ -11,7 +11,7 @@
 
 run_experiment redis-sentinel-split-brain
 is "its expectations fail, as intended" 1 "$status"
-sound
+sanity_checks
 holds "verdict fail" '.verdict == "fail"' .expectations
 r='.split_brain.resources[] | select(.resource == "redis")'
 holds "L5" '.split_brain.level == "L5"' .split_brain.level

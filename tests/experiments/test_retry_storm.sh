@@ -17,7 +17,7 @@ shop()
 run_experiment retry-storm-haproxy
 is "without a budget: its expectations fail" 1 "$status"
 check "and the output names the cure" grep -q '^Cure: A retry budget' "$run.out"
-sound
+sanity_checks
 holds "before the fault all requests are served" "$(shop '.goodput_baseline_per_s > 27')" "$(shop .)"
 holds "it is metastable" '.herd.metastable == true' .herd.metrics
 holds "the load settles at twice the offered rate" \
@@ -30,7 +30,7 @@ holds "another finding reports the metastable failure" '.findings | any(test("^M
 
 run_experiment retry-storm-haproxy cure=true
 is "with a budget of 10 %: its expectations hold" 0 "$status"
-sound
+sanity_checks
 holds "it recovers" '.herd.metastable == false and .recovery.time_s < 15' .recovery
 holds "the load returns to the offered rate" "$(shop '.attempts_end_per_s < 1.1 * .offered_baseline_per_s')" "$(shop .)"
 holds "and all of it is served" "$(shop '.goodput_end_per_s > 0.8 * .goodput_baseline_per_s')" "$(shop .)"

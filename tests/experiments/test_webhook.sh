@@ -9,7 +9,7 @@
 
 run_experiment webhook-duplicates
 is "its expectations fail, as intended" 1 "$status"
-sound
+sanity_checks
 # sent WORKLOAD counts the events that the sender started; counted WORKLOAD prints the receiver's final count.
 sent()
 {

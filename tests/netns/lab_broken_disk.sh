@@ -21,7 +21,7 @@ if [ "$static" ]; then
 		  duration: 8s
 		  lab:
 		    nodes:
-		      # One goes on after an error, and one ends.
+		      # One process continues after an error, and one exits.
 		      worn:
 		        run:
 		          - $static sh -c 'while :; do dd if=/dev/zero of=a bs=1 count=1 conv=fsync && echo yes || echo no; sleep 0.1; done'
@@ -44,7 +44,7 @@ if [ "$static" ]; then
 	like "the report says so" "Fault worn: worn had disk write errors at .[0-3]\.[0-9] s, until .[4-7]\.[0-9] s" "$(summary '.findings[]' run)"
 	like "a fault that reached no process is not a success" "fault .idle. reached no process" "$(summary '.verdict_reasons[]' run)"
 else
-	skip "nothing is saved in the fault" "no static busybox"
+	skip "fsync fails during the fault" "no static busybox"
 fi
 
 if command -v etcd >/dev/null && command -v etcdctl >/dev/null; then

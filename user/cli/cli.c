@@ -130,7 +130,7 @@ error_t cli__parse_option(int key, char *arg, struct argp_state *state)
 {
 	static const char *const attach[] = {
 		[DP_ATTACH_AUTO] = "auto", [DP_ATTACH_TCX] = "tcx", [DP_ATTACH_CLSACT] = "clsact"};
-	static const char *const hold[] = {
+	static const char *const backends[] = {
 		[DP_QUEUE_AUTO] = "auto", [DP_QUEUE_FQ] = "fq", [DP_QUEUE_TAP] = "tap"};
 	static const char *const rcu[] = {
 		[DP_RCU_AUTO] = "auto", [DP_RCU_ON] = "on", [DP_RCU_OFF] = "off"};
@@ -155,8 +155,8 @@ error_t cli__parse_option(int key, char *arg, struct argp_state *state)
 	case CLI_RCU:
 		*(enum dp_rcu_mode *)member = parse_mode(state, "--rcu-expedited", rcu, arg);
 		return 0;
-	case CLI_HOLD:
-		*(enum dp_queue_mode *)member = parse_mode(state, "--queue-backend", hold, arg);
+	case CLI_QUEUE:
+		*(enum dp_queue_mode *)member = parse_mode(state, "--queue-backend", backends, arg);
 		return 0;
 	default:
 		return ARGP_ERR_UNKNOWN;

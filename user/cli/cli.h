@@ -154,14 +154,14 @@ struct cli_settings {
 		 uint64_t: CLI_SEED,           \
 		 enum dp_attach_mode: CLI_ATTACH, \
 		 enum dp_rcu_mode: CLI_RCU,    \
-		 enum dp_queue_mode: CLI_HOLD) + \
+		 enum dp_queue_mode: CLI_QUEUE) + \
 	 (int)offsetof(type, member))
 enum {
 	CLI_BOOL = 0x10000,
 	CLI_STRING = 0x20000,
 	CLI_SEED = 0x30000,
 	CLI_ATTACH = 0x40000,
-	CLI_HOLD = 0x50000,
+	CLI_QUEUE = 0x50000,
 	CLI_RCU = 0x60000,
 	CLI_SET = 0x70000,
 };

@@ -209,7 +209,7 @@ static error_t parse(int key, char *arg, struct argp_state *state)
 		a->opts.actions = parse_actions(state, arg);
 		return 0;
 	case KEY_FAULT_DURATION:
-		if (units__duration(arg, &a->opts.hold_ns) < 0 || a->opts.hold_ns < NS_PER_S)
+		if (units__duration(arg, &a->opts.fault_ns) < 0 || a->opts.fault_ns < NS_PER_S)
 			argp_error(state, "--fault-duration takes a time of 1s or more, not `%s`",
 				   arg);
 		return 0;
@@ -337,7 +337,7 @@ static int command(int argc, char **argv)
 	_cleanup_(cleanup_listener) struct listener listener = {.fd = -1};
 	_cleanup_free_ char *out = NULL;
 	struct explore_args a = {.opts = {.for_ns = 30 * 60 * NS_PER_S,
-					  .hold_ns = 3 * NS_PER_S,
+					  .fault_ns = 3 * NS_PER_S,
 					  .seed = cli__random_seed()}};
 	const struct experiment_mode mode = {.set = a.set.v};
 	struct error err = {0};

@@ -43,7 +43,7 @@ struct explore_options {
 	size_t jobs;	 /* concurrent runs */
 	uint64_t seed;
 	unsigned int actions; /* allowed fault types: bit mask of enum trial_action */
-	int64_t hold_ns;      /* links: duration of each fault */
+	int64_t fault_ns;     /* links: duration of each fault */
 	bool fresh;	      /* start new servers for each trial */
 	bool first;	      /* stop at the first finding */
 	bool random;	      /* draw trials at random, as a baseline for the guided search */

@@ -25,7 +25,7 @@
 
 static int start_init(struct pidns *ns)
 {
-	_cleanup_close_ int theirs = -1;
+	_cleanup_close_ int child_fd = -1;
 	int pair[2];
 	pid_t pid;
 
@@ -33,9 +33,9 @@ static int start_init(struct pidns *ns)
 		return -errno;
 	ns->sock = pair[0];
 	/* It must not have the number of a standard stream, which the init replaces. */
-	theirs = fcntl(pair[1], F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
+	child_fd = fcntl(pair[1], F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
 	safe_close(pair[1]);
-	if (theirs < 0)
+	if (child_fd < 0)
 		return -errno;
 	/* If we die before the death signal is armed, the init sees EOF on its socket. */
 	pid = process__fork(&(struct fork_options){
@@ -45,13 +45,13 @@ static int start_init(struct pidns *ns)
 		.name = "chaos-lab",
 		.death_signal = SIGKILL,
 		.stdio = FORK_STDIO_NULL,
-		.keep_fds = &theirs,
+		.keep_fds = &child_fd,
 		.n_keep_fds = 1,
 	});
 	if (pid < 0)
 		return pid;
 	if (pid == 0)
-		init__main(theirs);
+		init__main(child_fd);
 	ns->init = pid;
 	return 0;
 }
@@ -237,22 +237,22 @@ static int wait_for_exec(int fd, const char *program, pid_t *ret_pid, pid_t *ret
 static int send_request(const struct pidns *ns, struct init_request *req, size_t len,
 			int fds[INIT_FDS], int *ret_reply)
 {
-	_cleanup_close_ int ours = -1, theirs = -1;
+	_cleanup_close_ int parent_fd = -1, child_fd = -1;
 	int pair[2], r, on = 1;
 
 	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair))
 		return -errno;
-	ours = pair[0];
-	theirs = pair[1];
+	parent_fd = pair[0];
+	child_fd = pair[1];
 	for (int i = 0; i < INIT_FDS; i++)
-		fds[i] = fds[i] < 0 ? theirs : fds[i];
+		fds[i] = fds[i] < 0 ? child_fd : fds[i];
 	/* The kernel adds the sender's credentials when something is sent. */
-	if (setsockopt(ours, SOL_SOCKET, SO_PASSCRED, &on, sizeof(on)))
+	if (setsockopt(parent_fd, SOL_SOCKET, SO_PASSCRED, &on, sizeof(on)))
 		return -errno;
 	r = init__send(ns->sock, req, len, fds);
 	if (r)
 		return r;
-	*ret_reply = TAKE_FD(ours);
+	*ret_reply = TAKE_FD(parent_fd);
 	return 0;
 }
 
@@ -283,17 +283,17 @@ int pidns__disk(const struct pidns *ns, uint32_t disk, const char *path, const s
 {
 	const size_t len = sizeof(struct init_request) + strlen(path) + 1;
 	_cleanup_free_ struct init_request *req = xcalloc(1, len);
-	_cleanup_close_ int ours = -1;
+	_cleanup_close_ int parent_fd = -1;
 	struct spawn_status reply = {0};
 	pid_t pid;
 	int r;
 
 	*req = (struct init_request){.op = INIT_DISK, .disk = disk, .bytes = bytes, .as = *as};
 	strcpy(req->text, path);
-	r = send_request(ns, req, len, (int[INIT_FDS]){-1, -1, -1, -1}, &ours);
+	r = send_request(ns, req, len, (int[INIT_FDS]){-1, -1, -1, -1}, &parent_fd);
 	if (r)
 		return r;
-	if (!receive_status(ours, &reply, &pid))
+	if (!receive_status(parent_fd, &reply, &pid))
 		return -ESRCH;
 	return reply.step == SPAWN_STARTED ? 0 : -reply.code;
 }

@@ -506,8 +506,8 @@ static json_t *workload_json(const struct active_workload *l)
 
 	load__latency(l->load, &t);
 	return json_pack("{s:s,s:{s:o,s:o},s:{s:o,s:o}}", "workload", l->workload->name,
-			 "intended_ms", "p50", ms_or_null(t.intended_p50_ns), "p99",
-			 ms_or_null(t.intended_p99_ns), "service_ms", "p50",
+			 "intended_ms", "p50", ms_or_null(t.response_p50_ns), "p99",
+			 ms_or_null(t.response_p99_ns), "service_ms", "p50",
 			 ms_or_null(t.service_p50_ns), "p99", ms_or_null(t.service_p99_ns));
 }
 

@@ -124,14 +124,14 @@ static bool is_count(const struct custom_exchange *x, const struct match_result 
 static bool is_wrong(const struct custom_exchange *x, const struct match_result *match,
 		     const struct response *a)
 {
-	static const int turned_away[] = {401, 403, 407, 408, 429, 502, 503, 504};
+	static const int rejections[] = {401, 403, 407, 408, 429, 502, 503, 504};
 
 	if (!match->complete)
 		return false;
 	if (x->patterns[CUSTOM_OK] || x->comparison)
 		return a->cause == CAUSE_WRONG_RESPONSE;
-	for (size_t i = 0; i < ARRAY_SIZE(turned_away); i++)
-		if (match->status == turned_away[i])
+	for (size_t i = 0; i < ARRAY_SIZE(rejections); i++)
+		if (match->status == rejections[i])
 			return false;
 	return x->via == VIA_HTTP || match->status == 1;
 }

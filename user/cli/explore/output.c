@@ -198,19 +198,19 @@ static void print_points(const json_t *result)
 		     *metrics = json_object_get(result, "metrics"), *point, *m;
 	size_t i, k;
 
-	printf("\n  %10s  %-7s  %6s", json__text(variable, "name", ""), "verdict", "broke");
+	printf("\n  %10s  %-7s  %6s", json__text(variable, "name", ""), "verdict", "failed");
 	json_array_foreach(metrics, k, m)
 		printf("  %11s", json__text(m, "label", ""));
 	json_array_foreach(json_object_get(result, "points"), i, point) {
 		const json_t *values = json_object_get(point, "metrics");
 		const int failed = (int)json__integer(point, "failed", 0),
 			  runs = failed + (int)json__integer(point, "passed", 0);
-		char broke[32] = "-";
+		char failures[32] = "-";
 
 		if (runs)
-			snprintf(broke, sizeof(broke), "%d of %d", failed, runs);
+			snprintf(failures, sizeof(failures), "%d of %d", failed, runs);
 		printf("\n  %10s  %-7s  %6s", value_text(variable, index_of(point, 0)),
-		       json__text(point, "verdict", ""), broke);
+		       json__text(point, "verdict", ""), failures);
 		json_array_foreach(metrics, k, m)
 			printf("  %11s",
 			       json__text(json_object_get(values, json__text(m, "path", "")),

@@ -82,8 +82,8 @@ static void word(struct tree_printer *p, const char *style, const char *s)
 	put(p, style, s);
 }
 
-__attribute__((format(printf, 3, 4))) static void wordf(struct tree_printer *p, const char *style,
-							const char *fmt, ...)
+__attribute__((format(printf, 3, 4))) static void
+print_item(struct tree_printer *p, const char *style, const char *fmt, ...)
 {
 	char buf[512];
 	va_list ap;
@@ -109,11 +109,11 @@ static void print_peers(struct tree_printer *p, const struct target_traffic *t, 
 		if (i >= MAX_PEERS && !all)
 			left += peer->n;
 		else
-			wordf(p, NULL, peer->n > 1 ? "%s %s%s %s%zu" : "%s %s%s",
-			      peer->accepted ? in : out, udp, peer->remote, times, peer->n);
+			print_item(p, NULL, peer->n > 1 ? "%s %s%s %s%zu" : "%s %s%s",
+				   peer->accepted ? in : out, udp, peer->remote, times, peer->n);
 	}
 	if (left)
-		wordf(p, DIM, "+%zu", left);
+		print_item(p, DIM, "+%zu", left);
 }
 
 static void print_process(struct tree_printer *p, const struct target_view *v, uint32_t i)
@@ -137,7 +137,7 @@ static void print_process(struct tree_printer *p, const struct target_view *v, u
 		for (size_t k = 0; k < t.n_listens && (k < MAX_LISTENS || v->all); k++)
 			word(p, GREEN, t.listens[k]);
 		if (t.n_listens > MAX_LISTENS && !v->all)
-			wordf(p, DIM, "+%zu", t.n_listens - MAX_LISTENS);
+			print_item(p, DIM, "+%zu", t.n_listens - MAX_LISTENS);
 		print_peers(p, &t, v->all);
 	}
 	end_line(p);
@@ -170,9 +170,9 @@ static void print_heading(struct tree_printer *p, const struct snapshot *s,
 	if (g->kind == GROUP_POD && c) {
 		printable__escape(c->name ? c->name : "", false, clean, sizeof(clean));
 		if (*clean)
-			wordf(p, CYAN, "container:%s", clean);
+			print_item(p, CYAN, "container:%s", clean);
 		else
-			wordf(p, CYAN, "container:%.12s", c->id);
+			print_item(p, CYAN, "container:%.12s", c->id);
 	}
 	if (c)
 		word(p, DIM, discover_runtime__name(c->runtime));
@@ -207,7 +207,7 @@ static void print_group(struct tree_printer *p, const struct target_view *v,
 		put(p, NULL, p->prefix);
 		pad(p, 3 + COL_PID + 2);
 		p->at_line_start = true;
-		wordf(p, DIM, "and %zu more", g->n_processes - shown);
+		print_item(p, DIM, "and %zu more", g->n_processes - shown);
 		end_line(p);
 	}
 }
@@ -236,7 +236,7 @@ static void print_device(struct tree_printer *p, const struct netns_scan *scan,
 		const struct addr_info *a = &scan->addrs[i];
 
 		if (a->ifindex == l->ifindex && inet_ntop(a->family, a->addr, text, sizeof(text)))
-			wordf(p, NULL, "%s/%u", text, a->prefixlen);
+			print_item(p, NULL, "%s/%u", text, a->prefixlen);
 	}
 	end_line(p);
 }
@@ -278,7 +278,7 @@ static void print_netns(struct tree_printer *p, const struct target_view *v, uin
 	if (threads) {
 		put(p, NULL, branch(p, true));
 		p->at_line_start = true;
-		wordf(p, DIM, "%zu kernel thread%s", threads, threads == 1 ? "" : "s");
+		print_item(p, DIM, "%zu kernel thread%s", threads, threads == 1 ? "" : "s");
 		end_line(p);
 	}
 }
@@ -326,7 +326,7 @@ void targets__print(const struct target_view *v, size_t width, bool colour)
 		p.indent = 0;
 		p.at_line_start = true;
 		end_line(&p);
-		wordf(&p, DIM, "permission denied for %zu files in /proc", k->denied);
+		print_item(&p, DIM, "permission denied for %zu files in /proc", k->denied);
 		end_line(&p);
 	}
 }

@@ -146,7 +146,7 @@ bool link__connects_per_request(const json_t *link, const struct history *h)
 /* Duration of the baseline before the first fault. */
 #define BASELINE_NS (2 * NS_PER_S)
 /* With exponential backoff, TCP may retransmit only after as long again as the partition lasted. */
-#define BACKOFF_NS(hold_ns) ((hold_ns) + 2 * NS_PER_S)
+#define BACKOFF_NS(fault_ns) ((fault_ns) + 2 * NS_PER_S)
 /* A run needs more than 5 s after the heal to say that a service never recovered. */
 #define RECOVERY_MIN_NS (5500 * NS_PER_MS)
 #define DELAY "200ms"
@@ -187,28 +187,28 @@ static json_t *fault(const json_t *link, enum link_fault type)
 	return json_pack("{s:{s:{s:s,s:s}}}", "partition", "simplex", "from", from, "to", to);
 }
 
-char *link__faults(const json_t *link, size_t i, int64_t hold_ns)
+char *link__faults(const json_t *link, size_t i, int64_t fault_ns)
 {
 	json_t *f = fault(link, first_fault(link) + i);
 	json_auto_t *list = json_pack("[o]", f);
 
 	json_object_set_new(f, "name", json_string(link__fault_name(link, i)));
 	json_object_set_new(f, "at", json_sprintf("%lldms", (long long)(BASELINE_NS / NS_PER_MS)));
-	json_object_set_new(f, "for", json_sprintf("%lldms", (long long)(hold_ns / NS_PER_MS)));
+	json_object_set_new(f, "for", json_sprintf("%lldms", (long long)(fault_ns / NS_PER_MS)));
 	json_object_set_new(f, "match",
 			    json_pack("{s:O}", "dports", json_object_get(link, "ports")));
 	return json_dumps(list, JSON_COMPACT);
 }
 
-int64_t link__duration(int64_t hold_ns)
+int64_t link__duration(int64_t fault_ns)
 {
-	const int64_t recovery_ns = BACKOFF_NS(hold_ns);
+	const int64_t recovery_ns = BACKOFF_NS(fault_ns);
 
-	return BASELINE_NS + hold_ns +
+	return BASELINE_NS + fault_ns +
 	       (recovery_ns > RECOVERY_MIN_NS ? recovery_ns : RECOVERY_MIN_NS);
 }
 
-int64_t link__timeout(int64_t hold_ns)
+int64_t link__timeout(int64_t fault_ns)
 {
-	return hold_ns + BACKOFF_NS(hold_ns);
+	return fault_ns + BACKOFF_NS(fault_ns);
 }

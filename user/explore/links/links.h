@@ -67,11 +67,11 @@ bool link__connects_per_request(const json_t *link, const struct history *h);
 size_t link__trials(const json_t *link);
 /* Return the name of the fault of trial @i. */
 const char *link__fault_name(const json_t *link, size_t i);
-/* Return the faults of trial @i as YAML, which the caller frees. The fault lasts @hold_ns. */
-char *link__faults(const json_t *link, size_t i, int64_t hold_ns);
+/* Return the faults of trial @i as YAML, which the caller frees. The fault lasts @fault_ns. */
+char *link__faults(const json_t *link, size_t i, int64_t fault_ns);
 /* Return the duration of a trial, and its request timeout. */
-int64_t link__duration(int64_t hold_ns);
-int64_t link__timeout(int64_t hold_ns);
+int64_t link__duration(int64_t fault_ns);
+int64_t link__timeout(int64_t fault_ns);
 
 /*
  * Return an element of `faults`, without its `run`, for the trial with history @h and @summary.

@@ -114,7 +114,8 @@ static bool may_be_overload(const struct pool_result *res)
 /* It lasts as long as a trial, so that it shows which servers exit in that time anyway. */
 static int run_control(struct sweep *s, struct error *err)
 {
-	const struct variant v = {.duration_ns = link__duration(s->o->hold_ns), .seed = s->o->seed};
+	const struct variant v = {.duration_ns = link__duration(s->o->fault_ns),
+				  .seed = s->o->seed};
 	_cleanup_free_ char *path = path_of(s, "control");
 	struct pool_result res = {0};
 	int r;
@@ -206,14 +207,14 @@ static const char *name_of(const struct link_trial *t, char *buf, size_t size)
 static int start_trial(struct sweep *s, size_t id, struct error *err)
 {
 	const struct link_trial *t = &s->trials[id];
-	_cleanup_free_ char *faults = link__faults(t->link, t->fault, s->o->hold_ns);
+	_cleanup_free_ char *faults = link__faults(t->link, t->fault, s->o->fault_ns);
 	json_auto_t *without = json_copy(s->killed);
 	/*
 	 * A run is refused if an endpoint matches nothing. A service that was killed may have been
 	 * restarted, so the first attempt still has it.
 	 */
 	const struct variant v = {.faults = faults,
-				  .duration_ns = link__duration(s->o->hold_ns),
+				  .duration_ns = link__duration(s->o->fault_ns),
 				  .seed = s->o->seed,
 				  .without = t->attempts && !s->e->has_lab ? without : NULL};
 	char name[200];
@@ -381,7 +382,7 @@ int explore__links(const struct experiment *e, const struct explore_options *o,
 
 	if (r)
 		return r;
-	r = links__experiment(e->resolved, link__timeout(o->hold_ns), &s.yaml, err);
+	r = links__experiment(e->resolved, link__timeout(o->fault_ns), &s.yaml, err);
 	if (r)
 		return r;
 	r = discover_links(&s, err);

@@ -171,7 +171,7 @@ static int start(struct local_pool *h, const char *dir, const char *yaml, size_t
 		 struct error *err)
 {
 	_cleanup_free_ char *file = xasprintf("%s.yaml", dir), *log_name = xasprintf("%s.log", dir);
-	_cleanup_close_ int log = -1, ours = -1, theirs = -1;
+	_cleanup_close_ int log = -1, parent_fd = -1, child_fd = -1;
 	int pair[2] = {-1, -1}, r;
 	struct local_run *j;
 	pid_t pid;
@@ -186,15 +186,15 @@ static int start(struct local_pool *h, const char *dir, const char *yaml, size_t
 		return 0;
 	if (shared && socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair) < 0)
 		return err__set(err, -errno, "cannot start a run: %m");
-	ours = pair[0];
-	theirs = pair[1];
+	parent_fd = pair[0];
+	child_fd = pair[1];
 	j = free_slot(h);
-	pid = run(h, dir, file, log, theirs);
+	pid = run(h, dir, file, log, child_fd);
 	if (pid < 0)
 		return err__set(err, pid, "cannot start a run: %s", strerror(-pid));
 	*j = (struct local_run){.pid = pid,
 				.fd = pidfd_open(pid, 0),
-				.sock = TAKE_FD(ours),
+				.sock = TAKE_FD(parent_fd),
 				.lab_runs = shared,
 				.id = id,
 				.dir = xstrdup(dir)};

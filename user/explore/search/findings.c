@@ -300,7 +300,7 @@ static const struct search_finding *most_urgent(const struct search_findings *al
 	return best;
 }
 
-static bool is_turn_of_search(const struct strategy *s)
+static bool is_search_due(const struct strategy *s)
 {
 	size_t follow_ups = 0;
 
@@ -317,7 +317,7 @@ bool findings__next(const struct strategy *s, const struct search_policy *policy
 				!(policy->first_only && f->n && f->v[0].stage != STAGE_FLAKY);
 	struct trial next;
 
-	if (may_search && (!urgent || is_turn_of_search(s)) &&
+	if (may_search && (!urgent || is_search_due(s)) &&
 	    (policy->random ? strategy__draw : strategy__next)(s, &next))
 		*ret = (struct trial_entry){.trial = next, .origin = ORIGIN_SEARCH};
 	else if (urgent)

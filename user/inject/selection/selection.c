@@ -1456,7 +1456,7 @@ static bool may_match(const struct snapshot *s, const struct selector_query *t, 
 }
 
 /* @pid has a new program or name. Returns true if that can change whether it matches. */
-static bool process_matters(const struct selection *sel, pid_t pid)
+static bool is_process_relevant(const struct selection *sel, pid_t pid)
 {
 	for (size_t i = 0; i < sel->n; i++) {
 		const struct selector_query *t = sel->v[i].selector->query;
@@ -1509,8 +1509,8 @@ static pid_t parent_of(const struct snapshot *s, pid_t pid)
 	return end && sscanf(end, ") %*c %d", &ppid) == 1 ? ppid : 0;
 }
 
-static bool change_matters(const struct selection *sel, const struct selector_dependencies *deps,
-			   const struct change *c)
+static bool is_change_relevant(const struct selection *sel,
+			       const struct selector_dependencies *deps, const struct change *c)
 {
 	const struct snapshot *s = &sel->snapshot;
 	pid_t parent;
@@ -1527,7 +1527,7 @@ static bool change_matters(const struct selection *sel, const struct selector_de
 		       process_exists(s, c->pid);
 	case CHANGE_EXEC:
 	case CHANGE_RENAMED:
-		if (deps->process && process_matters(sel, c->pid))
+		if (deps->process && is_process_relevant(sel, c->pid))
 			return true;
 		if (c->kind == CHANGE_RENAMED || !deps->container)
 			return false;
@@ -1551,7 +1551,7 @@ bool selection__may_change(const struct selection *sel, const struct changes *c)
 	if (c->n_processes > PROCESSES_MAX)
 		return true;
 	for (size_t i = 0; i < c->n_processes; i++)
-		if (change_matters(sel, &deps, &c->processes[i]))
+		if (is_change_relevant(sel, &deps, &c->processes[i]))
 			return true;
 	return false;
 }

@@ -433,7 +433,7 @@ static void check_vacuous(const struct judgement *x, struct evaluation *j)
  * A fault that was too weak explains why an expected violation did not occur, and why its
  * own counters are off. It does not explain a violation.
  */
-static bool is_excused(const struct judgement *x, const struct evaluation *j)
+static bool is_exempt(const struct judgement *x, const struct evaluation *j)
 {
 	enum metric_subject subject = j->e->metric->subject;
 
@@ -458,7 +458,7 @@ static void evaluate(const struct judgement *x, const char *text, const json_t *
 	}
 	find_value(x, j, &err);
 	met = expect__test(j->e, j->value);
-	if (!met && can_fail && !is_excused(x, j)) {
+	if (!met && can_fail && !is_exempt(x, j)) {
 		j->verdict = VERDICT_FAIL;
 		return;
 	}

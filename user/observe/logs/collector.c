@@ -79,8 +79,8 @@ struct log_collector {
 
 /* ---- in the process ---- */
 
-static bool spend(struct log_collector *c, struct log_tail *t, const char *line,
-		  enum line_class class)
+static bool charge(struct log_collector *c, struct log_tail *t, const char *line,
+		   enum line_class class)
 {
 	enum { EVENT_OVERHEAD = 100 };
 
@@ -96,12 +96,12 @@ static bool is_sampled(struct log_collector *c, struct log_tail *t, const char *
 	const uint64_t hash = log_line__template(line);
 	__typeof__(&t->recent[0]) slot = &t->recent[hash % TEMPLATE_SLOTS];
 
-	if ((slot->hash != hash || slot->until_ns <= c->now_ns) && spend(c, t, line, LINE_RARE)) {
+	if ((slot->hash != hash || slot->until_ns <= c->now_ns) && charge(c, t, line, LINE_RARE)) {
 		slot->hash = hash;
 		slot->until_ns = c->now_ns + RARE_NS;
 		return true;
 	}
-	return spend(c, t, line, LINE_COMMON);
+	return charge(c, t, line, LINE_COMMON);
 }
 
 /* With a @text of NULL, the event only counts the omitted lines. */

@@ -259,18 +259,18 @@ static void end_all(const struct load *l, struct final_reader *readers, const _A
  */
 static const struct final_reader *first_unresponsive(const struct final_reader *readers, size_t n)
 {
-	const struct final_reader *unresponsive = NULL, *declines = NULL;
+	const struct final_reader *unresponsive = NULL, *refusing = NULL;
 	bool responded = false;
 
 	for (size_t i = n; i-- > 0;) {
 		if (readers[i].result == COMPLETE)
 			responded = true;
 		else if (readers[i].owner->instance.netns_fd >= 0 && readers[i].result == DECLINED)
-			declines = &readers[i];
+			refusing = &readers[i];
 		else if (readers[i].owner->instance.netns_fd >= 0)
 			unresponsive = &readers[i];
 	}
-	return unresponsive || responded ? unresponsive : declines;
+	return unresponsive || responded ? unresponsive : refusing;
 }
 
 static void free_readers(struct final_reader *readers, size_t n)

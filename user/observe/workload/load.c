@@ -131,7 +131,7 @@ static void init_clients(struct load *l)
 		pace__init(&c->pace, l->cfg.seed, i);
 		c->hold = NOTHING;
 		for (size_t k = 0; k < LOAD_KEYS; k++)
-			c->seen[k] = UNSEEN;
+			c->seen[k] = VALUE_UNKNOWN;
 	}
 }
 
@@ -352,8 +352,8 @@ void load__latency(const struct load *l, struct load_latency *ret)
 
 	*ret = (struct load_latency){-1, -1, -1, -1};
 	if (s->second == last) {
-		ret->intended_p50_ns = hist__quantile(&s->intended, 0.5);
-		ret->intended_p99_ns = hist__quantile(&s->intended, 0.99);
+		ret->response_p50_ns = hist__quantile(&s->response, 0.5);
+		ret->response_p99_ns = hist__quantile(&s->response, 0.99);
 		ret->service_p50_ns = hist__quantile(&s->service, 0.5);
 		ret->service_p99_ns = hist__quantile(&s->service, 0.99);
 	}
@@ -405,7 +405,7 @@ static void record_stats(struct load *l)
 	fields__int(o, "exhausted", (int64_t)s->exhausted);
 	put_quantiles(o, "lateness_ns", &s->lateness);
 	json_object_set_new_nocheck(o, "lateness_counts", counts_of(&s->lateness));
-	put_quantiles(o, "intended_ns", &s->intended);
+	put_quantiles(o, "intended_ns", &s->response);
 	put_quantiles(o, "service_ns", &s->service);
 	journal__append(l->journal, EVENT_LOAD, clock__now(), o);
 }

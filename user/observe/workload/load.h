@@ -110,7 +110,7 @@ struct load_counts {
  * attempts in the last full second; -1 if there were none.
  */
 struct load_latency {
-	int64_t intended_p50_ns, intended_p99_ns, service_p50_ns, service_p99_ns;
+	int64_t response_p50_ns, response_p99_ns, service_p50_ns, service_p99_ns;
 };
 
 struct load;

@@ -69,7 +69,7 @@ static void choose(struct load_client *c, uint64_t i, int64_t now, struct reques
 		rq->action = read ? ACTION_READ : ACTION_WRITE;
 		break;
 	case OBJECT_CAS:
-		rq->action = read || c->seen[rq->key] == UNSEEN ? ACTION_READ : ACTION_CAS;
+		rq->action = read || c->seen[rq->key] == VALUE_UNKNOWN ? ACTION_READ : ACTION_CAS;
 		rq->expect = c->seen[rq->key];
 		break;
 	case OBJECT_COUNTER:
@@ -123,7 +123,7 @@ static void update_view(struct load_client *c, const struct request *rq, const s
 			c->seen[rq->key] = a->value;
 		break;
 	case ACTION_CAS:
-		c->seen[rq->key] = ok ? rq->value : UNSEEN;
+		c->seen[rq->key] = ok ? rq->value : VALUE_UNKNOWN;
 		break;
 	case ACTION_ACQUIRE:
 		c->hold = ok ? rq->value : NOTHING;

@@ -72,7 +72,7 @@ static void measure_recent(struct load_stats *s, const struct operation *op)
 		memset(now, 0, sizeof(*now));
 		now->second = second;
 	}
-	hist__add(&now->intended, op->return_ns - op->intended_ns);
+	hist__add(&now->response, op->return_ns - op->intended_ns);
 	hist__add(&now->service, op->return_ns - op->invoke_ns);
 }
 
@@ -96,7 +96,7 @@ static void measure(struct load *l, const struct operation *op, int64_t due_ns)
 		s->late++;
 	}
 	if (op->response.outcome == OUTCOME_OK) {
-		hist__add(&s->intended, op->return_ns - op->intended_ns);
+		hist__add(&s->response, op->return_ns - op->intended_ns);
 		hist__add(&s->service, op->return_ns - op->invoke_ns);
 		measure_recent(s, op);
 	}

@@ -27,7 +27,7 @@ struct position {
 	uint64_t next;	   /* it has all batches before this one */
 	int64_t until_ns;  /* it has all writes that were acknowledged before this time */
 	int64_t newest;	   /* the newest value that was found, or NOTHING */
-	int64_t lacked_ns; /* when the read began that did not find @lacks; 0: it lacks none */
+	int64_t missed_ns; /* when the read began that did not find @lacks; 0: it lacks none */
 	struct write_batch lacks;
 };
 
@@ -70,7 +70,7 @@ static bool has_batch(struct replica_reader *r, size_t instance, uint64_t i, str
 		b.value = b.in_order;
 	}
 	p->lacks = b;
-	p->lacked_ns = r->read_ns;
+	p->missed_ns = r->read_ns;
 	return false;
 }
 
@@ -83,9 +83,9 @@ static void locate(struct replica_reader *r, size_t instance)
 	const uint64_t n = ledger__batches(g, instance);
 	/* The oldest missing batch is one of lo to hi; n stands for none. */
 	uint64_t lo = p.next, hi = n, step = 1;
-	const bool lagged = p.lacked_ns;
+	const bool lagged = p.missed_ns;
 
-	p.lacked_ns = 0;
+	p.missed_ns = 0;
 	if (!lagged && n && ledger__batch(g, instance, n - 1).value != p.newest &&
 	    !has_batch(r, instance, n - 1, &p))
 		hi = n - 1;
@@ -122,7 +122,7 @@ static struct position *furthest_behind(const struct replica_reader *r)
 	struct position *ret = NULL;
 
 	for (struct position *p = r->positions; p < r->positions + r->load->n_instances; p++)
-		if (p->lacked_ns && (!ret || p->lacks.last_ns < ret->lacks.last_ns))
+		if (p->missed_ns && (!ret || p->lacks.last_ns < ret->lacks.last_ns))
 			ret = p;
 	return ret;
 }
@@ -148,7 +148,7 @@ static void update_positions(struct replica_reader *r, bool all)
 	for (size_t k = 0, first = r->turn + 1; k < n; k++) {
 		const size_t i = (first + k) % n;
 
-		if (!r->positions[i].lacked_ns && !has_news(r, i)) {
+		if (!r->positions[i].missed_ns && !has_news(r, i)) {
 			locate(r, i); /* This reads nothing. */
 		} else if (!read) {
 			locate(r, i);
@@ -156,14 +156,14 @@ static void update_positions(struct replica_reader *r, bool all)
 			read = true;
 		}
 	}
-	while (!r->failed && furthest_behind(r) && furthest_behind(r)->lacked_ns < start)
+	while (!r->failed && furthest_behind(r) && furthest_behind(r)->missed_ns < start)
 		locate(r, (size_t)(furthest_behind(r) - r->positions));
 	/* If it lags, the writes of another instance may have been missing for longer. */
 	for (size_t i = 0; i < n && !r->failed; i++) {
 		const struct position *p = &r->positions[i], *oldest = furthest_behind(r);
 		int64_t limit = oldest ? oldest->until_ns : all || behind ? start : 0;
 
-		if (p->until_ns < limit && p->lacked_ns < start)
+		if (p->until_ns < limit && p->missed_ns < start)
 			locate(r, i);
 	}
 }
@@ -181,10 +181,10 @@ static void record(const struct replica_reader *r, int64_t start_ns, int64_t fou
 	fields__string(o, "workload", l->cfg.w.name);
 	fields__string(o, "node", r->owner->instance.node);
 	fields__int(o, "has_until_ns", until - t0);
-	if (behind && behind->lacked_ns >= start_ns) {
-		fields__int(o, "lacks_from_ns", behind->lacks.last_ns - t0);
+	if (behind && behind->missed_ns >= start_ns) {
+		fields__int(o, "missing_from_ns", behind->lacks.last_ns - t0);
 		fields__int(o, "lacks", behind->lacks.value);
-		fields__int(o, "lacked_ns", behind->lacked_ns - t0);
+		fields__int(o, "missed_ns", behind->missed_ns - t0);
 	}
 	if (found != NOTHING)
 		fields__int(o, "found", found);

@@ -53,7 +53,7 @@ struct load_client {
 	struct rng rng;		 /* for the delays of its retries */
 	struct store *store;
 	/* This is what the client knows about the objects. */
-	int64_t seen[LOAD_KEYS]; /* last value read or set, NOTHING, or UNSEEN */
+	int64_t seen[LOAD_KEYS]; /* last value read or set, NOTHING, or VALUE_UNKNOWN */
 	int64_t hold;		 /* value of the lock while it holds it, or NOTHING */
 	int64_t hold_until_ns;	 /* the lease lasts at least until then */
 	int64_t release_ns;	 /* it renews the lease until then */
@@ -61,7 +61,7 @@ struct load_client {
 	bool used;		 /* it has written to the resource with that token */
 	struct store *aux_store; /* connection to load_config.aux_ip, or NULL */
 };
-#define UNSEEN (-2)
+#define VALUE_UNKNOWN (-2)
 
 /* One operation, for the record. */
 struct operation {
@@ -80,10 +80,10 @@ struct operation {
 struct load_stats {
 	uint64_t operations, attempts, late, over_budget, exhausted;
 	struct hist lateness;	       /* scheduling delay of attempts, from due to sent */
-	struct hist intended, service; /* of attempts that succeeded */
+	struct hist response, service; /* of attempts that succeeded */
 	struct load_second {
 		int64_t second; /* of CLOCK_MONOTONIC */
-		struct hist intended, service;
+		struct hist response, service;
 	} recent[2]; /* the current and the previous second, by parity of their number */
 };
 

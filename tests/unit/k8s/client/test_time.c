@@ -8,9 +8,9 @@
 #define T0 (1000 * NS_PER_S) /* our monotonic clock */
 
 /* A response from a server that is @ahead_ns ahead of our monotonic clock, dated mid-round-trip. */
-static void request(struct skew *s, int64_t at_ns, int64_t trip_ns, int64_t ahead_ns)
+static void request(struct skew *s, int64_t at_ns, int64_t rtt_ns, int64_t ahead_ns)
 {
-	skew__add(s, at_ns, at_ns + trip_ns, (at_ns + trip_ns / 2 + ahead_ns) / NS_PER_S);
+	skew__add(s, at_ns, at_ns + rtt_ns, (at_ns + rtt_ns / 2 + ahead_ns) / NS_PER_S);
 }
 
 static void test_one_response(void **state)

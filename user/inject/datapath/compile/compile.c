@@ -43,7 +43,7 @@ struct compiled_group {
 };
 
 /* An address of a namespace, with the group that it has there. */
-struct own_addr {
+struct local_addr {
 	uint32_t netns;
 	int ifindex;
 	uint32_t group_id;
@@ -53,7 +53,7 @@ struct own_addr {
 struct addr_entry {
 	struct chaos_addr addr;
 	uint8_t len;
-	bool found; /* on a device of netns; else given in the plan */
+	bool discovered; /* on a device of netns; else a static address of the plan */
 	int ifindex;
 	int32_t netns;	 /* -1: none */
 	uint32_t member; /* or MEMBER_NONE */
@@ -86,21 +86,22 @@ struct compiler {
 	uint32_t *member_sig; /* per member */
 	bool *member_local;   /* has an address behind a hook */
 
-	struct own_addr *own;
+	struct local_addr *own;
 	size_t n_own;
-	struct addr_entry *entries; /* sorted: addr, len, given ones first, then by netns */
+	struct addr_entry *entries; /* sorted: addr, len, static ones first, then by netns */
 	size_t n_entries;
 
 	struct compiled_group *groups; /* by group number */
 	size_t n_groups;
-	struct intern fitted; /* lists of rules; fits[] caches compiler__fit() for each */
-	struct chaos_pair *fits;
+	struct intern
+		rule_lists; /* lists of rules; slot_cache[] caches compiler__allocate_slots() for each */
+	struct chaos_pair *slot_cache;
 	uint32_t exempt_owner; /* 0: none */
 	bool joining;	       /* new groups come from owners, not from addresses */
 	bool *lo_needed;       /* per netns */
 };
 
-struct fit_rule {
+struct rule_ref {
 	uint32_t fault, rule;
 };
 
@@ -112,19 +113,19 @@ struct side_conflict {
 };
 
 /*
- * The home of an address determines which hooks packets to it pass: none, those of a namespace that
- * shares the table of pairs, those of another host, or (HOME_OWN + its number) those of a
+ * The location of an address determines which hooks packets to it pass: none, those of a namespace that
+ * shares the table of pairs, those of another host, or (LOCATION_ROUTER + its number) those of a
  * forwarding namespace.
  */
-enum { HOME_NONE, HOME_SHARED, HOME_REMOTE, HOME_OWN };
-static bool home__is_local(uint32_t home)
+enum { LOCATION_NONE, LOCATION_LOCAL, LOCATION_REMOTE, LOCATION_ROUTER };
+static bool location__is_local(uint32_t location)
 {
-	return home != HOME_NONE && home != HOME_REMOTE;
+	return location != LOCATION_NONE && location != LOCATION_REMOTE;
 }
-/* The scope of pairs for the hooks of this home (struct chaos_pair_key). */
-static uint32_t home__scope(uint32_t home)
+/* The scope of pairs for the hooks of this location (struct chaos_pair_key). */
+static uint32_t location__scope(uint32_t location)
 {
-	return home < HOME_OWN ? 0 : home - HOME_OWN + 1;
+	return location < LOCATION_ROUTER ? 0 : location - LOCATION_ROUTER + 1;
 }
 
 /* Values for the rows of a struct csr, in any order of the rows. */
@@ -546,8 +547,8 @@ struct prefix_frame {
 	size_t first, end; /* its entries */
 	uint32_t sig;	   /* its sides, including those of all enclosing prefixes */
 	uint32_t endpoint;
-	uint32_t home; /* HOME_*: which hooks packets to its addresses pass */
-	bool here;     /* one of its addresses has a hook */
+	uint32_t location; /* LOCATION_*: which hooks packets to its addresses pass */
+	bool here;	   /* one of its addresses has a hook */
 };
 
 struct prefix_stack {
@@ -600,7 +601,7 @@ static void add_entry(struct compiler *c, struct addr_entry e)
 	*ARRAY_ADD(c->entries, c->n_entries) = e;
 }
 
-static int given_entries(struct compiler *c)
+static int static_entries(struct compiler *c)
 {
 	const struct addr_entry all = all_ipv4();
 	bool around = false;
@@ -641,7 +642,7 @@ static bool is_on(const struct dp_member *m, const struct link_info *link)
 	return !m->ifname || (link && !strcmp(m->ifname, link->name));
 }
 
-static void found_entries(struct compiler *c, size_t ns)
+static void discovered_entries(struct compiler *c, size_t ns)
 {
 	const struct compile_netns *n = &c->in->netns[ns];
 	const struct link_info *link = NULL;
@@ -651,7 +652,7 @@ static void found_entries(struct compiler *c, size_t ns)
 		struct addr_entry e = {
 			.addr = addr__from(a->family, a->addr),
 			.len = 128,
-			.found = true,
+			.discovered = true,
 			.ifindex = a->ifindex,
 			.netns = (int32_t)ns,
 			.since = n->since ? n->since[i] : 0,
@@ -713,7 +714,7 @@ static bool is_foreign_subnet(const struct compiler *c, const struct addr_entry 
 
 /*
  * Adds the subnets of its containers to a whole machine. They would otherwise count as everyone
- * else, and isolating the machine would cut its clients and probes from its own servers.
+ * else, and isolating the machine would partition its clients and probes from its own servers.
  */
 static void container_entries(struct compiler *c, size_t instance)
 {
@@ -747,15 +748,16 @@ static int by_entry(const void *a, const void *b)
 	const struct addr_entry *x = a, *y = b;
 
 	return memcmp(&x->addr, &y->addr, sizeof(x->addr))
-		       ?: COMPARE_2(len, found)
-		       ?: (x->found ? COMPARE_1(netns) : 0)
+		       ?: COMPARE_2(len, discovered)
+		       ?: (x->discovered ? COMPARE_1(netns) : 0)
 		       ?: COMPARE_1(member);
 }
 
-/* The group of addresses with @sig and @home. */
-static uint32_t compiler__group(struct compiler *c, uint32_t sig, uint32_t home, uint32_t endpoint)
+/* The group of addresses with @sig and @location. */
+static uint32_t compiler__group(struct compiler *c, uint32_t sig, uint32_t location,
+				uint32_t endpoint)
 {
-	uint32_t id = compiler__put_key(c, &c->num->groups, home, sig);
+	uint32_t id = compiler__put_key(c, &c->num->groups, location, sig);
 
 	while (id >= c->n_groups)
 		ARRAY_ADD(c->groups, c->n_groups);
@@ -765,14 +767,15 @@ static uint32_t compiler__group(struct compiler *c, uint32_t sig, uint32_t home,
 	return id;
 }
 
-static uint32_t compiler__group_home(const struct compiler *c, uint32_t group_id)
+static uint32_t compiler__group_location(const struct compiler *c, uint32_t group_id)
 {
 	return *(const uint32_t *)intern__get(&c->num->groups, group_id, NULL);
 }
 
-static uint32_t compiler__home(const struct compiler *c, size_t netns)
+static uint32_t compiler__location(const struct compiler *c, size_t netns)
 {
-	return c->in->netns[netns].scan->forwards ? HOME_OWN + (uint32_t)netns : HOME_SHARED;
+	return c->in->netns[netns].scan->forwards ? LOCATION_ROUTER + (uint32_t)netns
+						  : LOCATION_LOCAL;
 }
 
 /* The sets of a group, ascending. */
@@ -821,20 +824,20 @@ static void push(struct compiler *c, struct prefix_stack *w, size_t first, size_
 
 		f.sig = outer->sig;
 		f.endpoint = outer->endpoint;
-		f.home = outer->home;
+		f.location = outer->location;
 	}
-	for (size_t i = first; i < end && !e[i].found && e[i].member != MEMBER_NONE; i++) {
+	for (size_t i = first; i < end && !e[i].discovered && e[i].member != MEMBER_NONE; i++) {
 		f.sig = compiler__sig_union(c, f.sig, c->member_sig[e[i].member]);
 		if (e[i].remote)
-			f.home = HOME_REMOTE;
-		else if (e[i].netns >= 0 && f.home != HOME_REMOTE)
-			f.home = compiler__home(c, (size_t)e[i].netns);
+			f.location = LOCATION_REMOTE;
+		else if (e[i].netns >= 0 && f.location != LOCATION_REMOTE)
+			f.location = compiler__location(c, (size_t)e[i].netns);
 		/* The longest prefix provides the name. Among its members, the first one does. */
 		if (!named)
 			f.endpoint = e[i].endpoint;
 		named = true;
 	}
-	f.here = home__is_local(f.home);
+	f.here = location__is_local(f.location);
 	w->stack[w->depth++] = f;
 }
 
@@ -843,8 +846,8 @@ static size_t run_end(const struct compiler *c, size_t i, size_t end)
 {
 	size_t j = i + 1;
 
-	while (j < end && c->entries[j].found == c->entries[i].found &&
-	       (!c->entries[i].found || c->entries[j].netns == c->entries[i].netns))
+	while (j < end && c->entries[j].discovered == c->entries[i].discovered &&
+	       (!c->entries[i].discovered || c->entries[j].netns == c->entries[i].netns))
 		j++;
 	return j;
 }
@@ -861,18 +864,18 @@ static struct chaos_ident own_address(struct compiler *c, const struct prefix_fr
 	for (size_t k = i; k < j && c->entries[k].member != MEMBER_NONE; k++)
 		sig = compiler__sig_union(c, sig, c->member_sig[c->entries[k].member]);
 	ident.group_id =
-		compiler__group(c, sig, compiler__home(c, (size_t)e->netns), ident.endpoint);
+		compiler__group(c, sig, compiler__location(c, (size_t)e->netns), ident.endpoint);
 	*ARRAY_ADD(c->own, c->n_own) =
-		(struct own_addr){(uint32_t)e->netns, e->ifindex, ident.group_id};
+		(struct local_addr){(uint32_t)e->netns, e->ifindex, ident.group_id};
 	return ident;
 }
 
-/* Returns the identity of addresses that are given in the plan but not found on this host. */
-static struct chaos_ident given_address(struct compiler *c, const struct prefix_frame *f)
+/* Returns the identity of static addresses that were not discovered on this host. */
+static struct chaos_ident static_address(struct compiler *c, const struct prefix_frame *f)
 {
 	return (struct chaos_ident){
 		.endpoint = f->endpoint,
-		.group_id = compiler__group(c, f->sig, f->home, f->endpoint),
+		.group_id = compiler__group(c, f->sig, f->location, f->endpoint),
 	};
 }
 
@@ -885,7 +888,7 @@ static size_t current_holder(const struct compiler *c, size_t first, size_t end)
 
 	for (size_t i = first, j; i < end; i = j) {
 		j = run_end(c, i, end);
-		if (c->entries[i].found &&
+		if (c->entries[i].discovered &&
 		    (best == end || c->entries[i].since >= c->entries[best].since))
 			best = i;
 	}
@@ -901,7 +904,7 @@ static void exact_address(struct compiler *c, struct prefix_frame *f, size_t fir
 	out->addr = c->entries[first].addr;
 	for (size_t i = first, j; i < end; i = j) {
 		j = run_end(c, i, end);
-		if (!c->entries[i].found)
+		if (!c->entries[i].discovered)
 			continue;
 		f->here = true;
 		ident = own_address(c, f, i, j);
@@ -911,7 +914,7 @@ static void exact_address(struct compiler *c, struct prefix_frame *f, size_t fir
 		}
 	}
 	if (best == end)
-		out->ident = given_address(c, f);
+		out->ident = static_address(c, f);
 }
 
 static void prefix(struct compiler *c, const struct prefix_frame *f, size_t first)
@@ -920,7 +923,7 @@ static void prefix(struct compiler *c, const struct prefix_frame *f, size_t firs
 
 	out->key.prefixlen = c->entries[first].len;
 	out->key.addr = c->entries[first].addr;
-	out->ident = given_address(c, f);
+	out->ident = static_address(c, f);
 }
 
 static size_t group_end(const struct compiler *c, size_t i)
@@ -965,12 +968,12 @@ static int compiler__idents(struct compiler *c)
 	int r;
 
 	/* Group 0 contains the addresses that are on no side and have no hook. */
-	compiler__group(c, 0, HOME_NONE, CHAOS_ENDPOINT_OTHER);
-	r = given_entries(c);
+	compiler__group(c, 0, LOCATION_NONE, CHAOS_ENDPOINT_OTHER);
+	r = static_entries(c);
 	if (r)
 		return r;
 	for (size_t i = 0; i < c->in->n_netns; i++)
-		found_entries(c, i);
+		discovered_entries(c, i);
 	for (size_t i = 0; i < c->in->n_instances; i++)
 		if (c->plan->members[c->in->instances[i].member].whole_machine)
 			container_entries(c, i);
@@ -1026,7 +1029,7 @@ static bool compiler__conflict(const struct compiler *c, uint32_t from, uint32_t
 		j = group_end(c, i);
 		best = current_holder(c, i, j);
 		for (size_t n = i; n < j; n++)
-			if (!e[n].found || (best < j && e[n].netns == e[best].netns))
+			if (!e[n].discovered || (best < j && e[n].netns == e[best].netns))
 				note_side(c, from, to, e[n].member, &k, &has_from, &has_to);
 		if (has_from && has_to &&
 		    c->member_endpoint[k.from_member] != c->member_endpoint[k.to_member]) {
@@ -1054,7 +1057,7 @@ struct memberships {
 };
 
 /* Maximum owner_idents per plan. Each takes about 100 bytes of kernel memory. */
-#define JOINS_MAX (1 << 20)
+#define OWNER_IDENTS_MAX (1 << 20)
 
 ORDER_BY(by_id, struct membership, id, member);
 
@@ -1200,7 +1203,8 @@ static struct chaos_ident join(struct compiler *c, uint32_t owner, uint32_t grou
 	endpoint = *(const uint32_t *)intern__get(&c->num->owners, owner - 1, NULL);
 	return (struct chaos_ident){
 		.endpoint = endpoint,
-		.group_id = compiler__group(c, sig, compiler__group_home(c, group_id), endpoint),
+		.group_id =
+			compiler__group(c, sig, compiler__group_location(c, group_id), endpoint),
 	};
 }
 
@@ -1219,7 +1223,7 @@ static int build_joins(struct compiler *c)
 	for (uint32_t i = 0; i < c->num->groups.n && i < c->n_groups; i++)
 		if (c->groups[i].of_address || i == CHAOS_GROUP_OTHER)
 			groups[n++] = i;
-	if (n * n_owners > JOINS_MAX)
+	if (n * n_owners > OWNER_IDENTS_MAX)
 		return err__set(
 			c->err, -EINVAL,
 			"the faults treat %zu groups of processes and %zu groups of addresses differently, which is too many: select larger groups",
@@ -1260,7 +1264,7 @@ static int compiler__owners(struct compiler *c)
 static const struct window always = {0, INT64_MAX};
 
 /* Returns the windows of rule @r that have not ended, which may be none. */
-static const struct window *windows_of(const struct compiler *c, const struct fit_rule *r,
+static const struct window *windows_of(const struct compiler *c, const struct rule_ref *r,
 				       size_t *ret_n)
 {
 	const struct dp_fault *f = &c->plan->faults[r->fault];
@@ -1278,7 +1282,7 @@ struct rule_transition {
 ORDER_BY(by_time, struct rule_transition, t_ns, by);
 
 /* Returns the maximum number of rules that are active at the same time. */
-static int max_concurrent(const struct compiler *c, const struct fit_rule *v, size_t n)
+static int max_concurrent(const struct compiler *c, const struct rule_ref *v, size_t n)
 {
 	_cleanup_free_ struct rule_transition *changes = NULL;
 	size_t n_changes = 0, n_windows;
@@ -1310,7 +1314,7 @@ ORDER_BY(by_start, struct rule_candidate, start_ns, index);
 
 ORDER_BY(by_index, struct rule_candidate, index);
 
-static int select_earliest(const struct compiler *c, const struct fit_rule *v, size_t n,
+static int select_earliest(const struct compiler *c, const struct rule_ref *v, size_t n,
 			   struct chaos_pair *ret)
 {
 	_cleanup_free_ struct rule_candidate *next = xcalloc(n, sizeof(*next));
@@ -1336,10 +1340,10 @@ static int select_earliest(const struct compiler *c, const struct fit_rule *v, s
 /*
  * Selects which of a pair's rules @v to install now. -E2BIG: too many are active at the same time.
  */
-static int compiler__fit(struct compiler *c, const struct fit_rule *v, size_t n,
-			 struct chaos_pair *ret)
+static int compiler__allocate_slots(struct compiler *c, const struct rule_ref *v, size_t n,
+				    struct chaos_pair *ret)
 {
-	size_t n_before = c->fitted.n;
+	size_t n_before = c->rule_lists.n;
 	uint32_t id;
 	int r;
 
@@ -1351,14 +1355,14 @@ static int compiler__fit(struct compiler *c, const struct fit_rule *v, size_t n,
 	}
 	c->out->has_deferred_rules = true;
 	/* Many pairs have the same rules. */
-	id = intern__put(&c->fitted, v, n * sizeof(*v));
+	id = intern__put(&c->rule_lists, v, n * sizeof(*v));
 	if (id == n_before) {
-		ARRAY_ADD(c->fits, n_before);
-		r = select_earliest(c, v, n, &c->fits[id]);
+		ARRAY_ADD(c->slot_cache, n_before);
+		r = select_earliest(c, v, n, &c->slot_cache[id]);
 		if (r)
 			return r;
 	}
-	*ret = c->fits[id];
+	*ret = c->slot_cache[id];
 	return 0;
 }
 
@@ -1507,7 +1511,7 @@ struct rule_list {
 struct rule_lists {
 	struct intern keys; /* fault, observe_only, boxes... */
 	struct rule_list *v;
-	struct fit_rule *pair; /* of the pair under construction */
+	struct rule_ref *pair; /* of the pair under construction */
 	size_t n_pair;
 };
 
@@ -1536,13 +1540,13 @@ static bool is_behind_dnat(const struct compiler *c, uint32_t src, uint32_t dst)
 {
 	return src < c->n_groups && c->groups[src].dnat && dst < c->n_groups &&
 	       !c->groups[dst].dnat && c->groups[dst].of_address &&
-	       home__is_local(compiler__group_home(c, src));
+	       location__is_local(compiler__group_location(c, src));
 }
 
 /*
- * Returns whether @e has all that its senders send, also to each other. Such an edge acts only at
+ * Returns whether @e matches all egress traffic of its senders, also to each other. Such an edge acts only at
  * the sender. A packet to the address of a Service would otherwise be hit twice: there as one to
- * anybody, and after DNAT at a receiver that is a member too.
+ * any address, and after DNAT at a receiver that is a member too.
  */
 static bool has_all_egress(const struct compiler *c, const struct set_edge *e)
 {
@@ -1567,12 +1571,12 @@ static int add_use(struct compiler *c, const struct set_edge *e, bool observe_on
 	 */
 	bool at_sender = c->plan->faults[e->fault].side == CHAOS_AT_SENDER ||
 			 has_all_egress(c, e) || is_behind_dnat(c, src, dst) ||
-			 (e->at_sender && compiler__group_home(c, dst) == HOME_REMOTE);
-	uint32_t first = compiler__group_home(c, at_sender ? src : dst);
-	uint32_t here = first ? first : compiler__group_home(c, at_sender ? dst : src);
+			 (e->at_sender && compiler__group_location(c, dst) == LOCATION_REMOTE);
+	uint32_t first = compiler__group_location(c, at_sender ? src : dst);
+	uint32_t here = first ? first : compiler__group_location(c, at_sender ? dst : src);
 	bool at_receiver = first ? !at_sender : at_sender;
 
-	if (!home__is_local(here))
+	if (!location__is_local(here))
 		return 0;
 	if (u->n == COMPILE_PAIRS_MAX)
 		return err__set(
@@ -1583,7 +1587,7 @@ static int add_use(struct compiler *c, const struct set_edge *e, bool observe_on
 		.key = {.src_group = src,
 			.dst_group = dst,
 			.direction = at_receiver ? CHAOS_INGRESS : CHAOS_EGRESS,
-			.scope = (__u16)home__scope(here)},
+			.scope = (__u16)location__scope(here)},
 		.fault = e->fault,
 		.observe_only = observe_only,
 		.box = e->box,
@@ -1658,7 +1662,7 @@ static const char *side_name(const struct compiler *c, uint32_t set, char *buf, 
 	size_t n;
 
 	if (set == SET_ANY)
-		return "anybody";
+		return "any address";
 	v = numbers__get(&c->sets, set, &n);
 	if (n == 1)
 		snprintf(buf, size, "`%s`", c->plan->members[v[0]].name);
@@ -1676,7 +1680,7 @@ static bool has_others(const struct compiler *c, const struct set_edge *e)
 	ssize_t netns = -1;
 
 	for (size_t i = 0; i < c->n_own; i++) {
-		const struct own_addr *o = &c->own[i];
+		const struct local_addr *o = &c->own[i];
 
 		if (netns == (ssize_t)o->netns || (!compiler__group_has(c, o->group_id, e->from) &&
 						   !compiler__group_has(c, o->group_id, e->to)))
@@ -1720,7 +1724,7 @@ static int check_edge(struct compiler *c, const struct csr *set_groups, const st
 			return 0;
 		return err__set(
 			c->err, -EINVAL,
-			"fault `%s`: %s is in both `%s` and `%s`, which cannot be cut from each other",
+			"fault `%s`: %s is in both `%s` and `%s`, which cannot be partitioned from each other",
 			f->name, addr__format_prefix(&k.addr, k.len, text, sizeof(text)),
 			c->plan->members[k.from_member].name, c->plan->members[k.to_member].name);
 	}
@@ -1818,10 +1822,10 @@ static int build_pair(struct compiler *c, struct rule_lists *l, const struct edg
 			return r;
 		for (uint32_t k = 0; k < rules->n; k++)
 			*ARRAY_ADD(l->pair, l->n_pair) =
-				(struct fit_rule){u->v[i].fault, rules->rule[k]};
+				(struct rule_ref){u->v[i].fault, rules->rule[k]};
 	}
 	*ret = i;
-	if (!compiler__fit(c, l->pair, l->n_pair, &p->pair))
+	if (!compiler__allocate_slots(c, l->pair, l->n_pair, &p->pair))
 		return 0;
 	return err__set(
 		c->err, -EINVAL,
@@ -2012,7 +2016,7 @@ static bool compiler__device(struct compiler *c, size_t netns, const struct link
 		return false;
 	if (!named)
 		ret->endpoint = CHAOS_ENDPOINT_OTHER;
-	ret->group_id = compiler__group(c, sig, compiler__home(c, netns), ret->endpoint);
+	ret->group_id = compiler__group(c, sig, compiler__location(c, netns), ret->endpoint);
 	return true;
 }
 
@@ -2027,7 +2031,7 @@ static bool has_whole_member(const struct compiler *c, size_t netns)
 struct netns_info {
 	size_t netns;
 	const struct netns_scan *scan;
-	const struct own_addr *own; /* its addresses */
+	const struct local_addr *own; /* its addresses */
 	size_t n_own;
 	/* All devices get hooks, because a member is the whole namespace or sockets in it. */
 	bool whole;
@@ -2069,13 +2073,13 @@ static void add_hook(struct compiler *c, const struct netns_info *p, const struc
 		h.hook.flags |= CHAOS_HOOK_TRAFFIC;
 	if (c->by_socket[p->netns])
 		h.hook.flags |= CHAOS_HOOK_OWNERS;
-	if (home__scope(compiler__home(c, p->netns)))
+	if (location__scope(compiler__location(c, p->netns)))
 		h.hook.flags |= CHAOS_HOOK_SCOPE;
 	memcpy(h.ifname, l->name, sizeof(h.ifname));
 	*ARRAY_ADD(c->out->hooks, c->out->n_hooks) = h;
 }
 
-ORDER_BY(by_netns, struct own_addr, netns);
+ORDER_BY(by_netns, struct local_addr, netns);
 
 static void compiler__hooks(struct compiler *c)
 {
@@ -2136,8 +2140,8 @@ static void compiler__reset(struct compiler *c)
 	free(c->by_socket);
 	free(c->edges);
 	free(c->excluded);
-	intern__reset(&c->fitted);
-	free(c->fits);
+	intern__reset(&c->rule_lists);
+	free(c->slot_cache);
 	free(c->member_sig);
 	free(c->member_local);
 	free(c->own);

@@ -196,8 +196,7 @@ static void first_acks(const struct history *h, const struct timing *t, const st
 		served[s] = x->result[i] == REQUEST_SERVED;
 		failing[s] = x->result[i] >= REQUEST_FAILED;
 		if (served[s])
-			a->first_ack_everywhere_ns =
-				max_ns(a->first_ack_everywhere_ns, o.return_ns - t->heal_ns);
+			a->first_ack_all_ns = max_ns(a->first_ack_all_ns, o.return_ns - t->heal_ns);
 	}
 	for (size_t s = 0; s < t->n_sides; s++) {
 		const int64_t tail = tails[s];
@@ -205,8 +204,8 @@ static void first_acks(const struct history *h, const struct timing *t, const st
 		if (!failing[s] || !tail)
 			continue;
 		a->still_failing = tail < RECOVERY_NEVER_NS;
-		a->first_ack_everywhere_ns =
-			max_ns(a->first_ack_everywhere_ns, a->still_failing ? tail : HISTORY_NEVER);
+		a->first_ack_all_ns =
+			max_ns(a->first_ack_all_ns, a->still_failing ? tail : HISTORY_NEVER);
 	}
 }
 
@@ -216,7 +215,7 @@ static void after_heal(const struct history *h, const struct timing *t, const st
 	first_acks(h, t, x, a);
 	if (a->old_end_after_heal_ns > 0)
 		a->heal_tail_ns = a->old_end_after_heal_ns;
-	a->heal_tail_ns = max_ns(a->heal_tail_ns, a->first_ack_everywhere_ns);
+	a->heal_tail_ns = max_ns(a->heal_tail_ns, a->first_ack_all_ns);
 	/* The old claim was observed to end before the heal. */
 	if (a->heal_tail_ns == HISTORY_NONE && a->old_end_after_heal_ns != HISTORY_NONE)
 		a->heal_tail_ns = 0;
@@ -229,7 +228,7 @@ void availability__compute(const struct history *h, const struct timing *t,
 	size_t n = h->n_resources;
 
 	ret->stepdown_ns = ret->elect_ns = ret->old_end_after_heal_ns = ret->heal_tail_ns =
-		ret->first_ack_everywhere_ns = HISTORY_NONE;
+		ret->first_ack_all_ns = HISTORY_NONE;
 	ret->side_gap = xcalloc(t->n_sides + 1, sizeof(*ret->side_gap));
 	for (size_t i = 0; i < n; i++) {
 		const struct failovers *s = &failovers[i];

@@ -13,8 +13,8 @@
 
 struct availability {
 	int64_t *side_gap; /* longest gap by side; HISTORY_NONE for a side without clients */
-	int64_t stepdown_ns, elect_ns, old_end_after_heal_ns, first_ack_everywhere_ns, heal_tail_ns;
-	bool still_failing; /* first_ack_everywhere_ns and heal_tail_ns are lower bounds */
+	int64_t stepdown_ns, elect_ns, old_end_after_heal_ns, first_ack_all_ns, heal_tail_ns;
+	bool still_failing; /* first_ack_all_ns and heal_tail_ns are lower bounds */
 };
 
 void availability__compute(const struct history *h, const struct timing *t,

@@ -44,7 +44,7 @@ struct outage_state {
 	int64_t sum_ns, longest_ns;
 	double served,
 		served_ns;   /* the successful operations of the run, and their total duration */
-	int64_t late, tried; /* operations since the last success: stalled or crowded; failed */
+	int64_t late, tried; /* operations since the last success: stalled or dropped; failed */
 	int64_t *failed_ns;  /* when each failed write or request of the run was due, sorted */
 	size_t n_failed;
 };
@@ -128,8 +128,8 @@ static bool is_own_pace(const struct history_workload *w, const struct history_o
 }
 
 /* A closed loop that fails fast during a fault sends far more than at its usual pace. */
-static bool is_hurried(const struct history *h, const struct timing *t, const struct history_op *o,
-		       enum request_result result)
+static bool is_fast_failure(const struct history *h, const struct timing *t,
+			    const struct history_op *o, enum request_result result)
 {
 	const size_t k = windows__after(&t->faults, o->intended_ns);
 
@@ -192,7 +192,7 @@ static void find_outages(const struct history *h, const struct timing *t,
 		const struct history_op o = history__op(h, i);
 
 		state[o.workload].min_ns +=
-			o.kind != OP_READ && !is_hurried(h, t, &o, outcomes->result[i]);
+			o.kind != OP_READ && !is_fast_failure(h, t, &o, outcomes->result[i]);
 		if (o.kind == OP_READ || outcomes->result[i] != REQUEST_SERVED)
 			continue;
 		state[o.workload].served++;

@@ -151,13 +151,13 @@ static bool advance(struct subscription *s, const struct history_consumer_event 
 	struct read_position *p =
 		&s->positions[(size_t)e->client * s->log->n_partitions + (size_t)e->partition];
 	const int assignment = s->consumers[e->client].assignment + 1;
-	const bool went_back = p->assignment == assignment && e->offset <= p->offset;
+	const bool rewound = p->assignment == assignment && e->offset <= p->offset;
 	const bool overtaken = p->assignment && !m->received && m->acked_ns < p->latest_sent_ns;
 
 	p->latest_sent_ns = p->assignment ? higher(p->latest_sent_ns, m->sent_ns) : m->sent_ns;
 	p->assignment = assignment;
 	p->offset = e->offset;
-	return !went_back && !overtaken;
+	return !rewound && !overtaken;
 }
 
 static void receive(struct subscription *s, const struct history_consumer_event *e)

@@ -51,7 +51,7 @@ struct site {
 struct writer {
 	int64_t acks, last_ns; /* last_ns begins as the first acknowledgement */
 	int node;	       /* that of last_ns */
-	int64_t elsewhere_ns;  /* the last one at any other node, or HISTORY_NONE */
+	int64_t other_node_ns; /* the last one at any other node, or HISTORY_NONE */
 };
 
 struct classifier {
@@ -166,7 +166,7 @@ static bool is_declined(const struct classifier *c, const struct history_op *o)
 	const struct windows *replica = &site_of(c, o)->replica;
 	const struct writer *w = &c->writers[o->workload];
 	const size_t i = windows__after(replica, o->return_ns);
-	const int64_t last = w->node == o->node ? w->elsewhere_ns : w->last_ns;
+	const int64_t last = w->node == o->node ? w->other_node_ns : w->last_ns;
 	const bool refused = is_refused(c, o, OP_ADD) || is_refused(c, o, OP_READ);
 
 	if (!refused || i == replica->n || replica->v[i].start_ns > o->return_ns)
@@ -185,7 +185,7 @@ static bool is_declined(const struct classifier *c, const struct history_op *o)
 static void note_write(struct writer *w, const struct history_op *o)
 {
 	if (w->node != o->node)
-		w->elsewhere_ns = w->last_ns;
+		w->other_node_ns = w->last_ns;
 	w->node = o->node;
 	w->last_ns = o->return_ns;
 }
@@ -201,7 +201,7 @@ static enum request_result classify(struct classifier *c, const struct history_o
 	if (o->cause == CAUSE_STALLED)
 		return REQUEST_STALLED;
 	if (o->invoke_ns == HISTORY_NONE)
-		return s->last_failure_ns >= o->intended_ns ? REQUEST_FAILED : REQUEST_CROWDED;
+		return s->last_failure_ns >= o->intended_ns ? REQUEST_FAILED : REQUEST_DROPPED;
 	if (is_declined(c, o))
 		return REQUEST_DECLINED;
 	s->last_failure_ns = o->return_ns;

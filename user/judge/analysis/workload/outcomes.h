@@ -17,7 +17,7 @@ enum request_result {
 	REQUEST_DECLINED, /* a write that a replica refused while another node accepted writes */
 	/* The others are failed requests. */
 	REQUEST_FAILED,	 /* an error or a timeout; or not sent, behind a request that failed */
-	REQUEST_CROWDED, /* not sent, because there were too few clients for requests that succeed */
+	REQUEST_DROPPED, /* not sent, because there were too few clients for requests that succeed */
 	REQUEST_STALLED, /* the client itself could not run */
 };
 

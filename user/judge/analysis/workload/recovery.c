@@ -36,7 +36,7 @@
 /* The goodput of a closed loop varies with every change in response time. */
 #define RECOVERED_CLOSED 0.8
 /* An open loop behaves like a closed one if this fraction of its requests finds no idle client. */
-#define CROWDED_CLOSED 0.1
+#define DROPPED_CLOSED 0.1
 #define FINAL_NS (10 * NS_PER_S)
 /* A fault that ends later than this before the end of the run has lasted to the end. */
 #define TAIL_MIN_NS NS_PER_S
@@ -84,7 +84,7 @@ struct goodput_bin {
 struct goodput_series {
 	struct goodput_bin *bins; /* NULL: it has no requests */
 	double due, served;	  /* before the first fault */
-	double crowded;		  /* of those that were due then */
+	double dropped;		  /* of those that were due then */
 	double all;		  /* the requests of the whole run */
 	int64_t lead_ns;
 	/* Since it last recovered: the time without a fault, and what its heals have shown. */
@@ -135,7 +135,7 @@ static void add_request(struct goodput_bins *b, const struct timing *t, const st
 	if (o->intended_ns < t->first_fault_ns - s->lead_ns) {
 		s->due++;
 		s->served += served;
-		s->crowded += result == REQUEST_CROWDED;
+		s->dropped += result == REQUEST_DROPPED;
 	}
 	bin_at(b, s, o->intended_ns)->due += (float)(late ? 1 : weight);
 	/* The requests that it held back in a closed loop were missing until it ended. */
@@ -185,7 +185,7 @@ struct cusum {
 
 static bool is_saturated(const struct goodput_series *s)
 {
-	return s->crowded > CROWDED_CLOSED * s->due;
+	return s->dropped > DROPPED_CLOSED * s->due;
 }
 
 static struct cusum cusum__init(const struct goodput_series *s, bool closed, struct window active,
@@ -337,25 +337,25 @@ static bool is_slower(const struct weight_sums *before, const struct weight_sums
 struct sparse_series {
 	struct weight_sums before, after; /* the baseline; those due after the heal */
 	int64_t failed_ns;		  /* when the last failure of those ended, or the heal */
-	int64_t held_ns;		  /* the same for the requests in flight at the heal too */
+	int64_t in_flight_ns;		  /* the same for the requests in flight at the heal too */
 	/* How long after the heal that was, beyond what the backoff of TCP explains. */
 	int64_t overdue_ns;
 };
 
 /* The next retransmission may come as long after the heal as the request has waited before it. */
-static void note_held(struct sparse_series *s, const struct history_op *o, bool served,
-		      int64_t heal_ns)
+static void add_in_flight(struct sparse_series *s, const struct history_op *o, bool served,
+			  int64_t heal_ns)
 {
 	const int64_t ns = o->return_ns - heal_ns - (served ? heal_ns - o->intended_ns : 0);
 
-	s->held_ns = o->return_ns;
+	s->in_flight_ns = o->return_ns;
 	s->overdue_ns = ns > s->overdue_ns ? ns : s->overdue_ns;
 }
 
 static struct sparse_series sum_up(const struct history *h, const struct timing *t,
 				   const struct goodput_bins *b, size_t series, struct window w)
 {
-	struct sparse_series s = {.failed_ns = w.start_ns, .held_ns = w.start_ns};
+	struct sparse_series s = {.failed_ns = w.start_ns, .in_flight_ns = w.start_ns};
 
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
@@ -370,7 +370,7 @@ static struct sparse_series sum_up(const struct history *h, const struct timing 
 		else if (served && o.intended_ns >= w.start_ns)
 			weight_sums__add(&s.after, outcomes__weight(b->outcomes, &o));
 		else if (o.return_ns > w.start_ns)
-			note_held(&s, &o, served, w.start_ns);
+			add_in_flight(&s, &o, served, w.start_ns);
 		if (!served && o.intended_ns >= w.start_ns)
 			s.failed_ns = o.return_ns;
 	}
@@ -394,7 +394,7 @@ static struct recovery_time review_sparse(const struct history *h, const struct 
 	    b->v[i].all * NS_PER_S > SPARSE_PER_S * (double)active_ns)
 		return x;
 	s = sum_up(h, t, b, i, w);
-	ns = s.held_ns - w.start_ns;
+	ns = s.in_flight_ns - w.start_ns;
 	if (s.failed_ns - w.start_ns > window__length(w) / 2 ||
 	    (ns > window__length(w) / 2 && s.overdue_ns / SLOWEST_FACTOR > b->v[i].lead_ns))
 		return x;
@@ -541,7 +541,7 @@ static struct recovery_time recovery_under(const struct history *h, const struct
 	struct goodput_series s = b->v[i];
 	struct cusum c;
 
-	s.due = s.served = s.crowded = 0;
+	s.due = s.served = s.dropped = 0;
 	for (int64_t k = before.start_ns > 0 ? before.start_ns / b->width_ns : 0;
 	     k < (before.end_ns - s.lead_ns) / b->width_ns; k++) {
 		s.due += s.bins[k].due;

@@ -33,10 +33,10 @@
 #define BURST_SECONDS 10
 #define SECONDS_MAX 200000 /* of all series together; beyond that, the bins get wider */
 /* With more of these than this fraction, the service was not given the requested load. */
-#define CROWDED_MAX 0.1
+#define DROPPED_MAX 0.1
 #define UNSERVED_MAX 0.25
 /* A request is held if it has waited this much longer than twice the slowest response. */
-#define HELD_NS NS_PER_S
+#define IN_FLIGHT_NS NS_PER_S
 /* Fewer pending requests than this fraction of the failed ones do not matter. */
 #define PENDING_MAX 0.1
 /* A process may still accept requests for this long after `kill` has begun. */
@@ -99,7 +99,8 @@ static void count_pending(const struct history *h, const struct timing *t, const
 			continue;
 		if (o.return_ns < end && o.return_ns - o.intended_ns > slowest[o.workload])
 			slowest[o.workload] = o.return_ns - o.intended_ns;
-		if (o.return_ns < end || end - o.intended_ns <= 2 * slowest[o.workload] + HELD_NS)
+		if (o.return_ns < end ||
+		    end - o.intended_ns <= 2 * slowest[o.workload] + IN_FLIGHT_NS)
 			continue;
 		r->all.pending++;
 		r->by_endpoint[w->target < 0 ? o.node : w->target].pending++;
@@ -183,7 +184,7 @@ struct tally {
 struct fault_free {
 	struct tally part[2]; /* before the first fault, and after it */
 	struct window due[2]; /* from the first request of each part to the last */
-	double crowded, stalled;
+	double dropped, stalled;
 };
 
 static bool is_explained(const struct timing *t, const struct outcomes *x,
@@ -258,16 +259,16 @@ static void add_to_part(struct fault_free *s, int k, struct tally one, int64_t d
 
 static void judge_series(const struct fault_free *s, int workload, struct error_excess *e)
 {
-	const double due = s->part[0].n + s->part[1].n + s->crowded + s->stalled;
+	const double due = s->part[0].n + s->part[1].n + s->dropped + s->stalled;
 
 	if (due > 0 && e->rate < 0)
 		e->rate = 0;
 	for (int k = 0; k < 2; k++)
 		if (is_significant(s->part[k]))
 			keep_worst(e, workload, s->part[k], s->due[k]);
-	if (s->crowded + s->stalled > 2.5)
-		e->at_least |= s->crowded > CROWDED_MAX * due ||
-			       s->crowded + s->stalled > UNSERVED_MAX * due;
+	if (s->dropped + s->stalled > 2.5)
+		e->at_least |= s->dropped > DROPPED_MAX * due ||
+			       s->dropped + s->stalled > UNSERVED_MAX * due;
 }
 
 /* Returns whether requests failed after a heal, and none was due late enough to count. */
@@ -308,7 +309,7 @@ static void measure_excess(const struct history *h, const struct timing *t,
 
 		if (x->result[i] == REQUEST_DECLINED || is_explained(t, x, recovery, &o))
 			continue;
-		series[k].crowded += x->result[i] == REQUEST_CROWDED;
+		series[k].dropped += x->result[i] == REQUEST_DROPPED;
 		series[k].stalled += x->result[i] == REQUEST_STALLED;
 		if (x->result[i] == REQUEST_FAILED)
 			one.n = one.failed = fmax(1, round(outcomes__weight(x, &o)));
