@@ -27,7 +27,7 @@ start()
 store()
 {
 	start "$1" <<END
-  duration: 3s
+  duration: ${duration:-3s}
   ${5:-}
   allow: [availability, requests]
   lab: {nodes: {a: {sh: true, run: 'touch in out; $3'}}}
@@ -55,6 +55,10 @@ store counts counter "$outbox" "$counter"
 wait
 store lost set 'sleep 1000' "$add, $list"
 store slow set 'until [ -s in ]; do sleep 0.1; done; sleep 8; cp in out; sleep 1000' "$add, $list" 'settle: 9s'
+duration=9s store batches set 'until [ -s in ]; do sleep 0.1; done; while sleep 7; do cp in next; mv next out; done' "$add, $list"
+duration=9s store refills set \
+	'until [ -s in ]; do sleep 0.1; done; while sleep 0.1; do n=$(wc -l < in); tail -n +$((n > 15 && n < 35 ? 12 : 1)) in > next; mv next out; done' \
+	"$add, $list"
 store trickles set \
 	'until [ -s in ]; do sleep 0.1; done; n=0; while sleep 0.7; do n=$((n + 1)); head -n -1 in | head -$n > next; mv next out; done' \
 	"$add, $list" 'settle: 3s'
@@ -79,6 +83,8 @@ holds lost "writes that never arrive are" '.verdict == "fail" and .writes.lost =
 check "lost: the run shows what it waits for" grep -q 'settling .*acknowledged writes are missing' "$tmp/lost/chaos.log"
 check "lost: and gives up after 3 s" jq -se 'map(select(.type == "final") | .t_ns) | (max - min) / 1e9 | . >= 3 and . < 25' \
 	"$tmp/lost/events.jsonl"
+holds batches "a store that showed its writes 7 s late gets that long again" '.writes.lost == 0'
+holds refills "old writes that are missing for 4 s are stale" '.reads.max_staleness_s > 4'
 holds slow "settle waits longer" '.verdict == "pass" and .writes.lost == 0'
 holds trickles "while writes still arrive, a loss is not proved" '.verdict == "unknown" and .bounds["writes.lost"] == "at most"'
 holds replica "it converges after TCP's next retransmission" '.availability.replicas_equal_s | . >= 0 and . < 12'

@@ -136,7 +136,7 @@ void cli__print_summary(const json_t *summary, const char *dir)
 		fputs(*style ? "\033[0m" : "", stdout);
 	}
 	print_expectations("Expectations:", json_object_get(summary, "expectations"), tty);
-	print_expectations("By default:", json_object_get(summary, "defaults"), tty);
+	print_expectations("Default expectations:", json_object_get(summary, "defaults"), tty);
 	print_phases(summary);
 	if (json__text(summary, "cure", NULL))
 		print_wrapped("Cure: ", json__text(summary, "cure", NULL));

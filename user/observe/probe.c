@@ -255,7 +255,10 @@ static void probe_run(void *arg)
 		 * If recording was slow, the next request is late, and that counts as scheduling
 		 * delay.
 		 */
-		due = cadence__next(due, c->every_ns, s.recv_ns);
+		if (c->failures && s.recv_ns > due + c->every_ns)
+			due = s.recv_ns; /* A hang must reach the threshold as soon as errors do. */
+		else
+			due = cadence__next(due, c->every_ns, s.recv_ns);
 	}
 	/* This terminates a command that the probe has started, with all its children. */
 	role__close(p->role);

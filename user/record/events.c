@@ -338,9 +338,9 @@ static const struct field_spec replica[] = {
 	{"node", NODE, REQUIRED, .help = "Where the replica was read."},
 	{"has_until_ns", TIME, REQUIRED,
 	 .help = "It had all writes that were acknowledged on this host before this time."},
-	{"missing_from_ns", TIME, .help = "When the oldest write that it lacked was acknowledged."},
+	{"lacks_from_ns", TIME, .help = "When the oldest write that it lacked was acknowledged."},
 	{"lacks", VALUE, SINCE(2), .help = "The value of that write."},
-	{"missed_ns", TIME, .help = "When the read began that did not find that write."},
+	{"lacked_ns", TIME, .help = "When the read began that did not find that write."},
 	{"found", VALUE, .help = "A value that it had, whose write got no response."},
 	{0},
 };

@@ -235,6 +235,18 @@ int report__compare(const char *dir, const struct report_run *before,
 	return write_html(&d, "compare.html", &compare_page, summary, lanes, err);
 }
 
+static void bound_rates(const json_t *rows)
+{
+	const json_t *row;
+	size_t i;
+
+	json_array_foreach(rows, i, row) {
+		json_object_set_new(json_object_get(row, "bounds"), "requests_per_s",
+				    json_string("at least"));
+		bound_rates(json_object_get(row, "workloads"));
+	}
+}
+
 void report__live(FILE *f, const char *dir, const struct history *h)
 {
 	static const char *const judged[] = {"verdict", "finding_details", "expectations",
@@ -242,16 +254,13 @@ void report__live(FILE *f, const char *dir, const struct history *h)
 	static const char policy[] = "default-src 'none';";
 	json_auto_t *summary = judge__summary_with_phases(h), *lanes = report__lanes(h, summary);
 	const unsigned char *at = memmem(page_head, sizeof(page_head), policy, strlen(policy));
-	const json_t *phases = json_object_get(summary, "phases");
 	struct html_page rest = run_page;
 
 	/* Half a run would be judged as one that crashed. */
 	for (size_t i = 0; i < ARRAY_SIZE(judged); i++)
 		json_object_del(summary, judged[i]);
 	/* A request is recorded when it completes, so a hang would look like a drop of the load. */
-	for (size_t i = 0; i < json_array_size(phases); i++)
-		json_object_set_new(json_object_get(json_array_get(phases, i), "bounds"),
-				    "requests_per_s", json_string("at least"));
+	bound_rates(json_object_get(summary, "phases"));
 	/* A run that lasts until it is stopped has a nominal duration, too long for an axis. */
 	json_object_set_new(
 		summary, "live",

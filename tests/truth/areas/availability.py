@@ -119,10 +119,12 @@ def drained(t, start, end, within):
     return min(end, max(start, t.s['duration'])) if start > t.s['duration'] - within - 2 * margin(t) else end
 
 
-def pauses(t, some):
-    """A gap counts from the first success, or from the cut if that is earlier."""
+def pauses(t, some, certain):
+    """A gap counts from the first success, or from the cut or a failed request if that is earlier."""
     times = successes(t, some)
-    return list(pairwise([start for start, _ in sorted(cut(t))[:1] if not times or start < times[0]] + times + [t.end]))
+    failures = [o[0].due for o in some if not served(o) and (not times or o[-1].ended < times[0])]
+    starts = sorted([start for start, _ in cut(t)] + failures * (not certain or counts_against_the_service(t)))[:1]
+    return list(pairwise([start for start in starts if not times or start < times[0]] + times + [t.end]))
 
 
 @fact
@@ -130,13 +132,13 @@ def gaps(t):
     """The successes of one workload do not hide the gap of another, certainly not if that one's requests fail."""
     found, m = {}, 2 * margin(t)
     for name, some in sides(t).items():
-        if all_gaps := pauses(t, some):
-            low, high = max(drained(t, a, b, 1) - a for a, b in all_gaps), max(b - a for a, b in all_gaps)
+        if all_gaps := pauses(t, some, False):
+            low, high = max((drained(t, a, b, 1) - a for a, b in pauses(t, some, True)), default=0), max(b - a for a, b in all_gaps)
             for workload in {o[0].workload for o in some}:
                 own = [o for o in some if o[0].workload == workload]
                 failures = [o[-1].ended for o in own if not served(o) and counts_against_the_service(t)]
-                for a, b in pauses(t, own):
-                    high = max(high, b - a)
+                high = max([high] + [b - a for a, b in pauses(t, own, False)])
+                for a, b in pauses(t, own, True):
                     if b - a > low and any(a + m < x < b - m for x in failures):
                         low = max(low, drained(t, a, b, 1) - a)
             found[name] = (low - m, high + m)

@@ -51,9 +51,9 @@ def evaluate(world):
         at = {'end': s['duration'] + 1, 'always': 0, 'within': r.get('since', heal(s))}[r['name']] + 0.01
         while at < s['duration'] + QUIET:
             cause = {'false': 'wrong_response', 'silent': 'connection'}[r['state']] if is_off(r, at) else None
-            world.record('probe', at + TOOK, probe=r['name'], node='c1', send_ns=ns(at), good=not cause,
+            world.record('probe', at + r.get('took', TOOK), probe=r['name'], node='c1', send_ns=ns(at), good=not cause,
                          **({'cause': cause, 'error': r['state']} if cause else {}))
-            at += EVERY
+            at += max(EVERY, r.get('took', 0))
     if 'command' in s:
         world.header['workloads'].append({'name': 'suite', 'system': 'command', 'check': 'none', 'nodes': ['c1'], 'command': True})
         world.record('command', s['command_exits'], workload='suite', **s['command'])
@@ -92,7 +92,7 @@ def time_until_true(s, r):
         return UNKNOWN
     if r['to'] == FOREVER:
         return NEVER if r['state'] == 'false' else UNKNOWN
-    return between(max(0, r['to'] - heal(s)), max(0, r['to'] - heal(s)) + EVERY) if s['duration'] == 10 else ANY
+    return between(max(0, r['to'] - heal(s)), max(0, r['to'] - heal(s)) + EVERY + TOOK) if s['duration'] == 10 else ANY
 
 
 @metric('invariants[name].time_s')
@@ -164,6 +164,19 @@ def a_background_fault_does_not_extend_within(t, run):
     found = chaos.run_virtual(s)[1].summary['invariants'][0]
     if found['verdict'] != ('pass' if true == 5 else UNKNOWN) or not agrees(near(true - 4, EVERY), found['time_s']):
         yield f'true from {true} s on: {found}'
+
+
+@prop
+def a_true_result_counts_from_its_response(t, run):
+    """The query blocks for longer than `within`, so nothing shows that the rule was true in time."""
+    if t.s['family'] != 'rules' or t.s['seed'] % 2 or not t.s['faults'] or not t.s['invariants']:
+        return
+    s = copy.deepcopy(t.s)
+    s.update(expect=[], allow=[], impairments=[], busy_host=None)
+    s['invariants'] = [{'name': 'within', 'within': 1, 'state': 'false', 'from': 0, 'to': 0, 'took': 2.5}]
+    found = chaos.run_virtual(s)[1].summary['invariants'][0]
+    if found['verdict'] == 'pass' or found['time_s'] < 2.5:
+        yield f'{found}'
 
 
 @prop

@@ -73,7 +73,7 @@ def hits(a):
 
 
 def probe_without_results(a):
-    a.header['probes'] = a.header['probes'] + [{'name': 'idle', 'nodes': [], 'failures': 1, 'successes': 0, 'until_ns': ns(1)}]
+    a.header['probes'] = [{'name': 'idle', 'nodes': [], 'failures': 1, 'successes': 0, 'until_ns': ns(1)}] + a.header['probes']
     a.metrics['probes[name].verdict'] = {'idle': UNKNOWN, OTHERS: ANY}
     a.findings = {'probe.no_results': '^Probe idle has', 'run.inconclusive': 'probe `idle` has neither'}
 

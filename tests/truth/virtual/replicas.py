@@ -75,7 +75,7 @@ class Sampler:
         event = {'has_until_ns': ns(min([world.now] + [b[0] for b in missing]))}
         if missing:
             _, acked, value = min(missing, key=lambda b: b[1])
-            event.update(missing_from_ns=ns(acked), lacks=value, missed_ns=ns(world.now))
+            event.update(lacks_from_ns=ns(acked), lacks=value, lacked_ns=ns(world.now))
         unknown = self.ledger.indeterminate
         self.cursor = max(self.cursor, len(unknown) - INDETERMINATE)
         if self.cursor < len(unknown):

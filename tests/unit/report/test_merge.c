@@ -57,6 +57,39 @@ static void faults_are_summed(void **state)
 	fixture__close(&s);
 }
 
+static void a_pause_begins_where_its_process_is(void **state)
+{
+	_cleanup_(cleanup_history) struct history *h = NULL;
+	_cleanup_json_ json_t *sum = NULL;
+	struct fixture s;
+	struct ev_record e;
+
+	(void)state;
+	fixture__open(&s);
+	for (int i = 0; i < 2; i++) {
+		ev__open(&e);
+		ev__line(
+			&e,
+			"{\"t_ns\":0,\"type\":\"run\",\"version\":1,\"name\":\"x\",\"node\":\"%c\","
+			"\"duration_ns\":30000" MS_JSON
+			",\"traffic_bin_ns\":1,\"nodes\":[\"n1\",\"n2\",\"n3\"],"
+			"\"faults\":[{\"name\":\"gc\",\"parts\":[\"pause\"],\"processes_of\":[\"n1\"]}]}",
+			'a' + i);
+		ev__armed(&e, "gc", i ? 10200 : 10000);
+		if (i)
+			ev__line(&e,
+				 "{\"t_ns\":10200" MS_JSON ",\"type\":\"fault\",\"fault\":\"gc\","
+				 "\"occurrence\":0,\"event\":\"first_hit\"}");
+		ev__cleared(&e, "gc", 20000, 0);
+		ev__end(&e, 30000, "complete", 0);
+		fixture__take(&s, &e);
+	}
+	h = fixture__merge(&s);
+	sum = judge__summary(h);
+	assert_number(sum, "faults.0.armed_at_s", 10.2);
+	fixture__close(&s);
+}
+
 /* ---- one record, distributed over nodes ---- */
 
 /* One line of the whole, and the node that has it. */
@@ -352,6 +385,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(faults_are_summed),
+		cmocka_unit_test(a_pause_begins_where_its_process_is),
 		cmocka_unit_test(split_and_merge_round_trip),
 		cmocka_unit_test(truncated_anywhere),
 		cmocka_unit_test(a_packet_between_nodes_is_counted_once),

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
+# shellcheck disable=SC2016
 #
 # test_phases.sh: the table of phases has the numbers that expectations are judged by, and logs do not outgrow the page.
 . "$(dirname "$0")/../../lib/tap.sh"
@@ -43,6 +44,17 @@ is "faults that overlap have a row for each combination" \
 	"baseline: 0, fault slow alone: 0, faults cut + slow: 1, fault slow after cut: 0, fault later: 0, recovery: 0" \
 	"$(jq -r '[.phases[] | "\(.window): \(.error_rate + 0)"] | join(", ")' summary.json)"
 is "each request is in one of them" 200 "$(jq '[.phases[].requests] | add' summary.json)"
+
+mkdir two
+jq -c 'if .type == "run" then .workloads += [.workloads[0] | .name = "static"] elif .type == "op" then
+	., (.workload = "static" | .outcome = "ok" | del(.cause) | .return_ns = .invoke_ns + 1000000) else . end' both/events.jsonl |
+	sed -E 's/([0-9]+)[eE]\+?9/\1000000000/g; s/1[eE]\+?8/100000000/' >two/events.jsonl
+"$CHAOS" report --json two >summary.json
+is "each of two workloads has its own numbers" '[["web",10,1],["static",10,0]]' \
+	"$(jq -c '.phases[2].workloads | map([.workload, .requests_per_s, .error_rate] | .[1:] |= map(round))' summary.json)"
+is "a change names its workload" 'During faults cut + slow, 100.0 % of the requests of workload `web` failed.' \
+	"$(jq -r '.phases[2].change' summary.json)"
+check "and so does a gap" grep -q 'Clients of workload `web` went without' summary.json
 
 mkdir paused
 jq -c 'if .fault == "later" and .event == "armed" then .t_ns += 1e9 else . end' both/events.jsonl |

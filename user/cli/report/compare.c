@@ -276,10 +276,13 @@ static json_t *phases_table(const struct run_set *a, const struct run_set *b)
 	return table;
 }
 
-static json_t *headline(const struct run_set *a, const struct run_set *b)
+static json_t *headline(const struct run_set *a, const struct run_set *b, const json_t *regressed)
 {
 	_cleanup_free_ char *before = verdicts(a, NULL), *after = verdicts(b, NULL);
 
+	if (!strcmp(before, after) && json_array_size(regressed))
+		return json_sprintf(
+			"The verdict did not change: %s. But some metrics have regressed.", before);
 	if (!strcmp(before, after))
 		return json_sprintf("The verdict did not change: %s.", before);
 	return json_sprintf("The verdict went from %s to %s.", before, after);
@@ -362,11 +365,11 @@ int compare__command(const char *before, const char *after, bool json, bool all)
 	y = (struct compare_side){(const struct history *const *)b.h,
 				  (const json_t *const *)b.summary, b.n};
 	c = compare__runs(&x, &y);
-	view = json_pack("{s:o,s:O,s:[oo],s:o,s:o,s:o,s:o}", "headline", headline(&a, &b),
-			 "warnings", json_object_get(c, "warnings"), "dirs", json_utf8(dir_a),
-			 json_utf8(dir_b), "expectations", expectations_table(&a, &b), "phases",
-			 phases_table(&a, &b), "changed", metrics_table(c, true), "rest",
-			 metrics_table(c, false));
+	view = json_pack("{s:o,s:O,s:[oo],s:o,s:o,s:o,s:o}", "headline",
+			 headline(&a, &b, json_object_get(c, "regressed")), "warnings",
+			 json_object_get(c, "warnings"), "dirs", json_utf8(dir_a), json_utf8(dir_b),
+			 "expectations", expectations_table(&a, &b), "phases", phases_table(&a, &b),
+			 "changed", metrics_table(c, true), "rest", metrics_table(c, false));
 	if (json)
 		cli__print_json(c);
 	else if (!cli_quiet)

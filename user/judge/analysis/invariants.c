@@ -15,8 +15,8 @@
  *   always  fewer evaluations in a row had no result than the failure threshold
  *   within  after each heal it was seen to be true in time, unless the next fault came first
  *
- * Its time is the longest from a heal to the start of the first evaluation that found it true, and
- * that no wrong result followed.
+ * Its time is the longest from a heal to the end of the first evaluation that found it true, and
+ * that no wrong result followed. A query may block, so its start proves nothing about a true result.
  *
  * While clients run, each request may make a rule such as "the outbox is empty" false for a moment.
  * So if it turns false under load, `within` and its time count anew from then, as from a heal. The
@@ -102,8 +102,8 @@ static void judge_heal(const struct history *h, const struct timing *t, struct i
 		if (x->send_ns < w.start_ns || (x->error && !is_wrong(x)))
 			continue;
 		if (!x->error) {
-			if (!held && x->send_ns - since_ns > true_ns)
-				true_ns = x->send_ns - since_ns;
+			if (!held && x->t_ns - since_ns > true_ns)
+				true_ns = x->t_ns - since_ns;
 			inv->relapsed |= since_ns != w.start_ns;
 			held = x;
 			continue;

@@ -20,6 +20,8 @@ struct inner_heal {
 	int64_t clear_ns;     /* when the background ended */
 };
 
+#define ALL_WORKLOADS (-1) /* instead of the index of one */
+
 struct timing {
 	int64_t end_ns;			       /* end of the timeline; the final reads come later */
 	struct windows faults;		       /* when any fault was active */

@@ -23,11 +23,19 @@ static bool has_clients(const struct history *h, int node)
 	return false;
 }
 
-/* Names the nodes of @side at which clients ran. */
+/* Names the workload that had the longest gap on @side, and the nodes at which clients ran. */
 static void describe_clients(struct finding *f, size_t side)
 {
-	size_t n = 0;
+	const int workload = f->a->availability.side_workload[side];
+	size_t n = 0, sides = 0;
 
+	if (workload != ALL_WORKLOADS && f->h->n_workloads > 1)
+		finding__add(f, "of workload `%s` ", f->h->workloads[workload].name);
+	for (size_t s = 0; s < f->a->timing.n_sides; s++)
+		sides += f->a->availability.side_gap[s] != HISTORY_NONE;
+	if (sides < 2)
+		return;
+	finding__add(f, "at ");
 	for (size_t i = 0; i < f->h->nodes.n; i++)
 		if (f->a->timing.side_of[i] == (int)side && has_clients(f->h, (int)i))
 			finding__add(f, "%s%s", n++ ? "," : "", f->h->nodes.v[i]);
@@ -58,14 +66,16 @@ static void unavailability(struct finding *f)
 		return;
 	for (size_t i = 0; i < f->h->n_ops; i++) {
 		const struct history_op o = history__op(f->h, i);
+		const int side = p->side_of[o.node], of = f->a->availability.side_workload[side];
 
-		if (o.kind != OP_READ && request__is_served(&o))
-			served[p->side_of[o.node]] = true;
+		if (o.kind != OP_READ && request__is_served(&o) &&
+		    (of == ALL_WORKLOADS || of == o.workload))
+			served[side] = true;
 	}
 	for (size_t s = 0; s < p->n_sides && listed < 6; s++) {
 		if (f->a->availability.side_gap[s] == HISTORY_NONE)
 			continue;
-		finding__add(f, listed++ ? ", those at " : "Clients at ");
+		finding__add(f, listed++ ? ", those " : "Clients ");
 		describe_clients(f, s);
 		if (!served[s]) {
 			finding__add(f, "never had %s", success);
@@ -358,19 +368,32 @@ static void slowdown(struct finding *f)
 			as_time(s->slow_from_ns).v);
 }
 
+/* The metrics of availability leave out the reads of a store, which may well have succeeded. */
+static const char *success_name(const struct history *h, int workload)
+{
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+
+		if (o.workload == workload && o.kind == OP_READ)
+			return "acknowledged write";
+	}
+	return "successful response";
+}
+
 static void missing_at_end(struct finding *f)
 {
 	double missing = finding__number(f, "availability.missing_at_end");
+	const char *what;
 
 	if (!finding__misses_default(f, "availability.missing_at_end"))
 		return;
+	what = success_name(f->h, f->a->clients.missing_workload);
 	finding__add(f, "The clients of %s got ",
 		     f->h->workloads[f->a->clients.missing_workload].name);
 	if (missing < 1)
-		finding__add(f, "%.1f %% fewer successful responses than in the baseline",
-			     100 * missing);
+		finding__add(f, "%.1f %% fewer %ss than in the baseline", 100 * missing, what);
 	else
-		finding__add(f, "no successful response");
+		finding__add(f, "no %s", what);
 	finding__add(f, " in the last 5 s of the run, although no fault of this run was active");
 }
 

@@ -390,8 +390,9 @@ static void describe_probe(const struct metric_at *at, struct text *t)
 {
 	text__add(t, "probe `%s` %s, which proves no violation: %.200s",
 		  json__text(at->json, "name", ""),
-		  probes__totals(at->a->h, at->i).unavailable ? "got no result during a fault"
-							      : "got no response",
+		  probes__totals(at->a->h, at->i).unavailable
+			  ? "got no result during a fault or in the 5 s after it"
+			  : "got no response",
 		  json__text(at->json, "error", ""));
 }
 

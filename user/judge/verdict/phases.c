@@ -22,6 +22,8 @@
 
 /* Each window costs a pass over all operations, so more faults than this share one row. */
 #define FAULT_ROWS_MAX 16
+/* For the same reason, more workloads than this have no rows of their own. */
+#define WORKLOAD_ROWS_MAX 6
 /* The name of a row lists up to this many faults. */
 #define NAMES_MAX 3
 
@@ -65,6 +67,18 @@ static const char *bound_of(const json_t *row, const char *name)
 	return json__text(json_object_get(row, "bounds"), name, "");
 }
 
+/* Begins another clause in @t. */
+static void add_separator(struct text *t)
+{
+	text__add(t, "%s", t->n ? ", and " : "");
+}
+
+static void add_workload(const json_t *row, struct text *t)
+{
+	if (json_object_get(row, "workload"))
+		text__add(t, " of workload `%s`", json__text(row, "workload", ""));
+}
+
 static void describe_errors(const json_t *row, const json_t *baseline, struct text *t)
 {
 	const double rate = json__number(row, "error_rate", NAN);
@@ -72,7 +86,10 @@ static void describe_errors(const json_t *row, const json_t *baseline, struct te
 
 	if (!(rate >= before + ERROR_RATE_STEP) || *bound_of(row, "error_rate"))
 		return;
-	text__add(t, "%.1f %% of the requests failed", 100 * rate);
+	add_separator(t);
+	text__add(t, "%.1f %% of the requests", 100 * rate);
+	add_workload(row, t);
+	text__add(t, " failed");
 	if (before >= ERROR_RATE_STEP)
 		text__add(t, " (%.1f %% in the baseline)", 100 * before);
 }
@@ -96,23 +113,48 @@ static void describe_latency(const json_t *row, const json_t *baseline, struct t
 
 		if (!(ms >= LATENCY_FACTOR * before && ms >= before + LATENCY_STEP_MS))
 			continue;
-		text__add(t, "%sthe %.3s response time rose from %s to %s%s%s",
-			  t->n ? ", and " : "", names[i], as_latency(before).v, bound,
+		add_separator(t);
+		text__add(t, "the %.3s response time", names[i]);
+		add_workload(row, t);
+		text__add(t, " rose from %s to %s%s%s", as_latency(before).v, bound,
 			  *bound ? " " : "", as_latency(ms).v);
 		return;
 	}
+}
+
+static void describe_change(const json_t *row, const json_t *baseline, struct text *t)
+{
+	describe_errors(row, baseline, t);
+	/* If most requests time out, the percentiles only repeat the timeout. */
+	if (json__number(row, "error_rate", 0) < 0.5)
+		describe_latency(row, baseline, t);
+}
+
+/* Returns the element of "workloads" in @row that is of the same workload as @part, or NULL. */
+static const json_t *same_workload(const json_t *row, const json_t *part)
+{
+	const json_t *x;
+	size_t i;
+
+	json_array_foreach(json_object_get(row, "workloads"), i, x)
+		if (json_equal(json_object_get(x, "workload"), json_object_get(part, "workload")))
+			return x;
+	return NULL;
 }
 
 /* An earlier fault may still have effects, so the sentence says when it happened, and not why. */
 static json_t *change_json(const json_t *row, const json_t *baseline)
 {
 	const char *window = json__text(row, "window", "");
+	const json_t *parts = json_object_get(row, "workloads"), *part;
 	_cleanup_(cleanup_text) struct text t = {0};
+	size_t i;
 
-	describe_errors(row, baseline, &t);
-	/* If most requests time out, the percentiles only repeat the timeout. */
-	if (json__number(row, "error_rate", 0) < 0.5)
-		describe_latency(row, baseline, &t);
+	/* The pooled numbers also change when only the mix of the workloads does. */
+	json_array_foreach(parts, i, part)
+		describe_change(part, same_workload(baseline, part), &t);
+	if (!parts)
+		describe_change(row, baseline, &t);
 	if (!t.n || !strcmp(window, "baseline"))
 		return json_null();
 	if (!strcmp(window, BETWEEN))
@@ -129,22 +171,24 @@ static struct window planned_time(const struct history *h)
 }
 
 /* Unlike requests.due, this leaves a request that a fault caught in flight where it was scheduled. */
-static size_t count_scheduled(const struct history *h, const struct windows *times)
+static size_t count_scheduled(const struct history *h, const struct windows *times, int workload)
 {
 	const int64_t end_ns = planned_time(h).end_ns;
 	size_t n = 0;
 
 	for (size_t i = 0; i < h->n_ops; i++) {
-		const int64_t t_ns = history__op(h, i).intended_ns;
-		const size_t k = windows__after(times, t_ns);
+		const struct history_op o = history__op(h, i);
+		const size_t k = windows__after(times, o.intended_ns);
 
-		n += t_ns < end_ns && k < times->n && times->v[k].start_ns <= t_ns;
+		if (workload == ALL_WORKLOADS || workload == o.workload)
+			n += o.intended_ns < end_ns && k < times->n &&
+			     times->v[k].start_ns <= o.intended_ns;
 	}
 	return n;
 }
 
-/* Returns for how long within @times any workload was running. */
-static int64_t loaded_time(const struct analysis *a, const struct windows *times)
+/* Returns for how long within @times @workload, or any, was running. */
+static int64_t loaded_time(const struct analysis *a, const struct windows *times, int workload)
 {
 	_cleanup_(cleanup_windows) struct windows loaded = {0};
 
@@ -154,11 +198,46 @@ static int64_t loaded_time(const struct analysis *a, const struct windows *times
 				a->h->workloads[i].active,
 				window__intersect(times->v[k], planned_time(a->h)));
 
-			if (window__exists(w))
+			if (window__exists(w) &&
+			    (workload == ALL_WORKLOADS || (size_t)workload == i))
 				*ARRAY_ADD(loaded.v, loaded.n) = w;
 		}
 	windows__merge(&loaded);
 	return windows__length(&loaded);
+}
+
+/* Adds the numbers of @workload in @times to @row. Returns false if none of its requests was due. */
+static bool measure(const struct analysis *a, const struct windows *times, int workload,
+		    json_t *row)
+{
+	json_auto_t *summary = windowed__requests(a, times, workload);
+
+	json_object_set_new(row, "bounds", json_object());
+	for (size_t i = 0; i < ARRAY_SIZE(columns); i++)
+		set_column(row, i, summary);
+	json_object_set_new(
+		row, "requests_per_s",
+		json_rate((double)count_scheduled(a->h, times, workload) * NS_PER_S /
+			  (double)(loaded_time(a, times, workload) ?: windows__length(times))));
+	return json__number(row, "requests", 0) > 0;
+}
+
+static void measure_workloads(const struct analysis *a, const struct windows *times, json_t *row)
+{
+	json_auto_t *parts = json_array();
+	size_t with_requests = 0;
+
+	for (size_t i = 0; i < a->h->n_workloads; i++)
+		with_requests += window__exists(a->h->workloads[i].active);
+	if (with_requests < 2 || with_requests > WORKLOAD_ROWS_MAX)
+		return;
+	for (size_t i = 0; i < a->h->n_workloads; i++) {
+		json_auto_t *part = json_pack("{s:s}", "workload", a->h->workloads[i].name);
+
+		if (window__exists(a->h->workloads[i].active) && measure(a, times, (int)i, part))
+			json_array_append(parts, part);
+	}
+	json_object_set(row, "workloads", parts);
 }
 
 /* @faults is borrowed. */
@@ -166,22 +245,17 @@ static void add_row(const struct analysis *a, const char *name, json_t *faults,
 		    const struct windows *times, json_t *rows)
 {
 	const int64_t ns = windows__length(times);
-	json_auto_t *summary = ns > 0 ? windowed__requests(a, times) : NULL, *row = NULL;
 	const json_t *first = json_array_get(rows, 0);
 	size_t at = json_array_size(rows);
+	json_auto_t *row = NULL;
 
-	if (!summary || times->v[0].start_ns >= planned_time(a->h).end_ns)
+	if (ns <= 0 || times->v[0].start_ns >= planned_time(a->h).end_ns)
 		return;
-	row = json_pack("{s:s,s:O,s:o,s:o,s:{}}", "window", name, "faults", faults, "from_s",
-			json_seconds(times->v[0].start_ns), "duration_s", json_seconds(ns),
-			"bounds");
-	for (size_t i = 0; i < ARRAY_SIZE(columns); i++)
-		set_column(row, i, summary);
-	if (!json__number(row, "requests", 0))
+	row = json_pack("{s:s,s:O,s:o,s:o}", "window", name, "faults", faults, "from_s",
+			json_seconds(times->v[0].start_ns), "duration_s", json_seconds(ns));
+	if (!measure(a, times, ALL_WORKLOADS, row))
 		return;
-	json_object_set_new(row, "requests_per_s",
-			    json_rate((double)count_scheduled(a->h, times) * NS_PER_S /
-				      (double)(loaded_time(a, times) ?: ns)));
+	measure_workloads(a, times, row);
 	json_object_set_new(row, "change",
 			    change_json(row, strcmp(json__text(first, "window", ""), "baseline")
 						     ? NULL

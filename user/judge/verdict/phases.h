@@ -22,6 +22,8 @@ struct analysis;
  *   error_rate              requests.error_rate in this window, or null
  *   p50_ms, p95_ms, p99_ms  latency.intended_ms in this window, or null
  *   bounds                  {member: "at least" or "at most"} for values that are only bounds
+ *   workloads               only if two to six workloads have requests: for each of them an object
+ *                           with `workload` and the members from `requests` to `bounds`
  *   change                  a sentence if it is clearly worse than the baseline, or null
  */
 json_t *phases__json(const struct analysis *a);

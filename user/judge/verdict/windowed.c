@@ -145,7 +145,13 @@ struct history_slice {
 	struct history_probe_result *probe_results;
 	uint32_t *ops, *attempts;
 	struct claims *claims;
+	int workload; /* whose operations it has, or ALL_WORKLOADS */
 };
+
+static bool has_workload(const struct history_slice *p, const struct history_op *o)
+{
+	return p->workload == ALL_WORKLOADS || p->workload == o->workload;
+}
 
 static void cleanup_slice(struct history_slice *p)
 {
@@ -166,7 +172,8 @@ static void slice_ops(const struct analysis *a, const struct windows *s, bool by
 	p->attempts = xcalloc(h->n_attempts + 1, sizeof(*p->attempts));
 	for (size_t i = 0; i < h->n_ops; i++) {
 		o = history__op(h, i);
-		if (contains(s,
+		if (has_workload(p, &o) &&
+		    contains(s,
 			     by_schedule ? outcomes__time(&a->outcomes, &a->timing, &o)
 					 : o.return_ns,
 			     a->timing.end_ns))
@@ -176,7 +183,8 @@ static void slice_ops(const struct analysis *a, const struct windows *s, bool by
 	p->h.n_ops = n;
 	n = 0;
 	for (size_t i = 0; i < h->n_attempts; i++)
-		if (history__attempt(h, i, &o) && contains(s, o.return_ns, a->timing.end_ns))
+		if (history__attempt(h, i, &o) && has_workload(p, &o) &&
+		    contains(s, o.return_ns, a->timing.end_ns))
 			p->attempts[n++] = (uint32_t)i;
 	p->h.attempts_in = p->attempts;
 	p->h.n_attempts = n;
@@ -304,10 +312,10 @@ static void summarize(const struct analysis *a, const struct expect *e, json_t *
 	*ret_worst = summary__worst_case(a);
 }
 
-static void summarize_slice(const struct analysis *whole, const struct windows *s,
+static void summarize_slice(const struct analysis *whole, const struct windows *s, int workload,
 			    const struct expect *e, json_t **ret, json_t **ret_worst)
 {
-	_cleanup_(cleanup_slice) struct history_slice p = {.h = *whole->h};
+	_cleanup_(cleanup_slice) struct history_slice p = {.h = *whole->h, .workload = workload};
 	struct analysis a = {.h = &p.h};
 
 	slice_ops(whole, s, e->metric->scope == SCOPE_SCHEDULED, &p);
@@ -331,11 +339,11 @@ int windowed__summary(const struct analysis *a, const struct expect *e, json_t *
 	if (e->window == WINDOW_RUN || e->metric->scope == SCOPE_SIBLING)
 		summarize(a, e, ret, ret_worst);
 	else
-		summarize_slice(a, &s, e, ret, ret_worst);
+		summarize_slice(a, &s, ALL_WORKLOADS, e, ret, ret_worst);
 	return 0;
 }
 
-json_t *windowed__requests(const struct analysis *a, const struct windows *times)
+json_t *windowed__requests(const struct analysis *a, const struct windows *times, int workload)
 {
 	_cleanup_(cleanup_expect) struct expect *e = NULL;
 	json_auto_t *worst = NULL;
@@ -343,6 +351,6 @@ json_t *windowed__requests(const struct analysis *a, const struct windows *times
 	json_t *summary = NULL;
 
 	if (!expect__parse("requests.due > 0", &e, &ignored))
-		summarize_slice(a, times, e, &summary, &worst);
+		summarize_slice(a, times, workload, e, &summary, &worst);
 	return summary;
 }

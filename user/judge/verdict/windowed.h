@@ -23,7 +23,10 @@ int windowed__times(const struct analysis *a, const struct expect *e, struct win
 int windowed__summary(const struct analysis *a, const struct expect *e, json_t **ret,
 		      json_t **ret_worst, struct error *why);
 
-/* Returns the summary of the requests that were due in @times (new reference). */
-json_t *windowed__requests(const struct analysis *a, const struct windows *times);
+/*
+ * Returns the summary of the requests of @workload, or of ALL_WORKLOADS, that were due in @times
+ * (new reference).
+ */
+json_t *windowed__requests(const struct analysis *a, const struct windows *times, int workload);
 
 #endif

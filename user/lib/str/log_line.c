@@ -279,6 +279,10 @@ static void redact_after_key(const char *line, char *rest, const char *separator
 	if (*sign == '=' || *sign == ':') {
 		sign += 1 + (!strncmp(sign, "=>", 2) || !strncmp(sign, ":=", 2));
 		redact_value(sign + strspn(sign, " \t"), separators);
+	} else if (*sign == ',' && quote_length(rest) && !*separators &&
+		   quote_length(sign + 1 + (sign[1] == ' '))) {
+		/* Python prints a header as ('Cookie', 'value'). */
+		redact_value(sign + 1 + (sign[1] == ' '), separators);
 	} else if (is_tag(line, name)) {
 		redact_element(rest);
 	} else if (*rest == ' ' && *name == '-' && rest[1] != '-') {
@@ -299,6 +303,23 @@ static void redact_urls(char *line)
 	}
 }
 
+/* The data source name of Go's MySQL driver is user:password@tcp(host:port)/database. */
+static void redact_dsns(char *line)
+{
+	for (char *at; (at = strchr(line, '@')); line = at + 1) {
+		char *start, *colon;
+
+		while (strncmp(at, "@tcp(", 5) != 0 && strncmp(at, "@unix(", 6) != 0)
+			if (!(at = strchr(at + 1, '@')))
+				return;
+		for (start = at; start > line && !strchr(" \t\"'", start[-1]); start--)
+			;
+		colon = memchr(start, ':', (size_t)(at - start));
+		if (colon)
+			memset(colon + 1, '*', (size_t)(at - colon - 1));
+	}
+}
+
 void log_line__redact(char *line)
 {
 	static const char *const keys[] = {"password",	 "passwd",     "pwd",	      "secret",
@@ -308,6 +329,7 @@ void log_line__redact(char *line)
 	const char *word = line;
 
 	redact_urls(line);
+	redact_dsns(line);
 	for (size_t n; (n = next_word(&word)); word += n) {
 		const size_t end = (size_t)(word - line) + n;
 

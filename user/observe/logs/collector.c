@@ -93,6 +93,7 @@ static bool charge(struct log_collector *c, struct log_tail *t, const char *line
 
 static bool is_sampled(struct log_collector *c, struct log_tail *t, const char *line)
 {
+	enum { ERROR_RESERVE = 10 };
 	const uint64_t hash = log_line__template(line);
 	__typeof__(&t->recent[0]) slot = &t->recent[hash % TEMPLATE_SLOTS];
 
@@ -101,7 +102,9 @@ static bool is_sampled(struct log_collector *c, struct log_tail *t, const char *
 		slot->until_ns = c->now_ns + RARE_NS;
 		return true;
 	}
-	return charge(c, t, line, LINE_COMMON);
+	/* The last tokens are for errors, so that an access log does not displace them. */
+	return (t->tokens[LINE_COMMON] >= ERROR_RESERVE + 1 || log_line__is_error(line)) &&
+	       charge(c, t, line, LINE_COMMON);
 }
 
 /* With a @text of NULL, the event only counts the omitted lines. */

@@ -6,7 +6,8 @@
  *
  * At the end the system gets time to settle. The reads are repeated
  *   - while the replicas differ, for at most 30 s;
- *   - while all lack a write, until nothing has changed for 3 s, and for at most 30 s;
+ *   - while all lack a write, until nothing has changed for 3 s, and for at most 30 s. If a server
+ *     took longer than 2 s to show its own writes during the run, it gets 1.5 times that instead;
  *   - while a server does not respond, for at most 10 s;
  *   - or else for the time that the experiment has as `settle`.
  * A node of a cluster cannot compare its replicas with those of other nodes. It waits 30 s for the
@@ -15,6 +16,7 @@
  */
 #include "lib/cleanup.h"
 #include "lib/clock.h"
+#include "lib/compare.h"
 #include "lib/json.h"
 #include "lib/memory.h"
 #include "record/fields.h"
@@ -409,12 +411,20 @@ static int64_t last_change(const struct settling *s)
 	return s->changed_ns ?: s->first_ns;
 }
 
+/* A system that makes writes visible in batches has not stopped just because it is between two. */
+static int64_t quiet_time(const struct settling *s)
+{
+	/* Workers write this value, and a malicious server may have compromised one. */
+	return CLAMP(s->load->common->visibility_ns, SETTLE_QUIET_NS * 2 / 3, SETTLE_MAX_NS) * 3 /
+	       2;
+}
+
 /* Return what the run still waits for after the attempt that began at @ns, or NULL. */
 static const char *waits_for(const struct settling *s, int64_t ns, int64_t settle_ns)
 {
 	const struct final_state *x = &s->state;
 	const int64_t waited = ns > s->first_ns ? ns - s->first_ns : 0;
-	const bool quiet = ns - last_change(s) >= SETTLE_QUIET_NS;
+	const bool quiet = ns - last_change(s) >= quiet_time(s);
 
 	if (!x->responded && !x->declined && !x->unresponsive)
 		return NULL;

@@ -9,6 +9,9 @@
  * instance after another. If that is missing, a binary search finds the oldest missing write, which
  * is read until it arrives. The judge notices if other reads contradict the assumption.
  *
+ * A replica that restarts may have the newest writes before it has fetched the old ones again, so
+ * every fifth sample also reads the oldest write.
+ *
  * A sample also looks for a value whose write got no response. Once read, that must stay.
  */
 #include "lib/cleanup.h"
@@ -16,18 +19,21 @@
 #include "record/fields.h"
 #include "observe/workload/state.h"
 
+#include <stdatomic.h>
+
 #define SAMPLE_EVERY_NS (100 * NS_PER_MS)
 /* With more instances the interval grows, so that all take 50 samples per second at most. */
 #define INSTANCES_AT_FULL_RATE 5
 /* A server that does not respond is sampled less often, so as not to add to a reconnect flood. */
 #define BACKOFF 3
+#define SAMPLES_PER_AUDIT 5
 
 /* What the replica is known to have of the writes of one instance. */
 struct position {
 	uint64_t next;	   /* it has all batches before this one */
 	int64_t until_ns;  /* it has all writes that were acknowledged before this time */
 	int64_t newest;	   /* the newest value that was found, or NOTHING */
-	int64_t missed_ns; /* when the read began that did not find @lacks; 0: it lacks none */
+	int64_t lacked_ns; /* when the read began that did not find @lacks; 0: it lacks none */
 	struct write_batch lacks;
 };
 
@@ -38,8 +44,9 @@ struct replica_reader {
 	struct position *positions; /* by instance */
 	size_t turn;		    /* the instance whose writes were read last */
 	uint64_t indeterminate;	    /* for ledger__next_indeterminate() */
-	int64_t read_ns;	    /* when the last read began */
-	bool failed;		    /* a read of this sample has failed */
+	uint64_t samples;
+	int64_t read_ns; /* when the last read began */
+	bool failed;	 /* a read of this sample has failed */
 };
 
 /* Return whether the replica has @value. After a failure, nothing is read and it has none. */
@@ -70,8 +77,18 @@ static bool has_batch(struct replica_reader *r, size_t instance, uint64_t i, str
 		b.value = b.in_order;
 	}
 	p->lacks = b;
-	p->missed_ns = r->read_ns;
+	p->lacked_ns = r->read_ns;
 	return false;
+}
+
+/* The server has caught up with a write of its own instance, which it lacked at @before. */
+static void note_visibility(struct replica_reader *r, const struct position *before)
+{
+	_Atomic int64_t *longest = &r->load->common->visibility_ns;
+	const int64_t ns = before->lacked_ns - before->lacks.last_ns;
+
+	for (int64_t old = *longest; old < ns && !atomic_compare_exchange_weak(longest, &old, ns);)
+		;
 }
 
 /* Update the position in the writes of @instance. */
@@ -83,9 +100,9 @@ static void locate(struct replica_reader *r, size_t instance)
 	const uint64_t n = ledger__batches(g, instance);
 	/* The oldest missing batch is one of lo to hi; n stands for none. */
 	uint64_t lo = p.next, hi = n, step = 1;
-	const bool lagged = p.missed_ns;
+	const bool lagged = p.lacked_ns;
 
-	p.missed_ns = 0;
+	p.lacked_ns = 0;
 	if (!lagged && n && ledger__batch(g, instance, n - 1).value != p.newest &&
 	    !has_batch(r, instance, n - 1, &p))
 		hi = n - 1;
@@ -110,6 +127,8 @@ static void locate(struct replica_reader *r, size_t instance)
 		}
 	if (r->failed)
 		return;
+	if (lagged && hi > p.next && &r->load->instances[instance] == r->owner)
+		note_visibility(r, &r->positions[instance]);
 	/* The newest batch may still grow, so it is read again. */
 	p.next = hi < n || !n ? hi : n - 1;
 	p.until_ns = hi < n ? p.lacks.first_ns : now;
@@ -122,7 +141,7 @@ static struct position *furthest_behind(const struct replica_reader *r)
 	struct position *ret = NULL;
 
 	for (struct position *p = r->positions; p < r->positions + r->load->n_instances; p++)
-		if (p->missed_ns && (!ret || p->lacks.last_ns < ret->lacks.last_ns))
+		if (p->lacked_ns && (!ret || p->lacks.last_ns < ret->lacks.last_ns))
 			ret = p;
 	return ret;
 }
@@ -148,7 +167,7 @@ static void update_positions(struct replica_reader *r, bool all)
 	for (size_t k = 0, first = r->turn + 1; k < n; k++) {
 		const size_t i = (first + k) % n;
 
-		if (!r->positions[i].missed_ns && !has_news(r, i)) {
+		if (!r->positions[i].lacked_ns && !has_news(r, i)) {
 			locate(r, i); /* This reads nothing. */
 		} else if (!read) {
 			locate(r, i);
@@ -156,16 +175,29 @@ static void update_positions(struct replica_reader *r, bool all)
 			read = true;
 		}
 	}
-	while (!r->failed && furthest_behind(r) && furthest_behind(r)->missed_ns < start)
+	while (!r->failed && furthest_behind(r) && furthest_behind(r)->lacked_ns < start)
 		locate(r, (size_t)(furthest_behind(r) - r->positions));
 	/* If it lags, the writes of another instance may have been missing for longer. */
 	for (size_t i = 0; i < n && !r->failed; i++) {
 		const struct position *p = &r->positions[i], *oldest = furthest_behind(r);
 		int64_t limit = oldest ? oldest->until_ns : all || behind ? start : 0;
 
-		if (p->until_ns < limit && p->missed_ns < start)
+		if (p->until_ns < limit && p->lacked_ns < start)
 			locate(r, i);
 	}
+}
+
+/* Starts the position in the writes of one instance anew if the oldest of them is missing. */
+static void audit_oldest(struct replica_reader *r)
+{
+	const size_t instance = r->samples / SAMPLES_PER_AUDIT % r->load->n_instances;
+	struct position p = r->positions[instance];
+
+	if (!p.next || p.lacked_ns || has_batch(r, instance, 0, &p) || r->failed)
+		return;
+	p.next = 0;
+	p.until_ns = p.lacks.first_ns;
+	r->positions[instance] = p;
 }
 
 static void record(const struct replica_reader *r, int64_t start_ns, int64_t found)
@@ -181,10 +213,10 @@ static void record(const struct replica_reader *r, int64_t start_ns, int64_t fou
 	fields__string(o, "workload", l->cfg.w.name);
 	fields__string(o, "node", r->owner->instance.node);
 	fields__int(o, "has_until_ns", until - t0);
-	if (behind && behind->missed_ns >= start_ns) {
-		fields__int(o, "missing_from_ns", behind->lacks.last_ns - t0);
+	if (behind && behind->lacked_ns >= start_ns) {
+		fields__int(o, "lacks_from_ns", behind->lacks.last_ns - t0);
 		fields__int(o, "lacks", behind->lacks.value);
-		fields__int(o, "missed_ns", behind->missed_ns - t0);
+		fields__int(o, "lacked_ns", behind->lacked_ns - t0);
 	}
 	if (found != NOTHING)
 		fields__int(o, "found", found);
@@ -198,6 +230,8 @@ static bool sample(struct replica_reader *r, bool all)
 	int64_t value;
 
 	r->failed = false;
+	if (++r->samples % SAMPLES_PER_AUDIT == 0)
+		audit_oldest(r);
 	update_positions(r, all);
 	if (r->failed)
 		return false;

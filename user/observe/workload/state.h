@@ -95,6 +95,8 @@ struct load_shared {
 	_Atomic int64_t start_ns; /* when all clients start; 0 until all workers are running */
 	_Atomic int64_t next_value;
 	_Atomic int64_t last_acked; /* value that was acknowledged last; -1 = none yet */
+	/* the longest time for which a server lacked a write that it had acknowledged, and then had */
+	_Atomic int64_t visibility_ns;
 };
 
 struct load {

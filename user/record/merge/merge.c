@@ -58,6 +58,7 @@ struct merged_occurrence {
 
 struct merged_fault {
 	const char *name;
+	bool on_processes;
 	struct merged_occurrence *v;
 	size_t n;
 };
@@ -358,6 +359,12 @@ static int emit_fault(struct merge *m, struct merge_segment *seg)
 		seg->open[fault] = (int64_t)i;
 		if (x->armed_written)
 			return 0;
+		/* All nodes arm a fault on processes, but it begins where the processes are. */
+		if (m->faults[fault].on_processes && !x->repeats && x->hit_ns != INT64_MAX) {
+			if (seg->in.t_ns < x->hit_ns)
+				return 0;
+			x->armed_ns = x->hit_ns;
+		}
 		x->armed_written = true;
 		if (x->repeats)
 			x->armed_ns = x->cleared_ns = seg->in.t_ns;
@@ -677,6 +684,8 @@ static void index_faults(struct merge *m)
 			if (!name || json_object_get(m->index, name))
 				continue;
 			json_object_set_new(m->index, name, json_integer((json_int_t)m->n_faults));
+			m->faults[m->n_faults].on_processes =
+				json_array_size(json_object_get(x, "processes_of"));
 			m->faults[m->n_faults++].name = name;
 		}
 	for (size_t i = 0; i < m->n; i++) {

@@ -337,8 +337,8 @@ struct history_replica_sample {
 	int64_t t_ns;
 	int workload, node;
 	int64_t has_until_ns; /* it had all writes that were acknowledged before this */
-	/* at missed_ns it lacked one that was acknowledged at missing_from_ns; or HISTORY_NONE */
-	int64_t missing_from_ns, missed_ns;
+	/* at lacked_ns it lacked one that was acknowledged at lacks_from_ns; or HISTORY_NONE */
+	int64_t lacks_from_ns, lacked_ns;
 	int64_t lacks; /* the value of that write, or HISTORY_NONE */
 	int64_t found; /* a value that it had, whose write got no response; or HISTORY_NONE */
 };

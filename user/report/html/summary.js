@@ -63,11 +63,11 @@
 	}
 	function phaseTable() {
 		const cell = (p, key, format) => metric(key, format, p) || '\u2013', ms = key => p => cell(p, key, R.ms);
-		const columns = [p => link(p.from_s * 1e6, p.window), p => cell(p, 'requests_per_s', R.rate).replace('/s', ''),
+		const columns = [p => p.workload ? el('span', { class: 'workload' }, p.workload) : link(p.from_s * 1e6, p.window), p => cell(p, 'requests_per_s', R.rate).replace('/s', ''),
 			p => el('span', { class: p.error_rate >= 0.01 ? 'worse' : null }, cell(p, 'error_rate', R.ratio)), ms('p50_ms'), ms('p95_ms'), ms('p99_ms')];
 		return !(S.phases || []).length ? null : el('div', { id: 'phases' },
 			el('h2', { class: 'over' }, 'Requests by phase ', R.helpButton('Requests by phase', 'The values that an expectation such as `requests.error_rate in fault NAME` is judged by. A request counts in the phase in which it was due. Faults that overlap have a row for each combination. Percentiles are of the response time, and include timeouts.')),
-			table([['Phase'], ['Requests/s', 'n'], ['Error rate', 'n'], ['p50', 'n'], ['p95', 'n'], ['p99', 'n']], S.phases.map(p => columns.map(c => c(p)))),
+			table([['Phase'], ['Requests/s', 'n'], ['Error rate', 'n'], ['p50', 'n'], ['p95', 'n'], ['p99', 'n']], S.phases.flatMap(p => [p].concat(p.workloads || [])).map(p => columns.map(c => c(p)))),
 			S.live ? el('p', { class: 'mute' }, 'Requests in flight are not counted yet.') : null);
 	}
 
@@ -222,8 +222,8 @@
 				outlived > 1 ? 'Two claims after the heal.' : outlived > 0 ? 'Two claims until just after the heal.' : R.has(outlived) ? 'No overlap outlived a heal.' : null, tone(level === 5, outlived === 0)));
 		(a.sides || []).forEach((s, i) => {
 			if (i < 4)
-				out.push(metricTile('Longest gap, ' + s.side.replace(/,/g, ', '), `availability.sides[${s.side}].longest_gap_s`, R.dur,
-					'The longest time without a success on this side.'));
+				out.push(metricTile('Longest gap' + (a.sides.length > 1 ? ', ' + s.side.replace(/,/g, ', ') : ''), `availability.sides[${s.side}].longest_gap_s`, R.dur,
+					'The longest time in which a workload had no success on this side.'));
 		});
 		if (R.has(r.time_s) || (q.due && (S.faults || []).length))
 			out.push(metricTile('Recovery time', 'recovery.time_s', R.dur, R.has(r.goodput_after_per_s) && R.has(r.goodput_baseline_per_s) ?

@@ -33,9 +33,8 @@ static void samples(struct ev_record *e, const char *node, long long from_ms, lo
 		char lacks[96] = "";
 
 		if (lacks_ms)
-			snprintf(lacks, sizeof(lacks),
-				 ",\"missing_from_ns\":%lld,\"missed_ns\":%lld", lacks_ms * 1000000,
-				 t * 1000000);
+			snprintf(lacks, sizeof(lacks), ",\"lacks_from_ns\":%lld,\"lacked_ns\":%lld",
+				 lacks_ms * 1000000, t * 1000000);
 		ev__line(
 			e,
 			"{\"t_ns\":%lld,\"type\":\"replica\",\"workload\":\"set\",\"node\":\"%s\",\"has_until_ns\":%lld%s}",

@@ -64,6 +64,8 @@ static void test_redact(void **state)
 		{"Authorization: Basic abc", "Authorization: *********"},
 		{"sent Bearer abc.def to", "sent Bearer ******* to"},
 		{"redis://u:p@ss@host:1/0", "redis://u:****@host:1/0"},
+		{"dsn=u:p@ss@tcp(db:3306)/x a:b@c", "dsn=u:****@tcp(db:3306)/x a:b@c"},
+		{"[('Cookie', 'a b'), ('token', 'c')]", "[('Cookie', '***'), ('token', 'c')]"},
 		{"http://host:80/a@b password", "http://host:80/a@b password"},
 		{"{\"Authorization\":[\"Basic a\"],\"n\":1}",
 		 "{\"Authorization\":***********,\"n\":1}"},

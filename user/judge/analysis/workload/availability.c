@@ -4,7 +4,8 @@
  *
  *   longest gap     for each side, the longest time in which no write or request of one of its
  *                   workloads was served, during a fault or not. It is measured from the first
- *                   success, or from the cut if that is earlier, to the end of the run
+ *                   success, the first failed request or the cut, whichever is earliest, to the
+ *                   end of the run
  *   heal tail       the longer of two times after the heal: until the possible end of the claim
  *                   that existed at the cut, and until the first acknowledgement on the slowest
  *                   side. Sides whose writes only a replica refuses are left out. If the requests
@@ -49,8 +50,6 @@ static int64_t *recorded_until(const struct history *h)
 }
 
 /* ---- gaps ---- */
-
-#define ALL_WORKLOADS (-1)
 
 /* Returns when @workload, or any, has clients on @side. The caller frees the result. */
 static struct windows load_of_side(const struct history *h, const struct timing *t,
@@ -119,10 +118,20 @@ static void end_gap(struct success_series *x, bool single, int64_t to, int64_t w
 	x->failed = false;
 }
 
-/* Computes the longest gap of each side in @w. Gaps count from the first success, or from @from. */
+static void add_failure(struct success_series *x, int64_t due_ns)
+{
+	x->failed = true;
+	if (!x->served && (x->last_ns == HISTORY_NONE || due_ns < x->last_ns))
+		x->last_ns = due_ns;
+}
+
+/*
+ * Computes the longest gap of each side in @w, and unless @ret_workload is NULL, whose gap it is. Gaps
+ * count from the first success or failure, or from @from.
+ */
 static void longest_gaps(const struct history *h, const struct timing *t,
 			 const struct outcomes *outcomes, struct window w, int64_t from,
-			 int64_t *ret)
+			 int64_t *ret, int *ret_workload)
 {
 	/* Each side has one series for all its workloads, followed by one for each of them. */
 	const size_t n = h->n_workloads + 1;
@@ -143,7 +152,8 @@ static void longest_gaps(const struct history *h, const struct timing *t,
 
 		if (o.kind == OP_READ || o.return_ns < w.start_ns)
 			continue;
-		own->failed |= result == REQUEST_FAILED;
+		if (result == REQUEST_FAILED)
+			add_failure(own, max_ns(o.intended_ns, w.start_ns));
 		own->declined |= result == REQUEST_DECLINED;
 		own->served |= result == REQUEST_SERVED;
 		if (result != REQUEST_SERVED || o.return_ns > w.end_ns)
@@ -160,8 +170,12 @@ static void longest_gaps(const struct history *h, const struct timing *t,
 		if (w.end_ns > x->last_ns)
 			end_gap(x, single, w.end_ns, 0);
 		/* A workload that only uses replicas has no write that could succeed. */
-		if (longest_part(&x->load, w) && (x->served || !x->declined))
-			ret[i / n] = max_ns(ret[i / n], x->longest_ns);
+		if (longest_part(&x->load, w) && (x->served || !x->declined) &&
+		    x->longest_ns > ret[i / n]) {
+			if (ret_workload)
+				ret_workload[i / n] = (int)(i % n) + ALL_WORKLOADS;
+			ret[i / n] = x->longest_ns;
+		}
 		free(x->load.v);
 	}
 }
@@ -169,7 +183,7 @@ static void longest_gaps(const struct history *h, const struct timing *t,
 void availability__gaps(const struct history *h, const struct timing *t, const struct outcomes *x,
 			const struct window *w, int64_t *ret)
 {
-	longest_gaps(h, t, x, *w, w->start_ns, ret);
+	longest_gaps(h, t, x, *w, w->start_ns, ret, NULL);
 }
 
 /* ---- after the heal ---- */
@@ -230,6 +244,7 @@ void availability__compute(const struct history *h, const struct timing *t,
 	ret->stepdown_ns = ret->elect_ns = ret->old_end_after_heal_ns = ret->heal_tail_ns =
 		ret->first_ack_all_ns = HISTORY_NONE;
 	ret->side_gap = xcalloc(t->n_sides + 1, sizeof(*ret->side_gap));
+	ret->side_workload = xcalloc(t->n_sides + 1, sizeof(*ret->side_workload));
 	for (size_t i = 0; i < n; i++) {
 		const struct failovers *s = &failovers[i];
 
@@ -237,7 +252,8 @@ void availability__compute(const struct history *h, const struct timing *t,
 		ret->elect_ns = max_ns(ret->elect_ns, s->elect_ns);
 		ret->old_end_after_heal_ns = max_ns(ret->old_end_after_heal_ns, s->old_end_ns);
 	}
-	longest_gaps(h, t, x, (struct window){0, t->end_ns}, t->cut_ns, ret->side_gap);
+	longest_gaps(h, t, x, (struct window){0, t->end_ns}, t->cut_ns, ret->side_gap,
+		     ret->side_workload);
 	if (t->heal_ns != HISTORY_NONE)
 		after_heal(h, t, x, ret);
 }
@@ -245,4 +261,5 @@ void availability__compute(const struct history *h, const struct timing *t,
 void availability__free(struct availability *a)
 {
 	free(a->side_gap);
+	free(a->side_workload);
 }

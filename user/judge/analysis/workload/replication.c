@@ -32,7 +32,7 @@ struct observation {
 	bool final;
 	int64_t t_ns, has_until_ns; /* by then it had all writes before this; or HISTORY_NONE */
 	/* at that time it lacked a write that was acknowledged at this; or HISTORY_NEVER */
-	int64_t missed_ns, missing_from_ns;
+	int64_t lacked_ns, lacks_from_ns;
 	int64_t stale_from_ns; /* the same for a write that is not lost */
 };
 
@@ -141,17 +141,16 @@ static void collect(const struct history *h, const struct writes *w, int workloa
 
 	for (size_t i = 0; i < h->n_replica_samples; i++) {
 		const struct history_replica_sample *s = &h->replica_samples[i];
-		const bool lacks =
-			s->missing_from_ns != HISTORY_NONE && s->missed_ns != HISTORY_NONE;
+		const bool lacks = s->lacks_from_ns != HISTORY_NONE && s->lacked_ns != HISTORY_NONE;
 
 		if (s->workload == workload)
 			*ARRAY_ADD(ret->v, ret->n) = (struct observation){
 				.node = s->node,
 				.t_ns = s->t_ns,
 				.has_until_ns = h->n_hosts > 1 ? HISTORY_NONE : s->has_until_ns,
-				.missed_ns = lacks ? s->missed_ns : s->t_ns,
-				.missing_from_ns = lacks ? s->missing_from_ns : HISTORY_NEVER,
-				.stale_from_ns = lacks && !is_lost(x, s->lacks) ? s->missing_from_ns
+				.lacked_ns = lacks ? s->lacked_ns : s->t_ns,
+				.lacks_from_ns = lacks ? s->lacks_from_ns : HISTORY_NEVER,
+				.stale_from_ns = lacks && !is_lost(x, s->lacks) ? s->lacks_from_ns
 										: HISTORY_NEVER,
 			};
 	}
@@ -166,8 +165,8 @@ static void collect(const struct history *h, const struct writes *w, int workloa
 				.node = o.node,
 				.t_ns = o.invoke_ns,
 				.has_until_ns = HISTORY_NONE,
-				.missed_ns = o.invoke_ns,
-				.missing_from_ns = o.invoke_ns - w->staleness_ns[i],
+				.lacked_ns = o.invoke_ns,
+				.lacks_from_ns = o.invoke_ns - w->staleness_ns[i],
 				.stale_from_ns = is_lost(x, o.value)
 							 ? HISTORY_NEVER
 							 : o.invoke_ns - w->staleness_ns[i],
@@ -207,8 +206,8 @@ static void replica_staleness(const struct observation *v, size_t n, int64_t fir
 
 	for (const struct observation *o = v; o < v + n; o++) {
 		/* It is taken to have lacked the write since the last sample that it had. */
-		raise_within(&e->lower, w, since < o->missed_ns ? since : o->missed_ns,
-			     o->missed_ns, o->stale_from_ns);
+		raise_within(&e->lower, w, since < o->lacked_ns ? since : o->lacked_ns,
+			     o->lacked_ns, o->stale_from_ns);
 		if (o->has_until_ns == HISTORY_NONE)
 			continue;
 		raise_within(&e->upper, w, since, o->t_ns,
@@ -272,8 +271,7 @@ static void replica_convergence(const struct observation *v, size_t n, const str
 
 	oldest[n] = HISTORY_NEVER;
 	for (size_t i = n; i-- > 0;)
-		oldest[i] =
-			v[i].missing_from_ns < oldest[i + 1] ? v[i].missing_from_ns : oldest[i + 1];
+		oldest[i] = v[i].lacks_from_ns < oldest[i + 1] ? v[i].lacks_from_ns : oldest[i + 1];
 	for (size_t k = 0; k < heals->n; k++) {
 		const int64_t heal = heals->v[k];
 
@@ -282,7 +280,7 @@ static void replica_convergence(const struct observation *v, size_t n, const str
 		has = has > after ? has : after;
 		while (has < n && v[has].has_until_ns < heal)
 			has++;
-		add_convergence(e, heal, after ? v[after - 1].missed_ns : HISTORY_NONE,
+		add_convergence(e, heal, after ? v[after - 1].lacked_ns : HISTORY_NONE,
 				has < n ? v[has].t_ns : HISTORY_NEVER);
 		if (n && after == n && v[n - 1].final && settled)
 			e->lower = HISTORY_NEVER;
