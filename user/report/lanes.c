@@ -1443,7 +1443,6 @@ json_t *report__lanes(const struct history *h, const json_t *summary)
 	struct chart_axis a, t;
 
 	analysis__start(h, &an);
-	outcomes__compute(h, &an.timing, &an.outcomes);
 	chart_axis__init(&a, h);
 	t = a;
 	chart_axis__align(&t, h->traffic_bin_ns);

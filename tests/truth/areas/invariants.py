@@ -53,7 +53,7 @@ def evaluate(world):
             cause = {'false': 'wrong_response', 'silent': 'connection'}[r['state']] if is_off(r, at) else None
             world.record('probe', at + r.get('took', TOOK), probe=r['name'], node='c1', send_ns=ns(at), good=not cause,
                          **({'cause': cause, 'error': r['state']} if cause else {}))
-            at += max(EVERY, r.get('took', 0))
+            at += max(r.get('every', EVERY), r.get('took', 0))
     if 'command' in s:
         world.header['workloads'].append({'name': 'suite', 'system': 'command', 'check': 'none', 'nodes': ['c1'], 'command': True})
         world.record('command', s['command_exits'], workload='suite', **s['command'])
@@ -176,6 +176,17 @@ def a_true_result_counts_from_its_response(t, run):
     s['invariants'] = [{'name': 'within', 'within': 1, 'state': 'false', 'from': 0, 'to': 0, 'took': 2.5}]
     found = chaos.run_virtual(s)[1].summary['invariants'][0]
     if found['verdict'] == 'pass' or found['time_s'] < 2.5:
+        yield f'{found}'
+
+
+@prop
+def always_needs_an_evaluation_during_a_fault(t, run):
+    if t.s['family'] != 'rules' or t.s['seed'] % 4 or not t.s['faults'] or not t.s['invariants']:
+        return
+    s = copy.deepcopy(t.s)
+    s.update(expect=[], allow=[], impairments=[], busy_host=None)
+    s['invariants'] = [{'name': 'always', 'within': 0, 'state': 'false', 'from': 0, 'to': 0, 'every': s['duration'] + 2}]
+    if (found := chaos.run_virtual(s)[1].summary['invariants'][0])['verdict'] == 'pass':
         yield f'{found}'
 
 

@@ -18,6 +18,7 @@ void analysis__start(const struct history *h, struct analysis *a)
 	claims__compute(h, &a->timing, &a->claims);
 	writes__compute(h, &a->timing, a->claims, &a->writes);
 	split__compute(h, &a->timing, a->claims, &a->writes, false, &a->split);
+	outcomes__compute(h, &a->timing, &a->outcomes);
 }
 
 void analysis__finish(struct analysis *a)
@@ -25,7 +26,6 @@ void analysis__finish(struct analysis *a)
 	split__compute(a->h, &a->timing, a->claims, &a->writes, true, &a->worst);
 	failovers__compute(a->h, &a->timing, a->claims, &a->failovers);
 	minorities__compute(a->h, a->claims, &a->minorities);
-	outcomes__compute(a->h, &a->timing, &a->outcomes);
 	recovery__compute(a->h, &a->timing, &a->writes, &a->outcomes, &a->recovery);
 	requests__compute(a->h, &a->timing, &a->outcomes, &a->recovery, &a->requests);
 	latency__compute(a->h, &a->latency);

@@ -53,7 +53,7 @@ struct analysis {
 
 /* @ret must be zeroed. */
 void analysis__run(const struct history *h, struct analysis *ret);
-/* Computes only timing, claims, writes and split; analysis__finish() adds the rest. */
+/* Computes only timing, claims, writes, split and outcomes; analysis__finish() adds the rest. */
 void analysis__start(const struct history *h, struct analysis *ret);
 void analysis__finish(struct analysis *a);
 void analysis__free(struct analysis *a);

@@ -12,7 +12,8 @@
  * node found it true, and in addition
  *
  *   end     it did not turn from true to false in the 3 s before that
- *   always  fewer evaluations in a row had no result than the failure threshold
+ *   always  fewer evaluations in a row had no result than the failure threshold, and one was made
+ *           during a fault or in the second after it
  *   within  after each heal it was seen to be true in time, unless the next fault came first
  *
  * Its time is the longest from a heal to the end of the first evaluation that found it true, and
@@ -27,6 +28,7 @@
 #include "judge/analysis/intervals.h"
 #include "lib/array.h"
 #include "lib/algo/binary_search.h"
+#include "lib/clock.h"
 #include "lib/memory.h"
 #include "systems/settle.h"
 
@@ -59,11 +61,15 @@ static void set_unknown(struct invariant *inv, char *why)
 		inv->why = why;
 }
 
-static void judge_always(struct invariant *inv, struct evaluations e)
+static void judge_always(const struct windows *faults, struct invariant *inv, struct evaluations e)
 {
+	bool saw_fault = !faults->n;
 	int64_t missing = 0;
 
 	for (const struct history_probe_result *x = e.v; x < e.v + e.n; x++) {
+		const size_t k = windows__after(faults, x->send_ns - NS_PER_S);
+
+		saw_fault |= k < faults->n && faults->v[k].start_ns <= x->t_ns;
 		if (is_wrong(x))
 			add_violation(inv, x);
 		missing = x->error && !is_wrong(x) ? missing + 1 : 0;
@@ -73,6 +79,12 @@ static void judge_always(struct invariant *inv, struct evaluations e)
 					      inv->probe->name, as_time(x[1 - missing].send_ns).v,
 					      x->error));
 	}
+	if (!saw_fault)
+		set_unknown(
+			inv,
+			xasprintf(
+				"invariant `%s` was not evaluated during any fault; set a shorter `every`",
+				inv->probe->name));
 }
 
 static bool is_under_load(const struct history *h, const struct timing *t, int64_t t_ns)
@@ -202,7 +214,7 @@ static void judge_node(const struct history *h, const struct timing *t, struct i
 		set_unknown(inv, xasprintf("invariant `%s` has no result: %.200s", inv->probe->name,
 					   last->error));
 	if (inv->probe->purpose == PURPOSE_ALWAYS)
-		judge_always(inv, e);
+		judge_always(&t->faults, inv, e);
 	else if (inv->probe->purpose == PURPOSE_WITHIN)
 		judge_within(h, t, inv, e);
 	else if (final && is_wrong(last))

@@ -48,6 +48,8 @@ static void lost_writes(struct finding *f)
 		     as_time(finding__ns(f, "writes.lost_window_s[0]")).v);
 	if (lost > 1)
 		finding__add(f, " and %s", as_time(finding__ns(f, "writes.lost_window_s[1]")).v);
+	if (finding__ns(f, "writes.lost_window_s[1]") > f->a->timing.end_ns - NS_PER_S)
+		finding__add(f, "; if the last ones may only be late, set a longer `settle`");
 }
 
 static void missing_writes(struct finding *f)

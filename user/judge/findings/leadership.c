@@ -103,7 +103,8 @@ static void claims_only(struct finding *f)
 		describe_overlap(
 			f,
 			"Overlapping claims, during which both sides accepted HTTP requests that may be writes");
-	else if (finding__count(f, ".unattributed_writes"))
+	else if (finding__count(f, ".unattributed_writes") ||
+		 finding__number(f, ".may_overlap_s") > finding__number(f, ".must_overlap_s") + 1)
 		describe_overlap(
 			f,
 			"Overlapping claims, during which it is not known which leader accepted writes");

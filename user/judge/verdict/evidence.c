@@ -57,6 +57,13 @@ static bool has_workloads(const struct metric_at *at)
 	return h->n_ops;
 }
 
+static void describe_workloads(const struct metric_at *at, struct text *t)
+{
+	text__add(t, "%s",
+		  at->a->h->n_workloads ? "no command reported a result in that time"
+					: "there was no workload");
+}
+
 static bool lists_workloads(const struct expect_names *x)
 {
 	return x->n_workloads;
@@ -91,7 +98,8 @@ static bool clients_are_lost(const struct history *h)
 const struct evidence need_workloads = {
 	.name = "a workload",
 	.holds = has_workloads,
-	.why = "there was no workload",
+	.why = "",
+	.explain = describe_workloads,
 	.optional = true,
 	.is_lost = clients_are_lost,
 	.possible = lists_workloads,

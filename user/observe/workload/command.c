@@ -23,6 +23,7 @@
 #define LOG_MAX_BYTES (256U << 20)
 /* A file's timestamp comes from a clock that is updated once per tick. */
 #define MTIME_SLACK_NS (20 * NS_PER_MS)
+#define CLOCK_ERROR_MAX_NS (3600 * NS_PER_S)
 
 /* The output of the command, or a file of results. */
 struct result_stream {
@@ -59,8 +60,14 @@ static void record_result(const struct result *x, void *arg)
 	/* The command's clock is not trusted beyond its own lifetime. */
 	const int64_t end = clamp(x->end_ns - s->realtime_offset_ns, s->started_ns, clock__now());
 	const int64_t start = clamp(end - x->duration_ns, s->started_ns, end);
-	json_t *o = json_object();
+	json_t *o;
 
+	/* A time that far off is from another clock, such as the monotonic one, or in another unit. */
+	if (llabs(x->end_ns - s->realtime_offset_ns - end) > CLOCK_ERROR_MAX_NS) {
+		s->malformed++;
+		return;
+	}
+	o = json_object();
 	s->first_ns = s->operations++ && s->first_ns < start ? s->first_ns : start;
 	s->last_ns = s->last_ns > end ? s->last_ns : end;
 	s->has_tests |= x->is_test;

@@ -328,6 +328,10 @@ static void custom_query(void *state, int64_t deadline_ns, struct sample *s)
 		return;
 	p->len = custom__clean(p->response, p->len);
 	s->role = role_of(p, p->len);
+	/* Status 503 is how many followers say that they are no leader. These are only errors. */
+	if (s->role == PROBE_NONE && p->system->kind == EXCHANGE_HTTP && p->http.status >= 500 &&
+	    p->http.status != 503)
+		return sample__error(s, "HTTP status %ld", p->http.status);
 	s->claim = s->role == PROBE_LEADER;
 	/* An HTTP status is not an epoch. */
 	s->epoch = custom__epoch(p->epoch, p->system->kind == EXCHANGE_HTTP

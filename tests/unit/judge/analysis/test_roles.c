@@ -62,6 +62,55 @@ static void only_a_replica_may_refuse(void **state)
 	}
 }
 
+/* Both accept writes until a fault at 10 s. From then on n2 refuses them. */
+static json_t *stops_accepting(const char *workload, const char *cause, int n1_from, int n1_to)
+{
+	struct ev_record e;
+
+	ev__open(&e);
+	ev__line(
+		&e,
+		"{\"t_ns\":0,\"type\":\"run\",\"version\":2,\"name\":\"test\","
+		"\"duration_ns\":30000000000,\"traffic_bin_ns\":100000000,"
+		"\"nodes\":[\"n1\",\"n2\",\"n3\"],\"faults\":[" CUT "],\"workloads\":[%s],"
+		"\"expect\":[\"requests.failed in baseline == 0\",\"requests.failed in fault == 0\","
+		"\"requests.failed in recovery == 0\"]}",
+		workload);
+	ev__armed(&e, "cut", 10000);
+	ev__cleared(&e, "cut", 20000, 1);
+	for (int k = 1; k < 300; k++) {
+		if (k >= n1_from && k < n1_to)
+			ev__add(&e, "n1", k, 100 * k, 100 * k + 1, "ok");
+		if (k < 100)
+			ev__add(&e, "n2", 1000 + k, 100 * k + 10, 100 * k + 11, "ok");
+		else
+			refuse(&e, "add", 100 * k + 10, cause);
+	}
+	return ev__complete(&e, 30000);
+}
+
+static void one_of_several_writers_is_no_replica(void **state)
+{
+	_cleanup_json_ json_t *both = stops_accepting(WORKLOAD_OF("own"), "error_response", 0, 300);
+	_cleanup_json_ json_t *failover =
+		stops_accepting(WORKLOAD_OF("own"), "error_response", 100, 300);
+
+	(void)state;
+	assert_number(both, "requests.failed", 200);
+	assert_number(failover, "requests.failed", 0);
+}
+
+/* The last write of n1 is just before the heal, and excuses the refusals of the next 2 s. */
+static void windows_classify_requests_as_the_run_does(void **state)
+{
+	_cleanup_json_ json_t *s = stops_accepting(WORKLOAD_OF("redis"), "read_only", 100, 200);
+
+	(void)state;
+	assert_number(s, "expectations.1.value", 0);
+	assert_true(json_number_value(at(s, "requests.failed")) > 50);
+	assert_number(s, "expectations.2.value", json_number_value(at(s, "requests.failed")));
+}
+
 static void a_follower_forwards_to_the_leader_of_its_epoch(void **state)
 {
 	static const char *const levels[] = {[1] = "L1", [2] = "L3", [3] = "L1"};
@@ -144,6 +193,8 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(only_a_replica_may_refuse),
+		cmocka_unit_test(one_of_several_writers_is_no_replica),
+		cmocka_unit_test(windows_classify_requests_as_the_run_does),
 		cmocka_unit_test(a_follower_forwards_to_the_leader_of_its_epoch),
 		cmocka_unit_test(a_gap_that_ends_hides_no_shared_epoch),
 		cmocka_unit_test(an_untested_overlap_proves_no_upper_limit),

@@ -10,6 +10,7 @@
  * - With a custom system, or in a record without causes, any error may be one. It is none if the
  *   node claims to be the leader. In some systems only the leader serves reads, so a node that is
  *   known to be a follower may refuse them too. One that refuses them without a known role is broken.
+ *   So is one that accepted writes alongside another node before the first fault.
  */
 #include "judge/analysis/workload/outcomes.h"
 #include "judge/analysis/connectivity.h"
@@ -39,7 +40,8 @@
 
 /* The clients of one workload at one node. */
 struct site {
-	bool acked;		/* it has had a write acknowledged */
+	bool acked; /* it has had a write acknowledged */
+	bool acked_in_baseline;
 	int64_t refusing_ns;	/* its first refused write since the last acknowledged one */
 	struct windows replica; /* when its server was a replica */
 	int64_t reads_pending;	/* served since its last refused write */
@@ -50,6 +52,7 @@ struct site {
 
 struct writer {
 	int64_t acks, last_ns; /* last_ns begins as the first acknowledgement */
+	int baseline_nodes;    /* that acknowledged a write before the first fault */
 	int node;	       /* that of last_ns */
 	int64_t other_node_ns; /* the last one at any other node, or HISTORY_NONE */
 };
@@ -94,6 +97,8 @@ static bool may_be_replica(const struct classifier *c, const struct history_op *
 	const int server = workload__server(c->h, (size_t)o->workload, o->node);
 	bool follows = false;
 
+	if (s->acked_in_baseline && c->writers[o->workload].baseline_nodes > 1)
+		return false;
 	for (size_t r = 0; r < c->h->n_resources && server >= 0; r++) {
 		struct history_role role;
 
@@ -155,7 +160,11 @@ static void find_replicas(struct classifier *c)
 		c->acks++;
 		if (!c->writers[o.workload].acks++)
 			c->writers[o.workload] =
-				(struct writer){1, o.return_ns, o.node, HISTORY_NONE};
+				(struct writer){1, o.return_ns, 0, o.node, HISTORY_NONE};
+		if (!s->acked_in_baseline && c->t->faults.n && o.return_ns < c->t->first_fault_ns) {
+			s->acked_in_baseline = true;
+			c->writers[o.workload].baseline_nodes++;
+		}
 	}
 	for (size_t i = 0; i < n_sites; i++)
 		end_refusals(c->t, &c->sites[i], INT64_MAX);
@@ -286,6 +295,15 @@ void outcomes__compute(const struct history *h, const struct timing *t, struct o
 		ret->result[i] = (uint8_t)classify(&c, &o);
 	}
 	measure_series(h, t, ret);
+}
+
+void outcomes__slice(const struct outcomes *whole, const struct history *h, struct outcomes *ret)
+{
+	ret->result = xcalloc(h->n_ops + 1, sizeof(*ret->result));
+	ret->series = xcalloc(2 * h->n_workloads + 1, sizeof(*ret->series));
+	memcpy(ret->series, whole->series, 2 * h->n_workloads * sizeof(*ret->series));
+	for (size_t i = 0; i < h->n_ops; i++)
+		ret->result[i] = whole->result[h->ops_in[i]];
 }
 
 void outcomes__free(struct outcomes *x)

@@ -55,6 +55,8 @@ struct outcomes {
 };
 
 void outcomes__compute(const struct history *h, const struct timing *t, struct outcomes *ret);
+/* Gives the operations of the slice @h, whose ops_in is set, the outcomes that they have in @whole. */
+void outcomes__slice(const struct outcomes *whole, const struct history *h, struct outcomes *ret);
 void outcomes__free(struct outcomes *x);
 
 /* Returns how long before a fault a request like @o can be due, and still be in flight. */

@@ -75,6 +75,8 @@ static void count_all(const struct history *h, const struct timing *t, const str
 		count(&r->by_endpoint[target < 0 ? o.node : target], &o, x->result[i]);
 		if (!t->faults.n || outcomes__time(x, t, &o) < t->first_fault_ns)
 			count(&r->baseline, &o, x->result[i]);
+		r->all.has_unknown_causes |=
+			request__has_failed(x->result[i]) && h->workloads[o.workload].command.junit;
 		r->failed_by[o.status] += request__has_failed(x->result[i]);
 		r->wrong_body += request__has_failed(x->result[i]) && has_wrong_body(&o);
 		r->at_limit[o.workload] +=

@@ -18,6 +18,7 @@ struct request_counts {
 	int64_t timed_out, not_sent; /* among the failed */
 	int64_t stalled;	     /* among the failed: their client could not run */
 	int64_t pending;	     /* served only because the end of the run ended their fault */
+	bool has_unknown_causes;     /* JUnit XML does not say whether a failure was a timeout */
 };
 
 /* The worst error rate outside of the faults; see requests.c. */

@@ -6,9 +6,9 @@
 # shellcheck source=tests/lib/tap.sh
 . "$(dirname "$0")/../lib/tap.sh"
 # shellcheck source=tests/netns/tools/pods.sh
-. "$(dirname "$0")/../netns/tools/pods.sh"
+. "$(dirname "$0")/tools/pods.sh"
 # shellcheck source=tests/netns/tools/agents.sh
-. "$(dirname "$0")/../netns/tools/agents.sh"
+. "$(dirname "$0")/tools/agents.sh"
 
 serve
 api POST /api/v1/namespaces '{"metadata": {"name": "shop"}}'
