@@ -39,6 +39,8 @@ spec:
             disable_update_check = true
             # An election starts after 2 to 4 s without a heartbeat; by default after 5 to 10 s.
             performance { raft_multiplier = 2 }
+            # A server that gossip has declared failed may need 30 s to rejoin, which is longer than this run.
+            gossip_lan { suspicion_mult = 30 }
         disk: 200mb
         run: consul agent -config-file ${dir}/consul.hcl
         # This request needs a leader.
@@ -56,7 +58,7 @@ spec:
          rate: 20/s, timeout: 3s}
   expect:
     - checks[register].violations == 0
-    # The server that returns may need more than 10 s to reconnect and catch up, and it has a third of the clients.
-    - requests.failed_excess <= 50%
+    # The server that returns causes an election, in which requests fail.
+    - requests.failed_excess <= 20%
   # The follower's return may cause elections: see consul-follower-returns.
   allow: [availability.interrupted]
