@@ -3683,7 +3683,7 @@ spec:
                               query:
                                 minLength: 1
                                 type: string
-                                description: "The query. Its response is the first column, with a line for each row."
+                                description: "The query, which must return one column. Its response has a line for each row, of the last statement if there are several."
                               system:
                                 type: string
                                 enum: [postgres, mysql]
@@ -4257,7 +4257,7 @@ spec:
                           query:
                             minLength: 1
                             type: string
-                            description: "The query. Its response is the first column, with a line for each row."
+                            description: "The query, which must return one column. Its response has a line for each row, of the last statement if there are several."
                           system:
                             type: string
                             enum: [postgres, mysql]

@@ -48,6 +48,14 @@ detach ttl 9 --name "$name" >/dev/null
 check "the earlier fault is gone" pings 60
 like "it is stopped by its name" "ended; ttl" "$("$CHAOS" stop "$name")"
 is "only that one" "0 1" "$(runs "$name") $(runs "$other")"
+
+sleep 600 &
+bg+=($!)
+for _ in 1 2; do
+	"$CHAOS" inject pause --to "pid:${bg[-1]}" --for 60s --detach --name "$name" >/dev/null
+done
+is "a pause replaces a pause" "1 t" "$(runs "$name") $(cut -d' ' -f3 "/proc/${bg[-1]}/stat")"
+"$CHAOS" stop "$name" >/dev/null
 like "a name needs --detach" "only a fault with --detach" "$("$CHAOS" inject loss 1% --to "netns:$B" --name x --for 1s 2>&1)"
 like "an invalid name" "^chaos: --name: " "$(detach loss 1% --name ../x)"
 finish

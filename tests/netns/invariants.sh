@@ -64,6 +64,7 @@ invariant plain "$(sql 'select count(*) - count(distinct id) from plain'), expec
 invariant keyed "$(sql 'select count(*) - count(distinct id) from keyed'), expect: 0"
 invariant rows "$(sql 'values (1), (2), (7)'), expect: '< 5'"
 invariant null-row "$(sql 'values (0), (null)'), expect: 0"
+invariant columns "$(sql 'select 0, 37'), expect: 0"
 invariant nan-row "$(sql "values (0::float), (''NaN'')"), expect: 0"
 invariant each-row "$(sql 'values (true), (false)'), ok: '^t'"
 invariant all-rows "$(sql 'values (true), (true)'), ok: '^t'"
@@ -99,6 +100,7 @@ plain fail
 keyed pass
 rows fail
 null-row unknown
+columns unknown
 nan-row unknown
 each-row fail
 all-rows pass
@@ -124,6 +126,6 @@ too-late fail
 END
 like "the finding has the wrong result" 'Invariant stuck was violated at the end: expected <= 1, found 2; .*settle:' "$(jq -r '.finding_details[].text' run/summary.json)"
 is "the time until it was true is that of its third evaluation" true "$(jq -n --slurpfile e run/events.jsonl --slurpfile s run/summary.json '
-	($e | map(select(.probe == "restored"))[2].send_ns / 1e9) - $s[0].faults[0].cleared_at_s -
+	($e | map(select(.probe == "restored"))[2].t_ns / 1e9) - $s[0].faults[0].cleared_at_s -
 	($s[0].invariants[] | select(.name == "restored").time_s) | fabs < 0.01')"
 finish

@@ -176,6 +176,16 @@ END
 expect "a check on one machine starts the next step on all" steps '.faults[0].armed_at_s < 100 and .duration_s < 101' true
 check "the log of the server there is in the record" grep -q '"type":"log".*Accepted.*"host":"m2"' "$d/steps/events.jsonl"
 
+# The two servers do not replicate, so each lacks the writes of the other.
+run remote <<-END
+	duration: 6s
+	endpoints: {a: ssh:m1, b: ssh:m2}
+	observe:
+	  workloads: [{name: other, system: redis, check: set, endpoints: [a, b], clients: 2, rate: 20/s, reads: 0.8, timeout: 4s}]
+	settle: 0s
+END
+expect "clients read the writes of other machines" remote '.reads.stale > 0' true
+
 # ---- servers at an address ----
 
 # observe NAME: like run, for 2 s. If the host was too busy to ask the servers in that time, it runs again for longer.

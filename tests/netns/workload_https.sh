@@ -150,7 +150,7 @@ like "the finding names the gRPC status" 'early ever succeeded; the most common 
 	"$(jq -r '.finding_details[].text' run/summary.json)"
 is "the server needs the token" "status 401" "$(results no-token)"
 is "the body is checked" "the body does not match \`ok\`" "$(results wrong-body)"
-like "the finding counts wrong bodies" '[0-9]+ responses had a status of success and a body that does not match' "$(jq -r '.finding_details[].text' run/summary.json)"
+like "the finding counts wrong bodies" '[0-9]+ responses had a status of success and a wrong body' "$(jq -r '.finding_details[].text' run/summary.json)"
 is "a service that is not serving fails its health check" "the health check does not report SERVING" "$(results draining)"
 is "the gRPC status is the outcome" "gRPC status NOT_FOUND: no such order" "$(results find)"
 is "the gRPC server gets the message and the metadata" "0a02633010ac021a0208012001200229000000000000f83f create" "$(sort -u calls.log)"

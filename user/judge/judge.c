@@ -18,6 +18,7 @@ static json_t *summarize(const struct history *h, bool with_phases)
 
 	analysis__run(h, &a);
 	a.checks = checks__json(h, a.claims);
+	split__add_checks(h, a.checks, &a.split);
 	o = summary__numbers(&a);
 	inconclusive = verdict__decide(&a, o);
 	findings__add(&a, inconclusive, o);

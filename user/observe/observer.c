@@ -336,6 +336,7 @@ void observer__addresses_changed(struct observer *o)
 void observer__set_view(struct observer *o, const json_t *view)
 {
 	probe_set__set_remote_roles(o->probes, json_object_get(view, "roles"));
+	workload_set__set_remote_acked(o->workloads, json_object_get(view, "last_acked"));
 	o->remote_writes = (uint64_t)json__integer(view, "writes", (int64_t)o->remote_writes);
 }
 
@@ -369,6 +370,7 @@ void observer__add_status(const struct observer *o, json_t *status)
 	json_object_set_new(status, "nodes", nodes);
 	json_object_set_new(status, "workloads", workload_set__status(o->workloads));
 	json_object_set_new(status, "commands", command_set__status(o->commands));
+	json_object_set_new(status, "last_acked", workload_set__last_acked(o->workloads));
 	json_object_set_new(status, "writes",
 			    json_integer((json_int_t)workload_set__writes(o->workloads)));
 }

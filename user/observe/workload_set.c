@@ -3,6 +3,7 @@
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
+#include "lib/json.h"
 #include "lib/text.h"
 #include "lib/units.h"
 #include "observe/expand.h"
@@ -470,6 +471,25 @@ uint64_t workload_set__writes(const struct workload_set *ws)
 			n += c.acked;
 		}
 	return n;
+}
+
+json_t *workload_set__last_acked(const struct workload_set *ws)
+{
+	json_t *o = json_object();
+
+	for (size_t i = 0; i < ws->n; i++)
+		json_object_set_new(o, ws->v[i].workload->name,
+				    load__last_acked(ws->v[i].load) ?: json_null());
+	return o;
+}
+
+void workload_set__set_remote_acked(struct workload_set *ws, const json_t *values)
+{
+	for (size_t i = 0; i < ws->n; i++)
+		load__set_remote_acked(
+			ws->v[i].load,
+			json__integer(json_object_get(values, ws->v[i].workload->name), "value",
+				      -1));
 }
 
 static bool has_clients(const struct workload_set *ws, const struct instance *instance)

@@ -39,6 +39,9 @@ void workload_set__stop(struct workload_set *ws);
 bool workload_set__stores_data(const struct workload_set *ws);
 void workload_set__read_final(struct workload_set *ws);
 
+/* Returns {workload: load__last_acked()}. The other function takes the same from other machines. */
+json_t *workload_set__last_acked(const struct workload_set *ws);
+void workload_set__set_remote_acked(struct workload_set *ws, const json_t *values);
 /* The number of successful writes and requests so far. */
 uint64_t workload_set__writes(const struct workload_set *ws);
 /*

@@ -14,6 +14,7 @@ const char *const cause_names[CAUSE_COUNT + 1] = {
 	[CAUSE_STALLED] = "stalled",
 	[CAUSE_READ_ONLY] = "read_only",
 	[CAUSE_OTHER] = "other",
+	[CAUSE_INVALID_VALUE] = "invalid_value",
 };
 
 enum cause cause__of_errno(int r)

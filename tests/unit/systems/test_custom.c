@@ -115,6 +115,31 @@ static void test_commands(void **state)
 }
 
 /* Two processes of one client: the second is started after the first died. */
+static void test_conflicts_and_invalid_values(void **state)
+{
+	struct world o = {.spec.object = OBJECT_CAS,
+			  .x = {{.check = "cas",
+				 .action = "cas",
+				 .via = VIA_COMMAND,
+				 .text = P("echo 0"),
+				 .patterns = {[CUSTOM_NONE] = P("^0")}},
+				{.check = "cas",
+				 .action = "read",
+				 .via = VIA_COMMAND,
+				 .text = P("echo -1"),
+				 .patterns = {[CUSTOM_OK] = P("^(-?[0-9]+)")}}}};
+	struct request rq = {.action = ACTION_CAS, .object = OBJECT_CAS, .value = 2, .expect = 1};
+
+	(void)state;
+	open_world(&o);
+	assert_int_equal(store__execute(o.store, &rq, clock__now() + TIMEOUT_NS).cause,
+			 CAUSE_CONFLICT);
+	rq.action = ACTION_READ;
+	assert_int_equal(store__execute(o.store, &rq, clock__now() + TIMEOUT_NS).cause,
+			 CAUSE_INVALID_VALUE);
+	close_world(&o);
+}
+
 static void test_ids_never_repeat(void **state)
 {
 	char path[] = "/tmp/test_custom-XXXXXX", ids[2][64] = {"", ""};
@@ -413,6 +438,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_commands),
+		cmocka_unit_test(test_conflicts_and_invalid_values),
 		cmocka_unit_test(test_descendants_die_with_the_caller),
 		cmocka_unit_test(test_ids_never_repeat),
 		cmocka_unit_test(test_no_such_program),

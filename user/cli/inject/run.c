@@ -197,8 +197,8 @@ static void on_tick(void *arg, const json_t *status)
 }
 
 /*
- * Stops the earlier runs of `chaos inject` that have the name of @e, whose run @id is already active.
- * Of two runs that replace a third at the same time, the later one remains.
+ * Stops the earlier runs of `chaos inject` that have the name of @e, whose run @id is already active,
+ * or NULL if it is yet to start. Of two runs that replace a third at the same time, the later one remains.
  */
 static int stop_runs_of_same_name(const struct experiment *e, const char *id)
 {
@@ -208,9 +208,10 @@ static int stop_runs_of_same_name(const struct experiment *e, const char *id)
 
 	if (cli__list_runs(&list, &n))
 		return EXIT_RUNTIME;
-	while (own < n && (list[own].owner.uid != geteuid() || strcmp(list[own].id, id) != 0))
+	while (own < n &&
+	       (!id || list[own].owner.uid != geteuid() || strcmp(list[own].id, id) != 0))
 		own++;
-	for (size_t i = 0; i < own && own < n; i++) {
+	for (size_t i = 0; i < own && (own < n || !id); i++) {
 		const struct registry_entry *old = &list[i];
 		json_auto_t *last = NULL;
 		struct error err = {0};
@@ -236,6 +237,9 @@ int inject__detach(const struct experiment *e, struct run_options *opts,
 	pid_t pid;
 
 	warn_idle(e, how);
+	/* A process can have only one tracer, so an earlier pause must end first. */
+	if (how->named && e->faults[0].types & 1U << FAULT_PAUSE && stop_runs_of_same_name(e, NULL))
+		return EXIT_RUNTIME;
 	fflush(stdout);
 	pid = pipe2(fds, O_CLOEXEC) < 0 ? -errno : process__fork(&(struct fork_options){0});
 	if (pid < 0)

@@ -113,7 +113,8 @@ struct server_exits *server_exits__new(const struct selection *sel, struct journ
 	for (size_t i = 0; i < sel->n && journal__dir(journal); i++) {
 		const struct selection_member *m = &sel->v[i];
 
-		if (!server_exits__can_watch(m->selector))
+		if (!server_exits__can_watch(m->selector) ||
+		    !experiment__is_here(sel->e, m->selector))
 			continue;
 		if (!s && snapshot__take("", &own, &err))
 			break;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* faults.c: the findings about what the faults did. */
 #include "judge/analysis/analysis.h"
+#include "judge/analysis/fault_hits.h"
 #include "judge/findings/finding.h"
 #include "lib/cleanup.h"
 #include "lib/hits.h"
@@ -27,7 +28,8 @@ static void process_fault(struct finding *f)
 	const struct history *h = f->h;
 	const struct history_fault *x = &h->faults[f->index];
 
-	if (!x->processes_of.n || x->command || !x->actual.n || !x->types.n)
+	if (!x->processes_of.n || x->command || !x->actual.n || !x->types.n ||
+	    fault__hit_nothing(h, f->index))
 		return;
 	finding__add(f, "Fault %s: ", x->name);
 	for (size_t i = 0; i < x->processes_of.n; i++)

@@ -499,6 +499,7 @@ static void describe_causes(struct finding *f)
 		[CAUSE_CONNECTION] = "a connection error",
 		[CAUSE_ERROR_RESPONSE] = "an error response",
 		[CAUSE_WRONG_RESPONSE] = "an unexpected result",
+		[CAUSE_CONFLICT] = "a conflict that no client won",
 		[CAUSE_READ_ONLY] = "a read-only error of a replica",
 		[CAUSE_OTHER] = "an error",
 	};
@@ -547,9 +548,8 @@ static void wrong_responses(struct finding *f)
 		finding__add(
 			f, "%s%s %s%s", r->wrong_at_least ? "At least " : "",
 			as_plural(n, "response had", "responses had").v,
-			r->wrong_declared
-				? "wrong content (`cause: wrong_response`)"
-				: "a status of success and a body that does not match `ok`",
+			r->wrong_declared ? "wrong content (`cause: wrong_response`)"
+					  : "a status of success and a wrong body",
 			r->wrong_at_most
 				? ", but a fault may have modified or truncated it; `allow: [requests.wrong]` accepts that"
 				: "");

@@ -81,7 +81,8 @@ struct statistic {
 	enum op_outcome outcome;
 	int only; /* the only phase that counts, or -1 */
 	bool per_s, per_request;
-	const json_t *phase; /* the only row of the table of phases that counts, or NULL */
+	const char *workload; /* the only one that counts, or NULL */
+	const json_t *phase;  /* the only row of the table of phases that counts, or NULL */
 };
 
 static bool find_statistic(const struct metric *m, struct statistic *ret)
@@ -263,6 +264,7 @@ static bool fill_blocks(const struct history *h, const struct statistic *w, stru
 		const struct history_op op = history__op(h, i), *o = &op;
 
 		if (!is_sample(w, o, x.result[i]) ||
+		    (w->workload && strcmp(h->workloads[o->workload].name, w->workload) != 0) ||
 		    (w->phase && !is_in_phase(h, w->phase, o->intended_ns)) ||
 		    !block_at(b, w->stat == STAT_COUNT ? o->return_ns : o->intended_ns, &at))
 			continue;
@@ -310,10 +312,10 @@ ORDER_VALUES(by_value, double);
 /*
  * Returns the half-width of the confidence interval for the difference of metric @m between the
  * two runs, in its unit. It is negative if single runs cannot provide one. @phases has the phase of
- * each run to which the metric is limited, or NULL.
+ * each run to which the metric is limited, or NULL, and likewise @workload.
  */
 static double noise_within(const struct history *a, const struct history *b, const struct metric *m,
-			   const json_t *const phases[2])
+			   const json_t *const phases[2], const char *workload)
 {
 	_cleanup_(cleanup_blocks) struct blocks x = {0}, y = {0};
 	struct rng rng = rng__fork(1, 0); /* a fixed seed makes the report reproducible */
@@ -324,6 +326,7 @@ static double noise_within(const struct history *a, const struct history *b, con
 		return -1;
 	for (size_t i = 0; i < 2; i++) {
 		w.phase = phases[i];
+		w.workload = workload;
 		if (!fill_blocks(i ? b : a, &w, i ? &y : &x))
 			return -1;
 	}
@@ -364,6 +367,7 @@ struct compare_row {
 	double *v; /* by run, first "before", then "after"; NAN if not measured */
 	bool at_least[2], at_most[2]; /* a value before, or after, is such a bound */
 	const json_t *phases[2]; /* the phase of the value, in a run before and after, or NULL */
+	const char *workload;	 /* of the value, or NULL; borrowed */
 };
 
 struct compare_rows {
@@ -411,23 +415,28 @@ static void read_value(void *arg, const struct metric *m, const char *path, stru
 
 /*
  * A percentile of the whole run hides what a short fault does, and jumps if a fault lasts for half of
- * the run. So the response times of each phase are compared too.
+ * the run. So the response times of each phase are compared too. @values is @phase, or one of its workloads.
  */
-static void read_phase(struct compare_rows *r, const json_t *phase, const char *percentile)
+static void read_phase(struct compare_rows *r, const json_t *phase, const json_t *values,
+		       const char *percentile)
 {
+	const char *workload = json__text(values, "workload", NULL);
 	_cleanup_free_ char *whole = xasprintf("latency.intended_ms.%s", percentile);
-	_cleanup_free_ char *path = xasprintf("%s in %s", whole, json__text(phase, "window", ""));
+	_cleanup_free_ char *path =
+		xasprintf("%s in %s%s%s", whole, json__text(phase, "window", ""),
+			  workload ? ": " : "", workload ?: "");
 	_cleanup_free_ char *key = xasprintf("%s_ms", percentile);
-	const char *bound = json__text(json_object_get(phase, "bounds"), key, "");
+	const char *bound = json__text(json_object_get(values, "bounds"), key, "");
 	const json_t *at = json_object_get(r->index, whole);
 	const bool after = r->run >= r->n_before;
 	struct compare_row *row;
 
 	/* If most requests fail, the percentiles only say how long an error takes. */
-	if (!at || json__number(phase, "error_rate", 0) >= 0.5)
+	if (!at || json__number(values, "error_rate", 0) >= 0.5)
 		return;
 	row = row_of(r, path, r->v[json_integer_value(at)].metric);
-	row->v[r->run] = json__number(phase, key, NAN);
+	row->v[r->run] = json__number(values, key, NAN);
+	row->workload = workload;
 	row->phases[after] = phase;
 	row->at_least[after] |= !strcmp(bound, "at least");
 	row->at_most[after] |= !strcmp(bound, "at most");
@@ -435,8 +444,8 @@ static void read_phase(struct compare_rows *r, const json_t *phase, const char *
 
 static void read_summary(struct compare_rows *r, size_t run, const json_t *summary)
 {
-	const json_t *phase;
-	size_t i;
+	const json_t *phase, *part;
+	size_t i, k;
 
 	r->run = run;
 	for (const struct metric *m = metric_table; m < metric_table + metric_table_size; m++)
@@ -448,8 +457,12 @@ static void read_summary(struct compare_rows *r, size_t run, const json_t *summa
 		    strcmp(json__text(phase, "window", ""), "baseline") != 0 &&
 		    strcmp(json__text(phase, "window", ""), "recovery") != 0)
 			continue;
-		read_phase(r, phase, "p50");
-		read_phase(r, phase, "p95");
+		read_phase(r, phase, phase, "p50");
+		read_phase(r, phase, phase, "p95");
+		json_array_foreach(json_object_get(phase, "workloads"), k, part) {
+			read_phase(r, phase, part, "p50");
+			read_phase(r, phase, part, "p95");
+		}
 	}
 }
 
@@ -530,7 +543,8 @@ static void compare_groups(const struct compare_row *row, const double *a, size_
 static void compare_single(const struct compare_row *row, const struct history *a,
 			   const struct history *b, struct comparison *c)
 {
-	double noise = noise_within(a, b, row->metric, row->phases), change = c->after - c->before;
+	double noise = noise_within(a, b, row->metric, row->phases, row->workload),
+	       change = c->after - c->before;
 
 	c->call = "unknown";
 	if (noise < 0) {
@@ -808,6 +822,13 @@ static enum verdict verdict_of(const struct compare_side *before, const struct c
 	return VERDICT_PASS;
 }
 
+/* A median that has grown this much must not be folded away just because its noise is unknown. */
+static bool is_large_but_unknown(const struct compare_row *row, const struct comparison *c)
+{
+	return row->phases[1] && row->metric->quantile == 0.5 && !strcmp(c->call, "unknown") &&
+	       c->after > 5 * c->before && c->after > c->before + 10;
+}
+
 json_t *compare__runs(const struct compare_side *before, const struct compare_side *after)
 {
 	_cleanup_(cleanup_rows) struct compare_rows rows = {
@@ -830,6 +851,12 @@ json_t *compare__runs(const struct compare_side *before, const struct compare_si
 			add_area(worse, rows.v[i].path);
 		if (!strcmp(c[i].call, "improvement"))
 			add_area(better, rows.v[i].path);
+		if (is_large_but_unknown(&rows.v[i], &c[i]))
+			json_array_append_new(
+				warnings,
+				json_sprintf(
+					"%s rose from %.3g ms to %.0f ms, but there are too few samples to call it a regression",
+					rows.v[i].path, c[i].before, c[i].after));
 		json_array_append_new(numbers, row_json(&rows.v[i], before, after, &c[i]));
 	}
 	warn(warnings, before, after);

@@ -345,6 +345,22 @@ unsigned int load__max_clients(const struct load *l)
 	return l->cfg.w.max_clients;
 }
 
+json_t *load__last_acked(const struct load *l)
+{
+	const int64_t ns = l->common->own_acked_ns;
+
+	if (!ns || !l->journal)
+		return NULL;
+	return json_pack("{s:I,s:I}", "value", (json_int_t)l->common->own_acked, "t_ns",
+			 (json_int_t)(ns - journal__shared_t0(l->journal)));
+}
+
+void load__set_remote_acked(struct load *l, int64_t value)
+{
+	if (value > 0 && value != l->remote_acked && value <= VALUE_MAX)
+		l->common->last_acked = l->remote_acked = value;
+}
+
 void load__latency(const struct load *l, struct load_latency *ret)
 {
 	int64_t last = clock__now() / NS_PER_S - 1;

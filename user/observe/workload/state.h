@@ -95,6 +95,8 @@ struct load_shared {
 	_Atomic int64_t start_ns; /* when all clients start; 0 until all workers are running */
 	_Atomic int64_t next_value;
 	_Atomic int64_t last_acked; /* value that was acknowledged last; -1 = none yet */
+	_Atomic int64_t own_acked,
+		own_acked_ns; /* the same without those of other machines, and when */
 	/* the longest time for which a server lacked a write that it had acknowledged, and then had */
 	_Atomic int64_t visibility_ns;
 };
@@ -118,8 +120,9 @@ struct load {
 	struct load_client *clients; /* number I is in instance I modulo n_places */
 
 	struct load_shared *common;
-	struct ledger *ledger;			 /* NULL: the workload stores nothing */
-	struct instance_counts *counts;		 /* for each instance */
+	int64_t remote_acked;		/* the last value that load__set_remote_acked() has got */
+	struct ledger *ledger;		/* NULL: the workload stores nothing */
+	struct instance_counts *counts; /* for each instance */
 	struct load_subscription *subscriptions; /* of consumers; see consumer.c */
 	bool started, recorded;
 	/* an instance whose clients exited with unrecorded operations, or NULL */

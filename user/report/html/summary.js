@@ -215,7 +215,7 @@
 		out.push(...herdTiles);
 		if (R.has(a.t_elect_s) || res.length)
 			out.push(metricTile('Failover time', 'availability.t_elect_s', R.dur,
-				R.has(a.t_stepdown_s) ? 'From the start of the fault; the old leader ' + (a.t_stepdown_s === 'never' ? 'never stepped down.' : 'stepped down after ' + R.dur(a.t_stepdown_s) + '.') :
+				R.has(a.t_stepdown_s) ? 'From the start of the fault; the old leader ' + (a.t_stepdown_s === 'never' ? 'never stepped down.' : 'stepped down or stopped responding after ' + R.dur(a.t_stepdown_s) + '.') :
 					'From the start of the fault to the next claim.'));
 		if (R.has(outlived))
 			out.push(tile('Overlap after heal', overlap(outlived),

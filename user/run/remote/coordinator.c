@@ -83,7 +83,7 @@ struct coordinator {
 	json_t *recent; /* {line: when it was shown} */
 	json_t *steps;	/* the results of checks, as steps__times() accepts them */
 	bool news;	/* the views may have changed since they were sent */
-	bool follows;	/* a fault depends on what other machines observe */
+	bool follows;	/* a fault or a read depends on what other machines observe */
 
 	char id[160];
 	char *dir; /* NULL without a record */
@@ -822,8 +822,10 @@ static struct coordinator coordinator__new(const struct experiment *e,
 
 	for (const struct fault *f = e->faults; f < e->faults + e->n_faults; f++)
 		c.follows |= f->only_if.resource || f->after.leader_change || f->after.writes;
-	for (size_t i = 0; i < e->n_workloads; i++)
+	for (size_t i = 0; i < e->n_workloads; i++) {
 		json_object_set_new(c.reads, e->workloads[i].name, json_object());
+		c.follows |= e->workloads[i].reads > 0;
+	}
 	return c;
 }
 

@@ -324,7 +324,7 @@ bool reader__fraction(struct reader *r, const struct yaml_node *n, double *ret)
 	int err = text_of(n) ? units__probability(n->text, &x) : -EINVAL;
 
 	if (err == -EINVAL)
-		return reader__invalid(r, n, "is not a valid fraction; expected e.g. 1%% or 0.01");
+		return reader__invalid(r, n, "is not a valid fraction; expected e.g. 1.5%%");
 	if (err || x >= 1)
 		return reader__invalid(r, n,
 				       "is out of range; expected 0%% up to, not including, 100%%");

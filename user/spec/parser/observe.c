@@ -316,7 +316,7 @@ static void sql_password(struct reader *r, const struct yaml_node *n, void *logi
 static const struct option_def sql_options[] = {
 	FIELD("query", CUSTOM, custom_exchange, text, .required = true, .parse = sql_template,
 	      .value_type = OPTION_STRING, .example = "select count(*) from orders",
-	      .help = "The query. Its response is the first column, with a line for each row."),
+	      .help = "The query, which must return one column. Its response has a line for each row, of the last statement if there are several."),
 	FIELD("system", CUSTOM, custom_exchange, sql.system, .parse = sql_system,
 	      .choices = sql_systems, .def = "postgres", .help = "Protocol of the server."),
 	FIELD("host", CUSTOM, custom_exchange, sql.host, .parse = sql_template,

@@ -510,6 +510,9 @@ static void exchange_sql(struct custom_store *s, const struct custom_exchange *x
 	store__close(&sql->store);
 	if (a->outcome != OUTCOME_OK)
 		return;
+	if (result.columns > 1)
+		return response__fail(a, OUTCOME_FAIL, CAUSE_OTHER,
+				      "the query returns %u columns; expected one", result.columns);
 	keep_response(match, 0, rows.v ?: "", rows.n);
 	if (matcher->v[CUSTOM_OK])
 		match_rows(matcher, &rows, a);

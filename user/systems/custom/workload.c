@@ -100,14 +100,17 @@ static void custom_execute(void *store, const struct request *rq, struct respons
 	if (none && !reads) {
 		response__refuse(a, match.line);
 		a->refused = rq->action != ACTION_ADD;
-		if (rq->object == OBJECT_LOCK || rq->object == OBJECT_BANK)
+		if (rq->object == OBJECT_LOCK || rq->object == OBJECT_BANK ||
+		    rq->object == OBJECT_CAS)
 			a->cause = CAUSE_CONFLICT;
 	} else if (rq->object == OBJECT_SET) {
 		a->found = !none &&
 			   (!extracts_value(x) || (match.has_value && match.value == rq->value));
 	} else if (!none && extracts_value(x) && match.bad_value &&
 		   (match.sums || !match.has_value)) {
-		response__fail(a, OUTCOME_UNKNOWN, CAUSE_WRONG_RESPONSE,
+		response__fail(a, OUTCOME_UNKNOWN,
+			       rq->action == ACTION_READ ? CAUSE_INVALID_VALUE
+							 : CAUSE_WRONG_RESPONSE,
 			       "its value is not a number: %.80s", match.line);
 	} else if (!none && match.has_value) {
 		a->value = a->token = match.value;

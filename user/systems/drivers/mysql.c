@@ -375,6 +375,7 @@ static void run(struct sql_store *s, const char *text, struct sql_result *ret, s
 		if (!ret->no_table && !ret->aborted)
 			disconnect(m);
 	} else if (res) {
+		ret->columns = maria.mysql_num_fields(res);
 		while ((row = maria.mysql_fetch_row(res)))
 			sql__add_row(row[0], ret, a);
 		maria.mysql_free_result(res);

@@ -284,6 +284,7 @@ static void parse_result(struct postgres *p, PGresult *res, struct sql_result *r
 
 	if (status == PGRES_COMMAND_OK || status == PGRES_TUPLES_OK) {
 		ret->changed = atoll(pq.PQcmdTuples(res));
+		ret->columns = (unsigned int)pq.PQnfields(res);
 		for (int i = 0; i < pq.PQntuples(res); i++)
 			sql__add_row(pq.PQgetvalue(res, i, 0), ret, a);
 		return;

@@ -15,11 +15,12 @@
 #define SQL_TEXT 512
 
 struct sql_result {
-	bool no_table;	    /* a table does not exist, so the statement certainly did nothing */
-	bool aborted;	    /* by a deadlock or a serialization failure */
-	int64_t changed;    /* number of changed rows */
-	struct values *all; /* collects the values of all rows; NULL = not needed */
-	struct text *rows;  /* collects the first column as lines; NULL = not needed */
+	bool no_table;	      /* a table does not exist, so the statement certainly did nothing */
+	bool aborted;	      /* by a deadlock or a serialization failure */
+	int64_t changed;      /* number of changed rows */
+	unsigned int columns; /* of its rows */
+	struct values *all;   /* collects the values of all rows; NULL = not needed */
+	struct text *rows;    /* collects the first column as lines; NULL = not needed */
 };
 
 /* Add a row with the value @text to a->found, a->value and res->all. */

@@ -194,6 +194,36 @@ static void lock_held_twice(void **state)
 		"client 1 on n1 at 11.001 s");
 }
 
+/* The last grant is at 1 s, and the fault ends at 20 s. Then three leases of 3 s may pass. */
+static void a_lock_that_nobody_gets(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	start(&e, WORKLOAD("lock"), NULL);
+	op(&e, 1, 1000, 1001, "acquire", "1", "ok", ",\"token\":5,\"lease_ns\":3000000000");
+	for (int ms = 1050; ms < 30000; ms += 100)
+		op(&e, 2, ms, ms + 1, "acquire", "2", "fail",
+		   ",\"cause\":\"conflict\",\"lease_ns\":3000000000");
+	s = finish(&e);
+	assert_number(s, "requests.failed", 10);
+}
+
+static void a_read_of_an_invalid_value_is_wrong(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	start(&e, WORKLOAD("register"), NULL);
+	op(&e, 1, 1000, 1001, "write", "1", "ok", ",\"key\":0");
+	op(&e, 1, 12000, 12001, "read", "null", "unknown",
+	   ",\"key\":0,\"cause\":\"invalid_value\"");
+	s = finish(&e);
+	assert_number(s, "requests.wrong", 1);
+}
+
 /* The late write is accepted after its successor's; only the server's order shows it. */
 static void stale_fencing_token(void **state)
 {
@@ -653,6 +683,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(stale_register),
 		cmocka_unit_test(clocks_of_two_hosts),
+		cmocka_unit_test(a_lock_that_nobody_gets),
+		cmocka_unit_test(a_read_of_an_invalid_value_is_wrong),
 		cmocka_unit_test(lost_update),
 		cmocka_unit_test(unrecorded_writes_explain_their_values),
 		cmocka_unit_test(unrecorded_operations_may_explain_a_lock),

@@ -108,8 +108,9 @@ static void test_a_machine_speaks_only_for_itself(void **state)
 {
 	json_auto_t *owners = load("{'a': 'm1', 'b': 'm2'}"), *reads = json_object();
 	json_auto_t *statuses = load(
-		"{'m1': {'nodes': [{'node': 'a', 'roles': [1]}], 'writes': 2}, 'm2': {'nodes': [{'node': 'a', 'roles': [2]}], 'faults': 7, 'writes': -5}}");
-	json_auto_t *expected = load("{'roles': {'a': [1]}, 'writes': 2, 'reads': {}}");
+		"{'m1': {'nodes': [{'node': 'a', 'roles': [1]}], 'writes': 2, 'last_acked': {'w': {'value': 9, 't_ns': 1}}}, 'm2': {'nodes': [{'node': 'a', 'roles': [2]}], 'faults': 7, 'writes': -5, 'last_acked': {'w': {'value': 3, 't_ns': 2}}}}");
+	json_auto_t *expected = load(
+		"{'roles': {'a': [1]}, 'writes': 2, 'last_acked': {'w': {'value': 3, 't_ns': 2}}, 'reads': {}}");
 	_cleanup_(cleanup_experiment) struct experiment *e = NULL;
 	json_auto_t *status = NULL, *view = NULL;
 

@@ -3,7 +3,8 @@
  * retries.c: a retry storm is load that retries add during the fault.
  *
  * A workload records its retries. It needs 1.2 attempts per operation and 1.2 times the attempts of
- * the baseline; the usual retry budget of 10 % stays below that.
+ * the baseline; the usual retry budget of 10 % stays below that. Of several faults, one suffices, so
+ * that a long and harmless one does not dilute it.
  *
  * Of other clients there is only traffic. Each new connection is an attempt, but a client that lost
  * a persistent connection opens one for each request without ever retrying. So the connections
@@ -32,6 +33,7 @@
 #define INFERRED_STORM 1.5
 #define MAIN_CLIENT 0.9
 #define ATTEMPTS_MIN 20
+#define FAULTS_MAX 16 /* each costs a pass over all operations */
 /* A lower rate of new connections is normal among the members of a cluster. */
 #define STORM_PER_S 10
 
@@ -61,6 +63,53 @@ static void check_workload(const struct history *h, struct herd *x, const struct
 			  as_rate(m->fault.per_s).v, m->amplification,
 			  as_rate(m->baseline.per_s).v);
 	herd__add_evidence(x, SIGN_RETRIES, m->fault.per_s, m->baseline.per_s, &t);
+}
+
+/* The attempts of a workload in some windows, and the operations that made them. */
+struct attempt_counts {
+	double attempts, ops;
+};
+
+static struct attempt_counts count_attempts(const struct history *h, int workload,
+					    const struct windows *in)
+{
+	struct attempt_counts c = {0};
+
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+		const size_t k = windows__after(in, o.intended_ns);
+
+		if (o.workload == workload && k < in->n && in->v[k].start_ns <= o.intended_ns) {
+			c.attempts += o.attempts;
+			c.ops += o.attempts > 0;
+		}
+	}
+	return c;
+}
+
+/* In an open loop, the attempts per operation are the factor by which the load has grown. */
+static void check_each_fault(const struct history *h, struct herd *x, const struct herd_metric *m)
+{
+	struct attempt_counts before;
+
+	if (h->n_faults < 2 || h->n_faults > FAULTS_MAX || h->workloads[m->workload].closed ||
+	    m->attempts_per_op <= 1)
+		return;
+	before = count_attempts(h, m->workload, &(struct windows){&x->baseline, 1});
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++) {
+		const struct attempt_counts c = count_attempts(h, m->workload, &f->actual);
+		struct text t = {0};
+
+		if (c.attempts < ATTEMPTS_MIN || !before.ops ||
+		    c.attempts / c.ops < INFERRED_STORM * before.attempts / before.ops)
+			continue;
+		text__add(&t, "clients of %s sent %.1f attempts per operation during fault %s",
+			  herd_metric__name(h, m), c.attempts / c.ops, f->name);
+		return herd__add_evidence(x, SIGN_RETRIES,
+					  c.attempts * NS_PER_S /
+						  (double)windows__length(&f->actual),
+					  m->baseline.per_s, &t);
+	}
 }
 
 /* Returns whether two counts differ by more than half, and by more than chance explains. */
@@ -190,6 +239,9 @@ void retries__find(const struct history *h, struct herd *x)
 	for (size_t i = 0; window__exists(x->fault) && i < x->n; i++)
 		if (x->v[i].reach)
 			check_workload(h, x, &x->v[i]);
+	for (size_t i = 0; i < x->n && !herd__has_evidence(x, HERD_RETRIES); i++)
+		if (x->v[i].reach)
+			check_each_fault(h, x, &x->v[i]);
 	for (size_t i = 0; window__exists(x->fault) && !stampede && i < x->n; i++)
 		if (x->v[i].service && x->v[i].connects)
 			check_service(h, x, &x->v[i]);

@@ -46,6 +46,7 @@
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/compare.h"
+#include "lib/json.h"
 #include "lib/memory.h"
 #include "lib/window.h"
 
@@ -628,6 +629,27 @@ void split__compute(const struct history *h, const struct timing *t, const struc
 			ret->level = ret->v[i].level;
 		ret->level_at_least |= ret->v[i].level_at_least;
 	}
+}
+
+static bool has_failed_check(const struct history *h, size_t resource, const json_t *checks)
+{
+	const json_t *x;
+	size_t i;
+
+	json_array_foreach(checks, i, x)
+		for (size_t w = 0; w < h->n_workloads; w++)
+			if (!h->workloads[w].is_set && resource__serves(h, w, resource) &&
+			    !strcmp(json__text(x, "name", ""), h->workloads[w].name) &&
+			    !strcmp(json__text(x, "verdict", ""), "fail"))
+				return true;
+	return false;
+}
+
+void split__add_checks(const struct history *h, const json_t *checks, struct split *s)
+{
+	for (size_t i = 0; i < h->n_resources; i++)
+		if ((s->v[i].level == 1 || s->v[i].level == 3) && has_failed_check(h, i, checks))
+			s->level_at_least = s->v[i].level_at_least = true;
 }
 
 void split__free(struct split *s, size_t n_resources)

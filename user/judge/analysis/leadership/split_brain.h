@@ -9,6 +9,7 @@
 #include "record/reader/history.h"
 #include "lib/window.h"
 
+#include <jansson.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -40,6 +41,11 @@ struct split {
 /* With @worst_case, a node counts as claiming during each sampling gap that is not tolerated. */
 void split__compute(const struct history *h, const struct timing *t, const struct claims *claims,
 		    const struct writes *w, bool worst_case, struct split *ret);
+/*
+ * Only a set tells which reads were stale and which writes were lost. So if another of @checks, the
+ * member of summary.json, has failed, the levels L1 and L3 become lower bounds.
+ */
+void split__add_checks(const struct history *h, const json_t *checks, struct split *s);
 void split__free(struct split *s, size_t n_resources);
 
 #endif

@@ -11,6 +11,10 @@
  *   node claims to be the leader. In some systems only the leader serves reads, so a node that is
  *   known to be a follower may refuse them too. One that refuses them without a known role is broken.
  *   So is one that accepted writes alongside another node before the first fault.
+ *
+ * A conflict is a success because another client has won. It is a failure if none has for 9 s without
+ * a fault, or for three leases of a lock: servers let a lease run for up to twice its time, and start
+ * it anew after a failover.
  */
 #include "judge/analysis/workload/outcomes.h"
 #include "judge/analysis/connectivity.h"
@@ -19,6 +23,7 @@
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
+#include "lib/compare.h"
 #include "lib/memory.h"
 #include "systems/system.h"
 
@@ -30,6 +35,8 @@
 /* A workload accepts writes if its last success is this recent, or this many mean intervals. */
 #define RECENT_NS (2 * NS_PER_S)
 #define RECENT_WRITES 20
+#define STUCK_LEASES 3
+#define STUCK_NS (9 * NS_PER_S)
 #define LEAD_MARGIN_NS (100 * NS_PER_MS)
 /* This many reads may be in flight when a leader steps down. */
 #define READS_IN_FLIGHT 4
@@ -63,6 +70,7 @@ struct classifier {
 	struct site *sites;
 	struct writer *writers; /* by workload */
 	bool *typed; /* by workload: its driver tells the refusal of a replica from other errors */
+	int64_t *won_ns; /* by workload: when a write may last have succeeded */
 	int64_t acks;
 };
 
@@ -73,6 +81,7 @@ static void cleanup_classifier(struct classifier *c)
 	free(c->sites);
 	free(c->writers);
 	free(c->typed);
+	free(c->won_ns);
 }
 
 static struct site *site_of(const struct classifier *c, const struct history_op *o)
@@ -199,10 +208,29 @@ static void note_write(struct writer *w, const struct history_op *o)
 	w->last_ns = o->return_ns;
 }
 
+static bool is_stuck(const struct classifier *c, const struct history_op *o)
+{
+	const struct windows *faults = &c->t->faults;
+	int64_t since_ns;
+	size_t k;
+
+	if (o->cause != CAUSE_CONFLICT || (o->verb == VERB_ACQUIRE && o->lease_ns <= 0))
+		return false;
+	since_ns = o->invoke_ns -
+		   STUCK_LEASES * CLAMP(o->lease_ns, STUCK_NS / STUCK_LEASES, HISTORY_T_MAX / 4);
+	k = windows__after(faults, since_ns);
+	return c->won_ns[o->workload] < since_ns &&
+	       (k == faults->n || faults->v[k].start_ns > o->return_ns);
+}
+
 static enum request_result classify(struct classifier *c, const struct history_op *o)
 {
 	struct site *s = site_of(c, o);
 
+	if (o->kind != OP_READ && o->outcome != OP_FAIL)
+		c->won_ns[o->workload] = o->return_ns;
+	if (is_stuck(c, o))
+		return REQUEST_FAILED;
 	if (o->kind == OP_ADD && request__is_served(o))
 		note_write(&c->writers[o->workload], o);
 	if (request__is_served(o))
@@ -285,6 +313,7 @@ void outcomes__compute(const struct history *h, const struct timing *t, struct o
 	c.writers = xcalloc(h->n_workloads + 1, sizeof(*c.writers));
 	ret->result = xcalloc(h->n_ops + 1, sizeof(*ret->result));
 	ret->series = xcalloc(2 * h->n_workloads + 1, sizeof(*ret->series));
+	c.won_ns = xcalloc(h->n_workloads + 1, sizeof(*c.won_ns));
 	c.typed = xcalloc(h->n_workloads + 1, sizeof(*c.typed));
 	for (size_t w = 0; w < h->n_workloads; w++)
 		c.typed[w] = h->version > 1 && system__find(h->workloads[w].system);

@@ -61,7 +61,8 @@ static void count(struct request_counts *c, const struct history_op *o, enum req
 
 static bool has_wrong_body(const struct history_op *o)
 {
-	return o->status / 100 == 2 && o->cause == CAUSE_WRONG_RESPONSE;
+	return (o->status / 100 == 2 && o->cause == CAUSE_WRONG_RESPONSE) ||
+	       o->cause == CAUSE_INVALID_VALUE;
 }
 
 static void count_all(const struct history *h, const struct timing *t, const struct outcomes *x,
