@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 600
-# cpus: 1.5
+# cpus: 1
 # retry: the failover of real servers has timers of its own, and a stall of the host can change its outcome
 #
 # Three nodes of Kafka 3.9 with min.insync.replicas=1 and unclean leader election lose acknowledged writes, as in Jepsen's

@@ -219,7 +219,7 @@ static const struct error_case cases[] = {
 	{LAB "  observe: {workloads: [{name: w, system: redis, check: set, endpoints: n1, reads: 100%}]}\n",
 	 "f.yaml:7:84: `100%` is out of range; expected 0% up to, not including, 100%"},
 	{LAB "  observe: {workloads: [{name: w, system: redis, check: set, endpoints: n1, reads: x}]}\n",
-	 "f.yaml:7:84: `x` is not a valid fraction; expected e.g. 1% or 0.01"},
+	 "f.yaml:7:84: `x` is not a valid fraction; expected e.g. 1.5%"},
 	{LAB "  observe: {workloads: [{name: w, system: redis, check: set, endpoints: n1, timeout: 0s}]}\n",
 	 "f.yaml:7:86: `0s` is out of range; expected 1ms to 10m"},
 	{LAB "  observe: {workloads: [{name: w, system: redis, check: set, endpoints: n1}, {name: w, system: redis, check: set, endpoints: n1}]}\n",

@@ -116,7 +116,7 @@ static const struct {
 	{"loss: 0%..0%", 7, "`0%..0%` is out of range; expected more than 0% and at most 100%"},
 	{"loss: 200%, delay: 1s", 7, "`200%` is out of range; expected more than 0% and at most 100%"},
 	{"loss: {probability: 1%, correlation: 100%}", 38, "`100%` is out of range; expected 0% up to, not including, 100%"},
-	{"loss: {probability: 1%, correlation: 1%..2%}", 38, "`1%..2%` is not a valid fraction; expected e.g. 1% or 0.01"},
+	{"loss: {probability: 1%, correlation: 1%..2%}", 38, "`1%..2%` is not a valid fraction; expected e.g. 1.5%"},
 	{"loss: {probability: 1%, corelation: 1%}", 25, "unknown key `corelation`; did you mean `correlation`?"},
 	{"loss: {probability: 1%, burst: 0.5}", 32, "`0.5` is out of range; expected 1 to 1000000"},
 	{"loss: {probability: 1%, burst: 1}", 32, "bursts of one packet; expected more than 1, or no `burst`"},
