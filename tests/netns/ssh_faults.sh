@@ -181,10 +181,13 @@ run remote <<-END
 	duration: 6s
 	endpoints: {a: ssh:m1, b: ssh:m2}
 	observe:
-	  workloads: [{name: other, system: redis, check: set, endpoints: [a, b], clients: 2, rate: 20/s, reads: 0.8, timeout: 4s}]
+	  workloads:
+	    - {name: other, system: redis, check: set, endpoints: [a, b], clients: 2, rate: 20/s, reads: 0.8, timeout: 4s}
+	    - {name: suite, endpoints: [a], command: echo all is well}
 	settle: 0s
 END
 expect "clients read the writes of other machines" remote '.reads.stale > 0' true
+is "the output of a command arrives" "all is well" "$(cat "$d/remote/workloads/suite.log")"
 
 # ---- servers at an address ----
 

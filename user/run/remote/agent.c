@@ -108,6 +108,28 @@ static bool send_record(struct ssh_agent *a)
 	return false;
 }
 
+/* Sends the end of the output of each command workload that ran here. */
+static void send_outputs(struct ssh_agent *a)
+{
+	for (size_t i = 0; a->e && a->keep && i < a->e->n_workloads; i++) {
+		const char *name = a->e->workloads[i].name;
+		_cleanup_free_ char *path =
+			xasprintf("%s/" RUN_DIR "/workloads/%s.log", a->dir, name);
+		_cleanup_close_ int fd = open(path, O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
+		const off_t size = fd < 0 ? 0 : lseek(fd, 0, SEEK_END);
+		_cleanup_free_ char *data = xmalloc(OUTPUT_MAX),
+				    *text = xmalloc(BASE64_SIZE(OUTPUT_MAX));
+		const ssize_t n = size <= 0 ? 0
+					    : pread(fd, data, OUTPUT_MAX,
+						    size > OUTPUT_MAX ? size - OUTPUT_MAX : 0);
+
+		if (n > 0)
+			channel__send(a->coordinator, "output",
+				      json_pack("{s:s,s:s}", "workload", name, "data",
+						base64__encode(text, data, (size_t)n)));
+	}
+}
+
 /* ---- requests ---- */
 
 static int on_prepare(struct ssh_agent *a, json_t *request, struct error *err)
@@ -397,6 +419,7 @@ void ssh_agent__serve(const struct ssh_agent_options *opts)
 	while (!*opts->stop && serve_coordinator(&a)) {
 		serve_part(&a);
 		if (send_record(&a) && a.ended && !a.part) {
+			send_outputs(&a);
 			channel__send(a.coordinator, "ended", TAKE_PTR(a.ended));
 			a.done = true;
 		}

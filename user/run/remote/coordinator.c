@@ -250,6 +250,15 @@ static void on_read(struct coordinator *c, const struct machine *m, const json_t
 	c->news = true;
 }
 
+/* The name of the file comes from the experiment, not from the machine. */
+static int on_output(const struct coordinator *c, const json_t *message, struct error *err)
+{
+	for (size_t i = 0; i < c->e->n_workloads; i++)
+		if (!strcmp(c->e->workloads[i].name, json__text(message, "workload", "")))
+			return records__write_output(c->dir, c->e->workloads[i].name, message, err);
+	return 0;
+}
+
 static void on_ended(struct coordinator *c, struct machine *m, json_t *message)
 {
 	const int64_t status = json__integer(message, "exit", EXIT_RUNTIME);
@@ -291,6 +300,8 @@ static int on_message(struct coordinator *c, struct machine *m, json_t *message,
 	} else if (message__is(message, "record") && m->record_fd >= 0) {
 		m->has_record = true;
 		return records__append(m->record_fd, message, err);
+	} else if (message__is(message, "output") && c->dir) {
+		return on_output(c, message, err);
 	} else if (message__is(message, "read")) {
 		on_read(c, m, message);
 	} else if (message__is(message, "log")) {

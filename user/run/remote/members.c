@@ -13,8 +13,11 @@ enum { ADDRESSES_MAX = 256, NAMESPACES_MAX = 1024 };
 
 /* ---- on a machine ---- */
 
-/* The global addresses of a namespace, those of IPv4 first. */
-static json_t *addresses_of(int netns_fd)
+/*
+ * The global addresses of a namespace, those of IPv4 first. @lengths, which may be NULL, gets their
+ * prefix lengths, as addr__in() takes them.
+ */
+static json_t *addresses_of(int netns_fd, json_t *lengths)
 {
 	_cleanup_(netns_scan__reset) struct netns_scan scan = {0};
 	json_t *list = json_array();
@@ -29,8 +32,11 @@ static json_t *addresses_of(int netns_fd)
 
 			if (a->family == (v6 ? AF_INET6 : AF_INET) && !local &&
 			    !addr_info__is_link_local(a) &&
-			    inet_ntop(a->family, a->addr, text, sizeof(text)))
+			    inet_ntop(a->family, a->addr, text, sizeof(text))) {
 				json_array_append_new(list, json_string(text));
+				json_array_append_new(lengths,
+						      json_integer(a->prefixlen + (v6 ? 0 : 96)));
+			}
 		}
 	return list;
 }
@@ -41,7 +47,7 @@ static json_t *addresses_of(int netns_fd)
  */
 static json_t *machine_addresses(int own_fd, const char *ssh_connection)
 {
-	json_t *list = addresses_of(own_fd), *x;
+	json_t *list = addresses_of(own_fd, NULL), *x;
 	char server[INET6_ADDRSTRLEN] = "";
 	size_t i;
 
@@ -61,12 +67,13 @@ static json_t *namespaces_of(const struct dp_member *m, int own_fd)
 
 	for (size_t i = 0; i < m->n_instances; i++) {
 		const int fd = m->instances[i].netns_fd;
+		json_auto_t *lengths = json_array();
 
 		if (!netns__id(fd, &id))
-			json_array_append_new(list, json_pack("{s:I,s:b,s:o}", "netns",
-							      (json_int_t)id.ino, "own",
-							      netns__same(fd, own_fd), "addresses",
-							      addresses_of(fd)));
+			json_array_append_new(
+				list, json_pack("{s:I,s:b,s:o,s:O}", "netns", (json_int_t)id.ino,
+						"own", netns__same(fd, own_fd), "addresses",
+						addresses_of(fd, lengths), "lengths", lengths));
 	}
 	return list;
 }
@@ -160,17 +167,44 @@ static void claim_all_addresses(struct member_combiner *c)
 				claim_addresses(c, selector__machine(&ep->selectors[k]), x);
 }
 
+/* Returns whether the namespace @ns of @machine is in the same subnet as another machine. */
+static bool shares_subnet(const struct member_combiner *c, const char *machine, const json_t *ns)
+{
+	const json_t *list = json_object_get(ns, "addresses"),
+		     *lengths = json_object_get(ns, "lengths");
+	char buf[INET6_ADDRSTRLEN];
+	struct chaos_addr peer, own;
+	const char *other;
+	json_t *x;
+
+	json_object_foreach((json_t *)c->inventories, other, x) {
+		if (!strcmp(other, machine) ||
+		    !address_at(json_object_get(x, "addresses"), 0, buf) ||
+		    !json__text(c->owners, buf, NULL) || addr__parse(buf, &peer))
+			continue;
+		for (size_t i = 0; i < json_array_size(list); i++) {
+			const json_int_t len = json_integer_value(json_array_get(lengths, i));
+
+			if (address_at(list, i, buf) && !addr__parse(buf, &own) && len > 0 &&
+			    len <= 128 && addr__in(&peer, &own, (unsigned int)len))
+				return true;
+		}
+	}
+	return false;
+}
+
 /*
  * Other machines reach a container at a published port of its machine, and see its packets come
  * from there, unless its own address is routed. An instance therefore lists the machine's
- * addresses, and then the container's.
+ * addresses, and then the container's. One in their own subnet, as with macvlan, has only its own.
  */
 static json_t *instance_json(const struct member_combiner *c, const char *machine, const json_t *ns)
 {
 	const bool own = json_is_true(json_object_get(ns, "own"));
 	json_t *ips = json_array();
 
-	add_unique(c, json_object_get(c->inventories, machine), ips);
+	if (own || !shares_subnet(c, machine, ns))
+		add_unique(c, json_object_get(c->inventories, machine), ips);
 	if (!own)
 		add_unique(c, ns, ips);
 	return json_pack("{s:s,s:s,s:o,s:s,s:o,s:b}", "namespace", "", "name", machine, "uid",

@@ -86,6 +86,18 @@ int records__append(int fd, const json_t *message, struct error *err)
 	return r ? err__set(err, r, "cannot store its record: %m") : 0;
 }
 
+int records__write_output(const char *dir, const char *workload, const json_t *message,
+			  struct error *err)
+{
+	_cleanup_free_ char *subdir = xasprintf("%s/workloads", dir);
+	_cleanup_free_ char *path = xasprintf("%s/%s.log", subdir, workload);
+	_cleanup_close_ int fd = -1;
+
+	mkdir(subdir, 0755);
+	fd = create_file(path, err);
+	return fd < 0 ? fd : records__append(fd, message, err);
+}
+
 int records__merge(const char *dir, struct error *err)
 {
 	_cleanup_free_ char *out = xasprintf("%s/events.jsonl", dir);

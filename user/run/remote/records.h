@@ -21,6 +21,9 @@ int records__write_index(const char *dir, const json_t *index, struct error *err
 int records__create(const char *dir, size_t i, struct error *err);
 /* Appends the data of a "record" message to @fd. */
 int records__append(int fd, const json_t *message, struct error *err);
+/* Stores the data of an "output" message as workloads/@workload.log. */
+int records__write_output(const char *dir, const char *workload, const json_t *message,
+			  struct error *err);
 /* Replaces events.jsonl by the merged records. It parses them, so call it in a sandbox. */
 int records__merge(const char *dir, struct error *err);
 /*

@@ -104,6 +104,31 @@ static void test_shared_addresses_identify_no_machine(void **state)
 	assert_true(json_equal(json_object_get(a, "ips"), expected));
 }
 
+static void test_a_container_in_the_subnet_of_the_machines(void **state)
+{
+	static const char *const cases[][2] = {{"10.1.0.9", "['10.1.0.9']"},
+					       {"172.17.0.2", "['10.1.0.1', '172.17.0.2']"}};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		_cleanup_free_ char *text = xasprintf(
+			"{'m1': {'addresses': ['10.1.0.1'], 'endpoints': {'a': [[{'netns': 2, 'addresses': ['%s'], 'lengths': [120]}]]}}, 'm2': " INVENTORY(
+				"'10.1.0.2'", "b") "}",
+			cases[i][0]);
+		json_auto_t *inventories = load(text), *expected = load(cases[i][1]),
+			    *members = NULL;
+		_cleanup_(cleanup_experiment) struct experiment *e = NULL;
+		struct error err = {0};
+		const json_t *a;
+
+		assert_int_equal(parse(TWO, &e, &err), 0);
+		assert_int_equal(members__combine(e, inventories, &members, &err), 0);
+		a = json_array_get(json_object_get(members, "endpoints"), 0);
+		a = json_array_get(json_object_get(a, "pods"), 0);
+		assert_true(json_equal(json_object_get(a, "ips"), expected));
+	}
+}
+
 static void test_a_machine_speaks_only_for_itself(void **state)
 {
 	json_auto_t *owners = load("{'a': 'm1', 'b': 'm2'}"), *reads = json_object();
@@ -127,6 +152,7 @@ int main(void)
 		cmocka_unit_test(test_refusals),
 		cmocka_unit_test(test_clock_error_covers_asymmetry_and_drift),
 		cmocka_unit_test(test_shared_addresses_identify_no_machine),
+		cmocka_unit_test(test_a_container_in_the_subnet_of_the_machines),
 		cmocka_unit_test(test_a_machine_speaks_only_for_itself),
 	};
 
