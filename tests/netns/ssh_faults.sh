@@ -183,10 +183,13 @@ run remote <<-END
 	observe:
 	  workloads:
 	    - {name: other, system: redis, check: set, endpoints: [a, b], clients: 2, rate: 20/s, reads: 0.8, timeout: 4s}
+	    - {name: own, system: own, check: none, endpoints: [a, b], clients: 2, rate: 2/s, timeout: 4s}
 	    - {name: suite, endpoints: [a], command: echo all is well}
+	systems: [{name: own, workload: {setup: redis-cli -h 10.77.0.1 incr setups, request: {command: 'true'}}}]
 	settle: 0s
 END
 expect "clients read the writes of other machines" remote '.reads.stale > 0' true
+is "a setup runs once" 1 "$(on m1 redis-cli get setups)"
 is "the output of a command arrives" "all is well" "$(cat "$d/remote/workloads/suite.log")"
 
 # ---- servers at an address ----

@@ -40,6 +40,7 @@ http {
 		ssl_client_certificate $tmp/ca.crt; ssl_verify_client optional;
 		if (\$http_authorization != "Bearer $TOKEN") { return 401; }
 		location / { return 200 "order \$arg_id"; }
+		location /gzip { gzip on; gzip_min_length 1; return 200 "order"; }
 		location /busy { return 429; }
 		location /echo { return 500 "$(printf '%058d' 0) bad credentials: \$http_authorization"; }
 	}
@@ -96,6 +97,7 @@ url=https://127.0.0.1:8443
 auth='ca_file: ca.crt, token: {env: TOKEN}'
 # shellcheck disable=SC2016 # chaos expands these variables
 {
+	workload gzip http web "url: '$url/gzip', $auth, ok: '^order', headers: {Accept-Encoding: gzip}"
 	workload mtls http web "url: '$url/mtls?id=\${id}', $auth, cert_file: client.crt, key_file: client.key, ok: '^order \${id}',
 	  headers: {Idempotency-Key: '\${uuid}', X-Api-Key: {file: api-key}}"
 	workload h2 http web "url: $url/h2, $auth, http2: true"
@@ -148,6 +150,7 @@ fi
 is "a response that precedes the request's body is the outcome" "gRPC status UNIMPLEMENTED: Method not found!" "$(results early)"
 like "the finding names the gRPC status" 'early ever succeeded; the most common error was: gRPC status UNIMPLEMENTED\.' \
 	"$(jq -r '.finding_details[].text' run/summary.json)"
+is "a compressed body is decompressed" ok "$(results gzip)"
 is "the server needs the token" "status 401" "$(results no-token)"
 is "the body is checked" "the body does not match \`ok\`" "$(results wrong-body)"
 like "the finding counts wrong bodies" '[0-9]+ responses had a status of success and a wrong body' "$(jq -r '.finding_details[].text' run/summary.json)"

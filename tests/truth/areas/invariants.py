@@ -191,6 +191,20 @@ def always_needs_an_evaluation_during_a_fault(t, run):
 
 
 @prop
+def the_next_fault_does_not_erase_the_time(t, run):
+    """The rule is false from the heal at 4 s until the heal of a second fault, which begins at 8 s."""
+    if t.s['family'] != 'rules' or t.s['seed'] % 2 or not t.s['faults'] or not t.s['invariants']:
+        return
+    s = copy.deepcopy(t.s)
+    s.update(duration=12, expect=[], allow=[], impairments=[], busy_host=None)
+    s['invariants'] = [{'name': 'within', 'within': 6, 'state': 'false', 'from': 2, 'to': 9, 'since': 4}]
+    add_fault(s, 'partition', 8, 1, sides=isolate(s, 'n1'))
+    summary = chaos.run_virtual(s)[1].summary
+    if not agrees(near(4, EVERY), summary['invariants'][0]['time_s']) or 'invariants[within].time_s' not in summary['bounds']:
+        yield f"{summary['invariants']} {summary['bounds']}"
+
+
+@prop
 def partial_workload(t, run):
     """A healthy service has no outage while nobody sends to it, and the rate of its workload as its goodput."""
     if t.s['family'] != 'rules' or not t.s['faults'] or not t.s['workloads'] or not t.s['invariants']:

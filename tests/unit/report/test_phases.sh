@@ -54,7 +54,8 @@ is "each of two workloads has its own numbers" '[["web",10,1],["static",10,0]]' 
 	"$(jq -c '.phases[2].workloads | map([.workload, .requests_per_s, .error_rate] | .[1:] |= map(round))' summary.json)"
 is "a change names its workload" 'During faults cut + slow, 100.0 % of the requests of workload `web` failed.' \
 	"$(jq -r '.phases[2].change' summary.json)"
-check "and so does a gap" grep -q 'Clients of workload `web` went without' summary.json
+is "the latency of one does not move the requests of the other" 30 "$(jq '.phases[2].workloads[1].requests' summary.json)"
+check "a gap names its workload" grep -q 'Clients of workload `web` went without' summary.json
 
 mkdir paused
 jq -c 'if .fault == "later" and .event == "armed" then .t_ns += 1e9 else . end' both/events.jsonl |

@@ -12,7 +12,7 @@
  * node found it true, and in addition
  *
  *   end     it did not turn from true to false in the 3 s before that
- *   always  fewer evaluations in a row had no result than the failure threshold, and one was made
+ *   always  fewer evaluations in a row had no result than the failure threshold, and one had a result
  *           during a fault or in the second after it
  *   within  after each heal it was seen to be true in time, unless the next fault came first
  *
@@ -69,7 +69,8 @@ static void judge_always(const struct windows *faults, struct invariant *inv, st
 	for (const struct history_probe_result *x = e.v; x < e.v + e.n; x++) {
 		const size_t k = windows__after(faults, x->send_ns - NS_PER_S);
 
-		saw_fault |= k < faults->n && faults->v[k].start_ns <= x->t_ns;
+		saw_fault |= (!x->error || is_wrong(x)) && k < faults->n &&
+			     faults->v[k].start_ns <= x->t_ns;
 		if (is_wrong(x))
 			add_violation(inv, x);
 		missing = x->error && !is_wrong(x) ? missing + 1 : 0;
@@ -83,7 +84,7 @@ static void judge_always(const struct windows *faults, struct invariant *inv, st
 		set_unknown(
 			inv,
 			xasprintf(
-				"invariant `%s` was not evaluated during any fault; set a shorter `every`",
+				"invariant `%s` had no result during any fault; it may need a shorter `every`",
 				inv->probe->name));
 }
 
@@ -106,7 +107,7 @@ static void judge_heal(const struct history *h, const struct timing *t, struct i
 	const bool last = w.end_ns == INT64_MAX;
 	int64_t true_ns = HISTORY_NONE, since_ns = w.start_ns;
 	const struct history_probe_result *held = NULL; /* the latest result, if it was true */
-	bool was_wrong = false;
+	int64_t false_ns = HISTORY_NONE;		/* for how long it was seen to be false */
 
 	for (; *at < e.n && e.v[*at].t_ns < w.end_ns; ++*at) {
 		const struct history_probe_result *x = &e.v[*at];
@@ -129,12 +130,16 @@ static void judge_heal(const struct history *h, const struct timing *t, struct i
 		if (since_ns == w.start_ns)
 			true_ns = HISTORY_NONE;
 		held = NULL;
-		was_wrong = true;
+		false_ns = x->send_ns - since_ns;
 	}
-	if (true_ns == HISTORY_NONE && last && was_wrong)
-		inv->time_ns = HISTORY_NEVER;
-	else if (true_ns > inv->time_ns)
+	if (true_ns == HISTORY_NONE && false_ns != HISTORY_NONE) {
+		inv->time_at_least |= !last;
+		inv->time_ns = last			 ? HISTORY_NEVER
+			       : false_ns > inv->time_ns ? false_ns
+							 : inv->time_ns;
+	} else if (true_ns > inv->time_ns) {
 		inv->time_ns = true_ns;
+	}
 	if (true_ns == HISTORY_NONE ? last || window__length(w) > within_ns : true_ns > within_ns)
 		set_unknown(
 			inv,
@@ -152,6 +157,7 @@ static void judge_inner_heal(const struct history *h, const struct timing *t, st
 
 	judge_heal(h, t, &own, e, &at, w);
 	inv->time_ns = own.time_ns;
+	inv->time_at_least |= own.time_at_least;
 	if (own.violations || own.why)
 		set_unknown(
 			inv,
@@ -248,6 +254,7 @@ static void judge_invariant(const struct history *h, const struct timing *t, str
 		inv->violations = HISTORY_NONE;
 	if (!inv->verdict && inv->time_ns == HISTORY_NEVER)
 		inv->time_ns = HISTORY_NONE;
+	inv->time_at_least &= inv->time_ns != HISTORY_NEVER;
 }
 
 void invariants__compute(const struct history *h, const struct timing *t, struct invariants *ret)

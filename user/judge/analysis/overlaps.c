@@ -7,6 +7,7 @@
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/compare.h"
+#include "lib/memory.h"
 
 /* Faults that are planned for the same time begin or end up to this far apart. */
 #define SIMULTANEOUS_NS (50 * NS_PER_MS)
@@ -24,8 +25,6 @@ ORDER_BY(by_time, struct fault_switch, t_ns, on, fault);
 struct fault_interval {
 	struct window w;
 	uint32_t active, ended;
-	int64_t slowest_ns; /* of the requests that were served within it */
-	int64_t until_ns;   /* those that were due from then on belong to the next one */
 };
 
 static struct fault_interval *find_intervals(const struct history_fault *const *faults, size_t n,
@@ -57,43 +56,50 @@ static struct fault_interval *find_intervals(const struct history_fault *const *
 			active = s[i].on ? active | s[i].fault : active & ~s[i].fault;
 		ended = active & ~before ? 0 : ended | (before & ~active);
 		if (active && i < n_switches)
-			*ARRAY_ADD(v, *ret_n) = (struct fault_interval){
-				{at, s[i].t_ns}, active, ended, .until_ns = s[i].t_ns};
+			*ARRAY_ADD(v, *ret_n) =
+				(struct fault_interval){{at, s[i].t_ns}, active, ended};
 	}
 	return v;
 }
 
-static struct fault_interval *interval_at(struct fault_interval *v, size_t n, int64_t t_ns)
+/* Returns the index of the interval that contains @t_ns, or their number. */
+static size_t interval_at(const struct fault_combinations *c, int64_t t_ns)
 {
-	const size_t k = LOWER_BOUND(n, i, v[i].w.end_ns <= t_ns);
+	const size_t k = LOWER_BOUND(c->n_intervals, i, c->intervals[i].w.end_ns <= t_ns);
 
-	return k < n && v[k].w.start_ns <= t_ns ? &v[k] : NULL;
+	return k < c->n_intervals && c->intervals[k].w.start_ns <= t_ns ? k : c->n_intervals;
 }
 
-/* This does for a fault that begins during another what outcomes__time() does for the first. */
-static void move_requests_in_flight(const struct history *h, struct fault_interval *v, size_t n)
+static int64_t *slowest_of(const struct fault_combinations *c, size_t k, const struct history_op *o)
 {
+	return &c->slowest_ns[k * c->n_series + request__series(o)];
+}
+
+static void find_slowest(const struct history *h, struct fault_combinations *c)
+{
+	c->n_series = 2 * h->n_workloads;
+	c->slowest_ns = xcalloc(c->n_intervals * c->n_series + 1, sizeof(*c->slowest_ns));
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
-		struct fault_interval *x = interval_at(v, n, o.intended_ns);
+		const size_t k = interval_at(c, o.intended_ns);
 
-		if (x && request__is_served(&o) && o.return_ns <= x->w.end_ns &&
-		    o.return_ns - o.intended_ns > x->slowest_ns)
-			x->slowest_ns = o.return_ns - o.intended_ns;
+		if (k < c->n_intervals && request__is_served(&o) &&
+		    o.return_ns <= c->intervals[k].w.end_ns &&
+		    o.return_ns - o.intended_ns > *slowest_of(c, k, &o))
+			*slowest_of(c, k, &o) = o.return_ns - o.intended_ns;
 	}
-	for (size_t i = 0; i < h->n_ops; i++) {
-		const struct history_op o = history__op(h, i);
-		struct fault_interval *x = interval_at(v, n, o.intended_ns);
+}
 
-		if (x && x + 1 < v + n && x[1].w.start_ns == x->w.end_ns &&
-		    x[1].active & ~x->active && o.return_ns > x->w.end_ns &&
-		    x->w.end_ns - o.intended_ns <= x->slowest_ns + LEAD_MARGIN_NS &&
-		    o.intended_ns < x->until_ns)
-			x->until_ns = o.intended_ns;
-	}
-	for (size_t i = 0; i + 1 < n; i++)
-		if (v[i].until_ns < v[i].w.end_ns)
-			v[i].w.end_ns = v[i + 1].w.start_ns = v[i].until_ns;
+int64_t overlaps__time(const struct fault_combinations *c, const struct history_op *o, int64_t t_ns)
+{
+	const size_t k = c->overlapping ? interval_at(c, o->intended_ns) : c->n_intervals;
+	const struct fault_interval *x = k + 1 < c->n_intervals ? &c->intervals[k] : NULL;
+
+	if (x && x[1].w.start_ns == x->w.end_ns && x[1].active & ~x->active &&
+	    o->return_ns > x->w.end_ns &&
+	    x->w.end_ns - o->intended_ns <= *slowest_of(c, k, o) + LEAD_MARGIN_NS)
+		return x->w.end_ns;
+	return t_ns;
 }
 
 static void add_interval(struct fault_combinations *c, const struct fault_interval *x)
@@ -111,15 +117,15 @@ void overlaps__compute(const struct history *h, const struct history_fault *cons
 		       struct fault_combinations *ret)
 {
 	size_t m;
-	_cleanup_free_ struct fault_interval *v = find_intervals(faults, n, &m);
+	struct fault_interval *v = find_intervals(faults, n, &m);
 
-	*ret = (struct fault_combinations){0};
+	*ret = (struct fault_combinations){.intervals = v, .n_intervals = m};
 	for (size_t i = 0; i < m; i++)
 		if (__builtin_popcount(v[i].active) > 1)
 			ret->overlapping |= v[i].active;
 	if (!ret->overlapping)
 		return;
-	move_requests_in_flight(h, v, m);
+	find_slowest(h, ret);
 	for (size_t i = 0; i < m && ret->n <= COMBINATIONS_MAX; i++)
 		if (v[i].active & ret->overlapping && window__exists(v[i].w))
 			add_interval(ret, &v[i]);
@@ -130,4 +136,6 @@ void overlaps__free(struct fault_combinations *c)
 	for (size_t i = 0; i < c->n; i++)
 		free(c->v[i].times.v);
 	free(c->v);
+	free(c->intervals);
+	free(c->slowest_ns);
 }

@@ -117,8 +117,12 @@ static void invariant_restored(struct finding *f)
 			"Invariant %s turned false again under load after the heal, and needed up to %s to become true",
 			json__text(f->element, "name", ""), finding__seconds(f, ".time_s").v);
 	else
-		finding__add(f, "Invariant %s was true %s after the heal",
-			     json__text(f->element, "name", ""), finding__seconds(f, ".time_s").v);
+		finding__add(
+			f,
+			f->a->invariants.v[f->index].time_at_least
+				? "Invariant %s was false for %s after a heal, until the next fault began"
+				: "Invariant %s was true %s after the heal",
+			json__text(f->element, "name", ""), finding__seconds(f, ".time_s").v);
 }
 
 /* Returns the workload of the current element of `commands`. */

@@ -450,7 +450,9 @@ static void describe_exit(const struct metric_at *at, struct text *t)
 
 	text__add(
 		t, "the command of workload `%s` %s", w->name,
-		w->command.interrupted
+		w->command.interrupted && strcmp(at->a->h->end.status, "complete") != 0
+			? "was interrupted when the run ended early"
+		: w->command.interrupted
 			? "was interrupted because it timed out; give it more time with `duration`, `for` or `timeout`"
 			: "has not exited");
 }

@@ -83,8 +83,10 @@ static void describe_errors(const json_t *row, const json_t *baseline, struct te
 {
 	const double rate = json__number(row, "error_rate", NAN);
 	const double before = json__number(baseline, "error_rate", 0);
+	const double noise =
+		2 * sqrt(before * (1 - before) / fmax(1, json__number(row, "requests", 1)));
 
-	if (!(rate >= before + ERROR_RATE_STEP) || *bound_of(row, "error_rate"))
+	if (!(rate >= before + fmax(ERROR_RATE_STEP, noise)) || *bound_of(row, "error_rate"))
 		return;
 	add_separator(t);
 	text__add(t, "%.1f %% of the requests", 100 * rate);
@@ -206,23 +208,23 @@ static int64_t loaded_time(const struct analysis *a, const struct windows *times
 	return windows__length(&loaded);
 }
 
-/* Adds the numbers of @workload in @times to @row. Returns false if none of its requests was due. */
-static bool measure(const struct analysis *a, const struct windows *times, int workload,
-		    json_t *row)
+/* Adds the numbers of the requests of @f to @row. Returns false if there are none. */
+static bool measure(const struct analysis *a, const struct request_filter *f, json_t *row)
 {
-	json_auto_t *summary = windowed__requests(a, times, workload);
+	json_auto_t *summary = windowed__requests(a, f);
 
 	json_object_set_new(row, "bounds", json_object());
 	for (size_t i = 0; i < ARRAY_SIZE(columns); i++)
 		set_column(row, i, summary);
 	json_object_set_new(
 		row, "requests_per_s",
-		json_rate((double)count_scheduled(a->h, times, workload) * NS_PER_S /
-			  (double)(loaded_time(a, times, workload) ?: windows__length(times))));
+		json_rate((double)count_scheduled(a->h, f->times, f->workload) * NS_PER_S /
+			  (double)(loaded_time(a, f->times, f->workload)
+					   ?: windows__length(f->times))));
 	return json__number(row, "requests", 0) > 0;
 }
 
-static void measure_workloads(const struct analysis *a, const struct windows *times, json_t *row)
+static void measure_workloads(const struct analysis *a, struct request_filter f, json_t *row)
 {
 	json_auto_t *parts = json_array();
 	size_t with_requests = 0;
@@ -234,7 +236,8 @@ static void measure_workloads(const struct analysis *a, const struct windows *ti
 	for (size_t i = 0; i < a->h->n_workloads; i++) {
 		json_auto_t *part = json_pack("{s:s}", "workload", a->h->workloads[i].name);
 
-		if (window__exists(a->h->workloads[i].active) && measure(a, times, (int)i, part))
+		f.workload = (int)i;
+		if (window__exists(a->h->workloads[i].active) && measure(a, &f, part))
 			json_array_append(parts, part);
 	}
 	json_object_set(row, "workloads", parts);
@@ -242,8 +245,10 @@ static void measure_workloads(const struct analysis *a, const struct windows *ti
 
 /* @faults is borrowed. */
 static void add_row(const struct analysis *a, const char *name, json_t *faults,
-		    const struct windows *times, json_t *rows)
+		    const struct windows *times, const struct fault_combinations *overlaps,
+		    json_t *rows)
 {
+	const struct request_filter all = {times, ALL_WORKLOADS, overlaps};
 	const int64_t ns = windows__length(times);
 	const json_t *first = json_array_get(rows, 0);
 	size_t at = json_array_size(rows);
@@ -253,9 +258,9 @@ static void add_row(const struct analysis *a, const char *name, json_t *faults,
 		return;
 	row = json_pack("{s:s,s:O,s:o,s:o}", "window", name, "faults", faults, "from_s",
 			json_seconds(times->v[0].start_ns), "duration_s", json_seconds(ns));
-	if (!measure(a, times, ALL_WORKLOADS, row))
+	if (!measure(a, &all, row))
 		return;
-	measure_workloads(a, times, row);
+	measure_workloads(a, all, row);
 	json_object_set_new(row, "change",
 			    change_json(row, strcmp(json__text(first, "window", ""), "baseline")
 						     ? NULL
@@ -276,7 +281,7 @@ static void add_window(const struct analysis *a, enum expect_window window, cons
 	struct error ignored = {0};
 
 	if (!windowed__times(a, &e, &times, &ignored))
-		add_row(a, name, faults, &times, rows);
+		add_row(a, name, faults, &times, NULL, rows);
 }
 
 /* Returns the names of the faults in @set, and lists them in @t. */
@@ -299,7 +304,8 @@ static json_t *list_names(const struct history_fault *const *faults, uint32_t se
 }
 
 static void add_combination(const struct analysis *a, const struct history_fault *const *faults,
-			    const struct fault_combination *c, json_t *rows)
+			    const struct fault_combinations *all, const struct fault_combination *c,
+			    json_t *rows)
 {
 	const bool several = __builtin_popcount(c->active) > 1;
 	_cleanup_(cleanup_text) struct text name = {0};
@@ -309,7 +315,7 @@ static void add_combination(const struct analysis *a, const struct history_fault
 	active = list_names(faults, c->active, &name);
 	text__add(&name, "%s", c->ended ? " after " : several ? "" : " alone");
 	json_decref(list_names(faults, c->ended, &name));
-	add_row(a, name.v, active, &c->times, rows);
+	add_row(a, name.v, active, &c->times, all, rows);
 }
 
 static void add_faults(const struct analysis *a, const struct history_fault *const *faults,
@@ -325,7 +331,7 @@ static void add_faults(const struct analysis *a, const struct history_fault *con
 		if (!(c.overlapping >> i & 1))
 			add_window(a, WINDOW_NAMED, "fault", faults[i]->name, rows);
 	for (size_t i = 0; i < c.n; i++)
-		add_combination(a, faults, &c.v[i], rows);
+		add_combination(a, faults, &c, &c.v[i], rows);
 }
 
 static void add_pauses(const struct analysis *a, json_t *rows)
@@ -341,7 +347,7 @@ static void add_pauses(const struct analysis *a, json_t *rows)
 			*ARRAY_ADD(times.v, times.n) = w;
 	}
 	if (times.n)
-		add_row(a, BETWEEN, none, &times, rows);
+		add_row(a, BETWEEN, none, &times, NULL, rows);
 }
 
 static int by_start(const void *x, const void *y)

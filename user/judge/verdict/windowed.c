@@ -22,6 +22,7 @@
 #include "judge/analysis/intervals.h"
 #include "judge/analysis/leadership/claims.h"
 #include "judge/analysis/leadership/split_brain.h"
+#include "judge/analysis/overlaps.h"
 #include "judge/analysis/timing.h"
 #include "judge/analysis/workload/availability.h"
 #include "judge/analysis/workload/writes.h"
@@ -145,12 +146,20 @@ struct history_slice {
 	struct history_probe_result *probe_results;
 	uint32_t *ops, *attempts;
 	struct claims *claims;
-	int workload; /* whose operations it has, or ALL_WORKLOADS */
+	const struct request_filter *filter;
 };
 
 static bool has_workload(const struct history_slice *p, const struct history_op *o)
 {
-	return p->workload == ALL_WORKLOADS || p->workload == o->workload;
+	return p->filter->workload == ALL_WORKLOADS || p->filter->workload == o->workload;
+}
+
+static int64_t due_time(const struct analysis *a, const struct history_slice *p,
+			const struct history_op *o)
+{
+	const int64_t t_ns = outcomes__time(&a->outcomes, &a->timing, o);
+
+	return p->filter->overlaps ? overlaps__time(p->filter->overlaps, o, t_ns) : t_ns;
 }
 
 static void cleanup_slice(struct history_slice *p)
@@ -173,10 +182,7 @@ static void slice_ops(const struct analysis *a, const struct windows *s, bool by
 	for (size_t i = 0; i < h->n_ops; i++) {
 		o = history__op(h, i);
 		if (has_workload(p, &o) &&
-		    contains(s,
-			     by_schedule ? outcomes__time(&a->outcomes, &a->timing, &o)
-					 : o.return_ns,
-			     a->timing.end_ns))
+		    contains(s, by_schedule ? due_time(a, p, &o) : o.return_ns, a->timing.end_ns))
 			p->ops[n++] = (uint32_t)i;
 	}
 	p->h.ops_in = p->ops;
@@ -314,10 +320,11 @@ static void summarize(const struct analysis *a, const struct expect *e, json_t *
 	*ret_worst = summary__worst_case(a);
 }
 
-static void summarize_slice(const struct analysis *whole, const struct windows *s, int workload,
+static void summarize_slice(const struct analysis *whole, const struct request_filter *f,
 			    const struct expect *e, json_t **ret, json_t **ret_worst)
 {
-	_cleanup_(cleanup_slice) struct history_slice p = {.h = *whole->h, .workload = workload};
+	_cleanup_(cleanup_slice) struct history_slice p = {.h = *whole->h, .filter = f};
+	const struct windows *s = f->times;
 	struct analysis a = {.h = &p.h};
 
 	slice_ops(whole, s, e->metric->scope == SCOPE_SCHEDULED, &p);
@@ -341,11 +348,11 @@ int windowed__summary(const struct analysis *a, const struct expect *e, json_t *
 	if (e->window == WINDOW_RUN || e->metric->scope == SCOPE_SIBLING)
 		summarize(a, e, ret, ret_worst);
 	else
-		summarize_slice(a, &s, ALL_WORKLOADS, e, ret, ret_worst);
+		summarize_slice(a, &(struct request_filter){&s, ALL_WORKLOADS}, e, ret, ret_worst);
 	return 0;
 }
 
-json_t *windowed__requests(const struct analysis *a, const struct windows *times, int workload)
+json_t *windowed__requests(const struct analysis *a, const struct request_filter *f)
 {
 	_cleanup_(cleanup_expect) struct expect *e = NULL;
 	json_auto_t *worst = NULL;
@@ -353,6 +360,6 @@ json_t *windowed__requests(const struct analysis *a, const struct windows *times
 	json_t *summary = NULL;
 
 	if (!expect__parse("requests.due > 0", &e, &ignored))
-		summarize_slice(a, times, workload, e, &summary, &worst);
+		summarize_slice(a, f, e, &summary, &worst);
 	return summary;
 }

@@ -9,6 +9,7 @@
 
 struct analysis;
 struct expect;
+struct fault_combinations;
 struct windows;
 
 /* Adds the times of the window of @e to @ret. It fails as windowed__summary() does. */
@@ -23,10 +24,15 @@ int windowed__times(const struct analysis *a, const struct expect *e, struct win
 int windowed__summary(const struct analysis *a, const struct expect *e, json_t **ret,
 		      json_t **ret_worst, struct error *why);
 
-/*
- * Returns the summary of the requests of @workload, or of ALL_WORKLOADS, that were due in @times
- * (new reference).
- */
-json_t *windowed__requests(const struct analysis *a, const struct windows *times, int workload);
+/* Some of the requests of a run. */
+struct request_filter {
+	const struct windows *times;
+	int workload; /* or ALL_WORKLOADS */
+	const struct fault_combinations
+		*overlaps; /* if @times are those of one of them; else NULL */
+};
+
+/* Returns the summary of the requests that were due in @f->times (new reference). */
+json_t *windowed__requests(const struct analysis *a, const struct request_filter *f);
 
 #endif

@@ -414,6 +414,8 @@ void http__add(struct http_loop *lp, struct loop_client *lc)
 	}
 	http__prepare(e, h->grpc ? NULL : h->method);
 	http__configure(e, &h->options);
+	if (h->ok)
+		http__decompress(e, &h->options);
 }
 
 void http__close(struct http_loop *lp)

@@ -172,7 +172,9 @@ static int set_up(struct load *l, struct error *err)
 
 	if (r)
 		return r;
-	while (p < l->instances + l->n_instances - 1 && p->instance.netns_fd < 0)
+	/* Of several machines, only the one with the first instance runs the setup. */
+	while (p < l->instances + l->n_instances - 1 && p->instance.netns_fd < 0 &&
+	       !p->instance.remote)
 		p++;
 	spec = load__spec(l, p, -1);
 	if (!l->cfg.custom || p->instance.netns_fd < 0)

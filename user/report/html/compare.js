@@ -6,6 +6,9 @@
 	const grid = rows => table(rows[0].map((name, i) => [name, i ? 'n' : null]), rows.slice(1).map(row => row.map(cell)));
 	const section = (title, rows) => rows.length ? el('div', {}, el('h2', { class: 'over' }, title), grid(rows)) : null;
 
+	// A long table would push the timeline off the screen.
+	const long = C.phases.length > 13;
+
 	document.title = C.headline;
 	$('kind').textContent = 'comparison';
 	$('tiles').remove();
@@ -16,7 +19,9 @@
 			el('ul', { class: 'findings' }, el('li', { class: 'lead' }, C.headline), C.warnings.map(w => el('li', { class: 'warning' }, w))),
 			el('p', { class: 'desc' }, 'The timeline shows ' + C.dirs[0] + ' (before) and ' + C.dirs[1] + ' (after).'),
 			section('Expectations whose verdict changed', C.expectations)),
-		el('div', { class: 'exp stack' }, section('Requests by phase', C.phases)));
+		el('div', { class: 'exp stack' }, section('Requests by phase', long ? [] : C.phases)));
+	if (long)
+		$('tables').append(card('Requests by phase', grid(C.phases)));
 	if (C.changed.length)
 		$('tables').append(card('Metrics that changed by more than the noise', grid(C.changed)));
 	if (C.rest.length)

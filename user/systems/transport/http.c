@@ -251,6 +251,14 @@ struct curl_slist *http__headers(const struct http_options *o, const char *body,
 	return is_json ? curl_slist_append(list, "Content-Type: application/json") : list;
 }
 
+void http__decompress(CURL *easy, const struct http_options *o)
+{
+	/* The option alone would add the header, which the user's replaces. */
+	for (size_t i = 0; i < o->n_headers; i++)
+		if (!strcasecmp(o->headers[i].name, "Accept-Encoding"))
+			curl_easy_setopt(easy, CURLOPT_ACCEPT_ENCODING, "");
+}
+
 bool http__repeats_preface(void)
 {
 	const curl_version_info_data *v = curl_version_info(CURLVERSION_NOW);
@@ -327,8 +335,10 @@ static void set_request(struct http *h, const struct http_request *rq)
 	if (rq->body)
 		curl_easy_setopt(c, CURLOPT_POSTFIELDS, rq->body);
 	http__prepare(c, rq->method);
-	if (rq->options)
+	if (rq->options) {
 		http__configure(c, rq->options);
+		http__decompress(c, rq->options);
+	}
 	if (rq->options && rq->options->http2 && http__repeats_preface())
 		curl_easy_setopt(c, CURLOPT_FORBID_REUSE, 1L);
 }

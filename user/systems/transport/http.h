@@ -50,6 +50,8 @@ void http__prepare(CURL *easy, const char *method);
 void http__configure_tls(CURL *easy, const struct tls_options *tls);
 /* Apply the TLS settings and the version of @o, which must outlive @easy, after http__prepare(). */
 void http__configure(CURL *easy, const struct http_options *o);
+/* Decompresses the body if @o asks the server to compress it, so that patterns can match. */
+void http__decompress(CURL *easy, const struct http_options *o);
 /*
  * Return the headers of @o for one request with @body, which may be NULL. Returns NULL with @err set
  * if a variable is unknown.
