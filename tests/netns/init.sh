@@ -44,6 +44,19 @@ init "without a URL" "pid:$web" "netns:$B"
 like "the service is found" "url: http://127.0.0.1:8080/ " "$out"
 like "the call is reset" "^    - .*from: \[python3\], to: $B, reset" "$out"
 
+# Something else calls the unused server all the time, by a connection that stays and by ones that close.
+ip netns exec "$A" python3 -c 'import socket, time
+kept = socket.create_connection(("127.0.0.1", 7000))
+while kept.send(b"x") and kept.recv(1):
+    socket.create_connection(("127.0.0.1", 7000)).close()
+    time.sleep(0.02)' &
+caller=$!
+bg+=("$caller")
+check "a bystander is busy" wait_until 120 pgrep -P "$unused" -x socat
+init "with a bystander" "pid:$web" "netns:$B" "pid:$unused" --url http://localhost:8080/cart
+like "its traffic is not taken for that of the requests" "^    # - .*isolate: socat" "$out"
+kill "$caller"
+
 # The name is unique, so that it matches nothing else on this machine.
 ln -s "$(command -v socat)" "$tmp/echo$$"
 nsenter --net="/run/netns/$A" "$tmp/echo$$" TCP-LISTEN:7001,fork,reuseaddr EXEC:cat &

@@ -153,7 +153,7 @@ struct store_ops {
 	void (*close)(void *store); /* close the connection; the caller frees @store */
 	/*
 	 * Before the run, create what the clients need on the server. It is retried if it fails,
-	 * but with @a->refused the run does not start. A run on several hosts omits this step, so
+	 * but with @a->refused the run does not start. A run in a cluster omits this step, so
 	 * the first operation must be able to do the same. May be NULL.
 	 */
 	void (*prepare)(void *store, struct response *a);

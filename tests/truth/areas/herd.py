@@ -78,13 +78,17 @@ def times(t, name, what):
             'goodput': [a.ended for a in attempts if a.outcome == 'ok']}[what]
 
 
+def parts(t, window):
+    """The rates of the faults leave out the times between them."""
+    return fault_windows(t) if window == 'fault' else [spans(t)[window]]
+
+
 def length(t, window):
-    return spans(t)[window][1] - spans(t)[window][0]
+    return sum(end - start for start, end in parts(t, window))
 
 
 def rate(t, name, what, window):
-    start, end = spans(t)[window]
-    return sum(start <= x < end for x in times(t, name, what)) / max(end - start, 1e-9)
+    return sum(start <= x < end for start, end in parts(t, window) for x in times(t, name, what)) / max(length(t, window), 1e-9)
 
 
 @fact
@@ -95,6 +99,8 @@ def bins(t, name, window, what='sent'):
 
 
 def mean(t, name, window):
+    if len(parts(t, window)) > 1:
+        return rate(t, name, 'sent', window)
     return sum(bins(t, name, window)) / len(bins(t, name, window)) / BIN
 
 
@@ -108,8 +114,8 @@ def fano(t, name, window):
 
 
 def per_operation(t, name):
-    start, end = spans(t)['fault']
-    sent = [sum(a.sent is not None for a in op) for op in operations(t) if op[0].workload == name and start <= op[0].due < end]
+    sent = [sum(a.sent is not None for a in op) for op in operations(t) for start, end in parts(t, 'fault')
+            if op[0].workload == name and start <= op[0].due < end]
     return sum(sent) / sum(n > 0 for n in sent)
 
 

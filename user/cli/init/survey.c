@@ -329,30 +329,37 @@ static const struct app_service *entry_of(const struct survey *v, const char *ur
 
 /* ---- calls ---- */
 
-static void add_call(struct survey *v, const struct app_service *from, const struct app_service *to,
-		     bool used)
-{
-	size_t i = 0;
-
-	if (!to || from == to)
-		return;
-	while (i < v->n_calls && (v->calls[i].from != from || v->calls[i].to != to))
-		i++;
-	if (i == v->n_calls)
-		*ARRAY_ADD(v->calls, v->n_calls) = (struct service_call){from, to};
-	v->calls[i].used |= used;
-}
-
-/* True if the socket with the counters @t did not exist in @before, or has carried data since. */
-static bool was_used(const struct snapshot *before, const struct discover_netns *netns,
-		     const struct discover_traffic *t)
+/* Returns the counters that the socket with the counters @t had in @before, or NULL. */
+static const struct discover_traffic *find_earlier(const struct snapshot *before,
+						   const struct discover_netns *netns,
+						   const struct discover_traffic *t)
 {
 	for (const struct discover_netns *n = before->netns; n < before->netns + before->n_netns;
 	     n++)
 		for (size_t i = 0; netns_id__equal(&n->id, &netns->id) && i < n->n_sockets; i++)
 			if (n->traffic[i].cookie == t->cookie)
-				return t->counted && t->bytes_sent != n->traffic[i].bytes_sent;
-	return true;
+				return &n->traffic[i];
+	return NULL;
+}
+
+static struct service_call *call_of(struct survey *v, const struct app_service *from,
+				    const struct app_service *to)
+{
+	size_t i = 0;
+
+	while (i < v->n_calls && (v->calls[i].from != from || v->calls[i].to != to))
+		i++;
+	if (i == v->n_calls)
+		*ARRAY_ADD(v->calls, v->n_calls) = (struct service_call){from, to};
+	return &v->calls[i];
+}
+
+/* A socket was used if it is new, or has carried data since it had the counters @earlier. */
+static void add_socket(struct service_call *c, const struct discover_traffic *t,
+		       const struct discover_traffic *earlier)
+{
+	c->opened += !earlier;
+	c->used |= !earlier || (t->counted && t->bytes_sent != earlier->bytes_sent);
 }
 
 /* The socket at either end reveals a call. After a close, only the one in TIME_WAIT remains. */
@@ -367,6 +374,7 @@ static void find_calls(struct survey *v, const struct snapshot *before)
 		for (size_t i = 0; i < netns->n_sockets; i++) {
 			const struct discover_socket *k = &netns->sockets[i];
 			const struct app_service *from, *to;
+			struct service_call *call;
 
 			if (k->listening || k->proto != DISCOVER_TCP)
 				continue;
@@ -378,8 +386,12 @@ static void find_calls(struct survey *v, const struct snapshot *before)
 				continue;
 			from = k->accepted ? app_services__at(all, k->family, k->remote)
 					   : app_services__owner(all, n, i);
-			add_call(v, from, to,
-				 before && was_used(before, netns, &netns->traffic[i]));
+			if (from == to)
+				continue;
+			call = call_of(v, from, to);
+			if (before)
+				add_socket(call, &netns->traffic[i],
+					   find_earlier(before, netns, &netns->traffic[i]));
 		}
 	}
 }
@@ -430,6 +442,40 @@ static const struct app_service *same_service(const struct app_services *all,
 	return NULL;
 }
 
+/* Returns whether any program of this machine may have made the call @c. */
+static bool is_unattributed(const struct survey *v, const struct service_call *c)
+{
+	return c->used && !c->from && v->entry && c->to != v->entry && !v->entry->own_netns;
+}
+
+/*
+ * A connection that is closed has no owner. It counts as one of the application only if each request
+ * opened one, and none is opened in a second without requests. Otherwise the file would put faults on
+ * a server that has nothing to do with the application.
+ */
+static void check_unattributed(struct survey *v, const char *const *selectors, size_t n)
+{
+	_cleanup_(survey__reset) struct survey idle = {0};
+	struct error ignored = {0};
+	bool any = false, known;
+
+	for (struct service_call *c = v->calls; c < v->calls + v->n_calls; c++) {
+		c->used &= !is_unattributed(v, c) || c->opened >= REQUESTS;
+		any |= is_unattributed(v, c);
+	}
+	if (!any)
+		return;
+	clock__sleep_until(clock__now() + NS_PER_S);
+	known = !discover_services(&idle, selectors, n, &ignored);
+	if (known)
+		find_calls(&idle, &v->snapshot);
+	for (struct service_call *c = v->calls; c < v->calls + v->n_calls; c++)
+		if (is_unattributed(v, c))
+			c->used =
+				known &&
+				!call_of(&idle, NULL, same_service(&idle.services, c->to))->opened;
+}
+
 int survey__take(const char *const *selectors, size_t n, const char *url, struct survey *ret,
 		 struct error *err)
 {
@@ -457,6 +503,7 @@ int survey__take(const char *const *selectors, size_t n, const char *url, struct
 	ret->entry = guess ? same_service(&ret->services, before.entry)
 		     : url ? entry_of(ret, url)
 			   : NULL;
+	check_unattributed(ret, selectors, n);
 	mark_relevant(ret, n);
 	/* The user's URL may have the name of a service, which must then stay. */
 	if (!url || guess || !ret->entry || !endpoint__is_named_in(ret->entry->name, url) ||

@@ -12,7 +12,8 @@
 struct service_call {
 	const struct app_service *from; /* NULL: not known */
 	const struct app_service *to;
-	bool used; /* during our requests; otherwise the connection was idle */
+	bool used;     /* during our requests; otherwise the connection was idle */
+	size_t opened; /* connections since the previous snapshot */
 };
 
 struct survey_response {

@@ -171,7 +171,8 @@ void consumers__run(struct load *l, struct load_worker *p)
 
 /* --- in the controller ------------------------------------------------------------------------ */
 
-static bool has_caught_up(const struct load *l, const struct load_subscription *s, int64_t since_ns)
+static bool has_caught_up(const struct load *l, const struct load_subscription *s, int64_t since_ns,
+			  int64_t settle_ns)
 {
 	const struct load *log = l->cfg.log;
 	const int64_t last_ns = s->progress->received_ns;
@@ -180,7 +181,7 @@ static bool has_caught_up(const struct load *l, const struct load_subscription *
 
 	/* The ledgers know nothing of the producers and consumers on other machines. */
 	if (l->cfg.shared)
-		return quiet;
+		return quiet && settle_ns < 0;
 	if (ledger__includes(s->received, log->ledger, false))
 		return true;
 	return quiet && (l->ops->ordered ? ledger__includes(s->received, log->ledger, true)
@@ -192,7 +193,7 @@ void load__drain(struct load *l, int64_t since_ns, int64_t settle_ns, const _Ato
 	const int64_t until_ns = since_ns + (settle_ns >= 0 ? settle_ns : SETTLE_MAX_NS);
 
 	for (size_t i = 0; i < n_subscriptions(l); i++)
-		while (!has_caught_up(l, &l->subscriptions[i], since_ns) &&
+		while (!has_caught_up(l, &l->subscriptions[i], since_ns, settle_ns) &&
 		       clock__now() < until_ns && !(stop && *stop))
 			clock__sleep_until(clock__now() + DRAIN_POLL_NS);
 	load__stop(l);

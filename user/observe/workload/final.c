@@ -599,7 +599,8 @@ int load__initial_read(struct load *l, int64_t until_ns, const _Atomic int *stop
 	do {
 		start_all(l, readers, 0, 0, limit, stop);
 		end_all(l, readers, stop);
-		for (size_t i = 0; i < l->n_instances && l->object == OBJECT_SET; i++) {
+		for (size_t i = 0; i < l->n_instances && l->object == OBJECT_SET && !l->cfg.shared;
+		     i++) {
 			int64_t max = readers[i].found->max;
 
 			if (max >= l->base && max < VALUE_MAX)

@@ -312,7 +312,7 @@ int load__open(const struct load_config *cfg, struct load **ret, struct error *e
 	init_clients(l);
 	init_shared(l);
 	e = l->ops ? set_up(l, err) : 0;
-	if (!e && !cfg->shared &&
+	if (!e && (!cfg->shared || cfg->peers.exchange) &&
 	    (cfg->ready_by_ns || (load__has_state(l) && l->object == OBJECT_SET)))
 		e = load__initial_read(l, cfg->ready_by_ns, cfg->stop, err);
 	if (e) {

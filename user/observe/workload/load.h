@@ -92,7 +92,7 @@ struct load_config {
 	/*
 	 * Before the start, poll the servers of all instances until each has responded, at most
 	 * until this time (CLOCK_MONOTONIC). 0: read once, and only for a set. Unused if @shared is
-	 * set.
+	 * set without @peers: the nodes of a cluster have agreed on their start already.
 	 */
 	int64_t ready_by_ns;
 	const _Atomic int *stop; /* non-zero cancels the polling; may be NULL */

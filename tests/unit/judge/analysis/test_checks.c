@@ -296,6 +296,27 @@ static void queues(void **state)
 	queue(NULL, "unknown", -1, "there was no final read");
 }
 
+/* The pop at 3 s finds nothing, and value 1 is delivered at 9 s. */
+static void a_message_may_be_redelivered(void **state)
+{
+	(void)state;
+	for (int taken = 0; taken < 2; taken++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		start(&e, WORKLOAD("queue"), NULL);
+		op(&e, 1, 1000, 1001, "push", "1", "ok", "");
+		op(&e, 1, 2000, 2500, "pop", "null", "fail",
+		   taken ? ",\"cause\":\"timeout\"" : ",\"cause\":\"error_response\"");
+		op(&e, 2, 3000, 3001, "pop", "null", "ok", "");
+		op(&e, 2, 9000, 9001, "pop", "1", "ok", "");
+		last(&e, "n1", "");
+		last(&e, "n2", "");
+		s = finish(&e);
+		assert_string_at(s, "checks.0.verdict", taken ? "pass" : "fail");
+	}
+}
+
 /* Five messages are gone. Each pop without a response may have removed one of them. */
 static void lost_messages_are_counted(void **state)
 {
@@ -692,6 +713,7 @@ int main(void)
 		cmocka_unit_test(stale_fencing_token),
 		cmocka_unit_test(lease_expired),
 		cmocka_unit_test(queues),
+		cmocka_unit_test(a_message_may_be_redelivered),
 		cmocka_unit_test(lost_messages_are_counted),
 		cmocka_unit_test(fifo_order_is_optional),
 		cmocka_unit_test(each_attempt_may_take_effect),

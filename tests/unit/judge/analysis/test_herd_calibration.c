@@ -65,7 +65,8 @@ static struct policy_result run(enum policy policy, uint64_t seed)
 		.faults = &fault, .n_faults = 1, .workloads = &workload, .n_workloads = 1};
 	struct timing t = {.end_ns = (int64_t)(END_S * NS_PER_S),
 			   .first_fault_ns = cut.start_ns,
-			   .last_clear_ns = cut.end_ns};
+			   .last_clear_ns = cut.end_ns,
+			   .faults = {&cut, 1}};
 	struct recovery_time recovered = {HISTORY_NONE, false};
 	struct herd x = {0};
 	struct arrivals a = {0};

@@ -10,7 +10,8 @@
  *
  *   baseline  until the first fault (or the end of a run without one), minus its first fifth (at
  *             most 2 s), in which all clients connect
- *   fault     from the first fault until the last one is cleared
+ *   fault     from the first fault until the last one is cleared; its rates leave out the times
+ *             between the faults
  *   recovery  from then to the end
  *   heal      the start of the recovery: half as long as the fault window, and at least 5 s
  *
@@ -97,6 +98,16 @@ static void find_windows(const struct history *h, const struct timing *t, struct
 	x->end.start_ns = end - min_ns(end - clear, fifth > HERD_HEAL_NS ? fifth : HERD_HEAL_NS);
 }
 
+static void find_active(const struct timing *t, struct herd *x)
+{
+	for (size_t i = 0; i < t->faults.n; i++) {
+		const struct window w = window__intersect(t->faults.v[i], x->fault);
+
+		if (window__exists(w))
+			*ARRAY_ADD(x->active.v, x->active.n) = w;
+	}
+}
+
 static double ratio(double a, double b)
 {
 	return a >= 0 && b > 0 ? a / b : -1;
@@ -132,6 +143,15 @@ struct herd_rate herd__rate(const struct arrivals *a, struct window w, int64_t w
 	if (sum > 0)
 		r.fano = fmax(0, squares - sum * sum / (double)bins) / sum;
 	return r;
+}
+
+static double per_s_in_faults(const struct arrivals *a, const struct herd *x)
+{
+	double n = 0;
+
+	for (size_t i = 0; i < x->active.n; i++)
+		n += (double)arrivals__count(a, x->active.v[i]);
+	return x->active.n ? n * NS_PER_S / (double)windows__length(&x->active) : -1;
 }
 
 /* ---- synchrony of arrivals after one fault ---- */
@@ -232,6 +252,8 @@ static void measure(const struct history *h, const struct timing *t, const struc
 		width = t->end_ns / BINS_MAX;
 	m->baseline = herd__rate(a, x->baseline, width);
 	m->fault = herd__rate(a, x->fault, width);
+	if (x->active.n > 1 && !a->partial)
+		m->fault.per_s = per_s_in_faults(a, x);
 	m->recovery = herd__rate(a, x->recovery, width);
 	m->heal = herd__rate(a, x->heal, width);
 	m->later = herd__rate(a, window__exists(later) ? later : x->baseline, width);
@@ -399,14 +421,16 @@ static bool succeeded(const struct time_source *m, size_t i, int64_t *ret)
 /* Operations that were never sent are excluded. */
 static void measure_retries(const struct history *h, const struct herd *x, struct herd_metric *m)
 {
-	struct window in = window__exists(x->fault) ? x->fault : x->baseline;
+	struct window baseline = x->baseline;
+	const struct windows in = x->active.n ? x->active : (struct windows){&baseline, 1};
 	double attempts = 0, ops = 0, until_last_ns = 0;
 
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op op = history__op(h, i), *o = &op;
+		const size_t k = windows__after(&in, o->intended_ns);
 
-		if (o->workload != m->workload || o->intended_ns < in.start_ns ||
-		    o->intended_ns >= in.end_ns || !o->attempts)
+		if (o->workload != m->workload || k == in.n || o->intended_ns < in.v[k].start_ns ||
+		    !o->attempts)
 			continue;
 		ops++;
 		attempts += o->attempts;
@@ -424,7 +448,7 @@ static struct herd_load rates(const struct arrivals *a, const struct herd *x)
 {
 	return (struct herd_load){
 		.baseline = arrivals__per_s(a, x->baseline),
-		.fault = arrivals__per_s(a, x->fault),
+		.fault = per_s_in_faults(a, x),
 		.recovery = arrivals__per_s(a, x->recovery),
 		.end = arrivals__per_s(a, x->end),
 	};
@@ -487,6 +511,7 @@ void herd__compute(const struct history *h, const struct timing *t, const struct
 		   struct herd *ret)
 {
 	find_windows(h, t, ret);
+	find_active(t, ret);
 	nodes_syn(h, t, ret);
 	all_services(h, t, ret);
 	for (size_t w = 0; w < h->n_workloads; w++)
@@ -496,6 +521,7 @@ void herd__compute(const struct history *h, const struct timing *t, const struct
 
 void herd__free(struct herd *x)
 {
+	free(x->active.v);
 	for (size_t i = 0; i < x->n; i++) {
 		free(x->v[i].service);
 		free(x->v[i].reach);

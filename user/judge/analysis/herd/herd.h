@@ -100,7 +100,8 @@ struct herd_evidence {
 
 struct herd {
 	struct window baseline, fault, recovery, heal; /* empty if the run has no such window */
-	struct window end; /* the last fifth of the recovery, and at least 5 s of it */
+	struct windows active; /* the parts of @fault in which one was active */
+	struct window end;     /* the last fifth of the recovery, and at least 5 s of it */
 	struct herd_metric *v;
 	size_t n;
 	enum herd_kind kind;

@@ -46,7 +46,8 @@ static void check_workload(const struct history *h, struct herd *x, const struct
 {
 	struct text t = {0};
 
-	if (m->attempts_per_op < RECORDED_STORM || m->load.fault * seconds(x->fault) < ATTEMPTS_MIN)
+	if (m->attempts_per_op < RECORDED_STORM ||
+	    m->load.fault * (double)windows__length(&x->active) / NS_PER_S < ATTEMPTS_MIN)
 		return;
 	/* Clients of a closed loop that retry send fewer operations, so the load may even fall. */
 	if (h->workloads[m->workload].closed &&

@@ -14,6 +14,7 @@
  */
 #include "judge/analysis/workload/checks.h"
 #include "judge/analysis/format.h"
+#include "judge/analysis/intervals.h"
 #include "judge/analysis/leadership/claims.h"
 #include "judge/analysis/timing.h"
 #include "judge/analysis/workload/finals.h"
@@ -579,6 +580,69 @@ static void drop_unwritten_reads(struct checks *c)
 	c->n = c->n_from = m;
 }
 
+/* ---- redelivery ---- */
+
+ORDER_BY(by_op_value, struct check_op, value);
+ORDER_BY(by_completion, struct check_op, complete_ns);
+
+/*
+ * A broker hides a message that it has sent to a client until that acknowledges it, and otherwise
+ * delivers it again. Returns the times in which a pop without a response may have hidden a value.
+ */
+static struct windows find_hidden(const struct checks *c)
+{
+	_cleanup_free_ struct check_op *pushes = NULL, *unknown = NULL;
+	size_t n_pushes = 0, n_unknown = 0;
+	struct windows hidden = {0};
+	struct history_op op;
+
+	for (const struct check_op *o = c->ops; o < c->ops + c->n; o++)
+		if (o->kind == CHECK_PUSH)
+			*ARRAY_ADD(pushes, n_pushes) = *o;
+	/* A pop that has not acknowledged its message has certainly failed, and is not among @c->ops. */
+	for (size_t i = 0; i < c->n_attempts; i++)
+		if (read_op(c, i, &op) && op.verb == VERB_POP && op.invoke_ns != HISTORY_NONE &&
+		    (op.outcome == OP_UNKNOWN || cause__is_no_response(op.cause)))
+			*ARRAY_ADD(unknown, n_unknown) = to_check_op(c->h, &op);
+	if (!n_pushes || !n_unknown)
+		return hidden;
+	qsort(pushes, n_pushes, sizeof(*pushes), by_op_value);
+	qsort(unknown, n_unknown, sizeof(*unknown), by_completion);
+	for (const struct check_op *o = c->ops; o < c->ops + c->n; o++) {
+		const struct check_op *push =
+			o->kind == CHECK_POP ? bsearch(o, pushes, n_pushes, sizeof(*o), by_op_value)
+					     : NULL;
+		const size_t k =
+			push ? LOWER_BOUND(n_unknown, i, unknown[i].complete_ns < push->invoke_ns)
+			     : n_unknown;
+
+		if (k < n_unknown && unknown[k].invoke_ns < o->invoke_ns)
+			*ARRAY_ADD(hidden.v, hidden.n) =
+				(struct window){unknown[k].invoke_ns, o->complete_ns};
+	}
+	windows__merge(&hidden);
+	return hidden;
+}
+
+/* Removes the pops of clients that found nothing while a value may have been hidden. */
+static void drop_empty_pops(struct checks *c)
+{
+	_cleanup_(cleanup_windows) struct windows hidden = find_hidden(c);
+	size_t m = 0;
+
+	for (size_t i = 0; i < c->n; i++) {
+		const struct check_op *o = &c->ops[i];
+		const size_t k = windows__after(&hidden, o->invoke_ns);
+
+		if (o->kind == CHECK_POP && o->outcome == CHECK_OK && o->value == CHECK_NIL &&
+		    c->from[i] >= 0 && k < hidden.n && hidden.v[k].start_ns <= o->complete_ns)
+			continue;
+		c->ops[m] = *o;
+		c->from[m++] = c->from[i];
+	}
+	c->n = c->n_from = m;
+}
+
 /* ---- the failing segment of a long history ---- */
 
 /*
@@ -1111,8 +1175,10 @@ static void collect(struct checks *c, enum checker checker)
 		add_final_registers(c);
 	else if (checker == CHECKER_COUNTER)
 		add_final_counter(c);
-	else if (checker == CHECKER_QUEUE || checker == CHECKER_FIFO)
+	else if (checker == CHECKER_QUEUE || checker == CHECKER_FIFO) {
 		add_final_queue(c);
+		drop_empty_pops(c);
+	}
 }
 
 /* Adds the additional results of a workload; see the top of this file. */
