@@ -130,7 +130,7 @@ test: test-setup ## install, build everything, and run the tests that CI runs (a
 
 test-all: test-setup deps-image ## the same with clang-tidy, ThreadSanitizer, all kernels, all cluster tests and the image
 	+$(Q)$(MAKE) lint check-long check-tsan check-defects check-dist
-	$(Q)$(TEST_RUN) $(MAIN_TESTS) $(KUBE_TESTS) tests/kube/image.sh tests/vm/ssh.sh $(wildcard tests/long/*.sh) $(CI_TESTS)
+	$(Q)PAUSE_MINORITY=1 $(TEST_RUN) $(MAIN_TESTS) $(KUBE_TESTS) tests/kube/image.sh tests/vm/ssh.sh $(wildcard tests/long/*.sh) $(CI_TESTS)
 
 test-quick: deps-test ## a selection: unit tests, BPF programs, the main tests in network namespaces (as root)
 	+$(Q)$(REMAKE) $(UNIT_BINS) $(ALL_TOOLS)

@@ -5,7 +5,8 @@
 # retry: the failover of real servers has timers of its own, and a stall of the host can change its outcome
 #
 # RabbitMQ 3.10 with one of three nodes isolated from 8 to 23 s. With `ignore`, the queue has a leader on each side and
-# the split persists. With `pause_minority` or a quorum queue, only the majority continues.
+# the split persists. With `pause_minority` or a quorum queue, only the majority continues. The run with
+# `pause_minority` needs PAUSE_MINORITY=1, which `make test-all` sets.
 . "$(dirname "$0")/lib.sh"
 
 # acked OP FROM TO: counts the successful operations of clients on n1 that started and ended in this interval, in
@@ -30,12 +31,14 @@ holds "ignore: messages are delivered twice, or are missing on one side" "$c | .
 check "ignore: the minority accepts messages" test "$(acked push 15 23)" -gt 20
 ignored=$(jq "[$c][0].violations" "$run/summary.json")
 
-run_experiment rabbitmq-ignore partition_handling=pause_minority
-holds "pause_minority: the run completed" '.status == "complete"' .status
-is "pause_minority: the minority accepts nothing once it has detected the partition" 0 "$(acked push 17 23)"
-is "pause_minority: and delivers nothing" 0 "$(acked pop 17 23)"
-holds "pause_minority: no split after the heal" "$r.claims | map(select(.to_s > 40)) | length <= 1" "$r.claims"
-holds "pause_minority: far fewer violations than with ignore ($ignored)" "$c | .violations < $ignored / 2" .checks
+if [ -n "${PAUSE_MINORITY-}" ]; then
+	run_experiment rabbitmq-ignore partition_handling=pause_minority
+	holds "pause_minority: the run completed" '.status == "complete"' .status
+	is "pause_minority: the minority accepts nothing once it has detected the partition" 0 "$(acked push 17 23)"
+	is "pause_minority: and delivers nothing" 0 "$(acked pop 17 23)"
+	holds "pause_minority: no split after the heal" "$r.claims | map(select(.to_s > 40)) | length <= 1" "$r.claims"
+	holds "pause_minority: far fewer violations than with ignore ($ignored)" "$c | .violations < $ignored / 2" .checks
+fi
 
 run_experiment rabbitmq-ignore cure=true
 holds "quorum queue: the run completed" '.status == "complete"' .status

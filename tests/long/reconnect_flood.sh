@@ -14,7 +14,7 @@
 #   full jitter     2.7             1.8         0.84   0.10
 #
 # The bounds here lie between those values, with a margin for a busy host, which spreads the clients out.
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../experiments/lib.sh"
 
 # of_syn MEMBER: prints a member of the SYN metrics for the server.
 of_syn()
