@@ -37,24 +37,24 @@ struct chaos_series {
 };
 _Static_assert(sizeof(struct chaos_series) == 16, "ABI");
 
-/* One bin of a series. The back_ fields count the direction from server to client. */
+/* One bin of a series. The reply_ fields count the direction from server to client. */
 struct chaos_bin {
 	__u64 bytes; /* including link-layer headers */
-	__u64 back_bytes;
+	__u64 reply_bytes;
 	__u64 connect_us; /* first SYN to first SYN-ACK */
 	__u64 first_byte_us;
 	__u64 rtt_us;
 	__u32 packets; /* GSO packets count as their segments */
-	__u32 back_packets;
-	__u32 syn;	 /* new connection attempts */
-	__u32 syn_again; /* retransmitted SYNs, recognised by their sequence number */
+	__u32 reply_packets;
+	__u32 syn;	       /* new connection attempts */
+	__u32 syn_retransmits; /* recognised by their sequence number */
 	__u32 synack;
 	__u32 rst;
-	__u32 back_rst;
+	__u32 reply_rst;
 	__u32 fin;
-	__u32 back_fin;
+	__u32 reply_fin;
 	__u32 retransmits;
-	__u32 back_retransmits;
+	__u32 reply_retransmits;
 	__u32 opened;
 	__u32 closed;
 	__u32 dropped; /* by our faults, in both directions */
@@ -62,7 +62,7 @@ struct chaos_bin {
 	__u32 first_byte_n;
 	__u32 rtt_n;
 	__u32 data_packets; /* TCP packets with payload; a GSO packet counts once */
-	__u32 back_data_packets;
+	__u32 reply_data_packets;
 	__u32 pad;
 };
 _Static_assert(sizeof(struct chaos_bin) == 120, "ABI");

@@ -175,7 +175,7 @@ static __always_inline void retransmit__count(const struct conn_ends *e, __u32 s
 	if (!bin)
 		return;
 	if (e->server)
-		record__add(bin->back_retransmits, segs);
+		record__add(bin->reply_retransmits, segs);
 	else
 		record__add(bin->retransmits, segs);
 }

@@ -95,7 +95,7 @@ static __always_inline void record__syn(const struct packet *pkt, struct chaos_b
 	conn__key(pkt, true, &key);
 	seen = bpf_map_lookup_elem(&conns, &key);
 	if (seen && seen->isn == new.isn) {
-		record__add(bin->syn_again, 1);
+		record__add(bin->syn_retransmits, 1);
 		return;
 	}
 	bpf_map_update_elem(&conns, &key, &new, BPF_ANY);
@@ -172,13 +172,13 @@ static __always_inline void record__tcp(const struct packet *pkt, struct chaos_b
 		if (to_server)
 			record__add(bin->rst, 1);
 		else
-			record__add(bin->back_rst, 1);
+			record__add(bin->reply_rst, 1);
 	}
 	if (flags & TCP_FLAG_FIN) {
 		if (to_server)
 			record__add(bin->fin, 1);
 		else
-			record__add(bin->back_fin, 1);
+			record__add(bin->reply_fin, 1);
 	}
 	if ((flags & TCP_FLAG_SYN) && (flags & TCP_FLAG_ACK))
 		record__add(bin->synack, 1);
@@ -233,8 +233,8 @@ static __always_inline void record__counts(struct __sk_buff *skb, const struct p
 		record__add(bin->packets, meta->segs);
 		record__add(bin->bytes, meta->bytes);
 	} else {
-		record__add(bin->back_packets, meta->segs);
-		record__add(bin->back_bytes, meta->bytes);
+		record__add(bin->reply_packets, meta->segs);
+		record__add(bin->reply_bytes, meta->bytes);
 	}
 	if (!(pkt->flags & PACKET_TCP_FLAGS))
 		return;
@@ -243,7 +243,7 @@ static __always_inline void record__counts(struct __sk_buff *skb, const struct p
 		if (to_server)
 			record__add(bin->data_packets, 1);
 		else
-			record__add(bin->back_data_packets, 1);
+			record__add(bin->reply_data_packets, 1);
 	}
 	if (packet__is_syn(pkt))
 		record__syn(pkt, bin, id, now_ns);

@@ -246,7 +246,7 @@ static void test_corrupt_silent_without_checksum(void **state)
  * Packets with nothing to corrupt, or whose checksum cannot be fixed, are unchanged and not
  * counted.
  */
-static void test_corrupt_silent_spares(void **state)
+static void test_corrupt_silent_exemptions(void **state)
 {
 	struct frame bare = whole(0, IPPROTO_TCP, 0), padded = whole(0, IPPROTO_UDP, 0), later[2];
 	_fixture_ struct fixture b;
@@ -435,7 +435,7 @@ int main(void)
 		bpf_test(test_corrupt_share),
 		bpf_test(test_corrupt_silent),
 		bpf_test(test_corrupt_silent_without_checksum),
-		bpf_test(test_corrupt_silent_spares),
+		bpf_test(test_corrupt_silent_exemptions),
 		bpf_test(test_corrupt_fragment),
 		bpf_test(test_vlan),
 		bpf_test(test_ecn),

@@ -96,19 +96,19 @@ static void test_connection(void **state)
 	pass(&b, false, TCP_FIN | TCP_ACK, 5401, 0);
 	bin = bin_of(&b, HERE, THERE, IPPROTO_TCP, PORT);
 	assert_int_equal(bin.syn, 1);
-	assert_int_equal(bin.syn_again, 1);
+	assert_int_equal(bin.syn_retransmits, 1);
 	assert_int_equal(bin.synack, 2);
 	assert_int_equal(bin.connect_n, 1);
 	assert_int_equal(bin.first_byte_n, 1);
 	assert_int_equal(bin.fin, 1);
-	assert_int_equal(bin.back_fin, 1);
+	assert_int_equal(bin.reply_fin, 1);
 	assert_int_equal(bin.packets, 5);
-	assert_int_equal(bin.back_packets, 6);
+	assert_int_equal(bin.reply_packets, 6);
 	assert_int_equal(bin.data_packets, 1);
-	assert_int_equal(bin.back_data_packets, 2);
+	assert_int_equal(bin.reply_data_packets, 2);
 	assert_int_equal(bin.bytes, 5 * segment(true, 0, 0, 0).len + 100);
-	assert_int_equal(bin.back_bytes, 6 * segment(false, 0, 0, 0).len + 400);
-	assert_int_equal(bin.rst + bin.back_rst + bin.dropped + bin.opened + bin.retransmits, 0);
+	assert_int_equal(bin.reply_bytes, 6 * segment(false, 0, 0, 0).len + 400);
+	assert_int_equal(bin.rst + bin.reply_rst + bin.dropped + bin.opened + bin.retransmits, 0);
 }
 
 /* The same tuple with another ISN is another attempt, and has a first byte of its own. */
@@ -126,7 +126,7 @@ static void test_tuple_again(void **state)
 	}
 	bin = bin_of(&b, HERE, THERE, IPPROTO_TCP, PORT);
 	assert_int_equal(bin.syn, 3);
-	assert_int_equal(bin.syn_again, 0);
+	assert_int_equal(bin.syn_retransmits, 0);
 	assert_int_equal(bin.connect_n, 3);
 	assert_int_equal(bin.first_byte_n, 3);
 }
@@ -145,7 +145,7 @@ static void test_resets(void **state)
 		pass(&b, false, TCP_RST | TCP_ACK, 2, 0);
 	bin = bin_of(&b, HERE, THERE, IPPROTO_TCP, PORT);
 	assert_int_equal(bin.rst, 3);
-	assert_int_equal(bin.back_rst, 4);
+	assert_int_equal(bin.reply_rst, 4);
 }
 
 /* A service above its clients' ports is known by the SYNs that go to it. */
@@ -162,7 +162,7 @@ static void test_high_service(void **state)
 	fixture__run(&b, CHAOS_EGRESS, &data);
 	bin = bin_of(&b, THERE, HERE, IPPROTO_TCP, 50051);
 	assert_int_equal(bin.packets, 1);
-	assert_int_equal(bin.back_packets, 1);
+	assert_int_equal(bin.reply_packets, 1);
 }
 
 /* A packet from behind another hook of ours was already counted there. */
@@ -179,7 +179,7 @@ static void test_once(void **state)
 	fixture__run(&b, CHAOS_EGRESS, &out);
 	bin = bin_of(&b, LOCAL, HERE, IPPROTO_TCP, PORT);
 	assert_int_equal(bin.packets + bin.syn, 0);
-	assert_int_equal(bin.back_packets, 1);
+	assert_int_equal(bin.reply_packets, 1);
 	assert_int_equal(bin.synack, 1);
 	/* The client's own hook records it. */
 	assert_int_equal(bin.connect_n, 0);
@@ -204,7 +204,7 @@ static void test_other_protocols(void **state)
 	fixture__run(&b, CHAOS_INGRESS, &icmp);
 	bin = bin_of(&b, HERE, THERE, IPPROTO_UDP, 53);
 	assert_int_equal(bin.packets, 3);
-	assert_int_equal(bin.back_packets, 2);
+	assert_int_equal(bin.reply_packets, 2);
 	bin = bin_of(&b, THERE, HERE, IPPROTO_ICMP, 0);
 	assert_int_equal(bin.packets, 1);
 	assert_int_equal(bin.bytes, icmp.len);
@@ -222,7 +222,7 @@ static void test_ipv6(void **state)
 	fixture__run_times(&b, CHAOS_EGRESS, &f, 2);
 	bin = bin_of(&b, HERE, THERE, IPPROTO_TCP, PORT);
 	assert_int_equal(bin.syn, 1);
-	assert_int_equal(bin.syn_again, 1);
+	assert_int_equal(bin.syn_retransmits, 1);
 	assert_int_equal(bin.bytes, 2 * f.len);
 }
 
@@ -258,7 +258,7 @@ static void test_dropped(void **state)
 	bin = bin_of(&b, HERE, THERE, IPPROTO_TCP, PORT);
 	assert_int_equal(bin.packets, 1);
 	assert_int_equal(bin.syn, 1);
-	assert_int_equal(bin.back_packets, 1);
+	assert_int_equal(bin.reply_packets, 1);
 	assert_int_equal(bin.dropped, 2);
 }
 

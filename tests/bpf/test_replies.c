@@ -184,7 +184,7 @@ static void test_reset_tagged(void **state)
 }
 
 /* RSTs and non-TCP packets get no RST, and pass. */
-static void test_reset_spares(void **state)
+static void test_reset_exemptions(void **state)
 {
 	struct frame frames[] = {segment(0, TCP_RST, 0, PLAIN),
 				 segment(1, TCP_RST | TCP_ACK, 0, PLAIN), datagram(0, 10, PLAIN)};
@@ -468,7 +468,7 @@ int main(void)
 		bpf_test(test_reset),
 		bpf_test(test_reset_in_a_test_run),
 		bpf_test(test_reset_tagged),
-		bpf_test(test_reset_spares),
+		bpf_test(test_reset_exemptions),
 		bpf_test(test_reset_share),
 		bpf_test(test_reset_connections),
 		bpf_test(test_reject),

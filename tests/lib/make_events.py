@@ -283,8 +283,8 @@ class Run:
                         clock_epsilon_ns=(2 + 20 * i) * MS,
                         segments=[dict(from_ns=f, to_ns=t, status=s) for f, t, s in ends[i]])
                    for i, h in enumerate(hosts)],
-            missing=[dict(node='worker-d', why='it has not reported its end')])
-        out[-1].update(status='failed', reason='no record came from node worker-d (it has not reported its end)')
+            missing=[dict(node='worker-d', why='it has not reported completion')])
+        out[-1].update(status='failed', reason='no record came from node worker-d (it has not reported completion)')
 
 
 def main():

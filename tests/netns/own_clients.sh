@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 180
 #
-# A fault on a process hits the clients and health probes of chaos, also over loopback, and spares its role probes. They run
+# A fault on a process hits the clients and health probes of chaos, also over loopback, but not its role probes. They run
 # in the namespace of the process, and find the address on which it listens.
 . "$(dirname "$0")/../lib/tap.sh"
 need_root

@@ -192,6 +192,14 @@ expect "clients read the writes of other machines" remote '.reads.stale > 0' tru
 is "a setup runs once" 1 "$(on m1 redis-cli get setups)"
 is "the output of a command arrives" "all is well" "$(cat "$d/remote/workloads/suite.log")"
 
+run stale <<-'END'
+	duration: 1s
+	endpoints: {a: ssh:m1}
+	systems: [{name: own, workload: {set: {add: {command: 'true'}, list: {command: echo 7, value: '^([0-9]+)'}}}}]
+	observe: {workloads: [{name: own, system: own, check: set, endpoints: [a], reads: 0, timeout: 10s}]}
+END
+like "the values of an earlier run are refused" 'already has values' "$out"
+
 # ---- servers at an address ----
 
 # observe NAME: like run, for 2 s. If the host was too busy to ask the servers in that time, it runs again for longer.

@@ -1090,14 +1090,14 @@ static const struct {
 	 "SYN packets to each service. A SYN is retransmitted if the first one got no reply. Below the line: RSTs, with which either side refused or aborted a connection.",
 	 "bars",
 	 {{"new SYN", "syn", "up", BINS_SYN, BINS_COUNT},
-	  {"retransmitted SYN", "syn_retransmit", "up", BINS_SYN_AGAIN, BINS_COUNT},
-	  {"RST", "rst", "down", BINS_RST, BINS_BACK_RST}}},
+	  {"retransmitted SYN", "syn_retransmit", "up", BINS_SYN_RETRANSMITS, BINS_COUNT},
+	  {"RST", "rst", "down", BINS_RST, BINS_REPLY_RST}}},
 	{"retransmits",
 	 "Drops and TCP retransmits by service",
 	 "TCP segments that either end retransmitted because they were not acknowledged. "
 	 "Below the line: packets that the faults dropped.",
 	 "bars",
-	 {{"retransmits", "retransmit", "up", BINS_RETRANSMITS, BINS_BACK_RETRANSMITS},
+	 {{"retransmits", "retransmit", "up", BINS_RETRANSMITS, BINS_REPLY_RETRANSMITS},
 	  {"dropped by faults", "dropped", "down", BINS_DROPPED, BINS_COUNT}}},
 	{"timing",
 	 "Connect time, time to first byte and RTT by service",
@@ -1111,7 +1111,7 @@ static const struct {
 static void add_services(const struct history *h, const struct chart_axis *axis, json_t *out)
 {
 	_cleanup_free_ struct service_bins *v = NULL;
-	size_t n = services__find(h, BINS_BACK_PACKETS, CHART_ROWS_MAX, &v);
+	size_t n = services__find(h, BINS_REPLY_PACKETS, CHART_ROWS_MAX, &v);
 	struct chart_axis a = *axis;
 
 	if (n)

@@ -124,7 +124,7 @@ NUMBERS = {
     'pbr': lambda t, w: peak(t, w, 'later') / mean(t, w, 'baseline'),
     'fano': lambda t, w: fano(t, w, 'heal'),
     'amplification': lambda t, w: mean(t, w, 'fault') / mean(t, w, 'baseline'),
-    'attempts_per_intent': per_operation,
+    'attempts_per_request': per_operation,
     'attempts_end_per_s': lambda t, w: rate(t, w, 'sent', 'end'),
     'goodput_end_per_s': lambda t, w: rate(t, w, 'goodput', 'end'),
 }

@@ -17,7 +17,7 @@
 static const char *server_of(struct port_owners *o, const char *client, uint16_t port,
 			     uint32_t responses)
 {
-	const struct chaos_bin bin = {.packets = 1, .back_data_packets = responses};
+	const struct chaos_bin bin = {.packets = 1, .reply_data_packets = responses};
 	struct dp_bins b = {client, "other", port, IPPROTO_TCP, &bin, 1};
 
 	return port_owners__resolve(o, &b) ? b.server : "not recorded";

@@ -264,8 +264,8 @@ static void a_packet_between_nodes_is_counted_once(void **state)
 	assert_int_equal(h->n_bins, 2);
 	for (size_t i = 0; i < h->n_bins; i++) {
 		packets += h->bins[i].counts[BINS_PACKETS] ? h->bins[i].counts[BINS_PACKETS][0] : 0;
-		back += h->bins[i].counts[BINS_BACK_PACKETS]
-				? h->bins[i].counts[BINS_BACK_PACKETS][0]
+		back += h->bins[i].counts[BINS_REPLY_PACKETS]
+				? h->bins[i].counts[BINS_REPLY_PACKETS][0]
 				: 0;
 		opened += h->bins[i].counts[BINS_OPENED] ? h->bins[i].counts[BINS_OPENED][0] : 0;
 		dropped += h->bins[i].counts[BINS_DROPPED] ? h->bins[i].counts[BINS_DROPPED][0] : 0;

@@ -241,7 +241,7 @@ static void an_armed_fault_ends_with_its_process(void **state)
 static void a_node_is_missing(void **state)
 {
 	_cleanup_json_ json_t *missing =
-		json_pack("[{s:s,s:s}]", "node", "b", "why", "it has not reported its end");
+		json_pack("[{s:s,s:s}]", "node", "b", "why", "it has not reported completion");
 
 	(void)state;
 	for (int ended = 0; ended < 2; ended++) {
@@ -265,8 +265,8 @@ static void a_node_is_missing(void **state)
 		assert_string_at(sum, "status", "failed");
 		assert_string_equal(
 			h->end.reason,
-			ended ? "no record came from node b (it has not reported its end)"
-			      : "no record came from node b (it has not reported its end); "
+			ended ? "no record came from node b (it has not reported completion)"
+			      : "no record came from node b (it has not reported completion); "
 				"a: its record has no end");
 		assert_string_at(sum, "cluster.missing.0.node", "b");
 		fixture__close(&s);

@@ -160,9 +160,9 @@ int dp_series__update(struct dp_series *s, struct error *err)
 /* Moves the sums of a bin to @to and zeroes it. Returns false if it was empty. */
 static bool drain_bin(struct chaos_bin *from, struct chaos_bin *to)
 {
-	__u64 *const wide[] = {&from->bytes, &from->back_bytes, &from->connect_us,
+	__u64 *const wide[] = {&from->bytes, &from->reply_bytes, &from->connect_us,
 			       &from->first_byte_us, &from->rtt_us};
-	__u64 *const wide_to[] = {&to->bytes, &to->back_bytes, &to->connect_us, &to->first_byte_us,
+	__u64 *const wide_to[] = {&to->bytes, &to->reply_bytes, &to->connect_us, &to->first_byte_us,
 				  &to->rtt_us};
 	const size_t n = (sizeof(*from) - offsetof(struct chaos_bin, packets)) / sizeof(uint32_t);
 	__u32 *narrow = &from->packets, *narrow_to = &to->packets;

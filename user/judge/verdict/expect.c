@@ -560,10 +560,10 @@ static int parse_window(struct expect_tokens *p, struct expect *e, struct error 
 static const char *constant_result(const struct expect *e)
 {
 	const struct metric *m = e->metric;
-	double most = m->most ?: INFINITY;
+	double most = m->max ?: INFINITY;
 	/* Other values may be absent, so that `>= 0` tests whether there is one. */
 	bool counts = m->needs[0] && m->subject == SUBJECT_SYSTEM && !m->label &&
-		      (m->most || m->unit == UNIT_COUNT || m->unit == UNIT_MS);
+		      (m->max || m->unit == UNIT_COUNT || m->unit == UNIT_MS);
 	bool always, never;
 
 	if (m->negative || m->unit == UNIT_STRING || m->unit == UNIT_BOOL)
@@ -938,7 +938,7 @@ int expect__test(const struct expect *e, struct metric_value v)
 {
 	const struct metric *m = e->metric;
 	double low = v.kind != VALUE_AT_MOST ? v.number : m->negative ? -INFINITY : 0;
-	double high = v.kind != VALUE_AT_LEAST ? v.number : m->most ?: INFINITY;
+	double high = v.kind != VALUE_AT_LEAST ? v.number : m->max ?: INFINITY;
 	int met = 0, missed = 0;
 
 	if (v.kind == VALUE_UNKNOWN)

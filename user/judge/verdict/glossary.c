@@ -85,7 +85,7 @@ static json_t *metric_json(const struct metric *m)
 			      m->old_name, "choices", choices_json(m->choices), "good", m->good);
 
 	json_object_update_new(o, json_pack("{s:o,s:b,s:b,s:b,s:b}", "most",
-					    m->most ? json_real(m->most) : json_null(), "negative",
+					    m->max ? json_real(m->max) : json_null(), "negative",
 					    m->negative, "finite", m->finite, "label", m->label,
 					    "any_percentile", m->any_percentile));
 	json_object_update_new(o, json_pack("{s:o,s:b,s:s,s:s?,s:o}", "needs", needs_json(m->needs),

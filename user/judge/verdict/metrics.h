@@ -164,7 +164,7 @@ struct metric {
 	enum metric_unit unit;
 	const char *const *choices; /* the values of a string, up to NULL */
 	const char *good;	    /* the one of them that is no violation */
-	double most;		    /* the highest possible value; 0 if there is none */
+	double max;		    /* the highest possible value; 0 if there is none */
 	bool negative;		    /* it can be below 0 */
 	bool finite; /* a time that cannot be "never", even if only a lower bound is known */
 	bool label;  /* it names or dates something, so runs are not compared by it */

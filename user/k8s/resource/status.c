@@ -392,8 +392,8 @@ static struct phase_reason explain(const json_t *obj, const struct object_status
 					     json_sprintf("node %s: %s", t->node, t->message)};
 	if (final && t->unfinished_node)
 		return (struct phase_reason){
-			"NodeSilent", json_sprintf("node %s has not reported the end of its part",
-						   t->unfinished_node)};
+			"NodeSilent",
+			json_sprintf("node %s has not reported completion", t->unfinished_node)};
 	if (t->unresponsive_node && !final)
 		return (struct phase_reason){
 			"NodeSilent",

@@ -83,7 +83,7 @@ static void classify_nodes(const json_t *nodes, const json_t *expected, json_t *
 			add_missing(missing, name,
 				    message	    ? message
 				    : is_over(node) ? "it has recorded nothing"
-						    : "it has not reported its end");
+						    : "it has not reported completion");
 	}
 	json_object_foreach((json_t *)expected, name, node)
 		if (!json_object_get(nodes, name))

@@ -12,25 +12,26 @@ struct bin_column {
 	bool wide; /* 64 bits */
 };
 
-#define COLUMN(f)                                                                             \
-	{                                                                                     \
-#f, offsetof(struct chaos_bin, f), sizeof(((struct chaos_bin *)NULL)->f) == 8 \
+#define COLUMN_AS(key, f)                                                                      \
+	{                                                                                      \
+		key, offsetof(struct chaos_bin, f), sizeof(((struct chaos_bin *)NULL)->f) == 8 \
 	}
+#define COLUMN(f) COLUMN_AS(#f, f)
 
 static const struct bin_column columns[] = {
 	COLUMN(packets),
 	COLUMN(bytes),
-	COLUMN(back_packets),
-	COLUMN(back_bytes),
+	COLUMN_AS("back_packets", reply_packets),
+	COLUMN_AS("back_bytes", reply_bytes),
 	COLUMN(syn),
-	COLUMN(syn_again),
+	COLUMN_AS("syn_again", syn_retransmits),
 	COLUMN(synack),
 	COLUMN(rst),
-	COLUMN(back_rst),
+	COLUMN_AS("back_rst", reply_rst),
 	COLUMN(fin),
-	COLUMN(back_fin),
+	COLUMN_AS("back_fin", reply_fin),
 	COLUMN(retransmits),
-	COLUMN(back_retransmits),
+	COLUMN_AS("back_retransmits", reply_retransmits),
 	COLUMN(opened),
 	COLUMN(closed),
 	COLUMN(dropped),
@@ -41,7 +42,7 @@ static const struct bin_column columns[] = {
 	COLUMN(rtt_us),
 	COLUMN(rtt_n),
 	COLUMN(data_packets),
-	COLUMN(back_data_packets),
+	COLUMN_AS("back_data_packets", reply_data_packets),
 };
 
 static uint64_t value(const struct chaos_bin *b, const struct bin_column *c)

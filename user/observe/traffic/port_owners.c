@@ -167,7 +167,7 @@ const char *port_owners__name(struct port_owners *o, const struct listen_sample 
 static bool has_responses(const struct dp_bins *b)
 {
 	for (size_t i = 0; i < b->n; i++)
-		if (b->v[i].back_data_packets)
+		if (b->v[i].reply_data_packets)
 			return true;
 	return false;
 }

@@ -599,8 +599,7 @@ int load__initial_read(struct load *l, int64_t until_ns, const _Atomic int *stop
 	do {
 		start_all(l, readers, 0, 0, limit, stop);
 		end_all(l, readers, stop);
-		for (size_t i = 0; i < l->n_instances && l->object == OBJECT_SET && !l->cfg.shared;
-		     i++) {
+		for (size_t i = 0; i < l->n_instances && l->object == OBJECT_SET; i++) {
 			int64_t max = readers[i].found->max;
 
 			if (max >= l->base && max < VALUE_MAX)
@@ -612,6 +611,11 @@ int load__initial_read(struct load *l, int64_t until_ns, const _Atomic int *stop
 	} while (!r && unresponsive && clock__now() < until_ns &&
 		 !pause_until(clock__now() + RETRY_INTERVAL_NS, stop));
 	l->common->next_value = l->base;
+	/* Several machines could not agree on where the values of this run begin. */
+	if (!r && l->base && l->cfg.shared)
+		r = err__set(
+			err, -EINVAL,
+			"its server already has values, as from an earlier run; on several machines, a workload needs an empty set or topic");
 	if (unresponsive) {
 		l->unresponsive = unresponsive->owner;
 		memcpy(l->unresponsive_why, unresponsive->found->why,

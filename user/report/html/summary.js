@@ -159,7 +159,7 @@
 			return out;
 		if (pbr)
 			out.push(tile('Peak / baseline', '\u00d7\u2009' + (pbr.pbr >= 100 ? R.count(pbr.pbr) : +pbr.pbr.toPrecision(3)), R.rate(pbr.peak_per_s) + ' ' + of(pbr) + '; the baseline is ' + R.rate(pbr.baseline_per_s) + '.', tone(S.herd.kind, false)));
-		if (amp && amp.amplification >= 1.25 && amp.attempts_per_intent !== 1)
+		if (amp && amp.amplification >= 1.25 && amp.attempts_per_request !== 1)
 			out.push(tile('Amplification', '\u00d7\u2009' + +amp.amplification.toPrecision(3), 'More ' + of(amp) + ' during the fault than before it.', tone(true, false)));
 		if (periodic && periodic.synchrony_r >= 0.2)
 			out.push(tile('Arrival period', R.dur(periodic.synchrony_period_s), 'R = ' + periodic.synchrony_r.toFixed(2) + '; 1 means fully synchronized clients.'));

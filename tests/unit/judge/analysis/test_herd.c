@@ -256,7 +256,7 @@ static void a_retry_storm(void **state)
 	s = ev__summary(&e);
 	assert_string_at(s, "herd.kind", "retry storm");
 	m = metric(s, "attempts", "workload", "web");
-	assert_number(m, "attempts_per_intent", 3);
+	assert_number(m, "attempts_per_request", 3);
 	assert_number(m, "amplification", 3);
 	assert_number(m, "offered_fault_per_s", 10);
 	assert_number(m, "goodput_baseline_per_s", 10);
@@ -290,7 +290,7 @@ static void a_few_retries_are_not_a_storm(void **state)
 			request(&e, i, 1, t, t + 30, t + 50, "unknown", "");
 	}
 	s = ev__until(&e, 30000, "end");
-	assert_number(metric(s, "attempts", "workload", "web"), "attempts_per_intent", 1.12);
+	assert_number(metric(s, "attempts", "workload", "web"), "attempts_per_request", 1.12);
 	assert_number(metric(s, "syn", "service", "n2:80"), "amplification", 5.6);
 	assert_string_at(s, "herd.kind", "none");
 }

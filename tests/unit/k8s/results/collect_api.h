@@ -316,7 +316,7 @@ static const json_t *status(const char *key)
 	return json_object_get(json_object_get(w.obj, "status"), key);
 }
 
-static void assert_word(const json_t *v, const char *want)
+static void assert_json_string(const json_t *v, const char *want)
 {
 	assert_non_null(json_string_value(v));
 	assert_string_equal(json_string_value(v), want);

@@ -14,15 +14,15 @@ static void test_report(void **state)
 	drive(c, 100 * S);
 	assert_true(collector__done(c));
 	collector__free(c);
-	assert_word(status("verdict"), "unknown"); /* no lease was checked */
-	assert_word(json_object_get(status("summary"), "report"), "result/cut-chaos");
-	assert_word(json_object_get(status("collector"), "node"), "n1");
+	assert_json_string(status("verdict"), "unknown"); /* no lease was checked */
+	assert_json_string(json_object_get(status("summary"), "report"), "result/cut-chaos");
+	assert_json_string(json_object_get(status("collector"), "node"), "n1");
 	map = json_object_get(w.maps, "cut-chaos");
 	assert_non_null(json_object_get(json_object_get(map, "data"), "junit.xml"));
 	assert_non_null(json_object_get(json_object_get(map, "binaryData"), "report.html.gz"));
 	owner = json_array_get(json_object_get(json_object_get(map, "metadata"), "ownerReferences"),
 			       0);
-	assert_word(json_object_get(owner, "uid"), UID);
+	assert_json_string(json_object_get(owner, "uid"), UID);
 	assert_true(json_is_false(json_object_get(owner, "blockOwnerDeletion")));
 	sum = summary_json("cut-chaos");
 	assert_int_equal(
@@ -45,11 +45,11 @@ static void test_one_collector_wins(void **state)
 	collector__put(b, w.obj);
 	drive(b, 30 * S);
 	assert_false(collector__done(b));
-	assert_word(json_object_get(status("collector"), "node"), "n1");
+	assert_json_string(json_object_get(status("collector"), "node"), "n1");
 	collector__free(a);
 	drive(b, 100 * S);
 	assert_true(collector__done(b));
-	assert_word(json_object_get(status("collector"), "node"), "n2");
+	assert_json_string(json_object_get(status("collector"), "node"), "n2");
 	assert_non_null(status("verdict"));
 	collector__free(b);
 }
@@ -107,14 +107,14 @@ static void test_missing(void **state)
 	assert_true(w.now >= began + 10 * S + COLLECT_WAIT_NS);
 	missing = json_object_get(status("summary"), "missing");
 	assert_int_equal(json_array_size(missing), 3);
-	assert_word(status("verdict"), "unknown");
+	assert_json_string(status("verdict"), "unknown");
 	sum = summary_json("cut-chaos");
-	assert_word(json_object_get(sum, "status"), "failed");
+	assert_json_string(json_object_get(sum, "status"), "failed");
 	json_array_foreach(json_object_get(sum, "expectations"), i, x) {
 		const char *reason = json__text(x, "reason", "");
 
 		assert_string_not_equal(json__text(x, "verdict", ""), "pass");
-		assert_non_null(strstr(reason, "node n3 (it has not reported its end)"));
+		assert_non_null(strstr(reason, "node n3 (it has not reported completion)"));
 		assert_non_null(strstr(reason, "node n4 (no agent has reported it)"));
 	}
 	assert_int_equal(i, 2);
@@ -130,9 +130,9 @@ static void test_nothing_recorded(void **state)
 	c = collector("n1");
 	drive(c, 100 * S);
 	assert_true(collector__done(c));
-	assert_word(status("verdict"), "unknown");
-	assert_word(json_object_get(status("summary"), "message"),
-		    "there is no report: no node has a record of it");
+	assert_json_string(status("verdict"), "unknown");
+	assert_json_string(json_object_get(status("summary"), "message"),
+			   "there is no report: no node has a record of it");
 	assert_int_equal(json_object_size(w.maps), 0);
 	collector__free(c);
 }
@@ -176,7 +176,8 @@ static void test_name_taken(void **state)
 	c = collector("n1");
 	drive(c, 100 * S);
 	assert_true(collector__done(c));
-	assert_word(json_object_get(status("summary"), "report"), "result/cut-0b1c2d3e-chaos");
+	assert_json_string(json_object_get(status("summary"), "report"),
+			   "result/cut-0b1c2d3e-chaos");
 	collector__free(c);
 
 	/* the Result of an earlier object of the same kind is replaced */
@@ -187,7 +188,7 @@ static void test_name_taken(void **state)
 	set_version();
 	c = collector("n1");
 	drive(c, 100 * S);
-	assert_word(json_object_get(status("summary"), "report"), "result/cut-chaos");
+	assert_json_string(json_object_get(status("summary"), "report"), "result/cut-chaos");
 	collector__free(c);
 }
 
@@ -278,10 +279,10 @@ static void test_messages(void **state)
 	json_t *o;
 
 	o = status__message(256, "a: ", "b");
-	assert_word(o, "a: b");
+	assert_json_string(o, "a: b");
 	json_decref(o);
 	o = status__message(256, "", "\xff!");
-	assert_word(o, "?!");
+	assert_json_string(o, "?!");
 	json_decref(o);
 	/* truncating two-byte characters always gives valid UTF-8 */
 	for (size_t i = 0; i + 2 < sizeof(long_message); i += 2)

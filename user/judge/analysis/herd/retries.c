@@ -164,9 +164,9 @@ static double expected_requests(const struct history *h, const struct herd *x,
  */
 static bool may_have_sped_up(const struct service_rates *before, const struct service_rates *fault)
 {
-	return 2 * fault->of[BINS_SYN_AGAIN] < fault->of[BINS_SYN] &&
-	       2 * (fault->of[BINS_BACK_RST] + fault->of[BINS_FIRST_BYTE_N]) +
-			       fault->of[BINS_BACK_FIN] >
+	return 2 * fault->of[BINS_SYN_RETRANSMITS] < fault->of[BINS_SYN] &&
+	       2 * (fault->of[BINS_REPLY_RST] + fault->of[BINS_FIRST_BYTE_N]) +
+			       fault->of[BINS_REPLY_FIN] >
 		       fault->of[BINS_SYN] &&
 	       before->first_byte_ns != HISTORY_NONE &&
 	       before->requests * (double)before->first_byte_ns / NS_PER_S > 0.25;

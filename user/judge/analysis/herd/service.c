@@ -22,14 +22,15 @@ static void estimate(struct service_rates *r)
 {
 	const double *of = r->of;
 	double sent = fmax(0, of[BINS_DATA_PACKETS] - of[BINS_RETRANSMITS]);
-	double answered = fmax(0, of[BINS_BACK_DATA_PACKETS] - of[BINS_BACK_RETRANSMITS]);
+	double answered = fmax(0, of[BINS_REPLY_DATA_PACKETS] - of[BINS_REPLY_RETRANSMITS]);
 
 	r->responses = fmax(of[BINS_FIRST_BYTE_N], fmin(sent, answered));
 	r->requests = fmax(of[BINS_SYN], r->responses);
 	/* Earlier versions did not count payloads. A connection has three packets without one. */
-	if (!of[BINS_DATA_PACKETS] && !of[BINS_BACK_DATA_PACKETS])
-		r->requests = fmax(r->requests, of[BINS_PACKETS] - of[BINS_RETRANSMITS] -
-							of[BINS_SYN_AGAIN] - 4 * of[BINS_SYN]);
+	if (!of[BINS_DATA_PACKETS] && !of[BINS_REPLY_DATA_PACKETS])
+		r->requests =
+			fmax(r->requests, of[BINS_PACKETS] - of[BINS_RETRANSMITS] -
+						  of[BINS_SYN_RETRANSMITS] - 4 * of[BINS_SYN]);
 	r->first_byte_ns = HISTORY_NONE;
 	if (of[BINS_FIRST_BYTE_N] > 0)
 		r->first_byte_ns = (int64_t)fmin(
@@ -71,7 +72,7 @@ double service__responses_to_clients(const struct history *h, struct service_bin
 
 static double resets(const struct service_rates *r)
 {
-	return r->of[BINS_RST] + r->of[BINS_BACK_RST];
+	return r->of[BINS_RST] + r->of[BINS_REPLY_RST];
 }
 
 bool service__is_failing(const struct service_rates *now, const struct service_rates *before)
@@ -80,7 +81,7 @@ bool service__is_failing(const struct service_rates *now, const struct service_r
 
 	if (of[BINS_DROPPED] > 0 || 2 * of[BINS_FIRST_BYTE_N] < of[BINS_SYN])
 		return true;
-	if (before->responses > 0 && 2 * of[BINS_BACK_DATA_PACKETS] < of[BINS_DATA_PACKETS] &&
+	if (before->responses > 0 && 2 * of[BINS_REPLY_DATA_PACKETS] < of[BINS_DATA_PACKETS] &&
 	    2 * now->responses < before->responses)
 		return true;
 	/* Some programs end every connection with a reset. */
