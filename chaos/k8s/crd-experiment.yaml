@@ -3983,7 +3983,7 @@ spec:
                           topic:
                             minLength: 1
                             type: string
-                            description: "With kafka and nats: the topic or stream of a set or log, which is created if it does not exist. Defaults to chaos-NAME, or chaos-CHECK-NAME for nats."
+                            description: "With kafka and nats: the topic or stream of a set or log, which is created if it does not exist. Defaults to chaos-NAME, or chaos-CHECK-NAME for nats; on several machines, NAME ends with an ID of the run. It is not deleted afterwards."
                           partitions:
                             minimum: 1
                             maximum: 1000

@@ -57,6 +57,12 @@ is "a change names its workload" 'During faults cut + slow, 100.0 % of the reque
 is "the latency of one does not move the requests of the other" 30 "$(jq '.phases[2].workloads[1].requests' summary.json)"
 check "a gap names its workload" grep -q 'Clients of workload `web` went without' summary.json
 
+mkdir cut-short
+jq -c 'if .type == "run" then .expect = ["requests.error_rate < 5%", "requests.failed < 5"] else select(.t_ns < 9e9) end' both/events.jsonl |
+	sed -E 's/([0-9]+)[eE]\+?9/\1000000000/g; s/1[eE]\+?8/100000000/' >cut-short/events.jsonl
+is "a run that was cut short fails by a count, but not by a ratio" '["unknown","fail"]' \
+	"$("$CHAOS" report --json cut-short | jq -c '[.expectations[].verdict]')"
+
 mkdir paused
 jq -c 'if .fault == "later" and .event == "armed" then .t_ns += 1e9 else . end' both/events.jsonl |
 	sed -E 's/([0-9]+)[eE]\+?9/\1000000000/g; s/1[eE]\+?8/100000000/' >paused/events.jsonl

@@ -603,6 +603,14 @@ static void check_evidence(const struct compare_row *row, const struct compare_s
 	snprintf(c->reason, sizeof(c->reason), "%s", why);
 }
 
+static bool are_complete(const struct compare_side *s)
+{
+	for (size_t i = 0; i < s->n; i++)
+		if (strcmp(s->h[i]->end.status, "complete") != 0)
+			return false;
+	return true;
+}
+
 static struct comparison compare_row(const struct compare_row *row,
 				     const struct compare_side *before,
 				     const struct compare_side *after)
@@ -621,6 +629,8 @@ static struct comparison compare_row(const struct compare_row *row,
 		snprintf(c.reason, sizeof(c.reason),
 			 "measured in %zu of %zu runs before, in %zu of %zu after", n, before->n, m,
 			 after->n);
+	} else if (!are_complete(before) || !are_complete(after)) {
+		snprintf(c.reason, sizeof(c.reason), "a run did not complete");
 	} else if (isinf(a[n - 1]) || isinf(b[m - 1])) {
 		compare_never(row, a, n, b, m, &c);
 	} else if (n == 1 && m == 1) {

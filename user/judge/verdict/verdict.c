@@ -441,6 +441,20 @@ static bool is_exempt(const struct judgement *x, const struct evaluation *j)
 	       (subject == SUBJECT_FAULT || !expect__is_worse(j->e, j->value));
 }
 
+/*
+ * The rest of a run that was cut short could have changed a ratio, a rate or a percentile of all its
+ * requests. A guard ends a run on purpose.
+ */
+static bool is_premature(const struct judgement *x, const struct evaluation *j)
+{
+	const struct metric *m = j->e->metric;
+
+	return x->a && strcmp(x->a->h->end.status, "complete") != 0 &&
+	       strcmp(x->a->h->end.status, "aborted") != 0 && m->scope != SCOPE_RUN &&
+	       j->e->window != WINDOW_BASELINE && m->quantile != 1 &&
+	       (m->unit == UNIT_RATIO || m->unit == UNIT_PER_S || m->unit == UNIT_MS);
+}
+
 /* For a default, @pending says which further evidence is missing. It is NULL otherwise. */
 static void evaluate(const struct judgement *x, const char *text, const json_t *pending,
 		     struct evaluation *j)
@@ -458,7 +472,7 @@ static void evaluate(const struct judgement *x, const char *text, const json_t *
 	}
 	find_value(x, j, &err);
 	met = expect__test(j->e, j->value);
-	if (!met && can_fail && !is_exempt(x, j)) {
+	if (!met && can_fail && !is_exempt(x, j) && !is_premature(x, j)) {
 		j->verdict = VERDICT_FAIL;
 		return;
 	}

@@ -281,9 +281,8 @@ static const struct option_def bank_options[] = {
 		"Reads the balances of all accounts, or their sum. `setup` or the system itself opens the accounts.",
 		.required = true),
 };
-#define CHECK(name, h)                                  \
-	static const struct option_table name##_table = \
-		KEYS("the operations of a check", h, name##_options)
+#define CHECK(name, h) \
+	static const struct option_table name##_table = KEYS("a check", h, name##_options)
 CHECK(set, "Operations of check set.");
 CHECK(register, "Operations of check register.");
 CHECK(cas, "Operations of check cas.");

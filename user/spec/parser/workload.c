@@ -625,7 +625,7 @@ static const struct option_def workload_options[] = {
 	      .help = "With kafka and `user`: the SASL mechanism."),
 	FIELD("topic", CUSTOM, workload, topic.name, .parse = parse_topic,
 	      .value_type = OPTION_STRING, .example = "orders",
-	      .help = "With kafka and nats: the topic or stream of a set or log, which is created if it does not exist. Defaults to chaos-NAME, or chaos-CHECK-NAME for nats."),
+	      .help = "With kafka and nats: the topic or stream of a set or log, which is created if it does not exist. Defaults to chaos-NAME, or chaos-CHECK-NAME for nats; on several machines, NAME ends with an ID of the run. It is not deleted afterwards."),
 	FIELD("partitions", UINT, workload, topic.partitions, .lo = 1, .hi = 1000,
 	      .help = "With kafka: the number of partitions of the topic. Defaults to the broker's num.partitions."),
 	FIELD("replicas", UINT, workload, topic.replicas, .lo = 1, .hi = 100,

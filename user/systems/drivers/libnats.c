@@ -237,13 +237,16 @@ bool nats__send(struct nats_store *n, const char *subject, const char *body, boo
 	return check_status(n, s, a);
 }
 
-bool nats__receive(struct nats_store *n, struct nats_reply *ret, struct response *a)
+bool nats__receive(struct nats_store *n, int64_t wait_ms, struct nats_reply *ret,
+		   struct response *a)
 {
-	const int64_t ms = left_ms(n);
+	const bool optional = wait_ms && wait_ms < left_ms(n);
+	const int64_t ms = optional ? wait_ms : left_ms(n);
 	natsMsg *m = NULL;
+	const natsStatus s = nats.natsSubscription_NextMsg(&m, n->replies, ms > 0 ? ms : 1);
 	int r;
 
-	if (!check_status(n, nats.natsSubscription_NextMsg(&m, n->replies, ms > 0 ? ms : 1), a))
+	if ((optional && s == NATS_TIMEOUT) || !check_status(n, s, a))
 		return false;
 	r = copy_reply(m, ret);
 	nats.natsMsg_Destroy(m);

@@ -99,11 +99,13 @@ void nats__reset_reply(struct nats_reply *r);
 /*
  * Send a message without waiting. With @wants_replies, there may be any number, and nats__receive()
  * waits for the next. If one of them fails, it closes the connection and returns false with the
- * error in @a.
+ * error in @a. Unless @wait_ms is 0, nats__receive() also returns false after that time, but without
+ * an error.
  */
 bool nats__send(struct nats_store *n, const char *subject, const char *body, bool wants_replies,
 		struct response *a);
-bool nats__receive(struct nats_store *n, struct nats_reply *ret, struct response *a);
+bool nats__receive(struct nats_store *n, int64_t wait_ms, struct nats_reply *ret,
+		   struct response *a);
 
 /*
  * Send a request about the stream to JetStream's API: $JS.API.@what.STREAM[.@more]. Returns the

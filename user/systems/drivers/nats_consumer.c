@@ -96,6 +96,16 @@ static bool ensure_fetch(struct nats_consumer *c, struct response *a)
 	return nats__send(&c->nats, subject, request, true, a);
 }
 
+/* NATS 2.9 sometimes lets a fetch expire without a status, so silence gets a second fetch. */
+static bool receive(struct nats_consumer *c, struct response *a)
+{
+	if (nats__receive(&c->nats, 2 * POLL_WAIT_NS / NS_PER_MS, &c->last, a))
+		return true;
+	c->outstanding = 0;
+	return a->outcome == OUTCOME_OK && ensure_fetch(c, a) &&
+	       nats__receive(&c->nats, 0, &c->last, a);
+}
+
 static void consumer_poll(void *store, struct poll_result *ret, struct response *a)
 {
 	struct nats_consumer *c = store;
@@ -103,7 +113,7 @@ static void consumer_poll(void *store, struct poll_result *ret, struct response 
 	bool idle;
 
 	if (!nats__connect(&c->nats, a) || !ensure_consumer(c, a) || !acknowledge(c, a) ||
-	    !ensure_fetch(c, a) || !nats__receive(&c->nats, &c->last, a))
+	    !ensure_fetch(c, a) || !receive(c, a))
 		return;
 	idle = c->outstanding == POLL_MESSAGES;
 	c->outstanding = c->last.status ? 0 : c->outstanding - 1;

@@ -121,7 +121,7 @@ static const struct error_case cases[] = {
 	{LAB "  systems:\n  - {name: a, workload: {}}\n",
 	 "f.yaml:8:25: a workload without operations; expected one of set, register, cas, counter, queue, lock, bank, request"},
 	{LAB "  systems:\n  - {name: a, workload: {counter: {inc: {command: x}}}}\n",
-	 "f.yaml:8:35: the operations of a check needs `read`"},
+	 "f.yaml:8:35: a check needs `read`"},
 	{LAB "  systems:\n  - name: a\n    workload:\n      counter:\n        inc: {comand: x}\n        read: {command: y, ok: '([0-9]+)'}\n",
 	 "f.yaml:11:14: 0 kinds of exchange; expected one of command, http, send\n"
 	 "f.yaml:11:15: unknown key `comand`; did you mean `command`?"},
