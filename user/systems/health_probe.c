@@ -59,13 +59,15 @@ static char *next_value(const struct health_probe *q, const struct text *respons
 }
 
 /*
- * Each number of the response must satisfy the comparison, and there must be one. Other lines of a
- * text are ignored, but a row or a captured value that is no number leaves the result open.
+ * Each number of the response must satisfy the comparison, and there must be one. A line, a row or a
+ * captured value that is no number may hide a violation, as "-1,200" does, so it leaves the result
+ * open. Only blank lines of a text are ignored.
  */
 static void compare(const struct health_probe *q, const struct match_result *match,
 		    struct sample *s)
 {
 	const struct custom_exchange *x = q->role.config->exchange;
+	const bool is_text = !q->value && x->via != VIA_SQL;
 	_cleanup_free_ char *other = NULL;
 	bool found = false;
 	long double number;
@@ -77,7 +79,7 @@ static void compare(const struct health_probe *q, const struct match_result *mat
 		if (!text)
 			break;
 		if (!comparison__number(text, &number)) {
-			if (!other && (q->value || x->via == VIA_SQL))
+			if (!other && !(is_text && !text[strspn(text, " \t\r")]))
 				other = TAKE_PTR(text);
 			continue;
 		}
@@ -87,13 +89,12 @@ static void compare(const struct health_probe *q, const struct match_result *mat
 		found = true;
 	}
 	if (other)
-		sample__fail(s, CAUSE_OTHER, "a value of the response is not a number: %.90s",
+		sample__fail(s, CAUSE_OTHER, "a %s of the response is not a number%s: %.70s",
+			     is_text ? "line" : "value",
+			     is_text ? " (capture the numbers with `value:`)" : "",
 			     *other ? other : "NULL or empty");
 	else if (!found)
-		sample__fail(s, CAUSE_OTHER, "the response has no number to compare%s%s%.90s",
-			     !q->value && strpbrk(match->line, "0123456789")
-				     ? " (capture it with `value:`)"
-				     : "",
+		sample__fail(s, CAUSE_OTHER, "the response has no number to compare%s%.90s",
 			     *match->line ? ": " : "", match->line);
 }
 
