@@ -3,6 +3,7 @@
 #include "judge/analysis/analysis.h"
 #include "judge/judge.h"
 #include "judge/verdict/expect.h"
+#include "judge/verdict/paths.h"
 #include "judge/verdict/metrics.h"
 #include "judge/verdict/verdict.h"
 #include "lib/cleanup.h"
@@ -145,11 +146,13 @@ static bool needs_more_time(const json_t *list, bool needs_value)
 	json_array_foreach(list, i, x) {
 		_cleanup_(cleanup_expect) struct expect *e = NULL;
 		struct error err = {0};
+		struct metric_value value;
 
 		if (expect__parse(json__text(x, "expr", ""), &e, &err) || !e->metric->performance)
 			continue;
-		if (summary__verdict(x) == VERDICT_FAIL ||
-		    (needs_value && !json__text(x, "found", NULL)))
+		/* The verdict is no guide, because a run that has not ended fails on no ratio. */
+		value = metric_value__from_json(json_object_get(x, "value"), e->metric->unit);
+		if (!expect__test(e, value) || (needs_value && !json__text(x, "found", NULL)))
 			return true;
 	}
 	return false;

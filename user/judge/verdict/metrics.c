@@ -584,6 +584,11 @@ static struct metric_value unnamed_flows(const struct metric_at *at)
 	return count(at->a->h->end.unnamed_flows);
 }
 
+static bool has_recovered(const struct analysis *a)
+{
+	return !a->recovery.time.at_least;
+}
+
 static struct metric_value run_status(const struct metric_at *at)
 {
 	return string(at->a->h->end.status);
@@ -1478,8 +1483,9 @@ const struct metric metric_table[] = {
 	 .performance = true,
 	 .unit = UNIT_SECONDS,
 	 .field = OF(recovery.time.ns),
-	 .at_least = OF(recovery.time.at_least),
-	 .help = "Longest time from a heal until a workload's goodput was back at 90 % of its baseline and stayed there, or until the next fault if it recovered only later; never if it was still below at the end, at least 5 s later.",
+	 .at_least = OF(recovery.time.is_bound),
+	 .is_finite = has_recovered,
+	 .help = "Longest time from a heal until a workload's goodput was back at 90 % of its baseline and stayed there; a lower bound if the next fault began first, at least 1 s later; never if it was still below at the end, at least 5 s later.",
 	 .needs = {&need_faults, &need_workloads},
 	 .if_absent = "no request followed a heal",
 	 .optional = true,
@@ -1584,7 +1590,7 @@ const struct metric metric_table[] = {
 	 .needs = {&need_herd_load}, .help = "Attempts per second at the end of the run.",
 	 .worse = WORSE_HIGHER},
 	{LOAD("recovery_s"), .unit = UNIT_SECONDS, OF_WORKLOAD(recovery_time.ns),
-	 .at_least = OF_LOAD(recovery_time.at_least),
+	 .at_least = OF_LOAD(recovery_time.is_bound),
 	 .help = "The same as recovery.time, for one workload.",
 	 .if_absent = "no request followed a heal", .worse = WORSE_HIGHER},
 	{LOAD("metastable"), .unit = UNIT_BOOL, .field = OF_LOAD(metastable),

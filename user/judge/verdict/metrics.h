@@ -174,7 +174,9 @@ struct metric {
 	struct metric_field field;
 	struct metric_value (*get)(const struct metric_at *at);
 	struct metric_field at_least, at_most; /* a bool: if it is set, @field is such a bound */
-	double quantile;		       /* for @get */
+	/* Returns whether a lower bound is known not to be `never`. NULL: it may be. */
+	bool (*is_finite)(const struct analysis *a);
+	double quantile;     /* for @get */
 	bool any_percentile; /* the last step stands for p75, p99.99 ...; it is not in summary.json */
 
 	/* Without one of these there is no value; the first that is missing gives the reason. */

@@ -24,6 +24,7 @@
 #include "lib/text.h"
 
 #include <errno.h>
+#include <math.h>
 #include <stdarg.h>
 #include <string.h>
 
@@ -455,6 +456,18 @@ static bool is_premature(const struct judgement *x, const struct evaluation *j)
 	       (m->unit == UNIT_RATIO || m->unit == UNIT_PER_S || m->unit == UNIT_MS);
 }
 
+/* For a comparison with `never`, a lower bound of a finite time is as good as the time itself. */
+static struct metric_value value_to_test(const struct judgement *x, const struct evaluation *j)
+{
+	const struct metric *m = j->e->metric;
+	struct metric_value v = j->value;
+
+	if (v.kind == VALUE_AT_LEAST && isinf(j->e->number) && x->a && m->is_finite &&
+	    m->is_finite(x->a))
+		v.kind = VALUE_EXACT;
+	return v;
+}
+
 /* For a default, @pending says which further evidence is missing. It is NULL otherwise. */
 static void evaluate(const struct judgement *x, const char *text, const json_t *pending,
 		     struct evaluation *j)
@@ -471,7 +484,7 @@ static void evaluate(const struct judgement *x, const char *text, const json_t *
 		return;
 	}
 	find_value(x, j, &err);
-	met = expect__test(j->e, j->value);
+	met = expect__test(j->e, value_to_test(x, j));
 	if (!met && can_fail && !is_exempt(x, j) && !is_premature(x, j)) {
 		j->verdict = VERDICT_FAIL;
 		return;

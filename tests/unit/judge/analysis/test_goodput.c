@@ -40,6 +40,34 @@ static void names_the_fault_that_ended_the_service(void **state)
 		ev__has_finding(s, "after the heal (no request has succeeded since fault reset)"));
 }
 
+/* The service is back 6 s after the first heal, but a second fault begins after 2 s. */
+static void the_next_fault_leaves_a_bound(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+	int64_t v;
+
+	(void)state;
+	ev__run(&e,
+		(struct ev_run){.faults = CUT_OF("down", "") "," CUT_OF("reset", ""),
+				.resources = "",
+				.expect = "\"recovery.time <= 3s\",\"recovery.time != never\""});
+	ev__armed(&e, "down", 5000);
+	ev__cleared(&e, "down", 7000, 5);
+	ev__armed(&e, "reset", 9000);
+	ev__cleared(&e, "reset", 12000, 5);
+	v = acks(&e, "n2", 0, 0, 5000, 40);
+	v = fails(&e, v, 5000, 13000, 40);
+	acks(&e, "n2", v, 13000, 30000, 40);
+	ev__phase(&e, 30000, "final");
+	ev__final(&e, "n1", 1, 30100, true, "[0,199],[520,1199]");
+	ev__final(&e, "n2", 1, 30100, true, "[0,199],[520,1199]");
+	s = ev__complete(&e, 31000);
+	assert_string_at(s, "expectations.0.found", "at least 2 s");
+	assert_string_at(s, "expectations.0.verdict", "unknown");
+	assert_string_at(s, "expectations.1.verdict", "pass");
+}
+
 static void recovery(void **state)
 {
 	struct ev_record e;
@@ -158,6 +186,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(recovery),
 		cmocka_unit_test(names_the_fault_that_ended_the_service),
+		cmocka_unit_test(the_next_fault_leaves_a_bound),
 		cmocka_unit_test(a_pause_is_no_relapse),
 		cmocka_unit_test(latencies_are_order_statistics),
 	};

@@ -14,8 +14,9 @@
  * since, may exceed the limit by the requests of 1 s, for at most 2 s.
  *
  * If the run ends first, the recovery time is "never", or a lower bound if that is too soon to tell.
- * If the next fault begins first, the time until then counts, provided that the service recovers
- * from a later heal. If it does not, the intervals between the faults add up towards "never".
+ * If the next fault begins first, the time until then is a lower bound, provided that the service
+ * recovers from a later heal. Otherwise, the intervals between the faults add up towards "never".
+ * A time below 1 s is no bound, because faults that close together act as one.
  *
  * A closed loop with slow responses has too few of them for this, so a single slow one would count
  * as an outage. After its last heal, its response times are compared with the baseline directly.
@@ -414,6 +415,8 @@ static bool keep_longest(struct recovery_time *longest, struct recovery_time x)
 
 	longest->ns = longer ? x.ns : longest->ns;
 	longest->at_least = (longest->at_least || x.at_least) && longest->ns != HISTORY_NEVER;
+	longest->is_bound =
+		(longest->is_bound || x.is_bound || x.at_least) && longest->ns != HISTORY_NEVER;
 	return longer;
 }
 
@@ -490,7 +493,8 @@ static struct recovery_time note_heal(struct goodput_series *s, struct window w,
 		s->unrecovered = (struct recovery_time){HISTORY_NEVER, false};
 	if (last)
 		return x;
-	return (struct recovery_time){x.ns == HISTORY_NEVER ? w.end_ns - w.start_ns : x.ns, false};
+	x.ns = x.ns == HISTORY_NEVER ? window__length(w) : x.ns;
+	return (struct recovery_time){x.ns, .is_bound = x.ns >= DOWN_MIN_NS};
 }
 
 static void one_heal(const struct history *h, const struct timing *t, const struct goodput_bins *b,
