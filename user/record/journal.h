@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * journal.h: the account of a run in progress. It defines run time, and it receives the events,
+ * journal.h: the event log of a run in progress. It defines run time, and it receives the events,
  * notes and log lines of all modules, the current phase, and the reason why the run ends.
  *
  * Events go to events.jsonl (recorder.h). Those that occur before run time 0 is known are buffered
@@ -80,7 +80,9 @@ uint64_t journal__lost_events(const struct journal *j);
 
 /* What the observer missed, for the "end" event. */
 struct sampling_losses {
-	uint64_t probe_gaps, late_bins, unnamed_flows;
+	uint64_t probe_gaps;
+	uint64_t late_bins;	/* sampling intervals that were read late */
+	uint64_t unnamed_flows; /* counted under port 0, because there were too many services */
 	int64_t sched_delay_ns;
 };
 

@@ -54,13 +54,18 @@ static void put_list(struct text *t, const json_t *list)
 	}
 }
 
-static void put_expectations(struct text *t, const char *title, const json_t *list)
+/* The user did not write the @defaults, so they come with the definitions of their metrics. */
+static void put_expectations(struct text *t, const json_t *list, bool defaults)
 {
 	const json_t *x;
 	size_t i;
 
 	if (json_array_size(list))
-		text__add(t, "\n| verdict | %s | found |\n|---|---|---|\n", title);
+		text__add(
+			t, "%s",
+			defaults
+				? "\n| verdict | default expectation | actual | definition |\n|---|---|---|---|\n"
+				: "\n| verdict | expectation | actual |\n|---|---|---|\n");
 	json_array_foreach(list, i, x) {
 		const char *verdict = json__text(x, "verdict", "unknown");
 		const bool unknown = !strcmp(verdict, "unknown");
@@ -72,6 +77,10 @@ static void put_expectations(struct text *t, const char *title, const json_t *li
 			 code_span(code, code) == strlen(code) ? code : json__text(x, "expr", ""));
 		text__add(t, " | ");
 		put_text(t, json__text(x, unknown ? "reason" : "found", ""));
+		if (defaults) {
+			text__add(t, " | ");
+			put_text(t, json__text(x, "definition", ""));
+		}
 		text__add(t, " |\n");
 	}
 }
@@ -144,8 +153,8 @@ char *report__markdown(const json_t *summary)
 		text__add(&t, "\n");
 	}
 	put_phases(&t, summary);
-	put_expectations(&t, "expectation", json_object_get(summary, "expectations"));
-	put_expectations(&t, "default expectation", json_object_get(summary, "defaults"));
+	put_expectations(&t, json_object_get(summary, "expectations"), false);
+	put_expectations(&t, json_object_get(summary, "defaults"), true);
 	put_settings(&t, json_object_get(summary, "settings"));
 	return text__take(&t);
 }

@@ -164,7 +164,7 @@ static void markdown_has_no_foreign_markup(void **state)
 			    "## a: fail\n\n"
 			    "**\\<img\\> \\[x\\](http\\://y) \\@z**\n\n"
 			    "**Cure:** Set `a_b: [1]`, not \\`c\\|d\\` or \\`\\`\\<e\\>\\`.\n\n"
-			    "| verdict | expectation | found |\n|---|---|---|\n"
+			    "| verdict | expectation | actual |\n|---|---|---|\n"
 			    "| **unknown** | a\\|b | no data |\n");
 }
 

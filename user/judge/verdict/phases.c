@@ -28,7 +28,7 @@
 #define NAMES_MAX 3
 
 /* A shorter time without a fault is only the handover from one fault to the next. */
-#define PAUSE_MIN_NS (100 * NS_PER_MS)
+#define GAP_MIN_NS (100 * NS_PER_MS)
 #define BETWEEN "between faults"
 
 /* A smaller change than these is left to the table, because a busy host can cause it. */
@@ -172,7 +172,7 @@ static struct window planned_time(const struct history *h)
 	return (struct window){0, h->duration_ns > 0 ? h->duration_ns : INT64_MAX};
 }
 
-/* Unlike requests.due, this leaves a request that a fault caught in flight where it was scheduled. */
+/* Counts by scheduled start time only; requests.due moves a request in flight into the fault. */
 static size_t count_scheduled(const struct history *h, const struct windows *times, int workload)
 {
 	const int64_t end_ns = planned_time(h).end_ns;
@@ -334,7 +334,7 @@ static void add_faults(const struct analysis *a, const struct history_fault *con
 		add_combination(a, faults, &c, &c.v[i], rows);
 }
 
-static void add_pauses(const struct analysis *a, json_t *rows)
+static void add_gaps(const struct analysis *a, json_t *rows)
 {
 	const struct windows *faults = &a->timing.faults;
 	_cleanup_(cleanup_windows) struct windows times = {0};
@@ -343,7 +343,7 @@ static void add_pauses(const struct analysis *a, json_t *rows)
 	for (size_t i = 1; i < faults->n; i++) {
 		const struct window w = {faults->v[i - 1].end_ns, faults->v[i].start_ns};
 
-		if (window__length(w) >= PAUSE_MIN_NS)
+		if (window__length(w) >= GAP_MIN_NS)
 			*ARRAY_ADD(times.v, times.n) = w;
 	}
 	if (times.n)
@@ -374,7 +374,7 @@ json_t *phases__json(const struct analysis *a)
 	qsort(active, n, sizeof(void *), by_start);
 	add_window(a, WINDOW_BASELINE, "baseline", NULL, rows);
 	add_faults(a, active, n, rows);
-	add_pauses(a, rows);
+	add_gaps(a, rows);
 	add_window(a, WINDOW_RECOVERY, "recovery", NULL, rows);
 	return rows;
 }

@@ -200,18 +200,19 @@ static bool is_tag(const char *tag, const char *name)
 /* Appends the first line of the text from @s to @end, with its entities resolved. */
 static void add_unescaped(struct text *t, const char *s, const char *end)
 {
-	static const char *const entities[] = {"<&lt;",	  ">&gt;",   "&&amp;", "\"&quot;",
-					       "'&apos;", "\"&#34;", "'&#39;"};
+	static const char *const entities[] = {"&lt;",	 "&gt;",  "&amp;", "&quot;",
+					       "&apos;", "&#34;", "&#39;"};
+	static const char characters[] = "<>&\"'\"'";
 
 	while (s < end && *s != '\n' && strncmp(s, "&#10;", 5) != 0 &&
 	       strncmp(s, "&#xA;", 5) != 0) {
 		size_t i = 0;
 
 		while (i < ARRAY_SIZE(entities) &&
-		       strncmp(s, entities[i] + 1, strlen(entities[i] + 1)) != 0)
+		       strncmp(s, entities[i], strlen(entities[i])) != 0)
 			i++;
-		text__put(t, i < ARRAY_SIZE(entities) ? entities[i] : s, 1);
-		s += i < ARRAY_SIZE(entities) ? strlen(entities[i] + 1) : 1;
+		text__put(t, i < ARRAY_SIZE(entities) ? &characters[i] : s, 1);
+		s += i < ARRAY_SIZE(entities) ? strlen(entities[i]) : 1;
 	}
 }
 

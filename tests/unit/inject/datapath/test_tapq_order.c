@@ -210,7 +210,7 @@ static void test_pool_limit(void **state)
 		read_frame(&p, 60, (uint8_t)i);
 		item[i] = tapq_pool__store(&p, 12, 60);
 		assert_int_not_equal(item[i], TAPQ_NONE);
-		assert_true(item[i] < tapq_pool__items(BLOCKS));
+		assert_true(item[i] < tapq_pool__total_blocks(BLOCKS));
 	}
 	read_frame(&p, 60, 0xff);
 	assert_int_equal(tapq_pool__store(&p, 12, 60), TAPQ_NONE);
@@ -269,7 +269,7 @@ static void test_pool_random(void **state)
 		used += tapq_pool__blocks(len);
 		kept[n++] = k;
 		assert_int_equal(p.used, used);
-		assert_true(p.fresh <= tapq_pool__items(BLOCKS));
+		assert_true(p.fresh <= tapq_pool__total_blocks(BLOCKS));
 	}
 	assert_true(refused > 0);
 	free(mem);

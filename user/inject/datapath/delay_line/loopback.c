@@ -22,7 +22,7 @@ enum {
 	TABLE_OWNER = 2,
 	BATCH_SIZE = 4096,
 	/* The wait for the lock is bounded, because any other process may hold it. */
-	LOCK_LIMIT_MS = 100,
+	LOCK_TIMEOUT_MS = 100,
 };
 
 /* On kernels without owned tables, all runs in a namespace share this one. */
@@ -171,7 +171,7 @@ int loopback__open(struct loopback *l, const char *name, struct error *err)
 		loopback__close(l);
 		return err__set(err, r, "cannot open the network namespace: %m");
 	}
-	for (int i = 0; i < LOCK_LIMIT_MS && flock(l->netns, LOCK_SH | LOCK_NB) < 0; i++)
+	for (int i = 0; i < LOCK_TIMEOUT_MS && flock(l->netns, LOCK_SH | LOCK_NB) < 0; i++)
 		poll(NULL, 0, 1);
 	send_batch(l->rules, shared_table, 0);
 	mnl_socket_close(l->rules);

@@ -425,7 +425,7 @@ static int tapq_memory__init(struct tapq_memory *memory, int tap_fd,
 	l->timer = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC | TFD_NONBLOCK);
 	if (l->timer < 0)
 		return -errno;
-	items = tapq_pool__items((uint32_t)blocks);
+	items = tapq_pool__total_blocks((uint32_t)blocks);
 	pool = tapq_pool__size((uint32_t)blocks);
 	memory->size = pool + tapq_order__size(items);
 	memory->mem = mmap(NULL, memory->size, PROT_READ | PROT_WRITE,

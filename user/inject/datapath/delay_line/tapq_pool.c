@@ -8,12 +8,12 @@ static size_t round_up(size_t bytes)
 
 static size_t chain_size(uint32_t n_blocks)
 {
-	return round_up(tapq_pool__items(n_blocks) * sizeof(struct tapq_chain));
+	return round_up(tapq_pool__total_blocks(n_blocks) * sizeof(struct tapq_chain));
 }
 
 size_t tapq_pool__size(uint32_t n_blocks)
 {
-	return chain_size(n_blocks) + (size_t)tapq_pool__items(n_blocks) * TAPQ_BLOCK;
+	return chain_size(n_blocks) + (size_t)tapq_pool__total_blocks(n_blocks) * TAPQ_BLOCK;
 }
 
 static uint32_t alloc_block(struct tapq_pool *p)
@@ -70,29 +70,29 @@ uint32_t tapq_pool__store(struct tapq_pool *p, size_t start, size_t len)
 	return first;
 }
 
-int tapq_pool__frame(const struct tapq_pool *p, uint32_t item, struct iovec iov[TAPQ_CHAIN_MAX])
+int tapq_pool__frame(const struct tapq_pool *p, uint32_t block, struct iovec iov[TAPQ_CHAIN_MAX])
 {
-	size_t start = p->chain[item].start, left = p->chain[item].len;
+	size_t start = p->chain[block].start, left = p->chain[block].len;
 	int n = 0;
 
-	for (; left; item = p->chain[item].next, start = 0) {
+	for (; left; block = p->chain[block].next, start = 0) {
 		size_t len = TAPQ_BLOCK - start < left ? TAPQ_BLOCK - start : left;
 
-		iov[n++] = (struct iovec){tapq_pool__at(p, item) + start, len};
+		iov[n++] = (struct iovec){tapq_pool__at(p, block) + start, len};
 		left -= len;
 	}
 	return n;
 }
 
-void tapq_pool__free(struct tapq_pool *p, uint32_t item)
+void tapq_pool__free(struct tapq_pool *p, uint32_t block)
 {
-	uint32_t left = tapq_pool__blocks((size_t)p->chain[item].start + p->chain[item].len);
+	uint32_t left = tapq_pool__blocks((size_t)p->chain[block].start + p->chain[block].len);
 
 	p->used -= left;
 	for (; left; left--) {
-		uint32_t next = p->chain[item].next;
+		uint32_t next = p->chain[block].next;
 
-		free_block(p, item);
-		item = next;
+		free_block(p, block);
+		block = next;
 	}
 }

@@ -49,7 +49,7 @@ static inline uint8_t *tapq_pool__at(const struct tapq_pool *p, uint32_t block)
 }
 
 /* Returns the upper bound on block numbers. */
-static inline uint32_t tapq_pool__items(uint32_t n_blocks)
+static inline uint32_t tapq_pool__total_blocks(uint32_t n_blocks)
 {
 	return n_blocks + TAPQ_CHAIN_MAX;
 }
@@ -68,8 +68,8 @@ void tapq_pool__rx_iov(const struct tapq_pool *p, struct iovec iov[TAPQ_CHAIN_MA
  * afterwards.
  */
 uint32_t tapq_pool__store(struct tapq_pool *p, size_t start, size_t len);
-/* Fills @iov with the frame whose first block is @item. Returns the number of elements. */
-int tapq_pool__frame(const struct tapq_pool *p, uint32_t item, struct iovec iov[TAPQ_CHAIN_MAX]);
-void tapq_pool__free(struct tapq_pool *p, uint32_t item);
+/* Fills @iov with the frame whose first block is @block. Returns the number of elements. */
+int tapq_pool__frame(const struct tapq_pool *p, uint32_t block, struct iovec iov[TAPQ_CHAIN_MAX]);
+void tapq_pool__free(struct tapq_pool *p, uint32_t block);
 
 #endif

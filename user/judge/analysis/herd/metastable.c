@@ -110,14 +110,14 @@ static void check_workload(const struct history *h, const struct herd *x, struct
 
 	m->metastable = 0;
 	if (need <= 0 || m->load.baseline <= 0)
-		set_unknown(m, TOO_FEW);
-	else if (m->goodput.end >= need || just_recovered)
+		return set_unknown(m, TOO_FEW);
+	if (m->goodput.end >= need || just_recovered)
 		return;
-	else if (window__length(x->recovery) < HERD_HEAL_NS)
-		set_unknown(m, TOO_SHORT);
-	else if (m->load.end < 0.9 * m->load.baseline || fails_fast(h, x, m->workload))
+	if (window__length(x->recovery) < HERD_HEAL_NS)
+		return set_unknown(m, TOO_SHORT);
+	if (m->load.end < 0.9 * m->load.baseline || fails_fast(h, x, m->workload))
 		return;
-	else if (find_bottleneck(h, x, m))
+	if (find_bottleneck(h, x, m))
 		m->metastable = 1;
 	else
 		set_unknown(m, NOT_OVERLOADED);
