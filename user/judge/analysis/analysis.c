@@ -19,6 +19,7 @@ void analysis__start(const struct history *h, struct analysis *a)
 	writes__compute(h, &a->timing, a->claims, &a->writes);
 	split__compute(h, &a->timing, a->claims, &a->writes, false, &a->split);
 	outcomes__compute(h, &a->timing, &a->outcomes);
+	fault_intervals__compute(h, &a->fault_intervals);
 }
 
 void analysis__finish(struct analysis *a)
@@ -55,6 +56,7 @@ void analysis__free(struct analysis *a)
 	requests__free(&a->requests);
 	recovery__free(&a->recovery);
 	outcomes__free(&a->outcomes);
+	fault_intervals__free(&a->fault_intervals);
 	minorities__free(&a->minorities);
 	failovers__free(a->failovers, a->h->n_resources);
 	split__free(&a->worst, a->h->n_resources);

@@ -13,6 +13,7 @@
 #include "judge/analysis/leadership/failover.h"
 #include "judge/analysis/leadership/minority.h"
 #include "judge/analysis/leadership/split_brain.h"
+#include "judge/analysis/overlaps.h"
 #include "judge/analysis/timing.h"
 #include "judge/analysis/workload/availability.h"
 #include "judge/analysis/workload/clients.h"
@@ -36,6 +37,7 @@ struct analysis {
 	struct split split;
 	struct split worst; /* as if every node had claimed during its sampling gaps */
 	struct outcomes outcomes;
+	struct fault_intervals fault_intervals;
 	struct recovery recovery;
 	struct requests requests;
 	struct latency latency;
@@ -53,7 +55,7 @@ struct analysis {
 
 /* @ret must be zeroed. */
 void analysis__run(const struct history *h, struct analysis *ret);
-/* Computes only timing, claims, writes, split and outcomes; analysis__finish() adds the rest. */
+/* Computes only timing, claims, writes, split, outcomes and intervals, not what follows from them. */
 void analysis__start(const struct history *h, struct analysis *ret);
 void analysis__finish(struct analysis *a);
 void analysis__free(struct analysis *a);

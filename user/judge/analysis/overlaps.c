@@ -25,6 +25,12 @@ ORDER_BY(by_time, struct fault_switch, t_ns, on, fault);
 struct fault_interval {
 	struct window w;
 	uint32_t active, ended;
+	int64_t switched_ns; /* the last of the simultaneous switches at its start */
+};
+
+struct interval_series {
+	int64_t slowest_ns; /* of the requests that were served within the interval */
+	int64_t failed_ns;  /* how long before its end the first failed request was due */
 };
 
 static struct fault_interval *find_intervals(const struct history_fault *const *faults, size_t n,
@@ -56,50 +62,89 @@ static struct fault_interval *find_intervals(const struct history_fault *const *
 			active = s[i].on ? active | s[i].fault : active & ~s[i].fault;
 		ended = active & ~before ? 0 : ended | (before & ~active);
 		if (active && i < n_switches)
-			*ARRAY_ADD(v, *ret_n) =
-				(struct fault_interval){{at, s[i].t_ns}, active, ended};
+			*ARRAY_ADD(v, *ret_n) = (struct fault_interval){
+				{at, s[i].t_ns}, active, ended, s[i - 1].t_ns};
 	}
 	return v;
 }
 
 /* Returns the index of the interval that contains @t_ns, or their number. */
-static size_t interval_at(const struct fault_combinations *c, int64_t t_ns)
+static size_t interval_at(const struct fault_intervals *c, int64_t t_ns)
 {
-	const size_t k = LOWER_BOUND(c->n_intervals, i, c->intervals[i].w.end_ns <= t_ns);
+	const size_t k = LOWER_BOUND(c->n, i, c->v[i].w.end_ns <= t_ns);
 
-	return k < c->n_intervals && c->intervals[k].w.start_ns <= t_ns ? k : c->n_intervals;
+	return k < c->n && c->v[k].w.start_ns <= t_ns ? k : c->n;
 }
 
-static int64_t *slowest_of(const struct fault_combinations *c, size_t k, const struct history_op *o)
+static struct interval_series *series_of(const struct fault_intervals *c, size_t k,
+					 const struct history_op *o)
 {
-	return &c->slowest_ns[k * c->n_series + request__series(o)];
+	return &c->series[k * c->n_series + request__series(o)];
 }
 
-static void find_slowest(const struct history *h, struct fault_combinations *c)
+static void add_request(struct fault_intervals *c, const struct history_op *o)
 {
-	c->n_series = 2 * h->n_workloads;
-	c->slowest_ns = xcalloc(c->n_intervals * c->n_series + 1, sizeof(*c->slowest_ns));
+	const size_t k = interval_at(c, o->intended_ns);
+	struct interval_series *s;
+	int64_t end_ns;
+
+	if (k == c->n)
+		return;
+	s = series_of(c, k, o);
+	end_ns = c->v[k].w.end_ns;
+	if (!request__is_served(o) && end_ns - o->intended_ns > s->failed_ns)
+		s->failed_ns = end_ns - o->intended_ns;
+	if (request__is_served(o) && o->return_ns <= end_ns &&
+	    o->return_ns - o->intended_ns > s->slowest_ns)
+		s->slowest_ns = o->return_ns - o->intended_ns;
+}
+
+void fault_intervals__compute(const struct history *h, struct fault_intervals *ret)
+{
+	const struct history_fault *faults[32];
+
+	*ret = (struct fault_intervals){.n_series = 2 * h->n_workloads};
+	if (h->n_faults < 2 || h->n_faults > ARRAY_SIZE(faults))
+		return;
+	for (size_t i = 0; i < h->n_faults; i++)
+		faults[i] = &h->faults[i];
+	ret->v = find_intervals(faults, h->n_faults, &ret->n);
+	ret->series = xcalloc(ret->n * ret->n_series + 1, sizeof(*ret->series));
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
-		const size_t k = interval_at(c, o.intended_ns);
 
-		if (k < c->n_intervals && request__is_served(&o) &&
-		    o.return_ns <= c->intervals[k].w.end_ns &&
-		    o.return_ns - o.intended_ns > *slowest_of(c, k, &o))
-			*slowest_of(c, k, &o) = o.return_ns - o.intended_ns;
+		add_request(ret, &o);
 	}
 }
 
-int64_t overlaps__time(const struct fault_combinations *c, const struct history_op *o, int64_t t_ns)
+int64_t fault_intervals__time(const struct fault_intervals *c, const struct history_op *o,
+			      int64_t t_ns)
 {
-	const size_t k = c->overlapping ? interval_at(c, o->intended_ns) : c->n_intervals;
-	const struct fault_interval *x = k + 1 < c->n_intervals ? &c->intervals[k] : NULL;
+	const size_t k = interval_at(c, o->intended_ns);
+	const struct fault_interval *x, *next;
+	const struct interval_series *s;
+	int64_t lead_ns;
 
-	if (x && x[1].w.start_ns == x->w.end_ns && x[1].active & ~x->active &&
-	    o->return_ns > x->w.end_ns &&
-	    x->w.end_ns - o->intended_ns <= *slowest_of(c, k, o) + LEAD_MARGIN_NS)
-		return x->w.end_ns;
-	return t_ns;
+	if (k + 1 >= c->n)
+		return t_ns;
+	x = &c->v[k];
+	next = x + 1;
+	s = series_of(c, k, o);
+	lead_ns = s->slowest_ns + LEAD_MARGIN_NS;
+	if (!(next->active & ~x->active) || o->return_ns <= next->w.start_ns ||
+	    next->w.start_ns - o->intended_ns > lead_ns)
+		return t_ns;
+	/* A fault that ends there keeps its last requests, unless it has served all earlier ones. */
+	if (x->active & ~next->active &&
+	    (!s->slowest_ns || s->failed_ns + next->w.start_ns - x->w.end_ns > lead_ns))
+		return t_ns;
+	return next->switched_ns;
+}
+
+void fault_intervals__free(struct fault_intervals *c)
+{
+	free(c->v);
+	free(c->series);
 }
 
 static void add_interval(struct fault_combinations *c, const struct fault_interval *x)
@@ -113,19 +158,16 @@ static void add_interval(struct fault_combinations *c, const struct fault_interv
 	*ARRAY_ADD(c->v[i].times.v, c->v[i].times.n) = x->w;
 }
 
-void overlaps__compute(const struct history *h, const struct history_fault *const *faults, size_t n,
+void overlaps__compute(const struct history_fault *const *faults, size_t n,
 		       struct fault_combinations *ret)
 {
 	size_t m;
-	struct fault_interval *v = find_intervals(faults, n, &m);
+	_cleanup_free_ struct fault_interval *v = find_intervals(faults, n, &m);
 
-	*ret = (struct fault_combinations){.intervals = v, .n_intervals = m};
+	*ret = (struct fault_combinations){0};
 	for (size_t i = 0; i < m; i++)
 		if (__builtin_popcount(v[i].active) > 1)
 			ret->overlapping |= v[i].active;
-	if (!ret->overlapping)
-		return;
-	find_slowest(h, ret);
 	for (size_t i = 0; i < m && ret->n <= COMBINATIONS_MAX; i++)
 		if (v[i].active & ret->overlapping && window__exists(v[i].w))
 			add_interval(ret, &v[i]);
@@ -136,6 +178,4 @@ void overlaps__free(struct fault_combinations *c)
 	for (size_t i = 0; i < c->n; i++)
 		free(c->v[i].times.v);
 	free(c->v);
-	free(c->intervals);
-	free(c->slowest_ns);
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * overlaps.h: divides the time of faults that overlap by which of them were active, so that what one
+ * overlaps.h: divides the time of faults by which of them were active, so that what one
  * of them did does not appear under the name of another.
  */
 #ifndef CHAOS_ANALYSIS_OVERLAPS_H
@@ -27,12 +27,13 @@ struct fault_combinations {
 	struct fault_combination *v; /* by their first time */
 	size_t n;
 	uint32_t overlapping; /* the faults that were active together with another */
+};
 
-	/* For overlaps__time(). */
-	struct fault_interval *intervals;
-	size_t n_intervals, n_series;
-	int64_t *
-		slowest_ns; /* of the requests that were served within an interval, by interval and series */
+/* The times in which no fault began or ended, and how the requests fared in each. */
+struct fault_intervals {
+	struct fault_interval *v;
+	size_t n, n_series;
+	struct interval_series *series; /* by interval and series of requests */
 };
 
 enum { COMBINATIONS_MAX = 16 };
@@ -41,14 +42,18 @@ enum { COMBINATIONS_MAX = 16 };
  * Finds the combinations in which those of the @n faults were active that overlap. @n is at most 32.
  * It gives up when it has found more than COMBINATIONS_MAX.
  */
-void overlaps__compute(const struct history *h, const struct history_fault *const *faults, size_t n,
+void overlaps__compute(const struct history_fault *const *faults, size_t n,
 		       struct fault_combinations *ret);
-/*
- * Does for a fault that begins during another what outcomes__time() does for the first. Returns the
- * start of that fault if it caught @o in flight, and otherwise @t_ns.
- */
-int64_t overlaps__time(const struct fault_combinations *c, const struct history_op *o,
-		       int64_t t_ns);
 void overlaps__free(struct fault_combinations *c);
+
+/* Finds none if @h has more than 32 faults. */
+void fault_intervals__compute(const struct history *h, struct fault_intervals *ret);
+/*
+ * Does for a fault that begins during or just after another what outcomes__time() does for the
+ * first. Returns the start of that fault if it caught @o in flight, and otherwise @t_ns.
+ */
+int64_t fault_intervals__time(const struct fault_intervals *c, const struct history_op *o,
+			      int64_t t_ns);
+void fault_intervals__free(struct fault_intervals *c);
 
 #endif

@@ -245,10 +245,9 @@ static void measure_workloads(const struct analysis *a, struct request_filter f,
 
 /* @faults is borrowed. */
 static void add_row(const struct analysis *a, const char *name, json_t *faults,
-		    const struct windows *times, const struct fault_combinations *overlaps,
-		    json_t *rows)
+		    const struct windows *times, json_t *rows)
 {
-	const struct request_filter all = {times, ALL_WORKLOADS, overlaps};
+	const struct request_filter all = {times, ALL_WORKLOADS};
 	const int64_t ns = windows__length(times);
 	const json_t *first = json_array_get(rows, 0);
 	size_t at = json_array_size(rows);
@@ -281,7 +280,7 @@ static void add_window(const struct analysis *a, enum expect_window window, cons
 	struct error ignored = {0};
 
 	if (!windowed__times(a, &e, &times, &ignored))
-		add_row(a, name, faults, &times, NULL, rows);
+		add_row(a, name, faults, &times, rows);
 }
 
 /* Returns the names of the faults in @set, and lists them in @t. */
@@ -304,8 +303,7 @@ static json_t *list_names(const struct history_fault *const *faults, uint32_t se
 }
 
 static void add_combination(const struct analysis *a, const struct history_fault *const *faults,
-			    const struct fault_combinations *all, const struct fault_combination *c,
-			    json_t *rows)
+			    const struct fault_combination *c, json_t *rows)
 {
 	const bool several = __builtin_popcount(c->active) > 1;
 	_cleanup_(cleanup_text) struct text name = {0};
@@ -315,7 +313,7 @@ static void add_combination(const struct analysis *a, const struct history_fault
 	active = list_names(faults, c->active, &name);
 	text__add(&name, "%s", c->ended ? " after " : several ? "" : " alone");
 	json_decref(list_names(faults, c->ended, &name));
-	add_row(a, name.v, active, &c->times, all, rows);
+	add_row(a, name.v, active, &c->times, rows);
 }
 
 static void add_faults(const struct analysis *a, const struct history_fault *const *faults,
@@ -324,14 +322,14 @@ static void add_faults(const struct analysis *a, const struct history_fault *con
 	_cleanup_(overlaps__free) struct fault_combinations c = {0};
 
 	if (n <= FAULT_ROWS_MAX)
-		overlaps__compute(a->h, faults, n, &c);
+		overlaps__compute(faults, n, &c);
 	if (n > FAULT_ROWS_MAX || c.n > COMBINATIONS_MAX)
 		return add_window(a, WINDOW_FAULT, "fault", NULL, rows);
 	for (size_t i = 0; i < n; i++)
 		if (!(c.overlapping >> i & 1))
 			add_window(a, WINDOW_NAMED, "fault", faults[i]->name, rows);
 	for (size_t i = 0; i < c.n; i++)
-		add_combination(a, faults, &c, &c.v[i], rows);
+		add_combination(a, faults, &c.v[i], rows);
 }
 
 static void add_gaps(const struct analysis *a, json_t *rows)
@@ -347,7 +345,7 @@ static void add_gaps(const struct analysis *a, json_t *rows)
 			*ARRAY_ADD(times.v, times.n) = w;
 	}
 	if (times.n)
-		add_row(a, BETWEEN, none, &times, NULL, rows);
+		add_row(a, BETWEEN, none, &times, rows);
 }
 
 static int by_start(const void *x, const void *y)

@@ -154,12 +154,11 @@ static bool has_workload(const struct history_slice *p, const struct history_op 
 	return p->filter->workload == ALL_WORKLOADS || p->filter->workload == o->workload;
 }
 
-static int64_t due_time(const struct analysis *a, const struct history_slice *p,
-			const struct history_op *o)
+static int64_t due_time(const struct analysis *a, const struct history_op *o)
 {
 	const int64_t t_ns = outcomes__time(&a->outcomes, &a->timing, o);
 
-	return p->filter->overlaps ? overlaps__time(p->filter->overlaps, o, t_ns) : t_ns;
+	return fault_intervals__time(&a->fault_intervals, o, t_ns);
 }
 
 static void cleanup_slice(struct history_slice *p)
@@ -182,7 +181,7 @@ static void slice_ops(const struct analysis *a, const struct windows *s, bool by
 	for (size_t i = 0; i < h->n_ops; i++) {
 		o = history__op(h, i);
 		if (has_workload(p, &o) &&
-		    contains(s, by_schedule ? due_time(a, p, &o) : o.return_ns, a->timing.end_ns))
+		    contains(s, by_schedule ? due_time(a, &o) : o.return_ns, a->timing.end_ns))
 			p->ops[n++] = (uint32_t)i;
 	}
 	p->h.ops_in = p->ops;

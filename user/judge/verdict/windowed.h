@@ -9,7 +9,6 @@
 
 struct analysis;
 struct expect;
-struct fault_combinations;
 struct windows;
 
 /* Adds the times of the window of @e to @ret. It fails as windowed__summary() does. */
@@ -28,8 +27,6 @@ int windowed__summary(const struct analysis *a, const struct expect *e, json_t *
 struct request_filter {
 	const struct windows *times;
 	int workload; /* or ALL_WORKLOADS */
-	const struct fault_combinations
-		*overlaps; /* if @times are those of one of them; else NULL */
 };
 
 /* Returns the summary of the requests that were due in @f->times (new reference). */

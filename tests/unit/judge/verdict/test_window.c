@@ -359,9 +359,47 @@ static void every_number_of_a_cluster_too(void **state)
 	walk("cluster", at(s, "cluster"));
 }
 
+/*
+ * Fault `one` is active from 5 to 7 s, and `two` from then to 9 s. Requests take 400 ms, and fail
+ * after 1 s if they are due between @from_ms and @to_ms.
+ */
+static json_t *two_in_a_row(int64_t from_ms, int64_t to_ms)
+{
+	struct ev_record e;
+
+	ev__run(&e,
+		(struct ev_run){
+			.faults = CUT_OF("one", "") "," CUT_OF("two", ""),
+			.expect =
+				"\"requests.error_rate in fault one < 1%\",\"requests.error_rate in fault two < 1%\""});
+	ev__armed(&e, "one", 5000);
+	ev__cleared(&e, "one", 7000, 5);
+	ev__armed(&e, "two", 7001);
+	ev__cleared(&e, "two", 9000, 5);
+	for (int64_t t = 25; t < 12000; t += 50) {
+		const bool fails = t >= from_ms && t < to_ms;
+
+		ev__add(&e, "n1", t, t, t + (fails ? 1000 : 400), fails ? "fail" : "ok");
+	}
+	return ev__complete(&e, 13000);
+}
+
+static void a_fault_is_not_blamed_for_its_neighbour(void **state)
+{
+	_cleanup_json_ json_t *second = two_in_a_row(6600, 9000);
+	_cleanup_json_ json_t *first = two_in_a_row(4600, 7000);
+
+	(void)state;
+	assert_string_at(second, "expectations.0.found", "0 %");
+	assert_string_at(second, "expectations.1.found", "100 %");
+	assert_string_at(first, "expectations.0.found", "100 %");
+	assert_string_at(first, "expectations.1.found", "0 %");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_fault_is_not_blamed_for_its_neighbour),
 		cmocka_unit_test(each_window_has_its_own_metrics),
 		cmocka_unit_test(a_matrix_has_the_window_of_its_cells),
 		cmocka_unit_test(a_missing_window_is_unknown),
