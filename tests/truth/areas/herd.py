@@ -316,8 +316,8 @@ def one_burst(t):
 
 
 HERD = 'user/judge/analysis/herd/'
-defect('herd: a server that hangs is metastable', HERD + 'metastable.c', 'else if (find_bottleneck(h, x, m))',
-       'else if (find_bottleneck(h, x, m) || (m->overload.service = "n1"))', family='overload', caught_by='herd.metastable')
+defect('herd: a server that hangs is metastable', HERD + 'metastable.c', 'if (find_bottleneck(h, x, m))',
+       'if (find_bottleneck(h, x, m) || (m->overload.service = "n1"))', family='overload', caught_by='herd.metastable')
 defect('herd: a server that returns 500 is metastable', HERD + 'metastable.c', 'fails_fast(h, x, m->workload))\n\t\treturn;',
        'fails_fast(h, x, m->workload))\n\t\tm->metastable = !!(m->overload.service = "n1");', family='overload',
        caught_by='herd.metastable')

@@ -3,6 +3,7 @@
 
 #include "lib/cleanup.h"
 #include "lib/clock.h"
+#include "lib/str/utf8.h"
 
 #include <ctype.h>
 #include <stdint.h>
@@ -14,7 +15,21 @@
 
 struct pattern {
 	regex_t re;
+	bool binary; /* it has a \x escape, so each byte is a character */
 };
+
+/*
+ * Decodes the character at @s, and returns its length in bytes. A byte that is not UTF-8 stands for
+ * itself, as in Latin-1, so that it does not keep the rest of a text from matching.
+ */
+static size_t decode(const struct pattern *p, const char *s, size_t left, wchar_t *ret)
+{
+	uint32_t c = 0;
+	const size_t n = p->binary ? 0 : utf8__decode(s, left, &c);
+
+	*ret = n ? (wchar_t)c : (unsigned char)*s;
+	return n ?: 1;
+}
 
 /* An upper bound for the length of @s with its repetitions expanded. */
 static size_t expanded_size(const char *s)
@@ -61,8 +76,8 @@ static const char *find_unsupported(const char *s)
 int pattern__compile(const char *text, struct pattern **ret, struct error *err)
 {
 	_cleanup_free_ struct pattern *p = xcalloc(1, sizeof(*p));
-	wchar_t bytes[PATTERN_MAX];
-	size_t n = strlen(text);
+	wchar_t chars[PATTERN_MAX];
+	size_t n = strlen(text), n_chars = 0;
 	const char *unsupported;
 	char why[128];
 	int r;
@@ -75,10 +90,10 @@ int pattern__compile(const char *text, struct pattern **ret, struct error *err)
 	unsupported = find_unsupported(text);
 	if (unsupported)
 		return err__set(err, -EINVAL, "%s", unsupported);
-	/* Each byte is a character: text that is not UTF-8 would match nothing otherwise. */
-	for (size_t i = 0; i < n; i++)
-		bytes[i] = (unsigned char)text[i];
-	r = tre_regwncomp(&p->re, bytes, n, REG_EXTENDED | REG_NEWLINE);
+	p->binary = strstr(text, "\\x");
+	for (size_t i = 0; i < n;)
+		i += decode(p, text + i, n - i, &chars[n_chars++]);
+	r = tre_regwncomp(&p->re, chars, n_chars, REG_EXTENDED | REG_NEWLINE);
 	if (r) {
 		tre_regerror(r, &p->re, why, sizeof(why));
 		return err__set(err, -EINVAL, "is not a pattern: %s", why);
@@ -103,11 +118,12 @@ size_t pattern__groups(const struct pattern *p)
 	return p->re.re_nsub;
 }
 
-/* ---- the input, byte by byte ---- */
+/* ---- the input, character by character ---- */
 
 struct match_input {
+	const struct pattern *pattern;
 	const char *text;
-	size_t at, len;
+	size_t at, len, steps;
 	int64_t end_ns; /* of the thread's CPU time */
 	bool timed_out;
 };
@@ -118,11 +134,12 @@ static int next(tre_char_t *c, unsigned int *step, void *context)
 
 	*step = 1;
 	*c = 0;
-	if (s->at % 256 == 255 && clock__cpu() > s->end_ns)
+	if (++s->steps % 256 == 0 && clock__cpu() > s->end_ns)
 		s->timed_out = true;
 	if (s->timed_out || s->at >= s->len)
 		return 1;
-	*c = (unsigned char)s->text[s->at++];
+	*step = (unsigned int)decode(s->pattern, s->text + s->at, s->len - s->at, c);
+	s->at += *step;
 	return 0;
 }
 
@@ -134,7 +151,7 @@ static void rewind_to(size_t at, void *context)
 bool pattern__find(const struct pattern *p, const char *text, size_t len, size_t at,
 		   struct pattern_span m[2])
 {
-	struct match_input s = {.text = text + at, .len = len - at};
+	struct match_input s = {.pattern = p, .text = text + at, .len = len - at};
 	const tre_str_source source = {next, rewind_to, NULL, &s};
 	regmatch_t found[2];
 

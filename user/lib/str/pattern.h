@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * pattern.h: regular expressions from users, matched against responses of servers. Neither can
- * stall chaos: matching takes linear time and has a timeout. The syntax is POSIX extended, on
- * bytes, without back-references; ^ and $ match at line boundaries.
+ * stall chaos: matching takes linear time and has a timeout. The syntax is POSIX extended,
+ * without back-references; ^ and $ match at line boundaries. Text is UTF-8, or bytes if the pattern
+ * has a \x escape.
  */
 #ifndef CHAOS_PATTERN_H
 #define CHAOS_PATTERN_H

@@ -21,6 +21,9 @@ static void test_find(void **state)
 		{"^b(c)?$", "a\nb\n", 0, 2, 3, SIZE_MAX, SIZE_MAX},
 		{"(a+)", "aabaaa", 2, 3, 6, 3, 6},
 		{"b", "\377\303b", 0, 2, 3, SIZE_MAX, SIZE_MAX}, /* invalid UTF-8 */
+		{"^gr([üu])n$", "ö\ngrün", 0, 3, 8, 5, 7},
+		{"(.)$", "a€", 0, 1, 4, 1, 4},
+		{"\\x61(.)", "a€", 0, 0, 2, 1, 2}, /* bytes */
 		{"^a", "aa", 1, SIZE_MAX, 0, 0, 0},
 	};
 
