@@ -40,8 +40,8 @@ up()
 	wait_until 60 is_whole
 }
 first=1
-killed_and_back redis-cluster 7001 up -R 0.1
-check "attempted = ok + fail + unknown; acknowledged writes are present" accounts
+kill_and_restart redis-cluster 7001 up -R 0.1
+check "attempted = ok + fail + unknown; acknowledged writes are present" check_set_history
 check "failed writes are absent" fails_are_absent
 is "all data is on the other node" 0 "$(cli 7001 dbsize)"
 finish

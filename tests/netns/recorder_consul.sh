@@ -38,8 +38,8 @@ none()
 # ---- the server is killed ----
 
 state '{}'
-killed_and_back consul 8500 up -m consistent -R 0.1
-check "attempted = ok + fail + unknown; acknowledged writes are present" accounts
+kill_and_restart consul 8500 up -m consistent -R 0.1
+check "attempted = ok + fail + unknown; acknowledged writes are present" check_set_history
 check "failed writes are absent" fails_are_absent
 
 # ---- definite failures and unknown outcomes ----
@@ -60,7 +60,7 @@ check "operations succeed again" wait_until 60 more_ok_than $((n + 100))
 check "final reads agree" rec_send final '^final 0$'
 rec_down
 is "clean shutdown" 0 $?
-check "the history is consistent with the final reads" accounts
+check "the history is consistent with the final reads" check_set_history
 check "failed writes are absent" fails_are_absent
 # shellcheck disable=SC2016
 check "unknown writes may have taken effect, and these have" jq -s -e '
@@ -132,6 +132,6 @@ is "every request was linearizable, and no session longer than needed" "" \
 
 end_server "$server"
 state '{"forgets": true}'
-killed_and_back consul 8500 up -m consistent -R 0
-check "the lost writes are detected" eval '! accounts'
+kill_and_restart consul 8500 up -m consistent -R 0
+check "the lost writes are detected" eval '! check_set_history'
 finish

@@ -82,7 +82,7 @@ check "operations succeed" wait_until 60 more_ok_than 700
 check "final reads agree" rec_send final '^final 0$'
 rec_down
 is "clean shutdown" 0 $?
-check "attempted = ok + fail + unknown; acknowledged writes are present" accounts
+check "attempted = ok + fail + unknown; acknowledged writes are present" check_set_history
 # Use the median interval, because the clients stop one after another.
 # shellcheck disable=SC2016
 is "200 operations per second were offered" 5000000 "$(rec '[.[] | select(.type == "op").intended_ns] | sort |
@@ -101,7 +101,7 @@ check "more than a thousand further writes succeed" wait_until 60 more_ok_than 1
 check "final reads agree" rec_send final '^final 0$'
 rec_down
 is "clean shutdown" 0 $?
-check "the history is consistent with final reads of several pages" accounts
+check "the history is consistent with final reads of several pages" check_set_history
 is "the first value is above those of an earlier run" $((n + 1)) "$(rec '[.[] | select(.type == "op").value] | min')"
 
 # ---- two members hang, and the minority cannot acknowledge writes ----
@@ -128,5 +128,5 @@ check "with a majority, operations succeed again" wait_until 60 more_ok_than $((
 check "final reads agree" rec_send final '^final 0$'
 rec_down
 is "clean shutdown" 0 $?
-check "the history is consistent with the final reads" accounts
+check "the history is consistent with the final reads" check_set_history
 finish

@@ -138,7 +138,7 @@ is "an operation ends at its timeout, and does not wait for the late response" t
 	"$(rec "[.[] | select(.type == \"op\" and .outcome == \"unknown\" and .invoke_ns > $settled and .invoke_ns < $down) |
 		.return_ns - .invoke_ns | select(. >= 450e6)] | length > 0 and min < 1e9")"
 check "refused connections are failures, never unknown" no_unknown_refusal
-check "attempted = ok + fail + unknown; acknowledged writes are present" accounts
+check "attempted = ok + fail + unknown; acknowledged writes are present" check_set_history
 check "failed writes are absent" fails_are_absent
 
 # ---- another run ----
@@ -148,7 +148,7 @@ check "operations succeed" wait_until 60 more_ok_than 20
 check "final reads agree" rec_send final '^final 0$'
 rec_down
 is "clean shutdown" 0 $?
-check "its values start above the existing ones" accounts
+check "its values start above the existing ones" check_set_history
 
 # ---- a missing topic, which the mock cannot create ----
 # made NAME BROKERS ERROR CREATE: starts another server, whose first responses to topic creation are ERROR. CREATE is

@@ -27,7 +27,7 @@ answers()
 {
 	inside bash -c 'exec 2>/dev/null 3<>/dev/tcp/127.0.0.1/3306'
 }
-killed_and_back mysql 3306 up -R 0.1
-check "attempted = ok + fail + unknown; acknowledged writes are present" accounts
+kill_and_restart mysql 3306 up -R 0.1
+check "attempted = ok + fail + unknown; acknowledged writes are present" check_set_history
 check "failed writes are absent" fails_are_absent
 finish

@@ -54,12 +54,12 @@ up()
 	server nats nats-server -a 127.0.0.1 -p 4222 -m 8222 -js -sd "$tmp/js"
 	wait_until 60 healthy 1
 }
-killed_and_back nats 4222 up -R 0.1
-check "attempted = ok + fail + unknown; acknowledged writes are present" accounts
+kill_and_restart nats 4222 up -R 0.1
+check "attempted = ok + fail + unknown; acknowledged writes are present" check_set_history
 check "failed writes are absent" fails_are_absent
 is "a stream of one replica" 1 "$(jsz 1 '.account_details[0].stream_detail[0].cluster.replicas // [] | length + 1')"
 end_server "$server"
-killed_and_back nats 4222 up -k queue
+kill_and_restart nats 4222 up -k queue
 check "the queue's history is consistent with the final reads" queue_accounts "$killed" "$alone_ns"
 # nats-server 2.9.10 can panic if it reads a key while another client replaces it, so these have one client.
 runs register -R 0.5 -c 1
@@ -124,7 +124,7 @@ for n in 1 2 3; do node $n; done
 check "a cluster of three" wait_until 60 healthy 1 2 3
 check "with a leader" wait_until 60 has_meta_leader
 leader_killed -R 0.1
-check "acknowledged writes are present" accounts
+check "acknowledged writes are present" check_set_history
 check "failed writes are absent" fails_are_absent
 leader_killed -k queue
 check "the queue's history is consistent with the final reads" queue_accounts "$killed" "$among_three_ns"

@@ -35,7 +35,7 @@ answers_or_ended()
 {
 	inside "$bin/pg_isready" -q -h 127.0.0.1 || gone "$server"
 }
-killed_and_back postgres 5432 up -R 0.1
-check "attempted = ok + fail + unknown; acknowledged writes are present" accounts
+kill_and_restart postgres 5432 up -R 0.1
+check "attempted = ok + fail + unknown; acknowledged writes are present" check_set_history
 check "failed writes are absent" fails_are_absent
 finish

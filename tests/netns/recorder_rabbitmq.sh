@@ -41,7 +41,7 @@ may_be_killed()
 {
 	grep -q '%2F_set' "$tmp/mnesia/rabbit@localhost/quorum/rabbit@localhost/names.dets"
 }
-killed_and_back rabbitmq 5672 up -k queue -q quorum
+kill_and_restart rabbitmq 5672 up -k queue -q quorum
 check "the quorum queue's history is consistent with the final reads" queue_accounts "$killed"
 rec_up -w rabbitmq,5672,127.0.0.1,127.0.0.1 -k queue -c 2 -r 100
 is "clients of a classic queue start" 0 $?

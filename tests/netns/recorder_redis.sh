@@ -122,7 +122,7 @@ check "operations succeed" wait_until 60 more_ok_than 300
 check "final reads agree" rec_send final '^final 0$'
 rec_down
 is "clean shutdown" 0 $?
-check "attempted = ok + fail + unknown; acknowledged writes are present" accounts
+check "attempted = ok + fail + unknown; acknowledged writes are present" check_set_history
 # A busy host stops the workload late, so compute the rate from the operations' own timestamps.
 per_s=$(rec '[.[] | select(.type == "op") | .intended_ns] | (length - 1) * 1e9 / (max - min) | round')
 check "200 operations per second were offered ($per_s/s)" test "$per_s" -ge 198 -a "$per_s" -le 202
@@ -153,7 +153,7 @@ eventually "so does the probe" role_is n1 leader
 check "final reads agree" rec_send final '^final 0$'
 rec_down
 is "clean shutdown" 0 $?
-check "the history is consistent with the final reads" accounts
+check "the history is consistent with the final reads" check_set_history
 is "the unknown operations have timed out" "no response within the timeout" \
 	"$(rec '[.[] | select(.type == "op" and .outcome == "unknown").error] | unique | join(", ")')"
 # Only up to the time at which the first client stopped.

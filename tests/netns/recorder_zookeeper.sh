@@ -25,7 +25,7 @@ answers()
 {
 	inside bash -c 'exec 2>/dev/null 3<>/dev/tcp/127.0.0.1/2181'
 }
-killed_and_back zookeeper 2181 up -R 0.1
-check "attempted = ok + fail + unknown; acknowledged writes are present" accounts
+kill_and_restart zookeeper 2181 up -R 0.1
+check "attempted = ok + fail + unknown; acknowledged writes are present" check_set_history
 check "failed writes are absent" fails_are_absent
 finish

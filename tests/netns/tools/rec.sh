@@ -216,9 +216,9 @@ more_ok_than()
 	[ "$(ops_ok)" -gt "$1" ]
 }
 
-# accounts: checks a finished set workload. The outcome counts add up, every acknowledged value is in every final read,
+# check_set_history: checks a finished set workload. The outcome counts add up, every acknowledged value is in every final read,
 # no value is present that was not attempted, and none was attempted twice.
-accounts()
+check_set_history()
 {
 	jq -s -e '
 	map(select(.type == "op" and .op == "add")) as $adds |

@@ -59,9 +59,9 @@ may_be_killed()
 	true
 }
 
-# killed_and_back SYSTEM PORT UP [RECCTL OPTION...]: UP starts the server, sets server to its pid, and returns when it
+# kill_and_restart SYSTEM PORT UP [RECCTL OPTION...]: UP starts the server, sets server to its pid, and returns when it
 # responds. Sets killed to the run time of the kill. The caller checks the history afterwards.
-killed_and_back()
+kill_and_restart()
 {
 	local system=$1 port=$2 up=$3 n
 

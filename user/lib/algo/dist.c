@@ -25,13 +25,13 @@ static double phi(double z)
 }
 
 /* Abramowitz, Stegun: Handbook of Mathematical Functions, 26.2.23. @p <= 0.5, error < 4.5e-4. */
-static double normal_quantile_rough(double p)
+static double normal_quantile_approx(double p)
 {
 	double t = sqrt(-2 * log(p));
-	double above = 2.515517 + t * (0.802853 + t * 0.010328);
-	double below = 1 + t * (1.432788 + t * (0.189269 + t * 0.001308));
+	double numerator = 2.515517 + t * (0.802853 + t * 0.010328);
+	double denominator = 1 + t * (1.432788 + t * (0.189269 + t * 0.001308));
 
-	return above / below - t;
+	return numerator / denominator - t;
 }
 
 double dist__normal_quantile(double p)
@@ -40,7 +40,7 @@ double dist__normal_quantile(double p)
 
 	if (p > 0.5)
 		return -dist__normal_quantile(1 - p);
-	z = normal_quantile_rough(p);
+	z = normal_quantile_approx(p);
 	/*
 	 * One step of Halley's method turns an error e into (z^2 / 12 + 1/6) e^3, so 4.5e-4 becomes
 	 * 1.4e-10 at z = -4.
@@ -64,9 +64,9 @@ static double normal_at(size_t i, size_t n)
 
 static double pareto_at(size_t i, size_t n)
 {
-	double above = ((double)(n - i) - 0.5) / (double)n;
+	double tail = ((double)(n - i) - 0.5) / (double)n;
 
-	return clamp((1 / cbrt(above) - 1.5) * 4 / 3);
+	return clamp((1 / cbrt(tail) - 1.5) * 4 / 3);
 }
 
 static double quantile_at(enum dist_kind kind, size_t i, size_t n)

@@ -399,7 +399,7 @@ static void describe_one(struct text *w, const struct selector_query *t)
 		describe_process(w, t);
 		break;
 	case SELECTOR_CGROUP:
-		text__add(w, t->exact ? "cgroup:%s (not below)" : "cgroup:%s", t->name);
+		text__add(w, t->exact ? "cgroup:%s (without subtree)" : "cgroup:%s", t->name);
 		break;
 	case SELECTOR_UNIT:
 		text__add(w, "unit:%s", t->name);

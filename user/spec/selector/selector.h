@@ -219,7 +219,7 @@ static inline bool selector_query__is_compose(const struct selector_query *t)
 int selector_query__compare(const struct selector_query *x, const struct selector_query *y);
 
 /*
- * Formats @t in the command-line syntax: "comm:etcd user:postgres", "cgroup:/a (not below)",
+ * Formats @t in the command-line syntax: "comm:etcd user:postgres", "cgroup:/a (without subtree)",
  * "cidr:10.0.0.0/8 but not cidr:10.1.0.0/16". Returns @buf, truncated at a character boundary.
  */
 const char *selector_query__describe(const struct selector_query *t, char *buf, size_t size);

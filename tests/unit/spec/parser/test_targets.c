@@ -64,7 +64,7 @@ static const struct {
 	{"{process: {args: '*--name n1*', user: postgres, exe: /usr/bin/etcd, comm: etcd, tree: false}}", SELECTOR_PROCESS, "comm:etcd exe:/usr/bin/etcd args:*--name n1* user:postgres", "comm:etcd exe:/usr/bin/etcd args:*--name n1* user:postgres"},
 	{"{cgroup: /a/b/}", SELECTOR_CGROUP, "/a/b", "cgroup:/a/b"},
 	{"{cgroup: {path: '/a b', subtree: true}}", SELECTOR_CGROUP, "/a b", "cgroup:/a b"},
-	{"{cgroup: {path: /, subtree: false}, proto: udp}", SELECTOR_CGROUP, "/", "cgroup:/ (not below), udp"},
+	{"{cgroup: {path: /, subtree: false}, proto: udp}", SELECTOR_CGROUP, "/", "cgroup:/ (without subtree), udp"},
 	{"{unit: 'web-*'}", SELECTOR_UNIT, "web-*", "unit:web-*"},
 	{"{container: deadbeef}", SELECTOR_CONTAINER, "deadbeef", "container:deadbeef"},
 	{"{container: {id: deadbeef}}", SELECTOR_CONTAINER, "deadbeef", "container:deadbeef (id)"},

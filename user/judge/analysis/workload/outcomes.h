@@ -76,7 +76,7 @@ int64_t outcomes__time(const struct outcomes *x, const struct timing *t,
 		       const struct history_op *o);
 /*
  * Returns for how many requests @o stands. That is 1, except in a closed loop: a client that waits
- * sends nothing, so a slow request also stands for those that it held back.
+ * sends nothing, so a slow request also stands for those that it held back (coordinated omission).
  */
 double outcomes__weight(const struct outcomes *x, const struct history_op *o);
 
