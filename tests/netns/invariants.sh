@@ -80,6 +80,7 @@ invariant status-127 "command: absent-program, sh: true"
 invariant no-number "command: echo none, expect: 0"
 invariant other-line "command: 'echo 12; echo -1,200', sh: true, expect: '>= 0'"
 invariant blank-line "command: 'echo 12; echo; echo 3', sh: true, expect: '>= 0'"
+invariant too-large "command: 'yes 0000000 | head -n 600000; echo 7', sh: true, expect: 0"
 invariant count-0 "command: grep -c absent /dev/null, expect: 0"
 invariant count-error "command: 'echo failed; echo 0; false', sh: true, expect: 0"
 invariant by-name "command: $bin/pg_isready -t 50 -h db"
@@ -118,6 +119,7 @@ status-127 unknown
 no-number unknown
 other-line unknown
 blank-line pass
+too-large unknown
 count-0 pass
 count-error unknown
 by-name pass

@@ -134,9 +134,11 @@ int64_t fault_intervals__time(const struct fault_intervals *c, const struct hist
 	if (!(next->active & ~x->active) || o->return_ns <= next->w.start_ns ||
 	    next->w.start_ns - o->intended_ns > lead_ns)
 		return t_ns;
-	/* A fault that ends there keeps its last requests, unless it has served all earlier ones. */
-	if (x->active & ~next->active &&
-	    (!s->slowest_ns || s->failed_ns + next->w.start_ns - x->w.end_ns > lead_ns))
+	if (!(x->active & ~next->active))
+		return next->switched_ns;
+	/* A fault that ends there keeps a request whose failure or response time it can explain. */
+	if (!s->slowest_ns || s->failed_ns + next->w.start_ns - x->w.end_ns > lead_ns ||
+	    (request__is_served(o) && o->return_ns - o->intended_ns <= 2 * lead_ns))
 		return t_ns;
 	return next->switched_ns;
 }

@@ -132,7 +132,8 @@ static void classify_response(const struct http_loop *lp, struct loop_client *lc
 		response__error(a, OUTCOME_FAIL, "status %ld", lc->status);
 	if (a->outcome == OUTCOME_OK && h->ok && lc->status / 100 == 2 && !body_matches(lp, lc))
 		response__fail(a, OUTCOME_FAIL, CAUSE_WRONG_RESPONSE,
-			       "the body does not match `ok`");
+			       "the %sbody does not match `ok`",
+			       lc->response.n == RESPONSE_MAX ? "first MiB of the " : "");
 }
 
 /* --- libcurl and the loop --------------------------------------------------------------------- */

@@ -348,6 +348,14 @@ static void classify_output(const struct matcher *matcher, int status, const cha
 		set_status_error(status, match, a);
 }
 
+static bool reads_output(const struct matcher *matcher)
+{
+	for (size_t i = 0; i < CUSTOM_PATTERNS; i++)
+		if (matcher->v[i])
+			return true;
+	return false;
+}
+
 static void exchange_command(struct custom_store *s, const struct custom_exchange *x,
 			     const struct matcher *matcher, struct match_result *match,
 			     struct response *a)
@@ -367,6 +375,9 @@ static void exchange_command(struct custom_store *s, const struct custom_exchang
 	text = xmalloc(RESPONSE_MAX);
 	r = program__collect(&p, s->store.deadline_ns, text, RESPONSE_MAX, &len);
 	status = program__kill(&p);
+	/* The output has been cut off, so it cannot be judged. The exit status alone still can. */
+	if (!r && len == RESPONSE_MAX - 1 && (x->comparison || reads_output(matcher)))
+		r = -EMSGSIZE;
 	if (r)
 		return response__errno(a, r, true);
 	classify_output(matcher, status, text, len, match, a);

@@ -384,6 +384,25 @@ static json_t *two_in_a_row(int64_t from_ms, int64_t to_ms)
 	return ev__complete(&e, 13000);
 }
 
+/* Requests take 800 ms under fault `one`, and 5 ms otherwise. */
+static void a_fault_keeps_its_slow_requests(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){.faults = CUT_OF("one", "") "," CUT_OF("two", ""),
+				    .expect = "\"latency.intended.p95 in fault two < 100ms\""});
+	ev__armed(&e, "one", 5000);
+	ev__cleared(&e, "one", 7000, 5);
+	ev__armed(&e, "two", 7001);
+	ev__cleared(&e, "two", 9000, 5);
+	for (int64_t t = 25; t < 12000; t += 50)
+		ev__add(&e, "n1", t, t, t + (t > 5000 && t < 7000 ? 800 : 5), "ok");
+	s = ev__complete(&e, 13000);
+	assert_string_at(s, "expectations.0.found", "5 ms");
+}
+
 static void a_fault_is_not_blamed_for_its_neighbour(void **state)
 {
 	_cleanup_json_ json_t *second = two_in_a_row(6600, 9000);
@@ -399,6 +418,7 @@ static void a_fault_is_not_blamed_for_its_neighbour(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_fault_keeps_its_slow_requests),
 		cmocka_unit_test(a_fault_is_not_blamed_for_its_neighbour),
 		cmocka_unit_test(each_window_has_its_own_metrics),
 		cmocka_unit_test(a_matrix_has_the_window_of_its_cells),
