@@ -262,10 +262,28 @@ static bool parse_testcase(const char *testcase, struct result *x)
 	return true;
 }
 
+/* Returns whether the last tag of @xml closes its root element. */
+static bool is_complete(const char *xml)
+{
+	const char *root = NULL, *last = NULL;
+
+	for (const char *s = next_tag(xml); s; s = next_tag(s))
+		if (*s != '?' && *s != '!') {
+			root = root ?: s;
+			last = s;
+		}
+	if (!last || !strchr(last, '>'))
+		return false;
+	if (last == root)
+		return strchr(last, '>')[-1] == '/';
+	return *last == '/' && !strncmp(last + 1, root, strcspn(root, BLANKS "/>"));
+}
+
 void results__parse_junit(struct result_parser *p, const char *xml, int64_t from_ns, int64_t to_ns)
 {
 	double left = 0, scale;
 
+	p->malformed += !is_complete(xml);
 	for (const char *s = next_tag(xml); s; s = next_tag(s))
 		left += is_tag(s, "testcase") ? (double)duration_of(s) : 0;
 	scale = fmin(1, fmax(0, (double)(to_ns - from_ns)) / fmax(1, left));

@@ -41,7 +41,7 @@ bool results__is_xml(const char *text);
 /*
  * Reports each test case of @xml that was not skipped. JUnit has only their durations, so they are
  * taken to have run one after the other until @to_ns, and to overlap if they do not fit after
- * @from_ns.
+ * @from_ns. A document that is cut off counts as one malformed line.
  */
 void results__parse_junit(struct result_parser *p, const char *xml, int64_t from_ns, int64_t to_ns);
 

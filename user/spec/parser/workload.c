@@ -16,6 +16,7 @@
 #include "spec/parser/http.h"
 #include "systems/transport/grpc.h"
 
+#include <math.h>
 #include <string.h>
 
 #define KEYS_MAX 1000000
@@ -143,6 +144,23 @@ static void read_status(struct reader *r, const struct yaml_node *n, void *http)
 	}
 }
 
+/* Refuses an unquoted value that looks like a number, but would be sent as a string. */
+static void check_string_field(struct reader *r, const struct yaml_node *n)
+{
+	char *end;
+
+	if (!n->plain)
+		return;
+	if (isfinite(strtod(n->text, &end)) && end != n->text && !*end)
+		reader__invalid(
+			r, n,
+			"is not a decimal number in the range of int64; quote it to send a string, or give the message in base64");
+	else if (!strncmp(n->text, "${", 2) && !strcmp(strchrnul(n->text, '}'), "}"))
+		reader__invalid(
+			r, n,
+			"would be sent as a string, like all variables of a request; expected it in quotes");
+}
+
 /* Converts a protobuf field to the form that grpc__encode() takes. */
 static json_t *read_field(struct reader *r, const struct yaml_node *n)
 {
@@ -153,6 +171,7 @@ static json_t *read_field(struct reader *r, const struct yaml_node *n)
 		if (json_is_number(x) || json_is_boolean(x))
 			return x;
 		json_decref(x);
+		check_string_field(r, n);
 		request_template(r, n);
 		return json_string_nocheck(n->text);
 	}

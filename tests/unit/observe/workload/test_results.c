@@ -166,6 +166,7 @@ static void truncated_junit(void **state)
 		struct result_parser p = {.found = collect, .arg = &c};
 
 		results__parse_junit(&p, xml, NOW_NS - NS_PER_S, NOW_NS);
+		assert_int_equal(p.malformed, n < strlen(report));
 		for (size_t i = 0; i < c.n; i++)
 			assert_in_range(c.v[i].end_ns, NOW_NS - NS_PER_S, NOW_NS);
 	}
