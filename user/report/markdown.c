@@ -85,6 +85,22 @@ static void put_expectations(struct text *t, const json_t *list, bool defaults)
 	}
 }
 
+/* Defaults that have all passed are folded, to keep a comment on a pull request short. */
+static void put_defaults(struct text *t, const json_t *list)
+{
+	bool fold = json_array_size(list);
+	const json_t *x;
+	size_t i;
+
+	json_array_foreach(list, i, x)
+		fold &= !strcmp(json__text(x, "verdict", ""), "pass");
+	if (fold)
+		text__add(t, "\n<details><summary>All default expectations passed</summary>\n");
+	put_expectations(t, list, true);
+	if (fold)
+		text__add(t, "\n</details>\n");
+}
+
 static void put_phases(struct text *t, const json_t *summary)
 {
 	json_auto_t *table = report__phase_table(summary);
@@ -154,7 +170,7 @@ char *report__markdown(const json_t *summary)
 	}
 	put_phases(&t, summary);
 	put_expectations(&t, json_object_get(summary, "expectations"), false);
-	put_expectations(&t, json_object_get(summary, "defaults"), true);
+	put_defaults(&t, json_object_get(summary, "defaults"));
 	put_settings(&t, json_object_get(summary, "settings"));
 	return text__take(&t);
 }

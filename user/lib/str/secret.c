@@ -75,11 +75,26 @@ static void add_basic_password(const char *encoded)
 		add_with_base64(strchr(login, ':') + 1);
 }
 
+/* Many HTTP servers decode a header as Latin-1, and then print it as UTF-8. */
+static void add_as_latin1(const char *value)
+{
+	_cleanup_free_ char *text = xcalloc(2 * strlen(value) + 1, 1);
+	size_t n = 0;
+
+	for (const unsigned char *c = (const unsigned char *)value; *c; c++) {
+		if (*c >= 0x80)
+			text[n++] = (char)(0xc0 | *c >> 6);
+		text[n++] = (char)(*c >= 0x80 ? *c & 0xbf : *c);
+	}
+	add_known(text);
+}
+
 void secret__register(const char *value)
 {
 	_cleanup_free_ char *line = xstrndup(value, strcspn(value, "\r\n"));
 
 	add_with_base64(line);
+	add_as_latin1(line);
 	/* A server may repeat the credentials of a header without their scheme, or decode them. */
 	if (after(line, "Bearer ") || after(line, "Basic "))
 		add_with_base64(strchr(line, ' ') + 1);

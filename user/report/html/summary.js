@@ -223,7 +223,7 @@
 		(a.sides || []).forEach((s, i) => {
 			if (i < 4)
 				out.push(metricTile('Longest gap' + (a.sides.length > 1 ? ', ' + s.side.replace(/,/g, ', ') : ''), `availability.sides[${s.side}].longest_gap_s`, R.dur,
-					'The longest time in which a workload had no success on this side.'));
+					'The longest time in which a workload had no success' + (a.sides.length > 1 ? ' on this side.' : '.')));
 		});
 		if (R.has(r.time_s) || (q.due && (S.faults || []).length))
 			out.push(metricTile('Recovery time', 'recovery.time_s', R.dur, R.has(r.goodput_after_per_s) && R.has(r.goodput_baseline_per_s) ?

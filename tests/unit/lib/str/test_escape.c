@@ -89,6 +89,7 @@ static void test_encoded_secret(void **state)
 		"dXM6[b3Blbj4+PnNlc2FtZ]Q==",
 		"dXNlOm[9wZW4+Pj5zZXNhbW]U=",
 		"the header had the password [swordfish]",
+		"as Latin-1: [cafÃ©-token] [caf\\u00c3\\u00a9-token]",
 		"p\"w/ &é😀z 50%off \\\\\\ %2 &# \\u",
 	};
 	char cut[] = "at p%22w%5C%2";
@@ -96,6 +97,7 @@ static void test_encoded_secret(void **state)
 	(void)state;
 	secret__register("p\"w\\/ &é😀z");
 	secret__register("50%25off");
+	secret__register("café-token");
 	secret__register("open>>>sesame");
 	secret__register("Basic dTpzd29yZGZpc2g=");
 	for (size_t i = 0; i < ARRAY_SIZE(forms); i++) {
