@@ -109,7 +109,8 @@ heal
 # unreadable PATTERN CURL_OPTION...: the first bytes of a client suffice, so the server need not speak its protocol.
 unreadable()
 {
-	inject reset --http '/*' --from "netns:$A" --to "netns:$B"
+	# Not /*: the sockets of earlier steps may still retransmit the requests that were dropped.
+	inject reset --http '/unreadable*' --from "netns:$A" --to "netns:$B"
 	ip netns exec "$A" curl -s -m 60 "${@:2}" >/dev/null
 	check "$1: a warning" wait_until 60 grep -q "nothing has matched so far: the connections use $1" "$tmp/fault"
 	heal
