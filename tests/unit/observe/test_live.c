@@ -128,6 +128,22 @@ static void test_session_without_match(void **state)
 	assert_string_equal(st.error, "the program exited: no such server");
 }
 
+/* The request exceeds the pipe's capacity, so the program always exits before it is written. */
+static void test_session_exits_before_request(void **state)
+{
+	const size_t size = 2 << 20;
+	_cleanup_free_ char *request = memset(xcalloc(size + 1, 1), 'x', size);
+	struct probe_state st;
+
+	(void)state;
+	custom((struct custom_system){.kind = EXCHANGE_SESSION,
+				      .command = (char *)"echo no such server; exit 1",
+				      .send = request,
+				      .leader_re = (char *)"^leads"},
+	       3, &st);
+	assert_string_equal(st.error, "the program exited: no such server");
+}
+
 static void test_command_epochs(void **state)
 {
 	/* an invalid number gives no epoch */
@@ -190,6 +206,11 @@ static void test_command_long(void **state)
 	       1, &st);
 	assert_string_equal(st.role, "leader");
 	assert_int_equal(st.epoch, 5);
+	custom((struct custom_system){.kind = EXCHANGE_COMMAND,
+				      .command = (char *)"head -c 300000 /dev/zero; echo leader",
+				      .leader_re = (char *)"leader"},
+	       1, &st);
+	assert_string_equal(st.error, "no pattern matches the first 64 KiB of the response");
 }
 
 /* A command that hangs is killed at the timeout, with its children. */
@@ -379,12 +400,19 @@ static void test_vrrp(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		with_env(test_command),	      with_env(test_command_epochs),
-		with_env(test_command_fails), with_env(test_command_long),
-		with_env(test_session),	      with_env(test_session_without_match),
-		with_env(test_command_hangs), with_env(test_tcp),
-		with_env(test_http),	      with_env(test_role_change),
-		with_env(test_bad_config),    with_env(test_vrrp),
+		with_env(test_command),
+		with_env(test_command_epochs),
+		with_env(test_command_fails),
+		with_env(test_command_long),
+		with_env(test_session),
+		with_env(test_session_without_match),
+		with_env(test_command_hangs),
+		with_env(test_tcp),
+		with_env(test_http),
+		with_env(test_role_change),
+		with_env(test_bad_config),
+		with_env(test_vrrp),
+		with_env(test_session_exits_before_request),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

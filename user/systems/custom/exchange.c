@@ -129,8 +129,11 @@ static ssize_t receive(struct custom_store *s)
 
 static int transmit(struct custom_store *s, const char *text, size_t *ret_sent)
 {
-	return sock__send(s->fd >= 0 ? s->fd : s->session.in, text, strlen(text),
-			  s->store.deadline_ns, ret_sent);
+	int r = sock__send(s->fd >= 0 ? s->fd : s->session.in, text, strlen(text),
+			   s->store.deadline_ns, ret_sent);
+
+	/* A program that has exited already may have printed the reason, which is read next. */
+	return r == -EPIPE && s->fd < 0 ? 0 : r;
 }
 
 /* Apply the patterns to all complete lines; keep the rest. */

@@ -280,7 +280,8 @@ static int session_exchange(struct custom_probe *p, int64_t deadline_ns)
 	if (!p->sent_ns) {
 		int r = send_request(p, deadline_ns);
 
-		if (r)
+		/* A program that has exited already may have printed the reason. */
+		if (r && r != -EPIPE)
 			return r;
 	}
 	return read_session(p, deadline_ns);
@@ -318,6 +319,7 @@ static void custom_query(void *state, int64_t deadline_ns, struct sample *s)
 		[EXCHANGE_SESSION] = query_session,
 	};
 	struct custom_probe *p = state;
+	bool truncated;
 
 	if (p->system->kind != EXCHANGE_SESSION)
 		p->len = 0;
@@ -326,8 +328,12 @@ static void custom_query(void *state, int64_t deadline_ns, struct sample *s)
 		s->recv_ns = clock__now();
 	if (s->role == PROBE_ERROR)
 		return;
+	truncated = p->len >= RESPONSE_MAX - 1;
 	p->len = custom__clean(p->response, p->len);
 	s->role = role_of(p, p->len);
+	if (s->role == PROBE_NONE && truncated)
+		return sample__fail(s, CAUSE_OTHER,
+				    "no pattern matches the first 64 KiB of the response");
 	/* Status 503 is how many followers say that they are no leader. These are only errors. */
 	if (s->role == PROBE_NONE && p->system->kind == EXCHANGE_HTTP && p->http.status >= 500 &&
 	    p->http.status != 503)
