@@ -40,6 +40,9 @@ like "a server that the request does not use is left alone" "^    # - .*isolate:
 like "requests must not hang while it is cut" "^    - requests.timed_out in fault $B-down <= 5$" "$out"
 like "the URL is the user's" "url: http://localhost:8080/cart$" "$out"
 
+# shellcheck disable=SC2016
+init "a URL that looks like a template" "pid:$web" "netns:$B" --url 'http://localhost:8080/cart?q=${x}'
+
 init "without a URL" "pid:$web" "netns:$B"
 like "the service is found" "url: http://127.0.0.1:8080/ " "$out"
 like "the call is reset" "^    - .*from: \[python3\], to: $B, reset" "$out"

@@ -258,6 +258,16 @@ static char *with_variable(const struct survey *v, const char *url)
 	return xasprintf("%s${%s.ip}%s", scheme_of(url)->name, x->name, strrchr(url, ':'));
 }
 
+/* The user's URL has been requested as it stands, so the file must not expand anything in it. */
+static char *without_variables(const char *url)
+{
+	struct text t = {0};
+
+	for (; *url; url++)
+		text__add(&t, "%s%c", *url == '$' ? "$" : "", *url);
+	return t.v;
+}
+
 static bool is_compose(const struct app_service *x)
 {
 	return !strncmp(x->selector, "compose:", strlen("compose:"));
@@ -511,7 +521,7 @@ int survey__take(const char *const *selectors, size_t n, const char *url, struct
 		app_services__rename(&ret->services, ret->relevant);
 	if (!url)
 		return 0;
-	written = guess ? with_variable(ret, url) : xstrdup(url);
+	written = guess ? with_variable(ret, url) : without_variables(url);
 	ret->url = workload_url(written);
 	ret->grpc = scheme_of(url)->grpc;
 	return 0;
