@@ -4456,6 +4456,10 @@ spec:
                         description: What the role probes report, by pod, if a fault depends on a role.
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
+                      checks:
+                        description: The state of each step that is a check and has a probe on this node.
+                        type: object
+                        additionalProperties: {type: string, enum: [pending, passed, failed]}
                       mechanism: {description: 'How the programs are attached: tcx, tc ...', type: string}
                       clock:
                         description: Of the node against the API server's.

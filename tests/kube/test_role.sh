@@ -3,7 +3,7 @@
 # timeout: 300
 #
 # test_role.sh: a fault on a role hits its holder from both nodes, although only one of them probes it, and follows the role
-# to the other node. Each pod serves its role from a file.
+# to the other node. A check waits for the probes of both nodes. Each pod serves its role from a file.
 # shellcheck source=tests/kube/lib.sh
 . "$(dirname "$0")/lib.sh"
 
@@ -55,6 +55,25 @@ kn annotate experiment follow netchaos.dev/stop=true >/dev/null
 check "the run gets a verdict" kn wait experiment/follow --for=condition=Complete --timeout=90s
 is "the merged record has the fault on both holders, and not on the third pod" "cut-a cut-b" \
 	"$(kn get result follow-chaos -o json | jq -r '.data["summary.json"] | fromjson | [.faults[] | select(.armed_at_s) | .name] | unique | join(" ")')"
+
+{
+	experiment ready 4m
+	cat <<-'END'
+	  endpoints: {a: {pods: {name: a}}, b: {pods: {name: b}}, c: {pods: {name: c}}}
+	  steps: [{name: all, run: serial}, {name: ready, in: all, run: check, for: 2m}, {name: cut, in: all, run: wait, for: 1m}]
+	  observe:
+	    probes: [{name: up, step: ready, endpoints: [a, b], http: "http://${ip}:8080/dev/shm/role", ok: ^follower, every: 200ms, failures: 1000}]
+	  faults: [{name: cut, after: {step: cut}, partition: {isolate: c}}]
+	END
+} | kn apply -f - >/dev/null
+checks() { status experiment/ready '[.nodes[]?.checks.ready] | join(" ")'; }
+passed_on_one() { [[ $(checks) == *passed* ]]; }
+check "a check passes on the first node" wait_until 90 passed_on_one
+is "it is pending on the other" "passed pending" "$(checks)"
+is "so the next step has not started" "20 null" "$(count_received a c) $(status experiment/ready .steps)"
+set_role b follower
+check "it starts when the check has passed on both" wait_until 30 path_is_blocked a c
+kn delete experiment ready >/dev/null
 
 on_leader several dbs | kn apply -f - >/dev/null
 check "an endpoint that may be several pods is refused" wait_phase experiment/several Refused

@@ -352,6 +352,11 @@ int observer__check_result(const struct observer *o, const char *step)
 	return probe_set__check_result(o->probes, step);
 }
 
+bool observer__has_check(const struct observer *o, const char *step)
+{
+	return probe_set__has_check(o->probes, step);
+}
+
 static json_t *instance_status(const struct observer *o, const struct instance *p)
 {
 	return json_pack("{s:s,s:o,s:o,s:o,s:b}", "node", p->name, "roles",

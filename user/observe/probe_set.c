@@ -570,6 +570,26 @@ const char *probe_set__leader(const struct probe_set *ps, const char *resource, 
 	return NULL;
 }
 
+static bool runs_here(const struct probe_set *ps, const struct probe_spec *spec)
+{
+	for (size_t i = 0; i < spec->n_endpoints; i++)
+		for (const struct instance *p = NULL;
+		     (p = instances__next(ps->instances, spec->endpoints[i], p));)
+			if (instance__worker_netns(p) >= 0)
+				return true;
+	return !spec->n_endpoints && experiment__is_local(ps->cfg->e);
+}
+
+bool probe_set__has_check(const struct probe_set *ps, const char *name)
+{
+	const struct experiment *e = ps->cfg->e;
+
+	for (const struct probe_spec *p = e->probes; p < e->probes + e->n_probes; p++)
+		if (p->health.step && !strcmp(p->health.step, name) && runs_here(ps, p))
+			return true;
+	return false;
+}
+
 int probe_set__check_result(const struct probe_set *ps, const char *name)
 {
 	const struct instance_probe *pr;

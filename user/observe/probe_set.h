@@ -45,7 +45,8 @@ int probe_set__has_role(const struct probe_set *ps, const struct only_if *o);
 bool probe_set__lost_role(const struct probe_set *ps, const struct only_if *o);
 const char *probe_set__leader(const struct probe_set *ps, const char *resource, const char *except);
 
-/* As observer__check_result() and observer__status_hash(). */
+/* As the functions of these names in observer.h. */
+bool probe_set__has_check(const struct probe_set *ps, const char *name);
 int probe_set__check_result(const struct probe_set *ps, const char *step);
 uint64_t probe_set__status_hash(const struct probe_set *ps);
 /* [{resource, role, claim, epoch}] of instance @p */

@@ -42,6 +42,8 @@ json_t *step_checks__json(const struct experiment *e, const struct observer *obs
 
 		if (result)
 			json_object_set_new(o, name, json_boolean(result > 0));
+		else if (e->steps[i].kind == STEP_CHECK && observer__has_check(observer, name))
+			json_object_set_new(o, name, json_null());
 	}
 	return o;
 }
@@ -53,7 +55,7 @@ static void collect_results(struct step_tracker *t, const struct observer *obser
 	json_t *passed;
 
 	json_object_foreach(checks, name, passed)
-		if (!json_object_get(t->results, name))
+		if (json_is_boolean(passed) && !json_object_get(t->results, name))
 			json_object_set_new(t->results, name,
 					    json_pack("{s:I,s:O}", "atMs",
 						      (json_int_t)(now / NS_PER_MS), "passed",

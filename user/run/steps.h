@@ -26,9 +26,7 @@ const struct step_time *step_tracker__times(const struct step_tracker *t);
 /* The run time at which all steps end; without steps, the end of the experiment. */
 int64_t step_tracker__end(const struct step_tracker *t);
 
-/*
- * Returns a new {"NAME": passed} of the checks that have passed or failed at this node's instances.
- */
+/* Returns a new {"NAME": passed, or null while it is pending} of the checks with a probe here. */
 json_t *step_checks__json(const struct experiment *e, const struct observer *observer);
 
 #endif

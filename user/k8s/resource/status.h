@@ -45,7 +45,7 @@ struct node_status_input {
 	const json_t *members;	     /* members.json; may be NULL */
 	const json_t *live;	     /* the state file of the last child; may be NULL */
 	bool ended;		     /* there is no child, and none will start */
-	bool shares_roles;	     /* a fault depends on a role, so other nodes need ours */
+	const json_t *report;	     /* for the other nodes (run/coordination.h); may be NULL */
 	bool clock_known;
 	int64_t clock_lo_ns, clock_hi_ns; /* bounds on our clock minus the API server's */
 	size_t chunks;			  /* of the record, once it is uploaded */
@@ -58,11 +58,8 @@ bool status__instance_flag(const json_t *live, const char *instance, const char 
 /* status.nodes[NODE] */
 json_t *status__node(const struct node_status_input *f);
 
-/*
- * Returns a new "view" for the members file (members_file.h) of @node: the roles that the other
- * nodes of the run @obj have reported.
- */
-json_t *status__view(const json_t *obj, const char *node);
+/* Returns the reports (run/coordination.h) of the nodes of the run @obj, as a new reference. */
+json_t *status__reports(const json_t *obj);
 
 /* What an agent knows about a run, in addition to the object. */
 struct object_status_input {

@@ -165,32 +165,15 @@ static json_t *pods_json(const struct node_status_input *f)
 	return o;
 }
 
-/* Epochs are left out: faults do not need them, and a candidate would cause a patch for each. */
-static json_t *roles_json(const json_t *live)
+json_t *status__reports(const json_t *obj)
 {
-	json_t *all = json_object(), *instance, *role;
-	size_t i, k;
-
-	json_array_foreach(json_object_get(live, "nodes"), i, instance) {
-		json_auto_t *roles = json_deep_copy(json_object_get(instance, "roles"));
-
-		json_array_foreach(roles, k, role)
-			json_object_del(role, "epoch");
-		if (json_array_size(roles))
-			json_object_set(all, json__text(instance, "node", ""), roles);
-	}
-	return all;
-}
-
-json_t *status__view(const json_t *obj, const char *node)
-{
-	json_t *roles = json_object(), *other;
+	json_t *reports = json_object(), *node;
 	const char *name;
 
-	json_object_foreach(kube__status(obj, "nodes"), name, other)
-		if (strcmp(name, node) != 0 && !status__is_missing(other))
-			json_object_update(roles, json_object_get(other, "roles"));
-	return json_pack("{s:o}", "roles", roles);
+	json_object_foreach(kube__status(obj, "nodes"), name, node)
+		if (!status__is_missing(node))
+			json_object_set(reports, name, node);
+	return reports;
 }
 
 /* Milliseconds with three decimals: more precision would only cause more patches. */
@@ -258,8 +241,8 @@ json_t *status__node(const struct node_status_input *f)
 			      "agent", f->agent, "uid", f->uid);
 
 	add_message(o, f, pods);
-	if (f->shares_roles && (f->phase == NODE_ARMED || f->phase == NODE_RUNNING))
-		json_object_set_new(o, "roles", roles_json(f->live));
+	if (f->phase == NODE_ARMED || f->phase == NODE_RUNNING)
+		json_object_update(o, (json_t *)f->report);
 	if (f->clock_known)
 		json_object_set_new(o, "clock",
 				    json_pack("{s:o,s:o}", "offsetMs",

@@ -11,6 +11,7 @@
 #include "lib/json.h"
 #include "lib/log.h"
 #include "run/control.h"
+#include "run/coordination.h"
 #include "run/guards.h"
 #include "run/remote/clock_offset.h"
 #include "run/remote/connection.h"
@@ -76,14 +77,13 @@ struct coordinator {
 	json_t *package;
 	int64_t run_number; /* see struct run_coordinator */
 	/* By the name of the machine: */
-	json_t *inventories, *statuses, *endings;
+	json_t *inventories, *statuses, *reports, *endings;
 	json_t *reads;	/* {workload: {machine: the result of its last final read}} */
 	json_t *owners; /* {instance: the name of its machine} */
 	json_t *status; /* of the whole run, as last shown */
 	json_t *recent; /* {line: when it was shown} */
 	json_t *steps;	/* the results of checks, as steps__times() accepts them */
 	bool news;	/* the views may have changed since they were sent */
-	bool follows;	/* a fault or a read depends on what other machines observe */
 
 	char id[160];
 	char *dir; /* NULL without a record */
@@ -153,6 +153,7 @@ static void lose(struct coordinator *c, struct machine *m, struct error *why)
 	connection__close(TAKE_PTR(m->connection), false);
 	m->samples_left = 0;
 	json_object_del(c->statuses, m->name);
+	json_object_del(c->reports, m->name);
 	if (m->stage == MACHINE_ENDED)
 		return;
 	m->stage = MACHINE_ENDED;
@@ -243,6 +244,15 @@ static void on_log(struct coordinator *c, const struct machine *m, const json_t 
 	journal__log(c->journal, c->started ? t_ns : 0, "%s [%s]", line, m->name);
 }
 
+static void on_status(struct coordinator *c, const struct machine *m, json_t *status)
+{
+	json_t *report = overview__report(c->e, status, c->owners, m->name);
+
+	c->news |= !json_equal(report, json_object_get(c->reports, m->name));
+	json_object_set_new(c->reports, m->name, report);
+	json_object_set(c->statuses, m->name, status);
+}
+
 static void on_read(struct coordinator *c, const struct machine *m, const json_t *message)
 {
 	json_object_set(json_object_get(c->reads, json__text(message, "workload", "")), m->name,
@@ -295,8 +305,7 @@ static int on_message(struct coordinator *c, struct machine *m, json_t *message,
 	} else if (message__is(message, "ready") && m->stage == MACHINE_ATTACHING) {
 		m->stage = MACHINE_READY;
 	} else if (message__is(message, "status") && m->stage == MACHINE_RUNNING) {
-		json_object_set(c->statuses, m->name, message);
-		c->news |= c->follows;
+		on_status(c, m, message);
 	} else if (message__is(message, "record") && m->record_fd >= 0) {
 		m->has_record = true;
 		return records__append(m->record_fd, message, err);
@@ -344,12 +353,23 @@ static void serve_machine(struct coordinator *c, struct machine *m)
 
 /* ---- the event loop ---- */
 
+static json_t *view_of(const struct coordinator *c, const struct machine *m)
+{
+	json_t *view = coordination__view(c->reports, m->name), *x;
+	json_t *reads = json_deep_copy(c->reads);
+	const char *workload;
+
+	json_object_foreach(reads, workload, x)
+		json_object_del(x, m->name);
+	json_object_set_new(view, "reads", reads);
+	return view;
+}
+
 /* Sends a machine its view when that has changed, and in any case as the heartbeat. */
-static void send_view(struct coordinator *c, struct machine *m, const json_t *status)
+static void send_view(struct coordinator *c, struct machine *m)
 {
 	const int64_t now = clock__now();
-	json_auto_t *view =
-		status ? overview__view(status, c->statuses, c->reads, c->owners, m->name) : NULL;
+	json_auto_t *view = c->news ? view_of(c, m) : NULL;
 	const bool due = now >= m->next_heartbeat_ns;
 
 	if (view && !json_equal(view, m->view)) {
@@ -367,12 +387,10 @@ static void send_view(struct coordinator *c, struct machine *m, const json_t *st
 
 static void send_views(struct coordinator *c)
 {
-	json_auto_t *status = c->news ? overview__status(c->e, c->statuses, c->owners) : NULL;
-
-	c->news = false;
 	for_each_machine(c, m)
 		if (m->connection && m->stage > MACHINE_CONNECTING)
-			send_view(c, m, status);
+			send_view(c, m);
+	c->news = false;
 }
 
 /* Waits for at most a tick, and handles all that has arrived. */
@@ -619,36 +637,16 @@ static bool prepare(struct coordinator *c)
 
 /* ---- during the run ---- */
 
-/* Returns 1 if check @step has passed on each machine that has a probe of it, -1 if it failed. */
-static int check_result(const struct coordinator *c, const char *step)
-{
-	int all = 1;
-
-	for_each_machine(c, m) {
-		const json_t *checks =
-			json_object_get(json_object_get(c->statuses, m->name), "checks");
-		const json_t *result = json_object_get(checks, step);
-
-		for (const struct probe_spec *p = c->e->probes; p < c->e->probes + c->e->n_probes;
-		     p++) {
-			if (!p->health.step || strcmp(p->health.step, step) != 0 ||
-			    !experiment__probes_on(c->e, p, m->name))
-				continue;
-			if (json_is_false(result))
-				return -1;
-			all &= json_is_true(result);
-		}
-	}
-	return all;
-}
-
 /* A result takes effect a little later, so that the next step begins on all machines at once. */
 static void decide_steps(struct coordinator *c, int64_t now)
 {
+	/* A machine that has not reported yet may have a probe of any check. */
+	if (json_object_size(c->reports) < c->n)
+		return;
 	for (size_t i = 0; i < c->e->n_steps; i++) {
 		const struct experiment_step *s = &c->e->steps[i];
 		const int result = s->kind == STEP_CHECK && !json_object_get(c->steps, s->name)
-					   ? check_result(c, s->name)
+					   ? coordination__check_result(c->reports, s->name)
 					   : 0;
 
 		if (!result)
@@ -821,6 +819,7 @@ static struct coordinator coordinator__new(const struct experiment *e,
 		.opts = opts,
 		.inventories = json_object(),
 		.statuses = json_object(),
+		.reports = json_object(),
 		.endings = json_object(),
 		.reads = json_object(),
 		.owners = json_object(),
@@ -831,19 +830,15 @@ static struct coordinator coordinator__new(const struct experiment *e,
 		.err = err,
 	};
 
-	for (const struct fault *f = e->faults; f < e->faults + e->n_faults; f++)
-		c.follows |= f->only_if.resource || f->after.leader_change || f->after.writes;
-	for (size_t i = 0; i < e->n_workloads; i++) {
+	for (size_t i = 0; i < e->n_workloads; i++)
 		json_object_set_new(c.reads, e->workloads[i].name, json_object());
-		c.follows |= e->workloads[i].reads > 0;
-	}
 	return c;
 }
 
 static void coordinator__free(struct coordinator *c)
 {
 	json_t *const objects[] = {c->package, c->inventories, c->statuses, c->endings, c->owners,
-				   c->status,  c->recent,      c->steps,    c->reads};
+				   c->status,  c->recent,      c->steps,    c->reads,	c->reports};
 
 	disconnect(c);
 	for_each_machine(c, m)

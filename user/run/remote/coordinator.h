@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * coordinator.h: runs an experiment whose endpoints are on several machines. As in a cluster, each
- * machine runs its own part from an agreed start, and the records are merged. The coordinator
+ * coordinator.h: runs an experiment whose endpoints are on several machines, with SSH as the
+ * transport of run/coordination.h. The records of the machines are merged. The coordinator
  * touches no network itself and needs no privileges; endpoints on its own machine get an agent like
  * any other. Nothing that a machine sends is trusted, and records are parsed only in a sandbox.
  */

@@ -5,6 +5,7 @@
 #include "lib/hits.h"
 #include "lib/json.h"
 #include "lib/text.h"
+#include "run/coordination.h"
 
 #include <string.h>
 
@@ -141,41 +142,18 @@ json_t *overview__status(const struct experiment *e, const json_t *statuses, con
 			 "workloads", workloads, "commands", commands);
 }
 
-/* Keeps the latest acknowledged write of each workload. */
-static void keep_latest(json_t *latest, const json_t *writes)
+json_t *overview__report(const struct experiment *e, const json_t *status, const json_t *owners,
+			 const char *machine)
 {
-	const char *workload;
-	json_t *x;
+	json_t *report = coordination__report(e, status), *x;
+	json_t *roles = json_object_get(report, "roles");
+	const char *instance;
+	void *next;
 
-	json_object_foreach((json_t *)writes, workload, x)
-		if (json__integer(x, "t_ns", 0) >
-		    json__integer(json_object_get(latest, workload), "t_ns", 0))
-			json_object_set(latest, workload, x);
-}
-
-json_t *overview__view(const json_t *status, const json_t *statuses, const json_t *reads,
-		       const json_t *owners, const char *machine)
-{
-	json_t *roles = json_object(), *other_reads = json_deep_copy(reads), *x;
-	json_t *last_acked = json_object();
-	int64_t writes = 0;
-	const char *name;
-	size_t i;
-
-	json_array_foreach(json_object_get(status, "nodes"), i, x) {
-		name = json__text(x, "node", "");
-		if (strcmp(json__text(owners, name, ""), machine) != 0)
-			json_object_set(roles, name, json_object_get(x, "roles"));
-	}
-	json_object_foreach((json_t *)statuses, name, x)
-		if (strcmp(name, machine) != 0) {
-			writes += count_of(x, "writes");
-			keep_latest(last_acked, json_object_get(x, "last_acked"));
-		}
-	json_object_foreach(other_reads, name, x)
-		json_object_del(x, machine);
-	return json_pack("{s:o,s:I,s:o,s:o}", "roles", roles, "writes", (json_int_t)writes,
-			 "last_acked", last_acked, "reads", other_reads);
+	json_object_foreach_safe(roles, next, instance, x)
+		if (strcmp(json__text(owners, instance, ""), machine) != 0)
+			json_object_del(roles, instance);
+	return report;
 }
 
 json_t *overview__active_counts(const json_t *status)

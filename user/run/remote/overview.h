@@ -18,12 +18,9 @@
 json_t *overview__status(const struct experiment *e, const json_t *statuses, const json_t *owners);
 /* The same for run_result.faults, from the "ended" messages. */
 json_t *overview__results(const struct experiment *e, const json_t *endings);
-/*
- * What @machine is told about the others, from the result of overview__status() and the final
- * @reads of each workload.
- */
-json_t *overview__view(const json_t *status, const json_t *statuses, const json_t *reads,
-		       const json_t *owners, const char *machine);
+/* As coordination__report(), but without what @machine says about the instances of others. */
+json_t *overview__report(const struct experiment *e, const json_t *status, const json_t *owners,
+			 const char *machine);
 /* The argument of guards__set_counts(), from the result of overview__status(). */
 json_t *overview__active_counts(const json_t *status);
 

@@ -70,14 +70,6 @@ bool experiment__is_here(const struct experiment *e, const struct selector *s)
 	return !e->has_ssh || !machine || (e->machine && !strcmp(machine, e->machine));
 }
 
-bool experiment__has_role_faults(const struct experiment *e)
-{
-	for (size_t i = 0; i < e->n_faults; i++)
-		if (e->faults[i].only_if.resource)
-			return true;
-	return false;
-}
-
 bool experiment__is_local(const struct experiment *e)
 {
 	return !e->machine || !strcmp(e->machine, MACHINE_LOCAL);
@@ -101,20 +93,14 @@ static bool runs_on(const struct experiment *e, char *const *endpoints, size_t n
 	return local && !n;
 }
 
-bool experiment__probes_on(const struct experiment *e, const struct probe_spec *p,
-			   const char *machine)
-{
-	return runs_on(e, p->endpoints, p->n_endpoints, machine);
-}
-
 static bool observes_locally(const struct experiment *e)
 {
 	bool any = false;
 
 	for (size_t i = 0; i < e->n_roles; i++)
-		any |= experiment__probes_on(e, &e->roles[i], MACHINE_LOCAL);
+		any |= runs_on(e, e->roles[i].endpoints, e->roles[i].n_endpoints, MACHINE_LOCAL);
 	for (size_t i = 0; i < e->n_probes; i++)
-		any |= experiment__probes_on(e, &e->probes[i], MACHINE_LOCAL);
+		any |= runs_on(e, e->probes[i].endpoints, e->probes[i].n_endpoints, MACHINE_LOCAL);
 	for (const struct workload *w = e->workloads; w < e->workloads + e->n_workloads; w++)
 		any |= runs_on(e, w->endpoints, w->n_endpoints, MACHINE_LOCAL);
 	return any;

@@ -367,11 +367,6 @@ static inline bool experiment__is_coordinated(const struct experiment *e)
 bool experiment__is_here(const struct experiment *e, const struct selector *s);
 /* True if this process runs the probes and clients that have no namespace of their own. */
 bool experiment__is_local(const struct experiment *e);
-/* True if a fault depends on the role of an endpoint. */
-bool experiment__has_role_faults(const struct experiment *e);
-/* True if @p runs in an instance on @machine. */
-bool experiment__probes_on(const struct experiment *e, const struct probe_spec *p,
-			   const char *machine);
 /*
  * Lists the machines that have a part in @e, with MACHINE_LOCAL last if anything runs or is selected
  * there. The caller frees the list, whose names are borrowed.

@@ -9,6 +9,7 @@
 
 #include "lib/cleanup.h"
 #include "lib/json.h"
+#include "run/coordination.h"
 #include "run/remote/clock_offset.h"
 #include "run/remote/members.h"
 #include "run/remote/overview.h"
@@ -131,25 +132,53 @@ static void test_a_container_in_the_subnet_of_the_machines(void **state)
 
 static void test_a_machine_speaks_only_for_itself(void **state)
 {
-	json_auto_t *owners = load("{'a': 'm1', 'b': 'm2'}"), *reads = json_object();
-	json_auto_t *statuses = load(
-		"{'m1': {'nodes': [{'node': 'a', 'roles': [1]}], 'writes': 2, 'last_acked': {'w': {'value': 9, 't_ns': 1}}}, 'm2': {'nodes': [{'node': 'a', 'roles': [2]}], 'faults': 7, 'writes': -5, 'last_acked': {'w': {'value': 3, 't_ns': 2}}}}");
-	json_auto_t *expected = load(
-		"{'roles': {'a': [1]}, 'writes': 2, 'last_acked': {'w': {'value': 3, 't_ns': 2}}, 'reads': {}}");
+	json_auto_t *owners = load("{'a': 'm1', 'b': 'm2'}");
+	json_auto_t *status = load(
+		"{'nodes': [{'node': 'a', 'roles': [1]}, {'node': 'b', 'roles': [{'claim': true, 'epoch': 3}]}], 'writes': 2, 'checks': {'c': true}}");
+	json_auto_t *expected = load("{'roles': {'b': [{'claim': true}]}}"), *report = NULL;
 	_cleanup_(cleanup_experiment) struct experiment *e = NULL;
-	json_auto_t *status = NULL, *view = NULL;
 
 	(void)state;
-	assert_int_equal(parse(TWO, &e, &(struct error){0}), 0);
-	status = overview__status(e, statuses, owners);
-	view = overview__view(status, statuses, reads, owners, "m3");
+	assert_int_equal(
+		parse(TWO
+		      "  observe: {roles: [{resource: r, system: etcd, endpoints: [a, b]}]}\n"
+		      "  faults: [{name: f, at: 1s, for: 1s, partition: {isolate: {role: leader}}}]\n",
+		      &e, &(struct error){0}),
+		0);
+	report = overview__report(e, status, owners, "m2");
+	assert_true(json_equal(report, expected));
+}
+
+static void test_a_view_has_the_reports_of_the_others(void **state)
+{
+	json_auto_t *reports = load(
+		"{'m1': {'roles': {'a': [1]}, 'writes': 2, 'last_acked': {'w': {'value': 9, 't_ns': 1}}}, 'm2': {'roles': 7, 'writes': -5, 'last_acked': {'w': {'value': 3, 't_ns': 2}}}, 'm3': {'roles': {'c': [3]}, 'writes': 40}}");
+	json_auto_t *expected = load(
+		"{'roles': {'a': [1]}, 'writes': 2, 'last_acked': {'w': {'value': 3, 't_ns': 2}}}");
+	json_auto_t *view = coordination__view(reports, "m3");
+
+	(void)state;
 	assert_true(json_equal(view, expected));
+}
+
+static void test_a_check_needs_all_nodes_that_probe_it(void **state)
+{
+	json_auto_t *reports = load(
+		"{'m1': {'checks': {'x': 'passed', 'y': 'passed', 'z': 'pending'}}, 'm2': {'checks': {'x': 'pending', 'z': 'failed'}}}");
+
+	(void)state;
+	assert_int_equal(coordination__check_result(reports, "x"), 0);
+	assert_int_equal(coordination__check_result(reports, "y"), 1);
+	assert_int_equal(coordination__check_result(reports, "z"), -1);
+	assert_int_equal(coordination__check_result(reports, "without a probe"), 0);
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_refusals),
+		cmocka_unit_test(test_a_view_has_the_reports_of_the_others),
+		cmocka_unit_test(test_a_check_needs_all_nodes_that_probe_it),
 		cmocka_unit_test(test_clock_error_covers_asymmetry_and_drift),
 		cmocka_unit_test(test_shared_addresses_identify_no_machine),
 		cmocka_unit_test(test_a_container_in_the_subnet_of_the_machines),

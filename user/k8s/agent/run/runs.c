@@ -778,7 +778,7 @@ static bool sync_node_status(struct agent_run *r)
 		.members = r->local->members,
 		.live = r->local->live,
 		.ended = is_over(r),
-		.shares_roles = r->object.spec.e && experiment__has_role_faults(r->object.spec.e),
+		.report = r->local->report,
 		.clock_known = r->local->clock_known,
 		.clock_lo_ns = r->local->clock_lo_ns,
 		.clock_hi_ns = r->local->clock_hi_ns,
@@ -924,7 +924,7 @@ static void reconcile_selected(struct agent_run *r)
 	abort_without_checks(r);
 	pod_deleter__sync(r->deleter, r->local->live, r->local->members);
 	if (!is_over(r))
-		workflow_runner__sync(r->workflow, r->local->live, r->runs->pods,
+		workflow_runner__sync(r->workflow, r->local->report, r->runs->pods,
 				      r->placement.nodes);
 	status_writer__schedule_start(r->status, r->placement.nodes);
 	if (has_record(r))

@@ -235,6 +235,12 @@ static bool only_counters(const json_t *d)
 	return true;
 }
 
+/* Other nodes wait for a check, and apply a fault to the wrong pod until they know a new role. */
+static bool changes_report(const json_t *d)
+{
+	return json_object_get(d, "roles") || json_object_get(d, "checks");
+}
+
 /*
  * The API server sends the whole object to all nodes after each patch, so the more nodes there are,
  * the less often each may patch it. Counters change all the time, so their interval also grows with
@@ -245,8 +251,7 @@ static int64_t patch_interval(const struct status_writer *w, const json_t *d)
 	int64_t n = (int64_t)json_object_size(kube__status(w->object->json, "nodes")),
 		interval = PATCH_EVERY_NODE_MS * n;
 
-	/* Until the other nodes know a new role, they may apply a fault to the wrong pod. */
-	if (json_object_get(d, "roles"))
+	if (changes_report(d))
 		return interval * NS_PER_MS;
 	if (only_counters(d)) {
 		int64_t by_age_ns = (run_object__realtime(w->object) - w->object->start_at_ns) /
@@ -281,9 +286,8 @@ bool status_writer__sync_node(struct status_writer *w, const struct node_status_
 		return true;
 	if (w->node.busy)
 		return false;
-	interval_ns = same_phase(have, want) || json_object_get(d, "roles")
-			      ? patch_interval(w, d)
-			      : PATCH_EVERY_MS * NS_PER_MS;
+	interval_ns = same_phase(have, want) || changes_report(d) ? patch_interval(w, d)
+								  : PATCH_EVERY_MS * NS_PER_MS;
 	if (!have && run_object__now(w->object) < first_at_ns) {
 		run_object__requeue_at(w->object, first_at_ns);
 		return false;

@@ -12,6 +12,7 @@
 #include "lib/clock.h"
 #include "lib/json.h"
 #include "lib/log.h"
+#include "run/coordination.h"
 #include "run/run.h"
 
 #include <signal.h>
@@ -62,6 +63,7 @@ void supervisor__free(struct supervisor *s)
 	child__free(s->state.child);
 	json_decref(s->state.members);
 	json_decref(s->state.live);
+	json_decref(s->state.report);
 	free(s->state.directory);
 	free(s);
 }
@@ -140,7 +142,7 @@ void supervisor__unpin(struct supervisor *s)
 
 static bool shares_roles(const struct supervisor *s)
 {
-	return s->object->spec.e && experiment__has_role_faults(s->object->spec.e);
+	return s->object->spec.e && coordination__needs_roles(s->object->spec.e);
 }
 
 void supervisor__set_members(struct supervisor *s, json_t *members)
@@ -156,8 +158,11 @@ void supervisor__set_members(struct supervisor *s, json_t *members)
 		json_object_set_new(members, "start_ns", json_integer(s->object->start_at_ns));
 	if (kube__status(s->object->json, "steps"))
 		json_object_set(members, "steps", kube__status(s->object->json, "steps"));
-	if (shares_roles(s))
-		json_object_set_new(members, "view", status__view(s->object->json, c->node));
+	if (shares_roles(s)) {
+		json_auto_t *reports = status__reports(s->object->json);
+
+		json_object_set_new(members, "view", coordination__view(reports, c->node));
+	}
 	if (s->outage_since_ns)
 		json_object_set_new(members, "off",
 				    json_pack("{s:I,s:s}", "since_ns",
@@ -258,8 +263,8 @@ int supervisor__start(struct supervisor *s, const json_t *secrets, struct error 
 	s->outage_since_ns = 0;
 	s->state.started_ns = run_object__now(s->object);
 	s->signalled = SENT_NOTHING;
-	json_decref(s->state.live);
-	s->state.live = NULL;
+	json_decref(TAKE_PTR(s->state.live));
+	json_decref(TAKE_PTR(s->state.report));
 	s->next_poll_ns = 0;
 	s->state.clock_known = s->object->config->ops->clock(
 		s->object->config->arg, &s->state.clock_lo_ns, &s->state.clock_hi_ns);
@@ -309,6 +314,16 @@ bool supervisor__stop(struct supervisor *s)
 
 /* --- the child's state and exit --------------------------------------------------------------- */
 
+static void update_report(struct supervisor *s)
+{
+	const struct experiment *e = s->object->spec.e;
+
+	json_decref(s->state.report);
+	s->state.report = e ? coordination__report(e, s->state.live) : NULL;
+	/* It changes with each write, which is too often for the API server. */
+	json_object_del(s->state.report, "last_acked");
+}
+
 static void read_live(struct supervisor *s)
 {
 	json_t *live = child__read_state(s->state.child);
@@ -319,6 +334,7 @@ static void read_live(struct supervisor *s)
 	if (json_is_object(live)) {
 		json_decref(s->state.live);
 		s->state.live = live;
+		update_report(s);
 	} else {
 		json_decref(live);
 	}

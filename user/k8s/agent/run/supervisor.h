@@ -59,10 +59,11 @@ void supervisor__report_outage(struct supervisor *s);
 
 /* A read-only view of the supervisor's state. */
 struct supervisor_state {
-	char *directory;	   /* NULL if it does not exist */
-	unsigned int segments;	   /* children started so far */
-	json_t *members;	   /* members.json, or NULL */
-	json_t *live;		   /* the state file of the last child, or NULL */
+	char *directory;       /* NULL if it does not exist */
+	unsigned int segments; /* children started so far */
+	json_t *members;       /* members.json, or NULL */
+	json_t *live;	       /* the state file of the last child, or NULL */
+	json_t *report;	       /* what the other nodes need of it (run/coordination.h), or NULL */
 	struct agent_child *child; /* NULL if there is none */
 	int64_t started_ns;	   /* CLOCK_MONOTONIC: when the child was started */
 	uint64_t memory, disk; /* bytes used by the child and by the directory, as last measured */

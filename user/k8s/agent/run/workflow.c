@@ -3,9 +3,11 @@
 
 #include "k8s/client/json.h"
 #include "k8s/resource/coordinate.h"
+#include "k8s/resource/status.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/text.h"
+#include "run/coordination.h"
 
 struct workflow_runner {
 	struct run_object *object;
@@ -162,21 +164,34 @@ int64_t workflow_runner__current_step(const struct workflow_runner *w, int64_t t
 	return next;
 }
 
-void workflow_runner__sync(struct workflow_runner *w, const json_t *live, const struct pods *pods,
+/* Only a node with a probe of a check writes its result, so that few patches conflict. */
+static void decide_checks(struct workflow_runner *w, const json_t *report)
+{
+	const json_t *known = kube__status(w->object->json, "steps"), *own;
+	json_auto_t *reports = status__reports(w->object->json);
+	const char *name;
+
+	/* Our own report may not be in the status yet. */
+	json_object_set(reports, w->object->config->node, (json_t *)report);
+	json_object_foreach(json_object_get(report, "checks"), name, own) {
+		const int result = coordination__check_result(reports, name);
+
+		if (result && !json_object_get(known, name) && !w->result.busy)
+			publish_result(w, name, json_pack("{s:b}", "passed", result > 0));
+	}
+}
+
+void workflow_runner__sync(struct workflow_runner *w, const json_t *report, const struct pods *pods,
 			   const json_t *nodes)
 {
-	const json_t *known = kube__status(w->object->json, "steps"), *passed;
-	const json_t *checks = json_object_get(live, "checks");
+	const json_t *known = kube__status(w->object->json, "steps");
 	int64_t t = run_object__realtime(w->object) - w->object->start_at_ns;
 	_cleanup_free_ struct step_time *times = NULL;
-	const char *name;
 
 	if (!w->object->spec.e->n_steps || !w->object->start_at_ns || t < 0 ||
 	    coordinate__stop_requested(w->object->json))
 		return;
-	json_object_foreach((json_t *)checks, name, passed)
-		if (!json_object_get(known, name) && !w->result.busy)
-			publish_result(w, name, json_pack("{s:O}", "passed", passed));
+	decide_checks(w, report);
 	times = times_at(w, t);
 	for (size_t i = 0; i < w->object->spec.e->n_steps && !w->result.busy; i++)
 		if (w->object->spec.e->steps[i].kind == STEP_TASK && !times[i].skipped &&

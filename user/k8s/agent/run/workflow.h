@@ -24,10 +24,10 @@ int64_t workflow_runner__duration(const struct workflow_runner *w);
 int64_t workflow_runner__current_step(const struct workflow_runner *w, int64_t t, char *buf,
 				      size_t size);
 /*
- * Publish the results of the checks in the child's state file @live, and run the tasks that are
+ * Publish the results of the checks in this node's @report, and run the tasks that are
  * due. @nodes is {NODE: true} for the nodes of the run; @pods may be NULL.
  */
-void workflow_runner__sync(struct workflow_runner *w, const json_t *live, const struct pods *pods,
+void workflow_runner__sync(struct workflow_runner *w, const json_t *report, const struct pods *pods,
 			   const json_t *nodes);
 
 /* The runner of its tasks, which @w owns. */
