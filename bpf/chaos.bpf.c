@@ -49,8 +49,8 @@ static __always_inline __u32 line__processed_tag(const struct chaos_device *devi
  * With tunnels, a packet passes two devices: once encapsulated and once on its own. Returns
  * RULE_F_PROCESSED if another device of this namespace has already applied the faults.
  */
-static __always_inline __u32 hook__tunnels(const struct __sk_buff *skb,
-					   const struct chaos_hook *hook)
+static __always_inline __u32 hook__tunnel_flags(const struct __sk_buff *skb,
+						const struct chaos_hook *hook)
 {
 	struct chaos_device *device;
 
@@ -110,7 +110,7 @@ static __always_inline int packet__handle(struct __sk_buff *skb, const struct ch
 		flow_cache__store(new, pair, ctl->n_exempt);
 	result = rules__at_hook(skb, p, pair, t0_ns,
 				(ctl->n_exempt ? RULE_F_CHECK_EXEMPT : 0) |
-					hook__tunnels(skb, hook));
+					hook__tunnel_flags(skb, hook));
 	if (result != RULE_DROP)
 		return result;
 	if (local)

@@ -372,10 +372,10 @@ _Static_assert(sizeof(struct chaos_stats) == 64, "ABI");
  * DNS server, or a probe's socket.
  *
  * Port 0 matches all ports of the address and packets without ports. Port and proto 0 match its ARP
- * and neighbour discovery. Port 0 with proto CHAOS_EXEMPT_SOME marks an address that has or had
+ * and neighbour discovery. Port 0 with proto CHAOS_EXEMPT_MARKER marks an address that has or had
  * other entries.
  */
-enum { CHAOS_EXEMPT_SOME = 255 };
+enum { CHAOS_EXEMPT_MARKER = 255 };
 
 struct chaos_exempt_key {
 	struct chaos_addr addr;

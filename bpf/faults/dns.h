@@ -24,7 +24,7 @@ enum {
 	DNS_CD = 0x10,	  /* second byte: checking is disabled */
 	DNS_OPT_LEN = 11, /* without options */
 	DNS_RR_LEN = 12,  /* of a record before its RDATA; its name is a compression pointer */
-	DNS_MORE_LEN = DNS_RR_LEN + 16 + DNS_OPT_LEN,
+	DNS_RECORDS_MAX_LEN = DNS_RR_LEN + 16 + DNS_OPT_LEN,
 };
 
 static __always_inline bool dns__decide(struct fault_ctx *f)
@@ -108,7 +108,7 @@ __global_func int dns__message(struct __sk_buff *skb, __u32 copy, __u32 to, __u3
 		return 0;
 	end = at + n;
 	barrier_var(end);
-	if (end > REPLY_MAX - DNS_MORE_LEN)
+	if (end > REPLY_MAX - DNS_RECORDS_MAX_LEN)
 		return 0;
 	n--;
 	barrier_var(n);

@@ -14,9 +14,9 @@ static __always_inline bool exempt__has(const struct chaos_addr *addr, __u16 por
 }
 
 /* Returns whether any flow of this address is exempt. */
-static __always_inline bool exempt__some(const struct chaos_addr *addr)
+static __always_inline bool exempt__has_any_flow(const struct chaos_addr *addr)
 {
-	return exempt__has(addr, 0, CHAOS_EXEMPT_SOME);
+	return exempt__has(addr, 0, CHAOS_EXEMPT_MARKER);
 }
 
 /*

@@ -163,7 +163,7 @@ static __always_inline void flow_cache__store(struct flow_cache_entry *entry,
 	rule_id = pair->rule[0];
 	rule = bpf_map_lookup_elem(&rules, &rule_id);
 	if (!rule || rule->types != CHAOS_BIT_PARTITION || !match__is_all(&rule->match) ||
-	    (exempts && (exempt__some(&entry->src) || exempt__some(&entry->dst))))
+	    (exempts && (exempt__has_any_flow(&entry->src) || exempt__has_any_flow(&entry->dst))))
 		return;
 	entry->fault = rule->fault;
 	entry->action = FLOW_CACHE_DROP;

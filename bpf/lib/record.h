@@ -190,8 +190,8 @@ static __always_inline bool packet__has_payload(const struct packet *pkt)
 }
 
 /* Returns whether this is the last hook before a client that may still await its first byte. */
-static __always_inline bool packet__is_awaited(const struct packet *pkt,
-					       const struct packet_meta *meta, __u64 now_ns)
+static __always_inline bool packet__may_be_timed(const struct packet *pkt,
+						 const struct packet_meta *meta, __u64 now_ns)
 {
 	struct chaos_recording *rec;
 
@@ -278,7 +278,7 @@ __global_func int record__packet(struct __sk_buff *skb, __u64 t0_ns)
 	if (counts)
 		record__counts(skb, &p->pkt, &p->meta, &series, to_server, now_ns, now_ns - t0_ns);
 	if (!to_server && packet__may_be_response(&p->pkt) &&
-	    packet__is_awaited(&p->pkt, &p->meta, now_ns))
+	    packet__may_be_timed(&p->pkt, &p->meta, now_ns))
 		record__response(&p->pkt, now_ns, now_ns - t0_ns);
 	return 0;
 }

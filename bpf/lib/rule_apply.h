@@ -69,7 +69,7 @@ static __always_inline bool rule__is_stateless(const struct chaos_rule *rule)
 }
 
 /* Prepares the random numbers and the ramp of a rule that applies to the packet. */
-static __always_inline void rule__draws(struct fault_ctx *f, __u64 run_ns, __u64 window)
+static __always_inline void rule__init_draws(struct fault_ctx *f, __u64 run_ns, __u64 window)
 {
 	f->draws = rng__at(f->rule->seed, f->meta->src.endpoint, f->meta->dst.endpoint,
 			   f->meta->offset + (f->copy ? OFFSET_COPY : 0));
@@ -103,13 +103,13 @@ static __always_inline int rule__apply(__u32 rule_id, __u32 i, __u64 now_ns, __u
 	if (rule__is_stateless(f.rule)) {
 		if (f.copy && !original__applied(i))
 			return RULE_NONE;
-		rule__draws(&f, now_ns - t0_ns, window);
+		rule__init_draws(&f, now_ns - t0_ns, window);
 		drop = loss__decide_stateless(&f);
 	} else {
 		f.state = rule_state__get(rule_id, f.meta);
 		if (!f.state || !rule_state__advance(&f, window, original__applied(i)))
 			return RULE_NONE;
-		rule__draws(&f, now_ns - t0_ns, window);
+		rule__init_draws(&f, now_ns - t0_ns, window);
 		drop = faults__decide(&f, types);
 	}
 	p->out.applied |= 1U << (i & 15);

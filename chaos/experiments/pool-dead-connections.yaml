@@ -48,7 +48,7 @@ spec:
           /usr/lib/python3/dist-packages/psycopg2: python3-psycopg2
           /usr/lib/python3/dist-packages/sqlalchemy: python3-sqlalchemy
   faults:
-    # A firewall does not remember them again, so this fault lasts until the end.
+    # A firewall never restores their state, so this fault lasts until the end.
     - {name: forgotten, at: 4s, from: web, to: db, direction: both, match: {connections: existing}, loss: 100%}
   observe:
     workloads:

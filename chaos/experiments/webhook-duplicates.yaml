@@ -42,7 +42,7 @@ spec:
           read: {http: 'http://${receiver.ip}:8080/${workload}', ok: '^events ([0-9]+)$'}
   faults:
     # Responses are longer than 60 bytes; handshakes and pure ACKs are not.
-    - {name: lost-answers, at: 6s, for: 6s, from: receiver, to: sender, match: {proto: tcp, length: 61..}, loss: 100%}
+    - {name: lost-responses, at: 6s, for: 6s, from: receiver, to: sender, match: {proto: tcp, length: 61..}, loss: 100%}
   observe:
     traffic: {bin: 50ms}
     workloads:

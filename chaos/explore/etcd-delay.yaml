@@ -7,7 +7,7 @@ metadata:
   name: etcd-delay
   description: >-
     Three etcd servers with the default timeouts. For 8 seconds, each packet between them is delayed.
-    How much delay can they take before the writes of clients time out after a second?
+    How much delay can they tolerate before the writes of clients time out after a second?
 spec:
   vars:
     delay: 50ms # one way

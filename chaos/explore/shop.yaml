@@ -10,12 +10,12 @@ spec:
       web:
         files:
           service.py: &service |
-            # Each argument is a service that is called for every request: ADDRESS[,limit=SECONDS][,tries=N][,optional]
+            # Each argument is a service that is called for every request: ADDRESS[,timeout=SECONDS][,attempts=N][,optional]
             import http.client, http.server, sys
-            def call(address, limit=None, tries=1, optional=None):
-                for _ in range(int(tries)):
+            def call(address, timeout=None, attempts=1, optional=None):
+                for _ in range(int(attempts)):
                     try:
-                        c = http.client.HTTPConnection(address, 8080, timeout=limit and float(limit))
+                        c = http.client.HTTPConnection(address, 8080, timeout=timeout and float(timeout))
                         c.request("GET", "/")
                         status = c.getresponse().status
                         c.close()
@@ -34,12 +34,12 @@ spec:
                     pass
             http.server.ThreadingHTTPServer.request_queue_size = 128
             http.server.ThreadingHTTPServer(("", 8080), Service).serve_forever()
-        run: python3 ${dir}/service.py ${ads.ip},limit=0.05,optional ${cart.ip},limit=1 ${payment.ip}
+        run: python3 ${dir}/service.py ${ads.ip},timeout=0.05,optional ${cart.ip},timeout=1 ${payment.ip}
         ready: {tcp: 8080}
         needs: {python3: python3}
       cart:
         files: {service.py: *service}
-        run: python3 ${dir}/service.py ${stock.ip},limit=0.05,tries=10
+        run: python3 ${dir}/service.py ${stock.ip},timeout=0.05,attempts=10
         ready: {tcp: 8080}
       ads: {files: {service.py: *service}, run: 'python3 ${dir}/service.py', ready: {tcp: 8080}}
       payment: {files: {service.py: *service}, run: 'python3 ${dir}/service.py', ready: {tcp: 8080}}

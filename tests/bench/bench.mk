@@ -4,7 +4,7 @@
 # sets the number of rounds per measurement.
 
 comma	     := ,
-BENCH_TOOLS  := $(patsubst %,$(O)/bench/%,cost blast inject talk arm heal hook owners whose)
+BENCH_TOOLS  := $(patsubst %,$(O)/bench/%,cost blast inject throughput arm heal hook owners owner_cost)
 BENCH_LIBS   := $(call libs,inject)
 BENCH_CFLAGS  = $(ALL_CFLAGS) -Ibpf -Itests/bpf -Itests/bench -I$(O)/bench -MF $@.d -MT $@
 BENCH_HELPERS_cost := tests/bpf/harness.c tests/bpf/frame.c

@@ -7,7 +7,7 @@
 # 250 links at once, with the delay line that this kernel supports.
 links()
 {
-	printf '#group\tlinks-lost\t250 links delayed by 20 ms, 100 Mbit/s in sum: packets lost\tpackets\t-\t-\n'
+	printf '#group\tlinks-lost\t250 links delayed by 20 ms, 100 Mbit/s in total: packets lost\tpackets\t-\t-\n'
 	printf '#group\tlinks-p50\tThe same: later than 20 ms, median\tms\t-\t-\n'
 	printf '#group\tlinks-p99\tThe same, p99\tms\t-\t-\n'
 	"$root/tests/bench/lines" || die "lines"

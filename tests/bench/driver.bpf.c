@@ -25,13 +25,13 @@ struct {
 
 /* Addresses first, first + 1, ... first + n - 1, in host byte order. */
 __u32 first, n = 1;
-__u64 turn;
+__u64 n_sent;
 __u32 to_ifindex;
 __u32 ip_sum; /* the sum of the IP header's 16-bit words, except checksum and source */
 
 static __always_inline __be32 next_source(void)
 {
-	return bpf_htonl(first + (__u32)(turn++ * STRIDE % n));
+	return bpf_htonl(first + (__u32)(n_sent++ * STRIDE % n));
 }
 
 SEC("tc")

@@ -21,12 +21,12 @@ inject_on()
 # stream ROW [FAULT...]: add a row whose TCP uses cubic, which does not pace.
 stream()
 {
-	local name=f${#talk_rows[@]}
+	local name=f${#stream_rows[@]}
 
 	wire "$name"
 	ip -n "$run-$name-a" route add 198.19.0.2/32 dev eth0 congctl cubic
 	[ $# -eq 1 ] || inject_on "$name" "${@:2}"
-	talkers "$1" "$name"
+	add_stream_row "$1" "$name"
 }
 
 # fast_targets GROUP TEXT: TEXT is that of the first row.
@@ -47,8 +47,8 @@ fast()
 	stream 'corrupt 0.0001%' corrupt 0.0001%
 	stream 'rate 5gbit' rate 5gbit
 	stream 'rate 10gbit' rate 10gbit
-	"$tools/talk" -r "$ROUNDS" -t 300 "${talk_rows[@]}" >"$work/talk" || die "talk"
-	sed -n 's/^tcp\t/fast\t/p' "$work/talk"
+	"$tools/throughput" -r "$ROUNDS" -t 300 "${stream_rows[@]}" >"$work/throughput" || die "throughput"
+	sed -n 's/^tcp\t/fast\t/p' "$work/throughput"
 	fast_targets fast 'TCP throughput under a loss of 0.0001 %'
 }
 
@@ -58,7 +58,7 @@ fq()
 	local kernel=6.12 status
 
 	printf '#group\tfq\tLinux %s with fq in qemu, TCP throughput under a fault\tGbit/s\t-\tno fault\n' "$kernel"
-	install -D -t "$work/tree/chaos/.output/bench" "$tools/talk" "$tools/blast"
+	install -D -t "$work/tree/chaos/.output/bench" "$tools/throughput" "$tools/blast"
 	VM_TREE=$work/tree VM_FILES=$(type -P getconf) "$root/tests/vm/run" -t 1200 "$kernel" \
 		bash -c 'ROUNDS=2 tests/bench/run fast >/dev/null && cat .output/bench/samples.tsv' >"$work/fq" 2>"$work/fq.log"
 	status=$?
@@ -103,7 +103,7 @@ bystanders()
 	local n
 
 	[ -n "$has_nft" ] || return 0
-	printf '#group\tbystander\tnftables drops a packet in a namespace of no run, beside so many recording runs\tns\t-\t0\n'
+	printf '#group\tbystander\tnftables drops a packet in a namespace of no run, while N runs record\tns\t-\t0\n'
 	namespace "$run-tx"
 	lane by
 	nft_set netdev "$ingress" 1 | nft_in "$run-by"

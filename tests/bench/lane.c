@@ -85,7 +85,7 @@ static uint16_t checksum(const struct iphdr *ip)
 
 void lane__next(struct lane *lane, struct lane_frame *frame)
 {
-	frame->ip.saddr = htonl(LANE_FIRST + (uint32_t)(lane->turn++ * LANE_STRIDE % lane->n));
+	frame->ip.saddr = htonl(LANE_FIRST + (uint32_t)(lane->n_sent++ * LANE_STRIDE % lane->n));
 	frame->ip.check = 0;
 	frame->ip.check = checksum(&frame->ip);
 }

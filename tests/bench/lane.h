@@ -24,7 +24,7 @@ struct lane {
 	const char *group, *row, *netns, *device;
 	uint32_t n; /* addresses */
 	int sink_fd;
-	uint64_t turn;
+	uint64_t n_sent;
 };
 
 struct lane_frame {

@@ -83,8 +83,8 @@ many()
 {
 	local n had=0 round
 
-	printf '#group\tmany-armed\tA partition of so many namespaces: from the command to "armed"\tms\t-\t-\n'
-	printf '#group\tmany-healed\tUntil they answer again after SIGKILL\tms\t-\t-\n'
+	printf '#group\tmany-armed\tA partition of N namespaces: from the command to "armed"\tms\t-\t-\n'
+	printf '#group\tmany-healed\tUntil they respond again after SIGKILL\tms\t-\t-\n'
 	printf '#group\tmany-memory\tMemory that only this run has (libraries and shared maps not counted)\tMiB\t-\t-\n'
 	namespace "$run-hub"
 	ip -n "$run-hub" addr add 10.88.255.254/32 dev lo

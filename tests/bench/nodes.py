@@ -174,7 +174,7 @@ senders = {}
 while len(senders) < len(pids):
     name, fds, _, _ = socket.recv_fds(sockets[0], 16, 1)
     senders[name] = socket.socket(fileno=fds[0])
-heard = listen()
+receiver = listen()
 print("ready", flush=True)
 order, at = list(senders.items()), time.monotonic()
 with open(directory + "/arrived", "w") as out:
@@ -189,15 +189,15 @@ with open(directory + "/arrived", "w") as out:
                 sender.send(name)
             except OSError:
                 pass
-        ready = select.select([0, heard], [], [], 0.01)[0]
+        ready = select.select([0, receiver], [], [], 0.01)[0]
         if 0 in ready:
             if not os.read(0, 1):
                 break
             for pid in running:
                 os.kill(pid, signal.SIGUSR2)
-        while heard in ready:
+        while receiver in ready:
             try:
-                data, more, _, _ = heard.recvmsg(64, 256, socket.MSG_DONTWAIT)
+                data, more, _, _ = receiver.recvmsg(64, 256, socket.MSG_DONTWAIT)
             except BlockingIOError:
                 break
             out.write("%s %d.%09d\n" % (data.decode(), *struct.unpack("qq", more[0][2][:16])))

@@ -67,7 +67,7 @@ packets_that_drop()
 {
 	local n counts='1 10000 100000'
 
-	printf '#group\tdrop\tA packet that is dropped, by how many addresses are (net: less a BPF program that drops all)\tns\tdrop all\tnft set, 1, from one\n'
+	printf '#group\tdrop\tA packet that is dropped, by the number of blocked addresses (net: less a BPF program that drops all)\tns\tdrop all\tnft set, 1, from one\n'
 	lane dropall
 	hold hook drop_all "$run-dropall" eth0
 	row drop 'drop all' dropall 1

@@ -66,7 +66,7 @@ runs_row()
 runs()
 {
 	# shellcheck disable=SC2016 # Markdown
-	printf '#group\truns\tMemory of so many `chaos inject` at once\tMiB\t-\t-\n'
+	printf '#group\truns\tMemory of N concurrent `chaos inject` runs\tMiB\t-\t-\n'
 	wire r0
 	wire r1
 	runs_row partition partition

@@ -210,12 +210,13 @@ static struct fixture_slot *slot__take(void)
 void fixture__open(struct fixture *b, const struct chaos_hook *hook)
 {
 	struct chaos_port port = {.peer_ifindex = 1, .ifindex = (uint32_t)tap_ifindex};
-	struct fixture_slot *place = slot__take();
+	struct fixture_slot *free_slot = slot__take();
 	uint32_t key = 0;
 
 	if (hook)
-		put(place->skel->maps.hooks, &key, hook);
-	*b = (struct fixture){.ifindex = tap_ifindex, .skel = place->skel, .line = place->line};
+		put(free_slot->skel->maps.hooks, &key, hook);
+	*b = (struct fixture){
+		.ifindex = tap_ifindex, .skel = free_slot->skel, .line = free_slot->line};
 	if (hook)
 		port.hook = *hook;
 	put(b->line->maps.ports, &key, &port);
@@ -384,7 +385,7 @@ void fixture__exempt(struct fixture *b, const char *addr, uint16_t port, uint8_t
 
 	put(b->skel->maps.exempt, &key, &one);
 	key.port = 0;
-	key.proto = CHAOS_EXEMPT_SOME;
+	key.proto = CHAOS_EXEMPT_MARKER;
 	put(b->skel->maps.exempt, &key, &one);
 	c.n_exempt++;
 	c.epoch++;

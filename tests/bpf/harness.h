@@ -181,13 +181,13 @@ void assert_ratio(const char *what, double hits, double p, double n);
 /* @got within 4 standard errors of @want. */
 void assert_near(const char *what, double got, double want, double standard_error);
 double autocorrelation(const bool *x, size_t n, size_t lag);
-static inline struct chaos_param still(double v)
+static inline struct chaos_param constant_param(double v)
 {
 	return (struct chaos_param){(uint64_t)v, (uint64_t)v};
 }
 static inline struct chaos_probability probability_of(double p)
 {
-	return (struct chaos_probability){.p = still(p * 0x1p32)};
+	return (struct chaos_probability){.p = constant_param(p * 0x1p32)};
 }
 
 struct chaos_stats fixture__stats(struct fixture *b);

@@ -166,7 +166,7 @@ static int send_fd(int to, int fd)
  * Keeps each descriptor that it receives open, and closes them all on a byte without one. It
  * acknowledges its start and each request.
  */
-static void keep_what_comes(int from)
+static void hold_received_fds(int from)
 {
 	int kept[8], n = 0;
 	char byte = 'b', control[CMSG_SPACE(sizeof(int))];
@@ -210,7 +210,7 @@ struct rig_child child__start(void)
 		/* Close the parent's descriptors, so that it has only those that are sent to it. */
 		dup2(pair[1], 3);
 		closefrom(4);
-		keep_what_comes(3);
+		hold_received_fds(3);
 	}
 	close(pair[1]);
 	child.to = pair[0];
@@ -218,13 +218,13 @@ struct rig_child child__start(void)
 	return child;
 }
 
-void child__give(const struct rig_child *child, int fd)
+void child__send_fd(const struct rig_child *child, int fd)
 {
 	assert_int_equal(send_fd(child->to, fd), 0);
 	child__wait_ready(child);
 }
 
-void child__let_go(const struct rig_child *child)
+void child__close_fds(const struct rig_child *child)
 {
 	assert_int_equal(write(child->to, "c", 1), 1);
 	child__wait_ready(child);

@@ -49,9 +49,9 @@ struct rig_child {
 
 struct rig_child child__start(void);
 /* Passes @fd to the child. */
-void child__give(const struct rig_child *child, int fd);
+void child__send_fd(const struct rig_child *child, int fd);
 /* Makes the child close all descriptors that it was passed. */
-void child__let_go(const struct rig_child *child);
+void child__close_fds(const struct rig_child *child);
 void child__terminate(const struct rig_child *child);
 /* Waits for the child's acknowledgement. */
 void child__wait_ready(const struct rig_child *child);

@@ -31,9 +31,9 @@ static void test_all_in_one(void **state)
 		.seed = 1,
 		.corrupt = {probability_of(1), .silent = 1},
 		.ecn = probability_of(1),
-		.mtu = {still(1500)},
-		.rate = {.bytes_per_s = still(1000000)},
-		.delay = {.latency_ns = still(20 * MS)},
+		.mtu = {constant_param(1500)},
+		.rate = {.bytes_per_s = constant_param(1000000)},
+		.delay = {.latency_ns = constant_param(20 * MS)},
 	};
 	struct frame f = packet(946); /* 1000 bytes */
 	struct line_result d;
@@ -84,12 +84,12 @@ static void test_a_drop_ends(void **state)
 				 CHAOS_BIT_RATE | CHAOS_BIT_DELAY,
 			.reset = {probability_of(1), CHAOS_RESET_SENDER},
 			.reject = {probability_of(1)},
-			.mtu = {still(500)},
+			.mtu = {constant_param(500)},
 			.loss = {.probability = probability_of(1)},
 			.corrupt = {probability_of(1)},
 			.ecn = probability_of(1),
-			.rate = {.bytes_per_s = still(1)},
-			.delay = {.latency_ns = still(MS)},
+			.rate = {.bytes_per_s = constant_param(1)},
+			.delay = {.latency_ns = constant_param(MS)},
 		};
 		struct chaos_edge_counts c;
 		_fixture_ struct fixture b;
@@ -136,10 +136,11 @@ static void test_two_losses(void **state)
 static void test_rules_in_order(void **state)
 {
 	struct chaos_rule slow = {.types = CHAOS_BIT_DELAY,
-				  .delay = {.latency_ns = still(20 * MS)}},
+				  .delay = {.latency_ns = constant_param(20 * MS)}},
 			  thin = {.fault = 1,
 				  .types = CHAOS_BIT_RATE,
-				  .rate = {.bytes_per_s = still(1000000), .burst_bytes = 5000}};
+				  .rate = {.bytes_per_s = constant_param(1000000),
+					   .burst_bytes = 5000}};
 	struct frame f = packet(946);
 
 	(void)state;
@@ -170,7 +171,7 @@ static void test_full_pair(void **state)
 	for (uint32_t i = 0; i < CHAOS_RULES_PER_PAIR; i++) {
 		rules[i].fault = i;
 		rules[i].types = CHAOS_BIT_DELAY;
-		rules[i].delay.latency_ns = still(1 << i);
+		rules[i].delay.latency_ns = constant_param(1 << i);
 		want += 1 << i;
 	}
 	fixture__open_default(&b);
@@ -187,7 +188,7 @@ static void test_full_pair(void **state)
 static void test_shapes(void **state)
 {
 	struct chaos_rule r = {.types = CHAOS_BIT_DELAY | CHAOS_BIT_LOSS,
-			       .delay = {.latency_ns = still(7 * MS)}};
+			       .delay = {.latency_ns = constant_param(7 * MS)}};
 	struct frame frames[6];
 	_fixture_ struct fixture b;
 

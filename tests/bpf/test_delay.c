@@ -33,8 +33,8 @@ static struct chaos_rule delay_rule(int64_t latency_ns, int64_t jitter_ns, uint6
 {
 	return (struct chaos_rule){.types = CHAOS_BIT_DELAY,
 				   .seed = seed,
-				   .delay = {.latency_ns = still((double)latency_ns),
-					     .jitter_ns = still((double)jitter_ns)}};
+				   .delay = {.latency_ns = constant_param((double)latency_ns),
+					     .jitter_ns = constant_param((double)jitter_ns)}};
 }
 
 static void draw_delays(const struct chaos_rule *rule)
@@ -128,7 +128,7 @@ static void test_pacing(void **state)
  * A delay starts at the hook's timestamp. It includes the transit time to the queue, at most 50 us,
  * and the return trip, which is 1.5 times that.
  */
-static void test_way_back(void **state)
+static void test_return_trip(void **state)
 {
 	struct chaos_rule rule = delay_rule(20 * MS, 0, 1);
 	struct frame f = packet();
@@ -273,7 +273,7 @@ static void test_own_table(void **state)
 }
 
 /* With more jitter than latency, negative delays are clamped to zero. */
-static void test_not_before_it_came(void **state)
+static void test_negative_delay_is_clamped(void **state)
 {
 	struct chaos_rule r = delay_rule(MS, 10 * MS, 30);
 	double at_once = 0;
@@ -439,12 +439,12 @@ int main(void)
 		bpf_test(test_constant),
 		bpf_test(test_none),
 		bpf_test(test_pacing),
-		bpf_test(test_way_back),
+		bpf_test(test_return_trip),
 		bpf_test(test_rules_add_up),
 		bpf_test(test_uniform),
 		bpf_test(test_tables),
 		bpf_test(test_own_table),
-		bpf_test(test_not_before_it_came),
+		bpf_test(test_negative_delay_is_clamped),
 		bpf_test(test_correlation),
 		bpf_test(test_in_order),
 		bpf_test(test_jitter_reorders),

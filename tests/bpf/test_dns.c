@@ -94,7 +94,7 @@ static void assert_response(const struct frame *f, size_t n, bool tcp, const str
 }
 
 /* Names of all lengths, over both protocols and families, with and without IP options. */
-static void test_answers(void **state)
+static void test_responses(void **state)
 {
 	char name[260];
 	uint64_t n = 0;
@@ -121,7 +121,7 @@ static void test_answers(void **state)
 				assert_true(got.data[frame__parse(&got).l4 + 13] & TCP_RST);
 			}
 			if (!harness__receive(&got))
-				fail_msg("no answer for a name of %zu bytes, case %d", len, i);
+				fail_msg("no response for a name of %zu bytes, case %d", len, i);
 			assert_response(&f, query_len, tcp, &got);
 			assert_false(harness__receive(&got));
 			assert_int_equal(fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).answered,
@@ -133,7 +133,7 @@ static void test_names(void **state)
 {
 	static const struct {
 		const char *head, *tail, *name;
-		bool whole, takes;
+		bool whole, matches;
 	} cases[] = {
 		{".example.org", "", "example.org", true, true},
 		{".example.org", "", "EXAMPLE.Org", true, true},
@@ -161,9 +161,9 @@ static void test_names(void **state)
 		query(&f, 0, false, cases[i].name, 0);
 		harness__send(&f, 0);
 		assert_true(harness__receive(&got));
-		if ((got.len != f.len || memcmp(got.data, f.data, f.len) != 0) != cases[i].takes)
+		if ((got.len != f.len || memcmp(got.data, f.data, f.len) != 0) != cases[i].matches)
 			fail_msg("%s*%s: %s is %staken", cases[i].head, cases[i].tail,
-				 cases[i].name, cases[i].takes ? "not " : "");
+				 cases[i].name, cases[i].matches ? "not " : "");
 	}
 }
 
@@ -175,7 +175,7 @@ static void test_no_queries(void **state)
 		size_t at; /* in the message */
 		uint8_t value;
 	} cases[] = {
-		{"an answer", 2, 0x80},	     {"an update", 2, 0x28},
+		{"a response", 2, 0x80},     {"an update", 2, 0x28},
 		{"two questions", 5, 2},     {"with answers", 7, 1},
 		{"a pointer", HEADER, 0xc0}, {"a label behind the end", HEADER, 60},
 	};
@@ -190,7 +190,7 @@ static void test_no_queries(void **state)
 		harness__send(&f, 0);
 		assert_true(harness__receive(&got));
 		if (got.len != f.len || memcmp(got.data, f.data, f.len) != 0)
-			fail_msg("%s was answered", cases[i].what);
+			fail_msg("%s got a response", cases[i].what);
 	}
 	for (size_t payload = 0; payload < 30; payload++) {
 		f = udp_frame("10.0.0.1", 1000, "10.0.0.2", 53);
@@ -205,7 +205,7 @@ static void test_no_queries(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		bpf_test(test_answers),
+		bpf_test(test_responses),
 		bpf_test(test_names),
 		bpf_test(test_no_queries),
 	};

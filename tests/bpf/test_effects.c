@@ -175,7 +175,7 @@ static void test_corrupt_detected(void **state)
 	}
 }
 
-static void test_corrupt_share(void **state)
+static void test_corrupt_ratio(void **state)
 {
 	struct frame f = whole(0, IPPROTO_UDP, 100);
 	double changed = 0;
@@ -384,7 +384,7 @@ static void test_ecn(void **state)
 		}
 }
 
-static void test_ecn_share(void **state)
+static void test_ecn_ratio(void **state)
 {
 	struct chaos_rule rule = {.types = CHAOS_BIT_ECN, .seed = 8, .ecn = probability_of(0.3)};
 	struct frame f = whole(0, IPPROTO_TCP, 30);
@@ -432,14 +432,14 @@ int main(void)
 		bpf_test(test_duplicate),
 		bpf_test(test_duplicate_and_lose),
 		bpf_test(test_corrupt_detected),
-		bpf_test(test_corrupt_share),
+		bpf_test(test_corrupt_ratio),
 		bpf_test(test_corrupt_silent),
 		bpf_test(test_corrupt_silent_without_checksum),
 		bpf_test(test_corrupt_silent_exemptions),
 		bpf_test(test_corrupt_fragment),
 		bpf_test(test_vlan),
 		bpf_test(test_ecn),
-		bpf_test(test_ecn_share),
+		bpf_test(test_ecn_ratio),
 	};
 
 	harness__summed = true;

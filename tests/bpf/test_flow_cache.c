@@ -8,21 +8,21 @@
 
 enum { ROUNDS = 40, PACKETS = 60, TIMES = 3 };
 
-enum { ALL_STEPS, QUICK };
+enum { SLOW_PATH, FAST_PATH };
 
 static void open_both(struct fixture b[2])
 {
 	harness__plain = false;
-	fixture__open_default(&b[ALL_STEPS]);
+	fixture__open_default(&b[SLOW_PATH]);
 	harness__plain = true;
-	fixture__open_default(&b[QUICK]);
+	fixture__open_default(&b[FAST_PATH]);
 	harness__plain = false;
 }
 
 static void close_both(struct fixture b[2])
 {
-	fixture__close(&b[ALL_STEPS]);
-	fixture__close(&b[QUICK]);
+	fixture__close(&b[SLOW_PATH]);
+	fixture__close(&b[FAST_PATH]);
 }
 
 /* --- what may be random ----------------------------------------------------------------------------- */
@@ -135,28 +135,28 @@ static void compare(struct fixture b[2])
 	const enum chaos_direction dir = pick(4) ? CHAOS_INGRESS : CHAOS_EGRESS;
 
 	for (int i = 0; i < TIMES; i++) {
-		bool want = fixture__drops(&b[ALL_STEPS], dir, &f);
+		bool want = fixture__drops(&b[SLOW_PATH], dir, &f);
 
-		if (fixture__drops(&b[QUICK], dir, &f) != want)
-			fail_msg("%s, but all steps say the opposite",
+		if (fixture__drops(&b[FAST_PATH], dir, &f) != want)
+			fail_msg("%s, but the slow path has the opposite verdict",
 				 want ? "passes" : "is dropped");
 	}
 }
 
 static void compare_counts(struct fixture b[2])
 {
-	const struct chaos_stats all = fixture__stats(&b[ALL_STEPS]),
-				 quick = fixture__stats(&b[QUICK]);
+	const struct chaos_stats all = fixture__stats(&b[SLOW_PATH]),
+				 quick = fixture__stats(&b[FAST_PATH]);
 
 	assert_int_equal(all.packets, quick.packets);
 	assert_int_equal(all.exempted, quick.exempted);
 	for (uint32_t fault = 0; fault < 3; fault++)
 		for (uint32_t src = 0; src < 4; src++)
 			for (uint32_t dst = 0; dst < 4; dst++) {
-				struct chaos_edge_counts x = fixture__edge(&b[ALL_STEPS], fault,
+				struct chaos_edge_counts x = fixture__edge(&b[SLOW_PATH], fault,
 									   src, dst),
-							 y = fixture__edge(&b[QUICK], fault, src,
-									   dst);
+							 y = fixture__edge(&b[FAST_PATH], fault,
+									   src, dst);
 
 				assert_int_equal(x.matched, y.matched);
 				assert_int_equal(x.matched_bytes, y.matched_bytes);
@@ -189,15 +189,15 @@ static void test_window_ends(void **state)
 
 	(void)state;
 	open_both(b);
-	fixture__partition(&b[QUICK], NULL);
+	fixture__partition(&b[FAST_PATH], NULL);
 	for (int i = 0; i < TIMES; i++)
-		assert_true(fixture__drops(&b[QUICK], CHAOS_INGRESS, &f));
-	fixture__window(&b[QUICK], 0, 0, 0, now_ns());
-	assert_false(fixture__drops(&b[QUICK], CHAOS_INGRESS, &f));
-	fixture__window(&b[QUICK], 0, 1, 0, FOREVER);
-	assert_true(fixture__drops(&b[QUICK], CHAOS_INGRESS, &f));
-	fixture__arm(&b[QUICK], 0);
-	assert_false(fixture__drops(&b[QUICK], CHAOS_INGRESS, &f));
+		assert_true(fixture__drops(&b[FAST_PATH], CHAOS_INGRESS, &f));
+	fixture__window(&b[FAST_PATH], 0, 0, 0, now_ns());
+	assert_false(fixture__drops(&b[FAST_PATH], CHAOS_INGRESS, &f));
+	fixture__window(&b[FAST_PATH], 0, 1, 0, FOREVER);
+	assert_true(fixture__drops(&b[FAST_PATH], CHAOS_INGRESS, &f));
+	fixture__arm(&b[FAST_PATH], 0);
+	assert_false(fixture__drops(&b[FAST_PATH], CHAOS_INGRESS, &f));
 	close_both(b);
 }
 

@@ -32,7 +32,7 @@ static bool drops(struct fixture *b, enum chaos_direction dir, const char *src, 
 	return fixture__drops(b, dir, &f);
 }
 
-static void test_nobody_is_other(void **state)
+static void test_unknown_is_other(void **state)
 {
 	_fixture_ struct fixture b;
 
@@ -183,9 +183,12 @@ static void test_loopback(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		bpf_test(test_nobody_is_other), bpf_test(test_exact_then_longest),
-		bpf_test(test_fixed),		bpf_test(test_group),
-		bpf_test(test_group_at_egress), bpf_test(test_loopback),
+		bpf_test(test_unknown_is_other),
+		bpf_test(test_exact_then_longest),
+		bpf_test(test_fixed),
+		bpf_test(test_group),
+		bpf_test(test_group_at_egress),
+		bpf_test(test_loopback),
 	};
 
 	return harness__main("identity", tests, sizeof(tests) / sizeof(tests[0]));

@@ -6,7 +6,7 @@
  */
 #include "harness.h"
 
-#include "../lib/chain_model.h"
+#include "../lib/markov_model.h"
 
 #include <math.h>
 
@@ -134,7 +134,7 @@ static struct chaos_loss loss_of(const struct markov_loss *c)
 	return loss;
 }
 
-static void assert_chain(const struct markov_loss *c, uint64_t seed)
+static void assert_markov_loss(const struct markov_loss *c, uint64_t seed)
 {
 	struct chaos_loss loss = loss_of(c);
 
@@ -158,7 +158,7 @@ static void test_burst(void **state)
 		/* Check against the definition rather than the model's own result. */
 		assert_float_equal(markov_loss__ratio(&c), cases[i].p, 1e-9);
 		assert_float_equal(markov_loss__mean_burst(&c), cases[i].burst, 1e-9);
-		assert_chain(&c, i + 11);
+		assert_markov_loss(&c, i + 11);
 	}
 }
 
@@ -175,10 +175,10 @@ static void test_gilbert_elliott(void **state)
 		double p = cases[i].p, r = cases[i].r, h = cases[i].h, k = cases[i].k;
 
 		assert_int_equal(markov_loss__gemodel(p, r, h, k, &c, &err), 0);
-		/* Elliott 1963: the share of time in each state, its loss. */
+		/* Elliott 1963: the fraction of time in each state, times its loss rate. */
 		assert_float_equal(markov_loss__ratio(&c), (p * (1 - h) + r * (1 - k)) / (p + r),
 				   1e-9);
-		assert_chain(&c, i + 21);
+		assert_markov_loss(&c, i + 21);
 	}
 }
 
@@ -195,7 +195,7 @@ static void test_four_states(void **state)
 	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		assert_int_equal(markov_loss__four_states(&cases[i], &c, &err), 0);
-		assert_chain(&c, i + 31);
+		assert_markov_loss(&c, i + 31);
 	}
 }
 

@@ -120,11 +120,11 @@ static void test_nth_and_first(void **state)
 		for (uint64_t window = 0; window < 2; window++) {
 			fixture__window(&b, 0, 0, window, FOREVER);
 			for (uint32_t n = 1; n <= 40; n++) {
-				bool takes = n % nth == 0 && (!m.first || n / nth <= m.first);
+				bool matches = n % nth == 0 && (!m.first || n / nth <= m.first);
 
-				assert_int_equal(fixture__lost(&b, &f), takes);
+				assert_int_equal(fixture__lost(&b, &f), matches);
 				assert_false(fixture__lost(&b, &tcp));
-				taken += takes;
+				taken += matches;
 			}
 		}
 		assert_int_equal(fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).matched, taken);
@@ -196,7 +196,7 @@ static void test_after(void **state)
 		uint8_t flags;
 		uint32_t at;
 		size_t length;
-		bool takes;
+		bool matches;
 	} cases[] = {
 		{"its SYN", TCP_SYN, UINT32_MAX, 0, false},
 		{"the first", TCP_ACK, 0, 1000, false},
@@ -221,9 +221,9 @@ static void test_after(void **state)
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct frame f = segment(1, cases[i].flags, first + cases[i].at, cases[i].length);
 
-		if (fixture__lost(&b, &f) != cases[i].takes)
+		if (fixture__lost(&b, &f) != cases[i].matches)
 			fail_msg("%s: expected to be %s", cases[i].name,
-				 cases[i].takes ? "taken" : "left alone");
+				 cases[i].matches ? "taken" : "left alone");
 	}
 	/* For a connection that predates the fault, bytes count from the fault's start. */
 	assert_false(fixture__lost(&b, &other));
@@ -247,7 +247,7 @@ static void connect_line(struct fixture *b)
 		;
 }
 
-static void test_detour(void **state)
+static void test_redirect(void **state)
 {
 	struct chaos_match m = {.proto = IPPROTO_UDP};
 	struct frame f = sized(0, 100), tcp = tcp_frame("10.0.0.1", 1, "10.0.0.2", 2, TCP_ACK), got;
@@ -306,7 +306,7 @@ static void test_no_overtaking(void **state)
 }
 
 /* Exempt packets are not redirected, which would delay and reorder them. */
-static void test_exempt_takes_no_detour(void **state)
+static void test_exempt_is_not_redirected(void **state)
 {
 	struct chaos_rule rule = {.types = CHAOS_BIT_DELAY};
 	struct frame f = sized(0, 100), got;
@@ -366,9 +366,9 @@ int main(void)
 		bpf_test(test_nth_of_each_edge),
 		bpf_test(test_tcp_state),
 		bpf_test(test_after),
-		bpf_test(test_detour),
+		bpf_test(test_redirect),
 		bpf_test(test_no_overtaking),
-		bpf_test(test_exempt_takes_no_detour),
+		bpf_test(test_exempt_is_not_redirected),
 		bpf_test(test_partition_and_others),
 	};
 

@@ -126,11 +126,11 @@ static bool is_gone(uint32_t id)
 static void test_killed(void **state)
 {
 	uint32_t ids[4] = {0};
-	int said[2], status;
+	int ids_pipe[2], status;
 	pid_t pid;
 
 	(void)state;
-	assert_int_equal(pipe2(said, O_CLOEXEC), 0);
+	assert_int_equal(pipe2(ids_pipe, O_CLOEXEC), 0);
 	pid = fork();
 	assert_true(pid >= 0);
 	if (!pid) {
@@ -141,19 +141,19 @@ static void test_killed(void **state)
 
 		for (size_t i = 0; i < ARRAY_SIZE(progs); i++)
 			ids[i] = bpf_program__fd(progs[i]) < 0 ? 0 : prog_id(progs[i]);
-		if (write(said[1], ids, sizeof(ids)) != sizeof(ids))
+		if (write(ids_pipe[1], ids, sizeof(ids)) != sizeof(ids))
 			_exit(1);
 		pause();
 	}
-	assert_int_equal(read(said[0], ids, sizeof(ids)), sizeof(ids));
+	assert_int_equal(read(ids_pipe[0], ids, sizeof(ids)), sizeof(ids));
 	assert_int_equal(kill(pid, SIGKILL), 0);
 	assert_int_equal(waitpid(pid, &status, 0), pid);
 	for (size_t i = 0; i < ARRAY_SIZE(ids); i++)
 		if (ids[i])
 			assert_true(is_gone(ids[i]));
 	assert_true(ids[0] && ids[1] && ids[2]);
-	close(said[0]);
-	close(said[1]);
+	close(ids_pipe[0]);
+	close(ids_pipe[1]);
 }
 
 int main(void)

@@ -33,7 +33,7 @@ static bool is_grandchild_selected(const struct rig *rig)
 	return pid > 0 && waitpid(pid, &status, 0) == pid && !status && is_child_selected(rig);
 }
 
-static bool is_nobodys(const struct rig *rig)
+static bool is_unowned(const struct rig *rig)
 {
 	struct chaos_process p;
 
@@ -54,7 +54,7 @@ static void test_fork(void **state)
 	assert_true(rig__process(&rig, getpid(), &p));
 	assert_int_equal(p.owner, 5);
 	rig__set(&rig, &without, 1);
-	in_child(is_nobodys, &rig);
+	in_child(is_unowned, &rig);
 }
 
 static void test_exit(void **state)
@@ -85,7 +85,7 @@ static void test_exit(void **state)
 }
 
 /* A process without an owner leaves no entry. */
-static void test_exit_of_nobody(void **state)
+static void test_exit_without_owner(void **state)
 {
 	_rig_ struct rig rig = rig__open(0);
 	struct rig_child child = child__start();
@@ -173,7 +173,7 @@ static void test_reused_pid(void **state)
 	assert_true(rig__process(&rig, number, &p));
 	pid = syscall(SYS_clone3, &args, sizeof(args));
 	if (!pid)
-		syscall(SYS_exit_group, is_nobodys(&rig) ? 0 : 1);
+		syscall(SYS_exit_group, is_unowned(&rig) ? 0 : 1);
 	if (pid < 0)
 		skip(); /* the PID was just taken, or we may not choose one */
 	assert_int_equal(waitpid((pid_t)pid, &status, 0), pid);
@@ -231,8 +231,12 @@ static void test_cgroup(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		bpf_test(test_fork),	bpf_test(test_exit),	   bpf_test(test_exit_of_nobody),
-		bpf_test(test_threads), bpf_test(test_reused_pid), bpf_test(test_cgroup),
+		bpf_test(test_fork),
+		bpf_test(test_exit),
+		bpf_test(test_exit_without_owner),
+		bpf_test(test_threads),
+		bpf_test(test_reused_pid),
+		bpf_test(test_cgroup),
 	};
 
 	return rig__main("owner_processes", tests, sizeof(tests) / sizeof(tests[0]));

@@ -7,7 +7,7 @@
 #include <pthread.h>
 #include <sys/socket.h>
 
-enum { LOOKS = 200 };
+enum { N_SCANS = 200 };
 
 /* The iterators visit only bound sockets. The others get their owner with their first packet. */
 static int socket__bound(int family, int type)
@@ -73,7 +73,7 @@ static void passed_on(int how)
 
 	rig__set(&rig, both, 1);
 	assert_int_equal(rig__owner(&rig, fd), CHAOS_OWNER_NONE);
-	child__give(&child, fd);
+	child__send_fd(&child, fd);
 	/* A process with an owner beats one without, regardless of PIDs. */
 	rig__scan(&rig);
 	assert_int_equal(rig__owner(&rig, fd), 2);
@@ -89,7 +89,7 @@ static void passed_on(int how)
 	rig__set(&rig, both, 1);
 	assert_int_equal(rig__owner(&rig, fd), 2);
 	/* Its process closes it but keeps running. */
-	child__let_go(&child);
+	child__close_fds(&child);
 	rig__scan(&rig);
 	if (kernel_has_scan && how != BY_FILES) {
 		assert_int_equal(rig__tgid(&rig, fd), getpid());
@@ -111,7 +111,7 @@ struct owner_watch {
 	int fd;
 	uint32_t owner;
 	bool stop;
-	unsigned int looks, others;
+	unsigned int polls, others;
 };
 
 static void *watch(void *arg)
@@ -119,7 +119,7 @@ static void *watch(void *arg)
 	struct owner_watch *w = arg;
 
 	while (!__atomic_load_n(&w->stop, __ATOMIC_ACQUIRE)) {
-		__atomic_add_fetch(&w->looks, 1, __ATOMIC_RELEASE);
+		__atomic_add_fetch(&w->polls, 1, __ATOMIC_RELEASE);
 		w->others += rig__owner(w->rig, w->fd) != w->owner;
 	}
 	return NULL;
@@ -136,19 +136,19 @@ static void test_steady(void **state)
 	pthread_t thread;
 
 	(void)state;
-	child__give(&a, w.fd);
-	child__give(&b, w.fd);
+	child__send_fd(&a, w.fd);
+	child__send_fd(&b, w.fd);
 	rig__set(&rig, &owner, 1);
 	w.owner = 3;
 	assert_int_equal(rig__owner(&rig, w.fd), 3);
 	assert_int_equal(pthread_create(&thread, NULL, watch, &w), 0);
-	while (!__atomic_load_n(&w.looks, __ATOMIC_ACQUIRE))
+	while (!__atomic_load_n(&w.polls, __ATOMIC_ACQUIRE))
 		sched_yield();
-	for (int i = 0; i < LOOKS; i++)
+	for (int i = 0; i < N_SCANS; i++)
 		rig__scan(&rig);
 	__atomic_store_n(&w.stop, true, __ATOMIC_RELEASE);
 	pthread_join(thread, NULL);
-	print_message("# %u looks at the socket, %u of them while it was another's\n", w.looks,
+	print_message("# %u polls of the socket, %u of them with another owner\n", w.polls,
 		      w.others);
 	assert_int_equal(w.others, 0);
 	child__terminate(&a);
@@ -178,5 +178,5 @@ int main(void)
 		bpf_test(test_due),
 	};
 
-	return rig__main("owner_looks", tests, sizeof(tests) / sizeof(tests[0]));
+	return rig__main("owner_scans", tests, sizeof(tests) / sizeof(tests[0]));
 }

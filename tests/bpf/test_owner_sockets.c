@@ -33,7 +33,7 @@ static void test_created(void **state)
 	close(fd);
 }
 
-static bool makes_its_own(const struct rig *rig)
+static bool creates_own_socket(const struct rig *rig)
 {
 	/* A socket that a child creates does not belong to the parent. */
 	int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
@@ -56,7 +56,7 @@ static void test_accepted(void **state)
 
 	(void)state;
 	rig__set(&rig, &self, 1);
-	in_child(makes_its_own, &rig);
+	in_child(creates_own_socket, &rig);
 	for (size_t i = 0; i < ARRAY_SIZE(ways); i++) {
 		uint16_t port;
 		int listener = socket__listen(ways[i].family, ways[i].at, &port);
@@ -98,7 +98,7 @@ static void test_accepted_elsewhere(void **state)
 static void short_connections(const struct rig *rig, uint16_t port, int listener)
 {
 	const struct owner_process self = {.pid = getpid(), .owner = 1, .inherited_owner = 1};
-	int nobodys = 0;
+	int unowned = 0;
 
 	for (int i = 0; i < CONNECTIONS; i++) {
 		int client, accepted;
@@ -108,12 +108,12 @@ static void short_connections(const struct rig *rig, uint16_t port, int listener
 		client = socket__connect(AF_INET, "127.0.0.1", port);
 		accepted = accept4(listener, NULL, NULL, SOCK_CLOEXEC);
 		assert_true(accepted >= 0);
-		nobodys += rig__owner(rig, client) != 1;
-		nobodys += rig__owner(rig, accepted) != 1;
+		unowned += rig__owner(rig, client) != 1;
+		unowned += rig__owner(rig, accepted) != 1;
 		socket__reset(client);
 		close(accepted);
 	}
-	assert_int_equal(nobodys, 0);
+	assert_int_equal(unowned, 0);
 }
 
 static bool connects_at_once(const struct rig *rig)

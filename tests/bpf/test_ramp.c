@@ -51,7 +51,7 @@ static struct frame packet(size_t length)
 	return f;
 }
 
-/* @got is what the parameter was between two instants, give or take @error. */
+/* @got is what the parameter was between two timestamps, give or take @error. */
 static void assert_between(const struct chaos_rule *r, const struct chaos_param *p, double got,
 			   uint64_t before, double scale, double error)
 {
@@ -92,7 +92,7 @@ static void test_jitter(void **state)
 		struct chaos_rule r = {.types = CHAOS_BIT_DELAY, .seed = 9};
 		_fixture_ struct fixture b;
 
-		r.delay.latency_ns = still(1000 * MS);
+		r.delay.latency_ns = constant_param(1000 * MS);
 		r.delay.jitter_ns = (struct chaos_param){0, 50 * MS};
 		r.delay.table_len = CHAOS_TABLE_LEN;
 		fixture__open_default(&b);
@@ -201,7 +201,7 @@ static void test_probabilities(void **state)
 }
 
 /* Ramps a Markov model from never leaving its lossless state to always being in the other. */
-static void test_chain(void **state)
+static void test_markov_loss(void **state)
 {
 	struct frame f = packet(100);
 
@@ -217,9 +217,9 @@ static void test_chain(void **state)
 		/* To state 0 with 1 ... 0, from either; in state 1 half is lost. */
 		for (size_t s = 0; s < 2; s++)
 			for (size_t j = 0; j < CHAOS_LOSS_STATES - 1; j++)
-				l->transition[s][j] =
-					j ? still(0x1p32) : (struct chaos_param){ALWAYS, 0};
-		l->lost[1] = still(0x1p31);
+				l->transition[s][j] = j ? constant_param(0x1p32)
+							: (struct chaos_param){ALWAYS, 0};
+		l->lost[1] = constant_param(0x1p31);
 		set_position(&r, POSITIONS[i]);
 		open_rule(&b, &r);
 		before = now_ns();
@@ -264,7 +264,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		bpf_test(test_latency),	       bpf_test(test_jitter),
 		bpf_test(test_rate),	       bpf_test(test_mtu),
-		bpf_test(test_probabilities),  bpf_test(test_chain),
+		bpf_test(test_probabilities),  bpf_test(test_markov_loss),
 		bpf_test(test_of_each_window),
 	};
 

@@ -21,7 +21,7 @@ static struct frame packet(const char *src)
 static struct chaos_rule rate_rule(double bytes_per_s)
 {
 	return (struct chaos_rule){.types = CHAOS_BIT_RATE,
-				   .rate = {.bytes_per_s = still(bytes_per_s)}};
+				   .rate = {.bytes_per_s = constant_param(bytes_per_s)}};
 }
 
 static void open_rule(struct fixture *b, const struct chaos_rule *rule)

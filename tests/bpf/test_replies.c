@@ -54,7 +54,7 @@ static struct chaos_edge_counts edge(struct fixture *b)
 	return fixture__edge(b, 0, ENDPOINT_A, ENDPOINT_B);
 }
 
-/* The addresses of @f, and of what came back for it. */
+/* The addresses of @f, and of its reply. */
 static void assert_between(const struct frame *f, const struct frame *reply, bool to_sender)
 {
 	struct parsed_frame s = frame__parse(reply);
@@ -203,7 +203,7 @@ static void test_reset_exemptions(void **state)
 	assert_int_equal(edge(&b).dropped, 0);
 }
 
-static void test_reset_share(void **state)
+static void test_reset_ratio(void **state)
 {
 	struct frame f = segment(0, TCP_ACK, 0, PLAIN);
 	double n = 0;
@@ -336,7 +336,7 @@ static struct frame icmp(int v6, uint8_t type, const char *dst)
 /* Errors get no error (RFC 1122 3.2.2, RFC 4443 2.4 e); they are dropped all the same. */
 static void test_no_error_about_an_error(void **state)
 {
-	uint64_t n = 0, answered = 0;
+	uint64_t n = 0, replied = 0;
 	_fixture_ struct fixture b;
 
 	(void)state;
@@ -353,9 +353,9 @@ static void test_no_error_about_an_error(void **state)
 			assert_int_equal(d.lost, (v6 ? error6 : error4) || discovery);
 			if (!d.lost)
 				assert_icmp(&f, v6 ? 1 : 3, v6 ? HOST6 : HOST4, 0, &d.out);
-			answered += !d.lost;
+			replied += !d.lost;
 			assert_int_equal(edge(&b).dropped, ++n);
-			assert_int_equal(edge(&b).rejected, answered);
+			assert_int_equal(edge(&b).rejected, replied);
 		}
 }
 
@@ -433,7 +433,7 @@ static void test_mtu(void **state)
 	(void)state;
 	for (int with_icmp = 0; with_icmp < 2; with_icmp++) {
 		struct chaos_rule rule = {.types = CHAOS_BIT_MTU,
-					  .mtu = {still(1000), .icmp = with_icmp}};
+					  .mtu = {constant_param(1000), .icmp = with_icmp}};
 		uint64_t dropped = 0;
 		_fixture_ struct fixture b;
 
@@ -469,7 +469,7 @@ int main(void)
 		bpf_test(test_reset_in_a_test_run),
 		bpf_test(test_reset_tagged),
 		bpf_test(test_reset_exemptions),
-		bpf_test(test_reset_share),
+		bpf_test(test_reset_ratio),
 		bpf_test(test_reset_connections),
 		bpf_test(test_reject),
 		bpf_test(test_reject_padded),

@@ -195,7 +195,7 @@ static void test_purposes_are_independent(void **state)
 	_fixture_ struct fixture b;
 
 	(void)state;
-	r.delay.latency_ns = still(MS);
+	r.delay.latency_ns = constant_param(MS);
 	r.types |= CHAOS_BIT_REORDER;
 	r.reorder.probability = probability_of(0.5);
 	fixture__open_default(&b);

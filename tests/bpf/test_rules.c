@@ -226,7 +226,7 @@ static void test_order(void **state)
 }
 
 /* A rule that is inactive, does not match or has no effect does not hide the next. */
-static void test_goes_on(void **state)
+static void test_fallthrough(void **state)
 {
 	struct chaos_rule off = {.fault = 1, .types = CHAOS_BIT_PARTITION},
 			  other = {.fault = 2,
@@ -251,7 +251,7 @@ static void test_goes_on(void **state)
 }
 
 /* Likewise on the delay line: a fault without an effect counts the packet and passes it on. */
-static void test_goes_on_on_the_line(void **state)
+static void test_fallthrough_on_delay_line(void **state)
 {
 	struct chaos_rule rules[] = {{.fault = 1, .types = CHAOS_BIT_PARTITION},
 				     {.fault = 2, .types = CHAOS_BIT_LOSS},
@@ -416,8 +416,8 @@ int main(void)
 		bpf_test(test_pair_is_exact),
 		bpf_test(test_verdicts),
 		bpf_test(test_order),
-		bpf_test(test_goes_on),
-		bpf_test(test_goes_on_on_the_line),
+		bpf_test(test_fallthrough),
+		bpf_test(test_fallthrough_on_delay_line),
 		bpf_test(test_bad_tables),
 		bpf_test(test_counts),
 		bpf_test(test_map_full),

@@ -130,9 +130,9 @@ static void test_pulses(void **state)
  * must have the right verdict, and the first and last hit must be inside. Returns false if the host
  * was too busy to send any inside.
  */
-static bool flips_at_the_instant(uint64_t start, uint64_t end)
+static bool flips_on_time(uint64_t start, uint64_t end)
 {
-	unsigned int before = 0, inside = 0, behind = 0;
+	unsigned int before = 0, inside = 0, after = 0;
 	struct chaos_edge_counts counts;
 	_fixture_ struct fixture b;
 	uint64_t t0;
@@ -141,7 +141,7 @@ static bool flips_at_the_instant(uint64_t start, uint64_t end)
 	fixture__window(&b, 0, 1, start, end);
 	t0 = now_ns();
 	fixture__arm(&b, t0);
-	while (behind < 10) {
+	while (after < 10) {
 		uint64_t a = now_ns() - t0;
 		bool dropped = drops_now(&b);
 		uint64_t z = now_ns() - t0;
@@ -149,7 +149,7 @@ static bool flips_at_the_instant(uint64_t start, uint64_t end)
 		if (z < start || a >= end) {
 			assert_false(dropped);
 			before += z < start;
-			behind += a >= end;
+			after += a >= end;
 		} else if (a >= start && z < end) {
 			assert_true(dropped);
 			inside++;
@@ -165,11 +165,11 @@ static bool flips_at_the_instant(uint64_t start, uint64_t end)
 	return true;
 }
 
-static void test_flips_at_the_instant(void **state)
+static void test_flips_on_time(void **state)
 {
 	(void)state;
 	for (uint64_t width = 5 * MS; width <= 1280 * MS; width *= 2)
-		if (flips_at_the_instant(width, 2 * width))
+		if (flips_on_time(width, 2 * width))
 			return;
 	fail_msg("no packet in time on this machine");
 }
@@ -177,9 +177,8 @@ static void test_flips_at_the_instant(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		bpf_test(test_not_armed),	 bpf_test(test_before_t0),
-		bpf_test(test_before_the_clock), bpf_test(test_slots),
-		bpf_test(test_pulses),		 bpf_test(test_flips_at_the_instant),
+		bpf_test(test_not_armed), bpf_test(test_before_t0), bpf_test(test_before_the_clock),
+		bpf_test(test_slots),	  bpf_test(test_pulses),    bpf_test(test_flips_on_time),
 	};
 
 	return harness__main("window", tests, sizeof(tests) / sizeof(tests[0]));

@@ -84,7 +84,7 @@ class Run:
         return None
 
     def value(self, metric):
-        """Returns an expectation's result as the report words it, or else a field of the summary."""
+        """Returns an expectation's result as the report prints it, or else a field of the summary."""
         # The number that has violated an invariant is only in its finding.
         invariant = re.fullmatch(r"invariants\[(.*)\]\.verdict", metric)
         for finding in self.summary["findings"] if invariant else []:

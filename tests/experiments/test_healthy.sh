@@ -16,7 +16,7 @@ rm -rf "$tmp"
 mkdir -p "$tmp" || exit 1
 
 # Findings that do not report a problem.
-sound='^(No acknowledged write was lost: |No split brain|Replicas refused |Check [a-z-]+ passed: |[0-9,]+ writes? took effect)'
+benign='^(No acknowledged write was lost: |No split brain|Replicas refused |Check [a-z-]+ passed: |[0-9,]+ writes? took effect)'
 # The IDs of the findings that a stall causes.
 of_stall='^(availability|requests|leader\.(none|unresponsive|failover)|split_brain\.claims|reads\.staleness|run\.(inconclusive|before_start))'
 
@@ -144,12 +144,12 @@ for ((i = 0; i < RUNS; i++)); do
 	if was_slow "$tmp/$run" || was_stalled "$tmp/$run"; then
 		diag "$run: the host has stalled"
 		problems='(.verdict_reasons[] | select(test("^(availability|requests)|was not sampled for") | not)),
-			(.finding_details[] | select(.id | test($of_stall) | not).text | select(test($sound) | not))'
+			(.finding_details[] | select(.id | test($of_stall) | not).text | select(test($benign) | not))'
 	else
-		problems='(.verdict | select(. != "pass")), (.findings[] | select(test($sound) | not))'
+		problems='(.verdict | select(. != "pass")), (.findings[] | select(test($benign) | not))'
 	fi
 	is "$run: pass, and no finding reports a problem" "" \
-		"$(jq -r --arg sound "$sound" --arg of_stall "$of_stall" "$problems" "$tmp/$run/summary.json" 2>&1)" ||
+		"$(jq -r --arg benign "$benign" --arg of_stall "$of_stall" "$problems" "$tmp/$run/summary.json" 2>&1)" ||
 		diag "$(tail -30 "$tmp/$run.out")"
 done
 finish

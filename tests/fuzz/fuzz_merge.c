@@ -106,7 +106,7 @@ static void inspect(const char *file, bool whole)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	struct merge_input parts[PARTS_MAX], back[PARTS_MAX];
+	struct merge_input parts[PARTS_MAX], reversed[PARTS_MAX];
 	struct error err = {0};
 	bool whole = true;
 	size_t n = 0;
@@ -124,12 +124,12 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 			break;
 	}
 	for (size_t i = 0; i < n; i++)
-		parts[i] = back[n - 1 - i] = (struct merge_input){
+		parts[i] = reversed[n - 1 - i] = (struct merge_input){
 			files[i], NULL, RECORD_CLOCK_UNKNOWN, RECORD_CLOCK_UNKNOWN};
 	r = record__merge(parts, n, NULL, out, &err);
 	MUST(r == 0 || err.msg[0]);
 	MUST((access(out, F_OK) == 0) == (r == 0));
-	s = record__merge(back, n, NULL, again, NULL);
+	s = record__merge(reversed, n, NULL, again, NULL);
 	MUST(r == s);
 	if (r == 0) {
 		MUST(same_bytes(out, again));

@@ -52,13 +52,13 @@ row()
 	check "$1: ends on deletion" wait_until 20 eval "! { $4; }"
 }
 
-# answer PATH: the HTTP status that w1 gets from the db pod's web server, or 000 if there is no response.
-answer()
+# http_status PATH: the HTTP status that w1 gets from the db pod's web server, or 000 if there is no response.
+http_status()
 {
 	nsenter --net="/proc/${pid[w1]}/ns/net" curl -s -o /dev/null -m 1 -w '%{http_code}' "http://${ip[db]}:8080$1"
 }
-# looked_up NAME: the DNS response code that w1 gets for NAME.
-looked_up()
+# dns_rcode NAME: the DNS response code that w1 gets for NAME.
+dns_rcode()
 {
 	nsenter --net="/proc/${pid[w1]}/ns/net" dig +time=2 +tries=1 "@${dns:?}" "$1" | sed -n 's/.*status: \([A-Z]*\).*/\1/p'
 }
@@ -79,11 +79,11 @@ row "netem: a delay and a loss" NetworkChaos \
 row "bandwidth, with a peak rate" NetworkChaos \
 	"action: bandwidth, mode: all, $web, target: {mode: all, $db}, bandwidth: {rate: 1kbps, limit: 100, buffer: 1, peakrate: 8000, minburst: 1}" \
 	'slow w1 db 50 && ! slow w1 w2 50'
-row "pod-failure: connections are refused" PodChaos "action: pod-failure, mode: all, $db" '[ "$(answer /)" = 000 ]'
+row "pod-failure: connections are refused" PodChaos "action: pod-failure, mode: all, $db" '[ "$(http_status /)" = 000 ]'
 row "some HTTP requests are aborted" HTTPChaos "target: Request, port: 8080, path: /api/*, abort: true, mode: all, $db" \
-	'[ "$(answer /api/x)" = 000 ] && [ "$(answer /x)" = 404 ]'
+	'[ "$(http_status /api/x)" = 000 ] && [ "$(http_status /x)" = 404 ]'
 row "DNS lookups of matching names fail" DNSChaos "action: error, patterns: ['kubernetes.*'], mode: all, $web" \
-	'[ "$(looked_up kubernetes.default.svc.cluster.local)" = SERVFAIL ] && [ "$(looked_up db.example.org)" != SERVFAIL ]'
+	'[ "$(dns_rcode kubernetes.default.svc.cluster.local)" = SERVFAIL ] && [ "$(dns_rcode db.example.org)" != SERVFAIL ]'
 
 # One-shot actions.
 restarts()

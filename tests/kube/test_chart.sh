@@ -6,7 +6,7 @@
 # shellcheck source=tests/kube/lib.sh disable=SC2016
 . "$(dirname "$0")/lib.sh"
 
-# objects: YAML documents as sorted lines of JSON, without what tells Helm whose they are.
+# objects: YAML documents as sorted lines of JSON, without Helm's ownership metadata.
 objects()
 {
 	python3 -c '

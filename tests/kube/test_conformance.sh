@@ -7,7 +7,7 @@
 # shellcheck source=tests/kube/lib.sh
 . "$(dirname "$0")/lib.sh"
 
-names=() places=()
+names=() pod_args=()
 for group in 1 2 3 4; do
 	for p in a1:n1 a2:n2 t:n1 o:n2; do
 		role=${p%:*}
@@ -18,12 +18,12 @@ done >"$work/pods.yaml"
 kn apply -f "$work/pods.yaml" >/dev/null
 kn wait pod --all --for=condition=Ready --timeout=240s >/dev/null
 while read -r name uid address; do
-	places+=("$name=$(procs_of "$uid" | head -n 1)=$address")
+	pod_args+=("$name=$(procs_of "$uid" | head -n 1)=$address")
 done < <(kn get pods -o json | jq -r '.items[] | select(.status.podIP) | "\(.metadata.name) \(.metadata.uid) \(.status.podIP)"')
-is "the pods are running" ${#names[@]} ${#places[@]}
+is "the pods are running" ${#names[@]} ${#pod_args[@]}
 k annotate namespace "$ns" netchaos.dev/allow-networks=10.66.0.0/16 >/dev/null
 
 while IFS=$'\t' read -r title problem; do
 	is "$title" '' "$problem"
-done < <("$cluster" sh "$KUBE_DIR" "$kube_here/conformance.py" "$ns" "${places[@]}" || printf 'all rows are measured\tit has failed\n')
+done < <("$cluster" sh "$KUBE_DIR" "$kube_here/conformance.py" "$ns" "${pod_args[@]}" || printf 'all rows are measured\tit has failed\n')
 finish

@@ -44,8 +44,8 @@ find_roots()
 }
 wait_until 30 find_roots # not in a subshell: it sets variables
 
-# answers CONTAINER POD: the number of responses that CONTAINER has received from POD.
-answers()
+# count_responses CONTAINER POD: the number of responses that CONTAINER has received from POD.
+count_responses()
 {
 	wc -l <"${root[$1]}/tmp/${ip[$2]}"
 }
@@ -57,15 +57,15 @@ note()
 
 	for c in app proxy; do
 		for p in b c; do
-			was[$c$p]=$(answers $c $p)
+			was[$c$p]=$(count_responses $c $p)
 		done
 	done
 }
 more()
 {
-	[ "$(answers "$1" "$2")" -ge $((was[$1$2] + 3)) ]
+	[ "$(count_responses "$1" "$2")" -ge $((was[$1$2] + 3)) ]
 }
-all_answered()
+all_respond()
 {
 	more app b && more app c && more proxy b && more proxy c
 }
@@ -75,7 +75,7 @@ is_on()
 }
 wait_until 30 eval '[ -e "${root[proxy]}/tmp/${ip[c]}" ] && [ -e "${root[app]}/tmp/${ip[c]}" ]'
 note
-check "both containers get responses from both pods" wait_until 60 all_answered
+check "both containers get responses from both pods" wait_until 60 all_respond
 
 {
 	experiment one 120s
@@ -85,9 +85,9 @@ check "both containers get responses from both pods" wait_until 60 all_answered
 check "the fault hits packets" wait_until 60 is_on experiment/one
 note
 check "the container app gets responses from b and c" wait_until 60 eval 'more app b && more app c'
-is "the container proxy gets none meanwhile" "${was[proxyb]} ${was[proxyc]}" "$(answers proxy b) $(answers proxy c)"
+is "the container proxy gets none meanwhile" "${was[proxyb]} ${was[proxyc]}" "$(count_responses proxy b) $(count_responses proxy c)"
 kn delete experiment one >/dev/null
-check "traffic recovers after the deletion" wait_until 60 all_answered
+check "traffic recovers after the deletion" wait_until 60 all_respond
 
 {
 	experiment both 20s
@@ -101,11 +101,11 @@ check "containers on both sides are refused" wait_phase experiment/both Refused
 	echo "  endpoints: {proxy: {pods: {name: a, container: porxy}}}"
 	echo "  faults: [{name: cut, at: 1s, for: 10s, from: proxy, loss: 100%}]"
 } | kn apply -f - >/dev/null
-says_typo()
+reports_typo()
 {
 	[[ $(status experiment/typo .message) == *'no container `porxy` runs in the pod that matches; did you mean `proxy`?' ]]
 }
-check "an unknown container is reported in the status, with a suggestion" wait_until 30 says_typo
+check "an unknown container is reported in the status, with a suggestion" wait_until 30 reports_typo
 is "the status reason is Waiting" Waiting "$(status experiment/typo .reason)"
 check "an Event reports it too" wait_until 10 eval 'kn get events --field-selector involvedObject.name=typo | grep -q porxy'
 
@@ -117,6 +117,6 @@ check "an Event reports it too" wait_until 10 eval 'kn get events --field-select
 check "a fault on a process hits packets" wait_until 60 is_on experiment/process
 note
 check "b is not affected" wait_until 60 eval 'more app b && more proxy b'
-is "packets from the process httpd in c are lost" "${was[appc]} ${was[proxyc]}" "$(answers app c) $(answers proxy c)"
+is "packets from the process httpd in c are lost" "${was[appc]} ${was[proxyc]}" "$(count_responses app c) $(count_responses proxy c)"
 check "packets from the kernel in c are not" test "$(rtt b c)" -lt 1000
 finish

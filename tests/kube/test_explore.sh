@@ -17,12 +17,12 @@ account()
 		sed "s/token: [0-9a-f]*/token: $(kn create token searcher)/" "$KUBE_DIR/kubeconfig" >"$work/kubeconfig"
 }
 
-# explore NAME OPTION...: run the search in $work/NAME.yaml, with its output in $work/NAME.said.
+# explore NAME OPTION...: run the search in $work/NAME.yaml, with its output in $work/NAME.output.
 explore()
 {
 	"$cluster" sh "$KUBE_DIR" "$CHAOS" explore --kubeconfig "$work/kubeconfig" --namespace "$ns" \
 		--image docker.io/chaos-test/store:1 --seed 1 --faults partition --out "$work/$1" "${@:2}" "$work/$1.yaml" \
-		>>"$work/$1.said" 2>&1 </dev/null
+		>>"$work/$1.output" 2>&1 </dev/null
 }
 nothing_left()
 {
@@ -54,7 +54,7 @@ check "a service account with the documented permissions is created" account
 
 store_file lost-update 3 3 >"$work/bug.yaml"
 explore bug --first --jobs 4 --for 60s
-is "a bug is found" 1 $? || diag "$(cat "$work/bug.said")"
+is "a bug is found" 1 $? || diag "$(cat "$work/bug.output")"
 like "the minimal experiment partitions the leader" 'partition: .*role: leader' "$(cat "$work/bug/minimal.yaml")"
 check "each trial's run directory is downloaded" test -s "$work/bug/trials/0/report.html"
 check "it includes the server logs" test -e "$work/bug/trials/0/nodes/n1/store.log"
@@ -62,8 +62,8 @@ check "nothing is left in the cluster" wait_until 60 nothing_left || diag "$(kn 
 
 # --- a pod that is deleted, and Ctrl-C
 
-store_file none 3 20 >"$work/sound.yaml"
-explore sound --jobs 2 &
+store_file none 3 20 >"$work/correct.yaml"
+explore correct --jobs 2 &
 search=$!
 check "a pod runs the control run" wait_until 60 pods_run_now
 made=$(pods_made)
@@ -71,11 +71,11 @@ kn delete pod --all --wait=false >/dev/null
 check "a deleted pod is replaced" wait_until 60 more_than "$made"
 interrupt()
 {
-	kill -INT "$(pgrep -f -- "explore.*--out $work/sound" | tail -n 1)"
+	kill -INT "$(pgrep -f -- "explore.*--out $work/correct" | tail -n 1)"
 }
 interrupt
 wait "$search"
-is "Ctrl-C ends the search" 130 $? || diag "$(cat "$work/sound.said")"
+is "Ctrl-C ends the search" 130 $? || diag "$(cat "$work/correct.output")"
 check "Ctrl-C deletes its pods" wait_until 60 nothing_left || diag "$(kn get jobs,pods,configmaps)"
 
 # --- errors
@@ -83,15 +83,15 @@ check "Ctrl-C deletes its pods" wait_until 60 nothing_left || diag "$(kn get job
 cp "$work/bug.yaml" "$work/image.yaml"
 explore image --image docker.io/chaos-test/none:1
 is "a missing image fails the search" 2 $?
-like "the error names the image" '^chaos: no pod can run trials: .*chaos-test/none:1' "$(cat "$work/image.said")"
+like "the error names the image" '^chaos: no pod can run trials: .*chaos-test/none:1' "$(cat "$work/image.output")"
 sed 's,/store,/missing,' "$work/bug.yaml" >"$work/server.yaml"
 explore server
 is "a missing server binary fails the search" 2 $?
-like "the error names the binary" '^chaos: .*/missing' "$(cat "$work/server.said")"
+like "the error names the binary" '^chaos: .*/missing' "$(cat "$work/server.output")"
 k label namespace "$ns" pod-security.kubernetes.io/enforce=baseline >/dev/null
 cp "$work/bug.yaml" "$work/policy.yaml"
 explore policy
 is "a policy that rejects the pods fails the search" 2 $?
-like "the error gives the policy's reason" '^chaos: .*PodSecurity' "$(cat "$work/policy.said")"
+like "the error gives the policy's reason" '^chaos: .*PodSecurity' "$(cat "$work/policy.output")"
 check "the failed searches leave nothing in the cluster" wait_until 60 nothing_left || diag "$(kn get jobs,pods,configmaps)"
 finish

@@ -18,12 +18,12 @@ restarts()
 is "the pod is not restarted before the fault" 0 "$(restarts)"
 k annotate namespace "$ns" netchaos.dev/allow-networks=10.66.1.1 >/dev/null
 {
-	experiment asked 60s
+	experiment probed 60s
 	echo "  endpoints: {a: {pods: {name: a}}, kubelet: {cidr: 10.66.1.1/32}}"
 	echo "  faults: [{at: 1s, for: 50s, partition: {halves: [a, kubelet]}}]"
 } | kn apply -f - >/dev/null
 check "its liveness probe fails and the kubelet restarts it" wait_until 50 eval '[ "$(restarts)" -gt 0 ]'
-check "packets were dropped" eval '[ "$(hits experiment/asked)" -gt 0 ]'
-kn annotate experiment asked netchaos.dev/stop=true >/dev/null
-check "the phase is Stopped" wait_phase experiment/asked Stopped 30
+check "packets were dropped" eval '[ "$(hits experiment/probed)" -gt 0 ]'
+kn annotate experiment probed netchaos.dev/stop=true >/dev/null
+check "the phase is Stopped" wait_phase experiment/probed Stopped 30
 finish

@@ -25,7 +25,7 @@ chaosmesh()
 	spec: {$4}
 	END
 }
-says()
+status_matches()
 {
 	[[ $(status "$1" .message) == *"$2"* ]]
 }
@@ -46,7 +46,7 @@ check "an Event names the skipped pod" has_event all "pod .$ns/host. uses hostNe
 kn delete networkchaos all --wait=false >/dev/null
 
 chaosmesh NetworkChaos device "" "action: loss, mode: all, selector: {labelSelectors: {name: w1}}, device: eth7, loss: {loss: '100'}"
-check "an unknown device is reported in the status" wait_until 40 says networkchaos/device eth7
+check "an unknown device is reported in the status" wait_until 40 status_matches networkchaos/device eth7
 kn delete networkchaos device --wait=false >/dev/null
 
 chaosmesh Workflow skips 'netchaos.dev/skip-unsupported: "true"' "entry: all, templates: [
@@ -56,7 +56,7 @@ chaosmesh Workflow skips 'netchaos.dev/skip-unsupported: "true"' "entry: all, te
 check "a Workflow skips the unsupported step and runs the rest" wait_until 60 cuts 6
 check "the Workflow finishes" wait_phase workflow/skips Finished
 if chaosmesh Workflow burns "" "entry: burn, templates: [{name: burn, templateType: StressChaos, deadline: 2s, stressChaos: {}}]" 2>"$work/burns"; then
-	check "without the annotation it is refused, with the reason" wait_until 30 says workflow/burns "StressChaos is CPU and memory stress"
+	check "without the annotation it is refused, with the reason" wait_until 30 status_matches workflow/burns "StressChaos is CPU and memory stress"
 else
 	like "without the annotation it is rejected, with the reason" skip-unsupported "$(<"$work/burns")"
 fi

@@ -79,8 +79,8 @@ if k get validatingadmissionpolicy netchaos-objects >/dev/null 2>&1; then
 fi
 
 # --- the agents ---
-# says KIND/NAME PATTERN: the phase is Refused, and the object's or a node's status message matches PATTERN.
-says()
+# is_refused_with KIND/NAME PATTERN: the phase is Refused, and the object's or a node's status message matches PATTERN.
+is_refused_with()
 {
 	wait_phase "$1" Refused 30 && kn get "$1" -o json | jq -r '.status | .. | .message? // empty' | grep -qE -- "$2"
 }
@@ -89,7 +89,7 @@ has_event()
 	kn get events -o json | jq -r --arg n "$1" '.items[] | select(.involvedObject.name == $n) | .message' | grep -qE -- "$2"
 }
 fault 'from: c, loss: 5%' unknown-endpoint | kn apply -f - >/dev/null
-check "an unknown endpoint: Refused" says experiment/unknown-endpoint 'spec\.faults.*`?c`?'
+check "an unknown endpoint: Refused" is_refused_with experiment/unknown-endpoint 'spec\.faults.*`?c`?'
 check "an Event reports it too" wait_until 10 has_event unknown-endpoint 'spec\.faults'
 {
 	experiment nobody 20s
@@ -107,7 +107,7 @@ check "a selector that matches nothing is reported" wait_until 30 nobody
 	echo "  endpoints: {x: {pods: {expressions: [{key: name, operator: Exists}]}}}"
 	echo "  faults: [{at: 1s, from: x, loss: 5%}]"
 } | kn apply -f - >/dev/null
-check "more pods than maxEndpoints: Refused" says experiment/too-many '[Ee]ndpoints'
+check "more pods than maxEndpoints: Refused" is_refused_with experiment/too-many '[Ee]ndpoints'
 check "and a waiting job is notified" kn wait experiment/too-many --for=condition=Complete --timeout=10s
 
 kn run host --image="$base_image" --image-pull-policy=Never --overrides='{"spec": {"hostNetwork": true}}' -l name=host \
@@ -117,6 +117,6 @@ chaos host '  action: loss
   mode: all
   selector: {labelSelectors: {name: host}}
   loss: {loss: "50"}' | kn apply -f - >/dev/null
-check "hostNetwork: Refused" says networkchaos/host 'host'
+check "hostNetwork: Refused" is_refused_with networkchaos/host 'host'
 is "nothing was lost meanwhile" 20 "$(count_received a b)"
 finish

@@ -59,8 +59,8 @@ check "a run that does not pass fails the CI job" eval '! judged bad'
 is "its Complete condition is true" True "$(status experiment/bad '.conditions[] | select(.type == "Complete").status')"
 like "the condition's message names the failed expectation" 'duration_s' "$(status experiment/bad '.conditions[] | select(.type == "Complete").message')"
 check "a run that passes ends the job successfully" judged good
-asked=$(($(requests) - before))
-check "two runs on two nodes need $asked requests, at most 120" test "$asked" -gt 0 -a "$asked" -le 120
+n_requests=$(($(requests) - before))
+check "two runs on two nodes need $n_requests requests, at most 120" test "$n_requests" -gt 0 -a "$n_requests" -le 120
 
 check "the report server is running" k -n netchaos rollout status deployment/chaos-reports --timeout=60s
 k -n netchaos port-forward deployment/chaos-reports 9797 >"$work/forward" 2>&1 &

@@ -25,9 +25,9 @@ END2
 vip=$(kn get service web -o jsonpath='{.spec.clusterIP}')
 k annotate namespace "$ns" netchaos.dev/allow-networks="web.$ns.svc,direct.$ns.svc,$vip" >/dev/null
 
-# answered ADDRESS[:PORT]: how many of 12 concurrent requests, 6 per client, get a response. Each uses a new connection, so that
+# count_responses ADDRESS[:PORT]: how many of 12 concurrent requests, 6 per client, get a response. Each uses a new connection, so that
 # both pods receive some.
-answered()
+count_responses()
 {
 	local client pids=() n=0
 
@@ -40,15 +40,15 @@ answered()
 	done
 	echo "$n"
 }
-all_answered()
+all_respond()
 {
-	[ "$(answered "$1")" = 12 ]
+	[ "$(count_responses "$1")" = 12 ]
 }
-none_answered()
+none_responds()
 {
-	[ "$(answered "$1")" = 0 ]
+	[ "$(count_responses "$1")" = 0 ]
 }
-check "the Service responds" wait_until 60 all_answered "$vip"
+check "the Service responds" wait_until 60 all_respond "$vip"
 
 # cut NAME ENDPOINT: partition the clients from ENDPOINT.
 cut()
@@ -60,26 +60,26 @@ cut()
 	} | kn apply -f - >/dev/null
 }
 cut pods "{pods: {labels: {app: web}}}"
-check "a partition from the pods blocks the ClusterIP" wait_until 60 none_answered "$vip"
+check "a partition from the pods blocks the ClusterIP" wait_until 60 none_responds "$vip"
 pod d n2 app=web | kn apply -f - >/dev/null
 ready_pods d && cache_pod_info d
-check "a pod created later is blocked too" wait_until 60 none_answered "${ip[d]}:8080"
+check "a pod created later is blocked too" wait_until 60 none_responds "${ip[d]}:8080"
 kn delete experiment pods >/dev/null
-check "traffic recovers after the deletion" wait_until 60 all_answered "$vip"
+check "traffic recovers after the deletion" wait_until 60 all_respond "$vip"
 
 cut name "{host: web}"
-check "a partition from the Service's name blocks the ClusterIP" wait_until 60 none_answered "$vip"
+check "a partition from the Service's name blocks the ClusterIP" wait_until 60 none_responds "$vip"
 kn delete experiment name >/dev/null
-check "traffic recovers after the deletion" wait_until 60 all_answered "$vip"
+check "traffic recovers after the deletion" wait_until 60 all_respond "$vip"
 
 cut headless "{host: direct}"
-check "a partition from a headless Service blocks its pods' addresses" wait_until 60 none_answered "${ip[c]}:8080"
+check "a partition from a headless Service blocks its pods' addresses" wait_until 60 none_responds "${ip[c]}:8080"
 kn delete pod b --wait=false >/dev/null
 pod e n1 app=web | kn apply -f - >/dev/null
 ready_pods e && cache_pod_info e
-check "a replacement pod is blocked too" wait_until 60 none_answered "${ip[e]}:8080"
+check "a replacement pod is blocked too" wait_until 60 none_responds "${ip[e]}:8080"
 kn delete experiment headless >/dev/null
-check "traffic recovers after the deletion" wait_until 60 all_answered "${ip[e]}:8080"
+check "traffic recovers after the deletion" wait_until 60 all_respond "${ip[e]}:8080"
 
 kn apply -f - >/dev/null <<END2
 apiVersion: chaos-mesh.org/v1alpha1
@@ -87,5 +87,5 @@ kind: NetworkChaos
 metadata: {name: external}
 spec: {action: loss, mode: all, selector: {expressionSelectors: [{key: name, operator: In, values: [a, z]}]}, loss: {loss: "100"}, externalTargets: ["$vip"]}
 END2
-check "a ClusterIP in externalTargets is blocked" wait_until 60 none_answered "$vip"
+check "a ClusterIP in externalTargets is blocked" wait_until 60 none_responds "$vip"
 finish

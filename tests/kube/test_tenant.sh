@@ -173,14 +173,14 @@ kn create secret generic db --from-literal=key="$word" >/dev/null
 	echo "  endpoints: {a: {pods: {name: a}}}"
 	echo "  observe: {roles: [{resource: r, system: patroni, endpoints: [a], port: 8080, user: u, password: {secretKeyRef: {name: db, key: key}}}]}"
 } | kn apply -f - >/dev/null
-says()
+status_matches()
 {
 	status experiment/login . | grep -q "$1"
 }
-check "the agents may not read the Secret" wait_until 30 says 'Secret db cannot be read'
+check "the agents may not read the Secret" wait_until 30 status_matches 'Secret db cannot be read'
 kn create role db --verb=get --resource=secrets --resource-name=db >/dev/null
 kn create rolebinding db --role=db --serviceaccount=netchaos:chaos-agent >/dev/null
 check "with a Role for the Secret, the run proceeds" wait_until 30 eval '[ "$(status experiment/login .nodes.n1.segments)" = 1 ]'
-check "there is a report" wait_until 90 says '"verdict"'
+check "there is a report" wait_until 90 status_matches '"verdict"'
 is "the Secret's value appears in no object" '' "$(kn get experiments,results,events -o json | grep -oF -e "$word" -e "$(printf %s "$word" | base64)")"
 finish

@@ -208,15 +208,15 @@ class Run:
 
     def traffic(self):
         nb = self.end // (100 * MS)
-        share = {i: [0] * (nb + 12) for i in range(len(self.nodes))}
+        ops_per_bin = {i: [0] * (nb + 12) for i in range(len(self.nodes))}
         for _, _, e in self.events:
             if e['type'] == 'op' and 0 <= e['invoke_ns'] < self.end:
-                share[self.nodes.index(e['node'])][e['invoke_ns'] // (100 * MS)] += 1
+                ops_per_bin[self.nodes.index(e['node'])][e['invoke_ns'] // (100 * MS)] += 1
         dropped_total = {}
         for b in range(nb):
             t, in_cut = (b + 1) * 100 * MS, self.cut < (b + 1) * 100 * MS <= self.heal
             for i, n in enumerate(self.nodes):
-                ops = share[i][b]
+                ops = ops_per_bin[i][b]
                 rx = 4 + self.rng.randrange(4) + 2 * ops
                 tx = 4 + self.rng.randrange(4) + 2 * ops
                 drop, syn, rst = 0, 0, 0
@@ -271,13 +271,13 @@ class Run:
 
     # A merged record (record/merge/merge.h) in which the second node's agent was killed and restarted.
     def merged(self, out):
-        hosts, hole = ['worker-a', 'worker-b', 'worker-c'], (18 * S, 19 * S)
+        hosts, outage = ['worker-a', 'worker-b', 'worker-c'], (18 * S, 19 * S)
         on = {n: hosts[i % len(hosts)] for i, n in enumerate(self.nodes)}
         for e in out:
             if 'node' in e:
                 e['host'] = on[e['node']]
-        out[:] = [e for e in out if e.get('host') != hosts[1] or not hole[0] < e['t_ns'] < hole[1]]
-        ends = [[(0, self.end, 'complete')], [(0, hole[0], None), (hole[1], self.end, 'complete')], [(0, self.end, 'complete')]]
+        out[:] = [e for e in out if e.get('host') != hosts[1] or not outage[0] < e['t_ns'] < outage[1]]
+        ends = [[(0, self.end, 'complete')], [(0, outage[0], None), (outage[1], self.end, 'complete')], [(0, self.end, 'complete')]]
         out[0]['cluster'] = dict(
             nodes=[dict(node=h, kernel='6.18.4 x86_64', mechanism='tcx', run_id='9f2c', clock_offset_ns=0,
                         clock_epsilon_ns=(2 + 20 * i) * MS,

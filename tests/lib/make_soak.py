@@ -57,7 +57,7 @@ def main():
         for i in range(n):
             due = i * MS
             sent = due + rng.randrange(20_000, 60_000)
-            back = sent + rng.randrange(100_000, 900_000)
+            completed = sent + rng.randrange(100_000, 900_000)
             if fault < len(windows) and cleared and due >= windows[fault][0]:
                 put(due, 'fault', fault='loss', event='armed', occurrence=fault)
                 put(due + 1000, 'fault', fault='loss', event='first_hit', occurrence=fault)
@@ -109,11 +109,11 @@ def main():
                 end_of = '"unknown","error":"no answer within 1 s"'
             line = ('{"t_ns":%d,"type":"op","workload":"w","client":%d,"node":"app","op":"%s","intent":%d,%s"value":%s,%s'
                     '"intended_ns":%d,"invoke_ns":%d,"return_ns":%d,"outcome":%s}\n')
-            out.write(line % (back, i % CLIENTS, what, intent, '', shown, more, due, sent, back,
+            out.write(line % (completed, i % CLIENTS, what, intent, '', shown, more, due, sent, completed,
                               end_of))
             if fails and a.retry and a.check in ('set', 'register'):
-                out.write(line % (back + 1000, i % CLIENTS, what, intent, '"attempt":1,', shown, more, due,
-                                  back + 100, back + 1000, '"ok"' + (',"found":true' if read else '')))
+                out.write(line % (completed + 1000, i % CLIENTS, what, intent, '"attempt":1,', shown, more, due,
+                                  completed + 100, completed + 1000, '"ok"' + (',"found":true' if read else '')))
                 if not read:
                     missing.pop()
                     held[key] = at

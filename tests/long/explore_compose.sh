@@ -32,9 +32,9 @@ services:
   web: &service
     image: localhost/python
     volumes: ["./service.py:/service.py:ro"]
-    command: python3 /service.py ads,limit=0.05,optional cart,limit=1 payment
+    command: python3 /service.py ads,timeout=0.05,optional cart,timeout=1 payment
     ports: ["8080:8080"]
-  cart: {<<: *service, ports: [], command: "python3 /service.py stock,limit=0.05,tries=10"}
+  cart: {<<: *service, ports: [], command: "python3 /service.py stock,timeout=0.05,attempts=10"}
   ads: &last {<<: *service, ports: [], command: python3 /service.py}
   payment: *last
   stock: *last
@@ -43,11 +43,11 @@ EOF
 project=shop$$
 out=$(compose -p $project up -d 2>&1)
 is "the project starts" 0 $? || diag "$out"
-answers()
+service_responds()
 {
 	curl -sf http://localhost:8080/
 }
-check "users are served" wait_until 60 answers || diag "$out" "$(inside "'$tmp/podman' ps -a; '$tmp/podman' logs ${project}_web_1" 2>&1)"
+check "users are served" wait_until 60 service_responds || diag "$out" "$(inside "'$tmp/podman' ps -a; '$tmp/podman' logs ${project}_web_1" 2>&1)"
 
 out=$("$CHAOS" explore --links --hold 2s -o "$tmp/out" --url http://localhost:8080/ "compose:$project/*" 2>&1)
 is "something was found" 1 $? || diag "$out"

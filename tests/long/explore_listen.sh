@@ -34,10 +34,10 @@ serves() { get "$1" >"$tmp/body" && grep -q "$2" "$tmp/body"; }
 start()
 {
 	rm -rf "$tmp/out"
-	"$CHAOS" explore "$tmp/x.yaml" --out "$tmp/out" --jobs 2 --seed 1 --listen 0 "$@" >"$tmp/said" 2>&1 </dev/null &
+	"$CHAOS" explore "$tmp/x.yaml" --out "$tmp/out" --jobs 2 --seed 1 --listen 0 "$@" >"$tmp/output" 2>&1 </dev/null &
 	pid=$!
-	wait_until 60 grep -q 'the report is at' "$tmp/said"
-	url=$(grep -om1 'http://.*' "$tmp/said")
+	wait_until 60 grep -q 'the report is at' "$tmp/output"
+	url=$(grep -om1 'http://.*' "$tmp/output")
 }
 
 stop()
@@ -50,7 +50,7 @@ stop()
 	is "no status file is left" "" "$(find "$tmp/out" -name '*.live')"
 }
 
-"$CHAOS" explore "$tmp/x.yaml" --out "$tmp/out" --listen nowhere 2>"$tmp/said"
+"$CHAOS" explore "$tmp/x.yaml" --out "$tmp/out" --listen nowhere 2>"$tmp/output"
 is "an invalid address is a usage error" 2 $?
 
 start --faults partition
@@ -71,5 +71,5 @@ stop
 start --links
 check "--links: the fault of a link is active" wait_until 120 serves metrics '^chaos_fault_active{.*run="store/.*replica-db.*} 1$'
 stop
-[ "$tap_bad" = 0 ] || diag "$(cat "$tmp/said")"
+[ "$tap_bad" = 0 ] || diag "$(cat "$tmp/output")"
 finish

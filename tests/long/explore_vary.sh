@@ -30,16 +30,16 @@ spec:
   expect: ["latency.service.p50 in fault <= ${limit}99ms"]
   allow: [availability, requests, recovery]
 YAML
-explore() { "$CHAOS" explore --out "$tmp/out" --jobs 2 "$@" "$tmp/x.yaml" >"$tmp/said" 2>"$tmp/err" </dev/null; }
+explore() { "$CHAOS" explore --out "$tmp/out" --jobs 2 "$@" "$tmp/x.yaml" >"$tmp/output" 2>"$tmp/err" </dev/null; }
 result() { jq -c "$1" "$tmp/out/vary.json"; }
 
 explore --vary hundreds=2..5 --trials 2
-is "a failure is found" 1 $? || diag "$(cat "$tmp/said" "$tmp/err")"
-like "the search is not complete" 'same command to continue' "$(cat "$tmp/said")"
+is "a failure is found" 1 $? || diag "$(cat "$tmp/output" "$tmp/err")"
+like "the search is not complete" 'same command to continue' "$(cat "$tmp/output")"
 earlier=$(result '.trials')
 explore --vary hundreds=2..5 --json
 is "the next search keeps the earlier trials" "$earlier" "$(result '.trials[:2]')"
-check "--json prints vary.json" cmp "$tmp/said" "$tmp/out/vary.json"
+check "--json prints vary.json" cmp "$tmp/output" "$tmp/out/vary.json"
 # shellcheck disable=SC2016 # a variable of jq
 is "the threshold is at the limit" '[true,["3",3,"4",3]]' \
 	"$(result '. as $r | [.complete, (.thresholds[] | [($r.points[.from] | .values.hundreds, .passed), ($r.points[.to] | .values.hundreds, .failed)])]')"
@@ -51,7 +51,7 @@ is "the plots are drawn without an error" 0 "$(attr errors "$page")" || diag "$(
 like "with the interval of the threshold" 'class="band"' "$page"
 
 explore --vary hundreds=2..3 --vary limit=1..2 --trials 5
-like "two variables give a heat map" '2 \|  o  X' "$(cat "$tmp/said")"
+like "two variables give a heat map" '2 \|  o  X' "$(cat "$tmp/output")"
 page=$(dom "$tmp/out/explore.html")
 is "the heat map is drawn without an error" 0 "$(attr errors "$page")" || diag "$(attr error "$page")"
 like "with its thresholds" 'class="threshold"' "$page"

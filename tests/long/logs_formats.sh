@@ -10,10 +10,10 @@ need_root
 # shellcheck source=tests/netns/tools/podman.sh
 . "$(dirname "$0")/../netns/tools/podman.sh"
 
-daemons=() unit=$v2/chaos$$.slice/talk$$.service
+daemons=() unit=$v2/chaos$$.slice/logger$$.service
 podman_cleanup()
 {
-	[ ! -S "$tmp/docker.sock" ] || inside "docker -H unix://$tmp/docker.sock rm -f talk$$" >/dev/null 2>&1
+	[ ! -S "$tmp/docker.sock" ] || inside "docker -H unix://$tmp/docker.sock rm -f logger$$" >/dev/null 2>&1
 	kill_own TERM "${daemons[@]}"
 	wait_gone 30 "${daemons[@]}"
 	[ ! -d "$unit" ] || wait_until 10 rmdir "$unit"
@@ -73,7 +73,7 @@ if [ -x /usr/lib/systemd/systemd-journald ] && [ -s /etc/machine-id ]; then
 	in_background "echo \$\$ >'/sys/fs/cgroup${unit#"$v2"}/cgroup.procs'; exec unshare -n systemd-cat sh '$tmp/shared/talk'"
 	daemons+=($!)
 	wait_until 30 grep -q . "$unit/cgroup.procs"
-	records unit "unit:talk$$.service"
+	records unit "unit:logger$$.service"
 else
 	skip "the journal" "no systemd-journald"
 fi
@@ -88,7 +88,7 @@ if command -v dockerd >/dev/null; then
 	daemons+=($!)
 	docker="docker -H unix://$tmp/docker.sock"
 	wait_until 60 inside "$docker import '$tmp/image.tar' bb"
-	id=$(inside "$docker run -d $container --log-opt max-size=10k --log-opt max-file=2 --name talk$$ bb sh /shared/talk")
+	id=$(inside "$docker run -d $container --log-opt max-size=10k --log-opt max-file=2 --name logger$$ bb sh /shared/talk")
 	records docker "container:${id:0:12}"
 	check "docker: the log was rotated meanwhile" test -e "$tmp/docker-data/containers/$id/$id-json.log.1"
 else

@@ -60,10 +60,10 @@ began=$SECONDS
 "$CHAOS" inject pause --to "pid:$!" --every 800s --for 1ms --out "$tmp/flood" >"$tmp/out" 2>&1 &
 pids+=($!)
 # shellcheck disable=SC2317 # wait_until calls it
-say() { echo "$1" >>"$tmp/process.log" && grep -qs "\"text\":\"$1" "$tmp/flood/events.jsonl"; }
-check "flood: the log is followed" wait_until 60 say started
+is_logged() { echo "$1" >>"$tmp/process.log" && grep -qs "\"text\":\"$1" "$tmp/flood/events.jsonl"; }
+check "flood: the log is followed" wait_until 60 is_logged started
 yes "10.0.0.1 GET /items/1 200 $(printf %0170d 0)" | head -c 1000000000 >>"$tmp/process.log"
-check "flood: a line after 1 GB is recorded" wait_until 60 say "leader lost"
+check "flood: a line after 1 GB is recorded" wait_until 60 is_logged "leader lost"
 kill -INT "${pids[1]}"
 wait "${pids[1]}"
 lines=$(grep -c '"type":"log"' "$tmp/flood/events.jsonl")

@@ -88,7 +88,7 @@ objects=/apis/chaos-mesh.org/v1alpha1/namespaces/shop/networkchaos
 
 api()
 {
-	curl -s -o "$tmp/answer" -X "$1" -H "Content-Type: ${4-application/json}" -d "${3-}" "$url$2"
+	curl -s -o "$tmp/response" -X "$1" -H "Content-Type: ${4-application/json}" -d "${3-}" "$url$2"
 }
 
 status()
@@ -362,7 +362,7 @@ cat >"$tmp/server.py" <<-'END'
 	        pass
 	http.server.HTTPServer(("", 8008), H).serve_forever()
 END
-ip netns exec "$ns" python3 "$tmp/server.py" 2>"$tmp/asked" &
+ip netns exec "$ns" python3 "$tmp/server.py" 2>"$tmp/server_log" &
 web=$!
 password=pass$RANDOM$RANDOM$RANDOM
 experiments=/apis/netchaos.dev/v1alpha1/namespaces/shop/experiments
@@ -371,16 +371,16 @@ api POST "$experiments" "$(jq -n '{metadata: {name: "login", namespace: "shop"},
 	user: "admin", password: {secretKeyRef: {name: "db", key: "word"}}}],
 	workloads: [{name: "named", system: "http", rate: 5, endpoints: ["web"], url: "http://web:8008/",
 	headers: {Authorization: "by name"}}]}}}')"
-login_says()
+login_status_matches()
 {
 	curl -s "$url$experiments/login" | jq -e --arg re "$1" '.status | tostring | test($re)' >/dev/null
 }
-check "the status reports a missing Secret" wait_until 60 login_says 'Secret db cannot be read'
+check "the status reports a missing Secret" wait_until 60 login_status_matches 'Secret db cannot be read'
 api POST /api/v1/namespaces/shop/secrets "$(jq -n --arg p "$password" '{metadata: {name: "db"}, data: {word: ($p | @base64)}}')"
-check "the probe sends the password" wait_until 60 grep -qx "Basic $(printf 'admin:%s' "$password" | base64 -w0)" "$tmp/asked"
-check "clients find a Service by its short name" wait_until 60 grep -qx 'by name' "$tmp/asked"
+check "the probe sends the password" wait_until 60 grep -qx "Basic $(printf 'admin:%s' "$password" | base64 -w0)" "$tmp/server_log"
+check "clients find a Service by its short name" wait_until 60 grep -qx 'by name' "$tmp/server_log"
 api PATCH "$experiments/login" '{"metadata": {"annotations": {"netchaos.dev/stop": "true"}}}' application/merge-patch+json
-check "the report is there" wait_until 90 login_says '"verdict"'
+check "the report is there" wait_until 90 login_status_matches '"verdict"'
 for what in experiments results; do
 	curl -s "$url${experiments%/*}/$what"
 done >"$tmp/written"

@@ -46,7 +46,7 @@ read -r late open < <(awk -v s="$start" -F '[][]' 'FNR == 1 { last = 0 } /bytes 
 	if (t < 5 && last > late) late = last
 	last = t
 	if (t > 5 && (!open || t < open)) open = t } END { printf "%.2f %.2f\n", late, open }' "$tmp"/ping-*)
-diag "the last of 30 pods was cut off $late s after the start, the first one had an answer again after $open s"
+diag "the last of 30 pods was cut off $late s after the start, the first one got a reply again after $open s"
 # The hooks switch exactly at the start time (tests/kube/test_start_time.sh), but a stalled agent learns of it late.
 check "the fault is active from the start time" awk -v t="$late" 'BEGIN { exit !(t < 3) }'
 check "for the requested duration" awk -v t="$open" 'BEGIN { exit !(t >= 9.9) }'

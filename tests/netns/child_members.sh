@@ -173,12 +173,12 @@ members n1 1 ''
 experiment early 4s '{name: cut, at: 1s, for: 1s, from: web, to: db, loss: 100%}'
 cat >>"$tmp/early.yaml" <<-END
 	  observe:
-	    workloads: [{name: ask, system: http, url: "http://\${ip}:1/", target: db, endpoints: web, rate: 10/s}]
+	    workloads: [{name: calls, system: http, url: "http://\${ip}:1/", target: db, endpoints: web, rate: 10/s}]
 END
 rm -f "$tmp"/live-*.json
 child n1 early "$(now_ns)"
 wait "$child_n1"
 [ "$(live n1 .status)" = complete ] || diag "$(cat "$tmp/early-n1.log")"
 is "a server without a pod does not fail the run" complete "$(live n1 .status)"
-like "a warning is reported" "workload ask: there is no pod for its clients to connect to" "$(live n1 '.warnings[]')"
+like "a warning is reported" "workload calls: there is no pod for its clients to connect to" "$(live n1 '.warnings[]')"
 finish

@@ -55,8 +55,8 @@ read_counter()
 	theirs=${theirs_seen[$side]-0}
 }
 
-# there_first WHAT HOW OPTION...: the third-party programs are attached first; ours are attached and detached.
-there_first()
+# third_party_first WHAT HOW OPTION...: the third-party programs are attached first; ours are attached and detached.
+third_party_first()
 {
 	local what=$1 fault
 
@@ -76,8 +76,8 @@ there_first()
 	other_end
 }
 
-# there_later WHAT HOW OPTION...: ours are attached first, then the third-party programs, then ours are detached.
-there_later()
+# third_party_later WHAT HOW OPTION...: ours are attached first, then the third-party programs, then ours are detached.
+third_party_later()
 {
 	local what=$1
 
@@ -98,10 +98,10 @@ there_later()
 # XDP does not see packets from the delay line: generic XDP skips redirected packets (skb_is_redirected()).
 xdp()
 {
-	how="xdp, there first, ours by $mode"
-	there_first all xdp
+	how="xdp, attached first, ours by $mode"
+	third_party_first all xdp
 	how="xdp, there later, ours by $mode"
-	there_later all xdp
+	third_party_later all xdp
 	how="xdp that drops, ours by $mode"
 	run loss loss 30% "${edge[@]}" --attach "$mode" || return
 	other_start b eth0 xdp drop=5201 || { fail "$how: the other program attaches"; return; }
@@ -138,8 +138,8 @@ else
 	skip "tcx" "not on $(uname -r)"
 fi
 N=1000
-for place in ingress egress; do
-	if [ $place = ingress ]; then
+for hook_dir in ingress egress; do
+	if [ $hook_dir = ingress ]; then
 		side=0 at=b edge=(--from netns:a --to netns:b)
 	else
 		side=1 at=a edge=(--from netns:a --to cidr:192.0.2.2/32)
@@ -155,12 +155,12 @@ for place in ingress egress; do
 			esac
 			next=()
 			[ "$kind-$mode" != tcx-clsact ] || next=(next)
-			how="$kind at $place, there first, ours by $mode"
-			there_first "$first" "$kind" "${next[@]}"
-			how="$kind at $place, added behind, ours by $mode"
-			there_later "$last" "$kind" pref=100 "${next[@]}"
-			how="$kind at $place, added in front, ours by $mode"
-			there_later "$before" "$kind" first pref=1 next
+			how="$kind at $hook_dir, attached first, ours by $mode"
+			third_party_first "$first" "$kind" "${next[@]}"
+			how="$kind at $hook_dir, added after ours, ours by $mode"
+			third_party_later "$last" "$kind" pref=100 "${next[@]}"
+			how="$kind at $hook_dir, added before ours, ours by $mode"
+			third_party_later "$before" "$kind" first pref=1 next
 		done
 	done
 done

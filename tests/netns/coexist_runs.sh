@@ -14,7 +14,7 @@ traces >"$work/before"
 # Where the rules apply: at b's ingress if both ends are local, at a's egress if only the sender is.
 declare -A edge=([ingress]="--from netns:a --to netns:b" [egress]="--from netns:a --to cidr:192.0.2.2/32")
 
-# losses MODE MODE PLACE: with tcx, the program attached later runs first.
+# losses MODE MODE HOOK: with tcx, the program attached later runs first.
 losses()
 {
 	local e=()
@@ -200,13 +200,13 @@ named()
 	fi
 	check "stop by name" "$CHAOS" stop "$id"
 	check "ends that one" wait_gone 60 "${run_pid[one]}"
-	check "and no other" gone_not "${run_pid[two]}"
+	check "and no other" is_alive "${run_pid[two]}"
 	delayed "the remaining delay" 30
 	end_all
 	settled "nothing is left"
 }
 
-gone_not()
+is_alive()
 {
 	! gone "$1"
 }

@@ -19,7 +19,7 @@ for port in 8080 9090; do
 done
 
 # Opens connections to ports 8080 and 9090. For each input line it prints the state of the connection to that port,
-# either without sending ("wait") or after sending ("ask").
+# either without sending ("wait") or after sending ("send").
 cat >"$tmp/old" <<'EOT'
 import socket
 import sys
@@ -30,9 +30,9 @@ for line in sys.stdin:
     s = old[port]
     s.settimeout(float(limit))
     try:
-        if what == "ask":
+        if what == "send":
             s.sendall(b"x\n")
-        print("answer" if s.recv(2) else "end", flush=True)
+        print("response" if s.recv(2) else "end", flush=True)
     except socket.timeout:
         print("silence", flush=True)
     except OSError:
@@ -53,15 +53,15 @@ for what in partition reset; do
 	inject $what --from "netns:$A" --to "netns:$B" --port 8080 --connections existing ||
 		fail "$what of established connections: active"
 	if [ $what = partition ]; then
-		is "$what of established connections: no response" silence "$(old ask 8080 1)"
+		is "$what of established connections: no response" silence "$(old send 8080 1)"
 	else
 		is "$what of established connections: idle ones are reset immediately" reset "$(old wait 8080 50)"
 		check "$what of established connections: counted" wait_until 60 grep -q "first packet hit" "$tmp/fault"
 	fi
-	is "$what of established connections: other ports are unaffected" answer "$(old ask 9090 50)"
+	is "$what of established connections: other ports are unaffected" response "$(old send 9090 50)"
 	check "$what of established connections: new connections work" wait_until 60 echoes "$A" 192.0.2.2 8080
 	heal
-	[ $what = reset ] || is "$what of established connections: the connection resumes afterwards" answer "$(old wait 8080 50)"
+	[ $what = reset ] || is "$what of established connections: the connection resumes afterwards" response "$(old wait 8080 50)"
 	eval "exec ${OLD[1]}>&-"
 	wait "$pid" 2>/dev/null
 done

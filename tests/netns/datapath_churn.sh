@@ -70,7 +70,7 @@ for mode in tcx clsact; do
 		check "$mode: programs are attached to a new VLAN" wait_until 60 attached_to eth0.9 a
 		ip -n "$A" link del eth0.9
 	else
-		skip "$mode: a VLAN that comes is attached to" "this kernel has no VLAN devices (CONFIG_VLAN_8021Q)"
+		skip "$mode: programs are attached to a new VLAN" "this kernel has no VLAN devices (CONFIG_VLAN_8021Q)"
 	fi
 
 	# The address moves, like a virtual IP: it belongs to the node that got it last.
@@ -81,7 +81,7 @@ for mode in tcx clsact; do
 	ip -n "$C" addr del 10.77.0.12/24 dev eth0
 
 	ip -n "$B" link del eth1
-	check "$mode: a deleted device is forgotten" wait_until 60 no_longer eth1 b
+	check "$mode: a deleted device is no longer tracked" wait_until 60 no_longer eth1 b
 	check "$mode: and reported" wait_until 60 grep -q 'eth1 of .b. is gone' "$dp_dir/dp.err"
 	check "$mode: the rest is still partitioned" no_reach "$A" 10.77.0.2
 	ip -n "$A" addr del 10.77.0.11/24 dev eth0

@@ -13,15 +13,15 @@ N=4000
 # million, and the seed is fixed.
 within()
 {
-	local words
+	local detail
 
-	words=$(awk -v p="$2" -v n="$3" -v k="$4" 'BEGIN {
+	detail=$(awk -v p="$2" -v n="$3" -v k="$4" 'BEGIN {
 		s = sqrt(n * p * (1 - p)); d = k - n * p
 		printf "lost %d of %d, %.2f%% for %.2f%%: %+.2f sigma", k, n, 100 * k / n, 100 * p, d / s
 		exit !(d <= 5 * s && d >= -5 * s) }')
 	# shellcheck disable=SC2181
 	if [ $? -eq 0 ]; then pass "$1"; else fail "$1"; fi
-	diag "$words"
+	diag "$detail"
 }
 
 # lost NAME P FAULT FROM TO UDP-ARGUMENT...: checks that netio and the counters agree, and that the loss rate fits P.

@@ -29,7 +29,7 @@ measure()
 {
 	local line
 
-	talk other "${first[@]}" "$NETIO" retrans "$A" 10.77.0.1 "$B" 10.77.0.2 $WATCH_MS
+	start_piped other "${first[@]}" "$NETIO" retrans "$A" 10.77.0.1 "$B" 10.77.0.2 $WATCH_MS
 	if ! read -r -t 60 line <&"$other_out" || [ "$line" != connected ]; then
 		diag "$(cat "$dp_dir/other.err")"
 		return 1
@@ -85,8 +85,8 @@ for mode in tcx clsact; do
 		name=$mode-at-the-$where
 		cut $mode $where
 		for what in data syn; do
-			if words=$(alike $name $what); then pass "$name: $what"; else fail "$name: $what"; fi
-			diag "$words"
+			if detail=$(alike $name $what); then pass "$name: $what"; else fail "$name: $what"; fi
+			diag "$detail"
 		done
 	done
 done

@@ -94,25 +94,25 @@ ip -n "$A" link set lo up
 # --- crafted frames ---
 
 out=$(hold order 5000 200 50)
-like "5000 frames, many of equal due time, come back in order, none early" "^back 5000 disorder 0 early 0 " "$out"
+like "5000 frames, many of equal due time, are released in order, none early" "^received 5000 disorder 0 early 0 " "$out"
 diag "in a burst: $out"
 out=$(hold order 3000 200 0)
-like "3000 frames with the same due time come back in arrival order" "^back 3000 disorder 0 early 0 " "$out"
+like "3000 frames with the same due time are released in arrival order" "^received 3000 disorder 0 early 0 " "$out"
 # A stall can make half of the frames late, so only that leads to another attempt.
 for _ in {1..10}; do
 	out=$(hold steady 300 2000 10)
 	p50=$(field p50 "$out")
 	[ "${p50:-0}" -ge 50000 ] || break
 done
-like "a frame every 2 ms, delayed by 10 ms" "^back 300 disorder 0 early 0 " "$out"
+like "a frame every 2 ms, delayed by 10 ms" "^received 300 disorder 0 early 0 " "$out"
 diag "one by one: $out"
 check "half of them at most 50 ms late" test "${p50:-99999}" -lt 50000
 
 is "the frame's own VLAN tag is kept after ours" "tci 2abc proto 8100 tci 2064 payload same" "$(hold tag 8100 2064)"
 is "so is an 802.1ad tag" "tci 2abc proto 88a8 tci fff payload same" "$(hold tag 88a8 fff)"
 is "a flush releases all frames in order, and the delay line continues" "before 0 after 500 took ok again 1" "$(hold flush 500)"
-is "overflow of the packet limit is counted" "held ok overflowed 200 back 200 bytes ok" "$(hold limit packets)"
-is "and overflow of the byte limit" "held ok overflowed 200 back 200 bytes ok" "$(hold limit bytes)"
+is "overflow of the packet limit is counted" "held ok overflowed 200 received 200 bytes ok" "$(hold limit packets)"
+is "and overflow of the byte limit" "held ok overflowed 200 received 200 bytes ok" "$(hold limit bytes)"
 out=$(hold hostile 5000)
 like "malformed frames are counted and dropped, and the delay line continues" "malformed [1-9][0-9]* lost 0 again 1" "$out"
 is "all of them were read" "$(field sent "$out")" "$(field taken "$out")"

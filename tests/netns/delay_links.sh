@@ -3,7 +3,7 @@
 # timeout: 400
 # retry: a stall of the TAP queue for a second makes half of the packets late, and overflows its ring
 #
-# delay_links.sh: 250 links, each delayed by 20 ms, carry 100 Mbit/s in sum. No packet is lost or early, and half of them are
+# delay_links.sh: 250 links, each delayed by 20 ms, carry 100 Mbit/s in total. No packet is lost or early, and half of them are
 # less than a millisecond late. `make bench` compares this with other tools.
 . "$(dirname "$0")/../lib/tap.sh"
 need_root

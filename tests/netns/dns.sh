@@ -16,8 +16,8 @@ ip netns exec "$B" dnsmasq --keep-in-foreground --conf-file=/dev/null --no-hosts
 	--address=/example.net/192.0.2.90 >"$tmp/dnsmasq" 2>&1 &
 bg+=($!)
 
-# ask NAME TYPE [OPTION...]: prints the status and addresses that dig gets.
-ask()
+# lookup NAME TYPE [OPTION...]: prints the status and addresses that dig gets.
+lookup()
 {
 	local out
 
@@ -25,17 +25,17 @@ ask()
 	sed -nE 's/.*status: ([A-Z]+),.*/\1/p; s/^[^;].*IN\s+A+\s+//p; s/.*(timed out|connection reset|mismatch|malformed).*/\1/p' <<<"$out" |
 		sort -u | paste -sd' '
 }
-# slow NAME ANSWER [OPTION...]: succeeds if the answer arrives, but after at least 700 ms.
+# slow NAME ANSWER [OPTION...]: succeeds if the response arrives, but after at least 700 ms.
 slow()
 {
 	local from=$EPOCHREALTIME got ms
 
-	got=$(ask "$1" A "${@:3}")
+	got=$(lookup "$1" A "${@:3}")
 	ms=$(((${EPOCHREALTIME/./} - ${from/./}) / 1000))
 	diag "$got after $ms ms"
 	[ "$got" = "$2" ] && [ "$ms" -ge 700 ]
 }
-# fast NAME ADDRESS: succeeds if the answer arrives sooner, by dig's own measurement. On a busy host that may take several
+# fast NAME ADDRESS: succeeds if the response arrives sooner, by dig's own measurement. On a busy host that may take several
 # attempts.
 # shellcheck disable=SC2317 # called by wait_until
 fast()
@@ -48,45 +48,45 @@ fast()
 # shellcheck disable=SC2317 # called by wait_until
 ready()
 {
-	[ "$(limit=1 ask www.example.org A)" = "192.0.2.80 NOERROR" ]
+	[ "$(limit=1 lookup www.example.org A)" = "192.0.2.80 NOERROR" ]
 }
-check "the server answers" wait_until 60 ready
+check "the server responds" wait_until 60 ready
 
 inject dns nxdomain --name '*.example.org' --from "netns:$A"
-is "nxdomain" NXDOMAIN "$(ask www.example.org A)"
-is "nxdomain: AAAA" NXDOMAIN "$(ask a.b.example.org AAAA)"
-is "nxdomain: over IPv6" NXDOMAIN "$(server=fd00:2::2 ask www.example.org A)"
+is "nxdomain" NXDOMAIN "$(lookup www.example.org A)"
+is "nxdomain: AAAA" NXDOMAIN "$(lookup a.b.example.org AAAA)"
+is "nxdomain: over IPv6" NXDOMAIN "$(server=fd00:2::2 lookup www.example.org A)"
 like "nxdomain: with EDNS, as the query" "EDNS: version: 0" \
 	"$(ip netns exec "$A" dig +tries=1 +time=30 @192.0.2.2 www.example.org)"
-is "nxdomain: without EDNS" NXDOMAIN "$(ask www.example.org A +noedns)"
-is "nxdomain: in capitals" NXDOMAIN "$(ask WwW.eXample.ORG A)"
-is "nxdomain: over TCP" NXDOMAIN "$(ask www.example.org A +tcp)"
-is "nxdomain: over TCP and IPv6" NXDOMAIN "$(server=fd00:2::2 ask www.example.org A +tcp)"
-is "not the parent domain" "192.0.2.80 NOERROR" "$(ask example.org A)"
-is "not other names" "192.0.2.90 NOERROR" "$(ask www.example.net A)"
-is "not other names, over TCP" "192.0.2.90 NOERROR" "$(ask www.example.net A +tcp)"
+is "nxdomain: without EDNS" NXDOMAIN "$(lookup www.example.org A +noedns)"
+is "nxdomain: in capitals" NXDOMAIN "$(lookup WwW.eXample.ORG A)"
+is "nxdomain: over TCP" NXDOMAIN "$(lookup www.example.org A +tcp)"
+is "nxdomain: over TCP and IPv6" NXDOMAIN "$(server=fd00:2::2 lookup www.example.org A +tcp)"
+is "not the parent domain" "192.0.2.80 NOERROR" "$(lookup example.org A)"
+is "not other names" "192.0.2.90 NOERROR" "$(lookup www.example.net A)"
+is "not other names, over TCP" "192.0.2.90 NOERROR" "$(lookup www.example.net A +tcp)"
 heal
 like "the queries were counted" "[1-9][0-9]* answered" "$(cat "$tmp/fault")"
 
 inject dns 192.0.2.7 --name 'www.*' --from "netns:$A"
-is "an address" "192.0.2.7 NOERROR" "$(ask www.example.org A)"
-is "an address: none of the other family" NOERROR "$(ask www.example.org AAAA)"
-is "an address: over TCP" "192.0.2.7 NOERROR" "$(ask www.example.org A +tcp)"
+is "an address" "192.0.2.7 NOERROR" "$(lookup www.example.org A)"
+is "an address: none of the other family" NOERROR "$(lookup www.example.org AAAA)"
+is "an address: over TCP" "192.0.2.7 NOERROR" "$(lookup www.example.org A +tcp)"
 heal
 inject dns --answer fd00:2::7 --name www.example.org --from "netns:$A"
-is "an IPv6 address" "NOERROR fd00:2::7" "$(ask www.example.org AAAA)"
-is "an IPv6 address: none of the other family" NOERROR "$(ask www.example.org A)"
-is "without a wildcard: that name only" "192.0.2.80 NOERROR" "$(ask www2.example.org A)"
+is "an IPv6 address" "NOERROR fd00:2::7" "$(lookup www.example.org AAAA)"
+is "an IPv6 address: none of the other family" NOERROR "$(lookup www.example.org A)"
+is "without a wildcard: that name only" "192.0.2.80 NOERROR" "$(lookup www2.example.org A)"
 heal
 inject dns timeout --name '*.example.org' --from "netns:$A"
-is "timeout" "timed out" "$(limit=1 ask www.example.org A)"
-is "timeout: not other names" "192.0.2.90 NOERROR" "$(ask www.example.net A)"
+is "timeout" "timed out" "$(limit=1 lookup www.example.org A)"
+is "timeout: not other names" "192.0.2.90 NOERROR" "$(lookup www.example.net A)"
 heal
 
 # A multicast DNS query has no single server whose response could be forged.
 ip -n "$A" route add 224.0.0.0/4 dev eth0
 inject dns timeout --name '*.local' --from "netns:$A"
-server=224.0.0.251 limit=1 ask printer.local A -p 5353 >/dev/null
+server=224.0.0.251 limit=1 lookup printer.local A -p 5353 >/dev/null
 heal
 like "multicast DNS does not match" "no packet was hit" "$(cat "$tmp/fault")"
 
@@ -142,11 +142,11 @@ server=127.0.0.11
 check "a resolver on loopback" wait_until 60 ready
 inject dns nxdomain --name '*.example.org' --from "netns:$A"
 for port in 53 5300; do
-	is "a resolver on loopback: nxdomain from port $port" NXDOMAIN "$(ask www.example.org A -p $port)"
-	is "a resolver on loopback: nxdomain from port $port over TCP" NXDOMAIN "$(ask www.example.org A -p $port +tcp)"
+	is "a resolver on loopback: nxdomain from port $port" NXDOMAIN "$(lookup www.example.org A -p $port)"
+	is "a resolver on loopback: nxdomain from port $port over TCP" NXDOMAIN "$(lookup www.example.org A -p $port +tcp)"
 done
-is "a resolver on loopback: other names" "192.0.2.90 NOERROR" "$(ask www.example.net A)"
-is "a resolver on loopback: other names over TCP" "192.0.2.90 NOERROR" "$(ask www.example.net A +tcp)"
+is "a resolver on loopback: other names" "192.0.2.90 NOERROR" "$(lookup www.example.net A)"
+is "a resolver on loopback: other names over TCP" "192.0.2.90 NOERROR" "$(lookup www.example.net A +tcp)"
 heal
 inject dns nxdomain delay 700ms --name '*.example.org' --from "netns:$A"
 check "a resolver on loopback: a delayed error" slow www.example.org NXDOMAIN

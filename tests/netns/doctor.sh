@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 120
 #
-# `chaos doctor` ends with its conclusion, and missing privileges come with the advice for the place where chaos runs.
+# `chaos doctor` ends with its conclusion, and missing privileges come with the advice for the environment of chaos.
 # shellcheck source=tests/lib/tap.sh disable=SC2016
 . "$(dirname "$0")/../lib/tap.sh"
 need_root

@@ -28,28 +28,28 @@ spec:
   expect: [writes.lost == 0]
   allow: [availability, requests, recovery]
 YAML
-explore() { "$CHAOS" explore --out "$tmp/out" --jobs 3 --seed 1 --first "$@" "$tmp/x.yaml" >"$tmp/said" 2>&1 </dev/null; }
+explore() { "$CHAOS" explore --out "$tmp/out" --jobs 3 --seed 1 --first "$@" "$tmp/x.yaml" >"$tmp/output" 2>&1 </dev/null; }
 # Counts the trials, except the control run without faults.
 trials() { grep -c '"action"' "$tmp/out/trials.jsonl"; }
 # shellcheck disable=SC2317 # wait_until calls it
 has_trials() { [ "$(trials)" -ge 2 ]; }
 
 explore --faults partitoin
-like "a misspelt fault gets a suggestion" 'did you mean .partition.\?' "$(cat "$tmp/said")"
+like "a misspelt fault gets a suggestion" 'did you mean .partition.\?' "$(cat "$tmp/output")"
 sed '/^  lab:/,/^  # Who/c\  allowHost: true\n  endpoints: {app: {netns: /proc/self/ns/net}, db: {netns: /proc/self/ns/net}}' "$tmp/x.yaml" >"$tmp/running.yaml"
-"$CHAOS" explore --out "$tmp/running" "$tmp/running.yaml" >"$tmp/said" 2>&1 </dev/null
-is "an experiment without lab servers cannot be searched" "2 no servers in" "$? $(grep -o 'no servers in' "$tmp/said")" || diag "$(cat "$tmp/said")"
+"$CHAOS" explore --out "$tmp/running" "$tmp/running.yaml" >"$tmp/output" 2>&1 </dev/null
+is "an experiment without lab servers cannot be searched" "2 no servers in" "$? $(grep -o 'no servers in' "$tmp/output")" || diag "$(cat "$tmp/output")"
 explore --for 1ms
-is "a search without a trial is not a success" 3 $? || diag "$(cat "$tmp/said")"
+is "a search without a trial is not a success" 3 $? || diag "$(cat "$tmp/output")"
 
 explore --faults pause --trials 1
-is "a pause loses nothing" 0 $? || diag "$(cat "$tmp/said")"
+is "a pause loses nothing" 0 $? || diag "$(cat "$tmp/output")"
 like "it says what was tried, and what was not" 'Tried: pause\.
-  Not tried: other sequences of faults\. One trial of each would take' "$(cat "$tmp/said")"
+  Not tried: other sequences of faults\. One trial of each would take' "$(cat "$tmp/output")"
 
-"$CHAOS" explore --out "$tmp/out" --jobs 3 --first --faults kill "$tmp/x.yaml" >"$tmp/said" 2>&1 </dev/null &
+"$CHAOS" explore --out "$tmp/out" --jobs 3 --first --faults kill "$tmp/x.yaml" >"$tmp/output" 2>&1 </dev/null &
 run=$!
-check "trials run" wait_until 120 has_trials || diag "$(cat "$tmp/said")"
+check "trials run" wait_until 120 has_trials || diag "$(cat "$tmp/output")"
 like "a second search in the same directory is refused" "another search is using" "$("$CHAOS" explore --out "$tmp/out" "$tmp/x.yaml" 2>&1 </dev/null)"
 kill -INT $run
 wait $run
@@ -59,8 +59,8 @@ check "the first trial has used the lab of the control run" grep -q 'servers are
 check "and has started no server" test ! -e "$tmp/out/trials/1/nodes/db"
 before=$(trials)
 explore --faults kill
-is "the search resumes and finds that a crash loses writes" 1 $? || diag "$(cat "$tmp/said")"
-like "the earlier trials are kept" "after $before trials" "$(cat "$tmp/said")"
+is "the search resumes and finds that a crash loses writes" 1 $? || diag "$(cat "$tmp/output")"
+like "the earlier trials are kept" "after $before trials" "$(cat "$tmp/output")"
 like "the result is the user's file with one fault" 'faults:
     - {name: kill, at: 900ms, for: 100ms, to: db, kill: true}
   # Who asks.' "$(cat "$tmp/out/minimal.yaml")"
@@ -69,17 +69,17 @@ is "the failure was reproduced" true "$(jq -s 'map(select(.trial.faults[0].for_n
 is "on fresh servers" false "$(jq -s 'map(select(.origin == "follow-up").reused) | any' "$tmp/out/trials.jsonl")"
 check "there is a page with the map" grep -q '"kinds":' "$tmp/out/explore.html"
 
-"$CHAOS" run --out "$tmp/again" "$tmp/out/minimal.yaml" >"$tmp/said" 2>&1 </dev/null
-is "the minimal file reproduces it" 1 $? || diag "$(cat "$tmp/said")"
+"$CHAOS" run --out "$tmp/again" "$tmp/out/minimal.yaml" >"$tmp/output" 2>&1 </dev/null
+is "the minimal file reproduces it" 1 $? || diag "$(cat "$tmp/output")"
 
 # A corpus entry from an experiment that had a second server.
 jq '.trial.faults[0] += {action: "partition", peer: "other"}' "$tmp"/out/corpus/*.json >"$tmp/other.json"
 mv "$tmp/other.json" "$tmp/out/corpus/"
 explore --faults pause --trials 1
 is "the next search tries the corpus first, whatever faults are selected" "1 1" "$? $(jq -r 'select(.seen.verdict == "breaks") | .id' "$tmp/out/trials.jsonl" | head -1)" ||
-	diag "$(cat "$tmp/said")"
+	diag "$(cat "$tmp/output")"
 
 sed -i 's/expect: .*/expect: ["writes.lost > 5"]/' "$tmp/x.yaml"
 explore
-is "an experiment that fails without faults is not searched" 2 $? || diag "$(cat "$tmp/said")"
+is "an experiment that fails without faults is not searched" 2 $? || diag "$(cat "$tmp/output")"
 finish

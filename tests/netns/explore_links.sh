@@ -60,11 +60,11 @@ $db eth1 192.0.2.10
 END_OF_LIST
 ip netns exec "$db" python3 "$tmp/service.py" >/dev/null 2>&1 &
 ip netns exec "$web" python3 "$tmp/service.py" 192.0.2.6 >/dev/null 2>&1 &
-answers()
+service_responds()
 {
 	ip netns exec "$user" curl -sf http://192.0.2.2:8080/
 }
-check "two services run" wait_until 60 answers
+check "two services run" wait_until 60 service_responds
 ip netns exec "$worker" python3 -c 'import time, urllib.request
 while urllib.request.urlopen("http://192.0.2.10:8080/").read() is not None: time.sleep(0.2)' >/dev/null 2>&1 &
 "$CHAOS" explore --links --hold 2s --json -o "$tmp/running" --url http://192.0.2.2:8080/ --from "netns:$user" \

@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 400
-# retry: the reset breaks the service only once, and that trial says nothing if the host stalls during its baseline of 2 s
+# retry: the reset breaks the service only once, and that trial is inconclusive if the host stalls during its baseline of 2 s
 #
 # `chaos explore --links` finds the link between two processes on loopback. A reset breaks the caller for good, so the sweep ends.
 . "$(dirname "$0")/../lib/tap.sh"

@@ -19,20 +19,20 @@ spec:
     - {name: ready, at: 0s, for: 1ms, from: a, to: b, ttl: 9}
     - {name: cut, at: 1ms, after: {packets: 3, match: {proto: icmp, length: 200..}}, for: 2s, partition: {halves: [a, b]}}
 EOF
-# answered COUNT [OPTION...]: prints how many of COUNT pings get a reply.
-answered()
+# ping_replies COUNT [OPTION...]: prints how many of COUNT pings get a reply.
+ping_replies()
 {
 	ip netns exec "$A" ping -nqc "$1" -i 0.002 -W 0.3 "${@:2}" 192.0.2.2 | sed -n 's/.* \([0-9]*\) received.*/\1/p'
 }
 "$CHAOS" run --out "$tmp/run" "$tmp/x.yaml" >"$tmp/fault" 2>&1 </dev/null &
 fault=$!
 wait_until 60 grep -q "ready: armed" "$tmp/fault"
-is "other packets do not count" 10 "$(answered 10)"
+is "other packets do not count" 10 "$(ping_replies 10)"
 # Request, reply, request: the second reply is the first packet that is dropped. The pings are sent without pauses.
-is "the third packet is the last to pass" 1 "$(answered 5 -l 5 -s 300)"
+is "the third packet is the last to pass" 1 "$(ping_replies 5 -l 5 -s 300)"
 check "the run logs the trigger" wait_until 60 grep -q "cut: starts after 3 packets of icmp length 200..65535" "$tmp/fault"
 check "it ends" wait_until 60 grep -q "cut: cleared, [1-9][0-9]* packets were dropped" "$tmp/fault"
-is "then packets pass" 5 "$(answered 5 -s 300)"
+is "then packets pass" 5 "$(ping_replies 5 -s 300)"
 kill -INT "$fault"
 wait "$fault"
 fault=''

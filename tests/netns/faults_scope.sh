@@ -125,12 +125,12 @@ for i in range(200):
         broken += 1
 print(broken)
 EOT
-for share in "reset 30%" "reset --connections 30%"; do
+for fault_args in "reset 30%" "reset --connections 30%"; do
 	# shellcheck disable=SC2086
-	inject $share --to "netns:$B" --seed 1 || fail "$share: active"
+	inject $fault_args --to "netns:$B" --seed 1 || fail "$fault_args: active"
 	n=$(a python3 "$tmp/many")
 	# 30 % of 200, within 5 standard deviations
-	check "$share: that fraction of connections fails ($n of 200)" test "$n" -ge 28 -a "$n" -le 92
+	check "$fault_args: that fraction of connections fails ($n of 200)" test "$n" -ge 28 -a "$n" -le 92
 	heal
 done
 

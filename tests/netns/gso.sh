@@ -66,7 +66,7 @@ check "all their segments are counted" test "$matched" -ge 3000
 run rate 1gbit
 check "a high rate is shaped whole" test "$crossed" -lt 2900
 check "its segments are counted" test "$matched" -ge 3000
-is "an edge with shaped packets is not said to have none" 0 "$(grep -c 'none hit' "$tmp/fault")"
+is "an edge with shaped packets is not reported as having no hits" 0 "$(grep -c 'none hit' "$tmp/fault")"
 run rate 1gbit --queue 64kb
 check "a short queue needs segments" test "$crossed" -ge 3000
 finish

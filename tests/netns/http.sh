@@ -22,9 +22,9 @@ EOF
 ip netns exec "$B" nginx -c "$tmp/nginx.conf" &
 bg+=($!)
 
-# ask [OPTION...] PATH...: prints each path's status, or 000. All requests share a connection for as long as it stays
+# http_status [OPTION...] PATH...: prints each path's status, or 000. All requests share a connection for as long as it stays
 # open.
-ask()
+http_status()
 {
 	local options=() paths=()
 
@@ -42,7 +42,7 @@ slow()
 {
 	local from=$EPOCHREALTIME got ms
 
-	got=$(ask "$@")
+	got=$(http_status "$@")
 	ms=$(((${EPOCHREALTIME/./} - ${from/./}) / 1000))
 	diag "$got after $ms ms"
 	[ "$got" = 200 ] && [ "$ms" -ge 700 ]
@@ -51,55 +51,55 @@ slow()
 # shellcheck disable=SC2317 # called by wait_until
 fast()
 {
-	[ "$(limit=0.5 ask "$1")" = 200 ]
+	[ "$(limit=0.5 http_status "$1")" = 200 ]
 }
 # shellcheck disable=SC2317 # called by wait_until
 ready()
 {
-	[ "$(ask /)" = 200 ]
+	[ "$(http_status /)" = 200 ]
 }
 check "the server responds" wait_until 60 ready
 
 inject reset --http 'GET /api/*' --from "netns:$A" --to "netns:$B"
-is "reset: a matching request" 000 "$(ask /api/users)"
+is "reset: a matching request" 000 "$(http_status /api/users)"
 like "reset: with an RST" reset "$(cat "$tmp/curl")"
-is "reset: with a query" 000 "$(ask '/api/?id=7')"
-is "reset: over IPv6" 000 "$(server='[fd00:2::2]' ask /api/users)"
-is "not another path" 200 "$(ask /apis)"
-is "not another method" 200 "$(ask -X DELETE /api/users)"
-is "a later request on a connection" "200 200 000 200" "$(ask / /apis /api/users /)"
+is "reset: with a query" 000 "$(http_status '/api/?id=7')"
+is "reset: over IPv6" 000 "$(server='[fd00:2::2]' http_status /api/users)"
+is "not another path" 200 "$(http_status /apis)"
+is "not another method" 200 "$(http_status -X DELETE /api/users)"
+is "a later request on a connection" "200 200 000 200" "$(http_status / /apis /api/users /)"
 heal
 like "the hits are counted" "[1-9][0-9]* reset" "$(cat "$tmp/fault")"
 
 inject delay 700ms --http '/slow*.html' --from "netns:$A" --to "netns:$B"
 check "delay: any method" slow -d x=1 /slow/7.html
 check "delay: the end of the path must match" wait_until 60 fast /slow/7.htm
-ask /slow.html >/dev/null
+http_status /slow.html >/dev/null
 check "delay: not the next request" wait_until 60 fast /
 heal
 
 # The server has processed the request, but the client gets no response.
 inject partition --direction from --http POST --from "netns:$A" --to "netns:$B"
 for _ in {1..30}; do
-	got=$(limit=1 ask -d x=1 /order)
+	got=$(limit=1 http_status -d x=1 /order)
 	! grep -qx "POST /order" "$tmp/access" || break
 done
 is "no response to a POST" 000 "$got"
 is "the server received it" "POST /order" "$(tail -n 1 "$tmp/access")"
-is "a GET gets its response" 200 "$(ask /order)"
+is "a GET gets its response" 200 "$(http_status /order)"
 heal
 
 inject partition --http '/* X-Tenant: acme' --from "netns:$A" --to "netns:$B"
-is "a header" 000 "$(limit=1 ask -H 'x-tenant:  ACME' /)"
-is "a header after 1,500 bytes" 000 "$(limit=1 ask -H "Cookie: $(printf '%01500d' 0)" -H 'X-Tenant: acme' /)"
-is "not another value" 200 "$(ask -H 'X-Tenant: acme2' /)"
-is "not in the body" 200 "$(ask -d $'\r\nX-Tenant: acme\r\n' /)"
-is "not without the header" 200 "$(ask /)"
+is "a header" 000 "$(limit=1 http_status -H 'x-tenant:  ACME' /)"
+is "a header after 1,500 bytes" 000 "$(limit=1 http_status -H "Cookie: $(printf '%01500d' 0)" -H 'X-Tenant: acme' /)"
+is "not another value" 200 "$(http_status -H 'X-Tenant: acme2' /)"
+is "not in the body" 200 "$(http_status -d $'\r\nX-Tenant: acme\r\n' /)"
+is "not without the header" 200 "$(http_status /)"
 heal
 
 inject reset --requests 50% --seed 1 --from "netns:$A" --to "netns:$B"
 # shellcheck disable=SC2046 # 60 words
-got=$(ask $(printf '/%s ' {1..60}))
+got=$(http_status $(printf '/%s ' {1..60}))
 n=$(grep -o 000 <<<"$got" | wc -l)
 diag "$n of 60 requests were reset"
 # About 20, because curl retries when a reused connection is reset. Less than one seed in a million is out of range.
@@ -121,7 +121,7 @@ unreadable HTTP/2 --http2-prior-knowledge http://192.0.2.2/
 
 for words in 503 'http 503' 'abort --http /api' '--status 503'; do
 	# shellcheck disable=SC2086 # several words
-	like "$words: what comes nearest" "does not rewrite responses.*inject reset --http" \
+	like "$words: the closest fault is suggested" "does not rewrite responses.*inject reset --http" \
 		"$("$CHAOS" inject $words --to "netns:$B" --for 1s 2>&1 | tr '\n' ' ')"
 done
 finish

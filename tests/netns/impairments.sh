@@ -27,13 +27,13 @@ kinds() { record '[.[] | select(.type == "impairment").kind] | unique'; }
 # A stall of the host adds these kinds.
 other_kinds() { kinds | jq -c '. - ["member_missed", "window_missed"]'; }
 is_impaired() { grep -q '"not_attached"' "$dir/events.jsonl"; }
-answers() { ip netns exec "$A" ping -q -n -c 1 -W 0.2 192.0.2.2 >/dev/null; }
-silent() { ! answers; }
+can_ping() { ip netns exec "$A" ping -q -n -c 1 -W 0.2 192.0.2.2 >/dev/null; }
+silent() { ! can_ping; }
 # flips N: the network is cut and heals N times.
 flips()
 {
 	for _ in $(seq "$1"); do
-		wait_until 60 silent && wait_until 60 answers || return 1
+		wait_until 60 silent && wait_until 60 can_ping || return 1
 	done
 }
 
@@ -52,7 +52,7 @@ fi
 
 start inject partition --isolate "netns:$A" --for 10m --attach clsact
 kill -STOP "$fault"
-check "the lease of a stopped controller ends" wait_until 60 answers
+check "the lease of a stopped controller ends" wait_until 60 can_ping
 kill -CONT "$fault"
 check "the fault resumes with the controller" wait_until 60 silent
 heal
@@ -119,7 +119,7 @@ for signal in KILL STOP; do
 	start run "$tmp/guard.yaml"
 	wait_until 60 find_worker
 	kill -$signal "$victim"
-	check "SIG$signal to the process that evaluates the guards heals the network" wait_until 60 answers
+	check "SIG$signal to the process that evaluates the guards heals the network" wait_until 60 can_ping
 	ended
 	is "the run is aborted" '3 ["guard_lost"] aborted' "$status $(kinds) $(record 'last.status' | tr -d '"')"
 	check "and still has its report" test -s "$dir/report.html"
@@ -136,7 +136,7 @@ kill -KILL "${clients[@]}"
 ended
 is "clients that die end the run" '3 true' "$status $(record 'any(.kind == "worker_lost")')"
 
-# A process can have only one tracer, and this one asks for its parent to be that.
+# A process can have only one tracer, and this one makes its parent that tracer.
 python3 -c 'import ctypes, time; ctypes.CDLL(None).ptrace(0, 0, 0, 0); time.sleep(1000)' &
 victim=$!
 wait_until 60 grep -q '^TracerPid:.[1-9]' "/proc/$victim/status"

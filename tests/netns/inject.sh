@@ -28,10 +28,10 @@ echoes()
 	wait_until 60 sh -c "ip netns exec $1 ss -Htln sport = :$2 | grep -q ."
 }
 
-# talks ADDRESS:PORT: starts a client in a that keeps sending bytes, replacing the previous client. Its pid is in
+# start_client ADDRESS:PORT: starts a client in a that keeps sending bytes, replacing the previous client. Its pid is in
 # $client.
 client=
-talks()
+start_client()
 {
 	kill_own TERM "$client"
 	wait_until 60 sh -c '! ip netns exec a ss -Htn state connected exclude time-wait | grep -q .'
@@ -75,7 +75,7 @@ hits()
 
 echoes a 80
 echoes b 80
-talks 192.0.2.2:80
+start_client 192.0.2.2:80
 hits "a connection is hit" --from netns:a --to netns:b
 idle "another port" 'other ports, as 80$' --from netns:a --to netns:b --port 81
 idle "all ports but the one in use" 'only excluded ports, as 80$' --from netns:a --to netns:b --port '!80'
@@ -85,7 +85,7 @@ idle "an interface and its own namespace" 'interface eth0 is in the namespace th
 check "--allow-idle accepts a fault without hits" \
 	"$CHAOS" inject delay 1ms --from netns:a --to cidr:192.0.2.77 --for 100ms --allow-idle
 
-talks 192.0.2.1:80
+start_client 192.0.2.1:80
 idle "both ends in one namespace" 'connections of a do not leave it; select it on both sides' --from netns:a
 hits "the namespace on both sides" --from netns:a --to netns:a
 
@@ -99,7 +99,7 @@ table ip nat {
 }
 RULES
 then
-	talks 198.51.100.10:8080
+	start_client 198.51.100.10:8080
 	hits "a virtual address: the fault follows it" --from netns:a --to cidr:198.51.100.10
 	hits "with its port" --from netns:a --to cidr:198.51.100.10 --port 8080
 	hits "a published port" --from netns:a --to netns:b --port 8080
@@ -127,17 +127,17 @@ then
 			}
 		}
 	RULES
-	talks 10.96.0.10:80
+	start_client 10.96.0.10:80
 	hits "responses from a service behind a virtual address" --from netns:b --to netns:a
 	hits "requests to it" --from netns:a --to netns:b
 	hits "selected by the virtual address" --from cidr:10.96.0.10 --to netns:a
 	nft add rule ip nat post ip daddr 10.2.0.2 masquerade
-	talks 10.96.0.10:80
+	start_client 10.96.0.10:80
 	hits "responses to a client behind SNAT" --from netns:b --to netns:a
 	hits "requests from it" --from netns:a --to netns:b --port 80
 	ip netns exec a setpriv --reuid=65534 --clear-groups socat TCP-LISTEN:15001,fork,reuseaddr TCP:192.0.2.2:80 &
 	wait_until 60 sh -c "ip netns exec a ss -Htln sport = :15001 | grep -q ."
-	talks 192.0.2.2:9000
+	start_client 192.0.2.2:9000
 	idle "a local proxy" 'port 9000 go through the local proxy .socat. of user .*; for what it sends, select comm:socat' \
 		--from netns:a --to netns:b --port 9000
 	cat >"$work/e.yaml" <<'EXPERIMENT'
@@ -155,7 +155,7 @@ else
 fi
 # --- argument syntax --------------------------------------------------------------------------------
 
-talks 192.0.2.2:80
+start_client 192.0.2.2:80
 ip netns exec a ping -q -n -i 0.02 192.0.2.2 >/dev/null &
 ip netns exec a bash -c 'exec 3<>/dev/udp/192.0.2.2/4433; while :; do echo x >&3; sleep 0.02; done' 2>/dev/null &
 ab=(--from netns:a --to netns:b)
@@ -191,7 +191,7 @@ for verb in status stop; do
 done
 wait_until 60 sh -c "'$CHAOS' status | grep -Eq '[0-9] packets? (was|were) dropped'"
 like "stop reports the hits" "^$run: ended; partition: [0-9]+ packets? (was|were) dropped" "$("$CHAOS" stop "$run")"
-check "and returns once the fault is removed" answers a 192.0.2.2
+check "and returns once the fault is removed" can_ping a 192.0.2.2
 is "an error before detaching sets the exit status" 2 "$("$CHAOS" inject partition --from netns:a --to netns:nosuch --detach 2>/dev/null; echo $?)"
 
 # The examples of using chaos in a user's own tests.

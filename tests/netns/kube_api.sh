@@ -243,7 +243,7 @@ fi
 serve --nodes 1 --clock 90 || fail "the server comes up again"
 read -r lo hi < <(kube clock $node 100)
 check "the clock offset is estimated to about a second" test "${lo:-0}" -le -90000 -a "${hi:-0}" -ge -90000 -a $((hi - lo)) -le 2000
-diag "our clock minus the server's, which is 90 s ahead: $lo ... $hi ms after 100 answers"
+diag "our clock minus the server's, which is 90 s ahead: $lo ... $hi ms after 100 responses"
 
 # --- scale
 

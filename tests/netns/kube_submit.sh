@@ -91,8 +91,8 @@ rules() { curl -s -X POST -d "$1" "$url/fake/rules" >/dev/null; }
 
 mark() { marked=$(wc -l <"$tmp/requests"); }
 
-# asked SECONDS ERE [TIMES]: waits until the server has received matching requests since `mark`.
-asked()
+# wait_requests SECONDS ERE [TIMES]: waits until the server has received matching requests since `mark`.
+wait_requests()
 {
 	# shellcheck disable=SC2016
 	wait_until "$1" bash -c '[ "$(tail -n "+$0" "$1" | grep -cE -- "$2")" -ge "$3" ]' "$((marked + 1))" "$tmp/requests" "$2" "${3-1}"
@@ -222,7 +222,7 @@ is "no object is left" '' "$(there cut)"
 agents
 rules '["GET:results=silent"]'
 start slow
-check "the record is fetched" asked 60 'GET .*/results/'
+check "the record is fetched" wait_requests 60 'GET .*/results/'
 kill -INT "$pid"
 ends 100
 rules '[]'
@@ -263,7 +263,7 @@ wait "$agent"
 # Deleted before the first list, so there is no watch event. (The request with limit=1 is only the permission check.)
 rules '["list:experiments=latency:2"]'
 start unseen
-check "the list is requested" asked 60 'GET .*/experiments\?limit=[0-9]{2,}.*fieldSelector'
+check "the list is requested" wait_requests 60 'GET .*/experiments\?limit=[0-9]{2,}.*fieldSelector'
 curl -s -X DELETE "$url$experiments/cut" >/dev/null
 ends 100
 rules '[]'
@@ -281,7 +281,7 @@ newer()
 	rules '["GET:results=hold"]'
 	agents "$@"
 	start "$name"
-	asked 60 'GET .*/results/' && curl -s -X PATCH -H 'Content-Type: application/merge-patch+json' \
+	wait_requests 60 'GET .*/results/' && curl -s -X PATCH -H 'Content-Type: application/merge-patch+json' \
 		-d '{"status":{"message":"newer"}}' "$url$experiments/cut/status" >/dev/null
 	check "$name: the change came meanwhile" wait_until 60 grep -q 'Finished: newer' "$tmp/$name.out"
 	rules '[]'

@@ -28,7 +28,7 @@ spec:
     nodes:
       clock:
         files:
-          # Each line: the monotonic clock, how far the wall clock is from where it was, and how long a wait of 0.1 s takes that
+          # Each line: the monotonic clock, the offset of the wall clock, and how long a wait of 0.1 s takes that
           # the C library does until a time of the wall clock.
           clock.py: &clock |
             import multiprocessing, time
@@ -106,7 +106,7 @@ if [ "$static" ]; then
 	like "a clock fault that reached no process is not a success" "Verdict: unknown.*fault .jump. (reached no process|was never armed.*chaos was stalled)" \
 		"$("$CHAOS" run -o "$tmp/unreached" "$tmp/unreached.yaml" 2>&1 | tr '\n' ' ')"
 else
-	skip "what cannot be reached is said" "no static busybox"
+	skip "a process that the fault cannot reach is reported" "no static busybox"
 fi
 is "a disk is filled while a server writes" "" "$(jq -r 'select(.type == "note" and .level == "error").text' "$tmp/run/events.jsonl")"
 like "a directory name that LD_PRELOAD would split is refused" "needs a path without spaces and colons" \

@@ -14,16 +14,16 @@ if [ -z "${LAB_FAIL_INSIDE:-}" ]; then
 	LAB_FAIL_INSIDE=1 exec unshare --mount --propagation private "$0" "$@"
 fi
 
-# reports ERE ARGS...: succeeds if labctl reports a matching error. Sets said.
+# reports ERE ARGS...: succeeds if labctl reports a matching error. Sets message.
 reports()
 {
 	if lab_up "${@:2}"; then
 		lab_down
-		said="it came up"
+		message="it came up"
 		return 1
 	fi
-	said=$(sed -n '/^error /,/^destroyed /p' "$tmp/out")$(cat "$tmp/err")
-	tr '\n' '|' <<<"$said" | grep -qE -- "$1"
+	message=$(sed -n '/^error /,/^destroyed /p' "$tmp/out")$(cat "$tmp/err")
+	tr '\n' '|' <<<"$message" | grep -qE -- "$1"
 }
 
 # judge NAME ERE STATUS: expects that `reports` has succeeded, and that no process is left behind.
@@ -31,7 +31,7 @@ judge()
 {
 	if [ "$3" -ne 0 ]; then
 		fail "$1" "expected to match: $2
-            found: $said"
+            found: $message"
 	elif ! no_lab_processes; then
 		fail "$1" "processes remain: $(lab_processes)"
 	else

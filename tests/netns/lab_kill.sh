@@ -40,19 +40,19 @@ for ((i = 0; i < KILLS; i++)); do
 	us=$((us % (whole + whole / 4)))
 	sleep "$(printf '0.%06d' "$us")"
 	mapfile -t held < <(lab_namespaces)
-	said=$(tail -n 1 "$tmp/out")
+	last_line=$(tail -n 1 "$tmp/out")
 	t0=${EPOCHREALTIME/./}
 	kill -KILL "$lab_pid"
-	wait_until 60 no_lab_processes || bad+=" processes after $us us ($said): $(lab_processes | tr '\n' ' ')"
+	wait_until 60 no_lab_processes || bad+=" processes after $us us ($last_line): $(lab_processes | tr '\n' ' ')"
 	took=$((${EPOCHREALTIME/./} - t0))
 	[ "$took" -lt 1000000 ] || slow=$((slow + 1))
 	{ wait "$lab_pid"; } 2>/dev/null
 	lab_pid=
 	exec 7>&-
-	wait_until 60 none_visible "${held[@]}" || bad+=" namespaces after $us us ($said): $(visible "${held[@]}" | tr '\n' ' ')"
-	stage+=("${said%% *}")
+	wait_until 60 none_visible "${held[@]}" || bad+=" namespaces after $us us ($last_line): $(visible "${held[@]}" | tr '\n' ' ')"
+	stage+=("${last_line%% *}")
 done
-diag "killed after it had said: $(printf '%s\n' "${stage[@]}" | sort | uniq -c | awk '{ printf "%s %s, ", $1, $2 }')"
+diag "the last output before each kill: $(printf '%s\n' "${stage[@]}" | sort | uniq -c | awk '{ printf "%s %s, ", $1, $2 }')"
 is "$KILLS kills leave no process and no namespace" "" "$bad"
 is "no link is left on the host" "$links_before" "$(host_links)"
 # A stall of the host makes some of them slow.

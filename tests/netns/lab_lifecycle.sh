@@ -167,11 +167,11 @@ is "clean shutdown" 0 $?
 lab_up -n n1 -s -r 'exec sleep 1000'
 nsenter --net="$(lab_get netns n1)" sleep 1000 &
 outsider=$!
-in_its_place()
+is_in_node_netns()
 {
 	[ "$(readlink "/proc/$outsider/ns/net")" = "$(readlink "$(lab_get netns n1)")" ]
 }
-wait_until 60 in_its_place
+wait_until 60 is_in_node_netns
 lab_send "kill n1 9" '^killed n1 0$'
 check "the server dies" wait_until 60 lab_output_has '^exit n1 9 '
 check "an unrelated process in the node's namespace does not" kill -0 $outsider

@@ -29,10 +29,10 @@ replicates()
 {
 	in_node n1 redis-cli -h 10.99.0.1 set key "$1" >/dev/null
 	for i in 2 3; do
-		wait_until 60 in_node_says "n$i" "$1" redis-cli get key || return 1
+		wait_until 60 in_node_prints "n$i" "$1" redis-cli get key || return 1
 	done
 }
-in_node_says()
+in_node_prints()
 {
 	[ "$(in_node "$1" "${@:3}" 2>&1)" = "$2" ]
 }
@@ -70,7 +70,7 @@ if command -v etcd >/dev/null && command -v etcdctl >/dev/null; then
 	}
 	check "one of them is the leader" wait_until 60 has_leader
 	wait_until 60 in_node n1 env ETCDCTL_API=3 etcdctl --endpoints=http://10.99.0.1:2379 put key "value $$"
-	check "a write through one is read through another" wait_until 60 in_node_says n2 "value $$" \
+	check "a write through one is read through another" wait_until 60 in_node_prints n2 "value $$" \
 		env ETCDCTL_API=3 etcdctl --endpoints=http://10.99.0.2:2379 get key --print-value-only
 	lab_down
 	is "they shut down cleanly" 0 $?

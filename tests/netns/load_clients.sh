@@ -86,8 +86,8 @@ ops()
 	jq -s -c --arg w "$1" "[.[] | select(.type == \"op\" and .workload == \$w)] | $2" "$events"
 }
 
-# says NAME TEST-OF-JQ WORKLOAD FILTER
-says()
+# check_ops NAME JQ-TEST WORKLOAD FILTER
+check_ops()
 {
 	local found
 
@@ -101,28 +101,28 @@ check "it runs to its end" jq -s -e 'last | .type == "end" and .status == "compl
 # ---- open loop and a stall ----
 
 # By definition, request i is due exactly 10 ms after request i - 1.
-says "every scheduled request was offered once, at its intended time" '. == [true, true]' open \
+check_ops "every scheduled request was offered once, at its intended time" '. == [true, true]' open \
 	'sort_by(.intent) | [([.[].intent] == [range(length)]),
 		(.[0].intended_ns as $t | all(.[]; .intended_ns - $t - .intent * 10000000 | . >= -1 and . <= 1))]'
 # The clients start after the run starts, and stop when its end is noticed. A stall of the host can delay either.
-says "about 600" '. >= 350 and . <= 900' open length
-says "none failed, and none was sent before the server was ready" '. == ["ok"]' open '[.[] | select(.invoke_ns).outcome] | unique'
+check_ops "about 600" '. >= 350 and . <= 900' open length
+check_ops "none failed, and none was sent before the server was ready" '. == ["ok"]' open '[.[] | select(.invoke_ns).outcome] | unique'
 like "a server that never responded is reported" "Before the start: workload fixed: the clients at b" \
 	"$(jq -r '.findings[]' "$run/summary.json")"
 # A one-second stall covers a hundred requests, half of which were due more than half a second before it ended. Only
 # twenty, one per client, were in flight.
 stall='[.[] | select(.return_ns - .intended_ns > 0.4e9)] | length'
-says "response time shows the stall" '. >= 45' open "$stall"
-says "service time hides most of it" '.[0] >= 5 and .[0] < 0.7 * .[1]' open "[(${stall/intended/invoke}), ($stall)]"
-says "half of the clients are on each side" '. == ["a", "b"]' open '[.[].node] | unique'
-says "keys are drawn from the whole range" '. >= 85' open '[.[].key] | unique | length'
-says "each client keeps its connection" '. == 20' open '[.[] | select(.conn)] | length'
+check_ops "response time shows the stall" '. >= 45' open "$stall"
+check_ops "service time hides most of it" '.[0] >= 5 and .[0] < 0.7 * .[1]' open "[(${stall/intended/invoke}), ($stall)]"
+check_ops "half of the clients are on each side" '. == ["a", "b"]' open '[.[].node] | unique'
+check_ops "keys are drawn from the whole range" '. >= 85' open '[.[].key] | unique | length'
+check_ops "each client keeps its connection" '. == 20' open '[.[] | select(.conn)] | length'
 
 # ---- closed loop ----
 
 # Think time runs from a response until the next request is due. The last of each client's 60 or so think times is
 # truncated.
-says "the mean think time is 100 ms (ms)" '. > 88 and . < 112' closed 'group_by(.client) | map(sort_by(.intent) |
+check_ops "the mean think time is 100 ms (ms)" '. > 88 and . < 112' closed 'group_by(.client) | map(sort_by(.intent) |
 	[.[1:], .[:-1]] | transpose | .[] | (.[0].intended_ns - .[1].return_ns) / 1e6) | add / length * 10 | round / 10'
 
 # ---- retries: the wait between consecutive attempts ----
@@ -132,24 +132,24 @@ waits='sort_by(.intent, .attempt) | [.[1:], .[:-1]] | transpose |
 # Lateness in ms: never negative, and the median is bounded even on a busy host.
 late='[length, (map(.l) | min), (map(.l) | sort | .[length / 2 | floor])] | map(. * 1000 | round / 1000)'
 bound='.[0] >= 10 and .[1] >= 0 and .[2] <= 100'
-says "fixed: 200 ms (waits, minimum and median lateness in ms)" "$bound" fixed "$waits | map({l: (.w / 1e6 - 200)}) | $late"
-says "exponential: 50 ms, doubled, at most 300 ms" "$bound" exponential \
+check_ops "fixed: 200 ms (waits, minimum and median lateness in ms)" "$bound" fixed "$waits | map({l: (.w / 1e6 - 200)}) | $late"
+check_ops "exponential: 50 ms, doubled, at most 300 ms" "$bound" exponential \
 	"$waits | map({l: (.w / 1e6 - ([300, 50 * pow(2; .k)] | min))}) | $late"
-says "full jitter: uniform up to the backoff (waits, min, median, max as fractions)" \
+check_ops "full jitter: uniform up to the backoff (waits, min, median, max as fractions)" \
 	'.[0] > 50 and .[1] >= 0 and .[1] < 0.25 and .[2] > 0.3 and .[2] < 0.85 and .[3] > 0.85' jitter \
 	"$waits | map(.w / 1e6 / ([400, 100 * pow(2; .k)] | min)) | [length, min, sort[length / 2 | floor], max]"
-says "attempts are bounded" '. == 4' fixed '[.[].attempt // 0] | max'
-says "a refused connection is a definite failure" '. == ["fail"]' fixed '[.[].outcome] | unique'
-says "a 503 response is a failure, with its status" '. == [["fail", 503]]' exponential '[.[] | [.outcome, .status]] | unique'
+check_ops "attempts are bounded" '. == 4' fixed '[.[].attempt // 0] | max'
+check_ops "a refused connection is a definite failure" '. == ["fail"]' fixed '[.[].outcome] | unique'
+check_ops "a 503 response is a failure, with its status" '. == [["fail", 503]]' exponential '[.[] | [.outcome, .status]] | unique'
 # An operation in flight has earned a tenth of a retry but is not recorded yet; there are ten clients.
-says "at most 10 % are retries (operations, retries)" '.[1] > 0 and .[1] * 10 <= .[0] + 10 and .[1] * 10 >= .[0] - 120' budget \
+check_ops "at most 10 % are retries (operations, retries)" '.[1] > 0 and .[1] * 10 <= .[0] + 10 and .[1] * 10 >= .[0] - 120' budget \
 	'[(map(select((.attempt // 0) == 0)) | length), (map(select(.attempt)) | length)]'
 
 # ---- the workload's warnings and totals ----
 
 like "two clients cannot do 100 operations of 100 ms in a second" \
 	'workload few has reached its limit of 2 clients' "$(cat "$tmp/out")"
-is "which is said once" 1 "$(grep -c 'workload few has reached' "$tmp/out")"
+is "which is reported once" 1 "$(grep -c 'workload few has reached' "$tmp/out")"
 
 check "totals agree with the events" jq -s -e '. as $all | [.[] | select(.type == "load")] | length == 7 and all(.[];
 	. as $l | [$all[] | select(.type == "op" and .workload == $l.workload)] |

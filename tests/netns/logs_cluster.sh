@@ -42,11 +42,11 @@ chmod +x "$tmp/agent"
 CHAOS=$tmp/agent start_agent n1
 CHAOS=$tmp/agent start_agent n2
 
-# say POD TEXT [FILE]
-say() { echo "$(date -u +%FT%T.%NZ) stdout F $2" >>"$(directory "$1")/${3-0.log}"; }
+# write_log POD TEXT [FILE]
+write_log() { echo "$(date -u +%FT%T.%NZ) stdout F $2" >>"$(directory "$1")/${3-0.log}"; }
 recorded() { grep -qs "\"type\":\"log\".*$1" "$tmp"/runs-*/*/segment-*/events.jsonl; }
 # shellcheck disable=SC2317 # wait_until calls it
-say_until_recorded() { say "$@" && recorded "$2"; }
+write_until_recorded() { write_log "$@" && recorded "$2"; }
 allow() { api PATCH /api/v1/namespaces/shop "{\"metadata\": {\"annotations\": {\"netchaos.dev/allow-logs\": $1}}}" application/merge-patch+json; }
 collectors() { pgrep -cx chaos-logs -P "$(child_of n1 "$1"),$(child_of n2 "$1")" -r R,S,D; }
 # shellcheck disable=SC2317
@@ -64,25 +64,25 @@ lines()
 
 partition_pods denied 600s
 check "a run in a namespace without the annotation" wait_until 60 condition denied AllInjected True
-say 1 "not allowed"
+write_log 1 "not allowed"
 check "nothing follows the logs" no_collector denied
 is "its report has no line" "[]" "$(lines denied)"
 
 allow '"shop"'
 partition_pods allowed 600s
-check "with the annotation, one node records" wait_until 60 say_until_recorded 1 "web is up"
-check "and so does the other" wait_until 60 say_until_recorded 11 "db is up"
-say 2 "not selected"
-say 1 "forged" ../forged/0.log
+check "with the annotation, one node records" wait_until 60 write_until_recorded 1 "web is up"
+check "and so does the other" wait_until 60 write_until_recorded 11 "db is up"
+write_log 2 "not selected"
+write_log 1 "forged" ../forged/0.log
 mv "$(directory 1)/0.log" "$(directory 1)/0.log.20260101-000000"
-say 1 "rotated"
+write_log 1 "rotated"
 check "the kubelet rotates a log" wait_until 60 recorded rotated
-say 11 "restarted" 1.log
+write_log 11 "restarted" 1.log
 check "a container restarts" wait_until 60 recorded restarted
 is "each node follows its logs" 2 "$(collectors allowed)"
 allow null
 check "the annotation is removed: the recording ends" wait_until 60 no_collector allowed
-say 1 "no longer allowed"
+write_log 1 "no longer allowed"
 is "the report has the lines of the selected pods on both nodes" \
 	"[p1/app: rotated, p1/app: web is up, p11/app: db is up, p11/app: restarted]" "$(lines allowed)"
 [ "$tap_bad" -eq 0 ] || diag "$(tail -n 30 "$tmp"/agent-*.log)"

@@ -10,11 +10,11 @@ need_root
 # shellcheck source=tests/netns/tools/podman.sh
 . "$(dirname "$0")/tools/podman.sh"
 
-check "a container" inside "podman_ run -d --network none --cgroup-parent /$parent --log-driver k8s-file --name talk$$ \
+check "a container" inside "podman_ run -d --network none --cgroup-parent /$parent --log-driver k8s-file --name logger$$ \
 	localhost/bb sh -c 'while echo still here; do sleep 1; done'"
-inside "exec '$CHAOS' inject pause --to container:talk$$ --every 280s --for 1ms --out '$tmp/record'" >"$tmp/out" 2>&1 &
+inside "exec '$CHAOS' inject pause --to container:logger$$ --every 280s --for 1ms --out '$tmp/record'" >"$tmp/out" 2>&1 &
 run=$!
-check "its lines are recorded" wait_until 120 grep -qs "\"source\":\"talk$$\",\"text\":\"still here\"" "$tmp/record/events.jsonl"
+check "its lines are recorded" wait_until 120 grep -qs "\"source\":\"logger$$\",\"text\":\"still here\"" "$tmp/record/events.jsonl"
 kill_own INT "$run"
 [ "$tap_bad" = 0 ] || diag "$(cat "$tmp/out")"
 finish

@@ -51,7 +51,7 @@ rtt()
 {
 	pings "$1" "$2" 1 -W 30 | sed -nE 's/.*min\/avg\/max = ([0-9]+).*/\1/p'
 }
-answers()
+can_ping()
 {
 	[ -n "$(pings "$1" "$2" 1 -W 1 | sed -n '/min\/avg/p')" ]
 }
@@ -60,7 +60,7 @@ echoes()
 {
 	awk '/^Icmp: [0-9]/ { print $10 }' "/proc/${pid[$1]}/net/snmp"
 }
-check "they reach each other" wait_until 60 eval 'answers web 2 && answers web 3 && answers db 3'
+check "they reach each other" wait_until 60 eval 'can_ping web 2 && can_ping web 3 && can_ping db 3'
 
 # manifest SPEC-LINES: prints a manifest that selects our pods.
 manifest()
@@ -120,21 +120,21 @@ check "which is valid" "$CHAOS" check "$tmp/directory/experiment.yaml"
 # --- partitions -------------------------------------------------------------------------------------------
 packets() # DIRECTION EXPECTED: 1 if db receives web's pings
 {
-	local heard
+	local n_echoes
 
 	manifest "  action: partition
   mode: all
   direction: $1
 $target" >"$tmp/cut.yaml"
 	start "$tmp/cut.yaml"
-	check "$1: partitioned" wait_until 60 eval '! answers web 2 1'
-	check "$1: not from a third pod" wait_until 60 answers web 3 1
-	heard=$(echoes db)
+	check "$1: partitioned" wait_until 60 eval '! can_ping web 2 1'
+	check "$1: not from a third pod" wait_until 60 can_ping web 3 1
+	n_echoes=$(echoes db)
 	pings web 2 2 -W 1 >/dev/null
-	heard=$(($(echoes db) - heard))
-	is "$1: whether db receives web's packets" "$2" "$((heard > 0))"
+	n_echoes=$(($(echoes db) - n_echoes))
+	is "$1: whether db receives web's packets" "$2" "$((n_echoes > 0))"
 	stop
-	check "$1: healed" wait_until 60 answers web 2 1
+	check "$1: healed" wait_until 60 can_ping web 2 1
 }
 packets to 0
 packets from 1

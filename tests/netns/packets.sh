@@ -26,12 +26,11 @@ listen()
 	wait_until 60 grep -q ready "$dp_dir/got"
 }
 
-# heard: waits for the listener and sets said to its last line. Do not call it in a subshell, which cannot wait for the
-# listener.
-heard()
+# wait_listener: waits for the listener and sets last_line. Do not call it in a subshell, which cannot wait for the listener.
+wait_listener()
 {
 	wait "$listener"
-	said=$(tail -1 "$dp_dir/got")
+	last_line=$(tail -1 "$dp_dir/got")
 }
 
 # --- unsegmented packets over 16 KB: lo sends up to 64 KB ---
@@ -79,8 +78,8 @@ stream()
 {
 	listen stream
 	in_ns "$A" stream to
-	heard
-	echo "$said"
+	wait_listener
+	echo "$last_line"
 }
 
 # counted NAME: prints an nstat counter of b.
@@ -221,8 +220,8 @@ for hold in auto tap; do
 	dp_start --hold $hold -m "a=netns:$A" -m far=cidr:10.77.0.2 -f a,far,delay=20000 || fail "two tags"
 	listen tagged
 	in_ns "$A" tagged to
-	heard
-	is "$hold: two VLAN tags and the payload survive a delay" same "$said"
+	wait_listener
+	is "$hold: two VLAN tags and the payload survive a delay" same "$last_line"
 	is "$hold: it was delayed" "fault1 a far 1" "$(dp effects | cut -d ' ' -f -4)"
 	dp_stop
 done
@@ -247,7 +246,7 @@ for hold in auto tap; do
 	# The listener has the pipe open, too.
 	echo quit >&"$dp_in"
 	dp_stop
-	heard
-	is "$hold: a run waits for its queued packets before it ends" held "$said"
+	wait_listener
+	is "$hold: a run waits for its queued packets before it ends" held "$last_line"
 done
 finish

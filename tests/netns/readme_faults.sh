@@ -13,7 +13,7 @@ need_chaos
 while IFS= read -r line; do
 	check "$line" bash -c "$line"
 done < <(grep '^ip ' "$tap_root/README.md")
-wait_until 60 answers a 192.0.2.2
+wait_until 60 can_ping a 192.0.2.2
 
 ip netns exec a ping -n -q -i 0.02 192.0.2.2 >/dev/null 2>&1 &
 

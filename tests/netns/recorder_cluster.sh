@@ -18,7 +18,7 @@ cli()
 {
 	inside redis-cli -p "$@"
 }
-is_whole()
+is_cluster_ok()
 {
 	cli 7001 cluster info | grep -q cluster_state:ok && cli 7002 cluster info | grep -q cluster_state:ok
 }
@@ -30,14 +30,14 @@ cli 7002 cluster addslotsrange 0 16383 >/dev/null
 # A node gives up a handshake that takes longer than the node timeout.
 meet()
 {
-	cli 7001 cluster meet 127.0.0.1 7002 && wait_until 10 is_whole
+	cli 7001 cluster meet 127.0.0.1 7002 && wait_until 10 is_cluster_ok
 }
 check "they form a cluster" wait_until 60 meet
 up()
 {
 	[ -n "$first" ] || node 7002
 	first=
-	wait_until 60 is_whole
+	wait_until 60 is_cluster_ok
 }
 first=1
 kill_and_restart redis-cluster 7001 up -R 0.1

@@ -19,9 +19,9 @@ state()
 up()
 {
 	server consul python3 "$documented" "$tmp/consul.data" "$tmp/state.json" 127.0.0.1
-	wait_until 60 answers
+	wait_until 60 accepts_connections
 }
-answers()
+accepts_connections()
 {
 	inside bash -c 'exec 2>/dev/null 3<>/dev/tcp/127.0.0.1/8500'
 }

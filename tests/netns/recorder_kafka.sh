@@ -12,7 +12,7 @@ mock=$O/tests/netns/kafkamock
 [ -x "$mock" ] || skip_all "$mock is not built: librdkafka-dev is not installed"
 rec_needs python3
 
-mock_said()
+mock_printed()
 {
 	grep -qE -- "$1" "$tmp/mock.log"
 }
@@ -35,7 +35,7 @@ mock_has_lines()
 # outcomes_of ERE: prints the distinct outcomes of the operations whose error matches.
 outcomes_of()
 {
-	jq -s -r --arg words "$1" '[.[] | select(.type == "op" and ((.error // "") | test($words))).outcome] |
+	jq -s -r --arg pattern "$1" '[.[] | select(.type == "op" and ((.error // "") | test($pattern))).outcome] |
 		unique | join(" ")' "$events"
 }
 
@@ -64,7 +64,7 @@ threads_are_inside()
 
 mkfifo "$tmp/mock" || exit 1
 server mock "$mock" "$tmp/mock" 3 chaos-set
-check "a mock cluster of three is up" wait_until 60 mock_said '^up '
+check "a mock cluster of three is up" wait_until 60 mock_printed '^up '
 port=$(sed -n 's/^up //p' "$tmp/mock.log")
 
 rec_up -w "kafka,$port,127.0.0.1" -c 4 -r 100 -t 500

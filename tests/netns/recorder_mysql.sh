@@ -21,9 +21,9 @@ up()
 	server db "${as[@]}" mariadbd --no-defaults --datadir="$tmp/db" --socket="$tmp/db/socket" \
 		--pid-file="$tmp/db/pid" --bind-address=127.0.0.1 --skip-name-resolve --skip-grant-tables \
 		--innodb-flush-log-at-trx-commit=2 --innodb-buffer-pool-size=32M --innodb-log-file-size=8M
-	wait_until 60 answers
+	wait_until 60 accepts_connections
 }
-answers()
+accepts_connections()
 {
 	inside bash -c 'exec 2>/dev/null 3<>/dev/tcp/127.0.0.1/3306'
 }

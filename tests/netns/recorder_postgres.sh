@@ -26,12 +26,12 @@ up()
 	# The resources of a killed server stay in use until its last child has exited.
 	for _ in $(seq 50); do
 		server pg "${as[@]}" "$bin/postgres" -D "$data"
-		wait_until 60 answers_or_ended && ! gone "$server" && return
+		wait_until 60 is_ready_or_exited && ! gone "$server" && return
 		sleep 0.2
 	done
 	return 1
 }
-answers_or_ended()
+is_ready_or_exited()
 {
 	inside "$bin/pg_isready" -q -h 127.0.0.1 || gone "$server"
 }

@@ -25,12 +25,12 @@ up()
 		RABBITMQ_ENABLED_PLUGINS_FILE="$tmp/plugins" RABBITMQ_PID_FILE="$tmp/pid" \
 		RABBITMQ_CONF_ENV_FILE=/dev/null ERL_EPMD_ADDRESS=127.0.0.1 \
 		RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS="-setcookie rec +S 2:1" /usr/lib/rabbitmq/bin/rabbitmq-server
-	wait_until 400 answers || return 1
+	wait_until 400 accepts_connections || return 1
 	# Use Erlang's own pid, because the wrapper shell is a separate process.
 	server=$(cat "$tmp/pid")
 	servers+=("$server")
 }
-answers()
+accepts_connections()
 {
 	inside bash -c 'exec 2>/dev/null 3<>/dev/tcp/127.0.0.1/5672' && [ -s "$tmp/pid" ]
 }

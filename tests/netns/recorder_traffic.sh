@@ -24,7 +24,7 @@ def listen(port, backlog):
     s.listen(backlog)
     return s
 
-def answer(c):
+def respond(c):
     time.sleep(float(c.recv(100)))
     c.sendall(b"x" * 1000)
     c.recv(100)
@@ -44,7 +44,7 @@ def serve(s, port, fn):
 full, quiet = listen(7002, 1), listen(7004, 16)
 udp = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
 udp.bind(("0.0.0.0", 7005))
-for port, fn in ((7003, reset), (7000, answer)):
+for port, fn in ((7003, reset), (7000, respond)):
     threading.Thread(target=serve, args=(listen(port, 64), port, fn), daemon=True).start()
 while True:
     time.sleep(0.1)

@@ -19,9 +19,9 @@ up()
 {
 	server zk java -Xmx128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp /usr/share/java/zookeeper.jar \
 		org.apache.zookeeper.server.quorum.QuorumPeerMain "$tmp/zoo.cfg"
-	wait_until 60 answers
+	wait_until 60 accepts_connections
 }
-answers()
+accepts_connections()
 {
 	inside bash -c 'exec 2>/dev/null 3<>/dev/tcp/127.0.0.1/2181'
 }

@@ -16,21 +16,21 @@ udp = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
 udp.bind(("192.0.2.2", 7000))
 udp.setblocking(False)
 tcp = socket.create_server(("192.0.2.2", 7000))
-def say(line):
+def log_line(line):
     print(line, flush=True)
-say("ready")
+log_line("ready")
 while True:
     c, n = tcp.accept()[0], 0
     while data := c.recv(200):
         damage = [(i, b) for i, b in enumerate(data) if b != 0]
         if damage:
-            say(f"{n} {damage}")
+            log_line(f"{n} {damage}")
         n += 1
         c.sendall(b"y")
     with contextlib.suppress(BlockingIOError):
         while True:
-            say(udp.recv(100).hex())
-    say("end")
+            log_line(udp.recv(100).hex())
+    log_line("end")
 EOT
 bg+=($!)
 check "the server is up" wait_until 60 grep -q ready "$tmp/got"

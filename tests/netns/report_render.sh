@@ -97,7 +97,7 @@ sed "s|</body>|<script>document.querySelector('li.lead .instant').click(); R.clo
 page=$(dom "$tmp/logs.html")
 is "logs: lanes, errors, elements" "14 0 0" "$(attr lanes "$page") $(attr errors "$page")$(attr error "$page") $(grep -c '<img' <<<"$page")"
 is "logs: the lines of all nodes are in one order, and marked" ",new,error," "$(grep -o 'class="flag">[a-z]*' <<<"$page" | cut -d'>' -f2 | paste -sd,)"
-like "logs: a finding leads to its instant, here on the wall clock" 'Lines of all logs around [0-9][0-9]:[0-9][0-9]:[0-9][0-9]\.' "$page"
+like "logs: a finding leads to its timestamp, here on the wall clock" 'Lines of all logs around [0-9][0-9]:[0-9][0-9]:[0-9][0-9]\.' "$page"
 like "goodput says what it leaves out" '<dt>goodput without reads</dt>' "$page"
 like "defaults that passed are folded" '<details id="passed"><summary>[0-9]* default expectations passed' "$page"
 "$CHAOS" report --compare "$tmp/etcd" "$tmp/logs" >/dev/null
@@ -122,7 +122,7 @@ drag="B.setPointerCapture = function () {};$(mouse pointerdown .25)$(mouse point
 pinch="$(finger pointerdown 1 .4)$(finger pointerdown 2 .6)$(finger pointermove 1 .3)$(finger pointermove 2 .7)$(finger pointerup 1 .3)$(finger pointerup 2 .7)"
 wheel() { echo "B.dispatchEvent(new WheelEvent('wheel', {deltaY: $1, ctrlKey: $2, clientX: X.left + X.width / 2, clientY: X.top + 20, bubbles: true, cancelable: true}));"; }
 steps=""
-step() { steps+="$2;said.push('$1 ' + R.axis.view.map(Math.round).join());$(key 0)"; }
+step() { steps+="$2;observed.push('$1 ' + R.axis.view.map(Math.round).join());$(key 0)"; }
 step first ""
 step + "$(key +)"
 step +right "$(key +)$(key ArrowRight)"
@@ -134,19 +134,19 @@ step drag "$drag"
 step pinch "$pinch"
 step wheel "$(wheel 60 false)"
 step button "document.getElementById('z-in').click()"
-steps+="$(wheel -60 true)said.push('ctrl+wheel ' + (R.axis.view[1] - R.axis.view[0] < 6e7));$(key 0)"
-steps+="$(key n)said.push('n ' + document.documentElement.dataset.lost);$(key p)said.push('p ' + document.documentElement.dataset.lost);$(key n)"
+steps+="$(wheel -60 true)observed.push('ctrl+wheel ' + (R.axis.view[1] - R.axis.view[0] < 6e7));$(key 0)"
+steps+="$(key n)observed.push('n ' + document.documentElement.dataset.lost);$(key p)observed.push('p ' + document.documentElement.dataset.lost);$(key n)"
 # Count the pixels with the colour of lost writes, in a time range that has such writes and in one that has none.
 steps+="var ink = function () { var c = [].find.call(document.querySelectorAll('.g-writes canvas'), function (e) { return e.row.label === 'n1'; }), d = c.getContext('2d').getImageData(0, 0, c.width, c.height).data, n = 0; for (var i = 0; i < d.length; i += 4) n += d[i] > 170 \\&\\& d[i + 1] < 60 \\&\\& d[i + 2] < 80 \\&\\& d[i + 3] > 200; return n; };"
-steps+="R.axis.view = [12e6, 20e6]; R.draw(); said.push('lost ' + (ink() > 1000)); R.axis.view = [40e6, 50e6]; R.draw(); said.push('kept ' + ink());$(key n)"
-driven "var said = [];$steps;document.documentElement.dataset.said = said.join('; ')"
+steps+="R.axis.view = [12e6, 20e6]; R.draw(); observed.push('lost ' + (ink() > 1000)); R.axis.view = [40e6, 50e6]; R.draw(); observed.push('kept ' + ink());$(key n)"
+driven "var observed = [];$steps;document.documentElement.dataset.observed = observed.join('; ')"
 whole=0,60500000
 for is in "first $whole" "+ 12100000,48400000" "+right 19360000,55660000" "++0 $whole" "-left $whole" "+End 24200000,60500000" \
 	"+EndHome 0,36300000" "drag 15125000,30250000" "pinch 15125000,45375000" "wheel $whole" "button 12100000,48400000" "ctrl+wheel true" \
 	"n 0" "p 759" "lost true" "kept 0"; do
-	check "keyboard, mouse, touch: $is" grep -qF "; $is; " <<<"; $(attr said "$page"); "
+	check "keyboard, mouse, touch: $is" grep -qF "; $is; " <<<"; $(attr observed "$page"); "
 done
-diag "$(attr said "$page")"
+diag "$(attr observed "$page")"
 like "the selected lost write is described" 'id="lost-label">A write acknowledged on n1 at 10\.[0-9]* s, lost later' "$page"
 is "none of it caused an error" 0 "$(attr errors "$page")"
 driven "document.querySelector('.g-writes .fold').click();"

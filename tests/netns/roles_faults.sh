@@ -16,7 +16,7 @@ elect()
 {
 	echo "$1" >"$tmp/next" && mv "$tmp/next" "$tmp/leader"
 }
-says()
+has_logged()
 {
 	grep -q "$1" "$tmp/out" || gone "$run"
 }
@@ -37,7 +37,7 @@ YAML
 elect n1
 "$CHAOS" run --out "$tmp/run" "$tmp/x.yaml" >"$tmp/out" 2>&1 </dev/null &
 run=$!
-wait_until 60 says "n1 claims to lead" && elect n2 && wait_until 60 says "chase-n2: armed" && elect n3
+wait_until 60 has_logged "n1 claims to lead" && elect n2 && wait_until 60 has_logged "chase-n2: armed" && elect n3
 wait $run
 status=$?
 run=''

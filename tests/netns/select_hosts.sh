@@ -14,7 +14,7 @@ need_chaos
 		ip -n a addr add 192.0.2.1/24 dev eth0 && ip -n a addr add 2001:db8::1/64 dev eth0 nodad &&
 		ip -n b addr add 192.0.2.2/24 dev eth0 && ip -n b addr add 192.0.2.3/24 dev eth0 &&
 		ip -n b addr add 2001:db8::3/64 dev eth0 nodad && ip -n a link set eth0 up && ip -n b link set eth0 up &&
-		wait_until 60 answers a 192.0.2.2 && wait_until 60 answers a 2001:db8::3
+		wait_until 60 can_ping a 192.0.2.2 && wait_until 60 can_ping a 2001:db8::3
 } || { fail "two namespaces and a veth pair"; finish; }
 
 # A private hosts file, visible only in this mount namespace.
@@ -35,21 +35,21 @@ named()
 named 192.0.2.2
 start "$CHAOS" inject partition --from netns:a --to host:db.test --for 10m
 check "the name's address is blocked" wait_until 60 silent a 192.0.2.2
-check "another address of that host is not" answers a 192.0.2.3
+check "another address of that host is not" can_ping a 192.0.2.3
 # The name is resolved every 5 s.
 named 192.0.2.3
 check "the name's address changes: the partition follows" wait_until 60 silent a 192.0.2.3
-check "the old address is reachable again" wait_until 60 answers a 192.0.2.2
+check "the old address is reachable again" wait_until 60 can_ping a 192.0.2.2
 named 192.0.2.3 2001:db8::3
 check "an added IPv6 address is blocked" wait_until 60 silent a 2001:db8::3
 check "and the IPv4 address still is" silent a 192.0.2.3
 : >"$work/hosts"
-check "the name is removed: nothing is blocked" wait_until 60 eval 'answers a 192.0.2.3 && answers a 2001:db8::3'
+check "the name is removed: nothing is blocked" wait_until 60 eval 'can_ping a 192.0.2.3 && can_ping a 2001:db8::3'
 check "the run continues" eval '! gone "$pid"'
 named 192.0.2.2
 check "the name returns: blocked again" wait_until 60 silent a 192.0.2.2
 kill -INT "$pid"
 ends "it exits" 60
-check "healed" wait_until 60 answers a 192.0.2.2
+check "healed" wait_until 60 can_ping a 192.0.2.2
 [ "$tap_bad" -eq 0 ] || diag "$(cat "$work/out")"
 finish

@@ -57,7 +57,7 @@ ms_since()
 	echo $(((${EPOCHREALTIME/./} - $1) / 1000))
 }
 
-# under NAME START PLACE ADDRESS PORT: checks that connections start to time out, and keeps the shortest time after START
+# under NAME START PID|NAME ADDRESS PORT: checks that connections start to time out, and keeps the shortest time after START
 # at which the last one that got through began. A stall of the host makes any one of these times longer, but not all.
 fastest=60000
 under()

@@ -109,16 +109,16 @@ dp_stop
 is "killed: z has a connection to y" ok "$(peer_command z hold 127.0.0.1 7002)"
 dp_start -m "z=sock:$A:$(pid z)" -m "y=sock:$A:$(pid y)" --cut z,y || fail "killed"
 is "killed: it is blocked" timeout "$(peer_command z briefly use)"
-heard=$(peer_command y eofs)
+n_eofs=$(peer_command y eofs)
 kill -KILL "$(pid z)"
 wait_gone 60 "$(pid z)"
 # After this exchange, z's last packets have been sent and y has been scheduled.
 is "killed: x reaches y" ok "$(peer_command x tcp 127.0.0.1 7002)"
-is "killed: y has seen only x's connection close" $((heard + 1)) "$(peer_command y eofs)"
+is "killed: y has seen only x's connection close" $((n_eofs + 1)) "$(peer_command y eofs)"
 # The orphaned socket still belongs to z after the run's tables change.
 dp "processes z $(pid other)" >/dev/null
 is "killed: x reaches y again" ok "$(peer_command x tcp 127.0.0.1 7002)"
-is "killed: still nothing from z arrives" $((heard + 2)) "$(peer_command y eofs)"
+is "killed: still nothing from z arrives" $((n_eofs + 2)) "$(peer_command y eofs)"
 dp_stop
 peer_end z
 peer z "$A" 7003 || fail "z again"

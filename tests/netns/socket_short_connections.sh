@@ -21,7 +21,7 @@ start()
 	local line
 
 	# shellcheck disable=SC2086
-	talk "$1" $first ip netns exec "$A" "$SHORTCONN" "${@:2}"
+	start_piped "$1" $first ip netns exec "$A" "$SHORTCONN" "${@:2}"
 	line=${1}_out
 	read -r -t 60 line <&"${!line}" && [ "$line" = ready ]
 }

@@ -114,7 +114,7 @@ kill -STOP "${pids[@]}" $pid
 check "nothing runs any more: the kernel ends the cut" wait_until 60 reaches m2 m1
 kill -CONT "${pids[@]}"
 wait_until 60 eval '! on m2 test -e /run/chaos'
-is "a machine that hears nothing ends its run" 0 $?
+is "a machine that loses contact with the controller ends its run" 0 $?
 kill -CONT $pid
 wait $pid
 is "the run has failed" "3 unknown" "$? $(jq -r .verdict "$d/stopped/summary.json")" || diag "$(cat "$d/out")"

@@ -202,7 +202,7 @@ like "the values of an earlier run are refused" 'already has values' "$out"
 
 # ---- servers at an address ----
 
-# observe NAME: like run, for 2 s. If the host was too busy to ask the servers in that time, it runs again for longer.
+# observe NAME: like run, for 2 s. If the host was too busy to probe the servers in that time, it runs again for longer.
 observe()
 {
 	local spec duration

@@ -78,20 +78,20 @@ table()
 	need "some connections hang" 'partition --connections 50% --to netns:db' 'some set'
 
 	# --- degraded links ---
-	need "packet loss" 'loss 50 --from netns:app --to netns:db' 'answered 40 3 37'
+	need "packet loss" 'loss 50 --from netns:app --to netns:db' 'ping_replies 40 3 37'
 	# The chance of no loss in 80 packets is (5/6)^80, once in two million runs.
-	need "... in bursts" 'loss 40% --burst 4 --from netns:app --to netns:db' 'answered 80 1 79'
-	need "... every second packet" 'loss --nth 2 --from netns:app --to netns:db --proto icmp' 'answered 10 5 5'
-	need "... the first three" 'loss --first 3 --from netns:app --to netns:db --proto icmp' 'answered 10 7 7'
-	need "... with a Gilbert-Elliott model" 'loss gemodel 30% 30% --from netns:app --to netns:db' 'answered 80 2 79'
+	need "... in bursts" 'loss 40% --burst 4 --from netns:app --to netns:db' 'ping_replies 80 1 79'
+	need "... every second packet" 'loss --nth 2 --from netns:app --to netns:db --proto icmp' 'ping_replies 10 5 5'
+	need "... the first three" 'loss --first 3 --from netns:app --to netns:db --proto icmp' 'ping_replies 10 7 7'
+	need "... with a Gilbert-Elliott model" 'loss gemodel 30% 30% --from netns:app --to netns:db' 'ping_replies 80 2 79'
 	need "corrupted packets" 'corrupt 100% --to netns:db' 'fails set'
 	need "corruption that checksums do not detect" 'corrupt 100% --kind silent --from netns:web --to netns:app' damaged
-	need "duplicates" 'duplicate 100% --from netns:app --to netns:db' 'wait_until 60 ping_says DUP'
+	need "duplicates" 'duplicate 100% --from netns:app --to netns:db' 'wait_until 60 ping_prints DUP'
 	need "reordered packets" 'reorder 50% --latency 30ms --from netns:app --to netns:db' 'wait_until 60 disordered'
 	need "a slow link" 'rate 2mbit --from netns:web --to netns:app' 'slow big && fast get'
 	need "... with a slower downlink" 'rate 100mbit --from netns:app --to netns:web --back 2mbit' 'slow big'
 	need "... with high latency and loss" 'delay 350ms loss 1% rate 20mbit --from netns:app --to netns:web --direction both' 'slow get'
-	need "too many hops" 'ttl 5 --from netns:db --to netns:app' 'wait_until 60 ping_says ttl=5'
+	need "too many hops" 'ttl 5 --from netns:db --to netns:app' 'wait_until 60 ping_prints ttl=5'
 	need "a congested link (ECN)" 'ecn 100% --from netns:app --to netns:db' 'wait_until 60 marked'
 
 	# --- timing ---
@@ -124,9 +124,9 @@ big_() { in_ app curl -gsf -m "$limit" -o big http://192.0.2.3/big; }
 sql_() { in_ app timeout "$limit" "$bin/psql" -qAtc 'select 1' -h 192.0.2.2 -U postgres postgres; }
 name_() { in_ app dig +short +time=1 +tries=1 cache.example @192.0.2.3 | grep -qx 192.0.2.2; }
 # Connections that were established before the fault.
-pool_() { ask 8 9; }
-loopback_() { ask 6 7; }
-ask()
+pool_() { redis_ping 8 9; }
+loopback_() { redis_ping 6 7; }
+redis_ping()
 {
 	local line=''
 
@@ -197,8 +197,8 @@ pings()
 	shift 2
 	in_ "$from" ping -nqc 1 -W 0.5 "$@" "$to"
 }
-# answered COUNT MIN MAX: succeeds if between MIN and MAX of COUNT pings get a reply.
-answered()
+# ping_replies COUNT MIN MAX: succeeds if between MIN and MAX of COUNT pings get a reply.
+ping_replies()
 {
 	local n
 
@@ -206,7 +206,7 @@ answered()
 	echo "$n of $1"
 	[ "$n" -ge "$2" ] && [ "$n" -le "$3" ]
 }
-ping_says()
+ping_prints()
 {
 	local what=$1
 
@@ -216,7 +216,7 @@ ping_says()
 # db's kernel counts the packets with a CE mark.
 marked()
 {
-	ping_says ms -Q 2 && in_ db nstat -asz IpExtInCEPkts | grep 'CEPkts *[1-9]'
+	ping_prints ms -Q 2 && in_ db nstat -asz IpExtInCEPkts | grep 'CEPkts *[1-9]'
 }
 disordered()
 {

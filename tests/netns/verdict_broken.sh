@@ -56,7 +56,7 @@ class Store:
         self.now, self.before, self.values, self.holders = {}, {}, [], {}
         self.n = self.count = 0
 stores = collections.defaultdict(Store)
-def answer(workload, verb, *args):
+def respond(workload, verb, *args):
     s, broken = stores[workload], workload.split(":")[0]
     s.n += 1
     trick = s.n % 7 == 0
@@ -95,7 +95,7 @@ def answer(workload, verb, *args):
     return "none" if verb == "cas" else "done"
 async def serve(reader, writer):
     while line := await reader.readline():
-        writer.write(answer(*line.decode().rstrip("\n").split(" ")).encode() + b"\n")
+        writer.write(respond(*line.decode().rstrip("\n").split(" ")).encode() + b"\n")
 async def main():
     async with await asyncio.start_server(serve, sock=listener) as s:
         await s.serve_forever()

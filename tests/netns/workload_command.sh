@@ -77,7 +77,7 @@ is "the exit status is judged, unless chaos has interrupted the command" "fail f
 	"$(verdict suite) $(verdict killed) $(verdict endless)"
 is "it is a metric" "1 0 0 0 139 null" "$(jq -r '.commands | map(.exit_status | tostring) | join(" ")' run/summary.json)"
 like "the finding quotes the output" 'suite exited with status 1 .*1 failed, 1 passed, 1 skipped' "$(jq -r '.finding_details[].text' run/summary.json)"
-like "results that are missing are missed" 'workload .silent. wrote no results' "$(cat run/summary.json)"
+like "missing results are reported" 'workload .silent. wrote no results' "$(cat run/summary.json)"
 like "so are those that cannot be parsed" 'workload .lines. wrote 1 result line that could not' "$(cat run/summary.json)"
 like "failed tests are named" 'Failed tests: test_cut_off: ConnectionRefusedError' "$(cat run/summary.json)"
 like "the log has the output, without secrets" '^the token is \*+$' "$(head -1 run/workloads/lines.log)"

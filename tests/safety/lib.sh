@@ -106,8 +106,8 @@ make_pair()
 	tc -n a filter add dev eth0 egress protocol ip prio 5 u32 match ip dst 203.0.113.1/32 flowid 7:1
 	ip netns exec a nft 'add table inet theirs; add chain inet theirs in { type filter hook input priority 0; }' \
 		2>/dev/null || true
-	wait_until 5 answers a 192.0.2.2
-	wait_until 5 answers a 2001:db8::2
+	wait_until 5 can_ping a 192.0.2.2
+	wait_until 5 can_ping a 2001:db8::2
 	# Link-local addresses and their routes appear a second after the device.
 	wait_until 5 settled a && wait_until 5 settled b
 }
@@ -118,8 +118,8 @@ settled()
 		[ "$(ip -n "$1" -6 route show table local | grep -c '^local fe80::')" -ge 1 ]
 }
 
-# answers NETNS ADDRESS
-answers()
+# can_ping NETNS ADDRESS
+can_ping()
 {
 	ip netns exec "$1" ping -n -c 1 -W 1 "$2"
 }

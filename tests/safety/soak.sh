@@ -72,7 +72,7 @@ for ((minute = 1; minute <= MINUTES; minute++)); do
 	diag "minute $minute: descriptors, programs, maps, KiB: $(cat "$work/now.figures")"
 	kill -KILL "$pid"
 	wait "$pid" 2>/dev/null
-	wait_until 1 answers a 192.0.2.2 || fail "minute $minute: traffic passes after SIGKILL"
+	wait_until 1 can_ping a 192.0.2.2 || fail "minute $minute: traffic passes after SIGKILL"
 	wait_until 10 freed || fail "minute $minute: the kernel has freed its programs, maps and links"
 done
 kill $churn_pid

@@ -22,7 +22,7 @@ for mode in tcx clsact; do
 	start "$CHAOS" inject partition --isolate netns:a --for 3s --attach $mode
 	check "$mode: a fault is active" wait_until 10 silent a 192.0.2.2
 	kill -STOP "$pid"
-	check "$mode: the fault ends on time while the process is stopped" wait_until 4 answers a 192.0.2.2
+	check "$mode: the fault ends on time while the process is stopped" wait_until 4 can_ping a 192.0.2.2
 	kill -CONT "$pid"
 	ends "$mode: the process exits when it is continued" 10
 	is "$mode: with status 0" 0 "$status"
@@ -32,7 +32,7 @@ for mode in tcx clsact; do
 	check "$mode: a long fault is active" wait_until 10 silent a 192.0.2.2
 	kill -STOP "$pid"
 	if [ $mode = clsact ]; then
-		check "$mode: filters outlive their process, so the fault has a lease" wait_until 7 answers a 192.0.2.2
+		check "$mode: filters outlive their process, so the fault has a lease" wait_until 7 can_ping a 192.0.2.2
 		kill -CONT "$pid"
 		check "$mode: the fault resumes with the process" wait_until 5 silent a 192.0.2.2
 		like "$mode: and the lapse is reported" "fault was off" "$(cat "$work/out")"
@@ -47,7 +47,7 @@ for mode in tcx clsact; do
 	start "$CHAOS" inject partition --isolate netns:a --attach $mode
 	check "$mode: a leased fault is active" wait_until 10 silent a 192.0.2.2
 	kill -STOP "$pid"
-	check "$mode: stopped, its lease expires" wait_until 7 answers a 192.0.2.2
+	check "$mode: stopped, its lease expires" wait_until 7 can_ping a 192.0.2.2
 	like "$mode: status says that it does not respond" "does not respond" "$("$CHAOS" status)"
 	check "$mode: clear ends it" "$CHAOS" clear
 	ends "$mode: the process is gone" 5
@@ -59,9 +59,9 @@ done
 for n in 1 2; do
 	start "$CHAOS" inject delay 100ms --from netns:a --to netns:a
 	check "lo $n: a delay is active" wait_until 10 grep -q armed "$work/out"
-	check "lo $n: packets return" answers a 192.0.2.1
+	check "lo $n: packets return" can_ping a 192.0.2.1
 	check "lo $n: clear --crashed leaves it alone" "$CHAOS" clear --crashed
-	check "lo $n: packets still return" answers a 192.0.2.1
+	check "lo $n: packets still return" can_ping a 192.0.2.1
 	kill -KILL "$pid"
 	ends "lo $n: SIGKILL ends it" 10
 done
@@ -113,7 +113,7 @@ ip -n c addr add 198.51.100.1/24 dev eth1
 ip -n b addr add 198.51.100.2/24 dev eth1
 ip -n c link set eth1 up
 ip -n b link set eth1 up
-wait_until 5 answers b 198.51.100.1
+wait_until 5 can_ping b 198.51.100.1
 start "$CHAOS" inject partition --isolate netns:c --for 4s
 check "the namespace is isolated" wait_until 10 silent b 198.51.100.1
 ip -n b link del eth1
@@ -152,7 +152,7 @@ wait "$first"
 check "ending the first leaves the second active" wait_until 5 silent b 192.0.2.1
 kill -INT "$pid"
 ends "the second ends" 10
-check "traffic passes" answers a 192.0.2.2
+check "traffic passes" can_ping a 192.0.2.2
 as_before "two at once: nothing is left" "$work/before" a b
 
 finish

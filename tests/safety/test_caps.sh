@@ -126,7 +126,7 @@ start as $others $tool inject loss 100% --from netns:a --to netns:b
 check "a user's loss fault works" wait_until 10 silent a 192.0.2.2
 kill -KILL "$(controller)"
 ends "kill -9 ends it" 5
-check "and the loss with it" wait_until 5 answers a 192.0.2.2
+check "and the loss with it" wait_until 5 can_ping a 192.0.2.2
 like "root sees that it crashed" "user $uid.*crashed" "$("$CHAOS" status)"
 check "and clears it" "$CHAOS" clear
 as_before "nothing is left of what was killed" "$work/before" a b
@@ -184,13 +184,13 @@ fi
 # refused NAME ERE COMMAND...: expects status 2, a matching message, and no change to the host.
 refused()
 {
-	local name=$1 words=$2 status
+	local name=$1 pattern=$2 status
 
 	shift 2
 	"$@" >"$work/out" 2>&1 </dev/null
 	status=$?
 	is "$name: status" 2 "$status"
-	like "$name: message" "$words" "$(cat "$work/out")"
+	like "$name: message" "$pattern" "$(cat "$work/out")"
 	as_before "$name: nothing touched" "$work/before" a b
 }
 
@@ -301,8 +301,8 @@ fi
 
 full=$(awk '/^CapEff/ { print $2 }' /proc/self/status)
 # One command reports its capabilities. The other hangs as another user, so killing it needs CAP_KILL.
-sed 's|^  observe:|  systems:\n    - {name: hangs, command: "exec setpriv --reuid='$uid' sleep 1000", leader: leader}\n    - {name: asks, command: "grep Cap /proc/self/status >'"$work"'/asked; echo leader", leader: leader}\n  observe:|; s|roles: \[|roles: [{resource: hung, system: hangs, endpoints: [n1], every: 500ms}, {resource: asked, system: asks, endpoints: [n1], every: 500ms}, |' \
-	"$work/light.yaml" >"$work/asks.yaml"
+sed 's|^  observe:|  systems:\n    - {name: hangs, command: "exec setpriv --reuid='$uid' sleep 1000", leader: leader}\n    - {name: getcaps, command: "grep Cap /proc/self/status >'"$work"'/cmdcaps; echo leader", leader: leader}\n  observe:|; s|roles: \[|roles: [{resource: hung, system: hangs, endpoints: [n1], every: 500ms}, {resource: cmdcaps, system: getcaps, endpoints: [n1], every: 500ms}, |' \
+	"$work/light.yaml" >"$work/getcaps.yaml"
 if type -P redis-server >/dev/null && [ "$(id -u)" = 0 ]; then
 	# A directory in which root can write only with CAP_DAC_OVERRIDE.
 	install -d -o $uid -m 700 "$work/user/private"
@@ -311,7 +311,7 @@ if type -P redis-server >/dev/null && [ "$(id -u)" = 0 ]; then
 	mkdir "$work/again"
 	cp "$work/light.yaml" "$work/again/light.yaml"
 	cd "$work/user/private" || exit
-	start "$CHAOS" run "$work/asks.yaml" "$work/again/light.yaml"
+	start "$CHAOS" run "$work/getcaps.yaml" "$work/again/light.yaml"
 	check "root's first run has an active fault" wait_until 20 active
 	root_set=$(mask $others,dac_override,kill,setuid,setgid)
 	is "the first of two runs reduces only its effective set" "$root_set" \
@@ -324,7 +324,7 @@ if type -P redis-server >/dev/null && [ "$(id -u)" = 0 ]; then
 	has "probes and clients: none, as nobody" "$(pgrep -x -U 65534 chaos-client | head -n 1)" "$none"
 	is "servers: all of root's capabilities" "0000000000000000 $full $full 0000000000000000 0 " \
 		"$(sets "$(child_named redis-server)")"
-	like "commands too" "CapEff:.$full" "$(cat "$work/asked")"
+	like "commands too" "CapEff:.$full" "$(cat "$work/cmdcaps")"
 	ends "both end" 60
 	is "the record of both is complete" "complete complete" \
 		"$(tail -qn 1 chaos-runs/*/events.jsonl | jq -r 'select(.type == "end") | .status' | xargs)"

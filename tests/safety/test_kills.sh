@@ -18,7 +18,7 @@ snapshot a b >"$work/before"
 
 passes()
 {
-	answers a 192.0.2.2 && answers b 2001:db8::1
+	can_ping a 192.0.2.2 && can_ping b 2001:db8::1
 }
 
 # First show that the fault works, or the kills would prove nothing.

@@ -16,13 +16,13 @@ snapshot a b >"$work/before"
 # refused NAME STATUS ERE COMMAND...
 refused()
 {
-	local name=$1 expected=$2 words=$3 status
+	local name=$1 expected=$2 pattern=$3 status
 
 	shift 3
 	"$@" >"$work/out" 2>&1 </dev/null
 	status=$?
 	is "$name: status" "$expected" "$status"
-	like "$name: message" "$words" "$(cat "$work/out")"
+	like "$name: message" "$pattern" "$(cat "$work/out")"
 	as_before "$name: nothing touched" "$work/before" a b
 }
 
@@ -65,7 +65,7 @@ check "none of them created a run directory" test ! -e "$work/x"
 
 # --- a fault on the namespace that the caller has logged in to with SSH ---
 
-cat >"$work/talk.py" <<'EOF'
+cat >"$work/session.py" <<'EOF'
 # An echo server on port 22, or a client from port 5000 that appends each response to a file.
 import socket, sys
 if sys.argv[1] == "serve":
@@ -85,21 +85,21 @@ else:
         with open(sys.argv[2], "a") as f:
             f.write(c.recv(100).decode())
 EOF
-ip netns exec a python3 "$work/talk.py" serve &
+ip netns exec a python3 "$work/session.py" serve &
 server=$!
 wait_until 5 sh -c 'ip netns exec a ss -ltn | grep -q :22'
 mkfifo "$work/lines"
-ip netns exec b python3 "$work/talk.py" talk "$work/answers" <"$work/lines" &
+ip netns exec b python3 "$work/session.py" client "$work/responses" <"$work/lines" &
 client=$!
 exec 8>"$work/lines"
 echo before >&8
-check "the session works" wait_until 5 grep -q before "$work/answers"
+check "the session works" wait_until 5 grep -q before "$work/responses"
 
 start env SSH_CONNECTION="192.0.2.2 5000 192.0.2.1 22" ip netns exec a "$CHAOS" inject partition --isolate interface:eth0 \
 	--allow-host
 check "the fault blocks everything else" wait_until 10 silent b 192.0.2.1
 echo during >&8
-check "the caller's session stays open" wait_until 3 grep -q during "$work/answers"
+check "the caller's session stays open" wait_until 3 grep -q during "$work/responses"
 check "and nothing else passes" silent b 192.0.2.1
 kill -INT "$pid"
 ends "it exits" 10

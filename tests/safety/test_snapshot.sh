@@ -10,7 +10,7 @@ make_pair
 snapshot a b >"$work/before"
 snapshot a b >"$work/again"
 check "nothing changes by itself" diff "$work/before" "$work/again"
-answers a 192.0.2.2 >/dev/null
+can_ping a 192.0.2.2 >/dev/null
 check "traffic does not count as a change" same_as "$work/before" a b
 
 # seen NAME PLANT REMOVE: checks that the change made by PLANT is detected, and that REMOVE restores the snapshot.

@@ -46,7 +46,7 @@ spec:
   lab:
     nodes:
       a:
-        files: {serve.py: "import socket\nsocket.create_server(('', 3306)).accept()\nopen('asked.log', 'w')"}
+        files: {serve.py: "import socket\nsocket.create_server(('', 3306)).accept()\nopen('connected.log', 'w')"}
         run: ["sh -c 'echo $JAVA_HOME $HOME >seen.log; exec /usr/bin/python3 serve.py'"]
       b: {}
   observe:
@@ -59,7 +59,7 @@ for name in OPENSSL_CONF OPENSSL_ENGINES OPENSSL_MODULES SASL_PATH SASL_CONF_PAT
 done
 # shellcheck disable=SC2086
 start as_user env $paths JAVA_HOME=/opt/java HOME="$work/user" $tool run --out mysql "$work/mysql.yaml"
-check "the MariaDB client library is in use" wait_until 60 test -e "$work/user/mysql/nodes/a/asked.log"
+check "the MariaDB client library is in use" wait_until 60 test -e "$work/user/mysql/nodes/a/connected.log"
 kill -INT "$(pgrep -xo chaos-for-all)"
 ends "the run ends" 60
 is "it loaded none of the user's libraries" "" "$(cat "$work/user/loaded" 2>/dev/null)"
@@ -273,10 +273,10 @@ is "but not through a hard link to one of root's files" of-root "$(head -c 100 "
 # --- injection into a terminal, a browser or a CI service through names and responses ---
 
 # shellcheck disable=SC2016 # for chaos
-cat >"$work/answers.yaml" <<'EOF'
+cat >"$work/responses.yaml" <<'EOF'
 apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
-metadata: {name: answers}
+metadata: {name: responses}
 spec:
   duration: 100s
   lab:
@@ -295,12 +295,12 @@ spec:
   observe:
     roles: [{resource: r, system: redis, endpoints: [a], every: 50ms}]
 EOF
-start "$CHAOS" run --out "$work/answers" "$work/answers.yaml"
-interrupt_when grep -q '"type":"role".*owned' "$work/answers/events.jsonl"
-like "the server's response is in the record" owned "$(cat "$work/answers/events.jsonl")"
+start "$CHAOS" run --out "$work/responses" "$work/responses.yaml"
+interrupt_when grep -q '"type":"role".*owned' "$work/responses/events.jsonl"
+like "the server's response is in the record" owned "$(cat "$work/responses/events.jsonl")"
 is "no control character is printed or written" "" \
-	"$(cd "$work" && grep -rlP '[\x00-\x08\x0b\x0c\x0e-\x1f\x7f]|\xc2[\x80-\x9f]' out answers)"
-is "its HTML tags are not in the report" 0 "$(grep -c '<script>owned' "$work/answers/report.html")"
+	"$(cd "$work" && grep -rlP '[\x00-\x08\x0b\x0c\x0e-\x1f\x7f]|\xc2[\x80-\x9f]' out responses)"
+is "its HTML tags are not in the report" 0 "$(grep -c '<script>owned' "$work/responses/report.html")"
 strange=$work/$'x\n::error::'
 cp "$(type -P sleep)" "$strange"
 "$strange" 1000 &
@@ -330,7 +330,7 @@ import base64, http.server, socketserver
 class Server(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
         login = base64.b64decode(self.headers.get("Authorization", "")[6:]).decode()
-        with open("/run/asked", "a") as f:
+        with open("/run/logins", "a") as f:
             print(login, file=f)
         self.send_response(200)
         self.end_headers()
@@ -342,7 +342,7 @@ server=$!
 printf 'from-a-file\n' >/run/password
 has_passwords()
 {
-	[ "$(sort -u /run/asked | wc -l)" -ge "$1" ]
+	[ "$(sort -u /run/logins | wc -l)" -ge "$1" ]
 }
 n=0
 for password in '{file: /run/password}' '{env: DB_PASSWORD}' written-down; do
@@ -363,7 +363,7 @@ EOF
 	interrupt_when grep -q '"type":"role"' "$work/login$n/events.jsonl"
 	mv "$work/out" "$work/login$n.out"
 done
-is "the server received each password" "u:from-a-file u:from-a-variable u:written-down" "$(uniq /run/asked | xargs)"
+is "the server received each password" "u:from-a-file u:from-a-variable u:written-down" "$(uniq /run/logins | xargs)"
 is "no password is printed, written, or in the list of processes" "" \
 	"$(cd "$work" && grep -rlE 'from-a-file|from-a-variable|written-down' login?.processes login?.out login?/)"
 # A resource named like the password, and so many faults with that name that the output is written in several pieces.

@@ -119,8 +119,8 @@ def keys_of_parser(chaos, way):
     with tempfile.NamedTemporaryFile("w", suffix=".yaml") as f:
         f.write(text)
         f.flush()
-        said = subprocess.run([chaos, "check", f.name], capture_output=True, text=True, check=False).stderr
-    found = re.search("unknown key `zzzzzz`; expected (.*)", said)
+        errors = subprocess.run([chaos, "check", f.name], capture_output=True, text=True, check=False).stderr
+    found = re.search("unknown key `zzzzzz`; expected (.*)", errors)
     return set(found.group(1).split(", ")) - NOT_IN.get(way[-1] if way and not of_match else None, set()) if found else None
 
 

@@ -116,13 +116,13 @@ class Handler(http.server.BaseHTTPRequestHandler):
             if done and "error" in state:
                 raise Refused(500, state["error"])
             if response is None:
-                self.say(404, b"")
+                self.send_body(404, b"")
             else:
-                self.say(200, json.dumps(response).encode())
+                self.send_body(200, json.dumps(response).encode())
         except Refused as e:
-            self.say(e.args[0], e.args[1].encode() if isinstance(e.args[1], str) else json.dumps(e.args[1]).encode())
+            self.send_body(e.args[0], e.args[1].encode() if isinstance(e.args[1], str) else json.dumps(e.args[1]).encode())
 
-    def say(self, status, text):
+    def send_body(self, status, text):
         self.send_response(status)
         self.send_header("Content-Type", "application/json")
         if self.command == "GET" and status in (200, 404):

@@ -49,9 +49,9 @@ class Store:
         obj["metadata"]["resourceVersion"] = str(self.version)
         text = json.dumps(obj, separators=(",", ":"))
         self.collections.setdefault(where, {})[(ns, name)] = text
-        self.tell(where, kind, text, before)
+        self.notify(where, kind, text, before)
 
-    def tell(self, where, kind, text, before):
+    def notify(self, where, kind, text, before):
         self.events.append((self.version, where, kind, text, before))
         if len(self.events) > LOG_KEPT:
             self.compacted = self.events[LOG_KEPT // 2][0]
@@ -64,7 +64,7 @@ class Store:
         obj = json.loads(text)
         self.version += 1
         obj["metadata"]["resourceVersion"] = str(self.version)
-        self.tell(where, "DELETED", json.dumps(obj), text)
+        self.notify(where, "DELETED", json.dumps(obj), text)
         uid = obj["metadata"].get("uid")
         for other, objects in self.collections.items():
             for k in [k for k, t in objects.items() if uid in t and any(
@@ -487,20 +487,20 @@ class Handler(http.server.BaseHTTPRequestHandler):
         while time.monotonic() < end and not self.server.ending.is_set():
             with store.lock:
                 new = [e for e in self.after(store, seen) if e[1] == where]
-                told = store.version
+                bookmark_version = store.version
                 if not new and store.epoch == epoch:
                     store.lock.wait(min(self.server.bookmark, max(0, end - time.monotonic())))
                     new = [e for e in self.after(store, seen) if e[1] == where]
-                    told = store.version
+                    bookmark_version = store.version
                 dropped = store.epoch != epoch
             if dropped:
                 self.gone()
                 return
             for _, _, kind, text, before in new:
                 self.pass_on(kind, text, before, ns, name, query)
-            seen = told
+            seen = bookmark_version
             if not new and query.get("allowWatchBookmarks"):
-                self.event_out("BOOKMARK", json.dumps({"metadata": {"resourceVersion": str(told)}}))
+                self.event_out("BOOKMARK", json.dumps({"metadata": {"resourceVersion": str(bookmark_version)}}))
 
     @staticmethod
     def after(store, seen):

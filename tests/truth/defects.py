@@ -57,7 +57,7 @@ def disagrees(defect, program, first, last):
 
 
 def try_defect(defect, tree):
-    """Returns what the test said, and the problems."""
+    """Returns the output of the test, and the problems."""
     for path, right, wrong in defect.edits:
         write(os.path.join(tree, path), read(os.path.join(tree, path)).replace(right, wrong))
     built = subprocess.run(['make', '-s', f'-j{os.cpu_count()}', '-C', tree, 'O=.output', 'CFLAGS=-O0', 'WERROR=',

@@ -24,7 +24,7 @@ make_vlan()
 			ip -n $ns link set eth0.5 addrgenmode none up &&
 			ip -n $ns addr add 198.51.100.$i/24 dev eth0.5 || return
 	done
-	wait_until 10 answers a 198.51.100.2
+	wait_until 10 can_ping a 198.51.100.2
 }
 
 vlan=
@@ -150,16 +150,16 @@ count_of()
 		else { head = $1; for (i = 2; i <= NF; i++) name[i] = $i } } }' /proc/net/netstat
 }
 
-answer_faults()
+reply_faults()
 {
 	local before after ecn ns
 
-	begin answers.yaml "$@" || return
+	begin replies.yaml "$@" || return
 	like "$how: an RST refuses a new connection" "refused" "$(connect 7001)"
 	like "$how: so does an unreachable port" "refused" "$(connect 7003)"
 	like "$how: a packet too large for the MTU black hole is lost" "100% packet loss" \
 		"$(ip netns exec a ping -n -c 2 -i 0.2 -W 1 -s 1100 192.0.2.2)"
-	check "$how: a small one passes" answers a 192.0.2.2
+	check "$how: a small one passes" can_ping a 192.0.2.2
 	like "$how: IPv6 gets a Packet Too Big error" "mtu[= ]*1300" \
 		"$(ip netns exec a ping -n -c 2 -i 0.2 -W 1 -M "do" -s 1400 2001:db8::2)"
 	"$METER" tcp --send-netns a --recv-netns b --to 192.0.2.2 --port 7002 --seconds 1 >"$work/rst-old" 2>&1
@@ -237,7 +237,7 @@ for hold in "${holds[@]}"; do
 	whole_faults --attach $attach --hold "$hold"
 done
 how=$attach
-answer_faults --attach $attach
+reply_faults --attach $attach
 if [ $attach = tcx ]; then
 	how=clsact,${holds[0]}
 	whole_faults --attach clsact --hold "${holds[0]}"

@@ -22,8 +22,8 @@ cuts()
 	check "$mode: $name blocks IPv4" wait_until 10 silent a 192.0.2.2
 	check "$mode: $name blocks IPv6" silent a 2001:db8::2
 	end_chaos
-	check "$mode: then traffic passes" wait_until 10 answers a 192.0.2.2
-	check "$mode: and IPv6" wait_until 10 answers a 2001:db8::2
+	check "$mode: then traffic passes" wait_until 10 can_ping a 192.0.2.2
+	check "$mode: and IPv6" wait_until 10 can_ping a 2001:db8::2
 }
 
 # killed FAULT [VALUE] [OPTION...]: kills the run, and checks that `chaos clear` cleans up.
@@ -35,7 +35,7 @@ killed()
 	kill -KILL "$fault_pid"
 	ended 10 2>/dev/null
 	check "$mode: chaos clear after SIGKILL" "$CHAOS" clear
-	check "$mode: then traffic passes" wait_until 10 answers a 192.0.2.2
+	check "$mode: then traffic passes" wait_until 10 can_ping a 192.0.2.2
 	clean "$mode: and nothing is left"
 }
 

@@ -51,18 +51,18 @@ for ns in one two; do
 	ip netns exec $ns socat TCP-LISTEN:8080,fork,reuseaddr "SYSTEM:echo $ns" &
 done
 
-# ask ADDRESS PORT: prints the name of the pod that responds.
-ask()
+# responding_pod ADDRESS PORT: prints the name of the pod that responds.
+responding_pod()
 {
 	ip netns exec client timeout 2 bash -c "exec 3<>/dev/tcp/$1/$2 && read -r who <&3 && echo \$who" 2>/dev/null
 }
 both()
 {
-	[ "$({ ask "$vip" 80; ask "$vip" 80; } | sort | tr '\n' ' ')" = "one two " ]
+	[ "$({ responding_pod "$vip" 80; responding_pod "$vip" 80; } | sort | tr '\n' ' ')" = "one two " ]
 }
 none()
 {
-	[ -z "$(ask "$vip" 80; ask "$vip" 80)" ]
+	[ -z "$(responding_pod "$vip" 80; responding_pod "$vip" 80)" ]
 }
 check "both pods respond behind the ClusterIP" wait_until 30 both
 

@@ -40,18 +40,18 @@ make_veth_pair()
 	done
 	ip -n a addr add 192.0.2.1/24 dev eth0 && ip -n b addr add 192.0.2.2/24 dev eth0 &&
 		ip -n a addr add 2001:db8::1/64 dev eth0 nodad && ip -n b addr add 2001:db8::2/64 dev eth0 nodad &&
-		wait_until 10 answers a 192.0.2.2 && wait_until 10 answers a 2001:db8::2
+		wait_until 10 can_ping a 192.0.2.2 && wait_until 10 can_ping a 2001:db8::2
 }
 
 # set_chaos FAULT [VALUE] [OPTION...]: applies the fault to a's traffic to b until end_chaos. Returns 1 if it is not
 # armed. It polls the output instead of `chaos status`, because starting a process is slow under emulation.
 set_chaos()
 {
-	local end=$((SECONDS + 60)) words
+	local end=$((SECONDS + 60)) output
 
 	start "$CHAOS" inject "$@" --from netns:a --to netns:b --seed "$SEED"
 	fault_pid=$pid
-	until words=$(<"$work/out"); [[ $words == *": armed"* ]]; do
+	until output=$(<"$work/out"); [[ $output == *": armed"* ]]; do
 		if gone "$fault_pid" || [ $SECONDS -ge $end ]; then
 			end_chaos
 			return 1

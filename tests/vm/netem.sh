@@ -17,8 +17,8 @@ make_veth_pair || exit 1
 
 release=$(uname -r)
 
-# say BY FAULT KEY JSON ARGUMENT...
-say()
+# print_result BY FAULT KEY JSON ARGUMENT...
+print_result()
 {
 	local by=$1 fault=$2 key=$3 json=$4
 
@@ -61,7 +61,7 @@ compare()
 		[ "$kind" != udp ] || dump=(--dump "$work/dump.$by")
 		found=$("meter_$kind" "${options[@]}" "${dump[@]}" 2>&1)
 		"end_$by"
-		say $by "$fault" "$kind" "$found" "${args[@]}"
+		print_result $by "$fault" "$kind" "$found" "${args[@]}"
 		[ ! -s "$work/dump.$by" ] || dumped=$((dumped + 1))
 	done
 	if [ $dumped -eq 2 ] && [[ $fault == delay* ]]; then
@@ -73,8 +73,8 @@ compare()
 # Both tools get the same arguments where possible. No delay is a multiple of the interval, or a packet would be due
 # whenever another is sent.
 udp=(--count "$COUNT" --interval 530us --linger 1s)
-! wanted nothing || say nothing nothing udp "$(meter_udp "${udp[@]}")"
-! wanted 'nothing, TCP' || say nothing 'nothing, TCP' tcp "$(meter_tcp --seconds 3)"
+! wanted nothing || print_result nothing nothing udp "$(meter_udp "${udp[@]}")"
+! wanted 'nothing, TCP' || print_result nothing 'nothing, TCP' tcp "$(meter_tcp --seconds 3)"
 
 compare "loss 10 %"		udp "${udp[@]}" -- loss 10% -- loss 10%
 compare "loss 10 %, correlation 25 %" udp "${udp[@]}" -- loss random 10% 25% -- loss 10% 25%

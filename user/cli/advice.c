@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* advice.c: how to get the privileges that chaos needs, in the place where it runs. */
+/* advice.c: how to get the privileges that chaos needs, in the environment where it runs. */
 #include "cli/cli.h"
 
 #include <string.h>

@@ -371,10 +371,10 @@ static int read_secrets(const struct experiment *e, struct error *err)
 }
 
 /*
- * Above this many network namespaces, diagnosing idle faults takes longer than all other checks
- * together. It is then done only after the run, and only if a fault matched no packet.
+ * Above this many network namespaces, diagnosing faults that match nothing takes longer than all
+ * other checks together. It is then done only after the run, and only if a fault matched no packet.
  */
-#define IDLE_NETNS_MAX 32
+#define DIAGNOSIS_NETNS_MAX 32
 
 static size_t count_netns(const struct dp_plan *dp)
 {
@@ -385,7 +385,7 @@ static size_t count_netns(const struct dp_plan *dp)
 	return n;
 }
 
-int cli__precheck(const struct experiment *e, const char *members, json_t **ret_idle,
+int cli__precheck(const struct experiment *e, const char *members, json_t **ret_no_match,
 		  struct error *err)
 {
 	_cleanup_(cleanup_plan) struct plan *plan = NULL;
@@ -422,7 +422,7 @@ int cli__precheck(const struct experiment *e, const char *members, json_t **ret_
 	if (e->has_lab && dataplane__check(&plan->dp, err) < 0)
 		return err__prefix(err, "%s", e->file), EXIT_USAGE;
 	/* A lab cannot be diagnosed, because its servers have not started yet. */
-	if (ret_idle && !e->has_lab && count_netns(&plan->dp) <= IDLE_NETNS_MAX)
-		*ret_idle = cli__idle(plan, false);
+	if (ret_no_match && !e->has_lab && count_netns(&plan->dp) <= DIAGNOSIS_NETNS_MAX)
+		*ret_no_match = cli__no_match_reasons(plan, false);
 	return 0;
 }

@@ -228,38 +228,40 @@ void cli__print_table(const json_t *table);
 
 /*
  * Validate as much as is possible without changing the system. @members is run_options.members.
- * @ret_idle, if not NULL, receives the result of cli__idle(). Returns 0, or EXIT_USAGE with @err.
+ * @ret_no_match, if not NULL, receives the result of cli__no_match_reasons(). Returns 0, or
+ * EXIT_USAGE with @err.
  */
-int cli__precheck(const struct experiment *e, const char *members, json_t **ret_idle,
+int cli__precheck(const struct experiment *e, const char *members, json_t **ret_no_match,
 		  struct error *err);
 
 /*
- * Diagnose why faults of @p are idle, that is, match no packet. Returns {fault: reason} with the
- * reasons of scope_fault__explain_idle(), omitting faults without a known reason. @over is true
- * after the faults have run.
+ * Diagnose why faults of @p match no packet. Returns {fault: reason} with the
+ * reasons of scope_fault__explain_no_match(), omitting faults without a known reason. @after_run is
+ * true after the faults have run.
  */
 struct plan;
-json_t *cli__idle(const struct plan *p, bool over);
+json_t *cli__no_match_reasons(const struct plan *p, bool after_run);
 /* The reason as a message, with advice on what to select instead; NULL if none is known. */
-const char *cli__idle_reason(const json_t *idle, const char *fault);
+const char *cli__format_no_match(const json_t *no_match, const char *fault);
 /* True if @fault, an element of run_result.faults, affected no packet and no process. */
 bool cli__hit_nothing(const json_t *fault);
 
 /*
- * The callback for run_options.ended. It diagnoses idle faults after the run, while the process
- * still has its privileges.
+ * The callback for run_options.ended. It diagnoses faults without hits after the run, while the
+ * process still has its privileges.
  */
-struct idle_diagnosis {
+struct no_match_diagnosis {
 	const struct experiment *e;
-	json_t *reasons; /* result of cli__idle(), owned by the caller; may be NULL */
+	json_t *reasons; /* result of cli__no_match_reasons(), owned by the caller; may be NULL */
 };
-void cli__diagnose_idle(void *arg, const json_t *faults);
+void cli__diagnose_no_match(void *arg, const json_t *faults);
 
 /*
- * Print "chaos: @what: REASON". @early and @late are the results of cli__idle() before and after
- * the run; either may be NULL.
+ * Print "chaos: @what: REASON". @pre_run and @post_run are the results of cli__no_match_reasons()
+ * before and after the run; either may be NULL.
  */
-void cli__report_idle(const char *what, const json_t *early, const json_t *late, const char *fault);
+void cli__report_no_match(const char *what, const json_t *pre_run, const json_t *post_run,
+			  const char *fault);
 
 /*
  * The progress display: redrawn in place on a terminal, plain lines elsewhere, and nothing if

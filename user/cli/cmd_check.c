@@ -28,7 +28,7 @@ static const struct argp_option options[] = {
 	{0},
 };
 
-static json_t *fault_json(const struct plan *p, size_t i, const json_t *idle)
+static json_t *fault_json(const struct plan *p, size_t i, const json_t *no_match)
 {
 	const struct fault *f = &p->e->faults[i];
 	json_t *windows = json_array();
@@ -42,11 +42,11 @@ static json_t *fault_json(const struct plan *p, size_t i, const json_t *idle)
 			 fault__event(f, event, sizeof(event)), "parts", fault__types_json(f),
 			 "what", fault__describe(f, description, sizeof(description)), "windows_s",
 			 windows, "edges", plan__edges(p, i), "may_hit_nothing",
-			 cli__idle_reason(idle, f->name));
+			 cli__format_no_match(no_match, f->name));
 }
 
-/* @idle is the result of cli__idle(). */
-static json_t *describe(const struct experiment *e, const struct plan *p, const json_t *idle)
+/* @no_match is the result of cli__no_match_reasons(). */
+static json_t *describe(const struct experiment *e, const struct plan *p, const json_t *no_match)
 {
 	json_t *endpoints = json_array(), *faults = json_array(), *exempt = json_array();
 
@@ -54,7 +54,7 @@ static json_t *describe(const struct experiment *e, const struct plan *p, const 
 		if (e->endpoints[i].n_selectors)
 			json_array_append_new(endpoints, check_members__json(p, i));
 	for (size_t i = 0; i < e->n_faults; i++)
-		json_array_append_new(faults, fault_json(p, i, idle));
+		json_array_append_new(faults, fault_json(p, i, no_match));
 	for (size_t i = 0; i < p->dp.n_exempts; i++)
 		json_array_append_new(exempt, json_string(p->dp.exempts[i].what));
 	return json_pack("{s:s,s:s,s:I,s:f,s:b,s:o,s:o,s:o}", "file", e->file, "name", e->name,
@@ -143,10 +143,10 @@ static void add_remote_members(const struct experiment *e, const json_t *machine
 
 	for (size_t i = 0; i < ep->n_selectors; i++) {
 		const struct selector *s = &ep->selectors[i];
-		const json_t *there = json_object_get(machines, selector__machine(s) ?: "");
+		const json_t *remote = json_object_get(machines, selector__machine(s) ?: "");
 		json_t *member = json_array_get(
 			json_object_get(
-				json_object_get(json_object_get(there, "endpoints"), ep->name),
+				json_object_get(json_object_get(remote, "endpoints"), ep->name),
 				"members"),
 			i);
 
@@ -188,7 +188,7 @@ static int check_machines(const struct experiment *e, json_t *d, struct error *e
 }
 
 /* Returns an exit status, after printing the error. */
-static int build_description(const struct experiment *e, const json_t *idle, json_t **ret)
+static int build_description(const struct experiment *e, const json_t *no_match, json_t **ret)
 {
 	_cleanup_(cleanup_plan) struct plan *p = NULL;
 	json_auto_t *d = NULL;
@@ -198,7 +198,7 @@ static int build_description(const struct experiment *e, const json_t *idle, jso
 	if (plan__build(e, NULL, NULL, &p, &err) < 0 ||
 	    (!e->has_lab && !e->has_ssh && dataplane__check(&p->dp, &err) < 0))
 		return cli__fail(EXIT_USAGE, &err);
-	d = describe(e, p, idle);
+	d = describe(e, p, no_match);
 	status = e->has_ssh ? check_machines(e, d, &err) : 0;
 	if (status)
 		return cli__fail(status, &err);
@@ -206,10 +206,10 @@ static int build_description(const struct experiment *e, const json_t *idle, jso
 	return 0;
 }
 
-int check__show(const struct experiment *e, const json_t *idle, bool json)
+int check__show(const struct experiment *e, const json_t *no_match, bool json)
 {
 	json_auto_t *d = NULL;
-	int status = build_description(e, idle, &d);
+	int status = build_description(e, no_match, &d);
 
 	if (status)
 		return status;
@@ -223,7 +223,7 @@ int check__show(const struct experiment *e, const json_t *idle, bool json)
 static int check_file(const char *path, const struct check_args *a, json_t *out)
 {
 	_cleanup_(cleanup_experiment) struct experiment *e = NULL;
-	json_auto_t *idle = NULL;
+	json_auto_t *no_match = NULL;
 	const struct experiment_mode mode = {.set = a->set.v, .members = cli__members};
 	struct error err = {0};
 	json_t *d = NULL;
@@ -232,9 +232,9 @@ static int check_file(const char *path, const struct check_args *a, json_t *out)
 	if (cli__load(path, a->files.example, cli__random_seed(), &mode, &e, &err) < 0)
 		return cli__fail(EXIT_USAGE, &err);
 	e->allow_host |= a->allow_host;
-	if (cli__precheck(e, NULL, &idle, &err))
+	if (cli__precheck(e, NULL, &no_match, &err))
 		return cli__fail(EXIT_USAGE, &err);
-	status = build_description(e, idle, &d);
+	status = build_description(e, no_match, &d);
 	if (status)
 		return status;
 	if (a->json) {
@@ -260,7 +260,7 @@ static const struct argp argp = {
 	parse,
 	"FILE...\n--kubeconfig FILE",
 	"Validates experiment files and shows what each would affect, when, and by which mechanism, without changing anything."
-	"\vWith a cluster and no experiment, it says of each Chaos Mesh object there whether it would run the same, differently or not at all.",
+	"\vWith a cluster and no experiment, it reports whether each Chaos Mesh object there would run the same, differently or not at all.",
 };
 
 static int command(int argc, char **argv)

@@ -39,19 +39,19 @@ static const struct {
 	{CAP_SYS_RESOURCE, "only needed before Linux 5.11, if `ulimit -l` is too low for BPF maps"},
 };
 
-#define CAPS_OWN (CAP_BIT(CAP_NET_ADMIN) | CAP_BIT(CAP_BPF) | CAP_BIT(CAP_PERFMON))
+#define CAPS_OWN_NETNS (CAP_BIT(CAP_NET_ADMIN) | CAP_BIT(CAP_BPF) | CAP_BIT(CAP_PERFMON))
 #define CAPS_RUN (CAP_BIT(CAP_NET_ADMIN) | CAP_BIT(CAP_SYS_ADMIN))
-#define CAPS_SEE (CAP_BIT(CAP_SYS_PTRACE) | CAP_BIT(CAP_DAC_READ_SEARCH))
-#define CAPS_TIME (CAP_BIT(CAP_SYS_NICE))
+#define CAPS_DISCOVERY (CAP_BIT(CAP_SYS_PTRACE) | CAP_BIT(CAP_DAC_READ_SEARCH))
+#define CAPS_PRIORITY (CAP_BIT(CAP_SYS_NICE))
 
 /* In the order of the output. */
 static const struct {
 	const char *command;
-	uint64_t needed, useful;
+	uint64_t needed, optional;
 } commands[] = {
-	{"run, inject", CAPS_RUN, CAPS_SEE | CAPS_TIME},
-	{"inject partition on interface:DEV", CAPS_OWN, 0},
-	{"check, targets", 0, CAP_BIT(CAP_SYS_ADMIN) | CAPS_SEE},
+	{"run, inject", CAPS_RUN, CAPS_DISCOVERY | CAPS_PRIORITY},
+	{"inject partition on interface:DEV", CAPS_OWN_NETNS, 0},
+	{"check, targets", 0, CAP_BIT(CAP_SYS_ADMIN) | CAPS_DISCOVERY},
 	{"init, watch", CAPS_SOCKETS, 0},
 	{"status, stop, report", 0, 0},
 	{"clear", CAPS_CLEAR, 0},
@@ -60,14 +60,15 @@ static const struct {
 static void print_command(size_t i)
 {
 	uint64_t missing = privilege__missing(commands[i].needed);
-	uint64_t less = privilege__missing(commands[i].useful);
+	uint64_t missing_optional = privilege__missing(commands[i].optional);
 	char names[256];
 
 	printf("  %-34s %s", commands[i].command, missing ? "no" : "yes");
 	if (missing)
 		printf("  needs %s", privilege__names(missing, names, sizeof(names)));
-	else if (less)
-		printf("  better with %s", privilege__names(less, names, sizeof(names)));
+	else if (missing_optional)
+		printf("  better with %s",
+		       privilege__names(missing_optional, names, sizeof(names)));
 	printf("\n");
 }
 
@@ -104,7 +105,7 @@ static json_t *names_json(uint64_t set)
 
 static json_t *privileges_json(void)
 {
-	json_t *list = json_array(), *able = json_array();
+	json_t *list = json_array(), *command_list = json_array();
 	char name[64];
 
 	for (size_t i = 0; i < ARRAY_SIZE(caps); i++) {
@@ -117,12 +118,12 @@ static json_t *privileges_json(void)
 	}
 	for (size_t i = 0; i < ARRAY_SIZE(commands); i++)
 		json_array_append_new(
-			able,
+			command_list,
 			json_pack("{s:s,s:o,s:o}", "command", commands[i].command, "missing",
 				  names_json(privilege__missing(commands[i].needed)), "without",
-				  names_json(privilege__missing(commands[i].useful))));
+				  names_json(privilege__missing(commands[i].optional))));
 	return json_pack("{s:i,s:o,s:o}", "user", (int)geteuid(), "capabilities", list, "commands",
-			 able);
+			 command_list);
 }
 
 /* ---- kernel features and servers ---- */
@@ -183,9 +184,10 @@ static json_t *faults_json(const struct dp_feature *v, size_t n)
 	const char *need;
 
 	for (size_t i = 0; i < CHAOS_FAULT_TYPES; i++) {
-		const char *how = fault_mechanism(v, n, fault_needs[i], &need);
+		const char *implementation = fault_mechanism(v, n, fault_needs[i], &need);
 
-		json_object_set_new(o, fault_keys[i], how ? json_string(how) : json_null());
+		json_object_set_new(o, fault_keys[i],
+				    implementation ? json_string(implementation) : json_null());
 	}
 	return o;
 }
@@ -267,10 +269,10 @@ static void print_text(const struct dp_feature *v, size_t n, const char *kernel)
 									      : v[i].detail);
 	printf("faults%s\n", mechanism(v, n) ? "" : "\n  none is possible here");
 	for (size_t i = 0; i < CHAOS_FAULT_TYPES && mechanism(v, n); i++) {
-		const char *how = fault_mechanism(v, n, fault_needs[i], &need);
+		const char *implementation = fault_mechanism(v, n, fault_needs[i], &need);
 
-		printf("  %-12s %s%s\n", fault_keys[i], how ?: "not possible here; needs ",
-		       how ? "" : need);
+		printf("  %-12s %s%s\n", fault_keys[i],
+		       implementation ?: "not possible here; needs ", implementation ? "" : need);
 	}
 	printf("programs (only for examples; `chaos examples` shows what each needs)\n");
 	for (size_t i = 0; i < ARRAY_SIZE(programs); i++) {

@@ -115,7 +115,7 @@ static void print_example(const json_t *x)
 
 static void print_list(const json_t *all)
 {
-	/* The worst come first, and the others in the order in which they occur. */
+	/* The most severe risks come first, and the others in the order in which they occur. */
 	json_auto_t *risks = json_pack("[s,s,s]", "Lost writes", "Two leaders", "Never recovers");
 	const json_t *risk, *x;
 	bool missing = false;

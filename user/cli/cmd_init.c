@@ -11,7 +11,7 @@
 
 /*
  * The schedule, in seconds. With exponential backoff, TCP's fifth retransmission comes 6.2 s after a
- * loss, so a healthy application is back soon after a partition of 5 s.
+ * loss, so a healthy application recovers soon after a partition of 5 s.
  */
 enum { BASELINE_S = 5, PARTITION_S = 5, AFTER_PARTITION_S = 10, RESET_S = 2, AFTER_RESET_S = 8 };
 /* Further dependencies are left as comments, so that the first run stays short. */
@@ -158,7 +158,7 @@ static int add_schedule(struct text *t, const struct survey *v, const struct app
 	return at;
 }
 
-/* The workload accepts the response that the survey got, so that the file runs as it stands. */
+/* The workload accepts the response that the survey got, so that the file runs unchanged. */
 static void add_status(struct text *t, const struct survey *v)
 {
 	const struct survey_response *r = &v->response;
@@ -290,7 +290,7 @@ static void check_url(struct argp_state *state, const char *url)
 
 	if (!host)
 		argp_error(state, "--url needs its scheme; use `--url http://%s`", url);
-	else if (!survey__knows_scheme(url))
+	else if (!survey__is_supported_scheme(url))
 		argp_error(
 			state,
 			"--url takes http://, https://, grpc:// or grpcs://; for another server, select it, as in `chaos init container:db`");
@@ -300,7 +300,7 @@ static void check_url(struct argp_state *state, const char *url)
 			   (int)(path - url), url);
 }
 
-/* Says why the user's @url has not responded. Returns the exit status. */
+/* Reports why the user's @url has not responded. Returns the exit status. */
 static int refuse_url(const char *url, int r)
 {
 	if (r == -EKEYREJECTED)
@@ -352,7 +352,7 @@ static int command(int argc, char **argv)
 	status = cli__need_privileges(CAPS_SOCKETS);
 	if (status)
 		return status;
-	if (survey__take(a.selectors.v, a.selectors.n, a.url, &v, &err))
+	if (survey__run(a.selectors.v, a.selectors.n, a.url, &v, &err))
 		return cli__fail(EXIT_USAGE, &err);
 	if (v.response.status < 0 && !v.guessed)
 		return refuse_url(a.url, v.response.status);

@@ -35,7 +35,7 @@ enum {
 struct inject_args {
 	const struct argp_option *options;
 	struct run_options opts;
-	struct inject_line line;
+	struct inject_spec spec;
 	struct fault_args *faults;	  /* faults of the direction being parsed */
 	struct inject_selector *selector; /* the most recent selector, to which --not applies */
 	char duration[64];		  /* argument of --for, with a unit */
@@ -55,16 +55,16 @@ static const struct argp_option common_options[] = {
 	{"to", KEY_TO, "SELECTOR", 0, "the receivers; may be repeated (default: any that --from does not select)", 1},
 	{"isolate", KEY_ISOLATE, "SELECTOR", 0, "all packets between this target and others, but not those among its own members", 1},
 	{"not", KEY_NOT, "SELECTOR", 0, "exclude these targets from the preceding selector or, if it does not match them, from the other side", 1},
-	{"direction", CLI_INTO(struct inject_args, line.direction), "to|from|both", 0, "affect packets to --to, from it, or both (default: both for a partition, otherwise to)", 1},
+	{"direction", CLI_INTO(struct inject_args, spec.direction), "to|from|both", 0, "affect packets to --to, from it, or both (default: both for a partition, otherwise to)", 1},
 	{"back", KEY_BACK, NULL, 0, "apply what follows to the reverse direction, as in `rate 20mbit --back 5mbit`", 1},
 	{NULL, 0, NULL, 0, "Packet matching:", 2},
 	{NULL, 0, NULL, 0, "Run control:", 4},
 	{"for", KEY_FOR, "TIME", 0, "duration, such as 30s (default: until Ctrl-C)", 4},
 	{"duration", KEY_FOR, "TIME", OPTION_HIDDEN, NULL, 4},
 	{"every", KEY_EVERY, "TIME", 0, "repeat the fault with this period, as in --every 4s --for 2s", 4},
-	{"times", CLI_INTO(struct inject_args, line.times), "N", 0, "with --every: number of repetitions (default: until Ctrl-C)", 4},
+	{"times", CLI_INTO(struct inject_args, spec.times), "N", 0, "with --every: number of repetitions (default: until Ctrl-C)", 4},
 	{"ramp", KEY_RAMP, "TIME", 0, "time over which a value A..B changes from A to B (default: --for)", 4},
-	{"seed", CLI_INTO(struct inject_args, line.seed), "N", 0, "random seed", 4},
+	{"seed", CLI_INTO(struct inject_args, spec.seed), "N", 0, "random seed", 4},
 	{"attach", CLI_INTO(struct inject_args, opts.mode), "MODE", 0, "how to attach BPF programs: auto (default), tcx or clsact", 4},
 	{"queue-backend", CLI_INTO(struct inject_args, opts.queue), "MODE", 0, "what queues delayed packets: auto (default), fq or tap", 4},
 	{"hold", CLI_INTO(struct inject_args, opts.queue), "MODE", OPTION_HIDDEN, NULL, 4},
@@ -74,7 +74,7 @@ static const struct argp_option common_options[] = {
 	{"detach", CLI_INTO(struct inject_args, detach), NULL, 0, "return once the fault is active, and print the name of the run for `chaos stop`", 4},
 	{"dry-run", CLI_INTO(struct inject_args, dry_run), NULL, 0, "show what would be affected, as `chaos check` does, and change nothing", 4},
 	{"name", KEY_NAME, "NAME", 0, "with --detach: a name for `chaos stop`; a fault that already has this name is replaced without a gap, except that it ends just before a pause begins. For dns: the name in the query, where `*` matches any string", 4},
-	{"id", CLI_INTO(struct inject_args, line.name), "NAME", 0, "the name for `chaos stop`; use it with dns, where --name is the name in the query", 4},
+	{"id", CLI_INTO(struct inject_args, spec.name), "NAME", 0, "the name for `chaos stop`; use it with dns, where --name is the name in the query", 4},
 	{"status", KEY_STATUS, "CODE", OPTION_HIDDEN, NULL, 4},
 	{"out", 'o', "DIR", 0, "write a run directory with the record and the report", 4},
 	{"listen", CLI_INTO(struct inject_args, run.listen), "[ADDRESS:]PORT", 0, LISTEN_HELP "; writes a run directory", 4},
@@ -155,24 +155,24 @@ static json_t *string_or_exit(struct argp_state *state, const char *flag, const 
 static void split_proto(struct argp_state *state, struct inject_args *a, char *word)
 {
 	char *slash = strchr(word, '/');
-	const char *was = json__text(a->line.match, "proto", NULL);
+	const char *previous = json__text(a->spec.match, "proto", NULL);
 
 	if (!slash)
 		return;
 	*slash++ = '\0';
-	if (was && strcmp(was, slash) != 0)
-		argp_error(state, "the protocol is %s already, not %s", was, slash);
-	json_object_set_new(a->line.match, "proto", string_or_exit(state, "--port", slash));
-	json_object_set_new(a->line.faults.labels, "match/proto", json_string("--port"));
+	if (previous && strcmp(previous, slash) != 0)
+		argp_error(state, "the protocol is %s already, not %s", previous, slash);
+	json_object_set_new(a->spec.match, "proto", string_or_exit(state, "--port", slash));
+	json_object_set_new(a->spec.faults.labels, "match/proto", json_string("--port"));
 }
 
 /* Return `match.not`, which holds the ports of --port !P,P, creating it if necessary. */
 static json_t *match_not(struct inject_args *a, const char *flag)
 {
-	json_object_set_new(a->line.faults.labels, "not/ports", json_string(flag));
-	if (!json_object_get(a->line.match, "not"))
-		json_object_set_new(a->line.match, "not", json_object());
-	return json_object_get(a->line.match, "not");
+	json_object_set_new(a->spec.faults.labels, "not/ports", json_string(flag));
+	if (!json_object_get(a->spec.match, "not"))
+		json_object_set_new(a->spec.match, "not", json_object());
+	return json_object_get(a->spec.match, "not");
 }
 
 /* Parse option @i of match_flags. Repeating a list option appends to the list. */
@@ -181,12 +181,12 @@ static void match_flag(struct argp_state *state, struct inject_args *a, size_t i
 	const char *key = match_flags[i].key;
 	const bool is_ratio = !strcmp(key, "connections") || !strcmp(key, "requests");
 	_cleanup_free_ char *percent = is_ratio ? fault_args__percent(arg) : NULL;
-	json_t *list, *in = a->line.match;
+	json_t *list, *in = a->spec.match;
 	char flag[32], path[64];
 
 	snprintf(flag, sizeof(flag), "--%s", match_flags[i].name);
 	snprintf(path, sizeof(path), "match/%s", key);
-	json_object_set_new(a->line.faults.labels, path, json_string(flag));
+	json_object_set_new(a->spec.faults.labels, path, json_string(flag));
 	if (!match_flags[i].list) {
 		if (json_object_get(in, key))
 			argp_error(state, "%s is given twice", flag);
@@ -207,9 +207,9 @@ static void match_flag(struct argp_state *state, struct inject_args *a, size_t i
 	}
 }
 
-static void check_times(struct argp_state *state, const struct inject_line *l)
+static void check_times(struct argp_state *state, const struct inject_spec *spec)
 {
-	const char *const times[][2] = {{"--for", l->duration}, {"--every", l->every}};
+	const char *const times[][2] = {{"--for", spec->duration}, {"--every", spec->every}};
 	int64_t ns;
 
 	for (size_t i = 0; i < ARRAY_SIZE(times); i++)
@@ -217,9 +217,9 @@ static void check_times(struct argp_state *state, const struct inject_line *l)
 			argp_error(state,
 				   "%s takes a time above 0 with its unit, as in 30s, not `%s`",
 				   times[i][0], times[i][1]);
-	if (l->every && !l->duration)
+	if (spec->every && !spec->duration)
 		argp_error(state, "--every needs --for: the duration of each repetition");
-	if (l->times && !l->every)
+	if (spec->times && !spec->every)
 		argp_error(state, "--times needs --every");
 }
 
@@ -233,46 +233,46 @@ static void assign_name(struct argp_state *state, struct inject_args *a)
 	if (a->faults->named & CHAOS_BIT_DNS) {
 		if (fault_args__parse_flag(a->faults, "name", a->name, &err))
 			argp_error(state, "%s", err.msg);
-	} else if (a->line.name) {
-		argp_error(state, "the fault has the name `%s` already", a->line.name);
+	} else if (a->spec.name) {
+		argp_error(state, "the fault has the name `%s` already", a->spec.name);
 	} else {
-		a->line.name = a->name;
+		a->spec.name = a->name;
 	}
 	a->name = NULL;
 }
 
 static void validate_args(struct argp_state *state, struct inject_args *a)
 {
-	struct inject_line *l = &a->line;
-	bool partition = l->faults.named & CHAOS_BIT_PARTITION;
+	struct inject_spec *spec = &a->spec;
+	bool partition = spec->faults.named & CHAOS_BIT_PARTITION;
 	struct error err = {0};
 
 	assign_name(state, a);
-	if (fault_args__finish(&l->faults, &err) ||
-	    (a->faults == &l->back && fault_args__finish(&l->back, &err)))
+	if (fault_args__finish(&spec->faults, &err) ||
+	    (a->faults == &spec->reverse && fault_args__finish(&spec->reverse, &err)))
 		argp_error(state, "%s", err.msg);
-	if (l->isolate.n && (l->from.n || l->to.n))
+	if (spec->isolate.n && (spec->from.n || spec->to.n))
 		argp_error(state, "--isolate cannot be combined with --from or --to");
-	if (!l->isolate.n && !l->from.n && !l->to.n)
+	if (!spec->isolate.n && !spec->from.n && !spec->to.n)
 		argp_error(
 			state,
 			"missing target; give --from, --to or --isolate, as in `--to container:db`");
-	if (l->back.named && (partition || l->direction))
+	if (spec->reverse.named && (partition || spec->direction))
 		argp_error(state, "--back cannot be combined with %s",
 			   partition ? "a partition" : "--direction");
 	if (a->argv && !*a->argv)
 		argp_error(state, "missing COMMAND after `--`, as in `-- pytest`");
 	if (a->argv && a->detach)
 		argp_error(state, "--detach cannot be combined with a command; use one of them");
-	if (l->name && !a->detach)
+	if (spec->name && !a->detach)
 		argp_error(state, "only a fault with --detach can be given a name");
 	/* A kill needs no duration. */
-	if (l->faults.named >> FAULT_KILL & 1 && !l->duration)
-		l->duration = "1s";
-	check_times(state, l);
-	if (l->direction && strcmp(l->direction, "to") && strcmp(l->direction, "from") &&
-	    strcmp(l->direction, "both"))
-		argp_error(state, "--direction is to, from or both, not `%s`", l->direction);
+	if (spec->faults.named >> FAULT_KILL & 1 && !spec->duration)
+		spec->duration = "1s";
+	check_times(state, spec);
+	if (spec->direction && strcmp(spec->direction, "to") && strcmp(spec->direction, "from") &&
+	    strcmp(spec->direction, "both"))
+		argp_error(state, "--direction is to, from or both, not `%s`", spec->direction);
 }
 
 static void add_selector(struct argp_state *state, struct inject_args *a, struct inject_side *side,
@@ -290,13 +290,13 @@ static void add_selector(struct argp_state *state, struct inject_args *a, struct
  */
 static void start_reverse(struct argp_state *state, struct inject_args *a)
 {
-	struct inject_line *l = &a->line;
+	struct inject_spec *spec = &a->spec;
 
-	if (a->faults == &l->back || !l->faults.named)
+	if (a->faults == &spec->reverse || !spec->faults.named)
 		argp_error(state, "--back must follow a fault, and may be given only once");
 	assign_name(state, a);
-	a->faults = &l->back;
-	l->back.default_type = l->faults.type;
+	a->faults = &spec->reverse;
+	spec->reverse.default_type = spec->faults.type;
 }
 
 static void add_exclude(struct argp_state *state, struct inject_args *a, const char *text)
@@ -316,13 +316,13 @@ static error_t parse_run(int key, char *arg, struct argp_state *state, struct in
 
 	switch (key) {
 	case KEY_FROM:
-		add_selector(state, a, &a->line.from, arg);
+		add_selector(state, a, &a->spec.from, arg);
 		return 0;
 	case KEY_TO:
-		add_selector(state, a, &a->line.to, arg);
+		add_selector(state, a, &a->spec.to, arg);
 		return 0;
 	case KEY_ISOLATE:
-		add_selector(state, a, &a->line.isolate, arg);
+		add_selector(state, a, &a->spec.isolate, arg);
 		return 0;
 	case KEY_NOT:
 		add_exclude(state, a, arg);
@@ -331,19 +331,19 @@ static error_t parse_run(int key, char *arg, struct argp_state *state, struct in
 		/* A number alone is in seconds, as for sleep(1) and timeout(1). */
 		snprintf(a->duration, sizeof(a->duration), "%s%s", arg,
 			 *arg && !arg[strspn(arg, "0123456789")] ? "s" : "");
-		a->line.duration = a->duration;
+		a->spec.duration = a->duration;
 		return 0;
 	case KEY_BACK:
 		start_reverse(state, a);
 		return 0;
 	case KEY_EVERY:
 		if (arg[strspn(arg, "0123456789")])
-			a->line.every = arg;
+			a->spec.every = arg;
 		else if (fault_args__parse_flag(a->faults, "every", arg, &err))
 			argp_error(state, "%s", err.msg);
 		return 0;
 	case KEY_RAMP:
-		json_object_set_new(a->line.extra, "ramp", string_or_exit(state, "--ramp", arg));
+		json_object_set_new(a->spec.extra, "ramp", string_or_exit(state, "--ramp", arg));
 		return 0;
 	case KEY_NAME:
 		assign_name(state, a);
@@ -410,42 +410,42 @@ static const char *help_text(void)
 }
 
 /* Build and validate the experiment. Returns an exit status, 0 if it can run. */
-static int prepare(struct inject_args *a, struct experiment **ret, json_t **ret_idle)
+static int prepare(struct inject_args *a, struct experiment **ret, json_t **ret_no_match)
 {
 	struct error err = {0};
 	int status = 0;
 
-	if (!inject_line__assign_excludes(&a->line, &err) &&
-	    !inject_line__serialize(&a->line, &a->text, &err) &&
-	    !experiment__parse("inject", a->text, strlen(a->text), a->line.seed, ret, &err)) {
+	if (!inject_spec__assign_excludes(&a->spec, &err) &&
+	    !inject_spec__serialize(&a->spec, &a->text, &err) &&
+	    !experiment__parse("inject", a->text, strlen(a->text), a->spec.seed, ret, &err)) {
 		(*ret)->allow_host |= a->allow_host;
 		status = a->dry_run ? 0 : cli__need_privileges(run__privileges(*ret));
-		if (status || !cli__precheck(*ret, NULL, ret_idle, &err))
+		if (status || !cli__precheck(*ret, NULL, ret_no_match, &err))
 			return status;
 	}
 	if (a->text)
-		inject__translate_errors(a->text, a->line.faults.labels, &err);
+		inject__translate_errors(a->text, a->spec.faults.labels, &err);
 	return cli__fail(EXIT_USAGE, &err);
 }
 
 /* If the user selected virtual addresses or published ports, add their DNAT backends. */
-static int add_backends(struct inject_args *a, struct experiment **e, json_t **idle)
+static int add_backends(struct inject_args *a, struct experiment **e, json_t **no_match)
 {
 	const char *fault = (*e)->faults[0].name;
 
-	if (!inject_line__add_backends(&a->line,
-				       json_object_get(json_object_get(*idle, fault), "instead")))
+	if (!inject_spec__add_backends(
+		    &a->spec, json_object_get(json_object_get(*no_match, fault), "instead")))
 		return 0;
 	if (!cli_quiet)
 		fprintf(stderr, "chaos: %s; this fault includes it\n",
-			json__text(json_object_get(*idle, fault), "fact", NULL));
-	json_decref(*idle);
-	*idle = NULL;
+			json__text(json_object_get(*no_match, fault), "fact", NULL));
+	json_decref(*no_match);
+	*no_match = NULL;
 	experiment__free(*e);
 	*e = NULL;
 	free(a->text);
 	a->text = NULL;
-	return prepare(a, e, idle);
+	return prepare(a, e, no_match);
 }
 
 static const struct argp *build_argp(void)
@@ -481,30 +481,30 @@ static bool fork_command(struct inject_args *a, int *ret_status)
 		return false;
 	a->run.command = &a->command;
 	snprintf(a->sender, sizeof(a->sender), "tree:%d", a->command.pid);
-	if (inject_line__lacks_sender(&a->line))
-		a->line.from.v[a->line.from.n++].text = a->sender;
+	if (inject_spec__lacks_sender(&a->spec))
+		a->spec.from.v[a->spec.from.n++].text = a->sender;
 	return true;
 }
 
 static int inject(struct inject_args *a)
 {
 	_cleanup_(cleanup_experiment) struct experiment *e = NULL;
-	json_auto_t *idle = NULL;
+	json_auto_t *no_match = NULL;
 	int status;
 
 	if (a->argv && !a->dry_run && !fork_command(a, &status))
 		return status;
-	status = prepare(a, &e, &idle) ?: add_backends(a, &e, &idle);
+	status = prepare(a, &e, &no_match) ?: add_backends(a, &e, &no_match);
 	if (status)
 		return status;
 	if (a->dry_run)
-		return check__show(e, idle, a->run.json);
-	e->endless = !inject_line__duration(&a->line);
+		return check__show(e, no_match, a->run.json);
+	e->endless = !inject_spec__duration(&a->spec);
 	a->run.endless = e->endless && !a->argv;
 	a->run.text = a->text;
-	a->run.named = a->line.name;
-	a->run.idle = idle;
-	a->run.labels = a->line.faults.labels;
+	a->run.named = a->spec.name;
+	a->run.no_match = no_match;
+	a->run.labels = a->spec.faults.labels;
 	return a->detach ? inject__detach(e, &a->opts, &a->run) : inject__run(e, &a->opts, &a->run);
 }
 
@@ -512,26 +512,26 @@ static int command(int argc, char **argv)
 {
 	const struct argp *argp = build_argp();
 	struct inject_args a = {.options = argp->options,
-				.line = {.match = json_object(),
+				.spec = {.match = json_object(),
 					 .extra = json_object(),
 					 .seed = cli__random_seed()}};
-	struct inject_line *l = &a.line;
+	struct inject_spec *spec = &a.spec;
 	int status;
 
-	fault_args__init(&l->faults);
-	fault_args__init(&l->back);
-	a.faults = &l->faults;
+	fault_args__init(&spec->faults);
+	fault_args__init(&spec->reverse);
+	a.faults = &spec->faults;
 	a.argv = split_command(&argc, argv);
 	/* Parse in order, because a flag applies to the fault before it. */
 	cli__parse_with(argp, argc, argv, ARGP_IN_ORDER, &a);
 	status = inject(&a);
-	fault_args__reset(&l->faults);
-	fault_args__reset(&l->back);
-	json_decref(l->match);
-	json_decref(l->extra);
-	json_decref(l->from.backends);
-	json_decref(l->to.backends);
-	json_decref(l->isolate.backends);
+	fault_args__reset(&spec->faults);
+	fault_args__reset(&spec->reverse);
+	json_decref(spec->match);
+	json_decref(spec->extra);
+	json_decref(spec->from.backends);
+	json_decref(spec->to.backends);
+	json_decref(spec->isolate.backends);
 	free(a.text);
 	return status;
 }

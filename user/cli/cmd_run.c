@@ -162,8 +162,8 @@ static bool exit_with_parent(pid_t parent, bool keep)
  * Report the faults that hit nothing, and why. A lab is skipped: its servers are gone, so no reason
  * can be found.
  */
-static void report_idle_faults(const struct experiment *e, const struct run_args *a,
-			       const json_t *faults, const json_t *reasons)
+static void report_faults_without_hits(const struct experiment *e, const struct run_args *a,
+				       const json_t *faults, const json_t *reasons)
 {
 	char what[128];
 	const json_t *f;
@@ -175,14 +175,14 @@ static void report_idle_faults(const struct experiment *e, const struct run_args
 		if (e->has_lab || a->opts.members || !cli__hit_nothing(f))
 			continue;
 		snprintf(what, sizeof(what), "fault `%s` hit nothing", name);
-		cli__report_idle(what, NULL, reasons, name);
+		cli__report_no_match(what, NULL, reasons, name);
 	}
 }
 
 static int run_one(const struct experiment *e, const struct run_args *a, bool last)
 {
 	struct run_options opts = a->opts;
-	struct idle_diagnosis idle = {.e = e};
+	struct no_match_diagnosis no_match = {.e = e};
 	struct run_result res = {0};
 	struct error err = {0};
 	struct progress *progress = progress__new(cli_quiet || a->json);
@@ -190,8 +190,8 @@ static int run_one(const struct experiment *e, const struct run_args *a, bool la
 
 	opts.last = last;
 	if (!e->has_lab && !opts.members) {
-		opts.ended = cli__diagnose_idle;
-		opts.ended_arg = &idle;
+		opts.ended = cli__diagnose_no_match;
+		opts.ended_arg = &no_match;
 	}
 	progress__attach(progress, &opts.ui);
 	status = listen__execute(a->listen, e, &opts, &res, &err);
@@ -207,7 +207,7 @@ static int run_one(const struct experiment *e, const struct run_args *a, bool la
 	else if (res.summary && !a->json)
 		cli__print_failed(res.summary);
 	if (status == EXIT_PASS || status == EXIT_EXPECTATION)
-		report_idle_faults(e, a, res.faults, idle.reasons);
+		report_faults_without_hits(e, a, res.faults, no_match.reasons);
 	/* Ctrl-C is the normal end of such a run. */
 	if (status == EXIT_INTERRUPTED && e->until_stopped)
 		status = EXIT_PASS;
@@ -216,7 +216,7 @@ static int run_one(const struct experiment *e, const struct run_args *a, bool la
 			status == EXIT_INTERRUPTED ? "interrupted"
 			: res.report_failed	   ? "the report is incomplete"
 						   : "ended early");
-	json_decref(idle.reasons);
+	json_decref(no_match.reasons);
 	run_result__reset(&res);
 	return status;
 }
@@ -271,19 +271,19 @@ static int load_all(const struct run_args *a, struct experiment **list)
 	for (size_t i = 0; i < a->files.n && !status; i++)
 		status = cli__need_privileges(run__privileges(list[i]));
 	for (size_t i = 0; i < a->files.n && !status; i++) {
-		json_auto_t *idle = NULL;
+		json_auto_t *no_match = NULL;
 		struct error err = {0};
 		const char *fault;
 		json_t *why;
-		int64_t over;
+		int64_t ended_ago;
 
-		if (run__is_over(list[i], &a->opts, &over))
+		if (run__is_over(list[i], &a->opts, &ended_ago))
 			continue;
-		if (cli__precheck(list[i], a->opts.members, cli_quiet ? NULL : &idle, &err))
+		if (cli__precheck(list[i], a->opts.members, cli_quiet ? NULL : &no_match, &err))
 			status = cli__fail(EXIT_USAGE, &err);
-		json_object_foreach(idle, fault, why)
+		json_object_foreach(no_match, fault, why)
 			fprintf(stderr, "chaos: %s: fault `%s` may hit nothing: %s\n",
-				list[i]->file, fault, cli__idle_reason(idle, fault));
+				list[i]->file, fault, cli__format_no_match(no_match, fault));
 	}
 	return status;
 }

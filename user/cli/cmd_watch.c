@@ -91,7 +91,7 @@ struct watch_state {
 	struct selector_query t;
 	struct snapshot s;
 	struct discover_match m;
-	struct flow_baseline *past;
+	struct flow_baseline *baseline;
 	struct flow_table table;
 	struct scopes scopes;
 	struct watch_view view;
@@ -107,7 +107,7 @@ static void watch_state__reset(struct watch_state *w)
 	flow_table__reset(&w->table);
 	discover_match__reset(&w->m);
 	snapshot__reset(&w->s);
-	flow_baseline__free(w->past);
+	flow_baseline__free(w->baseline);
 	scopes__reset(&w->scopes);
 	selector_query__reset(&w->t);
 }
@@ -141,12 +141,12 @@ static void read_runs(struct scopes *scopes)
 
 static int take_sample(struct watch_state *w, struct error *err)
 {
-	int64_t start = clock__now(), was = w->view.now_ns;
-	struct flow_baseline *past = was ? flow_baseline__of(&w->s) : NULL;
+	int64_t start = clock__now(), has_previous = w->view.now_ns;
+	struct flow_baseline *baseline = has_previous ? flow_baseline__of(&w->s) : NULL;
 	int r;
 
-	flow_baseline__free(w->past);
-	w->past = past;
+	flow_baseline__free(w->baseline);
+	w->baseline = baseline;
 	flow_table__reset(&w->table);
 	snapshot__reset(&w->s);
 	r = snapshot__take("", &w->s, err);
@@ -155,7 +155,7 @@ static int take_sample(struct watch_state *w, struct error *err)
 	snapshot__load(&w->s, SNAPSHOT_TRAFFIC);
 	w->view.now_ns = clock__now();
 	clock_gettime(CLOCK_REALTIME, &w->view.wall);
-	w->view.seconds = was ? (double)(w->view.now_ns - was) / NS_PER_S : 0;
+	w->view.seconds = has_previous ? (double)(w->view.now_ns - has_previous) / NS_PER_S : 0;
 	w->view.cost_s = (double)(w->view.now_ns - start) / NS_PER_S;
 	read_runs(&w->scopes);
 	return 0;
@@ -181,7 +181,7 @@ static int build_table(struct watch_state *w, struct error *err)
 			return r;
 		}
 	}
-	flow_table__build(&w->s, w->past, w->view.seconds, &w->scopes, w->view.now_ns,
+	flow_table__build(&w->s, w->baseline, w->view.seconds, &w->scopes, w->view.now_ns,
 			  w->a->selector ? &filter : NULL, &w->table);
 	w->view.s = &w->s;
 	w->view.scopes = &w->scopes;

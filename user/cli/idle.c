@@ -8,7 +8,7 @@
 #include "lib/hits.h"
 #include "lib/json.h"
 
-json_t *cli__idle(const struct plan *p, bool over)
+json_t *cli__no_match_reasons(const struct plan *p, bool after_run)
 {
 	_cleanup_(scopes__reset) struct scopes scopes = {0};
 	_cleanup_(snapshot__reset) struct snapshot s = {0};
@@ -23,7 +23,7 @@ json_t *cli__idle(const struct plan *p, bool over)
 	snapshot__load(&s, SNAPSHOT_TRAFFIC);
 	snapshot__load_nat(&s);
 	for (size_t i = 0; i < r->n_faults; i++) {
-		json_t *reason = scope_fault__explain_idle(r, &r->faults[i], &s, over);
+		json_t *reason = scope_fault__explain_no_match(r, &r->faults[i], &s, after_run);
 		const char *advice = json__text(reason, "advice", NULL);
 
 		if (!reason)
@@ -36,9 +36,9 @@ json_t *cli__idle(const struct plan *p, bool over)
 	return reasons;
 }
 
-const char *cli__idle_reason(const json_t *idle, const char *fault)
+const char *cli__format_no_match(const json_t *no_match, const char *fault)
 {
-	return json__text(json_object_get(idle, fault), "why", NULL);
+	return json__text(json_object_get(no_match, fault), "why", NULL);
 }
 
 bool cli__hit_nothing(const json_t *fault)
@@ -46,7 +46,7 @@ bool cli__hit_nothing(const json_t *fault)
 	return !json__integer(fault, "matched", 0) && !json__integer(fault, "processes", 0);
 }
 
-/* What the kernel has seen replaces the guess from the sockets. */
+/* The kernel's counters take precedence over the diagnosis from the sockets. */
 static void add_unreadable(json_t *reasons, const json_t *fault)
 {
 	const json_t *edge;
@@ -62,7 +62,9 @@ static void add_unreadable(json_t *reasons, const json_t *fault)
 	}
 }
 
-/* Returns the key of the narrowest condition of @m that sockets say nothing about, or NULL. */
+/*
+ * Returns the key of the narrowest condition of @m that cannot be checked against sockets, or NULL.
+ */
 static const char *packet_condition(const struct match *m)
 {
 	const struct {
@@ -97,9 +99,9 @@ static void add_condition(json_t *reasons, const struct fault *f)
 					key)));
 }
 
-void cli__diagnose_idle(void *arg, const json_t *faults)
+void cli__diagnose_no_match(void *arg, const json_t *faults)
 {
-	struct idle_diagnosis *q = arg;
+	struct no_match_diagnosis *q = arg;
 	_cleanup_(cleanup_plan) struct plan *plan = NULL;
 	struct error err;
 	const json_t *f;
@@ -111,17 +113,18 @@ void cli__diagnose_idle(void *arg, const json_t *faults)
 	/* If a target has exited, no plan can be built, and there is no diagnosis. */
 	if (!any || plan__build(q->e, NULL, NULL, &plan, &err) < 0)
 		return;
-	q->reasons = cli__idle(plan, true);
+	q->reasons = cli__no_match_reasons(plan, true);
 	for (i = 0; i < q->e->n_faults; i++)
 		add_condition(q->reasons, &q->e->faults[i]);
 	json_array_foreach(faults, i, f)
 		add_unreadable(q->reasons, f);
 }
 
-void cli__report_idle(const char *what, const json_t *early, const json_t *late, const char *fault)
+void cli__report_no_match(const char *what, const json_t *pre_run, const json_t *post_run,
+			  const char *fault)
 {
-	const char *why = cli__idle_reason(early, fault);
+	const char *why = cli__format_no_match(pre_run, fault);
 
-	why = why ?: cli__idle_reason(late, fault);
+	why = why ?: cli__format_no_match(post_run, fault);
 	fprintf(stderr, "chaos: %s%s%s\n", what, why ? ": " : "", why ?: "");
 }

@@ -87,7 +87,7 @@ int cli__refuse_loopback(const struct experiment *e, struct error *err)
 	_cleanup_free_ bool *on_edge = xcalloc(e->n_endpoints + 1, sizeof(*on_edge));
 	int r = 0;
 
-	/* An endpoint that only a workload, a probe or `except` names is in order. */
+	/* An endpoint that only a workload, a probe or `except` names is allowed. */
 	for (size_t i = 0; i < e->n_faults; i++) {
 		struct edges edges = {0};
 

@@ -155,7 +155,7 @@ static int fault_order(const json_t *f)
 static void draw_faults(struct progress *p, const json_t *faults, double t)
 {
 	size_t n = json_array_size(faults), left = n > FAULT_LINES ? FAULT_LINES - 1 : n;
-	size_t later = 0, over = 0;
+	size_t n_pending = 0, n_ended = 0;
 
 	for (int order = 0; order <= 2; order++)
 		for (size_t i = 0; i < n; i++) {
@@ -167,13 +167,13 @@ static void draw_faults(struct progress *p, const json_t *faults, double t)
 				draw_fault(p, f, t);
 				left--;
 			} else {
-				later += order < 2;
-				over += order == 2;
+				n_pending += order < 2;
+				n_ended += order == 2;
 			}
 		}
-	if (later + over) {
-		text__add(&p->out, "  %zu more faults: %zu pending, %zu ended", later + over, later,
-			  over);
+	if (n_pending + n_ended) {
+		text__add(&p->out, "  %zu more faults: %zu pending, %zu ended", n_pending + n_ended,
+			  n_pending, n_ended);
 		end_line(p);
 	}
 }

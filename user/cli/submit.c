@@ -25,7 +25,7 @@ struct submit_screen {
 };
 
 /* Strings from the API server are printed on a terminal, so control characters are removed. */
-static void add_clean(struct text *t, const char *s)
+static void add_sanitized(struct text *t, const char *s)
 {
 	char buf[2048];
 
@@ -40,11 +40,11 @@ static void add_change(struct text *t, const char *subject, const json_t *before
 	if (!strcmp(phase, json__text(before, "phase", "")) &&
 	    !strcmp(message, json__text(before, "message", "")))
 		return;
-	add_clean(t, subject);
+	add_sanitized(t, subject);
 	text__add(t, *subject ? " " : "");
-	add_clean(t, phase);
+	add_sanitized(t, phase);
 	text__add(t, *message ? ": " : "");
-	add_clean(t, message);
+	add_sanitized(t, message);
 	text__add(t, "\n");
 }
 
@@ -57,18 +57,18 @@ static char *describe_changes(const json_t *before, const json_t *now)
 
 	add_change(&t, "", before, now);
 	json_object_foreach(nodes, name, node) {
-		const json_t *was = json_object_get(json_object_get(before, "nodes"), name);
+		const json_t *old_node = json_object_get(json_object_get(before, "nodes"), name);
 
-		add_change(&t, name, was, node);
+		add_change(&t, name, old_node, node);
 		json_object_foreach(json_object_get(node, "pods"), pod_name, pod) {
-			const json_t *pod_was =
-				json_object_get(json_object_get(was, "pods"), pod_name);
+			const json_t *old_pod =
+				json_object_get(json_object_get(old_node, "pods"), pod_name);
 			char subject[300];
 
 			snprintf(subject, sizeof(subject), "%s: pod %s", name, pod_name);
 			/* Before the start all nodes are waiting: don't list them. */
-			if (pod_was || strcmp(json__text(pod, "phase", ""), "Waiting") != 0)
-				add_change(&t, subject, pod_was, pod);
+			if (old_pod || strcmp(json__text(pod, "phase", ""), "Waiting") != 0)
+				add_change(&t, subject, old_pod, pod);
 		}
 	}
 	return text__take(&t);
@@ -81,7 +81,7 @@ static void add_head(struct text *t, const struct submission *s, const json_t *s
 	const int cells = now >= all ? BAR_CELLS : now > 0 ? (int)(now * BAR_CELLS / all) : 0;
 
 	text__add(t, "%s/%s  ", s->ns, s->name);
-	add_clean(t, *phase ? phase : "waits for an agent");
+	add_sanitized(t, *phase ? phase : "waits for an agent");
 	if (!*json__text(status, "startAt", "")) {
 		text__add(t, "\n");
 	} else if (now < 0) {
@@ -110,7 +110,7 @@ static void add_hits(struct text *t, json_t *pods)
 				json_integer(json__integer(sum, name, 0) + json_integer_value(n)));
 	json_object_foreach(sum, name, n) {
 		text__add(t, "%s%lld ", before, (long long)json_integer_value(n));
-		add_clean(t, name);
+		add_sanitized(t, name);
 		before = ", ";
 	}
 }

@@ -100,7 +100,7 @@ static void print_phases(const json_t *summary)
 	cli__print_table(table);
 }
 
-/* The headline and errors are bold, and the counts of packets recede. */
+/* The headline and errors are bold, and the packet counts are dimmed. */
 static const char *emphasis(const json_t *finding, bool headline, bool tty)
 {
 	if (tty && (headline || !strcmp(json__text(finding, "severity", ""), "error")))

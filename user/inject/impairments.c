@@ -140,7 +140,7 @@ static void record_growth(struct impairments *imp, enum counter counter)
 	c->packets = 0;
 }
 
-/* A counter falls when a namespace takes its part of it away. */
+/* A counter decreases when a namespace that contributed to it is removed. */
 static void sample_counter(struct impairments *imp, enum counter counter, uint64_t value,
 			   int64_t now)
 {

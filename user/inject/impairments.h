@@ -4,7 +4,7 @@
  * (record/impairment.h). The timeline does the same for the windows of faults.
  *
  * Members and devices come and go, and an update may fail because of that. A failed update is
- * therefore an impairment only if it is not made up for within a second, and a fault on packets was
+ * therefore an impairment only if no retry succeeds within a second, and a fault on packets was
  * active after that. Lost and unfaulted packets have no tolerance. All times are run time.
  */
 #ifndef CHAOS_INJECT_IMPAIRMENTS_H
@@ -13,7 +13,7 @@
 #include "inject/datapath/dataplane.h"
 #include "record/journal.h"
 
-/* The updates that keep the kernel in step with the host. */
+/* The updates that keep the kernel in sync with the host. */
 enum update {
 	UPDATE_DATA_PLANE,
 	UPDATE_SELECTORS,

@@ -117,7 +117,7 @@ void injector__report_gap(struct injector *inj)
 {
 	const struct members_file *m = inj->ctx.plan->selection->members;
 	int64_t from, to = journal__now(inj->ctx.journal);
-	bool stayed_on = inj->took_over;
+	bool stayed_active = inj->took_over;
 	char names[200];
 	struct text off = text__in(names, sizeof(names));
 	const char *reason;
@@ -127,13 +127,13 @@ void injector__report_gap(struct injector *inj)
 	reason = json_string_value(json_object_get(json_object_get(m->root, "off"), "why"));
 	from = clock__from_realtime(m->off_since_ns) - journal__t0(inj->ctx.journal);
 	from = from < 0 ? 0 : from;
-	if (stayed_on && to > from + LEASE_PINNED_S * NS_PER_S) {
+	if (stayed_active && to > from + LEASE_PINNED_S * NS_PER_S) {
 		from += LEASE_PINNED_S * NS_PER_S;
-		stayed_on = false;
+		stayed_active = false;
 	}
 	for (const struct fault_state *fs = timeline__faults(inj->timeline); fs->f; fs++)
 		if (has_window(fs->windows, from, to) &&
-		    (!stayed_on || fault__is_process(fs->f) ||
+		    (!stayed_active || fault__is_process(fs->f) ||
 		     !dataplane__fault_outlives_process(inj->ctx.dp, fs->i)))
 			text__add(&off, "%s%s", off.n ? ", " : "", fs->f->name);
 	if (off.n)
@@ -143,9 +143,9 @@ void injector__report_gap(struct injector *inj)
 				.kind = IMPAIRMENT_LEASE_LAPSED, .from_ns = from, .to_ns = to},
 			"the faults were off for %.1f s, until %.1f s after the start: %s%s%s%s",
 			(double)(to - from) / NS_PER_S, (double)to / NS_PER_S,
-			reason ? reason : "reason unknown", stayed_on ? " (only " : "",
-			stayed_on ? names : "", stayed_on ? "; the others stayed on)" : "");
-	else if (stayed_on)
+			reason ? reason : "reason unknown", stayed_active ? " (only " : "",
+			stayed_active ? names : "", stayed_active ? "; the others stayed on)" : "");
+	else if (stayed_active)
 		journal__note(
 			inj->ctx.journal, NOTE_INFO,
 			"the faults stayed on for %.1f s without a process, until %.1f s after the start: %s",

@@ -150,7 +150,10 @@ static bool needs_more_time(const json_t *list, bool needs_value)
 
 		if (expect__parse(json__text(x, "expr", ""), &e, &err) || !e->metric->performance)
 			continue;
-		/* The verdict is no guide, because a run that has not ended fails on no ratio. */
+		/*
+		 * The verdict cannot be used, because ratios never fail a run that is still in
+		 * progress.
+		 */
 		value = metric_value__from_json(json_object_get(x, "value"), e->metric->unit);
 		if (!expect__test(e, value) || (needs_value && !json__text(x, "found", NULL)))
 			return true;

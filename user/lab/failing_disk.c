@@ -31,8 +31,8 @@
 #endif
 
 /* Further calls wait in the kernel until a slot is free, and so take longer. */
-#define HELD_MAX 4096
-/* How soon the calls that are held notice the end of the fault. */
+#define DELAYED_MAX 4096
+/* The interval at which delayed calls are checked for the end of the fault. */
 #define RECHECK_NS (10 * NS_PER_MS)
 
 #define LOAD(member) BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, member))
@@ -55,11 +55,11 @@ static struct sock_filter filter[] = {
 };
 
 /* The calls that wait for a slow disk, as a ring in the order of their arrival. */
-struct held_calls {
+struct delayed_calls {
 	struct {
 		uint64_t id;
 		int64_t received_ns;
-	} v[HELD_MAX];
+	} v[DELAYED_MAX];
 	size_t first, n;
 };
 
@@ -85,9 +85,9 @@ static bool waits_for_disk(const struct seccomp_data *call)
 	return true;
 }
 
-static void receive_call(int listener, struct disk_page *page, struct held_calls *held)
+static void receive_call(int listener, struct disk_page *page, struct delayed_calls *queue)
 {
-	const size_t last = (held->first + held->n) % HELD_MAX;
+	const size_t last = (queue->first + queue->n) % DELAYED_MAX;
 	struct seccomp_notif call = {0};
 
 	if (ioctl(listener, SECCOMP_IOCTL_NOTIF_RECV, &call))
@@ -96,22 +96,22 @@ static void receive_call(int listener, struct disk_page *page, struct held_calls
 		respond(listener, page, call.id);
 		return;
 	}
-	held->v[last].id = call.id;
-	held->v[last].received_ns = clock__now();
-	held->n++;
+	queue->v[last].id = call.id;
+	queue->v[last].received_ns = clock__now();
+	queue->n++;
 	__atomic_fetch_add(&page->delayed, 1, __ATOMIC_RELAXED);
 }
 
 /* Releases the calls that are due. Returns the time until the next check in ns, or -1 for none. */
-static int64_t release_calls(int listener, struct disk_page *page, struct held_calls *held)
+static int64_t release_calls(int listener, struct disk_page *page, struct delayed_calls *queue)
 {
-	for (; held->n; held->n--, held->first = (held->first + 1) % HELD_MAX) {
-		const int64_t left = held->v[held->first].received_ns - clock__now() +
+	for (; queue->n; queue->n--, queue->first = (queue->first + 1) % DELAYED_MAX) {
+		const int64_t left = queue->v[queue->first].received_ns - clock__now() +
 				     __atomic_load_n(&page->latency_ns, __ATOMIC_RELAXED);
 
 		if (left > 0)
 			return left < RECHECK_NS ? left : RECHECK_NS;
-		respond(listener, page, held->v[held->first].id);
+		respond(listener, page, queue->v[queue->first].id);
 	}
 	return -1;
 }
@@ -119,22 +119,22 @@ static int64_t release_calls(int listener, struct disk_page *page, struct held_c
 /* Runs until the last filtered process has exited. */
 static void supervise(int listener, struct disk_page *page)
 {
-	static struct held_calls held;
+	static struct delayed_calls queue;
 	struct pollfd p = {.fd = listener};
 
 	while (!(p.revents & POLLHUP)) {
-		const int64_t wait_ns = release_calls(listener, page, &held);
+		const int64_t wait_ns = release_calls(listener, page, &queue);
 		const struct timespec timeout = {.tv_nsec = wait_ns};
 
-		p.events = held.n < HELD_MAX ? POLLIN : 0;
+		p.events = queue.n < DELAYED_MAX ? POLLIN : 0;
 		if (ppoll(&p, 1, wait_ns < 0 ? NULL : &timeout, NULL) > 0 && p.revents & POLLIN)
-			receive_call(listener, page, &held);
+			receive_call(listener, page, &queue);
 	}
 }
 
 /*
- * A signal does not interrupt the wait for a real disk. Before Linux 5.19 it interrupts a call that
- * is held, which then fails with EINTR or is restarted.
+ * A signal does not interrupt the wait for a real disk. Before Linux 5.19 it interrupts a delayed
+ * call, which then fails with EINTR or is restarted.
  */
 static int install_filter(void)
 {

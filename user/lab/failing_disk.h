@@ -14,7 +14,7 @@
 /* Shared between chaos and the supervisors. */
 struct disk_page {
 	uint32_t failing;	  /* 1: calls fail */
-	int64_t latency_ns;	  /* how long each call is held */
+	int64_t latency_ns;	  /* how long each call is delayed */
 	uint64_t failed, delayed; /* numbers of calls */
 };
 

@@ -777,10 +777,10 @@ static int http_start(struct ready_attempt *a, struct error *err)
 
 static enum attempt_result http_poll(struct ready_attempt *a)
 {
-	char how[32];
+	char cause[32];
 
-	if (worker__has_failed(&a->worker, how, sizeof(how))) {
-		snprintf(a->reason, REASON_SIZE, "the HTTP check has crashed: %s", how);
+	if (worker__has_failed(&a->worker, cause, sizeof(cause))) {
+		snprintf(a->reason, REASON_SIZE, "the HTTP check has crashed: %s", cause);
 		return ATTEMPT_FAILED;
 	}
 	if (wait__for(a->worker.pidfd, POLLIN, 0) > 0)
@@ -947,12 +947,12 @@ static void readiness_wait__init(struct readiness_wait *w, struct lab *lab)
 static int early_exit_error(const struct running_node *n, const struct lab_command *c, int status,
 			    struct error *err)
 {
-	char how[96], tail[640];
+	char cause[96], tail[640];
 
-	exit__describe(status, how, sizeof(how));
+	exit__describe(status, cause, sizeof(cause));
 	lab_log__tail(c->log, 5, "\n  ", tail, sizeof(tail));
 	return err__set(err, -ECHILD, "%s: `%.160s` %s%s before the node was ready; %s %s%s%s",
-			n->spec->name, c->text, WIFSIGNALED(status) ? "was " : "ended with ", how,
+			n->spec->name, c->text, WIFSIGNALED(status) ? "was " : "ended with ", cause,
 			*tail ? "see" : "nothing in", c->log, *tail ? ":" : "", tail);
 }
 

@@ -124,12 +124,12 @@ static int create_links(struct lab_nodes *nodes, int bridge_netns, lab_progress_
 		/* Locally administered, the same in each run: 02:00 and the IPv4 address. */
 		uint8_t mac[6] = {0x02, 0x00, 10, 99, 0, (uint8_t)(i + 1)};
 		char port[32]; /* "port254" */
-		const struct rtnl_veth_end here = {.name = port, .master = bridge, .up = true};
-		const struct rtnl_veth_end there = {.name = "eth0", .mac = mac};
+		const struct rtnl_veth_end local = {.name = port, .master = bridge, .up = true};
+		const struct rtnl_veth_end peer = {.name = "eth0", .mac = mac};
 		int r;
 
 		snprintf(port, sizeof(port), "port%zu", i + 1);
-		r = rtnl__add_veth(nl, &here, &there, nodes->v[i].netns);
+		r = rtnl__add_veth(nl, &local, &peer, nodes->v[i].netns);
 		if (r)
 			return err__set(err, r, "%s: cannot create a veth pair: %s%s",
 					nodes->v[i].spec->name, strerror(-r),

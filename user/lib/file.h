@@ -32,8 +32,8 @@ int file__replace_json(int dir, const char *name, mode_t mode, const json_t *j);
 
 /*
  * Read at most @max bytes of the file @name, and append a NUL that @ret_len does not count. A
- * longer file is cut off if @truncate is set, and -EFBIG otherwise. Also works for files in /proc,
- * which report no size.
+ * longer file is truncated if @truncate is set, and -EFBIG otherwise. Also works for files in
+ * /proc, which report no size.
  */
 int file__read_at(int dir, const char *name, size_t max, bool truncate, char **ret,
 		  size_t *ret_len);

@@ -592,7 +592,9 @@ static pid_t container_process(const struct snapshot *s, const struct instance *
 	return 0;
 }
 
-/* Replaces *@hosts. An endpoint that is away keeps its address, so only a new one returns true. */
+/*
+ * Replaces *@hosts. An endpoint that is absent keeps its address, so only a new one returns true.
+ */
 static bool replace_hosts(char **hosts, char *now)
 {
 	_cleanup_free_ char *before = *hosts;

@@ -279,7 +279,7 @@ static bool is_behind_bridge(const struct dp_plan *dp, const struct netns_scan *
 
 /*
  * Returns an address of @n that is not part of @machine, or NULL. A namespace with an end of an SSH
- * connection is no container: the machine may be one, and that its host.
+ * connection is no container: the machine itself may be a container, and that namespace its host.
  */
 static const struct addr_info *outside_address(const struct dp_plan *dp,
 					       const struct discover_netns *machine,

@@ -730,9 +730,9 @@ static json_t *outages_json(const struct analysis *an, int node)
 			const int64_t start_ns = an->h->workloads[o.workload].active.start_ns;
 
 			/* The time before the load began is no gap. */
-			if (success_ns < start_ns && start_ns <= o.intended_ns)
+			if (success_ns < start_ns && start_ns <= o.scheduled_ns)
 				success_ns = start_ns;
-			from_ns = o.intended_ns > success_ns ? o.intended_ns : success_ns;
+			from_ns = o.scheduled_ns > success_ns ? o.scheduled_ns : success_ns;
 		}
 	}
 	add_outage(out, success_ns, from_ns, last_ns, failed);
@@ -838,7 +838,7 @@ static void bin_latencies__flush(struct bin_latencies *l, json_t *const *arrays)
 
 static void bin_latencies__add(struct bin_latencies *l, const struct history_op *o)
 {
-	hist__add(&l->response, o->return_ns - o->intended_ns);
+	hist__add(&l->response, o->return_ns - o->scheduled_ns);
 	if (o->service_ns != HISTORY_NONE)
 		hist__add(&l->service, o->service_ns);
 }

@@ -245,7 +245,7 @@ static bool worker_failed(struct run *run)
 	return check_workers(run);
 }
 
-/* Takes over what the coordinator has sent. Ends the run and returns true if that is gone. */
+/* Applies the coordinator's messages. Ends the run and returns true if the coordinator is gone. */
 static bool lost_coordinator(struct run *run)
 {
 	const struct run_coordinator *c = run->opts->coordinator;

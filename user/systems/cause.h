@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * cause.h: why a request or a probe did not succeed. The driver that saw the failure names its
- * cause, and the record carries it to the judge. The message beside it is only for people.
+ * cause, and the record carries it to the judge. The message beside it is only for display.
  */
 #ifndef CHAOS_SYSTEMS_CAUSE_H
 #define CHAOS_SYSTEMS_CAUSE_H

@@ -120,7 +120,7 @@ static bool is_count(const struct custom_exchange *x, const struct match_result 
 /*
  * Returns whether an exchange that failed has shown an invariant to be false, as opposed to giving
  * no result. Without a pattern or a comparison, the status is the result. Then 1 means false, as in
- * test(1), and so does any HTTP status but those by which a request is turned away.
+ * test(1), and so does any HTTP status but those that reject the request.
  */
 static bool is_wrong(const struct custom_exchange *x, const struct match_result *match,
 		     const struct response *a)

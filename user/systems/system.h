@@ -46,7 +46,7 @@ struct system {
 	extern const struct store_ops store_##name;
 SYSTEMS(DECLARE_SYSTEM)
 DECLARE_SYSTEM(custom) /* a system described in `systems:`; it has no name of its own */
-/* So has the consumer of a log. */
+/* The consumer of a log also has a file of its own. */
 extern const struct store_ops consumer_etcd, consumer_kafka, consumer_nats;
 
 extern const struct system *const systems[];

@@ -23,7 +23,7 @@ serve()
 # api METHOD PATH [BODY [TYPE]]
 api()
 {
-	curl -s -o "$tmp/answer" -X "$1" -H "Content-Type: ${4-application/json}" -d "${3-}" "$url$2"
+	curl -s -o "$tmp/response" -X "$1" -H "Content-Type: ${4-application/json}" -d "${3-}" "$url$2"
 }
 
 objects=/apis/chaos-mesh.org/v1alpha1/namespaces/shop/networkchaos

@@ -15,7 +15,7 @@ declare -A run_pid=()
 # run NAME FAULT [VALUE] [OPTION...]: starts another run and waits until it is armed. Its output is in $work/run.NAME.
 run()
 {
-	local name=$1 end=$((SECONDS + 60)) words
+	local name=$1 end=$((SECONDS + 60)) output
 
 	shift
 	# Discard the output of the previous run with this name.
@@ -24,9 +24,9 @@ run()
 	"$CHAOS" inject "$@" --seed "$SEED" >"$work/run.$name" 2>&1 </dev/null &
 	run_pid[$name]=$!
 	set +m
-	until words=$(<"$work/run.$name"); [[ $words == *": armed"* ]]; do
+	until output=$(<"$work/run.$name"); [[ $output == *": armed"* ]]; do
 		if gone "${run_pid[$name]}" || [ $SECONDS -ge $end ]; then
-			fail "$how: the run $name is armed" "$words"
+			fail "$how: the run $name is armed" "$output"
 			return 1
 		fi
 		read -rt 0.05 <>"$work/pause"

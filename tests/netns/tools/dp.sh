@@ -91,9 +91,9 @@ no_reach()
 	! ip netns exec "$ns" ping -q -c 3 -i 0.05 -W 0.2 "$@" "$to" >/dev/null 2>&1
 }
 
-# talk NAME COMMAND...: runs the command with pipes for input and output, and sets NAME_pid, NAME_in and NAME_out. A
+# start_piped NAME COMMAND...: runs the command with pipes for input and output, and sets NAME_pid, NAME_in and NAME_out. A
 # coproc would not work: its pipes are closed in subshells, where most requests are made.
-talk()
+start_piped()
 {
 	local name=$1 from=$dp_dir/$1.from to=$dp_dir/$1.to
 
@@ -107,9 +107,9 @@ talk()
 		exec "$@"
 	) <"$to" >"$from" 2>"$dp_dir/$name.err" &
 	printf -v "${name}_pid" %s $!
-	exec {talk_in}>"$to" {talk_out}<"$from"
-	printf -v "${name}_in" %s "$talk_in"
-	printf -v "${name}_out" %s "$talk_out"
+	exec {piped_in}>"$to" {piped_out}<"$from"
+	printf -v "${name}_in" %s "$piped_in"
+	printf -v "${name}_out" %s "$piped_out"
 }
 
 # dp_start DPCTL OPTION...: starts dpctl, and sets dp_mech to its attach mechanism.
@@ -117,7 +117,7 @@ dp_start()
 {
 	local line
 
-	talk dp "$DPCTL" "$@"
+	start_piped dp "$DPCTL" "$@"
 	if ! read -r -t 60 line <&"$dp_out"; then
 		diag "$(cat "$dp_dir/dp.err")"
 		dp_stop
@@ -162,7 +162,7 @@ other_start()
 {
 	local line
 
-	talk other "$OTHER" "$1" "$2" "$3" "$OTHER_OBJ"
+	start_piped other "$OTHER" "$1" "$2" "$3" "$OTHER_OBJ"
 	read -r -t 60 line <&"$other_out" && return
 	diag "$(cat "$dp_dir/other.err")"
 	other_stop

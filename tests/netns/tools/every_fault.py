@@ -224,7 +224,7 @@ def victim(directory):
             time.sleep(0.2)
 
 
-# --- the three ways to ask for a fault ---
+# --- the three ways to specify a fault ---
 
 def report(name, expected, found):
     print('ok' if found == expected else 'not ok', name, f'expected {expected!r}, found {found!r}', sep='\t', flush=True)

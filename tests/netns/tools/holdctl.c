@@ -5,11 +5,11 @@
  * with struct chaos_tap_hdr and receives tagged frames. Each command prints one line.
  *
  *   order N MS SPREAD_MS  N frames due in MS plus up to SPREAD_MS, many at the same time:
- *                         `back B disorder D early E p50_us p99_us max_us`
+ *                         `received B disorder D early E p50_us p99_us max_us`
  *   steady N GAP_US MS    a frame every GAP_US, delayed by MS: the same line
  *   tag PROTO TCI         `tci TCI proto PROTO tci TCI payload same|differs`
  *   flush N               N frames due in an hour: `before B after A took ok|late again C`
- *   limit packets|bytes   twice the queue limit: `held H overflowed O back B bytes ok|beyond`
+ *   limit packets|bytes   twice the queue limit: `held H overflowed O received B bytes ok|beyond`
  *   hostile N             `answered TAKEN malformed M others O alive`
  *   stay                  prints `PID IFINDEX` and runs until EOF on stdin
  *   path OBJ DEVICE MS    the same, and delays the egress of DEVICE by MS (hold_path.bpf.o); for
@@ -58,7 +58,7 @@ struct tap_frame {
 	uint8_t eth[3100];
 } __attribute__((packed));
 
-struct back {
+struct released_frame {
 	struct virtio_net_hdr v;
 	uint8_t eth[1 << 17];
 	size_t len; /* of eth */
@@ -151,7 +151,7 @@ static void send_small(struct tap_rig *w, uint64_t due_ns, uint32_t number)
 	send_bytes(w, &f, sizeof(f), ETHERTYPE_TEST);
 }
 
-static uint32_t number_of(const struct back *b)
+static uint32_t number_of(const struct released_frame *b)
 {
 	uint32_t number;
 
@@ -176,7 +176,7 @@ static int64_t real_offset_ns(void)
 }
 
 /* Use the kernel's receive timestamp rather than the time of the read. */
-static void parse_cmsgs(struct msghdr *m, struct back *b)
+static void parse_cmsgs(struct msghdr *m, struct released_frame *b)
 {
 	for (struct cmsghdr *c = CMSG_FIRSTHDR(m); c; c = CMSG_NXTHDR(m, c)) {
 		struct tpacket_auxdata aux;
@@ -196,7 +196,7 @@ static void parse_cmsgs(struct msghdr *m, struct back *b)
 }
 
 /* Receives the next released frame, waiting at most @ms. */
-static bool receive(struct tap_rig *w, struct back *b, int ms)
+static bool receive(struct tap_rig *w, struct released_frame *b, int ms)
 {
 	struct pollfd p = {.fd = w->sock, .events = POLLIN};
 	char aux[256] __attribute__((aligned(8)));
@@ -217,9 +217,9 @@ static bool receive(struct tap_rig *w, struct back *b, int ms)
 	return true;
 }
 
-static struct back *new_rx_buffer(void)
+static struct released_frame *new_rx_buffer(void)
 {
-	struct back *b = malloc(sizeof(*b));
+	struct released_frame *b = malloc(sizeof(*b));
 
 	if (!b)
 		die("memory");
@@ -267,12 +267,12 @@ static bool send_spread(struct tap_rig *w, uint32_t n, int64_t ms, int64_t sprea
 
 /* Statistics of the released frames, compared with the due times @due. */
 struct order_stats {
-	uint32_t back, disorder, early;
+	uint32_t received, disorder, early;
 	int64_t *late;
 };
 
-static void check_released(struct order_stats *f, const struct back *b, const int64_t *due,
-			   uint32_t n, uint32_t *last)
+static void check_released(struct order_stats *f, const struct released_frame *b,
+			   const int64_t *due, uint32_t n, uint32_t *last)
 {
 	uint32_t i = number_of(b);
 
@@ -281,17 +281,17 @@ static void check_released(struct order_stats *f, const struct back *b, const in
 	if (*last != UINT32_MAX && (due[i] < due[*last] || (due[i] == due[*last] && i < *last)))
 		f->disorder++;
 	f->early += b->at_ns < due[i] - CLOCK_ERROR_NS;
-	f->late[f->back++] = b->at_ns - due[i];
+	f->late[f->received++] = b->at_ns - due[i];
 	*last = i;
 }
 
 static void print_order_stats(struct order_stats *f)
 {
-	uint32_t n = f->back;
+	uint32_t n = f->received;
 
 	qsort(f->late, n, sizeof(*f->late), by_value);
-	printf("back %u disorder %u early %u late_us p50 %lld p99 %lld max %lld\n", n, f->disorder,
-	       f->early, (long long)f->late[n / 2] / 1000,
+	printf("received %u disorder %u early %u late_us p50 %lld p99 %lld max %lld\n", n,
+	       f->disorder, f->early, (long long)f->late[n / 2] / 1000,
 	       (long long)f->late[n * 99ULL / 100] / 1000,
 	       (long long)f->late[n ? n - 1 : 0] / 1000);
 	free(f->late);
@@ -310,7 +310,7 @@ static int cmd_order(uint32_t n, int64_t ms, int64_t spread_ms)
 {
 	struct tap_rig w = open_rig(n, (uint64_t)n * 4096);
 	_cleanup_free_ int64_t *due = calloc(n + 1, sizeof(*due));
-	_cleanup_free_ struct back *b = new_rx_buffer();
+	_cleanup_free_ struct released_frame *b = new_rx_buffer();
 	struct order_stats f = new_order_stats(n);
 	uint32_t last = UINT32_MAX;
 
@@ -318,7 +318,7 @@ static int cmd_order(uint32_t n, int64_t ms, int64_t spread_ms)
 	for (; !send_spread(&w, n, ms, spread_ms, due) && ms < WAIT_MS; ms *= 2)
 		for (uint32_t i = 0; i < n; i++)
 			receive(&w, b, WAIT_MS);
-	while (f.back < n && receive(&w, b, 2 * WAIT_MS))
+	while (f.received < n && receive(&w, b, 2 * WAIT_MS))
 		check_released(&f, b, due, n, &last);
 	print_order_stats(&f);
 	close_rig(&w);
@@ -329,7 +329,7 @@ static int cmd_steady(uint32_t n, int64_t gap_us, int64_t ms)
 {
 	struct tap_rig w = open_rig(n, (uint64_t)n * 4096);
 	_cleanup_free_ int64_t *due = calloc(n + 1, sizeof(*due));
-	_cleanup_free_ struct back *b = new_rx_buffer();
+	_cleanup_free_ struct released_frame *b = new_rx_buffer();
 	struct order_stats f = new_order_stats(n);
 	uint32_t last = UINT32_MAX;
 	int64_t begin = clock__now();
@@ -343,7 +343,7 @@ static int cmd_steady(uint32_t n, int64_t gap_us, int64_t ms)
 		due[i] = clock__now() + ms * NS_PER_MS;
 		send_small(&w, (uint64_t)due[i], i);
 	}
-	while (f.back < n && receive(&w, b, WAIT_MS))
+	while (f.received < n && receive(&w, b, WAIT_MS))
 		check_released(&f, b, due, n, &last);
 	print_order_stats(&f);
 	close_rig(&w);
@@ -353,7 +353,7 @@ static int cmd_steady(uint32_t n, int64_t gap_us, int64_t ms)
 static int cmd_tag(uint16_t proto, uint16_t tci)
 {
 	_cleanup_free_ struct tap_frame *f = new_frame((uint64_t)clock__now() + NS_PER_MS);
-	_cleanup_free_ struct back *b = new_rx_buffer();
+	_cleanup_free_ struct released_frame *b = new_rx_buffer();
 	const uint16_t tag[] = {htons(proto), htons(tci)};
 	struct tap_rig w = open_rig(10, 1 << 20);
 	size_t before = offsetof(struct tap_frame, held) + 12;
@@ -367,7 +367,7 @@ static int cmd_tag(uint16_t proto, uint16_t tci)
 	send_bytes(&w, f, offsetof(struct tap_frame, eth) + sizeof(tag) + 1514, ETHERTYPE_TEST);
 	memmove(bytes + before, bytes + before + sizeof(tag), sizeof(*f) - before - sizeof(tag));
 	if (!receive(&w, b, WAIT_MS))
-		die("nothing came back");
+		die("no frame was released");
 	printf("tci %x proto %x tci %x payload %s\n", b->tagged ? b->tci : 0,
 	       b->eth[12] << 8 | b->eth[13], b->eth[14] << 8 | b->eth[15],
 	       b->len == 1518 && !memcmp(b->eth, f->eth, 12) &&
@@ -380,7 +380,7 @@ static int cmd_tag(uint16_t proto, uint16_t tci)
 
 /* --- the whole line --------------------------------------------------------------------------- */
 
-static uint32_t receive_all(struct tap_rig *w, struct back *b, int ms)
+static uint32_t receive_all(struct tap_rig *w, struct released_frame *b, int ms)
 {
 	uint32_t n = 0;
 
@@ -392,7 +392,7 @@ static uint32_t receive_all(struct tap_rig *w, struct back *b, int ms)
 static int cmd_flush(uint32_t n)
 {
 	struct tap_rig w = open_rig(n, (uint64_t)n * 4096);
-	_cleanup_free_ struct back *b = new_rx_buffer();
+	_cleanup_free_ struct released_frame *b = new_rx_buffer();
 	uint64_t hour = (uint64_t)clock__now() + 3000 * (uint64_t)NS_PER_S;
 	uint32_t before, after = 0, again;
 	int r;
@@ -415,7 +415,7 @@ static int cmd_limit(bool packets)
 {
 	enum { N = 200, BYTES = 1 << 20 };
 	struct tap_rig w = open_rig(packets ? N : N * 10, packets ? BYTES : N * 2048);
-	_cleanup_free_ struct back *b = new_rx_buffer();
+	_cleanup_free_ struct released_frame *b = new_rx_buffer();
 	uint64_t later = (uint64_t)clock__now() + 3000 * (uint64_t)NS_PER_S, held, over;
 	bool beyond;
 
@@ -427,7 +427,7 @@ static int cmd_limit(bool packets)
 	beyond = read_stat(&w.line->stats->queued_bytes) > BYTES;
 	tapq__flush(w.line, WAIT_MS * NS_PER_MS);
 	over = read_stat(&w.line->stats->overflowed);
-	printf("held %s overflowed %llu back %u bytes %s\n", held <= N ? "ok" : "beyond",
+	printf("held %s overflowed %llu received %u bytes %s\n", held <= N ? "ok" : "beyond",
 	       (unsigned long long)over, receive_all(&w, b, 50), beyond ? "beyond" : "ok");
 	close_rig(&w);
 	return 0;
@@ -439,7 +439,7 @@ static int cmd_hostile(uint32_t n)
 	struct tap_rig w = open_rig(n, (uint64_t)n * 4096);
 	const struct tapq_stats *s = w.line->stats;
 	_cleanup_free_ struct tap_frame *f = new_frame(0);
-	_cleanup_free_ struct back *b = new_rx_buffer();
+	_cleanup_free_ struct released_frame *b = new_rx_buffer();
 	struct rng rng = {.state = 9};
 	uint64_t sent = 0, taken, bad, accounted;
 

@@ -16,7 +16,7 @@ NO_TOPIC, UNSUPPORTED_VERSION, EXISTS = 3, 35, 36
 
 port, brokers = int(sys.argv[1]), int(sys.argv[2])
 errors = [int(sys.argv[3])] * 2 if len(sys.argv) > 3 else []
-topics, said = set(), set()
+topics, logged = set(), set()
 
 
 class Request:
@@ -49,9 +49,9 @@ def array(items):
     return number("i", len(items)) + b"".join(items)
 
 
-def say(line):
-    if line not in said:
-        said.add(line)
+def log_once(line):
+    if line not in logged:
+        logged.add(line)
         print(line, flush=True)
 
 
@@ -76,7 +76,7 @@ def create(r, version):
         name, partitions, replicas = r.text(), r.number("i"), r.number("h")
         r.list(lambda: (r.number("i"), r.list(lambda: r.number("i"))))
         config = r.list(lambda: f" {r.text()}={r.text()}")
-        say(f"create {name} partitions {partitions} replicas {replicas}{''.join(config)}")
+        log_once(f"create {name} partitions {partitions} replicas {replicas}{''.join(config)}")
         return name
 
     responses = []
@@ -101,7 +101,7 @@ def produce(r, version):
             r.at += size
             return number("ihqq", index, 0 if name in topics else NO_TOPIC, 0, -1)
 
-        say(f"produce {name} acks {acks}")
+        log_once(f"produce {name} acks {acks}")
         return text(name) + array(r.list(partition))
 
     return array(r.list(topic)) + number("i", 0)

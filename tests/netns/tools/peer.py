@@ -202,10 +202,10 @@ def trips(kind, addr, port, n):
         if kind == "tcp":
             info = s.getsockopt(socket.IPPROTO_TCP, socket.TCP_INFO, 256)
             retransmitted = int.from_bytes(info[TCPI_TOTAL_RETRANS:TCPI_TOTAL_RETRANS + 4], sys.byteorder)
-    back = sorted(t for t in took if t is not None)
-    if not back:
+    rtts = sorted(t for t in took if t is not None)
+    if not rtts:
         return "%s - - %d" % (n, retransmitted)
-    return "%d %d %d %d" % (len(took) - len(back), back[len(back) // 2], back[len(back) * 99 // 100], retransmitted)
+    return "%d %d %d %d" % (len(took) - len(rtts), rtts[len(rtts) // 2], rtts[len(rtts) * 99 // 100], retransmitted)
 
 
 def flood(addr, port, n):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-only
-"""shop.py [--reconnect] NAME=HOST...: a web service that asks `redis` and `postgres` for each request.
+"""shop.py [--reconnect] NAME=HOST...: a web service that queries `redis` and `postgres` for each request.
 
 It keeps one connection to each. Without --reconnect it has a common bug: it never replaces one that has failed.
 """

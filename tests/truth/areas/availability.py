@@ -293,8 +293,8 @@ def missing_at_end(t):
         if 9 <= expected < 11 or expected < 9 and not all(last):
             return ANY
         if expected >= 11:  # the tolerance is one request at the edge of a window
-            share, tolerance = max(0, 1 - sum(last) / expected), 1 / expected + 1 / sum(before)
-            found.append((share - tolerance, share + tolerance))
+            fraction, tolerance = max(0, 1 - sum(last) / expected), 1 / expected + 1 / sum(before)
+            found.append((fraction - tolerance, fraction + tolerance))
     return tuple(map(max, zip(*found))) or UNKNOWN
 
 

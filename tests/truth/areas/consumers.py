@@ -134,7 +134,7 @@ def consumers_are_measured(t, run):
     if t.real or t.s['seed'] % 8 != 5:
         return
     rng, s = random.Random(t.s['seed']), generate(t.s['seed'], 'health', False)
-    # The mishaps take turns, so that a hundred seeds cover them.
+    # The anomalies rotate, so that a hundred seeds cover them.
     spec = {'anomaly': ANOMALIES[t.s['seed'] // 8 % len(ANOMALIES)], 'partitions': rng.choice([1, 2, 3])}
     spec['group'] = rng.random() < 0.5 or spec['anomaly'] == 'rebalance'
     spec['ordered'] = rng.random() < 0.7 or spec['anomaly'] == 'swap'

@@ -384,7 +384,7 @@ def replicas_equal(t):
         return one_of(unfinished, between(0, t.finished), at_most(between(low - slack, t.finished)))
     if unobserved(t) or out_of_order(t):
         return one_of(between(low - BOUND, high + BOUND), at_most(between(low - slack, t.finished)))
-    # After the clients have stopped, only the final reads tell.
+    # After the clients have stopped, only the final reads show it.
     step = POLLING if max(heals(t)) + high > t.s['duration'] - SAMPLING else SAMPLING
     # With a client that waits for a response, the first of them may come much later.
     late = at_most(between(low, t.finished)) if step == POLLING and t.end > t.s['duration'] + 0.5 else None

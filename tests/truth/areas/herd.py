@@ -301,7 +301,7 @@ def _(t):
 
 @finding('herd.observation')
 def _(t):
-    """Only chaos's clients use the service, and their first attempts are no news."""
+    """Only chaos's clients use the service, and their first attempts are expected."""
     if spans(t) and t.s['traffic'] and 0.2 < length(t, 'baseline') < 1 <= length(t, 'recovery') and len(t.workloads()) == 1:
         # Without a baseline, a burst of retries cannot be called a flood.
         if kinds_of(t, t.workloads()[0])[1] and mean(t, t.workloads()[0]['name'], 'fault') > 50:

@@ -568,7 +568,7 @@ role_finding('leader.none_in_fault')(lambda t: was_leaderless(t, True))
 
 @resource_metric('unresponsive[node].longest_s')
 def _(t):
-    """The probe that is answered when the server resumes may have waited for almost its timeout."""
+    """The probe that gets its response when the server resumes may have waited for almost its timeout."""
     lengths = {n: max(end - start for node, start, end in stops(t) if node == n) for n, _, _ in stops(t)}
     return {n: between(x - ROLE_TIMEOUT - 2 * error(t), x + t.slack) for n, x in lengths.items()}
 

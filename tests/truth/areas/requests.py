@@ -434,10 +434,10 @@ def phases_say_what_their_requests_saw(t, run):
     before = rates(-math.inf, start, lead)
     for row in run.summary['phases']:
         low, high = {'baseline': before, 'recovery': rates(end, math.inf, lead)}.get(row['window']) or rates(start, end, lead)
-        said = re.search(r'([\d.]+) % of the requests failed', row['change'] or '')
-        if said and not low - 0.001 <= float(said[1]) / 100 <= high + 0.001:
+        reported = re.search(r'([\d.]+) % of the requests failed', row['change'] or '')
+        if reported and not low - 0.001 <= float(reported[1]) / 100 <= high + 0.001:
             yield f"{row['change']} The error rate is {low:.3f} to {high:.3f}"
-        if not said and row['window'] != 'baseline' and low > before[1] + 0.011:
+        if not reported and row['window'] != 'baseline' and low > before[1] + 0.011:
             yield f"at least {low:.3f} of the requests failed in {row['window']}, which says {row['change']}"
         rose = re.search(r'response time rose from .* to \D*([\d.]+) (m?s)', row['change'] or '')
         if rose and float(rose[1]) / {'s': 1, 'ms': 1000}[rose[2]] > lead - 0.19:

@@ -26,7 +26,7 @@ def status_of(a):
 
 @fact
 def exchanges(t):
-    """Returns what the clients and probes say, by (server, workload, op, value)."""
+    """Returns what the clients and probes have recorded, by (server, workload, op, value)."""
     found, timeouts = defaultdict(list), {w['name']: w['timeout'] for w in t.workloads()}
     for a in t.attempts:
         if a.sent is not None:
@@ -76,7 +76,7 @@ def assign(x, responses, taken, tried):
 
 @prop
 def recorded_responses_were_sent(t, _):
-    """And the other way round: a response that was sent in time, and met no fault, is recorded."""
+    """And the other way round: a response that was sent in time, and was hit by no fault, is recorded."""
     if not checked(t):
         return
     responses = logged(t, 'response')

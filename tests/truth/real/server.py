@@ -24,7 +24,7 @@ from types import SimpleNamespace
 from scenario import HTTP_PORT, KV_PORT, PEER_PORT, ROLE_PORT
 from service.node import Node
 
-BEFORE_START = -1.0  # the clock stands at this time until the run starts
+BEFORE_START = -1.0  # the clock is frozen at this time until the run starts
 TICK = 0.02  # the longest sleep, so that every longer wait for a CPU is noticed
 
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 """
 The network: datagrams between servers, and as much of TCP as a client notices: the handshake, retransmissions and
-resets. A request and a response are one packet each. Packets within a node meet no fault and are not counted.
+resets. A request and a response are one packet each. Packets within a node are not affected by faults and are not counted.
 """
 from collections import defaultdict
 
@@ -30,12 +30,12 @@ class Network:
         if self.flows is not None and flow[0] != flow[1] and self.world.observing:
             self.timings[flow][what].append((self.world.now, seconds))
 
-    def packet(self, flow, back, arrive, *args):
+    def packet(self, flow, reverse, arrive, *args):
         """Sends a packet from the client of a flow, or back to it. Returns whether it will arrive."""
         delay = LATENCY + JITTER * self.random()
-        edge = (flow[1], flow[0]) if back else flow[:2]
+        edge = (flow[1], flow[0]) if reverse else flow[:2]
         if self.flows is not None:
-            self.count(flow, 'back_packets' if back else 'packets')
+            self.count(flow, 'back_packets' if reverse else 'packets')
         for fault in self.faults.get(edge, ()):
             more = fault.apply(edge, PACKET_BYTES)
             if more is None:
@@ -146,13 +146,13 @@ class Connection:
         self.network.time(self.flow, 'connect', self.world.now - self.began)
         self.segment(False, 0, self.on_request, self.request)
 
-    def segment(self, back, number, arrive, *args):
+    def segment(self, reverse, number, arrive, *args):
         # The kernel goes on retransmitting after a close, so a request can take effect after its timeout.
-        self.network.count(self.flow, 'back_data_packets' if back else 'data_packets')
+        self.network.count(self.flow, 'back_data_packets' if reverse else 'data_packets')
         if number:
-            self.network.count(self.flow, 'back_retransmits' if back else 'retransmits')
-        if not self.network.packet(self.flow, back, arrive, *args) and number < RETRANSMISSIONS:
-            self.world.after(RTO * 2 ** number, self.segment, back, number + 1, arrive, *args)
+            self.network.count(self.flow, 'back_retransmits' if reverse else 'retransmits')
+        if not self.network.packet(self.flow, reverse, arrive, *args) and number < RETRANSMISSIONS:
+            self.world.after(RTO * 2 ** number, self.segment, reverse, number + 1, arrive, *args)
 
     def on_request(self, request):
         if self.process.alive:

@@ -17,7 +17,7 @@ class RoleProbe:
     def __init__(self, world, node):
         self.world, self.node, self.every = world, node, world.s['roles']
         self.role = None
-        self.waiting = None  # when the probe was sent that a paused server has not answered
+        self.waiting = None  # when the probe was sent that a paused server has not responded to
         world.at(world.rng('role ' + node).random() * 0.01, self.send)
 
     def send(self):

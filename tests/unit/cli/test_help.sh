@@ -6,24 +6,24 @@
 
 [ -x "$CHAOS" ] || skip_all "no $CHAOS"
 
-# says NAME ERE TOPIC: the output of `chaos help TOPIC` has a line that matches ERE.
-says()
+# help_matches NAME ERE TOPIC: the output of `chaos help TOPIC` has a line that matches ERE.
+help_matches()
 {
 	like "$1" "$2" "$("$CHAOS" help ${3:+"$3"} 2>&1)"
 }
 
-says "the keys of spec" "^  faults +Faults to inject"
-says "a command" "^Usage: chaos run" run
-says "a key by its whole name" "^lab.nodes.ready.within$" lab.nodes.ready.within
-says "a key by the end of its name" "^lab.nodes.ready.within$" ready.within
-says "its range and default" "A duration from .* to .*Default: 10s" ready.within
-says "the systems, with their options" "^  etcd$" system
-says "and checks" "checks: register cas counter session$" system
-says "what is inside a key" "^  snaplen +Maximum length captured per packet" observe.capture
-says "a metric" "^      Acknowledged writes that are on no replica" writes.lost
-says "a group of metrics" "^  latency.intended_ms.p99 .ms.$" latency.intended
-says "the nearest key" "did you mean \`maxEndpoints\`" maxEndpoint
-says "the nearest key by its whole name" "did you mean \`lab.nodes\`" lab.node
+help_matches "the keys of spec" "^  faults +Faults to inject"
+help_matches "a command" "^Usage: chaos run" run
+help_matches "a key by its whole name" "^lab.nodes.ready.within$" lab.nodes.ready.within
+help_matches "a key by the end of its name" "^lab.nodes.ready.within$" ready.within
+help_matches "its range and default" "A duration from .* to .*Default: 10s" ready.within
+help_matches "the systems, with their options" "^  etcd$" system
+help_matches "and checks" "checks: register cas counter session$" system
+help_matches "what is inside a key" "^  snaplen +Maximum length captured per packet" observe.capture
+help_matches "a metric" "^      Acknowledged writes that are on no replica" writes.lost
+help_matches "a group of metrics" "^  latency.intended_ms.p99 .ms.$" latency.intended
+help_matches "the nearest key" "did you mean \`maxEndpoints\`" maxEndpoint
+help_matches "the nearest key by its whole name" "did you mean \`lab.nodes\`" lab.node
 
 for command in '' $("$CHAOS" --help | sed -nE '/^Examples:/q; s/^  ([a-z]+) .*/\1/p'); do
 	is "chaos $command --help has two examples" 2 \

@@ -15,14 +15,14 @@ file=$tmp/many.yaml
 } > "$file"
 
 "$CHAOS" check "$file" > "$tmp/plain" 2>&1
-plain=$? said=0 crashed=
+plain=$? n_reported=0 crashed=
 for ((kib = 8 << 10; kib < 256 << 10; kib += 1 << 10)); do
 	(ulimit -v "$kib" && exec "$CHAOS" check "$file") > "$tmp/out" 2>&1
 	status=$?
-	grep -q 'out of memory' "$tmp/out" && said=$((said + 1))
+	grep -q 'out of memory' "$tmp/out" && n_reported=$((n_reported + 1))
 	[ "$status" -lt 128 ] || crashed+=" $kib"
 	[ "$status" = "$plain" ] && cmp -s "$tmp/out" "$tmp/plain" && break
 done
-check "it reports out of memory" test "$said" -gt 0
+check "it reports out of memory" test "$n_reported" -gt 0
 is "with any limit (KiB), it does not crash" "" "$crashed"
 finish

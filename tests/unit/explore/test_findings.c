@@ -100,7 +100,7 @@ static int64_t on_leader(const struct trial *t, enum trial_class class)
 	return longest;
 }
 
-static void sound(const struct trial *t, struct trial_result *r)
+static void no_bug(const struct trial *t, struct trial_result *r)
 {
 	(void)t;
 	(void)r;
@@ -112,7 +112,7 @@ static void test_each_class_first(void **state)
 
 	(void)state;
 	/* There are 14 classes. The two ports, and one or all followers, make 18 trials. */
-	search(sound, (struct search_policy){0}, 1, 18);
+	search(no_bug, (struct search_policy){0}, 1, 18);
 	for (size_t i = 1; i < s.n; i++)
 		classes |= 1u << trial__class(&entries[i].trial);
 	assert_int_equal(classes, strategy__classes(&servers, s.actions));
@@ -126,7 +126,7 @@ static void test_what_was_not_tried(void **state)
 	_cleanup_free_ char *text = NULL;
 
 	(void)state;
-	search(sound, (struct search_policy){0}, 1, 4);
+	search(no_bug, (struct search_policy){0}, 1, 4);
 	entries[2].result.verdict = RESULT_UNKNOWN;
 	s.actions &= ~(1u << TRIAL_LOSS);
 	coverage = coverage__build("x", &s, 2);
@@ -202,12 +202,12 @@ static void test_shrinking_keeps_its_violation(void **state)
 	assert_true(found.v[0].passes.v[0].for_ns < S);
 }
 
-static enum victim behind;
+static enum victim lagging;
 
 /* Replicas that have fallen behind may be elected. */
 static void unclean_election(const struct trial *t, struct trial_result *r)
 {
-	if (t->n > 1 && t->v[0].target == behind && t->v[0].for_ns >= 3 * S &&
+	if (t->n > 1 && t->v[0].target == lagging && t->v[0].for_ns >= 3 * S &&
 	    t->v[1].target == VICTIM_LEADER && t->v[1].trigger == TRIGGER_FAULT_END &&
 	    !t->v[1].wait_ns)
 		violate(r, LOST);
@@ -217,13 +217,13 @@ static void test_follower_then_leader(void **state)
 {
 	(void)state;
 	for (size_t jobs = 1; jobs <= 4; jobs++) {
-		behind = VICTIM_FOLLOWER;
+		lagging = VICTIM_FOLLOWER;
 		search(unclean_election, (struct search_policy){0}, jobs, 4);
 		assert_finding(
 			0, LOST,
 			"one follower isolated for 10s; after its end, leader isolated for 10s",
 			STAGE_SHRINK);
-		behind = VICTIM_FOLLOWERS;
+		lagging = VICTIM_FOLLOWERS;
 		search(unclean_election, (struct search_policy){0}, jobs, 12);
 		assert_finding(
 			0, LOST,
@@ -242,7 +242,7 @@ static void kafka(const struct trial *t, struct trial_result *r)
 static void test_replication_then_leader(void **state)
 {
 	(void)state;
-	behind = VICTIM_LEADER;
+	lagging = VICTIM_LEADER;
 	for (size_t jobs = 1; jobs <= 4; jobs++) {
 		search(kafka, (struct search_policy){0}, jobs, 7);
 		assert_finding(

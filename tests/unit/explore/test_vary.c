@@ -139,7 +139,7 @@ static double threshold_at(const json_t *result, size_t i, const char *end, size
 		.number;
 }
 
-static bool says(const json_t *result, const char *text)
+static bool result_contains(const json_t *result, const char *text)
 {
 	_cleanup_free_ char *all = json_dumps(json_object_get(result, "findings"), 0);
 
@@ -171,8 +171,8 @@ static void test_threshold(void **state)
 			assert_true(threshold_at(result, 0, "from", 0) == edge);
 			assert_true(threshold_at(result, 0, "to", 0) == edge + 1);
 			assert_in_range(count(result, "trials"), 9, 17 + 2 * (jobs - 1));
-			assert_true(says(result, "which passes in 3 of 3 runs, and "));
-			assert_true(says(result, "which breaks in 3 of 3 runs: why."));
+			assert_true(result_contains(result, "which passes in 3 of 3 runs, and "));
+			assert_true(result_contains(result, "which breaks in 3 of 3 runs: why."));
 		}
 }
 
@@ -184,8 +184,8 @@ static void test_budget(void **state)
 	edge = 33;
 	result = search(threshold, "rate=10..50", NULL, 1, 6);
 	assert_false(is_complete(result));
-	assert_true(
-		says(result, "between rate=30, which passes in 1 of 1 run, and 35, which breaks"));
+	assert_true(result_contains(
+		result, "between rate=30, which passes in 1 of 1 run, and 35, which breaks"));
 }
 
 static void test_limit_of_recovery(void **state)
@@ -200,12 +200,12 @@ static void test_limit_of_recovery(void **state)
 	same = search(threshold, "rate=10..50", NULL, 1, TRIALS_MAX);
 	down_above = INFINITY;
 	assert_int_equal(count(later, "thresholds"), 2);
-	assert_true(says(
+	assert_true(result_contains(
 		later,
 		"The recovery threshold is between rate=43, which recovers in 3 of 3 runs, and 44, which stays down in 3 of 3 runs."));
 	assert_int_equal(count(same, "thresholds"), 1);
-	assert_true(
-		says(same, "23, which breaks in 3 of 3 runs: why. It stays down in 3 of 3 runs."));
+	assert_true(result_contains(
+		same, "23, which breaks in 3 of 3 runs: why. It stays down in 3 of 3 runs."));
 }
 
 static void test_no_threshold(void **state)
@@ -216,7 +216,7 @@ static void test_no_threshold(void **state)
 	edge = 100;
 	result = search(threshold, "rate=10..50", NULL, 1, TRIALS_MAX);
 	assert_true(is_complete(result));
-	assert_true(says(
+	assert_true(result_contains(
 		result, "No failure threshold was found: of 9 points tried, 9 passed and 0 broke"));
 }
 
@@ -232,7 +232,7 @@ static void test_not_monotonic(void **state)
 	json_auto_t *result = search(window, "x=10..50", NULL, 1, TRIALS_MAX);
 
 	(void)state;
-	assert_true(says(result, "not monotonic in x: it has 2 thresholds"));
+	assert_true(result_contains(result, "not monotonic in x: it has 2 thresholds"));
 	assert_true(threshold_at(result, 0, "to", 0) == 23 &&
 		    threshold_at(result, 1, "from", 0) == 27);
 }
@@ -251,7 +251,8 @@ static void test_unknown_is_no_failure(void **state)
 	edge = 50;
 	none = search(unknown_above, "x=10..50", NULL, 1, TRIALS_MAX);
 	assert_int_equal(count(none, "thresholds"), 0);
-	assert_true(says(none, " and 0 broke") && says(none, "nor a failure. At x=26: why."));
+	assert_true(result_contains(none, " and 0 broke") &&
+		    result_contains(none, "nor a failure. At x=26: why."));
 	edge = 36;
 	between = search(unknown_above, "x=10..50", NULL, 1, TRIALS_MAX);
 	assert_int_equal(count(between, "thresholds"), 1);
@@ -273,7 +274,7 @@ static void test_invalid_runs(void **state)
 	(void)state;
 	assert_int_equal(count(result, "trials"), 6);
 	assert_int_equal(count(result, "metrics"), 0);
-	assert_true(says(result, "2 points are inconclusive"));
+	assert_true(result_contains(result, "2 points are inconclusive"));
 }
 
 static enum trial_verdict fails_once(double x, double y)
@@ -291,7 +292,8 @@ static void test_outlier(void **state)
 	result = search(fails_once, "x=10..50", NULL, 1, TRIALS_MAX);
 	assert_int_equal(count(result, "thresholds"), 0);
 	assert_int_equal(count(result, "trials"), 10);
-	assert_true(says(result, "The runs disagree at x=30, which breaks in 1 of 2 runs"));
+	assert_true(
+		result_contains(result, "The runs disagree at x=30, which breaks in 1 of 2 runs"));
 }
 
 /* The probability of a failure rises from 0 at 27 to 1 at 34. */
@@ -340,10 +342,10 @@ static void test_two_variables(void **state)
 
 		assert_true(is_complete(result));
 		assert_in_range(n, 20, 70);
-		assert_true(says(
+		assert_true(result_contains(
 			result,
 			"With rate=30, the failure threshold is between outage=2.5s, which passes in 2 of 2 runs, and 2.8s"));
-		assert_true(says(
+		assert_true(result_contains(
 			result,
 			"With outage=20s, the failure threshold is between rate=25, which passes in 2 of 2 runs, and 26"));
 		/* Most trials are within a tenth of each axis from the other verdict. */

@@ -89,7 +89,7 @@ static void test_other_frames(void **state)
 	assert_int_equal(parse(copy, sizeof(arp) - 1).kind, FRAME_OTHER);
 }
 
-struct told {
+struct reported {
 	unsigned int appeared, stopped, moves;
 	struct vrrp_sender last;
 	struct address_move move;
@@ -97,7 +97,7 @@ struct told {
 
 static void on_sender(void *arg, const struct vrrp_sender *s, bool stopped)
 {
-	struct told *t = arg;
+	struct reported *t = arg;
 
 	t->appeared += !stopped;
 	t->stopped += stopped;
@@ -106,7 +106,7 @@ static void on_sender(void *arg, const struct vrrp_sender *s, bool stopped)
 
 static void on_move(void *arg, const struct address_move *m, int64_t now_ns)
 {
-	struct told *t = arg;
+	struct reported *t = arg;
 
 	(void)now_ns;
 	t->moves++;
@@ -115,7 +115,7 @@ static void on_move(void *arg, const struct address_move *m, int64_t now_ns)
 
 static void test_senders(void **state)
 {
-	struct told t = {0};
+	struct reported t = {0};
 	struct vrrp_tracker *w = calloc(1, sizeof(*w));
 	struct vrrp_frame a = PARSE(ETH("\x08\x00") IP4 VRRP2), b = a;
 
@@ -160,7 +160,7 @@ static void test_senders(void **state)
 
 static void test_moves(void **state)
 {
-	struct told t = {0};
+	struct reported t = {0};
 	struct vrrp_tracker *w = calloc(1, sizeof(*w));
 	struct vrrp_frame f = PARSE(ETH("\x08\x06") ARP);
 

@@ -115,15 +115,16 @@ static void services_are_bounded(void **state)
 	assert_string_at(rows, "11.label", "n2:300");
 }
 
-static void attempt(struct ev_record *e, int intent, int number, int64_t ms, const char *outcome)
+static void attempt(struct ev_record *e, int request_id, int number, int64_t ms,
+		    const char *outcome)
 {
 	ev__line(e,
 		 "{\"t_ns\":%lld000000,\"type\":\"op\",\"workload\":\"set\",\"client\":0,\"node\":"
 		 "\"n1\",\"op\":\"add\",\"value\":%d,"
 		 "\"intent\":%d,\"attempt\":%d,\"intended_ns\":0,\"invoke_ns\":%lld000000,\"return_"
 		 "ns\":%lld000000,\"outcome\":\"%s\"}",
-		 (long long)ms + 1, intent, intent, number, (long long)ms, (long long)ms + 1,
-		 outcome);
+		 (long long)ms + 1, request_id, request_id, number, (long long)ms,
+		 (long long)ms + 1, outcome);
 }
 
 static void retries_are_stacked(void **state)

@@ -285,8 +285,9 @@ static void a_packet_between_nodes_is_counted_once(void **state)
  */
 static void pods_are_on_the_side_of_their_endpoint(void **state)
 {
-	static const char place[] = "{\"t_ns\":%d" MS_JSON ",\"type\":\"place\",\"place\":\"n1/x\","
-				    "\"endpoint\":\"n1\",\"event\":\"%s\",\"here\":true}";
+	static const char instance_event[] =
+		"{\"t_ns\":%d" MS_JSON ",\"type\":\"place\",\"place\":\"n1/x\","
+		"\"endpoint\":\"n1\",\"event\":\"%s\",\"here\":true}";
 	_cleanup_(cleanup_history) struct history *h = NULL;
 	_cleanup_json_ json_t *sum = NULL;
 	struct fixture s;
@@ -301,10 +302,10 @@ static void pods_are_on_the_side_of_their_endpoint(void **state)
 	ev__armed(&e, "cut", 10000);
 	ev__roles(&e, "n1/x", 0, 12000, 1, 1);
 	ev__roles(&e, "n2", 0, 30000, 1, 2);
-	ev__line(&e, place, 12000, "left");
+	ev__line(&e, instance_event, 12000, "left");
 	for (int i = 0; i < 10; i++)
 		ev__add(&e, "n1/x", i, 11000 + i, 11001 + i, "ok");
-	ev__line(&e, place, 15000, "joined");
+	ev__line(&e, instance_event, 15000, "joined");
 	ev__roles(&e, "n1/x", 15000, 20000, 1, 1);
 	ev__cleared(&e, "cut", 20000, 1);
 	ev__phase(&e, 30000, "final");

@@ -7,7 +7,7 @@
 #include "judge/judge.h"
 #include "record/reader/history.h"
 
-static bool says(const json_t *summary, const char *message)
+static bool has_message(const json_t *summary, const char *message)
 {
 	const json_t *x;
 	size_t i;
@@ -100,7 +100,7 @@ static void extreme_clock_offset(void **state)
 		assert_int_equal(
 			json_number_value(at(sum, "split_brain.resources.0.must_overlap_s")) > 0,
 			unknown);
-		assert_int_equal(says(sum, "The clock error of b is not known"), unknown);
+		assert_int_equal(has_message(sum, "The clock error of b is not known"), unknown);
 		fixture__close(&s);
 	}
 }
@@ -146,7 +146,7 @@ static void killed_and_started_again(void **state)
 	assert_non_null(note_with(h, "a: its record ends at 13.000 s, and resumes at 14.000 s"));
 	assert_non_null(note_with(h, "1 of the records contain no complete event"));
 	assert_null(h->hosts[0].segments[0].status);
-	assert_true(says(
+	assert_true(has_message(
 		sum, "a recorded nothing between +12.0 s and +13.0 s; no fault was active there"));
 	fixture__close(&s);
 }
@@ -203,7 +203,7 @@ static void killed_and_taken_over(void **state)
 	h = fixture__merge(&s);
 	sum = judge__summary(h);
 	assert_number(sum, "faults.0.hits.dropped", 7);
-	assert_true(says(
+	assert_true(has_message(
 		sum, "a recorded nothing between +12.0 s and +14.0 s; its faults stayed active"));
 	fixture__close(&s);
 }

@@ -213,7 +213,7 @@ static void who_steps_down_and_who_takes_over(void **state)
 	ev__phase(&e, 30000, "final");
 	s = ev__complete(&e, 30000);
 	assert_number(s, "availability.t_stepdown_s",
-		      14.001); /* the negative sample is back at 24.001 */
+		      14.001); /* the negative sample arrives at 24.001 */
 	assert_number(s, "availability.t_elect_s", 2.601);
 	assert_number(s, "availability.old_claim_end_after_heal_s", 4.001);
 	assert_number(s, "availability.heal_tail_s", 4.001);
@@ -303,7 +303,7 @@ static void syn_bins(void **state)
 }
 
 /*
- * Nothing distinguishes two holders of an address. The newcomer yields when it hears the other
+ * Nothing distinguishes two holders of an address. The newcomer yields when it receives from the other
  * again.
  */
 static void a_second_master_that_yields(void **state)

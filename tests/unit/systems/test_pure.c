@@ -290,14 +290,14 @@ static void test_etcd_term(void **state)
 {
 	static const struct {
 		bool claim;
-		int64_t said, epoch;
+		int64_t reported, epoch;
 	} samples[] = {{true, 2, 2}, {false, 3, 3}, {true, 3, -1}, {true, 4, 4}, {true, 4, 4}};
 	int64_t term = 0;
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(samples) / sizeof(samples[0]); i++) {
 		struct sample s = {.claim = samples[i].claim,
-				   .epoch = samples[i].said,
+				   .epoch = samples[i].reported,
 				   .role = samples[i].claim ? PROBE_LEADER : PROBE_FOLLOWER};
 
 		etcd__drop_stale_term(&term, &s);

@@ -169,7 +169,7 @@ static void test_probes_bad(void **state)
 	}
 }
 
-/* Answers ROLE with f->answer and INFO with the replication section. */
+/* Responds to ROLE with f->response and to INFO with the replication section. */
 static void redis(struct fake *f, int fd)
 {
 	static const char info[] =

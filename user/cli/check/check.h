@@ -18,18 +18,18 @@ struct cluster_check {
 	bool json;
 };
 /*
- * Show which pods the object of @file would select in a cluster. With how->json, add the result to
- * @out instead of printing it. Returns the exit status.
+ * Show which pods the object of @file would select in a cluster. With check->json, add the result
+ * to @out instead of printing it. Returns the exit status.
  */
-int check_cluster__file(const char *file, const struct cluster_check *how, json_t *out);
-/* Say of each object of Chaos Mesh in a cluster how it would run. Returns the exit status. */
-int check_cluster__objects(const struct cluster_check *how);
+int check_cluster__file(const char *file, const struct cluster_check *check, json_t *out);
+/* Report how each Chaos Mesh object in a cluster would run. Returns the exit status. */
+int check_cluster__objects(const struct cluster_check *check);
 
 struct experiment;
 /*
- * Prints what @e, which has no lab and has passed cli__precheck(), would affect. @idle is the result
- * of cli__idle(). Returns the exit status.
+ * Prints what @e, which has no lab and has passed cli__precheck(), would affect. @no_match is the
+ * result of cli__no_match_reasons(). Returns the exit status.
  */
-int check__show(const struct experiment *e, const json_t *idle, bool json);
+int check__show(const struct experiment *e, const json_t *no_match, bool json);
 
 #endif

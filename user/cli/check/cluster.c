@@ -43,19 +43,19 @@ static void warn(const char *message)
 	cli__error(0, "%s", message);
 }
 
-int check_cluster__file(const char *file, const struct cluster_check *how, json_t *out)
+int check_cluster__file(const char *file, const struct cluster_check *check, json_t *out)
 {
-	const struct dry_run_options opts = {.kubeconfig = how->kubeconfig,
-					     .context = how->context,
-					     .ns = how->ns,
-					     .set = how->set,
+	const struct dry_run_options opts = {.kubeconfig = check->kubeconfig,
+					     .context = check->context,
+					     .ns = check->ns,
+					     .set = check->set,
 					     .warn = warn};
 	json_auto_t *result = NULL;
 	struct error err = {0};
 
 	if (dry_run__resolve(file, &opts, &result, &err))
 		return cli__fail(EXIT_USAGE, &err);
-	if (how->json)
+	if (check->json)
 		json_array_append(out, result);
 	else
 		print(result);
@@ -85,11 +85,11 @@ static void print_object(const json_t *o)
 	}
 }
 
-int check_cluster__objects(const struct cluster_check *how)
+int check_cluster__objects(const struct cluster_check *check)
 {
-	const struct dry_run_options opts = {.kubeconfig = how->kubeconfig,
-					     .context = how->context,
-					     .ns = how->ns,
+	const struct dry_run_options opts = {.kubeconfig = check->kubeconfig,
+					     .context = check->context,
+					     .ns = check->ns,
 					     .warn = warn};
 	size_t i, refused = 0, same = 0;
 	json_auto_t *list = NULL;
@@ -101,10 +101,10 @@ int check_cluster__objects(const struct cluster_check *how)
 	json_array_foreach(list, i, o) {
 		refused += !strcmp(text(o, "runs"), "no");
 		same += !strcmp(text(o, "runs"), "same");
-		if (!how->json)
+		if (!check->json)
 			print_object(o);
 	}
-	if (how->json)
+	if (check->json)
 		cli__print_json(list);
 	else
 		printf("Objects of Chaos Mesh: %zu run the same, %zu differently, %zu not at all. Nothing was touched.\n"

@@ -43,8 +43,8 @@ static const char *label(const struct discover_container *c, const char *prefix)
 }
 
 /* The first ancestor that runs the same program, since a server's workers belong to it. */
-static const struct discover_process *leader_of(const struct snapshot *s,
-						const struct discover_process *p)
+static const struct discover_process *main_process_of(const struct snapshot *s,
+						      const struct discover_process *p)
 {
 	const struct discover_process *self = snapshot__process(s, s->self), *up;
 
@@ -60,7 +60,7 @@ static const struct discover_process *leader_of(const struct snapshot *s,
 /* A name would outlive a restart, but would also match any python3 that someone starts later. */
 static char *program_selector(const struct snapshot *s, const struct discover_process *p)
 {
-	return xasprintf("tree:%d", leader_of(s, p)->pid);
+	return xasprintf("tree:%d", main_process_of(s, p)->pid);
 }
 
 /* Returns the selector of the service of @p, and a name for it in @ret_name. */
@@ -301,7 +301,7 @@ void app_services__reset(struct app_services *all)
 /* ---- the services at the ends of a connection ---- */
 
 /* The service that has namespace @netns to itself, or NULL. */
-static struct app_service *tenant_of(const struct app_services *all, uint32_t netns)
+static struct app_service *netns_sole_service(const struct app_services *all, uint32_t netns)
 {
 	for (size_t i = 0; i < all->s->n_processes; i++)
 		if (all->s->processes[i].netns == netns && all->of_process[i] &&
@@ -319,7 +319,7 @@ struct app_service *app_services__owner(const struct app_services *all, uint32_t
 		if (o->netns == netns && o->socket == socket && all->of_process[o->process])
 			return all->of_process[o->process];
 	/* A closed connection has no owner, but stays for a minute in TIME_WAIT. */
-	return tenant_of(all, netns);
+	return netns_sole_service(all, netns);
 }
 
 static bool has_address(const struct discover_netns *netns, const struct chaos_addr *addr)
@@ -342,7 +342,7 @@ struct app_service *app_services__at(const struct app_services *all, uint8_t fam
 
 	for (uint32_t i = 0; i < all->s->n_netns && !found && !addr__is_loopback(&a); i++)
 		if (has_address(&all->s->netns[i], &a))
-			found = tenant_of(all, i);
+			found = netns_sole_service(all, i);
 	return found;
 }
 
@@ -364,7 +364,7 @@ struct app_service *app_services__server(const struct app_services *all, uint32_
 	return NULL;
 }
 
-/* ---- what a refused selector may mean ---- */
+/* ---- suggestions for an invalid selector ---- */
 
 /* A server of this machine is preferred to one in a container. */
 static char *guess_by_port(const struct app_services *all, uint16_t port)

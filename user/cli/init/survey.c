@@ -15,7 +15,7 @@
 #include <fcntl.h>
 #include <string.h>
 
-/* A port that does not speak HTTP may keep silent, so a guess gets less time. */
+/* A port that does not speak HTTP may never respond, so a guess has a shorter timeout. */
 #define GUESS_TIMEOUT_NS (3 * NS_PER_S)
 #define REQUEST_TIMEOUT_NS (10 * NS_PER_S)
 /* More than one, because a cache or a load balancer may hide a dependency from the first. */
@@ -27,7 +27,7 @@ enum { GRPC_ATTEMPTS = 20 };
 /* In the order in which they are tried on a port. */
 static const struct scheme {
 	const char *name;
-	const char *in_file; /* a workload has only http and https, and `system` says the rest */
+	const char *in_file; /* a workload has only http and https, and `system` selects gRPC */
 	bool grpc;
 } schemes[] = {
 	{"http://", "http://"},
@@ -44,12 +44,12 @@ static const struct scheme *scheme_of(const char *url)
 	return NULL;
 }
 
-bool survey__knows_scheme(const char *url)
+bool survey__is_supported_scheme(const char *url)
 {
 	return scheme_of(url);
 }
 
-/* Returns @url as the key `url` of a workload has it. */
+/* Converts @url to the form of a workload's `url`. */
 static char *workload_url(const char *url)
 {
 	const struct scheme *s = scheme_of(url);
@@ -213,7 +213,7 @@ static char *find_scheme(const struct survey *v, const struct app_service *insid
 			found = TAKE_PTR(url);
 			*ret = r;
 		}
-		/* Each further scheme would only wait for a silent port again. */
+		/* Each further scheme would only wait for an unresponsive port again. */
 		if ((r.status > 0 && !wrong_protocol) || r.status == -ETIMEDOUT ||
 		    r.status == -ECONNREFUSED)
 			break;
@@ -310,7 +310,7 @@ static uint16_t port_of(const char *url)
 }
 
 /* The service behind the user's URL: by its name, its address, a published port, or its port. */
-static const struct app_service *entry_of(const struct survey *v, const char *url)
+static const struct app_service *entry_service_of(const struct survey *v, const char *url)
 {
 	const struct app_services *all = &v->services;
 	const struct app_service *found = NULL;
@@ -486,8 +486,8 @@ static void check_unattributed(struct survey *v, const char *const *selectors, s
 				!call_of(&idle, NULL, same_service(&idle.services, c->to))->opened;
 }
 
-int survey__take(const char *const *selectors, size_t n, const char *url, struct survey *ret,
-		 struct error *err)
+int survey__run(const char *const *selectors, size_t n, const char *url, struct survey *ret,
+		struct error *err)
 {
 	_cleanup_(survey__reset) struct survey before = {0};
 	_cleanup_free_ char *guess = NULL, *written = NULL;
@@ -511,7 +511,7 @@ int survey__take(const char *const *selectors, size_t n, const char *url, struct
 	ret->from_inside = before.from_inside;
 	ret->response = before.response;
 	ret->entry = guess ? same_service(&ret->services, before.entry)
-		     : url ? entry_of(ret, url)
+		     : url ? entry_service_of(ret, url)
 			   : NULL;
 	check_unattributed(ret, selectors, n);
 	mark_relevant(ret, n);

@@ -38,14 +38,14 @@ struct survey {
 };
 
 /* True if @url starts with http://, https://, grpc:// or, for gRPC over TLS, grpcs://. */
-bool survey__knows_scheme(const char *url);
+bool survey__is_supported_scheme(const char *url);
 
 /*
  * @selectors are as for app_services__find(). @url is NULL or has a known scheme. @ret must be zeroed,
  * must not be moved, and needs survey__reset() also after an error.
  */
-int survey__take(const char *const *selectors, size_t n, const char *url, struct survey *ret,
-		 struct error *err);
+int survey__run(const char *const *selectors, size_t n, const char *url, struct survey *ret,
+		struct error *err);
 void survey__reset(struct survey *v);
 
 #endif

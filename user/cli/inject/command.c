@@ -107,7 +107,7 @@ static int wait_for_both(pid_t command, pid_t controller, const sigset_t *signal
 	kill(controller, SIGTERM);
 	TEMP_FAILURE_RETRY(waitpid(controller, &status, 0));
 	if (WIFSIGNALED(status) && (WTERMSIG(status) != SIGTERM || !of_command))
-		return cli__error(EXIT_RUNTIME, "the process that held the fault has died: %s",
+		return cli__error(EXIT_RUNTIME, "the process that injects the fault has died: %s",
 				  strsignal(WTERMSIG(status)));
 	status = WIFEXITED(status) ? WEXITSTATUS(status) : 0;
 	/* Without the fault, the result of the command means nothing. */

@@ -97,7 +97,7 @@ static struct inject_selector *find_overlapping(const struct snapshot *s, struct
 	return NULL;
 }
 
-static int assign_excludes(struct inject_line *l, const struct snapshot *s,
+static int assign_excludes(struct inject_spec *spec, const struct snapshot *s,
 			   struct inject_side *side, struct inject_side *other, struct error *err)
 {
 	for (size_t i = 0; i < side->n; i++) {
@@ -111,7 +111,7 @@ static int assign_excludes(struct inject_line *l, const struct snapshot *s,
 			to = overlaps(s, selector->text, text) ? selector
 							       : find_overlapping(s, side, text);
 			if (!to)
-				to = other->n ? find_overlapping(s, other, text) : &l->except;
+				to = other->n ? find_overlapping(s, other, text) : &spec->except;
 			if (!to)
 				return err__set(
 					err, -EINVAL,
@@ -135,23 +135,24 @@ static size_t count_excludes(const struct inject_side *side)
 	return n;
 }
 
-int inject_line__assign_excludes(struct inject_line *l, struct error *err)
+int inject_spec__assign_excludes(struct inject_spec *spec, struct error *err)
 {
 	_cleanup_(snapshot__reset) struct snapshot s = {0};
 	struct inject_side none = {0};
 	int r;
 
-	if (!count_excludes(&l->isolate) && !count_excludes(&l->from) && !count_excludes(&l->to))
+	if (!count_excludes(&spec->isolate) && !count_excludes(&spec->from) &&
+	    !count_excludes(&spec->to))
 		return 0;
 	r = snapshot__take("", &s, err);
 	if (r)
 		return r;
 	snapshot__load(&s, SNAPSHOT_LINKS);
-	r = assign_excludes(l, &s, &l->isolate, &none, err);
+	r = assign_excludes(spec, &s, &spec->isolate, &none, err);
 	if (r)
 		return r;
-	r = assign_excludes(l, &s, &l->from, &l->to, err);
+	r = assign_excludes(spec, &s, &spec->from, &spec->to, err);
 	if (r)
 		return r;
-	return assign_excludes(l, &s, &l->to, &l->from, err);
+	return assign_excludes(spec, &s, &spec->to, &spec->from, err);
 }

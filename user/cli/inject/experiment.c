@@ -81,13 +81,13 @@ static int64_t duration_of(const char *text)
 	return text && !units__duration(text, &ns) ? ns : 0;
 }
 
-int64_t inject_line__duration(const struct inject_line *l)
+int64_t inject_spec__duration(const struct inject_spec *spec)
 {
-	int64_t times = l->times ? strtol(l->times, NULL, 10) : 0;
+	int64_t times = spec->times ? strtol(spec->times, NULL, 10) : 0;
 
-	if (!l->every)
-		return duration_of(l->duration);
-	return times > 0 ? (times - 1) * duration_of(l->every) + duration_of(l->duration) : 0;
+	if (!spec->every)
+		return duration_of(spec->duration);
+	return times > 0 ? (times - 1) * duration_of(spec->every) + duration_of(spec->duration) : 0;
 }
 
 static int add_endpoint(json_t *endpoints, const char *name, const struct inject_side *side,
@@ -118,18 +118,18 @@ static bool is_address(const char *selector)
 	return is;
 }
 
-bool inject_line__lacks_sender(const struct inject_line *l)
+bool inject_spec__lacks_sender(const struct inject_spec *spec)
 {
-	for (size_t i = 0; i < l->to.n; i++)
-		if (!is_address(l->to.v[i].text))
+	for (size_t i = 0; i < spec->to.n; i++)
+		if (!is_address(spec->to.v[i].text))
 			return false;
-	return l->to.n && !l->from.n;
+	return spec->to.n && !spec->from.n;
 }
 
 /* Find the side with an address selector, since only addresses can be virtual. */
-static struct inject_side *addresses_of(struct inject_line *l)
+static struct inject_side *addresses_of(struct inject_spec *spec)
 {
-	struct inject_side *const side[] = {&l->to, &l->from, &l->isolate};
+	struct inject_side *const side[] = {&spec->to, &spec->from, &spec->isolate};
 
 	for (size_t i = 0; i < ARRAY_SIZE(side); i++)
 		for (size_t k = 0; k < side[i]->n; k++)
@@ -142,25 +142,27 @@ static struct inject_side *addresses_of(struct inject_line *l)
  * The side to which backend @x is added: the one that `beside` names, or else the one with an
  * address selector.
  */
-static struct inject_side *side_of(struct inject_line *l, const json_t *x)
+static struct inject_side *side_of(struct inject_spec *spec, const json_t *x)
 {
 	const char *beside = json__text(x, "beside", NULL);
 
 	if (!beside)
-		return addresses_of(l);
-	return !strcmp(beside, "from") ? &l->from : !strcmp(beside, "to") ? &l->to : &l->isolate;
+		return addresses_of(spec);
+	return !strcmp(beside, "from") ? &spec->from
+	       : !strcmp(beside, "to") ? &spec->to
+				       : &spec->isolate;
 }
 
-bool inject_line__add_backends(struct inject_line *l, const json_t *instead)
+bool inject_spec__add_backends(struct inject_spec *spec, const json_t *backends)
 {
 	static const char *const ports[] = {"ports", "dports"};
 	bool added = false;
 	const json_t *x;
 	size_t i;
 
-	json_array_foreach(instead, i, x) {
+	json_array_foreach(backends, i, x) {
 		const char *addr = json__text(x, "address", NULL);
-		struct inject_side *side = side_of(l, x);
+		struct inject_side *side = side_of(spec, x);
 		char port[8];
 
 		snprintf(port, sizeof(port), "%d", (int)json__integer(x, "port", 0));
@@ -172,7 +174,7 @@ bool inject_line__add_backends(struct inject_line *l, const json_t *instead)
 			json_array_append_new(side->backends, json_pack("{s:s,s:[s]}", "cidr", addr,
 									"ports", port));
 		for (size_t k = 0; k < ARRAY_SIZE(ports); k++)
-			json_array_append_new(json_object_get(l->match, ports[k]),
+			json_array_append_new(json_object_get(spec->match, ports[k]),
 					      json_string(port));
 		added = true;
 	}
@@ -181,22 +183,23 @@ bool inject_line__add_backends(struct inject_line *l, const json_t *instead)
 
 /* ---- faults ---- */
 
-static json_t *partition_json(const struct inject_line *l)
+static json_t *partition_json(const struct inject_spec *spec)
 {
-	const char *direction = l->direction ? l->direction : "both";
+	const char *direction = spec->direction ? spec->direction : "both";
 	json_t *p;
 
-	if (l->isolate.n)
+	if (spec->isolate.n)
 		p = json_pack("{s:s}", "isolate", "isolated");
-	else if (!l->from.n || !l->to.n)
-		p = json_pack("{s:s}", "isolate", l->from.n ? "from" : "to");
+	else if (!spec->from.n || !spec->to.n)
+		p = json_pack("{s:s}", "isolate", spec->from.n ? "from" : "to");
 	else if (!strcmp(direction, "both"))
 		p = json_pack("{s:[[s],[s]]}", "halves", "from", "to");
 	else if (!strcmp(direction, "to"))
 		p = json_pack("{s:{s:s,s:s}}", "simplex", "from", "from", "to", "to");
 	else
 		p = json_pack("{s:{s:s,s:s}}", "simplex", "from", "to", "to", "from");
-	json_object_update(p, json_object_get(l->faults.types, fault_keys[CHAOS_FAULT_PARTITION]));
+	json_object_update(p,
+			   json_object_get(spec->faults.types, fault_keys[CHAOS_FAULT_PARTITION]));
 	return p;
 }
 
@@ -213,26 +216,26 @@ static void name_of(const json_t *types, const char *suffix, char buf[NAME_SIZE]
 }
 
 /* @proto, if not NULL, overrides the protocol of the command line. */
-static json_t *fault_json(const struct inject_line *l, json_t *types, const char *suffix,
+static json_t *fault_json(const struct inject_spec *spec, json_t *types, const char *suffix,
 			  const char *proto)
 {
-	json_auto_t *match = json_copy(l->match);
+	json_auto_t *match = json_copy(spec->match);
 	char name[NAME_SIZE];
 	json_t *f;
 
 	name_of(types, suffix, name);
-	f = json_pack("{s:s,s:s,s:s*,s:s*,s:o*}", "name", name, "at", "0s", "for", l->duration,
-		      "every", l->every, "times",
-		      l->times ? json_integer(strtol(l->times, NULL, 10)) : NULL);
-	json_object_update(f, l->extra);
+	f = json_pack("{s:s,s:s,s:s*,s:s*,s:o*}", "name", name, "at", "0s", "for", spec->duration,
+		      "every", spec->every, "times",
+		      spec->times ? json_integer(strtol(spec->times, NULL, 10)) : NULL);
+	json_object_update(f, spec->extra);
 	if (proto)
 		json_object_set_new(match, "proto", json_string(proto));
 	if (json_object_size(match))
 		json_object_set(f, "match", match);
-	if (l->except.n_excludes)
+	if (spec->except.n_excludes)
 		json_object_set_new(f, "except", json_string("excluded"));
-	if (l->faults.named & CHAOS_BIT_PARTITION) {
-		json_object_set_new(f, "partition", partition_json(l));
+	if (spec->faults.named & CHAOS_BIT_PARTITION) {
+		json_object_set_new(f, "partition", partition_json(spec));
 		/*
 		 * A partition cannot be combined with other types; pass them on so that the parser
 		 * rejects them.
@@ -241,41 +244,41 @@ static json_t *fault_json(const struct inject_line *l, json_t *types, const char
 		return f;
 	}
 	json_object_update(f, types);
-	if (l->isolate.n || l->from.n)
-		json_object_set_new(f, "from", json_string(l->isolate.n ? "isolated" : "from"));
-	if (l->to.n)
+	if (spec->isolate.n || spec->from.n)
+		json_object_set_new(f, "from", json_string(spec->isolate.n ? "isolated" : "from"));
+	if (spec->to.n)
 		json_object_set_new(f, "to", json_string("to"));
-	if (l->direction || l->isolate.n)
+	if (spec->direction || spec->isolate.n)
 		json_object_set_new(f, "direction",
-				    json_string(l->direction ? l->direction : "both"));
+				    json_string(spec->direction ? spec->direction : "both"));
 	return f;
 }
 
 /* `reset reject` becomes two faults that imitate a closed port: RST for TCP, and ICMP for UDP. */
-static json_t *refusal_json(const struct inject_line *l, size_t type, const char *proto)
+static json_t *refusal_json(const struct inject_spec *spec, size_t type, const char *proto)
 {
 	const char *key = fault_keys[type];
-	json_auto_t *types = json_pack("{s:O}", key, json_object_get(l->faults.types, key));
+	json_auto_t *types = json_pack("{s:O}", key, json_object_get(spec->faults.types, key));
 
-	return fault_json(l, types, "", proto);
+	return fault_json(spec, types, "", proto);
 }
 
-static json_t *fault_list_json(const struct inject_line *l)
+static json_t *fault_list_json(const struct inject_spec *spec)
 {
 	json_t *faults = json_array(), *f;
 
-	if (l->faults.named == (CHAOS_BIT_RESET | CHAOS_BIT_REJECT) &&
-	    !json_object_get(l->match, "proto")) {
-		json_array_append_new(faults, refusal_json(l, CHAOS_FAULT_RESET, "tcp"));
-		json_array_append_new(faults, refusal_json(l, CHAOS_FAULT_REJECT, "udp"));
+	if (spec->faults.named == (CHAOS_BIT_RESET | CHAOS_BIT_REJECT) &&
+	    !json_object_get(spec->match, "proto")) {
+		json_array_append_new(faults, refusal_json(spec, CHAOS_FAULT_RESET, "tcp"));
+		json_array_append_new(faults, refusal_json(spec, CHAOS_FAULT_REJECT, "udp"));
 	} else {
-		f = fault_json(l, l->faults.types, "", NULL);
-		if (l->back.named)
+		f = fault_json(spec, spec->faults.types, "", NULL);
+		if (spec->reverse.named)
 			json_object_set_new(f, "direction", json_string("to"));
 		json_array_append_new(faults, f);
 	}
-	if (l->back.named) {
-		f = fault_json(l, l->back.types, "-back", NULL);
+	if (spec->reverse.named) {
+		f = fault_json(spec, spec->reverse.types, "-back", NULL);
 		json_object_set_new(f, "direction", json_string("from"));
 		json_array_append_new(faults, f);
 	}
@@ -284,7 +287,7 @@ static json_t *fault_list_json(const struct inject_line *l)
 
 /* ---- the experiment ---- */
 
-static void add_common_labels(struct inject_line *l)
+static void add_common_labels(struct inject_spec *spec)
 {
 	static const char *const labels[][2] = {
 		{"isolated", "--isolate"},    {"from", "--from"},     {"to", "--to"},
@@ -295,8 +298,8 @@ static void add_common_labels(struct inject_line *l)
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(labels); i++)
-		json_object_set_new(l->faults.labels, labels[i][0], json_string(labels[i][1]));
-	json_object_update_missing(l->faults.labels, l->back.labels);
+		json_object_set_new(spec->faults.labels, labels[i][0], json_string(labels[i][1]));
+	json_object_update_missing(spec->faults.labels, spec->reverse.labels);
 }
 
 char *inject__serialize(const json_t *doc)
@@ -304,10 +307,13 @@ char *inject__serialize(const json_t *doc)
 	return json_dumps(doc, JSON_INDENT(1));
 }
 
-/* Says what the endpoints stand for, since reports call them only `from` and `to`. May return NULL. */
-static json_t *description_json(const struct inject_line *l)
+/*
+ * Describes the selectors of the endpoints, since reports call them only `from` and `to`. May
+ * return NULL.
+ */
+static json_t *description_json(const struct inject_spec *spec)
 {
-	const struct inject_side *sides[] = {&l->isolate, &l->from, &l->to};
+	const struct inject_side *sides[] = {&spec->isolate, &spec->from, &spec->to};
 	static const char *const names[] = {"isolated", "from", "to"};
 	_cleanup_(cleanup_text) struct text t = {0};
 
@@ -320,38 +326,39 @@ static json_t *description_json(const struct inject_line *l)
 	return t.n && !strstr(t.v, "${") ? json_sprintf("%s.", t.v) : NULL;
 }
 
-int inject_line__serialize(struct inject_line *l, char **ret, struct error *err)
+int inject_spec__serialize(struct inject_spec *spec, char **ret, struct error *err)
 {
 	json_auto_t *endpoints = json_object(), *except = json_array(), *doc = NULL;
-	int64_t ns = inject_line__duration(l);
+	int64_t ns = inject_spec__duration(spec);
 	char fault[NAME_SIZE], name[80], duration[32];
 	int r;
 
-	add_common_labels(l);
-	if (l->except.n_excludes)
+	add_common_labels(spec);
+	if (spec->except.n_excludes)
 		json_object_set(endpoints, "excluded", except);
-	r = excludes_json(&l->except, except, err);
+	r = excludes_json(&spec->except, except, err);
 	if (r)
 		return r;
-	r = add_endpoint(endpoints, "isolated", &l->isolate, "--isolate", err);
+	r = add_endpoint(endpoints, "isolated", &spec->isolate, "--isolate", err);
 	if (r)
 		return r;
-	r = add_endpoint(endpoints, "from", &l->from, "--from", err);
+	r = add_endpoint(endpoints, "from", &spec->from, "--from", err);
 	if (r)
 		return r;
-	r = add_endpoint(endpoints, "to", &l->to, "--to", err);
+	r = add_endpoint(endpoints, "to", &spec->to, "--to", err);
 	if (r)
 		return r;
-	if (!ns && duration_of(l->every) < DURATION_MAX_NS / REPETITIONS_MAX)
-		ns = duration_of(l->every) * REPETITIONS_MAX;
-	name_of(l->faults.types, "", fault);
+	if (!ns && duration_of(spec->every) < DURATION_MAX_NS / REPETITIONS_MAX)
+		ns = duration_of(spec->every) * REPETITIONS_MAX;
+	name_of(spec->faults.types, "", fault);
 	snprintf(name, sizeof(name), "inject-%.56s", fault);
 	snprintf(duration, sizeof(duration), "%lldns", (long long)(ns ?: DURATION_MAX_NS));
 	doc = json_pack("{s:s,s:s,s:{s:s,s:o*},s:{s:I,s:s,s:O,s:o}}", "apiVersion",
 			"netchaos.dev/v1alpha1", "kind", "Experiment", "metadata", "name",
-			l->name ?: name, "description", description_json(l), "spec", "seed",
-			(json_int_t)l->seed, "duration", l->duration ? duration : "until-stopped",
-			"endpoints", endpoints, "faults", fault_list_json(l));
+			spec->name ?: name, "description", description_json(spec), "spec", "seed",
+			(json_int_t)spec->seed, "duration",
+			spec->duration ? duration : "until-stopped", "endpoints", endpoints,
+			"faults", fault_list_json(spec));
 	*ret = inject__serialize(doc);
 	return 0;
 }

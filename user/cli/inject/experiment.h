@@ -23,8 +23,8 @@ struct inject_side {
 };
 
 /* The parsed command line, without the options that control the run. */
-struct inject_line {
-	struct fault_args faults, back; /* back: the reverse direction, if it has a type */
+struct inject_spec {
+	struct fault_args faults, reverse; /* reverse: after --back, if it has a type */
 	struct inject_side from, to, isolate;
 	/* Only its excludes are used: the --not selectors that overlap neither side. */
 	struct inject_selector except;
@@ -41,18 +41,18 @@ struct inject_line {
  * other side is unrestricted, it becomes the fault's `except`. Returns -EINVAL if a --not excludes
  * nothing.
  */
-int inject_line__assign_excludes(struct inject_line *l, struct error *err);
+int inject_spec__assign_excludes(struct inject_spec *spec, struct error *err);
 /* True if --to has only addresses, and no other side is given. */
-bool inject_line__lacks_sender(const struct inject_line *l);
+bool inject_spec__lacks_sender(const struct inject_spec *spec);
 /* The duration of the whole run in ns; 0: until it is stopped. */
-int64_t inject_line__duration(const struct inject_line *l);
+int64_t inject_spec__duration(const struct inject_spec *spec);
 /*
- * Add the DNAT backends that scope_fault__explain_idle() suggested. Returns false if there are
+ * Add the DNAT backends that scope_fault__explain_no_match() suggested. Returns false if there are
  * none.
  */
-bool inject_line__add_backends(struct inject_line *l, const json_t *instead);
+bool inject_spec__add_backends(struct inject_spec *spec, const json_t *backends);
 /* Serialize the experiment as JSON, which the caller frees. Returns -EINVAL with @err. */
-int inject_line__serialize(struct inject_line *l, char **ret, struct error *err);
+int inject_spec__serialize(struct inject_spec *spec, char **ret, struct error *err);
 
 /* Convert @selector to file syntax. @flag names it in error messages. Returns -EINVAL with @err. */
 int inject_selector__json(const struct inject_selector *selector, const char *flag, json_t **ret,

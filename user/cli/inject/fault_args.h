@@ -68,7 +68,10 @@ char *fault_args__percent(const char *text);
 /* Check at the end of the command line that nothing is missing. Returns -EINVAL with @err. */
 int fault_args__finish(struct fault_args *args, struct error *err);
 
-/* Refuses @arg, which asks for an HTTP error response. Returns -EINVAL with what comes nearest. */
+/*
+ * Refuses @arg, which asks for an HTTP error response. Returns -EINVAL with the closest
+ * alternative.
+ */
 int fault_args__no_responses(const char *arg, struct error *err);
 
 #endif

@@ -56,7 +56,7 @@ static void print_hits(const json_t *faults)
 	}
 }
 
-/* As in a verdict, a packet that stays within an MTU or a rate has been under the fault. */
+/* As in a verdict, a matched packet counts even if it stays within an MTU or a rate. */
 static bool matched_without_hit(const struct experiment *e, const json_t *fault)
 {
 	const unsigned int limits = CHAOS_BIT_MTU | CHAOS_BIT_RATE;
@@ -79,70 +79,70 @@ static bool hit_nothing(const struct experiment *e, const json_t *faults)
 	return true;
 }
 
-static void warn_idle(const struct experiment *e, const struct inject_run *how)
+static void warn_no_match(const struct experiment *e, const struct inject_run *run)
 {
-	const char *why = cli__idle_reason(how->idle, e->faults[0].name);
+	const char *why = cli__format_no_match(run->no_match, e->faults[0].name);
 
 	/* A command has not opened its connections yet. */
-	if (why && !how->allow_idle && !cli_quiet && !how->command)
+	if (why && !run->allow_idle && !cli_quiet && !run->command)
 		fprintf(stderr, "chaos: this may hit nothing: %s\n", why);
 }
 
 static int execute(const struct experiment *e, struct run_options *opts,
-		   const struct inject_run *how, bool detached)
+		   const struct inject_run *run, bool detached)
 {
-	struct idle_diagnosis idle = {.e = e};
+	struct no_match_diagnosis no_match = {.e = e};
 	struct run_result res = {0};
 	struct error err = {0};
 	int status;
 
 	/* Nobody would read the diagnosis of a detached run, and `chaos stop` would wait for it. */
-	if (!how->allow_idle && !detached) {
-		opts->ended = cli__diagnose_idle;
-		opts->ended_arg = &idle;
+	if (!run->allow_idle && !detached) {
+		opts->ended = cli__diagnose_no_match;
+		opts->ended_arg = &no_match;
 	}
 	opts->no_dir = !opts->out;
 	opts->last = true;
-	status = listen__execute(how->listen, e, opts, &res, &err);
+	status = listen__execute(run->listen, e, opts, &res, &err);
 	if (err.msg[0]) {
-		inject__translate_errors(how->text, how->labels, &err);
+		inject__translate_errors(run->text, run->labels, &err);
 		cli__fail(status, &err);
 	}
-	if (how->json && res.faults)
+	if (run->json && res.faults)
 		cli__print_json(res.faults);
 	else if (res.faults && !cli_quiet)
 		print_hits(res.faults);
-	if (status == EXIT_INTERRUPTED && how->command && !inject_command__has_exited(how->command))
+	if (status == EXIT_INTERRUPTED && run->command && !inject_command__has_exited(run->command))
 		fprintf(stderr, "chaos: the fault was stopped before the command had ended\n");
-	else if (status == EXIT_INTERRUPTED && (how->endless || how->command))
+	else if (status == EXIT_INTERRUPTED && (run->endless || run->command))
 		status = EXIT_PASS;
-	else if (status <= EXIT_EXPECTATION && how->command &&
-		 !inject_command__has_exited(how->command))
+	else if (status <= EXIT_EXPECTATION && run->command &&
+		 !inject_command__has_exited(run->command))
 		fprintf(stderr,
 			"chaos: the fault has ended, and the command continues without it\n");
 	if (status == EXIT_EXPECTATION) /* the experiment has no expectations */
 		status = EXIT_PASS;
-	if (status == EXIT_PASS && !how->allow_idle && res.faults && hit_nothing(e, res.faults)) {
-		/* An impairment is the better explanation, and follows. */
+	if (status == EXIT_PASS && !run->allow_idle && res.faults && hit_nothing(e, res.faults)) {
+		/* An impairment is the better explanation, and is printed below. */
 		if (res.impairment)
 			fputs("chaos: nothing was hit\n", stderr);
 		else if (matched_without_hit(e, json_array_get(res.faults, 0)))
 			fputs("chaos: nothing was hit: the fault matched packets, but affected none; make it stronger or longer, or send more traffic\n",
 			      stderr);
 		else
-			cli__report_idle("nothing was hit", how->command ? NULL : how->idle,
-					 idle.reasons, e->faults[0].name);
-		status = how->endless ? EXIT_PASS : EXIT_EXPECTATION;
+			cli__report_no_match("nothing was hit", run->command ? NULL : run->no_match,
+					     no_match.reasons, e->faults[0].name);
+		status = run->endless ? EXIT_PASS : EXIT_EXPECTATION;
 	}
 	if (res.impairment) {
 		fprintf(stderr, "chaos: the faults were not applied as requested: %s\n",
 			res.impairment);
-		if (status == EXIT_PASS && !how->endless)
+		if (status == EXIT_PASS && !run->endless)
 			status = EXIT_EXPECTATION;
 	}
-	if (how->listen && res.dir && !cli_quiet)
+	if (run->listen && res.dir && !cli_quiet)
 		fprintf(stderr, "chaos: the run directory is %s\n", res.dir);
-	json_decref(idle.reasons);
+	json_decref(no_match.reasons);
 	run_result__reset(&res);
 	return status;
 }
@@ -158,18 +158,18 @@ static void on_command_tick(void *command, const json_t *status)
 		raise(SIGTERM);
 }
 
-int inject__run(const struct experiment *e, struct run_options *opts, const struct inject_run *how)
+int inject__run(const struct experiment *e, struct run_options *opts, const struct inject_run *run)
 {
 	/* The terminal belongs to the command. */
-	struct progress *progress = progress__new(cli_quiet || how->json || how->command);
+	struct progress *progress = progress__new(cli_quiet || run->json || run->command);
 	int status;
 
 	opts->stop = cli__catch_signals(&opts->wake_fd);
-	warn_idle(e, how);
+	warn_no_match(e, run);
 	progress__attach(progress, &opts->ui);
-	if (how->command)
-		opts->ui = (struct run_ui){.tick = on_command_tick, .arg = how->command};
-	status = execute(e, opts, how, false);
+	if (run->command)
+		opts->ui = (struct run_ui){.tick = on_command_tick, .arg = run->command};
+	status = execute(e, opts, run, false);
 	progress__free(progress);
 	return status;
 }
@@ -229,16 +229,16 @@ static int stop_runs_of_same_name(const struct experiment *e, const char *id)
 }
 
 int inject__detach(const struct experiment *e, struct run_options *opts,
-		   const struct inject_run *how)
+		   const struct inject_run *run)
 {
 	char id[256];
 	int fds[2], status = 0;
 	ssize_t n;
 	pid_t pid;
 
-	warn_idle(e, how);
+	warn_no_match(e, run);
 	/* A process can have only one tracer, so an earlier pause must end first. */
-	if (how->named && e->faults[0].types & 1U << FAULT_PAUSE && stop_runs_of_same_name(e, NULL))
+	if (run->named && e->faults[0].types & 1U << FAULT_PAUSE && stop_runs_of_same_name(e, NULL))
 		return EXIT_RUNTIME;
 	fflush(stdout);
 	pid = pipe2(fds, O_CLOEXEC) < 0 ? -errno : process__fork(&(struct fork_options){0});
@@ -249,15 +249,15 @@ int inject__detach(const struct experiment *e, struct run_options *opts,
 		opts->stop = cli__catch_signals(&opts->wake_fd);
 		cli_quiet = true;
 		opts->ui = (struct run_ui){.tick = on_tick, .arg = &fds[1]};
-		_exit(execute(e, opts, how, true));
+		_exit(execute(e, opts, run, true));
 	}
 	safe_close(fds[1]);
 	n = read(fds[0], id, sizeof(id));
 	safe_close(fds[0]);
 	if (n > 0) {
 		id[n - 1] = '\0'; /* the newline */
-		printf("%s\n", how->named ? e->name : id);
-		return how->named ? stop_runs_of_same_name(e, id) : EXIT_PASS;
+		printf("%s\n", run->named ? e->name : id);
+		return run->named ? stop_runs_of_same_name(e, id) : EXIT_PASS;
 	}
 	/* The run ended before its fault became active, and has printed the reason. */
 	if (waitpid(pid, &status, 0) != pid || !WIFEXITED(status))

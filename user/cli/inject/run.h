@@ -18,16 +18,16 @@ struct inject_run {
 	const char *text;   /* the experiment; with @labels, for inject__translate_errors() */
 	struct inject_command *command; /* the fault lasts as long as it runs; or NULL */
 	const json_t *labels;
-	const json_t *idle; /* result of cli__idle() before the run; or NULL */
+	const json_t *no_match; /* result of cli__no_match_reasons() before the run; or NULL */
 };
 
 struct experiment;
 struct run_options;
 
 /* Returns the exit status. */
-int inject__run(const struct experiment *e, struct run_options *opts, const struct inject_run *how);
+int inject__run(const struct experiment *e, struct run_options *opts, const struct inject_run *run);
 /* Run in the background. Returns once the fault is active, and prints the name of the run. */
 int inject__detach(const struct experiment *e, struct run_options *opts,
-		   const struct inject_run *how);
+		   const struct inject_run *run);
 
 #endif

@@ -181,15 +181,15 @@ int listen__execute(const char *address, const struct experiment *e, const struc
 		    struct run_result *ret, struct error *err)
 {
 	_cleanup_(cleanup_listener) struct listener l = {.fd = -1};
-	struct run_options with = *opts;
+	struct run_options listen_opts = *opts;
 
 	/* The run refuses a directory that exists, so there will be no report to announce. */
 	if (!address || (opts->out && !access(opts->out, F_OK)))
 		return run__execute(e, opts, ret, err);
 	if (listener__start(&l, address, e, false, err))
 		return EXIT_USAGE;
-	with.no_dir = false;
-	with.watch = listener__send;
-	with.watch_arg = &l;
-	return run__execute(e, &with, ret, err);
+	listen_opts.no_dir = false;
+	listen_opts.watch = listener__send;
+	listen_opts.watch_arg = &l;
+	return run__execute(e, &listen_opts, ret, err);
 }

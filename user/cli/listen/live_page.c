@@ -12,8 +12,11 @@
 #include <string.h>
 #include <sys/wait.h>
 
-/* A page is reused for REST_FACTOR times as long as it took, which bounds the load of any client. */
-enum { REST_FACTOR = 4, LINES_PER_STEP = 10000, NICE = 10 };
+/*
+ * A page is reused for CACHE_COST_FACTOR times as long as it took, which bounds the load of any
+ * client.
+ */
+enum { CACHE_COST_FACTOR = 4, LINES_PER_STEP = 10000, NICE = 10 };
 
 #define POLICY \
 	"default-src 'none'; connect-src 'self'; style-src 'unsafe-inline'; script-src 'unsafe-inline'; frame-ancestors 'none'"
@@ -125,6 +128,6 @@ bool live_page__step(struct live_page *p)
 		p->last = p->next;
 	p->next = (struct text){0};
 	now = clock__now();
-	p->fresh_until_ns = now + NS_PER_S + REST_FACTOR * (now - p->started_ns);
+	p->fresh_until_ns = now + NS_PER_S + CACHE_COST_FACTOR * (now - p->started_ns);
 	return true;
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* compare.c: `chaos report --compare` begins with the verdicts and what changed. */
+/* compare.c: the output of `chaos report --compare`, which begins with the verdicts. */
 #include "cli/cli.h"
 #include "cli/report/cmd_report.h"
 
@@ -254,7 +254,7 @@ static const json_t *find_phase(const json_t *table, const json_t *row)
 
 /*
  * The phases of the first run of each side, in pairs. A fault on a role has the name of the node that
- * it hit, so it may have no partner.
+ * it hit, so the other run may have no such phase.
  */
 static json_t *phases_table(const struct run_set *a, const struct run_set *b)
 {

@@ -103,11 +103,11 @@ static const char *count_if(bool known, double n, char *buf, size_t size)
 
 static const char *arrow(const struct page_printer *g, const struct flow_row *r, uint64_t bit)
 {
-	bool to = r->faults[FLOW_FORWARD] & bit, back = r->faults[FLOW_REVERSE] & bit;
+	bool to = r->faults[FLOW_FORWARD] & bit, in_reverse = r->faults[FLOW_REVERSE] & bit;
 
 	if (g->p->utf8)
-		return to && back ? "\u2194" : to ? "\u2192" : "\u2190";
-	return to && back ? "<>" : to ? ">" : "<";
+		return to && in_reverse ? "\u2194" : to ? "\u2192" : "\u2190";
+	return to && in_reverse ? "<>" : to ? ">" : "<";
 }
 
 static const char *list_faults(const struct page_printer *g, const struct flow_row *r, char *buf,
@@ -309,12 +309,12 @@ static void lay_out(const struct page_printer *g, size_t from, size_t to, struct
 		want[i] = natural_width(g, l->v[i], from, to);
 	capacity = g->p->width ? g->p->width : SIZE_MAX;
 	/* Distribute spare width round-robin, so that columns with short names get some too. */
-	for (bool grew = true; grew;) {
-		grew = false;
+	for (bool widened = true; widened;) {
+		widened = false;
 		for (size_t i = 0; i < l->n && total(l) < capacity; i++)
 			if (l->width[i] < want[i]) {
 				l->width[i]++;
-				grew = true;
+				widened = true;
 			}
 	}
 }

@@ -151,7 +151,7 @@ bool link__connects_per_request(const json_t *link, const struct history *h)
 #define RECOVERY_MIN_NS (5500 * NS_PER_MS)
 #define DELAY "200ms"
 
-/* Those from which connections recover at once come first, since the services may be shared. */
+/* Faults from which connections recover at once come first, since the services may be shared. */
 enum link_fault { LINK_RESET, LINK_DELAY, LINK_CUT, LINK_FAULTS };
 
 /* UDP has no connections to reset. */

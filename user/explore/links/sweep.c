@@ -295,7 +295,7 @@ static int is_down(struct sweep *s, struct error *err)
 	return 1;
 }
 
-/* Gives each trial that has no result yet @reason in its place. */
+/* Marks each trial without a result as not tested, because of @reason. */
 static void skip_remaining(struct sweep *s, const char *reason)
 {
 	for (const struct link_trial *t = s->trials; t < s->trials + s->n_trials; t++) {

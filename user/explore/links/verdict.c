@@ -25,7 +25,7 @@ bool link__has_served_users(const json_t *trial)
 	return json_object_get(trial, "asked") && impact_of(trial) != IMPACT_NO_RECOVERY;
 }
 
-/* What one trial has shown is true of the link. What none has shown is known only from all. */
+/* One trial is enough to prove an impact, but ruling it out needs the results of all trials. */
 static json_t *any_trial(bool shown, bool all_known, bool value)
 {
 	return shown ? json_boolean(value) : all_known ? json_boolean(!value) : json_null();

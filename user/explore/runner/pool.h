@@ -78,8 +78,8 @@ static inline bool pool__has_slot(const struct pool *p)
 }
 
 /*
- * Start the experiment @yaml with the run directory @dir, which must not exist. @faults describes it
- * for people. pool__wait() returns @id. Requires pool__has_slot().
+ * Start the experiment @yaml with the run directory @dir, which must not exist. @faults is a
+ * human-readable description. pool__wait() returns @id. Requires pool__has_slot().
  */
 int pool__start(struct pool *p, const char *dir, const char *yaml, const char *faults, size_t id,
 		struct error *err);

@@ -66,7 +66,7 @@ static void want(struct search_finding *f, const struct trial *trial, bool now)
 	f->wants_run = now;
 }
 
-/* Decide whether most runs of @trial show the violation of @f, or else ask for another run. */
+/* Decide whether most runs of @trial show the violation of @f, or else request another run. */
 static enum decision decide(const struct strategy *s, struct search_finding *f,
 			    const struct trial *trial, size_t passes_needed)
 {
@@ -128,7 +128,7 @@ static bool shorten(const struct strategy *s, struct search_finding *f, size_t i
 }
 
 /* True if @t is of the class of @known, or has the only fault of @known among its own. */
-static bool is_like(const struct trial *t, const struct trial *known)
+static bool is_similar(const struct trial *t, const struct trial *known)
 {
 	for (size_t i = 0; i < t->n && known->n == 1; i++)
 		if (t->v[i].target == known->v[0].target &&
@@ -138,8 +138,8 @@ static bool is_like(const struct trial *t, const struct trial *known)
 }
 
 /*
- * True if the violation @expr, which @t has shown with the result @r, is nothing new. One fault often
- * violates several expectations, and they are one finding as long as they occur together.
+ * True if the violation @expr, which @t has shown with the result @r, is a duplicate. One fault
+ * often violates several expectations, and they are one finding as long as they occur together.
  */
 static bool is_known(const struct strategy *s, const struct search_findings *all,
 		     const struct trial *t, const struct trial_result *r, const char *expr)
@@ -148,7 +148,7 @@ static bool is_known(const struct strategy *s, const struct search_findings *all
 		const struct search_finding *f = &all->v[i];
 
 		if (f->stage == STAGE_FLAKY ? trial__hash(t) != trial__hash(&f->trial)
-					    : !is_like(t, &f->trial))
+					    : !is_similar(t, &f->trial))
 			continue;
 		if (trial_result__violation(r, f->violation.expr) &&
 		    trial_result__violation(findings__last_failure(s, f), expr))
@@ -179,8 +179,8 @@ static struct trial_tally count_host_checks(const struct strategy *s, size_t fir
 /* ---- all findings ---- */
 
 /*
- * Take @f as far as the results allow. Returns false if it has become one of @all without the faults
- * that it does not need.
+ * Advance @f through its stages as far as the results allow. Returns false if shrinking has made it
+ * a duplicate of one of @all.
  */
 static bool advance(const struct strategy *s, const struct search_findings *all, bool is_minimal,
 		    struct search_finding *f)

@@ -16,7 +16,7 @@ void servers__reset(struct trial_servers *p)
 }
 
 /* True if @a and @b run the same programs. Their arguments may differ. */
-static bool runs_same(const struct lab_node *a, const struct lab_node *b)
+static bool runs_same_programs(const struct lab_node *a, const struct lab_node *b)
 {
 	bool same = a->n_run == b->n_run;
 
@@ -78,7 +78,7 @@ void servers__find(const struct experiment *e, const json_t *control, struct tri
 		p.outside |= w && !is_member(w, node->name);
 		if (!node->n_run)
 			continue;
-		while (!runs_same(&e->nodes[k], node))
+		while (!runs_same_programs(&e->nodes[k], node))
 			k++;
 		/* Use the class of the first node that runs the same programs, or a new one. */
 		x->class = (unsigned int)p.n_classes;

@@ -336,7 +336,10 @@ static uint64_t hash(const struct trial *t, bool exact)
 					 exact ? f->for_ns : f->span};
 
 		h = hash__update(h, parts, sizeof(parts));
-		/* The names of corpus files are older than this member. */
+		/*
+		 * This member was added later, and must not change the names of existing corpus
+		 * files.
+		 */
 		if (f->port)
 			h = hash__update(h, &f->port, sizeof(f->port));
 	}

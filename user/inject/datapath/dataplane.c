@@ -157,8 +157,8 @@ static int update_owners(struct dataplane *dp, struct error *err)
 
 static int write_initial_tables(struct dataplane *dp, struct error *err)
 {
-	const struct compiled nothing = {0};
-	int r = dp_maps__update(&dp->maps, &nothing, &dp->tables, err);
+	const struct compiled empty = {0};
+	int r = dp_maps__update(&dp->maps, &empty, &dp->tables, err);
 
 	dp_maps__invalidate(&dp->maps);
 	if (r)
@@ -465,13 +465,13 @@ void dataplane__set_window_end(struct dataplane *dp, size_t fault, unsigned int 
 static int write_exempt(int fd, const struct dp_exempt *x, bool add)
 {
 	const struct chaos_exempt_key key = {.addr = x->addr, .port = x->port, .proto = x->proto},
-				      some = {.addr = x->addr, .proto = CHAOS_EXEMPT_SOME};
+				      marker = {.addr = x->addr, .proto = CHAOS_EXEMPT_MARKER};
 	__u8 one = 1;
 	int r;
 
 	if (!add)
 		return bpf_map_delete_elem(fd, &key);
-	r = bpf_map_update_elem(fd, &some, &one, BPF_ANY);
+	r = bpf_map_update_elem(fd, &marker, &one, BPF_ANY);
 	if (r)
 		return r;
 	return bpf_map_update_elem(fd, &key, &one, BPF_NOEXIST);
@@ -535,10 +535,10 @@ void dataplane__fault_mechanism(const struct dataplane *dp, size_t fault, char *
 	if (!dp->line || !(actions & ~CHAOS_BIT_PARTITION))
 		snprintf(buf, size, "%s, BPF drop", dataplane__mechanism(dp));
 	else
-		snprintf(buf, size, "%s, BPF on a veth line%s%s", dataplane__mechanism(dp),
+		snprintf(buf, size, "%s, BPF on the delay line%s%s", dataplane__mechanism(dp),
 			 delay_line__needs(dp->plan).segments ? ", per wire packet" : "",
 			 !queued	 ? ""
-			 : uses_tapq(dp) ? ", held behind a TAP"
+			 : uses_tapq(dp) ? ", queued behind a TAP"
 					 : ", EDT with fq");
 }
 

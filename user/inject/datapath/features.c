@@ -121,15 +121,15 @@ static const char *const device_names[2] = {"probe0", "probe1"};
 
 static int create_veth(const struct testnet *s)
 {
-	const struct rtnl_veth_end here = {.name = device_names[0], .up = true},
-				   there = {.name = device_names[1]};
+	const struct rtnl_veth_end local = {.name = device_names[0], .up = true},
+				   peer = {.name = device_names[1]};
 	_cleanup_(cleanup_mnl) struct mnl_socket *nl = NULL;
 	int r;
 
 	r = rtnl__open(s->netns[0], &nl);
 	if (r)
 		return r;
-	return rtnl__add_veth(nl, &here, &there, s->netns[1]);
+	return rtnl__add_veth(nl, &local, &peer, s->netns[1]);
 }
 
 static int configure(struct testnet *s, int i)

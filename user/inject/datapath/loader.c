@@ -200,49 +200,49 @@ static int size_map(const struct loader_input *in, const struct dp_maps *maps, e
 		    struct bpf_map *map)
 {
 	const struct compiled *c = in->tables;
-	const size_t more = in->plan->dynamic ? DYNAMIC_INSTANCES : 0;
+	const size_t n_dynamic = in->plan->dynamic ? DYNAMIC_INSTANCES : 0;
 	const struct delay_line_needs needs = delay_line__needs(in->plan);
 	const unsigned int flags = match_flags(in->plan);
 	const bool traced = in->plan->traffic_bin_ns;
 	const size_t sizes[DP_N_MAPS] = {
 		[DP_MAP_windows] = at_least_1(in->plan->n_faults),
 		/* There are no rules yet while no member is on this host. */
-		[DP_MAP_rules] = 2 * (c->n_rules + in->plan->n_faults) + (more ? 64 : 16),
+		[DP_MAP_rules] = 2 * (c->n_rules + in->plan->n_faults) + (n_dynamic ? 64 : 16),
 		[DP_MAP_rule_states] =
 			(needs.any ? edge_entries_needed(in, true) : 1) + n_triggers(in->plan),
 		[DP_MAP_verdict_cache] = needs.verdicts ? CHAOS_VERDICT_SLOTS : 1,
 		[DP_MAP_tables] = distributions__size(in->plan),
-		[DP_MAP_hooks] = HEADROOM(c->n_hooks) + more,
-		[DP_MAP_devices] = HEADROOM(c->n_hooks) + more,
-		[DP_MAP_ports] = needs.any ? ports_needed(c->n_hooks + more) : 1,
-		[DP_MAP_pairs] = HEADROOM(c->n_pairs) + DYNAMIC_PEERS * more,
-		[DP_MAP_idents] = HEADROOM(c->n_idents) + 4 * more,
+		[DP_MAP_hooks] = HEADROOM(c->n_hooks) + n_dynamic,
+		[DP_MAP_devices] = HEADROOM(c->n_hooks) + n_dynamic,
+		[DP_MAP_ports] = needs.any ? ports_needed(c->n_hooks + n_dynamic) : 1,
+		[DP_MAP_pairs] = HEADROOM(c->n_pairs) + DYNAMIC_PEERS * n_dynamic,
+		[DP_MAP_idents] = HEADROOM(c->n_idents) + 4 * n_dynamic,
 		[DP_MAP_prefixes] = at_least_1(c->n_prefixes),
 		[DP_MAP_owner_idents] = in->plan->by_socket ? HEADROOM(4 * c->n_owner_idents) : 1,
 		/* 0 selects the default of bpf/chaos_maps.h. */
 		[DP_MAP_open_sockets] = !in->plan->by_socket,
 		[DP_MAP_processes] = !in->plan->by_socket,
 		[DP_MAP_cgroups] = !in->plan->by_socket,
-		[DP_MAP_marks] = !needs.any ? 1
-				 : more	    ? flows_needed()
-					    : 0,
-		/* each address also has a CHAOS_EXEMPT_SOME entry */
+		[DP_MAP_marks] = !needs.any  ? 1
+				 : n_dynamic ? flows_needed()
+					     : 0,
+		/* each address also has a CHAOS_EXEMPT_MARKER entry */
 		[DP_MAP_exempt] = HEADROOM(2 * in->plan->n_exempts),
 		[DP_MAP_established] = flags & CHAOS_MATCH_ESTABLISHED ? ESTABLISHED_MAX : 1,
 		[DP_MAP_streams] = has_after(in->plan) ? CHAOS_CONNS_MAX : 1,
 		[DP_MAP_flow_positions] = needs.any ? flows_needed() : 1,
 		[DP_MAP_requests] = flags & CHAOS_MATCH_REQUEST ? CHAOS_CONNS_MAX : 1,
 		[DP_MAP_edges] = edge_entries_needed(in, false),
-		[DP_MAP_traffic] = c->n_endpoints + more,
+		[DP_MAP_traffic] = c->n_endpoints + n_dynamic,
 		[DP_MAP_series_ids] = series_needed(in),
 		[DP_MAP_series_keys] = series_needed(in),
 		[DP_MAP_bins] = series_needed(in),
-		[DP_MAP_conns] = !traced ? 1
-				 : more	 ? CHAOS_CONNS_MAX / 16
-					 : CHAOS_CONNS_MAX,
+		[DP_MAP_conns] = !traced     ? 1
+				 : n_dynamic ? CHAOS_CONNS_MAX / 16
+					     : CHAOS_CONNS_MAX,
 		[DP_MAP_drops] = traced ? reasons_needed(in) : 1,
 		[DP_MAP_resets] = traced ? reasons_needed(in) : 1,
-		[DP_MAP_netns_endpoints] = traced ? HEADROOM(in->n_netns) + more : 1,
+		[DP_MAP_netns_endpoints] = traced ? HEADROOM(in->n_netns) + n_dynamic : 1,
 		[DP_MAP_captured] = in->plan->capture_snaplen ? CAPTURE_RING : 0,
 	};
 

@@ -6,12 +6,14 @@
 #include <math.h>
 
 #define SAMPLE_NS (500 * NS_PER_MS)
-/* This many samples in a row must be limited, so that a slow moment of the host does not count. */
+/* This many samples in a row must be limited, so that a brief stall of the host does not count. */
 #define LIMITED_SAMPLES 3
 #define REACHED_RATIO 0.9
 /* A saturated delay line does not fill a CPU, because TCP needs its share of it. */
 #define BUSY_RATIO 0.7
-/* Any host carries 100 Mbit/s. If the delay line is busy with less, it is with another fault. */
+/*
+ * Any host can shape 100 Mbit/s. If the delay line is busy below that, another fault is the cause.
+ */
 #define CARRIED_MIN_BYTES_PER_S 12.5e6
 
 struct limited_samples {

@@ -34,7 +34,7 @@ enum {
 /* The time in which a fault should have been active but was not, over consecutive windows. */
 struct missed_time {
 	struct impairment event;
-	bool any, intolerable;
+	bool any, exceeds_tolerance;
 };
 
 struct timeline {
@@ -123,12 +123,12 @@ static void add_missed(struct missed_time *m, const struct fault_state *fs,
 		m->event = (struct impairment){.kind = kind, .fault = fs->f->name, .from_ns = from};
 	m->any = true;
 	m->event.to_ns = earlier(until, w->end_ns);
-	m->intolerable |= kind == IMPAIRMENT_LEASE_LAPSED || until - from > tolerance(w);
+	m->exceeds_tolerance |= kind == IMPAIRMENT_LEASE_LAPSED || until - from > tolerance(w);
 }
 
 static void record_missed(const struct timeline *tl, const struct missed_time *m)
 {
-	if (m->intolerable)
+	if (m->exceeds_tolerance)
 		journal__impair(tl->ctx->journal, &m->event,
 				"%s: the fault was off from %.1f s to %.1f s: chaos was stalled%s",
 				m->event.fault, SECONDS(m->event.from_ns), SECONDS(m->event.to_ns),
@@ -346,7 +346,7 @@ static bool poll_trigger(struct timeline *tl, struct fault_state *fs, int64_t no
 	}
 	start = t + after__delay(&f->after);
 	/*
-	 * There is often no leader just after a node has come back, so a fault on the leader waits
+	 * There is often no leader just after a node has rejoined, so a fault on the leader waits
 	 * for one.
 	 */
 	if (f->after.fault && f->only_if.resource &&
@@ -538,7 +538,7 @@ static void end_window(struct timeline *tl, struct fault_state *fs, int64_t t_ns
 	tl->capacity_freed = true;
 }
 
-/* Warns once if an HTTP match has met only traffic that it cannot read. */
+/* Warns once if an HTTP match has seen only traffic that it cannot parse. */
 static void check_unreadable(const struct timeline *tl, struct fault_state *fs)
 {
 	const char *why = hits__unreadable((int64_t)fs->total.tls, (int64_t)fs->total.http2);
@@ -689,7 +689,7 @@ static int64_t end_of_process_fault(struct timeline *tl, const struct fault_stat
 					 .from_ns = w->end_ns,
 					 .to_ns = now};
 
-	/* What comes after the end of the run matters less. */
+	/* Lateness after the end of the run matters less. */
 	if (now - w->end_ns <=
 	    (w->end_ns < tl->ctx->e->duration_ns ? tolerance(w) : TOLERANCE_MAX_NS))
 		return earlier(now, tl->ctx->e->duration_ns);

@@ -33,7 +33,7 @@ struct fault_state {
 	const char *leader; /* when it started to wait; NULL until one is known */
 	bool has_writes;
 	uint64_t writes; /* successful writes before it started to wait; valid if @has_writes */
-	bool warned_unreadable; /* that its HTTP match meets TLS or HTTP/2 */
+	bool warned_unreadable; /* that its HTTP match cannot parse TLS or HTTP/2 */
 	struct established *established;
 	int64_t loaded_ns[CHAOS_WINDOWS]; /* when the window of each slot reached the kernel */
 	struct window lapse;		  /* the last time in which it had no lease */

@@ -18,12 +18,12 @@
  * Explains why @f of @r matches no packet. Returns {fact, advice, instead: [{address, port,
  * beside}]}, or NULL if no reason is known. `instead` is what the fault must also select because of
  * NAT; without an address, it is only the port. `beside` is the member that this address stands
- * for. @s must have sockets and NAT entries. Set @over if the fault has already been active; the
- * lack of a connection is then reported too. The result has `inconclusive` if it does not show that
- * the selectors or ports are wrong.
+ * for. @s must have sockets and NAT entries. Set @after_run if the fault has already been active;
+ * the lack of a connection is then reported too. The result has `inconclusive` if it does not show
+ * that the selectors or ports are wrong.
  */
-json_t *scope_fault__explain_idle(struct scope_run *r, const struct scope_fault *f,
-				  const struct snapshot *s, bool over);
+json_t *scope_fault__explain_no_match(struct scope_run *r, const struct scope_fault *f,
+				      const struct snapshot *s, bool after_run);
 
 /* Call @fn once for each TCP connection of @s that @f of @r applies to. */
 typedef void flow_connection_fn(const struct discover_netns *n, size_t socket, void *arg);

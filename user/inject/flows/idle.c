@@ -24,7 +24,7 @@ struct diagnosis {
 	struct peers *peers;
 	struct flow_labels labels;
 	struct arena *arena; /* of @labels */
-	json_t *instead;
+	json_t *suggestions;
 	bool by_process;    /* some members are sockets of processes */
 	struct text advice; /* what to select instead */
 };
@@ -89,18 +89,18 @@ static const char *netns_name(struct diagnosis *d, const struct discover_netns *
  * Record what the fault must also select: @port, and @addr unless it is NULL. @member is the member
  * that the address stands for, or NULL if unknown.
  */
-static void add_instead(struct diagnosis *d, const char *addr, uint16_t port, const char *member)
+static void add_suggestion(struct diagnosis *d, const char *addr, uint16_t port, const char *member)
 {
 	json_t *x = json_pack("{s:s*,s:i,s:s*}", "address", addr, "port", port, "beside", member),
 	       *other;
 	size_t i;
 
-	json_array_foreach(d->instead, i, other)
+	json_array_foreach(d->suggestions, i, other)
 		if (json_equal(other, x)) {
 			json_decref(x);
 			return;
 		}
-	json_array_append_new(d->instead, x);
+	json_array_append_new(d->suggestions, x);
 }
 
 /* The client connects to a virtual IP, which is translated before packets leave its namespace. */
@@ -113,7 +113,7 @@ static void explain_dnat(struct diagnosis *d, const struct flow_end *client,
 	addr__format(&orig_dst->addr, from, sizeof(from));
 	addr__format(&server->addr, to, sizeof(to));
 	if (!server->netns || server->netns != client->netns)
-		add_instead(d, to, server->port, NULL);
+		add_suggestion(d, to, server->port, NULL);
 	if (t->n) /* this is a further backend, and the message already names the first */
 		return;
 	find_owner(d, server);
@@ -163,7 +163,7 @@ static bool is_virtual(struct diagnosis *d, uint32_t netns, const struct discove
 		return false;
 	addr__format(&orig_dst->addr, addr, sizeof(addr));
 	if (!is_shared(&d->s->netns[netns], x))
-		add_instead(d, addr, orig_dst->port, scope_run__member(d->r, server));
+		add_suggestion(d, addr, orig_dst->port, scope_run__member(d->r, server));
 	if (t->n)
 		return true;
 	text__add(t, "the server is reached by the virtual address %s port %u", addr,
@@ -189,7 +189,7 @@ static bool is_translated(struct diagnosis *d, uint32_t netns, const struct disc
 	published.port = x->orig_port;
 	if (x->orig_port == x->server_port || !matches(d, d->f, x->proto, &client, &published))
 		return false;
-	add_instead(d, NULL, x->server_port, NULL);
+	add_suggestion(d, NULL, x->server_port, NULL);
 	if (t->n)
 		return true;
 	text__add(t, "port %u is translated by %s, the server's own port is %u", x->orig_port,
@@ -210,7 +210,7 @@ static bool find_translated(struct diagnosis *d, struct text *t)
 
 /* ---- both sides at the same end of a link ---- */
 
-static bool is_on(const struct scope_side *s, size_t member)
+static bool side_has_member(const struct scope_side *s, size_t member)
 {
 	return !s->any && s->members[member / 64] >> member % 64 & 1;
 }
@@ -227,8 +227,10 @@ static bool find_own_device(struct diagnosis *d, struct text *t)
 				const struct scope_member *dev = &r->members[a],
 							  *all = &r->members[b];
 
-				if (!((is_on(&e->from, a) && is_on(&e->to, b)) ||
-				      (is_on(&e->to, a) && is_on(&e->from, b))) ||
+				if (!((side_has_member(&e->from, a) &&
+				       side_has_member(&e->to, b)) ||
+				      (side_has_member(&e->to, a) &&
+				       side_has_member(&e->from, b))) ||
 				    !dev->device || all->device || !dev->n_netns ||
 				    !scope_member__has_netns(all, dev->netns[0]))
 					continue;
@@ -260,7 +262,8 @@ static bool is_side(const struct diagnosis *d, const struct discover_netns *n)
 		const struct scope_edge *e = &d->f->edges[i];
 
 		for (size_t k = 0; k < d->r->n_members; k++)
-			if (e->from.any != e->to.any && is_on(e->from.any ? &e->to : &e->from, k) &&
+			if (e->from.any != e->to.any &&
+			    side_has_member(e->from.any ? &e->to : &e->from, k) &&
 			    !d->r->members[k].n_processes &&
 			    scope_member__has_netns(&d->r->members[k], n->id.ino))
 				return true;
@@ -282,28 +285,28 @@ static void find_netns(const struct diagnosis *d, uint32_t netns, uint8_t proto,
 		return;
 	}
 	for (size_t i = 0; i < d->s->n_netns; i++) {
-		struct flow_end there = *b;
+		struct flow_end other_end = *b;
 
-		there.netns = &d->s->netns[i];
-		if (netns_scan__address(&there.netns->scan, &b->addr) &&
-		    matches(d, &d->any_port, proto, a, &there))
-			*b = there;
+		other_end.netns = &d->s->netns[i];
+		if (netns_scan__address(&other_end.netns->scan, &b->addr) &&
+		    matches(d, &d->any_port, proto, a, &other_end))
+			*b = other_end;
 	}
 }
 
 /* Find the ends of a socket's connection. Returns the peer's socket, if it is on this host. */
-static struct flow_socket find_ends(const struct diagnosis *d, struct flow_socket here,
+static struct flow_socket find_ends(const struct diagnosis *d, struct flow_socket this_end,
 				    struct flow_end *a, struct flow_end *b)
 {
-	const struct discover_socket *k = &d->s->netns[here.netns].sockets[here.socket];
-	struct flow_socket there = peers__other_end(d->peers, here);
+	const struct discover_socket *k = &d->s->netns[this_end.netns].sockets[this_end.socket];
+	struct flow_socket other_end = peers__other_end(d->peers, this_end);
 
-	*a = end_of(d, here, k->family, k->local, k->local_port);
-	*b = end_of(d, there, k->family, k->remote, k->remote_port);
-	if (there.netns == DISCOVER_NONE)
-		find_netns(d, here.netns, k->proto == DISCOVER_TCP ? IPPROTO_TCP : IPPROTO_UDP, a,
-			   b);
-	return there;
+	*a = end_of(d, this_end, k->family, k->local, k->local_port);
+	*b = end_of(d, other_end, k->family, k->remote, k->remote_port);
+	if (other_end.netns == DISCOVER_NONE)
+		find_netns(d, this_end.netns, k->proto == DISCOVER_TCP ? IPPROTO_TCP : IPPROTO_UDP,
+			   a, b);
+	return other_end;
 }
 
 static void examine_socket(struct diagnosis *d, uint32_t netns, uint32_t socket,
@@ -395,25 +398,25 @@ static void diagnosis__reset(struct diagnosis *d)
 	peers__free(d->peers);
 	flow_labels__reset(&d->labels);
 	arena__free(d->arena);
-	json_decref(d->instead);
+	json_decref(d->suggestions);
 	cleanup_text(&d->advice);
 }
 
-json_t *scope_fault__explain_idle(struct scope_run *r, const struct scope_fault *f,
-				  const struct snapshot *s, bool over)
+json_t *scope_fault__explain_no_match(struct scope_run *r, const struct scope_fault *f,
+				      const struct snapshot *s, bool after_run)
 {
 	_cleanup_(diagnosis__reset) struct diagnosis d = diagnosis__init(r, f, s);
 	_cleanup_(cleanup_text) struct text t = {0};
 
 	d.arena = arena__new();
-	d.instead = json_array();
+	d.suggestions = json_array();
 	flow_labels__init(&d.labels, s, NULL, d.arena);
 	for (size_t i = 0; i < r->n_members; i++)
 		d.by_process |= r->members[i].n_processes > 0;
-	if (!find_translated(&d, &t) && !find_own_device(&d, &t) && over)
+	if (!find_translated(&d, &t) && !find_own_device(&d, &t) && after_run)
 		find_connections(&d, &t);
 	return t.n ? json_pack("{s:s,s:s*,s:O,s:o*}", "fact", t.v, "advice", d.advice.v, "instead",
-			       d.instead, "inconclusive", d.inconclusive ? json_true() : NULL)
+			       d.suggestions, "inconclusive", d.inconclusive ? json_true() : NULL)
 		   : NULL;
 }
 
@@ -423,16 +426,16 @@ void scope_fault__connections(struct scope_run *r, const struct scope_fault *f,
 	_cleanup_(diagnosis__reset) struct diagnosis d = diagnosis__init(r, f, s);
 	for (uint32_t i = 0; i < s->n_netns; i++)
 		for (uint32_t k = 0; k < s->netns[i].n_sockets; k++) {
-			struct flow_socket there;
+			struct flow_socket other_end;
 			struct flow_end a, b;
 
 			if (s->netns[i].sockets[k].listening ||
 			    s->netns[i].sockets[k].proto != DISCOVER_TCP)
 				continue;
-			there = find_ends(&d, (struct flow_socket){i, k}, &a, &b);
+			other_end = find_ends(&d, (struct flow_socket){i, k}, &a, &b);
 			/* This connection was already seen from its other end. */
-			if (there.netns != DISCOVER_NONE &&
-			    (there.netns < i || (there.netns == i && there.socket < k)))
+			if (other_end.netns != DISCOVER_NONE &&
+			    (other_end.netns < i || (other_end.netns == i && other_end.socket < k)))
 				continue;
 			if (matches(&d, f, IPPROTO_TCP, &a, &b))
 				fn(&s->netns[i], k, arg);

@@ -76,22 +76,22 @@ static const char *name_end(struct table_builder *b, const struct flow_end *e, u
 }
 
 static void set_peer(struct table_builder *b, struct flow_connection *f, int which,
-		     struct flow_socket here)
+		     struct flow_socket this_end)
 {
 	struct flow_socket other = which == FLOW_FORWARD ? f->server : f->client;
 	struct flow_peer *p = &f->peer[which];
 	struct flow_end *e = &f->end[which];
 
-	p->netns = here.netns;
-	if (here.netns != DISCOVER_NONE) {
-		*e = end_of(b, socket_of(b, here), false, here.netns);
+	p->netns = this_end.netns;
+	if (this_end.netns != DISCOVER_NONE) {
+		*e = end_of(b, socket_of(b, this_end), false, this_end.netns);
 	} else {
 		*e = end_of(b, socket_of(b, other), true, DISCOVER_NONE);
 		p->netns = peers__netns(b->peers, other.netns, &e->addr);
 		if (p->netns != DISCOVER_NONE)
 			e->netns = &b->s->netns[p->netns];
 	}
-	p->process = peers__owner(b->peers, here);
+	p->process = peers__owner(b->peers, this_end);
 	/* The connection has not been accepted yet, so use the listener's process. */
 	if (p->process == DISCOVER_NONE && p->netns != DISCOVER_NONE && which == FLOW_REVERSE)
 		p->process = peers__owner(
@@ -116,23 +116,24 @@ static bool is_client(const struct discover_socket *a, const struct discover_soc
 static bool find_ends(struct table_builder *b, struct flow_socket k, struct flow_connection *f)
 {
 	const struct flow_socket none = {DISCOVER_NONE, DISCOVER_NONE};
-	const struct discover_socket *here = socket_of(b, k);
+	const struct discover_socket *this_end = socket_of(b, k);
 	struct flow_socket mirror = peers__other_end(b->peers, k);
 
-	*f = (struct flow_connection){.client = k, .server = mirror, .proto = here->proto};
+	*f = (struct flow_connection){.client = k, .server = mirror, .proto = this_end->proto};
 	if (mirror.netns != DISCOVER_NONE) {
-		const struct discover_socket *there = socket_of(b, mirror);
-		bool symmetric =
-			here->accepted == there->accepted && here->local_port == there->local_port;
+		const struct discover_socket *other_end = socket_of(b, mirror);
+		bool symmetric = this_end->accepted == other_end->accepted &&
+				 this_end->local_port == other_end->local_port;
 
 		/* If the two cannot be told apart, count the first one in the snapshot. */
 		if (symmetric)
 			return k.netns != mirror.netns ? k.netns < mirror.netns
 						       : k.socket < mirror.socket;
-		return is_client(here, there);
+		return is_client(this_end, other_end);
 	}
-	if (here->accepted)
-		*f = (struct flow_connection){.client = none, .server = k, .proto = here->proto};
+	if (this_end->accepted)
+		*f = (struct flow_connection){
+			.client = none, .server = k, .proto = this_end->proto};
 	return true;
 }
 
@@ -442,7 +443,7 @@ static double sum(const double v[2])
 }
 
 /* Positive if @a comes first. */
-static int more(double a, double b)
+static int compare_values(double a, double b)
 {
 	return (a > b) - (a < b);
 }
@@ -451,21 +452,22 @@ static int compare(const struct flow_row *a, const struct flow_row *b, enum flow
 {
 	switch (order) {
 	case FLOW_BY_FAULT:
-		return more((a->faults[0] | a->faults[1]) != 0, (b->faults[0] | b->faults[1]) != 0)
+		return compare_values((a->faults[0] | a->faults[1]) != 0,
+				      (b->faults[0] | b->faults[1]) != 0)
 			       ?: compare(a, b, FLOW_BY_RATE);
 	case FLOW_BY_RATE:
-		return more(sum(a->counters.bytes), sum(b->counters.bytes));
+		return compare_values(sum(a->counters.bytes), sum(b->counters.bytes));
 	case FLOW_BY_SEGMENTS:
-		return more(sum(a->counters.segs), sum(b->counters.segs));
+		return compare_values(sum(a->counters.segs), sum(b->counters.segs));
 	case FLOW_BY_RETRANS:
-		return more(a->counters.retrans, b->counters.retrans);
+		return compare_values(a->counters.retrans, b->counters.retrans);
 	case FLOW_BY_RTT:
-		return more(a->rtt_us, b->rtt_us);
+		return compare_values(a->rtt_us, b->rtt_us);
 	case FLOW_BY_CONNECTIONS:
-		return more(a->connections + (double)a->connecting,
-			    b->connections + (double)b->connecting);
+		return compare_values(a->connections + (double)a->connecting,
+				      b->connections + (double)b->connecting);
 	case FLOW_BY_NEW:
-		return more(a->counters.opened, b->counters.opened);
+		return compare_values(a->counters.opened, b->counters.opened);
 	case FLOW_BY_NAME:
 	case FLOW_N_ORDERS:
 		break;

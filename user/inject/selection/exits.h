@@ -4,7 +4,8 @@
  *
  * The servers of an endpoint are the processes that its selectors match at the start, without their
  * descendants. In a container or a unit only the oldest of these counts, because the others are
- * health checks and the like. Pods are not watched, since their controllers replace them at will.
+ * health checks and the like. Pods are not watched, since their controllers may replace them at any
+ * time.
  */
 #ifndef CHAOS_SELECTION_EXITS_H
 #define CHAOS_SELECTION_EXITS_H
@@ -40,7 +41,7 @@ void server_exits__read(struct server_exits *x, const struct changes *c);
  * each server.
  */
 void server_exits__poll(struct server_exits *x);
-/* Records the exits that server_exits__poll() has found and put off. */
+/* Records the exits that server_exits__poll() has found and deferred. */
 void server_exits__finish(struct server_exits *x);
 
 #endif

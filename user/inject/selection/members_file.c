@@ -321,7 +321,7 @@ int members_file__reload(struct members_file *m, struct error *err)
 	struct stat st;
 	int r;
 
-	/* If the file is missing now, there will be an event when it is back. */
+	/* If the file is missing now, there will be an event when it reappears. */
 	if (stat(m->path, &st) < 0 || is_same(&st, &m->read))
 		return 0;
 	r = load(m, err);

@@ -65,7 +65,7 @@ struct members_file {
 	size_t n_pods;
 	struct chaos_addr *exempt; /* addresses of the node itself */
 	size_t n_exempt;
-	int64_t start_ns;     /* 0 until it is agreed */
+	int64_t start_ns;     /* 0 until the nodes have agreed on it */
 	int64_t off_since_ns; /* when an earlier process of this run exited, or 0 */
 
 	struct intern label_ids;

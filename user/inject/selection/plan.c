@@ -190,7 +190,7 @@ static const struct selector *selector_of(const struct plan *p, size_t member)
 
 /*
  * The receiver's machine applies it, as a loss on the wire would, unless the receiver has no machine,
- * or the sender is a part of its machine that only this can identify.
+ * or the sender is a part of its machine that only that machine can identify.
  */
 static bool applies_here(const struct plan *p, size_t from_member, size_t to_member)
 {

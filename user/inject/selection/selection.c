@@ -25,7 +25,7 @@ struct selector_match {
  * How a namespace belonged to the member at the last match: not at all, as a whole, or through
  * sockets.
  */
-enum picked_before { PICKED_NOT, PICKED_WHOLE, PICKED_SOCKETS };
+enum picked_before { PICKED_NONE, PICKED_WHOLE, PICKED_SOCKETS };
 
 /* Returns true if the members file determines which pods @x matches. */
 static bool is_in_members_file(const struct selection *sel, const struct selection_member *x)
@@ -246,7 +246,7 @@ static bool *shared_netns(const struct snapshot *s, const struct selector_query 
 		if (in[i] || p->netns == DISCOVER_NONE || !candidate[p->netns] ||
 		    shared[p->netns] || p->kernel || is_infra_process(s, p) ||
 		    process__is_ancestor(s, self, p) ||
-		    has_entered(s, t, p, before ? before[p->netns] : PICKED_NOT))
+		    has_entered(s, t, p, before ? before[p->netns] : PICKED_NONE))
 			continue;
 		shared[p->netns] = true;
 	}
@@ -697,8 +697,8 @@ static const char *label_of(const struct selection *sel, const struct member_pod
  * A selector of another machine is a set of addresses here. They are not marked as remote, because
  * the plan has only the edges that this machine applies.
  */
-static int find_elsewhere(const struct selection *sel, const struct selection_member *x,
-			  struct dp_member *m)
+static int find_on_other_machine(const struct selection *sel, const struct selection_member *x,
+				 struct dp_member *m)
 {
 	size_t n = 0;
 	const struct member_pod *v =
@@ -741,7 +741,7 @@ static int find_by_kind(struct selection *sel, const struct selection_member *x,
 	const struct selector *sr = x->selector;
 
 	if (!experiment__is_here(sel->e, sr))
-		return find_elsewhere(sel, x, &ret->m);
+		return find_on_other_machine(sel, x, &ret->m);
 	if (sr->kind == SELECTOR_NODE) {
 		if (sel->lab)
 			ARRAY_ADD(ret->m.instances, ret->m.n_instances)->netns_fd =

@@ -85,7 +85,7 @@ struct selection {
 	int (*open_netns)(const struct snapshot *s, uint32_t netns);
 };
 
-/* True on a node of a cluster, where the members file says which pods `pods:` selects. */
+/* True on a node of a cluster, where the members file determines which pods `pods:` selects. */
 static inline bool selection__lists_pods(const struct selection *sel)
 {
 	return sel->members && !sel->e->has_ssh;

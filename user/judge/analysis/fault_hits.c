@@ -5,7 +5,7 @@
 #include "lib/hits.h"
 #include "lib/memory.h"
 
-/* A limit is in force for a packet that stays within it, which may be just what the cure achieves. */
+/* A limit also applies to packets that stay within it, which may be the purpose of a mitigation. */
 static bool is_limit(const struct history_fault *f)
 {
 	for (size_t i = 0; i < f->types.n; i++)

@@ -187,7 +187,7 @@ static void judge_within(const struct history *h, const struct timing *t, struct
 									: INT64_MAX});
 }
 
-/* Settling can time out. If the result still alternates then, the last one is chance. */
+/* Settling can time out. If the result still alternates then, the last one is arbitrary. */
 static void check_settled(struct invariant *inv, struct evaluations e, int64_t from_ns)
 {
 	const struct history_probe_result *last = &e.v[e.n - 1];

@@ -11,7 +11,7 @@
 
 /* Faults that are planned for the same time begin or end up to this far apart. */
 #define SIMULTANEOUS_NS (50 * NS_PER_MS)
-#define LEAD_MARGIN_NS (100 * NS_PER_MS)
+#define IN_FLIGHT_MARGIN_NS (100 * NS_PER_MS)
 
 struct fault_switch {
 	int64_t t_ns;
@@ -84,7 +84,7 @@ static struct interval_series *series_of(const struct fault_intervals *c, size_t
 
 static void add_request(struct fault_intervals *c, const struct history_op *o)
 {
-	const size_t k = interval_at(c, o->intended_ns);
+	const size_t k = interval_at(c, o->scheduled_ns);
 	struct interval_series *s;
 	int64_t end_ns;
 
@@ -92,11 +92,11 @@ static void add_request(struct fault_intervals *c, const struct history_op *o)
 		return;
 	s = series_of(c, k, o);
 	end_ns = c->v[k].w.end_ns;
-	if (!request__is_served(o) && end_ns - o->intended_ns > s->failed_ns)
-		s->failed_ns = end_ns - o->intended_ns;
+	if (!request__is_served(o) && end_ns - o->scheduled_ns > s->failed_ns)
+		s->failed_ns = end_ns - o->scheduled_ns;
 	if (request__is_served(o) && o->return_ns <= end_ns &&
-	    o->return_ns - o->intended_ns > s->slowest_ns)
-		s->slowest_ns = o->return_ns - o->intended_ns;
+	    o->return_ns - o->scheduled_ns > s->slowest_ns)
+		s->slowest_ns = o->return_ns - o->scheduled_ns;
 }
 
 void fault_intervals__compute(const struct history *h, struct fault_intervals *ret)
@@ -120,25 +120,27 @@ void fault_intervals__compute(const struct history *h, struct fault_intervals *r
 int64_t fault_intervals__time(const struct fault_intervals *c, const struct history_op *o,
 			      int64_t t_ns)
 {
-	const size_t k = interval_at(c, o->intended_ns);
+	const size_t k = interval_at(c, o->scheduled_ns);
 	const struct fault_interval *x, *next;
 	const struct interval_series *s;
-	int64_t lead_ns;
+	int64_t max_in_flight_ns;
 
 	if (k + 1 >= c->n)
 		return t_ns;
 	x = &c->v[k];
 	next = x + 1;
 	s = series_of(c, k, o);
-	lead_ns = s->slowest_ns + LEAD_MARGIN_NS;
+	max_in_flight_ns = s->slowest_ns + IN_FLIGHT_MARGIN_NS;
 	if (!(next->active & ~x->active) || o->return_ns <= next->w.start_ns ||
-	    next->w.start_ns - o->intended_ns > lead_ns)
+	    next->w.start_ns - o->scheduled_ns > max_in_flight_ns)
 		return t_ns;
 	if (!(x->active & ~next->active))
 		return next->switched_ns;
-	/* A fault that ends there keeps a request whose failure or response time it can explain. */
-	if (!s->slowest_ns || s->failed_ns + next->w.start_ns - x->w.end_ns > lead_ns ||
-	    (request__is_served(o) && o->return_ns - o->intended_ns <= 2 * lead_ns))
+	/*
+	 * Attribute the request to the ending fault if that explains its failure or response time.
+	 */
+	if (!s->slowest_ns || s->failed_ns + next->w.start_ns - x->w.end_ns > max_in_flight_ns ||
+	    (request__is_served(o) && o->return_ns - o->scheduled_ns <= 2 * max_in_flight_ns))
 		return t_ns;
 	return next->switched_ns;
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * overlaps.h: divides the time of faults by which of them were active, so that what one
- * of them did does not appear under the name of another.
+ * overlaps.h: splits the run into intervals by the set of active faults, so that the effects of one
+ * fault are not attributed to another.
  */
 #ifndef CHAOS_ANALYSIS_OVERLAPS_H
 #define CHAOS_ANALYSIS_OVERLAPS_H
@@ -29,7 +29,7 @@ struct fault_combinations {
 	uint32_t overlapping; /* the faults that were active together with another */
 };
 
-/* The times in which no fault began or ended, and how the requests fared in each. */
+/* The times in which no fault began or ended, and the results of the requests in each. */
 struct fault_intervals {
 	struct fault_interval *v;
 	size_t n, n_series;
@@ -39,8 +39,8 @@ struct fault_intervals {
 enum { COMBINATIONS_MAX = 16 };
 
 /*
- * Finds the combinations in which those of the @n faults were active that overlap. @n is at most 32.
- * It gives up when it has found more than COMBINATIONS_MAX.
+ * Finds the combinations of active faults, for those of the @n faults that overlap. @n is at most
+ * 32. It gives up when it has found more than COMBINATIONS_MAX.
  */
 void overlaps__compute(const struct history_fault *const *faults, size_t n,
 		       struct fault_combinations *ret);

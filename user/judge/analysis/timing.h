@@ -11,8 +11,9 @@
 #include <stdint.h>
 
 /*
- * The end of a fault after which only background faults are active. Such a fault, as a delay that
- * models a WAN, is on packets, is no partition, and begins before and ends after another fault.
+ * The end of a fault after which only background faults are active. Such a fault, for example a
+ * delay that models a WAN, affects packets, is not a partition, and begins before and ends after
+ * another fault.
  */
 struct inner_heal {
 	struct window before; /* in which only the background was active, before all other faults */

@@ -249,7 +249,7 @@ static bool stale(const struct description *t)
 
 /* ---- session ---- */
 
-static bool of_session(const struct description *t)
+static bool describe_session(const struct description *t)
 {
 	const struct check_op *r = last_of(t, CHECK_READ), *seen = NULL;
 
@@ -330,7 +330,7 @@ static bool miscounted(const struct description *t)
 
 /* ---- queue ---- */
 
-static bool of_queue(const struct description *t)
+static bool describe_queue(const struct description *t)
 {
 	const struct check_op *pushes[2] = {NULL}, *pops[2] = {NULL}, *empty = NULL, *o;
 	size_t n_pushes = 0, n_pops = 0;
@@ -370,7 +370,7 @@ static bool of_queue(const struct description *t)
 
 /* ---- set, lock, tokens and final reads ---- */
 
-static bool of_set(const struct description *t)
+static bool describe_set(const struct description *t)
 {
 	const struct check_op *r = last_of(t, CHECK_CONTAINS), *add = last_of(t, CHECK_ADD);
 
@@ -408,7 +408,7 @@ static bool released_meanwhile(const struct description *t, const struct check_o
 	return true;
 }
 
-static bool of_lock(const struct description *t)
+static bool describe_lock(const struct description *t)
 {
 	const struct check_op *a = NULL, *b = last_of(t, CHECK_ACQUIRE);
 
@@ -435,7 +435,7 @@ static bool of_lock(const struct description *t)
 	return true;
 }
 
-static bool of_tokens(const struct description *t)
+static bool describe_tokens(const struct description *t)
 {
 	const struct check_op *a, *b;
 	bool swapped;
@@ -454,7 +454,7 @@ static bool of_tokens(const struct description *t)
 	return true;
 }
 
-static bool of_bank(const struct description *t)
+static bool describe_bank(const struct description *t)
 {
 	const struct check_op *r = nth(t, 0);
 
@@ -462,7 +462,7 @@ static bool of_bank(const struct description *t)
 	return true;
 }
 
-static bool of_lease(const struct description *t)
+static bool describe_lease(const struct description *t)
 {
 	const struct check_op *granted = last_of(t, CHECK_ACQUIRE),
 			      *refused = last_of(t, CHECK_EXPIRE);
@@ -475,7 +475,7 @@ static bool of_lease(const struct description *t)
 	return true;
 }
 
-static bool of_readers(const struct description *t)
+static bool describe_readers(const struct description *t)
 {
 	if (t->n_witness != 2)
 		return false;
@@ -484,25 +484,25 @@ static bool of_readers(const struct description *t)
 	return true;
 }
 
-static bool of_cas(const struct description *t)
+static bool describe_cas(const struct description *t)
 {
 	return double_cas(t) || stale(t);
 }
 
-static bool of_counter(const struct description *t)
+static bool describe_counter(const struct description *t)
 {
 	return miscounted(t) || decreased(t);
 }
 
 /* Each describes a common anomaly, or returns false without writing anything. */
 static bool (*const describers[CHECKER_COUNT])(const struct description *t) = {
-	[CHECKER_REGISTER] = stale,	[CHECKER_CAS] = of_cas,
-	[CHECKER_COUNTER] = of_counter, [CHECKER_QUEUE] = of_queue,
-	[CHECKER_FIFO] = of_queue,	[CHECKER_SET] = of_set,
-	[CHECKER_LOCK] = of_lock,	[CHECKER_TOKEN] = of_tokens,
-	[CHECKER_FENCE] = of_tokens,	[CHECKER_AGREE] = of_readers,
-	[CHECKER_SESSION] = of_session, [CHECKER_BANK] = of_bank,
-	[CHECKER_LEASE] = of_lease,
+	[CHECKER_REGISTER] = stale,	      [CHECKER_CAS] = describe_cas,
+	[CHECKER_COUNTER] = describe_counter, [CHECKER_QUEUE] = describe_queue,
+	[CHECKER_FIFO] = describe_queue,      [CHECKER_SET] = describe_set,
+	[CHECKER_LOCK] = describe_lock,	      [CHECKER_TOKEN] = describe_tokens,
+	[CHECKER_FENCE] = describe_tokens,    [CHECKER_AGREE] = describe_readers,
+	[CHECKER_SESSION] = describe_session, [CHECKER_BANK] = describe_bank,
+	[CHECKER_LEASE] = describe_lease,
 };
 
 /* ---- the sentence ---- */

@@ -28,7 +28,7 @@ enum severity {
 	SEVERITIES
 };
 
-/* The state while one row is worded. */
+/* The state while one row is formatted. */
 struct finding {
 	const struct analysis *a;
 	const struct history *h;

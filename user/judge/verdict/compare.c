@@ -66,7 +66,7 @@ double compare__rank_test(const double *a, size_t n, const double *b, size_t m)
 #define BLOCK_NS NS_PER_S
 #define Z_SCORE 2.576 /* of CONFIDENCE */
 #define STRATA_MAX 33
-/* The bootstrap cannot tell the noise of a percentile with fewer samples above it. */
+/* The bootstrap cannot estimate the noise of a percentile with fewer samples above it. */
 #define TAIL_MIN 5
 /* Latencies are counted in histogram buckets that are 2 % wide, from 1 us to 20 minutes. */
 #define BUCKETS 1060
@@ -160,7 +160,7 @@ static void divide_run(const struct history *h, const struct timing *t, const st
 	}
 	split_at(b, first);
 	split_at(b, clear);
-	/* What one fault does and another does not is no noise. */
+	/* Differences between faults are not noise, so each gets its own stratum. */
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
 		for (size_t i = 0; i < f->actual.n; i++) {
 			split_at(b, f->actual.v[i].start_ns);
@@ -265,15 +265,15 @@ static bool fill_blocks(const struct history *h, const struct statistic *w, stru
 
 		if (!is_sample(w, o, x.result[i]) ||
 		    (w->workload && strcmp(h->workloads[o->workload].name, w->workload) != 0) ||
-		    (w->phase && !is_in_phase(h, w->phase, o->intended_ns)) ||
-		    !block_at(b, w->stat == STAT_COUNT ? o->return_ns : o->intended_ns, &at))
+		    (w->phase && !is_in_phase(h, w->phase, o->scheduled_ns)) ||
+		    !block_at(b, w->stat == STAT_COUNT ? o->return_ns : o->scheduled_ns, &at))
 			continue;
 		b->count[at]++;
 		b->counted++;
 		if (b->buckets)
 			add_latency(b, at,
 				    bucket_of(w->stat == STAT_RESPONSE
-						      ? o->return_ns - o->intended_ns
+						      ? o->return_ns - o->scheduled_ns
 						      : o->service_ns));
 	}
 	return !is_latency(w) || (1 - w->quantile) * (double)b->counted >= TAIL_MIN;
@@ -578,8 +578,9 @@ static size_t count_verdict(const struct compare_side *s, enum verdict v)
 }
 
 /*
- * Withdraws a result that the evidence does not carry. A bound proves a change only away from it,
- * and a run whose verdict is unknown may look better than it is, since its faults may have missed.
+ * Withdraws a result that the evidence does not support. A bound proves a change in only one
+ * direction, and a run whose verdict is unknown may look better than it is, since its faults may
+ * have missed.
  */
 static void check_evidence(const struct compare_row *row, const struct compare_side *before,
 			   const struct compare_side *after, struct comparison *c)
@@ -643,8 +644,8 @@ static struct comparison compare_row(const struct compare_row *row,
 }
 
 /*
- * An error may come sooner than a response, so a service that fails more can look faster, and its
- * cure slower. The latency says nothing then.
+ * An error may come sooner than a response, so a service that fails more can look faster, and the
+ * fixed one slower. The latency says nothing then.
  */
 static void check_latencies(const struct compare_rows *rows, struct comparison *c)
 {
@@ -820,7 +821,7 @@ static json_t *verdicts(const struct compare_side *s)
 static enum verdict verdict_of(const struct compare_side *before, const struct compare_side *after,
 			       size_t regressions)
 {
-	/* A cure may have a price, and the expectations say which price is too high. */
+	/* A fix may involve a trade-off, and the expectations decide whether that is acceptable. */
 	if (count_verdict(before, VERDICT_FAIL) == before->n &&
 	    count_verdict(after, VERDICT_PASS) == after->n)
 		return VERDICT_PASS;

@@ -53,8 +53,8 @@ int expect__test(const struct expect *e, struct metric_value v);
 /* Returns whether @v, which does not meet @e, misses it in the direction that is worse. */
 bool expect__is_worse(const struct expect *e, struct metric_value v);
 /*
- * Formats the known value @v in the unit in which @e is written, with enough digits to tell it from
- * the limit: "17.8 %", "at least 1,000 ms". The caller frees the result.
+ * Formats the known value @v in the unit in which @e is written, with enough digits to distinguish
+ * it from the limit: "17.8 %", "at least 1,000 ms". The caller frees the result.
  */
 char *expect__format(const struct expect *e, struct metric_value v);
 

@@ -281,7 +281,9 @@ static struct metric_value longest_gap(const struct metric_at *at)
 	return stall > 0 && stall > longest ? seconds(stall) : gap_of_clients(a, longest);
 }
 
-/* Failures of chaos's own making must not fail the service, so they leave only an upper bound. */
+/*
+ * Failures that chaos itself caused must not fail the service, so they leave only an upper bound.
+ */
 static struct metric_value of_failures(const struct request_counts *c, double x)
 {
 	if (!c->due)
@@ -1097,10 +1099,10 @@ const struct metric metric_table[] = {
 	 .help = "Messages that a group, or a consumer outside of one, received again; at-least-once delivery allows that.",
 	 .worse = WORSE_HIGHER, .scope = SCOPE_COMPLETED},
 	{CONSUMERS("rebalances"), .field = OF_CONSUMERS(rebalances),
-	 .help = "Most assignments of partitions that one member of a group got after its first.",
+	 .help = "Highest number of partition reassignments of any member of a group.",
 	 .worse = WORSE_HIGHER, .scope = SCOPE_COMPLETED, .performance = true},
 	{CONSUMERS("lag"), .field = OF_CONSUMERS(lag),
-	 .help = "Most acknowledged messages that waited at one time for a group, or a consumer outside of one.",
+	 .help = "Peak consumer lag: acknowledged messages that a group, or a consumer outside of one, had not yet received.",
 	 .worse = WORSE_HIGHER, .scope = SCOPE_COMPLETED, .performance = true},
 	{CONSUMERS("stall_s"), .unit = UNIT_SECONDS, .field = OF_CONSUMERS(stall_ns),
 	 .at_least = OF_CONSUMERS(stall_at_least),
@@ -1130,7 +1132,8 @@ const struct metric metric_table[] = {
 	 .performance = true,
 	 .unit = UNIT_SECONDS,
 	 .get = longest_gap,
-	 .help = "Longest time in which a workload had no successful operation on one side, or longest stall of the consumers of a log.",
+	 .help = "Longest time in which a workload had no successful operation on one side, with or without a fault. "
+		 "A stall of the consumers of a log also counts.",
 	 .needs = {&need_workloads},
 	 .if_absent = "no operation succeeded",
 	 .worse = WORSE_HIGHER,
@@ -1140,7 +1143,10 @@ const struct metric metric_table[] = {
 	 .unit = UNIT_SECONDS,
 	 .field = OF(clients.outage_ns),
 	 .at_most = OF(clients.stalled),
-	 .help = "Longest time without a successful operation while no fault was active; after a heal, it begins when the fastest response can have arrived; it needs ten requests, or two failed ones, and is the time between the failures if they span less than half of it.",
+	 .help = "Longest time without a successful operation while no fault was active. "
+		 "A gap counts if at least ten requests were due in it, or two failed. "
+		 "With fewer than ten, if the failures span less than half of the gap, only that span counts. "
+		 "After a heal, the minimum response time is not counted.",
 	 .needs = {&need_workloads},
 	 .if_absent = "no write or request succeeded",
 	 .optional = true,
@@ -1152,7 +1158,8 @@ const struct metric metric_table[] = {
 	 .max = 1,
 	 .field = OF(clients.interrupted),
 	 .at_most = OF(clients.stalled),
-	 .help = "Fraction of the fault-free time that a workload spent in repeated outages, each of at least 1 s and ten requests.",
+	 .help = "Fraction of the fault-free time that a workload spent in repeated outages. "
+		 "An outage counts if it lasted at least 1 s and ten requests were due in it.",
 	 .needs = {&need_workloads},
 	 .optional = true,
 	 .if_absent = "a fault was always active, or no write or request succeeded",
@@ -1163,7 +1170,8 @@ const struct metric metric_table[] = {
 	 .unit = UNIT_RATIO,
 	 .max = 1,
 	 .field = OF(clients.missing),
-	 .help = "Fraction by which a workload's ratio of successful requests in the last 5 s is below its baseline; a workload needs ten requests in that time, or three if all fail.",
+	 .help = "Relative drop of a workload's success rate in the last 5 s of the run, compared with its baseline. "
+		 "It needs ten requests in that time, or three if all of them failed.",
 	 .needs = {&need_workloads},
 	 .optional = true,
 	 .if_absent = "too few operations were due in the last 5 s that no fault can have affected",
@@ -1174,7 +1182,9 @@ const struct metric metric_table[] = {
 	 .unit = UNIT_SECONDS,
 	 .field = OF(clients.slow_ns),
 	 .at_least = OF(clients.still_slow),
-	 .help = "Longest time in which the median service time was both ten times and 100 ms above its baseline while no fault was active, nor in the 5 s before; a median needs ten responses, or three in a row over 2 s that are each 1 s above the baseline.",
+	 .help = "Longest slowdown: a time in which the median service time was ten times its baseline, and at least 100 ms above it. "
+		 "Faults and the 5 s after each are excluded. "
+		 "A median needs ten responses; three in a row are enough if they span 2 s and each is 1 s above the baseline.",
 	 .needs = {&need_workloads},
 	 .optional = true,
 	 .if_absent =
@@ -1279,7 +1289,9 @@ const struct metric metric_table[] = {
 	 .get = failed_requests,
 	 .if_at_least = PENDING,
 	 .samples = SAMPLES_FAILED_REQUESTS,
-	 .help = "Requests that were due and had no successful response, except writes that a replica refused, and conflicts; but a conflict counts after 9 s, or three leases of a lock, without a fault or a successful write.",
+	 .help = "Requests that were due and had no successful response. "
+		 "Writes that a replica refused do not count. "
+		 "Conflicts count only after 9 s, or three leases of a lock, without a fault or a successful write.",
 	 .needs = NEEDS_REQUESTS,
 	 .worse = WORSE_HIGHER,
 	 .scope = SCOPE_SCHEDULED},
@@ -1317,7 +1329,9 @@ const struct metric metric_table[] = {
 	 .field = OF(requests.wrong),
 	 .at_least = OF(requests.wrong_at_least),
 	 .at_most = OF(requests.wrong_at_most),
-	 .help = "Responses with a status of success whose body did not match `ok`, even if a retry succeeded, reads of a custom system whose value is not a number, and JSON lines of a command with the cause `wrong_response`; a bound if a fault may have modified them.",
+	 .help = "Responses with a success status whose body did not match `ok`, even if a retry succeeded. "
+		 "Non-numeric reads of a custom system and command results with the cause `wrong_response` also count. "
+		 "It is only a bound if a fault may have modified the responses.",
 	 .needs = NEEDS_REQUESTS,
 	 .worse = WORSE_HIGHER,
 	 .scope = SCOPE_COMPLETED,
@@ -1331,7 +1345,8 @@ const struct metric metric_table[] = {
 	 .get = error_rate,
 	 .if_at_least = PENDING,
 	 .samples = SAMPLES_FAILED_REQUESTS,
-	 .help = "Failed requests divided by those that were due; timeouts and unsent requests count as failed; a lower bound if a fault held requests until the run ended.",
+	 .help = "Failed requests, including timeouts and unsent requests, divided by all that were due. "
+		 "It is a lower bound if a fault held requests until the run ended.",
 	 .needs = NEEDS_REQUESTS,
 	 .worse = WORSE_HIGHER,
 	 .scope = SCOPE_SCHEDULED},
@@ -1351,7 +1366,10 @@ const struct metric metric_table[] = {
 	 .max = 1,
 	 .field = OF(requests.excess.rate),
 	 .at_least = OF(requests.excess.at_least),
-	 .help = "Highest error rate of a workload's reads or writes outside the faults and the 5 to 10 s after each: in the baseline, in the rest of the run, or in any 10 s; isolated failures count as 0.",
+	 .help = "Highest error rate that no fault explains. "
+		 "Requests during a fault and in the 5 to 10 s after it are excluded. "
+		 "It is measured for each workload's reads and writes separately: over the baseline, over the rest of the run, and over every 10 s window. "
+		 "Isolated failures count as 0.",
 	 .needs = NEEDS_REQUESTS,
 	 .if_absent =
 		 "every request was hit by a fault, or requests failed after a heal and the next fault or the end came within 5 to 10 s",
@@ -1463,7 +1481,8 @@ const struct metric metric_table[] = {
 	 .unit = UNIT_SECONDS,
 	 .field = MEMBER(struct invariant, time_ns),
 	 .at_least = MEMBER(struct invariant, time_at_least),
-	 .help = "With `within`: longest time from a heal, or from a relapse under load, until the invariant was seen to be true; never if it was still false at the end, and a lower bound if the next fault came first.",
+	 .help = "With `within`: longest time until the invariant was seen to be true, from a heal or from when it turned false again under load. "
+		 "It is `never` if the invariant was still false at the end, and a lower bound if the next fault came first.",
 	 .needs = {&need_invariants},
 	 .if_absent = "the invariant has no `within`, or no result after a heal",
 	 .worse = WORSE_HIGHER,
@@ -1485,7 +1504,9 @@ const struct metric metric_table[] = {
 	 .field = OF(recovery.time.ns),
 	 .at_least = OF(recovery.time.is_bound),
 	 .is_finite = has_recovered,
-	 .help = "Longest time from a heal until a workload's goodput was back at 90 % of its baseline and stayed there; a lower bound if the next fault began first, at least 1 s later; never if it was still below at the end, at least 5 s later.",
+	 .help = "Longest time from a heal until a workload's goodput was back at 90 % of its baseline and stayed there. "
+		 "It is a lower bound if the next fault began first, at least 1 s after the heal. "
+		 "It is `never` if goodput was still lower at the end of the run, at least 5 s after the heal.",
 	 .needs = {&need_faults, &need_workloads},
 	 .if_absent = "no request followed a heal",
 	 .optional = true,

@@ -63,7 +63,7 @@ struct metric_value {
 	const char *string; /* for UNIT_STRING; borrowed */
 };
 
-/* The place at which a metric is measured. */
+/* The context in which a metric is evaluated. */
 struct metric_at {
 	const struct analysis *a;
 	const struct metric_at *outer; /* the element that has this list, or the run, or NULL */
@@ -160,7 +160,7 @@ struct metric {
 	 */
 	const char *path;
 	const char *old_name; /* of the last step; it stays accepted, and stays in summary.json */
-	const char *help;     /* the definition, in one sentence */
+	const char *help;     /* the definition, then any conditions and exceptions */
 	enum metric_unit unit;
 	const char *const *choices; /* the values of a string, up to NULL */
 	const char *good;	    /* the one of them that is no violation */

@@ -180,11 +180,11 @@ static size_t count_scheduled(const struct history *h, const struct windows *tim
 
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
-		const size_t k = windows__after(times, o.intended_ns);
+		const size_t k = windows__after(times, o.scheduled_ns);
 
 		if (workload == ALL_WORKLOADS || workload == o.workload)
-			n += o.intended_ns < end_ns && k < times->n &&
-			     times->v[k].start_ns <= o.intended_ns;
+			n += o.scheduled_ns < end_ns && k < times->n &&
+			     times->v[k].start_ns <= o.scheduled_ns;
 	}
 	return n;
 }

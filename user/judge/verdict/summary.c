@@ -92,7 +92,7 @@ struct summary_builder {
 	struct summary_row *rows;
 	size_t n_rows;
 	json_t *bounds, *unknown, *defaults; /* members of the summary, or NULL */
-	struct text path;		     /* the full path of the current place */
+	struct text path;		     /* the full path of the current value */
 };
 
 static void cleanup_builder(struct summary_builder *b)

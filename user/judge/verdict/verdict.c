@@ -243,8 +243,8 @@ static int64_t hanging_ns(const struct history *h, size_t workload)
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 
-		if ((size_t)o.workload == workload && o.return_ns - o.intended_ns > longest_ns)
-			longest_ns = o.return_ns - o.intended_ns;
+		if ((size_t)o.workload == workload && o.return_ns - o.scheduled_ns > longest_ns)
+			longest_ns = o.return_ns - o.scheduled_ns;
 	}
 	silent_ns = w->command.exit_ns - w->active.end_ns;
 	if (w->command.junit)
@@ -253,7 +253,7 @@ static int64_t hanging_ns(const struct history *h, size_t workload)
 }
 
 /*
- * A command keeps its own time, so it may miss the faults, which still hit the packets of others.
+ * A command has its own schedule, so it may miss the faults, which still hit the packets of others.
  * One without results may only prepare the data for another workload.
  */
 static void check_commands(const struct history *h, const struct timing *t, struct evidence_gaps *d)

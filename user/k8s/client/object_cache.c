@@ -96,14 +96,14 @@ void object_cache__end_list(struct object_cache *t)
 
 	json_object_foreach_safe(t->known, tmp, key, uid) {
 		_cleanup_free_ char *name = NULL;
-		json_auto_t *was = NULL;
+		json_auto_t *previous = NULL;
 
 		if (json_object_get(t->listed, key))
 			continue;
 		name = xstrdup(key);
-		was = json_incref(uid);
+		previous = json_incref(uid);
 		json_object_del(t->known, name);
-		notify_deleted(t, name, was);
+		notify_deleted(t, name, previous);
 	}
 	object_cache__drop_list(t);
 }

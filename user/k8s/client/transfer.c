@@ -334,7 +334,7 @@ static void complete(struct transfer *t, CURLcode code)
 	/* The name of the server may resolve later. */
 	t->network_error =
 		code == CURLE_COULDNT_RESOLVE_HOST ? -EHOSTUNREACH : http__errno(t->easy, code);
-	/* Callers print strerror(), which says nothing of certificates for this one. */
+	/* Callers print strerror(), which does not mention certificates for this errno. */
 	if (t->network_error == -ENOTUNIQ)
 		t->network_error = -EKEYREJECTED;
 	if (s > 0)

@@ -117,10 +117,10 @@ int64_t coordinate__stagger(const json_t *nodes, const char *node)
 	return (rank < 20 ? rank : 20) * 100 * NS_PER_MS;
 }
 
-bool coordinate__is_older(const json_t *obj, const json_t *than)
+bool coordinate__is_older(const json_t *obj, const json_t *other)
 {
 	const char *a = kube__meta(obj, "resourceVersion"),
-		   *b = kube__meta(than, "resourceVersion");
+		   *b = kube__meta(other, "resourceVersion");
 	unsigned long long x, y;
 	char *ax, *bx;
 

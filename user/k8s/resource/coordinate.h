@@ -49,7 +49,7 @@ int64_t coordinate__stagger(const json_t *nodes, const char *node);
 /* How many of @nodes ({NODE: ...}) come before @node by name. */
 int64_t coordinate__rank(const json_t *nodes, const char *node);
 
-/* True if @obj has an older resourceVersion than @than; false if these are not numbers. */
-bool coordinate__is_older(const json_t *obj, const json_t *than);
+/* True if @obj has an older resourceVersion than @other; false if these are not numbers. */
+bool coordinate__is_older(const json_t *obj, const json_t *other);
 
 #endif

@@ -166,7 +166,7 @@ static struct node_tally tally(const json_t *obj, const struct object_status_inp
 static const char *phase_of(const json_t *obj, const struct object_status_input *f,
 			    const struct node_tally *t)
 {
-	const char *was = json__text(json_object_get(obj, "status"), "phase", NULL);
+	const char *previous = json__text(json_object_get(obj, "status"), "phase", NULL);
 	bool stop = f->stop || json_is_object(kube__status(obj, "stopped")),
 	     all = t->done + t->failed == t->n;
 	bool over = f->end_ns && f->now_ns >= f->end_ns, given_up, failed;
@@ -181,8 +181,8 @@ static const char *phase_of(const json_t *obj, const struct object_status_input 
 	given_up = (over && f->now_ns >= f->end_ns + f->settle_ns + STATUS_GIVE_UP_NS) ||
 		   (stop && f->stop_seen_ns && f->now_ns >= f->stop_seen_ns + STATUS_GIVE_UP_NS);
 	/* A final phase never changes, even after a later stop. */
-	if (status__is_final(was))
-		return was;
+	if (status__is_final(previous))
+		return previous;
 	/* Before the start, more nodes may still join, so the run does not fail yet. */
 	failed = all && t->n && t->failed == t->n && f->now_ns >= f->start_at_ns;
 	if (!over && !stop && !failed)
@@ -202,14 +202,14 @@ static void add_condition(json_t *list, const json_t *obj, const struct object_s
 			  const char *type, const char *status, const char *reason)
 {
 	const char *since = NULL;
-	const json_t *was;
+	const json_t *previous;
 	char at[40];
 	size_t i;
 
-	json_array_foreach(kube__status(obj, "conditions"), i, was) {
-		if (!strcmp(json__text(was, "type", ""), type) &&
-		    !strcmp(json__text(was, "status", ""), status))
-			since = json__text(was, "lastTransitionTime", NULL);
+	json_array_foreach(kube__status(obj, "conditions"), i, previous) {
+		if (!strcmp(json__text(previous, "type", ""), type) &&
+		    !strcmp(json__text(previous, "status", ""), status))
+			since = json__text(previous, "lastTransitionTime", NULL);
 	}
 	json_array_append_new(
 		list, json_pack("{s:s,s:s,s:s,s:s}", "type", type, "status", status, "reason",

@@ -127,7 +127,7 @@ static uint64_t events_bytes(int base_fd, const struct segment_list *s)
 }
 
 static int too_big(const struct record_packer *p, const struct segment_list *s, uint64_t max,
-		   const char *how, struct error *err)
+		   const char *qualifier, struct error *err)
 {
 	char have[32], limit[32];
 
@@ -135,7 +135,7 @@ static int too_big(const struct record_packer *p, const struct segment_list *s, 
 		err, -EFBIG,
 		"the record is too big for the API server: %s of events, more than %s%s; it stays on the node, in %s",
 		units__format_size(events_bytes(p->base_fd, s), have, sizeof(have)),
-		units__format_size(max, limit, sizeof(limit)), how, p->base);
+		units__format_size(max, limit, sizeof(limit)), qualifier, p->base);
 }
 
 /* Write everything that deflate() has for the input in @z. */

@@ -6,12 +6,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define MOVES_EACH 64 /* moves per element above which qsort_r() is faster */
+#define MOVES_PER_ELEMENT 64 /* moves per element above which qsort_r() is faster */
 
 void stable_sort_r(void *v, size_t n, size_t size,
 		   int (*cmp)(const void *a, const void *b, void *arg), void *arg)
 {
-	size_t left = MOVES_EACH * n;
+	size_t left = MOVES_PER_ELEMENT * n;
 	char x[256], *p = v;
 
 	for (size_t i = 1; i < n; i++) {

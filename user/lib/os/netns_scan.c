@@ -18,7 +18,7 @@
 
 /*
  * If something changes during a dump, the dump may be inconsistent, and we try again. After this
- * many tries we use the last dump: the monitor reports later changes.
+ * many attempts we use the last dump: the monitor reports later changes.
  */
 #define SCAN_TRIES 8
 

@@ -171,19 +171,19 @@ static void put_veth_end(struct nlmsghdr *h, const struct rtnl_veth_end *end)
 	mnl_attr_put_u32(h, IFLA_GSO_MAX_SIZE, GSO_SIZE_MIN);
 }
 
-int rtnl__add_veth(struct mnl_socket *nl, const struct rtnl_veth_end *here,
-		   const struct rtnl_veth_end *there, int netns_there)
+int rtnl__add_veth(struct mnl_socket *nl, const struct rtnl_veth_end *local,
+		   const struct rtnl_veth_end *peer, int peer_netns_fd)
 {
 	struct nlmsghdr *h = request(RTM_NEWLINK, NLM_F_CREATE | NLM_F_EXCL);
 	struct nlattr *info, *data, *other;
 
-	put_veth_end(h, here);
+	put_veth_end(h, local);
 	info = mnl_attr_nest_start(h, IFLA_LINKINFO);
 	mnl_attr_put_strz(h, IFLA_INFO_KIND, "veth");
 	data = mnl_attr_nest_start(h, IFLA_INFO_DATA);
 	other = mnl_attr_nest_start(h, VETH_INFO_PEER);
-	put_veth_end(h, there);
-	mnl_attr_put_u32(h, IFLA_NET_NS_FD, (uint32_t)netns_there);
+	put_veth_end(h, peer);
+	mnl_attr_put_u32(h, IFLA_NET_NS_FD, (uint32_t)peer_netns_fd);
 	mnl_attr_nest_end(h, other);
 	mnl_attr_nest_end(h, data);
 	mnl_attr_nest_end(h, info);

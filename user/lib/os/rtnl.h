@@ -41,9 +41,9 @@ struct rtnl_veth_end {
 	bool segments_gso; /* GSO packets are segmented before they reach it */
 };
 
-/* Adds a veth pair. The end @there is created directly in the namespace @netns_there. */
-int rtnl__add_veth(struct mnl_socket *nl, const struct rtnl_veth_end *here,
-		   const struct rtnl_veth_end *there, int netns_there);
+/* Adds a veth pair. The end @peer is created directly in the namespace @peer_netns_fd. */
+int rtnl__add_veth(struct mnl_socket *nl, const struct rtnl_veth_end *local,
+		   const struct rtnl_veth_end *peer, int peer_netns_fd);
 
 /* @family is AF_INET or AF_INET6; an IPv6 address is usable at once (no duplicate detection). */
 int rtnl__add_address(struct mnl_socket *nl, int ifindex, int family, const void *addr,

@@ -42,7 +42,7 @@ struct worker_job {
 	int keep_fds[2]; /* stay open in the worker; 0 or less is ignored */
 	/* It executes the user's programs, as root if chaos is root, and so is not sandboxed. */
 	bool runs_commands;
-	/* It stays in our mount namespace, and so does without the names of resolver.h. */
+	/* It stays in our mount namespace, so the names of resolver.h do not resolve in it. */
 	bool host_mounts;
 	/* It must reach its server under any fault on that process, as a role probe must. */
 	bool exempt;

@@ -13,18 +13,18 @@ char *base64__encode(char *dst, const void *src, size_t n)
 	char *d = dst;
 
 	for (; n > 0; s += 3, d += 4) {
-		size_t take = n < 3 ? n : 3;
+		size_t chunk = n < 3 ? n : 3;
 		uint32_t v = (uint32_t)s[0] << 16;
 
-		if (take > 1)
+		if (chunk > 1)
 			v |= (uint32_t)s[1] << 8;
-		if (take > 2)
+		if (chunk > 2)
 			v |= s[2];
 		d[0] = digits[v >> 18];
 		d[1] = digits[v >> 12 & 63];
-		d[2] = take > 1 ? digits[v >> 6 & 63] : '=';
-		d[3] = take > 2 ? digits[v & 63] : '=';
-		n -= take;
+		d[2] = chunk > 1 ? digits[v >> 6 & 63] : '=';
+		d[3] = chunk > 2 ? digits[v & 63] : '=';
+		n -= chunk;
 	}
 	*d = '\0';
 	return dst;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* log_line.h: what can be said about a line of a log without knowing the program that wrote it. */
+/* log_line.h: classifies and redacts log lines, without knowing the program that wrote them. */
 #ifndef CHAOS_LOG_LINE_H
 #define CHAOS_LOG_LINE_H
 

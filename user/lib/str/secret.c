@@ -224,12 +224,12 @@ size_t secret__partial_suffix(const char *s, size_t n)
 
 void secret__redact_truncated(char *s, size_t n)
 {
-	size_t cut;
+	size_t partial;
 
 	secret__redact(s, n);
-	cut = secret__partial_suffix(s, n);
-	if (cut >= SECRET_MIN)
-		memset(s + n - cut, '*', cut);
+	partial = secret__partial_suffix(s, n);
+	if (partial >= SECRET_MIN)
+		memset(s + n - partial, '*', partial);
 }
 
 void secret__free(char *s)

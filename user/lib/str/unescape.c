@@ -14,7 +14,7 @@ struct escaped_text {
 	const char *at, *end;
 };
 
-static bool take(struct escaped_text *t, const char *word)
+static bool consume(struct escaped_text *t, const char *word)
 {
 	const size_t n = strlen(word);
 
@@ -24,94 +24,99 @@ static bool take(struct escaped_text *t, const char *word)
 	return true;
 }
 
-static size_t take_backslashes(struct escaped_text *t)
+static size_t consume_backslashes(struct escaped_text *t)
 {
 	size_t n = 0;
 
-	while (n < BACKSLASHES_MAX && take(t, "\\"))
+	while (n < BACKSLASHES_MAX && consume(t, "\\"))
 		n++;
 	return n;
 }
 
-/* Takes @prefix and the number @value, which has @least to @most digits, or else nothing. */
-static bool take_number(struct escaped_text *t, const char *prefix, uint32_t value, uint32_t base,
-			size_t least, size_t most)
+/*
+ * Consumes @prefix and the number @value, which has @min_digits to @max_digits digits, or else
+ * nothing.
+ */
+static bool consume_number(struct escaped_text *t, const char *prefix, uint32_t value,
+			   uint32_t base, size_t min_digits, size_t max_digits)
 {
 	struct escaped_text x = *t;
 	uint32_t found = 0;
 	size_t n = 0;
 
-	if (!take(&x, prefix))
+	if (!consume(&x, prefix))
 		return false;
-	for (; n < most && x.at < x.end; n++, x.at++) {
+	for (; n < max_digits && x.at < x.end; n++, x.at++) {
 		const int c = tolower((unsigned char)*x.at);
 
 		if (base == 10 ? !isdigit(c) : !isxdigit(c))
 			break;
 		found = found * base + (uint32_t)(isdigit(c) ? c - '0' : c - 'a' + 10);
 	}
-	if (n < least || found != value)
+	if (n < min_digits || found != value)
 		return false;
 	*t = x;
 	return true;
 }
 
-static bool take_entity(struct escaped_text *t, uint32_t c)
+static bool consume_entity(struct escaped_text *t, uint32_t c)
 {
 	static const char *const named[] = {"&&amp;", "<&lt;", ">&gt;", "\"&quot;", "'&apos;"};
 
 	for (size_t i = 0; i < ARRAY_SIZE(named); i++)
-		if (c == (uint32_t)named[i][0] && take(t, named[i] + 1))
+		if (c == (uint32_t)named[i][0] && consume(t, named[i] + 1))
 			return true;
-	return (take_number(t, "&#x", c, 16, 1, 6) || take_number(t, "&#", c, 10, 1, 7)) &&
-	       take(t, ";");
+	return (consume_number(t, "&#x", c, 16, 1, 6) || consume_number(t, "&#", c, 10, 1, 7)) &&
+	       consume(t, ";");
 }
 
 /* JSON writes a code point above U+FFFF as a surrogate pair. */
-static bool take_utf16(struct escaped_text *t, uint32_t c)
+static bool consume_utf16(struct escaped_text *t, uint32_t c)
 {
 	if (c <= 0xffff)
-		return take_number(t, "u", c, 16, 4, 4);
-	return take_number(t, "u", 0xd800 + ((c - 0x10000) >> 10), 16, 4, 4) &&
-	       take_backslashes(t) && take_number(t, "u", 0xdc00 + (c & 0x3ff), 16, 4, 4);
+		return consume_number(t, "u", c, 16, 4, 4);
+	return consume_number(t, "u", 0xd800 + ((c - 0x10000) >> 10), 16, 4, 4) &&
+	       consume_backslashes(t) && consume_number(t, "u", 0xdc00 + (c & 0x3ff), 16, 4, 4);
 }
 
-/* Takes an escape sequence for the start of @wanted. Returns for how many bytes it stands, or 0. */
-static size_t take_escape(struct escaped_text *t, const char *wanted)
+/*
+ * Consumes an escape sequence for the start of @wanted. Returns for how many bytes it stands, or 0.
+ */
+static size_t consume_escape(struct escaped_text *t, const char *wanted)
 {
 	const uint32_t byte = (unsigned char)*wanted;
 	uint32_t c = byte;
 	const size_t n = utf8__decode(wanted, 4, &c) ?: 1;
 
 	if (*t->at == '%')
-		return (byte != '%' && take_number(t, "%25", byte, 16, 2, 2)) ||
-		       take_number(t, "%", byte, 16, 2, 2);
+		return (byte != '%' && consume_number(t, "%25", byte, 16, 2, 2)) ||
+		       consume_number(t, "%", byte, 16, 2, 2);
 	if (*t->at == '&')
-		return take_entity(t, c) ? n : 0;
-	if (!take_backslashes(t))
-		return byte == ' ' && take(t, "+");
-	if (take_number(t, "x", byte, 16, 2, 2) || (byte == '\t' && take(t, "t")))
+		return consume_entity(t, c) ? n : 0;
+	if (!consume_backslashes(t))
+		return byte == ' ' && consume(t, "+");
+	if (consume_number(t, "x", byte, 16, 2, 2) || (byte == '\t' && consume(t, "t")))
 		return 1;
 	/* Python writes the code points up to U+00FF like bytes. */
-	return take_number(t, "x", c, 16, 2, 2) || take_utf16(t, c) ? n : 0;
+	return consume_number(t, "x", c, 16, 2, 2) || consume_utf16(t, c) ? n : 0;
 }
 
 /*
- * Takes as much of @wanted as there is, and returns the rest. It never backtracks, so that hostile
- * text costs little. The backslashes that escape a backslash go with the next character.
+ * Consumes as much of @wanted as there is, and returns the rest. It never backtracks, so that
+ * hostile text costs little. The backslashes that escape a backslash go with the next character.
  */
-static const char *take_all(struct escaped_text *t, const char *wanted)
+static const char *consume_all(struct escaped_text *t, const char *wanted)
 {
 	bool after_backslash = false;
 
 	while (*wanted && t->at < t->end) {
 		struct escaped_text x = *t;
-		size_t n = take_escape(&x, wanted);
+		size_t n = consume_escape(&x, wanted);
 
 		if (!n) {
 			x = *t;
 			if (*wanted != '\\' && (after_backslash || ispunct((unsigned char)*wanted)))
-				take_backslashes(&x);
+				consume_backslashes(&x);
 			if (x.at == x.end || *x.at++ != *wanted)
 				break;
 			n = 1;
@@ -128,23 +133,24 @@ size_t unescape__match(const char *s, size_t n, const char *wanted)
 	struct escaped_text t = {s, s + n};
 
 	/* @wanted may itself contain what looks like an escape sequence. */
-	if (!*take_all(&t, wanted))
+	if (!*consume_all(&t, wanted))
 		return (size_t)(t.at - s);
 	t.at = s;
-	return take(&t, wanted) ? strlen(wanted) : 0;
+	return consume(&t, wanted) ? strlen(wanted) : 0;
 }
 
 bool unescape__is_prefix(const char *s, size_t n, const char *wanted)
 {
 	struct escaped_text t = {s, s + n};
-	const char *rest = take_all(&t, wanted);
+	const char *rest = consume_all(&t, wanted);
 
 	if (rest == wanted || !*rest)
 		return false;
 	if (t.at == t.end)
 		return true;
 	/* It may end within an escape sequence. */
-	if (t.end - t.at >= UNESCAPE_GROWTH || !(take(&t, "%") || take(&t, "&") || take(&t, "\\")))
+	if (t.end - t.at >= UNESCAPE_GROWTH ||
+	    !(consume(&t, "%") || consume(&t, "&") || consume(&t, "\\")))
 		return false;
 	while (t.at < t.end && (isalnum((unsigned char)*t.at) || *t.at == '#' || *t.at == '\\'))
 		t.at++;

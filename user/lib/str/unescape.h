@@ -25,7 +25,7 @@ static inline bool unescape__may_start(char c, const char *wanted)
 /* Returns the length of the form of @wanted with which the @n bytes at @s start, or 0. */
 size_t unescape__match(const char *s, size_t n, const char *wanted);
 
-/* Returns whether the @n bytes at @s are a form of @wanted that has been cut off. */
+/* Returns whether the @n bytes at @s are a form of @wanted that has been truncated. */
 bool unescape__is_prefix(const char *s, size_t n, const char *wanted);
 
 #endif

@@ -39,7 +39,7 @@ static void perform(struct client_thread *t)
 	struct operation op;
 	struct request rq;
 
-	operation__begin(c, &op, t->job.id, t->job.intended_ns);
+	operation__begin(c, &op, t->job.id, t->job.scheduled_ns);
 	object__choose(c, &op, &rq);
 	do {
 		object__attempt(c, &op, &rq);

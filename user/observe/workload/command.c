@@ -108,7 +108,7 @@ static void log_line(struct command_run *s, char *line, size_t n)
 }
 
 /* Passes on the complete lines of @in, or with @all also the rest. */
-static void use_lines(struct command_run *s, struct result_stream *in, bool all)
+static void consume_lines(struct command_run *s, struct result_stream *in, bool all)
 {
 	struct text *t = &in->pending;
 	size_t at = 0;
@@ -143,7 +143,7 @@ static ssize_t read_chunk(struct command_run *s, struct result_stream *in)
 		in->is_xml = results__is_xml(in->pending.v);
 	in->has_data = true;
 	if (!in->is_xml)
-		use_lines(s, in, false);
+		consume_lines(s, in, false);
 	return n;
 }
 
@@ -168,7 +168,7 @@ static void read_rest(struct command_run *s, struct result_stream *in)
 	malformed = in->parser.malformed;
 	s->has_junit |= in->is_xml;
 	if (!in->is_xml)
-		use_lines(s, in, true);
+		consume_lines(s, in, true);
 	else if (!fstat(in->fd, &st))
 		results__parse_junit(&in->parser, in->pending.v,
 				     s->started_ns + s->realtime_offset_ns, modified_ns(&st));

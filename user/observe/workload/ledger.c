@@ -96,7 +96,7 @@ bool ledger__includes(const struct ledger *g, const struct ledger *other, bool o
 {
 	const int64_t last = (int64_t)((uint64_t)other->m->highest % VALUES / 64);
 
-	/* Two words have at least 65 values, and so some of each partition. */
+	/* Two 64-bit words have at least 65 values, and so some of each partition. */
 	for (int64_t i = only_highest && last ? last - 1 : 0; i <= last; i++)
 		if (other->m->expected[i] & ~g->m->expected[i])
 			return false;

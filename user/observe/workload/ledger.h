@@ -30,12 +30,12 @@ void ledger__free(struct ledger *g); /* accepts NULL */
 
 /* Return the value that @rq overwrites if it succeeds, or NOTHING. Call this before it is sent. */
 int64_t ledger__current(const struct ledger *g, const struct request *rq);
-/* Enter the response to @rq. @overwritten is what ledger__current() has returned. */
+/* Record the response to @rq. @overwritten is what ledger__current() has returned. */
 void ledger__record(struct ledger *g, size_t instance, const struct request *rq,
 		    const struct response *a, int64_t overwritten, bool retried);
 /* @value was read, so it must stay, even if its write was never acknowledged. */
 void ledger__expect(struct ledger *g, int64_t value);
-/* Return whether @g expects all that @other, which is like it, does; or just the highest values. */
+/* Return whether @g includes all values of @other (see ledger__new_like()), or just the highest. */
 bool ledger__includes(const struct ledger *g, const struct ledger *other, bool only_highest);
 /* Return how many writes the final read @v lacks. */
 int64_t ledger__missing(const struct ledger *g, const struct values *v);

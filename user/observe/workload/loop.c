@@ -88,7 +88,7 @@ static void start_operations(struct http_loop *lp)
 
 		if (job.slot == lp->n)
 			add_client(lp);
-		operation__begin(lc->c, &lc->op, job.id, job.intended_ns);
+		operation__begin(lc->c, &lc->op, job.id, job.scheduled_ns);
 		lc->op.verb = "request";
 		lc->op.idempotent = true;
 		lc->key = keyspace__draw(&lp->load->keys, &lc->c->rng);

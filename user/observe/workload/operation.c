@@ -29,7 +29,7 @@ static void record(const struct load_client *c, const struct operation *op)
 		fields__int(o, "value", op->value);
 	if (op->more)
 		json_object_update(o, op->more);
-	fields__int(o, "intended_ns", op->intended_ns - t0);
+	fields__int(o, "intended_ns", op->scheduled_ns - t0);
 	if (op->invoke_ns)
 		fields__int(o, "invoke_ns", op->invoke_ns - t0);
 	else
@@ -72,7 +72,7 @@ static void measure_recent(struct load_stats *s, const struct operation *op)
 		memset(now, 0, sizeof(*now));
 		now->second = second;
 	}
-	hist__add(&now->response, op->return_ns - op->intended_ns);
+	hist__add(&now->response, op->return_ns - op->scheduled_ns);
 	hist__add(&now->service, op->return_ns - op->invoke_ns);
 }
 
@@ -96,7 +96,7 @@ static void measure(struct load *l, const struct operation *op, int64_t due_ns)
 		s->late++;
 	}
 	if (op->response.outcome == OUTCOME_OK) {
-		hist__add(&s->response, op->return_ns - op->intended_ns);
+		hist__add(&s->response, op->return_ns - op->scheduled_ns);
 		hist__add(&s->service, op->return_ns - op->invoke_ns);
 		measure_recent(s, op);
 	}
@@ -112,9 +112,10 @@ void operation__done(struct load_client *c, struct operation *op, int64_t due_ns
 	op->more = NULL;
 }
 
-void operation__begin(struct load_client *c, struct operation *op, uint64_t id, int64_t intended_ns)
+void operation__begin(struct load_client *c, struct operation *op, uint64_t id,
+		      int64_t scheduled_ns)
 {
-	*op = (struct operation){.id = id, .intended_ns = intended_ns, .value = NOTHING};
+	*op = (struct operation){.id = id, .scheduled_ns = scheduled_ns, .value = NOTHING};
 	if (c->load->cfg.w.retry.budget > 0)
 		budget__deposit(&c->load->common->budget, c->load->cfg.w.retry.budget);
 }

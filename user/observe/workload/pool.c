@@ -136,8 +136,8 @@ static void record_unsent(struct client_pool *p, size_t schedule, int64_t now)
 
 /*
  * Return when a client may be added for an operation that was due at @due. After a stall, a new
- * connection for each overdue operation would be a herd of our own making, so clients are then
- * added at no more than twice the arrival rate.
+ * connection for each overdue operation would be a self-inflicted thundering herd, so clients are
+ * then added at no more than twice the arrival rate.
  */
 static int64_t may_grow_at(const struct client_pool *p, int64_t due, int64_t now)
 {

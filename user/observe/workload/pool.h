@@ -34,7 +34,7 @@ struct client_pool {
 struct assignment {
 	size_t slot;
 	uint64_t id;
-	int64_t intended_ns;
+	int64_t scheduled_ns;
 	int64_t ready_ns; /* from then on it could have been sent */
 };
 

@@ -42,7 +42,7 @@ struct replica_reader {
 	struct load_worker *owner;
 	struct store *store;
 	struct position *positions; /* by instance */
-	size_t turn;		    /* the instance whose writes were read last */
+	size_t last_instance;	    /* the instance whose writes were read last */
 	uint64_t indeterminate;	    /* for ledger__next_indeterminate() */
 	uint64_t samples;
 	int64_t read_ns; /* when the last read began */
@@ -146,8 +146,8 @@ static struct position *furthest_behind(const struct replica_reader *r)
 	return ret;
 }
 
-/* Return whether @instance has writes that were not looked for yet. */
-static bool has_news(const struct replica_reader *r, size_t instance)
+/* Return whether @instance has writes that were not checked yet. */
+static bool has_unchecked_writes(const struct replica_reader *r, size_t instance)
 {
 	struct ledger *g = r->load->ledger;
 	uint64_t n = ledger__batches(g, instance);
@@ -164,14 +164,14 @@ static void update_positions(struct replica_reader *r, bool all)
 
 	if (behind)
 		locate(r, (size_t)(behind - r->positions));
-	for (size_t k = 0, first = r->turn + 1; k < n; k++) {
+	for (size_t k = 0, first = r->last_instance + 1; k < n; k++) {
 		const size_t i = (first + k) % n;
 
-		if (!r->positions[i].lacked_ns && !has_news(r, i)) {
+		if (!r->positions[i].lacked_ns && !has_unchecked_writes(r, i)) {
 			locate(r, i); /* This reads nothing. */
 		} else if (!read) {
 			locate(r, i);
-			r->turn = i;
+			r->last_instance = i;
 			read = true;
 		}
 	}

@@ -31,7 +31,7 @@ struct load_worker {
 	struct load_instance instance; /* the namespace, and the server to use */
 	struct worker worker;
 	int64_t resumed_ns; /* when its clients were resumed; 0: they were never suspended */
-	bool skips;	    /* they skip operations that were due before back_ns */
+	bool skips;	    /* they skip operations that were due before @resumed_ns */
 	struct instance_counts *counts;
 };
 
@@ -67,8 +67,8 @@ struct load_client {
 struct operation {
 	const char *verb;
 	bool is_read;
-	int64_t value;				   /* NOTHING is recorded as null */
-	int64_t intended_ns, invoke_ns, return_ns; /* invoke 0: never sent */
+	int64_t value;				    /* NOTHING is recorded as null */
+	int64_t scheduled_ns, invoke_ns, return_ns; /* invoke 0: never sent */
 	uint64_t id;
 	unsigned int attempt;
 	bool idempotent; /* it may be retried after an unknown outcome */
@@ -117,7 +117,7 @@ struct load {
 	int64_t until_ns; /* no operation is due from then on; 0: no limit */
 	struct keyspace keys;
 
-	struct load_client *clients; /* number I is in instance I modulo n_places */
+	struct load_client *clients; /* client I is in instance I modulo n_instances */
 
 	struct load_shared *common;
 	int64_t remote_acked;		/* the last value that load__set_remote_acked() has got */
@@ -156,7 +156,7 @@ void operation__done(struct load_client *c, struct operation *op, int64_t due_ns
 bool operation__retry(struct load_client *c, struct operation *op, int64_t *ret_due_ns);
 /* Prepare @op for a new operation. */
 void operation__begin(struct load_client *c, struct operation *op, uint64_t id,
-		      int64_t intended_ns);
+		      int64_t scheduled_ns);
 
 /* --- client.c: clients of stores --------------------------------------------------------- */
 

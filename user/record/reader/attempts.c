@@ -30,8 +30,8 @@ static struct history_op merge_attempts(const struct history_op *v, size_t n)
 	op = *decisive;
 	op.attempts = 0;
 	for (size_t i = 0; i < n; i++) {
-		if (v[i].intended_ns < op.intended_ns)
-			op.intended_ns = v[i].intended_ns;
+		if (v[i].scheduled_ns < op.scheduled_ns)
+			op.scheduled_ns = v[i].scheduled_ns;
 		if (v[i].invoke_ns != HISTORY_NONE &&
 		    (op.invoke_ns == HISTORY_NONE || v[i].invoke_ns < op.invoke_ns))
 			op.invoke_ns = v[i].invoke_ns;

@@ -196,7 +196,7 @@ struct history_probe_result {
 	int probe, node;   /* node: HISTORY_OTHER for the host that runs chaos */
 	enum cause cause;  /* CAUSE_NONE: success */
 	int status;	   /* of HTTP; 0: none */
-	const char *error; /* for people; NULL: success */
+	const char *error; /* human-readable; NULL: success */
 };
 
 enum role { ROLE_NONE, ROLE_FOLLOWER, ROLE_CANDIDATE, ROLE_LEADER, ROLE_ERROR };
@@ -244,7 +244,7 @@ enum op_outcome { OP_OK, OP_FAIL, OP_UNKNOWN };
  * invoke_ns is when the first attempt was sent, return_ns when the last one completed.
  */
 struct history_op {
-	int64_t intended_ns;
+	int64_t scheduled_ns;
 	int64_t invoke_ns; /* HISTORY_NONE: never sent */
 	int64_t return_ns; /* >= invoke_ns */
 	/* service time of the attempt that gave the result; HISTORY_NONE: never sent */
@@ -716,7 +716,7 @@ static inline struct history_op history__unpack(const struct history_ops *o,
 
 	op.return_ns |= p->return_ns;
 	op.invoke_ns = history__minus(op.return_ns, duration);
-	op.intended_ns = history__minus(op.invoke_ns, op.intended_ns | p->wait_ns);
+	op.scheduled_ns = history__minus(op.invoke_ns, op.scheduled_ns | p->wait_ns);
 	if (op.service_ns != HISTORY_NONE)
 		op.service_ns = (int64_t)((uint64_t)op.service_ns + (uint64_t)duration);
 	op.value |= p->value;

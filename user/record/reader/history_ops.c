@@ -180,13 +180,13 @@ static struct packed_op pack(struct history_ops *o, const struct history_op *op)
 	struct history_op template;
 
 	memcpy(&template, op, sizeof(template)); /* with its padding, which is compared too */
-	template.intended_ns = history__minus(op->invoke_ns, op->intended_ns);
+	template.scheduled_ns = history__minus(op->invoke_ns, op->scheduled_ns);
 	template.invoke_ns = history__minus(op->return_ns, op->invoke_ns);
 	if (op->service_ns != HISTORY_NONE)
 		template.service_ns = history__minus(op->service_ns, template.invoke_ns);
 	p.return_ns = extract_low32(&template.return_ns);
 	p.duration_ns = extract_low32(&template.invoke_ns);
-	p.wait_ns = extract_low32(&template.intended_ns);
+	p.wait_ns = extract_low32(&template.scheduled_ns);
 	p.value = extract_low32(&template.value);
 	p.request_id = extract_low32(&template.request_id);
 	p.aux = extract_low32(&template.aux);

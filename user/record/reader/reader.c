@@ -761,7 +761,7 @@ static void parse_op(struct event_parser *ep, struct history *h, const json_t *o
 	x.host = event_host(ep, h);
 	x.outcome = (enum op_outcome)event__enum(ep, "outcome");
 	parse_verb(ep, h, o, &x);
-	x.intended_ns = event__int(ep, o, "intended_ns");
+	x.scheduled_ns = event__int(ep, o, "intended_ns");
 	x.invoke_ns = event__int(ep, o, "invoke_ns");
 	x.return_ns = event__int(ep, o, "return_ns");
 	x.found = event__bool(ep, o, "found");

@@ -5,7 +5,7 @@
 	const LEGEND = '\u25cf passes, \u2715 breaks, \u25a0 breaks and stays down, ? is inconclusive';
 	const FORMATS = { ratio: R.ratio, ms: R.ms, s: R.dur, count: R.count };
 	const isDown = (p) => 'stayed_down' in p ? p.stayed_down && !p.recovered : (p.metrics['recovery.time_s'] || {}).value === 'never';
-	const look = (p) => p.verdict === 'fail' && isDown(p) ? 'down' : p.verdict;
+	const classOf = (p) => p.verdict === 'fail' && isDown(p) ? 'down' : p.verdict;
 	const named = (p) => S.variables.map((v) => `${v.name}=${p.values[v.name]}`).join(' ');
 
 	// Returns a function from the index of a value to a coordinate from `from` to `to`.
@@ -34,7 +34,7 @@
 		svg('text', { x: left - 10, y: y + 4, 'text-anchor': 'end' }, text)];
 	const mark = (p, x, y, detail) => svg('a', { href: p.dir + '/report.html' },
 		svg('title', {}, `${named(p)}: ${detail}${p.reason ? '; ' + p.reason : ''}`),
-		svg('text', { class: 'mark ' + look(p), x: x, y: y }, MARKS[look(p)]));
+		svg('text', { class: 'mark ' + classOf(p), x: x, y: y }, MARKS[classOf(p)]));
 
 	function plot(metric) {
 		const W = 440, H = 240, left = 66, right = W - 22, top = 12, bottom = H - 44, x = scale(X, left, right);
@@ -66,7 +66,7 @@
 		const xy = (p) => [x(p.at[0]), y(p.at[1])], shading = [];
 		const nearest = (column, row) => {
 			const distance = (p) => Math.hypot((xy(p)[0] - left) / w - column - 0.5, (xy(p)[1] - top) / h - row - 0.5);
-			return look(S.points.reduce((a, b) => distance(b) < distance(a) ? b : a));
+			return classOf(S.points.reduce((a, b) => distance(b) < distance(a) ? b : a));
 		};
 
 		for (let row = 0; row < CELLS && S.points.length; row++) {

@@ -43,7 +43,7 @@ struct ssh_agent {
 	struct channel *part; /* NULL unless the run's process is alive */
 	pid_t pid;
 	int record_fd;
-	json_t *ended; /* sent when the whole record has been */
+	json_t *ended; /* sent after the whole record */
 	bool done;     /* "ended" has been sent */
 };
 

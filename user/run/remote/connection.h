@@ -39,7 +39,7 @@ int connection__receive(struct connection *c, json_t **ret, struct error *err);
 int connection__await(struct connection *c, json_t **ret, struct error *err);
 /* As channel__poll_fds(). */
 bool connection__poll_fds(const struct connection *c, struct pollfd ret[CONNECTION_FDS]);
-/* The last sign of life, in CLOCK_MONOTONIC. */
+/* When data was last received, in CLOCK_MONOTONIC. */
 int64_t connection__last_received(const struct connection *c);
 /* What ssh has printed so far, such as a warning about a new host key; may be empty. */
 const char *connection__warnings(const struct connection *c);

@@ -31,8 +31,10 @@ enum {
 	/* The start is this far ahead, plus some round trips, so that no machine is late. */
 	LEAD_MS = 500,
 	LEAD_ROUND_TRIPS = 4,
-	/* Of one machine before the others have their turn. */
-	MESSAGES_PER_TURN = 64,
+	/*
+	 * Limits the messages read from one machine at a time, so that it cannot starve the others.
+	 */
+	MESSAGES_PER_BATCH = 64,
 	REPEAT_MS = 2000, /* a line that several machines log within this time is shown once */
 	RECENT_LINES_MAX = 1000,
 	/*
@@ -49,7 +51,7 @@ enum machine_stage {
 	MACHINE_ATTACHING,
 	MACHINE_READY,
 	MACHINE_RUNNING,
-	MACHINE_ENDED, /* it has said so, or its connection is lost */
+	MACHINE_ENDED, /* it has sent "ended", or its connection is lost */
 };
 
 struct machine {
@@ -78,12 +80,12 @@ struct coordinator {
 	int64_t run_number; /* see struct run_coordinator */
 	/* By the name of the machine: */
 	json_t *inventories, *statuses, *reports, *endings;
-	json_t *reads;	/* {workload: {machine: the result of its last final read}} */
-	json_t *owners; /* {instance: the name of its machine} */
-	json_t *status; /* of the whole run, as last shown */
-	json_t *recent; /* {line: when it was shown} */
-	json_t *steps;	/* the results of checks, as steps__times() accepts them */
-	bool news;	/* the views may have changed since they were sent */
+	json_t *reads;	  /* {workload: {machine: the result of its last final read}} */
+	json_t *owners;	  /* {instance: the name of its machine} */
+	json_t *status;	  /* of the whole run, as last shown */
+	json_t *recent;	  /* {line: when it was shown} */
+	json_t *steps;	  /* the results of checks, as steps__times() accepts them */
+	bool views_dirty; /* the views may have changed since they were sent */
 
 	char id[160];
 	char *dir; /* NULL without a record */
@@ -146,7 +148,7 @@ static void fail(struct coordinator *c, struct error *why)
 	err__collect(c->err, why);
 }
 
-static void lose(struct coordinator *c, struct machine *m, struct error *why)
+static void mark_lost(struct coordinator *c, struct machine *m, struct error *why)
 {
 	const int64_t since_ns = connection__last_received(m->connection) - journal__t0(c->journal);
 
@@ -248,7 +250,7 @@ static void on_status(struct coordinator *c, const struct machine *m, json_t *st
 {
 	json_t *report = overview__report(c->e, status, c->owners, m->name);
 
-	c->news |= !json_equal(report, json_object_get(c->reports, m->name));
+	c->views_dirty |= !json_equal(report, json_object_get(c->reports, m->name));
 	json_object_set_new(c->reports, m->name, report);
 	json_object_set(c->statuses, m->name, status);
 }
@@ -257,7 +259,7 @@ static void on_read(struct coordinator *c, const struct machine *m, const json_t
 {
 	json_object_set(json_object_get(c->reads, json__text(message, "workload", "")), m->name,
 			json_object_get(message, "result"));
-	c->news = true;
+	c->views_dirty = true;
 }
 
 /* The name of the file comes from the experiment, not from the machine. */
@@ -339,7 +341,7 @@ static void serve_machine(struct coordinator *c, struct machine *m)
 	struct error why = {0};
 	int r = 0;
 
-	for (int i = 0; i < MESSAGES_PER_TURN && !r; i++) {
+	for (int i = 0; i < MESSAGES_PER_BATCH && !r; i++) {
 		json_auto_t *message = NULL;
 
 		r = connection__receive(m->connection, &message, &why);
@@ -348,7 +350,7 @@ static void serve_machine(struct coordinator *c, struct machine *m)
 		r = on_message(c, m, message, &why);
 	}
 	if (r || check_silence(c, m, &why))
-		lose(c, m, &why);
+		mark_lost(c, m, &why);
 }
 
 /* ---- the event loop ---- */
@@ -369,7 +371,7 @@ static json_t *view_of(const struct coordinator *c, const struct machine *m)
 static void send_view(struct coordinator *c, struct machine *m)
 {
 	const int64_t now = clock__now();
-	json_auto_t *view = c->news ? view_of(c, m) : NULL;
+	json_auto_t *view = c->views_dirty ? view_of(c, m) : NULL;
 	const bool due = now >= m->next_heartbeat_ns;
 
 	if (view && !json_equal(view, m->view)) {
@@ -390,7 +392,7 @@ static void send_views(struct coordinator *c)
 	for_each_machine(c, m)
 		if (m->connection && m->stage > MACHINE_CONNECTING)
 			send_view(c, m);
-	c->news = false;
+	c->views_dirty = false;
 }
 
 /* Waits for at most a tick, and handles all that has arrived. */
@@ -782,7 +784,10 @@ static void finish(struct coordinator *c, struct run_result *ret)
 {
 	struct error why = {0};
 
-	/* A machine that talks but does not respond to pings must not delay the report for long. */
+	/*
+	 * A machine that sends messages but does not respond to pings must not delay the report for
+	 * long.
+	 */
 	c->deadline_ns = clock__now() + 3 * NS_PER_S * LEASE_S;
 	measure_clocks(c);
 	if (write_index(c, &why))

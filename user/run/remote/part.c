@@ -8,7 +8,7 @@
 struct machine_part {
 	struct channel *agent;
 	int64_t received_ns;
-	bool ready;   /* the coordinator has been told */
+	bool ready;   /* the coordinator has been notified */
 	json_t *view; /* the latest one, or NULL */
 };
 

@@ -168,13 +168,13 @@ static void groups_edges(const struct experiment *e, const struct partition *p, 
  */
 static bool ring_connects(size_t i, size_t j, size_t n)
 {
-	size_t h = n / 2, apart = j - i;
+	size_t h = n / 2, distance = j - i;
 
-	if ((apart < n - apart ? apart : n - apart) <= h / 2)
+	if ((distance < n - distance ? distance : n - distance) <= h / 2)
 		return true;
 	if (h % 2 == 0)
 		return false;
-	return (i < h && apart == h) || (n % 2 && j == n - 1 && i == h - 1);
+	return (i < h && distance == h) || (n % 2 && j == n - 1 && i == h - 1);
 }
 
 static void ring_edges(const struct experiment *e, const struct partition *p, struct edges *edges)

@@ -318,7 +318,7 @@ size_t fault__written_length(const struct fault *f);
 extern const char *const fault_keys[FAULT_TYPES];
 extern const unsigned int fault_needs[CHAOS_FAULT_TYPES]; /* enum chaos_fault_needs */
 
-/* What comes nearest to an HTTP error response, for those who ask for one. */
+/* The closest alternatives to an HTTP error response, for error messages. */
 #define FAULT_NO_RESPONSES \
 	"`reset` (the request fails at once) or `delay` (it times out) with an `http` match: chaos acts on packets and does not rewrite responses, so only a proxy or the server can send a 503"
 

@@ -26,11 +26,11 @@ static void check_combination(struct reader *r, const struct yaml_node *fault,
 
 static void describe(const struct fault *f, struct text *t)
 {
-	static const char *const who[] = {"both ends", "the sender", "the receiver"};
+	static const char *const end_names[] = {"both ends", "the sender", "the receiver"};
 
 	fault_text__probability(t, "reset ", &f->reset.probability);
 	text__add(t, "%s to %s", f->reset.per == PER_PACKET ? " of the packets" : "",
-		  who[f->reset.ends]);
+		  end_names[f->reset.ends]);
 }
 
 static int compile(const struct fault *f, struct fault_compilation *c)

@@ -557,12 +557,12 @@ size_t reader__pairs(struct reader *r, const struct yaml_node *n, const char *wh
 
 bool reader__check_name(struct reader *r, struct pos pos, const char *name)
 {
-	size_t len = strlen(name), good = 0;
+	size_t len = strlen(name), valid_len = 0;
 
-	while (isalnum((unsigned char)name[good]) ||
-	       (good && good < len && strchr("-_.", name[good])))
-		good++;
-	if (len && len <= NAME_MAX_LEN && good == len)
+	while (isalnum((unsigned char)name[valid_len]) ||
+	       (valid_len && valid_len < len && strchr("-_.", name[valid_len])))
+		valid_len++;
+	if (len && len <= NAME_MAX_LEN && valid_len == len)
 		return true;
 	reader__error(
 		r, pos,

@@ -145,7 +145,7 @@ static unsigned int add_keys(json_t *s, const struct option_table *t, enum schem
 	for (size_t i = 0; i < t->n; i++) {
 		const struct option_def *o = &t->v[i];
 
-		/* Only keys that another tool has state the form of their value. */
+		/* Only the keys of other tools declare the form of their value. */
 		if (o->type == OPTION_UNSUPPORTED && o->forms && d == SCHEMA_KUBERNETES)
 			set(properties, o->key, of_unsupported(o));
 		if (o->type == OPTION_UNSUPPORTED)

@@ -54,14 +54,16 @@ const struct option_table state_table =
 	     state_options);
 
 /* These become parts of a path, which must name only what admission has authorized. */
-static void check_segments(struct reader *r, const struct yaml_node *map, const char *key, int most)
+static void check_segments(struct reader *r, const struct yaml_node *map, const char *key,
+			   int max_segments)
 {
 	const struct yaml_node *n = yaml__get(map, key);
 
 	for (const char *s = n && n->kind == YAML_SCALAR ? n->text : NULL; s; s++) {
 		const size_t len = strspn(s, "abcdefghijklmnopqrstuvwxyz0123456789-.");
 
-		if (!len || len > 253 || *s == '.' || (s[len] && (s[len] != '/' || !--most))) {
+		if (!len || len > 253 || *s == '.' ||
+		    (s[len] && (s[len] != '/' || !--max_segments))) {
 			reader__invalid(r, n, "is not a valid %s; expected a-z, 0-9, `-` and `.`",
 					key);
 			return;
@@ -75,7 +77,7 @@ static void check_segments(struct reader *r, const struct yaml_node *map, const 
 static json_t *read_exec(struct reader *r, const struct yaml_node *n, bool sh)
 {
 	_cleanup_(api_probe__reset) struct api_probe p = {0};
-	_cleanup_free_ char **words = NULL;
+	_cleanup_free_ char **args = NULL;
 	json_t *argv;
 
 	if (!reader__table(r, n, &exec_table, &p) || !p.command)
@@ -86,8 +88,8 @@ static json_t *read_exec(struct reader *r, const struct yaml_node *n, bool sh)
 		parse_check_command(r, yaml__get(n, "command")->pos, p.command);
 		if (strstr(p.command, "${"))
 			reader__reject_key(r, n, "command", "cannot have variables here");
-		for (int i = 0, count = argv__split(p.command, &words); i < count; i++)
-			json_array_append_new(argv, json_string(words[i]));
+		for (int i = 0, count = argv__split(p.command, &args); i < count; i++)
+			json_array_append_new(argv, json_string(args[i]));
 	}
 	return json_pack("{s:o,s:s*}", "argv", argv, "container", p.container);
 }

@@ -135,7 +135,9 @@ static bool has_netns(const struct endpoint *ep)
 		case SELECTOR_CONTAINER:
 			return true;
 		default:
-			/* On another machine, they run beside the processes that are selected. */
+			/*
+			 * On another machine, they run in the namespace of the selected processes.
+			 */
 			if (ep->selectors[i].ssh)
 				return true;
 		}
@@ -143,7 +145,7 @@ static bool has_netns(const struct endpoint *ep)
 }
 
 /* True if probes and clients run in the namespace of its processes, without being among them. */
-static bool runs_beside(const struct endpoint *ep)
+static bool is_process_endpoint(const struct endpoint *ep)
 {
 	for (const struct selector *s = ep->selectors; s < ep->selectors + ep->n_selectors; s++)
 		if (s->kind == SELECTOR_PROCESS || s->kind == SELECTOR_CGROUP ||
@@ -157,7 +159,7 @@ const char *parse_process_endpoint(const struct experiment *e, char *const *name
 	for (size_t i = 0; i < n; i++) {
 		const struct endpoint *ep = experiment__endpoint(e, names[i]);
 
-		if (ep && runs_beside(ep))
+		if (ep && is_process_endpoint(ep))
 			return names[i];
 	}
 	return NULL;
@@ -212,7 +214,7 @@ void parse_netns_endpoints(struct reader *r, const struct yaml_node *n, void *fi
 		if (!has_netns(&r->e->endpoints[index]) &&
 		    (r->ctx->scope != EXPERIMENT_LOCAL ||
 		     !(endpoint__is_address(&r->e->endpoints[index]) ||
-		       runs_beside(&r->e->endpoints[index])))) {
+		       is_process_endpoint(&r->e->endpoints[index])))) {
 			reader__error(
 				r, item->pos,
 				"`%s` has no network namespace to run in; expected %s", item->text,

@@ -47,7 +47,7 @@ void parse_new_node(struct reader *r, const struct yaml_node *key);
 void parse_default_endpoint(struct reader *r, struct pos pos, char ***names, size_t *n_names);
 /* Defines that node of a lab early if @fault names it, since the clients are parsed later. */
 void parse_client_of_fault(struct reader *r, const struct yaml_node *fault);
-/* Reports it if no client or probe has used it since. */
+/* Reports an error if no client or probe has used that node since. */
 void parse_check_client(struct reader *r);
 /* These return NULL if @name is not defined. */
 const struct lab_node *parse_find_node(const struct experiment *e, const char *name);

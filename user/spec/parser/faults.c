@@ -501,7 +501,7 @@ static void check_conflicts(struct reader *r, const struct yaml_node *faults)
 
 /* --- random sets of a repeating fault --------------------------------------------------------- */
 
-/* Each draw parses the fault again, so a file may not ask for any number of them. */
+/* Each draw parses the fault again, so their number is limited. */
 enum { DRAWS_MAX = 10000 };
 
 /* The RNG streams below this are those of the first occurrences, and of flapping (schedule.c). */

@@ -133,7 +133,7 @@ static const struct option_def conditional_options[] = {
 };
 static const struct option_table conditional_table = KEYS("a conditional", "", conditional_options);
 
-/* Both branches are expanded, so that an error in one does not wait for the day it is chosen. */
+/* Both branches are expanded, so that an error is reported even in the one that is not chosen. */
 static struct yaml_node *expand_conditional(struct variables *vars, const struct yaml_node *n)
 {
 	const struct yaml_node *name = yaml__get(n, "if");

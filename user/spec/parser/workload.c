@@ -23,7 +23,7 @@
 #define COMMAND_TIMEOUT_NS (30 * NS_PER_S)
 #define ZIPF_MAX 10
 #define TIME_MAX (30LL * 24 * 3600 * NS_PER_S)
-/* The defaults of max_clients. PostgreSQL accepts 100 connections unless told otherwise. */
+/* The defaults of max_clients. PostgreSQL accepts 100 connections by default. */
 #define HTTP_CLIENTS 1000
 #define STORE_CLIENTS 32
 

@@ -138,7 +138,7 @@ static void check_response(struct etcd_watch *w, const json_t *o, struct respons
 	}
 }
 
-static void take_events(struct etcd_watch *w, struct poll_result *ret, struct response *a)
+static void consume_events(struct etcd_watch *w, struct poll_result *ret, struct response *a)
 {
 	while (w->next_event < json_array_size(w->events) && ret->n < POLL_MESSAGES) {
 		struct log_message *m = &ret->messages[ret->n];
@@ -175,7 +175,7 @@ static void watch_poll(void *store, struct poll_result *ret, struct response *a)
 	if (w->next_event >= json_array_size(w->events))
 		(w->next_revision < w->compacted ? read_compacted : read_watch)(w, a);
 	if (a->outcome == OUTCOME_OK)
-		take_events(w, ret, a);
+		consume_events(w, ret, a);
 	if (a->outcome == OUTCOME_OK)
 		return;
 	w->watching = false;

@@ -133,7 +133,7 @@ static int subscribe(struct kafka_consumer *c)
 }
 
 /* The library hands out one message at a time, and considers it consumed from then on. */
-static void take_message(struct kafka_consumer *c, struct poll_result *ret)
+static void poll_message(struct kafka_consumer *c, struct poll_result *ret)
 {
 	rd_kafka_message_t *m = rd.rd_kafka_consumer_poll(c->rk, POLL_WAIT_NS / NS_PER_MS);
 	struct log_message *to = &ret->messages[0];
@@ -159,7 +159,7 @@ static void consumer_poll(void *store, struct poll_result *ret, struct response 
 	if (!c->rk && !create_handle(c))
 		return response__error(a, OUTCOME_FAIL, "%s", c->why);
 	error = c->subscribed ? 0 : subscribe(c);
-	take_message(c, ret);
+	poll_message(c, ret);
 	ret->assigned = c->assigned;
 	/* The library reconnects by itself, so an error beside a message is no reason to back off. */
 	if (!ret->n && (error || *c->why))

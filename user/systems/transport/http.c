@@ -374,7 +374,7 @@ void http__start_stream(struct http *h, const struct http_request *rq, int64_t d
 	curl_multi_add_handle(h->multi, h->easy);
 }
 
-static bool take_line(struct http *h, char **ret)
+static bool pop_line(struct http *h, char **ret)
 {
 	const char *end = memchr(h->body, '\n', h->len);
 	size_t n;
@@ -390,14 +390,14 @@ static bool take_line(struct http *h, char **ret)
 
 int http__read_line(struct http *h, int64_t until_ns, char **ret)
 {
-	while (!take_line(h, ret)) {
+	while (!pop_line(h, ret)) {
 		const int64_t ms = (until_ns - clock__now()) / NS_PER_MS;
 		const CURLMsg *done;
 		int running, left;
 
 		if (curl_multi_perform(h->multi, &running))
 			return -ELIBACC;
-		if (take_line(h, ret))
+		if (pop_line(h, ret))
 			break;
 		if (!running) {
 			done = curl_multi_info_read(h->multi, &left);

@@ -423,10 +423,10 @@ static void sides_restrict_ports(void **state)
 	world__edge(f, world__side(0), to);
 	world__edge(f, from, world__side(0));
 	assert_int_equal(world__compile(w), 0);
-	world__meet(w, world__hook(w, 1, "eth0"), IN, &p, counts);
+	world__apply_rules(w, world__hook(w, 1, "eth0"), IN, &p, counts);
 	assert_int_equal(counts[0], 1);
 	p.dport = 6380;
-	world__meet(w, world__hook(w, 1, "eth0"), IN, &p, counts);
+	world__apply_rules(w, world__hook(w, 1, "eth0"), IN, &p, counts);
 	assert_int_equal(counts[0], 1);
 	p = (struct pkt){.src = p.dst,
 			 .dst = p.src,
@@ -434,10 +434,10 @@ static void sides_restrict_ports(void **state)
 			 .dport = 40000,
 			 .ports = true,
 			 .proto = 6};
-	world__meet(w, world__hook(w, 0, "eth0"), IN, &p, counts);
+	world__apply_rules(w, world__hook(w, 0, "eth0"), IN, &p, counts);
 	assert_int_equal(counts[0], 2);
 	p.sport = 40000;
-	world__meet(w, world__hook(w, 0, "eth0"), IN, &p, counts);
+	world__apply_rules(w, world__hook(w, 0, "eth0"), IN, &p, counts);
 	assert_int_equal(counts[0], 2);
 	/* ICMP has no ports. */
 	assert_int_equal(world__hits_at(w, 1, IN, "10.0.0.1", "10.0.0.2"), 0);
@@ -464,7 +464,7 @@ static void a_packet_matches_one_rule_per_fault(void **state)
 
 		p.sport = i & 1 ? 1500 : 3000;
 		p.dport = i & 2 ? 80 : 81;
-		world__meet(w, world__hook(w, 1, "eth0"), IN, &p, counts);
+		world__apply_rules(w, world__hook(w, 1, "eth0"), IN, &p, counts);
 		assert_int_equal(counts[0], i != 0);
 	}
 	/* The rules of one fault use different random numbers. */

@@ -20,7 +20,7 @@ static unsigned int matches_at(const struct compile_world *w, size_t ns, const c
 	unsigned int counts[64] = {0};
 
 	assert_non_null(h);
-	world__meet(w, h, direction, &p, counts);
+	world__apply_rules(w, h, direction, &p, counts);
 	return counts[0];
 }
 

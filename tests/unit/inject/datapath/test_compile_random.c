@@ -93,7 +93,8 @@ static bool port_ok(const struct dp_side *s, const struct pkt *p, uint16_t port)
 	return !s->n_ports || (p->ports && world__in_ranges(s->ports, s->n_ports, port));
 }
 
-static bool takes(const struct compile_world *w, const struct dp_fault *f, const struct pkt *p)
+static bool fault_matches(const struct compile_world *w, const struct dp_fault *f,
+			  const struct pkt *p)
 {
 	if (!world__match(&f->rule.match, p))
 		return false;
@@ -312,8 +313,8 @@ static void check_router(const struct compile_world *w, const struct pkt *p, ssi
 		    !w->scans[h->netns].forwards || (h->hook.flags & CHAOS_HOOK_FIXED) ||
 		    !strcmp(h->ifname, "lo"))
 			continue;
-		world__meet(w, h, CHAOS_INGRESS, p, counts);
-		world__meet(w, h, CHAOS_EGRESS, p, counts);
+		world__apply_rules(w, h, CHAOS_INGRESS, p, counts);
+		world__apply_rules(w, h, CHAOS_EGRESS, p, counts);
 		t->forwarded++;
 		for (size_t f = 0; f < w->plan.n_faults; f++)
 			if (counts[f]) {
@@ -342,16 +343,16 @@ static void compare(const struct compile_world *w, const struct pkt *p, struct m
 	if (src_ns >= 0 && src_ns == dst_ns)
 		return;
 	if (from)
-		world__meet(w, from, CHAOS_EGRESS, p, out);
+		world__apply_rules(w, from, CHAOS_EGRESS, p, out);
 	if (to)
-		world__meet(w, to, CHAOS_INGRESS, p, in);
+		world__apply_rules(w, to, CHAOS_INGRESS, p, in);
 	t->packets++;
 	check_router(w, p, src_ns, dst_ns, t, seed);
 	for (size_t i = 0; i < w->plan.n_faults; i++) {
-		bool meant = takes(w, &w->plan.faults[i], p);
-		unsigned int want_in = meant && to, want_out = meant && !to && from;
+		bool selected = fault_matches(w, &w->plan.faults[i], p);
+		unsigned int want_in = selected && to, want_out = selected && !to && from;
 
-		t->taken += meant && (to || from);
+		t->taken += selected && (to || from);
 		if (in[i] != want_in || out[i] != want_out) {
 			char a[64], b[64];
 

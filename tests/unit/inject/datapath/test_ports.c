@@ -68,7 +68,7 @@ static void intersections(void **state)
 	assert_int_equal(r.n, 0);
 }
 
-static bool takes(const struct port_box *b, unsigned int sport, unsigned int dport)
+static bool matches(const struct port_box *b, unsigned int sport, unsigned int dport)
 {
 	return has(&b->sport, sport) && has(&b->dport, dport);
 }
@@ -114,9 +114,9 @@ static void disjoint_boxes_cover_each_port_once(void **state)
 				unsigned int before = 0, after = 0;
 
 				for (size_t i = 0; i < n; i++)
-					before |= takes(&was[i], s, d);
+					before |= matches(&was[i], s, d);
 				for (int i = 0; i < m; i++)
-					after += takes(&now[i], s, d);
+					after += matches(&now[i], s, d);
 				if (before != after)
 					fail_msg("seed %u: %u -> %u taken %u times, meant %u",
 						 (unsigned int)seed, s, d, after, before);

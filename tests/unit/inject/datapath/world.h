@@ -407,8 +407,8 @@ static inline const struct compiled_pair *world__pair(const struct compile_world
 }
 
 /* Increments counts[fault] for each rule that matches @p at @h. */
-static inline void world__meet(const struct compile_world *w, const struct compiled_hook *h,
-			       int direction, const struct pkt *p, unsigned int *counts)
+static inline void world__apply_rules(const struct compile_world *w, const struct compiled_hook *h,
+				      int direction, const struct pkt *p, unsigned int *counts)
 {
 	struct chaos_ident src = world__lookup(w, &p->src), dst = world__lookup(w, &p->dst);
 	bool fixed = h->hook.flags & CHAOS_HOOK_FIXED;
@@ -450,7 +450,7 @@ static inline unsigned int world__hits(const struct compile_world *w, const stru
 	unsigned int counts[64] = {0};
 
 	assert_non_null(h);
-	world__meet(w, h, direction, &p, counts);
+	world__apply_rules(w, h, direction, &p, counts);
 	return counts[fault];
 }
 

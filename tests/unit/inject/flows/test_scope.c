@@ -56,14 +56,14 @@ static void connect_a_b(struct world *w, const char *local)
 	world__socket(w, A, P_CLIENT, local, "10.0.0.2:80");
 }
 
-static void expect_faults(struct world *w, uint64_t to, uint64_t back)
+static void expect_faults(struct world *w, uint64_t to, uint64_t reverse)
 {
 	const struct flow_table *t = world__table(w, 0, NULL);
 
 	assert_int_equal(t->n_active, 1);
 	assert_int_equal(t->n_rows, 1);
 	assert_int_equal(t->rows[0].faults[FLOW_FORWARD], to);
-	assert_int_equal(t->rows[0].faults[FLOW_REVERSE], back);
+	assert_int_equal(t->rows[0].faults[FLOW_REVERSE], reverse);
 }
 
 static void a_flow_matches_a_fault(void **state)

@@ -136,8 +136,8 @@ static const char *shown(const struct members_fixture *o, size_t member)
 	return text;
 }
 
-#define POD(n, place, here, ips)                                                          \
-	"{\"place\":\"" place "\",\"namespace\":\"shop\",\"name\":\"p\",\"uid\":\"" UID_( \
+#define POD(n, instance, here, ips)                                                          \
+	"{\"place\":\"" instance "\",\"namespace\":\"shop\",\"name\":\"p\",\"uid\":\"" UID_( \
 		n) "\",\"node\":\"n\",\"ips\":[" ips "],\"here\":" here "}"
 #define OF(selector, pods) "{\"endpoint\":\"web\",\"selector\":" selector ",\"pods\":[" pods "]}"
 #define FILE_OF(list) "{\"node\":\"n1\",\"endpoints\":[" list "]}"

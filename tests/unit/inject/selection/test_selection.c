@@ -71,7 +71,7 @@ struct selection_fixture {
 	struct dp_plan dp;
 	struct selection *sel;
 	struct error err;
-	char news[1024];
+	char change_log[1024];
 };
 
 static int one__open(struct selection_fixture *o, const struct fake *f, const char *text,
@@ -79,7 +79,7 @@ static int one__open(struct selection_fixture *o, const struct fake *f, const ch
 {
 	struct selection_options opts = {.root = f->root};
 
-	opts.open_netns = o->sel || !o->news[0] ? open_nothing : open_gone;
+	opts.open_netns = o->sel || !o->change_log[0] ? open_nothing : open_gone;
 	assert_int_equal(selector_query__parse(text, &o->t, &o->err), 0);
 	if (not ) {
 		assert_int_equal(selector_query__parse(not, &o->not, &o->err), 0);
@@ -231,27 +231,27 @@ static void a_pause_container_is_ignored(void **state)
 
 /* ---- members join and leave ---- */
 
-static void record_change(void *arg, const struct member_change *news)
+static void record_change(void *arg, const struct member_change *change)
 {
 	struct selection_fixture *o = arg;
-	size_t n = strlen(o->news);
+	size_t n = strlen(o->change_log);
 
-	snprintf(o->news + n, sizeof(o->news) - n, "%s%s %s %d", n ? ", " : "",
-		 news->joined ? "joined" : "left", news->what, news->pid);
+	snprintf(o->change_log + n, sizeof(o->change_log) - n, "%s%s %s %d", n ? ", " : "",
+		 change->joined ? "joined" : "left", change->what, change->pid);
 }
 
 /* The changes that the next match reports. */
-static const char *news(struct selection_fixture *o, const struct fake *f)
+static const char *next_changes(struct selection_fixture *o, const struct fake *f)
 {
 	struct snapshot s = fake__take(f);
 	bool changed = false;
 
-	o->news[0] = 0;
+	o->change_log[0] = 0;
 	assert_int_equal(selection__update(o->sel, &s, record_change, o, &changed, &o->err), 0);
 	if (!changed)
-		assert_string_equal(o->news, "");
+		assert_string_equal(o->change_log, "");
 	selection__close_unused(o->sel);
-	return o->news;
+	return o->change_log;
 }
 
 static void a_server_restarts(void **state)
@@ -261,16 +261,16 @@ static void a_server_restarts(void **state)
 
 	fake_host(f);
 	assert_int_equal(one__open(&o, f, "comm:nginx", NULL, false), 0);
-	assert_string_equal(news(&o, f), "");
+	assert_string_equal(next_changes(&o, f), "");
 	end_process(f, 11);
-	assert_string_equal(news(&o, f), "left nginx 11");
+	assert_string_equal(next_changes(&o, f), "left nginx 11");
 	end_process(f, 10);
-	assert_string_equal(news(&o, f), "left nginx 10");
+	assert_string_equal(next_changes(&o, f), "left nginx 10");
 	assert_string_equal(shown(&o), "|");
 	assert_int_equal(o.sel->n_netns, 0);
 	process(f, 12, 1, "nginx", NULL, NETNS(HOST));
 	process(f, 22, 20, "nginx", CGROUP_A, NETNS(APP));
-	assert_string_equal(news(&o, f), "joined nginx 12, joined nginx 22");
+	assert_string_equal(next_changes(&o, f), "joined nginx 12, joined nginx 22");
 	assert_string_equal(shown(&o), "sockets:0 sockets:1 | 12+ 22+");
 	one__close(&o);
 }
@@ -299,7 +299,7 @@ static void a_failed_scan_changes_nothing(void **state)
 	assert_non_null(strstr(o.err.msg, "comm:nginx"));
 	assert_string_equal(shown(&o), "sockets:0 | 10+ 11+");
 	o.sel->open_netns = open_nothing;
-	assert_string_equal(news(&o, f), "joined nginx 22");
+	assert_string_equal(next_changes(&o, f), "joined nginx 22");
 	one__close(&o);
 }
 
@@ -312,7 +312,7 @@ static void pid_reuse(void **state)
 	assert_int_equal(one__open(&o, f, "comm:nginx", NULL, false), 0);
 	fake__file(f, "/proc/11/stat",
 		   "11 (nginx) S 10 1 1 0 -1 0 0 0 0 0 0 0 0 0 20 0 1 0 77777 0 0");
-	assert_string_equal(news(&o, f), "left nginx 11, joined nginx 11");
+	assert_string_equal(next_changes(&o, f), "left nginx 11, joined nginx 11");
 	one__close(&o);
 }
 
@@ -329,14 +329,14 @@ static void a_namespace_stays_whole_or_shared(void **state)
 	assert_int_equal(one__open(&o, f, "container:" ID_B, NULL, false), 0);
 	assert_string_equal(shown(&o), "sockets:2 | 30+");
 	end_process(f, 31);
-	assert_string_equal(news(&o, f), "");
+	assert_string_equal(next_changes(&o, f), "");
 	assert_string_equal(shown(&o), "sockets:2 | 30+");
 	/* a new namespace of the target */
 	process(f, 33, 30, "etcd", CGROUP_B, NETNS(3));
-	assert_string_equal(news(&o, f), "joined all of network namespace 4026532003 0");
+	assert_string_equal(next_changes(&o, f), "joined all of network namespace 4026532003 0");
 	assert_string_equal(shown(&o), "sockets:2 whole:3 | 30+");
 	process(f, 34, 1, "ping", "0::/user.slice\n", NETNS(3));
-	assert_string_equal(news(&o, f), "");
+	assert_string_equal(next_changes(&o, f), "");
 	assert_string_equal(shown(&o), "sockets:2 whole:3 | 30+");
 	one__close(&o);
 	/*
@@ -351,7 +351,7 @@ static void a_namespace_stays_whole_or_shared(void **state)
 	assert_int_equal(one__open(&o, f, "unit:web.service", NULL, false), 0);
 	assert_string_equal(shown(&o), "whole:4 |");
 	process(f, 41, 1, "nsenter", "0::/user.slice\n", NETNS(4));
-	assert_string_equal(news(&o, f), "");
+	assert_string_equal(next_changes(&o, f), "");
 	assert_string_equal(shown(&o), "whole:4 |");
 	one__close(&o);
 	assert_int_equal(one__open(&o, f, "unit:web.service", NULL, false), 0);
@@ -368,7 +368,7 @@ static void our_own_workers_are_ignored(void **state)
 	fake_host(f);
 	assert_int_equal(one__open(&o, f, "container:" ID_A, NULL, false), 0);
 	process(f, getpid() + 1, getpid(), "redis-cli", "0::/user.slice\n", NETNS(APP));
-	assert_string_equal(news(&o, f), "");
+	assert_string_equal(next_changes(&o, f), "");
 	assert_string_equal(shown(&o), "whole:1 |");
 	one__close(&o);
 }
@@ -391,7 +391,7 @@ static void max_endpoints_is_enforced(void **state)
 	assert_int_equal(one__open(&o, f, "comm:nginx", NULL, false), 0);
 	/* a worker does not count separately */
 	process(f, 12, 10, "nginx", NULL, NETNS(HOST));
-	assert_string_equal(news(&o, f), "joined nginx 12");
+	assert_string_equal(next_changes(&o, f), "joined nginx 12");
 	process(f, 15, 1, "nginx", NULL, NETNS(HOST));
 	s = fake__take(f);
 	assert_int_equal(selection__update(o.sel, &s, NULL, NULL, &changed, &o.err), -EINVAL);
@@ -401,7 +401,7 @@ static void max_endpoints_is_enforced(void **state)
 
 static void a_namespace_that_ends_meanwhile(void **state)
 {
-	struct selection_fixture o = {.news = "gone"};
+	struct selection_fixture o = {.change_log = "gone"};
 
 	fake_host(*state);
 	assert_int_equal(one__open(&o, *state, "container:" ID_A, NULL, false), 0);

@@ -18,9 +18,9 @@
 	"1000" MS_JSON ",\"target\":\"n2\"}"
 
 /* One attempt; @more is JSON after a comma, or "". A time of -1: never sent. */
-static inline void attempt(struct ev_record *e, const char *workload, const char *op, int intent,
-			   int n, const char *value, int64_t intended, int64_t invoke, int64_t back,
-			   const char *outcome, const char *more)
+static inline void attempt(struct ev_record *e, const char *workload, const char *op,
+			   int request_id, int n, const char *value, int64_t intended,
+			   int64_t invoke, int64_t complete, const char *outcome, const char *more)
 {
 	char sent[32] = "null";
 
@@ -30,15 +30,16 @@ static inline void attempt(struct ev_record *e, const char *workload, const char
 		 "{\"t_ns\":%lld,\"type\":\"op\",\"workload\":\"%s\",\"client\":%d,\"node\":\"n1\","
 		 "\"op\":\"%s\",\"value\":%s,\"intent\":%d,\"attempt\":%d,\"intended_ns\":%lld,"
 		 "\"invoke_ns\":%s,\"return_ns\":%lld,\"outcome\":\"%s\",\"error\":%s%s}",
-		 (long long)back * 1000000, workload, intent % 20, op, value, intent, n,
-		 (long long)intended * 1000000, sent, (long long)back * 1000000, outcome,
+		 (long long)complete * 1000000, workload, request_id % 20, op, value, request_id, n,
+		 (long long)intended * 1000000, sent, (long long)complete * 1000000, outcome,
 		 strcmp(outcome, "ok") ? "\"late\"" : "null", more);
 }
 
-static inline void request(struct ev_record *e, int intent, int n, int64_t intended, int64_t invoke,
-			   int64_t back, const char *outcome, const char *more)
+static inline void request(struct ev_record *e, int request_id, int n, int64_t intended,
+			   int64_t invoke, int64_t complete, const char *outcome, const char *more)
 {
-	attempt(e, "web", "request", intent, n, "null", intended, invoke, back, outcome, more);
+	attempt(e, "web", "request", request_id, n, "null", intended, invoke, complete, outcome,
+		more);
 }
 
 static inline const json_t *metric(const json_t *s, const char *name, const char *key,
@@ -58,7 +59,7 @@ static inline const json_t *metric(const json_t *s, const char *name, const char
 	return NULL;
 }
 
-static inline bool says(const json_t *list, const char *member, const char *what)
+static inline bool any_contains(const json_t *list, const char *member, const char *what)
 {
 	const json_t *x;
 	size_t i;

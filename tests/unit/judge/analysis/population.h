@@ -80,7 +80,7 @@ struct simulated_client {
 	double at, intended; /* the next attempt */
 	double learns;	     /* when it detects that the partition ended its session */
 	int attempt;
-	int64_t intent;
+	int64_t request_id;
 };
 
 struct simulation {
@@ -93,10 +93,10 @@ static inline void population__attempt(struct simulation *h, const struct simula
 {
 	assert_true(h->n_attempts < ATTEMPTS_MAX);
 	h->attempts[h->n_attempts++] = (struct history_op){
-		.intended_ns = (int64_t)(c->intended * NS_PER_S),
+		.scheduled_ns = (int64_t)(c->intended * NS_PER_S),
 		.invoke_ns = (int64_t)(c->at * NS_PER_S),
 		.return_ns = (int64_t)(end * NS_PER_S),
-		.request_id = c->intent,
+		.request_id = c->request_id,
 		.client = client,
 		.attempt = c->attempt,
 		.key = HISTORY_KEY_NONE,
@@ -110,10 +110,10 @@ static inline void population__op(struct simulation *h, const struct simulated_c
 {
 	assert_true(h->n_ops < ATTEMPTS_MAX);
 	h->ops[h->n_ops++] = (struct history_op){
-		.intended_ns = (int64_t)(c->intended * NS_PER_S),
+		.scheduled_ns = (int64_t)(c->intended * NS_PER_S),
 		.invoke_ns = (int64_t)(c->intended * NS_PER_S),
 		.return_ns = (int64_t)(end * NS_PER_S),
-		.request_id = c->intent,
+		.request_id = c->request_id,
 		.client = client,
 		.attempts = c->attempt + 1,
 		.kind = OP_REQUEST,
@@ -164,7 +164,7 @@ static inline void population__run(const struct population *p, enum policy polic
 	struct simulated_client c[POPULATION] = {0};
 	struct heap heap = {0};
 	double free_at = 0;
-	int64_t intents = 0;
+	int64_t n_requests = 0;
 	struct simulation all = {calloc(ATTEMPTS_MAX, sizeof(*all.ops)),
 				 calloc(ATTEMPTS_MAX, sizeof(*all.attempts)), 0, 0};
 
@@ -174,7 +174,7 @@ static inline void population__run(const struct population *p, enum policy polic
 		c[i].learns =
 			CUT_S + p->learn_min_s + draw(&seed) * (p->learn_max_s - p->learn_min_s);
 		client__connected(&c[i], 0, p, &seed);
-		c[i].intent = intents++;
+		c[i].request_id = n_requests++;
 		heap__set(&heap, i, (int64_t)(c[i].at * NS_PER_S));
 	}
 	for (;;) {
@@ -198,7 +198,7 @@ static inline void population__run(const struct population *p, enum policy polic
 		if (ok) {
 			population__op(&all, x, (int)i, end);
 			client__connected(x, end, p, &seed);
-			x->intent = intents++;
+			x->request_id = n_requests++;
 		} else {
 			x->at = end + wait_of(policy, p, x->attempt, &seed);
 			x->attempt++;

@@ -27,7 +27,7 @@ static void attempts_are_one_operation(void **state)
 	h = ev__history(&e);
 	assert_int_equal(h->n_ops, 5);
 	assert_int_equal(history__op(h, 0).value, 70);
-	assert_int_equal(history__op(h, 0).intended_ns, 100 * NS_PER_MS);
+	assert_int_equal(history__op(h, 0).scheduled_ns, 100 * NS_PER_MS);
 	assert_int_equal(history__op(h, 0).invoke_ns, 110 * NS_PER_MS);
 	assert_int_equal(history__op(h, 0).return_ns, 400 * NS_PER_MS);
 	assert_int_equal(history__op(h, 0).outcome, OP_OK);

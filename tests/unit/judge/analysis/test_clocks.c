@@ -23,9 +23,9 @@ static int below(struct rng *r, int n)
 	return (int)rng__below(r, (uint64_t)n);
 }
 
-static void imagine(struct truth *w, struct rng *r)
+static void generate_truth(struct truth *w, struct rng *r)
 {
-	bool rude = below(r, 2);
+	bool overlaps = below(r, 2);
 
 	*w = (struct truth){0};
 	for (int i = 0; i < HOSTS; i++) {
@@ -42,7 +42,7 @@ static void imagine(struct truth *w, struct rng *r)
 
 		for (int i = t; i < T && i < t + n; i++)
 			w->epoch[node][i] = epoch;
-		t += !rude || below(r, 4) ? n + below(r, 20) : below(r, n);
+		t += !overlaps || below(r, 4) ? n + below(r, 20) : below(r, n);
 	}
 	for (int t = 0; t < T; t++)
 		for (int a = 0; a < NODES; a++)
@@ -105,7 +105,7 @@ static void writes(struct ev_record *e, struct truth *w, struct rng *r)
 	}
 }
 
-static void write_down(struct ev_record *e, struct truth *w, struct rng *r)
+static void write_record(struct ev_record *e, struct truth *w, struct rng *r)
 {
 	begin(e, w->epsilon);
 	for (int n = 0; n < NODES; n++)
@@ -147,8 +147,8 @@ static void what_is_certain_is_true(void **state)
 		struct ev_record e;
 		_cleanup_finished_ struct finished_record m;
 
-		imagine(&w, &r);
-		write_down(&e, &w, &r);
+		generate_truth(&w, &r);
+		write_record(&e, &w, &r);
 		ev__analyze(&e, &m);
 		check(&w, &m.a.split.v[0], round);
 		found += m.a.split.v[0].must_ns > 0;

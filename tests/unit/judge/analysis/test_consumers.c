@@ -164,7 +164,7 @@ static void the_start_up_is_no_stall(void **state)
 	}
 }
 
-/* What the server said to a member that left early proves nothing about later messages. */
+/* The response of the server to a member that left early proves nothing about later messages. */
 static void a_member_that_left_has_not_drained_the_log(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;

@@ -39,8 +39,9 @@ static void numbers_of_a_service(void **state)
 	assert_number(s, "herd.windows.fault_s.1", 20);
 	assert_number(s, "herd.windows.heal_s.1", 25);
 	assert_string_at(s, "herd.kind", "reconnect flood");
-	assert_true(says(at(s, "herd.evidence"), "words", "n2:80 peaked at 1,200/s, 60.0 times"));
-	assert_true(says(at(s, "findings"), NULL, "Reconnect flood"));
+	assert_true(any_contains(at(s, "herd.evidence"), "words",
+				 "n2:80 peaked at 1,200/s, 60.0 times"));
+	assert_true(any_contains(at(s, "findings"), NULL, "Reconnect flood"));
 	assert_number(s, "traffic.services.0.syn", 2.0 * (100 + 200 + 99 + 60));
 	assert_string_at(s, "traffic.services.0.service", "n2:80");
 }
@@ -71,8 +72,8 @@ static void a_mass_close(void **state)
 	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, reopen, reopen, close_all});
 	s = ev__until(&e, 30000, "end");
 	assert_string_at(s, "herd.kind", "reconnect flood");
-	assert_true(
-		says(at(s, "herd.evidence"), "words", "100 connections closed at once at +15.0 s"));
+	assert_true(any_contains(at(s, "herd.evidence"), "words",
+				 "100 connections closed at once at +15.0 s"));
 }
 
 static int requested_twice(int i)
@@ -149,9 +150,10 @@ static void a_connection_storm(void **state)
 		     "\"reasons\":{\"NO_SOCKET\":1}}");
 	s = ev__until(&e, 30000, "end");
 	assert_string_at(s, "herd.kind", "connection storm");
-	assert_true(says(at(s, "herd.evidence"), "words",
-			 "n2:80 was full: 129 connections waited at +20.5 s with a backlog of "
-			 "128, and 40 overflowed"));
+	assert_true(
+		any_contains(at(s, "herd.evidence"), "words",
+			     "n2:80 was full: 129 connections waited at +20.5 s with a backlog of "
+			     "128, and 40 overflowed"));
 	assert_number(s, "traffic.services.0.accept_queue_max", 129);
 	assert_number(s, "traffic.services.0.overflows", 40);
 	assert_int_equal(json_array_size(at(s, "traffic.drops")), 2);
@@ -181,8 +183,9 @@ static void a_full_queue_is_not_a_connection_storm(void **state)
 					      .first_bytes = hangs ? until_the_fault : steady});
 		listen(&e, 20500, 129, 40);
 		s = ev__until(&e, 30000, "end");
-		assert_false(says(at(s, "herd.evidence"), "kind", "connection storm"));
-		assert_true(says(at(s, "findings"), NULL, "the accept queue of n2:80 was full"));
+		assert_false(any_contains(at(s, "herd.evidence"), "kind", "connection storm"));
+		assert_true(any_contains(at(s, "findings"), NULL,
+					 "the accept queue of n2:80 was full"));
 	}
 }
 
@@ -201,7 +204,7 @@ static void a_periodic_job_is_no_herd(void **state)
 	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, every_3_s});
 	s = ev__until(&e, 30000, "end");
 	assert_string_at(s, "herd.kind", "none");
-	assert_false(says(at(s, "findings"), NULL, "synchronized"));
+	assert_false(any_contains(at(s, "findings"), NULL, "synchronized"));
 }
 
 /* The burst of flood_syn() is first attempts that had to wait for a client. */
@@ -216,7 +219,7 @@ static void the_backlog_of_a_workload_is_no_flood(void **state)
 	for (int i = 0; i < 60; i++)
 		request(&e, i, 0, 19400 + 10 * i, 20200 + i, 20205 + i, "ok", ",\"conn\":true");
 	s = ev__until(&e, 30000, "end");
-	assert_false(says(at(s, "herd.evidence"), "kind", "reconnect flood"));
+	assert_false(any_contains(at(s, "herd.evidence"), "kind", "reconnect flood"));
 }
 
 /*
@@ -264,7 +267,7 @@ static void a_retry_storm(void **state)
 	assert_true(json_is_false(at(m, "metastable")));
 	assert_true(json_is_false(at(s, "herd.metastable")));
 	assert_number(m, "recovery_s", 0);
-	assert_true(says(at(s, "findings"), NULL, "sent 3.0 attempts per operation"));
+	assert_true(any_contains(at(s, "findings"), NULL, "sent 3.0 attempts per operation"));
 }
 
 static int one_per_attempt(int i)
@@ -306,7 +309,8 @@ static void an_intermediary_retries(void **state)
 	bins(&e, (struct herd_series){"n2", "n3", 80, 100, 300, anew});
 	s = ev__until(&e, 30000, "end");
 	assert_string_at(s, "herd.kind", "retry storm");
-	assert_true(says(at(s, "herd.evidence"), "words", "n3:80 got 30 new connections/s"));
+	assert_true(
+		any_contains(at(s, "herd.evidence"), "words", "n3:80 got 30 new connections/s"));
 }
 
 static int in_the_fault(int i)
@@ -352,7 +356,7 @@ static void more_connections_need_not_be_retries(void **state)
 			assert_string_at(s, "herd.kind", cases[i].kind);
 		else
 			assert_null_at(s, "herd.kind");
-		assert_true(says(at(s, "findings"), NULL, "got 30 new connections/s") ==
+		assert_true(any_contains(at(s, "findings"), NULL, "got 30 new connections/s") ==
 			    !cases[i].kind);
 	}
 }
@@ -418,11 +422,12 @@ static void a_metastable_failure(void **state)
 		s = cases[i].cause ? ev__summary(&e) : ev__until(&e, 30000, "end");
 		assert_true(json_equal(at(s, "herd.metastable"), expected));
 		assert_string_at(s, "herd.kind", "retry storm");
-		assert_true(says(at(s, "findings"), NULL, "Metastable") ==
+		assert_true(any_contains(at(s, "findings"), NULL, "Metastable") ==
 			    (cases[i].metastable == 1));
 		assert_true(
-			says(at(s, "findings"), NULL,
-			     "3.0 times as many as before the fault. n2:80 responded to 20/s") ==
+			any_contains(
+				at(s, "findings"), NULL,
+				"3.0 times as many as before the fault. n2:80 responded to 20/s") ==
 			(cases[i].metastable == 1));
 	}
 }
@@ -498,9 +503,11 @@ static void batches_are_not_a_retry_period(void **state)
 		assert_float_equal(json_number_value(at(metric(s, "syn", "service", "n2:80"),
 							"synchrony_period_s")),
 				   0.4, 0.01);
-		assert_true(says(at(s, "findings"), NULL, "synchronized bursts every 0.40 s"));
-		assert_false(says(at(s, "findings"), NULL, "clients retry"));
-		assert_true(says(at(s, "findings"), NULL, "about the response time") == !fast);
+		assert_true(
+			any_contains(at(s, "findings"), NULL, "synchronized bursts every 0.40 s"));
+		assert_false(any_contains(at(s, "findings"), NULL, "clients retry"));
+		assert_true(any_contains(at(s, "findings"), NULL, "about the response time") ==
+			    !fast);
 	}
 }
 

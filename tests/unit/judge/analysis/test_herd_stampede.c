@@ -45,10 +45,11 @@ static void a_cache_stampede(void **state)
 		fetches(&e, keys, 1);
 		s = ev__summary(&e);
 		assert_string_at(s, "herd.kind", "cache stampede");
-		assert_true(says(at(s, "herd.evidence"), "words",
-				 "n2 had 12 connections to n3:8080 open at once at +15.0 s"));
-		assert_true(says(at(s, "herd.evidence"), "words",
-				 keys ? "requested 1 key" : "usually "));
+		assert_true(
+			any_contains(at(s, "herd.evidence"), "words",
+				     "n2 had 12 connections to n3:8080 open at once at +15.0 s"));
+		assert_true(any_contains(at(s, "herd.evidence"), "words",
+					 keys ? "requested 1 key" : "usually "));
 	}
 }
 
@@ -105,8 +106,8 @@ static void a_refilling_pool_is_not_a_stampede(void **state)
 			bins(&e, (struct herd_series){"n2", "n3", 8080, 100, 300, upstream,
 						      upstream, upstream_end});
 		x = ev__until(&e, 30000, "end");
-		assert_false(says(at(x, "herd.evidence"), "words", "11211 open at once"));
-		assert_true(says(at(x, "herd.evidence"), "words", "n3:8080 open at once") ==
+		assert_false(any_contains(at(x, "herd.evidence"), "words", "11211 open at once"));
+		assert_true(any_contains(at(x, "herd.evidence"), "words", "n3:8080 open at once") ==
 			    !pool_only);
 	}
 }
@@ -137,7 +138,8 @@ static void a_plain_proxy_is_not_a_cache(void **state)
 		bins(&e, (struct herd_series){"n2", "n3", 8080, 100, 300, upstream, upstream,
 					      upstream_end, .packets = all ? ten : one});
 		s = ev__until(&e, 30000, "end");
-		assert_true(says(at(s, "herd.evidence"), "words", "n3:8080 open at once") == !all);
+		assert_true(any_contains(at(s, "herd.evidence"), "words", "n3:8080 open at once") ==
+			    !all);
 	}
 }
 
@@ -169,7 +171,7 @@ static void a_load_balancer_is_not_a_cache(void **state)
 		bins(&e, (struct herd_series){"n2", "n1", 8080, 100, 300, one, one, one,
 					      .packets = three});
 		s = ev__until(&e, 30000, "end");
-		assert_false(says(at(s, "herd.evidence"), "words", "open at once"));
+		assert_false(any_contains(at(s, "herd.evidence"), "words", "open at once"));
 	}
 }
 
@@ -209,7 +211,8 @@ static void a_stampede_behind_persistent_connections(void **state)
 		}
 		assert_string_at(s, "herd.kind", "cache stampede");
 		/* 13 in 1.1 s, against 5 in the other 28.9 s; see forwarding_ratio() */
-		assert_true(says(at(s, "herd.evidence"), "words", "it fetched 63 times as often"));
+		assert_true(any_contains(at(s, "herd.evidence"), "words",
+					 "it fetched 63 times as often"));
 	}
 }
 

@@ -9,7 +9,7 @@
 
 static void same(const struct history_op *a, const struct history_op *b)
 {
-	assert_true(a->intended_ns == b->intended_ns);
+	assert_true(a->scheduled_ns == b->scheduled_ns);
 	assert_true(a->invoke_ns == b->invoke_ns);
 	assert_true(a->return_ns == b->return_ns);
 	assert_true(a->service_ns == b->service_ns);
@@ -49,7 +49,7 @@ static void operations_round_trip(void **state)
 		for (size_t k = 0; k < ARRAY_SIZE(times); k++)
 			for (size_t v = 0; v < ARRAY_SIZE(values); v++, n++) {
 				ops[n] = (struct history_op){
-					.intended_ns = times[k] == HISTORY_NONE ? 0 : times[k],
+					.scheduled_ns = times[k] == HISTORY_NONE ? 0 : times[k],
 					.invoke_ns = times[i],
 					.return_ns = times[(i + k) % 7 + 1],
 					.service_ns = times[k],

@@ -567,7 +567,7 @@ static void a_sampling_gap_may_hide_the_worst(void **state)
 	assert_int_equal(m.a.worst.v[0].same_epoch, 0);
 }
 
-/* ---- the sweep against counting every instant ---- */
+/* ---- the sweep compared with brute force ---- */
 
 static void sweep_as_brute_force(void **state)
 {

@@ -54,7 +54,7 @@ static void test_steady(void **state)
 		{"4 s after two leaders", false, 28000, .two_leaders_until = 24000},
 		{"5 s after two leaders", true, 29100, .two_leaders_until = 24000},
 		{"an election", false, 26000, .epoch_change = 23000},
-		{"a server did not answer", false, 26000, .probe_error = 23000},
+		{"a server did not respond", false, 26000, .probe_error = 23000},
 		{"no roles", false, 26000, .run.resources = ""},
 		{"an error rate that more requests would lower", false, 26000, .failure = 15000,
 		 .run.expect = "\"requests.error_rate < 0.07%\""},

@@ -237,13 +237,14 @@ static void test_many_indeterminate(void **state)
 
 #define S 1000000000LL
 
-static void says(enum checker c, const struct check_op *ops, size_t n, const char *expected)
+static void assert_message(enum checker c, const struct check_op *ops, size_t n,
+			   const char *expected)
 {
 	assert_int_equal(CHECK_VIOLATION, verdict(c, ops, n));
 	assert_string_equal(expected, res.message);
 }
 
-#define SAYS(c, ops, expected) says(CHECKER_##c, ops, ARRAY_SIZE(ops), expected)
+#define ASSERT_MESSAGE(c, ops, expected) assert_message(CHECKER_##c, ops, ARRAY_SIZE(ops), expected)
 
 static void test_messages(void **state)
 {
@@ -268,32 +269,40 @@ static void test_messages(void **state)
 					 OP(ADD, 5 * S, 6 * S, CHECK_NIL, .arg = 1)};
 
 	(void)state;
-	SAYS(COUNTER, twice,
-	     "read of key 0 by c1 at 4.000 s returned 2, but only 1 add had been invoked when it completed");
-	SAYS(REGISTER, stale,
-	     "read of key 0 by c2 at 6.000 s returned 4, but 7 had been acknowledged at 4.000 s "
-	     "and "
-	     "nothing wrote 4 after it");
-	SAYS(CAS, swaps,
-	     "two compare-and-sets of key 0 from 4 succeeded, although it had this value only "
-	     "once: c1 "
-	     "changed 4 to 5 at 4.000 s, c2 changed 4 to 6 at 5.000 s");
-	SAYS(QUEUE, lost,
-	     "4 was lost: c0 pushed 4 at 2.000 s, it was never popped, and c0 popped nothing at "
-	     "4.000 s");
-	SAYS(FIFO, order,
-	     "out of order: c0 pushed 4 at 2.000 s and c0 pushed 5 at 4.000 s, but c0 popped 5 at "
-	     "6.000 s, and c0 popped 4 at 8.000 s");
-	SAYS(LOCK, held,
-	     "two clients held key 0 at the same time: c1 acquired it (1) at 2.000 s and c2 "
-	     "acquired it (2) at "
-	     "4.000 s, but the first did not expire before 9.000 s");
-	SAYS(FENCE, fence,
-	     "token 33 was accepted from c1 at 4.000 s after 34 had been accepted from c2 at "
-	     "2.000 s");
-	SAYS(FENCE, late,
-	     "token 33 was accepted from c1 at 9.000 s after 34 had been accepted from c2 at "
-	     "4.000 s");
+	ASSERT_MESSAGE(
+		COUNTER, twice,
+		"read of key 0 by c1 at 4.000 s returned 2, but only 1 add had been invoked when it completed");
+	ASSERT_MESSAGE(
+		REGISTER, stale,
+		"read of key 0 by c2 at 6.000 s returned 4, but 7 had been acknowledged at 4.000 s "
+		"and "
+		"nothing wrote 4 after it");
+	ASSERT_MESSAGE(
+		CAS, swaps,
+		"two compare-and-sets of key 0 from 4 succeeded, although it had this value only "
+		"once: c1 "
+		"changed 4 to 5 at 4.000 s, c2 changed 4 to 6 at 5.000 s");
+	ASSERT_MESSAGE(
+		QUEUE, lost,
+		"4 was lost: c0 pushed 4 at 2.000 s, it was never popped, and c0 popped nothing at "
+		"4.000 s");
+	ASSERT_MESSAGE(
+		FIFO, order,
+		"out of order: c0 pushed 4 at 2.000 s and c0 pushed 5 at 4.000 s, but c0 popped 5 at "
+		"6.000 s, and c0 popped 4 at 8.000 s");
+	ASSERT_MESSAGE(
+		LOCK, held,
+		"two clients held key 0 at the same time: c1 acquired it (1) at 2.000 s and c2 "
+		"acquired it (2) at "
+		"4.000 s, but the first did not expire before 9.000 s");
+	ASSERT_MESSAGE(
+		FENCE, fence,
+		"token 33 was accepted from c1 at 4.000 s after 34 had been accepted from c2 at "
+		"2.000 s");
+	ASSERT_MESSAGE(
+		FENCE, late,
+		"token 33 was accepted from c1 at 9.000 s after 34 had been accepted from c2 at "
+		"4.000 s");
 }
 
 /* The order that the resource reports overrides the times; compared against all pairs. */

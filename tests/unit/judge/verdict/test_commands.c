@@ -60,14 +60,14 @@ static json_t *finish(struct ev_record *e, int from_ms, int to_ms, int status, c
 }
 
 /* Takes ownership of @summary. */
-#define assert_verdict(summary, verdict, says) check_verdict(__LINE__, summary, verdict, says)
-static void check_verdict(int line, json_t *summary, const char *verdict, const char *says)
+#define assert_verdict(summary, verdict, finding) check_verdict(__LINE__, summary, verdict, finding)
+static void check_verdict(int line, json_t *summary, const char *verdict, const char *finding)
 {
 	_cleanup_json_ json_t *s = summary;
 	_cleanup_free_ char *findings = json_dumps(at(s, "findings"), 0);
 	const char *found = json_string_value(at(s, "verdict"));
 
-	if (strcmp(found, verdict) != 0 || !strstr(findings, says))
+	if (strcmp(found, verdict) != 0 || !strstr(findings, finding))
 		fail_msg("line %d: %s, %s", line, found, findings);
 }
 

@@ -98,7 +98,7 @@ static void responses_that_become_slow(void **state)
 	static const struct {
 		int seconds, ms, fault;
 		const char *verdict;
-		bool said;
+		bool reported;
 	} cases[] = {
 		{12, 400, 0, "fail", true},
 		{8, 400, 0, "pass", false},
@@ -113,7 +113,7 @@ static void responses_that_become_slow(void **state)
 
 		assert_default(s, "availability.slow <= 10s", cases[i].verdict);
 		assert_int_equal(
-			cases[i].said,
+			cases[i].reported,
 			ev__has_finding(s,
 					"The median service time of set rose from 5 ms to 0.40 s"));
 	}
@@ -322,13 +322,13 @@ static void a_small_baseline_hides_nothing(void **state)
 	_cleanup_json_ json_t *slow = after_a_small_baseline(2000, "ok", 30000);
 	_cleanup_json_ json_t *busy = after_a_small_baseline(400, "ok", 30000);
 	_cleanup_json_ json_t *fails = after_a_small_baseline(5, "fail", 10000);
-	_cleanup_json_ json_t *sound = after_a_small_baseline(5, "ok", 10000);
+	_cleanup_json_ json_t *healthy = after_a_small_baseline(5, "ok", 10000);
 
 	(void)state;
 	assert_default(slow, "availability.slow <= 10s", "fail");
 	assert_null(by_default(busy, "availability.slow <= 10s"));
 	assert_null(by_default(fails, "requests.failed_excess <= 1%"));
-	assert_default(sound, "requests.failed_excess <= 1%", "pass");
+	assert_default(healthy, "requests.failed_excess <= 1%", "pass");
 }
 
 static void stalled_clients_prove_no_outage(void **state)

@@ -9,7 +9,7 @@
 
 /* ---- syntax ---- */
 
-static void takes(const char *text)
+static void accepts(const char *text)
 {
 	_cleanup_(cleanup_expect) struct expect *e = NULL;
 	struct error err = {0};
@@ -30,35 +30,35 @@ static void refuses(const char *text, const char *what)
 static void syntax(void **state)
 {
 	(void)state;
-	takes("writes.lost == 0");
-	takes("  writes.lost\t==0  ");
-	takes("writes.lost<=1e3");
-	takes("split_brain.level <= L1");
-	takes("split_brain.level != l5");
-	takes("split_brain.resources[my db].must_overlap < 1s");
-	takes("split_brain.resources[0].same_epoch == false");
-	takes("split_brain.must_overlap <= 200ms");
-	takes("recovery.time <= 5s");
-	takes("recovery.time_s <= 5");
-	takes("recovery.time_s <= 5s");
-	takes("recovery.time <= 0");
-	takes("recovery.goodput_after >= 90/s");
-	takes("recovery.goodput_after >= 90");
-	takes("recovery.goodput_after > 0");
-	takes("latency.intended.p99 < 20ms");
-	takes("latency.intended_ms.p99 < 20");
-	takes("writes.lost_by_side[n2,n3] == 0");
-	takes("writes.lost_window[1] <= 40s");
-	takes("writes.diverged == false");
-	takes("availability.sides[n1].longest_gap < 2s");
-	takes("herd.metrics[syn].pbr < 3");
-	takes("herd.pbr < 150%");
-	takes("herd.kind != retry storm");
-	takes("faults[cut].hits.dropped > 0");
-	takes("availability.old_claim_end_after_heal >= -1s");
-	takes("duration >= 10s");
-	takes("status == complete");
-	takes("recorder.lost_events == 0");
+	accepts("writes.lost == 0");
+	accepts("  writes.lost\t==0  ");
+	accepts("writes.lost<=1e3");
+	accepts("split_brain.level <= L1");
+	accepts("split_brain.level != l5");
+	accepts("split_brain.resources[my db].must_overlap < 1s");
+	accepts("split_brain.resources[0].same_epoch == false");
+	accepts("split_brain.must_overlap <= 200ms");
+	accepts("recovery.time <= 5s");
+	accepts("recovery.time_s <= 5");
+	accepts("recovery.time_s <= 5s");
+	accepts("recovery.time <= 0");
+	accepts("recovery.goodput_after >= 90/s");
+	accepts("recovery.goodput_after >= 90");
+	accepts("recovery.goodput_after > 0");
+	accepts("latency.intended.p99 < 20ms");
+	accepts("latency.intended_ms.p99 < 20");
+	accepts("writes.lost_by_side[n2,n3] == 0");
+	accepts("writes.lost_window[1] <= 40s");
+	accepts("writes.diverged == false");
+	accepts("availability.sides[n1].longest_gap < 2s");
+	accepts("herd.metrics[syn].pbr < 3");
+	accepts("herd.pbr < 150%");
+	accepts("herd.kind != retry storm");
+	accepts("faults[cut].hits.dropped > 0");
+	accepts("availability.old_claim_end_after_heal >= -1s");
+	accepts("duration >= 10s");
+	accepts("status == complete");
+	accepts("recorder.lost_events == 0");
 }
 
 static void errors_say_where_and_what(void **state)

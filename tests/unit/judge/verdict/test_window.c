@@ -137,7 +137,7 @@ static void each_window_has_its_own_metrics(void **state)
 	}
 }
 
-static void says_why(const struct history *h, const char *text, const char *why)
+static void assert_reason(const struct history *h, const char *text, const char *why)
 {
 	_cleanup_json_ json_t *s = judge__summary(h);
 	struct error err = {0};
@@ -158,12 +158,12 @@ static void a_missing_window_is_unknown(void **state)
 	ev__armed(&e, "cut", 10000);
 	ev__end(&e, 31000, "complete", 0);
 	h = ev__history(&e);
-	says_why(h, "writes.acked in recovery > 0", "a fault was never cleared");
+	assert_reason(h, "writes.acked in recovery > 0", "a fault was never cleared");
 	/* a property of the whole run, not of one herd metric */
-	says_why(whole, "herd.metastable == false",
-		 json_string_value(json_object_get(at(s, "unknown"), "herd.metastable")));
-	says_why(h, "latency.intended.p99 in fault < 1s", "not measured");
-	says_why(h, "writes.acked in fault x > 0", "there is no fault `x`");
+	assert_reason(whole, "herd.metastable == false",
+		      json_string_value(json_object_get(at(s, "unknown"), "herd.metastable")));
+	assert_reason(h, "latency.intended.p99 in fault < 1s", "not measured");
+	assert_reason(h, "writes.acked in fault x > 0", "there is no fault `x`");
 }
 
 static void verdicts_of_windows(void **state)
@@ -272,7 +272,7 @@ static void can_be_written(const char *path)
 			return;
 	}
 	fail_msg("%s is in summary.json, but no expectation can speak of it: %s\n"
-		 "Give it a row in metrics.c, or a place among `no_number` here",
+		 "Give it a row in metrics.c, or an entry in `no_number` here",
 		 path, err.msg);
 }
 

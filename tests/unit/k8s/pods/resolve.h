@@ -92,8 +92,8 @@ static inline const char *members(const struct resolution *r)
 	return text;
 }
 
-static inline void comes_to(const struct pods *p, const struct cluster_object *o,
-			    const json_t *picked, const char *expected)
+static inline void assert_members(const struct pods *p, const struct cluster_object *o,
+				  const json_t *picked, const char *expected)
 {
 	RESOLUTION r = {0};
 	struct error err = {0};

@@ -35,7 +35,7 @@ static void test_foreign(void **state)
 		{"'cidr': '10.1.0.99'", NETWORK("10.1.0.99/32")},
 		{"'host': 'db.example.org'", NETWORK("db.example.org")},
 	};
-	json_t *grants = json_object(), *none = json_object(), *told, *gone;
+	json_t *grants = json_object(), *none = json_object(), *input, *gone;
 	PODS p = cluster();
 	OBJECT any = object("'e': {'pods': {'namespaces': ['shop', 'other']}}", "");
 
@@ -47,26 +47,26 @@ static void test_foreign(void **state)
 		fails(p, endpoint, "", -EPERM, cases[i].message);
 	}
 	/* also when the run has begun */
-	comes_to(p, &any, none,
-		 "e/0: [e/shop.db-0] e/shop.web-1 [e/shop.web-2] e/shop.web-3 "
-		 "[e/shop.web-4] e/shop.web-5");
+	assert_members(p, &any, none,
+		       "e/0: [e/shop.db-0] e/shop.web-1 [e/shop.web-2] e/shop.web-3 "
+		       "[e/shop.web-4] e/shop.web-5");
 	fails(p, "'e': {'pods': {'node': 'n3'}}", "", -ENOENT,
 	      "spec.endpoints.e: nothing matches pods:shop (node n3): no pod is on node `n3`; "
 	      "expected n1, n2");
 	/* a status that somebody else wrote */
-	told = json("{'e/0': ['other/web-1', 'shop/web-1']}");
+	input = json("{'e/0': ['other/web-1', 'shop/web-1']}");
 	{
 		OBJECT one = object("'e': {'pods': {'node': 'n1'}, 'pick': 'one'}", "");
 
-		comes_to(p, &one, told, "e/0: e/web-1");
+		assert_members(p, &one, input, "e/0: e/web-1");
 	}
-	json_decref(told);
+	json_decref(input);
 
 	grant(grants, "other", "qa, shop", "");
 	grant(grants, "shop", "qa", "10.1.0.96/27 db.example.org");
-	comes_to(p, &any, none,
-		 "e/0: [e/other.web-1] [e/shop.db-0] e/shop.web-1 [e/shop.web-2] "
-		 "e/shop.web-3 [e/shop.web-4] e/shop.web-5");
+	assert_members(p, &any, none,
+		       "e/0: [e/other.web-1] [e/shop.db-0] e/shop.web-1 [e/shop.web-2] "
+		       "e/shop.web-3 [e/shop.web-4] e/shop.web-5");
 	fails(p, "'e': {'cidr': '10.1.0.95'}", "", -EPERM, NETWORK("10.1.0.95/32"));
 	fails(p, "'e': {'cidr': '10.1.0.0/24'}", "", -EPERM, NETWORK("10.1.0.0/24"));
 	{
@@ -74,12 +74,12 @@ static void test_foreign(void **state)
 				  "'10.1.0.99'}, 'h': {'host': 'db.example.org'}",
 				  "");
 
-		comes_to(p, &o, NULL, "e/0: [e/web-1]");
+		assert_members(p, &o, NULL, "e/0: [e/web-1]");
 		gone = json("{'metadata': {'name': 'other'}}");
 		assert_true(access__update_grants(grants, gone, true));
 		json_decref(gone);
 		/* a revoked permission also applies to a run in progress */
-		comes_to(p, &o, none, "e/0:");
+		assert_members(p, &o, none, "e/0:");
 	}
 	/* admission has checked only the namespaces that the object names */
 	grant(grants, "other", "@rights", "");
@@ -89,34 +89,34 @@ static void test_foreign(void **state)
 	for (size_t k = 0; k < ACCESS_ADMISSION_KINDS; k++)
 		assert_true(access__update_admission(grants, k, NULL, false));
 	assert_int_equal(resolves(p, &any), -EPERM);
-	told = json("{'metadata': {'name': 'netchaos-namespaces', 'creationTimestamp': "
-		    "'2027-01-15T08:00:00Z'}}");
+	input = json("{'metadata': {'name': 'netchaos-namespaces', 'creationTimestamp': "
+		     "'2027-01-15T08:00:00Z'}}");
 	for (size_t k = 0; k < ACCESS_ADMISSION_KINDS; k++)
-		assert_true(access__update_admission(grants, k, told, false));
-	json_decref(told);
+		assert_true(access__update_admission(grants, k, input, false));
+	json_decref(input);
 	assert_int_equal(resolves(p, &any), -EPERM);
 	any.created_ns += 2 * NS_PER_S;
-	comes_to(p, &any, none,
-		 "e/0: [e/other.web-1] [e/shop.db-0] e/shop.web-1 [e/shop.web-2] "
-		 "e/shop.web-3 [e/shop.web-4] e/shop.web-5");
-	told = json("{'e/0': ['other/web-1', 'shop/web-1']}");
+	assert_members(p, &any, none,
+		       "e/0: [e/other.web-1] [e/shop.db-0] e/shop.web-1 [e/shop.web-2] "
+		       "e/shop.web-3 [e/shop.web-4] e/shop.web-5");
+	input = json("{'e/0': ['other/web-1', 'shop/web-1']}");
 	{
 		OBJECT one = object("'e': {'pods': {'node': 'n1'}, 'pick': 'one'}", "");
 
-		comes_to(p, &one, told, "e/0: e/web-1");
+		assert_members(p, &one, input, "e/0: e/web-1");
 	}
-	json_decref(told);
+	json_decref(input);
 	{
 		OBJECT o = object("'e': {'pods': {'namespace': 'other'}}", "");
 
 		o.created_ns = any.created_ns;
-		comes_to(p, &o, NULL, "e/0: [e/web-1]");
+		assert_members(p, &o, NULL, "e/0: [e/web-1]");
 		/* admission has not checked a namespace that was created later */
-		told = json("{'metadata': {'name': 'other', 'creationTimestamp': "
-			    "'2027-01-16T08:00:00Z', 'annotations': {'netchaos.dev/allow-from': "
-			    "'@rights'}}}");
-		assert_true(access__update_grants(grants, told, false));
-		json_decref(told);
+		input = json("{'metadata': {'name': 'other', 'creationTimestamp': "
+			     "'2027-01-16T08:00:00Z', 'annotations': {'netchaos.dev/allow-from': "
+			     "'@rights'}}}");
+		assert_true(access__update_grants(grants, input, false));
+		json_decref(input);
 		assert_int_equal(resolves(p, &o), -EPERM);
 	}
 	grant(grants, "7", "@rights", "");

@@ -58,7 +58,7 @@ static void test_instance_names(void **state)
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		OBJECT o = object(cases[i].endpoint, "");
 
-		comes_to(p, &o, NULL, cases[i].expected);
+		assert_members(p, &o, NULL, cases[i].expected);
 	}
 }
 
@@ -69,7 +69,7 @@ static void test_churn(void **state)
 	OBJECT o = object(WEB, "");
 	json_t *none = json_object();
 
-	comes_to(p, &o, NULL, "web/0: web/web-1 [web/web-2] web/web-3 [web/web-4] web/web-5");
+	assert_members(p, &o, NULL, "web/0: web/web-1 [web/web-2] web/web-3 [web/web-4] web/web-5");
 	put(p, json("{'metadata': {'namespace': 'shop', 'name': 'web-6', 'uid': '6', 'labels': "
 		    "{'app':'web'}}, 'spec': {'nodeName': 'n1'}, 'status': {'phase': 'Pending'}}"));
 	put(p,
@@ -80,11 +80,12 @@ static void test_churn(void **state)
 		    "'labels':{'app': 'web'}}, 'status': {'phase': 'Succeeded', 'podIP': "
 		    "'10.1.0.3'}}"));
 	/* web-6 has no address yet, but is on this node */
-	comes_to(p, &o, none, "web/0: web/web-1 [web/web-2] [web/web-4] web/web-5 web/web-6");
+	assert_members(p, &o, none, "web/0: web/web-1 [web/web-2] [web/web-4] web/web-5 web/web-6");
 	put(p, make_pod("shop/web-6", "n1", "'app': 'web'", "10.1.0.6"));
 	/* moved: a new pod of the name on another node */
 	put(p, make_pod("shop/web-5", "n2", "'app': 'web'", "10.1.0.55"));
-	comes_to(p, &o, none, "web/0: web/web-1 [web/web-2] [web/web-4] [web/web-5] web/web-6");
+	assert_members(p, &o, none,
+		       "web/0: web/web-1 [web/web-2] [web/web-4] [web/web-5] web/web-6");
 	for (int i = 1; i <= 6; i++) {
 		json_t *gone = json("{'metadata': {'namespace': 'shop', 'name': 'web-%d'}}", i);
 
@@ -92,7 +93,7 @@ static void test_churn(void **state)
 		json_decref(gone);
 	}
 	/* none is left: at the start that is an error, later it is not */
-	comes_to(p, &o, none, "web/0:");
+	assert_members(p, &o, none, "web/0:");
 	json_decref(none);
 }
 
@@ -108,7 +109,7 @@ static void test_container(void **state)
 	OBJECT o = object("'e': {'pods': {'name': 'app-1', 'container': 'proxy'}}", "");
 
 	put(p, pod);
-	comes_to(p, &o, NULL, "e/0: e");
+	assert_members(p, &o, NULL, "e/0: e");
 	fails(p, "'e': {'pods': {'name': 'app-1', 'container': 'porxy'}}", "", -ENOENT,
 	      "spec.endpoints.e: no container `porxy` runs in the pod that matches; did you mean "
 	      "`proxy`?");
@@ -163,13 +164,13 @@ static void test_pick(void **state)
 	assert_true(json_equal(first.picked, second.picked));
 	assert_int_equal(json_array_size(json_object_get(first.picked, "web/0")), 2);
 	/* picks are stable: no pod joins, and a replaced pod stays a member */
-	comes_to(p, &o, picked, "web/0: [web/web-2] web/web-5");
+	assert_members(p, &o, picked, "web/0: [web/web-2] web/web-5");
 	put(p, make_pod("shop/web-0", "n1", "'app': 'web'", "10.1.0.9"));
 	put(p, json("{'metadata': {'namespace': 'shop', 'name': 'web-2', 'uid': 'new'}, "
 		    "'spec':{'nodeName': 'n1'}, 'status': {'phase': 'Running', 'podIP': "
 		    "'10.1.0.22'}}"));
-	comes_to(p, &o, picked, "web/0: web/web-2 web/web-5");
-	comes_to(p, &o, strange, "web/0:");
+	assert_members(p, &o, picked, "web/0: web/web-2 web/web-5");
+	assert_members(p, &o, strange, "web/0:");
 	resolution__reset(&second);
 	assert_int_equal(resolve__pods(p, &o, "n2", picked, &second, &err), 0);
 	assert_true(json_equal(json_object_get(second.picked, "web/0"),
@@ -195,7 +196,7 @@ static void test_pick_terminating(void **state)
 	assert_int_equal(resolve__pods(p, &o, "n1", NULL, &r, &err), -ENOENT);
 	assert_string_equal(err.msg, "spec.endpoints.web: all pods that match are terminating");
 	put(p, make_pod("shop/w9", "n1", "'app': 'web'", "10.1.0.9"));
-	comes_to(p, &o, NULL, "web/0: web/w9");
+	assert_members(p, &o, NULL, "web/0: web/w9");
 }
 
 static void test_nothing(void **state)
@@ -263,7 +264,8 @@ static void test_refused(void **state)
 	/* each pod counts once */
 	fails(p, WEB ", 'w': {'pods': {'namespace': 'shop'}}", ", 'maxEndpoints': 5", -EINVAL,
 	      "spec.maxEndpoints: the selectors match 6 pods, 5 are allowed");
-	comes_to(p, &web, NULL, "web/0: web/web-1 [web/web-2] web/web-3 [web/web-4] web/web-5");
+	assert_members(p, &web, NULL,
+		       "web/0: web/web-1 [web/web-2] web/web-3 [web/web-4] web/web-5");
 	/* the limit also applies later */
 	put(p, make_pod("shop/web-6", "n1", "'app': 'web'", "10.1.0.6"));
 	assert_int_equal(resolve__pods(p, &web, "n1", none, &r, &err), -EINVAL);

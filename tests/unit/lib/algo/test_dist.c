@@ -212,16 +212,16 @@ static void test_moments(void **state)
 /* iproute2's file of that name, wherever the distribution has it; NULL if it is not installed. */
 static int16_t *installed(const char *name, size_t *ret_n)
 {
-	static const char *const places[] = {"/usr/lib/tc/", "/usr/lib/*/tc/", "/usr/lib64/tc/",
-					     "/usr/share/tc/"};
+	static const char *const dirs[] = {"/usr/lib/tc/", "/usr/lib/*/tc/", "/usr/lib64/tc/",
+					   "/usr/share/tc/"};
 	int16_t *table = NULL;
 
-	for (size_t i = 0; i < ARRAY_SIZE(places) && !table; i++) {
+	for (size_t i = 0; i < ARRAY_SIZE(dirs) && !table; i++) {
 		struct error err = {0};
 		char pattern[64];
 		glob_t g;
 
-		snprintf(pattern, sizeof(pattern), "%s%s.dist", places[i], name);
+		snprintf(pattern, sizeof(pattern), "%s%s.dist", dirs[i], name);
 		if (!glob(pattern, 0, NULL, &g)) {
 			if (dist__load(g.gl_pathv[0], &table, ret_n, &err))
 				fail_msg("%s", err.msg);

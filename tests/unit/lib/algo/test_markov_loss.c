@@ -17,7 +17,7 @@
 
 #include <cmocka.h>
 
-#include "lib/chain_model.h"
+#include "lib/markov_model.h"
 
 #define EXACT 1e-12 /* relative rounding error of a closed form */
 

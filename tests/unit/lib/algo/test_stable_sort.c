@@ -15,7 +15,7 @@
 #define N 5000
 
 struct item {
-	int key, place;
+	int key, position;
 };
 
 static int by_key(const void *a, const void *b, void *calls)
@@ -26,7 +26,7 @@ static int by_key(const void *a, const void *b, void *calls)
 	return (x->key > y->key) - (x->key < y->key);
 }
 
-/* Each key is at most @off away from its place. Returns the number of comparisons. */
+/* Each key is at most @off away from its sorted position. Returns the number of comparisons. */
 static size_t sort(unsigned int off)
 {
 	struct rng r = rng__fork(1, off);
@@ -44,7 +44,7 @@ static size_t sort(unsigned int off)
 		sum -= v[i].key;
 		assert_false(i && v[i - 1].key > v[i].key);
 		if (i && off < 100 && v[i - 1].key == v[i].key)
-			assert_true(v[i - 1].place < v[i].place);
+			assert_true(v[i - 1].position < v[i].position);
 	}
 	assert_int_equal(sum, 0);
 	free(v);

@@ -156,7 +156,7 @@ static void test_temporary_drop(void **state)
 	assert_int_equal(in_child(drop_temporarily), 0);
 }
 
-static int stands_for(void)
+static int sys_admin_implies_bpf(void)
 {
 	const uint64_t loads = CAP_BIT(CAP_BPF) | CAP_BIT(CAP_PERFMON);
 	const bool admin = privilege__effective() & CAP_BIT(CAP_SYS_ADMIN);
@@ -171,7 +171,7 @@ static int stands_for(void)
 static void test_missing(void **state)
 {
 	(void)state;
-	assert_int_equal(in_child(stands_for), 0);
+	assert_int_equal(in_child(sys_admin_implies_bpf), 0);
 	assert_int_equal(privilege__missing(0), 0);
 }
 

@@ -322,7 +322,7 @@ static int enter(unsigned int sandbox)
 }
 
 /* A process like that of a pod which runs as root without capabilities. */
-static pid_t start_powerless(void)
+static pid_t start_unprivileged(void)
 {
 	const pid_t pid = process__fork(&(struct fork_options){.death_signal = SIGKILL});
 
@@ -337,7 +337,7 @@ static bool succeeds_in(unsigned int sandbox, bool (*succeeds)(void))
 	pid_t pid;
 	int status;
 
-	powerless_pid = start_powerless();
+	powerless_pid = start_unprivileged();
 	pid = process__fork(&(struct fork_options){
 		.flags = FORK_NEW_SESSION,
 		.stdio = FORK_STDIO(inherited_dgram, STDOUT_FILENO, STDERR_FILENO),

@@ -17,18 +17,18 @@
 static const char *joined(const char *line)
 {
 	static char buf[1024];
-	_cleanup_free_ char **words = NULL;
-	int n = argv__split(line, &words), i;
+	_cleanup_free_ char **args = NULL;
+	int n = argv__split(line, &args), i;
 	char *to = buf;
 
 	if (n < 0) {
 		assert_int_equal(n, -EINVAL);
-		assert_null(words);
+		assert_null(args);
 		return NULL;
 	}
 	*to = '\0';
-	for (i = 0; words[i]; i++)
-		to = stpcpy(stpcpy(to, words[i]), "|");
+	for (i = 0; args[i]; i++)
+		to = stpcpy(stpcpy(to, args[i]), "|");
 	assert_int_equal(i, n);
 	return buf;
 }
@@ -114,7 +114,7 @@ static void test_any_text(void **state)
 
 	(void)state;
 	for (int i = 0; i < 20000; i++) {
-		_cleanup_free_ char **words = NULL;
+		_cleanup_free_ char **args = NULL;
 		size_t len = rng__below(&rng, 24), in = 0;
 		/* Allocate the exact length, so that ASan detects an overread. */
 		_cleanup_free_ char *line = malloc(len + 1);
@@ -123,10 +123,10 @@ static void test_any_text(void **state)
 		for (size_t k = 0; k < len; k++)
 			line[k] = letters[rng__below(&rng, sizeof(letters) - 1)];
 		line[len] = '\0';
-		n = argv__split(line, &words);
+		n = argv__split(line, &args);
 		assert_true(n >= 0 || n == -EINVAL);
 		for (int k = 0; k < n; k++)
-			in += strlen(words[k]);
+			in += strlen(args[k]);
 		assert_true(in <= len);
 	}
 }
@@ -140,5 +140,5 @@ int main(void)
 		cmocka_unit_test(test_operators),
 	};
 
-	return cmocka_run_group_tests_name("words", tests, NULL, NULL);
+	return cmocka_run_group_tests_name("argv", tests, NULL, NULL);
 }

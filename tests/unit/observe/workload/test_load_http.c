@@ -395,7 +395,7 @@ static void test_retries(void **state)
 	(void)state;
 	for (int policy = RETRY_NONE; policy <= RETRY_FULL_JITTER; policy++) {
 		struct web w = {.response = "HTTP/1.1 500 Oh\r\nContent-Length: 0\r\n\r\n"};
-		int64_t last = 0, intent = -1;
+		int64_t last = 0, request_id = -1;
 		json_t *all, *o;
 		int attempt = 0;
 		size_t i;
@@ -404,15 +404,15 @@ static void test_retries(void **state)
 		client.cfg.w.retry.policy = (enum retry_policy)policy;
 		all = run_against(&w, 10);
 		json_array_foreach(all, i, o) {
-			if (num(o, "intent") == intent) {
+			if (num(o, "intent") == request_id) {
 				attempt++;
 				assert_true(num(o, "invoke_ns") - last >=
 					    waits[policy][attempt - 1]);
 			} else {
 				assert_int_equal(attempt,
-						 intent < 0 || policy == RETRY_NONE ? 0 : 3);
+						 request_id < 0 || policy == RETRY_NONE ? 0 : 3);
 				attempt = 0;
-				intent = num(o, "intent");
+				request_id = num(o, "intent");
 			}
 			assert_int_equal(attempt_of(o), attempt);
 			assert_true(attempt < 4);

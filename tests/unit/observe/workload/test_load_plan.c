@@ -40,13 +40,13 @@ static int64_t *arrivals(const struct pacing *how, uint64_t seed, size_t per_cli
 
 		pace__init(&p, seed, c);
 		for (size_t i = 0; i < per_client; i++) {
-			uint64_t intent;
+			uint64_t request_id;
 
-			v[n] = pace__next(&p, how, c, how->start_ns, &intent);
+			v[n] = pace__next(&p, how, c, how->start_ns, &request_id);
 			assert_true(v[n] >= last);
 			last = v[n++];
-			assert_true(intent < per_client * CLIENTS && !seen[intent]);
-			seen[intent] = true;
+			assert_true(request_id < per_client * CLIENTS && !seen[request_id]);
+			seen[request_id] = true;
 		}
 	}
 	free(seen);
@@ -98,16 +98,16 @@ static void test_think(void **state)
 {
 	struct pacing how = {.mode = LOAD_CLOSED, .think_ns = 5400 * NS_PER_MS, .clients = 1};
 	double sum = 0, squares = 0, mean;
-	uint64_t intent;
+	uint64_t request_id;
 	struct pace p;
 
 	(void)state;
 	pace__init(&p, 3, 0);
 	for (int i = 0; i < N; i++) {
-		int64_t t = pace__next(&p, &how, 0, NS_PER_S, &intent) - NS_PER_S;
+		int64_t t = pace__next(&p, &how, 0, NS_PER_S, &request_id) - NS_PER_S;
 
 		assert_true(t >= 0);
-		assert_int_equal(intent, i);
+		assert_int_equal(request_id, i);
 		sum += (double)t / NS_PER_S;
 		squares += (double)t / NS_PER_S * (double)t / NS_PER_S;
 	}
@@ -119,7 +119,7 @@ static void test_think(void **state)
 	assert_true(fabs(mean - 5.4) < 4 * 0.038);
 	assert_true(fabs(sqrt(squares / N - mean * mean) - 5.4) < 0.3);
 	how.think_ns = 0;
-	assert_int_equal(pace__next(&p, &how, 0, 77, &intent), 77);
+	assert_int_equal(pace__next(&p, &how, 0, 77, &request_id), 77);
 }
 
 /* The same seed and client give the same times; another seed or client gives different ones. */
@@ -127,7 +127,7 @@ static void test_seeds(void **state)
 {
 	struct pacing how = {.mode = LOAD_CLOSED, .think_ns = NS_PER_S, .clients = 2};
 	struct pace a, b, c, d;
-	uint64_t intent;
+	uint64_t request_id;
 	int64_t first;
 
 	(void)state;
@@ -135,24 +135,24 @@ static void test_seeds(void **state)
 	pace__init(&b, 1, 0);
 	pace__init(&c, 1, 1);
 	pace__init(&d, 2, 0);
-	first = pace__next(&a, &how, 0, 0, &intent);
-	assert_int_equal(first, pace__next(&b, &how, 0, 0, &intent));
-	assert_int_not_equal(first, pace__next(&c, &how, 1, 0, &intent));
-	assert_int_not_equal(first, pace__next(&d, &how, 0, 0, &intent));
+	first = pace__next(&a, &how, 0, 0, &request_id);
+	assert_int_equal(first, pace__next(&b, &how, 0, 0, &request_id));
+	assert_int_not_equal(first, pace__next(&c, &how, 1, 0, &request_id));
+	assert_int_not_equal(first, pace__next(&d, &how, 0, 0, &request_id));
 }
 
 static void test_no_overflow(void **state)
 {
 	struct pacing how = {.rate_per_s = 1e-9, .clients = CLIENTS, .start_ns = NS_PER_S};
 	struct pace p;
-	uint64_t intent;
+	uint64_t request_id;
 
 	(void)state;
 	for (int poisson = 0; poisson < 2; poisson++) {
 		how.poisson = poisson;
 		pace__init(&p, 1, 6);
 		for (int i = 0; i < 100; i++)
-			assert_true(pace__next(&p, &how, 6, 0, &intent) >= NS_PER_S);
+			assert_true(pace__next(&p, &how, 6, 0, &request_id) >= NS_PER_S);
 	}
 }
 
@@ -264,7 +264,7 @@ static void numbers_of_a_shared_workload(void **state)
 			     .start_ns = 1000,
 			     .first = 1 << 20};
 	struct pace p;
-	uint64_t intent;
+	uint64_t request_id;
 	int64_t due;
 
 	(void)state;
@@ -272,21 +272,21 @@ static void numbers_of_a_shared_workload(void **state)
 	for (unsigned int client = 0; client < 4; client++) {
 		pace__init(&p, 1, client);
 		pace__skip(&p, &how, client, how.start_ns + NS_PER_S);
-		due = pace__next(&p, &how, client, how.start_ns + NS_PER_S, &intent);
+		due = pace__next(&p, &how, client, how.start_ns + NS_PER_S, &request_id);
 		assert_true(due > how.start_ns + NS_PER_S);
 		assert_true(due <= how.start_ns + NS_PER_S + 4 * NS_PER_S / 100);
-		assert_int_equal(intent % 4, client);
-		assert_true(intent >= 4ULL << 20);
+		assert_int_equal(request_id % 4, client);
+		assert_true(request_id >= 4ULL << 20);
 	}
 	/* nothing is skipped before the client's first operation is due */
 	pace__init(&p, 1, 2);
 	pace__skip(&p, &how, 2, how.start_ns);
-	assert_int_equal(pace__next(&p, &how, 2, how.start_ns, &intent),
+	assert_int_equal(pace__next(&p, &how, 2, how.start_ns, &request_id),
 			 how.start_ns + 2 * NS_PER_S / 100);
 	how.poisson = true;
 	pace__init(&p, 1, 2);
 	pace__skip(&p, &how, 2, how.start_ns + NS_PER_S);
-	assert_true(pace__next(&p, &how, 2, how.start_ns, &intent) >= how.start_ns + NS_PER_S);
+	assert_true(pace__next(&p, &how, 2, how.start_ns, &request_id) >= how.start_ns + NS_PER_S);
 }
 
 static void test_schedule(void **state)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_machines.c: what the coordinator accepts from the user, and makes of what machines report. */
+/* test_machines.c: the coordinator's parsing of user input and of the machines' reports. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

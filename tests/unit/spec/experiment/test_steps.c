@@ -43,12 +43,12 @@ static struct experiment *parse(const char *s, struct error *err)
 }
 
 /* The times of the steps at run time @now, with these results. */
-static const struct step_time *times(const char *said, int64_t now)
+static const struct step_time *times(const char *results_json, int64_t now)
 {
 	static struct step_time t[N];
 	struct error err = {0};
 	struct experiment *e = parse(text, &err);
-	json_t *results = json_loads(said, 0, NULL);
+	json_t *results = json_loads(results_json, 0, NULL);
 
 	if (!e)
 		fail_msg("%s", err.msg);

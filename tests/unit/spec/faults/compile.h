@@ -39,7 +39,7 @@ static inline struct fault fault_of(unsigned int parts)
 	return f;
 }
 
-static inline struct ramp still(double v)
+static inline struct ramp constant_ramp(double v)
 {
 	return (struct ramp){v, v};
 }

@@ -16,7 +16,7 @@ static void probability_is_fixed_point(void **state)
 	assert_param(d.rule.loss.probability.p, 0, ONE);
 	assert_int_equal(d.rule.loss.probability.correlation, ONE / 4);
 	assert_int_equal(d.rule.loss.n_states | d.rule.loss.every | d.rule.loss.first, 0);
-	f.loss.probability.p = still(0.01);
+	f.loss.probability.p = constant_ramp(0.01);
 	/* Rounds to nearest, within 2^-33. */
 	assert_param(made(&f).rule.loss.probability.p, 42949673, 42949673);
 }
@@ -27,9 +27,9 @@ static void probabilities_are_independent(void **state)
 	struct chaos_rule r;
 
 	(void)state;
-	f.duplicate.probability.p = still(0.5);
+	f.duplicate.probability.p = constant_ramp(0.5);
 	f.corrupt.probability.p = (struct ramp){0.25, 0.125};
-	f.ecn.probability = (struct probability){.p = still(1), .correlation = 0.5};
+	f.ecn.probability = (struct probability){.p = constant_ramp(1), .correlation = 0.5};
 	r = made(&f).rule;
 	assert_int_equal(r.types, CHAOS_BIT_DUPLICATE | CHAOS_BIT_CORRUPT | CHAOS_BIT_ECN);
 	assert_param(r.duplicate.p, ONE / 2, ONE / 2);
@@ -59,8 +59,8 @@ static void counted_losses(void **state)
 }
 
 /* The rule's chain is @from at the start of the ramp and @to at its end. */
-static void assert_chain(const struct fault *f, const struct markov_loss *from,
-			 const struct markov_loss *to)
+static void assert_markov_loss(const struct fault *f, const struct markov_loss *from,
+			       const struct markov_loss *to)
 {
 	uint64_t transition[2][MARKOV_STATES][MARKOV_STATES - 1], lost[2][MARKOV_STATES];
 	struct chaos_loss l = made(f).rule.loss;
@@ -75,7 +75,7 @@ static void assert_chain(const struct fault *f, const struct markov_loss *from,
 	}
 }
 
-static void chains(void **state)
+static void markov_models(void **state)
 {
 	struct fault f = fault_of(CHAOS_BIT_LOSS);
 	struct markov_loss from, to;
@@ -87,30 +87,30 @@ static void chains(void **state)
 	f.loss.burst = (struct ramp){3, 5};
 	assert_int_equal(markov_loss__burst(0.1, 3, &from, &err), 0);
 	assert_int_equal(markov_loss__burst(0.2, 5, &to, &err), 0);
-	assert_chain(&f, &from, &to);
+	assert_markov_loss(&f, &from, &to);
 
 	f.loss.model = LOSS_GEMODEL;
 	f.loss.p = (struct ramp){0.01, 0.02};
-	f.loss.r = still(0.1);
-	f.loss.h = still(0.3);
-	f.loss.k = still(0.99);
+	f.loss.r = constant_ramp(0.1);
+	f.loss.h = constant_ramp(0.3);
+	f.loss.k = constant_ramp(0.99);
 	assert_int_equal(markov_loss__gemodel(0.01, 0.1, 0.3, 0.99, &from, &err), 0);
 	assert_int_equal(markov_loss__gemodel(0.02, 0.1, 0.3, 0.99, &to, &err), 0);
-	assert_chain(&f, &from, &to);
+	assert_markov_loss(&f, &from, &to);
 
 	f.loss.model = LOSS_STATE;
-	f.loss.p13 = still(0.05);
-	f.loss.p31 = still(0.4);
+	f.loss.p13 = constant_ramp(0.05);
+	f.loss.p31 = constant_ramp(0.4);
 	f.loss.p32 = (struct ramp){0.2, 0.1};
-	f.loss.p23 = still(0.3);
-	f.loss.p14 = still(0.02);
+	f.loss.p23 = constant_ramp(0.3);
+	f.loss.p14 = constant_ramp(0.02);
 	assert_int_equal(markov_loss__four_states(&(struct four_states){0.05, 0.4, 0.2, 0.3, 0.02},
 						  &from, &err),
 			 0);
 	assert_int_equal(markov_loss__four_states(&(struct four_states){0.05, 0.4, 0.1, 0.3, 0.02},
 						  &to, &err),
 			 0);
-	assert_chain(&f, &from, &to);
+	assert_markov_loss(&f, &from, &to);
 }
 
 /* A model that is invalid at either end of the ramp is rejected with its position. */
@@ -121,12 +121,12 @@ static void invalid_markov_chain(void **state)
 	(void)state;
 	f.type_pos[CHAOS_FAULT_LOSS] = (struct pos){12, 7};
 	f.loss.model = LOSS_BURST;
-	f.loss.probability.p = still(0.9);
-	f.loss.burst = still(2); /* 90 % needs bursts of 9 at least */
+	f.loss.probability.p = constant_ramp(0.9);
+	f.loss.burst = constant_ramp(2); /* 90 % needs bursts of 9 at least */
 	refused(&f, "dir/e.yaml", "dir/e.yaml:12:7");
 	f.loss.burst = (struct ramp){10, 2};
 	refused(&f, "dir/e.yaml", "dir/e.yaml:12:7");
-	f.loss.burst = still(10);
+	f.loss.burst = constant_ramp(10);
 	made(&f);
 }
 
@@ -147,7 +147,7 @@ static void delays(void **state)
 
 	(void)state;
 	f.delay.latency_ns = (struct ramp){1e6, 2e9};
-	f.delay.jitter_ns = still(3e5);
+	f.delay.jitter_ns = constant_ramp(3e5);
 	for (size_t i = 0; i < 4; i++) {
 		f.delay.distribution = cases[i].kind;
 		d = made(&f).rule.delay;
@@ -173,8 +173,8 @@ static void reorder(void **state)
 	struct chaos_rule r;
 
 	(void)state;
-	f.delay.latency_ns = still(1e6);
-	f.reorder.probability = (struct probability){.p = still(0.25), .correlation = 0.5};
+	f.delay.latency_ns = constant_ramp(1e6);
+	f.reorder.probability = (struct probability){.p = constant_ramp(0.25), .correlation = 0.5};
 	f.reorder.gap = 5;
 	r = made(&f).rule;
 	assert_int_equal(r.types, CHAOS_BIT_DELAY | CHAOS_BIT_REORDER);
@@ -224,7 +224,7 @@ static struct fault table_fault(const char *table)
 	struct fault f = fault_of(CHAOS_BIT_DELAY);
 
 	f.type_pos[CHAOS_FAULT_DELAY] = (struct pos){9, 5};
-	f.delay.jitter_ns = still(1e6);
+	f.delay.jitter_ns = constant_ramp(1e6);
 	f.delay.distribution = DISTRIBUTION_TABLE;
 	f.delay.table_file = (char *)(uintptr_t)table;
 	return f;
@@ -320,7 +320,7 @@ static void reset(void **state)
 	struct fault f = fault_of(CHAOS_BIT_RESET);
 
 	(void)state;
-	f.reset.probability.p = still(1);
+	f.reset.probability.p = constant_ramp(1);
 	for (enum reset_ends ends = RESET_BOTH; ends <= RESET_RECEIVER; ends++) {
 		f.reset.ends = ends;
 		assert_int_equal(made(&f).rule.reset.to, effects[ends]);
@@ -342,7 +342,7 @@ static void reject(void **state)
 	struct fault f = fault_of(CHAOS_BIT_REJECT);
 
 	(void)state;
-	f.reject.probability.p = still(0.5);
+	f.reject.probability.p = constant_ramp(0.5);
 	for (size_t i = 0; i < 4; i++) {
 		struct chaos_rule r;
 
@@ -418,7 +418,7 @@ int main(void)
 		cmocka_unit_test(probability_is_fixed_point),
 		cmocka_unit_test(probabilities_are_independent),
 		cmocka_unit_test(counted_losses),
-		cmocka_unit_test(chains),
+		cmocka_unit_test(markov_models),
 		cmocka_unit_test(invalid_markov_chain),
 		cmocka_unit_test(delays),
 		cmocka_unit_test(reorder),

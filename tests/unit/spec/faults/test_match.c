@@ -177,7 +177,7 @@ static void http_requests(void **state)
 	assert_int_equal(rule.http.ratio, 1U << 31);
 }
 
-/* `new` is SYN without ACK, since a SYN-ACK answers the other side. `established` is no SYN. */
+/* `new` is SYN without ACK, since a SYN-ACK is a reply. `established` is any packet without SYN. */
 static void connections(void **state)
 {
 	struct fault f = fault_of(CHAOS_BIT_LOSS);

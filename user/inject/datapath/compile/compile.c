@@ -604,7 +604,7 @@ static void add_entry(struct compiler *c, struct addr_entry e)
 static int static_entries(struct compiler *c)
 {
 	const struct addr_entry all = all_ipv4();
-	bool around = false;
+	bool encloses_ipv4 = false;
 
 	for (size_t i = 0; i < c->plan->n_members; i++) {
 		const struct dp_member *m = &c->plan->members[i];
@@ -624,20 +624,20 @@ static int static_entries(struct compiler *c)
 								  : c->member_endpoint[i],
 					     .remote = p->remote,
 				     });
-			around |= contains(&c->entries[c->n_entries - 1], &all);
+			encloses_ipv4 |= contains(&c->entries[c->n_entries - 1], &all);
 		}
 	}
 	/*
 	 * ::/0 means only IPv6, but it contains our IPv4-mapped addresses. This entry for all of
 	 * IPv4 separates them, because push() does not let it inherit the sides of ::/0.
 	 */
-	if (around)
+	if (encloses_ipv4)
 		add_entry(c, all);
 	return 0;
 }
 
 /* Returns whether the traffic of @link belongs to member @m of the namespace. */
-static bool is_on(const struct dp_member *m, const struct link_info *link)
+static bool uses_link(const struct dp_member *m, const struct link_info *link)
 {
 	return !m->ifname || (link && !strcmp(m->ifname, link->name));
 }
@@ -670,7 +670,7 @@ static void discovered_entries(struct compiler *c, size_t ns)
 
 			e.member = c->in->instances[instance].member;
 			e.endpoint = c->instance_endpoint[instance];
-			if (!is_on(&c->plan->members[e.member], link))
+			if (!uses_link(&c->plan->members[e.member], link))
 				continue;
 			add_entry(c, e);
 			has_member = true;
@@ -735,7 +735,7 @@ static void container_entries(struct compiler *c, size_t instance)
 
 		if (e.len >= 128 || addr_info__is_link_local(a) ||
 		    !compile__is_container_bridge(s, link) ||
-		    !is_on(&c->plan->members[p->member], link))
+		    !uses_link(&c->plan->members[p->member], link))
 			continue;
 		e.addr = masked(&e.addr, e.len);
 		if (!is_foreign_subnet(c, &e))

@@ -35,8 +35,8 @@ enum {
 	LINE_NAME_DIGITS = 8,
 	PACKET_BYTES_MAX = 65536,
 	/* See rate_needs_segments(). */
-	WHOLE_PACKET_NS = 1000000,
-	WHOLE_QUEUE_PACKETS = 16,
+	UNSEGMENTED_PACKET_MAX_NS = 1000000,
+	UNSEGMENTED_QUEUE_MIN_PACKETS = 16,
 	LINE_MTU = 65535, /* the maximum */
 };
 
@@ -111,11 +111,11 @@ static bool rate_needs_segments(const struct chaos_rate *r)
 	const uint64_t slowest = smaller(&r->bytes_per_s);
 	const uint64_t packet_ns = PACKET_BYTES_MAX * NS_PER_S / (slowest ?: 1);
 
-	if (packet_ns > WHOLE_PACKET_NS)
+	if (packet_ns > UNSEGMENTED_PACKET_MAX_NS)
 		return true;
 	if (r->queue_bytes)
-		return r->queue_bytes < (uint64_t)WHOLE_QUEUE_PACKETS * PACKET_BYTES_MAX;
-	return r->queue_ns && r->queue_ns < WHOLE_QUEUE_PACKETS * packet_ns;
+		return r->queue_bytes < (uint64_t)UNSEGMENTED_QUEUE_MIN_PACKETS * PACKET_BYTES_MAX;
+	return r->queue_ns && r->queue_ns < UNSEGMENTED_QUEUE_MIN_PACKETS * packet_ns;
 }
 
 /* Returns the enum chaos_fault_needs of the fault types of @r. */

@@ -202,13 +202,13 @@ int owners__event_fd(const struct owners *o)
 static int run_iterator(int link)
 {
 	_cleanup_close_ int fd = bpf_iter_create(link);
-	char nothing[64];
+	char discard[64];
 	ssize_t n;
 
 	if (fd < 0)
 		return fd;
 	do
-		n = read(fd, nothing, sizeof(nothing));
+		n = read(fd, discard, sizeof(discard));
 	while (n > 0 || (n < 0 && (errno == EAGAIN || errno == EINTR))); /* EAGAIN: not done yet */
 	return n < 0 ? -errno : 0;
 }

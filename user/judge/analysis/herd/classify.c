@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * classify.c: a kind of herd is named only with the evidence that tells it from its look-alikes;
- * stampede.c, connections.c and retries.c say which that is. All evidence is listed. The kind is the
- * first in enum herd_kind that has some, except that a metastable retry storm takes precedence.
+ * classify.c: a kind of herd is named only with the evidence that distinguishes it from similar
+ * kinds; stampede.c, connections.c and retries.c say which that is. All evidence is listed. The
+ * kind is the first in enum herd_kind that has some, except that a metastable retry storm takes
+ * precedence.
  */
 #include "judge/analysis/herd/classify.h"
 #include "judge/analysis/herd/connections.h"
@@ -59,11 +60,11 @@ static enum period_cause find_cause(const struct history *h, const struct herd *
 		if (!w->reach || (w->workload != m->workload && !herd_metric__reaches(h, w, m)))
 			continue;
 		spec = &h->workloads[w->workload];
-		/* The attempts of one request are no burst of several clients. */
+		/* The attempts of one request are not a burst of several clients. */
 		if (w->offered.baseline > 0 &&
 		    is_near((int64_t)(NS_PER_S / w->offered.baseline), period, 0.15))
 			return PERIOD_GENERATOR;
-		/* The mean of random intervals is no period. */
+		/* The mean of random intervals is not a period. */
 		if (w->attempts_per_op >= 1.5 && is_near(w->retry_interval_ns, period, 0.15) &&
 		    !(spec->retry && !strcmp(spec->retry, "full-jitter")))
 			return PERIOD_RETRIES;

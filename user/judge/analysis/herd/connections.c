@@ -124,7 +124,7 @@ static bool exceeds(double n, double baseline, double times, double deviations)
 	return n >= times * baseline && n >= baseline + deviations * sqrt(baseline);
 }
 
-/* ---- whose connections they are ---- */
+/* ---- attributing connections ---- */
 
 /* The connections of a service or workload. */
 struct connections {
@@ -154,7 +154,7 @@ static void count_first_attempts(const struct history *h, struct bin_counts *by_
 			continue;
 		c = &by_workload[a.workload];
 		if (bin_at(c, a.invoke_ns) < c->n && (a.new_conn || a.kind != OP_REQUEST ||
-						      a.invoke_ns - a.intended_ns > HERD_BIN_NS))
+						      a.invoke_ns - a.scheduled_ns > HERD_BIN_NS))
 			c->v[bin_at(c, a.invoke_ns)]++;
 	}
 }

@@ -406,7 +406,7 @@ static bool was_scheduled(const struct time_source *m, size_t i, int64_t *ret)
 {
 	const struct history_op o = history__op(m->h, i);
 
-	*ret = o.intended_ns;
+	*ret = o.scheduled_ns;
 	return o.workload == m->workload;
 }
 
@@ -427,9 +427,9 @@ static void measure_retries(const struct history *h, const struct herd *x, struc
 
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op op = history__op(h, i), *o = &op;
-		const size_t k = windows__after(&in, o->intended_ns);
+		const size_t k = windows__after(&in, o->scheduled_ns);
 
-		if (o->workload != m->workload || k == in.n || o->intended_ns < in.v[k].start_ns ||
+		if (o->workload != m->workload || k == in.n || o->scheduled_ns < in.v[k].start_ns ||
 		    !o->attempts)
 			continue;
 		ops++;

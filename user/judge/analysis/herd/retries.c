@@ -78,9 +78,9 @@ static struct attempt_counts count_attempts(const struct history *h, int workloa
 
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
-		const size_t k = windows__after(in, o.intended_ns);
+		const size_t k = windows__after(in, o.scheduled_ns);
 
-		if (o.workload == workload && k < in->n && in->v[k].start_ns <= o.intended_ns) {
+		if (o.workload == workload && k < in->n && in->v[k].start_ns <= o.scheduled_ns) {
 			c.attempts += o.attempts;
 			c.ops += o.attempts > 0;
 		}

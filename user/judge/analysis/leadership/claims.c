@@ -152,7 +152,7 @@ static bool was_unresponsive(const struct history *h, const struct history_role 
 #define START_NS (10 * NS_PER_S)
 
 /* Returns the deadline for the first response of a node. */
-static int64_t started_by(const struct timing *t)
+static int64_t startup_deadline(const struct timing *t)
 {
 	return t->first_fault_ns != HISTORY_NONE && t->first_fault_ns < START_NS ? t->first_fault_ns
 										 : START_NS;
@@ -264,7 +264,7 @@ static bool add_unresponsive(struct claim_builder *b, const struct history_role 
 }
 
 /* Returns when the pod disappeared after @t, or @before if that is earlier. */
-static int64_t gone_by(const struct history *h, int node, int64_t t, int64_t before)
+static int64_t departure_time(const struct history *h, int node, int64_t t, int64_t before)
 {
 	size_t n;
 	const struct history_presence *p = presence_of(h, node, &n);
@@ -296,7 +296,7 @@ static int64_t latest_end(const struct history *h, const struct claim *c,
 {
 	int64_t error = c->host == s->host ? 0 : history__clock_error(h, s->host);
 
-	return gone_by(h, c->node, c->inner.end_ns, s->recv_ns + error);
+	return departure_time(h, c->node, c->inner.end_ns, s->recv_ns + error);
 }
 
 static void end_claim(struct claim *c, int64_t at, enum claim_end why)
@@ -358,7 +358,7 @@ static void scan_samples(struct claim_builder *b, const struct history_role *s, 
 			continue;
 		b->c->sampled = true;
 		gap = last ? s[i].recv_ns - known_ns > limit
-			   : s[i].recv_ns > limit && s[i].recv_ns > started_by(t);
+			   : s[i].recv_ns > limit && s[i].recv_ns > startup_deadline(t);
 		unresponsive =
 			gap && last &&
 			add_unresponsive(b, last, &s[i], (struct window){known_ns, s[i].recv_ns},
@@ -405,8 +405,8 @@ static void scan_samples(struct claim_builder *b, const struct history_role *s, 
 		add_gap(b, last->node, known_ns, t->end_ns, false);
 }
 
-static void one_resource(const struct history *h, size_t resource, size_t *at,
-			 const struct timing *t, struct claims *ret)
+static void analyze_resource(const struct history *h, size_t resource, size_t *at,
+			     const struct timing *t, struct claims *ret)
 {
 	const struct history_resource *r = &h->resources[resource];
 	_cleanup_free_ bool *responded = xcalloc(h->nodes.n + 1, sizeof(*responded));
@@ -443,7 +443,7 @@ void claims__compute(const struct history *h, const struct timing *t, struct cla
 
 	*ret = xcalloc(h->n_resources + 1, sizeof(**ret));
 	for (size_t i = 0; i < h->n_resources; i++)
-		one_resource(h, i, &at, t, &(*ret)[i]);
+		analyze_resource(h, i, &at, t, &(*ret)[i]);
 }
 
 void claims__free(struct claims *c, size_t n)

@@ -147,7 +147,7 @@ static bool takes_precedence(const struct disruption *d)
 }
 
 /* Adds @d to the earlier disruption @to, unless it starts a failover of its own. */
-static bool absorb(struct disruption *to, const struct disruption *d)
+static bool merge_disruption(struct disruption *to, const struct disruption *d)
 {
 	if (d->start_ns > to->end_ns ||
 	    (d->start_ns > to->start_ns && d->hit >= 0 && d->hit != to->hit))
@@ -181,7 +181,7 @@ static struct disruption *find_disruptions(const struct history *h, const struct
 		const struct window w = {v[i].start_ns, v[i].end_ns};
 
 		if ((takes_precedence(&v[i]) || !overlaps(&preceding, w)) &&
-		    !(n && absorb(&v[n - 1], &v[i])))
+		    !(n && merge_disruption(&v[n - 1], &v[i])))
 			v[n++] = v[i];
 	}
 	*ret_n = n;
@@ -222,8 +222,9 @@ static bool ends_leaderless(const struct claims *c, const struct timing *t)
 }
 
 /* Follows @old, which may be NULL, until @until_ns. @had_leader says that there has been a leader. */
-static void follow(const struct claims *c, const struct timing *t, const struct claim *old,
-		   bool had_leader, int64_t until_ns, struct failover *v)
+static void measure_failover(const struct claims *c, const struct timing *t,
+			     const struct claim *old, bool had_leader, int64_t until_ns,
+			     struct failover *v)
 {
 	const struct claim *next = successor(c, old, (struct window){v->at_ns, until_ns});
 	int64_t end = old ? end_of(c, old) : HISTORY_NONE;
@@ -268,7 +269,7 @@ static void find_failovers(const struct history *h, const struct timing *t, cons
 			v.heal_ns = HISTORY_NONE;
 		if (!old && !i)
 			old = first_sampled_claim(h, c, r, v.at_ns);
-		follow(c, t, old, old || i, next < n ? d[next].start_ns : INT64_MAX, &v);
+		measure_failover(c, t, old, old || i, next < n ? d[next].start_ns : INT64_MAX, &v);
 		if (v.stepdown_ns == HISTORY_NONE && v.elect_ns == HISTORY_NONE)
 			continue;
 		*ARRAY_ADD(ret->v, ret->n) = v;

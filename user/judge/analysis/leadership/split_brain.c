@@ -590,9 +590,9 @@ static bool ends_in_gap(const struct claims *c, const struct timing *t)
 	return false;
 }
 
-static void one_resource(const struct history *h, const struct timing *t, const struct claims *c,
-			 size_t resource, const struct writes *w, bool worst_case,
-			 struct split_resource *s)
+static void analyze_resource(const struct history *h, const struct timing *t,
+			     const struct claims *c, size_t resource, const struct writes *w,
+			     bool worst_case, struct split_resource *s)
 {
 	_cleanup_free_ bool *in = xcalloc(h->nodes.n + 1, sizeof(*in));
 	struct split_builder g = {h, t, c, w, resource, worst_case, in, {0}};
@@ -624,7 +624,7 @@ void split__compute(const struct history *h, const struct timing *t, const struc
 	ret->level = -1;
 	ret->v = xcalloc(h->n_resources + 1, sizeof(*ret->v));
 	for (size_t i = 0; i < h->n_resources; i++) {
-		one_resource(h, t, &claims[i], i, w, worst_case, &ret->v[i]);
+		analyze_resource(h, t, &claims[i], i, w, worst_case, &ret->v[i]);
 		if (ret->v[i].level > ret->level)
 			ret->level = ret->v[i].level;
 		ret->level_at_least |= ret->v[i].level_at_least;

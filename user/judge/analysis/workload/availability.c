@@ -153,7 +153,7 @@ static void longest_gaps(const struct history *h, const struct timing *t,
 		if (o.kind == OP_READ || o.return_ns < w.start_ns)
 			continue;
 		if (result == REQUEST_FAILED)
-			add_failure(own, max_ns(o.intended_ns, w.start_ns));
+			add_failure(own, max_ns(o.scheduled_ns, w.start_ns));
 		own->declined |= result == REQUEST_DECLINED;
 		own->served |= result == REQUEST_SERVED;
 		if (result != REQUEST_SERVED || o.return_ns > w.end_ns)

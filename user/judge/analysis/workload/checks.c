@@ -930,7 +930,7 @@ static void explained__init(const struct history *h, size_t w, const struct hist
 	}
 }
 
-/* A final read may claim any number of values that nobody wrote. So many of them are counted. */
+/* A final read may claim any number of values that nobody wrote. At most this many are counted. */
 #define INVENTED_MAX 10000
 
 /* Adds the operations of a set and its final values, except those that account for each other. */

@@ -116,8 +116,8 @@ static void add_success_gap(const struct windows *faults, int workload, int64_t 
  * closed loop or a command they may all think, or wait for a response of the usual duration, at once.
  * A test case has no usual duration.
  */
-static bool is_own_pace(const struct history_workload *w, const struct history_op *o, int64_t from,
-			const struct outage_state *x)
+static bool is_client_paced(const struct history_workload *w, const struct history_op *o,
+			    int64_t from, const struct outage_state *x)
 {
 	const int64_t took_ns = o->return_ns - o->invoke_ns;
 
@@ -131,10 +131,10 @@ static bool is_own_pace(const struct history_workload *w, const struct history_o
 static bool is_fast_failure(const struct history *h, const struct timing *t,
 			    const struct history_op *o, enum request_result result)
 {
-	const size_t k = windows__after(&t->faults, o->intended_ns);
+	const size_t k = windows__after(&t->faults, o->scheduled_ns);
 
 	return h->workloads[o->workload].closed && result == REQUEST_FAILED && k < t->faults.n &&
-	       t->faults.v[k].start_ns <= o->intended_ns;
+	       t->faults.v[k].start_ns <= o->scheduled_ns;
 }
 
 ORDER_VALUES(compare_times, int64_t);
@@ -172,7 +172,7 @@ static int64_t *list_failures(const struct history *h, const struct outcomes *ou
 		struct outage_state *x = &state[o.workload];
 
 		if (is_failed_update(h, &o, outcomes->result[i]))
-			x->failed_ns[x->n_failed++] = o.intended_ns;
+			x->failed_ns[x->n_failed++] = o.scheduled_ns;
 	}
 	for (size_t w = 0; w < h->n_workloads; w++)
 		qsort(state[w].failed_ns, state[w].n_failed, sizeof(*all), compare_times);
@@ -219,8 +219,8 @@ static void find_outages(const struct history *h, const struct timing *t,
 		}
 		if (last[o->workload] == HISTORY_NONE)
 			s->outage_ns = s->outage_ns == HISTORY_NONE ? 0 : s->outage_ns;
-		else if (is_own_pace(&h->workloads[o->workload], o, last[o->workload],
-				     &state[o->workload]))
+		else if (is_client_paced(&h->workloads[o->workload], o, last[o->workload],
+					 &state[o->workload]))
 			state[o->workload].late = 0;
 		else
 			add_success_gap(faults, o->workload, last[o->workload], o->invoke_ns,
@@ -289,14 +289,14 @@ static void measure_end(const struct history *h, const struct timing *t,
 	_cleanup_free_ struct success_counts *v = xcalloc(h->n_workloads + 1, sizeof(*v));
 	int64_t from = t->end_ns - AT_END_NS;
 	int64_t baseline = faults->n ? faults->v[0].start_ns : from;
-	bool in_doubt = false;
+	bool inconclusive = false;
 
 	if (faults->n && recovery->effect_end_ns[faults->n - 1] > from)
 		from = recovery->effect_end_ns[faults->n - 1];
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 		const enum request_result result = outcomes->result[i];
-		bool late = o.intended_ns >= from;
+		bool late = o.scheduled_ns >= from;
 
 		v[o.workload].tried |= o.kind != OP_READ && late && result == REQUEST_FAILED;
 		if (late && is_failed_update(h, &o, result))
@@ -304,8 +304,8 @@ static void measure_end(const struct history *h, const struct timing *t,
 		else if (late && o.kind != OP_READ)
 			v[o.workload].others++;
 		if (o.kind == OP_READ || result == REQUEST_DECLINED || result == REQUEST_STALLED ||
-		    o.intended_ns >= t->end_ns - IN_FLIGHT_NS ||
-		    (!late && o.intended_ns >= baseline))
+		    o.scheduled_ns >= t->end_ns - IN_FLIGHT_NS ||
+		    (!late && o.scheduled_ns >= baseline))
 			continue;
 		v[o.workload].n[late] += fmax(1, round(outcomes__weight(outcomes, &o)));
 		v[o.workload].served[late] += result == REQUEST_SERVED;
@@ -316,7 +316,7 @@ static void measure_end(const struct history *h, const struct timing *t,
 		double ratio = d->tried ? fmax(0, 1 - d->served[1] / expected) : 0;
 
 		if (expected < AT_END_MIN_OPS && !(is_down(d) && t->end_ns - from >= DOWN_MIN_NS)) {
-			in_doubt |= expected > 0 && ratio > 0;
+			inconclusive |= expected > 0 && ratio > 0;
 			continue;
 		}
 		if (ratio <= s->missing)
@@ -324,8 +324,8 @@ static void measure_end(const struct history *h, const struct timing *t,
 		s->missing = ratio;
 		s->missing_workload = (int)w;
 	}
-	/* A healthy workload does not vouch for one that has failures among too few requests. */
-	if (in_doubt && s->missing == 0)
+	/* The result is unknown if any workload has failures but too few requests. */
+	if (inconclusive && s->missing == 0)
 		s->missing = -1;
 }
 
@@ -341,10 +341,10 @@ static void measure_end(const struct history *h, const struct timing *t,
  * bucket is slow if it is ten times and at least 100 ms above the baseline; anything less is normal
  * on a busy host. All of these times are median service times of successful attempts. The reads and
  * the writes of a workload are evaluated separately, because only writes may wait for a disk. The
- * test cases of a suite are left out, because one is no baseline for another.
+ * test cases of a suite are left out, because their durations are not comparable.
  *
- * Too few responses for a bucket still show a slowdown if it is beyond doubt: at least three in a row,
- * over at least 2 s, each ten times and a second above the baseline. For that purpose, three
+ * Too few responses for a bucket still show a slowdown if it is unambiguous: at least three in a
+ * row, over at least 2 s, each ten times and a second above the baseline. For that purpose, three
  * responses are enough for a baseline.
  */
 

@@ -58,7 +58,7 @@ void latency__compute(const struct history *h, struct latency *ret)
 		const bool censored = o.cause == CAUSE_TIMEOUT || o.cause == CAUSE_NOT_SENT ||
 				      o.cause == CAUSE_STALLED;
 
-		latencies__add(&ret->response, o.return_ns - o.intended_ns, censored, h->n_ops);
+		latencies__add(&ret->response, o.return_ns - o.scheduled_ns, censored, h->n_ops);
 		if (o.service_ns != HISTORY_NONE)
 			latencies__add(&ret->service, o.service_ns, censored, h->n_ops);
 	}

@@ -8,7 +8,7 @@
 
 struct messages {
 	int64_t undelivered;	 /* acknowledged, never popped, and in no final read */
-	int64_t lost;		 /* so many of them are certainly lost */
+	int64_t lost;		 /* how many of them are certainly lost */
 	const char *why_unknown; /* why the others may not be */
 };
 

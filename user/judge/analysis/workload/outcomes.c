@@ -37,10 +37,10 @@
 #define RECENT_WRITES 20
 #define STUCK_LEASES 3
 #define STUCK_NS (9 * NS_PER_S)
-#define LEAD_MARGIN_NS (100 * NS_PER_MS)
+#define IN_FLIGHT_MARGIN_NS (100 * NS_PER_MS)
 /* This many reads may be in flight when a leader steps down. */
 #define READS_IN_FLIGHT 4
-/* The slowest response of a baseline with this many counts twice. */
+/* For a baseline of n responses, the slowest response time is scaled by 1 + FEW_RESPONSES / n. */
 #define FEW_RESPONSES 3
 /* Response times vary by this much on any host. */
 #define JITTER_NS (2 * NS_PER_MS)
@@ -69,8 +69,8 @@ struct classifier {
 	const struct timing *t;
 	struct site *sites;
 	struct writer *writers; /* by workload */
-	bool *typed; /* by workload: its driver tells the refusal of a replica from other errors */
-	int64_t *won_ns; /* by workload: when a write may last have succeeded */
+	bool *typed; /* by workload: its driver has a typed error for read-only replicas */
+	int64_t *last_write_ns; /* by workload: when a write may last have succeeded */
 	int64_t acks;
 };
 
@@ -81,7 +81,7 @@ static void cleanup_classifier(struct classifier *c)
 	free(c->sites);
 	free(c->writers);
 	free(c->typed);
-	free(c->won_ns);
+	free(c->last_write_ns);
 }
 
 static struct site *site_of(const struct classifier *c, const struct history_op *o)
@@ -219,7 +219,7 @@ static bool is_stuck(const struct classifier *c, const struct history_op *o)
 	since_ns = o->invoke_ns -
 		   STUCK_LEASES * CLAMP(o->lease_ns, STUCK_NS / STUCK_LEASES, HISTORY_T_MAX / 4);
 	k = windows__after(faults, since_ns);
-	return c->won_ns[o->workload] < since_ns &&
+	return c->last_write_ns[o->workload] < since_ns &&
 	       (k == faults->n || faults->v[k].start_ns > o->return_ns);
 }
 
@@ -228,7 +228,7 @@ static enum request_result classify(struct classifier *c, const struct history_o
 	struct site *s = site_of(c, o);
 
 	if (o->kind != OP_READ && o->outcome != OP_FAIL)
-		c->won_ns[o->workload] = o->return_ns;
+		c->last_write_ns[o->workload] = o->return_ns;
 	if (is_stuck(c, o))
 		return REQUEST_FAILED;
 	if (o->kind == OP_ADD && request__is_served(o))
@@ -238,7 +238,7 @@ static enum request_result classify(struct classifier *c, const struct history_o
 	if (o->cause == CAUSE_STALLED)
 		return REQUEST_STALLED;
 	if (o->invoke_ns == HISTORY_NONE)
-		return s->last_failure_ns >= o->intended_ns ? REQUEST_FAILED : REQUEST_DROPPED;
+		return s->last_failure_ns >= o->scheduled_ns ? REQUEST_FAILED : REQUEST_DROPPED;
 	if (is_declined(c, o))
 		return REQUEST_DECLINED;
 	s->last_failure_ns = o->return_ns;
@@ -254,7 +254,7 @@ struct series_sums {
 
 static bool overlaps_fault(const struct timing *t, const struct history_op *o)
 {
-	const size_t i = windows__after(&t->faults, o->intended_ns);
+	const size_t i = windows__after(&t->faults, o->scheduled_ns);
 
 	return i < t->faults.n && t->faults.v[i].start_ns < o->return_ns;
 }
@@ -283,7 +283,7 @@ static void measure_series(const struct history *h, const struct timing *t, stru
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 		struct series_sums *s = &sums[request__series(&o)];
-		const int64_t ns = o.return_ns - o.intended_ns;
+		const int64_t ns = o.return_ns - o.scheduled_ns;
 		const bool later = o.return_ns > baseline_ns;
 
 		if (!later) {
@@ -313,7 +313,7 @@ void outcomes__compute(const struct history *h, const struct timing *t, struct o
 	c.writers = xcalloc(h->n_workloads + 1, sizeof(*c.writers));
 	ret->result = xcalloc(h->n_ops + 1, sizeof(*ret->result));
 	ret->series = xcalloc(2 * h->n_workloads + 1, sizeof(*ret->series));
-	c.won_ns = xcalloc(h->n_workloads + 1, sizeof(*c.won_ns));
+	c.last_write_ns = xcalloc(h->n_workloads + 1, sizeof(*c.last_write_ns));
 	c.typed = xcalloc(h->n_workloads + 1, sizeof(*c.typed));
 	for (size_t w = 0; w < h->n_workloads; w++)
 		c.typed[w] = h->version > 1 && system__find(h->workloads[w].system);
@@ -341,24 +341,24 @@ void outcomes__free(struct outcomes *x)
 	free(x->series);
 }
 
-int64_t outcomes__lead(const struct outcomes *x, const struct history_op *o)
+int64_t outcomes__max_in_flight(const struct outcomes *x, const struct history_op *o)
 {
-	return x->series[request__series(o)].slowest_ns + LEAD_MARGIN_NS;
+	return x->series[request__series(o)].slowest_ns + IN_FLIGHT_MARGIN_NS;
 }
 
-int64_t outcomes__lead_of(const struct outcomes *x, const struct history_op *o, size_t k)
+int64_t outcomes__max_in_flight_at(const struct outcomes *x, const struct history_op *o, size_t k)
 {
 	const struct request_series *s = &x->series[request__series(o)];
 
 	if (k && s->slowest_later_ns > s->slowest_ns)
-		return s->slowest_later_ns + LEAD_MARGIN_NS;
-	return outcomes__lead(x, o);
+		return s->slowest_later_ns + IN_FLIGHT_MARGIN_NS;
+	return outcomes__max_in_flight(x, o);
 }
 
 bool outcomes__may_be_hit(const struct outcomes *x, const struct history_op *o, int64_t start_ns)
 {
 	const struct request_series *s = &x->series[request__series(o)];
-	const int64_t waited_ns = start_ns - o->intended_ns;
+	const int64_t waited_ns = start_ns - o->scheduled_ns;
 
 	return s->response_ns && o->return_ns > start_ns &&
 	       (waited_ns / 2 <= s->slowest_ns || waited_ns / 2 <= s->slowest_later_ns);
@@ -366,19 +366,19 @@ bool outcomes__may_be_hit(const struct outcomes *x, const struct history_op *o, 
 
 int64_t outcomes__time(const struct outcomes *x, const struct timing *t, const struct history_op *o)
 {
-	const size_t i = windows__after(&t->faults, o->intended_ns);
+	const size_t i = windows__after(&t->faults, o->scheduled_ns);
 	const int64_t start = i < t->faults.n ? t->faults.v[i].start_ns : INT64_MAX;
 
-	if (o->intended_ns < start && start < o->return_ns &&
-	    start - o->intended_ns <= outcomes__lead_of(x, o, i))
+	if (o->scheduled_ns < start && start < o->return_ns &&
+	    start - o->scheduled_ns <= outcomes__max_in_flight_at(x, o, i))
 		return start;
-	return o->intended_ns;
+	return o->scheduled_ns;
 }
 
 double outcomes__weight(const struct outcomes *x, const struct history_op *o)
 {
 	const struct request_series *s = &x->series[request__series(o)];
-	const double ns = (double)(o->return_ns - o->intended_ns);
+	const double ns = (double)(o->return_ns - o->scheduled_ns);
 
 	if (!s->response_ns)
 		return 1;

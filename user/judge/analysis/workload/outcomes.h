@@ -60,9 +60,9 @@ void outcomes__slice(const struct outcomes *whole, const struct history *h, stru
 void outcomes__free(struct outcomes *x);
 
 /* Returns how long before a fault a request like @o can be due, and still be in flight. */
-int64_t outcomes__lead(const struct outcomes *x, const struct history_op *o);
+int64_t outcomes__max_in_flight(const struct outcomes *x, const struct history_op *o);
 /* Returns the same for window @k of timing.faults. */
-int64_t outcomes__lead_of(const struct outcomes *x, const struct history_op *o, size_t k);
+int64_t outcomes__max_in_flight_at(const struct outcomes *x, const struct history_op *o, size_t k);
 /*
  * Returns whether @o is of a closed loop, and was in flight at @start_ns without being overdue. Such
  * a client is most likely found in one of its slowest requests, which a short baseline lacks.

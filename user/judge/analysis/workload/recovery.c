@@ -60,8 +60,8 @@
 #define CATCH_UP_NS (2 * NS_PER_S)
 
 /*
- * The last successes prove a recovery if a service that is still down would have them this rarely.
- * If it would have them often, it is still down.
+ * Thresholds for the p-value of the last successes, under the hypothesis that the service is still
+ * down. A low value proves a recovery, and a high one means that it is still down.
  */
 #define P_VALUE_RECOVERED 0.001
 #define P_VALUE_DOWN 0.01
@@ -69,7 +69,8 @@
 
 /*
  * Failures are an effect of a fault for 5 s after the heal, which covers retransmission timers and
- * health checks. If the service is recovering then, they are until it has, for at most 10 s.
+ * health checks. If the service is still recovering then, this time extends until it has recovered,
+ * up to 10 s.
  */
 #define EFFECT_MIN_NS (5 * NS_PER_S)
 #define EFFECT_MAX_NS (10 * NS_PER_S)
@@ -87,10 +88,10 @@ struct goodput_series {
 	double due, served;	  /* before the first fault */
 	double dropped;		  /* of those that were due then */
 	double all;		  /* the requests of the whole run */
-	int64_t lead_ns;
+	int64_t max_in_flight_ns;
 	/* Since it last recovered: the time without a fault, and what its heals have shown. */
 	int64_t down_ns;
-	int64_t dead_ns; /* the part of it in long intervals at whose end it was down */
+	int64_t confirmed_down_ns; /* the part of it in long intervals at whose end it was down */
 	struct recovery_time unrecovered;
 };
 
@@ -129,24 +130,25 @@ static void add_request(struct goodput_bins *b, const struct timing *t, const st
 	const bool served = result == REQUEST_SERVED && !lost;
 	struct goodput_series *s = &b->v[request__series(o)];
 	const double weight = served ? outcomes__weight(x, o) : fmax(1, outcomes__weight(x, o));
-	const bool late = !is_test && o->return_ns - o->intended_ns > outcomes__lead(x, o);
+	const bool late =
+		!is_test && o->return_ns - o->scheduled_ns > outcomes__max_in_flight(x, o);
 
 	s->all++;
-	s->lead_ns = outcomes__lead(x, o);
-	if (o->intended_ns < t->first_fault_ns - s->lead_ns) {
+	s->max_in_flight_ns = outcomes__max_in_flight(x, o);
+	if (o->scheduled_ns < t->first_fault_ns - s->max_in_flight_ns) {
 		s->due++;
 		s->served += served;
 		s->dropped += result == REQUEST_DROPPED;
 	}
-	bin_at(b, s, o->intended_ns)->due += (float)(late ? 1 : weight);
+	bin_at(b, s, o->scheduled_ns)->due += (float)(late ? 1 : weight);
 	/* The requests that it held back in a closed loop were missing until it ended. */
 	if (late)
 		bin_at(b, s, o->return_ns < t->end_ns ? o->return_ns : t->end_ns - 1)->due +=
 			(float)(weight - 1);
 	if (served)
-		bin_at(b, s, late ? o->return_ns : o->intended_ns)->served++;
+		bin_at(b, s, late ? o->return_ns : o->scheduled_ns)->served++;
 	else
-		bin_at(b, s, o->intended_ns)->failed = true;
+		bin_at(b, s, o->scheduled_ns)->failed = true;
 }
 
 static void fill_bins(const struct history *h, const struct timing *t, const struct writes *w,
@@ -175,10 +177,10 @@ struct cusum {
 	double due, served;	      /* since the heal */
 	double down_due, down_served; /* from the heal until it was last down */
 	int64_t down_ns;	      /* when it was last down, or HISTORY_NONE */
-	int64_t outage_ns;	      /* since when it has been down again and again */
+	int64_t outage_ns;	      /* when the current series of outages began */
 	int64_t up_ns;		      /* the first success since it was down, or HISTORY_NONE */
 	int64_t longest_up_ns;	      /* of the recoveries that did not last */
-	double surplus;		      /* the successes beyond the need since it was down */
+	double surplus;		      /* successes in excess of @need since it was down */
 	double pause;		      /* by how much a pause may exceed the limit */
 	int64_t within_ns;	      /* when the deficit was last within the limit */
 	bool healthy;		      /* it has recovered, and no request has failed since */
@@ -266,7 +268,7 @@ static struct recovery_time after_heal(const struct goodput_bins *b, const struc
 				       struct cusum c, struct window w, bool last)
 {
 	/* Saturated clients have a backlog, which is not sent once they have stopped. */
-	const int64_t end = last && !is_saturated(s) ? w.end_ns : w.end_ns - s->lead_ns;
+	const int64_t end = last && !is_saturated(s) ? w.end_ns : w.end_ns - s->max_in_flight_ns;
 
 	for (int64_t i = (w.start_ns + b->width_ns - 1) / b->width_ns; i * b->width_ns < end; i++) {
 		const int64_t at = i * b->width_ns;
@@ -347,7 +349,7 @@ struct sparse_series {
 static void add_in_flight(struct sparse_series *s, const struct history_op *o, bool served,
 			  int64_t heal_ns)
 {
-	const int64_t ns = o->return_ns - heal_ns - (served ? heal_ns - o->intended_ns : 0);
+	const int64_t ns = o->return_ns - heal_ns - (served ? heal_ns - o->scheduled_ns : 0);
 
 	s->in_flight_ns = o->return_ns;
 	s->overdue_ns = ns > s->overdue_ns ? ns : s->overdue_ns;
@@ -364,15 +366,15 @@ static struct sparse_series sum_up(const struct history *h, const struct timing 
 		const bool served = result == REQUEST_SERVED && !b->writes->op_lost[i];
 
 		if (request__series(&o) != series || result == REQUEST_DECLINED ||
-		    result == REQUEST_STALLED || o.intended_ns >= w.end_ns)
+		    result == REQUEST_STALLED || o.scheduled_ns >= w.end_ns)
 			continue;
 		if (served && o.return_ns <= t->first_fault_ns)
 			weight_sums__add(&s.before, outcomes__weight(b->outcomes, &o));
-		else if (served && o.intended_ns >= w.start_ns)
+		else if (served && o.scheduled_ns >= w.start_ns)
 			weight_sums__add(&s.after, outcomes__weight(b->outcomes, &o));
 		else if (o.return_ns > w.start_ns)
 			add_in_flight(&s, &o, served, w.start_ns);
-		if (!served && o.intended_ns >= w.start_ns)
+		if (!served && o.scheduled_ns >= w.start_ns)
 			s.failed_ns = o.return_ns;
 	}
 	return s;
@@ -397,7 +399,8 @@ static struct recovery_time review_sparse(const struct history *h, const struct 
 	s = sum_up(h, t, b, i, w);
 	ns = s.in_flight_ns - w.start_ns;
 	if (s.failed_ns - w.start_ns > window__length(w) / 2 ||
-	    (ns > window__length(w) / 2 && s.overdue_ns / SLOWEST_FACTOR > b->v[i].lead_ns))
+	    (ns > window__length(w) / 2 &&
+	     s.overdue_ns / SLOWEST_FACTOR > b->v[i].max_in_flight_ns))
 		return x;
 	if (s.after.n && RECOVERED_CLOSED * s.after.sum <= s.after.n)
 		return (struct recovery_time){ns, false};
@@ -406,7 +409,7 @@ static struct recovery_time review_sparse(const struct history *h, const struct 
 	return (struct recovery_time){ns < window__length(w) ? ns : window__length(w), true};
 }
 
-/* ---- all of them ---- */
+/* ---- all series and heals ---- */
 
 /* Returns whether @x is the new maximum. */
 static bool keep_longest(struct recovery_time *longest, struct recovery_time x)
@@ -427,8 +430,8 @@ static int64_t effect_length(int64_t recovery_ns)
 	return recovery_ns < EFFECT_MAX_NS ? recovery_ns : EFFECT_MAX_NS;
 }
 
-static void count_for(struct recovery *r, size_t series, struct recovery_time x, int64_t heal_ns,
-		      enum recovery_end end)
+static void record_recovery(struct recovery *r, size_t series, struct recovery_time x,
+			    int64_t heal_ns, enum recovery_end end)
 {
 	keep_longest(&r->by_workload[series / 2], x);
 	if (!keep_longest(&r->time, x))
@@ -474,22 +477,23 @@ static struct recovery_time recovery_in(const struct history *h, const struct ti
 	return after_heal(b, &b->v[i], c, w, last);
 }
 
-/* Notes the result @x of the heal that @w follows. Returns what counts if a recovery comes later. */
-static struct recovery_time note_heal(struct goodput_series *s, struct window w, bool last,
-				      struct recovery_time x)
+/* Records the result @x of the heal before @w. Returns the time to report if it recovers later. */
+static struct recovery_time record_heal(struct goodput_series *s, struct window w, bool last,
+					struct recovery_time x)
 {
 	if (x.ns == HISTORY_NONE)
 		return x;
 	if (is_recovered(x)) {
-		s->down_ns = s->dead_ns = 0;
+		s->down_ns = s->confirmed_down_ns = 0;
 		s->unrecovered = (struct recovery_time){0};
 		return x;
 	}
 	s->down_ns += w.end_ns - w.start_ns;
 	if (w.end_ns - w.start_ns >= INTERVAL_MIN_NS && w.end_ns - w.start_ns - x.ns < DOWN_MIN_NS)
-		s->dead_ns += w.end_ns - w.start_ns;
+		s->confirmed_down_ns += w.end_ns - w.start_ns;
 	keep_longest(&s->unrecovered, x);
-	if (s->dead_ns >= RECOVERY_NEVER_NS && w.end_ns - w.start_ns < s->dead_ns)
+	if (s->confirmed_down_ns >= RECOVERY_NEVER_NS &&
+	    w.end_ns - w.start_ns < s->confirmed_down_ns)
 		s->unrecovered = (struct recovery_time){HISTORY_NEVER, false};
 	if (last)
 		return x;
@@ -497,8 +501,8 @@ static struct recovery_time note_heal(struct goodput_series *s, struct window w,
 	return (struct recovery_time){x.ns, .is_bound = x.ns >= DOWN_MIN_NS};
 }
 
-static void one_heal(const struct history *h, const struct timing *t, const struct goodput_bins *b,
-		     size_t k, struct recovery *r)
+static void analyze_heal(const struct history *h, const struct timing *t,
+			 const struct goodput_bins *b, size_t k, struct recovery *r)
 {
 	const bool last = k + 1 == t->faults.n || t->faults.v[k + 1].start_ns >= t->end_ns;
 	const struct window w = after_fault(t, k);
@@ -523,14 +527,14 @@ static void one_heal(const struct history *h, const struct timing *t, const stru
 			x = review_sparse(h, t, b, i, seen, x);
 		if (!ends && !is_recovered(x))
 			end = RECOVERY_NEXT_FAULT;
-		x = note_heal(s, seen, ends, x);
-		/* Whether this remains a bound is up to after_workload(). */
+		x = record_heal(s, seen, ends, x);
+		/* Whether this remains a bound is up to check_early_stop(). */
 		if (x.at_least && recovery__stops_early(h, t, i / 2)) {
 			x.at_least = false;
 			end = RECOVERY_WORKLOAD;
 		}
 		keep_longest(&longest, x);
-		count_for(r, i, x, w.start_ns, end);
+		record_recovery(r, i, x, w.start_ns, end);
 	}
 	r->effect_end_ns[k] = w.start_ns + effect_length(longest.ns);
 	if (k && r->effect_end_ns[k] < r->effect_end_ns[k - 1])
@@ -547,7 +551,7 @@ static struct recovery_time recovery_under(const struct history *h, const struct
 
 	s.due = s.served = s.dropped = 0;
 	for (int64_t k = before.start_ns > 0 ? before.start_ns / b->width_ns : 0;
-	     k < (before.end_ns - s.lead_ns) / b->width_ns; k++) {
+	     k < (before.end_ns - s.max_in_flight_ns) / b->width_ns; k++) {
 		s.due += s.bins[k].due;
 		s.served += s.bins[k].served;
 	}
@@ -557,9 +561,9 @@ static struct recovery_time recovery_under(const struct history *h, const struct
 	return after_heal(b, &b->v[i], c, w, w.end_ns == t->end_ns);
 }
 
-static void note_masked(struct recovery *r, size_t series, int64_t heal_ns, bool to_end)
+static void record_masked(struct recovery *r, size_t series, int64_t heal_ns, bool to_end)
 {
-	count_for(r, series, (struct recovery_time){0, true}, heal_ns, RECOVERY_OBSERVED);
+	record_recovery(r, series, (struct recovery_time){0, true}, heal_ns, RECOVERY_OBSERVED);
 	r->masked_ns = heal_ns;
 	r->masked_to_end |= to_end;
 }
@@ -569,9 +573,9 @@ static void note_masked(struct recovery *r, size_t series, int64_t heal_ns, bool
  * again, that is its recovery. If it comes back as soon as the background ends, that was the cause.
  * Otherwise either may be: a fault can take effect late, as when a cache expires.
  */
-static void one_inner_heal(const struct history *h, const struct timing *t,
-			   const struct goodput_bins *b, const struct inner_heal *heal,
-			   struct recovery *r)
+static void analyze_inner_heal(const struct history *h, const struct timing *t,
+			       const struct goodput_bins *b, const struct inner_heal *heal,
+			       struct recovery *r)
 {
 	const struct window w = window__intersect(heal->after, (struct window){0, t->end_ns});
 	const bool last = w.end_ns == t->end_ns;
@@ -589,19 +593,19 @@ static void one_inner_heal(const struct history *h, const struct timing *t,
 			continue;
 		x = recovery_under(h, t, b, i, before, w);
 		if (is_recovered(x) && w.start_ns + x.ns < heal->clear_ns)
-			count_for(r, i, x, w.start_ns, RECOVERY_OBSERVED);
+			record_recovery(r, i, x, w.start_ns, RECOVERY_OBSERVED);
 		if (x.ns == HISTORY_NONE ||
 		    (is_recovered(x) && w.start_ns + x.ns - AT_ONCE_NS < heal->clear_ns))
 			continue;
-		note_masked(r, i, w.start_ns, last && x.ns == HISTORY_NEVER);
+		record_masked(r, i, w.start_ns, last && x.ns == HISTORY_NEVER);
 	}
 }
 
 /*
- * Returns the time from the last heal until the end of the run, if faults on packets hide that heal
- * and were never active alone before it, so that one_inner_heal() has nothing to compare with.
+ * Returns the time from the last heal until the end of the run, if faults on packets mask that heal
+ * and were never active alone before it, so that analyze_inner_heal() has nothing to compare with.
  */
-static struct window hidden_tail(const struct history *h, const struct timing *t)
+static struct window masked_tail(const struct history *h, const struct timing *t)
 {
 	struct window tail = {0, t->end_ns};
 	int64_t began_ns = INT64_MIN;
@@ -627,10 +631,10 @@ static struct window hidden_tail(const struct history *h, const struct timing *t
 }
 
 /* Such faults may explain errors, but a service that serves nothing may not have survived the others. */
-static void check_hidden_heal(const struct history *h, const struct timing *t,
+static void check_masked_heal(const struct history *h, const struct timing *t,
 			      const struct goodput_bins *b, struct recovery *r)
 {
-	const struct window w = hidden_tail(h, t);
+	const struct window w = masked_tail(h, t);
 
 	for (size_t i = 0; i < b->n && window__length(w) >= RECOVERY_NEVER_NS; i++) {
 		const struct goodput_series *s = &b->v[i];
@@ -642,7 +646,7 @@ static void check_hidden_heal(const struct history *h, const struct timing *t,
 			served += s->bins[at / b->width_ns].served;
 		}
 		if (due > LIMIT_REQUESTS && !served)
-			note_masked(r, i, w.start_ns, true);
+			record_masked(r, i, w.start_ns, true);
 	}
 }
 
@@ -681,8 +685,8 @@ static int64_t served_from(const struct history *h, const struct timing *t,
 }
 
 /* Returns when another workload showed the recovery of @workload's service, from heal @k on. */
-static int64_t shown_by_another(const struct history *h, const struct timing *t,
-				const struct goodput_bins *b, size_t workload, size_t k)
+static int64_t recovery_seen_by_other(const struct history *h, const struct timing *t,
+				      const struct goodput_bins *b, size_t workload, size_t k)
 {
 	const struct window later = {h->workloads[workload].active.end_ns, t->end_ns};
 	int64_t first = HISTORY_NONE;
@@ -713,13 +717,13 @@ static bool ends_failing(const struct history *h, const struct timing *t,
 }
 
 /* Decides what it means that series @i stopped early. Clears its @down_ns if it has recovered. */
-static void after_workload(const struct history *h, const struct timing *t,
-			   const struct goodput_bins *b, size_t i, struct recovery *r)
+static void check_early_stop(const struct history *h, const struct timing *t,
+			     const struct goodput_bins *b, size_t i, struct recovery *r)
 {
 	const struct window active = timing__active(h, t, i / 2);
 	struct goodput_series *s = &b->v[i];
 	struct window fault, tail;
-	int64_t shown_ns;
+	int64_t recovered_ns;
 	size_t k = 0;
 
 	while (k + 1 < t->faults.n && t->faults.v[k + 1].start_ns < active.end_ns)
@@ -731,25 +735,26 @@ static void after_workload(const struct history *h, const struct timing *t,
 	/* The workload did not end, but its record did, which is a reason of its own. */
 	if (active.end_ns == timing__record_end(t, i / 2)) {
 		if (s->down_ns || active.end_ns - fault.end_ns < TAIL_MIN_NS || k + 1 < t->faults.n)
-			count_for(r, i, (struct recovery_time){0, true}, fault.end_ns,
-				  RECOVERY_OBSERVED);
+			record_recovery(r, i, (struct recovery_time){0, true}, fault.end_ns,
+					RECOVERY_OBSERVED);
 		return;
 	}
-	/* one_heal() has judged a workload that went on for long enough after the heal. */
+	/* analyze_heal() has judged a workload that went on for long enough after the heal. */
 	if (s->down_ns < TAIL_MIN_NS &&
 	    (active.end_ns - fault.end_ns >= TAIL_MIN_NS || !ends_failing(h, t, b, i, tail)))
 		return;
-	shown_ns = shown_by_another(h, t, b, i / 2, k);
-	if (shown_ns == HISTORY_NONE) {
+	recovered_ns = recovery_seen_by_other(h, t, b, i / 2, k);
+	if (recovered_ns == HISTORY_NONE) {
 		r->unfinished = (int)(i / 2);
 		r->low_rate = false;
-		count_for(r, i, (struct recovery_time){0, true}, fault.end_ns, RECOVERY_OBSERVED);
+		record_recovery(r, i, (struct recovery_time){0, true}, fault.end_ns,
+				RECOVERY_OBSERVED);
 		return;
 	}
 	s->down_ns = 0;
-	if (active.end_ns - fault.end_ns >= TAIL_MIN_NS && shown_ns < after_fault(t, k).end_ns)
-		count_for(r, i, (struct recovery_time){shown_ns - fault.end_ns, false},
-			  fault.end_ns, RECOVERY_WORKLOAD);
+	if (active.end_ns - fault.end_ns >= TAIL_MIN_NS && recovered_ns < after_fault(t, k).end_ns)
+		record_recovery(r, i, (struct recovery_time){recovered_ns - fault.end_ns, false},
+				fault.end_ns, RECOVERY_WORKLOAD);
 }
 
 /* The recovery from an earlier fault is only a lower bound if a later one leaves series @i failing. */
@@ -773,7 +778,8 @@ static void check_unhealed(const struct history *h, const struct timing *t,
 			continue;
 		if (!r->time.at_least)
 			r->unhealed = f;
-		count_for(r, i, (struct recovery_time){0, true}, r->heal_ns, RECOVERY_OBSERVED);
+		record_recovery(r, i, (struct recovery_time){0, true}, r->heal_ns,
+				RECOVERY_OBSERVED);
 	}
 }
 
@@ -831,7 +837,7 @@ static void check_command_rate(const struct history *h, const struct timing *t,
 			return;
 	r->unfinished = (int)(i / 2);
 	r->low_rate = true;
-	count_for(r, i, (struct recovery_time){0, true}, after.start_ns, RECOVERY_OBSERVED);
+	record_recovery(r, i, (struct recovery_time){0, true}, after.start_ns, RECOVERY_OBSERVED);
 }
 
 void recovery__compute(const struct history *h, const struct timing *t, const struct writes *w,
@@ -848,17 +854,18 @@ void recovery__compute(const struct history *h, const struct timing *t, const st
 	if (t->faults.n && t->end_ns > 0)
 		fill_bins(h, t, w, x, &b);
 	for (size_t k = 0; k < t->faults.n; k++)
-		one_heal(h, t, &b, k, ret);
+		analyze_heal(h, t, &b, k, ret);
 	for (size_t k = 0; k < t->n_inner_heals; k++)
-		one_inner_heal(h, t, &b, &t->inner_heals[k], ret);
-	check_hidden_heal(h, t, &b, ret);
+		analyze_inner_heal(h, t, &b, &t->inner_heals[k], ret);
+	check_masked_heal(h, t, &b, ret);
 	for (size_t i = 0; i < b.n; i++) {
 		if (b.v[i].bins && recovery__stops_early(h, t, i / 2))
-			after_workload(h, t, &b, i, ret);
+			check_early_stop(h, t, &b, i, ret);
 		if (b.v[i].bins && ret->unfinished < 0)
 			check_command_rate(h, t, &b, i, ret);
 		if (b.v[i].down_ns >= TAIL_MIN_NS)
-			count_for(ret, i, b.v[i].unrecovered, HISTORY_NONE, RECOVERY_OBSERVED);
+			record_recovery(ret, i, b.v[i].unrecovered, HISTORY_NONE,
+					RECOVERY_OBSERVED);
 	}
 	for (size_t i = 0; i < b.n; i++)
 		if (b.v[i].bins)

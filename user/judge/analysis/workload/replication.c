@@ -331,8 +331,8 @@ struct estimates {
 	int stalest;
 };
 
-static void one_set(const struct history *h, const struct writes *w, int workload,
-		    struct estimates *e)
+static void analyze_set(const struct history *h, const struct writes *w, int workload,
+			struct estimates *e)
 {
 	_cleanup_(cleanup_observations) struct observations all = {0};
 	const struct observation none = {0};
@@ -392,7 +392,7 @@ void replication__compute(const struct history *h, const struct timing *t, const
 	e.heals = heals;
 	for (size_t i = 0; i < h->n_workloads; i++)
 		if (h->workloads[i].is_set)
-			one_set(h, w, (int)i, &e);
+			analyze_set(h, w, (int)i, &e);
 		else if (!w->n_sets && heals.n)
 			final_convergence(h, (int)i, &w->workloads[i].finals, heals.v[heals.n - 1],
 					  &e.convergence);

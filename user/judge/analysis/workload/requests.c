@@ -28,7 +28,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Chance is measured against this error rate, which the default expectation accepts. */
+/* The null hypothesis of the significance tests: the error rate that the default accepts. */
 #define TOLERATED 0.01
 #define BURST_SECONDS 10
 #define SECONDS_MAX 200000 /* of all series together; beyond that, the bins get wider */
@@ -100,10 +100,10 @@ static void count_pending(const struct history *h, const struct timing *t, const
 
 		if (x->result[i] != REQUEST_SERVED || w->command.tests)
 			continue;
-		if (o.return_ns < end && o.return_ns - o.intended_ns > slowest[o.workload])
-			slowest[o.workload] = o.return_ns - o.intended_ns;
+		if (o.return_ns < end && o.return_ns - o.scheduled_ns > slowest[o.workload])
+			slowest[o.workload] = o.return_ns - o.scheduled_ns;
 		if (o.return_ns < end ||
-		    end - o.intended_ns <= 2 * slowest[o.workload] + IN_FLIGHT_NS)
+		    end - o.scheduled_ns <= 2 * slowest[o.workload] + IN_FLIGHT_NS)
 			continue;
 		r->all.pending++;
 		r->by_endpoint[w->target < 0 ? o.node : w->target].pending++;
@@ -193,10 +193,10 @@ struct fault_free {
 static bool is_explained(const struct timing *t, const struct outcomes *x,
 			 const struct recovery *recovery, const struct history_op *o)
 {
-	const size_t k = LOWER_BOUND(t->faults.n, i, recovery->effect_end_ns[i] <= o->intended_ns);
+	const size_t k = LOWER_BOUND(t->faults.n, i, recovery->effect_end_ns[i] <= o->scheduled_ns);
 
 	return k < t->faults.n &&
-	       (o->intended_ns >= t->faults.v[k].start_ns - outcomes__lead_of(x, o, k) ||
+	       (o->scheduled_ns >= t->faults.v[k].start_ns - outcomes__max_in_flight_at(x, o, k) ||
 		outcomes__may_be_hit(x, o, t->faults.v[k].start_ns));
 }
 
@@ -285,7 +285,7 @@ static bool is_undecided(const struct history *h, const struct timing *t, const 
 			return false;
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
-		const size_t k = windows__after(&t->faults, o.intended_ns);
+		const size_t k = windows__after(&t->faults, o.scheduled_ns);
 
 		if (k && (k == t->faults.n || o.return_ns < t->faults.v[k].start_ns))
 			tally__add(&healed, (struct tally){1, x->result[i] == REQUEST_FAILED}, 1);
@@ -307,7 +307,7 @@ static void measure_excess(const struct history *h, const struct timing *t,
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 		const size_t k = request__series(&o);
-		const size_t at = o.intended_ns > 0 ? (size_t)(o.intended_ns / width) : 0;
+		const size_t at = o.scheduled_ns > 0 ? (size_t)(o.scheduled_ns / width) : 0;
 		struct tally one = {1, 0};
 
 		if (x->result[i] == REQUEST_DECLINED || is_explained(t, x, recovery, &o))
@@ -318,8 +318,8 @@ static void measure_excess(const struct history *h, const struct timing *t,
 			one.n = one.failed = fmax(1, round(outcomes__weight(x, &o)));
 		else if (x->result[i] != REQUEST_SERVED)
 			continue;
-		add_to_part(&series[k], t->faults.n && o.intended_ns >= t->first_fault_ns, one,
-			    o.intended_ns);
+		add_to_part(&series[k], t->faults.n && o.scheduled_ns >= t->first_fault_ns, one,
+			    o.scheduled_ns);
 		tally__add(&seconds[k * n + (at < n ? at : n - 1)], one, 1);
 	}
 	for (size_t k = 0; k < n_series; k++) {

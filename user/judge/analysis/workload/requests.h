@@ -32,7 +32,7 @@ struct error_excess {
 struct requests {
 	struct request_counts all, baseline;
 	struct request_counts *by_endpoint; /* by node */
-	int64_t *at_limit;		    /* by workload: not sent, for want of a client */
+	int64_t *at_limit;		    /* by workload: not sent, because no client was free */
 	int64_t failed_by[HTTP_STATUSES];   /* by HTTP status; index 0 has those without one */
 	int64_t wrong_body;		    /* failed with a 2xx status, for their content */
 	int64_t wrong;			    /* such responses, also those that were retried */
@@ -46,7 +46,9 @@ void requests__compute(const struct history *h, const struct timing *t, const st
 void requests__free(struct requests *r);
 /* Returns whether so many in @c are pending that its failures are a lower bound. */
 bool requests__are_pending(const struct request_counts *c);
-/* Returns whether most failures in @c are of chaos's own making, so that they are an upper bound. */
+/*
+ * Returns whether most failures in @c were caused by chaos itself, so that they are an upper bound.
+ */
 bool requests__are_stalled(const struct request_counts *c);
 /* Returns the lists in the member "requests" of summary.json (new reference). */
 json_t *requests__json(const struct history *h, const struct requests *r);

@@ -296,8 +296,8 @@ static void mark_lost(const struct history *h, const struct timing *t, size_t i,
 	w->lost_by_side[t->side_of[workload__location(h, (size_t)o->workload, o->node)]]++;
 }
 
-static void one_workload(const struct history *h, const struct timing *t,
-			 const struct claims *claims, size_t i, struct writes *w)
+static void analyze_workload(const struct history *h, const struct timing *t,
+			     const struct claims *claims, size_t i, struct writes *w)
 {
 	_cleanup_(cleanup_value_acks) struct value_acks vs = {0};
 	struct workload_writes *x = &w->workloads[i];
@@ -354,7 +354,10 @@ static void add_up(const struct workload_writes *x, struct workload_writes *all)
 		all->diverged = x->diverged;
 }
 
-/* A loss that is proved for one workload is a lower bound of the total, and that decides more. */
+/*
+ * A loss that is proved for one workload is a lower bound of the total, which is enough to fail the
+ * run.
+ */
 static void bound_totals(struct writes *w)
 {
 	int64_t lost = 0, vanished = 0;
@@ -386,7 +389,7 @@ void writes__compute(const struct history *h, const struct timing *t, const stru
 	ret->has_final = true;
 	count_ops(h, ret);
 	for (size_t i = 0; i < h->n_workloads; i++) {
-		one_workload(h, t, claims, i, ret);
+		analyze_workload(h, t, claims, i, ret);
 		/* HTTP workloads and locks have no final state. */
 		if (!ret->workloads[i].finals.attempted && !h->workloads[i].is_set)
 			continue;

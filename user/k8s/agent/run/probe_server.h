@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * probe_server.h: makes the API requests of the probes on this node, which have no credentials
- * (systems/transport/agent_link.h). The kernel says which run a probe belongs to. The request comes
- * from the object of that run, and is authorized each time.
+ * (systems/transport/agent_link.h). The peer credentials of its socket identify the run of a probe.
+ * The request comes from the object of that run, and is authorized each time.
  */
 #ifndef CHAOS_K8S_AGENT_RUN_PROBE_SERVER_H
 #define CHAOS_K8S_AGENT_RUN_PROBE_SERVER_H

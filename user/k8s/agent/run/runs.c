@@ -89,7 +89,7 @@ struct runs {
 	const struct pods *pods;
 	unsigned long pods_version;
 	char *pods_error;	      /* why the pods are not known, or NULL */
-	int64_t overflow_reported_ns; /* when an Event last said that an object is ignored, or 0 */
+	int64_t overflow_reported_ns; /* of the last Event about an ignored object, or 0 */
 	bool shutting_down;
 	bool deferred; /* the last runs__step() had no time left for some runs */
 };

@@ -30,7 +30,7 @@ struct status_writer {
 	int64_t stale_since_ns; /* since when the object's phase and conditions are stale, or 0 */
 	json_t *pod_phases;	/* the phase in the last Event on each pod; NULL before the first */
 	char event_phase[16];	/* the phase in the last Event on the object */
-	bool silence_reported;	/* an Event about an unresponsive node was emitted */
+	bool unresponsive_reported; /* an Event about an unresponsive node was emitted */
 };
 
 struct status_writer *status_writer__new(struct run_object *object)
@@ -193,13 +193,14 @@ static void emit_pod_events(struct status_writer *w, const json_t *have, const j
 	json_object_foreach(json_object_get(want, "pods"), key, pod) {
 		const char *now = json__text(pod, "phase", ""),
 			   *last_phase = json__text(w->pod_phases, key, "");
-		bool injected = !strcmp(now, "Injected"), was = !strcmp(last_phase, "Injected"),
+		bool injected = !strcmp(now, "Injected"),
+		     previous = !strcmp(last_phase, "Injected"),
 		     over = !strcmp(now, "Recovered") || !strcmp(now, "NotInjected");
 		const char *slash = strchr(key, '/');
 		json_t *involved;
 		char message[700];
 
-		if (!slash || (was ? !over : !injected))
+		if (!slash || (previous ? !over : !injected))
 			continue;
 		json_object_set(w->pod_phases, key, json_object_get(pod, "phase"));
 		involved = json_pack("{s:s,s:s,s:{s:s%,s:s}}", "kind", "Pod", "apiVersion", "v1",
@@ -329,8 +330,9 @@ static void on_summary_patched(struct api_call *c, const struct kube_response *a
 	message = json__text(status, "message", NULL);
 	reason = json__text(status, "reason", "");
 	/* The agent of an unresponsive node cannot emit this Event itself. */
-	if (!w->silence_reported && (!strcmp(reason, "NoAgent") || !strcmp(reason, "NodeSilent"))) {
-		w->silence_reported = true;
+	if (!w->unresponsive_reported &&
+	    (!strcmp(reason, "NoAgent") || !strcmp(reason, "NodeSilent"))) {
+		w->unresponsive_reported = true;
 		run_object__event(w->object, true, reason, message);
 	}
 	/*

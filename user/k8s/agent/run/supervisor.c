@@ -21,10 +21,10 @@
 #include <sys/wait.h>
 
 enum {
-	LIVE_EVERY_MS = 500,  /* the interval for polling the state file */
-	LIVE_AWAITED_MS = 50, /* the same, while others depend on it */
-	GRACE_PERIOD_S = 20,  /* from SIGTERM to SIGKILL; the cleanup of a run takes 1-2 s */
-	RESTARTS_MAX = 3,     /* of a child that something else has killed */
+	LIVE_EVERY_MS = 500, /* the interval for polling the state file */
+	LIVE_URGENT_MS = 50, /* the same, while others depend on it */
+	GRACE_PERIOD_S = 20, /* from SIGTERM to SIGKILL; the cleanup of a run takes 1-2 s */
+	RESTARTS_MAX = 3,    /* of a child that something else has killed */
 };
 
 struct supervisor {
@@ -329,7 +329,7 @@ static void read_live(struct supervisor *s)
 	json_t *live = child__read_state(s->state.child);
 	/* Other nodes wait for its readiness and its roles, and other runs until it is ready. */
 	const bool awaited = !s->object->start_at_ns || !s->state.live || shares_roles(s);
-	const int64_t every_ms = awaited ? LIVE_AWAITED_MS : LIVE_EVERY_MS;
+	const int64_t every_ms = awaited ? LIVE_URGENT_MS : LIVE_EVERY_MS;
 
 	if (json_is_object(live)) {
 		json_decref(s->state.live);

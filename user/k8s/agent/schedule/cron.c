@@ -344,7 +344,7 @@ static int64_t next_in_zone(const struct cron *c, int64_t after_s)
 
 int64_t cron__next(const struct cron *c, int64_t after_s)
 {
-	_cleanup_free_ char *was = NULL;
+	_cleanup_free_ char *previous = NULL;
 	const char *old;
 	int64_t at;
 
@@ -353,12 +353,12 @@ int64_t cron__next(const struct cron *c, int64_t after_s)
 	if (!*c->zone)
 		return next_local(c, after_s);
 	old = getenv("TZ");
-	was = old ? xstrdup(old) : NULL;
+	previous = old ? xstrdup(old) : NULL;
 	setenv("TZ", c->zone, 1);
 	tzset();
 	at = next_in_zone(c, after_s);
-	if (was)
-		setenv("TZ", was, 1);
+	if (previous)
+		setenv("TZ", previous, 1);
 	else
 		unsetenv("TZ");
 	tzset();

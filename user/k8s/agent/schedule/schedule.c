@@ -53,7 +53,7 @@ static const struct run_kind_info *kind_of(const json_t *schedule)
 struct schedules {
 	struct runs_config c;
 	struct agent_schedule *first;
-	int64_t overflow_reported_ns; /* when an Event last said that one is ignored, or 0 */
+	int64_t overflow_reported_ns; /* when an Event last reported that one is ignored, or 0 */
 };
 
 /* --- pure functions --------------------------------------------------------------------------- */
@@ -475,7 +475,10 @@ static void report_overflow(struct schedules *s, enum schedule_kind kind, const 
 		"this namespace has more than 200 schedules; delete some, and create this one again");
 }
 
-/* @others is what the other schedules of the namespace use. A refusal holds until the spec changes. */
+/*
+ * @others is what the other schedules of the namespace use. A refusal applies until the spec
+ * changes.
+ */
 static void limit_spec(struct agent_schedule *x, size_t others)
 {
 	const bool same = x->generation ==

@@ -48,7 +48,7 @@ static void a_late_pod_starts_the_child(void **state)
 static void pause_ends_the_child_and_resume_starts_it_with_the_same_start(void **state)
 {
 	struct world *w = *state;
-	json_t *obj = started(w, ""), *paused, *said;
+	json_t *obj = started(w, ""), *paused, *child_state;
 	char arg[60];
 
 	snprintf(arg, sizeof(arg), "--start-at %lld ", (long long)(w->real + 2 * NS_PER_S));
@@ -63,15 +63,15 @@ static void pause_ends_the_child_and_resume_starts_it_with_the_same_start(void *
 	assert_int_equal(runs__count(w->runs).children, 0);
 	json_object_set_new(json_object_get(obj, "metadata"), "resourceVersion", json_string("51"));
 	put_settled(w, obj);
-	said = wait_child(2, w);
-	assert_non_null(strstr(json__text(said, "args", ""), arg));
-	json_decref(said);
+	child_state = wait_child(2, w);
+	assert_non_null(strstr(json__text(child_state, "args", ""), arg));
+	json_decref(child_state);
 }
 
 static void a_restarted_agent_continues(void **state)
 {
 	struct world *w = *state;
-	json_t *obj = started(w, ""), *said;
+	json_t *obj = started(w, ""), *child_state;
 	char arg[60];
 
 	snprintf(arg, sizeof(arg), "--start-at %lld ", (long long)(w->real + 2 * NS_PER_S));
@@ -79,9 +79,9 @@ static void a_restarted_agent_continues(void **state)
 	restart(w);
 	w->now += NS_PER_S;
 	put_settled(w, obj);
-	said = wait_child(2, w);
-	assert_non_null(strstr(json__text(said, "args", ""), arg));
-	json_decref(said);
+	child_state = wait_child(2, w);
+	assert_non_null(strstr(json__text(child_state, "args", ""), arg));
+	json_decref(child_state);
 }
 
 /* A foreign finalizer keeps the object, but its faults end nevertheless. */
@@ -117,7 +117,7 @@ static void deleting_the_object_ends_it_at_once(void **state)
 /* As for a PodChaos, the child lists the pods to delete, one after the other. */
 static void pods_of_the_run_are_deleted_and_no_others(void **state)
 {
-	static const char says[] =
+	static const char child_script[] =
 		"#!/bin/sh\n"
 		"trap 'kill $s; exit 130' TERM\n"
 		"mkdir -p \"$3\"\n"
@@ -133,7 +133,7 @@ static void pods_of_the_run_are_deleted_and_no_others(void **state)
 	struct world *w = *state;
 	struct sent_request *a;
 
-	write_script(w, says);
+	write_script(w, child_script);
 	put_pod(w, "web-1", "n1", "10.1.0.5");
 	put_pod(w, "web-2", "n1", "10.1.0.6");
 	put_pod(w, "web-3", "n2", "10.1.1.5");

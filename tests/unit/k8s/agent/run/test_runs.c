@@ -9,7 +9,7 @@ static void pods_are_selected_once_and_the_start_comes_when_all_are_ready(void *
 {
 	struct world *w = *state;
 	char at[40], status[300];
-	json_t *patch, *said, *m;
+	json_t *patch, *child_state, *m;
 	struct sent_request *a;
 
 	put_settled(w, object(w, "{}"));
@@ -26,9 +26,9 @@ static void pods_are_selected_once_and_the_start_comes_when_all_are_ready(void *
 		 timestamp__format(w->real, at, sizeof(at)));
 	put_settled(w, object(w, status));
 	assert_null(find(w, "PATCH", PATH, "selectedAt"));
-	said = wait_child(1, w);
-	assert_non_null(strstr(json__text(said, "args", ""), "--start-at members "));
-	json_decref(said);
+	child_state = wait_child(1, w);
+	assert_non_null(strstr(json__text(child_state, "args", ""), "--start-at members "));
+	json_decref(child_state);
 	pass(w, 100 * NS_PER_MS);
 	a = expect(w, "PATCH", PATH "/status", "nodes");
 	patch = json_object_get(json_object_get(json_object_get(a->body, "status"), "nodes"), "n1");

@@ -311,7 +311,7 @@ static inline struct sent_request *expect(struct world *w, const char *method, c
 	struct sent_request *a = find(w, method, path, key);
 
 	for (size_t i = 0; !a && i < w->n_requests; i++)
-		fprintf(stderr, "asked: %s %s\n", w->requests[i].method, w->requests[i].path);
+		fprintf(stderr, "request: %s %s\n", w->requests[i].method, w->requests[i].path);
 	if (!a)
 		fail_msg("no %s %s with %s", method, path, key ? key : "anything");
 	return a;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * talk [-r ROUNDS] [-t MS] 'ROW|FROM NETNS|TO NETNS|ADDRESS'...: measures between namespaces:
+ * throughput [-r ROUNDS] [-t MS] 'ROW|FROM NETNS|TO NETNS|ADDRESS'...: measures between namespaces:
  *
  *   tcp             TCP throughput in Gbit/s
  *   tcp-cpu         Gbit per CPU second of both ends, which other processes do not affect
@@ -28,18 +28,18 @@
 #include <sys/epoll.h>
 #include <sys/socket.h>
 
-enum { STREAM, RR_TCP, RR_UDP, N_TALKS, CHUNK = 1 << 17, TRIPS_MAX = 1 << 16, EVENTS = 16 };
+enum { STREAM, RR_TCP, RR_UDP, N_FLOWS, CHUNK = 1 << 17, TRIPS_MAX = 1 << 16, EVENTS = 16 };
 static const char *const groups[] = {"tcp", "rr-tcp", "rr-udp"};
 
-struct talk {
+struct flow {
 	int near, far;
 	bool echo;
 	uint64_t received; /* bytes; updated atomically by the receiving thread */
 };
 
-struct talk_row {
+struct stream_row {
 	const char *name;
-	struct talk talk[N_TALKS];
+	struct flow flows[N_FLOWS];
 };
 
 static unsigned int rounds = 15;
@@ -48,7 +48,7 @@ static int epoll_fd;
 
 static void die(const char *what, const char *why)
 {
-	fprintf(stderr, "talk: %s: %s\n", what, why);
+	fprintf(stderr, "throughput: %s: %s\n", what, why);
 	exit(1);
 }
 
@@ -72,7 +72,7 @@ static void *receive(void *unused)
 		int n = epoll_wait(epoll_fd, events, EVENTS, -1);
 
 		for (int i = 0; i < n; i++) {
-			struct talk *t = events[i].data.ptr;
+			struct flow *t = events[i].data.ptr;
 			ssize_t got = recv(t->far, buffer, sizeof(buffer), MSG_DONTWAIT);
 
 			if (got <= 0)
@@ -109,7 +109,7 @@ static int socket_in(const char *netns, int type)
 	return fd;
 }
 
-static void talk__open(struct talk *t, int type, bool echo, char *const field[])
+static void flow__open(struct flow *t, int type, bool echo, char *const field[])
 {
 	struct sockaddr_in at = {.sin_family = AF_INET}, from;
 	struct epoll_event event = {.events = EPOLLIN, .data.ptr = t};
@@ -136,7 +136,7 @@ static void talk__open(struct talk *t, int type, bool echo, char *const field[])
 		die("accept", strerror(errno));
 }
 
-static void row__open(struct talk_row *row, char *arg)
+static void row__open(struct stream_row *row, char *arg)
 {
 	char *field[4];
 
@@ -146,12 +146,12 @@ static void row__open(struct talk_row *row, char *arg)
 			die("a row has four fields", "ROW|FROM NETNS|TO NETNS|ADDRESS");
 	}
 	row->name = field[0];
-	talk__open(&row->talk[STREAM], SOCK_STREAM, false, field);
-	talk__open(&row->talk[RR_TCP], SOCK_STREAM, true, field);
-	talk__open(&row->talk[RR_UDP], SOCK_DGRAM, true, field);
+	flow__open(&row->flows[STREAM], SOCK_STREAM, false, field);
+	flow__open(&row->flows[RR_TCP], SOCK_STREAM, true, field);
+	flow__open(&row->flows[RR_UDP], SOCK_DGRAM, true, field);
 }
 
-static double throughput(struct talk *t, double *ret_by_cpu)
+static double throughput(struct flow *t, double *ret_by_cpu)
 {
 	static char buffer[CHUNK];
 	uint64_t before = __atomic_load_n(&t->received, __ATOMIC_RELAXED);
@@ -175,7 +175,7 @@ static int by_value(const void *a, const void *b)
 	return (x > y) - (x < y);
 }
 
-static double round_trip(struct talk *t)
+static double round_trip(struct flow *t)
 {
 	static uint32_t trips[TRIPS_MAX];
 	int64_t start = clock__now(), now = start, last;
@@ -193,20 +193,20 @@ static double round_trip(struct talk *t)
 	return trips[n / 2] / 1e3;
 }
 
-static void measure(struct talk_row *rows, int n_rows, int talk, long cpu)
+static void measure(struct stream_row *rows, int n_rows, int kind, long cpu)
 {
 	on_cpu(cpu);
 	for (unsigned int round = 0; round <= rounds; round++)
 		for (int i = 0; i < n_rows; i++) {
-			struct talk *t = &rows[i].talk[talk];
+			struct flow *t = &rows[i].flows[kind];
 			double value, by_cpu = 0;
 
-			value = talk == STREAM ? throughput(t, &by_cpu) : round_trip(t);
+			value = kind == STREAM ? throughput(t, &by_cpu) : round_trip(t);
 			/* The first round lets TCP open its window. */
 			if (!round)
 				continue;
-			sample__print(groups[talk], rows[i].name, round, value);
-			if (talk == STREAM)
+			sample__print(groups[kind], rows[i].name, round, value);
+			if (kind == STREAM)
 				sample__print("tcp-cpu", rows[i].name, round, by_cpu);
 		}
 }
@@ -231,7 +231,7 @@ int main(int argc, char **argv)
 					      {"time", 't', "MS", 0, "of a slice", 0},
 					      {0}};
 	const struct argp argp = {options, parse, "ROW...", NULL, NULL, NULL, NULL};
-	struct talk_row *rows;
+	struct stream_row *rows;
 	pthread_t thread;
 	int first, n_rows;
 

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * chain_model.h: the long-run behaviour of a Markov loss model (user/lib/algo/markov_loss.h) that
+ * markov_model.h: the long-run behaviour of a Markov loss model (user/lib/algo/markov_loss.h) that
  * starts in state 0, computed without simulation. Tests compare the packet path with it.
  */
-#ifndef TESTS_CHAIN_MODEL_H
-#define TESTS_CHAIN_MODEL_H
+#ifndef TESTS_MARKOV_MODEL_H
+#define TESTS_MARKOV_MODEL_H
 
 #include "lib/algo/markov_loss.h"
 

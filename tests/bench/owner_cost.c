@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * whose [-r ROUNDS] [-p PACKETS] 'GROUP|ROW|HOW|SOCKETS|FROM NETNS|TO NETNS|ADDRESS'...: measures
+ * owner_cost [-r ROUNDS] [-p PACKETS] 'GROUP|ROW|HOW|SOCKETS|FROM NETNS|TO NETNS|ADDRESS'...: measures
  * ns per UDP packet (GROUP-udp) and per one-byte TCP round trip (GROUP-tcp), from a process in FROM
  * to itself in TO. Each row's data plane is armed with a fault that does not match that traffic.
  * HOW says what it selects:
@@ -53,10 +53,10 @@ struct slice {
 	double udp_ns, tcp_ns;
 };
 
-struct whose_row {
+struct selection_row {
 	const char *group, *name, *how, *from, *to, *address;
 	unsigned int n_sockets;
-	struct row_child holder, talker;
+	struct row_child holder, sender;
 	struct dp_plan plan;
 	struct dataplane *dp;
 };
@@ -76,7 +76,7 @@ static unsigned int packets = 5000;
 
 static void die(const char *what, const char *why)
 {
-	fprintf(stderr, "whose: %s: %s\n", what, why);
+	fprintf(stderr, "owner_cost: %s: %s\n", what, why);
 	exit(1);
 }
 
@@ -118,7 +118,7 @@ static int socket_in(const char *name, int type)
 /* --- the process that is measured ------------------------------------------------------------------- */
 
 /* Creates a connected pair of sockets. *ret_far is the one in @row->to. */
-static int connected(const struct whose_row *row, int type, int *ret_far)
+static int connected(const struct selection_row *row, int type, int *ret_far)
 {
 	struct sockaddr_in at = {.sin_family = AF_INET}, from;
 	socklen_t len = sizeof(at), from_len = sizeof(from);
@@ -190,7 +190,7 @@ static void choose_clock(const struct socket_pair *e)
 	clock_choice->unknown = false;
 }
 
-static void talk(const struct whose_row *row, int in, int out)
+static void exchange(const struct selection_row *row, int in, int out)
 {
 	struct socket_pair e;
 	struct slice s;
@@ -214,7 +214,7 @@ static void talk(const struct whose_row *row, int in, int out)
 /* --- the process that holds sockets ------------------------------------------------------------------ */
 
 /* Each socket is bound to its own port, so that it is also in the kernel's hash table. */
-static void hold(const struct whose_row *row, int in, int out)
+static void hold(const struct selection_row *row, int in, int out)
 {
 	_cleanup_close_ int ns = namespace(row->from);
 	struct sockaddr_in at = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
@@ -236,8 +236,8 @@ static void hold(const struct whose_row *row, int in, int out)
 
 /* --- rows --------------------------------------------------------------------------------------------- */
 
-static struct row_child child__start(const struct whose_row *row,
-				     void (*work)(const struct whose_row *row, int in, int out))
+static struct row_child child__start(const struct selection_row *row,
+				     void (*work)(const struct selection_row *row, int in, int out))
 {
 	struct row_child c = {0};
 	int to[2], from[2];
@@ -284,7 +284,8 @@ static struct dp_side one(size_t member)
 	return s;
 }
 
-static void row__member(struct whose_row *row, const char *name, const char *netns, bool by_socket)
+static void row__member(struct selection_row *row, const char *name, const char *netns,
+			bool by_socket)
 {
 	struct dp_member *m = &row->plan.members[row->plan.n_members++];
 
@@ -298,10 +299,10 @@ static void row__member(struct whose_row *row, const char *name, const char *net
 	m->processes = zeroes(2, sizeof(*m->processes));
 	m->processes[m->n_processes++] = (struct dp_process){row->holder.pid, true};
 	if (!strcmp(row->how, "own"))
-		m->processes[m->n_processes++] = (struct dp_process){row->talker.pid, true};
+		m->processes[m->n_processes++] = (struct dp_process){row->sender.pid, true};
 }
 
-static void row__arm(struct whose_row *row)
+static void row__arm(struct selection_row *row)
 {
 	bool by_socket = strcmp(row->how, "netns") != 0, two = strcmp(row->from, row->to) != 0;
 	struct dp_fault *f = zeroes(1, sizeof(*f));
@@ -333,7 +334,7 @@ static void row__arm(struct whose_row *row)
 	dataplane__arm(row->dp, clock__now());
 }
 
-static void row__open(struct whose_row *row, char *arg)
+static void row__open(struct selection_row *row, char *arg)
 {
 	const char *field[7];
 	struct slice s;
@@ -344,43 +345,43 @@ static void row__open(struct whose_row *row, char *arg)
 		if (!field[i])
 			die("a row is", "GROUP|ROW|HOW|SOCKETS|FROM NETNS|TO NETNS|ADDRESS");
 	}
-	*row = (struct whose_row){.group = field[0],
-				  .name = field[1],
-				  .how = field[2],
-				  .n_sockets = (unsigned int)strtoul(field[3], NULL, 10),
-				  .from = field[4],
-				  .to = field[5],
-				  .address = field[6]};
+	*row = (struct selection_row){.group = field[0],
+				      .name = field[1],
+				      .how = field[2],
+				      .n_sockets = (unsigned int)strtoul(field[3], NULL, 10),
+				      .from = field[4],
+				      .to = field[5],
+				      .address = field[6]};
 	row->holder = child__start(row, hold);
-	row->talker = child__start(row, talk);
+	row->sender = child__start(row, exchange);
 	read_reply(&row->holder, &ready, 1);
-	read_reply(&row->talker, &s, sizeof(s));
+	read_reply(&row->sender, &s, sizeof(s));
 	if (strcmp(row->how, "none") != 0)
 		row__arm(row);
 }
 
-static void row__measure(struct whose_row *row, unsigned int round)
+static void row__measure(struct selection_row *row, unsigned int round)
 {
 	char group[64], go = 0;
 	struct slice s;
 
-	if (write(row->talker.in, &go, 1) != 1)
+	if (write(row->sender.in, &go, 1) != 1)
 		die("a process", strerror(errno));
-	read_reply(&row->talker, &s, sizeof(s));
+	read_reply(&row->sender, &s, sizeof(s));
 	snprintf(group, sizeof(group), "%s-udp", row->group);
 	sample__print(group, row->name, round, s.udp_ns);
 	snprintf(group, sizeof(group), "%s-tcp", row->group);
 	sample__print(group, row->name, round, s.tcp_ns);
 }
 
-static void row__close(struct whose_row *row)
+static void row__close(struct selection_row *row)
 {
 	dataplane__close(row->dp);
 	for (size_t i = 0; i < row->plan.n_members; i++)
 		if (row->plan.members[i].n_instances)
 			close(row->plan.members[i].instances[0].netns_fd);
 	dp_plan__reset(&row->plan);
-	child__terminate(&row->talker);
+	child__terminate(&row->sender);
 	child__terminate(&row->holder);
 }
 
@@ -419,7 +420,7 @@ int main(int argc, char **argv)
 					      {"packets", 'p', "N", 0, "in a slice", 0},
 					      {0}};
 	const struct argp argp = {options, parse, "ROW...", NULL, NULL, NULL, NULL};
-	_cleanup_free_ struct whose_row *rows = NULL;
+	_cleanup_free_ struct selection_row *rows = NULL;
 	int first, n_rows;
 
 	argp_parse(&argp, argc, argv, 0, &first, NULL);

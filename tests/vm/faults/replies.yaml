@@ -1,7 +1,7 @@
-# Faults that answer, and those that only TCP or ICMP shows.
+# Faults that reply to a packet, and those that only TCP or ICMP shows.
 apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
-metadata: {name: answers}
+metadata: {name: replies}
 spec:
   seed: 7
   duration: 600s
