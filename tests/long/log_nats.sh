@@ -46,6 +46,7 @@ run_log()
 {
 	run=$tmp/$1
 	"$CHAOS" run --out "$run" "${@:2}" "$tmp/log.yaml" >"$run.out" 2>&1
+	status=$?
 	sed 's/^/# /' "$run.out"
 }
 
@@ -61,4 +62,11 @@ holds "with ids, none is stored twice" '.writes.duplicated == 0 and .checks[0].v
 
 run_log replicas --set replicas=3
 check "one server cannot have three replicas" grep -q 'workload orders: .*replicas' "$run.out"
+refused() { [ "$status" -gt 1 ] && ! grep -qs '"type":"op"' "$run/events.jsonl"; }
+check "which stops the run before it starts" refused
+
+sed -i 's/storage: memory/retention: workqueue/' "$tmp/log.yaml"
+run_log workqueue
+check "a stream that deletes what it has delivered is no log" grep -q 'has retention=workqueue; expected limits' "$run.out"
+check "which stops the run too" refused
 finish

@@ -37,7 +37,7 @@ spec:
         run: >-
           mariadb-install-db --no-defaults --datadir=${dir}/db --innodb-log-file-size=8M &&
           exec mariadbd --no-defaults --datadir=${dir}/db --socket=${dir}/socket --skip-name-resolve --skip-grant-tables
-          --innodb-flush-log-at-trx-commit=2 --innodb-buffer-pool-size=32M --innodb-log-file-size=8M
+          --autocommit=0 --innodb-flush-log-at-trx-commit=2 --innodb-buffer-pool-size=32M --innodb-log-file-size=8M
         ready: {tcp: 3306, within: 150s}
       client: {}
   faults:

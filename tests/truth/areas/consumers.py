@@ -15,7 +15,7 @@ DURATION, EVERY, RTT = 20, 0.1, 0.01
 CUT = (3, 6)
 TICK = 0.05  # consumers poll so often, out of step with the producer
 STOP = DURATION - 0.5  # when they stop
-ANOMALIES = ['none', 'stall', 'long stall', 'stuck', 'skip', 'swap', 'rebalance', 'rewind', 'invent', 'lose']
+ANOMALIES = ['none', 'stall', 'long stall', 'stuck', 'skip', 'swap', 'rebalance', 'rewind', 'repeat', 'invent', 'lose']
 
 
 class Subscription:
@@ -85,6 +85,8 @@ def produce_and_consume(world):
                     elif anomaly == 'invent':
                         record(now, client, 'received', partition=p, offset=offsets[0], value=10 ** 6)
                         truth.unexpected += 1
+                    elif anomaly == 'repeat':
+                        offsets.insert(0, offsets[0])
                     elif anomaly in ('rebalance', 'rewind'):
                         offsets = list(range(s.position[p] - 3, len(ready[p])))
                         if anomaly == 'rebalance' and group:
@@ -137,7 +139,7 @@ def consumers_are_measured(t, run):
     # The anomalies rotate, so that a hundred seeds cover them.
     spec = {'anomaly': ANOMALIES[t.s['seed'] // 8 % len(ANOMALIES)], 'partitions': rng.choice([1, 2, 3])}
     spec['group'] = rng.random() < 0.5 or spec['anomaly'] == 'rebalance'
-    spec['ordered'] = rng.random() < 0.7 or spec['anomaly'] == 'swap'
+    spec['ordered'] = rng.random() < 0.7 or spec['anomaly'] in ('swap', 'repeat')
     s.update(duration=DURATION, script=[], probes=[], faults=[], impairments=[], workloads=[], roles=None, traffic=None,
              busy_host=None, allow=['availability', 'requests', 'recovery'], expect=[], log=spec)
     add_nodes(s, 1, 1)

@@ -308,6 +308,14 @@ static void read_endpoint(struct reader *r, const struct yaml_node *n, void *nam
 
 static const char *const sasl_mechanisms[] = {"PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", NULL};
 
+/* These would override `isolation`, or in PostgreSQL last only for one transaction. */
+static bool sets_isolation(const char *variable)
+{
+	return !strcasecmp(variable, "transaction_isolation") ||
+	       !strcasecmp(variable, "default_transaction_isolation") ||
+	       !strcasecmp(variable, "tx_isolation");
+}
+
 /* Names and values become part of a statement, so they must need no escaping. */
 static void read_session_settings(struct reader *r, const struct yaml_node *n, void *settings)
 {
@@ -325,6 +333,14 @@ static void read_session_settings(struct reader *r, const struct yaml_node *n, v
 			reader__invalid(
 				r, name,
 				"is not the name of a variable; expected e.g. synchronous_commit");
+		else if (!strcasecmp(name->text, "autocommit"))
+			reader__invalid(
+				r, name,
+				"cannot be set: each operation but a transfer is a transaction of its own");
+		else if (sets_isolation(name->text))
+			reader__invalid(
+				r, name,
+				"has a key of its own in the workload; expected e.g. `isolation: serializable`");
 		if (!reader__string(r, given, "the value of the variable", &value))
 			continue;
 		if (strpbrk(value, "'\\") || strlen(value) > 200)

@@ -71,13 +71,24 @@ static void nats_prepare(void *store, struct response *a)
 {
 	struct nats_store *n = store;
 	json_auto_t *wanted = nats__stream_config(&n->store.spec, n->stream), *actual = NULL;
+	const char *retention;
 
 	if (!nats__connect(n, a) || !ensure_stream(n, a))
 		return;
 	*a = (struct response){0};
 	actual = read_config(n, a);
-	if (actual)
-		nats__compare_config(wanted, actual, a);
+	if (!actual)
+		return;
+	nats__compare_config(wanted, actual, a);
+	retention = json__text(actual, "retention", "limits");
+	/* Such a stream deletes what was delivered, which the final reads would find lost. */
+	if (!a->refused && n->store.spec.object != OBJECT_QUEUE &&
+	    strcmp(retention, "limits") != 0) {
+		response__error(a, OUTCOME_FAIL,
+				"stream %.32s has retention=%s; expected limits, or `check: queue`",
+				n->stream, retention);
+		a->refused = true;
+	}
 }
 
 static bool nats_settings(void *store, struct settings *ret)

@@ -46,8 +46,7 @@ static const struct dialect {
 			.show = "SELECT @@",
 			.variables = {"transaction_isolation", "tx_isolation",
 				      "innodb_flush_log_at_trx_commit", "sync_binlog",
-				      "rpl_semi_sync_master_enabled", "wsrep_sync_wait",
-				      "autocommit"},
+				      "rpl_semi_sync_master_enabled", "wsrep_sync_wait"},
 			.set_session = "SET SESSION",
 			.create = "INSERT IGNORE INTO",
 			.ignore_conflict = "",
@@ -160,6 +159,9 @@ void sql__start_session(struct sql_store *s, struct response *a)
 	snprintf(level, sizeof(level), "%s", l->isolation ?: "");
 	for (char *c = level; (c = strchr(c, '_'));)
 		*c = ' ';
+	/* Without it, a server would acknowledge each statement and never commit it. */
+	if (s->dialect == SQL_MYSQL)
+		step(s, &res, a, "SET SESSION autocommit = 1");
 	if (l->isolation)
 		step(s, &res, a, "%s TRANSACTION ISOLATION LEVEL %s",
 		     dialects[s->dialect].set_session, level);
@@ -205,8 +207,10 @@ bool sql__settings(void *store, struct settings *ret)
 				  l->isolation && strstr(*name, "isolation") ? SETTING_FILE
 									     : SETTING_SERVER,
 				  ret);
-	if (s->dialect == SQL_MYSQL)
+	if (s->dialect == SQL_MYSQL) {
+		settings__add(ret, "autocommit", SETTING_DRIVER, "1");
 		settings__add(ret, "ENGINE of new tables", SETTING_DRIVER, "InnoDB");
+	}
 	return ok;
 }
 

@@ -165,6 +165,8 @@ static const struct error_case cases[] = {
 	 "f.yaml:7:94: `tls` is false, but `ca_file`, `cert_file` and `insecure` imply TLS"},
 	{LAB "  observe: {workloads: [{name: w, system: postgres, check: set, endpoints: n1, session_settings: {a: it's}}]}\n",
 	 "f.yaml:7:102: ..."},
+	{LAB "  observe: {workloads: [{name: w, system: postgres, check: set, endpoints: n1, session_settings: {transaction_isolation: x}}]}\n",
+	 "f.yaml:7:99: `transaction_isolation` has a key of its own in the workload; expected e.g. `isolation: serializable`"},
 	{LAB "  observe: {roles: [{resource: r, system: vault, endpoints: n1, url: 'http://x', ca_file: c}]}\n",
 	 "f.yaml:7:91: `ca_file` only applies to a URL with https://"},
 	{LAB "  observe: {workloads: [{name: w, system: redis, check: set, endpoints: n1, database: d, queue_type: quorum}]}\n",

@@ -15,7 +15,7 @@
  *   unexpected  received, but never sent
  *   duplicates  received again. At-least-once delivery allows that
  *   reordered   the offset is not above the previous one that this consumer got from the partition
- *               since its last assignment; or the message is new, and the consumer already has a
+ *               since its last assignment, unless that very message is repeated; or the message is new, and the consumer already has a
  *               later one of the partition
  *   stall       a time in which a message of a partition waited, and nothing new arrived from it,
  *               except during the start-up of the subscription
@@ -151,7 +151,7 @@ static bool advance(struct subscription *s, const struct history_consumer_event 
 	struct read_position *p =
 		&s->positions[(size_t)e->client * s->log->n_partitions + (size_t)e->partition];
 	const int assignment = s->consumers[e->client].assignment + 1;
-	const bool rewound = p->assignment == assignment && e->offset <= p->offset;
+	const bool rewound = p->assignment == assignment && e->offset < p->offset + !m->received;
 	const bool overtaken = p->assignment && !m->received && m->acked_ns < p->latest_sent_ns;
 
 	p->latest_sent_ns = p->assignment ? higher(p->latest_sent_ns, m->sent_ns) : m->sent_ns;
@@ -416,10 +416,10 @@ static void add_delays(const struct subscription *s)
 {
 	for (size_t i = 0; i < s->n_deliveries; i++) {
 		const struct first_delivery *d = &s->deliveries[i];
-		const int64_t from_ns = higher(d->message->sent_ns, s->active.start_ns);
 
 		if (counts(s->log, d->message->sent_ns))
-			latencies__add(&s->log->result->delay, delivery_time(s, d) - from_ns,
+			latencies__add(&s->log->result->delay,
+				       higher(delivery_time(s, d) - d->message->sent_ns, 0),
 				       !d->event, s->log->h->n_consumer_events);
 	}
 }
