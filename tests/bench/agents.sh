@@ -51,7 +51,7 @@ echo 1 >"$expedited"
 host 99
 ip -n "chp99-$$" addr add 10.78.0.1/16 dev eth0
 mkfifo "$tmp/orders"
-nsenter --net="/run/netns/ck-$(<"$tmp/api/id")-cp" "$here/nodes.py" "$wire" "chp99-$$" "$groups" "$nodes" "$each" 10.96.0.1:443 \
+nsenter --net="/run/netns/ck-$(<"$tmp/api/id")-cp" "$here/nodes.py" "$bridge_ns" "chp99-$$" "$groups" "$nodes" "$each" 10.96.0.1:443 \
 	"$(sed -n 's/,admin,.*//p' "$tmp/api/tokens")" "$tmp" \
 	"$CHAOS" -v agent --node {} --kubeconfig "$tmp/api/kubeconfig" --dir "$tmp/runs-{}" --listen 127.0.0.1:0 --lead 10s \
 	<"$tmp/orders" >"$tmp/pods.log" 2>&1 &

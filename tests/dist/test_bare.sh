@@ -75,7 +75,7 @@ under()
 	return "$status"
 }
 
-is_cut() { ! reaches 3; }
+is_partitioned() { ! reaches 3; }
 is_slow() { [ "$(rtt)" -ge 300 ]; }
 
 for system in rhel8 bullseye bookworm trixie sid; do
@@ -92,7 +92,7 @@ for system in rhel8 bullseye bookworm trixie sid; do
 	unpack amd64 "$root/usr/bin"
 	like "$system: --version" "^chaos $VERSION \(commit $COMMIT, libbpf [0-9.]+\)$" "$("$enter" "$root" chaos --version 2>&1)"
 
-	check "$system: a partition cuts two namespaces apart" under "$root" is_cut partition
+	check "$system: a partition cuts two namespaces apart" under "$root" is_partitioned partition
 	like "$system: and reports the packets that it dropped" '[1-9][0-9]* .*dropped|dropped.* [1-9]' "$(<"$work/log")"
 	check "$system: they are connected afterwards" wait_until 60 reaches 5
 	check "$system: a delay slows them down" under "$root" is_slow delay 300ms
@@ -102,7 +102,7 @@ for system in rhel8 bullseye bookworm trixie sid; do
 
 	echo '192.0.2.2 server.test' >"$root/etc/hosts"
 	echo 'hosts: files' >"$root/etc/nsswitch.conf"
-	to=host:server.test check "$system: a host name is resolved" under "$root" is_cut partition
+	to=host:server.test check "$system: a host name is resolved" under "$root" is_partitioned partition
 
 	is "$system: HTTPS trusts the system's CA certificates" ok "$(https "$root" $bundle trusted)" || diag "$(<"$work/log")"
 	check "$system: the report is written" test -s "$root/out/report.html"

@@ -62,7 +62,7 @@ is "the merged record has the fault on both holders, and not on the third pod" "
 	  endpoints: {a: {pods: {name: a}}, b: {pods: {name: b}}, c: {pods: {name: c}}}
 	  steps: [{name: all, run: serial}, {name: ready, in: all, run: check, for: 2m}, {name: cut, in: all, run: wait, for: 1m}]
 	  observe:
-	    probes: [{name: up, step: ready, endpoints: [a, b], http: "http://${ip}:8080/dev/shm/role", ok: ^follower, every: 200ms, failures: 1000}]
+	    probes: [{name: up, step: ready, endpoints: [a, b], http: "http://${ip}:8080/dev/shm/role", ok: ^follower, every: 200ms, successes: 1, failures: 1000}]
 	  faults: [{name: cut, after: {step: cut}, partition: {isolate: c}}]
 	END
 } | kn apply -f - >/dev/null

@@ -146,7 +146,7 @@ reaches()
 	on "$1" ping -qc1 -W1 "10.77.0.${2#m}"
 }
 
-is_cut()
+is_partitioned()
 {
 	! reaches "$@"
 }

@@ -39,7 +39,7 @@ arrived()
 {
 	in_pod 2 awk '/^Icmp: [0-9]/ { print $10 }' /proc/net/snmp
 }
-is_cut()
+is_partitioned()
 {
 	local before
 
@@ -61,7 +61,7 @@ segments()
 
 wait_until 60 grep -q 'bytes from' "$tmp/ping"
 partition_pods stays 600s
-check "partitioned" wait_until 60 is_cut
+check "partitioned" wait_until 60 is_partitioned
 check "confirmed" wait_until 60 condition stays AllInjected True
 before=$(arrived)
 kill -9 "${agents[n1]}"
@@ -159,7 +159,7 @@ check "deleted: no delay" wait_until 60 eval 'reach 1 2 && ! slow'
 # ---- the object is deleted while no agent is running
 
 partition_pods deleted 600s
-check "partitioned" wait_until 60 is_cut
+check "partitioned" wait_until 60 is_partitioned
 check "confirmed" wait_until 60 condition deleted AllInjected True
 kill -9 "${agents[n1]}"
 api DELETE "$objects/deleted"
@@ -199,7 +199,7 @@ check "the next agent reports it after the end of the run" wait_until 60 eval 'o
 # ---- uninstalled
 
 partition_pods last 600s
-check "partitioned" wait_until 60 is_cut
+check "partitioned" wait_until 60 is_partitioned
 check "confirmed" wait_until 60 condition last AllInjected True
 api DELETE /apis/apps/v1/namespaces/default/daemonsets/chaos-agent
 kill "${agents[n1]}"
@@ -208,7 +208,7 @@ check "the agent exits after its DaemonSet is deleted: healed immediately" wait_
 # ---- no agent returns
 
 start_agent n1 --pins "$pins/chaos"
-check "partitioned by the next agent" wait_until 60 is_cut
+check "partitioned by the next agent" wait_until 60 is_partitioned
 check "confirmed" wait_until 60 segments last 2
 kill -9 "${agents[n1]}"
 began=$SECONDS

@@ -24,8 +24,8 @@ start()
 	local t0=$(($(now_ns) + 3000000000))
 
 	rm -f "$tmp"/live-*.json
-	child n1 "$1" $t0
-	child n2 "$1" $t0
+	start_node_run n1 "$1" $t0
+	start_node_run n2 "$1" $t0
 	wait_until 60 eval 'phase fault && attached n1 web/p1 && attached n2 db/p11' ||
 		diag "$(cat "$tmp/$1"-n?.log)"
 }
@@ -77,7 +77,7 @@ is "none is dropped on both nodes" "0 0" "$(dropped n1 web/p1 db/p11) $(dropped 
 check "p2 is unaffected before it is a member" reach 2 11
 members n1 "1 2" 11 10.77.0.254
 members n2 "1 2" 11
-follows "the fault applies to p2" no_reach 2 11
+check_eventually "the fault applies to p2" no_reach 2 11
 no_reach 2 11 >/dev/null
 check "and is counted under its name" wait_until 60 eval '[ "$(dropped n2 web/p2 db/p11)" -gt 0 ]'
 check "n1 has both" wait_until 60 attached n1 web/p1 web/p2
@@ -90,7 +90,7 @@ check "the fault still applies to p2" no_reach 2 11
 
 members n1 2 11 10.77.0.254
 members n2 2 11
-follows "p1 is removed and unaffected" reach 1 11
+check_eventually "p1 is removed and unaffected" reach 1 11
 check "n1 has only p2" wait_until 60 attached n1 web/p2
 check "p2 is still affected" no_reach 2 11
 
@@ -99,7 +99,7 @@ members n1 "2 3" 11 10.77.0.254
 members n2 "2 3" 11
 check "n1 has only p2 until p3 exists" attached n1 web/p2
 pod 3 n1 || fail "pod 3"
-follows "the fault applies to p3" no_reach 3 11
+check_eventually "the fault applies to p3" no_reach 3 11
 check "n1 has it" wait_until 60 attached n1 web/p2 web/p3
 
 # p2 moves to n2 and back. As in a real cluster, it keeps its name and gets a new UID and address.
@@ -114,15 +114,15 @@ put()
 }
 put n1 "${moved}false}" "$db"
 put n2 "${moved}true}" "$(entry 11 n2 db)"
-follows "after moving to n2, the fault applies to it there" no_reach 12 11
+check_eventually "after moving to n2, the fault applies to it there" no_reach 12 11
 check "n2 has both" wait_until 60 attached n2 db/p11 web/p2
 check "n1 has no pods" wait_until 60 attached n1
-follows "the old pod is unaffected" reach 2 11
+check_eventually "the old pod is unaffected" reach 2 11
 members n1 2 11
 members n2 2 11
-follows "the fault follows it back" no_reach 2 11
+check_eventually "the fault follows it back" no_reach 2 11
 check "n2 has only its own pod" wait_until 60 attached n2 db/p11
-follows "the pod on n2 is unaffected" reach 12 11
+check_eventually "the pod on n2 is unaffected" reach 12 11
 # Like a Deployment's pods, each replacement has a new name. Its BPF programs must be released with it.
 programs()
 {
@@ -161,10 +161,10 @@ check "but it reaches its node" reach 1 254
 check "and its node reaches it" reach 254 1
 check "it cannot reach an address that is not a node" no_reach 1 200
 members n1 1 11 10.77.0.200
-follows "an address removed from the file is no longer exempt" no_reach 1 254
+check_eventually "an address removed from the file is no longer exempt" no_reach 1 254
 check "an address that the experiment names is not exempt" no_reach 1 200
 members n1 1 11 10.77.0.254
-follows "exempt again" reach 1 254
+check_eventually "exempt again" reach 1 254
 stop alone
 
 # --- clients whose server has no pod yet ---------------------------------------------------------------
@@ -176,7 +176,7 @@ cat >>"$tmp/early.yaml" <<-END
 	    workloads: [{name: calls, system: http, url: "http://\${ip}:1/", target: db, endpoints: web, rate: 10/s}]
 END
 rm -f "$tmp"/live-*.json
-child n1 early "$(now_ns)"
+start_node_run n1 early "$(now_ns)"
 wait "$child_n1"
 [ "$(live n1 .status)" = complete ] || diag "$(cat "$tmp/early-n1.log")"
 is "a server without a pod does not fail the run" complete "$(live n1 .status)"

@@ -52,8 +52,8 @@ spec:
       - {name: set, system: redis, check: set, endpoints: [web, db], clients: 4, max_clients: 4, rate: 40/s, timeout: 300ms}
 END
 t0=$(($(now_ns) + 3000000000))
-child n1 many $t0
-child n2 many $t0
+start_node_run n1 many $t0
+start_node_run n2 many $t0
 check "n1 probes its own pod" wait_until 60 seen n1 '.type == "role" and .node == "web/p1" and .claim'
 check "n2 probes its own" wait_until 60 seen n2 '.type == "role" and .node == "db/p11" and .claim'
 check "n1 writes from its own" wait_until 60 seen n1 '.type == "op" and .node == "web/p1" and .outcome == "ok" and .op == "add"'

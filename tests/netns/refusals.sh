@@ -167,6 +167,7 @@ check "another loopback address is accepted" beside_server "endpoints: {a: 127.0
 check "so is a prefix that has more" beside_server "endpoints: {a: 0.0.0.0/0#$port, b: pid:$pid}, $cut"
 check "so is 127.0.0.1 outside the faults" beside_server "endpoints: {a: netns:$B, b: pid:$pid, c: 127.0.0.1:$port}, $cut"
 
+# A suggested form of `check` is run, and one of `inject` with --dry-run. Of other commands, only the options are parsed.
 # shellcheck disable=SC2086 # the input is split into arguments
 command_line()
 {

@@ -3,7 +3,7 @@
 # timeout: 600
 #
 # Nobody is locked out: no fault begins unless all machines are ready, and all of them heal by themselves when the
-# controller or one of them fails in the middle of a cut.
+# coordinator or one of them fails in the middle of a partition.
 . "$(dirname "$0")/../lib/tap.sh"
 . "$(dirname "$0")/../lib/machines.sh"
 need_root
@@ -11,8 +11,8 @@ d=$machines_dir
 
 machines_init && machine_start m1 && machine_start m2 || exit
 
-# cut NAME MACHINE: writes an experiment that isolates m1 from the start, for longer than this test may take.
-cut()
+# write_experiment NAME MACHINE: writes an experiment that isolates m1 from the start, for longer than this test may take.
+write_experiment()
 {
 	experiment "$1" <<-END
 		duration: 900s
@@ -26,21 +26,21 @@ refused()
 {
 	local out
 
-	cut refused "$2"
+	write_experiment refused "$2"
 	out=$("${controller[@]}" timeout 100 "$CHAOS" run "$d/refused.yaml" --out "$d/refused" 2>&1)
 	is "$1: the run fails, without a fault or a directory" "3 0" "$? $(grep -c armed <<<"$out")$(ls "$d/refused" 2>/dev/null)"
 	like "$1: the message has the machine and the reason" "^chaos: $2: $3" "$out"
 }
 
-# start NAME: starts the cut, waits until it is active and has been recorded, and sets $pid.
+# start NAME: starts the partition, waits until it is active and has been recorded, and sets $pid.
 start()
 {
-	cut "$1" m2
+	write_experiment "$1" m2
 	"${controller[@]}" "$CHAOS" run "$d/$1.yaml" --out "$d/$1" >"$d/out" 2>&1 &
 	pid=$!
-	if ! wait_until 60 is_cut m2 m1 || ! wait_until 60 grep -q armed "$d/$1/machines/0.jsonl" ||
+	if ! wait_until 60 is_partitioned m2 m1 || ! wait_until 60 grep -q armed "$d/$1/machines/0.jsonl" ||
 		! wait_until 60 grep -q armed "$d/$1/machines/1.jsonl"; then
-		fail "the cut begins" "$(cat "$d/out")"
+		fail "the partition begins" "$(cat "$d/out")"
 		kill_own TERM $pid
 		finish
 	fi
@@ -92,12 +92,12 @@ refused "a machine that sends terminal commands" m2 '\?]0;title\?$'
 on m2 ln -sf "$CHAOS" /run/bin/chaos
 check "nothing is left on the machines" wait_until 60 nothing_left m1 m2
 
-# ---- the controller is killed ----
+# ---- the coordinator is killed ----
 
 start killed
 kill_own KILL $pid
-check "the controller is killed: the machines heal" wait_until 60 reaches m2 m1
-wait_until 60 eval '! runs_chaos m1 && ! runs_chaos m2'
+check "the coordinator is killed: the machines heal" wait_until 60 reaches m2 m1
+check "their processes exit" wait_until 60 eval '! runs_chaos m1 && ! runs_chaos m2'
 check "they keep their records" test -s "$d"/m1/chaos-record-*/run/events.jsonl
 like "the report says how to get them" 'report --fetch' "$("${controller[@]}" "$CHAOS" report "$d/killed" 2>&1)"
 out=$(fetch killed)
@@ -106,15 +106,16 @@ like "the report says why" 'coordinator' "$out"
 is "and has the packets that were dropped" true "$(jq '.faults[0].hits.dropped > 0' "$d/killed/summary.json")"
 check "then nothing is left" wait_until 60 nothing_left m1 m2
 
-# ---- the controller hangs, and so does the process that applies the cut ----
+# ---- the coordinator hangs, and so does the process that applies the partition ----
 
 start stopped
 mapfile -t pids < <(runs_chaos m1)
+check "the machine runs chaos" test "${#pids[@]}" -gt 0
 kill -STOP "${pids[@]}" $pid
-check "nothing runs any more: the kernel ends the cut" wait_until 60 reaches m2 m1
+check "nothing runs any more: the kernel ends the partition" wait_until 60 reaches m2 m1
 kill -CONT "${pids[@]}"
 wait_until 60 eval '! on m2 test -e /run/chaos'
-is "a machine that loses contact with the controller ends its run" 0 $?
+is "a machine that loses contact with the coordinator ends its run" 0 $?
 kill -CONT $pid
 wait $pid
 is "the run has failed" "3 unknown" "$? $(jq -r .verdict "$d/stopped/summary.json")" || diag "$(cat "$d/out")"

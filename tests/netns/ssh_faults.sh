@@ -41,7 +41,7 @@ expect()
 
 "${controller[@]}" "$CHAOS" inject partition --from ssh:m1 --to ssh:m2 >"$d/inject" 2>&1 &
 pid=$!
-check "inject cuts two machines apart" wait_until 60 is_cut m1 m2 || diag "$(cat "$d/inject")"
+check "inject cuts two machines apart" wait_until 60 is_partitioned m1 m2 || diag "$(cat "$d/inject")"
 check "the third is not affected" wait_until 60 reaches m1 m3
 shows_fault()
 {
@@ -57,7 +57,7 @@ check "the cut has healed" wait_until 60 reaches m1 m2
 
 "${controller[@]}" "$CHAOS" inject partition --isolate ssh:m1 >"$d/inject" 2>&1 &
 pid=$!
-check "a machine is isolated" wait_until 60 is_cut m3 m1
+check "a machine is isolated" wait_until 60 is_partitioned m3 m1
 like "a new login still gets through, and clear ends the fault" '^ended 1 run' "$(chaos clear --ssh m1)"
 wait $pid
 like "the controller says where the run was stopped" 'm1: the run was stopped there' "$(cat "$d/inject")"
@@ -80,7 +80,7 @@ reaches_box()
 check "another machine reaches a container" wait_until 60 reaches_box m1
 "${controller[@]}" "$CHAOS" inject partition --isolate ssh:m3 --out "$d/endless" >"$d/inject" 2>&1 &
 pid=$!
-check "the machine of the container is isolated" wait_until 60 is_cut m1 m3
+check "the machine of the container is isolated" wait_until 60 is_partitioned m1 m3
 check "it still reaches its container" on m3 ping -qc1 -W30 172.18.0.2
 check "the other machine does not" eval '! reaches_box m1'
 kill -TERM $pid

@@ -313,7 +313,7 @@ void observer__tick(struct observer *o, int64_t now)
 {
 	workload_set__tick(o->workloads);
 	probe_set__follow_faults(o->probes);
-	probe_set__log_claims(o->probes, now);
+	probe_set__log_transitions(o->probes, now);
 	sampler__tick(o->sampler, now);
 }
 
@@ -347,14 +347,14 @@ void observer__node_exited(struct observer *o, const char *node)
 
 /* ---- queries ---- */
 
-int observer__check_result(const struct observer *o, const char *step)
+int observer__step_result(const struct observer *o, const char *step)
 {
-	return probe_set__check_result(o->probes, step);
+	return probe_set__step_result(o->probes, step);
 }
 
-bool observer__has_check(const struct observer *o, const char *step)
+bool observer__probes_step(const struct observer *o, const char *step)
 {
-	return probe_set__has_check(o->probes, step);
+	return probe_set__probes_step(o->probes, step);
 }
 
 static json_t *instance_status(const struct observer *o, const struct instance *p)

@@ -98,9 +98,9 @@ void observer__node_exited(struct observer *o, const char *node);
  * Returns 1 if the probes of check @step have passed at all instances of this node, -1 if one has
  * failed, otherwise 0.
  */
-int observer__check_result(const struct observer *o, const char *step);
+int observer__step_result(const struct observer *o, const char *step);
 /* True if check @step has a probe on this node, whether it has started or not. */
-bool observer__has_check(const struct observer *o, const char *step);
+bool observer__probes_step(const struct observer *o, const char *step);
 /* Adds "nodes" and "workloads" to the status of a run (run/run.h). */
 void observer__add_status(const struct observer *o, json_t *status);
 /* A hash that changes with the verdict of a health probe, and with the role of a server. */

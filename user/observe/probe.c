@@ -173,7 +173,7 @@ static void record(struct probe *p, const struct sample *s, int64_t sched_delay_
 	st->gaps += gap;
 	if (sched_delay_ns > st->sched_delay_ns)
 		st->sched_delay_ns = sched_delay_ns;
-	st->claim = p->is_health ? s->role == PROBE_ERROR : s->claim;
+	st->claim = s->claim;
 	st->role = s->role;
 	st->samples++;
 }

@@ -23,7 +23,7 @@ struct instance_probe {
 	struct custom_system custom; /* expanded for this instance; owns its strings */
 	uint64_t gaps;		     /* total of the probes that have exited */
 	int64_t sched_delay_ns;	     /* their longest scheduling delay */
-	bool claimed;		     /* the last claim that was logged */
+	bool claimed, failing;	     /* as last logged */
 	unsigned int lagging;	     /* replicas that are not in sync, as last logged */
 	bool failed;		     /* it could not be started in this namespace */
 };
@@ -424,34 +424,48 @@ static void log_in_sync(struct probe_set *ps, struct instance_probe *pr,
 		     pr->spec->resource, pr->instance->name, st->in_sync, st->replicas);
 }
 
-void probe_set__log_claims(struct probe_set *ps, int64_t now)
+static void log_health(struct probe_set *ps, struct instance_probe *pr,
+		       const struct probe_state *st, int64_t now)
 {
-	struct probe_state st;
-	struct instance_probe *pr;
-	char epoch[32];
+	const bool failing = st->samples && !strcmp(st->role, probe_role_names[PROBE_ERROR]);
 
-	for (size_t i = 0; (pr = next_probe(ps, &i, NULL, &st));) {
-		if (pr->claimed)
-			log_in_sync(ps, pr, &st, now);
-		if (st.claim == pr->claimed)
-			continue;
-		pr->claimed = st.claim;
-		if (probe_spec__is_health(pr->spec)) {
-			journal__log(ps->cfg->journal, now, "%s %s%s%s: %s",
-				     is_invariant(pr) ? "invariant" : "probe", pr->spec->resource,
-				     *pr->instance->name ? " at " : "", pr->instance->name,
-				     st.claim		? st.error
-				     : is_invariant(pr) ? "true again"
-							: "responds again");
-			continue;
-		}
-		epoch[0] = 0;
-		if (st.epoch >= 0)
-			snprintf(epoch, sizeof(epoch), ", epoch %lld", (long long)st.epoch);
-		journal__log(ps->cfg->journal, now, "%s: %s %s to lead%s", pr->spec->resource,
-			     pr->instance->name, st.claim ? "claims" : "no longer claims",
-			     st.claim ? epoch : "");
-	}
+	if (failing == pr->failing)
+		return;
+	pr->failing = failing;
+	journal__log(ps->cfg->journal, now, "%s %s%s%s: %s",
+		     is_invariant(pr) ? "invariant" : "probe", pr->spec->resource,
+		     *pr->instance->name ? " at " : "", pr->instance->name,
+		     failing		? st->error
+		     : is_invariant(pr) ? "true again"
+					: "responds again");
+}
+
+static void log_claim(struct probe_set *ps, struct instance_probe *pr, const struct probe_state *st,
+		      int64_t now)
+{
+	char epoch[32] = "";
+
+	if (pr->claimed)
+		log_in_sync(ps, pr, st, now);
+	if (st->claim == pr->claimed)
+		return;
+	pr->claimed = st->claim;
+	if (st->claim && st->epoch >= 0)
+		snprintf(epoch, sizeof(epoch), ", epoch %lld", (long long)st->epoch);
+	journal__log(ps->cfg->journal, now, "%s: %s %s to lead%s", pr->spec->resource,
+		     pr->instance->name, st->claim ? "claims" : "no longer claims", epoch);
+}
+
+void probe_set__log_transitions(struct probe_set *ps, int64_t now)
+{
+	struct instance_probe *pr;
+	struct probe_state st;
+
+	for (size_t i = 0; (pr = next_probe(ps, &i, NULL, &st));)
+		if (probe_spec__is_health(pr->spec))
+			log_health(ps, pr, &st, now);
+		else
+			log_claim(ps, pr, &st, now);
 }
 
 bool probe_set__check_failed(struct probe_set *ps)
@@ -580,7 +594,7 @@ static bool runs_here(const struct probe_set *ps, const struct probe_spec *spec)
 	return !spec->n_endpoints && experiment__is_local(ps->cfg->e);
 }
 
-bool probe_set__has_check(const struct probe_set *ps, const char *name)
+bool probe_set__probes_step(const struct probe_set *ps, const char *name)
 {
 	const struct experiment *e = ps->cfg->e;
 
@@ -590,7 +604,7 @@ bool probe_set__has_check(const struct probe_set *ps, const char *name)
 	return false;
 }
 
-int probe_set__check_result(const struct probe_set *ps, const char *name)
+int probe_set__step_result(const struct probe_set *ps, const char *name)
 {
 	const struct instance_probe *pr;
 	struct probe_state st;

@@ -35,8 +35,8 @@ void probe_set__stop(struct probe_set *ps, bool keep_sessions);
  * warns if one has not. @timeout_s is only for the message.
  */
 void probe_set__await_responses(struct probe_set *ps, int64_t deadline_ns, int timeout_s);
-/* Logs the leadership claims that have changed since the last call. */
-void probe_set__log_claims(struct probe_set *ps, int64_t now);
+/* Logs the claims, and the results of health probes, that have changed since the last call. */
+void probe_set__log_transitions(struct probe_set *ps, int64_t now);
 /* As observer__check_failed(). */
 bool probe_set__check_failed(struct probe_set *ps);
 
@@ -46,8 +46,8 @@ bool probe_set__lost_role(const struct probe_set *ps, const struct only_if *o);
 const char *probe_set__leader(const struct probe_set *ps, const char *resource, const char *except);
 
 /* As the functions of these names in observer.h. */
-bool probe_set__has_check(const struct probe_set *ps, const char *name);
-int probe_set__check_result(const struct probe_set *ps, const char *step);
+bool probe_set__probes_step(const struct probe_set *ps, const char *name);
+int probe_set__step_result(const struct probe_set *ps, const char *step);
 uint64_t probe_set__status_hash(const struct probe_set *ps);
 /* [{resource, role, claim, epoch}] of instance @p */
 json_t *probe_set__roles(const struct probe_set *ps, const struct instance *p);

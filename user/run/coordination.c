@@ -94,7 +94,7 @@ json_t *coordination__view(const json_t *reports, const char *node)
 			 "last_acked", last_acked);
 }
 
-int coordination__check_result(const json_t *reports, const char *step)
+int coordination__step_result(const json_t *reports, const char *step)
 {
 	bool passed = false, pending = false;
 	const char *name;

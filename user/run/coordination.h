@@ -38,6 +38,6 @@ json_t *coordination__view(const json_t *reports, const char *node);
  * Returns 1 if check @step has passed on all nodes that have a probe of it, -1 if it has failed on
  * one, and otherwise 0.
  */
-int coordination__check_result(const json_t *reports, const char *step);
+int coordination__step_result(const json_t *reports, const char *step);
 
 #endif

@@ -38,11 +38,11 @@ json_t *step_checks__json(const struct experiment *e, const struct observer *obs
 	for (size_t i = 0; i < e->n_steps; i++) {
 		const char *name = e->steps[i].name;
 		int result =
-			e->steps[i].kind == STEP_CHECK ? observer__check_result(observer, name) : 0;
+			e->steps[i].kind == STEP_CHECK ? observer__step_result(observer, name) : 0;
 
 		if (result)
 			json_object_set_new(o, name, json_boolean(result > 0));
-		else if (e->steps[i].kind == STEP_CHECK && observer__has_check(observer, name))
+		else if (e->steps[i].kind == STEP_CHECK && observer__probes_step(observer, name))
 			json_object_set_new(o, name, json_null());
 	}
 	return o;

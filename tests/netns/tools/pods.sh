@@ -9,7 +9,7 @@ v2=$(awk '$0 ~ / - cgroup2 / { print $5; exit }' /proc/self/mountinfo)
 [ -n "$v2" ] || skip_all "no v2 cgroup hierarchy"
 
 tmp=$(mktemp -d)
-wire=chw$$
+bridge_ns=chw$$
 bg=() pods=()
 # The pids of the nodes' runs.
 export child_n1='' child_n2=''
@@ -20,7 +20,7 @@ cleanup()
 
 	kill_own KILL "${bg[@]}"
 	wait_gone 10 "${bg[@]}"
-	for ns in "${pods[@]}" $wire; do
+	for ns in "${pods[@]}" $bridge_ns; do
 		ip netns del "$ns" 2>/dev/null
 	done
 	find "$v2"/ck$$-* -depth -type d -exec rmdir {} \; 2>/dev/null
@@ -29,9 +29,9 @@ cleanup()
 }
 trap cleanup EXIT
 
-ip netns add $wire
-ip -n $wire link add br0 type bridge forward_delay 0
-ip -n $wire link set br0 up
+ip netns add $bridge_ns
+ip -n $bridge_ns link add br0 type bridge forward_delay 0
+ip -n $bridge_ns link set br0 up
 
 # uid_of N: prints a pod UID that is unique to this test, since pods are searched for on the whole host.
 uid_of()
@@ -45,8 +45,8 @@ host()
 	ip netns add "chp$1-$$" || return
 	pods+=("chp$1-$$")
 	ip -n "chp$1-$$" link set lo up
-	ip -n "chp$1-$$" link add eth0 type veth peer name "p$1" netns $wire
-	ip -n $wire link set "p$1" master br0 up
+	ip -n "chp$1-$$" link add eth0 type veth peer name "p$1" netns $bridge_ns
+	ip -n $bridge_ns link set "p$1" master br0 up
 	ip -n "chp$1-$$" addr add "10.77.0.$1/24" dev eth0
 	ip -n "chp$1-$$" link set eth0 up
 }
@@ -117,8 +117,8 @@ members()
 	mv "$tmp/$1.new" "$tmp/$1.json"
 }
 
-# child NODE RUN START_NS: starts $tmp/RUN.yaml on NODE.
-child()
+# start_node_run NODE RUN START_NS: starts $tmp/RUN.yaml on NODE.
+start_node_run()
 {
 	"$CHAOS" run --out "$tmp/$2-$1" --start-at "$3" --members "$tmp/$1.json" --live "$tmp/live-$1.json" \
 		--node "$1" --no-report "$tmp/$2.yaml" >"$tmp/$2-$1.log" 2>&1 &
@@ -150,8 +150,8 @@ attached()
 	[ "$(live "$1" '[.places[] | select(.attached).place] | sort | join(" ")')" = "${*:2}" ]
 }
 
-# follows NAME COMMAND...: checks that the command succeeds within 60 s, and logs how long that took.
-follows()
+# check_eventually NAME COMMAND...: checks that the command succeeds within 60 s, and logs how long that took.
+check_eventually()
 {
 	local name=$1 began=${EPOCHREALTIME/./}
 

@@ -115,6 +115,18 @@ static bool has_command_results(const struct history *h)
 	return false;
 }
 
+/* Goodput leaves out reads, so it is then below the request rate that the report shows. */
+static const char *goodput_unit(const struct history *h)
+{
+	bool reads = false, http = false;
+
+	for (size_t i = 0; i < h->n_workloads; i++) {
+		reads |= h->workloads[i].reads > 0;
+		http |= h->workloads[i].method != NULL;
+	}
+	return !reads ? "/s" : http ? "/s (without reads)" : " writes/s";
+}
+
 static void recovered(struct finding *f)
 {
 	const struct recovery *r = &f->a->recovery;
@@ -144,11 +156,12 @@ static void recovered(struct finding *f)
 			ns < IMMEDIATE_NS ? "immediately"
 					  : finding__seconds(f, "recovery.time_s").v);
 	if (ns < IMMEDIATE_NS)
-		finding__add(f, "Goodput was at its baseline of %s/s immediately after the heal",
-			     as_rate(baseline).v);
+		finding__add(f, "Goodput was at its baseline of %s%s immediately after the heal",
+			     as_rate(baseline).v, goodput_unit(f->h));
 	else
-		finding__add(f, "Goodput returned to its baseline of %s/s %s after the heal",
-			     as_rate(baseline).v, finding__seconds(f, "recovery.time_s").v);
+		finding__add(f, "Goodput returned to its baseline of %s%s %s after the heal",
+			     as_rate(baseline).v, goodput_unit(f->h),
+			     finding__seconds(f, "recovery.time_s").v);
 	if (finding__number(f, "recovery.goodput_after_per_s") < 0.5 * baseline &&
 	    f->a->requests.excess.rate > 0)
 		finding__add(f, ", but it was %s/s at the end",

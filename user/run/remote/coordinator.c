@@ -648,7 +648,7 @@ static void decide_steps(struct coordinator *c, int64_t now)
 	for (size_t i = 0; i < c->e->n_steps; i++) {
 		const struct experiment_step *s = &c->e->steps[i];
 		const int result = s->kind == STEP_CHECK && !json_object_get(c->steps, s->name)
-					   ? coordination__check_result(c->reports, s->name)
+					   ? coordination__step_result(c->reports, s->name)
 					   : 0;
 
 		if (!result)

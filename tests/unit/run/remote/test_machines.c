@@ -167,10 +167,10 @@ static void test_a_check_needs_all_nodes_that_probe_it(void **state)
 		"{'m1': {'checks': {'x': 'passed', 'y': 'passed', 'z': 'pending'}}, 'm2': {'checks': {'x': 'pending', 'z': 'failed'}}}");
 
 	(void)state;
-	assert_int_equal(coordination__check_result(reports, "x"), 0);
-	assert_int_equal(coordination__check_result(reports, "y"), 1);
-	assert_int_equal(coordination__check_result(reports, "z"), -1);
-	assert_int_equal(coordination__check_result(reports, "without a probe"), 0);
+	assert_int_equal(coordination__step_result(reports, "x"), 0);
+	assert_int_equal(coordination__step_result(reports, "y"), 1);
+	assert_int_equal(coordination__step_result(reports, "z"), -1);
+	assert_int_equal(coordination__step_result(reports, "without a probe"), 0);
 }
 
 int main(void)

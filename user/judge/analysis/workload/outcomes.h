@@ -13,7 +13,7 @@
 #include <stdint.h>
 
 enum request_result {
-	REQUEST_SERVED,	  /* a success, or the refusal of a compare-and-set or a lock */
+	REQUEST_SERVED,	  /* a success, or a conflict of a compare-and-set or a lock */
 	REQUEST_DECLINED, /* a write that a replica refused while another node accepted writes */
 	/* The others are failed requests. */
 	REQUEST_FAILED,	 /* an error or a timeout; or not sent, behind a request that failed */
@@ -64,8 +64,9 @@ int64_t outcomes__max_in_flight(const struct outcomes *x, const struct history_o
 /* Returns the same for window @k of timing.faults. */
 int64_t outcomes__max_in_flight_at(const struct outcomes *x, const struct history_op *o, size_t k);
 /*
- * Returns whether @o is of a closed loop, and was in flight at @start_ns without being overdue. Such
- * a client is most likely found in one of its slowest requests, which a short baseline lacks.
+ * Returns whether @o is of a closed loop, and was in flight at @start_ns without being overdue. A
+ * request that is in flight at a given instant is likely a slow one (length-biased sampling), and a
+ * short baseline may have none as slow.
  */
 bool outcomes__may_be_hit(const struct outcomes *x, const struct history_op *o, int64_t start_ns);
 /*

@@ -174,7 +174,7 @@ static void decide_checks(struct workflow_runner *w, const json_t *report)
 	/* Our own report may not be in the status yet. */
 	json_object_set(reports, w->object->config->node, (json_t *)report);
 	json_object_foreach(json_object_get(report, "checks"), name, own) {
-		const int result = coordination__check_result(reports, name);
+		const int result = coordination__step_result(reports, name);
 
 		if (result && !json_object_get(known, name) && !w->result.busy)
 			publish_result(w, name, json_pack("{s:b}", "passed", result > 0));
