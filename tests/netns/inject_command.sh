@@ -37,6 +37,11 @@ like "... which the message names" "try without .nth." "$(cat "$tmp/err")"
 out=$(nsenter --net="/run/netns/$A" "$CHAOS" inject delay 1ms --to 192.0.2.2:7000 -- bash -c "($connect)" 2>"$tmp/err")
 is "with only an address, the command and its children are the senders" "0 hello" "$? $out" || diag "$(cat "$tmp/err")"
 
+# It connects after the selection has been updated, which happens once a second.
+orphan="(setsid bash -c 'sleep 2.5; $connect' &) | cat"
+out=$(nsenter --net="/run/netns/$A" "$CHAOS" inject delay 1ms --to 192.0.2.2:7000 -- bash -c "$orphan" 2>"$tmp/err")
+is "... also those whose parent has exited" "0 hello" "$? $out" || diag "$(cat "$tmp/err")"
+
 out=$(SUDO_UID=65534 SUDO_GID=65534 "${reset[@]}" --allow-idle -- \
 	sh -c 'echo $(id -u) $(id -G) $(grep CapPrm /proc/self/status) "$1"' _ -q 2>"$tmp/err")
 is "under sudo it runs as the invoking user" "0 65534 65534 CapPrm: 0000000000000000 -q" "$? $out"

@@ -480,7 +480,7 @@ static bool fork_command(struct inject_args *a, int *ret_status)
 	if (!inject_command__fork(a->argv, a->run.json, &a->command, ret_status))
 		return false;
 	a->run.command = &a->command;
-	snprintf(a->sender, sizeof(a->sender), "tree:%d", a->command.pid);
+	snprintf(a->sender, sizeof(a->sender), "tree:%d", a->command.root);
 	if (inject_spec__lacks_sender(&a->spec))
 		a->spec.from.v[a->spec.from.n++].text = a->sender;
 	return true;

@@ -12,6 +12,7 @@
 #include <pwd.h>
 #include <string.h>
 #include <sys/pidfd.h>
+#include <sys/prctl.h>
 #include <sys/wait.h>
 
 /* As in a shell and in timeout(1). */
@@ -83,29 +84,50 @@ bool inject_command__has_exited(const struct inject_command *c)
 
 /* ---- the parent of both ---- */
 
-/* Forwards signals to @command until it has exited. Returns its status as a shell would. */
-static int supervise(pid_t command, const sigset_t *signals)
-{
-	siginfo_t info;
-	int status = 0;
+struct child_status {
+	pid_t pid; /* 0 once it has been reaped */
+	int status;
+};
 
-	while (!waitpid(command, &status, WNOHANG)) {
+/* Reaps all children that have exited, which includes the orphans of the command. */
+static void reap(struct child_status *command, struct child_status *controller)
+{
+	int status;
+
+	for (pid_t pid; (pid = waitpid(-1, &status, WNOHANG)) > 0;)
+		if (pid == command->pid)
+			*command = (struct child_status){0, status};
+		else if (pid == controller->pid)
+			*controller = (struct child_status){0, status};
+}
+
+/* Forwards signals to the command until it has exited. Returns its status as a shell would. */
+static int supervise(pid_t pid, struct child_status *controller, const sigset_t *signals)
+{
+	struct child_status command = {.pid = pid};
+	siginfo_t info;
+
+	for (reap(&command, controller); command.pid; reap(&command, controller)) {
 		const int sig = sigwaitinfo(signals, &info);
 
 		/* The terminal sends Ctrl-C to the whole process group, so the command has it. */
 		if (sig > 0 && sig != SIGCHLD && (info.si_code != SI_KERNEL || sig == SIGHUP))
-			kill(command, sig);
+			kill(pid, sig);
 	}
-	return WIFSIGNALED(status) ? EXIT_SIGNAL + WTERMSIG(status) : WEXITSTATUS(status);
+	return WIFSIGNALED(command.status) ? EXIT_SIGNAL + WTERMSIG(command.status)
+					   : WEXITSTATUS(command.status);
 }
 
-static int wait_for_both(pid_t command, pid_t controller, const sigset_t *signals)
+static int wait_for_both(pid_t command, pid_t pid, const sigset_t *signals)
 {
-	const int of_command = supervise(command, signals);
-	int status = 0;
+	struct child_status controller = {.pid = pid};
+	const int of_command = supervise(command, &controller, signals);
+	int status = controller.status;
 
-	kill(controller, SIGTERM);
-	TEMP_FAILURE_RETRY(waitpid(controller, &status, 0));
+	if (controller.pid) {
+		kill(pid, SIGTERM);
+		TEMP_FAILURE_RETRY(waitpid(pid, &status, 0));
+	}
 	if (WIFSIGNALED(status) && (WTERMSIG(status) != SIGTERM || !of_command))
 		return cli__error(EXIT_RUNTIME, "the process that injects the fault has died: %s",
 				  strsignal(WTERMSIG(status)));
@@ -146,6 +168,8 @@ bool inject_command__fork(char *const *argv, bool keep_stdout, struct inject_com
 	}
 	/* If the caller ignores SIGCHLD, the kernel would discard both exit statuses. */
 	signal(SIGCHLD, SIG_DFL);
+	/* A daemon that the command starts must stay in our tree, which the fault may select. */
+	prctl(PR_SET_CHILD_SUBREAPER, 1);
 	forwarded_signals(&signals);
 	sigprocmask(SIG_BLOCK, &signals, &mask);
 	command = pipe2(gate, O_CLOEXEC) ? -errno : process__fork(&(struct fork_options){0});
@@ -167,7 +191,7 @@ bool inject_command__fork(char *const *argv, bool keep_stdout, struct inject_com
 		.failure_status = EXIT_RUNTIME,
 	});
 	if (!controller) {
-		*ret = (struct inject_command){command, pidfd_open(command, 0), gate[1]};
+		*ret = (struct inject_command){self, pidfd_open(command, 0), gate[1]};
 		return true;
 	}
 	close(gate[1]);
@@ -175,7 +199,7 @@ bool inject_command__fork(char *const *argv, bool keep_stdout, struct inject_com
 		*ret_status = wait_for_both(command, controller, &signals);
 		return false;
 	}
-	supervise(command, &signals);
+	supervise(command, &(struct child_status){0}, &signals);
 	*ret_status = cli__error(EXIT_RUNTIME, "cannot start a process: %s", strerror(-controller));
 	return false;
 }

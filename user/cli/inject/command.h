@@ -12,7 +12,7 @@
 #include <sys/types.h>
 
 struct inject_command {
-	pid_t pid;
+	pid_t root; /* the parent of the command, which adopts its orphans */
 	int pidfd;
 	int gate; /* the command starts when a byte is written here; -1 afterwards */
 };
