@@ -43,11 +43,13 @@ spec:
   faults:
     - {name: slow, at: 0s, for: 10s, from: client, to: [pg, maria], delay: 10ms}
     - {name: reset, at: 5s, for: 500ms, from: client, to: [pg, maria], reset: {}}
+    - {name: wipe, at: 7s, to: pg, command: "psql -h ${ip} -U postgres -c \"delete from chaos_data where workload like '%wiped%'\""}
   observe:
     workloads:
       - {name: pg-default, system: postgres, target: pg, $bank}
       - {name: pg-repeatable, system: postgres, target: pg, isolation: repeatable_read, $bank}
       - {name: pg-serializable, system: postgres, target: pg, isolation: serializable, $bank}
+      - {name: wiped, system: postgres, target: pg, isolation: serializable, check: bank, endpoints: client, rate: 20/s, reads: 0.01}
       - {name: maria-committed, system: mysql, target: maria, isolation: read_committed, $bank}
       - {name: maria-serializable, system: mysql, target: maria, isolation: serializable, $bank}
 END
@@ -59,6 +61,7 @@ diag "$(cat "$tmp/checks")"
 for name in pg-default maria-committed; do
 	like "$name loses updates" ' fail, .* found a total of [0-9]+, not 200' "$(grep "^$name " "$tmp/checks")"
 done
+like "accounts that vanish are not opened again" ' fail, .* a total of 0' "$(grep '^wiped ' "$tmp/checks")"
 for name in pg-repeatable pg-serializable maria-serializable; do
 	like "$name does not" ' pass, .* the total was 200 in' "$(grep "^$name " "$tmp/checks")"
 	for cause in conflict connection; do

@@ -176,11 +176,24 @@ static json_t *command_json(const struct workload *w)
 			 w->command.results || strstr(w->command.line, "${results}"));
 }
 
+/* True if an exchange of @c names another endpoint than the target, as in http://orders:8080/. */
+static bool names_other_endpoint(const struct experiment *e, const struct workload *w,
+				 const struct custom_workload *c)
+{
+	for (const struct endpoint *ep = e->endpoints; ep < e->endpoints + e->n_endpoints; ep++)
+		for (size_t i = 0; i < c->n_exchanges; i++)
+			if (strcmp(ep->name, w->target ?: "") != 0 &&
+			    endpoint__is_named_in(ep->name, c->exchanges[i].text ?: ""))
+				return true;
+	return false;
+}
+
 static bool routes(const struct experiment *e, const struct workload *w)
 {
 	for (size_t i = 0; i < e->n_systems; i++)
 		if (!strcmp(e->systems[i].name, w->system) && e->systems[i].workload)
-			return custom__names_servers(e->systems[i].workload);
+			return custom__names_servers(e->systems[i].workload) ||
+			       names_other_endpoint(e, w, e->systems[i].workload);
 	return system__routes(w->system);
 }
 

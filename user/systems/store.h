@@ -70,6 +70,7 @@ struct request {
 	int64_t value, expect;
 	int64_t lease_ns; /* ACTION_ACQUIRE and ACTION_RENEW */
 	bool fenced;	  /* ACTION_USE: reject a token that is lower than an earlier one */
+	bool opened; /* ACTION_TRANSFER: one has succeeded, so missing accounts are not opened again */
 };
 
 struct response {

@@ -34,6 +34,12 @@ judge 1 "a value from before" "If the register had an initial value, give it wit
 {"type": "invoke", "f": "read", "process": 0}
 {"type": "ok", "f": "read", "process": 0, "value": 5}
 END
+judge 1 "a session that reads the initial value after its write" "Verdict: fail" /dev/stdin session --initial 0 <<END
+{:type :invoke, :f :write, :value 1, :process 0}
+{:type :ok, :f :write, :value 1, :process 0}
+{:type :invoke, :f :read, :process 0}
+{:type :ok, :f :read, :value 0, :process 0}
+END
 judge 2 "no such file" "none.edn: cannot be read: No such file" none.edn set
 judge 2 "another model" "good.edn:1:1: :f is .write.; expected one of read, add for a set" good.edn set
 judge 2 "no such model" "expected one of register" good.edn sets

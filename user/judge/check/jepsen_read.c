@@ -500,6 +500,23 @@ static int bank_reads(struct jepsen_reader *r, int64_t total)
 	return n ? 0 : edn__error(&r->edn, r->edn.text, "no read of this history succeeded");
 }
 
+static bool is_written(const struct jepsen *j, int64_t value)
+{
+	for (const struct check_op *op = j->ops; op < j->ops + j->n; op++)
+		if (op->value == value && op->kind != CHECK_READ)
+			return true;
+	return false;
+}
+
+/* Times order nothing between sessions, so a write before all others cannot stand for @initial. */
+static int session_reads(struct jepsen *j, int64_t initial)
+{
+	for (struct check_op *op = j->ops; op < j->ops + j->n; op++)
+		if (op->value == initial)
+			op->value = CHECK_NIL;
+	return 0;
+}
+
 static int finish(struct jepsen_reader *r, int64_t initial)
 {
 	struct jepsen *j = r->j;
@@ -509,6 +526,8 @@ static int finish(struct jepsen_reader *r, int64_t initial)
 	/* "acquired it (3)" reads better than "(-3)". */
 	for (size_t i = 0; r->c == CHECKER_LOCK && !r->tokens && i < j->n; i++)
 		j->ops[i].value = -j->ops[i].value;
+	if (r->c == CHECKER_SESSION && !is_written(j, initial))
+		return session_reads(j, initial);
 	for (uint32_t k = 0; initial != CHECK_NIL && k < j->keys.n; k++) {
 		struct check_op op = {.value = initial, .process = -1, .kind = CHECK_WRITE};
 

@@ -19,14 +19,16 @@ static void by_sides(struct finding *f, int64_t lost)
 			by = "written by clients at";
 	json_object_foreach((json_t *)finding__value(f, "writes.lost_by_side"), side, x) {
 		int64_t n = json_integer_value(x);
+		/* Not each node of a side has acknowledged writes, or is a server at all. */
+		const char *of = strchr(side, ',') ? "the side " : "";
 
 		if (!n)
 			continue;
 		if (n == lost) {
-			finding__add(f, ", all %s %s", by, side);
+			finding__add(f, ", all %s %s%s", by, of, side);
 			return;
 		}
-		finding__add(f, ", %s%s%s (%s)", first ? by : "", first ? " " : "", side,
+		finding__add(f, ", %s%s%s%s (%s)", first ? by : "", first ? " " : "", of, side,
 			     as_count(n).v);
 		first = false;
 	}

@@ -46,6 +46,7 @@ static void choose_transfer(const struct load *l, struct request *rq)
 	const unsigned int n = l->cfg.w.accounts;
 
 	rq->action = ACTION_TRANSFER;
+	rq->opened = l->common->has_transfer;
 	rq->key = (unsigned int)rng__below(&r, n);
 	rq->to_key = (rq->key + 1 + (unsigned int)rng__below(&r, n - 1)) % n;
 	rq->value = 1 + (int64_t)rng__below(&r, AMOUNT_MAX);
@@ -146,12 +147,15 @@ static void update_view(struct load_client *c, const struct request *rq, const s
 	case ACTION_USE:
 		c->used = true;
 		break;
+	case ACTION_TRANSFER:
+		if (ok)
+			c->load->common->has_transfer = true;
+		break;
 	case ACTION_FIND:
 	case ACTION_WRITE:
 	case ACTION_INC:
 	case ACTION_PUSH:
 	case ACTION_POP:
-	case ACTION_TRANSFER:
 		break;
 	}
 }

@@ -92,7 +92,8 @@ struct load_shared {
 		lock; /* protects stats among the workers; the controller must never take it */
 	struct load_stats stats;
 	struct retry_budget budget;
-	_Atomic int64_t start_ns; /* when all clients start; 0 until all workers are running */
+	_Atomic int64_t start_ns;  /* when all clients start; 0 until all workers are running */
+	_Atomic bool has_transfer; /* of a bank: one has succeeded */
 	_Atomic int64_t next_value;
 	_Atomic int64_t last_acked; /* value that was acknowledged last; -1 = none yet */
 	_Atomic int64_t own_acked,

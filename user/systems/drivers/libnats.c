@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "systems/drivers/libnats.h"
+#include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/memory.h"
+#include "lib/text.h"
 #include "systems/transport/sock.h"
 
 #include <string.h>
@@ -57,9 +59,32 @@ static int set_tls(const struct tls_options *tls, natsOptions *o)
 	return s;
 }
 
+/* The library puts credentials between the quotes of a JSON string without escaping them. */
+static char *json_escaped(const char *text)
+{
+	struct text t = {0};
+
+	for (const unsigned char *c = (const unsigned char *)text; c && *c; c++)
+		if (*c < ' ' || *c == '"' || *c == '\\')
+			text__add(&t, "\\u%04x", *c);
+		else
+			text__add(&t, "%c", *c);
+	return t.v ?: xstrdup("");
+}
+
+static int set_credentials(const struct store_spec *spec, natsOptions *o)
+{
+	_cleanup_free_ char *token = json_escaped(spec->token);
+	_cleanup_free_ char *user = json_escaped(spec->login->user);
+	_cleanup_free_ char *password = json_escaped(spec->login->password);
+
+	if (spec->token)
+		return nats.natsOptions_SetToken(o, token);
+	return spec->login->user ? nats.natsOptions_SetUserInfo(o, user, password) : NATS_OK;
+}
+
 static int set_options(const struct nats_store *n, natsOptions *o, int64_t ms)
 {
-	const struct workload_login *l = n->store.spec.login;
 	char address[SOCK_ADDRESS_SIZE], url[96];
 	int s;
 
@@ -85,9 +110,7 @@ static int set_options(const struct nats_store *n, natsOptions *o, int64_t ms)
 	s = tls__is_on(n->store.spec.tls) ? set_tls(n->store.spec.tls, o) : NATS_OK;
 	if (s)
 		return s;
-	if (n->store.spec.token)
-		return nats.natsOptions_SetToken(o, n->store.spec.token);
-	return l->user ? nats.natsOptions_SetUserInfo(o, l->user, l->password ?: "") : NATS_OK;
+	return set_credentials(&n->store.spec, o);
 }
 
 static void cleanup_options(natsOptions **o)

@@ -293,7 +293,7 @@ static void transfer(struct sql_store *s, const struct request *rq, struct respo
 	struct sql_result res = {0};
 	char name[201];
 
-	if (!try_transfer(s, quoted(s->store.spec.name, name), rq, &res, a)) {
+	if (!try_transfer(s, quoted(s->store.spec.name, name), rq, &res, a) && !rq->opened) {
 		if (res.no_table)
 			create_tables(s);
 		res = (struct sql_result){0};

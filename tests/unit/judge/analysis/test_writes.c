@@ -79,7 +79,7 @@ static void planted_losses(void **state)
 	assert_true(json_is_false(at(s, "writes.diverged")));
 	assert_string_equal(
 		json_string_value(json_array_get(json_object_get(s, "findings"), 0)),
-		"3 of 4 acknowledged writes (75.0 %) were lost, acknowledged by n1 (2), n2,n3 (1) "
+		"3 of 4 acknowledged writes (75.0 %) were lost, acknowledged by n1 (2), the side n2,n3 (1) "
 		"between +11.0 s and +13.0 s.");
 }
 
