@@ -73,6 +73,40 @@ static const char *find_unsupported(const char *s)
 	return NULL;
 }
 
+/* Moves *@s from the [ of a bracket expression to its ]. Returns false at an escape within it. */
+static bool skip_brackets(const char **s)
+{
+	const char *first = *s + 1 + ((*s)[1] == '^'), *p = first + (*first == ']');
+
+	for (; *p && *p != ']'; p++) {
+		if (*p == '[' && p[1] == ':' && strstr(p, ":]"))
+			p = strstr(p, ":]") + 1;
+		else if (*p == '\\' && p[1] == '\\')
+			p++;
+		else if (*p == '\\' &&
+			 (isalnum((unsigned char)p[1]) || (p[1] == '-' && p[2] != ']') ||
+			  (p[1] == ']' && (p > first || p[2] == ']'))))
+			return false;
+	}
+	*s = *p ? p : p - 1;
+	return true;
+}
+
+/* Detects escapes of Perl that TRE would silently take for literal characters. Returns as above. */
+static const char *find_perl_escape(const char *s)
+{
+	for (; *s; s++) {
+		if (*s == '[' && !skip_brackets(&s))
+			return "has an escape within [], where a backslash is literal; expected e.g. [0-9.], [[:alnum:]_-] or [^[:space:]], with ] first and - last";
+		if (*s != '\\' || !s[1])
+			continue;
+		s++;
+		if (isalpha((unsigned char)*s) && !strchr("abBdDeEfnQrsStwWx", *s))
+			return "has an unknown escape; expected \\d, \\s, \\w, \\b, \\n, \\r, \\t or \\xHH";
+	}
+	return NULL;
+}
+
 int pattern__compile(const char *text, struct pattern **ret, struct error *err)
 {
 	_cleanup_free_ struct pattern *p = xcalloc(1, sizeof(*p));
@@ -87,7 +121,7 @@ int pattern__compile(const char *text, struct pattern **ret, struct error *err)
 			err, -EINVAL,
 			"is too big; expected at most %d characters, and %d with repetitions expanded",
 			PATTERN_MAX, PATTERN_SIZE);
-	unsupported = find_unsupported(text);
+	unsupported = find_unsupported(text) ?: find_perl_escape(text);
 	if (unsupported)
 		return err__set(err, -EINVAL, "%s", unsupported);
 	p->binary = strstr(text, "\\x");

@@ -53,6 +53,26 @@ static void test_refused(void **state)
 	assert_string_equal(err.msg, "has a back-reference, which is not supported");
 }
 
+/* POSIX would read these as other patterns than their authors mean. */
+static void test_perl_escapes(void **state)
+{
+	static const char *const refused[] = {"[\\d.]+", "[^\\n]",   "[[:alpha:]\\w]", "[a\\-z]",
+					      "[^\\]]",	 "\\Aok\\z", "\\p{L}"};
+	static const char *const accepted[] = {"[\\]",	    "[^\"\\\\]n", "[^[]\\d", "[]a]\\w+",
+					       "\\[\\d\\]", "[a\\-]",	  "[\\.]"};
+	struct pattern *p = NULL;
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(refused); i++)
+		if (!pattern__compile(refused[i], &p, &(struct error){0}))
+			fail_msg("%s is accepted", refused[i]);
+	for (size_t i = 0; i < ARRAY_SIZE(accepted); i++) {
+		if (pattern__compile(accepted[i], &p, &(struct error){0}))
+			fail_msg("%s is refused", accepted[i]);
+		pattern__free(p);
+	}
+}
+
 /*
  * Patterns that keep a backtracking engine busy for hours are rejected, or finish in bounded CPU
  * time.
@@ -92,9 +112,9 @@ static void test_hostile(void **state)
 
 int main(void)
 {
-	const struct CMUnitTest tests[] = {cmocka_unit_test(test_find),
-					   cmocka_unit_test(test_refused),
-					   cmocka_unit_test(test_hostile)};
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_find), cmocka_unit_test(test_refused),
+		cmocka_unit_test(test_perl_escapes), cmocka_unit_test(test_hostile)};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
