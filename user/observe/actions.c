@@ -240,7 +240,7 @@ static const char *failure(const struct action *a, const struct action_result *x
 		return buf;
 	}
 	if (x->killed)
-		return "it was still running at its timeout, and was killed";
+		return "it was still running at its timeout or at the end of the run, and was killed";
 	if (x->status < 0)
 		return "the process that supervises it has died";
 	return x->status ? exit__describe(x->status, buf, size) : NULL;

@@ -212,6 +212,9 @@ static int parse_value(struct jepsen_reader *r, const struct verb *v, json_t *x,
 		if (e)
 			return e;
 	}
+	if (keyed && v->shape == BALANCES && json_is_array(json_array_get(x, 0)))
+		return edn__error(&r->edn, r->at,
+				  "expected the balances as a map, such as {0 45, 1 55}");
 	x = keyed ? second : x;
 	if (r->c == CHECKER_LOCK) {
 		parse_acquisition(r, x, completed, op);

@@ -575,9 +575,12 @@ static void failed_outside_faults(struct finding *f)
 
 	if (!finding__misses_default(f, "requests.failed_excess"))
 		return;
-	finding__add(f, "Workload %s had an error rate of %.1f %% between %s and %s, %s",
+	finding__add(f, "Workload %s had an error rate of %.1f %%%s between %s and %s, %s",
 		     f->h->workloads[e->workload].name,
 		     100 * finding__number(f, "requests.failed_excess"),
+		     e->of_reads			      ? " for reads"
+		     : f->h->workloads[e->workload].reads > 0 ? " for writes"
+							      : "",
 		     as_time(e->when.start_ns).v, as_time(e->when.end_ns).v,
 		     !t->faults.n ? "in a run without faults"
 		     : e->when.end_ns <= t->first_fault_ns

@@ -58,5 +58,15 @@ struct store_spec load__spec(const struct load *l, const struct load_worker *p, 
 int load__open_tls(const struct load_worker *p, struct error *err)
 {
 	/* The worker has a copy of the workload, which it may change. */
-	return tls__open_files((struct tls_options *)load__spec(p->load, p, -1).tls, err);
+	struct tls_options *tls = (struct tls_options *)load__spec(p->load, p, -1).tls;
+
+	/*
+	 * The NATS library adds OpenSSL's default CAs to ours, and parses them for each connection,
+	 * which takes so long that requests time out.
+	 */
+	if (!p->load->cfg.custom && (tls__pem(tls, PEM_CA) || tls->insecure)) {
+		setenv("SSL_CERT_FILE", "/dev/null", 1);
+		setenv("SSL_CERT_DIR", "/dev/null", 1);
+	}
+	return tls__open_files(tls, err);
 }

@@ -41,12 +41,13 @@ static const struct dialect {
 	[SQL_MYSQL] =
 		{
 			.tables =
-				{"CREATE TABLE IF NOT EXISTS chaos_data (workload varchar(200), k bigint, v bigint, PRIMARY KEY (workload, k)) ENGINE=InnoDB",
-				 "CREATE TABLE IF NOT EXISTS chaos_queue (id bigint AUTO_INCREMENT PRIMARY KEY, workload varchar(200), v bigint) ENGINE=InnoDB"},
+				{"CREATE TABLE IF NOT EXISTS chaos_data (workload varchar(200), k bigint, v bigint, PRIMARY KEY (workload, k))",
+				 "CREATE TABLE IF NOT EXISTS chaos_queue (id bigint AUTO_INCREMENT PRIMARY KEY, workload varchar(200), v bigint)"},
 			.show = "SELECT @@",
 			.variables = {"transaction_isolation", "tx_isolation",
 				      "innodb_flush_log_at_trx_commit", "sync_binlog",
-				      "rpl_semi_sync_master_enabled", "wsrep_sync_wait"},
+				      "rpl_semi_sync_master_enabled", "wsrep_sync_wait",
+				      "default_storage_engine"},
 			.set_session = "SET SESSION",
 			.create = "INSERT IGNORE INTO",
 			.ignore_conflict = "",
@@ -207,10 +208,8 @@ bool sql__settings(void *store, struct settings *ret)
 				  l->isolation && strstr(*name, "isolation") ? SETTING_FILE
 									     : SETTING_SERVER,
 				  ret);
-	if (s->dialect == SQL_MYSQL) {
+	if (s->dialect == SQL_MYSQL)
 		settings__add(ret, "autocommit", SETTING_DRIVER, "1");
-		settings__add(ret, "ENGINE of new tables", SETTING_DRIVER, "InnoDB");
-	}
 	return ok;
 }
 

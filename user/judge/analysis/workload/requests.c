@@ -219,17 +219,18 @@ static bool is_burst(struct tally x)
 	return x.failed > 2.5 && x.failed > TOLERATED * x.n + 4 * sqrt(TOLERATED * x.n) + 1;
 }
 
-static void keep_worst(struct error_excess *e, int workload, struct tally x, struct window when)
+static void keep_worst(struct error_excess *e, size_t series, struct tally x, struct window when)
 {
 	if (x.failed / x.n <= e->rate)
 		return;
 	e->rate = x.failed / x.n;
-	e->workload = workload;
+	e->workload = (int)(series / 2);
+	e->of_reads = series % 2;
 	e->when = when;
 }
 
 /* Seconds without a request, such as those of the faults, are skipped. */
-static void find_bursts(const struct tally *v, size_t n, int64_t width_ns, int workload,
+static void find_bursts(const struct tally *v, size_t n, int64_t width_ns, size_t series,
 			struct error_excess *e)
 {
 	struct tally sum = {0};
@@ -244,7 +245,7 @@ static void find_bursts(const struct tally *v, size_t n, int64_t width_ns, int w
 		while (!v[first].n)
 			first++;
 		if (is_burst(sum))
-			keep_worst(e, workload, sum,
+			keep_worst(e, series, sum,
 				   (struct window){(int64_t)first * width_ns,
 						   (int64_t)(i + 1) * width_ns});
 		tally__add(&sum, v[first++], -1);
@@ -260,7 +261,7 @@ static void add_to_part(struct fault_free *s, int k, struct tally one, int64_t d
 	tally__add(&s->part[k], one, 1);
 }
 
-static void judge_series(const struct fault_free *s, int workload, struct error_excess *e)
+static void judge_series(const struct fault_free *s, size_t series, struct error_excess *e)
 {
 	const double due = s->part[0].n + s->part[1].n + s->dropped + s->stalled;
 
@@ -268,7 +269,7 @@ static void judge_series(const struct fault_free *s, int workload, struct error_
 		e->rate = 0;
 	for (int k = 0; k < 2; k++)
 		if (is_significant(s->part[k]))
-			keep_worst(e, workload, s->part[k], s->due[k]);
+			keep_worst(e, series, s->part[k], s->due[k]);
 	if (s->dropped + s->stalled > 2.5)
 		e->at_least |= s->dropped > DROPPED_MAX * due ||
 			       s->dropped + s->stalled > UNSERVED_MAX * due;
@@ -323,8 +324,8 @@ static void measure_excess(const struct history *h, const struct timing *t,
 		tally__add(&seconds[k * n + (at < n ? at : n - 1)], one, 1);
 	}
 	for (size_t k = 0; k < n_series; k++) {
-		judge_series(&series[k], (int)(k / 2), e);
-		find_bursts(&seconds[k * n], n, width, (int)(k / 2), e);
+		judge_series(&series[k], k, e);
+		find_bursts(&seconds[k * n], n, width, k, e);
 	}
 	if (e->rate == 0 && !e->at_least && is_undecided(h, t, x, series))
 		e->rate = -1;

@@ -26,6 +26,7 @@ struct error_excess {
 	double rate;   /* -1 if it is unknown */
 	bool at_least; /* too many were not sent, through no fault of the service */
 	int workload;
+	bool of_reads; /* or of its other requests */
 	struct window when;
 };
 
