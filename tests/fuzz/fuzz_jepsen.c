@@ -23,6 +23,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		}
 		if (!check__history(c, j.ops, j.n, &limits, NULL, &res, &err))
 			check_result__free(&res);
+		else if (!err.msg[0])
+			abort();
 		jepsen__free(&j);
 	}
 	return 0;

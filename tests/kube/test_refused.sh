@@ -24,7 +24,7 @@ fault()
 	between "${2:-bad}" 20s "at: 1s, $1"
 }
 like "an unknown field is rejected" 'unknown field.*form' "$(fault 'form: 12s, partition: {halves: [a, b]}' | refused)"
-like "a loss of 130% is rejected" 'spec.faults.*\.loss' "$(fault 'from: a, loss: 130' | refused)"
+like "a probability above 1 is rejected" 'spec.faults.*\.loss' "$(fault 'from: a, loss: 130' | refused)"
 like "a delay without a valid unit is rejected" 'spec.faults.*\.delay' "$(fault 'from: a, delay: 10q' | refused)"
 like "an invalid direction is rejected" 'spec.faults.*\.direction' "$(fault 'from: a, direction: out, loss: 5%' | refused)"
 
@@ -56,7 +56,7 @@ like "kubectl explain describes a field" 'Delay added to each packet' \
 	"$(k explain networkchaos.spec.delay.latency --api-version=chaos-mesh.org/v1alpha1)"
 
 # --- the policy: Kubernetes 1.30 and later ---
-if k get validatingadmissionpolicy netchaos-objects >/dev/null 2>&1; then
+if k version -o json | jq -e '.serverVersion.minor | tonumber >= 30' >/dev/null; then
 	like "a lab is rejected" 'spec.lab' "$({
 		experiment lab 20s
 		echo "  lab: {nodes: {n1: {run: sleep 10}}}"
@@ -70,7 +70,7 @@ if k get validatingadmissionpolicy netchaos-objects >/dev/null 2>&1; then
 	between begun 60s 'at: 1s, from: a, loss: 5%' | kn apply -f - >/dev/null
 	begun()
 	{
-		[ "$(status experiment/begun .startAt)" != null ]
+		[[ $(status experiment/begun .startAt) == 2* ]]
 	}
 	check "a run starts" wait_until 30 begun
 	like "editing a started run is rejected" 'has started' "$(between begun 60s 'at: 1s, from: a, loss: 6%' | refused)"
@@ -89,7 +89,7 @@ has_event()
 	kn get events -o json | jq -r --arg n "$1" '.items[] | select(.involvedObject.name == $n) | .message' | grep -qE -- "$2"
 }
 fault 'from: c, loss: 5%' unknown-endpoint | kn apply -f - >/dev/null
-check "an unknown endpoint: Refused" is_refused_with experiment/unknown-endpoint 'spec\.faults.*`?c`?'
+check "an unknown endpoint: Refused" is_refused_with experiment/unknown-endpoint 'spec\.faults.*unknown endpoint `c`'
 check "an Event reports it too" wait_until 10 has_event unknown-endpoint 'spec\.faults'
 {
 	experiment nobody 20s
@@ -98,7 +98,7 @@ check "an Event reports it too" wait_until 10 has_event unknown-endpoint 'spec\.
 } | kn apply -f - >/dev/null
 nobody()
 {
-	kn get experiment nobody -o json | jq -r '.status | .. | .message? // empty' | grep -qiE 'no pod|nothing|x'
+	kn get experiment nobody -o json | jq -r '.status | .. | .message? // empty' | grep -q 'spec\.endpoints\.x.*nothing matches'
 }
 check "a selector that matches nothing is reported" wait_until 30 nobody
 {
@@ -107,7 +107,7 @@ check "a selector that matches nothing is reported" wait_until 30 nobody
 	echo "  endpoints: {x: {pods: {expressions: [{key: name, operator: Exists}]}}}"
 	echo "  faults: [{at: 1s, from: x, loss: 5%}]"
 } | kn apply -f - >/dev/null
-check "more pods than maxEndpoints: Refused" is_refused_with experiment/too-many '[Ee]ndpoints'
+check "more pods than maxEndpoints: Refused" is_refused_with experiment/too-many 'spec\.maxEndpoints: the selectors match'
 check "and a waiting job is notified" kn wait experiment/too-many --for=condition=Complete --timeout=10s
 
 kn run host --image="$base_image" --image-pull-policy=Never --overrides='{"spec": {"hostNetwork": true}}' -l name=host \
@@ -117,6 +117,9 @@ chaos host '  action: loss
   mode: all
   selector: {labelSelectors: {name: host}}
   loss: {loss: "50"}' | kn apply -f - >/dev/null
-check "hostNetwork: Refused" is_refused_with networkchaos/host 'host'
-is "nothing was lost meanwhile" 20 "$(count_received a b)"
+check "hostNetwork: Refused" is_refused_with networkchaos/host 'hostNetwork'
+fault 'from: a, loss: 130%' percent | kn apply -f - >/dev/null
+check "a loss of 130%: Refused" is_refused_with experiment/percent 'spec\.faults.*\.loss'
+is "none of the refused objects has started" "" \
+	"$(kn get experiment,networkchaos -o json | jq -r '.items[] | select(.status.phase == "Refused" and .status.startAt) | .metadata.name')"
 finish

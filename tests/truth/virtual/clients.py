@@ -30,7 +30,7 @@ class Workload:
         self.start = max(START, spec['more'].get('at', 0))
         self.until = min(world.s['duration'], spec['more'].get('at', 0) + spec['more'].get('for', math.inf))
         self.clients = [Client(self, i, spec['nodes'][i % len(spec['nodes'])]) for i in range(spec['clients'])]
-        self.added = {node: [] for node in spec['nodes']}  # idle clients that an open workload has added
+        self.added = {node: [] for node in spec['nodes']}  # idle clients that an open-loop workload has added
         self.backlog = {node: deque() for node in spec['nodes']}
         self.size = len(self.clients)
         self.operations = self.values = self.in_flight = 0

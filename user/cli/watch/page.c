@@ -42,7 +42,7 @@ enum cell {
 	CELL_IN_BYTES,
 	CELL_OUT,
 	CELL_IN,
-	CELL_LOST,
+	CELL_LOSS_RATE,
 	CELL_RTT,
 	CELL_QUEUE,
 };
@@ -150,7 +150,7 @@ static const char *flow_cell(const struct page_printer *g, size_t row, enum cell
 		return count_if(r->counted, r->counters.segs[FLOW_FORWARD], buf, size);
 	case CELL_IN:
 		return count_if(r->counted, r->counters.segs[FLOW_REVERSE], buf, size);
-	case CELL_LOST:
+	case CELL_LOSS_RATE:
 		return count_if(r->counted, r->counters.retrans, buf, size);
 	case CELL_RTT:
 		return r->rtt_us ? watch__time(r->rtt_us, buf, size) : "-";
@@ -170,7 +170,7 @@ static const struct column flow_columns[] = {
 	{"IN B/s", RIGHT, 6, 6, 0, CELL_IN_BYTES, false},
 	{"OUT/s", RIGHT, 5, 5, 3, CELL_OUT, false},
 	{"IN/s", RIGHT, 5, 5, 2, CELL_IN, false},
-	{"RETR/s", RIGHT, 6, 6, 7, CELL_LOST, false},
+	{"RETR/s", RIGHT, 6, 6, 7, CELL_LOSS_RATE, false},
 	{"RTT", RIGHT, 5, 6, 6, CELL_RTT, false},
 	{"QUEUE", RIGHT, 5, 5, 1, CELL_QUEUE, false},
 };
@@ -206,7 +206,7 @@ static const struct column device_columns[] = {
 	{"IN B/s", RIGHT, 6, 6, 0, CELL_IN_BYTES, false},
 	{"OUT/s", RIGHT, 5, 5, 0, CELL_OUT, false},
 	{"IN/s", RIGHT, 5, 5, 0, CELL_IN, false},
-	{"DROP/s", RIGHT, 6, 6, 0, CELL_LOST, false},
+	{"DROP/s", RIGHT, 6, 6, 0, CELL_LOSS_RATE, false},
 };
 static const struct column_set watch_devices = {device_columns, ARRAY_SIZE(device_columns),
 						device_cell};

@@ -119,7 +119,7 @@ static void describe(const struct fault *f, struct text *t)
 	const struct delay *d = &f->delay;
 
 	fault_text__ramp(t, "delay ", &d->latency_ns, fault_text__duration);
-	if (!ramp__is(&d->jitter_ns, 0)) {
+	if (!ramp__is_constant(&d->jitter_ns, 0)) {
 		fault_text__ramp(t, " +-", &d->jitter_ns, fault_text__duration);
 		text__add(t, " %s", distributions[d->distribution]);
 		if (d->table_file)

@@ -101,7 +101,7 @@ json_t *fault__types_json(const struct fault *f)
 
 /* --- parsing ---------------------------------------------------------------------------------- */
 
-bool ramp__is(const struct ramp *r, double x)
+bool ramp__is_constant(const struct ramp *r, double x)
 {
 	return r->from == x && r->to == x;
 }

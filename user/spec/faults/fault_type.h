@@ -105,7 +105,7 @@ void fault_type__parse(struct reader *r, const struct yaml_node *n, struct fault
 /* Reports an error for every other type of the fault, because @by drops all packets. */
 void fault_type__check_alone(struct reader *r, const struct yaml_node *fault,
 			     enum chaos_fault_type by);
-bool ramp__is(const struct ramp *r, double x);
+bool ramp__is_constant(const struct ramp *r, double x);
 
 /* Appends @before and the formatted @r. A ramp is written as "1% to 5%". */
 void fault_text__ramp(struct text *t, const char *before, const struct ramp *r,

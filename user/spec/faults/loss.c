@@ -179,8 +179,10 @@ static void check(struct reader *r, const struct yaml_node *n, struct fault *f)
 		check_sum(r, map, "p13", l->p13, "p14", l->p14);
 		check_sum(r, map, "p31", l->p31, "p32", l->p32);
 	}
-	if ((l->model == LOSS_STATE && ramp__is(&l->p13, 0) && ramp__is(&l->p14, 0)) ||
-	    (l->model == LOSS_GEMODEL && ramp__is(&l->h, 1) && ramp__is(&l->k, 1)))
+	if ((l->model == LOSS_STATE && ramp__is_constant(&l->p13, 0) &&
+	     ramp__is_constant(&l->p14, 0)) ||
+	    (l->model == LOSS_GEMODEL && ramp__is_constant(&l->h, 1) &&
+	     ramp__is_constant(&l->k, 1)))
 		reader__error(r, n->pos, "a model that never loses a packet");
 }
 
@@ -190,9 +192,9 @@ static bool drops_all(const struct fault *f)
 
 	switch (l->model) {
 	case LOSS_RANDOM:
-		return ramp__is(&l->probability.p, 1);
+		return ramp__is_constant(&l->probability.p, 1);
 	case LOSS_GEMODEL:
-		return ramp__is(&l->h, 0) && ramp__is(&l->k, 0);
+		return ramp__is_constant(&l->h, 0) && ramp__is_constant(&l->k, 0);
 	case LOSS_EVERY:
 		return l->every == 1;
 	default:

@@ -22,7 +22,7 @@ static void check_combination(struct reader *r, const struct yaml_node *fault,
 
 static bool drops_all(const struct fault *f)
 {
-	return ramp__is(&f->reject.probability.p, 1);
+	return ramp__is_constant(&f->reject.probability.p, 1);
 }
 
 static void describe(const struct fault *f, struct text *t)
