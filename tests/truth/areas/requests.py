@@ -327,7 +327,24 @@ def _(t):
     windows = fault_windows(t)
     later = [o for o in operations(t) if windows and o[0].due >= windows[0][1] - t.slack]
     undecided = not all(map(served, later)) and all(any(a - 3 <= o[0].due < b + 10 for a, b in windows) for o in later)
-    return {True: between(0.05, 1), False: one_of(0, UNKNOWN) if undecided else 0}.get(fails_outside_faults(t), ANY)
+    none = one_of(0, UNKNOWN) if undecided else 0
+    if failures_at_the_end(t, 2.2) >= 2:
+        none = one_of(0, UNKNOWN, at_least(0))
+    return {True: between(0.05, 1), False: none}.get(fails_outside_faults(t), ANY)
+
+
+def failures_at_the_end(t, seconds):
+    return sum(o[0].due >= t.s['duration'] - seconds for o in failed(t))
+
+
+@prop
+def a_run_that_ends_while_requests_fail_does_not_pass(t, run):
+    windows = fault_windows(t)
+    if not windows or windows[-1][1] > t.s['duration'] - 3.2 or not is_plain(t) or t.s['allow'] or t.s['expect']:
+        return
+    last = sum(o[0].due >= t.s['duration'] - 2.2 for o in operations(t))
+    if failures_at_the_end(t, 1.8) > 3 + 0.1 * last and run.summary['verdict'] == 'pass':
+        yield 'the verdict is pass'
 
 
 @finding('requests.failed_outside_faults')

@@ -115,14 +115,20 @@ static bool has_command_results(const struct history *h)
 	return false;
 }
 
+/* Only the clients of a check mix reads and writes. */
+static bool has_reads(const struct history_workload *w)
+{
+	return w->reads > 0 && w->check && strcmp(w->check, "none") != 0;
+}
+
 /* Goodput leaves out reads, so it is then below the request rate that the report shows. */
 static const char *goodput_unit(const struct history *h)
 {
 	bool reads = false, http = false;
 
 	for (size_t i = 0; i < h->n_workloads; i++) {
-		reads |= h->workloads[i].reads > 0;
-		http |= h->workloads[i].method != NULL;
+		reads |= has_reads(&h->workloads[i]);
+		http |= !h->workloads[i].check || !strcmp(h->workloads[i].check, "none");
 	}
 	return !reads ? "/s" : http ? "/s (without reads)" : " writes/s";
 }
@@ -578,9 +584,9 @@ static void failed_outside_faults(struct finding *f)
 	finding__add(f, "Workload %s had an error rate of %.1f %%%s between %s and %s, %s",
 		     f->h->workloads[e->workload].name,
 		     100 * finding__number(f, "requests.failed_excess"),
-		     e->of_reads			      ? " for reads"
-		     : f->h->workloads[e->workload].reads > 0 ? " for writes"
-							      : "",
+		     e->of_reads				? " for reads"
+		     : has_reads(&f->h->workloads[e->workload]) ? " for writes"
+								: "",
 		     as_time(e->when.start_ns).v, as_time(e->when.end_ns).v,
 		     !t->faults.n ? "in a run without faults"
 		     : e->when.end_ns <= t->first_fault_ns

@@ -1374,6 +1374,8 @@ const struct metric metric_table[] = {
 	 .needs = NEEDS_REQUESTS,
 	 .if_absent =
 		 "every request was hit by a fault, or requests failed after a heal and the next fault or the end came within 5 to 10 s",
+	 .if_at_least =
+		 "requests were not sent, or were still failing when the run ended; failures count only from 5 to 10 s after a heal, so a longer `duration` may decide it",
 	 .optional = true,
 	 .worse = WORSE_HIGHER,
 	 .no_window = "it covers the time outside of the faults",

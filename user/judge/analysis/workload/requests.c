@@ -13,7 +13,7 @@
  *               that a long run does not dilute a burst. The excess is the highest of these. A few
  *               isolated failures, as any busy host causes, count as 0. If requests kept failing
  *               after a heal, and a fault explains all that were due, the baseline alone does not
- *               make it 0
+ *               make it 0. If they still fail at the end, 0 is only a lower bound
  */
 #include "judge/analysis/workload/requests.h"
 #include "judge/analysis/format.h"
@@ -294,6 +294,24 @@ static bool is_undecided(const struct history *h, const struct timing *t, const 
 	return is_significant(healed);
 }
 
+/* Returns whether requests that the last fault still explains were failing at the end of the run. */
+static bool ends_failing(const struct history *h, const struct timing *t, const struct outcomes *x,
+			 const struct recovery *recovery)
+{
+	const int64_t from_ns = t->end_ns - 2 * NS_PER_S;
+	struct tally last = {0};
+
+	if (!t->faults.n || t->faults.v[t->faults.n - 1].end_ns + NS_PER_S > from_ns)
+		return false;
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+
+		if (o.scheduled_ns >= from_ns && is_explained(t, x, recovery, &o))
+			tally__add(&last, (struct tally){1, x->result[i] == REQUEST_FAILED}, 1);
+	}
+	return is_significant(last);
+}
+
 static void measure_excess(const struct history *h, const struct timing *t,
 			   const struct outcomes *x, const struct recovery *recovery,
 			   struct error_excess *e)
@@ -327,6 +345,8 @@ static void measure_excess(const struct history *h, const struct timing *t,
 		judge_series(&series[k], k, e);
 		find_bursts(&seconds[k * n], n, width, k, e);
 	}
+	if (e->rate <= 0 && ends_failing(h, t, x, recovery))
+		*e = (struct error_excess){.at_least = true};
 	if (e->rate == 0 && !e->at_least && is_undecided(h, t, x, series))
 		e->rate = -1;
 	/* A command may report failures after the end of the run. */

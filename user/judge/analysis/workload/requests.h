@@ -24,7 +24,7 @@ struct request_counts {
 /* The worst error rate outside of the faults; see requests.c. */
 struct error_excess {
 	double rate;   /* -1 if it is unknown */
-	bool at_least; /* too many were not sent, through no fault of the service */
+	bool at_least; /* too many were not sent, or the run ended while requests failed */
 	int workload;
 	bool of_reads; /* or of its other requests */
 	struct window when;
