@@ -39,7 +39,7 @@ is "with only an address, the command and its children are the senders" "0 hello
 
 # It connects after the selection has been updated, which happens once a second.
 orphan="(setsid bash -c 'sleep 2.5; $connect' &) | cat"
-out=$(nsenter --net="/run/netns/$A" "$CHAOS" inject delay 1ms --to 192.0.2.2:7000 -- bash -c "$orphan" 2>"$tmp/err")
+out=$(ip netns exec "$A" "$CHAOS" inject delay 1ms --to 192.0.2.2:7000 -- bash -c "$orphan" 2>"$tmp/err")
 is "... also those whose parent has exited" "0 hello" "$? $out" || diag "$(cat "$tmp/err")"
 
 out=$(SUDO_UID=65534 SUDO_GID=65534 "${reset[@]}" --allow-idle -- \

@@ -41,6 +41,28 @@ static int open_mounted(void)
 	return root;
 }
 
+/*
+ * A new mount replaces the options of the whole hierarchy, such as nsdelegate, so it must repeat
+ * those of an existing mount in @table. Returns false if there is none.
+ */
+static bool copy_options(int fs, const char *table)
+{
+	FILE *f = setmntent(table, "re");
+	bool found = false;
+	struct mntent m;
+	char buf[4096];
+
+	while (f && !found && getmntent_r(f, &m, buf, sizeof(buf)))
+		found = !strcmp(m.mnt_type, "cgroup2");
+	if (f)
+		endmntent(f);
+	/* The kernel rejects the options of the mount point, such as nosuid, which does no harm. */
+	for (char *option; found && (option = strsep(&m.mnt_opts, ","));)
+		if (strcmp(option, "ro") != 0)
+			syscall(SYS_fsconfig, fs, FSCONFIG_SET_FLAG, option, NULL, 0);
+	return found;
+}
+
 /* glibc has wrappers for these system calls only since 2.36. */
 static int mount_detached(void)
 {
@@ -48,7 +70,11 @@ static int mount_detached(void)
 	_cleanup_close_ int mount = -1;
 	int fd;
 
-	if (fs < 0 || syscall(SYS_fsconfig, fs, FSCONFIG_CMD_CREATE, NULL, NULL, 0) < 0)
+	if (fs < 0)
+		return -errno;
+	if (!copy_options(fs, "/proc/self/mounts"))
+		copy_options(fs, "/proc/1/mounts");
+	if (syscall(SYS_fsconfig, fs, FSCONFIG_CMD_CREATE, NULL, NULL, 0) < 0)
 		return -errno;
 	mount = (int)syscall(SYS_fsmount, fs, FSMOUNT_CLOEXEC,
 			     MOUNT_ATTR_NOSUID | MOUNT_ATTR_NODEV | MOUNT_ATTR_NOEXEC);
@@ -84,6 +110,11 @@ int cgroup_root__open(struct error *err)
 
 	if (fd >= 0)
 		return fd;
+	/* `ip netns exec` mounts a new /sys, without the hierarchy. */
+	fd = mount_detached();
+	if (fd >= 0 && is_root(fd))
+		return fd;
+	safe_close(fd);
 	fd = mount_from_init();
 	if (fd < 0)
 		return err__set(
