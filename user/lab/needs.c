@@ -96,14 +96,22 @@ static void add_missing(struct missing_programs *all, const char *node, const ch
 }
 
 /* Check the program of @line, unless it depends on a shell or on a variable. */
+static bool sets_path(const struct lab_node *n)
+{
+	for (size_t i = 0; i < n->n_env; i++)
+		if (!strncmp(n->env[i], "PATH=", strlen("PATH=")))
+			return true;
+	return false;
+}
+
 static void check_command(struct missing_programs *m, const struct lab_node *n, const char *line)
 {
 	_cleanup_free_ char **argv = NULL;
 
 	if (n->sh || argv__split(line, &argv) <= 0 || strchr(argv[0], '$'))
 		return;
-	/* It is relative to the node's directory, which does not exist yet. */
-	if (argv[0][0] != '/' && strchr(argv[0], '/'))
+	/* It may be relative to the node's directory, which does not exist yet. */
+	if (argv[0][0] != '/' && (strchr(argv[0], '/') || sets_path(n)))
 		return;
 	if (!program__is_installed(argv[0]))
 		add_missing(m, n->name, argv[0]);

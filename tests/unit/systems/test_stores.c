@@ -585,7 +585,8 @@ static void test_json_body_has_its_type(void **state)
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
 		const struct http_options o = {.headers = &own, .n_headers = cases[i].n_headers};
 		struct request_variables v = {0};
-		struct curl_slist *list = http__headers(&o, cases[i].body, &v, &err), *last = list;
+		struct curl_slist *list = http__headers(&o, NULL, cases[i].body, &v, &err),
+				  *last = list;
 
 		while (last->next)
 			last = last->next;

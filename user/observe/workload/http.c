@@ -341,7 +341,7 @@ static int set_request(struct http_loop *lp, struct loop_client *lc, struct erro
 	_cleanup_free_ char *body = request_variables__expand(&v, h->body ?: "", err);
 
 	curl_slist_free_all(lc->headers);
-	lc->headers = http__headers(&h->options, body, &v, err);
+	lc->headers = http__headers(&h->options, h->method, body, &v, err);
 	lc->body.n = 0;
 	if (!base || !body || !lc->headers ||
 	    (h->grpc && grpc__encode(h->message, &v, &lc->body, err)))

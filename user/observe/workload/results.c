@@ -234,10 +234,16 @@ static void add_attribute(struct text *t, const char *tag, const char *name)
 
 static int64_t duration_of(const char *testcase)
 {
-	char buf[32];
+	char buf[32], *comma;
 	struct text t = text__in(buf, sizeof(buf));
 
 	add_attribute(&t, testcase, "time");
+	/* Java formats numbers by the locale, as 1,25 or 1,234.5. */
+	comma = strchr(buf, ',');
+	if (comma && strchr(comma, '.'))
+		memmove(comma, comma + 1, strlen(comma));
+	else if (comma)
+		*comma = '.';
 	return ns_of(strtod(buf, NULL));
 }
 
@@ -245,7 +251,13 @@ static int64_t duration_of(const char *testcase)
 static bool parse_testcase(const char *testcase, struct result *x)
 {
 	struct text error = text__in(x->error, sizeof(x->error));
+	char buf[16];
+	struct text status = text__in(buf, sizeof(buf));
 
+	/* This is how GoogleTest and CTest mark a disabled test. */
+	add_attribute(&status, testcase, "status");
+	if (!strcmp(buf, "notrun") || !strcmp(buf, "disabled"))
+		return false;
 	for (const char *s = next_tag(testcase);
 	     s && !is_tag(s, "/testcase") && !is_tag(s, "testcase") && !is_tag(s, "/testsuite");
 	     s = next_tag(s)) {

@@ -435,7 +435,7 @@ static void exchange_http(struct custom_store *s, const struct custom_exchange *
 	bool expected;
 	int r = 0;
 
-	rq.headers = http__headers(&x->http, body, &s->variables, &err);
+	rq.headers = http__headers(&x->http, x->method, body, &s->variables, &err);
 	if (!rq.headers)
 		response__fail(a, OUTCOME_FAIL, CAUSE_OTHER, "%s", err.msg);
 	if (a->outcome == OUTCOME_OK) {

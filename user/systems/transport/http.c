@@ -225,7 +225,7 @@ void http__configure(CURL *easy, const struct http_options *o)
 		curl_easy_setopt(easy, CURLOPT_HTTP_VERSION, CURL_HTTP_VERSION_2_PRIOR_KNOWLEDGE);
 }
 
-struct curl_slist *http__headers(const struct http_options *o, const char *body,
+struct curl_slist *http__headers(const struct http_options *o, const char *method, const char *body,
 				 struct request_variables *v, struct error *err)
 {
 	/* No "Expect: 100-continue": libcurl would wait for a response before it sends the body. */
@@ -233,6 +233,10 @@ struct curl_slist *http__headers(const struct http_options *o, const char *body,
 	const char *start = body ? body + strspn(body, " \t\r\n") : "";
 	bool is_json = *start == '{' || *start == '[';
 
+	/* Some servers reject such a request with status 411 if it has no length. */
+	if ((!body || !*body) && method &&
+	    (!strcmp(method, "POST") || !strcmp(method, "PUT") || !strcmp(method, "PATCH")))
+		list = curl_slist_append(list, "Content-Length: 0");
 	for (const struct http_header *x = o->headers; x < o->headers + o->n_headers; x++) {
 		_cleanup_free_ char *value = request_variables__expand(v, x->value ?: "", err);
 		_cleanup_free_ char *line = NULL;

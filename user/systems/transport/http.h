@@ -56,7 +56,7 @@ void http__decompress(CURL *easy, const struct http_options *o);
  * Return the headers of @o for one request with @body, which may be NULL. Returns NULL with @err set
  * if a variable is unknown.
  */
-struct curl_slist *http__headers(const struct http_options *o, const char *body,
+struct curl_slist *http__headers(const struct http_options *o, const char *method, const char *body,
 				 struct request_variables *v, struct error *err);
 /*
  * Return whether a request with prior knowledge of HTTP/2 fails on a connection that is reused.

@@ -134,8 +134,9 @@ static void k6(void **state)
 
 static const char report[] =
 	"\xef\xbb\xbf<?xml version=\"1.0\"?><testsuite><!-- <testcase/> -->"
-	"<testcase classname='c' name='quick' time='1'/>"
+	"<testcase classname='c' name='quick' time='1,25'/>"
 	"<testcase name=\"skipped\" time=\"0\"><skipped/></testcase>"
+	"<testcase name=\"disabled\" status=\"notrun\" time=\"0\"/>"
 	"<testcase name=\"quotes\" time=\"1\"><system-out><![CDATA[<failure/>]]></system-out></testcase>"
 	"<testcase name=\"a &lt; b\" time=\"2\"><failure message=\"first&#10;second\"/></testcase>"
 	"</testsuite>";
@@ -151,6 +152,7 @@ static void junit(void **state)
 	results__parse_junit(&p, report, 0, NOW_NS);
 	assert_int_equal(c.n, 3);
 	assert_int_equal(c.v[0].end_ns, 97 * NS_PER_S);
+	assert_int_equal(c.v[0].duration_ns, 1250 * NS_PER_MS);
 	assert_int_equal(c.v[1].cause, CAUSE_NONE);
 	assert_int_equal(c.v[2].end_ns, NOW_NS);
 	assert_int_equal(c.v[2].cause, CAUSE_WRONG_RESPONSE);
