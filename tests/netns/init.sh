@@ -37,7 +37,8 @@ init "with a URL" "pid:$web" "netns:$B" "pid:$unused" --url http://localhost:808
 like "the server is recognized, with its caller" "^    $B: netns:$B +# Redis, port 6379; called by python3$" "$out"
 like "the call is cut" "^    - .*halves: \[\[python3\], \[$B\]\]" "$out"
 like "a server that the request does not use is left alone" "^    # - .*isolate: socat" "$out"
-like "requests must not hang while it is cut" "^    - requests.timed_out in fault $B-down <= 5$" "$out"
+like "its expectation is a comment too" "^    # - requests.timed_out in fault socat-down == 0 " "$out"
+like "requests must not hang while it is cut" "^    - requests.timed_out in fault $B-down == 0$" "$out"
 like "the URL is the user's" "url: http://localhost:8080/cart$" "$out"
 
 # shellcheck disable=SC2016

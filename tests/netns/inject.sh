@@ -161,6 +161,8 @@ ip netns exec a bash -c 'exec 3<>/dev/udp/192.0.2.2/4433; while :; do echo x >&3
 ab=(--from netns:a --to netns:b)
 check "a bare number is a percentage" counts '.[0] | .dropped > 0 and .dropped == .matched' loss 100 "${ab[@]}"
 check "a port with its protocol" counts '.[0].dropped > 0' reject --port 4433/udp "${ab[@]}"
+like "a partition with one side has no direction" 'give --from and --to' \
+	"$("$CHAOS" inject partition --to netns:b --direction from --dry-run 2>&1)"
 check "two directions" counts 'length == 2 and all(.[]; .hits.shaped > 0)' rate 20mbit --back 5mbit "${ab[@]}"
 check "a bare address with a port" counts '.[0].matched > 0' delay 1ms --from netns:a --to 192.0.2.2:80
 check "several selectors on a side" counts '.[0].matched > 0' delay 1ms --from netns:b --from netns:a --to cidr:192.0.2.2 --to cidr:203.0.113.0/24

@@ -16,8 +16,7 @@
 enum { BASELINE_S = 5, PARTITION_S = 5, AFTER_PARTITION_S = 10, RESET_S = 2, AFTER_RESET_S = 8 };
 /* Further dependencies are left as comments, so that the first run stays short. */
 enum { DEPENDENCIES_MAX = 4 };
-/* A tenth of the requests in a partition may time out, as do those that it catches in flight. */
-enum { RATE_PER_S = 10, TIMEOUT_S = 2, TIMEOUTS_MAX = RATE_PER_S * PARTITION_S / 10 };
+enum { RATE_PER_S = 10, TIMEOUT_S = 2 };
 
 struct init_args {
 	struct cli_files selectors;
@@ -124,8 +123,18 @@ static const struct app_service *default_target(const struct survey *v)
 	return v->entry ?: found;
 }
 
-/* Returns the duration of the run. A fault that hits nothing would make the verdict unknown. */
-static int add_schedule(struct text *t, const struct survey *v, const struct app_service *target)
+/* With a pool of one connection and no query timeout, only a single request hangs. */
+static void add_timeout_expectation(struct text *t, const char *item, const struct app_service *x)
+{
+	text__add(t, "%srequests.timed_out in fault %s-down == 0\n", item, x->name);
+}
+
+/*
+ * Returns the duration of the run. A fault that hits nothing would make the verdict unknown, so it
+ * is a comment; @ret_optional gets a line with the expectation for each.
+ */
+static int add_schedule(struct text *t, const struct survey *v, const struct app_service *target,
+			struct text *ret_optional)
 {
 	_cleanup_(cleanup_text) struct text commented_out = {0};
 	int at = BASELINE_S, later;
@@ -146,15 +155,19 @@ static int add_schedule(struct text *t, const struct survey *v, const struct app
 	for (size_t i = 0, k = 0; i < v->services.n; i++) {
 		const struct app_service *x = &v->services.v[i];
 
-		if (is_relevant(v, x) && x->n_ports && x != target &&
-		    (!v->url || !is_used(v, x) || k++ >= DEPENDENCIES_MAX))
-			later = add_faults(&commented_out, v, x, later, false);
+		if (!is_relevant(v, x) || !x->n_ports || x == target ||
+		    (v->url && is_used(v, x) && k++ < DEPENDENCIES_MAX))
+			continue;
+		later = add_faults(&commented_out, v, x, later, false);
+		if (v->url)
+			add_timeout_expectation(ret_optional, "", x);
 	}
 	if (commented_out.n)
 		text__add(
 			t,
-			"    # For these, add a request that uses the server, and set `duration` to %ds.\n%s",
-			later, commented_out.v);
+			"    # For these, add a request that uses the server, %sand set `duration` to %ds.\n%s",
+			ret_optional->n ? "enable their lines in `expect`, " : "", later,
+			commented_out.v);
 	return at;
 }
 
@@ -203,7 +216,7 @@ static void add_http_workload(struct text *t, const struct survey *v)
 	text__add(t, "        rate: %d/s\n        timeout: %ds\n", RATE_PER_S, TIMEOUT_S);
 }
 
-static void add_expectations(struct text *t, const struct survey *v)
+static void add_expectations(struct text *t, const struct survey *v, const char *optional)
 {
 	const char *item;
 	size_t n = 0;
@@ -222,12 +235,14 @@ static void add_expectations(struct text *t, const struct survey *v)
 				"    # While a server is unreachable, the application must still respond, if only with an error.\n"
 				"    # If its own timeouts are longer than %d s, raise `timeout` above, and `for` beyond that.\n",
 				TIMEOUT_S);
-		text__add(t, "    - requests.timed_out in fault %s-down <= %d\n", x->name,
-			  TIMEOUTS_MAX);
+		add_timeout_expectation(t, "    - ", x);
 	}
 	item = n ? "    # - " : "  #   - ";
 	text__add(t, "%s  # Add what else must be true, for example:\n%s", n ? "  " : "",
 		  n ? "" : "  # expect:\n");
+	for (const char *line = optional; line && *line; line = strchr(line, '\n') + 1)
+		text__add(t, "%s%.*s  # with that fault: the application must not hang\n", item,
+			  (int)strcspn(line, "\n"), line);
 	text__add(
 		t,
 		"%srecovery.time <= 3s\n"
@@ -235,7 +250,8 @@ static void add_expectations(struct text *t, const struct survey *v)
 		item, item);
 }
 
-static void add_clients(struct text *t, const struct survey *v, const struct app_service *x)
+static void add_clients(struct text *t, const struct survey *v, const struct app_service *x,
+			const char *optional)
 {
 	if (!v->url && !(x->known && x->known->workload)) {
 		text__add(
@@ -254,12 +270,12 @@ static void add_clients(struct text *t, const struct survey *v, const struct app
 			"      - {name: chaos, %s, target: %s, port: %u, rate: 20/s}\n",
 			x->known->workload, x->name,
 			app_service__listens_on(x, x->known->port) ? x->known->port : x->ports[0]);
-	add_expectations(t, v);
+	add_expectations(t, v, optional);
 }
 
 static void print_experiment(const struct survey *v, const struct app_service *target)
 {
-	_cleanup_(cleanup_text) struct text t = {0};
+	_cleanup_(cleanup_text) struct text t = {0}, optional = {0};
 	int duration;
 
 	text__add(&t, "  endpoints:\n");
@@ -270,8 +286,8 @@ static void print_experiment(const struct survey *v, const struct app_service *t
 		text__add(
 			&t,
 			"  # tree:PID is that process and its descendants. After a restart, run `chaos init` again.\n");
-	duration = add_schedule(&t, v, target);
-	add_clients(&t, v, target);
+	duration = add_schedule(&t, v, target, &optional);
+	add_clients(&t, v, target, optional.v);
 	printf("# Written by `chaos init`. `chaos check FILE` shows what it affects; `chaos run FILE` runs it.\n"
 	       "apiVersion: netchaos.dev/v1alpha1\n"
 	       "kind: Experiment\n"

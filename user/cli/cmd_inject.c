@@ -273,6 +273,11 @@ static void validate_args(struct argp_state *state, struct inject_args *a)
 	if (spec->direction && strcmp(spec->direction, "to") && strcmp(spec->direction, "from") &&
 	    strcmp(spec->direction, "both"))
 		argp_error(state, "--direction is to, from or both, not `%s`", spec->direction);
+	if (partition && spec->direction && strcmp(spec->direction, "both") != 0 &&
+	    (!spec->from.n || !spec->to.n) && !(a->argv && inject_spec__lacks_sender(spec)))
+		argp_error(
+			state,
+			"a partition with one side isolates it in both directions; give --from and --to, or use `loss 100%%` in place of `partition`");
 }
 
 static void add_selector(struct argp_state *state, struct inject_args *a, struct inject_side *side,

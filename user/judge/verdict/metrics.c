@@ -1422,7 +1422,8 @@ const struct metric metric_table[] = {
 
 	{.path = "servers.crashed",
 	 .get = servers_crashed,
-	 .help = "Servers that exited unexpectedly, by a signal or with a non-zero status.",
+	 .help = "Servers that exited unexpectedly, by a signal or with a non-zero status. "
+		 "Only main processes count, not the workers that they fork and restart; select a worker by `pid:` to watch it.",
 	 .needs = {&need_servers, &need_exit_status},
 	 .if_absent =
 		 "a server has exited, and its exit status could not be read; `allow: [servers.crashed]` accepts that",
