@@ -43,7 +43,8 @@ spec:
       - {name: here, command: "test ${ip} = 127.0.0.1", timeout: 30s}
       - {name: later, command: "false", sh: true, at: 6s, for: 2s}
       - {name: hangs, command: sleep 70, timeout: 70s}
-  allow: ["probes[later]", "probes[hangs]"] # they end without a verdict
+      - {name: stops, command: "mkdir ${dir}/once || sleep 70", sh: true, endpoints: app, timeout: 70s}
+  allow: ["probes[later]", "probes[hangs]", "probes[stops]"] # they end without a verdict
   expect:
     - probes[text].failed in baseline == 0
     - probes[page].failed_in_row in fault cut >= 5
@@ -61,6 +62,8 @@ END2
 "$CHAOS" run "$tmp/e.yaml" --out "$tmp/run" >"$tmp/out" 2>&1
 is "each probe has its verdict" pass "$(verdict_without_stalls "$tmp/run")" || diag "$(cat "$tmp/out")"
 is "the run does not wait for a pending probe at its end" true "$(jq -s 'map(select(.type == "end"))[0].t_ns < 60e9' "$tmp/run/events.jsonl")"
+is "a probe that hangs until the end does not pass on its first result" "1 null" \
+	"$(jq -r '.probes[] | select(.name == "stops") | "\(.samples) \(.verdict)"' "$tmp/run/summary.json")"
 is "the HTTP probe succeeds again after the fault" true \
 	"$(jq -s 'any(.type == "probe" and .probe == "page" and .good and .t_ns > 6.5e9)' "$tmp/run/events.jsonl")"
 

@@ -5,6 +5,7 @@
 #include "observe/probe.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
+#include "lib/compare.h"
 #include "record/fields.h"
 #include "lib/os/worker.h"
 #include "observe/traffic/vrrp_monitor.h"
@@ -30,6 +31,8 @@ struct probe_shared {
 	_Atomic unsigned int replicas, in_sync;
 	_Atomic uint64_t samples, errors, gaps;
 	_Atomic int64_t sched_delay_ns;
+	_Atomic int64_t pending_ns; /* when the request in flight was sent, or 0 */
+	_Atomic int64_t slowest_ns; /* the longest response time of a success */
 	char error[160];
 };
 
@@ -76,7 +79,7 @@ static void set_error(json_t *o, const struct sample *s)
 	fields__redacted(o, "error", s->error);
 }
 
-static void record_health(const struct probe *p, const struct sample *s)
+static void record_health(const struct probe *p, const struct sample *s, bool abandoned)
 {
 	int64_t t0 = journal__shared_t0(p->journal);
 	json_t *o = event_head(p);
@@ -86,6 +89,8 @@ static void record_health(const struct probe *p, const struct sample *s)
 	if (s->status)
 		fields__int(o, "status", s->status);
 	set_error(o, s);
+	if (abandoned)
+		fields__bool(o, "abandoned", true);
 	journal__append(p->journal, EVENT_PROBE, s->recv_ns, o);
 }
 
@@ -151,7 +156,7 @@ static void record(struct probe *p, const struct sample *s, int64_t sched_delay_
 	bool gap = !p->is_health && is_gap(p, s);
 
 	if (p->is_health && p->journal) {
-		record_health(p, s);
+		record_health(p, s, false);
 	} else if (p->journal) {
 		if (gap)
 			record_gap(p, s);
@@ -170,6 +175,8 @@ static void record(struct probe *p, const struct sample *s, int64_t sched_delay_
 	if (s->role == PROBE_ERROR)
 		snprintf(st->error, sizeof(st->error), "%s", s->error);
 	st->errors += s->role == PROBE_ERROR;
+	if (s->role != PROBE_ERROR && s->recv_ns - s->send_ns > st->slowest_ns)
+		st->slowest_ns = s->recv_ns - s->send_ns;
 	st->gaps += gap;
 	if (sched_delay_ns > st->sched_delay_ns)
 		st->sched_delay_ns = sched_delay_ns;
@@ -238,7 +245,9 @@ static void probe_run(void *arg)
 		struct sample s = {.send_ns = clock__now(), .epoch = -1};
 		const int64_t sched_delay_ns = s.send_ns - due; /* the request may update send_ns */
 
+		p->state->pending_ns = s.send_ns;
 		p->ops->query(p->role, s.send_ns + p->timeout_ns, &s);
+		p->state->pending_ns = 0;
 		if (!s.recv_ns)
 			s.recv_ns = clock__now();
 		record(p, &s, sched_delay_ns);
@@ -387,6 +396,21 @@ bool probe__has_failed(const struct probe *p, char *buf, size_t size)
 	return worker__has_failed(&p->worker, buf, size) || worker__has_failed(&p->vrrp, buf, size);
 }
 
+/* A probe whose timeout outlasts the run would otherwise pass on its results before it hung. */
+static void record_abandoned(const struct probe *p)
+{
+	/* The values come from an untrusted process. */
+	const int64_t usual_ns = CLAMP(p->state->slowest_ns, NS_PER_S, p->timeout_ns + NS_PER_S);
+	struct sample s = {.send_ns = p->state->pending_ns, .recv_ns = p->stopped_ns};
+
+	if (!p->journal || !p->config.failures || s.send_ns <= 0 ||
+	    s.send_ns < journal__shared_t0(p->journal) || s.recv_ns - s.send_ns < 3 * usual_ns)
+		return;
+	sample__fail(&s, CAUSE_TIMEOUT, "no response for %.1f s, when the probe was stopped",
+		     (double)(s.recv_ns - s.send_ns) / NS_PER_S);
+	record_health(p, &s, true);
+}
+
 void probe__join(struct probe *p)
 {
 	if (!p)
@@ -396,5 +420,6 @@ void probe__join(struct probe *p)
 	/* A health probe may wait for minutes, and its pending response is no longer needed. */
 	worker__join(&p->worker, p->is_health ? p->stopped_ns + NS_PER_S
 					      : clock__now() + p->timeout_ns + STOP_NS);
+	record_abandoned(p);
 	destroy(p);
 }

@@ -402,6 +402,8 @@ static const struct field_spec probe[] = {
 	{"status", INT(0, 999), SINCE(2), .help = "The HTTP status."},
 	{"cause", CAUSE, SINCE(2), .help = "Why it failed."},
 	{"error", STRING, .help = "The error message."},
+	{"abandoned", BOOL, SINCE(2),
+	 .help = "The response was overdue when the probe was stopped, but its timeout had not expired."},
 	{0},
 };
 

@@ -60,6 +60,8 @@ enum action {
 };
 extern const char *const action_names[]; /* as recorded; ACTION_FIND is "read" too */
 
+/* The default lease of a lock. Several operations fit into it, but it can expire during a partition. */
+#define DEFAULT_LEASE_NS 3000000000LL
 #define NOTHING (-1) /* no value: the key does not exist, or the queue is empty */
 
 struct request {

@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 """shop.py [--reconnect] NAME=HOST...: a web service that queries `redis` and `postgres` for each request.
 
-It keeps one connection to each. Without --reconnect it has a common bug: it never replaces one that has failed.
+It keeps one connection to each. Without --reconnect it has two common bugs: a query has no useful timeout, and a
+connection that has failed is never replaced.
 """
 import http.server
 import socket
@@ -24,11 +25,11 @@ class Backend:
         raise ConnectionError
 
     def query(self):
-        if not self.lock.acquire(timeout=1):
+        if not self.lock.acquire(timeout=0.7):
             raise TimeoutError
         try:
             if not self.sock:
-                self.sock = socket.create_connection((self.host, self.port), 30)
+                self.sock = socket.create_connection((self.host, self.port), 0.7 if "--reconnect" in sys.argv else 30)
                 self.login()
             self.exchange(*self.request)
         except OSError:

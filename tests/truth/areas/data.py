@@ -161,6 +161,10 @@ def classes(t):
             'failed_present': {k for k in somewhere if sent.get(k) == 'fail'}, 'unexpected': somewhere - sent.keys()}
 
 
+def has_one_replica(t):
+    return all(len(f.sets) + bool(f.unresponsive) < 2 for f in finals(t))
+
+
 def any_final(t, what):
     return any(getattr(f, what) for f in finals(t))
 
@@ -172,6 +176,8 @@ def writes(t, name):
         return UNKNOWN
     if any_final(t, 'unclear'):
         return ANY
+    if name == 'unreplicated' and has_one_replica(t):
+        return UNKNOWN
     n = len(classes(t)[name])
     if name in ('lost', 'vanished'):
         if n and any_final(t, 'unresponsive') and t.s['roles']:
@@ -186,6 +192,8 @@ def writes(t, name):
 def diverged(t):
     if any_final(t, 'unclear'):
         return ANY
+    if has_one_replica(t):
+        return UNKNOWN
     if any(f.any != f.all and not f.changing for f in finals(t)):
         return True
     return False if finals(t) and all(f.sets and f.any == f.all and not f.unresponsive for f in finals(t)) else UNKNOWN

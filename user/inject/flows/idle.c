@@ -323,7 +323,7 @@ static void examine_socket(struct diagnosis *d, uint32_t netns, uint32_t socket,
 	if (!matched && !seen->ports.port && (d->by_process || !a.netns || a.netns != b.netns) &&
 	    matches(d, &d->any_port, proto, &a, &b))
 		seen->ports = k->accepted ? a : b;
-	if (a.netns && a.netns == b.netns) {
+	if (a.netns && a.netns == b.netns && !(matched && d->by_process)) {
 		if (matched || is_side(d, a.netns))
 			seen->inside = a.netns;
 		return;

@@ -57,6 +57,12 @@ static size_t count_node(const struct history *h, const struct history_probe *p,
 	     i++) {
 		const struct history_probe_result *a = &h->probe_results[i];
 
+		/* It has not failed, but the probe must not pass on its earlier results. */
+		if (a->abandoned) {
+			t->error = a->error;
+			t->ends_failing = true;
+			continue;
+		}
 		t->samples++;
 		t->failures += a->error != NULL;
 		t->error = a->error ? a->error : t->error;

@@ -419,7 +419,10 @@ static bool describe_lock(const struct description *t)
 			a = nth(t, i);
 	if (!a)
 		return released_meanwhile(t, b);
-	put(t, "two clients held %k at the same time: %o and %o", a, a, b);
+	put(t,
+	    a->process == b->process ? "%k was granted again while it was held: %o and %o"
+				     : "two clients held %k at the same time: %o and %o",
+	    a, a, b);
 	for (size_t i = 0; i < t->n_witness; i++) {
 		const struct check_op *o = nth(t, i);
 

@@ -177,6 +177,23 @@ const struct evidence need_final_state = {
 	.final = true,
 };
 
+static bool has_several_finals(const struct metric_at *at)
+{
+	const struct writes *w = &at->a->writes;
+
+	for (size_t i = 0; i < w->n_workloads; i++)
+		if (w->workloads[i].finals.responded + w->workloads[i].finals.unresponsive > 1)
+			return true;
+	return false;
+}
+
+const struct evidence need_several_finals = {
+	.name = "final reads of several servers",
+	.holds = has_several_finals,
+	.why = "only one server was read; to compare replicas, list them in the workload's `endpoints`, without a `target`",
+	.optional = true,
+};
+
 static bool has_replicas(const struct metric_at *at)
 {
 	return at->a->writes.n_replicated;
@@ -473,7 +490,9 @@ static void describe_pending_probe(const struct metric_at *at, struct text *t)
 {
 	text__add(t, "probe `%s` has neither passed nor failed", json__text(at->json, "name", ""));
 	if (probes__totals(at->a->h, at->i).ends_failing)
-		text__add(t, ": it was failing when it stopped, but had not reached `failures`");
+		text__add(
+			t,
+			": it was failing or hanging when it stopped, but had not reached `failures`");
 }
 
 const struct evidence need_probe_verdict = {

@@ -88,7 +88,7 @@ static void choose(struct load_client *c, uint64_t i, int64_t now, struct reques
 			     : now < c->release_ns ? ACTION_RENEW
 						   : ACTION_RELEASE;
 		rq->value = c->hold;
-		rq->lease_ns = l->cfg.w.lease_ns ?: l->ops->lease_ns ?: LOAD_LEASE_NS;
+		rq->lease_ns = l->cfg.w.lease_ns ?: l->ops->lease_ns ?: DEFAULT_LEASE_NS;
 		if (c->hold != NOTHING && c->aux_store && !c->used) {
 			rq->action = ACTION_USE;
 			rq->value = c->token;

@@ -37,8 +37,6 @@ struct load_worker {
 
 /* The checks register and cas use few keys, so that clients contend for them. */
 #define LOAD_KEYS 5
-/* The default lease of a lock. Several operations fit into it, but it can expire during a partition. */
-#define LOAD_LEASE_NS (3 * NS_PER_S)
 
 /* Workers are not trusted, so the controller does not read this once the first has started. */
 struct load_client {

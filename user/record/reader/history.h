@@ -197,6 +197,7 @@ struct history_probe_result {
 	enum cause cause;  /* CAUSE_NONE: success */
 	int status;	   /* of HTTP; 0: none */
 	const char *error; /* human-readable; NULL: success */
+	bool abandoned;	   /* the probe was stopped before this request had timed out */
 };
 
 enum role { ROLE_NONE, ROLE_FOLLOWER, ROLE_CANDIDATE, ROLE_LEADER, ROLE_ERROR };

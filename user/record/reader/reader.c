@@ -1012,6 +1012,7 @@ static void parse_probe_result(struct event_parser *ep, struct history *h, const
 	event__require(ep, o, "error");
 	a->error = event__string(ep, o, "error");
 	a->cause = parse_cause(ep, o, a->error);
+	a->abandoned = event__bool(ep, o, "abandoned");
 }
 
 static void parse_left_out(struct event_parser *ep, struct history *h, const json_t *o)

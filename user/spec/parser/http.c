@@ -113,6 +113,14 @@ void parse_pem(struct reader *r, const struct yaml_node *n, void *secret)
 		s->ref = xasprintf("pem:%s", path);
 }
 
+void parse_tls_switch(struct reader *r, const struct yaml_node *n, void *tls_options)
+{
+	struct tls_options *t = tls_options;
+
+	if (reader__bool(r, n, &t->enabled))
+		t->disabled = !t->enabled;
+}
+
 void parse_check_tls(struct reader *r, const struct yaml_node *n, const char *url)
 {
 	static const char *const of_tls[] = {"ca_file", "cert_file", "key_file", "insecure"};

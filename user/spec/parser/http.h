@@ -13,6 +13,8 @@
 	FIELD(key, CUSTOM, obj, member, .parse = parse_pem, .value_type = OPTION_STRING, \
 	      .sub = &pem_table, .forms = FORM_MAP | FORM_SCALAR, .help = (h))
 
+void parse_tls_switch(struct reader *r, const struct yaml_node *n, void *tls_options);
+
 /* NOLINTBEGIN(bugprone-macro-parentheses): @in is a member designator. */
 /* The rows of an option table for the struct tls_options @in of struct @obj. */
 #define TLS_OPTIONS(obj, in)                                                                          \
@@ -26,8 +28,8 @@
 		FIELD("insecure", BOOL, obj, in.insecure, .def = "false",                             \
 		      .help = "Do not verify the certificate of the server.")
 /* One more, where the server may be given without a URL. */
-#define TLS_SWITCH(obj, in)                 \
-	FIELD("tls", BOOL, obj, in.enabled, \
+#define TLS_SWITCH(obj, in)                                                                 \
+	FIELD("tls", CUSTOM, obj, in, .parse = parse_tls_switch, .value_type = OPTION_BOOL, \
 	      .help = "Connect with TLS, if no URL says so. `ca_file`, `cert_file` and `insecure` imply it.")
 /* The rows for the struct http_options @in. */
 #define HTTP_OPTIONS(obj, in)                                                                                        \

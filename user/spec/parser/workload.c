@@ -930,6 +930,23 @@ static void default_endpoints(struct reader *r, const struct yaml_node *n, struc
 		parse_default_endpoint(r, n->pos, &w->endpoints, &w->n_endpoints);
 }
 
+/* A client renews with each of its operations, so they must be less than a lease apart. */
+static void check_renewals(struct reader *r, const struct yaml_node *n, const struct workload *w)
+{
+	const struct system *s = w->system ? system__find(w->system) : NULL;
+	const int64_t lease_ns = w->lease_ns ?: (s && s->store ? s->store->lease_ns : 0) ?: DEFAULT_LEASE_NS;
+	const double every_ns = w->mode == LOAD_OPEN ? w->clients * (double)NS_PER_S / w->rate_per_s
+						     : (double)w->think_ns;
+
+	if (w->hold_ns && every_ns >= (double)lease_ns)
+		reader__error(
+			r, yaml__get(n, "hold")->pos,
+			"a client has an operation only every %.1f s, so it cannot renew a lease of %lld s; expected %s, or a longer `lease`",
+			every_ns / NS_PER_S, (long long)(lease_ns / NS_PER_S),
+			w->mode == LOAD_OPEN ? "a higher `rate`, fewer `clients`"
+					     : "a shorter `think`");
+}
+
 void parse_workload(struct reader *r, const struct yaml_node *n, void *workload)
 {
 	struct workload *w = workload;
@@ -968,6 +985,7 @@ void parse_workload(struct reader *r, const struct yaml_node *n, void *workload)
 	parse_check_own_server(r, n, w->endpoints, w->n_endpoints);
 	default_endpoints(r, n, w);
 	set_clients(r, n, w);
+	check_renewals(r, n, w);
 	if (!w->name || !reader__check_name(r, name->pos, w->name))
 		return;
 	duplicate_of = INDEX_OF(r->e->workloads, index, name, w->name);

@@ -81,9 +81,10 @@ static PGconn *open_connection(const struct sql_login *login, int64_t deadline_n
 				login->database ? login->database : "postgres",
 				"chaos",
 				"disable",
-				!tls__is_on(login->tls) ? "prefer"
-				: login->tls->insecure	? "require"
-							: "verify-full",
+				login->tls && login->tls->disabled ? "disable"
+				: !tls__is_on(login->tls)	   ? "prefer"
+				: login->tls->insecure		   ? "require"
+								   : "verify-full",
 				tls__path(login->tls, PEM_CA, paths[PEM_CA]),
 				tls__path(login->tls, PEM_CERT, paths[PEM_CERT]),
 				tls__path(login->tls, PEM_KEY, paths[PEM_KEY]),

@@ -172,7 +172,13 @@ void sql__start_session(struct sql_store *s, struct response *a)
 		const char *quote =
 			*x->value && !x->value[strspn(x->value, "0123456789")] ? "" : "'";
 
-		step(s, &res, a, "SET SESSION %s = %s%s%s", x->name, quote, x->value, quote);
+		/* With SET, PostgreSQL would take a list such as 'app, public' for one name. */
+		if (s->dialect == SQL_POSTGRES)
+			step(s, &res, a, "SELECT 'set' WHERE set_config('%s', '%s', false) IS NULL",
+			     x->name, x->value);
+		else
+			step(s, &res, a, "SET SESSION %s = %s%s%s", x->name, quote, x->value,
+			     quote);
 	}
 	if (a->outcome != OUTCOME_OK)
 		a->outcome = OUTCOME_FAIL;

@@ -20,6 +20,7 @@ enum tls_pem { PEM_CA, PEM_CERT, PEM_KEY, PEM_COUNT };
 
 struct tls_options {
 	bool enabled;  /* unless a URL decides; any of the other members implies it */
+	bool disabled; /* `tls: false`: not even if the server offers it */
 	bool insecure; /* the server's certificate is not verified */
 	struct secret_value pem[PEM_COUNT];
 	int fds[PEM_COUNT]; /* see tls__open_files() */

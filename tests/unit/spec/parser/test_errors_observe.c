@@ -167,6 +167,8 @@ static const struct error_case cases[] = {
 	 "f.yaml:7:102: ..."},
 	{LAB "  observe: {workloads: [{name: w, system: postgres, check: set, endpoints: n1, session_settings: {transaction_isolation: x}}]}\n",
 	 "f.yaml:7:99: `transaction_isolation` has a key of its own in the workload; expected e.g. `isolation: serializable`"},
+	{LAB "  observe: {workloads: [{name: w, system: redis, check: lock, endpoints: n1, hold: 20s, rate: 1/s, clients: 4}]}\n",
+	 "f.yaml:7:84: a client has an operation only every 4.0 s, so it cannot renew a lease of 3 s; expected a higher `rate`, fewer `clients`, or a longer `lease`"},
 	{LAB "  observe: {roles: [{resource: r, system: vault, endpoints: n1, url: 'http://x', ca_file: c}]}\n",
 	 "f.yaml:7:91: `ca_file` only applies to a URL with https://"},
 	{LAB "  observe: {workloads: [{name: w, system: redis, check: set, endpoints: n1, database: d, queue_type: quorum}]}\n",

@@ -120,12 +120,29 @@ static struct goodput_bin *bin_at(const struct goodput_bins *b, struct goodput_s
 }
 
 /*
+ * Makes @n requests due evenly over @w, but none after the clients stop at @stop_ns. If they were
+ * due only at the end of a long timeout, a recovery would be final before them.
+ */
+static void spread(const struct goodput_bins *b, struct goodput_series *s, struct window w,
+		   double n, int64_t stop_ns)
+{
+	enum { STEPS = 64 };
+
+	for (int64_t i = 1; i <= STEPS; i++) {
+		const int64_t at = w.start_ns + window__length(w) / STEPS * i;
+
+		if (at < stop_ns)
+			bin_at(b, s, at)->due += (float)(n / STEPS);
+	}
+}
+
+/*
  * A response in the usual time counts when its request was due, so that the requests in flight
  * cause no deficit. A later one counts when it arrives. A test case has no usual time.
  */
 static void add_request(struct goodput_bins *b, const struct timing *t, const struct outcomes *x,
 			const struct history_op *o, enum request_result result, bool lost,
-			bool is_test)
+			bool is_test, int64_t stop_ns)
 {
 	const bool served = result == REQUEST_SERVED && !lost;
 	struct goodput_series *s = &b->v[request__series(o)];
@@ -142,7 +159,9 @@ static void add_request(struct goodput_bins *b, const struct timing *t, const st
 	}
 	bin_at(b, s, o->scheduled_ns)->due += (float)(late ? 1 : weight);
 	/* The requests that it held back in a closed loop were missing until it ended. */
-	if (late)
+	if (late && !served && o->return_ns - o->scheduled_ns > FINAL_NS / 2)
+		spread(b, s, (struct window){o->scheduled_ns, o->return_ns}, weight - 1, stop_ns);
+	else if (late)
 		bin_at(b, s, o->return_ns < t->end_ns ? o->return_ns : t->end_ns - 1)->due +=
 			(float)(weight - 1);
 	if (served)
@@ -165,7 +184,8 @@ static void fill_bins(const struct history *h, const struct timing *t, const str
 
 		if (x->result[i] != REQUEST_DECLINED && x->result[i] != REQUEST_STALLED)
 			add_request(b, t, x, &o, x->result[i], w->op_lost[i],
-				    h->workloads[o.workload].command.tests);
+				    h->workloads[o.workload].command.tests,
+				    h->duration_ns > 0 ? h->duration_ns : t->end_ns);
 	}
 }
 
