@@ -83,6 +83,7 @@ spec:
     - name: described
       workload:
         request: {http: {url: "https://127.0.0.1:8443/described", ca_file: ca.crt, token: {env: TOKEN}, headers: {Idempotency-Key: "\${id}"}}}
+        set: {add: {command: "true"}, read: {command: "true"}, list: {command: "true", value: "([0-9]+)"}} # not used without a check
   observe:
     probes:
       - {name: echo, endpoints: web, timeout: 60s, http: {url: "https://127.0.0.1:8443/echo", insecure: true, token: {env: TOKEN}}}

@@ -100,9 +100,26 @@ static void record(const struct final_reader *rd, const char *why, bool no_repli
 
 /* --- in the worker ---------------------------------------------------------------------------- */
 
+/* Many handlers ignore the method, and would execute the first operation twice. */
+static bool may_change_state(const struct http_workload *w)
+{
+	const char *host = strstr(w->url, "://"), *path = host ? strpbrk(host + 3, "/?") : NULL;
+
+	return w->body || (w->method && strcmp(w->method, "GET") != 0) ||
+	       (path && strstr(path, "${"));
+}
+
+static void remove_path(char *url)
+{
+	char *host = strstr(url, "://");
+
+	if (host)
+		host[3 + strcspn(host + 3, "/?#")] = '\0';
+}
+
 /*
- * An HTTP workload has no values to read, so this only checks readiness. HEAD has no side effects,
- * and any status below 500 counts as ready, as does 501 (HEAD is not implemented). Other statuses
+ * An HTTP workload has no values to read, so this only checks readiness, with HEAD.
+ * Any status below 500 counts as ready, as does 501 (HEAD is not implemented). Other statuses
  * mean that the server or a proxy is not ready yet. A gRPC server may reset the stream instead.
  */
 static struct response check_http(const struct final_reader *rd)
@@ -116,6 +133,8 @@ static struct response check_http(const struct final_reader *rd)
 	struct http h;
 	int r;
 
+	if (url && may_change_state(w))
+		remove_path(url);
 	http__init(&h, 0);
 	r = url ? http__send(&h, &rq, rd->deadline_ns) : -EINVAL;
 	if (r && !(w->grpc && h.sent && r != -ETIMEDOUT))

@@ -246,7 +246,7 @@ static bool sample(struct replica_reader *r, bool all)
 
 bool replica__can_sample(const struct load *l)
 {
-	return l->journal && l->object == OBJECT_SET && !l->ops->no_reads &&
+	return l->journal && l->ledger && l->object == OBJECT_SET && !l->ops->no_reads &&
 	       (!l->cfg.custom || custom__find(l->cfg.custom, "set", "read"));
 }
 
