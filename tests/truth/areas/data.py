@@ -361,6 +361,9 @@ def _(t):
     if unobserved(t) or lost(t):
         return one_of(between(true - BOUND - slack, true + slack), at_least(between(0, true + slack)))
     exact = between(true - SAMPLING - t.real * 0.2 - slack, true + slack)
+    # A replica that still lacks a write when the clients stop would have become staler.
+    if any(start < t.end - 0.8 and end > t.end - 0.4 - slack for _, _, start, end in absences(t, False)):
+        return one_of(exact, at_least(exact), at_least(between(0, true + slack)) if t.real else exact)
     # A stall of a real host leaves a gap in the samples, and then only a bound is known.
     return one_of(exact, at_least(between(0, true + slack))) if t.real else exact
 

@@ -432,7 +432,13 @@ def longest(t, name):
     if times is ANY or NEVER in times:
         return ANY if times is ANY else NEVER
     known = [x for x in times if x]
-    return between(max(x[0] for x in known), max(x[1] for x in known)) if known else UNKNOWN
+    if not known:
+        return UNKNOWN
+    measured = between(max(x[0] for x in known), max(x[1] for x in known))
+    # A fault on the leader that caused no failover is a lower bound.
+    if name.startswith('t_') and len(known) < len(fault_windows(t)):
+        return one_of(measured, at_least(between(max(x[0] for x in known), max(b - a for a, b in fault_windows(t)) + error(t))))
+    return measured
 
 
 def failover_metric(name, function):

@@ -390,6 +390,23 @@ def clients_that_hang_beyond_the_run_have_not_recovered(t, run):
         yield f"recovery.time is {own.summary['recovery']['time_s']}"
 
 
+@prop
+def a_heal_that_no_request_follows_is_not_measured(t, run):
+    """An earlier heal, from which the service has recovered, must not hide that."""
+    if t.s['family'] != 'comeback' or t.s['seed'] % 8 != 4:
+        return
+    s = copy.deepcopy(t.s)
+    s.update(duration=12, script=[], workloads=[], faults=[], probes=[], impairments=[], expect=[], allow=[], busy_host=None,
+             roles=None)
+    add_nodes(s, 1, 1)
+    for at in (2, 6):
+        add_fault(s, 'delay', at, 2, source='c1', target='n1', latency=0.01)
+    add_workload(s, 'http', ['c1'], 'n1', **{'for': 7})
+    summary = chaos.run_virtual(s)[1].summary
+    if summary['verdict'] != 'unknown' or 'no request followed' not in str(summary['verdict_reasons']):
+        yield f"the verdict is {summary['verdict']}: {summary['verdict_reasons']}"
+
+
 @finding('run.no_success')
 def _(t):
     for w in t.workloads():

@@ -199,6 +199,29 @@ static void a_side_without_any_ack(void **state)
 	assert_number(s, "availability.sides.1.longest_gap_s", 30 - 9.99);
 }
 
+static void a_failover_that_does_not_happen_is_a_bound(void **state)
+{
+	struct ev_record e;
+	_cleanup_json_ json_t *s = NULL;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){0});
+	for (int64_t from = 2000; from < 20000; from += 10000) {
+		ev__armed(&e, "cut", from);
+		ev__cleared(&e, "cut", from + 5000, 5);
+	}
+	/* n1 is cut off both times. It leads again after the first, and keeps its claim in the second. */
+	ev__roles(&e, "n1", 0, 3000, 1, 1);
+	ev__roles(&e, "n1", 3000, 9000, 0, 2);
+	ev__roles(&e, "n1", 9000, 30000, 1, 3);
+	ev__roles(&e, "n2", 0, 3100, 0, 1);
+	ev__roles(&e, "n2", 3100, 8900, 1, 2);
+	ev__roles(&e, "n2", 8900, 30000, 0, 3);
+	s = ev__until(&e, 30000, "final");
+	assert_number(s, "availability.t_elect_s", 5);
+	assert_non_null(json_object_get(json_object_get(s, "bounds"), "availability.t_elect_s"));
+}
+
 static void who_steps_down_and_who_takes_over(void **state)
 {
 	struct ev_record e;
@@ -590,6 +613,7 @@ int main(void)
 		cmocka_unit_test(gap_before_partition_counts),
 		cmocka_unit_test(an_earlier_leader_is_not_the_next_one),
 		cmocka_unit_test(a_side_without_any_ack),
+		cmocka_unit_test(a_failover_that_does_not_happen_is_a_bound),
 		cmocka_unit_test(who_steps_down_and_who_takes_over),
 		cmocka_unit_test(an_old_leader_seen_again_has_not_stepped_down),
 		cmocka_unit_test(initial_leader_is_no_failover),

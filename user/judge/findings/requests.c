@@ -241,6 +241,10 @@ static void recovery_unfinished(struct finding *f)
 			f,
 			"Requests were still failing under fault %s, which lasted until the end of the run, so the recovery from it was not measured",
 			r->unhealed->name);
+	else if (r->before_heal)
+		finding__add(f, "Workload %s ended at %s, before the last heal",
+			     f->h->workloads[r->unfinished].name,
+			     as_time(f->h->workloads[r->unfinished].active.end_ns).v);
 	else if (r->time.at_least && r->low_rate)
 		finding__add(f,
 			     "The goodput of workload %s stayed below its baseline after the heal",

@@ -516,6 +516,11 @@ static void explain_recovery(const struct metric_at *at, struct text *t)
 			"goodput did not recover after a heal, but another fault was still active; end that fault at least %s before the run ends",
 			as_seconds(RECOVERY_NEVER_NS).v);
 	w = &at->a->h->workloads[at->a->recovery.unfinished];
+	if (at->a->recovery.before_heal)
+		return text__add(
+			t,
+			"no request followed the last heal; give workload `%s` a longer `for`, or set `allow: [recovery.time]`",
+			w->name);
 	if (at->a->recovery.low_rate)
 		return text__add(
 			t,

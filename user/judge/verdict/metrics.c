@@ -35,6 +35,15 @@ static struct metric_value seconds(int64_t ns)
 	return metric_value__of(ns, UNIT_SECONDS);
 }
 
+static struct metric_value seconds_at_least(int64_t ns, bool is_bound)
+{
+	struct metric_value v = seconds(ns);
+
+	if (is_bound)
+		v.kind = VALUE_AT_LEAST;
+	return v;
+}
+
 static struct metric_value string(const char *s)
 {
 	return (struct metric_value){s ? VALUE_EXACT : VALUE_UNKNOWN, .string = s};
@@ -136,12 +145,16 @@ static struct metric_value resource_system(const struct metric_at *at)
 
 static struct metric_value resource_stepdown(const struct metric_at *at)
 {
-	return seconds(at->a->failovers[at->i].stepdown_ns);
+	const struct failovers *f = &at->a->failovers[at->i];
+
+	return seconds_at_least(f->stepdown_ns, f->stepdown_at_least);
 }
 
 static struct metric_value resource_elect(const struct metric_at *at)
 {
-	return seconds(at->a->failovers[at->i].elect_ns);
+	const struct failovers *f = &at->a->failovers[at->i];
+
+	return seconds_at_least(f->elect_ns, f->elect_at_least);
 }
 
 static struct metric_value resource_leaderless(const struct metric_at *at)
@@ -1216,6 +1229,8 @@ const struct metric metric_table[] = {
 	 .performance = true,
 	 .unit = UNIT_SECONDS,
 	 .field = OF(availability.stepdown_ns),
+	 .at_least = OF(availability.stepdown_at_least),
+	 .if_at_least = "another fault hit the leader, and ended before that happened",
 	 .help = "Longest time from the start of a fault until the old leader stepped down, or stopped responding to anything.",
 	 .needs = {&need_roles},
 	 .if_absent = NO_STEPDOWN,
@@ -1225,6 +1240,8 @@ const struct metric metric_table[] = {
 	 .performance = true,
 	 .unit = UNIT_SECONDS,
 	 .field = OF(availability.elect_ns),
+	 .at_least = OF(availability.elect_at_least),
+	 .if_at_least = "another fault hit the leader, and ended before that happened",
 	 .help = "Longest time from the start of a fault until a new leader was elected.",
 	 .needs = {&need_roles},
 	 .if_absent = NO_ELECTION,
@@ -1371,7 +1388,8 @@ const struct metric metric_table[] = {
 	 .help = "Highest error rate that no fault explains. "
 		 "Requests during a fault and in the 5 to 10 s after it are excluded. "
 		 "It is measured for each workload's reads and writes separately: over the baseline, over the rest of the run, and over every 10 s window. "
-		 "Isolated failures count as 0.",
+		 "Isolated failures count as 0. "
+		 "In a closed loop, a slow failure also counts for the requests that its client could not send meanwhile.",
 	 .needs = NEEDS_REQUESTS,
 	 .if_absent =
 		 "every request was hit by a fault, or requests failed after a heal and the next fault or the end came within 5 to 10 s",

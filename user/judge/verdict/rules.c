@@ -91,7 +91,7 @@ static const struct {
 	/* test: each_workload_needs_a_success */
 	{.rule = "No write, no read or no request of some workload succeeded, or a check had no operations."},
 	/* test: a_workload_that_ends_while_failing */
-	{.rule = "A workload ended while its requests were failing, and no other one shows that the service recovered."},
+	{.rule = "A workload ended while its requests were failing, and no other one shows that the service recovered. Or only HTTP and gRPC workloads observe the run, and all ended before the last heal."},
 	/* test: a_slow_closed_loop_recovers */
 	{.rule = "A closed loop was slower after the last heal, but had too few responses for that to be significant."},
 	/* test: a_command_that_misses_the_faults */

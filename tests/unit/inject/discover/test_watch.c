@@ -18,7 +18,7 @@ struct world {
 static int setup(void **state)
 {
 	struct world *x = calloc(1, sizeof(*x));
-	void *f;
+	void *f = NULL;
 
 	assert_int_equal(fake__setup(&f), 0);
 	x->f = *(struct fake *)f;

@@ -86,7 +86,7 @@ static void recovery(void **state)
 	assert_number(s, "recovery.time_s", 3.5);
 	assert_number(s, "recovery.goodput_after_per_s", 40);
 	assert_true(ev__has_finding(
-		s, "Goodput returned to its baseline of 40/s 3.5 s after the heal."));
+		s, "Goodput returned to its baseline of 40 writes/s 3.5 s after the heal."));
 
 	/* it recovered, and dropped again */
 	ev__cut(&e);

@@ -7,6 +7,9 @@
  *   t_elect     from the start to the certain start of the next claim by another node or in
  *               another epoch; never if the run ends without a leader
  *
+ * If one fault caused a failover, and a longer one that hit the leader did not, the length of that
+ * one is a lower bound.
+ *
  * Each pulse of a fault counts as a fault. One that finds no leader prolongs the failover of the
  * one before it, unless that was another fault and the leader outlasted it. Partitions and faults on
  * the leader's processes take precedence: another fault, such as a delay throughout the run, counts
@@ -252,9 +255,19 @@ static void measure_failover(const struct claims *c, const struct timing *t,
 	}
 }
 
+/* Raises the maximum *@ns, if there is one, to the lower bound @bound_ns. Returns whether it did. */
+static bool raise_to_bound(int64_t *ns, int64_t bound_ns)
+{
+	if (*ns == HISTORY_NONE || *ns >= bound_ns)
+		return false;
+	*ns = bound_ns;
+	return true;
+}
+
 static void find_failovers(const struct history *h, const struct timing *t, const struct claims *c,
 			   size_t r, struct failovers *ret)
 {
+	int64_t without_stepdown_ns = 0, without_election_ns = 0;
 	size_t n;
 	_cleanup_free_ struct disruption *d = find_disruptions(h, c, r, &n);
 
@@ -270,6 +283,13 @@ static void find_failovers(const struct history *h, const struct timing *t, cons
 		if (!old && !i)
 			old = first_sampled_claim(h, c, r, v.at_ns);
 		measure_failover(c, t, old, old || i, next < n ? d[next].start_ns : INT64_MAX, &v);
+		if (d[i].hit >= 0 && v.elect_ns == HISTORY_NONE) {
+			const int64_t end_ns = d[i].end_ns < t->end_ns ? d[i].end_ns : t->end_ns;
+
+			without_election_ns = max_ns(without_election_ns, end_ns - v.at_ns);
+			if (v.stepdown_ns == HISTORY_NONE && v.partition)
+				without_stepdown_ns = max_ns(without_stepdown_ns, end_ns - v.at_ns);
+		}
 		if (v.stepdown_ns == HISTORY_NONE && v.elect_ns == HISTORY_NONE)
 			continue;
 		*ARRAY_ADD(ret->v, ret->n) = v;
@@ -277,6 +297,8 @@ static void find_failovers(const struct history *h, const struct timing *t, cons
 		ret->elect_ns = max_ns(ret->elect_ns, v.elect_ns);
 		ret->old_end_ns = max_ns(ret->old_end_ns, v.old_end_ns);
 	}
+	ret->stepdown_at_least = raise_to_bound(&ret->stepdown_ns, without_stepdown_ns);
+	ret->elect_at_least = raise_to_bound(&ret->elect_ns, without_election_ns);
 }
 
 /* ---- times without a leader, or without a sample ---- */

@@ -251,7 +251,11 @@ void availability__compute(const struct history *h, const struct timing *t,
 		ret->stepdown_ns = max_ns(ret->stepdown_ns, s->stepdown_ns);
 		ret->elect_ns = max_ns(ret->elect_ns, s->elect_ns);
 		ret->old_end_after_heal_ns = max_ns(ret->old_end_after_heal_ns, s->old_end_ns);
+		ret->stepdown_at_least |= s->stepdown_at_least;
+		ret->elect_at_least |= s->elect_at_least;
 	}
+	ret->stepdown_at_least &= ret->stepdown_ns != HISTORY_NEVER;
+	ret->elect_at_least &= ret->elect_ns != HISTORY_NEVER;
 	longest_gaps(h, t, x, (struct window){0, t->end_ns}, t->cut_ns, ret->side_gap,
 		     ret->side_workload);
 	if (t->heal_ns != HISTORY_NONE)

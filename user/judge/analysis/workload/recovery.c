@@ -860,6 +860,35 @@ static void check_command_rate(const struct history *h, const struct timing *t,
 	record_recovery(r, i, (struct recovery_time){0, true}, after.start_ns, RECOVERY_OBSERVED);
 }
 
+/*
+ * Plain requests that all stop before the last heal say nothing about it, whatever earlier heals have
+ * shown. With a check, a command or a probe, the user has chosen other evidence.
+ */
+static void check_last_heal(const struct history *h, const struct timing *t, struct recovery *r)
+{
+	struct window last;
+	size_t latest = 0;
+
+	if (!t->faults.n || !h->n_workloads || h->n_probes || h->n_roles || r->unfinished >= 0 ||
+	    r->time.ns == HISTORY_NEVER)
+		return;
+	last = t->faults.v[t->faults.n - 1];
+	for (size_t i = 0; i < h->n_workloads; i++) {
+		const struct history_workload *w = &h->workloads[i];
+
+		if (w->command.exists || strcmp(w->check ?: "none", "none") != 0 ||
+		    w->active.end_ns > last.end_ns)
+			return;
+		latest = w->active.end_ns > h->workloads[latest].active.end_ns ? i : latest;
+	}
+	if (lasts_to_the_end(h, t, last))
+		return;
+	r->unfinished = (int)latest;
+	r->before_heal = true;
+	record_recovery(r, 2 * latest, (struct recovery_time){0, true}, last.end_ns,
+			RECOVERY_OBSERVED);
+}
+
 void recovery__compute(const struct history *h, const struct timing *t, const struct writes *w,
 		       const struct outcomes *x, struct recovery *ret)
 {
@@ -890,6 +919,7 @@ void recovery__compute(const struct history *h, const struct timing *t, const st
 	for (size_t i = 0; i < b.n; i++)
 		if (b.v[i].bins)
 			check_unhealed(h, t, &b, i, ret);
+	check_last_heal(h, t, ret);
 }
 
 void recovery__free(struct recovery *r)

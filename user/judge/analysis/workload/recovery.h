@@ -32,6 +32,7 @@ struct recovery {
 	enum recovery_end end;
 	int unfinished; /* a workload that ended before any showed that its service recovered, or -1 */
 	bool low_rate; /* @unfinished is a command that reported too few successes after the heal */
+	bool before_heal; /* it was not failing, but no workload ran after the last heal */
 	/* A heal after which goodput stayed low under a background fault, or HISTORY_NONE. */
 	int64_t masked_ns;
 	bool masked_to_end; /* it was still low at the end of the run */

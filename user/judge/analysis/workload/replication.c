@@ -4,7 +4,8 @@
  *
  *   staleness    of a replica at time t: t minus the time at which the oldest write that it still
  *                lacks was acknowledged. The metric is the maximum over all replicas, until the
- *                clients stop. A lost write does not count, since no replica is ahead in it
+ *                clients stop; a lower bound if that replica was stuck then. A lost
+ *                write does not count, since no replica is ahead in it
  *   convergence  from a heal until every replica has all writes that were acknowledged before it.
  *                The metric is the maximum over all heals
  *
@@ -51,6 +52,7 @@ ORDER_BY(by_node_and_time, struct observation, node, t_ns);
 /* The true value lies between @lower and @upper. */
 struct estimate {
 	bool measured;
+	bool growing; /* of staleness: the replica at @lower was stuck when the samples ended */
 	int64_t lower, best, upper;
 };
 
@@ -324,6 +326,24 @@ static int64_t first_ack(const struct history *h, int workload)
 	return HISTORY_NONE;
 }
 
+/* Returns whether the last sample is the stalest, and has lacked the same write for a while. */
+static bool ends_stuck(const struct observation *v, size_t n, int64_t staleness_ns)
+{
+	const struct observation *last = NULL;
+
+	for (const struct observation *o = v + n; o-- > v;) {
+		if (o->final || o->has_until_ns == HISTORY_NONE)
+			continue;
+		last = last ?: o;
+		if (o->stale_from_ns == HISTORY_NEVER || o->stale_from_ns != last->stale_from_ns)
+			return false;
+		if (last->t_ns - o->t_ns >= RESOLUTION_NS)
+			return llabs(last->lacked_ns - last->stale_from_ns - staleness_ns) <
+			       RESOLUTION_NS;
+	}
+	return false;
+}
+
 struct estimates {
 	struct heals heals;
 	const struct windows *windows;
@@ -351,8 +371,10 @@ static void analyze_set(const struct history *h, const struct writes *w, int wor
 		if (n || x->is_replica[node])
 			replica_staleness(n ? all.v + i : &none, n, first_ns, e->windows,
 					  &e->staleness);
-		if (e->staleness.lower > before)
+		if (e->staleness.lower > before) {
 			e->stalest = (int)node;
+			e->staleness.growing = n && ends_stuck(all.v + i, n, e->staleness.lower);
+		}
 		if (all.n && x->is_replica[node])
 			replica_convergence(all.v + i, n, &e->heals, x->last[node] && !x->unsettled,
 					    &e->convergence);
@@ -364,8 +386,8 @@ static struct bounded_time staleness_of(const struct estimate *e)
 	if (!e->measured)
 		return (struct bounded_time){.ns = HISTORY_NONE};
 	/* A lower bound above the upper one shows that the writes did not arrive in order. */
-	return (struct bounded_time){e->lower,
-				     .at_least = llabs(e->upper - e->lower) > RESOLUTION_NS};
+	return (struct bounded_time){
+		e->lower, .at_least = e->growing || llabs(e->upper - e->lower) > RESOLUTION_NS};
 }
 
 static struct bounded_time convergence_of(const struct estimate *e)
