@@ -25,6 +25,7 @@ struct task_runner {
 	int64_t due_since_ns; /* since when a pod has to be created or read, or 0 */
 	int64_t created_ns;   /* when the creation of a pod was last requested */
 	int exit_code;	      /* of the container of @step */
+	bool has_tasks;	      /* it is kept, because the spec of a run that is over is dropped */
 	bool pods_deleted;
 };
 
@@ -252,16 +253,15 @@ void task_runner__clean_up(struct task_runner *tr)
 	const json_t *templates = json_object_get(json_object_get(tr->object->json, "spec"),
 						  "templates"),
 		     *t;
-	bool any = false;
 	size_t i;
 
-	if (tr->pods_deleted || tr->object->kind != &run_kinds[RUN_WORKFLOW] ||
+	json_array_foreach(templates, i, t)
+		tr->has_tasks |= !strcmp(json__text(t, "templateType", ""), "Task");
+	if (!tr->has_tasks || tr->pods_deleted || tr->object->kind != &run_kinds[RUN_WORKFLOW] ||
 	    !status__is_over(tr->object->json) ||
 	    coordinate__status_delay(tr->object->json, tr->object->config->node))
 		return;
-	json_array_foreach(templates, i, t)
-		any |= !strcmp(json__text(t, "templateType", ""), "Task");
-	if (any && api_call__is_idle(&tr->request))
+	if (api_call__is_idle(&tr->request))
 		api_call__send(&tr->request, "DELETE", json_object(), on_deleted,
 			       "/api/v1/namespaces/%s/pods?labelSelector=" LABEL "%%3D%s",
 			       tr->object->ns, tr->object->uid);
