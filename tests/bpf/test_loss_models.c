@@ -4,6 +4,7 @@
  * burst length, and lag-1 autocorrelation. The bound is 4 standard errors, estimated from the means
  * of 100 batches because successive packets are not independent.
  */
+#include "../lib/assert_close.h"
 #include "harness.h"
 
 #include "../lib/markov_model.h"
@@ -156,8 +157,8 @@ static void test_burst(void **state)
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		assert_int_equal(markov_loss__burst(cases[i].p, cases[i].burst, &c, &err), 0);
 		/* Check against the definition rather than the model's own result. */
-		assert_float_equal(markov_loss__ratio(&c), cases[i].p, 1e-9);
-		assert_float_equal(markov_loss__mean_burst(&c), cases[i].burst, 1e-9);
+		assert_close(markov_loss__ratio(&c), cases[i].p, 1e-9);
+		assert_close(markov_loss__mean_burst(&c), cases[i].burst, 1e-9);
 		assert_markov_loss(&c, i + 11);
 	}
 }
@@ -176,8 +177,7 @@ static void test_gilbert_elliott(void **state)
 
 		assert_int_equal(markov_loss__gemodel(p, r, h, k, &c, &err), 0);
 		/* Elliott 1963: the fraction of time in each state, times its loss rate. */
-		assert_float_equal(markov_loss__ratio(&c), (p * (1 - h) + r * (1 - k)) / (p + r),
-				   1e-9);
+		assert_close(markov_loss__ratio(&c), (p * (1 - h) + r * (1 - k)) / (p + r), 1e-9);
 		assert_markov_loss(&c, i + 21);
 	}
 }

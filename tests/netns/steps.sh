@@ -54,7 +54,8 @@ experiment passes "successes: 3, failures: 1000"
 # The nodes send nothing, so the faults hit nothing and the verdict is unknown.
 is "a run whose check has passed goes on to its end" "1 complete" "$? $(jq -sr last.status "$tmp/passes/events.jsonl")" || diag "$(cat "$tmp/passes.out")"
 passed='(map(select(.type == "probe" and .good))[2].t_ns)'
-check "the next steps start then" test "$(tenths passes "$(event cut armed) - $passed")" -lt 150
+delay=$(tenths passes "$(event cut armed) - $passed")
+check "the next steps start then" test "$delay" -ge 0 -a "$delay" -lt 150
 # These faults reach the kernel some time after their step has started, and are recorded from then on. Their ends are exact.
 check "both are active at the same time" test "$(tenths passes "$(event slow cleared) - $(event cut armed)")" -ge 0
 is "each ends with its step" 10 "$(tenths passes "$(event cut cleared) - $(event slow cleared)")"
@@ -63,5 +64,6 @@ is "the run ends with the last step" 10 "$(tenths passes "$(event last cleared) 
 
 experiment fails "successes: 1, failures: 3"
 is "a run whose check has failed" 3 $?
+is "has ended because of it" "aborted true" "$(jq -sr '"\(last.status) \(last.reason | test("ready"))"' "$tmp/fails/events.jsonl")"
 is "no fault has started" null "$(jq -s "$(event cut armed)" "$tmp/fails/events.jsonl")"
 finish

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
+#include "lib/assert_close.h"
 #include "lib/units.h"
 
 #include <errno.h>
@@ -340,12 +341,12 @@ static void test_number(void **state)
 
 	(void)state;
 	assert_int_equal(units__number("2.5", &x), 0);
-	assert_float_equal(x, 2.5, 1e-12);
+	assert_close(x, 2.5, 1e-12);
 	assert_int_equal(units__number("5%", &x), -EINVAL);
 	assert_int_equal(units__number("", &x), -EINVAL);
 	assert_int_equal(units__number("1e3", &x), -EINVAL);
 	assert_int_equal(units__number("99999999999999999999", &x), -ERANGE);
-	assert_float_equal(x, 2.5, 1e-12);
+	assert_close(x, 2.5, 1e-12);
 }
 
 static void test_format(void **state)

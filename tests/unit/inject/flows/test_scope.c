@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* What runs publish, and which flows their faults match. */
+#include "lib/assert_close.h"
 #include "unit/inject/flows/world.h"
 
 #define EMPTY_PORTS "\"sports\":[],\"dports\":[],\"ports\":[]"
@@ -155,17 +156,17 @@ static void hits_have_rates(void **state)
 		    "\"until_ns\":9,\"hits\":{\"dropped\":10,\"delayed\":2}}]}");
 	scope_run__parse_live(r, live);
 	assert_int_equal(f->hits[0], 10);
-	assert_float_equal(f->per_s[0], 3, 0);
-	assert_float_equal(f->per_s[1], 1, 0);
+	assert_close(f->per_s[0], 3, 0);
+	assert_close(f->per_s[1], 1, 0);
 	/* An unchanged file does not change the rates. */
 	scope_run__parse_live(r, live);
-	assert_float_equal(f->per_s[0], 3, 0);
+	assert_close(f->per_s[0], 3, 0);
 	json_decref(live);
 	/* The counters were reset. */
 	live = json(
 		"{\"at_ns\":3000000500,\"faults\":[{\"name\":\"f\",\"hits\":{\"dropped\":-1}}]}");
 	scope_run__parse_live(r, live);
-	assert_float_equal(f->per_s[0], 0, 0);
+	assert_close(f->per_s[0], 0, 0);
 	assert_int_equal(f->hits[0], 0);
 	assert_false(f->active);
 	json_decref(live);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* Sockets become rows: each once, by name, with its traffic since the previous snapshot. */
+#include "lib/assert_close.h"
 #include "unit/inject/flows/world.h"
 
 static void both_ends_are_one_row(void **state)
@@ -29,12 +30,12 @@ static void both_ends_are_one_row(void **state)
 	assert_int_equal(t->rows[0].port, 80);
 	assert_int_equal(t->rows[0].connections, 1);
 	assert_true(t->rows[0].counted);
-	assert_float_equal(t->rows[0].counters.bytes[FLOW_FORWARD], 500, 0);
-	assert_float_equal(t->rows[0].counters.bytes[FLOW_REVERSE], 250, 0);
-	assert_float_equal(t->rows[0].counters.segs[FLOW_FORWARD], 5, 0);
-	assert_float_equal(t->rows[0].counters.segs[FLOW_REVERSE], 3, 0);
-	assert_float_equal(t->rows[0].counters.retrans, 2, 0);
-	assert_float_equal(t->rows[0].counters.opened, 0, 0);
+	assert_close(t->rows[0].counters.bytes[FLOW_FORWARD], 500, 0);
+	assert_close(t->rows[0].counters.bytes[FLOW_REVERSE], 250, 0);
+	assert_close(t->rows[0].counters.segs[FLOW_FORWARD], 5, 0);
+	assert_close(t->rows[0].counters.segs[FLOW_REVERSE], 3, 0);
+	assert_close(t->rows[0].counters.retrans, 2, 0);
+	assert_close(t->rows[0].counters.opened, 0, 0);
 	assert_int_equal(t->rows[0].rtt_us, 300);
 }
 
@@ -55,8 +56,8 @@ static void a_remote_client_is_named_by_address(void **state)
 	assert_string_equal(t->rows[0].from.name, "198.51.100.7");
 	assert_string_equal(t->rows[0].to.name, "sh");
 	assert_int_equal(t->rows[0].port, 22);
-	assert_float_equal(t->rows[0].counters.bytes[FLOW_FORWARD], 70, 0);
-	assert_float_equal(t->rows[0].counters.bytes[FLOW_REVERSE], 30, 0);
+	assert_close(t->rows[0].counters.bytes[FLOW_FORWARD], 70, 0);
+	assert_close(t->rows[0].counters.bytes[FLOW_REVERSE], 30, 0);
 }
 
 /* An unanswered SYN: nothing has accepted it, but the listener is known. */
@@ -128,12 +129,12 @@ static void sockets_come_and_go(void **state)
 	assert_int_equal(table->n_rows, 1);
 	assert_int_equal(table->rows[0].connections, 1);
 	assert_int_equal(table->n_connections, 1);
-	assert_float_equal(table->rows[0].counters.opened, 1, 0);
-	assert_float_equal(table->rows[0].counters.bytes[FLOW_FORWARD], 300, 0);
+	assert_close(table->rows[0].counters.opened, 1, 0);
+	assert_close(table->rows[0].counters.bytes[FLOW_FORWARD], 300, 0);
 	/* A connection that was already closed is not counted again. */
 	world__tick(w);
 	table = world__table(w, 1.0, NULL);
-	assert_float_equal(table->rows[0].counters.opened, 0, 0);
+	assert_close(table->rows[0].counters.opened, 0, 0);
 	w->netns[A].sockets[0] = w->netns[A].sockets[1];
 	w->netns[A].traffic[0] = w->netns[A].traffic[1];
 	w->netns[A].n_sockets = 1;
@@ -179,9 +180,9 @@ static void devices_have_rates(void **state)
 	t = world__table(w, 2.0, NULL);
 	assert_int_equal(t->n_devices, 2);
 	assert_string_equal(t->devices[0].netns, "a");
-	assert_float_equal(t->devices[0].tx_bytes, 2000, 0);
-	assert_float_equal(t->devices[0].tx_packets, 4, 0);
-	assert_float_equal(t->devices[1].drops, 3, 0);
+	assert_close(t->devices[0].tx_bytes, 2000, 0);
+	assert_close(t->devices[0].tx_packets, 4, 0);
+	assert_close(t->devices[1].drops, 3, 0);
 	/* A device that was not there before. */
 	w->links[A].ifindex = 3;
 	t = world__table(w, 2.0, NULL);

@@ -3,6 +3,7 @@
  * test_clocks.c: what is certain across hosts with different clocks is true in real time, and what
  * one host observed on its own clock stays certain.
  */
+#include "lib/assert_close.h"
 #include "unit/judge/analysis/events.h"
 
 #include "lib/algo/rng.h"
@@ -251,7 +252,7 @@ static void a_missing_record_is_no_loss_of_goodput(void **state)
 		ev__phase(&e, 10000, "end");
 		ev__analyze(&e, &m);
 		assert_true(m.a.clients.outage_ns < NS_PER_S);
-		assert_float_equal(m.a.goodput.baseline_per_s, 10 * hosts, 0.5);
+		assert_close(m.a.goodput.baseline_per_s, 10 * hosts, 0.5);
 	}
 }
 

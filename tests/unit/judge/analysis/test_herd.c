@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* test_herd.c: the kind of herd with its evidence, from events.jsonl to summary.json. */
+#include "lib/assert_close.h"
 #include "judge/analysis/format.h"
 #include "unit/judge/analysis/herd.h"
 
@@ -500,9 +501,9 @@ static void batches_are_not_a_retry_period(void **state)
 		bins(&e, (struct herd_series){"n1", "n2", 80, 50, 600, each_400_ms, NULL, NULL,
 					      fast ? response_in_3_ms : response_in_380_ms});
 		s = ev__until(&e, 30000, "end");
-		assert_float_equal(json_number_value(at(metric(s, "syn", "service", "n2:80"),
-							"synchrony_period_s")),
-				   0.4, 0.01);
+		assert_close(json_number_value(at(metric(s, "syn", "service", "n2:80"),
+						  "synchrony_period_s")),
+			     0.4, 0.01);
 		assert_true(
 			any_contains(at(s, "findings"), NULL, "synchronized bursts every 0.40 s"));
 		assert_false(any_contains(at(s, "findings"), NULL, "clients retry"));

@@ -4,6 +4,7 @@
  * direction from dist.c: it computes a CDF from erfc() and bisects. Seeds are fixed, so a
  * statistical bound holds always or never; it is chosen as if they were not.
  */
+#include "lib/assert_close.h"
 #include "lib/cleanup.h"
 #include "lib/algo/rng.h"
 
@@ -123,13 +124,13 @@ static void test_normal_quantile(void **state)
 	(void)state;
 	assert_true(fabs(dist__normal_quantile(0.5)) < 1e-9);
 	/* Published values to 9 decimal places. */
-	assert_float_equal(dist__normal_quantile(0.975), 1.959963985, 1e-9);
-	assert_float_equal(dist__normal_quantile(0.01), -2.326347874, 1e-9);
+	assert_close(dist__normal_quantile(0.975), 1.959963985, 1e-9);
+	assert_close(dist__normal_quantile(0.01), -2.326347874, 1e-9);
 	for (double p = 1e-6; p <= 0.5; p *= 1.01) {
 		double z = dist__normal_quantile(p), density = exp(-z * z / 2) / sqrt(2 * M_PI);
 
 		assert_true(fabs(phi(z) - p) / density < 1e-9);
-		assert_float_equal(dist__normal_quantile(1 - p), -z, 1e-9);
+		assert_close(dist__normal_quantile(1 - p), -z, 1e-9);
 	}
 }
 
@@ -202,10 +203,10 @@ static void test_moments(void **state)
 		table_moments(t, N, &table_mean, &table_sd);
 		print_message("%s: mean %.6f, definition %.6f; sd %.6f, definition %.6f\n",
 			      kind_names[kind], table_mean, mean, table_sd, sd);
-		assert_float_equal(table_mean, mean, 1e-4);
-		assert_float_equal(table_sd, sd, 3e-4);
-		assert_float_equal(mean, documented[kind][0], 1e-3);
-		assert_float_equal(sd, documented[kind][1], 5e-3);
+		assert_close(table_mean, mean, 1e-4);
+		assert_close(table_sd, sd, 3e-4);
+		assert_close(mean, documented[kind][0], 1e-3);
+		assert_close(sd, documented[kind][1], 5e-3);
 	}
 }
 

@@ -3,6 +3,7 @@
  * The loss models: their closed forms, and a simulation by the thresholds that the packet path
  * reads.
  */
+#include "lib/assert_close.h"
 #include "lib/cleanup.h"
 #include "lib/algo/rng.h"
 
@@ -97,9 +98,8 @@ static void test_correlated(void **state)
 			near(c.transition[1][1], p + rho * (1 - p));
 			near(c.transition[0][1], p * (1 - rho));
 			near(markov_loss__ratio(&c) / p, 1);
-			assert_float_equal(markov_loss__autocorrelation(&c), rho, 1e-9);
-			assert_float_equal(markov_loss__mean_burst(&c) * (1 - p) * (1 - rho), 1,
-					   1e-9);
+			assert_close(markov_loss__autocorrelation(&c), rho, 1e-9);
+			assert_close(markov_loss__mean_burst(&c) * (1 - p) * (1 - rho), 1, 1e-9);
 		}
 }
 
@@ -113,7 +113,7 @@ static void test_burst(void **state)
 		struct markov_loss c = burst(cases[i][0], cases[i][1]);
 
 		near(markov_loss__ratio(&c) / cases[i][0], 1);
-		assert_float_equal(markov_loss__mean_burst(&c) / cases[i][1], 1, 1e-9);
+		assert_close(markov_loss__mean_burst(&c) / cases[i][1], 1, 1e-9);
 	}
 }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* The parsed values and the description of every fault type, and what is rejected. */
+#include "lib/assert_close.h"
 #include "spec/experiment/experiment.h"
 
 #include <errno.h>
@@ -313,7 +314,7 @@ static void test_numbers(void **state)
 	assert_moving(f->loss.k, 1, 1);
 	assert_moving(f->delay.latency_ns, 100 * MS, 200 * MS);
 	assert_moving(f->delay.jitter_ns, 20 * MS, 20 * MS);
-	assert_float_equal(f->delay.correlation, 0.25, 0);
+	assert_close(f->delay.correlation, 0.25, 0);
 	assert_int_equal(f->delay.distribution, DISTRIBUTION_TABLE);
 	assert_string_equal(f->delay.table_file, "a/b.dist");
 	assert_int_equal(f->delay.order, ORDER_FREE);
