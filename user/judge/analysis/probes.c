@@ -90,11 +90,13 @@ static size_t count_node(const struct history *h, const struct history_probe *p,
 struct probe_totals probes__totals(const struct history *h, size_t probe)
 {
 	const struct history_probe *p = &h->probes[probe];
+	/* The successes that a probe lacks may be in a part of the record that is missing. */
+	const bool ended = h->last_ns >= p->until_ns && !history__is_incomplete(h);
 	struct probe_totals t = {0};
 
 	for (size_t i = 0; i < h->n_probe_results;)
 		if (h->probe_results[i].probe == (int)probe)
-			i = count_node(h, p, i, h->last_ns >= p->until_ns, &t);
+			i = count_node(h, p, i, ended, &t);
 		else
 			i++;
 	return t;

@@ -508,11 +508,12 @@ static int64_t possible_overlap(const struct history *h, const struct claims *c,
 	return windows__length(&w);
 }
 
-static bool lost_data(const struct history *h, size_t resource, const struct writes *w)
+static bool lost_data(const struct history *h, size_t resource, const struct writes *w, bool proven)
 {
 	for (size_t i = 0; i < h->n_workloads; i++)
 		if (resource__serves(h, i, resource) &&
-		    (w->workloads[i].lost > 0 || w->workloads[i].diverged > 0))
+		    ((w->workloads[i].lost > 0 && !(proven && w->workloads[i].lost_at_most)) ||
+		     w->workloads[i].diverged > 0))
 			return true;
 	return false;
 }
@@ -611,11 +612,12 @@ static void analyze_resource(const struct history *h, const struct timing *t,
 					  2 * h->resources[resource].every_ns;
 	if (worst_case && s->must_ns && s->same_epoch == 0 && ends_in_gap(c, t))
 		s->same_epoch = 1;
-	s->level = s->must_ns ? level_of(g.served, lost_data(h, resource, w)) : 0;
+	s->level = s->must_ns ? level_of(g.served, lost_data(h, resource, w, true)) : 0;
 	s->unattributed = g.served.unattributed;
 	s->unchecked_writes = s->level < 3 && g.served.maybe_both;
-	s->level_at_least = s->unchecked_writes ||
-			    (s->level < 3 && s->unattributed && lost_data(h, resource, w));
+	s->level_at_least =
+		s->unchecked_writes || ((s->level == 3 || (s->level < 3 && s->unattributed)) &&
+					lost_data(h, resource, w, false));
 }
 
 void split__compute(const struct history *h, const struct timing *t, const struct claims *claims,
