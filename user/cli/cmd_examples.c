@@ -231,10 +231,7 @@ static const struct argp argp = {
 	options,
 	cli__parse_operand,
 	"[NAME]",
-	"Lists the example experiments that are built in, by the failure that each is about, with their duration and the packages that they need. With NAME, writes the files of that example for editing; existing files are never replaced."
-	"\vExamples:\n"
-	"  chaos run --example retry-storm-haproxy --set cure=true\n"
-	"  chaos examples retry-storm-haproxy && chaos run retry-storm-haproxy.yaml",
+	"Lists the example experiments that are built in, by the failure that each is about, with their duration and the packages that they need. With NAME, writes the files of that example for editing; existing files are never replaced.",
 };
 
 static int command(int argc, char **argv)

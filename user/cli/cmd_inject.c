@@ -264,6 +264,10 @@ static void validate_args(struct argp_state *state, struct inject_args *a)
 		argp_error(state, "missing COMMAND after `--`, as in `-- pytest`");
 	if (a->argv && a->detach)
 		argp_error(state, "--detach cannot be combined with a command; use one of them");
+	if (a->argv && a->opts.out)
+		argp_error(
+			state,
+			"the report of --out would not judge the command; for that, run it as a workload: `chaos help observe.workloads.command`");
 	if (spec->name && !a->detach)
 		argp_error(state, "only a fault with --detach can be given a name");
 	/* A kill needs no duration. */

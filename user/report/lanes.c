@@ -203,8 +203,8 @@ static json_t *node_note(const struct history *h, const struct history_node_even
 	_cleanup_free_ char *s = NULL;
 
 	s = xasprintf("node %s: %s%s%s%s%s", history__node(h, e->node), e->event,
-		      e->command ? ", " : "", e->command ? e->command : "",
-		      e->status ? ", status " : "", e->status ? e->status : "");
+		      e->command ? ", " : "", e->command ? e->command : "", e->status ? ", " : "",
+		      e->status ? e->status : "");
 	return note_json(e->t_ns, "warning", s);
 }
 

@@ -148,6 +148,14 @@ static void check_impairments(const struct history *h, struct evidence_gaps *d)
 	}
 }
 
+static bool expects_of_requests(const struct history *h)
+{
+	for (size_t i = 0; i < h->expect.n; i++)
+		if (!strncmp(h->expect.v[i], "requests.", strlen("requests.")))
+			return true;
+	return false;
+}
+
 /* The operations of one kind of one workload. */
 struct op_tally {
 	int64_t n, ok;
@@ -182,6 +190,13 @@ static void check_workloads(const struct history *h, struct evidence_gaps *d)
 				d->workloads, "",
 				"the command%s wrote %s that could not be parsed; each must be one JSON object in which `ok` is true or false, `duration` is a number, and any `start` is in seconds since 1970, and JUnit XML must be complete",
 				of, as_plural(c->malformed, "result line", "result lines").v);
+		else if (c->junit && !c->status && t[OP_REQUEST].ok < t[OP_REQUEST].n &&
+			 !expects_of_requests(h))
+			add_reason(
+				d->workloads, "",
+				"the command%s exited with status 0, although %s failed; a pipe needs `set -o pipefail`, and tests that may fail an expectation such as `requests.failed in baseline == 0`",
+				of,
+				as_plural(t[OP_REQUEST].n - t[OP_REQUEST].ok, "test", "tests").v);
 		else if (c->reports && !t[OP_REQUEST].n)
 			add_reason(
 				d->workloads, "",

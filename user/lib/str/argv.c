@@ -12,6 +12,14 @@ static bool is_space(char c)
 	return c == ' ' || c == '\t' || c == '\n' || c == '\r';
 }
 
+/* A backslash before a newline continues the line, as in a shell. */
+static const char *skip_spaces(const char *s)
+{
+	while (is_space(*s) || (*s == '\\' && s[1] == '\n'))
+		s += *s == '\\' ? 2 : 1;
+	return s;
+}
+
 /*
  * Copy the argument at *@from to @to without its quotes, and advance *@from past it. Returns the
  * end of the copy, or NULL for an unterminated quote.
@@ -51,8 +59,7 @@ int argv__split(const char *line, char ***ret)
 
 	to = (char *)(argv + max);
 	for (;;) {
-		while (is_space(*line))
-			line++;
+		line = skip_spaces(line);
 		if (!*line)
 			break;
 		argv[n++] = to;
@@ -70,15 +77,16 @@ char *argv__find_operator(const char *line)
 {
 	_cleanup_free_ char *unquoted = xmalloc(strlen(line) + 1);
 
-	for (;;) {
-		const char *word;
+	for (const char *start = line;;) {
+		const char *word = skip_spaces(line);
+		/* Options and indented lines are arguments; any other line looks like a new command. */
+		const bool begins_line = line > start && word > line && word[-1] == '\n' &&
+					 *word != '-' && word[-2] != '\\';
 
-		while (is_space(*line))
-			line++;
-		word = line;
+		line = word;
 		if (!*word || !copy_argument(&line, unquoted))
 			return NULL;
-		if (strspn(word + strspn(word, "0123456789"), "|&;<>") ||
+		if (begins_line || strspn(word + strspn(word, "0123456789"), "|&;<>") ||
 		    (line[-1] == ';' && line[-2] != '\\'))
 			return xstrndup(word, (size_t)(line - word));
 	}

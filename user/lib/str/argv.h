@@ -14,7 +14,7 @@ int argv__split(const char *line, char ***ret);
 /*
  * Find the first argument of @line in which a shell would see an operator: it begins with an
  * unquoted | & ; < or >, possibly after a file descriptor, or it ends with an unquoted semicolon.
- * Returns a copy of it for the caller to free, or NULL.
+ * Or it begins a line that is not indented, and is no option. Returns a copy of it for the caller to free, or NULL.
  */
 char *argv__find_operator(const char *line);
 

@@ -13,6 +13,7 @@
 #include "spec/parser/sections.h"
 #include "spec/parser/selector.h"
 #include "lib/cleanup.h"
+#include "lib/text.h"
 #include "lib/clock.h"
 #include "lib/file.h"
 #include "lib/memory.h"
@@ -219,6 +220,31 @@ static char *name_from_file(const char *file)
 }
 
 /*
+ * Returns @text with the password of each URL replaced by an undefined variable, so that a replay
+ * asks for it; or NULL if it has none.
+ */
+static char *without_url_passwords(const char *text)
+{
+	struct text t = {0};
+	const char *copied = text;
+
+	for (const char *p = text; (p = strstr(p, "://"));) {
+		const char *user = p + strlen("://");
+		const char *at = memrchr(user, '@', strcspn(user, "/?# \n\"'"));
+		const char *colon = at ? memchr(user, ':', (size_t)(at - user)) : NULL;
+
+		p = user;
+		if (!colon || colon[1] == '$')
+			continue;
+		text__add(&t, "%.*s${password}", (int)(colon + 1 - copied), copied);
+		copied = at;
+	}
+	if (t.n)
+		text__add(&t, "%s", copied);
+	return t.v;
+}
+
+/*
  * Replaces literal passwords and tokens below @n by `env: CHAOS_SECRET`, because run directories
  * are shared with others. Returns true if there were any.
  */
@@ -236,6 +262,12 @@ static bool redact_secrets(struct yaml *y, struct yaml_node *n)
 			n->items[i] = yaml__from_json(y, n->pos,
 						      json_pack("{s:s}", "env", "CHAOS_SECRET"));
 			found = true;
+		} else {
+			_cleanup_free_ char *text = without_url_passwords(n->items[i]->text);
+
+			if (text)
+				n->items[i] = yaml__new_string(y, text);
+			found |= text != NULL;
 		}
 	}
 	return found;

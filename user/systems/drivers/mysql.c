@@ -254,7 +254,7 @@ static void galera_query(void *state, int64_t deadline_ns, struct sample *s)
 	struct sql_login login = sql__probe_login(p->role.config);
 	struct galera_status g = {0};
 	MYSQL_RES *res = NULL;
-	struct response a;
+	struct response a = {0};
 	MYSQL_ROW row;
 	bool ok;
 

@@ -212,7 +212,7 @@ static void postgres_query(void *state, int64_t deadline_ns, struct sample *s)
 	struct postgres_probe *p = state;
 	struct sql_login login = sql__probe_login(p->role.config);
 	PGresult *res = NULL;
-	struct response a;
+	struct response a = {0};
 
 	if (!p->conn)
 		p->conn = open_connection(&login, deadline_ns, &a);

@@ -102,7 +102,14 @@ static void a_command_that_misses_the_faults(void **state)
 
 static void results_that_cannot_be_parsed(void **state)
 {
+	struct ev_record e;
+
 	(void)state;
+	start(&e, COMMAND(""), "", 20000);
+	operations(&e, 0, 12000, 100, NULL);
+	operations(&e, 12000, 12100, 100, "a test has failed");
+	operations(&e, 12100, 28000, 100, NULL);
+	assert_verdict(finish(&e, 0, 28000, 0, JUNIT), "unknown", "although 1 test failed");
 	assert_verdict(healthy(COMMAND(""), 20000, 0, 28000, ",\"malformed\":7"), "unknown",
 		       "7 result lines that could not be parsed");
 }
@@ -224,9 +231,9 @@ static void a_command_may_declare_a_response_wrong(void **state)
 			 "\"node\":\"n1\",\"op\":\"request\",\"intended_ns\":15000000000,"
 			 "\"invoke_ns\":15000000000,\"return_ns\":15001000000,\"outcome\":\"fail\","
 			 "\"cause\":\"wrong_response\",\"error\":\"stale\"}");
-		assert_verdict(finish(&e, 0, 29000, 0, junit ? JUNIT : ""), junit ? "pass" : "fail",
-			       junit ? "1 with an unexpected result"
-				     : "1 response had wrong content");
+		assert_verdict(
+			finish(&e, 0, 29000, 0, junit ? JUNIT : ""), junit ? "unknown" : "fail",
+			junit ? "1 with an unexpected result" : "1 response had wrong content");
 	}
 }
 

@@ -90,6 +90,8 @@ static void test_operators(void **state)
 		{"a <f", "<f"},
 		{"a 2>&1", "2>&1"},
 		{"a &", "&"},
+		{"a x\nb y\n", "b"},
+		{"\na\n--x\n  y \\\nz 'p\nq'\n"},
 		{"sh -c 'a | b; c'"},
 		{"a '|' \">\" \\;"},
 		{"a http://h/?x&y 12"},

@@ -40,6 +40,18 @@ static void test_ok_expects_no_redirect(void **state)
 	experiment__free(e);
 }
 
+static void test_a_password_in_a_url_is_not_recorded(void **state)
+{
+	struct experiment *e = parse(
+		"apiVersion: netchaos.dev/v1alpha1\nkind: Experiment\nspec:\n  duration: 9s\n"
+		"  observe: {workloads: [{name: w, system: http, url: 'http://bob:s3@cret@h:80/a@b'}]}\n");
+
+	(void)state;
+	assert_non_null(strstr(e->recorded, "http://bob:${password}@h:80/a@b"));
+	assert_null(strstr(e->recorded, "cret"));
+	experiment__free(e);
+}
+
 static void test_defaults(void **state)
 {
 	struct experiment *e =
@@ -161,8 +173,11 @@ static void test_retry(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_defaults), cmocka_unit_test(test_ok_expects_no_redirect),
-		cmocka_unit_test(test_http),	 cmocka_unit_test(test_max_clients),
+		cmocka_unit_test(test_defaults),
+		cmocka_unit_test(test_a_password_in_a_url_is_not_recorded),
+		cmocka_unit_test(test_ok_expects_no_redirect),
+		cmocka_unit_test(test_http),
+		cmocka_unit_test(test_max_clients),
 		cmocka_unit_test(test_retry),
 	};
 
