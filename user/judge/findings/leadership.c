@@ -62,7 +62,8 @@ static void describe_overlap(struct finding *f, const char *headline)
 		finding__add(f, "; the overlap outlived the heal by %s",
 			     finding__seconds(f, ".outlived_heal_s").v);
 	if (s->ongoing)
-		finding__add(f, "; it had not ended when the clients stopped");
+		finding__add(f, "; it had not ended when %s",
+			     history__is_incomplete(f->h) ? "a record did" : "the clients stopped");
 }
 
 static void writes_on_both_sides(struct finding *f)

@@ -192,7 +192,7 @@
 			out.push(metricTile('Split-brain level', 'split_brain.level', String, LEVEL[level], tone(level >= 2, level === 0)));
 			out.push(tile('Leader overlap', overlap(must),
 				R.has(must) ? (same ? 'In the same term: a protocol violation. ' : '') +
-					(must > 0 ? 'Certain' + clockSkew() + (ongoing ? '; it had not ended.' : '; at most ' + R.dur(may) + '.') :
+					(must > 0 ? 'Certain' + clockSkew() + (ongoing ? '; its end was not recorded.' : '; at most ' + R.dur(may) + '.') :
 						may > 0 ? 'Possible; at most ' + R.dur(may) + '.' : 'Never.') : null,
 				tone(must > 0 && level >= 2, must === 0)));
 		}

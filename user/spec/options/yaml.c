@@ -3,6 +3,7 @@
 #include "lib/cleanup.h"
 #include "lib/array.h"
 #include "lib/str/utf8.h"
+#include "lib/text.h"
 
 #include <ctype.h>
 #include <libfyaml.h>
@@ -22,6 +23,8 @@ struct yaml_anchor {
 struct yaml_builder {
 	struct yaml *y;
 	struct fy_parser *fyp;
+	const char *source;
+	size_t source_len;
 	struct pos pos; /* of the last event, then of the error */
 	struct error *err;
 	struct yaml_anchor *anchors;
@@ -115,6 +118,27 @@ static int resolve_alias(struct yaml_builder *b, struct fy_event *ev, struct yam
 			name, name);
 }
 
+/*
+ * libfyaml 0.7 corrupts a single-quoted scalar that has two escaped quotes in a row, as SQL's empty
+ * string does, so that style is decoded here (YAML 1.2, section 7.3.2). @s follows the opening quote.
+ */
+static void decode_single_quoted(const char *s, const char *end, struct text *t)
+{
+	while (s < end && (*s != '\'' || (s + 1 < end && s[1] == '\''))) {
+		size_t n = 0, breaks = 0;
+
+		for (; s + n < end && s[n] && strchr(" \t\r\n", s[n]); n++)
+			breaks += s[n] == '\n';
+		if (!breaks)
+			text__put(t, s, n ?: 1);
+		else if (breaks == 1)
+			text__put(t, " ", 1);
+		for (; breaks > 1; breaks--)
+			text__put(t, "\n", 1);
+		s += n ?: 1 + (*s == '\'');
+	}
+}
+
 static int build_scalar(struct yaml_builder *b, struct fy_event *ev, struct yaml_node **ret)
 {
 	struct yaml_node *n = new_node(b->y, YAML_SCALAR, b->pos);
@@ -122,7 +146,17 @@ static int build_scalar(struct yaml_builder *b, struct fy_event *ev, struct yaml
 	enum fy_node_style style = fy_event_get_node_style(ev);
 	size_t len = 0;
 	const char *text = token ? fy_token_get_text(token, &len) : "";
+	const struct fy_mark *mark =
+		style == FYNS_SINGLE_QUOTED ? fy_token_start_mark(token) : NULL;
+	_cleanup_(cleanup_text) struct text decoded = {0};
 
+	if (mark && mark->input_pos && mark->input_pos <= b->source_len &&
+	    b->source[mark->input_pos - 1] == '\'') {
+		decode_single_quoted(b->source + mark->input_pos, b->source + b->source_len,
+				     &decoded);
+		text = decoded.v ?: "";
+		len = decoded.n;
+	}
 	n->plain = !token || style == FYNS_PLAIN;
 	n->literal = style == FYNS_LITERAL;
 	/* libfyaml reports the position after the quote. */
@@ -290,7 +324,8 @@ int yaml__parse(const char *text, size_t len, struct yaml *ret, struct pos *ret_
 					    FYPCF_DISABLE_MMAP_OPT | FYPCF_JSON_NONE};
 	struct fy_diag_cfg diag_cfg;
 	struct yaml y = {0};
-	struct yaml_builder b = {.y = &y, .pos = {1, 1}, .err = err};
+	struct yaml_builder b = {
+		.y = &y, .source = text, .source_len = len, .pos = {1, 1}, .err = err};
 	int r = check_text(text, len, ret_pos, err);
 
 	if (r)

@@ -170,7 +170,7 @@ void sql__start_session(struct sql_store *s, struct response *a)
 		const struct setting *x = &l->session.v[i];
 		/* MySQL refuses a number in quotes. */
 		const char *quote =
-			*x->value && !x->value[strspn(x->value, "0123456789")] ? "" : "'";
+			*x->value && !x->value[strspn(x->value, "0123456789.-")] ? "" : "'";
 
 		/* With SET, PostgreSQL would take a list such as 'app, public' for one name. */
 		if (s->dialect == SQL_POSTGRES)
@@ -341,9 +341,10 @@ void sql__list(void *store, struct values *ret, struct response *a)
 	struct sql_result res = {.all = ret};
 	char sql[SQL_TEXT], name[201];
 
-	snprintf(sql, sizeof(sql), "SELECT v FROM chaos_%s WHERE workload = '%s'",
+	/* Without a limit of its own, MySQL's sql_select_limit would apply. */
+	snprintf(sql, sizeof(sql), "SELECT v FROM chaos_%s WHERE workload = '%s' LIMIT %" PRId64,
 		 s->store.spec.object == OBJECT_QUEUE ? "queue" : "data",
-		 quoted(s->store.spec.name, name));
+		 quoted(s->store.spec.name, name), INT64_MAX);
 	s->run(s, sql, &res, a);
 	if (res.no_table)
 		a->outcome = OUTCOME_OK;

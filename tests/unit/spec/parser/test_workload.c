@@ -52,6 +52,17 @@ static void test_a_password_in_a_url_is_not_recorded(void **state)
 	experiment__free(e);
 }
 
+static void test_single_quotes(void **state)
+{
+	struct experiment *e =
+		parse(BEGIN "    # é\n    - {name: w, system: http, url: 'http://${ip}/',\n"
+			    "       body: ''''' <> '''' and \n       x\n\n       = 1 '}\n");
+
+	(void)state;
+	assert_string_equal(e->workloads[0].http.body, "'' <> '' and x\n= 1 ");
+	experiment__free(e);
+}
+
 static void test_defaults(void **state)
 {
 	struct experiment *e =
@@ -174,6 +185,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_defaults),
+		cmocka_unit_test(test_single_quotes),
 		cmocka_unit_test(test_a_password_in_a_url_is_not_recorded),
 		cmocka_unit_test(test_ok_expects_no_redirect),
 		cmocka_unit_test(test_http),

@@ -610,6 +610,8 @@ static void analyze_resource(const struct history *h, const struct timing *t,
 	s->must_ns = windows__length(&s->must);
 	s->ongoing = s->must.n && t->end_ns - s->must.v[s->must.n - 1].end_ns <=
 					  2 * h->resources[resource].every_ns;
+	/* It may have gone on in the part of the record that is missing. */
+	s->ongoing |= s->must.n && history__is_incomplete(h);
 	if (worst_case && s->must_ns && s->same_epoch == 0 && ends_in_gap(c, t))
 		s->same_epoch = 1;
 	s->level = s->must_ns ? level_of(g.served, lost_data(h, resource, w, true)) : 0;

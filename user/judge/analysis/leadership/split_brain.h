@@ -24,7 +24,7 @@ struct split_resource {
 	struct windows must;	 /* the certain overlaps */
 	int64_t must_ns, may_ns; /* total length of the certain and of the possible overlaps */
 	int64_t outlived_ns;	 /* longest overlap after a heal; HISTORY_NONE if there was none */
-	bool ongoing;	/* an overlap lasted until the clients stopped, so these are lower bounds */
+	bool ongoing;	/* an overlap lasted until the record ended, so these are lower bounds */
 	int same_epoch; /* two nodes were leader in the same epoch: 0, 1, or -1 without epochs */
 	int64_t reused_epoch; /* in which two nodes were leader one after the other, or HISTORY_NONE */
 	int reused_by[2];     /* those two nodes */
