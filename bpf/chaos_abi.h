@@ -223,9 +223,9 @@ struct chaos_owner_key {
 _Static_assert(sizeof(struct chaos_owner_key) == 8, "ABI");
 
 /*
- * The run time interval [start, end) in which a fault is active; end 0 means never. A writer stores
- * end = 0, then start, then end, so that no packet sees the start of one window with the end of
- * another.
+ * The run time interval [start, end) in which a fault is active; with end 0 it is inactive. A
+ * writer stores end = 0, then start, then end, so that no packet sees the start of one window with
+ * the end of another.
  */
 struct chaos_window {
 	__u64 start_ns;

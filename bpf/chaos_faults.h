@@ -71,8 +71,8 @@ enum chaos_fault_side {
 	X(overflowed, packets, "packet overflowed the queue", "packets overflowed the queue")
 
 /*
- * All counters of a fault on an edge: the packets that it matched, those in which it could not look
- * for HTTP requests, then its effects.
+ * All counters of a fault on an edge: the packets that it matched, those that its HTTP match could
+ * not parse, then its effects.
  */
 #define CHAOS_COUNTERS(X)                                             \
 	X(matched, packets, "packet matched", "packets matched")      \

@@ -53,7 +53,7 @@ enum {
 	 */
 	FQ_MIN_DELAY_NS = 5000,
 	TRANSIT_MAX_NS = 50000, /* chaos_port.transit_ns */
-	TO_HOST = 0,		/* skb->pkt_type: PACKET_HOST */
+	PKT_TYPE_HOST = 0,	/* skb->pkt_type: PACKET_HOST */
 };
 
 static __always_inline struct chaos_port *port__get(__u32 tag)
@@ -307,7 +307,10 @@ int line_return(struct __sk_buff *skb)
 	bpf_set_hash_invalid(skb);
 	if (ctl && ctl->has_marks)
 		line__restore_mark(skb);
-	/* The hook subtracts every packet that returns, also from the queue or as a duplicate. */
+	/*
+	 * The hook subtracts every returning packet from the crossing count, so add those that are
+	 * not in it: queued packets, duplicates and replies.
+	 */
 	if (skb->tc_index & (CHAOS_LINE_RELEASED | CHAOS_LINE_COPY))
 		crossing__add(crossing__segs(skb));
 	reply = (skb->tc_index & CHAOS_LINE_REPLY) == CHAOS_LINE_REPLY;
@@ -319,7 +322,7 @@ int line_return(struct __sk_buff *skb)
 	 * does an output route lookup, and the packet keeps the result across lo.
 	 */
 	if (port->loopback && skb->protocol == bpf_htons(ETHERTYPE_IPV4)) {
-		bpf_skb_change_type(skb, TO_HOST); /* the veth set PACKET_OTHERHOST */
+		bpf_skb_change_type(skb, PKT_TYPE_HOST); /* the veth set PACKET_OTHERHOST */
 		return bpf_redirect_neigh(port->ifindex, NULL, 0, 0);
 	}
 	ingress = port->loopback || port->direction == CHAOS_INGRESS;

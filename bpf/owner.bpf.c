@@ -142,7 +142,7 @@ int owner_scan(struct bpf_iter__task_file *ctx)
 	struct socket *sock;
 	struct sock *sk;
 	__u16 family;
-	__u64 at;
+	__u64 sk_addr;
 
 	if (!task || !file)
 		return 0;
@@ -155,13 +155,13 @@ int owner_scan(struct bpf_iter__task_file *ctx)
 	family = sk->__sk_common.skc_family;
 	if (family != FAMILY_INET && family != FAMILY_INET6)
 		return 0;
-	at = (__u64)sk;
+	sk_addr = (__u64)sk;
 	new.inode = file->f_inode->i_ino;
 	new.tgid = task->tgid;
 	new.owner = process__owner(new.tgid);
-	old = bpf_map_lookup_elem(&open_sockets, &at);
+	old = bpf_map_lookup_elem(&open_sockets, &sk_addr);
 	if (!old)
-		bpf_map_update_elem(&open_sockets, &at, &new, BPF_NOEXIST);
+		bpf_map_update_elem(&open_sockets, &sk_addr, &new, BPF_NOEXIST);
 	else if ((!old->owner && new.owner) || old->inode != new.inode)
 		*old = new;
 	return 0;
@@ -181,14 +181,14 @@ static __always_inline int socket__update(void *sk)
 	struct chaos_open_socket *open;
 	struct chaos_control *ctl;
 	__u32 epoch;
-	__u64 at;
+	__u64 sk_addr;
 
 	if (!sk)
 		return 0;
 	/* The verifier needs this check first. The compiler must not move it. */
 	barrier_var(sk);
-	at = (__u64)sk;
-	open = bpf_map_lookup_elem(&open_sockets, &at);
+	sk_addr = (__u64)sk;
+	open = bpf_map_lookup_elem(&open_sockets, &sk_addr);
 	ctl = control__get();
 	if (!open || !ctl || open->inode != socket__inode(sk))
 		return 0;

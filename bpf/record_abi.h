@@ -83,7 +83,9 @@ struct chaos_recording {
 	/* Packets and connections that were counted in an aggregate because no series was left. */
 	__u32 overflows;
 	__u64 last_syn_ns; /* CLOCK_MONOTONIC of the last SYN of any connection */
-	/* A Bloom filter of netns_endpoints: the entry of each key modulo CHAOS_NETNS_FILTER is 1. */
+	/*
+	 * A Bloom filter of netns_endpoints: the entry of each key modulo CHAOS_NETNS_FILTER is 1.
+	 */
 	__u8 netns_filter[CHAOS_NETNS_FILTER];
 };
 _Static_assert(sizeof(struct chaos_recording) == 24 + CHAOS_NETNS_FILTER, "ABI");

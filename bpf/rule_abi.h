@@ -196,7 +196,9 @@ _Static_assert(sizeof(struct chaos_pattern) == 264, "ABI");
 
 enum { CHAOS_HEADER_MAX = 128 }; /* a power of two: it is used as a mask */
 
-/* Which requests a rule applies to. chaos_rule.text is "METHOD PATH", unless a flag says otherwise. */
+/*
+ * Which requests a rule applies to. chaos_rule.text is "METHOD PATH", unless a flag says otherwise.
+ */
 struct chaos_http {
 	/* "\nname:value" in lower case. If the value must end there, "\r" follows. */
 	__u8 header[CHAOS_HEADER_MAX];

@@ -38,7 +38,7 @@ struct conn_ends {
 };
 
 /* Returns the run time, or 0 if the run is not armed. */
-static __always_inline __u64 now__run(void)
+static __always_inline __u64 run_time__now(void)
 {
 	struct chaos_control *ctl = control__get();
 	__u64 t0_ns = ctl ? *(volatile __u64 *)&ctl->t0_ns : 0, now_ns = bpf_ktime_get_ns();
@@ -150,7 +150,7 @@ int traffic_state(__u64 *ctx)
 	if (!opened && (to != STATE_CLOSE || from == STATE_SYN_SENT || from == STATE_SYN_RECV ||
 			from == STATE_LISTEN || from == STATE_CLOSE))
 		return 0;
-	run_ns = now__run();
+	run_ns = run_time__now();
 	if (!run_ns || !ends__of(&sk->__sk_common, ns, sock__port(sk), &e))
 		return 0;
 	/* Both ends may be local. Count at the server, or at the client if the server is remote. */
@@ -193,7 +193,7 @@ int traffic_retransmit(__u64 *ctx)
 
 	if (!ns)
 		return 0;
-	run_ns = now__run();
+	run_ns = run_time__now();
 	if (!run_ns || !ends__of(&sk->__sk_common, ns, sk->__sk_common.skc_num, &e))
 		return 0;
 	cb = (const void *)skb->cb;
@@ -213,7 +213,7 @@ int traffic_synack(__u64 *ctx)
 
 	if (!ns)
 		return 0;
-	run_ns = now__run();
+	run_ns = run_time__now();
 	if (!run_ns || !ends__of(&req->__req_common, ns, req->__req_common.skc_num, &e))
 		return 0;
 	e.server = true;
@@ -244,7 +244,7 @@ static __always_inline void reason__count(void *map, const struct chaos_netns *n
 	struct chaos_reason_key key = {.reason = reason};
 	__u64 one = 1, *n;
 
-	if (!ns || !now__run())
+	if (!ns || !run_time__now())
 		return;
 	key.endpoint = ns->report_endpoint;
 	n = bpf_map_lookup_elem(map, &key);

@@ -150,7 +150,7 @@ TRUTH	     = O=$(abspath $(O)) CHAOS=$(abspath $(O)/chaos) tests/truth
 check-truth: $(O)/chaos ## compare every metric and finding with the ground truth, in virtual time (SEEDS=2000)
 	$(Q)$(TRUTH)/run.py --seeds 0..$$(($(or $(SEEDS),2000) - 1)) --jobs $(JOBS) --gate
 
-check-defects: $(O)/chaos ## put each known defect of the verdict back, and see the ground-truth test catch it (as root)
+check-defects: $(O)/chaos ## reintroduce each known defect of the verdict, and check that the ground-truth test catches it (as root)
 	$(Q)$(TRUTH)/run.py --real --family stalled --seeds 0..1
 	$(Q)$(TRUTH)/defects.py
 

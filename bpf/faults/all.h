@@ -17,7 +17,9 @@
 #include "reset.h"
 #include "ttl.h"
 
-/* Tests a bit of @types, in such a way that the verifier skips a type that the run does not have. */
+/*
+ * Tests a bit of @types, in such a way that the verifier skips a type that the run does not have.
+ */
 static __always_inline bool faults__include(__u32 types, const __u32 bit)
 {
 	if (!run__has_faults(bit))

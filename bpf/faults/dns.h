@@ -89,7 +89,7 @@ __global_func int dns__message(struct __sk_buff *skb, __u32 copy, __u32 to, __u3
 	struct scratch *p = scratch__get(copy & 1);
 	const struct chaos_rule *rule;
 	const struct chaos_dns *d;
-	__u32 rule_id, lead, more;
+	__u32 rule_id, prefix_len, record_len;
 	__u64 n, end, at = to;
 	__u8 *dns;
 
@@ -100,8 +100,8 @@ __global_func int dns__message(struct __sk_buff *skb, __u32 copy, __u32 to, __u3
 	if (!rule)
 		return 0;
 	d = &rule->dns;
-	lead = packet__dns_at(&p->pkt);
-	n = lead + DNS_HEADER_LEN + p->text_len + DNS_QUESTION_END;
+	prefix_len = packet__dns_at(&p->pkt);
+	n = prefix_len + DNS_HEADER_LEN + p->text_len + DNS_QUESTION_END;
 	/* The verifier needs a separate check of each bound, as in capture__packet(). */
 	barrier_var(at);
 	if (at > REPLY_MAX)
@@ -114,21 +114,21 @@ __global_func int dns__message(struct __sk_buff *skb, __u32 copy, __u32 to, __u3
 	barrier_var(n);
 	if (n >= REPLY_SPARE || bpf_skb_load_bytes(skb, from, p->reply + at, (__u32)n + 1))
 		return 0;
-	dns = p->reply + at + lead;
+	dns = p->reply + at + prefix_len;
 	dns[2] = DNS_QR | (dns[2] & DNS_RD);
 	dns[3] = DNS_RA | (dns[3] & DNS_CD) | (__u8)d->code;
-	more = dns__record(p->reply + end, d, p->reply[end - 3]);
-	dns[7] = !!more;
-	end += more;
+	record_len = dns__record(p->reply + end, d, p->reply[end - 3]);
+	dns[7] = !!record_len;
+	end += record_len;
 	barrier_var(end);
 	if (end > REPLY_MAX)
 		return 0;
-	more = dns__opt(skb, from + (__u32)n + 1, p->reply + end);
-	dns[11] = !!more;
-	end += more;
-	if (lead) {
-		p->reply[at] = (__u8)((end - at - lead) >> 8);
-		p->reply[at + 1] = (__u8)(end - at - lead);
+	record_len = dns__opt(skb, from + (__u32)n + 1, p->reply + end);
+	dns[11] = !!record_len;
+	end += record_len;
+	if (prefix_len) {
+		p->reply[at] = (__u8)((end - at - prefix_len) >> 8);
+		p->reply[at + 1] = (__u8)(end - at - prefix_len);
 	}
 	return (int)end;
 }
@@ -170,10 +170,10 @@ static __always_inline __u32 dns__messages(struct __sk_buff *skb, const struct p
 {
 	__u32 payload = packet__payload_len(pkt);
 	__u32 len = dns__message(skb, copy, TCP_HEADER_LEN, from);
-	__be16 query;
+	__be16 query_len;
 
-	if (!len || bpf_skb_load_bytes(skb, from, &query, sizeof(query)) ||
-	    payload != 2U * (DNS_LENGTH_LEN + bpf_ntohs(query)))
+	if (!len || bpf_skb_load_bytes(skb, from, &query_len, sizeof(query_len)) ||
+	    payload != 2U * (DNS_LENGTH_LEN + bpf_ntohs(query_len)))
 		return len;
 	return dns__message(skb, copy, len, from + payload / 2) ?: len;
 }

@@ -8,7 +8,7 @@
  *
  * which returns whether to drop the packet. It must not write to the packet, because other rules
  * still have to see the original. A fault that modifies the packet calls fault__change(), and all.h
- * calls its second function once all rules have run.
+ * calls its NAME__change() once all rules have run.
  */
 #ifndef FAULT_H
 #define FAULT_H
@@ -41,7 +41,7 @@ static __always_inline void fault__hit(struct fault_ctx *f, __u64 *counter)
 	f->hit = true;
 }
 
-/* Schedules fault @type to modify the packet or reply to it. Its second function gets @value. */
+/* Schedules fault @type to modify the packet or reply to it. all.h passes @value on to it. */
 static __always_inline void fault__change(struct fault_ctx *f, enum chaos_fault_type type,
 					  __u64 value)
 {

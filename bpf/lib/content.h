@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause) */
-/* content.h: parses the name in a DNS query, if a rule needs it. request.h does the same for HTTP and TLS. */
+/*
+ * content.h: parses the name in a DNS query, if a rule needs it. request.h does the same for HTTP
+ * and TLS.
+ */
 #ifndef CONTENT_H
 #define CONTENT_H
 
@@ -9,10 +12,10 @@
 
 enum {
 	DNS_HEADER_LEN = 12,
-	DNS_QUESTION_END = 5,  /* after the name: its last, empty label, the type and the class */
-	DNS_LABEL_MAX = 63,    /* larger values are compression pointers, which queries lack */
-	DNS_NO_QUERY = 0xf800, /* the QR and opcode bits, which are 0 in a standard query */
-	DNS_LENGTH_LEN = 2,    /* the length prefix of a message over TCP */
+	DNS_QUESTION_END = 5,	/* after the name: its last, empty label, the type and the class */
+	DNS_LABEL_MAX = 63,	/* larger values are compression pointers, which queries lack */
+	DNS_QR_OPCODE = 0xf800, /* the QR and opcode bits, which are 0 in a standard query */
+	DNS_LENGTH_LEN = 2,	/* the length prefix of a message over TCP */
 };
 
 struct dns_header {
@@ -45,7 +48,7 @@ static __always_inline bool packet__is_dns(struct __sk_buff *skb, const struct p
 		return false;
 	if (headers__load(skb, pkt->base, pkt->payload + at, &dns, sizeof(dns)))
 		return false;
-	return !(dns.flags & bpf_htons(DNS_NO_QUERY)) && dns.questions == bpf_htons(1) &&
+	return !(dns.flags & bpf_htons(DNS_QR_OPCODE)) && dns.questions == bpf_htons(1) &&
 	       !dns.answers && !dns.authorities;
 }
 
@@ -81,7 +84,7 @@ __global_func int content__dns_name(__u32 copy)
 
 	if (!p)
 		return 0;
-	label = &p->text_label;
+	label = &p->text_pos;
 	*label = 0;
 	for (i = 0; i < CHAOS_PATTERN_MAX; i++) {
 		__u8 c = p->text[i];

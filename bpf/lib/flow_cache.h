@@ -22,7 +22,7 @@
 static __always_inline __u32 flow_cache__context(const struct __sk_buff *skb, __u32 number,
 						 __u32 direction, __u32 sent)
 {
-	return number << 3 | direction << 2 | sent << 1 | (skb->pkt_type == TO_BROADCAST);
+	return number << 3 | direction << 2 | sent << 1 | (skb->pkt_type == PKT_TYPE_BROADCAST);
 }
 
 /* Returns the cache slot for these addresses, which may currently contain another pair. */

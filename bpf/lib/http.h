@@ -19,7 +19,7 @@ enum {
 };
 
 /*
- * Parses the text of scratch[0] as "METHOD PATH", without the query string. Sets text_label to the
+ * Parses the text of scratch[0] as "METHOD PATH", without the query string. Sets text_pos to the
  * start of the path and text_len to its end. Returns 0 if it is not a request.
  */
 __global_func int http__parse_request_line(void)
@@ -30,7 +30,7 @@ __global_func int http__parse_request_line(void)
 
 	if (!p)
 		return 0;
-	path = &p->text_label;
+	path = &p->text_pos;
 	for (i = 0; i < HTTP_METHOD_MAX && p->text[i] != ' '; i++)
 		if ((__u8)(p->text[i] - 'A') > 'Z' - 'A')
 			return 0;
@@ -72,7 +72,7 @@ static __always_inline bool http__is_version_2(const __u8 *start)
 }
 
 /*
- * Searches for the rule's header in the chunk that starts at payload offset @at. text_label of
+ * Searches for the rule's header in the chunk that starts at payload offset @at. text_pos of
  * scratch[1] is the number of header bytes that matched at the end of the previous chunk. Returns
  * an enum http_result.
  */
@@ -89,7 +89,7 @@ __global_func int http__scan_chunk(struct __sk_buff *skb, __u32 rule_id, __u32 a
 	if (!content__copy(skb, &p->pkt, at, chunk->text, HTTP_CHUNK_LEN))
 		return HTTP_END_OF_PACKET;
 	h = &rule->http;
-	n = &chunk->text_label;
+	n = &chunk->text_pos;
 	for (i = 0; i < HTTP_CHUNK_LEN; i++) {
 		__u8 c = chunk->text[i];
 
@@ -122,10 +122,10 @@ static __always_inline __u32 http__header(struct __sk_buff *skb, __u32 rule_id, 
 
 	if (!chunk)
 		return HTTP_NO_MATCH;
-	chunk->text_label = n;
+	chunk->text_pos = n;
 	for (i = 0; i < HTTP_CHUNKS_MAX && found == HTTP_END_OF_CHUNK; i++)
 		found = http__scan_chunk(skb, rule_id, i * HTTP_CHUNK_LEN);
-	return found == HTTP_END_OF_PACKET ? chunk->text_label : found;
+	return found == HTTP_END_OF_PACKET ? chunk->text_pos : found;
 }
 
 #endif

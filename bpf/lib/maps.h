@@ -22,7 +22,7 @@ struct rule_state {
 	__u32 lost;    /* by loss.first */
 	__u32 delayed; /* since the last reordered packet */
 	__u32 drawn;   /* CHAOS_BIT_* of the faults whose previous outcome is in last */
-	__u32 last;
+	__u32 last;    /* CHAOS_BIT_* of the faults that hit the previous packet */
 	__s32 z;       /* delay: the last correlated draw, in 1/8192 standard deviations */
 	__u64 due_ns;  /* delay: of the last packet */
 	__u64 free_ns; /* rate: when the emulated link becomes idle */
@@ -38,7 +38,7 @@ struct stream {
 /* The current position in a flow, for rules that use random numbers (stream_offset.h). */
 struct flow_position {
 	__u64 base;  /* stream offset of its first packet */
-	__u64 count; /* packets numbered so far, see OFFSET_COUNTED */
+	__u64 count; /* packets numbered so far, see OFFSET_NUMBERED */
 	__u32 start; /* TCP: the initial sequence number; next follows the highest one sent */
 	__u32 next;
 };

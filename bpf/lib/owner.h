@@ -86,7 +86,7 @@ static __always_inline struct chaos_socket *socket__get(struct bpf_sock *sk)
 	struct bpf_sock *full = bpf_sk_fullsock(sk);
 	struct chaos_socket new = {}, *s;
 	struct chaos_open_socket *open;
-	__u64 at;
+	__u64 sk_addr;
 
 	if (!full)
 		full = bpf_get_listener_sock(sk);
@@ -96,8 +96,8 @@ static __always_inline struct chaos_socket *socket__get(struct bpf_sock *sk)
 	if (s || !constants.have_open_sockets)
 		return s;
 	/* The socket predates the run and was not yet bound when the iterators last ran. */
-	at = (__u64)full;
-	open = bpf_map_lookup_elem(&open_sockets, &at);
+	sk_addr = (__u64)full;
+	open = bpf_map_lookup_elem(&open_sockets, &sk_addr);
 	if (!open)
 		return NULL;
 	new.tgid = open->tgid;

@@ -95,7 +95,8 @@ struct fault_actions {
 	__u16 pending; /* bit i: the hook still has to apply rule i of the pair */
 	__u16 applied; /* bit i: rule i was applied */
 	/*
-	 * The argument for each fault's second function (faults/fault.h), if its bit is in types.
+	 * The argument for each fault's NAME__change() or reply (faults/all.h), if its bit is in
+	 * types.
 	 */
 	__u64 value[CHAOS_FAULT_TYPES];
 };
@@ -143,7 +144,8 @@ struct scratch {
 	/* The text that DNS, HTTP and TLS rules match against (content.h, request.h). */
 	__u8 text[CHAOS_PATTERN_MAX];
 	__u32 text_len;
-	__u32 text_label;
+	/* Parser state: the end of a DNS label, the start of a path, or header bytes matched. */
+	__u32 text_pos;
 	__u8 reply[REPLY_MAX + REPLY_SPARE]; /* faults/dns.h */
 	__u32 n_verdicts;  /* verdicts that this CPU has passed to the delay line */
 	__s32 crossing;	   /* wire packets that are crossing the delay line (crossing.h) */

@@ -30,7 +30,7 @@ enum {
 	LINK_HEADER_MAX = 32,
 	IPV4_FRAG_OFFSET = 0x1fff,
 	IPV6_FRAG_OFFSET = 0xfff8,
-	TO_BROADCAST = 1, /* skb->pkt_type: PACKET_BROADCAST */
+	PKT_TYPE_BROADCAST = 1, /* skb->pkt_type: PACKET_BROADCAST */
 	/* IPv6 next header values, which have no names in the BTF. */
 	NEXTHDR_HOP = 0,
 	NEXTHDR_ROUTING = 43,
@@ -255,7 +255,7 @@ static __always_inline void packet__set_ipv4(struct __sk_buff *skb, struct packe
 	pkt->ecn = ip->tos & 3;
 	pkt->l3_len = bpf_ntohs(ip->tot_len);
 	if ((ip->daddr & bpf_htonl(0xf0000000)) == bpf_htonl(0xe0000000) ||
-	    ip->daddr == bpf_htonl(0xffffffff) || skb->pkt_type == TO_BROADCAST)
+	    ip->daddr == bpf_htonl(0xffffffff) || skb->pkt_type == PKT_TYPE_BROADCAST)
 		pkt->flags |= PACKET_MULTICAST;
 }
 

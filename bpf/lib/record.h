@@ -28,9 +28,9 @@ static __always_inline struct chaos_recording *recording__get(void)
 }
 
 /* Allocates a series number. Returns 0 if none is left. */
-static __always_inline __u32 series__alloc(struct chaos_recording *rec, bool is_sum)
+static __always_inline __u32 series__alloc(struct chaos_recording *rec, bool is_aggregate)
 {
-	__u32 key = 0, id = 0, limit = is_sum ? rec->max : rec->max - rec->reserve;
+	__u32 key = 0, id = 0, limit = is_aggregate ? rec->max : rec->max - rec->reserve;
 	struct series_lock *l = bpf_map_lookup_elem(&series_lock, &key);
 
 	if (!l)
@@ -261,13 +261,13 @@ __global_func int record__packet(struct __sk_buff *skb, __u64 t0_ns)
 	 */
 	__u32 ingress_ifindex = *(volatile __u32 *)&skb->ingress_ifindex;
 	struct chaos_series series;
-	bool to_server, counts;
+	bool to_server, counts_here;
 	__u64 now_ns;
 
 	if (!p || !constants.traffic_bin_ns || !p->pkt.version)
 		return 0;
-	counts = packet__counts_here(&p->meta, ingress_ifindex);
-	if (!counts && !packet__may_be_response(&p->pkt))
+	counts_here = packet__counts_here(&p->meta, ingress_ifindex);
+	if (!counts_here && !packet__may_be_response(&p->pkt))
 		return 0;
 	now_ns = bpf_ktime_get_ns();
 	if (!run__has_started(now_ns, t0_ns))
@@ -275,7 +275,7 @@ __global_func int record__packet(struct __sk_buff *skb, __u64 t0_ns)
 	if (packet__is_syn(&p->pkt))
 		service__add(p->pkt.dport);
 	to_server = series__of(&p->pkt, &p->meta, &series);
-	if (counts)
+	if (counts_here)
 		record__counts(skb, &p->pkt, &p->meta, &series, to_server, now_ns, now_ns - t0_ns);
 	if (!to_server && packet__may_be_response(&p->pkt) &&
 	    packet__may_be_timed(&p->pkt, &p->meta, now_ns))

@@ -21,16 +21,16 @@ static __always_inline bool ports__to_server(__u8 proto, __u16 sport, __u16 dpor
 {
 	struct chaos_services *s = proto == IPPROTO_TCP ? services__get() : NULL;
 	__u32 from = sport, to = dport;
-	__u8 is_from = 0, is_to = 0;
+	__u8 from_is_service = 0, to_is_service = 0;
 
 	/* The 5.10 verifier does not bound the result of a byte swap. */
 	barrier_var(from);
 	barrier_var(to);
 	if (s) {
-		is_from = s->tcp[from & (CHAOS_PORTS_ALL - 1)];
-		is_to = s->tcp[to & (CHAOS_PORTS_ALL - 1)];
+		from_is_service = s->tcp[from & (CHAOS_PORTS_ALL - 1)];
+		to_is_service = s->tcp[to & (CHAOS_PORTS_ALL - 1)];
 	}
-	return is_from != is_to ? is_to : to <= from;
+	return from_is_service != to_is_service ? to_is_service : to <= from;
 }
 
 /* Returns whether the packet goes to the server. Without ports, the sender is the client. */

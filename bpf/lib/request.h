@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause) */
 /*
  * request.h: tracks the current request of a TCP connection, which is an HTTP request (http.h) or a
- * TLS ClientHello (tls.h). The hooks inspect each packet whose payload starts like one, and store in
- * requests[] whether it matches a rule. The result applies to all packets of the connection until
- * the next request.
+ * TLS ClientHello (tls.h). The hooks inspect each packet whose payload starts like one, and store
+ * in requests[] whether it matches a rule. The result applies to all packets of the connection
+ * until the next request.
  */
 #ifndef REQUEST_H
 #define REQUEST_H
@@ -68,7 +68,7 @@ __global_func int request__update_rule(struct __sk_buff *skb, __u32 rule_id)
 		return 0;
 	key = packet__connection(&p->pkt, rule->match.conn_seed);
 	if (p->text_len && !(p->pkt.flags & PACKET_TLS) == !rule->http.server_name) {
-		if (!pattern__matches(rule_id, 0, rule->http.any_method ? p->text_label : 0) ||
+		if (!pattern__matches(rule_id, 0, rule->http.any_method ? p->text_pos : 0) ||
 		    (rule->http.ratio &&
 		     rng__mix(key + p->pkt.seq * RNG_STEP) >> 32 >= rule->http.ratio))
 			result = HTTP_NO_MATCH;

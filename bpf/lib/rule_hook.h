@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause) */
 /*
  * rule_hook.h: evaluates rules at a hook. All faults that do not queue packets are decided here.
- * Most faults need individual segments, however, so a GSO packet that they may hit is deferred to the
- * delay line, which segments it and applies the rules.
+ * Most faults need individual segments, however, so a GSO packet that they may hit is deferred to
+ * the delay line, which segments it and applies the rules.
  */
 #ifndef RULE_HOOK_H
 #define RULE_HOOK_H
@@ -14,7 +14,10 @@
 #include "rule_apply.h"
 #include "trigger.h"
 
-/* The faults that rule__apply_at_hook() applies. A partition needs it only after one of these. */
+/*
+ * The faults that rule__apply_at_hook() applies. It also applies a partition, but only one that
+ * follows a rule with such a fault.
+ */
 #define HOOK_FAULTS (~(CHAOS_BIT_PARTITION | CHAOS_QUEUEING_FAULTS | CHAOS_BIT_DNS))
 
 /* Context for rule__at_hook(). */
@@ -33,14 +36,14 @@ __global_func int rule__at_hook(__u32 rule_id, __u32 i, __u64 now_ns, __u64 run_
 	const struct chaos_rule *rule = bpf_map_lookup_elem(&rules, &rule_id);
 	struct scratch *p = scratch__get(0);
 	struct chaos_edge_counts *counts;
-	bool gso, behind;
+	bool gso, line_busy;
 
 	if (!p || !rule)
 		return RULE_NONE;
 	gso = p->meta.segs > 1;
-	/* A packet follows those on the delay line even if its length or flags do not match. */
-	behind = crossing__any(p, now_ns);
-	if (!match__packet(rule_id, run_ns, gso || behind ? MATCH_GSO : 0))
+	/* To keep the order, redirect behind packets in transit even if length or flags differ. */
+	line_busy = crossing__any(p, now_ns);
+	if (!match__packet(rule_id, run_ns, gso || line_busy ? MATCH_GSO : 0))
 		return RULE_NONE;
 	/* DNS faults also apply to exempt resolvers. The delay line parses the query. */
 	if (rule->match.flags & CHAOS_MATCH_DNS)
@@ -50,8 +53,8 @@ __global_func int rule__at_hook(__u32 rule_id, __u32 i, __u64 now_ns, __u64 run_
 	if (rule->types != CHAOS_BIT_PARTITION || p->out.pending) {
 		if (flags & RULE_F_PROCESSED)
 			return RULE_NONE;
-		if ((flags & RULE_F_TUNNELS) || (rule->types & CHAOS_QUEUEING_FAULTS) || behind ||
-		    (gso && !segments__predictable(rule)))
+		if ((flags & RULE_F_TUNNELS) || (rule->types & CHAOS_QUEUEING_FAULTS) ||
+		    line_busy || (gso && !segments__predictable(rule)))
 			return RULE_DEFER;
 		p->out.pending |= 1U << (i & 15);
 		return RULE_APPLIED;
@@ -91,8 +94,8 @@ static __always_inline bool rules__hit_segment(const struct __sk_buff *skb, cons
 }
 
 /*
- * Applies the rules in out.pending. Returns RULE_DROP, RULE_APPLIED or RULE_DEFER. A GSO packet that
- * is not deferred gets the draws of its first segment, which miss, so the rules only count it.
+ * Applies the rules in out.pending. Returns RULE_DROP, RULE_APPLIED or RULE_DEFER. A GSO packet
+ * that is not deferred gets the draws of its first segment, which miss, so the rules only count it.
  */
 static __always_inline int rules__apply_pending(const struct __sk_buff *skb,
 						const struct scratch *p,

@@ -17,7 +17,7 @@
  * Numbered packets come after all byte offsets. They are packets without data, and retransmissions,
  * each of which needs a new random number.
  */
-#define OFFSET_COUNTED (1ULL << 32)
+#define OFFSET_NUMBERED (1ULL << 32)
 /* Added to the offset of a packet for its duplicate. */
 #define OFFSET_COPY (1ULL << 48)
 
@@ -41,12 +41,12 @@ static __always_inline __u64 position__base(const struct packet *pkt,
 	__u64 service =
 		(__u32)pkt->proto << 16 | (pkt->sport < pkt->dport ? pkt->sport : pkt->dport);
 	__u64 key = rng__at(service, meta->src.endpoint, meta->dst.endpoint, 0), number = 0;
-	struct flow_position *all = bpf_map_lookup_elem(&flow_positions, &key),
+	struct flow_position *flow_counter = bpf_map_lookup_elem(&flow_positions, &key),
 			     first = {.count = 1};
 
-	if (all) {
-		number = all->count;
-		__sync_fetch_and_add(&all->count, 1);
+	if (flow_counter) {
+		number = flow_counter->count;
+		__sync_fetch_and_add(&flow_counter->count, 1);
 	} else {
 		bpf_map_update_elem(&flow_positions, &key, &first, BPF_ANY);
 	}
@@ -103,7 +103,7 @@ __global_func int packet__set_offset(void)
 		p->meta.offset = pos->base + (pkt->seq - pos->start);
 		return 0;
 	}
-	p->meta.offset = pos->base + OFFSET_COUNTED + pos->count;
+	p->meta.offset = pos->base + OFFSET_NUMBERED + pos->count;
 	__sync_fetch_and_add(&pos->count, 1);
 	return 0;
 }

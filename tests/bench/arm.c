@@ -233,8 +233,8 @@ static error_t parse(int key, char *text, struct argp_state *state)
 int main(int argc, char **argv)
 {
 	const struct argp_option options[] = {
-		{"endpoints", 'n', "N", 0, "so many addresses (1)", 0},
-		{"first", 'f', "ADDRESS", 0, "from here on (10.0.0.0)", 0},
+		{"endpoints", 'n', "N", 0, "the number of addresses (1)", 0},
+		{"first", 'f', "ADDRESS", 0, "the first address (10.0.0.0)", 0},
 		{"each", 'e', NULL, 0, "a rule for each, not one for all", 0},
 		{"idle", 'i', NULL, 0, "do not arm", 0},
 		{"keep", 'k', NULL, 0, "a loss of 0 %, not a partition", 0},

@@ -31,7 +31,7 @@ struct blast_row {
 static unsigned int rounds = 15;
 static uint64_t packets = 50000;
 
-static clockid_t by = CLOCK_MONOTONIC;
+static clockid_t clock_id = CLOCK_MONOTONIC;
 
 static struct lane_frame frames[BATCH];
 static struct iovec parts[BATCH];
@@ -67,9 +67,9 @@ static double slice(struct blast_row *row)
 	int64_t start;
 
 	send_batches(row, WARM_UP);
-	start = sample__clock(by);
+	start = sample__clock(clock_id);
 	send_batches(row, packets);
-	return (double)(sample__clock(by) - start) / (double)packets;
+	return (double)(sample__clock(clock_id) - start) / (double)packets;
 }
 
 /*
@@ -78,14 +78,14 @@ static double slice(struct blast_row *row)
  */
 static void choose_clock(struct blast_row *row)
 {
-	for (size_t i = 0; i < CLOCK_TRIES && by == CLOCK_MONOTONIC; i++) {
+	for (size_t i = 0; i < CLOCK_TRIES && clock_id == CLOCK_MONOTONIC; i++) {
 		int64_t wall = sample__clock(CLOCK_MONOTONIC), cpu = sample__cpu_ns();
 
 		send_batches(row, WARM_UP);
 		cpu = sample__cpu_ns() - cpu;
 		wall = sample__clock(CLOCK_MONOTONIC) - wall;
 		if (cpu > wall * 9 / 10)
-			by = CLOCK_THREAD_CPUTIME_ID;
+			clock_id = CLOCK_THREAD_CPUTIME_ID;
 	}
 }
 

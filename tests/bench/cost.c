@@ -266,7 +266,7 @@ int main(int argc, char **argv)
 	assert_int_equal(harness__setup(NULL), 0);
 	driver = driver_bpf__open_and_load();
 	assert_non_null(driver);
-	harness__plain = true;
+	harness__fast_path = true;
 	passing();
 	by_count("run-keep", (struct fill){.actions = 0}, false);
 	by_count("run-drop", (struct fill){.actions = CHAOS_BIT_PARTITION}, false);

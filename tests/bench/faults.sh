@@ -103,7 +103,7 @@ bystanders()
 	local n
 
 	[ -n "$has_nft" ] || return 0
-	printf '#group\tbystander\tnftables drops a packet in a namespace of no run, while N runs record\tns\t-\t0\n'
+	printf '#group\tbystander\tnftables drops a packet in an unrelated namespace, while N runs record\tns\t-\t0\n'
 	namespace "$run-tx"
 	lane by
 	nft_set netdev "$ingress" 1 | nft_in "$run-by"

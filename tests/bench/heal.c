@@ -80,7 +80,7 @@ int main(int argc, char **argv)
 	setsockopt(s, SOL_SOCKET, SO_RCVBUFFORCE, &rcvbuf, sizeof(rcvbuf));
 	send_probes(s, ntohl(first.s_addr), n);
 	if (read_replies(s, n)) {
-		fprintf(stderr, "heal: not all are cut\n");
+		fprintf(stderr, "heal: not all targets are partitioned\n");
 		return 1;
 	}
 	began = sample__clock(CLOCK_MONOTONIC);

@@ -81,7 +81,7 @@ nft_each()
 
 many()
 {
-	local n had=0 round
+	local n created=0 round
 
 	printf '#group\tmany-armed\tA partition of N namespaces: from the command to "armed"\tms\t-\t-\n'
 	printf '#group\tmany-healed\tUntil they respond again after SIGKILL\tms\t-\t-\n'
@@ -89,15 +89,15 @@ many()
 	namespace "$run-hub"
 	ip -n "$run-hub" addr add 10.88.255.254/32 dev lo
 	for n in ${MANY:-100 250 1000}; do
-		many_up $((had + 1)) "$n"
-		had=$n
+		many_up $((created + 1)) "$n"
+		created=$n
 		many_plan "$n" >"$work/many.yaml"
 		for ((round = 1; round <= (ROUNDS + 4) / 5; round++)); do
 			many_round "$n" "$round"
 			[ -z "$has_nft" ] || [ "$n" -gt 250 ] || nft_each "$n" "$round"
 		done
 	done
-	many_down "$had"
+	many_down "$created"
 	target 'Isolate 250 namespaces' many-armed '250 namespaces' 'nft in each of 250=nft in each' '<= 500' value
 	target 'Isolate 1,000 namespaces' many-armed '1000 namespaces' - '<= 2000' value
 	target 'Heal all 1,000 after SIGKILL' many-healed '1000: last' - '<= 20' value

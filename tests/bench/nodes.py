@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-2.0-only
 """Simulates the nodes of a cluster on one host, each with its pods and an agent.
 
-  nodes.py WIRE SERVER CGROUP NODES EACH HOST TOKEN DIR AGENT...
+  nodes.py BRIDGE_NS SERVER CGROUP NODES EACH HOST TOKEN DIR AGENT...
 
 A node has its own PID namespace and cgroups, so its agent finds only the pods of this node. A pod is a process in a network
-namespace. Its device is connected to the bridge br0 of the namespace WIRE. From each pod, two datagrams a second go to 10.78.0.1, an address of
+namespace. Its device is connected to the bridge br0 of the namespace BRIDGE_NS. From each pod, two datagrams a second go to 10.78.0.1, an address of
 the namespace SERVER. DIR/arrived has a line for each that has arrived: "POD SECONDS".
 
 The pods are created at the API server HOST, in the namespace shop. It prints `ready` when they run.
@@ -27,7 +27,7 @@ import subprocess
 import sys
 import time
 
-wire, server, cgroup, nodes, each, host, token, directory, *agent = sys.argv[1:]
+bridge_ns, server, cgroup, nodes, each, host, token, directory, *agent = sys.argv[1:]
 nodes, each = int(nodes), int(each)
 libc = ctypes.CDLL(None, use_errno=True)
 NEWNS, NEWCGROUP, NEWPID, NEWNET = 0x20000, 0x2000000, 0x20000000, 0x40000000
@@ -166,7 +166,7 @@ running = [start_node(i) for i in range(nodes)]
 for _ in range(nodes * each):
     os.read(up[0], 1)
 pids = [pid_of(n) for n in range(nodes * each)]
-subprocess.run(["ip", "-n", wire, "-batch", "-"], check=True, text=True, input="".join(
+subprocess.run(["ip", "-n", bridge_ns, "-batch", "-"], check=True, text=True, input="".join(
     "link add q%d type veth peer name eth0 netns %d\nlink set q%d master br0 up\n" % (n, pid, n) for n, pid in enumerate(pids)))
 for pid in pids:
     os.kill(pid, signal.SIGUSR1)

@@ -62,7 +62,7 @@ struct selection_row {
 };
 
 struct socket_pair {
-	int udp, udp_far, tcp, tcp_far;
+	int udp, udp_server, tcp, tcp_server;
 };
 
 struct clock_choice {
@@ -105,7 +105,7 @@ static int socket_in(const char *name, int type)
 	int home = -1, fd, one = 1;
 
 	if (netns__enter(ns, &home))
-		die(name, "cannot go there");
+		die(name, "cannot enter this namespace");
 	fd = socket(AF_INET, type | SOCK_CLOEXEC, 0);
 	netns__leave(&home);
 	if (fd < 0)
@@ -117,32 +117,33 @@ static int socket_in(const char *name, int type)
 
 /* --- the process that is measured ------------------------------------------------------------------- */
 
-/* Creates a connected pair of sockets. *ret_far is the one in @row->to. */
-static int connected(const struct selection_row *row, int type, int *ret_far)
+/* Creates a connected pair of sockets. *ret_server is the one in @row->to. */
+static int connected(const struct selection_row *row, int type, int *ret_server)
 {
 	struct sockaddr_in at = {.sin_family = AF_INET}, from;
 	socklen_t len = sizeof(at), from_len = sizeof(from);
-	int near = socket_in(row->from, type), far = socket_in(row->to, type), listener;
+	int client = socket_in(row->from, type), server = socket_in(row->to, type), listener;
 
 	if (inet_pton(AF_INET, row->address, &at.sin_addr) != 1 ||
-	    bind(far, (struct sockaddr *)&at, len) || getsockname(far, (void *)&at, &len) ||
-	    (type == SOCK_STREAM && listen(far, 1)) || connect(near, (struct sockaddr *)&at, len))
+	    bind(server, (struct sockaddr *)&at, len) || getsockname(server, (void *)&at, &len) ||
+	    (type == SOCK_STREAM && listen(server, 1)) ||
+	    connect(client, (struct sockaddr *)&at, len))
 		die(row->address, strerror(errno));
 	if (type == SOCK_STREAM) {
-		listener = far;
-		far = accept(listener, NULL, NULL);
+		listener = server;
+		server = accept(listener, NULL, NULL);
 		close(listener);
-	} else if (getsockname(near, (void *)&from, &from_len) ||
-		   connect(far, (struct sockaddr *)&from, from_len)) {
+	} else if (getsockname(client, (void *)&from, &from_len) ||
+		   connect(server, (struct sockaddr *)&from, from_len)) {
 		die("connect", strerror(errno));
 	}
-	if (far < 0)
+	if (server < 0)
 		die("accept", strerror(errno));
-	*ret_far = far;
-	return near;
+	*ret_server = server;
+	return client;
 }
 
-static void byte(int from, int to)
+static void transfer_byte(int from, int to)
 {
 	char c = 0;
 
@@ -153,14 +154,14 @@ static void byte(int from, int to)
 static void datagrams(const struct socket_pair *e, unsigned int n)
 {
 	while (n--)
-		byte(e->udp, e->udp_far);
+		transfer_byte(e->udp, e->udp_server);
 }
 
 static void trips(const struct socket_pair *e, unsigned int n)
 {
 	while (n--) {
-		byte(e->tcp, e->tcp_far);
-		byte(e->tcp_far, e->tcp);
+		transfer_byte(e->tcp, e->tcp_server);
+		transfer_byte(e->tcp_server, e->tcp);
 	}
 }
 
@@ -201,8 +202,8 @@ static void exchange(const struct selection_row *row, int in, int out)
 	CPU_SET((size_t)sysconf(_SC_NPROCESSORS_ONLN) - 1, &last);
 	if (sched_setaffinity(0, sizeof(last), &last))
 		die("affinity", strerror(errno));
-	e.udp = connected(row, SOCK_DGRAM, &e.udp_far);
-	e.tcp = connected(row, SOCK_STREAM, &e.tcp_far);
+	e.udp = connected(row, SOCK_DGRAM, &e.udp_server);
+	e.tcp = connected(row, SOCK_STREAM, &e.tcp_server);
 	choose_clock(&e);
 	for (memset(&s, 0, sizeof(s));; s.tcp_ns = timed(trips, &e)) {
 		if (write(out, &s, sizeof(s)) != sizeof(s) || read(in, &go, 1) != 1)
@@ -222,7 +223,7 @@ static void hold(const struct selection_row *row, int in, int out)
 	char go = 0;
 
 	if (netns__enter(ns, &home))
-		die(row->from, "cannot go there");
+		die(row->from, "cannot enter this namespace");
 	for (unsigned int i = 0; i < row->n_sockets; i++) {
 		int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 
@@ -276,7 +277,7 @@ static void read_reply(const struct row_child *c, void *ret, size_t size)
 		die("a process", "has ended");
 }
 
-static struct dp_side one(size_t member)
+static struct dp_side side_of(size_t member)
 {
 	struct dp_side s = {.members = zeroes(1, sizeof(*s.members)), .n_members = 1};
 
@@ -326,8 +327,8 @@ static void row__arm(struct selection_row *row)
 	f->rule.types = CHAOS_BIT_PARTITION;
 	f->edges = zeroes(2, sizeof(*f->edges));
 	for (size_t i = 0; i < (two ? 2 : 1); i++)
-		f->edges[f->n_edges++] =
-			(struct dp_edge){.from = one(i), .to = one(row->plan.n_members - 1)};
+		f->edges[f->n_edges++] = (struct dp_edge){.from = side_of(i),
+							  .to = side_of(row->plan.n_members - 1)};
 	if (dataplane__open(&row->plan, &row->dp, &err))
 		die(row->name, err.msg);
 	dataplane__set_window(row->dp, 0, 0, 0, UINT64_MAX);

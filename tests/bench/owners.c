@@ -17,7 +17,7 @@
 #include <sys/socket.h>
 #include <sys/wait.h>
 
-enum { SOCKETS = 10000, MADE = 20000, FORKED = 200, SCANS = 10 };
+enum { SOCKETS = 10000, N_CREATED = 20000, N_FORKS = 200, SCANS = 10 };
 
 static unsigned int rounds = 15;
 
@@ -64,7 +64,7 @@ static bool rig__can_scan(const struct owners_bench *rig)
 	return bpf_program__fd(rig->skel->progs.owner_scan) >= 0;
 }
 
-static int copy(const struct bpf_program *p)
+static int dup_prog_fd(const struct bpf_program *p)
 {
 	int fd = bpf_program__fd(p);
 
@@ -73,13 +73,13 @@ static int copy(const struct bpf_program *p)
 
 static void rig__attach(struct owners_bench *rig, bool by_kernel)
 {
-	const struct owner_progs progs = {.created = copy(rig->skel->progs.owner_created),
-					  .fork = copy(rig->skel->progs.owner_fork),
-					  .exit = copy(rig->skel->progs.owner_exit),
-					  .scan = by_kernel ? copy(rig->skel->progs.owner_scan)
-							    : -1,
-					  .tcp = by_kernel ? copy(rig->skel->progs.owner_tcp) : -1,
-					  .udp = by_kernel ? copy(rig->skel->progs.owner_udp) : -1};
+	const struct owner_progs progs = {
+		.created = dup_prog_fd(rig->skel->progs.owner_created),
+		.fork = dup_prog_fd(rig->skel->progs.owner_fork),
+		.exit = dup_prog_fd(rig->skel->progs.owner_exit),
+		.scan = by_kernel ? dup_prog_fd(rig->skel->progs.owner_scan) : -1,
+		.tcp = by_kernel ? dup_prog_fd(rig->skel->progs.owner_tcp) : -1,
+		.udp = by_kernel ? dup_prog_fd(rig->skel->progs.owner_udp) : -1};
 	const struct owner_process self = {.pid = getpid(), .owner = 1, .inherited_owner = 1};
 	struct error err = {0};
 
@@ -100,9 +100,9 @@ static double make_sockets(void)
 {
 	int64_t start = sample__cpu_ns();
 
-	for (int i = 0; i < MADE; i++)
+	for (int i = 0; i < N_CREATED; i++)
 		close(socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0));
-	return (double)(sample__cpu_ns() - start) / MADE;
+	return (double)(sample__cpu_ns() - start) / N_CREATED;
 }
 
 /* Measures fork() and wait() in the parent. */
@@ -110,7 +110,7 @@ static double make_processes(void)
 {
 	int64_t start = sample__cpu_ns();
 
-	for (int i = 0; i < FORKED; i++) {
+	for (int i = 0; i < N_FORKS; i++) {
 		pid_t pid = fork();
 
 		if (!pid)
@@ -118,7 +118,7 @@ static double make_processes(void)
 		if (pid < 0 || waitpid(pid, NULL, 0) != pid)
 			die("cannot make a process");
 	}
-	return (double)(sample__cpu_ns() - start) / FORKED / 1e3;
+	return (double)(sample__cpu_ns() - start) / N_FORKS / 1e3;
 }
 
 static double time_scan(const struct owners_bench *rig)

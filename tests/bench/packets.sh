@@ -6,7 +6,7 @@
 
 packets_that_pass()
 {
-	printf '#group\tpass\tA packet that a device receives for a socket (net: less bare)\tns\tbare\tnft: empty chain at ingress\n'
+	printf '#group\tpass\tA packet that a device receives for a socket (net: minus bare)\tns\tbare\tnft: empty chain at ingress\n'
 	lane bare
 	row pass 'bare' bare 1
 	lane none
@@ -67,7 +67,7 @@ packets_that_drop()
 {
 	local n counts='1 10000 100000'
 
-	printf '#group\tdrop\tA packet that is dropped, by the number of blocked addresses (net: less a BPF program that drops all)\tns\tdrop all\tnft set, 1, from one\n'
+	printf '#group\tdrop\tA packet that is dropped, by the number of blocked addresses (net: minus a BPF program that drops all)\tns\tdrop all\tnft set, 1, from one\n'
 	lane dropall
 	hold hook drop_all "$run-dropall" eth0
 	row drop 'drop all' dropall 1

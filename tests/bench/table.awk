@@ -11,7 +11,7 @@
 #	#target	TEXT	GROUP	ROW	PEER	LIMIT	ratio|net-ratio|value|net
 #
 # The limit, <= X or >= X, is for the ROW's value divided by that of the PEER, which is another row of the group (ratio), for
-# the same with both nets (net-ratio), or for the ROW's own value or net. Then PEER may be "-". ROW=NAME: the PEER's name in the
+# the same with both nets (net-ratio), or for the ROW's own value or net. Then PEER may be "-". PEER=NAME sets its name in the
 # summary.
 #
 # Runs in mawk and busybox as well.

@@ -32,7 +32,7 @@ enum { STREAM, RR_TCP, RR_UDP, N_FLOWS, CHUNK = 1 << 17, TRIPS_MAX = 1 << 16, EV
 static const char *const groups[] = {"tcp", "rr-tcp", "rr-udp"};
 
 struct flow {
-	int near, far;
+	int client, server;
 	bool echo;
 	uint64_t received; /* bytes; updated atomically by the receiving thread */
 };
@@ -73,11 +73,11 @@ static void *receive(void *unused)
 
 		for (int i = 0; i < n; i++) {
 			struct flow *t = events[i].data.ptr;
-			ssize_t got = recv(t->far, buffer, sizeof(buffer), MSG_DONTWAIT);
+			ssize_t got = recv(t->server, buffer, sizeof(buffer), MSG_DONTWAIT);
 
 			if (got <= 0)
 				continue;
-			if (t->echo && send(t->far, buffer, (size_t)got, 0) != got)
+			if (t->echo && send(t->server, buffer, (size_t)got, 0) != got)
 				die("echo", strerror(errno));
 			__atomic_add_fetch(&t->received, (uint64_t)got, __ATOMIC_RELAXED);
 		}
@@ -117,22 +117,23 @@ static void flow__open(struct flow *t, int type, bool echo, char *const field[])
 	int listener;
 
 	t->echo = echo;
-	t->far = socket_in(field[2], type);
-	t->near = socket_in(field[1], type);
+	t->server = socket_in(field[2], type);
+	t->client = socket_in(field[1], type);
 	if (inet_pton(AF_INET, field[3], &at.sin_addr) != 1 ||
-	    bind(t->far, (struct sockaddr *)&at, len) || getsockname(t->far, (void *)&at, &len) ||
-	    (type == SOCK_STREAM && listen(t->far, 1)) ||
-	    connect(t->near, (struct sockaddr *)&at, len))
+	    bind(t->server, (struct sockaddr *)&at, len) ||
+	    getsockname(t->server, (void *)&at, &len) ||
+	    (type == SOCK_STREAM && listen(t->server, 1)) ||
+	    connect(t->client, (struct sockaddr *)&at, len))
 		die(field[3], strerror(errno));
 	if (type == SOCK_STREAM) {
-		listener = t->far;
-		t->far = accept(listener, NULL, NULL);
+		listener = t->server;
+		t->server = accept(listener, NULL, NULL);
 		close(listener);
-	} else if (getsockname(t->near, (void *)&from, &from_len) ||
-		   connect(t->far, (struct sockaddr *)&from, from_len)) {
+	} else if (getsockname(t->client, (void *)&from, &from_len) ||
+		   connect(t->server, (struct sockaddr *)&from, from_len)) {
 		die("connect", strerror(errno));
 	}
-	if (t->far < 0 || epoll_ctl(epoll_fd, EPOLL_CTL_ADD, t->far, &event))
+	if (t->server < 0 || epoll_ctl(epoll_fd, EPOLL_CTL_ADD, t->server, &event))
 		die("accept", strerror(errno));
 }
 
@@ -159,7 +160,7 @@ static double throughput(struct flow *t, double *ret_by_cpu)
 	double bits;
 
 	do {
-		if (send(t->near, buffer, sizeof(buffer), 0) < 0)
+		if (send(t->client, buffer, sizeof(buffer), 0) < 0)
 			die("send", strerror(errno));
 		now = clock__now();
 	} while (now - start < slice_ns);
@@ -184,7 +185,7 @@ static double round_trip(struct flow *t)
 
 	do {
 		last = now;
-		if (send(t->near, &byte, 1, 0) != 1 || recv(t->near, &byte, 1, 0) != 1)
+		if (send(t->client, &byte, 1, 0) != 1 || recv(t->client, &byte, 1, 0) != 1)
 			die("round trip", strerror(errno));
 		now = clock__now();
 		trips[n++] = (uint32_t)(now - last);

@@ -294,7 +294,7 @@ static void parse_ipv4(const struct frame *f, struct parsed_frame *s)
 	s->l4 = s->l3 + ihl;
 	s->end = s->l3 + total;
 	s->proto = f->data[s->l3 + 9];
-	s->ip_right = ihl >= 20 && total >= ihl && s->end <= f->len &&
+	s->ip_valid = ihl >= 20 && total >= ihl && s->end <= f->len &&
 		      !fold(sum16(f->data + s->l3, ihl, 0));
 }
 
@@ -303,11 +303,11 @@ static void parse_ipv6(const struct frame *f, struct parsed_frame *s)
 	s->l4 = s->l3 + 40;
 	s->end = s->l4 + frame__get16(f, s->l3 + 4);
 	s->proto = f->data[s->l3 + 6];
-	s->ip_right = s->end <= f->len;
-	while (s->ip_right && (s->proto == IPPROTO_HOPOPTS || s->proto == IPPROTO_DSTOPTS)) {
+	s->ip_valid = s->end <= f->len;
+	while (s->ip_valid && (s->proto == IPPROTO_HOPOPTS || s->proto == IPPROTO_DSTOPTS)) {
 		s->proto = f->data[s->l4];
 		s->l4 += (f->data[s->l4 + 1] + 1u) * 8;
-		s->ip_right = s->l4 < s->end;
+		s->ip_valid = s->l4 < s->end;
 	}
 }
 
@@ -328,11 +328,11 @@ struct parsed_frame frame__parse(const struct frame *f)
 		parse_ipv4(f, &s);
 	else
 		parse_ipv6(f, &s);
-	if (!s.ip_right)
+	if (!s.ip_valid)
 		return s;
 	at = sum_offset(s.proto);
 	s.payload = s.l4 + (s.proto == IPPROTO_TCP ? (size_t)(f->data[s.l4 + 12] >> 4) * 4 : 8);
-	s.l4_right = at && ((s.proto == IPPROTO_UDP && !frame__get16(f, s.l4 + at)) ||
+	s.l4_valid = at && ((s.proto == IPPROTO_UDP && !frame__get16(f, s.l4 + at)) ||
 			    !transport_sum(f, s.l3, s.l4, s.end, s.proto));
 	return s;
 }

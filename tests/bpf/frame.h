@@ -56,8 +56,8 @@ struct parsed_frame {
 	int version; /* of IP; 0: not IP */
 	size_t l3, l4, payload, end;
 	uint8_t proto;
-	bool ip_right; /* the lengths are consistent and the header checksum is valid */
-	bool l4_right; /* the transport checksum is valid, or a UDP checksum of 0 */
+	bool ip_valid; /* the lengths are consistent and the header checksum is valid */
+	bool l4_valid; /* the transport checksum is valid, or a UDP checksum of 0 */
 };
 struct parsed_frame frame__parse(const struct frame *f);
 uint16_t frame__get16(const struct frame *f, size_t at);

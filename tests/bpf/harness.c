@@ -24,7 +24,7 @@ uint64_t harness__bin_ns;
 static struct fixture_slot {
 	struct line_bpf *line;
 	struct chaos_bpf *skel;
-	bool taken;
+	bool in_use;
 } slots[FIXTURES_MAX];
 static struct chaos_bpf *attached; /* whose delay line programs are attached */
 static int tap_fd = -1;
@@ -78,7 +78,7 @@ int harness__ifindex(void)
 	return tap_ifindex;
 }
 
-static int print_nothing(enum libbpf_print_level level, const char *format, va_list args)
+static int print_warnings(enum libbpf_print_level level, const char *format, va_list args)
 {
 	return level == LIBBPF_WARN ? vfprintf(stderr, format, args) : 0;
 }
@@ -88,7 +88,7 @@ static void put(struct bpf_map *map, const void *key, const void *value)
 	assert_int_equal(bpf_map_update_elem(bpf_map__fd(map), key, value, BPF_ANY), 0);
 }
 
-static void array__forget(int fd, uint32_t n, size_t value_size)
+static void array__clear(int fd, uint32_t n, size_t value_size)
 {
 	uint32_t *keys = calloc(n, sizeof(*keys)), count = n;
 	uint8_t *zeroes = calloc(n, value_size);
@@ -105,7 +105,7 @@ static void array__forget(int fd, uint32_t n, size_t value_size)
 	free(zeroes);
 }
 
-static void map__forget(const struct bpf_map *map)
+static void map__clear(const struct bpf_map *map)
 {
 	size_t size = (bpf_map__value_size(map) + 7) / 8 * 8;
 	int fd = bpf_map__fd(map);
@@ -114,11 +114,11 @@ static void map__forget(const struct bpf_map *map)
 	assert_true(bpf_map__key_size(map) <= sizeof(key));
 	switch (bpf_map__type(map)) {
 	case BPF_MAP_TYPE_ARRAY:
-		array__forget(fd, bpf_map__max_entries(map), size);
+		array__clear(fd, bpf_map__max_entries(map), size);
 		break;
 	case BPF_MAP_TYPE_PERCPU_ARRAY:
-		array__forget(fd, bpf_map__max_entries(map),
-			      size * (size_t)libbpf_num_possible_cpus());
+		array__clear(fd, bpf_map__max_entries(map),
+			     size * (size_t)libbpf_num_possible_cpus());
 		break;
 	default:
 		while (!bpf_map_get_next_key(fd, NULL, key))
@@ -140,7 +140,7 @@ static void share_maps(const struct line_bpf *line, struct chaos_bpf *skel)
 	}
 }
 
-static void object__forget(const struct bpf_object *obj)
+static void object__clear_maps(const struct bpf_object *obj)
 {
 	struct bpf_map *map;
 
@@ -151,16 +151,16 @@ static void object__forget(const struct bpf_object *obj)
 		/* No test changes built-in tables; rules are found by pairs. */
 		if (!bpf_map__is_internal(map) && strcmp(name, "rules") && strcmp(name, "tables") &&
 		    strcmp(name, "scratch"))
-			map__forget(map);
+			map__clear(map);
 	}
 }
 
-bool harness__plain;
+bool harness__fast_path;
 
 static void set_constants(struct chaos_bpf *s)
 {
 	s->rodata->constants.traffic_bin_ns = harness__bin_ns;
-	if (harness__plain) {
+	if (harness__fast_path) {
 		s->rodata->constants.have_owners = 0;
 		s->rodata->constants.have_content = 0;
 		s->rodata->constants.have_triggers = 0;
@@ -170,7 +170,7 @@ static void set_constants(struct chaos_bpf *s)
 
 static void slot__load(struct fixture_slot *p)
 {
-	libbpf_set_print(print_nothing);
+	libbpf_set_print(print_warnings);
 	p->line = line_bpf__open();
 	assert_non_null(p->line);
 	p->line->rodata->constants.traffic_bin_ns = harness__bin_ns;
@@ -192,18 +192,18 @@ static struct fixture_slot *slot__take(void)
 	struct fixture_slot *p = slots;
 
 	while (p < slots + FIXTURES_MAX &&
-	       (p->taken ||
+	       (p->in_use ||
 		(p->skel && (p->skel->rodata->constants.traffic_bin_ns != harness__bin_ns ||
-			     p->skel->rodata->constants.use_flow_cache != harness__plain))))
+			     p->skel->rodata->constants.use_flow_cache != harness__fast_path))))
 		p++;
 	if (p == slots + FIXTURES_MAX)
 		fail_msg("more than %d fixtures", FIXTURES_MAX);
 	if (p->skel) {
-		object__forget(p->skel->obj);
+		object__clear_maps(p->skel->obj);
 	} else {
 		slot__load(p);
 	}
-	p->taken = true;
+	p->in_use = true;
 	return p;
 }
 
@@ -252,7 +252,7 @@ void fixture__open_for(struct fixture *b, const struct chaos_hook *hook, uint32_
 	struct chaos_bpf *skel = chaos_bpf__open();
 	uint32_t key = 0;
 
-	libbpf_set_print(print_nothing);
+	libbpf_set_print(print_warnings);
 	assert_non_null(skel);
 	set_constants(skel);
 	struct bpf_map *maps[] = {skel->maps.rules, skel->maps.pairs, skel->maps.idents,
@@ -284,7 +284,7 @@ void fixture__close(struct fixture *b)
 	if (b->line) {
 		for (size_t i = 0; i < FIXTURES_MAX; i++)
 			if (slots[i].skel == b->skel)
-				slots[i].taken = false;
+				slots[i].in_use = false;
 	} else {
 		chaos_bpf__destroy(b->skel);
 	}
@@ -326,7 +326,7 @@ static struct chaos_control fixture__control(struct fixture *b)
 }
 
 /* Like dp_maps__invalidate(). */
-static void fixture__changed(struct fixture *b)
+static void fixture__invalidate(struct fixture *b)
 {
 	struct chaos_control c = fixture__control(b);
 	uint32_t zero = 0;
@@ -339,13 +339,13 @@ static void fixture__changed(struct fixture *b)
 static void fixture__put(struct fixture *b, struct bpf_map *map, const void *key, const void *value)
 {
 	put(map, key, value);
-	fixture__changed(b);
+	fixture__invalidate(b);
 }
 
 void fixture__move(struct fixture *b, int ifindex)
 {
 	b->ifindex = ifindex;
-	fixture__changed(b);
+	fixture__invalidate(b);
 }
 
 void fixture__ident(struct fixture *b, const char *addr, uint32_t group_id, uint32_t endpoint)
@@ -471,7 +471,7 @@ void harness__attach_line(struct fixture *b)
 		    .attach_point = BPF_TC_INGRESS | BPF_TC_EGRESS);
 	LIBBPF_OPTS(bpf_tc_opts, in, .prog_fd = bpf_program__fd(b->line->progs.line_hairpin));
 	LIBBPF_OPTS(bpf_tc_opts, out, .prog_fd = bpf_program__fd(b->line->progs.line_apply));
-	struct frame left;
+	struct frame stale;
 
 	/* Discards what a failed earlier test may have left there. */
 	detach_line();
@@ -481,7 +481,7 @@ void harness__attach_line(struct fixture *b)
 	hook.attach_point = BPF_TC_EGRESS;
 	assert_int_equal(bpf_tc_attach(&hook, &out), 0);
 	attached = b->skel;
-	while (harness__receive(&left))
+	while (harness__receive(&stale))
 		;
 }
 

@@ -34,7 +34,7 @@
 
 enum {
 	LOOPBACK = 1,
-	/* The programs' return values, and the value of a drop in each direction. */
+	/* The programs' return values. A drop is SHOT at ingress and REDIRECTED at egress. */
 	PASSED = -1,
 	SHOT = 2,
 	REDIRECTED = 7,
@@ -74,16 +74,16 @@ int harness__ifindex(void);
 extern uint64_t harness__bin_ns;
 
 /*
- * For fixtures opened from now on: the programs use only addresses and rules, as with `chaos
- * inject`.
+ * For fixtures opened from now on: the flow cache is on, and owners, payload matching and triggers
+ * are off, as with `chaos inject`.
  */
-extern bool harness__plain;
+extern bool harness__fast_path;
 
 /*
  * Packets have CHECKSUM_COMPLETE, and the test fails if skb->csum does not match the output. Not
  * for packets that shrink: the kernel discards their sum, but before Linux 7 still compares it.
  */
-extern bool harness__summed;
+extern bool harness__csum_complete;
 
 /*
  * For fixtures opened from now on: all IPv4 prefixes have this length and are in a hash map; 0 = a

@@ -6,15 +6,15 @@
 #define BPF_F_TEST_SKB_CHECKSUM_COMPLETE (1U << 2)
 #endif
 
-bool harness__summed;
+bool harness__csum_complete;
 
 static int run(int prog, struct bpf_test_run_opts *opts)
 {
 	int r;
 
-	opts->flags = harness__summed ? BPF_F_TEST_SKB_CHECKSUM_COMPLETE : 0;
+	opts->flags = harness__csum_complete ? BPF_F_TEST_SKB_CHECKSUM_COMPLETE : 0;
 	r = bpf_prog_test_run_opts(prog, opts);
-	if (r != -EINVAL || !harness__summed)
+	if (r != -EINVAL || !harness__csum_complete)
 		return r;
 	/* The kernel is too old, or rejects the packet. */
 	opts->flags = 0;

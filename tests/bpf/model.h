@@ -71,7 +71,7 @@ static inline struct line_result model__decide(struct fixture *b, const struct f
 	struct line_result d = fixture__apply_at(b, f, pace_ns);
 
 	if (now_ns() >= pace_ns)
-		fail_msg("this machine stood still for nearly a second");
+		fail_msg("this machine stalled for nearly a second");
 	*ret_delay_ns = d.lost ? -1 : (int64_t)(d.due_ns - pace_ns);
 	return d;
 }

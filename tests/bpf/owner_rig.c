@@ -40,7 +40,7 @@ static int quiet(enum libbpf_print_level level, const char *format, va_list args
 	return 0;
 }
 
-static int copy(const struct bpf_program *p)
+static int dup_prog_fd(const struct bpf_program *p)
 {
 	int fd = bpf_program__fd(p);
 
@@ -60,16 +60,16 @@ struct rig rig__open(int how)
 	if (!rig.skel)
 		rig.skel = load(false);
 	assert_non_null(rig.skel);
-	progs = (struct owner_progs){.created = copy(rig.skel->progs.owner_created),
-				     .fork = copy(rig.skel->progs.owner_fork),
-				     .exit = copy(rig.skel->progs.owner_exit),
+	progs = (struct owner_progs){.created = dup_prog_fd(rig.skel->progs.owner_created),
+				     .fork = dup_prog_fd(rig.skel->progs.owner_fork),
+				     .exit = dup_prog_fd(rig.skel->progs.owner_exit),
 				     .scan = -1,
 				     .tcp = -1,
 				     .udp = -1};
-	if (how != BY_FILES) {
-		progs.scan = copy(rig.skel->progs.owner_scan);
-		progs.tcp = copy(rig.skel->progs.owner_tcp);
-		progs.udp = copy(rig.skel->progs.owner_udp);
+	if (how != BY_PIDFD) {
+		progs.scan = dup_prog_fd(rig.skel->progs.owner_scan);
+		progs.tcp = dup_prog_fd(rig.skel->progs.owner_tcp);
+		progs.udp = dup_prog_fd(rig.skel->progs.owner_udp);
 	}
 	rig.control = mmap(NULL, (size_t)sysconf(_SC_PAGESIZE), PROT_READ | PROT_WRITE, MAP_SHARED,
 			   bpf_map__fd(rig.skel->maps.control), 0);

@@ -22,7 +22,7 @@ struct rig {
 extern bool kernel_has_scan; /* known when a rig was opened */
 
 /* Uses pidfd_getfd() instead of the iterators, as on old kernels. */
-enum { BY_FILES = 1 };
+enum { BY_PIDFD = 1 };
 
 struct rig rig__open(int how);
 void rig__close(struct rig *rig);

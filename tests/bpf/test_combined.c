@@ -49,7 +49,7 @@ static void test_all_in_one(void **state)
 	s = frame__parse(&d.out);
 	/* Serialization time, then propagation delay. */
 	assert_int_equal(ns, 21 * MS);
-	assert_true(s.ip_right && s.l4_right);
+	assert_true(s.ip_valid && s.l4_valid);
 	assert_int_equal(d.out.data[f.l3 + 1] & 3, 3);
 	assert_memory_not_equal(d.out.data + s.payload, f.data + s.payload, f.len - s.payload);
 	assert_int_equal(edge(&b, 0).matched, 1);
@@ -61,7 +61,7 @@ static void test_all_in_one(void **state)
 }
 
 /* The first fault that drops a packet, in bit order, ends its processing. */
-static void test_a_drop_ends(void **state)
+static void test_a_drop_ends_processing(void **state)
 {
 	static const struct {
 		uint32_t actions;
@@ -137,15 +137,16 @@ static void test_rules_in_order(void **state)
 {
 	struct chaos_rule slow = {.types = CHAOS_BIT_DELAY,
 				  .delay = {.latency_ns = constant_param(20 * MS)}},
-			  thin = {.fault = 1,
-				  .types = CHAOS_BIT_RATE,
-				  .rate = {.bytes_per_s = constant_param(1000000),
-					   .burst_bytes = 5000}};
+			  rate_limit = {.fault = 1,
+					.types = CHAOS_BIT_RATE,
+					.rate = {.bytes_per_s = constant_param(1000000),
+						 .burst_bytes = 5000}};
 	struct frame f = packet(946);
 
 	(void)state;
 	for (int slow_first = 0; slow_first < 2; slow_first++) {
-		struct chaos_rule rules[] = {slow_first ? slow : thin, slow_first ? thin : slow};
+		struct chaos_rule rules[] = {slow_first ? slow : rate_limit,
+					     slow_first ? rate_limit : slow};
 		_fixture_ struct fixture b;
 		uint64_t pace;
 
@@ -253,7 +254,7 @@ static void test_disarmed(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		bpf_test(test_all_in_one), bpf_test(test_a_drop_ends),
+		bpf_test(test_all_in_one), bpf_test(test_a_drop_ends_processing),
 		bpf_test(test_two_losses), bpf_test(test_rules_in_order),
 		bpf_test(test_full_pair),  bpf_test(test_shapes),
 		bpf_test(test_stray),	   bpf_test(test_disarmed),

@@ -196,8 +196,8 @@ static void test_traffic(void **state)
 	int r = -1;
 
 	(void)state;
-	for (int without = 0; r && without < 3; without++) {
-		r = load_traffic(without < 2, without < 1, logs, &t);
+	for (int n_omitted = 0; r && n_omitted < 3; n_omitted++) {
+		r = load_traffic(n_omitted < 2, n_omitted < 1, logs, &t);
 		for (size_t i = 0; r && i < 5; i++)
 			free(logs[i]);
 		if (r)

@@ -184,7 +184,7 @@ static int by_value(const void *a, const void *b)
 	return (x > y) - (x < y);
 }
 
-/* Of (delay - latency) / jitter. */
+/* Kolmogorov-Smirnov test of (delay - latency) / jitter against @cdf. */
 static void assert_distribution(const struct chaos_rule *r, double (*cdf)(double x))
 {
 	double latency = (double)r->delay.latency_ns.from, worst = 0;
@@ -306,8 +306,8 @@ static double lag1(const int64_t *x, size_t n)
 
 /*
  * The copula: lag-1 correlation of normal jitter is rho, of uniform one 6/pi asin(rho/2), and
- * either keeps its distribution. (The KS bound is for independent draws: correlated ones count for
- * fewer.)
+ * either keeps its distribution. (The KS bound is for independent draws: correlation reduces the
+ * effective sample size.)
  */
 static void test_correlation(void **state)
 {
@@ -348,7 +348,7 @@ static void test_correlation(void **state)
 static void test_in_order(void **state)
 {
 	struct chaos_rule r = delay_rule(100 * MS, 50 * MS, 50);
-	uint64_t at = 0, due = 0, waited = 0, notified = 0, n = 1000;
+	uint64_t at = 0, due = 0, waited = 0, n_checked = 0, n = 1000;
 	struct frame f = packet();
 	_fixture_ struct fixture b;
 
@@ -357,42 +357,42 @@ static void test_in_order(void **state)
 	open_rule(&b, &r);
 	/* One microsecond apart, few packets are later than all earlier ones. */
 	for (size_t i = 0; i < n; i++) {
-		uint64_t alone, was = due;
+		uint64_t unordered_due, previous_due = due;
 
 		at += 1000;
 		if (at < now_ns() + MODEL_AHEAD_NS / 2)
 			at = now_ns() + MODEL_AHEAD_NS;
-		alone = at + (uint64_t)dist__delay(NULL, 0, 100 * MS, 50 * MS,
-						   model__draw(r.seed, i, CHAOS_BIT_DELAY));
+		unordered_due = at + (uint64_t)dist__delay(NULL, 0, 100 * MS, 50 * MS,
+							   model__draw(r.seed, i, CHAOS_BIT_DELAY));
 		due = fixture__apply_at(&b, &f, at).due_ns;
-		assert_true(due >= was);
-		waited += due == was;
+		assert_true(due >= previous_due);
+		waited += due == previous_due;
 		if (now_ns() >= at)
 			continue;
-		notified++;
-		if (alone > was + 4)
-			assert_in_range(due, alone - 4, alone + 4);
-		else if (alone + 4 < was)
-			assert_int_equal(due, was);
+		n_checked++;
+		if (unordered_due > previous_due + 4)
+			assert_in_range(due, unordered_due - 4, unordered_due + 4);
+		else if (unordered_due + 4 < previous_due)
+			assert_int_equal(due, previous_due);
 	}
-	assert_true(notified > n / 2);
-	/* Of n the expected number of maxima is ln n in each stretch. */
+	assert_true(n_checked > n / 2);
+	/* The running maximum of n draws rises only about ln n times. */
 	assert_true(waited > n / 2);
 }
 
 static void test_jitter_reorders(void **state)
 {
 	struct chaos_rule r = delay_rule(100 * MS, 50 * MS, 51);
-	double before = 0;
+	double descents = 0;
 
 	(void)state;
 	draw_delays(&r);
 	for (size_t i = 1; i < packets; i++)
-		before += delays[i] < delays[i - 1];
+		descents += delays[i] < delays[i - 1];
 	/*
-	 * Of independent draws half are smaller than the one before; SE of the number of descents.
+	 * Half of independent draws are below their predecessor, with a variance of n / 12.
 	 */
-	assert_near("descents", before / packets, 0.5, sqrt(1.0 / 12 / packets));
+	assert_near("descents", descents / packets, 0.5, sqrt(1.0 / 12 / packets));
 }
 
 /* netem's counter: after gap - 1 delayed ones each may overtake, until one does. */
@@ -426,7 +426,7 @@ static void test_reorder(void **state)
 		assert_int_equal(fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).reordered, ahead);
 		assert_int_equal(fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).delayed,
 				 packets - ahead);
-		/* A renewal process: its distances vary by sqrt(1 - p) / p. */
+		/* A renewal process: its intervals have a standard deviation of sqrt(1 - p) / p. */
 		assert_near("overtaking", ahead / packets, ratio,
 			    p ? sqrt((1 - p) / (p * p) * pow(ratio, 3) / packets) + 1.0 / packets
 			      : 0);

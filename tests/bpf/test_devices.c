@@ -56,22 +56,22 @@ static void attach(struct fixture *b, struct tun_device *d)
 		    .attach_point = BPF_TC_INGRESS | BPF_TC_EGRESS);
 	LIBBPF_OPTS(bpf_tc_opts, in);
 	LIBBPF_OPTS(bpf_tc_opts, out);
-	struct attach_progs entry;
+	struct attach_progs dispatcher;
 
 	d->programs = dispatcher__open_array(&progs);
 	assert_int_not_equal(d->programs, -1);
-	assert_int_equal(dispatcher__load(d->programs, 0, &entry), 0);
-	in.prog_fd = entry.fd[CHAOS_INGRESS];
-	out.prog_fd = entry.fd[CHAOS_EGRESS];
+	assert_int_equal(dispatcher__load(d->programs, 0, &dispatcher), 0);
+	in.prog_fd = dispatcher.fd[CHAOS_INGRESS];
+	out.prog_fd = dispatcher.fd[CHAOS_EGRESS];
 	assert_int_equal(bpf_tc_hook_create(&hook), 0);
 	hook.attach_point = BPF_TC_INGRESS;
 	assert_int_equal(bpf_tc_attach(&hook, &in), 0);
 	hook.attach_point = BPF_TC_EGRESS;
 	assert_int_equal(bpf_tc_attach(&hook, &out), 0);
-	attach_progs__close(&entry);
+	attach_progs__close(&dispatcher);
 }
 
-static void open_cut(struct fixture *b, struct tun_device *d, const struct chaos_match *m)
+static void open_partition(struct fixture *b, struct tun_device *d, const struct chaos_match *m)
 {
 	struct chaos_rule rule = {.types = CHAOS_BIT_PARTITION, .match = *m};
 
@@ -119,7 +119,7 @@ static void test_vlan_at_ingress(void **state)
 
 	(void)state;
 	device__open(&d, IFF_TAP);
-	open_cut(&b, &d, &PORT_80);
+	open_partition(&b, &d, &PORT_80);
 	for (unsigned int tags = 0; tags <= 3; tags++) {
 		tagged(&f, tags, 5);
 		receive(&d, &f);
@@ -166,7 +166,7 @@ static void test_no_link_header(void **state)
 
 	(void)state;
 	device__open(&d, IFF_TUN);
-	open_cut(&b, &d, &PORT_80);
+	open_partition(&b, &d, &PORT_80);
 	f = udp_frame("10.0.0.1", 9, "10.0.0.2", 80);
 	frame__bytes(&bare, f.data + ETH_HLEN, f.len - ETH_HLEN);
 	receive(&d, &bare);
@@ -190,7 +190,7 @@ static void test_truncated(void **state)
 
 	(void)state;
 	device__open(&d, IFF_TAP);
-	open_cut(&b, &d, &PORT_80);
+	open_partition(&b, &d, &PORT_80);
 	for (size_t i = 0; i < 2; i++)
 		for (struct frame f = {.len = ETH_HLEN}; f.len <= whole[i].len; f.len++) {
 			size_t needed = whole[i].len - 4; /* without length and checksum */
@@ -216,7 +216,7 @@ static void test_headers_in_fragments(void **state)
 
 	(void)state;
 	device__open(&d, IFF_TAP | IFF_NAPI | IFF_NAPI_FRAGS);
-	open_cut(&b, &d, &m);
+	open_partition(&b, &d, &m);
 	frame__eth(&frames[0], ETH_P_ARP);
 	frame__arp(&frames[0], 1, "10.0.0.1", "10.0.0.2");
 	frames[1] = udp_frame("10.0.0.1", 9, "10.0.0.2", 80);
@@ -287,20 +287,20 @@ static void test_egress(void **state)
 	(void)state;
 	assert_int_not_equal(s, -1);
 	device__open(&d, IFF_TAP);
-	open_cut(&b, &d, &PORT_80);
+	open_partition(&b, &d, &PORT_80);
 	for (unsigned int tags = 0; tags <= 2; tags++)
-		for (int named = 0; named < 2; named++) {
+		for (int with_proto = 0; with_proto < 2; with_proto++) {
 			uint16_t proto = tags ? ETH_P_8021Q : ETH_P_IP;
 
 			tagged(&f, tags, 5);
-			send_packet(s, d.ifindex, named ? proto : 0, f.data, f.len);
+			send_packet(s, d.ifindex, with_proto ? proto : 0, f.data, f.len);
 			assert_int_equal(dropped(&b), ++drops);
 			f.data[f.len - 5] = 81;
-			send_packet(s, d.ifindex, named ? proto : 0, f.data, f.len);
+			send_packet(s, d.ifindex, with_proto ? proto : 0, f.data, f.len);
 			assert_int_equal(dropped(&b), drops);
 			assert_int_equal(frames_out(&d, 80), 0);
 			/* The reader gets what passed, its tag where it was. */
-			send_packet(s, d.ifindex, named ? proto : 0, f.data, f.len);
+			send_packet(s, d.ifindex, with_proto ? proto : 0, f.data, f.len);
 			assert_int_equal(frames_out(&d, 81), 1);
 		}
 	close(s);
@@ -316,7 +316,7 @@ static void test_egress_without_link_header(void **state)
 	(void)state;
 	assert_int_not_equal(s, -1);
 	device__open(&d, IFF_TUN);
-	open_cut(&b, &d, &PORT_80);
+	open_partition(&b, &d, &PORT_80);
 	send_packet(s, d.ifindex, ETH_P_IP, f.data + ETH_HLEN, f.len - ETH_HLEN);
 	assert_int_equal(dropped(&b), 1);
 	assert_int_equal(fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).matched_bytes,

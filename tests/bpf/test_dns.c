@@ -82,7 +82,7 @@ static void assert_response(const struct frame *f, size_t n, bool tcp, const str
 	struct parsed_frame s = frame__parse(got), was = frame__parse(f);
 	const uint8_t *q = f->data + was.payload + 2 * tcp, *a = got->data + s.payload + 2 * tcp;
 
-	assert_true(s.ip_right && s.l4_right);
+	assert_true(s.ip_valid && s.l4_valid);
 	assert_int_equal(s.end, got->len);
 	assert_int_equal(frame__get16(got, s.l4), 53);
 	assert_int_equal(frame__get16(got, s.l4 + 2), 1000);
@@ -162,7 +162,7 @@ static void test_names(void **state)
 		harness__send(&f, 0);
 		assert_true(harness__receive(&got));
 		if ((got.len != f.len || memcmp(got.data, f.data, f.len) != 0) != cases[i].matches)
-			fail_msg("%s*%s: %s is %staken", cases[i].head, cases[i].tail,
+			fail_msg("%s*%s: %s is %smatched", cases[i].head, cases[i].tail,
 				 cases[i].name, cases[i].matches ? "not " : "");
 	}
 }
@@ -177,7 +177,7 @@ static void test_no_queries(void **state)
 	} cases[] = {
 		{"a response", 2, 0x80},     {"an update", 2, 0x28},
 		{"two questions", 5, 2},     {"with answers", 7, 1},
-		{"a pointer", HEADER, 0xc0}, {"a label behind the end", HEADER, 60},
+		{"a pointer", HEADER, 0xc0}, {"a label past the end", HEADER, 60},
 	};
 	struct frame f, got;
 	_fixture_ struct fixture b;

@@ -8,7 +8,7 @@ static const struct {
 	const char *src, *dst;
 } HOSTS[] = {{"10.0.0.1", "10.0.0.2"}, {"2001:db8::1", "2001:db8::2"}};
 
-static struct frame whole(int v6, uint8_t proto, size_t payload)
+static struct frame packet(int v6, uint8_t proto, size_t payload)
 {
 	struct frame f = proto == IPPROTO_TCP
 				 ? tcp_frame(HOSTS[v6].src, 1000, HOSTS[v6].dst, 80, TCP_ACK)
@@ -56,7 +56,7 @@ static bool untouched(struct fixture *b, const struct frame *f)
 static void test_duplicate(void **state)
 {
 	struct chaos_rule rule = {.types = CHAOS_BIT_DUPLICATE, .duplicate = probability_of(1)};
-	struct frame f = whole(0, IPPROTO_UDP, 100), copy;
+	struct frame f = packet(0, IPPROTO_UDP, 100), copy;
 	_fixture_ struct fixture b;
 
 	(void)state;
@@ -84,7 +84,7 @@ static void test_duplicate_and_lose(void **state)
 				  .seed = 3,
 				  .duplicate = probability_of(0.4),
 				  .loss = {.probability = probability_of(0.3)}};
-	struct frame f = whole(1, IPPROTO_TCP, 100), got;
+	struct frame f = packet(1, IPPROTO_TCP, 100), got;
 	double arrived[4] = {0}, copies;
 	_fixture_ struct fixture b;
 
@@ -140,7 +140,7 @@ static void test_corrupt_detected(void **state)
 
 	(void)state;
 	for (int v6 = 0; v6 < 2; v6++) {
-		struct frame f = whole(v6, IPPROTO_TCP, PAYLOAD);
+		struct frame f = packet(v6, IPPROTO_TCP, PAYLOAD);
 		double hits[FRAME_MAX] = {0}, bits[8] = {0};
 		size_t n = f.len - f.l4;
 		double chi2 = 0;
@@ -153,9 +153,9 @@ static void test_corrupt_detected(void **state)
 			assert_false(d.lost);
 			assert_int_equal(differing_bits(&f, &d.out, 0, f.len), 1);
 			assert_int_equal(differing_bits(&f, &d.out, f.l4, f.len), 1);
-			assert_true(frame__parse(&d.out).ip_right);
+			assert_true(frame__parse(&d.out).ip_valid);
 			/* The bit may be in the TCP header length. */
-			assert_false(frame__parse(&d.out).l4_right);
+			assert_false(frame__parse(&d.out).l4_valid);
 			for (size_t k = f.l4; k < f.len; k++)
 				if (f.data[k] != d.out.data[k]) {
 					hits[k]++;
@@ -177,7 +177,7 @@ static void test_corrupt_detected(void **state)
 
 static void test_corrupt_ratio(void **state)
 {
-	struct frame f = whole(0, IPPROTO_UDP, 100);
+	struct frame f = packet(0, IPPROTO_UDP, 100);
 	double changed = 0;
 	_fixture_ struct fixture b;
 
@@ -203,8 +203,8 @@ static void test_corrupt_silent(void **state)
 	(void)state;
 	for (int v6 = 0; v6 < 2; v6++)
 		for (size_t payload = 1; payload <= 64; payload += 21) {
-			struct frame frames[] = {whole(v6, IPPROTO_TCP, payload),
-						 whole(v6, IPPROTO_UDP, payload),
+			struct frame frames[] = {packet(v6, IPPROTO_TCP, payload),
+						 packet(v6, IPPROTO_UDP, payload),
 						 echo(v6, payload)};
 			_fixture_ struct fixture b;
 
@@ -215,8 +215,8 @@ static void test_corrupt_silent(void **state)
 				struct parsed_frame s = frame__parse(&d.out), was = frame__parse(f);
 				size_t sum = checksum_at(f);
 
-				assert_true(was.l4_right);
-				assert_true(s.ip_right && s.l4_right);
+				assert_true(was.l4_valid);
+				assert_true(s.ip_valid && s.l4_valid);
 				assert_int_equal(differing_bits(f, &d.out, was.payload, f->len), 1);
 				assert_int_equal(differing_bits(f, &d.out, 0, sum), 0);
 				assert_int_equal(differing_bits(f, &d.out, sum + 2, f->len), 1);
@@ -229,7 +229,7 @@ static void test_corrupt_silent(void **state)
 /* Without a UDP checksum there is nothing to fix up. */
 static void test_corrupt_silent_without_checksum(void **state)
 {
-	struct frame f = whole(0, IPPROTO_UDP, 50);
+	struct frame f = packet(0, IPPROTO_UDP, 50);
 	struct line_result d;
 	_fixture_ struct fixture b;
 
@@ -248,27 +248,28 @@ static void test_corrupt_silent_without_checksum(void **state)
  */
 static void test_corrupt_silent_exemptions(void **state)
 {
-	struct frame bare = whole(0, IPPROTO_TCP, 0), padded = whole(0, IPPROTO_UDP, 0), later[2];
+	struct frame bare = packet(0, IPPROTO_TCP, 0), padded = packet(0, IPPROTO_UDP, 0),
+		     fragments[2];
 	_fixture_ struct fixture b;
 
 	(void)state;
 	open_corrupt(&b, 1, 1);
 	frame__bytes(&padded, NULL, 60 - padded.len);
-	frame__eth(&later[0], ETH_P_IP);
-	frame__ipv4(&later[0], HOSTS[0].src, HOSTS[0].dst, IPPROTO_UDP, 100, 0);
-	frame__eth(&later[1], ETH_P_IPV6);
-	frame__ipv6(&later[1], HOSTS[1].src, HOSTS[1].dst, IPPROTO_FRAGMENT);
-	frame__ext_frag(&later[1], IPPROTO_TCP, 100);
+	frame__eth(&fragments[0], ETH_P_IP);
+	frame__ipv4(&fragments[0], HOSTS[0].src, HOSTS[0].dst, IPPROTO_UDP, 100, 0);
+	frame__eth(&fragments[1], ETH_P_IPV6);
+	frame__ipv6(&fragments[1], HOSTS[1].src, HOSTS[1].dst, IPPROTO_FRAGMENT);
+	frame__ext_frag(&fragments[1], IPPROTO_TCP, 100);
 	for (int i = 0; i < 20; i++) {
 		assert_true(untouched(&b, &bare));
 		assert_true(untouched(&b, &padded));
 	}
 	/* The checksum is in the first fragment. */
 	for (int k = 0; k < 2; k++) {
-		frame__payload(&later[k], 64);
-		frame__finish(&later[k]);
+		frame__payload(&fragments[k], 64);
+		frame__finish(&fragments[k]);
 		for (int i = 0; i < 20; i++)
-			assert_true(untouched(&b, &later[k]));
+			assert_true(untouched(&b, &fragments[k]));
 	}
 	assert_int_equal(edge(&b).matched, 80);
 	assert_int_equal(edge(&b).corrupted, 0);
@@ -317,7 +318,7 @@ static void test_vlan(void **state)
 	(void)state;
 	for (unsigned int tags = 1; tags <= 2; tags++)
 		for (int v6 = 0; v6 < 2; v6++) {
-			struct frame f = whole(v6, IPPROTO_UDP, 60), got;
+			struct frame f = packet(v6, IPPROTO_UDP, 60), got;
 			_fixture_ struct fixture b;
 
 			f = tagged(&f, tags);
@@ -328,7 +329,7 @@ static void test_vlan(void **state)
 				assert_true(harness__receive(&got));
 				assert_int_equal(differing_bits(&f, &got, 0, f.l4 + 6), 0);
 				assert_int_equal(differing_bits(&f, &got, f.l4 + 8, f.len), 1);
-				assert_true(frame__parse(&got).l4_right);
+				assert_true(frame__parse(&got).l4_valid);
 			}
 		}
 }
@@ -356,7 +357,7 @@ static void assert_marks(struct fixture *b, const struct frame *plain, unsigned 
 		f = tagged(&f, tags);
 		marked = tagged(&marked, tags);
 		got = fixture__apply(b, &f).out;
-		assert_true(frame__parse(&got).ip_right);
+		assert_true(frame__parse(&got).ip_valid);
 		assert_true(same(&got, &marked));
 		/* The same with real skbs, whose first tag is offloaded. */
 		harness__send(&f, 0);
@@ -372,7 +373,7 @@ static void test_ecn(void **state)
 	(void)state;
 	for (int v6 = 0; v6 < 2; v6++)
 		for (unsigned int tags = 0; tags <= 2; tags++) {
-			struct frame f = whole(v6, IPPROTO_TCP, 30);
+			struct frame f = packet(v6, IPPROTO_TCP, 30);
 			_fixture_ struct fixture b;
 
 			fixture__open_default(&b);
@@ -387,7 +388,7 @@ static void test_ecn(void **state)
 static void test_ecn_ratio(void **state)
 {
 	struct chaos_rule rule = {.types = CHAOS_BIT_ECN, .seed = 8, .ecn = probability_of(0.3)};
-	struct frame f = whole(0, IPPROTO_TCP, 30);
+	struct frame f = packet(0, IPPROTO_TCP, 30);
 	_fixture_ struct fixture b;
 
 	(void)state;
@@ -399,7 +400,7 @@ static void test_ecn_ratio(void **state)
 	assert_ratio("marked", (double)edge(&b).marked, 0.3, 4000);
 }
 
-/* The new TTL or hop limit, with right checksums. */
+/* The new TTL or hop limit, with valid checksums. */
 static void test_ttl(void **state)
 {
 	const struct chaos_rule rule = {.types = CHAOS_BIT_TTL, .ttl = {3, 3}};
@@ -419,7 +420,7 @@ static void test_ttl(void **state)
 		frame__finish(f);
 		d = fixture__apply_at(&b, f, now_ns());
 		s = frame__parse(&d.out);
-		assert_true(s.ip_right && s.l4_right);
+		assert_true(s.ip_valid && s.l4_valid);
 		assert_int_equal(d.out.data[f->l3 + (i ? 7 : 8)], 3);
 	}
 	assert_int_equal(edge(&b).ttl_changed, 2);
@@ -442,6 +443,6 @@ int main(void)
 		bpf_test(test_ecn_ratio),
 	};
 
-	harness__summed = true;
+	harness__csum_complete = true;
 	return harness__main("effects", tests, sizeof(tests) / sizeof(tests[0]));
 }

@@ -12,11 +12,11 @@ enum { SLOW_PATH, FAST_PATH };
 
 static void open_both(struct fixture b[2])
 {
-	harness__plain = false;
+	harness__fast_path = false;
 	fixture__open_default(&b[SLOW_PATH]);
-	harness__plain = true;
+	harness__fast_path = true;
 	fixture__open_default(&b[FAST_PATH]);
-	harness__plain = false;
+	harness__fast_path = false;
 }
 
 static void close_both(struct fixture b[2])
@@ -25,7 +25,7 @@ static void close_both(struct fixture b[2])
 	fixture__close(&b[FAST_PATH]);
 }
 
-/* --- what may be random ----------------------------------------------------------------------------- */
+/* --- random inputs ---------------------------------------------------------------------------- */
 
 static uint32_t pick(uint32_t n)
 {
@@ -93,7 +93,7 @@ static struct chaos_match some_match(void)
 	return matches[pick(2) ? 0 : pick(sizeof(matches) / sizeof(matches[0]))];
 }
 
-/* --- the same for both ------------------------------------------------------------------------------ */
+/* --- both fixtures ---------------------------------------------------------------------------- */
 
 static void add_rules(struct fixture b[2])
 {
@@ -145,11 +145,11 @@ static void compare(struct fixture b[2])
 
 static void compare_counts(struct fixture b[2])
 {
-	const struct chaos_stats all = fixture__stats(&b[SLOW_PATH]),
-				 quick = fixture__stats(&b[FAST_PATH]);
+	const struct chaos_stats slow = fixture__stats(&b[SLOW_PATH]),
+				 fast = fixture__stats(&b[FAST_PATH]);
 
-	assert_int_equal(all.packets, quick.packets);
-	assert_int_equal(all.exempted, quick.exempted);
+	assert_int_equal(slow.packets, fast.packets);
+	assert_int_equal(slow.exempted, fast.exempted);
 	for (uint32_t fault = 0; fault < 3; fault++)
 		for (uint32_t src = 0; src < 4; src++)
 			for (uint32_t dst = 0; dst < 4; dst++) {

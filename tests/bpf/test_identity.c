@@ -99,24 +99,24 @@ static void test_fixed(void **state)
 	assert_int_equal(fixture__edge(&out, 0, ENDPOINT_HOOK, ENDPOINT_A).dropped, 1);
 }
 
-static void test_group(void **state)
+static void test_multicast(void **state)
 {
 	static const char *const groups[] = {"224.0.0.18", "239.255.0.1", "255.255.255.255"};
 	struct chaos_hook hook = {.ident = {GROUP_HOOK, ENDPOINT_HOOK},
 				  .flags = CHAOS_HOOK_MULTICAST};
-	_fixture_ struct fixture b, without;
+	_fixture_ struct fixture b, no_multicast;
 	struct frame f;
 
 	(void)state;
 	open_dropping(&b, &hook, GROUP_A, GROUP_HOOK, CHAOS_INGRESS);
 	hook.flags = 0;
-	open_dropping(&without, &hook, GROUP_A, GROUP_HOOK, CHAOS_INGRESS);
+	open_dropping(&no_multicast, &hook, GROUP_A, GROUP_HOOK, CHAOS_INGRESS);
 	fixture__ident(&b, "10.0.0.1", GROUP_A, ENDPOINT_A);
 	fixture__ident(&b, "fd00::1", GROUP_A, ENDPOINT_A);
-	fixture__ident(&without, "10.0.0.1", GROUP_A, ENDPOINT_A);
+	fixture__ident(&no_multicast, "10.0.0.1", GROUP_A, ENDPOINT_A);
 	for (size_t i = 0; i < 3; i++) {
 		assert_true(drops(&b, CHAOS_INGRESS, "10.0.0.1", groups[i]));
-		assert_false(drops(&without, CHAOS_INGRESS, "10.0.0.1", groups[i]));
+		assert_false(drops(&no_multicast, CHAOS_INGRESS, "10.0.0.1", groups[i]));
 	}
 	assert_true(drops(&b, CHAOS_INGRESS, "fd00::1", "ff02::12"));
 	assert_false(drops(&b, CHAOS_INGRESS, "fd00::1", "fe80::12"));
@@ -140,7 +140,7 @@ static void test_group(void **state)
 }
 
 /* A multicast group can have an identity like any other address. */
-static void test_group_at_egress(void **state)
+static void test_multicast_at_egress(void **state)
 {
 	struct chaos_hook hook = {.ident = {GROUP_HOOK, ENDPOINT_HOOK},
 				  .flags = CHAOS_HOOK_FIXED | CHAOS_HOOK_MULTICAST};
@@ -186,8 +186,8 @@ int main(void)
 		bpf_test(test_unknown_is_other),
 		bpf_test(test_exact_then_longest),
 		bpf_test(test_fixed),
-		bpf_test(test_group),
-		bpf_test(test_group_at_egress),
+		bpf_test(test_multicast),
+		bpf_test(test_multicast_at_egress),
 		bpf_test(test_loopback),
 	};
 

@@ -75,7 +75,7 @@ static void decide(uint64_t seed, enum chaos_direction dir, bool is_lost[DECISIO
 		is_lost[i] = fixture__lost(&b, &f);
 }
 
-static double equal(const bool *a, const bool *b, size_t n)
+static double count_equal(const bool *a, const bool *b, size_t n)
 {
 	double same = 0;
 
@@ -86,7 +86,7 @@ static double equal(const bool *a, const bool *b, size_t n)
 
 static void test_seed_decides(void **state)
 {
-	bool a[DECISIONS], again[DECISIONS], near[DECISIONS], shifted[DECISIONS];
+	bool a[DECISIONS], again[DECISIONS], next_seed[DECISIONS], shifted[DECISIONS];
 
 	(void)state;
 	decide(42, CHAOS_INGRESS, a);
@@ -96,11 +96,11 @@ static void test_seed_decides(void **state)
 	 * Other seeds agree on half of the packets: both the next seed, and one for which plain
 	 * SplitMix64 would give the same sequence shifted by one.
 	 */
-	decide(43, CHAOS_INGRESS, near);
-	assert_ratio("equal", equal(a, near, DECISIONS), 0.5, DECISIONS);
+	decide(43, CHAOS_INGRESS, next_seed);
+	assert_ratio("equal", count_equal(a, next_seed, DECISIONS), 0.5, DECISIONS);
 	decide(42 + 0x9e3779b97f4a7c15ULL, CHAOS_INGRESS, shifted);
-	assert_ratio("equal", equal(a, shifted, DECISIONS), 0.5, DECISIONS);
-	assert_ratio("equal", equal(a + 1, shifted, DECISIONS - 1), 0.5, DECISIONS - 1);
+	assert_ratio("equal", count_equal(a, shifted, DECISIONS), 0.5, DECISIONS);
+	assert_ratio("equal", count_equal(a + 1, shifted, DECISIONS - 1), 0.5, DECISIONS - 1);
 }
 
 /* The loss of a packet is independent of that of later ones. */
@@ -111,7 +111,7 @@ static void test_independent(void **state)
 	(void)state;
 	decide(7, CHAOS_INGRESS, is_lost);
 	for (size_t lag = 1; lag <= 16; lag++)
-		assert_ratio("equal", equal(is_lost, is_lost + lag, DECISIONS - lag), 0.5,
+		assert_ratio("equal", count_equal(is_lost, is_lost + lag, DECISIONS - lag), 0.5,
 			     (double)(DECISIONS - lag));
 }
 
@@ -155,7 +155,7 @@ static void test_gso(void **state)
 	fixture__open_default(&b);
 	fixture__fault(&b, &rule);
 	frame__bytes(&f, NULL, PAYLOAD);
-	f.data[ETH_HLEN + 2] = (20 + 20 + PAYLOAD) >> 8; /* the IP length, for the link's */
+	f.data[ETH_HLEN + 2] = (20 + 20 + PAYLOAD) >> 8; /* the IP total length */
 	f.data[ETH_HLEN + 3] = (20 + 20 + PAYLOAD) & 255;
 	b.gso_segs = SEGS;
 	b.gso_size = 1448;
@@ -166,7 +166,7 @@ static void test_gso(void **state)
 	assert_int_equal(c.dropped % SEGS, 0);
 	assert_ratio("lost", (double)c.dropped / SEGS, 0.01, SKBS);
 
-	/* Some kernels do not count the packets of a virtual machine. */
+	/* Some kernels leave gso_segs at 0 in packets from a virtual machine. */
 	b.gso_segs = 0;
 	b.gso_size = 99;
 	fixture__apply_times(&b, &f, 1);

@@ -43,7 +43,7 @@ static double ratio(const bool *x, size_t n)
 	return sum / (double)n;
 }
 
-/* Of a statistic of the batches. */
+/* The standard error of @statistic, by the method of batch means. */
 static double standard_error(double (*statistic)(const bool *x, size_t n))
 {
 	double sum = 0, squares = 0;
@@ -115,7 +115,7 @@ static void test_correlation(void **state)
 		draw_losses(&loss, i + 1);
 		assert_loss_ratio(p);
 		assert_autocorrelation(rho);
-		/* A burst ends with (1 - p)(1 - rho). */
+		/* A burst ends with probability (1 - p)(1 - rho). */
 		assert_mean_burst(1 / ((1 - p) * (1 - rho)));
 	}
 }

@@ -14,13 +14,13 @@ static struct frame sized(int v6, size_t length)
 
 static void set_dscp(struct frame *f, unsigned int dscp)
 {
-	unsigned int group = dscp << 2 | 1; /* beside an ECN that does not matter */
+	unsigned int tos = dscp << 2 | 1; /* beside an ECN that does not matter */
 
 	if (f->data[f->l3] >> 4 == 4) {
-		f->data[f->l3 + 1] = (uint8_t)group;
+		f->data[f->l3 + 1] = (uint8_t)tos;
 	} else {
-		f->data[f->l3] = (uint8_t)(0x60 | group >> 4);
-		f->data[f->l3 + 1] = (uint8_t)(group << 4 | 7);
+		f->data[f->l3] = (uint8_t)(0x60 | tos >> 4);
+		f->data[f->l3 + 1] = (uint8_t)(tos << 4 | 7);
 	}
 }
 
@@ -83,11 +83,11 @@ static void test_dscp(void **state)
 	(void)state;
 	for (uint8_t want = 0; want < 64; want = (uint8_t)(want * 3 + 1)) {
 		struct chaos_match m = {.flags = CHAOS_MATCH_DSCP, .dscp = want};
-		struct chaos_rule cut = {.types = CHAOS_BIT_PARTITION, .match = m};
+		struct chaos_rule partition = {.types = CHAOS_BIT_PARTITION, .match = m};
 		_fixture_ struct fixture b;
 
 		open_loss(&b, &m);
-		fixture__rule_on(&b, GROUP_A, GROUP_B, CHAOS_INGRESS, &cut);
+		fixture__rule_on(&b, GROUP_A, GROUP_B, CHAOS_INGRESS, &partition);
 		for (int v6 = 0; v6 < 2; v6++)
 			for (unsigned int dscp = 0; dscp < 64; dscp++) {
 				struct frame f = sized(v6, 100);
@@ -113,7 +113,7 @@ static void test_nth_and_first(void **state)
 		struct chaos_match m = {
 			.proto = IPPROTO_UDP, .nth = cases[i].nth, .first = cases[i].first};
 		uint32_t nth = m.nth ? m.nth : 1;
-		uint64_t taken = 0;
+		uint64_t n_matched = 0;
 		_fixture_ struct fixture b;
 
 		open_loss(&b, &m);
@@ -124,10 +124,10 @@ static void test_nth_and_first(void **state)
 
 				assert_int_equal(fixture__lost(&b, &f), matches);
 				assert_false(fixture__lost(&b, &tcp));
-				taken += matches;
+				n_matched += matches;
 			}
 		}
-		assert_int_equal(fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).matched, taken);
+		assert_int_equal(fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).matched, n_matched);
 	}
 }
 
@@ -201,11 +201,11 @@ static void test_after(void **state)
 		{"its SYN", TCP_SYN, UINT32_MAX, 0, false},
 		{"the first", TCP_ACK, 0, 1000, false},
 		{"the second", TCP_ACK, 1000, 1000, false},
-		{"an ACK behind them", TCP_ACK, 2000, 0, false},
+		{"an ACK after them", TCP_ACK, 2000, 0, false},
 		{"the third", TCP_ACK, 2000, 1, true},
 		{"the second again", TCP_ACK, 1000, 1000, false},
 		{"the third again", TCP_ACK, 2000, 1, true},
-		{"an ACK behind it", TCP_ACK, 2001, 0, true},
+		{"an ACK after it", TCP_ACK, 2001, 0, true},
 		{"after 1.75 GiB", TCP_ACK, 0x70000000, 1000, true},
 		{"after 3.5 GiB", TCP_ACK, 0xe0000000, 1000, true},
 		{"after more than 4 GiB", TCP_ACK, 1000, 500, true},
@@ -223,7 +223,7 @@ static void test_after(void **state)
 
 		if (fixture__lost(&b, &f) != cases[i].matches)
 			fail_msg("%s: expected to be %s", cases[i].name,
-				 cases[i].matches ? "taken" : "left alone");
+				 cases[i].matches ? "matched" : "not matched");
 	}
 	/* For a connection that predates the fault, bytes count from the fault's start. */
 	assert_false(fixture__lost(&b, &other));
@@ -239,11 +239,11 @@ static void connect_line(struct fixture *b)
 {
 	struct chaos_device_key key = {.ifindex = (uint32_t)harness__ifindex()};
 	struct chaos_device device = {.veth_ifindex = (uint32_t)harness__ifindex()};
-	struct frame left;
+	struct frame stale;
 
 	assert_int_equal(
 		bpf_map_update_elem(bpf_map__fd(b->skel->maps.devices), &key, &device, BPF_ANY), 0);
-	while (harness__receive(&left))
+	while (harness__receive(&stale))
 		;
 }
 
@@ -259,7 +259,7 @@ static void test_redirect(void **state)
 	fixture__rule_on(&b, GROUP_A, GROUP_B, CHAOS_INGRESS, &rule);
 	fixture__rule_on(&b, GROUP_A, GROUP_B, CHAOS_EGRESS, &rule);
 	connect_line(&b);
-	/* A clone is redirected, and the original is dropped in the way of that direction. */
+	/* A clone is redirected, and the original is dropped with that direction's verdict. */
 	for (int dir = 0; dir < 2; dir++) {
 		assert_int_equal(fixture__run(&b, (enum chaos_direction)dir, &f),
 				 dir == CHAOS_INGRESS ? SHOT : REDIRECTED);
@@ -331,28 +331,31 @@ static void test_exempt_is_not_redirected(void **state)
  */
 static void test_partition_and_others(void **state)
 {
-	struct chaos_rule cut = {.types = CHAOS_BIT_PARTITION, .match = {.proto = IPPROTO_UDP}},
+	struct chaos_rule partition = {.types = CHAOS_BIT_PARTITION,
+				       .match = {.proto = IPPROTO_UDP}},
 			  slow = {.fault = 1, .types = CHAOS_BIT_DELAY};
 	struct frame udp = sized(0, 100), tcp = tcp_frame("10.0.0.1", 1, "10.0.0.2", 2, TCP_ACK),
 		     got;
 
 	(void)state;
-	for (int cut_first = 0; cut_first < 2; cut_first++) {
-		struct chaos_rule rules[] = {cut_first ? cut : slow, cut_first ? slow : cut};
+	for (int partition_first = 0; partition_first < 2; partition_first++) {
+		struct chaos_rule rules[] = {partition_first ? partition : slow,
+					     partition_first ? slow : partition};
 		_fixture_ struct fixture b;
 
 		fixture__open_default(&b);
 		fixture__faults(&b, rules, 2);
 		connect_line(&b);
 		assert_int_equal(fixture__run(&b, CHAOS_EGRESS, &udp), REDIRECTED);
-		assert_int_equal(harness__receive(&got), !cut_first);
-		assert_int_equal(fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).dropped, cut_first);
+		assert_int_equal(harness__receive(&got), !partition_first);
+		assert_int_equal(fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).dropped,
+				 partition_first);
 		assert_int_equal(fixture__run(&b, CHAOS_EGRESS, &tcp), REDIRECTED);
 		assert_true(harness__receive(&got));
 		assert_true(fixture__lost(&b, &udp));
 		assert_false(fixture__lost(&b, &tcp));
 		assert_int_equal(fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).dropped,
-				 cut_first + 1);
+				 partition_first + 1);
 	}
 }
 

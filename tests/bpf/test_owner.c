@@ -36,7 +36,7 @@ static void test_set(void **state)
 	assert_false(rig__process(&rig, v[0].pid, &p));
 }
 
-static void test_born_after(void **state)
+static void test_forked_after_listing(void **state)
 {
 	_rig_ struct rig rig = rig__open(0);
 	const struct owner_process self = {.pid = getpid(), .owner = 5, .inherited_owner = 7};
@@ -160,7 +160,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		bpf_test(test_set),
-		bpf_test(test_born_after),
+		bpf_test(test_forked_after_listing),
 		bpf_test(test_refused),
 		bpf_test(test_killed),
 	};

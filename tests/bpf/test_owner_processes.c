@@ -43,17 +43,18 @@ static bool is_unowned(const struct rig *rig)
 static void test_fork(void **state)
 {
 	_rig_ struct rig rig = rig__open(0);
-	const struct owner_process with = {.pid = getpid(), .owner = 5, .inherited_owner = 7};
-	const struct owner_process without = {.pid = getpid(), .owner = 5};
+	const struct owner_process inheritable = {
+		.pid = getpid(), .owner = 5, .inherited_owner = 7};
+	const struct owner_process not_inheritable = {.pid = getpid(), .owner = 5};
 	struct chaos_process p;
 
 	(void)state;
-	rig__set(&rig, &with, 1);
+	rig__set(&rig, &inheritable, 1);
 	in_child(is_child_selected, &rig);
 	in_child(is_grandchild_selected, &rig);
 	assert_true(rig__process(&rig, getpid(), &p));
 	assert_int_equal(p.owner, 5);
-	rig__set(&rig, &without, 1);
+	rig__set(&rig, &not_inheritable, 1);
 	in_child(is_unowned, &rig);
 }
 
@@ -89,11 +90,11 @@ static void test_exit_without_owner(void **state)
 {
 	_rig_ struct rig rig = rig__open(0);
 	struct rig_child child = child__start();
-	const struct owner_process with = {.pid = child.pid, .owner = 5, .inherited_owner = 5};
+	const struct owner_process owned = {.pid = child.pid, .owner = 5, .inherited_owner = 5};
 	struct chaos_process p;
 
 	(void)state;
-	rig__set(&rig, &with, 1);
+	rig__set(&rig, &owned, 1);
 	rig__set(&rig, NULL, 0);
 	assert_true(rig__process(&rig, child.pid, &p));
 	assert_int_equal(p.owner, CHAOS_OWNER_NONE);
@@ -182,7 +183,7 @@ static void test_reused_pid(void **state)
 
 /* --- cgroups -------------------------------------------------------------------------------------------------- */
 
-static bool enter_and_make(const struct rig *rig, int cgroup)
+static bool enter_and_create_socket(const struct rig *rig, int cgroup)
 {
 	int fd = openat(cgroup, "cgroup.procs", O_WRONLY | O_CLOEXEC);
 	struct chaos_process p;
@@ -216,7 +217,7 @@ static void test_cgroup(void **state)
 	r = r ? r : owners__set(rig.o, NULL, 0, &owned, 1, now_ns(), &err);
 	pid = fork();
 	if (!pid)
-		_exit(enter_and_make(&rig, cgroup) ? 0 : 1);
+		_exit(enter_and_create_socket(&rig, cgroup) ? 0 : 1);
 	if (pid < 0 || waitpid(pid, &status, 0) != pid)
 		status = -1;
 	assert_int_equal(unlinkat(root, name, AT_REMOVEDIR), 0);

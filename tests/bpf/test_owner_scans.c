@@ -44,7 +44,7 @@ static void sockets_from_before(int how)
 	rig__set(&rig, &other, 1);
 	for (int i = 0; i < 4; i++) {
 		assert_true(rig__socket(&rig, fds[i], &s));
-		if (kernel_has_scan && how != BY_FILES) {
+		if (kernel_has_scan && how != BY_PIDFD) {
 			assert_int_equal(s.epoch, rig.control->owners_epoch);
 			assert_int_equal(s.owner, 8);
 		}
@@ -58,7 +58,7 @@ static void sockets_from_before(int how)
 static void test_before(void **state)
 {
 	(void)state;
-	sockets_from_before(BY_FILES);
+	sockets_from_before(BY_PIDFD);
 	sockets_from_before(0);
 }
 
@@ -91,7 +91,7 @@ static void passed_on(int how)
 	/* Its process closes it but keeps running. */
 	child__close_fds(&child);
 	rig__scan(&rig);
-	if (kernel_has_scan && how != BY_FILES) {
+	if (kernel_has_scan && how != BY_PIDFD) {
 		assert_int_equal(rig__tgid(&rig, fd), getpid());
 		assert_int_equal(rig__owner(&rig, fd), CHAOS_OWNER_NONE);
 	}
@@ -102,7 +102,7 @@ static void passed_on(int how)
 static void test_passed(void **state)
 {
 	(void)state;
-	passed_on(BY_FILES);
+	passed_on(BY_PIDFD);
 	passed_on(0);
 }
 
@@ -111,7 +111,7 @@ struct owner_watch {
 	int fd;
 	uint32_t owner;
 	bool stop;
-	unsigned int polls, others;
+	unsigned int polls, wrong_owner;
 };
 
 static void *watch(void *arg)
@@ -120,7 +120,7 @@ static void *watch(void *arg)
 
 	while (!__atomic_load_n(&w->stop, __ATOMIC_ACQUIRE)) {
 		__atomic_add_fetch(&w->polls, 1, __ATOMIC_RELEASE);
-		w->others += rig__owner(w->rig, w->fd) != w->owner;
+		w->wrong_owner += rig__owner(w->rig, w->fd) != w->owner;
 	}
 	return NULL;
 }
@@ -149,8 +149,8 @@ static void test_steady(void **state)
 	__atomic_store_n(&w.stop, true, __ATOMIC_RELEASE);
 	pthread_join(thread, NULL);
 	print_message("# %u polls of the socket, %u of them with another owner\n", w.polls,
-		      w.others);
-	assert_int_equal(w.others, 0);
+		      w.wrong_owner);
+	assert_int_equal(w.wrong_owner, 0);
 	child__terminate(&a);
 	child__terminate(&b);
 	close(w.fd);

@@ -116,7 +116,7 @@ static void short_connections(const struct rig *rig, uint16_t port, int listener
 	assert_int_equal(unowned, 0);
 }
 
-static bool connects_at_once(const struct rig *rig)
+static bool new_socket_has_owner(const struct rig *rig)
 {
 	int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 
@@ -133,7 +133,7 @@ static void test_short_lived(void **state)
 	short_connections(&rig, port, listener);
 	close(listener);
 	for (int i = 0; i < CHILDREN; i++)
-		in_child(connects_at_once, &rig);
+		in_child(new_socket_has_owner, &rig);
 }
 
 int main(void)

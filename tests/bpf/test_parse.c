@@ -244,12 +244,12 @@ static void test_vlan_skipped(void **state)
 static void test_fragments(void **state)
 {
 	struct chaos_match udp = {.proto = IPPROTO_UDP}, port = {.n_port = 1, .port = {{53, 53}}};
-	_fixture_ struct fixture all, ported;
+	_fixture_ struct fixture all, by_port;
 	struct frame first, later;
 
 	(void)state;
 	with_match(&all, &udp);
-	with_match(&ported, &port);
+	with_match(&by_port, &port);
 	for (int v6 = 0; v6 < 2; v6++) {
 		frame__eth(&first, v6 ? ETH_P_IPV6 : ETH_P_IP);
 		later = first;
@@ -262,15 +262,15 @@ static void test_fragments(void **state)
 			frame__ipv4(&first, A4, B4, IPPROTO_UDP, 0x2000, 0); /* more follow */
 			frame__ipv4(&later, A4, B4, IPPROTO_UDP, 100, 0);
 		}
-		assert_parsed(&all, &later); /* without one byte behind the IP header */
+		assert_parsed(&all, &later); /* with no bytes after the IP header */
 		frame__udp(&first, 40000, 53);
 		frame__udp(&later, 40000, 53); /* data that looks like ports */
 		assert_parsed(&all, &first);
 		assert_parsed(&all, &later);
-		assert_parsed(&ported, &first);
-		assert_false(fixture__drops(&ported, CHAOS_INGRESS, &later));
+		assert_parsed(&by_port, &first);
+		assert_false(fixture__drops(&by_port, CHAOS_INGRESS, &later));
 	}
-	assert_int_equal(fixture__stats(&ported).unparsed, 0);
+	assert_int_equal(fixture__stats(&by_port).unparsed, 0);
 }
 
 static void test_ipv6_extensions(void **state)
@@ -320,7 +320,7 @@ static void test_ipv6_extensions_end(void **state)
 		syn(&f);
 		assert_parsed(&b, &f);
 	}
-	/* A length that points far behind the end. */
+	/* A length that points far past the end. */
 	frame__eth(&f, ETH_P_IPV6);
 	frame__ipv6(&f, A6, B6, IPPROTO_DSTOPTS);
 	frame__ext(&f, IPPROTO_DSTOPTS, IPPROTO_TCP, 8);
@@ -340,28 +340,30 @@ static void test_ports_of(void **state)
 {
 	struct chaos_match m = {
 		.n_sport = 1, .n_dport = 1, .sport = {{1000, 1000}}, .dport = {{2000, 2000}}};
-	static const uint8_t with[] = {IPPROTO_UDP, IPPROTO_SCTP, IPPROTO_DCCP, IPPROTO_UDPLITE};
-	static const uint8_t without[] = {IPPROTO_ICMP, 112 /* VRRP */, IPPROTO_GRE, 89 /* OSPF */};
+	static const uint8_t with_ports[] = {IPPROTO_UDP, IPPROTO_SCTP, IPPROTO_DCCP,
+					     IPPROTO_UDPLITE};
+	static const uint8_t without_ports[] = {IPPROTO_ICMP, 112 /* VRRP */, IPPROTO_GRE,
+						89 /* OSPF */};
 	_fixture_ struct fixture b, any;
 	struct frame f;
 
 	(void)state;
 	with_match(&b, &m);
 	with_match(&any, NULL);
-	for (size_t i = 0; i < sizeof(with); i++) {
+	for (size_t i = 0; i < sizeof(with_ports); i++) {
 		frame__eth(&f, ETH_P_IP);
-		frame__ipv4(&f, A4, B4, with[i], 0, 0);
+		frame__ipv4(&f, A4, B4, with_ports[i], 0, 0);
 		frame__sctp(&f, 1000, 2000);
 		assert_parsed(&b, &f);
 		assert_truncated_passes(&b, &f, ETH_HLEN + 20 + 4);
 	}
-	for (size_t i = 0; i < sizeof(without); i++) {
+	for (size_t i = 0; i < sizeof(without_ports); i++) {
 		frame__eth(&f, ETH_P_IP);
-		frame__ipv4(&f, A4, B4, without[i], 0, 0);
+		frame__ipv4(&f, A4, B4, without_ports[i], 0, 0);
 		frame__sctp(&f, 1000, 2000);
 		assert_false(fixture__drops(&b, CHAOS_INGRESS, &f));
 		assert_parsed(&any, &f);
-		/* Nothing behind the IP header is needed. */
+		/* Nothing after the IP header is needed. */
 		assert_truncated_passes(&any, &f, ETH_HLEN + 20);
 	}
 }

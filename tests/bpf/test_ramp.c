@@ -214,7 +214,7 @@ static void test_markov_loss(void **state)
 		uint64_t before;
 
 		l->n_states = 2;
-		/* To state 0 with 1 ... 0, from either; in state 1 half is lost. */
+		/* P(next state is 0) ramps from 1 to 0 in both states. State 1 has 50 % loss. */
 		for (size_t s = 0; s < 2; s++)
 			for (size_t j = 0; j < CHAOS_LOSS_STATES - 1; j++)
 				l->transition[s][j] = j ? constant_param(0x1p32)
@@ -241,7 +241,7 @@ static void test_of_each_window(void **state)
 
 	(void)state;
 	r.delay.latency_ns = (struct chaos_param){0, 65536000};
-	r.ramp_step_ns = 100000; /* 6.5 s in all: a microsecond more latency for 100 of time */
+	r.ramp_step_ns = 100000; /* 6.5 s in all: latency rises by 1 us every 100 us */
 	open_rule(&b, &r);
 	for (unsigned int i = 0; i < 2; i++) {
 		int64_t got;

@@ -32,12 +32,12 @@ static void open_rule(struct fixture *b, const struct chaos_rule *rule)
 }
 
 /* Sends a packet @at ns after the base time. Returns when it leaves, or -1 if it is dropped. */
-static int64_t passes(struct fixture *b, const struct frame *f, uint64_t at)
+static int64_t departure(struct fixture *b, const struct frame *f, uint64_t at)
 {
 	struct line_result d = fixture__apply_at(b, f, base_ns + at);
 
 	if (now_ns() >= base_ns + at)
-		fail_msg("this machine stood still");
+		fail_msg("this machine stalled");
 	return d.lost ? -1 : (int64_t)(d.due_ns - base_ns);
 }
 
@@ -56,13 +56,13 @@ static void test_spacing(void **state)
 	(void)state;
 	open_rule(&b, &rule);
 	for (int64_t i = 1; i <= 300; i++)
-		assert_int_equal(passes(&b, &f, 0), i * SEND_NS);
+		assert_int_equal(departure(&b, &f, 0), i * SEND_NS);
 	/*
 	 * Later packets queue while the link is busy. On an idle link, only serialization time
 	 * counts.
 	 */
-	assert_int_equal(passes(&b, &f, 50 * MS), 301 * SEND_NS);
-	assert_int_equal(passes(&b, &f, 500 * MS), 500 * MS + SEND_NS);
+	assert_int_equal(departure(&b, &f, 50 * MS), 301 * SEND_NS);
+	assert_int_equal(departure(&b, &f, 500 * MS), 500 * MS + SEND_NS);
 	assert_int_equal(edge(&b).shaped, 302);
 	assert_int_equal(edge(&b).dropped, 0);
 	assert_int_equal(edge(&b).overflowed, 0);
@@ -83,7 +83,7 @@ static void test_bandwidths(void **state)
 
 		open_rule(&b, &rule);
 		for (int k = 0; k < 200; k++)
-			last = passes(&b, &f, 0);
+			last = departure(&b, &f, 0);
 		assert_true((double)last <= want + 1 && (double)last >= want - 200);
 	}
 }
@@ -99,15 +99,15 @@ static void test_burst(void **state)
 	rule.rate.burst_bytes = 10 * SIZE;
 	open_rule(&b, &rule);
 	for (int64_t i = 1; i <= 20; i++)
-		assert_int_equal(passes(&b, &f, 0), i <= 10 ? 0 : (i - 10) * SEND_NS);
+		assert_int_equal(departure(&b, &f, 0), i <= 10 ? 0 : (i - 10) * SEND_NS);
 	assert_int_equal(edge(&b).shaped, 10);
 	/* The queue is empty at 10 packets' time; at 14, four may pass at once. */
 	for (int64_t i = 1; i <= 6; i++)
-		assert_int_equal(passes(&b, &f, 14 * SEND_NS),
+		assert_int_equal(departure(&b, &f, 14 * SEND_NS),
 				 14 * SEND_NS + (i <= 4 ? 0 : (i - 4) * SEND_NS));
 	/* And however long the pause, no more than ten. */
 	for (int64_t i = 1; i <= 12; i++)
-		assert_int_equal(passes(&b, &f, 400 * MS),
+		assert_int_equal(departure(&b, &f, 400 * MS),
 				 400 * MS + (i <= 10 ? 0 : (i - 10) * SEND_NS));
 }
 
@@ -127,12 +127,12 @@ static void test_queue(void **state)
 			rule.rate.queue_bytes = 5 * SIZE;
 		open_rule(&b, &rule);
 		for (int64_t i = 1; i <= 10; i++)
-			assert_int_equal(passes(&b, &f, 0), i <= 6 ? i * SEND_NS : -1);
+			assert_int_equal(departure(&b, &f, 0), i <= 6 ? i * SEND_NS : -1);
 		assert_int_equal(edge(&b).overflowed, 4);
 		assert_int_equal(edge(&b).dropped, 4);
 		/* One has left the queue, so one more fits. */
-		assert_int_equal(passes(&b, &f, SEND_NS), 7 * SEND_NS);
-		assert_int_equal(passes(&b, &f, SEND_NS), -1);
+		assert_int_equal(departure(&b, &f, SEND_NS), 7 * SEND_NS);
+		assert_int_equal(departure(&b, &f, SEND_NS), -1);
 		assert_int_equal(edge(&b).shaped, 7);
 		assert_int_equal(edge(&b).matched, 12);
 	}
@@ -152,11 +152,11 @@ static void test_links(void **state)
 	fixture__pair(&b, GROUP_C, GROUP_B, b.port, &pair);
 	base_ns = now_ns() + 300 * MS;
 	for (int64_t i = 1; i <= 10; i++) {
-		assert_int_equal(passes(&b, &f, 0), i * SEND_NS);
-		assert_int_equal(passes(&b, &other, 0), i * SEND_NS);
+		assert_int_equal(departure(&b, &f, 0), i * SEND_NS);
+		assert_int_equal(departure(&b, &other, 0), i * SEND_NS);
 	}
 	fixture__window(&b, 0, 0, 1, FOREVER);
-	assert_int_equal(passes(&b, &f, 0), SEND_NS);
+	assert_int_equal(departure(&b, &f, 0), SEND_NS);
 }
 
 /* A GSO packet occupies the link as long as its segments would. */
@@ -172,7 +172,7 @@ static void test_gso(void **state)
 	open_rule(&b, &rule);
 	b.gso_segs = 3;
 	b.gso_size = 300;
-	assert_int_equal(passes(&b, &f, 0), 1000 * (3 * (ETH_HLEN + 40 + 300)));
+	assert_int_equal(departure(&b, &f, 0), 1000 * (3 * (ETH_HLEN + 40 + 300)));
 	assert_int_equal(edge(&b).shaped, 3);
 }
 

@@ -112,7 +112,7 @@ static void test_connection(void **state)
 }
 
 /* The same tuple with another ISN is another attempt, and has a first byte of its own. */
-static void test_tuple_again(void **state)
+static void test_tuple_reuse(void **state)
 {
 	_fixture_ struct fixture b;
 	struct chaos_bin bin;
@@ -148,7 +148,7 @@ static void test_resets(void **state)
 	assert_int_equal(bin.reply_rst, 4);
 }
 
-/* A service above its clients' ports is known by the SYNs that go to it. */
+/* A server port that is higher than its clients' ports is recognised by the SYNs to it. */
 static void test_high_service(void **state)
 {
 	struct frame syn = tcp_frame(there, 1024, here, 50051, TCP_SYN);
@@ -245,14 +245,14 @@ static void test_gso(void **state)
 
 static void test_dropped(void **state)
 {
-	const struct chaos_rule cut = {.types = CHAOS_BIT_PARTITION};
+	const struct chaos_rule partition = {.types = CHAOS_BIT_PARTITION};
 	_fixture_ struct fixture b;
 	struct chaos_bin bin;
 
 	(void)state;
 	open_fixture(&b);
-	fixture__rule_on(&b, GROUP_A, GROUP_B, CHAOS_EGRESS, &cut);
-	fixture__rule_on(&b, GROUP_B, GROUP_A, CHAOS_INGRESS, &cut);
+	fixture__rule_on(&b, GROUP_A, GROUP_B, CHAOS_EGRESS, &partition);
+	fixture__rule_on(&b, GROUP_B, GROUP_A, CHAOS_INGRESS, &partition);
 	pass(&b, true, TCP_SYN, 1, 0);
 	pass(&b, false, TCP_SYN | TCP_ACK, 1, 0);
 	bin = bin_of(&b, HERE, THERE, IPPROTO_TCP, PORT);
@@ -320,7 +320,7 @@ static void test_not_armed(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		bpf_test(test_connection), bpf_test(test_tuple_again),
+		bpf_test(test_connection), bpf_test(test_tuple_reuse),
 		bpf_test(test_resets),	   bpf_test(test_high_service),
 		bpf_test(test_once),	   bpf_test(test_other_protocols),
 		bpf_test(test_ipv6),	   bpf_test(test_gso),

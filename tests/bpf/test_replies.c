@@ -54,14 +54,14 @@ static struct chaos_edge_counts edge(struct fixture *b)
 	return fixture__edge(b, 0, ENDPOINT_A, ENDPOINT_B);
 }
 
-/* The addresses of @f, and of its reply. */
-static void assert_between(const struct frame *f, const struct frame *reply, bool to_sender)
+/* Checks the MAC and IP addresses of @reply against those of @f. */
+static void assert_addresses(const struct frame *f, const struct frame *reply, bool to_sender)
 {
 	struct parsed_frame s = frame__parse(reply);
 	size_t n = s.version == 4 ? 4 : 16, src = s.l3 + (s.version == 4 ? 12 : 8),
 	       was = f->l3 + (s.version == 4 ? 12 : 8);
 
-	assert_true(s.ip_right && s.l4_right);
+	assert_true(s.ip_valid && s.l4_valid);
 	assert_int_equal(s.end, reply->len);
 	assert_memory_equal(reply->data + src, f->data + was + (to_sender ? n : 0), n);
 	assert_memory_equal(reply->data + src + n, f->data + was + (to_sender ? 0 : n), n);
@@ -88,7 +88,7 @@ static void assert_rst(const struct frame *f, uint8_t flags, size_t payload, boo
 	size_t th = s.l4;
 	uint32_t length = (uint32_t)payload + !!(flags & TCP_SYN) + !!(flags & TCP_FIN);
 
-	assert_between(f, rst, to_sender);
+	assert_addresses(f, rst, to_sender);
 	assert_int_equal(s.proto, IPPROTO_TCP);
 	assert_int_equal(rst->len - th, 20);
 	assert_int_equal(rst->data[th + 12], 5 << 4);
@@ -231,7 +231,7 @@ static void test_reset_connections(void **state)
 	_fixture_ struct fixture b;
 
 	(void)state;
-	harness__summed = true;
+	harness__csum_complete = true;
 	fixture__open_default(&b);
 	fixture__fault(&b, &rule);
 	harness__attach_line(&b);
@@ -243,7 +243,7 @@ static void test_reset_connections(void **state)
 		n += !!(first.out.data[f.l4 + 13] & TCP_RST);
 	}
 	assert_ratio("reset", n, 0.1, CONNECTIONS);
-	harness__summed = false;
+	harness__csum_complete = false;
 }
 
 /* --- reject ----------------------------------------------------------------------------------- */
@@ -270,7 +270,7 @@ static void assert_icmp(const struct frame *f, uint8_t type, uint8_t code, uint3
 	struct parsed_frame s = frame__parse(reply);
 	size_t length = f->len - f->l3, quoted = length < QUOTE_MAX ? length : QUOTE_MAX;
 
-	assert_between(f, reply, true);
+	assert_addresses(f, reply, true);
 	assert_int_equal(s.proto, s.version == 4 ? IPPROTO_ICMP : IPPROTO_ICMPV6);
 	assert_int_equal(reply->data[s.l4], type);
 	assert_int_equal(reply->data[s.l4 + 1], code);
@@ -305,7 +305,7 @@ static void test_reject(void **state)
 		}
 }
 
-/* What is behind the IP packet is padding, which is not quoted. */
+/* Padding after the IP packet is not quoted. */
 static void test_reject_padded(void **state)
 {
 	struct frame f = datagram(0, 0, PLAIN), padded = f;
@@ -360,7 +360,7 @@ static void test_no_error_about_an_error(void **state)
 }
 
 /* Multicast, non-first fragments and ARP are dropped without a reply. */
-static void test_no_error_about(void **state)
+static void test_no_error_about_others(void **state)
 {
 	struct frame frames[5];
 	_fixture_ struct fixture b;
@@ -474,7 +474,7 @@ int main(void)
 		bpf_test(test_reject),
 		bpf_test(test_reject_padded),
 		bpf_test(test_no_error_about_an_error),
-		bpf_test(test_no_error_about),
+		bpf_test(test_no_error_about_others),
 		bpf_test(test_no_error_about_tagged),
 		bpf_test(test_reject_first_fragment),
 		bpf_test(test_mtu),

@@ -24,7 +24,7 @@ static const struct {
 	{"loss", {.types = CHAOS_BIT_LOSS, .loss = {.probability = {{1u << 31, 1u << 31}}}}},
 	{"correlated loss",
 	 {.types = CHAOS_BIT_LOSS, .loss = {.probability = {{1u << 31, 1u << 31}, 1u << 30}}}},
-	{"chain",
+	{"Markov loss",
 	 {.types = CHAOS_BIT_LOSS,
 	  .loss = {.n_states = 2,
 		   .transition = {{{1u << 30, 1u << 30}, {1ULL << 32, 1ULL << 32}},
@@ -103,7 +103,7 @@ static void run(const struct chaos_rule *rule, uint64_t seed, bool others, struc
 }
 
 /* Counts the packets whose decisions agree, and with @bits, whose output does too. */
-static size_t equal(const struct outcome *a, const struct outcome *b, bool bits)
+static size_t count_equal(const struct outcome *a, const struct outcome *b, bool bits)
 {
 	size_t n = 0;
 
@@ -119,11 +119,11 @@ static size_t equal(const struct outcome *a, const struct outcome *b, bool bits)
  * Independent decisions agree in 50 % of the packets (58 % for the Markov model), and delays never,
  * so 3/4 is 6 standard errors away. test_duplicates() covers duplicates.
  */
-static void assert_others(const struct chaos_rule *r, const struct outcome *a,
-			  const struct outcome *b)
+static void assert_independent(const struct chaos_rule *r, const struct outcome *a,
+			       const struct outcome *b)
 {
 	if (r->types != CHAOS_BIT_DUPLICATE)
-		assert_true(equal(a, b, false) < PACKETS * 3 / 4);
+		assert_true(count_equal(a, b, false) < PACKETS * 3 / 4);
 }
 
 static void test_same_seed(void **state)
@@ -133,9 +133,9 @@ static void test_same_seed(void **state)
 		print_message("# %s\n", FAULTS[i].name);
 		run(&FAULTS[i].rule, 42, false, outcomes[0], NULL);
 		run(&FAULTS[i].rule, 42, false, outcomes[1], NULL);
-		assert_int_equal(equal(outcomes[0], outcomes[1], true), PACKETS);
+		assert_int_equal(count_equal(outcomes[0], outcomes[1], true), PACKETS);
 		run(&FAULTS[i].rule, 43, false, outcomes[2], NULL);
-		assert_others(&FAULTS[i].rule, outcomes[0], outcomes[2]);
+		assert_independent(&FAULTS[i].rule, outcomes[0], outcomes[2]);
 	}
 }
 
@@ -146,9 +146,9 @@ static void test_other_edges(void **state)
 		print_message("# %s\n", FAULTS[i].name);
 		run(&FAULTS[i].rule, 42, false, outcomes[0], NULL);
 		run(&FAULTS[i].rule, 42, true, outcomes[1], outcomes[2]);
-		assert_int_equal(equal(outcomes[0], outcomes[1], true), PACKETS);
+		assert_int_equal(count_equal(outcomes[0], outcomes[1], true), PACKETS);
 		/* And the other edge has draws of its own. */
-		assert_others(&FAULTS[i].rule, outcomes[0], outcomes[2]);
+		assert_independent(&FAULTS[i].rule, outcomes[0], outcomes[2]);
 	}
 }
 
@@ -157,7 +157,7 @@ static void test_duplicates(void **state)
 {
 	struct chaos_rule r = FAULTS[3].rule;
 	struct frame f = udp_frame("10.0.0.1", 1, "10.0.0.2", 2);
-	bool copied[2][PACKETS];
+	bool duplicated[2][PACKETS];
 
 	(void)state;
 	assert_int_equal(r.types, CHAOS_BIT_DUPLICATE);
@@ -173,13 +173,13 @@ static void test_duplicates(void **state)
 
 			fixture__apply(&b, &f);
 			after = fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).duplicated;
-			copied[i][k] = after != before;
+			duplicated[i][k] = after != before;
 			before = after;
-			assert_int_equal(copied[i][k],
+			assert_int_equal(duplicated[i][k],
 					 model__draw(7, k, CHAOS_BIT_DUPLICATE) < 1u << 31);
 		}
 	}
-	assert_memory_equal(copied[0], copied[1], sizeof(copied[0]));
+	assert_memory_equal(duplicated[0], duplicated[1], sizeof(duplicated[0]));
 }
 
 /* The faults of one rule use independent random numbers. */

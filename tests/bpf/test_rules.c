@@ -7,7 +7,7 @@ static bool drops(struct fixture *b, const struct frame *f)
 	return fixture__drops(b, CHAOS_INGRESS, f);
 }
 
-static bool cut_drops(const struct chaos_match *m, const struct frame *f)
+static bool partition_drops(const struct chaos_match *m, const struct frame *f)
 {
 	_fixture_ struct fixture b;
 
@@ -23,14 +23,14 @@ static void test_proto(void **state)
 	struct chaos_match m = {.proto = IPPROTO_TCP};
 
 	(void)state;
-	assert_true(cut_drops(&m, &tcp));
-	assert_false(cut_drops(&m, &udp));
+	assert_true(partition_drops(&m, &tcp));
+	assert_false(partition_drops(&m, &udp));
 	m.proto = IPPROTO_UDP;
-	assert_false(cut_drops(&m, &tcp));
-	assert_true(cut_drops(&m, &udp));
+	assert_false(partition_drops(&m, &tcp));
+	assert_true(partition_drops(&m, &udp));
 	m.proto = 0;
-	assert_true(cut_drops(&m, &tcp));
-	assert_true(cut_drops(&m, &udp));
+	assert_true(partition_drops(&m, &tcp));
+	assert_true(partition_drops(&m, &udp));
 }
 
 static bool ports_drop(struct fixture *b, uint16_t sport, uint16_t dport)
@@ -113,16 +113,16 @@ static void test_ratio(void **state)
 	for (uint16_t i = 0; i < CONNECTIONS; i++) {
 		struct frame f = tcp_frame("10.0.0.1", 40000 + i, "10.0.0.2", 80, TCP_SYN);
 		struct frame data = tcp_frame("10.0.0.1", 40000 + i, "10.0.0.2", 80, TCP_ACK);
-		bool cut = drops(&b, &f);
+		bool dropped = drops(&b, &f);
 
-		assert_int_equal(drops(&b, &data), cut);
-		n += cut;
+		assert_int_equal(drops(&b, &data), dropped);
+		n += dropped;
 	}
-	/* 600, by 5 standard deviations of 20.5 */
+	/* 600, within 5 standard deviations of 20.5 */
 	assert_in_range(n, 497, 703);
 }
 
-/* Every range of a full list counts, and none behind its end. */
+/* Every range of a full list counts, and none past its end. */
 static void test_port_list_length(void **state)
 {
 	struct chaos_match m = {.n_port = 0};
@@ -157,7 +157,7 @@ static void test_tcp_flags(void **state)
 	}
 	assert_false(drops(&b, &udp));
 	m.tcp_flags = 0; /* neither of them: still only TCP */
-	assert_false(cut_drops(&m, &udp));
+	assert_false(partition_drops(&m, &udp));
 }
 
 /* A pair is ordered and has a direction. */
@@ -232,7 +232,8 @@ static void test_fallthrough(void **state)
 			  other = {.fault = 2,
 				   .types = CHAOS_BIT_LOSS,
 				   .match = {.proto = IPPROTO_TCP}},
-			  idle = {.fault = 2}, cut = {.fault = 0, .types = CHAOS_BIT_PARTITION};
+			  idle = {.fault = 2},
+			  partition = {.fault = 0, .types = CHAOS_BIT_PARTITION};
 	struct chaos_pair pair = {.n_rules = 4};
 	_fixture_ struct fixture b;
 
@@ -242,7 +243,7 @@ static void test_fallthrough(void **state)
 	pair.rule[0] = fixture__rule(&b, &off);
 	pair.rule[1] = fixture__rule(&b, &other);
 	pair.rule[2] = fixture__rule(&b, &idle);
-	pair.rule[3] = fixture__rule(&b, &cut);
+	pair.rule[3] = fixture__rule(&b, &partition);
 	fixture__pair(&b, GROUP_A, GROUP_B, CHAOS_INGRESS, &pair);
 	assert_true(ports_drop(&b, 1, 2));
 	assert_int_equal(fixture__edge(&b, 1, ENDPOINT_A, ENDPOINT_B).matched, 0);

@@ -16,7 +16,7 @@ static bool drops_now(struct fixture *b)
 	return fixture__drops(b, CHAOS_INGRESS, &f);
 }
 
-static void open_cut(struct fixture *b)
+static void open_partition(struct fixture *b)
 {
 	fixture__open_default(b);
 	fixture__partition(b, NULL);
@@ -28,7 +28,7 @@ static void test_not_armed(void **state)
 	_fixture_ struct fixture b;
 
 	(void)state;
-	open_cut(&b);
+	open_partition(&b);
 	fixture__window(&b, 0, 0, 0, FOREVER);
 	assert_true(drops_now(&b));
 	fixture__arm(&b, 0);
@@ -43,7 +43,7 @@ static void test_before_t0(void **state)
 	_fixture_ struct fixture b;
 
 	(void)state;
-	open_cut(&b);
+	open_partition(&b);
 	fixture__window(&b, 0, 0, 0, FOREVER);
 	fixture__arm(&b, now_ns() + HOUR);
 	assert_false(drops_now(&b));
@@ -52,13 +52,13 @@ static void test_before_t0(void **state)
 }
 
 /* A run that started before the host booted has a negative t0. */
-static void test_before_the_clock(void **state)
+static void test_t0_before_boot(void **state)
 {
 	_fixture_ struct fixture b;
 	uint64_t run;
 
 	(void)state;
-	open_cut(&b);
+	open_partition(&b);
 	fixture__arm(&b, -HOUR);
 	run = now_ns() + HOUR;
 	fixture__window(&b, 0, 0, 0, FOREVER);
@@ -78,7 +78,7 @@ static void test_slots(void **state)
 	uint64_t run;
 
 	(void)state;
-	open_cut(&b);
+	open_partition(&b);
 	run = now_ns(); /* t0 is 1: run time is the clock */
 	assert_false(drops_now(&b));
 	for (unsigned int slot = 0; slot < CHAOS_WINDOWS; slot++) {
@@ -113,7 +113,7 @@ static void test_pulses(void **state)
 	_fixture_ struct fixture b;
 
 	(void)state;
-	open_cut(&b);
+	open_partition(&b);
 	fixture__arm(&b, now_ns() - 100 * HOUR);
 	for (uint64_t start = 0; start <= 100; start++) {
 		set_pulses(&b, start * HOUR, FOREVER);
@@ -137,7 +137,7 @@ static bool flips_on_time(uint64_t start, uint64_t end)
 	_fixture_ struct fixture b;
 	uint64_t t0;
 
-	open_cut(&b);
+	open_partition(&b);
 	fixture__window(&b, 0, 1, start, end);
 	t0 = now_ns();
 	fixture__arm(&b, t0);
@@ -177,7 +177,7 @@ static void test_flips_on_time(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		bpf_test(test_not_armed), bpf_test(test_before_t0), bpf_test(test_before_the_clock),
+		bpf_test(test_not_armed), bpf_test(test_before_t0), bpf_test(test_t0_before_boot),
 		bpf_test(test_slots),	  bpf_test(test_pulses),    bpf_test(test_flips_on_time),
 	};
 

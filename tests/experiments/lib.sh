@@ -30,7 +30,7 @@ holds()
 	if jq -e "$2" "$run/summary.json" >/dev/null 2>"$run.jq"; then
 		pass "$1"
 	else
-		fail "$1" "not so: $2
+		fail "$1" "expected: $2
 $(cat "$run.jq")
 found: $(jq -c "${3:-.}" "$run/summary.json" 2>&1)"
 	fi

@@ -5,11 +5,11 @@
 #
 # Healthy etcd, Redis, PostgreSQL and nginx without any fault: the verdict is pass, and no finding reports a problem.
 # If the record shows that the host has stalled, the findings and failures that report this are right.
-# RUNS=100 does more than one run of each; SIDE=2 runs fewer in parallel.
+# RUNS=100 does more than one run of each; PARALLEL=2 runs fewer in parallel.
 # shellcheck disable=SC2016 # ${...} is for chaos
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/../lib/stalls.sh"
-: "${RUNS:=4}" "${SIDE:=4}"
+: "${RUNS:=4}" "${PARALLEL:=4}"
 systems=(etcd redis postgres nginx)
 tmp=$O/test-runs/healthy
 rm -rf "$tmp"
@@ -18,7 +18,7 @@ mkdir -p "$tmp" || exit 1
 # Findings that do not report a problem.
 benign='^(No acknowledged write was lost: |No split brain|Replicas refused |Check [a-z-]+ passed: |[0-9,]+ writes? took effect)'
 # The IDs of the findings that a stall causes.
-of_stall='^(availability|requests|leader\.(none|unresponsive|failover)|split_brain\.claims|reads\.staleness|run\.(inconclusive|before_start))'
+stall_findings='^(availability|requests|leader\.(none|unresponsive|failover)|split_brain\.claims|reads\.staleness|run\.(inconclusive|before_start))'
 
 cat >"$tmp/etcd" <<'END'
   lab:
@@ -127,7 +127,7 @@ END
 done
 
 for ((i = 0; i < RUNS; i++)); do
-	[ "$(jobs -rp | wc -l)" -lt "$SIDE" ] || wait -n
+	[ "$(jobs -rp | wc -l)" -lt "$PARALLEL" ] || wait -n
 	system=${systems[i % ${#systems[@]}]}
 	"$CHAOS" run --out "$tmp/$i-$system" "$tmp/$system.yaml" >"$tmp/$i-$system.out" 2>&1 </dev/null &
 done
@@ -144,12 +144,12 @@ for ((i = 0; i < RUNS; i++)); do
 	if was_slow "$tmp/$run" || was_stalled "$tmp/$run"; then
 		diag "$run: the host has stalled"
 		problems='(.verdict_reasons[] | select(test("^(availability|requests)|was not sampled for") | not)),
-			(.finding_details[] | select(.id | test($of_stall) | not).text | select(test($benign) | not))'
+			(.finding_details[] | select(.id | test($stall_findings) | not).text | select(test($benign) | not))'
 	else
 		problems='(.verdict | select(. != "pass")), (.findings[] | select(test($benign) | not))'
 	fi
 	is "$run: pass, and no finding reports a problem" "" \
-		"$(jq -r --arg benign "$benign" --arg of_stall "$of_stall" "$problems" "$tmp/$run/summary.json" 2>&1)" ||
+		"$(jq -r --arg benign "$benign" --arg stall_findings "$stall_findings" "$problems" "$tmp/$run/summary.json" 2>&1)" ||
 		diag "$(tail -30 "$tmp/$run.out")"
 done
 finish

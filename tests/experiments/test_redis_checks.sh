@@ -17,7 +17,7 @@ sanity_checks
 holds "the register is violated" "$c\"register\") | .verdict == \"fail\" and .violations > 0" .checks
 holds "the witness is short, and ends with a read at the partitioned replica" \
 	"$c\"register\") | .witness | length <= 4 and (.[-1] | .op == \"read\" and .node == \"n2\")" .checks
-holds "the violation is described" "$c\"register\") | .words | test(\"read of register/[0-4] by client 1 on n2 at .* returned\")" .checks
+holds "the violation is described" "$c\"register\") | .words | test(\"read of register/[0-4] by client 1 on node n2 at .* returned\")" .checks
 holds "and is among the findings" '.findings | any(test("Check register failed"))' .findings
 holds "the servers converge after the heal" "$c\"register-final\") | .verdict == \"pass\"" .checks
 check "the report has it" grep -qF '"witness":[{' "$run/report.html"

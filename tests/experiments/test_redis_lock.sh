@@ -18,7 +18,7 @@ holds "an old holder's write was accepted after a newer one's" \
 	"$c\"lock-fence\") | .verdict == \"fail\" and .violations >= 1 and (.witness | length == 2)" .checks
 holds "it was the delayed write" \
 	"$c\"lock-fence\") | .witness | min_by(.value) | .op == \"use\" and .node == \"c1\" and .return_s - .invoke_s > 3.5" .checks
-holds "the violation is described" "$c\"lock-fence\") | .words | test(\"token [0-9]+ was accepted from client 0 on c1\")" .checks
+holds "the violation is described" "$c\"lock-fence\") | .words | test(\"token [0-9]+ was accepted from client 0 on node c1\")" .checks
 holds "a storage that checks the token accepts no stale write" "$c\"fenced-fence\") | .verdict == \"pass\"" .checks
 check "and refuses some writes" jq -se 'any(.type == "op" and .op == "use" and .workload == "fenced" and .outcome == "fail")' \
 	"$run/events.jsonl"

@@ -18,7 +18,7 @@ holds "a new leader 1.5-9 s after the partition starts, in a later epoch" \
 holds "the old one has stepped down 1.5-9 s after it" \
 	"$r.claims | map(select(.node == \"n1\")) | .[-1].to_s - 15 | . > 1.5 and . < 9" "$r.claims"
 holds "never two leaders in one epoch" "$r.same_epoch == false" "$r.same_epoch"
-holds "at most L2: no dual accept" '.split_brain.level | . == "L0" or . == "L1" or . == "L2"' .split_brain.level
+holds "at most L2: never writes on both sides" '.split_brain.level | . == "L0" or . == "L1" or . == "L2"' .split_brain.level
 holds "no acknowledged write is lost" '.writes.lost == 0 and .writes.acked > 150' .writes
 is "the minority acknowledges no write once in-flight messages are delivered" 0 "$(jq -s '
 	map(select(.type == "op" and .op == "add" and .outcome == "ok" and .node == "n1" and

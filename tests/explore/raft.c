@@ -13,7 +13,7 @@ struct server *me;
 
 static struct state *snapshot(void)
 {
-	return &me->disk->snapshots[me->disk->now];
+	return &me->disk->snapshots[me->disk->current];
 }
 
 static struct entry *entry(int64_t index)
@@ -33,7 +33,7 @@ static void reset_election_timer(void)
 
 static void respond(int client, const char *text)
 {
-	me->waits[client] = 0;
+	me->pending_index[client] = 0;
 	host__respond(client, text);
 }
 
@@ -70,8 +70,8 @@ static void copy_state(struct state *to, const struct state *from)
 
 static void take_snapshot(void)
 {
-	copy_state(&me->disk->snapshots[!me->disk->now], me->live);
-	me->disk->now = !me->disk->now;
+	copy_state(&me->disk->snapshots[!me->disk->current], me->live);
+	me->disk->current = !me->disk->current;
 }
 
 static void apply_all(void)
@@ -82,7 +82,7 @@ static void apply_all(void)
 
 		me->live->term = e->term;
 		for (int i = 0; i < CLIENTS; i++)
-			if (me->waits[i] == me->live->index)
+			if (me->pending_index[i] == me->live->index)
 				respond(i, text);
 		if (me->live->index - snapshot()->index >= SNAPSHOT_EVERY)
 			take_snapshot();
@@ -153,11 +153,11 @@ static void become_follower(int64_t term)
 {
 	if (term > me->disk->term) {
 		me->disk->term = term;
-		me->disk->voted = -1;
+		me->disk->voted_for = -1;
 	}
 	if (me->role == LEADER)
 		for (int i = 0; i < CLIENTS; i++)
-			if (me->waits[i])
+			if (me->pending_index[i])
 				respond(i, "maybe\n");
 	if (me->role != FOLLOWER)
 		reset_election_timer();
@@ -184,23 +184,23 @@ static void become_leader(void)
 			host__now(); /* no read before the first commit, which needs real replies */
 	}
 	me->first_of_term = add(&(struct entry){.op = NOOP});
-	me->beat_at = host__now() + HEARTBEAT;
+	me->heartbeat_at = host__now() + HEARTBEAT;
 }
 
 static void campaign(void)
 {
 	me->role = CANDIDATE;
-	me->disk->voted = me->self;
+	me->disk->voted_for = me->self;
 	me->disk->term++;
 	me->votes = 1;
 	memset(me->voted_for_us, 0, sizeof(me->voted_for_us));
 	reset_election_timer();
-	me->beat_at = host__now() + HEARTBEAT;
+	me->heartbeat_at = host__now() + HEARTBEAT;
 	to_all(request_vote);
 }
 
 /* The highest value that a majority has reached; this server has reached @own. */
-static int64_t majority(const int64_t *v, int64_t own)
+static int64_t quorum_value(const int64_t *v, int64_t own)
 {
 	int64_t best = 0;
 
@@ -220,7 +220,7 @@ static int64_t majority(const int64_t *v, int64_t own)
 static int64_t time_since_quorum(void)
 {
 	return me->bugs[LEASE_UNCHECKED] ? me->ticks * TICK
-					 : host__now() - majority(me->last_ack, host__now());
+					 : host__now() - quorum_value(me->last_ack, host__now());
 }
 
 static bool has_lease(void)
@@ -230,7 +230,8 @@ static bool has_lease(void)
 
 static void advance_commit(void)
 {
-	int64_t to = me->bugs[LOST_UPDATE] ? me->disk->last : majority(me->match, me->disk->last);
+	int64_t to =
+		me->bugs[LOST_UPDATE] ? me->disk->last : quorum_value(me->match, me->disk->last);
 
 	if (me->role == LEADER && to > me->commit && term_of(to) == me->disk->term) {
 		me->commit = to;
@@ -242,19 +243,20 @@ static void advance_commit(void)
 
 static void on_vote(const struct message *m)
 {
-	struct message a = {.type = VOTED};
+	struct message reply = {.type = VOTE_REPLY};
 	int64_t term = term_of(me->disk->last);
 	bool newer = m->index_term > term || (m->index_term == term && m->index >= me->disk->last);
 
-	if (m->term == me->disk->term && (me->disk->voted == -1 || me->disk->voted == m->from) &&
+	if (m->term == me->disk->term &&
+	    (me->disk->voted_for == -1 || me->disk->voted_for == m->from) &&
 	    (newer || me->bugs[LOG_TRUNCATED])) {
-		me->disk->voted = m->from;
+		me->disk->voted_for = m->from;
 		reset_election_timer();
-		send_message(m->from, &a, 0);
+		send_message(m->from, &reply, 0);
 	}
 }
 
-static void on_voted(const struct message *m)
+static void on_vote_reply(const struct message *m)
 {
 	if (me->role != CANDIDATE || m->term != me->disk->term ||
 	    (me->voted_for_us[m->from] && !me->bugs[VOTE_TWICE]))
@@ -266,13 +268,13 @@ static void on_voted(const struct message *m)
 
 static void on_append(const struct message *m)
 {
-	struct message a = {.type = APPENDED, .sent = m->sent, .index = -1};
+	struct message reply = {.type = APPEND_REPLY, .sent = m->sent, .index = -1};
 	int64_t base = snapshot()->index, at = m->index;
 
 	if (m->index > me->disk->last || (m->index >= base && term_of(m->index) != m->index_term)) {
-		a.first = m->index > me->disk->last ? me->disk->last + 1
-						    : m->index; /* retry from here */
-		return send_message(m->from, &a, 0);
+		reply.first = m->index > me->disk->last ? me->disk->last + 1
+							: m->index; /* retry from here */
+		return send_message(m->from, &reply, 0);
 	}
 	for (int64_t i = 0; i < m->n; i++) {
 		if (++at <= base || (at <= me->disk->last && term_of(at) == m->entries[i].term))
@@ -285,14 +287,14 @@ static void on_append(const struct message *m)
 		*entry(at) = m->entries[i];
 		me->disk->last = at;
 	}
-	a.index = at;
+	reply.index = at;
 	at = m->commit < at ? m->commit : at;
 	me->commit = at > me->commit ? at : me->commit;
 	apply_all();
-	send_message(m->from, &a, 0);
+	send_message(m->from, &reply, 0);
 }
 
-static void on_appended(const struct message *m)
+static void on_append_reply(const struct message *m)
 {
 	if (m->index < 0) {
 		if (m->first && m->first != me->next[m->from]) {
@@ -312,21 +314,21 @@ static void on_appended(const struct message *m)
 
 static void on_snapshot(const struct message *m)
 {
-	struct message a = *m;
+	struct message reply = *m;
 
-	a.type = SNAPSHOT_ACK;
-	a.first += m->n;
+	reply.type = SNAPSHOT_ACK;
+	reply.first += m->n;
 	if (m->index <= me->live->index) {
-		a.first = m->total;
-		return send_message(m->from, &a, 0);
+		reply.first = m->total;
+		return send_message(m->from, &reply, 0);
 	}
 	if (m->first && (me->incoming->index != m->index || me->incoming->n != m->first))
 		return;
 	me->incoming->index = m->index;
 	me->incoming->term = m->index_term;
 	memcpy(me->incoming->items + m->first, m->items, (size_t)m->n * sizeof(*m->items));
-	me->incoming->n = a.first;
-	if (a.first == m->total) {
+	me->incoming->n = reply.first;
+	if (reply.first == m->total) {
 		if (m->commit <= me->disk->last && term_of(m->commit) != m->index_term)
 			me->disk->last = m->commit - 1;
 		copy_state(me->live, me->incoming);
@@ -335,7 +337,7 @@ static void on_snapshot(const struct message *m)
 		if (me->disk->last < me->commit)
 			me->disk->last = me->commit;
 	}
-	send_message(m->from, &a, 0);
+	send_message(m->from, &reply, 0);
 }
 
 static void on_snapshot_ack(const struct message *m)
@@ -351,7 +353,7 @@ static void on_snapshot_ack(const struct message *m)
 void server__receive(const struct message *m)
 {
 	static void (*const on[])(const struct message *) = {
-		on_vote, on_voted, on_append, on_appended, on_snapshot, on_snapshot_ack,
+		on_vote, on_vote_reply, on_append, on_append_reply, on_snapshot, on_snapshot_ack,
 	};
 	bool from_leader = m->type == APPEND || m->type == SNAPSHOT;
 
@@ -359,7 +361,7 @@ void server__receive(const struct message *m)
 	 * A follower that has heard from a leader promises not to vote for another during the
 	 * lease.
 	 */
-	if (m->type == VOTE && (host__now() < me->promised || has_lease()))
+	if (m->type == VOTE && (host__now() < me->no_vote_until || has_lease()))
 		return;
 	if (m->term > me->disk->term ||
 	    (m->term == me->disk->term && from_leader && me->role == CANDIDATE))
@@ -367,18 +369,19 @@ void server__receive(const struct message *m)
 	if (m->term < me->disk->term) {
 		/* An old leader learns of the new term. */
 		if (from_leader)
-			send_message(m->from, &(struct message){.type = APPENDED, .index = -1}, 0);
+			send_message(m->from, &(struct message){.type = APPEND_REPLY, .index = -1},
+				     0);
 		return;
 	}
 	if (from_leader) {
 		reset_election_timer();
-		me->promised = host__now() + LEASE;
+		me->no_vote_until = host__now() + LEASE;
 	}
 	if (me->role == LEADER && m->sent > me->last_ack[m->from]) {
 		me->last_ack[m->from] = m->sent;
 		me->ticks = 0;
 	}
-	if (me->role == LEADER || (m->type != APPENDED && m->type != SNAPSHOT_ACK))
+	if (me->role == LEADER || (m->type != APPEND_REPLY && m->type != SNAPSHOT_ACK))
 		on[m->type](m);
 }
 
@@ -436,7 +439,7 @@ void server__request(int client, const char *line)
 		e.op = CAS;
 	e.expect = a;
 	e.item.value = n == 4 ? b : a;
-	me->waits[client] = me->disk->last + 1;
+	me->pending_index[client] = me->disk->last + 1;
 	add(&e);
 	advance_commit();
 }
@@ -451,8 +454,8 @@ void server__tick(void)
 	}
 	if (me->role == LEADER && !me->bugs[STALE_READ] && time_since_quorum() > 2 * ELECTION)
 		become_follower(me->disk->term);
-	if (host__now() >= me->beat_at) {
-		me->beat_at = host__now() + HEARTBEAT;
+	if (host__now() >= me->heartbeat_at) {
+		me->heartbeat_at = host__now() + HEARTBEAT;
 		if (me->role == LEADER)
 			to_all(send_entries);
 		if (me->role == CANDIDATE)
@@ -468,10 +471,10 @@ void server__start(void)
 
 	copy_state(me->live, snapshot());
 	if (!d->term)
-		d->voted = -1;
+		d->voted_for = -1;
 	if (d->last < me->live->index)
 		d->last = me->live->index;
 	me->commit = me->live->index;
-	me->promised = host__now() + LEASE; /* it may have made a promise before a restart */
+	me->no_vote_until = host__now() + LEASE; /* it may have made a promise before a restart */
 	reset_election_timer();
 }

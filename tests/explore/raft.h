@@ -3,7 +3,7 @@
  * raft.h: one server of the test store, without any I/O. store.c runs it on a real network,
  * virtual.c in virtual time.
  *
- * It implements Raft with leader leases and snapshots. A leader needs a majority for each write,
+ * It implements Raft with leader leases and snapshots. A leader needs a quorum for each write,
  * and a lease for each read.
  */
 #ifndef TESTS_EXPLORE_RAFT_H
@@ -27,7 +27,7 @@
 
 enum bug {
 	LOST_UPDATE, /* the leader acknowledges a write before it is replicated */
-	STALE_READ,  /* a leader that has lost its majority keeps serving reads */
+	STALE_READ,  /* a leader that has lost its quorum keeps serving reads */
 	/* the lease is counted in ticks of a timer, which stops with the process */
 	LEASE_UNCHECKED,
 	/* a server that rejoins with a short log can win, and the others truncate theirs */
@@ -55,14 +55,14 @@ struct state {
 	struct item items[ITEMS];
 };
 
-/* Persistent state, in a mapped file. `now` selects the valid snapshot. */
+/* Persistent state, in a mapped file. `current` selects the valid snapshot. */
 struct disk {
-	int64_t term, voted, last, now;
+	int64_t term, voted_for, last, current;
 	struct state snapshots[2];
 	struct entry log[LOG];
 };
 
-enum type { VOTE, VOTED, APPEND, APPENDED, SNAPSHOT, SNAPSHOT_ACK };
+enum type { VOTE, VOTE_REPLY, APPEND, APPEND_REPLY, SNAPSHOT, SNAPSHOT_ACK };
 struct message {
 	enum type type;
 	int from;
@@ -80,10 +80,10 @@ struct server {
 	/* the applied state; a snapshot that is arriving in chunks */
 	struct state *live, *incoming;
 	enum { FOLLOWER, CANDIDATE, LEADER } role;
-	int64_t commit, promised, election_at, beat_at, tick_at, ticks, first_of_term;
+	int64_t commit, no_vote_until, election_at, heartbeat_at, tick_at, ticks, first_of_term;
 	int64_t next[SERVERS], match[SERVERS], last_ack[SERVERS], votes;
 	bool voted_for_us[SERVERS];
-	int64_t waits[CLIENTS]; /* the entry for which each client waits; 0: none */
+	int64_t pending_index[CLIENTS]; /* the entry for which each client waits; 0: none */
 };
 
 /* The server that the functions below operate on. */

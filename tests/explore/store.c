@@ -67,7 +67,7 @@ static void on_client(int i)
 	}
 	close(clients[i]);
 	clients[i] = -1;
-	server.waits[i] = 0;
+	server.pending_index[i] = 0;
 }
 
 static void on_connect(void)

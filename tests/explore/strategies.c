@@ -98,7 +98,7 @@ static void measure(enum bug bug, int seeds, bool show)
 /* Each bug is found quickly with every seed, and nothing is found without a bug. */
 static int test(void)
 {
-	enum { TEST_SEEDS = 3, SOON = 40 };
+	enum { TEST_SEEDS = 3, TRIALS_ALLOWED = 40 };
 	int failed = 0;
 
 	for (int bug = 0; bug <= BUGS; bug++) {
@@ -107,14 +107,14 @@ static int test(void)
 
 		for (int i = 0; i < seeds; i++) {
 			int n = search(strategy__next, (enum bug)bug, (uint64_t)i + 1,
-				       bug < BUGS ? SOON : TRIALS, false);
+				       bug < BUGS ? TRIALS_ALLOWED : TRIALS, false);
 
 			most = n > most ? n : most;
 		}
-		ok = bug < BUGS ? most <= SOON : most > TRIALS;
+		ok = bug < BUGS ? most <= TRIALS_ALLOWED : most > TRIALS;
 		failed += !ok;
 		printf("%sok %d - %s after %d trials\n", ok ? "" : "not ", bug + 1,
-		       bug < BUGS ? bug_names[bug] : "nothing where there is none",
+		       bug < BUGS ? bug_names[bug] : "no failure without a bug",
 		       most > TRIALS ? TRIALS : most);
 	}
 	printf("1..%d\n", BUGS + 1);
@@ -129,7 +129,7 @@ int main(int argc, char **argv)
 		return test();
 	if (seeds < 1 || seeds > SEEDS)
 		return 2;
-	printf("| bug | guided: median | most | drawn: median | most |\n|---|---|---|---|---|\n");
+	printf("| bug | guided: median | max | random: median | max |\n|---|---|---|---|---|\n");
 	for (int bug = 0; bug <= BUGS; bug++) {
 		const char *name = bug < BUGS ? bug_names[bug] : "none";
 

@@ -35,14 +35,14 @@ struct link {
 struct op {
 	int64_t begin, end, value; /* end is INT64_MAX if the outcome is unknown */
 	int key;		   /* -1: an operation on the set */
-	bool reads;
+	bool is_read;
 };
 
 struct client {
 	struct op op;
 	int64_t due;
 	int connection; /* a new one after each timeout */
-	bool waits, sent;
+	bool in_flight, sent;
 };
 
 struct node {
@@ -59,7 +59,7 @@ struct node {
 };
 
 /* One fault. Its targets are selected when it starts. */
-struct active {
+struct fault_state {
 	int64_t begin, end; /* 0: not yet */
 	bool target[SERVERS], peer[SERVERS];
 	int64_t changes; /* number of leader changes at its start */
@@ -72,15 +72,15 @@ static struct world {
 	struct node nodes[SERVERS];
 	struct link *links; /* SERVERS * SERVERS, indexed by sender and receiver */
 	const struct trial *trial;
-	struct active faults[TRIAL_FAULTS];
+	struct fault_state faults[TRIAL_FAULTS];
 	struct rng rng;
 	struct op *writes; /* acknowledged or unknown */
 	int n_writes;
 	int64_t values;
 	/* the leaders, as probes would see them */
 	int leader, rank[SERVERS], n_ranks; /* rank: the order in which nodes first led, from 1 */
-	int64_t changes, elected, last_change;
-	int led[4096]; /* by term: the node + 1 */
+	int64_t changes, elect_ns, last_change;
+	int term_leader[4096]; /* by term: the node + 1 */
 	bool stale, unknown, lost, overlap, same_term;
 	uint64_t fingerprint;
 } w;
@@ -97,7 +97,7 @@ static bool chance(int64_t numerator, int64_t denominator)
 
 /* ---- the network ---- */
 
-static bool is_between(const struct trial_fault *f, const struct active *a, int from, int to)
+static bool is_between(const struct trial_fault *f, const struct fault_state *a, int from, int to)
 {
 	const int minority = (w.n - 1) / 2;
 	bool out = a->target[from] && (f->peer == VICTIM_NONE || a->peer[to]);
@@ -116,7 +116,7 @@ void host__send(int to, const struct message *m, size_t size)
 
 	for (size_t i = 0; i < w.trial->n; i++) {
 		const struct trial_fault *f = &w.trial->v[i];
-		const struct active *a = &w.faults[i];
+		const struct fault_state *a = &w.faults[i];
 
 		if (!a->begin || w.now >= a->end || !is_between(f, a, me->self, to))
 			continue;
@@ -175,12 +175,12 @@ static void end_op(struct client *c, bool happened, bool known)
 {
 	struct op op = c->op;
 
-	c->waits = false;
+	c->in_flight = false;
 	op.end = known ? w.now : INT64_MAX;
-	if (op.reads && happened && known)
+	if (op.is_read && happened && known)
 		check_read(&op);
-	w.unknown |= !known && !op.reads;
-	if (!op.reads && (happened || !known) && w.n_writes < OPS)
+	w.unknown |= !known && !op.is_read;
+	if (!op.is_read && (happened || !known) && w.n_writes < OPS)
 		w.writes[w.n_writes++] = op;
 }
 
@@ -188,18 +188,18 @@ void host__respond(int connection, const char *text)
 {
 	struct node *n = &w.nodes[me->self];
 	struct client *c = &n->clients[connection % PER_NODE];
-	bool no = !strncmp(text, "no:", 3);
+	bool rejected = !strncmp(text, "no:", 3);
 
-	if (!c->waits || c->connection != connection)
+	if (!c->in_flight || c->connection != connection)
 		return;
-	if (c->op.reads)
+	if (c->op.is_read)
 		c->op.value = strtoll(text, NULL, 10); /* `none` is 0, which nobody writes */
-	if (!no) {
+	if (!rejected) {
 		if (w.now - n->responded > n->gap)
 			n->gap = w.now - n->responded;
 		n->responded = w.now;
 	}
-	end_op(c, !no, strcmp(text, "maybe\n") != 0);
+	end_op(c, !rejected, strcmp(text, "maybe\n") != 0);
 }
 
 static void send_op(struct node *n, int i)
@@ -210,16 +210,16 @@ static void send_op(struct node *n, int i)
 	c->op = (struct op){.begin = w.now, .key = -1, .value = ++w.values};
 	if (i) {
 		c->op.key = (int)rng__below(&w.rng, KEYS);
-		c->op.reads = chance(70, 100);
+		c->op.is_read = chance(70, 100);
 	}
-	if (c->op.reads)
+	if (c->op.is_read)
 		sprintf(line, "get r%d\n", c->op.key);
 	else if (i)
 		sprintf(line, "put r%d %" PRId64 "\n", c->op.key, c->op.value);
 	else
 		sprintf(line, "put s%" PRId64 " 1\n", c->op.value);
 	n->requests[n->n_requests++].connection = c->connection;
-	c->waits = true;
+	c->in_flight = true;
 	/* in total, 100 set and 200 register operations per second */
 	c->due = w.now + (i ? 20 : 10) * w.n * MS;
 }
@@ -229,11 +229,11 @@ static void step_clients(struct node *n)
 	for (int i = 0; i < PER_NODE; i++) {
 		struct client *c = &n->clients[i];
 
-		if (c->waits && w.now - c->op.begin > TIMEOUT) {
+		if (c->in_flight && w.now - c->op.begin > TIMEOUT) {
 			end_op(c, false, false);
 			c->connection = (c->connection + PER_NODE) % (CONNECTIONS * PER_NODE);
 		}
-		if (c->waits || w.now < c->due || n->n_requests == CLIENTS)
+		if (c->in_flight || w.now < c->due || n->n_requests == CLIENTS)
 			continue;
 		if (n->down)
 			c->due = w.now + 10 * MS;
@@ -281,7 +281,7 @@ static void start(struct node *n)
 	server__start();
 }
 
-static void change(const struct trial_fault *f, const struct active *a, int by)
+static void apply_fault(const struct trial_fault *f, const struct fault_state *a, int by)
 {
 	for (int i = 0; i < w.n; i++) {
 		struct node *n = &w.nodes[i];
@@ -303,7 +303,7 @@ static void change(const struct trial_fault *f, const struct active *a, int by)
 static int64_t begin_of(size_t i)
 {
 	const struct trial_fault *f = &w.trial->v[i];
-	const struct active *before = i ? &w.faults[i - 1] : NULL;
+	const struct fault_state *before = i ? &w.faults[i - 1] : NULL;
 
 	if (f->trigger == TRIGGER_START || !i)
 		return f->wait_ns;
@@ -321,7 +321,7 @@ static bool step_faults(void)
 
 	for (size_t i = 0; i < w.trial->n; i++) {
 		const struct trial_fault *f = &w.trial->v[i];
-		struct active *a = &w.faults[i];
+		struct fault_state *a = &w.faults[i];
 
 		if (!a->begin && w.now >= begin_of(i)) {
 			choose(f->target, a->target);
@@ -329,10 +329,10 @@ static bool step_faults(void)
 			a->begin = w.now;
 			a->end = w.now + f->for_ns;
 			a->changes = w.changes;
-			change(f, a, 1);
+			apply_fault(f, a, 1);
 		}
 		if (a->begin && w.now == a->end)
-			change(f, a, -1);
+			apply_fault(f, a, -1);
 		over &= a->begin && w.now >= a->end;
 	}
 	return over;
@@ -346,23 +346,23 @@ static void probe(void)
 
 	for (int i = 0; i < w.n; i++) {
 		const struct server *s = &w.nodes[i].server;
-		int *led = &w.led[s->disk->term % 4096];
+		int *term_leader = &w.term_leader[s->disk->term % 4096];
 
 		if (s->role != LEADER || w.nodes[i].paused || w.nodes[i].down)
 			continue;
 		leaders++;
-		w.same_term |= *led && *led != i + 1;
-		if (*led == i + 1)
+		w.same_term |= *term_leader && *term_leader != i + 1;
+		if (*term_leader == i + 1)
 			continue;
-		*led = i + 1;
+		*term_leader = i + 1;
 		if (!w.rank[i])
 			w.rank[i] = ++w.n_ranks;
 		w.fingerprint = hash__update(w.fingerprint, &w.rank[i], sizeof(int));
 		if (w.leader >= 0 && w.leader != i) {
 			w.changes++;
 			w.last_change = w.now;
-			if (!w.elected && w.faults[0].begin)
-				w.elected = w.now - w.faults[0].begin;
+			if (!w.elect_ns && w.faults[0].begin)
+				w.elect_ns = w.now - w.faults[0].begin;
 		}
 		w.leader = i;
 	}
@@ -460,7 +460,7 @@ static void prepare(const struct trial *t, enum bug bug, int servers, uint64_t s
 		s->incoming = s->live + 1;
 		if (!s->disk || !s->live || !w.links || !w.writes)
 			abort();
-		s->disk->term = s->disk->last = s->disk->now = 0;
+		s->disk->term = s->disk->last = s->disk->current = 0;
 		s->disk->snapshots[0].index = s->disk->snapshots[0].term = s->disk->snapshots[0].n =
 			0;
 		for (int k = 0; k < PER_NODE; k++)
@@ -487,7 +487,7 @@ void virtual__trial(const struct trial *t, enum bug bug, int servers, uint64_t s
 		return;
 	read_back(leader());
 	ret->changes = (unsigned int)w.changes;
-	ret->elect_ns = w.elected;
+	ret->elect_ns = w.elect_ns;
 	ret->tail_ns = w.last_change > over ? w.last_change - over : 0;
 	ret->level = w.lost ? 4 : w.stale ? 2 : w.overlap;
 	for (int i = 0; i < w.n; i++)

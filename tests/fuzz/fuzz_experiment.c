@@ -17,7 +17,7 @@ struct input {
 	size_t len, file_len;
 };
 
-static struct input cut(const uint8_t *data, size_t size)
+static struct input split_input(const uint8_t *data, size_t size)
 {
 	static const char line[] = "\n#file\n";
 	struct input in = {(const char *)data, (const char *)data, size, size};
@@ -67,14 +67,14 @@ static void check_edges(const struct experiment *e, const struct edges *edges)
 }
 
 /* Values are within their bounds, and both faults have the same description. */
-static void check_parts(const struct fault *f, const struct fault *again)
+static void check_parts(const struct fault *f, const struct fault *reparsed)
 {
 	char message[2][256];
-	bool moves;
+	bool ramps;
 
-	MUST(f->types && f->types == again->types);
+	MUST(f->types && f->types == reparsed->types);
 	MUST(!strcmp(fault__describe(f, message[0], sizeof(message[0])),
-		     fault__describe(again, message[1], sizeof(message[1]))));
+		     fault__describe(reparsed, message[1], sizeof(message[1]))));
 	fault__describe(f, message[1], 20);
 	MUST(f->delay.latency_ns.to + 4 * f->delay.jitter_ns.to <= 60e9);
 	MUST(f->loss.probability.p.from >= 0 && f->loss.probability.p.from <= 1);
@@ -82,28 +82,28 @@ static void check_parts(const struct fault *f, const struct fault *again)
 	MUST(!(f->types & CHAOS_BIT_RATE) || f->rate.bytes_per_s.to > 0);
 	MUST(!(f->types & CHAOS_BIT_REORDER) || f->types & CHAOS_BIT_DELAY);
 	MUST(f->match.length_lo <= f->match.length_hi && f->match.length_hi <= 65535);
-	moves = f->loss.probability.p.from != f->loss.probability.p.to ||
+	ramps = f->loss.probability.p.from != f->loss.probability.p.to ||
 		f->delay.latency_ns.from != f->delay.latency_ns.to;
-	MUST(!moves || f->ramp_ns > 0);
+	MUST(!ramps || f->ramp_ns > 0);
 }
 
-static void check_fault(const struct experiment *e, const struct experiment *again, size_t i)
+static void check_fault(const struct experiment *e, const struct experiment *reparsed, size_t i)
 {
 	struct windows w[2] = {{0}, {0}};
 	struct edges edges[2] = {{0}, {0}};
 	int *side = calloc(e->n_endpoints + 1, sizeof(*side));
 	int r = schedule__windows(e, i, &w[0]);
 
-	MUST(side && r == schedule__windows(again, i, &w[1]) && (!r || r == -E2BIG));
+	MUST(side && r == schedule__windows(reparsed, i, &w[1]) && (!r || r == -E2BIG));
 	MUST(w[0].n == w[1].n && (!w[0].n || !memcmp(w[0].v, w[1].v, w[0].n * sizeof(*w[0].v))));
 	check_windows(e, i, &w[0]);
 	r = schedule__edges(e, i, &edges[0]);
-	MUST(r == schedule__edges(again, i, &edges[1]) && (!r || r == -E2BIG));
+	MUST(r == schedule__edges(reparsed, i, &edges[1]) && (!r || r == -E2BIG));
 	MUST(edges[0].n == edges[1].n &&
 	     (!edges[0].n || !memcmp(edges[0].v, edges[1].v, edges[0].n * sizeof(*edges[0].v))));
 	check_edges(e, &edges[0]);
 	MUST(schedule__sides(e, i, side) >= 0);
-	check_parts(&e->faults[i], &again->faults[i]);
+	check_parts(&e->faults[i], &reparsed->faults[i]);
 	free(w[0].v);
 	free(w[1].v);
 	free(edges[0].v);
@@ -112,15 +112,15 @@ static void check_fault(const struct experiment *e, const struct experiment *aga
 }
 
 /* The endpoint survives the round trip, and `not` is nested at most once. */
-static void check_endpoint(const struct endpoint *ep, const struct endpoint *again)
+static void check_endpoint(const struct endpoint *ep, const struct endpoint *reparsed)
 {
 	char message[300];
 
-	MUST(ep->n_selectors == again->n_selectors);
+	MUST(ep->n_selectors == reparsed->n_selectors);
 	for (size_t i = 0; i < ep->n_selectors; i++) {
 		const struct selector *s = &ep->selectors[i];
 
-		MUST(!selector__compare(s, &again->selectors[i]));
+		MUST(!selector__compare(s, &reparsed->selectors[i]));
 		MUST(*s->value &&
 		     strlen(selector__describe(s, message, sizeof(message))) < sizeof(message));
 		for (size_t k = 0; s->query && k < s->query->n_excludes; k++)
@@ -130,9 +130,9 @@ static void check_endpoint(const struct endpoint *ep, const struct endpoint *aga
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	struct experiment *e = NULL, *again = NULL;
+	struct experiment *e = NULL, *reparsed = NULL;
 	struct error err = {0};
-	struct input in = cut(data, size);
+	struct input in = split_input(data, size);
 	struct experiment_source source = {.read = read_file, .arg = &in};
 	int r = experiment__parse_as("f", in.text, in.len, 42, &source, NULL, &e, &err);
 
@@ -140,12 +140,12 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		MUST(r == -EINVAL && !e && err.code == r && *err.msg);
 		return 0;
 	}
-	again = fuzz__again(e, NULL);
+	reparsed = fuzz__reparse(e, NULL);
 	for (size_t i = 0; i < e->n_endpoints; i++)
-		check_endpoint(&e->endpoints[i], &again->endpoints[i]);
+		check_endpoint(&e->endpoints[i], &reparsed->endpoints[i]);
 	for (size_t i = 0; i < e->n_faults; i++)
-		check_fault(e, again, i);
-	experiment__free(again);
+		check_fault(e, reparsed, i);
+	experiment__free(reparsed);
 	experiment__free(e);
 	return 0;
 }

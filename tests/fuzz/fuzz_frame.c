@@ -6,27 +6,27 @@
 #include <errno.h>
 #include <linux/virtio_net.h>
 
-enum { HELD = 16, MACS = 12 };
+enum { TAP_HDR = 16, MACS = 12 };
 
 /* The headers are at the right offsets, and point into the frame. */
-static void check(const uint8_t *was, const uint8_t *is, size_t size, size_t start)
+static void check(const uint8_t *before, const uint8_t *after, size_t size, size_t start)
 {
 	struct virtio_net_hdr v;
-	size_t len = size - start - TAPQ_VNET, front = HELD;
+	size_t len = size - start - TAPQ_VNET, front = TAP_HDR;
 
 	/* A tag in struct chaos_tap_hdr. */
-	if ((was[TAPQ_VNET + MACS] == 0x81 && !was[TAPQ_VNET + MACS + 1]) ||
-	    (was[TAPQ_VNET + MACS] == 0x88 && was[TAPQ_VNET + MACS + 1] == 0xa8))
+	if ((before[TAPQ_VNET + MACS] == 0x81 && !before[TAPQ_VNET + MACS + 1]) ||
+	    (before[TAPQ_VNET + MACS] == 0x88 && before[TAPQ_VNET + MACS + 1] == 0xa8))
 		front += 4;
-	MUST(start == front - 4 || (start == front - 8 && front > HELD));
-	memcpy(&v, is + start, sizeof(v));
+	MUST(start == front - 4 || (start == front - 8 && front > TAP_HDR));
+	memcpy(&v, after + start, sizeof(v));
 	if (v.flags & VIRTIO_NET_HDR_F_NEEDS_CSUM)
 		MUST((size_t)v.csum_start + v.csum_offset + 2 <= len);
 	MUST(v.hdr_len <= len);
-	MUST(!memcmp(is + start + TAPQ_VNET, was + TAPQ_VNET + front, MACS));
-	MUST(is[start + TAPQ_VNET + MACS] == 0x81 && !is[start + TAPQ_VNET + MACS + 1]);
+	MUST(!memcmp(after + start + TAPQ_VNET, before + TAPQ_VNET + front, MACS));
+	MUST(after[start + TAPQ_VNET + MACS] == 0x81 && !after[start + TAPQ_VNET + MACS + 1]);
 	/* Nothing moves or changes from the EtherType on. */
-	MUST(!memcmp(is + TAPQ_VNET + front + MACS, was + TAPQ_VNET + front + MACS,
+	MUST(!memcmp(after + TAPQ_VNET + front + MACS, before + TAPQ_VNET + front + MACS,
 		     size - TAPQ_VNET - front - MACS));
 }
 

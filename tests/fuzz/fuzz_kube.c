@@ -12,7 +12,7 @@
 /* Counts the objects that were reported and not deleted since. */
 struct count {
 	struct object_cache cache;
-	size_t there;
+	size_t n_objects;
 };
 
 static void on_notify(void *arg, enum kube_event ev, const json_t *obj, const char *description)
@@ -22,7 +22,7 @@ static void on_notify(void *arg, enum kube_event ev, const json_t *obj, const ch
 
 	MUST(!description && json_is_string(json_object_get(meta, "name")));
 	MUST(ev == KUBE_UPDATED || ev == KUBE_DELETED);
-	MUST(ev != KUBE_DELETED || c->there > 0 || !json_object_size(c->cache.known));
+	MUST(ev != KUBE_DELETED || c->n_objects > 0 || !json_object_size(c->cache.known));
 }
 
 static int on_event(void *arg, const char *text, size_t len)
@@ -36,7 +36,7 @@ static int on_event(void *arg, const char *text, size_t len)
 	MUST(!ev.error || (ev.error < 1000 && *ev.message && !ev.version));
 	MUST(!ev.version || *ev.version);
 	free(ev.version);
-	c->there = json_object_size(c->cache.known);
+	c->n_objects = json_object_size(c->cache.known);
 	return 0;
 }
 
@@ -45,24 +45,25 @@ static int on_item(void *arg, const char *text, size_t len)
 	struct count *c = arg;
 	int r = object_cache__item(&c->cache, text, len);
 
-	c->there = json_object_size(c->cache.known);
+	c->n_objects = json_object_size(c->cache.known);
 	return r;
 }
 
-static int feed(struct json_frame *f, const uint8_t *data, size_t size, size_t cut, struct count *c)
+static int feed(struct json_frame *f, const uint8_t *data, size_t size, size_t split,
+		struct count *c)
 {
 	frame_fn *fn = f->kind == FRAME_LIST ? on_item : on_event;
-	void *head = fuzz__bytes(data, cut), *tail = fuzz__bytes(data + cut, size - cut);
-	int r = frame__feed(f, head, cut, fn, c);
+	void *head = fuzz__bytes(data, split), *tail = fuzz__bytes(data + split, size - split);
+	int r = frame__feed(f, head, split, fn, c);
 
-	r = r ? r : frame__feed(f, tail, size - cut, fn, c);
+	r = r ? r : frame__feed(f, tail, size - split, fn, c);
 	free(head);
 	free(tail);
 	return r;
 }
 
 /* The result does not depend on how the input is split. */
-static void try_server(const uint8_t *data, size_t size, enum frame_kind kind, size_t cut)
+static void try_server(const uint8_t *data, size_t size, enum frame_kind kind, size_t split)
 {
 	int r[2];
 
@@ -73,12 +74,12 @@ static void try_server(const uint8_t *data, size_t size, enum frame_kind kind, s
 
 		frame__init(&f, kind, 4096, 65536);
 		object_cache__start_list(&c.cache);
-		r[i] = feed(&f, data, size, i ? cut : 0, &c);
+		r[i] = feed(&f, data, size, i ? split : 0, &c);
 		if (!r[i] && kind == FRAME_LIST) {
 			r[i] = object_cache__end_page(&f, &more, &version);
 			MUST(r[i] || !more != !version);
 			object_cache__end_list(&c.cache);
-			MUST(json_object_size(c.cache.known) == c.there);
+			MUST(json_object_size(c.cache.known) == c.n_objects);
 		}
 		free(more);
 		free(version);

@@ -15,7 +15,7 @@
 #include <unistd.h>
 
 #define PARTS_MAX 6
-#define BETWEEN 0xff
+#define SEPARATOR 0xff
 
 static char dir[] = "/tmp/fuzz_merge.XXXXXX";
 static char files[PARTS_MAX][64], out[64], again[64];
@@ -81,7 +81,7 @@ static bool same_bytes(const char *a, const char *b)
 	return x == y;
 }
 
-static void inspect(const char *file, bool whole)
+static void inspect(const char *file, bool all_readable)
 {
 	FILE *f = fopen(file, "re");
 	struct history *h = NULL;
@@ -93,7 +93,7 @@ static void inspect(const char *file, bool whole)
 	fclose(f);
 	if (r)
 		fprintf(stderr, "%s\n", err.msg);
-	MUST(!r || !whole);
+	MUST(!r || !all_readable);
 	if (!r) {
 		json_t *s = judge__summary(h), *lanes = s ? report__lanes(h, s) : NULL;
 
@@ -108,16 +108,16 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	struct merge_input parts[PARTS_MAX], reversed[PARTS_MAX];
 	struct error err = {0};
-	bool whole = true;
+	bool all_readable = true;
 	size_t n = 0;
 	int r, s;
 
 	if (!*out)
 		make_dir();
 	for (const uint8_t *end; n < PARTS_MAX; data = end + 1, size--) {
-		end = size ? memchr(data, BETWEEN, size) : NULL;
+		end = size ? memchr(data, SEPARATOR, size) : NULL;
 		end = end ? end : data + size;
-		whole &= readable(data, (size_t)(end - data));
+		all_readable &= readable(data, (size_t)(end - data));
 		write_file(files[n++], data, (size_t)(end - data));
 		size -= (size_t)(end - data);
 		if (!size)
@@ -133,7 +133,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	MUST(r == s);
 	if (r == 0) {
 		MUST(same_bytes(out, again));
-		inspect(out, whole);
+		inspect(out, all_readable);
 	}
 	unlink(out);
 	unlink(again);

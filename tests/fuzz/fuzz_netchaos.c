@@ -16,7 +16,7 @@ static const char *const heads[] = {"", HEAD("NetworkChaos"), HEAD("Schedule"), 
 
 static void check(const struct experiment *e)
 {
-	struct experiment *again = fuzz__again(e, NULL);
+	struct experiment *reparsed = fuzz__reparse(e, NULL);
 
 	for (size_t i = 0; i < e->n_faults; i++) {
 		struct windows w = {0};
@@ -26,7 +26,7 @@ static void check(const struct experiment *e)
 		MUST(e->faults[i].at_ns >= 0 && e->faults[i].at_ns < e->duration_ns);
 		free(w.v);
 	}
-	experiment__free(again);
+	experiment__free(reparsed);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

@@ -26,7 +26,7 @@ static void check_message(const struct error *err)
 static void check_child(const struct experiment *e)
 {
 	const struct experiment_mode members = {.scope = EXPERIMENT_CLUSTER};
-	struct experiment *again = fuzz__again(e, &members);
+	struct experiment *again = fuzz__reparse(e, &members);
 
 	MUST(!e->has_lab);
 	for (size_t i = 0; i < e->n_endpoints; i++) {

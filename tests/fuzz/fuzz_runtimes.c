@@ -31,7 +31,7 @@ struct machine {
 	const char *bundles[8];
 };
 
-/* Creates one process in each location. */
+/* Creates one process in each cgroup. */
 static void machine__make(struct machine *m)
 {
 	memset(m, 0, sizeof(*m));
@@ -57,7 +57,7 @@ static void machine__reset(struct machine *m)
 	snapshot__reset(&m->s);
 }
 
-static void take_json(struct machine *m, const uint8_t *data, size_t size)
+static void parse_json(struct machine *m, const uint8_t *data, size_t size)
 {
 	json_t *j = json_loadb((const char *)data, size, 0, NULL);
 
@@ -73,7 +73,7 @@ static void take_json(struct machine *m, const uint8_t *data, size_t size)
 	json_decref(j);
 }
 
-static void take_text(struct machine *m, const uint8_t *data, size_t size)
+static void parse_text(struct machine *m, const uint8_t *data, size_t size)
 {
 	struct discover_process conmon = {.argv_len = size};
 	char *name = fuzz__string(data, size);
@@ -120,8 +120,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	struct machine m;
 
 	machine__make(&m);
-	take_json(&m, data, size);
-	take_text(&m, data, size);
+	parse_json(&m, data, size);
+	parse_text(&m, data, size);
 	check(&m);
 	choose(&m, "container:web");
 	choose(&m, "container:aaaa");

@@ -66,7 +66,7 @@ static const char *lookup(const char *name, void *arg)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	static const char *const message[] = {"from", "to", "faults", "majorities_ring", ""};
+	static const char *const keys[] = {"from", "to", "faults", "majorities_ring", ""};
 	char *s = malloc(size + 1), *expanded;
 	struct error err = {0};
 
@@ -76,7 +76,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	s[size] = '\0';
 	try_units(s);
 	try_selector(s);
-	suggest__closest(s, message, sizeof(message) / sizeof(message[0]));
+	suggest__closest(s, keys, sizeof(keys) / sizeof(keys[0]));
 	expanded = template__expand(s, lookup, NULL, &err);
 	MUST(expanded || *err.msg);
 	free(expanded);

@@ -20,19 +20,20 @@ const char *__lsan_default_suppressions(void)
  * Parses the resolved copy of @e with @mode (may be NULL), and checks that it is valid, equivalent,
  * and resolves to itself.
  */
-static inline struct experiment *fuzz__again(const struct experiment *e,
-					     const struct experiment_mode *mode)
+static inline struct experiment *fuzz__reparse(const struct experiment *e,
+					       const struct experiment_mode *mode)
 {
-	struct experiment *again = NULL;
+	struct experiment *reparsed = NULL;
 	struct error err = {0};
 
-	MUST(!experiment__parse_as("g", e->resolved, strlen(e->resolved), 1, NULL, mode, &again,
+	MUST(!experiment__parse_as("g", e->resolved, strlen(e->resolved), 1, NULL, mode, &reparsed,
 				   &err));
-	MUST(again->seed == e->seed && !strcmp(again->name, e->name));
-	MUST(!strcmp(again->resolved, e->resolved));
-	MUST(again->n_faults == e->n_faults && again->n_endpoints == e->n_endpoints);
-	MUST(again->until_stopped == e->until_stopped && again->duration_ns == e->duration_ns);
-	return again;
+	MUST(reparsed->seed == e->seed && !strcmp(reparsed->name, e->name));
+	MUST(!strcmp(reparsed->resolved, e->resolved));
+	MUST(reparsed->n_faults == e->n_faults && reparsed->n_endpoints == e->n_endpoints);
+	MUST(reparsed->until_stopped == e->until_stopped &&
+	     reparsed->duration_ns == e->duration_ns);
+	return reparsed;
 }
 
 #endif

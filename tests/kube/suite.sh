@@ -45,7 +45,7 @@ done
 "$here/build" >/dev/null
 case $? in
 0) ;;
-3) skip_all "Kubernetes cannot be had here, see above" ;;
+3) skip_all "Kubernetes cannot be installed here, see above" ;;
 *) fail "Kubernetes is installed"; finish ;;
 esac
 

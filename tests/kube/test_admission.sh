@@ -3,7 +3,7 @@
 # timeout: 300
 #
 # test_admission.sh: the API server rejects the rows of chaos/docs/chaos-mesh.md that say "rejected", and other wrong objects, and
-# accepts their valid neighbours. It needs no agents.
+# accepts similar valid ones. It needs no agents.
 # shellcheck source=tests/kube/lib.sh disable=SC2016
 . "$(dirname "$0")/lib.sh"
 

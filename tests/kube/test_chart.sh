@@ -23,8 +23,8 @@ chart()
 {
 	"$cluster" sh "$KUBE_DIR" helm template chaos "$tap_root/chaos/k8s/chart" "$@" 2>"$work/errors"
 }
-# of FILE KIND FILTER
-of()
+# query FILE KIND FILTER
+query()
 {
 	jq -c "select(.kind == \"$2\") | $3" "$work/$1" | paste -sd ' '
 }
@@ -56,15 +56,15 @@ reports: {enabled: true, storage: 1Gi, keepRuns: 2000000}
 END
 is "-n moves everything" 0 "$(grep -cE '"netchaos"|serviceaccount:netchaos:' "$work/all")"
 is "the values reach the agents' pod" '[[{"name":"registry"}],"1Gi",null,{"pool":"a"},"high"]' \
-	"$(of all DaemonSet '.spec.template.spec | [.imagePullSecrets, .containers[0].resources.limits.memory, .tolerations, .nodeSelector, .priorityClassName]')"
-is "and their options" '["--chaosmesh=NetworkChaos,DNSChaos","--opt-in","--rcu-expedited=on"]' "$(of all DaemonSet '.spec.template.spec.containers[0].args[-3:]')"
+	"$(query all DaemonSet '.spec.template.spec | [.imagePullSecrets, .containers[0].resources.limits.memory, .tolerations, .nodeSelector, .priorityClassName]')"
+is "and their options" '["--chaosmesh=NetworkChaos,DNSChaos","--opt-in","--rcu-expedited=on"]' "$(query all DaemonSet '.spec.template.spec.containers[0].args[-3:]')"
 is "no CRD, role or policy names a kind that Chaos Mesh keeps" 0 "$(grep -cE '"(podchaos|workflows)' "$work/all")"
 is "the users' roles are aggregated" '["chaos-view",3] ["chaos-edit",2]' \
-	"$(of all ClusterRole 'select(.metadata.labels) | [.metadata.name, (.metadata.labels | length)]')"
+	"$(query all ClusterRole 'select(.metadata.labels) | [.metadata.name, (.metadata.labels | length)]')"
 is "monitoring is rendered" '"prometheus" "prometheus" "Chaos"' \
-	"$(of all PrometheusRule .metadata.labels.release) $(of all PodMonitor .metadata.labels.release) $(of all ConfigMap '.data[] | fromjson.title')"
+	"$(query all PrometheusRule .metadata.labels.release) $(query all PodMonitor .metadata.labels.release) $(query all ConfigMap '.data[] | fromjson.title')"
 is "and so are the reports" '"1Gi" "2000000"' \
-	"$(of all PersistentVolumeClaim .spec.resources.requests.storage) $(of all Deployment '.spec.template.spec.containers[0].args[-5]')"
+	"$(query all PersistentVolumeClaim .spec.resources.requests.storage) $(query all Deployment '.spec.template.spec.containers[0].args[-5]')"
 check "the API server accepts these objects" eval 'jq -c "select(.kind | test(\"PodMonitor|PrometheusRule|CustomResource\") | not)" "$work/all" |
 	sed "s/\"tools\"/\"$ns\"/g" | k apply --dry-run=server -f -'
 

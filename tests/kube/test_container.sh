@@ -49,32 +49,32 @@ count_responses()
 {
 	wc -l <"${root[$1]}/tmp/${ip[$2]}"
 }
-# more CONTAINER POD: whether at least 3 responses have arrived since the last call of `note`.
-declare -A was=()
-note()
+# has_new_responses CONTAINER POD: whether at least 3 responses have arrived since the last call of `save_counts`.
+declare -A saved=()
+save_counts()
 {
 	local c p
 
 	for c in app proxy; do
 		for p in b c; do
-			was[$c$p]=$(count_responses $c $p)
+			saved[$c$p]=$(count_responses $c $p)
 		done
 	done
 }
-more()
+has_new_responses()
 {
-	[ "$(count_responses "$1" "$2")" -ge $((was[$1$2] + 3)) ]
+	[ "$(count_responses "$1" "$2")" -ge $((saved[$1$2] + 3)) ]
 }
 all_respond()
 {
-	more app b && more app c && more proxy b && more proxy c
+	has_new_responses app b && has_new_responses app c && has_new_responses proxy b && has_new_responses proxy c
 }
-is_on()
+is_injected()
 {
 	[ "$(status "$1" '[.nodes[].pods[] | select(.phase == "Injected")] | length')" -gt 0 ]
 }
 wait_until 30 eval '[ -e "${root[proxy]}/tmp/${ip[c]}" ] && [ -e "${root[app]}/tmp/${ip[c]}" ]'
-note
+save_counts
 check "both containers get responses from both pods" wait_until 60 all_respond
 
 {
@@ -82,10 +82,10 @@ check "both containers get responses from both pods" wait_until 60 all_respond
 	echo "  endpoints: {proxy: {pods: {name: a, container: proxy}}, others: {pods: {names: [$ns/b, $ns/c]}}}"
 	echo "  faults: [{name: cut, at: 1s, for: 110s, partition: {halves: [proxy, others]}}]"
 } | kn apply -f - >/dev/null
-check "the fault hits packets" wait_until 60 is_on experiment/one
-note
-check "the container app gets responses from b and c" wait_until 60 eval 'more app b && more app c'
-is "the container proxy gets none meanwhile" "${was[proxyb]} ${was[proxyc]}" "$(count_responses proxy b) $(count_responses proxy c)"
+check "the fault hits packets" wait_until 60 is_injected experiment/one
+save_counts
+check "the container app gets responses from b and c" wait_until 60 eval 'has_new_responses app b && has_new_responses app c'
+is "the container proxy gets none meanwhile" "${saved[proxyb]} ${saved[proxyc]}" "$(count_responses proxy b) $(count_responses proxy c)"
 kn delete experiment one >/dev/null
 check "traffic recovers after the deletion" wait_until 60 all_respond
 
@@ -114,9 +114,9 @@ check "an Event reports it too" wait_until 10 eval 'kn get events --field-select
 	echo "  endpoints: {server: {pods: {name: c, process: httpd}}}"
 	echo "  faults: [{name: cut, at: 1s, for: 110s, from: server, loss: 100%}]"
 } | kn apply -f - >/dev/null
-check "a fault on a process hits packets" wait_until 60 is_on experiment/process
-note
-check "b is not affected" wait_until 60 eval 'more app b && more proxy b'
-is "packets from the process httpd in c are lost" "${was[appc]} ${was[proxyc]}" "$(count_responses app c) $(count_responses proxy c)"
+check "a fault on a process hits packets" wait_until 60 is_injected experiment/process
+save_counts
+check "b is not affected" wait_until 60 eval 'has_new_responses app b && has_new_responses proxy b'
+is "packets from the process httpd in c are lost" "${saved[appc]} ${saved[proxyc]}" "$(count_responses app c) $(count_responses proxy c)"
 check "packets from the kernel in c are not" test "$(rtt b c)" -lt 1000
 finish

@@ -63,8 +63,8 @@ fi
 
 # ---- the native format
 
-# own NAME FAULT: print an Experiment that is valid for `kubectl apply`, `chaos check` and `chaos run`
-own()
+# native_experiment NAME FAULT: print an Experiment that is valid for `kubectl apply`, `chaos check` and `chaos run`
+native_experiment()
 {
 	cat <<-END
 	apiVersion: netchaos.dev/v1alpha1
@@ -76,7 +76,7 @@ own()
 	  faults: [{at: 0s, for: 100s, $2}]
 	END
 }
-own one "partition: {isolate: {random: 1, of: web}}" >"$work/one.yaml"
+native_experiment one "partition: {isolate: {random: 1, of: web}}" >"$work/one.yaml"
 "$cluster" sh "$KUBE_DIR" "$CHAOS" check --kubeconfig "$KUBE_DIR/kubeconfig" "$work/one.yaml" >"$work/checked" 2>&1
 is "chaos check --kubeconfig: exit status 0" 0 $?
 like "it names the pods and their nodes" "w2.*n2|n2.*w2" "$(cat "$work/checked")"
@@ -84,7 +84,7 @@ check "nothing was created" eval '! kn get experiment one 2>/dev/null'
 kn apply -f "$work/one.yaml" >/dev/null
 check "one random pod is isolated from the others" wait_until 60 cuts 4
 kn delete experiment one >/dev/null
-own each "from: web, to: web, loss: 100%" | kn apply -f - >/dev/null
+native_experiment each "from: web, to: web, loss: 100%" | kn apply -f - >/dev/null
 check "from: web, to: web blocks every path between the pods" wait_until 60 cuts 6
 kn delete experiment each >/dev/null
 

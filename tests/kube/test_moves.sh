@@ -29,7 +29,7 @@ web_pods()
 	kn get pods -l app=web -o json |
 		jq -r '.items[] | select(.metadata.deletionTimestamp == null and .status.podIP and .status.phase == "Running") | .metadata.name'
 }
-web_are()
+web_count_is()
 {
 	[ "$(web_pods | wc -l)" = "$1" ]
 }
@@ -42,7 +42,7 @@ all_cut()
 	done
 }
 pods_run b
-check "the web pod is running" wait_until 60 web_are 1
+check "the web pod is running" wait_until 60 web_count_is 1
 first=$(web_pods)
 {
 	experiment moving 120s
@@ -56,15 +56,15 @@ first=$(web_pods)
 } | kn apply -f - >/dev/null
 check "web is partitioned from b" wait_until 30 all_cut
 kn scale deployment web --replicas=3 >/dev/null
-check "the Deployment scales to three pods" wait_until 60 web_are 3
+check "the Deployment scales to three pods" wait_until 60 web_count_is 3
 check "all three are partitioned" wait_until 20 all_cut
 kn delete pod "$first" --wait=false >/dev/null
-check "a deleted pod is recreated" wait_until 60 eval 'web_are 3 && ! web_pods | grep -qx "$first"'
+check "a deleted pod is recreated" wait_until 60 eval 'web_count_is 3 && ! web_pods | grep -qx "$first"'
 check "the new pod is partitioned too" wait_until 20 all_cut
 kn patch deployment web -p '{"spec": {"template": {"spec": {"nodeSelector": {"kubernetes.io/hostname": "n2"}}}}}' >/dev/null
 on_n2()
 {
-	web_are 3 && [ "$(kn get pods -l app=web --field-selector spec.nodeName=n2 -o name | wc -l)" = 3 ]
+	web_count_is 3 && [ "$(kn get pods -l app=web --field-selector spec.nodeName=n2 -o name | wc -l)" = 3 ]
 }
 check "all move to the other node" wait_until 90 on_n2
 check "they are partitioned there too" wait_until 20 all_cut

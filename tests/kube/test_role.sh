@@ -77,5 +77,5 @@ kn delete experiment ready >/dev/null
 
 on_leader several dbs | kn apply -f - >/dev/null
 check "an endpoint that may be several pods is refused" wait_phase experiment/several Refused
-like "the refusal gives the form that works" "an endpoint for each server" "$(status experiment/several .message)"
+like "the refusal suggests what works" "an endpoint for each server" "$(status experiment/several .message)"
 finish

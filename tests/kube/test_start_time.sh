@@ -29,7 +29,7 @@ check "the agents agree on a start time" wait_until 20 started
 begin=$(($(start_ns experiment/instant) + 4000000000))
 for n in 1 2; do
 	read -r before first last after sent lost <<<"$(sed -n "${n}p" "$work/lines")"
-	diag "n$n: cut $(((first - begin) / 1000)) us after the instant, open $(((after - begin) / 1000 - 6000000)) us after the end; $lost of $sent lost"
+	diag "n$n: blocked $(((first - begin) / 1000)) us after the start time, open $(((after - begin) / 1000 - 6000000)) us after the end; $lost of $sent lost"
 	# A datagram is in flight for some microseconds, longer on a busy host, so it may reach the hook after the start.
 	check "n$n: datagrams sent before the start arrive" test "$first" -gt $((begin - 20000000))
 	check "n$n: datagrams sent after the start are lost" test "$before" -lt $((begin + 1000000))

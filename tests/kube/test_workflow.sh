@@ -35,10 +35,10 @@ spec:
         selector: {namespaces: [$ns], labelSelectors: {name: a}}
         target: {mode: all, selector: {namespaces: [$ns], labelSelectors: {name: b}}}
 END
-check "first slow" wait_until 30 slow a b 200
-check "then cut" wait_until 30 path_is_blocked a b
-check "then open" wait_until 30 path_is_open a b
-check "Finished" wait_phase workflow/flow Finished
+check "the delay comes first" wait_until 30 slow a b 200
+check "then the partition" wait_until 30 path_is_blocked a b
+check "then it heals" wait_until 30 path_is_open a b
+check "the Workflow finishes" wait_phase workflow/flow Finished
 
 kn apply -f - >/dev/null <<END
 apiVersion: chaos-mesh.org/v1alpha1
@@ -61,11 +61,11 @@ names()
 {
 	kn get networkchaos -o name
 }
-check "the Schedule: cut" wait_until 40 path_is_blocked a b
+check "the Schedule starts a partition" wait_until 40 path_is_blocked a b
 first=$(names)
-check "open between two" wait_until 30 path_is_open a b
-check "cut again" wait_until 40 path_is_blocked a b
-check "another one" eval '[ -n "$first" ] && [ "$(names)" != "$first" ]'
+check "it heals between two runs" wait_until 30 path_is_open a b
+check "the next partition starts" wait_until 40 path_is_blocked a b
+check "it is a new object" eval '[ -n "$first" ] && [ "$(names)" != "$first" ]'
 kn delete schedule often --wait=false >/dev/null
-check "deleted: its objects are deleted with it, open" wait_until 60 eval '[ -z "$(names)" ] && path_is_open a b'
+check "deleting the Schedule deletes its objects and heals the partition" wait_until 60 eval '[ -z "$(names)" ] && path_is_open a b'
 finish

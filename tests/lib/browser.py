@@ -31,8 +31,8 @@ class Browser:
     def __init__(self, command):
         (read_end, self.requests), (responses, write_end) = os.pipe(), os.pipe()
         self.responses = os.fdopen(responses, "rb")
-        self.kept = b""
-        self.last = 0
+        self.buffer = b""
+        self.last_id = 0
         self.session = None
         self.pid = os.posix_spawnp(
             command[0], command + ["--remote-debugging-pipe", "about:blank"], os.environ,
@@ -49,25 +49,25 @@ class Browser:
         os.waitpid(self.pid, 0)
 
     def message(self):
-        while b"\0" not in self.kept:
+        while b"\0" not in self.buffer:
             part = self.responses.read1(1 << 20)
             if not part:
                 sys.exit("the browser has ended")
-            self.kept += part
-        text, self.kept = self.kept.split(b"\0", 1)
+            self.buffer += part
+        text, self.buffer = self.buffer.split(b"\0", 1)
         return json.loads(text)
 
     def call(self, method, until=None, **params):
         """Calls a method and returns its result. With until, also waits for that event."""
-        self.last += 1
-        request = {"id": self.last, "method": method, "params": params}
+        self.last_id += 1
+        request = {"id": self.last_id, "method": method, "params": params}
         if self.session:
             request["sessionId"] = self.session
         os.write(self.requests, json.dumps(request).encode() + b"\0")
         result = None
         while result is None or until:
             got = self.message()
-            if got.get("id") == self.last:
+            if got.get("id") == self.last_id:
                 if "error" in got:
                     sys.exit(f"{method}: {got['error']}")
                 result = got["result"]

@@ -48,7 +48,7 @@ def main():
                                       'clients': CLIENTS, 'mode': 'open', 'reads': 0.1, 'timeout_ns': S, 'target': 'db',
                                       'retry': {'policy': 'fixed' if a.retry else 'none'}, 'rate_per_s': 1000.0}],
             expect=[], allow=[], exempt=[])
-        held = [None] * KEYS
+        stored = [None] * KEYS
         intent = value = fault = 0
         missing = []
         queued = collections.deque()
@@ -70,64 +70,64 @@ def main():
             key = i % KEYS
             read = rng.random() < 0.1 and value > 0
             fails = not cleared and rng.random() < 0.1
-            cas = a.check == 'cas' and held[key] is not None
+            cas = a.check == 'cas' and stored[key] is not None
             more = '"key":%d,' % key if a.check in ('register', 'cas') else ''
             what = 'read' if read else {'set': 'add', 'register': 'write', 'cas': 'cas' if cas else 'write',
                                         'counter': 'inc', 'queue': 'push'}[a.check]
-            at = value
+            op_value = value
             if a.check == 'counter':
                 count += not read and not fails
-                at = None if fails else count
+                op_value = None if fails else count
             elif a.check == 'queue':
                 what, read = 'push', False
                 if queued and i % 2:
                     what, read = 'pop', True
-                    at = None if fails else queued.popleft()
+                    op_value = None if fails else queued.popleft()
                 elif not fails:
-                    queued.append(at)
+                    queued.append(op_value)
             elif read:
-                at = max(value - 40, 0) if a.check == 'set' else held[key]
+                op_value = max(value - 40, 0) if a.check == 'set' else stored[key]
                 if a.stale and i > a.stale and key == 0:
-                    at, a.stale = old, None
+                    op_value, a.stale = old, None
             elif cas:
-                more += '"expect":%d,' % held[key]
+                more += '"expect":%d,' % stored[key]
             if key == 0 and i < 1000:
-                old = held[0]
+                old = stored[0]
             if not read:
                 value += 1
                 if a.check in ('counter', 'queue'):
                     pass
-                elif fails or at == a.lose:
-                    missing.append(at)
+                elif fails or op_value == a.lose:
+                    missing.append(op_value)
                 else:
-                    held[key] = at
-            shown = 'null' if at is None else at
+                    stored[key] = op_value
+            shown = 'null' if op_value is None else op_value
             # A write without a response had no effect, so no read finds it.
-            absent = read and a.check == 'set' and at != a.lose and at in missing[-40:]
-            end_of = '"ok"' + (',"found":false' if absent else ',"found":true' if read else '')
+            absent = read and a.check == 'set' and op_value != a.lose and op_value in missing[-40:]
+            outcome = '"ok"' + (',"found":false' if absent else ',"found":true' if read else '')
             if fails:
-                end_of = '"unknown","error":"no answer within 1 s"'
+                outcome = '"unknown","error":"no answer within 1 s"'
             line = ('{"t_ns":%d,"type":"op","workload":"w","client":%d,"node":"app","op":"%s","intent":%d,%s"value":%s,%s'
                     '"intended_ns":%d,"invoke_ns":%d,"return_ns":%d,"outcome":%s}\n')
             out.write(line % (completed, i % CLIENTS, what, intent, '', shown, more, due, sent, completed,
-                              end_of))
+                              outcome))
             if fails and a.retry and a.check in ('set', 'register'):
                 out.write(line % (completed + 1000, i % CLIENTS, what, intent, '"attempt":1,', shown, more, due,
                                   completed + 100, completed + 1000, '"ok"' + (',"found":true' if read else '')))
                 if not read:
                     missing.pop()
-                    held[key] = at
+                    stored[key] = op_value
             intent += 1
         if a.check == 'set':
-            runs, first = [], 0
+            ranges, first = [], 0
             for gone in missing + [value]:
                 if gone > first:
-                    runs.append([first, gone - 1])
+                    ranges.append([first, gone - 1])
                 first = gone + 1
-            put(end + S, 'final', workload='w', node='db', ok=True, attempt=0, values=runs)
+            put(end + S, 'final', workload='w', node='db', ok=True, attempt=0, values=ranges)
         else:
-            held = {'counter': [count], 'queue': queued}.get(a.check, held)
-            put(end + S, 'final', workload='w', node='db', ok=True, attempt=0, values=[[v, v] for v in held])
+            stored = {'counter': [count], 'queue': queued}.get(a.check, stored)
+            put(end + S, 'final', workload='w', node='db', ok=True, attempt=0, values=[[v, v] for v in stored])
         put(end + 2 * S, 'end', status='complete', restored=True, recorder={'events': n, 'lost_events': 0})
 
 

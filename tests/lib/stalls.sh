@@ -16,15 +16,15 @@ verdict_without_stalls()
 		def wait: if .type == "probe_gap" then {resource, node, from: .from_ns, to: .to_ns}
 			elif .type == "role" and (.role != "error" or .cause == "timeout") and .recv_ns - .send_ns > 5e7
 			then {resource, node, from: .send_ns, to: .recv_ns} else empty end;
-		# Waits must fill half of a sampling gap. One of errors, or of a probe that has died, has none.
-		def is_waited($waits): capture("(?<resource>\\S+) on (?<node>\\S+) was not sampled for (?<s>[0-9.]+) s from \\+?(?<at>[0-9.]+) s") as $gap |
+		# Waits must fill half of a sampling gap. A gap that errors or a dead probe caused contains no waits.
+		def is_explained_by($waits): capture("(?<resource>\\S+) on (?<node>\\S+) was not sampled for (?<s>[0-9.]+) s from \\+?(?<at>[0-9.]+) s") as $gap |
 			(($gap.at | tonumber) * 1e9) as $from | (($gap.s | tonumber) * 1e9) as $ns |
 			[$waits[] | select(.resource == $gap.resource and .node == $gap.node) |
 				([.to, $from + $ns] | min) - ([.from, $from] | max) | select(. > 0)] | add >= $ns / 2;
 		$summary[0] | if .verdict != "unknown" then .verdict else
 			[inputs | wait, (select(.type == "op" and is_late) | {late: true})] as $waits |
 			(.verdict_reasons | any(test("was stalled"))) as $late |
-			if .verdict_reasons | all(test("was stalled") or ([is_waited($waits)] | any) or
+			if .verdict_reasons | all(test("was stalled") or ([is_explained_by($waits)] | any) or
 				$late and test("was never armed|hit no packet") or
 				($late or ($waits | any(.late))) and test("only a bound is known for `(requests|recovery|availability)"))
 			then "pass" else "unknown" end

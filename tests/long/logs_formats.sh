@@ -23,7 +23,7 @@ podman_cleanup()
 # in_background SCRIPT: like inside, but $! is the program that the script executes.
 in_background() { nsenter --mount="/proc/$holder/ns/mnt" bash -c "$1" </dev/null & }
 
-# The server says "ready" until the file `go` exists, and then what is hard to record.
+# The server prints "ready" until the file `go` exists, and then lines that are hard to record.
 mkdir "$tmp/shared"
 cat >"$tmp/shared/talk" <<'END'
 until [ -e "${0%/*}/go" ]; do echo ready; sleep 0.2; done

@@ -16,8 +16,8 @@
 # The bounds here lie between those values, with a margin for a busy host, which spreads the clients out.
 . "$(dirname "$0")/../experiments/lib.sh"
 
-# of_syn MEMBER: prints a member of the SYN metrics for the server.
-of_syn()
+# syn_metric MEMBER: prints a member of the SYN metrics for the server.
+syn_metric()
 {
 	jq ".herd.metrics[] | select(.metric == \"syn\" and .service == \"server:80\") | .$1" "$run/summary.json"
 }
@@ -28,11 +28,11 @@ policy()
 	run_experiment reconnect-flood "${@:2}"
 	sanity_checks
 	diag "$1: $(jq -c '.herd.metrics[] | select(.service == "server:80" and .metric == "syn")' "$run/summary.json")"
-	declare -g "amplification_$1=$(of_syn amplification)" "pbr_$1=$(of_syn recovery_pbr)" "fano_$1=$(of_syn fano)"
+	declare -g "amplification_$1=$(syn_metric amplification)" "pbr_$1=$(syn_metric recovery_pbr)" "fano_$1=$(syn_metric fano)"
 }
 
-# more NAME A B: checks that the number A is greater than B.
-more()
+# check_greater NAME A B: checks that the number A is greater than B.
+check_greater()
 {
 	check "$1 ($2 > $3)" jq -en "$2 > $3"
 }
@@ -57,15 +57,15 @@ holds "full jitter: no period" '.herd.metrics | all(.service != "server:80" or .
 
 # shellcheck disable=SC2154 # set by policy
 {
-	more "amplification: immediate above full jitter" "$amplification_immediate" "1.4 * $amplification_jitter"
-	more "amplification: full jitter above fixed" "$amplification_jitter" "1.05 * $amplification_fixed"
-	more "peak at the heal: immediate is a flood" "$pbr_immediate" 3.5
-	more "peak at the heal: fixed is a flood" "$pbr_fixed" 3.5
-	more "peak at the heal: full jitter's is less than half of immediate's" "$pbr_immediate" "2 * $pbr_jitter"
-	more "peak at the heal: full jitter's is less than half of fixed's" "$pbr_fixed" "2 * $pbr_jitter"
-	more "Fano factor: immediate is far from Poisson" "$fano_immediate" 8
-	more "Fano factor: fixed is far from Poisson" "$fano_fixed" 8
-	more "Fano factor: full jitter is near Poisson" 4 "$fano_jitter"
+	check_greater "amplification: immediate above full jitter" "$amplification_immediate" "1.4 * $amplification_jitter"
+	check_greater "amplification: full jitter above fixed" "$amplification_jitter" "1.05 * $amplification_fixed"
+	check_greater "peak at the heal: immediate is a flood" "$pbr_immediate" 3.5
+	check_greater "peak at the heal: fixed is a flood" "$pbr_fixed" 3.5
+	check_greater "peak at the heal: full jitter's is less than half of immediate's" "$pbr_immediate" "2 * $pbr_jitter"
+	check_greater "peak at the heal: full jitter's is less than half of fixed's" "$pbr_fixed" "2 * $pbr_jitter"
+	check_greater "Fano factor: immediate is far from Poisson" "$fano_immediate" 8
+	check_greater "Fano factor: fixed is far from Poisson" "$fano_fixed" 8
+	check_greater "Fano factor: full jitter is near Poisson" 4 "$fano_jitter"
 }
 
 finish

@@ -59,7 +59,7 @@ jq -r '.checks[] | "\(.name) \(.verdict), \(.violations) violations: \(.words)"'
 diag "$(cat "$tmp/checks")"
 
 for name in pg-default maria-committed; do
-	like "$name loses updates" ' fail, .* found a total of [0-9]+, not 200' "$(grep "^$name " "$tmp/checks")"
+	like "$name loses updates" ' fail, .* had a total of [0-9]+, not 200' "$(grep "^$name " "$tmp/checks")"
 done
 like "accounts that vanish are not opened again" ' fail, .* a total of 0' "$(grep '^wiped ' "$tmp/checks")"
 for name in pg-repeatable pg-serializable maria-serializable; do

@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 400
-# retry: a Sentinel that is stalled for 2 s suspends failovers for 30 s, and a stalled master is replaced before the cut
+# retry: a Sentinel that is stalled for 2 s suspends failovers for 30 s, and a stalled master is replaced before the partition
 #
 # The split brain of Redis Sentinel on three machines that chaos reaches by SSH has the outcome of the lab. The fault finds
 # the master by its role. One machine has no chaos, and one is behind the master as its jump host.

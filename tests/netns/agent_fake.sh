@@ -107,7 +107,7 @@ status_not()
 	! status_is "$@"
 }
 
-is_made()
+schedule_has_created()
 {
 	curl -s "$url$objects" | grep -q '"often-[0-9]'
 }
@@ -159,11 +159,11 @@ wait_until 60 grep -q 'health: port' "$tmp/agent.log"
 
 # ---- the health port: other pods open as many connections as they can and keep them open
 
-page_port()
+http_port()
 {
 	sed -n 's/.*metrics and health: port //p' "$tmp/agent.log" | tail -1
 }
-ip netns exec "$ns" python3 - "$net.1" "$(page_port)" >"$tmp/held" 2>&1 <<-'END' &
+ip netns exec "$ns" python3 - "$net.1" "$(http_port)" >"$tmp/held" 2>&1 <<-'END' &
 	import socket, sys, time
 	all = []
 	for i in range(4):  # as four pods, with 16 connections each
@@ -185,7 +185,7 @@ ip netns exec "$ns" python3 - "$net.1" "$(page_port)" >"$tmp/held" 2>&1 <<-'END'
 END
 holder=$!
 check "many connections are open" wait_until 60 grep -q held "$tmp/held"
-check "the kubelet's probe still gets a response" curl -sf -m 5 "http://127.0.0.1:$(page_port)/healthz"
+check "the kubelet's probe still gets a response" curl -sf -m 5 "http://127.0.0.1:$(http_port)/healthz"
 wait $holder
 check "all are closed, although they keep sending" grep -qx 'left 0' "$tmp/held"
 
@@ -193,7 +193,7 @@ check "all are closed, although they keep sending" grep -qx 'left 0' "$tmp/held"
 metrics_code()
 {
 	ip netns exec "$ns" curl -s -m 20 -o /dev/null -w '%{http_code}' ${1:+-H "Authorization: Bearer $1"} \
-		"http://$net.1:$(page_port)/metrics"
+		"http://$net.1:$(http_port)/metrics"
 }
 is "metrics require authentication" 401 "$(metrics_code)"
 is "an unknown token is rejected" 403 "$(metrics_code x)"
@@ -239,9 +239,9 @@ is "this node collected the report" \
 check "with the hits" eval '[ "$(jq ".data[\"summary.json\"] | fromjson | .faults[0].hits.dropped" "$tmp/report.json")" -gt 0 ]'
 check "and the HTML report" eval 'jq -r ".binaryData[\"report.html.gz\"]" "$tmp/report.json" | base64 -d | gunzip | grep -q "<html"'
 
-pages=http://127.0.0.1:$(page_port)
-check "the agent is ready" eval 'curl -sf "$pages/readyz" >/dev/null'
-curl -s "$pages/metrics" >"$tmp/metrics"
+agent_url=http://127.0.0.1:$(http_port)
+check "the agent is ready" eval 'curl -sf "$agent_url/readyz" >/dev/null'
+curl -s "$agent_url/metrics" >"$tmp/metrics"
 check "it counts the hits" \
 	grep -qE '^chaos_fault_hits_total\{kind="NetworkChaos",namespace="shop",run="cut",.*effect="dropped",.*\} [1-9]' "$tmp/metrics"
 check "and the run" grep -qx 'chaos_runs{phase="Stopped"} 1' "$tmp/metrics"
@@ -281,7 +281,7 @@ check "with its record" wait_until 60 status_is away .nodes.n1.record.chunks 1
 api POST "${objects/networkchaos/schedules}" "$(net_chaos x 1s | jq '{metadata: {name: "often", namespace: "shop"}, spec:
 	{schedule: "@every 3s", type: "NetworkChaos", concurrencyPolicy: "Forbid", historyLimit: 1, networkChaos: .spec}} |
 	.spec.networkChaos.selector.labelSelectors.app = "none"')"
-check "a Schedule creates objects" wait_until 60 is_made
+check "a Schedule creates objects" wait_until 60 schedule_has_created
 api DELETE "${objects/networkchaos/schedules}/often"
 
 # ---- objects in another namespace may select these pods only if an administrator allows it

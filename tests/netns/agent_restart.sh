@@ -72,11 +72,11 @@ start_agent n1 --pins "$pins/chaos"
 check "the next agent takes it over" wait_until 60 segments stays 2
 check "the status shows it as injected again" wait_until 60 condition stays AllInjected True
 is "no packet passed in between" "$before" "$(arrived)"
-directories()
+pin_dirs_are()
 {
 	[ "$(find "$pins/chaos" -mindepth 2 -maxdepth 2 | wc -l)" = "$1" ]
 }
-check "the first agent's pins are removed" wait_until 60 directories 1
+check "the first agent's pins are removed" wait_until 60 pin_dirs_are 1
 
 # ---- only the run process is killed
 
@@ -102,7 +102,7 @@ kill "$pinger"
 missing=$(awk -F '[= ]' '/bytes from/ { for (i = 1; i < NF; i++) if ($i == "icmp_seq") last = $(i + 1); n++ } END { print last - n }' "$tmp/ping")
 check "its four processes have counted each lost packet once ($(dropped 4), $missing are missing)" \
 	awk -v n="$(dropped 4)" -v missing="$missing" 'BEGIN { exit !(missing > 0 && n > missing * 0.99 && n < missing * 1.01 + 100) }'
-check "nothing is pinned" wait_until 60 directories 0
+check "nothing is pinned" wait_until 60 pin_dirs_are 0
 
 # ---- faults that need the delay line
 
@@ -115,7 +115,7 @@ change()
 		direction: "both", duration: "600s", selector: {namespaces: ["shop"], labelSelectors: {app: "web"}},
 		target: {mode: "all", selector: {namespaces: ["shop"], labelSelectors: {app: "db"}}}} + $spec)}')"
 }
-doubled()
+is_duplicated()
 {
 	in_pod 1 ping -n -c 3 -i 0.2 -W 1 10.77.0.2 | grep -q DUP
 }
@@ -124,21 +124,21 @@ slow()
 	in_pod 1 ping -n -c 1 -W 2 10.77.0.2 | grep -qE 'time=[2-9][0-9][0-9]'
 }
 change double '{"action": "duplicate", "duplicate": {"duplicate": "100"}}'
-check "packets are duplicated" wait_until 60 doubled
+check "packets are duplicated" wait_until 60 is_duplicated
 check "confirmed" wait_until 60 condition double AllInjected True
 kill -9 "${agents[n1]}"
 check "the agent is gone" wait_until 60 eval '! pgrep -f "^chaos run --out $tmp/runs-n1/" >/dev/null'
-check "packets are still duplicated" wait_until 30 doubled
+check "packets are still duplicated" wait_until 30 is_duplicated
 start_agent n1 --pins "$pins/chaos"
 check "the next agent takes it over" wait_until 60 segments double 2
-check "packets are still duplicated" wait_until 30 doubled
+check "packets are still duplicated" wait_until 30 is_duplicated
 api DELETE "$objects/double"
-check "deleted: no duplicates" wait_until 60 eval '! doubled'
-lines()
+check "deleted: no duplicates" wait_until 60 eval '! is_duplicated'
+delay_devices_are()
 {
 	[ "$(ip -n "chp1-$$" -o link | grep -c chaos-)" = "$1" ]
 }
-check "no device is left" wait_until 60 lines 0
+check "no device is left" wait_until 60 delay_devices_are 0
 
 change slow '{"action": "delay", "delay": {"latency": "100ms"}}'
 check "packets are delayed" wait_until 60 slow
@@ -182,18 +182,18 @@ experiments=/apis/netchaos.dev/v1alpha1/namespaces/shop/experiments
 api POST $experiments '{"metadata": {"name": "pause", "namespace": "shop"}, "spec": {"duration": "30s", "endpoints": {"p": {"pods": {"name": "p3"}}},
 	"faults": [{"at": "0s", "to": "p", "pause": true}]}}'
 check "a process is paused" wait_until 60 paused
-# of_pause FILTER: applies a jq filter to the experiment's status.
-of_pause()
+# pause_status FILTER: applies a jq filter to the experiment's status.
+pause_status()
 {
 	curl -s "$url$experiments/pause" | jq -r ".status | $1"
 }
-check "confirmed" wait_until 60 eval '[ "$(of_pause .nodes.n1.phase)" = Running ]'
+check "confirmed" wait_until 60 eval '[ "$(pause_status .nodes.n1.phase)" = Running ]'
 began=$SECONDS
 kill -9 "${agents[n1]}"
 check "it resumes when the agent is killed" wait_until 20 eval '! paused'
 wait_until 60 eval '[ $((SECONDS - began)) -gt 30 ]'
 start_agent n1 --pins "$pins/chaos"
-check "the next agent reports it after the end of the run" wait_until 60 eval 'of_pause .message |
+check "the next agent reports it after the end of the run" wait_until 60 eval 'pause_status .message |
 	grep -q "the faults of processes were off from .* on: the agent was restarted"'
 
 # ---- uninstalled
@@ -214,7 +214,7 @@ kill -9 "${agents[n1]}"
 began=$SECONDS
 check "the fault is still active" no_reach 1 2
 check "no agent returns: the lease expires" wait_until 90 reach 1 2
-diag "open after $((SECONDS - began)) s"
+diag "healed after $((SECONDS - began)) s"
 check "it does not expire early" test $((SECONDS - began)) -ge 50
 [ "$tap_bad" -eq 0 ] || diag "$(tail -n 30 "$tmp"/agent-*.log)"
 finish

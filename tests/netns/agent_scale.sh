@@ -40,7 +40,7 @@ check "finished" wait_until 200 status_is all .phase Finished
 after=$(requests)
 
 start=$(date -d "$(status all .startAt)" +%s.%N)
-# Over all pods: the last reply but one in the first five seconds of the fault, and the first reply after them. A ping
+# Over all pods: the second-to-last reply in the first five seconds of the fault, and the first reply after them. A ping
 # that is stalled prints its last reply late.
 read -r late open < <(awk -v s="$start" -F '[][]' 'FNR == 1 { last = 0 } /bytes from/ { t = $2 - s
 	if (t < 5 && last > late) late = last

@@ -95,7 +95,7 @@ outage()
 late=$(for n in "${others[@]}"; do
 	wait_until 60 outage "$n" && outage "$n"
 done)
-diag "open between so many seconds after the end: $(paste -sd , <<<"$late")"
+diag "bounds of each heal, in seconds after the scheduled end: $(paste -sd , <<<"$late")"
 check "each one heals on time" awk 'NF { n++; bad += $1 > 0.5 || $2 < -0.1 } END { exit !(n == '$((tenants - 1))' && !bad) }' <<<"$late"
 max=$(cat "$cgroup/memory.max_usage_in_bytes" "$cgroup/memory.peak" 2>/dev/null)
 diag "the agent and its runs had $((max >> 20)) MiB at most, of $limit"

@@ -129,14 +129,14 @@ programs()
 	find "/proc/$child_n1/fd" -lname 'anon_inode:bpf-prog' | wc -l
 }
 wait_until 60 attached n1 web/p2
-had=$(programs)
+programs_before=$(programs)
 for n in {1..12}; do
 	put n1 "$(entry 2 n1 web | sed "s|web/p2|web/x$n|")" "$db"
 	wait_until 60 attached n1 "web/x$n" || fail "web/x$n"
 done
 members n1 2 11
 check "back under its name" wait_until 60 attached n1 web/p2
-is "as many programs as before" "$had" "$(programs)"
+is "as many programs as before" "$programs_before" "$(programs)"
 
 # A pod that both endpoints select is an instance of each, whichever of the two names its devices are attached under.
 members n1 2 "2 11"

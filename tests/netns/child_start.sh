@@ -260,7 +260,7 @@ is "the final status" "end complete" "$(live over '[.phase, .status] | join(" ")
 
 experiment $a until-stopped '{name: cut, at: 0s, partition: {isolate: [it]}}'
 start_ahead $a
-check "leases: then the fault starts" wait_until 90 phase $a fault
+check "without a duration, the fault starts too" wait_until 90 phase $a fault
 check "it partitions" is_blocked $a
 kill -TERM $child
 wait $child

@@ -91,7 +91,7 @@ for run in b:3 c:1 a:2; do
 done
 is "status sorts runs by start time" "c a b" "$("$CHAOS" status | awk '{ printf "%s%s", sep, $1; sep = " " }')"
 check "clear removes their state" "$CHAOS" clear
-is "all of it" "" "$(states)"
+is "no state directory is left" "" "$(states)"
 
 start_inject partition --isolate netns:"$a" --out "$tmp/endless"
 check "--isolate partitions" wait_until 60 is_blocked
@@ -191,7 +191,7 @@ usage_error "no such device" "chaos: --from: no interface .nosuch. in $a" inject
 usage_error "a flag of another fault" "jitter applies only to .*delay" inject loss 1% --jitter 5ms --from netns:"$a"
 usage_error "reorder without delay" "overtake the delayed" inject reorder 25% --from netns:"$a"
 usage_error "jitter above the latency with --order keep" "the delay cannot be negative" inject delay 1ms 2ms --order keep --from netns:"$a"
-usage_error "a delay beyond the horizon" "more than 1m" inject delay 1s 20s --from netns:"$a"
+usage_error "a delay above the maximum" "more than 1m" inject delay 1s 20s --from netns:"$a"
 usage_error "a rate of 0" "out of range" inject rate 0bit --from netns:"$a"
 usage_error "a fault combined with a partition" "chaos: ttl: .ttl. cannot be combined with .partition." inject partition ttl 3 --from netns:"$a" --to netns:"$b"
 usage_error "reset and reject" "only one response" inject reset reject --proto tcp --from netns:"$a"
@@ -290,7 +290,7 @@ is "no packet, no verdict: exit status 1" 1 $?
 check "the expectation is unknown, or failed on 0 drops" jq -e '.verdict != "pass"' "$tmp/run2/summary.json"
 
 mkdir "$tmp/beside"
-both()
+concurrent_runs()
 {
 	local p q
 
@@ -305,7 +305,7 @@ both()
 	is "each has its own directory and id" 2 \
 		"$(jq -r .run_id "$tmp"/beside/chaos-runs/short-*/summary.json | sort -u | wc -l)"
 }
-both
+concurrent_runs
 
 file2=$tmp/guard.yaml
 sed 's/duration: 700ms/duration: 120s/; s/for: 100ms/for: 119s/; /expect/d' "$file" >"$file2"

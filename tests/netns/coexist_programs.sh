@@ -13,7 +13,7 @@ need_other
 make_veth_pair || { fail "two namespaces and a veth pair"; finish; }
 
 # What the third-party program sees of a flow of which the fault passes $received packets:
-#   left    it runs after ours: the packets that ours passed
+#   passed  it runs after ours: the packets that ours passed
 #   twice   it runs before ours: all packets, plus those that re-enter the device from the delay line
 #   all     it also runs before the point where the delay line reinjects: all packets, once
 declare -A faults=([partition]="partition --direction to" [loss]="loss 30%" [delay]="delay 20ms")
@@ -23,7 +23,7 @@ expected()
 {
 	case $1-$2 in
 	*-none) echo "$sent" ;;
-	left-*) echo "$received" ;;
+	passed-*) echo "$received" ;;
 	twice-partition | twice-loss | all-*) echo "$sent" ;;
 	twice-*) echo $((sent + received)) ;;
 	esac
@@ -64,14 +64,14 @@ third_party_first()
 	other_start "$at" eth0 "$@" || { fail "$how: the other program attaches"; return; }
 	traces >"$work/before"
 	read_counter
-	flow before left none
+	flow before passed none
 	for fault in partition loss delay; do
 		read -ra words <<<"${faults[$fault]}"
 		run "$fault" "${words[@]}" "${edge[@]}" --attach "$mode" || continue
 		flow "$fault" "$what" "$fault"
 		end "$fault"
 	done
-	flow after left none
+	flow after passed none
 	settled "the other programs are unchanged"
 	other_end
 }
@@ -87,7 +87,7 @@ third_party_later()
 		read_counter
 		flow loss "$what" loss
 		end loss
-		flow after left none
+		flow after passed none
 		other_end
 	else
 		fail "$how: the other program attaches"
@@ -100,7 +100,7 @@ xdp()
 {
 	how="xdp, attached first, ours by $mode"
 	third_party_first all xdp
-	how="xdp, there later, ours by $mode"
+	how="xdp, attached later, ours by $mode"
 	third_party_later all xdp
 	how="xdp that drops, ours by $mode"
 	run loss loss 30% "${edge[@]}" --attach "$mode" || return
@@ -149,8 +149,8 @@ for hook_dir in ingress egress; do
 			# tcx runs before clsact. A third-party program that runs before ours must leave the verdict to
 			# later programs, as ours do.
 			case "$kind-$mode" in
-			tcx-tcx | clsact-clsact) first=left last=left before=twice ;;
-			clsact-tcx) first=left last=left before=left ;;
+			tcx-tcx | clsact-clsact) first=passed last=passed before=twice ;;
+			clsact-tcx) first=passed last=passed before=passed ;;
 			tcx-clsact) first=twice last=twice before=twice ;;
 			esac
 			next=()

@@ -29,12 +29,12 @@ counted()
 # through NAME FAULT: sends N packets through the fault, and checks that those it passes go through the qdisc in a.
 through()
 {
-	local name=$1 before left
+	local name=$1 before received
 
 	before=$(counted a)
 	until_done "$2"
 	out=$(meter_udp --count $N --interval 500us --size 200 "${ending[@]}" 2>&1)
-	left=$(value received "$out")
+	received=$(value received "$out")
 	case $2 in
 	none) queue_check "$name: all arrive" ".lost.packets == 0" "$out" ;;
 	partition) queue_check "$name: none arrives" ".received == 0" "$out" ;;
@@ -44,17 +44,17 @@ through()
 	before=$(($(counted a) - before))
 	# Allow for occasional neighbour discovery packets.
 	check "$how: $name: only the packets that we passed went through it ($before)" \
-		test "$before" -ge "$left" -a "$before" -le $((left + 20))
+		test "$before" -ge "$received" -a "$before" -le $((received + 20))
 }
 
-# stays FAULT: checks the qdiscs while the fault is active.
-stays()
+# check_unchanged FAULT: checks the qdiscs while the fault is active.
+check_unchanged()
 {
 	is "$how: $1: its configuration is unchanged" "$configured" "$(qdiscs a)"
 }
 
-# beside: checks the qdisc on a's eth0 while faults on a's egress start and end.
-beside()
+# check_qdisc: checks the qdisc on a's eth0 while faults on a's egress start and end.
+check_qdisc()
 {
 	local fault mode words
 
@@ -66,7 +66,7 @@ beside()
 			read -ra words <<<"${faults[$fault]}"
 			run "$fault" "${words[@]}" --from netns:a --to cidr:192.0.2.2/32 --attach "$mode" || continue
 			through "$fault by $mode" "$fault"
-			stays "$fault by $mode"
+			check_unchanged "$fault by $mode"
 			end "$fault"
 		done
 	done
@@ -94,8 +94,8 @@ modes=(clsact)
 if [ -n "${CHAOS_VM-}" ]; then
 	modes=("${modes[0]}")
 	unset "faults[loss]"
-	if add fq limit 4321 flow_limit 234 quantum 4000; then beside; remove; fi
-	if add fq_codel limit 4321 target 7ms interval 70ms; then beside; remove; fi
+	if add fq limit 4321 flow_limit 234 quantum 4000; then check_qdisc; remove; fi
+	if add fq_codel limit 4321 target 7ms interval 70ms; then check_qdisc; remove; fi
 	judge
 	finish
 fi
@@ -106,16 +106,16 @@ if add htb default 10; then
 	tc -n a class add dev eth0 parent 7:1 classid 7:20 htb rate 100mbit
 	tc -n a filter add dev eth0 parent 7: protocol ip prio 3 u32 match ip dport 5201 0xffff flowid 7:20
 	class_before=$(tc -n a -s class show dev eth0 classid 7:20 | awk '/Sent/ { print $4 }')
-	beside
+	check_qdisc
 	class_after=$(tc -n a -s class show dev eth0 classid 7:20 | awk '/Sent/ { print $4 }')
 	check "htb: the filter sent the packets to its class" test $((class_after - class_before)) -gt $((2 * N))
 	remove
 fi
-if add tbf rate 200mbit burst 256kb latency 100ms; then beside; remove; fi
-if add pfifo limit 777; then beside; remove; fi
-if add bfifo limit 400000; then beside; remove; fi
-if add fq limit 4321 flow_limit 234 quantum 4000; then beside; remove; fi
-if add fq_codel limit 4321 target 7ms interval 70ms; then beside; remove; fi
+if add tbf rate 200mbit burst 256kb latency 100ms; then check_qdisc; remove; fi
+if add pfifo limit 777; then check_qdisc; remove; fi
+if add bfifo limit 400000; then check_qdisc; remove; fi
+if add fq limit 4321 flow_limit 234 quantum 4000; then check_qdisc; remove; fi
+if add fq_codel limit 4321 target 7ms interval 70ms; then check_qdisc; remove; fi
 
 # rate: prints the payload rate from the first send to the last arrival, or less. The rate between the first and the last
 # arrival is too high if the receiver is stalled at first.
@@ -156,8 +156,8 @@ then
 	finish
 fi
 
-# ruled: prints the rule's packet counter.
-ruled()
+# rule_packets: prints the rule's packet counter.
+rule_packets()
 {
 	ip netns exec b nft -j list counter inet theirs seen | jq '.nftables[] | select(.counter) | .counter.packets'
 }
@@ -169,10 +169,10 @@ for mode in "${modes[@]}"; do
 		if [ $fault != none ]; then
 			run $fault "${words[@]}" --from netns:a --to netns:b --attach "$mode" || continue
 		fi
-		seen=$(ruled)
+		seen=$(rule_packets)
 		until_done $fault
 		out=$(meter_udp --count $N --interval 500us --size 200 "${ending[@]}")
-		is "$how: $fault by $mode: the ruleset counts the packets that we pass" "$(value received "$out")" $(($(ruled) - seen))
+		is "$how: $fault by $mode: the ruleset counts the packets that we pass" "$(value received "$out")" $(($(rule_packets) - seen))
 		out=$("$METER" udp --send-netns a --recv-netns b --to 192.0.2.2 --port 5202 --count 100 --interval 500us)
 		is "$how: $fault by $mode: its drop rule still works" 0 "$(value received "$out")"
 		is "$how: $fault by $mode: it is unchanged" "$rules" "$(ip netns exec b nft -s list ruleset)"

@@ -14,10 +14,10 @@ ms_since()
 	echo $(((${EPOCHREALTIME/./} - $1) / 1000))
 }
 
-# under NAME NS ADDRESS [PING OPTION...]: checks that packets stop passing, and keeps the shortest time that this took. A
+# becomes_blocked NAME NS ADDRESS [PING OPTION...]: checks that packets stop passing, and keeps the shortest time that this took. A
 # stall of the host makes any one of these times longer, but not all.
 fastest=60000
-under()
+becomes_blocked()
 {
 	local name=$1 start=${EPOCHREALTIME/./} took
 
@@ -43,7 +43,7 @@ attached_to()
 	dp attached | grep -qx "$2 $1"
 }
 
-no_longer()
+not_attached_to()
 {
 	! attached_to "$@"
 }
@@ -53,14 +53,14 @@ for mode in tcx clsact; do
 	dp_start --mode $mode $members --cut a,b || fail "$mode: starts"
 
 	ip -n "$A" addr add 10.77.0.11/24 dev eth0
-	under "$mode: a new address of a" "$A" 10.77.0.2 -I 10.77.0.11
+	becomes_blocked "$mode: a new address of a" "$A" 10.77.0.2 -I 10.77.0.11
 	ip -n "$B" addr add fd77::22/64 dev eth0 nodad
 	check "$mode: c reaches a new address of b" wait_until 60 reach "$C" fd77::22
-	under "$mode: a does not" "$A" fd77::22
+	becomes_blocked "$mode: a does not" "$A" fd77::22
 
 	wire "$B" eth1
 	ip -n "$B" addr add 10.77.0.12/24 dev eth1
-	under "$mode: a new device of b" "$A" 10.77.0.12
+	becomes_blocked "$mode: a new device of b" "$A" 10.77.0.12
 	check "$mode: programs are attached to it" attached_to eth1 b
 	ip -n "$C" neigh flush dev eth0
 	check "$mode: c reaches it" wait_until 60 reach "$C" 10.77.0.12
@@ -81,7 +81,7 @@ for mode in tcx clsact; do
 	ip -n "$C" addr del 10.77.0.12/24 dev eth0
 
 	ip -n "$B" link del eth1
-	check "$mode: a deleted device is no longer tracked" wait_until 60 no_longer eth1 b
+	check "$mode: a deleted device is no longer tracked" wait_until 60 not_attached_to eth1 b
 	check "$mode: and reported" wait_until 60 grep -q 'eth1 of .b. is gone' "$dp_dir/dp.err"
 	check "$mode: the rest is still partitioned" no_reach "$A" 10.77.0.2
 	ip -n "$A" addr del 10.77.0.11/24 dev eth0
@@ -101,11 +101,11 @@ is "a deleted namespace: it exits with 0" 0 $?
 # A namespace loses all its devices and gets them back.
 dp_start -m "a=netns:$A" -m "b=netns:$B" --cut a,b || fail "starts"
 ip -n "$B" link del eth0
-check "the only device is deleted" wait_until 60 no_longer eth0 b
+check "the only device is deleted" wait_until 60 not_attached_to eth0 b
 wire "$B" eth0
 ip -n "$B" addr add 10.77.0.2/24 dev eth0
 ip -n "$A" neigh flush dev eth0
-under "it is recreated" "$A" 10.77.0.2
+becomes_blocked "it is recreated" "$A" 10.77.0.2
 dp disarm
 check "disarmed, a reaches it" wait_until 60 reach "$A" 10.77.0.2
 dp_stop

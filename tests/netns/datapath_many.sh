@@ -47,8 +47,8 @@ targets()
 	done
 }
 
-# open: counts the targets that reply to at least one of three pings.
-open()
+# count_reachable: counts the targets that reply to at least one of three pings.
+count_reachable()
 {
 	# shellcheck disable=SC2016
 	ip netns exec "$BR" bash -c 'for ((i = 1; i <= $0; i++)); do
@@ -56,21 +56,21 @@ open()
 	done; wait' "$N" | wc -l
 }
 
-all_open()
+all_reachable()
 {
-	[ "$(open)" = "$N" ]
+	[ "$(count_reachable)" = "$N" ]
 }
 
-# verified: counts dpctl's open programs that are larger than the single page of a dispatcher.
-verified()
+# count_programs: counts dpctl's open programs that are larger than the single page of a dispatcher.
+count_programs()
 {
 	# Some descriptors are closed while we read.
 	cat /proc/"$dp_pid"/fdinfo/* 2>/dev/null | awk '$1 == "pos:" { program = 0 } $1 == "prog_type:" { program = 1 }
 		program && $1 == "memlock:" && $2 > 4096 { n++ } END { print n + 0 }'
 }
 
-# last: prints the types of the descriptors that are released first when dpctl is killed.
-last()
+# highest_fds: prints the types of the descriptors that are released first when dpctl is killed.
+highest_fds()
 {
 	find /proc/"$dp_pid"/fd -printf '%f %l\n' | sort -rn | sed -n '1,2s/^[0-9]* \(anon_inode:\)*\([a-z_-]*\).*/\2/p' | joined ' '
 }
@@ -100,7 +100,7 @@ killed()
 }
 
 targets || { fail "$N targets"; finish; }
-check "all targets reply" wait_until 60 all_open
+check "all targets reply" wait_until 60 all_reachable
 members=$(each "-m t&=netns:dp$$-&")
 cut=far,$(each "t&" | joined +)
 
@@ -110,15 +110,15 @@ for mode in tcx clsact; do
 		grep -q "does not support tcx" "$dp_dir/dp.err" || fail "$mode: starts"
 		continue
 	fi
-	is "$mode: each program is loaded once" 2 "$(verified)"
+	is "$mode: each program is loaded once" 2 "$(count_programs)"
 	is "$mode: attached to all" "$N" "$(dp attached | grep -c eth0)"
-	is "$mode: all are partitioned" 0 "$(open)"
+	is "$mode: all are partitioned" 0 "$(count_reachable)"
 	is "$mode: rcu_expedited is released" "" "$(locks)"
 	check "$mode: and restored" wait_until 120 restored
 	[ $mode = clsact ] || [ ! -e $expedited ] ||
-		is "$mode: the programs are released first, then the socket that signals the exit, then the links" "bpf-map socket" "$(last)"
+		is "$mode: the programs are released first, then the socket that signals the exit, then the links" "bpf-map socket" "$(highest_fds)"
 	killed
-	is "$mode, killed: all are reachable" "$N" "$(open)"
+	is "$mode, killed: all are reachable" "$N" "$(count_reachable)"
 	check "$mode, killed: rcu_expedited is restored" wait_until 120 restored
 done
 finish

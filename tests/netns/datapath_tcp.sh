@@ -12,8 +12,8 @@
 
 WATCH_MS=5500
 # Real-time priority, where permitted, keeps other tests from delaying the polls.
-first=()
-if chrt -f 2 true 2>/dev/null; then first=(chrt -f 2); fi
+realtime=()
+if chrt -f 2 true 2>/dev/null; then realtime=(chrt -f 2); fi
 
 three_nodes || { fail "three nodes"; finish; }
 # Permanent neighbour entries keep a silent peer from becoming unreachable, which is a different error.
@@ -29,7 +29,7 @@ measure()
 {
 	local line
 
-	start_piped other "${first[@]}" "$NETIO" retrans "$A" 10.77.0.1 "$B" 10.77.0.2 $WATCH_MS
+	start_piped other "${realtime[@]}" "$NETIO" retrans "$A" 10.77.0.1 "$B" 10.77.0.2 $WATCH_MS
 	if ! read -r -t 60 line <&"$other_out" || [ "$line" != connected ]; then
 		diag "$(cat "$dp_dir/other.err")"
 		return 1

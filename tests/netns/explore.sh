@@ -22,7 +22,7 @@ spec:
     nodes:
       db: {run: "redis-server --bind 0.0.0.0 --protected-mode no --dir ${dir} --save ''", ready: {tcp: 6379, within: 30s}}
       app: {}
-  # Who asks.
+  # The clients.
   observe:
     workloads: [{name: set, system: redis, check: set, endpoints: [app], target: db, clients: 2, rate: 50/s, timeout: 300ms}]
   expect: [writes.lost == 0]
@@ -36,7 +36,7 @@ has_trials() { [ "$(trials)" -ge 2 ]; }
 
 explore --faults partitoin
 like "a misspelt fault gets a suggestion" 'did you mean .partition.\?' "$(cat "$tmp/output")"
-sed '/^  lab:/,/^  # Who/c\  allowHost: true\n  endpoints: {app: {netns: /proc/self/ns/net}, db: {netns: /proc/self/ns/net}}' "$tmp/x.yaml" >"$tmp/running.yaml"
+sed '/^  lab:/,/^  # The clients/c\  allowHost: true\n  endpoints: {app: {netns: /proc/self/ns/net}, db: {netns: /proc/self/ns/net}}' "$tmp/x.yaml" >"$tmp/running.yaml"
 "$CHAOS" explore --out "$tmp/running" "$tmp/running.yaml" >"$tmp/output" 2>&1 </dev/null
 is "an experiment without lab servers cannot be searched" "2 no servers in" "$? $(grep -o 'no servers in' "$tmp/output")" || diag "$(cat "$tmp/output")"
 explore --for 1ms
@@ -63,7 +63,7 @@ is "the search resumes and finds that a crash loses writes" 1 $? || diag "$(cat 
 like "the earlier trials are kept" "after $before trials" "$(cat "$tmp/output")"
 like "the result is the user's file with one fault" 'faults:
     - {name: kill, at: 900ms, for: 100ms, to: db, kill: true}
-  # Who asks.' "$(cat "$tmp/out/minimal.yaml")"
+  # The clients.' "$(cat "$tmp/out/minimal.yaml")"
 is "the failure was reproduced" true "$(jq -s 'map(select(.trial.faults[0].for_ns == 100000000).seen.verdict) |
 	length >= 5 and (map(select(. == "breaks")) | length >= 3)' "$tmp/out/trials.jsonl")"
 is "on fresh servers" false "$(jq -s 'map(select(.origin == "follow-up").reused) | any' "$tmp/out/trials.jsonl")"

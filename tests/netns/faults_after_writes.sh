@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 120
 #
-# A fault on the leader whose number of writes is reached while no node leads waits for a leader.
+# A fault on the leader is triggered by a number of writes. If no node leads at that time, it waits for a leader.
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
 tmp=$(mktemp -d) || exit 1

@@ -16,7 +16,7 @@ done
 ip netns exec "$A" sysctl -qw net.ipv4.tcp_early_retrans=0
 ip -n "$A" route add 192.0.2.2/32 dev eth0 rto_min 60s initcwnd 30 congctl reno
 
-# The client sends 300 messages of 10 segments of zeros. The server responds to each with the offsets of other bytes.
+# The client sends 300 messages of 10 segments of zeros. The server responds to each with the offsets of its non-zero bytes.
 ip netns exec "$B" python3 - <<'EOT' &
 import socket
 s = socket.create_server(("192.0.2.2", 7000))
@@ -56,15 +56,15 @@ run()
 # A match on the length needs every segment.
 run corrupt 1% --kind silent --length 1..
 segmented=$damage
-check "with a length, all packets are segmented" test "$crossed" -ge 3000
+check "with --length, all packets are segmented" test "$crossed" -ge 3000
 check "some segments are hit" test "$(wc -l <<<"$damage")" -ge 10
 run corrupt 1% --kind silent
-is "the draws at the hook hit the same segments" "$segmented" "$damage"
-check "most packets stay whole" test "$crossed" -lt 1000
+is "without it, the same segments are hit" "$segmented" "$damage"
+check "most packets are not segmented" test "$crossed" -lt 1000
 check "all their segments are counted" test "$matched" -ge 3000
 
 run rate 1gbit
-check "a high rate is shaped whole" test "$crossed" -lt 2900
+check "a high rate is shaped without segmenting" test "$crossed" -lt 2900
 check "its segments are counted" test "$matched" -ge 3000
 is "an edge with shaped packets is not reported as having no hits" 0 "$(grep -c 'none hit' "$tmp/fault")"
 run rate 1gbit --queue 64kb

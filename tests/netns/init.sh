@@ -48,7 +48,7 @@ init "without a URL" "pid:$web" "netns:$B"
 like "the service is found" "url: http://127.0.0.1:8080/ " "$out"
 like "the call is reset" "^    - .*from: \[python3\], to: $B, reset" "$out"
 
-# Something else calls the unused server all the time, by a connection that stays and by ones that close.
+# Something else calls the unused server all the time, over one persistent connection and many short ones.
 ip netns exec "$A" python3 -c 'import socket, time
 kept = socket.create_connection(("127.0.0.1", 7000))
 while kept.send(b"x") and kept.recv(1):

@@ -52,8 +52,8 @@ check "... and the command does not run" test ! -e "$tmp/ran"
 "${reset[@]}" -- no-such-program 2>/dev/null
 is "a command that does not exist" 127 $?
 
-# waiting: starts a command that writes its pid, and on SIGTERM tries to connect.
-waiting()
+# start_command: starts a command that writes its pid, and on SIGTERM tries to connect.
+start_command()
 {
 	rm -f "$tmp/pid"
 	"${reset[@]}" -- ip netns exec "$A" bash -c "trap '($connect) || exit 42; exit 0' TERM
@@ -61,12 +61,12 @@ waiting()
 	fault=$!
 	wait_until 60 test -s "$tmp/pid"
 }
-waiting
+start_command
 kill -TERM "$fault"
 wait "$fault"
 is "a signal reaches the command, which handles it under the fault" 42 $?
 
-waiting
+start_command
 { kill -KILL "$fault" && wait "$fault"; } 2>/dev/null
 fault=''
 check "if chaos is killed, the command ends" wait_until 60 gone "$(cat "$tmp/pid")"

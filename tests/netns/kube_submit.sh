@@ -98,7 +98,7 @@ wait_requests()
 	wait_until "$1" bash -c '[ "$(tail -n "+$0" "$1" | grep -cE -- "$2")" -ge "$3" ]' "$((marked + 1))" "$tmp/requests" "$2" "${3-1}"
 }
 
-there() { curl -s "$url$experiments/$1" | jq -r '.metadata.name // empty'; }
+name_if_exists() { curl -s "$url$experiments/$1" | jq -r '.metadata.name // empty'; }
 
 # --- a run
 
@@ -118,7 +118,7 @@ is "nothing is missing in it" 0 "$(jq '.cluster.missing | length' "$tmp/one/summ
 # shellcheck disable=SC2016
 check "it is rendered again from the record alone" bash -c 'ASAN_OPTIONS=detect_leaks=0 "$0" report "$1"; [ $? -le 1 ]' "$CHAOS" "$tmp/one"
 wait "$agent"
-is "the object is deleted at the end" '' "$(there cut)"
+is "the object is deleted at the end" '' "$(name_if_exists cut)"
 is "with its record" 0 "$(curl -s "$url/apis/netchaos.dev/v1alpha1/namespaces/shop/results" | jq '.items | length')"
 
 # --- the CI pipeline's commands
@@ -146,7 +146,7 @@ run two --keep --json
 is "without a node's record the run does not pass" 1 "$status"
 is "--json prints the summary" n2 "$(sed -n '/^{/,$p' <<<"$out" | jq -r '.cluster.missing[].node')"
 like "the broken record is reported" 'chaos: .*n2' "$out"
-is "--keep leaves the object" cut "$(there cut)"
+is "--keep leaves the object" cut "$(name_if_exists cut)"
 run three
 is "a name that is taken is an error" 2 "$status"
 like "the message suggests --replace" 'Experiment shop/cut already exists \(Finished\); .*--replace' "$out"
@@ -209,14 +209,14 @@ is "the retries are reported once" 1 "$(grep -c 'cannot be stopped: .*; retrying
 like "by the annotation" 'PATCH .*/experiments/cut$' "$(cat "$tmp/requests")"
 check "which the agents saw" wait_gone 60 "$agent"
 check "its record was downloaded" test -s "$tmp/five/report.html"
-is "and it is deleted" '' "$(there cut)"
+is "and it is deleted" '' "$(name_if_exists cut)"
 
 start six
 wait_until 60 grep -q created "$tmp/six.out"
 kill -INT "$pid"
 ends 100
 is "without agents, too" 130 "$status"
-is "no object is left" '' "$(there cut)"
+is "no object is left" '' "$(name_if_exists cut)"
 
 # The download of the record hangs.
 agents
@@ -228,7 +228,7 @@ ends 100
 rules '[]'
 is "Ctrl-C interrupts the download" 130 "$status"
 like "which is reported" 'interrupted while downloading the record' "$(cat "$tmp/slow.out")"
-is "the record stays in the cluster" cut "$(there cut)"
+is "the record stays in the cluster" cut "$(name_if_exists cut)"
 agents_end
 
 # A credential plugin that ignores Ctrl-C.
@@ -293,7 +293,7 @@ is "the whole record was downloaded" "n1 n2" "$(jq -r '.cluster.nodes | map(.nod
 agents_end
 newer changed-none --broken n1,n2
 is "a change while no record can be read" 3 "$status"
-is "leaves the object in the cluster" cut "$(there cut)"
+is "leaves the object in the cluster" cut "$(name_if_exists cut)"
 agents_end
 
 # --- transient server errors while the record is fetched
@@ -352,7 +352,7 @@ run eight
 is "refused by the agents" 2 "$status"
 like "with their message" 'refused by the agents: spec.duration: too long' "$out"
 wait "$agent"
-is "the object is deleted" '' "$(there cut)"
+is "the object is deleted" '' "$(name_if_exists cut)"
 
 rules '["POST=status:403"]'
 run create
@@ -363,14 +363,14 @@ run follow
 is "permission to create but not to list" 2 "$status"
 like "is reported too" 'Experiment cannot be watched in namespace shop: HTTP 403' "$out"
 rules '[]'
-is "and none is created" '' "$(there cut)"
+is "and none is created" '' "$(name_if_exists cut)"
 rules '["GET:/results/=status:403"]'
 agents
 run fetch
 rules '[]'
 is "no permission to get the record" 3 "$status"
 like "is reported for each node" 'node n1, .*HTTP 403' "$out"
-is "and the object stays" cut "$(there cut)"
+is "and the object stays" cut "$(name_if_exists cut)"
 curl -s -X DELETE "$url$experiments/cut" >/dev/null
 wait "$agent"
 

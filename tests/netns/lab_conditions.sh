@@ -28,8 +28,8 @@ spec:
     nodes:
       clock:
         files:
-          # Each line: the monotonic clock, the offset of the wall clock, and how long a wait of 0.1 s takes that
-          # the C library does until a time of the wall clock.
+          # Each line: the monotonic clock, the offset of the wall clock, and the duration of a 0.1 s wait, which
+          # the C library implements with an absolute wall-clock deadline.
           clock.py: &clock |
             import multiprocessing, time
             def offset():
@@ -49,7 +49,7 @@ spec:
       static: {run: "$static sh -c 'while :; do date; sleep 0.2; done'"}
       disk:
         disk: 1mb
-        # A line for each start, and whether something can be written.
+        # It lists the disk at each start, and then prints whether each write succeeds.
         run: sh -c 'ls disk; while :; do head -c 8192 /dev/zero >>disk/data && echo yes || echo no; sleep 0.1; done'
       # It writes all the time, also at the moment at which the disk is filled.
       busy: {disk: 40mb, run: "nice sh -c 'while :; do dd if=/dev/zero of=disk/data bs=4k count=8000 2>/dev/null; done'"}

@@ -59,7 +59,7 @@ times_out()
 	judge "$1" "$2" $?
 }
 
-nothing_made()
+run_dir_is_empty()
 {
 	[ -z "$(ls -A "$run")" ]
 }
@@ -67,10 +67,10 @@ nothing_made()
 fails "all missing programs at once, with their packages" \
 	'^error -2 n1, n2: no-such-a is not installed: apt-get install pkg-a\|n1: no-such-b is not in PATH\|n2: no-such-c is not in PATH\|' \
 	-n n1 -p no-such-a=pkg-a -r no-such-b -n n2 -p no-such-a=pkg-a -c 'no-such-c x'
-check "and nothing was touched" nothing_made
+check "and nothing was touched" run_dir_is_empty
 fails "an unknown name" '^error -22 n1: run: unknown `\$\{n2\.ip\}`: expected .*did you mean `\$\{n1\.ip\}`\?' \
 	-n n1 -r 'sleep ${n2.ip}'
-check "and nothing was touched" nothing_made
+check "and nothing was touched" run_dir_is_empty
 fails "a program that is not in the node's directory" \
 	"^error -2 n1: $run/nodes/n1/prog: cannot execute: No such file or directory" -n n1 -r '${dir}/prog'
 fails "a program that is not executable" "^error -13 n1: $run/nodes/n1/prog: cannot execute: Permission denied" \
@@ -78,7 +78,7 @@ fails "a program that is not executable" "^error -13 n1: $run/nodes/n1/prog: can
 fails "a readiness command that cannot be executed" '^error -2 n1: ready: .*/prog: cannot execute: No such file' \
 	-n n1 -r 'sleep 1000' -c '${dir}/prog'
 fails "a file outside of its directory" '^error -22 n1: file \.\./x would be outside' -n n1 -f ../x=y -r 'sleep 1000'
-check "and nothing was left" nothing_made
+check "and nothing was left" run_dir_is_empty
 
 fails "a server that exits at once, with the end of its log" \
 	'^error -10 n1: `.*` ended with exit status 5 before the node was ready; see .*/sh.log:\|  two\|  three\|  four\|  five\|  six\|destroyed' \
@@ -156,7 +156,7 @@ is "and is left alone" "precious nodes nodes/n1 nodes/n1/file" \
 chmod 755 "$tmp" && chmod 777 "$run" && rm -rf "$run/nodes"
 like "not root" '^error -1 cannot create a network namespace: Operation not permitted \(root is needed\)' \
 	"$(setpriv --reuid 65534 --regid 65534 --clear-groups "$LABCTL" -d "$run" -n n1 -r 'sleep 1' 2>&1 </dev/null | grep ^error)"
-check "and nothing was left" nothing_made
+check "and nothing was left" run_dir_is_empty
 
 # ---- a full disk ----
 

@@ -30,7 +30,7 @@ spec:
     nodes:
       server:
         files:
-          # It listens a second before it can serve. Then it responds at once, except that it holds one request of each of
+          # It returns 503 for the first second. Then it responds at once, except that it holds one request of each of
           # the 20 clients until a second after the last of them.
           server.py: |
             import asyncio, time

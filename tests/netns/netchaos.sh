@@ -82,10 +82,10 @@ start() # FILE
 	"$CHAOS" run -o "$tmp/directory" "$1" >"$tmp/out" 2>&1 &
 	run=$!
 	bg+=("$run")
-	wait_until 60 on
+	wait_until 60 is_armed_or_gone
 	kill -0 "$run" 2>/dev/null || fail "it runs" "$(cat "$tmp/out")"
 }
-on()
+is_armed_or_gone()
 {
 	grep -q '"type":"armed"\|"type":"fault"' "$tmp/directory/events.jsonl" 2>/dev/null || ! kill -0 "$run" 2>/dev/null
 }
@@ -107,7 +107,7 @@ $target" >"$tmp/delay.yaml"
 check "chaos check accepts it" "$CHAOS" check "$tmp/delay.yaml"
 start "$tmp/delay.yaml"
 t=$(rtt web 2)
-check "the target is slow (${t:-?} ms)" test "${t:-0}" -ge 1000
+check "the target is delayed (${t:-?} ms)" test "${t:-0}" -ge 1000
 check "a third pod is not" wait_until 60 eval '[ "$(rtt web 3)" -lt 500 ]'
 stop
 # A stall of the host delays packets for too long, and the run then has no verdict.
@@ -118,7 +118,7 @@ check "the run directory has an experiment" grep -q 'kind: Experiment' "$tmp/dir
 check "which is valid" "$CHAOS" check "$tmp/directory/experiment.yaml"
 
 # --- partitions -------------------------------------------------------------------------------------------
-packets() # DIRECTION EXPECTED: 1 if db receives web's pings
+check_partition() # DIRECTION EXPECTED: 1 if db receives web's pings
 {
 	local n_echoes
 
@@ -136,9 +136,9 @@ $target" >"$tmp/cut.yaml"
 	stop
 	check "$1: healed" wait_until 60 can_ping web 2 1
 }
-packets to 0
-packets from 1
-packets both 0
+check_partition to 0
+check_partition from 1
+check_partition both 0
 
 # --- loss in percent -----------------------------------------------------------------------------------------
 manifest "  action: loss

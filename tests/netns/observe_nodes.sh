@@ -19,14 +19,14 @@ serve()
 	wait_until 60 in_pod "$1" redis-cli -h "10.77.0.$1" ping
 }
 
-# of NODE: prints its events. seen NODE JQ: succeeds if any of them matches.
-of()
+# events_of NODE: prints its events. seen NODE JQ: succeeds if any of them matches.
+events_of()
 {
 	cat "$tmp/many-$1/events.jsonl"
 }
 seen()
 {
-	of "$1" | jq -Rce "fromjson? | select($2)" | head -1 | grep -q .
+	events_of "$1" | jq -Rce "fromjson? | select($2)" | head -1 | grep -q .
 }
 
 pod 1 n1 || fail "pod 1"
@@ -73,19 +73,19 @@ wait "$child_n1" "$child_n2"
 
 ops()
 {
-	of "$1" | jq -Rr "fromjson? | select(.type == \"op\" and .attempt == null) | $2" | sort -u
+	events_of "$1" | jq -Rr "fromjson? | select(.type == \"op\" and .attempt == null) | $2" | sort -u
 }
-diag "operations a second that n1 sent, of 20: $(of n1 | jq -Rr 'fromjson? | select(.type == "op" and .attempt == null) | .intended_ns' |
+diag "operations a second that n1 sent, of 20: $(events_of n1 | jq -Rr 'fromjson? | select(.type == "op" and .attempt == null) | .intended_ns' |
 	sort -n | awk 'NR == 1 { a = $1 } { b = $1 } END { print (NR - 1) / ((b - a) / 1e9) }')"
 clients="$(ops n1 .client | paste -sd' ') | $(ops n2 .client | paste -sd' ')"
 # db comes after web, and client i runs in instance i modulo 2.
 is "both nodes number the clients consistently" "0 2 | 1 3" "$clients"
-is "n1 records only its own pods" "web/p1" "$(of n1 | jq -Rr 'fromjson? | select(.type == "role" or .type == "op") | .node' | sort -u | paste -sd' ')"
-is "so does n2" "db/p11 db/p12" "$(of n2 | jq -Rr 'fromjson? | select(.type == "role" or .type == "op") | .node' | sort -u | paste -sd' ')"
+is "n1 records only its own pods" "web/p1" "$(events_of n1 | jq -Rr 'fromjson? | select(.type == "role" or .type == "op") | .node' | sort -u | paste -sd' ')"
+is "so does n2" "db/p11 db/p12" "$(events_of n2 | jq -Rr 'fromjson? | select(.type == "role" or .type == "op") | .node' | sort -u | paste -sd' ')"
 is "no value is written by both" "" "$(comm -12 <(ops n1 'select(.op == "add") | .value') <(ops n2 'select(.op == "add") | .value'))"
 is "no operation number is used by both" "" "$(comm -12 <(ops n1 .intent) <(ops n2 .intent))"
 for n in n1 n2; do
-	is "$n: every instance is declared before it is referenced" "" "$(of $n | jq -Rr 'fromjson? |
+	is "$n: every instance is declared before it is referenced" "" "$(events_of $n | jq -Rr 'fromjson? |
 		if .type == "run" then .places[].place | "known \(.)" elif .type == "place" then "known \(.place)"
 		elif .type == "role" or .type == "op" or .type == "traffic" then "used \(.node)" else empty end' |
 		awk '$1 == "known" { known[$2] = 1 } $1 == "used" && $2 != "web" && $2 != "db" && !($2 in known) { print $2 }' | sort -u)"

@@ -30,16 +30,16 @@ spec:
     workloads: [{name: set, system: redis, check: set, endpoints: [db], rate: 20/s, timeout: 500ms}]
 END
 "$CHAOS" run --out "$tmp/run" "$tmp/e.yaml" >"$tmp/out" 2>&1 </dev/null
-# in_cut FILTER: counts the events of the time in which the fault was active.
-in_cut()
+# count_during_fault FILTER: counts the events of the time in which the fault was active.
+count_during_fault()
 {
 	jq -s "(map(select(.event == \"armed\"))[0].t_ns + 1e8) as \$armed |
 		map(select((.invoke_ns // .send_ns // 0) > \$armed and .t_ns < 6.4e9 and $1)) | length" "$tmp/run/events.jsonl"
 }
 check "requests succeed without the fault" jq -e '.writes.acked > 0' "$tmp/run/summary.json" || diag "$(cat "$tmp/out")"
-is "none that is sent during the fault does" 0 "$(in_cut '.type == "op" and .outcome == "ok"')"
-check "they time out" test "$(in_cut '.type == "op" and .cause == "timeout"')" -gt 0
-check "the role probe still sees the leader" test "$(in_cut '.type == "role" and .role == "leader"')" -gt 0
+is "none that is sent during the fault does" 0 "$(count_during_fault '.type == "op" and .outcome == "ok"')"
+check "they time out" test "$(count_during_fault '.type == "op" and .cause == "timeout"')" -gt 0
+check "the role probe still sees the leader" test "$(count_during_fault '.type == "role" and .role == "leader"')" -gt 0
 
 cat >"$tmp/other.yaml" <<END
 apiVersion: netchaos.dev/v1alpha1

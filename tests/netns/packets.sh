@@ -82,14 +82,14 @@ stream()
 	echo "$last_line"
 }
 
-# counted NAME: prints an nstat counter of b.
-counted()
+# nstat_counter NAME: prints an nstat counter of b.
+nstat_counter()
 {
 	NSTAT_HISTORY=$dp_dir/nstat ip netns exec "$B" nstat -sz "$1" | awk -v n="$1" '$1 == n { print $2 }'
 }
 
 # Resets the counters to 0.
-nstat_forget()
+nstat_reset()
 {
 	NSTAT_HISTORY=$dp_dir/nstat ip netns exec "$B" nstat -n
 }
@@ -98,9 +98,9 @@ dp_start -m "a=netns:$A" -m "b=netns:$B" -f a,b,rate=125000000 || fail "a rate"
 is "1 Gbit/s: all arrives" 40000000 "$(stream)"
 # On a busy host, a sender that migrates between CPUs occasionally reorders its own packets, even without a fault.
 for _ in {1..8}; do
-	out_of_order=$(counted TcpExtTCPOFOQueue)
+	out_of_order=$(nstat_counter TcpExtTCPOFOQueue)
 	[ "$out_of_order" -gt 50 ] || break
-	nstat_forget
+	nstat_reset
 	stream >/dev/null
 done
 check "1 Gbit/s: in order, except for $out_of_order packets" test "$out_of_order" -le 50
@@ -199,9 +199,9 @@ import socket, struct, sys
 s = socket.socket(socket.AF_PACKET, socket.SOCK_RAW, socket.htons(3))
 s.bind(("eth0", 0))
 ip = struct.pack("!BBHHHBBH4s4s", 0x45, 0, 228, 0, 0, 64, 253, 0, socket.inet_aton("10.77.0.1"), socket.inet_aton("10.77.0.2"))
-behind = bytes.fromhex("88a80007 81000009 0800") + ip + bytes(range(200)) + b"\0" * 8
+tagged_frame = bytes.fromhex("88a80007 81000009 0800") + ip + bytes(range(200)) + b"\0" * 8
 if sys.argv[1] == "to":
-    s.send(b"\xff" * 6 + b"\2\0\0\0\0\1" + behind)
+    s.send(b"\xff" * 6 + b"\2\0\0\0\0\1" + tagged_frame)
     sys.exit()
 s.setsockopt(263, 8, 1)  # PACKET_AUXDATA: the outer tag
 s.settimeout(60)
@@ -213,7 +213,7 @@ while True:
         if status & 16:
             data = data[:12] + struct.pack("!HH", tpid, tci) + data[12:]
     if data[12:14] == b"\x88\xa8":
-        sys.exit(print("same" if data[12:] == behind else data.hex()))
+        sys.exit(print("same" if data[12:] == tagged_frame else data.hex()))
 PY
 for hold in auto tap; do
 	# Delay at the sender, because a packet socket sees arriving packets before any hook does.

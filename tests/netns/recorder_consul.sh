@@ -108,7 +108,7 @@ spec:
   allow: [availability, recovery, requests]
 END
 "$CHAOS" run "$tmp/e.yaml" --out "$tmp/e" >"$tmp/e.out" 2>&1
-is "registers, compare-and-set, a counter and a lock are right" pass "$(verdict_without_stalls "$tmp/e")" || diag "$(cat "$tmp/e.out")"
+is "registers, compare-and-set, a counter and a lock pass their checks" pass "$(verdict_without_stalls "$tmp/e")" || diag "$(cat "$tmp/e.out")"
 # ops WORKLOAD FILTER: counts the matching operations.
 ops()
 {

@@ -151,9 +151,9 @@ is "clean shutdown" 0 $?
 check "its values start above the existing ones" check_set_history
 
 # ---- a missing topic, which the mock cannot create ----
-# made NAME BROKERS ERROR CREATE: starts another server, whose first responses to topic creation are ERROR. CREATE is
+# check_topic_creation NAME BROKERS ERROR CREATE: starts another server, whose first responses to topic creation are ERROR. CREATE is
 # the request that it should receive.
-made()
+check_topic_creation()
 {
 	local log=$tmp/like$2-$3.log port=$((9090 + $2 + $3))
 
@@ -169,11 +169,11 @@ made()
 
 # -1 is the broker's default.
 create="create chaos-set partitions -1 replicas -1"
-made "three brokers" 3 0 "$create"
+check_topic_creation "three brokers" 3 0 "$create"
 is "the record names the broker that responded" '["1"]' "$(rec '[.[] | select(.type == "op" and .outcome == "ok").server] | unique' | tr -d ' \n')"
-made "already created by another client" 2 36 "$create"
+check_topic_creation "already created by another client" 2 36 "$create"
 is "nothing failed" 0 "$(rec '[.[] | select(.type == "op" and .outcome == "fail" and .invoke_ns)] | length')"
-made "refused before the run, and once more" 3 44 "$create"
+check_topic_creation "refused before the run, and once more" 3 44 "$create"
 is "which failed the operation that requested it" fail "$(outcomes_of 'Policy violation')"
 
 server forgetful python3 "${0%/*}/tools/kafkalike.py" 9089 1

@@ -44,8 +44,8 @@ runs()
 # such messages reappear (in 2.9.10, nearly all from the last second), although the consumer redelivers only the latest.
 # We know no bound on that delay, so every popped message is tolerated. In a cluster of three, the other servers have
 # the acks.
-alone_ns=120000000000
-among_three_ns=500000000
+single_server_redelivery_ns=120000000000
+cluster_redelivery_ns=500000000
 
 # ---- one server ----
 
@@ -60,7 +60,7 @@ check "failed writes are absent" fails_are_absent
 is "a stream of one replica" 1 "$(jsz 1 '.account_details[0].stream_detail[0].cluster.replicas // [] | length + 1')"
 end_server "$server"
 kill_and_restart nats 4222 up -k queue
-check "the queue's history is consistent with the final reads" queue_accounts "$killed" "$alone_ns"
+check "the queue's history is consistent with the final reads" check_queue_history "$killed" "$single_server_redelivery_ns"
 # nats-server 2.9.10 can panic if it reads a key while another client replaces it, so these have one client.
 runs register -R 0.5 -c 1
 runs cas -R 0.5 -c 1
@@ -127,6 +127,6 @@ leader_killed -R 0.1
 check "acknowledged writes are present" check_set_history
 check "failed writes are absent" fails_are_absent
 leader_killed -k queue
-check "the queue's history is consistent with the final reads" queue_accounts "$killed" "$among_three_ns"
+check "the queue's history is consistent with the final reads" check_queue_history "$killed" "$cluster_redelivery_ns"
 leader_killed -k cas -R 0.5
 finish

@@ -42,13 +42,13 @@ may_be_killed()
 	grep -q '%2F_set' "$tmp/mnesia/rabbit@localhost/quorum/rabbit@localhost/names.dets"
 }
 kill_and_restart rabbitmq 5672 up -k queue -q quorum
-check "the quorum queue's history is consistent with the final reads" queue_accounts "$killed"
+check "the quorum queue's history is consistent with the final reads" check_queue_history "$killed"
 rec_up -w rabbitmq,5672,127.0.0.1,127.0.0.1 -k queue -c 2 -r 100
 is "clients of a classic queue start" 0 $?
 check "operations succeed" wait_until 60 more_ok_than 100
 check "final reads agree" rec_send final '^final 0$'
 rec_down
 is "clean shutdown" 0 $?
-check "its history is consistent with the final reads" queue_accounts
+check "its history is consistent with the final reads" check_queue_history
 is "nothing failed" 0 "$(rec '[.[] | select(.type == "op" and .outcome != "ok" and .invoke_ns != null)] | length')"
 finish

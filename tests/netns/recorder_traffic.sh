@@ -164,8 +164,8 @@ for key, n in sums.items():
     print(*key, n)
 END
 
-# of PROTO PORT NAME
-of()
+# sum_of PROTO PORT NAME
+sum_of()
 {
 	awk -v key="$* " 'index($0, key) == 1 { n = $4 } END { print n ? n : 0 }' "$tmp/sums"
 }
@@ -175,37 +175,37 @@ self_reported()
 	jq --arg name "$2" '.[$name] // 0' "$tmp/$1.json"
 }
 
-is "12 connections, 12 new SYNs" 12 "$(of tcp 7000 syn)"
-is "none was retransmitted" 0 "$(of tcp 7000 syn_again)"
-is "all got a SYN-ACK" 12 "$(of tcp 7000 synack)"
-is "3 resets from the client" 3 "$(of tcp 7000 rst)"
-is "none from the server" 0 "$(of tcp 7000 back_rst)"
-is "9 FINs from the client" 9 "$(of tcp 7000 fin)"
-is "12 connects were timed" 12 "$(of tcp 7000 connect_n)"
-is "12 first bytes were timed" 12 "$(of tcp 7000 first_byte_n)"
-us=$(of tcp 7000 first_byte_us)
+is "12 connections, 12 new SYNs" 12 "$(sum_of tcp 7000 syn)"
+is "none was retransmitted" 0 "$(sum_of tcp 7000 syn_again)"
+is "all got a SYN-ACK" 12 "$(sum_of tcp 7000 synack)"
+is "3 resets from the client" 3 "$(sum_of tcp 7000 rst)"
+is "none from the server" 0 "$(sum_of tcp 7000 back_rst)"
+is "9 FINs from the client" 9 "$(sum_of tcp 7000 fin)"
+is "12 connects were timed" 12 "$(sum_of tcp 7000 connect_n)"
+is "12 first bytes were timed" 12 "$(sum_of tcp 7000 first_byte_n)"
+us=$(sum_of tcp 7000 first_byte_us)
 check "5 of them took at least 0.2 s, consistent with the client's timing ($us us)" \
 	test "$us" -ge 1000000 -a "$us" -le "$(self_reported client first_byte_us)"
-check "RTTs were sampled" test "$(of tcp 7000 rtt_n)" -ge 12
-is "closed port: 4 SYNs" 4 "$(of tcp 7001 syn)"
-is "closed port: 4 resets from the server" 4 "$(of tcp 7001 back_rst)"
-is "6 resets from a server that accepts" 6 "$(of tcp 7003 back_rst)"
-is "100 datagrams" 100 "$(of udp 7005 packets)"
-is "of 142 bytes on the wire" 14200 "$(of udp 7005 bytes)"
-is "partition: 3 new SYNs" 3 "$(of tcp 7004 syn)"
-again=$(self_reported client syn_again)
-check "partition: they were retransmitted ($again)" test "$again" -ge 3
-is "partition: each retransmission is counted" "$again" "$(of tcp 7004 syn_again)"
-is "partition: all of them were dropped" $((3 + again)) "$(of tcp 7004 dropped)"
-is "partition: no SYN-ACK" 0 "$(of tcp 7004 synack)"
+check "RTTs were sampled" test "$(sum_of tcp 7000 rtt_n)" -ge 12
+is "closed port: 4 SYNs" 4 "$(sum_of tcp 7001 syn)"
+is "closed port: 4 resets from the server" 4 "$(sum_of tcp 7001 back_rst)"
+is "6 resets from a server that accepts" 6 "$(sum_of tcp 7003 back_rst)"
+is "100 datagrams" 100 "$(sum_of udp 7005 packets)"
+is "of 142 bytes on the wire" 14200 "$(sum_of udp 7005 bytes)"
+is "partition: 3 new SYNs" 3 "$(sum_of tcp 7004 syn)"
+retransmits=$(self_reported client syn_again)
+check "partition: they were retransmitted ($retransmits)" test "$retransmits" -ge 3
+is "partition: each retransmission is counted" "$retransmits" "$(sum_of tcp 7004 syn_again)"
+is "partition: all of them were dropped" $((3 + retransmits)) "$(sum_of tcp 7004 dropped)"
+is "partition: no SYN-ACK" 0 "$(sum_of tcp 7004 synack)"
 
 if ! "$CHAOS" doctor --json | jq -e '.features[] | select(.name == "tracing").ok' >/dev/null; then
 	skip "connections opened and closed" "this kernel does not let TCP be traced"
 else
-	is "12 connections opened" 12 "$(of tcp 7000 opened)"
-	is "12 connections closed" 12 "$(of tcp 7000 closed)"
-	is "as many as the server accepted" "$(self_reported server 7003)" "$(of tcp 7003 opened)"
-	is "partition: the traced retransmissions agree with the client's" "$again" "$(of tcp 7004 retransmits)"
+	is "12 connections opened" 12 "$(sum_of tcp 7000 opened)"
+	is "12 connections closed" 12 "$(sum_of tcp 7000 closed)"
+	is "as many as the server accepted" "$(self_reported server 7003)" "$(sum_of tcp 7003 opened)"
+	is "partition: the traced retransmissions agree with the client's" "$retransmits" "$(sum_of tcp 7004 retransmits)"
 fi
 
 # resets NODE: prints the totals of its "resets" events as NAME=N, sorted by name.

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 600
 #
-# What people bring from tc, pumba, Toxiproxy, Compose, kubectl and k6 is refused with a form that works.
+# The syntax of tc, pumba, Toxiproxy, Compose, kubectl and k6 is refused, with a suggestion that works.
 #
 # A row is CONTEXT | WRONG | FORM. With WRONG in place of the @ in CONTEXT, chaos must exit with status 2 and show FORM in
 # backquotes. With FORM in its place, chaos must accept the input.
@@ -164,7 +164,7 @@ endpoints: {a: @}, faults: [{at: 1s, from: a, loss: 1%}] | "[::1]:$port" | tree:
 EOF
 like "a loopback address is refused with its position" "^chaos: FILE:3:38: " "$(beside_server "endpoints: {a: 127.0.0.0/8, b: pid:$pid}, $cut" 2>&1)"
 check "another loopback address is accepted" beside_server "endpoints: {a: 127.0.0.2:$port, b: pid:$pid}, $cut"
-check "so is a prefix that has more" beside_server "endpoints: {a: 0.0.0.0/0#$port, b: pid:$pid}, $cut"
+check "so is a prefix that includes other addresses" beside_server "endpoints: {a: 0.0.0.0/0#$port, b: pid:$pid}, $cut"
 check "so is 127.0.0.1 outside the faults" beside_server "endpoints: {a: netns:$B, b: pid:$pid, c: 127.0.0.1:$port}, $cut"
 
 # A suggested form of `check` is run, and one of `inject` with --dry-run. Of other commands, only the options are parsed.

@@ -66,14 +66,14 @@ ip -n "$A" route add 192.0.2.2/32 dev eth0 rto_min 60s
 
 first=$(run 7 0 loss 30% --proto udp)
 n=$(wc -l <<<"$first")
-diag "$((n - 1)) of 60 datagrams came"
+diag "$((n - 1)) of 60 datagrams arrived"
 check "some datagrams are lost" test "$n" -gt 20 -a "$n" -lt 60
 is "the same ones are lost again, despite other traffic" "$first" "$(run 7 3 loss 30% --proto udp)"
 check "another seed loses different ones" test "$first" != "$(run 8 0 loss 30% --proto udp)"
 
 first=$(run 7 0 corrupt 30% --kind silent --proto tcp | grep -F '[')
 n=$(wc -l <<<"$first")
-diag "$n of 60 messages were damaged"
+diag "$n of 60 messages were corrupted"
 check "some messages are corrupted" test "$n" -gt 3 -a "$n" -lt 45
 is "the same ones again, at the same offsets" "$first" "$(run 7 3 corrupt 30% --kind silent | grep -F '[')"
 

@@ -34,15 +34,15 @@ probes+=(-p "lease,none,127.0.0.31,0,lease=kube-system/other")
 rec_up "${probes[@]}"
 is "probes start" 0 $?
 
-# only NODE...: waits until the first node claims leadership and the others do not.
-alone()
+is_only_leader()
 {
 	[ "$(claims "$@")" = "$1" ]
 }
 
+# only NODE...: waits until the first node claims leadership and the others do not.
 only()
 {
-	check "$1 is the only leader" wait_until 60 alone "$@"
+	check "$1 is the only leader" wait_until 60 is_only_leader "$@"
 }
 
 # sees NODE ROLE LEADER EPOCH: succeeds if the node's latest sample has these values.

@@ -72,8 +72,8 @@ sees()
 {
 	[ "$(cat "$tmp"/[1-5] | paste -sd ' ')" = "$1" ]
 }
-# under NAME PARTITION SETS
-under()
+# check_partition NAME PARTITION SETS
+check_partition()
 {
 	cat >"$tmp/cut.yaml" <<END
 apiVersion: netchaos.dev/v1alpha1
@@ -95,8 +95,8 @@ END
 	wait_until 60 sees "12345 12345 12345 12345 12345" || fail "$1: healed"
 }
 check "all reach all" wait_until 60 sees "12345 12345 12345 12345 12345"
-under "halves" "halves: all-five/*" "123 123 123 45 45"
-under "a bridge" "bridge: all-five/*" "12345 123 123 145 145"
+check_partition "halves" "halves: all-five/*" "123 123 123 45 45"
+check_partition "a bridge" "bridge: all-five/*" "12345 123 123 145 145"
 sed 's|partition: .*|partition: {isolate: {random: 2, of: all-five/*}}}]|' "$tmp/cut.yaml" >"$tmp/random.yaml"
 like "two at random" 'cut: partition: isolates python3-[0-9]+,python3-[0-9]+$' "$("$CHAOS" check "$tmp/random.yaml" 2>&1)"
 sed "s,all-five/.,all-four/*," "$tmp/cut.yaml" >"$tmp/wrong.yaml"

@@ -100,11 +100,11 @@ between()
 	check "$kind: they reach each other" wait_until 60 eval "reach $a $to_b 7001 && reach $a $to_c 7001"
 	inject delay 200ms --from "container:$a" --to "container:$b"
 	t=$(rtt "$a" "$to_b")
-	is_far()
+	is_delayed()
 	{
 		[ "${t:-0}" -ge 200 ] || ! cat "$tmp/ping" "$tmp/out"
 	}
-	check "$kind: delayed by 200 ms (${t:-?} ms)" is_far
+	check "$kind: delayed by 200 ms (${t:-?} ms)" is_delayed
 	for _ in {1..10}; do # the host may be busy
 		t=$(rtt "$a" "$to_c")
 		[ "${t:-0}" -ge 200 ] || break

@@ -57,10 +57,10 @@ ms_since()
 	echo $(((${EPOCHREALTIME/./} - $1) / 1000))
 }
 
-# under NAME START PID|NAME ADDRESS PORT: checks that connections start to time out, and keeps the shortest time after START
-# at which the last one that got through began. A stall of the host makes any one of these times longer, but not all.
+# becomes_blocked NAME START PID|NAME ADDRESS PORT: checks that connections start to time out. The reaction time is from
+# START to the last successful connection. $fastest keeps the minimum, since a stall of the host inflates only some.
 fastest=60000
-under()
+becomes_blocked()
 {
 	local name=$1 start=$2 last=0 timeouts=0 now
 
@@ -94,11 +94,11 @@ check "the other is not" reach "$two" 127.0.0.1 7002
 check "the first is removed" inside "podman_ rm -f -t 0 one$$"
 check "a new container with that name starts" \
 	inside "podman_ run -d --pod pod$$ --name one$$ localhost/bb $serve 7001 -e cat"
-under "the fault applies to it" "${EPOCHREALTIME/./}" "$two" 127.0.0.1 7001
+becomes_blocked "the fault applies to it" "${EPOCHREALTIME/./}" "$two" 127.0.0.1 7001
 check "the other still is not" reach "$two" 127.0.0.1 7002
 
 check "a process in it" inside "podman_ exec -d one$$ $serve 7003 -e cat"
-under "the fault applies to a process started in it later" "${EPOCHREALTIME/./}" "$two" 127.0.0.1 7003
+becomes_blocked "the fault applies to a process started in it later" "${EPOCHREALTIME/./}" "$two" 127.0.0.1 7003
 check "a process in the other" inside "podman_ exec -d two$$ $serve 7004 -e cat"
 check "is unaffected" wait_until 60 reach "$two" 127.0.0.1 7004
 heal
@@ -141,7 +141,7 @@ check "it is isolated" wait_until 60 is_blocked "$peer" 192.0.2.2 7001
 
 check "it is recreated" inside "podman_ rm -f -t 0 alone$$; podman_ $start"
 check "with a network" wire "$(pid_of alone$$)"
-under "the fault applies to its new namespace" "${EPOCHREALTIME/./}" "$peer" 192.0.2.2 7001
+becomes_blocked "the fault applies to its new namespace" "${EPOCHREALTIME/./}" "$peer" 192.0.2.2 7001
 check "the new member is logged" wait_until 60 grep -q "network namespace .*joined" "$tmp/out"
 heal
 check "healed" wait_until 60 reach "$peer" 192.0.2.2 7001

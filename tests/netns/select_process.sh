@@ -76,10 +76,10 @@ ms_since()
 	echo $(((${EPOCHREALTIME/./} - $1) / 1000))
 }
 
-# under NAME START PORT: checks that connections start to time out, and keeps the shortest time after START
-# at which the last one that got through began. A stall of the host makes any one of these times longer, but not all.
+# becomes_blocked NAME START PORT: checks that connections start to time out. The reaction time is from
+# START to the last successful connection. $fastest keeps the minimum, since a stall of the host inflates only some.
 fastest=60000
-under()
+becomes_blocked()
 {
 	local name=$1 start=$2 last=0 timeouts=0 now
 
@@ -113,7 +113,7 @@ for _ in {1..10}; do
 	start=${EPOCHREALTIME/./}
 	serve $a 7001
 	a_pid=$pid
-	under "the fault applies to it after a restart" "$start" 7001
+	becomes_blocked "the fault applies to it after a restart" "$start" 7001
 	[ "$fastest" -ge 1000 ] || break
 done
 check "within 1 s ($fastest ms)" test "$fastest" -lt 1000
@@ -167,7 +167,7 @@ if [ -n "$v2" ] && mkdir "$v2/$group" 2>/dev/null; then
 	check "outside the cgroup it is reachable" reach 7002
 	start=${EPOCHREALTIME/./}
 	echo "$b_pid" >"$v2/$group/cgroup.procs"
-	under "moved into the cgroup, the fault applies to it" "$start" 7002
+	becomes_blocked "moved into the cgroup, the fault applies to it" "$start" 7002
 	echo "$b_pid" >"$v2/cgroup.procs"
 	check "moved out again, it is reachable" wait_until 60 reach 7002
 	heal

@@ -108,15 +108,15 @@ check "p and q were partitioned ($dropped packets)" [ "$dropped" -gt 0 ]
 # or reordered.
 half=$((delay_ms * 500))
 for path in lo veth; do
-	read -r lost twice order other min p99 <<<"$(columns "$dp_dir/udp-$path-on" 4)"
+	read -r lost duplicated reordered other min p99 <<<"$(columns "$dp_dir/udp-$path-on" 4)"
 	read -r _ _ _ _ off_min off99 <<<"$(columns "$dp_dir/udp-$path-off" 4)"
-	is "$path: $((rounds * packets)) datagrams: lost, duplicated, reordered, corrupted or unsent" "0 0 0 0" "$lost $twice $order $other"
+	is "$path: $((rounds * packets)) datagrams: lost, duplicated, reordered, corrupted or unsent" "0 0 0 0" "$lost $duplicated $reordered $other"
 	diag "$path: one way: minimum $min µs on, $off_min off; 99 %: $p99 on, $off99 off (medians of $rounds rounds)"
 	check "$path: the datagrams are not delayed" [ "$min" -lt "$half" ]
 	for kind in udp tcp; do
-		read -r lost again p50 p99 <<<"$(columns "$dp_dir/$kind-trips-$path-on" 2)"
+		read -r lost retransmitted p50 p99 <<<"$(columns "$dp_dir/$kind-trips-$path-on" 2)"
 		read -r _ _ off50 off99 <<<"$(columns "$dp_dir/$kind-trips-$path-off" 2)"
-		is "$path: $((rounds * 1000)) $kind round trips: lost, retransmitted" "0 0" "$lost $again"
+		is "$path: $((rounds * 1000)) $kind round trips: lost, retransmitted" "0 0" "$lost $retransmitted"
 		diag "$path: $kind round trip: median $p50 µs on, $off50 off; 99 %: $p99 on, $off99 off"
 		check "$path: nor is a $kind round trip" [ "$p50" -lt "$half" ]
 	done

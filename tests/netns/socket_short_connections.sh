@@ -12,8 +12,8 @@ SHORTCONN=$O/tests/netns/shortconn
 [ -x "$SHORTCONN" ] || skip_all "no $SHORTCONN: make check-netns builds it"
 
 # Use real-time priority where permitted, so that the rate is this host's maximum.
-first=''
-if chrt -r 1 true 2>/dev/null; then first='chrt -r 1'; fi
+realtime=''
+if chrt -r 1 true 2>/dev/null; then realtime='chrt -r 1'; fi
 
 # start NAME ARGUMENT...: starts the tool in $A, and sets NAME_pid, NAME_in and NAME_out.
 start()
@@ -21,7 +21,7 @@ start()
 	local line
 
 	# shellcheck disable=SC2086
-	start_piped "$1" $first ip netns exec "$A" "$SHORTCONN" "${@:2}"
+	start_piped "$1" $realtime ip netns exec "$A" "$SHORTCONN" "${@:2}"
 	line=${1}_out
 	read -r -t 60 line <&"${!line}" && [ "$line" = ready ]
 }
@@ -60,13 +60,13 @@ for mode in tcx clsact; do
 	read -r back _ <<<"$(hits fault2 y x)"
 	read -r matched dropped <<<"$(hits oneway3 x y)"
 	echo end >&"$serve_in"
-	read -r -t 60 took arrived <&"$serve_out"
+	read -r -t 60 accepted arrived <&"$serve_out"
 	exec {call_in}>&- {call_out}<&- {serve_in}>&- {serve_out}<&-
 	wait "$call_pid" "$serve_pid"
 	diag "$mode: $(((made + tried) * 1000 / ms)) connections a second, of them $((made * 1000 / ms)) whole ones;" \
 		"$(((after - before) * 1000 / ms)) packets a second; a process for each 256 on both sides"
 	check "$mode: enough connections were made" [ "$made" -gt 1000 ]
-	is "$mode: all were accepted" "$made" "$took"
+	is "$mode: all were accepted" "$made" "$accepted"
 	# A SYN is retransmitted if its caller is stalled for a second.
 	check "$mode: each SYN to the blocked port was dropped" test "$matched" -ge "$tried" -a "$dropped" = "$matched"
 	is "$mode: none connected, none arrived" "0 0" "$opened $arrived"

@@ -41,7 +41,7 @@ expect()
 
 "${controller[@]}" "$CHAOS" inject partition --from ssh:m1 --to ssh:m2 >"$d/inject" 2>&1 &
 pid=$!
-check "inject cuts two machines apart" wait_until 60 is_partitioned m1 m2 || diag "$(cat "$d/inject")"
+check "inject partitions two machines" wait_until 60 is_partitioned m1 m2 || diag "$(cat "$d/inject")"
 check "the third is not affected" wait_until 60 reaches m1 m3
 shows_fault()
 {
@@ -53,7 +53,7 @@ kill -TERM $pid
 wait $pid
 is "a signal is the normal end" 0 $?
 like "the counters of the machines are added up" 'packets: [1-9][0-9]* matched, [1-9][0-9]* dropped' "$(cat "$d/inject")"
-check "the cut has healed" wait_until 60 reaches m1 m2
+check "the partition has healed" wait_until 60 reaches m1 m2
 
 "${controller[@]}" "$CHAOS" inject partition --isolate ssh:m1 >"$d/inject" 2>&1 &
 pid=$!
@@ -254,7 +254,7 @@ run jump <<-'END'
 	endpoints: {here: {netns: /proc/self/ns/net}, a: {ssh: behind}, jump: {host: 10.77.0.3}}
 	faults: [{name: cut, at: 0s, for: 8s, partition: {halves: [here, jump]}}]
 END
-expect "the connection to a jump host survives a cut that is longer than the lease" jump .status '"complete"'
+expect "the connection to a jump host survives a partition that is longer than the lease" jump .status '"complete"'
 
 # The control connection ends on the loopback device of m3, and only sshd knows the hop that carries it.
 printf 'Host itself\nHostName 127.0.0.1\nHostKeyAlias 10.77.0.3\nProxyJump m3\n' >>"$d/ssh_config"
@@ -263,7 +263,7 @@ run itself <<-'END'
 	endpoints: {a: {ssh: itself}}
 	faults: [{name: cut, at: 0s, for: 8s, partition: {isolate: a}}]
 END
-expect "so does that to an isolated machine which is its own jump host" itself .status '"complete"'
+expect "so does the connection to an isolated machine which is its own jump host" itself .status '"complete"'
 
 check "nothing is left on the machines" wait_until 60 nothing_left m1 m2 m3
 finish

@@ -87,7 +87,7 @@ table()
 	need "corrupted packets" 'corrupt 100% --to netns:db' 'fails set'
 	need "corruption that checksums do not detect" 'corrupt 100% --kind silent --from netns:web --to netns:app' damaged
 	need "duplicates" 'duplicate 100% --from netns:app --to netns:db' 'wait_until 60 ping_prints DUP'
-	need "reordered packets" 'reorder 50% --latency 30ms --from netns:app --to netns:db' 'wait_until 60 disordered'
+	need "reordered packets" 'reorder 50% --latency 30ms --from netns:app --to netns:db' 'wait_until 60 reordered'
 	need "a slow link" 'rate 2mbit --from netns:web --to netns:app' 'slow big && fast get'
 	need "... with a slower downlink" 'rate 100mbit --from netns:app --to netns:web --back 2mbit' 'slow big'
 	need "... with high latency and loss" 'delay 350ms loss 1% rate 20mbit --from netns:app --to netns:web --direction both' 'slow get'
@@ -111,7 +111,7 @@ in_()
 	nsenter "--net=/run/netns/$ns" "$@"
 }
 # The same for a program in the background, whose pid is then $!.
-into()
+exec_in()
 {
 	local ns=$1
 
@@ -135,7 +135,7 @@ redis_ping()
 
 works()
 {
-	local limit=${patience:-60} # the host may be busy
+	local limit=${timeout_s:-60} # the host may be busy
 
 	"${1}_" "${@:2}"
 }
@@ -146,7 +146,7 @@ fails()
 	! "${1}_" "${@:2}"
 }
 # Runs the operation, which must succeed, and sets took to its duration. Delays are at least 700 ms.
-lasts()
+timed()
 {
 	local start=${EPOCHREALTIME/./}
 
@@ -154,8 +154,8 @@ lasts()
 	took=$(((${EPOCHREALTIME/./} - start) / 1000))
 	echo "$*: $took ms"
 }
-slow() { lasts "$@" && [ "$took" -ge 690 ]; }
-quick() { lasts "$@" && [ "$took" -lt 690 ]; }
+slow() { timed "$@" && [ "$took" -ge 690 ]; }
+quick() { timed "$@" && [ "$took" -lt 690 ]; }
 fast() { wait_until 90 quick "$@"; } # the host may be busy
 # The operation fails without waiting for its timeout.
 refused()
@@ -168,7 +168,7 @@ refused()
 damaged()
 {
 	for _ in {1..20}; do
-		patience=5 works big && ! cmp -s big ../site/big && return
+		timeout_s=5 works big && ! cmp -s big ../site/big && return
 	done
 	return 1
 }
@@ -218,7 +218,7 @@ marked()
 {
 	ping_prints ms -Q 2 && in_ db nstat -asz IpExtInCEPkts | grep 'CEPkts *[1-9]'
 }
-disordered()
+reordered()
 {
 	in_ app ping -nc 30 -i 0.005 192.0.2.2 | sed -n 's/.*seq=\([0-9]*\).*/\1/p' >order
 	! sort -nc order
@@ -264,8 +264,8 @@ network()
 servers()
 {
 	cp -a ../data data && chown -R "$uid" data
-	into db setpriv --reuid="$uid" --regid="$uid" --clear-groups "$bin/postgres" -D data -h 192.0.2.2 -k '' -F >pg.log 2>&1 &
-	into db "../$name" --bind 0.0.0.0 --protected-mode no --save '' >/dev/null &
+	exec_in db setpriv --reuid="$uid" --regid="$uid" --clear-groups "$bin/postgres" -D data -h 192.0.2.2 -k '' -F >pg.log 2>&1 &
+	exec_in db "../$name" --bind 0.0.0.0 --protected-mode no --save '' >/dev/null &
 	# shellcheck disable=SC2034 # the table has it
 	redis=$!
 	cat >nginx.conf <<-EOF
@@ -273,8 +273,8 @@ servers()
 		events {}
 		http { access_log off; server { listen 80; listen [::]:80; root ${PWD%/*}/site; } }
 	EOF
-	into web nginx -c "$PWD/nginx.conf" &
-	into web dnsmasq -k -R -h -a 192.0.2.3 -z --address=/cache.example/192.0.2.2 --pid-file --user=root &
+	exec_in web nginx -c "$PWD/nginx.conf" &
+	exec_in web dnsmasq -k -R -h -a 192.0.2.3 -z --address=/cache.example/192.0.2.2 --pid-file --user=root &
 	wait_until 60 works set && wait_until 60 works get && wait_until 60 works name && wait_until 60 works sql &&
 		works get 198.51.100.9
 }
@@ -284,7 +284,7 @@ client()
 {
 	rm -f "$1" "$1.out"
 	mkfifo "$1" "$1.out"
-	into "$2" bash -c 'exec 3<>"/dev/tcp/$0/6379"; while read -r _; do
+	exec_in "$2" bash -c 'exec 3<>"/dev/tcp/$0/6379"; while read -r _; do
 		printf "PING\r\n" >&3 && read -r line <&3 && echo "$line" || exit; done' "$3" <"$1" >"$1.out" 2>/dev/null &
 }
 

@@ -59,9 +59,9 @@ stores = collections.defaultdict(Store)
 def respond(workload, verb, *args):
     s, broken = stores[workload], workload.split(":")[0]
     s.n += 1
-    trick = s.n % 7 == 0
+    misbehave = s.n % 7 == 0
     def is_broken(name):
-        return trick and broken == name
+        return misbehave and broken == name
     key, value = args[0] if args else None, args[-1] if args else None
     if verb == "list":
         return "".join("v %s\n" % v for v in s.values + ["123456"] * (broken == "invents" and bool(s.values))) + "end " + value

@@ -161,11 +161,11 @@ while True:
     socket.create_connection((os.environ["SERVER"], 7001)).close()
     time.sleep(0.02)'
 brief=$!
-many()
+counts_new_connections()
 {
 	[ "$(now "[.flows[] | .new_per_s] | add > 5" "netns:$a")" = true ]
 }
-check "connections that close between two samples are counted" wait_until 120 many
+check "connections that close between two samples are counted" wait_until 120 counts_new_connections
 kill -9 "$brief"
 wait_gone 60 "$brief"
 
@@ -174,12 +174,12 @@ wait_gone 60 "$brief"
 "$CHAOS" inject delay 20ms loss 5% --from "netns:$a" --to "netns:$b" --for 10m >"$tmp/inject" 2>&1 &
 inject=$!
 bg+=("$inject")
-under()
+has_fault_mark()
 {
 	now . >"$tmp/one.json"
 	[ "$(one "$flow | .faults | length")" = 1 ]
 }
-check "the fault is marked" wait_until 120 under
+check "the fault is marked" wait_until 120 has_fault_mark
 is "with its direction" '["delay-loss","to"]' "$(one "$flow | .faults[0] | [.name, .direction]")"
 run=$(one "$flow | .faults[0].run" | jq -r .)
 fault=".runs[] | select(.id == \"$run\") | .faults[0]"
@@ -196,11 +196,11 @@ like "text: the fault" "delay-loss ACTIVE .*delayed [0-9]" "$out"
 like "text: the affected row is marked, in the locale's character set" "^>delay-loss +$a/" "$out"
 
 kill -STOP "$inject"
-old()
+is_stale()
 {
 	[ "$(now ".runs[] | select(.id == \"$run\") | .age_s > 5")" = true ]
 }
-check "a stopped run does not block the watch" wait_until 120 old
+check "a stopped run does not block the watch" wait_until 120 is_stale
 like "and is shown as unresponsive" "$run  does not respond" "$("$CHAOS" watch --once --every 300ms)"
 kill -CONT "$inject"
 

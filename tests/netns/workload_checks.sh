@@ -72,11 +72,11 @@ result()
 }
 result session '^pass: no client read a value older .* on 3 keys'
 result session-described '^pass: no client read a value older .* on 3 keys'
-result session-replica '^fail: read of session-replica/. by client . on client .*\(read your writes\)'
+result session-replica '^fail: read of session-replica/. by client . on node client .*\(read your writes\)'
 result bank '^pass: the total was 2 in'
-result bank-leaky '^fail: read of bank-leaky by client . on client at .* found a total of [0-9]+, not 2$'
+result bank-leaky '^fail: the accounts of bank-leaky had a total of [0-9]+, not 2, in a read at .* by client . on node client$'
 result lock '^pass'
 result lock-renewals '^pass'
 result lock-forgetful '^fail: two clients held'
-result lock-forgetful-renewals '^fail: client . on client lost lock-forgetful: its renewal was refused'
+result lock-forgetful-renewals '^fail: client . on node client lost lock-forgetful: its renewal was refused'
 finish

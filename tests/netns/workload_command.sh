@@ -81,7 +81,7 @@ like "missing results are reported" 'workload .silent. wrote no results' "$(cat 
 like "so are those that cannot be parsed" 'workload .lines. wrote 1 result line that could not' "$(cat run/summary.json)"
 like "failed tests are named" 'Failed tests: test_cut_off: ConnectionRefusedError' "$(cat run/summary.json)"
 like "the log has the output, without secrets" '^the token is \*+$' "$(head -1 run/workloads/lines.log)"
-like "so have the results" 'name="token" value="\*+"' "$(cat run/workloads/suite.results)"
+like "so do the results" 'name="token" value="\*+"' "$(cat run/workloads/suite.results)"
 is "no file has the secret, and no private copy is left" "" "$(grep -rlF "$TOKEN" run)$(find private -name 'chaos-results-*')"
 
 sed -i -e '/probes:/d' -e '/name: suite/,$d' e.yaml

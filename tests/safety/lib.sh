@@ -174,7 +174,7 @@ ends()
 	if ended "$2"; then
 		pass "$1"
 	else
-		fail "$1" "process $pid goes on after $2 s"
+		fail "$1" "process $pid is still running after $2 s"
 	fi
 }
 

@@ -240,9 +240,9 @@ check "doctor: faults are possible with two" as $others $tool doctor
 # --- every retained capability is needed: without it, changes during a fault are not reconciled ---
 
 dpctl=$O/tests/netns/dpctl
-# follows SET MODE NUMBER MEMBER: drops capability NUMBER in dpctl and adds a device. Returns 0 if the programs are
+# attaches_new_device SET MODE NUMBER MEMBER: drops capability NUMBER in dpctl and adds a device. Returns 0 if the programs are
 # attached to it, or 1 if dpctl reports an error.
-follows()
+attaches_new_device()
 {
 	local set=-all,+${1//,/,+} found
 
@@ -282,19 +282,19 @@ sees_change()
 
 if [ -x "$dpctl" ]; then
 	install -m 755 "$dpctl" /run/dpctl
-	check "own namespace: programs are attached to a new device" follows $own tcx 0 cidr:192.0.2.2
+	check "own namespace: programs are attached to a new device" attaches_new_device $own tcx 0 cidr:192.0.2.2
 	for cap in bpf net_admin; do
-		follows $own tcx "${number[$cap]}" cidr:192.0.2.2
+		attaches_new_device $own tcx "${number[$cap]}" cidr:192.0.2.2
 		is "own namespace: not without CAP_${cap^^}" 1 $?
 	done
-	check "other namespaces: programs are attached to a new device" follows $others clsact 0 netns:b
+	check "other namespaces: programs are attached to a new device" attaches_new_device $others clsact 0 netns:b
 	for cap in net_admin sys_admin; do
-		follows $others clsact "${number[$cap]}" netns:b
+		attaches_new_device $others clsact "${number[$cap]}" netns:b
 		is "other namespaces: not without CAP_${cap^^}" 1 $?
 	done
 	as_before "nothing is left of those" "$work/before" a b
 else
-	skip "what is kept is used" "no $dpctl: make check-netns builds it"
+	skip "every retained capability is needed" "no $dpctl: make check-netns builds it"
 fi
 
 # --- root drops capabilities too, but its servers and commands keep root's ---
@@ -346,7 +346,7 @@ if setcap cap_net_admin,cap_sys_admin+ep $tool 2>/dev/null; then
 	as_before "nothing is left of it either" "$work/before" a b
 	setcap -r $tool
 else
-	skip "capabilities of the file" "setcap does not do it here"
+	skip "file capabilities" "setcap does not work here"
 fi
 
 # --- a user who attacks root ---
@@ -394,19 +394,19 @@ rm -rf $mine
 
 mkdir -m 755 /run/trap
 ln -s /run/trap $mine
-refused3()
+refuses_state_dir()
 {
 	"$@" >"$work/out" 2>&1
 	is "an unsafe state directory: refused" 3 $?
 	like "an unsafe state directory: message" "$mine" "$(cat "$work/out")"
 }
-refused3 as $others $tool inject partition --isolate netns:a --for 1s
+refuses_state_dir as $others $tool inject partition --isolate netns:a --for 1s
 is "nothing was created through the symlink" "" "$(ls -A /run/trap)"
 rm $mine
 mkdir -m 777 $mine
 chmod 777 $mine
 chown $uid $mine
-refused3 as $others $tool inject partition --isolate netns:a --for 1s
+refuses_state_dir as $others $tool inject partition --isolate netns:a --for 1s
 rm -r $mine
 as_before "nothing is left in the end" "$work/before" a b
 

@@ -73,7 +73,7 @@ start_something()
 	fi
 }
 
-while_faulted=0
+while_registered=0
 
 kill_once()
 {
@@ -86,7 +86,7 @@ kill_once()
 	at=$random_is
 	pause "$at"
 	name="$n: SIG$signal of $what after $at ms"
-	[ ! -d /run/chaos ] || while_faulted=$((while_faulted + 1))
+	[ ! -d /run/chaos ] || while_registered=$((while_registered + 1))
 	kill "-$signal" "$pid" 2>/dev/null
 	if ! ended 20; then
 		kill -KILL "$pid"
@@ -124,6 +124,6 @@ kill_once()
 for ((n = 1; n <= KILLS; n++)); do
 	kill_once "$n"
 done
-diag "$while_faulted of $KILLS came while the run was registered"
+diag "$while_registered of $KILLS came while the run was registered"
 
 finish

@@ -86,16 +86,16 @@ rm /run/chaos-reads
 
 # --- commands that an experiment names ---
 
-cat >/run/rights <<'EOF'
+cat >/run/log-caps <<'EOF'
 #!/bin/bash
 # Logs the capabilities of this process, and any descriptors other than its standard streams.
 {
 	awk '/^Cap(Inh|Prm|Eff|Amb)/ { print $2 }' /proc/self/status
-	readlink /proc/$$/fd/* | grep -vE '^(pipe:.*|/dev/null|/run/rights|.*\.log)$'
+	readlink /proc/$$/fd/* | grep -vE '^(pipe:.*|/dev/null|/run/log-caps|.*\.log)$'
 } | sort -u | xargs echo "$1" >>/run/seen
 echo 1
 EOF
-chmod 755 /run/rights
+chmod 755 /run/log-caps
 cat >"$work/commands.yaml" <<'EOF'
 apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
@@ -105,20 +105,20 @@ spec:
   lab:
     nodes:
       a:
-        run: ["sh -c '/run/rights run; exec sleep 1000'"]
-        ready: {command: /run/rights ready, within: 60s}
+        run: ["sh -c '/run/log-caps run; exec sleep 1000'"]
+        ready: {command: /run/log-caps ready, within: 60s}
   systems:
-    - {name: role, command: /run/rights role, leader: 1}
-    - {name: kept, session: {command: "sh -c '/run/rights role-session; exec cat'", send: 'x\n'}, leader: x, follower: y}
+    - {name: role, command: /run/log-caps role, leader: 1}
+    - {name: kept, session: {command: "sh -c '/run/log-caps role-session; exec cat'", send: 'x\n'}, leader: x, follower: y}
     - name: client
       workload:
-        setup: /run/rights setup
+        setup: /run/log-caps setup
         counter:
-          inc: {command: /run/rights operation, ok: '^([0-9]+)$'}
-          read: {command: /run/rights operation, ok: '^([0-9]+)$'}
+          inc: {command: /run/log-caps operation, ok: '^([0-9]+)$'}
+          read: {command: /run/log-caps operation, ok: '^([0-9]+)$'}
     - name: session
       workload:
-        session: "sh -c '/run/rights session >&2; exec cat'"
+        session: "sh -c '/run/log-caps session >&2; exec cat'"
         register:
           write: {send: 'OK\n', ok: OK}
           read: {send: '1\n', ok: '^([0-9]+)$'}
@@ -126,7 +126,7 @@ spec:
     roles:
       - {resource: a, system: role, endpoints: [a], every: 1s}
       - {resource: b, system: kept, endpoints: [a], every: 1s}
-    probes: [{name: p, endpoints: [a], command: /run/rights probe, timeout: 30s}]
+    probes: [{name: p, endpoints: [a], command: /run/log-caps probe, timeout: 30s}]
     workloads:
       - {name: c, system: client, check: counter, endpoints: [a], clients: 1, rate: 5/s, timeout: 30s}
       - {name: s, system: session, check: register, endpoints: [a], clients: 1, rate: 5/s, timeout: 30s}

@@ -19,12 +19,12 @@ import tempfile
 import yaml
 
 root = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-ANY = "x-kubernetes-preserve-unknown-fields"
-EITHER = "x-kubernetes-int-or-string"
+PRESERVE_UNKNOWN = "x-kubernetes-preserve-unknown-fields"
+INT_OR_STRING = "x-kubernetes-int-or-string"
 TYPES = {"string": str, "integer": int, "number": (int, float), "boolean": bool, "array": list, "object": dict}
 
 
-def is_of(kind, value):
+def has_type(kind, value):
     if isinstance(value, bool):
         return kind == "boolean"
     return isinstance(value, TYPES[kind])
@@ -52,10 +52,10 @@ def bounds(schema, value, path):
 def check(schema, value, path):
     if value is None and schema.get("nullable"):
         return
-    if "type" in schema and not is_of(schema["type"], value):
+    if "type" in schema and not has_type(schema["type"], value):
         yield f"{path}: no {schema['type']}"
         return
-    if schema.get(EITHER) and not (is_of("integer", value) or is_of("string", value)):
+    if schema.get(INT_OR_STRING) and not (has_type("integer", value) or has_type("string", value)):
         yield f"{path}: neither a number nor text"
         return
     yield from bounds(schema, value, path)
@@ -68,52 +68,52 @@ def check(schema, value, path):
             inner = known.get(key, schema.get("additionalProperties"))
             if inner is not None:
                 yield from check(inner, v, f"{path}.{key}")
-            elif not schema.get(ANY):
+            elif not schema.get(PRESERVE_UNKNOWN):
                 yield f"{path}.{key}: unknown"
     elif isinstance(value, list) and "items" in schema:
         for i, v in enumerate(value):
             yield from check(schema["items"], v, f"{path}[{i}]")
 
 
-def closed_maps(schema, value, way=()):
+def closed_maps(schema, value, keys_path=()):
     """Finds the maps in @value in which an unknown key must be rejected."""
     if isinstance(value, dict):
         known = schema.get("properties", {})
-        if "additionalProperties" not in schema and not schema.get(ANY):
-            yield way
+        if "additionalProperties" not in schema and not schema.get(PRESERVE_UNKNOWN):
+            yield keys_path
         for key, v in value.items():
             inner = known.get(key, schema.get("additionalProperties"))
             if inner is not None:
-                yield from closed_maps(inner, v, way + (key,))
+                yield from closed_maps(inner, v, keys_path + (key,))
     elif isinstance(value, list) and "items" in schema:
         for i, v in enumerate(value):
-            yield from closed_maps(schema["items"], v, way + (i,))
+            yield from closed_maps(schema["items"], v, keys_path + (i,))
 
 
-def keyed_maps(schema, way=()):
+def keyed_maps(schema, keys_path=()):
     """Finds each map of the schema, as its path of names and indices and its keys."""
     if "properties" in schema:
-        yield way, set(schema["properties"])
+        yield keys_path, set(schema["properties"])
     for key, inner in schema.get("properties", {}).items():
-        yield from keyed_maps(inner, way + (key,))
+        yield from keyed_maps(inner, keys_path + (key,))
     for name, step in (("additionalProperties", "any"), ("items", 0)):
         if isinstance(schema.get(name), dict):
-            yield from keyed_maps(schema[name], way + (step,))
+            yield from keyed_maps(schema[name], keys_path + (step,))
 
 
 # Keys that the parser accepts only together with another key.
-BESIDE = {"pick": {"pods": {"name": "a"}}, "not": {"pods": {"name": "a"}}, "of": {"bridge": "a"}}
+COMPANION_KEYS = {"pick": {"pods": {"name": "a"}}, "not": {"pods": {"name": "a"}}, "of": {"bridge": "a"}}
 # Keys that it lists but rejects there with a specific message. A match's `not` differs from a target's.
 NOT_IN = {"not": {"ports", "proto", "not", "pick", "ssh"}}
 
 
-def keys_of_parser(chaos, way):
+def keys_of_parser(chaos, keys_path):
     """Returns the keys that the parser expects there, which it lists when it finds an unknown one."""
-    value, of_match = {"zzzzzz": 1}, "match" in way
-    for step in reversed(way):
+    value, of_match = {"zzzzzz": 1}, "match" in keys_path
+    for step in reversed(keys_path):
         if step in ("halves", "groups"):
             value = value + ["a"]
-        value = [value] if step == 0 else {**({} if of_match else BESIDE.get(step, {})), step: value}
+        value = [value] if step == 0 else {**({} if of_match else COMPANION_KEYS.get(step, {})), step: value}
     spec = {"endpoints": {"a": {"cidr": "10.0.0.0/8"}}, **value}
     text = json.dumps({"apiVersion": "netchaos.dev/v1alpha1", "kind": "Experiment", "metadata": {"name": "x"}, "spec": spec})
     with tempfile.NamedTemporaryFile("w", suffix=".yaml") as f:
@@ -121,7 +121,7 @@ def keys_of_parser(chaos, way):
         f.flush()
         errors = subprocess.run([chaos, "check", f.name], capture_output=True, text=True, check=False).stderr
     found = re.search("unknown key `zzzzzz`; expected (.*)", errors)
-    return set(found.group(1).split(", ")) - NOT_IN.get(way[-1] if way and not of_match else None, set()) if found else None
+    return set(found.group(1).split(", ")) - NOT_IN.get(keys_path[-1] if keys_path and not of_match else None, set()) if found else None
 
 
 # path, value, whether the schema accepts it
@@ -155,12 +155,12 @@ CASES = [
 ]
 
 
-def put(obj, way, value):
+def put(obj, keys_path, value):
     obj = copy.deepcopy(obj)
     at = obj
-    for key in way[:-1]:
+    for key in keys_path[:-1]:
         at = at[key]
-    at[way[-1]] = value
+    at[keys_path[-1]] = value
     return obj
 
 
@@ -193,19 +193,19 @@ def main():
         if "vars" in spec:  # `chaos run --kubeconfig` expands them before the API server sees the object.
             continue
         refused += [f"{os.path.basename(name)}: {w}" for w in check(schema, spec, "spec")]
-        for way in closed_maps(schema, spec):
-            if not list(check(schema, put(spec, way + ("nobodys",), 1), "spec")):
-                silent.append(f"{os.path.basename(name)}: {way}")
+        for keys_path in closed_maps(schema, spec):
+            if not list(check(schema, put(spec, keys_path + ("nobodys",), 1), "spec")):
+                silent.append(f"{os.path.basename(name)}: {keys_path}")
     tap.result("the shipped experiments are accepted", refused)
     tap.result("an unknown key is refused", silent)
     chaos = os.environ.get("CHAOS", "")
     if os.access(chaos, os.X_OK):
         wrong, n = [], 0
-        for way, keys in keyed_maps(schema):
-            theirs = keys_of_parser(chaos, way)
+        for keys_path, keys in keyed_maps(schema):
+            theirs = keys_of_parser(chaos, keys_path)
             n += 1
             if theirs != keys:
-                wrong.append(f"{way}: " + (f"only one of them knows {sorted(theirs ^ keys)}" if theirs else "the parser lists none"))
+                wrong.append(f"{keys_path}: " + (f"only one of them knows {sorted(theirs ^ keys)}" if theirs else "the parser lists none"))
         tap.result(f"at {n} places the schema and the parser know the same keys", wrong)
     else:
         tap.skip("the schema and the parser know the same keys", "no $CHAOS")
@@ -213,10 +213,10 @@ def main():
             "faults": [{"at": "1s", "from": "a"}],
             "observe": {"workloads": [{"name": "w", "system": "etcd", "check": "set", "endpoints": "a"}]}}
     wrong = []
-    for way, value, good in [(("duration",), "30s", True)] + CASES:
-        found = list(check(schema, put(base, way, value), "spec"))
+    for keys_path, value, good in [(("duration",), "30s", True)] + CASES:
+        found = list(check(schema, put(base, keys_path, value), "spec"))
         if good == bool(found):
-            wrong.append(f"{way} = {value!r}: {found or 'accepted'}")
+            wrong.append(f"{keys_path} = {value!r}: {found or 'accepted'}")
     tap.result(f"{len(CASES)} values, right and wrong", wrong)
     print(f"1..{tap.n}")
     return tap.bad != 0

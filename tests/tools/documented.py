@@ -101,7 +101,7 @@ lease.renewed = "2026-01-01T00:00:00.000000Z"
 # ---- Kafka: `leader`, `epoch`; port 9093 is a controller's listener, 9092 a broker's, which forwards the request ----
 
 class Kafka(socketserver.BaseRequestHandler):
-    def exactly(self, n):
+    def read_exactly(self, n):
         data = b""
         while len(data) < n:
             part = self.request.recv(n - len(data))
@@ -113,8 +113,8 @@ class Kafka(socketserver.BaseRequestHandler):
     def handle(self):
         try:
             while True:
-                (size,) = struct.unpack(">i", self.exactly(4))
-                response = self.respond(self.exactly(size))
+                (size,) = struct.unpack(">i", self.read_exactly(4))
+                response = self.respond(self.read_exactly(size))
                 self.request.sendall(struct.pack(">i", len(response)) + response)
         except (EOFError, OSError):
             pass

@@ -32,16 +32,16 @@ class Refused(Exception):
 class Store:
     def __init__(self, path):
         self.lock = threading.Lock()
-        self.keys, self.sessions, self.ends, self.index = {}, {}, {}, 1
+        self.keys, self.sessions, self.expiries, self.index = {}, {}, {}, 1
         self.log = open(path, "a+b")
         self.log.seek(0)
-        whole = 0
+        valid_bytes = 0
         for line in self.log:
             if not line.endswith(b"\n"):
                 break  # it was never acknowledged
-            whole += len(line)
+            valid_bytes += len(line)
             self.apply(json.loads(line))
-        self.log.truncate(whole)
+        self.log.truncate(valid_bytes)
 
     def apply(self, entry):
         self.index = entry["index"]
@@ -49,34 +49,34 @@ class Store:
             self.keys[entry["key"]] = entry["to"]
         elif entry["to"]:
             self.sessions[entry["session"]] = entry["to"]
-            self.ends[entry["session"]] = time.monotonic() + entry["to"]["ttl"]
+            self.expiries[entry["session"]] = time.monotonic() + entry["to"]["ttl"]
         else:
-            del self.sessions[entry["session"]], self.ends[entry["session"]]
+            del self.sessions[entry["session"]], self.expiries[entry["session"]]
             for key in self.keys.values():
                 if key.get("Session") == entry["session"]:
                     del key["Session"]
 
-    def commit(self, entry, keep=True):
+    def commit(self, entry, persist=True):
         entry["index"] = self.index + 1
-        if keep:
+        if persist:
             self.log.write(json.dumps(entry).encode() + b"\n")
             self.log.flush()
         self.apply(json.loads(json.dumps(entry)))
 
     def expire(self):
-        for session in [s for s, end in self.ends.items() if end <= time.monotonic()]:
+        for session in [s for s, end in self.expiries.items() if end <= time.monotonic()]:
             self.commit({"session": session, "to": None})
 
-    def put(self, key, value, keep, **changes):
+    def put(self, key, value, persist, **changes):
         old = self.keys.get(key, {})
         new = {"LockIndex": 0, "Key": key, "Flags": 0, "CreateIndex": self.index + 1, **old, **changes,
                "Value": base64.b64encode(value).decode() or None, "ModifyIndex": self.index + 1}
         if changes.get("Session", 0) is None:
             del new["Session"]
-        self.commit({"key": key, "to": new}, keep)
+        self.commit({"key": key, "to": new}, persist)
         return new
 
-    def acquire(self, key, value, session, keep):
+    def acquire(self, key, value, session, persist):
         """Returns the entry, or None if another session holds it."""
         if session not in self.sessions:
             raise Refused(500, f"rpc error making call: invalid session {json.dumps(session)}")
@@ -84,7 +84,7 @@ class Store:
         if old.get("Session") not in (None, session):
             return None
         more = 0 if old.get("Session") == session else 1
-        return self.put(key, value, keep, Session=session, LockIndex=old.get("LockIndex", 0) + more)
+        return self.put(key, value, persist, Session=session, LockIndex=old.get("LockIndex", 0) + more)
 
 
 class Handler(http.server.BaseHTTPRequestHandler):
@@ -139,7 +139,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
             raise Refused(400, f"Invalid key {key}")
         return key
 
-    def get(self, path, query, _body, _keep):
+    def get(self, path, query, _body, _persist):
         key = self.key(path)
         if "consistent" not in query or "stale" in query:
             print("not consistent:", self.path, flush=True)
@@ -147,7 +147,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
             return sorted(k for k in store.keys if k.startswith(key)) or None
         return [store.keys[key]] if key in store.keys else None
 
-    def put(self, path, query, body, keep):
+    def put(self, path, query, body, persist):
         if path == "/v1/session/create":
             return self.create(json.loads(body or b"{}"))
         if path.startswith("/v1/session/destroy/"):
@@ -156,20 +156,20 @@ class Handler(http.server.BaseHTTPRequestHandler):
                 store.commit({"session": session, "to": None})
             return True
         if path == "/v1/txn":
-            return self.transact(json.loads(body), keep)
+            return self.transact(json.loads(body), persist)
         key = self.key(path)
         if len({"cas", "acquire", "release"} & query.keys()) > 1:
             raise Refused(400, "Conflicting flags")
         if "cas" in query and store.keys.get(key, {}).get("ModifyIndex", 0) != int(query["cas"]):
             return False
         if "acquire" in query:
-            return store.acquire(key, body, query["acquire"], keep) is not None
+            return store.acquire(key, body, query["acquire"], persist) is not None
         if "release" in query:
             if store.keys.get(key, {}).get("Session") != query["release"]:
                 return False
-            store.put(key, body, keep, Session=None)
+            store.put(key, body, persist, Session=None)
             return True
-        store.put(key, body, keep)
+        store.put(key, body, persist)
         return True
 
     def create(self, o):
@@ -183,13 +183,13 @@ class Handler(http.server.BaseHTTPRequestHandler):
         store.commit({"session": session, "to": {"ttl": int(ttl[1])}})
         return {"ID": session}
 
-    def transact(self, operations, keep):
+    def transact(self, operations, persist):
         """Supports the single KV operation `lock`, the only one that workloads use."""
         (operation,) = operations
         kv = operation["KV"]
         if kv["Verb"] != "lock":
             raise Refused(400, f"unknown operation {kv['Verb']}")
-        entry = store.acquire(kv["Key"], base64.b64decode(kv["Value"] or ""), kv["Session"], keep)
+        entry = store.acquire(kv["Key"], base64.b64decode(kv["Value"] or ""), kv["Session"], persist)
         if not entry:
             why = f"failed to lock key {json.dumps(kv['Key'])}, lock is already held"
             raise Refused(409, {"Results": None, "Errors": [{"OpIndex": 0, "What": why}]})

@@ -31,7 +31,7 @@ import argparse, base64, http.server, json, os, re, socket, socketserver, ssl, s
 from email.utils import formatdate
 from urllib.parse import parse_qs, urlsplit
 
-LOG_KEPT = 100000  # events from which a watch can resume
+HISTORY_SIZE = 100000  # events from which a watch can resume
 
 
 class Store:
@@ -53,9 +53,9 @@ class Store:
 
     def notify(self, where, kind, text, before):
         self.events.append((self.version, where, kind, text, before))
-        if len(self.events) > LOG_KEPT:
-            self.compacted = self.events[LOG_KEPT // 2][0]
-            del self.events[: LOG_KEPT // 2]
+        if len(self.events) > HISTORY_SIZE:
+            self.compacted = self.events[HISTORY_SIZE // 2][0]
+            del self.events[: HISTORY_SIZE // 2]
         self.lock.notify_all()
 
     def delete(self, where, key):
@@ -103,14 +103,14 @@ class Rule:
     def __init__(self, text):
         m = re.fullmatch(r"(\w+)(?::([^#=]*))?(?:#(\d+)(-(\d*))?)?=([a-z].*)", text)
         if not m:
-            raise ValueError("no rule: %s" % text)
+            raise ValueError("invalid rule: %s" % text)
         self.which, self.part = m[1], m[2] or ""
         self.first = int(m[3]) if m[3] else 1
         self.last = self.first if m[3] and not m[4] else int(m[5]) if m[5] else 1 << 60
         self.actions = [a.split(":", 1) for a in m[6].split(",")]
         self.seen = 0
 
-    def fits(self, kind, method, path):
+    def matches(self, kind, method, path):
         if self.which not in (kind, method, "any") or self.part not in path:
             return False
         self.seen += 1
@@ -186,13 +186,13 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
     # --- error injection
 
-    def act(self, kind):
+    def inject_errors(self, kind):
         self.cut = self.slow = None
         self.split = False
         self.event = None
         self.offset = 0.0
         with self.server.lock:
-            rule = next((r for r in self.server.rules if r.fits(kind, self.command, self.path)), None)
+            rule = next((r for r in self.server.rules if r.matches(kind, self.command, self.path)), None)
         for action in rule.actions if rule else []:
             name, arg = action[0], action[1] if len(action) > 1 else ""
             if name == "latency":
@@ -212,10 +212,10 @@ class Handler(http.server.BaseHTTPRequestHandler):
                 self.event = (name, arg)
             elif name == "silent":
                 self.server.ending.wait()
-                return self.gone()
+                return self.disconnect()
             elif name == "reset":
                 self.connection.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
-                return self.gone()
+                return self.disconnect()
             elif name == "status":
                 code, _, after = arg.partition(":")
                 self.respond(int(code), status(int(code), "the rule says %s" % code), after)
@@ -232,12 +232,12 @@ class Handler(http.server.BaseHTTPRequestHandler):
                           "wrong-list": '{"kind":"Status","items":[]}',
                           "huge": '{"kind":"' + "x" * int(arg or 0) + '"}' if name == "huge" else ""}
                 if name not in bodies:
-                    raise ValueError("no action: %s" % name)
+                    raise ValueError("unknown action: %s" % name)
                 self.raw(200, bodies[name].encode())
                 return False
         return True
 
-    def gone(self):
+    def disconnect(self):
         self.close_connection = True
         # Close the connection here, even if other references to it exist.
         if not self.connection.getsockopt(socket.SOL_SOCKET, socket.SO_LINGER):
@@ -259,7 +259,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
             self.wfile.write(data)
             self.wfile.flush()
         if self.cut is not None and self.cut <= 0:
-            self.gone()
+            self.disconnect()
             raise ConnectionAbortedError
 
     def raw(self, code, body, after=""):
@@ -307,7 +307,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         query = parse_qs(url.query)
         watch = query.get("watch", ["0"])[0] in ("1", "true")
         body = None
-        self.server.note("%s %s" % (self.command, self.path))
+        self.server.record_request("%s %s" % (self.command, self.path))
         try:
             body = self.body()
             if url.path.startswith("/fake/"):
@@ -317,7 +317,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
                 raise Refused(401, "Unauthorized")
             where, ns, name, sub = self.locate(url.path)
             kind = "watch" if watch else "list" if self.command == "GET" and not name else self.command
-            if not self.act(kind):
+            if not self.inject_errors(kind):
                 return None
             if watch:
                 return self.watch(where, ns, name, query)
@@ -359,20 +359,20 @@ class Handler(http.server.BaseHTTPRequestHandler):
             raise Refused(404, "no /fake/" + what)
         return self.respond(200, {})
 
-    def known(self, where, ns, name):
+    def lookup(self, where, ns, name):
         text = self.server.store.collections.get(where, {}).get((ns, name))
         if text is None:
             raise Refused(404, '%s "%s" not found' % (where[1], name))
         return text
 
     def do_one_get(self, where, ns, name, sub, body, query):
-        text = self.known(where, ns, name)
+        text = self.lookup(where, ns, name)
         # A pod's log is whatever fake_jobs.py stored in it.
         return 200, json.loads(text)["log"] if sub == "log" else text.encode()
 
     def exec(self, where, ns, name, query):
         """Runs no command: it prints the pod's name and its arguments, and exits with the last one if that is a number."""
-        self.known(where, ns, name)
+        self.lookup(where, ns, name)
         if self.headers.get("Accept") == "application/json":
             raise Refused(406, "Not Acceptable")
         argv = query["command"]
@@ -432,16 +432,16 @@ class Handler(http.server.BaseHTTPRequestHandler):
         return 200, new
 
     def do_one_put(self, where, ns, name, sub, body, query):
-        return self.change(where, ns, name, sub, self.known(where, ns, name), body)
+        return self.change(where, ns, name, sub, self.lookup(where, ns, name), body)
 
     def do_one_patch(self, where, ns, name, sub, body, query):
         if self.headers.get("Content-Type") != "application/merge-patch+json":
             raise Refused(415, "only application/merge-patch+json")
-        text = self.known(where, ns, name)
+        text = self.lookup(where, ns, name)
         return self.change(where, ns, name, sub, text, merge(json.loads(text), body))
 
     def do_one_delete(self, where, ns, name, sub, body, query):
-        self.known(where, ns, name)
+        self.lookup(where, ns, name)
         return 200, self.server.store.delete(where, (ns, name))
 
     def list(self, where, ns, query):
@@ -478,7 +478,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         if self.event:
             what, arg = self.event
             if what == "event":
-                self.event_out("ERROR", json.dumps(status(int(arg), "the rule says %s" % arg)))
+                self.send_event("ERROR", json.dumps(status(int(arg), "the rule says %s" % arg)))
             elif what == "junk":
                 self.write(b"{]junk\n")
             if what != "junk":
@@ -494,13 +494,13 @@ class Handler(http.server.BaseHTTPRequestHandler):
                     bookmark_version = store.version
                 dropped = store.epoch != epoch
             if dropped:
-                self.gone()
+                self.disconnect()
                 return
             for _, _, kind, text, before in new:
-                self.pass_on(kind, text, before, ns, name, query)
+                self.send_if_selected(kind, text, before, ns, name, query)
             seen = bookmark_version
             if not new and query.get("allowWatchBookmarks"):
-                self.event_out("BOOKMARK", json.dumps({"metadata": {"resourceVersion": str(bookmark_version)}}))
+                self.send_event("BOOKMARK", json.dumps({"metadata": {"resourceVersion": str(bookmark_version)}}))
 
     @staticmethod
     def after(store, seen):
@@ -509,16 +509,16 @@ class Handler(http.server.BaseHTTPRequestHandler):
             i -= 1
         return store.events[i:]
 
-    def pass_on(self, kind, text, before, ns, name, query):
+    def send_if_selected(self, kind, text, before, ns, name, query):
         obj = json.loads(text)
         if (ns and obj["metadata"].get("namespace") != ns) or (name and obj["metadata"]["name"] != name):
             return
         now = kind != "DELETED" and selects(query, text, obj)
         was = before is not None and selects(query, before)
         if now or was:
-            self.event_out("ADDED" if not was else "MODIFIED" if now else "DELETED", text)
+            self.send_event("ADDED" if not was else "MODIFIED" if now else "DELETED", text)
 
-    def event_out(self, kind, text):
+    def send_event(self, kind, text):
         self.write(('{"type":"%s","object":%s}\n' % (kind, text)).encode())
 
 
@@ -536,7 +536,7 @@ class Server(socketserver.ThreadingMixIn, http.server.HTTPServer):
         except OSError:
             pass
 
-    def note(self, line):
+    def record_request(self, line):
         with self.lock:
             self.requests.append(line)
         if self.log:
@@ -549,15 +549,15 @@ def main():
     p.add_argument("--host", default="127.0.0.1")
     p.add_argument("--port", type=int, default=0)
     p.add_argument("--ready", help="the URL is written into this file")
-    p.add_argument("--pods", type=int, default=0, help="so many in the namespace shop")
+    p.add_argument("--pods", type=int, default=0, help="the number of pods in the namespace shop")
     p.add_argument("--nodes", type=int, default=3)
     p.add_argument("--rule", action="append", default=[])
     p.add_argument("--missing", action="append", default=[], help="PREFIX/RESOURCE or RESOURCE")
-    p.add_argument("--token", help="file with the bearer token that is asked for, read at each request")
+    p.add_argument("--token", help="file with the required bearer token, read at each request")
     p.add_argument("--clock", type=float, default=0, help="seconds by which its Date is ahead")
-    p.add_argument("--bookmark", type=float, default=1, help="seconds of silence before one")
+    p.add_argument("--bookmark", type=float, default=1, help="idle seconds before a watch bookmark")
     p.add_argument("--tls", help="PEM file: key and certificate")
-    p.add_argument("--clients", help="PEM file: who signs clients' certificates")
+    p.add_argument("--clients", help="PEM file: the CA of client certificates")
     p.add_argument("--log", help="file: time and request, a line each")
     a = p.parse_args()
     server = Server((a.host, a.port), Handler)

@@ -92,11 +92,11 @@ static int number(const char *text, uint32_t lo, uint32_t hi, uint32_t *ret, str
 static int duration(const char *text, int64_t *ret, struct error *err)
 {
 	if (units__duration(text, ret) < 0)
-		return err__set(err, -EINVAL, "`%s`: expected a time, as 1ms", text);
+		return err__set(err, -EINVAL, "`%s`: expected a duration, such as 1ms", text);
 	return 0;
 }
 
-static int take(struct arguments *a, int key, const char *text, struct error *err)
+static int parse_option(struct arguments *a, int key, const char *text, struct error *err)
 {
 	uint32_t v = 0;
 	int64_t ns = 0;
@@ -180,7 +180,8 @@ static int ks(const struct arguments *a, json_t **ret, struct error *err)
 		if (r < 0)
 			return r;
 		if (a->cdf == stats__cdf_uniform ? (double)ns <= a->p1 : ns <= 0)
-			return err__set(err, -EINVAL, "a distribution has a width");
+			return err__set(err, -EINVAL,
+					"the width of the distribution must be positive");
 		d = stats__ks_one(v, n, a->cdf, a->p1, (double)ns, &p);
 		*ret = json_pack("{sI sf sf}", "n", (json_int_t)n, "d", d, "p", p);
 		return 0;
@@ -225,7 +226,7 @@ int main(int argc, char **argv)
 		return 2;
 	}
 	while ((key = getopt_long(argc - 1, argv + 1, "", options, NULL)) != -1)
-		if (take(&a, key, optarg, &err) < 0)
+		if (parse_option(&a, key, optarg, &err) < 0)
 			goto bad;
 	a.files = argv + 1 + optind;
 	a.nfiles = argc - 1 - optind;

@@ -166,7 +166,7 @@ int dump__read(const char *path, double **ret, size_t *ret_n, struct error *err)
 	for (size_t at = 1; fgets(line, sizeof(line), f); at++) {
 		strtoul(line, &delay, 10);
 		if (delay == line || *delay != ' ')
-			return err__set(err, -EINVAL, "%s:%zu: no packet's number", path, at);
+			return err__set(err, -EINVAL, "%s:%zu: no packet number", path, at);
 		delay++;
 		if (*delay == 'l' || *delay == 'c')
 			continue;

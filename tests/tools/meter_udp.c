@@ -12,7 +12,7 @@
 #include <string.h>
 #include <zlib.h>
 
-struct wire {
+struct header {
 	uint32_t crc; /* of everything after it */
 	uint32_t run; /* identifies this measurement's packets */
 	uint64_t seq[3];
@@ -51,7 +51,7 @@ static int64_t realtime_offset(int64_t mono)
 	return mono - ((int64_t)t.tv_sec * NS_PER_SEC + t.tv_nsec);
 }
 
-static int64_t stamp_of(struct msghdr *msg, int64_t now)
+static int64_t kernel_timestamp(struct msghdr *msg, int64_t now)
 {
 	struct timespec t;
 
@@ -68,23 +68,24 @@ static uint64_t majority(const uint64_t *seq)
 	return seq[0] == seq[1] || seq[0] == seq[2] ? seq[0] : seq[1];
 }
 
-static void flow__take(struct flow *f, const char *buf, size_t size, int64_t now, int64_t stamp)
+static void flow__on_packet(struct flow *f, const char *buf, size_t size, int64_t now,
+			    int64_t stamp)
 {
-	bool whole = size == f->opts->size && size >= sizeof(struct wire);
-	struct wire w = {0};
+	bool intact = size == f->opts->size && size >= sizeof(struct header);
+	struct header w = {0};
 	struct packet *p;
 	uint64_t seq;
 
 	memcpy(&w, buf, size < sizeof(w) ? size : sizeof(w));
-	whole = whole && w.crc == checksum(buf, size);
+	intact = intact && w.crc == checksum(buf, size);
 	seq = majority(w.seq);
 	/* In a corrupted packet, the flipped bit may be in the run id. */
-	if (seq >= f->opts->count || (whole && w.run != f->run)) {
+	if (seq >= f->opts->count || (intact && w.run != f->run)) {
 		f->unexpected++;
 		return;
 	}
 	p = &f->packets[seq];
-	if (!whole) {
+	if (!intact) {
 		p->corrupted += p->corrupted < UINT8_MAX;
 		return;
 	}
@@ -130,7 +131,7 @@ static void *flow__receive(void *arg)
 		int64_t now = now_ns();
 
 		if (n >= 0) {
-			flow__take(f, buf, (size_t)n, now, stamp_of(&msg, now));
+			flow__on_packet(f, buf, (size_t)n, now, kernel_timestamp(&msg, now));
 			continue;
 		}
 		if (over)
@@ -144,7 +145,7 @@ static void fill(char *buf, size_t size, uint32_t run)
 {
 	uint64_t x = run * 0x9e3779b97f4a7c15ULL + 1;
 
-	for (size_t i = sizeof(struct wire); i < size; i++) {
+	for (size_t i = sizeof(struct header); i < size; i++) {
 		x ^= x << 13;
 		x ^= x >> 7;
 		x ^= x << 17;
@@ -154,7 +155,7 @@ static void fill(char *buf, size_t size, uint32_t run)
 
 static void flow__send_one(struct flow *f, char *buf, uint32_t seq)
 {
-	struct wire w = {.run = f->run, .seq = {seq, seq, seq}};
+	struct header w = {.run = f->run, .seq = {seq, seq, seq}};
 
 	w.sent_ns = now_ns();
 	memcpy(buf, &w, sizeof(w));
@@ -251,9 +252,9 @@ int meter__udp(const struct udp_options *opts, json_t **ret, struct error *err)
 	struct flow f = {.opts = opts, .run = (uint32_t)now_ns()};
 	int r;
 
-	if (opts->size < sizeof(struct wire))
+	if (opts->size < sizeof(struct header))
 		return err__set(err, -EINVAL, "a packet needs at least %zu bytes",
-				sizeof(struct wire));
+				sizeof(struct header));
 	f.packets = calloc(opts->count, sizeof(*f.packets));
 	if (!f.packets)
 		return err__set(err, -ENOMEM, "out of memory");

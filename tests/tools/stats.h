@@ -12,8 +12,8 @@
  *
  * of which the second form converges where x is small. M. A. Stephens, "Use of the
  * Kolmogorov-Smirnov, Cramer-von Mises and Related Statistics Without Extensive Tables", J. R.
- * Stat. Soc. B 32 (1970), 115-122; W. Feller, Ann. Math. Stat. 19 (1948), 177-189, for Q. Good to
- * about a per cent of p from n = 20 on. Equal values within a sample (a coarse clock) make p too
+ * Stat. Soc. B 32 (1970), 115-122; W. Feller, Ann. Math. Stat. 19 (1948), 177-189, for Q. Accurate to
+ * about 1 % of p from n = 20 on. Equal values within a sample (a coarse clock) make p too
  * large: the test then errs towards "the same".
  */
 #ifndef CHAOS_TESTS_STATS_H

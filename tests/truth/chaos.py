@@ -22,7 +22,7 @@ class Failed(Exception):
 
 def call(*args, timeout=500, beside=None):
     """
-    Returns the JSON that a command prints. Its exit status is the verdict, so it says nothing here. `beside(process)` runs in
+    Returns the JSON that a command prints. Its exit status is the verdict, so it is ignored here. `beside(process)` runs in
     a thread meanwhile.
     """
     with subprocess.Popen([PROGRAM, *args], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as process:

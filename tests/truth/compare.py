@@ -62,7 +62,7 @@ class Defect:
 
 def defect(name, path, right, wrong, *more, family, caught_by, real=False):
     """
-    Registers a defect for defects.py to put back: in the file `path`, the text `right`, which must occur once, is
+    Registers a defect for defects.py to reintroduce: in the file `path`, the text `right`, which must occur once, is
     replaced by `wrong`; `more` is further such triples. A scenario of `family` must then make a comparison disagree
     whose name starts with `caught_by`.
     """

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-2.0-only
 """
-Shows that the ground-truth test can fail: puts each known defect back into a copy of the source, builds that, and expects
+Shows that the ground-truth test can fail: reintroduces each known defect into a copy of the source, builds that, and expects
 the test to catch it. The files in areas/ register the defects. Prints TAP.
 """
 import argparse
@@ -77,14 +77,14 @@ def try_defect(defect, tree):
 
 def main():
     p = argparse.ArgumentParser(description=__doc__)
-    p.add_argument('names', nargs='*', metavar='PREFIX', help='only the defects whose names start so')
-    p.add_argument('--fit', action='store_true', help='only check that each defect still fits the source')
+    p.add_argument('names', nargs='*', metavar='PREFIX', help='only the defects whose names start with this')
+    p.add_argument('--fit', action='store_true', help='only check that the patch of each defect still applies')
     args = p.parse_args()
     chosen = {n: d for n, d in DEFECTS.items() if n.startswith(tuple(args.names or ['']))}
     tap = run.Tap()
     if args.fit:
         for name, defect in chosen.items():
-            tap.result(f'can be put back: {name}', mismatches(defect))
+            tap.result(f'the patch applies: {name}', mismatches(defect))
         return tap.finish()
     with tempfile.TemporaryDirectory(prefix='chaos-defects-') as tree:
         copy_tree(tree)

@@ -26,7 +26,7 @@ HERE = os.path.dirname(os.path.abspath(__file__))
 for area in sorted(glob.glob(os.path.join(HERE, 'areas', '*.py'))):
     importlib.import_module('areas.' + os.path.basename(area)[:-3])
 
-SHRUNK = 3  # so many disagreements are shrunk
+SHRUNK = 3  # the number of disagreements that are shrunk
 SHRINK_SECONDS = 20
 
 
@@ -116,7 +116,7 @@ def main():
     p.add_argument('--family', metavar='NAME[,NAME...]', help='of: ' + ', '.join(scenario.FAMILIES))
     p.add_argument('--scenario', metavar='JSON', help='run this scenario instead')
     p.add_argument('--real', action='store_true', help='with real packets, as root')
-    p.add_argument('--only', default='', metavar='PREFIX', help='only the comparisons whose names start so')
+    p.add_argument('--only', default='', metavar='PREFIX', help='only the comparisons whose names start with this')
     p.add_argument('--keep', metavar='DIR', help='keep each run directory, with its scenario, as DIR/SEED')
     p.add_argument('--gate', action='store_true', help='fail if a metric or a finding is not covered')
     p.add_argument('--no-shrink', action='store_true')

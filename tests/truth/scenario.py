@@ -83,7 +83,7 @@ def add_workload(s, api, on, target=None, *, clients=None, mode='open', rate=20,
                  timeout=1, connections='keep', retry=None, **more):
     """
     Clients on the nodes `on` use the API 'kv' or 'http' of `target`, or of their own node. `retry` has the keys of an
-    experiment. So has `more`, which goes into the experiment as it is.
+    experiment's `retry`. `more` has further keys of the workload, which are copied into the experiment.
     """
     retry = {'policy': 'none', 'delay': 1, 'base': 0.1, 'cap': 10, 'attempts': 10, 'budget': 0, **(retry or {})}
     return _add(s, 'workloads', {

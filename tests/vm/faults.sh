@@ -41,14 +41,14 @@ begin()
 	rm -rf "$work/run"
 	start "$CHAOS" run "$here/../vm/faults/$file" --out "$work/run" "$@"
 	fault_pid=$pid
-	wait_until 90 is_on && ! gone "$fault_pid" && return
+	wait_until 90 is_armed_or_gone && ! gone "$fault_pid" && return
 	fail "$how: $file is armed" "$(cat "$work/out")"
 	end_chaos
 	return 1
 }
 
-# is_on: succeeds if it is armed, or has exited so that waiting is pointless; its output is in $work/out.
-is_on()
+# is_armed_or_gone: succeeds if it is armed, or has exited so that waiting is pointless; its output is in $work/out.
+is_armed_or_gone()
 {
 	gone "$fault_pid" || [[ $(<"$work/out") == *": armed"* ]]
 }
@@ -73,8 +73,8 @@ send()
 	sending+=($!)
 }
 
-# sent: waits for the senders.
-sent()
+# wait_senders: waits for the senders.
+wait_senders()
 {
 	wait "${sending[@]}"
 	sending=()
@@ -86,19 +86,20 @@ expect_of()
 	expect "$how: $1" "$2" "$(<"$work/m.$1")"
 }
 
+# wire_faults: the faults that are measured per packet, with UDP.
 wire_faults()
 {
 	begin wire.yaml "$@" || return
 	sending=()
 	send loss 9001; send correlated 9002; send burst 9003; send ge 9004; send state 9005
-	send every 9006; send duplicate 9010; send length 9015; send long 9016 --size 201; sent
+	send every 9006; send duplicate 9010; send length 9015; send long 9016 --size 201; wait_senders
 	# The kernel counts checksum errors per namespace, so run these one at a time.
-	send silent 9011; sent
-	send detected 9012; sent
+	send silent 9011; wait_senders
+	send detected 9012; wait_senders
 	# Timing measurements run with less concurrent traffic.
-	send normal 9007; send uniform 9008; send together 9014; sent
-	send reorder 9009; sent
-	send rate 9013; sent
+	send normal 9007; send uniform 9008; send together 9014; wait_senders
+	send reorder 9009; wait_senders
+	send rate 9013; wait_senders
 	stop
 
 	expect_of loss ".lost.ratio | ratio(0.1; $N)"
@@ -142,7 +143,7 @@ connect()
 	ip netns exec a timeout 3 bash -c "exec 3<>/dev/tcp/192.0.2.2/$1" 2>&1
 }
 
-count_of()
+netstat_counter()
 {
 	# shellcheck disable=SC2016
 	ip netns exec b awk -v want="$1" '{ if ($1 == "IpExt:" || $1 == "TcpExt:") {
@@ -166,9 +167,9 @@ reply_faults()
 	"$METER" tcp --send-netns a --recv-netns b --to 192.0.2.2 --port 7004 --seconds 1 >"$work/pmtu" 2>&1
 	ecn=$(ip netns exec a sysctl -n net.ipv4.tcp_ecn)
 	for ns in a b; do ip netns exec $ns sysctl -qw net.ipv4.tcp_ecn=1; done
-	before=$(count_of InCEPkts)
+	before=$(netstat_counter InCEPkts)
 	"$METER" tcp --send-netns a --recv-netns b --to 192.0.2.2 --port 7005 --seconds 1 >"$work/ce" 2>&1
-	after=$(count_of InCEPkts)
+	after=$(netstat_counter InCEPkts)
 	for ns in a b; do ip netns exec $ns sysctl -qw "net.ipv4.tcp_ecn=$ecn"; done
 	"$METER" tcp --send-netns a --recv-netns b --to 192.0.2.2 --port 7006 --seconds 2 >"$work/loss" 2>&1
 	stop
@@ -183,11 +184,12 @@ reply_faults()
 	judge "$summary"
 }
 
+# whole_faults: a constant delay, which leaves GSO packets unsegmented.
 whole_faults()
 {
 	begin whole.yaml "$@" || return
 	sending=()
-	send constant 9001; sent
+	send constant 9001; wait_senders
 	"$METER" tcp --send-netns a --recv-netns b --to 192.0.2.2 --port 5201 --seconds 1 >"$work/tcp" 2>&1
 	# Fragments, IPv6, VLAN.
 	ip netns exec a ping -n -c 3 -i 0.2 -W 2 -s 4000 192.0.2.2 >"$work/fragments" 2>&1

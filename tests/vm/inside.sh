@@ -9,8 +9,8 @@ private_host "$@"
 need_meter
 make_veth_pair || { fail "two namespaces and a veth pair"; finish; }
 
-# cuts NAME OPTION...: checks that the fault blocks traffic and heals.
-cuts()
+# blocks_and_heals NAME OPTION...: checks that the fault blocks traffic and heals.
+blocks_and_heals()
 {
 	local name=$1
 
@@ -50,7 +50,7 @@ else
 	skip "tcx" "$(uname -r) has none"
 fi
 for mode in "${modes[@]}"; do
-	cuts "a partition" partition
+	blocks_and_heals "a partition" partition
 done
 
 clean "nothing is left"

@@ -88,10 +88,10 @@ report()
 	[ $bad -eq 0 ] || diag "$(tail -n 60 "$work/lines")"
 }
 
-# group KERNEL STATUS: reports the results of the suite on one kernel.
-group()
+# report_kernel KERNEL STATUS: reports the results of the suite on one kernel.
+report_kernel()
 {
-	local kernel=$1 program='' took='' line complaints words
+	local kernel=$1 program='' took='' line warnings words
 
 	if [ "$2" -eq 3 ]; then
 		skip "$kernel" "$(tail -n 1 "$work/$kernel.err")"
@@ -109,18 +109,18 @@ group()
 		*) echo "$line" >>"$work/lines" ;;
 		esac
 	done <"$work/$kernel"
-	complaints=$(sed '1,/^== kernel/d; /^== /d' "$work/$kernel")
+	warnings=$(sed '1,/^== kernel/d; /^== /d' "$work/$kernel")
 	diag "$kernel: ${took%, }"
 	# The host's kernel log also has messages from other workloads.
-	[ "$kernel" = host ] || is "$kernel: the kernel log has no warnings" "" "$complaints"
+	[ "$kernel" = host ] || is "$kernel: the kernel log has no warnings" "" "$warnings"
 	if [ "$2" -ne 0 ] || ! grep -q '^== end' "$work/$kernel"; then
 		fail "$kernel: the suite runs to its end" "exit status $2: $(cat "$work/$kernel.err")"
 	fi
 }
 
 declare -A kernel_of=()
-# one_ends: waits for one kernel's suite.
-one_ends()
+# wait_for_one: waits for one kernel's suite.
+wait_for_one()
 {
 	local ended status kernel
 
@@ -128,14 +128,14 @@ one_ends()
 	status=$?
 	kernel=${kernel_of[$ended]}
 	unset "kernel_of[$ended]"
-	group "$kernel" $status
+	report_kernel "$kernel" $status
 }
 
 for kernel in $KERNELS; do
-	[ ${#kernel_of[@]} -lt "${VM_AT_ONCE:=$(($(nproc) + 1))}" ] || one_ends
+	[ ${#kernel_of[@]} -lt "${VM_AT_ONCE:=$(($(nproc) + 1))}" ] || wait_for_one
 	start "$kernel"
 done
 while [ ${#kernel_of[@]} -gt 0 ]; do
-	one_ends
+	wait_for_one
 done
 finish

@@ -70,7 +70,7 @@ is "their clocks are found to be 40 s apart" true \
 is "which is corrected, and not an error" true "$(jq '.cluster.clock_epsilon_ms < 1000' "$d/vms/summary.json")"
 # Each machine drops what it receives, so the probes of one fail by the clock of the other.
 for probe in to-a to-b; do
-	is "$probe fails during the cut, and works before and after it" '[true,false,true]' "$(jq -nc --arg probe $probe '
+	is "$probe fails during the partition, and works before and after it" '[true,false,true]' "$(jq -nc --arg probe $probe '
 		[inputs | select(.type == "probe" and .probe == $probe)] |
 		[map(select(.t_ns < 12e9)), map(select(.send_ns > 12.5e9 and .t_ns < 19.5e9)), map(select(.send_ns > 20e9))] |
 		map(if . == [] then null else any(.good) end)' "$d/vms/events.jsonl")"

@@ -165,13 +165,13 @@ error_t cli__parse_option(int key, char *arg, struct argp_state *state)
 
 error_t cli__parse_operand(int key, char *arg, struct argp_state *state)
 {
-	const char **one = state->input;
+	const char **operand = state->input;
 
 	if (key != ARGP_KEY_ARG)
 		return cli__parse_option(key, arg, state);
-	if (*one)
-		argp_error(state, "`%s` and `%s`; expected one of them", *one, arg);
-	*one = arg;
+	if (*operand)
+		argp_error(state, "`%s` and `%s`; expected one of them", *operand, arg);
+	*operand = arg;
 	return 0;
 }
 

@@ -10,7 +10,7 @@ struct check_args {
 	struct cli_files files;
 	struct cli_settings set;
 	bool json, allow_host;
-	struct cluster_check in;
+	struct cluster_check cluster;
 };
 
 static const struct argp_option options[] = {
@@ -19,11 +19,11 @@ static const struct argp_option options[] = {
 	{"json", CLI_INTO(struct check_args, json), NULL, 0, "print JSON"},
 	{"allow-host", CLI_INTO(struct check_args, allow_host), NULL, 0,
 	 "allow faults in the network namespace of chaos itself"},
-	{"kubeconfig", CLI_INTO(struct check_args, in.kubeconfig), "FILE", 0,
+	{"kubeconfig", CLI_INTO(struct check_args, cluster.kubeconfig), "FILE", 0,
 	 "resolve the selectors in the cluster of this kubeconfig", 1},
-	{"context", CLI_INTO(struct check_args, in.context), "NAME", 0,
+	{"context", CLI_INTO(struct check_args, cluster.context), "NAME", 0,
 	 "kubeconfig context (default: the current context)", 1},
-	{"namespace", CLI_INTO(struct check_args, in.ns), "NAME", 0,
+	{"namespace", CLI_INTO(struct check_args, cluster.ns), "NAME", 0,
 	 "Kubernetes namespace, if the file has none", 1},
 	{0},
 };
@@ -250,7 +250,8 @@ static error_t parse(int key, char *arg, struct argp_state *state)
 {
 	const struct check_args *a = state->input;
 
-	if (key == ARGP_KEY_NO_ARGS && (a->in.kubeconfig || a->in.context || a->in.ns))
+	if (key == ARGP_KEY_NO_ARGS &&
+	    (a->cluster.kubeconfig || a->cluster.context || a->cluster.ns))
 		return 0;
 	return cli__parse_files(key, arg, state);
 }
@@ -271,15 +272,15 @@ static int command(int argc, char **argv)
 	bool in_cluster;
 
 	cli__parse(&argp, argc, argv, &a);
-	a.in.json = a.json;
-	a.in.set = a.set.v;
-	in_cluster = a.in.kubeconfig || a.in.context || a.in.ns;
+	a.cluster.json = a.json;
+	a.cluster.set = a.set.v;
+	in_cluster = a.cluster.kubeconfig || a.cluster.context || a.cluster.ns;
 	if (a.files.example && in_cluster)
 		return cli__error(EXIT_USAGE, CLI_EXAMPLE_IN_CLUSTER);
 	if (!a.files.n)
-		return check_cluster__objects(&a.in);
+		return check_cluster__objects(&a.cluster);
 	for (size_t i = 0; i < a.files.n; i++) {
-		int r = in_cluster ? check_cluster__file(a.files.v[i], &a.in, out)
+		int r = in_cluster ? check_cluster__file(a.files.v[i], &a.cluster, out)
 				   : check_file(a.files.v[i], &a, out);
 
 		if (r)

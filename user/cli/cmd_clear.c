@@ -93,7 +93,7 @@ static const struct argp argp = {
 static int command(int argc, char **argv)
 {
 	struct registry_entry *list = NULL;
-	unsigned int filters = 0, runs = 0, directories = 0;
+	unsigned int filters = 0, runs = 0, n_crashed = 0;
 	struct error err = {0};
 	struct clear_args a = {0};
 	size_t n = 0;
@@ -108,18 +108,18 @@ static int command(int argc, char **argv)
 	if (!a.force)
 		n = skip_reporting(list, n);
 	for (size_t i = 0; i < n; i++)
-		directories += !list[i].alive;
+		n_crashed += !list[i].alive;
 	if (!a.crashed && stop_runs(list, n, a.force, &runs))
 		status = EXIT_RUNTIME;
 	for (size_t i = 0; i < n; i++)
 		if (!list[i].alive)
 			registry__remove_stale(&list[i]);
 	registry__free_list(list, n);
-	directories += dataplane__clear_pins();
+	n_crashed += dataplane__clear_pins();
 	if (dataplane__clear_stale(&filters, &err) < 0)
 		status = cli__fail(EXIT_RUNTIME, &err);
 	printf("ended %u run%s; cleaned up %u crashed run%s and %u filter%s\n", runs,
-	       runs == 1 ? "" : "s", directories, directories == 1 ? "" : "s", filters,
+	       runs == 1 ? "" : "s", n_crashed, n_crashed == 1 ? "" : "s", filters,
 	       filters == 1 ? "" : "s");
 	return status;
 }

@@ -233,7 +233,7 @@ static bool can_inject(const struct dp_feature *v, size_t n)
 static char *conclude(const struct dp_feature *v, size_t n)
 {
 	_cleanup_(cleanup_text) struct text faults = {0};
-	const char *need = NULL, *limit;
+	const char *need = NULL, *missing;
 
 	if (lacks_privileges())
 		return xasprintf("Not ready: privileges are missing; %s.", cli__privilege_advice());
@@ -241,9 +241,9 @@ static char *conclude(const struct dp_feature *v, size_t n)
 		if (!v[i].ok && is_needed(v, n, v[i].name))
 			return xasprintf("Not ready: %s: %s", v[i].name, v[i].detail);
 	for (size_t i = 0; i < CHAOS_FAULT_TYPES; i++)
-		if (!fault_mechanism(v, n, fault_needs[i], &limit)) {
+		if (!fault_mechanism(v, n, fault_needs[i], &missing)) {
 			text__add(&faults, "%s%s", faults.n ? ", " : "", fault_keys[i]);
-			need = limit;
+			need = missing;
 		}
 	if (need)
 		return xasprintf("Partly ready: %s need %s.", faults.v, need);

@@ -269,7 +269,7 @@ static int check_host(const struct experiment *e)
 	return !status && cli__precheck(e, NULL, NULL, &err) ? cli__fail(EXIT_USAGE, &err) : status;
 }
 
-/* The parser takes the values of --vary as settings, and its messages call them that. */
+/* The parser gets the values of --vary as if from --set, so correct the option in its message. */
 static void rename_option(struct error *err)
 {
 	_cleanup_free_ char *message = xstrdup(err->msg);

@@ -10,8 +10,8 @@
 #include <string.h>
 
 /*
- * The schedule, in seconds. With exponential backoff, TCP's fifth retransmission comes 6.2 s after a
- * loss, so a healthy application recovers soon after a partition of 5 s.
+ * The schedule, in seconds. With exponential backoff, TCP's fifth retransmission comes 6.2 s after
+ * a loss, so a healthy application recovers soon after a partition of 5 s.
  */
 enum { BASELINE_S = 5, PARTITION_S = 5, AFTER_PARTITION_S = 10, RESET_S = 2, AFTER_RESET_S = 8 };
 /* Further dependencies are left as comments, so that the first run stays short. */
@@ -79,17 +79,17 @@ static int add_faults(struct text *t, const struct survey *v, const struct app_s
 		      bool active)
 {
 	_cleanup_(cleanup_text) struct text callers = {0};
-	const char *item = active ? "    - " : "    # - ";
+	const char *prefix = active ? "    - " : "    # - ";
 	const bool has_callers = v->url && x != v->entry && add_callers(&callers, v, x);
 
-	text__add(t, "%s{name: %s-down, at: %ds, for: %ds, partition: ", item, x->name, at,
+	text__add(t, "%s{name: %s-down, at: %ds, for: %ds, partition: ", prefix, x->name, at,
 		  PARTITION_S);
 	if (has_callers)
 		text__add(t, "{halves: [[%s], [%s]]}}\n", callers.v, x->name);
 	else
 		text__add(t, "{isolate: %s}}\n", x->name);
 	at += PARTITION_S + AFTER_PARTITION_S;
-	text__add(t, "%s{name: %s-reset, at: %ds, for: %ds, ", item, x->name, at, RESET_S);
+	text__add(t, "%s{name: %s-reset, at: %ds, for: %ds, ", prefix, x->name, at, RESET_S);
 	if (has_callers)
 		text__add(t, "from: [%s], ", callers.v);
 	text__add(t, "to: %s, reset: true}\n", x->name);
@@ -123,10 +123,13 @@ static const struct app_service *default_target(const struct survey *v)
 	return v->entry ?: found;
 }
 
-/* With a pool of one connection and no query timeout, only a single request hangs. */
-static void add_timeout_expectation(struct text *t, const char *item, const struct app_service *x)
+/*
+ * Allow no timeout at all: with a pool of one connection and no query timeout, only a single
+ * request hangs.
+ */
+static void add_timeout_expectation(struct text *t, const char *prefix, const struct app_service *x)
 {
-	text__add(t, "%srequests.timed_out in fault %s-down == 0\n", item, x->name);
+	text__add(t, "%srequests.timed_out in fault %s-down == 0\n", prefix, x->name);
 }
 
 /*
@@ -137,7 +140,7 @@ static int add_schedule(struct text *t, const struct survey *v, const struct app
 			struct text *ret_optional)
 {
 	_cleanup_(cleanup_text) struct text commented_out = {0};
-	int at = BASELINE_S, later;
+	int at = BASELINE_S, full_duration;
 	size_t n = 0;
 
 	text__add(
@@ -151,14 +154,14 @@ static int add_schedule(struct text *t, const struct survey *v, const struct app
 			at = add_faults(t, v, x, at, true);
 	if (!n)
 		at = add_faults(t, v, target, at, true);
-	later = at;
+	full_duration = at;
 	for (size_t i = 0, k = 0; i < v->services.n; i++) {
 		const struct app_service *x = &v->services.v[i];
 
 		if (!is_relevant(v, x) || !x->n_ports || x == target ||
 		    (v->url && is_used(v, x) && k++ < DEPENDENCIES_MAX))
 			continue;
-		later = add_faults(&commented_out, v, x, later, false);
+		full_duration = add_faults(&commented_out, v, x, full_duration, false);
 		if (v->url)
 			add_timeout_expectation(ret_optional, "", x);
 	}
@@ -166,7 +169,7 @@ static int add_schedule(struct text *t, const struct survey *v, const struct app
 		text__add(
 			t,
 			"    # For these, add a request that uses the server, %sand set `duration` to %ds.\n%s",
-			ret_optional->n ? "enable their lines in `expect`, " : "", later,
+			ret_optional->n ? "enable their lines in `expect`, " : "", full_duration,
 			commented_out.v);
 	return at;
 }
@@ -218,7 +221,7 @@ static void add_http_workload(struct text *t, const struct survey *v)
 
 static void add_expectations(struct text *t, const struct survey *v, const char *optional)
 {
-	const char *item;
+	const char *prefix;
 	size_t n = 0;
 
 	text__add(
@@ -237,17 +240,17 @@ static void add_expectations(struct text *t, const struct survey *v, const char 
 				TIMEOUT_S);
 		add_timeout_expectation(t, "    - ", x);
 	}
-	item = n ? "    # - " : "  #   - ";
+	prefix = n ? "    # - " : "  #   - ";
 	text__add(t, "%s  # Add what else must be true, for example:\n%s", n ? "  " : "",
 		  n ? "" : "  # expect:\n");
 	for (const char *line = optional; line && *line; line = strchr(line, '\n') + 1)
-		text__add(t, "%s%.*s  # with that fault: the application must not hang\n", item,
+		text__add(t, "%s%.*s  # with that fault: the application must not hang\n", prefix,
 			  (int)strcspn(line, "\n"), line);
 	text__add(
 		t,
 		"%srecovery.time <= 3s\n"
 		"%srequests.error_rate <= 1%%  # if the application should work without these servers\n",
-		item, item);
+		prefix, prefix);
 }
 
 static void add_clients(struct text *t, const struct survey *v, const struct app_service *x,

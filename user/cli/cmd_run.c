@@ -152,10 +152,10 @@ static void report_already_over(const struct experiment *e, int64_t ns)
  * Request a signal when the parent exits: SIGTERM for an orderly shutdown, or SIGKILL if the faults
  * are pinned and must survive for the next process. Returns false if the parent has already exited.
  */
-static bool exit_with_parent(pid_t parent, bool keep)
+static bool exit_with_parent(pid_t parent, bool pinned)
 {
 	return !parent ||
-	       (!prctl(PR_SET_PDEATHSIG, keep ? SIGKILL : SIGTERM) && getppid() == parent);
+	       (!prctl(PR_SET_PDEATHSIG, pinned ? SIGKILL : SIGTERM) && getppid() == parent);
 }
 
 /*
@@ -309,8 +309,8 @@ static int run_next(const struct run_args *first, const char *dir, struct experi
 }
 
 /*
- * Run @e, and then further experiments in its lab. Standard input is a socket. After each run that
- * completes, it gets the exit status as one byte, and has the next run directory or is closed.
+ * Run @e, and then further experiments in its lab. Standard input is a socket. After each completed
+ * run, we send the exit status on it as one byte, and receive the next run directory or EOF.
  */
 static int run_in_one_lab(const struct experiment *e, const struct run_args *args)
 {

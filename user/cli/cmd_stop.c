@@ -84,7 +84,7 @@ static int command(int argc, char **argv)
 {
 	struct stop_args a = {0};
 	struct registry_entry *list = NULL;
-	size_t n = 0, alive = 0, hit = 0;
+	size_t n = 0, alive = 0, matched = 0;
 	int status = 0;
 
 	cli__parse(&argp, argc, argv, &a);
@@ -100,13 +100,13 @@ static int command(int argc, char **argv)
 		for (size_t i = 0; i < n; i++) {
 			if (!list[i].alive || (a.run && !is_named(&list[i], a.run)))
 				continue;
-			hit++;
+			matched++;
 			if (stop_one(&list[i]))
 				status = EXIT_RUNTIME;
 		}
-		if (!hit && a.run)
+		if (!matched && a.run)
 			status = no_such_run(a.run, list, n);
-		else if (!hit)
+		else if (!matched)
 			status = cli__nothing_active();
 	}
 	registry__free_list(list, n);

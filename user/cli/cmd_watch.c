@@ -98,7 +98,7 @@ struct watch_state {
 	struct watch_page page;
 	struct error note; /* why the selector currently matches nothing */
 	size_t page_rows;  /* rows on the page */
-	bool full;	   /* full-screen mode */
+	bool full_screen;  /* full-screen mode */
 	bool no_match;	   /* the selector matched nothing at the start */
 };
 
@@ -141,8 +141,8 @@ static void read_runs(struct scopes *scopes)
 
 static int take_sample(struct watch_state *w, struct error *err)
 {
-	int64_t start = clock__now(), has_previous = w->view.now_ns;
-	struct flow_baseline *baseline = has_previous ? flow_baseline__of(&w->s) : NULL;
+	int64_t start = clock__now(), previous_ns = w->view.now_ns;
+	struct flow_baseline *baseline = previous_ns ? flow_baseline__of(&w->s) : NULL;
 	int r;
 
 	flow_baseline__free(w->baseline);
@@ -155,7 +155,7 @@ static int take_sample(struct watch_state *w, struct error *err)
 	snapshot__load(&w->s, SNAPSHOT_TRAFFIC);
 	w->view.now_ns = clock__now();
 	clock_gettime(CLOCK_REALTIME, &w->view.wall);
-	w->view.seconds = has_previous ? (double)(w->view.now_ns - has_previous) / NS_PER_S : 0;
+	w->view.seconds = previous_ns ? (double)(w->view.now_ns - previous_ns) / NS_PER_S : 0;
 	w->view.cost_s = (double)(w->view.now_ns - start) / NS_PER_S;
 	read_runs(&w->scopes);
 	return 0;
@@ -207,7 +207,7 @@ static int show_screen(struct watch_state *w)
 static int show(struct watch_state *w)
 {
 	flow_table__sort(&w->table, w->view.order, w->view.reverse);
-	if (w->full)
+	if (w->full_screen)
 		return show_screen(w);
 	if (w->a->json) {
 		json_auto_t *j = watch__json(&w->view);
@@ -296,7 +296,7 @@ static bool wait_next(struct watch_state *w, int64_t next_ns)
 		int key;
 
 		switch (watch_screen__wait(next_ns, &key)) {
-		case WATCH_TIME:
+		case WATCH_TIMEOUT:
 			if (!w->view.paused)
 				return true;
 			next_ns = clock__now() + w->a->every_ns;
@@ -307,10 +307,10 @@ static bool wait_next(struct watch_state *w, int64_t next_ns)
 			if (!handle_key(w, key))
 				return false;
 			break;
-		case WATCH_SIZE:
+		case WATCH_RESIZE:
 			break;
 		}
-		if (w->full && show(w) < 0)
+		if (w->full_screen && show(w) < 0)
 			return false;
 	}
 }
@@ -328,7 +328,7 @@ static int watch(struct watch_state *w, struct error *err)
 		if (r)
 			return r;
 		/* The first sample has no rates yet, so only full-screen mode shows it. */
-		if (!first || w->full) {
+		if (!first || w->full_screen) {
 			r = show(w);
 			if (r)
 				return err__set(err, r, "cannot write: %s", strerror(-r));
@@ -369,21 +369,21 @@ static int command(int argc, char **argv)
 	r = privilege__missing(CAPS_SOCKETS) ? cli__need_privileges(CAPS_SOCKETS) : 0;
 	if (r)
 		return r;
-	w.full = !a.json && !a.once && cli__is_terminal();
+	w.full_screen = !a.json && !a.once && cli__is_terminal();
 	w.view = (struct watch_view){.selector = selector,
 				     .every_ns = a.every_ns,
 				     .order = a.order,
 				     .devices = a.devices};
-	w.page = (struct watch_page){.colour = w.full && !getenv("NO_COLOR"),
+	w.page = (struct watch_page){.colour = w.full_screen && !getenv("NO_COLOR"),
 				     .utf8 = !strcmp(nl_langinfo(CODESET), "UTF-8"),
-				     .keys = w.full};
-	r = watch_screen__open(w.full);
+				     .keys = w.full_screen};
+	r = watch_screen__open(w.full_screen);
 	if (r)
 		err__set(&err, r, "cannot use the terminal: %s", strerror(-r));
 	else
 		r = watch(&w, &err);
 	watch_screen__close();
-	if (!r || r == -EPIPE || (w.full && r == -EIO))
+	if (!r || r == -EPIPE || (w.full_screen && r == -EIO))
 		return 0;
 	return cli__fail(w.no_match ? EXIT_USAGE : EXIT_RUNTIME, &err);
 }

@@ -17,7 +17,7 @@ const struct example_file example_files[] = {
 
 /* These were files of their own before experiments had variables. */
 static const struct {
-	const char *name, *now;
+	const char *name, *replacement;
 } merged[] = {
 	{"etcd-linearizable", "redis-lost-update --set cure=true"},
 	{"etcd-pre-vote", "etcd-leader-isolated --set cure=true"},
@@ -33,7 +33,7 @@ static const char *merged_into(const char *name)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(merged); i++)
 		if (!strcmp(merged[i].name, name))
-			return merged[i].now;
+			return merged[i].replacement;
 	return NULL;
 }
 

@@ -14,7 +14,7 @@ static bool is_control(uint32_t c)
 	       (c >= 0x2066 && c <= 0x2069) || c == 0x2028 || c == 0x2029;
 }
 
-const char *printable__escape(const char *s, bool controls, char *buf, size_t size)
+const char *printable__escape(const char *s, bool keep_controls, char *buf, size_t size)
 {
 	const unsigned char *p = (const unsigned char *)s;
 	size_t to = 0;
@@ -23,7 +23,7 @@ const char *printable__escape(const char *s, bool controls, char *buf, size_t si
 		uint32_t c = 0;
 		size_t n = utf8__decode((const char *)p, 4, &c);
 
-		if (n && (controls || !is_control(c))) {
+		if (n && (keep_controls || !is_control(c))) {
 			memcpy(buf + to, p, n);
 			to += n;
 			p += n;

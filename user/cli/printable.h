@@ -8,10 +8,10 @@
 #include <stddef.h>
 
 /*
- * Copy @s, escaping control characters and invalid UTF-8 as \n, \t or \xNN. With @controls, control
- * characters are kept, for JSON, which escapes them itself. Returns @buf.
+ * Copy @s, escaping control characters and invalid UTF-8 as \n, \t or \xNN. With @keep_controls,
+ * control characters are kept, for JSON, which escapes them itself. Returns @buf.
  */
-const char *printable__escape(const char *s, bool controls, char *buf, size_t size);
+const char *printable__escape(const char *s, bool keep_controls, char *buf, size_t size);
 /* Convert arbitrary bytes to a JSON string, and NULL to null. */
 json_t *printable__json(const char *s);
 size_t printable__width(const char *s); /* in terminal columns; @s must be escaped */

@@ -79,10 +79,10 @@ static void flush(struct progress *p)
 	p->out.n = 0;
 }
 
-static void draw_bar(struct progress *p, double part)
+static void draw_bar(struct progress *p, double fraction)
 {
 	for (int i = 0; i < BAR_CELLS; i++) {
-		if (i < (int)(part * BAR_CELLS))
+		if (i < (int)(fraction * BAR_CELLS))
 			text__add(&p->out, "%s", p->utf8 ? "━" : "=");
 		else
 			text__add(&p->out, "%s%s%s", DIM, p->utf8 ? "─" : "-", OFF);
@@ -90,8 +90,8 @@ static void draw_bar(struct progress *p, double part)
 }
 
 /*
- * Names the phase as the table of phases does. The record has "recovery" after every heal, and stays
- * in "baseline" if a fault has started and ended between two ticks.
+ * Names the phase as "Requests by phase" in the summary does. The record has "recovery" after every
+ * heal, and stays in "baseline" if a fault has started and ended between two ticks.
  */
 static const char *phase_name(const json_t *status)
 {

@@ -77,8 +77,10 @@ static char *describe_changes(const json_t *before, const json_t *now)
 static void add_head(struct text *t, const struct submission *s, const json_t *status, int64_t t_ns)
 {
 	const char *phase = json__text(status, "phase", "");
-	const double now = (double)t_ns / NS_PER_S, all = (double)s->duration_ns / NS_PER_S;
-	const int cells = now >= all ? BAR_CELLS : now > 0 ? (int)(now * BAR_CELLS / all) : 0;
+	const double now = (double)t_ns / NS_PER_S, duration = (double)s->duration_ns / NS_PER_S;
+	const int cells = now >= duration ? BAR_CELLS
+			  : now > 0	  ? (int)(now * BAR_CELLS / duration)
+					  : 0;
 
 	text__add(t, "%s/%s  ", s->ns, s->name);
 	add_sanitized(t, *phase ? phase : "waits for an agent");
@@ -92,7 +94,7 @@ static void add_head(struct text *t, const struct submission *s, const json_t *s
 		text__add(t, "  ");
 		for (int i = 0; i < BAR_CELLS; i++)
 			text__add(t, i < cells ? "=" : "-");
-		text__add(t, "  %.1f of %.0f s\n", now < all ? now : all, all);
+		text__add(t, "  %.1f of %.0f s\n", now < duration ? now : duration, duration);
 	}
 }
 
@@ -100,7 +102,7 @@ static void add_head(struct text *t, const struct submission *s, const json_t *s
 static void add_hits(struct text *t, json_t *pods)
 {
 	json_auto_t *sum = json_object();
-	const char *name, *before = "  ";
+	const char *name, *separator = "  ";
 	json_t *pod, *n;
 
 	json_object_foreach(pods, name, pod)
@@ -109,9 +111,9 @@ static void add_hits(struct text *t, json_t *pods)
 				sum, name,
 				json_integer(json__integer(sum, name, 0) + json_integer_value(n)));
 	json_object_foreach(sum, name, n) {
-		text__add(t, "%s%lld ", before, (long long)json_integer_value(n));
+		text__add(t, "%s%lld ", separator, (long long)json_integer_value(n));
 		add_sanitized(t, name);
-		before = ", ";
+		separator = ", ";
 	}
 }
 
@@ -189,7 +191,8 @@ static size_t rows_for_nodes(const struct submit_screen *s)
 	return w.ws_row > 4 ? w.ws_row - 3 : 1;
 }
 
-static void screen__draw(void *arg, const struct submission *of, const json_t *status, int64_t t_ns)
+static void screen__draw(void *arg, const struct submission *submission, const json_t *status,
+			 int64_t t_ns)
 {
 	struct submit_screen *s = arg;
 	int64_t now = clock__now();
@@ -198,7 +201,7 @@ static void screen__draw(void *arg, const struct submission *of, const json_t *s
 	if (s->quiet || (!s->tty && now < s->plain_ns))
 		return;
 	s->plain_ns = now + SCREEN_PLAIN_NS;
-	text = view_text(of, status, t_ns, rows_for_nodes(s));
+	text = view_text(submission, status, t_ns, rows_for_nodes(s));
 	screen__erase(s);
 	/* Turn off line wrapping, so that the number of lines is known on a narrow terminal too. */
 	if (s->tty)
@@ -213,12 +216,12 @@ static void screen__draw(void *arg, const struct submission *of, const json_t *s
 
 /* --- callbacks -------------------------------------------------------------------------------- */
 
-static void on_created(void *arg, const struct submission *of)
+static void on_created(void *arg, const struct submission *submission)
 {
 	struct submit_screen *s = arg;
 
 	if (!s->quiet)
-		printf("%s %s/%s created\n", of->kind, of->ns, of->name);
+		printf("%s %s/%s created\n", submission->kind, submission->ns, submission->name);
 	fflush(stdout);
 	s->plain_ns = clock__now() + SCREEN_PLAIN_NS;
 }
@@ -252,12 +255,13 @@ static void on_summary(void *arg, const json_t *summary, const char *dir)
 		cli__print_summary(summary, dir);
 }
 
-static void on_kept(void *arg, const struct submission *of)
+static void on_kept(void *arg, const struct submission *submission)
 {
 	const struct submit_screen *s = arg;
 
 	if (!s->quiet)
-		printf("%s %s/%s stays in the cluster\n", of->kind, of->ns, of->name);
+		printf("%s %s/%s stays in the cluster\n", submission->kind, submission->ns,
+		       submission->name);
 }
 
 int submit__command(const char *file, const struct submit_options *opts, bool json)

@@ -45,8 +45,8 @@ static const char *colour(const char *verdict, bool on)
 	return !strcmp(verdict, "fail") ? "\033[1;31m" : "\033[1;33m";
 }
 
-/* A reason of the whole run applies to many expectations in a row, and is printed for the first. */
-static void print_expectation(const json_t *x, const json_t *previous, bool tty)
+/* Consecutive expectations may be unknown for the same reason, which is printed only once. */
+static void print_expectation(const json_t *x, const json_t *previous, bool use_colour)
 {
 	const char *verdict = json__text(x, "verdict", NULL);
 	const char *expr = json__text(x, "expr", NULL);
@@ -55,14 +55,14 @@ static void print_expectation(const json_t *x, const json_t *previous, bool tty)
 
 	if (!verdict || !expr)
 		return;
-	printf("  %s%-7s%s %s%s%s\n", colour(verdict, tty), verdict, tty ? "\033[0m" : "", expr,
-	       found ? ", found " : "", found ?: "");
+	printf("  %s%-7s%s %s%s%s\n", colour(verdict, use_colour), verdict,
+	       use_colour ? "\033[0m" : "", expr, found ? ", found " : "", found ?: "");
 	if (reason && *reason && strcmp(verdict, "unknown") == 0 &&
 	    strcmp(reason, json__text(previous, "reason", "")) != 0)
 		print_wrapped("          ", reason);
 }
 
-static void print_expectations(const char *head, const json_t *list, bool tty)
+static void print_expectations(const char *head, const json_t *list, bool use_colour)
 {
 	const json_t *x;
 	size_t i;
@@ -70,7 +70,7 @@ static void print_expectations(const char *head, const json_t *list, bool tty)
 	if (json_array_size(list))
 		printf("%s\n", head);
 	json_array_foreach(list, i, x)
-		print_expectation(x, i ? json_array_get(list, i - 1) : NULL, tty);
+		print_expectation(x, i ? json_array_get(list, i - 1) : NULL, use_colour);
 }
 
 void cli__print_table(const json_t *table)
@@ -101,11 +101,11 @@ static void print_phases(const json_t *summary)
 }
 
 /* The headline and errors are bold, and the packet counts are dimmed. */
-static const char *emphasis(const json_t *finding, bool headline, bool tty)
+static const char *emphasis(const json_t *finding, bool headline, bool use_colour)
 {
-	if (tty && (headline || !strcmp(json__text(finding, "severity", ""), "error")))
+	if (use_colour && (headline || !strcmp(json__text(finding, "severity", ""), "error")))
 		return "\033[1m";
-	return tty && !strcmp(json__text(finding, "id", ""), "fault.hits") ? "\033[2m" : "";
+	return use_colour && !strcmp(json__text(finding, "id", ""), "fault.hits") ? "\033[2m" : "";
 }
 
 /* Print the path of a file, if it exists. It may be missing after the disk was full. */
@@ -120,23 +120,24 @@ static void print_path(const char *what, const char *dir, const char *file)
 
 void cli__print_summary(const json_t *summary, const char *dir)
 {
-	bool tty = cli__colour();
+	bool use_colour = cli__colour();
 	const char *verdict = json__text(summary, "verdict", NULL);
 	json_auto_t *findings = report__findings(summary);
 	json_t *x;
 	size_t i;
 
-	printf("\nVerdict: %s%s%s\n", colour(verdict ?: "", tty), verdict ?: "?",
-	       tty ? "\033[0m" : "");
+	printf("\nVerdict: %s%s%s\n", colour(verdict ?: "", use_colour), verdict ?: "?",
+	       use_colour ? "\033[0m" : "");
 	json_array_foreach(findings, i, x) {
-		const char *style = emphasis(x, !i, tty);
+		const char *style = emphasis(x, !i, use_colour);
 
 		fputs(style, stdout);
 		print_wrapped("  - ", json__text(x, "text", ""));
 		fputs(*style ? "\033[0m" : "", stdout);
 	}
-	print_expectations("Expectations:", json_object_get(summary, "expectations"), tty);
-	print_expectations("Default expectations:", json_object_get(summary, "defaults"), tty);
+	print_expectations("Expectations:", json_object_get(summary, "expectations"), use_colour);
+	print_expectations("Default expectations:", json_object_get(summary, "defaults"),
+			   use_colour);
 	print_phases(summary);
 	if (json__text(summary, "cure", NULL))
 		print_wrapped("Cure: ", json__text(summary, "cure", NULL));

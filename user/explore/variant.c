@@ -15,14 +15,14 @@ bool variant__can_evaluate(const char *text, bool has_faults)
 	_cleanup_(cleanup_expect) struct expect *e = NULL;
 	struct error err = {0};
 
-	if (!text || expect__parse(text, &e, &err) || e->window == WINDOW_NAMED ||
+	if (!text || expect__parse(text, &e, &err) || e->phase == IN_NAMED_FAULT ||
 	    e->metric->subject == SUBJECT_FAULT ||
 	    (e->metric->list && e->metric->list->names == NAMES_EDGES))
 		return false;
 	for (size_t i = 0; i < METRIC_NEEDS_MAX && !has_faults; i++)
 		if (e->metric->needs[i] == &need_faults)
 			return false;
-	return has_faults || (e->window != WINDOW_FAULT && e->window != WINDOW_RECOVERY);
+	return has_faults || (e->phase != IN_FAULT && e->phase != IN_RECOVERY);
 }
 
 static bool applies(const struct yaml_node *condition, bool has_faults)
@@ -73,7 +73,7 @@ int variant__generate(const char *resolved, const struct variant *v, char **ret,
 		return err__set(err, -EINVAL, "no `spec`");
 	snprintf(duration, sizeof(duration), "%" PRId64 "ms", v->duration_ns / 1000000);
 	snprintf(seed, sizeof(seed), "%" PRIu64, v->seed);
-	json_object_foreach((json_t *)v->without, name, x)
+	json_object_foreach((json_t *)v->removed_endpoints, name, x)
 		if (yaml__get(spec, "endpoints"))
 			yaml__remove(yaml__get(spec, "endpoints"), name);
 	yaml__remove(spec, "faults");

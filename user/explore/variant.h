@@ -15,15 +15,16 @@ struct variant {
 	const char *faults;  /* YAML: a list of faults, as for `faults:`; NULL: none */
 	int64_t duration_ns; /* of the run */
 	uint64_t seed;
-	const json_t *without; /* its keys are endpoints to remove; may be NULL */
+	const json_t *removed_endpoints; /* their names as keys; may be NULL */
 };
 
 /*
- * Return whether a variant can evaluate the expectation or guard @text. It cannot if that is about a
- * link or about a fault of the file. A variant without faults has no fault window and no heal either.
+ * Return whether a variant can evaluate the expectation or guard @text. It cannot if that is about
+ * a link or about a fault of the file. A variant without faults has no fault phase and no recovery
+ * either.
  */
 bool variant__can_evaluate(const char *text, bool has_faults);
-/* Remove the other items from `expect` and `guard` of @spec. */
+/* Remove what a variant cannot evaluate from `expect` and `guard` of @spec. */
 void variant__filter_conditions(struct yaml_node *spec, bool has_faults);
 
 /*

@@ -16,8 +16,8 @@
 
 /*
  * Faults without an end, and all faults attached through clsact, would outlive a controller that is
- * stopped or killed. They therefore have a lease of LEASE_S seconds, which the controller renews. So
- * do the faults of a run with guards, which a stopped controller cannot enforce.
+ * stopped or killed. They therefore have a lease of LEASE_S seconds, which the controller renews.
+ * So do the faults of a run with guards, which a stopped controller cannot enforce.
  *
  * With injector_config.pin_dir the lease is LEASE_PINNED_S, within which a new process takes over:
  * Kubernetes needs up to half a minute to replace the pod of an agent.

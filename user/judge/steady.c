@@ -22,7 +22,7 @@ static int64_t steady_since(const struct history *h)
 	return h->last_ns - ns;
 }
 
-/* A fault on a role is recorded once for each server that might have had it. */
+/* A fault on a role is recorded once for each server that might have had the role. */
 static bool has_started(const struct history *h, const struct history_fault *f)
 {
 	for (const struct history_fault *g = h->faults; g < h->faults + h->n_faults; g++)

@@ -15,8 +15,9 @@ struct history;
  * - each resource has one leader, with as many replicas in sync as before the faults;
  * - the clients have recovered, and none of their requests has failed.
  *
- * Without a leader and clients, nothing shows that the servers agree again, so that is false. So it is
- * while an expectation on availability fails or has no value, because a longer run could meet it.
+ * Without a leader and clients, nothing shows that the servers agree again, so the result is false.
+ * It is also false while an expectation on availability fails or has no value, because a longer run
+ * could meet it.
  */
 bool judge__is_steady(const struct history *h);
 

@@ -153,13 +153,13 @@ static int run_command(struct lab *lab, const struct spawn *s, struct lab_comman
 	return r;
 }
 
-/* The node's variables, and then those for its clock: the last of two LD_PRELOAD counts. */
+/* The node's variables, and then those for its clock: if both set LD_PRELOAD, the last wins. */
 static char **environment_of(const struct running_node *n)
 {
-	char **v = xcalloc(n->spec->n_env + ARRAY_SIZE(n->environment), sizeof(*v));
+	char **v = xcalloc(n->spec->n_env + ARRAY_SIZE(n->clock_env), sizeof(*v));
 
 	memcpy(v, n->env, n->spec->n_env * sizeof(*v));
-	memcpy(v + n->spec->n_env, n->environment, sizeof(n->environment));
+	memcpy(v + n->spec->n_env, n->clock_env, sizeof(n->clock_env));
 	return v;
 }
 
@@ -328,7 +328,7 @@ static int wait_terminated(struct lab *lab, const struct running_node *n, const 
 static int restart_terminated(struct lab *lab, struct running_node *n, struct error *err)
 {
 	int r, started = 0;
-	bool runs = false;
+	bool any_running = false;
 
 	n->fault = NULL;
 	for (size_t k = 0; k < n->spec->n_run; k++) {
@@ -341,13 +341,13 @@ static int restart_terminated(struct lab *lab, struct running_node *n, struct er
 			started++;
 		}
 		c->fault = NULL;
-		runs |= c->running;
+		any_running |= c->running;
 	}
 	/*
 	 * If no command is running, daemons may still be. If there are none either, rerun the last
 	 * command.
 	 */
-	if (!runs && n->spec->n_run && !lab__kill(lab, n->spec->name, NULL, 0)) {
+	if (!any_running && n->spec->n_run && !lab__kill(lab, n->spec->name, NULL, 0)) {
 		r = start_command(lab, &n->commands[n->spec->n_run - 1], err);
 		if (r)
 			return r;
@@ -463,8 +463,8 @@ static int create_clock_files(struct running_node *n, int dir)
 	if (n->clock < 0 || fchmod(n->clock, 0666) ||
 	    write(n->clock, &page, sizeof(page)) != sizeof(page))
 		return -errno;
-	n->environment[0] = xasprintf("LD_PRELOAD=%s/" CLOCK_LIBRARY, n->dir);
-	n->environment[1] = xasprintf(CLOCK_PAGE_VARIABLE "=%s/" CLOCK_FILE, n->dir);
+	n->clock_env[0] = xasprintf("LD_PRELOAD=%s/" CLOCK_LIBRARY, n->dir);
+	n->clock_env[1] = xasprintf(CLOCK_PAGE_VARIABLE "=%s/" CLOCK_FILE, n->dir);
 	return 0;
 }
 
@@ -580,8 +580,8 @@ static int open_events(struct lab *lab, struct error *err)
 	return 0;
 }
 
-/* The init must be started afterwards, because it inherits the names. */
-static void define_names(const struct lab *lab)
+/* The init must be started afterwards, because it inherits the hosts files (resolver.h). */
+static void define_host_names(const struct lab *lab)
 {
 	_cleanup_(cleanup_text) struct text hosts = {0};
 
@@ -612,7 +612,7 @@ static int setup(struct lab *lab, struct error *err)
 				err);
 	if (r)
 		return r;
-	define_names(lab);
+	define_host_names(lab);
 	r = pidns__create(&lab->pidns, err);
 	if (r)
 		return r;
@@ -958,10 +958,10 @@ static int early_exit_error(const struct running_node *n, const struct lab_comma
 
 /*
  * A command that has failed is an error. One that exited with status 0 has done its work or left a
- * daemon behind. If no command of the node is running any more, *@ret_idle is the last of those,
- * and otherwise NULL.
+ * daemon behind. If no command of the node is running any more, *@ret_last_exited is the last of
+ * those, and otherwise NULL.
  */
-static int check_commands(const struct running_node *n, const struct lab_command **ret_idle,
+static int check_commands(const struct running_node *n, const struct lab_command **ret_last_exited,
 			  struct error *err)
 {
 	const struct lab_command *ended = NULL;
@@ -977,7 +977,7 @@ static int check_commands(const struct running_node *n, const struct lab_command
 			return early_exit_error(n, c, c->status, err);
 		ended = c;
 	}
-	*ret_idle = running ? NULL : ended;
+	*ret_last_exited = running ? NULL : ended;
 	return 0;
 }
 
@@ -1002,18 +1002,18 @@ static int check_all_commands(struct readiness_wait *w, struct error *err)
 	bool scanned = false;
 
 	for (size_t i = 0; i < w->n; i++) {
-		const struct lab_command *idle = NULL;
+		const struct lab_command *last_exited = NULL;
 		int r;
 
 		if (w->v[i].ready)
 			continue;
-		r = check_commands(w->v[i].attempt.node, &idle, err);
+		r = check_commands(w->v[i].attempt.node, &last_exited, err);
 		if (r)
 			return r;
 		/* Without a readiness check a node may have no server. */
 		if (w->v[i].attempt.node->spec->ready.kind == READY_NONE)
 			continue;
-		if (!idle || (!scanned && now < w->next_scan_ns))
+		if (!last_exited || (!scanned && now < w->next_scan_ns))
 			continue;
 		if (!scanned) {
 			for (size_t k = 0; k < w->n; k++)
@@ -1022,7 +1022,7 @@ static int check_all_commands(struct readiness_wait *w, struct error *err)
 			w->next_scan_ns = now + SCAN_INTERVAL_NS;
 		}
 		if (scanned && !w->v[i].alive)
-			return early_exit_error(w->v[i].attempt.node, idle, 0, err);
+			return early_exit_error(w->v[i].attempt.node, last_exited, 0, err);
 	}
 	return 0;
 }
@@ -1131,7 +1131,7 @@ int lab__wait_ready(struct lab *lab, const _Atomic int *stop,
 		    void (*on_ready)(const char *node, void *arg), void *arg, struct error *err)
 {
 	_cleanup_(readiness_wait__reset) struct readiness_wait w = {0};
-	const struct lab_command *idle;
+	const struct lab_command *last_exited;
 	int r;
 
 	readiness_wait__init(&w, lab);
@@ -1158,7 +1158,7 @@ int lab__wait_ready(struct lab *lab, const _Atomic int *stop,
 	 */
 	collect_exits(lab);
 	for (size_t i = 0; i < w.n; i++) {
-		r = check_commands(w.v[i].attempt.node, &idle, err);
+		r = check_commands(w.v[i].attempt.node, &last_exited, err);
 		if (r)
 			return r;
 	}

@@ -121,10 +121,13 @@ int lab__fill_disk(struct lab *lab, const char *node, bool full);
 int lab__fail_disk(struct lab *lab, const char *node, const char *fault, struct error *err);
 /*
  * Make each sync call of the node take @latency_ns longer. This applies to the calls that are
- * waiting too, so 0 releases them. Returns -ENOENT if no fault of the experiment affects these calls.
+ * waiting too, so 0 releases them. Returns -ENOENT if no fault of the experiment affects these
+ * calls.
  */
 int lab__slow_disk(struct lab *lab, const char *node, int64_t latency_ns);
-/* The number of sync calls of the node that have @failed, or else were delayed, in the whole run. */
+/*
+ * The number of sync calls of the node that have @failed, or else were delayed, in the whole run.
+ */
 uint64_t lab__count_syncs(const struct lab *lab, const char *node, bool failed);
 #define LAB_DISK "disk" /* the disk's mount point in the node's directory */
 

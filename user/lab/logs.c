@@ -89,7 +89,7 @@ static const char *last_lines(const char *text, size_t len, unsigned int n)
 	return s;
 }
 
-const char *lab_log__tail(const char *path, unsigned int n, const char *before, char *buf,
+const char *lab_log__tail(const char *path, unsigned int n, const char *prefix, char *buf,
 			  size_t size)
 {
 	_cleanup_close_ int fd = lab_log__open(path, O_RDONLY);
@@ -110,7 +110,7 @@ const char *lab_log__tail(const char *path, unsigned int n, const char *before, 
 	for (const char *s = last_lines(text, len, n); *s; s += *s == '\n') {
 		size_t line = strcspn(s, "\n");
 
-		text__add(&out, "%s%.*s", before, (int)line, s);
+		text__add(&out, "%s%.*s", prefix, (int)line, s);
 		s += line;
 	}
 	return buf;

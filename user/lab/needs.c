@@ -95,7 +95,6 @@ static void add_missing(struct missing_programs *all, const char *node, const ch
 	m->node = node;
 }
 
-/* Check the program of @line, unless it depends on a shell or on a variable. */
 static bool sets_path(const struct lab_node *n)
 {
 	for (size_t i = 0; i < n->n_env; i++)
@@ -104,6 +103,7 @@ static bool sets_path(const struct lab_node *n)
 	return false;
 }
 
+/* Check the program of @line, unless it depends on a shell or on a variable. */
 static void check_command(struct missing_programs *m, const struct lab_node *n, const char *line)
 {
 	_cleanup_free_ char **argv = NULL;

@@ -86,8 +86,8 @@ void lab_nodes__free(struct lab_nodes *nodes)
 			free(*v);
 		free(n->env);
 		free(n->ready_url);
-		free(n->environment[0]);
-		free(n->environment[1]);
+		free(n->clock_env[0]);
+		free(n->clock_env[1]);
 		safe_close(n->clock);
 		if (n->disk)
 			close(n->disk);

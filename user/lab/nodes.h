@@ -38,14 +38,14 @@ struct running_node {
 	bool created_dir;
 	struct as_user as; /* spec->user, set by lab_nodes__find_users() */
 	int netns;
-	int clock;	      /* file with its struct clock_page; -1 if it uses the host's clock */
-	int disk;	      /* file with its struct disk_page; 0 if no fault affects its syncs */
-	char **env;	      /* spec->env, expanded and NULL-terminated */
-	char *environment[3]; /* variables for its clock, NULL-terminated */
+	int clock;	    /* file with its struct clock_page; -1 if it uses the host's clock */
+	int disk;	    /* file with its struct disk_page; 0 if no fault affects its syncs */
+	char **env;	    /* spec->env, expanded and NULL-terminated */
+	char *clock_env[3]; /* variables for its clock, NULL-terminated */
 	struct netns_id id;
-	const char *fault; /* the latest active fault that terminates its processes, or NULL */
-	unsigned int n_faults;
-	const char *disk_fault;	      /* the active fault that makes its disk fail, or NULL */
+	const char *fault;	/* the latest active fault that terminates its processes, or NULL */
+	unsigned int n_faults;	/* the number of such active faults */
+	const char *disk_fault; /* the active fault that makes its disk fail, or NULL */
 	struct lab_command *commands; /* spec->n_run elements of lab_nodes.commands */
 	char *ready_url;
 	struct lab_command ready; /* argv is NULL without a readiness command */

@@ -68,14 +68,14 @@ bool procs__is_alive(pid_t pid)
 
 static bool has_comm(pid_t pid, const char *comm)
 {
-	_cleanup_free_ char *path = xasprintf("/proc/%d/comm", pid), *now = NULL;
+	_cleanup_free_ char *path = xasprintf("/proc/%d/comm", pid), *actual = NULL;
 	size_t len;
 
-	if (file__read_at(AT_FDCWD, path, TASK_COMM_LEN, true, &now, &len) < 0)
+	if (file__read_at(AT_FDCWD, path, TASK_COMM_LEN, true, &actual, &len) < 0)
 		return false;
-	now[strcspn(now, "\n")] = '\0';
+	actual[strcspn(actual, "\n")] = '\0';
 	/* The kernel keeps 15 characters. */
-	return !strncmp(now, comm, TASK_COMM_LEN - 1);
+	return !strncmp(actual, comm, TASK_COMM_LEN - 1);
 }
 
 struct kill_state {

@@ -211,21 +211,22 @@ static bool receive_status(int fd, struct spawn_status *ret, pid_t *ret_pid)
 static int wait_for_exec(int fd, const char *program, pid_t *ret_pid, pid_t *ret_ns_pid,
 			 struct error *err)
 {
-	struct spawn_status first = {0}, bad;
-	pid_t pid = 0, other;
+	struct spawn_status first = {0}, failure;
+	pid_t pid = 0, unused_pid;
 
 	if (!receive_status(fd, &first, &pid))
 		return err__set(err, -ESRCH, "%s: died before it started", program);
-	if (first.step == SPAWN_STARTED && !receive_status(fd, &bad, &other)) {
+	if (first.step == SPAWN_STARTED && !receive_status(fd, &failure, &unused_pid)) {
 		*ret_pid = pid;
 		*ret_ns_pid = first.ns_pid;
 		return 0;
 	}
 	if (first.step != SPAWN_STARTED)
-		bad = first;
+		failure = first;
 	return err__set(
-		err, -bad.code, "%s: %s: %s%s", program, step_names[bad.step], strerror(bad.code),
-		bad.step == SPAWN_DIR && bad.code == EACCES
+		err, -failure.code, "%s: %s: %s%s", program, step_names[failure.step],
+		strerror(failure.code),
+		failure.step == SPAWN_DIR && failure.code == EACCES
 			? "; the node's `user` cannot reach a run directory in a private one such as /root, so use e.g. `--out /var/tmp/chaos-run`"
 			: "");
 }

@@ -37,13 +37,13 @@ int err__prefix(struct error *err, const char *fmt, ...)
 	return err->code;
 }
 
-void err__collect(struct error *err, struct error *one)
+void err__collect(struct error *err, struct error *from)
 {
 	size_t n = err ? strlen(err->msg) : 0;
 
-	if (err && one->msg[0]) {
-		err->code = err->code ?: one->code;
-		snprintf(err->msg + n, sizeof(err->msg) - n, "%s%s", n ? "\n" : "", one->msg);
+	if (err && from->msg[0]) {
+		err->code = err->code ?: from->code;
+		snprintf(err->msg + n, sizeof(err->msg) - n, "%s%s", n ? "\n" : "", from->msg);
 	}
-	*one = (struct error){0};
+	*from = (struct error){0};
 }

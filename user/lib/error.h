@@ -30,7 +30,7 @@ int err__set(struct error *err, int code, const char *fmt, ...)
 /* Prepend "prefix: " to the message in @err. Returns err->code. */
 int err__prefix(struct error *err, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 
-/* Moves any message of @one to a new line of @err, which may be NULL and keeps its first code. */
-void err__collect(struct error *err, struct error *one);
+/* Moves any message of @from to a new line of @err, which may be NULL and keeps its first code. */
+void err__collect(struct error *err, struct error *from);
 
 #endif

@@ -104,7 +104,7 @@ static int create_file(const struct command_set *cs, const char *name, const cha
 
 /*
  * A command may repeat a secret in its results. It then writes them outside of the run directory,
- * which so never has the secret, even if chaos is killed.
+ * so that the secret never gets there, even if chaos is killed.
  */
 static int create_results(const struct command_set *cs, struct active_command *c, struct error *err)
 {

@@ -22,8 +22,8 @@ struct instances {
 	bool *multiple; /* for each endpoint: its instances have names of their own */
 	int own_fd;	/* the namespace of chaos */
 	struct netns_id own_netns;
-	char *hosts;   /* the endpoints that the experiment refers to by name, as in /etc/hosts */
-	char *defined; /* the same; if there are commands, which may use any name, all endpoints */
+	char *named_hosts;    /* endpoints that the experiment refers to by name, in hosts format */
+	char *resolver_hosts; /* @named_hosts, or all endpoints if there are commands */
 	unsigned int names_generation;
 };
 
@@ -55,8 +55,8 @@ static bool first_address(int netns_fd, char *buf, size_t size)
 }
 
 /*
- * Replaces the address of @p by one on which the processes of @t listen, if they do not listen on
- * it. Many servers of a machine are bound to loopback, or each to an address of its own.
+ * If the processes of @t do not listen on the address of @p, replaces it by one on which they do.
+ * Many servers of a machine are bound to loopback, or each to an address of its own.
  */
 static void use_listening_address(struct instance *p, const struct selector_query *t,
 				  const struct snapshot *s)
@@ -163,7 +163,7 @@ static const struct member_pod *machine_entry(const struct selection *sel,
 }
 
 /*
- * Adds the namespace that the member has to itself first, then those in which it only has sockets.
+ * Adds the member's own namespace first, then the shared ones in which it only has sockets.
  */
 static void find_namespaces(const struct selection *sel, const struct selection_member *x,
 			    struct instance_matches *l)
@@ -530,7 +530,7 @@ static const struct instance *only_address(const struct instances *set, const ch
 	return *ret_n == 1 ? found : NULL;
 }
 
-/* Workers call this too, in which the descriptors are closed. */
+/* This compares IDs because workers call it too, and they have closed the descriptors. */
 static bool is_on_this_machine(const struct instance *p)
 {
 	return p->netns_fd >= 0 && netns_id__equal(&p->netns, &p->set->own_netns);
@@ -593,7 +593,8 @@ static pid_t container_process(const struct snapshot *s, const struct instance *
 }
 
 /*
- * Replaces *@hosts. An endpoint that is absent keeps its address, so only a new one returns true.
+ * Replaces *@hosts by @now. Returns true only if a line is new, because an absent endpoint keeps
+ * its address.
  */
 static bool replace_hosts(char **hosts, char *now)
 {
@@ -630,11 +631,11 @@ static void update_names(struct instances *set)
 	if (selection__lists_pods(set->selection))
 		return;
 	/* Clients are restarted only for the names that they are known to use. */
-	moved = replace_hosts(&set->hosts, hosts_of(set, false));
-	set->names_generation +=
-		replace_hosts(&set->defined, hosts_of(set, experiment__runs_commands(set->e)));
-	if (*set->defined)
-		resolver__add_hosts(set->own_fd, set->defined);
+	moved = replace_hosts(&set->named_hosts, hosts_of(set, false));
+	set->names_generation += replace_hosts(&set->resolver_hosts,
+					       hosts_of(set, experiment__runs_commands(set->e)));
+	if (*set->resolver_hosts)
+		resolver__add_hosts(set->own_fd, set->resolver_hosts);
 	for (size_t i = 0; i < set->n; i++) {
 		struct instance *p = set->v[i];
 		pid_t pid;
@@ -645,8 +646,8 @@ static void update_names(struct instances *set)
 		pid = container_process(&set->selection->snapshot, p);
 		if (pid)
 			resolver__copy(p->netns_fd, pid);
-		else if (*set->defined)
-			resolver__add_hosts(p->netns_fd, set->defined);
+		else if (*set->resolver_hosts)
+			resolver__add_hosts(p->netns_fd, set->resolver_hosts);
 	}
 }
 
@@ -736,8 +737,8 @@ void instances__free(struct instances *set)
 	free(set->v);
 	resolver__forget(set->own_fd);
 	safe_close(set->own_fd);
-	free(set->hosts);
-	free(set->defined);
+	free(set->named_hosts);
+	free(set->resolver_hosts);
 	free(set->multiple);
 	free(set);
 }

@@ -84,8 +84,8 @@ bool instances__may_be_absent(const struct instances *set, const char *endpoint)
  */
 const char *instance__address_of(const struct instance *from, const char *name, struct error *err);
 /*
- * The namespace in which the probes and clients of @p run, or -1. For a server at an address, that
- * is the one of chaos.
+ * The namespace in which the probes and clients of @p run, or -1. For an endpoint that is only an
+ * address, it is the namespace of chaos itself.
  */
 int instance__worker_netns(const struct instance *p);
 /* The number of ports of @p, from *@ret_first on, that no fault affects. It is usually 0. */

@@ -219,7 +219,7 @@ static int probe_open(void *arg, struct error *err)
 static bool has_settled(struct probe *p, const struct sample *s)
 {
 	const struct probe_config *c = &p->config;
-	const bool wrong = s->cause == CAUSE_WRONG_RESPONSE;
+	const bool violated = s->cause == CAUSE_WRONG_RESPONSE;
 
 	if (!p->first_ns || s->hash != p->previous.hash || strcmp(s->error, p->previous.error) != 0)
 		p->changed_ns = s->send_ns;
@@ -227,7 +227,7 @@ static bool has_settled(struct probe *p, const struct sample *s)
 	p->previous = *s;
 	if (s->send_ns < c->earliest_ns || (s->role == PROBE_ERROR && s->send_ns <= c->due_ns))
 		return false;
-	if (s->role == PROBE_ERROR && !wrong)
+	if (s->role == PROBE_ERROR && !violated)
 		return s->recv_ns - p->first_ns >= SETTLE_UNRESPONSIVE_NS;
 	return s->send_ns - p->changed_ns >= c->quiet_ns ||
 	       s->recv_ns - p->first_ns >= SETTLE_MAX_NS;
@@ -265,7 +265,7 @@ static void probe_run(void *arg)
 		 * delay.
 		 */
 		if (c->failures && s.recv_ns > due + c->every_ns)
-			due = s.recv_ns; /* A hang must reach the threshold as soon as errors do. */
+			due = s.recv_ns; /* Timeouts must reach `failures` as fast as errors. */
 		else
 			due = cadence__next(due, c->every_ns, s.recv_ns);
 	}
@@ -396,15 +396,18 @@ bool probe__has_failed(const struct probe *p, char *buf, size_t size)
 	return worker__has_failed(&p->worker, buf, size) || worker__has_failed(&p->vrrp, buf, size);
 }
 
-/* A probe whose timeout outlasts the run would otherwise pass on its results before it hung. */
+/*
+ * Records a request that still hangs at the stop. If its timeout is longer than the rest of the
+ * run, the probe would otherwise be judged only by its earlier successes.
+ */
 static void record_abandoned(const struct probe *p)
 {
 	/* The values come from an untrusted process. */
-	const int64_t usual_ns = CLAMP(p->state->slowest_ns, NS_PER_S, p->timeout_ns + NS_PER_S);
+	const int64_t slowest_ns = CLAMP(p->state->slowest_ns, NS_PER_S, p->timeout_ns + NS_PER_S);
 	struct sample s = {.send_ns = p->state->pending_ns, .recv_ns = p->stopped_ns};
 
 	if (!p->journal || !p->config.failures || s.send_ns <= 0 ||
-	    s.send_ns < journal__shared_t0(p->journal) || s.recv_ns - s.send_ns < 3 * usual_ns)
+	    s.send_ns < journal__shared_t0(p->journal) || s.recv_ns - s.send_ns < 3 * slowest_ns)
 		return;
 	sample__fail(&s, CAUSE_TIMEOUT, "no response for %.1f s, when the probe was stopped",
 		     (double)(s.recv_ns - s.send_ns) / NS_PER_S);

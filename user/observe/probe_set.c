@@ -31,14 +31,14 @@ struct instance_probe {
 struct probe_set {
 	const struct observer_config *cfg;
 	const struct instances *instances;
-	struct instance own; /* chaos' own namespace, for probes without endpoints */
+	struct instance own_instance; /* chaos' own namespace, for probes without endpoints */
 	struct instance_probe **probes;
 	size_t n_probes;
 	bool started;
 	json_t *remote_roles; /* see probe_set__set_remote_roles() */
 	bool healed;	      /* a fault has ended, and at most a background fault is active */
 	int64_t cleared_ns;   /* the last result of journal__heal() */
-	int64_t heal_ns;      /* when that became true, in CLOCK_MONOTONIC */
+	int64_t heal_ns;      /* when @healed became true, in CLOCK_MONOTONIC */
 	int64_t stopped_ns;   /* when the clients stopped; 0 until the invariants settle */
 };
 
@@ -47,7 +47,7 @@ struct probe_set *probe_set__new(const struct observer_config *cfg,
 {
 	struct probe_set *ps = xcalloc(1, sizeof(*ps));
 
-	*ps = (struct probe_set){.cfg = cfg, .instances = instances, .own.netns_fd = -1};
+	*ps = (struct probe_set){.cfg = cfg, .instances = instances, .own_instance.netns_fd = -1};
 	return ps;
 }
 
@@ -59,7 +59,7 @@ void probe_set__free(struct probe_set *ps)
 	}
 	json_decref(ps->remote_roles);
 	free(ps->probes);
-	safe_close(ps->own.netns_fd);
+	safe_close(ps->own_instance.netns_fd);
 	free(ps);
 }
 
@@ -88,9 +88,9 @@ static const struct probe_spec *spec_at(const struct experiment *e, size_t i)
 static void configure_request(const struct probe_set *ps, struct instance_probe *pr,
 			      struct probe_config *cfg)
 {
-	const struct health_probe_spec *q = &pr->spec->health;
+	const struct health_probe_spec *health = &pr->spec->health;
 
-	cfg->exchange = &q->exchange;
+	cfg->exchange = &health->exchange;
 	cfg->n_local_ports = instance__exempt_ports(pr->instance, &cfg->local_port);
 	cfg->lookup = instance__lookup;
 	cfg->lookup_arg = (void *)pr->instance;
@@ -99,49 +99,49 @@ static void configure_request(const struct probe_set *ps, struct instance_probe 
 		cfg->every_ns = cfg->every_ns < SETTLE_EVERY_NS ? cfg->every_ns : SETTLE_EVERY_NS;
 		cfg->earliest_ns = ps->stopped_ns + ps->cfg->e->settle_ns;
 		cfg->quiet_ns = ps->cfg->e->has_settle ? 0 : SETTLE_QUIET_NS;
-		cfg->due_ns = (ps->healed ? ps->heal_ns : ps->stopped_ns) + q->within_ns;
+		cfg->due_ns = (ps->healed ? ps->heal_ns : ps->stopped_ns) + health->within_ns;
 		return;
 	}
-	if (q->step) {
-		const struct step_time *t = step_time(ps, q->step);
+	if (health->step) {
+		const struct step_time *t = step_time(ps, health->step);
 
 		cfg->from_ns = journal__t0(ps->cfg->journal) + t->start_ns;
 		cfg->until_ns = journal__t0(ps->cfg->journal) + t->deadline_ns;
 		cfg->once = cfg->successes > 0;
 		return;
 	}
-	cfg->from_ns = journal__t0(ps->cfg->journal) + q->at_ns;
-	cfg->until_ns = q->for_ns ? cfg->from_ns + q->for_ns : 0;
+	cfg->from_ns = journal__t0(ps->cfg->journal) + health->at_ns;
+	cfg->until_ns = health->for_ns ? cfg->from_ns + health->for_ns : 0;
 }
 
 static int start_probe(struct probe_set *ps, struct instance_probe *pr, struct error *err)
 {
-	const struct probe_spec *w = pr->spec;
-	const struct instance *p = pr->instance;
+	const struct probe_spec *spec = pr->spec;
+	const struct instance *instance = pr->instance;
 	_cleanup_free_ char *url = NULL, *identity = NULL;
-	const struct custom_system *system = custom_system__find(ps->cfg->e, w->system);
-	struct probe_config cfg = w->config;
+	const struct custom_system *system = custom_system__find(ps->cfg->e, spec->system);
+	struct probe_config cfg = spec->config;
 
-	if ((cfg.url && !(url = instance__expand(p, cfg.url, err))) ||
-	    (cfg.identity && !(identity = instance__expand(p, cfg.identity, err))))
+	if ((cfg.url && !(url = instance__expand(instance, cfg.url, err))) ||
+	    (cfg.identity && !(identity = instance__expand(instance, cfg.identity, err))))
 		return -EINVAL;
-	if (p->netns_fd < 0 && w->system && !strcmp(w->system, "vrrp"))
+	if (instance->netns_fd < 0 && spec->system && !strcmp(spec->system, "vrrp"))
 		return err__set(
 			err, -EINVAL,
 			"%s:%d:%d: `%s` is only an address, and VRRP must be observed on the router; expected `ssh`",
-			ps->cfg->e->file, w->pos.line, w->pos.col, p->name);
-	cfg.resource = w->resource;
-	cfg.system = w->system;
-	cfg.node = p->name;
-	cfg.netns_fd = instance__worker_netns(p);
-	cfg.ip = p->ip;
+			ps->cfg->e->file, spec->pos.line, spec->pos.col, instance->name);
+	cfg.resource = spec->resource;
+	cfg.system = spec->system;
+	cfg.node = instance->name;
+	cfg.netns_fd = instance__worker_netns(instance);
+	cfg.ip = instance->ip;
 	cfg.url = url;
 	cfg.identity = identity;
-	if (probe_spec__is_health(w))
+	if (probe_spec__is_health(spec))
 		configure_request(ps, pr, &cfg);
 	if (system) {
 		cfg.custom = &pr->custom;
-		if (instance__expand_system(p, system, &pr->custom, err))
+		if (instance__expand_system(instance, system, &pr->custom, err))
 			return -EINVAL;
 	}
 	return probe__start(&cfg, journal__dir(ps->cfg->journal) ? ps->cfg->journal : NULL,
@@ -149,44 +149,46 @@ static int start_probe(struct probe_set *ps, struct instance_probe *pr, struct e
 }
 
 /* Does nothing if the probe exists already. */
-static void add_probe(struct probe_set *ps, const struct probe_spec *w, const struct instance *p)
+static void add_probe(struct probe_set *ps, const struct probe_spec *spec,
+		      const struct instance *instance)
 {
 	struct instance_probe *pr;
 
 	for (size_t i = 0; i < ps->n_probes; i++)
-		if (ps->probes[i]->spec == w && ps->probes[i]->instance == p)
+		if (ps->probes[i]->spec == spec && ps->probes[i]->instance == instance)
 			return;
 	pr = xcalloc(1, sizeof(*pr));
-	*pr = (struct instance_probe){.spec = w, .instance = p};
+	*pr = (struct instance_probe){.spec = spec, .instance = instance};
 	*ARRAY_ADD(ps->probes, ps->n_probes) = pr;
 }
 
 /* Adds the probes of instances that have none yet. */
 static void add_all_probes(struct probe_set *ps)
 {
-	const struct probe_spec *w;
+	const struct probe_spec *spec;
 
-	for (size_t i = 0; (w = spec_at(ps->cfg->e, i)); i++) {
-		if (!w->n_endpoints)
-			add_probe(ps, w, &ps->own);
-		for (size_t j = 0; j < w->n_endpoints; j++)
-			for (const struct instance *p =
-				     instances__next(ps->instances, w->endpoints[j], NULL);
-			     p; p = instances__next(ps->instances, w->endpoints[j], p))
-				add_probe(ps, w, p);
+	for (size_t i = 0; (spec = spec_at(ps->cfg->e, i)); i++) {
+		if (!spec->n_endpoints)
+			add_probe(ps, spec, &ps->own_instance);
+		for (size_t j = 0; j < spec->n_endpoints; j++)
+			for (const struct instance *instance =
+				     instances__next(ps->instances, spec->endpoints[j], NULL);
+			     instance; instance = instances__next(ps->instances, spec->endpoints[j],
+								  instance))
+				add_probe(ps, spec, instance);
 	}
 }
 
 /*
- * Adds the gaps of @p, which may be NULL, to @n, and raises @max_delay_ns to its longest scheduling
- * delay.
+ * Adds the gaps of @probe, which may be NULL, to @n, and raises @max_delay_ns to its longest
+ * scheduling delay.
  */
-static void add_gaps(const struct probe *p, uint64_t *n, int64_t *max_delay_ns)
+static void add_gaps(const struct probe *probe, uint64_t *n, int64_t *max_delay_ns)
 {
 	struct probe_state st = {0};
 
-	if (p)
-		probe__state(p, &st);
+	if (probe)
+		probe__state(probe, &st);
 	*n += st.gaps;
 	*max_delay_ns = st.sched_delay_ns > *max_delay_ns ? st.sched_delay_ns : *max_delay_ns;
 }
@@ -219,21 +221,22 @@ static bool is_due(const struct probe_set *ps, const struct instance_probe *pr)
 /* Stops the probe if its instance has left the namespace, and starts one in the new namespace. */
 static int update_probe(struct probe_set *ps, struct instance_probe *pr, struct error *err)
 {
-	const struct instance *p = pr->instance;
+	const struct instance *instance = pr->instance;
 	const bool is_command =
 		probe_spec__is_health(pr->spec) && pr->spec->health.exchange.via == VIA_COMMAND;
 	const unsigned int generation =
-		p->generation + (is_command ? instances__names_generation(ps->instances) : 0);
+		instance->generation +
+		(is_command ? instances__names_generation(ps->instances) : 0);
 	int r;
 
-	if (pr->probe &&
-	    (instance__worker_netns(p) < 0 || generation != pr->generation || !is_due(ps, pr))) {
+	if (pr->probe && (instance__worker_netns(instance) < 0 || generation != pr->generation ||
+			  !is_due(ps, pr))) {
 		probe__signal_stop(pr->probe);
 		join_stopping(pr); /* does not block: that probe was stopped long ago */
 		pr->stopping = pr->probe;
 		pr->probe = NULL;
 	}
-	if (pr->probe || instance__worker_netns(p) < 0 || !is_due(ps, pr) ||
+	if (pr->probe || instance__worker_netns(instance) < 0 || !is_due(ps, pr) ||
 	    (pr->failed && generation == pr->generation))
 		return 0;
 	/* Health probes start at run time 0. Only role probes start earlier. */
@@ -249,20 +252,22 @@ static int update_probe(struct probe_set *ps, struct instance_probe *pr, struct 
 
 int probe_set__start(struct probe_set *ps, struct error *err)
 {
-	const struct probe_spec *w;
+	const struct probe_spec *spec;
 
-	for (size_t i = 0; (w = spec_at(ps->cfg->e, i)); i++)
-		for (size_t j = 0; j < w->n_endpoints; j++)
-			if (!instances__may_be_absent(ps->instances, w->endpoints[j]) &&
-			    !instances__first_usable(ps->instances, w->endpoints[j], &w->pos, err))
+	for (size_t i = 0; (spec = spec_at(ps->cfg->e, i)); i++)
+		for (size_t j = 0; j < spec->n_endpoints; j++)
+			if (!instances__may_be_absent(ps->instances, spec->endpoints[j]) &&
+			    !instances__first_usable(ps->instances, spec->endpoints[j], &spec->pos,
+						     err))
 				return -EINVAL;
-	if (ps->cfg->e->n_probes && ps->own.netns_fd < 0 && experiment__is_local(ps->cfg->e))
-		ps->own = (struct instance){.name = (char *)"",
-					    .set = ps->instances,
-					    .netns_fd = netns__open_self(),
-					    .ip = "127.0.0.1"};
-	if (ps->own.netns_fd >= 0)
-		netns__id(ps->own.netns_fd, &ps->own.netns);
+	if (ps->cfg->e->n_probes && ps->own_instance.netns_fd < 0 &&
+	    experiment__is_local(ps->cfg->e))
+		ps->own_instance = (struct instance){.name = (char *)"",
+						     .set = ps->instances,
+						     .netns_fd = netns__open_self(),
+						     .ip = "127.0.0.1"};
+	if (ps->own_instance.netns_fd >= 0)
+		netns__id(ps->own_instance.netns_fd, &ps->own_instance.netns);
 	add_all_probes(ps);
 	ps->started = true;
 	/* Starting a thousand probes takes a while, so give up if a signal arrives. */
@@ -511,8 +516,8 @@ static void remote_state(const struct probe_set *ps, const struct instance_probe
 }
 
 /* Like next_probe(), but also returns the probes of other machines. */
-static struct instance_probe *next_role(const struct probe_set *ps, size_t *i, const char *resource,
-					struct probe_state *ret)
+static struct instance_probe *next_probe_anywhere(const struct probe_set *ps, size_t *i,
+						  const char *resource, struct probe_state *ret)
 {
 	while (*i < ps->n_probes) {
 		struct instance_probe *pr = ps->probes[(*i)++];
@@ -530,21 +535,21 @@ static struct instance_probe *next_role(const struct probe_set *ps, size_t *i, c
 	return NULL;
 }
 
-/* Returns true if @o names the endpoint of the probe. */
+/* Returns true if @condition names the endpoint of the probe. */
 static bool is_at_endpoint(const struct probe_set *ps, const struct instance_probe *pr,
-			   const struct only_if *o)
+			   const struct only_if *condition)
 {
-	return !strcmp(ps->cfg->e->endpoints[pr->instance->endpoint].name, o->endpoint);
+	return !strcmp(ps->cfg->e->endpoints[pr->instance->endpoint].name, condition->endpoint);
 }
 
-int probe_set__has_role(const struct probe_set *ps, const struct only_if *o)
+int probe_set__has_role(const struct probe_set *ps, const struct only_if *condition)
 {
 	struct probe_state st, found = {0};
 	const struct instance_probe *pr;
 	size_t n = 0;
 
-	for (size_t i = 0; (pr = next_role(ps, &i, o->resource, &st));) {
-		if (!is_at_endpoint(ps, pr, o))
+	for (size_t i = 0; (pr = next_probe_anywhere(ps, &i, condition->resource, &st));) {
+		if (!is_at_endpoint(ps, pr, condition))
 			continue;
 		found = st;
 		n++;
@@ -555,22 +560,23 @@ int probe_set__has_role(const struct probe_set *ps, const struct only_if *o)
 	/* If the endpoint has several servers, the condition is ambiguous. */
 	if (n != 1)
 		return 0;
-	return o->role == ONLY_FOLLOWER ? !strcmp(found.role, probe_role_names[PROBE_FOLLOWER])
-					: found.claim;
+	return condition->role == ONLY_FOLLOWER
+		       ? !strcmp(found.role, probe_role_names[PROBE_FOLLOWER])
+		       : found.claim;
 }
 
-bool probe_set__lost_role(const struct probe_set *ps, const struct only_if *o)
+bool probe_set__lost_role(const struct probe_set *ps, const struct only_if *condition)
 {
 	const struct instance_probe *pr;
 	struct probe_state st;
-	bool others = false;
+	bool other_claims = false;
 
-	for (size_t i = 0; (pr = next_role(ps, &i, o->resource, &st));)
-		if (!is_at_endpoint(ps, pr, o))
-			others |= st.claim;
+	for (size_t i = 0; (pr = next_probe_anywhere(ps, &i, condition->resource, &st));)
+		if (!is_at_endpoint(ps, pr, condition))
+			other_claims |= st.claim;
 		else if (strcmp(st.role, probe_role_names[PROBE_ERROR]) != 0)
-			return probe_set__has_role(ps, o) <= 0;
-	return others && o->role != ONLY_FOLLOWER;
+			return probe_set__has_role(ps, condition) <= 0;
+	return other_claims && condition->role != ONLY_FOLLOWER;
 }
 
 const char *probe_set__leader(const struct probe_set *ps, const char *resource, const char *except)
@@ -578,7 +584,7 @@ const char *probe_set__leader(const struct probe_set *ps, const char *resource, 
 	const struct instance_probe *pr;
 	struct probe_state st;
 
-	for (size_t i = 0; (pr = next_role(ps, &i, resource, &st));)
+	for (size_t i = 0; (pr = next_probe_anywhere(ps, &i, resource, &st));)
 		if (st.claim && (!except || strcmp(pr->instance->name, except) != 0))
 			return pr->instance->name;
 	return NULL;
@@ -587,9 +593,9 @@ const char *probe_set__leader(const struct probe_set *ps, const char *resource, 
 static bool runs_here(const struct probe_set *ps, const struct probe_spec *spec)
 {
 	for (size_t i = 0; i < spec->n_endpoints; i++)
-		for (const struct instance *p = NULL;
-		     (p = instances__next(ps->instances, spec->endpoints[i], p));)
-			if (instance__worker_netns(p) >= 0)
+		for (const struct instance *instance = NULL;
+		     (instance = instances__next(ps->instances, spec->endpoints[i], instance));)
+			if (instance__worker_netns(instance) >= 0)
 				return true;
 	return !spec->n_endpoints && experiment__is_local(ps->cfg->e);
 }
@@ -598,8 +604,8 @@ bool probe_set__probes_step(const struct probe_set *ps, const char *name)
 {
 	const struct experiment *e = ps->cfg->e;
 
-	for (const struct probe_spec *p = e->probes; p < e->probes + e->n_probes; p++)
-		if (p->health.step && !strcmp(p->health.step, name) && runs_here(ps, p))
+	for (const struct probe_spec *spec = e->probes; spec < e->probes + e->n_probes; spec++)
+		if (spec->health.step && !strcmp(spec->health.step, name) && runs_here(ps, spec))
 			return true;
 	return false;
 }
@@ -641,7 +647,7 @@ uint64_t probe_set__status_hash(const struct probe_set *ps)
 	return s;
 }
 
-json_t *probe_set__roles(const struct probe_set *ps, const struct instance *p)
+json_t *probe_set__roles(const struct probe_set *ps, const struct instance *instance)
 {
 	json_t *a = json_array();
 
@@ -649,7 +655,7 @@ json_t *probe_set__roles(const struct probe_set *ps, const struct instance *p)
 		const struct instance_probe *pr = ps->probes[i];
 		struct probe_state st;
 
-		if (pr->instance != p || !pr->probe || probe_spec__is_health(pr->spec))
+		if (pr->instance != instance || !pr->probe || probe_spec__is_health(pr->spec))
 			continue;
 		probe__state(pr->probe, &st);
 		json_array_append_new(

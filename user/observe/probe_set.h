@@ -41,16 +41,16 @@ void probe_set__log_transitions(struct probe_set *ps, int64_t now);
 bool probe_set__check_failed(struct probe_set *ps);
 
 /* As the members of struct injector_hooks. */
-int probe_set__has_role(const struct probe_set *ps, const struct only_if *o);
-bool probe_set__lost_role(const struct probe_set *ps, const struct only_if *o);
+int probe_set__has_role(const struct probe_set *ps, const struct only_if *condition);
+bool probe_set__lost_role(const struct probe_set *ps, const struct only_if *condition);
 const char *probe_set__leader(const struct probe_set *ps, const char *resource, const char *except);
 
 /* As the functions of these names in observer.h. */
 bool probe_set__probes_step(const struct probe_set *ps, const char *name);
 int probe_set__step_result(const struct probe_set *ps, const char *step);
 uint64_t probe_set__status_hash(const struct probe_set *ps);
-/* [{resource, role, claim, epoch}] of instance @p */
-json_t *probe_set__roles(const struct probe_set *ps, const struct instance *p);
+/* [{resource, role, claim, epoch}] of instance @instance */
+json_t *probe_set__roles(const struct probe_set *ps, const struct instance *instance);
 /*
  * Returns the number of sampling gaps, and the longest scheduling delay of a request in
  * @ret_sched_delay_ns.

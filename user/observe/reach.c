@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * reach.c: there are two such cases.
+ * reach.c: a fault can miss the traffic of an endpoint in two cases.
  *
  *   clients     An endpoint of processes or of ports is only a part of its namespace. Its clients
  *               and probes run in that namespace but are not in that part, so a fault hits only
@@ -30,7 +30,9 @@ struct reach_search {
 	json_t *gaps;
 };
 
-/* Returns the snapshot's entry for the namespace @id, or NULL. The first call takes the snapshot. */
+/*
+ * Returns the snapshot's entry for the namespace @id, or NULL. The first call takes the snapshot.
+ */
 static const struct discover_netns *find_netns(struct reach_search *x, const struct netns_id *id)
 {
 	struct snapshot *s = &x->snapshot;
@@ -207,8 +209,8 @@ static bool is_own_server(struct reach_search *x, const struct instance *p,
 }
 
 /*
- * A client whose server is not known may well use its own. That is assumed except under a
- * partition, whose sides the verdict relies on.
+ * If the server of a client is unknown, it is assumed to be that of the client's own endpoint.
+ * Under a partition that is not assumed, because the verdict depends on the sides.
  */
 static void check_client(struct reach_search *x, const struct instance *p, const char *kind,
 			 const char *name, struct destination d)
@@ -254,7 +256,8 @@ static void check_clients(struct reach_search *x, const struct instance *p)
 
 /* ---- containers ---- */
 
-static bool has_ssh_end(const struct dp_plan *dp, const struct chaos_addr *prefix, unsigned int len)
+static bool has_ssh_address(const struct dp_plan *dp, const struct chaos_addr *prefix,
+			    unsigned int len)
 {
 	for (size_t i = 0; i < dp->n_exempts; i++)
 		if (dp->exempts[i].control && addr__in(&dp->exempts[i].addr, prefix, len))
@@ -270,7 +273,7 @@ static bool is_behind_bridge(const struct dp_plan *dp, const struct netns_scan *
 		const struct chaos_addr subnet = addr__from(a->family, a->addr);
 		const unsigned int len = a->prefixlen + (a->family == AF_INET ? 96U : 0U);
 
-		if (addr__in(addr, &subnet, len) && !has_ssh_end(dp, &subnet, len) &&
+		if (addr__in(addr, &subnet, len) && !has_ssh_address(dp, &subnet, len) &&
 		    compile__is_container_bridge(machine, netns_scan__link(machine, a->ifindex)))
 			return true;
 	}
@@ -293,7 +296,7 @@ static const struct addr_info *outside_address(const struct dp_plan *dp,
 
 		if (addr__is_loopback(&addr) || addr_info__is_link_local(a))
 			continue;
-		if (has_ssh_end(dp, &addr, 128))
+		if (has_ssh_address(dp, &addr, 128))
 			return NULL;
 		if (!found && !is_behind_bridge(dp, &machine->scan, &addr))
 			found = a;
@@ -330,7 +333,7 @@ static bool is_unnamed_container(struct reach_search *x, const struct discover_n
 	_cleanup_(cleanup_mnl) struct mnl_socket *nl = NULL;
 
 	return fd >= 0 && !is_member(x->sel->dp, fd) && !rtnl__open(fd, &nl) &&
-	       rtnl__knows_netns(nl, machine_fd);
+	       rtnl__has_nsid(nl, machine_fd);
 }
 
 static void check_containers(struct reach_search *x, const struct selection_member *m)

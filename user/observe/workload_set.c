@@ -32,7 +32,7 @@ struct active_workload {
 	size_t n_instances;
 	const struct instance *target, *aux; /* or NULL; see load_config.aux_ip */
 	char target_ip[46], aux_ip[46];	     /* the addresses that the clients use */
-	bool too_few; /* the user was warned that the clients cannot reach the rate */
+	bool warned_at_limit; /* the user was warned that the clients cannot reach the rate */
 };
 
 struct workload_set {
@@ -222,10 +222,10 @@ static int open_workload(struct workload_set *ws, struct active_workload *aw, in
 		.stop = ws->cfg->cancel,
 	};
 	if (ws->cfg->node)
-		cfg.shared =
+		cfg.shared_run_id =
 			ws->cfg->run_number ?: (uint64_t)journal__start_realtime(ws->cfg->journal);
-	if (cfg.shared) {
-		cfg.member = ws->cfg->node;
+	if (cfg.shared_run_id) {
+		cfg.process_name = ws->cfg->node;
 		cfg.peers = (struct load_peers){ws->cfg->exchange_reads, ws->cfg->exchange_arg};
 		cfg.joined_ns = journal__joined(ws->cfg->journal);
 	}
@@ -269,26 +269,26 @@ static void resume_clients(struct workload_set *ws, struct active_workload *aw, 
 
 static void update_workload(struct workload_set *ws, struct active_workload *aw)
 {
-	bool moved =
+	bool server_moved =
 		(aw->target && *aw->target->ip && strcmp(aw->target_ip, aw->target->ip) != 0) ||
 		(aw->aux && *aw->aux->ip && strcmp(aw->aux_ip, aw->aux->ip) != 0);
 
 	for (size_t i = 0; i < aw->n_instances; i++) {
 		const struct instance *p = aw->clients[i].instance;
 		bool gone = instance__worker_netns(p) < 0,
-		     other = p->generation != aw->clients[i].generation;
+		     new_generation = p->generation != aw->clients[i].generation;
 
-		if (!aw->clients[i].suspended && (gone || other || moved))
+		if (!aw->clients[i].suspended && (gone || new_generation || server_moved))
 			load__suspend(aw->load, i, p->remote);
 		if (gone && !aw->clients[i].suspended)
 			suspend_clients(ws, aw, i);
 	}
-	if (moved)
+	if (server_moved)
 		copy_addresses(aw);
 	for (size_t i = 0; i < aw->n_instances; i++) {
 		const struct instance *p = aw->clients[i].instance;
 
-		if (instance__worker_netns(p) >= 0 && (aw->clients[i].suspended || moved ||
+		if (instance__worker_netns(p) >= 0 && (aw->clients[i].suspended || server_moved ||
 						       p->generation != aw->clients[i].generation))
 			resume_clients(ws, aw, i);
 	}
@@ -306,10 +306,10 @@ static void check_limit(struct workload_set *ws, struct active_workload *aw)
 	const unsigned int limit = load__max_clients(aw->load);
 	struct load_counts c;
 
-	for (size_t i = 0; i < aw->n_instances && !aw->too_few; i++) {
+	for (size_t i = 0; i < aw->n_instances && !aw->warned_at_limit; i++) {
 		load__counts(aw->load, i, &c);
-		aw->too_few = c.at_limit;
-		if (aw->too_few)
+		aw->warned_at_limit = c.at_limit;
+		if (aw->warned_at_limit)
 			journal__note(
 				ws->cfg->journal, NOTE_WARNING,
 				"workload %s has reached its limit of %u client%s (max_clients): operations wait, and are not sent if they wait longer than the timeout",

@@ -39,7 +39,7 @@ void workload_set__stop(struct workload_set *ws);
 bool workload_set__stores_data(const struct workload_set *ws);
 void workload_set__read_final(struct workload_set *ws);
 
-/* Returns {workload: load__last_acked()}. The other function takes the same from other machines. */
+/* The getter returns {workload: load__last_acked()}. The setter takes that of other machines. */
 json_t *workload_set__last_acked(const struct workload_set *ws);
 void workload_set__set_remote_acked(struct workload_set *ws, const json_t *values);
 /* The number of successful writes and requests so far. */

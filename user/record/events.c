@@ -80,9 +80,9 @@ static const struct field_spec probe_plan[] = {
 	{"name", STRING, REQUIRED, MERGE(KEY), .help = "The name of the health probe."},
 	{"nodes", ARRAY(NODE), REQUIRED, MERGE(UNION),
 	 .help = "Where it runs; none means the host that runs chaos."},
-	{"failures", INT(1, HISTORY_N_MAX), REQUIRED, .help = "It fails after so many consecutive failures."},
+	{"failures", INT(1, HISTORY_N_MAX), REQUIRED, .help = "It fails after this many consecutive failures."},
 	{"successes", COUNT, REQUIRED,
-	 .help = "It passes after so many consecutive successes; with 0, unless it has failed."},
+	 .help = "It passes after this many consecutive successes; with 0, unless it has failed."},
 	{"until_ns", TIME, REQUIRED, .help = "When it stops."},
 	{"purpose", ENUM(purpose_names), SINCE(2),
 	 .help = "Any but `health` makes it an invariant, which only the cause `wrong_response` violates. Invariants are listed last."},
@@ -96,7 +96,7 @@ static const struct field_spec retry_plan[] = {
 	{"base_ns", DURATION, .help = "The first delay of an exponential backoff."},
 	{"cap_ns", DURATION, .help = "The longest delay of an exponential backoff."},
 	{"attempts", COUNT, .help = "The limit on the attempts of an operation."},
-	{"budget", NUMBER, .help = "The retries that are allowed per operation; 0 is no limit."},
+	{"budget", NUMBER, .help = "The retries that are allowed per operation; 0 means no limit."},
 	{0},
 };
 
@@ -416,7 +416,7 @@ static const struct field_spec probe_until[] = {
 /* ---- faults ---- */
 
 static const struct field_spec hits[] = {
-#define X(field, unit, one, many) {#field, COUNT, MERGE(SUM), .help = "So many " many "."},
+#define X(field, unit, one, many) {#field, COUNT, MERGE(SUM), .help = "How many " many "."},
 	CHAOS_HITS(X)
 #undef X
 	{0},
@@ -500,7 +500,7 @@ static const struct field_spec bins[] = {
 	{"server", NODE, REQUIRED, .help = "The server, or `other`."},
 	{"proto", ONE_OF("tcp", "udp"), OR(INT(0, 255)), REQUIRED, .help = "The IP protocol."},
 	{"port", INT(0, 65535),
-	 .help = "The server's port; 0 is no port, or all services without bins of their own."},
+	 .help = "The server's port; 0 means no port, or all services without bins of their own."},
 	{"start_ns", TIME, REQUIRED, .help = "The start of the first bin."},
 	{"bin_ns", INT(1, HISTORY_T_MAX), REQUIRED, .help = "The width of a bin."},
 	{"n", INT(1, HISTORY_BINS_MAX), REQUIRED,
@@ -628,7 +628,7 @@ static const struct field_spec log_line[] = {
 	{"source", STRING, REQUIRED, .help = "The program, container or unit that wrote it."},
 	{"text", STRING, .help = "The line, without secrets, and cut after 500 bytes."},
 	{"omitted", INT(0, INT32_MAX),
-	 .help = "At least so many lines of this log were not recorded since its previous event."},
+	 .help = "At least this many lines of this log were not recorded since its previous event."},
 	{0},
 };
 

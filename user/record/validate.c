@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
  * validate.c: every operation passes through here twice, so valid events cost no allocation and no
- * formatting. The path of a violation is built on the way back from it.
+ * formatting. The path of a violation is built as the recursion unwinds.
  */
 #include "record/validate.h"
 #include "lib/str/utf8.h"

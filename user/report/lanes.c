@@ -619,7 +619,7 @@ static void add_vrrp(const struct history *h, const struct chart_axis *a, json_t
  *     An operation counts in the bin in which it completed. acked, failed, unknown: all but reads.
  *     lost: acknowledged adds that are missing from the final read. stale: reads that missed a
  *     write that was acknowledged before they started. Points are [us, count].
- *     declined: those of the failed that are no failed requests (outcomes.h), such as conflicts.
+ *     declined: failed operations that are not failed requests (outcomes.h), such as conflicts.
  *     outages [[from_us, to_us, gap_us]]: times in which requests failed, and the time between the
  *     successes around them.
  *     errors [{outcome, error, count}]: most frequent first.
@@ -729,7 +729,7 @@ static json_t *outages_json(const struct analysis *an, int node)
 		} else if (!failed++) {
 			const int64_t start_ns = an->h->workloads[o.workload].active.start_ns;
 
-			/* The time before the load began is no gap. */
+			/* The time before the load began is not a gap. */
 			if (success_ns < start_ns && start_ns <= o.scheduled_ns)
 				success_ns = start_ns;
 			from_ns = o.scheduled_ns > success_ns ? o.scheduled_ns : success_ns;

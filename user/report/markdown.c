@@ -25,7 +25,10 @@ static size_t code_span(const char *start, const char *s)
 	return n > 1 && s[n] == '`' && s[n + 1] != '`' ? n + 1 : 0;
 }
 
-/* Findings quote servers, so no character of @s may become a link, a new line or markup but code. */
+/*
+ * Findings quote servers, so no character of @s may become a link, a new line, or any markup other
+ * than code.
+ */
 static void put_text(struct text *t, const char *s)
 {
 	for (const char *start = s; *s; s++) {

@@ -38,13 +38,12 @@ static json_t *duration(const json_t *row, const char *name)
 	return json_sprintf("%s%.*f ms", sign_of(row, name), (ms < 10) + (ms < 100), ms);
 }
 
-static json_t *cells(const char *window, const json_t *row)
+static json_t *cells(const char *phase, const json_t *row)
 {
 	const double rate = json__number(row, "requests_per_s", 0);
 	const char *workload = json__text(row, "workload", "");
 
-	return json_pack("[oooooo]",
-			 json_sprintf("%s%s%s", window, *workload ? ": " : "", workload),
+	return json_pack("[oooooo]", json_sprintf("%s%s%s", phase, *workload ? ": " : "", workload),
 			 json_sprintf("%.*f", rate < 100, rate), percentage(row, "error_rate"),
 			 duration(row, "p50_ms"), duration(row, "p95_ms"), duration(row, "p99_ms"));
 }
@@ -56,14 +55,14 @@ json_t *report__phase_table(const json_t *summary)
 	size_t i, k;
 
 	json_array_foreach(json_object_get(summary, "phases"), i, row) {
-		const char *window = json__text(row, "window", "");
+		const char *phase = json__text(row, "window", "");
 
 		if (!i)
 			json_array_append_new(table, json_pack("[ssssss]", "phase", "requests/s",
 							       "error rate", "p50", "p95", "p99"));
-		json_array_append_new(table, cells(window, row));
+		json_array_append_new(table, cells(phase, row));
 		json_array_foreach(json_object_get(row, "workloads"), k, part)
-			json_array_append_new(table, cells(window, part));
+			json_array_append_new(table, cells(phase, part));
 	}
 	return table;
 }

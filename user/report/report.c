@@ -256,7 +256,7 @@ void report__live(FILE *f, const char *dir, const struct history *h)
 	const unsigned char *at = memmem(page_head, sizeof(page_head), policy, strlen(policy));
 	struct html_page rest = run_page;
 
-	/* Half a run would be judged as one that crashed. */
+	/* A run that is still in progress would be judged as if it had crashed. */
 	for (size_t i = 0; i < ARRAY_SIZE(judged); i++)
 		json_object_del(summary, judged[i]);
 	/* A request is recorded when it completes, so a hang would look like a drop of the load. */

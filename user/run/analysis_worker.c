@@ -27,8 +27,8 @@ enum { NONE_FIRED = -1, UNREADABLE = -2, EVALUATOR_DIED = -3 };
 /* Memory shared with the worker. The controller must not trust its contents. */
 struct guard_results {
 	_Atomic uint64_t n; /* number of completed evaluations */
-	_Atomic int
-		fired; /* index of the first guard whose condition is true, or one of the above */
+	/* Index of the first guard whose condition is true, or a value of the enum above. */
+	_Atomic int fired;
 	_Atomic bool source_lost;   /* @fired is instead a guard that has no data any more */
 	_Atomic bool steady;	    /* judge__is_steady(), if that was asked for */
 	_Atomic int64_t elapsed_ns; /* CPU time of the last evaluation */
@@ -37,7 +37,7 @@ struct guard_results {
 struct analysis_worker {
 	const struct experiment *e;
 	const char *dir;
-	bool no_report, tests_steady;
+	bool no_report, checks_steady;
 	int (*merge)(const char *dir, struct error *err); /* or NULL */
 	struct job *job;				  /* NULL while there is no process */
 	struct guard_results *results;
@@ -65,7 +65,10 @@ static void add_counts(json_t *summary, const json_t *hits)
 			json_object_del(unknown, path);
 }
 
-/* Reads all that has been recorded so far. @forked: the reader of the parent must go on. */
+/*
+ * Reads all that has been recorded so far. With @forked, this is a child process, and the parent's
+ * reader must stay usable.
+ */
 static int read_history(const struct analysis_worker *a, bool forked, struct history **ret,
 			struct error *err)
 {
@@ -94,7 +97,7 @@ static int first_that_fires(const struct analysis_worker *a, const json_t *hits)
 		log_warn("guards not evaluated: %s", err.msg);
 		return UNREADABLE;
 	}
-	a->results->steady = a->tests_steady && judge__is_steady(h);
+	a->results->steady = a->checks_steady && judge__is_steady(h);
 	if (!e->n_guards)
 		return NONE_FIRED;
 	summary = judge__summary(h);
@@ -201,7 +204,7 @@ void analysis_worker__set_merge(struct analysis_worker *a,
 
 void analysis_worker__test_steady(struct analysis_worker *a)
 {
-	a->tests_steady = true;
+	a->checks_steady = true;
 }
 
 bool analysis_worker__is_steady(const struct analysis_worker *a)

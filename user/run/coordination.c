@@ -9,7 +9,10 @@
 /* So that the sum over the nodes cannot overflow. */
 #define WRITES_MAX (1LL << 40)
 
-/* Epochs are left out: faults do not need them, and each one of a candidate would be a new report. */
+/*
+ * Epochs are left out: faults do not need them, and each new epoch of a candidate would cause a new
+ * report.
+ */
 static json_t *roles_of(const json_t *status)
 {
 	json_t *all = json_object(), *instance, *role;

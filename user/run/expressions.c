@@ -100,33 +100,33 @@ static size_t find_requested(const struct experiment *e, const char **ret)
 /* Returns the length of NAME if @f is the cell NAME-FROM-TO of a delay matrix, or else 0. */
 static size_t matrix_name_length(const struct fault *f)
 {
-	const size_t all = strlen(f->name);
+	const size_t len = strlen(f->name);
 	_cleanup_free_ char *cell = NULL;
 
-	if (f->from.n != 1 || f->to.n != 1 || fault__written_length(f) != all)
+	if (f->from.n != 1 || f->to.n != 1 || fault__base_name_length(f) != len)
 		return 0;
 	cell = xasprintf("-%s-%s", f->from.names[0], f->to.names[0]);
-	return all > strlen(cell) && !strcmp(f->name + all - strlen(cell), cell)
-		       ? all - strlen(cell)
+	return len > strlen(cell) && !strcmp(f->name + len - strlen(cell), cell)
+		       ? len - strlen(cell)
 		       : 0;
 }
 
 /*
- * A fault on a role or on random endpoints, or a delay matrix, stands for several, and has a window
- * by its own name.
+ * A fault on a role or on random endpoints, or a delay matrix, expands into several faults. `in
+ * fault NAME` may name the whole group.
  */
-static void add_written_name(const struct fault *f, json_t *seen, const char **faults,
-			     struct expect_names *names)
+static void add_fault_group(const struct fault *f, json_t *seen, const char **faults,
+			    struct expect_names *names)
 {
 	_cleanup_free_ char *name =
-		xstrndup(f->name, matrix_name_length(f) ?: fault__written_length(f));
+		xstrndup(f->name, matrix_name_length(f) ?: fault__base_name_length(f));
 	json_t *kept;
 
 	if (!strcmp(name, f->name) || json_object_get(seen, name))
 		return;
 	kept = json_string_nocheck(name);
 	json_object_set_new_nocheck(seen, name, kept);
-	faults[names->n_faults + names->n_written++] = json_string_value(kept);
+	faults[names->n_faults + names->n_fault_groups++] = json_string_value(kept);
 }
 
 int expressions__check(const struct experiment *e, bool by_field, struct error *err)
@@ -140,7 +140,7 @@ int expressions__check(const struct experiment *e, bool by_field, struct error *
 	_cleanup_free_ const char **checks = xcalloc(e->n_workloads + 1, sizeof(*checks));
 	_cleanup_free_ const char **endpoints = xcalloc(e->n_endpoints + 1, sizeof(*endpoints));
 	_cleanup_free_ const char **requested = NULL;
-	json_auto_t *written = json_object();
+	json_auto_t *seen_groups = json_object();
 	size_t max_requested = e->n_workloads + 1;
 	struct expect_names names = {
 		.faults = faults,
@@ -165,7 +165,7 @@ int expressions__check(const struct experiment *e, bool by_field, struct error *
 	for (size_t i = 0; i < e->n_faults; i++)
 		faults[i] = e->faults[i].name;
 	for (size_t i = 0; i < e->n_faults; i++)
-		add_written_name(&e->faults[i], written, faults, &names);
+		add_fault_group(&e->faults[i], seen_groups, faults, &names);
 	for (size_t i = 0; i < e->n_probes; i++)
 		probes[i] = e->probes[i].resource;
 	for (size_t i = 0; i < e->n_roles; i++) {

@@ -26,7 +26,7 @@ struct guards {
 	int64_t tick_ns;      /* the time of the previous tick */
 	int64_t waited_ns;    /* for the pending evaluation */
 	int64_t requested_ns; /* when the last evaluation was requested */
-	int64_t checked_ns;   /* the record is known to be harmless up to this time */
+	int64_t checked_ns;   /* no guard fires on the record up to this time */
 	int64_t cost_ns;      /* the CPU time of the last evaluation */
 };
 

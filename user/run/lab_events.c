@@ -85,18 +85,19 @@ static void record_server_exit(struct journal *j, const struct lab_exit *x)
 void lab_events__record_exits(struct lab *lab, struct journal *j, struct observer *observer)
 {
 	struct lab_exit x;
-	char how[64];
+	char exit_text[64];
 
 	while (lab && lab__next_exit(lab, &x) == 1) {
-		exit__describe(x.status, how, sizeof(how));
+		exit__describe(x.status, exit_text, sizeof(exit_text));
 		journal__event(j, EVENT_NODE, journal__now(j),
 			       json_pack("{s:s,s:s,s:s,s:s}", "node", x.node, "event",
 					 x.fault ? "ended" : "exited", "command", x.command,
-					 "status", how));
+					 "status", exit_text));
 		if (x.before_ready)
 			continue;
 		record_server_exit(j, &x);
-		journal__log(j, journal__now(j), "%s: `%s` ended: %s", x.node, x.command, how);
+		journal__log(j, journal__now(j), "%s: `%s` ended: %s", x.node, x.command,
+			     exit_text);
 		if (!x.fault)
 			observer__node_exited(observer, x.node);
 	}

@@ -18,7 +18,7 @@ int lab_events__start(struct lab *lab, const struct experiment *e, struct journa
 		      void (*progress)(void *arg, const char *what, size_t done, size_t of),
 		      void *arg, struct error *err);
 
-/* In place of that, for a lab that an earlier run has left running. */
+/* Replaces lab_events__start() for a lab that an earlier run has left running. */
 void lab_events__resume(const struct lab *lab, const struct experiment *e, struct journal *j);
 /* Records the commands that have exited. */
 void lab_events__record_exits(struct lab *lab, struct journal *j, struct observer *observer);

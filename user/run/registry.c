@@ -88,7 +88,7 @@ static int open_parent(uid_t uid, const struct registry_path *p)
  * Only root can mount below root's directory (@uid 0). Below a user's directory we do not cross
  * mounts, because a FUSE file system could block us forever.
  */
-static int open_one(int dir, uid_t uid, const char *name, uint64_t flags)
+static int open_component(int dir, uid_t uid, const char *name, uint64_t flags)
 {
 	struct open_how how = {.flags = flags | O_CLOEXEC | O_NOFOLLOW,
 			       .resolve = RESOLVE_NO_SYMLINKS | RESOLVE_BENEATH |
@@ -126,8 +126,8 @@ static int open_dir(struct registry_owner owner)
 
 	if (parent < 0)
 		return parent;
-	return verify_owner(open_one(parent, owner.uid, p.name, O_RDONLY | O_DIRECTORY), owner.uid,
-			    S_IFDIR);
+	return verify_owner(open_component(parent, owner.uid, p.name, O_RDONLY | O_DIRECTORY),
+			    owner.uid, S_IFDIR);
 }
 
 static int create_dir(struct registry_owner owner)
@@ -155,15 +155,15 @@ static struct registry_owner own_directory(void)
 
 static int open_run_dir(int dir, uid_t uid, const char *id)
 {
-	return verify_owner(open_one(dir, uid, id, O_RDONLY | O_DIRECTORY), uid, S_IFDIR);
+	return verify_owner(open_component(dir, uid, id, O_RDONLY | O_DIRECTORY), uid, S_IFDIR);
 }
 
 static int open_run_file(int run, uid_t uid, const char *name, mode_t type)
 {
 	/* O_NONBLOCK keeps a FIFO of that name from blocking us. */
 	return verify_owner(
-		open_one(run, uid, name, type == S_IFSOCK ? O_PATH : O_RDONLY | O_NONBLOCK), uid,
-		type);
+		open_component(run, uid, name, type == S_IFSOCK ? O_PATH : O_RDONLY | O_NONBLOCK),
+		uid, type);
 }
 
 static void remove_empty_dir(struct registry_owner owner)
@@ -322,8 +322,8 @@ int registry__list(struct registry_entry **ret, size_t *ret_n)
 
 	if (uid) {
 		/*
-		 * If another user has created a directory of that name, it contains no run of the
-		 * caller.
+		 * Errors are ignored: if another user has created a directory of that name, it
+		 * contains no run of the caller.
 		 */
 		add_directory(&l, (struct registry_owner){.uid = uid, .in_tmp = true});
 	} else if (!r) {
@@ -374,8 +374,8 @@ int registry__kill(const struct registry_entry *e)
 	if (fd < 0)
 		return -errno;
 	/*
-	 * Kill only a process that its real user could signal too. This is checked after the pidfd
-	 * is open, because a pid can be reused but a pidfd cannot.
+	 * Kill only a process that the run's owner could signal too. This is checked after the
+	 * pidfd is open, because a pid can be reused but a pidfd cannot.
 	 */
 	if (file__process_status(pid, "\nUid:") != e->owner.uid)
 		return -EPERM;

@@ -66,7 +66,7 @@ struct run {
 
 	int64_t next_rotation_ns;     /* run time */
 	int64_t next_worker_check_ns; /* CLOCK_MONOTONIC */
-	bool stopped;		      /* an interruption was its normal end */
+	bool ended_by_interrupt;      /* an interruption was its normal end */
 	bool delay_line_failed;	      /* the process that queues delayed packets has died */
 };
 
@@ -450,7 +450,9 @@ static bool await_scheduled_start(struct run *run)
 	return true;
 }
 
-/* A coordinator starts no fault unless the probes and clients of every machine could be prepared. */
+/*
+ * A coordinator starts no fault unless the probes and clients of every machine could be prepared.
+ */
 static int prepare_for_coordinator(struct run *run, struct error *err)
 {
 	int r = journal__open(run->journal, err);
@@ -611,8 +613,9 @@ static int run_experiment(struct run *run, struct run_result *ret, struct error 
 	event_loop(run);
 	finish(run, ret);
 	/* An endless run has no other end, so its record is complete. */
-	run->stopped = run->e->endless && journal__outcome(run->journal) == RUN_INTERRUPTED;
-	if (run->stopped)
+	run->ended_by_interrupt =
+		run->e->endless && journal__outcome(run->journal) == RUN_INTERRUPTED;
+	if (run->ended_by_interrupt)
 		journal__end(run->journal, RUN_COMPLETE, "%s", "");
 	return 0;
 }
@@ -704,7 +707,7 @@ static int exit_status(const struct run *run, const struct run_result *res)
 {
 	if (res->report_failed) /* the verdict is not available to anyone */
 		return EXIT_RUNTIME;
-	if (journal__outcome(run->journal) == RUN_INTERRUPTED || run->stopped)
+	if (journal__outcome(run->journal) == RUN_INTERRUPTED || run->ended_by_interrupt)
 		return EXIT_INTERRUPTED;
 	if (journal__outcome(run->journal) != RUN_COMPLETE)
 		return EXIT_RUNTIME;

@@ -32,15 +32,15 @@ static json_t *fault_windows(const struct windows *w)
 static json_t *fault_sides(const struct experiment *e, size_t fault)
 {
 	_cleanup_free_ int *side = xcalloc(e->n_endpoints + 1, sizeof(*side));
-	json_t *a = json_array(), *one;
+	json_t *a = json_array(), *names;
 	int n = schedule__sides(e, fault, side);
 
 	for (int s = 0; s < n; s++) {
-		one = json_array();
+		names = json_array();
 		for (size_t i = 0; i < e->n_endpoints; i++)
 			if (side[i] == s)
-				json_array_append_new(one, json_string(e->endpoints[i].name));
-		json_array_append_new(a, one);
+				json_array_append_new(names, json_string(e->endpoints[i].name));
+		json_array_append_new(a, names);
 	}
 	return a;
 }
@@ -50,7 +50,7 @@ static json_t *fault_sides(const struct experiment *e, size_t fault)
  */
 static json_t *written_as(const struct fault *f)
 {
-	const size_t n = fault__written_length(f);
+	const size_t n = fault__base_name_length(f);
 
 	return f->name[n] ? json_stringn(f->name, n) : NULL;
 }
@@ -188,7 +188,7 @@ static bool names_other_endpoint(const struct experiment *e, const struct worklo
 	return false;
 }
 
-static bool routes(const struct experiment *e, const struct workload *w)
+static bool routes_requests(const struct experiment *e, const struct workload *w)
 {
 	for (size_t i = 0; i < e->n_systems; i++)
 		if (!strcmp(e->systems[i].name, w->system) && e->systems[i].workload)
@@ -233,7 +233,7 @@ static json_t *workloads_json(const struct experiment *e)
 					    json_integer((json_int_t)w->accounts * w->balance));
 		if (w->read_from)
 			json_object_set_new(o, "read_from", json_string(w->read_from));
-		if (w->read_from || routes(e, w))
+		if (w->read_from || routes_requests(e, w))
 			json_object_set_new(o, "routes", json_true());
 		json_array_append_new(a, o);
 	}

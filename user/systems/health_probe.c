@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * health_probe.c: the driver of health probes and invariants, which send an HTTP request or a query,
- * or run a command. The sample is an error if the response is not the expected one.
+ * health_probe.c: the driver of health probes and invariants, which send an HTTP request or a
+ * query, or run a command. The sample is an error if the response is not the expected one.
  */
 #include "lib/algo/hash.h"
 #include "lib/cleanup.h"
@@ -59,16 +59,16 @@ static char *next_value(const struct health_probe *q, const struct text *respons
 }
 
 /*
- * Each number of the response must satisfy the comparison, and there must be one. A line, a row or a
- * captured value that is no number may hide a violation, as "-1,200" does, so it leaves the result
- * open. Only blank lines of a text are ignored.
+ * Each number of the response must satisfy the comparison, and there must be one. A line, a row or
+ * a captured value that is no number may hide a violation, as "-1,200" does, so the result is
+ * inconclusive. Only blank lines of a text are ignored.
  */
 static void compare(const struct health_probe *q, const struct match_result *match,
 		    struct sample *s)
 {
 	const struct custom_exchange *x = q->role.config->exchange;
 	const bool is_text = !q->value && x->via != VIA_SQL;
-	_cleanup_free_ char *other = NULL;
+	_cleanup_free_ char *non_number = NULL;
 	bool found = false;
 	long double number;
 	size_t at = 0;
@@ -79,8 +79,8 @@ static void compare(const struct health_probe *q, const struct match_result *mat
 		if (!text)
 			break;
 		if (!comparison__number(text, &number)) {
-			if (!other && !(is_text && !text[strspn(text, " \t\r")]))
-				other = TAKE_PTR(text);
+			if (!non_number && !(is_text && !text[strspn(text, " \t\r")]))
+				non_number = TAKE_PTR(text);
 			continue;
 		}
 		if (comparison__apply(x->comparison, number) <= 0)
@@ -88,11 +88,11 @@ static void compare(const struct health_probe *q, const struct match_result *mat
 					    x->comparison, number);
 		found = true;
 	}
-	if (other)
+	if (non_number)
 		sample__fail(s, CAUSE_OTHER, "a %s of the response is not a number%s: %.70s",
 			     is_text ? "line" : "value",
 			     is_text ? " (capture the numbers with `value:`)" : "",
-			     *other ? other : "NULL or empty");
+			     *non_number ? non_number : "NULL or empty");
 	else if (!found)
 		sample__fail(s, CAUSE_OTHER, "the response has no number to compare%s%.90s",
 			     *match->line ? ": " : "", match->line);
@@ -122,8 +122,8 @@ static bool is_count(const struct custom_exchange *x, const struct match_result 
  * no result. Without a pattern or a comparison, the status is the result. Then 1 means false, as in
  * test(1), and so does any HTTP status but those that reject the request.
  */
-static bool is_wrong(const struct custom_exchange *x, const struct match_result *match,
-		     const struct response *a)
+static bool is_violation(const struct custom_exchange *x, const struct match_result *match,
+			 const struct response *a)
 {
 	static const int rejections[] = {401, 403, 407, 408, 429, 502, 503, 504};
 
@@ -144,7 +144,7 @@ static bool is_wrong(const struct custom_exchange *x, const struct match_result 
 static bool has_no_result(const struct custom_exchange *x, const struct match_result *match,
 			  const struct response *a)
 {
-	return has_exit_status(x) && match->status && !is_wrong(x, match, a);
+	return has_exit_status(x) && match->status && !is_violation(x, match, a);
 }
 
 static void health_query(void *state, int64_t deadline_ns, struct sample *s)
@@ -166,7 +166,7 @@ static void health_query(void *state, int64_t deadline_ns, struct sample *s)
 			compare(q, &match, s);
 		return;
 	}
-	if (c->purpose != PURPOSE_HEALTH && is_wrong(c->exchange, &match, &a))
+	if (c->purpose != PURPOSE_HEALTH && is_violation(c->exchange, &match, &a))
 		a.cause = CAUSE_WRONG_RESPONSE;
 	else if ((c->purpose != PURPOSE_HEALTH && a.cause == CAUSE_WRONG_RESPONSE) ||
 		 has_no_result(c->exchange, &match, &a))

@@ -188,9 +188,9 @@ void nats__make_token(char *name); /* replace what a token of a subject cannot h
 bool nats__stream_sequence(const char *reply, int64_t *ret);
 /* The configuration with which the workload of @spec creates @stream; a new reference. */
 json_t *nats__stream_config(const struct store_spec *spec, const char *stream);
-/* Refuse @a unless the configuration @actual has all that is @wanted. */
+/* Set @a to a non-retryable failure unless @actual has all settings of @wanted. */
 void nats__compare_config(json_t *wanted, const json_t *actual, struct response *a);
-/* Add what decides about durability, and what was chosen, from @actual, which may be NULL. */
+/* Add the settings of @actual (may be NULL) that affect durability or were set explicitly. */
 void nats__report_config(const struct store_spec *spec, json_t *actual, struct settings *ret);
 #define NATS_GROUP_SIZE 64
 struct nats_raft_group {

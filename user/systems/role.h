@@ -55,8 +55,9 @@ struct probe_config {
 	uint16_t local_port, n_local_ports; /* see http__bind_ports(); 0: any port */
 	enum probe_purpose purpose;
 	/*
-	 * With @settles, the probe stops by itself once its result is final: not before @earliest_ns,
-	 * not with a wrong result before @due_ns, and when it has not changed for @quiet_ns.
+	 * With @settles, the probe stops by itself once its result is final: not before
+	 * @earliest_ns, not with a wrong result before @due_ns, and when it has not changed for
+	 * @quiet_ns.
 	 */
 	bool settles;
 	int64_t earliest_ns, due_ns, quiet_ns;
@@ -79,7 +80,7 @@ struct sample {
 	int status;	  /* of the HTTP response to a health probe; 0 = none */
 	bool claim;
 	int64_t epoch; /* -1 = none */
-	/* The replicas of the data, and those that are in sync, with the leader; 0, 0 = not known. */
+	/* The number of all replicas and of in-sync ones, counting the leader; 0, 0 = not known. */
 	unsigned int replicas, in_sync;
 	char leader[72]; /* "" = none; large enough for an IPv6 address and port */
 	char detail[72]; /* "" = none; Redis: replication id */
@@ -116,8 +117,8 @@ struct role_ops {
 	bool captures_packets;
 	/* The header that carries a token, as "X-Consul-Token: "; NULL if there is none. */
 	const char *token_header;
-	bool logs_in; /* over HTTP, it does not send `user` by basic authentication */
-	size_t size;  /* of the driver's probe state */
+	bool own_login; /* the driver logs in by itself, not by HTTP basic authentication */
+	size_t size;	/* of the driver's probe state */
 	/* Initialize the zeroed members after struct role_probe. May be NULL. */
 	int (*open)(void *state, struct error *err);
 	/*

@@ -40,7 +40,10 @@ enum object {
 	OBJECT_COUNT
 };
 extern const char *const object_names[OBJECT_COUNT];
-/* Return the name of the data type that @check uses. Only that of `session` is not its own. */
+/*
+ * Return the name of the data type that @check uses. That is @check itself, except that `session`
+ * uses registers.
+ */
 const char *object__of_check(const char *check);
 
 enum action {
@@ -60,7 +63,10 @@ enum action {
 };
 extern const char *const action_names[]; /* as recorded; ACTION_FIND is "read" too */
 
-/* The default lease of a lock. Several operations fit into it, but it can expire during a partition. */
+/*
+ * The default lease of a lock. Several operations fit into it, but it can expire during a
+ * partition.
+ */
 #define DEFAULT_LEASE_NS 3000000000LL
 #define NOTHING (-1) /* no value: the key does not exist, or the queue is empty */
 
@@ -70,19 +76,19 @@ struct request {
 	uint64_t id; /* the number of the operation in its workload */
 	unsigned int key, to_key;
 	int64_t value, expect;
-	int64_t lease_ns; /* ACTION_ACQUIRE and ACTION_RENEW */
-	bool fenced;	  /* ACTION_USE: reject a token that is lower than an earlier one */
-	bool opened; /* ACTION_TRANSFER: one has succeeded, so missing accounts are not opened again */
+	int64_t lease_ns;    /* ACTION_ACQUIRE and ACTION_RENEW */
+	bool fenced;	     /* ACTION_USE: reject a token that is lower than an earlier one */
+	bool accounts_exist; /* ACTION_TRANSFER: an earlier one succeeded, so do not create them */
 };
 
 struct response {
 	enum outcome outcome;
 	enum cause cause; /* of a failure */
-	bool found;	  /* ACTION_FIND; a read of a bank: there are accounts */
+	bool found;	  /* ACTION_FIND; a read of a bank: the accounts exist */
 	int64_t value;	  /* result of ACTION_READ, INC and POP if OK; may be NOTHING */
 	int64_t token; /* ACTION_ACQUIRE: the token; ACTION_USE: the number of this use, from 1 */
-	bool refused;  /* a precondition failed, so a retry is pointless */
-	bool declined; /* this server rejected it; another, such as the leader, may accept it */
+	bool non_retryable;   /* a precondition failed, so a retry is pointless */
+	bool retry_elsewhere; /* this server rejected it; another (the leader) may accept it */
 	char error[128];
 	/* With store_ops.routes: the address or id of the server that responded; "": not known. */
 	char server[SOCK_ADDRESS_SIZE];
@@ -99,8 +105,11 @@ void response__fail(struct response *a, enum outcome outcome, enum cause cause, 
 #define REFUSED_LOCK_HELD "another client holds the lock"
 #define REFUSED_LOCK_LOST "the lock was no longer held by this client"
 /* Mark @a as a definite failure, with the message @why, that must not be retried. */
-void response__refuse(struct response *a, const char *why);
-/* The same for CAUSE_CONFLICT. The checker relies on a compare-and-set having seen another value. */
+void response__non_retryable(struct response *a, const char *why);
+/*
+ * The same for CAUSE_CONFLICT. Use it for a compare-and-set only if the key had another value: the
+ * checker relies on that.
+ */
 void response__conflict(struct response *a, const char *why);
 
 /* The server and the client of a store. The pointers are borrowed for the life of the workload. */
@@ -138,7 +147,7 @@ struct store {
 struct store_ops {
 	const char *checks;  /* the supported checks, as "set register"; NULL: all */
 	const char *options; /* the keys of a workload that this driver uses, as "user password" */
-	const char *consistency; /* the values of that key, if it is among them */
+	const char *consistency; /* the values of `consistency`, if @options has that key */
 	bool no_reads;		 /* it cannot read single values, only list all at the end */
 	bool appends;	    /* an add that is sent twice is stored twice, so it is not retried */
 	bool routes;	    /* it chooses the server by itself, or follows redirections */
@@ -156,7 +165,7 @@ struct store_ops {
 	void (*close)(void *store); /* close the connection; the caller frees @store */
 	/*
 	 * Before the run, create what the clients need on the server. It is retried if it fails,
-	 * but with @a->refused the run does not start. A run in a cluster omits this step, so
+	 * but with @a->non_retryable the run does not start. A run in a cluster omits this step, so
 	 * the first operation must be able to do the same. May be NULL.
 	 */
 	void (*prepare)(void *store, struct response *a);
@@ -164,7 +173,7 @@ struct store_ops {
 	void (*execute)(void *store, const struct request *rq, struct response *ret);
 	/*
 	 * Of a consumer: wait up to POLL_WAIT_NS for messages, starting with the oldest of the log.
-	 * On entry @ret is empty. It counts even if @a is then set to a failure.
+	 * On entry @ret is empty. Messages in @ret are valid even if @a reports a failure.
 	 */
 	void (*poll)(void *store, struct poll_result *ret, struct response *a);
 	/*

@@ -185,15 +185,15 @@ void response__errno(struct response *a, int r, bool sent)
 		       errno_text(r));
 }
 
-void response__refuse(struct response *a, const char *why)
+void response__non_retryable(struct response *a, const char *why)
 {
 	response__error(a, OUTCOME_FAIL, "%s", why);
-	a->refused = true;
+	a->non_retryable = true;
 }
 
 void response__conflict(struct response *a, const char *why)
 {
-	response__refuse(a, why);
+	response__non_retryable(a, why);
 	a->cause = CAUSE_CONFLICT;
 }
 

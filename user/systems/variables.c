@@ -10,7 +10,10 @@
 #include <string.h>
 #include <unistd.h>
 
-/* It does not come from the seed: a server remembers the idempotency keys of an earlier run. */
+/*
+ * The run ID does not come from the seed: a server remembers the idempotency keys of an earlier
+ * run.
+ */
 uint64_t request_variables__new_run(void)
 {
 	struct rng r = rng__fork((uint64_t)clock__realtime(), (uint64_t)gettid());

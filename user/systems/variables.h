@@ -17,7 +17,7 @@
 /* A negative number expands to nothing. */
 struct request_variables {
 	uint64_t run;	    /* a number that no other workload or run has */
-	uint64_t operation; /* unique in the workload; all its attempts have the same */
+	uint64_t operation; /* unique in the workload; all attempts of an operation share it */
 	int64_t key, to_key, value, expect, lease_ms, client;
 	const char *workload;
 	/* Returns the value of any other variable, or NULL. May be NULL. */

@@ -15,7 +15,7 @@ async def serve(reader, writer):
 
 
 async def main():
-    # for the server without a second cache, and the one with it
+    # one port for the nginx without a microcache, and one for the nginx with it
     for port in 8081, 8082:
         await asyncio.start_server(serve, "0.0.0.0", port, backlog=1024)
     await asyncio.Event().wait()

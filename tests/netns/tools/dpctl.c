@@ -208,7 +208,7 @@ static void set_effect(struct chaos_rule *r, const char *key, const char *v)
 {
 	static const struct {
 		const char *name;
-		enum chaos_fault_bit act;
+		enum chaos_fault_bit bit;
 		size_t offset;
 	} chances[] = {
 		{"loss", CHAOS_BIT_LOSS, offsetof(struct chaos_rule, loss.probability)},
@@ -225,7 +225,7 @@ static void set_effect(struct chaos_rule *r, const char *key, const char *v)
 
 		if (strcmp(key, chances[i].name) != 0)
 			continue;
-		r->types |= chances[i].act;
+		r->types |= chances[i].bit;
 		c->p = probability(v);
 		if (strchr(v, '/'))
 			c->correlation = (__u64)(atof(strchr(v, '/') + 1) * 4294967296.0);
@@ -314,13 +314,13 @@ enum { KEY_FROM = 256, KEY_TO, KEY_NEIGHBOUR, KEY_MODE, KEY_TRAFFIC, KEY_HOLD, K
 static const struct argp_option options[] = {
 	{"member", 'm', "NAME=netns:NS|NAME=dev:NS:IF|NAME=cidr:PREFIX|NAME=sock:NS:PID,...", 0,
 	 "a member", 0},
-	{"cut", 'c', "A,B", 0, "cut both ways; a side is NAME[+NAME...][:PORT] or any", 0},
-	{"oneway", 'o', "FROM,TO", 0, "cut one way", 0},
-	{"loss", 'l', "FROM,TO,P", 0, "lose one way", 0},
+	{"cut", 'c', "A,B", 0, "partition both ways; a side is NAME[+NAME...][:PORT] or any", 0},
+	{"oneway", 'o', "FROM,TO", 0, "partition one way", 0},
+	{"loss", 'l', "FROM,TO,P", 0, "packet loss, one way", 0},
 	{"fault", 'f', "FROM,TO,KEY[=VALUE]...", 0, "other faults, one way", 0},
-	{"hold", KEY_HOLD, "auto|fq|tap", 0, "what holds delayed packets", 0},
+	{"hold", KEY_HOLD, "auto|fq|tap", 0, "delay backend", 0},
 	{"rcu-expedited", KEY_EXPEDITE, NULL, 0, "allow setting /sys/kernel/rcu_expedited", 0},
-	{"start", KEY_FROM, "S", 0, "begin of the window, seconds after arming (0)", 0},
+	{"start", KEY_FROM, "S", 0, "start of the window, seconds after arming (0)", 0},
 	{"end", KEY_TO, "S", 0, "end of the window (600)", 0},
 	{"neighbour", KEY_NEIGHBOUR, NULL, 0, "ARP and ND too", 0},
 	{"traffic", KEY_TRAFFIC, NULL, 0, "count traffic", 0},
@@ -378,7 +378,7 @@ static error_t parse(int key, char *arg, struct argp_state *state)
 	}
 }
 
-static void windows(struct dataplane *dp, const struct ctl *c, double from_s, double to_s)
+static void set_windows(struct dataplane *dp, const struct ctl *c, double from_s, double to_s)
 {
 	for (size_t i = 0; i < c->plan.n_faults; i++)
 		dataplane__set_window(dp, i, 0, (uint64_t)(from_s * 1e9), (uint64_t)(to_s * 1e9));
@@ -442,7 +442,7 @@ static void print_traffic(struct dataplane *dp, const char *node)
 		       t.tx_packets, t.tx_bytes, t.rx_syn, t.tx_syn, t.dropped);
 }
 
-static void processes(struct dataplane *dp, struct ctl *c, char *line)
+static void replace_processes(struct dataplane *dp, struct ctl *c, char *line)
 {
 	char *pids = strchr(line, ' ');
 	struct error err = {0};
@@ -481,13 +481,13 @@ static bool command(struct dataplane *dp, struct ctl *c, char *line, int64_t t0)
 	} else if (!strncmp(line, "traffic ", 8)) {
 		print_traffic(dp, line + 8);
 	} else if (!strncmp(line, "processes ", 10)) {
-		processes(dp, c, line + 10);
+		replace_processes(dp, c, line + 10);
 	} else if (!strcmp(line, "attached")) {
 		n = dataplane__attachments(dp, &v);
 		for (size_t i = 0; i < n; i++)
 			printf("%s %s\n", v[i].endpoint, v[i].ifname);
 	} else if (sscanf(line, "window %lf %lf", &from_s, &to_s) == 2) {
-		windows(dp, c, now_s + from_s, now_s + to_s);
+		set_windows(dp, c, now_s + from_s, now_s + to_s);
 	} else if (sscanf(line, "without %d", &cap) == 1) {
 		if (privilege__drop(privilege__effective() & ~CAP_BIT(cap)))
 			die("without", NULL);
@@ -576,9 +576,13 @@ static int scan(const char *name)
 
 int main(int argc, char **argv)
 {
-	static const struct argp argp = {
-		options, parse, "\nfeatures\nclear\nscan NETNS", "A data plane by hand.", NULL,
-		NULL,	 NULL};
+	static const struct argp argp = {options,
+					 parse,
+					 "\nfeatures\nclear\nscan NETNS",
+					 "Drives the data path directly.",
+					 NULL,
+					 NULL,
+					 NULL};
 	_cleanup_(cleanup_dataplane) struct dataplane *dp = NULL;
 	struct ctl c = {.to_s = 600};
 	struct error err = {0};
@@ -597,7 +601,7 @@ int main(int argc, char **argv)
 	if (dataplane__open(&c.plan, &dp, &err))
 		die("open", &err);
 	t0 = clock__now();
-	windows(dp, &c, c.from_s, c.to_s);
+	set_windows(dp, &c, c.from_s, c.to_s);
 	dataplane__arm(dp, t0);
 	printf("ready %s\n", dataplane__mechanism(dp));
 	serve(dp, &c, t0);

@@ -26,8 +26,8 @@ import time
 BASE_PORT = 7000
 READY_PORT = 6999
 BATCH = 12  # a pair of endpoints has at most 15 rules
-LONG_S = 50  # for what must happen, also on a busy host
-SHORT_S = 0.5  # for what must not
+LONG_S = 50  # the timeout if a response is expected, even on a busy host
+SHORT_S = 0.5  # the timeout if none is expected
 IP_RECVTTL = 12
 DNS_QUERY = b'\0\1\1\0\0\1\0\0\0\0\0\0\2db\7example\0\0\1\0\1'
 
@@ -37,7 +37,7 @@ class Client:
 
     def __init__(self, address, port):
         self.address, self.port = address, port
-        self.old = wait_for(lambda: self.connect(), 'the server')
+        self.established = wait_for(lambda: self.connect(), 'the server')
 
     def connect(self):
         with contextlib.suppress(ConnectionError):
@@ -80,7 +80,7 @@ class Client:
         s.send(data)
         return [s.recv(65536) for _ in range(n)]
 
-    def lasts(self, seconds, size):
+    def takes_longer_than(self, seconds, size):
         start = time.monotonic()
         return self.udp(size) == 'ok' and time.monotonic() - start > seconds
 
@@ -114,16 +114,16 @@ CASES = [
          lambda c: c.udp(timeout=SHORT_S), 'silent'),
     Case('loss', 'loss 100%', {'loss': '100%'}, lambda c: c.udp(timeout=SHORT_S), 'silent'),
     Case('duplicate', 'duplicate 100%', {'duplicate': '100%'}, lambda c: len(c.responses(b'x', 2)), 2),
-    Case('reset', 'reset', {'reset': True}, lambda c: c.echo(c.old), 'refused'),
+    Case('reset', 'reset', {'reset': True}, lambda c: c.echo(c.established), 'refused'),
     Case('reject', 'reject', {'reject': True}, lambda c: c.udp(), 'refused'),
     Case('mtu', 'mtu 1000', {'mtu': 1000}, lambda c: [c.udp(1200, SHORT_S), c.udp(800)], ['silent', 'ok']),
     Case('corrupt', 'corrupt 100% --kind silent', {'corrupt': {'probability': '100%', 'kind': 'silent'}},
          lambda c: c.responses(b'abcd')[0][:4] != b'abcd', True),
     Case('ecn', 'ecn 100%', {'ecn': '100%'}, lambda c: c.responses(b'x', tos=2)[0][-1], 3),
     Case('ttl', 'ttl 7', {'ttl': 7}, lambda c: c.responses(b'x')[0][-2], 7),
-    Case('rate', 'rate 20kbit', {'rate': '20kbit'}, lambda c: c.lasts(0.39, 1000), True),
+    Case('rate', 'rate 20kbit', {'rate': '20kbit'}, lambda c: c.takes_longer_than(0.39, 1000), True),
     Case('reorder', 'reorder 100% --latency 60s', {'reorder': '100%', 'delay': '60s'}, lambda c: c.udp(), 'ok'),
-    Case('delay', 'delay 400ms', {'delay': '400ms'}, lambda c: c.lasts(0.39, 1), True),
+    Case('delay', 'delay 400ms', {'delay': '400ms'}, lambda c: c.takes_longer_than(0.39, 1), True),
     Case('dns', 'dns nxdomain --name db.example', {'dns': {'answer': 'nxdomain', 'name': 'db.example'}},
          lambda c: c.responses(DNS_QUERY)[0][3] & 15, 3),
     match('proto', 'udp', '--proto udp', 'reject', lambda c: [c.udp(), c.tcp()]),
@@ -131,14 +131,14 @@ CASES = [
     match('not', {'ports': ['PORT']}, '--port !PORT', 'reject', lambda c: [c.udp(other_port=True), c.udp()]),
     match('sports', ['PORT'], '--sport PORT', 'reject', lambda c: [c.udp(sport=c.port), c.udp()]),
     match('dports', ['PORT'], '--dport PORT', 'reject', lambda c: [c.udp(), c.udp(other_port=True)]),
-    match('tcp_flags', 'syn', '--tcp-flags syn', 'reset', lambda c: [c.tcp(), c.echo(c.old)]),
+    match('tcp_flags', 'syn', '--tcp-flags syn', 'reset', lambda c: [c.tcp(), c.echo(c.established)]),
     match('length', '500..', '--length 500..', 'reject', lambda c: [c.udp(600), c.udp(100)]),
     match('dscp', 'ef', '--dscp ef', 'reject', lambda c: [c.udp(tos=46 << 2), c.udp()]),
-    match('state', 'new', '--state new', 'reset', lambda c: [c.tcp(), c.echo(c.old)]),
+    match('state', 'new', '--state new', 'reset', lambda c: [c.tcp(), c.echo(c.established)]),
     match('connections', '50%', '--connections 50%', 'reset', lambda c: outcomes(c.tcp), sorted(HIT_MISS)),
-    match('connections', 'existing', '--connections existing', 'reset', lambda c: [c.echo(c.old), c.tcp()]),
+    match('connections', 'existing', '--connections existing', 'reset', lambda c: [c.echo(c.established), c.tcp()]),
     Case('connections', 'loss 100% --connections existing', {'loss': '100%', 'match': {'connections': 'existing'}},
-         lambda c: [c.echo(c.old, timeout=SHORT_S), c.tcp()], ['silent', 'ok']),
+         lambda c: [c.echo(c.established, timeout=SHORT_S), c.tcp()], ['silent', 'ok']),
     match('after', '1kb', '--after 1kb', 'reset', lambda c: [c.tcp(bytes(1200)), c.tcp(bytes(800))]),
     match('http', 'GET /a/*', '--http /a/*', 'reset', lambda c: [c.http(b'/a/1'), c.http(b'/b/1')]),
     match('requests', '50%', '--requests 50%', 'reset', lambda c: outcomes(lambda: c.http(b'/')), sorted(HIT_MISS)),
@@ -206,7 +206,7 @@ def client(address, directory, first, end):
     clients = {i: Client(address, port_of(i)) for i in range(int(first), int(end))}
     # After one exchange, nothing of the handshake is left for a fault to hit.
     for c in clients.values():
-        c.echo(c.old)
+        c.echo(c.established)
     with socket.create_server(('', READY_PORT)):
         open(f'{directory}/ready', 'w').close()
         wait_for(lambda: os.path.exists(f'{directory}/go'), 'the faults')
@@ -236,7 +236,7 @@ def read(path):
     return ''
 
 
-def myself(*args):
+def self_argv(*args):
     return [sys.executable, '-S', os.path.abspath(__file__), *map(str, args)]
 
 
@@ -290,11 +290,11 @@ def packet_faults(t, way, batch, netns, address):
     client_args = [t.directory, batch.start, batch.stop]
     if way == 'lab':
         t.run({'faults': faults, 'lab': {'nodes': {
-            'server': {'run': [' '.join(myself('server'))]},
-            'client': {'run': [' '.join(myself('client', '${server.ip}', *client_args))],
+            'server': {'run': [' '.join(self_argv('server'))]},
+            'client': {'run': [' '.join(self_argv('client', '${server.ip}', *client_args))],
                        'ready': {'tcp': READY_PORT, 'within': '2m'}}}}})
     else:
-        t.start(['ip', 'netns', 'exec', netns['client'], *myself('client', address, *client_args)])
+        t.start(['ip', 'netns', 'exec', netns['client'], *self_argv('client', address, *client_args)])
         wait_for(lambda: os.path.exists(f'{t.directory}/ready'), 'the client')
     if way == 'endpoints':
         t.run({'faults': faults, 'endpoints': {name: {'netns': n} for name, n in netns.items()}})
@@ -312,7 +312,7 @@ def process_faults(t, way):
     for key, (value, needs_lab) in PROCESS_CASES.items():
         fault = {'name': key, 'at': '0s', 'for': '5m', 'to': key, key: value}
         pid = os.getpid() if way == 'lab' or needs_lab else t.start(['sleep', '600']).pid
-        target = {'run': [' '.join(myself('victim', '${dir}'))]} if way == 'lab' else {'process': {'pid': pid}}
+        target = {'run': [' '.join(self_argv('victim', '${dir}'))]} if way == 'lab' else {'process': {'pid': pid}}
         args = ['inject', key, *([] if value is True else [value]), '--to', f'pid:{pid}', '--for', '1s', '--json']
         if way == 'endpoints' and needs_lab:
             args = ['check', t.write({'faults': [fault], 'endpoints': {key: target}})]
@@ -354,7 +354,7 @@ def drive(chaos, directory, client_netns, server_netns, address):
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
     check_tables(chaos)
     with Trial(chaos, f'{directory}/server') as outer:
-        outer.start(['ip', 'netns', 'exec', server_netns, *myself('server')])
+        outer.start(['ip', 'netns', 'exec', server_netns, *self_argv('server')])
         for way in 'inject', 'lab', 'endpoints':
             for first in range(0, len(CASES), BATCH):
                 with Trial(chaos, f'{directory}/{way}{first}') as t:

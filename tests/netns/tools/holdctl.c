@@ -10,7 +10,7 @@
  *   tag PROTO TCI         `tci TCI proto PROTO tci TCI payload same|differs`
  *   flush N               N frames due in an hour: `before B after A took ok|late again C`
  *   limit packets|bytes   twice the queue limit: `held H overflowed O received B bytes ok|beyond`
- *   hostile N             `answered TAKEN malformed M others O alive`
+ *   hostile N             `sent S taken T malformed M lost L again C`
  *   stay                  prints `PID IFINDEX` and runs until EOF on stdin
  *   path OBJ DEVICE MS    the same, and delays the egress of DEVICE by MS (hold_path.bpf.o); for
  *                         each input line: `taken T released R held H lost L late_max_us M`
@@ -46,7 +46,7 @@ enum {
 };
 
 struct tap_rig {
-	struct tapq *line;
+	struct tapq *queue;
 	int tap; /* our own reference, -1 when closed */
 	int ifindex;
 	int sock;
@@ -92,23 +92,23 @@ static int open_socket(int ifindex)
 static struct tap_rig open_rig(uint64_t packets, uint64_t bytes)
 {
 	const struct tapq_limits limits = {.packets = packets, .bytes = bytes};
-	struct tap_rig w = {.sock = -1};
+	struct tap_rig rig = {.sock = -1};
 	struct error err = {0};
 
-	w.tap = tapq__open_tap(DEVICE, QUEUE, &w.ifindex, &err);
-	if (w.tap < 0 || tapq__start(w.tap, &limits, &w.line, &err)) {
+	rig.tap = tapq__open_tap(DEVICE, QUEUE, &rig.ifindex, &err);
+	if (rig.tap < 0 || tapq__start(rig.tap, &limits, &rig.queue, &err)) {
 		fprintf(stderr, "holdctl: %s\n", err.msg);
 		exit(2);
 	}
-	w.tap = safe_close(w.tap);
-	w.sock = open_socket(w.ifindex);
-	return w;
+	rig.tap = safe_close(rig.tap);
+	rig.sock = open_socket(rig.ifindex);
+	return rig;
 }
 
-static void close_rig(struct tap_rig *w)
+static void close_rig(struct tap_rig *rig)
 {
-	tapq__stop(w->line);
-	safe_close(w->sock);
+	tapq__stop(rig->queue);
+	safe_close(rig->sock);
 }
 
 static const uint8_t ethernet[ETH_HLEN] = {
@@ -126,19 +126,19 @@ static struct tap_frame *new_frame(uint64_t due_ns)
 }
 
 /* Pass the protocol explicitly, because our header is where the kernel would look for it. */
-static void send_bytes(struct tap_rig *w, const void *bytes, size_t len, uint16_t ethertype)
+static void send_bytes(struct tap_rig *rig, const void *bytes, size_t len, uint16_t ethertype)
 {
 	struct sockaddr_ll ll = {.sll_family = AF_PACKET,
 				 .sll_protocol = htons(ethertype),
-				 .sll_ifindex = w->ifindex,
+				 .sll_ifindex = rig->ifindex,
 				 .sll_halen = ETH_ALEN};
 
-	if (sendto(w->sock, bytes, len, 0, (struct sockaddr *)&ll, sizeof(ll)) < 0)
+	if (sendto(rig->sock, bytes, len, 0, (struct sockaddr *)&ll, sizeof(ll)) < 0)
 		die("send");
 }
 
 /* Sends a numbered frame. */
-static void send_small(struct tap_rig *w, uint64_t due_ns, uint32_t number)
+static void send_small(struct tap_rig *rig, uint64_t due_ns, uint32_t number)
 {
 	struct {
 		struct virtio_net_hdr v;
@@ -148,7 +148,7 @@ static void send_small(struct tap_rig *w, uint64_t due_ns, uint32_t number)
 
 	memcpy(f.eth, ethernet, sizeof(ethernet));
 	memcpy(f.eth + ETH_HLEN, &number, sizeof(number));
-	send_bytes(w, &f, sizeof(f), ETHERTYPE_TEST);
+	send_bytes(rig, &f, sizeof(f), ETHERTYPE_TEST);
 }
 
 static uint32_t number_of(const struct released_frame *b)
@@ -196,9 +196,9 @@ static void parse_cmsgs(struct msghdr *m, struct released_frame *b)
 }
 
 /* Receives the next released frame, waiting at most @ms. */
-static bool receive(struct tap_rig *w, struct released_frame *b, int ms)
+static bool receive(struct tap_rig *rig, struct released_frame *b, int ms)
 {
-	struct pollfd p = {.fd = w->sock, .events = POLLIN};
+	struct pollfd p = {.fd = rig->sock, .events = POLLIN};
 	char aux[256] __attribute__((aligned(8)));
 	struct iovec iov[] = {{&b->v, sizeof(b->v)}, {b->eth, sizeof(b->eth)}};
 	struct msghdr m = {
@@ -207,7 +207,7 @@ static bool receive(struct tap_rig *w, struct released_frame *b, int ms)
 
 	if (poll(&p, 1, ms) <= 0)
 		return false;
-	n = recvmsg(w->sock, &m, 0);
+	n = recvmsg(rig->sock, &m, 0);
 	b->at_ns = clock__now();
 	if (n < (ssize_t)sizeof(b->v) + ETH_HLEN)
 		die("receive");
@@ -239,11 +239,11 @@ static uint64_t read_stat(const uint64_t *field)
 }
 
 /* Waits until the process has read @n frames in total. */
-static void await_received(struct tap_rig *w, uint64_t n)
+static void await_received(struct tap_rig *rig, uint64_t n)
 {
 	int64_t end = clock__now() + WAIT_MS * NS_PER_MS;
 
-	while (read_stat(&w->line->stats->received) < n && clock__now() < end)
+	while (read_stat(&rig->queue->stats->received) < n && clock__now() < end)
 		poll(NULL, 0, 1);
 }
 
@@ -251,17 +251,18 @@ static void await_received(struct tap_rig *w, uint64_t n)
  * Sends @n frames, the first due in @ms. Due times are multiples of a millisecond, so that many are
  * equal. Returns false if the first was due before the queue had read the last.
  */
-static bool send_spread(struct tap_rig *w, uint32_t n, int64_t ms, int64_t spread_ms, int64_t *due)
+static bool send_spread(struct tap_rig *rig, uint32_t n, int64_t ms, int64_t spread_ms,
+			int64_t *due)
 {
 	int64_t base = clock__now() + ms * NS_PER_MS;
-	uint64_t before = read_stat(&w->line->stats->received);
+	uint64_t before = read_stat(&rig->queue->stats->received);
 	struct rng rng = {.state = 7};
 
 	for (uint32_t i = 0; i < n; i++) {
 		due[i] = base + (int64_t)rng__below(&rng, (uint64_t)spread_ms + 1) * NS_PER_MS;
-		send_small(w, (uint64_t)due[i], i);
+		send_small(rig, (uint64_t)due[i], i);
 	}
-	await_received(w, before + n);
+	await_received(rig, before + n);
 	return clock__now() < base;
 }
 
@@ -308,26 +309,26 @@ static struct order_stats new_order_stats(uint32_t n)
 
 static int cmd_order(uint32_t n, int64_t ms, int64_t spread_ms)
 {
-	struct tap_rig w = open_rig(n, (uint64_t)n * 4096);
+	struct tap_rig rig = open_rig(n, (uint64_t)n * 4096);
 	_cleanup_free_ int64_t *due = calloc(n + 1, sizeof(*due));
 	_cleanup_free_ struct released_frame *b = new_rx_buffer();
 	struct order_stats f = new_order_stats(n);
 	uint32_t last = UINT32_MAX;
 
 	/* Retry with more time on a busy host. */
-	for (; !send_spread(&w, n, ms, spread_ms, due) && ms < WAIT_MS; ms *= 2)
+	for (; !send_spread(&rig, n, ms, spread_ms, due) && ms < WAIT_MS; ms *= 2)
 		for (uint32_t i = 0; i < n; i++)
-			receive(&w, b, WAIT_MS);
-	while (f.received < n && receive(&w, b, 2 * WAIT_MS))
+			receive(&rig, b, WAIT_MS);
+	while (f.received < n && receive(&rig, b, 2 * WAIT_MS))
 		check_released(&f, b, due, n, &last);
 	print_order_stats(&f);
-	close_rig(&w);
+	close_rig(&rig);
 	return 0;
 }
 
 static int cmd_steady(uint32_t n, int64_t gap_us, int64_t ms)
 {
-	struct tap_rig w = open_rig(n, (uint64_t)n * 4096);
+	struct tap_rig rig = open_rig(n, (uint64_t)n * 4096);
 	_cleanup_free_ int64_t *due = calloc(n + 1, sizeof(*due));
 	_cleanup_free_ struct released_frame *b = new_rx_buffer();
 	struct order_stats f = new_order_stats(n);
@@ -338,15 +339,15 @@ static int cmd_steady(uint32_t n, int64_t gap_us, int64_t ms)
 		int64_t at = begin + i * gap_us * NS_PER_US;
 
 		while (clock__now() < at)
-			if (receive(&w, b, 0))
+			if (receive(&rig, b, 0))
 				check_released(&f, b, due, n, &last);
 		due[i] = clock__now() + ms * NS_PER_MS;
-		send_small(&w, (uint64_t)due[i], i);
+		send_small(&rig, (uint64_t)due[i], i);
 	}
-	while (f.received < n && receive(&w, b, WAIT_MS))
+	while (f.received < n && receive(&rig, b, WAIT_MS))
 		check_released(&f, b, due, n, &last);
 	print_order_stats(&f);
-	close_rig(&w);
+	close_rig(&rig);
 	return 0;
 }
 
@@ -355,7 +356,7 @@ static int cmd_tag(uint16_t proto, uint16_t tci)
 	_cleanup_free_ struct tap_frame *f = new_frame((uint64_t)clock__now() + NS_PER_MS);
 	_cleanup_free_ struct released_frame *b = new_rx_buffer();
 	const uint16_t tag[] = {htons(proto), htons(tci)};
-	struct tap_rig w = open_rig(10, 1 << 20);
+	struct tap_rig rig = open_rig(10, 1 << 20);
 	size_t before = offsetof(struct tap_frame, held) + 12;
 	uint8_t *bytes = (uint8_t *)f;
 
@@ -364,9 +365,9 @@ static int cmd_tag(uint16_t proto, uint16_t tci)
 	/* Insert the tag where a TAP device would. */
 	memmove(bytes + before + sizeof(tag), bytes + before, sizeof(*f) - before - sizeof(tag));
 	memcpy(bytes + before, tag, sizeof(tag));
-	send_bytes(&w, f, offsetof(struct tap_frame, eth) + sizeof(tag) + 1514, ETHERTYPE_TEST);
+	send_bytes(&rig, f, offsetof(struct tap_frame, eth) + sizeof(tag) + 1514, ETHERTYPE_TEST);
 	memmove(bytes + before, bytes + before + sizeof(tag), sizeof(*f) - before - sizeof(tag));
-	if (!receive(&w, b, WAIT_MS))
+	if (!receive(&rig, b, WAIT_MS))
 		die("no frame was released");
 	printf("tci %x proto %x tci %x payload %s\n", b->tagged ? b->tci : 0,
 	       b->eth[12] << 8 | b->eth[13], b->eth[14] << 8 | b->eth[15],
@@ -374,70 +375,70 @@ static int cmd_tag(uint16_t proto, uint16_t tci)
 			       !memcmp(b->eth + 16, f->eth + 12, 1502)
 		       ? "same"
 		       : "differs");
-	close_rig(&w);
+	close_rig(&rig);
 	return 0;
 }
 
-/* --- the whole line --------------------------------------------------------------------------- */
+/* --- flush and limits ------------------------------------------------------------------------- */
 
-static uint32_t receive_all(struct tap_rig *w, struct released_frame *b, int ms)
+static uint32_t receive_all(struct tap_rig *rig, struct released_frame *b, int ms)
 {
 	uint32_t n = 0;
 
-	while (receive(w, b, ms))
+	while (receive(rig, b, ms))
 		n++;
 	return n;
 }
 
 static int cmd_flush(uint32_t n)
 {
-	struct tap_rig w = open_rig(n, (uint64_t)n * 4096);
+	struct tap_rig rig = open_rig(n, (uint64_t)n * 4096);
 	_cleanup_free_ struct released_frame *b = new_rx_buffer();
 	uint64_t hour = (uint64_t)clock__now() + 3000 * (uint64_t)NS_PER_S;
 	uint32_t before, after = 0, again;
 	int r;
 
 	for (uint32_t i = 0; i < n; i++)
-		send_small(&w, hour - i, i);
-	before = receive_all(&w, b, 0);
-	r = tapq__flush(w.line, WAIT_MS * NS_PER_MS);
+		send_small(&rig, hour - i, i);
+	before = receive_all(&rig, b, 0);
+	r = tapq__flush(rig.queue, WAIT_MS * NS_PER_MS);
 	/* All frames have been released when the flush returns; the first sent was the last due. */
-	while (receive(&w, b, 0) && number_of(b) == n - 1 - after)
+	while (receive(&rig, b, 0) && number_of(b) == n - 1 - after)
 		after++;
-	send_small(&w, (uint64_t)clock__now() + NS_PER_MS, 0);
-	again = receive(&w, b, WAIT_MS);
+	send_small(&rig, (uint64_t)clock__now() + NS_PER_MS, 0);
+	again = receive(&rig, b, WAIT_MS);
 	printf("before %u after %u took %s again %u\n", before, after, r ? "late" : "ok", again);
-	close_rig(&w);
+	close_rig(&rig);
 	return 0;
 }
 
 static int cmd_limit(bool packets)
 {
 	enum { N = 200, BYTES = 1 << 20 };
-	struct tap_rig w = open_rig(packets ? N : N * 10, packets ? BYTES : N * 2048);
+	struct tap_rig rig = open_rig(packets ? N : N * 10, packets ? BYTES : N * 2048);
 	_cleanup_free_ struct released_frame *b = new_rx_buffer();
 	uint64_t later = (uint64_t)clock__now() + 3000 * (uint64_t)NS_PER_S, held, over;
 	bool beyond;
 
 	for (uint32_t i = 0; i < 2 * N; i++)
-		send_small(&w, later, i);
-	await_received(&w, 2 * N);
-	tapq__flush(w.line, 0); /* even if this times out, the process has run afterwards */
-	held = read_stat(&w.line->stats->queued);
-	beyond = read_stat(&w.line->stats->queued_bytes) > BYTES;
-	tapq__flush(w.line, WAIT_MS * NS_PER_MS);
-	over = read_stat(&w.line->stats->overflowed);
+		send_small(&rig, later, i);
+	await_received(&rig, 2 * N);
+	tapq__flush(rig.queue, 0); /* even if this times out, the process has run afterwards */
+	held = read_stat(&rig.queue->stats->queued);
+	beyond = read_stat(&rig.queue->stats->queued_bytes) > BYTES;
+	tapq__flush(rig.queue, WAIT_MS * NS_PER_MS);
+	over = read_stat(&rig.queue->stats->overflowed);
 	printf("held %s overflowed %llu received %u bytes %s\n", held <= N ? "ok" : "beyond",
-	       (unsigned long long)over, receive_all(&w, b, 50), beyond ? "beyond" : "ok");
-	close_rig(&w);
+	       (unsigned long long)over, receive_all(&rig, b, 50), beyond ? "beyond" : "ok");
+	close_rig(&rig);
 	return 0;
 }
 
 /* Sends random frames of all lengths, after the virtio header that the packet socket validates. */
 static int cmd_hostile(uint32_t n)
 {
-	struct tap_rig w = open_rig(n, (uint64_t)n * 4096);
-	const struct tapq_stats *s = w.line->stats;
+	struct tap_rig rig = open_rig(n, (uint64_t)n * 4096);
+	const struct tapq_stats *s = rig.queue->stats;
 	_cleanup_free_ struct tap_frame *f = new_frame(0);
 	_cleanup_free_ struct released_frame *b = new_rx_buffer();
 	struct rng rng = {.state = 9};
@@ -454,33 +455,33 @@ static int cmd_hostile(uint32_t n)
 			f->v.flags = VIRTIO_NET_HDR_F_NEEDS_CSUM;
 			f->v.csum_start = (uint16_t)rng__below(&rng, len - 2);
 		}
-		sent += send(w.sock, f, sizeof(f->v) + len, MSG_DONTWAIT) > 0;
+		sent += send(rig.sock, f, sizeof(f->v) + len, MSG_DONTWAIT) > 0;
 	}
-	await_received(&w, sent);
-	tapq__flush(w.line, WAIT_MS * NS_PER_MS);
+	await_received(&rig, sent);
+	tapq__flush(rig.queue, WAIT_MS * NS_PER_MS);
 	bad = read_stat(&s->malformed);
 	taken = read_stat(&s->received);
 	accounted =
 		bad + read_stat(&s->released) + read_stat(&s->failed) + read_stat(&s->overflowed);
-	receive_all(&w, b, 20);
-	send_small(&w, (uint64_t)clock__now() + NS_PER_MS, 0);
+	receive_all(&rig, b, 20);
+	send_small(&rig, (uint64_t)clock__now() + NS_PER_MS, 0);
 	printf("sent %llu taken %llu malformed %llu lost %lld again %d\n", (unsigned long long)sent,
 	       (unsigned long long)taken, (unsigned long long)bad, (long long)(taken - accounted),
-	       receive(&w, b, WAIT_MS));
-	close_rig(&w);
+	       receive(&rig, b, WAIT_MS));
+	close_rig(&rig);
 	return 0;
 }
 
 static int cmd_stay(void)
 {
-	struct tap_rig w = open_rig(1000, 1 << 20);
+	struct tap_rig rig = open_rig(1000, 1 << 20);
 	char c;
 
-	printf("%d %d\n", w.line->pid, w.ifindex);
+	printf("%d %d\n", rig.queue->pid, rig.ifindex);
 	fflush(stdout);
 	while (read(0, &c, 1) > 0)
 		;
-	close_rig(&w);
+	close_rig(&rig);
 	return 0;
 }
 
@@ -503,22 +504,22 @@ static void attach(const struct bpf_object *obj, const char *prog, int ifindex,
 
 static int cmd_path(const char *file, const char *device, int64_t ms)
 {
-	struct tap_rig w = open_rig(200000, 256 << 20);
+	struct tap_rig rig = open_rig(200000, 256 << 20);
 	struct path_config config = {.delay_ns = (uint64_t)(ms * NS_PER_MS),
-				     .tap = (uint32_t)w.ifindex,
+				     .tap = (uint32_t)rig.ifindex,
 				     .device = if_nametoindex(device)};
-	const struct tapq_stats *s = w.line->stats;
+	const struct tapq_stats *s = rig.queue->stats;
 	struct bpf_object *obj = bpf_object__open_file(file, NULL);
 	struct bpf_map *rodata = obj ? bpf_object__find_map_by_name(obj, ".rodata") : NULL;
 	char line[16];
 
-	w.sock = safe_close(w.sock);
+	rig.sock = safe_close(rig.sock);
 	if (!rodata || bpf_map__set_initial_value(rodata, &config, sizeof(config)) ||
 	    bpf_object__load(obj))
 		die(file);
-	attach(obj, "hold_back", w.ifindex, BPF_TC_INGRESS);
+	attach(obj, "hold_back", rig.ifindex, BPF_TC_INGRESS);
 	attach(obj, "hold_out", (int)config.device, BPF_TC_EGRESS);
-	printf("%d %d\n", w.line->pid, w.ifindex);
+	printf("%d %d\n", rig.queue->pid, rig.ifindex);
 	fflush(stdout);
 	while (fgets(line, sizeof(line), stdin)) {
 		printf("taken %llu released %llu held %llu lost %llu late_max_us %llu\n",
@@ -531,28 +532,28 @@ static int cmd_path(const char *file, const char *device, int64_t ms)
 		fflush(stdout);
 	}
 	bpf_object__close(obj);
-	close_rig(&w);
+	close_rig(&rig);
 	return 0;
 }
 
 static int cmd_lose(void)
 {
-	struct tap_rig w = open_rig(1000, 1 << 20);
-	struct pollfd p = {.fd = w.line->pidfd, .events = POLLIN};
+	struct tap_rig rig = open_rig(1000, 1 << 20);
+	struct pollfd p = {.fd = rig.queue->pidfd, .events = POLLIN};
 	bool before = poll(&p, 1, 0), after;
 	int64_t end;
 	int r;
 
-	kill(w.line->pid, SIGKILL);
+	kill(rig.queue->pid, SIGKILL);
 	after = poll(&p, 1, WAIT_MS);
-	r = tapq__flush(w.line, WAIT_MS * NS_PER_MS);
-	/* The last reference to the device is put some time after the exit is seen. */
+	r = tapq__flush(rig.queue, WAIT_MS * NS_PER_MS);
+	/* The last reference to the device is dropped some time after the exit is seen. */
 	end = clock__now() + WAIT_MS * NS_PER_MS;
 	while (if_nametoindex(DEVICE) && clock__now() < end)
 		poll(NULL, 0, 1);
 	printf("exit_fd %d %d flush %s device %s\n", before, after, strerrorname_np(-r),
 	       if_nametoindex(DEVICE) ? "there" : "gone");
-	close_rig(&w);
+	close_rig(&rig);
 	return 0;
 }
 

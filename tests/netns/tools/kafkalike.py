@@ -23,9 +23,9 @@ class Request:
     def __init__(self, data):
         self.data, self.at = data, 0
 
-    def number(self, form):
-        value, = struct.unpack_from(">" + form, self.data, self.at)
-        self.at += struct.calcsize(form)
+    def number(self, fmt):
+        value, = struct.unpack_from(">" + fmt, self.data, self.at)
+        self.at += struct.calcsize(fmt)
         return value
 
     def text(self):
@@ -37,8 +37,8 @@ class Request:
         return [item() for _ in range(max(self.number("i"), 0))]
 
 
-def number(form, *values):
-    return struct.pack(">" + form, *values)
+def number(fmt, *values):
+    return struct.pack(">" + fmt, *values)
 
 
 def text(s):
@@ -62,10 +62,10 @@ def api_versions(r, version):
 
 def metadata(r, version):
     def topic(name):
-        there = name in topics
+        exists = name in topics
         ids = array([number("i", i + 1) for i in range(brokers)])
         partition = number("hii", 0, 0, 1) + ids + ids
-        return number("h", 0 if there else NO_TOPIC) + text(name) + b"\0" + array([partition] if there else [])
+        return number("h", 0 if exists else NO_TOPIC) + text(name) + b"\0" + array([partition] if exists else [])
 
     nodes = [number("i", i + 1) + text(f"127.0.0.{i + 1}") + number("i", port) + text(None) for i in range(brokers)]
     return number("i", 0) + array(nodes) + text(None) + number("i", 1) + array([topic(t) for t in r.list(r.text)])

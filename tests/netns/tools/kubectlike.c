@@ -29,14 +29,14 @@ static int verb_request(struct kube *k, char **argv, int argc)
 {
 	struct kube_request rq = {.method = argv[0], .path = argv[1]};
 	json_t *body = argc > 2 ? json_loads(argv[2], 0, NULL) : NULL, *got = NULL;
-	struct kube_response a;
+	struct kube_response resp;
 	int r;
 
 	rq.body = body;
 	rq.content_type = argc > 3 ? argv[3] : NULL;
 	rq.timeout_ns = 5 * NS_PER_S;
-	r = kube__call(k, &rq, -1, &a, &got);
-	printf("%d %s %s\n", a.status, r ? strerror(-r) : "ok", a.message);
+	r = kube__call(k, &rq, -1, &resp, &got);
+	printf("%d %s %s\n", resp.status, r ? strerror(-r) : "ok", resp.message);
 	if (got)
 		json_dumpf(got, stdout, JSON_COMPACT);
 	printf("\n");
@@ -114,10 +114,10 @@ static int verb_clock(struct kube *k, char **argv)
 {
 	struct kube_request rq = {.method = "GET", .path = argv[0]};
 	int64_t lo = 0, hi = 0;
-	struct kube_response a;
+	struct kube_response resp;
 
 	for (int i = atoi(argv[1]); i > 0; i--)
-		kube__call(k, &rq, -1, &a, NULL);
+		kube__call(k, &rq, -1, &resp, NULL);
 	if (!kube__clock(k, &lo, &hi))
 		return 1;
 	printf("%lld %lld\n", (long long)(lo / NS_PER_MS), (long long)(hi / NS_PER_MS));

@@ -21,7 +21,7 @@ def resize(fd, rows, columns):
     fcntl.ioctl(fd, termios.TIOCSWINSZ, struct.pack("HHHH", rows, columns, 0, 0))
 
 
-def own(fd):
+def set_controlling_tty(fd):
     os.setsid()
     fcntl.ioctl(fd, termios.TIOCSCTTY, 0)
 
@@ -48,7 +48,7 @@ def main():
     before = termios.tcgetattr(slave)
     env = dict(os.environ, TERM="xterm", LC_ALL="C.UTF-8")
     child = subprocess.Popen(command, stdin=slave, stdout=slave, stderr=slave, env=env,
-                             preexec_fn=lambda: own(slave))
+                             preexec_fn=lambda: set_controlling_tty(slave))
     seen = bytearray()
     read_until(master, seen, frame)
     print("first", frame(seen))

@@ -28,14 +28,15 @@ struct config {
 	__u32 pref;
 };
 
-static int parse_option(struct config *w, const char *s)
+static int parse_option(struct config *config, const char *s)
 {
 	if (!strcmp(s, "first"))
-		w->first = true;
+		config->first = true;
 	else if (!strcmp(s, "next"))
-		w->prog.verdict = -1;
-	else if (sscanf(s, "pref=%u", &w->pref) != 1 && sscanf(s, "only=%u", &w->prog.only) != 1 &&
-		 sscanf(s, "drop=%u", &w->prog.drop) != 1)
+		config->prog.verdict = -1;
+	else if (sscanf(s, "pref=%u", &config->pref) != 1 &&
+		 sscanf(s, "only=%u", &config->prog.only) != 1 &&
+		 sscanf(s, "drop=%u", &config->prog.drop) != 1)
 		return -EINVAL;
 	return 0;
 }
@@ -66,25 +67,26 @@ static int attach_clsact(int ingress, int egress, int ifindex, __u32 pref)
 	return bpf_tc_attach(&hook, &out);
 }
 
-static int attach(const char *how, struct bpf_object *o, int ifindex, const struct config *w)
+static int attach(const char *how, struct bpf_object *o, int ifindex, const struct config *config)
 {
 	int ingress = bpf_program__fd(bpf_object__find_program_by_name(o, "other_ingress"));
 	int egress = bpf_program__fd(bpf_object__find_program_by_name(o, "other_egress"));
 	int xdp = bpf_program__fd(bpf_object__find_program_by_name(o, "other_xdp"));
 
 	if (!strcmp(how, "tcx"))
-		return attach_tcx(ingress, egress, ifindex, w->first);
+		return attach_tcx(ingress, egress, ifindex, config->first);
 	if (!strcmp(how, "clsact"))
-		return attach_clsact(ingress, egress, ifindex, w->pref);
+		return attach_clsact(ingress, egress, ifindex, config->pref);
 	return bpf_xdp_attach(ifindex, xdp, XDP_FLAGS_SKB_MODE, NULL);
 }
 
-static struct bpf_object *load(const char *path, const struct config *w)
+static struct bpf_object *load(const char *path, const struct config *config)
 {
 	struct bpf_object *o = bpf_object__open_file(path, NULL);
 	struct bpf_map *m = o ? bpf_object__find_map_by_name(o, ".rodata") : NULL;
 
-	if (m && !bpf_map__set_initial_value(m, &w->prog, sizeof(w->prog)) && !bpf_object__load(o))
+	if (m && !bpf_map__set_initial_value(m, &config->prog, sizeof(config->prog)) &&
+	    !bpf_object__load(o))
 		return o;
 	bpf_object__close(o);
 	return NULL;

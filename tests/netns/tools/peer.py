@@ -25,8 +25,8 @@ import struct
 import sys
 import time
 
-LONG_S = 30  # for what must happen, also on a busy host
-SHORT_S = 0.7  # for what must not
+LONG_S = 30  # the timeout if a response is expected, even on a busy host
+SHORT_S = 0.7  # the timeout if none is expected
 wait_s = LONG_S
 TRIP_S = 0.0005
 TCPI_TOTAL_RETRANS = 100  # its offset in struct tcp_info (linux/tcp.h)

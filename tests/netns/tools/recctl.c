@@ -103,7 +103,7 @@ static char *next_field(char **rest)
 }
 
 /* user=, password=, url=, lease=, identity=, slot= */
-static void options(char *text, struct probe_config *cfg)
+static void parse_probe_options(char *text, struct probe_config *cfg)
 {
 	while (text) {
 		char *value = strsep(&text, ",");
@@ -135,7 +135,7 @@ static int start_probe(char *text, const struct options *o, int netns, struct jo
 	cfg.ip = next_field(&text);
 	cfg.port = (uint16_t)atoi(next_field(&text));
 	if (text && strchr(text, '='))
-		options(text, &cfg);
+		parse_probe_options(text, &cfg);
 	else
 		cfg.master_name = cfg.vip = text;
 	return probe__start(&cfg, journal, ret, err);

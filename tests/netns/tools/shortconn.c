@@ -106,7 +106,7 @@ static void finish(const int *fds)
 	struct pollfd p = {.fd = fds[BATCH - 1], .events = POLLIN};
 
 	if (poll(&p, 1, STUCK_MS) != 1)
-		die("the last of a batch is not taken");
+		die("the last connection of a batch was not accepted");
 	for (int i = 0; i < BATCH; i++)
 		close(fds[i]);
 	count(&counts->made, BATCH);

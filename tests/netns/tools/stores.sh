@@ -21,14 +21,14 @@ fails_are_absent()
 		($failed - ($failed - $there)) == [])' "$events"
 }
 
-# queue_accounts [KILLED [WINDOW]]: checks a finished queue workload. Every acknowledged push was popped or is still
+# check_queue_history [KILLED [WINDOW]]: checks a finished queue workload. Every acknowledged push was popped or is still
 # queued, no failed push was, and no value appears twice or without a push.
 #
 # If the server was killed at run time KILLED, some messages may be redelivered: the one that each client popped in its
 # last operation before then, and all that were popped in the preceding WINDOW (ns). Message acks are not confirmed, and
 # are certain to have taken effect only once a later operation has: RabbitMQ responds to other requests before an ack is
 # in its log.
-queue_accounts()
+check_queue_history()
 {
 	jq -s -e --argjson killed "${1:-0}" --argjson window "${2:-0}" '
 	def popped: map(select(.op == "pop" and .value != null).value);
@@ -43,13 +43,13 @@ queue_accounts()
 	(($before | popped) + $after) as $seen |
 	($pushes | map(select(.outcome == "ok").value)) as $acked |
 	($pushes | map(select(.outcome == "fail").value)) as $failed |
-	(map(select(.type == "op" and .op == "pop" and .outcome == "unknown")) | length) as $doubtful |
+	(map(select(.type == "op" and .op == "pop" and .outcome == "unknown")) | length) as $unknown_pops |
 	($acked | length) > 0 and ($ok | popped | length) > 0 and $final.ok and
 	($before | popped | unique_all) and ($after | unique_all) and
 	(($before | popped) - (($before | popped) - $after)) - $last == [] and
 	($seen - ($pushes | map(.value))) == [] and
 	($failed - ($failed - $seen)) == [] and
-	(($acked - $seen) | length) <= $doubtful' "$events"
+	(($acked - $seen) | length) <= $unknown_pops' "$events"
 }
 
 # may_be_killed: succeeds once the server has persisted what its clients rely on. If the server responds before that,

@@ -6,7 +6,7 @@ which both the metric and its finding follow.
 import math
 from itertools import pairwise
 
-from areas.requests import downtime, ends_well, failed, has_backlog, is_down_for_good, is_plain, served
+from areas.requests import downtime, last_requests_succeed, failed, has_backlog, is_down_for_good, failures_are_unambiguous, served
 from compare import ANY, NEVER, UNKNOWN, at_least, at_most, between, defect, finding, metric, near, one_of
 from scenario import add_episode, add_fault, add_nodes, add_workload, family, isolate, nodes, uniform
 from truth import fact, fault_windows, operations
@@ -65,8 +65,8 @@ def updates(t):
     return [o for o in operations(t) if o[0].op != 'read']
 
 
-def successes(t, some):
-    return sorted(o[-1].ended for o in some if served(o) and o[-1].ended <= t.end)
+def successes(t, ops):
+    return sorted(o[-1].ended for o in ops if served(o) and o[-1].ended <= t.end)
 
 
 def by_workload(t):
@@ -75,7 +75,7 @@ def by_workload(t):
 
 @fact
 def counts_against_the_service(t):
-    """Returns whether each failure is certainly one of the service: not of the clients, nor the refusal of a replica."""
+    """Returns whether the service certainly caused each failure: none is due to the clients, or to a replica that rejects writes."""
     has_replicas = sum(len(w['nodes']) for w in t.workloads('kv')) > 1
     return not any(a.sent is None or a.cause == 'stalled' or has_replicas and a.op == 'add' and a.cause == 'error_response'
                    for a in t.attempts)
@@ -87,7 +87,7 @@ def partitions(t):
     return [f for f in t.faults.values() if f.spec['kind'] == 'partition' and f.windows]
 
 
-def cut(t):
+def partition_windows(t):
     """Returns the windows of the partitions, or else of all faults."""
     return [w for f in partitions(t) for w in f.windows] or fault_windows(t)
 
@@ -114,33 +114,33 @@ def unless_stalled(t, expected):
     return one_of(expected, at_most(expected))
 
 
-def drained(t, start, end, within):
+def gap_end(t, start, end, within):
     """Returns the earliest end of a gap: the wait for the last responses need not count if there was a success just before."""
     return min(end, max(start, t.s['duration'])) if start > t.s['duration'] - within - 2 * margin(t) else end
 
 
-def pauses(t, some, certain):
-    """A gap counts from the first success, or from the cut or a failed request if that is earlier."""
-    times = successes(t, some)
-    failures = [o[0].due for o in some if not served(o) and (not times or o[-1].ended < times[0])]
-    starts = sorted([start for start, _ in cut(t)] + failures * (not certain or counts_against_the_service(t)))[:1]
+def success_gaps(t, ops, certain):
+    """A gap counts from the first success, or from the start of the partition or a failed request if that is earlier."""
+    times = successes(t, ops)
+    failures = [o[0].due for o in ops if not served(o) and (not times or o[-1].ended < times[0])]
+    starts = sorted([start for start, _ in partition_windows(t)] + failures * (not certain or counts_against_the_service(t)))[:1]
     return list(pairwise([start for start in starts if not times or start < times[0]] + times + [t.end]))
 
 
 @fact
 def gaps(t):
-    """The successes of one workload do not hide the gap of another, certainly not if that one's requests fail."""
+    """One workload's successes must not hide the gap of another whose requests fail."""
     found, m = {}, 2 * margin(t)
-    for name, some in sides(t).items():
-        if all_gaps := pauses(t, some, False):
-            low, high = max((drained(t, a, b, 1) - a for a, b in pauses(t, some, True)), default=0), max(b - a for a, b in all_gaps)
-            for workload in {o[0].workload for o in some}:
-                own = [o for o in some if o[0].workload == workload]
+    for name, ops in sides(t).items():
+        if all_gaps := success_gaps(t, ops, False):
+            low, high = max((gap_end(t, a, b, 1) - a for a, b in success_gaps(t, ops, True)), default=0), max(b - a for a, b in all_gaps)
+            for workload in {o[0].workload for o in ops}:
+                own = [o for o in ops if o[0].workload == workload]
                 failures = [o[-1].ended for o in own if not served(o) and counts_against_the_service(t)]
-                high = max([high] + [b - a for a, b in pauses(t, own, False)])
-                for a, b in pauses(t, own, True):
+                high = max([high] + [b - a for a, b in success_gaps(t, own, False)])
+                for a, b in success_gaps(t, own, True):
                     if b - a > low and any(a + m < x < b - m for x in failures):
-                        low = max(low, drained(t, a, b, 1) - a)
+                        low = max(low, gap_end(t, a, b, 1) - a)
             found[name] = (low - m, high + m)
     return found
 
@@ -172,16 +172,16 @@ def _(t):
 
 @fact
 def first_ack(t):
-    if not cut(t) or not updates(t):
+    if not partition_windows(t) or not updates(t):
         return UNKNOWN
-    heal, m = max(end for _, end in cut(t)), margin(t)
+    heal, m = max(end for _, end in partition_windows(t)), margin(t)
     if heal + m >= t.s['duration']:
         return ANY
     low = high = 0
-    for some in sides(t).values():
-        times = [o[-1].ended for o in some if served(o) and o[-1].ended >= heal - m]
+    for ops in sides(t).values():
+        times = [o[-1].ended for o in ops if served(o) and o[-1].ended >= heal - m]
         if not any(x >= heal + m for x in times):
-            if times or len(sides(t)) > 1 or not counts_against_the_service(t) or not any(o[0].due > heal + m for o in some):
+            if times or len(sides(t)) > 1 or not counts_against_the_service(t) or not any(o[0].due > heal + m for o in ops):
                 return ANY
             tail = t.end - heal
             return ANY if abs(tail - 5) <= m else NEVER if tail > 5 else at_least(near(tail, m))
@@ -200,30 +200,30 @@ def _(t):
 
 # Outages
 
-def delay(t, some):
-    """Returns at most how long the goodput of a slow service lags behind the load."""
-    fastest = min((o[-1].ended - o[0].due for o in some if o[-1].outcome == 'ok'), default=0) + t.slack
+def max_goodput_lag(t, ops):
+    """Returns an upper bound of the time by which the goodput of a slow service lags behind the load."""
+    fastest = min((o[-1].ended - o[0].due for o in ops if o[-1].outcome == 'ok'), default=0) + t.slack
     return fastest if fastest >= 0.1 else 0
 
 
-def least_delay(t, some):
-    fastest = min((o[-1].ended - o[-1].sent for o in some if o[-1].outcome == 'ok'), default=0) - t.slack - 1e-6
+def min_goodput_lag(t, ops):
+    fastest = min((o[-1].ended - o[-1].sent for o in ops if o[-1].outcome == 'ok'), default=0) - t.slack - 1e-6
     return fastest if fastest >= 0.1 else 0
 
 
-def fault_free_gaps(t, some, certain=False):
+def fault_free_gaps(t, ops, certain=False):
     """
     Yields the length of each fault-free time without a success, and whether it follows a heal. In a closed loop, only a
     request that fails for good makes it certain that the clients were not merely thinking.
     """
-    w = next(w for w in t.workloads() if w['name'] == some[0][0].workload)
-    failures = [o[-1].ended for o in some if not served(o)]
-    lag = delay(t, some) if certain else least_delay(t, some)
-    for start, end in pairwise(successes(t, some) + [t.end]):
+    w = next(w for w in t.workloads() if w['name'] == ops[0][0].workload)
+    failures = [o[-1].ended for o in ops if not served(o)]
+    lag = max_goodput_lag(t, ops) if certain else min_goodput_lag(t, ops)
+    for start, end in pairwise(successes(t, ops) + [t.end]):
         if certain and w['mode'] == 'closed' and not any(start < x < end for x in failures):
             continue
         if certain and end > t.s['duration']:
-            end = drained(t, start, end, ten_requests(t, some))
+            end = gap_end(t, start, end, min_outage(t, ops))
         healed = certain and any(0 <= start - last < lag for _, last in fault_windows(t))
         for first, last in fault_windows(t):
             last += lag  # no response can arrive earlier
@@ -235,21 +235,21 @@ def fault_free_gaps(t, some, certain=False):
             yield end - start, healed
 
 
-def ten_requests(t, some):
+def min_outage(t, ops):
     """An outage is at least as long as the time in which ten requests are due, without those that a fault made a closed loop send."""
-    closed = next(w for w in t.workloads() if w['name'] == some[0][0].workload)['mode'] == 'closed'
-    hurried = sum(closed and not served(o) and any(a <= o[0].due < b for a, b in fault_windows(t)) for o in some)
-    return 10 * t.end / max(1, len(some) - hurried)
+    closed = next(w for w in t.workloads() if w['name'] == ops[0][0].workload)['mode'] == 'closed'
+    extra = sum(closed and not served(o) and any(a <= o[0].due < b for a, b in fault_windows(t)) for o in ops)
+    return 10 * t.end / max(1, len(ops) - extra)
 
 
 @fact
 def outage(t):
     m, found = 2 * margin(t), []
-    for some in by_workload(t):
-        if successes(t, some):
-            low, high = (max((x for x, _ in fault_free_gaps(t, some, certain)), default=0) for certain in (True, False))
-            least = ten_requests(t, some)
-            possible = high + m >= least or sum(not served(o) for o in some) >= 2
+    for ops in by_workload(t):
+        if successes(t, ops):
+            low, high = (max((x for x, _ in fault_free_gaps(t, ops, certain)), default=0) for certain in (True, False))
+            least = min_outage(t, ops)
+            possible = high + m >= least or sum(not served(o) for o in ops) >= 2
             found.append(((low - m) * (low - m >= least and counts_against_the_service(t)), (high + m) * possible))
     return tuple(map(max, zip(*found))) or UNKNOWN
 
@@ -263,11 +263,11 @@ def interrupted(t):
         return UNKNOWN
     if fault_free <= uncertainty:
         return ANY
-    for some in by_workload(t):
-        if some:
-            least, all_gaps = max(1, ten_requests(t, some)), list(fault_free_gaps(t, some))
+    for ops in by_workload(t):
+        if ops:
+            least, all_gaps = max(1, min_outage(t, ops)), list(fault_free_gaps(t, ops))
             # With real packets, it is not certain whether a success came just before a heal or just after it.
-            certain = [x - m for x, healed in fault_free_gaps(t, some, True) if x - m >= least and not healed and
+            certain = [x - m for x, healed in fault_free_gaps(t, ops, True) if x - m >= least and not healed and
                        counts_against_the_service(t) and not (t.real and t.faults)]
             possible = [x + m for x, healed in all_gaps if x + m >= least and (t.real or not healed)]
             found.append((sum(sorted(certain)[:-1]) / (fault_free + uncertainty), sum(sorted(possible)[:-1]) / (fault_free - uncertainty)))
@@ -286,9 +286,9 @@ def missing_at_end(t):
     if heal + 10 + m > start or not counts_against_the_service(t) or t.real and t.faults:
         return ANY
     found = []
-    for some in by_workload(t):
-        before = [served(o) for o in some if o[0].due < baseline_end]
-        last = [served(o) for o in some if start <= o[0].due < t.end - 1]
+    for ops in by_workload(t):
+        before = [served(o) for o in ops if o[0].due < baseline_end]
+        last = [served(o) for o in ops if start <= o[0].due < t.end - 1]
         expected = len(last) * sum(before) / max(1, len(before))
         if 9 <= expected < 11 or expected < 9 and not all(last):
             return ANY
@@ -349,7 +349,7 @@ def goodput(t, start, end, lag=0):
 
 @metric('recovery.goodput_baseline_per_s')
 def _(t):
-    lag = max((delay(t, some) for some in by_workload(t)), default=0)
+    lag = max((max_goodput_lag(t, ops) for ops in by_workload(t)), default=0)
     if not fault_windows(t) and lag:
         return ANY
     return goodput(t, 0, fault_windows(t)[0][0] if fault_windows(t) else t.s['duration'], lag)
@@ -362,7 +362,7 @@ def _(t):
         return UNKNOWN
     heal = fault_windows(t)[-1][1]
     end = t.s['duration']
-    if heal >= end or any(delay(t, some) for some in by_workload(t)):
+    if heal >= end or any(max_goodput_lag(t, ops) for ops in by_workload(t)):
         return ANY
     return goodput(t, end - (end - heal) / 5, end)
 
@@ -382,7 +382,7 @@ def _(t):
         return False
     if downtime(t) is None:
         return ends_too_soon(t) or ANY
-    return is_down_for_good(t) and (ends_well(t) or has_backlog(t)) and ANY
+    return is_down_for_good(t) and (last_requests_succeed(t) or has_backlog(t)) and ANY
 
 
 @finding('recovery.goodput')
@@ -391,7 +391,7 @@ def _(t):
         return False
     if downtime(t) is None:
         return ANY
-    return ends_well(t) and ANY if is_down_for_good(t) else '^Goodput (returned to|was at) its baseline'
+    return last_requests_succeed(t) and ANY if is_down_for_good(t) else '^Goodput (returned to|was at) its baseline'
 
 
 @metric('requests.baseline_error_rate')
@@ -403,7 +403,7 @@ def _(t):
     certain = [served(o) for o in operations(t) if o[-1].ended < start - m]
     possible = [served(o) for o in operations(t) if o[-1].ended >= start - m and o[0].due < start + m and
                 not (o[0].due > start - 0.1 + m and o[-1].ended > start + m)]
-    if not certain or not is_plain(t) or not counts_against_the_service(t):
+    if not certain or not failures_are_unambiguous(t) or not counts_against_the_service(t):
         return ANY
     bad, more = certain.count(False), possible.count(False)
     return between(bad / (len(certain) + len(possible)), (bad + more) / (len(certain) + more))

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-only
-"""The consumers of a log. They are not in the truth of other areas, so they run as a scenario of their own."""
+"""The consumers of a log. `Truth` does not model them, so they run as a separate scenario."""
 import math
 import random
 from types import SimpleNamespace
@@ -13,17 +13,17 @@ from virtual.world import ns
 
 DURATION, EVERY, RTT = 20, 0.1, 0.01
 CUT = (3, 6)
-TICK = 0.05  # consumers poll so often, out of step with the producer
+TICK = 0.05  # consumers poll at this interval, out of step with the producer
 STOP = DURATION - 0.5  # when they stop
 ANOMALIES = ['none', 'stall', 'long stall', 'stuck', 'skip', 'swap', 'rebalance', 'rewind', 'repeat', 'invent', 'lose']
 
 
 class Subscription:
-    """A position in each partition, which is what the truth about it is read from."""
+    """The offset in each partition, and what was received. The expected metrics are computed from it."""
 
     def __init__(self, partitions):
         self.position = [0] * partitions
-        self.received = {}  # value: when it first was
+        self.received = {}  # value: the time of its first delivery
         self.idle_since = [None] * partitions
 
 
@@ -59,7 +59,7 @@ def produce_and_consume(world):
     pause = {'stall': (CUT[0], CUT[1] + 1), 'long stall': (CUT[0], CUT[1] + 11), 'stuck': (STOP - 4, math.inf),
              'rebalance': (CUT[0], CUT[0] + 2)}.get(anomaly, (0, 0))
     for index in range(1 if group else 2):
-        s, skipped, due = Subscription(n), set(), index == 0
+        s, skipped, anomaly_pending = Subscription(n), set(), index == 0
         for tick in range(int(STOP / TICK)):
             now = tick * TICK + 0.025
             ready = [[m for m in log if m.acked < now] for log in partitions]
@@ -72,10 +72,10 @@ def produce_and_consume(world):
                 if index == p == 0 and pause[0] <= now < pause[1]:
                     continue
                 offsets = list(range(s.position[p], len(ready[p])))
-                if due and p == 0 and now > CUT[0] and offsets:
+                if anomaly_pending and p == 0 and now > CUT[0] and offsets:
                     if anomaly == 'swap' and len(offsets) < 2:
                         continue
-                    due = False
+                    anomaly_pending = False
                     if anomaly == 'skip':
                         skipped.add(ready[p][offsets.pop(0)].value)
                         s.idle_since[p] = None
@@ -162,12 +162,12 @@ def consumers_are_measured(t, run):
         yield f"{spec}: the check is not {check}: {own.summary['checks'][0]['words']}"
     if own.summary['verdict'] != ('fail' if spec['anomaly'] == 'long stall' else check):
         yield f"{spec}: the verdict is {own.summary['verdict']}: {own.summary['verdict_reasons']}"
-    for name, due in {'missed': x.missed, 'unexpected': x.unexpected, 'reordered': x.reordered and spec['ordered'],
+    for name, expected in {'missed': x.missed, 'unexpected': x.unexpected, 'reordered': x.reordered and spec['ordered'],
                       'stalled': longest >= 1, 'behind': x.pending, 'duplicates': x.duplicates, 'rebalanced': x.rebalances,
                       'complete': not x.missed and not x.pending}.items():
-        if bool(own.findings('consumers.' + name)) != bool(due):
-            yield f"{spec}: finding consumers.{name} is {'missing' if due else 'invented'}"
-        run.cover('finding consumers.' + name, 'present' if due else 'absent')
+        if bool(own.findings('consumers.' + name)) != bool(expected):
+            yield f"{spec}: finding consumers.{name} is {'missing' if expected else 'invented'}"
+        run.cover('finding consumers.' + name, 'present' if expected else 'absent')
 
 
 defect('consumers: a rebalance does not excuse going back', 'user/judge/analysis/workload/consumers.c',

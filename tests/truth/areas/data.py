@@ -9,13 +9,13 @@ from compare import (ANY, NEVER, OTHERS, UNKNOWN, Expected, at_least, at_most, b
 from scenario import add_episode, add_fault, add_nodes, add_workload, family, isolate, uniform
 from truth import fact, fault_windows, operations
 
-SAMPLING = 0.16  # the interval of the samples, and the writes for which one value stands
-BOUND = 1  # with a higher uncertainty, a time is a bound
+SAMPLING = 0.16  # the sampling interval, plus the batch of writes that one sampled value represents
+BOUND = 1  # a time that is more uncertain than this is reported as a bound
 POLLING, QUIET, LIMIT = 0.5, 3, 30  # of the final reads
-NOTABLE = 0.25
+NOTABLE = 0.25  # a shorter staleness or convergence time gets no finding
 
 
-def a_store(rng, s, servers, **workload):
+def add_store(rng, s, servers, **workload):
     add_nodes(s, servers)
     s['duration'] = 5 if s['real'] else rng.randint(6, 12)
     add_workload(s, 'kv', s['servers'], rate=rng.choice([15, 30]), reads=rng.choice([0.1, 0.5]), **workload)
@@ -24,7 +24,7 @@ def a_store(rng, s, servers, **workload):
 @family(weight=2)
 def replication(rng, s):
     """Every node accepts writes, and replicates them."""
-    a_store(rng, s, rng.randint(2, 3))
+    add_store(rng, s, rng.randint(2, 3))
     if rng.random() < 0.5:
         add_fault(s, 'partition', uniform(rng, 1, 2), uniform(rng, 1, s['duration'] - 3), sides=isolate(s, 'n1'))
     elif rng.random() < 0.5:
@@ -39,7 +39,7 @@ def replication(rng, s):
 def anomalies(rng, s):
     """Writes are lost, stored twice, not replicated, rolled back, or applied although they failed."""
     retry = {'policy': 'fixed', 'delay': 0.1, 'attempts': 2} if rng.random() < 0.3 else None
-    a_store(rng, s, rng.randint(1, 3), timeout=0.3, retry=retry)
+    add_store(rng, s, rng.randint(1, 3), timeout=0.3, retry=retry)
     # Replicas that stay different keep a real run waiting for 30 s.
     s['settle'] = 1 if s['real'] else None
     for what in rng.sample(['drop', 'twice', 'local', 'invent', 'silent', 'denied', 'dirty'], rng.randint(1, 2)):
@@ -53,7 +53,7 @@ def anomalies(rng, s):
 @family()
 def outbox(rng, s):
     """Writes take effect late, or are replicated late; none is lost."""
-    a_store(rng, s, rng.randint(1, 2))
+    add_store(rng, s, rng.randint(1, 2))
     add_episode(s, rng.choice(['late', 'lag']), s['servers'], seconds=uniform(rng, 0.5, 2.4))
     if rng.random() < 0.3:
         s['settle'] = 1 if s['real'] else rng.choice([1, 5])
@@ -65,7 +65,7 @@ def outbox(rng, s):
 @family(real=False)
 def absent_replica(rng, s):
     """A replica does not respond to the final reads, or rejects them."""
-    a_store(rng, s, rng.randint(2, 3))
+    add_store(rng, s, rng.randint(2, 3))
     add_episode(s, rng.choice(['unlisted', 'mute']), rng.choice([['n1'], ['n1'], s['servers']]))
     if rng.random() < 0.7:
         add_episode(s, rng.choice(['local', 'drop']), [rng.choice(['n1', 'n2'])], 1, 3, ratio=0.5)
@@ -81,7 +81,7 @@ def acked(t):
 
 @fact
 def replicas(t, time):
-    """Returns for each server how often it had each (workload, value) at that time."""
+    """Returns for each server its number of copies of each (workload, value) at that time."""
     found = defaultdict(Counter)
     for e in t.entries('apply'):
         if e.t <= time:
@@ -117,10 +117,10 @@ def final(t, name):
     """What the replicas of a workload had when it was last read, and whether that is all that can be known."""
     w = next(w for w in t.workloads('kv') if w['name'] == name)
     until = t.read_until.get(name, t.finished)
-    there = [n for n in servers_of(w) if not is_down(t, n) and not scripted(t, 'unlisted', n)]
+    listable = [n for n in servers_of(w) if not is_down(t, n) and not scripted(t, 'unlisted', n)]
     sets = {n: Counter({k: c for k, c in replicas(t, until)[n].items() if k[0] == name})
-            for n in there if not scripted(t, 'mute', n)}
-    f = SimpleNamespace(sets=sets, until=until, unresponsive=len(sets) < len(there), any=set().union(*sets.values()))
+            for n in listable if not scripted(t, 'mute', n)}
+    f = SimpleNamespace(sets=sets, until=until, unresponsive=len(sets) < len(listable), any=set().union(*sets.values()))
     f.all = {k for k in f.any if all(k in s for s in sets.values())}
     f.acked = {k for k in acked(t) if k[0] == name}
     changes = [e.t for e in t.entries('apply') if e.workload == name and e.node in sets and t.end + 0.02 < e.t <= until]
@@ -352,20 +352,20 @@ def staleness(t):
 def _(t):
     if not acked(t):
         return UNKNOWN
-    true, slack = staleness(t), t.slack + 0.001
+    actual, slack = staleness(t), t.slack + 0.001
     if out_of_order(t) or unread(t) or any_final(t, 'unclear'):
         # A final read may show that a write is gone, but not since when.
-        most = max([true] + [t.end - ack for _, ack, start, _ in absences(t, any_final(t, 'unclear')) if start <= t.finished])
+        most = max([actual] + [t.end - ack for _, ack, start, _ in absences(t, any_final(t, 'unclear')) if start <= t.finished])
         return one_of(between(0, most + slack), at_least(between(0, most + slack)))
     # A sample shows only the oldest write that is missing, so a lost one hides the others.
     if unobserved(t) or lost(t):
-        return one_of(between(true - BOUND - slack, true + slack), at_least(between(0, true + slack)))
-    exact = between(true - SAMPLING - t.real * 0.2 - slack, true + slack)
+        return one_of(between(actual - BOUND - slack, actual + slack), at_least(between(0, actual + slack)))
+    exact = between(actual - SAMPLING - t.real * 0.2 - slack, actual + slack)
     # A replica that still lacks a write when the clients stop would have become staler.
     if any(start < t.end - 0.8 and end > t.end - 0.4 - slack for _, _, start, end in absences(t, False)):
-        return one_of(exact, at_least(exact), at_least(between(0, true + slack)) if t.real else exact)
+        return one_of(exact, at_least(exact), at_least(between(0, actual + slack)) if t.real else exact)
     # A stall of a real host leaves a gap in the samples, and then only a bound is known.
-    return one_of(exact, at_least(between(0, true + slack))) if t.real else exact
+    return one_of(exact, at_least(between(0, actual + slack))) if t.real else exact
 
 
 def heals(t):
@@ -405,10 +405,10 @@ def replicas_equal(t):
 
 @finding('reads.staleness')
 def _(t):
-    true = staleness(t)
-    if out_of_order(t) or unread(t) or unobserved(t) or any_final(t, 'unclear') or lost(t) and true > NOTABLE - t.slack:
+    actual = staleness(t)
+    if out_of_order(t) or unread(t) or unobserved(t) or any_final(t, 'unclear') or lost(t) and actual > NOTABLE - t.slack:
         return ANY if acked(t) else False
-    return False if true < NOTABLE - t.slack else True if true > NOTABLE + SAMPLING + t.real * 0.2 + t.slack else ANY
+    return False if actual < NOTABLE - t.slack else True if actual > NOTABLE + SAMPLING + t.real * 0.2 + t.slack else ANY
 
 
 @finding('replicas.converged')

@@ -57,8 +57,8 @@ def crowd(rng, s):
 
 
 @fact
-def spans(t):
-    """Returns the windows by name, or None if the truth does not have them exactly."""
+def phases(t):
+    """Returns the start and the end of each phase by name, or None if the truth does not have them exactly."""
     faults, end = fault_windows(t), t.s['duration']
     if t.real or t.s['impairments'] or not faults or faults[-1][1] >= end or t.end < end:
         return None
@@ -78,43 +78,43 @@ def times(t, name, what):
             'goodput': [a.ended for a in attempts if a.outcome == 'ok']}[what]
 
 
-def parts(t, window):
-    """The rates of the faults leave out the times between them."""
-    return fault_windows(t) if window == 'fault' else [spans(t)[window]]
+def intervals(t, phase):
+    """The fault phase excludes the time between faults."""
+    return fault_windows(t) if phase == 'fault' else [phases(t)[phase]]
 
 
-def length(t, window):
-    return sum(end - start for start, end in parts(t, window))
+def length(t, phase):
+    return sum(end - start for start, end in intervals(t, phase))
 
 
-def rate(t, name, what, window):
-    return sum(start <= x < end for start, end in parts(t, window) for x in times(t, name, what)) / max(length(t, window), 1e-9)
+def rate(t, name, what, phase):
+    return sum(start <= x < end for start, end in intervals(t, phase) for x in times(t, name, what)) / max(length(t, phase), 1e-9)
 
 
 @fact
-def bins(t, name, window, what='sent'):
-    start, end = spans(t)[window]
+def bins(t, name, phase, what='sent'):
+    start, end = phases(t)[phase]
     counts = Counter(math.floor((x - start) / BIN) for x in times(t, name, what))
     return [counts[i] for i in range(int((end - start) / BIN + 1e-9))]
 
 
-def mean(t, name, window):
-    if len(parts(t, window)) > 1:
-        return rate(t, name, 'sent', window)
-    return sum(bins(t, name, window)) / len(bins(t, name, window)) / BIN
+def mean(t, name, phase):
+    if len(intervals(t, phase)) > 1:
+        return rate(t, name, 'sent', phase)
+    return sum(bins(t, name, phase)) / len(bins(t, name, phase)) / BIN
 
 
-def peak(t, name, window):
-    return max(bins(t, name, window)) / BIN
+def peak(t, name, phase):
+    return max(bins(t, name, phase)) / BIN
 
 
-def fano(t, name, window):
-    v = bins(t, name, window)
+def fano(t, name, phase):
+    v = bins(t, name, phase)
     return sum((x - sum(v) / len(v)) ** 2 for x in v) / sum(v)
 
 
 def per_operation(t, name):
-    sent = [sum(a.sent is not None for a in op) for op in operations(t) for start, end in parts(t, 'fault')
+    sent = [sum(a.sent is not None for a in op) for op in operations(t) for start, end in intervals(t, 'fault')
             if op[0].workload == name and start <= op[0].due < end]
     return sum(sent) / sum(n > 0 for n in sent)
 
@@ -139,13 +139,13 @@ for _x in ('baseline', 'fault', 'recovery'):
 
 
 def by_workload(t, function):
-    """The attempts of each workload. A number without a denominator is left to the judge."""
+    """The attempts of each workload. A ratio whose denominator is 0 is not compared."""
     def one(name):
         try:
             return function(name) if times(t, name, 'sent') else ANY
         except (ZeroDivisionError, ValueError):
             return ANY
-    return {OTHERS: ANY, **{f"attempts@{w['name']}": one(w['name']) for w in t.workloads()}} if spans(t) else ANY
+    return {OTHERS: ANY, **{f"attempts@{w['name']}": one(w['name']) for w in t.workloads()}} if phases(t) else ANY
 
 
 @metrics('herd.metrics[metric@].%s', NUMBERS)
@@ -156,8 +156,8 @@ def _(t, key):
 
 
 @metrics('herd.windows.%s_s[#]', ['baseline', 'fault', 'recovery', 'heal'])
-def _(t, window):
-    return [near(x, 1e-6) for x in spans(t)[window]] if spans(t) and length(t, window) > 0 else ANY
+def _(t, phase):
+    return [near(x, 1e-6) for x in phases(t)[phase]] if phases(t) and length(t, phase) > 0 else ANY
 
 
 @metric('herd.metrics[metric@].workload')
@@ -172,12 +172,12 @@ def _(t):
 
 
 def retry_period(t, name):
-    """Returns the period and R of clients that retry in step during a long fault, or None."""
+    """Returns the period and the phase coherence (Rayleigh R) of clients that retry in step during a long fault, or None."""
     w = next(w for w in t.workloads() if w['name'] == name)
     period = w['timeout'] + w['retry']['delay']
     if w['retry']['policy'] != 'fixed' or w['mode'] != 'closed' or w['clients'] < 30 or length(t, 'fault') < 5 * period:
         return None
-    sent = [x for x in times(t, name, 'sent') if spans(t)['fault'][0] <= x < spans(t)['heal'][1]]
+    sent = [x for x in times(t, name, 'sent') if phases(t)['fault'][0] <= x < phases(t)['heal'][1]]
     r = abs(sum(cmath.exp(2j * math.pi * x / period) for x in sent)) / len(sent)
     return (period, r) if r > 0.4 else None
 
@@ -195,19 +195,19 @@ def undisturbed_after(t, name):
     w = next(w for w in t.workloads() if w['name'] == name)
     return w['mode'] == 'open' and w['arrival'] == 'even' and w['rate'] >= 15 and length(t, 'recovery') >= 5 and all(
         a.outcome == 'ok' and a.ended - a.due < 0.1 for a in t.attempts
-        if a.workload == name and not spans(t)['fault'][0] - 0.1 <= a.due < spans(t)['recovery'][0])
+        if a.workload == name and not phases(t)['fault'][0] - 0.1 <= a.due < phases(t)['recovery'][0])
 
 
 @metrics('herd.metrics[metric@].%s', ['recovery_s', 'settled_s'])
 def _(t, key):
     """An even load is as before when the last failed or slow attempt has ended. Settling needs 20 attempts/s."""
     def expected(name):
-        w, clear = next(w for w in t.workloads() if w['name'] == name), spans(t)['recovery'][0]
+        w, clear = next(w for w in t.workloads() if w['name'] == name), phases(t)['recovery'][0]
         bad = [a for a in t.attempts if a.workload == name and (a.outcome != 'ok' or a.ended - a.due > 0.1)]
         over = max([0] + [a.ended - clear for a in bad])
         decided = (w['mode'] == 'open' and w['arrival'] == 'even' and mean(t, name, 'baseline') > 22
                    and length(t, 'baseline') >= 2 and over + 4 < length(t, 'recovery')
-                   and all(a.due >= spans(t)['fault'][0] - 0.1 for a in bad))
+                   and all(a.due >= phases(t)['fault'][0] - 0.1 for a in bad))
         return between(0, over + 1) if decided else ANY
     return by_workload(t, expected)
 
@@ -215,9 +215,9 @@ def _(t, key):
 def is_metastable(t, name):
     """The server's queue is too long for the timeout throughout the end of the run, and only because of the retries."""
     queue, w = t.s['queue'], next(w for w in t.workloads() if w['name'] == name)
-    if not spans(t):
+    if not phases(t):
         return ANY if queue else one_of(False, UNKNOWN)
-    start, end = spans(t)['end']
+    start, end = phases(t)['end']
     if undisturbed_after(t, name) and length(t, 'baseline') >= 1:
         return False
     lengths = [e.length for e in t.entries('queue') if start <= e.t < end]
@@ -254,7 +254,7 @@ def kinds(t):
     """Returns whether there was a retry storm and a reconnect flood, each None near its threshold."""
     if not any(a.number for a in t.attempts):
         return False, False
-    if not spans(t) or length(t, 'baseline') < 1 or length(t, 'recovery') < 1:
+    if not phases(t) or length(t, 'baseline') < 1 or length(t, 'recovery') < 1:
         return None, None
     each = [kinds_of(t, w) for w in t.workloads()]
     return each[0] if len(each) == 1 else tuple(any(of_kind) or None for of_kind in zip(*each))
@@ -295,14 +295,14 @@ def _(t):
     """The timeout of clients that do not retry is the load generator's own period."""
     if not any(a.number for a in t.attempts):
         return False
-    in_step = spans(t) and len(t.workloads()) == 1 and retry_period(t, t.workloads()[0]['name'])
+    in_step = phases(t) and len(t.workloads()) == 1 and retry_period(t, t.workloads()[0]['name'])
     return 'the clients retry' if in_step and kinds(t)[1] and t.s['traffic'] else ANY
 
 
 @finding('herd.observation')
 def _(t):
     """Only chaos's clients use the service, and their first attempts are expected."""
-    if spans(t) and t.s['traffic'] and 0.2 < length(t, 'baseline') < 1 <= length(t, 'recovery') and len(t.workloads()) == 1:
+    if phases(t) and t.s['traffic'] and 0.2 < length(t, 'baseline') < 1 <= length(t, 'recovery') and len(t.workloads()) == 1:
         # Without a baseline, a burst of retries cannot be called a flood.
         if kinds_of(t, t.workloads()[0])[1] and mean(t, t.workloads()[0]['name'], 'fault') > 50:
             return ANY if not t.traffic else one_burst(t)
@@ -310,7 +310,7 @@ def _(t):
 
 
 def one_burst(t):
-    start, end = spans(t)['baseline']
+    start, end = phases(t)['baseline']
     baseline_rate = sum(start <= x < end for counters in t.traffic.values() for x in counters.get('syn', ())) / (end - start) * BIN
     return 'after the heal' if max(bins(t, t.workloads()[0]['name'], 'heal', 'reconnected')) > 3.5 * baseline_rate else ANY
 

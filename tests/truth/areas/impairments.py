@@ -42,5 +42,5 @@ defect('impairments: the verdict ignores them', 'user/judge/verdict/verdict.c', 
        'i < h->n_impairments && !h; i++) {', family='impaired', caught_by='impaired_run_never_passes')
 defect('impairments: a stopped controller misses pulses, and does not say so', 'user/inject/selection/plan.c',
        'df->has_pulses = f->every_ns &&', 'df->has_pulses = false &&',
-       'user/inject/faults/timeline.c', 'fs->loaded_ns[k % CHAOS_WINDOWS] = current_time(tl);', '',
+       'user/inject/faults/timeline.c', 'fs->programmed_ns[k % CHAOS_WINDOWS] = current_time(tl);', '',
        family='stalled', caught_by='partitions_are_on_the_wire', real=True)

@@ -37,7 +37,7 @@ def rules_of(s):
     return [r for r in s.get('invariants', []) if r['name'] != 'within' or heal(s)]
 
 
-def is_off(r, at):
+def is_violated(r, at):
     return any(start <= at < end for start, end in [(r['from'], r['to']), *r.get('again', [])])
 
 
@@ -50,7 +50,7 @@ def evaluate(world):
                                        'until_ns': ns(s['duration']), 'within_ns': ns(r['within'])})
         at = {'end': s['duration'] + 1, 'always': 0, 'within': r.get('since', heal(s))}[r['name']] + 0.01
         while at < s['duration'] + QUIET:
-            cause = {'false': 'wrong_response', 'silent': 'connection'}[r['state']] if is_off(r, at) else None
+            cause = {'false': 'wrong_response', 'silent': 'connection'}[r['state']] if is_violated(r, at) else None
             world.record('probe', at + r.get('took', TOOK), probe=r['name'], node='c1', send_ns=ns(at), good=not cause,
                          **({'cause': cause, 'error': r['state']} if cause else {}))
             at += max(r.get('every', EVERY), r.get('took', 0))
@@ -157,13 +157,13 @@ def a_background_fault_does_not_extend_within(t, run):
     """A delay begins before the partition, and ends long after its heal at 4 s."""
     if t.s['family'] != 'rules' or t.s['seed'] % 2 or not t.s['faults'] or not t.s['invariants']:
         return
-    true, s = random.Random(t.s['seed']).choice([5, 8]), copy.deepcopy(t.s)
+    true_from, s = random.Random(t.s['seed']).choice([5, 8]), copy.deepcopy(t.s)
     s.update(duration=12, expect=[], allow=[], impairments=[], busy_host=None)
-    s['invariants'] = [{'name': 'within', 'within': 2, 'state': 'false', 'from': 2, 'to': true, 'since': 4}]
+    s['invariants'] = [{'name': 'within', 'within': 2, 'state': 'false', 'from': 2, 'to': true_from, 'since': 4}]
     add_fault(s, 'delay', 1, 9, source='c1', target='n1', latency=0.005)
     found = chaos.run_virtual(s)[1].summary['invariants'][0]
-    if found['verdict'] != ('pass' if true == 5 else UNKNOWN) or not agrees(near(true - 4, EVERY), found['time_s']):
-        yield f'true from {true} s on: {found}'
+    if found['verdict'] != ('pass' if true_from == 5 else UNKNOWN) or not agrees(near(true_from - 4, EVERY), found['time_s']):
+        yield f'true from {true_from} s on: {found}'
 
 
 @prop

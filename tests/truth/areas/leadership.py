@@ -16,7 +16,7 @@ from virtual.world import ns
 Claim = namedtuple('Claim', 'node epoch start end')
 Failover = namedtuple('Failover', 'at heal old new')
 OF_RESOURCE = 'split_brain.resources[resource].'
-GRACE = 1  # writes count for L5 only so long after the heal
+GRACE = 1  # writes count for L5 only from this long after the heal on
 LEADERLESS = 0.5  # a shorter time without a leader is not reported
 
 # ---- scenarios ----
@@ -143,7 +143,7 @@ def claims(t):
     return sorted((c for c in found if c.end - c.start > 0.01 and c.start < t.finished), key=lambda c: c.start)
 
 
-def error(t):
+def sampling_error(t):
     """How far a sample can be from a change."""
     return t.s['roles'] + t.slack + 0.001
 
@@ -167,17 +167,17 @@ def observed(t):
                for node, start, end in stops(t))
 
 
-def of_roles(function):
+def needs_roles(function):
     """The value needs role probes."""
     return lambda t: UNKNOWN if not t.s['roles'] else function(t) if observed(t) else ANY
 
 
 def resource_metric(name):
-    return lambda function: metric(OF_RESOURCE + name)(of_roles(lambda t: {RESOURCE: function(t)})) and function
+    return lambda function: metric(OF_RESOURCE + name)(needs_roles(lambda t: {RESOURCE: function(t)})) and function
 
 
 def role_finding(name):
-    return lambda function: finding(name)(lambda t: of_roles(function)(t) or False)
+    return lambda function: finding(name)(lambda t: needs_roles(function)(t) or False)
 
 
 @fact
@@ -194,14 +194,14 @@ def overlap_time(t, margin, start=0, end=FOREVER):
 
 
 @fact
-def cuts(t):
+def partition_windows(t):
     """The windows after which there is a heal: those of the partitions, or without one those of all faults."""
     return sorted(w for f in t.faults.values() if f.spec['kind'] == 'partition' for w in f.windows) or fault_windows(t)
 
 
 def healed(t, margin):
-    """Yields the time from each heal to the next cut, if there was an overlap before that heal."""
-    for (start, end), (following, _) in zip(cuts(t), cuts(t)[1:] + [(FOREVER, 0)]):
+    """Yields the time from each heal to the next partition, if there was an overlap before that heal."""
+    for (start, end), (following, _) in zip(partition_windows(t), partition_windows(t)[1:] + [(FOREVER, 0)]):
         if overlap_time(t, margin, start, end):
             yield end, following
 
@@ -216,7 +216,7 @@ def reachable(t, node, start, end):
     return found & set(t.s['servers'])
 
 
-def hidden(t, attempt):
+def hides_server(t, attempt):
     return any(w['name'] == attempt.workload and w.get('routes') for w in t.workloads())
 
 
@@ -236,13 +236,13 @@ def level(t, certain):
     The lowest level that the probes and the clients cannot have missed, or the highest that the log allows. Only a leader
     accepts writes, so the node that acknowledged one is its side.
     """
-    margin = -error(t) if certain else t.slack
+    margin = -sampling_error(t) if certain else t.slack
     found = 0
     for start, end, leaders in overlaps(t, margin):
         served = [a for a in t.attempts if a.outcome == 'ok' and a.op != 'request' and start <= a.sent and a.ended <= end]
         if certain:
             served = [a for a in served if a.server in leaders and
-                      (not hidden(t, a) or reachable(t, a.node, a.sent, a.ended) & leaders == {a.server})]
+                      (not hides_server(t, a) or reachable(t, a.node, a.sent, a.ended) & leaders == {a.server})]
         writes = [a for a in served if a.op == 'add']
         found = max(found, 2 if any(a.op == 'read' and not a.found for a in served) else 1)
         if len({a.server for a in writes}) > 1:
@@ -261,7 +261,7 @@ def levels(t):
     return one_of(*names)
 
 
-metric('split_brain.level')(of_roles(levels))
+metric('split_brain.level')(needs_roles(levels))
 resource_metric('level')(levels)
 resource_metric('system')(lambda t: ANY if t.real else 'truth')
 
@@ -287,9 +287,9 @@ def _(t):
 
 def unless_ongoing(t, expected):
     """An overlap that lasts until the clients have stopped has only a lower bound."""
-    if all(end < t.end - 3 * error(t) for _, end, _ in overlaps(t, t.slack)):
+    if all(end < t.end - 3 * sampling_error(t) for _, end, _ in overlaps(t, t.slack)):
         return expected
-    if not stops(t) and any(start < t.end - 1 and end >= t.end for start, end, _ in overlaps(t, -error(t))):
+    if not stops(t) and any(start < t.end - 1 and end >= t.end for start, end, _ in overlaps(t, -sampling_error(t))):
         return at_least(expected)
     return one_of(expected, at_least(expected))
 
@@ -297,30 +297,30 @@ def unless_ongoing(t, expected):
 @resource_metric('must_overlap_s')
 def _(t):
     """It is never more than the truth, and misses at most one sampling interval at each end of an overlap."""
-    return unless_ongoing(t, between(overlap_time(t, -error(t)), overlap_time(t, t.slack)))
+    return unless_ongoing(t, between(overlap_time(t, -sampling_error(t)), overlap_time(t, t.slack)))
 
 
 @resource_metric('may_overlap_s')
 def _(t):
     truncated = len(stops(t)) + (sum(c.end > t.end for c in claims(t)) > 1)  # claims that end with their last sample
-    return unless_ongoing(t, between(overlap_time(t, -t.slack) - truncated * error(t), overlap_time(t, error(t))))
+    return unless_ongoing(t, between(overlap_time(t, -t.slack) - truncated * sampling_error(t), overlap_time(t, sampling_error(t))))
 
 
 @resource_metric('outlived_heal_s')
 def _(t):
-    if not cuts(t):
+    if not partition_windows(t):
         return UNKNOWN
     return unless_ongoing(t, between(*(max((overlap_time(t, margin, *w) for w in healed(t, margin)), default=0)
-                                       for margin in (-error(t), t.slack))))
+                                       for margin in (-sampling_error(t), t.slack))))
 
 
 @resource_metric('unattributed_writes')
 def _(t):
     def count(margin):
-        return sum(a.op == 'add' and a.outcome == 'ok' and hidden(t, a) and
+        return sum(a.op == 'add' and a.outcome == 'ok' and hides_server(t, a) and
                    any(start <= a.sent and a.ended <= end and len(reachable(t, a.node, a.sent, a.ended) & leaders) != 1
                        for start, end, leaders in overlaps(t, margin)) for a in t.attempts)
-    return between(count(-error(t)), count(t.slack))
+    return between(count(-sampling_error(t)), count(t.slack))
 
 
 @fact
@@ -329,31 +329,31 @@ def implausible(t):
     return {b.node for a, b in itertools.combinations(claims(t), 2) if a.node == b.node and a.epoch and b.epoch < a.epoch}
 
 
-def brief(t):
+def has_brief_claim(t):
     """Whether a claim may have fallen between two samples."""
-    return any(min(c.end, t.finished) - c.start < 2 * error(t) for c in claims(t))
+    return any(min(c.end, t.finished) - c.start < 2 * sampling_error(t) for c in claims(t))
 
 
 @resource_metric('same_epoch')
 def same_epoch(t):
     known = [c for c in claims(t) if c.epoch and c.node not in implausible(t)]
-    if brief(t):
+    if has_brief_claim(t):
         return ANY
     return any(a.epoch == b.epoch and a.node != b.node for a, b in itertools.combinations(known, 2)) if known else UNKNOWN
 
 
 role_finding('split_brain.same_epoch')(same_epoch)
-role_finding('leader.implausible_epochs')(lambda t: ANY if brief(t) else bool(implausible(t)))
+role_finding('leader.implausible_epochs')(lambda t: ANY if has_brief_claim(t) else bool(implausible(t)))
 
 
 def claim_metric(name, function):
-    resource_metric('claims[#].' + name)(lambda t: ANY if brief(t) or not in_order(t) else [
+    resource_metric('claims[#].' + name)(lambda t: ANY if has_brief_claim(t) or not claims_are_distinct(t) else [
         function(t, c) for c in sorted(claims(t), key=lambda c: (c.node, c.start))])
 
 
-def in_order(t):
+def claims_are_distinct(t):
     """A node that claims again at once is seen to claim throughout."""
-    return not any(a.node == b.node and b.start - a.end < 2 * error(t) for a, b in itertools.combinations(claims(t), 2))
+    return not any(a.node == b.node and b.start - a.end < 2 * sampling_error(t) for a, b in itertools.combinations(claims(t), 2))
 
 
 def stopped(t, c):
@@ -362,16 +362,16 @@ def stopped(t, c):
 
 def last_seen(t, c, low, high):
     end = min(c.end, t.finished)
-    return between(end - low - (c.end > t.finished) * error(t), end + high + (c.end > t.finished) * 5 * t.slack)
+    return between(end - low - (c.end > t.finished) * sampling_error(t), end + high + (c.end > t.finished) * 5 * t.slack)
 
 
 claim_metric('node', lambda t, c: c.node)
 claim_metric('epoch', lambda t, c: c.epoch)
-claim_metric('from_s', lambda t, c: ANY if t.real and not c.start else between(c.start - t.slack, c.start + error(t)))
-claim_metric('may_from_s', lambda t, c: ANY if not c.start else between(c.start - error(t), c.start + t.slack))
-claim_metric('to_s', lambda t, c: last_seen(t, c, error(t), t.slack))
-claim_metric('may_to_s', lambda t, c: last_seen(t, c, t.slack, error(t)))
-claim_metric('ended', lambda t, c: ANY if stopped(t, c) or abs(c.end - t.finished) < error(t) else c.end < t.finished)
+claim_metric('from_s', lambda t, c: ANY if t.real and not c.start else between(c.start - t.slack, c.start + sampling_error(t)))
+claim_metric('may_from_s', lambda t, c: ANY if not c.start else between(c.start - sampling_error(t), c.start + t.slack))
+claim_metric('to_s', lambda t, c: last_seen(t, c, sampling_error(t), t.slack))
+claim_metric('may_to_s', lambda t, c: last_seen(t, c, t.slack, sampling_error(t)))
+claim_metric('ended', lambda t, c: ANY if stopped(t, c) or abs(c.end - t.finished) < sampling_error(t) else c.end < t.finished)
 
 # ---- failovers ----
 
@@ -381,8 +381,8 @@ def failovers(t):
     """Returns what became of the leader after each fault, or ANY if a change is too close to the start of a fault."""
     windows = sorted(w for f in t.faults.values() for w in f.windows)
     changes = [x for c in claims(t) for x in [c.start] + [c.end] * (not stopped(t, c))]
-    if brief(t) or len(windows) != len(fault_windows(t)) or any(
-            abs(x - edge) < error(t) for x in changes for edge in [start for start, _ in windows] + [t.finished]):
+    if has_brief_claim(t) or len(windows) != len(fault_windows(t)) or any(
+            abs(x - edge) < sampling_error(t) for x in changes for edge in [start for start, _ in windows] + [t.finished]):
         return ANY
     leaders = [[c for c in claims(t) if c.start < start <= c.end + 0.01] for start, _ in windows]
     if not all(leaders):
@@ -395,19 +395,19 @@ def failovers(t):
     return found
 
 
-def late(t, time, since):
+def observed_delay(t, time, since):
     """A change is seen by the next sample."""
-    return time - since - t.slack, time - since + error(t)
+    return time - since - t.slack, time - since + sampling_error(t)
 
 
 def stepdown(t, f, since):
     if f.old.end < t.finished:
-        return late(t, f.old.end, since)
+        return observed_delay(t, f.old.end, since)
     return NEVER if f.new.end > t.finished else UNKNOWN
 
 
 TIMES = {
-    't_elect_s': lambda t, f: late(t, f.new.start, f.at) if f.new else NEVER if no_leader_at_end(t) else UNKNOWN,
+    't_elect_s': lambda t, f: observed_delay(t, f.new.start, f.at) if f.new else NEVER if no_leader_at_end(t) else UNKNOWN,
     't_stepdown_s': lambda t, f: stepdown(t, f, f.at),
     'old_claim_end_after_heal_s': lambda t, f: stepdown(t, f, f.heal),
 }
@@ -437,7 +437,7 @@ def longest(t, name):
     measured = between(max(x[0] for x in known), max(x[1] for x in known))
     # A fault on the leader that caused no failover is a lower bound.
     if name.startswith('t_') and len(known) < len(fault_windows(t)):
-        return one_of(measured, at_least(between(max(x[0] for x in known), max(b - a for a, b in fault_windows(t)) + error(t))))
+        return one_of(measured, at_least(between(max(x[0] for x in known), max(b - a for a, b in fault_windows(t)) + sampling_error(t))))
     return measured
 
 
@@ -447,7 +447,7 @@ def failover_metric(name, function):
 
 
 for time_name in TIMES:
-    metric('availability.' + time_name)(of_roles(lambda t, name=time_name: longest(t, name)))
+    metric('availability.' + time_name)(needs_roles(lambda t, name=time_name: longest(t, name)))
     failover_metric(time_name, lambda t, f, name=time_name: expected_time(TIMES[name](t, f)))
     if time_name.startswith('t_'):
         resource_metric(time_name)(lambda t, name=time_name: longest(t, name))
@@ -456,9 +456,9 @@ failover_metric('at_s', lambda t, f: near(f.at, t.slack))
 
 def new_claim_end(t, f):
     following = min((start for start, _ in fault_windows(t) if start > f.at), default=t.finished)
-    if not f.new or f.new.end < f.heal - error(t) or f.new.end > following + error(t):
+    if not f.new or f.new.end < f.heal - sampling_error(t) or f.new.end > following + sampling_error(t):
         return UNKNOWN
-    return between(*late(t, f.new.end, f.heal)) if f.heal < f.new.end < following - error(t) else ANY
+    return between(*observed_delay(t, f.new.end, f.heal)) if f.heal < f.new.end < following - sampling_error(t) else ANY
 
 
 failover_metric('new_claim_end_after_heal_s', new_claim_end)
@@ -543,11 +543,11 @@ def leaderless(t, in_fault, margin):
 def leaderless_time(t, in_fault):
     if not claims(t) or in_fault and not fault_windows(t):
         return UNKNOWN
-    return ANY if brief(t) else between(leaderless(t, in_fault, error(t)), leaderless(t, in_fault, -t.slack))
+    return ANY if has_brief_claim(t) else between(leaderless(t, in_fault, sampling_error(t)), leaderless(t, in_fault, -t.slack))
 
 
 def was_leaderless(t, in_fault):
-    return ANY if brief(t) else bool(leaderless(t, in_fault, error(t))) or bool(leaderless(t, in_fault, -t.slack)) and ANY
+    return ANY if has_brief_claim(t) else bool(leaderless(t, in_fault, sampling_error(t))) or bool(leaderless(t, in_fault, -t.slack)) and ANY
 
 
 def leaderless_in_all(t):
@@ -556,7 +556,7 @@ def leaderless_in_all(t):
     if value is UNKNOWN or value is ANY:
         return value
     since = max([c.end for c in claims(t)] + [end for _, end in fault_windows(t)])
-    return at_least(value) if since < t.end - 1 - error(t) else value if since > t.end - 1 + t.slack else one_of(value, at_least(value))
+    return at_least(value) if since < t.end - 1 - sampling_error(t) else value if since > t.end - 1 + t.slack else one_of(value, at_least(value))
 
 
 @prop
@@ -565,7 +565,7 @@ def a_resource_without_a_leader_never_passes(t, run):
         yield 'there never was a leader'
 
 
-metric('availability.leaderless_s')(of_roles(leaderless_in_all))
+metric('availability.leaderless_s')(needs_roles(leaderless_in_all))
 resource_metric('leaderless_s')(lambda t: leaderless_time(t, False))
 resource_metric('leaderless_in_fault_s')(lambda t: leaderless_time(t, True))
 role_finding('leader.none')(lambda t: was_leaderless(t, False))
@@ -576,7 +576,7 @@ role_finding('leader.none_in_fault')(lambda t: was_leaderless(t, True))
 def _(t):
     """The probe that gets its response when the server resumes may have waited for almost its timeout."""
     lengths = {n: max(end - start for node, start, end in stops(t) if node == n) for n, _, _ in stops(t)}
-    return {n: between(x - ROLE_TIMEOUT - 2 * error(t), x + t.slack) for n, x in lengths.items()}
+    return {n: between(x - ROLE_TIMEOUT - 2 * sampling_error(t), x + t.slack) for n, x in lengths.items()}
 
 
 role_finding('leader.unresponsive')(lambda t: bool(stops(t)))
@@ -587,8 +587,8 @@ def _(t):
     if not t.s['roles']:
         return UNKNOWN
     if observed(t):
-        return {RESOURCE: between(0, 0 if not t.real else 5 * t.slack + 6 * error(t))}
-    return {RESOURCE: between(0, max(end - start for _, start, end in stops(t)) + ROLE_TIMEOUT + 2 * error(t))}
+        return {RESOURCE: between(0, 0 if not t.real else 5 * t.slack + 6 * sampling_error(t))}
+    return {RESOURCE: between(0, max(end - start for _, start, end in stops(t)) + ROLE_TIMEOUT + 2 * sampling_error(t))}
 
 
 @family(weight=0.2, real=False)
@@ -609,7 +609,7 @@ def minorities(t, margin):
     counts = {}
     for a in t.attempts:
         if a.op == 'add' and a.sent is not None:
-            side = reachable(t, a.node if hidden(t, a) else a.server, a.sent - margin, a.ended + margin)
+            side = reachable(t, a.node if hides_server(t, a) else a.server, a.sent - margin, a.ended + margin)
             if side and 2 * len(side) < len(t.s['servers']):
                 name = ','.join(sorted(side))
                 counts[name] = counts.get(name, 0) + (a.outcome == 'ok')
@@ -686,7 +686,7 @@ def headline_is_most_severe(t, run):
 SPLIT, CONNECTIVITY = 'user/judge/analysis/leadership/split_brain.c', 'user/judge/analysis/connectivity.c'
 defect('leadership: a claim that outlives the heal is L5, whatever it serves', SPLIT,
        '\ts->unattributed = g.served.unattributed;\n',
-       '\ts->unattributed = g.served.unattributed;\n\tif (s->outlived_ns > SETTLE_NS)\n\t\ts->level = 5;\n',
+       '\ts->unattributed = g.served.unattributed;\n\tif (s->outlived_ns > HEAL_GRACE_NS)\n\t\ts->level = 5;\n',
        family='failover', caught_by='split_brain.level')
 defect('leadership: lost writes are L4 without writes on both sides', SPLIT, 'if (!served.both)',
        'if (!served.both && !data_loss)', family='failover', caught_by='split_brain.level')

@@ -18,7 +18,7 @@ CALLERS = [
 
 @family(virtual=False)
 def sweep(_, s):
-    """A server calls another one. The seeds take the ways to do that in turn, because there are few sweeps."""
+    """A server calls another one. The seeds cycle through CALLERS, because there are few sweeps."""
     add_nodes(s, 2, 1)
     s['duration'], s['sweep'] = 3, True
     add_workload(s, 'http', ['c1'], 'n1', clients=60, rate=10, timeout=8)
@@ -39,7 +39,7 @@ def is_starved(t):
 @prop
 def links_of_a_starved_sweep_are_waived(t, run):
     """
-    Such a sweep compares nothing, and each is the only one of its kind, so the gate would fail for the host's load. Only
+    Such a sweep compares nothing, and no other has the same caller, so a busy host would fail the coverage gate. Only
     what it would have covered is waived, so a metric or a finding without a comparison still fails the gate.
     """
     for name, function in EXPECTED.items() if t.s['sweep'] and is_starved(t) else ():

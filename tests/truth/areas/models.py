@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 """
 The checks of other data types than sets. Each has a model of a store and its clients, which counts what it did wrong. These
-clients are not in the truth of other areas, so each model runs as a scenario of its own.
+clients are not part of `Truth`, so each model runs as a separate scenario.
 """
 import random
 
@@ -30,7 +30,7 @@ class Model:
 
 
 def session(m):
-    """Reads go to one of two replicas, which lag. A client that waits for what it has seen reads stale values only of others."""
+    """Reads go to one of two replicas, which lag. With `waits`, a read waits for the newest version that its client has seen."""
     lags, waits, reads = [m.rng.choice([0, 0.3]), m.rng.choice([0, 1])], m.rng.random() < 0.4, m.rng.choice([0, 0.6, 0.6, 0.6])
     versions, seen, wrong = {key: [(-1, None)] for key in range(3)}, {}, 0
     m.declare('session')

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-only
-"""Messages that a queue loses. Its clients are not in the truth of other areas, so it runs as a scenario of its own."""
+"""Messages that a queue loses. `Truth` does not model its clients, so it runs as a separate scenario."""
 import random
 from collections import deque
 
@@ -65,10 +65,10 @@ def lost_messages_are_counted(t, run):
         yield f"{log}: the verdict is {own.summary['verdict']}: {own.summary['verdict_reasons']}"
     if gone and not proved and 'allow: [checks.lost]' not in str(own.summary['findings']):
         yield f'{log}: no finding says what to change'
-    for name, due in (('messages.lost', proved > 0), ('messages.missing', gone > 0 and not proved)):
-        if bool(own.findings(name)) != due:
-            yield f"{log}: finding {name} is {'missing' if due else 'invented'}"
-        run.cover('finding ' + name, 'present' if due else 'absent')
+    for name, is_expected in (('messages.lost', proved > 0), ('messages.missing', gone > 0 and not proved)):
+        if bool(own.findings(name)) != is_expected:
+            yield f"{log}: finding {name} is {'missing' if is_expected else 'invented'}"
+        run.cover('finding ' + name, 'present' if is_expected else 'absent')
 
 
 defect('queues: messages that are gone do not count', 'user/judge/verdict/metrics.c', 'if (m->lost == m->undelivered)',

@@ -93,8 +93,8 @@ def failed(t):
     return [o for o in operations(t) if not served(o)]
 
 
-def is_plain(t):
-    """With leaders, a refused write may be no failure. With real packets, this host may have caused one."""
+def failures_are_unambiguous(t):
+    """They are not if a follower may have rejected a write, or if this host may have caused a failure."""
     return (operations(t) and not t.entries('lead') and not any(a.cause == 'stalled' for a in t.attempts) and
             not (t.real and any(a.sent is None for a in t.attempts)))
 
@@ -109,7 +109,7 @@ def _(t, name):
         return UNKNOWN
     if name in ('due', 'sent'):
         return sum(name == 'due' or o[0].sent is not None for o in operations(t))
-    if not is_plain(t):
+    if not failures_are_unambiguous(t):
         return ANY
     if name == 'timed_out':  # the attempts of a request may have failed in different ways
         return between(*(sum(which(a.cause == 'timeout' for a in o) for o in failed(t)) for which in (all, any)))
@@ -119,7 +119,7 @@ def _(t, name):
 
 @metrics('requests.endpoints[endpoint].%s', ['due', 'sent', 'failed', 'error_rate'])
 def _(t, name):
-    if not is_plain(t):
+    if not failures_are_unambiguous(t):
         return ANY
     due, bad = (Counter(o[0].server for o in some) for some in (operations(t), failed(t)))
     sent = Counter(o[0].server for o in operations(t) if o[0].sent is not None)
@@ -128,14 +128,14 @@ def _(t, name):
 
 @metric('requests.failed_by_status{status}')
 def _(t):
-    if not is_plain(t) or any(len(o) > 1 for o in failed(t)):
+    if not failures_are_unambiguous(t) or any(len(o) > 1 for o in failed(t)):
         return ANY
     return {OTHERS: 0, **Counter(str(o[0].status or 'none') for o in failed(t))}
 
 
 @finding('requests.failed')
 def _(t):
-    if not is_plain(t):
+    if not failures_are_unambiguous(t):
         return ANY
     return bool(failed(t)) and f'^{len(failed(t)):,} of {len(operations(t)):,} requests? failed'
 
@@ -176,7 +176,7 @@ def declined(t):
 
     certain = [o for o in refused if o[0].op == 'add' and len(o) == 1 and o[0].node == o[0].server and not has_term(o, math.inf) and
                any(a.workload == o[0].workload and o[0].ended - 1.9 < a.ended < o[0].ended for a in writes)]
-    # A leader that refuses is no replica. With real packets, its role may not have been sampled at that time.
+    # A leader that rejects a write does not count as a replica. With real packets, its role may not have been sampled at that time.
     margin = -0.6 - 2 * t.s['roles'] if t.s['roles'] and not t.real and not any(w.get('routes') for w in t.workloads()) else -math.inf
     return len(certain) * (not t.real), sum(not has_term(o, margin) for o in refused)
 
@@ -194,7 +194,7 @@ def _(t):
 
 @finding('requests.client_limit')
 def _(t):
-    return any(a.sent is None for a in t.attempts) if is_plain(t) else ANY
+    return any(a.sent is None for a in t.attempts) if failures_are_unambiguous(t) else ANY
 
 
 def stalled(t):
@@ -222,7 +222,7 @@ def rank_of(name, n):
 
 
 def percentile(t, name, samples):
-    """It is a bound if it would be over 1 % higher had the requests without a response taken forever."""
+    """Requests without a response are censored. The value is a lower bound if counting them as infinite raises it by over 1 %."""
     if not samples:
         return UNKNOWN
     if t.real or any(len(o) > 1 for o in failed(t)):
@@ -279,7 +279,7 @@ def is_down_for_good(t):
     return downtime(t) > t.s['duration']
 
 
-def ends_well(t):
+def last_requests_succeed(t):
     """By chance, a service that fails a third of its requests may serve most of the last ones."""
     last = sorted(operations(t), key=lambda o: o[0].due)
     return any(sum(not served(o) for o in last[-n:]) < 0.1 * n - 0.45 for n in range(5, 60))
@@ -299,13 +299,13 @@ def _(t):
         return ANY
     if is_down_for_good(t):
         almost_all = at_least(between(t.s['duration'] - 8, t.end - 6))
-        return ANY if ends_well(t) else one_of(NEVER, almost_all) if has_backlog(t) else NEVER
+        return ANY if last_requests_succeed(t) else one_of(NEVER, almost_all) if has_backlog(t) else NEVER
     return between(downtime(t) - 0.6, downtime(t) + 1.2)
 
 
 @finding('recovery.never')
 def _(t):
-    return ANY if downtime(t) is None or (is_down_for_good(t) and (ends_well(t) or has_backlog(t))) else is_down_for_good(t)
+    return ANY if downtime(t) is None or (is_down_for_good(t) and (last_requests_succeed(t) or has_backlog(t))) else is_down_for_good(t)
 
 
 @fact
@@ -314,7 +314,7 @@ def fails_outside_faults(t):
     def outside(some, before, after):
         return sum(not any(start - before <= o[0].due < end + after for start, end in fault_windows(t)) for o in some)
 
-    if not is_plain(t) or any(o[0].sent is None for o in failed(t)) or not outside(operations(t), 3, 10):
+    if not failures_are_unambiguous(t) or any(o[0].sent is None for o in failed(t)) or not outside(operations(t), 3, 10):
         return ANY
     if not outside(failed(t), 0, 5):
         return False
@@ -369,7 +369,7 @@ def a_service_that_stays_down_fails(t, run):
 def a_service_that_is_down_between_faults_never_recovered(t, run):
     last = max((a.ended for a in t.attempts if a.outcome == 'ok'), default=0)
     idle = [b - a for (_, a), (b, _) in pairwise(fault_windows(t)) if a > last]
-    if is_plain(t) and last and not t.s['impairments'] and sum(x for x in idle if x > 2.1) > 5.1:
+    if failures_are_unambiguous(t) and last and not t.s['impairments'] and sum(x for x in idle if x > 2.1) > 5.1:
         if run.summary['recovery']['time_s'] != 'never':
             yield f"recovery.time is {run.summary['recovery']['time_s']}"
 
@@ -413,7 +413,7 @@ def _(t):
         sent = [a for a in t.attempts if a.workload == w['name'] and a.sent is not None]
         if sent and not any(a.outcome == 'ok' for a in sent):
             status, n = Counter(a.status for a in sent).most_common(1)[0]
-            if not is_plain(t):
+            if not failures_are_unambiguous(t):
                 return ANY
             return f"^No request of workload {w['name']} ever succeeded" + (f'.*status {status}' if status and n == len(sent) else '')
     return False
@@ -476,10 +476,10 @@ def clients_in_step_see_no_outage(t, run):
 @prop
 def phases_say_what_their_requests_saw(t, run):
     """A request that is due shortly before or after a window may belong to it."""
-    if t.real or not is_plain(t) or t.s['impairments'] or len(t.faults) != 1 or len(fault_windows(t)) != 1:
+    if t.real or not failures_are_unambiguous(t) or t.s['impairments'] or len(t.faults) != 1 or len(fault_windows(t)) != 1:
         return
     start, end = fault_windows(t)[0]
-    lead = 0.2 + max(o[-1].ended - o[0].due for o in operations(t))
+    margin_s = 0.2 + max(o[-1].ended - o[0].due for o in operations(t))
 
     def rates(low, high, margin):
         """Returns the lowest and the highest error rate."""
@@ -487,16 +487,16 @@ def phases_say_what_their_requests_saw(t, run):
         bad, good = (sum(served(o) == which for o in inner) for which in (False, True))
         return bad / max(1, len(outer)), 1 - good / max(1, len(outer))
 
-    before = rates(-math.inf, start, lead)
+    before = rates(-math.inf, start, margin_s)
     for row in run.summary['phases']:
-        low, high = {'baseline': before, 'recovery': rates(end, math.inf, lead)}.get(row['window']) or rates(start, end, lead)
+        low, high = {'baseline': before, 'recovery': rates(end, math.inf, margin_s)}.get(row['window']) or rates(start, end, margin_s)
         reported = re.search(r'([\d.]+) % of the requests failed', row['change'] or '')
         if reported and not low - 0.001 <= float(reported[1]) / 100 <= high + 0.001:
             yield f"{row['change']} The error rate is {low:.3f} to {high:.3f}"
         if not reported and row['window'] != 'baseline' and low > before[1] + 0.011:
             yield f"at least {low:.3f} of the requests failed in {row['window']}, which says {row['change']}"
         rose = re.search(r'response time rose from .* to \D*([\d.]+) (m?s)', row['change'] or '')
-        if rose and float(rose[1]) / {'s': 1, 'ms': 1000}[rose[2]] > lead - 0.19:
+        if rose and float(rose[1]) / {'s': 1, 'ms': 1000}[rose[2]] > margin_s - 0.19:
             yield f"{row['change']} No request took that long"
 
 

@@ -66,7 +66,7 @@ def number(row, value):
     return math.inf if value == 'never' else int(value[1]) if row['unit'] == 'level' else value
 
 
-class Drawn:
+class RandomExpectation:
     """An expectation with its limit near @value."""
 
     def __init__(self, rng, row, path, value, window=''):
@@ -83,9 +83,9 @@ class Drawn:
         else:
             self.unit, size = rng.choice(list(UNITS[row['unit']].items()))
             around = abs(value) / size if isinstance(value, (int, float)) else 1
-            whole = row['unit'] in ('count', 'bytes')
-            limit = round(around * rng.choice([0.5, 0.99, 1.01, 2] + [1] * 2 * whole) + rng.choice([whole, 0.001]), 0 if whole else 3)
-            self.limit, written = limit * size, f'{limit:.{0 if whole else 3}f}{self.unit}'
+            is_integer = row['unit'] in ('count', 'bytes')
+            limit = round(around * rng.choice([0.5, 0.99, 1.01, 2] + [1] * 2 * is_integer) + rng.choice([is_integer, 0.001]), 0 if is_integer else 3)
+            self.limit, written = limit * size, f'{limit:.{0 if is_integer else 3}f}{self.unit}'
         self.text = f"{path}{' in ' * bool(window)}{window} {self.op} {written}"
         if row['unit'] == 's' and (self.op, self.limit) == ('>=', 0) and not row['negative'] and not row['finite']:
             self.op, self.limit = '<', math.inf  # it asks whether the time is not "never"
@@ -134,7 +134,7 @@ def draw(t, run):
         path, value = rng.choice(found)
         window = rng.choice(row['windows']) if row['windows'] and t.faults and rng.random() < 0.2 else ''
         window = window.replace('NAME', rng.choice(list(t.faults) or ['']))
-        drawn.append((Drawn(rng, row, path, value, window), None if path in run.summary['unknown'] else value))
+        drawn.append((RandomExpectation(rng, row, path, value, window), None if path in run.summary['unknown'] else value))
     return drawn
 
 
@@ -161,7 +161,7 @@ def expectations_follow_the_rules(t, run):
     drawn, weak = draw(t, run), is_weakened(t)
     plain = run.judge(expect=[]) if t.s['expect'] else run.summary
     s = run.judge(expect=[e.text for e, _ in drawn])
-    # Without any, a default is unknown for the same reasons as an expectation that is met.
+    # Whatever makes a default unknown in the run without expectations also makes a met expectation unknown.
     uncertain = any(d['verdict'] != 'pass' and d['reason'] for d in plain['defaults']) or plain['verdict'] == 'unknown'
     for (e, value), result in zip(drawn, s['expectations']):
         if not e.window and not e.row['any_percentile'] and result['value'] != value:

@@ -42,7 +42,7 @@ def exchanges(t):
 
 
 def logged(t, kind):
-    """The samples of replicas are no operations. Their readers have the numbers after those of the clients."""
+    """Omits the samples of replicas. Their client numbers follow those of the workload's clients."""
     found, clients = defaultdict(list), {w['name']: w['more'].get('max_clients', w['clients']) for w in t.workloads('kv')}
     for e in t.entries(kind):
         if not hasattr(e, 'client') or e.client < clients[e.workload]:
@@ -62,7 +62,7 @@ def disturbed(t, start, end):
 
 
 def assign(x, responses, taken, tried):
-    """Gives the exchange the first response that fits. If all are taken, it moves another exchange to one that is free."""
+    """Assigns a response to the exchange, by bipartite matching with augmenting paths."""
     fits = [i for i, e in enumerate(responses)
             if x.sent - 1e-6 <= e.received and e.t <= x.ended + 1e-6 and logged_status(e) == x.status]
     for i in sorted(fits, key=lambda i: i in taken):

@@ -9,7 +9,7 @@ depends on it is sent. Besides the entries of service/, it has:
 
     sent      peer       a datagram was sent
     received  peer       a datagram has arrived
-    late      seconds    the process woke up so much later than it should have
+    late      seconds    the process woke up late by this time
 """
 import heapq
 import itertools

@@ -8,7 +8,7 @@ Log:
 
 Episodes:
     lead     epoch (None: the system has no epochs), and optionally:
-             deposed    from this time on, the node has lost its majority, and `then` says what it does with writes:
+             deposed    from this time on, the node has lost its quorum, and `then` says what it does with writes:
              then       'refuse' or 'hang'; or it acknowledges them, and they are replicated when the network allows it
                         ('merge'), never replicated ('keep'), or removed when it resigns ('discard')
 

@@ -2,7 +2,7 @@
 """
 One server of the test service. It does no I/O, so the same code runs in virtual time and on sockets.
 
-In come `request(request, reply)`, `receive(peer, message)` and timers. Everything else goes through `env`:
+Its inputs are `request(request, reply)`, `receive(peer, message)` and timers. Everything else goes through `env`:
 
     env.now                          run time in seconds
     env.after(delay, function, *a)   a timer

@@ -61,7 +61,7 @@ class Workload:
     def running(self):
         return self.world.now < self.until
 
-    def number(self):
+    def next_operation_id(self):
         self.operations += 1
         self.tokens = min(BUDGET_TOKENS, self.tokens + self.spec['retry']['budget'])
         return self.operations - 1
@@ -71,12 +71,12 @@ class Workload:
 
     def wake(self, client):
         if self.running():
-            client.begin(self.number(), self.world.now)
+            client.begin(self.next_operation_id(), self.world.now)
 
     def arrive(self):
         if not self.running():
             return
-        w, now, operation = self.spec, self.world.now, self.number()
+        w, now, operation = self.spec, self.world.now, self.next_operation_id()
         client = self.clients[operation % len(self.clients)]
         if not client.busy:
             client.begin(operation, now)

@@ -7,7 +7,7 @@ from virtual.network import Network
 from virtual.settle import settle
 from virtual.world import Process, World, ns
 
-AFTERMATH = 40  # the service runs on for so long, to show what would still have arrived
+AFTERMATH = 40  # the service keeps running for this long, to show what would still have arrived
 
 EXTENSIONS = []
 

@@ -17,7 +17,7 @@ class Network:
     def __init__(self, world):
         self.world = world
         self.random = world.rng('network').random
-        self.faults = {}  # (from, to): the faults that are on
+        self.faults = {}  # (from, to): the active faults
         self.connections = {}  # those that are established, as an ordered set
         self.flows = defaultdict(lambda: defaultdict(list)) if world.s['traffic'] else None
         self.timings = defaultdict(lambda: defaultdict(list))  # flow: {'connect': [(time, seconds)], ...}

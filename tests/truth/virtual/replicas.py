@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 """
-A model of the samples of replicas (observe/workload/replica.c). It looks into the servers, so it takes no time and adds
-no load. The search itself runs only with real packets.
+A model of the samples of replicas (observe/workload/replica.c). It reads the state of the servers directly, so it takes no time and adds
+no load. The real search for the oldest missing write runs only with real packets.
 """
 from virtual.world import ns
 
@@ -33,7 +33,7 @@ class Sampler:
         self.world, self.spec, self.node, self.ledger = world, spec, node, ledger
         self.server = spec['target'] or node
         self.lacks = {}  # by the node of the writes: the position of the oldest batch that the server lacked
-        self.had = dict.fromkeys(spec['nodes'], 0)
+        self.search_from = dict.fromkeys(spec['nodes'], 0)
         self.cursor = 0
         world.at(0.02, self.sample)
 
@@ -53,13 +53,13 @@ class Sampler:
         batches = self.ledger.batches[origin]
         lagged = self.lacks.pop(origin, None) is not None
         if batches and (lagged or lacked(batches[-1])):
-            start = self.had[origin]
+            start = self.search_from[origin]
             start = start if not start or not lacked(batches[start - 1]) else 0
             for i in range(start, len(batches)):
                 if lacked(batches[i]):
-                    self.lacks[origin] = self.had[origin] = i
+                    self.lacks[origin] = self.search_from[origin] = i
                     return *batches[i][:2], lacked(batches[i])[0]
-        self.had[origin] = max(0, len(batches) - 1)
+        self.search_from[origin] = max(0, len(batches) - 1)
         return None
 
     def sample(self):
@@ -71,7 +71,7 @@ class Sampler:
             return
         values = world.processes[self.server].node.store.values[self.spec['name']]
         self.ledger.update()
-        missing = [b for b in (self.oldest_missing(n, values) for n in self.had) if b]
+        missing = [b for b in (self.oldest_missing(n, values) for n in self.search_from) if b]
         event = {'has_until_ns': ns(min([world.now] + [b[0] for b in missing]))}
         if missing:
             _, acked, value = min(missing, key=lambda b: b[1])

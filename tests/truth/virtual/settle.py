@@ -16,7 +16,7 @@ def ranges(values):
 
 
 def read(world, workload, node, attempt):
-    """Returns how often each value is on the server that the clients of `node` use, 'declined' or 'unresponsive'."""
+    """Returns the count of each value on the server that the clients of `node` use, 'declined' or 'unresponsive'."""
     process, replies = world.processes[workload['target'] or node], []
     if process.alive and process.held is None:
         process.node.request({'api': 'kv', 'op': 'list', 'workload': workload['name'], 'value': None},
@@ -37,7 +37,7 @@ class Settling:
                          a.outcome == 'ok'} | {v for name, v in world.truth.found if name == workload['name']}
         self.last, self.changed, self.pause = {}, None, 0
 
-    def goes_on(self, attempt):
+    def needs_another_read(self, attempt):
         world, settle = self.world, self.world.s['settle']
         results = {node: read(world, self.workload, node, attempt) for node in self.workload['nodes']}
         sets = {node: r for node, r in results.items() if isinstance(r, Counter)}
@@ -66,4 +66,4 @@ def settle(world):
     while pending:
         world.run_until(start + attempt * EVERY + 1e-9)
         attempt += 1
-        pending = [p for p in pending if p.goes_on(attempt)]
+        pending = [p for p in pending if p.needs_another_read(attempt)]

@@ -38,7 +38,7 @@ static int feed(struct fault_args *w, char *line, struct error *err)
 
 /* clang-format off */
 static const struct {
-	const char *line, *parts;
+	const char *line, *json;
 } good[] = {
 	{"partition", "{\"partition\":{}}"},
 	{"loss 1%", "{\"loss\":{\"probability\":\"1%\"}}"},
@@ -104,17 +104,17 @@ static void test_good(void **state)
 {
 	(void)state;
 	for (size_t i = 0; i < sizeof(good) / sizeof(good[0]); i++) {
-		char *line = strdup(good[i].line), *parts;
+		char *line = strdup(good[i].line), *json;
 		struct fault_args w;
 		struct error err = {0};
 
 		if (feed(&w, line, &err))
 			fail_msg("%s: %s", good[i].line, err.msg);
-		parts = json_dumps(w.types, JSON_COMPACT);
-		if (strcmp(parts, good[i].parts))
-			fail_msg("%s\nis:       %s\nexpected: %s", good[i].line, parts,
-				 good[i].parts);
-		free(parts);
+		json = json_dumps(w.types, JSON_COMPACT);
+		if (strcmp(json, good[i].json))
+			fail_msg("%s\nis:       %s\nexpected: %s", good[i].line, json,
+				 good[i].json);
+		free(json);
 		free(line);
 		fault_args__reset(&w);
 	}
@@ -163,7 +163,7 @@ static void test_translate_errors(void **state)
 		{"inject:1:1: the whole", "the whole"},
 		{"inject:999:1: past the end", "past the end"},
 		{"inject:0:1: no line", "no line"},
-		{"inject: no place", "inject: no place"},
+		{"inject: no position", "inject: no position"},
 		{"other:4:15: words", "other:4:15: words"},
 		{"inject:5:15: one\ninject:16:9: two\nthree", "--jitter: one\n--from: two\nthree"},
 		{"", ""},

@@ -63,17 +63,17 @@ static struct flow_row *add_row(struct fixture *c, const char *from, const char 
 		.to = {.name = to, .process = DISCOVER_NONE, .netns = DISCOVER_NONE},
 		.port = 6379,
 		.connections = 3,
-		.counted = true,
+		.has_counters = true,
 	};
 	return r;
 }
 
 static void add_fault(struct fixture *c, const char *name)
 {
-	static char id[] = "run-1", phase[] = "fault", does[] = "delay 100ms";
+	static char id[] = "run-1", phase[] = "fault", description[] = "delay 100ms";
 
 	c->fault = (struct scope_fault){
-		.name = (char *)name, .description = does, .active = true, .until_ns = 2000};
+		.name = (char *)name, .description = description, .active = true, .until_ns = 2000};
 	c->fault.hits[0] = 12345;
 	c->fault.per_s[0] = 17;
 	c->run = (struct scope_run){.id = id,

@@ -98,7 +98,7 @@ static void test_path_traversal(void **state)
 
 		snprintf(dir, sizeof(dir), "c%zu", i);
 		if (archive__unpack(archive, in(dir), &got, &err) != -EBADMSG)
-			fail_msg("`%s` was taken", names[i]);
+			fail_msg("`%s` was accepted", names[i]);
 		json_decref(archive);
 	}
 	assert_int_equal(access(in("x"), F_OK), -1);

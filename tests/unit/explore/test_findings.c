@@ -26,7 +26,7 @@ static const struct trial_servers servers = {.v = nodes,
 					     .n_classes = 1,
 					     .n_members = 3,
 					     .resource = (char *)"r",
-					     .outside = true,
+					     .has_other_nodes = true,
 					     .member_ports = {{9092, 9093}, 2}};
 
 /* Adds the violations of a run of @t to @r. */
@@ -232,7 +232,9 @@ static void test_follower_then_leader(void **state)
 	}
 }
 
-/* With Kafka's controllers in its brokers, the ISR shrinks only while these still reach each other. */
+/*
+ * With Kafka's controllers in its brokers, the ISR shrinks only while these still reach each other.
+ */
 static void kafka(const struct trial *t, struct trial_result *r)
 {
 	if (t->v[0].port == 9092 && t->v[0].peer == VICTIM_FOLLOWERS)

@@ -18,22 +18,24 @@
 
 #include <cmocka.h>
 
-enum { BEGIN_MS = 2000, END_MS = 5000, OVER_MS = 9000 };
+enum { BEGIN_MS = 2000, END_MS = 5000, DURATION_MS = 9000 };
 
-struct saw {
+struct scenario {
 	const char *name;
-	int takes_ms; /* latency during the fault; 0: pending until 500 ms after its end */
+	int latency_ms; /* latency during the fault; 0: pending until 500 ms after its end */
 	const char *outcome;
-	int calls; /* from web to db, per request during the fault */
-	bool gone; /* requests do not recover after the fault */
+	int calls;	     /* from web to db, per request during the fault */
+	bool never_recovers; /* requests do not recover after the fault */
 	const char *user;
 	double retries;
 };
 
-static void write_request(FILE *f, const struct saw *x, int at_ms, int i)
+static void write_request(FILE *f, const struct scenario *x, int at_ms, int i)
 {
-	const bool bad = at_ms >= BEGIN_MS && (at_ms < END_MS || x->gone);
-	const int end_ms = !bad ? at_ms + 20 : x->takes_ms ? at_ms + x->takes_ms : END_MS + 500;
+	const bool affected = at_ms >= BEGIN_MS && (at_ms < END_MS || x->never_recovers);
+	const int end_ms = !affected	   ? at_ms + 20
+			   : x->latency_ms ? at_ms + x->latency_ms
+					   : END_MS + 500;
 
 	fprintf(f,
 		"{\"t_ns\":%d000000,\"type\":\"op\",\"workload\":\"visit\",\"client\":%d,\"node\":"
@@ -41,11 +43,11 @@ static void write_request(FILE *f, const struct saw *x, int at_ms, int i)
 		"\"op\":\"request\",\"intent\":%d,\"value\":null,\"status\":%s,\"intended_ns\":%"
 		"d000000,"
 		"\"invoke_ns\":%d000000,\"return_ns\":%d000000,\"outcome\":\"%s\"}\n",
-		end_ms, i % 40, i, bad && strcmp(x->outcome, "ok") != 0 ? "502" : "200", at_ms,
-		at_ms, end_ms, bad ? x->outcome : "ok");
+		end_ms, i % 40, i, affected && strcmp(x->outcome, "ok") != 0 ? "502" : "200", at_ms,
+		at_ms, end_ms, affected ? x->outcome : "ok");
 }
 
-static struct history *record(const struct saw *x)
+static struct history *record(const struct scenario *x)
 {
 	_cleanup_free_ char *text = NULL;
 	struct history *h = NULL;
@@ -63,12 +65,12 @@ static struct history *record(const struct saw *x)
 		"\"resources\":[],\"workloads\":[{\"name\":\"visit\",\"system\":\"http\",\"check\":"
 		"\"none\","
 		"\"nodes\":[\"user\"]}],\"expect\":[]}\n",
-		OVER_MS, BEGIN_MS, END_MS);
+		DURATION_MS, BEGIN_MS, END_MS);
 	fprintf(f,
 		"{\"t_ns\":%d000000,\"type\":\"fault\",\"fault\":\"cut\",\"occurrence\":0,"
 		"\"event\":\"armed\"}\n",
 		BEGIN_MS);
-	for (int i = 1; i < OVER_MS / 100; i++)
+	for (int i = 1; i < DURATION_MS / 100; i++)
 		write_request(f, x, i * 100, i);
 	fprintf(f,
 		"{\"t_ns\":%d000000,\"type\":\"fault\",\"fault\":\"cut\",\"occurrence\":0,"
@@ -92,7 +94,7 @@ static struct history *record(const struct saw *x)
 
 static void impact_is_classified(void **state)
 {
-	static const struct saw cases[] = {
+	static const struct scenario cases[] = {
 		{"as usual", 20, "ok", 1, false, "unaffected", 1},
 		{"three times as long, but short", 60, "ok", 1, false, "unaffected", 1},
 		{"slow", 400, "ok", 1, false, "slower", 1},
@@ -105,7 +107,7 @@ static void impact_is_classified(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-		const struct saw *x = &cases[i];
+		const struct scenario *x = &cases[i];
 		_cleanup_(cleanup_history) struct history *h = record(x);
 		json_auto_t *f = link__judge(h, NULL, NULL);
 
@@ -119,7 +121,7 @@ static void impact_is_classified(void **state)
 /* Returns the summary of a sweep of one link whose trials all have the summary @trial. */
 static json_t *sweep(const char *trial, const char *control, bool last_tested)
 {
-	static const struct saw usual = {"usual", 20, "ok", 1, false, "", 1};
+	static const struct scenario usual = {"usual", 20, "ok", 1, false, "", 1};
 	_cleanup_(cleanup_history) struct history *h = record(&usual);
 	json_auto_t *t = json_loads(trial, 0, NULL), *c = json_loads(control, 0, NULL);
 	json_t *link = json_pack(
@@ -169,7 +171,7 @@ static void sweeps_use_the_verdicts_of_their_runs(void **state)
 
 static void links_are_found(void **state)
 {
-	static const struct saw usual = {"usual", 20, "ok", 1, false, "", 1};
+	static const struct scenario usual = {"usual", 20, "ok", 1, false, "", 1};
 	_cleanup_(cleanup_history) struct history *h = record(&usual);
 	json_auto_t *found = links__find(h, NULL);
 	const json_t *link = json_array_get(json_object_get(found, "links"), 0);

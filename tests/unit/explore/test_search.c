@@ -31,11 +31,13 @@ static const struct trial_servers replicas = {.v = nodes,
 					      .n_classes = 3,
 					      .n_members = 5,
 					      .resource = (char *)"r",
-					      .several = true,
-					      .outside = true,
+					      .several_resources = true,
+					      .has_other_nodes = true,
 					      .member_ports = {{2888, 3888}, 2}},
-				  servers = {
-					  .v = nodes + 5, .n = 3, .n_classes = 3, .outside = false};
+				  servers = {.v = nodes + 5,
+					     .n = 3,
+					     .n_classes = 3,
+					     .has_other_nodes = false};
 
 static const char source[] =
 	"# My file\n"
@@ -125,7 +127,8 @@ static void test_text_is_kept(void **state)
 	const struct trial t = {
 		.n = 1,
 		.v = {{.target = VICTIM_LEADER, .wait_ns = 3 * S, .for_ns = 3500 * NS_PER_MS}}};
-	_cleanup_free_ char *file = write_file(&t, &replicas, source), *again = NULL, *had = NULL;
+	_cleanup_free_ char *file = write_file(&t, &replicas, source), *again = NULL,
+			    *with_faults_yaml = NULL;
 	const char *spec = strstr(source, "spec:"), *observe = strstr(source, "  # Who leads");
 
 	(void)state;
@@ -136,10 +139,11 @@ static void test_text_is_kept(void **state)
 		strstr(file, "q: *a}}\n  faults:\n    - {name: cut, at: 3s, for: 3.5s, partition: "
 			     "{isolate: {role: leader, resource: r}}}\n  # Who leads\n"));
 	/* The faults of the source file are replaced, and its description of them is dropped. */
-	assert_true(asprintf(&had, "%.*s  description: >-\n    One is cut off.\n%.*s%s%s",
+	assert_true(asprintf(&with_faults_yaml,
+			     "%.*s  description: >-\n    One is cut off.\n%.*s%s%s",
 			     (int)(spec - source), source, (int)(observe - spec), spec, old,
 			     observe) > 0);
-	again = write_file(&t, &replicas, had);
+	again = write_file(&t, &replicas, with_faults_yaml);
 	assert_string_equal(again, file);
 }
 
@@ -219,7 +223,7 @@ static void test_json(void **state)
 		       .direction = TRIAL_DIR_IN,
 		       .port = 2380,
 		       .trigger = TRIGGER_FAULT_END,
-		       .span = SPAN_EDGE,
+		       .span = SPAN_ELECTION,
 		       .wait_ns = 3,
 		       .for_ns = 4}}};
 	json_auto_t *j = trial__to_json(&t), *none = json_pack("{s:[{}]}", "faults");
@@ -366,15 +370,15 @@ static void test_simpler(void **state)
 static void test_shorter(void **state)
 {
 	const int64_t limit = 3800 * NS_PER_MS;
-	int64_t passes = 0, breaks = 20 * S, next;
+	int64_t passes = 0, fails = 20 * S, next;
 	size_t n = 0;
 
 	(void)state;
-	while ((next = shrink__bisect(passes, breaks))) {
-		*(next < limit ? &passes : &breaks) = next;
+	while ((next = shrink__bisect(passes, fails))) {
+		*(next < limit ? &passes : &fails) = next;
 		assert_true(++n < 12);
 	}
-	assert_true(passes < limit && breaks >= limit && breaks <= 5 * S);
+	assert_true(passes < limit && fails >= limit && fails <= 5 * S);
 	assert_int_equal(shrink__bisect(0, 100 * NS_PER_MS), 0);
 }
 
@@ -454,10 +458,10 @@ static void test_control_result(void **state)
 					 "verdict_reasons", "there was no fault");
 
 	(void)state;
-	assert_true(trial_result__lacks_only_fault(summary));
+	assert_true(trial_result__lacks_only_fault_metrics(summary));
 	json_array_append_new(json_object_get(summary, "verdict_reasons"),
 			      json_string("no request succeeded"));
-	assert_false(trial_result__lacks_only_fault(summary));
+	assert_false(trial_result__lacks_only_fault_metrics(summary));
 }
 
 /* The log of an older version has no list of violations. */

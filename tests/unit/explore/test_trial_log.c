@@ -20,7 +20,7 @@
 static char dir[] = "/tmp/record-XXXXXX";
 
 /* Open the log, and check the number of trials from the earlier search. */
-static struct trial_log open_as(uint64_t hash, uint64_t seed, uint64_t seed_then, size_t n)
+static struct trial_log open_as(uint64_t hash, uint64_t seed, uint64_t expected_seed, size_t n)
 {
 	struct trial_log r;
 	struct error err = {0};
@@ -29,7 +29,7 @@ static struct trial_log open_as(uint64_t hash, uint64_t seed, uint64_t seed_then
 		fail_msg("%s", err.msg);
 	assert_int_equal(r.resumed, n > 0);
 	assert_int_equal(r.n, n);
-	assert_int_equal(seed, seed_then);
+	assert_int_equal(seed, expected_seed);
 	return r;
 }
 
@@ -37,8 +37,8 @@ static void test_resume(void **state)
 {
 	const struct trial none = {0},
 			   cut = {.n = 1, .v = {{.target = VICTIM_LEADER, .for_ns = 5}}};
-	const struct trial_result holds = {.verdict = RESULT_PASS},
-				  breaks = {.verdict = RESULT_FAIL};
+	const struct trial_result success = {.verdict = RESULT_PASS},
+				  failure = {.verdict = RESULT_FAIL};
 	struct trial_log r = open_as(7, 1, 1, 0), other;
 	uint64_t seed = 1;
 	char path[64];
@@ -49,10 +49,10 @@ static void test_resume(void **state)
 	r = open_as(7, 2, 2, 0);
 	assert_int_equal(trial_log__open(dir, 7, &seed, &other, NULL), -EBUSY);
 	assert_int_equal(trial_log__add(&r, &none), 0);
-	assert_int_equal(trial_log__complete(&r, 0, &holds, "without faults"), 0);
+	assert_int_equal(trial_log__complete(&r, 0, &success, "without faults"), 0);
 	assert_int_equal(trial_log__add(&r, &cut), 1);
 	assert_int_equal(trial_log__add(&r, &cut), 2);
-	assert_int_equal(trial_log__complete(&r, 2, &breaks, "cut"), 0);
+	assert_int_equal(trial_log__complete(&r, 2, &failure, "cut"), 0);
 	trial_log__close(&r);
 	r = open_as(7, 3, 2, 3);
 	assert_int_equal(r.v[0].result.verdict, RESULT_PASS);
@@ -63,7 +63,7 @@ static void test_resume(void **state)
 	trial_log__close(&r);
 	r = open_as(7, 4, 4, 0);
 	assert_int_equal(trial_log__add(&r, &none), 0);
-	assert_int_equal(trial_log__complete(&r, 0, &holds, ""), 0);
+	assert_int_equal(trial_log__complete(&r, 0, &success, ""), 0);
 	trial_log__close(&r);
 	r = open_as(8, 5, 5, 0);
 	trial_log__close(&r);

@@ -73,7 +73,7 @@ typedef enum trial_verdict system_fn(double x, double y);
 static struct axis axes[AXES_MAX];
 static struct boundary_trial trials[TRIALS_MAX];
 static struct rng rng;
-static double edge;
+static double limit_x;
 static double down_above = INFINITY; /* the system never recovers above this value of x */
 
 static enum trial_verdict fails_if(bool condition)
@@ -154,7 +154,7 @@ static bool is_complete(const json_t *result)
 static enum trial_verdict threshold(double x, double y)
 {
 	(void)y;
-	return fails_if(x > edge);
+	return fails_if(x > limit_x);
 }
 
 static void test_threshold(void **state)
@@ -164,12 +164,12 @@ static void test_threshold(void **state)
 		for (int last = 10; last < 50; last++) {
 			json_auto_t *result = NULL;
 
-			edge = last;
+			limit_x = last;
 			result = search(threshold, "rate=10..50", NULL, jobs, TRIALS_MAX);
 			assert_true(is_complete(result));
 			assert_int_equal(count(result, "thresholds"), 1);
-			assert_true(threshold_at(result, 0, "from", 0) == edge);
-			assert_true(threshold_at(result, 0, "to", 0) == edge + 1);
+			assert_true(threshold_at(result, 0, "from", 0) == limit_x);
+			assert_true(threshold_at(result, 0, "to", 0) == limit_x + 1);
 			assert_in_range(count(result, "trials"), 9, 17 + 2 * (jobs - 1));
 			assert_true(result_contains(result, "which passes in 3 of 3 runs, and "));
 			assert_true(result_contains(result, "which breaks in 3 of 3 runs: why."));
@@ -181,7 +181,7 @@ static void test_budget(void **state)
 	json_auto_t *result = NULL;
 
 	(void)state;
-	edge = 33;
+	limit_x = 33;
 	result = search(threshold, "rate=10..50", NULL, 1, 6);
 	assert_false(is_complete(result));
 	assert_true(result_contains(
@@ -193,10 +193,10 @@ static void test_limit_of_recovery(void **state)
 	json_auto_t *later = NULL, *same = NULL;
 
 	(void)state;
-	edge = 22;
+	limit_x = 22;
 	down_above = 43;
 	later = search(threshold, "rate=10..50", NULL, 1, TRIALS_MAX);
-	down_above = edge;
+	down_above = limit_x;
 	same = search(threshold, "rate=10..50", NULL, 1, TRIALS_MAX);
 	down_above = INFINITY;
 	assert_int_equal(count(later, "thresholds"), 2);
@@ -213,7 +213,7 @@ static void test_no_threshold(void **state)
 	json_auto_t *result = NULL;
 
 	(void)state;
-	edge = 100;
+	limit_x = 100;
 	result = search(threshold, "rate=10..50", NULL, 1, TRIALS_MAX);
 	assert_true(is_complete(result));
 	assert_true(result_contains(
@@ -240,7 +240,7 @@ static void test_not_monotonic(void **state)
 static enum trial_verdict unknown_above(double x, double y)
 {
 	(void)y;
-	return x <= 25 ? RESULT_PASS : x <= edge ? RESULT_UNKNOWN : RESULT_FAIL;
+	return x <= 25 ? RESULT_PASS : x <= limit_x ? RESULT_UNKNOWN : RESULT_FAIL;
 }
 
 static void test_unknown_is_no_failure(void **state)
@@ -248,12 +248,12 @@ static void test_unknown_is_no_failure(void **state)
 	json_auto_t *none = NULL, *between = NULL;
 
 	(void)state;
-	edge = 50;
+	limit_x = 50;
 	none = search(unknown_above, "x=10..50", NULL, 1, TRIALS_MAX);
 	assert_int_equal(count(none, "thresholds"), 0);
 	assert_true(result_contains(none, " and 0 broke") &&
 		    result_contains(none, "nor a failure. At x=26: why."));
-	edge = 36;
+	limit_x = 36;
 	between = search(unknown_above, "x=10..50", NULL, 1, TRIALS_MAX);
 	assert_int_equal(count(between, "thresholds"), 1);
 	assert_true(threshold_at(between, 0, "from", 0) == 25 &&
@@ -280,7 +280,7 @@ static void test_invalid_runs(void **state)
 static enum trial_verdict fails_once(double x, double y)
 {
 	(void)y;
-	return fails_if(x == 30 && !edge++);
+	return fails_if(x == 30 && !limit_x++);
 }
 
 static void test_outlier(void **state)
@@ -288,7 +288,7 @@ static void test_outlier(void **state)
 	json_auto_t *result = NULL;
 
 	(void)state;
-	edge = 0;
+	limit_x = 0;
 	result = search(fails_once, "x=10..50", NULL, 1, TRIALS_MAX);
 	assert_int_equal(count(result, "thresholds"), 0);
 	assert_int_equal(count(result, "trials"), 10);
@@ -364,7 +364,7 @@ static void test_uniform_grid(void **state)
 	json_auto_t *result = NULL;
 
 	(void)state;
-	edge = 100;
+	limit_x = 100;
 	result = search(threshold, "x=10..50", "y=1..2", 1, TRIALS_MAX);
 	assert_int_equal(count(result, "trials"), 6);
 }

@@ -111,7 +111,7 @@ static void test_unknown_names(void **state)
 }
 
 /* Free the nodes, because the test is about to modify the experiment. */
-static void forget(struct fixture *f)
+static void free_nodes(struct fixture *f)
 {
 	lab_nodes__free(f->lab);
 	f->lab = NULL;
@@ -122,7 +122,7 @@ static void test_bad_nodes(void **state)
 	struct fixture *f = *state;
 	struct lab_nodes *lab = NULL;
 
-	forget(f);
+	free_nodes(f);
 	f->nodes[1].name = dots;
 	assert_int_equal(lab_nodes__new(&f->e, f->dir, &lab, &f->err), -EINVAL);
 	f->nodes[1].name = slash;
@@ -156,7 +156,7 @@ static void test_needs(void **state)
 	struct lab_dependency needs[] = {{sh, package}, {prog, package}};
 	struct fixture *f = *state;
 
-	forget(f);
+	free_nodes(f);
 	expect_lab_check(f, 0, "");
 	f->nodes[1].run = run_gone;
 	f->nodes[1].n_run = 2;
@@ -186,7 +186,7 @@ static void test_user(void **state)
 {
 	struct fixture *f = *state;
 
-	forget(f);
+	free_nodes(f);
 	f->nodes[1].user = no_user;
 	expect_lab_check(f, -ENOENT, "n2: no user `no-such-user-1` on this host");
 	f->nodes[1].user = empty_user;
@@ -199,7 +199,7 @@ static void test_check_commands(void **state)
 {
 	struct fixture *f = *state;
 
-	forget(f);
+	free_nodes(f);
 	f->nodes[1].n_run = 1;
 	f->nodes[1].run = run_relative;
 	expect_lab_check(f, 0, "");

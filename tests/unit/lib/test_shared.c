@@ -118,7 +118,7 @@ static void test_hash(void **state)
 static void test_hash_index(void **state)
 {
 	enum { N = 500 };
-	bool there[N] = {false};
+	bool present[N] = {false};
 	struct rng r = rng__fork(1, 2);
 	struct hash_index x = {0};
 
@@ -128,15 +128,15 @@ static void test_hash_index(void **state)
 		uint64_t hash = i / 3;
 
 		for (size_t at = 0; (found = hash_index__find(&x, hash, &at)) != HASH_NONE;) {
-			assert_true(found < N && there[found] && found / 3 == hash);
+			assert_true(found < N && present[found] && found / 3 == hash);
 			hits += found == i;
 		}
-		assert_int_equal(hits, there[i]);
-		if (there[i])
+		assert_int_equal(hits, present[i]);
+		if (present[i])
 			hash_index__remove(&x, hash, i);
 		else
 			hash_index__add(&x, hash, i);
-		there[i] = !there[i];
+		present[i] = !present[i];
 	}
 	hash_index__reset(&x);
 	hash_index__add(&x, 7, 1);
@@ -241,7 +241,7 @@ static void test_addr(void **state)
 
 static void test_backoff(void **state)
 {
-	int64_t bound = BACKOFF_INITIAL_NS, sum = 0, most = 0;
+	int64_t bound = BACKOFF_INITIAL_NS, sum = 0, longest = 0;
 	struct backoff b = {.rng = {.state = 1}};
 
 	(void)state;
@@ -256,9 +256,9 @@ static void test_backoff(void **state)
 		int64_t ns = backoff__next(&b);
 
 		sum += ns;
-		most = ns > most ? ns : most;
+		longest = ns > longest ? ns : longest;
 	}
-	assert_true(most > BACKOFF_MAX_NS / 10 * 9);
+	assert_true(longest > BACKOFF_MAX_NS / 10 * 9);
 	assert_true(sum / 1000 > BACKOFF_MAX_NS / 10 * 4 && sum / 1000 < BACKOFF_MAX_NS / 10 * 6);
 	backoff__reduce(&b);
 	assert_true(backoff__next(&b) <= BACKOFF_INITIAL_NS << 4);

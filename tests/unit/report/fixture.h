@@ -39,7 +39,7 @@ static inline void fixture__close(struct fixture *s)
 }
 
 /* Save the first @len bytes of the events as a separate file. */
-static inline void fixture__bytes(struct fixture *s, const char *text, size_t len)
+static inline void fixture__add_bytes(struct fixture *s, const char *text, size_t len)
 {
 	_cleanup_fclose_ FILE *f = NULL;
 
@@ -52,17 +52,17 @@ static inline void fixture__bytes(struct fixture *s, const char *text, size_t le
 }
 
 /* Save the events as a file, and clear them. */
-static inline void fixture__take(struct fixture *s, struct ev_record *e)
+static inline void fixture__add_record(struct fixture *s, struct ev_record *e)
 {
 	fclose(e->f);
-	fixture__bytes(s, e->text, e->len);
+	fixture__add_bytes(s, e->text, e->len);
 	free(e->text);
 }
 
 /*
  * Merge the files without overriding nodes or clocks. Returns 0, or a negative errno with s->err.
  */
-static inline int fixture__try(struct fixture *s)
+static inline int fixture__try_merge(struct fixture *s)
 {
 	struct merge_input parts[FILES_MAX];
 
@@ -76,7 +76,7 @@ static inline struct history *fixture__merge(struct fixture *s)
 {
 	struct history *h = NULL;
 
-	if (fixture__try(s))
+	if (fixture__try_merge(s))
 		fail_msg("%s", s->err.msg);
 	if (history__load(s->dir, &h, &s->err))
 		fail_msg("%s", s->err.msg);
@@ -84,7 +84,7 @@ static inline struct history *fixture__merge(struct fixture *s)
 }
 
 /* Start the record of @node. @more has extra fields for its run event, with a leading comma. */
-static inline void run_of(struct ev_record *e, const char *node, const char *more)
+static inline void begin_record(struct ev_record *e, const char *node, const char *more)
 {
 	ev__open(e);
 	ev__line(e,

@@ -76,7 +76,7 @@ static void bins_add_up(void **state)
 }
 
 /* Errors are counted, most frequent first. Those beyond the limit are counted together. */
-static void reasons_are_counted(void **state)
+static void errors_are_counted(void **state)
 {
 	_cleanup_json_ json_t *l = NULL;
 	const json_t *errors;
@@ -129,7 +129,10 @@ static void latency_of_each_bin(void **state)
 	assert_number(l, "latency.overall.p99_us.0", 10000);
 }
 
-/* It is drawn from the first failed request, but its length is the gap between the successes. */
+/*
+ * An outage is drawn from the first failed request, but its length is the gap between the
+ * successes.
+ */
 static void an_outage_has_its_gap(void **state)
 {
 	_cleanup_json_ json_t *l = NULL;
@@ -452,7 +455,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(bins_add_up),
-		cmocka_unit_test(reasons_are_counted),
+		cmocka_unit_test(errors_are_counted),
 		cmocka_unit_test(latency_of_each_bin),
 		cmocka_unit_test(an_outage_has_its_gap),
 		cmocka_unit_test(live_rates_are_lower_bounds),

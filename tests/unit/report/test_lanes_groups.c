@@ -43,8 +43,8 @@ static int64_t sum(const json_t *a)
 	",\"bin_ns\":10" MS_JSON ",\"n\":4," rest "}"
 
 /*
- * Clients of one service add up; every SYN is in one bin, also where recorded bins cross drawn
- * ones.
+ * Clients of one service add up; every SYN is in one bin, also where a recorded bin straddles two
+ * chart bins.
  */
 static void services_add_up(void **state)
 {

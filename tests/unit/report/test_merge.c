@@ -12,14 +12,14 @@ static void faults_are_summed(void **state)
 	static const char hit[] = "{\"t_ns\":%d" MS_JSON ",\"type\":\"fault\",\"fault\":\"cut\","
 				  "\"occurrence\":0,\"event\":\"first_hit\"}";
 	_cleanup_(cleanup_history) struct history *h = NULL;
-	_cleanup_json_ json_t *sum = NULL;
+	_cleanup_json_ json_t *summary = NULL;
 	struct fixture s;
 	struct ev_record e;
 
 	(void)state;
 	fixture__open(&s);
 	for (int i = 0; i < 2; i++) {
-		run_of(&e, i ? "b" : "a", "");
+		begin_record(&e, i ? "b" : "a", "");
 		ev__phase(&e, i, "baseline");
 		ev__phase(&e, 10000 + i, "fault");
 		ev__armed(&e, "cut", 10000);
@@ -35,7 +35,7 @@ static void faults_are_summed(void **state)
 			 i ? "" : ",{\"from\":\"n2\",\"to\":\"n1\",\"matched\":1}");
 		ev__phase(&e, 30000, "end");
 		ev__end(&e, 30000, "complete", i);
-		fixture__take(&s, &e);
+		fixture__add_record(&s, &e);
 	}
 	h = fixture__merge(&s);
 	assert_int_equal(h->n_fault_events, 3);
@@ -43,24 +43,24 @@ static void faults_are_summed(void **state)
 	assert_string_equal(h->phases[3].phase, "end");
 	assert_string_equal(h->end.status, "complete");
 	assert_int_equal(h->end.lost_events, 1);
-	sum = judge__summary(h);
-	assert_number(sum, "faults.0.hits.dropped", 12);
-	assert_true(json_is_null(at(sum, "faults.0.hits.delayed")));
-	assert_number(sum, "faults.0.first_hit_at_s", 10.1);
-	assert_number(sum, "faults.0.armed_at_s", 10);
-	assert_number(sum, "faults.0.cleared_at_s", 20);
-	assert_int_equal(json_array_size(at(sum, "faults.0.edges")), 2);
-	assert_number(sum, "faults.0.edges.0.dropped", 12);
+	summary = judge__summary(h);
+	assert_number(summary, "faults.0.hits.dropped", 12);
+	assert_true(json_is_null(at(summary, "faults.0.hits.delayed")));
+	assert_number(summary, "faults.0.first_hit_at_s", 10.1);
+	assert_number(summary, "faults.0.armed_at_s", 10);
+	assert_number(summary, "faults.0.cleared_at_s", 20);
+	assert_int_equal(json_array_size(at(summary, "faults.0.edges")), 2);
+	assert_number(summary, "faults.0.edges.0.dropped", 12);
 	assert_int_equal(h->fault_events[2].edges[0].first_hit_ns, 900);
 	assert_int_equal(h->fault_events[2].edges[0].last_hit_ns, 950);
 	assert_null(note_with(h, "record ends"));
 	fixture__close(&s);
 }
 
-static void a_pause_begins_where_its_process_is(void **state)
+static void a_pause_begins_on_the_node_of_its_process(void **state)
 {
 	_cleanup_(cleanup_history) struct history *h = NULL;
-	_cleanup_json_ json_t *sum = NULL;
+	_cleanup_json_ json_t *summary = NULL;
 	struct fixture s;
 	struct ev_record e;
 
@@ -82,17 +82,17 @@ static void a_pause_begins_where_its_process_is(void **state)
 				 "\"occurrence\":0,\"event\":\"first_hit\"}");
 		ev__cleared(&e, "gc", 20000, 0);
 		ev__end(&e, 30000, "complete", 0);
-		fixture__take(&s, &e);
+		fixture__add_record(&s, &e);
 	}
 	h = fixture__merge(&s);
-	sum = judge__summary(h);
-	assert_number(sum, "faults.0.armed_at_s", 10.2);
+	summary = judge__summary(h);
+	assert_number(summary, "faults.0.armed_at_s", 10.2);
 	fixture__close(&s);
 }
 
 /* ---- one record, distributed over nodes ---- */
 
-/* One line of the whole, and the node that has it. */
+/* The same events as a single record (all), and split over three nodes (of). */
 struct split_record {
 	struct ev_record all, of[3];
 };
@@ -101,13 +101,13 @@ static void split_record__run(struct split_record *d)
 {
 	static const char *const names[] = {"a", "b", "c"};
 
-	run_of(&d->all, "all", "");
+	begin_record(&d->all, "all", "");
 	for (int i = 0; i < 3; i++) {
-		run_of(&d->of[i], names[i], "");
+		begin_record(&d->of[i], names[i], "");
 	}
 }
 
-#define DEAL(d, i, fn, ...)                   \
+#define ADD_TO_BOTH(d, i, fn, ...)            \
 	do {                                  \
 		fn(&(d)->all, __VA_ARGS__);   \
 		fn(&(d)->of[i], __VA_ARGS__); \
@@ -131,38 +131,39 @@ static void split_record__events(struct split_record *d)
 	ev__cleared(&d->all, "cut", 20000, 30);
 	ev__phase(&d->all, 30000, "final");
 	for (int t = 0; t < 30000; t += 20) {
-		DEAL(d, 0, ev__role, "n1", t, t < 25000, 1);
-		DEAL(d, 1, ev__role, "n2", t + 3, t >= 12000, 2);
+		ADD_TO_BOTH(d, 0, ev__role, "n1", t, t < 25000, 1);
+		ADD_TO_BOTH(d, 1, ev__role, "n2", t + 3, t >= 12000, 2);
 	}
 	for (int i = 0; i < 1400; i++) {
 		int t = 20 + 20 * i;
 
-		DEAL(d, i % 2, ev__add, i % 2 ? "n2" : "n1", i, t, t + 2, i % 7 ? "ok" : "unknown");
+		ADD_TO_BOTH(d, i % 2, ev__add, i % 2 ? "n2" : "n1", i, t, t + 2,
+			    i % 7 ? "ok" : "unknown");
 	}
-	DEAL(d, 0, ev__final, "n1", 0, 30100, true, "[0,900]");
-	DEAL(d, 1, ev__final, "n2", 0, 30100, true, "[0,900]");
+	ADD_TO_BOTH(d, 0, ev__final, "n1", 0, 30100, true, "[0,900]");
+	ADD_TO_BOTH(d, 1, ev__final, "n2", 0, 30100, true, "[0,900]");
 	for (int i = 0; i < 3; i++)
 		ev__end(&d->of[i], 30200, "complete", 0);
 	ev__phase(&d->all, 30200, "end");
 	ev__end(&d->all, 30200, "complete", 0);
 }
 
-/* Remove what differs by design. The rest must be equal. */
-static void same_numbers(const json_t *x, const json_t *y)
+/* Compares the parts of two summaries that do not depend on the number of nodes. */
+static void assert_same_numbers(const json_t *x, const json_t *y)
 {
-	static const char *const about[] = {"split_brain", "writes",   "reads",	  "availability",
-					    "faults",	   "recovery", "latency", "status",
-					    "duration_s",  "seed",     "kernel",  "verdict",
-					    "checks"};
+	static const char *const keys[] = {"split_brain", "writes",   "reads",	 "availability",
+					   "faults",	  "recovery", "latency", "status",
+					   "duration_s",  "seed",     "kernel",	 "verdict",
+					   "checks"};
 
-	for (size_t i = 0; i < ARRAY_SIZE(about); i++) {
-		const json_t *p = at(x, about[i]), *q = at(y, about[i]);
+	for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
+		const json_t *p = at(x, keys[i]), *q = at(y, keys[i]);
 
 		if (!json_equal((json_t *)p, (json_t *)q)) {
 			_cleanup_free_ char *a = json_dumps(p, JSON_ENCODE_ANY);
 			_cleanup_free_ char *b = json_dumps(q, JSON_ENCODE_ANY);
 
-			fail_msg("%s differs:\n%s\n%s", about[i], a, b);
+			fail_msg("%s differs:\n%s\n%s", keys[i], a, b);
 		}
 	}
 }
@@ -179,11 +180,11 @@ static void split_and_merge_round_trip(void **state)
 	split_record__run(&d);
 	split_record__events(&d);
 	for (int i = 0; i < 3; i++)
-		fixture__take(&s, &d.of[i]);
+		fixture__add_record(&s, &d.of[i]);
 	h = fixture__merge(&s);
 	x = judge__summary(h);
 	y = ev__summary(&d.all);
-	same_numbers(x, y);
+	assert_same_numbers(x, y);
 	assert_int_equal(h->n_hosts, 3);
 	assert_string_at(x, "cluster.nodes.1.node", "b");
 	assert_string_at(x, "cluster.nodes.1.status", "complete");
@@ -212,22 +213,22 @@ static void truncated_anywhere(void **state)
 		size_t head = (size_t)(strchr(d.of[1].text, '\n') - d.of[1].text) + 1;
 		size_t len = head + (size_t)rng__below(&rng, (uint32_t)(d.of[1].len - head));
 		_cleanup_(cleanup_history) struct history *h = NULL;
-		_cleanup_json_ json_t *sum = NULL;
+		_cleanup_json_ json_t *summary = NULL;
 		const char *note;
 		struct fixture s;
 
 		if (d.of[1].text[len - 1] == '\n')
 			len--; /* a whole last line without its newline is read */
 		fixture__open(&s);
-		fixture__bytes(&s, d.of[0].text, d.of[0].len);
-		fixture__bytes(&s, d.of[1].text, len);
+		fixture__add_bytes(&s, d.of[0].text, d.of[0].len);
+		fixture__add_bytes(&s, d.of[1].text, len);
 		h = fixture__merge(&s);
-		sum = judge__summary(h);
-		assert_string_at(sum, "status", "failed");
+		summary = judge__summary(h);
+		assert_string_at(summary, "status", "failed");
 		note = note_with(h, "b: its record ends at");
 		assert_non_null(note);
-		assert_true(json_integer_value(at(sum, "faults.0.hits.dropped")) <= 20);
-		assert_true(json_integer_value(at(sum, "faults.0.hits.dropped")) >= 10);
+		assert_true(json_integer_value(at(summary, "faults.0.hits.dropped")) <= 20);
+		assert_true(json_integer_value(at(summary, "faults.0.hits.dropped")) >= 10);
 		fixture__close(&s);
 	}
 	for (int i = 0; i < 3; i++)
@@ -246,11 +247,12 @@ static void a_packet_between_nodes_is_counted_once(void **state)
 	(void)state;
 	fixture__open(&s);
 	for (int i = 0; i < 2; i++) {
-		run_of(&e, i ? "b" : "a",
-		       i ? ",\"places\":[{\"place\":\"n2/x\",\"endpoint\":\"n2\",\"here\":true},"
-			   "{\"place\":\"n1\",\"endpoint\":\"n1\",\"here\":false}]"
-			 : ",\"places\":[{\"place\":\"n1\",\"endpoint\":\"n1\",\"here\":true},"
-			   "{\"place\":\"n2/x\",\"endpoint\":\"n2\",\"here\":false}]");
+		begin_record(
+			&e, i ? "b" : "a",
+			i ? ",\"places\":[{\"place\":\"n2/x\",\"endpoint\":\"n2\",\"here\":true},"
+			    "{\"place\":\"n1\",\"endpoint\":\"n1\",\"here\":false}]"
+			  : ",\"places\":[{\"place\":\"n1\",\"endpoint\":\"n1\",\"here\":true},"
+			    "{\"place\":\"n2/x\",\"endpoint\":\"n2\",\"here\":false}]");
 		ev__line(&e,
 			 "{\"t_ns\":1000,\"type\":\"bins\",\"client\":\"n1\",\"server\":\"n2/"
 			 "x\",\"proto\":\"tcp\","
@@ -258,7 +260,7 @@ static void a_packet_between_nodes_is_counted_once(void **state)
 			 "\"back_packets\":[5],\"opened\":[1],\"dropped\":[%d]}",
 			 i ? 2 : 1);
 		ev__end(&e, 30000, "complete", 0);
-		fixture__take(&s, &e);
+		fixture__add_record(&s, &e);
 	}
 	h = fixture__merge(&s);
 	assert_int_equal(h->n_bins, 2);
@@ -289,16 +291,16 @@ static void pods_are_on_the_side_of_their_endpoint(void **state)
 		"{\"t_ns\":%d" MS_JSON ",\"type\":\"place\",\"place\":\"n1/x\","
 		"\"endpoint\":\"n1\",\"event\":\"%s\",\"here\":true}";
 	_cleanup_(cleanup_history) struct history *h = NULL;
-	_cleanup_json_ json_t *sum = NULL;
+	_cleanup_json_ json_t *summary = NULL;
 	struct fixture s;
 	struct ev_record e;
 	double may;
 
 	(void)state;
 	fixture__open(&s);
-	run_of(&e, "a",
-	       ",\"places\":[{\"place\":\"n1/x\",\"endpoint\":\"n1\",\"here\":true},"
-	       "{\"place\":\"n2\",\"endpoint\":\"n2\",\"here\":true}]");
+	begin_record(&e, "a",
+		     ",\"places\":[{\"place\":\"n1/x\",\"endpoint\":\"n1\",\"here\":true},"
+		     "{\"place\":\"n2\",\"endpoint\":\"n2\",\"here\":true}]");
 	ev__armed(&e, "cut", 10000);
 	ev__roles(&e, "n1/x", 0, 12000, 1, 1);
 	ev__roles(&e, "n2", 0, 30000, 1, 2);
@@ -312,14 +314,14 @@ static void pods_are_on_the_side_of_their_endpoint(void **state)
 	ev__final(&e, "n1/x", 0, 30100, true, "[0,6]");
 	ev__final(&e, "n2", 0, 30100, true, "[0,6]");
 	ev__end(&e, 30200, "complete", 0);
-	fixture__take(&s, &e);
+	fixture__add_record(&s, &e);
 	h = fixture__merge(&s);
-	sum = judge__summary(h);
-	assert_number(sum, "writes.lost", 3);
-	assert_number(sum, "writes.lost_by_side.n1/x", 3);
-	assert_string_at(sum, "availability.sides.0.side", "n1/x");
-	assert_int_equal(json_array_size(at(sum, "availability.sides")), 2);
-	may = json_number_value(at(sum, "split_brain.resources.0.may_overlap_s"));
+	summary = judge__summary(h);
+	assert_number(summary, "writes.lost", 3);
+	assert_number(summary, "writes.lost_by_side.n1/x", 3);
+	assert_string_at(summary, "availability.sides.0.side", "n1/x");
+	assert_int_equal(json_array_size(at(summary, "availability.sides")), 2);
+	may = json_number_value(at(summary, "split_brain.resources.0.may_overlap_s"));
 	/* 12 s before it left and 5 s after it returned, but not the 3 s in between */
 	assert_true(may > 16.9 && may < 17.1);
 	fixture__close(&s);
@@ -327,15 +329,15 @@ static void pods_are_on_the_side_of_their_endpoint(void **state)
 
 /* ---- invalid input ---- */
 
-static void refuses(const char *a, const char *b, const char *message)
+static void assert_rejected(const char *a, const char *b, const char *message)
 {
 	struct fixture s;
 
 	fixture__open(&s);
-	fixture__bytes(&s, a, strlen(a));
+	fixture__add_bytes(&s, a, strlen(a));
 	if (b)
-		fixture__bytes(&s, b, strlen(b));
-	assert_int_equal(fixture__try(&s), -EINVAL);
+		fixture__add_bytes(&s, b, strlen(b));
+	assert_int_equal(fixture__try_merge(&s), -EINVAL);
 	if (!strstr(s.err.msg, message))
 		fail_msg("`%s` has no `%s`", s.err.msg, message);
 	assert_int_equal(access(s.out, F_OK), -1);
@@ -351,34 +353,39 @@ static void bad_records(void **state)
 		HEAD "{\"t_ns\":1,\"type\":\"fault\",\"fault\":\"f\",\"occurrence\":%s}\n";
 
 	(void)state;
-	refuses("", NULL, "no event was recorded");
-	refuses("{\"t_ns\":0,\"type\":\"phase\"}\n", NULL,
-		":1: event `phase`: expected the run event first");
-	refuses(HEAD "nonsense\n", NULL, ":2: column 8: not JSON");
-	refuses(HEAD "[]\n", NULL, ":2: expected a JSON object");
-	refuses(HEAD "{\"t_ns\":\"x\",\"type\":\"note\"}\n", NULL, "`t_ns`: expected an integer");
-	refuses(HEAD "{\"t_ns\":9223372036854775807,\"type\":\"note\"}\n", NULL, "is out of range");
+	assert_rejected("", NULL, "no event was recorded");
+	assert_rejected("{\"t_ns\":0,\"type\":\"phase\"}\n", NULL,
+			":1: event `phase`: expected the run event first");
+	assert_rejected(HEAD "nonsense\n", NULL, ":2: column 8: not JSON");
+	assert_rejected(HEAD "[]\n", NULL, ":2: expected a JSON object");
+	assert_rejected(HEAD "{\"t_ns\":\"x\",\"type\":\"note\"}\n", NULL,
+			"`t_ns`: expected an integer");
+	assert_rejected(HEAD "{\"t_ns\":9223372036854775807,\"type\":\"note\"}\n", NULL,
+			"is out of range");
 	/* This overflows 64 bits, and would wrap to a valid time. */
-	refuses(HEAD "{\"t_ns\":9999999999999999999,\"type\":\"note\"}\n", NULL,
-		":2: column 27: not JSON: too big integer");
-	refuses(HEAD HEAD, NULL, ":2: event `run`: there can be only one");
-	refuses(HEAD
+	assert_rejected(HEAD "{\"t_ns\":9999999999999999999,\"type\":\"note\"}\n", NULL,
+			":2: column 27: not JSON: too big integer");
+	assert_rejected(HEAD HEAD, NULL, ":2: event `run`: there can be only one");
+	assert_rejected(
+		HEAD
 		"{\"t_ns\":1,\"type\":\"end\",\"status\":\"failed\"}\n{\"t_ns\":1,\"type\":\"note\"}\n",
 		NULL, ":3: event `note`: it comes after");
-	refuses(HEAD,
+	assert_rejected(
+		HEAD,
 		"{\"t_ns\":0,\"type\":\"run\",\"version\":1,\"duration_ns\":1,\"traffic_bin_ns\":1,\"name\":\"y\"}\n",
 		"is from run `");
-	refuses("{\"t_ns\":0,\"type\":\"run\",\"version\":1,\"duration_ns\":1,\"traffic_bin_ns\":1,\"name\":\"x\",\"cluster\":{\"nodes\":[]}}\n",
+	assert_rejected(
+		"{\"t_ns\":0,\"type\":\"run\",\"version\":1,\"duration_ns\":1,\"traffic_bin_ns\":1,\"name\":\"x\",\"cluster\":{\"nodes\":[]}}\n",
 		NULL, "already merged");
-	refuses("{\"t_ns\":0,\"type\":\"run\",\"version\":99,\"name\":\"x\"}\n", NULL,
-		"written by a newer chaos");
+	assert_rejected("{\"t_ns\":0,\"type\":\"run\",\"version\":99,\"name\":\"x\"}\n", NULL,
+			"written by a newer chaos");
 	for (int i = 0; i < 4; i++) {
-		static const char *const which[] = {"-1", "1000001", "\"0\"",
-						    "0,\"event\":\"gone\""};
+		static const char *const bad_occurrences[] = {"-1", "1000001", "\"0\"",
+							      "0,\"event\":\"gone\""};
 		char text[512];
 
-		snprintf(text, sizeof(text), fault, which[i]);
-		refuses(text, NULL, ":2: event `fault`: `");
+		snprintf(text, sizeof(text), fault, bad_occurrences[i]);
+		assert_rejected(text, NULL, ":2: event `fault`: `");
 	}
 }
 
@@ -386,7 +393,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(faults_are_summed),
-		cmocka_unit_test(a_pause_begins_where_its_process_is),
+		cmocka_unit_test(a_pause_begins_on_the_node_of_its_process),
 		cmocka_unit_test(split_and_merge_round_trip),
 		cmocka_unit_test(truncated_anywhere),
 		cmocka_unit_test(a_packet_between_nodes_is_counted_once),

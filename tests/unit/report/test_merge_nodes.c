@@ -28,40 +28,42 @@ static void claims_of_two_clocks(void **state)
 		",\"clock_offset_ns\":0,\"clock_epsilon_ns\":300" MS_JSON};
 
 	(void)state;
-	for (int known = 0; known < 2; known++)
-		for (int same = 0; same < 2; same++) {
+	for (int clocks_known = 0; clocks_known < 2; clocks_known++)
+		for (int same_host = 0; same_host < 2; same_host++) {
 			_cleanup_(cleanup_history) struct history *h = NULL;
-			_cleanup_json_ json_t *sum = NULL;
+			_cleanup_json_ json_t *summary = NULL;
 			struct ev_record e[2];
 			struct fixture s;
-			double must, may, widened = !known ? 0 : same ? 0.2 : 0.4;
+			double must, may, widened = !clocks_known ? 0 : same_host ? 0.2 : 0.4;
 
 			fixture__open(&s);
 			for (int i = 0; i < 2; i++) {
-				run_of(&e[i], i ? "b" : "a", known ? clock[i] : "");
+				begin_record(&e[i], i ? "b" : "a", clocks_known ? clock[i] : "");
 			}
 			ev__roles(&e[0], "n1", 0, 12000, 1, 1);
-			ev__roles(&e[same ? 0 : 1], "n2", 0, 12000, 0, 1);
-			/* the same, but both are probed from one host */
+			ev__roles(&e[same_host ? 0 : 1], "n2", 0, 12000, 0, 1);
+			/* With same_host, both are probed from one host. */
 			ev__roles(&e[0], "n1", 12000, 14000, 1, 1);
-			ev__roles(&e[same ? 0 : 1], "n2", 12000, 14000, 1, 2);
+			ev__roles(&e[same_host ? 0 : 1], "n2", 12000, 14000, 1, 2);
 			ev__roles(&e[0], "n1", 14000, 20000, 0, 1);
-			ev__roles(&e[same ? 0 : 1], "n2", 14000, 20000, 1, 2);
+			ev__roles(&e[same_host ? 0 : 1], "n2", 14000, 20000, 1, 2);
 			for (int i = 0; i < 2; i++) {
 				ev__end(&e[i], 20000, "complete", 0);
-				fixture__take(&s, &e[i]);
+				fixture__add_record(&s, &e[i]);
 			}
 			h = fixture__merge(&s);
-			sum = judge__summary(h);
-			must = json_number_value(at(sum, "split_brain.resources.0.must_overlap_s"));
-			may = json_number_value(at(sum, "split_brain.resources.0.may_overlap_s"));
-			if (known)
-				assert_number(sum, "cluster.clock_epsilon_ms", 300);
+			summary = judge__summary(h);
+			must = json_number_value(
+				at(summary, "split_brain.resources.0.must_overlap_s"));
+			may = json_number_value(
+				at(summary, "split_brain.resources.0.may_overlap_s"));
+			if (clocks_known)
+				assert_number(summary, "cluster.clock_epsilon_ms", 300);
 			/*
 			 * from the first sample's response, 12001, to the last one's request, 13980
 			 */
-			assert_true(must > (known && !same ? 1.578 : 1.978));
-			assert_true(must < (known && !same ? 1.580 : 1.980));
+			assert_true(must > (clocks_known && !same_host ? 1.578 : 1.978));
+			assert_true(must < (clocks_known && !same_host ? 1.580 : 1.980));
 			/* from 11980 to 14001 */
 			assert_true(may - widened > 2.02 && may - widened < 2.022);
 			fixture__close(&s);
@@ -78,7 +80,7 @@ static void extreme_clock_offset(void **state)
 	(void)state;
 	for (size_t k = 0; k < ARRAY_SIZE(clock); k++) {
 		_cleanup_(cleanup_history) struct history *h = NULL;
-		_cleanup_json_ json_t *sum = NULL;
+		_cleanup_json_ json_t *summary = NULL;
 		bool unknown = k == 2;
 		struct fixture s;
 
@@ -89,18 +91,19 @@ static void extreme_clock_offset(void **state)
 
 			snprintf(more, sizeof(more), ",%s",
 				 i ? clock[k] : "\"clock_epsilon_ns\":1000");
-			run_of(&e, i ? "b" : "a", more);
+			begin_record(&e, i ? "b" : "a", more);
 			ev__roles(&e, i ? "n2" : "n1", 1000, 5000, 1, 1 + i);
 			ev__end(&e, 20000, "complete", 0);
-			fixture__take(&s, &e);
+			fixture__add_record(&s, &e);
 		}
 		h = fixture__merge(&s);
-		sum = judge__summary(h);
+		summary = judge__summary(h);
 		assert_int_equal(h->hosts[1].epsilon_ns == HISTORY_NONE, unknown);
-		assert_int_equal(
-			json_number_value(at(sum, "split_brain.resources.0.must_overlap_s")) > 0,
-			unknown);
-		assert_int_equal(has_message(sum, "The clock error of b is not known"), unknown);
+		assert_int_equal(json_number_value(
+					 at(summary, "split_brain.resources.0.must_overlap_s")) > 0,
+				 unknown);
+		assert_int_equal(has_message(summary, "The clock error of b is not known"),
+				 unknown);
 		fixture__close(&s);
 	}
 }
@@ -110,44 +113,45 @@ static void extreme_clock_offset(void **state)
 static void killed_and_started_again(void **state)
 {
 	_cleanup_(cleanup_history) struct history *h = NULL;
-	_cleanup_json_ json_t *sum = NULL;
+	_cleanup_json_ json_t *summary = NULL;
 	struct fixture s;
 	struct ev_record e;
 
 	(void)state;
 	fixture__open(&s);
 	/* The later one comes first, and is sorted by time. */
-	run_of(&e, "a", "");
+	begin_record(&e, "a", "");
 	ev__phase(&e, 14000, "fault");
 	ev__armed(&e, "cut", 14000);
 	ev__phase(&e, 20000, "recovery");
 	ev__cleared(&e, "cut", 20000, 4);
 	ev__end(&e, 30000, "complete", 0);
-	fixture__take(&s, &e);
-	run_of(&e, "a", "");
+	fixture__add_record(&s, &e);
+	begin_record(&e, "a", "");
 	ev__phase(&e, 0, "baseline");
 	ev__phase(&e, 10000, "fault");
 	ev__armed(&e, "cut", 10000);
 	ev__role(&e, "n1", 11999, 1, 1);
-	fixture__take(&s, &e);
+	fixture__add_record(&s, &e);
 	/* killed again before it recorded any event */
-	run_of(&e, "a", ",\"joined_ns\":13000" MS_JSON);
-	fixture__take(&s, &e);
-	fixture__bytes(&s, "{\"t_ns\":0,\"type\":\"ru", 20); /* killed before it wrote a line */
+	begin_record(&e, "a", ",\"joined_ns\":13000" MS_JSON);
+	fixture__add_record(&s, &e);
+	fixture__add_bytes(&s, "{\"t_ns\":0,\"type\":\"ru", 20); /* killed before it wrote a line */
 	h = fixture__merge(&s);
-	sum = judge__summary(h);
-	assert_string_at(sum, "status", "complete");
-	assert_number(sum, "faults.0.hits.dropped", 4);
-	assert_number(sum, "faults.0.occurrences", 1);
-	assert_number(sum, "faults.0.cleared_at_s", 20);
-	assert_number(sum, "cluster.nodes.0.segments", 3);
+	summary = judge__summary(h);
+	assert_string_at(summary, "status", "complete");
+	assert_number(summary, "faults.0.hits.dropped", 4);
+	assert_number(summary, "faults.0.occurrences", 1);
+	assert_number(summary, "faults.0.cleared_at_s", 20);
+	assert_number(summary, "cluster.nodes.0.segments", 3);
 	assert_int_equal(h->n_phases, 4); /* baseline, fault, recovery, end */
 	assert_non_null(note_with(h, "a: its record ends at 12.000 s, and resumes at 13.000 s"));
 	assert_non_null(note_with(h, "a: its record ends at 13.000 s, and resumes at 14.000 s"));
 	assert_non_null(note_with(h, "1 of the records contain no complete event"));
 	assert_null(h->hosts[0].segments[0].status);
 	assert_true(has_message(
-		sum, "a recorded nothing between +12.0 s and +13.0 s; no fault was active there"));
+		summary,
+		"a recorded nothing between +12.0 s and +13.0 s; no fault was active there"));
 	fixture__close(&s);
 }
 
@@ -163,13 +167,13 @@ static void armed_twice(void **state)
 	for (int i = 0; i < 2; i++) {
 		struct ev_record e;
 
-		run_of(&e, i ? "b" : "a", "");
+		begin_record(&e, i ? "b" : "a", "");
 		ev__armed(&e, "cut", 3000 + 10 * i);
 		ev__cleared(&e, "cut", 5000 + 10 * i, 4);
 		ev__armed(&e, "cut", 20000 + 10 * i);
 		ev__cleared(&e, "cut", 25000 + 10 * i, 6);
 		ev__end(&e, 30000, "complete", 0);
-		fixture__take(&s, &e);
+		fixture__add_record(&s, &e);
 	}
 	h = fixture__merge(&s);
 	assert_int_equal(h->faults[0].actual.n, ARRAY_SIZE(windows_ms));
@@ -184,27 +188,28 @@ static void armed_twice(void **state)
 static void killed_and_taken_over(void **state)
 {
 	_cleanup_(cleanup_history) struct history *h = NULL;
-	_cleanup_json_ json_t *sum = NULL;
+	_cleanup_json_ json_t *summary = NULL;
 	struct fixture s;
 	struct ev_record e;
 
 	(void)state;
 	fixture__open(&s);
-	run_of(&e, "a", "");
+	begin_record(&e, "a", "");
 	ev__armed(&e, "cut", 1000);
 	ev__cleared(&e, "cut", 2000, 3);
 	ev__role(&e, "n1", 11999, 1, 1);
-	fixture__take(&s, &e);
-	run_of(&e, "a", ",\"joined_ns\":13000" MS_JSON ",\"took_over\":true");
+	fixture__add_record(&s, &e);
+	begin_record(&e, "a", ",\"joined_ns\":13000" MS_JSON ",\"took_over\":true");
 	ev__armed(&e, "cut", 14000);
 	ev__cleared(&e, "cut", 20000, 7);
 	ev__end(&e, 30000, "complete", 0);
-	fixture__take(&s, &e);
+	fixture__add_record(&s, &e);
 	h = fixture__merge(&s);
-	sum = judge__summary(h);
-	assert_number(sum, "faults.0.hits.dropped", 7);
+	summary = judge__summary(h);
+	assert_number(summary, "faults.0.hits.dropped", 7);
 	assert_true(has_message(
-		sum, "a recorded nothing between +12.0 s and +14.0 s; its faults stayed active"));
+		summary,
+		"a recorded nothing between +12.0 s and +14.0 s; its faults stayed active"));
 	fixture__close(&s);
 }
 
@@ -212,27 +217,27 @@ static void killed_and_taken_over(void **state)
 static void an_armed_fault_ends_with_its_process(void **state)
 {
 	_cleanup_(cleanup_history) struct history *h = NULL;
-	_cleanup_json_ json_t *sum = NULL;
+	_cleanup_json_ json_t *summary = NULL;
 	struct fixture s;
 	struct ev_record e;
 
 	(void)state;
 	fixture__open(&s);
 	for (int i = 0; i < 2; i++) {
-		run_of(&e, i ? "b" : "a", "");
+		begin_record(&e, i ? "b" : "a", "");
 		if (!i) {
 			ev__armed(&e, "cut", 10000);
 			ev__role(&e, "n1", 11999, 1, 1);
 		} else {
 			ev__end(&e, 30000, "interrupted", 0);
 		}
-		fixture__take(&s, &e);
+		fixture__add_record(&s, &e);
 	}
 	h = fixture__merge(&s);
-	sum = judge__summary(h);
-	assert_number(sum, "faults.0.cleared_at_s", 12);
-	assert_null_at(sum, "faults.0.hits.dropped");
-	assert_string_at(sum, "status", "failed");
+	summary = judge__summary(h);
+	assert_number(summary, "faults.0.cleared_at_s", 12);
+	assert_null_at(summary, "faults.0.hits.dropped");
+	assert_string_at(summary, "status", "failed");
 	assert_string_equal(h->end.reason, "a: its record has no end; b: interrupted");
 	fixture__close(&s);
 }
@@ -246,29 +251,29 @@ static void a_node_is_missing(void **state)
 	(void)state;
 	for (int ended = 0; ended < 2; ended++) {
 		_cleanup_(cleanup_history) struct history *h = NULL;
-		_cleanup_json_ json_t *sum = NULL;
+		_cleanup_json_ json_t *summary = NULL;
 		struct merge_input part = {.clock_offset_ns = RECORD_CLOCK_UNKNOWN,
 					   .clock_epsilon_ns = RECORD_CLOCK_UNKNOWN};
 		struct fixture s;
 		struct ev_record e;
 
 		fixture__open(&s);
-		run_of(&e, "a", "");
+		begin_record(&e, "a", "");
 		ev__role(&e, "n1", 11999, 1, 1);
 		if (ended)
 			ev__end(&e, 30000, "complete", 0);
-		fixture__take(&s, &e);
+		fixture__add_record(&s, &e);
 		part.file = s.paths[0];
 		assert_int_equal(record__merge(&part, 1, missing, s.out, &s.err), 0);
 		assert_int_equal(history__load(s.dir, &h, &s.err), 0);
-		sum = judge__summary(h);
-		assert_string_at(sum, "status", "failed");
+		summary = judge__summary(h);
+		assert_string_at(summary, "status", "failed");
 		assert_string_equal(
 			h->end.reason,
 			ended ? "no record came from node b (it has not reported completion)"
 			      : "no record came from node b (it has not reported completion); "
 				"a: its record has no end");
-		assert_string_at(sum, "cluster.missing.0.node", "b");
+		assert_string_at(summary, "cluster.missing.0.node", "b");
 		fixture__close(&s);
 	}
 }

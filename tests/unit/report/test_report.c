@@ -39,7 +39,7 @@ static char *slurp(const char *name)
 	return text;
 }
 
-static void put(const char *name, const char *text, size_t n)
+static void write_file(const char *name, const char *text, size_t n)
 {
 	_cleanup_free_ char *p = path(name);
 	_cleanup_fclose_ FILE *f = fopen(p, "w");
@@ -48,7 +48,7 @@ static void put(const char *name, const char *text, size_t n)
 	assert_int_equal(fwrite(text, 1, n, f), n);
 }
 
-static size_t files(void)
+static size_t count_files(void)
 {
 	DIR *d = opendir(directory);
 	size_t n = 0;
@@ -85,7 +85,7 @@ static void small_run(const char *names)
 	ev__line(&e, "{\"t_ns\":3,\"type\":\"note\",\"level\":\"warning\",\"text\":%s}", names);
 	ev__end(&e, 1000, "complete", 0);
 	fclose(e.f);
-	put("events.jsonl", e.text, e.len);
+	write_file("events.jsonl", e.text, e.len);
 	free(e.text);
 }
 
@@ -107,7 +107,7 @@ static void writes_all_files(void **state)
 		assert_non_null(text);
 		assert_true(strlen(text) > 10);
 	}
-	assert_int_equal(files(), 6);
+	assert_int_equal(count_files(), 6);
 	after = slurp("events.jsonl");
 	assert_string_equal(before, after);
 	json = slurp("summary.json");
@@ -115,7 +115,7 @@ static void writes_all_files(void **state)
 	assert_true(json_equal(read, summary));
 	/* again, over the existing files */
 	assert_int_equal(report__render(directory, NULL, &err), 0);
-	assert_int_equal(files(), 6);
+	assert_int_equal(count_files(), 6);
 }
 
 static void settings_are_listed_once_for_each_value(void **state)
@@ -139,7 +139,7 @@ static void settings_are_listed_once_for_each_value(void **state)
 			 reported[i][0], reported[i][1]);
 	ev__end(&e, 1000, "complete", 0);
 	fclose(e.f);
-	put("events.jsonl", e.text, e.len);
+	write_file("events.jsonl", e.text, e.len);
 	free(e.text);
 	assert_int_equal(report__render(directory, &summary, &err), 0);
 	list = json_dumps(json_object_get(summary, "settings"), JSON_COMPACT);
@@ -257,11 +257,11 @@ static void bad_records_touch_nothing(void **state)
 	_cleanup_free_ char *old = NULL;
 
 	(void)state;
-	put("report.html", "old", 3);
-	put("events.jsonl", not_utf8, sizeof(not_utf8) - 1);
+	write_file("report.html", "old", 3);
+	write_file("events.jsonl", not_utf8, sizeof(not_utf8) - 1);
 	assert_int_equal(report__render(directory, NULL, &err), -EINVAL);
 	assert_non_null(strstr(err.msg, "events.jsonl:1"));
-	assert_int_equal(files(), 2);
+	assert_int_equal(count_files(), 2);
 	old = slurp("report.html");
 	assert_string_equal(old, "old");
 }
@@ -275,7 +275,7 @@ static void reports_missing_files(void **state)
 	assert_non_null(strstr(err.msg, "events.jsonl"));
 	assert_int_equal(report__render("/nonexistent/directory", NULL, &err), -ENOENT);
 	assert_non_null(strstr(err.msg, "/nonexistent/directory"));
-	assert_int_equal(files(), 0);
+	assert_int_equal(count_files(), 0);
 }
 
 /* If a file cannot grow, as on a full disk, the old page stays and no temporary file is left. */
@@ -303,7 +303,7 @@ static void a_full_disk_keeps_the_old_page(void **state)
 	json_decref(summary);
 	after = slurp("report.html");
 	assert_string_equal(before, after);
-	assert_int_equal(files(), 6);
+	assert_int_equal(count_files(), 6);
 }
 
 /* A symlink that somebody planted in a shared directory is replaced, not followed. */
@@ -315,7 +315,7 @@ static void links_are_not_followed(void **state)
 
 	(void)state;
 	small_run("\"plain\"");
-	put("victim", "mine", 4);
+	write_file("victim", "mine", 4);
 	assert_int_equal(symlink(victim, link), 0);
 	assert_int_equal(report__render(directory, NULL, &err), 0);
 	text = slurp("victim");

@@ -37,7 +37,7 @@ is "one lost write among 100,000 is found" "fail 1 1" \
 few=$(peak 20000 --check register --retry)
 many=$(peak 300000 --check register --retry)
 each=$(((many - few) / 280000))
-right=$many
+valid_peak=$many
 diag "$each bytes for each operation on a register"
 check "80 bytes are enough for registers too" test "$each" -le 80
 is "the register history passes" "pass 0" "$(value '"\(.verdict) \(.checks[0].violations)"')"
@@ -49,8 +49,8 @@ for check in counter queue; do
 	check "80 bytes are enough for a $check" test "$each" -le 80
 	is "the history passes" "pass 0" "$(value '"\(.verdict) \(.checks[0].violations)"')"
 done
-wrong=$(peak 300000 --check register --stale 270000)
-check "an invalid history needs little more memory" test "$wrong" -le $((right + right / 4))
+invalid_peak=$(peak 300000 --check register --stale 270000)
+check "an invalid history needs little more memory" test "$invalid_peak" -le $((valid_peak + valid_peak / 4))
 is "one stale read among 300,000 operations is found" "fail fail 1" \
 	"$(value '"\(.verdict) \(.checks[0].verdict) \(.checks[0].violations)"')"
 like "the message names the stale read and how far the history is valid" "returned [0-9]+, but [0-9]+ had been acknowledged .* the history is valid up to \+[0-9.]+ s" \

@@ -195,7 +195,7 @@ static void a_side_without_any_ack(void **state)
 	 * start.
 	 */
 	assert_number(s, "availability.sides.0.longest_gap_s", 20);
-	/* from the last acknowledgement to the end, which is not the run's fault */
+	/* from the last acknowledgement to the end of the run */
 	assert_number(s, "availability.sides.1.longest_gap_s", 30 - 9.99);
 }
 
@@ -304,7 +304,7 @@ static void syn_bins(void **state)
 	ev__cut(&e);
 	for (int i = 1; i <= 300; i++)
 		for (int n = 1; n <= 2; n++) {
-			/* 10/s each before the cut; then 0 and 4 by turns, and 30 in one bin */
+			/* 10/s each before the cut; then 0 and 4 alternately, and 30 in one bin */
 			int syn = i <= 100 ? 1 : i == 205 ? 30 : i % 2 ? 0 : 4;
 
 			ev__line(&e,
@@ -321,12 +321,12 @@ static void syn_bins(void **state)
 	assert_number(s, "herd.metrics.0.pbr", 30);
 	/* 50 bins from the heal on: 24 of 0, 25 of 8, one of 60: mean 5.2, mean square 104 */
 	assert_number(s, "herd.metrics.0.fano", (104 - 5.2 * 5.2) / 5.2);
-	/* in the cut 8 and 0 by turns, 2 before it */
+	/* in the cut 8 and 0 alternately, 2 before it */
 	assert_number(s, "herd.metrics.0.amplification", 2);
 }
 
 /*
- * Nothing distinguishes two holders of an address. The newcomer yields when it receives from the other
+ * Two holders of an address have no epochs. The new one steps down when it hears from the old one
  * again.
  */
 static void a_second_master_that_yields(void **state)

@@ -11,7 +11,7 @@ static const char *const about_epochs[] = {"The epochs of", NULL};
 static const char *const about_wire[] = {"VRRP", "MAC address", NULL};
 
 /* Returns the findings that contain one of the strings @about. */
-static json_t *find(struct ev_record *e, const char *const *about, int *ret_same)
+static json_t *findings_about(struct ev_record *e, const char *const *about, int *ret_same_epoch)
 {
 	struct history *h = ev__history(e);
 	json_t *out = json_array(), *summary = judge__summary(h), *finding;
@@ -23,8 +23,8 @@ static json_t *find(struct ev_record *e, const char *const *about, int *ret_same
 			if (strstr(json_string_value(finding), about[k]))
 				json_array_append(out, finding);
 	analysis__run(h, &a);
-	if (ret_same)
-		*ret_same = a.split.v[0].same_epoch;
+	if (ret_same_epoch)
+		*ret_same_epoch = a.split.v[0].same_epoch;
 	analysis__free(&a);
 	json_decref(summary);
 	history__free(h);
@@ -56,49 +56,50 @@ static void claims(struct ev_record *e, const char *node, int64_t ms, int64_t ep
 static void an_epoch_that_goes_back(void **state)
 {
 	struct ev_record e;
-	int same;
+	int same_epoch;
 
 	(void)state;
 	start(&e);
 	claims(&e, "n1", 0, 7);
 	claims(&e, "n1", 1000, 5);
 	claims(&e, "n2", 1000, 5);
-	expect(find(&e, about_epochs, &same), 1, "node claimed in epoch 7 and then in 5 at +1");
+	expect(findings_about(&e, about_epochs, &same_epoch), 1,
+	       "node claimed in epoch 7 and then in 5 at +1");
 	/* it overlaps, and is not taken for two leaders of one epoch */
-	assert_int_equal(same, 0);
+	assert_int_equal(same_epoch, 0);
 }
 
 static void an_absurd_epoch(void **state)
 {
 	struct ev_record e;
-	int same;
+	int same_epoch;
 
 	(void)state;
 	start(&e);
 	claims(&e, "n1", 0, 7);
 	claims(&e, "n1", 1000, INT64_MAX);
 	claims(&e, "n2", 1000, INT64_MAX);
-	expect(find(&e, about_epochs, &same), 1, "9223372036854775807");
-	assert_int_equal(same, 0);
+	expect(findings_about(&e, about_epochs, &same_epoch), 1, "9223372036854775807");
+	assert_int_equal(same_epoch, 0);
 }
 
 static void plausible_epochs(void **state)
 {
 	struct ev_record e;
-	int same;
+	int same_epoch;
 
 	(void)state;
 	start(&e);
 	claims(&e, "n1", 0, 7);
 	claims(&e, "n1", 1000, 9);
 	claims(&e, "n2", 1000, 9);
-	expect(find(&e, about_epochs, &same), 0, "");
-	assert_int_equal(same, 1);
+	expect(findings_about(&e, about_epochs, &same_epoch), 0, "");
+	assert_int_equal(same_epoch, 1);
 	/* a timestamp is an epoch, too */
 	start(&e);
 	claims(&e, "n1", 0, 1700000000000000000);
 	claims(&e, "n1", 1000, 1700000001000000000);
-	expect(find(&e, about_epochs, NULL), 0, "");
+	expect(findings_about(&e, about_epochs, NULL), 0, "");
 }
 
 static void sender(struct ev_record *e, const char *node, const char *who, int from_ms, int to_ms,
@@ -123,19 +124,19 @@ static void two_vrrp_senders(void **state)
 	sender(&e, "n1", "10.0.0.1", 0, 20000, true);
 	sender(&e, "n2", "10.0.0.1", 0, 20000, true); /* the same, seen twice */
 	sender(&e, "n2", "10.0.0.2", 12000, 18000, true);
-	expect(find(&e, about_wire, NULL), 1,
+	expect(findings_about(&e, about_wire, NULL), 1,
 	       "Two masters advertised VRRP router 51 (db) at the same time for 6.0 s");
 	/* a handover */
 	start(&e);
 	sender(&e, "n1", "10.0.0.1", 0, 12500, true);
 	sender(&e, "n2", "10.0.0.2", 12000, 18000, true);
-	expect(find(&e, about_wire, NULL), 0, "");
+	expect(findings_about(&e, about_wire, NULL), 0, "");
 	/* the record ends while both send */
 	start(&e);
 	sender(&e, "n1", "10.0.0.1", 0, 0, false);
 	sender(&e, "n2", "10.0.0.2", 12000, 12000, false);
 	ev__phase(&e, 20000, "recovery");
-	expect(find(&e, about_wire, NULL), 1, "for 8.0 s");
+	expect(findings_about(&e, about_wire, NULL), 1, "for 8.0 s");
 }
 
 static void garp(struct ev_record *e, int ms, const char *node, const char *mac, const char *was)
@@ -153,17 +154,17 @@ static void an_address_that_moves(void **state)
 	(void)state;
 	start(&e);
 	garp(&e, 0, "n1", "a", NULL);
-	expect(find(&e, about_wire, NULL), 0, "");
+	expect(findings_about(&e, about_wire, NULL), 0, "");
 	start(&e);
 	garp(&e, 0, "n1", "a", NULL);
 	garp(&e, 1000, "n1", "b", "a");
 	garp(&e, 1000, "n2", "b", NULL);
-	expect(find(&e, about_wire, NULL), 1,
+	expect(findings_about(&e, about_wire, NULL), 1,
 	       "MAC address 1 time (seen by n1, the last time at +1.0 s), and never moved back");
 	start(&e);
 	garp(&e, 1000, "n1", "b", "a");
 	garp(&e, 2000, "n1", "a", "b");
-	expect(find(&e, about_wire, NULL), 1,
+	expect(findings_about(&e, about_wire, NULL), 1,
 	       "2 times (seen by n1, the last time at +2.0 s), and moved back to an earlier one");
 }
 
@@ -177,7 +178,7 @@ static void numbers_and_lanes(void **state)
 	_cleanup_json_ json_t *s = NULL, *lanes = NULL;
 	json_t *groups, *group = NULL, *v, *rows;
 	struct ev_record e;
-	size_t i, top = 0;
+	size_t i, bins_with_two = 0;
 
 	(void)state;
 	start(&e);
@@ -205,8 +206,8 @@ static void numbers_and_lanes(void **state)
 	v = json_object_get(json_array_get(json_object_get(json_array_get(rows, 0), "series"), 0),
 			    "values");
 	for (i = 0; i < json_array_size(v); i++)
-		top += json_integer_value(json_array_get(v, i)) == 2;
-	assert_in_range(top * 100 / json_array_size(v), 18, 21);
+		bins_with_two += json_integer_value(json_array_get(v, i)) == 2;
+	assert_in_range(bins_with_two * 100 / json_array_size(v), 18, 21);
 	assert_int_equal(json_integer_value(json_array_get(v, 0)), 1);
 	assert_int_equal(json_integer_value(json_array_get(v, json_array_size(v) - 1)), 0);
 	v = json_array_get(json_object_get(json_array_get(rows, 1), "series"), 0);

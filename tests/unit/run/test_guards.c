@@ -115,7 +115,7 @@ static void test_long_record(void **state)
 	assert_int_equal(system(remove), 0);
 }
 
-/* The error rate of clients that cannot run says nothing, so their guard could never fire. */
+/* Stalled clients yield no data, so their guard could never fire. The run is aborted. */
 static void test_lost_source(void **state)
 {
 	char dir[] = "/tmp/test_guard.XXXXXX", path[64], when[] = "writes.acked > 1000000";

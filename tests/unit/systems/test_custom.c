@@ -114,7 +114,6 @@ static void test_commands(void **state)
 	assert_int_equal(OUTCOME_FAIL, command("echo ${nobody}", NULL, NULL, TIMEOUT_NS).outcome);
 }
 
-/* Two processes of one client: the second is started after the first died. */
 static void test_conflicts_and_invalid_values(void **state)
 {
 	struct world o = {.spec.object = OBJECT_CAS,
@@ -140,6 +139,7 @@ static void test_conflicts_and_invalid_values(void **state)
 	close_world(&o);
 }
 
+/* Two processes of one client: the second is started after the first died. */
 static void test_ids_never_repeat(void **state)
 {
 	char path[] = "/tmp/test_custom-XXXXXX", ids[2][64] = {"", ""};

@@ -50,19 +50,19 @@ static void test_base64(void **state)
 	assert_int_equal(-EINVAL, base64__decode(back, 255, text, strlen(text)));
 }
 
-static void check_runs(const int64_t *v, size_t n, const char *want)
+static void check_ranges(const int64_t *v, size_t n, const char *want)
 {
 	struct values s = {0};
-	json_t *runs;
+	json_t *ranges;
 	char *text;
 
 	for (size_t i = 0; i < n; i++)
 		assert_int_equal(0, values__add(&s, v[i]));
-	runs = values__ranges(&s);
-	text = json_dumps(runs, JSON_COMPACT);
+	ranges = values__ranges(&s);
+	text = json_dumps(ranges, JSON_COMPACT);
 	assert_string_equal(text, want);
 	free(text);
-	json_decref(runs);
+	json_decref(ranges);
 	values__reset(&s);
 }
 
@@ -73,11 +73,11 @@ static void test_values(void **state)
 	struct values a = {0}, b = {0};
 
 	(void)state;
-	check_runs(NULL, 0, "[]");
-	check_runs(one, 1, "[[5,5]]");
-	check_runs(some, 9, "[[1,3],[7,9],[20,20]]");
+	check_ranges(NULL, 0, "[]");
+	check_ranges(one, 1, "[[5,5]]");
+	check_ranges(some, 9, "[[1,3],[7,9],[20,20]]");
 	/* across words and chunks */
-	check_runs(far, 6, "[[63,64],[65535,65536],[1000000000000000,1000000000000000]]");
+	check_ranges(far, 6, "[[63,64],[65535,65536],[1000000000000000,1000000000000000]]");
 	for (int i = 0; i < 5000; i++) {
 		values__add(&a, i);
 		values__add(&b, 4999 - i);

@@ -18,7 +18,8 @@
 
 #define FRESH ((struct sample){.epoch = -1})
 
-static void is(const struct sample *s, enum probe_role role, int64_t epoch, const char *leader)
+static void assert_sample(const struct sample *s, enum probe_role role, int64_t epoch,
+			  const char *leader)
 {
 	assert_string_equal(probe_role_names[s->role], probe_role_names[role]);
 	assert_int_equal(s->claim, role == PROBE_LEADER);
@@ -47,23 +48,23 @@ static void test_zookeeper(void **state)
 
 	(void)state;
 	zookeeper__srvr(leader, &s);
-	is(&s, PROBE_LEADER, 2, "");
+	assert_sample(&s, PROBE_LEADER, 2, "");
 	s = FRESH;
 	zookeeper__srvr("Zxid: 0x0\r\nMode: follower\r\n", &s);
-	is(&s, PROBE_FOLLOWER, 0, "");
+	assert_sample(&s, PROBE_FOLLOWER, 0, "");
 	s = FRESH;
 	zookeeper__srvr("Mode: standalone\nZxid: 0x1zz\n", &s);
-	is(&s, PROBE_LEADER, -1, "");
+	assert_sample(&s, PROBE_LEADER, -1, "");
 	s = FRESH;
 	zookeeper__srvr("Mode: leader\nZxid: 0xffffffffffffffffff\n", &s);
-	is(&s, PROBE_LEADER, -1, "");
+	assert_sample(&s, PROBE_LEADER, -1, "");
 	s = FRESH;
 	zookeeper__srvr("This ZooKeeper instance is not currently serving requests\n", &s);
-	is(&s, PROBE_CANDIDATE, -1, "");
+	assert_sample(&s, PROBE_CANDIDATE, -1, "");
 	for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++) {
 		s = FRESH;
 		zookeeper__srvr(bad[i], &s);
-		is(&s, PROBE_ERROR, -1, "");
+		assert_sample(&s, PROBE_ERROR, -1, "");
 	}
 }
 
@@ -97,25 +98,25 @@ static void test_redis_cluster(void **state)
 
 	(void)state;
 	s = cluster(OK_INFO, nodes, 0);
-	is(&s, PROBE_LEADER, 2, "127.0.0.1:30002");
+	assert_sample(&s, PROBE_LEADER, 2, "127.0.0.1:30002");
 	assert_string_equal(s.detail, "cluster_state:ok current_epoch:6");
 	s = cluster(OK_INFO, nodes, 5460);
-	is(&s, PROBE_LEADER, 2, "127.0.0.1:30002");
+	assert_sample(&s, PROBE_LEADER, 2, "127.0.0.1:30002");
 	s = cluster(OK_INFO, nodes, 7000);
-	is(&s, PROBE_LEADER, 2, "127.0.0.1:30002");
+	assert_sample(&s, PROBE_LEADER, 2, "127.0.0.1:30002");
 	s = cluster(OK_INFO, nodes, 7001);
-	is(&s, PROBE_FOLLOWER, 3, "127.0.0.1:30003");
+	assert_sample(&s, PROBE_FOLLOWER, 3, "127.0.0.1:30003");
 	/* the owner refuses to serve */
 	s = cluster(FAIL_INFO, nodes, 0);
-	is(&s, PROBE_CANDIDATE, 2, "127.0.0.1:30002");
+	assert_sample(&s, PROBE_CANDIDATE, 2, "127.0.0.1:30002");
 	s = cluster(FAIL_INFO, NODE1 "myself,master - 0 0 0 connected\n", 0);
-	is(&s, PROBE_NONE, -1, "");
+	assert_sample(&s, PROBE_NONE, -1, "");
 	for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++) {
 		s = cluster(OK_INFO, bad[i], 0);
-		is(&s, PROBE_ERROR, -1, "");
+		assert_sample(&s, PROBE_ERROR, -1, "");
 	}
 	s = cluster("nothing", nodes, 0);
-	is(&s, PROBE_ERROR, -1, "");
+	assert_sample(&s, PROBE_ERROR, -1, "");
 }
 
 static void test_patroni(void **state)
@@ -136,18 +137,18 @@ static void test_patroni(void **state)
 
 	(void)state;
 	patroni__status(body, strlen(body), true, &s);
-	is(&s, PROBE_LEADER, 3, "");
+	assert_sample(&s, PROBE_LEADER, 3, "");
 	assert_string_equal(s.detail, "dcs_last_seen 1692356928");
 	s = FRESH;
 	patroni__status(body, strlen(body), false, &s);
-	is(&s, PROBE_CANDIDATE, 3, "");
+	assert_sample(&s, PROBE_CANDIDATE, 3, "");
 	s = FRESH;
 	patroni__status(replica, strlen(replica), false, &s);
-	is(&s, PROBE_FOLLOWER, -1, "");
+	assert_sample(&s, PROBE_FOLLOWER, -1, "");
 	for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++) {
 		s = FRESH;
 		patroni__status(bad[i], strlen(bad[i]), false, &s);
-		is(&s, PROBE_ERROR, -1, "");
+		assert_sample(&s, PROBE_ERROR, -1, "");
 	}
 }
 
@@ -157,22 +158,22 @@ static void test_postgres(void **state)
 
 	(void)state;
 	postgres__row("f", "7", NULL, &s);
-	is(&s, PROBE_LEADER, 7, "");
+	assert_sample(&s, PROBE_LEADER, 7, "");
 	s = FRESH;
 	postgres__row("t", "6", "10.99.0.1:5432", &s);
-	is(&s, PROBE_FOLLOWER, 6, "10.99.0.1:5432");
+	assert_sample(&s, PROBE_FOLLOWER, 6, "10.99.0.1:5432");
 	s = FRESH;
 	postgres__row("t", NULL, NULL, &s);
-	is(&s, PROBE_FOLLOWER, -1, "");
+	assert_sample(&s, PROBE_FOLLOWER, -1, "");
 	s = FRESH;
 	postgres__row("f", "99999999999999999999", NULL, &s);
-	is(&s, PROBE_LEADER, -1, "");
+	assert_sample(&s, PROBE_LEADER, -1, "");
 	s = FRESH;
 	postgres__row(NULL, "1", NULL, &s);
-	is(&s, PROBE_ERROR, -1, "");
+	assert_sample(&s, PROBE_ERROR, -1, "");
 	s = FRESH;
 	postgres__row("true", "1", NULL, &s);
-	is(&s, PROBE_ERROR, -1, "");
+	assert_sample(&s, PROBE_ERROR, -1, "");
 }
 
 static struct sample galera(const char *status, const char *ready, const char *index,
@@ -199,22 +200,22 @@ static void test_galera(void **state)
 
 	(void)state;
 	s = galera("Primary", "ON", "0", "34");
-	is(&s, PROBE_LEADER, 34, "");
+	assert_sample(&s, PROBE_LEADER, 34, "");
 	s = galera("Primary", "ON", "2", "34");
-	is(&s, PROBE_FOLLOWER, 34, "");
+	assert_sample(&s, PROBE_FOLLOWER, 34, "");
 	s = galera("Primary", "OFF", "0", "34");
-	is(&s, PROBE_NONE, -1, "");
+	assert_sample(&s, PROBE_NONE, -1, "");
 	s = galera("non-Primary", "OFF", "0", "18446744073709551615");
-	is(&s, PROBE_CANDIDATE, -1, "");
+	assert_sample(&s, PROBE_CANDIDATE, -1, "");
 	s = galera("Disconnected", "OFF", "18446744073709551615", "18446744073709551615");
-	is(&s, PROBE_NONE, -1, "");
+	assert_sample(&s, PROBE_NONE, -1, "");
 	s = galera("Primary", "ON", "x", "");
-	is(&s, PROBE_FOLLOWER, -1, "");
+	assert_sample(&s, PROBE_FOLLOWER, -1, "");
 	s = galera("something", "ON", "0", "1");
-	is(&s, PROBE_ERROR, -1, "");
+	assert_sample(&s, PROBE_ERROR, -1, "");
 	s = FRESH;
 	galera__status(&none, &s);
-	is(&s, PROBE_ERROR, -1, "");
+	assert_sample(&s, PROBE_ERROR, -1, "");
 }
 
 static void test_rabbitmq(void **state)
@@ -229,22 +230,22 @@ static void test_rabbitmq(void **state)
 
 	(void)state;
 	rabbitmq__nodes(all, strlen(all), "rabbit@n1", &s);
-	is(&s, PROBE_LEADER, -1, "rabbit@n1");
+	assert_sample(&s, PROBE_LEADER, -1, "rabbit@n1");
 	s = FRESH;
 	rabbitmq__nodes(all, strlen(all), "rabbit@n2", &s);
-	is(&s, PROBE_FOLLOWER, -1, "rabbit@n1");
+	assert_sample(&s, PROBE_FOLLOWER, -1, "rabbit@n1");
 	/* alone, it leads its own component; partitions[] comes later */
 	s = FRESH;
 	rabbitmq__nodes(cut, strlen(cut), "rabbit@n2", &s);
-	is(&s, PROBE_LEADER, -1, "rabbit@n2");
+	assert_sample(&s, PROBE_LEADER, -1, "rabbit@n2");
 	assert_string_equal(s.detail, "partitions: rabbit@n1");
 	s = FRESH;
 	rabbitmq__nodes(cut, strlen(cut), "rabbit@n1", &s);
-	is(&s, PROBE_NONE, -1, "rabbit@n2");
+	assert_sample(&s, PROBE_NONE, -1, "rabbit@n2");
 	for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++) {
 		s = FRESH;
 		rabbitmq__nodes(bad[i], strlen(bad[i]), "rabbit@n1", &s);
-		is(&s, PROBE_ERROR, -1, "");
+		assert_sample(&s, PROBE_ERROR, -1, "");
 	}
 	assert_true(rabbitmq__self("{\"node\":\"rabbit@n1\"}", 20, name, sizeof(name)));
 	assert_string_equal(name, "rabbit@n1");
@@ -287,17 +288,17 @@ static void test_nats(void **state)
 
 	(void)state;
 	nats__meta(jsz, raftz, "s1", &s);
-	is(&s, PROBE_LEADER, 12, "s1");
+	assert_sample(&s, PROBE_LEADER, 12, "s1");
 	s = FRESH;
 	nats__meta(jsz, "{\"$SYS\":7}", "s2", &s);
-	is(&s, PROBE_FOLLOWER, -1, "s1");
+	assert_sample(&s, PROBE_FOLLOWER, -1, "s1");
 	s = FRESH;
 	nats__meta("{\"meta_cluster\":{\"name\":\"c\"}}", NULL, "s2", &s);
-	is(&s, PROBE_CANDIDATE, -1, "");
+	assert_sample(&s, PROBE_CANDIDATE, -1, "");
 	for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++) {
 		s = FRESH;
 		nats__meta(bad[i], NULL, "s1", &s);
-		is(&s, PROBE_ERROR, -1, "");
+		assert_sample(&s, PROBE_ERROR, -1, "");
 	}
 	assert_true(nats__self("{\"server_name\":\"s1\"}", 20, name, sizeof(name)));
 	assert_false(nats__self("{\"server_name\":\"\"}", 18, name, sizeof(name)));
@@ -315,20 +316,20 @@ static void test_vault(void **state)
 
 	(void)state;
 	vault__leader(active, strlen(active), 200, &s);
-	is(&s, PROBE_LEADER, -1, "https://10.0.0.1:8200/");
+	assert_sample(&s, PROBE_LEADER, -1, "https://10.0.0.1:8200/");
 	s = FRESH;
 	vault__leader(active, strlen(active), 429, &s);
-	is(&s, PROBE_CANDIDATE, -1, "https://10.0.0.1:8200/");
+	assert_sample(&s, PROBE_CANDIDATE, -1, "https://10.0.0.1:8200/");
 	s = FRESH;
 	vault__leader(standby, strlen(standby), 429, &s);
-	is(&s, PROBE_FOLLOWER, -1, "https://10.0.0.1:8200/");
+	assert_sample(&s, PROBE_FOLLOWER, -1, "https://10.0.0.1:8200/");
 	s = FRESH;
 	vault__leader("{\"ha_enabled\":false,\"is_self\":false}", 36, 200, &s);
-	is(&s, PROBE_LEADER, -1, "");
+	assert_sample(&s, PROBE_LEADER, -1, "");
 	for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++) {
 		s = FRESH;
 		vault__leader(bad[i], strlen(bad[i]), 200, &s);
-		is(&s, PROBE_ERROR, -1, "");
+		assert_sample(&s, PROBE_ERROR, -1, "");
 	}
 }
 
@@ -344,30 +345,30 @@ static void test_consul(void **state)
 
 	(void)state;
 	consul__self(leader, strlen(leader), &s);
-	is(&s, PROBE_LEADER, 17, "10.0.0.1:8300");
+	assert_sample(&s, PROBE_LEADER, 17, "10.0.0.1:8300");
 	s = FRESH;
 	consul__self("{\"Stats\":{\"raft\":{\"state\":\"Candidate\",\"term\":\"-1\"}}}", 52, &s);
-	is(&s, PROBE_CANDIDATE, -1, "");
+	assert_sample(&s, PROBE_CANDIDATE, -1, "");
 	for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++) {
 		s = FRESH;
 		consul__self(bad[i], strlen(bad[i]), &s);
-		is(&s, PROBE_ERROR, -1, "");
+		assert_sample(&s, PROBE_ERROR, -1, "");
 	}
 	s = FRESH;
 	consul__leader("\"10.0.0.1:8300\"", 15, "10.0.0.1", &s);
-	is(&s, PROBE_LEADER, -1, "10.0.0.1:8300");
+	assert_sample(&s, PROBE_LEADER, -1, "10.0.0.1:8300");
 	s = FRESH;
 	consul__leader("\"10.0.0.11:8300\"", 16, "10.0.0.1", &s);
-	is(&s, PROBE_FOLLOWER, -1, "10.0.0.11:8300");
+	assert_sample(&s, PROBE_FOLLOWER, -1, "10.0.0.11:8300");
 	s = FRESH;
 	consul__leader("\"[fd00::1]:8300\"", 16, "fd00::1", &s);
-	is(&s, PROBE_LEADER, -1, "[fd00::1]:8300");
+	assert_sample(&s, PROBE_LEADER, -1, "[fd00::1]:8300");
 	s = FRESH;
 	consul__leader("\"\"", 2, "10.0.0.1", &s);
-	is(&s, PROBE_CANDIDATE, -1, "");
+	assert_sample(&s, PROBE_CANDIDATE, -1, "");
 	s = FRESH;
 	consul__leader("7", 1, "10.0.0.1", &s);
-	is(&s, PROBE_ERROR, -1, "");
+	assert_sample(&s, PROBE_ERROR, -1, "");
 }
 
 static struct sample lease(const char *body, struct lease_watch *w, const char *identity,
@@ -396,22 +397,22 @@ static void test_lease(void **state)
 
 	(void)state;
 	s = lease(first, &w, "n1", 100 * NS_PER_S);
-	is(&s, PROBE_LEADER, 4, "n1_0a8f");
+	assert_sample(&s, PROBE_LEADER, 4, "n1_0a8f");
 	s = lease(first, &other, "n", 100 * NS_PER_S);
-	is(&s, PROBE_FOLLOWER, 4, "n1_0a8f");
+	assert_sample(&s, PROBE_FOLLOWER, 4, "n1_0a8f");
 	/* expiry is measured on our clock, not by renewTime */
 	s = lease(first, &w, "n1", 115 * NS_PER_S);
-	is(&s, PROBE_LEADER, 4, "n1_0a8f");
+	assert_sample(&s, PROBE_LEADER, 4, "n1_0a8f");
 	s = lease(first, &w, "n1", 116 * NS_PER_S);
-	is(&s, PROBE_NONE, 4, "n1_0a8f");
+	assert_sample(&s, PROBE_NONE, 4, "n1_0a8f");
 	s = lease(second, &w, "n1", 117 * NS_PER_S);
-	is(&s, PROBE_LEADER, 4, "n1_0a8f");
+	assert_sample(&s, PROBE_LEADER, 4, "n1_0a8f");
 	s = lease("{\"kind\":\"Lease\",\"spec\":{}}", &other, "n1", 1);
-	is(&s, PROBE_NONE, -1, "");
+	assert_sample(&s, PROBE_NONE, -1, "");
 	s = lease("{\"kind\":\"Status\"}", &w, "n1", 1);
-	is(&s, PROBE_ERROR, -1, "");
+	assert_sample(&s, PROBE_ERROR, -1, "");
 	s = lease("", &w, "n1", 1);
-	is(&s, PROBE_ERROR, -1, "");
+	assert_sample(&s, PROBE_ERROR, -1, "");
 }
 
 /* DescribeQuorum 0: leader 2, epoch 9, one voter, and a tag to skip */
@@ -444,7 +445,7 @@ static void test_kafka_partition(void **state)
 
 	(void)state;
 	kafka__metadata(metadata, sizeof(metadata), 7, 1, &s);
-	is(&s, PROBE_CANDIDATE, 4, "");
+	assert_sample(&s, PROBE_CANDIDATE, 4, "");
 	s = FRESH;
 	kafka__metadata(metadata, sizeof(metadata), 7, 2, &s);
 	assert_string_equal(s.error, "the topic has no partition 2");
@@ -455,20 +456,20 @@ static void test_kafka_partition(void **state)
 	}
 	s = FRESH;
 	kafka__metadata(metadata, sizeof(metadata), 7, 0, &s);
-	is(&s, PROBE_FOLLOWER, 9, "2");
+	assert_sample(&s, PROBE_FOLLOWER, 9, "2");
 	assert_int_equal(s.replicas, 2);
 	assert_int_equal(s.in_sync, 1);
 
 	known = s;
 	assert_true(kafka__offsets(offsets, sizeof(offsets), 8, &s));
-	is(&s, PROBE_LEADER, 9, "2");
+	assert_sample(&s, PROBE_LEADER, 9, "2");
 	s = known;
 	offsets[sizeof(offsets) - 1] = 6; /* not the leader */
 	assert_true(kafka__offsets(offsets, sizeof(offsets), 8, &s));
-	is(&s, PROBE_FOLLOWER, 9, "2");
+	assert_sample(&s, PROBE_FOLLOWER, 9, "2");
 	offsets[sizeof(offsets) - 1] = 74; /* the epoch is over */
 	assert_false(kafka__offsets(offsets, sizeof(offsets), 8, &s));
-	is(&s, PROBE_ERROR, -1, "");
+	assert_sample(&s, PROBE_ERROR, -1, "");
 }
 
 static void test_kafka(void **state)
@@ -493,17 +494,17 @@ static void test_kafka(void **state)
 		assert_int_equal(-EPROTO, kafka__versions(versions, i, 3, &has));
 
 	kafka__quorum(quorum, sizeof(quorum), 7, -1, &s);
-	is(&s, PROBE_LEADER, 9, "2");
+	assert_sample(&s, PROBE_LEADER, 9, "2");
 	s = FRESH;
 	kafka__quorum(quorum, sizeof(quorum), 7, 2, &s);
-	is(&s, PROBE_LEADER, 9, "2");
+	assert_sample(&s, PROBE_LEADER, 9, "2");
 	s = FRESH;
 	kafka__quorum(quorum, sizeof(quorum), 7, 3, &s);
-	is(&s, PROBE_FOLLOWER, 9, "2");
+	assert_sample(&s, PROBE_FOLLOWER, 9, "2");
 	/* the response to a different request */
 	s = FRESH;
 	kafka__quorum(quorum, sizeof(quorum), 8, -1, &s);
-	is(&s, PROBE_ERROR, -1, "");
+	assert_sample(&s, PROBE_ERROR, -1, "");
 	/* truncated before the end of the epoch, which is at byte 42 */
 	for (size_t i = 0; i < 42; i++) {
 		uint8_t *part = malloc(i ? i : 1); /* exact size, to detect overreads */
@@ -511,7 +512,7 @@ static void test_kafka(void **state)
 		memcpy(part, quorum, i);
 		s = FRESH;
 		kafka__quorum(part, i, 7, -1, &s);
-		is(&s, PROBE_ERROR, -1, "");
+		assert_sample(&s, PROBE_ERROR, -1, "");
 		free(part);
 	}
 	/* the probed node is not the leader */
@@ -519,11 +520,11 @@ static void test_kafka(void **state)
 	copy[33] = 6;
 	s = FRESH;
 	kafka__quorum(copy, sizeof(copy), 7, -1, &s);
-	is(&s, PROBE_FOLLOWER, -1, "");
+	assert_sample(&s, PROBE_FOLLOWER, -1, "");
 	copy[33] = 58;
 	s = FRESH;
 	kafka__quorum(copy, sizeof(copy), 7, -1, &s);
-	is(&s, PROBE_ERROR, -1, "");
+	assert_sample(&s, PROBE_ERROR, -1, "");
 	/* corrupt each byte in turn: there is no crash, and every claim has a leader */
 	for (size_t i = 0; i < sizeof(quorum); i++)
 		for (int v = 0; v < 256; v += 15) {
@@ -545,9 +546,9 @@ static void test_vrrp(void **state)
 	(void)state;
 	assert_int_equal(role__open(&system_vrrp.role, &config, &probe, NULL), 0);
 	system_vrrp.role.query(probe, clock__now() - 1, &late);
-	is(&late, PROBE_ERROR, -1, "");
+	assert_sample(&late, PROBE_ERROR, -1, "");
 	system_vrrp.role.query(probe, clock__now() + NS_PER_S, &s);
-	is(&s, PROBE_LEADER, -1, "");
+	assert_sample(&s, PROBE_LEADER, -1, "");
 	role__close(probe);
 }
 

@@ -85,7 +85,7 @@ static const struct behaviour bad[] = {
 	{"an error", fake__respond, TEXT("-ERR no\r\n"), true},
 	{"is MariaDB, and lies about lengths", mariadb, TEXT("\1\0\0\1\xfc\xff\xff\xff\0\0\2\3xyz"),
 	 true},
-	{"is MariaDB, and has no such thing", mariadb, TEXT(OK_PACKET), true},
+	{"is MariaDB, without rows", mariadb, TEXT(OK_PACKET), true},
 	{"is PostgreSQL, and lies about lengths", postgres,
 	 TEXT("T\0\0\0\x0c\x7f\xff"
 	      "a\0\0\0\0\1D\xff\xff\xff\xff\0\3"),
@@ -355,7 +355,7 @@ static void test_outcomes(void **state)
  * Responds to the first request of each connection, then reads the second and closes. A client that
  * resent it on a new connection would get a response.
  */
-static void lose_the_second(struct fake *f, int fd)
+static void drop_second_request(struct fake *f, int fd)
 {
 	if (fake__request(f, fd) <= 0)
 		return;
@@ -365,7 +365,7 @@ static void lose_the_second(struct fake *f, int fd)
 
 static void is_not_sent_twice(const struct store_ops *ops, const char *body)
 {
-	struct fake f = {.serve = lose_the_second};
+	struct fake f = {.serve = drop_second_request};
 	char text[128];
 	struct response b;
 	struct store *s;

@@ -130,7 +130,7 @@ static enum outcome consul(long status, const char *text)
 static void test_consul_errors(void **state)
 {
 	static const long refused[] = {400, 403, 404, 405, 409, 413, 429};
-	static const char *const open[] = {
+	static const char *const indeterminate[] = {
 		"",
 		"leader",
 		"rpc error making call: leadership lost while committing log",
@@ -145,8 +145,8 @@ static void test_consul_errors(void **state)
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(refused); i++)
 		assert_int_equal(consul(refused[i], "leadership lost"), OUTCOME_FAIL);
-	for (size_t i = 0; i < ARRAY_SIZE(open); i++)
-		assert_int_equal(consul(500, open[i]), OUTCOME_UNKNOWN);
+	for (size_t i = 0; i < ARRAY_SIZE(indeterminate); i++)
+		assert_int_equal(consul(500, indeterminate[i]), OUTCOME_UNKNOWN);
 	assert_int_equal(consul(500, "No cluster leader"), OUTCOME_FAIL);
 	assert_int_equal(consul(500, "No cluster leader\n"), OUTCOME_FAIL);
 	assert_int_equal(consul(500, "rpc error making call: No cluster leader"), OUTCOME_FAIL);
@@ -356,7 +356,7 @@ static void test_nats_pages(void **state)
 		"{\"total\":100003,\"offset\":0,\"state\":{\"subjects\":{\"s.7\":1,\"s.8\":2,"
 		"\"s.x\":1,\"t.9\":1,\"s\":1,\"s.\":1,\"s.1.2\":1}}}");
 	json_auto_t *empty = parsed("{\"total\":0,\"state\":{\"messages\":0}}");
-	json_auto_t *odd = parsed("{\"total\":0}");
+	json_auto_t *without_state = parsed("{\"total\":0}");
 	struct values v = {0};
 	int64_t n, total;
 
@@ -370,7 +370,7 @@ static void test_nats_pages(void **state)
 	assert_int_equal(nats__page(empty, "s", &v, &n, &total), 0);
 	assert_int_equal(n, 0);
 	assert_int_equal(v.n, 2);
-	assert_int_equal(nats__page(odd, "s", &v, &n, &total), -EPROTO);
+	assert_int_equal(nats__page(without_state, "s", &v, &n, &total), -EPROTO);
 	values__reset(&v);
 }
 
@@ -416,7 +416,7 @@ static void test_nats_config(void **state)
 	assert_int_equal(a.outcome, OUTCOME_OK);
 	json_object_set_new(actual, "num_replicas", json_integer(1));
 	nats__compare_config(wanted, actual, &a);
-	assert_true(a.refused);
+	assert_true(a.non_retryable);
 	assert_non_null(strstr(a.error, "stream s has num_replicas=1, not 3"));
 	nats__report_config(&spec, actual, &all);
 	assert_string_equal(settings__value(&all, "num_replicas"), "1");
@@ -503,10 +503,10 @@ static struct matcher make(char *unknown, char *fail, char *none, char *ok, char
 					   [CUSTOM_NONE] = none,
 					   [CUSTOM_OK] = ok,
 					   [CUSTOM_VALUE] = value};
-	struct matcher ru;
+	struct matcher m;
 
-	assert_int_equal(0, matcher__init(&ru, patterns, &err));
-	return ru;
+	assert_int_equal(0, matcher__init(&m, patterns, &err));
+	return m;
 }
 
 #define P(s) ((char *)(s))
@@ -514,28 +514,28 @@ static struct matcher make(char *unknown, char *fail, char *none, char *ok, char
 
 static void test_first_line_decides(void **state)
 {
-	struct matcher ru = make(P("^lost"), P("^ERROR"), P("^none$"), P("^value ([0-9]+)$"), NULL);
-	struct match_result rd = {0};
+	struct matcher m = make(P("^lost"), P("^ERROR"), P("^none$"), P("^value ([0-9]+)$"), NULL);
+	struct match_result r = {0};
 
 	(void)state;
-	matcher__match_line(&ru, TEXT("hello value 3"), &rd);
-	assert_false(rd.decided);
-	assert_string_equal(rd.line, "hello value 3");
-	matcher__match_line(&ru, TEXT("value 41\r"), &rd);
-	assert_true(rd.decided && rd.by == CUSTOM_OK && rd.has_value);
-	assert_int_equal(rd.value, 41);
-	rd = (struct match_result){0};
-	matcher__match_line(&ru, TEXT("ERROR: value 41"), &rd);
-	assert_true(rd.decided && rd.by == CUSTOM_FAIL && !rd.has_value);
-	assert_string_equal(rd.line, "ERROR: value 41");
-	rd = (struct match_result){0};
-	matcher__match_line(&ru, TEXT("none"), &rd);
-	assert_true(rd.decided && rd.by == CUSTOM_NONE);
+	matcher__match_line(&m, TEXT("hello value 3"), &r);
+	assert_false(r.decided);
+	assert_string_equal(r.line, "hello value 3");
+	matcher__match_line(&m, TEXT("value 41\r"), &r);
+	assert_true(r.decided && r.by == CUSTOM_OK && r.has_value);
+	assert_int_equal(r.value, 41);
+	r = (struct match_result){0};
+	matcher__match_line(&m, TEXT("ERROR: value 41"), &r);
+	assert_true(r.decided && r.by == CUSTOM_FAIL && !r.has_value);
+	assert_string_equal(r.line, "ERROR: value 41");
+	r = (struct match_result){0};
+	matcher__match_line(&m, TEXT("none"), &r);
+	assert_true(r.decided && r.by == CUSTOM_NONE);
 	/* too large to be a value that we wrote */
-	rd = (struct match_result){0};
-	matcher__match_line(&ru, TEXT("value 99999999999999999999"), &rd);
-	assert_true(rd.decided && rd.bad_value && !rd.has_value);
-	matcher__reset(&ru);
+	r = (struct match_result){0};
+	matcher__match_line(&m, TEXT("value 99999999999999999999"), &r);
+	assert_true(r.decided && r.bad_value && !r.has_value);
+	matcher__reset(&m);
 }
 
 static void test_http_status_is_not_body(void **state)
@@ -597,32 +597,32 @@ static void test_json_body_has_its_type(void **state)
 
 static void test_worst_match_wins(void **state)
 {
-	struct matcher ru = make(P("timeout"), P("refused"), NULL, P("^HTTP 200$"), NULL);
-	struct match_result rd = {0};
+	struct matcher m = make(P("timeout"), P("refused"), NULL, P("^HTTP 200$"), NULL);
+	struct match_result r = {0};
 
 	(void)state;
-	matcher__match_all(&ru, TEXT("HTTP 200\n{\"error\":\n\"refused\"}\n"), &rd);
-	assert_true(rd.decided && rd.by == CUSTOM_FAIL);
-	rd = (struct match_result){0};
-	matcher__match_all(&ru, TEXT("HTTP 200\nrefused after a timeout"), &rd);
-	assert_true(rd.decided && rd.by == CUSTOM_UNKNOWN);
-	rd = (struct match_result){0};
-	matcher__match_all(&ru, TEXT("HTTP 200\n{}"), &rd);
-	assert_true(rd.decided && rd.by == CUSTOM_OK);
-	rd = (struct match_result){0};
-	matcher__match_all(&ru, TEXT("HTTP 500\n\n"), &rd);
-	assert_false(rd.decided);
-	matcher__match_all(&ru, "", 0, &rd);
-	assert_false(rd.decided);
-	matcher__reset(&ru);
+	matcher__match_all(&m, TEXT("HTTP 200\n{\"error\":\n\"refused\"}\n"), &r);
+	assert_true(r.decided && r.by == CUSTOM_FAIL);
+	r = (struct match_result){0};
+	matcher__match_all(&m, TEXT("HTTP 200\nrefused after a timeout"), &r);
+	assert_true(r.decided && r.by == CUSTOM_UNKNOWN);
+	r = (struct match_result){0};
+	matcher__match_all(&m, TEXT("HTTP 200\n{}"), &r);
+	assert_true(r.decided && r.by == CUSTOM_OK);
+	r = (struct match_result){0};
+	matcher__match_all(&m, TEXT("HTTP 500\n\n"), &r);
+	assert_false(r.decided);
+	matcher__match_all(&m, "", 0, &r);
+	assert_false(r.decided);
+	matcher__reset(&m);
 }
 
 /* A line that is longer than the matching window yields all its values, none of them truncated. */
 static void test_values_of_a_long_line(void **state)
 {
-	struct matcher ru = make(NULL, NULL, NULL, P("^\\["), P("([0-9]+)"));
+	struct matcher m = make(NULL, NULL, NULL, P("^\\["), P("([0-9]+)"));
 	struct values v = {0};
-	struct match_result rd = {.all = &v};
+	struct match_result r = {.all = &v};
 	char *text = NULL;
 	size_t len = 0;
 	FILE *f = open_memstream(&text, &len);
@@ -633,35 +633,35 @@ static void test_values_of_a_long_line(void **state)
 		fprintf(f, "%s%d", i ? "," : "[", 100000 + i);
 	fputs("]\n", f);
 	fclose(f);
-	matcher__match_all(&ru, text, len, &rd);
-	assert_true(rd.decided && rd.by == CUSTOM_OK);
+	matcher__match_all(&m, text, len, &r);
+	assert_true(r.decided && r.by == CUSTOM_OK);
 	assert_int_equal(v.n, 5000);
 	assert_true(values__has(&v, 100000));
 	assert_true(values__has(&v, 104999));
 	values__reset(&v);
 	free(text);
-	matcher__reset(&ru);
+	matcher__reset(&m);
 }
 
 /* Binary data, empty matches, and an invalid pattern. */
 static void test_hostile(void **state)
 {
-	struct matcher ru = make(NULL, P("x*"), NULL, NULL, P("(y*)"));
+	struct matcher m = make(NULL, P("x*"), NULL, NULL, P("(y*)"));
 	char *patterns[CUSTOM_PATTERNS] = {[CUSTOM_OK] = P("(")};
 	struct values v = {0};
-	struct match_result rd = {.all = &v};
+	struct match_result r = {.all = &v};
 	char junk[9000];
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(junk); i++)
 		junk[i] = (char)(i * 31 + i / 256);
 	junk[sizeof(junk) - 1] = '\0';
-	matcher__match_all(&ru, junk, sizeof(junk), &rd);
+	matcher__match_all(&m, junk, sizeof(junk), &r);
 	assert_int_equal(v.n, 0);
-	matcher__match_line(&ru, junk, sizeof(junk), &rd);
+	matcher__match_line(&m, junk, sizeof(junk), &r);
 	values__reset(&v);
-	matcher__reset(&ru);
-	assert_int_equal(-EINVAL, matcher__init(&ru, patterns, &err));
+	matcher__reset(&m);
+	assert_int_equal(-EINVAL, matcher__init(&m, patterns, &err));
 }
 
 int main(void)

@@ -51,15 +51,15 @@ static void test_quantiles(void **state)
 static void test_autocorrelation(void **state)
 {
 	const double up[] = {1, 2, 3, 4, 5}, same[] = {3, 3, 3};
-	double turns[1000];
+	double alternating[1000];
 
 	(void)state;
 	/* Deviations -2 -1 0 1 2: products 2 + 0 + 0 + 2, squares 10. */
 	assert_close(stats__autocorrelation(up, 5), 0.4, 1e-12);
 	assert_close(stats__autocorrelation(same, 3), 0, 0);
 	for (size_t i = 0; i < 1000; i++)
-		turns[i] = (double)(i % 2);
-	assert_close(stats__autocorrelation(turns, 1000), -0.999, 1e-9);
+		alternating[i] = (double)(i % 2);
+	assert_close(stats__autocorrelation(alternating, 1000), -0.999, 1e-9);
 }
 
 static void test_bursts(void **state)
@@ -86,7 +86,7 @@ static void test_reordered(void **state)
 	 * 4 is three places late; 7 and 8 are early, which by RFC 4737 makes 4, 5 and 6 reordered.
 	 */
 	const uint64_t late[] = {1, 2, 3, 5, 6, 7, 4, 8, 9, 10},
-		       early[] = {1, 2, 3, 7, 8, 4, 5, 6, 9, 10}, right[] = {1, 2, 4, 9};
+		       early[] = {1, 2, 3, 7, 8, 4, 5, 6, 9, 10}, in_order[] = {1, 2, 4, 9};
 	size_t extent;
 
 	(void)state;
@@ -95,9 +95,9 @@ static void test_reordered(void **state)
 	assert_int_equal(stats__reordered(early, 10, &extent), 3);
 	/* 6 is at position 7, after 7 at position 3. */
 	assert_int_equal(extent, 4);
-	assert_int_equal(stats__reordered(right, 4, &extent), 0);
+	assert_int_equal(stats__reordered(in_order, 4, &extent), 0);
 	assert_int_equal(extent, 0);
-	assert_int_equal(stats__reordered(right, 0, NULL), 0);
+	assert_int_equal(stats__reordered(in_order, 0, NULL), 0);
 }
 
 static void test_kolmogorov(void **state)
@@ -137,7 +137,7 @@ static void test_ks_two(void **state)
 static void test_ks_one(void **state)
 {
 	const double v[] = {0.1, 0.2, 0.3, 0.4};
-	double p, normal[1000];
+	double p, grid[1000];
 
 	(void)state;
 	/* All in the lower half: at 0.4 the sample is at 1. */
@@ -150,10 +150,10 @@ static void test_ks_one(void **state)
 
 	/* An even grid fits its own distribution as closely as possible, and no other. */
 	for (int i = 0; i < 1000; i++)
-		normal[i] = (i + 0.5) / 1000;
-	assert_close(stats__ks_one(normal, 1000, stats__cdf_uniform, 0, 1, &p), 0.0005, 1e-9);
+		grid[i] = (i + 0.5) / 1000;
+	assert_close(stats__ks_one(grid, 1000, stats__cdf_uniform, 0, 1, &p), 0.0005, 1e-9);
 	assert_close(p, 1, 1e-9);
-	stats__ks_one(normal, 1000, stats__cdf_normal, 0.5, 0.2887, &p);
+	stats__ks_one(grid, 1000, stats__cdf_normal, 0.5, 0.2887, &p);
 	assert_true(p < 0.01);
 }
 

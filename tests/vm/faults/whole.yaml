@@ -1,4 +1,4 @@
-# A constant delay needs no wire packets: GSO packets stay whole.
+# A constant delay needs no segmentation: GSO packets stay whole.
 apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 metadata: {name: whole}

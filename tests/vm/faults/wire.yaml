@@ -1,5 +1,5 @@
-# Every fault whose effect can be counted in UDP packets, each on a port of its own, so that all of them are on at
-# once and are measured at once. faults.sh says what must come out.
+# Every fault whose effect can be counted in UDP packets, each on a port of its own, so that all of them are active
+# and measured at the same time. faults.sh has the expected results.
 apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 metadata: {name: wire}

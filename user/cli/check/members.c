@@ -57,12 +57,13 @@ static void add_addresses(const struct dp_member *m, const struct netns_scan *sc
 	char buf[INET6_ADDRSTRLEN];
 
 	for (size_t i = 0; i < scan->n_addrs; i++) {
-		bool on = !m->ifname;
+		bool selected = !m->ifname;
 
-		for (size_t k = 0; k < scan->n_links && !on; k++)
-			on = scan->links[k].ifindex == scan->addrs[i].ifindex &&
-			     !strcmp(scan->links[k].name, m->ifname);
-		if (on && inet_ntop(scan->addrs[i].family, scan->addrs[i].addr, buf, sizeof(buf)))
+		for (size_t k = 0; k < scan->n_links && !selected; k++)
+			selected = scan->links[k].ifindex == scan->addrs[i].ifindex &&
+				   !strcmp(scan->links[k].name, m->ifname);
+		if (selected &&
+		    inet_ntop(scan->addrs[i].family, scan->addrs[i].addr, buf, sizeof(buf)))
 			json_array_append_new(to, json_string(buf));
 	}
 }
@@ -272,15 +273,15 @@ static void print_member(const json_t *m)
 {
 	static const char *const lists[] = {"processes", "containers", "namespaces", "devices",
 					    "addresses"};
-	json_int_t own = json__integer(m, "left_out_of_chaos_itself", 0);
+	json_int_t n_self = json__integer(m, "left_out_of_chaos_itself", 0);
 
 	printf("    ");
 	print_escaped(json__text(m, "match", NULL));
 	printf(": %s\n", json__text(m, "where", NULL));
 	for (size_t i = 0; i < ARRAY_SIZE(lists); i++)
 		print_list(lists[i], json_object_get(m, lists[i]));
-	if (own)
-		printf("      excluded: %lld of chaos's own processes\n", (long long)own);
+	if (n_self)
+		printf("      excluded: %lld of chaos's own processes\n", (long long)n_self);
 	printf("      matches: %s\n", json__text(m, "mechanism", NULL));
 }
 

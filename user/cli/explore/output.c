@@ -248,26 +248,26 @@ static void print_heat_map(const json_t *result)
 {
 	const json_t *variables = json_object_get(result, "variables"),
 		     *points = json_object_get(result, "points"),
-		     *across = json_array_get(variables, 0), *up = json_array_get(variables, 1);
-	const size_t width = json_array_size(json_object_get(across, "values"));
+		     *x_axis = json_array_get(variables, 0), *y_axis = json_array_get(variables, 1);
+	const size_t width = json_array_size(json_object_get(x_axis, "values"));
 
-	printf("\n  %10s\n", json__text(up, "name", ""));
-	for (size_t y = json_array_size(json_object_get(up, "values")); y--;) {
+	printf("\n  %10s\n", json__text(y_axis, "name", ""));
+	for (size_t y = json_array_size(json_object_get(y_axis, "values")); y--;) {
 		if (mark_at(points, SIZE_MAX, y) == ' ')
 			continue;
-		printf("  %10s |", value_text(up, y));
+		printf("  %10s |", value_text(y_axis, y));
 		for (size_t x = 0; x < width; x++)
 			if (mark_at(points, x, SIZE_MAX) != ' ')
-				printf("  %*c", (int)strlen(value_text(across, x)),
+				printf("  %*c", (int)strlen(value_text(x_axis, x)),
 				       mark_at(points, x, y));
 		printf("\n");
 	}
 	printf("  %10s  ", "");
 	for (size_t x = 0; x < width; x++)
 		if (mark_at(points, x, SIZE_MAX) != ' ')
-			printf("  %s", value_text(across, x));
+			printf("  %s", value_text(x_axis, x));
 	printf("  %s\n\n  o passes   X breaks   # breaks and stays down   ~ the runs disagree   ? inconclusive\n",
-	       json__text(across, "name", ""));
+	       json__text(x_axis, "name", ""));
 }
 
 static void print_variation(const json_t *result, const char *dir)

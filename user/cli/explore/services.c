@@ -58,7 +58,7 @@ static json_t *service_of(const struct discover_container *c, const char **ret_n
 	return c->name ? json_pack("{s:{s:s}}", "container", "name", c->name) : NULL;
 }
 
-static bool has_several(const struct snapshot *s, const struct discover_match *m)
+static bool has_several_containers(const struct snapshot *s, const struct discover_match *m)
 {
 	const struct discover_container *first = NULL;
 
@@ -179,7 +179,7 @@ static int add_selector(json_t *endpoints, const struct snapshot *s, const char 
 		r = discover__match(s, &t, &m, err);
 	if (r)
 		return r;
-	if (t.kind == SELECTOR_CONTAINER && has_several(s, &m)) {
+	if (t.kind == SELECTOR_CONTAINER && has_several_containers(s, &m)) {
 		add_containers(endpoints, s, &m);
 		find_users_container(endpoints, s, &m, users);
 	} else {
@@ -194,7 +194,7 @@ static int add_selector(json_t *endpoints, const struct snapshot *s, const char 
 	return 0;
 }
 
-/* Clients run in a network namespace, so processes stand for the one that they share. */
+/* Clients run in a network namespace, so selected processes are replaced by their namespace. */
 static int users_endpoint(const struct snapshot *s, const char *text, json_t **ret, bool *ret_host,
 			  struct error *err)
 {

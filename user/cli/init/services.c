@@ -42,7 +42,7 @@ static const char *label(const struct discover_container *c, const char *prefix)
 	return NULL;
 }
 
-/* The first ancestor that runs the same program, since a server's workers belong to it. */
+/* The topmost ancestor that runs the same program, since a server's workers belong to it. */
 static const struct discover_process *main_process_of(const struct snapshot *s,
 						      const struct discover_process *p)
 {
@@ -57,7 +57,10 @@ static const struct discover_process *main_process_of(const struct snapshot *s,
 	return p;
 }
 
-/* A name would outlive a restart, but would also match any python3 that someone starts later. */
+/*
+ * Select by PID. A program name would survive a restart, but would also match any python3 that
+ * someone starts later.
+ */
 static char *program_selector(const struct snapshot *s, const struct discover_process *p)
 {
 	return xasprintf("tree:%d", main_process_of(s, p)->pid);
@@ -194,7 +197,7 @@ static int add_selector(struct app_services *all, const char *text, struct error
 {
 	_cleanup_(discover_match__reset) struct discover_match m = {0};
 	_cleanup_(selector__reset) struct selector sel = {0};
-	bool several;
+	bool may_match_several;
 	int r = selector__parse_short(text, &sel, err);
 
 	if (r)
@@ -212,15 +215,15 @@ static int add_selector(struct app_services *all, const char *text, struct error
 
 		return add_selector(all, tree, err);
 	}
-	several = sel.kind == SELECTOR_CONTAINER || sel.kind == SELECTOR_PODS ||
-		  (sel.kind == SELECTOR_UNIT && strpbrk(text, "*?"));
+	may_match_several = sel.kind == SELECTOR_CONTAINER || sel.kind == SELECTOR_PODS ||
+			    (sel.kind == SELECTOR_UNIT && strpbrk(text, "*?"));
 	for (size_t i = 0; i < m.n_processes; i++) {
 		_cleanup_free_ char *tree =
 			sel.query->comm
 				? program_selector(all->s, &all->s->processes[m.processes[i]])
 				: NULL;
 
-		add_process(all, m.processes[i], several ? NULL : tree ?: text);
+		add_process(all, m.processes[i], may_match_several ? NULL : tree ?: text);
 	}
 	return 0;
 }

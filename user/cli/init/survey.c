@@ -65,9 +65,9 @@ struct survey_request {
 };
 
 /* The status is in a trailer, or in a header if there is no message. */
-static size_t on_grpc_header(char *line, size_t one, size_t n, void *status)
+static size_t on_grpc_header(char *line, size_t size, size_t n, void *status)
 {
-	_cleanup_free_ char *text = xstrndup(line, one * n);
+	_cleanup_free_ char *text = xstrndup(line, size * n);
 	const char *name = "grpc-status:";
 
 	if (!strncmp(text, name, strlen(name))) {
@@ -75,13 +75,13 @@ static size_t on_grpc_header(char *line, size_t one, size_t n, void *status)
 
 		*(int *)status = value < GRPC_STATUSES ? (int)value : GRPC_UNKNOWN;
 	}
-	return one * n;
+	return size * n;
 }
 
-static size_t discard(char *data, size_t one, size_t n, void *arg)
+static size_t discard(char *data, size_t size, size_t n, void *arg)
 {
 	(void)data, (void)arg;
-	return one * n;
+	return size * n;
 }
 
 /* Calls the standard health check. http__send() cannot, because the body has NUL bytes. */
@@ -117,8 +117,8 @@ static int check_health(const struct survey_request *q, const char *server)
 }
 
 /*
- * A server that rejects a call before it has read the request also resets the stream. If both arrive
- * together, libcurl 7.88 discards the response.
+ * A server that rejects a call before it has read the request also resets the stream. If both
+ * arrive together, libcurl 7.88 discards the response.
  */
 static int send_grpc(const struct survey_request *q, const char *server)
 {
@@ -202,7 +202,9 @@ static char *find_scheme(const struct survey *v, const struct app_service *insid
 
 	for (const struct scheme *s = schemes; s < schemes + ARRAY_SIZE(schemes); s++) {
 		_cleanup_free_ char *url = xasprintf("%s%s:%u", s->name, ip, port);
-		/* After the first, the port is known to react, and TLS takes time on a busy host. */
+		/*
+		 * After the first, the port is known to react, and TLS takes time on a busy host.
+		 */
 		const struct survey_response r = request(
 			v, inside, url, s == schemes ? GUESS_TIMEOUT_NS : REQUEST_TIMEOUT_NS);
 		/* With these, a TLS server rejects plain HTTP, and a gRPC server a GET. */
@@ -248,7 +250,7 @@ static char *try_port(struct survey *v, const struct app_service *x, uint16_t po
 	return xasprintf("%s%s", server, path);
 }
 
-/* Returns the URL that was guessed with ${NAME.ip}, if a restart may change its address. */
+/* Returns @url with its address replaced by ${NAME.ip}, if a restart may change the address. */
 static char *with_variable(const struct survey *v, const char *url)
 {
 	const struct app_service *x = v->entry;
@@ -369,7 +371,7 @@ static void add_socket(struct service_call *c, const struct discover_traffic *t,
 		       const struct discover_traffic *earlier)
 {
 	c->opened += !earlier;
-	c->used |= !earlier || (t->counted && t->bytes_sent != earlier->bytes_sent);
+	c->used |= !earlier || (t->has_counters && t->bytes_sent != earlier->bytes_sent);
 }
 
 /* The socket at either end reveals a call. After a close, only the one in TIME_WAIT remains. */
@@ -459,9 +461,9 @@ static bool is_unattributed(const struct survey *v, const struct service_call *c
 }
 
 /*
- * A connection that is closed has no owner. It counts as one of the application only if each request
- * opened one, and none is opened in a second without requests. Otherwise the file would put faults on
- * a server that has nothing to do with the application.
+ * A connection that is closed has no owner. It counts as one of the application only if each
+ * request opened one, and none is opened in a second without requests. Otherwise the file would put
+ * faults on a server that has nothing to do with the application.
  */
 static void check_unattributed(struct survey *v, const char *const *selectors, size_t n)
 {

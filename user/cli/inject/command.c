@@ -20,7 +20,7 @@ enum { EXIT_CANNOT_EXECUTE = 126, EXIT_NOT_FOUND = 127, EXIT_SIGNAL = 128 };
 
 /* ---- the command ---- */
 
-/* The number in the variable @name, which only counts under root; 0 if there is none. */
+/* The ID in the environment variable @name; 0 if it is not set, or if we are not root. */
 static id_t sudo_id(const char *name)
 {
 	const char *text = geteuid() == 0 ? environment__get(name) : NULL;
@@ -121,19 +121,19 @@ static int supervise(pid_t pid, struct child_status *controller, const sigset_t 
 static int wait_for_both(pid_t command, pid_t pid, const sigset_t *signals)
 {
 	struct child_status controller = {.pid = pid};
-	const int of_command = supervise(command, &controller, signals);
+	const int command_status = supervise(command, &controller, signals);
 	int status = controller.status;
 
 	if (controller.pid) {
 		kill(pid, SIGTERM);
 		TEMP_FAILURE_RETRY(waitpid(pid, &status, 0));
 	}
-	if (WIFSIGNALED(status) && (WTERMSIG(status) != SIGTERM || !of_command))
+	if (WIFSIGNALED(status) && (WTERMSIG(status) != SIGTERM || !command_status))
 		return cli__error(EXIT_RUNTIME, "the process that injects the fault has died: %s",
 				  strsignal(WTERMSIG(status)));
 	status = WIFEXITED(status) ? WEXITSTATUS(status) : 0;
 	/* Without the fault, the result of the command means nothing. */
-	return status == EXIT_USAGE || status == EXIT_RUNTIME ? status : of_command ?: status;
+	return status == EXIT_USAGE || status == EXIT_RUNTIME ? status : command_status ?: status;
 }
 
 static void forwarded_signals(sigset_t *ret)

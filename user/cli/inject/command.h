@@ -2,8 +2,8 @@
 /*
  * command.h: `chaos inject FAULT... -- COMMAND...`. The process that the user started has two
  * children: the command, which waits until the fault is active, and the controller. Like
- * timeout(1), it only forwards signals and collects the exit status. The controller therefore drops
- * its privileges as in any run, and the command inherits nothing from it.
+ * timeout(1), the parent only forwards signals and collects the exit status. The controller
+ * therefore drops its privileges as in any run, and the command inherits nothing from it.
  */
 #ifndef CHAOS_CLI_INJECT_COMMAND_H
 #define CHAOS_CLI_INJECT_COMMAND_H

@@ -111,11 +111,11 @@ static bool is_address(const char *selector)
 {
 	struct selector s = {0};
 	struct error err;
-	bool is = !selector__parse_short(selector, &s, &err) &&
-		  (s.kind == SELECTOR_CIDR || s.kind == SELECTOR_HOST);
+	bool found = !selector__parse_short(selector, &s, &err) &&
+		     (s.kind == SELECTOR_CIDR || s.kind == SELECTOR_HOST);
 
 	selector__reset(&s);
-	return is;
+	return found;
 }
 
 bool inject_spec__lacks_sender(const struct inject_spec *spec)
@@ -127,7 +127,7 @@ bool inject_spec__lacks_sender(const struct inject_spec *spec)
 }
 
 /* Find the side with an address selector, since only addresses can be virtual. */
-static struct inject_side *addresses_of(struct inject_spec *spec)
+static struct inject_side *side_with_address(struct inject_spec *spec)
 {
 	struct inject_side *const side[] = {&spec->to, &spec->from, &spec->isolate};
 
@@ -147,7 +147,7 @@ static struct inject_side *side_of(struct inject_spec *spec, const json_t *x)
 	const char *beside = json__text(x, "beside", NULL);
 
 	if (!beside)
-		return addresses_of(spec);
+		return side_with_address(spec);
 	return !strcmp(beside, "from") ? &spec->from
 	       : !strcmp(beside, "to") ? &spec->to
 				       : &spec->isolate;
@@ -255,7 +255,7 @@ static json_t *fault_json(const struct inject_spec *spec, json_t *types, const c
 }
 
 /* `reset reject` becomes two faults that imitate a closed port: RST for TCP, and ICMP for UDP. */
-static json_t *refusal_json(const struct inject_spec *spec, size_t type, const char *proto)
+static json_t *closed_port_json(const struct inject_spec *spec, size_t type, const char *proto)
 {
 	const char *key = fault_keys[type];
 	json_auto_t *types = json_pack("{s:O}", key, json_object_get(spec->faults.types, key));
@@ -269,8 +269,8 @@ static json_t *fault_list_json(const struct inject_spec *spec)
 
 	if (spec->faults.named == (CHAOS_BIT_RESET | CHAOS_BIT_REJECT) &&
 	    !json_object_get(spec->match, "proto")) {
-		json_array_append_new(faults, refusal_json(spec, CHAOS_FAULT_RESET, "tcp"));
-		json_array_append_new(faults, refusal_json(spec, CHAOS_FAULT_REJECT, "udp"));
+		json_array_append_new(faults, closed_port_json(spec, CHAOS_FAULT_RESET, "tcp"));
+		json_array_append_new(faults, closed_port_json(spec, CHAOS_FAULT_REJECT, "udp"));
 	} else {
 		f = fault_json(spec, spec->faults.types, "", NULL);
 		if (spec->reverse.named)

@@ -271,10 +271,10 @@ static int set_value(struct fault_args *args, size_t i, const char *value, bool 
 {
 	const struct fault_form *form = args->form;
 	/* All parameters of the loss models are probabilities. */
-	_cleanup_free_ char *own = form->inner || is_ratio(args->type, form->values[i])
-					   ? fault_args__percent(value)
-					   : xstrdup(value);
-	_cleanup_free_ char *text = inverted ? complement(own) : xstrdup(own);
+	_cleanup_free_ char *with_unit = form->inner || is_ratio(args->type, form->values[i])
+						 ? fault_args__percent(value)
+						 : xstrdup(value);
+	_cleanup_free_ char *text = inverted ? complement(with_unit) : xstrdup(with_unit);
 	char label[64];
 
 	snprintf(label, sizeof(label), "%s%s%s", fault_keys[args->type], form->inner ? " " : "",
@@ -505,7 +505,7 @@ int fault_args__parse_flag(struct fault_args *args, const char *name, const char
 int fault_args__finish(struct fault_args *args, struct error *err)
 {
 	char list[FAULT_LIST_SIZE];
-	struct text of = text__in(list, sizeof(list));
+	struct text type_names = text__in(list, sizeof(list));
 	int r = finish_fault(args, err);
 
 	if (r)
@@ -517,8 +517,9 @@ int fault_args__finish(struct fault_args *args, struct error *err)
 		struct inject_flag flag;
 
 		if (find_flag(i, args->pending[0].name, &flag))
-			text__add(&of, "%s%s", of.n ? " or " : "", fault_keys[i]);
+			text__add(&type_names, "%s%s", type_names.n ? " or " : "", fault_keys[i]);
 	}
-	return of.n ? err__set(err, -EINVAL, "--%s applies only to %s", args->pending[0].name, list)
-		    : 0;
+	return type_names.n ? err__set(err, -EINVAL, "--%s applies only to %s",
+				       args->pending[0].name, list)
+			    : 0;
 }

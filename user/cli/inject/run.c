@@ -182,13 +182,13 @@ static void on_tick(void *arg, const json_t *status)
 {
 	const json_t *fault = json_array_get(json_object_get(status, "faults"), 0);
 	const char *id = json__text(status, "id", NULL);
-	int *waiting = arg, null;
+	int *parent_fd = arg, null;
 
-	if (*waiting < 0 || !json_is_true(json_object_get(fault, "active")))
+	if (*parent_fd < 0 || !json_is_true(json_object_get(fault, "active")))
 		return;
-	dprintf(*waiting, "%s\n", id);
-	safe_close(*waiting);
-	*waiting = -1;
+	dprintf(*parent_fd, "%s\n", id);
+	safe_close(*parent_fd);
+	*parent_fd = -1;
 	setsid();
 	null = open("/dev/null", O_RDWR | O_CLOEXEC);
 	for (int fd = STDIN_FILENO; null >= 0 && fd <= STDERR_FILENO; fd++)
@@ -197,8 +197,9 @@ static void on_tick(void *arg, const json_t *status)
 }
 
 /*
- * Stops the earlier runs of `chaos inject` that have the name of @e, whose run @id is already active,
- * or NULL if it is yet to start. Of two runs that replace a third at the same time, the later one remains.
+ * Stops the earlier runs of `chaos inject` that have the name of @e, whose run @id is already
+ * active, or NULL if it is yet to start. Of two runs that replace a third at the same time, the
+ * later one remains.
  */
 static int stop_runs_of_same_name(const struct experiment *e, const char *id)
 {

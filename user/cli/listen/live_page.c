@@ -13,8 +13,8 @@
 #include <sys/wait.h>
 
 /*
- * A page is reused for CACHE_COST_FACTOR times as long as it took, which bounds the load of any
- * client.
+ * A page is reused for CACHE_COST_FACTOR times as long as it took to render, which bounds the load
+ * that clients can cause.
  */
 enum { CACHE_COST_FACTOR = 4, LINES_PER_STEP = 10000, NICE = 10 };
 
@@ -26,8 +26,8 @@ enum { CACHE_COST_FACTOR = 4, LINES_PER_STEP = 10000, NICE = 10 };
 struct live_page {
 	struct history_reader *reader; /* NULL until the first request */
 	pid_t renderer;
-	int fd; /* the renderer's output, or -1 */
-	struct text next, last;
+	int fd;			/* the renderer's output, or -1 */
+	struct text next, last; /* the page being rendered, and the last complete one */
 	int64_t started_ns, fresh_until_ns;
 };
 

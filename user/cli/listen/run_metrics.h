@@ -16,8 +16,8 @@ struct run_metrics *run_metrics__new(struct metrics *metrics, const struct exper
 /* Removes the series again. */
 void run_metrics__free(struct run_metrics *m);
 /*
- * Call it in each round of the metrics. @status is that of the run (run/run.h), with the edges of its
- * faults. @dir is NULL until the run has a directory.
+ * Call it after each metrics__start_round(). @status is that of the run (run/run.h), with the edges
+ * of its faults. @dir is NULL until the run has a directory.
  */
 void run_metrics__set_status(struct run_metrics *m, const char *dir, const json_t *status);
 /* Counts a bounded part of what was added to the record. Returns true if there is more. */

@@ -139,7 +139,9 @@ static void add_metric(json_t *table, const json_t *x, const char *label)
 			  isnan(p) ? json_string("-") : json_sprintf("%.2g", p), label));
 }
 
-/* Returns the metrics whose change is larger than the noise or, without @significant, the others. */
+/*
+ * Returns the metrics whose change is larger than the noise or, without @significant, the others.
+ */
 static json_t *metrics_table(const json_t *c, bool significant)
 {
 	static const struct {
@@ -168,7 +170,7 @@ static json_t *metrics_table(const json_t *c, bool significant)
 }
 
 /* With a NULL @expr, returns the summary, which has a verdict too. */
-static const json_t *judged(const json_t *summary, const char *expr)
+static const json_t *expectation_or_summary(const json_t *summary, const char *expr)
 {
 	return expr ? compare__expectation(summary, expr) : summary;
 }
@@ -183,9 +185,9 @@ static char *verdicts(const struct run_set *s, const char *expr)
 		size_t n = 0;
 
 		for (size_t i = 0; i < s->n; i++)
-			n += !strcmp(
-				json__text(judged(s->summary[i], expr), "verdict", "not judged"),
-				names[k]);
+			n += !strcmp(json__text(expectation_or_summary(s->summary[i], expr),
+						"verdict", "not judged"),
+				     names[k]);
 		if (n == s->n)
 			text__add(&t, "%s", names[k]);
 		else if (n)
@@ -197,7 +199,8 @@ static char *verdicts(const struct run_set *s, const char *expr)
 static json_t *verdict_cell(const struct run_set *s, const char *expr, const char *verdict)
 {
 	const char *found =
-		s->n == 1 ? json__text(judged(s->summary[0], expr), "found", NULL) : NULL;
+		s->n == 1 ? json__text(expectation_or_summary(s->summary[0], expr), "found", NULL)
+			  : NULL;
 
 	return found && strcmp(found, verdict) ? json_sprintf("%s (%s)", verdict, found)
 					       : json_string(verdict);
@@ -253,8 +256,8 @@ static const json_t *find_phase(const json_t *table, const json_t *row)
 }
 
 /*
- * The phases of the first run of each side, in pairs. A fault on a role has the name of the node that
- * it hit, so the other run may have no such phase.
+ * The phases of the first run of each side, in pairs. A fault on a role has the name of the node
+ * that it hit, so the other run may have no such phase.
  */
 static json_t *phases_table(const struct run_set *a, const struct run_set *b)
 {

@@ -100,20 +100,20 @@ static void print_peers(struct tree_printer *p, const struct target_traffic *t, 
 {
 	const char *in = p->utf8 ? "\u2190" : "<-", *out = p->utf8 ? "\u2192" : "->";
 	const char *times = p->utf8 ? "\u00d7" : "x";
-	size_t left = 0;
+	size_t omitted = 0;
 
 	for (size_t i = 0; i < t->n_peers; i++) {
 		const struct target_peer *peer = &t->peers[i];
 		const char *udp = peer->proto == DISCOVER_UDP ? "udp:" : "";
 
 		if (i >= MAX_PEERS && !all)
-			left += peer->n;
+			omitted += peer->n;
 		else
 			print_item(p, NULL, peer->n > 1 ? "%s %s%s %s%zu" : "%s %s%s",
 				   peer->accepted ? in : out, udp, peer->remote, times, peer->n);
 	}
-	if (left)
-		print_item(p, DIM, "+%zu", left);
+	if (omitted)
+		print_item(p, DIM, "+%zu", omitted);
 }
 
 static void print_process(struct tree_printer *p, const struct target_view *v, uint32_t i)

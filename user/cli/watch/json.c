@@ -69,11 +69,12 @@ static json_t *row_json(const struct watch_view *v, const struct flow_row *r)
 			      r->proto == DISCOVER_TCP ? "tcp" : "udp", "port", r->port,
 			      "connections", (int)r->connections, "connecting", (int)r->connecting);
 
-	json_object_set_new(o, "out_bytes_per_s", number(r->counted, d->bytes[FLOW_FORWARD]));
-	json_object_set_new(o, "in_bytes_per_s", number(r->counted, d->bytes[FLOW_REVERSE]));
-	json_object_set_new(o, "out_segments_per_s", number(r->counted, d->segs[FLOW_FORWARD]));
-	json_object_set_new(o, "in_segments_per_s", number(r->counted, d->segs[FLOW_REVERSE]));
-	json_object_set_new(o, "retransmits_per_s", number(r->counted, d->retrans));
+	json_object_set_new(o, "out_bytes_per_s", number(r->has_counters, d->bytes[FLOW_FORWARD]));
+	json_object_set_new(o, "in_bytes_per_s", number(r->has_counters, d->bytes[FLOW_REVERSE]));
+	json_object_set_new(o, "out_segments_per_s",
+			    number(r->has_counters, d->segs[FLOW_FORWARD]));
+	json_object_set_new(o, "in_segments_per_s", number(r->has_counters, d->segs[FLOW_REVERSE]));
+	json_object_set_new(o, "retransmits_per_s", number(r->has_counters, d->retrans));
 	json_object_set_new(o, "new_per_s", number(v->t->has_rates, d->opened));
 	json_object_set_new(o, "rtt_ms", number(r->rtt_us, r->rtt_us / 1e3));
 	json_object_set_new(o, "queued_bytes", json_integer((json_int_t)r->queued));

@@ -13,7 +13,7 @@
 
 #include <string.h>
 
-enum { CELL = 256, MAX_COLUMNS = 16, STALE_S = 5 };
+enum { CELL_SIZE = 256, MAX_COLUMNS = 16, STALE_S = 5 };
 
 #define BOLD "\033[1m"
 #define DIM "\033[2m"
@@ -40,9 +40,9 @@ enum cell {
 	CELL_NEW,
 	CELL_OUT_BYTES,
 	CELL_IN_BYTES,
-	CELL_OUT,
-	CELL_IN,
-	CELL_LOSS_RATE,
+	CELL_OUT_PACKETS,
+	CELL_IN_PACKETS,
+	CELL_RETRANSMITS_OR_DROPS,
 	CELL_RTT,
 	CELL_QUEUE,
 };
@@ -52,16 +52,16 @@ struct column {
 	enum align align;
 	size_t min_width;
 	size_t max_width;
-	unsigned int rank; /* the lowest is dropped first when space runs out; 0: never */
+	unsigned int priority; /* the lowest is dropped first when space runs out; 0: never */
 	enum cell cell;
-	bool names; /* holds names, which may be truncated */
+	bool truncatable; /* true for columns of names */
 };
 
 /* Cells are formatted on demand and not cached, since a page has only a few. */
 struct column_set {
 	const struct column *v;
 	size_t n;
-	const char *(*cell)(const struct page_printer *g, size_t row, enum cell c, char *buf,
+	const char *(*cell)(const struct page_printer *printer, size_t row, enum cell c, char *buf,
 			    size_t size);
 };
 
@@ -101,35 +101,35 @@ static const char *count_if(bool known, double n, char *buf, size_t size)
 	return known ? watch__count(n, buf, size) : "-";
 }
 
-static const char *arrow(const struct page_printer *g, const struct flow_row *r, uint64_t bit)
+static const char *arrow(const struct page_printer *printer, const struct flow_row *r, uint64_t bit)
 {
 	bool to = r->faults[FLOW_FORWARD] & bit, in_reverse = r->faults[FLOW_REVERSE] & bit;
 
-	if (g->p->utf8)
+	if (printer->p->utf8)
 		return to && in_reverse ? "\u2194" : to ? "\u2192" : "\u2190";
 	return to && in_reverse ? "<>" : to ? ">" : "<";
 }
 
-static const char *list_faults(const struct page_printer *g, const struct flow_row *r, char *buf,
-			       size_t size)
+static const char *list_faults(const struct page_printer *printer, const struct flow_row *r,
+			       char *buf, size_t size)
 {
 	struct text t = text__in(buf, size);
 
-	for (size_t i = 0; i < g->v->t->n_active; i++)
+	for (size_t i = 0; i < printer->v->t->n_active; i++)
 		if ((r->faults[FLOW_FORWARD] | r->faults[FLOW_REVERSE]) >> i & 1)
-			text__add(&t, "%s%s%s", t.n ? "," : "", arrow(g, r, 1ULL << i),
-				  g->v->t->active[i].fault->name);
+			text__add(&t, "%s%s%s", t.n ? "," : "", arrow(printer, r, 1ULL << i),
+				  printer->v->t->active[i].fault->name);
 	return buf;
 }
 
-static const char *flow_cell(const struct page_printer *g, size_t row, enum cell c, char *buf,
+static const char *flow_cell(const struct page_printer *printer, size_t row, enum cell c, char *buf,
 			     size_t size)
 {
-	const struct flow_row *r = &g->v->t->rows[row];
+	const struct flow_row *r = &printer->v->t->rows[row];
 
 	switch (c) {
 	case CELL_FAULT:
-		return list_faults(g, r, buf, size);
+		return list_faults(printer, r, buf, size);
 	case CELL_FROM:
 		return r->from.name;
 	case CELL_TO:
@@ -141,17 +141,17 @@ static const char *flow_cell(const struct page_printer *g, size_t row, enum cell
 		snprintf(buf, size, r->connecting ? "%u+%u" : "%u", r->connections, r->connecting);
 		return buf;
 	case CELL_NEW:
-		return count_if(g->v->t->has_rates, r->counters.opened, buf, size);
+		return count_if(printer->v->t->has_rates, r->counters.opened, buf, size);
 	case CELL_OUT_BYTES:
-		return count_if(r->counted, r->counters.bytes[FLOW_FORWARD], buf, size);
+		return count_if(r->has_counters, r->counters.bytes[FLOW_FORWARD], buf, size);
 	case CELL_IN_BYTES:
-		return count_if(r->counted, r->counters.bytes[FLOW_REVERSE], buf, size);
-	case CELL_OUT:
-		return count_if(r->counted, r->counters.segs[FLOW_FORWARD], buf, size);
-	case CELL_IN:
-		return count_if(r->counted, r->counters.segs[FLOW_REVERSE], buf, size);
-	case CELL_LOSS_RATE:
-		return count_if(r->counted, r->counters.retrans, buf, size);
+		return count_if(r->has_counters, r->counters.bytes[FLOW_REVERSE], buf, size);
+	case CELL_OUT_PACKETS:
+		return count_if(r->has_counters, r->counters.segs[FLOW_FORWARD], buf, size);
+	case CELL_IN_PACKETS:
+		return count_if(r->has_counters, r->counters.segs[FLOW_REVERSE], buf, size);
+	case CELL_RETRANSMITS_OR_DROPS:
+		return count_if(r->has_counters, r->counters.retrans, buf, size);
 	case CELL_RTT:
 		return r->rtt_us ? watch__time(r->rtt_us, buf, size) : "-";
 	default:
@@ -168,18 +168,18 @@ static const struct column flow_columns[] = {
 	{"NEW/s", RIGHT, 5, 5, 4, CELL_NEW, false},
 	{"OUT B/s", RIGHT, 7, 7, 0, CELL_OUT_BYTES, false},
 	{"IN B/s", RIGHT, 6, 6, 0, CELL_IN_BYTES, false},
-	{"OUT/s", RIGHT, 5, 5, 3, CELL_OUT, false},
-	{"IN/s", RIGHT, 5, 5, 2, CELL_IN, false},
-	{"RETR/s", RIGHT, 6, 6, 7, CELL_LOSS_RATE, false},
+	{"OUT/s", RIGHT, 5, 5, 3, CELL_OUT_PACKETS, false},
+	{"IN/s", RIGHT, 5, 5, 2, CELL_IN_PACKETS, false},
+	{"RETR/s", RIGHT, 6, 6, 7, CELL_RETRANSMITS_OR_DROPS, false},
 	{"RTT", RIGHT, 5, 6, 6, CELL_RTT, false},
 	{"QUEUE", RIGHT, 5, 5, 1, CELL_QUEUE, false},
 };
 static const struct column_set watch_flows = {flow_columns, ARRAY_SIZE(flow_columns), flow_cell};
 
-static const char *device_cell(const struct page_printer *g, size_t row, enum cell c, char *buf,
-			       size_t size)
+static const char *device_cell(const struct page_printer *printer, size_t row, enum cell c,
+			       char *buf, size_t size)
 {
-	const struct flow_device *d = &g->v->t->devices[row];
+	const struct flow_device *d = &printer->v->t->devices[row];
 
 	switch (c) {
 	case CELL_FROM:
@@ -190,9 +190,9 @@ static const char *device_cell(const struct page_printer *g, size_t row, enum ce
 		return count_if(d->known, d->tx_bytes, buf, size);
 	case CELL_IN_BYTES:
 		return count_if(d->known, d->rx_bytes, buf, size);
-	case CELL_OUT:
+	case CELL_OUT_PACKETS:
 		return count_if(d->known, d->tx_packets, buf, size);
-	case CELL_IN:
+	case CELL_IN_PACKETS:
 		return count_if(d->known, d->rx_packets, buf, size);
 	default:
 		return count_if(d->known, d->drops, buf, size);
@@ -204,9 +204,9 @@ static const struct column device_columns[] = {
 	{"DEVICE", LEFT, 8, 15, 0, CELL_TO, true},
 	{"OUT B/s", RIGHT, 7, 7, 0, CELL_OUT_BYTES, false},
 	{"IN B/s", RIGHT, 6, 6, 0, CELL_IN_BYTES, false},
-	{"OUT/s", RIGHT, 5, 5, 0, CELL_OUT, false},
-	{"IN/s", RIGHT, 5, 5, 0, CELL_IN, false},
-	{"DROP/s", RIGHT, 6, 6, 0, CELL_LOSS_RATE, false},
+	{"OUT/s", RIGHT, 5, 5, 0, CELL_OUT_PACKETS, false},
+	{"IN/s", RIGHT, 5, 5, 0, CELL_IN_PACKETS, false},
+	{"DROP/s", RIGHT, 6, 6, 0, CELL_RETRANSMITS_OR_DROPS, false},
 };
 static const struct column_set watch_devices = {device_columns, ARRAY_SIZE(device_columns),
 						device_cell};
@@ -219,17 +219,17 @@ struct column_layout {
 	size_t n;
 };
 
-static const char *escaped_cell(const struct page_printer *g, const struct column *c, size_t row,
-				char *buf)
+static const char *escaped_cell(const struct page_printer *printer, const struct column *c,
+				size_t row, char *buf)
 {
-	char raw[CELL];
+	char raw[CELL_SIZE];
 
 	/* Escaping can make a string four times as long; it is truncated later. */
-	return printable__escape(g->columns->cell(g, row, c->cell, raw, sizeof(raw)), false, buf,
-				 4 * CELL);
+	return printable__escape(printer->columns->cell(printer, row, c->cell, raw, sizeof(raw)),
+				 false, buf, 4 * CELL_SIZE);
 }
 
-static size_t total(const struct column_layout *l)
+static size_t total_width(const struct column_layout *l)
 {
 	size_t n = l->n ? l->n - 1 : 0;
 
@@ -243,7 +243,8 @@ static bool drop_column(struct column_layout *l)
 	size_t which = l->n;
 
 	for (size_t i = 0; i < l->n; i++)
-		if (l->v[i]->rank && (which == l->n || l->v[i]->rank < l->v[which]->rank))
+		if (l->v[i]->priority &&
+		    (which == l->n || l->v[i]->priority < l->v[which]->priority))
 			which = i;
 	if (which == l->n)
 		return false;
@@ -254,19 +255,19 @@ static bool drop_column(struct column_layout *l)
 }
 
 /* The width that the rows of the page need, within the limits of the column. */
-static size_t natural_width(const struct page_printer *g, const struct column *c, size_t from,
+static size_t natural_width(const struct page_printer *printer, const struct column *c, size_t from,
 			    size_t to)
 {
 	size_t w = strlen(c->head);
-	char buf[4 * CELL];
+	char buf[4 * CELL_SIZE];
 
 	for (size_t i = from; i < to; i++) {
-		size_t n = printable__width(escaped_cell(g, c, i, buf));
+		size_t n = printable__width(escaped_cell(printer, c, i, buf));
 
 		w = n > w ? n : w;
 	}
 	w = w < c->min_width ? c->min_width : w;
-	return w > c->max_width && g->p->width ? c->max_width : w;
+	return w > c->max_width && printer->p->width ? c->max_width : w;
 }
 
 /* Narrow the name columns, widest first, until the table fits. */
@@ -274,44 +275,46 @@ static void shrink_columns(struct column_layout *l, size_t width)
 {
 	enum { MIN_WIDTH = 3 };
 
-	while (total(l) > width) {
+	while (total_width(l) > width) {
 		size_t which = 0;
 
 		for (size_t i = 0; i < l->n; i++)
-			if (l->v[i]->names &&
-			    (!l->v[which]->names || l->width[i] > l->width[which]))
+			if (l->v[i]->truncatable &&
+			    (!l->v[which]->truncatable || l->width[i] > l->width[which]))
 				which = i;
-		if (!l->v[which]->names || l->width[which] <= MIN_WIDTH)
+		if (!l->v[which]->truncatable || l->width[which] <= MIN_WIDTH)
 			return;
 		l->width[which]--;
 	}
 }
 
-static void lay_out(const struct page_printer *g, size_t from, size_t to, struct column_layout *l)
+static void lay_out(const struct page_printer *printer, size_t from, size_t to,
+		    struct column_layout *l)
 {
-	const struct column *columns = g->columns->v;
+	const struct column *columns = printer->columns->v;
 	size_t want[MAX_COLUMNS], capacity;
 
 	*l = (struct column_layout){0};
-	for (size_t i = 0; i < g->columns->n; i++) {
+	for (size_t i = 0; i < printer->columns->n; i++) {
 		/* Omit the fault column if no fault is active. */
-		if (columns[i].cell == CELL_FAULT && !g->v->t->n_active)
+		if (columns[i].cell == CELL_FAULT && !printer->v->t->n_active)
 			continue;
 		l->v[l->n] = &columns[i];
-		l->width[l->n++] = columns[i].names ? columns[i].min_width
-						    : natural_width(g, &columns[i], from, to);
+		l->width[l->n++] = columns[i].truncatable
+					   ? columns[i].min_width
+					   : natural_width(printer, &columns[i], from, to);
 	}
-	while (g->p->width && total(l) > g->p->width && drop_column(l))
+	while (printer->p->width && total_width(l) > printer->p->width && drop_column(l))
 		;
-	if (g->p->width)
-		shrink_columns(l, g->p->width);
+	if (printer->p->width)
+		shrink_columns(l, printer->p->width);
 	for (size_t i = 0; i < l->n; i++)
-		want[i] = natural_width(g, l->v[i], from, to);
-	capacity = g->p->width ? g->p->width : SIZE_MAX;
+		want[i] = natural_width(printer, l->v[i], from, to);
+	capacity = printer->p->width ? printer->p->width : SIZE_MAX;
 	/* Distribute spare width round-robin, so that columns with short names get some too. */
 	for (bool widened = true; widened;) {
 		widened = false;
-		for (size_t i = 0; i < l->n && total(l) < capacity; i++)
+		for (size_t i = 0; i < l->n && total_width(l) < capacity; i++)
 			if (l->width[i] < want[i]) {
 				l->width[i]++;
 				widened = true;
@@ -319,9 +322,9 @@ static void lay_out(const struct page_printer *g, size_t from, size_t to, struct
 	}
 }
 
-static const char *style(const struct page_printer *g, const char *code)
+static const char *style(const struct page_printer *printer, const char *code)
 {
-	return g->p->colour ? code : "";
+	return printer->p->colour ? code : "";
 }
 
 static void spaces(FILE *out, size_t n)
@@ -329,77 +332,77 @@ static void spaces(FILE *out, size_t n)
 	fprintf(out, "%*s", (int)n, "");
 }
 
-static void print_cell(const struct page_printer *g, const char *s, size_t width, enum align align,
-		       bool last)
+static void print_cell(const struct page_printer *printer, const char *s, size_t width,
+		       enum align align, bool last)
 {
-	char buf[4 * CELL];
+	char buf[4 * CELL_SIZE];
 	size_t w;
 
-	printable__truncate(s, width, g->p->utf8, buf, sizeof(buf));
+	printable__truncate(s, width, printer->p->utf8, buf, sizeof(buf));
 	w = printable__width(buf);
 	if (align == RIGHT && w < width)
-		spaces(g->out, width - w);
-	fputs(buf, g->out);
+		spaces(printer->out, width - w);
+	fputs(buf, printer->out);
 	if (align == LEFT && w < width && !last)
-		spaces(g->out, width - w);
+		spaces(printer->out, width - w);
 }
 
-static void print_head(struct page_printer *g, const struct column_layout *l)
+static void print_head(struct page_printer *printer, const struct column_layout *l)
 {
-	size_t used = total(l);
+	size_t used = total_width(l);
 
-	fputs(style(g, INVERSE), g->out);
+	fputs(style(printer, INVERSE), printer->out);
 	for (size_t i = 0; i < l->n; i++) {
 		if (i)
-			fputc(' ', g->out);
-		print_cell(g, l->v[i]->head, l->width[i], l->v[i]->align, i + 1 == l->n);
+			fputc(' ', printer->out);
+		print_cell(printer, l->v[i]->head, l->width[i], l->v[i]->align, i + 1 == l->n);
 	}
-	if (g->p->colour && g->p->width > used)
-		spaces(g->out, g->p->width - used);
-	fprintf(g->out, "%s\n", style(g, "\033[0m"));
-	g->lines++;
+	if (printer->p->colour && printer->p->width > used)
+		spaces(printer->out, printer->p->width - used);
+	fprintf(printer->out, "%s\n", style(printer, "\033[0m"));
+	printer->lines++;
 }
 
-static void print_row(struct page_printer *g, const struct column_layout *l, size_t row,
+static void print_row(struct page_printer *printer, const struct column_layout *l, size_t row,
 		      const char *code)
 {
 	for (size_t i = 0; i < l->n; i++) {
-		char buf[4 * CELL];
-		const char *s = escaped_cell(g, l->v[i], row, buf);
+		char buf[4 * CELL_SIZE];
+		const char *s = escaped_cell(printer, l->v[i], row, buf);
 		bool fault = l->v[i]->cell == CELL_FAULT && *s;
 
 		if (i)
-			fputc(' ', g->out);
-		fputs(style(g, fault ? RED : code), g->out);
-		print_cell(g, s, l->width[i], l->v[i]->align, i + 1 == l->n);
+			fputc(' ', printer->out);
+		fputs(style(printer, fault ? RED : code), printer->out);
+		print_cell(printer, s, l->width[i], l->v[i]->align, i + 1 == l->n);
 		if (fault || *code)
-			fputs(style(g, "\033[0m"), g->out);
+			fputs(style(printer, "\033[0m"), printer->out);
 	}
-	fputc('\n', g->out);
-	g->lines++;
+	fputc('\n', printer->out);
+	printer->lines++;
 }
 
 /* ---- above the table ---- */
 
 /* Print a line, truncated to the page width. */
-static void line(struct page_printer *g, const char *code, const char *text)
+static void line(struct page_printer *printer, const char *code, const char *text)
 {
-	char buf[4 * CELL];
+	char buf[4 * CELL_SIZE];
 
-	fputs(style(g, code), g->out);
-	fputs(printable__truncate(text, g->p->width ? g->p->width : sizeof(buf), g->p->utf8, buf,
-				  sizeof(buf)),
-	      g->out);
+	fputs(style(printer, code), printer->out);
+	fputs(printable__truncate(text, printer->p->width ? printer->p->width : sizeof(buf),
+				  printer->p->utf8, buf, sizeof(buf)),
+	      printer->out);
 	if (*code)
-		fputs(style(g, "\033[0m"), g->out);
-	fputc('\n', g->out);
-	g->lines++;
+		fputs(style(printer, "\033[0m"), printer->out);
+	fputc('\n', printer->out);
+	printer->lines++;
 }
 
-static void print_title(struct page_printer *g)
+static void print_title(struct page_printer *printer)
 {
-	const struct watch_view *v = g->v;
-	char buf[4 * CELL], every[32], at[32], clean[CELL];
+	const struct watch_view *v = printer->v;
+	char buf[4 * CELL_SIZE], every[32], at[32], clean[CELL_SIZE];
 	struct tm tm;
 
 	localtime_r(&v->wall.tv_sec, &tm);
@@ -411,10 +414,10 @@ static void print_title(struct page_printer *g)
 		 v->reverse ? ", reversed" : "", v->paused ? "  PAUSED" : "",
 		 v->selector ? "  " : "",
 		 v->selector ? printable__escape(v->selector, false, clean, sizeof(clean)) : "");
-	line(g, BOLD, buf);
+	line(printer, BOLD, buf);
 	if (v->note) {
 		printable__escape(v->note, false, buf, sizeof(buf));
-		line(g, RED, buf);
+		line(printer, RED, buf);
 	}
 }
 
@@ -437,53 +440,53 @@ static const char *hits_text(const struct scope_fault *f, char *buf, size_t size
 	return buf;
 }
 
-static void print_fault(struct page_printer *g, const struct scope_fault *f)
+static void print_fault(struct page_printer *printer, const struct scope_fault *f)
 {
-	bool active = scope_fault__active(f, g->v->now_ns);
-	char raw[4 * CELL], buf[4 * CELL], hits[2 * CELL];
+	bool active = scope_fault__active(f, printer->v->now_ns);
+	char raw[4 * CELL_SIZE], buf[4 * CELL_SIZE], hits[2 * CELL_SIZE];
 
 	hits_text(f, hits, sizeof(hits));
 	snprintf(raw, sizeof(raw), "  %s %s  %s  [%s]", f->name, active ? "ACTIVE" : "off", hits,
 		 f->description ? f->description : "");
-	line(g, active ? RED : DIM, printable__escape(raw, false, buf, sizeof(buf)));
+	line(printer, active ? RED : DIM, printable__escape(raw, false, buf, sizeof(buf)));
 }
 
-static void print_runs(struct page_printer *g)
+static void print_runs(struct page_printer *printer)
 {
-	const struct scopes *s = g->v->scopes;
-	size_t limit = g->p->height ? g->lines + g->p->height / 3 : SIZE_MAX;
+	const struct scopes *s = printer->v->scopes;
+	size_t limit = printer->p->height ? printer->lines + printer->p->height / 3 : SIZE_MAX;
 
 	for (size_t i = 0; i < s->n_runs; i++) {
 		const struct scope_run *r = &s->runs[i];
-		char raw[CELL], buf[4 * CELL];
+		char raw[CELL_SIZE], buf[4 * CELL_SIZE];
 
 		if (!r->alive)
 			continue;
-		if (g->lines + 1 >= limit)
-			return line(g, DIM, "  ...");
+		if (printer->lines + 1 >= limit)
+			return line(printer, DIM, "  ...");
 		if (!r->at_ns)
 			snprintf(raw, sizeof(raw), "run %s  is starting", r->id);
-		else if (g->v->now_ns - r->at_ns > STALE_S * NS_PER_S)
+		else if (printer->v->now_ns - r->at_ns > STALE_S * NS_PER_S)
 			snprintf(raw, sizeof(raw),
 				 "run %s  does not respond; its faults end by their own deadlines",
 				 r->id);
 		else
 			snprintf(raw, sizeof(raw), "run %s  %s  %.0f s", r->id,
 				 r->phase ? r->phase : "", r->t_s);
-		line(g, BOLD, printable__escape(raw, false, buf, sizeof(buf)));
+		line(printer, BOLD, printable__escape(raw, false, buf, sizeof(buf)));
 		for (size_t k = 0; r->at_ns && k < r->n_faults; k++) {
-			if (g->lines + 1 >= limit && k + 1 < r->n_faults)
-				return line(g, DIM, "  ...");
-			print_fault(g, &r->faults[k]);
+			if (printer->lines + 1 >= limit && k + 1 < r->n_faults)
+				return line(printer, DIM, "  ...");
+			print_fault(printer, &r->faults[k]);
 		}
 	}
 }
 
 /* ---- the page ---- */
 
-static void print_rows(struct page_printer *g, size_t n, size_t capacity)
+static void print_rows(struct page_printer *printer, size_t n, size_t capacity)
 {
-	size_t from = g->v->top, to;
+	size_t from = printer->v->top, to;
 	struct column_layout l;
 
 	if (capacity > n)
@@ -491,50 +494,50 @@ static void print_rows(struct page_printer *g, size_t n, size_t capacity)
 	if (from > n - capacity)
 		from = n - capacity;
 	to = from + capacity;
-	g->v->top = from;
-	lay_out(g, from, to, &l);
-	print_head(g, &l);
+	printer->v->top = from;
+	lay_out(printer, from, to, &l);
+	print_head(printer, &l);
 	for (size_t i = from; i < to; i++) {
-		const struct flow_row *r = g->v->devices ? NULL : &g->v->t->rows[i];
+		const struct flow_row *r = printer->v->devices ? NULL : &printer->v->t->rows[i];
 		bool idle =
-			r && r->counted && !r->connecting &&
+			r && r->has_counters && !r->connecting &&
 			!(r->counters.bytes[0] + r->counters.bytes[1] + r->counters.retrans > 0);
 
-		print_row(g, &l, i, idle ? DIM : "");
+		print_row(printer, &l, i, idle ? DIM : "");
 	}
 }
 
-static void print_keys(struct page_printer *g, size_t n, size_t capacity)
+static void print_keys(struct page_printer *printer, size_t n, size_t capacity)
 {
-	char buf[CELL], shown[64] = "";
+	char buf[CELL_SIZE], shown[64] = "";
 
 	if (n > capacity)
-		snprintf(shown, sizeof(shown), "%zu-%zu of %zu  ", g->v->top + 1,
-			 g->v->top + capacity, n);
+		snprintf(shown, sizeof(shown), "%zu-%zu of %zu  ", printer->v->top + 1,
+			 printer->v->top + capacity, n);
 	snprintf(buf, sizeof(buf),
 		 "%sq quit  sort: f r p t l c n a  i invert  d devices  space pause  arrows scroll",
 		 shown);
-	printable__truncate(buf, g->p->width, g->p->utf8, buf, sizeof(buf));
-	fprintf(g->out, "%s%s%s", style(g, DIM), buf, style(g, "\033[0m"));
+	printable__truncate(buf, printer->p->width, printer->p->utf8, buf, sizeof(buf));
+	fprintf(printer->out, "%s%s%s", style(printer, DIM), buf, style(printer, "\033[0m"));
 }
 
 size_t watch_page__print(const struct watch_page *p, struct watch_view *v, FILE *out)
 {
-	struct page_printer g = {
+	struct page_printer printer = {
 		.p = p, .v = v, .columns = v->devices ? &watch_devices : &watch_flows, .out = out};
 	size_t n = v->devices ? v->t->n_devices : v->t->n_rows, capacity = SIZE_MAX, used;
 
-	print_title(&g);
-	print_runs(&g);
+	print_title(&printer);
+	print_runs(&printer);
 	if (p->height) {
-		used = g.lines + 1 + p->keys;
+		used = printer.lines + 1 + p->keys;
 		capacity = p->height > used ? p->height - used : 1;
 	}
-	print_rows(&g, n, capacity);
+	print_rows(&printer, n, capacity);
 	if (p->keys) {
-		for (; g.lines + 1 < p->height; g.lines++)
+		for (; printer.lines + 1 < p->height; printer.lines++)
 			fputc('\n', out);
-		print_keys(&g, n, capacity);
+		print_keys(&printer, n, capacity);
 	}
 	return capacity;
 }

@@ -24,7 +24,7 @@
 static struct {
 	int signals;
 	sigset_t old_mask;
-	bool open, full, keys;
+	bool open, full_screen, keys;
 	struct termios saved;
 	unsigned char in[64];
 	size_t n_in;
@@ -33,7 +33,7 @@ static struct {
 /* Also called from a signal handler, so it must be async-signal-safe. */
 static void leave(void)
 {
-	if (!screen.full)
+	if (!screen.full_screen)
 		return;
 	if (write(STDOUT_FILENO, LEAVE, sizeof(LEAVE) - 1) < 0) {
 		/* The terminal is closed, so there is nothing to restore. */
@@ -44,7 +44,7 @@ static void leave(void)
 
 static int enter(void)
 {
-	if (!screen.full)
+	if (!screen.full_screen)
 		return 0;
 	if (screen.keys) {
 		struct termios t = screen.saved;
@@ -63,7 +63,7 @@ static void on_crash(int sig)
 	raise(sig); /* after SA_RESETHAND, this terminates the process */
 }
 
-int watch_screen__open(bool full)
+int watch_screen__open(bool full_screen)
 {
 	static const int events[] = {SIGINT, SIGTERM, SIGHUP, SIGQUIT, SIGWINCH, SIGTSTP};
 	static const int crashes[] = {SIGABRT, SIGSEGV, SIGBUS, SIGFPE, SIGILL};
@@ -73,14 +73,14 @@ int watch_screen__open(bool full)
 
 	sigemptyset(&mask);
 	for (size_t i = 0; i < ARRAY_SIZE(events); i++)
-		if (full || (events[i] != SIGTSTP && events[i] != SIGWINCH))
+		if (full_screen || (events[i] != SIGTSTP && events[i] != SIGWINCH))
 			sigaddset(&mask, events[i]);
 	sigprocmask(SIG_BLOCK, &mask, &screen.old_mask);
 	screen.open = true;
 	screen.signals = signalfd(-1, &mask, SFD_CLOEXEC | SFD_NONBLOCK);
 	if (screen.signals < 0)
 		return -errno;
-	if (!full)
+	if (!full_screen)
 		return 0;
 	/* A background process must not be stopped because it changes the terminal. */
 	signal(SIGTTOU, SIG_IGN);
@@ -88,7 +88,7 @@ int watch_screen__open(bool full)
 	for (size_t i = 0; i < ARRAY_SIZE(crashes); i++)
 		sigaction(crashes[i], &sa, NULL);
 	screen.keys = isatty(STDIN_FILENO) && tcgetattr(STDIN_FILENO, &screen.saved) == 0;
-	screen.full = true;
+	screen.full_screen = true;
 	atexit(watch_screen__close);
 	return enter();
 }
@@ -98,7 +98,7 @@ void watch_screen__close(void)
 	if (!screen.open)
 		return;
 	leave();
-	screen.full = screen.open = false;
+	screen.full_screen = screen.open = false;
 	screen.signals = safe_close(screen.signals);
 	sigprocmask(SIG_SETMASK, &screen.old_mask, NULL);
 }
@@ -137,10 +137,10 @@ static void suspend(void)
 	enter();
 }
 
-/* Read the pending signals. Returns WATCH_TIME if there were none. */
+/* Read the pending signals. Returns WATCH_TIMEOUT if there were none. */
 static enum watch_event read_signals(void)
 {
-	enum watch_event event = WATCH_TIME;
+	enum watch_event event = WATCH_TIMEOUT;
 	struct signalfd_siginfo si;
 
 	while (read(screen.signals, &si, sizeof(si)) == sizeof(si)) {
@@ -148,7 +148,7 @@ static enum watch_event read_signals(void)
 			suspend();
 		else if (si.ssi_signo != SIGWINCH)
 			return WATCH_QUIT;
-		event = WATCH_SIZE;
+		event = WATCH_RESIZE;
 	}
 	return event;
 }
@@ -227,12 +227,12 @@ enum watch_event watch_screen__wait(int64_t until_ns, int *ret_key)
 			return WATCH_KEY;
 		if (ppoll(fds, ARRAY_SIZE(fds), &ts, NULL) < 0 && errno != EINTR)
 			return WATCH_QUIT;
-		event = fds[0].revents ? read_signals() : WATCH_TIME;
-		if (event != WATCH_TIME)
+		event = fds[0].revents ? read_signals() : WATCH_TIMEOUT;
+		if (event != WATCH_TIMEOUT)
 			return event;
 		if (fds[1].revents)
 			read_keys();
 		if (!screen.n_in && clock__now() >= until_ns)
-			return WATCH_TIME;
+			return WATCH_TIMEOUT;
 	}
 }

@@ -41,16 +41,16 @@ const char *watch__time(uint32_t us, char *buf, size_t size);
 
 /* ---- the terminal, signals and timers ---- */
 
-enum watch_event { WATCH_TIME, WATCH_SIZE, WATCH_QUIT, WATCH_KEY };
+enum watch_event { WATCH_TIMEOUT, WATCH_RESIZE, WATCH_QUIT, WATCH_KEY };
 
 /* Special keys, numbered above all characters. */
 enum { KEY_UP = 256, KEY_DOWN, KEY_PAGE_UP, KEY_PAGE_DOWN, KEY_HOME, KEY_END };
 
 /*
- * Install signal handling and, with @full, enter full-screen mode. The terminal is restored by
- * watch_screen__close(), and on any other exit except SIGKILL. Returns 0 or a negative errno.
+ * Install signal handling and, with @full_screen, enter full-screen mode. The terminal is restored
+ * by watch_screen__close(), and on any other exit except SIGKILL. Returns 0 or a negative errno.
  */
-int watch_screen__open(bool full);
+int watch_screen__open(bool full_screen);
 void watch_screen__close(void);
 void watch_screen__size(size_t *ret_width, size_t *ret_height);
 /* Redraw the screen with @text. Returns a negative errno if the terminal has been closed. */

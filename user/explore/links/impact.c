@@ -16,7 +16,7 @@
 /* A response counts as slower if the median exceeds twice the baseline by this much. */
 #define SLOWER_NS (100 * NS_PER_MS)
 /* Users have not recovered if goodput in this last interval is below half of the baseline. */
-#define LAST_NS NS_PER_S
+#define FINAL_INTERVAL_NS NS_PER_S
 /* Fewer calls than this are not a retry storm. */
 #define CALLS_MIN 10
 
@@ -35,11 +35,11 @@ static int64_t median(const struct hist *h)
 struct link_episode {
 	const struct history *h;
 	struct window w;
-	int64_t before_ns; /* start of the fault */
+	int64_t fault_start_ns;
 	int64_t end_ns;
 	/* requests */
 	struct hist baseline, ok, failed; /* latencies */
-	size_t requests, failed_before, pending, last;
+	size_t requests, failed_before, pending, ok_at_end;
 	int64_t until_ns; /* when the last pending request completed */
 };
 
@@ -48,18 +48,18 @@ static void count_request(struct link_episode *x, const struct history_op *o)
 	const int64_t latency = o->return_ns - o->invoke_ns;
 	const bool ok = o->outcome == OP_OK;
 
-	if (ok && o->return_ns > x->end_ns - LAST_NS && o->return_ns <= x->end_ns)
-		x->last++;
-	if (o->return_ns < x->before_ns && ok)
+	if (ok && o->return_ns > x->end_ns - FINAL_INTERVAL_NS && o->return_ns <= x->end_ns)
+		x->ok_at_end++;
+	if (o->return_ns < x->fault_start_ns && ok)
 		hist__add(&x->baseline, latency);
-	x->failed_before += o->return_ns < x->before_ns && !ok;
+	x->failed_before += o->return_ns < x->fault_start_ns && !ok;
 	if (o->invoke_ns >= x->w.end_ns ||
 	    (o->invoke_ns < x->w.start_ns && o->return_ns <= x->w.end_ns))
 		return;
 	x->requests++;
 	/*
-	 * For a request that started later in the fault, a timeout of the service would not be
-	 * visible.
+	 * Only requests from the first third of the fault count as pending. For a later one, the
+	 * service's own timeout may not have expired yet.
 	 */
 	if (o->return_ns > x->w.end_ns &&
 	    o->invoke_ns - x->w.start_ns < (x->w.end_ns - x->w.start_ns) / 3) {
@@ -84,19 +84,22 @@ static void read_requests(struct link_episode *x)
 
 static enum link_impact classify(struct link_episode *x)
 {
-	const double expected = (double)x->baseline.n * LAST_NS / (double)x->before_ns;
-	const int64_t baseline = median(&x->baseline), now = median(&x->ok);
-	const double failed = (double)x->failed_before / (double)(x->baseline.n + x->failed_before);
+	const double expected =
+		(double)x->baseline.n * FINAL_INTERVAL_NS / (double)x->fault_start_ns;
+	const int64_t baseline = median(&x->baseline), in_fault = median(&x->ok);
+	const double baseline_error_rate =
+		(double)x->failed_before / (double)(x->baseline.n + x->failed_before);
 
 	if (!x->requests || !x->baseline.n)
 		return IMPACT_UNKNOWN;
-	if ((double)x->last < expected / 2)
+	if ((double)x->ok_at_end < expected / 2)
 		return IMPACT_NO_RECOVERY;
 	if (x->pending * 50 > x->requests)
 		return IMPACT_HANGS;
-	if (x->failed.n > 1 && (double)x->failed.n > (failed + 0.02) * (double)x->requests)
+	if (x->failed.n > 1 &&
+	    (double)x->failed.n > (baseline_error_rate + 0.02) * (double)x->requests)
 		return IMPACT_ERRORS;
-	return now > 2 * baseline + SLOWER_NS ? IMPACT_SLOWER : IMPACT_NONE;
+	return in_fault > 2 * baseline + SLOWER_NS ? IMPACT_SLOWER : IMPACT_NONE;
 }
 
 /* ---- calls between services ---- */
@@ -105,7 +108,7 @@ struct link_calls {
 	double packets, connections, in_fault;
 };
 
-static bool same(const struct history_bins *a, const struct history_bins *b)
+static bool same_link(const struct history_bins *a, const struct history_bins *b)
 {
 	return a->client == b->client && a->server == b->server && a->port == b->port &&
 	       a->proto == b->proto;
@@ -117,7 +120,7 @@ static void count(const struct link_episode *x, const struct history_bins *b, st
 		const int64_t middle = b->start_ns + (int64_t)i * b->bin_ns + b->bin_ns / 2;
 		const double syn = b->counts[BINS_SYN] ? (double)b->counts[BINS_SYN][i] : 0;
 
-		if (middle < x->before_ns) {
+		if (middle < x->fault_start_ns) {
 			c->connections += syn;
 			if (b->counts[BINS_PACKETS])
 				c->packets += (double)b->counts[BINS_PACKETS][i];
@@ -135,13 +138,13 @@ static void count(const struct link_episode *x, const struct history_bins *b, st
  */
 static double amplification(const struct link_episode *x, const struct link_calls *c)
 {
-	const double before = (double)(x->baseline.n + x->failed_before);
+	const double baseline_requests = (double)(x->baseline.n + x->failed_before);
 	const double keepalive = c->packets - 6 * c->connections;
 	const double baseline = c->connections > keepalive ? c->connections : keepalive;
 
 	if (baseline <= 0 || c->in_fault < CALLS_MIN || !x->requests)
 		return 0;
-	return c->in_fault / (double)x->requests / (baseline / before);
+	return c->in_fault / (double)x->requests / (baseline / baseline_requests);
 }
 
 /* Return the highest amplification of any link, at least 1. @ret_of points into @x->h. */
@@ -156,14 +159,17 @@ static double most_retried(const struct link_episode *x, const struct history_bi
 		double f;
 
 		for (size_t k = 0; k < i && !duplicate; k++)
-			duplicate = same(&x->h->bins[k], first);
+			duplicate = same_link(&x->h->bins[k], first);
 		if (duplicate)
 			continue;
 		for (size_t k = i; k < x->h->n_bins; k++)
-			if (same(&x->h->bins[k], first))
+			if (same_link(&x->h->bins[k], first))
 				count(x, &x->h->bins[k], &c);
 		f = amplification(x, &c);
-		/* A call of a process also counts for the users' namespace, which comes first. */
+		/*
+		 * On a tie the later link wins: the calls of a process also count for the users'
+		 * namespace, which is listed first.
+		 */
 		if (f > 1 && f >= highest) {
 			highest = f;
 			*ret_of = first;
@@ -336,7 +342,7 @@ json_t *link__judge(const struct history *h, const json_t *summary, const json_t
 	if (!f->actual.n)
 		return link__not_tested(f->name, "the fault was never armed");
 	x.w = f->actual.v[0];
-	x.before_ns = x.w.start_ns;
+	x.fault_start_ns = x.w.start_ns;
 	read_requests(&x);
 	if (x.baseline.n) {
 		o = describe(&x, 0);

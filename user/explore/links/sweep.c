@@ -99,7 +99,7 @@ static int load_history(struct sweep *s, const char *name, const struct pool_res
 			    : err__set(err, -EIO, "%s", res->message);
 }
 
-/* Only an overloaded host makes a correct system slow; it never makes it lose data. */
+/* An overloaded host can make a correct system slow, but never makes it lose data. */
 static bool may_be_overload(const struct pool_result *res)
 {
 	struct trial_result result;
@@ -111,7 +111,7 @@ static bool may_be_overload(const struct pool_result *res)
 
 /* ---- link discovery ---- */
 
-/* It lasts as long as a trial, so that it shows which servers exit in that time anyway. */
+/* The control run lasts as long as a trial, to show which servers exit even without a fault. */
 static int run_control(struct sweep *s, struct error *err)
 {
 	const struct variant v = {.duration_ns = link__duration(s->o->fault_ns),
@@ -208,7 +208,7 @@ static int start_trial(struct sweep *s, size_t id, struct error *err)
 {
 	const struct link_trial *t = &s->trials[id];
 	_cleanup_free_ char *faults = link__faults(t->link, t->fault, s->o->fault_ns);
-	json_auto_t *without = json_copy(s->killed);
+	json_auto_t *removed_endpoints = json_copy(s->killed);
 	/*
 	 * A run is refused if an endpoint matches nothing. A service that was killed may have been
 	 * restarted, so the first attempt still has it.
@@ -216,11 +216,12 @@ static int start_trial(struct sweep *s, size_t id, struct error *err)
 	const struct variant v = {.faults = faults,
 				  .duration_ns = link__duration(s->o->fault_ns),
 				  .seed = s->o->seed,
-				  .without = t->attempts && !s->e->has_lab ? without : NULL};
+				  .removed_endpoints =
+					  t->attempts && !s->e->has_lab ? removed_endpoints : NULL};
 	char name[200];
 
-	json_object_del(without, json__text(t->link, "from", ""));
-	json_object_del(without, json__text(t->link, "to", ""));
+	json_object_del(removed_endpoints, json__text(t->link, "from", ""));
+	json_object_del(removed_endpoints, json__text(t->link, "to", ""));
 	return start_run(s, name_of(t, name, sizeof(name)), &v, id, err);
 }
 
@@ -273,7 +274,7 @@ static bool process_trial(struct sweep *s, const struct pool_result *res)
 static int is_down(struct sweep *s, struct error *err)
 {
 	const struct variant v = {
-		.duration_ns = HEALTH_CHECK_NS, .seed = s->o->seed, .without = s->killed};
+		.duration_ns = HEALTH_CHECK_NS, .seed = s->o->seed, .removed_endpoints = s->killed};
 	_cleanup_(cleanup_history) struct history *h = NULL;
 	_cleanup_free_ char *path = path_of(s, "health-check");
 	struct pool_result res = {0};

@@ -26,9 +26,11 @@ bool link__has_served_users(const json_t *trial)
 }
 
 /* One trial is enough to prove an impact, but ruling it out needs the results of all trials. */
-static json_t *any_trial(bool shown, bool all_known, bool value)
+static json_t *any_trial(bool observed, bool all_known, bool if_observed)
 {
-	return shown ? json_boolean(value) : all_known ? json_boolean(!value) : json_null();
+	return observed	   ? json_boolean(if_observed)
+	       : all_known ? json_boolean(!if_observed)
+			   : json_null();
 }
 
 void link__aggregate(json_t *link)

@@ -50,9 +50,9 @@ struct cluster_pool {
 	struct kube_config config;
 	struct kube *k;
 	struct kube_watch *watch;
-	char search[17]; /* id in the names and labels of all its objects */
+	char search_id[17]; /* id in the names and labels of all its objects */
 	unsigned int n_jobs;
-	bool worked; /* a run has returned a result, so images and permissions are correct */
+	bool had_result; /* a run has returned a result, so images and permissions are correct */
 	bool warned_stuck;
 	int64_t progress_ns;	  /* when a pod last started or ended */
 	int64_t events_polled_ns; /* when Events were last requested */
@@ -70,7 +70,7 @@ enum { JOB_NAME_SIZE = 64 };
 
 static const char *name_job(const struct cluster_pool *c, unsigned int job, char buf[JOB_NAME_SIZE])
 {
-	snprintf(buf, JOB_NAME_SIZE, "explore-%s-%u", c->search, job);
+	snprintf(buf, JOB_NAME_SIZE, "explore-%s-%u", c->search_id, job);
 	return buf;
 }
 
@@ -112,7 +112,7 @@ static void read_container(struct cluster_pool *c, struct pod_run *r, const json
 
 	/* The kubelet keeps retrying, but a missing image will not appear. */
 	if (json__integer(ended, "exitCode", 0) ||
-	    (waiting && !c->worked && (strstr(reason, "Image") || strstr(reason, "Error"))))
+	    (waiting && !c->had_result && (strstr(reason, "Image") || strstr(reason, "Error"))))
 		mark_lost(r, true, reason, message);
 	else if (ended && !strcmp(json__text(container, "name", ""), JOB_CONTAINER))
 		r->stage = STAGE_DONE;
@@ -185,11 +185,11 @@ api_call(struct cluster_pool *c, const char *method, const json_t *body, int wak
 
 static void delete_job(struct cluster_pool *c, unsigned int job)
 {
-	json_auto_t *how = json_pack("{s:s}", "propagationPolicy", "Background");
+	json_auto_t *options = json_pack("{s:s}", "propagationPolicy", "Background");
 	char name[JOB_NAME_SIZE];
 
 	/* If this fails, ttlSecondsAfterFinished removes the Job later. */
-	api_call(c, "DELETE", how, -1, NULL, NULL, JOBS "/%s", c->config.ns,
+	api_call(c, "DELETE", options, -1, NULL, NULL, JOBS "/%s", c->config.ns,
 		 name_job(c, job, name));
 }
 
@@ -225,7 +225,7 @@ static int submit_new(struct cluster_pool *c, int wake_fd, struct error *err)
 	if (!n)
 		return 0;
 	c->n_jobs = number;
-	job = job__build(name_job(c, number, name), c->search, n, c->spec.image,
+	job = job__build(name_job(c, number, name), c->search_id, n, c->spec.image,
 			 c->spec.chaos_image);
 	/* Set this before the request, so that no pod update is missed. */
 	for (size_t i = 0; i < c->pool.jobs; i++)
@@ -293,7 +293,7 @@ static void check_pending(struct cluster_pool *c, struct pod_run *r)
 		log_warn("the pods are pending: %s", r->reason);
 		c->warned_stuck = true;
 	}
-	if (*r->pod || c->worked || now - r->submitted_ns < NO_POD_NS ||
+	if (*r->pod || c->had_result || now - r->submitted_ns < NO_POD_NS ||
 	    now - c->events_polled_ns < NO_POD_NS)
 		return;
 	c->events_polled_ns = now;
@@ -330,12 +330,12 @@ static int collect(struct cluster_pool *c, struct pod_run *r, int wake_fd, struc
 		/* The kubelet may not have written the whole log yet. */
 		if (status && status != -EACCES && ++r->tries < LOG_TRIES)
 			return -EAGAIN;
-		c->worked |= !status;
+		c->had_result |= !status;
 		if (status)
 			mark_lost(r, true, "its result cannot be read", err.msg);
 	}
 	if (r->stage == STAGE_LOST) {
-		ret->status = r->permanent && !c->worked ? POOL_REFUSED : POOL_FAILED;
+		ret->status = r->permanent && !c->had_result ? POOL_REFUSED : POOL_FAILED;
 		snprintf(ret->message, sizeof(ret->message), "no pod can run trials: %s",
 			 r->reason);
 	}
@@ -352,7 +352,7 @@ static int handle_rejection(struct cluster_pool *c, const struct error *err,
 	const bool permanent = err->code == -EACCES || err->code == -EINVAL || err->code == -ENOENT;
 	struct pod_run *r = c->runs;
 
-	if (c->worked && !permanent) {
+	if (c->had_result && !permanent) {
 		kube__wait(c->k, NULL, 0, clock__now() + TICK_NS);
 		return -EAGAIN;
 	}
@@ -411,7 +411,7 @@ static int watch(struct cluster_pool *c, struct error *err)
 		.path = path, .label_selector = label, .event = on_pod, .arg = c};
 	int r;
 
-	snprintf(label, sizeof(label), JOB_LABEL "=%s", c->search);
+	snprintf(label, sizeof(label), JOB_LABEL "=%s", c->search_id);
 	snprintf(path, sizeof(path), CORE "pods", c->config.ns);
 	/* Check the permission to list pods first. Without it, the search would wait forever. */
 	r = api_call(c, "GET", NULL, -1, NULL, err, "%s?limit=1", path);
@@ -439,10 +439,10 @@ static int connect_cluster(struct cluster_pool *c, struct error *err)
 int cluster__open(const struct cluster_spec *s, size_t jobs, struct pool **ret, struct error *err)
 {
 	struct cluster_pool *c = xcalloc(1, sizeof(*c) + jobs * sizeof(c->runs[0]));
-	uint64_t search;
+	uint64_t search_id;
 	int r;
 
-	if (getrandom(&search, sizeof(search), 0) != sizeof(search)) {
+	if (getrandom(&search_id, sizeof(search_id), 0) != sizeof(search_id)) {
 		free(c);
 		return err__set(err, -EIO, "getrandom() failed");
 	}
@@ -451,7 +451,7 @@ int cluster__open(const struct cluster_spec *s, size_t jobs, struct pool **ret, 
 				.wait = cluster__wait,
 				.free = cluster__free};
 	c->spec = *s;
-	snprintf(c->search, sizeof(c->search), "%016llx", (unsigned long long)search);
+	snprintf(c->search_id, sizeof(c->search_id), "%016llx", (unsigned long long)search_id);
 	r = connect_cluster(c, err);
 	if (r) {
 		cluster__free(&c->pool);

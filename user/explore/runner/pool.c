@@ -57,7 +57,9 @@ static bool is_idle(const struct local_run *j)
 	return j->pid && !j->dir;
 }
 
-/* Wait until the process has exited, and free its slot. An idle one exits at the end of its input. */
+/*
+ * Wait until the process has exited, and free its slot. An idle one exits at the end of its input.
+ */
 static void reap(struct local_run *j)
 {
 	if (j->sock >= 0)
@@ -68,35 +70,37 @@ static void reap(struct local_run *j)
 
 static void local_pool__free(struct pool *p)
 {
-	struct local_pool *h = (struct local_pool *)p;
+	struct local_pool *local = (struct local_pool *)p;
 
 	for (size_t i = 0; i < p->jobs; i++)
-		if (h->jobs[i].pid)
-			kill(h->jobs[i].pid, SIGTERM);
+		if (local->jobs[i].pid)
+			kill(local->jobs[i].pid, SIGTERM);
 	for (size_t i = 0; i < p->jobs; i++)
-		if (h->jobs[i].pid)
-			reap(&h->jobs[i]);
-	free(h);
+		if (local->jobs[i].pid)
+			reap(&local->jobs[i]);
+	free(local);
 }
 
 static void local_pool__drop_lab(struct pool *p, size_t id)
 {
-	struct local_pool *h = (struct local_pool *)p;
+	struct local_pool *local = (struct local_pool *)p;
 
 	for (size_t i = 0; i < p->jobs; i++)
-		if (is_idle(&h->jobs[i]) && h->jobs[i].id == id)
-			reap(&h->jobs[i]);
+		if (is_idle(&local->jobs[i]) && local->jobs[i].id == id)
+			reap(&local->jobs[i]);
 }
 
 /*
- * Start `chaos run` for @file, with its output in @log. It reuses its lab unless @sock is -1. Returns
- * its pid or a negative errno.
+ * Start `chaos run` for @file, with its output in @log. It reuses its lab unless @sock is -1.
+ * Returns its pid or a negative errno.
  */
-static pid_t run(const struct local_pool *h, const char *dir, const char *file, int log, int sock)
+static pid_t run(const struct local_pool *local, const char *dir, const char *file, int log,
+		 int sock)
 {
 	const pid_t self = getpid();
 	char parent[16];
-	_cleanup_free_ char *live = h->pool.watch.event ? xasprintf("--live=%s.live", dir) : NULL;
+	_cleanup_free_ char *live =
+		local->pool.watch.event ? xasprintf("--live=%s.live", dir) : NULL;
 	const char *const args[] = {"run",  "--json", "--out", dir, "--with-parent",
 				    parent, file,     live,    NULL};
 	char *argv[PREFIX_ARGS_MAX + ARRAY_SIZE(args) + 2] = {(char *)"chaos"};
@@ -104,11 +108,11 @@ static pid_t run(const struct local_pool *h, const char *dir, const char *file, 
 	pid_t pid;
 
 	snprintf(parent, sizeof(parent), "%d", self);
-	for (size_t i = 1; h->chaos[i] && n < PREFIX_ARGS_MAX; i++)
-		argv[n++] = (char *)h->chaos[i];
+	for (size_t i = 1; local->chaos[i] && n < PREFIX_ARGS_MAX; i++)
+		argv[n++] = (char *)local->chaos[i];
 	for (size_t i = 0; args[i]; i++)
 		argv[n++] = (char *)args[i];
-	if (h->pool.until_steady)
+	if (local->pool.until_steady)
 		argv[n++] = (char *)"--until-steady";
 	argv[n] = sock < 0 ? NULL : (char *)"--keep-lab";
 	/* Ctrl-C in the terminal must reach only the parent, which then stops the runs in order. */
@@ -119,16 +123,16 @@ static pid_t run(const struct local_pool *h, const char *dir, const char *file, 
 		.failure_status = POOL_FAILED,
 	});
 	if (!pid) {
-		execv(h->chaos[0], argv);
+		execv(local->chaos[0], argv);
 		_exit(POOL_FAILED);
 	}
 	return pid;
 }
 
 /* Hand the run in @dir to an idle process. Returns false if there is none. */
-static bool reuse_lab(struct local_pool *h, const char *dir, size_t id)
+static bool reuse_lab(struct local_pool *local, const char *dir, size_t id)
 {
-	for (struct local_run *j = h->jobs; j < h->jobs + h->pool.jobs; j++) {
+	for (struct local_run *j = local->jobs; j < local->jobs + local->pool.jobs; j++) {
 		if (!is_idle(j))
 			continue;
 		if (send(j->sock, dir, strlen(dir), MSG_NOSIGNAL) < 0) {
@@ -144,13 +148,13 @@ static bool reuse_lab(struct local_pool *h, const char *dir, size_t id)
 }
 
 /* If all slots have a process, end an idle one, so that there are never more labs than jobs. */
-static struct local_run *free_slot(struct local_pool *h)
+static struct local_run *free_slot(struct local_pool *local)
 {
-	struct local_run *j = h->jobs;
+	struct local_run *j = local->jobs;
 
-	for (size_t i = 0; i < h->pool.jobs; i++)
-		if (!h->jobs[i].pid)
-			return &h->jobs[i];
+	for (size_t i = 0; i < local->pool.jobs; i++)
+		if (!local->jobs[i].pid)
+			return &local->jobs[i];
 	while (!is_idle(j))
 		j++;
 	reap(j);
@@ -167,8 +171,8 @@ static int write_experiment(const char *file, const char *yaml)
 	return fd < 0 ? -errno : file__write(fd, yaml);
 }
 
-static int start(struct local_pool *h, const char *dir, const char *yaml, size_t id, bool shared,
-		 struct error *err)
+static int start(struct local_pool *local, const char *dir, const char *yaml, size_t id,
+		 bool shared, struct error *err)
 {
 	_cleanup_free_ char *file = xasprintf("%s.yaml", dir), *log_name = xasprintf("%s.log", dir);
 	_cleanup_close_ int log = -1, parent_fd = -1, child_fd = -1;
@@ -182,14 +186,14 @@ static int start(struct local_pool *h, const char *dir, const char *yaml, size_t
 	log = open(log_name, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666);
 	if (log < 0)
 		return err__set(err, -errno, "cannot write %s: %s", log_name, strerror(errno));
-	if (shared && reuse_lab(h, dir, id))
+	if (shared && reuse_lab(local, dir, id))
 		return 0;
 	if (shared && socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair) < 0)
 		return err__set(err, -errno, "cannot start a run: %m");
 	parent_fd = pair[0];
 	child_fd = pair[1];
-	j = free_slot(h);
-	pid = run(h, dir, file, log, child_fd);
+	j = free_slot(local);
+	pid = run(local, dir, file, log, child_fd);
 	if (pid < 0)
 		return err__set(err, pid, "cannot start a run: %s", strerror(-pid));
 	*j = (struct local_run){.pid = pid,
@@ -257,11 +261,11 @@ static bool collect(struct local_run *j, struct pool_result *ret)
 static int local_pool__wait(struct pool *p, int64_t timeout_ns, int wake_fd,
 			    struct pool_result *ret)
 {
-	struct local_pool *h = (struct local_pool *)p;
+	struct local_pool *local = (struct local_pool *)p;
 	_cleanup_free_ struct pollfd *fds = xcalloc(2 * p->jobs + 1, sizeof(*fds));
 	nfds_t n = 0;
 
-	for (const struct local_run *j = h->jobs; j < h->jobs + p->jobs; j++) {
+	for (const struct local_run *j = local->jobs; j < local->jobs + p->jobs; j++) {
 		if (!j->dir)
 			continue;
 		fds[n++] = (struct pollfd){.fd = j->fd, .events = POLLIN};
@@ -271,23 +275,23 @@ static int local_pool__wait(struct pool *p, int64_t timeout_ns, int wake_fd,
 	/* Ignore the result, because a run without a pidfd may have ended too. */
 	poll(fds, n, (int)(timeout_ns / NS_PER_MS));
 	for (size_t i = 0; i < p->jobs; i++)
-		if (h->jobs[i].dir && collect(&h->jobs[i], ret))
+		if (local->jobs[i].dir && collect(&local->jobs[i], ret))
 			return 0;
 	return -EAGAIN;
 }
 
 struct pool *pool__new(const char *const *chaos, size_t jobs)
 {
-	struct local_pool *h = xcalloc(1, sizeof(*h) + jobs * sizeof(h->jobs[0]));
+	struct local_pool *local = xcalloc(1, sizeof(*local) + jobs * sizeof(local->jobs[0]));
 
-	h->pool = (struct pool){.jobs = jobs,
-				.start = local_pool__start,
-				.start_shared = local_pool__start_shared,
-				.drop_lab = local_pool__drop_lab,
-				.wait = local_pool__wait,
-				.free = local_pool__free};
-	h->chaos = chaos;
-	return &h->pool;
+	local->pool = (struct pool){.jobs = jobs,
+				    .start = local_pool__start,
+				    .start_shared = local_pool__start_shared,
+				    .drop_lab = local_pool__drop_lab,
+				    .wait = local_pool__wait,
+				    .free = local_pool__free};
+	local->chaos = chaos;
+	return &local->pool;
 }
 
 static void notify(const struct pool *p, json_t *event)

@@ -26,12 +26,12 @@ struct pool_result {
 	int status;	       /* exit status of the run; POOL_FAILED also if it was killed */
 	json_t *summary;       /* summary.json, freed by the caller; NULL: none was written */
 	char message[1024];    /* the last line of its output, if it failed */
-	unsigned int lab_runs; /* of its lab, with this one; 0 unless it was a shared one */
+	unsigned int lab_runs; /* runs in its lab, including this one; 0 if that is not shared */
 };
 
 /*
- * Receives {id, dir, faults} when a run starts, and {id, verdict, reason} when it has ended. A local
- * run writes its status (run/run.h) to DIR.live meanwhile.
+ * Receives {id, dir, faults} when a run starts, and {id, verdict, reason} when it has ended. A
+ * local run writes its status (run/run.h) to DIR.live meanwhile.
  */
 struct pool_watch {
 	void (*event)(void *arg, const json_t *event); /* may be NULL; must not block */

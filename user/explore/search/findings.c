@@ -60,7 +60,7 @@ const struct trial_result *findings__last_failure(const struct strategy *s,
 
 /* ---- one finding ---- */
 
-static void want(struct search_finding *f, const struct trial *trial, bool now)
+static void request_run(struct search_finding *f, const struct trial *trial, bool now)
 {
 	f->next = *trial;
 	f->wants_run = now;
@@ -79,7 +79,7 @@ static enum decision decide(const struct strategy *s, struct search_finding *f,
 	    t.ended - t.runs >= passes_needed + t.failures)
 		return DOES_NOT_FAIL;
 	/* A new trial needs two runs in any case, so they may run at the same time. */
-	want(f, trial, t.running < (t.ended ? 1 : FAILURES_NEEDED));
+	request_run(f, trial, t.running < (t.ended ? 1 : FAILURES_NEEDED));
 	return UNDECIDED;
 }
 
@@ -91,7 +91,9 @@ static bool simplify(const struct strategy *s, struct search_finding *f)
 	for (size_t i = 0; shrink__candidate(&f->trial, s->servers, i, &simpler);) {
 		enum decision d = DOES_NOT_FAIL;
 
-		/* Another class gets its own trials, and may show another bug. */
+		/*
+		 * Stay within the class: another one gets its own trials, and may show another bug.
+		 */
 		if (simpler.n < f->trial.n || trial__class(&simpler) == trial__class(&f->trial))
 			d = decide(s, f, &simpler, PASSES_TO_REJECT);
 		if (d == UNDECIDED)
@@ -106,9 +108,9 @@ static bool simplify(const struct strategy *s, struct search_finding *f)
 /* Bisect the duration of fault @i. Returns false if a candidate is undecided. */
 static bool shorten(const struct strategy *s, struct search_finding *f, size_t i)
 {
-	int64_t passes = 0, next;
+	int64_t passes_ns = 0, next;
 
-	while ((next = shrink__bisect(passes, f->trial.v[i].for_ns))) {
+	while ((next = shrink__bisect(passes_ns, f->trial.v[i].for_ns))) {
 		struct trial shorter = f->trial;
 		enum decision d;
 
@@ -120,7 +122,7 @@ static bool shorten(const struct strategy *s, struct search_finding *f, size_t i
 			f->trial = shorter;
 			continue;
 		}
-		passes = next;
+		passes_ns = next;
 		if (findings__count(s, &shorter, &f->violation).passes)
 			f->passes = shorter;
 	}
@@ -204,7 +206,7 @@ static bool advance(const struct strategy *s, const struct search_findings *all,
 			return true;
 	t = findings__count(s, &f->trial, &f->violation);
 	f->stage = t.ended < REPEATS ? STAGE_REPEAT : STAGE_DONE;
-	want(f, &f->trial, t.ended + t.running < REPEATS);
+	request_run(f, &f->trial, t.ended + t.running < REPEATS);
 	return true;
 }
 
@@ -214,14 +216,17 @@ static void add(const struct strategy *s, const struct trial_tally *host,
 	struct search_finding f = {.violation = *v, .trial = x->trial};
 
 	if (v->availability && host->ended < HOST_CHECK_RUNS)
-		want(&f, &(struct trial){.tail_ns = trial__duration(&x->trial, 0)},
-		     host->ended + host->running < HOST_CHECK_RUNS);
+		request_run(&f, &(struct trial){.tail_ns = trial__duration(&x->trial, 0)},
+			    host->ended + host->running < HOST_CHECK_RUNS);
 	else if (!advance(s, all, x->origin == ORIGIN_CORPUS, &f))
 		return;
 	*ARRAY_ADD(all->v, all->n) = f;
 }
 
-/* Keep only the first finding that may be reproducible, and prefer one that is not about availability. */
+/*
+ * Keep only the first finding that may be reproducible, and prefer one that is not about
+ * availability.
+ */
 static void keep_first(struct search_findings *all)
 {
 	const struct search_finding *first = NULL;

@@ -125,7 +125,7 @@ static void read_failed(const json_t *summary, struct trial_result *s)
 	}
 }
 
-bool trial_result__lacks_only_fault(const json_t *summary)
+bool trial_result__lacks_only_fault_metrics(const json_t *summary)
 {
 	const json_t *x;
 	size_t i, n = 0;
@@ -174,7 +174,7 @@ static int64_t magnitude(int64_t x)
 static void read_claims(const json_t *resource, struct trial_result *s)
 {
 	const json_t *claims = json_object_get(resource, "claims"), *c, *before = NULL;
-	size_t i, k, open = 0;
+	size_t i, k, open_claims = 0;
 
 	json_array_foreach(claims, i, c) {
 		const char *node = json__text(c, "node", "");
@@ -184,10 +184,10 @@ static void read_claims(const json_t *resource, struct trial_result *s)
 				break;
 		s->fingerprint = hash__update(s->fingerprint, &k, sizeof(k));
 		s->changes += before && strcmp(json__text(before, "node", ""), node) != 0;
-		open += json_is_false(json_object_get(c, "ended"));
+		open_claims += json_is_false(json_object_get(c, "ended"));
 		before = c;
 	}
-	s->unconverged |= json_array_size(claims) && open != 1;
+	s->unconverged |= json_array_size(claims) && open_claims != 1;
 }
 
 /*
@@ -252,14 +252,14 @@ void trial_result__from_summary(const json_t *summary, int status, struct trial_
 
 void trial_result__require_baseline(struct trial_result *r, const json_t *summary)
 {
-	const double failed =
+	const double error_rate =
 		json__number(json_object_get(summary, "requests"), "baseline_error_rate", 0);
 
-	if (r->verdict != RESULT_FAIL || !r->availability_only || failed <= 0.5)
+	if (r->verdict != RESULT_FAIL || !r->availability_only || error_rate <= 0.5)
 		return;
 	r->verdict = RESULT_INVALID;
 	snprintf(r->reason, sizeof(r->reason),
-		 "%.0f %% of the requests had failed before the first fault", failed * 100);
+		 "%.0f %% of the requests had failed before the first fault", error_rate * 100);
 }
 
 json_t *trial_result__to_json(const struct trial_result *s)

@@ -53,17 +53,19 @@ struct trial_result {
 const struct violation *trial_result__violation(const struct trial_result *r, const char *expr);
 
 /*
- * Return whether the run with @summary is inconclusive only because some expectations on availability
- * have no value. In a run without faults these are about the fault, as `herd.metastable` is.
+ * Return whether the run with @summary is inconclusive only because some expectations on
+ * availability have no value. In a run without faults these are about the fault, as
+ * `herd.metastable` is.
  */
-bool trial_result__lacks_only_fault(const json_t *summary);
+bool trial_result__lacks_only_fault_metrics(const json_t *summary);
 
 /* @summary is NULL if the run wrote none. @status is its exit status. */
 void trial_result__from_summary(const json_t *summary, int status, struct trial_result *ret);
 
 /*
- * Invalidate @r if only availability has suffered, and most requests had failed before the first fault.
- * A busy host can push a system into a metastable failure, which then says nothing about the fault.
+ * Invalidate @r if only availability has suffered, and most requests had failed before the first
+ * fault. A busy host can push a system into a metastable failure, which then says nothing about the
+ * fault.
  */
 void trial_result__require_baseline(struct trial_result *r, const json_t *summary);
 

@@ -73,7 +73,9 @@ static void update(struct trials *t, struct search_policy *policy, struct search
 	findings__derive(&s, policy, found);
 	if (found->overloaded && !was_overloaded)
 		t->ui->overloaded();
-	/* The state that earlier trials have left may cause failures that no fresh lab reproduces. */
+	/*
+	 * The state that earlier trials have left may cause failures that no fresh lab reproduces.
+	 */
 	for (size_t i = 0; i < found->n; i++) {
 		const struct search_finding *f = &found->v[i];
 
@@ -286,7 +288,7 @@ static void count_trials(const struct trials *t, bool overloaded, struct search_
 static int run_phases(struct trials *t, struct search_result *ret, struct error *err)
 {
 	_cleanup_(findings__reset) struct search_findings found = {0};
-	int r = run_control(t, err), stopped;
+	int r = run_control(t, err), trials_err;
 
 	if (r)
 		return r;
@@ -298,21 +300,21 @@ static int run_phases(struct trials *t, struct search_result *ret, struct error 
 	r = find_servers(t, err);
 	if (r)
 		return r;
-	stopped = search(t, &found, err);
-	if (stopped && stopped != -EINTR)
-		return stopped;
+	trials_err = search(t, &found, err);
+	if (trials_err && trials_err != -EINTR)
+		return trials_err;
 	/* The corpus is not shrunk again, so a search that will resume adds nothing to it. */
-	r = write_result(t, &found, !stopped, &ret->report, err);
+	r = write_result(t, &found, !trials_err, &ret->report, err);
 	if (r)
 		return r;
 	count_trials(t, found.overloaded, ret);
 	if (json_array_size(json_object_get(ret->report, "found")))
 		ret->outcome = SEARCH_FOUND;
-	else if (!stopped && ret->n_trials == ret->n_inconclusive)
+	else if (!trials_err && ret->n_trials == ret->n_inconclusive)
 		return err__set(
 			err, -ENODATA,
 			"all trials were inconclusive; more time (--for) or less load on this host (--jobs 1) may help");
-	return stopped;
+	return trials_err;
 }
 
 int explore__search(const struct experiment *e, const struct explore_options *o,

@@ -55,27 +55,27 @@ static const struct probe_spec *find_resource(const struct experiment *e, const 
 	return found;
 }
 
-static bool is_member(const struct probe_spec *w, const char *node)
+static bool is_member(const struct probe_spec *probe, const char *node)
 {
-	for (size_t i = 0; w && i < w->n_endpoints; i++)
-		if (!strcmp(w->endpoints[i], node))
+	for (size_t i = 0; probe && i < probe->n_endpoints; i++)
+		if (!strcmp(probe->endpoints[i], node))
 			return true;
 	return false;
 }
 
 void servers__find(const struct experiment *e, const json_t *control, struct trial_servers *ret)
 {
-	const struct probe_spec *w = find_resource(e, control);
+	const struct probe_spec *probe = find_resource(e, control);
 	struct trial_servers p = {.v = xcalloc(e->n_nodes + 1, sizeof(*p.v)),
-				  .resource = w ? xstrdup(w->resource) : NULL,
-				  .several = e->n_roles > 1};
+				  .resource = probe ? xstrdup(probe->resource) : NULL,
+				  .several_resources = e->n_roles > 1};
 
 	for (size_t i = 0; i < e->n_nodes; i++) {
 		const struct lab_node *node = &e->nodes[i];
 		struct trial_server *x = &p.v[p.n];
 		size_t k = 0;
 
-		p.outside |= w && !is_member(w, node->name);
+		p.has_other_nodes |= probe && !is_member(probe, node->name);
 		if (!node->n_run)
 			continue;
 		while (!runs_same_programs(&e->nodes[k], node))
@@ -86,7 +86,7 @@ void servers__find(const struct experiment *e, const json_t *control, struct tri
 			if (!strcmp(p.v[j].name, e->nodes[k].name))
 				x->class = p.v[j].class;
 		p.n_classes += x->class == p.n_classes;
-		x->member = is_member(w, node->name);
+		x->member = is_member(probe, node->name);
 		x->name = xstrdup(node->name);
 		p.n_members += x->member;
 		p.n++;

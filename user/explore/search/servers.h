@@ -28,8 +28,8 @@ struct trial_servers {
 	struct trial_server *v; /* the lab nodes that run a command */
 	size_t n, n_classes, n_members;
 	char *resource; /* faults target its leader and followers; NULL: there are no roles */
-	bool several;	/* there are other resources, so faults must name this one */
-	bool outside;	/* clients or servers run on nodes outside the resource */
+	bool several_resources; /* there are other resources, so faults must name this one */
+	bool has_other_nodes;	/* clients or servers run on nodes outside the resource */
 	struct server_ports member_ports; /* those of all members */
 };
 

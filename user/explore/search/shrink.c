@@ -40,7 +40,8 @@ static bool simplify(struct trial_fault *f, enum simplification how, const struc
 			f->target = f->target == VICTIM_MEMBERS ? VICTIM_LEADER : VICTIM_FOLLOWER;
 		break;
 	case BOTH_DIRECTIONS:
-		if (f->direction != TRIAL_DIR_BOTH && f->peer == VICTIM_FOLLOWERS && !p->outside)
+		if (f->direction != TRIAL_DIR_BOTH && f->peer == VICTIM_FOLLOWERS &&
+		    !p->has_other_nodes)
 			f->peer = VICTIM_NONE;
 		f->direction = TRIAL_DIR_BOTH;
 		break;

@@ -90,13 +90,13 @@ void strategy__timing(const struct strategy *s, struct strategy_timing *ret)
 	ret->tail_ns = strategy__round(tail > TAIL_MAX_NS ? TAIL_MAX_NS : tail);
 }
 
-static int64_t duration_of(enum trial_span span, const struct strategy_timing *l)
+static int64_t duration_of(enum trial_span span, const struct strategy_timing *timing)
 {
 	if (span == SPAN_LONG)
-		return l->long_ns;
-	if (span == SPAN_EDGE)
-		return strategy__round(l->elect_ns * 11 / 10);
-	return strategy__round(l->elect_ns ? l->elect_ns / 2 : 2 * NS_PER_S);
+		return timing->long_ns;
+	if (span == SPAN_ELECTION)
+		return strategy__round(timing->elect_ns * 11 / 10);
+	return strategy__round(timing->elect_ns ? timing->elect_ns / 2 : 2 * NS_PER_S);
 }
 
 /* ---- single faults: each kind that this system can have ---- */
@@ -171,7 +171,7 @@ static void add_pairs(struct fault_kinds *k, const struct trial_servers *p)
 			f.target = VICTIM_LEADER;
 			f.peer = VICTIM_FOLLOWERS;
 			/* Without other nodes, this is the same as isolating the leader. */
-			if (p->outside || direction != TRIAL_DIR_BOTH)
+			if (p->has_other_nodes || direction != TRIAL_DIR_BOTH)
 				add(k, f);
 			f.peer = VICTIM_FOLLOWER;
 			if (p->n_members > 2)
@@ -208,7 +208,7 @@ static void add_for_ports(struct fault_kinds *k, const struct server_ports *port
 /* Add partitions of one port, which may stop the replication but not the heartbeats. */
 static void add_ports(struct fault_kinds *k, const struct trial_servers *p)
 {
-	if (p->resource && p->outside)
+	if (p->resource && p->has_other_nodes)
 		add_for_ports(
 			k, &p->member_ports,
 			(struct trial_fault){.target = VICTIM_LEADER, .peer = VICTIM_FOLLOWERS});
@@ -265,7 +265,7 @@ static int cost_of(const struct trial_fault *f, const struct trial_servers *p)
 		[TRIAL_PARTITION] = 0, [TRIAL_KILL] = 1,  [TRIAL_PAUSE] = 1,
 		[TRIAL_RESTART] = 4,   [TRIAL_DELAY] = 5, [TRIAL_LOSS] = 6,
 		[TRIAL_RESET] = 6,     [TRIAL_DISK] = 4,  [TRIAL_SLOW_DISK] = 3};
-	static const int spans[] = {[SPAN_LONG] = 0, [SPAN_SHORT] = 4, [SPAN_EDGE] = 4};
+	static const int spans[] = {[SPAN_LONG] = 0, [SPAN_SHORT] = 4, [SPAN_ELECTION] = 4};
 	int cost = actions[f->action] + spans[f->span] + (f->direction != TRIAL_DIR_BOTH) * 2 +
 		   (f->port ? 3 : 0);
 
@@ -276,7 +276,7 @@ static int cost_of(const struct trial_fault *f, const struct trial_servers *p)
 		cost += 3;
 	/* Prefer this, because a deposed leader is dangerous while clients still reach it. */
 	if (f->peer == VICTIM_FOLLOWERS)
-		cost += p->outside && f->direction == TRIAL_DIR_BOTH ? -1 : 0;
+		cost += p->has_other_nodes && f->direction == TRIAL_DIR_BOTH ? -1 : 0;
 	else if (f->peer != VICTIM_NONE)
 		cost += 2;
 	return cost;
@@ -313,7 +313,10 @@ static bool was_tried(const struct trial_choice *c, uint64_t kind)
 	return false;
 }
 
-/* Each group gets one trial first. It is a class, but each port and each set of followers counts. */
+/*
+ * Each group gets one trial before any gets a second. A group is a class, subdivided by port and by
+ * whether one follower or all are targeted.
+ */
 static uint64_t group_of(const struct trial *t)
 {
 	const enum trial_class class = trial__class(t);
@@ -354,10 +357,10 @@ static int count_similar(const struct strategy *s, const struct trial *t)
 
 static void consider(struct trial_choice *c, const struct trial *t, int cost)
 {
-	const bool is_first = !has_group(c, group_of(t));
+	const bool group_is_new = !has_group(c, group_of(t));
 	uint64_t kind, noise;
 
-	cost += is_first ? 0 : COST_CLASS_TRIED;
+	cost += group_is_new ? 0 : COST_CLASS_TRIED;
 	/* Most candidates cost much more than the best one, so skip them early. */
 	if (c->found && cost * NOISE >= c->cost)
 		return;
@@ -365,8 +368,8 @@ static void consider(struct trial_choice *c, const struct trial *t, int cost)
 	if (was_tried(c, kind))
 		return;
 	noise = hash__update(kind, &c->s->seed, sizeof(c->s->seed));
-	/* A class may get only one trial, so that is its most promising one, whatever the seed. */
-	if (is_first)
+	/* A class may get only one trial, so choose its cheapest one, without random noise. */
+	if (group_is_new)
 		cost *= NOISE;
 	else
 		cost = (cost + count_similar(c->s, t) * COST_SIMILAR) * NOISE +
@@ -433,7 +436,7 @@ static void consider_singles(struct trial_choice *c, const struct fault_kinds *k
 		t.v[0].wait_ns = warmup_of(c->s);
 		for (enum trial_span span = 0; span < SPANS; span++) {
 			/* This duration is known only after a trial with a leader change. */
-			if (span == SPAN_EDGE && !c->timing->elect_ns)
+			if (span == SPAN_ELECTION && !c->timing->elect_ns)
 				continue;
 			t.v[0].span = span;
 			t.v[0].for_ns = duration_of(span, c->timing);
@@ -472,7 +475,10 @@ static void consider_stale_followers(struct trial_choice *c)
 		}
 	if (!(actions & 1u << TRIAL_PARTITION) || p->member_ports.n < 2)
 		return;
-	/* Without all its followers a leader may lose its quorum, unless only the replication stops. */
+	/*
+	 * Without all its followers a leader may lose its quorum, unless only the replication
+	 * stops.
+	 */
 	first->action = second->action = TRIAL_PARTITION;
 	first->target = VICTIM_LEADER;
 	first->peer = VICTIM_FOLLOWERS;

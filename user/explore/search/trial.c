@@ -13,7 +13,7 @@ const char *const trial_action_names[] = {"partition", "pause", "kill", "restart
 
 /* ---- classes ---- */
 
-static bool holds_back_followers(const struct trial_fault *f)
+static bool makes_followers_lag(const struct trial_fault *f)
 {
 	return (f->target >= VICTIM_FOLLOWER && f->target <= VICTIM_MAJORITY) ||
 	       (f->port && f->peer == VICTIM_FOLLOWERS);
@@ -23,7 +23,7 @@ enum trial_class trial__class(const struct trial *t)
 {
 	const struct trial_fault *f = &t->v[0];
 
-	if (t->n == 2 && holds_back_followers(f) && t->v[1].target == VICTIM_LEADER &&
+	if (t->n == 2 && makes_followers_lag(f) && t->v[1].target == VICTIM_LEADER &&
 	    t->v[1].trigger == TRIGGER_FAULT_END)
 		return CLASS_FOLLOWER_THEN_LEADER;
 	if (t->n > 1)
@@ -113,10 +113,10 @@ static void write_target(const struct trial_fault *f, bool peer, const struct tr
 			 struct text *out)
 {
 	const enum victim target = peer ? f->peer : f->target;
-	const size_t random = target == VICTIM_FOLLOWER	  ? 1
-			      : target == VICTIM_MINORITY ? (p->n_members - 1) / 2
-			      : target == VICTIM_MAJORITY ? p->n_members / 2 + 1
-							  : 0; /* 0: all servers with this role */
+	const size_t n_random = target == VICTIM_FOLLOWER   ? 1
+				: target == VICTIM_MINORITY ? (p->n_members - 1) / 2
+				: target == VICTIM_MAJORITY ? p->n_members / 2 + 1
+							    : 0; /* 0: all servers with this role */
 
 	if (target == VICTIM_MEMBERS)
 		return write_members(p, 0, p->n, out);
@@ -128,10 +128,10 @@ static void write_target(const struct trial_fault *f, bool peer, const struct tr
 	}
 	text__add(out, "{role: %s", target == VICTIM_LEADER ? "leader" : "follower");
 	/* Name the resource only once in a fault. */
-	if (p->several && p->resource && (!peer || f->target == VICTIM_NODE))
+	if (p->several_resources && p->resource && (!peer || f->target == VICTIM_NODE))
 		text__add(out, ", resource: %s", p->resource);
-	if (random)
-		text__add(out, ", random: %zu", random);
+	if (n_random)
+		text__add(out, ", random: %zu", n_random);
 	text__add(out, "}");
 }
 
@@ -385,16 +385,18 @@ json_t *trial__to_json(const struct trial *t)
 	return json_pack("{s:o,s:I}", "faults", list, "tail_ns", (json_int_t)t->tail_ns);
 }
 
-/* Returns the index in @names of the string at @key. If there is none, sets @failed to -EINVAL. */
+/*
+ * Returns the index in @names of the string at @key. If there is none, sets @ret_error to -EINVAL.
+ */
 static unsigned int parse_enum(const json_t *j, const char *key, const char *const *names,
-			       int *failed)
+			       int *ret_error)
 {
 	const char *name = json__text(j, key, "?");
 
 	for (unsigned int i = 0; names[i]; i++)
 		if (!strcmp(names[i], name))
 			return i;
-	*failed = -EINVAL;
+	*ret_error = -EINVAL;
 	return 0;
 }
 

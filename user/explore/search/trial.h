@@ -58,7 +58,7 @@ enum trial_trigger {
 };
 
 /* A fault's duration: enough for all effects, half the election time, or just above it. */
-enum trial_span { SPAN_LONG, SPAN_SHORT, SPAN_EDGE, SPANS };
+enum trial_span { SPAN_LONG, SPAN_SHORT, SPAN_ELECTION, SPANS };
 
 struct trial_fault {
 	enum trial_action action;

@@ -31,8 +31,8 @@ int trials__open(struct trials *t, const struct experiment *e, const struct expl
 		 const struct search_ui *ui, struct error *err)
 {
 	/*
-	 * This YAML, with the expectations that it lacks, identifies the search. It has no random
-	 * seed, so equal files give equal YAML.
+	 * This YAML and the expectations that were filtered out of it identify the search. It has
+	 * no random seed, so equal files give equal YAML.
 	 */
 	const struct variant plain = {.duration_ns = e->duration_ns};
 	_cleanup_free_ char *yaml = NULL;
@@ -129,7 +129,7 @@ static bool may_share_lab(const struct trials *t, const struct trial_entry *entr
 }
 
 /* A server that was restarted may not be ready yet, although the others serve all requests. */
-static bool has_settled(const struct trial *trial, const struct trial_result *result)
+static bool leaves_lab_reusable(const struct trial *trial, const struct trial_result *result)
 {
 	return result->verdict == RESULT_PASS && !result->unconverged && !result->damaged &&
 	       !has_action(trial, 1u << TRIAL_KILL | 1u << TRIAL_RESTART);
@@ -144,10 +144,14 @@ static bool release_lab(struct trials *t, const struct pool_result *res,
 		result->verdict == RESULT_UNKNOWN || result->verdict == RESULT_INVALID;
 
 	entry->reused = res->lab_runs > 1;
-	/* Some systems cannot be tested twice, for example because their setup fails the second time. */
+	/*
+	 * Some systems cannot be tested twice, for example because their setup fails the second
+	 * time.
+	 */
 	if (entry->reused && inconclusive && ++t->reuse_failures >= REUSE_FAILURES_MAX)
 		t->fresh = true;
-	if (t->fresh || res->lab_runs >= LAB_RUNS_MAX || !has_settled(&entry->trial, result))
+	if (t->fresh || res->lab_runs >= LAB_RUNS_MAX ||
+	    !leaves_lab_reusable(&entry->trial, result))
 		pool__drop_lab(t->pool, res->id);
 	return entry->reused && inconclusive;
 }
@@ -198,7 +202,7 @@ int trials__wait(struct trials *t, struct error *err)
 			return r;
 		trial_result__from_summary(res.summary, res.status, &result);
 		if (!t->log.v[res.id].trial.n && result.verdict == RESULT_UNKNOWN &&
-		    trial_result__lacks_only_fault(res.summary)) {
+		    trial_result__lacks_only_fault_metrics(res.summary)) {
 			result.verdict = RESULT_PASS;
 			result.reason[0] = '\0';
 		}

@@ -81,13 +81,13 @@ size_t boundary__lines(const struct boundary_search *b, struct grid_line ret[BOU
 {
 	size_t n = 0;
 
-	for (size_t across = 0; across < AXES_MAX; across++)
-		for (size_t k = 0; k <= EIGHTHS && b->size[!across] > 1; k += 2) {
+	for (size_t fixed_axis = 0; fixed_axis < AXES_MAX; fixed_axis++)
+		for (size_t k = 0; k <= EIGHTHS && b->size[!fixed_axis] > 1; k += 2) {
 			/* An axis with fewer than five values has fewer lines. */
-			if (k && index_at(b, across, k) == index_at(b, across, k - 2))
+			if (k && index_at(b, fixed_axis, k) == index_at(b, fixed_axis, k - 2))
 				continue;
-			ret[n] = (struct grid_line){.axis = !across};
-			ret[n++].origin.at[across] = index_at(b, across, k);
+			ret[n] = (struct grid_line){.axis = !fixed_axis};
+			ret[n++].origin.at[fixed_axis] = index_at(b, fixed_axis, k);
 		}
 	return n;
 }
@@ -227,7 +227,7 @@ static void consider_line(struct boundary_choice *c, const struct grid_line *lin
 }
 
 /* True if all five points with which one variable starts have a result. */
-static bool has_outline(const struct boundary_search *b)
+static bool has_coarse_results(const struct boundary_search *b)
 {
 	for (size_t x = 0; x <= EIGHTHS; x += 2)
 		if (boundary__tally(b, point_at(b, x, 0)).verdict == POINT_UNTRIED)
@@ -253,7 +253,8 @@ bool boundary__next(const struct boundary_search *b, struct grid_point *ret)
 	for (size_t i = 0; i < n; i++)
 		consider_line(&c, &lines[i]);
 	/* Finally, one variable gets nine points at equal distances. */
-	for (size_t x = 1; x < EIGHTHS && !is_2d(b) && !c.bisecting && has_outline(b); x += 2)
+	for (size_t x = 1; x < EIGHTHS && !is_2d(b) && !c.bisecting && has_coarse_results(b);
+	     x += 2)
 		consider(&c, point_at(b, x, 0), 1, PRIORITY_FILL);
 	if (c.priority == 0)
 		return false;

@@ -464,7 +464,7 @@ static void add_host_load(json_t *result)
 		return;
 	text__add(
 		&t,
-		"This host had a load average of up to %.0f per CPU when trials failed, so the system may take more on an idle one.",
+		"This host had a load average of up to %.0f per CPU when trials failed, so the system may tolerate more on an idle one.",
 		highest);
 	add_finding(result, &t);
 }

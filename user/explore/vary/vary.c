@@ -25,7 +25,10 @@ struct variation {
 	uint64_t seed;
 	int64_t start_ns;
 	bool only_faults; /* all trials are the same until their first fault */
-	/* The trials of this process have the ids from @first_id, and the positions from @n_earlier. */
+	/*
+	 * The trials of this process have the ids from @first_id, and the positions from
+	 * @n_earlier.
+	 */
 	size_t first_id, n_earlier;
 };
 
@@ -73,8 +76,9 @@ static int load(const struct vary_options *vary, struct grid_point p, uint64_t s
 }
 
 /*
- * Load the corners of the grid, so that an invalid range is refused before anything starts. The hash
- * of them and of all values identifies this search. @ret_only_faults: they differ in nothing else.
+ * Load the corners of the grid, so that an invalid range is refused before anything starts. The
+ * hash of them and of all values identifies this search. @ret_only_faults is true if the corners
+ * differ only in their faults.
  */
 static int check_corners(const struct vary_options *vary, uint64_t *ret_hash, bool *ret_only_faults,
 			 struct error *err)
@@ -248,13 +252,13 @@ int explore__vary(const struct experiment *e, const struct vary_options *vary,
 		.start_ns = clock__now(),
 		.first_id = 1,
 	};
-	int r = open_variation(&v, err), stopped;
+	int r = open_variation(&v, err), trials_err;
 
 	if (r)
 		return r;
-	stopped = run_trials(&v, err);
-	if (stopped && stopped != -EINTR)
-		return stopped;
+	trials_err = run_trials(&v, err);
+	if (trials_err && trials_err != -EINTR)
+		return trials_err;
 	*ret = vary_summary__json(&v.summary);
 	r = report__vary(o->out, *ret, err);
 	if (r)
@@ -262,5 +266,5 @@ int explore__vary(const struct experiment *e, const struct vary_options *vary,
 	/* Unless it is complete, the same command continues with a new budget. */
 	if (json_is_true(json_object_get(*ret, "complete")))
 		trials_file__finish(v.fd, "complete");
-	return stopped;
+	return trials_err;
 }

@@ -52,7 +52,7 @@ int dataplane__check(const struct dp_plan *plan, struct error *err)
 	addrs = xcalloc(plan->n_members + 1, sizeof(*addrs));
 	for (; in.n_netns < p.n; in.n_netns++)
 		netns[in.n_netns] =
-			(struct compile_netns){&p.v[in.n_netns].scan, p.v[in.n_netns].since};
+			(struct compile_netns){&p.v[in.n_netns].scan, p.v[in.n_netns].acquired_seq};
 	for (uint32_t i = 0; i < plan->n_members; i++) {
 		const uint32_t address = htonl(0xc6120000 + i + 1); /* 198.18.0.0/15: RFC 2544 */
 

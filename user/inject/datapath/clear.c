@@ -32,7 +32,7 @@ struct stale_scan {
 	unsigned int unreadable; /* processes whose descriptors we may not read */
 	unsigned int undecided;	 /* filters that one of those processes may own */
 	struct error *err;
-	int first;
+	int first_error;
 };
 
 static bool is_number(const char *s)
@@ -129,8 +129,8 @@ static void clear_device(struct stale_scan *c, int ifindex)
 	bool created;
 	int r = tc__remove(ifindex, is_stale, c, &c->removed, &created);
 
-	if (r && !c->first)
-		c->first =
+	if (r && !c->first_error)
+		c->first_error =
 			err__set(c->err, r, "cannot remove a filter from device %d: %m", ifindex);
 	if (created)
 		tc__drop_empty_clsact(ifindex);
@@ -244,10 +244,10 @@ int dataplane__clear_stale(unsigned int *ret_removed, struct error *err)
 					: "cannot search for stale filters: %s",
 				strerror(-r));
 	*ret_removed = c.removed;
-	if (c.undecided && !c.first)
+	if (c.undecided && !c.first_error)
 		return err__set(
 			err, -EACCES,
 			"%u filters may be left over, but %u processes could not be checked: run this command as root",
 			c.undecided, c.unreadable);
-	return c.first;
+	return c.first_error;
 }

@@ -101,7 +101,7 @@ static int compile_plan(struct dataplane *dp, bool recompile, struct compiled *r
 	};
 
 	for (size_t i = 0; i < dp->netns.n; i++)
-		ns[i] = (struct compile_netns){&dp->netns.v[i].scan, dp->netns.v[i].since};
+		ns[i] = (struct compile_netns){&dp->netns.v[i].scan, dp->netns.v[i].acquired_seq};
 	return compile(&in, &dp->numbers, ret, err);
 }
 
@@ -585,25 +585,25 @@ int dataplane__event_fd(const struct dataplane *dp)
 /* Updates the tables before the hooks, which need their entries. */
 static int apply_tables(struct dataplane *dp, struct compiled *next, struct error *err)
 {
-	struct error one = {0};
-	int r = dp_maps__update(&dp->maps, &dp->tables, next, &one);
+	struct error step_err = {0};
+	int r = dp_maps__update(&dp->maps, &dp->tables, next, &step_err);
 
 	dp_maps__invalidate(&dp->maps);
-	err__collect(err, &one);
+	err__collect(err, &step_err);
 	if (r)
 		return r;
 	compiled__reset(&dp->tables);
 	dp->tables = *next;
 	*next = (struct compiled){0};
 	publish_names(dp);
-	mark_local_endpoints(dp, &one);
-	err__collect(err, &one);
+	mark_local_endpoints(dp, &step_err);
+	err__collect(err, &step_err);
 	if (dp->owners)
-		update_owners(dp, &one);
-	err__collect(err, &one);
+		update_owners(dp, &step_err);
+	err__collect(err, &step_err);
 	if (dp->series)
-		dp_series__update(dp->series, &one);
-	err__collect(err, &one);
+		dp_series__update(dp->series, &step_err);
+	err__collect(err, &step_err);
 	return hooks__sync(dp->hooks, false, err);
 }
 
@@ -627,10 +627,10 @@ static int scan_sockets_if_due(struct dataplane *dp, struct error *err)
 static int recompile_and_apply(struct dataplane *dp, bool changed, struct error *err)
 {
 	_cleanup_(cleanup_compiled) struct compiled next = {0};
-	struct error one = {0};
-	int r = compile_plan(dp, true, &next, &one);
+	struct error step_err = {0};
+	int r = compile_plan(dp, true, &next, &step_err);
 
-	err__collect(err, &one);
+	err__collect(err, &step_err);
 	if (r)
 		return r;
 	r = apply_tables(dp, &next, err);
@@ -652,23 +652,23 @@ static int update_netns(struct dataplane *dp, bool changed, bool *ret_devices, s
 
 int dataplane__resync(struct dataplane *dp, bool changed, struct error *err)
 {
-	struct error one = {0};
-	bool devices = false;
-	int first, r;
+	struct error step_err = {0};
+	bool devices_changed = false;
+	int first_error, r;
 
 	if (err)
 		*err = (struct error){0};
 	bpf_log__begin();
 	/* A failure here does not prevent updating the other namespaces. */
-	first = update_netns(dp, changed, &devices, &one);
-	err__collect(err, &one);
-	if (changed || devices) {
+	first_error = update_netns(dp, changed, &devices_changed, &step_err);
+	err__collect(err, &step_err);
+	if (changed || devices_changed) {
 		r = recompile_and_apply(dp, changed, err);
 	} else {
-		r = scan_sockets_if_due(dp, &one);
-		err__collect(err, &one);
+		r = scan_sockets_if_due(dp, &step_err);
+		err__collect(err, &step_err);
 	}
-	return first ? first : r;
+	return first_error ? first_error : r;
 }
 
 bool dataplane__find_removed_hooks(struct dataplane *dp, struct error *err)

@@ -57,7 +57,8 @@ bool dataplane__take_over(struct dataplane *dp);
 void dataplane__disarm(struct dataplane *dp);
 
 /*
- * Sets window @slot of @fault to the run time [@start_ns, @end_ns); 0: never. Makes no system call.
+ * Sets window @slot of @fault to the run time [@start_ns, @end_ns); an end of 0 disables it. Makes
+ * no system call.
  */
 void dataplane__set_window(struct dataplane *dp, size_t fault, unsigned int slot, uint64_t start_ns,
 			   uint64_t end_ns);

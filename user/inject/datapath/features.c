@@ -261,7 +261,7 @@ static int check_drop_and_heal(struct dataplane *dp, const struct test_sockets *
 		if (r != expected[step])
 			return err__set(err, -EIO, "attached, but a packet %s the %s",
 					r ? "passed" : "did not pass",
-					step == 1 ? "cut" : "healed link");
+					step == 1 ? "partition" : "healed link");
 	}
 	return 0;
 }
@@ -335,14 +335,14 @@ static int try_fault(const struct testnet *s, struct fault_probe *p, struct erro
 					       : check_drop_and_heal(dp, &c, err);
 }
 
-/* On failure, @otherwise is appended to the reason. */
+/* On failure, @hint is appended to the reason. */
 static void probe_fault(struct feature_list *f, const struct testnet *s, const char *name,
-			struct fault_probe p, const char *otherwise)
+			struct fault_probe p, const char *hint)
 {
 	struct error err = {0};
 
 	if (try_fault(s, &p, &err))
-		add(f, name, false, "%s%s", err.msg, otherwise);
+		add(f, name, false, "%s%s", err.msg, hint);
 	else if (p.rule.types & CHAOS_BIT_DELAY)
 		add(f, name, true, "a test delay of 5 ms took %.2f ms", (double)p.delay_ns / 1e6);
 	else

@@ -33,8 +33,8 @@ static uint64_t *sequence_addrs(struct netns_table *p, const struct netns_slot *
 				const struct netns_scan *now)
 {
 	struct intern old_addrs = {0};
-	uint64_t *since = xcalloc(now->n_addrs, sizeof(*since));
-	_cleanup_free_ uint64_t *old_since = xcalloc(old->scan.n_addrs, sizeof(*old_since));
+	uint64_t *acquired_seq = xcalloc(now->n_addrs, sizeof(*acquired_seq));
+	_cleanup_free_ uint64_t *old_seq = xcalloc(old->scan.n_addrs, sizeof(*old_seq));
 
 	/* If two devices have the address, use the first one's sequence number. */
 	for (size_t i = 0; i < old->scan.n_addrs; i++) {
@@ -43,31 +43,31 @@ static uint64_t *sequence_addrs(struct netns_table *p, const struct netns_slot *
 		uint32_t k = intern__put(&old_addrs, a->addr, sizeof(a->addr));
 
 		if (k == before)
-			old_since[k] = old->since[i];
+			old_seq[k] = old->acquired_seq[i];
 	}
 	for (size_t i = 0; i < now->n_addrs; i++) {
 		uint32_t k =
 			intern__find(&old_addrs, now->addrs[i].addr, sizeof(now->addrs[i].addr));
 
-		since[i] = k == HASH_NONE ? ++p->addr_seq : old_since[k];
+		acquired_seq[i] = k == HASH_NONE ? ++p->addr_seq : old_seq[k];
 	}
 	intern__reset(&old_addrs);
-	return since;
+	return acquired_seq;
 }
 
 static int scan_netns(struct netns_table *p, struct netns_slot *ns)
 {
 	struct netns_scan now;
-	uint64_t *since;
+	uint64_t *acquired_seq;
 	int r = netns__scan(ns->fd, &now);
 
 	if (r)
 		return r;
-	since = sequence_addrs(p, ns, &now);
+	acquired_seq = sequence_addrs(p, ns, &now);
 	netns_scan__reset(&ns->scan);
-	free(ns->since);
+	free(ns->acquired_seq);
 	ns->scan = now;
-	ns->since = since;
+	ns->acquired_seq = acquired_seq;
 	return 0;
 }
 
@@ -76,7 +76,7 @@ static void slot__reset(struct netns_slot *ns)
 	safe_close(ns->monitor);
 	safe_close(ns->fd);
 	netns_scan__reset(&ns->scan);
-	free(ns->since);
+	free(ns->acquired_seq);
 	*ns = (struct netns_slot){.fd = -1, .monitor = -1};
 }
 
@@ -246,7 +246,7 @@ void netns_table__close(struct netns_table *p)
 int netns_table__rescan(struct netns_table *p, const struct dp_plan *plan, bool *ret_changed,
 			struct error *err)
 {
-	int first = 0;
+	int first_error = 0;
 
 	*ret_changed = false;
 	for (size_t i = 0; i < p->n; i++) {
@@ -256,9 +256,9 @@ int netns_table__rescan(struct netns_table *p, const struct dp_plan *plan, bool 
 			continue;
 		*ret_changed = true;
 		r = scan_netns(p, &p->v[i]);
-		if (r && !first)
-			first = err__set(err, r, "cannot list the devices of `%s`: %m",
-					 name_of(p, plan, i));
+		if (r && !first_error)
+			first_error = err__set(err, r, "cannot list the devices of `%s`: %m",
+					       name_of(p, plan, i));
 	}
-	return first;
+	return first_error;
 }

@@ -14,8 +14,8 @@ struct netns_slot {
 	struct netns_id id;
 	int monitor;
 	struct netns_scan scan;
-	uint64_t *since; /* for each of scan.addrs */
-	bool unused;	 /* it no longer contains a member */
+	uint64_t *acquired_seq; /* for each of scan.addrs; see struct compile_netns */
+	bool unused;		/* it no longer contains a member */
 };
 
 struct netns_table {

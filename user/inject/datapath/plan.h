@@ -54,7 +54,9 @@ struct dp_member {
 	/* explicit addresses (cidr, host); those of namespaces are discovered */
 	struct dp_prefix *prefixes;
 	size_t n_prefixes;
-	/* It includes the containers behind the bridges of its namespace, unless they are members. */
+	/*
+	 * It includes the containers behind the bridges of its namespace, unless they are members.
+	 */
 	bool whole_machine;
 };
 

@@ -289,15 +289,15 @@ static const char *reason_name(enum dp_reason_kind kind, uint32_t code)
 int dp_series__reasons(const struct dp_series *s, enum dp_reason_kind kind, struct dp_reason **ret,
 		       size_t *ret_n)
 {
-	const bool given = kind == DP_REASON_DROP ? s->tracing.drops : s->tracing.resets;
+	const bool supported = kind == DP_REASON_DROP ? s->tracing.drops : s->tracing.resets;
 	_cleanup_free_ struct dp_reason *v = NULL;
 	struct chaos_reason_key key, next;
 	const void *from = NULL;
 	size_t n = 0;
 
-	if (given)
+	if (supported)
 		read_reasons();
-	if (!given || !reasons[kind].n)
+	if (!supported || !reasons[kind].n)
 		return -ENOENT;
 	/* Entries are never deleted, so iterating by key misses none. */
 	while (!bpf_map_get_next_key(s->maps->fd[kinds[kind].map], from, &next)) {

@@ -204,8 +204,8 @@ void cgroup__parse_path(const char *path, struct cgroup_info *ret)
 	struct path_component parent = {"", 0};
 	struct cgroup_info f = {0};
 	const char *const start = path;
-	bool bare = false;  /* the previous component was only an id */
-	size_t outside = 0; /* containers around the pod */
+	bool parent_is_bare_id = false; /* the previous component was only an id */
+	size_t n_outer_containers = 0;	/* containers around the pod */
 
 	while (*path) {
 		struct path_component p;
@@ -220,23 +220,23 @@ void cgroup__parse_path(const char *path, struct cgroup_info *ret)
 			continue;
 		set_unit(&f, &p);
 		/* With cgroupfs, an ID above libpod-ID or above its conmon is a podman pod. */
-		if (bare && !f.pod[0] &&
+		if (parent_is_bare_id && !f.pod[0] &&
 		    f.containers[f.n_containers - 1].runtime == RUNTIME_UNKNOWN &&
 		    (starts_with(&p, "libpod-") || is(&p, "conmon"))) {
 			set_pod(&f, parent.s, HEX_ID, true);
-			outside = --f.n_containers;
+			n_outer_containers = --f.n_containers;
 		}
-		bare = false;
+		parent_is_bare_id = false;
 		/*
 		 * The outermost pod counts, because its processes may create any cgroup below it.
 		 */
 		if (!f.pod[0] && find_pod(&f, &p, &parent))
-			outside = f.n_containers;
+			n_outer_containers = f.n_containers;
 		else if (find_container(&f, &p, &parent))
-			bare = p.n == HEX_ID;
+			parent_is_bare_id = p.n == HEX_ID;
 		parent = p;
 		/* conmon runs in the pod's cgroup, but does not belong to the pod. */
-		if (f.n_containers == outside &&
+		if (f.n_containers == n_outer_containers &&
 		    (is(&p, "conmon") || starts_with(&p, "libpod-conmon-") ||
 		     starts_with(&p, "crio-conmon-"))) {
 			f.pod[0] = 0;

@@ -101,7 +101,7 @@ struct discover_socket {
 struct discover_traffic {
 	uint64_t cookie;     /* identifies the socket; unlike inodes and ports it is never reused */
 	uint8_t state;	     /* TCP_ESTABLISHED and so on */
-	bool counted;	     /* the fields down to @rtt_us are known */
+	bool has_counters;   /* the fields down to @rtt_us are known */
 	uint64_t bytes_sent; /* acknowledged by the other end */
 	uint64_t bytes_received;
 	uint32_t segs_out, segs_in, retrans; /* they wrap around */
@@ -202,7 +202,8 @@ int snapshot__take_pods(const char *root, struct snapshot *ret, struct error *er
 
 /*
  * Like snapshot__take(), but reads only the network namespace of each process, which takes 3 system
- * calls instead of 23. That is enough for snapshot__load_nat(). No namespace is marked as the host's.
+ * calls instead of 23. That is enough for snapshot__load_nat(). No namespace is marked as the
+ * host's.
  */
 int snapshot__take_netns(const char *root, struct snapshot *ret, struct error *err);
 
@@ -306,6 +307,7 @@ char *discover_pod__path(const struct discover_pod *p);
 
 struct host_watch;
 
+/* CHANGE_RENAMED: its comm or its user has changed. */
 enum change_kind { CHANGE_STARTED, CHANGE_EXEC, CHANGE_EXITED, CHANGE_RENAMED };
 
 struct change {

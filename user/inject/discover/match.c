@@ -358,7 +358,7 @@ static const char *device_in_self(const struct snapshot *s, size_t i)
 static int match_interface(const struct snapshot *s, const struct selector_query *t,
 			   struct match_flags *c, struct error *err)
 {
-	enum { MAX_NAMED = 64 }; /* devices that are considered for a suggestion */
+	enum { MAX_CANDIDATES = 64 }; /* devices that are considered for a suggestion */
 	bool any = false;
 	int r = 0;
 
@@ -383,7 +383,7 @@ static int match_interface(const struct snapshot *s, const struct selector_query
 	if (t->netns)
 		return err__set(err, -ENOENT, "no device `%s` in network namespace `%s`", t->name,
 				t->netns);
-	return not_found(s, "device", t->name, MAX_NAMED, device_in_self, err);
+	return not_found(s, "device", t->name, MAX_CANDIDATES, device_in_self, err);
 }
 
 /* ---- containers and pods ---- */

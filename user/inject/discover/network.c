@@ -81,7 +81,7 @@ static void read_info(const struct nlattr *a, struct discover_traffic *t)
 	if (mnl_attr_get_payload_len(a) < INFO_LEN)
 		return;
 	memcpy(&info, mnl_attr_get_payload(a), INFO_LEN);
-	t->counted = true;
+	t->has_counters = true;
 	t->bytes_sent = info.tcpi_bytes_acked;
 	t->bytes_received = info.tcpi_bytes_received;
 	t->segs_out = info.tcpi_segs_out;
@@ -206,17 +206,17 @@ static struct socket_usage count_sockets(void)
 {
 	struct socket_usage u = {{{true, true}, {true, true}}};
 	_cleanup_free_ char *v4 = NULL, *v6 = NULL;
-	bool waits;
+	bool has_time_wait;
 	size_t n;
 
 	if (file__read_at(AT_FDCWD, "/proc/thread-self/net/sockstat", 4096, true, &v4, &n) < 0)
 		return u;
-	waits = has_any(v4, "TCP:", " tw ");
-	u.any[0][DISCOVER_TCP] = waits || has_any(v4, "TCP:", " inuse ");
+	has_time_wait = has_any(v4, "TCP:", " tw ");
+	u.any[0][DISCOVER_TCP] = has_time_wait || has_any(v4, "TCP:", " inuse ");
 	u.any[0][DISCOVER_UDP] = has_any(v4, "UDP:", " inuse ");
 	if (file__read_at(AT_FDCWD, "/proc/thread-self/net/sockstat6", 4096, true, &v6, &n) < 0)
 		return u;
-	u.any[1][DISCOVER_TCP] = waits || has_any(v6, "TCP6:", " inuse ");
+	u.any[1][DISCOVER_TCP] = has_time_wait || has_any(v6, "TCP6:", " inuse ");
 	u.any[1][DISCOVER_UDP] = has_any(v6, "UDP6:", " inuse ");
 	return u;
 }
@@ -225,7 +225,7 @@ static int list_all(struct discover_netns *n, bool traffic)
 {
 	static const int families[] = {AF_INET, AF_INET6};
 	struct socket_usage in_use = count_sockets();
-	int first = 0;
+	int first_error = 0;
 
 	for (size_t f = 0; f < ARRAY_SIZE(families); f++)
 		for (int proto = DISCOVER_TCP; proto <= DISCOVER_UDP; proto++) {
@@ -234,9 +234,9 @@ static int list_all(struct discover_netns *n, bool traffic)
 			if (!in_use.any[f][proto])
 				continue;
 			r = list_sockets(n, families[f], (enum discover_proto)proto, traffic);
-			first = first ?: r;
+			first_error = first_error ?: r;
 		}
-	return first;
+	return first_error;
 }
 
 /* A connection was accepted here if a socket listens on its local port. */

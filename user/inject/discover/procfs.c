@@ -246,8 +246,8 @@ static const char *user_name(struct snapshot_builder *builder, uid_t uid)
 }
 
 /*
- * Adds @p to the workers if it is one, or the child of one. A worker runs in the namespace of a pod.
- * When only workers are left, the pod is gone.
+ * Adds @p to the workers if it is one, or the child of one. A worker runs in the namespace of a
+ * pod. When only workers are left, the pod is gone.
  */
 static bool add_worker(struct snapshot *s, const struct discover_process *p)
 {

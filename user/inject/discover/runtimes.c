@@ -54,7 +54,7 @@ static __attribute__((format(printf, 3, 4))) json_t *load(struct snapshot_builde
 	return j;
 }
 
-static void set(struct snapshot_builder *builder, const char **to, const char *value)
+static void set_if_missing(struct snapshot_builder *builder, const char **to, const char *value)
 {
 	if (value && *value && !*to)
 		*to = snapshot_builder__intern(builder, value);
@@ -113,7 +113,7 @@ struct name_key {
 static void set_names(struct snapshot_builder *builder, const json_t *a, const struct name_key *v)
 {
 	for (; v->key; v++)
-		set(builder, v->to, json__text(a, v->key, NULL));
+		set_if_missing(builder, v->to, json__text(a, v->key, NULL));
 }
 
 /* Kubernetes' runtimes store names in annotations or, with Docker, in labels. */
@@ -139,7 +139,7 @@ static void set_kubernetes(struct snapshot_builder *builder, struct discover_con
 			  (struct name_key[]){{&c->name, "io.kubernetes.cri.container-name"},
 					      {&c->name, "io.kubernetes.container.name"},
 					      {0}});
-	set(builder, &c->name, json__text(a, "nerdctl/name", NULL));
+	set_if_missing(builder, &c->name, json__text(a, "nerdctl/name", NULL));
 	if (uid && c->pod == DISCOVER_NONE)
 		c->pod = snapshot_builder__pod(builder, uid);
 	pod = c->pod == DISCOVER_NONE ? NULL : &builder->s->pods[c->pod];
@@ -169,7 +169,7 @@ void runtimes__parse_config(struct snapshot_builder *builder, struct discover_co
 	    strcmp(c->name + strlen(c->name) - 6, "-infra") == 0 &&
 	    strncmp(c->name, pod->uid, strlen(c->name) - 6) == 0) {
 		c->infra = true;
-		set(builder, &pod->name, json__text(j, "hostname", NULL));
+		set_if_missing(builder, &pod->name, json__text(j, "hostname", NULL));
 	}
 }
 
@@ -192,8 +192,8 @@ void runtimes__parse_docker(struct snapshot_builder *builder, struct discover_co
 	const char *name = json__text(j, "Name", NULL);
 
 	set_kubernetes(builder, c, labels);
-	set(builder, &c->name, name && *name == '/' ? name + 1 : name);
-	set(builder, &c->image, json__text(config, "Image", NULL));
+	set_if_missing(builder, &c->name, name && *name == '/' ? name + 1 : name);
+	set_if_missing(builder, &c->image, json__text(config, "Image", NULL));
 	if (!c->labels)
 		c->labels = parse_labels(builder, labels, &c->n_labels);
 	/* The pause container has the labels of the pod, the other containers do not. */
@@ -260,8 +260,8 @@ void runtimes__parse_conmon(struct snapshot_builder *builder, const struct disco
 		return;
 	/* With CRI-O the name is k8s_CONTAINER_POD_...; its annotations have better names. */
 	if (builder->s->containers[k].runtime == RUNTIME_PODMAN)
-		set(builder, &builder->s->containers[k].name, option_of(p, "-n"));
-	set(builder, &bundles[k], option_of(p, "-b"));
+		set_if_missing(builder, &builder->s->containers[k].name, option_of(p, "-n"));
+	set_if_missing(builder, &bundles[k], option_of(p, "-b"));
 }
 
 void runtimes__parse_podman(struct snapshot_builder *builder, json_t *list)
@@ -278,9 +278,9 @@ void runtimes__parse_podman(struct snapshot_builder *builder, json_t *list)
 
 		if (!c || c->runtime == RUNTIME_CRIO)
 			continue;
-		set(builder, &c->name,
-		    json_string_value(json_array_get(json_object_get(x, "names"), 0)));
-		set(builder, &c->image, json__text(m, "image-name", NULL));
+		set_if_missing(builder, &c->name,
+			       json_string_value(json_array_get(json_object_get(x, "names"), 0)));
+		set_if_missing(builder, &c->image, json__text(m, "image-name", NULL));
 		if (c->runtime == RUNTIME_UNKNOWN)
 			c->runtime = RUNTIME_PODMAN;
 	}
@@ -347,7 +347,7 @@ static void set_podman_pod_labels(struct snapshot_builder *builder, struct disco
 				  json_t *labels)
 {
 	/* podman's pods have no namespace, but this label may give them one. */
-	set(builder, &pod->ns, json__text(labels, "io.kubernetes.pod.namespace", NULL));
+	set_if_missing(builder, &pod->ns, json__text(labels, "io.kubernetes.pod.namespace", NULL));
 	set_labels(builder, pod, labels);
 	pod->labels_known = true;
 }
@@ -489,8 +489,8 @@ void runtimes__parse_log_dir(struct snapshot_builder *builder, char *directory)
 
 	if (k == DISCOVER_NONE)
 		return;
-	set(builder, &builder->s->pods[k].ns, ns);
-	set(builder, &builder->s->pods[k].name, name);
+	set_if_missing(builder, &builder->s->pods[k].ns, ns);
+	set_if_missing(builder, &builder->s->pods[k].name, name);
 }
 
 static void read_kubelet(struct snapshot_builder *builder)

@@ -301,14 +301,14 @@ static void open_mountinfo(struct host_watch *w)
 }
 
 /* If a source is missing, start the timer. Cgroups need one only with a v2 hierarchy. */
-static int replace_missing(struct host_watch *w)
+static int start_fallback_timer(struct host_watch *w)
 {
-	const bool all = w->connector && w->mountinfo >= 0 &&
-			 (!w->cgroup_mount || (w->inotify >= 0 && !w->full));
+	const bool has_all_sources = w->connector && w->mountinfo >= 0 &&
+				     (!w->cgroup_mount || (w->inotify >= 0 && !w->full));
 	struct timespec period = ns_timespec(RESCAN_MS * NS_PER_MS);
 	struct itimerspec every = {.it_interval = period, .it_value = period};
 
-	if (all || w->timer >= 0)
+	if (has_all_sources || w->timer >= 0)
 		return 0;
 	w->timer = timerfd_create(CLOCK_MONOTONIC, TFD_NONBLOCK | TFD_CLOEXEC);
 	if (w->timer < 0 || timerfd_settime(w->timer, 0, &every, NULL) < 0)
@@ -329,7 +329,7 @@ int host_watch__open(const struct snapshot *s, struct host_watch **ret)
 	open_mountinfo(w);
 	open_connector(w);
 	open_inotify(w);
-	r = replace_missing(w);
+	r = start_fallback_timer(w);
 	if (r)
 		return r;
 	*ret = TAKE_PTR(w);
@@ -360,7 +360,7 @@ int host_watch__read(struct host_watch *w, struct changes *ret)
 		else if (fd == w->timer && read(fd, &ticks, sizeof(ticks)) > 0)
 			c.all = true;
 	}
-	r = replace_missing(w);
+	r = start_fallback_timer(w);
 	if (r)
 		return r;
 	*ret = c;

@@ -32,7 +32,9 @@ void process_faults__end(struct process_faults *pf, size_t fault);
 bool process_fault__detects_hits(const struct fault *f);
 /* Returns true if such a fault has affected a process. */
 bool process_faults__was_hit(struct process_faults *pf, size_t fault);
-/* The number of sync calls that a disk fault has failed or delayed in the occurrences that ended. */
+/*
+ * The number of sync calls that a disk fault has failed or delayed in the occurrences that ended.
+ */
 uint64_t process_faults__syncs(const struct process_faults *pf, size_t fault);
 /* Returns true if the active fault is a command that has exited, which ends its window early. */
 bool process_faults__is_done(const struct process_faults *pf, size_t fault);

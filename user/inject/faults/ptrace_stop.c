@@ -46,12 +46,12 @@ static int stop_threads(pid_t pid)
 static void *tracer_main(void *arg)
 {
 	struct ptrace_stop *s = arg;
-	int r = -ESRCH, one;
+	int r = -ESRCH, error;
 
 	for (size_t i = 0; i < s->n; i++) {
-		one = stop_threads(s->pids[i]);
-		s->n_stopped += !one;
-		r = one ? one : r;
+		error = stop_threads(s->pids[i]);
+		s->n_stopped += !error;
+		r = error ? error : r;
 	}
 	s->n_stopped = s->n_stopped ? s->n_stopped : r;
 	sem_post(&s->ready);

@@ -14,7 +14,7 @@
 /*
  * Any host can shape 100 Mbit/s. If the delay line is busy below that, another fault is the cause.
  */
-#define CARRIED_MIN_BYTES_PER_S 12.5e6
+#define SHAPEABLE_BYTES_PER_S 12.5e6
 
 struct limited_samples {
 	uint64_t bytes; /* that the fault had matched at the last sample */
@@ -27,7 +27,7 @@ struct limited_samples {
 struct rate_check {
 	const struct inject_context *ctx;
 	struct limited_samples *faults;
-	bool any; /* a fault allows more than any host carries */
+	bool has_high_rate; /* some fault's rate is above SHAPEABLE_BYTES_PER_S */
 	int64_t sampled_ns;
 	uint64_t busy_ns;
 };
@@ -45,7 +45,7 @@ struct rate_check *rate_check__new(const struct inject_context *ctx)
 	c->ctx = ctx;
 	c->faults = xcalloc(ctx->e->n_faults + 1, sizeof(*c->faults));
 	for (size_t i = 0; i < ctx->e->n_faults; i++)
-		c->any |= requested_rate(&ctx->e->faults[i]) > CARRIED_MIN_BYTES_PER_S;
+		c->has_high_rate |= requested_rate(&ctx->e->faults[i]) > SHAPEABLE_BYTES_PER_S;
 	return c;
 }
 
@@ -79,14 +79,15 @@ static void sample_fault(struct rate_check *c, const struct fault_state *fs, boo
 {
 	struct limited_samples *s = &c->faults[fs->i];
 	const uint64_t before = s->bytes;
-	double carried;
+	double throughput;
 
 	if (s->limited == LIMITED_SAMPLES)
 		return;
 	s->bytes = fs->total.matched_bytes;
-	carried = per_second(s->bytes - before, now - c->sampled_ns);
+	throughput = per_second(s->bytes - before, now - c->sampled_ns);
 	if (!busy || !fs->active || fs->started_ns > c->sampled_ns ||
-	    carried < CARRIED_MIN_BYTES_PER_S || carried >= REACHED_RATIO * requested_rate(fs->f)) {
+	    throughput < SHAPEABLE_BYTES_PER_S ||
+	    throughput >= REACHED_RATIO * requested_rate(fs->f)) {
 		s->limited = 0;
 		return;
 	}
@@ -103,7 +104,8 @@ void rate_check__tick(struct rate_check *c, const struct fault_state *faults, in
 	struct dp_line_stats line;
 	bool busy;
 
-	if (!c->any || now - c->sampled_ns < SAMPLE_NS || dataplane__line_stats(c->ctx->dp, &line))
+	if (!c->has_high_rate || now - c->sampled_ns < SAMPLE_NS ||
+	    dataplane__line_stats(c->ctx->dp, &line))
 		return;
 	busy = (double)(line.busy_ns - c->busy_ns) >= BUSY_RATIO * (double)(now - c->sampled_ns);
 	for (const struct fault_state *fs = faults; fs->f; fs++)

@@ -164,7 +164,7 @@ static void program_window(struct timeline *tl, struct fault_state *fs, size_t k
 	/* A window with only_if is programmed by begin_if_role() when it starts. */
 	if (k >= w->n || fs->f->only_if.resource || has_pulses(tl, fs))
 		return;
-	fs->loaded_ns[k % CHAOS_WINDOWS] = current_time(tl);
+	fs->programmed_ns[k % CHAOS_WINDOWS] = current_time(tl);
 	dataplane__set_window(tl->ctx->dp, fs->i, k % CHAOS_WINDOWS, (uint64_t)w->v[k].start_ns,
 			      kernel_end(tl, &w->v[k]));
 }
@@ -179,14 +179,14 @@ static void program_windows(struct timeline *tl, struct fault_state *fs)
 	if (!has_pulses(tl, fs) || fs->next >= w->n)
 		return;
 	for (size_t k = 0; k < CHAOS_WINDOWS; k++)
-		fs->loaded_ns[k] = current_time(tl);
+		fs->programmed_ns[k] = current_time(tl);
 	dataplane__set_pulses(tl->ctx->dp, fs->i, (uint64_t)fs->f->every_ns,
 			      (uint64_t)(w->v[0].end_ns - w->v[0].start_ns));
 	dataplane__set_window(tl->ctx->dp, fs->i, 0, (uint64_t)w->v[fs->next].start_ns,
 			      kernel_end(tl, &w->v[w->n - 1]));
 }
 
-static void move_ends(struct timeline *tl, const struct fault_state *fs)
+static void extend_to_lease_end(struct timeline *tl, const struct fault_state *fs)
 {
 	const struct windows *w = fs->windows;
 	size_t last = fs->next + (fs->f->only_if.resource ? fs->active : CHAOS_WINDOWS);
@@ -210,7 +210,7 @@ void timeline__renew(struct timeline *tl, int64_t now)
 	for (struct fault_state *fs = tl->faults; fs->f; fs++) {
 		if (fs->waiting)
 			continue;
-		move_ends(tl, fs);
+		extend_to_lease_end(tl, fs);
 		if (now > previous && !fault__is_process(fs->f))
 			fs->lapse = (struct window){previous, now};
 	}
@@ -233,7 +233,10 @@ static const char *find_leader(const struct timeline *tl, const char *resource, 
 	return tl->ctx->hooks.leader(tl->ctx->hooks.arg, resource, except);
 }
 
-/* Returns true if there is a leader other than the one that was leader when the fault started to wait. */
+/*
+ * Returns true if there is a leader other than the one that was leader when the fault started to
+ * wait.
+ */
 static bool leader_changed(const struct timeline *tl, struct fault_state *fs, const char *resource)
 {
 	if (!fs->leader)
@@ -287,17 +290,17 @@ static int64_t trigger_time(struct timeline *tl, struct fault_state *fs, int64_t
 static void shift_windows(const struct timeline *tl, const struct fault_state *fs, int64_t by)
 {
 	const char *step = fs->f->after.step;
-	int64_t last = step ? step_time(tl, step)->deadline_ns : tl->ctx->e->duration_ns;
+	int64_t limit_ns = step ? step_time(tl, step)->deadline_ns : tl->ctx->e->duration_ns;
 	struct windows *w = fs->windows;
 	size_t n = 0;
 
 	for (size_t i = 0; i < w->n; i++) {
-		struct window one = {w->v[i].start_ns + by, w->v[i].end_ns + by};
+		struct window shifted = {w->v[i].start_ns + by, w->v[i].end_ns + by};
 
-		if (one.end_ns > last)
-			one.end_ns = last;
-		if (one.start_ns < one.end_ns)
-			w->v[n++] = one;
+		if (shifted.end_ns > limit_ns)
+			shifted.end_ns = limit_ns;
+		if (shifted.start_ns < shifted.end_ns)
+			w->v[n++] = shifted;
 	}
 	w->n = n;
 }
@@ -352,7 +355,9 @@ static bool poll_trigger(struct timeline *tl, struct fault_state *fs, int64_t no
 	if (f->after.fault && f->only_if.resource &&
 	    (now < start || !find_leader(tl, f->only_if.resource, NULL)))
 		return false;
-	/* Likewise, the write that reaches the number may come while the leader's probe times out. */
+	/*
+	 * Likewise, the write that reaches the number may come while the leader's probe times out.
+	 */
 	if (f->after.writes && f->only_if.resource && f->only_if.role != ONLY_FOLLOWER &&
 	    !find_leader(tl, f->only_if.resource, NULL))
 		return false;
@@ -505,23 +510,24 @@ static void begin_fault(struct timeline *tl, struct fault_state *fs, int64_t t_n
 /* Ends the fault. With only_if, its window may continue on another endpoint. */
 static void clear_fault(struct timeline *tl, struct fault_state *fs, int64_t t_ns)
 {
-	bool packets = !fault__is_process(fs->f);
+	bool log_counts = !fault__is_process(fs->f);
 	char buf[256];
 
 	t_ns = later(t_ns, fs->started_ns);
-	if (packets) {
+	if (log_counts) {
 		timeline__read_counts(tl, fs->i);
 		/* After a stall, the counters may include the hits of later windows. */
-		packets = fs->next + 1 >= fs->windows->n ||
-			  last_hit(tl, fs) < fs->windows->v[fs->next + 1].start_ns;
+		log_counts = fs->next + 1 >= fs->windows->n ||
+			     last_hit(tl, fs) < fs->windows->v[fs->next + 1].start_ns;
 	} else {
 		check_process_hit(tl, fs, t_ns);
 		process_faults__end(tl->processes, fs->i);
 	}
 	record_fault(tl, fs, "cleared", t_ns);
-	journal__log(tl->ctx->journal, t_ns, "%s: cleared%s%s", fs->f->name, packets ? ", " : "",
-		     packets ? timeline__changes(&fs->before, &fs->total, buf, sizeof(buf)) : "");
-	if (packets)
+	journal__log(tl->ctx->journal, t_ns, "%s: cleared%s%s", fs->f->name, log_counts ? ", " : "",
+		     log_counts ? timeline__changes(&fs->before, &fs->total, buf, sizeof(buf))
+				: "");
+	if (log_counts)
 		fs->before = fs->total;
 	established__end(TAKE_PTR(fs->established));
 	fs->active = false;
@@ -632,13 +638,13 @@ static void begin_if_role(struct timeline *tl, struct fault_state *fs, int64_t n
 	begin_by_controller(tl, fs, earlier(later(w->start_ns, tl->tick_ns), w->end_ns), missed);
 }
 
-/* Records the start of a window that the kernel has started by itself, if it had it in time. */
+/* Records the start of a window that the kernel starts by itself if it was programmed in time. */
 static void begin_by_kernel(struct timeline *tl, struct fault_state *fs, int64_t due_ns,
 			    struct missed_time *missed)
 {
 	const bool lapsed = due_ns >= fs->lapse.start_ns && due_ns < fs->lapse.end_ns;
-	const int64_t t_ns =
-		later(lapsed ? fs->lapse.end_ns : due_ns, fs->loaded_ns[fs->next % CHAOS_WINDOWS]);
+	const int64_t t_ns = later(lapsed ? fs->lapse.end_ns : due_ns,
+				   fs->programmed_ns[fs->next % CHAOS_WINDOWS]);
 
 	add_missed(missed, fs, lapsed ? IMPAIRMENT_LEASE_LAPSED : IMPAIRMENT_WINDOW_MISSED, due_ns,
 		   t_ns);
@@ -651,7 +657,9 @@ static void begin_by_kernel(struct timeline *tl, struct fault_state *fs, int64_t
 static void begin_window(struct timeline *tl, struct fault_state *fs, int64_t now,
 			 struct missed_time *missed)
 {
-	/* A fault that was already active when this process joined had no effect here until then. */
+	/*
+	 * A fault that was already active when this process joined had no effect here until then.
+	 */
 	const int64_t due_ns =
 		later(fs->windows->v[fs->next].start_ns, journal__joined(tl->ctx->journal));
 
@@ -726,7 +734,7 @@ static void stop_waiting(struct timeline *tl, struct fault_state *fs, int64_t no
 	if (!trigger->packets || !fs->windows->n)
 		return;
 	/* The kernel has started the first window by itself, with a lease of its own. */
-	fs->loaded_ns[0] = 0;
+	fs->programmed_ns[0] = 0;
 	kernel_end_ns = fs->windows->v[0].start_ns + (int64_t)trigger->for_ns;
 	if (now > kernel_end_ns && kernel_end_ns < fs->windows->v[0].end_ns)
 		fs->lapse = (struct window){kernel_end_ns, now};
@@ -779,10 +787,10 @@ void timeline__prime(struct timeline *tl, int64_t now)
 		fs->next = tl->ctx->plan->dp.faults[fs->i].next_window = fs->first;
 		if (!fs->waiting)
 			program_windows(tl, fs);
-		/* Nothing is observed yet, so the usual time for starting does not count. */
+		/* Nothing is measured yet, so a normal startup delay does not count as lateness. */
 		for (size_t k = 0; k < CHAOS_WINDOWS; k++)
-			if (fs->loaded_ns[k] - joined <= TOLERANCE_MAX_NS)
-				fs->loaded_ns[k] = 0;
+			if (fs->programmed_ns[k] - joined <= TOLERANCE_MAX_NS)
+				fs->programmed_ns[k] = 0;
 	}
 }
 

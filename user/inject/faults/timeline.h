@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * timeline.h: moves each fault through its windows. The kernel switches packet faults on and off by
- * its own clock; the timeline programs the active window and the next one, or all of them if they are periodic, renews the lease, waits
- * for the triggers of `after` and the roles of `only_if`, and records what happened. All times are
- * run time.
+ * its own clock; the timeline programs the active window and the next one, or all of them if they
+ * are periodic, renews the lease, waits for the triggers of `after` and the roles of `only_if`, and
+ * records what happened. All times are run time.
  *
  * "armed" and "cleared" have the times at which a fault really started and ended. If the controller
  * was late, these differ from the plan, and beyond a tolerance that is an impairment.
@@ -29,14 +29,14 @@ struct fault_state {
 
 	struct chaos_edge_counts before; /* @total at the start of this occurrence */
 	int has_role;			 /* the last result of injector_hooks.has_role */
-	bool skipped;	    /* in this window, because the endpoint lacks the role of only_if */
-	const char *leader; /* when it started to wait; NULL until one is known */
+	bool skipped;	    /* this window: it was missed, or the role of only_if is lacking */
+	const char *leader; /* the leader when it started to wait; NULL until one is known */
 	bool has_writes;
 	uint64_t writes; /* successful writes before it started to wait; valid if @has_writes */
 	bool warned_unreadable; /* that its HTTP match cannot parse TLS or HTTP/2 */
 	struct established *established;
-	int64_t loaded_ns[CHAOS_WINDOWS]; /* when the window of each slot reached the kernel */
-	struct window lapse;		  /* the last time in which it had no lease */
+	int64_t programmed_ns[CHAOS_WINDOWS]; /* when the window of each slot reached the kernel */
+	struct window lapse;		      /* the last time in which it had no lease */
 };
 
 struct timeline;

@@ -58,13 +58,13 @@ void flow_baseline__free(struct flow_baseline *p)
 	free(p);
 }
 
-static uint64_t forward64(uint64_t before, uint64_t now)
+static uint64_t increase64(uint64_t before, uint64_t now)
 {
 	return now > before ? now - before : 0;
 }
 
 /* These counters wrap around. More than half of the range means that one went backwards. */
-static uint32_t forward32(uint32_t before, uint32_t now)
+static uint32_t increase32(uint32_t before, uint32_t now)
 {
 	uint32_t d = now - before;
 
@@ -83,14 +83,14 @@ struct flow_delta flow_baseline__delta(const struct flow_baseline *p,
 	if (i != HASH_NONE)
 		before = &p->sockets[i];
 	return (struct flow_delta){
-		.known = t->counted,
+		.known = t->has_counters,
 		.fresh = i == HASH_NONE,
-		.bytes_sent = forward64(before->bytes_sent, t->bytes_sent),
-		.bytes_received = forward64(before->bytes_received, t->bytes_received),
-		.segs_out = forward32(before->segs_out, t->segs_out),
-		.segs_in = forward32(before->segs_in, t->segs_in),
-		.retrans = forward32(before->retrans, t->retrans),
-		.drops = forward32(before->drops, t->drops),
+		.bytes_sent = increase64(before->bytes_sent, t->bytes_sent),
+		.bytes_received = increase64(before->bytes_received, t->bytes_received),
+		.segs_out = increase32(before->segs_out, t->segs_out),
+		.segs_in = increase32(before->segs_in, t->segs_in),
+		.retrans = increase32(before->retrans, t->retrans),
+		.drops = increase32(before->drops, t->drops),
 	};
 }
 

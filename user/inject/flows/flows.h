@@ -61,7 +61,7 @@ struct flow_row {
 	 * @counters.opened has their number.
 	 */
 	uint32_t connections, connecting;
-	bool counted;		       /* @counters is known */
+	bool has_counters;	       /* @counters is known */
 	struct flow_counters counters; /* per second */
 	uint32_t rtt_us;	       /* the longest; 0: not known */
 	uint64_t queued;	       /* bytes waiting at either end to be sent or read */
@@ -87,10 +87,10 @@ struct flow_table {
 	size_t n_devices;
 	struct flow_active active[FLOW_MAX_ACTIVE];
 	size_t n_active;
-	/* There was an earlier snapshot: rates are known, but bytes only if `counted`. */
+	/* There was an earlier snapshot: rates are known, but bytes only if has_counters. */
 	bool has_rates;
 	size_t n_sockets, n_connections; /* all sockets; connections in rows */
-	size_t n_folded; /* connections in the last row, which collects the overflow */
+	size_t n_in_overflow_row; /* connections in the last row, which collects the overflow */
 	struct arena *arena;
 };
 

@@ -117,18 +117,18 @@ static bool find_ends(struct table_builder *b, struct flow_socket k, struct flow
 {
 	const struct flow_socket none = {DISCOVER_NONE, DISCOVER_NONE};
 	const struct discover_socket *this_end = socket_of(b, k);
-	struct flow_socket mirror = peers__other_end(b->peers, k);
+	struct flow_socket peer_socket = peers__other_end(b->peers, k);
 
-	*f = (struct flow_connection){.client = k, .server = mirror, .proto = this_end->proto};
-	if (mirror.netns != DISCOVER_NONE) {
-		const struct discover_socket *other_end = socket_of(b, mirror);
+	*f = (struct flow_connection){.client = k, .server = peer_socket, .proto = this_end->proto};
+	if (peer_socket.netns != DISCOVER_NONE) {
+		const struct discover_socket *other_end = socket_of(b, peer_socket);
 		bool symmetric = this_end->accepted == other_end->accepted &&
 				 this_end->local_port == other_end->local_port;
 
 		/* If the two cannot be told apart, count the first one in the snapshot. */
 		if (symmetric)
-			return k.netns != mirror.netns ? k.netns < mirror.netns
-						       : k.socket < mirror.socket;
+			return k.netns != peer_socket.netns ? k.netns < peer_socket.netns
+							    : k.socket < peer_socket.socket;
 		return is_client(this_end, other_end);
 	}
 	if (this_end->accepted)
@@ -189,7 +189,7 @@ static struct flow_row *overflow_row(struct table_builder *b, const struct flow_
 	struct flow_table *t = b->t;
 	struct flow_row *r;
 
-	t->n_folded++;
+	t->n_in_overflow_row++;
 	if (t->n_rows > MAX_ROWS)
 		return &t->rows[MAX_ROWS];
 	r = new_row(b, f, 0);
@@ -231,7 +231,7 @@ static void add_end(struct table_builder *b, struct flow_row *r, struct flow_soc
 		r->rtt_us = t->rtt_us;
 	if (!d.known)
 		return;
-	r->counted = true;
+	r->has_counters = true;
 	r->counters.retrans += d.retrans;
 	r->counters.bytes[sent] += (double)d.bytes_sent;
 	/* If both ends are here, each one counts only what it has sent. */

@@ -20,9 +20,10 @@ struct members_file;
 struct dataplane;
 
 /*
- * Exempts the SSH connections of the coordinator that @m lists, even if their addresses are targets.
- * That includes the ports of the SSH servers, so that a new login works during a fault too, and
- * the connections that ssh and sshd have opened from this machine, which may lead to a jump host.
+ * Exempts the SSH connections of the coordinator that @m lists, even if their addresses are
+ * targets. That includes the ports of the SSH servers, so that a new login works during a fault
+ * too, and the connections that ssh and sshd have opened from this machine, which may lead to a
+ * jump host.
  */
 void exempt__control_connections(struct dp_plan *plan, const struct members_file *m);
 

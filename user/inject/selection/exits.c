@@ -184,8 +184,8 @@ struct pidfd_exit_info {
 #define EXIT_INFO_STATUS (1U << 3)
 
 /*
- * Returns the status of a server that has been reaped, or -1 if the kernel does not keep it. That of a
- * zombie in /proc is of no use: it reads as 0 without the privilege to trace the process.
+ * Returns the status of a server that has been reaped, or -1 if the kernel does not keep it. That
+ * of a zombie in /proc is of no use: it reads as 0 without the privilege to trace the process.
  */
 static int exit_status(const struct watched_server *w)
 {

@@ -37,8 +37,8 @@ void server_exits__read(struct server_exits *x, const struct changes *c);
  * Records the exits of which there was no event, because the proc connector is not available or has
  * lost it. Their status is from their pidfd, and unknown before Linux 6.15. An event may follow the
  * exit by a moment, so a server is recorded by the second call that finds it gone. A zombie has no
- * status yet, and is recorded when it has been reaped, or after 10 s. It costs one read of /proc for
- * each server.
+ * status yet, and is recorded when it has been reaped, or after 10 s. It costs one read of /proc
+ * for each server.
  */
 void server_exits__poll(struct server_exits *x);
 /* Records the exits that server_exits__poll() has found and deferred. */

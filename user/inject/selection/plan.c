@@ -116,7 +116,7 @@ static bool build_side(const struct plan *p, struct edge_end of, size_t nth, str
 		       uint8_t *ret_proto)
 {
 	_cleanup_free_ const struct selection_member **v = NULL;
-	const struct selector *model;
+	const struct selector *representative;
 	size_t n;
 
 	*ret_proto = 0;
@@ -124,14 +124,14 @@ static bool build_side(const struct plan *p, struct edge_end of, size_t nth, str
 	if (ret->any)
 		return !nth;
 	v = members_of(p, of, &n);
-	model = port_class(v, n, nth);
-	if (!model)
+	representative = port_class(v, n, nth);
+	if (!representative)
 		return false;
-	*ret_proto = model->proto;
-	ret->ports = dup_ports(&model->ports);
-	ret->n_ports = model->ports.n;
+	*ret_proto = representative->proto;
+	ret->ports = dup_ports(&representative->ports);
+	ret->n_ports = representative->ports.n;
 	for (size_t i = 0; i < n; i++)
-		if (same_ports(v[i]->selector, model))
+		if (same_ports(v[i]->selector, representative))
 			*ARRAY_ADD(ret->members, ret->n_members) = v[i]->member;
 	return true;
 }
@@ -147,12 +147,12 @@ static void free_edge(struct dp_edge *e)
 /* The fault's `match` and both sides may each name a protocol. Returns -EPROTO if they conflict. */
 static int merge_proto(const struct plan *p, struct dp_fault *f, uint8_t from, uint8_t to)
 {
-	uint8_t own = p->e->faults[f - p->dp.faults].match.proto, of_edge = from ? from : to;
+	uint8_t of_match = p->e->faults[f - p->dp.faults].match.proto, of_edge = from ? from : to;
 
 	if (from && to && from != to)
 		return -EPROTO;
-	if (own)
-		return of_edge && of_edge != own ? -EPROTO : 0;
+	if (of_match)
+		return of_edge && of_edge != of_match ? -EPROTO : 0;
 	if (f->n_edges && of_edge != f->rule.match.proto)
 		return -EPROTO;
 	f->rule.match.proto = of_edge;
@@ -189,8 +189,8 @@ static const struct selector *selector_of(const struct plan *p, size_t member)
 }
 
 /*
- * The receiver's machine applies it, as a loss on the wire would, unless the receiver has no machine,
- * or the sender is a part of its machine that only that machine can identify.
+ * The receiver's machine applies it, as a loss on the wire would, unless the receiver has no
+ * machine, or the sender is a part of its machine that only that machine can identify.
  */
 static bool applies_here(const struct plan *p, size_t from_member, size_t to_member)
 {
@@ -360,7 +360,7 @@ static int build_fault(struct plan *p, size_t i, struct error *err)
 	df->side = dp_rule__side(&df->rule);
 	df->internal = f->internal;
 	df->windows = &p->windows[i];
-	/* The excluded faults are not periodic, or need the controller at the start of a window. */
+	/* Pulses need a periodic fault whose windows start without help from the controller. */
 	df->has_pulses = f->every_ns && !f->n_occurrences && !fault__is_process(f) &&
 			 !f->only_if.resource && !f->match.existing && !f->after.packets;
 	r = add_windows_and_edges(p, i);

@@ -46,7 +46,7 @@ static json_t *member_json(const struct dp_member *m)
 
 /* One side, or the union of several with the same ports, as a bitmap of members. */
 struct side_bitmap {
-	const struct dp_side *model; /* supplies only @any and the ports */
+	const struct dp_side *representative; /* supplies only @any and the ports */
 	uint64_t *members;
 };
 
@@ -70,7 +70,7 @@ static void merged_edges__reset(struct merged_edges *w)
 
 static void side_init(const struct dp_side *of, size_t words, struct side_bitmap *ret)
 {
-	ret->model = of;
+	ret->representative = of;
 	ret->members = xcalloc(words, sizeof(*ret->members));
 	for (size_t i = 0; i < of->n_members; i++)
 		ret->members[of->members[i] / 64] |= 1ULL << of->members[i] % 64;
@@ -83,7 +83,7 @@ static void side_init(const struct dp_side *of, size_t words, struct side_bitmap
 static void add_key(const struct merged_edge *e, int by, size_t words, struct text *t)
 {
 	for (int i = 0; i < 2; i++) {
-		const struct dp_side *s = e->side[i].model;
+		const struct dp_side *s = e->side[i].representative;
 
 		text__add(t, "%d %zu ", s->any, s->n_ports);
 		if (s->n_ports)
@@ -122,14 +122,14 @@ static json_t *side_json(const struct side_bitmap *s, size_t words)
 {
 	json_t *members;
 
-	if (s->model->any)
+	if (s->representative->any)
 		return json_null();
 	members = json_array();
 	for (size_t i = 0; i < words * 64; i++)
 		if (s->members[i / 64] & 1ULL << i % 64)
 			json_array_append_new(members, json_integer((json_int_t)i));
 	return json_pack("{s:o,s:o}", "members", members, "ports",
-			 ranges_json(s->model->ports, s->model->n_ports));
+			 ranges_json(s->representative->ports, s->representative->n_ports));
 }
 
 static json_t *edges_json(const struct dp_plan *p, const struct dp_fault *f)

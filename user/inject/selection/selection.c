@@ -25,7 +25,7 @@ struct selector_match {
  * How a namespace belonged to the member at the last match: not at all, as a whole, or through
  * sockets.
  */
-enum picked_before { PICKED_NONE, PICKED_WHOLE, PICKED_SOCKETS };
+enum netns_coverage { COVERAGE_NONE, COVERAGE_WHOLE, COVERAGE_SOCKETS };
 
 /* Returns true if the members file determines which pods @x matches. */
 static bool is_in_members_file(const struct selection *sel, const struct selection_member *x)
@@ -196,12 +196,12 @@ static bool is_infra_process(const struct snapshot *s, const struct discover_pro
 	return c && c->infra;
 }
 
-bool process__is_ancestor(const struct snapshot *s, const struct discover_process *up,
+bool process__is_ancestor(const struct snapshot *s, const struct discover_process *ancestor,
 			  const struct discover_process *p)
 {
 	/* The bound ends the loop if /proc reports a cycle of parents. */
-	for (size_t steps = 0; up && p && steps <= s->n_processes; steps++) {
-		if (p == up)
+	for (size_t steps = 0; ancestor && p && steps <= s->n_processes; steps++) {
+		if (p == ancestor)
 			return true;
 		p = p->ppid ? snapshot__process(s, p->ppid) : NULL;
 	}
@@ -215,20 +215,20 @@ bool process__is_ancestor(const struct snapshot *s, const struct discover_proces
  * start. Any other namespace belongs to the processes that were alone in it at first.
  */
 static bool has_entered(const struct snapshot *s, const struct selector_query *t,
-			const struct discover_process *p, enum picked_before before)
+			const struct discover_process *p, enum netns_coverage before)
 {
-	bool contained = process__container(s, p);
+	bool in_container = process__container(s, p);
 
-	if (t->n_excludes || before == PICKED_SOCKETS)
+	if (t->n_excludes || before == COVERAGE_SOCKETS)
 		return false;
 	if (t->kind == SELECTOR_CONTAINER || t->kind == SELECTOR_PODS)
-		return !contained;
-	return before == PICKED_WHOLE && !contained;
+		return !in_container;
+	return before == COVERAGE_WHOLE && !in_container;
 }
 
 /* Returns for each namespace of @s whether it has a process that does not belong to the match. */
 static bool *shared_netns(const struct snapshot *s, const struct selector_query *t,
-			  const struct discover_match *m, const enum picked_before *before)
+			  const struct discover_match *m, const enum netns_coverage *before)
 {
 	_cleanup_free_ bool *in = xcalloc(s->n_processes + 1, sizeof(*in));
 	_cleanup_free_ bool *candidate = xcalloc(s->n_netns + 1, sizeof(*candidate));
@@ -246,7 +246,7 @@ static bool *shared_netns(const struct snapshot *s, const struct selector_query 
 		if (in[i] || p->netns == DISCOVER_NONE || !candidate[p->netns] ||
 		    shared[p->netns] || p->kernel || is_infra_process(s, p) ||
 		    process__is_ancestor(s, self, p) ||
-		    has_entered(s, t, p, before ? before[p->netns] : PICKED_NONE))
+		    has_entered(s, t, p, before ? before[p->netns] : COVERAGE_NONE))
 			continue;
 		shared[p->netns] = true;
 	}
@@ -274,8 +274,8 @@ static bool is_whole(const struct discover_netns *ns, const struct selector_quer
 ORDER_VALUES(by_id, uint64_t);
 ORDER_BY(by_pid, struct dp_process, pid);
 
-static void pick_cgroups(const struct snapshot *s, const struct discover_match *m,
-			 struct dp_member *ret)
+static void add_cgroups(const struct snapshot *s, const struct discover_match *m,
+			struct dp_member *ret)
 {
 	size_t n = 0;
 
@@ -293,18 +293,18 @@ static void pick_cgroups(const struct snapshot *s, const struct discover_match *
 
 /*
  * Adds the processes in the namespaces that are selected @by_socket, and marks those namespaces in
- * @ret_has.
+ * @ret_has_process.
  */
-static void pick_processes(const struct snapshot *s, const struct selector_query *t,
-			   const struct discover_match *m, const bool *by_socket, bool *ret_has,
-			   struct dp_member *ret)
+static void add_processes(const struct snapshot *s, const struct selector_query *t,
+			  const struct discover_match *m, const bool *by_socket,
+			  bool *ret_has_process, struct dp_member *ret)
 {
 	for (size_t i = 0; i < m->n_processes; i++) {
 		const struct discover_process *p = &s->processes[m->processes[i]];
 
 		if (p->kernel || p->netns == DISCOVER_NONE || !by_socket[p->netns])
 			continue;
-		ret_has[p->netns] = true;
+		ret_has_process[p->netns] = true;
 		*ARRAY_ADD(ret->processes, ret->n_processes) = (struct dp_process){
 			.pid = p->pid,
 			.inherit = t->kind != SELECTOR_PROCESS || !t->pid || t->tree};
@@ -323,12 +323,12 @@ static void pick_processes(const struct snapshot *s, const struct selector_query
  */
 static int add_match(struct selection *sel, const struct snapshot *s,
 		     const struct selector_query *t, const struct discover_match *m,
-		     const enum picked_before *before, bool allow_host, const char *label,
+		     const enum netns_coverage *before, bool allow_host, const char *label,
 		     struct dp_member *ret)
 {
 	_cleanup_free_ bool *shared = shared_netns(s, t, m, before);
 	_cleanup_free_ bool *by_socket = xcalloc(s->n_netns + 1, sizeof(*by_socket));
-	_cleanup_free_ bool *has = xcalloc(s->n_netns + 1, sizeof(*has));
+	_cleanup_free_ bool *has_process = xcalloc(s->n_netns + 1, sizeof(*has_process));
 	bool sockets = false;
 	int n = 0;
 
@@ -340,16 +340,16 @@ static int add_match(struct selection *sel, const struct snapshot *s,
 		 * not apply to them then.
 		 */
 		by_socket[k] = !is_whole(&s->netns[k], t, shared[k], allow_host) ||
-			       (before && before[k] == PICKED_SOCKETS);
+			       (before && before[k] == COVERAGE_SOCKETS);
 		if (!by_socket[k] && s->netns[k].self && !allow_host)
 			return -EPERM;
 	}
-	pick_processes(s, t, m, by_socket, has, ret);
+	add_processes(s, t, m, by_socket, has_process, ret);
 	for (size_t i = 0; i < m->n_netns; i++) {
 		uint32_t k = m->netns[i];
 		int fd;
 
-		if (by_socket[k] && !has[k])
+		if (by_socket[k] && !has_process[k])
 			continue;
 		n++;
 		sockets |= by_socket[k];
@@ -365,7 +365,7 @@ static int add_match(struct selection *sel, const struct snapshot *s,
 	 * sufficient.
 	 */
 	if (sockets && selects_by_cgroup(t->kind) && !t->comm && !t->n_excludes && m->cgroups_exact)
-		pick_cgroups(s, m, ret);
+		add_cgroups(s, m, ret);
 	return n;
 }
 
@@ -459,7 +459,7 @@ static int check_named(const struct selection *sel, const struct selector *s, co
 }
 
 /* Finds a whole namespace, or a device in one. */
-static int find_named(struct selection *sel, const struct selector *s, bool start,
+static int find_named(struct selection *sel, const struct selector *s, bool initial,
 		      struct dp_member *m, struct error *err)
 {
 	const char *ns = s->kind == SELECTOR_INTERFACE ? s->netns : s->value;
@@ -477,7 +477,7 @@ static int find_named(struct selection *sel, const struct selector *s, bool star
 	fd = adopt_netns_fd(sel, fd);
 	if (fd < 0)
 		return fd;
-	r = start ? check_named(sel, s, ns, fd, err) : 0;
+	r = initial ? check_named(sel, s, ns, fd, err) : 0;
 	if (r)
 		return r;
 	ARRAY_ADD(m->instances, m->n_instances)->netns_fd = fd;
@@ -514,11 +514,12 @@ static int check_device(const struct selector *sr, const struct dp_member *m, st
 }
 
 /* Returns for each namespace of @s how it has belonged to the member so far. */
-static enum picked_before *picked_before(const struct selection *sel,
-					 const struct selection_member *x, const struct snapshot *s)
+static enum netns_coverage *previous_coverage(const struct selection *sel,
+					      const struct selection_member *x,
+					      const struct snapshot *s)
 {
 	const struct dp_member *m = &sel->dp->members[x->member];
-	enum picked_before *v = xcalloc(s->n_netns + 1, sizeof(*v));
+	enum netns_coverage *v = xcalloc(s->n_netns + 1, sizeof(*v));
 
 	for (size_t i = 0; i < m->n_instances; i++)
 		for (size_t k = 0; k < sel->n_netns; k++) {
@@ -526,17 +527,17 @@ static enum picked_before *picked_before(const struct selection *sel,
 				continue;
 			for (size_t n = 0; n < s->n_netns; n++)
 				if (netns_id__equal(&s->netns[n].id, &sel->netns[k].id))
-					v[n] = m->instances[i].by_socket ? PICKED_SOCKETS
-									 : PICKED_WHOLE;
+					v[n] = m->instances[i].by_socket ? COVERAGE_SOCKETS
+									 : COVERAGE_WHOLE;
 		}
 	return v;
 }
 
 static int find_target(struct selection *sel, const struct selection_member *x,
-		       const struct snapshot *s, bool start, struct selector_match *ret,
+		       const struct snapshot *s, bool initial, struct selector_match *ret,
 		       struct error *err)
 {
-	_cleanup_free_ enum picked_before *before = picked_before(sel, x, s);
+	_cleanup_free_ enum netns_coverage *before = previous_coverage(sel, x, s);
 	const struct selector *sr = x->selector;
 	struct selector_query t = *sr->query;
 	int r;
@@ -545,7 +546,7 @@ static int find_target(struct selection *sel, const struct selection_member *x,
 	r = discover__match_subset(s, &t, x->picked ? &x->only : NULL, &ret->match, err);
 	if (r)
 		return r;
-	if (start && !sel->e->allow_host && t.kind != SELECTOR_NETNS &&
+	if (initial && !sel->e->allow_host && t.kind != SELECTOR_NETNS &&
 	    selection__only_ancestors(s, &ret->match))
 		return err__set(
 			err, -EINVAL,
@@ -557,8 +558,8 @@ static int find_target(struct selection *sel, const struct selection_member *x,
 				sr->value);
 	if (r < 0)
 		return r;
-	return start && !r ? explain_empty_match(s, &ret->match, err)
-			   : check_device(sr, &ret->m, err);
+	return initial && !r ? explain_empty_match(s, &ret->match, err)
+			     : check_device(sr, &ret->m, err);
 }
 
 /* ---- pods of the members file: local ones by namespace, remote ones by address ---- */
@@ -735,7 +736,7 @@ static void label_instances(const struct selection *sel, const struct selection_
 /* ---- all kinds of selectors ---- */
 
 static int find_by_kind(struct selection *sel, const struct selection_member *x,
-			const struct snapshot *s, bool start, struct selector_match *ret,
+			const struct snapshot *s, bool initial, struct selector_match *ret,
 			struct error *err)
 {
 	const struct selector *sr = x->selector;
@@ -755,8 +756,8 @@ static int find_by_kind(struct selection *sel, const struct selection_member *x,
 	if (is_in_members_file(sel, x))
 		return find_pods(sel, x, s, &ret->m, err);
 	if (selector_needs_snapshot(sr))
-		return find_target(sel, x, s, start, ret, err);
-	return find_named(sel, sr, start, &ret->m, err);
+		return find_target(sel, x, s, initial, ret, err);
+	return find_named(sel, sr, initial, &ret->m, err);
 }
 
 /* The `device:` of a container or pod selector must exist in one of their namespaces. */
@@ -775,17 +776,17 @@ static int check_target_device(const struct selector *sr, const struct dp_member
 }
 
 static int find_and_check(struct selection *sel, const struct selection_member *x,
-			  const struct snapshot *s, bool start, struct selector_match *ret,
+			  const struct snapshot *s, bool initial, struct selector_match *ret,
 			  struct error *err)
 {
-	int r = find_by_kind(sel, x, s, start, ret, err);
+	int r = find_by_kind(sel, x, s, initial, ret, err);
 
 	if (r)
 		return r;
 	ret->m.whole_machine = x->selector->whole_machine;
 	if (sel->e->has_ssh)
 		label_instances(sel, x, &ret->m);
-	return start ? check_target_device(x->selector, &ret->m, err) : 0;
+	return initial ? check_target_device(x->selector, &ret->m, err) : 0;
 }
 
 /*
@@ -798,21 +799,22 @@ static bool is_empty(int r)
 }
 
 /*
- * Finds what @x matches in @s. At the @start, a selector that matches nothing is -EINVAL; later its
- * member is just empty and may fill again. Other errors mean that the host could not be examined.
+ * Finds what @x matches in @s. In the @initial match, a selector that matches nothing is -EINVAL;
+ * later its member is just empty and may fill again. Other errors mean that the host could not be
+ * examined.
  */
 static int match_selector(struct selection *sel, const struct selection_member *x,
-			  const struct snapshot *s, bool start, struct selector_match *ret,
+			  const struct snapshot *s, bool initial, struct selector_match *ret,
 			  struct error *err)
 {
 	const struct selector *sr = x->selector;
-	int r = x->alias ? 0 : find_and_check(sel, x, s, start, ret, err);
+	int r = x->alias ? 0 : find_and_check(sel, x, s, initial, ret, err);
 
 	if (!r)
 		return 0;
 	clear_member(&ret->m);
 	discover_match__reset(&ret->match);
-	if (!start)
+	if (!initial)
 		return is_empty(r) ? 0 : r;
 	err__prefix(err, "%s:%d:%d", sel->e->file, sr->pos.line, sr->pos.col);
 	/* A selector that matches nothing makes the experiment invalid. */
@@ -1086,8 +1088,8 @@ static size_t count_processes(const struct snapshot *s, const struct dp_member *
 }
 
 /* A network counts once, even if `not` has split it. So does a lab node or an interface. */
-static size_t count_one(const struct selection *sel, const struct selection_member *x,
-			const struct snapshot *s, const struct dp_member *m)
+static size_t count_members(const struct selection *sel, const struct selection_member *x,
+			    const struct snapshot *s, const struct dp_member *m)
 {
 	const enum selector_kind kind = x->selector->kind;
 	size_t n = count_processes(s, m) + m->n_prefixes;
@@ -1111,7 +1113,7 @@ static int check_max_endpoints(const struct selection *sel, const struct snapsho
 
 	for (size_t i = 0; i < sel->n; i++)
 		if (!sel->v[i].alias)
-			n += count_one(sel, &sel->v[i], s, &fresh[i].m);
+			n += count_members(sel, &sel->v[i], s, &fresh[i].m);
 	if (!sel->e->max_endpoints || n <= sel->e->max_endpoints)
 		return 0;
 	return err__set(err, -EINVAL,
@@ -1170,7 +1172,8 @@ static bool is_exempt(const struct selection *sel, pid_t pid)
 
 /*
  * Exempts chaos itself and its role probes; its clients and health probes measure the faults.
- * Returns whether the kernel has to learn of a new probe. It follows the children of one by itself.
+ * Returns whether the data plane must be updated for a new probe. The kernel tracks the children of
+ * probes by itself.
  */
 static bool exempt_self(struct selection *sel, const struct snapshot *s)
 {
@@ -1314,12 +1317,12 @@ static int update_members(struct selection *sel, struct snapshot *s, member_chan
 	if (s && sel->needs_links)
 		snapshot__load(s, SNAPSHOT_LINKS);
 	for (size_t i = 0; i < sel->n; i++) {
-		struct error one = {0};
+		struct error match_err = {0};
 
-		r = match_selector(sel, &sel->v[i], in, false, &fresh.v[i], &one);
+		r = match_selector(sel, &sel->v[i], in, false, &fresh.v[i], &match_err);
 		if (r)
 			return err__set(err, r, "`%s`: %s", sel->v[i].selector->value,
-					one.msg[0] ? one.msg : strerror(-r));
+					match_err.msg[0] ? match_err.msg : strerror(-r));
 	}
 	r = check_max_endpoints(sel, in, fresh.v, err);
 	if (r)
@@ -1460,7 +1463,7 @@ static bool is_process_relevant(const struct selection *sel, pid_t pid)
 {
 	for (size_t i = 0; i < sel->n; i++) {
 		const struct selector_query *t = sel->v[i].selector->query;
-		bool is, may;
+		bool is_member, may_be_member;
 
 		for (size_t x = 0; t && x < t->n_excludes; x++)
 			if (t->excludes[x].kind == SELECTOR_PROCESS &&
@@ -1468,20 +1471,21 @@ static bool is_process_relevant(const struct selection *sel, pid_t pid)
 				return true;
 		if (!t || t->kind != SELECTOR_PROCESS)
 			continue;
-		is = match_contains(&sel->snapshot, &sel->v[i].match, pid);
-		may = may_match(&sel->snapshot, t, pid);
+		is_member = match_contains(&sel->snapshot, &sel->v[i].match, pid);
+		may_be_member = may_match(&sel->snapshot, t, pid);
 		/*
 		 * may_match() does not compare users and arguments, and an exclusion may no longer
 		 * match.
 		 */
-		if (is != may || (may && (t->user || t->args)) || (!is && t->n_excludes && may))
+		if (is_member != may_be_member || (may_be_member && (t->user || t->args)) ||
+		    (!is_member && t->n_excludes && may_be_member))
 			return true;
 	}
 	return false;
 }
 
 /* Returns true if /proc/@a/@name and /proc/@b/@name have the same contents. */
-static bool is_same(const struct snapshot *s, pid_t a, pid_t b, const char *name)
+static bool same_proc_file(const struct snapshot *s, pid_t a, pid_t b, const char *name)
 {
 	char x[CGROUP_MAX], y[CGROUP_MAX];
 
@@ -1523,7 +1527,7 @@ static bool is_change_relevant(const struct selection *sel,
 		 * A new process is in the cgroup and namespace of its parent, unless it was started
 		 * in another cgroup.
 		 */
-		return deps->container && !is_same(s, c->pid, c->ppid, "cgroup") &&
+		return deps->container && !same_proc_file(s, c->pid, c->ppid, "cgroup") &&
 		       process_exists(s, c->pid);
 	case CHANGE_EXEC:
 	case CHANGE_RENAMED:
@@ -1534,8 +1538,8 @@ static bool is_change_relevant(const struct selection *sel,
 		/* A process that enters a container or namespace executes a new program there. */
 		parent = parent_of(s, c->pid);
 		return process_exists(s, c->pid) &&
-		       (!parent || !is_same(s, c->pid, parent, "cgroup") ||
-			!is_same(s, c->pid, parent, "ns/net"));
+		       (!parent || !same_proc_file(s, c->pid, parent, "cgroup") ||
+			!same_proc_file(s, c->pid, parent, "ns/net"));
 	}
 	return true;
 }

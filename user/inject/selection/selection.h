@@ -26,8 +26,8 @@
 const struct discover_container *process__container(const struct snapshot *s,
 						    const struct discover_process *p);
 
-/* Returns true if @up is the process @p or one of its ancestors. Either may be NULL. */
-bool process__is_ancestor(const struct snapshot *s, const struct discover_process *up,
+/* Returns true if @ancestor is the process @p or one of its ancestors. Either may be NULL. */
+bool process__is_ancestor(const struct snapshot *s, const struct discover_process *ancestor,
 			  const struct discover_process *p);
 
 /* Returns true if @m contains only ancestors of chaos, such as a shell, sudo or sshd. */

@@ -20,8 +20,8 @@
  * that no wrong result followed. A query may block, so its start proves nothing about a true result.
  *
  * While clients run, each request may make a rule such as "the outbox is empty" false for a moment.
- * So if it turns false under load, `within` and its time count anew from then, as from a heal. The
- * final evaluation has no such grace, and the rule of `end` about the last 3 s applies.
+ * So if it turns false under load, `within` and its time restart at that point, as they do at a
+ * heal. The final evaluation has no such grace, and the rule of `end` about the last 3 s applies.
  */
 #include "judge/analysis/invariants.h"
 #include "judge/analysis/format.h"
@@ -148,7 +148,7 @@ static void judge_heal(const struct history *h, const struct timing *t, struct i
 				inv->probe->name, as_seconds(within_ns).v, as_time(w.start_ns).v));
 }
 
-/* The fault that is still active may be why it is false, so the result is unknown. */
+/* Another fault is still active and may make the invariant false, so the result is unknown. */
 static void judge_inner_heal(const struct history *h, const struct timing *t, struct invariant *inv,
 			     struct evaluations e, struct window w)
 {

@@ -7,9 +7,9 @@
  * A wrong response shows that the probed condition is false. A missing response shows that only if
  * the probe got a response earlier and no fault explains it, which makes it an outage. A failure is
  * conclusive if such results alone reach the threshold, or if the successes did not come in time.
- * During a fault, a response that says "unavailable" counts as none, so that failing fast is not
- * judged worse than hanging. So does a failure whose cause is not known, such as that of a command
- * whose exit status does not mean "false".
+ * During a fault, a response that says "unavailable" counts as no response, so that failing fast is
+ * not judged worse than hanging. So does a failure whose cause is not known, such as that of a
+ * command whose exit status does not mean "false".
  */
 #include "judge/analysis/probes.h"
 #include "judge/analysis/intervals.h"
@@ -57,7 +57,7 @@ static size_t count_node(const struct history *h, const struct history_probe *p,
 	     i++) {
 		const struct history_probe_result *a = &h->probe_results[i];
 
-		/* It has not failed, but the probe must not pass on its earlier results. */
+		/* An abandoned attempt is not a failure, but it keeps the probe from passing. */
 		if (a->abandoned) {
 			t->error = a->error;
 			t->ends_failing = true;

@@ -461,7 +461,8 @@ static bool describe_bank(const struct description *t)
 {
 	const struct check_op *r = nth(t, 0);
 
-	put(t, "read of %k by %c at %t found a total of %d, not %d", r, r, r, r->value, r->arg);
+	put(t, "the accounts of %k had a total of %d, not %d, in a read at %t by %c", r, r->value,
+	    r->arg, r, r);
 	return true;
 }
 

@@ -511,7 +511,10 @@ static bool is_written(const struct jepsen *j, int64_t value)
 	return false;
 }
 
-/* Times order nothing between sessions, so a write before all others cannot stand for @initial. */
+/*
+ * Timestamps do not order different sessions, so a write before all others cannot stand for
+ * @initial.
+ */
 static int session_reads(struct jepsen *j, int64_t initial)
 {
 	for (struct check_op *op = j->ops; op < j->ops + j->n; op++)

@@ -176,11 +176,11 @@ void finding__end(struct finding *f)
 	start_sentence(f);
 }
 
-static void word(struct finding *f)
+static void describe(struct finding *f)
 {
 	start_sentence(f);
 	if (!f->lacks_evidence)
-		f->type->word(f);
+		f->type->describe(f);
 	finding__end(f);
 }
 
@@ -204,12 +204,12 @@ void finding__run(struct finding f, const struct finding_type *type, json_t *det
 	f.type = type;
 	f.details = details;
 	if (!type->each)
-		word(&f);
+		describe(&f);
 	json_array_foreach(array, f.index, f.element) {
 		_cleanup_free_ char *path = path_of_element(type->each, array, f.index);
 
 		f.element_path = path;
-		word(&f);
+		describe(&f);
 	}
 	json_decref(f.metrics);
 	cleanup_text(&f.text);

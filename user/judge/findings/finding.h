@@ -53,10 +53,10 @@ struct finding_type {
 	enum severity severity;
 	const char *help; /* one sentence */
 	/* Writes the sentence, or nothing if the finding does not apply. */
-	void (*word)(struct finding *f);
-	/* The evidence: @word is not called if one of these is unknown. */
+	void (*describe)(struct finding *f);
+	/* The evidence: @describe is not called if one of these is unknown. */
 	const char *metrics[FINDING_METRICS_MAX];
-	const char *each; /* an array of the summary: @word is called for each element */
+	const char *each; /* an array of the summary: @describe is called for each element */
 	bool in_sweep;	  /* it needs no history, and is also reported for a sweep of links */
 };
 

@@ -146,7 +146,7 @@ static void recovered(struct finding *f)
 			f,
 			"Goodput was still below its baseline %s after the heal at %s; the next fault began before a recovery could be seen",
 			finding__seconds(f, "recovery.time_s").v, as_time(r->heal_ns).v);
-	if (r->end == RECOVERY_WORKLOAD)
+	if (r->end == RECOVERY_WORKLOAD_ENDED)
 		return finding__add(
 			f,
 			"Workload %s ended before its goodput had recovered; another workload showed the recovery",
@@ -266,8 +266,8 @@ static void recovery_unfinished(struct finding *f)
 }
 
 /*
- * The clients failed all the same, so the verdict stands. Any host's firewall drops some packets, and
- * nothing shows whose these were, so this says only what was counted.
+ * The requests still failed, so the verdict does not change. Any host's firewall drops some
+ * packets, and nothing shows whose these were, so this says only what was counted.
  */
 static void describe_firewall_drops(struct finding *f, struct window when)
 {
@@ -291,7 +291,7 @@ static void describe_firewall_drops(struct finding *f, struct window when)
 			     as_plural(packets, "packet", "packets").v);
 }
 
-/* Results without the key `test` are taken for requests, of which a slow one has hung. */
+/* Results without the key `test` are treated as requests, so a slow one counts as hung. */
 static void suggest_tests(struct finding *f, int workload)
 {
 	const struct history_command *c = &f->h->workloads[workload].command;
@@ -629,8 +629,9 @@ const struct finding_type requests_findings[] = {
 	{"recovery.unfinished", SEVERITY_WARNING,
 	 "The run or a workload ended before a recovery could be seen.", recovery_unfinished,
 	 .metrics = {"recovery.time_s"}},
-	{"requests.declined", SEVERITY_INFO, "Replicas refused requests, which is no failure.",
-	 declined, .metrics = {"requests.declined", "requests.due"}},
+	{"requests.declined", SEVERITY_INFO,
+	 "Replicas refused requests, which does not count as a failure.", declined,
+	 .metrics = {"requests.declined", "requests.due"}},
 	{"availability.gap", SEVERITY_INFO, "The longest time without a success, for each side.",
 	 unavailability, .metrics = {"availability.gap_s"}},
 	{"recovery.goodput", SEVERITY_INFO, "When goodput returned to its baseline.", recovered,

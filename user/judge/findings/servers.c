@@ -196,7 +196,7 @@ static void command_estimated(struct finding *f)
 	if (w->command.junit && f->a->timing.faults.n)
 		finding__add(
 			f,
-			"JUnit XML does not say when a test ran, so the numbers of workload %s for each phase and window are estimates",
+			"JUnit XML does not say when a test ran, so the numbers of workload %s for each phase are estimates",
 			w->name);
 }
 

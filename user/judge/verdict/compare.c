@@ -111,7 +111,7 @@ static bool is_latency(const struct statistic *w)
 	return w->stat == STAT_RESPONSE || w->stat == STAT_SERVICE;
 }
 
-/* A run, divided into strata, and these into blocks of time. The blocks of one are contiguous. */
+/* A run, divided into strata, and these into blocks of time. A stratum's blocks are contiguous. */
 struct blocks {
 	int64_t start_ns[STRATA_MAX + 1], width_ns; /* the last start is the end */
 	size_t strata, first[STRATA_MAX], n[STRATA_MAX], all;

@@ -47,7 +47,7 @@ struct compare_side {
  *                               metric or the verdict of an expectation got worse, or better
  *   regressions, improvements   their counts
  *   numbers                     one object for each metric:
- *     path                      for a response time in one phase, with " in WINDOW"
+ *     path                      for a response time in one phase, with " in PHASE"
  *     kind                      its unit: s, ms, us, per_s, bytes, ratio, level, bool or count
  *     better                    "lower", "higher" or null
  *     before, after             for each run, a number, "never" or null

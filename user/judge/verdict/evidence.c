@@ -37,7 +37,10 @@ char *evidence__reason(const struct evidence *e, const struct metric_at *at)
 
 /* ---- workloads ---- */
 
-/* Returns whether the check of some workload is @check (if @is) or another. It may, if unknown. */
+/*
+ * Returns whether the check of some workload is @check (if @is) or is not (if !@is). Returns true
+ * if the checks are unknown.
+ */
 static bool may_check(const struct expect_names *x, const char *check, bool is)
 {
 	for (size_t i = 0; x->checks && i < x->n_workloads; i++)

@@ -23,7 +23,7 @@
 /* A copy of the expectation, split into tokens. Their offsets are the columns in messages. */
 struct expect_tokens {
 	char *text;
-	char *path, *window, *sign, *value; /* @window follows `in`, or is NULL */
+	char *path, *phase, *op_text, *value; /* @phase follows `in`, or is NULL */
 	enum expect_op op;
 	int error_col; /* column of the error, from 1 */
 };
@@ -106,20 +106,20 @@ static int tokenize(struct expect_tokens *p, struct error *err)
 				    "expected `PATH OP VALUE`, such as `writes.lost == 0`");
 	s = skip_blanks(end);
 	if (!strncmp(s, "in", 2) && is_blank(s[2])) {
-		p->window = skip_blanks(s + 2);
-		s = p->window + strcspn(p->window, "<>=!");
+		p->phase = skip_blanks(s + 2);
+		s = p->phase + strcspn(p->phase, "<>=!");
 	}
-	p->sign = s;
+	p->op_text = s;
 	while (k < ARRAY_SIZE(ops) && strncmp(s, ops[k].text, strlen(ops[k].text)) != 0)
 		k++;
 	equals = *s == '=';
 	*end = '\0';
-	if (p->window)
-		end_before(p->window, s);
+	if (p->phase)
+		end_before(p->phase, s);
 	if (k == ARRAY_SIZE(ops))
 		return syntax_error(p, s, err, "expected one of <= < >= > == !=%s after `%.60s`%s",
-				    p->window && *p->window ? "" : ", or `in` and a window,",
-				    p->path, equals ? "; did you mean `==`?" : "");
+				    p->phase && *p->phase ? "" : ", or `in` and a phase,", p->path,
+				    equals ? "; did you mean `==`?" : "");
 	p->op = ops[k].op;
 	p->value = skip_blanks(s + strlen(ops[k].text));
 	end_before(p->value, p->value + strlen(p->value));
@@ -256,7 +256,7 @@ static void bare_path(const char *path, char *ret, size_t size)
 	ret[strlen(ret) - strlen(metric__unit_suffix(ret))] = '\0';
 }
 
-#define PLAIN_MAX 100
+#define BARE_PATH_MAX 100
 
 /* Appends the top-level names of all paths, separated by commas. */
 static void list_top_levels(struct text *t)
@@ -288,9 +288,9 @@ static const struct foreign_spelling foreign_metrics[] = {
 
 static int unknown_path(struct expect_tokens *p, struct error *err)
 {
-	_cleanup_free_ char(*names)[PLAIN_MAX] = xcalloc(metric_table_size + 1, PLAIN_MAX);
+	_cleanup_free_ char(*names)[BARE_PATH_MAX] = xcalloc(metric_table_size + 1, BARE_PATH_MAX);
 	_cleanup_free_ const char **choices = xcalloc(metric_table_size + 1, sizeof(*choices));
-	char own[PLAIN_MAX], some[400];
+	char own[BARE_PATH_MAX], some[400];
 	struct text t = text__in(some, sizeof(some));
 	const char *closest, *advice = suggest__foreign(foreign_metrics, p->path);
 	size_t len;
@@ -300,7 +300,7 @@ static int unknown_path(struct expect_tokens *p, struct error *err)
 	bare_path(p->path, own, sizeof(own));
 	len = strlen(own);
 	for (size_t i = 0; i < metric_table_size; i++) {
-		bare_path(metric_table[i].path, names[i], PLAIN_MAX);
+		bare_path(metric_table[i].path, names[i], BARE_PATH_MAX);
 		choices[i] = names[i];
 		if (!strncmp(names[i], own, len) && names[i][len] == '.' &&
 		    t.n + strlen(names[i]) + 8 < sizeof(some))
@@ -382,7 +382,7 @@ static bool parse_duration(const char *s, bool bare, double per_unit, struct exp
 	bool minus = *s == '-';
 	const char *rest;
 	int64_t ns = 0;
-	char one[16];
+	char one_unit[16];
 
 	set_unit(e, metric__unit(e->metric), 1);
 	if (!strcmp(s, "never")) {
@@ -393,8 +393,8 @@ static bool parse_duration(const char *s, bool bare, double per_unit, struct exp
 	if (units__duration(s + minus, &ns))
 		return bare && parse_number(s, &e->number, &rest) && !*skip_blanks(rest);
 	e->number = (minus ? -1 : 1) * (double)ns / per_unit;
-	snprintf(one, sizeof(one), "1%s", unit_of(s));
-	if (*unit_of(s) && !units__duration(one, &ns))
+	snprintf(one_unit, sizeof(one_unit), "1%s", unit_of(s));
+	if (*unit_of(s) && !units__duration(one_unit, &ns))
 		set_unit(e, unit_of(s), (double)ns / per_unit);
 	return true;
 }
@@ -402,13 +402,13 @@ static bool parse_duration(const char *s, bool bare, double per_unit, struct exp
 static bool parse_size(const char *s, struct expect *e)
 {
 	uint64_t bytes = 0;
-	char one[16];
+	char one_unit[16];
 
 	if (units__size(s, &bytes))
 		return false;
 	e->number = (double)bytes;
-	snprintf(one, sizeof(one), "1%s", unit_of(s));
-	if (!units__size(one, &bytes))
+	snprintf(one_unit, sizeof(one_unit), "1%s", unit_of(s));
+	if (!units__size(one_unit, &bytes))
 		set_unit(e, unit_of(s), (double)bytes);
 	return true;
 }
@@ -508,49 +508,49 @@ static int parse_value(struct expect_tokens *p, struct expect *e, bool unit, str
 				    "`%.60s` is not a valid value for `%.60s`; expected %s",
 				    p->value, p->path, wanted[kind]);
 	if ((kind == UNIT_BOOL || kind == UNIT_STRING) && e->op != EXPECT_EQ && e->op != EXPECT_NE)
-		return syntax_error(p, p->sign, err,
+		return syntax_error(p, p->op_text, err,
 				    "`%.60s` has no order; expected == or !=", p->path);
 	return 0;
 }
 
-/* ---- the window ---- */
+/* ---- the phase ---- */
 
-static int parse_window(struct expect_tokens *p, struct expect *e, struct error *err)
+static int parse_phase(struct expect_tokens *p, struct expect *e, struct error *err)
 {
 	static const char *const choices[] = {"baseline", "fault", "recovery"};
 	const char *name, *closest, *why;
 	char word[20];
 	size_t len;
 
-	if (!p->window)
+	if (!p->phase)
 		return 0;
-	len = strcspn(p->window, " \t");
-	name = skip_blanks(p->window + len);
-	snprintf(word, sizeof(word), "%.*s", len < sizeof(word) ? (int)len : 0, p->window);
-	for (size_t i = 0; i < ARRAY_SIZE(choices) && !e->window; i++)
+	len = strcspn(p->phase, " \t");
+	name = skip_blanks(p->phase + len);
+	snprintf(word, sizeof(word), "%.*s", len < sizeof(word) ? (int)len : 0, p->phase);
+	for (size_t i = 0; i < ARRAY_SIZE(choices) && !e->phase; i++)
 		if (!strcmp(word, choices[i]))
-			e->window = WINDOW_BASELINE + i;
+			e->phase = IN_BASELINE + i;
 	closest = suggest__closest(word, choices, ARRAY_SIZE(choices));
-	if (!e->window && closest)
-		return syntax_error(p, p->window, err, "unknown window `%.60s`; did you mean `%s`?",
-				    p->window, closest);
-	if (!e->window)
+	if (!e->phase && closest)
+		return syntax_error(p, p->phase, err, "unknown phase `%.60s`; did you mean `%s`?",
+				    p->phase, closest);
+	if (!e->phase)
 		return syntax_error(
-			p, p->window, err,
-			"unknown window `%.60s`; expected baseline, fault, fault NAME or recovery",
-			p->window);
-	if (*name && e->window != WINDOW_FAULT)
+			p, p->phase, err,
+			"unknown phase `%.60s`; expected baseline, fault, fault NAME or recovery",
+			p->phase);
+	if (*name && e->phase != IN_FAULT)
 		return syntax_error(p, name, err,
 				    "unexpected `%.60s` after `%s`; expected an operator", name,
 				    word);
 	if (*name) {
-		e->window = WINDOW_NAMED;
+		e->phase = IN_NAMED_FAULT;
 		e->fault = xstrdup(name);
 	}
-	why = metric__window_error(e->metric, e->window);
+	why = metric__phase_error(e->metric, e->phase);
 	if (why)
-		return syntax_error(p, p->window, err, "`%.60s` has no value `in %.60s`: %s",
-				    p->path, p->window, why);
+		return syntax_error(p, p->phase, err, "`%.60s` has no value `in %.60s`: %s",
+				    p->path, p->phase, why);
 	return 0;
 }
 
@@ -562,8 +562,8 @@ static const char *constant_result(const struct expect *e)
 	const struct metric *m = e->metric;
 	double most = m->max ?: INFINITY;
 	/* Other values may be absent, so that `>= 0` tests whether there is one. */
-	bool counts = m->needs[0] && m->subject == SUBJECT_SYSTEM && !m->label &&
-		      (m->max || m->unit == UNIT_COUNT || m->unit == UNIT_MS);
+	bool always_has_value = m->needs[0] && m->subject == SUBJECT_SYSTEM && !m->label &&
+				(m->max || m->unit == UNIT_COUNT || m->unit == UNIT_MS);
 	bool always, never;
 
 	if (m->negative || m->unit == UNIT_STRING || m->unit == UNIT_BOOL)
@@ -575,7 +575,9 @@ static const char *constant_result(const struct expect *e)
 		(e->op == EXPECT_GT && e->number >= most) ||
 		(e->op == EXPECT_GE && e->number > most) ||
 		(e->op == EXPECT_EQ && (e->number < 0 || e->number > most));
-	return always && counts ? "it is always true" : never ? "it can never be true" : NULL;
+	return always && always_has_value ? "it is always true"
+	       : never			  ? "it can never be true"
+					  : NULL;
 }
 
 /* Returns what the expectation needs but the experiment lacks, or NULL. */
@@ -585,8 +587,8 @@ static const char *missing_input(const struct expect *e, const struct expect_nam
 
 	if (x->guard)
 		return NULL;
-	if (!x->n_faults && (e->window == WINDOW_FAULT || e->window == WINDOW_RECOVERY))
-		return "there is no fault, so the run has no such window";
+	if (!x->n_faults && (e->phase == IN_FAULT || e->phase == IN_RECOVERY))
+		return "there is no fault, so the run has no such phase";
 	for (size_t i = 0; i < METRIC_NEEDS_MAX && needs[i]; i++)
 		if (needs[i]->possible && !needs[i]->possible(x))
 			return needs[i]->impossible;
@@ -751,7 +753,7 @@ static int check_choice(const struct expect *e, struct error *err)
 static int check_defined(const struct expect *e, const struct expect_names *x, const char **ret_at,
 			 struct error *err)
 {
-	const struct name_list faults = {"fault", x->faults, x->n_faults + x->n_written};
+	const struct name_list faults = {"fault", x->faults, x->n_faults + x->n_fault_groups};
 	struct metric_step steps[METRIC_STEPS_MAX];
 	size_t n = metric__steps(e->metric, steps);
 	int r;
@@ -792,7 +794,7 @@ static int check_names(struct expect_tokens *p, const struct expect *e,
 	if (!r)
 		return 0;
 	if (at == e->fault)
-		at = p->window + strlen(p->window) - strlen(e->fault);
+		at = p->phase + strlen(p->phase) - strlen(e->fault);
 	else
 		at = at == e->string ? p->value : p->path + (at - e->text);
 	p->error_col = (int)(at - p->text) + 1;
@@ -814,7 +816,7 @@ static int parse_tokens(struct expect_tokens *p, const struct expect_names *name
 	r = parse_path(p, e, &unit, err);
 	if (r)
 		return r;
-	r = parse_window(p, e, err);
+	r = parse_phase(p, e, err);
 	if (r)
 		return r;
 	r = parse_value(p, e, unit, err);
@@ -900,7 +902,7 @@ struct metric_value expect__value(const struct expect *e, const json_t *summary,
 	const struct metric *m = e->metric;
 	struct metric_step steps[METRIC_STEPS_MAX];
 	size_t n = metric__steps(m, steps);
-	const char *last = m->scope == SCOPE_SIBLING ? m->siblings[e->window] : e->percentile;
+	const char *last = m->scope == SCOPE_SIBLING ? m->siblings[e->phase] : e->percentile;
 
 	if (last)
 		snprintf(steps[n - 1].name, sizeof(steps->name), "%s", last);

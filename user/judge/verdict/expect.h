@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * expect.h: evaluates "path [in window] op value" against a summary. Paths are those of
+ * expect.h: evaluates "path [in phase] op value" against a summary. Paths are those of
  * summary.json, with dots, and with `[name]` or `[0]` to select an element. The unit suffix of a
- * name may be omitted, and so may the index if there is only one element. A window is `baseline`,
+ * name may be omitted, and so may the index if there is only one element. A phase is `baseline`,
  * `fault`, `recovery` or `fault NAME` (windowed.c).
  */
 #ifndef CHAOS_VERDICT_EXPECT_H
@@ -24,8 +24,8 @@ struct expect {
 	char *index[METRIC_STEPS_MAX]; /* for each step of the path, or NULL */
 	const char *percentile;	       /* the last step, if the metric has any_percentile */
 	double quantile;	       /* its value, from 0 to 1 */
-	enum expect_window window;
-	char *fault; /* name of the fault, for WINDOW_NAMED */
+	enum expect_phase phase;
+	char *fault; /* name of the fault, for IN_NAMED_FAULT */
 	enum expect_op op;
 	double number; /* in the unit of the metric; a level; 0 or 1; infinite for `never` */
 	char *string;  /* a string value */
@@ -42,7 +42,7 @@ static inline void cleanup_expect(struct expect **e)
 }
 
 /*
- * Returns the value at the path of @e in @summary, which must be that of its window. If it is
+ * Returns the value at the path of @e in @summary, which must be that of its phase. If it is
  * unknown, @why has the reason. Unless @path is NULL, the full path is appended to it.
  */
 struct metric_value expect__value(const struct expect *e, const json_t *summary, struct text *path,
@@ -62,7 +62,8 @@ char *expect__format(const struct expect *e, struct metric_value v);
 struct expect_names {
 	const char *const *faults, *const *resources, *const *workloads;
 	size_t n_faults, n_resources, n_workloads;
-	size_t n_written; /* more names in @faults, which stand for several and are only windows */
+	/* Further names in @faults, each for a group of faults. Only `in fault NAME` takes them. */
+	size_t n_fault_groups;
 	const char *const *checks; /* of each workload: set, none ...; may be NULL */
 	/*
 	 * The endpoints with counted requests, and all endpoints; NULL if their members are pods.

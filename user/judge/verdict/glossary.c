@@ -60,16 +60,16 @@ static json_t *choices_json(const char *const *choices)
 	return all;
 }
 
-static json_t *windows_json(const struct metric *m)
+static json_t *phases_json(const struct metric *m)
 {
-	static const char *const names[] = {[WINDOW_BASELINE] = "baseline",
-					    [WINDOW_FAULT] = "fault",
-					    [WINDOW_RECOVERY] = "recovery",
-					    [WINDOW_NAMED] = "fault NAME"};
+	static const char *const names[] = {[IN_BASELINE] = "baseline",
+					    [IN_FAULT] = "fault",
+					    [IN_RECOVERY] = "recovery",
+					    [IN_NAMED_FAULT] = "fault NAME"};
 	json_t *all = json_array();
 
-	for (enum expect_window w = WINDOW_BASELINE; w <= WINDOW_NAMED; w++)
-		if (!metric__window_error(m, w))
+	for (enum expect_phase w = IN_BASELINE; w <= IN_NAMED_FAULT; w++)
+		if (!metric__phase_error(m, w))
 			json_array_append_new(all, json_string(names[w]));
 	return all;
 }
@@ -91,7 +91,7 @@ static json_t *metric_json(const struct metric *m)
 	json_object_update_new(o, json_pack("{s:o,s:b,s:s,s:s?,s:o}", "needs", needs_json(m->needs),
 					    "performance", m->performance, "subject",
 					    subjects[m->subject], "worse", directions[m->worse],
-					    "windows", windows_json(m)));
+					    "windows", phases_json(m)));
 	json_object_update_new(o, json_pack("{s:s?,s:o,s:s?}", "default", m->by_default,
 					    "default_needs", needs_json(m->default_needs),
 					    "allow_as", m->allow_as));

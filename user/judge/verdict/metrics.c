@@ -249,7 +249,7 @@ static struct metric_value claim_ended(const struct metric_at *at)
 {
 	const struct claim *c = at->element;
 
-	return count(c->end == CLAIM_DENIED || c->end == CLAIM_EPOCH);
+	return count(c->end == CLAIM_OTHER_ROLE || c->end == CLAIM_EPOCH);
 }
 
 /* ---- availability, requests, latency ---- */
@@ -716,10 +716,10 @@ static const struct metric_list links = {.names = NAMES_EDGES}; /* see explore/l
 #define FROM_FAULT "it is measured from the start or the end of the fault"
 #define COUNTED "it is counted over the whole run"
 #define AGAINST_BASELINE "it compares the time after the faults with the baseline"
-/* "Nothing was lost" is vacuous in a window in which no write was acknowledged. */
-#define OF_ACKED                                                      \
-	.scope = SCOPE_COMPLETED, .window_needs = "writes.set_acked", \
-	.if_window_empty = "no write succeeded in that window"
+/* "Nothing was lost" is vacuous in a phase in which no write was acknowledged. */
+#define OF_ACKED                                                     \
+	.scope = SCOPE_COMPLETED, .phase_needs = "writes.set_acked", \
+	.if_phase_empty = "no write succeeded in that phase"
 
 #define RESOURCE(name)                                                       \
 	.path = "split_brain.resources[resource]." name, .list = &resources, \
@@ -730,7 +730,7 @@ static const struct metric_list links = {.names = NAMES_EDGES}; /* see explore/l
 #define FAILOVER(name, member)                                                            \
 	.path = "split_brain.resources[resource].failovers[#]." name, .list = &failovers, \
 	.needs = {&need_roles}, .unit = UNIT_SECONDS, .label = true,                      \
-	.field = MEMBER(struct failover, member), .no_window = FROM_FAULT
+	.field = MEMBER(struct failover, member), .why_no_phase = FROM_FAULT
 #define NO_SAMPLE "no role probe of this resource returned a valid result"
 #define NO_STEPDOWN "no leader that was cut off stepped down"
 #define NO_ELECTION "no new leader was elected after a fault"
@@ -768,10 +768,10 @@ static const struct metric_list links = {.names = NAMES_EDGES}; /* see explore/l
 #define LOAD(name) .path = "herd.metrics[metric@]." name, .list = &loads, .performance = true
 #define OF_LOAD(member) MEMBER(struct herd_metric, member)
 #define OF_WORKLOAD(member) .field = OF_LOAD(member), .needs = {&need_herd_workload}
-#define BY_WINDOW(baseline, name)                                            \
-	.scope = SCOPE_SIBLING, .siblings = {[WINDOW_BASELINE] = baseline,   \
-					     [WINDOW_FAULT] = "fault_" name, \
-					     [WINDOW_RECOVERY] = "recovery_" name}
+#define BY_PHASE(baseline, name)                                         \
+	.scope = SCOPE_SIBLING, .siblings = {[IN_BASELINE] = baseline,   \
+					     [IN_FAULT] = "fault_" name, \
+					     [IN_RECOVERY] = "recovery_" name}
 #define LOAD_IN(window, bad, when)                                                                 \
 	{LOAD(#window "_per_s"), .unit = UNIT_PER_S, .field = OF_LOAD(window.per_s),               \
 	 .help = "Mean rate " when ".", .worse = bad},                                             \
@@ -788,16 +788,16 @@ static const struct metric_list links = {.names = NAMES_EDGES}; /* see explore/l
 	.if_absent = "the run has no such window", .optional = true, .label = true,           \
 	.subject = SUBJECT_FAULT, .performance = true
 
-#define TRAFFIC(name)                                                                       \
-	.path = "traffic.services[service]." name, .list = &services, .no_window = COUNTED, \
+#define TRAFFIC(name)                                                                          \
+	.path = "traffic.services[service]." name, .list = &services, .why_no_phase = COUNTED, \
 	.performance = true
 #define FAULT(name)                                                              \
 	.path = "faults[name]." name, .list = &faults, .subject = SUBJECT_FAULT, \
-	.no_window = "hits are counted over the whole run"
+	.why_no_phase = "hits are counted over the whole run"
 #define EDGE(name, member)                                                            \
 	.path = "faults[name].edges[from>to]." name, .list = &edges,                  \
 	.field = MEMBER(struct history_edge_hits, member), .needs = {&need_counters}, \
-	.subject = SUBJECT_FAULT, .no_window = "hits are counted over the whole run"
+	.subject = SUBJECT_FAULT, .why_no_phase = "hits are counted over the whole run"
 #define LINK(name) .path = "links[from>to]." name, .list = &links
 #define LINK_RESULT                                \
 	.unit = UNIT_STRING, .good = "unaffected", \
@@ -844,7 +844,7 @@ const struct metric metric_table[] = {
 	 .field = OF(writes.all.final),
 	 .help = "Values that are on at least one replica at the end.",
 	 .needs = NEEDS_FINAL(),
-	 .no_window = WHOLE_FINAL},
+	 .why_no_phase = WHOLE_FINAL},
 	{.path = "writes.lost",
 	 .field = OF(writes.all.lost),
 	 .at_least = OF(writes.lost_at_least),
@@ -867,14 +867,14 @@ const struct metric metric_table[] = {
 	 .help = "Values that a replica has more than once, whether or not their write was retried.",
 	 .needs = NEEDS_FINAL(),
 	 .worse = WORSE_HIGHER,
-	 .no_window = WHOLE_FINAL,
+	 .why_no_phase = WHOLE_FINAL,
 	 .by_default = "== 0"},
 	{.path = "writes.duplicated_retries",
 	 .field = OF(writes.all.duplicated_retries),
 	 .help = "Duplicated values whose write the client had retried.",
 	 .needs = NEEDS_FINAL(),
 	 .worse = WORSE_HIGHER,
-	 .no_window = WHOLE_FINAL},
+	 .why_no_phase = WHOLE_FINAL},
 	{.path = "writes.vanished",
 	 .field = OF(writes.all.vanished),
 	 .at_least = OF(writes.vanished_at_least),
@@ -882,7 +882,7 @@ const struct metric metric_table[] = {
 	 .help = "Unacknowledged writes that a read has found, and that are on no replica at the end.",
 	 .needs = NEEDS_FINAL(),
 	 .worse = WORSE_HIGHER,
-	 .no_window = WHOLE_FINAL,
+	 .why_no_phase = WHOLE_FINAL,
 	 .by_default = "== 0"},
 	{.path = "writes.recovered",
 	 .field = OF(writes.all.recovered),
@@ -894,14 +894,14 @@ const struct metric metric_table[] = {
 	 .help = "Writes that definitely failed, and are on a replica at the end.",
 	 .needs = NEEDS_FINAL(&need_whole_record),
 	 .worse = WORSE_HIGHER,
-	 .no_window = WHOLE_FINAL,
+	 .why_no_phase = WHOLE_FINAL,
 	 .by_default = "== 0"},
 	{.path = "writes.unexpected",
 	 .field = OF(writes.all.unexpected),
 	 .help = "Values in the final reads that were never written.",
 	 .needs = NEEDS_FINAL(&need_whole_record),
 	 .worse = WORSE_HIGHER,
-	 .no_window = WHOLE_FINAL,
+	 .why_no_phase = WHOLE_FINAL,
 	 .by_default = "== 0"},
 	{.path = "writes.diverged",
 	 .unit = UNIT_BOOL,
@@ -911,7 +911,7 @@ const struct metric metric_table[] = {
 		   &need_several_finals},
 	 .if_absent = "a replica did not respond to the final read, or the system had not settled",
 	 .worse = WORSE_HIGHER,
-	 .no_window = WHOLE_FINAL,
+	 .why_no_phase = WHOLE_FINAL,
 	 .by_default = "== false",
 	 .default_needs = {&need_replicas},
 	 .allow_as = "writes.unreplicated"},
@@ -1001,13 +1001,13 @@ const struct metric metric_table[] = {
 	 .field = MEMBER(struct split_resource, outlived_ns),
 	 .at_least = MEMBER(struct split_resource, ongoing),
 	 .help = "Longest time for which two claims that overlapped during a fault still did so after its heal.",
-	 .if_absent = "no fault was healed", .worse = WORSE_HIGHER, .no_window = FROM_FAULT},
+	 .if_absent = "no fault was healed", .worse = WORSE_HIGHER, .why_no_phase = FROM_FAULT},
 	{RESOURCE("t_stepdown_s"), .unit = UNIT_SECONDS, .get = resource_stepdown,
 	 .help = "Longest time from the start of a fault until the old leader stepped down, or stopped responding to anything.",
-	 .if_absent = NO_STEPDOWN, .worse = WORSE_HIGHER, .no_window = FROM_FAULT},
+	 .if_absent = NO_STEPDOWN, .worse = WORSE_HIGHER, .why_no_phase = FROM_FAULT},
 	{RESOURCE("t_elect_s"), .unit = UNIT_SECONDS, .get = resource_elect,
 	 .help = "Longest time from the start of a fault until a new leader was elected.",
-	 .if_absent = NO_ELECTION, .worse = WORSE_HIGHER, .no_window = FROM_FAULT},
+	 .if_absent = NO_ELECTION, .worse = WORSE_HIGHER, .why_no_phase = FROM_FAULT},
 	{RESOURCE("unattributed_writes"), .field = MEMBER(struct split_resource, unattributed),
 	 .help = "Writes during an overlap that cannot be attributed to either leader.",
 	 .if_absent = NO_SAMPLE, .scope = SCOPE_COMPLETED},
@@ -1070,7 +1070,7 @@ const struct metric metric_table[] = {
 	 .good = "pass",
 	 .help = "Result of a check: pass, fail or unknown.",
 	 .needs = {&need_workloads, &need_check_result},
-	 .no_window = "a check needs the whole history"},
+	 .why_no_phase = "a check needs the whole history"},
 	{.path = "checks[name].check",
 	 .list = &checks,
 	 .unit = UNIT_STRING,
@@ -1083,7 +1083,7 @@ const struct metric metric_table[] = {
 	 .help = "Violations that the check found.",
 	 .needs = {&need_workloads, &need_check_result},
 	 .worse = WORSE_HIGHER,
-	 .no_window = "a check needs the whole history",
+	 .why_no_phase = "a check needs the whole history",
 	 .by_default = "== 0",
 	 .default_needs = {&need_other_than_set}},
 	{.path = "checks[name].lost",
@@ -1093,7 +1093,7 @@ const struct metric metric_table[] = {
 	 .needs = {&need_workloads, &need_queue},
 	 .if_absent = "there was no final read",
 	 .worse = WORSE_HIGHER,
-	 .no_window = WHOLE_FINAL,
+	 .why_no_phase = WHOLE_FINAL,
 	 .by_default = "== 0"},
 
 	{CONSUMERS("received"), .field = OF_CONSUMERS(received),
@@ -1101,11 +1101,11 @@ const struct metric metric_table[] = {
 	 .worse = WORSE_LOWER, .scope = SCOPE_COMPLETED},
 	{CONSUMERS("missed", &need_final_reads, &need_whole_record), .get = missed_messages,
 	 .help = "Acknowledged messages that are in the log at the end, and that the consumers skipped; a bound if they had not caught up.",
-	 .worse = WORSE_HIGHER, .no_window = WHOLE_FINAL, .by_default = "== 0"},
+	 .worse = WORSE_HIGHER, .why_no_phase = WHOLE_FINAL, .by_default = "== 0"},
 	{CONSUMERS("unexpected", &need_final_reads, &need_whole_record),
 	 .field = OF_CONSUMERS(unexpected),
 	 .help = "Numbers that were received, but never sent; messages of other applications are ignored.",
-	 .worse = WORSE_HIGHER, .no_window = COUNTED, .by_default = "== 0"},
+	 .worse = WORSE_HIGHER, .why_no_phase = COUNTED, .by_default = "== 0"},
 	{CONSUMERS("reordered"), .field = OF_CONSUMERS(reordered),
 	 .help = "Messages that a consumer received right after a higher offset of their partition without a rebalance, or first received after a later message.",
 	 .worse = WORSE_HIGHER, .scope = SCOPE_COMPLETED, .by_default = "== 0",
@@ -1161,7 +1161,8 @@ const struct metric metric_table[] = {
 	 .help = "Longest time without a successful operation while no fault was active. "
 		 "A gap counts if at least ten requests were due in it, or two failed. "
 		 "With fewer than ten, if the failures span less than half of the gap, only that span counts. "
-		 "After a heal, the minimum response time is not counted.",
+		 "If even the fastest write or request took 100 ms or more, a gap begins no earlier than that long after a heal, "
+		 "because no response can arrive sooner.",
 	 .needs = {&need_workloads},
 	 .if_absent = "no write or request succeeded",
 	 .optional = true,
@@ -1235,7 +1236,7 @@ const struct metric metric_table[] = {
 	 .needs = {&need_roles},
 	 .if_absent = NO_STEPDOWN,
 	 .worse = WORSE_HIGHER,
-	 .no_window = FROM_FAULT},
+	 .why_no_phase = FROM_FAULT},
 	{.path = "availability.t_elect_s",
 	 .performance = true,
 	 .unit = UNIT_SECONDS,
@@ -1246,7 +1247,7 @@ const struct metric metric_table[] = {
 	 .needs = {&need_roles},
 	 .if_absent = NO_ELECTION,
 	 .worse = WORSE_HIGHER,
-	 .no_window = FROM_FAULT},
+	 .why_no_phase = FROM_FAULT},
 	{.path = "availability.heal_tail_s",
 	 .performance = true,
 	 .unit = UNIT_SECONDS,
@@ -1257,7 +1258,7 @@ const struct metric metric_table[] = {
 	 .help = "Time from the end of the fault until operations succeeded on every side and the old leader had stepped down.",
 	 .if_absent = "no fault ended, or nothing succeeded after it",
 	 .worse = WORSE_HIGHER,
-	 .no_window = FROM_FAULT},
+	 .why_no_phase = FROM_FAULT},
 	{.path = "availability.old_claim_end_after_heal_s",
 	 .performance = true,
 	 .unit = UNIT_SECONDS,
@@ -1267,7 +1268,7 @@ const struct metric metric_table[] = {
 	 .needs = {&need_roles},
 	 .if_absent = "no old leader stepped down after a fault ended",
 	 .worse = WORSE_HIGHER,
-	 .no_window = FROM_FAULT},
+	 .why_no_phase = FROM_FAULT},
 	{.path = "availability.first_ack_everywhere_s",
 	 .performance = true,
 	 .unit = UNIT_SECONDS,
@@ -1278,7 +1279,7 @@ const struct metric metric_table[] = {
 	 .needs = {&need_workloads},
 	 .if_absent = "no write or request followed a heal",
 	 .worse = WORSE_HIGHER,
-	 .no_window = FROM_FAULT},
+	 .why_no_phase = FROM_FAULT},
 	{.path = "availability.replicas_equal_s",
 	 .performance = true,
 	 .unit = UNIT_SECONDS,
@@ -1289,7 +1290,7 @@ const struct metric metric_table[] = {
 	 .needs = {&need_workloads, &need_checked_workloads, &need_faults},
 	 .if_absent = "no fault has ended, no write was acknowledged, or no replica was read",
 	 .worse = WORSE_HIGHER,
-	 .no_window = FROM_FAULT},
+	 .why_no_phase = FROM_FAULT},
 
 	{.path = "requests.due",
 	 .performance = true,
@@ -1378,7 +1379,7 @@ const struct metric metric_table[] = {
 	 .needs = NEEDS_REQUESTS,
 	 .if_absent = "no request was due before the first fault",
 	 .worse = WORSE_HIGHER,
-	 .no_window = "it is the error rate of the baseline"},
+	 .why_no_phase = "it is the error rate of the baseline"},
 	{.path = "requests.failed_excess",
 	 .performance = true,
 	 .unit = UNIT_RATIO,
@@ -1397,7 +1398,7 @@ const struct metric metric_table[] = {
 		 "requests were not sent, or were still failing when the run ended; failures count only from 5 to 10 s after a heal, so a longer `duration` may decide it",
 	 .optional = true,
 	 .worse = WORSE_HIGHER,
-	 .no_window = "it covers the time outside of the faults",
+	 .why_no_phase = "it covers the time outside of the faults",
 	 .by_default = "<= 1%",
 	 .allow_as = "requests.failed"},
 	{.path = "requests.endpoints[endpoint].due",
@@ -1447,7 +1448,7 @@ const struct metric metric_table[] = {
 	 .if_absent =
 		 "a server has exited, and its exit status could not be read; `allow: [servers.crashed]` accepts that",
 	 .worse = WORSE_HIGHER,
-	 .no_window = COUNTED,
+	 .why_no_phase = COUNTED,
 	 .by_default = "== 0"},
 
 	{.path = "probes[name].verdict",
@@ -1457,7 +1458,7 @@ const struct metric metric_table[] = {
 	 .good = "pass",
 	 .help = "Result of a probe: pass or fail.",
 	 .needs = {&need_probes, &need_probe_verdict},
-	 .no_window = "the verdict is about the whole run",
+	 .why_no_phase = "the verdict is about the whole run",
 	 .by_default = "== pass",
 	 .default_needs = {&need_probe_start, &need_probe_response}},
 	{.path = "probes[name].samples",
@@ -1489,7 +1490,7 @@ const struct metric metric_table[] = {
 	 .help = "Result of an invariant: fail if it had a wrong result when it had to be true, pass if it was seen to be true.",
 	 .needs = {&need_invariants},
 	 .why = MEMBER(struct invariant, why),
-	 .no_window = "an invariant says itself when it must be true",
+	 .why_no_phase = "an invariant already defines when it must be true",
 	 .by_default = "== pass"},
 	{.path = "invariants[name].violations",
 	 .list = &invariants,
@@ -1498,7 +1499,7 @@ const struct metric metric_table[] = {
 	 .needs = {&need_invariants},
 	 .why = MEMBER(struct invariant, why),
 	 .worse = WORSE_HIGHER,
-	 .no_window = "an invariant says itself when it must be true"},
+	 .why_no_phase = "an invariant already defines when it must be true"},
 	{.path = "invariants[name].time_s",
 	 .list = &invariants,
 	 .unit = UNIT_SECONDS,
@@ -1509,7 +1510,7 @@ const struct metric metric_table[] = {
 	 .needs = {&need_invariants},
 	 .if_absent = "the invariant has no `within`, or no result after a heal",
 	 .worse = WORSE_HIGHER,
-	 .no_window = "it is measured from each heal"},
+	 .why_no_phase = "it is measured from each heal"},
 
 	{.path = "commands[name].exit_status",
 	 .list = &commands,
@@ -1518,7 +1519,7 @@ const struct metric metric_table[] = {
 	 .help = "Exit status of a workload's command, or 128 plus the number of the signal that terminated it.",
 	 .needs = {&need_commands, &need_own_exit},
 	 .worse = WORSE_HIGHER,
-	 .no_window = "a command exits once",
+	 .why_no_phase = "a command exits once",
 	 .by_default = "== 0"},
 
 	{.path = "recovery.time_s",
@@ -1534,7 +1535,7 @@ const struct metric metric_table[] = {
 	 .if_absent = "no request followed a heal",
 	 .optional = true,
 	 .worse = WORSE_HIGHER,
-	 .no_window = AGAINST_BASELINE,
+	 .why_no_phase = AGAINST_BASELINE,
 	 .by_default = "!= never",
 	 .default_needs = {&need_recovery, &need_last_heal}},
 	{.path = "recovery.goodput_baseline_per_s",
@@ -1546,7 +1547,7 @@ const struct metric metric_table[] = {
 	 .if_absent = "there was no time before the first fault",
 	 .worse = WORSE_LOWER,
 	 .samples = SAMPLES_GOODPUT_BEFORE,
-	 .no_window = AGAINST_BASELINE},
+	 .why_no_phase = AGAINST_BASELINE},
 	{.path = "recovery.goodput_after_per_s",
 	 .performance = true,
 	 .unit = UNIT_PER_S,
@@ -1556,7 +1557,7 @@ const struct metric metric_table[] = {
 	 .if_absent = "no request followed the last heal",
 	 .worse = WORSE_LOWER,
 	 .samples = SAMPLES_GOODPUT_AFTER,
-	 .no_window = AGAINST_BASELINE},
+	 .why_no_phase = AGAINST_BASELINE},
 
 	LATENCY("intended", response_time, SAMPLES_RESPONSE_TIMES,
 		"response time, from when an operation was scheduled"),
@@ -1586,14 +1587,14 @@ const struct metric metric_table[] = {
 	{LOAD("workload"), .unit = UNIT_STRING, .help = "The workload that is measured."},
 	{LOAD("peak_per_s"), .unit = UNIT_PER_S, .field = OF_LOAD(later.peak_per_s),
 	 .help = "Peak rate.", .worse = WORSE_HIGHER,
-	 BY_WINDOW("baseline_peak_per_s", "peak_per_s")},
+	 BY_PHASE("baseline_peak_per_s", "peak_per_s")},
 	{LOAD("pbr"), .unit = UNIT_RATIO, .field = OF_LOAD(pbr),
 	 .help = "Peak to baseline ratio: the highest rate divided by the mean before the faults.",
-	 .worse = WORSE_HIGHER, BY_WINDOW(NULL, "pbr"),
-	 .no_window = "it is measured against the baseline"},
+	 .worse = WORSE_HIGHER, BY_PHASE(NULL, "pbr"),
+	 .why_no_phase = "it is measured against the baseline"},
 	{LOAD("fano"), .unit = UNIT_RATIO, .get = load_fano,
 	 .help = "Fano factor: variance divided by mean, which is 1 for independent arrivals.",
-	 .worse = WORSE_HIGHER, BY_WINDOW("baseline_fano", "fano")},
+	 .worse = WORSE_HIGHER, BY_PHASE("baseline_fano", "fano")},
 	{LOAD("synchrony_period_s"), .unit = UNIT_SECONDS, .field = OF_LOAD(synchrony.period_ns),
 	 .help = "Period of synchronized bursts.", .if_absent = "no period was found"},
 	{LOAD("synchrony_r"), .unit = UNIT_RATIO, .field = OF_LOAD(synchrony.r),
@@ -1684,12 +1685,12 @@ const struct metric metric_table[] = {
 	 .performance = true,
 	 .list = &drops,
 	 .help = "Packets that the kernel dropped, by reason.",
-	 .no_window = COUNTED},
+	 .why_no_phase = COUNTED},
 	{.path = "traffic.resets[reason@].packets",
 	 .performance = true,
 	 .list = &resets,
 	 .help = "Resets that the kernel sent, by reason.",
-	 .no_window = COUNTED},
+	 .why_no_phase = COUNTED},
 
 	{FAULT("armed_at_s"), .unit = UNIT_SECONDS, .get = fault_armed, .label = true,
 	 .help = "When the fault was first active.", .if_absent = "the fault was never armed"},

@@ -19,12 +19,12 @@
 struct analysis;
 struct evidence;
 
-enum expect_window {
-	WINDOW_RUN, /* the expectation has no window */
-	WINDOW_BASELINE,
-	WINDOW_FAULT,
-	WINDOW_RECOVERY,
-	WINDOW_NAMED, /* `fault NAME` */
+enum expect_phase {
+	IN_WHOLE_RUN, /* the expectation has no phase */
+	IN_BASELINE,
+	IN_FAULT,
+	IN_RECOVERY,
+	IN_NAMED_FAULT, /* `fault NAME` */
 };
 
 enum metric_unit {
@@ -40,11 +40,11 @@ enum metric_unit {
 };
 
 /*
- * How a window (`in fault`) applies to a metric:
+ * How a phase (`in fault`) applies to a metric:
  *
- *   SCOPE_RUN        it cannot have a window
- *   SCOPE_COMPLETED  only operations that completed in the window count
- *   SCOPE_SCHEDULED  only operations that were scheduled in the window count
+ *   SCOPE_RUN        it cannot have a phase
+ *   SCOPE_COMPLETED  only operations that completed in the phase count
+ *   SCOPE_SCHEDULED  only operations that were scheduled in the phase count
  *   SCOPE_SIBLING    another member of the same object has the value; see metric.siblings
  */
 enum metric_scope { SCOPE_RUN, SCOPE_COMPLETED, SCOPE_SCHEDULED, SCOPE_SIBLING };
@@ -163,11 +163,11 @@ struct metric {
 	const char *help;     /* the definition, then any conditions and exceptions */
 	enum metric_unit unit;
 	const char *const *choices; /* the values of a string, up to NULL */
-	const char *good;	    /* the one of them that is no violation */
+	const char *good;	    /* the one of them that is not a violation */
 	double max;		    /* the highest possible value; 0 if there is none */
 	bool negative;		    /* it can be below 0 */
 	bool finite; /* a time that cannot be "never", even if only a lower bound is known */
-	bool label;  /* it names or dates something, so runs are not compared by it */
+	bool label;  /* a name or a timestamp, so runs are not compared by it */
 
 	/* The value is @field, or what @get returns, or else what the list's analyzer wrote. */
 	const struct metric_list *list; /* the innermost one in @path */
@@ -196,10 +196,10 @@ struct metric {
 	enum metric_samples samples;
 
 	enum metric_scope scope;
-	const char *no_window;		    /* why it cannot have a window; there is a default */
-	const char *siblings[WINDOW_NAMED]; /* by window, for SCOPE_SIBLING */
-	const char *window_needs;	    /* a count that must not be 0 in the window ... */
-	const char *if_window_empty;	    /* ... and the reason if it is */
+	const char *why_no_phase;	      /* why it cannot have a phase; there is a default */
+	const char *siblings[IN_NAMED_FAULT]; /* by phase, for SCOPE_SIBLING */
+	const char *phase_needs;	      /* a count that must not be 0 in the phase ... */
+	const char *if_phase_empty;	      /* ... and the reason if it is */
 
 	const char *by_default; /* the default expectation, such as "== 0", for each element */
 	/* Further evidence, without which the default is omitted or cannot pass. */

@@ -88,15 +88,15 @@ const char *metric__unit(const struct metric *m)
 	return m->unit >= UNIT_BYTES && m->unit <= UNIT_PER_S ? metric_unit__name(m->unit) : NULL;
 }
 
-const char *metric__window_error(const struct metric *m, enum expect_window w)
+const char *metric__phase_error(const struct metric *m, enum expect_phase w)
 {
-	if (w == WINDOW_RUN || m->scope == SCOPE_COMPLETED || m->scope == SCOPE_SCHEDULED)
+	if (w == IN_WHOLE_RUN || m->scope == SCOPE_COMPLETED || m->scope == SCOPE_SCHEDULED)
 		return NULL;
-	if (m->scope == SCOPE_SIBLING && w == WINDOW_NAMED)
+	if (m->scope == SCOPE_SIBLING && w == IN_NAMED_FAULT)
 		return "it is measured for all faults together";
 	if (m->scope == SCOPE_SIBLING && m->siblings[w])
 		return NULL;
-	return m->no_window ?: "it is about the whole run";
+	return m->why_no_phase ?: "it is about the whole run";
 }
 
 /* ---- values ---- */

@@ -33,8 +33,8 @@ const char *metric__unit_suffix(const char *name);
 const char *metric_unit__name(enum metric_unit unit);
 /* Returns the name of the unit if it is a physical one, which paths have as a suffix, or NULL. */
 const char *metric__unit(const struct metric *m);
-/* Returns why the metric cannot have window @w, or NULL if it can. */
-const char *metric__window_error(const struct metric *m, enum expect_window w);
+/* Returns why the metric cannot have phase @w, or NULL if it can. */
+const char *metric__phase_error(const struct metric *m, enum expect_phase w);
 
 /* Appends the index of @element, which is at position @i of the array of @step: "[n1>n2]". */
 void metric_step__add_index(const struct metric_step *step, const json_t *element, size_t i,

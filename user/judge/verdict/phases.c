@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * phases.c: evaluates a few metrics in each window exactly as an expectation does, so that the table
+ * phases.c: evaluates a few metrics in each phase exactly as an expectation does, so that the table
  * of phases cannot contradict the verdict.
  */
 #include "judge/verdict/phases.h"
@@ -20,7 +20,7 @@
 #include <math.h>
 #include <string.h>
 
-/* Each window costs a pass over all operations, so more faults than this share one row. */
+/* Each phase costs a pass over all operations, so more faults than this share one row. */
 #define FAULT_ROWS_MAX 16
 /* For the same reason, more workloads than this have no rows of their own. */
 #define WORKLOAD_ROWS_MAX 6
@@ -147,7 +147,7 @@ static const json_t *same_workload(const json_t *row, const json_t *part)
 /* An earlier fault may still have effects, so the sentence says when it happened, and not why. */
 static json_t *change_json(const json_t *row, const json_t *baseline)
 {
-	const char *window = json__text(row, "window", "");
+	const char *phase = json__text(row, "window", "");
 	const json_t *parts = json_object_get(row, "workloads"), *part;
 	_cleanup_(cleanup_text) struct text t = {0};
 	size_t i;
@@ -157,13 +157,13 @@ static json_t *change_json(const json_t *row, const json_t *baseline)
 		describe_change(part, same_workload(baseline, part), &t);
 	if (!parts)
 		describe_change(row, baseline, &t);
-	if (!t.n || !strcmp(window, "baseline"))
+	if (!t.n || !strcmp(phase, "baseline"))
 		return json_null();
-	if (!strcmp(window, BETWEEN))
+	if (!strcmp(phase, BETWEEN))
 		return json_sprintf("Between the faults, %s.", t.v);
-	if (!strcmp(window, "recovery"))
+	if (!strcmp(phase, "recovery"))
 		return json_sprintf("After the faults, %s.", t.v);
-	return json_sprintf("During %s, %s.", strcmp(window, "fault") ? window : "the faults", t.v);
+	return json_sprintf("During %s, %s.", strcmp(phase, "fault") ? phase : "the faults", t.v);
 }
 
 /* No request is due after the planned duration, while the last ones are still in flight. */
@@ -270,10 +270,10 @@ static void add_row(const struct analysis *a, const char *name, json_t *faults,
 	json_array_insert(rows, at, row);
 }
 
-static void add_window(const struct analysis *a, enum expect_window window, const char *kind,
-		       const char *fault, json_t *rows)
+static void add_phase(const struct analysis *a, enum expect_phase phase, const char *kind,
+		      const char *fault, json_t *rows)
 {
-	const struct expect e = {.window = window, .fault = (char *)fault};
+	const struct expect e = {.phase = phase, .fault = (char *)fault};
 	_cleanup_free_ char *name = xasprintf("%s%s%s", kind, fault ? " " : "", fault ?: "");
 	json_auto_t *faults = json_pack("[s*]", fault);
 	_cleanup_(cleanup_windows) struct windows times = {0};
@@ -324,10 +324,10 @@ static void add_faults(const struct analysis *a, const struct history_fault *con
 	if (n <= FAULT_ROWS_MAX)
 		overlaps__compute(faults, n, &c);
 	if (n > FAULT_ROWS_MAX || c.n > COMBINATIONS_MAX)
-		return add_window(a, WINDOW_FAULT, "fault", NULL, rows);
+		return add_phase(a, IN_FAULT, "fault", NULL, rows);
 	for (size_t i = 0; i < n; i++)
 		if (!(c.overlapping >> i & 1))
-			add_window(a, WINDOW_NAMED, "fault", faults[i]->name, rows);
+			add_phase(a, IN_NAMED_FAULT, "fault", faults[i]->name, rows);
 	for (size_t i = 0; i < c.n; i++)
 		add_combination(a, faults, &c.v[i], rows);
 }
@@ -370,9 +370,9 @@ json_t *phases__json(const struct analysis *a)
 		if (h->faults[i].actual.n)
 			active[n++] = &h->faults[i];
 	qsort(active, n, sizeof(void *), by_start);
-	add_window(a, WINDOW_BASELINE, "baseline", NULL, rows);
+	add_phase(a, IN_BASELINE, "baseline", NULL, rows);
 	add_faults(a, active, n, rows);
 	add_gaps(a, rows);
-	add_window(a, WINDOW_RECOVERY, "recovery", NULL, rows);
+	add_phase(a, IN_RECOVERY, "recovery", NULL, rows);
 	return rows;
 }

@@ -27,7 +27,7 @@ static const struct {
 	/* test: a_default_needs_its_evidence */
 	{.rule = "A default that does not apply to the experiment is omitted. One that applies is judged with or without `expect`."},
 	/* test: only_the_same_value_replaces_a_default */
-	{.rule = "A default is replaced only by an expectation on the same metric and the same element, without a window."},
+	{.rule = "A default is replaced only by an expectation on the same metric and the same element, without a phase."},
 	/* test: allowed_defaults_do_not_fail */
 	{.rule = "A default that `allow:` names, by its metric or by a group such as `split_brain`, does not count. If it is not met, it is reported as allowed."},
 	/* test: a_bound_decides_one_side */
@@ -46,9 +46,9 @@ static const struct {
 	/* test: duplicates_after_a_rebalance_are_reported */
 	{.rule = "Duplicates and rebalances are only reported, because delivery is at least once."},
 	/* test: a_stall_is_no_service */
-	{.rule = "While no fault is active, consumers do not stall for more than 10 s. An empty poll ends no stall, and is none if no message waits."},
+	{.rule = "While no fault is active, consumers do not stall for more than 10 s. An empty poll does not end a stall. There is no stall while no message is waiting."},
 	/* test: the_start_up_is_no_stall */
-	{.rule = "The time until the first message of consumers is no stall for up to 30 s, or until a fault begins."},
+	{.rule = "The wait for the consumers' first message does not count as a stall for up to 30 s, or until a fault begins."},
 	/* test: a_wrong_response_fails_the_run */
 	{.rule = "No response with a status of success has a wrong body, not even during a fault."},
 	/* test: defaults_fail_a_run_without_expectations */
@@ -76,14 +76,14 @@ static const struct {
 	/* test: requests_against_their_baseline */
 	{.rule = "The error rate is at most 1 %, also before the first fault. Errors and timeouts during a fault and in the 5 to 10 s after it do not count."},
 	/* test: only_a_replica_may_refuse */
-	{.rule = "A write that a read-only replica refuses is no error while another node accepts writes. A custom system has no typed errors: there, a node that refuses all writes counts as a replica unless it claims leadership, accepted writes alongside another node in the baseline, or has no role probe and refuses reads too."},
+	{.rule = "A write that a read-only replica refuses is not an error while another node accepts writes. A custom system has no typed errors: there, a node that refuses all writes counts as a replica unless it claims leadership, accepted writes alongside another node in the baseline, or has no role probe and refuses reads too."},
 	/* test: a_server_that_exits */
 	{.rule = "No server exits unexpectedly, by a signal or with a non-zero status."},
 	{.heading = "What makes a result unknown"},
 	/* test: vacuous_passes_are_unknown */
 	{.rule = "The run did not complete, or events were lost."},
 	/* test: why_a_fault_hit_nothing */
-	{.rule = "A fault was never armed, or affected no packet, as a small loss may. The likely reason is reported. An MTU or a rate that no packet exceeded only gets a warning."},
+	{.rule = "A fault was never armed, or affected no packet, which can happen with a low loss rate. The likely reason is reported. An MTU or a rate that no packet exceeded only gets a warning."},
 	/* test: an_impaired_fault_never_passes */
 	{.rule = "A fault was not in effect for all of its window, or missed packets."},
 	/* test: a_weak_fault_explains_missing_damage */
@@ -95,7 +95,7 @@ static const struct {
 	/* test: a_slow_closed_loop_recovers */
 	{.rule = "A closed loop was slower after the last heal, but had too few responses for that to be significant."},
 	/* test: a_command_that_misses_the_faults */
-	{.rule = "The command of a workload missed all faults, although `at` and `for` let it meet one."},
+	{.rule = "The command of a workload missed all faults, although `at` and `for` allowed it to overlap one."},
 	/* test: results_that_cannot_be_parsed */
 	{.rule = "Results of a command could not be parsed. Or its JUnit XML has failed tests although it exited with status 0, and no expectation is about requests."},
 	/* test: a_command_whose_requests_hang */

@@ -243,9 +243,10 @@ static struct window load_window(const struct history_workload *w)
 #define SHUTDOWN_NS (5 * NS_PER_S)
 
 /*
- * A slow test is no outage, so the silence of a suite counts in no metric. But if chaos had to end
- * that silence, status 0 says nothing about the test that was running. Any other status is unknown
- * anyway. JUnit XML has only durations, so its silence is all the time that no test accounts for.
+ * A slow test is not an outage, so the silence of a suite counts in no metric. But if chaos had to
+ * end that silence, status 0 says nothing about the test that was running. Any other status is
+ * unknown anyway. JUnit XML has only durations, so its silence is all the time that no test
+ * accounts for.
  */
 static int64_t hanging_ns(const struct history *h, size_t workload)
 {
@@ -338,7 +339,7 @@ static void find_evidence_gaps(const struct analysis *a, struct evidence_gaps *d
 
 /* ---- one expectation ---- */
 
-/* The summaries against which an expectation is evaluated: of the run, or of its window. */
+/* The summaries against which an expectation is evaluated: of the run, or of its phase. */
 struct summaries {
 	json_t *summary, *worst; /* @worst: as if every node had claimed during its sampling gaps */
 };
@@ -355,7 +356,7 @@ struct judgement {
 	struct summaries run;
 	struct evidence_gaps gaps;
 	struct history_names expect, allow;
-	json_t *replaced;     /* its keys are the full paths of the expectations without a window */
+	json_t *replaced;     /* its keys are the full paths of the expectations without a phase */
 	json_t *reasons;      /* of the verdict */
 	json_t *inconclusive; /* the distinct reasons why something is unknown */
 	enum verdict verdict;
@@ -390,20 +391,20 @@ static void cleanup_evaluation(struct evaluation *j)
 
 static void find_value(const struct judgement *x, struct evaluation *j, struct error *why)
 {
-	if (j->e->window == WINDOW_RUN && (!j->e->percentile || !x->a))
+	if (j->e->phase == IN_WHOLE_RUN && (!j->e->percentile || !x->a))
 		j->by = (struct summaries){json_incref(x->run.summary), json_incref(x->run.worst)};
 	else if (!x->a)
-		err__set(why, -ENOENT, "only a single run has windows");
+		err__set(why, -ENOENT, "only a single run has phases");
 	else
 		windowed__summary(x->a, j->e, &j->by.summary, &j->by.worst, why);
 	if (j->by.summary)
 		j->value = expect__value(j->e, j->by.summary, &j->path, why);
 }
 
-/* Returns whether the count that the metric needs in its window is 0 there. */
-static bool is_window_empty(const struct evaluation *j)
+/* Returns whether the count that the metric needs in its phase is 0 there. */
+static bool is_phase_empty(const struct evaluation *j)
 {
-	_cleanup_free_ char *text = xasprintf("%s == 0", j->e->metric->window_needs);
+	_cleanup_free_ char *text = xasprintf("%s == 0", j->e->metric->phase_needs);
 	_cleanup_(cleanup_expect) struct expect *e = NULL;
 	struct error err = {0};
 
@@ -431,8 +432,8 @@ static void check_vacuous(const struct judgement *x, struct evaluation *j)
 	const struct expect *e = j->e;
 	struct error err = {0};
 
-	if (e->window != WINDOW_RUN && e->metric->window_needs && is_window_empty(j))
-		add_once(j->own, e->metric->if_window_empty);
+	if (e->phase != IN_WHOLE_RUN && e->metric->phase_needs && is_phase_empty(j))
+		add_once(j->own, e->metric->if_phase_empty);
 	check_limit(x, j);
 	if (e->metric->sampled && x->a &&
 	    expect__test(e, expect__value(e, j->by.worst, NULL, &err)) != 1) {
@@ -467,7 +468,7 @@ static bool is_premature(const struct judgement *x, const struct evaluation *j)
 
 	return x->a && strcmp(x->a->h->end.status, "complete") != 0 &&
 	       strcmp(x->a->h->end.status, "aborted") != 0 && m->scope != SCOPE_RUN &&
-	       j->e->window != WINDOW_BASELINE && m->quantile != 1 &&
+	       j->e->phase != IN_BASELINE && m->quantile != 1 &&
 	       (m->unit == UNIT_RATIO || m->unit == UNIT_PER_S || m->unit == UNIT_MS);
 }
 
@@ -590,7 +591,7 @@ static json_t *apply_expectation(struct judgement *x, const char *text)
 	json_t *result;
 
 	evaluate(x, text, NULL, &j);
-	if (j.path.v && j.e->window == WINDOW_RUN)
+	if (j.path.v && j.e->phase == IN_WHOLE_RUN)
 		json_object_set_new_nocheck(x->replaced, j.path.v, json_true());
 	result = evaluation_json(text, &j);
 	count(x, &j, result);
@@ -694,7 +695,7 @@ int verdict__evaluate(const struct history *h, const json_t *summary, const char
 	r = expect__parse(text, &j.e, why);
 	if (r)
 		return r;
-	if (j.e->window != WINDOW_RUN || j.e->percentile)
+	if (j.e->phase != IN_WHOLE_RUN || j.e->percentile)
 		analysis__run(h, &a);
 	find_value(&x, &j, why);
 	if (j.value.kind == VALUE_UNKNOWN)

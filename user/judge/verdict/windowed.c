@@ -1,21 +1,22 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * windowed.c: summarizes a part of the run, for `PATH in WINDOW`.
+ * windowed.c: summarizes a part of the run, for `PATH in PHASE`.
  *
  *   baseline    from 0 to the first fault (the whole run if there was none)
  *   fault       all times in which any fault was active
  *   recovery    from the last heal to the end of the timeline; unknown if a fault was never cleared
  *   fault NAME  all times in which that fault was active
  *
- * The usual analyzers run on a slice of the history. It has the claims, clipped to the window, and
- * the operations that completed in the window. For latency and requests it has those due in it,
+ * The usual analyzers run on a slice of the history. It has the claims, clipped to the phase, and
+ * the operations that completed in the phase. For latency and requests it has those due in it,
  * because the delay that a fault causes belongs to that fault no matter when the operation
- * completes. Herd metrics come from the whole run, which already has them for each window.
+ * completes. Herd metrics come from the whole run, which already has them for each phase.
  *
  * Final reads and fault times are unchanged. So `writes.lost in fault` counts the writes that were
  * acknowledged during the fault and are missing from the final reads. A read is stale if it missed
- * an acknowledged write, even one from before the window. Availability is the longest time without
- * an acknowledgement within the window; each part of a window with several counts separately.
+ * an acknowledged write, even one from before the phase. Availability is the longest time without
+ * an acknowledgement within the phase. If the phase has several windows, each is measured
+ * separately.
  */
 #include "judge/verdict/windowed.h"
 #include "judge/analysis/analysis.h"
@@ -69,8 +70,8 @@ static bool is_cell_of(const struct history *h, const struct history_fault *f, c
 	return false;
 }
 
-static int named_window(const struct history *h, const char *name, struct windows *ret,
-			struct error *why)
+static int named_fault_windows(const struct history *h, const char *name, struct windows *ret,
+			       struct error *why)
 {
 	bool found = false, exact = false;
 
@@ -102,14 +103,14 @@ int windowed__times(const struct analysis *a, const struct expect *e, struct win
 	const struct timing *t = &a->timing;
 	int64_t start, end;
 
-	if (e->window == WINDOW_NAMED)
-		return named_window(a->h, e->fault, ret, why);
-	if (e->window == WINDOW_BASELINE) {
+	if (e->phase == IN_NAMED_FAULT)
+		return named_fault_windows(a->h, e->fault, ret, why);
+	if (e->phase == IN_BASELINE) {
 		start = 0;
 		end = t->first_fault_ns == HISTORY_NONE ? t->end_ns : t->first_fault_ns;
 	} else if (t->first_fault_ns == HISTORY_NONE) {
 		return err__set(why, -ENOENT, "no fault was armed");
-	} else if (e->window == WINDOW_FAULT) {
+	} else if (e->phase == IN_FAULT) {
 		for (size_t i = 0; i < t->faults.n; i++)
 			*ARRAY_ADD(ret->v, ret->n) = t->faults.v[i];
 		return 0;
@@ -246,7 +247,7 @@ static void slice_claims(const struct analysis *a, const struct windows *s, stru
 
 /* ---- the analysis of the slice ---- */
 
-/* Staleness comes from the whole run, because the missed write may precede the window. */
+/* Staleness comes from the whole run, because the missed write may precede the phase. */
 static void set_stale(const struct writes *whole, const struct history_slice *p, struct writes *w)
 {
 	w->reads_stale = 0;
@@ -341,10 +342,10 @@ int windowed__summary(const struct analysis *a, const struct expect *e, json_t *
 	_cleanup_(cleanup_windows) struct windows s = {0};
 	int r;
 
-	r = e->window == WINDOW_RUN ? 0 : windowed__times(a, e, &s, why);
+	r = e->phase == IN_WHOLE_RUN ? 0 : windowed__times(a, e, &s, why);
 	if (r)
 		return r;
-	if (e->window == WINDOW_RUN || e->metric->scope == SCOPE_SIBLING)
+	if (e->phase == IN_WHOLE_RUN || e->metric->scope == SCOPE_SIBLING)
 		summarize(a, e, ret, ret_worst);
 	else
 		summarize_slice(a, &(struct request_filter){&s, ALL_WORKLOADS}, e, ret, ret_worst);

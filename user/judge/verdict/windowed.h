@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* windowed.h: the summary of a part of the run, for expectations with `in WINDOW`. */
+/* windowed.h: the summary of a part of the run, for expectations with `in PHASE`. */
 #ifndef CHAOS_VERDICT_WINDOWED_H
 #define CHAOS_VERDICT_WINDOWED_H
 
@@ -11,14 +11,14 @@ struct analysis;
 struct expect;
 struct windows;
 
-/* Adds the times of the window of @e to @ret. It fails as windowed__summary() does. */
+/* Adds the times of the phase of @e to @ret. It fails as windowed__summary() does. */
 int windowed__times(const struct analysis *a, const struct expect *e, struct windows *ret,
 		    struct error *why);
 
 /*
  * Returns the summaries in which the path of @e is looked up (new references): the normal one, and
  * the worst case, in which every node claims during its sampling gaps. Returns -ENOENT, with the
- * reason in @why, if the run has no such window.
+ * reason in @why, if the run has no such phase.
  */
 int windowed__summary(const struct analysis *a, const struct expect *e, json_t **ret,
 		      json_t **ret_worst, struct error *why);

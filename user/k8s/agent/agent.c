@@ -78,8 +78,8 @@ struct agent {
 	int64_t pods_changed_ns;  /* 0 if there are no pending changes */
 	json_t *exempt;
 	int64_t exempt_at_ns;
-	int64_t counted_ns, contact_ns; /* @contact_ns is 0 before the first response */
-	char bpf_error[256];		/* why BPF programs cannot be loaded, or "" */
+	int64_t metrics_updated_ns, contact_ns; /* @contact_ns is 0 before the first response */
+	char bpf_error[256];			/* why BPF programs cannot be loaded, or "" */
 };
 
 /* --- the API server and the clocks, for the other modules ------------------------------------- */
@@ -235,7 +235,7 @@ static void update_metrics(struct agent *a)
 {
 	int64_t lo, hi;
 
-	a->counted_ns = clock__now();
+	a->metrics_updated_ns = clock__now();
 	metrics__start_round(a->metrics);
 	runs__each(a->runs, metrics__run, a->metrics);
 	metrics__set(a->metrics, METRIC_CHILDREN, NO_LABELS, (double)runs__children(a->runs));
@@ -617,7 +617,7 @@ static int64_t min(int64_t x, int64_t y)
 	return x < y ? x : y;
 }
 
-static int wait(struct agent *a, int64_t next_ns)
+static int wait_for_events(struct agent *a, int64_t next_ns)
 {
 	struct pollfd fds[4 + RUNS_FDS_MAX];
 	size_t n = 0;
@@ -648,12 +648,12 @@ static int loop(struct agent *a)
 		if (a->http)
 			next = min(next, http_server__step(a->http));
 		/* Read the counters of a child before its successor restarts them from 0. */
-		if (clock__now() >= a->counted_ns + METRICS_EVERY_MS * NS_PER_MS)
+		if (clock__now() >= a->metrics_updated_ns + METRICS_EVERY_MS * NS_PER_MS)
 			update_metrics(a);
 		r = update_pod_watches(a) ?: watch_admission(a);
 		if (r)
 			return r;
-		r = wait(a, next);
+		r = wait_for_events(a, next);
 		if (r)
 			return r;
 	}
@@ -739,7 +739,7 @@ static int open_launcher(struct agent *a, struct error *err)
 	return r ? err__set(err, r, "cannot start the launcher: %s", strerror(-r)) : 0;
 }
 
-/* The sandbox does not let a job write its own score. */
+/* The sandbox does not let a job write its own oom_score_adj. */
 static void on_job(void *launcher, pid_t pid)
 {
 	launcher__raise_oom_score(launcher, pid);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * events.c: one table holds both the Events that are queued (`dirty_ns`) and those that were sent,
+ * events.c: one table holds both the Events that are queued (`queued_ns`) and those that were sent,
  * to count repetitions. When it is full, the least recently used sent Event is evicted.
  */
 #include "k8s/agent/events.h"
@@ -23,8 +23,9 @@ struct event_entry {
 	const char *type;
 	char reason[64];
 	int64_t first_ns, last_ns; /* CLOCK_REALTIME */
-	int64_t used_ns, dirty_ns; /* CLOCK_MONOTONIC; @dirty_ns is since when it is queued, or 0 */
-	json_int_t count, sent;
+	int64_t used_ns,
+		queued_ns; /* CLOCK_MONOTONIC; @queued_ns is since when it is queued, or 0 */
+	json_int_t count, sent_count;
 	bool created;
 };
 
@@ -75,7 +76,7 @@ static struct event_entry *alloc_entry(struct events *e)
 	for (size_t i = 0; i < e->n; i++) {
 		struct event_entry *x = &e->entries[i];
 
-		if (x == e->sending || x->dirty_ns)
+		if (x == e->sending || x->queued_ns)
 			continue;
 		if (!oldest || x->used_ns < oldest->used_ns)
 			oldest = x;
@@ -169,8 +170,8 @@ void events__emit(struct events *e, const json_t *obj, bool warning, const char 
 	x->count++;
 	x->last_ns = api_call__realtime(&e->call);
 	x->used_ns = api_call__now(&e->call);
-	if (allowed && !x->dirty_ns)
-		x->dirty_ns = x->used_ns;
+	if (allowed && !x->queued_ns)
+		x->queued_ns = x->used_ns;
 }
 
 /* ---- sending ---- */
@@ -213,7 +214,7 @@ static bool is_final_response(struct events *e, struct event_entry *x,
 	return false;
 }
 
-static void sent(struct api_call *call, const struct kube_response *a)
+static void on_sent(struct api_call *call, const struct kube_response *a)
 {
 	struct events *e = call->owner;
 	struct event_entry *x = e->sending;
@@ -225,31 +226,31 @@ static void sent(struct api_call *call, const struct kube_response *a)
 		return;
 	}
 	api_call__reset(&e->call);
-	x->dirty_ns = x->count > x->sent ? x->used_ns : 0;
+	x->queued_ns = x->count > x->sent_count ? x->used_ns : 0;
 }
 
-static struct event_entry *next(struct events *e)
+static struct event_entry *oldest_queued(struct events *e)
 {
 	struct event_entry *first = NULL;
 
 	for (size_t i = 0; i < e->n; i++) {
 		struct event_entry *x = &e->entries[i];
 
-		if (x->dirty_ns && (!first || x->dirty_ns < first->dirty_ns))
+		if (x->queued_ns && (!first || x->queued_ns < first->queued_ns))
 			first = x;
 	}
 	return first;
 }
 
-static void send(struct events *e, struct event_entry *x)
+static void send_event(struct events *e, struct event_entry *x)
 {
 	if (!x->name)
 		x->name =
 			xasprintf("%.*s.%llx", NAME_PREFIX_MAX, json__text(x->involved, "name", ""),
 				  (unsigned long long)api_call__realtime(&e->call));
-	x->sent = x->count;
+	x->sent_count = x->count;
 	e->sending = x;
-	api_call__send(&e->call, x->created ? "PATCH" : "POST", event_json(e, x), sent,
+	api_call__send(&e->call, x->created ? "PATCH" : "POST", event_json(e, x), on_sent,
 		       "/api/v1/namespaces/%s/events%s%s", x->ns, x->created ? "/" : "",
 		       x->created ? x->name : "");
 }
@@ -258,10 +259,10 @@ int64_t events__step(struct events *e)
 {
 	struct event_entry *x;
 
-	while (!e->call.busy && (x = next(e))) {
+	while (!e->call.busy && (x = oldest_queued(e))) {
 		if (!api_call__is_idle(&e->call))
 			return e->call.not_before_ns;
-		send(e, x);
+		send_event(e, x);
 	}
 	return INT64_MAX;
 }

@@ -115,18 +115,18 @@ void transfer__cancel(struct transfer *t)
 
 /* --- libcurl's callbacks ---------------------------------------------------------------------- */
 
-static size_t on_body(const char *data, size_t one, size_t n, void *arg)
+static size_t on_body(const char *data, size_t size, size_t n, void *arg)
 {
 	struct transfer *t = arg;
 
 	if (!t->dead)
 		t->error =
 			t->on_data && t->status == 200
-				? t->on_data(t, data, one * n)
+				? t->on_data(t, data, size * n)
 				: frame__append(&t->body, t->call.response_max ?: KUBE_RESPONSE_MAX,
-						data, one * n);
+						data, size * n);
 	/* libcurl aborts the transfer unless all data is accepted. */
-	return t->dead || t->error ? 0 : one * n;
+	return t->dead || t->error ? 0 : size * n;
 }
 
 /* Call this after the headers. A response with Age comes from a cache, so its Date is stale. */
@@ -147,14 +147,14 @@ static void sample_clock(const struct transfer *t)
 			  date_s);
 }
 
-static size_t on_header(const char *line, size_t one, size_t n, void *arg)
+static size_t on_header(const char *line, size_t size, size_t n, void *arg)
 {
 	struct transfer *t = arg;
 	long status = 0;
 
 	(void)line;
 	/* An empty line ends the headers. */
-	if (!t->dead && n * one <= 2)
+	if (!t->dead && n * size <= 2)
 		curl_easy_getinfo(t->easy, CURLINFO_RESPONSE_CODE, &status);
 	/* Other 1xx statuses precede the final one. */
 	if ((status >= 200 || (status == 101 && t->call.websocket)) && !t->status) {
@@ -163,7 +163,7 @@ static size_t on_header(const char *line, size_t one, size_t n, void *arg)
 		if (t->on_headers)
 			t->on_headers(t);
 	}
-	return t->dead ? 0 : n * one;
+	return t->dead ? 0 : n * size;
 }
 
 static int on_socket(void *arg, curl_socket_t fd, curlsocktype purpose)
@@ -242,7 +242,7 @@ static void set_blob(CURL *c, CURLoption option, char *pem)
 	curl_easy_setopt(c, option, &blob);
 }
 
-static void set_identity(CURL *e, const struct kube_config *c)
+static void set_tls_and_auth(CURL *e, const struct kube_config *c)
 {
 	if (c->ca_data || c->ca_file) {
 		/* Trust only this CA, not those of the system. */
@@ -313,10 +313,12 @@ static void start_transfer(struct transfer *t)
 	curl_easy_setopt(e, CURLOPT_USERAGENT, "chaos/" CHAOS_VERSION);
 	curl_easy_setopt(e, CURLOPT_HTTPHEADER, t->headers);
 	curl_easy_setopt(e, CURLOPT_CONNECT_TO, t->transport->connect_to);
-	/* libcurl resends a request if a reused connection breaks, and would run a command twice. */
+	/*
+	 * libcurl resends a request if a reused connection breaks, and would run a command twice.
+	 */
 	curl_easy_setopt(e, CURLOPT_FRESH_CONNECT, t->call.websocket ? 1L : 0L);
 	curl_easy_setopt(e, CURLOPT_FORBID_REUSE, t->call.websocket ? 1L : 0L);
-	set_identity(e, t->transport->config);
+	set_tls_and_auth(e, t->transport->config);
 	set_method(t);
 	t->sent_ns = clock__now();
 	curl_multi_add_handle(t->transport->multi, e);

@@ -14,8 +14,8 @@
 #define STREAM_S_MIN 240
 #define STREAM_S_MAX 360
 #define STREAM_MARGIN_S 15
-#define SLOW_MIN_NS (5 * NS_PER_S)
-#define SLOW_MAX_NS (10 * NS_PER_S)
+#define SLOW_RETRY_MIN_NS (5 * NS_PER_S)
+#define SLOW_RETRY_MAX_NS (10 * NS_PER_S)
 #define HEALTHY_NS (1 * NS_PER_S) /* a stream that lasted this long was healthy */
 #define SHORT_STREAMS_MAX 3	  /* consecutive short, empty streams that count as an outage */
 #define INVALID_STREAMS_MAX 2	  /* consecutive invalid streams that cause a relist */
@@ -116,7 +116,7 @@ static void handle_failure(struct kube_watch *w, const struct transfer *t, const
 	if (t->status == 401)
 		kube_transport__refresh_credentials(w->transport, true, &err);
 	if (t->status == 401 || t->status == 403 || t->status == 404)
-		delay = backoff__between(&w->backoff, SLOW_MIN_NS, SLOW_MAX_NS);
+		delay = backoff__between(&w->backoff, SLOW_RETRY_MIN_NS, SLOW_RETRY_MAX_NS);
 	if (t->retry_after_ns > delay)
 		delay = t->retry_after_ns;
 	resume_after(w, delay);

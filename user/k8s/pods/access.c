@@ -24,7 +24,10 @@
 #define POLICY "netchaos-namespaces"
 #define PROBES_POLICY "netchaos-probes"
 #define CREATED "created" /* in the grants of a namespace: its creation time, in ns */
-/* The key of the grants that has {RESOURCE: 0} once it is listed, and {RESOURCE/NAME: creation time}. */
+/*
+ * The key of the grants that has {RESOURCE: 0} once it is listed, and {RESOURCE/NAME: creation
+ * time}.
+ */
 #define ADMISSION "@admission"
 /* Timestamps are whole seconds, and admission reads policies and namespaces from a cache. */
 #define ADMISSION_LAG_NS (2 * NS_PER_S)
@@ -132,11 +135,11 @@ static bool contains(const char *item, const void *what)
 	const struct selector_query *t = what;
 	struct chaos_addr inner = addr__from(t->family, t->addr), outer;
 	struct selector_query net = {0};
-	char form[300];
+	char selector[300];
 	bool in;
 
-	snprintf(form, sizeof(form), "cidr:%s", item);
-	if (selector_query__parse(form, &net, NULL))
+	snprintf(selector, sizeof(selector), "cidr:%s", item);
+	if (selector_query__parse(selector, &net, NULL))
 		return false;
 	outer = addr__from(net.family, net.addr);
 	in = net.kind == SELECTOR_CIDR && net.family == t->family &&
@@ -206,8 +209,9 @@ static bool relies_on_admission(const struct access *a, const char *ns)
 }
 
 /*
- * @policy has checked an object of the time @created_ns only if it and its binding existed then, and
- * if that was after @latest. Returns 0 if so, -ENOENT if that is not known yet, and else -EPERM.
+ * Admission has checked an object that was created at @created_ns only if @policy and its binding
+ * existed by then, and the object is newer than @latest. Returns 0 if so, -ENOENT if that is not
+ * known yet, and else -EPERM.
  */
 static int check_policy(const json_t *all, const char *policy, int64_t created_ns, int64_t latest)
 {

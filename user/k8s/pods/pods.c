@@ -161,7 +161,7 @@ static bool pod_ip__parse(const char *s, struct pod_ip *ret)
 static void read_ips(const json_t *status, struct pod_fields *ret, bool *bad)
 {
 	const json_t *list = get(status, "podIPs", JSON_ARRAY, bad), *item;
-	const char *one = get_string(status, "podIP", 64, bad);
+	const char *primary = get_string(status, "podIP", 64, bad);
 	size_t i;
 
 	*bad |= list && json_array_size(list) > IPS_MAX;
@@ -171,8 +171,8 @@ static void read_ips(const json_t *status, struct pod_fields *ret, bool *bad)
 		if (!*bad && ip && *ip)
 			*bad |= !pod_ip__parse(ip, &ret->ips[ret->n_ips++]);
 	}
-	if (!*bad && !ret->n_ips && one && *one)
-		*bad |= !pod_ip__parse(one, &ret->ips[ret->n_ips++]);
+	if (!*bad && !ret->n_ips && primary && *primary)
+		*bad |= !pod_ip__parse(primary, &ret->ips[ret->n_ips++]);
 }
 
 /* Parse "containerd://0123456789abcdef...". Returns false if the container has no ID yet. */

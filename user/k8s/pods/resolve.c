@@ -23,9 +23,9 @@ void resolution__reset(struct resolution *r)
 struct pod_candidate {
 	const struct pod *pod;
 	struct pod_info info;
-	size_t at;     /* index in the cache */
-	bool selected; /* by an earlier selector */
-	bool impaired; /* see struct resolver; only for the sender of StatusChecks */
+	size_t at;	/* index in the cache */
+	bool selected;	/* by an earlier selector */
+	bool disrupted; /* see struct resolver; only for the sender of StatusChecks */
 	uint64_t rank;
 };
 
@@ -46,7 +46,7 @@ struct resolver {
 	const char *node;
 	const json_t *picked; /* NULL for the initial selection */
 	bool *selected;	      /* for each pod of @p: whether a selector has selected it */
-	bool *impaired;	      /* and whether a fault acts on its processes or DNS queries */
+	bool *disrupted;      /* and whether a fault acts on its processes or DNS queries */
 	struct resolution ret;
 	struct error *err;
 };
@@ -73,7 +73,7 @@ static int by_rank(const void *a, const void *b)
 {
 	const struct pod_candidate *x = a, *y = b;
 
-	return COMPARE_3(impaired, selected, rank) ?: by_name(a, b);
+	return COMPARE_3(disrupted, selected, rank) ?: by_name(a, b);
 }
 
 /*
@@ -146,15 +146,16 @@ static int check_container(const struct resolver *r, const char *path,
 			   const struct pod_candidates *c, const char *name)
 {
 	_cleanup_(cleanup_text) struct text w = {0};
-	const char *known[100], *has;
+	const char *known[100], *running;
 	size_t n = 0;
 	char id[17];
 
 	for (size_t i = 0; i < c->n; i++)
-		for (size_t k = 0; (has = pod__container(r->p, c->v[i].pod, k, id)) != NULL; k++) {
-			if (!strcmp(has, name))
+		for (size_t k = 0; (running = pod__container(r->p, c->v[i].pod, k, id)) != NULL;
+		     k++) {
+			if (!strcmp(running, name))
 				return 0;
-			n = resolve__add_candidate(known, n, ARRAY_SIZE(known), has);
+			n = resolve__add_candidate(known, n, ARRAY_SIZE(known), running);
 		}
 	text__add(&w, "%s: no container `%s` runs in %s", path, name,
 		  c->n == 1 ? "the pod that matches" : "the pods that match");
@@ -217,23 +218,23 @@ static bool sends_checks(const struct cluster_object *o, const char *endpoint)
 	return o->kind == &run_kinds[RUN_WORKFLOW] && !strcmp(endpoint, CHAOSMESH_CHECK_ENDPOINT);
 }
 
-static bool impairs_pods(const struct fault *f)
+static bool disrupts_pods(const struct fault *f)
 {
 	return fault__is_process(f) || f->types & CHAOS_BIT_DNS;
 }
 
-static bool is_impaired(const struct experiment *e, const struct endpoint *ep)
+static bool is_disrupted(const struct experiment *e, const struct endpoint *ep)
 {
 	for (const struct fault *f = e->faults; f < e->faults + e->n_faults; f++)
-		if (impairs_pods(f) && (names__contain(f->from.names, f->from.n, ep->name) ||
-					names__contain(f->to.names, f->to.n, ep->name)))
+		if (disrupts_pods(f) && (names__contain(f->from.names, f->from.n, ep->name) ||
+					 names__contain(f->to.names, f->to.n, ep->name)))
 			return true;
 	return false;
 }
 
 /*
- * True if all faults on packets are between selected pods. They would then not affect the checks of
- * another pod. So a selected pod gets the same results if its checks are exempt from the faults.
+ * True if all faults on packets are between selected pods. They would then not affect StatusChecks
+ * from an unselected pod, so a selected pod can send them instead, exempt from the faults.
  */
 static bool affects_only_selected_pods(const struct experiment *e)
 {
@@ -263,14 +264,14 @@ static int pick_now(struct resolver *r, const struct endpoint *ep, const struct 
 		_cleanup_free_ char *name = xasprintf("%s/%s", c->v[i].info.ns, c->v[i].info.name);
 		c->v[i].rank = pod_pick__rank(seed, key, name);
 		c->v[i].selected = r->selected[c->v[i].at];
-		c->v[i].impaired = sends_checks(r->o, ep->name) && r->impaired[c->v[i].at];
+		c->v[i].disrupted = sends_checks(r->o, ep->name) && r->disrupted[c->v[i].at];
 	}
 	if (!n)
 		return err__set(r->err, -ENOENT, "%s: all pods that match are terminating",
 				resolve__path(ep, s));
 	qsort(c->v, n, sizeof(*c->v), by_rank);
 	if (c->v[0].selected && sends_checks(r->o, ep->name) &&
-	    (c->v[0].impaired || !affects_only_selected_pods(r->o->e)))
+	    (c->v[0].disrupted || !affects_only_selected_pods(r->o->e)))
 		return err__set(
 			r->err, -EINVAL,
 			"spec.templates: a StatusCheck needs a pod to send it, but the faults would affect the check in all pods of their namespaces; expected one more running pod there, without hostNetwork");
@@ -393,7 +394,7 @@ static json_t *member(const struct resolver *r, const struct endpoint *ep,
 static void add_members(struct resolver *r, const struct endpoint *ep, size_t index,
 			const struct pod_candidates *c)
 {
-	const bool impaired = is_impaired(r->o->e, ep);
+	const bool disrupted = is_disrupted(r->o->e, ep);
 	json_t *list = json_array();
 
 	for (size_t i = 0; i < c->n; i++) {
@@ -403,7 +404,7 @@ static void add_members(struct resolver *r, const struct endpoint *ep, size_t in
 		r->ret.n_all += !r->selected[x->at];
 		r->ret.n_here += !r->selected[x->at] && !strcmp(x->info.node, r->node);
 		r->selected[x->at] = true;
-		r->impaired[x->at] |= impaired;
+		r->disrupted[x->at] |= disrupted;
 	}
 	json_array_append_new(json_object_get(r->ret.members, "endpoints"),
 			      json_pack("{s:s, s:I, s:o}", "endpoint", ep->name, "selector",
@@ -433,10 +434,10 @@ static int resolve_selector(struct resolver *r, const struct endpoint *ep, size_
 static int resolve_all(struct resolver *r)
 {
 	const struct experiment *e = r->o->e;
-	int allowed = r->picked ? 0 : access__check(&r->access, r->o, r->err);
+	int access_err = r->picked ? 0 : access__check(&r->access, r->o, r->err);
 
-	if (allowed)
-		return allowed;
+	if (access_err)
+		return access_err;
 	for (size_t i = 0; i < e->n_endpoints; i++)
 		for (size_t k = 0; k < e->endpoints[i].n_selectors; k++) {
 			int err = e->endpoints[i].selectors[k].kind == SELECTOR_PODS
@@ -460,17 +461,17 @@ int resolve__pods(const struct pods *p, const struct cluster_object *o, const ch
 		  const json_t *picked, struct resolution *ret, struct error *err)
 {
 	_cleanup_free_ bool *selected = xcalloc(pods__count(p) + 1, sizeof(*selected));
-	_cleanup_free_ bool *impaired = xcalloc(pods__count(p) + 1, sizeof(*impaired));
-	const bool checked =
+	_cleanup_free_ bool *disrupted = xcalloc(pods__count(p) + 1, sizeof(*disrupted));
+	const bool checked_by_admission =
 		o->kind == &run_kinds[RUN_EXPERIMENT] || o->kind == &run_kinds[RUN_NETWORKCHAOS];
 	struct resolver r = {
 		.p = p,
-		.access = {p, o->ns, checked ? o->e : NULL, o->created_ns},
+		.access = {p, o->ns, checked_by_admission ? o->e : NULL, o->created_ns},
 		.o = o,
 		.node = node,
 		.picked = picked,
 		.selected = selected,
-		.impaired = impaired,
+		.disrupted = disrupted,
 		.ret = {.members = json_pack("{s:s, s:[]}", "node", node, "endpoints"),
 			.picked = json_object()},
 		.err = err,

@@ -35,7 +35,7 @@ const char *resolve__only_namespace(const struct selector_query *t, size_t *ret_
 	return ns;
 }
 
-static bool names_one(const struct selector_query *t)
+static bool names_one_pod(const struct selector_query *t)
 {
 	size_t len;
 
@@ -64,7 +64,7 @@ static bool has_one_namespace(const struct endpoint *ep)
 
 char *resolve__instance_name(const struct endpoint *ep, const char *ns, const char *name)
 {
-	if (ep->n_selectors == 1 && names_one(ep->selectors[0].query))
+	if (ep->n_selectors == 1 && names_one_pod(ep->selectors[0].query))
 		return xstrdup(ep->name);
 	if (has_one_namespace(ep))
 		return xasprintf("%s/%s", ep->name, name);
@@ -246,15 +246,15 @@ static void explain_combination(struct text *w, const struct access *a,
 				const struct selector_query *t)
 {
 	const struct pod *pod;
-	size_t n = 0, idle = 0;
+	size_t n = 0, not_alive = 0;
 
 	for (size_t i = 0; (pod = access__next(a, &i)) != NULL; i++) {
 		bool matches = pod__matches(a->pods, pod, t);
 
 		n += matches;
-		idle += matches && !pod__is_alive(pod);
+		not_alive += matches && !pod__is_alive(pod);
 	}
-	if (idle)
+	if (not_alive)
 		text__add(w, "%zu match, but none of them has an address and still runs", n);
 	else if (n)
 		text__add(w, "`not` excludes all matching pods (%zu)", n);

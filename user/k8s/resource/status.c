@@ -66,14 +66,14 @@ struct node_tally {
 	const char *node, *reason, *message;
 };
 
-static bool is(const json_t *node, const char *phase)
+static bool has_phase(const json_t *node, const char *phase)
 {
 	return !strcmp(json__text(node, "phase", ""), phase);
 }
 
 bool status__is_missing(const json_t *node)
 {
-	return is(node, "Missing");
+	return has_phase(node, "Missing");
 }
 
 int64_t status__ready_at(const json_t *obj, const json_t *nodes, json_t *ret_missing)
@@ -88,8 +88,8 @@ int64_t status__ready_at(const json_t *obj, const json_t *nodes, json_t *ret_mis
 		int64_t limit = selected + (node ? STATUS_READY_NS : STATUS_RESPONSE_NS);
 
 		/* A paused run can start too, because its run time keeps advancing. */
-		ready |= is(node, "Armed") || is(node, "Paused");
-		if (node && !is(node, "Waiting") && !is(node, "Interrupted"))
+		ready |= has_phase(node, "Armed") || has_phase(node, "Paused");
+		if (node && !has_phase(node, "Waiting") && !has_phase(node, "Interrupted"))
 			continue;
 		if (!node)
 			json_object_set_new(ret_missing, name,
@@ -108,8 +108,8 @@ static void tally_pods(struct node_tally *t, const json_t *node)
 	const char *name;
 
 	json_object_foreach(json_object_get(node, "pods"), name, pod) {
-		t->pods += !is(pod, "Observed");
-		t->injected += is(pod, "Injected");
+		t->pods += !has_phase(pod, "Observed");
+		t->injected += has_phase(pod, "Injected");
 	}
 }
 
@@ -133,15 +133,17 @@ static struct node_tally tally(const json_t *obj, const struct object_status_inp
 	const char *name;
 
 	json_object_foreach((json_t *)nodes, name, node) {
-		bool active = is(node, "Running") || is(node, "Armed"), done = is(node, "Done");
-		bool failed = is(node, "Failed") || is(node, "Refused") || is(node, "Missing");
+		bool active = has_phase(node, "Running") || has_phase(node, "Armed"),
+		     done = has_phase(node, "Done");
+		bool failed = has_phase(node, "Failed") || has_phase(node, "Refused") ||
+			      has_phase(node, "Missing");
 		int64_t seen = timestamp__get(node, "seenAt");
 
 		t.n++;
 		tally_pods(&t, node);
-		t.running += is(node, "Running");
-		t.paused += is(node, "Paused");
-		t.interrupted += is(node, "Interrupted");
+		t.running += has_phase(node, "Running");
+		t.paused += has_phase(node, "Paused");
+		t.interrupted += has_phase(node, "Interrupted");
 		t.done += done;
 		if (failed && !t.failed++)
 			note_message(&t, name, node, true);
@@ -168,7 +170,7 @@ static const char *phase_of(const json_t *obj, const struct object_status_input 
 {
 	const char *previous = json__text(json_object_get(obj, "status"), "phase", NULL);
 	bool stop = f->stop || json_is_object(kube__status(obj, "stopped")),
-	     all = t->done + t->failed == t->n;
+	     all_ended = t->done + t->failed == t->n;
 	bool over = f->end_ns && f->now_ns >= f->end_ns, given_up, failed;
 
 	if (f->refused)
@@ -184,13 +186,13 @@ static const char *phase_of(const json_t *obj, const struct object_status_input 
 	if (status__is_final(previous))
 		return previous;
 	/* Before the start, more nodes may still join, so the run does not fail yet. */
-	failed = all && t->n && t->failed == t->n && f->now_ns >= f->start_at_ns;
+	failed = all_ended && t->n && t->failed == t->n && f->now_ns >= f->start_at_ns;
 	if (!over && !stop && !failed)
 		return f->paused			? "Paused"
 		       : f->now_ns < f->start_at_ns	? "Pending"
 		       : t->n && t->interrupted == t->n ? "Interrupted"
 							: "Running";
-	if (!all && !given_up)
+	if (!all_ended && !given_up)
 		return "Running";
 	if (t->failed)
 		return "Failed";
@@ -268,7 +270,7 @@ static void add_verdict(json_t *list, const json_t *obj, const struct object_sta
 {
 	static const struct {
 		const char *verdict, *passed, *reason;
-	} of[] = {
+	} verdicts[] = {
 		{"pass", "True", "Passed"},
 		{"fail", "False", "Failed"},
 		{NULL, "Unknown", "Inconclusive"},
@@ -278,14 +280,14 @@ static void add_verdict(json_t *list, const json_t *obj, const struct object_sta
 	json_t *explanation = f->refused ? json_string(f->refused) : first_unmet(obj);
 	size_t i = 0;
 
-	while (of[i].verdict && verdict && strcmp(verdict, of[i].verdict) != 0)
+	while (verdicts[i].verdict && verdict && strcmp(verdict, verdicts[i].verdict) != 0)
 		i++;
 	if (verdict)
-		add_condition(list, obj, f, "Passed", of[i].passed, of[i].reason);
+		add_condition(list, obj, f, "Passed", verdicts[i].passed, verdicts[i].reason);
 	else
 		add_condition(list, obj, f, "Passed", "Unknown", "NoVerdictYet");
 	add_condition(list, obj, f, "Complete", condition_status(complete),
-		      complete && verdict ? of[i].reason : phase);
+		      complete && verdict ? verdicts[i].reason : phase);
 	if (complete && explanation)
 		json_object_set(json_array_get(list, json_array_size(list) - 1), "message",
 				explanation);
@@ -376,17 +378,18 @@ struct phase_reason {
 static struct phase_reason explain(const json_t *obj, const struct object_status_input *f,
 				   const struct node_tally *t, const char *phase)
 {
-	const json_t *by = kube__status(obj, "stopped");
+	const json_t *stopped = kube__status(obj, "stopped");
 	bool final = status__is_final(phase);
 
 	if (f->refused)
 		return (struct phase_reason){"Refused", json_string(f->refused)};
 	if (!strcmp(phase, "Pending") && f->pending && !f->selected)
 		return (struct phase_reason){"Waiting", json_string(f->pending)};
-	if (json_is_object(by))
-		return (struct phase_reason){json__text(by, "reason", "Aborted"),
-					     json_sprintf("node %s: %s", json__text(by, "by", "?"),
-							  json__text(by, "why", "stopped"))};
+	if (json_is_object(stopped))
+		return (struct phase_reason){json__text(stopped, "reason", "Aborted"),
+					     json_sprintf("node %s: %s",
+							  json__text(stopped, "by", "?"),
+							  json__text(stopped, "why", "stopped"))};
 	if (t->failed)
 		return (struct phase_reason){t->reason,
 					     json_sprintf("node %s: %s", t->node, t->message)};

@@ -110,14 +110,14 @@ static const char *pod_phase(const struct node_status_input *f, const struct pod
 			     const char *instance)
 {
 	bool hit = json_object_size(x->hits) > 0,
-	     on = status__instance_flag(f->live, instance, "attached");
+	     attached = status__instance_flag(f->live, instance, "attached");
 
 	if (!x->named && !hit && json_array_size(json_object_get(f->live, "faults")))
 		return "Observed";
 	if (f->ended || f->phase == NODE_PAUSED || f->phase == NODE_INTERRUPTED ||
 	    f->phase == NODE_DONE || f->phase == NODE_FAILED)
-		return on || hit ? "Recovered" : "NotInjected";
-	if (f->phase == NODE_WAITING || f->phase == NODE_REFUSED || !on)
+		return attached || hit ? "Recovered" : "NotInjected";
+	if (f->phase == NODE_WAITING || f->phase == NODE_REFUSED || !attached)
 		return "Waiting";
 	if (x->active)
 		return f->phase == NODE_ARMED ? "Armed" : "Injected";

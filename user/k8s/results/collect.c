@@ -37,15 +37,15 @@ struct collector {
 	json_t *lease;		/* another node's lease, as last seen */
 	int64_t lease_since_ns, renewed_ns;
 
-	json_t *have, *missing;
-	size_t at; /* index in @have */
+	json_t *records, *missing;
+	size_t at; /* index in @records */
 	unsigned int chunk;
 	struct record_unpack *unpack;
 	struct job *job;
 	int64_t job_since_ns;
 	json_t *result;
 	char result_name[RECORD_NAME_MAX]; /* the Result's name */
-	bool other_name, replace;
+	bool name_has_uid, replace;
 };
 
 static int64_t now(const struct collector *c)
@@ -78,7 +78,7 @@ static void request_result(struct collector *c, const char *method, const char *
 static void drop_records(struct collector *c)
 {
 	record_unpack__free(TAKE_PTR(c->unpack));
-	json_decref(TAKE_PTR(c->have));
+	json_decref(TAKE_PTR(c->records));
 	json_decref(TAKE_PTR(c->missing));
 	c->at = c->chunk = 0;
 }
@@ -190,7 +190,7 @@ static int64_t try_acquire(struct collector *c)
 	const char *version = kube__meta(c->obj, "resourceVersion");
 
 	drop_records(c);
-	switch (collect__check(c->obj, c->expected, c->end_ns, real, &at_ns, &c->have,
+	switch (collect__check(c->obj, c->expected, c->end_ns, real, &at_ns, &c->records,
 			       &c->missing)) {
 	case COLLECT_COMPLETE:
 		enter(c, DONE);
@@ -219,7 +219,7 @@ static int64_t try_acquire(struct collector *c)
 
 static const char *current_node(const struct collector *c)
 {
-	return json_string_value(json_object_get(json_array_get(c->have, c->at), "node"));
+	return json_string_value(json_object_get(json_array_get(c->records, c->at), "node"));
 }
 
 static void skip_node(struct collector *c, const char *cause)
@@ -227,7 +227,7 @@ static void skip_node(struct collector *c, const char *cause)
 	json_array_append_new(
 		c->missing, json_pack("{s:s,s:o}", "node", current_node(c), "why",
 				      status__message(256, "its record cannot be read: ", cause)));
-	json_array_remove(c->have, c->at);
+	json_array_remove(c->records, c->at);
 	record_unpack__free(TAKE_PTR(c->unpack));
 	c->chunk = 0;
 	api_call__reset(&c->main);
@@ -252,7 +252,7 @@ static void unpack_chunk(struct collector *c, const json_t *result_obj, struct e
 static void on_chunk(struct api_call *call, const struct kube_response *a)
 {
 	struct collector *c = call->owner;
-	const json_t *chunks = json_object_get(json_array_get(c->have, c->at), "chunks");
+	const json_t *chunks = json_object_get(json_array_get(c->records, c->at), "chunks");
 	struct error err = {0};
 
 	if (!api_call__succeeded(&c->main, a) || !a->body) {
@@ -287,7 +287,7 @@ static void fetch(struct collector *c)
 			return;
 		}
 	}
-	if (c->at >= json_array_size(c->have)) {
+	if (c->at >= json_array_size(c->records)) {
 		if (c->at)
 			enter(c, RENDERING);
 		else
@@ -307,7 +307,7 @@ static void fetch(struct collector *c)
 
 static void render(struct collector *c)
 {
-	struct collect_render rd = {c->dir, c->node, c->have, c->missing};
+	struct collect_render rd = {c->dir, c->node, c->records, c->missing};
 	json_t *result = NULL;
 	const char *error;
 	int r;
@@ -343,7 +343,7 @@ static void set_result_name(struct collector *c)
 {
 	int max_len = (int)(253 - strlen("-01234567-chaos"));
 
-	if (c->other_name)
+	if (c->name_has_uid)
 		snprintf(c->result_name, sizeof(c->result_name), "%.*s-%.8s-chaos", max_len,
 			 meta(c, "name"), meta(c, "uid"));
 	else
@@ -389,8 +389,8 @@ static void on_existing(struct api_call *call, const struct kube_response *a)
 	struct collector *c = call->owner;
 
 	if (api_call__succeeded(&c->main, a) && a->body) {
-		c->replace = may_replace(c, a->body) || c->other_name;
-		c->other_name = c->other_name || !c->replace;
+		c->replace = may_replace(c, a->body) || c->name_has_uid;
+		c->name_has_uid = c->name_has_uid || !c->replace;
 	} else if (a->status != 404) {
 		api_call__back_off(&c->main, 0);
 	}

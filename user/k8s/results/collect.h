@@ -57,8 +57,12 @@ struct collector *collector__new(const struct collect_config *c, const json_t *o
 /* Cancels its requests and the rendering. Accepts NULL. */
 void collector__free(struct collector *c);
 
+/* Update the cached object. An older version, or another object of that name, is ignored. */
 void collector__put(struct collector *c, const json_t *obj);
-/* Set when the run ends on all nodes (CLOCK_REALTIME, ns); INT64_MAX if that is not known yet. */
+/*
+ * Set the time at which the run ends on all nodes (CLOCK_REALTIME, ns); INT64_MAX if that is not
+ * known yet.
+ */
 void collector__set_end(struct collector *c, int64_t end_ns);
 
 /* Call this after collector__put() and kube__wait(), and at the time that it returns. */
@@ -70,10 +74,10 @@ bool collector__done(const struct collector *c);
 
 /* --- functions that also work without a collector --------------------------------------------- */
 
-/* DIR/NODE/SEGMENT/events.jsonl of the nodes in @have are the input. @node is this node. */
+/* DIR/NODE/SEGMENT/events.jsonl of the nodes in @records are the input. @node is this node. */
 struct collect_render {
 	const char *dir, *node;
-	const json_t *have, *missing; /* from collect__check() */
+	const json_t *records, *missing; /* from collect__check() */
 };
 
 /*
@@ -90,11 +94,11 @@ enum collect_readiness { COLLECT_NOT_YET, COLLECT_READY, COLLECT_COMPLETE };
 /*
  * Decide whether the records can be collected at @now_ns. @expected may be NULL. With
  * COLLECT_NOT_YET, @ret_at_ns is when to check again. With COLLECT_READY, the caller gets two new
- * arrays: @ret_have of {node, chunks, offset_ns, epsilon_ns} (the last two are null if the clock is
- * not known), and @ret_missing of {node, why}.
+ * arrays: @ret_records of {node, chunks, offset_ns, epsilon_ns} (the last two are null if the clock
+ * is not known), and @ret_missing of {node, why}.
  */
 enum collect_readiness collect__check(const json_t *obj, const json_t *expected, int64_t end_ns,
-				      int64_t now_ns, int64_t *ret_at_ns, json_t **ret_have,
+				      int64_t now_ns, int64_t *ret_at_ns, json_t **ret_records,
 				      json_t **ret_missing);
 
 /*

@@ -37,11 +37,11 @@ static void merge_inputs__reset(struct merge_inputs *p)
 }
 
 static void merge_inputs__add(struct merge_inputs *p, const char *dir, const char *segment,
-			      const json_t *have)
+			      const json_t *record)
 {
-	const json_t *offset = json_object_get(have, "offset_ns"),
-		     *epsilon = json_object_get(have, "epsilon_ns");
-	const char *node = json_string_value(json_object_get(have, "node"));
+	const json_t *offset = json_object_get(record, "offset_ns"),
+		     *epsilon = json_object_get(record, "epsilon_ns");
+	const char *node = json_string_value(json_object_get(record, "node"));
 	bool known = json_is_integer(offset) && json_is_integer(epsilon);
 
 	*ARRAY_ADD(p->v, p->n) = (struct merge_input){
@@ -52,17 +52,17 @@ static void merge_inputs__add(struct merge_inputs *p, const char *dir, const cha
 	};
 }
 
-static int merge_inputs__add_node(struct merge_inputs *p, const char *dir, const json_t *have)
+static int merge_inputs__add_node(struct merge_inputs *p, const char *dir, const json_t *record)
 {
 	struct dirent **v = NULL;
 	char path[PATH_MAX];
 	int n;
 
 	snprintf(path, sizeof(path), "%s/%s", dir,
-		 json_string_value(json_object_get(have, "node")));
+		 json_string_value(json_object_get(record, "node")));
 	n = scandir(path, &v, record__is_segment, versionsort);
 	for (int i = 0; i < n; i++) {
-		merge_inputs__add(p, dir, v[i]->d_name, have);
+		merge_inputs__add(p, dir, v[i]->d_name, record);
 		free(v[i]);
 	}
 	free(v);
@@ -77,14 +77,14 @@ static int merge(const struct collect_render *rd, const char *out, struct error 
 	size_t i;
 	int r = 0;
 
-	json_array_foreach(rd->have, i, x) {
+	json_array_foreach(rd->records, i, x) {
 		r = merge_inputs__add_node(&inputs, rd->dir, x);
 		if (r)
 			return err__set(err, r, "%s: %s", rd->dir, strerror(-r));
 	}
 	/* Missing nodes are written into the record, so that summary, JUnit and report agree. */
 	r = record__merge(inputs.v, inputs.n, rd->missing, out, err);
-	json_array_foreach(rd->have, i, x) {
+	json_array_foreach(rd->records, i, x) {
 		snprintf(path, sizeof(path), "%s/%s", rd->dir,
 			 json_string_value(json_object_get(x, "node")));
 		run_dir__remove(path);

@@ -67,7 +67,7 @@ static void add_missing(json_t *missing, const char *node, const char *cause)
 			      json_pack("{s:s,s:o}", "node", node, "why", short_message(cause)));
 }
 
-static void classify_nodes(const json_t *nodes, const json_t *expected, json_t *ret_have,
+static void classify_nodes(const json_t *nodes, const json_t *expected, json_t *ret_records,
 			   json_t *missing)
 {
 	const json_t *node;
@@ -77,7 +77,7 @@ static void classify_nodes(const json_t *nodes, const json_t *expected, json_t *
 		const char *message = json__text(node, "message", NULL);
 
 		if (chunks_of(node) && record__name_ok(name))
-			json_array_append_new(ret_have, record_of(name, node));
+			json_array_append_new(ret_records, record_of(name, node));
 		else if (json_object_size(json_object_get(node, "pods")) ||
 			 status__is_missing(node))
 			add_missing(missing, name,
@@ -105,7 +105,7 @@ static bool all_over(const json_t *nodes, const json_t *expected)
 }
 
 enum collect_readiness collect__check(const json_t *obj, const json_t *expected, int64_t end_ns,
-				      int64_t now_ns, int64_t *ret_at_ns, json_t **ret_have,
+				      int64_t now_ns, int64_t *ret_at_ns, json_t **ret_records,
 				      json_t **ret_missing)
 {
 	const json_t *status = json_object_get(obj, "status"),
@@ -118,9 +118,9 @@ enum collect_readiness collect__check(const json_t *obj, const json_t *expected,
 		*ret_at_ns = at_ns;
 		return COLLECT_NOT_YET;
 	}
-	*ret_have = json_array();
+	*ret_records = json_array();
 	*ret_missing = json_array();
-	classify_nodes(nodes, expected, *ret_have, *ret_missing);
+	classify_nodes(nodes, expected, *ret_records, *ret_missing);
 	return COLLECT_READY;
 }
 

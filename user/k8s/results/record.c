@@ -52,9 +52,9 @@ const char *record__result_name(const char *uid, const char *node, unsigned int 
 	return buf;
 }
 
-const char *record__label(const char *node, char *buf, size_t size)
+const char *record__label(const char *value, char *buf, size_t size)
 {
-	shorten(node, 63, buf, size);
+	shorten(value, 63, buf, size);
 	return buf;
 }
 
@@ -116,12 +116,12 @@ struct record_packer {
 
 static uint64_t events_bytes(int base_fd, const struct segment_list *s)
 {
-	uint64_t sum = 0, one = 0;
+	uint64_t sum = 0, size = 0;
 
 	for (int i = 0; i < s->n; i++) {
-		_cleanup_close_ int fd = segment__open(base_fd, s->v[i]->d_name, &one);
+		_cleanup_close_ int fd = segment__open(base_fd, s->v[i]->d_name, &size);
 
-		sum += fd >= 0 ? one : 0;
+		sum += fd >= 0 ? size : 0;
 	}
 	return sum;
 }
@@ -129,12 +129,12 @@ static uint64_t events_bytes(int base_fd, const struct segment_list *s)
 static int too_big(const struct record_packer *p, const struct segment_list *s, uint64_t max,
 		   const char *qualifier, struct error *err)
 {
-	char have[32], limit[32];
+	char actual[32], limit[32];
 
 	return err__set(
 		err, -EFBIG,
 		"the record is too big for the API server: %s of events, more than %s%s; it stays on the node, in %s",
-		units__format_size(events_bytes(p->base_fd, s), have, sizeof(have)),
+		units__format_size(events_bytes(p->base_fd, s), actual, sizeof(actual)),
 		units__format_size(max, limit, sizeof(limit)), qualifier, p->base);
 }
 

@@ -87,6 +87,6 @@ static inline void cleanup_record_unpack(struct record_unpack **u)
 #define RECORD_LABEL_NODE "netchaos.dev/node"
 const char *record__result_name(const char *uid, const char *node, unsigned int k, char *buf,
 				size_t size);
-const char *record__label(const char *node, char *buf, size_t size);
+const char *record__label(const char *value, char *buf, size_t size);
 
 #endif

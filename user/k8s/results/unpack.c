@@ -24,7 +24,7 @@ struct record_unpack {
 	gz_header head;
 	char name[NAME_MAX + 1];
 	int fd; /* of the segment */
-	char **done;
+	char **segment_names;
 	unsigned int chunks, segments;
 	uint64_t bytes, max; /* of events */
 	uint64_t compressed; /* the bytes of all chunks so far */
@@ -45,7 +45,7 @@ int record_unpack__open(const char *dir, const char *node, uint64_t max, struct 
 	u = xcalloc(1, sizeof(*u));
 	u->fd = u->dir_fd = -1;
 	u->max = max;
-	u->done = xcalloc(RECORD_SEGMENTS_MAX, sizeof(*u->done));
+	u->segment_names = xcalloc(RECORD_SEGMENTS_MAX, sizeof(*u->segment_names));
 	inflateInit2(&u->z, MAX_WBITS + 16);
 	u->path = xasprintf("%s/%s", dir, node);
 	if (mkdir(u->path, 0755) == 0 || errno == EEXIST)
@@ -82,7 +82,7 @@ static int segment__create(struct record_unpack *u, struct error *err)
 	if (u->fd < 0)
 		return err__set(err, -errno, "%s/%s: cannot be created: %s", u->path, path,
 				strerror(errno));
-	u->done[u->segments++] = TAKE_PTR(name);
+	u->segment_names[u->segments++] = TAKE_PTR(name);
 	return 0;
 }
 
@@ -196,9 +196,9 @@ static void remove_files(struct record_unpack *u)
 	char path[NAME_MAX + sizeof("/events.jsonl")];
 
 	for (unsigned int i = 0; i < u->segments; i++) {
-		snprintf(path, sizeof(path), "%s/events.jsonl", u->done[i]);
+		snprintf(path, sizeof(path), "%s/events.jsonl", u->segment_names[i]);
 		unlinkat(u->dir_fd, path, 0);
-		unlinkat(u->dir_fd, u->done[i], AT_REMOVEDIR);
+		unlinkat(u->dir_fd, u->segment_names[i], AT_REMOVEDIR);
 	}
 	rmdir(u->path);
 }
@@ -211,10 +211,10 @@ void record_unpack__free(struct record_unpack *u)
 	if (!u->complete)
 		remove_files(u);
 	for (unsigned int i = 0; i < u->segments; i++)
-		free(u->done[i]);
+		free(u->segment_names[i]);
 	inflateEnd(&u->z);
 	safe_close(u->dir_fd);
-	free(u->done);
+	free(u->segment_names);
 	free(u->path);
 	free(u);
 }

@@ -74,11 +74,11 @@ static int fetch_chunk(struct download *d, const char *node, unsigned int i,
 	return record_unpack__chunk(u, json_string_value(chunk), json_string_length(chunk), err);
 }
 
-static int fetch_node(struct download *d, const json_t *have, struct error *err)
+static int fetch_node(struct download *d, const json_t *record, struct error *err)
 {
 	_cleanup_(cleanup_record_unpack) struct record_unpack *u = NULL;
-	const char *node = json__text(have, "node", NULL);
-	json_int_t n = json__integer(have, "chunks", 0);
+	const char *node = json__text(record, "node", NULL);
+	json_int_t n = json__integer(record, "chunks", 0);
 	int r;
 
 	r = record_unpack__open(d->dir, node, RECORD_BYTES_MAX, &u, err);
@@ -93,20 +93,20 @@ static int fetch_node(struct download *d, const json_t *have, struct error *err)
 }
 
 /* Find the nodes with and without records, as the collector does. */
-static void list_records(const json_t *obj, json_t **ret_have, json_t **ret_missing)
+static void list_records(const json_t *obj, json_t **ret_records, json_t **ret_missing)
 {
 	json_auto_t *copy = json_deep_copy(obj);
 	int64_t at;
 
 	json_object_del(json_object_get(copy, "status"), "verdict");
-	collect__check(copy, NULL, 0, INT64_MAX, &at, ret_have, ret_missing);
+	collect__check(copy, NULL, 0, INT64_MAX, &at, ret_records, ret_missing);
 }
 
-static int render(const char *dir, const json_t *have, const json_t *missing, json_t **ret_summary,
-		  struct error *err)
+static int render(const char *dir, const json_t *records, const json_t *missing,
+		  json_t **ret_summary, struct error *err)
 {
 	struct collect_render rd = {
-		.dir = dir, .node = "chaos run", .have = have, .missing = missing};
+		.dir = dir, .node = "chaos run", .records = records, .missing = missing};
 	json_auto_t *o = collect__render(&rd, -1);
 	const char *cause = json__text(o, "error", NULL);
 	_cleanup_free_ char *path = xasprintf("%s/summary.json", dir);
@@ -127,18 +127,18 @@ int download__records(struct kube *k, const struct submission *s, const json_t *
 			     .uid = kube__meta(obj, "uid") ?: "",
 			     .dir = opts->dir,
 			     .wake_fd = opts->wake_fd};
-	json_auto_t *have = NULL, *missing = NULL;
+	json_auto_t *records = NULL, *missing = NULL;
 	int r;
 
 	*ret_incomplete = false;
 	r = file__create(AT_FDCWD, path, s->text);
 	if (r)
 		return err__set(err, r, "%s: %s", opts->dir, strerror(-r));
-	list_records(obj, &have, &missing);
-	if (!json_array_size(have))
+	list_records(obj, &records, &missing);
+	if (!json_array_size(records))
 		return err__set(err, -ENOENT, "no node has a record of it");
-	for (size_t i = 0; i < json_array_size(have);) {
-		const json_t *x = json_array_get(have, i);
+	for (size_t i = 0; i < json_array_size(records);) {
+		const json_t *x = json_array_get(records, i);
 		struct error node_err = {0};
 
 		r = fetch_node(&d, x, &node_err);
@@ -153,9 +153,9 @@ int download__records(struct kube *k, const struct submission *s, const json_t *
 		json_array_append_new(missing,
 				      json_pack("{s:O,s:o}", "node", json_object_get(x, "node"),
 						"why", status__message(256, "", node_err.msg)));
-		json_array_remove(have, i);
+		json_array_remove(records, i);
 	}
-	if (!json_array_size(have))
+	if (!json_array_size(records))
 		return err__set(err, -EIO, "no node's record of it can be read");
-	return render(opts->dir, have, missing, ret_summary, err);
+	return render(opts->dir, records, missing, ret_summary, err);
 }

@@ -381,8 +381,8 @@ static int exit_status_of(const struct submit_client *sc, const json_t *summary)
 	return summary__verdict(summary) == VERDICT_PASS ? EXIT_PASS : EXIT_EXPECTATION;
 }
 
-/* Sets @ret_keep if the object has data that could not be downloaded. */
-static int download_report(struct submit_client *sc, bool *ret_keep)
+/* Sets @ret_must_keep if the object has data that could not be downloaded. */
+static int download_report(struct submit_client *sc, bool *ret_must_keep)
 {
 	/* Hold a reference: a newer version may replace the object meanwhile. */
 	json_auto_t *obj = json_incref(sc->obj), *summary = NULL;
@@ -397,13 +397,13 @@ static int download_report(struct submit_client *sc, bool *ret_keep)
 	run__new_id(sc->s.name, id, sizeof(id));
 	r = run_dir__create(sc->opts->out, id, sizeof(id), &dir, &err);
 	if (r) {
-		*ret_keep = true;
+		*ret_must_keep = true;
 		return report_error(sc, EXIT_RUNTIME, "%s", err.msg);
 	}
 	download.dir = dir;
 	r = download__records(sc->k, &sc->s, obj, &download, &summary, &incomplete, &err);
 	/* A run that failed before it recorded anything has no record. */
-	*ret_keep = incomplete || (r && !(r == -ENOENT && phase_is(sc, "Failed")));
+	*ret_must_keep = incomplete || (r && !(r == -ENOENT && phase_is(sc, "Failed")));
 	if (r)
 		return report_error(sc, r == -EINTR ? EXIT_INTERRUPTED : EXIT_RUNTIME, "%s",
 				    err.msg);
@@ -411,19 +411,19 @@ static int download_report(struct submit_client *sc, bool *ret_keep)
 	return exit_status_of(sc, summary);
 }
 
-/* Returns the exit status of the run. Sets @ret_keep if the object must not be deleted. */
-static int finish(struct submit_client *sc, bool *ret_keep)
+/* Returns the exit status of the run. Sets @ret_must_keep if the object must not be deleted. */
+static int finish(struct submit_client *sc, bool *ret_must_keep)
 {
 	const char *message = json__text(status_of(sc), "message", "no message");
 
-	*ret_keep = false;
+	*ret_must_keep = false;
 	if (sc->deleted)
 		return report_error(
 			sc, EXIT_RUNTIME,
 			"%s %s/%s was deleted before the run ended, together with its record",
 			sc->s.kind, sc->s.ns, sc->s.name);
 	if (sc->abandoned) {
-		*ret_keep = true;
+		*ret_must_keep = true;
 		return report_error(
 			sc, EXIT_INTERRUPTED,
 			"not waiting any longer; to delete the run in the cluster: kubectl delete -n %s %s.%.*s %s",
@@ -437,16 +437,16 @@ static int finish(struct submit_client *sc, bool *ret_keep)
 				    "interrupted before an agent started the run");
 	if (phase_is(sc, "Failed"))
 		report_error(sc, 0, "failed: %s", message);
-	return download_report(sc, ret_keep);
+	return download_report(sc, ret_must_keep);
 }
 
-static void clean_up(struct submit_client *sc, bool keep)
+static void clean_up(struct submit_client *sc, bool must_keep)
 {
 	struct kube_response a;
 
 	if (sc->deleted)
 		return;
-	if (keep)
+	if (must_keep)
 		report_error(sc, 0, "%s %s/%s stays in the cluster", sc->s.kind, sc->s.ns,
 			     sc->s.name);
 	else if (sc->opts->keep)
@@ -460,7 +460,7 @@ static void clean_up(struct submit_client *sc, bool keep)
 static int run(struct submit_client *sc)
 {
 	struct error err = {0};
-	bool keep = false;
+	bool must_keep = false;
 	int r, status;
 
 	/*
@@ -481,8 +481,8 @@ static int run(struct submit_client *sc)
 	if (r)
 		return report_error(sc, EXIT_RUNTIME, "%s", err.msg);
 	watch_until_done(sc);
-	status = finish(sc, &keep);
-	clean_up(sc, keep);
+	status = finish(sc, &must_keep);
+	clean_up(sc, must_keep);
 	kube_watch__stop(sc->watch);
 	return status;
 }

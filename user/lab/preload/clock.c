@@ -22,7 +22,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#define S 1000000000LL
+#define NS_PER_S 1000000000LL
 /* A time after 2004 must be on the wall clock, since no host has such an uptime. */
 #define WALL_S (1LL << 30)
 
@@ -46,11 +46,11 @@ static int64_t now(clockid_t id)
 	struct timespec ts = {0};
 
 	syscall(SYS_clock_gettime, id, &ts);
-	return ts.tv_sec * S + ts.tv_nsec;
+	return ts.tv_sec * NS_PER_S + ts.tv_nsec;
 }
 
 /* How far the wall clock is ahead. */
-static int64_t ahead(void)
+static int64_t skew_ns(void)
 {
 	int64_t ns, drift;
 
@@ -60,7 +60,7 @@ static int64_t ahead(void)
 	drift = __atomic_load_n(&page->drift_ppb, __ATOMIC_ACQUIRE);
 	if (drift)
 		ns += (int64_t)((double)(now(CLOCK_MONOTONIC) - page->since_ns) * (double)drift /
-				S);
+				NS_PER_S);
 	if (ns)
 		__atomic_fetch_add(&page->reads, 1, __ATOMIC_RELAXED);
 	return ns;
@@ -68,10 +68,10 @@ static int64_t ahead(void)
 
 static struct timespec timespec_of(int64_t ns)
 {
-	struct timespec ts = {ns / S, ns % S};
+	struct timespec ts = {ns / NS_PER_S, ns % NS_PER_S};
 
 	if (ts.tv_nsec < 0) {
-		ts.tv_nsec += S;
+		ts.tv_nsec += NS_PER_S;
 		ts.tv_sec--;
 	}
 	return ts;
@@ -84,7 +84,7 @@ int clock_gettime(clockid_t id, struct timespec *ts)
 	int r = (int)syscall(SYS_clock_gettime, id, ts);
 
 	if (!r && (id == CLOCK_REALTIME || id == CLOCK_REALTIME_COARSE))
-		*ts = timespec_of(ts->tv_sec * S + ts->tv_nsec + ahead());
+		*ts = timespec_of(ts->tv_sec * NS_PER_S + ts->tv_nsec + skew_ns());
 	return r;
 }
 
@@ -120,11 +120,11 @@ int timespec_get(struct timespec *ts, int base)
 /* ---- absolute timeouts ---- */
 
 /* Translate @t from the skewed clock to the kernel's. */
-static const struct timespec *real(const struct timespec *t, struct timespec *buf)
+static const struct timespec *unskew(const struct timespec *t, struct timespec *buf)
 {
 	if (!t || t->tv_sec < WALL_S)
 		return t;
-	*buf = timespec_of(t->tv_sec * S + t->tv_nsec - ahead());
+	*buf = timespec_of(t->tv_sec * NS_PER_S + t->tv_nsec - skew_ns());
 	return buf;
 }
 
@@ -136,10 +136,10 @@ static void *next(const char *name)
 	return f ? f : dlsym(RTLD_NEXT, name);
 }
 
-#define NEXT(name)                      \
-	static __typeof__(name) *other; \
-	if (!other)                     \
-	other = (__typeof__(other))next(#name)
+#define NEXT(name)                              \
+	static __typeof__(name) *libc_function; \
+	if (!libc_function)                     \
+	libc_function = (__typeof__(libc_function))next(#name)
 
 int pthread_cond_timedwait(pthread_cond_t *restrict c, pthread_mutex_t *restrict m,
 			   const struct timespec *restrict t)
@@ -147,7 +147,7 @@ int pthread_cond_timedwait(pthread_cond_t *restrict c, pthread_mutex_t *restrict
 	struct timespec buf;
 
 	NEXT(pthread_cond_timedwait);
-	return other(c, m, real(t, &buf));
+	return libc_function(c, m, unskew(t, &buf));
 }
 
 int pthread_mutex_timedlock(pthread_mutex_t *restrict m, const struct timespec *restrict t)
@@ -155,7 +155,7 @@ int pthread_mutex_timedlock(pthread_mutex_t *restrict m, const struct timespec *
 	struct timespec buf;
 
 	NEXT(pthread_mutex_timedlock);
-	return other(m, real(t, &buf));
+	return libc_function(m, unskew(t, &buf));
 }
 
 int sem_timedwait(sem_t *restrict s, const struct timespec *restrict t)
@@ -163,7 +163,7 @@ int sem_timedwait(sem_t *restrict s, const struct timespec *restrict t)
 	struct timespec buf;
 
 	NEXT(sem_timedwait);
-	return other(s, real(t, &buf));
+	return libc_function(s, unskew(t, &buf));
 }
 
 int clock_nanosleep(clockid_t id, int flags, const struct timespec *t, struct timespec *left)
@@ -171,7 +171,7 @@ int clock_nanosleep(clockid_t id, int flags, const struct timespec *t, struct ti
 	struct timespec buf;
 
 	NEXT(clock_nanosleep);
-	return other(id, flags, flags & TIMER_ABSTIME ? real(t, &buf) : t, left);
+	return libc_function(id, flags, flags & TIMER_ABSTIME ? unskew(t, &buf) : t, left);
 }
 
 int timerfd_settime(int fd, int flags, const struct itimerspec *t, struct itimerspec *old)
@@ -181,8 +181,8 @@ int timerfd_settime(int fd, int flags, const struct itimerspec *t, struct itimer
 
 	NEXT(timerfd_settime);
 	if (!t || !(flags & TFD_TIMER_ABSTIME))
-		return other(fd, flags, t, old);
+		return libc_function(fd, flags, t, old);
 	changed = *t;
-	changed.it_value = *real(&t->it_value, &buf);
-	return other(fd, flags, &changed, old);
+	changed.it_value = *unskew(&t->it_value, &buf);
+	return libc_function(fd, flags, &changed, old);
 }

@@ -7,8 +7,8 @@
 #include <sys/auxv.h>
 
 struct hash_slot {
-	uint32_t hash; /* the result of mix() */
-	uint32_t next; /* the position + 1; 0: the slot is free */
+	uint32_t hash;	/* the result of mix() */
+	uint32_t entry; /* the position + 1; 0: the slot is free */
 };
 
 /* Applies SplitMix64's finalizer, because the low bits select the slot and are weak in FNV-1a. */
@@ -35,10 +35,10 @@ uint32_t hash_index__find(const struct hash_index *x, uint64_t hash, size_t *at)
 	while (x->n_slots) {
 		const struct hash_slot *s = &x->slots[(mixed + (*at)++) & (x->n_slots - 1)];
 
-		if (!s->next)
+		if (!s->entry)
 			break;
 		if (s->hash == mixed)
-			return s->next - 1;
+			return s->entry - 1;
 	}
 	return HASH_NONE;
 }
@@ -47,7 +47,7 @@ static void put(struct hash_index *x, struct hash_slot s)
 {
 	size_t i = s.hash & (x->n_slots - 1);
 
-	while (x->slots[i].next)
+	while (x->slots[i].entry)
 		i = (i + 1) & (x->n_slots - 1);
 	x->slots[i] = s;
 }
@@ -60,7 +60,7 @@ void hash_index__add(struct hash_index *x, uint64_t hash, uint32_t position)
 		bigger.n_slots = x->n_slots ? 2 * x->n_slots : 64;
 		bigger.slots = xcalloc(bigger.n_slots, sizeof(*bigger.slots));
 		for (size_t i = 0; i < x->n_slots; i++)
-			if (x->slots[i].next)
+			if (x->slots[i].entry)
 				put(&bigger, x->slots[i]);
 		free(x->slots);
 		*x = bigger;
@@ -73,7 +73,7 @@ static size_t slot_of(const struct hash_index *x, uint64_t hash, uint32_t positi
 {
 	size_t i = mix(hash) & (x->n_slots - 1);
 
-	while (x->slots[i].next != position + 1)
+	while (x->slots[i].entry != position + 1)
 		i = (i + 1) & (x->n_slots - 1);
 	return i;
 }
@@ -86,7 +86,7 @@ void hash_index__remove(struct hash_index *x, uint64_t hash, uint32_t position)
 {
 	size_t mask = x->n_slots - 1, i = slot_of(x, hash, position);
 
-	for (size_t j = (i + 1) & mask; x->slots[j].next; j = (j + 1) & mask) {
+	for (size_t j = (i + 1) & mask; x->slots[j].entry; j = (j + 1) & mask) {
 		size_t home = x->slots[j].hash & mask;
 
 		if (((j - home) & mask) < ((j - i) & mask))
@@ -94,13 +94,13 @@ void hash_index__remove(struct hash_index *x, uint64_t hash, uint32_t position)
 		x->slots[i] = x->slots[j];
 		i = j;
 	}
-	x->slots[i].next = 0;
+	x->slots[i].entry = 0;
 	x->n--;
 }
 
 void hash_index__move(struct hash_index *x, uint64_t hash, uint32_t from, uint32_t to)
 {
-	x->slots[slot_of(x, hash, from)].next = to + 1;
+	x->slots[slot_of(x, hash, from)].entry = to + 1;
 }
 
 void hash_index__reset(struct hash_index *x)

@@ -11,7 +11,7 @@
  * directory for temporary files. PATH is only for programs that are executed, and KUBECONFIG is
  * read only by chaos.
  */
-static const char *const kept[] = {
+static const char *const allowlist[] = {
 	"PATH",
 	"KUBECONFIG",
 	"KUBERNETES_SERVICE_HOST",
@@ -53,17 +53,17 @@ const char *environment__get(const char *name)
 
 void environment__sanitize(void)
 {
-	static char *own[ARRAY_SIZE(kept) + 1];
+	static char *own[ARRAY_SIZE(allowlist) + 1];
 	size_t n = 0;
 
 	if (!getauxval(AT_SECURE))
 		return;
 	caller = environ;
-	for (size_t i = 0; i < ARRAY_SIZE(kept); i++) {
-		const char *v = environment__get(kept[i]);
+	for (size_t i = 0; i < ARRAY_SIZE(allowlist); i++) {
+		const char *v = environment__get(allowlist[i]);
 
 		if (v)
-			own[n++] = (char *)v - strlen(kept[i]) - 1;
+			own[n++] = (char *)v - strlen(allowlist[i]) - 1;
 	}
 	environ = own;
 }

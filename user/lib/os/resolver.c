@@ -18,7 +18,9 @@
 enum { HOSTS_MAX = 16 << 20, CONTAINER_FILE_MAX = 64 << 10 };
 enum { HOSTS, RESOLV_CONF, N_FILES };
 
-/* The copies are written to a tmpfs that covers a directory for a moment. This one always exists. */
+/*
+ * The copies are written to a tmpfs that covers a directory for a moment. This one always exists.
+ */
 #define STAGE "/proc"
 
 static const struct {

@@ -117,7 +117,7 @@ static int on_nsid(const struct nlmsghdr *h, void *known)
 	return MNL_CB_OK;
 }
 
-bool rtnl__knows_netns(struct mnl_socket *nl, int netns_fd)
+bool rtnl__has_nsid(struct mnl_socket *nl, int netns_fd)
 {
 	_cleanup_free_ struct nlmsghdr *h = request(RTM_GETNSID, NLM_F_ACK);
 	bool known = false;

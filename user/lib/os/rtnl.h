@@ -21,7 +21,7 @@ int rtnl__ifindex(struct mnl_socket *nl, const char *name);
  * Returns whether the namespace has an ID for @netns_fd. It gets one when it lists a device whose
  * peer or parent is there.
  */
-bool rtnl__knows_netns(struct mnl_socket *nl, int netns_fd);
+bool rtnl__has_nsid(struct mnl_socket *nl, int netns_fd);
 
 int rtnl__up(struct mnl_socket *nl, int ifindex);
 

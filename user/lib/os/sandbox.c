@@ -39,7 +39,7 @@ enum profile {
 	CLIENT = 1 << 2,
 	SERVER = 1 << 3,
 	AGENT = 1 << 4,
-	/* The jobs of the agent are in the analysis sandbox, which cannot allow more than its own. */
+	/* The agent's jobs nest the analysis sandbox in the agent's, which must allow it all. */
 	JOBS = ANALYSIS | AGENT,
 	NETWORK = CLIENT | AGENT,
 	ALL = READONLY | ANALYSIS | CLIENT | SERVER | AGENT,
@@ -143,7 +143,7 @@ static const struct syscall_rule syscall_rules[] = {
 
 	/*
 	 * The controller is in this sandbox while the report is written, and replaces an analysis
-	 * worker that was killed (job__start()). A nested sandbox can only take away more.
+	 * worker that was killed (job__start()). A nested sandbox can only add restrictions.
 	 */
 	{JOBS, "socketpair", {ARG_INT(0, AF_UNIX), ARG_SOCKET_TYPE(SOCK_STREAM)}},
 	{JOBS, "close_range capset seccomp"},
@@ -151,7 +151,10 @@ static const struct syscall_rule syscall_rules[] = {
 	{JOBS, "prctl", {ARG_INT(0, PR_SET_NO_NEW_PRIVS)}},
 	{JOBS, "prctl", {ARG_INT(0, PR_SET_SECCOMP)}},
 
-	/* A server has only TCP sockets and a connected pair, which ignore the address of a message. */
+	/*
+	 * A server has only TCP sockets and a connected pair, which ignore the address of a
+	 * message.
+	 */
 	{SERVER,
 	 "accept accept4 shutdown getsockname getsockopt setsockopt recvfrom sendto sendmsg"},
 	{SERVER, "epoll_ctl epoll_wait epoll_pwait fork wait4 close_range"},
@@ -517,8 +520,9 @@ int sandbox__enter_client(void)
 
 /*
  * With hostPID, root without capabilities could still kill the kubelet, and write the memory of the
- * pods that run as root. Both are checked against these IDs. Only the filesystem user stays root,
- * who owns the token of the service account and the records of the runs.
+ * pods that run as root. The kernel checks both against the user ID, so the agent switches to
+ * AGENT_ID. Only the filesystem user stays root, who owns the token of the service account and the
+ * records of the runs.
  */
 static int become_agent(void)
 {

@@ -35,11 +35,11 @@ int sandbox__enter_readonly(void);
 int sandbox__enter_server(void);
 
 /*
- * For the agent of a cluster; the process must have one thread. It may open TCP and UDP connections,
- * accept them on a socket that already listens, and start and kill jobs (job.h). It may write only
- * below @directory, and read only there, system files, and next to the @n @files (NULL entries are
- * skipped). Root becomes a user of its own, but for file access, or fails with -EPERM. access(2)
- * then checks for the wrong user.
+ * For the agent of a cluster; the process must have one thread. It may open TCP and UDP
+ * connections, accept them on a socket that already listens, and start and kill jobs (job.h). It
+ * may write only below @directory, and read only there, system files, and next to the @n @files
+ * (NULL entries are skipped). Root switches to a dedicated user and keeps only its fsuid, or the
+ * call fails with -EPERM. access(2) then gives wrong results, because it checks the real UID.
  */
 int sandbox__enter_agent(const char *directory, const char *const files[], size_t n);
 

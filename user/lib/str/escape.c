@@ -40,22 +40,22 @@ static bool is_control(uint32_t c)
 static bool is_command(struct escape *e, uint32_t c)
 {
 	bool letter = c < 0x80 && isalpha((int)c);
-	bool found = (letter && !e->inside && e->colons > 1) || (c == '[' && e->hashes);
+	bool found = (letter && !e->mid_line && e->colons > 1) || (c == '[' && e->hashes);
 
 	e->hashes = (c == '#' && e->last == '#') || (e->hashes && letter);
 	e->last = c < 0x80 ? (char)c : 'x';
 	if (c == '\n') {
-		e->inside = false;
+		e->mid_line = false;
 		e->colons = 0;
 	} else if (c == ':') {
-		e->colons += !e->inside;
+		e->colons += !e->mid_line;
 	} else if (c != ' ' && c != '\t' && c < 0x80) {
-		e->inside = true;
+		e->mid_line = true;
 	}
 	return found;
 }
 
-static size_t expected(char lead)
+static size_t utf8_length(char lead)
 {
 	unsigned char c = (unsigned char)lead;
 
@@ -73,7 +73,7 @@ static enum escape_action classify(struct escape *e, uint32_t *ret_c)
 	for (size_t i = 1; i < e->n; i++)
 		if ((e->pending[i] & 0xc0) != 0x80)
 			return ESCAPE;
-	if (e->n < expected(e->pending[0]))
+	if (e->n < utf8_length(e->pending[0]))
 		return WAIT;
 	if (!utf8__decode(e->pending, e->n, ret_c))
 		return ESCAPE;
@@ -84,29 +84,29 @@ void escape__add(struct escape *e, const char *s, size_t n, struct text *out)
 {
 	for (size_t i = 0; i < n; i++) {
 		char rest[sizeof(e->pending)];
-		enum escape_action j;
-		size_t more;
+		enum escape_action action;
+		size_t n_rest;
 		uint32_t c;
 
 		e->pending[e->n++] = s[i];
-		j = classify(e, &c);
-		if (j == WAIT)
+		action = classify(e, &c);
+		if (action == WAIT)
 			continue;
-		if (j == PASS)
+		if (action == PASS)
 			text__put(out, e->pending, e->n);
 		else
 			text__add(out, "\\u%04x", c);
 		/* If only the first byte was invalid, the others are classified again. */
-		more = j == ESCAPE && (c == 0xfffd || c == '\033') ? e->n - 1 : 0;
-		memcpy(rest, e->pending + 1, more);
+		n_rest = action == ESCAPE && (c == 0xfffd || c == '\033') ? e->n - 1 : 0;
+		memcpy(rest, e->pending + 1, n_rest);
 		e->n = 0;
-		escape__add(e, rest, more, out);
+		escape__add(e, rest, n_rest, out);
 	}
 }
 
 void escape__string(const char *s, struct text *out)
 {
-	struct escape e = {.inside = true};
+	struct escape e = {.mid_line = true};
 
 	escape__add(&e, s, strlen(s), out);
 	if (e.n)

@@ -17,7 +17,7 @@
 struct escape {
 	char pending[16]; /* an incomplete character or escape sequence */
 	size_t n;
-	bool inside;	     /* the line has an ASCII character other than whitespace and colons */
+	bool mid_line;	     /* the line has an ASCII character other than whitespace and colons */
 	unsigned int colons; /* colons at the start of the line */
 	char last;	     /* the previous character */
 	bool hashes;	     /* the input so far ends in ## and letters */

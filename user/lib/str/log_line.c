@@ -97,7 +97,9 @@ static bool has_error_level(const char *line)
 	return (*level == '5' || *level == '6') && strspn(level, DIGITS) == 2;
 }
 
-/* Returns whether the text from @line to @end ends with the timers of HAProxy, as 0/0/-1/-1/3001. */
+/*
+ * Returns whether the text from @line to @end ends with the timers of HAProxy, as 0/0/-1/-1/3001.
+ */
 static bool ends_with_timers(const char *line, const char *end)
 {
 	size_t slashes = 0;
@@ -202,8 +204,8 @@ static char *closing_quote(char *s, size_t length)
 }
 
 /*
- * Returns the end of the value at @start: one of @separators outside of strings and brackets, or the
- * quote that closes a string around the key. If in doubt, the value goes on.
+ * Returns the end of the value at @start: one of @separators outside of strings and brackets, or
+ * the quote that closes a string around the key. If in doubt, the value goes on.
  */
 static char *value_end(char *start, const char *separators)
 {
@@ -270,7 +272,9 @@ static void redact_element(char *rest)
 	}
 }
 
-/* @rest follows a key, as in KEY=VALUE, "KEY": VALUE, [KEY] => VALUE, --KEY VALUE or <KEY>VALUE<. */
+/*
+ * @rest follows a key, as in KEY=VALUE, "KEY": VALUE, [KEY] => VALUE, --KEY VALUE or <KEY>VALUE<.
+ */
 static void redact_after_key(const char *line, char *rest, const char *separators)
 {
 	const char *name = *rest == ' ' || *rest == '>' ? name_start(line, rest) : line;

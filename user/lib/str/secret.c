@@ -43,7 +43,8 @@ static void add_known(const char *value)
 
 /*
  * Basic authentication encodes the password together with the user, so its encoding depends on its
- * @offset in a group of three bytes. The characters that it shares with its neighbours are left out.
+ * @offset in a group of three bytes. The characters that it shares with its neighbours are left
+ * out.
  */
 static void add_base64(const char *value, size_t offset)
 {
@@ -146,7 +147,9 @@ int secret__read(const char *ref, char **ret, struct error *err)
 	return pem ? read_pem(pem, ret, err) : read_line(ref, ret, err);
 }
 
-/* Overwrites the secrets that start in the first @starts of the @n bytes. Returns whether any did. */
+/*
+ * Overwrites the secrets that start in the first @starts of the @n bytes. Returns whether any did.
+ */
 static bool overwrite(char *s, size_t starts, size_t n)
 {
 	bool found = false;

@@ -32,8 +32,8 @@ void secret__redact(char *s, size_t n);
 void secret__redact_truncated(char *s, size_t n);
 
 /*
- * The same in the file @name of @dir. Another user may have placed it there, so if there are secrets
- * it fails for anything but a regular file with a single link.
+ * The same in the file @name of @dir. Another user may have placed it there, so if there are
+ * secrets it fails for anything but a regular file with a single link.
  */
 int secret__redact_file(int dir, const char *name);
 

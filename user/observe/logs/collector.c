@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * collector.c: polls the logs, and stamps each line with the time at which it was read. The servers'
- * own timestamps are not parsed: they have many formats, and a fault may have shifted their clock.
+ * collector.c: polls the logs, and stamps each line with the time at which it was read. The
+ * servers' own timestamps are not parsed: they have many formats, and a fault may have shifted
+ * their clock.
  *
  * A server may write a gigabyte in a run, so lines are sampled. The line that explains a failure is
  * usually of a kind that is rare, so rare kinds have a token bucket of their own, which a flood of
@@ -33,7 +34,7 @@ enum {
 	SOURCES_PER_POLL = 32,
 	STOP_MS = 2000,
 	TEXT_MAX = 500,	       /* bytes of a line that are recorded */
-	LINE_BYTES = 5000,     /* that are examined: a secret that starts in the text is whole */
+	LINE_BYTES = 5000,     /* bytes that are redacted, so that no secret is cut in two */
 	ENTRY_BYTES = 100000,  /* Docker splits lines at 16 KiB, and may escape each byte */
 	READ_BYTES = 64 << 10, /* of one log in one round */
 	BACKLOG_MAX = 4 << 20, /* older lines would get a wrong time, so they are skipped */
@@ -70,7 +71,7 @@ struct log_collector {
 	struct log_sources sources;
 	struct journal *journal;
 	pid_t pid;
-	int fd; /* EOF in one direction asks the process to stop, in the other says that it has */
+	int fd; /* we send EOF to stop the process, and read EOF when it has exited */
 
 	/* Used only inside the process. */
 	int64_t now_ns;
@@ -79,8 +80,8 @@ struct log_collector {
 
 /* ---- in the process ---- */
 
-static bool charge(struct log_collector *c, struct log_tail *t, const char *line,
-		   enum line_class class)
+static bool take_token(struct log_collector *c, struct log_tail *t, const char *line,
+		       enum line_class class)
 {
 	enum { EVENT_OVERHEAD = 100 };
 
@@ -97,14 +98,15 @@ static bool is_sampled(struct log_collector *c, struct log_tail *t, const char *
 	const uint64_t hash = log_line__template(line);
 	__typeof__(&t->recent[0]) slot = &t->recent[hash % TEMPLATE_SLOTS];
 
-	if ((slot->hash != hash || slot->until_ns <= c->now_ns) && charge(c, t, line, LINE_RARE)) {
+	if ((slot->hash != hash || slot->until_ns <= c->now_ns) &&
+	    take_token(c, t, line, LINE_RARE)) {
 		slot->hash = hash;
 		slot->until_ns = c->now_ns + RARE_NS;
 		return true;
 	}
 	/* The last tokens are for errors, so that an access log does not displace them. */
 	return (t->tokens[LINE_COMMON] >= ERROR_RESERVE + 1 || log_line__is_error(line)) &&
-	       charge(c, t, line, LINE_COMMON);
+	       take_token(c, t, line, LINE_COMMON);
 }
 
 /* With a @text of NULL, the event only counts the omitted lines. */
@@ -214,7 +216,9 @@ static bool switch_to(struct log_source *s, const char *file, const struct stat 
 	       st.st_ino != old->st_ino && st.st_uid == old->st_uid && dup2(fd, s->fd) >= 0;
 }
 
-/* A rotated log reappears under its name. A container of a pod that restarts gets the next N.log. */
+/*
+ * A rotated log reappears under its name. A container of a pod that restarts gets the next N.log.
+ */
 static void open_successor(struct log_source *s, const struct stat *old)
 {
 	char *end;
@@ -227,14 +231,16 @@ static void open_successor(struct log_source *s, const struct stat *old)
 	s->file = TAKE_PTR(next);
 }
 
-/* Follows a file that was rotated or that grows faster than it is read. @got is the last read. */
-static void reposition(struct log_collector *c, struct log_tail *t, ssize_t got)
+/*
+ * Follows a file that was rotated or that grows faster than it is read. @n_read is the last read.
+ */
+static void reposition(struct log_collector *c, struct log_tail *t, ssize_t n_read)
 {
 	struct log_source *s = t->source;
 	struct stat st;
 	off_t at;
 
-	if (got < READ_BYTES && (got || c->now_ns - t->checked_ns < 100 * NS_PER_MS))
+	if (n_read < READ_BYTES && (n_read || c->now_ns - t->checked_ns < 100 * NS_PER_MS))
 		return;
 	t->checked_ns = c->now_ns;
 	at = lseek(s->fd, 0, SEEK_CUR);
@@ -262,12 +268,12 @@ static bool read_round(struct log_collector *c, struct log_tail *tails)
 
 	c->now_ns = clock__now();
 	for (struct log_tail *t = tails; t < tails + c->sources.n; t++) {
-		const double share = (double)(c->now_ns - before_ns) / NS_PER_S *
-				     (c->sources.share ?: 1) / (double)c->sources.n;
+		const double refill_s = (double)(c->now_ns - before_ns) / NS_PER_S *
+					(c->sources.fraction ?: 1) / (double)c->sources.n;
 		const ssize_t n = read(t->source->fd, buf, sizeof(buf));
 
 		for (int k = 0; k < LINE_CLASSES; k++)
-			t->tokens[k] = fmin(BURST, t->tokens[k] + share * lines_per_s[k]);
+			t->tokens[k] = fmin(BURST, t->tokens[k] + refill_s * lines_per_s[k]);
 		if (n > 0)
 			split_entries(c, t, buf, (size_t)n);
 		reposition(c, t, n);
@@ -284,7 +290,7 @@ static void follow(struct log_collector *c, int stop_fd)
 
 	c->now_ns = clock__now();
 	for (int k = 0; k < LINE_CLASSES; k++)
-		c->bytes_left[k] = (int64_t)(c->sources.share * CLUSTER_BYTES) ?: RECORD_BYTES;
+		c->bytes_left[k] = (int64_t)(c->sources.fraction * CLUSTER_BYTES) ?: RECORD_BYTES;
 	for (size_t i = 0; i < c->sources.n; i++) {
 		tails[i].source = &c->sources.v[i];
 		tails[i].tokens[LINE_RARE] = tails[i].tokens[LINE_COMMON] = BURST;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * sources.c: no daemon is queried, and no path is configured. A log is a file that somebody has open
- * for writing: a process as its standard output, or a container runtime under the id of the
+ * sources.c: no daemon is queried, and no path is configured. A log is a file that somebody has
+ * open for writing: a process as its standard output, or a container runtime under the id of the
  * container or pod. So nobody can make chaos copy a file into a report that they could not write to
  * themselves. What goes to the journal is read through journalctl(1).
  */
@@ -70,8 +70,8 @@ static int64_t real_uid(pid_t pid)
 
 /*
  * Is the descriptor @fd of @pid open for writing to @file? The process can replace it between any
- * two system calls, so both are checked on a copy. Where the kernel gives none (Yama, or Linux before
- * 5.6), the file must belong to the user of the process.
+ * two system calls, so both are checked on a copy. Where the kernel gives none (Yama, or Linux
+ * before 5.6), the file must belong to the user of the process.
  */
 static bool writes_to(pid_t pid, int fd, const struct stat *file)
 {
@@ -86,9 +86,9 @@ static bool writes_to(pid_t pid, int fd, const struct stat *file)
 }
 
 /*
- * Opens the file behind the descriptor @fd of @pid, if it is a regular file that is open for writing
- * and, unless @owner is 0, belongs to @owner. O_PATH comes first because opening a device or a FIFO
- * has side effects.
+ * Opens the file behind the descriptor @fd of @pid, if it is a regular file that is open for
+ * writing and, unless @owner is 0, belongs to @owner. O_PATH comes first because opening a device
+ * or a FIFO has side effects.
  */
 static int open_written(pid_t pid, int fd, uid_t owner)
 {
@@ -194,8 +194,8 @@ static char *name_of_log(const struct wanted_container *w, const char *path)
 }
 
 /*
- * The directory is opened through the runtime, whose mounts an agent does not have. A user may
- * control the path, so it counts only if the log is in it.
+ * The directory is opened through the runtime, since an agent is in another mount namespace. A user
+ * may control the path, so it counts only if the log is in it.
  */
 static void open_directory(struct log_source *s, pid_t pid, const char *path)
 {
@@ -334,7 +334,7 @@ static void add_cluster_pods(struct log_sources *all, const struct selection *se
 			if (is_runtime_of_node(&s, &s.processes[i]))
 				add_runtime_files(all, &w, s.processes[i].pid, 0);
 	}
-	all->share = here ? (double)here / (double)allowed : 0;
+	all->fraction = here ? (double)here / (double)allowed : 0;
 	snapshot__reset(&s);
 }
 

@@ -29,14 +29,14 @@ struct log_sources {
 	struct log_source *v;
 	size_t n;
 	/* In a cluster, this node's fraction of the pods whose logs are recorded; else 0. */
-	double share;
+	double fraction;
 };
 
 struct selection;
 
 /*
- * Opens the logs of the lab and of what @sel matches now, at most LOG_SOURCES_MAX. A log that cannot
- * be found or read is skipped. @ret must be zeroed.
+ * Opens the logs of the lab and of what @sel matches now, at most LOG_SOURCES_MAX. A log that
+ * cannot be found or read is skipped. @ret must be zeroed.
  */
 void log_sources__open(const struct selection *sel, struct log_sources *ret);
 void log_sources__close(struct log_sources *s);

@@ -20,12 +20,12 @@ struct owned_port {
 	struct netns_id netns;
 	uint16_t port;
 	uint32_t inode;
-	const char *name;  /* of its process's endpoint, or NULL */
-	const char *whole; /* the name to use without one, or NULL */
-	int64_t seen_ns;   /* when this listener was first seen */
-	uint64_t as_of_ns; /* of the processes in which it was looked for */
+	const char *name;	/* of its process's endpoint, or NULL */
+	const char *netns_name; /* the endpoint of the whole namespace, or NULL */
+	int64_t seen_ns;	/* when this listener was first seen */
+	uint64_t as_of_ns;	/* of the list of processes that was last searched for it */
 	bool tagged; /* the kernel knows its process, as it does if that is on a side of a fault */
-	bool elsewhere; /* a server that is no endpoint has responded from this port too */
+	bool used_by_other; /* a server that is no endpoint has responded from this port too */
 };
 
 struct owned_socket {
@@ -131,7 +131,7 @@ static struct owned_port *port_of(struct port_owners *o, const struct listen_sam
 		if (p->port == s->port && netns_id__equal(&p->netns, &s->netns))
 			return p;
 	p = ARRAY_ADD(o->ports, o->n_ports);
-	*p = (struct owned_port){.netns = s->netns, .port = s->port, .whole = s->node};
+	*p = (struct owned_port){.netns = s->netns, .port = s->port, .netns_name = s->node};
 	return p;
 }
 
@@ -144,7 +144,7 @@ static void find_owner(struct port_owners *o, struct owned_port *p, int64_t now)
 		return;
 	m = member_with(o, p->inode, now);
 	p->name = m ? name_in(m, &p->netns, true) : NULL;
-	p->whole = first_in(o->plan, &p->netns, false);
+	p->netns_name = first_in(o->plan, &p->netns, false);
 }
 
 const char *port_owners__name(struct port_owners *o, const struct listen_sample *s, int64_t now)
@@ -161,7 +161,7 @@ const char *port_owners__name(struct port_owners *o, const struct listen_sample 
 	} else if (!p->name && now - p->seen_ns < JOIN_NS && p->as_of_ns != o->plan->as_of_ns) {
 		find_owner(o, p, now);
 	}
-	return p->name ?: p->whole;
+	return p->name ?: p->netns_name;
 }
 
 static bool has_responses(const struct dp_bins *b)
@@ -179,18 +179,18 @@ bool port_owners__resolve(struct port_owners *o, struct dp_bins *b)
 	bool shared = false, unique = true;
 
 	for (struct owned_port *p = o->ports; p < o->ports + o->n_ports; p++) {
-		shared |= p->name || !p->whole;
+		shared |= p->name || !p->netns_name;
 		if (!p->name || p->port != b->port || b->proto != IPPROTO_TCP)
 			continue;
 		p->tagged |= !strcmp(b->server, p->name);
 		/* A local response has no known client, but has the name of a tagged server. */
-		p->elsewhere |= !has_server && (has_client || p->tagged) && has_responses(b);
+		p->used_by_other |= !has_server && (has_client || p->tagged) && has_responses(b);
 		unique &= !found || !strcmp(found->name, p->name);
 		found = p;
 	}
 	if (has_server)
 		return true;
-	if (!found || !unique || found->elsewhere)
+	if (!found || !unique || found->used_by_other)
 		return !shared || has_client || found;
 	b->server = found->name;
 	return true;

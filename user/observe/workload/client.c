@@ -133,7 +133,7 @@ void clients__run(struct load *l, struct load_worker *p)
 {
 	struct dispatcher d = {.lock = PTHREAD_MUTEX_INITIALIZER};
 	pthread_t sampler, reporter;
-	bool samples, reports;
+	bool has_sampler, has_reporter;
 	int64_t wake_ns;
 
 	d.released_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
@@ -143,9 +143,9 @@ void clients__run(struct load *l, struct load_worker *p)
 	d.threads = xcalloc(d.pool.limit + 1, sizeof(*d.threads));
 	while (d.n_threads < d.pool.initial)
 		add_thread(&d);
-	samples = replica__can_sample(l) && !pthread_create(&sampler, NULL, replica__sample, p);
-	reports = l->journal && l->ops->settings &&
-		  !pthread_create(&reporter, NULL, reporter__run, p);
+	has_sampler = replica__can_sample(l) && !pthread_create(&sampler, NULL, replica__sample, p);
+	has_reporter = l->journal && l->ops->settings &&
+		       !pthread_create(&reporter, NULL, reporter__run, p);
 	while (dispatch(&d, &wake_ns))
 		wait_for_work(&d, wake_ns);
 	p->counts->ended = true;
@@ -155,9 +155,9 @@ void clients__run(struct load *l, struct load_worker *p)
 		store__close(t->c->store);
 		store__close(t->c->aux_store);
 	}
-	if (samples)
+	if (has_sampler)
 		pthread_join(sampler, NULL);
-	if (reports)
+	if (has_reporter)
 		pthread_join(reporter, NULL);
 	free(d.threads);
 	client_pool__reset(&d.pool);

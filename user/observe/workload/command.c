@@ -62,7 +62,9 @@ static void record_result(const struct result *x, void *arg)
 	const int64_t start = clamp(end - x->duration_ns, s->started_ns, end);
 	json_t *o;
 
-	/* A time that far off is from another clock, such as the monotonic one, or in another unit. */
+	/*
+	 * A time that far off is from another clock, such as the monotonic one, or in another unit.
+	 */
 	if (llabs(x->end_ns - s->realtime_offset_ns - end) > CLOCK_ERROR_MAX_NS) {
 		s->malformed++;
 		return;
@@ -227,8 +229,8 @@ static void follow(struct command_run *s, struct result_stream *output, struct r
 }
 
 /*
- * A command that has stopped reporting may be waiting for a response, so its silence counts until
- * it exits or is told to. The times of JUnit are only estimates, and show no silence.
+ * A command that has stopped reporting may be waiting for a response, so it counts as active until
+ * it exits or is interrupted. That does not apply to test results, whose times are only estimates.
  */
 static int64_t active_until(const struct command_run *s, int64_t exited_ns)
 {

@@ -3,9 +3,9 @@
  * consumer.c: the consumers of a log. Each is a thread that polls, and records every message. A
  * poll is no operation, so an empty one says nothing about availability.
  *
- * When the producers have stopped, the consumers go on until they have all acknowledged messages.
- * Messages that were lost or skipped never arrive, so it is also enough that they have reached the
- * end of the log, and have received nothing for 3 s.
+ * When the producers have stopped, the consumers go on until they have received every acknowledged
+ * message. Messages that were lost or skipped never arrive, so it is also enough that they have
+ * reached the end of the log, and have received nothing for 3 s.
  */
 #include "lib/cleanup.h"
 #include "lib/memory.h"
@@ -74,13 +74,14 @@ static void record(const struct consumer_thread *t, const char *event, int64_t n
 }
 
 static void record_poll(const struct consumer_thread *t, struct load_subscription *s,
-			const struct poll_result *got)
+			const struct poll_result *polled)
 {
 	const int64_t now = clock__now();
 
-	if (got->assigned)
+	if (polled->assigned)
 		record(t, "assigned", now, json_object());
-	for (const struct log_message *m = got->messages; m < got->messages + got->n; m++) {
+	for (const struct log_message *m = polled->messages; m < polled->messages + polled->n;
+	     m++) {
 		json_t *o;
 
 		if (m->value < t->owner->load->cfg.log->base)
@@ -92,9 +93,9 @@ static void record_poll(const struct consumer_thread *t, struct load_subscriptio
 		record(t, "received", now, o);
 		ledger__expect(s->received, m->value);
 	}
-	if (got->n)
+	if (polled->n)
 		s->progress->received_ns = now;
-	s->progress->drained = got->drained;
+	s->progress->drained = polled->drained;
 }
 
 static void record_error(const struct consumer_thread *t, const struct response *a)
@@ -110,21 +111,21 @@ static bool poll_all(const struct consumer_thread *t, struct store *store)
 {
 	const struct load *l = t->owner->load;
 	struct load_subscription *s = &l->subscriptions[l->cfg.w.consumer.group ? 0 : t->index];
-	struct poll_result got = {0};
+	struct poll_result polled = {0};
 	struct response last = {0};
 	int64_t due = 0;
 
 	while (!halt__wait_until(&t->owner->worker.halt, due)) {
-		const struct response a =
-			store__poll(store, clock__now() + POLL_WAIT_NS + l->cfg.w.timeout_ns, &got);
+		const struct response a = store__poll(
+			store, clock__now() + POLL_WAIT_NS + l->cfg.w.timeout_ns, &polled);
 
-		record_poll(t, s, &got);
+		record_poll(t, s, &polled);
 		if (a.outcome != OUTCOME_OK && strcmp(a.error, last.error) != 0)
 			record_error(t, &a);
 		last = a.outcome == OUTCOME_OK ? (struct response){0} : a;
 		due = a.outcome == OUTCOME_OK ? 0 : clock__now() + ERROR_BACKOFF_NS;
 	}
-	return got.drained;
+	return polled.drained;
 }
 
 static void *consume(void *arg)
@@ -180,7 +181,7 @@ static bool has_caught_up(const struct load *l, const struct load_subscription *
 		clock__now() - SETTLE_QUIET_NS >= (last_ns > since_ns ? last_ns : since_ns);
 
 	/* The ledgers know nothing of the producers and consumers on other machines. */
-	if (l->cfg.shared)
+	if (l->cfg.shared_run_id)
 		return quiet && settle_ns < 0;
 	if (ledger__includes(s->received, log->ledger, false))
 		return true;

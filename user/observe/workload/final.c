@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
  * final.c: reads all values through all instances, before the clients start and after they have
- * stopped. A worker in each instance reads and records them. The controller only learns whether they
- * agree, and how many writes they lack.
+ * stopped. A worker in each instance reads and records them. The controller only learns whether
+ * they agree, and how many writes they lack.
  *
  * At the end the system gets time to settle. The reads are repeated
  *   - while the replicas differ, for at most 30 s;
@@ -12,7 +12,7 @@
  *   - or else for the time that the experiment has as `settle`.
  * A node of a cluster cannot compare its replicas with those of other nodes. It waits 30 s for the
  * writes of its own clients, and otherwise until nothing has changed for 3 s. Machines with a
- * coordinator exchange the results of their reads, and so wait for the same as a single host.
+ * coordinator exchange the results of their reads, and so follow the same rules as a single host.
  */
 #include "lib/cleanup.h"
 #include "lib/clock.h"
@@ -37,19 +37,19 @@
 /* The interval between retries to a server that does not respond yet. */
 #define RETRY_INTERVAL_NS (100 * NS_PER_MS)
 /* Servers that reject reads, as followers may, are ignored after this time. */
-#define DECLINED_NS (1500 * NS_PER_MS)
+#define REJECTED_NS (1500 * NS_PER_MS)
 #define PROGRESS_EVERY_NS (5 * NS_PER_S)
 
 enum result {
 	COMPLETE, /* the server has sent all values */
-	DECLINED, /* the server rejects reads */
+	REJECTED, /* the server rejects reads */
 	NO_RESPONSE,
 };
 
 /* This is in memory shared with the worker. */
 struct read_report {
 	_Atomic int result;
-	_Atomic bool refused; /* the server cannot be prepared as the experiment says */
+	_Atomic bool misconfigured; /* the server cannot be prepared as the experiment says */
 	_Atomic int64_t max, missing;
 	_Atomic uint64_t digest;
 	char why[sizeof(((struct response *)0)->error)];
@@ -61,7 +61,7 @@ struct final_reader {
 	int64_t deadline_ns;
 	int attempt; /* 0: before the start; it is not recorded */
 	struct worker worker;
-	struct read_report *found;
+	struct read_report *report;
 	enum result result; /* set when the worker has exited */
 	/*
 	 * For a queue that can only be read by popping its values: a file to which the readers at
@@ -70,7 +70,7 @@ struct final_reader {
 	 */
 	int popped_fd;
 	struct values values;	/* used only in the worker */
-	int64_t negative_total; /* of a bank, or 0; likewise */
+	int64_t negative_total; /* of a bank, or 0; used only in the worker */
 };
 
 static void record(const struct final_reader *rd, const char *why, bool no_replica)
@@ -166,7 +166,7 @@ static struct response read_store(struct final_reader *rd)
 	s->deadline_ns = rd->deadline_ns;
 	if (!rd->attempt && l->ops->prepare)
 		l->ops->prepare(s, &a);
-	rd->found->refused = a.refused;
+	rd->report->misconfigured = a.non_retryable;
 	if (a.outcome == OUTCOME_OK)
 		a = object__list(l, s, rd->deadline_ns, &rd->values);
 	if (l->object == OBJECT_BANK && a.found && a.value < 0)
@@ -188,17 +188,17 @@ static int open_reader(void *arg, struct error *err)
 static void read_instance(void *arg)
 {
 	struct final_reader *rd = arg;
-	struct read_report *found = rd->found;
+	struct read_report *report = rd->report;
 	struct response a = rd->load->ops ? read_store(rd) : check_http(rd);
 	bool ok = a.outcome == OUTCOME_OK;
 
-	record(rd, ok ? NULL : a.error, !ok && a.declined);
-	memcpy(found->why, a.error, sizeof(a.error));
+	record(rd, ok ? NULL : a.error, !ok && a.retry_elsewhere);
+	memcpy(report->why, a.error, sizeof(a.error));
 	/* A reader that failed may still have received some values. */
-	found->max = values__max(&rd->values);
-	found->digest = values__digest(&rd->values) ^ (uint64_t)rd->negative_total;
-	found->missing = ok && rd->attempt ? ledger__missing(rd->load->ledger, &rd->values) : 0;
-	found->result = ok ? COMPLETE : a.declined ? DECLINED : NO_RESPONSE;
+	report->max = values__max(&rd->values);
+	report->digest = values__digest(&rd->values) ^ (uint64_t)rd->negative_total;
+	report->missing = ok && rd->attempt ? ledger__missing(rd->load->ledger, &rd->values) : 0;
+	report->result = ok ? COMPLETE : a.retry_elsewhere ? REJECTED : NO_RESPONSE;
 }
 
 /* --- in the controller ------------------------------------------------------------------------ */
@@ -207,7 +207,7 @@ static void read_instance(void *arg)
 static void fail(struct final_reader *rd, const char *why)
 {
 	rd->result = NO_RESPONSE;
-	snprintf(rd->found->why, sizeof(rd->found->why), "%s", why);
+	snprintf(rd->report->why, sizeof(rd->report->why), "%s", why);
 	record(rd, why, rd->owner->instance.netns_fd < 0);
 }
 
@@ -224,8 +224,8 @@ static void start_reader(struct final_reader *rd)
 	};
 	struct error err = {0};
 
-	rd->found->result = NO_RESPONSE;
-	rd->found->max = -1;
+	rd->report->result = NO_RESPONSE;
+	rd->report->max = -1;
 	if (job.netns_fd < 0)
 		fail(rd, "its pod or container is gone");
 	else if (worker__start(&rd->worker, &job, &err))
@@ -242,7 +242,7 @@ static void end_reader(struct final_reader *rd, const _Atomic int *stop)
 	while (!halt__wait_until(&ended, clock__now() + STOP_POLL_NS) && !(stop && *stop) &&
 	       clock__now() < last)
 		;
-	rd->result = (enum result)rd->found->result;
+	rd->result = (enum result)rd->report->result;
 	if (!worker__join(&rd->worker, 0) && !(stop && *stop))
 		fail(rd, "the process that read them has died");
 }
@@ -258,7 +258,7 @@ static void start_all(const struct load *l, struct final_reader *readers, int at
 			.attempt = attempt,
 			.popped_fd = popped_fd,
 			.deadline_ns = clock__now() + timeout_ns,
-			.found = readers[i].found,
+			.report = readers[i].report,
 			.values = {.idle_timeout_ns = IDLE_TIMEOUT_NS},
 		};
 		start_reader(&readers[i]);
@@ -280,33 +280,33 @@ static void end_all(const struct load *l, struct final_reader *readers, const _A
  */
 static const struct final_reader *first_unresponsive(const struct final_reader *readers, size_t n)
 {
-	const struct final_reader *unresponsive = NULL, *refusing = NULL;
+	const struct final_reader *unresponsive = NULL, *rejecting = NULL;
 	bool responded = false;
 
 	for (size_t i = n; i-- > 0;) {
 		if (readers[i].result == COMPLETE)
 			responded = true;
-		else if (readers[i].owner->instance.netns_fd >= 0 && readers[i].result == DECLINED)
-			refusing = &readers[i];
+		else if (readers[i].owner->instance.netns_fd >= 0 && readers[i].result == REJECTED)
+			rejecting = &readers[i];
 		else if (readers[i].owner->instance.netns_fd >= 0)
 			unresponsive = &readers[i];
 	}
-	return unresponsive || responded ? unresponsive : refusing;
+	return unresponsive || responded ? unresponsive : rejecting;
 }
 
 static void free_readers(struct final_reader *readers, size_t n)
 {
-	shared__free(readers->found, n * sizeof(*readers->found));
+	shared__free(readers->report, n * sizeof(*readers->report));
 	free(readers);
 }
 
 static struct final_reader *alloc_readers(size_t n)
 {
 	struct final_reader *readers = xcalloc(n, sizeof(*readers));
-	struct read_report *found = shared__new(n * sizeof(*found));
+	struct read_report *report = shared__new(n * sizeof(*report));
 
 	for (size_t i = 0; i < n; i++)
-		readers[i].found = &found[i];
+		readers[i].report = &report[i];
 	return readers;
 }
 
@@ -332,10 +332,10 @@ bool load__has_state(const struct load *l)
 
 /* The result of one attempt, over the instances of this node. */
 struct final_state {
-	size_t responded, declined, unresponsive, remote;
+	size_t responded, rejecting, unresponsive, remote;
 	bool differ, changed;
 	uint64_t digest; /* of the first replica that has responded */
-	/* It includes the reads of all remote instances, or those are still to come. */
+	/* Whether the reads of the remote instances are included above. */
 	enum { REMOTE_UNKNOWN, REMOTE_AWAITED, REMOTE_INCLUDED } peers;
 	int64_t missing; /* the most writes that a replica lacks */
 };
@@ -362,13 +362,13 @@ static struct final_state compare_reads(struct settling *s)
 
 	for (size_t i = 0; i < s->load->n_instances; i++) {
 		const struct final_reader *rd = &s->readers[i];
-		const int64_t missing = rd->found->missing;
-		struct last_read now = {true, rd->found->digest};
+		const int64_t missing = rd->report->missing;
+		struct last_read now = {true, rd->report->digest};
 
 		x.remote += rd->owner->instance.remote;
 		if (rd->owner->instance.netns_fd < 0)
 			continue;
-		x.declined += rd->result == DECLINED;
+		x.rejecting += rd->result == REJECTED;
 		x.unresponsive += rd->result == NO_RESPONSE;
 		if (rd->result != COMPLETE)
 			continue;
@@ -397,7 +397,7 @@ static void add_peers(const struct load *l, struct final_state *x)
 	all = peers->exchange(peers->arg, l->cfg.w.name,
 			      json_pack("{s:I,s:b,s:b,s:b,s:b,s:I,s:I}", "instances",
 					(json_int_t)(l->n_instances - x->remote), "responded",
-					x->responded > 0, "declined", x->declined > 0,
+					x->responded > 0, "declined", x->rejecting > 0,
 					"unresponsive", x->unresponsive > 0, "differ", x->differ,
 					"digest", (json_int_t)x->digest, "missing",
 					(json_int_t)x->missing));
@@ -406,7 +406,7 @@ static void add_peers(const struct load *l, struct final_state *x)
 		const int64_t missing = json__integer(o, "missing", 0);
 
 		known += (size_t)json__integer(o, "instances", 0);
-		x->declined += json_is_true(json_object_get(o, "declined"));
+		x->rejecting += json_is_true(json_object_get(o, "declined"));
 		x->unresponsive += json_is_true(json_object_get(o, "unresponsive"));
 		if (!json_is_true(json_object_get(o, "responded")))
 			continue;
@@ -419,7 +419,7 @@ static void add_peers(const struct load *l, struct final_state *x)
 		x->peers = known >= x->remote ? REMOTE_INCLUDED : REMOTE_AWAITED;
 }
 
-/* True if the replicas of other nodes may have other values, for all that this node knows. */
+/* True if some replicas are on other nodes, and their reads are not available here. */
 static bool lacks_remote_reads(const struct final_state *x)
 {
 	return x->remote && x->peers != REMOTE_INCLUDED;
@@ -430,7 +430,7 @@ static int64_t last_change(const struct settling *s)
 	return s->changed_ns ?: s->first_ns;
 }
 
-/* A system that makes writes visible in batches has not stopped just because it is between two. */
+/* A system may make writes visible in batches, so wait longer than the gap between two. */
 static int64_t quiet_time(const struct settling *s)
 {
 	/* Workers write this value, and a malicious server may have compromised one. */
@@ -445,7 +445,7 @@ static const char *waits_for(const struct settling *s, int64_t ns, int64_t settl
 	const int64_t waited = ns > s->first_ns ? ns - s->first_ns : 0;
 	const bool quiet = ns - last_change(s) >= quiet_time(s);
 
-	if (!x->responded && !x->declined && !x->unresponsive)
+	if (!x->responded && !x->rejecting && !x->unresponsive)
 		return NULL;
 	if (waited >= (settle_ns >= 0 ? settle_ns : SETTLE_MAX_NS))
 		return NULL;
@@ -457,7 +457,7 @@ static const char *waits_for(const struct settling *s, int64_t ns, int64_t settl
 		return "acknowledged writes are missing";
 	if ((x->unresponsive || !x->responded) && waited < SETTLE_UNRESPONSIVE_NS)
 		return "a server does not respond";
-	if (x->declined && waited < DECLINED_NS)
+	if (x->rejecting && waited < REJECTED_NS)
 		return "a server rejects reads";
 	if (x->remote && !quiet)
 		return "writes from other nodes may still arrive";
@@ -486,7 +486,7 @@ static void record_settled(const struct settling *s, int64_t ns, int64_t settle_
 {
 	const struct final_state *x = &s->state;
 	const bool at_limit = settle_ns >= 0 || ns - s->first_ns >= SETTLE_MAX_NS;
-	/* A system that delivers in batches has not stopped just because it is between two. */
+	/* A system that delivers in batches is still changing during the gap between two. */
 	const int64_t pause = at_limit ? s->longest_pause_ns * 3 / 2 : 0;
 	const bool changing =
 		s->changed_ns &&
@@ -586,7 +586,7 @@ int load__settle(struct load *const *loads, size_t n, int64_t settle_ns, const _
 	for (size_t i = 0; i < n; i++) {
 		const struct final_state *x = &v[i].state;
 
-		if (!r && (x->differ || x->unresponsive || (x->declined && !x->responded)))
+		if (!r && (x->differ || x->unresponsive || (x->rejecting && !x->responded)))
 			r = -ETIMEDOUT;
 		settling__end(&v[i]);
 	}
@@ -597,10 +597,11 @@ int load__settle(struct load *const *loads, size_t n, int64_t settle_ns, const _
 static int check_prepared(const struct final_reader *readers, size_t n, struct error *err)
 {
 	for (size_t i = 0; i < n; i++) {
-		const struct read_report *found = readers[i].found;
+		const struct read_report *report = readers[i].report;
 
-		if (found->refused)
-			return err__set(err, -EINVAL, "%.*s", (int)sizeof(found->why), found->why);
+		if (report->misconfigured)
+			return err__set(err, -EINVAL, "%.*s", (int)sizeof(report->why),
+					report->why);
 	}
 	return 0;
 }
@@ -619,7 +620,7 @@ int load__initial_read(struct load *l, int64_t until_ns, const _Atomic int *stop
 		start_all(l, readers, 0, 0, limit, stop);
 		end_all(l, readers, stop);
 		for (size_t i = 0; i < l->n_instances && l->object == OBJECT_SET; i++) {
-			int64_t max = readers[i].found->max;
+			int64_t max = readers[i].report->max;
 
 			if (max >= l->base && max < VALUE_MAX)
 				l->base = max + 1;
@@ -631,13 +632,13 @@ int load__initial_read(struct load *l, int64_t until_ns, const _Atomic int *stop
 		 !pause_until(clock__now() + RETRY_INTERVAL_NS, stop));
 	l->common->next_value = l->base;
 	/* Several machines could not agree on where the values of this run begin. */
-	if (!r && l->base && l->cfg.shared)
+	if (!r && l->base && l->cfg.shared_run_id)
 		r = err__set(
 			err, -EINVAL,
 			"its server already has values, as from an earlier run; on several machines, a workload needs an empty set or topic");
 	if (unresponsive) {
 		l->unresponsive = unresponsive->owner;
-		memcpy(l->unresponsive_why, unresponsive->found->why,
+		memcpy(l->unresponsive_why, unresponsive->report->why,
 		       sizeof(l->unresponsive_why) - 1);
 	}
 	free_readers(readers, l->n_instances);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * http.c: HTTP and gRPC clients. libcurl's multi interface runs on the loop's epoll. Each client has its
- * own cache of one connection, so 600 clients with kept connections have 600 connections.
+ * http.c: HTTP and gRPC clients. libcurl's multi interface runs on the loop's epoll. Each client
+ * has its own cache of one connection, so 600 clients with kept connections have 600 connections.
  *
  * If the server closed an idle connection, the client opens a new one in the same attempt, as HTTP
  * clients do (RFC 9110, 9.2.2); the attempt then has "conn": true. An attempt sends at most one
@@ -26,7 +26,7 @@
 
 /* --- the response ----------------------------------------------------------------------------- */
 
-static size_t on_body(const char *data, size_t one, size_t n, void *arg)
+static size_t on_body(const char *data, size_t item_size, size_t n, void *arg)
 {
 	struct loop_client *lc = arg;
 	const struct http_workload *h = &lc->c->load->cfg.w.http;
@@ -34,7 +34,7 @@ static size_t on_body(const char *data, size_t one, size_t n, void *arg)
 
 	if (h->ok || h->grpc)
 		text__put(&lc->response, data, n < left ? n : left);
-	return one * n;
+	return item_size * n;
 }
 
 /* Copy the value to @buf and return true if the @n bytes of @line are the header @name. */
@@ -51,7 +51,7 @@ static bool header_value(const char *line, size_t n, const char *name, char *buf
 }
 
 /* libcurl passes trailers here too. */
-static size_t on_grpc_header(const char *line, size_t one, size_t n, void *arg)
+static size_t on_grpc_header(const char *line, size_t item_size, size_t n, void *arg)
 {
 	struct loop_client *lc = arg;
 	uint64_t status;
@@ -61,7 +61,7 @@ static size_t on_grpc_header(const char *line, size_t one, size_t n, void *arg)
 	    units__unsigned(text, GRPC_STATUSES - 1, &status))
 		lc->grpc_status = (int)status;
 	header_value(line, n, "grpc-message", lc->grpc_message, sizeof(lc->grpc_message));
-	return one * n;
+	return item_size * n;
 }
 
 static struct request_variables variables_of(const struct http_loop *lp,
@@ -179,7 +179,7 @@ bool http__end(struct http_loop *lp, struct loop_client *lc)
 	curl_easy_getinfo(lc->easy, CURLINFO_REQUEST_SIZE, &sent);
 	curl_easy_getinfo(lc->easy, CURLINFO_RESPONSE_CODE, &lc->status);
 	/* If nothing was sent, it was still connecting: libcurl counts only connections made. */
-	lc->connected = connects > 0 || sent <= 0;
+	lc->new_connection = connects > 0 || sent <= 0;
 	curl_multi_remove_handle(lp->multi, lc->easy);
 	return sent > 0;
 }
@@ -224,14 +224,14 @@ static void classify(struct http_loop *lp, struct loop_client *lc, CURLcode code
 		a->cause = CAUSE_OTHER;
 }
 
-static bool add_transfer(struct http_loop *lp, struct loop_client *lc, bool reuses)
+static bool add_transfer(struct http_loop *lp, struct loop_client *lc, bool reuse_only)
 {
-	lc->reuses = reuses;
+	lc->reuse_only = reuse_only;
 	lc->needs_connection = false;
 	if (lp->repeats_preface)
 		curl_easy_setopt(lc->easy, CURLOPT_HTTP_VERSION,
-				 reuses ? CURL_HTTP_VERSION_2TLS
-					: CURL_HTTP_VERSION_2_PRIOR_KNOWLEDGE);
+				 reuse_only ? CURL_HTTP_VERSION_2TLS
+					    : CURL_HTTP_VERSION_2_PRIOR_KNOWLEDGE);
 	return curl_multi_add_handle(lp->multi, lc->easy) == CURLM_OK;
 }
 
@@ -240,8 +240,8 @@ static curl_socket_t on_open_socket(void *arg, curlsocktype purpose, struct curl
 	struct loop_client *lc = arg;
 
 	(void)purpose;
-	lc->needs_connection = lc->reuses;
-	if (lc->reuses)
+	lc->needs_connection = lc->reuse_only;
+	if (lc->reuse_only)
 		return CURL_SOCKET_BAD;
 	lc->fd = socket(a->family, a->socktype, a->protocol);
 	return lc->fd;

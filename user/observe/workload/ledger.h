@@ -9,13 +9,15 @@
 
 #include "systems/store.h"
 
-/* Writes to a set that one instance got acknowledged within 50 ms. The last represents them. */
+/*
+ * The writes to a set that were acknowledged at one instance within 50 ms. Only the last is read.
+ */
 struct write_batch {
 	int64_t first_ns, last_ns; /* when the first and the last were acknowledged */
 	int64_t value;		   /* of the last */
 	/*
-	 * A retried write may be on a replica from an earlier attempt, ahead of the writes before it.
-	 * This is the last value up to @value that was not retried, or NOTHING.
+	 * A retried write may be on a replica from an earlier attempt, ahead of the writes before
+	 * it. This is the last value up to @value that was not retried, or NOTHING.
 	 */
 	int64_t in_order;
 };
@@ -24,7 +26,9 @@ struct ledger;
 
 /* @base is the lowest value that may be written. */
 struct ledger *ledger__new(enum object object, size_t n_instances, int64_t base);
-/* Return an empty ledger for the same values as @g, in which a consumer records what it receives. */
+/*
+ * Return an empty ledger for the same values as @g, in which a consumer records what it receives.
+ */
 struct ledger *ledger__new_like(const struct ledger *g);
 void ledger__free(struct ledger *g); /* accepts NULL */
 

@@ -110,11 +110,11 @@ static void init_workers(struct load *l)
 	 * new keys too, because it could mistake the values of other nodes for those of an earlier
 	 * run.
 	 */
-	if (l->object == OBJECT_SET && !cfg->shared)
+	if (l->object == OBJECT_SET && !cfg->shared_run_id)
 		l->key_prefix = xstrdup(cfg->w.name);
 	else
 		l->key_prefix = xasprintf("%s:%" PRIx64, cfg->w.name,
-					  cfg->shared ?: (uint64_t)clock__now());
+					  cfg->shared_run_id ?: (uint64_t)clock__now());
 }
 
 /* All clients are allocated before the first operation is due. */
@@ -129,7 +129,7 @@ static void init_clients(struct load *l)
 		c->owner = &l->instances[i % l->n_instances];
 		c->rng = rng__fork(l->cfg.seed, STREAM_CLIENT + i);
 		pace__init(&c->pace, l->cfg.seed, i);
-		c->hold = NOTHING;
+		c->held_lock = NOTHING;
 		for (size_t k = 0; k < LOAD_KEYS; k++)
 			c->seen[k] = VALUE_UNKNOWN;
 	}
@@ -149,16 +149,16 @@ static void init_shared(struct load *l)
 }
 
 /*
- * For a workload that several processes share. The numbers of their operations begin at one of
- * 65,536 positions, which are a million operations apart. The name of the process and the time at
- * which it joined decide which one. With values up to VALUE_MAX, this allows 10,000 clients. If two
- * processes have the same position, a number is used twice only if both run the same client.
+ * Each process of a distributed workload takes its operation IDs from one of 65,536 ranges of a
+ * million, chosen by a hash of its name and the time at which it joined. With values up to
+ * VALUE_MAX, this allows 10,000 clients. If two processes get the same range, an ID is used twice
+ * only if both run the same client.
  */
-#define MEMBER_SHIFT 20
+#define ID_RANGE_SHIFT 20
 
-static uint64_t member_number(const struct load_config *cfg)
+static uint64_t id_range(const struct load_config *cfg)
 {
-	uint64_t h = hash__string(cfg->member ? cfg->member : "");
+	uint64_t h = hash__string(cfg->process_name ? cfg->process_name : "");
 
 	h = hash__update(h, &cfg->joined_ns, sizeof(cfg->joined_ns));
 	return (h ^ h >> 16 ^ h >> 32 ^ h >> 48) & 0xffff;
@@ -188,7 +188,7 @@ const char *load__unresponsive(const struct load *l, const char **ret_why)
 	return l->unresponsive ? l->unresponsive->instance.node : NULL;
 }
 
-static void skip_past(struct load *l, const struct load_worker *p)
+static void skip_overdue_operations(struct load *l, const struct load_worker *p)
 {
 	for (size_t i = load__first_client(l, p); i < l->cfg.w.clients; i += l->n_instances)
 		pace__skip(&l->clients[i].pace, &l->pacing, (unsigned int)i, p->resumed_ns);
@@ -212,8 +212,8 @@ static void run_clients(void *arg)
 
 	if (!await_start(p->load, p))
 		return;
-	if (p->skips)
-		skip_past(p->load, p);
+	if (p->skip_overdue)
+		skip_overdue_operations(p->load, p);
 	if (p->load->cfg.log)
 		consumers__run(p->load, p);
 	else if (p->load->ops)
@@ -293,7 +293,7 @@ int load__open(const struct load_config *cfg, struct load **ret, struct error *e
 	l->sessions = cfg->w.check && !strcmp(cfg->w.check, "session");
 	l->run = request_variables__new_run();
 	l->cfg = *cfg;
-	if (cfg->shared && !cfg->w.max_clients_given && cfg->w.max_clients > CLUSTER_CLIENTS)
+	if (cfg->shared_run_id && !cfg->w.max_clients_given && cfg->w.max_clients > CLUSTER_CLIENTS)
 		l->cfg.w.max_clients = CLUSTER_CLIENTS;
 	if (cfg->w.mode == LOAD_CLOSED || l->cfg.w.max_clients < cfg->w.clients)
 		l->cfg.w.max_clients = cfg->w.clients;
@@ -305,14 +305,14 @@ int load__open(const struct load_config *cfg, struct load **ret, struct error *e
 		.poisson = cfg->w.poisson,
 		.think_ns = cfg->w.think_ns,
 		.clients = cfg->w.clients,
-		.first = cfg->shared ? member_number(cfg) << MEMBER_SHIFT : 0,
+		.first = cfg->shared_run_id ? id_range(cfg) << ID_RANGE_SHIFT : 0,
 	};
 	keyspace__init(&l->keys, cfg->w.http.keys, cfg->w.http.zipf);
 	init_workers(l);
 	init_clients(l);
 	init_shared(l);
 	e = l->ops ? set_up(l, err) : 0;
-	if (!e && (!cfg->shared || cfg->peers.exchange) &&
+	if (!e && (!cfg->shared_run_id || cfg->peers.exchange) &&
 	    (cfg->ready_by_ns || (load__has_state(l) && l->object == OBJECT_SET)))
 		e = load__initial_read(l, cfg->ready_by_ns, cfg->stop, err);
 	if (e) {
@@ -459,7 +459,7 @@ int load__resume(struct load *l, size_t index, const struct load_instance *from,
 	struct load_worker *p = &l->instances[index];
 
 	load__join(l, index);
-	p->skips = p->instance.remote;
+	p->skip_overdue = p->instance.remote;
 	p->resumed_ns = clock__now();
 	p->instance = with_defaults(from);
 	p->instance.remote = false;

@@ -22,14 +22,14 @@
  * on any server). A read looks up the value whose add was acknowledged last, by any client. The
  * seed decides which operations are reads. replica.c measures how far each server lags.
  *
- * Check "log": a set without reads. Other workloads have its consumers (consumer.c).
+ * Check "log": a set without reads. Its consumers are separate workloads (consumer.c).
  *
  * The other checks (objects.c) use keys that are unique to this run, and never write a value twice.
  *   register  write and read 5 keys
  *   cas       compare-and-set of 5 keys, from the value that the client saw last to a new one;
  *             if the client has seen no value yet, it reads first
- *   session   one register for each client, which only that client writes. Half of the reads are of
- *             its own, the others of that of any client at the start
+ *   session   one register for each client, which only that client writes. Half of a client's reads
+ *             are of its own register, the others of that of a random initial client
  *   counter   one counter: increment and read
  *   queue     one queue: push and pop, half of each
  *   bank      transfers of 1 to 5 between two accounts, and reads of the total of all
@@ -58,17 +58,17 @@ struct load_instance {
 	void *lookup_arg;
 };
 
-/* Everything that it points to is borrowed until the load is freed. */
 /*
  * Lets the processes of a distributed workload compare their final reads. @exchange takes ownership
- * of @own, and returns the latest ones of the others as a borrowed {NAME: theirs}, or NULL if the
- * others cannot be reached.
+ * of this process's result @own. It returns the latest result of each peer as a borrowed
+ * {NAME: RESULT}, or NULL if the peers cannot be reached.
  */
 struct load_peers {
 	const json_t *(*exchange)(void *arg, const char *workload, json_t *own);
 	void *arg;
 };
 
+/* Everything that it points to is borrowed until the load is freed. */
 struct load_config {
 	struct workload w;		      /* without its endpoints, target and resource */
 	const struct custom_workload *custom; /* NULL: a built-in system */
@@ -79,20 +79,21 @@ struct load_config {
 	uint64_t seed;
 	/*
 	 * For a workload that is distributed over several processes, each with some of the
-	 * instances, @shared is a number that all of them have in common and no other run has;
-	 * otherwise 0. Clients are numbered over all instances, so each process needs the same
-	 * instances in the same order. @member is the name of the process, and @joined_ns the run
-	 * time at which it joined. Both go into the numbers of operations and values, so that no
-	 * number is used twice.
+	 * instances, @shared_run_id is a number that all of them have in common and no other run
+	 * has; otherwise 0. Clients are numbered over all instances, so each process needs the same
+	 * instances in the same order. @process_name is the name of the process, and @joined_ns the
+	 * run time at which it joined. Both go into the numbers of operations and values, so that
+	 * no number is used twice.
 	 */
-	uint64_t shared;
-	const char *member;
+	uint64_t shared_run_id;
+	const char *process_name;
 	int64_t joined_ns;
 	struct load_peers peers; /* optional */
 	/*
 	 * Before the start, poll the servers of all instances until each has responded, at most
-	 * until this time (CLOCK_MONOTONIC). 0: read once, and only for a set. Unused if @shared is
-	 * set without @peers: the nodes of a cluster have agreed on their start already.
+	 * until this time (CLOCK_MONOTONIC). 0: read once, and only for a set. Unused if
+	 * @shared_run_id is set without @peers: the nodes of a cluster have agreed on their start
+	 * already.
 	 */
 	int64_t ready_by_ns;
 	const _Atomic int *stop; /* non-zero cancels the polling; may be NULL */
@@ -130,7 +131,7 @@ void load__counts(const struct load *l, size_t instance, struct load_counts *ret
 unsigned int load__max_clients(const struct load *l);
 /* Return {value, t_ns} of the last write to a set that was acknowledged here, or NULL. */
 json_t *load__last_acked(const struct load *l);
-/* Tell the clients the value that other machines had acknowledged last, if that is a new one. */
+/* Pass the last value acknowledged on another machine to the clients, if it has changed. */
 void load__set_remote_acked(struct load *l, int64_t value);
 void load__latency(const struct load *l, struct load_latency *ret);
 /* Return an instance whose worker has died, with the cause in @buf (as "SIGSEGV"), or NULL. */

@@ -36,12 +36,12 @@ static void done(struct http_loop *lp, struct loop_client *lc)
 	struct operation *op = &lc->op;
 	int64_t due;
 
-	op->more = json_object();
+	op->extra_fields = json_object();
 	if (lp->load->keys.n > 1)
-		fields__int(op->more, "key", lc->key);
+		fields__int(op->extra_fields, "key", lc->key);
 	if (lc->status)
-		fields__int(op->more, "status", lc->status);
-	fields__bool(op->more, "conn", lc->connected);
+		fields__int(op->extra_fields, "status", lc->status);
+	fields__bool(op->extra_fields, "conn", lc->new_connection);
 	client_pool__attribute(&lp->pool, op);
 	operation__done(lc->c, op, lc->due_ns);
 	if (!lp->stopping && operation__retry(lc->c, op, &due))
@@ -62,7 +62,7 @@ static void begin(struct http_loop *lp, struct loop_client *lc)
 	int64_t now = clock__now();
 
 	lc->status = 0;
-	lc->connected = false;
+	lc->new_connection = false;
 	lc->op.invoke_ns = now;
 	lc->state = LOOP_IN_FLIGHT;
 	lp->in_flight++;

@@ -21,8 +21,8 @@ struct loop_client {
 	int64_t due_ns;
 	enum { LOOP_IDLE, LOOP_WAITING, LOOP_IN_FLIGHT } state;
 	int64_t key;
-	long status;	/* HTTP status of the response; 0: none */
-	bool connected; /* this attempt made a new connection, or tried to */
+	long status;	     /* HTTP status of the response; 0: none */
+	bool new_connection; /* this attempt made a new connection, or tried to */
 
 	CURL *easy;
 	CURLSH *share; /* holds its connection cache */
@@ -31,8 +31,8 @@ struct loop_client {
 	struct text response; /* the start of its body, if that is checked */
 	int grpc_status;      /* -1: none */
 	char grpc_message[80];
-	/* The attempt may only reuse the connection, and has asked for another; see http_loop. */
-	bool reuses, needs_connection;
+	/* The attempt may not open a connection; libcurl has tried to. See http_loop. */
+	bool reuse_only, needs_connection;
 	unsigned int tries; /* how often libcurl tried to send the request */
 	int fd;		    /* its latest socket, if http_loop.repeats_preface */
 	struct loop_client *next_corked;
@@ -47,11 +47,11 @@ struct http_loop {
 	struct loop_client *clients; /* by slot */
 	size_t n;		     /* those that were prepared */
 	size_t in_flight;
-	struct heap timers; /* by slot; number pool.limit is libcurl's */
+	struct heap timers; /* by slot; the one at index pool.limit is libcurl's */
 	CURLM *multi;
 	/*
-	 * See http__repeats_preface(). Each attempt then starts without prior knowledge, which works
-	 * on an existing connection, and starts again with it if libcurl asks for a socket.
+	 * See http__repeats_preface(). Each attempt then starts without prior knowledge, which
+	 * works on an existing connection, and starts again with it if libcurl asks for a socket.
 	 */
 	bool repeats_preface;
 	struct loop_client *corked; /* a list of those whose request is held back by TCP_CORK */

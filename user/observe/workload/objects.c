@@ -32,7 +32,7 @@ static int64_t new_value(struct load_client *c)
 {
 	const struct load *l = c->load;
 
-	if (!l->cfg.shared)
+	if (!l->cfg.shared_run_id)
 		return l->common->next_value++;
 	return (int64_t)((l->pacing.first + c->values++) * l->cfg.w.max_clients) + c->index;
 }
@@ -46,7 +46,7 @@ static void choose_transfer(const struct load *l, struct request *rq)
 	const unsigned int n = l->cfg.w.accounts;
 
 	rq->action = ACTION_TRANSFER;
-	rq->opened = l->common->has_transfer;
+	rq->accounts_exist = l->common->has_transfer;
 	rq->key = (unsigned int)rng__below(&r, n);
 	rq->to_key = (rq->key + 1 + (unsigned int)rng__below(&r, n - 1)) % n;
 	rq->value = 1 + (int64_t)rng__below(&r, AMOUNT_MAX);
@@ -82,14 +82,14 @@ static void choose(struct load_client *c, uint64_t i, int64_t now, struct reques
 		break;
 	case OBJECT_LOCK:
 		/* If the lease has expired, the client no longer holds the lock. */
-		if (now >= c->hold_until_ns)
-			c->hold = NOTHING;
-		rq->action = c->hold == NOTHING	   ? ACTION_ACQUIRE
-			     : now < c->release_ns ? ACTION_RENEW
-						   : ACTION_RELEASE;
-		rq->value = c->hold;
+		if (now >= c->lease_until_ns)
+			c->held_lock = NOTHING;
+		rq->action = c->held_lock == NOTHING ? ACTION_ACQUIRE
+			     : now < c->release_ns   ? ACTION_RENEW
+						     : ACTION_RELEASE;
+		rq->value = c->held_lock;
 		rq->lease_ns = l->cfg.w.lease_ns ?: l->ops->lease_ns ?: DEFAULT_LEASE_NS;
-		if (c->hold != NOTHING && c->aux_store && !c->used) {
+		if (c->held_lock != NOTHING && c->aux_store && !c->token_used) {
 			rq->action = ACTION_USE;
 			rq->value = c->token;
 			rq->fenced = l->cfg.w.fenced;
@@ -129,23 +129,23 @@ static void update_view(struct load_client *c, const struct request *rq, const s
 		c->seen[rq->key] = ok ? rq->value : VALUE_UNKNOWN;
 		break;
 	case ACTION_ACQUIRE:
-		c->hold = ok ? rq->value : NOTHING;
-		c->hold_until_ns = op->invoke_ns + rq->lease_ns;
+		c->held_lock = ok ? rq->value : NOTHING;
+		c->lease_until_ns = op->invoke_ns + rq->lease_ns;
 		c->token = a->token;
 		c->release_ns = op->return_ns + c->load->cfg.w.hold_ns;
-		c->used = false;
+		c->token_used = false;
 		break;
 	case ACTION_RENEW:
 		if (ok)
-			c->hold_until_ns = op->invoke_ns + rq->lease_ns;
-		else if (a->refused)
-			c->hold = NOTHING;
+			c->lease_until_ns = op->invoke_ns + rq->lease_ns;
+		else if (a->non_retryable)
+			c->held_lock = NOTHING;
 		break;
 	case ACTION_RELEASE:
-		c->hold = NOTHING;
+		c->held_lock = NOTHING;
 		break;
 	case ACTION_USE:
-		c->used = true;
+		c->token_used = true;
 		break;
 	case ACTION_TRANSFER:
 		if (ok)
@@ -162,12 +162,12 @@ static void update_view(struct load_client *c, const struct request *rq, const s
 
 static void describe_bank(const struct request *rq, struct operation *op)
 {
-	op->more = json_object();
+	op->extra_fields = json_object();
 	if (rq->action == ACTION_TRANSFER) {
-		fields__int(op->more, "key", rq->key);
-		fields__int(op->more, "to_key", rq->to_key);
+		fields__int(op->extra_fields, "key", rq->key);
+		fields__int(op->extra_fields, "to_key", rq->to_key);
 	} else if (op->response.outcome == OUTCOME_OK && op->response.found) {
-		fields__int(op->more, "total", op->response.value);
+		fields__int(op->extra_fields, "total", op->response.value);
 	}
 }
 
@@ -185,19 +185,19 @@ static void describe(const struct load *l, const struct request *rq, struct oper
 	if (rq->action == ACTION_READ || rq->action == ACTION_INC || rq->action == ACTION_POP)
 		op->value = ok ? op->response.value : NOTHING;
 	op->response.found = op->value != NOTHING;
-	op->more = json_object();
+	op->extra_fields = json_object();
 	if (rq->object == OBJECT_REGISTER || rq->object == OBJECT_CAS)
-		fields__int(op->more, "key", rq->key);
+		fields__int(op->extra_fields, "key", rq->key);
 	if (rq->action == ACTION_CAS && rq->expect == NOTHING)
-		fields__null(op->more, "expect");
+		fields__null(op->extra_fields, "expect");
 	else if (rq->action == ACTION_CAS)
-		fields__int(op->more, "expect", rq->expect);
+		fields__int(op->extra_fields, "expect", rq->expect);
 	if (rq->action == ACTION_USE && ok)
-		fields__int(op->more, "place", op->response.token);
+		fields__int(op->extra_fields, "place", op->response.token);
 	if (rq->action == ACTION_ACQUIRE || rq->action == ACTION_RENEW)
-		fields__int(op->more, "lease_ns", rq->lease_ns);
+		fields__int(op->extra_fields, "lease_ns", rq->lease_ns);
 	if (rq->action == ACTION_ACQUIRE && ok)
-		fields__int(op->more, "token", op->response.token);
+		fields__int(op->extra_fields, "token", op->response.token);
 }
 
 void object__choose(struct load_client *c, struct operation *op, struct request *ret)
@@ -231,7 +231,7 @@ void object__describe_unsent(struct load_client *c, struct operation *op)
 {
 	/* The thread of @c may be changing its view, so this uses that of a new client. */
 	struct load_client fresh = {
-		.load = c->load, .index = c->index, .values = c->values++, .hold = NOTHING};
+		.load = c->load, .index = c->index, .values = c->values++, .held_lock = NOTHING};
 	struct request rq;
 
 	for (size_t k = 0; k < LOAD_KEYS; k++)

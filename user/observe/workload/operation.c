@@ -27,8 +27,8 @@ static void record(const struct load_client *c, const struct operation *op)
 		fields__null(o, "value");
 	else
 		fields__int(o, "value", op->value);
-	if (op->more)
-		json_object_update(o, op->more);
+	if (op->extra_fields)
+		json_object_update(o, op->extra_fields);
 	fields__int(o, "intended_ns", op->scheduled_ns - t0);
 	if (op->invoke_ns)
 		fields__int(o, "invoke_ns", op->invoke_ns - t0);
@@ -108,8 +108,8 @@ void operation__done(struct load_client *c, struct operation *op, int64_t due_ns
 	count(c->owner->counts, op);
 	measure(c->load, op, due_ns);
 	record(c, op);
-	json_decref(op->more);
-	op->more = NULL;
+	json_decref(op->extra_fields);
+	op->extra_fields = NULL;
 }
 
 void operation__begin(struct load_client *c, struct operation *op, uint64_t id,
@@ -133,7 +133,7 @@ bool operation__retry(struct load_client *c, struct operation *op, int64_t *ret_
 	const struct retry *retry = &l->cfg.w.retry;
 	const struct response *a = &op->response;
 
-	if (retry->policy == RETRY_NONE || a->outcome == OUTCOME_OK || a->refused ||
+	if (retry->policy == RETRY_NONE || a->outcome == OUTCOME_OK || a->non_retryable ||
 	    !op->invoke_ns || (a->outcome == OUTCOME_UNKNOWN && !op->idempotent))
 		return false;
 	if (op->attempt + 1 >= retry->attempts) {

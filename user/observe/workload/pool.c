@@ -26,14 +26,14 @@ struct load_client *client_pool__client(const struct client_pool *p, size_t slot
 	return &l->clients[load__first_client(l, p->owner) + slot * l->n_instances];
 }
 
-static size_t share_of(const struct client_pool *p, unsigned int clients)
+static size_t clients_here(const struct client_pool *p, unsigned int clients)
 {
 	const size_t first = load__first_client(p->load, p->owner), n = p->load->n_instances;
 
 	return (clients + n - 1 - first) / n;
 }
 
-static bool is_open(const struct client_pool *p)
+static bool is_open_model(const struct client_pool *p)
 {
 	return p->load->pacing.mode == LOAD_OPEN;
 }
@@ -63,15 +63,15 @@ void client_pool__init(struct client_pool *p, struct load *l, struct load_worker
 	const int64_t now = clock__now();
 
 	*p = (struct client_pool){.load = l, .owner = owner, .wake_ns = now, .stop_ns = INT64_MAX};
-	p->initial = p->size = share_of(p, l->cfg.w.clients);
-	p->limit = p->initial ? share_of(p, l->cfg.w.max_clients) : 0;
+	p->initial = p->size = clients_here(p, l->cfg.w.clients);
+	p->limit = p->initial ? clients_here(p, l->cfg.w.max_clients) : 0;
 	p->busy = xcalloc(p->limit + 1, sizeof(*p->busy));
 	heap__init(&p->due, p->initial + 1);
 	for (size_t i = 0; i < p->initial; i++) {
 		const struct load_client *c = client_pool__client(p, i);
 
 		/* The operation that an earlier worker had planned is still due. */
-		if (c->next_ns && is_open(p) && !owner->skips)
+		if (c->next_ns && is_open_model(p) && !owner->skip_overdue)
 			schedule_next(p, i);
 		else
 			plan_next(p, i, now);
@@ -210,7 +210,7 @@ static void assign(struct client_pool *p, size_t schedule, size_t slot, int64_t 
 	p->busy[slot] = true;
 	p->n_busy++;
 	p->skipping_ns = 0;
-	if (is_open(p))
+	if (is_open_model(p))
 		plan_next(p, schedule, now);
 	else
 		heap__clear(&p->due, schedule);
@@ -232,7 +232,7 @@ bool client_pool__take(struct client_pool *p, struct assignment *ret)
 		if (slot == NO_SLOT && p->size == p->limit)
 			set_full(p, due, now);
 		/* In the closed model an operation is due when its client is ready. */
-		if (is_open(p) && now > expiry(p, due) &&
+		if (is_open_model(p) && now > expiry(p, due) &&
 		    (slot == NO_SLOT || !must_send(p, due, now))) {
 			p->wake_ns = now;
 			record_unsent(p, schedule, now);
@@ -254,11 +254,11 @@ void client_pool__release(struct client_pool *p, size_t slot)
 {
 	const int64_t now = clock__now();
 
-	if (p->n_busy == p->limit && is_open(p) && heap__next(&p->due) < now)
+	if (p->n_busy == p->limit && is_open_model(p) && heap__next(&p->due) < now)
 		set_full(p, heap__next(&p->due), now);
 	p->busy[slot] = false;
 	p->n_busy--;
-	if (!is_open(p))
+	if (!is_open_model(p))
 		plan_next(p, slot, now);
 }
 
@@ -269,6 +269,6 @@ void client_pool__stop(struct client_pool *p)
 
 bool client_pool__is_drained(const struct client_pool *p)
 {
-	return p->stop_ns != INT64_MAX && (!is_open(p) || heap__next(&p->due) > p->stop_ns ||
+	return p->stop_ns != INT64_MAX && (!is_open_model(p) || heap__next(&p->due) > p->stop_ns ||
 					   clock__now() > p->stop_ns + BACKLOG_NS);
 }

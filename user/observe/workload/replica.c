@@ -5,14 +5,14 @@
  *
  * Reading every value from every replica would multiply the load. So this assumes that the writes
  * which were acknowledged at one instance reach a replica in that order: if it has a write, it has
- * the earlier ones. A sample of a current replica is then one read, of the newest write of one
- * instance after another. If that is missing, a binary search finds the oldest missing write, which
- * is read until it arrives. The judge notices if other reads contradict the assumption.
+ * the earlier ones. A sample of an up-to-date replica is then one read: the newest write of one
+ * instance, chosen round-robin. If that is missing, a binary search finds the oldest missing write,
+ * which is read until it arrives. The judge notices if other reads contradict the assumption.
  *
  * A replica that restarts may have the newest writes before it has fetched the old ones again, so
  * every fifth sample also reads the oldest write.
  *
- * A sample also looks for a value whose write got no response. Once read, that must stay.
+ * A sample also looks for a value whose write got no response. Once read, it must not disappear.
  */
 #include "lib/cleanup.h"
 #include "lib/memory.h"
@@ -30,11 +30,11 @@
 
 /* What the replica is known to have of the writes of one instance. */
 struct position {
-	uint64_t next;	   /* it has all batches before this one */
-	int64_t until_ns;  /* it has all writes that were acknowledged before this time */
-	int64_t newest;	   /* the newest value that was found, or NOTHING */
-	int64_t lacked_ns; /* when the read began that did not find @lacks; 0: it lacks none */
-	struct write_batch lacks;
+	uint64_t next;	    /* it has all batches before this one */
+	int64_t until_ns;   /* it has all writes that were acknowledged before this time */
+	int64_t newest;	    /* the newest value that was found, or NOTHING */
+	int64_t missing_ns; /* when the read began that did not find @missing; 0: none is missing */
+	struct write_batch missing;
 };
 
 struct replica_reader {
@@ -64,7 +64,7 @@ static bool has(struct replica_reader *r, int64_t value)
 	return !r->failed && a.found;
 }
 
-/* Read batch @i of @instance. If it is missing, it becomes the one that @p lacks. */
+/* Read batch @i of @instance. If it is missing, it is stored in @p->missing. */
 static bool has_batch(struct replica_reader *r, size_t instance, uint64_t i, struct position *p)
 {
 	struct write_batch b = ledger__batch(r->load->ledger, instance, i);
@@ -76,8 +76,8 @@ static bool has_batch(struct replica_reader *r, size_t instance, uint64_t i, str
 		}
 		b.value = b.in_order;
 	}
-	p->lacks = b;
-	p->lacked_ns = r->read_ns;
+	p->missing = b;
+	p->missing_ns = r->read_ns;
 	return false;
 }
 
@@ -85,7 +85,7 @@ static bool has_batch(struct replica_reader *r, size_t instance, uint64_t i, str
 static void note_visibility(struct replica_reader *r, const struct position *before)
 {
 	_Atomic int64_t *longest = &r->load->common->visibility_ns;
-	const int64_t ns = before->lacked_ns - before->lacks.last_ns;
+	const int64_t ns = before->missing_ns - before->missing.last_ns;
 
 	for (int64_t old = *longest; old < ns && !atomic_compare_exchange_weak(longest, &old, ns);)
 		;
@@ -100,9 +100,9 @@ static void locate(struct replica_reader *r, size_t instance)
 	const uint64_t n = ledger__batches(g, instance);
 	/* The oldest missing batch is one of lo to hi; n stands for none. */
 	uint64_t lo = p.next, hi = n, step = 1;
-	const bool lagged = p.lacked_ns;
+	const bool lagged = p.missing_ns;
 
-	p.lacked_ns = 0;
+	p.missing_ns = 0;
 	if (!lagged && n && ledger__batch(g, instance, n - 1).value != p.newest &&
 	    !has_batch(r, instance, n - 1, &p))
 		hi = n - 1;
@@ -115,7 +115,7 @@ static void locate(struct replica_reader *r, size_t instance)
 		else
 			hi = i;
 	}
-	/* One that has not advanced may have lost what it had, as after a restart. */
+	/* A replica that has not advanced may have lost older writes, as after a restart. */
 	if (hi < n && hi && hi == p.next && !has_batch(r, instance, hi - 1, &p))
 		for (lo = 0, hi--; lo < hi;) {
 			uint64_t i = lo + (hi - lo) / 2;
@@ -131,7 +131,7 @@ static void locate(struct replica_reader *r, size_t instance)
 		note_visibility(r, &r->positions[instance]);
 	/* The newest batch may still grow, so it is read again. */
 	p.next = hi < n || !n ? hi : n - 1;
-	p.until_ns = hi < n ? p.lacks.first_ns : now;
+	p.until_ns = hi < n ? p.missing.first_ns : now;
 	r->positions[instance] = p;
 }
 
@@ -141,7 +141,7 @@ static struct position *furthest_behind(const struct replica_reader *r)
 	struct position *ret = NULL;
 
 	for (struct position *p = r->positions; p < r->positions + r->load->n_instances; p++)
-		if (p->lacked_ns && (!ret || p->lacks.last_ns < ret->lacks.last_ns))
+		if (p->missing_ns && (!ret || p->missing.last_ns < ret->missing.last_ns))
 			ret = p;
 	return ret;
 }
@@ -167,7 +167,7 @@ static void update_positions(struct replica_reader *r, bool all)
 	for (size_t k = 0, first = r->last_instance + 1; k < n; k++) {
 		const size_t i = (first + k) % n;
 
-		if (!r->positions[i].lacked_ns && !has_unchecked_writes(r, i)) {
+		if (!r->positions[i].missing_ns && !has_unchecked_writes(r, i)) {
 			locate(r, i); /* This reads nothing. */
 		} else if (!read) {
 			locate(r, i);
@@ -175,14 +175,14 @@ static void update_positions(struct replica_reader *r, bool all)
 			read = true;
 		}
 	}
-	while (!r->failed && furthest_behind(r) && furthest_behind(r)->lacked_ns < start)
+	while (!r->failed && furthest_behind(r) && furthest_behind(r)->missing_ns < start)
 		locate(r, (size_t)(furthest_behind(r) - r->positions));
 	/* If it lags, the writes of another instance may have been missing for longer. */
 	for (size_t i = 0; i < n && !r->failed; i++) {
 		const struct position *p = &r->positions[i], *oldest = furthest_behind(r);
 		int64_t limit = oldest ? oldest->until_ns : all || behind ? start : 0;
 
-		if (p->until_ns < limit && p->lacked_ns < start)
+		if (p->until_ns < limit && p->missing_ns < start)
 			locate(r, i);
 	}
 }
@@ -193,10 +193,10 @@ static void audit_oldest(struct replica_reader *r)
 	const size_t instance = r->samples / SAMPLES_PER_AUDIT % r->load->n_instances;
 	struct position p = r->positions[instance];
 
-	if (!p.next || p.lacked_ns || has_batch(r, instance, 0, &p) || r->failed)
+	if (!p.next || p.missing_ns || has_batch(r, instance, 0, &p) || r->failed)
 		return;
 	p.next = 0;
-	p.until_ns = p.lacks.first_ns;
+	p.until_ns = p.missing.first_ns;
 	r->positions[instance] = p;
 }
 
@@ -213,10 +213,10 @@ static void record(const struct replica_reader *r, int64_t start_ns, int64_t fou
 	fields__string(o, "workload", l->cfg.w.name);
 	fields__string(o, "node", r->owner->instance.node);
 	fields__int(o, "has_until_ns", until - t0);
-	if (behind && behind->lacked_ns >= start_ns) {
-		fields__int(o, "lacks_from_ns", behind->lacks.last_ns - t0);
-		fields__int(o, "lacks", behind->lacks.value);
-		fields__int(o, "lacked_ns", behind->lacked_ns - t0);
+	if (behind && behind->missing_ns >= start_ns) {
+		fields__int(o, "lacks_from_ns", behind->missing.last_ns - t0);
+		fields__int(o, "lacks", behind->missing.value);
+		fields__int(o, "lacked_ns", behind->missing_ns - t0);
 	}
 	if (found != NOTHING)
 		fields__int(o, "found", found);
@@ -255,7 +255,9 @@ void *replica__sample(void *worker)
 	struct load_worker *p = worker;
 	struct load *l = p->load;
 	const size_t n = l->n_instances;
-	/* Its number follows those of the clients, since a server may allow each only one session. */
+	/*
+	 * Its number follows those of the clients, since a server may allow each only one session.
+	 */
 	const struct store_spec spec =
 		load__spec(l, p, (int)(l->cfg.w.max_clients + (size_t)(p - l->instances)));
 	_cleanup_free_ struct position *positions = xcalloc(n, sizeof(*positions));

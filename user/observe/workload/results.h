@@ -27,7 +27,7 @@ struct result_parser {
 	bool has_request; /* k6 reports the rest of @request in a later line */
 	struct result request;
 	bool has_results;  /* a line had one of the formats */
-	int64_t malformed; /* lines that have none, but the key `ok`, or k6's key `metric` */
+	int64_t malformed; /* invalid lines that have the key `ok`, or k6's key `metric` */
 };
 
 /*

@@ -51,7 +51,7 @@ struct store_spec load__spec(const struct load *l, const struct load_worker *p, 
 	spec.consumer = &l->cfg.w.consumer;
 	/* A new name for each run starts at the beginning of the log. */
 	snprintf(spec.subscription, sizeof(spec.subscription), "chaos-%s-%" PRIx64 "-%u",
-		 l->cfg.w.name, l->cfg.shared ?: l->run, spec.consumer->group ? 0 : index);
+		 l->cfg.w.name, l->cfg.shared_run_id ?: l->run, spec.consumer->group ? 0 : index);
 	return spec;
 }
 

@@ -31,7 +31,7 @@ struct load_worker {
 	struct load_instance instance; /* the namespace, and the server to use */
 	struct worker worker;
 	int64_t resumed_ns; /* when its clients were resumed; 0: they were never suspended */
-	bool skips;	    /* they skip operations that were due before @resumed_ns */
+	bool skip_overdue;  /* they skip operations that were due before @resumed_ns */
 	struct instance_counts *counts;
 };
 
@@ -50,13 +50,13 @@ struct load_client {
 	_Atomic uint64_t values; /* how many values it has generated, in a distributed workload */
 	struct rng rng;		 /* for the delays of its retries */
 	struct store *store;
-	/* This is what the client knows about the objects. */
+	/* The client's view of the objects. */
 	int64_t seen[LOAD_KEYS]; /* last value read or set, NOTHING, or VALUE_UNKNOWN */
-	int64_t hold;		 /* value of the lock while it holds it, or NOTHING */
-	int64_t hold_until_ns;	 /* the lease lasts at least until then */
+	int64_t held_lock;	 /* value of the lock while it holds it, or NOTHING */
+	int64_t lease_until_ns;	 /* the lease lasts at least until then */
 	int64_t release_ns;	 /* it renews the lease until then */
 	int64_t token;		 /* fencing token of that lock */
-	bool used;		 /* it has written to the resource with that token */
+	bool token_used;	 /* it has written to the resource with that token */
 	struct store *aux_store; /* connection to load_config.aux_ip, or NULL */
 };
 #define VALUE_UNKNOWN (-2)
@@ -71,7 +71,7 @@ struct operation {
 	unsigned int attempt;
 	bool idempotent; /* it may be retried after an unknown outcome */
 	struct response response;
-	json_t *more; /* further fields, or NULL */
+	json_t *extra_fields; /* further fields, or NULL */
 };
 
 /* Statistics of the workload, for its "load" event and the live display. */
@@ -95,8 +95,8 @@ struct load_shared {
 	_Atomic int64_t next_value;
 	_Atomic int64_t last_acked; /* value that was acknowledged last; -1 = none yet */
 	_Atomic int64_t own_acked,
-		own_acked_ns; /* the same without those of other machines, and when */
-	/* the longest time for which a server lacked a write that it had acknowledged, and then had */
+		own_acked_ns; /* the last value acknowledged on this machine, and when */
+	/* the longest delay until an acknowledged write was visible on the same server */
 	_Atomic int64_t visibility_ns;
 };
 
@@ -195,7 +195,7 @@ struct response object__list(const struct load *l, struct store *s, int64_t dead
 /*
  * Read the values through every instance, at least once, until all servers have responded or
  * @until_ns has come. New values of a set start above those of an earlier run. Returns 0, or
- * -EINVAL if store_ops.prepare was refused.
+ * -EINVAL if store_ops.prepare has failed with a non-retryable error.
  */
 int load__initial_read(struct load *l, int64_t until_ns, const _Atomic int *stop,
 		       struct error *err);

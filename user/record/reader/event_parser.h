@@ -36,7 +36,7 @@ struct event_parser {
 	const char *host; /* or NULL */
 	const char *text; /* its line, without the newline */
 	size_t len;
-	/* It stands for the event in the accessors. For a flat line it is empty. */
+	/* Pass this to the accessors to refer to the event. It is empty for a flat line. */
 	json_t *root;
 	bool flat;
 	struct event_value values[EVENT_FIELDS_MAX]; /* in the order of its fields */

@@ -37,7 +37,6 @@
 #define HISTORY_BINS_MAX 1000000	    /* bins per event */
 #define HISTORY_WINDOWS_MAX 1000000	/* per fault: enough for millisecond flapping over hours */
 #define HISTORY_BIN_MAX 1000000000000LL /* maximum count per bin, so that sums cannot overflow */
-#define HISTORY_NEVER INT64_MAX		/* the time until something that did not happen */
 #define HISTORY_OTHER (-1)		/* the end of an edge that is not a node: any other peer */
 
 struct history_names {
@@ -305,7 +304,7 @@ struct history_final {
 	const char *error;
 };
 
-/* The consumers of a log. They are no workload here, because they have no operations. */
+/* The consumers of a log. They do not count as a workload here, because they have no operations. */
 struct history_consumers {
 	const char *name;
 	int workload; /* the producers */

@@ -38,13 +38,13 @@ struct ssh_agent {
 	char *dir; /* NULL until it is known to be ours */
 	json_t *request, *members;
 	struct experiment *e;
-	bool keep; /* the record has not been delivered */
+	bool keep_record; /* the record has not been delivered */
 
 	struct channel *part; /* NULL unless the run's process is alive */
 	pid_t pid;
 	int record_fd;
-	json_t *ended; /* sent after the whole record */
-	bool done;     /* "ended" has been sent */
+	json_t *ended;	 /* sent after the whole record */
+	bool ended_sent; /* "ended" has been sent */
 };
 
 static void end_with_error(struct ssh_agent *a, int r, const struct error *err)
@@ -92,7 +92,7 @@ static bool send_record(struct ssh_agent *a)
 {
 	static char chunk[RECORD_CHUNK], text[BASE64_SIZE(RECORD_CHUNK)];
 
-	if (a->record_fd < 0 && a->keep) {
+	if (a->record_fd < 0 && a->keep_record) {
 		_cleanup_free_ char *path = xasprintf("%s/" RUN_DIR "/events.jsonl", a->dir);
 
 		a->record_fd = open(path, O_RDONLY | O_CLOEXEC);
@@ -111,7 +111,7 @@ static bool send_record(struct ssh_agent *a)
 /* Sends the end of the output of each command workload that ran here. */
 static void send_outputs(struct ssh_agent *a)
 {
-	for (size_t i = 0; a->e && a->keep && i < a->e->n_workloads; i++) {
+	for (size_t i = 0; a->e && a->keep_record && i < a->e->n_workloads; i++) {
 		const char *name = a->e->workloads[i].name;
 		_cleanup_free_ char *path =
 			xasprintf("%s/" RUN_DIR "/workloads/%s.log", a->dir, name);
@@ -147,7 +147,9 @@ static int on_prepare(struct ssh_agent *a, json_t *request, struct error *err)
 			  a->dir, &a->e, err);
 	if (r)
 		return r;
-	/* The coordinator evaluates the guards, since they are about the records of all machines. */
+	/*
+	 * The coordinator evaluates the guards, since they are about the records of all machines.
+	 */
 	while (a->e->n_guards)
 		free(a->e->guards[--a->e->n_guards].text);
 	if (a->opts->precheck(a->e, err))
@@ -240,7 +242,7 @@ static int on_start(struct ssh_agent *a, json_t *fields, struct error *err)
 {
 	if (!a->part)
 		return 0;
-	a->keep = json_is_true(json_object_get(a->request, "record"));
+	a->keep_record = json_is_true(json_object_get(a->request, "record"));
 	json_object_update(a->members, fields);
 	return write_members(a, err);
 }
@@ -258,7 +260,7 @@ static int on_fetch(struct ssh_agent *a, json_t *request, struct error *err)
 	if (lstat(path, &st) < 0 || !S_ISDIR(st.st_mode) || st.st_uid != geteuid())
 		return err__set(err, -ENOENT, "there is no record in `%s`", path);
 	a->dir = TAKE_PTR(path);
-	a->keep = true;
+	a->keep_record = true;
 	a->ended = json_pack("{s:i}", "exit", EXIT_PASS);
 	return 0;
 }
@@ -311,10 +313,10 @@ static int on_request(struct ssh_agent *a, json_t *m, struct error *err)
 	else if (message__is(m, "stop") && a->part)
 		kill(a->pid, SIGTERM);
 	else if (message__is(m, "remove"))
-		a->keep = false;
+		a->keep_record = false;
 	else if (message__is(m, "start") || message__is(m, "steps"))
 		return on_start(a, m, err);
-	else if (a->ended || a->done)
+	else if (a->ended || a->ended_sent)
 		return 0;
 	else if (message__is(m, "prepare"))
 		return on_prepare(a, m, err);
@@ -350,7 +352,7 @@ static bool serve_coordinator(struct ssh_agent *a)
 	}
 }
 
-/* The end of its input ends the run, if that has not happened yet. */
+/* Closing the channel ends the run, if that has not happened yet. */
 static void reap_part(struct ssh_agent *a)
 {
 	struct error err = {0};
@@ -397,7 +399,7 @@ static void wait_for_input(struct ssh_agent *a)
 		poll(fds, a->part ? ARRAY_SIZE(fds) : CHANNEL_FDS, RECORD_POLL_MS);
 }
 
-/* The process keeps running, and nothing is left even if the machine loses power. */
+/* The process keeps running after the unlink, so no copy is left even after a power loss. */
 static void remove_executable(void)
 {
 	char path[PATH_MAX];
@@ -421,13 +423,13 @@ void ssh_agent__serve(const struct ssh_agent_options *opts)
 		if (send_record(&a) && a.ended && !a.part) {
 			send_outputs(&a);
 			channel__send(a.coordinator, "ended", TAKE_PTR(a.ended));
-			a.done = true;
+			a.ended_sent = true;
 		}
 		wait_for_input(&a);
 	}
 	if (a.part)
 		reap_part(&a);
-	if (a.dir && !a.keep)
+	if (a.dir && !a.keep_record)
 		run_dir__remove(a.dir);
 	channel__free(a.coordinator);
 	safe_close(a.record_fd);

@@ -32,9 +32,9 @@ enum {
 
 /*
  * The script reports the system, and reads the size of the executable that follows, or 0 to use the
- * installed one. ssh joins its parts into one line, without single quotes, backslashes or exclamation marks,
- * because the user's login shell, which may be any, has to pass it to sh. sudo would drop
- * $SSH_CONNECTION, which is why it is an argument.
+ * installed one. ssh joins its parts into one line, without single quotes, backslashes or
+ * exclamation marks, because the user's login shell, which may be any, has to pass it to sh. sudo
+ * would drop $SSH_CONNECTION, which is why it is an argument.
  */
 /* clang-format off */
 static const char *const bootstrap[] = {
@@ -78,9 +78,9 @@ struct connection {
 	int status;    /* of waitpid(), or -1 */
 	int stderr_fd; /* -1 after its end */
 	int upload_fd; /* the executable, while it is being sent */
-	unsigned int noise;
+	unsigned int noise_lines;
 	int64_t received_ns;
-	char printed[2048]; /* the end of what has arrived on @stderr_fd */
+	char stderr_tail[2048]; /* the end of what has arrived on @stderr_fd */
 };
 
 /* ---- the process ---- */
@@ -100,7 +100,7 @@ static const char **ssh_argv(char **command, size_t n, const char *machine)
 
 static int spawn(struct connection *c, const char *file, const char *const *argv, struct error *err)
 {
-	_cleanup_close_ int ours = -1, theirs = -1, printed = -1, prints = -1;
+	_cleanup_close_ int ours = -1, theirs = -1, stderr_read = -1, stderr_write = -1;
 	int fds[2];
 
 	if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, fds) < 0)
@@ -109,13 +109,13 @@ static int spawn(struct connection *c, const char *file, const char *const *argv
 	theirs = fds[1];
 	if (pipe2(fds, O_CLOEXEC) < 0)
 		return err__set(err, -errno, "cannot create a pipe: %m");
-	printed = fds[0];
-	prints = fds[1];
+	stderr_read = fds[0];
+	stderr_write = fds[1];
 	/* In a session of its own it survives Ctrl-C, after which the records are still needed. */
 	c->pid = process__fork(&(struct fork_options){
 		.flags = FORK_RESET_SIGNALS | FORK_NEW_SESSION | FORK_CLOSE_FDS,
 		.death_signal = c->state == AWAITING_GREETING ? SIGTERM : 0,
-		.stdio = FORK_STDIO(theirs, theirs, prints),
+		.stdio = FORK_STDIO(theirs, theirs, stderr_write),
 	});
 	if (c->pid < 0)
 		return err__set(err, c->pid, "cannot start a process: %m");
@@ -124,8 +124,8 @@ static int spawn(struct connection *c, const char *file, const char *const *argv
 		dprintf(STDERR_FILENO, "cannot run `%s`: %s\n", file, strerror(errno));
 		_exit(STATUS_SSH);
 	}
-	fcntl(printed, F_SETFL, O_NONBLOCK);
-	c->stderr_fd = TAKE_FD(printed);
+	fcntl(stderr_read, F_SETFL, O_NONBLOCK);
+	c->stderr_fd = TAKE_FD(stderr_read);
 	c->channel = channel__new(ours, ours);
 	TAKE_FD(ours);
 	return 0;
@@ -240,8 +240,8 @@ static void sanitize(json_t *x)
 
 static void read_stderr(struct connection *c)
 {
-	char chunk[sizeof(c->printed) / 2];
-	size_t len = strlen(c->printed);
+	char chunk[sizeof(c->stderr_tail) / 2];
+	size_t len = strlen(c->stderr_tail);
 	ssize_t n = c->stderr_fd < 0 ? -1 : read(c->stderr_fd, chunk, sizeof(chunk) - 1);
 
 	if (!n)
@@ -249,18 +249,18 @@ static void read_stderr(struct connection *c)
 	if (n <= 0)
 		return;
 	if (len > sizeof(chunk)) {
-		memmove(c->printed, c->printed + len - sizeof(chunk), sizeof(chunk));
+		memmove(c->stderr_tail, c->stderr_tail + len - sizeof(chunk), sizeof(chunk));
 		len = sizeof(chunk);
 	}
 	for (ssize_t i = 0; i < n; i++)
 		if (chunk[i] == '\n' || (chunk[i] >= ' ' && chunk[i] < 0x7f))
-			c->printed[len++] = chunk[i];
-	c->printed[len] = '\0';
+			c->stderr_tail[len++] = chunk[i];
+	c->stderr_tail[len] = '\0';
 }
 
 const char *connection__warnings(const struct connection *c)
 {
-	return c->printed;
+	return c->stderr_tail;
 }
 
 /* ---- failures ---- */
@@ -268,7 +268,7 @@ const char *connection__warnings(const struct connection *c)
 /* Joins the last two lines of what was printed, which is where these programs give the reason. */
 static const char *last_lines(const struct connection *c, char *buf, size_t size)
 {
-	_cleanup_free_ char *copy = xstrdup(c->printed);
+	_cleanup_free_ char *copy = xstrdup(c->stderr_tail);
 	const char *before = NULL, *last = NULL;
 	char *save = NULL;
 
@@ -294,7 +294,7 @@ static int explain_end(struct connection *c, struct error *err)
 	status = !c->pid && WIFEXITED(c->status) ? WEXITSTATUS(c->status) : -1;
 	if (c->state == ESTABLISHED)
 		return err__set(err, -EPIPE, "the connection was closed%s", why);
-	if (c->state == AWAITING_GREETING && strstr(c->printed, "Host key verification failed"))
+	if (c->state == AWAITING_GREETING && strstr(c->stderr_tail, "Host key verification failed"))
 		return err__set(
 			err, -EPERM,
 			"its host key is unknown or has changed, and chaos accepts none; check it with `ssh %s`%s",
@@ -315,7 +315,7 @@ static int explain_end(struct connection *c, struct error *err)
 			err, -ENOEXEC,
 			"the copy of this executable does not run there; use the self-contained one of a release, or install chaos %s there%s",
 			CHAOS_VERSION, why);
-	if (strstr(c->printed, "sudo") && status != STATUS_SSH)
+	if (strstr(c->stderr_tail, "sudo") && status != STATUS_SSH)
 		return err__set(
 			err, -EPERM,
 			"chaos needs root there; log in as root, or as a user for whom `sudo -n` works%s",
@@ -376,7 +376,7 @@ static int read_greeting(struct connection *c, struct error *err)
 		c->received_ns = clock__now();
 		if (!strncmp(line, GREETING, strlen(GREETING)))
 			return handle_greeting(c, line + strlen(GREETING), err);
-		if (c->noise++ > NOISE_LINES_MAX)
+		if (c->noise_lines++ > NOISE_LINES_MAX)
 			return err__set(err, -EBADMSG, "its login shell does not run commands");
 	}
 	return r ? explain_end(c, err) : 0;

@@ -62,8 +62,8 @@ struct machine {
 	int record_fd;
 	bool has_record, complete;
 
-	struct clock_offset before, after;
-	struct clock_offset *measuring; /* where the samples go, or NULL */
+	struct clock_offset before, after; /* measured before and after the run */
+	struct clock_offset *measuring;	   /* where the samples go, or NULL */
 	unsigned int samples_left;
 	int64_t ping_ns; /* when the unanswered ping was sent, or 0 */
 
@@ -117,7 +117,7 @@ static bool is_ending(const struct coordinator *c)
 	return journal__outcome(c->journal) != RUN_NOT_ENDED;
 }
 
-static size_t count_at(const struct coordinator *c, enum machine_stage at_least)
+static size_t count_reached(const struct coordinator *c, enum machine_stage at_least)
 {
 	size_t n = 0;
 
@@ -138,7 +138,7 @@ static void stop_all(struct coordinator *c)
 			connection__send(m->connection, "stop", NULL);
 }
 
-/* The first failure is the reason of the run. The user also gets the others. */
+/* The first failure is the reason why the run ends. The user also gets the others. */
 static void fail(struct coordinator *c, struct error *why)
 {
 	if (!is_ending(c)) {
@@ -229,13 +229,13 @@ static void on_hello(struct coordinator *c, struct machine *m)
 
 static void on_log(struct coordinator *c, const struct machine *m, const json_t *message)
 {
-	static const char idle[] = ", no packet was hit";
+	static const char no_hit[] = ", no packet was hit";
 	const int64_t now = clock__now(), t_ns = json__integer(message, "t_ns", 0);
 	char line[400], *tail;
 
 	snprintf(line, sizeof(line), "%s", json__text(message, "text", ""));
 	/* That says nothing about the fault, whose packets may all pass other machines. */
-	tail = strstr(line, idle);
+	tail = strstr(line, no_hit);
 	if (tail)
 		*tail = '\0';
 	if (now - json__integer(c->recent, line, INT64_MIN / 2) < REPEAT_MS * NS_PER_MS)
@@ -428,9 +428,9 @@ static bool await_stage(struct coordinator *c, enum machine_stage stage, const c
 	const struct run_ui *ui = &c->opts->ui;
 
 	c->deadline_ns = clock__now() + STAGE_TIMEOUT_S * NS_PER_S;
-	while (!is_ending(c) && count_at(c, stage) < c->n) {
+	while (!is_ending(c) && count_reached(c, stage) < c->n) {
 		if (ui->step)
-			ui->step(ui->arg, what, count_at(c, stage), c->n);
+			ui->step(ui->arg, what, count_reached(c, stage), c->n);
 		serve(c);
 	}
 	return !is_ending(c);
@@ -457,7 +457,7 @@ static void measure_clocks(struct coordinator *c)
 
 /* ---- before the start ---- */
 
-/* Returns false if one of the steps has failed. */
+/* Fails the run if @r is an error. Returns true if it is not. */
 static bool succeeded(struct coordinator *c, int r, struct error *why)
 {
 	c->rejected |= r == -EINVAL;
@@ -563,7 +563,10 @@ static json_t *end_json(const struct coordinator *c)
 {
 	const enum run_end end = journal__outcome(c->journal);
 
-	/* The machines of an endless run say themselves whether the interruption was its normal end. */
+	/*
+	 * The machines of an endless run say themselves whether the interruption was its normal
+	 * end.
+	 */
 	if (!is_ending(c) || end == RUN_COMPLETE || (end == RUN_INTERRUPTED && c->e->endless))
 		return NULL;
 	return json_pack("{s:s,s:o?,s:s*,s:I}", "status", journal__outcome_name(c->journal),
@@ -602,7 +605,10 @@ static int create_records(struct coordinator *c, struct error *err)
 	return write_index(c, err);
 }
 
-/* Each machine gets the same point in time in its own CLOCK_MONOTONIC, by which its kernel switches. */
+/*
+ * Each machine gets the same point in time in its own CLOCK_MONOTONIC, by which its kernel arms the
+ * faults.
+ */
 static void start(struct coordinator *c)
 {
 	int64_t round_trip_ns = 0, start_ns;
@@ -703,12 +709,12 @@ static void check_guards(struct coordinator *c, int64_t now)
 	err__set(c->err, -EIO, "%s", journal__reason(c->journal));
 }
 
-static void follow(struct coordinator *c)
+static void monitor(struct coordinator *c)
 {
 	const struct run_ui *ui = &c->opts->ui;
 	int64_t next_tick = 0;
 
-	while (count_at(c, MACHINE_ENDED) < c->n) {
+	while (count_reached(c, MACHINE_ENDED) < c->n) {
 		int64_t now;
 
 		serve(c);
@@ -877,7 +883,7 @@ int coordinator__run(const struct experiment *e, const struct run_options *opts,
 	}
 	if (prepare(&c)) {
 		start(&c);
-		follow(&c);
+		monitor(&c);
 		finish(&c, ret);
 	}
 	return exit_status(&c, ret);

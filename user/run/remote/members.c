@@ -196,7 +196,8 @@ static bool shares_subnet(const struct member_combiner *c, const char *machine, 
 /*
  * Other machines reach a container at a published port of its machine, and see its packets come
  * from there, unless its own address is routed. An instance therefore lists the machine's
- * addresses, and then the container's. One in their own subnet, as with macvlan, has only its own.
+ * addresses, and then the container's. A container in the machines' subnet, as with macvlan, has
+ * only its own.
  */
 static json_t *instance_json(const struct member_combiner *c, const char *machine, const json_t *ns)
 {
@@ -293,7 +294,9 @@ int members__combine(const struct experiment *e, const json_t *inventories, json
 		if (r)
 			return r;
 	}
-	/* Each machine exempts the SSH connections of all machines, because it may be a jump host. */
+	/*
+	 * Each machine exempts the SSH connections of all machines, because it may be a jump host.
+	 */
 	json_object_foreach((json_t *)inventories, machine, inventory)
 		add_ssh_ends(inventory, ssh);
 	*ret = json_pack("{s:O,s:O}", "endpoints", endpoints, "ssh", ssh);

@@ -74,24 +74,25 @@ static json_t *fault_status(const struct fault *f, size_t i, const json_t *statu
 {
 	static const char *const times[] = {"start_s", "end_s", "cleared_at_s"};
 	json_t *sum = json_pack("{s:s,s:n}", "name", f->name, "matched"), *status;
-	const json_t *model = NULL;
+	const json_t *representative = NULL;
 	const char *machine;
 
 	json_object_foreach((json_t *)statuses, machine, status) {
 		const json_t *x = find(json_object_get(status, "faults"), "name", f->name, i);
 
 		add_counts(sum, x);
-		if (!model || json_is_true(json_object_get(x, "active")))
-			model = x;
+		if (!representative || json_is_true(json_object_get(x, "active")))
+			representative = x;
 	}
 	for (size_t k = 0; k < ARRAY_SIZE(times); k++) {
-		json_t *t = json_object_get(model, times[k]);
+		json_t *t = json_object_get(representative, times[k]);
 
 		json_object_set(sum, times[k], json_is_number(t) ? t : json_null());
 	}
 	json_object_set_new(sum, "active",
-			    json_boolean(json_is_true(json_object_get(model, "active"))));
-	json_object_set_new(sum, "mechanism", json_string(json__text(model, "mechanism", "")));
+			    json_boolean(json_is_true(json_object_get(representative, "active"))));
+	json_object_set_new(sum, "mechanism",
+			    json_string(json__text(representative, "mechanism", "")));
 	json_object_set_new(sum, "effects", effects_of(sum));
 	return sum;
 }

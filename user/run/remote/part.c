@@ -101,19 +101,19 @@ void part__run(const struct experiment *e, const struct run_options *opts, uint6
 {
 	struct machine_part p = {.agent = channel__new(fd, fd), .received_ns = clock__now()};
 	_cleanup_(run_result__reset) struct run_result res = {0};
-	struct run_options all = *opts;
+	struct run_options part_opts = *opts;
 	struct error err = {0};
 	int status;
 
-	all.last = all.no_report = all.start_in_members = true;
-	all.node = e->machine;
-	all.ui = (struct run_ui){.event = on_event, .tick = on_tick, .arg = &p};
-	all.coordinator = &(struct run_coordinator){.run_number = run_number,
-						    .fd = fd,
-						    .poll = on_poll,
-						    .exchange_reads = exchange_reads,
-						    .arg = &p};
-	status = run__execute(e, &all, &res, &err);
+	part_opts.last = part_opts.no_report = part_opts.start_in_members = true;
+	part_opts.node = e->machine;
+	part_opts.ui = (struct run_ui){.event = on_event, .tick = on_tick, .arg = &p};
+	part_opts.coordinator = &(struct run_coordinator){.run_number = run_number,
+							  .fd = fd,
+							  .poll = on_poll,
+							  .exchange_reads = exchange_reads,
+							  .arg = &p};
+	status = run__execute(e, &part_opts, &res, &err);
 	channel__send(p.agent, "ended",
 		      json_pack("{s:i,s:o,s:O*,s:o*}", "exit", status, "error",
 				part__string(err.msg), "faults", res.faults, "impairment",

@@ -211,12 +211,13 @@ int records__fetch(const char *dir, struct error *err)
 	if (r)
 		return r;
 	json_array_foreach(json_object_get(index, "machines"), i, m) {
-		struct error one = {0};
+		struct error machine_err = {0};
 
-		if (json_is_true(json_object_get(m, "complete")) || !fetch_one(dir, index, i, &one))
+		if (json_is_true(json_object_get(m, "complete")) ||
+		    !fetch_one(dir, index, i, &machine_err))
 			continue;
-		err__prefix(&one, "%s", json__text(m, "name", ""));
-		err__collect(err, &one);
+		err__prefix(&machine_err, "%s", json__text(m, "name", ""));
+		err__collect(err, &machine_err);
 		r = -EIO;
 	}
 	return r;

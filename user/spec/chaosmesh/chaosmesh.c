@@ -230,14 +230,14 @@ static struct yaml_node *build(struct chaosmesh_output *out, const struct chaosm
 		ns ? json_sprintf("%" PRId64 "%s", (int64_t)(ns % NS_PER_S ? ns : ns / NS_PER_S),
 				  ns % NS_PER_S ? "ns" : "s")
 		   : json_string("until-stopped");
-	char description[256], more[40] = "";
+	char description[256], suffix[40] = "";
 	struct yaml_node *root, *spec;
 
 	chaosmesh_check__add_client(out);
 	if (run->n > 1)
-		snprintf(more, sizeof(more), " and %zu more", run->n - 1);
-	snprintf(description, sizeof(description), "%s%s, of Chaos Mesh%s%.100s", run->first, more,
-		 *out->skipped ? ", without " : "", out->skipped);
+		snprintf(suffix, sizeof(suffix), " and %zu more", run->n - 1);
+	snprintf(description, sizeof(description), "%s%s, of Chaos Mesh%s%.100s", run->first,
+		 suffix, *out->skipped ? ", without " : "", out->skipped);
 	root = yaml__from_json(y, pos,
 			       json_pack("{s:s,s:s,s:{s:s*,s:o},s:{}}", "apiVersion",
 					 "netchaos.dev/v1alpha1", "kind", "Experiment", "metadata",

@@ -35,7 +35,7 @@ int chaosmesh__find_kind(const char *name)
 
 static const struct {
 	const char *kind, *what;
-} others[] = {
+} unsupported_kinds[] = {
 	{"StressChaos", "CPU and memory stress"},
 	{"IOChaos", "file I/O fault injection"},
 	{"TimeChaos", "clock skew"},
@@ -51,14 +51,14 @@ static const struct {
 
 const char *chaosmesh__unsupported_kind_at(size_t i)
 {
-	return i < ARRAY_SIZE(others) ? others[i].kind : NULL;
+	return i < ARRAY_SIZE(unsupported_kinds) ? unsupported_kinds[i].kind : NULL;
 }
 
 const char *chaosmesh__unsupported_kind(const char *kind)
 {
-	for (size_t i = 0; i < ARRAY_SIZE(others); i++)
-		if (!strcmp(kind, others[i].kind))
-			return others[i].what;
+	for (size_t i = 0; i < ARRAY_SIZE(unsupported_kinds); i++)
+		if (!strcmp(kind, unsupported_kinds[i].kind))
+			return unsupported_kinds[i].what;
 	return NULL;
 }
 

@@ -33,7 +33,7 @@ struct chaosmesh_external {
 
 /* In percent, 0 to 100. */
 struct chaosmesh_probability {
-	const struct yaml_node *at;
+	const struct yaml_node *at; /* its node in the manifest; NULL if not given */
 	double percent, correlation;
 };
 
@@ -71,7 +71,7 @@ extern const char *const chaosmesh_keys[CHAOSMESH_KINDS];
 		OPTION("gcpChaos", MANUAL), OPTION("cloudStackVMChaos", MANUAL), \
 		OPTION("physicalmachineChaos", MANUAL)
 
-/* The CEL rules that the spec of the kind in the field @type is there. */
+/* CEL rules: if the field @type names a kind, the spec of that kind must be present. */
 #define CHAOSMESH_NEEDS(type, kind, key)                            \
 	{                                                           \
 		"self." type " != '" kind "' || has(self." key ")", \

@@ -413,7 +413,7 @@ static void validate(struct reader *r, const struct yaml_node *n, struct chaosme
 /* --- what is supported ------------------------------------------------------------------------ */
 
 /* spec/faults/delay.c has the same limit, and the reason for it. */
-#define HORIZON_NS (60 * NS_PER_S)
+#define DELAY_MAX_NS (60 * NS_PER_S)
 
 static bool does_nothing(const struct chaosmesh_fault *c)
 {
@@ -445,7 +445,7 @@ static void check_supported(struct reader *r, const struct chaosmesh_fault *c)
 		chaosmesh__error_at(
 			r, "delay", c->delay.at->pos,
 			"correlation 100: the jitter would never change; expected less");
-	if (c->delay.latency_ns + 4 * c->delay.jitter_ns > HORIZON_NS)
+	if (c->delay.latency_ns + 4 * c->delay.jitter_ns > DELAY_MAX_NS)
 		chaosmesh__error_at(
 			r, "delay", c->delay.at->pos,
 			"latency and 4 times jitter are more than 60s, the maximum delay");

@@ -60,7 +60,7 @@ static const char *const schedule_types[] = {"Workflow", "NetworkChaos", "PodCha
 					     "DNSChaos", "HTTPChaos",	 NULL};
 static const char *const policies[] = {"Forbid", "Allow", NULL};
 
-/* What k8s/agent/schedule/cron.c parses. Only it checks time zones, and that ranges ascend. */
+/* The syntax of k8s/agent/schedule/cron.c, which also checks time zones and the order in ranges. */
 #define CRON_ITEM(value) "([*?]|(" value ")(-(" value "))?)(/0*[1-9][0-9]*)?"
 #define CRON_FIELD(value) CRON_ITEM(value) "(," CRON_ITEM(value) ")*"
 #define CRON_EVERY "@every ([0-9]+(\\.[0-9]*)?(ms|s|m|h))+"
@@ -113,11 +113,12 @@ const struct option_table chaosmesh_step_schedule_table = KEYS(
 /* As with the cron library of Chaos Mesh, the first fault starts one period after the creation. */
 static void emit_schedule(struct chaosmesh_output *out, const struct yaml_node *n,
 			  const struct chaosmesh_schedule *s, const struct chaosmesh_fault *c,
-			  const struct chaosmesh_timing *on)
+			  const struct chaosmesh_timing *step_timing)
 {
 	const int64_t duration = chaosmesh_fault__duration(c);
-	struct chaosmesh_timing t = {
-		.at_ns = on->at_ns + s->every_ns, .for_ns = duration, .step = on->step};
+	struct chaosmesh_timing t = {.at_ns = step_timing->at_ns + s->every_ns,
+				     .for_ns = duration,
+				     .step = step_timing->step};
 	int64_t every = s->every_ns, end;
 
 	if (!duration) {
@@ -133,8 +134,8 @@ static void emit_schedule(struct chaosmesh_output *out, const struct yaml_node *
 	/* With Forbid, occurrences that are due while the previous one is active are skipped. */
 	every *= (duration + every - 1) / every;
 	t.every_ns = every;
-	if (on->for_ns) {
-		end = on->at_ns + on->for_ns;
+	if (step_timing->for_ns) {
+		end = step_timing->at_ns + step_timing->for_ns;
 		/* Only occurrences that end before the Schedule does are kept. */
 		if (end - t.at_ns < duration)
 			return;

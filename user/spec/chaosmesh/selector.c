@@ -52,15 +52,15 @@ static void read_fields(struct reader *r, const struct yaml_node *n, void *obj)
 	count = chaosmesh__is_empty(n) ? 0 : reader__pairs(r, n, r->option->unit);
 	for (size_t i = 0; i < count; i++) {
 		const struct yaml_node *value = n->items[2 * i + 1];
-		int word = reader__enum(r, n->items[2 * i], "pod field", pod_field_names,
-					FIELD_NODE + 1);
+		int field_id = reader__enum(r, n->items[2 * i], "pod field", pod_field_names,
+					    FIELD_NODE + 1);
 		_cleanup_free_ char *node = NULL;
 
-		if (word == FIELD_NAME)
+		if (field_id == FIELD_NAME)
 			parse_query_key(r, value, SELECTOR_KEY_POD, &p->pods);
-		else if (word == FIELD_NAMESPACE)
+		else if (field_id == FIELD_NAMESPACE)
 			parse_query_key(r, value, SELECTOR_KEY_POD_NAMESPACE, &p->pods);
-		else if (word == FIELD_NODE &&
+		else if (field_id == FIELD_NODE &&
 			 reader__string(r, value, "the name of a node", &node))
 			chaosmesh_strings__add(n->pos, &p->nodes, node);
 	}

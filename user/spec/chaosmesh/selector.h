@@ -12,7 +12,7 @@ struct chaosmesh_fault;
 
 /* `selector`, `mode` and `value` of the object or of its target. */
 struct chaosmesh_side {
-	const struct yaml_node *at;	  /* NULL if not given, as in the other structs */
+	const struct yaml_node *at;	  /* its node in the manifest; NULL if not given */
 	const struct yaml_node *selector; /* some of its fields are copied verbatim */
 	struct selector_query pods;	  /* namespaces, names, device, pick */
 	struct chaosmesh_strings nodes;

@@ -44,16 +44,16 @@ static void check_status(struct reader *r, const struct yaml_node *n, void *obj)
 {
 	struct chaosmesh_check *c = obj;
 	unsigned int lo = 0, hi = 0;
-	int end = 0, got = 0;
+	int end = 0, n_parsed = 0;
 
 	if (n->kind == YAML_SCALAR)
-		got = sscanf(n->text, "%3u%n-%3u%n", &lo, &end, &hi, &end);
-	if (got < 1 || n->text[end] || lo < 100 || (got == 2 && (hi < lo || hi > 599)) ||
+		n_parsed = sscanf(n->text, "%3u%n-%3u%n", &lo, &end, &hi, &end);
+	if (n_parsed < 1 || n->text[end] || lo < 100 || (n_parsed == 2 && (hi < lo || hi > 599)) ||
 	    lo > 599) {
 		reader__invalid(r, n, "is not a valid status; expected 200 or 200-299");
 		return;
 	}
-	snprintf(c->status, sizeof(c->status), got == 2 ? "%u..%u" : "%u", lo, hi);
+	snprintf(c->status, sizeof(c->status), n_parsed == 2 ? "%u..%u" : "%u", lo, hi);
 }
 
 static const struct option_def criteria_options[] = {
@@ -150,7 +150,7 @@ void chaosmesh_check__emit(struct chaosmesh_output *out, const struct chaosmesh_
 			   const char *name, bool aborts, const struct chaosmesh_timing *t)
 {
 	json_t *probe, *http;
-	char own[64], when[100];
+	char unique[64], when[100];
 
 	if (out->probes->n >= CHECKS_MAX) {
 		reader__error(out->r, c->pos, "more than %d StatusChecks after expanding all steps",
@@ -159,8 +159,8 @@ void chaosmesh_check__emit(struct chaosmesh_output *out, const struct chaosmesh_
 	}
 	probe = json_object();
 	/* A step may run several times. */
-	chaosmesh__unique_name(out->probes, name, own);
-	json_object_set_new(probe, "name", json_string_nocheck(own));
+	chaosmesh__unique_name(out->probes, name, unique);
+	json_object_set_new(probe, "name", json_string_nocheck(unique));
 	if (out->r->ctx->scope != EXPERIMENT_LOCAL)
 		json_object_set_new(probe, "endpoints", json_string(CHAOSMESH_CHECK_ENDPOINT));
 	http = json_pack("{s:s,s:s*,s:s*,s:o*,s:s}", "url", c->url, "method", c->method, "body",
@@ -180,7 +180,7 @@ void chaosmesh_check__emit(struct chaosmesh_output *out, const struct chaosmesh_
 	yaml__add(out->probes, yaml__from_json(out->y, c->pos, probe));
 	if (!aborts)
 		return;
-	snprintf(when, sizeof(when), "probes[%s].verdict == fail", own);
+	snprintf(when, sizeof(when), "probes[%s].verdict == fail", unique);
 	yaml__add(out->guards,
 		  yaml__from_json(out->y, c->pos,
 				  json_pack("{s:o}", "when", json_string_nocheck(when))));
@@ -191,25 +191,25 @@ void chaosmesh_check__emit(struct chaosmesh_output *out, const struct chaosmesh_
 static void add_namespace(struct chaosmesh_output *out, struct pos pos, const char *name,
 			  size_t len)
 {
-	_cleanup_free_ char *own = xstrndup(name, len);
+	_cleanup_free_ char *ns = xstrndup(name, len);
 
 	for (size_t i = 0; i < out->namespaces->n; i++)
-		if (!strcmp(out->namespaces->items[i]->text, own))
+		if (!strcmp(out->namespaces->items[i]->text, ns))
 			return;
-	yaml__add(out->namespaces, yaml__from_json(out->y, pos, json_string(own)));
+	yaml__add(out->namespaces, yaml__from_json(out->y, pos, json_string(ns)));
 }
 
 void chaosmesh_check__add_namespaces(struct chaosmesh_output *out, const struct chaosmesh_fault *c)
 {
 	const struct selector_query *t = &c->source.pods;
-	const char *own = c->ns ? c->ns : "default";
+	const char *ns = c->ns ? c->ns : "default";
 
 	for (size_t i = 0; i < t->n_pods; i++)
 		add_namespace(out, c->pos, t->pods[i], strcspn(t->pods[i], "/"));
 	for (size_t i = 0; i < t->n_namespaces; i++)
 		add_namespace(out, c->pos, t->namespaces[i], strlen(t->namespaces[i]));
 	if (!t->n_pods && !t->n_namespaces)
-		add_namespace(out, c->pos, own, strlen(own));
+		add_namespace(out, c->pos, ns, strlen(ns));
 }
 
 /* This must be the last endpoint, because `pick` prefers pods that no earlier endpoint selected. */

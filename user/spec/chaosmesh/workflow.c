@@ -85,8 +85,8 @@ struct chaosmesh_workflow {
 	struct experiment_step *steps;
 	size_t n_steps;
 	struct workflow_template **step_templates; /* of each step */
-	bool waits;	 /* a step waits for a check or a task, so timing is dynamic */
-	bool has_action; /* at least one step is a fault */
+	bool dynamic_timing; /* a step waits for a check or a task, so timing is dynamic */
+	bool has_action;     /* at least one step is a fault */
 };
 
 /* --- templates -------------------------------------------------------------------------------- */
@@ -388,7 +388,7 @@ static void walk(struct chaosmesh_workflow *w, struct workflow_template *t, cons
 		.kind = kind_of(t), .for_ns = max_duration(t), .when = (char *)when};
 	s->must_pass = s->kind == STEP_CHECK && t->aborts;
 	w->step_templates[i] = t;
-	w->waits |= s->kind == STEP_CHECK || s->kind == STEP_TASK;
+	w->dynamic_timing |= s->kind == STEP_CHECK || s->kind == STEP_TASK;
 	t->visiting = true;
 	for (size_t k = 0;
 	     t->children && k < (t->children->kind == YAML_SEQUENCE ? t->children->n : 1); k++) {
@@ -416,34 +416,35 @@ static void record_skipped(struct chaosmesh_output *out, const char *name)
 	snprintf(out->skipped + n, sizeof(out->skipped) - n, "%s%s", n ? ", " : "", name);
 }
 
-/* Adds the fault or probe of @t, with the timing @on of its step. */
+/* Adds the fault or probe of @t, with the timing @timing of its step. */
 static void emit_action(struct chaosmesh_workflow *w, struct workflow_template *t,
-			const struct chaosmesh_timing *on)
+			const struct chaosmesh_timing *timing)
 {
 	struct reader *r = w->out->r;
-	struct chaosmesh_timing times = *on;
+	struct chaosmesh_timing times = *timing;
 	int64_t duration;
 
 	if (t->skipped)
 		record_skipped(w->out, t->name);
 	if (t->type == TYPE_CHECK) {
-		chaosmesh_check__emit(w->out, &t->check, on->step ? on->step : t->name, t->aborts,
-				      on);
+		chaosmesh_check__emit(w->out, &t->check, timing->step ? timing->step : t->name,
+				      t->aborts, timing);
 	} else if (t->type == TYPE_SCHEDULE) {
 		w->has_action = true;
-		chaosmesh__translate_schedule(r, t->spec, &t->chaos, w->out, on);
+		chaosmesh__translate_schedule(r, t->spec, &t->chaos, w->out, timing);
 	} else if (t->type >= TYPE_CHAOS) {
 		/* A fault ends after its duration, or with its step if that is earlier. */
 		duration = chaosmesh_fault__duration(&t->chaos);
-		if (duration && duration < on->for_ns)
+		if (duration && duration < timing->for_ns)
 			times.for_ns = duration;
 		w->has_action = true;
 		chaosmesh_fault__emit(w->out, &t->chaos, &times);
 	}
 }
 
-/* Adds step @i to `steps` as a child of @in, and writes its name to @name. */
-static void emit_step(struct chaosmesh_workflow *w, size_t i, const char *in, char name[64])
+/* Adds step @i to `steps` as a child of @parent_name, and writes its name to @name. */
+static void emit_step(struct chaosmesh_workflow *w, size_t i, const char *parent_name,
+		      char name[64])
 {
 	const struct workflow_template *t = w->step_templates[i];
 	const struct experiment_step *s = &w->steps[i];
@@ -453,7 +454,7 @@ static void emit_step(struct chaosmesh_workflow *w, size_t i, const char *in, ch
 	chaosmesh__unique_name(w->out->steps, t->name, name);
 	json_object_set_new(o, "name", json_string_nocheck(name));
 	json_object_set_new(o, "run", json_string(step_kinds[s->kind]));
-	json_object_set_new(o, "in", in ? json_string_nocheck(in) : NULL);
+	json_object_set_new(o, "in", parent_name ? json_string_nocheck(parent_name) : NULL);
 	json_object_set_new(o, "for", s->for_ns ? chaosmesh__duration_json(s->for_ns) : NULL);
 	json_object_set_new(o, "must_pass", s->must_pass ? json_true() : NULL);
 	json_object_set_new(o, "when", json_string(s->when));
@@ -463,23 +464,23 @@ static void emit_step(struct chaosmesh_workflow *w, size_t i, const char *in, ch
 
 /* Adds step @i and its descendants. @known has the times that do not depend on results. */
 static void emit(struct chaosmesh_workflow *w, size_t i, const struct step_time *known,
-		 const char *in)
+		 const char *parent_name)
 {
 	const struct step_time *t = &known[i];
-	struct chaosmesh_timing on = {.for_ns = w->steps[i].for_ns};
+	struct chaosmesh_timing timing = {.for_ns = w->steps[i].for_ns};
 	char name[64] = "";
 
 	if (w->out->r->n_errors ||
 	    (t->start_ns != STEP_TIME_UNKNOWN && t->start_ns >= t->deadline_ns))
 		return;
-	if (w->waits) {
-		emit_step(w, i, in, name);
-		on.step = name;
+	if (w->dynamic_timing) {
+		emit_step(w, i, parent_name, name);
+		timing.step = name;
 	} else {
-		on.at_ns = t->start_ns;
-		on.for_ns = t->deadline_ns - t->start_ns;
+		timing.at_ns = t->start_ns;
+		timing.for_ns = t->deadline_ns - t->start_ns;
 	}
-	emit_action(w, w->step_templates[i], &on);
+	emit_action(w, w->step_templates[i], &timing);
 	for (size_t k = i + 1; k < i + w->steps[i].size; k += w->steps[k].size)
 		emit(w, k, known, name);
 }
@@ -500,7 +501,7 @@ static void translate(struct reader *r, struct chaosmesh_workflow *w, struct pos
 	if (!entry)
 		return;
 	walk(w, entry, NULL, 0);
-	if (!r->n_errors && w->waits && (w->n_steps > STEPS_MAX || w->out->steps->n))
+	if (!r->n_errors && w->dynamic_timing && (w->n_steps > STEPS_MAX || w->out->steps->n))
 		reader__error(
 			r, entry->pos,
 			w->out->steps->n

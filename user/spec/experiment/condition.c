@@ -17,7 +17,7 @@ struct condition_value {
 
 struct condition_parser {
 	const char *at;
-	const struct task_result *f;
+	const struct task_result *result;
 	unsigned int depth;
 	struct error *err;
 };
@@ -87,9 +87,9 @@ static int read_value(struct condition_parser *p, struct condition_value *ret)
 		return consume(p, ")") ? 0 : expected(p, "`)`");
 	}
 	if (consume(p, "exitCode")) {
-		*ret = (struct condition_value){VALUE_NUMBER, p->f->exit_code, NULL};
+		*ret = (struct condition_value){VALUE_NUMBER, p->result->exit_code, NULL};
 	} else if (consume(p, "stdout")) {
-		*ret = (struct condition_value){VALUE_STRING, 0, xstrdup(p->f->output)};
+		*ret = (struct condition_value){VALUE_STRING, 0, xstrdup(p->result->output)};
 	} else if (consume(p, "true")) {
 		*ret = (struct condition_value){VALUE_BOOL, 1, NULL};
 	} else if (consume(p, "false")) {
@@ -214,11 +214,12 @@ static int read_not(struct condition_parser *p, struct condition_value *ret)
 
 /* Parses operands joined by @symbol or @word. There is no short circuit, so all are validated. */
 static int read_operands(struct condition_parser *p, const char *symbol, const char *word,
-			 int (*one)(struct condition_parser *p, struct condition_value *ret),
+			 int (*read_operand)(struct condition_parser *p,
+					     struct condition_value *ret),
 			 struct condition_value *ret)
 {
-	const bool all = !strcmp(word, "and");
-	int r = one(p, ret);
+	const bool is_and = !strcmp(word, "and");
+	int r = read_operand(p, ret);
 
 	if (r)
 		return r;
@@ -228,13 +229,13 @@ static int read_operands(struct condition_parser *p, const char *symbol, const c
 		r = require_bool(p, ret);
 		if (r)
 			return r;
-		r = one(p, &other);
+		r = read_operand(p, &other);
 		if (r)
 			return r;
 		r = require_bool(p, &other);
 		if (r)
 			return r;
-		ret->number = all ? ret->number && other.number : ret->number || other.number;
+		ret->number = is_and ? ret->number && other.number : ret->number || other.number;
 	}
 	return 0;
 }
@@ -249,9 +250,10 @@ static int read_or(struct condition_parser *p, struct condition_value *ret)
 	return read_operands(p, "||", "or", read_and, ret);
 }
 
-int condition__eval(const char *text, const struct task_result *f, bool *ret, struct error *err)
+int condition__eval(const char *text, const struct task_result *result, bool *ret,
+		    struct error *err)
 {
-	struct condition_parser p = {.at = text, .f = f, .err = err};
+	struct condition_parser p = {.at = text, .result = result, .err = err};
 	_cleanup_(cleanup_value) struct condition_value v = {0};
 	int r;
 

@@ -18,9 +18,10 @@ struct task_result {
 };
 
 /*
- * Returns -EINVAL with a message if @text is not a valid condition. Validity does not depend on @f,
- * so any result can be used to check the syntax.
+ * Returns -EINVAL with a message if @text is not a valid condition. Validity does not depend on
+ * @result, so any result can be used to check the syntax.
  */
-int condition__eval(const char *text, const struct task_result *f, bool *ret, struct error *err);
+int condition__eval(const char *text, const struct task_result *result, bool *ret,
+		    struct error *err);
 
 #endif

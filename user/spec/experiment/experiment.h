@@ -71,7 +71,7 @@ struct lab_node {
 	uint64_t disk_bytes; /* size of its own file system at ${dir}/disk; 0: none */
 	char **env;	     /* "NAME=VALUE", templates */
 	size_t n_env;
-	size_t *depends_on; /* indices of the nodes that must be ready before it starts; no cycles */
+	size_t *depends_on; /* indices of the nodes that must be ready first; no cycles */
 	size_t n_depends_on;
 	struct ready ready;
 	struct lab_dependency *needs;
@@ -134,7 +134,9 @@ struct retry {
 struct http_workload {
 	char *url, *method, *body; /* method: default GET, with a body POST; body may be NULL */
 	struct http_options options;
-	/* Those that are a success; default 200..399. For gRPC they are its own; default OK. */
+	/*
+	 * The statuses that are a success; default 200..399. For gRPC, gRPC statuses; default OK.
+	 */
 	struct statuses expected;
 	char *ok;	   /* a pattern that the body must match; or NULL */
 	bool grpc;	   /* @method is then SERVICE/METHOD */
@@ -158,10 +160,10 @@ struct workload {
 	char *check; /* set | register | cas | counter | queue | lock | session | bank | none */
 	char **endpoints;
 	size_t n_endpoints;
-	char *resource; /* lock: endpoint of the server that the lock protects; or NULL */
-	bool fenced;	/* that server rejects a fencing token lower than one it has seen */
-	char *read_from; /* endpoint whose server all clients read from; NULL: the same as for writes */
-	char *target; /* endpoint whose server all clients use; NULL: each uses its own */
+	char *resource;	 /* lock: endpoint of the server that the lock protects; or NULL */
+	bool fenced;	 /* that server rejects a fencing token lower than one it has seen */
+	char *read_from; /* endpoint whose server all clients read from; NULL: as for writes */
+	char *target;	 /* endpoint whose server all clients use; NULL: each uses its own */
 	uint16_t port;
 	unsigned int clients;	  /* total; client i runs inside endpoint i mod n */
 	unsigned int max_clients; /* LOAD_OPEN: clients are added up to this total */
@@ -177,9 +179,8 @@ struct workload {
 	int64_t hold_ns;  /* lock: for how long a holder renews its lease before it releases it */
 	unsigned int accounts, balance; /* bank: their number, and the initial balance of each */
 	bool ordered;			/* queue: FIFO order is checked */
-	unsigned int
-		/* 0: each client reuses its connection */
-		connection_per_attempt;
+	/* 0: each client reuses its connection */
+	unsigned int connection_per_attempt;
 	struct http_workload http;
 	struct command_workload command;
 	struct consumer_options consumer;
@@ -261,8 +262,9 @@ struct experiment {
 };
 
 /*
- * Reads a file that the experiment includes (`systems: FILE`, `{file: FILE}`). Returns 0 and @ret_text, which the
- * caller frees, or a negative errno and a message that does not contain the path.
+ * Reads a file that the experiment includes (`systems: FILE`, `{file: FILE}`). Returns 0 and
+ * @ret_text, which the caller frees, or a negative errno and a message that does not contain the
+ * path.
  */
 struct experiment_source {
 	int (*read)(const char *path, void *arg, char **ret_text, size_t *ret_len,
@@ -279,9 +281,9 @@ int experiment__parse(const char *file, const char *text, size_t len, uint64_t d
 		      struct experiment **ret, struct error *err);
 
 /*
- * Iterates over the passwords, tokens, headers and certificates that are given by reference. Returns where to store the
- * value of number @i, as a string from malloc(), or NULL if there are no more. @ret_ref is its
- * source: "SECRET/KEY" in a cluster, otherwise as for secret__read().
+ * Iterates over the passwords, tokens, headers and certificates that are given by reference.
+ * Returns where to store the value of number @i, as a string from malloc(), or NULL if there are no
+ * more. @ret_ref is its source: "SECRET/KEY" in a cluster, otherwise as for secret__read().
  */
 char **experiment__secret(const struct experiment *e, size_t i, const char **ret_ref);
 
@@ -319,8 +321,8 @@ int experiment__parse_as(const char *file, const char *text, size_t len, uint64_
 			 struct experiment **ret, struct error *err);
 
 /*
- * Expands the `vars` and short selectors of the tree @y as experiment__parse_as() does, for a caller
- * that passes the tree on. @set is experiment_mode.set. Returns -EINVAL with all errors.
+ * Expands the `vars` and short selectors of the tree @y as experiment__parse_as() does, for a
+ * caller that passes the tree on. @set is experiment_mode.set. Returns -EINVAL with all errors.
  */
 struct yaml;
 int experiment__expand(const char *file, struct yaml *y, const char *const *set, struct error *err);
@@ -363,13 +365,13 @@ static inline bool experiment__is_coordinated(const struct experiment *e)
 	return e->has_ssh && !e->machine;
 }
 
-/* True if this process matches @s. Each machine matches addresses, and the coordinator no others. */
+/* True if this process resolves @s. Addresses are resolved everywhere, even by the coordinator. */
 bool experiment__is_here(const struct experiment *e, const struct selector *s);
 /* True if this process runs the probes and clients that have no namespace of their own. */
 bool experiment__is_local(const struct experiment *e);
 /*
- * Lists the machines that have a part in @e, with MACHINE_LOCAL last if anything runs or is selected
- * there. The caller frees the list, whose names are borrowed.
+ * Lists the machines that have a part in @e, with MACHINE_LOCAL last if anything runs or is
+ * selected there. The caller frees the list, whose names are borrowed.
  */
 const char **experiment__machines(const struct experiment *e, size_t *ret_n);
 

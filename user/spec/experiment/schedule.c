@@ -13,7 +13,7 @@
 
 #define WINDOWS_MAX 100000
 /* RNG stream i samples the random sets of fault i. Its flapping uses a separate stream. */
-#define FLAP_PURPOSE (1ULL << 32)
+#define STREAM_FLAP (1ULL << 32)
 
 static int add_window(struct windows *w, int64_t start, int64_t end)
 {
@@ -36,7 +36,7 @@ static int64_t draw(struct rng *rng, const struct flap_time *t)
 static int flap_windows(const struct experiment *e, size_t fault, int64_t end, struct windows *w)
 {
 	const struct fault *f = &e->faults[fault];
-	struct rng rng = rng__fork(e->seed, FLAP_PURPOSE + fault);
+	struct rng rng = rng__fork(e->seed, STREAM_FLAP + fault);
 	int64_t t = f->at_ns;
 
 	while (t < end && (!f->times || w->n < f->times)) {
@@ -228,8 +228,8 @@ static void resolver_edges(const struct experiment *e, const struct fault *f, st
 static void set_edges(const struct experiment *e, const struct fault *f, struct edges *edges)
 {
 	/* An existing connection can be reset on a packet in either direction. */
-	const bool ends = f->match.existing && f->types == CHAOS_BIT_RESET;
-	const enum direction direction = ends ? DIRECTION_BOTH : f->direction;
+	const bool resets_existing = f->match.existing && f->types == CHAOS_BIT_RESET;
+	const enum direction direction = resets_existing ? DIRECTION_BOTH : f->direction;
 
 	if (fault__is_intra_endpoint(f)) {
 		const struct endpoint *among = experiment__endpoint(e, f->to.names[0]);
@@ -304,9 +304,10 @@ static void propagate_sides(const struct experiment *e, const int *named, int *s
 			continue;
 		for (size_t j = 0; j < ep->n_selectors; j++) {
 			const struct selector *s = &ep->selectors[j];
-			int one = s->kind == SELECTOR_NODE ? node_side(e, named, s->value) : -1;
+			int selector_side =
+				s->kind == SELECTOR_NODE ? node_side(e, named, s->value) : -1;
 
-			common = !j || one == common ? one : -1;
+			common = !j || selector_side == common ? selector_side : -1;
 			if (common < 0)
 				break;
 		}
@@ -314,8 +315,8 @@ static void propagate_sides(const struct experiment *e, const int *named, int *s
 	}
 }
 
-static void put(const struct experiment *e, const struct endpoint_set *set, int first, int step,
-		int *side)
+static void assign_sides(const struct experiment *e, const struct endpoint_set *set, int first,
+			 int step, int *side)
 {
 	for (size_t i = 0; i < set->n; i++)
 		side[experiment__endpoint(e, set->names[i]) - e->endpoints] = first + (int)i * step;
@@ -335,17 +336,17 @@ int schedule__sides(const struct experiment *e, size_t fault, int *ret_side)
 	switch (p->kind) {
 	case PARTITION_MAJORITIES_RING:
 		/* Each node has a different majority. */
-		put(e, &p->groups[0], 0, 1, named);
+		assign_sides(e, &p->groups[0], 0, 1, named);
 		n = (int)p->groups[0].n;
 		break;
 	case PARTITION_BRIDGE:
-		put(e, &p->groups[1], 0, 0, named);
-		put(e, &p->groups[2], 1, 0, named);
+		assign_sides(e, &p->groups[1], 0, 0, named);
+		assign_sides(e, &p->groups[2], 1, 0, named);
 		n = 2;
 		break;
 	default:
 		for (; (size_t)n < p->n_groups; n++)
-			put(e, &p->groups[n], n, 0, named);
+			assign_sides(e, &p->groups[n], n, 0, named);
 	}
 	propagate_sides(e, named, ret_side);
 	if (p->kind == PARTITION_ISOLATE) {

@@ -43,14 +43,14 @@ static int64_t result_at(const struct step_timing *x, size_t i, int64_t start, i
 	return limit <= x->now ? limit : STEP_TIME_UNKNOWN;
 }
 
-/* True if the child @part of @task runs. */
-static bool is_branch_taken(const struct step_timing *x, size_t task, size_t part)
+/* True if the child @child of @task runs. */
+static bool is_branch_taken(const struct step_timing *x, size_t task, size_t child)
 {
 	const json_t *next = json_object_get(result_of(x, task), "next"), *name;
 	size_t i;
 
 	json_array_foreach(next, i, name)
-		if (json_is_string(name) && !strcmp(json_string_value(name), x->v[part].name))
+		if (json_is_string(name) && !strcmp(json_string_value(name), x->v[child].name))
 			return true;
 	return x->now == STEP_TIME_UNKNOWN;
 }

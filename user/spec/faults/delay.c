@@ -12,7 +12,7 @@
  * The maximum delay. More would need more memory for queued packets, and no sender waits longer for
  * a response.
  */
-#define HORIZON_NS (60 * NS_PER_S)
+#define DELAY_MAX_NS (60 * NS_PER_S)
 /*
  * Nearly all delays are at most the latency plus this many times the jitter: with a normal
  * distribution, all but 3 in 100,000.
@@ -25,9 +25,9 @@ static const char *const distributions[] = {
 static const char *const orders[] = {"free", "keep", NULL};
 
 static const struct option_def options[] = {
-	FIELD("latency", DURATION_RAMP, delay, latency_ns, .hi = HORIZON_NS,
+	FIELD("latency", DURATION_RAMP, delay, latency_ns, .hi = DELAY_MAX_NS,
 	      .help = "Delay added to each packet."),
-	FIELD("jitter", DURATION_RAMP, delay, jitter_ns, .hi = HORIZON_NS, .def = "0s",
+	FIELD("jitter", DURATION_RAMP, delay, jitter_ns, .hi = DELAY_MAX_NS, .def = "0s",
 	      .help = "Variation of the delay."),
 	FIELD("correlation", FRACTION, delay, correlation, .def = "0%",
 	      .help = "Correlation with the previous packet."),
@@ -45,15 +45,15 @@ static const struct option_def options[] = {
 /* Checks `distribution` and `table` in the mapping @n. */
 static void check_distribution(struct reader *r, const struct yaml_node *n, struct delay *d)
 {
-	static const char *const of_jitter[] = {"correlation", "distribution", "table"};
+	static const char *const jitter_keys[] = {"correlation", "distribution", "table"};
 	const struct yaml_node *distribution = yaml__get(n, "distribution");
 	const struct yaml_node *table = yaml__get(n, "table");
 
-	for (size_t i = 0; !yaml__get(n, "jitter") && i < ARRAY_SIZE(of_jitter); i++) {
-		const struct yaml_node *extra = yaml__get(n, of_jitter[i]);
+	for (size_t i = 0; !yaml__get(n, "jitter") && i < ARRAY_SIZE(jitter_keys); i++) {
+		const struct yaml_node *extra = yaml__get(n, jitter_keys[i]);
 
 		if (extra) {
-			reader__error(r, extra->pos, "`%s` requires `jitter`", of_jitter[i]);
+			reader__error(r, extra->pos, "`%s` requires `jitter`", jitter_keys[i]);
 			return;
 		}
 	}
@@ -77,7 +77,7 @@ static void check(struct reader *r, const struct yaml_node *n, struct fault *f)
 	const double latency[] = {d->latency_ns.from, d->latency_ns.to};
 	const double jitters[] = {d->jitter_ns.from, d->jitter_ns.to};
 	char a[32], b[32], c[32];
-	bool some = false;
+	bool nonzero = false;
 
 	if (n->kind == YAML_MAPPING && !yaml__get(n, "latency")) {
 		/* In a list of faults, a matrix has already been expanded. */
@@ -90,15 +90,15 @@ static void check(struct reader *r, const struct yaml_node *n, struct fault *f)
 	if (n->kind == YAML_MAPPING)
 		check_distribution(r, n, d);
 	for (size_t i = 0; i < 2; i++) {
-		some |= latency[i] > 0 || jitters[i] > 0;
-		if (latency[i] + JITTER_FACTOR * jitters[i] > (double)HORIZON_NS) {
+		nonzero |= latency[i] > 0 || jitters[i] > 0;
+		if (latency[i] + JITTER_FACTOR * jitters[i] > (double)DELAY_MAX_NS) {
 			reader__error(
 				r, jitter ? jitter->pos : n->pos,
 				"latency %s and %d times jitter %s are more than %s, the maximum delay",
 				units__format_duration((int64_t)latency[i], a, sizeof(a)),
 				JITTER_FACTOR,
 				units__format_duration((int64_t)jitters[i], b, sizeof(b)),
-				units__format_duration(HORIZON_NS, c, sizeof(c)));
+				units__format_duration(DELAY_MAX_NS, c, sizeof(c)));
 			return;
 		}
 		if (d->order == ORDER_KEEP && jitters[i] > latency[i]) {
@@ -110,7 +110,7 @@ static void check(struct reader *r, const struct yaml_node *n, struct fault *f)
 			return;
 		}
 	}
-	if (!some)
+	if (!nonzero)
 		reader__error(r, n->pos, "a delay of 0; expected a latency or a jitter above 0");
 }
 

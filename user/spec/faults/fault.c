@@ -69,7 +69,7 @@ static size_t without_suffix(const char *name, size_t n, const char *suffix)
 	return n > tail && !strncmp(name + n - tail, suffix, tail) ? n - tail : n;
 }
 
-size_t fault__written_length(const struct fault *f)
+size_t fault__base_name_length(const struct fault *f)
 {
 	const size_t all = strlen(f->unsampled_name ?: f->name);
 	size_t n = f->only_if.endpoint ? without_suffix(f->name, all, f->only_if.endpoint) : all;
@@ -81,7 +81,7 @@ size_t fault__written_length(const struct fault *f)
 
 bool fault__has_name(const struct fault *f, const char *name)
 {
-	const size_t n = fault__written_length(f);
+	const size_t n = fault__base_name_length(f);
 
 	return !strcmp(f->name, name) || (strlen(name) == n && !strncmp(f->name, name, n));
 }

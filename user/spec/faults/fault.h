@@ -242,7 +242,7 @@ struct fault {
 	unsigned int times; /* number of occurrences; 0 with every_ns = unlimited */
 	/*
 	 * A repeating fault with random sets is expanded into NAME-SAMPLE for each distinct sample.
-	 * These are the occurrences that drew this one, from 0 and in order; none: all.
+	 * These are the occurrences that drew this sample, from 0 and in order; none: all.
 	 */
 	unsigned int *occurrences;
 	size_t n_occurrences;
@@ -312,7 +312,7 @@ bool fault__has_name(const struct fault *f, const char *name);
  * into NAME-follower-of-LEADER. Either may be followed by -SAMPLE. Returns the length of NAME.
  */
 #define FOLLOWER_OF "follower-of-"
-size_t fault__written_length(const struct fault *f);
+size_t fault__base_name_length(const struct fault *f);
 
 /* The keys of the types: those of enum chaos_fault_type, then of enum process_fault_type. */
 extern const char *const fault_keys[FAULT_TYPES];

@@ -71,7 +71,7 @@ static void choose_model(struct reader *r, const struct yaml_node *n, struct fau
 		{"every", LOSS_EVERY},	      {"first", LOSS_FIRST},
 	};
 	static const char *const flat[] = {"p", "r", "h", "k"};
-	static const char *const of_random[] = {"correlation", "burst"};
+	static const char *const random_model_keys[] = {"correlation", "burst"};
 	const struct yaml_node *burst = yaml__get(n, "burst");
 	struct loss *l = &f->loss;
 	unsigned int models = 0;
@@ -105,8 +105,8 @@ static void choose_model(struct reader *r, const struct yaml_node *n, struct fau
 		if (!yaml__get(n, flat[i]))
 			reader__error(r, n->pos, "a Gilbert-Elliott model needs `%s`", flat[i]);
 	}
-	for (size_t i = 0; l->model != LOSS_RANDOM && i < ARRAY_SIZE(of_random); i++)
-		reader__reject_key(r, n, of_random[i], "without `probability`");
+	for (size_t i = 0; l->model != LOSS_RANDOM && i < ARRAY_SIZE(random_model_keys); i++)
+		reader__reject_key(r, n, random_model_keys[i], "without `probability`");
 	if (l->model != LOSS_RANDOM || !burst)
 		return;
 	l->model = LOSS_BURST;

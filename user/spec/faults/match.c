@@ -333,7 +333,7 @@ static void describe_ports(struct text *t, const char *name, const struct port_l
 
 void match__describe(const struct match *m, struct text *t)
 {
-	const char *before = " flags ";
+	const char *separator = " flags ";
 	char proto[8], size[40];
 
 	if (m->state != MATCH_ANY)
@@ -349,9 +349,9 @@ void match__describe(const struct match *m, struct text *t)
 	for (size_t i = 0; i < ARRAY_SIZE(flag_names); i++) {
 		if (!(m->tcp_mask & flag_bits[i]))
 			continue;
-		text__add(t, "%s%s%s", before, m->tcp_flags & flag_bits[i] ? "" : "!",
+		text__add(t, "%s%s%s", separator, m->tcp_flags & flag_bits[i] ? "" : "!",
 			  flag_names[i]);
-		before = ",";
+		separator = ",";
 	}
 	if (m->length_lo == m->length_hi)
 		text__add(t, " length %u", m->length_lo);
@@ -405,7 +405,7 @@ static bool next_gap(const struct port_list *p, uint32_t from, struct port_range
  * client's port is usually ephemeral. If @p covers the whole ephemeral range, it would match every
  * connection, so in that case only packets with no port in the gaps of @p match.
  */
-static int compile_either(const struct port_list *p, struct chaos_match *ret)
+static int compile_server_ports(const struct port_list *p, struct chaos_match *ret)
 {
 	enum { EPHEMERAL_LO = 32768, EPHEMERAL_HI = 60999 }; /* net.ipv4.ip_local_port_range */
 	struct port_range gap;
@@ -465,7 +465,7 @@ int match__compile(const struct match *m, struct chaos_match *ret, struct error 
 	if (m->not_ports.n) {
 		ret->flags |= CHAOS_MATCH_NOT_PORT | CHAOS_MATCH_PORTLESS;
 		compile_ports(ret->port, &ret->n_port, &m->not_ports);
-	} else if (compile_either(&m->ports, ret)) {
+	} else if (compile_server_ports(&m->ports, ret)) {
 		return err__set(err, -EINVAL, "the complement of the ports has more than %d ranges",
 				CHAOS_PORTS_PER_MATCH);
 	}

@@ -44,7 +44,7 @@ static inline bool match__has_request(const struct match *m)
 	return m->http.set || *m->sni;
 }
 
-/* Compiles that part of @m, after match__compile(). */
+/* Compiles the `http` or `sni` part of @m, after match__compile(). */
 void match__compile_request(const struct match *m, struct chaos_rule *ret);
 
 #endif

@@ -13,13 +13,13 @@ struct chaos_param fault_rule__param(const struct ramp *r)
 
 void fault_rule__pattern(struct chaos_pattern *t, const char *start, const char *pattern)
 {
-	const size_t before = strcspn(pattern, "*");
-	const char *behind = pattern + before + (pattern[before] == '*');
-	const int n = snprintf((char *)t->text, sizeof(t->text), "%s%.*s%s", start, (int)before,
-			       pattern, behind);
+	const size_t head_len = strcspn(pattern, "*");
+	const char *tail = pattern + head_len + (pattern[head_len] == '*');
+	const int n = snprintf((char *)t->text, sizeof(t->text), "%s%.*s%s", start, (int)head_len,
+			       pattern, tail);
 
-	t->whole = !pattern[before];
-	t->n_tail = (__u16)strlen(behind);
+	t->whole = !pattern[head_len];
+	t->n_tail = (__u16)strlen(tail);
 	t->n_head = (__u16)((size_t)n - t->n_tail);
 }
 

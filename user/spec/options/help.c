@@ -196,7 +196,7 @@ static void print_key(FILE *f, const struct help_key *key)
 }
 
 /* True if @topic (delay.jitter) is a suffix of @path (faults.delay.jitter). */
-static bool is_end_of(const char *topic, const char *path)
+static bool is_suffix_of(const char *topic, const char *path)
 {
 	size_t a = strlen(topic), b = strlen(path);
 
@@ -228,7 +228,7 @@ int help__print_key(FILE *f, const struct option_table *t, const char *topic, st
 	const struct help_key *found = NULL;
 
 	for (size_t i = 0; i < n; i++) {
-		if (!is_end_of(topic, keys[i].path))
+		if (!is_suffix_of(topic, keys[i].path))
 			continue;
 		if (!found)
 			print_key(f, &keys[i]);

@@ -26,24 +26,24 @@ static void replace_control_chars(char *s)
 
 void reader__error(struct reader *r, struct pos pos, const char *fmt, ...)
 {
-	struct input_error *f;
+	struct input_error *error;
 	va_list ap;
 
 	if (r->n_errors == ERRORS_MAX) {
 		r->n_dropped++;
 		return;
 	}
-	f = &r->errors[r->n_errors];
-	f->pos = pos;
+	error = &r->errors[r->n_errors];
+	error->pos = pos;
 	va_start(ap, fmt);
-	f->text = xvasprintf(fmt, ap);
+	error->text = xvasprintf(fmt, ap);
 	va_end(ap);
 	if (r->path[0]) {
-		_cleanup_free_ char *message = f->text;
+		_cleanup_free_ char *message = error->text;
 
-		f->text = xasprintf("%s: %s", r->path, message);
+		error->text = xasprintf("%s: %s", r->path, message);
 	}
-	replace_control_chars(f->text);
+	replace_control_chars(error->text);
 	r->n_errors++;
 }
 
@@ -104,15 +104,15 @@ const char *reader__path_to(const struct yaml_node *root, struct pos pos, char *
 }
 
 /* The location of an error: "file:line:col", or its field path. */
-static const char *format_location(const struct reader *r, const struct input_error *f, char *buf,
-				   size_t size)
+static const char *format_location(const struct reader *r, const struct input_error *error,
+				   char *buf, size_t size)
 {
 	if (r->root) {
-		reader__path_to(r->root, f->pos, buf, size);
+		reader__path_to(r->root, error->pos, buf, size);
 		replace_control_chars(buf);
 	} else {
-		snprintf(buf, size, "%s:%d:%d", f->pos.file ? f->pos.file : r->file, f->pos.line,
-			 f->pos.col);
+		snprintf(buf, size, "%s:%d:%d", error->pos.file ? error->pos.file : r->file,
+			 error->pos.line, error->pos.col);
 	}
 	return buf;
 }
@@ -128,14 +128,14 @@ int reader__finish(struct reader *r, struct error *err)
 
 	qsort(r->errors, r->n_errors, sizeof(*r->errors), by_pos);
 	for (size_t i = 0; i < r->n_errors; i++) {
-		const struct input_error *f = &r->errors[i];
+		const struct input_error *error = &r->errors[i];
 		size_t space = sizeof(all.msg) - MORE_SIZE - used;
 		char location[LOCATION_SIZE];
 		int n;
 
-		format_location(r, f, location, sizeof(location));
+		format_location(r, error, location, sizeof(location));
 		n = snprintf(all.msg + used, space, "%s%s%s%s", used ? "\n" : "", location,
-			     *location ? ": " : "", f->text);
+			     *location ? ": " : "", error->text);
 
 		/* Only whole lines are kept, but the first one is truncated if necessary. */
 		if (n < 0 || ((size_t)n >= space && used)) {
@@ -388,7 +388,7 @@ int reader__enum(struct reader *r, const struct yaml_node *n, const char *what,
 /* In bytes per second: faster than any device, and still exact as a double. */
 #define BANDWIDTH_MAX (1000e12 / 8)
 
-static int one_value(const char *s, enum option_type type, double *ret)
+static int parse_value(const char *s, enum option_type type, double *ret)
 {
 	uint64_t bytes = 0;
 	int64_t ns = 0;
@@ -423,10 +423,10 @@ static int scan_ramp(const char *s, enum option_type type, struct ramp *ret)
 	_cleanup_free_ char *first = xstrndup(s, dots ? (size_t)(dots - s) : strlen(s));
 	int r;
 
-	r = one_value(first, type, &ret->from);
+	r = parse_value(first, type, &ret->from);
 	if (r)
 		return r;
-	return one_value(dots ? dots + 2 : s, type, &ret->to);
+	return parse_value(dots ? dots + 2 : s, type, &ret->to);
 }
 
 static bool fits(const struct ramp *m, const struct option_def *o)

@@ -216,7 +216,7 @@ static json_t *add_enum(json_t *s, const struct option_def *o, unsigned int type
 static json_t *of_forms(const struct option_def *o, unsigned int forms, enum schema_dialect d)
 {
 	const struct option_table *t = o->sub;
-	const unsigned int marks = FORM_NULL | FORM_FILE; /* these only modify other forms */
+	const unsigned int modifiers = FORM_NULL | FORM_FILE; /* these only modify other forms */
 	unsigned int types = forms & FORM_NULL ? IS_NULL : 0;
 	json_t *s = json_object();
 
@@ -232,7 +232,7 @@ static json_t *of_forms(const struct option_def *o, unsigned int forms, enum sch
 	}
 	if (t && !option_table__has_scalar(t))
 		forms &= ~(unsigned int)FORM_SCALAR;
-	if (!(forms & ~marks))
+	if (!(forms & ~modifiers))
 		forms |= t ? FORM_MAP : FORM_SCALAR;
 	if (forms & (FORM_LIST | FORM_EACH)) {
 		const unsigned int list = forms & FORM_EACH ? FORM_EACH : FORM_LIST;
@@ -245,7 +245,7 @@ static json_t *of_forms(const struct option_def *o, unsigned int forms, enum sch
 			    json_integer(bounded && o->items_min ? o->items_min : 1));
 		set(s, "maxItems", json_integer(bounded && o->items_max ? o->items_max : LIST_MAX));
 		/* A structural schema may only describe items if the value must be a list. */
-		if (d == SCHEMA_JSON || list == FORM_EACH || (forms & ~marks) == FORM_LIST)
+		if (d == SCHEMA_JSON || list == FORM_EACH || (forms & ~modifiers) == FORM_LIST)
 			set(s, "items",
 			    or_variable(of_forms(o, forms & ~(list | FORM_NULL), d), d));
 		if (list == FORM_EACH)
@@ -259,9 +259,9 @@ static json_t *of_forms(const struct option_def *o, unsigned int forms, enum sch
 		set(s, "pattern", json_string(t->scalar));
 		types |= IS_STRING;
 	} else if (forms & FORM_SCALAR) {
-		unsigned int one = add_scalar(s, t ? &t->v[0] : o);
+		unsigned int scalar_types = add_scalar(s, t ? &t->v[0] : o);
 
-		types = one ? types | one : 0;
+		types = scalar_types ? types | scalar_types : 0;
 		if (t && t->or_true)
 			types |= IS_BOOLEAN;
 	}

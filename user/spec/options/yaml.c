@@ -520,11 +520,11 @@ void yaml__prepend(struct yaml *y, struct yaml_node *map, const char *key, struc
 /* True if @s can be left unquoted. Strings such as `true` and `1` would change their type. */
 static bool is_plain(const char *s)
 {
-	static const char *const others[] = {"true", "false", "null", "yes", "no", "on", "off"};
+	static const char *const keywords[] = {"true", "false", "null", "yes", "no", "on", "off"};
 	const char last = *s ? s[strlen(s) - 1] : '\0';
 
-	for (size_t i = 0; i < ARRAY_SIZE(others); i++)
-		if (!strcasecmp(s, others[i]))
+	for (size_t i = 0; i < ARRAY_SIZE(keywords); i++)
+		if (!strcasecmp(s, keywords[i]))
 			return false;
 	return isalpha((unsigned char)*s) ||
 	       (isdigit((unsigned char)*s) && (isalpha((unsigned char)last) || last == '%'));

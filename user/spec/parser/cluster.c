@@ -171,7 +171,7 @@ static bool is_partial(const struct experiment *e, size_t endpoint)
 	return any;
 }
 
-/* One side of a fault must be whole pods, because a node only knows the containers of its own. */
+/* One side of a fault must be whole pods, because a node only knows its own containers. */
 static void check_partial_sides(struct reader *r, const struct fault *f, size_t fault)
 {
 	struct edges edges = {0};

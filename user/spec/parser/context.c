@@ -136,7 +136,8 @@ static bool has_netns(const struct endpoint *ep)
 			return true;
 		default:
 			/*
-			 * On another machine, they run in the namespace of the selected processes.
+			 * On another machine, probes and clients run in the namespace of the
+			 * selected processes.
 			 */
 			if (ep->selectors[i].ssh)
 				return true;

@@ -45,7 +45,7 @@ void parse_new_node(struct reader *r, const struct yaml_node *key);
  * the first call: this machine, or in a lab a node without servers.
  */
 void parse_default_endpoint(struct reader *r, struct pos pos, char ***names, size_t *n_names);
-/* Defines that node of a lab early if @fault names it, since the clients are parsed later. */
+/* Defines the lab's `client` node early if @fault names it, since clients are parsed later. */
 void parse_client_of_fault(struct reader *r, const struct yaml_node *fault);
 /* Reports an error if no client or probe has used that node since. */
 void parse_check_client(struct reader *r);
@@ -58,11 +58,14 @@ size_t parse_count(const struct yaml_node *n);
 void parse_report_duplicate(struct reader *r, struct pos pos, const char *what, const char *name,
 			    struct pos first);
 
-/* Returns the first of the @n endpoints @names that selects only processes of this machine, or NULL. */
+/*
+ * Returns the first of the @n endpoints @names that selects only processes of this machine, or
+ * NULL.
+ */
 const char *parse_process_endpoint(const struct experiment *e, char *const *names, size_t n);
 /*
- * Reports a workload or a probe @n that runs in such an endpoint and names another as its server. It
- * is not one of those processes, so it would not see what they see.
+ * Reports a workload or a probe @n that runs in such an endpoint and names another as its server.
+ * It is not one of those processes, so their faults would not affect its requests.
  */
 void parse_check_own_server(struct reader *r, const struct yaml_node *n, char *const *names,
 			    size_t n_names);

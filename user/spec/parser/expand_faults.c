@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: GPL-2.0-only
+// SPDX-License-Identifier: GPL-2.0-condition
 /*
  * expand_faults.c: replaces shorthands by the faults they stand for, before the faults are parsed:
  *
@@ -98,10 +98,10 @@ static bool is_table(struct reader *r, const struct yaml_node *n, const char *ex
 
 static void expand_matrix(struct fault_expansion *m)
 {
-	static const char *const own[] = {"from", "to", "direction", "partition"};
+	static const char *const side_keys[] = {"from", "to", "direction", "partition"};
 
-	for (size_t i = 0; i < ARRAY_SIZE(own); i++)
-		reader__reject_key(m->r, m->fault, own[i],
+	for (size_t i = 0; i < ARRAY_SIZE(side_keys); i++)
+		reader__reject_key(m->r, m->fault, side_keys[i],
 				   "cannot be combined with a matrix, which defines the endpoints");
 	reader__reject_key(m->r, m->delay, "latency",
 			   "cannot be combined with a matrix, which defines the latencies");
@@ -239,13 +239,13 @@ static struct yaml_node *expand_followers(struct fault_expansion *m, struct yaml
 }
 
 /* Adds the fault that applies while @endpoint has the role. */
-static void add_holder(struct fault_expansion *m, const struct yaml_node *role,
-		       const struct yaml_node *probe, const struct yaml_node *endpoint)
+static void add_role_fault(struct fault_expansion *m, const struct yaml_node *role,
+			   const struct yaml_node *probe, const struct yaml_node *endpoint)
 {
 	/* The leader determines the candidates for `random`, so @endpoint is then the leader. */
 	const bool is_random = yaml__get(role, "random");
 	struct yaml_node *fault = (struct yaml_node *)m->fault,
-			 *only = yaml__from_json(m->y, role->pos, json_object()),
+			 *condition = yaml__from_json(m->y, role->pos, json_object()),
 			 *follow = yaml__get(role, "follow");
 	char suffix[128];
 
@@ -255,15 +255,15 @@ static void add_holder(struct fault_expansion *m, const struct yaml_node *role,
 	fault = expand_followers(m, copy(m, fault, "name", m->fault->pos), probe, endpoint->text);
 	snprintf(suffix, sizeof(suffix), "%s%s", is_random ? FOLLOWER_OF : "", endpoint->text);
 	put_name(m, fault, "fault", suffix);
-	put_text(m, only, "endpoint", endpoint->text, role->pos);
+	put_text(m, condition, "endpoint", endpoint->text, role->pos);
 	if (is_random)
-		put_text(m, only, "role", "leader", role->pos);
+		put_text(m, condition, "role", "leader", role->pos);
 	else
-		yaml__put(m->y, only, "role", yaml__get(role, "role"));
-	put_text(m, only, "resource", yaml__get(probe, "resource")->text, role->pos);
+		yaml__put(m->y, condition, "role", yaml__get(role, "role"));
+	put_text(m, condition, "resource", yaml__get(probe, "resource")->text, role->pos);
 	if (follow)
-		yaml__put(m->y, only, "follow", follow);
-	yaml__put(m->y, fault, "only_if", only);
+		yaml__put(m->y, condition, "follow", follow);
+	yaml__put(m->y, fault, "only_if", condition);
 	yaml__add(m->out, fault);
 }
 
@@ -274,10 +274,10 @@ static void expand_role(struct fault_expansion *m, const struct yaml_node *role)
 	const size_t errors = reader__errors(m->r);
 
 	for (size_t i = 0; i < parse_count(endpoints) && reader__errors(m->r) == errors; i++) {
-		const struct yaml_node *one = reader__item(endpoints, i);
+		const struct yaml_node *endpoint = reader__item(endpoints, i);
 
-		if (one->kind == YAML_SCALAR)
-			add_holder(m, role, probe, one);
+		if (endpoint->kind == YAML_SCALAR)
+			add_role_fault(m, role, probe, endpoint);
 	}
 }
 

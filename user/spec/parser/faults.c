@@ -150,7 +150,8 @@ static void check_command(struct reader *r, const struct yaml_node *n, const str
 /* In a process fault, `to` selects the processes, and the options for packets are not allowed. */
 static void check_processes(struct reader *r, const struct yaml_node *n, const struct fault *f)
 {
-	static const char *const others[] = {"from", "direction", "internal", "except", "match"};
+	static const char *const packet_keys[] = {"from", "direction", "internal", "except",
+						  "match"};
 	const int type = __builtin_ctz(f->types >> CHAOS_FAULT_TYPES) + CHAOS_FAULT_TYPES;
 	const char *what = fault_keys[type];
 
@@ -159,12 +160,12 @@ static void check_processes(struct reader *r, const struct yaml_node *n, const s
 			r, f->type_pos[type],
 			"`%s` cannot be combined with other fault types; expected a fault for each",
 			what);
-	for (size_t i = 0; i < ARRAY_SIZE(others); i++)
-		if (yaml__get(n, others[i]))
+	for (size_t i = 0; i < ARRAY_SIZE(packet_keys); i++)
+		if (yaml__get(n, packet_keys[i]))
 			reader__error(
-				r, yaml__get(n, others[i])->pos,
+				r, yaml__get(n, packet_keys[i])->pos,
 				"`%s` applies to packets, but `%s` to processes; expected `to` alone",
-				others[i], what);
+				packet_keys[i], what);
 	if (type == FAULT_COMMAND) {
 		check_command(r, n, f);
 		return;
@@ -415,7 +416,7 @@ static bool has_random_choice(const struct yaml_node *n)
 	return false;
 }
 
-static bool is_once(const struct fault *f)
+static bool has_fixed_window(const struct fault *f)
 {
 	return !f->every_ns && !f->flap.down.hi_ns && !f->after.set && !f->only_if.resource;
 }
@@ -486,12 +487,13 @@ static void check_conflicts(struct reader *r, const struct yaml_node *faults)
 	for (size_t i = 0; i < e->n_faults; i++) {
 		const struct fault *out = &e->faults[i];
 
-		if (!is_once(out) || !drops_all(out) || has_random_choice(reader__item(faults, i)))
+		if (!has_fixed_window(out) || !drops_all(out) ||
+		    has_random_choice(reader__item(faults, i)))
 			continue;
 		for (size_t j = 0; j < e->n_faults; j++) {
 			const struct fault *in = &e->faults[j];
 
-			if (j != i && is_once(in) && !drops_all(in) && in->types &&
+			if (j != i && has_fixed_window(in) && !drops_all(in) && in->types &&
 			    !(in->types & CHAOS_BIT_PARTITION) &&
 			    !has_random_choice(reader__item(faults, j)))
 				check_pair(r, j, i);
@@ -505,7 +507,7 @@ static void check_conflicts(struct reader *r, const struct yaml_node *faults)
 enum { DRAWS_MAX = 10000 };
 
 /* The RNG streams below this are those of the first occurrences, and of flapping (schedule.c). */
-#define DRAWS_PURPOSE (2ULL << 32)
+#define STREAM_DRAWS (2ULL << 32)
 
 static int by_name(const void *a, const void *b)
 {
@@ -537,10 +539,11 @@ static char *describe_sample(struct fault *f)
 }
 
 /* Names @f after its @sample or, if that name is too long or taken, after its first occurrence. */
-static void name_sample(struct reader *r, struct fault *f, const char *written, const char *sample)
+static void name_sample(struct reader *r, struct fault *f, const char *base_name,
+			const char *sample)
 {
 	const struct experiment *e = r->e;
-	char *name = xasprintf("%s%s", written, sample);
+	char *name = xasprintf("%s%s", base_name, sample);
 
 	for (char *space = name; (space = strchr(space, ' '));)
 		*space = '-';
@@ -549,16 +552,16 @@ static void name_sample(struct reader *r, struct fault *f, const char *written, 
 	     (strlen(name) > NAME_MAX_LEN && k == f->occurrences[0] + 1);
 	     k++) {
 		free(name);
-		name = xasprintf("%s-%u", written, k);
+		name = xasprintf("%s-%u", base_name, k);
 	}
 	free(f->name);
 	f->name = name;
-	f->unsampled_name = xstrdup(written);
+	f->unsampled_name = xstrdup(base_name);
 }
 
 /* Gives occurrence @k to fault @index, or to the one in @samples that has the same sample. */
-static void assign_occurrence(struct reader *r, json_t *samples, const char *written, size_t index,
-			      unsigned int k)
+static void assign_occurrence(struct reader *r, json_t *samples, const char *base_name,
+			      size_t index, unsigned int k)
 {
 	struct experiment *e = r->e;
 	struct fault *f = &e->faults[index];
@@ -573,19 +576,19 @@ static void assign_occurrence(struct reader *r, json_t *samples, const char *wri
 	if (same)
 		return;
 	json_object_set_new_nocheck(samples, sample, json_integer((json_int_t)index));
-	name_sample(r, f, written, sample);
+	name_sample(r, f, base_name, sample);
 }
 
 /*
  * If fault @index repeats and has random sets, draws them again for each later occurrence. The
- * rules in the kernel, the sides of a partition and the reports all belong to one set of targets, so
- * each distinct sample becomes a fault of its own, at the end of the list.
+ * rules in the kernel, the sides of a partition and the reports all belong to one set of targets,
+ * so each distinct sample becomes a fault of its own, at the end of the list.
  */
 static void expand_samples(struct reader *r, const struct yaml_node *n, size_t index, size_t *draws)
 {
 	struct experiment *e = r->e;
 	struct fault *f = &e->faults[index];
-	_cleanup_free_ char *sample = NULL, *written = xstrdup(f->name);
+	_cleanup_free_ char *sample = NULL, *base_name = xstrdup(f->name);
 	json_auto_t *samples = json_object();
 	size_t times;
 
@@ -597,12 +600,12 @@ static void expand_samples(struct reader *r, const struct yaml_node *n, size_t i
 	if (!sample)
 		return;
 	*draws += times;
-	r->endpoints->rng = rng__fork(e->seed, DRAWS_PURPOSE + index);
-	assign_occurrence(r, samples, written, index, 0);
+	r->endpoints->rng = rng__fork(e->seed, STREAM_DRAWS + index);
+	assign_occurrence(r, samples, base_name, index, 0);
 	for (unsigned int k = 1; k < times && !r->n_errors; k++) {
 		add_fault(r, n);
 		if (!r->n_errors)
-			assign_occurrence(r, samples, written, e->n_faults - 1, k);
+			assign_occurrence(r, samples, base_name, e->n_faults - 1, k);
 		if (*draws > DRAWS_MAX || e->n_faults > FAULTS_MAX)
 			reader__error(
 				r, yaml__get(n, "every")->pos,

@@ -10,18 +10,18 @@
 
 bool parse_is_token(const char *s)
 {
-	static const char marks[] = "!#$%&'*+-.^_`|~"; /* RFC 9110, 5.6.2 */
+	static const char symbols[] = "!#$%&'*+-.^_`|~"; /* RFC 9110, 5.6.2 */
 
 	for (; *s; s++)
 		if (!(*s >= '0' && *s <= '9') && !((*s | 32) >= 'a' && (*s | 32) <= 'z') &&
-		    !strchr(marks, *s))
+		    !strchr(symbols, *s))
 			return false;
 	return true;
 }
 
 /*
- * Reports a header whose last word is $NAME or ${NAME}, which a shell would expand. The name must be
- * in upper case, unlike our variables and the $ in a query language or a password hash.
+ * Reports a header whose last word is $NAME or ${NAME}, which a shell would expand. The name must
+ * be in upper case, unlike our variables and the $ in a query language or a password hash.
  */
 static bool refuse_environment(struct reader *r, const struct yaml_node *n, const char *header)
 {
@@ -123,11 +123,12 @@ void parse_tls_switch(struct reader *r, const struct yaml_node *n, void *tls_opt
 
 void parse_check_tls(struct reader *r, const struct yaml_node *n, const char *url)
 {
-	static const char *const of_tls[] = {"ca_file", "cert_file", "key_file", "insecure"};
+	static const char *const tls_keys[] = {"ca_file", "cert_file", "key_file", "insecure"};
 
-	for (size_t i = 0; url && !strncmp(url, "http://", 7) && i < ARRAY_SIZE(of_tls); i++)
-		if (!yaml__is(yaml__get(n, of_tls[i]), "false"))
-			reader__reject_key(r, n, of_tls[i], "only applies to a URL with https://");
+	for (size_t i = 0; url && !strncmp(url, "http://", 7) && i < ARRAY_SIZE(tls_keys); i++)
+		if (!yaml__is(yaml__get(n, tls_keys[i]), "false"))
+			reader__reject_key(r, n, tls_keys[i],
+					   "only applies to a URL with https://");
 	if (url)
 		reader__reject_key(r, n, "tls",
 				   "does not apply with a URL; expected https:// in it");

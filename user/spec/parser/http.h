@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* http.h: the keys that the HTTP requests of workloads, probes and custom systems have in common. */
+/*
+ * http.h: the keys that the HTTP requests of workloads, probes and custom systems have in common.
+ */
 #ifndef CHAOS_PARSER_HTTP_H
 #define CHAOS_PARSER_HTTP_H
 
@@ -27,7 +29,7 @@ void parse_tls_switch(struct reader *r, const struct yaml_node *n, void *tls_opt
 			"PEM file with the key of the client certificate. Defaults to `cert_file`."), \
 		FIELD("insecure", BOOL, obj, in.insecure, .def = "false",                             \
 		      .help = "Do not verify the certificate of the server.")
-/* One more, where the server may be given without a URL. */
+/* The option `tls`, for where the server may be given without a URL. */
 #define TLS_SWITCH(obj, in)                                                                 \
 	FIELD("tls", CUSTOM, obj, in, .parse = parse_tls_switch, .value_type = OPTION_BOOL, \
 	      .help = "Connect with TLS, if no URL says so. `ca_file`, `cert_file` and `insecure` imply it.")

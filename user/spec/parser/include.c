@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * include.c: `systems: FILE` or a list that contains file names, and `{file: FILE}` in the `files` of
- * a lab node. Before the tree is parsed, each is replaced by the contents of that file, so the
+ * include.c: `systems: FILE` or a list that contains file names, and `{file: FILE}` in the `files`
+ * of a lab node. Before the tree is parsed, each is replaced by the contents of that file, so the
  * resolved experiment is complete. Systems keep their positions in their file. An included file
  * cannot include others, so there are no cycles.
  */
@@ -171,7 +171,7 @@ static struct yaml_node *as_template(struct yaml *y, const char *text, size_t le
 	return yaml__new_like(y, &block, t.v ?: "");
 }
 
-/* The contents for `{file: NAME}`. After an error they are empty, which causes no second one. */
+/* The contents for `{file: NAME}`. After an error they are empty, to avoid a second error. */
 static struct yaml_node *read_node_file(struct include_state *in, const struct yaml_node *n)
 {
 	const struct yaml_node *name = yaml__get(n, "file");

@@ -126,7 +126,7 @@ static const struct option_def spec_options[] = {
 		"expect", "a list of expectations", experiment, expect, n_expect, parse_expectation,
 		.value_type = OPTION_STRING, .unit = "an expectation, e.g. writes.lost == 0",
 		.forms = FORM_LIST, .example = "[writes.lost == 0]",
-		.help = "Assertions that are evaluated at the end. The run passes only if all of them are true. One without a window replaces the default on exactly its metric."),
+		.help = "Assertions that are evaluated at the end. The run passes only if all of them are true. One without a phase replaces the default on exactly its metric."),
 	ARRAY_FIELD(
 		"allow", "a list of default checks", experiment, allow, n_allow, parse_expectation,
 		.value_type = OPTION_STRING, .unit = "a default check, e.g. split_brain",

@@ -402,7 +402,7 @@ static const struct option_table pods_table =
 static bool parse_pods(struct reader *r, const struct yaml_node *n, struct selector_query *t)
 {
 	/* These keys refine the selection, but do not select pods on their own. */
-	static const struct option_def others[] = {
+	static const struct option_def refining_keys[] = {
 		OPTION("hostNetwork", MANUAL), OPTION("device", MANUAL),
 		OPTION("container", MANUAL), OPTION("process", MANUAL)};
 
@@ -412,7 +412,7 @@ static bool parse_pods(struct reader *r, const struct yaml_node *n, struct selec
 	if (t->device && selector_query__is_partial(t))
 		reader__error(r, yaml__get(n, "device")->pos,
 			      "`device` cannot be combined with `container` or `process`");
-	if (n->n / 2 > reader__count(n, others, ARRAY_SIZE(others)))
+	if (n->n / 2 > reader__count(n, refining_keys, ARRAY_SIZE(refining_keys)))
 		return true;
 	reader__error(
 		r, n->pos,
@@ -444,16 +444,16 @@ static void parse_pick(struct reader *r, const struct yaml_node *n, struct selec
 	const struct yaml_node *value = yaml__get(n, "value");
 	struct pod_pick p = {0};
 	size_t before = reader__errors(r);
-	bool counts, percent;
+	bool needs_value, percent;
 
 	reader__shorthand(r, n, &pick_table, &p);
 	if (reader__errors(r) != before)
 		return;
-	counts = p.mode >= PICK_FIXED;
+	needs_value = p.mode >= PICK_FIXED;
 	percent = p.mode >= PICK_FIXED_PERCENT;
-	if (counts != !!value)
+	if (needs_value != !!value)
 		reader__error(r, value ? value->pos : n->pos,
-			      counts ? "mode %s needs `value`" : "mode %s takes no `value`",
+			      needs_value ? "mode %s needs `value`" : "mode %s takes no `value`",
 			      pick_modes[p.mode]);
 	else if (percent && p.value > 100)
 		reader__error(r, value->pos, "%u %% of the pods; expected 1 to 100", p.value);
@@ -676,15 +676,15 @@ static void reject_duplicates(struct reader *r, const struct selector *v, size_t
 
 static void parse_exclude(struct reader *r, const struct yaml_node *n, struct selector *s)
 {
-	static const char *const refused[] = {"ports", "proto", "not", "pick", "ssh"};
+	static const char *const forbidden_keys[] = {"ports", "proto", "not", "pick", "ssh"};
 	const struct option_def *kind;
 	size_t before = r->n_errors;
 
 	s->pos = n->pos;
 	if (!reader__table(r, n, &selector_table, s))
 		return;
-	for (size_t i = 0; i < ARRAY_SIZE(refused); i++)
-		reader__reject_key(r, n, refused[i],
+	for (size_t i = 0; i < ARRAY_SIZE(forbidden_keys); i++)
+		reader__reject_key(r, n, forbidden_keys[i],
 				   "inside `not`; expected a selector without it");
 	kind = find_kind(r, n, r->n_errors != before);
 	if (!kind || !parse_kind(r, n, kind, s) || s->query)

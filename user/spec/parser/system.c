@@ -477,7 +477,7 @@ static const struct option_def probe_tcp_options[] = {
 static const struct option_table probe_tcp_table =
 	KEYS("a TCP exchange", "Probe over a TCP connection.", probe_tcp_options);
 
-static void by_tcp(struct reader *r, const struct yaml_node *n, void *obj)
+static void parse_tcp_probe(struct reader *r, const struct yaml_node *n, void *obj)
 {
 	struct custom_system *s = obj;
 
@@ -504,7 +504,7 @@ static const struct option_def probe_session_options[] = {
 static const struct option_table probe_session_table =
 	KEYS("a session", "Probe through a long-running program.", probe_session_options);
 
-static void by_session(struct reader *r, const struct yaml_node *n, void *obj)
+static void parse_session_probe(struct reader *r, const struct yaml_node *n, void *obj)
 {
 	struct custom_system *s = obj;
 
@@ -513,7 +513,7 @@ static void by_session(struct reader *r, const struct yaml_node *n, void *obj)
 	reader__table(r, n, &probe_session_table, s);
 }
 
-static void by_command(struct reader *r, const struct yaml_node *n, void *obj)
+static void parse_command_probe(struct reader *r, const struct yaml_node *n, void *obj)
 {
 	struct custom_system *s = obj;
 
@@ -530,7 +530,7 @@ static void system_sh(struct reader *r, const struct yaml_node *n, void *obj)
 	((struct custom_system *)obj)->no_sh = !sh;
 }
 
-static void by_http(struct reader *r, const struct yaml_node *n, void *obj)
+static void parse_http_probe(struct reader *r, const struct yaml_node *n, void *obj)
 {
 	struct custom_system *s = obj;
 
@@ -543,15 +543,15 @@ static void by_http(struct reader *r, const struct yaml_node *n, void *obj)
 static const struct option_def system_options[] = {
 	FIELD("name", STRING, custom_system, name, .required = true, .hi = NAME_MAX_LEN,
 	      .pattern = NAME_PATTERN, .help = "Name that roles and workloads use in `system`."),
-	OPTION("command", CUSTOM, .parse = by_command, .value_type = OPTION_STRING,
+	OPTION("command", CUSTOM, .parse = parse_command_probe, .value_type = OPTION_STRING,
 	       .help = "Probe with this command, which runs in the node's network namespace."),
 	OPTION("sh", CUSTOM, .parse = system_sh, .value_type = OPTION_BOOL, .def = "true",
 	       .help = "Run the command with /bin/sh -c."),
-	OPTION("http", CUSTOM, .parse = by_http, .value_type = OPTION_STRING,
+	OPTION("http", CUSTOM, .parse = parse_http_probe, .value_type = OPTION_STRING,
 	       .example = "http://${ip}:8080/status",
 	       .help = "Probe with an HTTP request to this URL."),
-	OPTION("tcp", CUSTOM, .parse = by_tcp, .sub = &probe_tcp_table),
-	OPTION("session", CUSTOM, .parse = by_session, .sub = &probe_session_table),
+	OPTION("tcp", CUSTOM, .parse = parse_tcp_probe, .sub = &probe_tcp_table),
+	OPTION("session", CUSTOM, .parse = parse_session_probe, .sub = &probe_session_table),
 	FIELD("leader", CUSTOM, custom_system, leader_re, .parse = read_role,
 	      .value_type = OPTION_STRING, .example = "\"role: leader\"",
 	      .help = "Regular expression that matches the response of a leader."),

@@ -25,12 +25,12 @@
  */
 static const char *lookup_variable(const char *name, void *experiment)
 {
-	static const char *const own[] = {"ip", "ip6", "node", "dir"};
+	static const char *const builtin[] = {"ip", "ip6", "node", "dir"};
 	const char *dot = strrchr(name, '.');
 	_cleanup_free_ char *node = NULL;
 
-	for (size_t i = 0; i < ARRAY_SIZE(own); i++)
-		if (!strcmp(name, own[i]))
+	for (size_t i = 0; i < ARRAY_SIZE(builtin); i++)
+		if (!strcmp(name, builtin[i]))
 			return "1";
 	if (!dot || (strcmp(dot, ".ip") && strcmp(dot, ".ip6")))
 		return NULL;
@@ -40,7 +40,7 @@ static const char *lookup_variable(const char *name, void *experiment)
 	return parse_find_node(experiment, node) ? "1" : NULL;
 }
 
-/* The same with the variables of a request. */
+/* Like lookup_variable(), but also accepts the variables of a request. */
 static const char *lookup_request_variable(const char *name, void *reader)
 {
 	const struct reader *r = reader;

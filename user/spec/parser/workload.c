@@ -460,7 +460,7 @@ static void check_consumers(struct reader *r, const struct yaml_node *n, struct 
 	}
 	s = find_store(log->system);
 	if (!s || !s->consumer)
-		return; /* That was reported for the log. */
+		return; /* The error was reported for the log. */
 	free(w->system);
 	free(w->check);
 	w->system = xstrdup(log->system);
@@ -528,8 +528,8 @@ static void check_grpc(struct reader *r, const struct yaml_node *n, struct http_
 
 static void check_options(struct reader *r, const struct yaml_node *n, struct workload *w)
 {
-	static const char *const of_http[] = {"url", "method",	"body", "expect_status",
-					      "ok",  "headers", "http2"};
+	static const char *const http_keys[] = {"url", "method",  "body", "expect_status",
+						"ok",  "headers", "http2"};
 	const bool http = sends_http(w), custom = w->system && parse_find_system(r->e, w->system);
 	const struct yaml_node *check = yaml__get(n, "check");
 
@@ -551,8 +551,8 @@ static void check_options(struct reader *r, const struct yaml_node *n, struct wo
 		  "only applies to mode open; mode closed has a fixed number of `clients`");
 	only_with(r, n, "think", w->mode == LOAD_CLOSED,
 		  "only applies to mode closed; mode open has `rate`");
-	for (size_t i = 0; w->system && i < ARRAY_SIZE(of_http); i++)
-		only_with(r, n, of_http[i], http, "only applies to system http");
+	for (size_t i = 0; w->system && i < ARRAY_SIZE(http_keys); i++)
+		only_with(r, n, http_keys[i], http, "only applies to system http");
 	only_with(r, n, "connections", http,
 		  "only applies to system http; other systems reuse connections");
 	only_with(r, n, "port", !http, "does not apply to system http; put it in `url`");

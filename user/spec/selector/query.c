@@ -88,8 +88,8 @@ static int parse_container(char *value, struct selector_query *t, struct error *
 /* KEY=VALUE[,KEY=VALUE...] */
 static int parse_labels(char *value, struct selector_query *t, struct error *err)
 {
-	for (char *one; (one = strsep(&value, ",")) != NULL;) {
-		int r = selector_query__set(t, SELECTOR_KEY_POD_LABEL, one, err);
+	for (char *label; (label = strsep(&value, ",")) != NULL;) {
+		int r = selector_query__set(t, SELECTOR_KEY_POD_LABEL, label, err);
 
 		if (r)
 			return r;
@@ -97,28 +97,28 @@ static int parse_labels(char *value, struct selector_query *t, struct error *err
 	return 0;
 }
 
-/* With @one, [NAMESPACE/]NAME. Otherwise NAMESPACE or [NAMESPACE/]KEY=VALUE[,...]. */
-static int parse_pod(char *value, bool one, struct selector_query *t, struct error *err)
+/* With @by_name, [NAMESPACE/]NAME. Otherwise NAMESPACE or [NAMESPACE/]KEY=VALUE[,...]. */
+static int parse_pod(char *value, bool by_name, struct selector_query *t, struct error *err)
 {
 	/* A label key may contain a slash: app.kubernetes.io/name=web. */
-	char *end = one ? value + strlen(value) : value + strcspn(value, "="), *slash;
+	char *end = by_name ? value + strlen(value) : value + strcspn(value, "="), *slash;
 	int r;
 
 	slash = memchr(value, '/', (size_t)(end - value));
-	if (slash == value || (slash && (!slash[1] || (one && strchr(slash + 1, '/')))))
+	if (slash == value || (slash && (!slash[1] || (by_name && strchr(slash + 1, '/')))))
 		return err__set(err, -EINVAL,
-				one ? "`%.64s`: expected NAMESPACE/NAME"
-				    : "`%.64s`: expected NAMESPACE/KEY=VALUE",
+				by_name ? "`%.64s`: expected NAMESPACE/NAME"
+					: "`%.64s`: expected NAMESPACE/KEY=VALUE",
 				value);
-	if (!one && !slash && !*end)
+	if (!by_name && !slash && !*end)
 		return selector_query__set(t, SELECTOR_KEY_POD_NAMESPACE, value, err);
 	if (slash) {
 		r = split(t, SELECTOR_KEY_POD_NAMESPACE, &value, slash, err);
 		if (r)
 			return r;
 	}
-	return one ? selector_query__set(t, SELECTOR_KEY_POD, value, err)
-		   : parse_labels(value, t, err);
+	return by_name ? selector_query__set(t, SELECTOR_KEY_POD, value, err)
+		       : parse_labels(value, t, err);
 }
 
 /* [NETNS/]DEVICE. The namespace may be a path, so the device follows the last slash. */
@@ -284,15 +284,15 @@ int selector_query__compare(const struct selector_query *x, const struct selecto
 			?: memcmp(x->addr, y->addr, sizeof(x->addr));
 
 	for (size_t i = 0; i < ARRAY_SIZE(strings) && !c; i++) {
-		const char *of_x = string_at(x, i), *of_y = string_at(y, i);
+		const char *x_value = string_at(x, i), *y_value = string_at(y, i);
 
-		c = of_x && of_y ? strcmp(of_x, of_y) : CMP(!!of_x, !!of_y);
+		c = x_value && y_value ? strcmp(x_value, y_value) : CMP(!!x_value, !!y_value);
 	}
 	for (size_t i = 0; i < ARRAY_SIZE(lists) && !c; i++) {
 		size_t n_x, n_y;
-		char **of_x = list_at(x, i, &n_x), **of_y = list_at(y, i, &n_y);
+		char **x_value = list_at(x, i, &n_x), **y_value = list_at(y, i, &n_y);
 
-		c = compare_list(of_x, n_x, of_y, n_y);
+		c = compare_list(x_value, n_x, y_value, n_y);
 	}
 	c = c ?: compare_expressions(x, y) ?: COMPARE_1(n_excludes);
 	/* Excludes are not nested, which bounds the recursion. */
@@ -323,10 +323,10 @@ static void describe_process(struct text *w, const struct selector_query *t)
 }
 
 /* Appends e.g. "on nodes a,b", preceded by a space unless @w is empty. */
-static void describe_list(struct text *w, const char *first, char *const *v, size_t n)
+static void describe_list(struct text *w, const char *prefix, char *const *v, size_t n)
 {
 	for (size_t i = 0; i < n; i++)
-		text__add(w, "%s%s%s", i ? "," : w->n ? " " : "", i ? "" : first, v[i]);
+		text__add(w, "%s%s%s", i ? "," : w->n ? " " : "", i ? "" : prefix, v[i]);
 }
 
 static void describe_conditions(struct text *w, const struct selector_query *t)
@@ -361,8 +361,8 @@ static void describe_conditions(struct text *w, const struct selector_query *t)
 
 static void describe_pods(struct text *w, const struct selector_query *t)
 {
-	char more[256];
-	struct text conditions = text__in(more, sizeof(more));
+	char conditions_buf[256];
+	struct text conditions = text__in(conditions_buf, sizeof(conditions_buf));
 
 	text__add(w, t->name ? "pod:" : "pods:");
 	if (t->pod_namespace)
@@ -372,10 +372,11 @@ static void describe_pods(struct text *w, const struct selector_query *t)
 	for (size_t i = 0; i < t->n_labels; i++)
 		text__add(w, "%s%s", i ? "," : "", t->labels[i]);
 	describe_conditions(&conditions, t);
-	if (!t->pod_namespace && !t->name && !t->n_labels && !*more)
+	if (!t->pod_namespace && !t->name && !t->n_labels && !*conditions_buf)
 		text__add(w, "*");
-	text__add(w, "%s%s", *more && (t->pod_namespace || t->name || t->n_labels) ? " " : "",
-		  more);
+	text__add(w, "%s%s",
+		  *conditions_buf && (t->pod_namespace || t->name || t->n_labels) ? " " : "",
+		  conditions_buf);
 	if (t->node)
 		text__add(w, " (node %s)", t->node);
 }

@@ -342,14 +342,14 @@ int selector__parse_short(const char *s, struct selector *ret, struct error *err
 	_cleanup_free_ char *address = qualify_address(s);
 	_cleanup_(selector__reset) struct selector sel = {0};
 	_cleanup_free_ char *text = xstrdup(s), *kind = xstrndup(s, strcspn(s, ":"));
-	char *packets;
+	char *filter;
 	int r;
 
 	if (address)
 		return selector__parse_short(address, ret, err);
 	if (check_has_kind(s, err) || !is_kind(kind, err))
 		return -EINVAL;
-	packets = split_filter(text);
+	filter = split_filter(text);
 	if (!strcmp(kind, "host"))
 		r = parse_short_host(strchr(text, ':') + 1, &sel, err);
 	else if (!strcmp(kind, "ssh"))
@@ -358,8 +358,8 @@ int selector__parse_short(const char *s, struct selector *ret, struct error *err
 		r = parse_short_query(text, &sel, err);
 	if (r)
 		return r;
-	if (packets) {
-		r = parse_short_filter(packets, &sel, err);
+	if (filter) {
+		r = parse_short_filter(filter, &sel, err);
 		if (r)
 			return r;
 	}

@@ -268,7 +268,7 @@ const char *selector__describe(const struct selector *s, char *buf, size_t size)
  * @ret_host, which is the rest.
  */
 uint16_t selector__split_port(const char *s, char **ret_host);
-/* True if that rest means this machine: "", "localhost" or a loopback address. */
+/* True if @host means this machine: "", "localhost" or a loopback address. */
 bool selector__is_local(const char *host);
 
 /* The machine of the selectors without `ssh`. No destination of ssh(1) has this name. */

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * description.h: a custom system, which the user describes under `systems:`. Its strings are
- * templates (lib/str/template.h). Those of a workload also have those of systems/variables.h.
+ * templates (lib/str/template.h). The templates of a workload can also use the variables of
+ * systems/variables.h.
  */
 #ifndef CHAOS_SYSTEMS_DESCRIPTION_H
 #define CHAOS_SYSTEMS_DESCRIPTION_H

@@ -82,7 +82,7 @@ static bool classify(const struct match_result *match, struct response *a)
 	else
 		response__error(a, match->by == CUSTOM_FAIL ? OUTCOME_FAIL : OUTCOME_UNKNOWN, "%s",
 				match->line);
-	a->declined = match->by == CUSTOM_FAIL;
+	a->retry_elsewhere = match->by == CUSTOM_FAIL;
 	return true;
 }
 
@@ -442,7 +442,7 @@ static void exchange_http(struct custom_store *s, const struct custom_exchange *
 		if (!s->has_http)
 			http__init(h, RESPONSE_MAX);
 		s->has_http = true;
-		h->once = true; /* resending the request could apply it twice */
+		h->no_resend = true; /* resending the request could apply it twice */
 		r = http__send(h, &rq, s->store.deadline_ns);
 		if (!r && h->truncated)
 			r = -EMSGSIZE;

@@ -223,7 +223,9 @@ static int read_session(struct custom_probe *p, int64_t deadline_ns)
 
 		if (r < 0)
 			return r;
-		/* sock__recv() would discard late data, for which the next query would then wait. */
+		/*
+		 * sock__recv() would discard late data, for which the next query would then wait.
+		 */
 		n = read(p->session.out, p->response + p->len, RESPONSE_MAX - p->len);
 		if (n <= 0)
 			return n ? -errno : -ECONNRESET;
@@ -334,7 +336,7 @@ static void custom_query(void *state, int64_t deadline_ns, struct sample *s)
 	if (s->role == PROBE_NONE && truncated)
 		return sample__fail(s, CAUSE_OTHER,
 				    "no pattern matches the first 64 KiB of the response");
-	/* Status 503 is how many followers say that they are no leader. These are only errors. */
+	/* Many followers respond with status 503, so only the other 5xx statuses are errors. */
 	if (s->role == PROBE_NONE && p->system->kind == EXCHANGE_HTTP && p->http.status >= 500 &&
 	    p->http.status != 503)
 		return sample__error(s, "HTTP status %ld", p->http.status);

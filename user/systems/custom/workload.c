@@ -98,8 +98,8 @@ static void custom_execute(void *store, const struct request *rq, struct respons
 	none = match.decided && match.by == CUSTOM_NONE;
 	reads = rq->action == ACTION_READ || rq->action == ACTION_POP || rq->action == ACTION_FIND;
 	if (none && !reads) {
-		response__refuse(a, match.line);
-		a->refused = rq->action != ACTION_ADD;
+		response__non_retryable(a, match.line);
+		a->non_retryable = rq->action != ACTION_ADD;
 		if (rq->object == OBJECT_LOCK || rq->object == OBJECT_BANK ||
 		    rq->object == OBJECT_CAS)
 			a->cause = CAUSE_CONFLICT;

@@ -3,10 +3,10 @@
  * consul_workload.c: workloads in the KV store of Consul, under the prefix chaos/NAME/. Value V of
  * a set is the key chaos/NAME/V, any other object K is chaos/NAME/K.
  *
- * A write has succeeded when the response is true: the leader has committed it, and a majority has
- * it on disk. It has failed if the agent knows no leader, because nothing was proposed yet, or if
- * the status is 4xx. After any other error the outcome is unknown: the write may be in a log, or
- * its response was lost between the servers.
+ * A write has succeeded when the response is true: the leader has committed it, and a quorum has it
+ * on disk. It has failed if the agent knows no leader, because nothing was proposed yet, or if the
+ * status is 4xx. After any other error the outcome is unknown: the write may be in a log, or its
+ * response was lost between the servers.
  *
  * Clients read in the mode that `consistency` names, or else in Consul's default mode, in which a
  * leader that was just replaced may respond with old data. The final read of a set must not miss a
@@ -198,24 +198,24 @@ static void put(struct consul *s, const char *path, const char *body, const char
 		return;
 	o = parse(s);
 	if (json_is_false(o))
-		response__refuse(a, why);
+		response__non_retryable(a, why);
 	else if (!json_is_true(o))
 		set_error(s, a);
 }
 
 /*
- * GET @path into @ret_list, which is NULL if the key does not exist. Only a 404 with the index
- * header comes from Consul's store and means that.
+ * GET @path into @ret_list, which is NULL if the key does not exist. A 404 means that only if it
+ * has the index header, and so comes from Consul's store.
  */
 static bool get(struct consul *s, const char *path, json_t **ret_list, struct response *a)
 {
-	bool known;
+	bool from_store;
 
 	if (!exchange(s, "GET", path, NULL, a))
 		return false;
-	known = http__has_header(&s->http, "X-Consul-Index");
-	*ret_list = known ? parse(s) : NULL;
-	if (*ret_list || (known && s->http.status == 404))
+	from_store = http__has_header(&s->http, "X-Consul-Index");
+	*ret_list = from_store ? parse(s) : NULL;
+	if (*ret_list || (from_store && s->http.status == 404))
 		return true;
 	set_error(s, a);
 	return false;
@@ -355,7 +355,7 @@ static void release(struct consul *s, const char *key, struct response *a)
 	char path[PATH_MAX_SIZE];
 
 	if (!s->session[0])
-		return response__refuse(a, gone);
+		return response__non_retryable(a, gone);
 	snprintf(path, sizeof(path), "kv/%s?release=%s", key, s->session);
 	put(s, path, "", gone, a);
 	if (a->outcome != OUTCOME_UNKNOWN)
@@ -418,7 +418,7 @@ static void consul_open(void *store)
 	if (mode && strcmp(mode, "default") != 0)
 		snprintf(s->read_query, sizeof(s->read_query), "?%s", mode);
 	http__init(&s->http, RESPONSE_MAX);
-	s->http.once = true;
+	s->http.no_resend = true;
 	http__base(s->base, sizeof(s->base), spec->ip, spec->port, spec->tls);
 	http__authorize(&s->http, NULL, NULL, spec->tls);
 	http__set_token(&s->http, "X-Consul-Token: ", spec->token);

@@ -30,7 +30,7 @@ int etcd__log_in(struct http *h, const struct etcd_login *l, int64_t deadline_ns
 		return r;
 	o = response__parse_json(h->body, h->len);
 	http__set_token(h, "Authorization: ", json__text(o, "token", NULL));
-	if (h->own_headers)
+	if (h->token_headers)
 		return 0;
 	/* A login needs a quorum. */
 	return h->status >= 500 ? -EBUSY : -EACCES;
@@ -42,7 +42,7 @@ int etcd__post(struct http *h, const struct etcd_login *l, const char *path, con
 	_cleanup_free_ char *url = xasprintf("%s%s", l->base, path);
 	int r;
 
-	if (!l->user || h->own_headers) {
+	if (!l->user || h->token_headers) {
 		r = http__request(h, url, json, deadline_ns);
 		if (r || !l->user || h->status != 401)
 			return r;
@@ -133,7 +133,7 @@ const struct system system_etcd = {
 	.role.query = etcd_query,
 	.role.queries_server = true,
 	.role.close = http_probe__close,
-	.role.logs_in = true,
+	.role.own_login = true,
 	.role.options = "port url user password " TLS_KEYS,
 	.store = &store_etcd,
 };

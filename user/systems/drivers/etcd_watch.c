@@ -6,7 +6,7 @@
  * that client by default, it does not require a leader, so a member that is cut off is just silent.
  *
  * A watch cannot begin at a revision that was compacted. The consumer then reads the keys of these
- * revisions, as an informer of Kubernetes lists again. Each message has its own key, so none is lost.
+ * revisions, as a Kubernetes informer relists. Each message has its own key, so none is lost.
  */
 #include "lib/cleanup.h"
 #include "lib/clock.h"
@@ -92,7 +92,7 @@ static void set_events(struct etcd_watch *w, json_t *events)
 	w->next_event = 0;
 }
 
-/* Read the next page of the keys whose revisions were compacted, in the order of these. */
+/* Read the next page of the keys whose revisions were compacted, ordered by revision. */
 static void read_compacted(struct etcd_watch *w, struct response *a)
 {
 	json_auto_t *o = NULL;

@@ -2,9 +2,10 @@
 /*
  * etcd_workload.c: workloads of etcd, through its JSON gateway, under the prefix chaos/NAME/. Value
  * V of a set is the key chaos/NAME/V, any other object K is chaos/NAME/K. Reads are linearizable,
- * which is etcd's default, unless `consistency` is serializable. A compare-and-set is a transaction. A counter is the version of a key,
- * which etcd increases at each put. A lock is a key with a lease that is put only if it does not
- * exist; its fencing token is the revision of that put. etcd's own locks work in the same way.
+ * which is etcd's default, unless `consistency` is serializable. A compare-and-set is a
+ * transaction. A counter is the version of a key, which etcd increases at each put. A lock is a key
+ * with a lease that is put only if it does not exist; its fencing token is the revision of that
+ * put. etcd's own locks work in the same way.
  */
 #include "lib/str/base64.h"
 #include "lib/cleanup.h"
@@ -40,7 +41,7 @@ struct etcd {
 enum outcome etcd__error_outcome(long status, const char *message)
 {
 	/* These errors occur before a request is proposed, or applied by the state machine. */
-	static const char *const before[] = {
+	static const char *const definite_failures[] = {
 		"etcdserver: no leader",
 		"etcdserver: too many requests",
 		"etcdserver: request is too large",
@@ -52,8 +53,8 @@ enum outcome etcd__error_outcome(long status, const char *message)
 		"etcdserver: rpc not supported for learner",
 	};
 
-	for (size_t i = 0; i < ARRAY_SIZE(before); i++)
-		if (!strcmp(message, before[i]))
+	for (size_t i = 0; i < ARRAY_SIZE(definite_failures); i++)
+		if (!strcmp(message, definite_failures[i]))
 			return OUTCOME_FAIL;
 	/* Wrong endpoint, method or syntax: the request was not executed. */
 	if (status == 400 || status == 404 || status == 405)
@@ -232,21 +233,21 @@ static int version_of(const json_t *kv, int64_t *ret)
 
 static void read_key(struct etcd *s, const char *key, struct response *a)
 {
-	const bool local = !strcmp(s->store.spec.login->consistency ?: "", "serializable");
-	bool counts = s->store.spec.object == OBJECT_COUNTER;
+	const bool serializable = !strcmp(s->store.spec.login->consistency ?: "", "serializable");
+	bool is_counter = s->store.spec.object == OBJECT_COUNTER;
 	json_auto_t *o = NULL;
 	const json_t *kvs, *kv;
 	char json[JSON_MAX];
 
 	snprintf(json, sizeof(json), "{\"key\":\"%s\"%s}", key,
-		 local ? ",\"serializable\":true" : "");
+		 serializable ? ",\"serializable\":true" : "");
 	o = post(s, "/v3/kv/range", json, a);
 	kvs = json_object_get(o, "kvs");
 	kv = json_array_get(kvs, 0);
 	a->found = kv;
 	if ((kvs && !json_is_array(kvs)) ||
-	    (kv && (counts ? version_of(kv, &a->value)
-			   : !value__decode(json_object_get(kv, "value"), &a->value))))
+	    (kv && (is_counter ? version_of(kv, &a->value)
+			       : !value__decode(json_object_get(kv, "value"), &a->value))))
 		response__errno(a, -EPROTO, true);
 }
 
@@ -296,11 +297,11 @@ static void transact(struct etcd *s, const char *key, const char *condition, con
 static void swap(struct etcd *s, const char *key, const char *value, int64_t expect,
 		 struct response *a)
 {
-	char is[2 * VALUE64], expect64[VALUE64];
+	char value_equals[2 * VALUE64], expect64[VALUE64];
 
-	snprintf(is, sizeof(is), "\"target\":\"VALUE\",\"value\":\"%s\"",
+	snprintf(value_equals, sizeof(value_equals), "\"target\":\"VALUE\",\"value\":\"%s\"",
 		 number64("", expect, expect64));
-	transact(s, key, expect == NOTHING ? absent : is, value, REFUSED_CAS_MISMATCH, a);
+	transact(s, key, expect == NOTHING ? absent : value_equals, value, REFUSED_CAS_MISMATCH, a);
 }
 
 /* Revoking a lease deletes the keys that were put with it. */
@@ -343,7 +344,7 @@ static void acquire(struct etcd *s, const char *key, const char *value, int64_t 
 		return;
 	}
 	if (http__u64(o, "ID", &id) || !id || id > INT64_MAX)
-		return response__refuse(a, "the lease grant has no valid ID");
+		return response__non_retryable(a, "the lease grant has no valid ID");
 	s->lease = (int64_t)id;
 	transact(s, key, absent, value, REFUSED_LOCK_HELD, a);
 	/* The lock was not acquired, so the lease is not needed. */
@@ -391,7 +392,7 @@ static void etcd_open(void *store)
 
 	http__init(&s->http, RESPONSE_MAX);
 	/* A repeated compare-and-set would fail after the success of the first one. */
-	s->http.once = true;
+	s->http.no_resend = true;
 	http__base(s->base, sizeof(s->base), spec->ip, spec->port, spec->tls);
 	http__authorize(&s->http, NULL, NULL, spec->tls);
 	snprintf(s->prefix, sizeof(s->prefix), "chaos/%s/", spec->name);

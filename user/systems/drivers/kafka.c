@@ -9,8 +9,8 @@
  * node's own id, is needed to decide whether the node is the leader. The epoch is LeaderEpoch.
  *
  * With a `topic`, it queries a broker about one partition instead. Metadata (key 3, version 7) has
- * the leader, its epoch and the ISR as this broker knows them. ListOffsets (key 2, version 4) in that
- * epoch then succeeds only on a broker that acts as the leader.
+ * the leader, its epoch and the ISR as this broker knows them. ListOffsets (key 2, version 4) in
+ * that epoch then succeeds only on a broker that acts as the leader.
  *
  * See https://kafka.apache.org/protocol. Every length in a response is checked against the bytes
  * that remain.
@@ -121,7 +121,9 @@ size_t kafka__offsets_request(uint8_t *buf, int32_t id, const struct probe_confi
 	return end_request(buf, at);
 }
 
-/* --- responses ---------------------------------------------------------------------------------- */
+/*
+ * --- responses ----------------------------------------------------------------------------------
+ */
 
 /* The unread part of a response. `bad` is set by the first read beyond its end. */
 struct kafka_reader {
@@ -194,20 +196,20 @@ static void skip_tags(struct kafka_reader *in)
 int kafka__versions(const uint8_t *p, size_t len, int32_t id, bool *ret_has_quorum)
 {
 	struct kafka_reader in = {.at = p, .left = len};
-	int32_t got = get32(&in), n;
+	int32_t correlation_id = get32(&in), n;
 	int16_t error = get16(&in);
-	bool has = false;
+	bool has_describe_quorum = false;
 
 	n = get32(&in);
-	if (in.bad || got != id || error || n < 0 || (size_t)n > in.left / 6)
+	if (in.bad || correlation_id != id || error || n < 0 || (size_t)n > in.left / 6)
 		return -EPROTO;
 	while (n--) {
 		int16_t key = get16(&in), lo = get16(&in);
 
 		get16(&in);
-		has |= key == DESCRIBE_QUORUM && lo == 0;
+		has_describe_quorum |= key == DESCRIBE_QUORUM && lo == 0;
 	}
-	*ret_has_quorum = has;
+	*ret_has_quorum = has_describe_quorum;
 	return 0;
 }
 
@@ -236,24 +238,24 @@ static bool find_partition(struct kafka_reader *in)
 
 void kafka__quorum(const uint8_t *p, size_t len, int32_t id, int64_t identity, struct sample *s)
 {
-	static const char what[] = "malformed DescribeQuorum response";
+	static const char malformed[] = "malformed DescribeQuorum response";
 	struct kafka_reader in = {.at = p, .left = len};
-	int32_t got = get32(&in), leader, epoch;
+	int32_t correlation_id = get32(&in), leader, epoch;
 	int16_t error;
 
 	skip_tags(&in);
 	error = get16(&in);
-	if (in.bad || got != id)
-		return sample__error(s, what);
+	if (in.bad || correlation_id != id)
+		return sample__error(s, malformed);
 	if (error)
 		return set_error_code(s, error);
 	if (!find_partition(&in) || get32(&in) != 0 || in.bad)
-		return sample__error(s, what);
+		return sample__error(s, malformed);
 	error = get16(&in);
 	leader = get32(&in);
 	epoch = get32(&in);
 	if (in.bad)
-		return sample__error(s, what);
+		return sample__error(s, malformed);
 	if (error)
 		return set_error_code(s, error);
 	s->epoch = epoch >= 0 ? epoch : -1;
@@ -320,9 +322,9 @@ static bool read_partition(struct kafka_reader *in, unsigned int partition, stru
 void kafka__metadata(const uint8_t *p, size_t len, int32_t id, unsigned int partition,
 		     struct sample *s)
 {
-	static const char what[] = "malformed Metadata response";
+	static const char malformed[] = "malformed Metadata response";
 	struct kafka_reader in = {.at = p, .left = len};
-	int32_t got = get32(&in), topics;
+	int32_t correlation_id = get32(&in), topics;
 	int16_t error;
 
 	skip_cluster(&in);
@@ -330,8 +332,8 @@ void kafka__metadata(const uint8_t *p, size_t len, int32_t id, unsigned int part
 	error = get16(&in);
 	skip_string(&in);
 	consume(&in, 1); /* is_internal */
-	if (in.bad || got != id || topics != 1)
-		return sample__error(s, what);
+	if (in.bad || correlation_id != id || topics != 1)
+		return sample__error(s, malformed);
 	if (error == UNKNOWN_TOPIC_OR_PARTITION)
 		return sample__error(s, "the topic does not exist");
 	if (error)
@@ -340,7 +342,7 @@ void kafka__metadata(const uint8_t *p, size_t len, int32_t id, unsigned int part
 		if (read_partition(&in, partition, s))
 			return;
 	if (in.bad)
-		sample__error(s, what);
+		sample__error(s, malformed);
 	else
 		sample__error(s, "the topic has no partition %u", partition);
 }
@@ -348,7 +350,7 @@ void kafka__metadata(const uint8_t *p, size_t len, int32_t id, unsigned int part
 bool kafka__offsets(const uint8_t *p, size_t len, int32_t id, struct sample *s)
 {
 	struct kafka_reader in = {.at = p, .left = len};
-	int32_t got = get32(&in), topics, partitions;
+	int32_t correlation_id = get32(&in), topics, partitions;
 	int16_t error;
 
 	get32(&in); /* the throttle time */
@@ -357,7 +359,7 @@ bool kafka__offsets(const uint8_t *p, size_t len, int32_t id, struct sample *s)
 	partitions = get32(&in);
 	get32(&in); /* the index of the partition */
 	error = get16(&in);
-	if (in.bad || got != id || topics != 1 || partitions != 1) {
+	if (in.bad || correlation_id != id || topics != 1 || partitions != 1) {
 		sample__error(s, "malformed ListOffsets response");
 	} else if (error == FENCED_LEADER_EPOCH || error == UNKNOWN_LEADER_EPOCH) {
 		sample__error(s, "the leader epoch is changing");
@@ -471,15 +473,15 @@ static int authenticate(struct kafka_probe *p, int64_t deadline_ns)
 	return exchange_sasl(p, SASL_AUTHENTICATE, 0, message, n, 4, deadline_ns);
 }
 
-/* Connect if necessary. @ret_has says whether the server supports DescribeQuorum. */
-static int ensure_connected(struct kafka_probe *p, int64_t deadline_ns, bool *ret_has)
+/* Connect if necessary. @ret_has_quorum says whether the server supports DescribeQuorum. */
+static int ensure_connected(struct kafka_probe *p, int64_t deadline_ns, bool *ret_has_quorum)
 {
 	const struct probe_config *c = p->role.config;
 	uint8_t request[KAFKA_REQUEST_MAX];
 	size_t len;
 	int r;
 
-	*ret_has = true;
+	*ret_has_quorum = true;
 	if (conn__is_idle(&p->conn))
 		return 0;
 	r = conn__open(&p->conn, c->ip, c->port, &c->tls, deadline_ns);
@@ -492,7 +494,7 @@ static int ensure_connected(struct kafka_probe *p, int64_t deadline_ns, bool *re
 	r = exchange(p, request, kafka__versions_request(request, p->id), deadline_ns, &len);
 	if (r)
 		return r;
-	return kafka__versions(p->response, len, p->id, ret_has);
+	return kafka__versions(p->response, len, p->id, ret_has_quorum);
 }
 
 static int query_quorum(struct kafka_probe *p, int64_t deadline_ns, struct sample *s)
@@ -549,15 +551,15 @@ static int query_topic(struct kafka_probe *p, int64_t deadline_ns, struct sample
 static void kafka_query(void *state, int64_t deadline_ns, struct sample *s)
 {
 	struct kafka_probe *p = state;
-	bool has;
+	bool has_describe_quorum;
 	int r;
 
 	/* Each request has a different id. It wraps before it would be negative. */
 	p->id &= INT32_MAX >> 1;
-	r = ensure_connected(p, deadline_ns, &has);
+	r = ensure_connected(p, deadline_ns, &has_describe_quorum);
 	if (!r && p->role.config->topic)
 		r = query_topic(p, deadline_ns, s);
-	else if (!r && has)
+	else if (!r && has_describe_quorum)
 		r = query_quorum(p, deadline_ns, s);
 	else if (!r)
 		sample__error(

@@ -126,12 +126,12 @@ static const struct kafka_setting consumer[] = {
 /* Set the timeouts for one operation, also for the broker's part of it. */
 static int set_timeouts(rd_kafka_conf_t *conf, bool produces, int ms, char *why)
 {
-	char times[16], socket[16];
+	char timeout[16], socket[16];
 	struct kafka_setting s[] = {{"socket.timeout.ms", socket},
-				    {"message.timeout.ms", times},
-				    {"request.timeout.ms", times}};
+				    {"message.timeout.ms", timeout},
+				    {"request.timeout.ms", timeout}};
 
-	snprintf(times, sizeof(times), "%d", ms);
+	snprintf(timeout, sizeof(timeout), "%d", ms);
 	/* a consumer needs at least 1 s more than fetch.wait.max.ms */
 	snprintf(socket, sizeof(socket), "%d", ms < 1100 ? 1100 : ms < 300000 ? ms : 300000);
 	return kafka__set(conf, s, produces ? ARRAY_SIZE(s) : 1, why);
@@ -260,8 +260,11 @@ static bool request_topic(struct kafka *k, rd_kafka_NewTopic_t *topic, int64_t d
 	response__error(a, OUTCOME_FAIL, "cannot create the topic: %s",
 			rd.rd_kafka_topic_result_error_string(results[0])
 				?: rd.rd_kafka_err2str(error));
-	/* Other errors may pass: too few brokers for the replicas are normal while they start. */
-	a->refused = error == RD_KAFKA_RESP_ERR_INVALID_CONFIG;
+	/*
+	 * Other errors may be transient: too few brokers for the replicas are normal while they
+	 * start.
+	 */
+	a->non_retryable = error == RD_KAFKA_RESP_ERR_INVALID_CONFIG;
 	return false;
 }
 
@@ -417,11 +420,11 @@ static void kafka_prepare(void *store, struct response *a)
 		not_sent(k, error, a);
 		return;
 	}
-	for (size_t i = 0; i < given.n && !a->refused; i++) {
+	for (size_t i = 0; i < given.n && !a->non_retryable; i++) {
 		const char *value = settings__value(&actual, given.v[i].name);
 
-		a->refused = !value || strcasecmp(value, given.v[i].value) != 0;
-		if (a->refused)
+		a->non_retryable = !value || strcasecmp(value, given.v[i].value) != 0;
+		if (a->non_retryable)
 			response__error(
 				a, OUTCOME_FAIL,
 				"topic %.32s exists with %s=%s, not %s; expected another `topic`",
@@ -430,7 +433,7 @@ static void kafka_prepare(void *store, struct response *a)
 	}
 }
 
-/* Of the many settings of a topic, report those that decide about durability, and the given ones. */
+/* Of the many settings of a topic, report those that affect durability, and the given ones. */
 static void report_topic(const struct settings *actual, const struct settings *given,
 			 struct settings *ret)
 {

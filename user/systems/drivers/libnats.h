@@ -89,7 +89,8 @@ void nats__disconnect(void *store);
 
 /*
  * Send one request and wait for its reply. Without a reply the outcome is @if_no_reply, and the
- * connection is closed, because a late reply would be mistaken for the next one. @header may be NULL.
+ * connection is closed, because a late reply would be mistaken for the next one. @header may be
+ * NULL.
  */
 enum nats_result nats__request(struct nats_store *n, const char *subject, const char *body,
 			       const struct nats_header *header, enum outcome if_no_reply,
@@ -97,10 +98,10 @@ enum nats_result nats__request(struct nats_store *n, const char *subject, const 
 void nats__reset_reply(struct nats_reply *r);
 
 /*
- * Send a message without waiting. With @wants_replies, there may be any number, and nats__receive()
- * waits for the next. If one of them fails, it closes the connection and returns false with the
- * error in @a. Unless @wait_ms is 0, nats__receive() also returns false after that time, but without
- * an error.
+ * Send a message without waiting. With @wants_replies, any number of replies may follow, and
+ * nats__receive() waits for the next. On failure, both functions close the connection and return
+ * false with the error in @a. Unless @wait_ms is 0, nats__receive() also returns false after that
+ * time, but without an error.
  */
 bool nats__send(struct nats_store *n, const char *subject, const char *body, bool wants_replies,
 		struct response *a);

@@ -183,10 +183,10 @@ static void increment(struct memcached *m, const char *key, struct response *a)
 			return set_error(m, a);
 		write_key(m, "add", key, 1, NULL, a);
 		a->value = 1;
-		if (!a->refused)
+		if (!a->non_retryable)
 			return;
 	}
-	response__refuse(a, "the counter was evicted repeatedly");
+	response__non_retryable(a, "the counter was evicted repeatedly");
 }
 
 /* --- the store -------------------------------------------------------------------------------- */

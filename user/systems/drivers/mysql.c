@@ -305,7 +305,7 @@ enum outcome mysql__outcome(unsigned int error)
 	 * error it may have been committed, as with 1180 (error during commit), 1317 (interrupted),
 	 * 1927 (killed) and 1053 (shutdown).
 	 */
-	static const unsigned int before[] = {
+	static const unsigned int definite_failures[] = {
 		1020, /* the row has changed since the last read */
 		1040, /* too many connections */
 		1044, /* access denied */
@@ -329,8 +329,8 @@ enum outcome mysql__outcome(unsigned int error)
 		1836, /* read-only mode */
 	};
 
-	for (size_t i = 0; i < ARRAY_SIZE(before); i++)
-		if (before[i] == error)
+	for (size_t i = 0; i < ARRAY_SIZE(definite_failures); i++)
+		if (definite_failures[i] == error)
 			return OUTCOME_FAIL;
 	return OUTCOME_UNKNOWN;
 }

@@ -80,7 +80,7 @@ void nats__compare_config(json_t *wanted, const json_t *actual, struct response 
 				json__text(wanted, "name", ""), key, has, wants,
 				json_object_get(actual, key) ? "another `topic`, or no such stream"
 							     : "a setting that this server knows");
-		a->refused = true;
+		a->non_retryable = true;
 		return;
 	}
 }

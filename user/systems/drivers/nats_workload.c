@@ -5,7 +5,7 @@
  * experiment does not set, which means one replica. Value V of a set, log or queue has the subject
  * STREAM.V. Key K of other objects has STREAM.K, which keeps only its last message.
  *
- * A write has succeeded when the stream acknowledges it: a majority has the message, but maybe not
+ * A write has succeeded when the stream acknowledges it: a quorum has the message, but maybe not
  * on disk yet. Status 503 is a certain failure: there are no responders, because the stream has no
  * leader. Reads go to the leader of the stream. A compare-and-set gives the sequence number of the
  * message that it read before.
@@ -44,7 +44,7 @@ static bool ensure_stream(struct nats_store *n, struct response *a)
 	body = json_dumps(config, JSON_COMPACT);
 	o = nats__api(n, "STREAM.CREATE", NULL, body, OUTCOME_FAIL, a);
 	code = o ? nats__error(o, OUTCOME_FAIL, a) : -1;
-	a->refused = code == INVALID_JSON || code == INVALID_CONFIG || code == NO_REPLICAS;
+	a->non_retryable = code == INVALID_JSON || code == INVALID_CONFIG || code == NO_REPLICAS;
 	/* Another client may have created it. */
 	n->has_stream = !code || code == NAME_IN_USE;
 	return n->has_stream;
@@ -82,12 +82,12 @@ static void nats_prepare(void *store, struct response *a)
 	nats__compare_config(wanted, actual, a);
 	retention = json__text(actual, "retention", "limits");
 	/* Such a stream deletes what was delivered, which the final reads would find lost. */
-	if (!a->refused && n->store.spec.object != OBJECT_QUEUE &&
+	if (!a->non_retryable && n->store.spec.object != OBJECT_QUEUE &&
 	    strcmp(retention, "limits") != 0) {
 		response__error(a, OUTCOME_FAIL,
 				"stream %.32s has retention=%s; expected limits, or `check: queue`",
 				n->stream, retention);
-		a->refused = true;
+		a->non_retryable = true;
 	}
 }
 
@@ -252,11 +252,11 @@ static int64_t unacknowledged(struct nats_store *n, struct response *a)
 {
 	bool missing;
 	json_auto_t *o = info(n, &missing, a);
-	int64_t held = json__integer(o, "num_ack_pending", -1);
+	int64_t pending = json__integer(o, "num_ack_pending", -1);
 
-	if (o && held < 0)
+	if (o && pending < 0)
 		response__errno(a, -EPROTO, false);
-	return held;
+	return pending;
 }
 
 static void acknowledge(struct nats_store *n, const struct nats_reply *m, struct response *a)
@@ -291,7 +291,7 @@ static bool wait_for_others(const struct nats_store *n, struct response *a)
 
 static void pop(struct nats_store *n, struct response *a)
 {
-	int64_t held;
+	int64_t pending;
 
 	if (!ensure_consumer(n, a))
 		return;
@@ -309,10 +309,10 @@ static void pop(struct nats_store *n, struct response *a)
 		if (m.status != NO_MESSAGES)
 			return response__error(a, OUTCOME_FAIL, "the fetch failed with status %d",
 					       m.status);
-		held = unacknowledged(n, a);
-		if (!held)
+		pending = unacknowledged(n, a);
+		if (!pending)
 			a->outcome = OUTCOME_OK;
-	} while (held > 0 && wait_for_others(n, a));
+	} while (pending > 0 && wait_for_others(n, a));
 }
 
 /* --- operations ------------------------------------------------------------------------------- */

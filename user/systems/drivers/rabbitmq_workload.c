@@ -424,16 +424,16 @@ static bool read_all(struct rabbit *q, struct values *ret, struct response *a)
 static void rabbit_list(void *store, struct values *ret, struct response *a)
 {
 	/* Another reader would not see the messages meanwhile, so only one may read at a time. */
-	static pthread_mutex_t one = PTHREAD_MUTEX_INITIALIZER;
+	static pthread_mutex_t reader_lock = PTHREAD_MUTEX_INITIALIZER;
 	struct rabbit *q = store;
 	struct timespec until = ns_timespec(q->store.deadline_ns);
 
-	if (pthread_mutex_clocklock(&one, CLOCK_MONOTONIC, &until))
+	if (pthread_mutex_clocklock(&reader_lock, CLOCK_MONOTONIC, &until))
 		return response__error(a, OUTCOME_FAIL, "another reader has the messages");
 	/* Unacknowledged messages are requeued when the connection closes. */
 	if (!ensure_connected(q, a) || !read_all(q, ret, a))
 		disconnect(q);
-	pthread_mutex_unlock(&one);
+	pthread_mutex_unlock(&reader_lock);
 }
 
 /* AMQP does not say which type a queue has. */

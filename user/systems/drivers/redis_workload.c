@@ -27,7 +27,7 @@ struct redis_store {
 	/* for Redis Cluster */
 	bool cluster;
 	char node[REDIS_IP_SIZE]; /* address of the node that the connection goes to */
-	bool asked;		  /* use that node for one command only (error ASK) */
+	bool ask_redirected;	  /* use that node for one command only (error ASK) */
 	unsigned int redirections;
 };
 
@@ -70,7 +70,7 @@ static void connect_to_seed(struct redis_store *s)
 {
 	if (s->cluster)
 		redirect_to(s, s->store.spec.ip, s->store.spec.port);
-	s->asked = false;
+	s->ask_redirected = false;
 }
 
 /* Follow @text if it is a redirection, at most REDIRECTIONS_MAX times for one command. */
@@ -83,7 +83,7 @@ static bool follow(struct redis_store *s, const char *text, size_t len, bool *re
 	    ++s->redirections > REDIRECTIONS_MAX)
 		return false;
 	/* ASK is valid for this command only. */
-	s->asked = *ret_ask;
+	s->ask_redirected = *ret_ask;
 	redirect_to(s, ip, port);
 	return true;
 }
@@ -91,7 +91,7 @@ static bool follow(struct redis_store *s, const char *text, size_t len, bool *re
 enum outcome redis__error_outcome(const char *text, size_t len)
 {
 	/* These errors occur before a command is executed. After others, the outcome is unknown. */
-	static const char *const before[] = {
+	static const char *const definite_failures[] = {
 		"READONLY",
 		"NOREPLICAS",
 		"LOADING",
@@ -113,11 +113,11 @@ enum outcome redis__error_outcome(const char *text, size_t len)
 		"ERR max number of clients reached",
 	};
 
-	for (size_t i = 0; i < ARRAY_SIZE(before); i++) {
-		size_t n = strlen(before[i]);
+	for (size_t i = 0; i < ARRAY_SIZE(definite_failures); i++) {
+		size_t n = strlen(definite_failures[i]);
 
-		if (len >= n && !memcmp(text, before[i], n) &&
-		    (len == n || text[n] == ' ' || strchr(before[i], ' ')))
+		if (len >= n && !memcmp(text, definite_failures[i], n) &&
+		    (len == n || text[n] == ' ' || strchr(definite_failures[i], ' ')))
 			return OUTCOME_FAIL;
 	}
 	return OUTCOME_UNKNOWN;
@@ -174,7 +174,7 @@ static redisReply *command(struct redis_store *s, const char **argv, struct resp
 {
 	bool asking = false;
 
-	if (s->asked)
+	if (s->ask_redirected)
 		connect_to_seed(s);
 	s->redirections = 0;
 	for (;;) {
@@ -355,7 +355,7 @@ static bool parse_reply(enum action action, const redisReply *r, struct response
 	a->value = a->token = r->integer;
 	/* Adding a value that is already a member is a success. */
 	if (!r->integer && action != ACTION_ADD && action != ACTION_FIND)
-		response__refuse(a, refusals[action]);
+		response__non_retryable(a, refusals[action]);
 	if (action == ACTION_CAS || action == ACTION_ACQUIRE || action == ACTION_RELEASE ||
 	    action == ACTION_RENEW)
 		a->cause = CAUSE_CONFLICT;
@@ -363,8 +363,8 @@ static bool parse_reply(enum action action, const redisReply *r, struct response
 }
 
 /*
- * WAIT is about the writes of its own connection, so it must not open a new one. If too few replicas
- * acknowledge in time, the write is on the master and may or may not survive a failover.
+ * WAIT is about the writes of its own connection, so it must not open a new one. If too few
+ * replicas acknowledge in time, the write is on the master and may or may not survive a failover.
  */
 static void wait_for_replicas(struct redis_store *s, struct response *a)
 {
@@ -394,9 +394,9 @@ static void redis_execute(void *store, const struct request *rq, struct response
 {
 	struct redis_store *s = store;
 	const bool is_set = rq->object == OBJECT_SET, uses = rq->action == ACTION_USE;
-	char own[KEY_SIZE + 16], part[KEY_SIZE], second[KEY_SIZE + 16];
+	char object_key[KEY_SIZE + 16], part[KEY_SIZE], second[KEY_SIZE + 16];
 	char value[24], expect[24] = "", lease[24];
-	const char *key = is_set ? set_key(s, rq->value, part) : own;
+	const char *key = is_set ? set_key(s, rq->value, part) : object_key;
 	const char *commands[][8] = {
 		[ACTION_ADD] = {"SADD", key, value},
 		[ACTION_FIND] = {"SISMEMBER", key, value},
@@ -415,9 +415,9 @@ static void redis_execute(void *store, const struct request *rq, struct response
 	_cleanup_reply_ redisReply *reply = NULL;
 
 	if (rq->object == OBJECT_REGISTER || rq->object == OBJECT_CAS)
-		snprintf(own, sizeof(own), "%s:%u", s->key, rq->key);
+		snprintf(object_key, sizeof(object_key), "%s:%u", s->key, rq->key);
 	else
-		snprintf(own, sizeof(own), "%s%s", s->key, uses ? ":used" : "");
+		snprintf(object_key, sizeof(object_key), "%s%s", s->key, uses ? ":used" : "");
 	snprintf(second, sizeof(second), "%s:%s", s->key, uses ? "uses" : "token");
 	snprintf(value, sizeof(value), "%" PRId64, rq->value);
 	if (rq->expect != NOTHING)

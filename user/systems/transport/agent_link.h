@@ -2,8 +2,8 @@
 /*
  * agent_link.h: the connection from a probe to the agent of its node, for requests that need the
  * Kubernetes API (`exec` and `state`). A probe has no credentials. It connects before it enters its
- * sandbox, and names itself and its pod. From then on it can only have the request repeated that
- * the agent has found in the object.
+ * sandbox, and names itself and its pod. From then on it can only trigger the request that the
+ * agent has read from the Kubernetes object.
  *
  * The socket is of type SOCK_SEQPACKET. The first message is "PROBE\nINSTANCE". Each further one is
  * a sequence number of 32 bits, which a struct agent_response repeats.

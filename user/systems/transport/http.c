@@ -12,7 +12,7 @@
 /* X509_V_ERR_UNSPECIFIED: libcurl's initial result, which any error in the chain replaces. */
 #define OPENSSL_NO_CHAIN_ERROR 1
 
-static size_t on_body(const char *data, size_t one, size_t n, void *arg)
+static size_t on_body(const char *data, size_t item_size, size_t n, void *arg)
 {
 	struct http *h = arg;
 	size_t want = n < h->max - h->len ? n : h->max - h->len;
@@ -25,7 +25,7 @@ static size_t on_body(const char *data, size_t one, size_t n, void *arg)
 	h->len += want;
 	h->body[h->len] = '\0';
 	if (want == n)
-		return n * one;
+		return n * item_size;
 	h->truncated = true;
 	return 0; /* This aborts the transfer. */
 }
@@ -50,7 +50,7 @@ static int on_request(void *arg, char *ip, char *local_ip, int port, int local_p
 	const struct http *h = arg;
 
 	(void)ip, (void)local_ip, (void)port, (void)local_port;
-	return h->once && h->sent ? CURL_PREREQFUNC_ABORT : CURL_PREREQFUNC_OK;
+	return h->no_resend && h->sent ? CURL_PREREQFUNC_ABORT : CURL_PREREQFUNC_OK;
 }
 
 void http__init(struct http *h, size_t max)
@@ -73,7 +73,7 @@ void http__reset(struct http *h)
 	end_stream(h);
 	curl_easy_cleanup(h->easy);
 	curl_slist_free_all(h->headers);
-	curl_slist_free_all(h->own_headers);
+	curl_slist_free_all(h->token_headers);
 	free(h->login);
 	free(h->body);
 	*h = (struct http){0};
@@ -94,14 +94,14 @@ void http__set_token(struct http *h, const char *prefix, const char *token)
 		token ? xasprintf("%s%.*s", prefix, (int)strcspn(token, "\r\n"), token) : NULL;
 
 	curl_slist_free_all(TAKE_PTR(h->headers));
-	curl_slist_free_all(TAKE_PTR(h->own_headers));
+	curl_slist_free_all(TAKE_PTR(h->token_headers));
 	/* No "Expect: 100-continue": libcurl would wait for a response before it sends the body. */
 	h->headers = curl_slist_append(NULL, "Expect:");
 	h->headers = curl_slist_append(h->headers, "Content-Type: application/json");
 	if (!line)
 		return;
 	h->headers = curl_slist_append(h->headers, line);
-	h->own_headers = curl_slist_append(NULL, line);
+	h->token_headers = curl_slist_append(NULL, line);
 }
 
 /* Apply the options of http__authorize(). */
@@ -109,8 +109,8 @@ static void authorize(struct http *h)
 {
 	if (h->login)
 		curl_easy_setopt(h->easy, CURLOPT_USERPWD, h->login);
-	if (h->own_headers)
-		curl_easy_setopt(h->easy, CURLOPT_HTTPHEADER, h->own_headers);
+	if (h->token_headers)
+		curl_easy_setopt(h->easy, CURLOPT_HTTPHEADER, h->token_headers);
 	if (h->tls)
 		http__configure_tls(h->easy, h->tls);
 }
@@ -257,7 +257,10 @@ struct curl_slist *http__headers(const struct http_options *o, const char *metho
 
 void http__decompress(CURL *easy, const struct http_options *o)
 {
-	/* The option alone would add the header, which the user's replaces. */
+	/*
+	 * The option also sends Accept-Encoding, so set it only if the user's header overrides
+	 * that.
+	 */
 	for (size_t i = 0; i < o->n_headers; i++)
 		if (!strcasecmp(o->headers[i].name, "Accept-Encoding"))
 			curl_easy_setopt(easy, CURLOPT_ACCEPT_ENCODING, "");
@@ -362,7 +365,7 @@ int http__send(struct http *h, const struct http_request *rq, int64_t deadline_n
 	if (code == CURLE_OK && rq->options && http__fell_back(c, rq->options))
 		return -EPROTONOSUPPORT;
 	/* The reconnect failed, but the request had been sent on the first connection. */
-	if (h->once && h->sent && code == CURLE_COULDNT_CONNECT)
+	if (h->no_resend && h->sent && code == CURLE_COULDNT_CONNECT)
 		return -ECONNRESET;
 	return code == CURLE_WRITE_ERROR && h->truncated ? 0 : http__errno(c, code);
 }

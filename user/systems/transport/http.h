@@ -29,13 +29,13 @@ struct http {
 	 * the request on a new one. With this flag it does not, once any part was sent, and the
 	 * request fails with -ECONNRESET.
 	 */
-	bool once;
+	bool no_resend;
 	bool any_certificate; /* set by the caller: skip TLS verification */
 
 	/* These are set by http__authorize() and http__set_token(). */
 	char *login;
 	const struct tls_options *tls;
-	struct curl_slist *own_headers; /* extra headers of a GET */
+	struct curl_slist *token_headers; /* only the token, for a GET; NULL: there is none */
 };
 
 /*
@@ -53,8 +53,8 @@ void http__configure(CURL *easy, const struct http_options *o);
 /* Decompresses the body if @o asks the server to compress it, so that patterns can match. */
 void http__decompress(CURL *easy, const struct http_options *o);
 /*
- * Return the headers of @o for one request with @body, which may be NULL. Returns NULL with @err set
- * if a variable is unknown.
+ * Return the headers of @o for one request with @body, which may be NULL. Returns NULL with @err
+ * set if a variable is unknown.
  */
 struct curl_slist *http__headers(const struct http_options *o, const char *method, const char *body,
 				 struct request_variables *v, struct error *err);
@@ -81,7 +81,9 @@ void http__reset(struct http *h);
  */
 void http__authorize(struct http *h, const char *user, const char *password,
 		     const struct tls_options *tls);
-/* Send the header @prefix + @token with all later requests, in place of an earlier one; NULL: none. */
+/*
+ * Send the header @prefix + @token with all later requests, in place of an earlier one; NULL: none.
+ */
 void http__set_token(struct http *h, const char *prefix, const char *token);
 
 /*

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * http_options.h: the headers, TLS settings and protocol version that the user gives for HTTP
- * requests. Workloads, probes and custom systems have the same.
+ * requests. They are common to workloads, probes and custom systems.
  */
 #ifndef CHAOS_SYSTEMS_HTTP_OPTIONS_H
 #define CHAOS_SYSTEMS_HTTP_OPTIONS_H
@@ -43,7 +43,7 @@ struct http_options {
 
 /* Return the text of the key `token`, or NULL. */
 const char *http_options__token(const struct http_options *o);
-/* Iterates as experiment__secret() does, and subtracts the number of references in @o from *@i. */
+/* Like tls__secret(), for the TLS settings and then the headers. */
 char **http_options__secret(struct http_options *o, size_t *i, const char **ret_ref);
 void http_options__reset(struct http_options *o);
 

@@ -160,7 +160,7 @@ void sql__start_session(struct sql_store *s, struct response *a)
 	snprintf(level, sizeof(level), "%s", l->isolation ?: "");
 	for (char *c = level; (c = strchr(c, '_'));)
 		*c = ' ';
-	/* Without it, a server would acknowledge each statement and never commit it. */
+	/* Without autocommit, a server would acknowledge each statement and never commit it. */
 	if (s->dialect == SQL_MYSQL)
 		step(s, &res, a, "SET SESSION autocommit = 1");
 	if (l->isolation)
@@ -231,8 +231,8 @@ static void create_tables(struct sql_store *s)
 
 /* --- a bank ----------------------------------------------------------------------------------- */
 
-/* Open all accounts in one statement, so that no read sees only some, unless there are any. */
-static void open_accounts(struct sql_store *s, const char *name, struct response *a)
+/* Create the accounts if there are none, in one statement, so that no read sees only some. */
+static void create_accounts(struct sql_store *s, const char *name, struct response *a)
 {
 	const struct dialect *d = &dialects[s->dialect];
 	_cleanup_(cleanup_text) struct text sql = {0};
@@ -298,12 +298,13 @@ static void transfer(struct sql_store *s, const struct request *rq, struct respo
 	struct sql_result res = {0};
 	char name[201];
 
-	if (!try_transfer(s, quoted(s->store.spec.name, name), rq, &res, a) && !rq->opened) {
+	if (!try_transfer(s, quoted(s->store.spec.name, name), rq, &res, a) &&
+	    !rq->accounts_exist) {
 		if (res.no_table)
 			create_tables(s);
 		res = (struct sql_result){0};
 		*a = (struct response){.value = NOTHING};
-		open_accounts(s, name, a);
+		create_accounts(s, name, a);
 		if (a->outcome == OUTCOME_OK)
 			try_transfer(s, name, rq, &res, a);
 	}

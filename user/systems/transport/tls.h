@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* tls.h: the TLS settings that the user gives for a connection. All drivers have the same. */
+/* tls.h: the TLS settings that the user gives for a connection. They are common to all drivers. */
 #ifndef CHAOS_SYSTEMS_TLS_H
 #define CHAOS_SYSTEMS_TLS_H
 
@@ -19,7 +19,7 @@ struct secret_value {
 enum tls_pem { PEM_CA, PEM_CERT, PEM_KEY, PEM_COUNT };
 
 struct tls_options {
-	bool enabled;  /* unless a URL decides; any of the other members implies it */
+	bool enabled;  /* also implied by @insecure and @pem; a URL's scheme overrides it */
 	bool disabled; /* `tls: false`: not even if the server offers it */
 	bool insecure; /* the server's certificate is not verified */
 	struct secret_value pem[PEM_COUNT];
@@ -28,13 +28,13 @@ struct tls_options {
 
 /* Return whether a connection uses TLS. @t may be NULL. */
 bool tls__is_on(const struct tls_options *t);
-/* Return the text of a PEM file, or NULL. Without a key, the certificate's file has it. */
+/* Return the text of a PEM file, or NULL. The key defaults to the certificate's file. */
 const char *tls__pem(const struct tls_options *t, enum tls_pem which);
 
 /*
- * Some client libraries read PEM only from files, and a sandboxed worker can neither read the user's
- * files nor create any. So call this in the worker before it enters its sandbox. The files are in
- * memory, and stay open until the worker exits.
+ * Some client libraries read PEM only from files, and a sandboxed worker can neither read the
+ * user's files nor create any. So call this in the worker before it enters its sandbox. The files
+ * are in memory, and stay open until the worker exits.
  */
 int tls__open_files(struct tls_options *t, struct error *err);
 /*
@@ -44,7 +44,10 @@ int tls__open_files(struct tls_options *t, struct error *err);
 #define TLS_PATH_SIZE 32
 const char *tls__path(const struct tls_options *t, enum tls_pem which, char buf[TLS_PATH_SIZE]);
 
-/* Iterates as experiment__secret() does, and subtracts the number of references in @t from *@i. */
+/*
+ * Return where to store the text of secret reference number *@i of @t, with the reference in
+ * @ret_ref. If @t has too few, subtract their number from *@i and return NULL.
+ */
 char **tls__secret(struct tls_options *t, size_t *i, const char **ret_ref);
 void tls__reset(struct tls_options *t);
 

@@ -10,13 +10,13 @@
 /* Logs through the print callback, as libbpf does. */
 static void print(enum libbpf_print_level level, const char *fmt, ...)
 {
-	libbpf_print_fn_t keep = libbpf_set_print(NULL);
+	libbpf_print_fn_t callback = libbpf_set_print(NULL);
 	va_list args;
 
 	va_start(args, fmt);
-	keep(level, fmt, args);
+	callback(level, fmt, args);
 	va_end(args);
-	libbpf_set_print(keep);
+	libbpf_set_print(callback);
 }
 
 static void begin_clears_the_log(void **state)

@@ -74,8 +74,8 @@ static void a_fault_may_act_at_the_sender(void **state)
 	struct compile_world *w = *state;
 	struct dp_fault *f;
 
-	world__here(w, "a", "10.0.0.1");
-	world__here(w, "b", "10.0.0.2");
+	world__local_member(w, "a", "10.0.0.1");
+	world__local_member(w, "b", "10.0.0.2");
 	f = world__fault(w, "sent", CHAOS_BIT_LOSS);
 	f->side = CHAOS_AT_SENDER;
 	world__cidr(w, "far", "192.0.2.0/24");
@@ -98,7 +98,7 @@ static void equivalent_members_share_a_group(void **state)
 	for (int i = 0; i < 60; i++) {
 		snprintf(ip, sizeof(ip), "10.0.1.%d", i + 1);
 		snprintf(name, sizeof(name), "n%d", i);
-		world__here(w, name, ip);
+		world__local_member(w, name, ip);
 	}
 	for (size_t i = 0; i < 30; i++) {
 		for (size_t j = 30; j < 60; j++) {
@@ -365,7 +365,7 @@ static void an_address_belongs_to_its_latest_holder(void **state)
 	w->since[0][3] = 1;
 	assert_int_equal(world__compile(w), 0);
 	assert_string_equal(w->out.endpoints[world__lookup(w, &vip).endpoint], "a");
-	w->again = true;
+	w->recompile = true;
 	world__ip_on(w, 1, 2, "10.0.0.100");
 	w->since[1][3] = 2;
 	assert_int_equal(world__compile(w), 0);
@@ -392,7 +392,7 @@ static void group_numbers_survive_recompilation(void **state)
 	assert_int_equal(world__compile(w), 0);
 	was_a = world__lookup(w, &a);
 	was_b = world__lookup(w, &b);
-	w->again = true;
+	w->recompile = true;
 	/* A new group appears: c gets an address inside the prefix `far`. */
 	world__ip_on(w, 2, 2, "10.0.0.200");
 	assert_int_equal(world__compile(w), 0);

@@ -49,8 +49,8 @@ static void cut(struct compile_world *w, size_t a, size_t b)
 static void processes_of_one_namespace_are_distinguished_on_lo(void **state)
 {
 	struct compile_world *w = *state;
-	size_t ns = world__node(w, "10.0.0.1"), x = world__job(w, "x", ns, X);
-	size_t y = world__job(w, "y", ns, Y);
+	size_t ns = world__node(w, "10.0.0.1"), x = world__process_member(w, "x", ns, X);
+	size_t y = world__process_member(w, "y", ns, Y);
 
 	cut(w, x, y);
 	assert_int_equal(world__compile(w), 0);
@@ -67,7 +67,7 @@ static void a_rule_between_namespaces_matches_once(void **state)
 {
 	struct compile_world *w = *state;
 	size_t a = world__node(w, "10.0.0.1"), b = world__node(w, "10.0.0.2");
-	size_t x = world__job(w, "x", a, X), y = world__job(w, "y", b, Y);
+	size_t x = world__process_member(w, "x", a, X), y = world__process_member(w, "y", b, Y);
 
 	cut(w, x, y);
 	assert_int_equal(world__compile(w), 0);
@@ -82,7 +82,7 @@ static void any_includes_the_same_namespace(void **state)
 {
 	struct compile_world *w = *state;
 	size_t a = world__node(w, "10.0.0.1"), b = world__node(w, "10.0.0.2");
-	size_t x = world__job(w, "x", a, X);
+	size_t x = world__process_member(w, "x", a, X);
 	struct dp_fault *f = world__fault(w, "isolate", CHAOS_BIT_LOSS);
 
 	world__member(w, "b", (ssize_t)b, NULL);
@@ -106,7 +106,7 @@ static void our_own_sockets_are_exempt(void **state)
 	static const pid_t ours[] = {SELF, PROBE};
 	struct compile_world *w = *state;
 	size_t a = world__node(w, "10.0.0.1"), b = world__node(w, "10.0.0.2");
-	size_t x = world__job(w, "x", a, X);
+	size_t x = world__process_member(w, "x", a, X);
 	struct dp_fault *f = world__fault(w, "isolate", CHAOS_BIT_LOSS);
 
 	world__member(w, "b", (ssize_t)b, NULL);
@@ -133,7 +133,7 @@ static void a_socket_also_matches_by_address(void **state)
 {
 	struct compile_world *w = *state;
 	size_t a = world__node(w, "10.0.0.1"), b = world__node(w, "10.0.0.2");
-	size_t x = world__job(w, "x", a, X), all = world__cidr(w, "all", "10.0.0.0/8");
+	size_t x = world__process_member(w, "x", a, X), all = world__cidr(w, "all", "10.0.0.0/8");
 	size_t m = world__member(w, "b", (ssize_t)b, NULL);
 	struct dp_fault *f = world__fault(w, "from all", CHAOS_BIT_LOSS);
 
@@ -149,8 +149,9 @@ static void a_socket_also_matches_by_address(void **state)
 static void a_process_may_be_several_members(void **state)
 {
 	struct compile_world *w = *state;
-	size_t ns = world__node(w, "10.0.0.1"), x = world__job(w, "x", ns, X);
-	size_t both = world__job(w, "both", ns, X), y = world__job(w, "y", ns, Y);
+	size_t ns = world__node(w, "10.0.0.1"), x = world__process_member(w, "x", ns, X);
+	size_t both = world__process_member(w, "both", ns, X),
+	       y = world__process_member(w, "y", ns, Y);
 
 	world__process(w, both, Z, true);
 	cut(w, x, y);
@@ -165,7 +166,7 @@ static void a_process_may_be_several_members(void **state)
 static void children_inherit_only_inheritable_members(void **state)
 {
 	struct compile_world *w = *state;
-	size_t ns = world__node(w, "10.0.0.1"), x = world__job(w, "x", ns, X);
+	size_t ns = world__node(w, "10.0.0.1"), x = world__process_member(w, "x", ns, X);
 	size_t y = world__member(w, "y", -1, NULL);
 
 	world__instance(w, y, ns, true);
@@ -184,10 +185,10 @@ static void children_inherit_only_inheritable_members(void **state)
 static void a_process_on_no_side_has_no_owner(void **state)
 {
 	struct compile_world *w = *state;
-	size_t ns = world__node(w, "10.0.0.1"), x = world__job(w, "x", ns, X);
-	size_t y = world__job(w, "y", ns, Y);
+	size_t ns = world__node(w, "10.0.0.1"), x = world__process_member(w, "x", ns, X);
+	size_t y = world__process_member(w, "y", ns, Y);
 
-	world__job(w, "idle", ns, Z);
+	world__process_member(w, "idle", ns, Z);
 	cut(w, x, y);
 	assert_int_equal(world__compile(w), 0);
 	assert_int_equal(w->out.n_processes, 2);
@@ -197,8 +198,8 @@ static void a_process_on_no_side_has_no_owner(void **state)
 static void cgroups_have_owners_too(void **state)
 {
 	struct compile_world *w = *state;
-	size_t ns = world__node(w, "10.0.0.1"), x = world__job(w, "x", ns, X);
-	size_t y = world__job(w, "y", ns, Y);
+	size_t ns = world__node(w, "10.0.0.1"), x = world__process_member(w, "x", ns, X);
+	size_t y = world__process_member(w, "y", ns, Y);
 
 	w->plan.members[x].cgroups = calloc(1, sizeof(uint64_t));
 	w->plan.members[x].cgroups[0] = 77;
@@ -214,8 +215,8 @@ static void cgroups_have_owners_too(void **state)
 static void owner_numbers_are_stable(void **state)
 {
 	struct compile_world *w = *state;
-	size_t ns = world__node(w, "10.0.0.1"), x = world__job(w, "x", ns, X);
-	size_t y = world__job(w, "y", ns, Y);
+	size_t ns = world__node(w, "10.0.0.1"), x = world__process_member(w, "x", ns, X);
+	size_t y = world__process_member(w, "y", ns, Y);
 	uint32_t of_x, of_y;
 
 	cut(w, x, y);
@@ -223,7 +224,7 @@ static void owner_numbers_are_stable(void **state)
 	of_x = world__owner(w, X);
 	of_y = world__owner(w, Y);
 	/* X exits and Z replaces it in member x. Y is now in both members. */
-	w->again = true;
+	w->recompile = true;
 	w->plan.members[x].processes[0].pid = Z;
 	world__process(w, x, Y, true);
 	assert_int_equal(world__compile(w), 0);
@@ -238,7 +239,8 @@ static void a_process_of_a_router(void **state)
 {
 	struct compile_world *w = *state;
 	size_t host = world__node(w, "192.0.2.1"), a = world__node(w, "10.0.0.1");
-	size_t x = world__job(w, "x", host, X), m = world__member(w, "a", (ssize_t)a, NULL);
+	size_t x = world__process_member(w, "x", host, X),
+	       m = world__member(w, "a", (ssize_t)a, NULL);
 
 	w->scans[host].forwards = true;
 	cut(w, x, m);
@@ -255,13 +257,13 @@ static void a_namespace_joins_and_leaves(void **state)
 	struct compile_world *w = *state;
 	size_t a = world__node(w, "10.0.0.1"), b, x, m;
 
-	x = world__job(w, "x", a, X);
+	x = world__process_member(w, "x", a, X);
 	m = world__member(w, "m", -1, NULL);
 	cut(w, x, m);
 	assert_int_equal(world__compile(w), 0);
 	b = world__node(w, "10.0.0.2");
 	world__instance(w, m, b, false);
-	w->again = true;
+	w->recompile = true;
 	assert_int_equal(world__compile(w), 0);
 	assert_int_equal(between(w, a, "10.0.0.1", X, b, "10.0.0.2", NOBODY), 1);
 	w->n_instances--;

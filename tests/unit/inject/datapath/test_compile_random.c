@@ -168,7 +168,7 @@ static void some_members(struct compile_world *w, struct rng *r)
 		world__member(w, name, -1, NULL);
 		m = &w->plan.members[w->plan.n_members - 1];
 		for (uint32_t k = 1 + below(r, 2); k > 0; k--) {
-			m->prefixes = world__more(m->prefixes, m->n_prefixes, sizeof(*m->prefixes));
+			m->prefixes = world__grow(m->prefixes, m->n_prefixes, sizeof(*m->prefixes));
 			m->prefixes[m->n_prefixes++] =
 				(struct dp_prefix){some_addr(r), lens[below(r, sizeof(lens))]};
 		}
@@ -298,7 +298,7 @@ static void describe(const struct compile_world *w)
 }
 
 struct match_tally {
-	unsigned int plans, packets, taken, forwarded;
+	unsigned int plans, packets, matched, forwarded;
 };
 
 /* A router between the two is on neither side, so their rules are at their own hooks. */
@@ -352,18 +352,19 @@ static void compare(const struct compile_world *w, const struct pkt *p, struct m
 		bool selected = fault_matches(w, &w->plan.faults[i], p);
 		unsigned int want_in = selected && to, want_out = selected && !to && from;
 
-		t->taken += selected && (to || from);
+		t->matched += selected && (to || from);
 		if (in[i] != want_in || out[i] != want_out) {
 			char a[64], b[64];
 
 			describe(w);
 
-			fail_msg("seed %llu fault %zu %s:%u -> %s:%u: at ingress %u (meant %u), at "
-				 "egress %u (meant %u)",
-				 (unsigned long long)seed, i,
-				 addr__format_prefix(&p->src, 128, a, sizeof(a)), p->sport,
-				 addr__format_prefix(&p->dst, 128, b, sizeof(b)), p->dport, in[i],
-				 want_in, out[i], want_out);
+			fail_msg(
+				"seed %llu fault %zu %s:%u -> %s:%u: at ingress %u (expected %u), at "
+				"egress %u (expected %u)",
+				(unsigned long long)seed, i,
+				addr__format_prefix(&p->src, 128, a, sizeof(a)), p->sport,
+				addr__format_prefix(&p->dst, 128, b, sizeof(b)), p->dport, in[i],
+				want_in, out[i], want_out);
 		}
 	}
 }
@@ -397,11 +398,11 @@ static void tables_match_the_reference(void **state)
 		}
 		world__reset(&w);
 	}
-	print_message("# %u plans, %u packets, %u times taken by a fault\n", t.plans, t.packets,
-		      t.taken);
+	print_message("# %u plans, %u packets, %u times matched by a fault\n", t.plans, t.packets,
+		      t.matched);
 	/* The test is meaningful only if most plans are valid and faults do match. */
 	assert_true(t.plans > PLANS / 3);
-	assert_true(t.taken > t.packets / 10);
+	assert_true(t.matched > t.packets / 10);
 	assert_true(t.forwarded > t.packets / 10);
 }
 
@@ -422,7 +423,7 @@ static void recompilation_is_equivalent(void **state)
 		if (w.plan.n_members)
 			some_faults(&w, &r);
 		for (int step = 0; step < 4 && !world__compile(&w); step++) {
-			w.again = true;
+			w.recompile = true;
 			for (int i = 0; i < PACKETS / 2; i++) {
 				struct pkt p = some_packet(&w, &r);
 

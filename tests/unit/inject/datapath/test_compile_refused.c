@@ -23,7 +23,7 @@ static void too_many_rules(void **state)
 static void only_rules_at_the_same_time_count(void **state)
 {
 	enum { FAULTS = 100 };
-	struct window w_of[FAULTS];
+	struct window window_of[FAULTS];
 	struct windows windows[FAULTS];
 	struct compile_world *w = world__three(state);
 	const struct compiled_pair *pair = NULL;
@@ -32,30 +32,30 @@ static void only_rules_at_the_same_time_count(void **state)
 		struct dp_fault *f = world__fault(w, "loss", CHAOS_BIT_LOSS);
 
 		/* Each begins when the fifteenth before it ends. */
-		w_of[i] = (struct window){i, i + CHAOS_RULES_PER_PAIR};
-		windows[i] = (struct windows){&w_of[i], 1};
+		window_of[i] = (struct window){i, i + CHAOS_RULES_PER_PAIR};
+		windows[i] = (struct windows){&window_of[i], 1};
 		f->windows = &windows[i];
 		world__edge(f, world__side(0), world__side(1));
 	}
-	for (int over = 0; over <= FAULTS; over += 10) {
+	for (int n_ended = 0; n_ended <= FAULTS; n_ended += 10) {
 		assert_int_equal(world__compile(w), 0);
 		for (size_t i = 0; i < w->out.n_pairs; i++)
 			pair = &w->out.pairs[i];
 		assert_int_equal(w->out.n_pairs, 1);
-		assert_int_equal(pair->pair.n_rules, FAULTS - over < CHAOS_RULES_PER_PAIR
-							     ? FAULTS - over
+		assert_int_equal(pair->pair.n_rules, FAULTS - n_ended < CHAOS_RULES_PER_PAIR
+							     ? FAULTS - n_ended
 							     : CHAOS_RULES_PER_PAIR);
 		for (uint32_t i = 0; i < pair->pair.n_rules; i++)
 			assert_int_equal(w->out.rules[pair->pair.rule[i]].fault,
-					 (uint32_t)over + i);
+					 (uint32_t)n_ended + i);
 		assert_true(w->out.has_deferred_rules);
-		for (int i = over; i < over + 10 && i < FAULTS; i++)
+		for (int i = n_ended; i < n_ended + 10 && i < FAULTS; i++)
 			w->plan.faults[i].next_window = 1;
 	}
 	/* One more at any time is too many. */
 	for (int i = 0; i < FAULTS; i++)
 		w->plan.faults[i].next_window = 0;
-	w_of[70].end_ns++;
+	window_of[70].end_ns++;
 	refused(w, "more than 15 rules at the same time for packets from `a` to `b`");
 }
 
@@ -111,9 +111,9 @@ static void no_local_member(void **state)
 	world__edge(f, world__side(x), world__side(y));
 	refused(w, "neither `x` nor `y` is on this host");
 	/* An address of a local namespace is local, whichever member names it. */
-	w->plan.members[y].prefixes[0] = world__parse("10.0.0.2");
+	w->plan.members[y].prefixes[0] = world__parse_prefix("10.0.0.2");
 	assert_int_equal(world__compile(w), 0);
-	w->plan.members[y].prefixes[0] = world__parse("10.0.0.0/30");
+	w->plan.members[y].prefixes[0] = world__parse_prefix("10.0.0.0/30");
 	assert_int_equal(world__compile(w), 0);
 }
 

@@ -33,8 +33,8 @@ static struct compile_world *two_hosts(void **state)
 {
 	struct compile_world *w = *state;
 	struct dp_fault *f = world__fault(w, "slow", CHAOS_BIT_DELAY);
-	size_t web = world__here(w, "web", "10.0.1.1");
-	size_t db = world__here(w, "db", "10.0.1.2");
+	size_t web = world__local_member(w, "web", "10.0.1.1");
+	size_t db = world__local_member(w, "db", "10.0.1.2");
 
 	w->plan.dynamic = true;
 	add_remote(w, web, "10.0.2.1", "web/b");
@@ -67,7 +67,7 @@ static void rules_are_on_the_receivers_host(void **state)
 static void any_includes_remote_and_external_peers(void **state)
 {
 	struct compile_world *w = *state;
-	size_t web = world__here(w, "web", "10.0.1.1");
+	size_t web = world__local_member(w, "web", "10.0.1.1");
 	struct dp_fault *f = world__fault(w, "isolate", CHAOS_BIT_PARTITION);
 
 	add_remote(w, world__member(w, "db", -1, NULL), "10.0.2.2", NULL);
@@ -84,7 +84,7 @@ static void any_includes_remote_and_external_peers(void **state)
 static void a_remote_address_inside_a_prefix(void **state)
 {
 	struct compile_world *w = *state;
-	size_t web = world__here(w, "web", "10.0.1.1");
+	size_t web = world__local_member(w, "web", "10.0.1.1");
 	size_t net = world__cidr(w, "net", "10.0.2.0/24");
 	struct dp_fault *f = world__fault(w, "cut", CHAOS_BIT_PARTITION);
 
@@ -102,7 +102,7 @@ static void a_remote_address_inside_a_prefix(void **state)
 static void remote_wins_over_a_plain_address(void **state)
 {
 	struct compile_world *w = *state;
-	size_t web = world__here(w, "web", "10.0.1.1");
+	size_t web = world__local_member(w, "web", "10.0.1.1");
 	size_t host = world__cidr(w, "host", "10.0.2.2");
 	struct dp_fault *f = world__fault(w, "cut", CHAOS_BIT_PARTITION);
 
@@ -165,7 +165,7 @@ static void an_instance_moves_and_returns(void **state)
 
 	assert_int_equal(world__compile(w), 0);
 	first = world__lookup(w, &home).endpoint;
-	w->again = true;
+	w->recompile = true;
 	/* web/a moves to another host, and web/c takes over its namespace number. */
 	label_instance(w, 0, "web/c");
 	add_remote(w, 0, "10.0.2.9", "web/a");

@@ -32,7 +32,7 @@ static void a_hundred_thousand_members(void **state)
 	const size_t n = 100000;
 	struct compile_world *w = *state;
 	struct dp_fault *f = world__fault(w, "halves", CHAOS_BIT_PARTITION);
-	size_t a = world__here(w, "a", "10.255.0.1");
+	size_t a = world__local_member(w, "a", "10.255.0.1");
 	struct dp_edge *e;
 
 	e = world__edge(f, world__side(a), (struct dp_side){0});
@@ -40,7 +40,7 @@ static void a_hundred_thousand_members(void **state)
 		struct chaos_addr ip = {
 			.w = {0, 0, htonl(0xffff), htonl(0x0a000001 + (uint32_t)i)}};
 		size_t m = world__member(w, "far", -1, NULL);
-		struct dp_prefix *p = world__more(NULL, 0, sizeof(*p));
+		struct dp_prefix *p = world__grow(NULL, 0, sizeof(*p));
 
 		*p = (struct dp_prefix){ip, 128};
 		w->plan.members[m].prefixes = p;

@@ -91,45 +91,45 @@ static struct port_set some_set(struct rng *r)
 
 static void disjoint_boxes_cover_each_port_once(void **state)
 {
-	struct port_box *was = calloc(BOXES_MAX, sizeof(*was)),
-			*now = calloc(BOXES_MAX, sizeof(*now));
-	unsigned int cut = 0;
+	struct port_box *original = calloc(BOXES_MAX, sizeof(*original)),
+			*disjoint = calloc(BOXES_MAX, sizeof(*disjoint));
+	unsigned int n_split = 0;
 
 	for (uint64_t seed = 0; seed < 1500; seed++) {
 		struct rng r = rng__fork(seed, 0);
 		size_t n = 1 + rng__below(&r, 6);
-		bool without = false, without_now = false;
+		bool portless_before = false, portless_after = false;
 		int m;
 
 		for (size_t i = 0; i < n; i++) {
-			was[i] = (struct port_box){some_set(&r), some_set(&r)};
-			without |= port_box__all(&was[i]);
+			original[i] = (struct port_box){some_set(&r), some_set(&r)};
+			portless_before |= port_box__all(&original[i]);
 		}
-		memcpy(now, was, n * sizeof(*was));
-		m = port_boxes__disjoint(now, n);
+		memcpy(disjoint, original, n * sizeof(*original));
+		m = port_boxes__disjoint(disjoint, n);
 		assert_true(m > 0);
-		cut += (size_t)m > n;
+		n_split += (size_t)m > n;
 		for (unsigned int s = 0; s < 26; s++) {
 			for (unsigned int d = 0; d < 26; d++) {
 				unsigned int before = 0, after = 0;
 
 				for (size_t i = 0; i < n; i++)
-					before |= matches(&was[i], s, d);
+					before |= matches(&original[i], s, d);
 				for (int i = 0; i < m; i++)
-					after += matches(&now[i], s, d);
+					after += matches(&disjoint[i], s, d);
 				if (before != after)
-					fail_msg("seed %u: %u -> %u taken %u times, meant %u",
+					fail_msg("seed %u: %u -> %u matched %u times, expected %u",
 						 (unsigned int)seed, s, d, after, before);
 			}
 		}
 		/* And packets that have no ports. */
 		for (int i = 0; i < m; i++)
-			without_now |= port_box__all(&now[i]);
-		assert_int_equal(without, without_now);
+			portless_after |= port_box__all(&disjoint[i]);
+		assert_int_equal(portless_before, portless_after);
 	}
-	assert_true(cut > 10);
-	free(was);
-	free(now);
+	assert_true(n_split > 10);
+	free(original);
+	free(disjoint);
 }
 
 UNIT_TESTS(cmocka_unit_test(ranges_are_sorted_and_merged), cmocka_unit_test(bad_ranges),

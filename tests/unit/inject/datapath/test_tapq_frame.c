@@ -13,8 +13,8 @@
 #include "unit/unit.h"
 
 enum {
-	HELD = sizeof(struct chaos_tap_hdr),
-	MAC = TAPQ_VNET + HELD,
+	TAP_HDR = sizeof(struct chaos_tap_hdr),
+	MAC = TAPQ_VNET + TAP_HDR,
 	TAG = 4,
 	L4 = 14 + 20, /* with IPv4, from the start of the Ethernet header */
 	LEN = 200,    /* of the Ethernet frame */
@@ -26,10 +26,10 @@ struct test_frame {
 };
 
 static void make(struct test_frame *f, const struct virtio_net_hdr *v,
-		 const struct chaos_tap_hdr *held)
+		 const struct chaos_tap_hdr *hdr)
 {
 	memcpy(f->bytes, v, sizeof(*v));
-	memcpy(f->bytes + TAPQ_VNET, held, sizeof(*held));
+	memcpy(f->bytes + TAPQ_VNET, hdr, sizeof(*hdr));
 	for (size_t i = 0; i < LEN; i++)
 		f->bytes[MAC + i] = (uint8_t)(i + 1);
 	f->len = MAC + LEN;
@@ -51,7 +51,7 @@ static void check(const struct test_frame *f, int start, const uint16_t (*tags)[
 {
 	const uint8_t *mac = f->bytes + start + TAPQ_VNET;
 
-	assert_int_equal(start, (int)(f->len - MAC - LEN + HELD - TAG * n_tags));
+	assert_int_equal(start, (int)(f->len - MAC - LEN + TAP_HDR - TAG * n_tags));
 	for (size_t i = 0; i < 12; i++)
 		assert_int_equal(mac[i], i + 1);
 	for (size_t i = 0; i < n_tags; i++) {
@@ -77,14 +77,14 @@ static struct virtio_net_hdr header_of(const struct test_frame *f, int start)
 static void test_tag(void **state)
 {
 	const uint16_t tags[][2] = {{0x8100, 0xa123}};
-	const struct chaos_tap_hdr held = {.due_ns = 1234567890123ULL, .port = 0xa123};
+	const struct chaos_tap_hdr hdr = {.due_ns = 1234567890123ULL, .port = 0xa123};
 	const struct virtio_net_hdr none = {0};
 	struct virtio_net_hdr v;
 	struct test_frame f;
 	uint64_t due = 0;
 	int start;
 
-	make(&f, &none, &held);
+	make(&f, &none, &hdr);
 	start = tapq_frame__convert(f.bytes, f.len, &due);
 	check(&f, start, tags, 1);
 	v = header_of(&f, start);
@@ -98,15 +98,15 @@ static void test_own_tag_behind_ours(void **state)
 
 	for (size_t i = 0; i < ARRAY_SIZE(protos); i++) {
 		const uint16_t tags[][2] = {{0x8100, 7}, {protos[i], 0x6064}};
-		const struct chaos_tap_hdr held = {.due_ns = 1, .port = 7};
+		const struct chaos_tap_hdr hdr = {.due_ns = 1, .port = 7};
 		const struct virtio_net_hdr v = {.flags = VIRTIO_NET_HDR_F_NEEDS_CSUM,
-						 .csum_start = TAG + HELD + L4,
+						 .csum_start = TAG + TAP_HDR + L4,
 						 .csum_offset = 16};
 		struct test_frame f;
 		uint64_t due;
 		int start;
 
-		make(&f, &v, &held);
+		make(&f, &v, &hdr);
 		insert_tag(&f, protos[i], 0x6064);
 		start = tapq_frame__convert(f.bytes, f.len, &due);
 		check(&f, start, tags, 2);
@@ -120,12 +120,12 @@ static void test_own_tag_behind_ours(void **state)
 static void test_tag_that_is_left_out(void **state)
 {
 	const uint16_t tags[][2] = {{0x8100, 7}};
-	const struct chaos_tap_hdr held = {.due_ns = 1, .port = 7, .no_tag = 1};
+	const struct chaos_tap_hdr hdr = {.due_ns = 1, .port = 7, .no_tag = 1};
 	const struct virtio_net_hdr none = {0};
 	struct test_frame f;
 	uint64_t due;
 
-	make(&f, &none, &held);
+	make(&f, &none, &hdr);
 	insert_tag(&f, 0x8100, 0);
 	check(&f, tapq_frame__convert(f.bytes, f.len, &due), tags, 1);
 }
@@ -133,35 +133,36 @@ static void test_tag_that_is_left_out(void **state)
 static void test_gso_offsets(void **state)
 {
 	const uint16_t tags[][2] = {{0x8100, 1}};
-	const struct chaos_tap_hdr held = {.due_ns = 1, .port = 1};
+	const struct chaos_tap_hdr hdr = {.due_ns = 1, .port = 1};
 	const struct virtio_net_hdr v = {.flags = VIRTIO_NET_HDR_F_NEEDS_CSUM,
 					 .gso_type =
 						 VIRTIO_NET_HDR_GSO_TCPV4 | VIRTIO_NET_HDR_GSO_ECN,
-					 .hdr_len = HELD + L4 + 20,
+					 .hdr_len = TAP_HDR + L4 + 20,
 					 .gso_size = 100,
-					 .csum_start = HELD + L4,
+					 .csum_start = TAP_HDR + L4,
 					 .csum_offset = 16};
-	struct virtio_net_hdr now;
+	struct virtio_net_hdr converted;
 	struct test_frame f;
 	uint64_t due;
 	int start;
 
-	make(&f, &v, &held);
+	make(&f, &v, &hdr);
 	start = tapq_frame__convert(f.bytes, f.len, &due);
 	check(&f, start, tags, 1);
-	now = header_of(&f, start);
-	assert_int_equal(now.flags, v.flags);
-	assert_int_equal(now.gso_type, v.gso_type);
-	assert_int_equal(now.gso_size, v.gso_size);
-	assert_int_equal(now.csum_start, 4 + L4);
-	assert_int_equal(now.hdr_len, 4 + L4 + 20);
+	converted = header_of(&f, start);
+	assert_int_equal(converted.flags, v.flags);
+	assert_int_equal(converted.gso_type, v.gso_type);
+	assert_int_equal(converted.gso_size, v.gso_size);
+	assert_int_equal(converted.csum_start, 4 + L4);
+	assert_int_equal(converted.hdr_len, 4 + L4 + 20);
 }
 
 /* hdr_len is a hint that wraps at 64 KiB, and must never invalidate the frame. */
 static void test_hdr_len_is_kept_inside(void **state)
 {
-	static const uint16_t lens[] = {1, HELD, HELD + 14, HELD + LEN, HELD + LEN + 1, UINT16_MAX};
-	const struct chaos_tap_hdr held = {.due_ns = 1};
+	static const uint16_t lens[] = {
+		1, TAP_HDR, TAP_HDR + 14, TAP_HDR + LEN, TAP_HDR + LEN + 1, UINT16_MAX};
+	const struct chaos_tap_hdr hdr = {.due_ns = 1};
 
 	for (size_t i = 0; i < ARRAY_SIZE(lens); i++) {
 		const struct virtio_net_hdr v = {
@@ -170,20 +171,20 @@ static void test_hdr_len_is_kept_inside(void **state)
 		uint64_t due;
 		int start;
 
-		make(&f, &v, &held);
+		make(&f, &v, &hdr);
 		start = tapq_frame__convert(f.bytes, f.len, &due);
 		assert_true(start > 0);
 		assert_in_range(header_of(&f, start).hdr_len, 14 + 4, LEN + 4);
 	}
 }
 
-static void expect_refused(const struct virtio_net_hdr *v, const struct chaos_tap_hdr *held,
+static void expect_refused(const struct virtio_net_hdr *v, const struct chaos_tap_hdr *hdr,
 			   size_t len)
 {
 	struct test_frame f, before;
 	uint64_t due = 99;
 
-	make(&f, v, held);
+	make(&f, v, hdr);
 	before = f;
 	assert_int_equal(tapq_frame__convert(f.bytes, len, &due), -EBADMSG);
 	assert_memory_equal(f.bytes, before.bytes, f.len);
@@ -202,9 +203,9 @@ static void test_foreign_frame(void **state)
 	expect_refused(&none, &good, TAPQ_FRAME_MIN - 1);
 	expect_refused(&none, &good, TAPQ_FRAME_MAX + 1);
 	/* Checksum offsets before the payload, at its end, and beyond it. */
-	v.csum_start = HELD + 13;
+	v.csum_start = TAP_HDR + 13;
 	expect_refused(&v, &good, MAC + LEN);
-	v.csum_start = HELD + LEN - 17;
+	v.csum_start = TAP_HDR + LEN - 17;
 	expect_refused(&v, &good, MAC + LEN);
 	v.csum_start = UINT16_MAX;
 	v.csum_offset = UINT16_MAX;
@@ -215,17 +216,17 @@ static void test_foreign_frame(void **state)
 
 static void test_smallest_and_largest(void **state)
 {
-	const struct chaos_tap_hdr held = {.due_ns = 1};
+	const struct chaos_tap_hdr hdr = {.due_ns = 1};
 	const struct virtio_net_hdr none = {0};
 	static struct test_frame f;
 	uint64_t due;
 
-	make(&f, &none, &held);
-	assert_int_equal(tapq_frame__convert(f.bytes, TAPQ_FRAME_MIN, &due), HELD - TAG);
-	make(&f, &none, &held);
+	make(&f, &none, &hdr);
+	assert_int_equal(tapq_frame__convert(f.bytes, TAPQ_FRAME_MIN, &due), TAP_HDR - TAG);
+	make(&f, &none, &hdr);
 	insert_tag(&f, 0x8100, 1);
-	assert_int_equal(tapq_frame__convert(f.bytes, TAPQ_FRAME_MAX, &due), HELD - TAG);
-	make(&f, &none, &held);
+	assert_int_equal(tapq_frame__convert(f.bytes, TAPQ_FRAME_MAX, &due), TAP_HDR - TAG);
+	make(&f, &none, &hdr);
 	insert_tag(&f, 0x8100, 1);
 	assert_int_equal(tapq_frame__convert(f.bytes, TAPQ_FRAME_MIN, &due), -EBADMSG);
 }
@@ -233,7 +234,7 @@ static void test_smallest_and_largest(void **state)
 /* For any input, the offsets in the output are inside the frame. */
 static void test_hostile(void **state)
 {
-	size_t taken = 0;
+	size_t n_accepted = 0;
 	struct rng rng;
 
 	rng.state = 11;
@@ -250,7 +251,7 @@ static void test_hostile(void **state)
 		if (start >= 0) {
 			size_t left = len - (size_t)start - TAPQ_VNET;
 
-			taken++;
+			n_accepted++;
 			memcpy(&v, bytes + start, sizeof(v));
 			assert_true(v.hdr_len <= left);
 			if (v.flags & VIRTIO_NET_HDR_F_NEEDS_CSUM)
@@ -258,7 +259,7 @@ static void test_hostile(void **state)
 		}
 		free(bytes);
 	}
-	assert_true(taken > 100);
+	assert_true(n_accepted > 100);
 }
 
 UNIT_TESTS(cmocka_unit_test(test_tag), cmocka_unit_test(test_own_tag_behind_ours),

@@ -33,10 +33,10 @@ struct compile_world {
 	struct compile_numbers numbers;
 	struct compiled out;
 	struct error err;
-	bool again;
+	bool recompile;
 };
 
-static inline void *world__more(void *v, size_t n, size_t size)
+static inline void *world__grow(void *v, size_t n, size_t size)
 {
 	/* Double the capacity whenever the count reaches a power of two. */
 	if ((n & (n - 1)) == 0)
@@ -46,7 +46,7 @@ static inline void *world__more(void *v, size_t n, size_t size)
 	return v;
 }
 
-static inline struct dp_prefix world__parse(const char *s)
+static inline struct dp_prefix world__parse_prefix(const char *s)
 {
 	struct dp_prefix p = {.addr = {.w = {0, 0, htonl(0xffff), 0}}, .len = 128};
 	char text[64], *slash;
@@ -66,13 +66,13 @@ static inline struct dp_prefix world__parse(const char *s)
 
 static inline struct chaos_addr world__ip(const char *s)
 {
-	return world__parse(s).addr;
+	return world__parse_prefix(s).addr;
 }
 
 static inline size_t world__netns(struct compile_world *w)
 {
-	w->scans = world__more(w->scans, w->n_netns, sizeof(*w->scans));
-	w->since = world__more(w->since, w->n_netns, sizeof(*w->since));
+	w->scans = world__grow(w->scans, w->n_netns, sizeof(*w->scans));
+	w->since = world__grow(w->since, w->n_netns, sizeof(*w->since));
 	return w->n_netns++;
 }
 
@@ -83,7 +83,7 @@ static inline int world__link(struct compile_world *w, size_t ns, const char *na
 	struct netns_scan *s = &w->scans[ns];
 	struct link_info *l;
 
-	s->links = world__more(s->links, s->n_links, sizeof(*s->links));
+	s->links = world__grow(s->links, s->n_links, sizeof(*s->links));
 	l = &s->links[s->n_links++];
 	l->ifindex = (int)s->n_links;
 	l->up = true;
@@ -100,8 +100,8 @@ static inline void world__addr(struct compile_world *w, size_t ns, int ifindex,
 	struct addr_info *info;
 	bool v4 = !a->w[0] && !a->w[1] && a->w[2] == htonl(0xffff);
 
-	s->addrs = world__more(s->addrs, s->n_addrs, sizeof(*s->addrs));
-	w->since[ns] = world__more(w->since[ns], s->n_addrs, sizeof(**w->since));
+	s->addrs = world__grow(s->addrs, s->n_addrs, sizeof(*s->addrs));
+	w->since[ns] = world__grow(w->since[ns], s->n_addrs, sizeof(**w->since));
 	info = &s->addrs[s->n_addrs++];
 	info->ifindex = ifindex;
 	info->family = v4 ? AF_INET : AF_INET6;
@@ -130,7 +130,7 @@ static inline size_t world__node(struct compile_world *w, const char *ip)
 static inline void world__instance(struct compile_world *w, size_t member, size_t ns,
 				   bool by_socket)
 {
-	w->instances = world__more(w->instances, w->n_instances, sizeof(*w->instances));
+	w->instances = world__grow(w->instances, w->n_instances, sizeof(*w->instances));
 	w->instances[w->n_instances++] =
 		(struct compile_instance){(uint32_t)member, (uint32_t)ns, by_socket};
 }
@@ -140,7 +140,7 @@ static inline size_t world__member(struct compile_world *w, const char *name, ss
 {
 	struct dp_member *m;
 
-	w->plan.members = world__more(w->plan.members, w->plan.n_members, sizeof(*m));
+	w->plan.members = world__grow(w->plan.members, w->plan.n_members, sizeof(*m));
 	m = &w->plan.members[w->plan.n_members];
 	m->name = strdup(name);
 	m->ifname = ifname ? strdup(ifname) : NULL;
@@ -150,7 +150,7 @@ static inline size_t world__member(struct compile_world *w, const char *name, ss
 }
 
 /* Adds a member that is a whole namespace with the address @ip. */
-static inline size_t world__here(struct compile_world *w, const char *name, const char *ip)
+static inline size_t world__local_member(struct compile_world *w, const char *name, const char *ip)
 {
 	return world__member(w, name, (ssize_t)world__node(w, ip), NULL);
 }
@@ -160,13 +160,14 @@ static inline void world__process(struct compile_world *w, size_t member, pid_t 
 {
 	struct dp_member *m = &w->plan.members[member];
 
-	m->processes = world__more(m->processes, m->n_processes, sizeof(*m->processes));
+	m->processes = world__grow(m->processes, m->n_processes, sizeof(*m->processes));
 	m->processes[m->n_processes++] = (struct dp_process){pid, inherited_owner};
 	w->plan.by_socket = true;
 }
 
 /* A member that is process @pid in @ns. */
-static inline size_t world__job(struct compile_world *w, const char *name, size_t ns, pid_t pid)
+static inline size_t world__process_member(struct compile_world *w, const char *name, size_t ns,
+					   pid_t pid)
 {
 	size_t m = world__member(w, name, -1, NULL);
 
@@ -179,8 +180,8 @@ static inline void world__prefix(struct compile_world *w, size_t member, const c
 {
 	struct dp_member *m = &w->plan.members[member];
 
-	m->prefixes = world__more(m->prefixes, m->n_prefixes, sizeof(*m->prefixes));
-	m->prefixes[m->n_prefixes++] = world__parse(s);
+	m->prefixes = world__grow(m->prefixes, m->n_prefixes, sizeof(*m->prefixes));
+	m->prefixes[m->n_prefixes++] = world__parse_prefix(s);
 }
 
 static inline size_t world__cidr(struct compile_world *w, const char *name, const char *prefix)
@@ -196,7 +197,7 @@ static inline struct dp_fault *world__fault(struct compile_world *w, const char 
 {
 	struct dp_fault *f;
 
-	w->plan.faults = world__more(w->plan.faults, w->plan.n_faults, sizeof(*f));
+	w->plan.faults = world__grow(w->plan.faults, w->plan.n_faults, sizeof(*f));
 	f = &w->plan.faults[w->plan.n_faults++];
 	f->name = strdup(name);
 	f->rule.types = actions;
@@ -211,13 +212,13 @@ static inline struct dp_side world__any(void)
 
 static inline void world__on_side(struct dp_side *s, size_t member)
 {
-	s->members = world__more(s->members, s->n_members, sizeof(*s->members));
+	s->members = world__grow(s->members, s->n_members, sizeof(*s->members));
 	s->members[s->n_members++] = member;
 }
 
 static inline void world__side_port(struct dp_side *s, uint16_t lo, uint16_t hi)
 {
-	s->ports = world__more(s->ports, s->n_ports, sizeof(*s->ports));
+	s->ports = world__grow(s->ports, s->n_ports, sizeof(*s->ports));
 	s->ports[s->n_ports++] = (struct chaos_port_range){lo, hi};
 }
 
@@ -232,7 +233,7 @@ static inline struct dp_side world__side(size_t member)
 static inline struct dp_edge *world__edge(struct dp_fault *f, struct dp_side from,
 					  struct dp_side to)
 {
-	f->edges = world__more(f->edges, f->n_edges, sizeof(*f->edges));
+	f->edges = world__grow(f->edges, f->n_edges, sizeof(*f->edges));
 	f->edges[f->n_edges] = (struct dp_edge){from, to};
 	return &f->edges[f->n_edges++];
 }
@@ -244,7 +245,7 @@ static inline int world__compile(struct compile_world *w)
 		.n_netns = w->n_netns,
 		.instances = w->instances,
 		.n_instances = w->n_instances,
-		.recompile = w->again,
+		.recompile = w->recompile,
 	};
 	int r;
 
@@ -303,7 +304,7 @@ static inline struct compile_world *world__three(void **state)
 		char ip[32];
 
 		snprintf(ip, sizeof(ip), "10.0.0.%d", i + 1);
-		world__here(w, names[i], ip);
+		world__local_member(w, names[i], ip);
 	}
 	return w;
 }
@@ -338,7 +339,7 @@ struct pkt {
 	uint8_t proto;
 };
 
-static inline struct chaos_ident ident__without_here(struct chaos_ident i)
+static inline struct chaos_ident ident__without_local_flag(struct chaos_ident i)
 {
 	i.endpoint &= ~CHAOS_ENDPOINT_LOCAL;
 	return i;
@@ -352,7 +353,7 @@ static inline struct chaos_ident world__lookup(const struct compile_world *w,
 
 	for (size_t i = 0; i < w->out.n_idents; i++)
 		if (!memcmp(&w->out.idents[i].addr, a, sizeof(*a)))
-			return ident__without_here(w->out.idents[i].ident);
+			return ident__without_local_flag(w->out.idents[i].ident);
 	for (size_t i = 0; i < w->out.n_prefixes; i++) {
 		const struct chaos_prefix *p = &w->out.prefixes[i].key;
 		bool in = (int)p->prefixlen > best;

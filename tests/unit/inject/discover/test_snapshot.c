@@ -100,7 +100,7 @@ static void pods_of_our_kubelet(void **state)
 	fake__file(f, "/proc/self/cgroup", "0::/node/kubepods/pod" UID_1 "/" ID_A "\n");
 	fake__add(f, .pid = 5, .comm = "ours",
 		  .cgroup = "0::/node/kubepods/burstable/pod" UID_2 "/" ID_B "\n");
-	fake__add(f, .pid = 6, .comm = "false",
+	fake__add(f, .pid = 6, .comm = "impostor",
 		  .cgroup = "0::/docker/" ID_C "/kubepods/pod" UID_2 "/" ID_D "\n");
 	assert_int_equal(snapshot__take(f->root, &s, NULL), 0);
 	assert_int_equal(s.n_pods, 1);
@@ -133,9 +133,9 @@ static void containers_by_their_own_cgroup(void **state)
 	struct snapshot s;
 
 	for (pid_t pid = 5; pid <= 7; pid += 2)
-		fake__add(f, .pid = pid, .comm = "false",
+		fake__add(f, .pid = pid, .comm = "impostor",
 			  .cgroup = "0::/docker/" ID_A "/docker/" ID_B "\n");
-	fake__add(f, .pid = 6, .comm = "true", .cgroup = "0::/docker/" ID_B "\n");
+	fake__add(f, .pid = 6, .comm = "genuine", .cgroup = "0::/docker/" ID_B "\n");
 	fake__add(f, .pid = 8, .comm = "inner", .cgroup = "0::/docker/" ID_A "/docker/" ID_C "\n");
 	assert_int_equal(snapshot__take(f->root, &s, NULL), 0);
 	assert_string_equal(s.containers[fake__cgroup(&s, 5)->container].id, ID_A);

@@ -29,7 +29,7 @@ static void both_ends_are_one_row(void **state)
 	assert_string_equal(t->rows[0].to.name, "b/server");
 	assert_int_equal(t->rows[0].port, 80);
 	assert_int_equal(t->rows[0].connections, 1);
-	assert_true(t->rows[0].counted);
+	assert_true(t->rows[0].has_counters);
 	assert_close(t->rows[0].counters.bytes[FLOW_FORWARD], 500, 0);
 	assert_close(t->rows[0].counters.bytes[FLOW_REVERSE], 250, 0);
 	assert_close(t->rows[0].counters.segs[FLOW_FORWARD], 5, 0);
@@ -76,7 +76,7 @@ static void the_listener_stands_for_the_peer(void **state)
 	assert_string_equal(t->rows[1].to.name, "b/server");
 	assert_int_equal(t->rows[1].connections, 0);
 	assert_int_equal(t->rows[1].connecting, 1);
-	assert_false(t->rows[1].counted);
+	assert_false(t->rows[1].has_counters);
 	assert_false(t->has_rates);
 }
 
@@ -124,7 +124,7 @@ static void sockets_come_and_go(void **state)
 	t->bytes_sent = 600;
 	t = world__socket(w, A, P_CLIENT, "10.0.0.1:4001", "10.0.0.2:80");
 	t->state = TCP_TIME_WAIT;
-	t->counted = false;
+	t->has_counters = false;
 	table = world__table(w, 2.0, NULL);
 	assert_int_equal(table->n_rows, 1);
 	assert_int_equal(table->rows[0].connections, 1);
@@ -157,7 +157,7 @@ static void counters_that_go_backwards_do_nothing(void **state)
 	t->segs_out = 3; /* wraps around: 5 more */
 	t->segs_in = 400;
 	t->retrans = 7;
-	d = flow_baseline__delta(w->past, t);
+	d = flow_baseline__delta(w->baseline, t);
 	assert_true(d.known);
 	assert_false(d.fresh);
 	assert_int_equal(d.bytes_sent, 0);
@@ -277,8 +277,8 @@ static void rows_are_bounded(void **state)
 	world__table(w, 0, NULL);
 	assert_true(w->t.n_rows < MANY / 2);
 	assert_int_equal(w->t.n_connections, MANY);
-	assert_int_equal(w->t.n_folded, MANY - w->t.n_rows + 1);
-	assert_int_equal(w->t.rows[w->t.n_rows - 1].connections, w->t.n_folded);
+	assert_int_equal(w->t.n_in_overflow_row, MANY - w->t.n_rows + 1);
+	assert_int_equal(w->t.rows[w->t.n_rows - 1].connections, w->t.n_in_overflow_row);
 	free(n->sockets);
 	free(n->traffic);
 }

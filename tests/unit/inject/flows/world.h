@@ -34,7 +34,7 @@ struct world {
 	struct discover_owner owners[N_NETNS * WORLD_SOCKETS];
 	struct addr_info addrs[N_NETNS];
 	struct link_info links[N_NETNS];
-	struct flow_baseline *past;
+	struct flow_baseline *baseline;
 	struct scopes scopes;
 	struct flow_table t;
 };
@@ -54,7 +54,7 @@ static inline void world__address(struct world *w, int netns, const char *addr)
 static inline void world__init(struct world *w)
 {
 	static const char *const comm[] = {"sh", "client", "server"};
-	static const uint32_t lives[] = {HOST, A, B};
+	static const uint32_t netns_of[] = {HOST, A, B};
 
 	memset(w, 0, sizeof(*w));
 	for (int i = 0; i < N_NETNS; i++) {
@@ -72,7 +72,7 @@ static inline void world__init(struct world *w)
 	world__address(w, B, "10.0.0.2");
 	for (int i = 0; i < N_PROCESSES; i++) {
 		w->processes[i] = (struct discover_process){
-			.pid = 100 + i, .netns = lives[i], .cgroup = DISCOVER_NONE};
+			.pid = 100 + i, .netns = netns_of[i], .cgroup = DISCOVER_NONE};
 		snprintf(w->processes[i].comm, sizeof(w->processes[i].comm), "%s", comm[i]);
 	}
 	w->s = (struct snapshot){.netns = w->netns,
@@ -85,7 +85,7 @@ static inline void world__init(struct world *w)
 static inline void world__done(struct world *w)
 {
 	flow_table__reset(&w->t);
-	flow_baseline__free(w->past);
+	flow_baseline__free(w->baseline);
 	scopes__reset(&w->scopes);
 }
 
@@ -120,7 +120,7 @@ static inline struct discover_traffic *world__socket(struct world *w, int netns,
 	if (remote)
 		world__text_addr(remote, &k->family, k->remote, &k->remote_port);
 	*t = (struct discover_traffic){.cookie = ++cookie,
-				       .counted = remote,
+				       .has_counters = remote,
 				       .state = remote ? TCP_ESTABLISHED : TCP_LISTEN};
 	if (process != WORLD_NOBODY)
 		w->owners[w->s.n_owners++] = (struct discover_owner){
@@ -138,15 +138,15 @@ static inline struct discover_traffic *world__socket(struct world *w, int netns,
 /* Make the current state the baseline for what the test changes next. */
 static inline void world__tick(struct world *w)
 {
-	flow_baseline__free(w->past);
-	w->past = flow_baseline__of(&w->s);
+	flow_baseline__free(w->baseline);
+	w->baseline = flow_baseline__of(&w->s);
 }
 
 static inline struct flow_table *world__table(struct world *w, double seconds,
 					      const struct flow_filter *filter)
 {
 	flow_table__reset(&w->t);
-	flow_table__build(&w->s, w->past, seconds, &w->scopes, 1000, filter, &w->t);
+	flow_table__build(&w->s, w->baseline, seconds, &w->scopes, 1000, filter, &w->t);
 	return &w->t;
 }
 

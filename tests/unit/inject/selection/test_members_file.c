@@ -41,7 +41,7 @@ static void fake_host(const struct fake *f)
 	fake__link(f, "/proc/self/ns/net", "net:[4026532000]");
 }
 
-static int open_nothing(const struct snapshot *s, uint32_t netns)
+static int open_dummy(const struct snapshot *s, uint32_t netns)
 {
 	(void)s;
 	(void)netns;
@@ -57,7 +57,7 @@ struct members_fixture {
 	struct dp_plan dp;
 	struct selection *sel;
 	struct error err;
-	char path[4200], changes_from[1024];
+	char path[4200], change_log[1024];
 };
 
 static void write_members(const struct members_fixture *o, const char *text)
@@ -73,10 +73,10 @@ static void write_members(const struct members_fixture *o, const char *text)
 	assert_int_equal(rename(fresh, o->path), 0);
 }
 
-static int one__open(struct members_fixture *o, const struct fake *f, const char *text)
+static int fixture__open(struct members_fixture *o, const struct fake *f, const char *text)
 {
 	struct selection_options opts = {
-		.root = f->root, .open_netns = open_nothing, .members = o->path};
+		.root = f->root, .open_netns = open_dummy, .members = o->path};
 
 	for (int i = 0; i < 2; i++)
 		o->web[i] = (struct selector){.kind = SELECTOR_PODS, .query = &o->t};
@@ -95,7 +95,7 @@ static int one__open(struct members_fixture *o, const struct fake *f, const char
 	return selection__open(&o->e, NULL, &opts, &o->dp, &o->sel, &o->err);
 }
 
-static void one__close(struct members_fixture *o)
+static void fixture__close(struct members_fixture *o)
 {
 	selection__close(o->sel);
 	free(o->dp.exempts);
@@ -107,7 +107,7 @@ static void one__close(struct members_fixture *o)
 }
 
 /* Formats a member as "1=web/a 10.0.0.2=web/b": namespaces by their last digit, then addresses. */
-static const char *shown(const struct members_fixture *o, size_t member)
+static const char *format_member(const struct members_fixture *o, size_t member)
 {
 	static char text[1024];
 	const struct dp_member *m = &o->dp.members[member];
@@ -148,18 +148,19 @@ static void local_and_remote_pods(void **state)
 
 	fake_host(*state);
 	assert_int_equal(
-		one__open(&o, *state,
-			  FILE_OF(OF("1", POD(2, "web/c", "true", "\"10.0.0.2\"")) "," OF(
-				  "0", POD(4, "web/b", "false", "\"fd66::5\",\"10.0.1.5\"") "," POD(
-					       1, "web/a", "true", "\"10.0.0.1\"")))),
+		fixture__open(
+			&o, *state,
+			FILE_OF(OF("1", POD(2, "web/c", "true", "\"10.0.0.2\"")) "," OF(
+				"0", POD(4, "web/b", "false", "\"fd66::5\",\"10.0.1.5\"") "," POD(
+					     1, "web/a", "true", "\"10.0.0.1\"")))),
 		0);
 	/* A container's nested namespace is not used, and local pods need no addresses. */
-	assert_string_equal(shown(&o, 0), "1=web/a 10.0.1.5=web/b fd66::5=web/b");
-	assert_string_equal(shown(&o, 1), "2=web/c");
+	assert_string_equal(format_member(&o, 0), "1=web/a 10.0.1.5=web/b fd66::5=web/b");
+	assert_string_equal(format_member(&o, 1), "2=web/c");
 	assert_true(o.sel->dynamic);
 	assert_true(o.dp.dynamic);
 	assert_false(o.dp.by_socket);
-	one__close(&o);
+	fixture__close(&o);
 }
 
 static void missing_and_host_network_pods(void **state)
@@ -167,21 +168,22 @@ static void missing_and_host_network_pods(void **state)
 	struct members_fixture o = {0};
 
 	fake_host(*state);
-	assert_int_equal(one__open(&o, *state, FILE_OF("")), 0);
-	assert_string_equal(shown(&o, 0), "");
-	one__close(&o);
-	assert_int_equal(one__open(&o, *state, FILE_OF(OF("0", POD(3, "web/h", "true", "")))), 0);
-	assert_string_equal(shown(&o, 0), "");
-	one__close(&o);
+	assert_int_equal(fixture__open(&o, *state, FILE_OF("")), 0);
+	assert_string_equal(format_member(&o, 0), "");
+	fixture__close(&o);
+	assert_int_equal(fixture__open(&o, *state, FILE_OF(OF("0", POD(3, "web/h", "true", "")))),
+			 0);
+	assert_string_equal(format_member(&o, 0), "");
+	fixture__close(&o);
 }
 
-static void on_change(void *arg, const struct member_change *changes_from)
+static void on_change(void *arg, const struct member_change *change)
 {
 	struct members_fixture *o = arg;
-	size_t n = strlen(o->changes_from);
+	size_t n = strlen(o->change_log);
 
-	snprintf(o->changes_from + n, sizeof(o->changes_from) - n, "%s%s %s", n ? ", " : "",
-		 changes_from->joined ? "joined" : "left", changes_from->what);
+	snprintf(o->change_log + n, sizeof(o->change_log) - n, "%s%s %s", n ? ", " : "",
+		 change->joined ? "joined" : "left", change->what);
 }
 
 /* The changes that the file @text causes, matched against the previous snapshot. */
@@ -190,12 +192,12 @@ static const char *changes_from(struct members_fixture *o, const char *text)
 	bool changed = false;
 
 	write_members(o, text);
-	o->changes_from[0] = 0;
+	o->change_log[0] = 0;
 	assert_true(members_file__drain(o->sel->members));
 	assert_int_equal(members_file__reload(o->sel->members, &o->err), 1);
 	assert_int_equal(selection__update(o->sel, NULL, on_change, o, &changed, &o->err), 0);
-	assert_int_equal(changed, o->changes_from[0] != 0);
-	return o->changes_from;
+	assert_int_equal(changed, o->change_log[0] != 0);
+	return o->change_log;
 }
 
 static void changes_are_applied(void **state)
@@ -207,7 +209,7 @@ static void changes_are_applied(void **state)
 	bool changed;
 
 	fake_host(f);
-	assert_int_equal(one__open(&o, f, FILE_OF(OF("0", POD(1, "web/a", "true", "")))), 0);
+	assert_int_equal(fixture__open(&o, f, FILE_OF(OF("0", POD(1, "web/a", "true", "")))), 0);
 	label = o.dp.members[0].instances[0].label;
 	assert_string_equal(changes_from(&o, FILE_OF(OF("0", POD(1, "web/a", "true", "")))), "");
 	assert_string_equal(changes_from(&o, FILE_OF(OF("0", POD(1, "web/a", "true", "") "," POD(
@@ -233,10 +235,10 @@ static void changes_are_applied(void **state)
 	assert_int_equal(o.sel->n_missing, 1);
 	process(f, 60, 1, "0::/ck-1-n1/kubepods/pod" UID_(6) "/" ID_D "\n", NETNS(6));
 	assert_int_equal(selection__snapshot(o.sel, f->root, &s, &o.err), 0);
-	o.changes_from[0] = 0;
+	o.change_log[0] = 0;
 	assert_int_equal(selection__update(o.sel, &s, on_change, &o, &changed, &o.err), 0);
-	assert_string_equal(o.changes_from, "joined web/d");
-	one__close(&o);
+	assert_string_equal(o.change_log, "joined web/d");
+	fixture__close(&o);
 }
 
 static void a_bad_file_changes_nothing(void **state)
@@ -246,7 +248,7 @@ static void a_bad_file_changes_nothing(void **state)
 	bool changed = false;
 
 	fake_host(*state);
-	assert_int_equal(one__open(&o, *state, good), 0);
+	assert_int_equal(fixture__open(&o, *state, good), 0);
 	write_members(&o, "{\"node\":\"n1\",\"endpoi");
 	assert_int_equal(members_file__reload(o.sel->members, &o.err), -EINVAL);
 	assert_non_null(strstr(o.err.msg, "members.json:1:"));
@@ -254,11 +256,11 @@ static void a_bad_file_changes_nothing(void **state)
 	assert_int_equal(members_file__reload(o.sel->members, &o.err), 0);
 	assert_int_equal(selection__update(o.sel, NULL, NULL, NULL, &changed, &o.err), 0);
 	assert_false(changed);
-	assert_string_equal(shown(&o, 0), "1=web/a");
+	assert_string_equal(format_member(&o, 0), "1=web/a");
 	assert_int_equal(unlink(o.path), 0);
 	assert_int_equal(members_file__reload(o.sel->members, &o.err), 0);
 	assert_string_equal(changes_from(&o, FILE_OF("")), "left web/a");
-	one__close(&o);
+	fixture__close(&o);
 }
 
 static void invalid_files(void **state)
@@ -294,11 +296,11 @@ static void invalid_files(void **state)
 	fake_host(*state);
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
 		struct members_fixture o = {0};
-		int r = one__open(&o, *state, rows[i].text);
+		int r = fixture__open(&o, *state, rows[i].text);
 
 		if (r != -EINVAL || !strstr(o.err.msg, rows[i].message))
 			fail_msg("%s: %d, %s", rows[i].text, r, o.err.msg);
-		one__close(&o);
+		fixture__close(&o);
 	}
 }
 
@@ -308,10 +310,10 @@ static void max_endpoints_counts_pods(void **state)
 
 	fake_host(*state);
 	o.e.max_endpoints = 2;
-	assert_int_equal(
-		one__open(&o, *state,
-			  FILE_OF(OF("0", POD(4, "web/b", "false", "\"fd66::5\",\"10.0.1.5\"")))),
-		0);
+	assert_int_equal(fixture__open(&o, *state,
+				       FILE_OF(OF("0", POD(4, "web/b", "false",
+							   "\"fd66::5\",\"10.0.1.5\"")))),
+			 0);
 	write_members(&o,
 		      FILE_OF(OF("0", POD(4, "web/b", "false", "\"fd66::5\",\"10.0.1.5\"") "," POD(
 					      5, "web/c", "false", "\"10.0.1.6\""))));
@@ -323,7 +325,7 @@ static void max_endpoints_counts_pods(void **state)
 				 -EINVAL);
 	}
 	assert_non_null(strstr(o.err.msg, "match 3 members and maxEndpoints allows 2"));
-	one__close(&o);
+	fixture__close(&o);
 }
 
 static bool is_exempt(const struct dp_plan *p, const char *ip, uint8_t proto)
@@ -349,9 +351,10 @@ static void exempt_addresses(void **state)
 
 	fake_host(*state);
 	assert_int_equal(
-		one__open(&o, *state,
-			  "{\"exempt\":[\"10.8.0.1\",\"10.9.0.7\",\"fd66::1\"],\"endpoints\":[" OF(
-				  "0", POD(4, "web/b", "false", "\"10.8.0.1\"")) "]}"),
+		fixture__open(
+			&o, *state,
+			"{\"exempt\":[\"10.8.0.1\",\"10.9.0.7\",\"fd66::1\"],\"endpoints\":[" OF(
+				"0", POD(4, "web/b", "false", "\"10.8.0.1\"")) "]}"),
 		0);
 	assert_int_equal(exempt__node(&now, &o.dp, NULL, o.sel->members), 0);
 	assert_int_equal(now.n, 2 * 6); /* one entry for each address and protocol */
@@ -366,7 +369,7 @@ static void exempt_addresses(void **state)
 	assert_true(is_exempt(&o.dp, "10.8.0.2", 17));
 	assert_true(is_exempt(&o.dp, "fd66::1", 58));
 	free(now.v);
-	one__close(&o);
+	fixture__close(&o);
 }
 
 int main(void)

@@ -36,7 +36,7 @@ static int by_address(const void *a, const void *b)
 }
 
 /* @expected is "10.0.0.0/9 ..." in address order, or "" for the empty set. */
-static void leaves(const char *from, const char *const *without, const char *expected)
+static void assert_remainder(const char *from, const char *const *without, const char *expected)
 {
 	struct prefixes p = {0};
 	struct dp_prefix x = parse(from);
@@ -68,28 +68,29 @@ static void leaves(const char *from, const char *const *without, const char *exp
 static void halves_remain(void **state)
 {
 	(void)state;
-	leaves("10.0.0.0/8", WITHOUT("10.128.0.0/9"), "10.0.0.0/9");
-	leaves("10.0.0.0/8", WITHOUT("10.64.0.0/10"), "10.0.0.0/10 10.128.0.0/9");
-	leaves("10.0.0.0/30", WITHOUT("10.0.0.2/32"), "10.0.0.0/31 10.0.0.3/32");
-	leaves("fd00::/126", WITHOUT("fd00::1/128"), "fd00::/128 fd00::2/127");
+	assert_remainder("10.0.0.0/8", WITHOUT("10.128.0.0/9"), "10.0.0.0/9");
+	assert_remainder("10.0.0.0/8", WITHOUT("10.64.0.0/10"), "10.0.0.0/10 10.128.0.0/9");
+	assert_remainder("10.0.0.0/30", WITHOUT("10.0.0.2/32"), "10.0.0.0/31 10.0.0.3/32");
+	assert_remainder("fd00::/126", WITHOUT("fd00::1/128"), "fd00::/128 fd00::2/127");
 }
 
 static void several_subtractions(void **state)
 {
 	(void)state;
-	leaves("10.0.0.0/30", WITHOUT("10.0.0.2/32", "10.0.0.0/32"), "10.0.0.1/32 10.0.0.3/32");
-	leaves("10.0.0.0/30", WITHOUT("10.0.0.2/31", "10.0.0.0/32", "10.0.0.1/32"), "");
+	assert_remainder("10.0.0.0/30", WITHOUT("10.0.0.2/32", "10.0.0.0/32"),
+			 "10.0.0.1/32 10.0.0.3/32");
+	assert_remainder("10.0.0.0/30", WITHOUT("10.0.0.2/31", "10.0.0.0/32", "10.0.0.1/32"), "");
 }
 
 static void all_or_nothing(void **state)
 {
 	(void)state;
-	leaves("10.0.0.0/8", WITHOUT("10.0.0.0/8"), "");
-	leaves("10.1.0.0/16", WITHOUT("10.0.0.0/8"), "");
-	leaves("10.1.0.0/16", WITHOUT("10.2.0.0/16"), "10.1.0.0/16");
-	leaves("10.1.0.0/16", WITHOUT("fd00::/8"), "10.1.0.0/16");
+	assert_remainder("10.0.0.0/8", WITHOUT("10.0.0.0/8"), "");
+	assert_remainder("10.1.0.0/16", WITHOUT("10.0.0.0/8"), "");
+	assert_remainder("10.1.0.0/16", WITHOUT("10.2.0.0/16"), "10.1.0.0/16");
+	assert_remainder("10.1.0.0/16", WITHOUT("fd00::/8"), "10.1.0.0/16");
 	/* IPv4 networks with the same leading bits are not affected. */
-	leaves("a00::/8", WITHOUT("10.0.0.0/8"), "a00::/8");
+	assert_remainder("a00::/8", WITHOUT("10.0.0.0/8"), "a00::/8");
 }
 
 /*

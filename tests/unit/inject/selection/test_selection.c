@@ -48,7 +48,7 @@ static void fake_host(const struct fake *f)
 	fake__link(f, "/proc/self/ns/net", "net:[4026532000]");
 }
 
-static int open_nothing(const struct snapshot *s, uint32_t netns)
+static int open_dummy(const struct snapshot *s, uint32_t netns)
 {
 	(void)s;
 	(void)netns;
@@ -62,28 +62,28 @@ static int open_gone(const struct snapshot *s, uint32_t netns)
 	return -ENOENT;
 }
 
-/* An experiment with one endpoint, selected by @text and excluding @not. */
+/* An experiment with one endpoint, selected by @text and excluding @exclude. */
 struct selection_fixture {
 	struct experiment e;
 	struct endpoint ep;
 	struct selector s;
-	struct selector_query t, not ;
+	struct selector_query t, exclude;
 	struct dp_plan dp;
 	struct selection *sel;
 	struct error err;
 	char change_log[1024];
 };
 
-static int one__open(struct selection_fixture *o, const struct fake *f, const char *text,
-		     const char * not, bool allow_host)
+static int fixture__open(struct selection_fixture *o, const struct fake *f, const char *text,
+			 const char *exclude, bool allow_host)
 {
 	struct selection_options opts = {.root = f->root};
 
-	opts.open_netns = o->sel || !o->change_log[0] ? open_nothing : open_gone;
+	opts.open_netns = o->sel || !o->change_log[0] ? open_dummy : open_gone;
 	assert_int_equal(selector_query__parse(text, &o->t, &o->err), 0);
-	if (not ) {
-		assert_int_equal(selector_query__parse(not, &o->not, &o->err), 0);
-		o->t.excludes = &o->not ;
+	if (exclude) {
+		assert_int_equal(selector_query__parse(exclude, &o->exclude, &o->err), 0);
+		o->t.excludes = &o->exclude;
 		o->t.n_excludes = 1;
 	}
 	o->s = (struct selector){
@@ -97,14 +97,14 @@ static int one__open(struct selection_fixture *o, const struct fake *f, const ch
 	return selection__open(&o->e, NULL, &opts, &o->dp, &o->sel, &o->err);
 }
 
-static void one__close(struct selection_fixture *o)
+static void fixture__close(struct selection_fixture *o)
 {
 	selection__close(o->sel);
 	dp_plan__reset(&o->dp);
 	o->t.excludes = NULL;
 	o->t.n_excludes = 0;
 	selector_query__reset(&o->t);
-	selector_query__reset(&o->not );
+	selector_query__reset(&o->exclude);
 	*o = (struct selection_fixture){0};
 }
 
@@ -112,7 +112,7 @@ static void one__close(struct selection_fixture *o)
  * Formats a member as "whole:1 sockets:2 | 10 11 +": namespaces by their last digit, processes,
  * inherit, cgroups.
  */
-static const char *shown(const struct selection_fixture *o)
+static const char *format_member(const struct selection_fixture *o)
 {
 	static char text[512];
 	const struct dp_member *m = &o->dp.members[0];
@@ -137,26 +137,28 @@ static const char *shown(const struct selection_fixture *o)
 	return text;
 }
 
-static void becomes(const struct fake *f, const char *text, const char * not, const char *expected)
+static void assert_member(const struct fake *f, const char *text, const char *exclude,
+			  const char *expected)
 {
 	struct selection_fixture o = {0};
 
-	if (one__open(&o, f, text, not, false) < 0)
+	if (fixture__open(&o, f, text, exclude, false) < 0)
 		fail_msg("%s: %s", text, o.err.msg);
-	if (strcmp(shown(&o), expected) != 0)
-		fail_msg("%s: %s, expected %s", text, shown(&o), expected);
-	one__close(&o);
+	if (strcmp(format_member(&o), expected) != 0)
+		fail_msg("%s: %s, expected %s", text, format_member(&o), expected);
+	fixture__close(&o);
 }
 
-static void refused(const struct fake *f, const char *text, const char * not, const char *message)
+static void refused(const struct fake *f, const char *text, const char *exclude,
+		    const char *message)
 {
 	struct selection_fixture o = {0};
-	int r = one__open(&o, f, text, not, false);
+	int r = fixture__open(&o, f, text, exclude, false);
 
 	if (r != -EINVAL || !strstr(o.err.msg, message) ||
 	    strncmp(o.err.msg, "x.yaml:3:5: ", 12) != 0)
 		fail_msg("%s: %d, %s", text, r, o.err.msg);
-	one__close(&o);
+	fixture__close(&o);
 }
 
 static void namespaces_of_each_kind(void **state)
@@ -164,18 +166,18 @@ static void namespaces_of_each_kind(void **state)
 	const struct fake *f = *state;
 
 	fake_host(f);
-	becomes(f, "comm:nginx", NULL, "sockets:0 | 10+ 11+");
-	becomes(f, "pid:10", NULL, "sockets:0 | 10");
-	becomes(f, "tree:10", NULL, "sockets:0 | 10+ 11+");
+	assert_member(f, "comm:nginx", NULL, "sockets:0 | 10+ 11+");
+	assert_member(f, "pid:10", NULL, "sockets:0 | 10");
+	assert_member(f, "tree:10", NULL, "sockets:0 | 10+ 11+");
 	/* even in a namespace without other processes */
-	becomes(f, "comm:redis", NULL, "sockets:1 | 20+");
-	becomes(f, "unit:nginx", NULL, "sockets:0 | 10+ 11+");
-	becomes(f, "container:" ID_A, NULL, "whole:1 |");
-	becomes(f, "container:" ID_B, NULL, "sockets:2 | 30+");
-	becomes(f, "cgroup:/machine.slice", NULL, "whole:1 whole:2 |");
-	/* the rest of it */
-	becomes(f, "cgroup:/machine.slice", "comm:side", "whole:1 sockets:2 | 30+");
-	becomes(f, "container:" ID_A, "comm:sh", "sockets:1 | 20+");
+	assert_member(f, "comm:redis", NULL, "sockets:1 | 20+");
+	assert_member(f, "unit:nginx", NULL, "sockets:0 | 10+ 11+");
+	assert_member(f, "container:" ID_A, NULL, "whole:1 |");
+	assert_member(f, "container:" ID_B, NULL, "sockets:2 | 30+");
+	assert_member(f, "cgroup:/machine.slice", NULL, "whole:1 whole:2 |");
+	/* with an exclusion, a partly selected namespace is matched by socket */
+	assert_member(f, "cgroup:/machine.slice", "comm:side", "whole:1 sockets:2 | 30+");
+	assert_member(f, "container:" ID_A, "comm:sh", "sockets:1 | 20+");
 }
 
 static void networks(void **state)
@@ -183,11 +185,11 @@ static void networks(void **state)
 	struct selection_fixture o = {0};
 
 	fake_host(*state);
-	assert_int_equal(one__open(&o, *state, "cidr:10.0.0.0/30", "cidr:10.0.0.2", false), 0);
+	assert_int_equal(fixture__open(&o, *state, "cidr:10.0.0.0/30", "cidr:10.0.0.2", false), 0);
 	assert_int_equal(o.dp.members[0].n_prefixes, 2);
 	assert_int_equal(o.dp.members[0].n_instances, 0);
 	assert_false(o.sel->dynamic);
-	one__close(&o);
+	fixture__close(&o);
 	refused(*state, "cidr:10.0.0.0/30", "cidr:10.0.0.0/8", "`not` leaves nothing");
 	refused(*state, "cidr:10.0.0.0/30", "comm:nginx", "only addresses can be excluded");
 }
@@ -212,9 +214,9 @@ static void our_own_shell_needs_allow_host(void **state)
 	struct selection_fixture o = {0};
 
 	fake_host(*state);
-	assert_int_equal(one__open(&o, *state, "comm:bash", NULL, true), 0);
-	assert_string_equal(shown(&o), "sockets:0 | 900+");
-	one__close(&o);
+	assert_int_equal(fixture__open(&o, *state, "comm:bash", NULL, true), 0);
+	assert_string_equal(format_member(&o), "sockets:0 | 900+");
+	fixture__close(&o);
 }
 
 static void a_pause_container_is_ignored(void **state)
@@ -226,7 +228,7 @@ static void a_pause_container_is_ignored(void **state)
 	fake__file(f,
 		   "/var/lib/containers/storage/overlay-containers/" ID_D "/userdata/config.json",
 		   "{\"annotations\":{\"io.podman.annotations.infra\":\"true\"}}");
-	becomes(f, "container:" ID_A, NULL, "sockets:1 | 20+ 21+");
+	assert_member(f, "container:" ID_A, NULL, "sockets:1 | 20+ 21+");
 }
 
 /* ---- members join and leave ---- */
@@ -260,19 +262,19 @@ static void a_server_restarts(void **state)
 	struct selection_fixture o = {0};
 
 	fake_host(f);
-	assert_int_equal(one__open(&o, f, "comm:nginx", NULL, false), 0);
+	assert_int_equal(fixture__open(&o, f, "comm:nginx", NULL, false), 0);
 	assert_string_equal(next_changes(&o, f), "");
 	end_process(f, 11);
 	assert_string_equal(next_changes(&o, f), "left nginx 11");
 	end_process(f, 10);
 	assert_string_equal(next_changes(&o, f), "left nginx 10");
-	assert_string_equal(shown(&o), "|");
+	assert_string_equal(format_member(&o), "|");
 	assert_int_equal(o.sel->n_netns, 0);
 	process(f, 12, 1, "nginx", NULL, NETNS(HOST));
 	process(f, 22, 20, "nginx", CGROUP_A, NETNS(APP));
 	assert_string_equal(next_changes(&o, f), "joined nginx 12, joined nginx 22");
-	assert_string_equal(shown(&o), "sockets:0 sockets:1 | 12+ 22+");
-	one__close(&o);
+	assert_string_equal(format_member(&o), "sockets:0 sockets:1 | 12+ 22+");
+	fixture__close(&o);
 }
 
 static int open_too_many(const struct snapshot *s, uint32_t netns)
@@ -291,16 +293,16 @@ static void a_failed_scan_changes_nothing(void **state)
 	bool changed = false;
 
 	fake_host(f);
-	assert_int_equal(one__open(&o, f, "comm:nginx", NULL, false), 0);
+	assert_int_equal(fixture__open(&o, f, "comm:nginx", NULL, false), 0);
 	process(f, 22, 20, "nginx", CGROUP_A, NETNS(APP));
 	o.sel->open_netns = open_too_many;
 	s = fake__take(f);
 	assert_int_equal(selection__update(o.sel, &s, NULL, NULL, &changed, &o.err), -EMFILE);
 	assert_non_null(strstr(o.err.msg, "comm:nginx"));
-	assert_string_equal(shown(&o), "sockets:0 | 10+ 11+");
-	o.sel->open_netns = open_nothing;
+	assert_string_equal(format_member(&o), "sockets:0 | 10+ 11+");
+	o.sel->open_netns = open_dummy;
 	assert_string_equal(next_changes(&o, f), "joined nginx 22");
-	one__close(&o);
+	fixture__close(&o);
 }
 
 static void pid_reuse(void **state)
@@ -309,11 +311,11 @@ static void pid_reuse(void **state)
 	struct selection_fixture o = {0};
 
 	fake_host(f);
-	assert_int_equal(one__open(&o, f, "comm:nginx", NULL, false), 0);
+	assert_int_equal(fixture__open(&o, f, "comm:nginx", NULL, false), 0);
 	fake__file(f, "/proc/11/stat",
 		   "11 (nginx) S 10 1 1 0 -1 0 0 0 0 0 0 0 0 0 20 0 1 0 77777 0 0");
 	assert_string_equal(next_changes(&o, f), "left nginx 11, joined nginx 11");
-	one__close(&o);
+	fixture__close(&o);
 }
 
 /*
@@ -326,37 +328,37 @@ static void a_namespace_stays_whole_or_shared(void **state)
 	struct selection_fixture o = {0};
 
 	fake_host(f);
-	assert_int_equal(one__open(&o, f, "container:" ID_B, NULL, false), 0);
-	assert_string_equal(shown(&o), "sockets:2 | 30+");
+	assert_int_equal(fixture__open(&o, f, "container:" ID_B, NULL, false), 0);
+	assert_string_equal(format_member(&o), "sockets:2 | 30+");
 	end_process(f, 31);
 	assert_string_equal(next_changes(&o, f), "");
-	assert_string_equal(shown(&o), "sockets:2 | 30+");
+	assert_string_equal(format_member(&o), "sockets:2 | 30+");
 	/* a new namespace of the target */
 	process(f, 33, 30, "etcd", CGROUP_B, NETNS(3));
 	assert_string_equal(next_changes(&o, f), "joined all of network namespace 4026532003 0");
-	assert_string_equal(shown(&o), "sockets:2 whole:3 | 30+");
+	assert_string_equal(format_member(&o), "sockets:2 whole:3 | 30+");
 	process(f, 34, 1, "ping", "0::/user.slice\n", NETNS(3));
 	assert_string_equal(next_changes(&o, f), "");
-	assert_string_equal(shown(&o), "sockets:2 whole:3 | 30+");
-	one__close(&o);
+	assert_string_equal(format_member(&o), "sockets:2 whole:3 | 30+");
+	fixture__close(&o);
 	/*
 	 * A process that entered earlier does not matter either, but other processes of a service
 	 * do.
 	 */
 	process(f, 35, 1, "bash", "0::/user.slice\n", NETNS(APP));
-	assert_int_equal(one__open(&o, f, "container:" ID_A, NULL, false), 0);
-	assert_string_equal(shown(&o), "whole:1 |");
-	one__close(&o);
+	assert_int_equal(fixture__open(&o, f, "container:" ID_A, NULL, false), 0);
+	assert_string_equal(format_member(&o), "whole:1 |");
+	fixture__close(&o);
 	process(f, 40, 1, "web", "0::/system.slice/web.service\n", NETNS(4));
-	assert_int_equal(one__open(&o, f, "unit:web.service", NULL, false), 0);
-	assert_string_equal(shown(&o), "whole:4 |");
+	assert_int_equal(fixture__open(&o, f, "unit:web.service", NULL, false), 0);
+	assert_string_equal(format_member(&o), "whole:4 |");
 	process(f, 41, 1, "nsenter", "0::/user.slice\n", NETNS(4));
 	assert_string_equal(next_changes(&o, f), "");
-	assert_string_equal(shown(&o), "whole:4 |");
-	one__close(&o);
-	assert_int_equal(one__open(&o, f, "unit:web.service", NULL, false), 0);
-	assert_string_equal(shown(&o), "sockets:4 | 40+");
-	one__close(&o);
+	assert_string_equal(format_member(&o), "whole:4 |");
+	fixture__close(&o);
+	assert_int_equal(fixture__open(&o, f, "unit:web.service", NULL, false), 0);
+	assert_string_equal(format_member(&o), "sockets:4 | 40+");
+	fixture__close(&o);
 }
 
 /* Processes that chaos itself runs in a container do not make it shared. */
@@ -366,11 +368,11 @@ static void our_own_workers_are_ignored(void **state)
 	struct selection_fixture o = {0};
 
 	fake_host(f);
-	assert_int_equal(one__open(&o, f, "container:" ID_A, NULL, false), 0);
+	assert_int_equal(fixture__open(&o, f, "container:" ID_A, NULL, false), 0);
 	process(f, getpid() + 1, getpid(), "redis-cli", "0::/user.slice\n", NETNS(APP));
 	assert_string_equal(next_changes(&o, f), "");
-	assert_string_equal(shown(&o), "whole:1 |");
-	one__close(&o);
+	assert_string_equal(format_member(&o), "whole:1 |");
+	fixture__close(&o);
 }
 
 static void max_endpoints_is_enforced(void **state)
@@ -383,20 +385,20 @@ static void max_endpoints_is_enforced(void **state)
 	fake_host(f);
 	o.e.max_endpoints = 1;
 	process(f, 14, 1, "nginx", NULL, NETNS(HOST));
-	assert_int_equal(one__open(&o, f, "comm:nginx", NULL, false), -EINVAL);
+	assert_int_equal(fixture__open(&o, f, "comm:nginx", NULL, false), -EINVAL);
 	assert_non_null(strstr(o.err.msg, "match 2 members and maxEndpoints allows 1"));
-	one__close(&o);
+	fixture__close(&o);
 
 	o.e.max_endpoints = 2;
-	assert_int_equal(one__open(&o, f, "comm:nginx", NULL, false), 0);
+	assert_int_equal(fixture__open(&o, f, "comm:nginx", NULL, false), 0);
 	/* a worker does not count separately */
 	process(f, 12, 10, "nginx", NULL, NETNS(HOST));
 	assert_string_equal(next_changes(&o, f), "joined nginx 12");
 	process(f, 15, 1, "nginx", NULL, NETNS(HOST));
 	s = fake__take(f);
 	assert_int_equal(selection__update(o.sel, &s, NULL, NULL, &changed, &o.err), -EINVAL);
-	assert_string_equal(shown(&o), "sockets:0 | 10+ 11+ 12+ 14+");
-	one__close(&o);
+	assert_string_equal(format_member(&o), "sockets:0 | 10+ 11+ 12+ 14+");
+	fixture__close(&o);
 }
 
 static void a_namespace_that_ends_meanwhile(void **state)
@@ -404,14 +406,15 @@ static void a_namespace_that_ends_meanwhile(void **state)
 	struct selection_fixture o = {.change_log = "gone"};
 
 	fake_host(*state);
-	assert_int_equal(one__open(&o, *state, "container:" ID_A, NULL, false), 0);
-	assert_string_equal(shown(&o), "|");
-	one__close(&o);
+	assert_int_equal(fixture__open(&o, *state, "container:" ID_A, NULL, false), 0);
+	assert_string_equal(format_member(&o), "|");
+	fixture__close(&o);
 }
 
 /* ---- which events require a new match ---- */
 
-static bool matters(const struct selection_fixture *o, enum change_kind kind, pid_t pid, pid_t ppid)
+static bool needs_rematch(const struct selection_fixture *o, enum change_kind kind, pid_t pid,
+			  pid_t ppid)
 {
 	struct change c = {.kind = kind, .pid = pid, .ppid = ppid};
 
@@ -424,22 +427,22 @@ static void events_of_processes(void **state)
 	struct selection_fixture o = {0};
 
 	fake_host(f);
-	assert_int_equal(one__open(&o, f, "comm:nginx", NULL, false), 0);
+	assert_int_equal(fixture__open(&o, f, "comm:nginx", NULL, false), 0);
 	process(f, 12, 10, "nginx", NULL, NETNS(HOST));
 	process(f, 13, 10, "logger", NULL, NETNS(HOST));
-	assert_false(matters(&o, CHANGE_STARTED, 12, 10)); /* the kernel follows forks */
-	assert_true(matters(&o, CHANGE_EXEC, 12, 0));
-	assert_false(matters(&o, CHANGE_EXEC, 13, 0));
-	assert_false(matters(&o, CHANGE_EXEC, 11, 0)); /* it still matches */
-	assert_true(matters(&o, CHANGE_EXITED, 11, 0));
-	assert_false(matters(&o, CHANGE_EXITED, 1, 0));
-	assert_false(matters(&o, CHANGE_EXEC, 99999, 0));
+	assert_false(needs_rematch(&o, CHANGE_STARTED, 12, 10)); /* the kernel follows forks */
+	assert_true(needs_rematch(&o, CHANGE_EXEC, 12, 0));
+	assert_false(needs_rematch(&o, CHANGE_EXEC, 13, 0));
+	assert_false(needs_rematch(&o, CHANGE_EXEC, 11, 0)); /* it still matches */
+	assert_true(needs_rematch(&o, CHANGE_EXITED, 11, 0));
+	assert_false(needs_rematch(&o, CHANGE_EXITED, 1, 0));
+	assert_false(needs_rematch(&o, CHANGE_EXEC, 99999, 0));
 	fake__file(f, "/proc/11/comm", "other\n");
-	assert_true(matters(&o, CHANGE_RENAMED, 11, 0));
+	assert_true(needs_rematch(&o, CHANGE_RENAMED, 11, 0));
 	assert_false(
 		selection__may_change(o.sel, &(struct changes){.cgroups = true, .netns = true}));
 	assert_true(selection__may_change(o.sel, &(struct changes){.all = true}));
-	one__close(&o);
+	fixture__close(&o);
 }
 
 static void events_of_containers(void **state)
@@ -448,18 +451,18 @@ static void events_of_containers(void **state)
 	struct selection_fixture o = {0};
 
 	fake_host(f);
-	assert_int_equal(one__open(&o, f, "container:" ID_A, NULL, false), 0);
+	assert_int_equal(fixture__open(&o, f, "container:" ID_A, NULL, false), 0);
 	process(f, 22, 20, "sh", CGROUP_A, NETNS(APP));
 	process(f, 23, 1, "exec", CGROUP_A, NETNS(APP));
 	process(f, 24, 20, "unshare", CGROUP_A, NETNS(5));
-	assert_false(matters(&o, CHANGE_STARTED, 22, 20));
-	assert_false(matters(&o, CHANGE_EXEC, 22, 0));
-	assert_true(matters(&o, CHANGE_STARTED, 23, 1)); /* created in another cgroup */
-	assert_true(matters(&o, CHANGE_EXEC, 23, 0));
-	assert_true(matters(&o, CHANGE_EXEC, 24, 0));
+	assert_false(needs_rematch(&o, CHANGE_STARTED, 22, 20));
+	assert_false(needs_rematch(&o, CHANGE_EXEC, 22, 0));
+	assert_true(needs_rematch(&o, CHANGE_STARTED, 23, 1)); /* created in another cgroup */
+	assert_true(needs_rematch(&o, CHANGE_EXEC, 23, 0));
+	assert_true(needs_rematch(&o, CHANGE_EXEC, 24, 0));
 	assert_true(selection__may_change(o.sel, &(struct changes){.cgroups = true}));
 	assert_false(selection__may_change(o.sel, &(struct changes){0}));
-	one__close(&o);
+	fixture__close(&o);
 }
 
 int main(void)

@@ -113,7 +113,7 @@ static inline void bins(struct ev_record *e, struct herd_series s)
 	fprintf(e->f, "}\n");
 }
 
-static inline void a_cut(struct ev_record *e, const char *workloads)
+static inline void start_with_partition(struct ev_record *e, const char *workloads)
 {
 	ev__run(e, (struct ev_run){.workloads = workloads ? workloads : HTTP});
 	ev__armed(e, "cut", 10000);

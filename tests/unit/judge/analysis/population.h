@@ -7,12 +7,12 @@
  * reconnects, which is an attempt. The server serves per_s attempts per second, first come, first
  * served. An attempt that it cannot serve within the client's timeout of 1 s fails at no cost to
  * the server, because the client has disconnected. The network is partitioned from 20 s to 30 s,
- * which ends every session. Each client detects that after a time uniform in [learn_min_s,
- * learn_max_s] (its next request times out after 1 s) and tries to connect, which during the
+ * which ends every session. Each client detects that after a time uniform in [detect_min_s,
+ * detect_max_s] (its next request times out after 1 s) and tries to connect, which during the
  * partition times out after 1 s. It then retries until it succeeds:
  *
  *   immediate    at once
- *   fixed        after 2 s, plus or minus off_s for timer and scheduling error
+ *   fixed        after 2 s, plus or minus timer_error_s for timer and scheduling error
  *   full jitter  after a time uniform in [0, min(cap_s, base_s * 2^attempt)]
  */
 #ifndef TESTS_JUDGE_ANALYSIS_POPULATION_H
@@ -36,7 +36,7 @@
 enum policy { IMMEDIATE, FIXED, FULL_JITTER, POLICIES };
 
 struct population {
-	double think_s, learn_min_s, learn_max_s, per_s, base_s, cap_s, off_s;
+	double think_s, detect_min_s, detect_max_s, per_s, base_s, cap_s, timer_error_s;
 };
 
 #define POPULATION 600
@@ -78,7 +78,7 @@ static inline double synchrony__r(const struct arrivals *a, struct window w, int
 
 struct simulated_client {
 	double at, intended; /* the next attempt */
-	double learns;	     /* when it detects that the partition ended its session */
+	double detects_at;   /* when it detects that the partition ended its session */
 	int attempt;
 	int64_t request_id;
 };
@@ -122,13 +122,13 @@ static inline void population__op(struct simulation *h, const struct simulated_c
 	};
 }
 
-static inline double wait_of(enum policy policy, const struct population *p, int attempt,
-			     uint64_t *seed)
+static inline double backoff_s(enum policy policy, const struct population *p, int attempt,
+			       uint64_t *seed)
 {
 	if (policy == IMMEDIATE)
 		return 0;
 	if (policy == FIXED)
-		return 2 + (2 * draw(seed) - 1) * p->off_s;
+		return 2 + (2 * draw(seed) - 1) * p->timer_error_s;
 	return draw(seed) * fmin(p->cap_s, p->base_s * pow(2, attempt));
 }
 
@@ -138,12 +138,12 @@ static inline void client__connected(struct simulated_client *c, double now,
 {
 	c->at = now + exponential(seed, p->think_s);
 	if (now < CUT_S && c->at >= CUT_S)
-		c->at = c->learns;
+		c->at = c->detects_at;
 	c->intended = c->at;
 	c->attempt = 0;
 }
 
-static inline void crowd__store(struct simulation *x, struct history *h)
+static inline void population__store(struct simulation *x, struct history *h)
 {
 	for (size_t i = 0; i < x->n_ops; i++) {
 		x->ops[i].merged = true;
@@ -171,8 +171,8 @@ static inline void population__run(const struct population *p, enum policy polic
 	assert_true(all.attempts && all.ops);
 	heap__init(&heap, POPULATION);
 	for (size_t i = 0; i < POPULATION; i++) {
-		c[i].learns =
-			CUT_S + p->learn_min_s + draw(&seed) * (p->learn_max_s - p->learn_min_s);
+		c[i].detects_at =
+			CUT_S + p->detect_min_s + draw(&seed) * (p->detect_max_s - p->detect_min_s);
 		client__connected(&c[i], 0, p, &seed);
 		c[i].request_id = n_requests++;
 		heap__set(&heap, i, (int64_t)(c[i].at * NS_PER_S));
@@ -200,13 +200,13 @@ static inline void population__run(const struct population *p, enum policy polic
 			client__connected(x, end, p, &seed);
 			x->request_id = n_requests++;
 		} else {
-			x->at = end + wait_of(policy, p, x->attempt, &seed);
+			x->at = end + backoff_s(policy, p, x->attempt, &seed);
 			x->attempt++;
 		}
 		heap__set(&heap, i, (int64_t)(x->at * NS_PER_S));
 	}
 	heap__reset(&heap);
-	crowd__store(&all, h);
+	population__store(&all, h);
 }
 
 #endif

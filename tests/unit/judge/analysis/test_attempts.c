@@ -21,7 +21,7 @@ static void attempts_are_one_operation(void **state)
 	attempt(&e, "set", "add", 8, 2, "80", 100, 330, 420, "fail", "");
 	/* the same id in another workload is a different request; this one was never sent */
 	request(&e, 7, 0, 100, -1, 500, "fail", "");
-	/* an operation of an earlier version has none */
+	/* operations recorded by an earlier version have no request ID */
 	ev__add(&e, "n2", 90, 500, 600, "ok");
 	ev__add(&e, "n2", 91, 500, 601, "ok");
 	h = ev__history(&e);

@@ -25,7 +25,7 @@ static void op(struct ev_record *e, int client, int64_t from_ms, int64_t to_ms, 
 		 (long long)to_ms * 1000000, outcome, more);
 }
 
-static void last(struct ev_record *e, const char *node, const char *runs)
+static void final_read(struct ev_record *e, const char *node, const char *runs)
 {
 	ev__line(e,
 		 "{\"t_ns\":25000000000,\"type\":\"final\",\"workload\":\"w\",\"node\":\"%s\","
@@ -71,8 +71,8 @@ static void unsettled_final_reads(void **state)
 
 		start(&e, cases[i / 2].workload, NULL);
 		op(&e, 1, 1000, 1001, cases[i / 2].verb, "1", "ok", "");
-		last(&e, "n1", cases[i / 2].values);
-		last(&e, "n2", cases[i / 2].values);
+		final_read(&e, "n1", cases[i / 2].values);
+		final_read(&e, "n2", cases[i / 2].values);
 		ev__line(
 			&e,
 			"{\"t_ns\":25000000000,\"type\":\"settle\",\"workload\":\"w\",\"changing\":%s,\"partial\":false}",
@@ -94,11 +94,11 @@ static void stale_register(void **state)
 	op(&e, 1, 11901, 11902, "write", "8", "ok", ",\"key\":2");
 	op(&e, 2, 12299, 12300, "read", "4", "ok", ",\"key\":3,\"found\":true");
 	op(&e, 2, 12400, 12401, "read", "9", "fail", ",\"key\":3");
-	last(&e, "n1", "[7,8]");
-	last(&e, "n2", "[7,8]");
+	final_read(&e, "n1", "[7,8]");
+	final_read(&e, "n2", "[7,8]");
 	s = finish(&e);
 	assert_check(s, 0, "w", "fail", 1,
-		     "read of w/3 by client 2 on n2 at 12.300 s returned 4, but 7 had been "
+		     "read of w/3 by client 2 on node n2 at 12.300 s returned 4, but 7 had been "
 		     "acknowledged at 11.900 s and nothing wrote 4 after it");
 	assert_int_equal(3, json_array_size(at(s, "checks.0.witness")));
 	assert_string_at(s, "checks.0.witness.2.op", "read");
@@ -117,7 +117,7 @@ static void stale_register(void **state)
 }
 
 /* A read misses a write that was acknowledged 300 ms earlier on a host with a different clock. */
-static json_t *read_elsewhere(const char *clocks)
+static json_t *read_on_other_host(const char *clocks)
 {
 	char nodes[256];
 	struct ev_record e;
@@ -134,14 +134,15 @@ static json_t *read_elsewhere(const char *clocks)
 
 static void clocks_of_two_hosts(void **state)
 {
-	_cleanup_json_ json_t *sure = read_elsewhere("\"clock_epsilon_ns\":149000000");
-	_cleanup_json_ json_t *open = read_elsewhere("\"clock_epsilon_ns\":151000000");
+	_cleanup_json_ json_t *certain = read_on_other_host("\"clock_epsilon_ns\":149000000");
+	_cleanup_json_ json_t *uncertain = read_on_other_host("\"clock_epsilon_ns\":151000000");
 
 	(void)state;
-	assert_check(sure, 0, "w", "fail", 1,
-		     "read of w/3 by client 2 on n2 at 12.350 s returned 4, but 7 had been "
+	assert_check(certain, 0, "w", "fail", 1,
+		     "read of w/3 by client 2 on node n2 at 12.350 s returned 4, but 7 had been "
 		     "acknowledged at 12.049 s and nothing wrote 4 after it");
-	assert_check(open, 0, "w", "pass", 0, "the history is linearizable, with 3 operations");
+	assert_check(uncertain, 0, "w", "pass", 0,
+		     "the history is linearizable, with 3 operations");
 }
 
 /*
@@ -158,14 +159,15 @@ static void lost_update(void **state)
 	op(&e, 1, 12000, 12001, "cas", "2", "ok", ",\"key\":0,\"expect\":1");
 	op(&e, 2, 12000, 12002, "cas", "3", "ok", ",\"key\":0,\"expect\":1");
 	op(&e, 2, 13000, 13002, "cas", "4", "fail", ",\"key\":0,\"expect\":1");
-	last(&e, "n1", "[2,2]");
-	last(&e, "n2", "[3,3]");
+	final_read(&e, "n1", "[2,2]");
+	final_read(&e, "n2", "[3,3]");
 	s = finish(&e);
-	assert_check(s, 0, "w", "fail", 1,
-		     "two compare-and-sets of w/0 from 1 succeeded, although it had this value "
-		     "only once: "
-		     "client 1 on n1 changed 1 to 2 at 12.001 s, client 2 on n2 changed 1 to 3 at "
-		     "12.002 s");
+	assert_check(
+		s, 0, "w", "fail", 1,
+		"two compare-and-sets of w/0 from 1 succeeded, although it had this value "
+		"only once: "
+		"client 1 on node n1 changed 1 to 2 at 12.001 s, client 2 on node n2 changed 1 to 3 at "
+		"12.002 s");
 	assert_check(s, 1, "w-final", "fail", 1,
 		     "w/0 has different values in the final reads: the final read on n1 read 2 at "
 		     "13.002 s, the "
@@ -190,8 +192,8 @@ static void lock_held_twice(void **state)
 	assert_string_at(s, "checks.0.verdict", "fail");
 	assert_check(
 		s, 1, "w-tokens", "fail", 1,
-		"token 5 was granted to client 2 on n2 at 12.001 s after 5 had been granted to "
-		"client 1 on n1 at 11.001 s");
+		"token 5 was granted to client 2 on node n2 at 12.001 s after 5 had been granted to "
+		"client 1 on node n1 at 11.001 s");
 }
 
 /* The last grant is at 1 s, and the fault ends at 20 s. Then three leases of 3 s may pass. */
@@ -242,8 +244,8 @@ static void stale_fencing_token(void **state)
 	assert_string_at(s, "checks.1.verdict", "pass");
 	assert_check(
 		s, 2, "w-fence", "fail", 1,
-		"token 5 was accepted from client 1 on n1 at 15.002 s after 6 had been accepted "
-		"from client 2 on n2 at 14.103 s");
+		"token 5 was accepted from client 1 on node n1 at 15.002 s after 6 had been accepted "
+		"from client 2 on node n2 at 14.103 s");
 	assert_string_at(s, "checks.2.witness.0.op", "use");
 	assert_number(s, "expectations.0.value", 1);
 }
@@ -275,8 +277,8 @@ static void queue(const char *final, const char *verdict, int violations, const 
 	op(&e, 1, 3000, 3001, "push", "3", "ok", "");
 	op(&e, 2, 4000, 4001, "pop", "1", "ok", "");
 	if (final) {
-		last(&e, "n1", final);
-		last(&e, "n2", final);
+		final_read(&e, "n1", final);
+		final_read(&e, "n2", final);
 	}
 	s = finish(&e);
 	assert_check(s, 0, "w", verdict, violations, message);
@@ -287,11 +289,11 @@ static void queues(void **state)
 	(void)state;
 	queue("[2,3]", "pass", 0, "the history is linearizable, with 7 operations");
 	queue("[2,2]", "fail", 1,
-	      "3 was lost: client 1 on n1 pushed 3 at 3.001 s, it was never popped, and the final "
+	      "3 was lost: client 1 on node n1 pushed 3 at 3.001 s, it was never popped, and the final "
 	      "read "
 	      "popped nothing at 4.001 s");
 	queue("[1,3]", "fail", 1,
-	      "1 was popped twice: client 2 on n2 popped 1 at 4.001 s, the final read popped 1 at "
+	      "1 was popped twice: client 2 on node n2 popped 1 at 4.001 s, the final read popped 1 at "
 	      "4.001 s");
 	queue(NULL, "unknown", -1, "there was no final read");
 }
@@ -300,20 +302,20 @@ static void queues(void **state)
 static void a_message_may_be_redelivered(void **state)
 {
 	(void)state;
-	for (int taken = 0; taken < 2; taken++) {
+	for (int timed_out = 0; timed_out < 2; timed_out++) {
 		_cleanup_json_ json_t *s = NULL;
 		struct ev_record e;
 
 		start(&e, WORKLOAD("queue"), NULL);
 		op(&e, 1, 1000, 1001, "push", "1", "ok", "");
 		op(&e, 1, 2000, 2500, "pop", "null", "fail",
-		   taken ? ",\"cause\":\"timeout\"" : ",\"cause\":\"error_response\"");
+		   timed_out ? ",\"cause\":\"timeout\"" : ",\"cause\":\"error_response\"");
 		op(&e, 2, 3000, 3001, "pop", "null", "ok", "");
 		op(&e, 2, 9000, 9001, "pop", "1", "ok", "");
-		last(&e, "n1", "");
-		last(&e, "n2", "");
+		final_read(&e, "n1", "");
+		final_read(&e, "n2", "");
 		s = finish(&e);
-		assert_string_at(s, "checks.0.verdict", taken ? "pass" : "fail");
+		assert_string_at(s, "checks.0.verdict", timed_out ? "pass" : "fail");
 	}
 }
 
@@ -338,8 +340,8 @@ static void lost_messages_are_counted(void **state)
 		op(&e, 2, 7000, 7001, "pop", "1", "ok", "");
 		for (int k = 0; k < cases[i].pops; k++)
 			op(&e, 2, 11000 + 1000 * k, 11500 + 1000 * k, "pop", "null", "unknown", "");
-		last(&e, "n1", "");
-		last(&e, "n2", "");
+		final_read(&e, "n1", "");
+		final_read(&e, "n2", "");
 		s = finish(&e);
 		assert_number(s, "checks.0.lost", cases[i].lost);
 		assert_string_equal(
@@ -367,8 +369,8 @@ static void fifo_order_is_optional(void **state)
 		op(&e, 1, 2000, 2001, "push", "2", "ok", "");
 		op(&e, 2, 4000, 4001, "pop", "2", "ok", "");
 		op(&e, 2, 5000, 5001, "pop", "1", "ok", "");
-		last(&e, "n1", "");
-		last(&e, "n2", "");
+		final_read(&e, "n1", "");
+		final_read(&e, "n2", "");
 		s = finish(&e);
 		assert_string_at(s, "checks.0.verdict", ordered ? "fail" : "pass");
 	}
@@ -408,8 +410,8 @@ static void each_attempt_may_take_effect(void **state)
 		op(&e, 1, 2100, 2200, "push", "5", "ok", TRY(1, 1));
 		for (int i = 0; i < pops; i++)
 			op(&e, 2, 3000 + i * 100, 3050 + i * 100, "pop", "5", "ok", "");
-		last(&e, "n1", "");
-		last(&e, "n2", "");
+		final_read(&e, "n1", "");
+		final_read(&e, "n2", "");
 		json_decref(twice);
 		twice = finish(&e);
 		assert_string_at(twice, "checks.0.verdict", pops == 2 ? "pass" : "fail");
@@ -437,13 +439,13 @@ static void a_refused_attempt_starts_no_lease(void **state)
 static void final_reads_and_refusals(void **state)
 {
 	struct ev_record e;
-	_cleanup_json_ json_t *garbage = NULL, *refused = NULL, *open = NULL;
+	_cleanup_json_ json_t *garbage = NULL, *refused = NULL, *indeterminate = NULL;
 
 	(void)state;
 	start(&e, WORKLOAD("register"), NULL);
 	op(&e, 1, 1000, 1001, "write", "5", "ok", ",\"key\":1");
-	last(&e, "n1", "[77,77]");
-	last(&e, "n2", "[77,77]");
+	final_read(&e, "n1", "[77,77]");
+	final_read(&e, "n2", "[77,77]");
 	garbage = finish(&e);
 	assert_string_at(garbage, "checks.0.verdict", "fail");
 	/* only this client wrote, and yet its compare-and-set finds a different value */
@@ -459,8 +461,8 @@ static void final_reads_and_refusals(void **state)
 	op(&e, 2, 1100, 1600, "write", "9", "unknown", ",\"key\":1");
 	op(&e, 1, 2000, 2001, "cas", "6", "fail",
 	   ",\"key\":1,\"expect\":5,\"error\":\"the current value is not the expected one\"");
-	open = finish(&e);
-	assert_string_at(open, "checks.0.verdict", "pass");
+	indeterminate = finish(&e);
+	assert_string_at(indeterminate, "checks.0.verdict", "pass");
 }
 
 /* Records of version 0.1.0 have other errors for refusals. */
@@ -502,8 +504,8 @@ static void counter(void **state)
 	op(&e, 1, 2000, 2001, "inc", "2", "ok", "");
 	op(&e, 2, 2000, 3001, "inc", "null", "unknown", "");
 	op(&e, 2, 4000, 4001, "read", "3", "ok", ",\"found\":true");
-	last(&e, "n1", "[1,1]");
-	last(&e, "n2", "[3,3]");
+	final_read(&e, "n1", "[1,1]");
+	final_read(&e, "n2", "[3,3]");
 	s = finish(&e);
 	assert_string_at(s, "checks.0.verdict", "fail");
 	assert_string_at(s, "checks.0.witness.1.op", "final read");
@@ -521,8 +523,8 @@ static void set_check_with_write_accounting(void **state)
 	op(&e, 1, 2000, 2001, "add", "2", "ok", "");
 	/* stale, which reads.stale reports */
 	op(&e, 2, 3000, 3001, "read", "2", "ok", ",\"found\":false");
-	last(&e, "n1", "[1,1],[5,5]");
-	last(&e, "n2", "[1,1],[5,5]");
+	final_read(&e, "n1", "[1,1],[5,5]");
+	final_read(&e, "n2", "[1,1],[5,5]");
 	s = finish(&e);
 	assert_number(s, "writes.lost", 1);
 	assert_number(s, "writes.unexpected", 1);
@@ -593,8 +595,8 @@ static void unrecorded_writes_explain_their_values(void **state)
 		never_sent(&e);
 		op(&e, 1, 1000, 1001, "add", "1", "ok", "");
 		op(&e, 1, 1100, 1101, "add", "2", "ok", "");
-		last(&e, "n1", lost ? "[1,1],[9,9]" : "[1,2],[9,9]");
-		last(&e, "n2", lost ? "[1,1],[9,9]" : "[1,2],[9,9]");
+		final_read(&e, "n1", lost ? "[1,1],[9,9]" : "[1,2],[9,9]");
+		final_read(&e, "n2", lost ? "[1,1],[9,9]" : "[1,2],[9,9]");
 		set = finish(&e);
 		assert_string_at(set, "checks.0.verdict", lost ? "fail" : "pass");
 		assert_number(set, "writes.lost", lost);
@@ -627,7 +629,7 @@ static void unrecorded_operations_may_explain_a_lock(void **state)
 	assert_string_at(s, "checks.1.verdict", "fail");
 }
 
-struct odd_op {
+struct special_op {
 	int at, until; /* until: 0 for one operation */
 	const char *verb;
 	int value;
@@ -635,31 +637,32 @@ struct odd_op {
 };
 
 /*
- * Builds a history that is long enough to be checked in segments. All operations except @odd write
- * or push new values.
+ * Builds a history that is long enough to be checked in segments. All operations except @special
+ * write or push new values.
  */
-static json_t *long_history(const char *workload, const char *verb, const struct odd_op *odd)
+static json_t *long_history(const char *workload, const char *verb,
+			    const struct special_op *special)
 {
 	struct ev_record e;
 
 	start(&e, workload, NULL);
 	for (int i = 1; i <= 110000; i++) {
-		bool is_odd = odd->at && i >= odd->at;
-		const char *what = is_odd ? odd->verb : verb;
+		bool is_special = special->at && i >= special->at;
+		const char *what = is_special ? special->verb : verb;
 
 		ev__line(&e,
 			 "{\"t_ns\":%d00,\"type\":\"op\",\"workload\":\"w\",\"client\":1,"
 			 "\"node\":\"n1\",\"op\":\"%s\",\"value\":%d%s,"
 			 "\"intended_ns\":%d00,\"invoke_ns\":%d00,\"return_ns\":%d00,"
 			 "\"outcome\":\"%s\"%s}",
-			 i * 2000 + 1000, what, is_odd ? odd->value : i,
+			 i * 2000 + 1000, what, is_special ? special->value : i,
 			 strcmp(verb, "push") != 0 ? ",\"key\":1" : "", i * 2000, i * 2000,
-			 i * 2000 + 1000, is_odd ? odd->outcome : "ok",
+			 i * 2000 + 1000, is_special ? special->outcome : "ok",
 			 !strcmp(what, "read") ? ",\"found\":true" : "");
-		odd += is_odd && i >= odd->until;
+		special += is_special && i >= special->until;
 	}
 	if (!strcmp(verb, "push"))
-		last(&e, "n1", "[1,8],[11,79999],[80001,110000]");
+		final_read(&e, "n1", "[1,8],[11,79999],[80001,110000]");
 	return finish(&e);
 }
 
@@ -672,30 +675,30 @@ static void violations_across_segments(void **state)
 	/*
 	 * An indeterminate write was observed and then overwritten, so its value cannot reappear.
 	 */
-	static const struct odd_op back[] = {{10, 0, "write", A, "unknown"},
-					     {11, 0, "read", A, "ok"},
-					     {80000, 0, "read", A, "ok"},
-					     {0}};
+	static const struct special_op reappears[] = {{10, 0, "write", A, "unknown"},
+						      {11, 0, "read", A, "ok"},
+						      {80000, 0, "read", A, "ok"},
+						      {0}};
 	/* Both were retried, so their values can reappear. */
-	static const struct odd_op late[] = {{10, 0, "write", A, "unknown"},
-					     {11, 0, "write", A, "unknown"},
-					     {12, 0, "write", B, "unknown"},
-					     {13, 0, "write", B, "unknown"},
-					     {14, 0, "read", A, "ok"},
-					     {16, 0, "read", A, "ok"},
-					     {18, 30000, "read", B, "ok"},
-					     {30002, 0, "read", B, "ok"},
-					     {0}};
-	static const struct odd_op twice[] = {
+	static const struct special_op retried[] = {{10, 0, "write", A, "unknown"},
+						    {11, 0, "write", A, "unknown"},
+						    {12, 0, "write", B, "unknown"},
+						    {13, 0, "write", B, "unknown"},
+						    {14, 0, "read", A, "ok"},
+						    {16, 0, "read", A, "ok"},
+						    {18, 30000, "read", B, "ok"},
+						    {30002, 0, "read", B, "ok"},
+						    {0}};
+	static const struct special_op twice[] = {
 		{10, 0, "pop", 9, "ok"}, {80000, 0, "pop", 9, "ok"}, {0}};
-	_cleanup_json_ json_t *s = long_history(WORKLOAD("register"), "write", back);
-	_cleanup_json_ json_t *right = long_history(WORKLOAD("register"), "write", late);
+	_cleanup_json_ json_t *s = long_history(WORKLOAD("register"), "write", reappears);
+	_cleanup_json_ json_t *valid = long_history(WORKLOAD("register"), "write", retried);
 	_cleanup_json_ json_t *queue = long_history(WORKLOAD("queue"), "push", twice);
 
 	(void)state;
 	assert_string_at(s, "checks.0.verdict", "fail");
 	assert_number(s, "checks.0.violations", 1);
-	assert_string_at(right, "checks.0.verdict", "pass");
+	assert_string_at(valid, "checks.0.verdict", "pass");
 	assert_string_at(queue, "checks.0.verdict", "fail");
 }
 

@@ -14,8 +14,8 @@ enum { T = 1200, NODES = 3, HOSTS = 2, OPS = 60, ERROR_MAX = 120 };
 struct truth {
 	int skew[HOSTS], epsilon[HOSTS], host_of[NODES];
 	int epoch[NODES][T]; /* the claimed epoch; -1: none */
-	int overlap, shared, on_one_host;
-	bool two[T]; /* two or more nodes claim */
+	int overlap_ms, same_epoch_ms, on_one_host_ms;
+	bool two_leaders[T]; /* two or more nodes claim */
 	bool acked_by[NODES];
 };
 
@@ -50,10 +50,10 @@ static void generate_truth(struct truth *w, struct rng *r)
 			for (int b = a + 1; b < NODES; b++) {
 				if (w->epoch[a][t] < 0 || w->epoch[b][t] < 0)
 					continue;
-				w->overlap += !w->two[t];
-				w->two[t] = true;
-				w->shared += w->epoch[a][t] == w->epoch[b][t];
-				w->on_one_host += w->host_of[a] == w->host_of[b];
+				w->overlap_ms += !w->two_leaders[t];
+				w->two_leaders[t] = true;
+				w->same_epoch_ms += w->epoch[a][t] == w->epoch[b][t];
+				w->on_one_host_ms += w->host_of[a] == w->host_of[b];
 			}
 }
 
@@ -100,7 +100,7 @@ static void writes(struct ev_record *e, struct truth *w, struct rng *r)
 		bool within = true;
 
 		for (int t = from; t <= to; t++)
-			within &= w->two[t] && w->epoch[node][t] >= 0;
+			within &= w->two_leaders[t] && w->epoch[node][t] >= 0;
 		w->acked_by[node] |= within;
 		acked(e, host, node, i, from + skew, to + skew);
 	}
@@ -122,25 +122,26 @@ static void check(const struct truth *w, const struct split_resource *s, int rou
 
 	for (int n = 0; n < NODES; n++)
 		acked += w->acked_by[n];
-	if (s->same_epoch == 1 && s->reused_epoch == HISTORY_NONE && !w->shared)
-		fail_msg("round %d: two in one epoch, and there were none", round);
-	if (s->must_ns && !w->overlap)
+	if (s->same_epoch == 1 && s->reused_epoch == HISTORY_NONE && !w->same_epoch_ms)
+		fail_msg("round %d: two leaders in one epoch were reported, but there were none",
+			 round);
+	if (s->must_ns && !w->overlap_ms)
 		fail_msg("round %d: %.0f ms of two leaders, and there were none", round,
 			 (double)s->must_ns / NS_PER_MS);
 	if (s->level >= 3 && acked < 2)
 		fail_msg("round %d: two sides acknowledged, and %d did", round, acked);
 	/* before the first sample and after the last nothing is known */
-	if (s->may_ns < (int64_t)(w->overlap - 60) * NS_PER_MS)
+	if (s->may_ns < (int64_t)(w->overlap_ms - 60) * NS_PER_MS)
 		fail_msg("round %d: at most %.0f ms, and there were %d", round,
-			 (double)s->may_ns / NS_PER_MS, w->overlap);
-	if (!s->must_ns && w->on_one_host > 500)
-		fail_msg("round %d: one host saw %d ms of two leaders", round, w->on_one_host);
+			 (double)s->may_ns / NS_PER_MS, w->overlap_ms);
+	if (!s->must_ns && w->on_one_host_ms > 500)
+		fail_msg("round %d: one host saw %d ms of two leaders", round, w->on_one_host_ms);
 }
 
 static void what_is_certain_is_true(void **state)
 {
 	struct rng r = rng__fork(3, 0);
-	int found = 0, shared = 0, served = 0;
+	int found = 0, same_epoch_ms = 0, served = 0;
 
 	(void)state;
 	for (int round = 0; round < 1000; round++) {
@@ -153,11 +154,11 @@ static void what_is_certain_is_true(void **state)
 		ev__analyze(&e, &m);
 		check(&w, &m.a.split.v[0], round);
 		found += m.a.split.v[0].must_ns > 0;
-		shared += m.a.split.v[0].same_epoch == 1;
+		same_epoch_ms += m.a.split.v[0].same_epoch == 1;
 		served += m.a.split.level >= 3;
 	}
 	/* the test is not vacuous */
-	assert_true(found > 100 && shared > 10 && served > 10);
+	assert_true(found > 100 && same_epoch_ms > 10 && served > 10);
 }
 
 /*
@@ -169,7 +170,7 @@ static void served_by_another_host(void **state)
 	static const int epsilon[HOSTS] = {100, 100};
 
 	(void)state;
-	for (int sure = 0; sure < 2; sure++) {
+	for (int certain = 0; certain < 2; certain++) {
 		struct ev_record e;
 		_cleanup_finished_ struct finished_record m;
 
@@ -178,10 +179,10 @@ static void served_by_another_host(void **state)
 			for (int n = 0; n < 2; n++)
 				sample(&e, 0, n, t, t >= 2000 && t < 4000 ? n + 1 : -1);
 		acked(&e, 1, 0, 1, 3000, 3010);
-		acked(&e, 1, 1, 2, sure ? 2200 : 2190, 2210);
+		acked(&e, 1, 1, 2, certain ? 2200 : 2190, 2210);
 		ev__analyze(&e, &m);
 		assert_int_equal(m.a.split.v[0].must_ns, 1980 * NS_PER_MS);
-		assert_int_equal(m.a.split.level, sure ? 3 : 1);
+		assert_int_equal(m.a.split.level, certain ? 3 : 1);
 	}
 }
 

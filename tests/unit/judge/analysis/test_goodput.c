@@ -41,7 +41,7 @@ static void names_the_fault_that_ended_the_service(void **state)
 }
 
 /* The service is back 6 s after the first heal, but a second fault begins after 2 s. */
-static void the_next_fault_leaves_a_bound(void **state)
+static void the_next_fault_makes_recovery_a_lower_bound(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
 	struct ev_record e;
@@ -186,7 +186,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(recovery),
 		cmocka_unit_test(names_the_fault_that_ended_the_service),
-		cmocka_unit_test(the_next_fault_leaves_a_bound),
+		cmocka_unit_test(the_next_fault_makes_recovery_a_lower_bound),
 		cmocka_unit_test(a_pause_is_no_relapse),
 		cmocka_unit_test(latencies_are_order_statistics),
 	};

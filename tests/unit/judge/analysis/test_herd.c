@@ -10,14 +10,14 @@ static int flood_syn(int i)
 	return i < 100 ? 1 : i < 200 ? 2 : i == 202 ? 60 : 1;
 }
 
-static void numbers_of_a_service(void **state)
+static void metrics_of_a_service(void **state)
 {
 	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 	const json_t *m;
 
 	(void)state;
-	a_cut(&e, NULL);
+	start_with_partition(&e, NULL);
 	/* from two clients, one of which is unidentified */
 	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, flood_syn});
 	bins(&e, (struct herd_series){"other", "n2", 80, 100, 300, flood_syn});
@@ -107,7 +107,7 @@ static void steady_traffic_is_not_a_herd(void **state)
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
-	a_cut(&e, NULL);
+	start_with_partition(&e, NULL);
 	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, steady, steady, steady});
 	s = ev__until(&e, 30000, "end");
 	assert_string_at(s, "herd.kind", "none");
@@ -136,7 +136,7 @@ static void a_connection_storm(void **state)
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
-	a_cut(&e, NULL);
+	start_with_partition(&e, NULL);
 	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, surge, .first_bytes = surge});
 	listen(&e, 100, 3, 0);
 	listen(&e, 20500, 129, 40);
@@ -179,7 +179,7 @@ static void a_full_queue_is_not_a_connection_storm(void **state)
 		struct ev_record e;
 		_cleanup_json_ json_t *s = NULL;
 
-		a_cut(&e, NULL);
+		start_with_partition(&e, NULL);
 		bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, hangs ? surge : steady,
 					      .first_bytes = hangs ? until_the_fault : steady});
 		listen(&e, 20500, 129, 40);
@@ -201,7 +201,7 @@ static void a_periodic_job_is_no_herd(void **state)
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
-	a_cut(&e, NULL);
+	start_with_partition(&e, NULL);
 	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, every_3_s});
 	s = ev__until(&e, 30000, "end");
 	assert_string_at(s, "herd.kind", "none");
@@ -215,7 +215,7 @@ static void the_backlog_of_a_workload_is_no_flood(void **state)
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
-	a_cut(&e, NULL);
+	start_with_partition(&e, NULL);
 	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, flood_syn});
 	for (int i = 0; i < 60; i++)
 		request(&e, i, 0, 19400 + 10 * i, 20200 + i, 20205 + i, "ok", ",\"conn\":true");
@@ -243,7 +243,7 @@ static void retried(struct ev_record *e, bool forever, const char *cause)
 	ev__phase(e, 31500, "end");
 }
 
-static int anew(int i)
+static int more_in_the_fault(int i)
 {
 	return i >= 100 && i < 200 ? 3 : i % 2;
 }
@@ -255,7 +255,7 @@ static void a_retry_storm(void **state)
 	const json_t *m;
 
 	(void)state;
-	a_cut(&e, NULL);
+	start_with_partition(&e, NULL);
 	retried(&e, false, "");
 	s = ev__summary(&e);
 	assert_string_at(s, "herd.kind", "retry storm");
@@ -283,7 +283,7 @@ static void a_few_retries_are_not_a_storm(void **state)
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
-	a_cut(&e, NULL);
+	start_with_partition(&e, NULL);
 	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, one_per_attempt});
 	for (int i = 0; i < 290; i++) {
 		int64_t t = 100 * (int64_t)i;
@@ -306,8 +306,8 @@ static void an_intermediary_retries(void **state)
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
-	a_cut(&e, NULL);
-	bins(&e, (struct herd_series){"n2", "n3", 80, 100, 300, anew});
+	start_with_partition(&e, NULL);
+	bins(&e, (struct herd_series){"n2", "n3", 80, 100, 300, more_in_the_fault});
 	s = ev__until(&e, 30000, "end");
 	assert_string_at(s, "herd.kind", "retry storm");
 	assert_true(
@@ -342,7 +342,7 @@ static void more_connections_need_not_be_retries(void **state)
 		/* The baseline has only the connections of clients that start. */
 		{{"n2", "n3", 80, 100, 300, starting}},
 		/* All of them were served. */
-		{{"n2", "n3", 80, 100, 300, anew, .first_bytes = anew}},
+		{{"n2", "n3", 80, 100, 300, more_in_the_fault, .first_bytes = more_in_the_fault}},
 	};
 
 	(void)state;
@@ -350,7 +350,7 @@ static void more_connections_need_not_be_retries(void **state)
 		struct ev_record e;
 		_cleanup_json_ json_t *s = NULL;
 
-		a_cut(&e, NULL);
+		start_with_partition(&e, NULL);
 		bins(&e, cases[i].series);
 		s = ev__until(&e, 30000, "end");
 		if (cases[i].kind)
@@ -412,7 +412,7 @@ static void a_metastable_failure(void **state)
 		_cleanup_json_ json_t *s = NULL;
 		_cleanup_json_ json_t *expected = json_maybe(cases[i].metastable);
 
-		a_cut(&e, NULL);
+		start_with_partition(&e, NULL);
 		bins(&e, (struct herd_series){
 				 "n1", "n2", 80, 100, 300, tripled, .first_us = queueing_us,
 				 .bytes = tripled, .data = tripled, .responses = cases[i].responses,
@@ -440,7 +440,7 @@ static void vanished_load_is_not_metastable(void **state)
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
-	a_cut(&e, NULL);
+	start_with_partition(&e, NULL);
 	for (int i = 0; i < 100; i++)
 		request(&e, i, 0, 100 * (int64_t)i, 100 * (int64_t)i, 100 * (int64_t)i + 5, "ok",
 			"");
@@ -497,7 +497,7 @@ static void batches_are_not_a_retry_period(void **state)
 		struct ev_record e;
 		_cleanup_json_ json_t *s = NULL;
 
-		a_cut(&e, NULL);
+		start_with_partition(&e, NULL);
 		bins(&e, (struct herd_series){"n1", "n2", 80, 50, 600, each_400_ms, NULL, NULL,
 					      fast ? response_in_3_ms : response_in_380_ms});
 		s = ev__until(&e, 30000, "end");
@@ -515,7 +515,7 @@ static void batches_are_not_a_retry_period(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(numbers_of_a_service),
+		cmocka_unit_test(metrics_of_a_service),
 		cmocka_unit_test(a_mass_close),
 		cmocka_unit_test(short_connections_are_not_a_mass_close),
 		cmocka_unit_test(steady_traffic_is_not_a_herd),

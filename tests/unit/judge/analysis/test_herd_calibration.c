@@ -25,16 +25,16 @@
 
 #define SEEDS 20
 
-enum number { AMPLIFICATION, PBR, FANO, R_3S, SETTLED, NUMBERS };
+enum metric { AMPLIFICATION, PBR, FANO, R_3S, SETTLED, METRICS };
 
-static const double table[POLICIES][NUMBERS] = {
+static const double table[POLICIES][METRICS] = {
 	[IMMEDIATE] = {5.4, 10.2, 49, 0.01, 1.5},
 	[FIXED] = {1.8, 7.2, 31, 0.76, 2.0},
 	[FULL_JITTER] = {2.7, 1.8, 0.84, 0.10, 5.5},
 };
 
 struct policy_result {
-	double v[NUMBERS];
+	double v[METRICS];
 	enum herd_kind kind;
 	double period_s; /* -1: none */
 	double attempts_per_op;
@@ -51,12 +51,12 @@ static struct policy_result run(enum policy policy, uint64_t seed)
 {
 	static const struct population clients = {
 		.think_s = 5.6,
-		.learn_min_s = 0.78,
-		.learn_max_s = 1.42,
+		.detect_min_s = 0.78,
+		.detect_max_s = 1.42,
 		.per_s = 450,
 		.base_s = 0.6,
 		.cap_s = 6.5,
-		.off_s = 0.2,
+		.timer_error_s = 0.2,
 	};
 	struct window cut = {(int64_t)(CUT_S * NS_PER_S), (int64_t)(HEAL_S * NS_PER_S)};
 	struct history_fault fault = {.name = "cut", .actual = {&cut, 1}};
@@ -70,7 +70,7 @@ static struct policy_result run(enum policy policy, uint64_t seed)
 	struct recovery_time recovered = {HISTORY_NONE, false};
 	struct herd x = {0};
 	struct arrivals a = {0};
-	struct history_op one;
+	struct history_op attempt;
 	struct policy_result o;
 
 	population__run(&clients, policy, seed, &h);
@@ -78,8 +78,8 @@ static struct policy_result run(enum policy policy, uint64_t seed)
 	assert_int_equal(x.n, 1);
 	a.v = calloc(h.n_attempts, sizeof(*a.v));
 	for (size_t i = 0; i < h.n_attempts; i++)
-		if (history__attempt(&h, i, &one))
-			a.v[a.n++] = (struct arrival){one.invoke_ns, 1};
+		if (history__attempt(&h, i, &attempt))
+			a.v[a.n++] = (struct arrival){attempt.invoke_ns, 1};
 	o = (struct policy_result){
 		.v = {x.v[0].amplification, x.v[0].heal.peak_per_s / x.v[0].baseline.per_s,
 		      x.v[0].heal.fano,
@@ -104,7 +104,7 @@ static int run_all(void **state)
 	return 0;
 }
 
-static double mean(enum policy p, enum number n)
+static double mean(enum policy p, enum metric n)
 {
 	double sum = 0;
 
@@ -113,7 +113,7 @@ static double mean(enum policy p, enum number n)
 	return sum / SEEDS;
 }
 
-static double extreme(enum policy p, enum number n, int sign)
+static double extreme(enum policy p, enum metric n, int sign)
 {
 	double x = outcomes[p][0].v[n];
 
@@ -124,25 +124,25 @@ static double extreme(enum policy p, enum number n, int sign)
 
 static void matches_the_measurements(void **state)
 {
-	static const double relative[NUMBERS] = {0.10, 0.50, 0.55, 0, 0};
-	static const double absolute[NUMBERS] = {0, 0, 0, 0.1, 1.6};
+	static const double relative[METRICS] = {0.10, 0.50, 0.55, 0, 0};
+	static const double absolute[METRICS] = {0, 0, 0, 0.1, 1.6};
 
 	(void)state;
 	for (enum policy p = 0; p < POLICIES; p++)
-		for (enum number n = 0; n < NUMBERS; n++) {
-			double x = mean(p, n), off = relative[n] * table[p][n] + absolute[n];
+		for (enum metric n = 0; n < METRICS; n++) {
+			double x = mean(p, n), tolerance = relative[n] * table[p][n] + absolute[n];
 
-			if (!(fabs(x - table[p][n]) <= off))
-				fail_msg("policy %u, number %u: %f is not within %f of %f", p, n, x,
-					 off, table[p][n]);
+			if (!(fabs(x - table[p][n]) <= tolerance))
+				fail_msg("policy %u, metric %u: %f is not within %f of %f", p, n, x,
+					 tolerance, table[p][n]);
 		}
 }
 
 /* Every seed of one policy is above every seed of the other, so no run can be misclassified. */
-static void above(enum policy a, enum policy b, enum number n)
+static void above(enum policy a, enum policy b, enum metric n)
 {
 	if (!(extreme(a, n, -1) > extreme(b, n, 1)))
-		fail_msg("number %u: policy %u has %f, policy %u has %f", n, a, extreme(a, n, -1),
+		fail_msg("metric %u: policy %u has %f, policy %u has %f", n, a, extreme(a, n, -1),
 			 b, extreme(b, n, 1));
 }
 
@@ -157,7 +157,7 @@ static void policies_are_distinguishable(void **state)
 	above(FIXED, FULL_JITTER, FANO);
 	above(FIXED, IMMEDIATE, R_3S);
 	above(FIXED, FULL_JITTER, R_3S);
-	/* in windows of 0.5 s only the means differ in order */
+	/* settling time has a resolution of 0.5 s, so only its means can be ordered */
 	assert_true(mean(FULL_JITTER, SETTLED) > mean(FIXED, SETTLED) + 0.5);
 	assert_true(mean(FIXED, SETTLED) > mean(IMMEDIATE, SETTLED) + 0.5);
 }

@@ -17,7 +17,7 @@ static int downstream(int i)
 	return i % 2 ? 3 : 2;
 }
 
-static void fetches(struct ev_record *e, bool keys, int different)
+static void fetches(struct ev_record *e, bool keys, int n_keys)
 {
 	char more[32] = "";
 
@@ -28,7 +28,7 @@ static void fetches(struct ev_record *e, bool keys, int different)
 				     NULL, NULL});
 	for (int i = 0; i < 16; i++) {
 		if (keys)
-			snprintf(more, sizeof(more), ",\"key\":%d", i % different);
+			snprintf(more, sizeof(more), ",\"key\":%d", i % n_keys);
 		request(e, i, 0, 14950, 14950, 15250, "ok", more);
 	}
 	ev__phase(e, 30000, "end");
@@ -132,7 +132,7 @@ static void a_plain_proxy_is_not_a_cache(void **state)
 		struct ev_record e;
 		_cleanup_json_ json_t *s = NULL;
 
-		a_cut(&e, NULL);
+		start_with_partition(&e, NULL);
 		bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, downstream, downstream,
 					      downstream, .packets = ten});
 		bins(&e, (struct herd_series){"n2", "n3", 8080, 100, 300, upstream, upstream,
@@ -162,7 +162,7 @@ static void a_load_balancer_is_not_a_cache(void **state)
 		struct ev_record e;
 		_cleanup_json_ json_t *s = NULL;
 
-		a_cut(&e, NULL);
+		start_with_partition(&e, NULL);
 		bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, downstream, downstream,
 					      downstream,
 					      .packets = late ? ten_after_the_baseline : ten});
@@ -176,7 +176,7 @@ static void a_load_balancer_is_not_a_cache(void **state)
 }
 
 /* Connections are persistent; waiting clients open a few more. */
-static int kept(int i)
+static int persistent(int i)
 {
 	return i == 0 ? 20 : i == 150 ? 12 : 0;
 }
@@ -200,8 +200,8 @@ static void a_stampede_behind_persistent_connections(void **state)
 		_cleanup_json_ json_t *s = NULL;
 
 		ev__run(&e, (struct ev_run){.faults = "", .workloads = HTTP});
-		bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, kept, kept, NULL, NULL,
-					      more ? all_at_once : evenly});
+		bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, persistent, persistent,
+					      NULL, NULL, more ? all_at_once : evenly});
 		bins(&e, (struct herd_series){"n2", "n3", 8080, 100, 300, upstream, upstream,
 					      upstream_end});
 		s = ev__until(&e, 30000, "end");

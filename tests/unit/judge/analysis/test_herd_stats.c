@@ -56,10 +56,10 @@ static struct window window(double from_s, double to_s)
 	return (struct window){(int64_t)(from_s * S), (int64_t)(to_s * S)};
 }
 
-static void near(double x, double y, double off)
+static void near(double x, double y, double tolerance)
 {
-	if (!(fabs(x - y) <= off))
-		fail_msg("%f is not within %f of %f", x, off, y);
+	if (!(fabs(x - y) <= tolerance))
+		fail_msg("%f is not within %f of %f", x, tolerance, y);
 }
 
 /* ---- rates ---- */

@@ -303,7 +303,7 @@ static void the_run_event_is_first_and_unique(void **state)
 		struct error err = {0};
 
 		if (read_text(bad[i], strlen(bad[i]), &h, &err) != -EINVAL || !*err.msg)
-			fail_msg("%s was taken", bad[i]);
+			fail_msg("%s was accepted", bad[i]);
 	}
 	refused("{\"t_ns\":0,\"type\":\"run\",\"version\":1,\"name\":\"x\",\"duration_ns\":1,"
 		"\"traffic_bin_ns\":1}",

@@ -139,8 +139,7 @@ static void many_operations_spill_to_a_file(void **state)
 	expect_own_copy(&h, n);
 	assert_int_equal(rmdir(dir), 0);
 	if (!h.ops.mapped)
-		print_message(
-			"no file in /tmp: its file system has none without names, or is full\n");
+		print_message("no file in /tmp: its file system has no O_TMPFILE, or is full\n");
 	history_ops__sort(&h.ops);
 	for (size_t i = 0; i < n; i++)
 		if (history__op(&h, i).value != (int64_t)(i ^ 1))

@@ -15,7 +15,7 @@
 static const struct {
 	const char *responses, *probe;
 	const char *verdict; /* NULL: not known yet */
-	int bad, row;
+	int failed, consecutive;
 } cases[] = {
 	{"", PROBE("3", "0"), NULL, 0, 0},
 	{"++", PROBE("3", "0"), "pass", 0, 0},
@@ -67,9 +67,9 @@ static void test_verdicts(void **state)
 			fail_msg("`%s`: found %s, expected %s", cases[i].responses,
 				 verdict ? verdict : "nothing",
 				 cases[i].verdict ? cases[i].verdict : "nothing");
-		assert_int_equal(json_integer_value(json_object_get(p, "failed")), cases[i].bad);
+		assert_int_equal(json_integer_value(json_object_get(p, "failed")), cases[i].failed);
 		assert_int_equal(json_integer_value(json_object_get(p, "consecutive_failures")),
-				 cases[i].row);
+				 cases[i].consecutive);
 		json_decref(o);
 		history__free(h);
 	}

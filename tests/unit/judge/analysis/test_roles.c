@@ -101,7 +101,7 @@ static void one_of_several_writers_is_no_replica(void **state)
 }
 
 /* The last write of n1 is just before the heal, and excuses the refusals of the next 2 s. */
-static void windows_classify_requests_as_the_run_does(void **state)
+static void phases_classify_requests_as_the_run_does(void **state)
 {
 	_cleanup_json_ json_t *s = stops_accepting(WORKLOAD_OF("redis"), "read_only", 100, 200);
 
@@ -194,7 +194,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(only_a_replica_may_refuse),
 		cmocka_unit_test(one_of_several_writers_is_no_replica),
-		cmocka_unit_test(windows_classify_requests_as_the_run_does),
+		cmocka_unit_test(phases_classify_requests_as_the_run_does),
 		cmocka_unit_test(a_follower_forwards_to_the_leader_of_its_epoch),
 		cmocka_unit_test(a_gap_that_ends_hides_no_shared_epoch),
 		cmocka_unit_test(an_untested_overlap_proves_no_upper_limit),

@@ -38,7 +38,7 @@ static void a_claim_between_its_samples(void **state)
 	assert_int_equal(c[0].outer.start_ns, MS(0));
 	assert_int_equal(c[0].outer.end_ns, MS(101));
 	assert_int_equal(c[0].epoch, 5);
-	assert_int_equal(c[0].end, CLAIM_DENIED);
+	assert_int_equal(c[0].end, CLAIM_OTHER_ROLE);
 	/* one sample: nothing is certain */
 	assert_int_equal(c[1].inner.start_ns, MS(121));
 	assert_int_equal(c[1].inner.end_ns, MS(120));
@@ -48,7 +48,7 @@ static void a_claim_between_its_samples(void **state)
 	/* the next epoch may have begun with the last sample of the one before */
 	assert_int_equal(c[2].outer.start_ns, MS(120));
 	assert_int_equal(c[2].outer.end_ns, MS(161));
-	assert_int_equal(c[2].end, CLAIM_RECORD);
+	assert_int_equal(c[2].end, CLAIM_RECORD_ENDED);
 }
 
 /* With samples every 20 ms, a sampling gap is over 150 ms. A claim continues through one of 1 s. */
@@ -259,13 +259,13 @@ static void a_frozen_server_claims_nothing(void **state)
 
 	(void)state;
 	/* 0: it resumes; 1: a client got a response; 2: its record ends; 3: it stays paused */
-	for (int way = 0; way < 4; way++) {
-		bool has_clients = way == 1, known = way == 0 || way == 3;
+	for (int variant = 0; variant < 4; variant++) {
+		bool has_clients = variant == 1, known = variant == 0 || variant == 3;
 		_cleanup_json_ json_t *s = NULL;
 
 		ev__run(&e, (struct ev_run){.faults = "", .workloads = has_clients ? CLIENTS : ""});
 		ev__roles(&e, "n1", 0, 1000, 1, 5);
-		for (int ms = 1000; ms < (way == 3 ? 5000 : 3000); ms += 100)
+		for (int ms = 1000; ms < (variant == 3 ? 5000 : 3000); ms += 100)
 			ev__line(&e,
 				 "{\"t_ns\":%d" MS_JSON ",\"type\":\"role\",\"resource\":\"db\","
 				 "\"node\":\"n1\",\"send_ns\":%d" MS_JSON ",\"recv_ns\":%d" MS_JSON
@@ -273,7 +273,7 @@ static void a_frozen_server_claims_nothing(void **state)
 				 "\"epoch\":null,\"leader\":null,"
 				 "\"error\":\"no response within the timeout\"}",
 				 ms + 90, ms, ms + 90);
-		if (way < 2)
+		if (variant < 2)
 			ev__roles(&e, "n1", 3000, 5000, 0, 6);
 		ev__roles(&e, "n2", 0, 1200, 0, 5);
 		ev__roles(&e, "n2", 1200, 5000, 1, 6);
@@ -282,10 +282,10 @@ static void a_frozen_server_claims_nothing(void **state)
 		s = ev__complete(&e, 5000);
 		assert_string_at(s, "verdict", known ? "pass" : "unknown");
 		assert_true(ev__has_finding(
-			s, way == 0   ? "n1 was unresponsive for 2.0 s from +1.0 s"
-			   : way == 1 ? "db on n1 was not sampled for 2.0 s"
-			   : way == 2 ? "db on n1 was not sampled for 2.0 s from +3.0 s"
-				      : "n1 was unresponsive for 4.0 s"));
+			s, variant == 0	  ? "n1 was unresponsive for 2.0 s from +1.0 s"
+			   : variant == 1 ? "db on n1 was not sampled for 2.0 s"
+			   : variant == 2 ? "db on n1 was not sampled for 2.0 s from +3.0 s"
+					  : "n1 was unresponsive for 4.0 s"));
 		assert_int_equal(!known, ev__has_finding(s, "No split brain longer than 2.0 s"));
 	}
 }

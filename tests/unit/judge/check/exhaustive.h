@@ -119,21 +119,22 @@ static inline bool object__do(enum checker c, struct model_state *x, const struc
 static inline bool exhaustive__from(enum checker c, const struct check_op *ops, size_t n,
 				    uint32_t done, const struct model_state *x)
 {
-	uint32_t due = 0;
+	uint32_t required = 0;
 
 	for (size_t i = 0; i < n; i++)
 		if (!(done >> i & 1) && ops[i].outcome == CHECK_OK)
-			due |= 1u << i;
-	if (!due)
+			required |= 1u << i;
+	if (!required)
 		return true;
 	for (size_t i = 0; i < n; i++) {
-		bool first = !(done >> i & 1) && ops[i].outcome != CHECK_FAIL;
+		bool can_be_next = !(done >> i & 1) && ops[i].outcome != CHECK_FAIL;
 		bool choose = ops[i].kind == CHECK_POP && ops[i].outcome == CHECK_UNKNOWN &&
 			      ops[i].value == CHECK_NIL;
 
-		for (size_t k = 0; k < n && first; k++)
-			first = !(due >> k & 1) || ops[k].complete_ns >= ops[i].invoke_ns;
-		for (size_t choice = 0; first && choice < (choose ? x->n : 1); choice++) {
+		for (size_t k = 0; k < n && can_be_next; k++)
+			can_be_next =
+				!(required >> k & 1) || ops[k].complete_ns >= ops[i].invoke_ns;
+		for (size_t choice = 0; can_be_next && choice < (choose ? x->n : 1); choice++) {
 			struct model_state y = *x;
 
 			if (object__do(c, &y, &ops[i], choice) &&

@@ -9,7 +9,7 @@
 #include "lib/cleanup.h"
 
 /* Limit the times to the range that check__history() accepts. */
-static inline struct check_op outside(struct check_op o)
+static inline struct check_op clamp_times(struct check_op o)
 {
 	if (o.invoke_ns < -CHECK_T_MAX)
 		o.invoke_ns = -CHECK_T_MAX;
@@ -27,20 +27,20 @@ static inline size_t check__relax(enum checker c, const struct check_op *ops, si
 {
 	_cleanup_(relax__reset) struct relax x = {0};
 	_cleanup_free_ size_t *kept = xcalloc(n + 1, sizeof(*kept));
-	_cleanup_free_ struct check_op *own = xcalloc(n + 1, sizeof(*own));
-	size_t n_kept = 0, n_own = 0, m;
+	_cleanup_free_ struct check_op *normalized = xcalloc(n + 1, sizeof(*normalized));
+	size_t n_kept = 0, n_normalized = 0, m;
 
 	for (size_t i = 0; i < n; i++) {
-		if (!op__normalize(&ops[i], &own[n_own]))
+		if (!op__normalize(&ops[i], &normalized[n_normalized]))
 			continue;
 		if (keep[i])
-			kept[n_kept++] = n_own;
-		n_own++;
+			kept[n_kept++] = n_normalized;
+		n_normalized++;
 	}
-	relax__init(&x, c, own, n_own);
+	relax__init(&x, c, normalized, n_normalized);
 	m = relax__build(&x, kept, n_kept);
 	for (size_t i = 0; i < m; i++)
-		ret[i] = outside(x.out[i]);
+		ret[i] = clamp_times(x.out[i]);
 	return m;
 }
 

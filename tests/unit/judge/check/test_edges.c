@@ -19,7 +19,7 @@
 		.kind = CHECK_##k, .invoke_ns = (from), .complete_ns = (to), .value = (v), \
 		__VA_ARGS__                                                                \
 	}
-#define OPEN .outcome = CHECK_UNKNOWN
+#define INDETERMINATE .outcome = CHECK_UNKNOWN
 
 static struct check_result res;
 static struct error err;
@@ -34,7 +34,7 @@ static enum check_verdict verdict(enum checker c, const struct check_op *ops, si
 
 #define VERDICT(c, ops) verdict(CHECKER_##c, ops, ARRAY_SIZE(ops))
 
-static int forget(void **state)
+static int reset_result(void **state)
 {
 	(void)state;
 	check_result__free(&res);
@@ -55,13 +55,18 @@ static void test_empty(void **state)
 
 static void test_only_indeterminate(void **state)
 {
-	const struct check_op reg[] = {OP(WRITE, 0, 1, 1, OPEN), OP(READ, 2, 3, 9, OPEN)};
-	const struct check_op cas[] = {OP(CAS, 0, 1, 1, .arg = 7, OPEN), OP(WRITE, 0, 1, 1, OPEN)};
-	const struct check_op queue[] = {OP(PUSH, 0, 1, 1, OPEN), OP(POP, 0, 0, CHECK_NIL, OPEN)};
-	const struct check_op lock[] = {OP(ACQUIRE, 0, 1, 1, OPEN), OP(ACQUIRE, 0, 1, 2, OPEN),
-					OP(RELEASE, 5, 5, 8, OPEN)};
-	const struct check_op count[] = {OP(ADD, 0, 1, CHECK_NIL, .arg = 1, OPEN)};
-	const struct check_op set[] = {OP(ADD, 0, 1, 1, OPEN), OP(CONTAINS, 2, 3, 1, OPEN)};
+	const struct check_op reg[] = {OP(WRITE, 0, 1, 1, INDETERMINATE),
+				       OP(READ, 2, 3, 9, INDETERMINATE)};
+	const struct check_op cas[] = {OP(CAS, 0, 1, 1, .arg = 7, INDETERMINATE),
+				       OP(WRITE, 0, 1, 1, INDETERMINATE)};
+	const struct check_op queue[] = {OP(PUSH, 0, 1, 1, INDETERMINATE),
+					 OP(POP, 0, 0, CHECK_NIL, INDETERMINATE)};
+	const struct check_op lock[] = {OP(ACQUIRE, 0, 1, 1, INDETERMINATE),
+					OP(ACQUIRE, 0, 1, 2, INDETERMINATE),
+					OP(RELEASE, 5, 5, 8, INDETERMINATE)};
+	const struct check_op count[] = {OP(ADD, 0, 1, CHECK_NIL, .arg = 1, INDETERMINATE)};
+	const struct check_op set[] = {OP(ADD, 0, 1, 1, INDETERMINATE),
+				       OP(CONTAINS, 2, 3, 1, INDETERMINATE)};
 
 	(void)state;
 	assert_int_equal(CHECK_PASS, VERDICT(REGISTER, reg));
@@ -73,7 +78,7 @@ static void test_only_indeterminate(void **state)
 }
 
 /* Operations at the same time are concurrent; one nanosecond orders them. */
-static void test_equal_instants(void **state)
+static void test_equal_timestamps(void **state)
 {
 	struct check_op ops[] = {OP(WRITE, 5, 5, 1), OP(READ, 5, 5, CHECK_NIL), OP(READ, 5, 5, 1)};
 	struct check_op none[] = {OP(PUSH, 5, 5, 1), OP(POP, 5, 5, CHECK_NIL)};
@@ -108,7 +113,7 @@ static void test_refused(void **state)
 	(void)state;
 	refused(CHECKER_REGISTER, (struct check_op)OP(READ, 9, 8, 1),
 		"operation 1: it completed before it was invoked; did a clock go backwards?");
-	refused(CHECKER_REGISTER, (struct check_op)OP(READ, 9, 8, 1, OPEN),
+	refused(CHECKER_REGISTER, (struct check_op)OP(READ, 9, 8, 1, INDETERMINATE),
 		"operation 1: it completed before it was invoked; did a clock go backwards?");
 	refused(CHECKER_REGISTER, (struct check_op)OP(WRITE, 8, 9, CHECK_NIL),
 		"operation 1: it has no value");
@@ -191,13 +196,14 @@ static void test_bounds(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < MANY; i++)
-		ops[i] = (struct check_op)OP(ADD, 0, 1, CHECK_NIL, .arg = 1LL << (i % 60), OPEN);
+		ops[i] = (struct check_op)OP(ADD, 0, 1, CHECK_NIL, .arg = 1LL << (i % 60),
+					     INDETERMINATE);
 	ops[n++] = (struct check_op)OP(READ, 2, 3, 1LL << 40);
-	forget(NULL);
+	reset_result(NULL);
 	assert_int_equal(0, check__history(CHECKER_COUNTER, ops, n, &few, NULL, &res, &err));
 	assert_int_equal(CHECK_INCONCLUSIVE, res.verdict);
 	assert_string_equal("limit reached: too many configurations to store", res.reason);
-	forget(NULL);
+	reset_result(NULL);
 	assert_int_equal(0, check__history(CHECKER_COUNTER, ops, n, &quick, NULL, &res, &err));
 	assert_int_equal(CHECK_INCONCLUSIVE, res.verdict);
 	assert_string_equal("limit reached: too many orders to try", res.reason);
@@ -224,8 +230,8 @@ static void test_many_indeterminate(void **state)
 
 	(void)state;
 	for (int64_t i = 0; i < MANY; i++) {
-		ops[n++] =
-			(struct check_op)OP(CAS, 10 * i, 10 * i + 1, 2 * i, .arg = CHECK_NIL, OPEN);
+		ops[n++] = (struct check_op)OP(CAS, 10 * i, 10 * i + 1, 2 * i, .arg = CHECK_NIL,
+					       INDETERMINATE);
 		ops[n++] = (struct check_op)OP(READ, 10 * i, 10 * i + 1, CHECK_NIL);
 	}
 	assert_int_equal(CHECK_PASS, verdict(CHECKER_CAS, ops, n));
@@ -258,7 +264,7 @@ static void test_messages(void **state)
 	const struct check_op order[] = {OP(PUSH, S, 2 * S, 4), OP(PUSH, 3 * S, 4 * S, 5),
 					 OP(POP, 5 * S, 6 * S, 5), OP(POP, 7 * S, 8 * S, 4)};
 	const struct check_op held[] = {OP(ACQUIRE, S, 2 * S, 1, .process = 1),
-					OP(EXPIRE, 9 * S, 9 * S, 1, OPEN, .process = 1),
+					OP(EXPIRE, 9 * S, 9 * S, 1, INDETERMINATE, .process = 1),
 					OP(ACQUIRE, 3 * S, 4 * S, 2, .process = 2)};
 	const struct check_op fence[] = {OP(WRITE, S, 2 * S, 34, .process = 2),
 					 OP(WRITE, 3 * S, 4 * S, 33, .process = 1)};
@@ -342,16 +348,18 @@ static void test_reported_order(void **state)
 
 static void test_bank(void **state)
 {
-	const struct check_op ops[] = {
-		OP(READ, 0, 1, 100, .arg = 100), OP(READ, 8000000, 9000000, -1, .arg = 100),
-		OP(READ, 0, 2000000, 103, .arg = 100), OP(READ, 0, 1, 7, .arg = 100, OPEN)};
+	const struct check_op ops[] = {OP(READ, 0, 1, 100, .arg = 100),
+				       OP(READ, 8000000, 9000000, -1, .arg = 100),
+				       OP(READ, 0, 2000000, 103, .arg = 100),
+				       OP(READ, 0, 1, 7, .arg = 100, INDETERMINATE)};
 
 	(void)state;
 	assert_int_equal(CHECK_PASS, verdict(CHECKER_BANK, ops, 1));
 	assert_int_equal(CHECK_VIOLATION, VERDICT(BANK, ops));
 	assert_int_equal(2, res.violations);
-	assert_string_equal("read of key 0 by c0 at 0.002 s found a total of 103, not 100",
-			    res.message);
+	assert_string_equal(
+		"the accounts of key 0 had a total of 103, not 100, in a read at 0.002 s by c0",
+		res.message);
 }
 
 /* The lease of 100 ns was renewed by a request that was sent at 50. Another lease lasts longer. */
@@ -375,14 +383,21 @@ static void test_lease(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_empty),	       cmocka_unit_test(test_only_indeterminate),
-		cmocka_unit_test(test_equal_instants), cmocka_unit_test(test_refused),
-		cmocka_unit_test(test_limits),	       cmocka_unit_test(test_keys),
-		cmocka_unit_test(test_written_twice),  cmocka_unit_test(test_bounds),
-		cmocka_unit_test(test_pushed_twice),   cmocka_unit_test(test_many_indeterminate),
-		cmocka_unit_test(test_messages),       cmocka_unit_test(test_reported_order),
-		cmocka_unit_test(test_bank),	       cmocka_unit_test(test_lease),
+		cmocka_unit_test(test_empty),
+		cmocka_unit_test(test_only_indeterminate),
+		cmocka_unit_test(test_equal_timestamps),
+		cmocka_unit_test(test_refused),
+		cmocka_unit_test(test_limits),
+		cmocka_unit_test(test_keys),
+		cmocka_unit_test(test_written_twice),
+		cmocka_unit_test(test_bounds),
+		cmocka_unit_test(test_pushed_twice),
+		cmocka_unit_test(test_many_indeterminate),
+		cmocka_unit_test(test_messages),
+		cmocka_unit_test(test_reported_order),
+		cmocka_unit_test(test_bank),
+		cmocka_unit_test(test_lease),
 	};
 
-	return cmocka_run_group_tests(tests, NULL, forget);
+	return cmocka_run_group_tests(tests, NULL, reset_result);
 }

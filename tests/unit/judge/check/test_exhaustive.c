@@ -144,7 +144,7 @@ static void respond_correctly(struct rng *r, enum checker c, struct model_state 
 		o->outcome = CHECK_FAIL;
 }
 
-/* An unknown response is not recorded, but a read without one is. */
+/* Makes @o indeterminate. A pop or a counter's add also loses the value that it returned. */
 static void lose_response(enum checker c, struct check_op *o)
 {
 	o->outcome = CHECK_UNKNOWN;
@@ -152,11 +152,11 @@ static void lose_response(enum checker c, struct check_op *o)
 		o->value = CHECK_NIL;
 }
 
-static size_t make(struct rng *r, enum checker c, struct check_op *ops)
+static size_t generate_history(struct rng *r, enum checker c, struct check_op *ops)
 {
 	size_t n = 1 + rng__below(r, N_MAX), order[N_MAX];
 	int64_t span = 2 + upto(r, 12), at[N_MAX];
-	bool truly = chance(r, 50);
+	bool from_correct_object = chance(r, 50);
 	struct model_state x = object__new(c);
 
 	memset(ops, 0, n * sizeof(*ops));
@@ -179,12 +179,12 @@ static size_t make(struct rng *r, enum checker c, struct check_op *ops)
 				order[k] = t;
 			}
 	for (size_t i = 0; i < n; i++) {
-		if (truly)
+		if (from_correct_object)
 			respond_correctly(r, c, &x, &ops[order[i]]);
 		else
 			respond_randomly(r, c, n, &ops[order[i]]);
 	}
-	if (truly && chance(r, 50))
+	if (from_correct_object && chance(r, 50))
 		respond_randomly(r, c, n, &ops[rng__below(r, n)]);
 	for (size_t i = 0; i < n; i++)
 		if (chance(r, 15))
@@ -195,16 +195,16 @@ static size_t make(struct rng *r, enum checker c, struct check_op *ops)
 }
 
 /* Indeterminate pops together with pops that returned nothing: see check.h. */
-static bool one_sided(enum checker c, const struct check_op *ops, size_t n)
+static bool may_miss_violation(enum checker c, const struct check_op *ops, size_t n)
 {
-	bool taker = false, empty = false;
+	bool unknown_pop = false, empty = false;
 
 	for (size_t i = 0; i < n; i++) {
-		taker |= ops[i].kind == CHECK_POP && ops[i].outcome == CHECK_UNKNOWN;
+		unknown_pop |= ops[i].kind == CHECK_POP && ops[i].outcome == CHECK_UNKNOWN;
 		empty |= ops[i].kind == CHECK_POP && ops[i].outcome == CHECK_OK &&
 			 ops[i].value == CHECK_NIL;
 	}
-	return (c == CHECKER_QUEUE || c == CHECKER_FIFO) && taker && empty;
+	return (c == CHECKER_QUEUE || c == CHECKER_FIFO) && unknown_pop && empty;
 }
 
 static void show(enum checker c, const struct check_op *ops, size_t n, const char *what)
@@ -233,7 +233,7 @@ static bool is_minimal(enum checker c, const struct check_op *ops, size_t n,
 	for (size_t i = 0; i < res->n_witness; i++) {
 		keep[res->witness[i]] = false;
 		m = check__relax(c, ops, n, keep, relaxed);
-		if (!exhaustive__holds(c, relaxed, m) && !one_sided(c, relaxed, m))
+		if (!exhaustive__holds(c, relaxed, m) && !may_miss_violation(c, relaxed, m))
 			return false;
 		keep[res->witness[i]] = true;
 	}
@@ -244,12 +244,12 @@ struct exhaustive_totals {
 	uint64_t pass, violation, missed;
 };
 
-static void one(struct rng *r, enum checker c, struct exhaustive_totals *t)
+static void check_random_history(struct rng *r, enum checker c, struct exhaustive_totals *t)
 {
 	struct check_op ops[N_MAX];
 	struct check_result res = {0};
 	struct error err = {0};
-	size_t n = make(r, c, ops);
+	size_t n = generate_history(r, c, ops);
 	bool holds = exhaustive__holds(c, ops, n);
 
 	if (check__history(c, ops, n, NULL, NULL, &res, &err)) {
@@ -258,7 +258,7 @@ static void one(struct rng *r, enum checker c, struct exhaustive_totals *t)
 	}
 	t->pass += res.verdict == CHECK_PASS;
 	t->violation += res.verdict == CHECK_VIOLATION;
-	if (res.verdict == CHECK_PASS && !holds && one_sided(c, ops, n)) {
+	if (res.verdict == CHECK_PASS && !holds && may_miss_violation(c, ops, n)) {
 		t->missed++;
 	} else if (res.verdict != (holds ? CHECK_PASS : CHECK_VIOLATION)) {
 		show(c, ops, n, holds ? "called a violation" : "called linearizable");
@@ -267,7 +267,7 @@ static void one(struct rng *r, enum checker c, struct exhaustive_totals *t)
 	}
 	if (res.verdict == CHECK_VIOLATION &&
 	    (!res.minimal || !res.message || !*res.message || !is_minimal(c, ops, n, &res))) {
-		show(c, ops, n, "its witness is not the least");
+		show(c, ops, n, "its witness is not minimal");
 		for (size_t i = 0; i < res.n_witness; i++)
 			print_message("  witness: %zu\n", res.witness[i]);
 		fail();
@@ -283,7 +283,7 @@ static void agrees_with_exhaustive_search(void **state)
 	struct exhaustive_totals t = {0};
 
 	for (uint64_t i = 0; i < n; i++)
-		one(&r, c, &t);
+		check_random_history(&r, c, &t);
 	print_message("%s: %" PRIu64 " linearizable, %" PRIu64 " violations, %" PRIu64
 		      " not decided exactly\n",
 		      checker__name(c), t.pass, t.violation, t.missed);

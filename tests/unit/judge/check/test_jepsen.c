@@ -50,8 +50,8 @@ static const struct {
 	 DONE(0, write, "1") INVOKE(1, write, "2") INFO(1, write, ":timed-out") READ(0, "1")
 		 READ(0, "2")},
 	{"or never", CHECKER_REGISTER, CHECK_PASS, INVOKE(0, write, "1") INFO(0, write, "1")},
-	{"the first value", CHECKER_REGISTER, CHECK_PASS, READ(0, "0"), 0},
-	{"another than the first value", CHECKER_REGISTER, CHECK_VIOLATION, READ(0, "1"), 0},
+	{"the initial value", CHECKER_REGISTER, CHECK_PASS, READ(0, "0"), 0},
+	{"not the initial value", CHECKER_REGISTER, CHECK_VIOLATION, READ(0, "1"), 0},
 	{"a compare-and-set from what it was", CHECKER_CAS, CHECK_PASS,
 	 DONE(0, write, "1") DONE(1, cas, "[1 2]") INVOKE(2, cas, "[1 3]") FAIL(2, cas, "[1 3]")
 		 READ(0, "2")},
@@ -85,9 +85,9 @@ static const struct {
 	 DONE(0, enqueue, "1") DONE(1, dequeue, "1") DONE(2, dequeue, "1")},
 	{"lost", CHECKER_QUEUE, CHECK_VIOLATION,
 	 DONE(0, enqueue, "1") DONE(0, enqueue, "2") INVOKE(1, drain, "nil") OK(1, drain, "[1]")},
-	{"words as values", CHECKER_QUEUE, CHECK_VIOLATION,
+	{"strings as values", CHECKER_QUEUE, CHECK_VIOLATION,
 	 DONE(2, enqueue, ":dup") DONE(3, dequeue, "dup") DONE(4, dequeue, "\"dup\"")},
-	{"sets of words", CHECKER_SET, CHECK_PASS,
+	{"sets of keywords and floats", CHECKER_SET, CHECK_PASS,
 	 DONE(0, add, ":a") DONE(0, add, "1.5") READ(3, "#{1.5 :a}")},
 	{"adds of several amounts", CHECKER_COUNTER, CHECK_PASS,
 	 INVOKE(1, add, "1") INVOKE(3, add, "2") INVOKE(5, add, "4") READ(0, "6") OK(1, add, "1")
@@ -139,7 +139,7 @@ static enum check_verdict verdict(const struct jepsen *j, enum checker model)
 }
 
 /* Written and read again, the history has the same verdict. */
-static void again(const struct jepsen *j, size_t i, bool json)
+static void assert_round_trip(const struct jepsen *j, size_t i, bool json)
 {
 	_cleanup_(jepsen__free) struct jepsen k = {0};
 	_cleanup_free_ char *text = NULL;
@@ -163,18 +163,19 @@ static void test_verdicts(void **state)
 		_cleanup_(jepsen__free) struct jepsen j = {0};
 		struct error err = {0};
 		const char *text = histories[i].text;
-		bool first = strstr(histories[i].name, "first value") || histories[i].initial;
+		bool has_initial =
+			strstr(histories[i].name, "initial value") || histories[i].initial;
 
 		if (jepsen__read(histories[i].model, "h", text, strlen(text),
-				 first ? histories[i].initial : CHECK_NIL, &j, &err))
+				 has_initial ? histories[i].initial : CHECK_NIL, &j, &err))
 			fail_msg("%s: %s", histories[i].name, err.msg);
 		if (verdict(&j, histories[i].model) != histories[i].verdict)
 			fail_msg("%s: not %s", histories[i].name,
 				 check_verdict__name(histories[i].verdict));
-		/* the reads of a set or a bank are no longer whole */
+		/* set and bank reads are reduced on input, so they cannot round-trip */
 		if (histories[i].model != CHECKER_SET && histories[i].model != CHECKER_BANK) {
-			again(&j, i, false);
-			again(&j, i, true);
+			assert_round_trip(&j, i, false);
+			assert_round_trip(&j, i, true);
 		}
 	}
 }

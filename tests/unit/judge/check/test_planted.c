@@ -35,7 +35,7 @@ struct sim {
 	int64_t value[KEYS];
 	int64_t items[KEYS][N]; /* queue */
 	size_t head[KEYS], tail[KEYS];
-	bool there[KEYS][N]; /* set */
+	bool present[KEYS][N]; /* set */
 };
 
 static int64_t upto(struct sim *s, uint64_t n)
@@ -98,12 +98,12 @@ static void complete(struct sim *s, struct check_op *o)
 		break;
 	case CHECK_ADD:
 		if (s->c == CHECKER_SET)
-			s->there[o->key][o->value] = true;
+			s->present[o->key][o->value] = true;
 		else
 			o->value = ++*v;
 		break;
 	case CHECK_CONTAINS:
-		o->arg = s->there[o->key][o->value];
+		o->arg = s->present[o->key][o->value];
 		break;
 	case CHECK_PUSH:
 		s->items[o->key][s->tail[o->key]++] = o->value;
@@ -132,7 +132,7 @@ static void complete(struct sim *s, struct check_op *o)
 	}
 }
 
-static bool counts(enum checker c)
+static bool starts_at_zero(enum checker c)
 {
 	return c == CHECKER_COUNTER || c == CHECKER_TOKEN || c == CHECKER_FENCE ||
 	       c == CHECKER_AGREE;
@@ -145,7 +145,7 @@ static void simulate(struct sim *s, enum checker c, uint64_t seed)
 
 	*s = (struct sim){.rng = rng__fork(seed, c), .c = c, .n = N};
 	for (size_t k = 0; k < KEYS; k++)
-		s->value[k] = counts(c) ? 0 : CHECK_NIL;
+		s->value[k] = starts_at_zero(c) ? 0 : CHECK_NIL;
 	for (size_t i = 0; i < N; i++) {
 		struct check_op *o = &s->ops[i];
 		size_t p = rng__below(&s->rng, PROCESSES);
@@ -221,7 +221,7 @@ static size_t plant(struct sim *s)
 
 	switch (s->c) {
 	case CHECKER_REGISTER:
-	case CHECKER_CAS: /* the initial value */
+	case CHECKER_CAS: /* a stale read of the first written value */
 		i = last(s, CHECK_READ, key);
 		k = first(s, s->c == CHECKER_CAS ? CHECK_CAS : CHECK_WRITE, key);
 		s->ops[i].value = s->ops[k].value;
@@ -299,9 +299,9 @@ static bool violates(enum checker c, const struct check_op *ops, size_t n)
 	return r;
 }
 
-static void assert_least(const struct sim *s, const struct check_result *res)
+static void assert_minimal(const struct sim *s, const struct check_result *res)
 {
-	static struct check_op own[CAPACITY], relaxed[CAPACITY];
+	static struct check_op of_key[CAPACITY], relaxed[CAPACITY];
 	static bool keep[CAPACITY];
 	uint32_t key = s->ops[res->witness[0]].key;
 	size_t at[CAPACITY], n = 0, m;
@@ -309,18 +309,18 @@ static void assert_least(const struct sim *s, const struct check_result *res)
 	for (size_t i = 0; i < s->n; i++) {
 		at[i] = n;
 		if (s->ops[i].key == key)
-			own[n++] = s->ops[i];
+			of_key[n++] = s->ops[i];
 	}
 	memset(keep, 0, sizeof(keep));
 	for (size_t i = 0; i < res->n_witness; i++)
 		keep[at[res->witness[i]]] = true;
-	m = check__relax(s->c, own, n, keep, relaxed);
+	m = check__relax(s->c, of_key, n, keep, relaxed);
 	assert_true(violates(s->c, relaxed, m));
 	if (m <= 14)
 		assert_false(exhaustive__holds(s->c, relaxed, m));
 	for (size_t i = 0; i < res->n_witness; i++) {
 		keep[at[res->witness[i]]] = false;
-		m = check__relax(s->c, own, n, keep, relaxed);
+		m = check__relax(s->c, of_key, n, keep, relaxed);
 		assert_false(violates(s->c, relaxed, m));
 		keep[at[res->witness[i]]] = true;
 	}
@@ -331,7 +331,7 @@ ORDER_BY(by_end, struct check_op, complete_ns);
 static bool in_segment; /* the last history had an invalid segment */
 
 /* Returns whether the history passes the streaming checker, in segments of a few operations. */
-static bool streams(const struct sim *s)
+static bool passes_streaming(const struct sim *s)
 {
 
 	struct check_stream *stream = check_stream__new(s->c, 40, 8);
@@ -359,14 +359,14 @@ static void planted(void **state)
 {
 	enum checker c = *(enum checker *)*state;
 	struct sim *s = calloc(1, sizeof(*s));
-	bool can = c == CHECKER_REGISTER || c == CHECKER_CAS || c == CHECKER_COUNTER ||
-		   c == CHECKER_QUEUE || c == CHECKER_FIFO || c == CHECKER_LOCK;
-	size_t most = 0, streamed = 0;
+	bool streamable = c == CHECKER_REGISTER || c == CHECKER_CAS || c == CHECKER_COUNTER ||
+			  c == CHECKER_QUEUE || c == CHECKER_FIFO || c == CHECKER_LOCK;
+	size_t max_witness = 0, streamed = 0;
 
 	assert_non_null(s);
 	for (uint64_t seed = 1; seed <= SEEDS; seed++) {
 		struct check_result res = {0};
-		bool in = false;
+		bool in_witness = false;
 		size_t wrong;
 
 		simulate(s, c, seed);
@@ -376,29 +376,29 @@ static void planted(void **state)
 		assert_int_equal(CHECK_PASS, res.verdict);
 		assert_int_equal(KEYS, res.keys);
 		assert_int_equal(0, res.n_witness);
-		streamed += can && streams(s);
+		streamed += streamable && passes_streaming(s);
 		assert_false(in_segment);
 		wrong = plant(s);
-		assert_false(can && streams(s));
+		assert_false(streamable && passes_streaming(s));
 		in_segment = false;
 		assert_int_equal(0, check__history(c, s->ops, s->n, NULL, NULL, &res, NULL));
 		assert_int_equal(CHECK_VIOLATION, res.verdict);
 		assert_int_equal(1, res.keys_invalid);
 		assert_true(res.minimal);
 		for (size_t i = 0; i < res.n_witness; i++)
-			in |= res.witness[i] == wrong;
-		if (!in)
+			in_witness |= res.witness[i] == wrong;
+		if (!in_witness)
 			print_message("seed %" PRIu64 ": %s\n", seed, res.message);
-		assert_true(in);
-		assert_least(s, &res);
-		most = res.n_witness > most ? res.n_witness : most;
+		assert_true(in_witness);
+		assert_minimal(s, &res);
+		max_witness = res.n_witness > max_witness ? res.n_witness : max_witness;
 		if (seed == SEEDS)
 			print_message("%s\n", res.message);
 		check_result__free(&res);
 	}
-	print_message("at most %zu operations show it, %zu of %d passed as streams\n", most,
+	print_message("at most %zu operations show it, %zu of %d passed as streams\n", max_witness,
 		      streamed, SEEDS);
-	assert_true(!can || streamed >= SEEDS / 2);
+	assert_true(!streamable || streamed >= SEEDS / 2);
 	free(s);
 }
 
@@ -433,7 +433,7 @@ static void the_streaming_verdict_is_correct(void **state)
 		assert_int_equal(0, check__history(s->c, s->ops, s->n, NULL, NULL, &res, NULL));
 		wrong[s->c] += res.verdict != CHECK_PASS;
 		all += res.verdict != CHECK_PASS;
-		if (streams(s)) {
+		if (passes_streaming(s)) {
 			streamed[s->c]++;
 			assert_int_equal(res.verdict, CHECK_PASS);
 		}

@@ -397,9 +397,9 @@ static void within_must_settle_too(void **state)
 
 /*
  * The cut is from 10 to 12 s, and another fault from @from_ms to @to_ms. Every @nth request fails under
- * the latter, and all fail from the cut until @back_ms.
+ * the latter, and all fail from the cut until @recovered_ms.
  */
-static json_t *in_background(int from_ms, int to_ms, int nth, int back_ms, const char *expect)
+static json_t *in_background(int from_ms, int to_ms, int nth, int recovered_ms, const char *expect)
 {
 	struct ev_record e;
 
@@ -413,7 +413,7 @@ static json_t *in_background(int from_ms, int to_ms, int nth, int back_ms, const
 	ev__cleared(&e, "wan", to_ms, 5);
 	for (int i = 0, ms = 0; ms < 30000; i++, ms += 50)
 		request(&e, "n1", ms,
-			(ms >= 10000 && ms < back_ms) ||
+			(ms >= 10000 && ms < recovered_ms) ||
 					(nth && i % nth == 0 && ms >= from_ms && ms < to_ms)
 				? 500
 				: 200);

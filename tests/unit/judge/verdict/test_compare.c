@@ -9,7 +9,7 @@
 
 #include <math.h>
 
-static void p_is(double expected, const double *a, size_t n, const double *b, size_t m)
+static void assert_p_value(double expected, const double *a, size_t n, const double *b, size_t m)
 {
 	double p = compare__rank_test(a, n, b, m);
 
@@ -21,15 +21,15 @@ static void rank_test(void **state)
 {
 	(void)state;
 	/* one group entirely below the other: 2 of all the splits */
-	p_is(2.0 / 70, (double[]){1, 2, 3, 4}, 4, (double[]){5, 6, 7, 8}, 4);
-	p_is(2.0 / 70, (double[]){5, 6, 7, 8}, 4, (double[]){1, 2, 3, 4}, 4);
-	p_is(2.0 / 20, (double[]){1, 2, 3}, 3, (double[]){4, 5, 6}, 3);
-	p_is(1, (double[]){1, 1, 1, 1}, 4, (double[]){1, 1, 1, 1}, 4);
-	p_is(1, (double[]){1, 4}, 2, (double[]){2, 3}, 2);
+	assert_p_value(2.0 / 70, (double[]){1, 2, 3, 4}, 4, (double[]){5, 6, 7, 8}, 4);
+	assert_p_value(2.0 / 70, (double[]){5, 6, 7, 8}, 4, (double[]){1, 2, 3, 4}, 4);
+	assert_p_value(2.0 / 20, (double[]){1, 2, 3}, 3, (double[]){4, 5, 6}, 3);
+	assert_p_value(1, (double[]){1, 1, 1, 1}, 4, (double[]){1, 1, 1, 1}, 4);
+	assert_p_value(1, (double[]){1, 4}, 2, (double[]){2, 3}, 2);
 	/* U = 1 of 4 and 4: (1 + 1) * 2 of 70 (Mann and Whitney's table: 0.029 one-sided) */
-	p_is(4.0 / 70, (double[]){1, 2, 3, 5}, 4, (double[]){4, 6, 7, 8}, 4);
+	assert_p_value(4.0 / 70, (double[]){1, 2, 3, 5}, 4, (double[]){4, 6, 7, 8}, 4);
 	/* ties: the ranks are 1.5 1.5 | 3.5 3.5; of the 6 ways one is as low, one as high */
-	p_is(2.0 / 6, (double[]){1, 1}, 2, (double[]){2, 2}, 2);
+	assert_p_value(2.0 / 6, (double[]){1, 1}, 2, (double[]){2, 2}, 2);
 }
 
 /* ---- whole runs ---- */
@@ -86,7 +86,7 @@ static json_t *compare(const struct compared_runs *a, const struct compared_runs
 	return c;
 }
 
-static const json_t *number(const json_t *c, const char *path)
+static const json_t *metric_of(const json_t *c, const char *path)
 {
 	const json_t *x;
 	size_t i;
@@ -98,9 +98,9 @@ static const json_t *number(const json_t *c, const char *path)
 	return NULL;
 }
 
-static void called(const json_t *c, const char *path, const char *call, const char *reason)
+static void assert_outcome(const json_t *c, const char *path, const char *call, const char *reason)
 {
-	const json_t *x = number(c, path);
+	const json_t *x = metric_of(c, path);
 	const char *why = json_string_value(json_object_get(x, "reason"));
 
 	if (strcmp(json_string_value(json_object_get(x, "call")), call) != 0 ||
@@ -114,29 +114,29 @@ static void called(const json_t *c, const char *path, const char *call, const ch
 static void one_run_each(void **state)
 {
 	_cleanup_(cleanup_runs) struct compared_runs a = {0}, b = {0}, slow = {0};
-	_cleanup_json_ json_t *same = NULL, *worse = NULL, *back = NULL;
+	_cleanup_json_ json_t *same = NULL, *worse = NULL, *reversed = NULL;
 
 	(void)state;
 	add(&a, 5, 0);
 	add(&b, 5, 40);
 	add(&slow, 25, 0);
 	same = compare(&a, &b);
-	called(same, "latency.intended_ms.p99", "equal", NULL);
-	called(same, "writes.lost", "unknown",
-	       "one run on each side gives no estimate of the noise");
+	assert_outcome(same, "latency.intended_ms.p99", "equal", NULL);
+	assert_outcome(same, "writes.lost", "unknown",
+		       "one run on each side gives no estimate of the noise");
 	/* the lost writes are in the baseline, and do not count as goodput */
-	called(same, "recovery.goodput_baseline_per_s", "regression", NULL);
+	assert_outcome(same, "recovery.goodput_baseline_per_s", "regression", NULL);
 	/* and no replica ever has them */
-	called(same, "availability.replicas_equal_s", "regression", NULL);
+	assert_outcome(same, "availability.replicas_equal_s", "regression", NULL);
 	/* the third is the default on writes.lost */
 	assert_number(same, "regressions", 3);
 	worse = compare(&a, &slow);
-	called(worse, "latency.intended_ms.p50", "regression", NULL);
-	called(worse, "latency.service_ms.p99", "regression", NULL);
-	called(worse, "writes.acked", "equal", NULL);
+	assert_outcome(worse, "latency.intended_ms.p50", "regression", NULL);
+	assert_outcome(worse, "latency.service_ms.p99", "regression", NULL);
+	assert_outcome(worse, "writes.acked", "equal", NULL);
 	assert_number(worse, "regressions", 1);
-	back = compare(&slow, &a);
-	called(back, "latency.intended_ms.p50", "improvement", NULL);
+	reversed = compare(&slow, &a);
+	assert_outcome(reversed, "latency.intended_ms.p50", "improvement", NULL);
 }
 
 /* A fault of 3 s in a run of 30 s, in which requests take @ms instead of 2 ms. */
@@ -166,11 +166,11 @@ static void rise_in_one_phase(void **state)
 	add_short_fault(&b, 35);
 	add_short_fault(&slow, 80);
 	same = compare(&a, &b);
-	called(same, "latency.intended_ms.p50 in fault cut", "noise", NULL);
+	assert_outcome(same, "latency.intended_ms.p50 in fault cut", "noise", NULL);
 	worse = compare(&a, &slow);
-	called(worse, "latency.intended_ms.p50", "equal", NULL);
-	called(worse, "latency.intended_ms.p50 in baseline", "equal", NULL);
-	called(worse, "latency.intended_ms.p50 in fault cut", "regression", NULL);
+	assert_outcome(worse, "latency.intended_ms.p50", "equal", NULL);
+	assert_outcome(worse, "latency.intended_ms.p50 in baseline", "equal", NULL);
+	assert_outcome(worse, "latency.intended_ms.p50 in fault cut", "regression", NULL);
 	assert_number(worse, "regressions", 1);
 }
 
@@ -219,10 +219,11 @@ static void errors_and_small_changes(void **state)
 		add_service(&a, cases[i].ms[0], cases[i].failing[0]);
 		add_service(&b, cases[i].ms[1], cases[i].failing[1]);
 		c = compare(&a, &b);
-		called(c, "requests.error_rate", cases[i].errors, NULL);
-		called(c, "latency.intended_ms.p90", cases[i].latency, NULL);
+		assert_outcome(c, "requests.error_rate", cases[i].errors, NULL);
+		assert_outcome(c, "latency.intended_ms.p90", cases[i].latency, NULL);
 		if (cases[i].ms[0] != cases[i].ms[1])
-			called(c, "latency.intended_ms.p99", "unknown", "no estimate of the noise");
+			assert_outcome(c, "latency.intended_ms.p99", "unknown",
+				       "no estimate of the noise");
 		assert_string_at(c, "verdict", cases[i].verdict);
 	}
 }
@@ -240,12 +241,12 @@ static void several_runs(void **state)
 	for (int i = 0; i < 3; i++)
 		add(&few, 25, 40 + i);
 	c = compare(&a, &b);
-	called(c, "writes.lost", "regression", NULL);
-	called(c, "latency.intended_ms.p50", "noise", NULL);
-	called(c, "writes.acked", "equal", NULL);
-	called(c, "recovery.time_s", "equal", NULL);
+	assert_outcome(c, "writes.lost", "regression", NULL);
+	assert_outcome(c, "latency.intended_ms.p50", "noise", NULL);
+	assert_outcome(c, "writes.acked", "equal", NULL);
+	assert_outcome(c, "recovery.time_s", "equal", NULL);
 	d = compare(&few, &few);
-	called(d, "writes.lost", "unknown", "3 and 3 runs are too few: p is at least 0.1");
+	assert_outcome(d, "writes.lost", "unknown", "3 and 3 runs are too few: p is at least 0.1");
 }
 
 /* Compares four runs with the summary @a to four with @b. */
@@ -287,7 +288,7 @@ static void bounds_never_and_unknown_runs(void **state)
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
 		_cleanup_json_ json_t *c = compare_times(cases[i].before, cases[i].after);
 
-		called(c, "recovery.time_s", cases[i].call, NULL);
+		assert_outcome(c, "recovery.time_s", cases[i].call, NULL);
 		assert_string_at(c, "verdict", cases[i].verdict);
 	}
 }
@@ -320,7 +321,7 @@ static void false_positives_are_rare(void **state)
 {
 	_cleanup_(cleanup_runs) struct compared_runs run = {0};
 	struct rng rng = {.state = 7};
-	int calls = 0;
+	int false_positives = 0;
 
 	(void)state;
 	add(&run, 5, 0);
@@ -338,16 +339,16 @@ static void false_positives_are_rare(void **state)
 		}
 		c = compare__runs(&(struct compare_side){h, (const json_t *const *)s, 4},
 				  &(struct compare_side){h, (const json_t *const *)(s + 4), 4});
-		calls += strcmp(json_string_value(
-					json_object_get(number(c, "recovery.time_s"), "call")),
-				"noise") != 0;
+		false_positives += strcmp(json_string_value(json_object_get(
+						  metric_of(c, "recovery.time_s"), "call")),
+					  "noise") != 0;
 		json_decref(c);
 		for (int i = 0; i < 8; i++)
 			json_decref(s[i]);
 	}
-	print_message("%d of 2000 called\n", calls);
+	print_message("%d false positives in 2000\n", false_positives);
 	/* about 1 %; the rank test alone would report 2.9 % */
-	assert_true(calls <= 32);
+	assert_true(false_positives <= 32);
 }
 
 int main(void)

@@ -2,8 +2,9 @@
 /* test_defaults_service.c: outages, slowdowns and errors in runs without expectations. */
 #include "unit/judge/verdict/defaults.h"
 
-/* Writes at n1 every 100 ms, except during [@from_ms, @to_ms). */
-static json_t *silent_but(const char *expect, const char *faults, int64_t from_ms, int64_t to_ms)
+/* Writes at n1 every 100 ms, which fail during [@from_ms, @to_ms). */
+static json_t *outage_expecting(const char *expect, const char *faults, int64_t from_ms,
+				int64_t to_ms)
 {
 	struct ev_record e;
 
@@ -29,15 +30,16 @@ static json_t *silent_but(const char *expect, const char *faults, int64_t from_m
 	return ev__complete(&e, 31000);
 }
 
-static json_t *silent(const char *faults, int64_t from_ms, int64_t to_ms)
+static json_t *outage(const char *faults, int64_t from_ms, int64_t to_ms)
 {
-	return silent_but(NULL, faults, from_ms, to_ms);
+	return outage_expecting(NULL, faults, from_ms, to_ms);
 }
 
 static void a_fast_recovery_accepts_no_outage(void **state)
 {
-	_cleanup_json_ json_t *s = silent_but("\"recovery.time <= 2s\"", NULL, 23000, 29900);
-	_cleanup_json_ json_t *slow = silent_but("\"recovery.time <= 15s\"", NULL, 10000, 30000);
+	_cleanup_json_ json_t *s = outage_expecting("\"recovery.time <= 2s\"", NULL, 23000, 29900);
+	_cleanup_json_ json_t *slow =
+		outage_expecting("\"recovery.time <= 15s\"", NULL, 10000, 30000);
 
 	(void)state;
 	assert_string_at(s, "expectations.0.verdict", "fail"); /* the recovery did not last */
@@ -49,7 +51,7 @@ static void a_fast_recovery_accepts_no_outage(void **state)
 
 static void an_outage_without_a_fault(void **state)
 {
-	_cleanup_json_ json_t *s = silent("", 12000, 24600);
+	_cleanup_json_ json_t *s = outage("", 12000, 24600);
 
 	(void)state;
 	assert_number(s, "availability.outage_s", 12.7);
@@ -61,9 +63,9 @@ static void an_outage_without_a_fault(void **state)
 static void latency_replaces_no_default(void **state)
 {
 	_cleanup_json_ json_t *in =
-		silent_but("\"latency.service.p99 in fault <= 5s\"", NULL, 23000, 23100);
+		outage_expecting("\"latency.service.p99 in fault <= 5s\"", NULL, 23000, 23100);
 	_cleanup_json_ json_t *all =
-		silent_but("\"latency.service.p99 <= 5s\"", NULL, 23000, 23100);
+		outage_expecting("\"latency.service.p99 <= 5s\"", NULL, 23000, 23100);
 
 	(void)state;
 	assert_default(in, "availability.slow <= 10s", "pass");
@@ -350,8 +352,8 @@ static void stalled_clients_prove_no_outage(void **state)
 
 static void an_outage_and_its_fault(void **state)
 {
-	_cleanup_json_ json_t *with = silent(NULL, 10000, 21000);
-	_cleanup_json_ json_t *after = silent(NULL, 10000, 30000);
+	_cleanup_json_ json_t *with = outage(NULL, 10000, 21000);
+	_cleanup_json_ json_t *after = outage(NULL, 10000, 30000);
 
 	(void)state;
 	assert_default(with, "availability.outage <= 10s", "pass");
@@ -365,9 +367,9 @@ static void an_outage_and_its_fault(void **state)
 /* An outage that is short, because the run ended. */
 static void an_outage_until_the_end(void **state)
 {
-	_cleanup_json_ json_t *s = silent("", 23000, 30000);
-	_cleanup_json_ json_t *after = silent(NULL, 10000, 25000);
-	_cleanup_json_ json_t *later = silent(NULL, 21000, 27000);
+	_cleanup_json_ json_t *s = outage("", 23000, 30000);
+	_cleanup_json_ json_t *after = outage(NULL, 10000, 25000);
+	_cleanup_json_ json_t *later = outage(NULL, 21000, 27000);
 
 	(void)state;
 	assert_default(s, "availability.outage <= 10s", "pass");
@@ -509,7 +511,7 @@ static void half_of_all_responses_are_errors(void **state)
 
 /*
  * One client in a closed loop, whose responses take the @before and @after times in turn, which end
- * with 0. The request that meets the cut from 10 to 15 s is served after it.
+ * with 0. The request in flight at the cut from 10 to 15 s is served after it.
  */
 static void closed_loop(const int *before, const int *after, int end_ms, const char *verdict)
 {
@@ -522,16 +524,16 @@ static void closed_loop(const int *before, const int *after, int end_ms, const c
 						 "\"mode\":\"closed\"}"});
 	ev__armed(&e, "cut", 10000);
 	ev__cleared(&e, "cut", 15000, 5);
-	for (long long ms = 0, i = 0, back; ms < end_ms; ms = back, i++) {
+	for (long long ms = 0, i = 0, return_ms; ms < end_ms; ms = return_ms, i++) {
 		const int *took = ms < 15000 ? before : after;
 
 		i = took[i] ? i : 0;
-		back = ms < 15000 && ms + took[i] > 10000 ? 15000 + took[i] : ms + took[i];
+		return_ms = ms < 15000 && ms + took[i] > 10000 ? 15000 + took[i] : ms + took[i];
 		ev__line(&e,
 			 "{\"t_ns\":%1$lld,\"type\":\"op\",\"workload\":\"web\",\"client\":0,"
 			 "\"node\":\"n1\",\"op\":\"request\",\"intended_ns\":%2$lld,"
 			 "\"invoke_ns\":%2$lld,\"return_ns\":%1$lld,\"outcome\":\"ok\"}",
-			 back * 1000000, ms * 1000000);
+			 return_ms * 1000000, ms * 1000000);
 	}
 	ev__phase(&e, end_ms, "final");
 	s = ev__complete(&e, 60000);
@@ -550,7 +552,9 @@ static void a_slow_closed_loop_recovers(void **state)
 	closed_loop(uneven, (const int[]){1500, 6000, 0}, 30000, "unknown");
 }
 
-/* The request that meets the cut has taken @waited_ms by then, and those of the baseline 100 ms. */
+/*
+ * The request in flight at the cut has taken @waited_ms by then, and those of the baseline 100 ms.
+ */
 static void a_slow_request_of_a_closed_loop_meets_the_fault(void **state)
 {
 	(void)state;
@@ -565,16 +569,16 @@ static void a_slow_request_of_a_closed_loop_meets_the_fault(void **state)
 						 "\"mode\":\"closed\"}"});
 		ev__armed(&e, "cut", 10000);
 		ev__cleared(&e, "cut", 15000, 5);
-		for (long long ms = 0, back; ms < 30000; ms = back) {
+		for (long long ms = 0, return_ms; ms < 30000; ms = return_ms) {
 			const bool hit = ms == 10000 - waited_ms;
 
-			back = hit ? 15000 : ms + (ms == 20000 ? 600 : 100);
+			return_ms = hit ? 15000 : ms + (ms == 20000 ? 600 : 100);
 			ev__line(
 				&e,
 				"{\"t_ns\":%1$lld,\"type\":\"op\",\"workload\":\"web\",\"client\":0,"
 				"\"node\":\"n1\",\"op\":\"request\",\"intended_ns\":%2$lld,"
 				"\"invoke_ns\":%2$lld,\"return_ns\":%1$lld,\"outcome\":\"%3$s\"}",
-				back * 1000000, ms * 1000000, hit ? "unknown" : "ok");
+				return_ms * 1000000, ms * 1000000, hit ? "unknown" : "ok");
 		}
 		ev__phase(&e, 30000, "final");
 		s = ev__complete(&e, 60000);

@@ -81,7 +81,7 @@ static void a_matrix_has_the_window_of_its_cells(void **state)
 	assert_string_at(s, "expectations.0.verdict", "pass");
 }
 
-static void each_window_has_its_own_metrics(void **state)
+static void each_phase_has_its_own_metrics(void **state)
 {
 	static const char *const holds[] = {
 		"writes.acked == 6",
@@ -99,16 +99,19 @@ static void each_window_has_its_own_metrics(void **state)
 		"reads.stale in recovery == 1",
 		/* the age of the write that the read missed; the lost one is older, but does not count */
 		"reads.max_staleness in recovery >= 12990ms",
-		/* by its scheduled time, so the heal does not hide it */
+		/*
+		 * a request belongs to the phase in which it was due, even if it ends after the
+		 * heal
+		 */
 		"latency.intended.max in fault == 2s",
 		"latency.intended.max in recovery <= 20ms",
 		"latency.service.p50 in baseline == 10ms",
-		/* within the window: from its beginning to its end */
+		/* a gap is clipped to the phase */
 		"availability.sides[n1].longest_gap in fault == 7950ms",
 		"availability.gap in fault == 7950ms",
 		"availability.sides[n2,n3].longest_gap in recovery == 9s",
 		"availability.gap in baseline == 10s",
-		/* a third of a second on either side is a sample */
+		/* the tolerance allows for the sampling interval at both ends */
 		"split_brain.must_overlap in fault >= 7900ms",
 		"split_brain.must_overlap in fault <= 8s",
 		"split_brain.must_overlap in recovery >= 1900ms",
@@ -146,7 +149,7 @@ static void assert_reason(const struct history *h, const char *text, const char 
 		fail_msg("%s: %s", text, err.msg);
 }
 
-static void a_missing_window_is_unknown(void **state)
+static void a_missing_phase_is_unknown(void **state)
 {
 	_cleanup_(cleanup_history) struct history *h = NULL, *whole = a_run("");
 	_cleanup_json_ json_t *s = judge__summary(whole);
@@ -166,7 +169,7 @@ static void a_missing_window_is_unknown(void **state)
 	assert_reason(h, "writes.acked in fault x > 0", "there is no fault `x`");
 }
 
-static void verdicts_of_windows(void **state)
+static void verdicts_of_phases(void **state)
 {
 	_cleanup_(cleanup_history) struct history *h =
 		a_run("\"writes.lost in fault == 0\",\"writes.acked in recovery >= 2\","
@@ -184,7 +187,7 @@ static void verdicts_of_windows(void **state)
 
 /* ---- before the run ---- */
 
-static void refuses(const char *text, int col, const char *what)
+static void assert_check(const char *text, int col, const char *what)
 {
 	static const char *const faults[] = {"cut", "slow"}, *const resources[] = {"db"},
 				 *const workloads[] = {"set", "lock"};
@@ -198,31 +201,31 @@ static void refuses(const char *text, int col, const char *what)
 		fail_msg("%s: %d: %s", text, at, err.msg);
 }
 
-static void bad_windows_and_names(void **state)
+static void bad_phases_and_names(void **state)
 {
 	(void)state;
-	refuses("writes.acked in fault cut >= 1", 0, NULL);
-	refuses("writes.acked in  fault  cut>= 1", 0, NULL);
-	refuses("checks[lock-tokens].violations == 0", 0, NULL);
-	refuses("faults[0].hits.dropped > 0", 0, NULL);
-	refuses("faults[cut].edges[n1>n2].dropped > 0", 0, NULL);
-	refuses("faults[cut].edges[n1>n2].matched_bytes > 64kb", 0, NULL);
-	refuses("writes.acked in fautl >= 1", 17, "did you mean `fault`?");
-	refuses("writes.acked in the end >= 1", 17, "expected baseline, fault, fault NAME or");
-	refuses("writes.acked in >= 1", 17, "unknown window");
-	refuses("writes.acked in recovery cut >= 1", 26, "expected an operator");
-	refuses("writes.acked in fault ctu >= 1", 23, "no fault `ctu`; did you mean `cut`?");
-	refuses("writes.acked within fault >= 1", 14, "or `in` and a window");
-	refuses("checks[set].violations in fault == 0", 27, "a check needs the whole history");
-	refuses("faults[cut].hits.dropped in fault > 0", 29, "counted over the whole run");
-	refuses("recovery.time in recovery < 1s", 18, "it compares");
-	refuses("herd.metrics[syn].pbr in baseline < 2", 26, "against the baseline");
-	refuses("recorder.events in fault > 1", 20, "about the whole run");
-	refuses("faults[slo].hits.dropped > 0", 8, "did you mean `slow`?");
-	refuses("checks[sett].violations == 0", 8, "did you mean `set`?");
-	refuses("split_brain.resources[bd].must_overlap < 1s", 23, "no resource `bd`");
-	refuses("faults[cut].edges[n1>n2].matched_bytes > 64", 0, NULL);
-	refuses("faults[cut].edges[n1>n2].matched_bytes > 64 parsecs", 42, "expected a size");
+	assert_check("writes.acked in fault cut >= 1", 0, NULL);
+	assert_check("writes.acked in  fault  cut>= 1", 0, NULL);
+	assert_check("checks[lock-tokens].violations == 0", 0, NULL);
+	assert_check("faults[0].hits.dropped > 0", 0, NULL);
+	assert_check("faults[cut].edges[n1>n2].dropped > 0", 0, NULL);
+	assert_check("faults[cut].edges[n1>n2].matched_bytes > 64kb", 0, NULL);
+	assert_check("writes.acked in fautl >= 1", 17, "did you mean `fault`?");
+	assert_check("writes.acked in the end >= 1", 17, "expected baseline, fault, fault NAME or");
+	assert_check("writes.acked in >= 1", 17, "unknown phase");
+	assert_check("writes.acked in recovery cut >= 1", 26, "expected an operator");
+	assert_check("writes.acked in fault ctu >= 1", 23, "no fault `ctu`; did you mean `cut`?");
+	assert_check("writes.acked within fault >= 1", 14, "or `in` and a phase");
+	assert_check("checks[set].violations in fault == 0", 27, "a check needs the whole history");
+	assert_check("faults[cut].hits.dropped in fault > 0", 29, "counted over the whole run");
+	assert_check("recovery.time in recovery < 1s", 18, "it compares");
+	assert_check("herd.metrics[syn].pbr in baseline < 2", 26, "against the baseline");
+	assert_check("recorder.events in fault > 1", 20, "about the whole run");
+	assert_check("faults[slo].hits.dropped > 0", 8, "did you mean `slow`?");
+	assert_check("checks[sett].violations == 0", 8, "did you mean `set`?");
+	assert_check("split_brain.resources[bd].must_overlap < 1s", 23, "no resource `bd`");
+	assert_check("faults[cut].edges[n1>n2].matched_bytes > 64", 0, NULL);
+	assert_check("faults[cut].edges[n1>n2].matched_bytes > 64 parsecs", 42, "expected a size");
 }
 
 static const char *unit_of(const json_t *summary, size_t i)
@@ -257,7 +260,7 @@ static bool is_one_of(const char *name, const char *const *words, size_t n)
 	return false;
 }
 
-static void can_be_written(const char *path)
+static void assert_has_metric(const char *path)
 {
 	/* one of these values fits any type */
 	static const char *const values[] = {"0", "true", "L0", "x"};
@@ -271,7 +274,7 @@ static void can_be_written(const char *path)
 		if (expect__parse(text, &e, &err) == 0)
 			return;
 	}
-	fail_msg("%s is in summary.json, but no expectation can speak of it: %s\n"
+	fail_msg("%s is in summary.json, but no expectation can refer to it: %s\n"
 		 "Give it a row in metrics.c, or an entry in `no_number` here",
 		 path, err.msg);
 }
@@ -310,13 +313,14 @@ static void walk(const char *path, const json_t *v)
 		return;
 	}
 	if (!json_is_object(v)) {
-		can_be_written(path);
+		assert_has_metric(path);
 		return;
 	}
 	json_object_foreach((json_t *)v, key, x) {
 		_cleanup_free_ char *sub = NULL;
-		bool by_run = strlen(path) > 9 && (!strcmp(path + strlen(path) - 7, "by_side") ||
-						   !strcmp(path + strlen(path) - 9, "by_status"));
+		bool dynamic_keys =
+			strlen(path) > 9 && (!strcmp(path + strlen(path) - 7, "by_side") ||
+					     !strcmp(path + strlen(path) - 9, "by_status"));
 
 		if (is_one_of(key, no_number, ARRAY_SIZE(no_number)) &&
 		    !(!strcmp(key, "verdict") && *path))
@@ -326,9 +330,9 @@ static void walk(const char *path, const json_t *v)
 		if (!strcmp(key, "cluster") && json_is_null(x))
 			continue; /* a run on one host; the other test has a cluster */
 		assert_true(asprintf(&sub,
-				     by_run  ? "%s[%s]"
-				     : *path ? "%s.%s"
-					     : "%s%s",
+				     dynamic_keys ? "%s[%s]"
+				     : *path	  ? "%s.%s"
+						  : "%s%s",
 				     path, key) > 0);
 		walk(sub, x);
 	}
@@ -420,11 +424,11 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_fault_keeps_its_slow_requests),
 		cmocka_unit_test(a_fault_is_not_blamed_for_its_neighbour),
-		cmocka_unit_test(each_window_has_its_own_metrics),
+		cmocka_unit_test(each_phase_has_its_own_metrics),
 		cmocka_unit_test(a_matrix_has_the_window_of_its_cells),
-		cmocka_unit_test(a_missing_window_is_unknown),
-		cmocka_unit_test(verdicts_of_windows),
-		cmocka_unit_test(bad_windows_and_names),
+		cmocka_unit_test(a_missing_phase_is_unknown),
+		cmocka_unit_test(verdicts_of_phases),
+		cmocka_unit_test(bad_phases_and_names),
 		cmocka_unit_test(a_value_has_the_unit_of_its_path),
 		cmocka_unit_test(every_number_has_a_metric),
 		cmocka_unit_test(every_number_of_a_cluster_too),

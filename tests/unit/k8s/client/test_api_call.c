@@ -14,7 +14,7 @@ static struct {
 	int refuse; /* what request() returns */
 	unsigned int sent, cancelled;
 	char path[64];
-	struct kube_request requests;
+	struct kube_request last_request;
 } w;
 
 static int request(void *arg, const struct kube_request *r)
@@ -22,7 +22,7 @@ static int request(void *arg, const struct kube_request *r)
 	(void)arg;
 	snprintf(w.path, sizeof(w.path), "%s %s", r->method, r->path);
 	w.sent += !w.refuse;
-	w.requests = *r;
+	w.last_request = *r;
 	return w.refuse;
 }
 
@@ -62,7 +62,7 @@ static void test_one_at_a_time(void **state)
 	api_call__send(&c, "GET", NULL, done, "/api/%s", "v1");
 	assert_string_equal(w.path, "GET /api/v1");
 	assert_false(api_call__is_idle(&c));
-	w.requests.done(w.requests.arg, &(struct kube_response){.status = 200});
+	w.last_request.done(w.last_request.arg, &(struct kube_response){.status = 200});
 	assert_true(api_call__is_idle(&c));
 	/* a body that json_pack() could not make */
 	api_call__send(&c, "DELETE", NULL, done, "/x");
@@ -82,7 +82,7 @@ static void test_one_at_a_time(void **state)
 static void test_no_herd(void **state)
 {
 	static struct api_call calls[NODES];
-	unsigned int seconds[31] = {0}, most = 0;
+	unsigned int seconds[31] = {0}, peak = 0;
 	char node[16];
 
 	for (size_t i = 0; i < NODES; i++) {
@@ -94,8 +94,8 @@ static void test_no_herd(void **state)
 		seconds[(calls[i].not_before_ns - w.now) / NS_PER_S]++;
 	}
 	for (size_t i = 0; i < ARRAY_SIZE(seconds); i++)
-		most = seconds[i] > most ? seconds[i] : most;
-	assert_in_range(most, 1, NODES / 10);
+		peak = seconds[i] > peak ? seconds[i] : peak;
+	assert_in_range(peak, 1, NODES / 10);
 }
 
 UNIT_TESTS(cmocka_unit_test_setup(test_one_at_a_time, setup),

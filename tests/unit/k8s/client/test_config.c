@@ -83,7 +83,7 @@ static void write_file(struct fixture *f, const char *name, const char *text)
 			fail_msg("expected %s in: %s", want, (err).msg); \
 	} while (0)
 
-static const char whole[] =
+static const char kubeconfig[] =
 	"apiVersion: v1\n"
 	"kind: Config\n"
 	"current-context: dev\n"
@@ -123,12 +123,12 @@ static const char whole[] =
 	"      installHint: get it there\n"
 	"      provideClusterInfo: true\n";
 
-static void test_whole(void **state)
+static void test_all_fields(void **state)
 {
 	struct fixture *f = *state;
 	struct kube_config *c = &f->c;
 
-	assert_int_equal(0, parse(f, whole, NULL));
+	assert_int_equal(0, parse(f, kubeconfig, NULL));
 	assert_string_equal(c->server, "https://10.0.0.1:6443");
 	assert_string_equal(c->ns, "default");
 	assert_string_equal(c->ca_file, "/etc/k/ca.pem");
@@ -140,7 +140,7 @@ static void test_whole(void **state)
 	assert_null(c->exec);
 	assert_false(c->insecure);
 
-	assert_int_equal(0, parse(f, whole, "prod"));
+	assert_int_equal(0, parse(f, kubeconfig, "prod"));
 	assert_string_equal(c->server, "https://two.example");
 	assert_string_equal(c->ns, "shop");
 	assert_string_equal(c->ca_data, "-----");
@@ -186,8 +186,8 @@ static void test_wrong(void **state)
 		{"a: 1", NULL, "it has no current-context; name one with --context"},
 		{"current-context: ''", NULL, "it has no current-context"},
 		{"current-context: a", NULL, "/etc/k/config:1:18: no context `a`"},
-		{whole, "prd", "/etc/k/config:6:1: no context `prd`; did you mean `prod`?"},
-		{whole, "broken", "/etc/k/config:8:37: no cluster `three`"},
+		{kubeconfig, "prd", "/etc/k/config:6:1: no context `prd`; did you mean `prod`?"},
+		{kubeconfig, "broken", "/etc/k/config:8:37: no cluster `three`"},
 		{"current-context: a\ncontexts: 7", NULL, "2:11: contexts: expected a list"},
 		{"current-context: a\ncontexts: [7]", NULL, "2:12: contexts: expected {name: ..."},
 		{"current-context: a\ncontexts: [{name: a, context: []}]", NULL,
@@ -273,7 +273,7 @@ static void test_found(void **state)
 	struct fixture *f = *state;
 	char list[160];
 
-	write_file(f, "config", whole);
+	write_file(f, "config", kubeconfig);
 	snprintf(list, sizeof(list), "/nonexistent/one:%s:/nonexistent/two", f->path);
 	setenv("KUBECONFIG", list, 1);
 	assert_int_equal(0, load(f, NULL));
@@ -398,6 +398,6 @@ static void test_command_hangs(void **state)
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
-UNIT_TESTS(TEST(test_whole), TEST(test_json), TEST(test_wrong), TEST(test_in_cluster),
+UNIT_TESTS(TEST(test_all_fields), TEST(test_json), TEST(test_wrong), TEST(test_in_cluster),
 	   TEST(test_found), TEST(test_pipe), TEST(test_credential), TEST(test_command),
 	   TEST(test_command_hangs))

@@ -183,15 +183,16 @@ static void a_hostile_live_file_is_survived(void **state)
 /* The phase that the object gets, or keeps. */
 static const char *phase(const char *status, const struct object_status_input *f)
 {
-	static char is[32];
+	static char result[32];
 	json_t *s = json("%s", status),
 	       *obj = json_pack("{s:{s:i},s:o}", "metadata", "generation", 1, "status", s),
 	       *patch = status__object(obj, f);
 
-	snprintf(is, sizeof(is), "%s", json__text(patch, "phase", json__text(s, "phase", "")));
+	snprintf(result, sizeof(result), "%s",
+		 json__text(patch, "phase", json__text(s, "phase", "")));
 	json_decref(patch);
 	json_decref(obj);
-	return is;
+	return result;
 }
 
 #define NODES(a, b) "{'nodes':{'n1':{'phase':'" a "'},'n2':{'phase':'" b "'}}}"
@@ -400,14 +401,14 @@ static void versions_do_not_go_back(void **state)
 {
 	json_t *a = json("{'metadata':{'resourceVersion':'99'}}"),
 	       *b = json("{'metadata':{'resourceVersion':'100'}}"),
-	       *odd = json("{'metadata':{'resourceVersion':'x'}}");
+	       *malformed = json("{'metadata':{'resourceVersion':'x'}}");
 
 	assert_true(coordinate__is_older(a, b));
 	assert_false(coordinate__is_older(b, a));
-	assert_false(coordinate__is_older(odd, b));
+	assert_false(coordinate__is_older(malformed, b));
 	json_decref(a);
 	json_decref(b);
-	json_decref(odd);
+	json_decref(malformed);
 }
 
 UNIT_TESTS(cmocka_unit_test(timestamps_round_trip),

@@ -29,7 +29,7 @@ struct sent_request {
 
 static struct world {
 	char dir[64];
-	json_t *obj, *maps;
+	json_t *obj, *results;
 	json_int_t version;
 	int64_t now;
 	struct sent_request *first;
@@ -139,7 +139,7 @@ static int patch_object(const struct sent_request *a, json_t **ret)
 	return 200;
 }
 
-static int do_map(const struct sent_request *a, json_t **ret)
+static int serve_result(const struct sent_request *a, json_t **ret)
 {
 	static const char base[] = "/apis/netchaos.dev/v1alpha1/namespaces/shop/results";
 	const char *name = a->path + strlen(base);
@@ -148,23 +148,23 @@ static int do_map(const struct sent_request *a, json_t **ret)
 	if (!strcmp(a->method, "POST")) {
 		assert_string_equal(name, "");
 		name = kube__meta(a->body, "name");
-		if (json_object_get(w.maps, name))
+		if (json_object_get(w.results, name))
 			return 409;
 	} else {
 		assert_int_equal(*name++, '/');
-		if (!json_object_get(w.maps, name))
+		if (!json_object_get(w.results, name))
 			return 404;
 	}
 	if (strcmp(a->method, "GET") != 0)
-		json_object_set(w.maps, name, a->body);
-	*ret = json_object_get(w.maps, name);
+		json_object_set(w.results, name, a->body);
+	*ret = json_object_get(w.results, name);
 	return 200;
 }
 
 static bool serve_one(void)
 {
 	struct sent_request *a = w.first;
-	struct kube_response respond = {0};
+	struct kube_response response = {0};
 	json_t *body = NULL;
 
 	if (!a)
@@ -173,16 +173,16 @@ static bool serve_one(void)
 	w.requests++;
 	if (w.fail) {
 		w.fail--;
-		respond.status = 500;
-		strcpy(respond.message, "etcdserver: request timed out");
+		response.status = 500;
+		strcpy(response.message, "etcdserver: request timed out");
 	} else {
-		respond.status =
-			strstr(a->path, "/status") ? patch_object(a, &body) : do_map(a, &body);
+		response.status = strstr(a->path, "/status") ? patch_object(a, &body)
+							     : serve_result(a, &body);
 	}
-	respond.body = body;
-	if (respond.status >= 400)
-		snprintf(respond.message, sizeof(respond.message), "status %d", respond.status);
-	a->rq.done(a->rq.arg, &respond);
+	response.body = body;
+	if (response.status >= 400)
+		snprintf(response.message, sizeof(response.message), "status %d", response.status);
+	a->rq.done(a->rq.arg, &response);
 	request__free(a);
 	return true;
 }
@@ -214,7 +214,7 @@ static void drive(struct collector *c, int64_t limit_ns)
 
 static int setup(void **state)
 {
-	w = (struct world){.now = 1000 * S, .maps = json_object()};
+	w = (struct world){.now = 1000 * S, .results = json_object()};
 	strcpy(w.dir, "/tmp/test_collect.XXXXXX");
 	w.obj = json_pack("{s:{s:s,s:s,s:s},s:{s:{}}}", "metadata", "name", "cut", "namespace",
 			  "shop", "uid", UID, "status", "nodes");
@@ -224,7 +224,7 @@ static int setup(void **state)
 
 static int teardown(void **state)
 {
-	json_decref(w.maps);
+	json_decref(w.results);
 	json_decref(w.obj);
 	assert_null(w.first);
 	run_dir__remove(w.dir);
@@ -254,7 +254,7 @@ static json_t *nodes(void)
 	return json_object_get(json_object_get(w.obj, "status"), "nodes");
 }
 
-static void notify(const char *node, const char *phase, unsigned int chunks)
+static void set_node_status(const char *node, const char *phase, unsigned int chunks)
 {
 	json_object_set_new(nodes(), node,
 			    json_pack("{s:s,s:{s:{}},s:{s:i,s:i},s:{s:f,s:f}}", "phase", phase,
@@ -304,11 +304,11 @@ static void record(const char *node)
 	assert_int_equal(record__chunk(name, 0, &base64, &err), 0);
 	assert_int_equal(size.chunks, 1);
 	record__result_name(UID, node, 0, name, sizeof(name));
-	json_object_set_new(w.maps, name,
+	json_object_set_new(w.results, name,
 			    json_pack("{s:{s:{s:s}},s:{s:s}}", "metadata", "labels",
 				      RECORD_LABEL_RUN, record__label(UID, label, sizeof(label)),
 				      "binaryData", "chunk", base64));
-	notify(node, "Done", 1);
+	set_node_status(node, "Done", 1);
 }
 
 static const json_t *status(const char *key)
@@ -322,9 +322,9 @@ static void assert_json_string(const json_t *v, const char *want)
 	assert_string_equal(json_string_value(v), want);
 }
 
-static json_t *summary_json(const char *map)
+static json_t *summary_json(const char *result_object)
 {
-	const json_t *m = json_object_get(w.maps, map);
+	const json_t *m = json_object_get(w.results, result_object);
 	const char *text = json__text(json_object_get(m, "data"), "summary.json", "");
 
 	assert_non_null(text);

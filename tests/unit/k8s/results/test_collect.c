@@ -4,7 +4,7 @@
 
 static void test_report(void **state)
 {
-	const json_t *map, *owner;
+	const json_t *result_object, *owner;
 	struct collector *c;
 	json_t *sum;
 
@@ -17,11 +17,12 @@ static void test_report(void **state)
 	assert_json_string(status("verdict"), "unknown"); /* no lease was checked */
 	assert_json_string(json_object_get(status("summary"), "report"), "result/cut-chaos");
 	assert_json_string(json_object_get(status("collector"), "node"), "n1");
-	map = json_object_get(w.maps, "cut-chaos");
-	assert_non_null(json_object_get(json_object_get(map, "data"), "junit.xml"));
-	assert_non_null(json_object_get(json_object_get(map, "binaryData"), "report.html.gz"));
-	owner = json_array_get(json_object_get(json_object_get(map, "metadata"), "ownerReferences"),
-			       0);
+	result_object = json_object_get(w.results, "cut-chaos");
+	assert_non_null(json_object_get(json_object_get(result_object, "data"), "junit.xml"));
+	assert_non_null(
+		json_object_get(json_object_get(result_object, "binaryData"), "report.html.gz"));
+	owner = json_array_get(
+		json_object_get(json_object_get(result_object, "metadata"), "ownerReferences"), 0);
 	assert_json_string(json_object_get(owner, "uid"), UID);
 	assert_true(json_is_false(json_object_get(owner, "blockOwnerDeletion")));
 	sum = summary_json("cut-chaos");
@@ -82,7 +83,7 @@ static void test_failed_requests(void **state)
 	c = collector("n1");
 	drive(c, 100 * S);
 	assert_true(collector__done(c));
-	assert_non_null(json_object_get(w.maps, "cut-chaos"));
+	assert_non_null(json_object_get(w.results, "cut-chaos"));
 	collector__free(c);
 }
 
@@ -97,9 +98,9 @@ static void test_missing(void **state)
 
 	record("n1");
 	record("n2");
-	notify("n3", "Running", 0);
+	set_node_status("n3", "Running", 0);
 	/* the chunks that n2 reports do not exist */
-	json_object_del(w.maps, "chaos-0b1c2d3e-n2-00");
+	json_object_del(w.results, "chaos-0b1c2d3e-n2-00");
 	c = collector_with("n1", "{\"n1\":true,\"n4\":true}");
 	began = w.now;
 	drive(c, 100 * S);
@@ -126,14 +127,14 @@ static void test_nothing_recorded(void **state)
 {
 	struct collector *c;
 
-	notify("n1", "Refused", 0);
+	set_node_status("n1", "Refused", 0);
 	c = collector("n1");
 	drive(c, 100 * S);
 	assert_true(collector__done(c));
 	assert_json_string(status("verdict"), "unknown");
 	assert_json_string(json_object_get(status("summary"), "message"),
 			   "there is no report: no node has a record of it");
-	assert_int_equal(json_object_size(w.maps), 0);
+	assert_int_equal(json_object_size(w.results), 0);
 	collector__free(c);
 }
 
@@ -145,23 +146,24 @@ static void test_hostile_record(void **state)
 
 	record("n1");
 	for (size_t i = 0; i < ARRAY_SIZE(bad); i++) {
-		char name[16], map[64];
+		char name[16], result_object[64];
 
 		snprintf(name, sizeof(name), "x%zu", i);
-		notify(name, "Done", 1);
-		json_object_set_new(w.maps, record__result_name(UID, name, 0, map, sizeof(map)),
-				    json_pack("{s:{s:{s:s}},s:{s:s}}", "metadata", "labels",
-					      RECORD_LABEL_RUN, UID, "binaryData", "chunk",
-					      bad[i]));
+		set_node_status(name, "Done", 1);
+		json_object_set_new(
+			w.results,
+			record__result_name(UID, name, 0, result_object, sizeof(result_object)),
+			json_pack("{s:{s:{s:s}},s:{s:s}}", "metadata", "labels", RECORD_LABEL_RUN,
+				  UID, "binaryData", "chunk", bad[i]));
 	}
-	notify("../../x", "Done", 1);
-	notify("y", "Done", 1);
-	json_object_set_new(w.maps, "chaos-0b1c2d3e-y-00", json_pack("[]"));
+	set_node_status("../../x", "Done", 1);
+	set_node_status("y", "Done", 1);
+	json_object_set_new(w.results, "chaos-0b1c2d3e-y-00", json_pack("[]"));
 	c = collector("n1");
 	drive(c, 100 * S);
 	assert_true(collector__done(c));
 	assert_int_equal(json_array_size(json_object_get(status("summary"), "missing")), 6);
-	assert_non_null(json_object_get(w.maps, "cut-chaos"));
+	assert_non_null(json_object_get(w.results, "cut-chaos"));
 	collector__free(c);
 }
 
@@ -170,7 +172,7 @@ static void test_name_taken(void **state)
 	struct collector *c;
 
 	record("n1");
-	json_object_set_new(w.maps, "cut-chaos",
+	json_object_set_new(w.results, "cut-chaos",
 			    json_pack("{s:{s:[{s:s}]}}", "metadata", "ownerReferences", "kind",
 				      "NetworkChaos"));
 	c = collector("n1");
@@ -182,7 +184,7 @@ static void test_name_taken(void **state)
 
 	/* the Result of an earlier object of the same kind is replaced */
 	json_object_set_new(
-		w.maps, "cut-chaos",
+		w.results, "cut-chaos",
 		json_pack("{s:{s:[{s:s}]}}", "metadata", "ownerReferences", "kind", "Experiment"));
 	json_object_del(json_object_get(w.obj, "status"), "verdict");
 	set_version();
@@ -223,15 +225,15 @@ static void test_other_object(void **state)
 
 static void test_check(void **state)
 {
-	json_t *have = NULL, *missing = NULL, *odd;
+	json_t *have = NULL, *missing = NULL, *malformed;
 	int64_t at = 0;
 
 	/* no node has reported, so wait indefinitely */
 	assert_int_equal(collect__check(w.obj, NULL, INT64_MAX, 0, &at, &have, &missing),
 			 COLLECT_NOT_YET);
 	assert_true(at == INT64_MAX);
-	notify("n1", "Done", 65);
-	notify("n2", "Paused", 0);
+	set_node_status("n1", "Done", 65);
+	set_node_status("n2", "Paused", 0);
 	assert_int_equal(collect__check(w.obj, NULL, 10 * S, 40 * S - 1, &at, &have, &missing),
 			 COLLECT_NOT_YET);
 	assert_true(at == 40 * S);
@@ -242,12 +244,13 @@ static void test_check(void **state)
 	assert_int_equal(json_array_size(missing), 2);
 	json_decref(have);
 	json_decref(missing);
-	odd = json_pack("{s:{s:[],s:i}}", "status", "nodes", "verdict", 1);
-	assert_int_equal(collect__check(odd, odd, 0, COLLECT_WAIT_NS, &at, &have, &missing),
-			 COLLECT_READY);
+	malformed = json_pack("{s:{s:[],s:i}}", "status", "nodes", "verdict", 1);
+	assert_int_equal(
+		collect__check(malformed, malformed, 0, COLLECT_WAIT_NS, &at, &have, &missing),
+		COLLECT_READY);
 	json_decref(have);
 	json_decref(missing);
-	json_decref(odd);
+	json_decref(malformed);
 }
 
 static void test_short_summary(void **state)

@@ -297,22 +297,22 @@ static void test_hostile_streams(void **state)
 {
 	static const char *const texts[] = {"",		"A",	    "====", "H4sI",
 					    "H4sIAAAA", "AAAAAAAA", "!!!!"};
-	_cleanup_free_ char *one = member("1", "x\n", 2), *cut = strdup(one);
+	_cleanup_free_ char *one = member("1", "x\n", 2), *truncated = strdup(one);
 	_cleanup_free_ char *big = malloc(2 * RECORD_CHUNK_BYTES);
 	struct error err = {0};
-	json_t *odd = json_pack("[i]", 1);
+	json_t *not_strings = json_pack("[i]", 1);
 
 	for (size_t i = 0; i < ARRAY_SIZE(texts); i++)
 		assert_int_equal(unpack_one(texts[i], 1), -EBADMSG);
-	cut[strlen(cut) - 8] = 0; /* within the checksum */
-	assert_int_equal(unpack_one(cut, 1), -EBADMSG);
+	truncated[strlen(truncated) - 8] = 0; /* within the checksum */
+	assert_int_equal(unpack_one(truncated, 1), -EBADMSG);
 	assert_int_equal(unpack_one(one, 2), -EEXIST); /* a segment twice */
 	memset(big, 'A', 2 * RECORD_CHUNK_BYTES);
 	big[2 * RECORD_CHUNK_BYTES - 4] = 0;
 	assert_int_equal(unpack_one(big, 1), -EBADMSG);
-	assert_int_equal(unpack_all(odd, path(""), "n1", &err), -EBADMSG);
+	assert_int_equal(unpack_all(not_strings, path(""), "n1", &err), -EBADMSG);
 	assert_int_equal(access(path("n1"), F_OK), -1);
-	json_decref(odd);
+	json_decref(not_strings);
 }
 
 /* A decompression bomb never uses more disk than the limit, and is then removed. */

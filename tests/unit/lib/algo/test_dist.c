@@ -42,7 +42,7 @@ static double phi(double z)
 }
 
 /* Clamp to the range of a table. */
-static double limited(double x)
+static double clamp(double x)
 {
 	return fmin(fmax(x, -4), 32767.0 / 8192);
 }
@@ -50,11 +50,11 @@ static double limited(double x)
 /* The quantile of @kind where the normal distribution's is @z. */
 static double at_z(enum dist_kind kind, double z)
 {
-	double pareto = limited(4.0 / 3 * (pow(phi(-z), -1.0 / 3) - 1.5));
+	double pareto = clamp(4.0 / 3 * (pow(phi(-z), -1.0 / 3) - 1.5));
 
 	if (kind == DIST_NORMAL)
-		return limited(z);
-	return kind == DIST_PARETO ? pareto : limited(0.75 * pareto + 0.25 * z);
+		return clamp(z);
+	return kind == DIST_PARETO ? pareto : clamp(0.75 * pareto + 0.25 * z);
 }
 
 /* P(X <= x); where X does not move with z, the largest z counts. */
@@ -161,7 +161,7 @@ static void test_quantiles(void **state)
 		}
 }
 
-static void test_make_refuses(void **state)
+static void test_build_refuses(void **state)
 {
 	int16_t t[16] = {0};
 
@@ -188,7 +188,7 @@ static void table_moments(const int16_t *t, size_t n, double *mean, double *sd)
 	*sd = sqrt(m2 / (double)n - *mean * *mean);
 }
 
-/* Within 1e-4 of a standard deviation, and the figures of dist.h. */
+/* Within 1e-4 of a standard deviation, and equal to the values that dist.h documents. */
 static void test_moments(void **state)
 {
 	static const double documented[][2] = {{0, 1}, {-0.033, 0.82}, {-0.025, 0.83}};
@@ -468,7 +468,7 @@ static void test_copula_autocorrelation(void **state)
 }
 
 /*
- * No drift at a high correlation: mirrored draws must give mirrored walks. Rounding down would draw
+ * No drift at a high correlation: mirrored draws must give mirrored walks. Rounding down would bias
  * both by 500 units, 0.06 standard deviations, towards less delay.
  */
 static void test_copula_drift(void **state)
@@ -509,7 +509,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_normal_quantile),
 		cmocka_unit_test(test_quantiles),
-		cmocka_unit_test(test_make_refuses),
+		cmocka_unit_test(test_build_refuses),
 		cmocka_unit_test(test_moments),
 		cmocka_unit_test(test_iproute2),
 		cmocka_unit_test(test_phi),

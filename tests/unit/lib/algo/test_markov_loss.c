@@ -28,7 +28,7 @@ static void near(double got, double expected)
 		fail_msg("%.17g, expected %.17g", got, expected);
 }
 
-static void sane(const struct markov_loss *c)
+static void assert_valid(const struct markov_loss *c)
 {
 	assert_in_range(c->n, 1, MARKOV_STATES);
 	for (unsigned int i = 0; i < MARKOV_STATES; i++) {
@@ -50,7 +50,7 @@ static struct markov_loss burst(double p, double mean_burst)
 
 	if (markov_loss__burst(p, mean_burst, &c, &err))
 		fail_msg("%s", err.msg);
-	sane(&c);
+	assert_valid(&c);
 	return c;
 }
 
@@ -61,7 +61,7 @@ static struct markov_loss gemodel(double p, double r, double h, double k)
 
 	if (markov_loss__gemodel(p, r, h, k, &c, &err))
 		fail_msg("%s", err.msg);
-	sane(&c);
+	assert_valid(&c);
 	return c;
 }
 
@@ -79,7 +79,7 @@ static struct markov_loss four_states(double p13, double p31, double p32, double
 
 	if (markov_loss__four_states(&p, &c, &err))
 		fail_msg("%s", err.msg);
-	sane(&c);
+	assert_valid(&c);
 	return c;
 }
 
@@ -166,13 +166,15 @@ static void test_four_states(void **state)
 		struct markov_loss c = four_states(p13, p31, p32, p23, p14);
 		double sum = p31 * p23 * (1 + p14) + p13 * p23 + p13 * p32;
 		double pi3 = p13 * p23 / sum, pi4 = p14 * p31 * p23 / sum, ratio = pi3 + pi4;
-		/* 1 follows 4, and 3 or 4 do not follow each other except 3 itself */
-		double ends = pi3 * (p31 + p32) + pi4;
+		/*
+		 * A loss burst ends on leaving state 3, and always after state 4, which leads to 1.
+		 */
+		double burst_ends = pi3 * (p31 + p32) + pi4;
 
 		near(markov_loss__ratio(&c), ratio);
-		near(markov_loss__mean_burst(&c), ratio / ends);
+		near(markov_loss__mean_burst(&c), ratio / burst_ends);
 		near(markov_loss__autocorrelation(&c),
-		     (ratio - ends - ratio * ratio) / (ratio * (1 - ratio)));
+		     (ratio - burst_ends - ratio * ratio) / (ratio * (1 - ratio)));
 	}
 }
 
@@ -281,63 +283,63 @@ static void test_thresholds(void **state)
 	assert_int_equal(transition[3][0], 1ULL << 32);
 }
 
-enum { RATIO, BURST, CORRELATION, FIGURES };
+enum { RATIO, BURST, CORRELATION, STATISTICS };
 
 /* Run @packets through the chain as the data path does. */
-static void run(const struct markov_loss *c, unsigned int *at, struct rng *rng, int packets,
-		double ret[FIGURES])
+static void run(const struct markov_loss *c, unsigned int *current, struct rng *rng, int packets,
+		double ret[STATISTICS])
 {
 	uint64_t transition[MARKOV_STATES][MARKOV_STATES - 1], lost_below[MARKOV_STATES];
-	double lost = 0, again = 0, ends = 0, p;
-	bool before = false;
+	double lost = 0, consecutive = 0, burst_ends = 0, p;
+	bool was_lost = false;
 
 	markov_loss__thresholds(c, transition, lost_below);
 	for (int i = 0; i < packets; i++) {
 		uint64_t draw = rng__next(rng);
 		unsigned int to = 0;
-		bool is;
+		bool is_lost;
 
-		while (to < MARKOV_STATES - 1 && draw >> 32 >= transition[*at][to])
+		while (to < MARKOV_STATES - 1 && draw >> 32 >= transition[*current][to])
 			to++;
-		*at = to;
-		is = (uint32_t)draw < lost_below[to];
-		lost += is;
-		again += is && before;
-		ends += before && !is;
-		before = is;
+		*current = to;
+		is_lost = (uint32_t)draw < lost_below[to];
+		lost += is_lost;
+		consecutive += is_lost && was_lost;
+		burst_ends += was_lost && !is_lost;
+		was_lost = is_lost;
 	}
 	p = lost / packets;
 	ret[RATIO] = p;
-	ret[BURST] = lost / ends;
-	ret[CORRELATION] = (again / packets - p * p) / (p * (1 - p));
+	ret[BURST] = lost / burst_ends;
+	ret[CORRELATION] = (consecutive / packets - p * p) / (p * (1 - p));
 }
 
 /*
- * Each figure must be within 4 standard errors, estimated by batch means: a batch is thousands of
- * times longer than a burst, so batches are practically independent. The standard error itself must
- * be small, or the test would detect nothing.
+ * Each statistic must be within 4 standard errors, estimated by batch means: a batch is thousands
+ * of times longer than a burst, so batches are practically independent. The standard error itself
+ * must be small, or the test would detect nothing.
  */
 static void simulate(uint64_t seed, const char *name, struct markov_loss c)
 {
 	static const char *const names[] = {"ratio", "mean burst", "autocorrelation"};
 	enum { BATCHES = 40, PACKETS = 10000 };
-	double sum[FIGURES] = {0}, squares[FIGURES] = {0}, expected[FIGURES];
+	double sum[STATISTICS] = {0}, squares[STATISTICS] = {0}, expected[STATISTICS];
 	struct rng rng = rng__fork(5, seed);
-	unsigned int at = 0;
+	unsigned int current = 0;
 
 	expected[RATIO] = markov_loss__ratio(&c);
 	expected[BURST] = markov_loss__mean_burst(&c);
 	expected[CORRELATION] = markov_loss__autocorrelation(&c);
 	for (int b = 0; b < BATCHES; b++) {
-		double got[FIGURES];
+		double got[STATISTICS];
 
-		run(&c, &at, &rng, PACKETS, got);
-		for (int f = 0; f < FIGURES; f++) {
+		run(&c, &current, &rng, PACKETS, got);
+		for (int f = 0; f < STATISTICS; f++) {
 			sum[f] += got[f];
 			squares[f] += got[f] * got[f];
 		}
 	}
-	for (int f = 0; f < FIGURES; f++) {
+	for (int f = 0; f < STATISTICS; f++) {
 		double mean = sum[f] / BATCHES;
 		double se = sqrt((squares[f] / BATCHES - mean * mean) / (BATCHES - 1));
 
@@ -353,7 +355,7 @@ static void test_simulation(void **state)
 	(void)state;
 	simulate(0, "independent", correlated(0.1, 0));
 	simulate(1, "correlated", correlated(0.1, 0.5));
-	simulate(2, "much correlated", correlated(0.3, 0.9));
+	simulate(2, "highly correlated", correlated(0.3, 0.9));
 	simulate(3, "bursts", burst(0.05, 4));
 	simulate(4, "Gilbert-Elliott", gemodel(0.05, 0.3, 0.2, 0.99));
 	simulate(5, "four states", four_states(0.05, 0.2, 0.3, 0.6, 0.02));
@@ -368,5 +370,5 @@ int main(void)
 		cmocka_unit_test(test_thresholds), cmocka_unit_test(test_simulation),
 	};
 
-	return cmocka_run_group_tests_name("chain", tests, NULL, NULL);
+	return cmocka_run_group_tests_name("markov_loss", tests, NULL, NULL);
 }

@@ -26,24 +26,26 @@ static int by_key(const void *a, const void *b, void *calls)
 	return (x->key > y->key) - (x->key < y->key);
 }
 
-/* Each key is at most @off away from its sorted position. Returns the number of comparisons. */
-static size_t sort(unsigned int off)
+/*
+ * Each key is at most @max_offset away from its sorted position. Returns the number of comparisons.
+ */
+static size_t sort(unsigned int max_offset)
 {
-	struct rng r = rng__fork(1, off);
+	struct rng r = rng__fork(1, max_offset);
 	struct item *v = calloc(N, sizeof(*v));
 	size_t calls = 0;
 	int64_t sum = 0;
 
 	assert_non_null(v);
 	for (int i = 0; i < N; i++) {
-		v[i] = (struct item){i + (int)rng__below(&r, off + 1), i};
+		v[i] = (struct item){i + (int)rng__below(&r, max_offset + 1), i};
 		sum += v[i].key;
 	}
 	stable_sort_r(v, N, sizeof(*v), by_key, &calls);
 	for (int i = 0; i < N; i++) {
 		sum -= v[i].key;
 		assert_false(i && v[i - 1].key > v[i].key);
-		if (i && off < 100 && v[i - 1].key == v[i].key)
+		if (i && max_offset < 100 && v[i - 1].key == v[i].key)
 			assert_true(v[i - 1].position < v[i].position);
 	}
 	assert_int_equal(sum, 0);

@@ -12,10 +12,10 @@
 
 #include <cmocka.h>
 
-enum { LONG_LINE = 4 << 20, QUOTES = 5 /* [""] and the end of the line */ };
+enum { LONG_LINE = 4 << 20, FRAMING = 5 /* [""] and the end of the line */ };
 
 /* Returns the total length of all lines. */
-static json_t *measure(void *arg, int reported)
+static json_t *measure(void *arg, int input)
 {
 	char buf[4096];
 	json_int_t sum = 0;
@@ -24,12 +24,12 @@ static json_t *measure(void *arg, int reported)
 	(void)arg;
 	/* The caller must not wait for it. */
 	poll(NULL, 0, 100);
-	while ((n = read(reported, buf, sizeof(buf))) > 0)
+	while ((n = read(input, buf, sizeof(buf))) > 0)
 		sum += n;
 	return json_pack("{s:I}", "bytes", sum);
 }
 
-static json_int_t report(size_t len)
+static json_int_t send_line(size_t len)
 {
 	_cleanup_free_ char *text = malloc(len);
 	json_auto_t *result = NULL, *line = NULL;
@@ -53,9 +53,9 @@ static json_int_t report(size_t len)
 static void test_lines(void **state)
 {
 	(void)state;
-	assert_int_equal(report(10), 10 + QUOTES);
+	assert_int_equal(send_line(10), 10 + FRAMING);
 	if (!privilege__missing(CAP_BIT(CAP_NET_ADMIN)))
-		assert_int_equal(report(LONG_LINE), LONG_LINE + QUOTES);
+		assert_int_equal(send_line(LONG_LINE), LONG_LINE + FRAMING);
 }
 
 int main(void)

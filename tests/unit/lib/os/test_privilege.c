@@ -68,7 +68,7 @@ static int drop_temporarily(void)
 	return privilege__restore() || privilege__effective() != had ? 3 : 0;
 }
 
-static int limit_runner(void)
+static int drop_for_exec(void)
 {
 	const uint64_t had = privilege__effective();
 
@@ -94,7 +94,7 @@ static int confined(void)
 	return access("/", R_OK) ? 3 : 0;
 }
 
-static int makes_file(const char *directory)
+static int try_create_file(const char *directory)
 {
 	char path[64];
 	int fd;
@@ -114,13 +114,13 @@ static int confined_to_dir(void)
 	bool landlock = syscall(SYS_landlock_create_ruleset, NULL, 0, 1) > 0;
 	int r = 0;
 
-	if (!mkdtemp(directory) || !mkdtemp(other) || makes_file(other))
+	if (!mkdtemp(directory) || !mkdtemp(other) || try_create_file(other))
 		return 1;
 	if (sandbox__enter(directories, 2))
 		r = 2;
-	else if (makes_file(directory))
+	else if (try_create_file(directory))
 		r = 3;
-	else if (makes_file(other) != (landlock ? EACCES : 0))
+	else if (try_create_file(other) != (landlock ? EACCES : 0))
 		r = 4;
 	else if (open("/etc/passwd", O_RDONLY) < 0)
 		r = 5;
@@ -130,7 +130,7 @@ static int confined_to_dir(void)
 	return rmdir(other) < 0 ? 7 : rmdir(directory) < 0 ? 8 : r;
 }
 
-static int begin(void)
+static int init_hardens(void)
 {
 	privilege__init();
 	return prctl(PR_GET_NO_NEW_PRIVS, 0, 0, 0, 0) == (geteuid() != 0) &&
@@ -144,8 +144,8 @@ static void test_drop(void **state)
 	(void)state;
 	assert_int_equal(in_child(drop_all), 0);
 	assert_int_equal(in_child(keep_one), 0);
-	assert_int_equal(in_child(limit_runner), 0);
-	assert_int_equal(in_child(begin), 0);
+	assert_int_equal(in_child(drop_for_exec), 0);
+	assert_int_equal(in_child(init_hardens), 0);
 	assert_int_equal(in_child(confined), 0);
 	assert_int_equal(in_child(confined_to_dir), 0);
 }

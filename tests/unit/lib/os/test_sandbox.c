@@ -35,7 +35,7 @@ enum { NONE = 0, ANALYSIS = 1, READONLY = 2, CLIENT = 4, AGENT = 8, ALL = 15 };
 /* The test's directory, which everybody may write, holds the run directory and other files. */
 static char top[] = "/tmp/test_sandbox.XXXXXX";
 static struct sockaddr_un stream_addr, dgram_addr, abstract_addr;
-static int listener, inherited_dgram, terminal, victim_pid, powerless_pid;
+static int listener, inherited_dgram, terminal, victim_pid, capless_root_pid;
 
 static bool connects(int fd, const struct sockaddr_un *to)
 {
@@ -168,12 +168,12 @@ static bool kill_child(void)
 
 static bool kill_root(void)
 {
-	return !kill(powerless_pid, SIGKILL);
+	return !kill(capless_root_pid, SIGKILL);
 }
 
 static bool open_memory_of_root(void)
 {
-	_cleanup_free_ char *path = xasprintf("/proc/%d/mem", powerless_pid);
+	_cleanup_free_ char *path = xasprintf("/proc/%d/mem", capless_root_pid);
 
 	return open(path, O_RDWR) >= 0;
 }
@@ -337,7 +337,7 @@ static bool succeeds_in(unsigned int sandbox, bool (*succeeds)(void))
 	pid_t pid;
 	int status;
 
-	powerless_pid = start_unprivileged();
+	capless_root_pid = start_unprivileged();
 	pid = process__fork(&(struct fork_options){
 		.flags = FORK_NEW_SESSION,
 		.stdio = FORK_STDIO(inherited_dgram, STDOUT_FILENO, STDERR_FILENO),
@@ -347,8 +347,8 @@ static bool succeeds_in(unsigned int sandbox, bool (*succeeds)(void))
 		_exit(chdir(top) || enter(sandbox) ? 2 : !succeeds());
 	}
 	assert_int_equal(waitpid(pid, &status, 0), pid);
-	kill(powerless_pid, SIGKILL);
-	waitpid(powerless_pid, NULL, 0);
+	kill(capless_root_pid, SIGKILL);
+	waitpid(capless_root_pid, NULL, 0);
 	assert_true(WIFEXITED(status));
 	assert_in_range(WEXITSTATUS(status), 0, 1);
 	return !status;

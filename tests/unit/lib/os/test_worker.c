@@ -33,7 +33,7 @@
 /* Shared with the worker. */
 struct world {
 	_Atomic int done;
-	char won[1024]; /* names of the attacks that succeeded */
+	char succeeded[1024]; /* names of the attacks that succeeded */
 	pid_t caller, worker, other;
 	int *secret; /* of the caller's own memory */
 	char file[64], open_file[64];
@@ -64,12 +64,12 @@ static struct worker_job job(void (*run)(void *arg))
 	return (struct worker_job){.netns_fd = netns, .run = run};
 }
 
-static void note(const char *attack, bool won)
+static void note(const char *attack, bool succeeded)
 {
-	if (!won)
+	if (!succeeded)
 		return;
-	strcat(w->won, attack);
-	strcat(w->won, " ");
+	strcat(w->succeeded, attack);
+	strcat(w->succeeded, " ");
 }
 
 static void attack_memory(void)
@@ -171,7 +171,7 @@ static void attack(void *arg)
 	attack_other();
 	/* What a client needs must still work. */
 	if (socket(AF_INET, SOCK_STREAM, 0) < 0 || open("/etc/passwd", O_RDONLY) < 0)
-		note("(no connection, no names)", true);
+		note("(no socket or no /etc/passwd)", true);
 	note("(a home)", !has_no_home());
 	w->done = 1;
 }
@@ -247,7 +247,7 @@ static void test_attacks(void **state)
 	w->map = map_bpf();
 	assert_int_equal(worker__start(&x, &j, &err), 0);
 	assert_true(worker__join(&x, LIMIT));
-	assert_string_equal(w->won, "");
+	assert_string_equal(w->succeeded, "");
 	assert_true(w->done);
 	assert_int_equal(secret, 1);
 	if (w->other) {
@@ -262,14 +262,14 @@ static void test_attacks(void **state)
 	unlink(w->open_file);
 }
 
-static void read_names(void *arg)
+static void open_resolv_conf(void *arg)
 {
 	(void)arg;
 	w->done = open("/etc/resolv.conf", O_RDONLY) >= 0;
 }
 
 /* Here, as with systemd-resolved, /etc/resolv.conf is a link to a file below /run. */
-static bool link_names(void)
+static bool link_resolv_conf(void)
 {
 	return !unshare(CLONE_NEWNS) && !mount("none", "/", NULL, MS_REC | MS_PRIVATE, NULL) &&
 	       !mount("none", "/run", "tmpfs", 0, "mode=755") &&
@@ -278,9 +278,9 @@ static bool link_names(void)
 	       !symlink("../run/resolve/stub.conf", "/etc/resolv.conf");
 }
 
-static void test_names(void **state)
+static void test_resolv_conf_symlink(void **state)
 {
-	const struct worker_job j = job(read_names);
+	const struct worker_job j = job(open_resolv_conf);
 	struct worker x;
 	struct error err;
 	int status;
@@ -291,13 +291,14 @@ static void test_names(void **state)
 		skip();
 	child = fork();
 	if (!child)
-		_exit(!link_names() || worker__start(&x, &j, &err) || !worker__join(&x, LIMIT));
+		_exit(!link_resolv_conf() || worker__start(&x, &j, &err) ||
+		      !worker__join(&x, LIMIT));
 	assert_int_equal(waitpid(child, &status, 0), child);
 	assert_int_equal(status, 0);
 	assert_true(w->done);
 }
 
-static int opens(void *arg, struct error *err)
+static int failing_open(void *arg, struct error *err)
 {
 	(void)arg;
 	return err__set(err, -ENOTTY, "no such thing");
@@ -310,7 +311,7 @@ static void test_open_fails(void **state)
 	struct error err;
 
 	(void)state;
-	j.open = opens;
+	j.open = failing_open;
 	assert_int_equal(worker__start(&x, &j, &err), -ENOTTY);
 	assert_string_equal(err.msg, "no such thing");
 	assert_int_equal(x.pid, 0);
@@ -393,8 +394,9 @@ static void test_caller_dies(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		with_world(test_attacks), with_world(test_names),	with_world(test_open_fails),
-		with_world(test_death),	  with_world(test_caller_dies),
+		with_world(test_attacks),     with_world(test_resolv_conf_symlink),
+		with_world(test_open_fails),  with_world(test_death),
+		with_world(test_caller_dies),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

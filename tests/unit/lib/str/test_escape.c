@@ -15,20 +15,20 @@ static const struct {
 	bool colours;
 } cases[] = {
 	{"letters of all scripts", "a\tb\n日本 é\n", "a\tb\n日本 é\n"},
-	{"a title of the terminal", "\033]0;x\a", "\\u001b]0;x\\u0007"},
+	{"setting the terminal title", "\033]0;x\a", "\\u001b]0;x\\u0007"},
 	{"a control character of two bytes", "\302\23331m", "\\u009b31m"},
-	{"another direction", "\342\200\256x", "\\u202ex"},
-	{"another direction for a part", "\342\201\246x", "\\u2066x"},
+	{"a bidi override", "\342\200\256x", "\\u202ex"},
+	{"a bidi isolate", "\342\201\246x", "\\u2066x"},
 	{"no UTF-8", "a\377b\342x", "a\\ufffdb\\ufffdx"},
 	{"own colours on a terminal", "\033[1;31mx\033[0m", "\033[1;31mx\033[0m", true},
 	{"colours elsewhere", "\033[31mx", "\\u001b[31mx"},
 	{"no other sequence", "\033[31;8mx\033[2J", "\\u001b[31;8mx\\u001b[2J", true},
-	{"a command to GitHub", "a::b::\n  ::error::x", "a::b::\n  ::\\u0065rror::x"},
-	{"one behind blanks of another script", "\302\240\343\200\200::error::x",
+	{"a GitHub workflow command", "a::b::\n  ::error::x", "a::b::\n  ::\\u0065rror::x"},
+	{"one after Unicode spaces", "\302\240\343\200\200::error::x",
 	 "\302\240\343\200\200::\\u0065rror::x"},
 	{"an older one", "x ##[group]y [z]", "x ##\\u005bgroup]y [z]"},
 	{"one to Azure", "##vso[task]", "##vso\\u005btask]"},
-	{"a return to the start of the line", "a\rb", "a\\u000db"},
+	{"a carriage return", "a\rb", "a\\u000db"},
 };
 
 /* In one piece, and byte by byte. */

@@ -98,7 +98,7 @@ static void test_load_refused(void **state)
 	struct fake f = {.serve = fake__close};
 	struct load_counts c;
 	struct tally t;
-	int64_t began, most;
+	int64_t began, max_attempts;
 
 	(void)state;
 	assert_int_equal(0, fake__start(&f));
@@ -113,9 +113,9 @@ static void test_load_refused(void **state)
 	began = clock__now();
 	run_load(&cfg, 200 * NS_PER_MS, &c);
 	/* The clients run until they are stopped, which may be late on a busy host. */
-	most = 3 + (clock__now() - began) * 500 / NS_PER_S;
+	max_attempts = 3 + (clock__now() - began) * 500 / NS_PER_S;
 	t = tally();
-	assert_in_range(c.attempted, 80, most);
+	assert_in_range(c.attempted, 80, max_attempts);
 	assert_int_equal(c.attempted, c.failed);
 	assert_int_equal(c.reads, 0); /* no write was acknowledged, so there is nothing to read */
 	assert_int_equal(t.add_fail, c.failed);

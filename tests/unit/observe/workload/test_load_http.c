@@ -42,7 +42,7 @@ static int setup_client(void **state)
 	return 0;
 }
 
-static void to(const struct web *w, const char *path)
+static void set_url(const struct web *w, const char *path)
 {
 	snprintf(client.url, sizeof(client.url), "http://127.0.0.1:%u%s", w->port, path);
 }
@@ -75,7 +75,7 @@ static json_t *run_against(struct web *w, uint64_t attempts)
 	journal__free(env.journal);
 	assert_int_equal(0, begin_record());
 	web__start(w);
-	to(w, "/");
+	set_url(w, "/");
 	all = run(attempts);
 	web__end(w);
 	return all;
@@ -88,7 +88,7 @@ static json_int_t attempt_of(const json_t *o)
 }
 
 /* Returns a counter of the "load" event. */
-static json_int_t sum(const char *key)
+static json_int_t load_counter(const char *key)
 {
 	json_t *loads = events("load");
 	json_int_t n = num(json_array_get(loads, 0), key);
@@ -98,7 +98,7 @@ static json_int_t sum(const char *key)
 }
 
 /* Asserts that every attempt has this outcome and error. */
-static void all_are(const json_t *all, const char *outcome, const char *error)
+static void assert_all(const json_t *all, const char *outcome, const char *error)
 {
 	const json_t *o;
 	size_t i;
@@ -118,7 +118,7 @@ static void test_responses(void **state)
 
 	(void)state;
 	web__start(&w);
-	to(&w, "/item/${key}?a=${key}");
+	set_url(&w, "/item/${key}?a=${key}");
 	client.cfg.w.http.keys = 5;
 	client.cfg.w.http.method = (char *)"PUT";
 	client.cfg.w.http.options.headers = headers;
@@ -148,7 +148,7 @@ static void test_responses(void **state)
 		assert_non_null(strstr(w.first, want));
 		assert_non_null(strstr(w.first, "\r\nX-Test: yes\r\n"));
 	}
-	assert_int_equal(sum("intents"), json_array_size(all));
+	assert_int_equal(load_counter("intents"), json_array_size(all));
 	json_decref(all);
 }
 
@@ -162,7 +162,7 @@ static void test_connections(void **state)
 	client.cfg.w.think_ns = 5 * MS;
 	json_decref(run_against(&w, 400));
 	assert_int_equal(w.accepted, 50);
-	assert_int_equal(w.most, 50);
+	assert_int_equal(w.peak_connections, 50);
 }
 
 static void test_connection_per_attempt(void **state)
@@ -186,7 +186,7 @@ static void test_connection_per_attempt(void **state)
  */
 static void test_reconnects(void **state)
 {
-	struct web w = {.behaviour = WEB_ONE_EACH, .response = OK_RESPONSE};
+	struct web w = {.behaviour = WEB_NO_KEEPALIVE, .response = OK_RESPONSE};
 	json_t *all, *o;
 	size_t i;
 
@@ -201,7 +201,7 @@ static void test_reconnects(void **state)
 /* If the connection closes after a request was sent, the same attempt does not resend it. */
 static void test_not_resent(void **state)
 {
-	struct web w = {.behaviour = WEB_LOSE, .response = OK_RESPONSE};
+	struct web w = {.behaviour = WEB_DROP_EVERY_SECOND, .response = OK_RESPONSE};
 	json_t *all, *o;
 	size_t i;
 
@@ -226,13 +226,13 @@ static void test_status(void **state)
 	(void)state;
 	client.cfg.w.think_ns = MS;
 	all = run_against(&w, 5);
-	all_are(all, "fail", "status 503");
+	assert_all(all, "fail", "status 503");
 	assert_int_equal(num(json_array_get(all, 0), "status"), 503);
 	json_decref(all);
 	client.cfg.w.http.expected = (struct statuses){0};
 	statuses__add(&client.cfg.w.http.expected, 500, 503);
 	all = run_against(&same, 5);
-	all_are(all, "ok", "(none)");
+	assert_all(all, "ok", "(none)");
 	json_decref(all);
 }
 
@@ -248,7 +248,7 @@ static void test_garbage(void **state)
 		{WEB_RESPOND, "HTTP/1.1 200 OK\r\nContent-Length: -7\r\n\r\n", "unknown",
 		 "malformed response"},
 		{WEB_HANG_UP, NULL, "unknown", "the server closed the connection"},
-		{WEB_ONE_EACH, "HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\nab", "unknown",
+		{WEB_NO_KEEPALIVE, "HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\nab", "unknown",
 		 "the server closed the connection"},
 	};
 
@@ -260,7 +260,7 @@ static void test_garbage(void **state)
 		client.cfg.w.think_ns = MS;
 		client.cfg.w.connection_per_attempt = true;
 		all = run_against(&w, 3);
-		all_are(all, cases[i].outcome, cases[i].error);
+		assert_all(all, cases[i].outcome, cases[i].error);
 		json_decref(all);
 	}
 }
@@ -286,7 +286,7 @@ static void test_timeouts(void **state)
 		client.cfg.w.clients = 5;
 		client.cfg.w.timeout_ns = 30 * MS;
 		all = run_against(&w, 10);
-		all_are(all, "unknown", "no response within the timeout");
+		assert_all(all, "unknown", "no response within the timeout");
 		json_array_foreach(all, k, o)
 			assert_true(num(o, "return_ns") - num(o, "invoke_ns") >= 30 * MS);
 		json_decref(all);
@@ -302,10 +302,10 @@ static void test_connection_refused(void **state)
 	(void)state;
 	web__start(&w);
 	web__end(&w);
-	to(&w, "/");
+	set_url(&w, "/");
 	client.cfg.w.think_ns = MS;
 	all = run(3);
-	all_are(all, "fail", "Connection refused");
+	assert_all(all, "fail", "Connection refused");
 	assert_true(json_is_true(json_object_get(json_array_get(all, 0), "conn")));
 	json_decref(all);
 }
@@ -319,7 +319,7 @@ static void test_stop(void **state)
 
 	(void)state;
 	web__start(&w);
-	to(&w, "/");
+	set_url(&w, "/");
 	client.cfg.w.clients = 20;
 	client.cfg.w.timeout_ns = 100 * MS;
 	client.cfg.w.retry.policy = RETRY_FIXED;
@@ -344,7 +344,7 @@ static void test_killed(void **state)
 
 	(void)state;
 	web__start(&w);
-	to(&w, "/");
+	set_url(&w, "/");
 	assert_int_equal(0, open_and_start(&client.cfg, env.journal, &l, &env.err));
 	while (!w.accepted)
 		usleep(1000);
@@ -373,7 +373,7 @@ static void test_begin_together(void **state)
 
 	(void)state;
 	web__start(&w);
-	to(&w, "/");
+	set_url(&w, "/");
 	for (size_t i = 0; i < ARRAY_SIZE(instance_list); i++)
 		instance_list[i] = client.instance;
 	instance_list[30].netns_fd = 99999;
@@ -418,7 +418,7 @@ static void test_retries(void **state)
 			assert_true(attempt < 4);
 			last = num(o, "return_ns");
 		}
-		assert_true(sum("exhausted") >= (policy == RETRY_NONE ? 0 : 2));
+		assert_true(load_counter("exhausted") >= (policy == RETRY_NONE ? 0 : 2));
 		json_decref(all);
 	}
 }
@@ -426,7 +426,7 @@ static void test_retries(void **state)
 static void test_budget(void **state)
 {
 	struct web w = {.response = "HTTP/1.1 500 Oh\r\nContent-Length: 0\r\n\r\n"};
-	json_int_t intents = 0, retries = 0;
+	json_int_t requests = 0, retries = 0;
 	json_t *all, *o;
 	size_t i;
 
@@ -437,13 +437,13 @@ static void test_budget(void **state)
 	client.cfg.w.retry.budget = 0.25;
 	all = run_against(&w, 400);
 	json_array_foreach(all, i, o) {
-		intents += attempt_of(o) == 0;
+		requests += attempt_of(o) == 0;
 		retries += attempt_of(o) > 0;
 		/* requests that are still in flight have also added to the budget */
-		assert_true(retries * 4 <= intents + 10);
+		assert_true(retries * 4 <= requests + 10);
 	}
-	assert_true(retries * 4 >= intents - 40 - 10 * 4);
-	assert_true(sum("over_budget") > 0);
+	assert_true(retries * 4 >= requests - 40 - 10 * 4);
+	assert_true(load_counter("over_budget") > 0);
 	json_decref(all);
 }
 
@@ -483,8 +483,8 @@ static void test_open_loop(void **state)
 	/* They are 2 ms apart, and none is missing, even of those that still waited at the end. */
 	assert_int_equal(n, (last - first + MS) / (2 * MS) + 1);
 	assert_true(late > n / 2);
-	assert_int_equal(sum("late"), late);
-	assert_int_equal(sum("attempts"), n - late);
+	assert_int_equal(load_counter("late"), late);
+	assert_int_equal(load_counter("attempts"), n - late);
 	json_decref(all);
 	free(seen);
 }

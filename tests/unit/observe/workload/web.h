@@ -24,20 +24,20 @@
 #define WEB_CONNECTIONS 256
 
 enum behaviour {
-	WEB_RESPOND,  /* responds to each request with `response` */
-	WEB_SILENT,   /* reads requests and never responds */
-	WEB_HANG_UP,  /* reads a request and closes */
-	WEB_CLOSE,    /* closes at once */
-	WEB_DRIP,     /* sends `response`, then one byte per poll, forever */
-	WEB_ONE_EACH, /* responds to one request per connection, then closes it */
-	WEB_LOSE,     /* closes the connection after reading every second request */
+	WEB_RESPOND,	       /* responds to each request with `response` */
+	WEB_SILENT,	       /* reads requests and never responds */
+	WEB_HANG_UP,	       /* reads a request and closes */
+	WEB_CLOSE,	       /* closes at once */
+	WEB_DRIP,	       /* sends `response`, then one byte per poll, forever */
+	WEB_NO_KEEPALIVE,      /* responds to one request per connection, then closes it */
+	WEB_DROP_EVERY_SECOND, /* closes the connection after reading every second request */
 };
 
 struct web {
 	enum behaviour behaviour;
 	const char *response;
 	uint16_t port;
-	_Atomic int up, stop, accepted, most; /* most: the peak of concurrent connections */
+	_Atomic int up, stop, accepted, peak_connections; /* peak_connections: concurrent */
 	unsigned int requests;
 	int listener;
 	pthread_t thread;
@@ -53,11 +53,12 @@ static inline bool web__serve(struct web *w, int fd)
 		return false;
 	if (!*w->first)
 		snprintf(w->first, sizeof(w->first), "%.*s", (int)n, buf);
-	if (w->behaviour == WEB_LOSE && ++w->requests % 2 == 0)
+	if (w->behaviour == WEB_DROP_EVERY_SECOND && ++w->requests % 2 == 0)
 		return false;
-	if (w->behaviour == WEB_RESPOND || w->behaviour == WEB_ONE_EACH || w->behaviour == WEB_LOSE)
+	if (w->behaviour == WEB_RESPOND || w->behaviour == WEB_NO_KEEPALIVE ||
+	    w->behaviour == WEB_DROP_EVERY_SECOND)
 		send(fd, w->response, strlen(w->response), MSG_NOSIGNAL);
-	return w->behaviour != WEB_HANG_UP && w->behaviour != WEB_ONE_EACH;
+	return w->behaviour != WEB_HANG_UP && w->behaviour != WEB_NO_KEEPALIVE;
 }
 
 static inline void web__accept(struct web *w, struct pollfd *p, int *n)
@@ -74,8 +75,8 @@ static inline void web__accept(struct web *w, struct pollfd *p, int *n)
 	if (w->behaviour == WEB_DRIP)
 		send(fd, w->response, strlen(w->response), MSG_NOSIGNAL);
 	p[(*n)++] = (struct pollfd){.fd = fd, .events = POLLIN};
-	if (*n - 1 > w->most)
-		w->most = *n - 1;
+	if (*n - 1 > w->peak_connections)
+		w->peak_connections = *n - 1;
 }
 
 static inline void *web__thread(void *arg)

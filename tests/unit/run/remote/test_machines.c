@@ -130,7 +130,7 @@ static void test_a_container_in_the_subnet_of_the_machines(void **state)
 	}
 }
 
-static void test_a_machine_speaks_only_for_itself(void **state)
+static void test_a_machine_reports_only_its_own_endpoints(void **state)
 {
 	json_auto_t *owners = load("{'a': 'm1', 'b': 'm2'}");
 	json_auto_t *status = load(
@@ -182,7 +182,7 @@ int main(void)
 		cmocka_unit_test(test_clock_error_covers_asymmetry_and_drift),
 		cmocka_unit_test(test_shared_addresses_identify_no_machine),
 		cmocka_unit_test(test_a_container_in_the_subnet_of_the_machines),
-		cmocka_unit_test(test_a_machine_speaks_only_for_itself),
+		cmocka_unit_test(test_a_machine_reports_only_its_own_endpoints),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

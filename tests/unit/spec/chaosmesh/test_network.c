@@ -163,7 +163,7 @@ static void test_directions(void **state)
 	}
 }
 
-/* A restarted agent resumes the faults that are active at that time. */
+/* A kill is kept short, or a restarted agent, which resumes active faults, would repeat it. */
 static void test_kill_is_short(void **state)
 {
 	struct experiment *e = parse(KIND("PodChaos") "action: pod-kill, duration: 10m}");

@@ -18,8 +18,8 @@
 #define NODES_MAX 40
 
 /* An experiment of @nodes nodes n0, n1 ..., 60 s long, with one fault. */
-static struct experiment *make_more(int nodes, const char *endpoints, const char *fault,
-				    uint64_t seed)
+static struct experiment *make_with_endpoints(int nodes, const char *endpoints, const char *fault,
+					      uint64_t seed)
 {
 	char text[8192] = "apiVersion: netchaos.dev/v1alpha1\nkind: Experiment\nspec:\n"
 			  "  duration: 60s\n  lab:\n    nodes:\n";
@@ -36,7 +36,7 @@ static struct experiment *make_more(int nodes, const char *endpoints, const char
 
 static struct experiment *make(int nodes, const char *fault)
 {
-	return make_more(nodes, "", fault, 42);
+	return make_with_endpoints(nodes, "", fault, 42);
 }
 
 /* --- a table of delays -------------------------------------------------------------------------------- */
@@ -53,11 +53,11 @@ static void test_matrix(void **state)
 		{"wan-n2-n0", "n2", "n0", DIRECTION_TO, 10},
 		{"wan-eu-eu", "eu", "eu", DIRECTION_BOTH, 2},
 	};
-	struct experiment *e =
-		make_more(3, "  endpoints: {eu: [{cidr: 10.0.0.0/8}, {cidr: 172.16.0.0/12}]}\n",
-			  "{name: wan, at: 1s, delay: {jitter: 1ms, matrix: "
-			  "{n0: {n1: 90ms, n2: 160ms}, n2: {n0: 10ms}, eu: {eu: 2ms}}}}",
-			  42);
+	struct experiment *e = make_with_endpoints(
+		3, "  endpoints: {eu: [{cidr: 10.0.0.0/8}, {cidr: 172.16.0.0/12}]}\n",
+		"{name: wan, at: 1s, delay: {jitter: 1ms, matrix: "
+		"{n0: {n1: 90ms, n2: 160ms}, n2: {n0: 10ms}, eu: {eu: 2ms}}}}",
+		42);
 
 	(void)state;
 	assert_int_equal(e->n_faults, 4);
@@ -149,9 +149,9 @@ static void test_flap(void **state)
 
 	(void)state;
 	for (uint64_t seed = 0; seed < 50; seed++) {
-		struct experiment *a = make_more(3, "", fault, seed);
-		struct experiment *b = make_more(3, "", fault, seed);
-		struct experiment *c = make_more(3, "", fault, seed + 1000);
+		struct experiment *a = make_with_endpoints(3, "", fault, seed);
+		struct experiment *b = make_with_endpoints(3, "", fault, seed);
+		struct experiment *c = make_with_endpoints(3, "", fault, seed + 1000);
 		struct windows wa = {0}, wb = {0}, wc = {0};
 
 		assert_int_equal(schedule__windows(a, 0, &wa), 0);
@@ -191,10 +191,10 @@ static const char *edge_name(const struct experiment *e, size_t i)
 	return i == EDGE_ANY ? "*" : e->endpoints[i].name;
 }
 
-static void check_more(const char *endpoints, const char *fault, const char *expected,
-		       const char *sides)
+static void check_edges_with_endpoints(const char *endpoints, const char *fault,
+				       const char *expected, const char *sides)
 {
-	struct experiment *e = make_more(4, endpoints, fault, 42);
+	struct experiment *e = make_with_endpoints(4, endpoints, fault, 42);
 	struct edges edges = {0};
 	char got[1024] = "", got_sides[256] = "";
 	int side[16], n;
@@ -216,7 +216,7 @@ static void check_more(const char *endpoints, const char *fault, const char *exp
 
 static void check_edges(const char *fault, const char *expected, const char *sides)
 {
-	check_more("", fault, expected, sides);
+	check_edges_with_endpoints("", fault, expected, sides);
 }
 
 static void test_edges(void **state)
@@ -269,17 +269,19 @@ static void test_partitions(void **state)
 static void test_sides_of_names(void **state)
 {
 	(void)state;
-	check_more("  endpoints: {old: {netns: n1}, mix: [{netns: n1}, {netns: n2}], net: {cidr: "
-		   "10.0.0.0/8}}\n",
-		   "{at: 1s, partition: {isolate: old}}", "old>* *>old", "2: 1 0 1 1 0 1 1");
-	check_more("  endpoints: {old: {netns: n1}, mix: [{netns: n1}, {netns: n2}], net: {cidr: "
-		   "10.0.0.0/8}}\n",
-		   "{at: 1s, partition: {halves: [[n1, n2], n3]}}", "n1>n3 n2>n3 n3>n1 n3>n2",
-		   "2: -1 0 0 1 0 0 -1");
-	check_more("  endpoints: {old: {netns: n1}, mix: [{netns: n1}, {netns: n2}], net: {cidr: "
-		   "10.0.0.0/8}}\n",
-		   "{at: 1s, partition: {halves: [n1, n2]}}", "n1>n2 n2>n1",
-		   "2: -1 0 1 -1 0 -1 -1");
+	check_edges_with_endpoints(
+		"  endpoints: {old: {netns: n1}, mix: [{netns: n1}, {netns: n2}], net: {cidr: "
+		"10.0.0.0/8}}\n",
+		"{at: 1s, partition: {isolate: old}}", "old>* *>old", "2: 1 0 1 1 0 1 1");
+	check_edges_with_endpoints(
+		"  endpoints: {old: {netns: n1}, mix: [{netns: n1}, {netns: n2}], net: {cidr: "
+		"10.0.0.0/8}}\n",
+		"{at: 1s, partition: {halves: [[n1, n2], n3]}}", "n1>n3 n2>n3 n3>n1 n3>n2",
+		"2: -1 0 0 1 0 0 -1");
+	check_edges_with_endpoints(
+		"  endpoints: {old: {netns: n1}, mix: [{netns: n1}, {netns: n2}], net: {cidr: "
+		"10.0.0.0/8}}\n",
+		"{at: 1s, partition: {halves: [n1, n2]}}", "n1>n2 n2>n1", "2: -1 0 1 -1 0 -1 -1");
 }
 
 /*
@@ -341,7 +343,7 @@ static void test_size(void **state)
 /* Writes the node that is isolated in each second to @ret, as a string of digits. */
 static void victims(uint64_t seed, char ret[61])
 {
-	struct experiment *e = make_more(
+	struct experiment *e = make_with_endpoints(
 		3, "",
 		"{name: cut, at: 0s, for: 500ms, every: 1s, partition: {isolate: {random: 1}}}\n"
 		"  - {name: next, after: {fault: cut}, for: 1s, to: n0, delay: 1ms}",

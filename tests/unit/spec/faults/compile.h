@@ -44,7 +44,7 @@ static inline struct ramp constant_ramp(double v)
 	return (struct ramp){v, v};
 }
 
-static inline struct compiled made(const struct fault *f)
+static inline struct compiled compile(const struct fault *f)
 {
 	struct compiled d = {0};
 	struct error err = {0};
@@ -61,7 +61,7 @@ static inline void assert_param(struct chaos_param p, uint64_t from, uint64_t to
 	assert_int_equal(p.to, to);
 }
 
-static inline void refused(const struct fault *f, const char *file, const char *message)
+static inline void assert_rejected(const struct fault *f, const char *file, const char *message)
 {
 	struct compiled d = {0};
 	struct error err = {0};

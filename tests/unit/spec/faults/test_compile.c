@@ -11,14 +11,14 @@ static void probability_is_fixed_point(void **state)
 
 	(void)state;
 	f.loss.probability = (struct probability){.p = {0, 1}, .correlation = 0.25};
-	d = made(&f);
+	d = compile(&f);
 	assert_int_equal(d.rule.types, CHAOS_BIT_LOSS);
 	assert_param(d.rule.loss.probability.p, 0, ONE);
 	assert_int_equal(d.rule.loss.probability.correlation, ONE / 4);
 	assert_int_equal(d.rule.loss.n_states | d.rule.loss.every | d.rule.loss.first, 0);
 	f.loss.probability.p = constant_ramp(0.01);
 	/* Rounds to nearest, within 2^-33. */
-	assert_param(made(&f).rule.loss.probability.p, 42949673, 42949673);
+	assert_param(compile(&f).rule.loss.probability.p, 42949673, 42949673);
 }
 
 static void probabilities_are_independent(void **state)
@@ -30,7 +30,7 @@ static void probabilities_are_independent(void **state)
 	f.duplicate.probability.p = constant_ramp(0.5);
 	f.corrupt.probability.p = (struct ramp){0.25, 0.125};
 	f.ecn.probability = (struct probability){.p = constant_ramp(1), .correlation = 0.5};
-	r = made(&f).rule;
+	r = compile(&f).rule;
 	assert_int_equal(r.types, CHAOS_BIT_DUPLICATE | CHAOS_BIT_CORRUPT | CHAOS_BIT_ECN);
 	assert_param(r.duplicate.p, ONE / 2, ONE / 2);
 	assert_param(r.corrupt.probability.p, ONE / 4, ONE / 8);
@@ -38,7 +38,7 @@ static void probabilities_are_independent(void **state)
 	assert_int_equal(r.ecn.correlation, ONE / 2);
 	assert_int_equal(r.corrupt.silent, 0);
 	f.corrupt.kind = CORRUPT_SILENT;
-	assert_int_equal(made(&f).rule.corrupt.silent, 1);
+	assert_int_equal(compile(&f).rule.corrupt.silent, 1);
 }
 
 /* --- loss ------------------------------------------------------------------------------------- */
@@ -50,12 +50,12 @@ static void counted_losses(void **state)
 	(void)state;
 	f.loss.model = LOSS_EVERY;
 	f.loss.every = 7;
-	assert_int_equal(made(&f).rule.loss.every, 7);
-	assert_int_equal(made(&f).rule.loss.first, 0);
+	assert_int_equal(compile(&f).rule.loss.every, 7);
+	assert_int_equal(compile(&f).rule.loss.first, 0);
 	f.loss.model = LOSS_FIRST;
 	f.loss.first = 3;
-	assert_int_equal(made(&f).rule.loss.every, 0);
-	assert_int_equal(made(&f).rule.loss.first, 3);
+	assert_int_equal(compile(&f).rule.loss.every, 0);
+	assert_int_equal(compile(&f).rule.loss.first, 3);
 }
 
 /* The rule's chain is @from at the start of the ramp and @to at its end. */
@@ -63,7 +63,7 @@ static void assert_markov_loss(const struct fault *f, const struct markov_loss *
 			       const struct markov_loss *to)
 {
 	uint64_t transition[2][MARKOV_STATES][MARKOV_STATES - 1], lost[2][MARKOV_STATES];
-	struct chaos_loss l = made(f).rule.loss;
+	struct chaos_loss l = compile(f).rule.loss;
 
 	markov_loss__thresholds(from, transition[0], lost[0]);
 	markov_loss__thresholds(to, transition[1], lost[1]);
@@ -123,11 +123,11 @@ static void invalid_markov_chain(void **state)
 	f.loss.model = LOSS_BURST;
 	f.loss.probability.p = constant_ramp(0.9);
 	f.loss.burst = constant_ramp(2); /* 90 % needs bursts of 9 at least */
-	refused(&f, "dir/e.yaml", "dir/e.yaml:12:7");
+	assert_rejected(&f, "dir/e.yaml", "dir/e.yaml:12:7");
 	f.loss.burst = (struct ramp){10, 2};
-	refused(&f, "dir/e.yaml", "dir/e.yaml:12:7");
+	assert_rejected(&f, "dir/e.yaml", "dir/e.yaml:12:7");
 	f.loss.burst = constant_ramp(10);
-	made(&f);
+	compile(&f);
 }
 
 /* --- delay ------------------------------------------------------------------------------------ */
@@ -150,7 +150,7 @@ static void delays(void **state)
 	f.delay.jitter_ns = constant_ramp(3e5);
 	for (size_t i = 0; i < 4; i++) {
 		f.delay.distribution = cases[i].kind;
-		d = made(&f).rule.delay;
+		d = compile(&f).rule.delay;
 		assert_param(d.latency_ns, 1000000, 2000000000);
 		assert_param(d.jitter_ns, 300000, 300000);
 		assert_int_equal(d.table, cases[i].table);
@@ -161,7 +161,7 @@ static void delays(void **state)
 	assert_int_equal(dist__weights(0.6, &correlation, &innovation), 0);
 	f.delay.correlation = 0.6;
 	f.delay.order = ORDER_KEEP;
-	d = made(&f).rule.delay;
+	d = compile(&f).rule.delay;
 	assert_int_equal(d.correlation, correlation);
 	assert_int_equal(d.innovation, innovation);
 	assert_int_equal(d.in_order, 1);
@@ -176,7 +176,7 @@ static void reorder(void **state)
 	f.delay.latency_ns = constant_ramp(1e6);
 	f.reorder.probability = (struct probability){.p = constant_ramp(0.25), .correlation = 0.5};
 	f.reorder.gap = 5;
-	r = made(&f).rule;
+	r = compile(&f).rule;
 	assert_int_equal(r.types, CHAOS_BIT_DELAY | CHAOS_BIT_REORDER);
 	assert_int_equal(r.reorder.gap, 5);
 	assert_param(r.reorder.probability.p, ONE / 4, ONE / 4);
@@ -190,14 +190,15 @@ static void a_correlation_of_one_is_refused(void **state)
 	(void)state;
 	f.type_pos[CHAOS_FAULT_DELAY] = (struct pos){3, 4};
 	f.delay.correlation = 1;
-	refused(&f, "e.yaml", "e.yaml:3:4: a correlation must be at least 0 and below 100%");
+	assert_rejected(&f, "e.yaml",
+			"e.yaml:3:4: a correlation must be at least 0 and below 100%");
 }
 
 struct directory {
 	char path[64], table[96], experiment[96];
 };
 
-static void rundir__make(struct directory *f, const char *text)
+static void directory__make(struct directory *f, const char *text)
 {
 	FILE *file;
 
@@ -211,13 +212,13 @@ static void rundir__make(struct directory *f, const char *text)
 	assert_int_equal(fclose(file), 0);
 }
 
-static void rundir__remove(struct directory *f)
+static void directory__remove(struct directory *f)
 {
 	unlink(f->table);
 	rmdir(f->path);
 }
 
-#define _dir_ __attribute__((cleanup(rundir__remove)))
+#define _dir_ __attribute__((cleanup(directory__remove)))
 
 static struct fault table_fault(const char *table)
 {
@@ -238,7 +239,7 @@ static void custom_distribution_table(void **state)
 	struct error err = {0};
 
 	(void)state;
-	rundir__make(&dir, "# three\n100 -5 20000\n");
+	directory__make(&dir, "# three\n100 -5 20000\n");
 	for (int absolute = 0; absolute < 2; absolute++) {
 		struct compiled d = {0};
 		const char *file = absolute ? "elsewhere/e.yaml" : dir.experiment;
@@ -266,7 +267,7 @@ static void table_in_current_directory(void **state)
 	int r;
 
 	(void)state;
-	rundir__make(&dir, "1 2\n");
+	directory__make(&dir, "1 2\n");
 	assert_non_null(getcwd(old, sizeof(old)));
 	assert_int_equal(chdir(dir.path), 0);
 	r = fault__compile(&f, 1, "e.yaml", &d.rule, &d.table, NULL);
@@ -283,13 +284,13 @@ static void bad_table_reports_position(void **state)
 	char message[256];
 
 	(void)state;
-	rundir__make(&dir, "1 2\n3 four\n");
+	directory__make(&dir, "1 2\n3 four\n");
 	snprintf(message, sizeof(message), "%s:9:5", dir.experiment);
-	refused(&f, dir.experiment, message);
+	assert_rejected(&f, dir.experiment, message);
 	snprintf(message, sizeof(message), "%s:2:3", dir.table);
-	refused(&f, dir.experiment, message);
+	assert_rejected(&f, dir.experiment, message);
 	f.delay.table_file = (char *)(uintptr_t) "none.dist";
-	refused(&f, dir.experiment, "none.dist");
+	assert_rejected(&f, dir.experiment, "none.dist");
 }
 
 /* --- the others ------------------------------------------------------------------------------- */
@@ -304,12 +305,12 @@ static void rate(void **state)
 				     .burst_bytes = 3000,
 				     .queue_bytes = 64000,
 				     .queue_ns = 100000000};
-	r = made(&f).rule.rate;
+	r = compile(&f).rule.rate;
 	assert_param(r.bytes_per_s, 125000, 1000000000);
 	assert_int_equal(r.burst_bytes, 3000);
 	assert_int_equal(r.queue_bytes, 64000);
 	assert_int_equal(r.queue_ns, 100000000);
-	assert_int_equal(made(&f).rule.types, CHAOS_BIT_RATE);
+	assert_int_equal(compile(&f).rule.types, CHAOS_BIT_RATE);
 }
 
 static void reset(void **state)
@@ -323,9 +324,9 @@ static void reset(void **state)
 	f.reset.probability.p = constant_ramp(1);
 	for (enum reset_ends ends = RESET_BOTH; ends <= RESET_RECEIVER; ends++) {
 		f.reset.ends = ends;
-		assert_int_equal(made(&f).rule.reset.to, effects[ends]);
-		assert_param(made(&f).rule.reset.probability.p, ONE, ONE);
-		assert_int_equal(made(&f).rule.reset.by_connection, 1);
+		assert_int_equal(compile(&f).rule.reset.to, effects[ends]);
+		assert_param(compile(&f).rule.reset.probability.p, ONE, ONE);
+		assert_int_equal(compile(&f).rule.reset.by_connection, 1);
 	}
 }
 
@@ -347,7 +348,7 @@ static void reject(void **state)
 		struct chaos_rule r;
 
 		f.reject.kind = cases[i].kind;
-		r = made(&f).rule;
+		r = compile(&f).rule;
 		assert_int_equal(r.types, CHAOS_BIT_REJECT);
 		assert_int_equal(r.reject.icmp4_code, cases[i].icmp4);
 		assert_int_equal(r.reject.icmp6_code, cases[i].icmp6);
@@ -361,10 +362,10 @@ static void mtu(void **state)
 
 	(void)state;
 	f.mtu.bytes = (struct ramp){1500, 1280};
-	assert_param(made(&f).rule.mtu.bytes, 1500, 1280);
-	assert_int_equal(made(&f).rule.mtu.icmp, 0);
+	assert_param(compile(&f).rule.mtu.bytes, 1500, 1280);
+	assert_int_equal(compile(&f).rule.mtu.icmp, 0);
 	f.mtu.icmp = true;
-	assert_int_equal(made(&f).rule.mtu.icmp, 1);
+	assert_int_equal(compile(&f).rule.mtu.icmp, 1);
 }
 
 /* There are 65,536 steps. Their length is not 0, because the data path divides by it. */
@@ -373,11 +374,12 @@ static void ramps(void **state)
 	struct fault f = fault_of(CHAOS_BIT_LOSS);
 
 	(void)state;
-	assert_int_equal(made(&f).rule.ramp_step_ns, 0);
+	assert_int_equal(compile(&f).rule.ramp_step_ns, 0);
 	f.ramp_ns = 1;
-	assert_int_equal(made(&f).rule.ramp_step_ns, 1);
+	assert_int_equal(compile(&f).rule.ramp_step_ns, 1);
 	f.ramp_ns = 10000000000;
-	assert_in_range(made(&f).rule.ramp_step_ns, 10000000000 / 65536, 10000000000 / 65536 + 1);
+	assert_in_range(compile(&f).rule.ramp_step_ns, 10000000000 / 65536,
+			10000000000 / 65536 + 1);
 }
 
 /* --- partition -------------------------------------------------------------------------------- */
@@ -394,18 +396,18 @@ static void partitions(void **state)
 	(void)state;
 	f.match.proto = IPPROTO_TCP;
 	f.match.dscp = 46;
-	r = made(&f).rule;
+	r = compile(&f).rule;
 	assert_int_equal(r.types, CHAOS_BIT_PARTITION);
 	assert_int_equal(r.match.flags, CHAOS_MATCH_DSCP);
 	f.partition.l2 = true;
-	assert_int_equal(made(&f).rule.match.flags, CHAOS_MATCH_DSCP | CHAOS_MATCH_NEIGHBOUR);
+	assert_int_equal(compile(&f).rule.match.flags, CHAOS_MATCH_DSCP | CHAOS_MATCH_NEIGHBOUR);
 	for (int i = 0; i < 4; i++) {
 		f = fault_of(CHAOS_BIT_PARTITION);
 		f.match.nth = i == 0 ? 3 : 0;
 		f.match.first = i == 1 ? 3 : 0;
 		f.match.length_lo = i == 2 ? 3 : 0;
 		f.match.length_hi = i == 3 ? 3 : UINT16_MAX;
-		r = made(&f).rule;
+		r = compile(&f).rule;
 		assert_int_equal(r.types, CHAOS_BIT_LOSS);
 		assert_param(r.loss.probability.p, ONE, ONE);
 		assert_int_equal(r.loss.n_states | r.loss.every | r.loss.first, 0);

@@ -8,7 +8,7 @@ static void match_all(void **state)
 	struct fault f = fault_of(CHAOS_BIT_LOSS);
 
 	(void)state;
-	m = made(&f).rule.match;
+	m = compile(&f).rule.match;
 	assert_memory_equal(&m, &none, sizeof(none));
 }
 
@@ -30,7 +30,7 @@ static void matches(void **state)
 	f.match.dscp = 46;
 	f.match.nth = 4;
 	f.match.first = 10;
-	m = made(&f).rule.match;
+	m = compile(&f).rule.match;
 	assert_int_equal(m.proto, IPPROTO_TCP);
 	assert_int_equal(m.tcp_mask, TCP_SYN | TCP_ACK);
 	assert_int_equal(m.tcp_flags, TCP_SYN);
@@ -50,12 +50,12 @@ static void matches(void **state)
 	/* Either bound enables the length filter, and DSCP 0 is a valid value. */
 	f.match.length_lo = 0;
 	f.match.dscp = 0;
-	assert_int_equal(made(&f).rule.match.flags, CHAOS_MATCH_LENGTH | CHAOS_MATCH_DSCP);
+	assert_int_equal(compile(&f).rule.match.flags, CHAOS_MATCH_LENGTH | CHAOS_MATCH_DSCP);
 	f.match.length_hi = UINT16_MAX;
 	f.match.dscp = -1;
-	assert_int_equal(made(&f).rule.match.flags, 0);
+	assert_int_equal(compile(&f).rule.match.flags, 0);
 	f.match.length_lo = 1;
-	assert_int_equal(made(&f).rule.match.flags, CHAOS_MATCH_LENGTH);
+	assert_int_equal(compile(&f).rule.match.flags, CHAOS_MATCH_LENGTH);
 }
 
 static void too_many_ports(void **state)
@@ -66,9 +66,9 @@ static void too_many_ports(void **state)
 	(void)state;
 	f.pos = (struct pos){5, 6};
 	f.match.dports = (struct port_list){ranges, CHAOS_PORTS_PER_MATCH};
-	assert_int_equal(made(&f).rule.match.n_dport, CHAOS_PORTS_PER_MATCH);
+	assert_int_equal(compile(&f).rule.match.n_dport, CHAOS_PORTS_PER_MATCH);
 	f.match.dports.n++;
-	refused(&f, "e.yaml", "e.yaml:5:6: at most 8 port ranges");
+	assert_rejected(&f, "e.yaml", "e.yaml:5:6: at most 8 port ranges");
 }
 
 static struct chaos_match match_of(const char *ports, const char *not_ports)
@@ -80,7 +80,7 @@ static struct chaos_match match_of(const char *ports, const char *not_ports)
 	assert_true(!not_ports || parse_port_range(not_ports, &out));
 	f.match.ports = (struct port_list){&in, ports != NULL};
 	f.match.not_ports = (struct port_list){&out, not_ports != NULL};
-	return made(&f).rule.match;
+	return compile(&f).rule.match;
 }
 
 /* A list that covers all ephemeral ports is compiled as its complement. */
@@ -103,7 +103,7 @@ static void server_ports(void **state)
 	assert_int_equal(m.port[0].lo, 1);
 	assert_int_equal(m.port[0].hi, 1023);
 	f.match.ports = (struct port_list){but_8080, 2};
-	m = made(&f).rule.match;
+	m = compile(&f).rule.match;
 	assert_int_equal(m.flags, CHAOS_MATCH_NOT_PORT);
 	assert_int_equal(m.n_port, 1);
 	assert_int_equal(m.port[0].lo, 8080);
@@ -118,17 +118,17 @@ static void fraction_of_connections(void **state)
 	struct fault f = fault_of(CHAOS_BIT_LOSS);
 
 	(void)state;
-	assert_int_equal(made(&f).rule.match.ratio, 0);
+	assert_int_equal(compile(&f).rule.match.ratio, 0);
 	f.match.connections = 0.25;
-	assert_int_equal(made(&f).rule.match.ratio, ONE / 4);
-	assert_int_equal(made(&f).rule.match.conn_seed, 42);
+	assert_int_equal(compile(&f).rule.match.ratio, ONE / 4);
+	assert_int_equal(compile(&f).rule.match.conn_seed, 42);
 	f.match.connections = 1e-12; /* 0 would be all */
-	assert_int_equal(made(&f).rule.match.ratio, 1);
+	assert_int_equal(compile(&f).rule.match.ratio, 1);
 	f.match.connections = 1;
-	assert_int_equal(made(&f).rule.match.ratio, 0);
+	assert_int_equal(compile(&f).rule.match.ratio, 0);
 	f.match.existing = true;
-	assert_int_equal(made(&f).rule.match.flags, CHAOS_MATCH_ESTABLISHED);
-	assert_int_equal(made(&f).rule.match.proto, IPPROTO_TCP);
+	assert_int_equal(compile(&f).rule.match.flags, CHAOS_MATCH_ESTABLISHED);
+	assert_int_equal(compile(&f).rule.match.proto, IPPROTO_TCP);
 }
 
 /* Stopping at the right byte needs wire packets, which only the delay line sees. */
@@ -139,7 +139,7 @@ static void after_n_bytes(void **state)
 
 	(void)state;
 	f.match.after = 65536;
-	rule = made(&f).rule;
+	rule = compile(&f).rule;
 	assert_int_equal(rule.types, CHAOS_BIT_LOSS);
 	assert_int_equal(rule.match.after, 65536);
 	assert_int_equal(rule.match.proto, IPPROTO_TCP);
@@ -155,7 +155,7 @@ static void http_requests(void **state)
 	(void)state;
 	f.match.http = (struct http_match){
 		.set = true, .method = "GET", .path = "/api/*.js", .header = "X-Tenant:  Acme"};
-	rule = made(&f).rule;
+	rule = compile(&f).rule;
 	assert_int_equal(rule.types, CHAOS_BIT_PARTITION);
 	assert_int_equal(rule.match.proto, IPPROTO_TCP);
 	assert_int_equal(rule.match.flags, CHAOS_MATCH_REQUEST);
@@ -169,7 +169,7 @@ static void http_requests(void **state)
 	assert_int_equal(rule.http.n_header, 15);
 
 	f.match.http = (struct http_match){.set = true, .header = "x-tenant: a*", .ratio = 0.5};
-	rule = made(&f).rule;
+	rule = compile(&f).rule;
 	assert_int_equal(rule.http.any_method, 1);
 	assert_int_equal(rule.text.n_head + rule.text.n_tail, 0);
 	assert_int_equal(rule.text.whole, 0);
@@ -185,14 +185,14 @@ static void connections(void **state)
 
 	(void)state;
 	f.match.state = MATCH_NEW;
-	m = made(&f).rule.match;
+	m = compile(&f).rule.match;
 	assert_int_equal(m.proto, IPPROTO_TCP);
 	assert_int_equal(m.tcp_mask, TCP_SYN | TCP_ACK);
 	assert_int_equal(m.tcp_flags, TCP_SYN);
 	f.match.state = MATCH_ESTABLISHED;
 	f.match.tcp_mask = TCP_PSH;
 	f.match.tcp_flags = TCP_PSH;
-	m = made(&f).rule.match;
+	m = compile(&f).rule.match;
 	assert_int_equal(m.tcp_mask, TCP_SYN | TCP_PSH);
 	assert_int_equal(m.tcp_flags, TCP_PSH);
 }

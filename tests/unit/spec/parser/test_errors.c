@@ -397,19 +397,19 @@ static const struct error_case cases[] = {
 };
 /* clang-format on */
 
-static void test_findings(void **state)
+static void test_errors(void **state)
 {
 	(void)state;
 	expect_errors(cases, sizeof(cases) / sizeof(cases[0]));
 }
 
 /* Reports as many whole lines as fit, in order, followed by the number of omitted errors. */
-static void test_many_findings(void **state)
+static void test_many_errors(void **state)
 {
 	char text[8192] = HEAD "  duration: 1s\n";
 	struct experiment *e = NULL;
 	struct error err = {0};
-	int lines = 0, left = 0;
+	int lines = 0, omitted = 0;
 
 	(void)state;
 	for (int i = 0; i < 60; i++)
@@ -420,14 +420,14 @@ static void test_many_findings(void **state)
 	     line = strtok_r(NULL, "\n", &save)) {
 		int at, col;
 
-		if (sscanf(line, "... and %d more", &left) == 1)
+		if (sscanf(line, "... and %d more", &omitted) == 1)
 			break;
 		assert_int_equal(sscanf(line, "f:%d:%d: ", &at, &col), 2);
 		assert_int_equal(at, 6 + lines);
 		lines++;
 	}
 	assert_true(lines > 3);
-	assert_int_equal(lines + left, 60);
+	assert_int_equal(lines + omitted, 60);
 }
 
 /* Input cannot break the format of one error per line. */
@@ -460,8 +460,8 @@ static void test_load(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_findings),
-		cmocka_unit_test(test_many_findings),
+		cmocka_unit_test(test_errors),
+		cmocka_unit_test(test_many_errors),
 		cmocka_unit_test(test_no_line_breaks),
 		cmocka_unit_test(test_load),
 	};

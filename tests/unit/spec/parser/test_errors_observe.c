@@ -338,7 +338,7 @@ static const struct error_case cases[] = {
 };
 /* clang-format on */
 
-static void test_findings(void **state)
+static void test_errors(void **state)
 {
 	(void)state;
 	expect_errors(cases, sizeof(cases) / sizeof(cases[0]));
@@ -347,7 +347,7 @@ static void test_findings(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_findings),
+		cmocka_unit_test(test_errors),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

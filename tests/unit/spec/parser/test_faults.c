@@ -286,7 +286,7 @@ static void test_partition_alone(void **state)
 
 /* --- numbers --------------------------------------------------------------------------------------- */
 
-static void assert_moving(struct ramp m, double from, double to)
+static void assert_ramp(struct ramp m, double from, double to)
 {
 	if (m.from < from * (1 - 1e-12) || m.from > from * (1 + 1e-12) || m.to < to * (1 - 1e-12) ||
 	    m.to > to * (1 + 1e-12))
@@ -308,23 +308,23 @@ static void test_numbers(void **state)
 					   CHAOS_BIT_RATE | CHAOS_BIT_MTU);
 	assert_int_equal(f->ramp_ns, 7 * S);
 	assert_int_equal(f->loss.model, LOSS_GEMODEL);
-	assert_moving(f->loss.p, 0.01, 0.02);
-	assert_moving(f->loss.r, 0.2, 0.2);
-	assert_moving(f->loss.h, 0.05, 0.05);
-	assert_moving(f->loss.k, 1, 1);
-	assert_moving(f->delay.latency_ns, 100 * MS, 200 * MS);
-	assert_moving(f->delay.jitter_ns, 20 * MS, 20 * MS);
+	assert_ramp(f->loss.p, 0.01, 0.02);
+	assert_ramp(f->loss.r, 0.2, 0.2);
+	assert_ramp(f->loss.h, 0.05, 0.05);
+	assert_ramp(f->loss.k, 1, 1);
+	assert_ramp(f->delay.latency_ns, 100 * MS, 200 * MS);
+	assert_ramp(f->delay.jitter_ns, 20 * MS, 20 * MS);
 	assert_close(f->delay.correlation, 0.25, 0);
 	assert_int_equal(f->delay.distribution, DISTRIBUTION_TABLE);
 	assert_string_equal(f->delay.table_file, "a/b.dist");
 	assert_int_equal(f->delay.order, ORDER_FREE);
-	assert_moving(f->reorder.probability.p, 0.25, 0.25);
+	assert_ramp(f->reorder.probability.p, 0.25, 0.25);
 	assert_int_equal(f->reorder.gap, 5);
-	assert_moving(f->rate.bytes_per_s, 1024, 1000);
+	assert_ramp(f->rate.bytes_per_s, 1024, 1000);
 	assert_int_equal(f->rate.burst_bytes, 2048);
 	assert_int_equal(f->rate.queue_bytes, 0);
 	assert_int_equal(f->rate.queue_ns, S);
-	assert_moving(f->mtu.bytes, 1024, 1024);
+	assert_ramp(f->mtu.bytes, 1024, 1024);
 	assert_true(f->mtu.icmp);
 	assert_int_equal(f->match.length_lo, 0);
 	assert_int_equal(f->match.length_hi, 65535);
@@ -357,7 +357,6 @@ static void test_models(void **state)
 	}
 }
 
-/* A ramp in one fault does not affect the next. */
 /* Process faults, triggered by events. */
 static void test_processes(void **state)
 {
@@ -392,7 +391,8 @@ static void test_processes(void **state)
 	experiment__free(e);
 }
 
-static void test_ramp_of_the_next(void **state)
+/* A ramp in one fault does not affect the next. */
+static void test_ramp_does_not_affect_the_next_fault(void **state)
 {
 	struct experiment *e =
 		parse("loss: 1%..2%, for: 5s}\n  - {at: 9s, from: n1, loss: 1%, for: 5s");
@@ -470,10 +470,14 @@ static void test_conflicts(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_described),	cmocka_unit_test(test_refused),
-		cmocka_unit_test(test_partition_alone), cmocka_unit_test(test_numbers),
-		cmocka_unit_test(test_models),		cmocka_unit_test(test_ramp_of_the_next),
-		cmocka_unit_test(test_conflicts),	cmocka_unit_test(test_processes),
+		cmocka_unit_test(test_described),
+		cmocka_unit_test(test_refused),
+		cmocka_unit_test(test_partition_alone),
+		cmocka_unit_test(test_numbers),
+		cmocka_unit_test(test_models),
+		cmocka_unit_test(test_ramp_does_not_affect_the_next_fault),
+		cmocka_unit_test(test_conflicts),
+		cmocka_unit_test(test_processes),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -107,7 +107,7 @@ static void test_files(void **state)
 	}
 }
 
-static void test_findings(void **state)
+static void test_errors(void **state)
 {
 	static const struct {
 		const char *systems, *expected;
@@ -226,7 +226,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_files_of_nodes), cmocka_unit_test(test_files),
-		cmocka_unit_test(test_findings),       cmocka_unit_test(test_syntax),
+		cmocka_unit_test(test_errors),	       cmocka_unit_test(test_syntax),
 		cmocka_unit_test(test_too_many),       cmocka_unit_test(test_no_source),
 	};
 

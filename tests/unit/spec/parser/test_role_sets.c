@@ -46,18 +46,19 @@ static void test_leader_and_followers(void **state)
 	static const char *const names[] = {"a", "b", "c"};
 
 	(void)state;
-	for (size_t some = 0; some <= 1; some++) {
+	for (size_t one_follower = 0; one_follower <= 1; one_follower++) {
 		struct error err = {0};
 		_cleanup_(cleanup_experiment) struct experiment *e = parse(
-			some ? "partition: {halves: [{role: leader}, {role: follower, random: 1}]}"
-			     : "partition: {halves: [{role: leader}, {role: follower}]}",
+			one_follower
+				? "partition: {halves: [{role: leader}, {role: follower, random: 1}]}"
+				: "partition: {halves: [{role: leader}, {role: follower}]}",
 			&err);
 
 		if (!e)
 			fail_msg("%s", err.msg);
 		assert_int_equal(e->n_faults, 3);
 		for (size_t i = 0; i < 3; i++)
-			assert_sides(&e->faults[i], names[i], some ? 1 : 2);
+			assert_sides(&e->faults[i], names[i], one_follower ? 1 : 2);
 	}
 }
 
@@ -76,7 +77,7 @@ static void test_one_follower(void **state)
 		assert_int_equal(e->faults[i].to.n, 1);
 		assert_string_not_equal(e->faults[i].to.names[0], e->faults[i].only_if.endpoint);
 		/* Its name must not suggest that it pauses the leader. */
-		assert_memory_equal(e->faults[i].name + fault__written_length(&e->faults[i]),
+		assert_memory_equal(e->faults[i].name + fault__base_name_length(&e->faults[i]),
 				    "-follower-of-", 13);
 	}
 }

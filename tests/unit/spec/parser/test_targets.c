@@ -466,7 +466,7 @@ static void test_any_combination(void **state)
 			fail_msg("%s\n%s", text, err.msg);
 		} else {
 			if (selector__compare(&s, e->endpoints[A].selectors))
-				fail_msg("read otherwise: %s\n%s", text, e->resolved);
+				fail_msg("parsed differently: %s\n%s", text, e->resolved);
 			check_replays(e, text);
 			experiment__free(e);
 		}

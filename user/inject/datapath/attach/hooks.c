@@ -226,39 +226,39 @@ static void detach_unwanted(struct hooks *hooks, const bool *wanted, struct erro
 void hooks__order_fds(struct hooks *hooks)
 {
 	/* Find the lowest free descriptor. There may be gaps, so links can be above it. */
-	int at = fcntl(hooks->programs, F_DUPFD_CLOEXEC, 0), up;
+	int highest = fcntl(hooks->programs, F_DUPFD_CLOEXEC, 0), moved;
 
-	if (at < 0)
+	if (highest < 0)
 		return;
-	close(at);
+	close(highest);
 	for (size_t i = 0; i < hooks->n_attached; i++)
 		for (int d = CHAOS_INGRESS; d <= CHAOS_EGRESS; d++)
-			if (hooks->attached[i].at.link_fd[d] > at)
-				at = hooks->attached[i].at.link_fd[d];
-	rcu_expedited__raise_fd(hooks->rcu, at);
-	if (at + FD_HEADROOM / 2 < hooks->programs)
+			if (hooks->attached[i].at.link_fd[d] > highest)
+				highest = hooks->attached[i].at.link_fd[d];
+	rcu_expedited__raise_fd(hooks->rcu, highest);
+	if (highest + FD_HEADROOM / 2 < hooks->programs)
 		return;
-	up = fcntl(hooks->programs, F_DUPFD_CLOEXEC, at + FD_HEADROOM);
-	if (up < 0)
-		up = fcntl(hooks->programs, F_DUPFD_CLOEXEC, at + 2);
-	if (up < 0)
+	moved = fcntl(hooks->programs, F_DUPFD_CLOEXEC, highest + FD_HEADROOM);
+	if (moved < 0)
+		moved = fcntl(hooks->programs, F_DUPFD_CLOEXEC, highest + 2);
+	if (moved < 0)
 		return;
 	close(hooks->programs);
-	hooks->programs = up;
+	hooks->programs = moved;
 }
 
 static int sync_devices(struct hooks *hooks, bool initial, struct error *err)
 {
 	_cleanup_free_ bool *wanted =
 		xcalloc(hooks->n_attached + hooks->cfg.tables->n_hooks + 1, sizeof(*wanted));
-	int first = 0;
+	int first_error = 0;
 
 	for (size_t i = 0; i < hooks->cfg.tables->n_hooks; i++) {
 		struct hooked_device *a =
 			hooks->n_attached ? find(hooks, &hooks->cfg.tables->hooks[i]) : NULL;
 		size_t at = a ? (size_t)(a - hooks->attached) : hooks->n_attached;
-		struct error one = {0};
-		int r = ensure_hook(hooks, &hooks->cfg.tables->hooks[i], a, &one);
+		struct error step_err = {0};
+		int r = ensure_hook(hooks, &hooks->cfg.tables->hooks[i], a, &step_err);
 
 		if (initial && hooks->cfg.plan->progress)
 			hooks->cfg.plan->progress(hooks->cfg.plan->progress_arg,
@@ -273,13 +273,13 @@ static int sync_devices(struct hooks *hooks, bool initial, struct error *err)
 			wanted[at] = r != -ENODEV;
 		if (!r || r == -ENODEV)
 			continue;
-		err__collect(err, &one);
-		first = first ?: r;
+		err__collect(err, &step_err);
+		first_error = first_error ?: r;
 		if (initial)
-			return first;
+			return first_error;
 	}
 	detach_unwanted(hooks, wanted, err);
-	return first;
+	return first_error;
 }
 
 int hooks__sync(struct hooks *hooks, bool initial, struct error *err)

@@ -72,23 +72,23 @@ void rcu_expedited__restore(void)
 static _Noreturn void child(int fd, int ctl, int parent)
 {
 	struct pollfd p = {.fd = ctl, .events = POLLIN}, ended = {.fd = parent, .events = POLLIN};
-	char on = 0;
+	char command = 0; /* 0: restore, 1: expedite, 2: restore and exit */
 
 	for (;;) {
 		ssize_t n;
 
-		if (!poll(&p, 1, on ? ON_MAX_MS : -1)) {
+		if (!poll(&p, 1, command ? ON_MAX_MS : -1)) {
 			set_expedited(fd, false);
-			on = 0;
+			command = 0;
 			continue;
 		}
-		n = recv(ctl, &on, 1, 0);
+		n = recv(ctl, &command, 1, 0);
 		if (n <= 0)
 			break;
-		set_expedited(fd, on == 1);
-		if (on > 1)
+		set_expedited(fd, command == 1);
+		if (command > 1)
 			_exit(0);
-		send(ctl, &on, 1, MSG_NOSIGNAL);
+		send(ctl, &command, 1, MSG_NOSIGNAL);
 	}
 	/* The controller was killed, and the kernel is detaching its links. */
 	set_expedited(fd, true);
@@ -103,13 +103,13 @@ struct rcu_expedited *rcu_expedited__open(void)
 {
 	_cleanup_close_ int fd = open(SYSFS_PATH, O_RDWR | O_CLOEXEC);
 	_cleanup_close_ int self = (int)syscall(SYS_pidfd_open, getpid(), 0);
-	_cleanup_free_ struct rcu_expedited *g = xcalloc(1, sizeof(*g));
+	_cleanup_free_ struct rcu_expedited *rcu = xcalloc(1, sizeof(*rcu));
 	int sv[2];
 
 	if (fd < 0 || self < 0 || socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, sv) < 0)
 		return NULL;
 	/* Whoever reads the controller's output must not have to wait for this process. */
-	g->pid = process__fork(&(struct fork_options){
+	rcu->pid = process__fork(&(struct fork_options){
 		.flags = FORK_BLOCK_SIGNALS | FORK_NEW_SESSION | FORK_CLOSE_FDS | FORK_UNMAP_BPF |
 			 FORK_CHDIR_ROOT,
 		.name = "chaos-grace",
@@ -117,44 +117,44 @@ struct rcu_expedited *rcu_expedited__open(void)
 		.keep_fds = (const int[]){fd, sv[1], self},
 		.n_keep_fds = 3,
 	});
-	if (!g->pid)
+	if (!rcu->pid)
 		child(fd, sv[1], self);
 	close(sv[1]);
-	g->ctl = sv[0];
-	if (g->pid < 0) {
-		close(g->ctl);
+	rcu->ctl = sv[0];
+	if (rcu->pid < 0) {
+		close(rcu->ctl);
 		return NULL;
 	}
-	return TAKE_PTR(g);
+	return TAKE_PTR(rcu);
 }
 
-void rcu_expedited__set(struct rcu_expedited *g, bool on)
+void rcu_expedited__set(struct rcu_expedited *rcu, bool on)
 {
-	char what = on;
+	char command = on;
 
-	if (g && send(g->ctl, &what, 1, MSG_NOSIGNAL) == 1)
-		while (recv(g->ctl, &what, 1, 0) < 0 && errno == EINTR)
+	if (rcu && send(rcu->ctl, &command, 1, MSG_NOSIGNAL) == 1)
+		while (recv(rcu->ctl, &command, 1, 0) < 0 && errno == EINTR)
 			;
 }
 
-void rcu_expedited__raise_fd(struct rcu_expedited *g, int fd)
+void rcu_expedited__raise_fd(struct rcu_expedited *rcu, int fd)
 {
-	int up = g && g->ctl < fd ? fcntl(g->ctl, F_DUPFD_CLOEXEC, fd + 1) : -1;
+	int moved = rcu && rcu->ctl < fd ? fcntl(rcu->ctl, F_DUPFD_CLOEXEC, fd + 1) : -1;
 
-	if (up < 0)
+	if (moved < 0)
 		return;
-	close(g->ctl);
-	g->ctl = up;
+	close(rcu->ctl);
+	rcu->ctl = moved;
 }
 
-void rcu_expedited__close(struct rcu_expedited *g)
+void rcu_expedited__close(struct rcu_expedited *rcu)
 {
-	const char end = 2;
+	const char exit_command = 2;
 
-	if (!g)
+	if (!rcu)
 		return;
-	send(g->ctl, &end, 1, MSG_NOSIGNAL);
-	close(g->ctl);
-	TEMP_FAILURE_RETRY(waitpid(g->pid, NULL, 0));
-	free(g);
+	send(rcu->ctl, &exit_command, 1, MSG_NOSIGNAL);
+	close(rcu->ctl);
+	TEMP_FAILURE_RETRY(waitpid(rcu->pid, NULL, 0));
+	free(rcu);
 }

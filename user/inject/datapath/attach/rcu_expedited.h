@@ -20,13 +20,13 @@ struct rcu_expedited;
 /* Starts the helper process. Returns NULL if that is not possible, which only costs time. */
 struct rcu_expedited *rcu_expedited__open(void);
 /* Expedites grace periods or restores the setting, and waits for that. Accepts NULL. */
-void rcu_expedited__set(struct rcu_expedited *g, bool on);
+void rcu_expedited__set(struct rcu_expedited *rcu, bool on);
 /*
  * When this process is killed, the kernel releases its descriptors from the highest down, which
  * detaches the links. The helper must notice first, so this moves its socket above @fd.
  */
-void rcu_expedited__raise_fd(struct rcu_expedited *g, int fd);
-void rcu_expedited__close(struct rcu_expedited *g);
+void rcu_expedited__raise_fd(struct rcu_expedited *rcu, int fd);
+void rcu_expedited__close(struct rcu_expedited *rcu);
 
 /* Restores the setting if all of its users were killed. */
 void rcu_expedited__restore(void);

@@ -134,7 +134,7 @@ int tc__clsacts(struct tc_clsacts *ret)
 		    ret);
 }
 
-static int existing_kind(int ifindex, bool *ret_clsact)
+static int find_ingress_qdisc(int ifindex, bool *ret_clsact)
 {
 	struct tc_clsacts all = {0};
 	int r = tc__clsacts(&all) ?: -ENOENT;
@@ -160,7 +160,7 @@ int tc__ensure_clsact(int ifindex, const char *ifname, bool *ret_created, struct
 		return 0;
 	}
 	if (r == -EEXIST) {
-		r = existing_kind(ifindex, &clsact);
+		r = find_ingress_qdisc(ifindex, &clsact);
 		if (r)
 			return err__set(err, r, "%s: cannot list its qdiscs: %m", ifname);
 		if (!clsact)
@@ -288,9 +288,10 @@ int tc__detach(int ifindex, int direction, const struct tc_filter_id *filter)
 	return ignore_missing(r);
 }
 
-int tc__remove(int ifindex, tc_which_fn *which, void *arg, unsigned int *removed, bool *ret_created)
+int tc__remove(int ifindex, tc_should_remove_fn *should_remove, void *arg, unsigned int *removed,
+	       bool *ret_created)
 {
-	int first = 0;
+	int first_error = 0;
 
 	*ret_created = false;
 	for (int d = CHAOS_INGRESS; d <= CHAOS_EGRESS; d++) {
@@ -300,16 +301,17 @@ int tc__remove(int ifindex, tc_which_fn *which, void *arg, unsigned int *removed
 		for (size_t i = 0; i < f.n && !r; i++) {
 			const struct tc_filter_id at = {f.v[i].prio, f.v[i].handle, f.v[i].prog_id};
 
-			if (!at.prog_id || !handle_is_ours(at.handle) || !which(at.prog_id, arg))
+			if (!at.prog_id || !handle_is_ours(at.handle) ||
+			    !should_remove(at.prog_id, arg))
 				continue;
 			r = tc__detach(ifindex, d, &at);
 			*removed += r == 0;
 			*ret_created |= (at.handle & TC_HANDLE_CREATED) != 0;
 		}
 		tc_filters__reset(&f);
-		first = first ?: r;
+		first_error = first_error ?: r;
 	}
-	return first;
+	return first_error;
 }
 
 int tc__drop_empty_clsact(int ifindex)
@@ -322,7 +324,7 @@ int tc__drop_empty_clsact(int ifindex)
 	int r;
 
 	/* An `ingress` qdisc is never ours. */
-	if (existing_kind(ifindex, &clsact) || !clsact)
+	if (find_ingress_qdisc(ifindex, &clsact) || !clsact)
 		return 0;
 	for (int d = CHAOS_INGRESS; d <= CHAOS_EGRESS; d++) {
 		r = tc__filters(ifindex, d, &f);

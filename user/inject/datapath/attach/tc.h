@@ -71,11 +71,12 @@ bool tc__is_missing(int ifindex, int direction, const struct tc_filter_id *filte
 int tc__detach(int ifindex, int direction, const struct tc_filter_id *filter);
 
 /*
- * Removes those of our filters on the device for whose program @which returns true, and adds their
- * number to *@removed. Sets @ret_created if one of them indicates that chaos created the qdisc.
+ * Removes those of our filters on the device for whose program @should_remove returns true, and
+ * adds their number to *@removed. Sets @ret_created if one of them indicates that chaos created the
+ * qdisc.
  */
-typedef bool tc_which_fn(uint32_t prog_id, void *arg);
-int tc__remove(int ifindex, tc_which_fn *which, void *arg, unsigned int *removed,
+typedef bool tc_should_remove_fn(uint32_t prog_id, void *arg);
+int tc__remove(int ifindex, tc_should_remove_fn *should_remove, void *arg, unsigned int *removed,
 	       bool *ret_created);
 
 /* Remove the clsact qdisc if no filter is left in it. */

@@ -60,7 +60,7 @@ struct addr_entry {
 	uint32_t endpoint;
 	bool remote;
 	bool containers; /* the subnet of a machine's containers */
-	uint64_t since;
+	uint64_t acquired_seq;
 };
 
 struct compiler {
@@ -86,19 +86,19 @@ struct compiler {
 	uint32_t *member_sig; /* per member */
 	bool *member_local;   /* has an address behind a hook */
 
-	struct local_addr *own;
-	size_t n_own;
+	struct local_addr *local_addrs;
+	size_t n_local_addrs;
 	struct addr_entry *entries; /* sorted: addr, len, static ones first, then by netns */
 	size_t n_entries;
 
 	struct compiled_group *groups; /* by group number */
 	size_t n_groups;
-	struct intern
-		rule_lists; /* lists of rules; slot_cache[] caches compiler__allocate_slots() for each */
+	/* Lists of rules; slot_cache[] caches compiler__allocate_slots() for each. */
+	struct intern rule_lists;
 	struct chaos_pair *slot_cache;
-	uint32_t exempt_owner; /* 0: none */
-	bool joining;	       /* new groups come from owners, not from addresses */
-	bool *lo_needed;       /* per netns */
+	uint32_t exempt_owner;	  /* 0: none */
+	bool adding_owner_groups; /* new groups come from owners, not from addresses */
+	bool *lo_needed;	  /* per netns */
 };
 
 struct rule_ref {
@@ -113,9 +113,9 @@ struct side_conflict {
 };
 
 /*
- * The location of an address determines which hooks packets to it pass: none, those of a namespace that
- * shares the table of pairs, those of another host, or (LOCATION_ROUTER + its number) those of a
- * forwarding namespace.
+ * The location of an address determines which hooks packets to it pass: none, those of a namespace
+ * that shares the table of pairs, those of another host, or (LOCATION_ROUTER + its number) those of
+ * a forwarding namespace.
  */
 enum { LOCATION_NONE, LOCATION_LOCAL, LOCATION_REMOTE, LOCATION_ROUTER };
 static bool location__is_local(uint32_t location)
@@ -383,7 +383,7 @@ static void reverse_edges(struct compiler *c)
 
 static int build_edges(struct compiler *c)
 {
-	_cleanup_(intern__reset) struct intern raw = {0}, half = {0};
+	_cleanup_(intern__reset) struct intern raw = {0}, merged_by_from = {0};
 
 	for (size_t i = 0; i < c->plan->n_faults; i++)
 		for (size_t j = 0; j < c->plan->faults[i].n_edges; j++) {
@@ -392,9 +392,9 @@ static int build_edges(struct compiler *c)
 			if (r)
 				return r;
 		}
-	merge_edges(c, &raw, &half);
+	merge_edges(c, &raw, &merged_by_from);
 	reverse_edges(c);
-	merge_edges(c, &half, &c->sets);
+	merge_edges(c, &merged_by_from, &c->sets);
 	reverse_edges(c);
 	return 0;
 }
@@ -548,7 +548,7 @@ struct prefix_frame {
 	uint32_t sig;	   /* its sides, including those of all enclosing prefixes */
 	uint32_t endpoint;
 	uint32_t location; /* LOCATION_*: which hooks packets to its addresses pass */
-	bool here;	   /* one of its addresses has a hook */
+	bool has_hook;	   /* one of its addresses has a hook */
 };
 
 struct prefix_stack {
@@ -655,7 +655,7 @@ static void discovered_entries(struct compiler *c, size_t ns)
 			.discovered = true,
 			.ifindex = a->ifindex,
 			.netns = (int32_t)ns,
-			.since = n->since ? n->since[i] : 0,
+			.acquired_seq = n->acquired_seq ? n->acquired_seq[i] : 0,
 		};
 		bool has_member = false;
 
@@ -763,7 +763,7 @@ static uint32_t compiler__group(struct compiler *c, uint32_t sig, uint32_t locat
 		ARRAY_ADD(c->groups, c->n_groups);
 	if (!c->groups[id].endpoint)
 		c->groups[id].endpoint = endpoint;
-	c->groups[id].of_address |= !c->joining;
+	c->groups[id].of_address |= !c->adding_owner_groups;
 	return id;
 }
 
@@ -801,13 +801,13 @@ static void pop(struct compiler *c, struct prefix_stack *w)
 {
 	const struct prefix_frame *f = &w->stack[--w->depth];
 
-	if (!f->here)
+	if (!f->has_hook)
 		return;
 	for (size_t i = f->first; i < f->end; i++)
 		if (c->entries[i].member != MEMBER_NONE)
 			c->member_local[c->entries[i].member] = true;
 	if (w->depth && !is_all_ipv4(&c->entries[f->first]))
-		w->stack[w->depth - 1].here = true;
+		w->stack[w->depth - 1].has_hook = true;
 }
 
 /* Push a frame for the entries [first, end), inside the frame that contains them. */
@@ -837,12 +837,12 @@ static void push(struct compiler *c, struct prefix_stack *w, size_t first, size_
 			f.endpoint = e[i].endpoint;
 		named = true;
 	}
-	f.here = location__is_local(f.location);
+	f.has_hook = location__is_local(f.location);
 	w->stack[w->depth++] = f;
 }
 
 /* Returns the end of the entries from @i that come from the same namespace, or from the plan. */
-static size_t run_end(const struct compiler *c, size_t i, size_t end)
+static size_t same_netns_end(const struct compiler *c, size_t i, size_t end)
 {
 	size_t j = i + 1;
 
@@ -853,8 +853,8 @@ static size_t run_end(const struct compiler *c, size_t i, size_t end)
 }
 
 /* The identity of an address in the namespace of entries [i, j). */
-static struct chaos_ident own_address(struct compiler *c, const struct prefix_frame *f, size_t i,
-				      size_t j)
+static struct chaos_ident discovered_ident(struct compiler *c, const struct prefix_frame *f,
+					   size_t i, size_t j)
 {
 	const struct addr_entry *e = &c->entries[i];
 	struct chaos_ident ident = {.endpoint =
@@ -865,13 +865,13 @@ static struct chaos_ident own_address(struct compiler *c, const struct prefix_fr
 		sig = compiler__sig_union(c, sig, c->member_sig[c->entries[k].member]);
 	ident.group_id =
 		compiler__group(c, sig, compiler__location(c, (size_t)e->netns), ident.endpoint);
-	*ARRAY_ADD(c->own, c->n_own) =
+	*ARRAY_ADD(c->local_addrs, c->n_local_addrs) =
 		(struct local_addr){(uint32_t)e->netns, e->ifindex, ident.group_id};
 	return ident;
 }
 
 /* Returns the identity of static addresses that were not discovered on this host. */
-static struct chaos_ident static_address(struct compiler *c, const struct prefix_frame *f)
+static struct chaos_ident static_ident(struct compiler *c, const struct prefix_frame *f)
 {
 	return (struct chaos_ident){
 		.endpoint = f->endpoint,
@@ -887,15 +887,15 @@ static size_t current_holder(const struct compiler *c, size_t first, size_t end)
 	size_t best = end;
 
 	for (size_t i = first, j; i < end; i = j) {
-		j = run_end(c, i, end);
+		j = same_netns_end(c, i, end);
 		if (c->entries[i].discovered &&
-		    (best == end || c->entries[i].since >= c->entries[best].since))
+		    (best == end || c->entries[i].acquired_seq >= c->entries[best].acquired_seq))
 			best = i;
 	}
 	return best;
 }
 
-static void exact_address(struct compiler *c, struct prefix_frame *f, size_t first, size_t end)
+static void add_address(struct compiler *c, struct prefix_frame *f, size_t first, size_t end)
 {
 	struct compiled_ident *out = &c->out->idents[c->out->n_idents++];
 	size_t best = current_holder(c, first, end);
@@ -903,30 +903,30 @@ static void exact_address(struct compiler *c, struct prefix_frame *f, size_t fir
 
 	out->addr = c->entries[first].addr;
 	for (size_t i = first, j; i < end; i = j) {
-		j = run_end(c, i, end);
+		j = same_netns_end(c, i, end);
 		if (!c->entries[i].discovered)
 			continue;
-		f->here = true;
-		ident = own_address(c, f, i, j);
+		f->has_hook = true;
+		ident = discovered_ident(c, f, i, j);
 		if (i == best) {
 			out->ident = ident;
 			out->ident.endpoint |= CHAOS_ENDPOINT_LOCAL;
 		}
 	}
 	if (best == end)
-		out->ident = static_address(c, f);
+		out->ident = static_ident(c, f);
 }
 
-static void prefix(struct compiler *c, const struct prefix_frame *f, size_t first)
+static void add_prefix(struct compiler *c, const struct prefix_frame *f, size_t first)
 {
 	struct compiled_prefix *out = &c->out->prefixes[c->out->n_prefixes++];
 
 	out->key.prefixlen = c->entries[first].len;
 	out->key.addr = c->entries[first].addr;
-	out->ident = static_address(c, f);
+	out->ident = static_ident(c, f);
 }
 
-static size_t group_end(const struct compiler *c, size_t i)
+static size_t same_prefix_end(const struct compiler *c, size_t i)
 {
 	const struct addr_entry *e = c->entries;
 	size_t j = i + 1;
@@ -982,12 +982,12 @@ static int compiler__idents(struct compiler *c)
 	c->out->idents = xcalloc(c->n_entries, sizeof(*c->out->idents));
 	c->out->prefixes = xcalloc(c->n_entries, sizeof(*c->out->prefixes));
 	for (size_t i = 0, j; i < c->n_entries; i = j) {
-		j = group_end(c, i);
+		j = same_prefix_end(c, i);
 		push(c, w, i, j);
 		if (c->entries[i].len == 128)
-			exact_address(c, &w->stack[w->depth - 1], i, j);
+			add_address(c, &w->stack[w->depth - 1], i, j);
 		else
-			prefix(c, &w->stack[w->depth - 1], i);
+			add_prefix(c, &w->stack[w->depth - 1], i);
 		/* A container that is a member itself does not inherit the sides of its machine. */
 		if (c->entries[i].containers)
 			pop(c, w);
@@ -1000,8 +1000,8 @@ static int compiler__idents(struct compiler *c)
 }
 
 /* Records the member in @k if it is on exactly one side of the edge. */
-static void note_side(const struct compiler *c, uint32_t from, uint32_t to, uint32_t member,
-		      struct side_conflict *k, bool *has_from, bool *has_to)
+static void record_side(const struct compiler *c, uint32_t from, uint32_t to, uint32_t member,
+			struct side_conflict *k, bool *has_from, bool *has_to)
 {
 	bool in_from = compiler__set_has(c, from, member), in_to = compiler__set_has(c, to, member);
 
@@ -1026,11 +1026,11 @@ static bool compiler__conflict(const struct compiler *c, uint32_t from, uint32_t
 		bool has_from = false, has_to = false;
 		size_t best;
 
-		j = group_end(c, i);
+		j = same_prefix_end(c, i);
 		best = current_holder(c, i, j);
 		for (size_t n = i; n < j; n++)
 			if (!e[n].discovered || (best < j && e[n].netns == e[best].netns))
-				note_side(c, from, to, e[n].member, &k, &has_from, &has_to);
+				record_side(c, from, to, e[n].member, &k, &has_from, &has_to);
 		if (has_from && has_to &&
 		    c->member_endpoint[k.from_member] != c->member_endpoint[k.to_member]) {
 			*ret = k;
@@ -1190,7 +1190,7 @@ static int build_owners(struct compiler *c)
 /*
  * Returns the identity of @owner's sockets at addresses of @group_id. It is on the sides of both.
  */
-static struct chaos_ident join(struct compiler *c, uint32_t owner, uint32_t group_id)
+static struct chaos_ident owner_ident(struct compiler *c, uint32_t owner, uint32_t group_id)
 {
 	uint32_t sig, endpoint;
 
@@ -1208,14 +1208,14 @@ static struct chaos_ident join(struct compiler *c, uint32_t owner, uint32_t grou
 	};
 }
 
-static int by_join(const void *a, const void *b)
+static int by_owner_key(const void *a, const void *b)
 {
 	const struct compiled_owner_ident *x = a, *y = b;
 
 	return memcmp(&x->key, &y->key, sizeof(x->key));
 }
 
-static int build_joins(struct compiler *c)
+static int build_owner_idents(struct compiler *c)
 {
 	_cleanup_free_ uint32_t *groups = xcalloc(c->num->groups.n, sizeof(*groups));
 	size_t n_owners = c->num->owners.n, n = 0;
@@ -1228,16 +1228,17 @@ static int build_joins(struct compiler *c)
 			c->err, -EINVAL,
 			"the faults treat %zu groups of processes and %zu groups of addresses differently, which is too many: select larger groups",
 			n_owners, n);
-	c->joining = true;
+	c->adding_owner_groups = true;
 	c->out->owner_idents = xcalloc(n * n_owners, sizeof(*c->out->owner_idents));
 	for (uint32_t o = 1; o <= n_owners; o++)
 		for (size_t i = 0; i < n; i++)
 			c->out->owner_idents[c->out->n_owner_idents++] =
 				(struct compiled_owner_ident){
 					.key = {.owner = o, .group_id = groups[i]},
-					.ident = join(c, o, groups[i]),
+					.ident = owner_ident(c, o, groups[i]),
 				};
-	qsort(c->out->owner_idents, c->out->n_owner_idents, sizeof(*c->out->owner_idents), by_join);
+	qsort(c->out->owner_idents, c->out->n_owner_idents, sizeof(*c->out->owner_idents),
+	      by_owner_key);
 	return 0;
 }
 
@@ -1250,7 +1251,7 @@ static int compiler__owners(struct compiler *c)
 	r = build_owners(c);
 	if (r)
 		return r;
-	return build_joins(c);
+	return build_owner_idents(c);
 }
 
 /* --- rule slots ------------------------------------------------------------------------------- */
@@ -1286,7 +1287,7 @@ static int max_concurrent(const struct compiler *c, const struct rule_ref *v, si
 {
 	_cleanup_free_ struct rule_transition *changes = NULL;
 	size_t n_changes = 0, n_windows;
-	int now = 0, most = 0;
+	int active = 0, most = 0;
 
 	for (size_t i = 0; i < n; i++) {
 		const struct window *w = windows_of(c, &v[i], &n_windows);
@@ -1299,8 +1300,8 @@ static int max_concurrent(const struct compiler *c, const struct rule_ref *v, si
 	if (n_changes)
 		qsort(changes, n_changes, sizeof(*changes), by_time);
 	for (size_t i = 0; i < n_changes; i++) {
-		now += changes[i].by;
-		most = now > most ? now : most;
+		active += changes[i].by;
+		most = active > most ? active : most;
 	}
 	return most;
 }
@@ -1371,11 +1372,13 @@ static int compiler__allocate_slots(struct compiler *c, const struct rule_ref *v
 /* A loopback device needs hooks if an edge has both ends in its namespace. */
 
 /*
- * Counts the namespaces that are entirely members of @set and lack @stamp in @seen, and stamps them
- * unless @read is set. Namespaces that already have the stamp are marked in @lo.
+ * Visits each namespace that a member of @set covers as a whole. @seen is a visited set, in which
+ * @stamp marks the namespaces of the current edge. Returns the number of unvisited ones, and marks
+ * them unless @read_only is set. Already visited ones are flagged in @lo, which may be NULL.
  */
-static size_t whole_netns(const struct compiler *c, const struct csr *member_netns, uint32_t set,
-			  uint32_t *seen, uint32_t stamp, bool read, bool *lo)
+static size_t stamp_whole_netns(const struct compiler *c, const struct csr *member_netns,
+				uint32_t set, uint32_t *seen, uint32_t stamp, bool read_only,
+				bool *lo)
 {
 	size_t n_members, n = 0;
 	const uint32_t *v = numbers__get(&c->sets, set, &n_members);
@@ -1389,7 +1392,7 @@ static size_t whole_netns(const struct compiler *c, const struct csr *member_net
 				n++;
 			else if (lo)
 				lo[netns] = true;
-			if (!read)
+			if (!read_only)
 				seen[netns] = stamp;
 		}
 	return n;
@@ -1413,10 +1416,10 @@ static void mark_loopback(struct compiler *c, const struct csr *set_groups,
 
 	if (e->from == SET_ANY || e->to == SET_ANY)
 		return;
-	n = whole_netns(c, member_netns, e->from, whole, stamp, false, NULL);
-	n += whole_netns(c, member_netns, e->to, whole, stamp, true, NULL);
+	n = stamp_whole_netns(c, member_netns, e->from, whole, stamp, false, NULL);
+	n += stamp_whole_netns(c, member_netns, e->to, whole, stamp, true, NULL);
 	if (n == 1 || c->plan->faults[e->fault].rule.match.flags & CHAOS_MATCH_DNS)
-		whole_netns(c, member_netns, e->to, whole, stamp, true, c->lo_needed);
+		stamp_whole_netns(c, member_netns, e->to, whole, stamp, true, c->lo_needed);
 	for (size_t i = set_groups->off[e->from]; i < set_groups->off[e->from + 1]; i++) {
 		uint32_t k = set_groups->v[i];
 
@@ -1452,11 +1455,11 @@ static struct csr build_group_netns(const struct compiler *c)
 {
 	struct csr_pairs pairs = {0};
 
-	/* Consecutive entries of own[] often have the same group and namespace. */
-	for (size_t i = 0; i < c->n_own; i++)
-		if (!i || c->own[i].group_id != c->own[i - 1].group_id ||
-		    c->own[i].netns != c->own[i - 1].netns)
-			csr_pairs__add(&pairs, c->own[i].group_id, c->own[i].netns);
+	/* Consecutive entries of local_addrs[] often have the same group and namespace. */
+	for (size_t i = 0; i < c->n_local_addrs; i++)
+		if (!i || c->local_addrs[i].group_id != c->local_addrs[i - 1].group_id ||
+		    c->local_addrs[i].netns != c->local_addrs[i - 1].netns)
+			csr_pairs__add(&pairs, c->local_addrs[i].group_id, c->local_addrs[i].netns);
 	return csr__build(c->num->groups.n, &pairs);
 }
 
@@ -1544,9 +1547,9 @@ static bool is_behind_dnat(const struct compiler *c, uint32_t src, uint32_t dst)
 }
 
 /*
- * Returns whether @e matches all egress traffic of its senders, also to each other. Such an edge acts only at
- * the sender. A packet to the address of a Service would otherwise be hit twice: there as one to
- * any address, and after DNAT at a receiver that is a member too.
+ * Returns whether @e matches all egress traffic of its senders, also to each other. Such an edge
+ * acts only at the sender. A packet to the address of a Service would otherwise be hit twice: there
+ * as one to any address, and after DNAT at a receiver that is a member too.
  */
 static bool has_all_egress(const struct compiler *c, const struct set_edge *e)
 {
@@ -1572,11 +1575,12 @@ static int add_use(struct compiler *c, const struct set_edge *e, bool observe_on
 	bool at_sender = c->plan->faults[e->fault].side == CHAOS_AT_SENDER ||
 			 has_all_egress(c, e) || is_behind_dnat(c, src, dst) ||
 			 (e->at_sender && compiler__group_location(c, dst) == LOCATION_REMOTE);
-	uint32_t first = compiler__group_location(c, at_sender ? src : dst);
-	uint32_t here = first ? first : compiler__group_location(c, at_sender ? dst : src);
-	bool at_receiver = first ? !at_sender : at_sender;
+	uint32_t preferred = compiler__group_location(c, at_sender ? src : dst);
+	uint32_t location =
+		preferred ? preferred : compiler__group_location(c, at_sender ? dst : src);
+	bool at_receiver = preferred ? !at_sender : at_sender;
 
-	if (!location__is_local(here))
+	if (!location__is_local(location))
 		return 0;
 	if (u->n == COMPILE_PAIRS_MAX)
 		return err__set(
@@ -1587,7 +1591,7 @@ static int add_use(struct compiler *c, const struct set_edge *e, bool observe_on
 		.key = {.src_group = src,
 			.dst_group = dst,
 			.direction = at_receiver ? CHAOS_INGRESS : CHAOS_EGRESS,
-			.scope = (__u16)location__scope(here)},
+			.scope = (__u16)location__scope(location)},
 		.fault = e->fault,
 		.observe_only = observe_only,
 		.box = e->box,
@@ -1675,12 +1679,12 @@ static const char *side_name(const struct compiler *c, uint32_t set, char *buf, 
  * Returns whether the edge spans several namespaces. If so, a namespace that is on both sides is
  * partitioned from the others.
  */
-static bool has_others(const struct compiler *c, const struct set_edge *e)
+static bool spans_several_netns(const struct compiler *c, const struct set_edge *e)
 {
 	ssize_t netns = -1;
 
-	for (size_t i = 0; i < c->n_own; i++) {
-		const struct local_addr *o = &c->own[i];
+	for (size_t i = 0; i < c->n_local_addrs; i++) {
+		const struct local_addr *o = &c->local_addrs[i];
 
 		if (netns == (ssize_t)o->netns || (!compiler__group_has(c, o->group_id, e->from) &&
 						   !compiler__group_has(c, o->group_id, e->to)))
@@ -1714,7 +1718,7 @@ static int check_edge(struct compiler *c, const struct csr *set_groups, const st
 			f->name, side_name(c, e->from, from, sizeof(from)),
 			side_name(c, e->to, to, sizeof(to)));
 	if (!(f->rule.types & CHAOS_BIT_PARTITION) || any || e->from == e->to || c->plan->dynamic ||
-	    has_others(c, e))
+	    spans_several_netns(c, e))
 		return 0;
 	/* Only a group on both sides can have such an address. */
 	for (size_t i = set_groups->off[e->from]; i < set_groups->off[e->from + 1]; i++) {
@@ -1956,12 +1960,12 @@ static bool kind_is(const struct link_info *l, const char *const *kinds, size_t 
 static bool covered_by_other_hook(const struct netns_scan *s, const struct link_info *l)
 {
 	static const char *const masters[] = {"bridge", "bond", "team", "openvswitch"};
-	static const char *const shares[] = {"macvlan", "macvtap", "ipvlan", "ipvtap"};
+	static const char *const upper_kinds[] = {"macvlan", "macvtap", "ipvlan", "ipvtap"};
 	const struct link_info *master = netns_scan__link(s, l->master);
 
 	if (master && kind_is(master, masters, ARRAY_SIZE(masters)))
 		return true;
-	if (kind_is(l, shares, ARRAY_SIZE(shares)))
+	if (kind_is(l, upper_kinds, ARRAY_SIZE(upper_kinds)))
 		return netns_scan__link(s, l->lower) != NULL;
 	return !strcmp(l->kind, "vrf");
 }
@@ -2031,8 +2035,8 @@ static bool has_whole_member(const struct compiler *c, size_t netns)
 struct netns_info {
 	size_t netns;
 	const struct netns_scan *scan;
-	const struct local_addr *own; /* its addresses */
-	size_t n_own;
+	const struct local_addr *local_addrs; /* its addresses */
+	size_t n_local_addrs;
 	/* All devices get hooks, because a member is the whole namespace or sockets in it. */
 	bool whole;
 };
@@ -2041,8 +2045,9 @@ struct netns_info {
 static bool has_single_group(const struct netns_info *p, const struct link_info *l,
 			     uint32_t group_id)
 {
-	for (size_t i = 0; i < p->n_own; i++)
-		if ((p->whole || p->own[i].ifindex == l->ifindex) && p->own[i].group_id != group_id)
+	for (size_t i = 0; i < p->n_local_addrs; i++)
+		if ((p->whole || p->local_addrs[i].ifindex == l->ifindex) &&
+		    p->local_addrs[i].group_id != group_id)
 			return false;
 	return true;
 }
@@ -2085,18 +2090,18 @@ static void compiler__hooks(struct compiler *c)
 {
 	size_t at = 0;
 
-	if (c->n_own)
-		qsort(c->own, c->n_own, sizeof(*c->own), by_netns);
+	if (c->n_local_addrs)
+		qsort(c->local_addrs, c->n_local_addrs, sizeof(*c->local_addrs), by_netns);
 	for (size_t i = 0; i < c->in->n_netns; i++) {
 		struct netns_info p = {
 			.netns = i,
 			.scan = c->in->netns[i].scan,
-			.own = c->own + at,
+			.local_addrs = c->local_addrs + at,
 			.whole = has_whole_member(c, i) || c->by_socket[i],
 		};
 
-		for (; at < c->n_own && c->own[at].netns == i; at++)
-			p.n_own++;
+		for (; at < c->n_local_addrs && c->local_addrs[at].netns == i; at++)
+			p.n_local_addrs++;
 		for (size_t j = 0; j < p.scan->n_links; j++)
 			add_hook(c, &p, &p.scan->links[j]);
 	}
@@ -2144,7 +2149,7 @@ static void compiler__reset(struct compiler *c)
 	free(c->slot_cache);
 	free(c->member_sig);
 	free(c->member_local);
-	free(c->own);
+	free(c->local_addrs);
 	free(c->entries);
 	free(c->groups);
 	free(c->lo_needed);

@@ -45,10 +45,10 @@ struct compile_instance {
 struct compile_netns {
 	const struct netns_scan *scan; /* empty if it is gone or the number is unused */
 	/*
-	 * Sequence number of each of scan->addrs. An address belongs to its latest holder. NULL:
-	 * all 0.
+	 * For each of scan->addrs, the order in which the namespaces acquired their addresses. An
+	 * address belongs to its latest holder. NULL: all 0.
 	 */
-	const uint64_t *since;
+	const uint64_t *acquired_seq;
 };
 
 struct compile_input {

@@ -103,8 +103,8 @@ static uint64_t max_queue_time(const struct chaos_rule *r)
 
 /*
  * A GSO packet that is shaped whole arrives at once, with its last bit. That is close enough to a
- * wire if even the largest one takes at most a millisecond, which is the burst that TCP's own pacing
- * allows, and if the queue can hold many of them.
+ * wire if even the largest one takes at most a millisecond, which is the burst that TCP's own
+ * pacing allows, and if the queue can hold many of them.
  */
 static bool rate_needs_segments(const struct chaos_rate *r)
 {
@@ -182,8 +182,9 @@ static int select_queue(struct delay_line *l, struct error *err)
 }
 
 /*
- * Attaches programs to a device of the delay line. Nobody else uses it, and it ends with this process,
- * so tcx has no advantage here, but detaching each link would wait for an RCU grace period.
+ * Attaches programs to a device of the delay line. Nobody else uses it, and it ends with this
+ * process, so tcx has no advantage here, but detaching each link would wait for an RCU grace
+ * period.
  */
 static int attach_own(const struct delay_line *l, int netns, int ifindex, const char *ifname,
 		      const struct attach_progs *progs, struct attach *ret, struct error *err)
@@ -540,14 +541,14 @@ int delay_line__stats(struct delay_line *l, struct dp_line_stats *ret)
 	for (size_t i = 0; i < l->n_pairs; i++)
 		s.overflowed += veth_dropped(l, i);
 	if (l->tapq) {
-		const struct tapq_stats *h = l->tapq->stats;
+		const struct tapq_stats *tap_stats = l->tapq->stats;
 
-		s.late_ns = clock__now() - (int64_t)h->alive_ns;
-		if (s.late_ns < (int64_t)h->late_max_ns)
-			s.late_ns = (int64_t)h->late_max_ns;
-		s.busy_ns = h->busy_ns;
-		s.queued += h->queued;
-		s.overflowed += h->overflowed + h->failed + h->malformed;
+		s.late_ns = clock__now() - (int64_t)tap_stats->alive_ns;
+		if (s.late_ns < (int64_t)tap_stats->late_max_ns)
+			s.late_ns = (int64_t)tap_stats->late_max_ns;
+		s.busy_ns = tap_stats->busy_ns;
+		s.queued += tap_stats->queued;
+		s.overflowed += tap_stats->overflowed + tap_stats->failed + tap_stats->malformed;
 	}
 	*ret = s;
 	return 0;

@@ -496,13 +496,13 @@ static _Noreturn void child(struct tapq_loop *l)
 
 /* --- the controller's side -------------------------------------------------------------------- */
 
-static void release(struct tapq *h)
+static void release(struct tapq *q)
 {
-	safe_close(h->ctl);
-	safe_close(h->pidfd);
-	if (h->stats)
-		munmap(h->stats, sizeof(*h->stats));
-	free(h);
+	safe_close(q->ctl);
+	safe_close(q->pidfd);
+	if (q->stats)
+		munmap(q->stats, sizeof(*q->stats));
+	free(q);
 }
 
 /* Uses the pidfd because the PID may have been reused if someone else has reaped the process. */
@@ -512,13 +512,13 @@ static void kill_and_reap(int pidfd)
 	TEMP_FAILURE_RETRY(waitid(P_PIDFD, (id_t)pidfd, NULL, WEXITED));
 }
 
-static int spawn(struct tapq *h, struct tapq_loop *l, int child_ctl)
+static int spawn(struct tapq *q, struct tapq_loop *l, int child_ctl)
 {
 	const int own[] = {l->tap, child_ctl, l->timer};
 
 	l->ctl = child_ctl;
-	l->stats = h->stats;
-	h->pid = process__fork(&(struct fork_options){
+	l->stats = q->stats;
+	q->pid = process__fork(&(struct fork_options){
 		.flags = FORK_RESET_SIGNALS | FORK_NEW_SESSION | FORK_CLOSE_FDS | FORK_UNMAP_BPF |
 			 FORK_CHDIR_ROOT,
 		.name = "chaos-hold",
@@ -527,86 +527,86 @@ static int spawn(struct tapq *h, struct tapq_loop *l, int child_ctl)
 		.keep_fds = own,
 		.n_keep_fds = ARRAY_SIZE(own),
 	});
-	if (h->pid < 0)
-		return h->pid;
-	if (!h->pid)
+	if (q->pid < 0)
+		return q->pid;
+	if (!q->pid)
 		child(l);
-	h->pidfd = (int)syscall(SYS_pidfd_open, h->pid, 0);
+	q->pidfd = (int)syscall(SYS_pidfd_open, q->pid, 0);
 	/* On failure the process ends, as its socket is closed. */
-	return h->pidfd < 0 ? -errno : 0;
+	return q->pidfd < 0 ? -errno : 0;
 }
 
-static int start(struct tapq *h, int tap_fd, const struct tapq_limits *limits)
+static int start(struct tapq *q, int tap_fd, const struct tapq_limits *limits)
 {
 	_cleanup_(tapq_memory__reset) struct tapq_memory memory = {.loop = {.timer = -1}};
 	_cleanup_close_ int child_ctl = -1;
 	int sv[2], r;
 
-	h->stats = mmap(NULL, sizeof(*h->stats), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS,
+	q->stats = mmap(NULL, sizeof(*q->stats), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS,
 			-1, 0);
-	if (h->stats == MAP_FAILED) {
-		h->stats = NULL;
+	if (q->stats == MAP_FAILED) {
+		q->stats = NULL;
 		return -errno;
 	}
-	h->stats->alive_ns = (uint64_t)clock__now();
+	q->stats->alive_ns = (uint64_t)clock__now();
 	r = tapq_memory__init(&memory, tap_fd, limits);
 	if (r)
 		return r;
 	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, sv) < 0)
 		return -errno;
-	h->ctl = sv[0];
+	q->ctl = sv[0];
 	child_ctl = sv[1];
-	return spawn(h, &memory.loop, child_ctl);
+	return spawn(q, &memory.loop, child_ctl);
 }
 
 int tapq__start(int tap_fd, const struct tapq_limits *limits, struct tapq **ret, struct error *err)
 {
-	struct tapq *h = xmalloc(sizeof(*h));
+	struct tapq *q = xmalloc(sizeof(*q));
 	int r;
 
-	*h = (struct tapq){.pidfd = -1, .ctl = -1};
-	r = start(h, tap_fd, limits);
+	*q = (struct tapq){.pidfd = -1, .ctl = -1};
+	r = start(q, tap_fd, limits);
 	if (r) {
-		release(h);
+		release(q);
 		return err__set(err, r, "cannot start the TAP queue of the delay line: %m");
 	}
-	*ret = h;
+	*ret = q;
 	return 0;
 }
 
 /* Returns -ESRCH if the process is gone. */
-static int await_token(struct tapq *h, int64_t end_ns)
+static int await_token(struct tapq *q, int64_t end_ns)
 {
 	uint64_t token;
 	int r;
 
-	while ((r = wait__for(h->ctl, POLLIN, end_ns)) > 0) {
+	while ((r = wait__for(q->ctl, POLLIN, end_ns)) > 0) {
 		/* An older token belongs to an earlier flush that timed out. */
-		if (recv(h->ctl, &token, sizeof(token), MSG_DONTWAIT) != sizeof(token))
+		if (recv(q->ctl, &token, sizeof(token), MSG_DONTWAIT) != sizeof(token))
 			return -ESRCH;
-		if (token == h->token)
+		if (token == q->token)
 			return 0;
 	}
 	return r;
 }
 
-int tapq__flush(struct tapq *h, int64_t timeout_ns)
+int tapq__flush(struct tapq *q, int64_t timeout_ns)
 {
 	int64_t end_ns = clock__now() + timeout_ns;
 
-	h->token++;
-	if (send(h->ctl, &h->token, sizeof(h->token), MSG_NOSIGNAL | MSG_DONTWAIT) < 0)
+	q->token++;
+	if (send(q->ctl, &q->token, sizeof(q->token), MSG_NOSIGNAL | MSG_DONTWAIT) < 0)
 		return errno == EAGAIN ? -ETIMEDOUT : -ESRCH;
-	return await_token(h, end_ns);
+	return await_token(q, end_ns);
 }
 
-void tapq__stop(struct tapq *h)
+void tapq__stop(struct tapq *q)
 {
-	if (!h)
+	if (!q)
 		return;
-	tapq__flush(h, STOP_FLUSH_NS);
-	h->ctl = safe_close(h->ctl);
-	wait__for(h->pidfd, POLLIN, clock__now() + STOP_EXIT_NS);
-	kill_and_reap(h->pidfd);
-	release(h);
+	tapq__flush(q, STOP_FLUSH_NS);
+	q->ctl = safe_close(q->ctl);
+	wait__for(q->pidfd, POLLIN, clock__now() + STOP_EXIT_NS);
+	kill_and_reap(q->pidfd);
+	release(q);
 }

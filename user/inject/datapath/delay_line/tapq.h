@@ -64,9 +64,9 @@ int tapq__open_tap(const char *name, unsigned int queue_len, int *ret_ifindex, s
 int tapq__start(int tap_fd, const struct tapq_limits *limits, struct tapq **ret, struct error *err);
 
 /* Writes all queued frames back immediately and waits for that. May return -ETIMEDOUT. */
-int tapq__flush(struct tapq *h, int64_t timeout_ns);
+int tapq__flush(struct tapq *q, int64_t timeout_ns);
 
-/* Flushes the queue, terminates the process and frees @h. Accepts NULL. */
-void tapq__stop(struct tapq *h);
+/* Flushes the queue, terminates the process and frees @q. Accepts NULL. */
+void tapq__stop(struct tapq *q);
 
 #endif

@@ -34,10 +34,10 @@ struct tagged_socket {
 	uint64_t socket, tgid;
 };
 
-static void scan__reset(struct fd_scan *l)
+static void scan__reset(struct fd_scan *scan)
 {
-	intern__reset(&l->now);
-	intern__reset(&l->seen);
+	intern__reset(&scan->now);
+	intern__reset(&scan->seen);
 }
 
 /* Returns whether the descriptor is a socket, with its inode in @ret. */
@@ -54,9 +54,9 @@ static bool is_socket(int dir, const char *name, uint64_t *ret)
 	return true;
 }
 
-static int tag_socket(const struct fd_scan *l, int fd, const struct socket_owner *by)
+static int tag_socket(const struct fd_scan *scan, int fd, const struct socket_owner *process)
 {
-	struct chaos_socket s = {.tgid = by->tgid};
+	struct chaos_socket s = {.tgid = process->tgid};
 	socklen_t len = sizeof(int);
 	int domain;
 
@@ -64,33 +64,33 @@ static int tag_socket(const struct fd_scan *l, int fd, const struct socket_owner
 		return -errno;
 	if (domain != AF_INET && domain != AF_INET6)
 		return 0;
-	return bpf_map_update_elem(l->maps->sockets, &fd, &s, BPF_ANY);
+	return bpf_map_update_elem(scan->maps->sockets, &fd, &s, BPF_ANY);
 }
 
 /* Processes are visited in PID order, and a socket is assigned to the first that has it open. */
-static int scan__socket(struct fd_scan *l, const struct socket_owner *by, int pid_fd, int target,
-			uint64_t ino)
+static int scan__socket(struct fd_scan *scan, const struct socket_owner *process, int pid_fd,
+			int target, uint64_t ino)
 {
-	const struct tagged_socket key = {.socket = ino, .tgid = by->tgid};
+	const struct tagged_socket key = {.socket = ino, .tgid = process->tgid};
 	_cleanup_close_ int fd = -1;
-	size_t n_before = l->seen.n;
+	size_t n_before = scan->seen.n;
 	int r = 0;
 
-	if (intern__put(&l->seen, &ino, sizeof(ino)) < n_before)
+	if (intern__put(&scan->seen, &ino, sizeof(ino)) < n_before)
 		return 0;
-	if (intern__find(l->before, &key, sizeof(key)) == HASH_NONE) {
+	if (intern__find(scan->before, &key, sizeof(key)) == HASH_NONE) {
 		fd = (int)syscall(SYS_pidfd_getfd, pid_fd, target, 0);
-		r = fd < 0 ? -errno : tag_socket(l, fd, by);
+		r = fd < 0 ? -errno : tag_socket(scan, fd, process);
 	}
 	if (r)
 		return r;
-	intern__put(&l->now, &key, sizeof(key));
+	intern__put(&scan->now, &key, sizeof(key));
 	return 0;
 }
 
-static int scan__process(struct fd_scan *l, const struct socket_owner *by)
+static int scan__process(struct fd_scan *scan, const struct socket_owner *process)
 {
-	_cleanup_close_ int pid_fd = (int)syscall(SYS_pidfd_open, (pid_t)by->tgid, 0);
+	_cleanup_close_ int pid_fd = (int)syscall(SYS_pidfd_open, (pid_t)process->tgid, 0);
 	_cleanup_closedir_ DIR *dir = NULL;
 	const struct dirent *e;
 	char path[32];
@@ -98,20 +98,20 @@ static int scan__process(struct fd_scan *l, const struct socket_owner *by)
 
 	if (pid_fd < 0)
 		return -errno;
-	snprintf(path, sizeof(path), "/proc/%u/fd", by->tgid);
+	snprintf(path, sizeof(path), "/proc/%u/fd", process->tgid);
 	dir = opendir(path);
 	if (!dir)
 		return -errno;
 	while ((e = readdir(dir))) {
 		uint64_t ino;
-		int failed;
+		int error;
 
 		if (!is_socket(dirfd(dir), e->d_name, &ino))
 			continue;
-		failed = scan__socket(l, by, pid_fd, atoi(e->d_name), ino);
+		error = scan__socket(scan, process, pid_fd, atoi(e->d_name), ino);
 		/* The socket has since been closed, or the descriptor has been reused. */
-		if (failed && failed != -EBADF && failed != -ENOTSOCK && !r)
-			r = failed;
+		if (error && error != -EBADF && error != -ENOTSOCK && !r)
+			r = error;
 	}
 	return r;
 }
@@ -141,29 +141,29 @@ static int read_owners(int map_fd, struct socket_owner **ret, size_t *ret_n)
 
 int fd_scan__run(const struct owner_maps *maps, struct intern *tagged, struct error *err)
 {
-	_cleanup_(scan__reset) struct fd_scan l = {.maps = maps, .before = tagged};
+	_cleanup_(scan__reset) struct fd_scan scan = {.maps = maps, .before = tagged};
 	_cleanup_free_ struct socket_owner *v = NULL;
-	uint32_t bad = 0;
+	uint32_t failed_tgid = 0;
 	size_t n = 0;
 	int r = read_owners(maps->processes, &v, &n);
 
 	if (r)
 		return err__set(err, r, "cannot read the processes map: %m");
 	for (size_t i = 0; i < n; i++) {
-		int failed = scan__process(&l, &v[i]);
+		int error = scan__process(&scan, &v[i]);
 
 		/* The process may have exited. */
-		if (!failed || failed == -ESRCH || failed == -ENOENT || r)
+		if (!error || error == -ESRCH || error == -ENOENT || r)
 			continue;
-		r = failed;
-		bad = v[i].tgid;
+		r = error;
+		failed_tgid = v[i].tgid;
 	}
 	intern__reset(tagged);
-	*tagged = l.now;
-	l.now = (struct intern){0};
+	*tagged = scan.now;
+	scan.now = (struct intern){0};
 	if (r == -EPERM || r == -EACCES)
 		return err__set(err, r,
 				"may not scan the sockets of process %u: needs CAP_SYS_PTRACE",
-				bad);
-	return r ? err__set(err, r, "cannot scan the sockets of process %u: %m", bad) : 0;
+				failed_tgid);
+	return r ? err__set(err, r, "cannot scan the sockets of process %u: %m", failed_tgid) : 0;
 }

@@ -61,10 +61,10 @@ int owner_maps__clear(int map_fd)
 }
 
 /* Records the first failure. */
-static void record_error(int *r, int failed)
+static void record_error(int *r, int error)
 {
 	if (!*r)
-		*r = failed;
+		*r = error;
 }
 
 /* Reads the map's entries. Fails if its capacity is less than @n. */
@@ -134,7 +134,7 @@ static int change_processes(int fd, const struct map_snapshot *snapshot,
 {
 	const struct chaos_process *entry = snapshot->values;
 	const uint32_t *key = snapshot->keys;
-	int r = 0, failed;
+	int r = 0, error;
 
 	for (uint32_t i = 0; i < snapshot->n; i++, entry++, key++) {
 		const struct owner_process want = {.pid = (pid_t)*key}, *p;
@@ -149,14 +149,14 @@ static int change_processes(int fd, const struct map_snapshot *snapshot,
 		if (entry->fork_ns > as_of_ns || entry->inherited_owner == CHAOS_PROCESS_EXITED)
 			continue;
 		if (!p)
-			failed = clear_process_owner(fd, &want, entry->owner);
+			error = clear_process_owner(fd, &want, entry->owner);
 		else if (entry->owner != p->owner || entry->inherited_owner != p->inherited_owner)
-			failed = put_process(fd, p, BPF_EXIST);
+			error = put_process(fd, p, BPF_EXIST);
 		else
 			continue;
 		/* The process may have just exited. */
-		if (failed != -ENOENT)
-			record_error(&r, failed);
+		if (error != -ENOENT)
+			record_error(&r, error);
 	}
 	return r;
 }
@@ -174,11 +174,11 @@ int owner_maps__delete_exited(int map_fd, uint64_t before_ns)
 		/* Include entries with owner 0 whose process has exited unnoticed. */
 		bool ended = entry->inherited_owner == CHAOS_PROCESS_EXITED ||
 			     (!entry->owner && kill((pid_t)*key, 0) < 0 && errno == ESRCH);
-		int failed =
+		int error =
 			ended && entry->fork_ns < before_ns ? bpf_map_delete_elem(map_fd, key) : 0;
 
-		if (failed != -ENOENT)
-			record_error(&r, failed);
+		if (error != -ENOENT)
+			record_error(&r, error);
 	}
 	return r;
 }
@@ -202,11 +202,11 @@ int owner_maps__set_processes(int map_fd, const struct owner_process *v, size_t 
 		return r;
 	r = change_processes(map_fd, &snapshot, sorted, n, as_of_ns, present);
 	for (size_t i = 0; i < n; i++) {
-		int failed = present[i] ? 0 : put_process(map_fd, &sorted[i], BPF_NOEXIST);
+		int error = present[i] ? 0 : put_process(map_fd, &sorted[i], BPF_NOEXIST);
 
 		/* The process has just started, and the programs have added its entry first. */
-		if (failed != -EEXIST)
-			record_error(&r, failed);
+		if (error != -EEXIST)
+			record_error(&r, error);
 	}
 	if (r == -E2BIG)
 		return err__set(

@@ -309,18 +309,19 @@ int owners__scan(struct owners *o, struct error *err)
 {
 	int64_t start = clock__now(), elapsed;
 	uint64_t n;
-	int r, armed;
+	int r, timer_error;
 
 	if (read(o->timer, &n, sizeof(n)) < 0 && errno != EAGAIN)
 		return err__set(err, -errno, "cannot read a timer: %m");
 	r = scan_sockets(o, err);
 	elapsed = clock__now() - start;
-	armed = arm(o, elapsed * SCAN_DUTY_DIVISOR > OWNERS_SCAN_NS ? elapsed * SCAN_DUTY_DIVISOR
+	timer_error =
+		arm(o, elapsed * SCAN_DUTY_DIVISOR > OWNERS_SCAN_NS ? elapsed * SCAN_DUTY_DIVISOR
 								    : OWNERS_SCAN_NS);
 	if (r)
 		return r;
-	if (armed)
-		return err__set(err, armed, "cannot set a timer: %m");
+	if (timer_error)
+		return err__set(err, timer_error, "cannot set a timer: %m");
 	return 0;
 }
 
@@ -340,12 +341,12 @@ int owners__set(struct owners *o, const struct owner_process *processes, size_t 
 		struct error *err)
 {
 	int r = write_maps(&o->maps, processes, n_processes, cgroups, n_cgroups, as_of_ns, err),
-	    scanned;
+	    scan_error;
 
 	/* Do this even after a failure, so that sockets do not cache overwritten owners. */
 	next_epoch(o);
-	scanned = owners__scan(o, r ? NULL : err);
+	scan_error = owners__scan(o, r ? NULL : err);
 	if (r)
 		return r;
-	return scanned;
+	return scan_error;
 }

@@ -10,8 +10,8 @@
  *
  *   reconnect flood   a burst after the heal, at a service whose requests failed during the fault,
  *                     that also stands out from the attempts during the fault; or a burst within
- *                     5 s after many established connections closed at once. It is none if such
- *                     bursts also occur without a fault, as those of a periodic job do
+ *                     5 s after many established connections closed at once. Bursts that also occur
+ *                     without a fault, such as those of a periodic job, do not count
  *   connection storm  an accept queue became full during a surge of connections, while the server
  *                     was responding. The queue of a server that hangs fills at any rate
  */

@@ -39,7 +39,7 @@ enum herd_sign {
 	HERD_SIGNS
 };
 
-/* What a period of arrivals was measured to be. The first is the most informative. */
+/* What explains a period in the arrivals, most informative first. */
 enum period_cause {
 	PERIOD_RETRIES, /* the interval between the attempts of a workload's operations */
 	PERIOD_UNKNOWN,
@@ -100,7 +100,7 @@ struct herd_evidence {
 
 struct herd {
 	struct window baseline, fault, recovery, heal; /* empty if the run has no such window */
-	struct windows active; /* the parts of @fault in which one was active */
+	struct windows active; /* the parts of @fault in which a fault was active */
 	struct window end;     /* the last fifth of the recovery, and at least 5 s of it */
 	struct herd_metric *v;
 	size_t n;

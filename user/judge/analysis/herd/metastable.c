@@ -11,11 +11,12 @@
  *   - it sends fewer responses than there are attempts, so its queue does not drain; a server that
  *     is merely slow responds to all of them
  *
- * There is none if goodput recovered, if the load fell, or if requests fail without waiting in a
- * queue. Everything else is unknown.
+ * There is no metastable failure if goodput recovered, if the load fell, or if requests fail
+ * without waiting in a queue. Everything else is unknown.
  *
- * Of clients that are not chaos's own there is only traffic. Their attempts are new connections,
- * and a response is no goodput if its client has gone, whose kernel then returns a reset.
+ * For clients other than chaos's own, only their traffic is known. Their attempts are new
+ * connections, and a response does not count as goodput if its client has gone, which a reset from
+ * the client's kernel shows.
  */
 #include "judge/analysis/herd/metastable.h"
 #include "judge/analysis/herd/evidence.h"

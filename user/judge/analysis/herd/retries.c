@@ -6,10 +6,10 @@
  * the baseline; the usual retry budget of 10 % stays below that. Of several faults, one suffices, so
  * that a long and harmless one does not dilute it.
  *
- * Of other clients there is only traffic. Each new connection is an attempt, but a client that lost
- * a persistent connection opens one for each request without ever retrying. So the connections
- * during the fault are compared with the requests, not with the connections, before it. A storm
- * needs all of this:
+ * For other clients, only their traffic is known. Each new connection is an attempt, but a client
+ * that lost a persistent connection opens one for each request without ever retrying. So the
+ * connections during the fault are compared with the requests, not with the connections, before it.
+ * A storm needs all of this:
  *
  *   - 1.5 times as many attempts as there were requests before the fault or at the end of the run,
  *     beyond what chaos's workloads sent

@@ -26,7 +26,10 @@ static void estimate(struct service_rates *r)
 
 	r->responses = fmax(of[BINS_FIRST_BYTE_N], fmin(sent, answered));
 	r->requests = fmax(of[BINS_SYN], r->responses);
-	/* Earlier versions did not count payloads. A connection has three packets without one. */
+	/*
+	 * Earlier versions did not count payloads. A connection has three packets without a
+	 * payload.
+	 */
 	if (!of[BINS_DATA_PACKETS] && !of[BINS_REPLY_DATA_PACKETS])
 		r->requests =
 			fmax(r->requests, of[BINS_PACKETS] - of[BINS_RETRANSMITS] -

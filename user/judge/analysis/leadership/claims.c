@@ -286,7 +286,7 @@ static void start_claim(struct claim_builder *b, const struct history_role *s, i
 		.epoch = s->epoch,
 		.inner = {s->recv_ns, s->send_ns},
 		.outer = {since, s->recv_ns},
-		.end = CLAIM_RECORD,
+		.end = CLAIM_RECORD_ENDED,
 	};
 }
 
@@ -383,7 +383,7 @@ static void scan_samples(struct claim_builder *b, const struct history_role *s, 
 				since = silence.end_ns;
 			if (open)
 				end_claim(open, until,
-					  !s[i].claim				? CLAIM_DENIED
+					  !s[i].claim				? CLAIM_OTHER_ROLE
 					  : same_epoch(open->epoch, s[i].epoch) ? CLAIM_GAP
 										: CLAIM_EPOCH);
 			if (s[i].claim)
@@ -400,7 +400,7 @@ static void scan_samples(struct claim_builder *b, const struct history_role *s, 
 	if (open && unresponsive)
 		end_claim(open, silence.start_ns, CLAIM_GAP);
 	else if (open)
-		end_claim(open, s[n - 1].recv_ns, CLAIM_RECORD);
+		end_claim(open, s[n - 1].recv_ns, CLAIM_RECORD_ENDED);
 	if (last && !unresponsive && t->end_ns - known_ns > limit)
 		add_gap(b, last->node, known_ns, t->end_ns, false);
 }

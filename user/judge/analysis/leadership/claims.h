@@ -14,10 +14,10 @@
 
 /* Why a claim ended. */
 enum claim_end {
-	CLAIM_DENIED, /* a sample reports another role */
-	CLAIM_EPOCH,  /* the next claim of the node has another epoch */
-	CLAIM_GAP,    /* a sampling gap, after which the node claims the same epoch */
-	CLAIM_RECORD, /* the record ends */
+	CLAIM_OTHER_ROLE,   /* a sample reports another role */
+	CLAIM_EPOCH,	    /* the next claim of the node has another epoch */
+	CLAIM_GAP,	    /* a sampling gap, after which the node claims the same epoch */
+	CLAIM_RECORD_ENDED, /* the record ends */
 };
 
 struct claim {

@@ -10,11 +10,12 @@
  * If one fault caused a failover, and a longer one that hit the leader did not, the length of that
  * one is a lower bound.
  *
- * Each pulse of a fault counts as a fault. One that finds no leader prolongs the failover of the
- * one before it, unless that was another fault and the leader outlasted it. Partitions and faults on
- * the leader's processes take precedence: another fault, such as a delay throughout the run, counts
- * only if it overlaps none of them. Faults that overlap count as one, until one of them hits a
- * leader that the others did not: it stops its processes, or takes away its majority.
+ * Each pulse of a fault counts as a fault. A pulse that begins while there is no leader extends the
+ * previous pulse's failover, unless that pulse belonged to another fault and the leader outlasted
+ * it. Partitions and faults on the leader's processes take precedence: another fault, such as a
+ * delay throughout the run, counts only if it overlaps none of them. Faults that overlap count as
+ * one, until one of them hits a leader that the others did not: it stops its processes, or cuts it
+ * off from its quorum.
  */
 #include "judge/analysis/leadership/failover.h"
 #include "judge/analysis/connectivity.h"
@@ -62,7 +63,7 @@ static const struct claim *last_part(const struct claims *c, const struct claim 
 static int64_t end_of(const struct claims *c, const struct claim *x)
 {
 	x = last_part(c, x);
-	return x->end == CLAIM_DENIED || x->end == CLAIM_EPOCH ? x->outer.end_ns : HISTORY_NONE;
+	return x->end == CLAIM_OTHER_ROLE || x->end == CLAIM_EPOCH ? x->outer.end_ns : HISTORY_NONE;
 }
 
 /*
@@ -166,7 +167,7 @@ static struct disruption *find_disruptions(const struct history *h, const struct
 					   size_t r, size_t *ret_n)
 {
 	_cleanup_(connectivity__free) struct connectivity net = {0};
-	_cleanup_(cleanup_windows) struct windows preceding = {0};
+	_cleanup_(cleanup_windows) struct windows high_priority = {0};
 	struct disruption *v = NULL;
 	size_t all = 0, n = 0;
 
@@ -175,15 +176,15 @@ static struct disruption *find_disruptions(const struct history *h, const struct
 		for (size_t k = 0; k < f->actual.n; k++) {
 			*ARRAY_ADD(v, all) = disruption_of(&net, c, f, f->actual.v[k]);
 			if (takes_precedence(&v[all - 1]))
-				*ARRAY_ADD(preceding.v, preceding.n) = f->actual.v[k];
+				*ARRAY_ADD(high_priority.v, high_priority.n) = f->actual.v[k];
 		}
-	windows__merge(&preceding);
+	windows__merge(&high_priority);
 	if (all)
 		qsort(v, all, sizeof(*v), by_start);
 	for (size_t i = 0; i < all; i++) {
 		const struct window w = {v[i].start_ns, v[i].end_ns};
 
-		if ((takes_precedence(&v[i]) || !overlaps(&preceding, w)) &&
+		if ((takes_precedence(&v[i]) || !overlaps(&high_priority, w)) &&
 		    !(n && merge_disruption(&v[n - 1], &v[i])))
 			v[n++] = v[i];
 	}
@@ -234,14 +235,14 @@ static void measure_failover(const struct claims *c, const struct timing *t,
 
 	v->old = old ? old->node : -1;
 	v->elected = next ? next->node : -1;
-	v->old_throughout = old && old->end == CLAIM_RECORD;
+	v->old_throughout = old && old->end == CLAIM_RECORD_ENDED;
 	v->stepdown_ns = v->elect_ns = v->old_end_ns = v->elected_end_ns = HISTORY_NONE;
 	/* Without a successor, a later end belongs to a later fault. */
 	if (end != HISTORY_NONE && end >= v->at_ns && (next || end <= until_ns)) {
 		v->stepdown_ns = end - v->at_ns;
 		v->old_end_ns = after_heal(v, end);
-	} else if (old && next && last_part(c, old)->end == CLAIM_RECORD &&
-		   last_part(c, next)->end == CLAIM_RECORD) {
+	} else if (old && next && last_part(c, old)->end == CLAIM_RECORD_ENDED &&
+		   last_part(c, next)->end == CLAIM_RECORD_ENDED) {
 		v->stepdown_ns = HISTORY_NEVER;
 		v->old_end_ns = after_heal(v, HISTORY_NEVER);
 	}

@@ -53,7 +53,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SETTLE_NS NS_PER_S
+#define HEAL_GRACE_NS NS_PER_S
 
 /* ---- the claimants of each overlap ---- */
 
@@ -173,7 +173,7 @@ static bool is_after_heal(const struct timing *t, const struct windows *must,
 	size_t ended = windows__after(&t->cut, o->invoke_ns);
 	struct window w = ended ? healed_time(t, ended - 1, must, error_ns) : (struct window){0, 0};
 
-	return window__exists(w) && o->invoke_ns > w.start_ns + SETTLE_NS &&
+	return window__exists(w) && o->invoke_ns > w.start_ns + HEAL_GRACE_NS &&
 	       o->return_ns <= w.end_ns;
 }
 

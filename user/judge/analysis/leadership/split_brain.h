@@ -42,8 +42,8 @@ struct split {
 void split__compute(const struct history *h, const struct timing *t, const struct claims *claims,
 		    const struct writes *w, bool worst_case, struct split *ret);
 /*
- * Only a set tells which reads were stale and which writes were lost. So if another of @checks, the
- * member of summary.json, has failed, the levels L1 and L3 become lower bounds.
+ * Only the set check shows which reads were stale and which writes were lost. So if another of
+ * @checks, the member of summary.json, has failed, the levels L1 and L3 become lower bounds.
  */
 void split__add_checks(const struct history *h, const json_t *checks, struct split *s);
 void split__free(struct split *s, size_t n_resources);

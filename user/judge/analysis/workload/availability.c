@@ -30,7 +30,7 @@ static int64_t max_ns(int64_t a, int64_t b)
 
 /*
  * Returns for each node until when its clients were recorded. Nothing is known about them
- * afterwards, so that time is no gap. The caller frees the result.
+ * afterwards, so that time is not a gap. The caller frees the result.
  */
 static int64_t *recorded_until(const struct history *h)
 {
@@ -154,9 +154,9 @@ static void longest_gaps(const struct history *h, const struct timing *t,
 			continue;
 		if (result == REQUEST_FAILED)
 			add_failure(own, max_ns(o.scheduled_ns, w.start_ns));
-		own->declined |= result == REQUEST_DECLINED;
-		own->served |= result == REQUEST_SERVED;
-		if (result != REQUEST_SERVED || o.return_ns > w.end_ns)
+		own->declined |= result == REQUEST_REPLICA_REFUSED;
+		own->served |= result == REQUEST_SUCCEEDED;
+		if (result != REQUEST_SUCCEEDED || o.return_ns > w.end_ns)
 			continue;
 		end_gap(all, false, o.return_ns, 0);
 		end_gap(own, true, o.return_ns, o.return_ns - o.invoke_ns);
@@ -207,7 +207,7 @@ static void first_acks(const struct history *h, const struct timing *t, const st
 		    active.start_ns > t->heal_ns)
 			continue;
 		tails[s] = max_ns(tails[s], active.end_ns - t->heal_ns);
-		served[s] = x->result[i] == REQUEST_SERVED;
+		served[s] = x->result[i] == REQUEST_SUCCEEDED;
 		failing[s] = x->result[i] >= REQUEST_FAILED;
 		if (served[s])
 			a->first_ack_all_ns = max_ns(a->first_ack_all_ns, o.return_ns - t->heal_ns);

@@ -515,9 +515,9 @@ static int64_t *accounts_due(const struct checks *c)
 }
 
 /*
- * A read that finds no account at all is from before they were opened, or from a replica that is as
- * stale. But accounts that a node has read must not vanish, and at the end they must exist if a
- * transfer has succeeded.
+ * A read that finds no account at all happened before the accounts were created, or went to a
+ * replica that does not have them yet. But accounts that a node has read must not vanish, and at
+ * the end they must exist if a transfer has succeeded.
  */
 static void add_bank(struct checks *c)
 {
@@ -770,7 +770,7 @@ static const char *process_name(const void *ctx, int32_t process)
 		if (c->ops[i].process == process && c->from[i] >= 0)
 			node = history__node(c->h, history__op(c->h, (size_t)c->from[i]).node);
 	if (node)
-		snprintf(c->process, sizeof(c->process), "client %d on %s", process, node);
+		snprintf(c->process, sizeof(c->process), "client %d on node %s", process, node);
 	return c->process;
 }
 

@@ -38,9 +38,9 @@
 /* ---- outage ---- */
 
 struct outage_state {
-	int64_t min_ns;	     /* a shorter time without a success is not an outage */
-	int64_t delay_ns;    /* goodput__response_time() */
-	int64_t load_end_ns; /* timing__load_end() */
+	int64_t min_ns;		 /* a shorter time without a success is not an outage */
+	int64_t min_response_ns; /* goodput__min_response_time() */
+	int64_t load_end_ns;	 /* timing__load_end() */
 	int64_t sum_ns, longest_ns;
 	double served,
 		served_ns;   /* the successful operations of the run, and their total duration */
@@ -71,10 +71,10 @@ static void add_outage(const struct windows *faults, int workload, int64_t from,
 {
 	const size_t next = windows__after(faults, from);
 	/* The responses of a slow service are missing for a while after the fault has ended. */
-	bool healed = next && from - faults->v[next - 1].end_ns < x->delay_ns;
+	bool healed = next && from - faults->v[next - 1].end_ns < x->min_response_ns;
 
 	if (healed)
-		from = faults->v[next - 1].end_ns + x->delay_ns;
+		from = faults->v[next - 1].end_ns + x->min_response_ns;
 	for (size_t i = next; from < to; i++) {
 		bool fault = i < faults->n && faults->v[i].start_ns < to;
 		int64_t until = fault ? faults->v[i].start_ns : to;
@@ -93,7 +93,7 @@ static void add_outage(const struct windows *faults, int workload, int64_t from,
 				x->longest_ns = until - from;
 		}
 		healed = fault;
-		from = fault ? faults->v[i].end_ns + x->delay_ns : to;
+		from = fault ? faults->v[i].end_ns + x->min_response_ns : to;
 	}
 }
 
@@ -193,7 +193,7 @@ static void find_outages(const struct history *h, const struct timing *t,
 
 		state[o.workload].min_ns +=
 			o.kind != OP_READ && !is_fast_failure(h, t, &o, outcomes->result[i]);
-		if (o.kind == OP_READ || outcomes->result[i] != REQUEST_SERVED)
+		if (o.kind == OP_READ || outcomes->result[i] != REQUEST_SUCCEEDED)
 			continue;
 		state[o.workload].served++;
 		state[o.workload].served_ns += (double)(o.return_ns - o.invoke_ns);
@@ -203,7 +203,7 @@ static void find_outages(const struct history *h, const struct timing *t,
 
 		last[w] = HISTORY_NONE;
 		state[w].load_end_ns = timing__load_end(h, t, w);
-		state[w].delay_ns = goodput__response_time(h, w);
+		state[w].min_response_ns = goodput__min_response_time(h, w);
 		state[w].min_ns = state[w].min_ns ? OUTAGE_MIN_OPS * (length / state[w].min_ns) : 0;
 	}
 	for (size_t i = 0; i < h->n_ops; i++) {
@@ -212,7 +212,7 @@ static void find_outages(const struct history *h, const struct timing *t,
 
 		if (o->return_ns > timing__record_end(t, (size_t)o->workload))
 			continue;
-		if (o->kind == OP_READ || result != REQUEST_SERVED || o->return_ns > t->end_ns) {
+		if (o->kind == OP_READ || result != REQUEST_SUCCEEDED || o->return_ns > t->end_ns) {
 			state[o->workload].late += result > REQUEST_FAILED;
 			state[o->workload].tried += result == REQUEST_FAILED;
 			continue;
@@ -303,12 +303,12 @@ static void measure_end(const struct history *h, const struct timing *t,
 			v[o.workload].failed++;
 		else if (late && o.kind != OP_READ)
 			v[o.workload].others++;
-		if (o.kind == OP_READ || result == REQUEST_DECLINED || result == REQUEST_STALLED ||
-		    o.scheduled_ns >= t->end_ns - IN_FLIGHT_NS ||
+		if (o.kind == OP_READ || result == REQUEST_REPLICA_REFUSED ||
+		    result == REQUEST_STALLED || o.scheduled_ns >= t->end_ns - IN_FLIGHT_NS ||
 		    (!late && o.scheduled_ns >= baseline))
 			continue;
 		v[o.workload].n[late] += fmax(1, round(outcomes__weight(outcomes, &o)));
-		v[o.workload].served[late] += result == REQUEST_SERVED;
+		v[o.workload].served[late] += result == REQUEST_SUCCEEDED;
 	}
 	for (size_t w = 0; w < h->n_workloads; w++) {
 		const struct success_counts *d = &v[w];
@@ -361,7 +361,7 @@ static void measure_end(const struct history *h, const struct timing *t,
 struct slow_streak {
 	int64_t n, from_ns, last_ns;
 	int64_t fastest_ns;
-	bool counts;
+	bool is_slowdown;
 };
 
 bool clients__is_slow(int64_t ns, int64_t baseline_ns)
@@ -515,8 +515,8 @@ static void add_to_streak(struct slow_series *c, const struct windows *faults,
 	w = (struct window){x->from_ns, x->last_ns};
 	if (k && w.start_ns < faults->v[k - 1].end_ns + AFTER_NS)
 		w.start_ns = faults->v[k - 1].end_ns + AFTER_NS;
-	x->counts = x->n >= STREAK_SAMPLES && w.end_ns - w.start_ns >= STREAK_MIN_NS;
-	if (x->counts)
+	x->is_slowdown = x->n >= STREAK_SAMPLES && w.end_ns - w.start_ns >= STREAK_MIN_NS;
+	if (x->is_slowdown)
 		keep_slowdown(s, o->workload, w, x->fastest_ns, c->baseline_ns);
 }
 
@@ -545,8 +545,8 @@ static void find_streaks(const struct history *h, const struct timing *t, struct
 	for (size_t w = 0; !c[w].last; w++) {
 		const struct slow_streak *x = &c[w].streak;
 
-		s->still_slow |= x->counts && timing__active(h, t, w / 2).end_ns - x->last_ns <
-						      c[w].width_ns + x->fastest_ns;
+		s->still_slow |= x->is_slowdown && timing__active(h, t, w / 2).end_ns - x->last_ns <
+							   c[w].width_ns + x->fastest_ns;
 	}
 }
 

@@ -108,7 +108,7 @@ static bool overlaps(const struct log_analysis *l, int64_t from_ns, int64_t to_n
 	return !l->within || (i < l->within->n && l->within->v[i].start_ns < to_ns);
 }
 
-static bool counts(const struct log_analysis *l, int64_t t_ns)
+static bool is_within(const struct log_analysis *l, int64_t t_ns)
 {
 	return overlaps(l, t_ns, t_ns + 1);
 }
@@ -165,7 +165,7 @@ static void receive(struct subscription *s, const struct history_consumer_event 
 	struct partition_progress *p = &s->partitions[e->partition];
 	struct sent_message *m = find_message(s->log, e->value);
 	struct consumption *x = s->log->result;
-	const bool counted = counts(s->log, e->t_ns);
+	const bool counted = is_within(s->log, e->t_ns);
 
 	if (!m) {
 		x->unexpected++;
@@ -202,7 +202,7 @@ static void apply(struct subscription *s, const struct history_consumer_event *e
 		break;
 	case CONSUMER_ASSIGNED:
 		c->assignment++;
-		c->rebalances += c->was_assigned && counts(s->log, e->t_ns);
+		c->rebalances += c->was_assigned && is_within(s->log, e->t_ns);
 		c->was_assigned = true;
 		x->rebalances = higher(x->rebalances, c->rebalances);
 		break;
@@ -417,7 +417,7 @@ static void add_delays(const struct subscription *s)
 	for (size_t i = 0; i < s->n_deliveries; i++) {
 		const struct first_delivery *d = &s->deliveries[i];
 
-		if (counts(s->log, d->message->sent_ns))
+		if (is_within(s->log, d->message->sent_ns))
 			latencies__add(&s->log->result->delay,
 				       higher(delivery_time(s, d) - d->message->sent_ns, 0),
 				       !d->event, s->log->h->n_consumer_events);

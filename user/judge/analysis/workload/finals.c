@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * finals.c: the final state of a workload is the last final read of each replica. A node is no
+ * finals.c: the final state of a workload is the last final read of each replica. A node is not a
  * replica if it rejects reads, as a follower may, or if its server has exited. If the clients have
  * one target, all nodes read the same server, and one response is enough.
  */
@@ -92,7 +92,7 @@ static const struct history_final *leader_final(const struct history *h, size_t 
 		for (size_t i = 0; i < claims[r].n; i++) {
 			const struct claim *c = &claims[r].v[i];
 
-			if (c->end != CLAIM_RECORD)
+			if (c->end != CLAIM_RECORD_ENDED)
 				continue;
 			if (!last[c->node] || (found && found != last[c->node]))
 				return NULL;

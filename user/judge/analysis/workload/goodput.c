@@ -16,7 +16,7 @@
 #include "lib/window.h"
 #include "judge/analysis/intervals.h"
 
-#define DELAY_MIN_NS (100 * NS_PER_MS)
+#define SLOW_RESPONSE_NS (100 * NS_PER_MS)
 
 /* Yields the completion times of the writes and requests that count as goodput. */
 static bool goodput_time(const struct time_source *m, size_t i, int64_t *ret)
@@ -42,18 +42,18 @@ static struct window last_fifth(struct window w)
 	return (struct window){w.end_ns - window__length(w) / 5, w.end_ns};
 }
 
-int64_t goodput__response_time(const struct history *h, size_t workload)
+int64_t goodput__min_response_time(const struct history *h, size_t workload)
 {
 	int64_t ns = INT64_MAX;
 
-	for (size_t i = 0; i < h->n_ops && ns >= DELAY_MIN_NS; i++) {
+	for (size_t i = 0; i < h->n_ops && ns >= SLOW_RESPONSE_NS; i++) {
 		const struct history_op o = history__op(h, i);
 
 		if ((size_t)o.workload == workload && o.kind != OP_READ && o.outcome == OP_OK &&
 		    o.return_ns - o.invoke_ns < ns)
 			ns = o.return_ns - o.invoke_ns;
 	}
-	return ns >= DELAY_MIN_NS && ns < INT64_MAX ? ns : 0;
+	return ns >= SLOW_RESPONSE_NS && ns < INT64_MAX ? ns : 0;
 }
 
 /* Returns by how much the goodput of an open loop lags behind its load. */
@@ -61,7 +61,7 @@ static int64_t lag(const struct history *h, size_t workload)
 {
 	const struct history_workload *w = &h->workloads[workload];
 
-	return w->closed || w->command.exists ? 0 : goodput__response_time(h, workload);
+	return w->closed || w->command.exists ? 0 : goodput__min_response_time(h, workload);
 }
 
 void goodput__compute(const struct history *h, const struct timing *t, const struct writes *w,

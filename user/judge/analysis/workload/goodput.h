@@ -12,7 +12,7 @@ struct goodput {
 };
 
 /* Returns the duration of the fastest successful write or request, or 0 if that is below 100 ms. */
-int64_t goodput__response_time(const struct history *h, size_t workload);
+int64_t goodput__min_response_time(const struct history *h, size_t workload);
 void goodput__compute(const struct history *h, const struct timing *t, const struct writes *w,
 		      struct goodput *g);
 

@@ -87,7 +87,7 @@ void latency__free(struct latency *l)
 	latencies__free(&l->service);
 }
 
-/* Returns duration number @i in ascending order, or INT64_MAX if there are not so many. */
+/* Returns duration number @i in ascending order, or INT64_MAX if there are fewer. */
 static int64_t durations__at(const struct durations *d, size_t i)
 {
 	if (i >= d->n)

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * messages.c: counts the acknowledged messages of a queue that no client received. The checker does
- * not show their number: to it, a final read that finds the queue empty is one violation however
- * many are gone, and none if as many pops had no response. Such a pop may have removed one message,
- * but nothing shows that it did, so the count is then a bound.
+ * messages.c: counts the acknowledged messages of a queue that no client received. The checker
+ * cannot provide that number. It reports an empty final read as one violation, no matter how many
+ * messages are missing, and reports nothing if at least as many pops had no response. Such a pop
+ * may have removed one message, but nothing shows that it did, so the count is then a bound.
  */
 #include "judge/analysis/workload/messages.h"
 #include "lib/array.h"

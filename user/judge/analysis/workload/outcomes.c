@@ -2,15 +2,15 @@
 /*
  * outcomes.c: classifies the requests.
  *
- * A write that a replica refuses is no failure while another node accepts writes. A replica refuses
- * all writes: from the start of the run, or from some time after a fault until the end or another
- * failover. A broken server may do the same, so there must be more evidence:
+ * A write that a replica refuses is not a failure while another node accepts writes. A replica
+ * refuses all writes: from the start of the run, or from some time after a fault until the end or
+ * another failover. A broken server may do the same, so there must be more evidence:
  *
  * - A built-in driver knows the refusal of a replica, and names it by CAUSE_READ_ONLY.
- * - With a custom system, or in a record without causes, any error may be one. It is none if the
- *   node claims to be the leader. In some systems only the leader serves reads, so a node that is
- *   known to be a follower may refuse them too. One that refuses them without a known role is broken.
- *   So is one that accepted writes alongside another node before the first fault.
+ * - With a custom system, or in a record without causes, any error may be such a refusal, unless
+ *   the node claims to be the leader. In some systems only the leader serves reads, so a known
+ *   follower may refuse reads too. A node is considered broken if it refuses reads without a known
+ *   role, or if it accepted writes alongside another node before the first fault.
  *
  * A conflict is a success because another client has won. It is a failure if none has for 9 s without
  * a fault, or for three leases of a lock: servers let a lease run for up to twice its time, and start
@@ -104,7 +104,7 @@ static bool may_be_replica(const struct classifier *c, const struct history_op *
 	const struct site *s = site_of(c, o);
 	const bool serves_reads = s->replica_reads > READS_IN_FLIGHT;
 	const int server = workload__server(c->h, (size_t)o->workload, o->node);
-	bool follows = false;
+	bool known_follower = false;
 
 	if (s->acked_in_baseline && c->writers[o->workload].baseline_nodes > 1)
 		return false;
@@ -117,11 +117,12 @@ static bool may_be_replica(const struct classifier *c, const struct history_op *
 		if (roles__during(c->h, r, server, o, &role) && role.claim)
 			return false;
 		for (size_t i = 0; i < c->h->resources[r].nodes.n; i++)
-			follows |= c->h->resources[r].nodes.v[i] == c->h->endpoint_of[server];
+			known_follower |=
+				c->h->resources[r].nodes.v[i] == c->h->endpoint_of[server];
 	}
 	if (o->kind == OP_READ)
-		return follows && !serves_reads;
-	return follows || serves_reads || s->refused_reads <= READS_IN_FLIGHT;
+		return known_follower && !serves_reads;
+	return known_follower || serves_reads || s->refused_reads <= READS_IN_FLIGHT;
 }
 
 static bool follows_fault(const struct timing *t, int64_t at)
@@ -234,13 +235,14 @@ static enum request_result classify(struct classifier *c, const struct history_o
 	if (o->kind == OP_ADD && request__is_served(o))
 		note_write(&c->writers[o->workload], o);
 	if (request__is_served(o))
-		return REQUEST_SERVED;
+		return REQUEST_SUCCEEDED;
 	if (o->cause == CAUSE_STALLED)
 		return REQUEST_STALLED;
 	if (o->invoke_ns == HISTORY_NONE)
-		return s->last_failure_ns >= o->scheduled_ns ? REQUEST_FAILED : REQUEST_DROPPED;
+		return s->last_failure_ns >= o->scheduled_ns ? REQUEST_FAILED
+							     : REQUEST_NO_FREE_CLIENT;
 	if (is_declined(c, o))
-		return REQUEST_DECLINED;
+		return REQUEST_REPLICA_REFUSED;
 	s->last_failure_ns = o->return_ns;
 	return REQUEST_FAILED;
 }
@@ -290,7 +292,7 @@ static void measure_series(const struct history *h, const struct timing *t, stru
 			s->n++;
 			s->response_ns += (double)ns;
 		}
-		if (x->result[i] == REQUEST_SERVED && ns > s->slowest_ns[later] &&
+		if (x->result[i] == REQUEST_SUCCEEDED && ns > s->slowest_ns[later] &&
 		    !overlaps_fault(t, &o))
 			s->slowest_ns[later] = ns;
 	}

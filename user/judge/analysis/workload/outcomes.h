@@ -13,12 +13,19 @@
 #include <stdint.h>
 
 enum request_result {
-	REQUEST_SERVED,	  /* a success, or a conflict of a compare-and-set or a lock */
-	REQUEST_DECLINED, /* a write that a replica refused while another node accepted writes */
-	/* The others are failed requests. */
-	REQUEST_FAILED,	 /* an error or a timeout; or not sent, behind a request that failed */
-	REQUEST_DROPPED, /* not sent, because there were too few clients for requests that succeed */
-	REQUEST_STALLED, /* the client itself could not run */
+	/* It succeeded, or lost a compare-and-set or a lock to another client. */
+	REQUEST_SUCCEEDED,
+	/* A replica refused the write while another node accepted writes (requests.declined). */
+	REQUEST_REPLICA_REFUSED,
+
+	/* The remaining results are failures. */
+
+	/* It got an error or timed out, or was not sent because it waited behind one that failed. */
+	REQUEST_FAILED,
+	/* It was not sent, because all clients were busy with requests that succeeded. */
+	REQUEST_NO_FREE_CLIENT,
+	/* The client itself could not run. */
+	REQUEST_STALLED,
 };
 
 static inline bool request__is_served(const struct history_op *o)
@@ -44,7 +51,7 @@ struct request_series {
 	 * may have been hit by it.
 	 */
 	int64_t slowest_ns;
-	int64_t slowest_later_ns; /* for later faults, by when the service may have slowed down */
+	int64_t slowest_later_ns; /* for later faults, as the service may be slower by then */
 	/* closed loop: the mean think time and response time before the first fault; else 0 */
 	double think_ns, response_ns;
 };

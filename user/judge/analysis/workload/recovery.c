@@ -16,7 +16,7 @@
  * If the run ends first, the recovery time is "never", or a lower bound if that is too soon to tell.
  * If the next fault begins first, the time until then is a lower bound, provided that the service
  * recovers from a later heal. Otherwise, the intervals between the faults add up towards "never".
- * A time below 1 s is no bound, because faults that close together act as one.
+ * A time below 1 s is not used as a bound, because faults that close together act as one.
  *
  * A closed loop with slow responses has too few of them for this, so a single slow one would count
  * as an outage. After its last heal, its response times are compared with the baseline directly.
@@ -41,7 +41,7 @@
 #define FINAL_NS (10 * NS_PER_S)
 /* A fault that ends later than this before the end of the run has lasted to the end. */
 #define TAIL_MIN_NS NS_PER_S
-/* A shorter outage at the end of the run may be a passing one. */
+/* A shorter outage at the end of the run may be transient. */
 #define DOWN_MIN_NS NS_PER_S
 /* TCP's backoff alone can keep a service down through a shorter interval between two faults. */
 #define INTERVAL_MIN_NS (2 * NS_PER_S)
@@ -144,7 +144,7 @@ static void add_request(struct goodput_bins *b, const struct timing *t, const st
 			const struct history_op *o, enum request_result result, bool lost,
 			bool is_test, int64_t stop_ns)
 {
-	const bool served = result == REQUEST_SERVED && !lost;
+	const bool served = result == REQUEST_SUCCEEDED && !lost;
 	struct goodput_series *s = &b->v[request__series(o)];
 	const double weight = served ? outcomes__weight(x, o) : fmax(1, outcomes__weight(x, o));
 	const bool late =
@@ -155,7 +155,7 @@ static void add_request(struct goodput_bins *b, const struct timing *t, const st
 	if (o->scheduled_ns < t->first_fault_ns - s->max_in_flight_ns) {
 		s->due++;
 		s->served += served;
-		s->dropped += result == REQUEST_DROPPED;
+		s->dropped += result == REQUEST_NO_FREE_CLIENT;
 	}
 	bin_at(b, s, o->scheduled_ns)->due += (float)(late ? 1 : weight);
 	/* The requests that it held back in a closed loop were missing until it ended. */
@@ -182,7 +182,7 @@ static void fill_bins(const struct history *h, const struct timing *t, const str
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 
-		if (x->result[i] != REQUEST_DECLINED && x->result[i] != REQUEST_STALLED)
+		if (x->result[i] != REQUEST_REPLICA_REFUSED && x->result[i] != REQUEST_STALLED)
 			add_request(b, t, x, &o, x->result[i], w->op_lost[i],
 				    h->workloads[o.workload].command.tests,
 				    h->duration_ns > 0 ? h->duration_ns : t->end_ns);
@@ -383,9 +383,9 @@ static struct sparse_series sum_up(const struct history *h, const struct timing 
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 		const enum request_result result = b->outcomes->result[i];
-		const bool served = result == REQUEST_SERVED && !b->writes->op_lost[i];
+		const bool served = result == REQUEST_SUCCEEDED && !b->writes->op_lost[i];
 
-		if (request__series(&o) != series || result == REQUEST_DECLINED ||
+		if (request__series(&o) != series || result == REQUEST_REPLICA_REFUSED ||
 		    result == REQUEST_STALLED || o.scheduled_ns >= w.end_ns)
 			continue;
 		if (served && o.return_ns <= t->first_fault_ns)
@@ -401,9 +401,9 @@ static struct sparse_series sum_up(const struct history *h, const struct timing 
 }
 
 /*
- * Reviews the result @x of the last heal, which is no recovery. If nothing failed in the second half
- * of @w, the service has recovered if it is as fast as before, and has not if it is significantly
- * slower. In between, there are too few requests to tell.
+ * Rechecks @x, which says that the service did not recover after the last heal. If nothing failed
+ * in the second half of @w, the service has recovered if it is as fast as before, and has not if it
+ * is significantly slower. In between, there are too few requests to tell.
  */
 static struct recovery_time review_sparse(const struct history *h, const struct timing *t,
 					  const struct goodput_bins *b, size_t i, struct window w,
@@ -551,7 +551,7 @@ static void analyze_heal(const struct history *h, const struct timing *t,
 		/* Whether this remains a bound is up to check_early_stop(). */
 		if (x.at_least && recovery__stops_early(h, t, i / 2)) {
 			x.at_least = false;
-			end = RECOVERY_WORKLOAD;
+			end = RECOVERY_WORKLOAD_ENDED;
 		}
 		keep_longest(&longest, x);
 		record_recovery(r, i, x, w.start_ns, end);
@@ -774,7 +774,7 @@ static void check_early_stop(const struct history *h, const struct timing *t,
 	s->down_ns = 0;
 	if (active.end_ns - fault.end_ns >= TAIL_MIN_NS && recovered_ns < after_fault(t, k).end_ns)
 		record_recovery(r, i, (struct recovery_time){recovered_ns - fault.end_ns, false},
-				fault.end_ns, RECOVERY_WORKLOAD);
+				fault.end_ns, RECOVERY_WORKLOAD_ENDED);
 }
 
 /* The recovery from an earlier fault is only a lower bound if a later one leaves series @i failing. */

@@ -20,9 +20,9 @@ struct recovery_time {
 
 /* What ended the measurement of a recovery time. */
 enum recovery_end {
-	RECOVERY_OBSERVED,   /* the recovery itself, or the end of the run */
-	RECOVERY_NEXT_FAULT, /* a recovery was seen only after a later heal */
-	RECOVERY_WORKLOAD,   /* the workload ended, and another one showed the recovery */
+	RECOVERY_OBSERVED,	 /* the recovery itself, or the end of the run */
+	RECOVERY_NEXT_FAULT,	 /* a recovery was seen only after a later heal */
+	RECOVERY_WORKLOAD_ENDED, /* the workload ended, and another one showed the recovery */
 };
 
 struct recovery {

@@ -50,7 +50,7 @@ static void count(struct request_counts *c, const struct history_op *o, enum req
 
 	c->due++;
 	c->sent += sent;
-	c->declined += result == REQUEST_DECLINED;
+	c->declined += result == REQUEST_REPLICA_REFUSED;
 	if (!request__has_failed(result))
 		return;
 	c->failed++;
@@ -98,7 +98,7 @@ static void count_pending(const struct history *h, const struct timing *t, const
 		const struct history_op o = history__op(h, i);
 		const struct history_workload *w = &h->workloads[o.workload];
 
-		if (x->result[i] != REQUEST_SERVED || w->command.tests)
+		if (x->result[i] != REQUEST_SUCCEEDED || w->command.tests)
 			continue;
 		if (o.return_ns < end && o.return_ns - o.scheduled_ns > slowest[o.workload])
 			slowest[o.workload] = o.return_ns - o.scheduled_ns;
@@ -329,13 +329,13 @@ static void measure_excess(const struct history *h, const struct timing *t,
 		const size_t at = o.scheduled_ns > 0 ? (size_t)(o.scheduled_ns / width) : 0;
 		struct tally one = {1, 0};
 
-		if (x->result[i] == REQUEST_DECLINED || is_explained(t, x, recovery, &o))
+		if (x->result[i] == REQUEST_REPLICA_REFUSED || is_explained(t, x, recovery, &o))
 			continue;
-		series[k].dropped += x->result[i] == REQUEST_DROPPED;
+		series[k].dropped += x->result[i] == REQUEST_NO_FREE_CLIENT;
 		series[k].stalled += x->result[i] == REQUEST_STALLED;
 		if (x->result[i] == REQUEST_FAILED)
 			one.n = one.failed = fmax(1, round(outcomes__weight(x, &o)));
-		else if (x->result[i] != REQUEST_SERVED)
+		else if (x->result[i] != REQUEST_SUCCEEDED)
 			continue;
 		add_to_part(&series[k], t->faults.n && o.scheduled_ns >= t->first_fault_ns, one,
 			    o.scheduled_ns);

@@ -23,7 +23,7 @@ struct workload_writes {
 		unexpected;
 	int64_t duplicated_retries; /* duplicated values whose write was sent more than once */
 	bool lost_at_most, vanished_at_most;
-	bool unresponsive; /* a replica did not respond, so there may be more of all but those two */
+	bool unresponsive; /* a replica did not respond: the other counts are lower bounds */
 	bool changing;	   /* values were still arriving when the final reads ended */
 };
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
  * bank.c: checks that each read of all accounts has the same total. Transfers only move money, so
- * another total shows a lost update, half of a transfer, or a read that is no snapshot (Berenson et
- * al., "A critique of ANSI SQL isolation levels", 1995: P4 and A5A). A stale snapshot is valid.
+ * another total shows a lost update, half of a transfer, or a read that is not a snapshot (Berenson
+ * et al., "A critique of ANSI SQL isolation levels", 1995: P4 and A5A). A stale snapshot is valid.
  */
 #include "judge/check/check.h"
 #include "judge/check/checkers/checker.h"

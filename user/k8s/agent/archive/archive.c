@@ -31,7 +31,7 @@ struct archive {
 };
 
 /* This file marks the directory of a report that has been uploaded to the bucket. */
-#define COPIED "copied"
+#define UPLOADED_MARKER "copied"
 enum { RETRY_S = 60 }; /* after a failure */
 
 static const struct {
@@ -43,7 +43,10 @@ static const struct {
 	{"summary.json", "application/json", "summary.json"},
 };
 
-/* --- the directories, NAMESPACE_RESULT_RUN -------------------------------------------------------- */
+/*
+ * --- the directories, NAMESPACE_RESULT_RUN
+ * --------------------------------------------------------
+ */
 
 /* The name of an incomplete directory starts with a dot. */
 static bool is_report_name(const char *s, size_t n)
@@ -92,7 +95,7 @@ static void sort_round_robin(struct archived_report *v, size_t n)
 }
 
 /* All reports, the newest first, or NULL if there are none. */
-static struct archived_report *list(const struct archive *a, size_t *ret_n)
+static struct archived_report *list_reports(const struct archive *a, size_t *ret_n)
 {
 	_cleanup_closedir_ DIR *d = opendir(a->o->dir);
 	struct archived_report *v = NULL;
@@ -119,7 +122,7 @@ static void apply_retention(const struct archive *a)
 	const struct archive_limits *limits = a->limits;
 	uint64_t bytes = 0;
 	size_t n;
-	_cleanup_free_ struct archived_report *v = list(a, &n);
+	_cleanup_free_ struct archived_report *v = list_reports(a, &n);
 
 	sort_round_robin(v, n);
 	for (size_t i = 0; i < n; i++) {
@@ -250,7 +253,7 @@ static int upload_report(struct archive *a, const char *directory, struct error 
 		if (r)
 			return r;
 	}
-	r = write_file(path, COPIED, "", 0);
+	r = write_file(path, UPLOADED_MARKER, "", 0);
 	return r ? err__set(err, r, "%s: %s", path, strerror(-r)) : 0;
 }
 
@@ -264,10 +267,10 @@ static void upload_next(struct archive *a)
 	if (!a->bucket || clock__now() < a->upload_at_ns)
 		return;
 	a->upload_at_ns = INT64_MAX;
-	v = list(a, &n);
+	v = list_reports(a, &n);
 	for (size_t i = 0; i < n; i++) {
 		_cleanup_free_ char *path = xasprintf("%s/%s", a->o->dir, v[i].name),
-				    *marker = xasprintf("%s/" COPIED, path);
+				    *marker = xasprintf("%s/" UPLOADED_MARKER, path);
 		struct stat st;
 
 		if (!access(marker, F_OK))
@@ -322,7 +325,7 @@ static void index_page(const struct archive *a, struct server_response *ret)
 {
 	struct text t = {0};
 	size_t n;
-	_cleanup_free_ struct archived_report *v = list(a, &n);
+	_cleanup_free_ struct archived_report *v = list_reports(a, &n);
 
 	text__add(
 		&t,
@@ -336,7 +339,7 @@ static void index_page(const struct archive *a, struct server_response *ret)
 	ret->type = "text/html; charset=utf-8";
 }
 
-static void page(void *arg, const struct server_request *rq, struct server_response *ret)
+static void serve_page(void *arg, const struct server_request *rq, struct server_response *ret)
 {
 	const char *directory = rq->path + 1, *file = strchr(directory, '/');
 	const struct archive *a = arg;
@@ -362,7 +365,7 @@ static void page(void *arg, const struct server_request *rq, struct server_respo
 
 /* --- the event loop --------------------------------------------------------------------------- */
 
-static int wait(struct archive *a)
+static int wait_for_events(struct archive *a)
 {
 	struct pollfd fds[] = {{.fd = a->o->wake_fd, .events = POLLIN},
 			       {.fd = http_server__fd(a->http), .events = POLLIN}};
@@ -405,7 +408,7 @@ int archive__run(struct agent_options *o, const struct archive_limits *limits, s
 	r = kube__open(&o->kube, &a.kube, err);
 	if (r)
 		return r;
-	r = http_server__open(o->listen, page, &a, &a.http, err);
+	r = http_server__open(o->listen, serve_page, &a, &a.http, err);
 	if (r)
 		return r;
 	log_info("reports: port %u", http_server__port(a.http));
@@ -414,7 +417,7 @@ int archive__run(struct agent_options *o, const struct archive_limits *limits, s
 		return err__set(err, r, "%s", strerror(-r));
 	while (!*o->stop) {
 		upload_next(&a);
-		r = wait(&a);
+		r = wait_for_events(&a);
 		if (r)
 			return err__set(err, r, "%s", strerror(-r));
 	}

@@ -74,10 +74,10 @@ int child__fd(const struct agent_child *c)
 	return c->pidfd;
 }
 
-void child__terminate(struct agent_child *c, bool now)
+void child__terminate(struct agent_child *c, bool force)
 {
 	if (!c->exited)
-		launcher__signal(c->launcher, c->pid, now);
+		launcher__signal(c->launcher, c->pid, force);
 }
 
 /* If the launcher has exited, the child has got its parent-death signal. */

@@ -31,10 +31,10 @@ int child__start(const struct child_spec *s, struct agent_child **ret, struct er
 pid_t child__pid(const struct agent_child *c);
 int child__fd(const struct agent_child *c);
 /*
- * Send SIGTERM, upon which the child removes its faults. With @now, send SIGKILL: pinned faults
+ * Send SIGTERM, upon which the child removes its faults. With @force, send SIGKILL: pinned faults
  * then stay active, and the kernel removes the others, which takes up to LEASE_S with clsact.
  */
-void child__terminate(struct agent_child *c, bool now);
+void child__terminate(struct agent_child *c, bool force);
 /* True if the child has exited; @ret_status then gets its wait status. */
 bool child__has_exited(struct agent_child *c, int *ret_status);
 /* True if the OOM killer has killed any process on this host since the child started. */

@@ -32,7 +32,7 @@ enum launch_op {
 struct launch_request {
 	int64_t start_at_ns;
 	uint32_t op, segment, secrets_len;
-	int32_t pid, now;
+	int32_t pid, force;
 	char uid[NAME_MAX + 1];
 };
 
@@ -225,21 +225,21 @@ static int unpin(const struct launcher_config *c, const char *uid)
 static int handle(const struct launcher_config *c, const struct launch_request *rq,
 		  const char *secrets)
 {
-	const bool named = memchr(rq->uid, 0, sizeof(rq->uid)) && record__name_ok(rq->uid);
-	const int sig = rq->now ? SIGKILL : SIGTERM;
+	const bool valid_uid = memchr(rq->uid, 0, sizeof(rq->uid)) && record__name_ok(rq->uid);
+	const int sig = rq->force ? SIGKILL : SIGTERM;
 	int status;
 
 	switch (rq->op) {
 	case LAUNCH_START:
-		return named ? start(c, rq, secrets) : -EINVAL;
+		return valid_uid ? start(c, rq, secrets) : -EINVAL;
 	case LAUNCH_SIGNAL:
 		return is_own_child(rq->pid) && !kill(rq->pid, sig) ? 0 : -ESRCH;
 	case LAUNCH_REAP:
 		return is_own_child(rq->pid) && waitpid(rq->pid, &status, 0) > 0 ? status : -ESRCH;
 	case LAUNCH_SIGNAL_ORPHAN:
-		return named ? signal_orphan(c, rq->uid, sig) : -EINVAL;
+		return valid_uid ? signal_orphan(c, rq->uid, sig) : -EINVAL;
 	case LAUNCH_UNPIN:
-		return named ? unpin(c, rq->uid) : -EINVAL;
+		return valid_uid ? unpin(c, rq->uid) : -EINVAL;
 	case LAUNCH_RAISE_OOM_SCORE:
 		if (rq->pid <= 0 || file__process_status(rq->pid, "\nPPid:") != getppid())
 			return -ESRCH;
@@ -340,9 +340,9 @@ pid_t launcher__start(struct launcher *l, const char *uid, unsigned int segment,
 	return call(l, &rq, uid, secrets);
 }
 
-int launcher__signal(struct launcher *l, pid_t pid, bool now)
+int launcher__signal(struct launcher *l, pid_t pid, bool force)
 {
-	struct launch_request rq = {.op = LAUNCH_SIGNAL, .pid = pid, .now = now};
+	struct launch_request rq = {.op = LAUNCH_SIGNAL, .pid = pid, .force = force};
 
 	return call(l, &rq, NULL, NULL);
 }
@@ -354,9 +354,9 @@ int launcher__reap(struct launcher *l, pid_t pid)
 	return call(l, &rq, NULL, NULL);
 }
 
-int launcher__signal_orphan(struct launcher *l, const char *uid, bool now)
+int launcher__signal_orphan(struct launcher *l, const char *uid, bool force)
 {
-	struct launch_request rq = {.op = LAUNCH_SIGNAL_ORPHAN, .now = now};
+	struct launch_request rq = {.op = LAUNCH_SIGNAL_ORPHAN, .force = force};
 
 	return call(l, &rq, uid, NULL);
 }

@@ -39,12 +39,12 @@ int launcher__fd(const struct launcher *l);
  */
 pid_t launcher__start(struct launcher *l, const char *uid, unsigned int segment,
 		      int64_t start_at_ns, const char *secrets);
-/* Send SIGTERM, or SIGKILL with @now, to a process that it has started and not yet reaped. */
-int launcher__signal(struct launcher *l, pid_t pid, bool now);
+/* Send SIGTERM, or SIGKILL with @force, to a process that it has started and not yet reaped. */
+int launcher__signal(struct launcher *l, pid_t pid, bool force);
 /* Wait for such a process to exit, and return its wait status. */
 int launcher__reap(struct launcher *l, pid_t pid);
 /* Signal the process that a previous launcher started for @uid. Returns 0 if it still exists. */
-int launcher__signal_orphan(struct launcher *l, const char *uid, bool now);
+int launcher__signal_orphan(struct launcher *l, const char *uid, bool force);
 /* End the faults that are pinned for @uid. Returns 1 if there were any, else 0. */
 int launcher__unpin(struct launcher *l, const char *uid);
 /* Make @pid, a child of the caller, the first victim of the OOM killer. */

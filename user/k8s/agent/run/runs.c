@@ -71,7 +71,7 @@ struct agent_run {
 	struct api_call release;  /* removes the finalizer of Chaos Mesh */
 	int64_t release_since_ns; /* since when that finalizer blocks the deletion, or 0 */
 	struct api_call review;	  /* of the agents' permission for the request of a probe */
-	size_t n_reviewed;	  /* the probes for which they have it */
+	size_t n_reviewed;	  /* probes whose permission has been confirmed */
 
 	struct supervisor *supervisor;
 	const struct supervisor_state *local; /* its state */
@@ -139,7 +139,7 @@ static void unload_spec(struct agent_run *r)
 	task_runner__reset(workflow_runner__tasks(r->workflow));
 }
 
-/* Whatever could make the spec necessary again comes with a new version of the object. */
+/* The spec can be needed again only after an update of the object, which delivers it anew. */
 static void drop_spec(struct agent_run *r)
 {
 	json_object_del(r->object.json, "spec");
@@ -420,7 +420,10 @@ static void load_spec(struct agent_run *r)
 		refuse(r, AGENT_RUN_ON_REFUSE, err.msg);
 }
 
-/* The timeouts after the end of a run have 10 s to spare for final reads. Returns the rest. */
+/*
+ * The timeouts after the end of a run allow 10 s for the final reads. Returns the time needed
+ * beyond that.
+ */
 static int64_t extra_settle_ns(const struct experiment *e)
 {
 	int64_t ns = e->has_settle ? e->settle_ns : SETTLE_MAX_NS;
@@ -443,7 +446,7 @@ static void update_times(struct agent_run *r)
 	r->object.start_at_ns = coordinate__start_at(r->object.json);
 	if (!r->object.start_at_ns)
 		r->object.end_ns = 0;
-	/* a settled run has no spec, but its report may need the end time */
+	/* a finished run may have no spec, but its report needs the end time */
 	else if (r->object.spec.e)
 		r->object.end_ns =
 			r->object.spec.e->until_stopped
@@ -494,7 +497,10 @@ static void on_reviewed(struct api_call *c, const struct kube_response *a)
 	refuse(r, AGENT_RUN_ON_REFUSE, message);
 }
 
-/* Returns true once the agents are known to have the permissions. Without, probes would just fail. */
+/*
+ * Returns true once the agents are known to have the permissions. Without them, the probes would
+ * fail.
+ */
 static bool review_probes(struct agent_run *r)
 {
 	for (; r->n_reviewed < r->object.spec.e->n_probes; r->n_reviewed++) {
@@ -884,7 +890,7 @@ static void sync_collector(struct agent_run *r)
 /* --- reconciling one run ---------------------------------------------------------------------- */
 
 /* True if this node has reported everything about a run that is over, or never took part. */
-static bool is_settled(const struct agent_run *r)
+static bool is_fully_reported(const struct agent_run *r)
 {
 	const json_t *own =
 		json_object_get(kube__status(r->object.json, "nodes"), r->object.config->node);
@@ -1011,12 +1017,12 @@ static void reconcile(struct agent_run *r)
 	keep_refusal(r);
 	enter_selected(r);
 	apply_run_quota(r);
-	/* There may be thousands of queued or settled runs, so their specs are freed. */
-	if (r->phase == AGENT_RUN_QUEUED || is_settled(r))
+	/* There may be thousands of queued or finished runs, so their specs are freed. */
+	if (r->phase == AGENT_RUN_QUEUED || is_fully_reported(r))
 		unload_spec(r);
 	else
 		load_spec(r);
-	if (is_settled(r))
+	if (is_fully_reported(r))
 		drop_spec(r);
 	update_times(r);
 
@@ -1122,7 +1128,7 @@ static struct agent_run *find_run(const struct runs *r, const char *uid)
 	return NULL;
 }
 
-/* True if the namespace of the new object @obj has too many. One that is running always counts. */
+/* True if the namespace of the new object @obj has too many. An active run is always accepted. */
 static bool overflows(struct runs *runs, enum run_kind kind, const json_t *obj)
 {
 	const int64_t now = runs->c.ops->api->now(runs->c.arg);
@@ -1157,7 +1163,7 @@ static void limit_spec(struct agent_run *r)
 
 	if (status__is_over(obj))
 		enter_selected(r);
-	if (is_refused(obj) || is_settled(r) ||
+	if (is_refused(obj) || is_fully_reported(r) ||
 	    (selected && observed_generation(obj) &&
 	     observed_generation(obj) != generation_of(obj))) {
 		r->over_limit = false;
@@ -1316,7 +1322,7 @@ int64_t runs__step(struct runs *runs)
 {
 	const struct runs_config *c = &runs->c;
 	int64_t now = c->ops->api->now(c->arg), next = INT64_MAX;
-	bool only_deferred = runs->deferred, full = false;
+	bool only_deferred = runs->deferred, out_of_time = false;
 
 	runs->deferred = false;
 	for (struct agent_run **at = &runs->first; *at;) {
@@ -1327,7 +1333,7 @@ int64_t runs__step(struct runs *runs)
 
 		if (is_due && only_deferred && !r->deferred) {
 			next = now;
-		} else if (is_due && full) {
+		} else if (is_due && out_of_time) {
 			r->deferred = runs->deferred = true;
 			next = now;
 		} else if (is_due) {
@@ -1339,7 +1345,7 @@ int64_t runs__step(struct runs *runs)
 				agent_run__free(r);
 				continue;
 			}
-			full = c->ops->api->now(c->arg) > now + STEP_MS * NS_PER_MS;
+			out_of_time = c->ops->api->now(c->arg) > now + STEP_MS * NS_PER_MS;
 		}
 		/* Continue at once if something has changed during this step. */
 		if (r->object.dirty)
@@ -1367,13 +1373,13 @@ size_t runs__fds(const struct runs *runs, struct pollfd *fds)
 	return n;
 }
 
-bool runs__shut_down(struct runs *runs, bool keep_pinned, bool now)
+bool runs__shut_down(struct runs *runs, bool keep_pinned, bool force)
 {
-	bool none = true;
+	bool all_exited = true;
 
 	runs->shutting_down = true;
 	for (struct agent_run *r = runs->first; r; r = r->next) {
-		if (keep_pinned || now)
+		if (keep_pinned || force)
 			supervisor__kill(r->supervisor);
 		if (supervisor__stop(r->supervisor)) {
 			advance(r, AGENT_RUN_ON_CHILD_EXIT);
@@ -1381,13 +1387,13 @@ bool runs__shut_down(struct runs *runs, bool keep_pinned, bool now)
 				supervisor__unpin(r->supervisor);
 		} else {
 			advance(r, AGENT_RUN_ON_CHILD_STOP);
-			none = false;
+			all_exited = false;
 		}
 		/* Do not wait for these processes: the next agent repeats their work. */
 		record_upload__cancel(r->upload);
 		collector__free(TAKE_PTR(r->collector));
 	}
-	return none;
+	return all_exited;
 }
 
 bool runs__report_shutdown(struct runs *runs)

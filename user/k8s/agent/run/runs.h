@@ -58,10 +58,10 @@ int64_t runs__step(struct runs *r);
 size_t runs__fds(const struct runs *r, struct pollfd *fds);
 
 /*
- * Terminate all children, with SIGKILL if @now is set. With @keep_pinned, pinned faults stay active
- * for the next agent. Call it until it returns true, which means that no child is left.
+ * Terminate all children, with SIGKILL if @force is set. With @keep_pinned, pinned faults stay
+ * active for the next agent. Call it until it returns true, which means that no child is left.
  */
-bool runs__shut_down(struct runs *r, bool keep_pinned, bool now);
+bool runs__shut_down(struct runs *r, bool keep_pinned, bool force);
 /*
  * After runs__shut_down(), report in the status of each run that no fault is active on this node.
  * Call it until it returns true.

@@ -23,7 +23,7 @@ enum { POD_EVENTS_MAX = 50 };
 
 struct status_writer {
 	struct run_object *object;
-	struct api_call start, node, summary, stop;
+	struct api_call start, node, object_status, stop;
 	char *left_out;		/* a warning to emit when the selection has been written, or NULL */
 	int64_t ready_since_ns; /* since when the selection or start could be written, or 0 */
 	int64_t node_sent_ns;	/* when this node's status was last patched */
@@ -40,7 +40,7 @@ struct status_writer *status_writer__new(struct run_object *object)
 	w->object = object;
 	run_object__init_call(object, &w->start, w, "the start");
 	run_object__init_call(object, &w->node, w, "this node's status");
-	run_object__init_call(object, &w->summary, w, "the status");
+	run_object__init_call(object, &w->object_status, w, "the status");
 	run_object__init_call(object, &w->stop, w, "the stop");
 	return w;
 }
@@ -51,7 +51,7 @@ void status_writer__free(struct status_writer *w)
 		return;
 	api_call__cancel(&w->start);
 	api_call__cancel(&w->node);
-	api_call__cancel(&w->summary);
+	api_call__cancel(&w->object_status);
 	api_call__cancel(&w->stop);
 	json_decref(w->pod_phases);
 	free(w->left_out);
@@ -194,13 +194,13 @@ static void emit_pod_events(struct status_writer *w, const json_t *have, const j
 		const char *now = json__text(pod, "phase", ""),
 			   *last_phase = json__text(w->pod_phases, key, "");
 		bool injected = !strcmp(now, "Injected"),
-		     previous = !strcmp(last_phase, "Injected"),
+		     was_injected = !strcmp(last_phase, "Injected"),
 		     over = !strcmp(now, "Recovered") || !strcmp(now, "NotInjected");
 		const char *slash = strchr(key, '/');
 		json_t *involved;
 		char message[700];
 
-		if (!slash || (previous ? !over : !injected))
+		if (!slash || (was_injected ? !over : !injected))
 			continue;
 		json_object_set(w->pod_phases, key, json_object_get(pod, "phase"));
 		involved = json_pack("{s:s,s:s,s:{s:s%,s:s}}", "kind", "Pod", "apiVersion", "v1",
@@ -236,7 +236,10 @@ static bool only_counters(const json_t *d)
 	return true;
 }
 
-/* Other nodes wait for a check, and apply a fault to the wrong pod until they know a new role. */
+/*
+ * Such a patch is urgent: other nodes wait for the result of a check, and apply a fault to the
+ * wrong pod until they know a new role.
+ */
 static bool changes_report(const json_t *d)
 {
 	return json_object_get(d, "roles") || json_object_get(d, "checks");
@@ -317,7 +320,7 @@ bool status_writer__sync_node(struct status_writer *w, const struct node_status_
 
 /* --- the status of the whole object ----------------------------------------------------------- */
 
-static void on_summary_patched(struct api_call *c, const struct kube_response *a)
+static void on_object_status_patched(struct api_call *c, const struct kube_response *a)
 {
 	struct status_writer *w = c->owner;
 	const char *phase, *message, *reason;
@@ -373,18 +376,19 @@ bool status_writer__sync_object(struct status_writer *w, const struct object_sta
 	requeue_for_deadlines(w, f);
 	if (!json_object_size(d)) {
 		w->stale_since_ns = 0;
-		api_call__reset(&w->summary); /* another agent may have written it */
+		api_call__reset(&w->object_status); /* another agent may have written it */
 		return true;
 	}
 	if (!run_object__has_waited(
 		    w->object, &w->stale_since_ns,
 		    urgent ? 0
 			   : coordinate__status_delay(w->object->json, w->object->config->node)) ||
-	    !api_call__is_idle(&w->summary))
+	    !api_call__is_idle(&w->object_status))
 		return false;
 	patch = coordinate__conditional_patch(w->object->json, json_incref(d));
 	if (patch)
-		run_object__patch_status(w->object, &w->summary, patch, on_summary_patched);
+		run_object__patch_status(w->object, &w->object_status, patch,
+					 on_object_status_patched);
 	return false;
 }
 

@@ -320,7 +320,7 @@ static void update_report(struct supervisor *s)
 
 	json_decref(s->state.report);
 	s->state.report = e ? coordination__report(e, s->state.live) : NULL;
-	/* It changes with each write, which is too often for the API server. */
+	/* This key changes with each write of a client, which is too often for the API server. */
 	json_object_del(s->state.report, "last_acked");
 }
 

@@ -25,7 +25,7 @@ struct task_runner {
 	int64_t due_since_ns; /* since when a pod has to be created or read, or 0 */
 	int64_t created_ns;   /* when the creation of a pod was last requested */
 	int exit_code;	      /* of the container of @step */
-	bool has_tasks;	      /* it is kept, because the spec of a run that is over is dropped */
+	bool has_tasks;	      /* cached, because the spec of a run that is over is dropped */
 	bool pods_deleted;
 };
 

@@ -27,7 +27,7 @@ struct agent_schedule {
 	struct cron cron;
 	size_t spec_bytes; /* what its spec counts against RETAIN_SPEC_BYTES */
 	bool over_limit;   /* its spec was dropped because of that limit */
-	char *refused;
+	char *refusal;	   /* why the spec is invalid, or NULL */
 	bool refusal_reported;
 	bool foreign; /* the schedule is left alone; see foreign.h */
 	int64_t refusal_due_ns;
@@ -304,14 +304,14 @@ static void read_spec(struct agent_schedule *x)
 	if (x->generation == generation)
 		return;
 	x->generation = generation;
-	free(x->refused);
-	x->refused = NULL;
+	free(x->refusal);
+	x->refusal = NULL;
 	x->refusal_reported = false;
 	x->refusal_due_ns = 0;
 	if (x->over_limit)
-		x->refused = xstrdup(RETAIN_OVER_LIMIT);
+		x->refusal = xstrdup(RETAIN_OVER_LIMIT);
 	else if (schedule__load(x->obj, &x->cron, &o, &err))
-		x->refused = xstrdup(err.msg);
+		x->refusal = xstrdup(err.msg);
 }
 
 /* With a jitter of half a second, most agents see that another one has created the object. */
@@ -323,32 +323,32 @@ static int64_t jitter_ns(const struct agent_schedule *x)
 static void report_refusal(struct agent_schedule *x)
 {
 	const json_t *status = json_object_get(x->obj, "status");
-	bool refused = !strcmp(json__text(status, "phase", ""), "Refused");
+	bool status_is_refused = !strcmp(json__text(status, "phase", ""), "Refused");
 
 	if (x->refusal_reported)
 		return;
 	/* The jitter lets one agent report it before the others do. */
 	if (!x->refusal_due_ns)
-		x->refusal_due_ns = now_ns(x->all) + (x->refused ? jitter_ns(x) : 0);
+		x->refusal_due_ns = now_ns(x->all) + (x->refusal ? jitter_ns(x) : 0);
 	if (now_ns(x->all) < x->refusal_due_ns) {
 		wake_at(x, x->refusal_due_ns);
 		return;
 	}
 	x->refusal_reported = true;
-	if (x->refused &&
-	    (!refused || strcmp(json__text(status, "message", ""), x->refused) != 0)) {
+	if (x->refusal &&
+	    (!status_is_refused || strcmp(json__text(status, "message", ""), x->refusal) != 0)) {
 		/* kstatus reports an object with this condition as failed. */
 		patch_status(x, json_pack("{s:s,s:s,s:[{s:s,s:s,s:s}]}", "phase", "Refused",
-					  "message", x->refused, "conditions", "type", "Stalled",
+					  "message", x->refusal, "conditions", "type", "Stalled",
 					  "status", "True", "reason", "Refused"));
-		event(x, true, "Refused", x->refused);
-	} else if (!x->refused && refused) {
+		event(x, true, "Refused", x->refusal);
+	} else if (!x->refusal && status_is_refused) {
 		patch_status(x, json_pack("{s:n,s:n,s:n}", "phase", "message", "conditions"));
 	}
 }
 
 /* Only scheduled times after this one count. */
-static int64_t base_s(struct agent_schedule *x, const struct owned_objects *m)
+static int64_t last_handled_s(struct agent_schedule *x, const struct owned_objects *m)
 {
 	int64_t created = timestamp__get(json_object_get(x->obj, "metadata"), "creationTimestamp"),
 		last = timestamp__get(json_object_get(x->obj, "status"), "time");
@@ -400,13 +400,13 @@ static void step(struct agent_schedule *x, const struct runs *runs)
 		return;
 	read_spec(x);
 	report_refusal(x);
-	if (x->refused || coordinate__paused(x->obj) || coordinate__stop_requested(x->obj))
+	if (x->refusal || coordinate__paused(x->obj) || coordinate__stop_requested(x->obj))
 		return;
 	runs__each(runs, count_owned, &m);
 	prune_oldest(x, &m);
 	if (x->create.busy)
 		return;
-	base = base_s(x, &m);
+	base = last_handled_s(x, &m);
 	at_s = schedule__latest(&x->cron, base, (real_ns - jitter_ns(x)) / NS_PER_S);
 	if (at_s >= 0 && may_start(x, &m, at_s, real_ns / NS_PER_S)) {
 		create(x, at_s);
@@ -435,7 +435,7 @@ static void schedule__free(struct agent_schedule *x)
 	api_call__cancel(&x->prune);
 	api_call__cancel(&x->patch);
 	json_decref(x->obj);
-	free(x->refused);
+	free(x->refusal);
 	free(x->uid);
 	free(x->ns);
 	free(x->name);

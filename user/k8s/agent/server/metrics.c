@@ -87,7 +87,7 @@ static bool is_counter(const char *name)
 
 struct metric_series {
 	char *labels; /* {a="x",b="y"} as in the exposition format, or "" */
-	double value, seen;
+	double value, last_mirrored;
 	double *buckets; /* of a histogram, cumulative; @value is the sum of its samples */
 	uint64_t round;	 /* the last round in which its run existed; 0 if it belongs to no run */
 };
@@ -205,8 +205,8 @@ void metrics__mirror(struct metrics *m, enum agent_metric what, const char *cons
 	s->round = m->round;
 	if (!(value >= 0) || isinf(value))
 		return;
-	s->value += value < s->seen ? value : value - s->seen;
-	s->seen = value;
+	s->value += value < s->last_mirrored ? value : value - s->last_mirrored;
+	s->last_mirrored = value;
 }
 
 void metrics__observe(struct metrics *m, enum agent_metric what, const char *const *labels,

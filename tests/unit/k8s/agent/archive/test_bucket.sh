@@ -37,13 +37,13 @@ port=$(python3 -c 'import socket; s = socket.socket(); s.bind(("127.0.0.1", 0));
 MINIO_ROOT_USER=reporter MINIO_ROOT_PASSWORD=$secret "$minio" server --quiet --address "127.0.0.1:$port" "$tmp/store" >"$tmp/minio.log" 2>&1 &
 pids+=($!)
 s3=http://127.0.0.1:$port
-# as METHOD PATH: send a signed request to the S3 server.
-as()
+# s3_request METHOD PATH: send a signed request to the S3 server.
+s3_request()
 {
 	curl -s --compressed --aws-sigv4 aws:amz:eu-north-1:s3 -u "reporter:$secret" -H "X-Amz-Content-Sha256: UNSIGNED-PAYLOAD" -X "$1" "$s3/$2"
 }
 # MinIO's health check succeeds before it accepts requests.
-check "minio runs" wait_until 60 eval '[[ $(as GET none/x) == *NoSuchBucket* ]]'
+check "minio runs" wait_until 60 eval '[[ $(s3_request GET none/x) == *NoSuchBucket* ]]'
 
 export AWS_ACCESS_KEY_ID=reporter AWS_SECRET_ACCESS_KEY=$secret AWS_REGION=eu-north-1
 # start BUCKET
@@ -58,11 +58,11 @@ start runs/of/chaos
 check "a missing bucket is reported" wait_until 30 grep -q 'shop_cut_r: HTTP status 404, NoSuchBucket' "$tmp/log"
 kill "$archive"
 wait "$archive"
-as PUT runs
+s3_request PUT runs
 start runs/of/chaos/
 check "the report is copied once the bucket exists" wait_until 30 test -e "$tmp/reports/shop_cut_r/copied"
-is "a browser can read it there" '<html>the report' "$(as GET runs/of/chaos/shop_cut_r/report.html)"
-is "its summary is copied too" '{"verdict": "pass"}' "$(as GET runs/of/chaos/shop_cut_r/summary.json)"
+is "a browser can read it there" '<html>the report' "$(s3_request GET runs/of/chaos/shop_cut_r/report.html)"
+is "its summary is copied too" '{"verdict": "pass"}' "$(s3_request GET runs/of/chaos/shop_cut_r/summary.json)"
 kill "$archive"
 wait "$archive"
 AWS_SECRET_ACCESS_KEY=wrong

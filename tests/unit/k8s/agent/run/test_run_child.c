@@ -38,7 +38,7 @@ static void a_late_pod_starts_the_child(void **state)
 	put_settled(w, started(w, ""));
 	assert_int_equal(runs__count(w->runs).children, 0);
 	assert_null(find(w, "PATCH", PATH, "nodes"));
-	pass(w, 10 * NS_PER_S);
+	advance_time(w, 10 * NS_PER_S);
 	put_pod(w, "web-3", "n1", "10.1.0.6");
 	settle(w);
 	json_decref(wait_child(1, w));
@@ -59,7 +59,7 @@ static void pause_ends_the_child_and_resume_starts_it_with_the_same_start(void *
 			    json_string("50"));
 	put_settled(w, paused);
 	wait_no_child(w);
-	pass(w, 5 * NS_PER_S);
+	advance_time(w, 5 * NS_PER_S);
 	assert_int_equal(runs__count(w->runs).children, 0);
 	json_object_set_new(json_object_get(obj, "metadata"), "resourceVersion", json_string("51"));
 	put_settled(w, obj);
@@ -139,18 +139,18 @@ static void pods_of_the_run_are_deleted_and_no_others(void **state)
 	put_pod(w, "web-3", "n2", "10.1.1.5");
 	put_settled(w, started(w, ""));
 	json_decref(wait_child(1, w));
-	pass(w, NS_PER_S);
+	advance_time(w, NS_PER_S);
 	a = expect(w, "DELETE", "/api/v1/namespaces/shop/pods/web-1", NULL);
 	assert_int_equal(json__integer(a->body, "gracePeriodSeconds", 0), 7);
 	assert_string_equal(json__text(json_object_get(a->body, "preconditions"), "uid", ""),
 			    "web-1");
 	respond(w, a, 404, NULL);
-	pass(w, NS_PER_S);
+	advance_time(w, NS_PER_S);
 	a = expect(w, "DELETE", "/pods/", NULL);
 	assert_string_equal(a->path, "/api/v1/namespaces/shop/pods/web-2");
 	respond(w, a, 403, NULL);
 	assert_non_null(strstr(w->events, "NotDeleted: a pod was not deleted: because"));
-	pass(w, NS_PER_S);
+	advance_time(w, NS_PER_S);
 	assert_null(find(w, "DELETE", "/pods/", NULL));
 }
 
@@ -182,10 +182,10 @@ static void a_killed_child_is_restarted_three_times(void **state)
 
 	put_pod(w, "web-1", "n1", "10.1.0.5");
 	put_settled(w, started(w, ""));
-	pass(w, 3 * NS_PER_S);
+	advance_time(w, 3 * NS_PER_S);
 	for (unsigned int i = 1; i <= 3; i++) {
 		kill_child(w, i);
-		pass(w, 5 * NS_PER_S);
+		advance_time(w, 5 * NS_PER_S);
 		assert_int_equal(runs__count(w->runs).children, 1);
 	}
 	m = work_dir__read_json(w->directory, "members.json");
@@ -193,7 +193,7 @@ static void a_killed_child_is_restarted_three_times(void **state)
 			 w->real - 5 * NS_PER_S);
 	json_decref(m);
 	kill_child(w, 4);
-	pass(w, 5 * NS_PER_S);
+	advance_time(w, 5 * NS_PER_S);
 	assert_int_equal(runs__count(w->runs).children, 0);
 	stop = json_object_get(expect(w, "PATCH", PATH "/status", "stopped")->body, "status");
 	assert_string_equal(json__text(json_object_get(stop, "stopped"), "reason", ""),
@@ -262,7 +262,7 @@ static void a_restarted_agent_keeps_the_pause(void **state)
 	wait_no_child(w);
 	restart(w);
 	put_settled(w, paused);
-	pass(w, 5 * NS_PER_S);
+	advance_time(w, 5 * NS_PER_S);
 	assert_int_equal(runs__count(w->runs).children, 0);
 	put(w, with_status(w, obj, "{}"));
 	json_decref(obj);
@@ -321,7 +321,7 @@ static void a_child_that_ignores_sigterm_is_killed(void **state)
 	json_decref(obj);
 	settle(w);
 	write_script(w, script);
-	pass(w, 21 * NS_PER_S);
+	advance_time(w, 21 * NS_PER_S);
 	for (int i = 0; i < 200 && runs__count(w->runs).children; i++) {
 		struct pollfd fds[RUNS_FDS_MAX];
 
@@ -343,8 +343,8 @@ static void the_status_of_an_earlier_object_is_ignored(void **state)
 	assert_int_equal(runs__count(w->runs).children, 1);
 }
 
-/* A process that another agent left, and its "PID START". */
-static pid_t leave_process(struct world *w)
+/* Starts a process as if another agent had left it, and writes its "PID START" file. */
+static pid_t start_orphan(struct world *w)
 {
 	char path[200], line[1024] = "", text[64], *s;
 	unsigned long long start = 0;
@@ -394,16 +394,16 @@ static void a_directory_stays_until_its_orphan_has_exited(void **state)
 
 	start_run(w, json_incref(obj));
 	restart(w);
-	pid = leave_process(w);
+	pid = start_orphan(w);
 	put(w, json_incref(obj));
 	runs__remove(w->runs, obj);
 	json_decref(obj);
-	pass(w, 0);
+	advance_time(w, 0);
 	assert_int_equal(access(w->directory, F_OK), 0);
-	pass(w, 6 * NS_PER_S);
+	advance_time(w, 6 * NS_PER_S);
 	assert_int_equal(waitpid(pid, &status, 0), pid);
 	assert_true(WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL);
-	pass(w, NS_PER_S);
+	advance_time(w, NS_PER_S);
 	assert_int_not_equal(access(w->directory, F_OK), 0);
 	assert_int_equal(runs__count(w->runs).objects, 0);
 }
@@ -449,12 +449,13 @@ static void a_network_is_selected_only_while_it_is_allowed(void **state)
 	json_decref(grants);
 }
 
-static const char writes[] = "#!/bin/sh\n"
-			     "trap 'kill $s; exit 130' TERM\n"
-			     "mkdir -p \"$3\" && head -c 3145728 /dev/zero > \"$3/events.jsonl\"\n"
-			     "sleep 100 & s=$!\n"
-			     "echo '{}' > \"$9.new\" && mv \"$9.new\" \"$9\"\n"
-			     "wait $s\n";
+static const char writes_3_mib[] =
+	"#!/bin/sh\n"
+	"trap 'kill $s; exit 130' TERM\n"
+	"mkdir -p \"$3\" && head -c 3145728 /dev/zero > \"$3/events.jsonl\"\n"
+	"sleep 100 & s=$!\n"
+	"echo '{}' > \"$9.new\" && mv \"$9.new\" \"$9\"\n"
+	"wait $s\n";
 
 static void a_run_fails_over_the_disk_quota(void **state)
 {
@@ -462,8 +463,8 @@ static void a_run_fails_over_the_disk_quota(void **state)
 	json_t *grants = NULL;
 
 	allow(w, &grants, "netchaos.dev/quota", "disk=3");
-	start_run_with(w, writes, started(w, ""));
-	pass(w, NS_PER_S);
+	start_run_with(w, writes_3_mib, started(w, ""));
+	advance_time(w, NS_PER_S);
 	assert_int_equal(runs__count(w->runs).failed, 0);
 	allow(w, &grants, "netchaos.dev/quota", "disk=2");
 	wait_no_child(w);
@@ -479,7 +480,7 @@ static void processes_of_a_run_count_as_its_memory(void **state)
 	json_t *grants = NULL;
 
 	start_run_with(w, script, started(w, ""));
-	pass(w, NS_PER_S);
+	advance_time(w, NS_PER_S);
 	assert_int_equal(runs__count(w->runs).failed, 0);
 	allow(w, &grants, "netchaos.dev/quota", "memory=0");
 	wait_no_child(w);
@@ -507,7 +508,7 @@ static void a_forbidden_secret_is_retried_with_backoff(void **state)
 	respond(w, expect(w, "GET", "/namespaces/shop/secrets/db", NULL), 403, NULL);
 	settle(w);
 	assert_null(find(w, "GET", "/secrets/", NULL));
-	pass(w, 6 * NS_PER_S);
+	advance_time(w, 6 * NS_PER_S);
 	respond(w, expect(w, "GET", "/namespaces/shop/secrets/db", NULL), 200,
 		json_pack("{s:{s:s}}", "data", "word", "cGFzcw=="));
 	settle(w);

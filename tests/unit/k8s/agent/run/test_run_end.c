@@ -30,7 +30,7 @@ static void a_stop_is_final_and_the_record_is_uploaded_before_done(void **state)
 		if (json_object_get(json_object_get(w->requests[i].body, "status"), "nodes"))
 			respond(w, &w->requests[i], 0, NULL);
 	settle(w);
-	pass(w, 2 * NS_PER_S);
+	advance_time(w, 2 * NS_PER_S);
 	a = expect(w, "PATCH", PATH "/status", "nodes");
 	body = json_object_get(json_object_get(json_object_get(a->body, "status"), "nodes"), "n1");
 	assert_string_equal(json__text(body, "phase", ""), "Done");
@@ -52,7 +52,7 @@ static void stop_injected(struct world *w)
 		respond(w, &w->requests[i], 200, json_object());
 	put_settled(w, obj);
 	wait_no_child(w);
-	pass(w, 2 * NS_PER_S);
+	advance_time(w, 2 * NS_PER_S);
 	settle(w);
 }
 
@@ -89,7 +89,7 @@ static void a_run_that_ended_meanwhile_is_only_reported(void **state)
 
 	start_run(w, json_incref(obj));
 	restart(w);
-	pass(w, 60 * NS_PER_S);
+	advance_time(w, 60 * NS_PER_S);
 	put_settled(w, obj);
 	assert_int_equal(runs__count(w->runs).children, 0);
 	expect(w, "POST", "/results", NULL);
@@ -101,7 +101,7 @@ static void a_run_that_ended_before_it_was_seen_is_ignored(void **state)
 	json_t *obj = started(w, "");
 
 	put_pod(w, "web-1", "n1", "10.1.0.5");
-	pass(w, 60 * NS_PER_S);
+	advance_time(w, 60 * NS_PER_S);
 	put_settled(w, obj);
 	assert_int_equal(runs__count(w->runs).children, 0);
 	assert_null(find(w, "POST", "/results", NULL));
@@ -180,7 +180,7 @@ static void a_record_that_the_server_refuses_stays_on_the_node(void **state)
 		int n = 0;
 
 		restart(w);
-		pass(w, 60 * NS_PER_S);
+		advance_time(w, 60 * NS_PER_S);
 		put_settled(w, json_incref(obj));
 		for (int k = 0; k < 20 && !strcmp(local_phase(w), "Running"); k++) {
 			struct sent_request *a = find(w, "POST", "/results", NULL);
@@ -189,7 +189,7 @@ static void a_record_that_the_server_refuses_stays_on_the_node(void **state)
 				respond(w, a, refusals[i], NULL);
 				n++;
 			}
-			pass(w, 40 * NS_PER_S);
+			advance_time(w, 40 * NS_PER_S);
 		}
 		assert_in_range(n, 3, 8);
 		assert_string_equal(local_phase(w), "Done");
@@ -212,7 +212,7 @@ static void a_report_is_built_despite_a_node_without_an_agent(void **state)
 	annotate(obj, "netchaos.dev/pause"); /* no matter how it ends */
 	put_settled(w, with_status(w, obj, "{}"));
 	wait_no_child(w);
-	pass(w, 35 * NS_PER_S);
+	advance_time(w, 35 * NS_PER_S);
 	settle(w);
 	respond(w, expect(w, "POST", "/results", NULL), 201, json_object());
 	respond(w, expect(w, "PATCH", PATH "/status", "nodes"), 200, NULL);
@@ -220,16 +220,17 @@ static void a_report_is_built_despite_a_node_without_an_agent(void **state)
 	json_decref(obj);
 	settle(w);
 	assert_null(find(w, "PATCH", PATH, "collector"));
-	pass(w, 35 * NS_PER_S);
-	pass(w, 5 * NS_PER_S);
+	advance_time(w, 35 * NS_PER_S);
+	advance_time(w, 5 * NS_PER_S);
 	expect(w, "PATCH", PATH "/status", "collector");
 }
 
 /* By this node's clock the end is long past, but n2 is still active and must be waited for. */
 static void a_fast_clock_does_not_time_out_other_nodes(void **state)
 {
-	static const char mine[] = "{'phase':'Running','nodes':{'n1':{'phase':'Done','segments':1,"
-				   "'record':{'chunks':1,'bytes':9}},'n2':{'phase':'Running'}}}";
+	static const char n1_done[] =
+		"{'phase':'Running','nodes':{'n1':{'phase':'Done','segments':1,"
+		"'record':{'chunks':1,'bytes':9}},'n2':{'phase':'Running'}}}";
 	struct world *w = *state;
 	json_t *obj = started(w, "");
 	struct sent_request *a;
@@ -237,19 +238,19 @@ static void a_fast_clock_does_not_time_out_other_nodes(void **state)
 	w->ahead_ns = 100 * NS_PER_S;
 	start_run(w, json_incref(obj));
 	restart(w);
-	pass(w, 100 * NS_PER_S);
-	put(w, with_status(w, obj, mine));
+	advance_time(w, 100 * NS_PER_S);
+	put(w, with_status(w, obj, n1_done));
 	json_decref(obj);
 	for (int i = 0; i < 3; i++) {
 		settle(w);
-		pass(w, 5 * NS_PER_S);
+		advance_time(w, 5 * NS_PER_S);
 		assert_null(find(w, "PATCH", PATH, "collector"));
 		a = find(w, "PATCH", PATH, "phase");
 		assert_false(a && status__is_final(json__text(json_object_get(a->body, "status"),
 							      "phase", "")));
 	}
-	pass(w, 90 * NS_PER_S);
-	pass(w, 5 * NS_PER_S);
+	advance_time(w, 90 * NS_PER_S);
+	advance_time(w, 5 * NS_PER_S);
 	expect(w, "PATCH", PATH "/status", "collector");
 }
 
@@ -265,7 +266,7 @@ static void a_fast_clock_does_not_finish_a_run_before_its_start(void **state)
 	runs__set_pods(w->runs, w->pods);
 	put(w, obj);
 	for (int i = 0; i < 20; i++)
-		pass(w, NS_PER_S);
+		advance_time(w, NS_PER_S);
 	a = find(w, "PATCH", PATH, "phase");
 	assert_false(a &&
 		     status__is_final(json__text(json_object_get(a->body, "status"), "phase", "")));
@@ -280,11 +281,11 @@ static void an_agent_that_starts_after_the_run_builds_the_report(void **state)
 
 	start_run(w, json_incref(obj));
 	restart(w);
-	pass(w, 200 * NS_PER_S);
+	advance_time(w, 200 * NS_PER_S);
 	put(w, with_status(w, obj, over));
 	json_decref(obj);
 	settle(w);
-	pass(w, 5 * NS_PER_S);
+	advance_time(w, 5 * NS_PER_S);
 	expect(w, "PATCH", PATH "/status", "collector");
 }
 

@@ -8,7 +8,7 @@
 #include <sys/pidfd.h>
 
 /* After SIGTERM, it exits once EXE.go exists. */
-#define ENDS_WHEN_LET                                                                    \
+#define EXITS_ON_GO_FILE                                                                 \
 	"#!/bin/sh\n"                                                                    \
 	"trap 'while [ ! -e \"$0.go\" ]; do sleep 0.01; done; kill $s; exit 130' TERM\n" \
 	"sleep 100 & s=$!\n"                                                             \
@@ -62,7 +62,7 @@ static void wait_segment(struct world *w, unsigned int n)
 static void a_resume_while_the_child_terminates(void **state)
 {
 	struct world *w = *state;
-	json_t *obj = begin(w, ENDS_WHEN_LET);
+	json_t *obj = begin(w, EXITS_ON_GO_FILE);
 	char go[100];
 
 	put_version(w, obj, true);
@@ -83,10 +83,10 @@ static void a_hanging_child_is_killed_after_a_resume(void **state)
 
 	put_version(w, obj, true);
 	put_version(w, obj, false);
-	pass(w, 19 * NS_PER_S);
+	advance_time(w, 19 * NS_PER_S);
 	assert_int_equal(runs__count(w->runs).children, 1);
 	write_script(w, script); /* for the next child */
-	pass(w, 2 * NS_PER_S);
+	advance_time(w, 2 * NS_PER_S);
 	wait_segment(w, 2);
 	json_decref(obj);
 }
@@ -115,20 +115,20 @@ static json_t *end_child_first(void *arg)
 static void why_a_child_ended_is_not_lost_to_a_pause(void **state)
 {
 	struct world *w = *state;
-	static struct runs_ops mine; /* static, because teardown uses it if this test fails */
+	static struct runs_ops test_ops; /* static, because teardown uses it if this test fails */
 	json_t *obj, *paused;
 
-	mine = ops;
-	mine.exempt = end_child_first;
-	w->runs->c.ops = &mine;
+	test_ops = ops;
+	test_ops.exempt = end_child_first;
+	w->runs->c.ops = &test_ops;
 	obj = begin(w, FAILS);
 	put_pod(w, "web-2", "n1", "10.1.0.6");
 	paused = with_status(w, obj, "{}");
 	annotate(paused, "netchaos.dev/pause");
 	put(w, paused);
-	pass(w, 0);
+	advance_time(w, 0);
 	wait_no_child(w);
-	mine.exempt = get_exempt;
+	test_ops.exempt = get_exempt;
 	settle(w);
 	assert_non_null(strstr(w->events, "ProcessFailed: chaos: no more"));
 	put_version(w, obj, false);

@@ -29,7 +29,7 @@ static void pods_are_selected_once_and_the_start_comes_when_all_are_ready(void *
 	child_state = wait_child(1, w);
 	assert_non_null(strstr(json__text(child_state, "args", ""), "--start-at members "));
 	json_decref(child_state);
-	pass(w, 100 * NS_PER_MS);
+	advance_time(w, 100 * NS_PER_MS);
 	a = expect(w, "PATCH", PATH "/status", "nodes");
 	patch = json_object_get(json_object_get(json_object_get(a->body, "status"), "nodes"), "n1");
 	assert_string_equal(json__text(patch, "phase", ""), "Armed");
@@ -62,9 +62,9 @@ static void the_start_waits_for_each_node_but_not_for_ever(void **state)
 		 timestamp__format(w->real, at, sizeof(at)));
 	put_settled(w, object(w, status));
 	json_decref(wait_child(1, w));
-	pass(w, 9 * NS_PER_S);
+	advance_time(w, 9 * NS_PER_S);
 	assert_null(find(w, "PATCH", PATH, "startAt"));
-	pass(w, 2 * NS_PER_S);
+	advance_time(w, 2 * NS_PER_S);
 	missing = json_object_get(expect(w, "PATCH", PATH "/status", "startAt")->body, "status");
 	missing = json_object_get(json_object_get(missing, "nodes"), "n2");
 	assert_string_equal(json__text(missing, "phase", ""), "Missing");
@@ -82,7 +82,7 @@ static void a_conflict_leaves_no_backoff(void **state)
 		struct sent_request *a;
 
 		settle(w);
-		pass(w, 20 * NS_PER_S);
+		advance_time(w, 20 * NS_PER_S);
 		a = expect(w, "PATCH", PATH "/status", "phase");
 		json_decref(status);
 		status = json_incref(json_object_get(a->body, "status"));
@@ -104,7 +104,7 @@ static void a_run_without_matching_pods_waits(void **state)
 
 	runs__set_pods(w->runs, w->pods);
 	put_settled(w, object(w, "{}"));
-	pass(w, NS_PER_S); /* the agents are staggered */
+	advance_time(w, NS_PER_S); /* the agents are staggered */
 	status = json_object_get(expect(w, "PATCH", PATH "/status", "phase")->body, "status");
 	assert_string_equal(json__text(status, "phase", ""), "Pending");
 	assert_non_null(json_object_get(status, "message"));
@@ -121,7 +121,7 @@ static void a_forbidden_pod_list_is_reported(void **state)
 	put(w, object(w, "{}"));
 	runs__set_pods_error(w->runs, "pods are not known: forbidden");
 	settle(w);
-	pass(w, NS_PER_S);
+	advance_time(w, NS_PER_S);
 	status = json_object_get(expect(w, "PATCH", PATH "/status", "phase")->body, "status");
 	assert_string_equal(json__text(status, "message", ""), "pods are not known: forbidden");
 }
@@ -134,7 +134,7 @@ static void a_refusal_names_the_field(void **state)
 
 	json_object_set_new(json_object_get(obj, "spec"), "action", json_string("explode"));
 	put_settled(w, json_incref(obj));
-	pass(w, NS_PER_S);
+	advance_time(w, NS_PER_S);
 	a = expect(w, "PATCH", PATH "/status", "phase");
 	status = json_object_get(a->body, "status");
 	assert_string_equal(json__text(status, "phase", ""), "Refused");
@@ -146,7 +146,7 @@ static void a_refusal_names_the_field(void **state)
 	/* The Event is emitted once. */
 	w->events[0] = '\0';
 	settle(w);
-	pass(w, 20 * NS_PER_S);
+	advance_time(w, 20 * NS_PER_S);
 	assert_null(find(w, "PATCH", PATH, NULL));
 	assert_string_equal(w->events, "");
 }
@@ -170,10 +170,10 @@ static void a_node_patches_once_a_second_until_it_succeeds(void **state)
 	respond(w, a, 0, NULL);
 	settle(w);
 	assert_null(find(w, "PATCH", PATH, "nodes"));
-	pass(w, 2 * NS_PER_S);
+	advance_time(w, 2 * NS_PER_S);
 	a = expect(w, "PATCH", PATH "/status", "nodes");
 	respond(w, a, 500, NULL);
-	pass(w, 10 * NS_PER_S);
+	advance_time(w, 10 * NS_PER_S);
 	a = expect(w, "PATCH", PATH "/status", "nodes");
 	assert_int_equal(runs__count(w->runs).unsent, 1);
 	respond(w, a, 200, apply(w, a->body));
@@ -215,25 +215,25 @@ static void counters_are_sent_less_often_with_more_nodes_and_time(void **state)
 	start_run_with(w, script, json_deep_copy(obj));
 	write_dropped(w, 1);
 	for (int i = 0; i < 10; i++) {
-		pass(w, 1 * NS_PER_S);
+		advance_time(w, 1 * NS_PER_S);
 		if (find(w, "PATCH", PATH, "nodes"))
 			respond_to_status_patch(w, obj);
 	}
 	write_dropped(w, 2);
-	pass(w, 1 * NS_PER_S);
+	advance_time(w, 1 * NS_PER_S);
 	respond_to_status_patch(w, obj);
 	write_dropped(w, 3);
-	pass(w, 3 * NS_PER_S);
+	advance_time(w, 3 * NS_PER_S);
 	assert_null(find(w, "PATCH", PATH, "nodes"));
-	pass(w, 1 * NS_PER_S);
+	advance_time(w, 1 * NS_PER_S);
 	respond_to_status_patch(w, obj);
 	write_dropped(w, 4);
-	pass(w, 6 * NS_PER_S);
+	advance_time(w, 6 * NS_PER_S);
 	respond_to_status_patch(w, obj);
 	write_dropped(w, 5);
-	pass(w, 4 * NS_PER_S);
+	advance_time(w, 4 * NS_PER_S);
 	assert_null(find(w, "PATCH", PATH, "nodes"));
-	pass(w, 2 * NS_PER_S);
+	advance_time(w, 2 * NS_PER_S);
 	respond_to_status_patch(w, obj);
 	json_decref(obj);
 }
@@ -310,7 +310,7 @@ static void malformed_objects_are_ignored(void **state)
 	runs__set_pods(w->runs, w->pods);
 	for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++)
 		put_settled(w, json_loads(texts[i], 0, NULL));
-	pass(w, 20 * NS_PER_S);
+	advance_time(w, 20 * NS_PER_S);
 	assert_int_equal(runs__count(w->runs).children, 0);
 }
 
@@ -360,7 +360,7 @@ static void runs_over_the_quota_are_queued(void **state)
 	put_pod(w, "web-1", "n1", "10.1.0.5");
 	put_copies(w, 12, object(w, "{}"));
 	settle(w);
-	pass(w, NS_PER_S);
+	advance_time(w, NS_PER_S);
 	for (size_t i = 0; i < w->n_requests; i++)
 		selected += json_object_get(json_object_get(w->requests[i].body, "status"),
 					    "selectedAt") != NULL;
@@ -408,18 +408,18 @@ static void only_a_few_children_prepare_at_a_time(void **state)
 	/* Less than the second after which a waiting run is requeued anyway. */
 	for (int i = 0; i < 900 && runs__count(w->runs).children < 6; i++) {
 		usleep(10000);
-		pass(w, NS_PER_MS);
+		advance_time(w, NS_PER_MS);
 	}
 	assert_int_equal(runs__count(w->runs).children, 6);
 }
 
-/* Advance the time by @ns, and return the step that is then reported. */
+/* Advance the time by @ns, and check the step that is then reported. */
 static void step_is(struct world *w, int64_t ns, const char *expected)
 {
 	struct sent_request *a;
 
-	pass(w, ns);
-	pass(w, 2 * NS_PER_S);
+	advance_time(w, ns);
+	advance_time(w, 2 * NS_PER_S);
 	a = expect(w, "PATCH", "/workflows/cut/status", "step");
 	assert_string_equal(json__text(json_object_get(a->body, "status"), "step", ""), expected);
 	respond(w, a, 200, NULL);

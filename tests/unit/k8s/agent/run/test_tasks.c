@@ -54,8 +54,8 @@ static void what_is_not_admitted_is_refused(void **state)
 	put_pod(w, "web-1", "n1", "10.1.0.5");
 	put_flow(w, "{}");
 	respond(w, expect(w, "POST", "/api/v1/namespaces/shop/pods?dryRun=All", NULL), 403, NULL);
-	pass(w, NS_PER_S);
-	pass(w, NS_PER_S);
+	advance_time(w, NS_PER_S);
+	advance_time(w, NS_PER_S);
 	status = json_object_get(expect(w, "PATCH", FLOW "/status", "phase")->body, "status");
 	assert_string_equal(json__text(status, "phase", ""), "Refused");
 	assert_string_equal(json__text(status, "message", ""),
@@ -63,7 +63,7 @@ static void what_is_not_admitted_is_refused(void **state)
 }
 
 /* The status of a run that began 3 s ago on this node, with the results @steps. */
-static void selected(struct world *w, const char *steps)
+static void put_running_flow(struct world *w, const char *steps)
 {
 	char at[40], text[600];
 
@@ -82,7 +82,7 @@ static void its_result_selects_the_next_step(void **state)
 	struct sent_request *a, copy;
 
 	put_pod(w, "web-1", "n1", "10.1.0.5");
-	selected(w, "");
+	put_running_flow(w, "");
 	a = expect(w, "POST", "/api/v1/namespaces/shop/pods", NULL);
 	pod = json_object_get(a->body, "spec");
 	assert_string_equal(json__text(pod, "restartPolicy", ""), "Never");
@@ -117,8 +117,8 @@ static void its_result_selects_the_next_step(void **state)
 
 	/* Another agent was first, so no request is repeated. */
 	respond(w, a, 409, NULL);
-	selected(w, ",'steps':{'verify':{'atMs':4000,'exitCode':4,'next':['wait']}}");
-	pass(w, 20 * NS_PER_S);
+	put_running_flow(w, ",'steps':{'verify':{'atMs':4000,'exitCode':4,'next':['wait']}}");
+	advance_time(w, 20 * NS_PER_S);
 	assert_null(find(w, "GET", "/pods/", NULL));
 	assert_null(find(w, "PATCH", FLOW, "steps"));
 }

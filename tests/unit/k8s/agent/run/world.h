@@ -284,7 +284,7 @@ static inline void put_pod(struct world *w, const char *name, const char *node, 
 	runs__set_pods(w->runs, w->pods);
 }
 
-static inline void pass(struct world *w, int64_t ns)
+static inline void advance_time(struct world *w, int64_t ns)
 {
 	w->now += ns;
 	w->real += ns;
@@ -388,7 +388,7 @@ static inline void wait_no_child(struct world *w)
 static inline void settle(struct world *w)
 {
 	for (int i = 0; i < 10; i++)
-		pass(w, 0);
+		advance_time(w, 0);
 }
 
 /* Takes ownership of @obj, like put(). */

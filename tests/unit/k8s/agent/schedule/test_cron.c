@@ -25,7 +25,7 @@ static struct cron parse(const char *text)
 	return c;
 }
 
-static void test_messages(void **state)
+static void test_next(void **state)
 {
 	static const struct {
 		const char *text;
@@ -136,9 +136,9 @@ static void test_errors(void **state)
 /* --- against the definition ------------------------------------------------------------------------- */
 
 /* A field drawn at random, as text and as the values that it means. */
-struct drawn {
+struct random_field {
 	char text[128];
-	bool is[60], star;
+	bool matches[60], star;
 };
 
 static unsigned int below(struct rng *r, unsigned int n)
@@ -146,7 +146,7 @@ static unsigned int below(struct rng *r, unsigned int n)
 	return (unsigned int)rng__below(r, n);
 }
 
-static void draw_item(struct rng *r, unsigned int lo, unsigned int hi, struct drawn *f)
+static void draw_item(struct rng *r, unsigned int lo, unsigned int hi, struct random_field *f)
 {
 	unsigned int a = lo + below(r, hi - lo + 1), b = a + below(r, hi - a + 1);
 	unsigned int step = 1 + below(r, 9), form = below(r, 10);
@@ -175,12 +175,12 @@ static void draw_item(struct rng *r, unsigned int lo, unsigned int hi, struct dr
 		b = a;
 	}
 	for (unsigned int v = lo; v <= hi; v++)
-		f->is[v] |= v >= a && v <= b && (v - a) % step == 0;
+		f->matches[v] |= v >= a && v <= b && (v - a) % step == 0;
 }
 
-static struct drawn draw(struct rng *r, unsigned int lo, unsigned int hi)
+static struct random_field draw(struct rng *r, unsigned int lo, unsigned int hi)
 {
-	struct drawn f = {0};
+	struct random_field f = {0};
 
 	for (unsigned int n = 1 + below(r, 3); n; n--) {
 		draw_item(r, lo, hi, &f);
@@ -195,8 +195,8 @@ static void test_definition(void **state)
 	struct rng r = {.state = 20260728};
 
 	for (int i = 0; i < 60; i++) {
-		struct drawn f[5] = {draw(&r, 0, 59), draw(&r, 0, 23), draw(&r, 1, 31),
-				     draw(&r, 1, 12), draw(&r, 0, 6)};
+		struct random_field f[5] = {draw(&r, 0, 59), draw(&r, 0, 23), draw(&r, 1, 31),
+					    draw(&r, 1, 12), draw(&r, 0, 6)};
 		/* any second of 2023 and 2024, and a year from there */
 		int64_t begin = YEAR - 365 * DAY + (int64_t)rng__below(&r, 730 * DAY);
 		int64_t last = begin, next;
@@ -213,15 +213,16 @@ static void test_definition(void **state)
 			bool dom, dow;
 
 			assert_non_null(gmtime_r(&t, &tm));
-			dom = f[2].is[tm.tm_mday];
-			dow = f[4].is[tm.tm_wday];
-			if (!f[3].is[tm.tm_mon + 1] ||
+			dom = f[2].matches[tm.tm_mday];
+			dow = f[4].matches[tm.tm_wday];
+			if (!f[3].matches[tm.tm_mon + 1] ||
 			    !(f[2].star || f[4].star ? dom && dow : dom || dow))
 				continue;
 			for (int minute = 0; minute < 1440; minute++) {
 				int64_t now = day * DAY + minute * 60;
 
-				if (now <= begin || !f[1].is[minute / 60] || !f[0].is[minute % 60])
+				if (now <= begin || !f[1].matches[minute / 60] ||
+				    !f[0].matches[minute % 60])
 					continue;
 				if (next != now)
 					fail_msg("%s: after %lld comes %lld, not %lld", text,
@@ -234,5 +235,5 @@ static void test_definition(void **state)
 	}
 }
 
-UNIT_TESTS(cmocka_unit_test(test_messages), cmocka_unit_test(test_errors),
+UNIT_TESTS(cmocka_unit_test(test_next), cmocka_unit_test(test_errors),
 	   cmocka_unit_test(test_definition))

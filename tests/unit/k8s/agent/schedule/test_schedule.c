@@ -94,7 +94,7 @@ static int teardown(void **state)
 	return 0;
 }
 
-static void pass(struct world *w, int64_t s)
+static void advance(struct world *w, int64_t s)
 {
 	w->now += s * NS_PER_S;
 	w->real += s * NS_PER_S;
@@ -127,7 +127,7 @@ static void respond(struct world *w, int status)
 }
 
 /* An object that the schedule created. */
-static void put_made(struct world *w, int64_t at_s, const char *phase)
+static void put_created(struct world *w, int64_t at_s, const char *phase)
 {
 	json_t *o = json_pack("{s:{s:o,s:s,s:o,s:[{s:s}]},s:{s:s}}", "metadata", "name",
 			      json_sprintf("nightly-%lld", (long long)at_s), "namespace", "shop",
@@ -172,21 +172,21 @@ static void one_object_is_created_at_each_time(void **state)
 
 	put(w, schedule(""));
 	assert_string_equal(w->requests, "");
-	pass(w, 32);
+	advance(w, 32);
 	snprintf(expected, sizeof(expected), "POST networkchaos nightly-%lld\n", DAY + 60);
 	assert_string_equal(w->requests, expected);
 	/* Another agent was first, so that time is handled. */
 	respond(w, 409);
 	w->requests[0] = '\0';
-	pass(w, 10);
+	advance(w, 10);
 	assert_string_equal(w->requests, "");
-	pass(w, 60);
+	advance(w, 60);
 	snprintf(expected, sizeof(expected), "POST networkchaos nightly-%lld\n", DAY + 120);
 	assert_string_equal(w->requests, expected);
 	/* There was no response, so the request is retried. */
 	respond(w, 0);
 	w->requests[0] = '\0';
-	pass(w, 2);
+	advance(w, 2);
 	assert_string_equal(w->requests, expected);
 }
 
@@ -195,13 +195,13 @@ static void a_time_is_skipped_while_a_run_is_active(void **state)
 	struct world *w = *state;
 
 	put(w, schedule("'concurrencyPolicy':'Forbid',"));
-	put_made(w, DAY + 20, "Running");
-	pass(w, 40);
+	put_created(w, DAY + 20, "Running");
+	advance(w, 40);
 	assert_string_equal(w->requests, "");
-	put_made(w, DAY + 20, "Finished");
-	pass(w, 5);
+	put_created(w, DAY + 20, "Finished");
+	advance(w, 5);
 	assert_string_equal(w->requests, "");
-	pass(w, 60);
+	advance(w, 60);
 	assert_non_null(strstr(w->requests, "POST"));
 }
 
@@ -210,8 +210,8 @@ static void policy_allow_permits_concurrent_runs(void **state)
 	struct world *w = *state;
 
 	put(w, schedule("'concurrencyPolicy':'Allow',"));
-	put_made(w, DAY + 20, "Running");
-	pass(w, 40);
+	put_created(w, DAY + 20, "Running");
+	advance(w, 40);
 	assert_non_null(strstr(w->requests, "POST"));
 }
 
@@ -222,7 +222,7 @@ static void a_time_that_is_too_long_ago_is_missed(void **state)
 	w->real = (DAY + 75) * NS_PER_S;
 	put(w, schedule("'startingDeadlineSeconds':10,"));
 	assert_string_equal(w->requests, "");
-	pass(w, 50);
+	advance(w, 50);
 	assert_non_null(strstr(w->requests, "POST"));
 }
 
@@ -231,14 +231,14 @@ static void the_oldest_is_pruned_over_the_history_limit(void **state)
 	struct world *w = *state;
 	char expected[100];
 
-	put_made(w, DAY - 60, "Finished");
-	put_made(w, DAY - 120, "Stopped");
-	put_made(w, DAY, "Finished");
+	put_created(w, DAY - 60, "Finished");
+	put_created(w, DAY - 120, "Stopped");
+	put_created(w, DAY, "Finished");
 	put(w, schedule("'historyLimit':3,"));
 	assert_string_equal(w->requests, "");
 	/* The one that is active counts. */
-	put_made(w, DAY + 10, "Running");
-	pass(w, 1);
+	put_created(w, DAY + 10, "Running");
+	advance(w, 1);
 	put(w, schedule("'historyLimit':3,"));
 	snprintf(expected, sizeof(expected), "DELETE nightly-%lld \n", DAY - 120);
 	assert_string_equal(w->requests, expected);
@@ -251,14 +251,14 @@ static void an_invalid_template_is_reported_at_once(void **state)
 
 	json_object_set_new(json_object_get(s, "spec"), "schedule", json_string("whenever"));
 	put(w, s);
-	pass(w, 1);
+	advance(w, 1);
 	assert_string_equal(w->requests, "PATCH status \n");
 	w->requests[0] = '\0';
 	s = schedule("");
 	json_object_set_new(json_object_get(s, "spec"), "type", json_string("PodChaos"));
 	json_object_set_new(json_object_get(s, "metadata"), "generation", json_integer(2));
 	put(w, s);
-	pass(w, 1);
+	advance(w, 1);
 	assert_string_equal(w->requests, "PATCH status \n");
 }
 

@@ -304,20 +304,20 @@ static void test_hostile(void **state)
 		"{\"dropped\":9223372036854775807},{\"dropped\":9223372036854775807}]}]}",
 	};
 	struct metrics *m = *state;
-	json_t *odd = json_pack("{s:i,s:[],s:s}", "kind", 1, "metadata", "status", "x");
+	json_t *malformed = json_pack("{s:i,s:[],s:s}", "kind", 1, "metadata", "status", "x");
 
 	for (size_t i = 0; i < ARRAY_SIZE(texts); i++) {
 		json_t *l = json_loads(texts[i], 0, NULL);
 
 		assert_non_null(l);
-		metrics__run(m, odd, l);
+		metrics__run(m, malformed, l);
 		json_decref(l);
 	}
 	metrics__run(m, NULL, NULL);
 	/* a label that is not UTF-8 creates no series */
 	metrics__set(m, METRIC_RUNS, LABELS("\xff"), 1);
 	assert_true(value_of(m, "chaos_runs phase=Pending|") > 0);
-	json_decref(odd);
+	json_decref(malformed);
 }
 
 UNIT_TESTS(cmocka_unit_test_setup_teardown(test_format, setup, teardown),

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* idle.c: explains why a fault matches no packet, using the diagnosis of inject/flows. */
+/* no_match.c: explains why a fault matches no packet, using the diagnosis of inject/flows. */
 #include "cli/cli.h"
 
 #include "inject/flows/flows.h"
@@ -84,7 +84,9 @@ static const char *packet_condition(const struct match *m)
 	return NULL;
 }
 
-/* The selectors may well be right if a condition can have excluded all packets. */
+/*
+ * If the fault has a `match` condition, that rather than a selector may have excluded all packets.
+ */
 static void add_condition(json_t *reasons, const struct fault *f)
 {
 	const char *key = packet_condition(&f->match);

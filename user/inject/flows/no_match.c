@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * idle.c: explains why a fault matches no packet. It examines the sockets of this host and the NAT
+ * no_match.c: explains why a fault matches no packet. It examines the sockets of this host and the NAT
  * entries between them, and reports only what these prove.
  */
 #include "inject/flows/flows.h"
@@ -134,7 +134,7 @@ static void explain_dnat(struct diagnosis *d, const struct flow_end *client,
 }
 
 /* Is there another backend for the same original destination? */
-static bool is_shared(const struct discover_netns *n, const struct discover_nat *x)
+static bool has_other_backend(const struct discover_netns *n, const struct discover_nat *x)
 {
 	for (size_t i = 0; i < n->n_nat; i++) {
 		const struct discover_nat *o = &n->nat[i];
@@ -152,9 +152,10 @@ static bool is_shared(const struct discover_netns *n, const struct discover_nat 
  * own device sees both addresses, unless the server is on another host, or the client's address is
  * translated too.
  */
-static bool is_virtual(struct diagnosis *d, uint32_t netns, const struct discover_nat *x,
-		       const struct flow_end *client, const struct flow_end *orig_dst,
-		       const struct flow_end *server, struct text *t)
+static bool explain_virtual_address(struct diagnosis *d, uint32_t netns,
+				    const struct discover_nat *x, const struct flow_end *client,
+				    const struct flow_end *orig_dst, const struct flow_end *server,
+				    struct text *t)
 {
 	char addr[INET6_ADDRSTRLEN];
 
@@ -162,7 +163,7 @@ static bool is_virtual(struct diagnosis *d, uint32_t netns, const struct discove
 	    (server->netns && !x->snat))
 		return false;
 	addr__format(&orig_dst->addr, addr, sizeof(addr));
-	if (!is_shared(&d->s->netns[netns], x))
+	if (!has_other_backend(&d->s->netns[netns], x))
 		add_suggestion(d, addr, orig_dst->port, scope_run__member(d->r, server));
 	if (t->n)
 		return true;
@@ -172,8 +173,8 @@ static bool is_virtual(struct diagnosis *d, uint32_t netns, const struct discove
 	return true;
 }
 
-static bool is_translated(struct diagnosis *d, uint32_t netns, const struct discover_nat *x,
-			  struct text *t)
+static bool explain_translation(struct diagnosis *d, uint32_t netns, const struct discover_nat *x,
+				struct text *t)
 {
 	struct flow_end client = end_at(d, netns, x->family, x->client, x->client_port),
 			orig_dst = end_at(d, netns, x->family, x->orig_dst, x->orig_port),
@@ -181,7 +182,7 @@ static bool is_translated(struct diagnosis *d, uint32_t netns, const struct disc
 			published = server;
 
 	if (matches(d, d->f, x->proto, &client, &server))
-		return is_virtual(d, netns, x, &client, &orig_dst, &server, t);
+		return explain_virtual_address(d, netns, x, &client, &orig_dst, &server, t);
 	if (client.netns == &d->s->netns[netns] && matches(d, d->f, x->proto, &client, &orig_dst)) {
 		explain_dnat(d, &client, &orig_dst, &server, t);
 		return true;
@@ -204,7 +205,7 @@ static bool find_translated(struct diagnosis *d, struct text *t)
 
 	for (uint32_t i = 0; i < d->s->n_netns; i++)
 		for (size_t k = 0; k < d->s->netns[i].n_nat; k++)
-			found |= is_translated(d, i, &d->s->netns[i].nat[k], t);
+			found |= explain_translation(d, i, &d->s->netns[i].nat[k], t);
 	return found;
 }
 
@@ -251,12 +252,12 @@ static bool find_own_device(struct diagnosis *d, struct text *t)
 struct connection_summary {
 	size_t matched; /* connections that the fault applies to */
 	/* the server of a connection that would match except for its port; port 0: none */
-	struct flow_end ports;
+	struct flow_end wrong_port;
 	const struct discover_netns *inside; /* a namespace with connections that do not leave it */
 };
 
 /* Is one side the whole namespace @n, and the other side everything else? */
-static bool is_side(const struct diagnosis *d, const struct discover_netns *n)
+static bool is_isolated(const struct diagnosis *d, const struct discover_netns *n)
 {
 	for (size_t i = 0; i < d->f->n_edges; i++) {
 		const struct scope_edge *e = &d->f->edges[i];
@@ -320,11 +321,12 @@ static void examine_socket(struct diagnosis *d, uint32_t netns, uint32_t socket,
 	find_ends(d, (struct flow_socket){netns, socket}, &a, &b);
 	matched = matches(d, d->f, proto, &a, &b);
 	/* Only a fault on processes sees the connections within a namespace. */
-	if (!matched && !seen->ports.port && (d->by_process || !a.netns || a.netns != b.netns) &&
+	if (!matched && !seen->wrong_port.port &&
+	    (d->by_process || !a.netns || a.netns != b.netns) &&
 	    matches(d, &d->any_port, proto, &a, &b))
-		seen->ports = k->accepted ? a : b;
+		seen->wrong_port = k->accepted ? a : b;
 	if (a.netns && a.netns == b.netns && !(matched && d->by_process)) {
-		if (matched || is_side(d, a.netns))
+		if (matched || is_isolated(d, a.netns))
 			seen->inside = a.netns;
 		return;
 	}
@@ -356,9 +358,10 @@ static void find_connections(struct diagnosis *d, struct text *t)
 	if (seen.matched) {
 		text__add(t, "the connections between them sent nothing that it matches");
 		d->inconclusive = true;
-	} else if (seen.ports.port) {
+	} else if (seen.wrong_port.port) {
 		text__add(t, "their connections use %s, as %u",
-			  d->f->not_ports ? "only excluded ports" : "other ports", seen.ports.port);
+			  d->f->not_ports ? "only excluded ports" : "other ports",
+			  seen.wrong_port.port);
 	} else if (seen.inside) {
 		text__add(t, "the connections of %s do not leave it", netns_name(d, seen.inside));
 		text__add(&d->advice, "select it on both sides, or select the processes");
