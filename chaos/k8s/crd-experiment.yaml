@@ -4400,7 +4400,7 @@ spec:
                   maxItems: 4096
                   items: {minLength: 1, type: string}
                   type: array
-                  description: Assertions that are evaluated at the end. The run passes only if all of them are true. One without a window replaces the default on exactly its metric.
+                  description: Assertions that are evaluated at the end. The run passes only if all of them are true. One without a phase replaces the default on exactly its metric.
                 allow:
                   minItems: 1
                   maxItems: 4096

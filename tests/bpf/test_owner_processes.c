@@ -122,7 +122,7 @@ static void *outlive_leader(void *arg)
 	/*
 	 * A joined thread may not have reached the tracepoint yet. It has once its files are gone.
 	 */
-	while (!access("/proc/self/task/self", F_OK))
+	while (!access("/proc/self/cwd", F_OK))
 		;
 	_exit(is_child_selected(o->rig) ? 0 : 1);
 }

@@ -11,7 +11,7 @@ need_root
 lost=
 for ((i = 0; i < 8; i++)); do
 	lost+=$("$CHAOS" doctor --json | jq -r '[.features[] | select(.name == "fq" or .name == "tap")] |
-		if any(.ok) then empty else map(.detail) | join("; ") end')
+		if any(.ok) then empty else "lost: " + (map(.detail) | join("; ")) end')
 done
 is "8 first packets are delayed, none is lost" "" "$lost"
 finish

@@ -38,7 +38,7 @@ for ((i = 0; i < KILLS; i++)); do
 	launch
 	us=$((RANDOM * 32768 + RANDOM))
 	us=$((us % (whole + whole / 4)))
-	sleep "$(printf '0.%06d' "$us")"
+	sleep "$(printf '%d.%06d' $((us / 1000000)) $((us % 1000000)))"
 	mapfile -t held < <(lab_namespaces)
 	last_line=$(tail -n 1 "$tmp/out")
 	t0=${EPOCHREALTIME/./}

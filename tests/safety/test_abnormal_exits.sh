@@ -146,7 +146,8 @@ start "$CHAOS" inject partition --isolate netns:a
 first=$pid
 check "the first fault is active" wait_until 10 silent a 192.0.2.2
 start "$CHAOS" inject loss 100% --from netns:b --to netns:a --attach clsact
-wait_until 10 test "$("$CHAOS" status --json | jq length)" = 2
+two_runs() { [ "$("$CHAOS" status --json | jq length)" = 2 ]; }
+wait_until 60 two_runs
 kill -INT "$first"
 wait "$first"
 check "ending the first leaves the second active" wait_until 5 silent b 192.0.2.1

@@ -219,7 +219,7 @@ static void our_own_shell_needs_allow_host(void **state)
 	fixture__close(&o);
 }
 
-static void a_pause_container_is_ignored(void **state)
+static void a_namespace_with_a_pause_container(void **state)
 {
 	const struct fake *f = *state;
 
@@ -472,7 +472,7 @@ int main(void)
 		fake_test(networks),
 		fake_test(invalid_selectors_are_rejected),
 		fake_test(our_own_shell_needs_allow_host),
-		fake_test(a_pause_container_is_ignored),
+		fake_test(a_namespace_with_a_pause_container),
 		fake_test(a_server_restarts),
 		fake_test(a_failed_scan_changes_nothing),
 		fake_test(pid_reuse),

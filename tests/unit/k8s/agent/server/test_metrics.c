@@ -124,8 +124,10 @@ static double value_of(struct metrics *m, const char *want)
 		assert_true(end > p + 1 && !*end);
 		assert_true(strcmp(type, "counter") != 0 || v >= 0);
 		fflush(seen);
-		assert_true(!all || !strstr(all, line)); /* no series twice */
-		fprintf(seen, "%.*s\n", (int)(p - line), line);
+		char *series = xasprintf("\n%.*s\n", (int)(p - line), line);
+		assert_true(!all || !strstr(all, series)); /* no series twice */
+		fputs(series, seen);
+		free(series);
 		if (!strcmp(key, want))
 			found = v;
 	}
