@@ -3,6 +3,7 @@
 #include "k8s/client/kube.h"
 #include "lib/cleanup.h"
 #include "lib/memory.h"
+#include "lib/text.h"
 
 #include <string.h>
 
@@ -90,20 +91,35 @@ static bool has_key(const struct json_span *m, const char *quoted)
 	return (size_t)(m->end - at) > strlen(quoted) && !memcmp(at, quoted, strlen(quoted));
 }
 
-/* A copy of a text, in which some ranges are replaced by shorter ones. */
+/* A \u0000 in one annotation must not make the whole list unreadable. */
+#define LOAD_FLAGS (JSON_REJECT_DUPLICATES | JSON_ALLOW_NUL)
+
+/* A copy of a text, in which some ranges are replaced. */
 struct json_copy {
-	char *v;
-	size_t n;
+	struct text t;
 	const char *from; /* the original is handled up to here */
+	bool validates;	  /* parts that cannot be parsed are replaced too */
 };
 
 static void append(struct json_copy *c, const char *text, size_t len)
 {
-	memcpy(c->v + c->n, text, len);
-	c->n += len;
+	text__put(&c->t, text, len);
 }
 
-/* Ranges must be replaced in order, and @with must not be longer than @s. */
+/*
+ * The API server stores JSON that jansson rejects, such as a NUL in a key, or an integer beyond 64
+ * bits. @m is a member that is within the limits.
+ */
+static bool is_unreadable(const struct json_copy *c, const struct json_span *m)
+{
+	_cleanup_free_ char *object =
+		c->validates ? xasprintf("{%.*s}", (int)length(m), m->start) : NULL;
+	json_auto_t *parsed = object ? json_loads(object, LOAD_FLAGS, NULL) : NULL;
+
+	return object && !parsed;
+}
+
+/* Ranges must be replaced in order. */
 static void replace(struct json_copy *c, const struct json_span *s, const char *with)
 {
 	append(c, c->from, (size_t)(s->start - c->from));
@@ -119,7 +135,8 @@ static void truncate_spec(struct json_copy *c, const struct json_span *spec)
 
 	replace(c, spec, "{\"" KUBE_TRUNCATED "\":true");
 	while (n < SCALARS_MAX && next_member(spec, &m)) {
-		if (m.depth || m.values != 2 || length(&m) > SCALAR_BYTES_MAX)
+		if (m.depth || m.values != 2 || length(&m) > SCALAR_BYTES_MAX ||
+		    is_unreadable(c, &m))
 			continue;
 		append(c, ",", 1);
 		append(c, m.start, length(&m));
@@ -133,7 +150,8 @@ static void limit_metadata(struct json_copy *c, const struct json_span *meta)
 	for (struct json_span m = {0}; next_member(meta, &m);) {
 		const struct json_span v = value_of(&m);
 
-		if (exceeds(&v, META_BYTES_MAX, META_VALUES_MAX) && length(&v) > PART_DEPTH_MAX)
+		if (exceeds(&v, META_BYTES_MAX, META_VALUES_MAX) ||
+		    (v.depth && is_unreadable(c, &m)))
 			replace(c, &v, "false");
 	}
 }
@@ -148,29 +166,31 @@ static void limit_object(struct json_copy *c, const struct json_span *obj, bool 
 		else if (has_key(&m, "\"metadata\":"))
 			limit_metadata(c, &v);
 		else if (has_key(&m, "\"spec\":") &&
-			 exceeds(&v, SPEC_BYTES_MAX, KUBE_SPEC_VALUES_MAX))
+			 (exceeds(&v, SPEC_BYTES_MAX, KUBE_SPEC_VALUES_MAX) ||
+			  is_unreadable(c, &m)))
 			truncate_spec(c, &v);
 	}
 }
 
-json_t *kube_json__load(const char *text, size_t len)
+static json_t *load(const char *text, size_t len, bool validates)
 {
-	/* A \u0000 in one annotation must not make the whole list unreadable. */
-	const size_t flags = JSON_REJECT_DUPLICATES | JSON_ALLOW_NUL;
 	struct json_span all = measure(text, text + len);
-	_cleanup_free_ char *buf = NULL;
+	struct json_copy c = {.from = text, .validates = validates};
+	_cleanup_free_ char *copy = NULL;
 
-	if (exceeds(&all, SPEC_BYTES_MAX, META_VALUES_MAX)) {
-		/* A truncated spec has lost more text than KUBE_TRUNCATED adds. */
-		struct json_copy c = {.v = buf = xcalloc(len, 1), .from = text};
-
+	if (validates || exceeds(&all, SPEC_BYTES_MAX, META_VALUES_MAX)) {
 		limit_object(&c, &all, true);
 		append(&c, c.from, (size_t)(text + len - c.from));
-		text = c.v;
-		len = c.n;
+		text = copy = c.t.v;
+		len = c.t.n;
 		all = measure(text, text + len);
 	}
 	if (all.depth > KUBE_DEPTH_MAX || all.values > KUBE_VALUES_MAX)
 		return NULL;
-	return json_loadb(text, len, flags, NULL);
+	return json_loadb(text, len, LOAD_FLAGS, NULL);
+}
+
+json_t *kube_json__load(const char *text, size_t len)
+{
+	return len ? load(text, len, false) ?: load(text, len, true) : NULL;
 }

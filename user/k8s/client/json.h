@@ -14,7 +14,7 @@ enum { KUBE_SPEC_VALUES_MAX = 16384 };
  *
  * Any tenant can create an object of 1 MB that takes 80 MB once it is parsed. So the parts of an
  * object, or of the object in a watch event, that a tenant writes are limited first. Of a `spec`
- * that is too large or too deep, only the first short scalars remain, and the key KUBE_TRUNCATED is
+ * that is too large, too deep or unreadable, only the first short scalars remain, and the key KUBE_TRUNCATED is
  * added. Such a member of `metadata` becomes `false`.
  */
 json_t *kube_json__load(const char *text, size_t len);

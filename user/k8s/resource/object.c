@@ -220,9 +220,10 @@ static int serialize(const json_t *obj, const struct cluster_object *o, char **r
 	bool deep = false;
 
 	if (json_object_get(spec, KUBE_TRUNCATED))
-		return err__set(err, -EINVAL,
-				"spec: the limits are 64 KiB, %d values and a depth of %d",
-				KUBE_SPEC_VALUES_MAX, DEPTH_MAX);
+		return err__set(
+			err, -EINVAL,
+			"spec: the limits are 64 KiB, %d values and a depth of %d, without a NUL in a key or an integer beyond 64 bits",
+			KUBE_SPEC_VALUES_MAX, DEPTH_MAX);
 	if (spec && !json_is_null(spec))
 		json_object_set_new(doc, "spec", normalize(spec, 0, &deep));
 	if (deep)

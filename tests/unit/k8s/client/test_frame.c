@@ -3,6 +3,8 @@
 #include "k8s/client/frame.h"
 #include "k8s/client/json.h"
 #include "k8s/client/kube.h"
+#include "lib/cleanup.h"
+#include "lib/memory.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -225,6 +227,29 @@ static void test_large_parts(void **state)
 	json_decref(o);
 }
 
-UNIT_TESTS(cmocka_unit_test(test_large_parts), cmocka_unit_test(test_stream),
-	   cmocka_unit_test(test_list), cmocka_unit_test(test_refused), cmocka_unit_test(test_stop),
-	   cmocka_unit_test(test_json))
+/* One such object of a tenant used to end the list and the watch of all namespaces. */
+static void test_unreadable_parts(void **state)
+{
+	static const char *const specs[] = {"{\"kept\":1,\"pods\":{\"a\\u0000\":1}}",
+					    "{\"a\\u0000\":1,\"kept\":1}",
+					    "{\"kept\":1,\"n\":10000000000000000000}"};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(specs); i++) {
+		_cleanup_free_ char *text = xasprintf(
+			"{\"type\":\"ADDED\",\"object\":{\"metadata\":{\"name\":\"x\",\"managedFields\":[{\"f:a\\u0000\":{}}]},\"spec\":%s}}",
+			specs[i]);
+		json_auto_t *event = kube_json__load(text, strlen(text));
+		const json_t *obj = json_object_get(event, "object"),
+			     *spec = json_object_get(obj, "spec");
+
+		assert_non_null(event);
+		assert_string_equal(kube__meta(obj, "name"), "x");
+		assert_non_null(json_object_get(spec, KUBE_TRUNCATED));
+		assert_non_null(json_object_get(spec, "kept"));
+	}
+}
+
+UNIT_TESTS(cmocka_unit_test(test_large_parts), cmocka_unit_test(test_unreadable_parts),
+	   cmocka_unit_test(test_stream), cmocka_unit_test(test_list),
+	   cmocka_unit_test(test_refused), cmocka_unit_test(test_stop), cmocka_unit_test(test_json))
