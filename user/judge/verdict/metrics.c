@@ -1161,8 +1161,7 @@ const struct metric metric_table[] = {
 	 .help = "Longest time without a successful operation while no fault was active. "
 		 "A gap counts if at least ten requests were due in it, or two failed. "
 		 "With fewer than ten, if the failures span less than half of the gap, only that span counts. "
-		 "If even the fastest write or request took 100 ms or more, a gap begins no earlier than that long after a heal, "
-		 "because no response can arrive sooner.",
+		 "If even the fastest write or request took 100 ms or more, a gap begins no earlier than that long after a heal, because no response can arrive sooner.",
 	 .needs = {&need_workloads},
 	 .if_absent = "no write or request succeeded",
 	 .optional = true,

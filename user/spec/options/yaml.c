@@ -145,7 +145,7 @@ static int build_scalar(struct yaml_builder *b, struct fy_event *ev, struct yaml
 	struct fy_token *token = ev->scalar.value;
 	enum fy_node_style style = fy_event_get_node_style(ev);
 	size_t len = 0;
-	const char *text = token ? fy_token_get_text(token, &len) : "";
+	const char *text = "";
 	const struct fy_mark *mark =
 		style == FYNS_SINGLE_QUOTED ? fy_token_start_mark(token) : NULL;
 	_cleanup_(cleanup_text) struct text decoded = {0};
@@ -156,6 +156,8 @@ static int build_scalar(struct yaml_builder *b, struct fy_event *ev, struct yaml
 				     &decoded);
 		text = decoded.v ?: "";
 		len = decoded.n;
+	} else if (token) {
+		text = fy_token_get_text(token, &len);
 	}
 	n->plain = !token || style == FYNS_PLAIN;
 	n->literal = style == FYNS_LITERAL;
