@@ -97,7 +97,7 @@ static const struct {
 	/* test: a_command_that_misses_the_faults */
 	{.rule = "The command of a workload missed all faults, although `at` and `for` allowed it to overlap one."},
 	/* test: results_that_cannot_be_parsed */
-	{.rule = "Results of a command could not be parsed. Or its JUnit XML has failed tests although it exited with status 0, and no expectation is about requests."},
+	{.rule = "Results of a command could not be parsed. Or its JUnit XML has failed tests although it exited with status 0, and no expectation limits the failed requests."},
 	/* test: a_command_whose_requests_hang */
 	{.rule = "After the heal, the successes per second of a command stayed below 75 % of those before the faults."},
 	/* test: an_invariant_that_alternates */

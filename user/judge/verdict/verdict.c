@@ -148,10 +148,11 @@ static void check_impairments(const struct history *h, struct evidence_gaps *d)
 	}
 }
 
-static bool expects_of_requests(const struct history *h)
+static bool expects_failures(const struct history *h)
 {
 	for (size_t i = 0; i < h->expect.n; i++)
-		if (!strncmp(h->expect.v[i], "requests.", strlen("requests.")))
+		if (strstr(h->expect.v[i], "requests.failed") ||
+		    strstr(h->expect.v[i], "requests.error_rate"))
 			return true;
 	return false;
 }
@@ -191,10 +192,10 @@ static void check_workloads(const struct history *h, struct evidence_gaps *d)
 				"the command%s wrote %s that could not be parsed; each must be one JSON object in which `ok` is true or false, `duration` is a number, and any `start` is in seconds since 1970, and JUnit XML must be complete",
 				of, as_plural(c->malformed, "result line", "result lines").v);
 		else if (c->junit && !c->status && t[OP_REQUEST].ok < t[OP_REQUEST].n &&
-			 !expects_of_requests(h))
+			 !expects_failures(h))
 			add_reason(
 				d->workloads, "",
-				"the command%s exited with status 0, although %s failed; a pipe needs `set -o pipefail`, and tests that may fail an expectation such as `requests.failed in baseline == 0`",
+				"the command%s exited with status 0, although %s failed; a pipe needs `set -o pipefail`; if tests may fail, add an expectation such as `requests.failed in baseline == 0`",
 				of,
 				as_plural(t[OP_REQUEST].n - t[OP_REQUEST].ok, "test", "tests").v);
 		else if (c->reports && !t[OP_REQUEST].n)

@@ -100,16 +100,25 @@ static void a_command_that_misses_the_faults(void **state)
 		       "");
 }
 
-static void results_that_cannot_be_parsed(void **state)
+/* One of its tests fails during the fault, yet it exits with status 0. */
+static json_t *hides_a_failure(const char *expect)
 {
 	struct ev_record e;
 
-	(void)state;
-	start(&e, COMMAND(""), "", 20000);
+	start_expecting(&e, COMMAND(""), expect, "", 20000);
 	operations(&e, 0, 12000, 100, NULL);
 	operations(&e, 12000, 12100, 100, "a test has failed");
 	operations(&e, 12100, 28000, 100, NULL);
-	assert_verdict(finish(&e, 0, 28000, 0, JUNIT), "unknown", "although 1 test failed");
+	return finish(&e, 0, 28000, 0, JUNIT);
+}
+
+static void results_that_cannot_be_parsed(void **state)
+{
+	(void)state;
+	assert_verdict(hides_a_failure(""), "unknown", "although 1 test failed");
+	assert_verdict(hides_a_failure("\"requests.sent > 10\""), "unknown",
+		       "although 1 test failed");
+	assert_verdict(hides_a_failure("\"requests.failed <= 1\""), "pass", "");
 	assert_verdict(healthy(COMMAND(""), 20000, 0, 28000, ",\"malformed\":7"), "unknown",
 		       "7 result lines that could not be parsed");
 }
