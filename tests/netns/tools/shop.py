@@ -14,6 +14,7 @@ import threading
 class Backend:
     def __init__(self, host):
         self.host, self.sock, self.lock = host, None, threading.Lock()
+        self.has_worked = False
 
     def exchange(self, request, end):
         self.sock.sendall(request)
@@ -32,8 +33,10 @@ class Backend:
                 self.sock = socket.create_connection((self.host, self.port), 0.7 if "--reconnect" in sys.argv else 30)
                 self.login()
             self.exchange(*self.request)
+            self.has_worked = True
         except OSError:
-            if "--reconnect" in sys.argv:
+            # A server that is still starting must not trigger the bug.
+            if "--reconnect" in sys.argv or not self.has_worked:
                 self.sock = None
             raise
         finally:
