@@ -6,6 +6,9 @@
 #ifndef CHAOS_RECORD_IMPAIRMENT_H
 #define CHAOS_RECORD_IMPAIRMENT_H
 
+#include "lib/clock.h"
+#include "lib/compare.h"
+
 #define IMPAIRMENTS(X)                                                                           \
 	/* A fault was off, because nothing renewed its lease. */                                \
 	X(LEASE_LAPSED, "lease_lapsed")                                                          \
@@ -31,7 +34,9 @@
 	/* Probes or clients did not run. */                                                     \
 	X(WORKER_LOST, "worker_lost")                                                            \
 	/* The guards could not be evaluated. */                                                 \
-	X(GUARD_LOST, "guard_lost")
+	X(GUARD_LOST, "guard_lost")                                                              \
+	/* The nodes of a run chose different times or servers for a fault. */                   \
+	X(NODES_DISAGREED, "nodes_disagreed")
 
 enum impairment_kind {
 #define X(kind, name) IMPAIRMENT_##kind,
@@ -40,5 +45,17 @@ enum impairment_kind {
 };
 
 extern const char *const impairment_names[IMPAIRMENT_KINDS];
+
+#define TOLERANCE_MIN_NS (250 * NS_PER_MS)
+#define TOLERANCE_MAX_NS NS_PER_S
+
+/*
+ * On a busy host a controller is a little late for everything. Returns by how much it may be late
+ * for a window of @length_ns.
+ */
+static inline int64_t impairment__tolerance(int64_t length_ns)
+{
+	return CLAMP(length_ns / 4, TOLERANCE_MIN_NS, TOLERANCE_MAX_NS);
+}
 
 #endif

@@ -92,6 +92,8 @@ static json_t *fault_json(const struct plan *plan, const struct dataplane *dp, s
 		json_object_set_new(o, "filtered", json_true());
 		fields__string(o, "match", match.n ? match.v + 1 : NULL);
 	}
+	if (f->only_if.resource)
+		json_object_set_new(o, "by_role", json_true());
 	if (fault__is_process(f))
 		json_object_set_new(o, "processes_of", names_json(f->to.names, f->to.n));
 	return o;

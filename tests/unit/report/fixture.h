@@ -84,7 +84,8 @@ static inline struct history *fixture__merge(struct fixture *s)
 }
 
 /* Start the record of @node. @more has extra fields for its run event, with a leading comma. */
-static inline void begin_record(struct ev_record *e, const char *node, const char *more)
+static inline void begin_record_with(struct ev_record *e, const char *node, const char *faults,
+				     const char *more)
 {
 	ev__open(e);
 	ev__line(e,
@@ -92,9 +93,14 @@ static inline void begin_record(struct ev_record *e, const char *node, const cha
 		 "\"node\":\"%s\","
 		 "\"kernel\":\"6.18\",\"duration_ns\":30000" MS_JSON
 		 ",\"traffic_bin_ns\":100" MS_JSON
-		 ",\"mechanism\":\"tcx\",\"nodes\":[\"n1\",\"n2\",\"n3\"],\"faults\":[" CUT
+		 ",\"mechanism\":\"tcx\",\"nodes\":[\"n1\",\"n2\",\"n3\"],\"faults\":[%s"
 		 "],\"resources\":[" ROLES "],\"workloads\":[" CLIENTS "],\"expect\":[]%s}",
-		 node, more);
+		 node, faults, more);
+}
+
+static inline void begin_record(struct ev_record *e, const char *node, const char *more)
+{
+	begin_record_with(e, node, CUT, more);
 }
 
 static inline const char *note_with(const struct history *h, const char *word)

@@ -278,6 +278,36 @@ static void a_node_is_missing(void **state)
 	}
 }
 
+/* Only one node has armed the fault. Without a role, the other would have said that it is late. */
+static void nodes_choose_different_servers(void **state)
+{
+	(void)state;
+	for (int by_role = 0; by_role < 2; by_role++) {
+		_cleanup_(cleanup_history) struct history *h = NULL;
+		struct fixture s;
+
+		fixture__open(&s);
+		for (int i = 0; i < 2; i++) {
+			struct ev_record e;
+
+			begin_record_with(&e, i ? "b" : "a",
+					  by_role ? CUT_OF("cut", "\"by_role\":true,") : CUT, "");
+			if (!i) {
+				ev__armed(&e, "cut", 10000);
+				ev__cleared(&e, "cut", 20000, 4);
+			}
+			ev__end(&e, 30000, "complete", 0);
+			fixture__add_record(&s, &e);
+		}
+		h = fixture__merge(&s);
+		assert_int_equal(h->n_impairments, by_role);
+		if (by_role)
+			assert_non_null(
+				strstr(h->impairments[0].text, "off on b from 10.0 s to 20.0 s"));
+		fixture__close(&s);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -288,6 +318,7 @@ int main(void)
 		cmocka_unit_test(killed_and_taken_over),
 		cmocka_unit_test(an_armed_fault_ends_with_its_process),
 		cmocka_unit_test(a_node_is_missing),
+		cmocka_unit_test(nodes_choose_different_servers),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

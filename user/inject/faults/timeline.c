@@ -22,13 +22,6 @@ enum {
  */
 #define ROLE_WAIT_NS (10 * NS_PER_S)
 
-/*
- * On a busy host the controller is a little late for everything. It may be late by a quarter of a
- * window, within these bounds.
- */
-#define TOLERANCE_MIN_NS (250 * NS_PER_MS)
-#define TOLERANCE_MAX_NS NS_PER_S
-
 #define SECONDS(ns) ((double)(ns) / NS_PER_S)
 
 /* The time in which a fault should have been active but was not, over consecutive windows. */
@@ -108,7 +101,7 @@ static int64_t later(int64_t a, int64_t b)
 
 static int64_t tolerance(const struct window *w)
 {
-	return CLAMP((w->end_ns - w->start_ns) / 4, TOLERANCE_MIN_NS, TOLERANCE_MAX_NS);
+	return impairment__tolerance(w->end_ns - w->start_ns);
 }
 
 /* The fault was due at @from, but was off until @until, which may be after its window. */

@@ -123,7 +123,10 @@ static void check_faults(const struct history *h, struct evidence_gaps *d)
 				   f->waits_for ? ": its trigger did not occur, " : "",
 				   f->waits_for ?: "");
 		else if (f->processes_of.n)
-			add_reason(d->faults, "", "fault `%s` reached no process", f->name);
+			add_reason(d->faults, "", "fault `%s` reached no process%s", f->name,
+				   f->types.n && !strcmp(f->types.v[0], "disk")
+					   ? " that calls fsync() or the like"
+					   : "");
 		else {
 			_cleanup_free_ char *why = fault__likely_reason(h, f);
 
@@ -201,7 +204,7 @@ static void check_workloads(const struct history *h, struct evidence_gaps *d)
 		else if (c->reports && !t[OP_REQUEST].n)
 			add_reason(
 				d->workloads, "",
-				"the command%s wrote no results; expected JUnit XML, the JSON output of k6, or JSON lines",
+				"the command%s wrote no results, or only skipped tests; expected JUnit XML, the JSON output of k6, or JSON lines",
 				of);
 		else if (!c->exists && !t[OP_ADD].n && !t[OP_READ].n && !t[OP_REQUEST].n)
 			add_reason(d->workloads, "", "no operation%s was attempted", of);
@@ -447,16 +450,27 @@ static void check_vacuous(const struct judgement *x, struct evaluation *j)
 	}
 }
 
+/* If nodes disagree about a fault, it may hit more servers than the experiment says. */
+static bool nodes_disagreed(const struct judgement *x)
+{
+	for (size_t i = 0; x->a && i < x->a->h->n_impairments; i++)
+		if (x->a->h->impairments[i].kind == IMPAIRMENT_NODES_DISAGREED)
+			return true;
+	return false;
+}
+
 /*
  * A fault that was too weak explains why an expected violation did not occur, and why its
- * own counters are off. It does not explain a violation.
+ * own counters are off. It does not explain a violation. A fault that may have been too strong
+ * explains an outage, but no loss of data.
  */
 static bool is_exempt(const struct judgement *x, const struct evaluation *j)
 {
 	enum metric_subject subject = j->e->metric->subject;
 
 	return json_array_size(x->gaps.faults) && subject != SUBJECT_RUN &&
-	       (subject == SUBJECT_FAULT || !expect__is_worse(j->e, j->value));
+	       (subject == SUBJECT_FAULT || !expect__is_worse(j->e, j->value) ||
+		(j->e->metric->performance && nodes_disagreed(x)));
 }
 
 /*

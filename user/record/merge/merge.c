@@ -13,6 +13,8 @@
 #include "lib/json.h"
 #include "lib/text.h"
 #include "lib/str/utf8.h"
+#include "record/impairment.h"
+#include "record/merge/agreement.h"
 #include "record/merge/combine.h"
 #include "record/reader/event_parser.h"
 #include "record/writer.h"
@@ -59,6 +61,9 @@ struct merged_occurrence {
 struct merged_fault {
 	const char *name;
 	bool on_processes;
+	/* Each node decides when to arm it. For other faults, a node notices itself if it is late. */
+	bool conditional;
+	struct agreement agreement; /* only if @conditional */
 	struct merged_occurrence *v;
 	size_t n;
 };
@@ -251,6 +256,22 @@ static struct merged_occurrence *find_occurrence(struct merge *m, struct merge_s
 	return &f->v[*ret_i];
 }
 
+/* Sets the occurrence of @fault that is armed in @seg from @t_ns on; -1 is none. */
+static void set_open(struct merge *m, struct merge_segment *seg, size_t fault, int64_t occurrence,
+		     int64_t t_ns)
+{
+	struct merged_fault *f = &m->faults[fault];
+	const int64_t previous = seg->open[fault];
+
+	seg->open[fault] = occurrence;
+	if (!f->conditional || previous == occurrence)
+		return;
+	if (previous >= 0)
+		agreement__add(&f->agreement, seg->node_index, (size_t)previous, t_ns, false);
+	if (occurrence >= 0)
+		agreement__add(&f->agreement, seg->node_index, (size_t)occurrence, t_ns, true);
+}
+
 static int scan_fault(struct merge *m, struct merge_segment *seg)
 {
 	struct merged_occurrence *x;
@@ -267,7 +288,7 @@ static int scan_fault(struct merge *m, struct merge_segment *seg)
 			x->repeats |= x->armed_by == seg;
 		}
 		x->armed_by = seg;
-		seg->open[fault] = (int64_t)i;
+		set_open(m, seg, fault, (int64_t)i, seg->in.t_ns);
 		return 0;
 	case FAULT_FIRST_HIT:
 		x->hit_ns = seg->in.t_ns < x->hit_ns ? seg->in.t_ns : x->hit_ns;
@@ -276,7 +297,7 @@ static int scan_fault(struct merge *m, struct merge_segment *seg)
 		if (seg->open[fault] != (int64_t)i)
 			x->pending++;
 		x->cleared_ns = seg->in.t_ns > x->cleared_ns ? seg->in.t_ns : x->cleared_ns;
-		seg->open[fault] = -1;
+		set_open(m, seg, fault, -1, seg->in.t_ns);
 		return 0;
 	}
 	return 0;
@@ -291,7 +312,7 @@ static void scan_open_faults(struct merge *m, struct merge_segment *seg)
 		/* The BPF links ended with the process, so not before its last event. */
 		if (x && seg->last_ns > x->cleared_ns)
 			x->cleared_ns = seg->last_ns;
-		seg->open[i] = -1;
+		set_open(m, seg, i, -1, seg->last_ns);
 	}
 }
 
@@ -668,6 +689,13 @@ static int format_host(struct merge *m, struct merge_segment *seg)
 	return 0;
 }
 
+/* A command is left out, because its window ends when it exits, on the node where it runs. */
+static bool is_conditional(const json_t *fault)
+{
+	return (json_object_get(fault, "waits_for") || json_object_get(fault, "by_role")) &&
+	       strcmp(json__text(fault, "mechanism", ""), "command") != 0;
+}
+
 static void index_faults(struct merge *m)
 {
 	const json_t *x;
@@ -686,6 +714,7 @@ static void index_faults(struct merge *m)
 			json_object_set_new(m->index, name, json_integer((json_int_t)m->n_faults));
 			m->faults[m->n_faults].on_processes =
 				json_array_size(json_object_get(x, "processes_of"));
+			m->faults[m->n_faults].conditional = is_conditional(x);
 			m->faults[m->n_faults++].name = name;
 		}
 	for (size_t i = 0; i < m->n; i++) {
@@ -891,6 +920,34 @@ static int second_pass(struct merge *m)
 	return 0;
 }
 
+/*
+ * Records the first node that missed a part of @f. Only complete records are examined, because a run
+ * that is stopped does not end on all nodes at once.
+ */
+static int emit_disagreement(struct merge *m, struct merged_fault *f)
+{
+	for (const struct merge_segment *seg = m->segments; seg < m->segments + m->n; seg++) {
+		const struct window present = {joined_at(seg->run), seg->last_ns};
+		struct window off;
+
+		if (strcmp(status_of(seg), "complete") != 0 ||
+		    !agreement__find_missed(&f->agreement, seg->node_index, present, &off))
+			continue;
+		return emit_event(
+			m, EVENT_IMPAIRMENT, off.end_ns,
+			json_pack(
+				"{s:s,s:s,s:I,s:I,s:o}", "kind",
+				impairment_names[IMPAIRMENT_NODES_DISAGREED], "fault", f->name,
+				"from_ns", (json_int_t)off.start_ns, "to_ns",
+				(json_int_t)off.end_ns, "text",
+				json_sprintf(
+					"%s: the fault was off on %s from %.1f s to %.1f s, but active elsewhere: the news of a role or a trigger did not reach all nodes in time",
+					f->name, seg->node, SECONDS(off.start_ns),
+					SECONDS(off.end_ns))));
+	}
+	return 0;
+}
+
 static int write_all(struct merge *m, size_t skipped)
 {
 	int r = emit_run_event(m);
@@ -905,6 +962,8 @@ static int write_all(struct merge *m, size_t skipped)
 			return r;
 	}
 	r = second_pass(m);
+	for (size_t i = 0; i < m->n_faults && !r; i++)
+		r = emit_disagreement(m, &m->faults[i]);
 	if (r)
 		return r;
 	return emit_end_event(m);
@@ -958,8 +1017,10 @@ static void cleanup_merge(struct merge *m)
 		segment__reset(&m->segments[i], m->n_faults);
 	for (size_t i = 0; m->node_instances && i < m->n_nodes; i++)
 		json_decref(m->node_instances[i]);
-	for (size_t i = 0; i < m->n_faults; i++)
+	for (size_t i = 0; i < m->n_faults; i++) {
 		free(m->faults[i].v);
+		free(m->faults[i].agreement.v);
+	}
 	free(m->faults);
 	free(m->node_instances);
 	free(m->segments);

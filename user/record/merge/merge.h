@@ -12,6 +12,8 @@
  *     hit at the earliest hit on any node, and is cleared by the last node, with the sums of hits
  *     and edges. If an agent was killed, its faults ended with it. An occurrence that is armed
  *     several times, because it follows a role, has a window whenever any node has it armed.
+ *   - If the nodes did not arm a fault with a role or a trigger at the same time (agreement.h),
+ *     there is an impairment.
  *   - A packet that two nodes have in their "bins" is counted only where it was sent. If the sender
  *     is on none of the nodes, it is counted where it was received.
  *   - There is one end event. It is complete if the last segment of each node is complete, and no
@@ -19,7 +21,8 @@
  *
  * A segment without an end event (its agent was killed) ends at its last complete event. Notes
  * report such segments, and gaps between segments. The files are read twice, and memory use does
- * not grow with their size: one line per file, and 48 bytes per occurrence of a fault.
+ * not grow with their size: one line per file, 48 bytes per occurrence of a fault, and 64 more for each
+ * node if the fault has a role or a trigger.
  */
 #ifndef CHAOS_RECORD_MERGE_H
 #define CHAOS_RECORD_MERGE_H
