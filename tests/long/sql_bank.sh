@@ -6,7 +6,7 @@
 # even when connections are reset in the middle of transactions. With two accounts and a delay, all transfers conflict.
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
-for program in jq mariadbd mariadb-install-db /usr/lib/postgresql/15/bin/postgres; do
+for program in jq pgbouncer mariadbd mariadb-install-db /usr/lib/postgresql/15/bin/postgres; do
 	command -v $program >/dev/null || skip_all "$program is not installed"
 done
 tmp=$(mktemp -d "${TMPDIR:-/tmp}/sql-bank-XXXXXX") || exit 1
@@ -31,6 +31,22 @@ spec:
           initdb -D data -U postgres --no-sync --locale=C -E UTF8 && echo host all all all trust >data/pg_hba.conf &&
           exec postgres -D data -h '*' -k '' -F -B 16MB
         ready: {command: 'pg_isready -h ${ip}', within: 150s}
+      pool:
+        user: postgres
+        depends_on: [pg]
+        files:
+          pool.ini: |
+            [databases]
+            postgres = host=${pg.ip} user=postgres
+            [pgbouncer]
+            listen_addr = *
+            unix_socket_dir =
+            auth_type = any
+            pool_mode = transaction
+            min_pool_size = 8
+            server_round_robin = 1
+        run: pgbouncer pool.ini
+        ready: {tcp: 6432, within: 150s}
       maria:
         user: mysql
         sh: true
@@ -41,14 +57,15 @@ spec:
         ready: {tcp: 3306, within: 150s}
       client: {}
   faults:
-    - {name: slow, at: 0s, for: 10s, from: client, to: [pg, maria], delay: 10ms}
-    - {name: reset, at: 5s, for: 500ms, from: client, to: [pg, maria], reset: {}}
+    - {name: slow, at: 0s, for: 10s, from: client, to: [pg, pool, maria], delay: 10ms}
+    - {name: reset, at: 5s, for: 500ms, from: client, to: [pg, pool, maria], reset: {}}
     - {name: wipe, at: 7s, to: pg, command: "psql -h ${ip} -U postgres -c \"delete from chaos_data where workload like '%wiped%'\""}
   observe:
     workloads:
       - {name: pg-default, system: postgres, target: pg, $bank}
       - {name: pg-repeatable, system: postgres, target: pg, isolation: repeatable_read, $bank}
       - {name: pg-serializable, system: postgres, target: pg, isolation: serializable, $bank}
+      - {name: pg-pooled, system: postgres, target: pool, port: 6432, isolation: serializable, $bank}
       - {name: wiped, system: postgres, target: pg, isolation: serializable, check: bank, endpoints: client, rate: 20/s, reads: 0.01}
       - {name: maria-committed, system: mysql, target: maria, isolation: read_committed, $bank}
       - {name: maria-serializable, system: mysql, target: maria, isolation: serializable, $bank}
@@ -62,7 +79,7 @@ for name in pg-default maria-committed; do
 	like "$name loses updates" ' fail, .* had a total of [0-9]+, not 200' "$(grep "^$name " "$tmp/checks")"
 done
 like "accounts that vanish are not opened again" ' fail, .* a total of 0' "$(grep '^wiped ' "$tmp/checks")"
-for name in pg-repeatable pg-serializable maria-serializable; do
+for name in pg-repeatable pg-serializable pg-pooled maria-serializable; do
 	like "$name does not" ' pass, .* the total was 200 in' "$(grep "^$name " "$tmp/checks")"
 	for cause in conflict connection; do
 		check "$name: transfers failed with the cause $cause" \

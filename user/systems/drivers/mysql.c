@@ -354,7 +354,7 @@ static bool ensure_connected(struct mysql *m, struct response *a)
 		m->conn = open_connection(&login, m->sql.store.deadline_ns, a);
 	/* If this fails, run() closes the connection. */
 	if (m->conn)
-		sql__start_session(&m->sql, a);
+		sql__set_session(&m->sql, a);
 	return m->conn;
 }
 

@@ -306,6 +306,7 @@ static void run(struct sql_store *s, const char *text, struct sql_result *ret, s
 {
 	struct postgres *p = (struct postgres *)s;
 	struct sql_login login = sql__client_login(&s->store.spec);
+	_cleanup_(cleanup_text) struct text sql = {0};
 	int64_t deadline_ns = s->store.deadline_ns;
 	PGresult *res;
 
@@ -314,11 +315,11 @@ static void run(struct sql_store *s, const char *text, struct sql_result *ret, s
 		p->conn = sql__may_connect(s, a) ? open_connection(&login, deadline_ns, a) : NULL;
 		if (!p->conn)
 			return;
-		sql__start_session(s, a);
-		if (a->outcome != OUTCOME_OK)
-			return disconnect(p);
 	}
-	res = query(p->conn, text, deadline_ns, a);
+	if (!s->in_transaction)
+		sql__set_local(s, &sql);
+	text__add(&sql, "%s", text);
+	res = query(p->conn, sql.v, deadline_ns, a);
 	if (res)
 		parse_result(p, res, ret, a);
 	else

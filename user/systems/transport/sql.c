@@ -13,7 +13,6 @@ static const struct dialect {
 	const char *tables[2];
 	const char *show;	  /* before the name of a variable */
 	const char *variables[8]; /* those that decide what a commit or a read guarantees */
-	const char *set_session;  /* before TRANSACTION ISOLATION LEVEL */
 	const char *create, *ignore_conflict; /* INSERT a row, unless the key exists */
 	const char *replace;		      /* INSERT a row, or change the one that exists */
 	const char *incremented;	      /* the old value + 1 */
@@ -29,7 +28,6 @@ static const struct dialect {
 			.show = "SHOW ",
 			.variables = {"transaction_isolation", "synchronous_commit",
 				      "synchronous_standby_names", "fsync"},
-			.set_session = "SET SESSION CHARACTERISTICS AS",
 			.create = "INSERT INTO",
 			.ignore_conflict = " ON CONFLICT DO NOTHING",
 			.replace = "ON CONFLICT (workload, k) DO UPDATE SET",
@@ -48,7 +46,6 @@ static const struct dialect {
 				      "innodb_flush_log_at_trx_commit", "sync_binlog",
 				      "rpl_semi_sync_master_enabled", "wsrep_sync_wait",
 				      "default_storage_engine"},
-			.set_session = "SET SESSION",
 			.create = "INSERT IGNORE INTO",
 			.ignore_conflict = "",
 			.replace = "ON DUPLICATE KEY UPDATE",
@@ -151,37 +148,69 @@ __attribute__((format(printf, 4, 5))) static void step(struct sql_store *s, stru
 	s->run(s, sql, res, a);
 }
 
-void sql__start_session(struct sql_store *s, struct response *a)
+/* The default engine applies only to new tables, but those of an earlier run may be there. */
+static void check_engine(struct sql_store *s, struct response *a)
+{
+	struct sql_result res = {0};
+
+	step(s, &res, a,
+	     "SELECT 1 FROM information_schema.tables WHERE table_schema = DATABASE() AND table_name IN ('chaos_data', 'chaos_queue') AND engine != @@default_storage_engine");
+	if (a->outcome != OUTCOME_OK || !a->found)
+		return;
+	response__error(a, OUTCOME_FAIL,
+			"chaos_data or chaos_queue exists with another storage engine; drop both");
+	s->store.ops->close(s);
+}
+
+/* Returns the user's isolation level as SQL spells it. */
+static const char *isolation_level(const struct workload_login *l, char buf[32])
+{
+	snprintf(buf, 32, "%s", l->isolation);
+	for (char *c = buf; (c = strchr(c, '_'));)
+		*c = ' ';
+	return buf;
+}
+
+void sql__set_session(struct sql_store *s, struct response *a)
 {
 	const struct workload_login *l = s->store.spec.login;
 	struct sql_result res = {0};
 	char level[32];
 
-	snprintf(level, sizeof(level), "%s", l->isolation ?: "");
-	for (char *c = level; (c = strchr(c, '_'));)
-		*c = ' ';
 	/* Without autocommit, a server would acknowledge each statement and never commit it. */
-	if (s->dialect == SQL_MYSQL)
-		step(s, &res, a, "SET SESSION autocommit = 1");
+	step(s, &res, a, "SET SESSION autocommit = 1");
 	if (l->isolation)
-		step(s, &res, a, "%s TRANSACTION ISOLATION LEVEL %s",
-		     dialects[s->dialect].set_session, level);
+		step(s, &res, a, "SET SESSION TRANSACTION ISOLATION LEVEL %s",
+		     isolation_level(l, level));
 	for (size_t i = 0; i < l->session.n; i++) {
 		const struct setting *x = &l->session.v[i];
 		/* MySQL refuses a number in quotes. */
 		const char *quote =
 			*x->value && !x->value[strspn(x->value, "0123456789.-")] ? "" : "'";
 
-		/* With SET, PostgreSQL would take a list such as 'app, public' for one name. */
-		if (s->dialect == SQL_POSTGRES)
-			step(s, &res, a, "SELECT 'set' WHERE set_config('%s', '%s', false) IS NULL",
-			     x->name, x->value);
-		else
-			step(s, &res, a, "SET SESSION %s = %s%s%s", x->name, quote, x->value,
-			     quote);
+		step(s, &res, a, "SET SESSION %s = %s%s%s", x->name, quote, x->value, quote);
+		if (!strcasecmp(x->name, "default_storage_engine"))
+			check_engine(s, a);
 	}
 	if (a->outcome != OUTCOME_OK)
 		a->outcome = OUTCOME_FAIL;
+}
+
+void sql__set_local(const struct sql_store *s, struct text *ret)
+{
+	const struct workload_login *l = s->store.spec.login;
+	char level[32];
+
+	/* The transaction has begun, so defaults would come too late. No query may precede these. */
+	for (const struct setting *x = l->session.v; x && x < l->session.v + l->session.n; x++)
+		if (!strncasecmp(x->name, "default_transaction_", strlen("default_transaction_")))
+			text__add(ret, "SET LOCAL %s = '%s'; ", x->name + strlen("default_"),
+				  x->value);
+	if (l->isolation)
+		text__add(ret, "SET TRANSACTION ISOLATION LEVEL %s; ", isolation_level(l, level));
+	/* SET would take a list such as 'app, public' for one name. */
+	for (const struct setting *x = l->session.v; x && x < l->session.v + l->session.n; x++)
+		text__add(ret, "SELECT set_config('%s', '%s', true); ", x->name, x->value);
 }
 
 /* Returns false if the server did not respond. A variable that it does not have is skipped. */

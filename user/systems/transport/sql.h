@@ -43,8 +43,14 @@ struct sql_store {
  * previous one was lost in the middle of a transaction.
  */
 bool sql__may_connect(const struct sql_store *s, struct response *a);
-/* Call this on a new connection. It applies the user's settings; any error in @a is definite. */
-void sql__start_session(struct sql_store *s, struct response *a);
+/* MySQL: applies the user's settings to a new connection. Any error in @a is definite. */
+void sql__set_session(struct sql_store *s, struct response *a);
+/*
+ * PostgreSQL: adds the statements that apply the user's settings to one transaction. They must be in
+ * the same query as its first statement. Settings of the session would be lost behind a pooler such
+ * as PgBouncer, and would pass to its other clients.
+ */
+void sql__set_local(const struct sql_store *s, struct text *ret);
 
 /* These members of store_ops are common to all SQL drivers. */
 void sql__execute(void *store, const struct request *rq, struct response *a);
