@@ -191,6 +191,18 @@ def always_needs_an_evaluation_during_a_fault(t, run):
 
 
 @prop
+def always_needs_results_during_most_of_a_fault(t, run):
+    """The only evaluation during the fault from 2 to 4 s times out, and the next is true."""
+    if t.s['family'] != 'rules' or t.s['seed'] % 4 or not t.s['faults'] or not t.s['invariants']:
+        return
+    s = copy.deepcopy(t.s)
+    s.update(expect=[], allow=[], impairments=[], busy_host=None)
+    s['invariants'] = [{'name': 'always', 'within': 0, 'state': 'silent', 'from': 2, 'to': 4, 'every': 2.1}]
+    if (found := chaos.run_virtual(s)[1].summary['invariants'][0])['verdict'] == 'pass':
+        yield f'{found}'
+
+
+@prop
 def the_next_fault_does_not_erase_the_time(t, run):
     """The rule is false from the heal at 4 s until the heal of a second fault, which begins at 8 s."""
     if t.s['family'] != 'rules' or t.s['seed'] % 2 or not t.s['faults'] or not t.s['invariants']:

@@ -12,8 +12,9 @@
  * node found it true, and in addition
  *
  *   end     it did not turn from true to false in the 3 s before that
- *   always  fewer evaluations in a row had no result than the failure threshold, and one had a result
- *           during a fault or in the second after it
+ *   always  fewer evaluations in a row had no result than the failure threshold, one had a result
+ *           during a fault or in the second after it, and those without a result cover at most
+ *           half of the time of the faults
  *   within  after each heal it was seen to be true in time, unless the next fault came first
  *
  * Its time is the longest from a heal to the end of the first evaluation that found it true, and
@@ -61,8 +62,26 @@ static void set_unknown(struct invariant *inv, char *why)
 		inv->why = why;
 }
 
+/* Returns the time of the faults from each evaluation without a result until the next one. */
+static int64_t time_without_result(const struct windows *faults, struct evaluations e)
+{
+	int64_t sum = 0;
+
+	for (size_t i = 0; i + 1 < e.n; i++) {
+		const struct window w = {e.v[i].send_ns, e.v[i + 1].send_ns};
+
+		if (!e.v[i].error || is_wrong(&e.v[i]))
+			continue;
+		for (size_t k = windows__after(faults, w.start_ns);
+		     k < faults->n && faults->v[k].start_ns < w.end_ns; k++)
+			sum += window__length(window__intersect(w, faults->v[k]));
+	}
+	return sum;
+}
+
 static void judge_always(const struct windows *faults, struct invariant *inv, struct evaluations e)
 {
+	const int64_t unobserved_ns = time_without_result(faults, e);
 	bool saw_fault = !faults->n;
 	int64_t missing = 0;
 
@@ -80,6 +99,13 @@ static void judge_always(const struct windows *faults, struct invariant *inv, st
 					      inv->probe->name, as_time(x[1 - missing].send_ns).v,
 					      x->error));
 	}
+	if (2 * unobserved_ns > windows__length(faults))
+		set_unknown(
+			inv,
+			xasprintf(
+				"invariant `%s` had no result for %s of the %s in which faults were active",
+				inv->probe->name, as_seconds(unobserved_ns).v,
+				as_seconds(windows__length(faults)).v));
 	if (!saw_fault)
 		set_unknown(
 			inv,
