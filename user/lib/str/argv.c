@@ -4,6 +4,7 @@
 #include "lib/cleanup.h"
 #include "lib/memory.h"
 
+#include <ctype.h>
 #include <stdbool.h>
 #include <string.h>
 
@@ -90,4 +91,30 @@ char *argv__find_operator(const char *line)
 		    (line[-1] == ';' && line[-2] != '\\'))
 			return xstrndup(word, (size_t)(line - word));
 	}
+}
+
+char *argv__find_expansion(const char *line)
+{
+	static const char name[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZ_";
+	/* The script of `sh -c "..."` is expanded by that shell. */
+	const bool has_script = strstr(line, "sh -");
+	char quote = 0;
+
+	for (const char *s = line; *s; s++) {
+		if (*s == quote)
+			quote = 0;
+		else if (!quote && (*s == '\'' || *s == '"'))
+			quote = *s;
+		else if (quote == '\'' || (quote && has_script && *s != '\\'))
+			continue;
+		else if (*s == '\\' && s[1])
+			s++;
+		else if (*s == '$' && s[1] == '(')
+			return xstrndup(s, strcspn(s, " \t\n\""));
+		/* Within a word, as in a password, it is more likely to be meant literally. */
+		else if (*s == '$' && (s == line || !isalnum((unsigned char)s[-1])) &&
+			 strspn(s + 1, name) > 1)
+			return xstrndup(s, 1 + strspn(s + 1, name));
+	}
+	return NULL;
 }

@@ -18,4 +18,10 @@ int argv__split(const char *line, char ***ret);
  */
 char *argv__find_operator(const char *line);
 
+/*
+ * Find the first $( or $NAME in upper case that a shell would expand in @line. Returns a copy of it
+ * for the caller to free, or NULL.
+ */
+char *argv__find_expansion(const char *line);
+
 #endif

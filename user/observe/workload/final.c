@@ -25,6 +25,7 @@
 
 #include <fcntl.h>
 #include <inttypes.h>
+#include <math.h>
 #include <string.h>
 #include <sys/mman.h>
 
@@ -477,8 +478,8 @@ static void show_progress(struct settling *s, const char *why, int64_t limit_ns)
 		snprintf(missing, sizeof(missing), " (writes missing on a replica: %" PRId64 ")",
 			 s->state.missing);
 	journal__log(j, journal__now(j), "workload %s: settling for at most %.0f s more: %s%s",
-		     s->load->cfg.w.name, (double)(s->first_ns + limit_ns - now) / NS_PER_S, why,
-		     missing);
+		     s->load->cfg.w.name,
+		     fmax(0, (double)(s->first_ns + limit_ns - now) / NS_PER_S), why, missing);
 }
 
 /* Record why the reads have ended with the attempt that began at @ns. */

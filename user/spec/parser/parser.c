@@ -219,6 +219,15 @@ static char *name_from_file(const char *file)
 	return xstrdup(n ? name : "experiment");
 }
 
+/* True if the text from @s to @end is a variable of ours or of a shell, and so is no secret. */
+static bool is_variable(const char *s, const char *end)
+{
+	const char *name = s + strspn(s, "$");
+
+	return name > s && (*name == '{' || *name == '(' ||
+			    name + strspn(name, "ABCDEFGHIJKLMNOPQRSTUVWXYZ_") == end);
+}
+
 /*
  * Returns @text with the password of each URL replaced by an undefined variable, so that a replay
  * asks for it; or NULL if it has none.
@@ -234,7 +243,7 @@ static char *without_url_passwords(const char *text)
 		const char *colon = at ? memchr(user, ':', (size_t)(at - user)) : NULL;
 
 		p = user;
-		if (!colon || colon[1] == '$')
+		if (!colon || is_variable(colon + 1, at))
 			continue;
 		text__add(&t, "%.*s${password}", (int)(colon + 1 - copied), copied);
 		copied = at;

@@ -124,6 +124,7 @@ void parse_check_command(struct reader *r, struct pos pos, const char *command)
 {
 	_cleanup_free_ char **argv = NULL;
 	_cleanup_free_ char *word = argv__find_operator(command);
+	_cleanup_free_ char *expansion = argv__find_expansion(command);
 
 	if (argv__split(command, &argv) <= 0)
 		reader__error(r, pos, "`%.64s`: empty command or unterminated quote", command);
@@ -132,6 +133,11 @@ void parse_check_command(struct reader *r, struct pos pos, const char *command)
 			r, pos,
 			"`%.64s` would be an argument, because the command runs without a shell; expected `sh: true` or sh -c '...', or quotes if it is an argument",
 			word);
+	else if (expansion)
+		reader__error(
+			r, pos,
+			"`%.64s` would not be expanded, because the command runs without a shell; expected `sh: true` or sh -c '...', or single quotes if it is meant literally",
+			expansion);
 	else if (starts_with_assignment(command))
 		reader__error(
 			r, pos,

@@ -319,8 +319,8 @@ static void set_status_error(int status, const struct match_result *match, struc
 		response__fail(a, OUTCOME_UNKNOWN, CAUSE_OTHER,
 			       "the command was killed by signal %d", WTERMSIG(status));
 	else if (WEXITSTATUS(status))
-		response__error(a, OUTCOME_UNKNOWN, "exit status %d: %.90s", WEXITSTATUS(status),
-				match->line);
+		response__error(a, OUTCOME_UNKNOWN, "exit status %d%s%.90s", WEXITSTATUS(status),
+				*match->line ? ": " : "", match->line);
 	else
 		set_no_match_error(match, a);
 }

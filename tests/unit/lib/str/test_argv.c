@@ -108,6 +108,27 @@ static void test_operators(void **state)
 	}
 }
 
+static void test_expansions(void **state)
+{
+	static const char *const cases[][2] = {
+		{"curl -H \"Authorization: Bearer $TOKEN\" web", "$TOKEN"},
+		{"test $(cat n) = 0", "$(cat"},
+		{"cat $HOME/n", "$HOME"},
+		{"awk '{ print $NF }' log", NULL},
+		{"echo \\$HOME \"\\$HOME\"", NULL},
+		{"sh -c \"echo $HOME\"", NULL},
+		{"redis-cli -a pa$SS xread streams s $", NULL},
+		{"mongosh --eval \"db.n.find({n: {$gt: 1}})\"", NULL},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		_cleanup_free_ char *word = argv__find_expansion(cases[i][0]);
+
+		assert_string_equal(word ?: "", cases[i][1] ?: "");
+	}
+}
+
 /* Any input either splits or fails. The sanitizers check the writes. */
 static void test_any_text(void **state)
 {
@@ -139,7 +160,7 @@ int main(void)
 		cmocka_unit_test(test_blanks),	    cmocka_unit_test(test_quotes),
 		cmocka_unit_test(test_backslashes), cmocka_unit_test(test_no_expansion),
 		cmocka_unit_test(test_unfinished),  cmocka_unit_test(test_any_text),
-		cmocka_unit_test(test_operators),
+		cmocka_unit_test(test_expansions),  cmocka_unit_test(test_operators),
 	};
 
 	return cmocka_run_group_tests_name("argv", tests, NULL, NULL);
