@@ -146,8 +146,9 @@ struct chaos_rate {
 	__u64 burst_bytes;		/* bytes that pass at once after an idle period */
 	__u64 queue_bytes;		/* length of the queue; 0: queue_ns limits it */
 	__u64 queue_ns;			/* maximum queueing delay; 0: no limit */
+	__u64 per_sender;		/* 1: the edges of a sender share the state of the rule */
 };
-_Static_assert(sizeof(struct chaos_rate) == 40, "ABI");
+_Static_assert(sizeof(struct chaos_rate) == 48, "ABI");
 
 enum chaos_reset_to {
 	CHAOS_RESET_SENDER = 1 << 0,

@@ -8,12 +8,13 @@
 #include "stream_offset.h"
 #include "rule.h"
 
-static __always_inline struct rule_state *rule_state__get(__u32 rule_id,
-							  const struct packet_meta *meta)
+static __always_inline struct rule_state *rule_state__get(const struct fault_ctx *f)
 {
-	struct chaos_rule_state_key key = {.rule = rule_id,
-					   .src_endpoint = meta->src.endpoint,
-					   .dst_endpoint = meta->dst.endpoint};
+	struct chaos_rule_state_key key = {.rule = f->rule_id,
+					   .src_endpoint = f->meta->src.endpoint,
+					   .dst_endpoint = f->rule->rate.per_sender
+								   ? CHAOS_ENDPOINT_OTHER
+								   : f->meta->dst.endpoint};
 	struct rule_state *state = rule_state__lookup(&key);
 
 	if (!state)
@@ -106,7 +107,7 @@ static __always_inline int rule__apply(__u32 rule_id, __u32 i, __u64 now_ns, __u
 		rule__init_draws(&f, now_ns - t0_ns, window);
 		drop = loss__decide_stateless(&f);
 	} else {
-		f.state = rule_state__get(rule_id, f.meta);
+		f.state = rule_state__get(&f);
 		if (!f.state || !rule_state__advance(&f, window, original__applied(i)))
 			return RULE_NONE;
 		rule__init_draws(&f, now_ns - t0_ns, window);

@@ -718,6 +718,9 @@ spec:
                                       http2:
                                         type: boolean
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
+                                      follow_redirects:
+                                        type: boolean
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -799,6 +802,9 @@ spec:
                                       http2:
                                         type: boolean
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
+                                      follow_redirects:
+                                        type: boolean
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -880,6 +886,9 @@ spec:
                                       http2:
                                         type: boolean
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
+                                      follow_redirects:
+                                        type: boolean
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -966,6 +975,9 @@ spec:
                                       http2:
                                         type: boolean
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
+                                      follow_redirects:
+                                        type: boolean
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -1047,6 +1059,9 @@ spec:
                                       http2:
                                         type: boolean
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
+                                      follow_redirects:
+                                        type: boolean
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -1133,6 +1148,9 @@ spec:
                                       http2:
                                         type: boolean
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
+                                      follow_redirects:
+                                        type: boolean
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -1214,6 +1232,9 @@ spec:
                                       http2:
                                         type: boolean
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
+                                      follow_redirects:
+                                        type: boolean
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -1295,6 +1316,9 @@ spec:
                                       http2:
                                         type: boolean
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
+                                      follow_redirects:
+                                        type: boolean
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -1381,6 +1405,9 @@ spec:
                                       http2:
                                         type: boolean
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
+                                      follow_redirects:
+                                        type: boolean
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -1462,6 +1489,9 @@ spec:
                                       http2:
                                         type: boolean
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
+                                      follow_redirects:
+                                        type: boolean
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -1548,6 +1578,9 @@ spec:
                                       http2:
                                         type: boolean
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
+                                      follow_redirects:
+                                        type: boolean
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -1629,6 +1662,9 @@ spec:
                                       http2:
                                         type: boolean
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
+                                      follow_redirects:
+                                        type: boolean
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -1710,6 +1746,9 @@ spec:
                                       http2:
                                         type: boolean
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
+                                      follow_redirects:
+                                        type: boolean
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -1796,6 +1835,9 @@ spec:
                                       http2:
                                         type: boolean
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
+                                      follow_redirects:
+                                        type: boolean
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -1877,6 +1919,9 @@ spec:
                                       http2:
                                         type: boolean
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
+                                      follow_redirects:
+                                        type: boolean
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -1958,6 +2003,9 @@ spec:
                                       http2:
                                         type: boolean
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
+                                      follow_redirects:
+                                        type: boolean
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -2044,6 +2092,9 @@ spec:
                                       http2:
                                         type: boolean
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
+                                      follow_redirects:
+                                        type: boolean
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -2125,6 +2176,9 @@ spec:
                                       http2:
                                         type: boolean
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
+                                      follow_redirects:
+                                        type: boolean
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -2209,6 +2263,9 @@ spec:
                                   http2:
                                     type: boolean
                                     description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
+                                  follow_redirects:
+                                    type: boolean
+                                    description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Default: false."
                                   body: {minLength: 1, type: string, description: Request body.}
                                   status:
                                     minItems: 1
@@ -3270,6 +3327,10 @@ spec:
                             minimum: 0
                             x-kubernetes-int-or-string: true
                             description: "Queue limit, in bytes or as the maximum queueing delay. Default: 1s."
+                          per:
+                            type: string
+                            enum: [pair, sender]
+                            description: "What has this bandwidth: each pair of a sender and a receiver, like a link, or each sender, like its network device. Default: pair."
                         required: [bandwidth]
                         pattern: "^ *[0-9]+(\\.[0-9]+)? ?([kKmMgGtT][iI]?)?([bB][iI][tT]|[bB][pP][sS])(\\.\\.[0-9]+(\\.[0-9]+)? ?([kKmMgGtT][iI]?)?([bB][iI][tT]|[bB][pP][sS]))? *$"
                         x-kubernetes-preserve-unknown-fields: true
@@ -3658,6 +3719,9 @@ spec:
                               http2:
                                 type: boolean
                                 description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
+                              follow_redirects:
+                                type: boolean
+                                description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Default: false."
                               body: {minLength: 1, type: string, description: Request body.}
                               status:
                                 minItems: 1
@@ -4232,6 +4296,9 @@ spec:
                           http2:
                             type: boolean
                             description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
+                          follow_redirects:
+                            type: boolean
+                            description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Default: false."
                           body: {minLength: 1, type: string, description: Request body.}
                           status:
                             minItems: 1

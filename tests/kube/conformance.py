@@ -218,6 +218,17 @@ def reject_row(g):
     return "NetworkChaos", spec, "ConnectionRefusedError", measure
 
 
+def shared_rate_row(g):
+    """At 4 kB/s, the last of 15 datagrams waits for more than 3 s. With a rate for each of the three pairs, it would wait for 1 s."""
+
+    def measure(g):
+        latencies = g.datagrams(COUNT * len(PAIRS))
+        return max(x for (sender, _), v in latencies.items() if sender == "a1" for x in v) > 3
+
+    spec = {"action": "bandwidth", "mode": "all", "selector": g.selector(role="a1"), **ACTIONS["bandwidth"][0]}
+    return "NetworkChaos", spec, True, measure
+
+
 def http_row(target, fault):
     """The proxy of each selected pod applies the fault, so a delay between two of them applies twice."""
 
@@ -268,6 +279,7 @@ ROWS = [http_row(*r) for r in itertools.product(("Request", "Response"), ("abort
     from_a1("targetDevice", lambda g: {"direction": "from", "targetDevice": "eth0", "target": {"mode": "all", "selector": g.selector(role="o")}},
             [("o", "a1")]),
     ("partitionBehavior reject", reject_row),
+    ("bandwidth is shared by all receivers", shared_rate_row),
 ] + [matrix_row(*r) for r in itertools.product(ACTIONS, ("to", "from", "both"), (False, True), (("a1",), ("a1", "a2")))]
 
 

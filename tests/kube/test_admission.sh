@@ -59,6 +59,7 @@ net 'action: delay, delay: {latency: 50s, jitter: 5s}' 'more than 60s'
 net 'action: delay, delay: {latency: 0s, reorder: {reorder: "5"}}' 'requires a delay'
 net 'action: netem, rate: {rate: 0mbps}' 'spec.rate.rate'
 net 'action: partition, duration: 0s' 'out of range'
+net 'action: partition, device: lo' 'within a pod'
 net 'action: partition, value: "2"' 'take none'
 net 'action: partition, targetDevice: eth0' 'without .target'
 net 'action: partition, target: {mode: fixed, selector: {}}' 'need .value'
@@ -87,6 +88,8 @@ row HTTPChaos "$http" 'needs either'
 row HTTPChaos "$http, abort: true, delay: 1s" 'needs either'
 row HTTPChaos "$http, abort: true, path: '/*/a/*'" 'spec.path'
 row HTTPChaos "$http, abort: true, request_headers: {a: b, c: d}" 'spec.request_headers'
+row HTTPChaos "$http, abort: true, request_headers: {Accept: '*/*'}" 'spec.request_headers'
+row HTTPChaos "$http, abort: true, request_headers: {a: ''}" 'spec.request_headers'
 for field in 'replace: {code: 503}' 'patch: {headers: [[a, b]]}' 'code: 200' 'response_headers: {a: b}' 'tls: {secretName: a}'; do
 	row HTTPChaos "$http, abort: true, $field" "spec.${field%%:*}.*not supported"
 done
@@ -97,6 +100,7 @@ done
 for bad in '61 * * * *' '* 24 * * *' '* * 0 * *' '* * * * 8' '* * * *' '*/0 * * * *' @often; do
 	cron "$bad" 'spec.schedule'
 done
+row Schedule "schedule: '@every 0m0s', type: PodChaos, podChaos: {$all, action: pod-kill}" 'the interval is 0'
 row Schedule "schedule: '@daily', type: PodChaos" 'needs .podChaos'
 row Schedule "schedule: '@daily', type: PodChaos, podChaos: {$all, action: pod-kil}" 'podChaos.action'
 row Schedule "schedule: '@daily', type: StressChaos, stressChaos: {}" 'spec.type'

@@ -23,7 +23,7 @@ install -d -o postgres pg
 as_postgres "$bin/initdb" -D pg -U postgres --no-sync --locale=C -A trust >initdb.log 2>&1
 echo 'host all all all trust' >>pg/pg_hba.conf
 as_postgres "$bin/postgres" --single -F -D pg >>initdb.log 2>&1 <<<'create table plain (id text); create table keyed (id text unique)'
-mkdir www && echo '{"pending": 0, "stuck": 2}' >www/state
+mkdir -p www/dir && echo '{"pending": 0, "stuck": 2}' >www/state
 
 cat >e.yaml <<END
 apiVersion: netchaos.dev/v1alpha1
@@ -74,6 +74,9 @@ invariant pending "http: 'http://web:8080/state', value: '\"pending\": ([0-9]+)'
 invariant stuck "http: 'http://web:8080/state', value: '\"stuck\": ([0-9]+)', expect: '<= 1'"
 invariant pattern "http: 'http://web:8080/state', ok: balanced"
 invariant error-page "http: 'http://web:8080/absent', ok: '.'"
+# The server redirects the name of a directory to its listing.
+invariant redirected "http: {url: 'http://web:8080/dir', follow_redirects: true}"
+invariant not-followed "http: 'http://web:8080/dir'"
 invariant refused "http: 'http://web:9/'"
 invariant status-1 "command: 'false'"
 invariant status-127 "command: absent-program, sh: true"
@@ -113,6 +116,8 @@ pending pass
 stuck fail
 pattern fail
 error-page unknown
+redirected pass
+not-followed fail
 refused unknown
 status-1 fail
 status-127 unknown

@@ -425,6 +425,8 @@ spec:
                   message: "only action partition uses `partitionBehavior`"
                 - rule: "has(self.target) || !has(self.targetDevice) || self.targetDevice == ''"
                   message: "`targetDevice` without `target`"
+                - rule: "(!has(self.device) || self.device != 'lo') && (!has(self.targetDevice) || self.targetDevice != 'lo')"
+                  message: "traffic within a pod cannot be selected by the device `lo`; expected another, e.g. eth0"
                 - rule: "!(has(self.delay) || has(self.loss) || has(self.duplicate) || has(self.corrupt) || has(self.rate)) || has(self.rate) || has(self.loss) && double(self.loss.loss) > 0.0 || has(self.duplicate) && double(self.duplicate.duplicate) > 0.0 || has(self.corrupt) && double(self.corrupt.corrupt) > 0.0 || has(self.delay) && (duration(self.delay.latency) > duration('0s') || has(self.delay.jitter) && duration(self.delay.jitter) > duration('0s'))"
                   message: "all percentages and durations are 0, so the fault has no effect"
               type: object
@@ -464,6 +466,7 @@ spec:
                 schedule:
                   pattern: "^((CRON_)?TZ=[^ ]+ +)?(@(yearly|annually|monthly|weekly|daily|midnight|hourly)|@every ([0-9]+(\\.[0-9]*)?(ms|s|m|h))+| *(([*?]|([0-5]?[0-9])(-([0-5]?[0-9]))?)(/0*[1-9][0-9]*)?(,([*?]|([0-5]?[0-9])(-([0-5]?[0-9]))?)(/0*[1-9][0-9]*)?)* +){1,2}([*?]|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/0*[1-9][0-9]*)?(,([*?]|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/0*[1-9][0-9]*)?)* +([*?]|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/0*[1-9][0-9]*)?(,([*?]|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/0*[1-9][0-9]*)?)* +([*?]|(0?[1-9]|1[0-2]|(?i:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))(-(0?[1-9]|1[0-2]|(?i:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)))?)(/0*[1-9][0-9]*)?(,([*?]|(0?[1-9]|1[0-2]|(?i:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))(-(0?[1-9]|1[0-2]|(?i:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)))?)(/0*[1-9][0-9]*)?)* +([*?]|(0?[0-6]|(?i:sun|mon|tue|wed|thu|fri|sat))(-(0?[0-6]|(?i:sun|mon|tue|wed|thu|fri|sat)))?)(/0*[1-9][0-9]*)?(,([*?]|(0?[0-6]|(?i:sun|mon|tue|wed|thu|fri|sat))(-(0?[0-6]|(?i:sun|mon|tue|wed|thu|fri|sat)))?)(/0*[1-9][0-9]*)?)* *)$"
                   minLength: 1
+                  maxLength: 256
                   type: string
                   description: "Cron expression, or `@every 10m`."
                 type:
@@ -877,6 +880,8 @@ spec:
                       message: "only action partition uses `partitionBehavior`"
                     - rule: "has(self.target) || !has(self.targetDevice) || self.targetDevice == ''"
                       message: "`targetDevice` without `target`"
+                    - rule: "(!has(self.device) || self.device != 'lo') && (!has(self.targetDevice) || self.targetDevice != 'lo')"
+                      message: "traffic within a pod cannot be selected by the device `lo`; expected another, e.g. eth0"
                     - rule: "!(has(self.delay) || has(self.loss) || has(self.duplicate) || has(self.corrupt) || has(self.rate)) || has(self.rate) || has(self.loss) && double(self.loss.loss) > 0.0 || has(self.duplicate) && double(self.duplicate.duplicate) > 0.0 || has(self.corrupt) && double(self.corrupt.corrupt) > 0.0 || has(self.delay) && (duration(self.delay.latency) > duration('0s') || has(self.delay.jitter) && duration(self.delay.jitter) > duration('0s'))"
                       message: "all percentages and durations are 0, so the fault has no effect"
                   type: object
@@ -1255,7 +1260,7 @@ spec:
                       type: string
                       description: "Method of the request. By default, all methods match."
                     request_headers:
-                      additionalProperties: {type: string}
+                      additionalProperties: {pattern: "^[^*]+$", maxLength: 96, type: string}
                       maxProperties: 1
                       type: object
                       description: One header that the request must have.
@@ -1361,6 +1366,7 @@ spec:
                               schedule:
                                 pattern: "^@every ([0-9]+(\\.[0-9]*)?(ms|s|m|h))+$"
                                 minLength: 1
+                                maxLength: 256
                                 type: string
                                 description: "Interval, e.g. `@every 10m`."
                               type:
@@ -1790,6 +1796,8 @@ spec:
                                     message: "only action partition uses `partitionBehavior`"
                                   - rule: "has(self.target) || !has(self.targetDevice) || self.targetDevice == ''"
                                     message: "`targetDevice` without `target`"
+                                  - rule: "(!has(self.device) || self.device != 'lo') && (!has(self.targetDevice) || self.targetDevice != 'lo')"
+                                    message: "traffic within a pod cannot be selected by the device `lo`; expected another, e.g. eth0"
                                   - rule: "!(has(self.delay) || has(self.loss) || has(self.duplicate) || has(self.corrupt) || has(self.rate)) || has(self.rate) || has(self.loss) && double(self.loss.loss) > 0.0 || has(self.duplicate) && double(self.duplicate.duplicate) > 0.0 || has(self.corrupt) && double(self.corrupt.corrupt) > 0.0 || has(self.delay) && (duration(self.delay.latency) > duration('0s') || has(self.delay.jitter) && duration(self.delay.jitter) > duration('0s'))"
                                     message: "all percentages and durations are 0, so the fault has no effect"
                                 type: object
@@ -2188,7 +2196,7 @@ spec:
                                     type: string
                                     description: "Method of the request. By default, all methods match."
                                   request_headers:
-                                    additionalProperties: {type: string}
+                                    additionalProperties: {pattern: "^[^*]+$", maxLength: 96, type: string}
                                     maxProperties: 1
                                     type: object
                                     description: One header that the request must have.
@@ -2267,6 +2275,8 @@ spec:
                                 message: "type DNSChaos needs `dnsChaos`"
                               - rule: "self.type != 'HTTPChaos' || has(self.httpChaos)"
                                 message: "type HTTPChaos needs `httpChaos`"
+                              - rule: "!self.schedule.matches('@every (0+([.]0*)?[a-z]+)+$')"
+                                message: "the interval is 0; expected e.g. `@every 10m`"
                             type: object
                             description: Repeats a fault until the deadline.
                           task:
@@ -2796,6 +2806,8 @@ spec:
                                 message: "only action partition uses `partitionBehavior`"
                               - rule: "has(self.target) || !has(self.targetDevice) || self.targetDevice == ''"
                                 message: "`targetDevice` without `target`"
+                              - rule: "(!has(self.device) || self.device != 'lo') && (!has(self.targetDevice) || self.targetDevice != 'lo')"
+                                message: "traffic within a pod cannot be selected by the device `lo`; expected another, e.g. eth0"
                               - rule: "!(has(self.delay) || has(self.loss) || has(self.duplicate) || has(self.corrupt) || has(self.rate)) || has(self.rate) || has(self.loss) && double(self.loss.loss) > 0.0 || has(self.duplicate) && double(self.duplicate.duplicate) > 0.0 || has(self.corrupt) && double(self.corrupt.corrupt) > 0.0 || has(self.delay) && (duration(self.delay.latency) > duration('0s') || has(self.delay.jitter) && duration(self.delay.jitter) > duration('0s'))"
                                 message: "all percentages and durations are 0, so the fault has no effect"
                             type: object
@@ -3183,7 +3195,7 @@ spec:
                                 type: string
                                 description: "Method of the request. By default, all methods match."
                               request_headers:
-                                additionalProperties: {type: string}
+                                additionalProperties: {pattern: "^[^*]+$", maxLength: 96, type: string}
                                 maxProperties: 1
                                 type: object
                                 description: One header that the request must have.
@@ -3298,6 +3310,8 @@ spec:
                   message: "type HTTPChaos needs `httpChaos`"
                 - rule: "self.type != 'Workflow' || has(self.workflow)"
                   message: "type Workflow needs `workflow`"
+                - rule: "!self.schedule.matches('@every (0+([.]0*)?[a-z]+)+$')"
+                  message: "the interval is 0; expected e.g. `@every 10m`"
               type: object
               description: Creates a fault or a Workflow on a schedule.
               # END chaos
@@ -3369,6 +3383,7 @@ spec:
                           schedule:
                             pattern: "^@every ([0-9]+(\\.[0-9]*)?(ms|s|m|h))+$"
                             minLength: 1
+                            maxLength: 256
                             type: string
                             description: "Interval, e.g. `@every 10m`."
                           type:
@@ -3795,6 +3810,8 @@ spec:
                                 message: "only action partition uses `partitionBehavior`"
                               - rule: "has(self.target) || !has(self.targetDevice) || self.targetDevice == ''"
                                 message: "`targetDevice` without `target`"
+                              - rule: "(!has(self.device) || self.device != 'lo') && (!has(self.targetDevice) || self.targetDevice != 'lo')"
+                                message: "traffic within a pod cannot be selected by the device `lo`; expected another, e.g. eth0"
                               - rule: "!(has(self.delay) || has(self.loss) || has(self.duplicate) || has(self.corrupt) || has(self.rate)) || has(self.rate) || has(self.loss) && double(self.loss.loss) > 0.0 || has(self.duplicate) && double(self.duplicate.duplicate) > 0.0 || has(self.corrupt) && double(self.corrupt.corrupt) > 0.0 || has(self.delay) && (duration(self.delay.latency) > duration('0s') || has(self.delay.jitter) && duration(self.delay.jitter) > duration('0s'))"
                                 message: "all percentages and durations are 0, so the fault has no effect"
                             type: object
@@ -4182,7 +4199,7 @@ spec:
                                 type: string
                                 description: "Method of the request. By default, all methods match."
                               request_headers:
-                                additionalProperties: {type: string}
+                                additionalProperties: {pattern: "^[^*]+$", maxLength: 96, type: string}
                                 maxProperties: 1
                                 type: object
                                 description: One header that the request must have.
@@ -4260,6 +4277,8 @@ spec:
                             message: "type DNSChaos needs `dnsChaos`"
                           - rule: "self.type != 'HTTPChaos' || has(self.httpChaos)"
                             message: "type HTTPChaos needs `httpChaos`"
+                          - rule: "!self.schedule.matches('@every (0+([.]0*)?[a-z]+)+$')"
+                            message: "the interval is 0; expected e.g. `@every 10m`"
                         type: object
                         description: Repeats a fault until the deadline.
                       task:
@@ -4779,6 +4798,8 @@ spec:
                             message: "only action partition uses `partitionBehavior`"
                           - rule: "has(self.target) || !has(self.targetDevice) || self.targetDevice == ''"
                             message: "`targetDevice` without `target`"
+                          - rule: "(!has(self.device) || self.device != 'lo') && (!has(self.targetDevice) || self.targetDevice != 'lo')"
+                            message: "traffic within a pod cannot be selected by the device `lo`; expected another, e.g. eth0"
                           - rule: "!(has(self.delay) || has(self.loss) || has(self.duplicate) || has(self.corrupt) || has(self.rate)) || has(self.rate) || has(self.loss) && double(self.loss.loss) > 0.0 || has(self.duplicate) && double(self.duplicate.duplicate) > 0.0 || has(self.corrupt) && double(self.corrupt.corrupt) > 0.0 || has(self.delay) && (duration(self.delay.latency) > duration('0s') || has(self.delay.jitter) && duration(self.delay.jitter) > duration('0s'))"
                             message: "all percentages and durations are 0, so the fault has no effect"
                         type: object
@@ -5166,7 +5187,7 @@ spec:
                             type: string
                             description: "Method of the request. By default, all methods match."
                           request_headers:
-                            additionalProperties: {type: string}
+                            additionalProperties: {pattern: "^[^*]+$", maxLength: 96, type: string}
                             maxProperties: 1
                             type: object
                             description: One header that the request must have.
@@ -5739,7 +5760,7 @@ spec:
                   type: string
                   description: "Method of the request. By default, all methods match."
                 request_headers:
-                  additionalProperties: {type: string}
+                  additionalProperties: {pattern: "^[^*]+$", maxLength: 96, type: string}
                   maxProperties: 1
                   type: object
                   description: One header that the request must have.

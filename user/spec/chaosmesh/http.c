@@ -8,6 +8,7 @@
 #include "lib/memory.h"
 
 #include <jansson.h>
+#include <string.h>
 
 static const char *const targets[] = {"Request", "Response", NULL};
 
@@ -20,8 +21,14 @@ static void read_headers(struct reader *r, const struct yaml_node *n, void *fiel
 		return;
 	if (n->n > 2)
 		reader__error(r, n->pos, "%zu headers; expected one at most", n->n / 2);
-	else if (n->n && n->items[1]->kind == YAML_SCALAR)
-		*header = xasprintf("%s:%s", n->items[0]->text, n->items[1]->text);
+	if (n->n != 2 || n->items[1]->kind != YAML_SCALAR)
+		return;
+	/* Chaos Mesh compares the whole value, but to `match.http` these would be wildcards. */
+	if (!*n->items[1]->text || strchr(n->items[1]->text, '*'))
+		reader__invalid(
+			r, n->items[1],
+			"cannot be matched; expected a value that is not empty and has no `*`");
+	*header = xasprintf("%s:%s", n->items[0]->text, n->items[1]->text);
 }
 
 #define NO_REWRITE "`abort` or `delay`: requests and responses cannot be modified"
@@ -45,7 +52,8 @@ static const struct option_def http_options[] = {
 	      .help = "Method of the request. By default, all methods match."),
 	FIELD("request_headers", CUSTOM, chaosmesh_fault, http.header, .parse = read_headers,
 	      .unit = "headers, e.g. {name: value}", .value_type = OPTION_TEXT, .forms = FORM_NAMED,
-	      .items_max = 1, .help = "One header that the request must have."),
+	      .items_max = 1, .hi = 96, .pattern = "^[^*]+$",
+	      .help = "One header that the request must have."),
 	OPTION("replace", UNSUPPORTED, .forms = FORM_MAP, .alternative = NO_REWRITE),
 	OPTION("patch", UNSUPPORTED, .forms = FORM_MAP, .alternative = NO_REWRITE),
 	OPTION("code", UNSUPPORTED, .forms = FORM_SCALAR, .value_type = OPTION_UINT,

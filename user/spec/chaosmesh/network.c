@@ -277,9 +277,14 @@ static void read_direction(struct reader *r, const struct yaml_node *n, void *fi
 		*(enum direction *)field = DIRECTION_TO + (unsigned int)i;
 }
 
+#define NO_LOOPBACK \
+	"traffic within a pod cannot be selected by the device `lo`; expected another, e.g. eth0"
+
 static void read_device(struct reader *r, const struct yaml_node *n, void *pods)
 {
-	if (n->kind != YAML_SCALAR || *n->text)
+	if (yaml__is(n, "lo"))
+		reader__error(r, n->pos, NO_LOOPBACK);
+	else if (n->kind != YAML_SCALAR || *n->text)
 		parse_query_key(r, n, SELECTOR_KEY_POD_DEVICE, pods);
 }
 
@@ -348,6 +353,8 @@ static const struct cel_rule spec_rules[] = {
 	 "only action partition uses `partitionBehavior`"},
 	{"has(self.target) || !has(self.targetDevice) || self.targetDevice == ''",
 	 "`targetDevice` without `target`"},
+	{"(!has(self.device) || self.device != 'lo') && (!has(self.targetDevice) || self.targetDevice != 'lo')",
+	 NO_LOOPBACK},
 	{"!" ANY_NETEM " || has(self.rate) || " IS_SET("loss") " || " IS_SET("duplicate") " || " IS_SET("corrupt")
 	 " || has(self.delay) && (duration(self.delay.latency) > duration('0s')"
 	 " || has(self.delay.jitter) && duration(self.delay.jitter) > duration('0s'))",
@@ -561,12 +568,13 @@ static json_t *bytes(unsigned int n, unsigned int min)
 	return n ? json_integer(n < min ? min : n) : NULL;
 }
 
+/* Chaos Mesh shapes with a qdisc on the sending pod, which all its receivers share. */
 static void put_rate(struct yaml *y, struct yaml_node *f, const struct chaosmesh_rate *rate)
 {
 	if (rate->at)
 		yaml__put_json(y, f, "rate", rate->at->pos,
-			       json_pack("{s:s,s:o*,s:o*}", "bandwidth", rate->rate, "burst",
-					 bytes(rate->buffer, 0), "queue",
+			       json_pack("{s:s,s:s,s:o*,s:o*}", "bandwidth", rate->rate, "per",
+					 "sender", "burst", bytes(rate->buffer, 0), "queue",
 					 bytes(rate->limit, QUEUE_MIN_BYTES)));
 }
 
@@ -581,9 +589,9 @@ static void add_peak(struct chaosmesh_output *out, const struct chaosmesh_fault 
 	put_sides(sides, c, n);
 	f = yaml__from_json(out->y, c->pos, sides);
 	yaml__put_json(out->y, f, "rate", rate->at->pos,
-		       json_pack("{s:o,s:o*}", "bandwidth",
-				 json_sprintf("%" PRIu64 "bit", rate->peak_bits), "burst",
-				 bytes(rate->min_burst, 0)));
+		       json_pack("{s:o,s:s,s:o*}", "bandwidth",
+				 json_sprintf("%" PRIu64 "bit", rate->peak_bits), "per", "sender",
+				 "burst", bytes(rate->min_burst, 0)));
 	yaml__add(out->faults, f);
 }
 

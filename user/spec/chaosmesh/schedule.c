@@ -73,9 +73,12 @@ static const char *const policies[] = {"Forbid", "Allow", NULL};
 	CRON_FIELD("0?[1-9]|1[0-2]|(?i:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)") " +" \
 	CRON_FIELD("0?[0-6]|(?i:sun|mon|tue|wed|thu|fri|sat)") " *)$"
 
+#define EVERY_RULE \
+	{"!self.schedule.matches('@every (0+([.]0*)?[a-z]+)+$')", "the interval is 0; expected e.g. `@every 10m`"}
+
 #define SCHEDULE_OPTIONS(types, regex, text) \
 	FIELD("schedule", CUSTOM, chaosmesh_schedule, every_ns, .required = true, \
-	      .parse = read_every, .value_type = OPTION_STRING, .pattern = (regex), .help = (text)), \
+	      .parse = read_every, .value_type = OPTION_STRING, .hi = 256, .pattern = (regex), .help = (text)), \
 	FIELD("type", CUSTOM, chaosmesh_schedule, type, .required = true, \
 	      .parse = chaosmesh__read_type, .choices = (types), \
 	      .help = "Kind of the object to create."), \
@@ -97,6 +100,7 @@ static const struct option_def schedule_options[] = {
 static const struct cel_rule schedule_rules[] = {
 	CHAOSMESH_KIND_RULES("type"),
 	CHAOSMESH_NEEDS("type", "Workflow", "workflow"),
+	EVERY_RULE,
 	{0},
 };
 const struct option_table chaosmesh_schedule_table =
@@ -106,16 +110,25 @@ const struct option_table chaosmesh_schedule_table =
 static const struct option_def step_options[] = {
 	SCHEDULE_OPTIONS(schedule_types + 1, "^" CRON_EVERY "$", "Interval, e.g. `@every 10m`."),
 };
-static const struct cel_rule step_rules[] = {CHAOSMESH_KIND_RULES("type"), {0}};
+static const struct cel_rule step_rules[] = {CHAOSMESH_KIND_RULES("type"), EVERY_RULE, {0}};
 const struct option_table chaosmesh_step_schedule_table = KEYS(
 	"a Schedule", "Repeats a fault until the deadline.", step_options, .rules = step_rules);
+
+/* A kill is over at once, so it never delays or overlaps the next one. */
+static int64_t occurrence_length(const struct chaosmesh_schedule *s,
+				 const struct chaosmesh_fault *c)
+{
+	if (c->kind == CHAOSMESH_POD && c->pod.action != POD_FAILURE)
+		return s->every_ns < CHAOSMESH_KILL_NS ? s->every_ns : CHAOSMESH_KILL_NS;
+	return c->duration_ns;
+}
 
 /* As with the cron library of Chaos Mesh, the first fault starts one period after the creation. */
 static void emit_schedule(struct chaosmesh_output *out, const struct yaml_node *n,
 			  const struct chaosmesh_schedule *s, const struct chaosmesh_fault *c,
 			  const struct chaosmesh_timing *step_timing)
 {
-	const int64_t duration = chaosmesh_fault__duration(c);
+	const int64_t duration = occurrence_length(s, c);
 	struct chaosmesh_timing t = {.at_ns = step_timing->at_ns + s->every_ns,
 				     .for_ns = duration,
 				     .step = step_timing->step};

@@ -163,8 +163,9 @@ void chaosmesh_check__emit(struct chaosmesh_output *out, const struct chaosmesh_
 	json_object_set_new(probe, "name", json_string_nocheck(unique));
 	if (out->r->ctx->scope != EXPERIMENT_LOCAL)
 		json_object_set_new(probe, "endpoints", json_string(CHAOSMESH_CHECK_ENDPOINT));
-	http = json_pack("{s:s,s:s*,s:s*,s:o*,s:s}", "url", c->url, "method", c->method, "body",
-			 c->body, "headers", headers(c->headers), "status", c->status);
+	http = json_pack("{s:s,s:s*,s:s*,s:o*,s:s,s:b}", "url", c->url, "method", c->method, "body",
+			 c->body, "headers", headers(c->headers), "status", c->status,
+			 "follow_redirects", true);
 	json_object_set_new(probe, "http", http);
 	json_object_set_new(probe, "every", chaosmesh__duration_json(c->interval_s * NS_PER_S));
 	json_object_set_new(probe, "timeout", chaosmesh__duration_json(c->timeout_s * NS_PER_S));

@@ -111,6 +111,7 @@ struct rate_limit {
 	uint64_t burst_bytes; /* size of the token bucket */
 	uint64_t queue_bytes; /* 0: use queue_ns */
 	int64_t queue_ns;     /* queue limit, as the maximum queueing delay */
+	enum { RATE_PER_PAIR, RATE_PER_SENDER } per;
 };
 
 enum reset_ends { RESET_BOTH, RESET_SENDER, RESET_RECEIVER };

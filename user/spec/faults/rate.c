@@ -38,6 +38,8 @@ static void read_queue(struct reader *r, const struct yaml_node *n, void *obj)
 		"is not a valid queue; expected bytes, e.g. 64kb, or a queueing delay, e.g. 50ms");
 }
 
+static const char *const per_names[] = {"pair", "sender", NULL};
+
 static const struct option_def options[] = {
 	FIELD("bandwidth", BANDWIDTH, rate_limit, bytes_per_s, .required = true,
 	      .help = "Bandwidth limit."),
@@ -47,6 +49,8 @@ static const struct option_def options[] = {
 	OPTION("queue", CUSTOM, .parse = read_queue, .value_type = OPTION_SIZE,
 	       .pattern = "^ *[0-9]+(\\.[0-9]+)? ?[a-zA-Z]* *$", .example = "64kb", .def = "1s",
 	       .help = "Queue limit, in bytes or as the maximum queueing delay."),
+	FIELD("per", ENUM, rate_limit, per, .choices = per_names, .def = "pair",
+	      .help = "What has this bandwidth: each pair of a sender and a receiver, like a link, or each sender, like its network device."),
 };
 
 static void defaults(struct fault *f)
@@ -65,6 +69,8 @@ static void describe(const struct fault *f, struct text *t)
 	text__add(t, " queue %s",
 		  r->queue_bytes ? units__format_size(r->queue_bytes, buf, sizeof(buf))
 				 : units__format_duration(r->queue_ns, buf, sizeof(buf)));
+	if (r->per == RATE_PER_SENDER)
+		text__add(t, " per sender");
 }
 
 static int compile(const struct fault *f, struct fault_compilation *c)
@@ -74,7 +80,8 @@ static int compile(const struct fault *f, struct fault_compilation *c)
 	c->rule->rate = (struct chaos_rate){.bytes_per_s = fault_rule__param(&r->bytes_per_s),
 					    .burst_bytes = r->burst_bytes,
 					    .queue_bytes = r->queue_bytes,
-					    .queue_ns = (__u64)r->queue_ns};
+					    .queue_ns = (__u64)r->queue_ns,
+					    .per_sender = r->per == RATE_PER_SENDER};
 	return 0;
 }
 
@@ -95,7 +102,7 @@ const struct fault_type fault_type__rate = {
 	.describe = describe,
 	.compile = compile,
 	.forms = {{NULL, NULL, "BANDWIDTH", {"bandwidth"}}},
-	.flags = {"burst", "queue"},
+	.flags = {"burst", "queue", "per"},
 	.examples = {{"limit the bandwidth, with a bounded queue",
 		      "rate 10mbit --burst 16kb --queue 50ms --from netns:a --to netns:b"}},
 };

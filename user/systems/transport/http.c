@@ -47,10 +47,13 @@ static int on_debug(CURL *easy, curl_infotype type, char *data, size_t size, voi
 /* libcurl calls this before each attempt to send the request. */
 static int on_request(void *arg, char *ip, char *local_ip, int port, int local_port)
 {
-	const struct http *h = arg;
+	struct http *h = arg;
+	const long before = h->redirects;
 
 	(void)ip, (void)local_ip, (void)port, (void)local_port;
-	return h->no_resend && h->sent ? CURL_PREREQFUNC_ABORT : CURL_PREREQFUNC_OK;
+	curl_easy_getinfo(h->easy, CURLINFO_REDIRECT_COUNT, &h->redirects);
+	return h->no_resend && h->sent && h->redirects == before ? CURL_PREREQFUNC_ABORT
+								 : CURL_PREREQFUNC_OK;
 }
 
 void http__init(struct http *h, size_t max)
@@ -223,6 +226,10 @@ void http__configure(CURL *easy, const struct http_options *o)
 	http__configure_tls(easy, &o->tls);
 	if (o->http2)
 		curl_easy_setopt(easy, CURLOPT_HTTP_VERSION, CURL_HTTP_VERSION_2_PRIOR_KNOWLEDGE);
+	if (!o->follow_redirects)
+		return;
+	curl_easy_setopt(easy, CURLOPT_FOLLOWLOCATION, 1L);
+	curl_easy_setopt(easy, CURLOPT_MAXREDIRS, 10L);
 }
 
 struct curl_slist *http__headers(const struct http_options *o, const char *method, const char *body,
@@ -320,7 +327,7 @@ static void set_request(struct http *h, const struct http_request *rq)
 
 	h->len = 0;
 	h->body[0] = '\0';
-	h->status = 0;
+	h->status = h->redirects = 0;
 	h->sent = h->truncated = false;
 	curl_easy_reset(c); /* This keeps the connection cache. */
 	curl_easy_setopt(c, CURLOPT_URL, rq->url);

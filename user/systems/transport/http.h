@@ -30,6 +30,7 @@ struct http {
 	 * request fails with -ECONNRESET.
 	 */
 	bool no_resend;
+	long redirects;	      /* that the current request has followed */
 	bool any_certificate; /* set by the caller: skip TLS verification */
 
 	/* These are set by http__authorize() and http__set_token(). */

@@ -39,6 +39,7 @@ struct http_options {
 	size_t n_headers;
 	struct tls_options tls;
 	bool http2; /* by ALPN with TLS, otherwise with prior knowledge */
+	bool follow_redirects;
 };
 
 /* Return the text of the key `token`, or NULL. */

@@ -67,7 +67,7 @@ static void test_peak(void **state)
 	assert_string_equal(e->faults[1].name, "x-peak");
 	assert_string_equal(e->faults[1].from.names[0], "selected");
 	assert_string_equal(fault__describe(&e->faults[1], described_as, sizeof(described_as)),
-			    "rate 16 Mbit/s burst 1600 B queue 1s");
+			    "rate 16 Mbit/s burst 1600 B queue 1s per sender");
 	experiment__free(e);
 }
 
@@ -92,19 +92,19 @@ static void test_actions(void **state)
 		{"action: duplicate, duplicate: {duplicate: '40', correlation: '0'}",
 		 "duplicate 40%"},
 		{"action: corrupt, corrupt: {corrupt: '0.001'}", "corrupt 0.001%"},
-		{"action: netem, rate: {rate: 1mbps}", "rate 8 Mbit/s queue 1s"},
-		{"action: netem, rate: {rate: 1Mbps}", "rate 8 Mbit/s queue 1s"},
+		{"action: netem, rate: {rate: 1mbps}", "rate 8 Mbit/s queue 1s per sender"},
+		{"action: netem, rate: {rate: 1Mbps}", "rate 8 Mbit/s queue 1s per sender"},
 		{"action: netem, loss: {loss: '1'}, delay: {latency: 1ms}, duplicate: {duplicate: "
 		 "'0'}",
 		 "loss 1%, delay 1ms"},
 		{"action: bandwidth, bandwidth: {rate: 1MBPS, limit: 20971520, buffer: 10000}",
-		 "rate 8 Mbit/s burst 9.766 KiB queue 20 MiB"},
+		 "rate 8 Mbit/s burst 9.766 KiB queue 20 MiB per sender"},
 		{"action: bandwidth, bandwidth: {rate: 100bps, limit: 2000, buffer: 1, peakrate: "
 		 "0, minburst: 0}",
-		 "rate 800 bit/s burst 1 B queue 2000 B"},
+		 "rate 800 bit/s burst 1 B queue 2000 B per sender"},
 		/* no packet would fit into the queue */
 		{"action: bandwidth, bandwidth: {rate: 100bps, limit: 100, buffer: 1}",
-		 "rate 800 bit/s burst 1 B queue 1514 B"},
+		 "rate 800 bit/s burst 1 B queue 1514 B per sender"},
 		{"action: partition", "loss 100%"},
 		{"action: partition, externalTargets: null", "loss 100%"},
 		{"action: partition, direction: both, partitionBehavior: drop", "loss 100%"},

@@ -66,6 +66,7 @@ static const struct {
 	{"corrupt: {probability: 0.1%, kind: silent}, match: {proto: icmp}", "corrupt 0.1% silent; only icmp"},
 	{"corrupt: {probability: 0.1%, kind: detected, correlation: 5%}", "corrupt 0.1% correlation 5%"},
 	{"rate: 10mbit", "rate 10 Mbit/s queue 1s"},
+	{"rate: {bandwidth: 1mbps, per: sender}", "rate 8 Mbit/s queue 1s per sender"},
 	{"rate: {bandwidth: 1mbps, burst: 16kb, queue: 64kb}", "rate 8 Mbit/s burst 16 KiB queue 64 KiB"},
 	{"rate: {bandwidth: 9600bit, queue: 50ms}", "rate 9.6 kbit/s queue 50ms"},
 	{"reset: true", "reset 100% to both ends"},
