@@ -142,6 +142,7 @@ struct store {
 	const struct store_ops *ops;
 	struct store_spec spec;
 	int64_t deadline_ns; /* of the current operation (CLOCK_MONOTONIC) */
+	bool draining; /* the producers have stopped, so a consumer should report poll_result.drained */
 };
 
 struct store_ops {

@@ -22,7 +22,7 @@ struct load_subscription {
 	struct ledger *received;
 	struct subscription_progress { /* in shared memory */
 		_Atomic int64_t received_ns;
-		_Atomic bool drained;
+		_Atomic bool draining, drained;
 	} * progress;
 };
 
@@ -116,9 +116,10 @@ static bool poll_all(const struct consumer_thread *t, struct store *store)
 	int64_t due = 0;
 
 	while (!halt__wait_until(&t->owner->worker.halt, due)) {
-		const struct response a = store__poll(
-			store, clock__now() + POLL_WAIT_NS + l->cfg.w.timeout_ns, &polled);
+		struct response a;
 
+		store->draining = s->progress->draining;
+		a = store__poll(store, clock__now() + POLL_WAIT_NS + l->cfg.w.timeout_ns, &polled);
 		record_poll(t, s, &polled);
 		if (a.outcome != OUTCOME_OK && strcmp(a.error, last.error) != 0)
 			record_error(t, &a);
@@ -193,6 +194,8 @@ void load__drain(struct load *l, int64_t since_ns, int64_t settle_ns, const _Ato
 {
 	const int64_t until_ns = since_ns + (settle_ns >= 0 ? settle_ns : SETTLE_MAX_NS);
 
+	for (size_t i = 0; i < n_subscriptions(l); i++)
+		l->subscriptions[i].progress->draining = true;
 	for (size_t i = 0; i < n_subscriptions(l); i++)
 		while (!has_caught_up(l, &l->subscriptions[i], since_ns, settle_ns) &&
 		       clock__now() < until_ns && !(stop && *stop))

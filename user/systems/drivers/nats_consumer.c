@@ -115,7 +115,8 @@ static void consumer_poll(void *store, struct poll_result *ret, struct response 
 	if (!nats__connect(&c->nats, a) || !ensure_consumer(c, a) || !acknowledge(c, a) ||
 	    !ensure_fetch(c, a) || !receive(c, a))
 		return;
-	idle = c->outstanding == POLL_MESSAGES;
+	/* During a fault, the extra round trip would stall the consumer or use up its timeout. */
+	idle = c->outstanding == POLL_MESSAGES && c->nats.store.draining;
 	c->outstanding = c->last.status ? 0 : c->outstanding - 1;
 	*m = (struct log_message){0};
 	if (c->last.status == NO_MESSAGES || c->last.status == EXPIRED)
