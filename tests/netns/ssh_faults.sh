@@ -124,6 +124,18 @@ kill -TERM $pid
 wait $pid
 is "a fault is applied by one machine only" '[1,1]' "$(jq -c '.[0] | [.matched, .hits.duplicated]' "$d/inject")"
 
+# The queue of 3 kB takes a few of these datagrams, and would take as many for each receiver if it were not shared.
+"${controller[@]}" "$CHAOS" inject rate 800bit --queue 3kb --per sender --proto udp --from ssh:m1 --to ssh:m2 --to ssh:m3 \
+	--json >"$d/inject" 2>&1 &
+pid=$!
+wait_until 60 is_active
+# shellcheck disable=SC2016
+on m1 bash -c 'for n in 2 2 2 2 3 3 3 3; do printf %01000d 0 >/dev/udp/10.77.0.$n/9; done'
+kill -TERM $pid
+wait $pid
+is "receivers on two machines share the rate of a sender" '[8,5]' "$(jq -c '.[0] | [.matched, .hits.overflowed]' <(grep -v ^chaos "$d/inject"))" ||
+	diag "$(cat "$d/inject")"
+
 # ---- check, targets, doctor ----
 
 experiment check <<-'END'
@@ -228,6 +240,18 @@ END
 expect "clients read the writes of other machines" remote '.reads.stale > 0' true
 is "a setup runs once" 1 "$(on m1 redis-cli get setups)"
 is "the output of a command arrives" "all is well" "$(cat "$d/remote/workloads/suite.log")"
+
+run invariant <<-'END'
+	duration: 1s
+	endpoints: {a: ssh:m1, b: ssh:m2}
+	observe: {workloads: [{name: job, endpoints: [b], sh: true, command: sleep 3; redis-cli -h 10.77.0.1 set done 1}]}
+	invariants: [{name: done, endpoints: [a], command: redis-cli exists done, expect: 1, timeout: 20s}]
+	settle: 0s
+END
+expect "an invariant waits for the commands of other machines" invariant '.invariants[0].verdict' '"pass"'
+
+like "a machine cannot be on one side twice" 'applied twice' \
+	"$(chaos inject delay 5ms --from ssh:m1 --to ssh:m3 --to cidr:10.77.0.0/24 --for 1s)"
 
 run stale <<-'END'
 	duration: 1s

@@ -241,8 +241,12 @@ bool observer__read_final(struct observer *o)
 	struct journal *j = o->cfg.journal;
 	const bool commands = command_set__finish(o->commands);
 	const bool data = workload_set__stores_data(o->workloads);
-	const int64_t stopped_ns = clock__now();
+	int64_t stopped_ns;
 
+	/* The clients of other machines may still change the state of the system. */
+	if (o->cfg.await_clients)
+		o->cfg.await_clients(o->cfg.exchange_arg, o->cfg.cancel);
+	stopped_ns = clock__now();
 	if (data && !*o->cfg.cancel) {
 		journal__log(j, journal__now(j), "reading the final data of the servers");
 		workload_set__read_final(o->workloads);

@@ -171,6 +171,7 @@ static int create_injector_and_observer(struct run *run, struct error *err)
 		.node = run->opts->node,
 		.run_number = coordinator ? coordinator->run_number : 0,
 		.exchange_reads = coordinator ? coordinator->exchange_reads : NULL,
+		.await_clients = coordinator ? coordinator->await_clients : NULL,
 		.exchange_arg = coordinator ? coordinator->arg : NULL,
 		.signal = run->opts->stop,
 		.cancel = control__cancel_flag(run->control),

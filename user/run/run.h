@@ -78,6 +78,11 @@ struct run_coordinator {
 	int (*poll)(void *arg, bool started, json_t **ret_view, struct error *err);
 	/* As in struct load_peers (observe/workload/load.h). */
 	const json_t *(*exchange_reads)(void *arg, const char *workload, json_t *own);
+	/*
+	 * Reports that the clients and commands of this machine have stopped, and waits until those of
+	 * all machines have, or *@cancel is nonzero, or the coordinator is gone.
+	 */
+	void (*await_clients)(void *arg, const _Atomic int *cancel);
 	void *arg;
 };
 

@@ -26,7 +26,8 @@ enum chaos_fault_side dp_rule__side(const struct chaos_rule *r)
 #define X(NAME, key, side, ...) at_sender |= (side) == CHAOS_AT_SENDER ? CHAOS_BIT_##NAME : 0;
 	CHAOS_FAULTS(X)
 #undef X
-	return r->types & at_sender ? CHAOS_AT_SENDER : CHAOS_AT_RECEIVER;
+	/* Only the sender's host sees all packets that share its bandwidth. */
+	return (r->types & at_sender) || r->rate.per_sender ? CHAOS_AT_SENDER : CHAOS_AT_RECEIVER;
 }
 
 uint32_t dp_plan__table_offset(const struct dp_plan *plan, size_t fault)

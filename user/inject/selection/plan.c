@@ -190,14 +190,16 @@ static const struct selector *selector_of(const struct plan *p, size_t member)
 
 /*
  * The receiver's machine applies it, as a loss on the wire would, unless the receiver has no
- * machine, or the sender is a part of its machine that only that machine can identify.
+ * machine, or the sender is a part of its machine that only that machine can identify, or all
+ * packets of the sender share a rate.
  */
-static bool applies_here(const struct plan *p, size_t from_member, size_t to_member)
+static bool applies_here(const struct plan *p, const struct dp_fault *f, size_t from_member,
+			 size_t to_member)
 {
 	const struct selector *from = selector_of(p, from_member), *to = selector_of(p, to_member);
 	const bool at_sender =
-		!selector__machine(to) ||
-		(to->whole_machine && selector__machine(from) && !from->whole_machine);
+		!selector__machine(to) || (to->whole_machine && selector__machine(from) &&
+					   (!from->whole_machine || f->rule.rate.per_sender));
 
 	return experiment__is_here(p->e, at_sender ? from : to);
 }
@@ -249,7 +251,7 @@ static void add_own_parts(const struct plan *p, struct dp_fault *f, struct dp_ed
 
 		*ARRAY_ADD(part.to.members, part.to.n_members) = e->to.members[k];
 		for (size_t i = 0; i < e->from.n_members; i++)
-			if (applies_here(p, e->from.members[i], e->to.members[k]))
+			if (applies_here(p, f, e->from.members[i], e->to.members[k]))
 				*ARRAY_ADD(part.from.members, part.from.n_members) =
 					e->from.members[i];
 		if (part.from.n_members)
@@ -258,6 +260,59 @@ static void add_own_parts(const struct plan *p, struct dp_fault *f, struct dp_ed
 			free_edge(&part);
 	}
 	free_edge(e);
+}
+
+/* True if @a is known only by address, and includes an address of @m, which is on another machine. */
+static bool covers_machine(const struct plan *p, const struct selection_member *a,
+			   const struct selection_member *m)
+{
+	const struct dp_member *x = &p->dp.members[a->member], *y = &p->dp.members[m->member];
+
+	if (selector__machine(a->selector) || !selector__machine(m->selector))
+		return false;
+	for (size_t i = 0; i < x->n_prefixes; i++)
+		for (size_t k = 0; k < y->n_prefixes; k++)
+			if (addr__in(&y->prefixes[k].addr, &x->prefixes[i].addr,
+				     x->prefixes[i].len))
+				return true;
+	return false;
+}
+
+/* True if the endpoints @a and @b receive from the same endpoint, or with @send, send to the same. */
+static bool share_peer(const struct edges *edges, size_t a, size_t b, bool send)
+{
+	for (const struct edge *x = edges->v; x < edges->v + edges->n; x++)
+		for (const struct edge *y = edges->v;
+		     (send ? x->from : x->to) == a && y < edges->v + edges->n; y++)
+			if ((send ? y->from : y->to) == b &&
+			    (send ? x->to == y->to : x->from == y->from))
+				return true;
+	return false;
+}
+
+/*
+ * If a side has a machine both by itself and within an address range, the machines at both ends may
+ * apply the fault to the same packet. That is harmless only for a partition.
+ */
+static int check_applied_once(const struct plan *p, size_t i, struct error *err)
+{
+	const struct selection_member *end = p->selection->v + p->selection->n;
+	const struct fault *f = &p->e->faults[i];
+	const struct chaos_rule *rule = &p->dp.faults[i].rule;
+
+	if (!p->e->has_ssh || fault__is_process(f) || rule->types == CHAOS_BIT_PARTITION)
+		return 0;
+	for (const struct selection_member *a = p->selection->v; a < end; a++)
+		for (const struct selection_member *m = p->selection->v; m < end; m++)
+			if (covers_machine(p, a, m) &&
+			    (share_peer(&p->edges[i], a->endpoint, m->endpoint, false) ||
+			     ((!m->selector->whole_machine || rule->rate.per_sender) &&
+			      share_peer(&p->edges[i], a->endpoint, m->endpoint, true))))
+				return err__set(
+					err, -EINVAL,
+					"%s:%d:%d: fault `%s`: one side has the machine `%s`, and also an address of it, so the fault would be applied twice; expected one of them",
+					at(p, f), f->name, selector__machine(m->selector));
+	return 0;
 }
 
 /* ---- faults ---- */
@@ -373,7 +428,7 @@ static int build_fault(struct plan *p, size_t i, struct error *err)
 	if (r)
 		return err__set(err, r, "%s:%d:%d: fault `%s`: %s", at(p, f), f->name,
 				r == -E2BIG ? "more than 100,000 occurrences" : strerror(-r));
-	return 0;
+	return check_applied_once(p, i, err);
 }
 
 int plan__build(const struct experiment *e, const struct lab *lab, const char *members,

@@ -1148,7 +1148,7 @@ const struct metric metric_table[] = {
 	 .unit = UNIT_SECONDS,
 	 .get = longest_gap,
 	 .help = "Longest time in which a workload had no successful operation on one side, with or without a fault. "
-		 "A stall of the consumers of a log also counts.",
+		 "A stall of the consumers of a log also counts. A conflict is a success here, as it is for requests.failed.",
 	 .needs = {&need_workloads},
 	 .if_absent = "no operation succeeded",
 	 .worse = WORSE_HIGHER,

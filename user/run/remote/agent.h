@@ -10,7 +10,8 @@
  *   members {...}                    ready                    all is attached, and the servers respond
  *   ping                             pong {monotonic_ns, realtime_ns}
  *   start {...}                      status, log, record {data}
- *   view {roles, writes, reads}                               also the coordinator's heartbeat
+ *   view {roles, writes, idle, reads}                         also the coordinator's heartbeat
+ *                                    idle                     its clients have stopped
  *                                    read {workload, result}  of the final reads
  *   stop                             ended {exit, error, faults, impairment}
  *   remove                                                    the record has arrived

@@ -61,6 +61,7 @@ struct machine {
 	enum machine_stage stage;
 	int record_fd;
 	bool has_record, complete;
+	bool idle; /* its clients and commands have stopped */
 
 	struct clock_offset before, after; /* measured before and after the run */
 	struct clock_offset *measuring;	   /* where the samples go, or NULL */
@@ -282,6 +283,7 @@ static void on_ended(struct coordinator *c, struct machine *m, json_t *message)
 
 	m->complete = m->stage == MACHINE_RUNNING;
 	m->stage = MACHINE_ENDED;
+	m->idle = c->views_dirty = true;
 	json_object_set(c->endings, m->name, message);
 	if (status == EXIT_PASS && !early)
 		return;
@@ -315,6 +317,8 @@ static int on_message(struct coordinator *c, struct machine *m, json_t *message,
 		return on_output(c, message, err);
 	} else if (message__is(message, "read")) {
 		on_read(c, m, message);
+	} else if (message__is(message, "idle")) {
+		m->idle = c->views_dirty = true;
 	} else if (message__is(message, "log")) {
 		on_log(c, m, message);
 	} else if (message__is(message, "ended")) {
@@ -355,6 +359,14 @@ static void serve_machine(struct coordinator *c, struct machine *m)
 
 /* ---- the event loop ---- */
 
+static bool are_all_idle(const struct coordinator *c)
+{
+	for_each_machine(c, m)
+		if (!m->idle)
+			return false;
+	return true;
+}
+
 static json_t *view_of(const struct coordinator *c, const struct machine *m)
 {
 	json_t *view = coordination__view(c->reports, m->name), *x;
@@ -364,6 +376,7 @@ static json_t *view_of(const struct coordinator *c, const struct machine *m)
 	json_object_foreach(reads, workload, x)
 		json_object_del(x, m->name);
 	json_object_set_new(view, "reads", reads);
+	json_object_set_new(view, "idle", json_boolean(are_all_idle(c)));
 	return view;
 }
 

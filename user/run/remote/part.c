@@ -5,6 +5,10 @@
 #include "lib/json.h"
 #include "run/remote/connection.h"
 
+#include <poll.h>
+
+enum { IDLE_POLL_MS = 10 };
+
 struct machine_part {
 	struct channel *agent;
 	int64_t received_ns;
@@ -96,6 +100,18 @@ static const json_t *exchange_reads(void *arg, const char *workload, json_t *own
 	return json_object_get(json_object_get(p->view, "reads"), workload) ?: json_null();
 }
 
+static void await_clients(void *arg, const _Atomic int *cancel)
+{
+	struct machine_part *p = arg;
+
+	channel__send(p->agent, "idle", NULL);
+	while (!*cancel && !receive_views(p, LEASE_S * NS_PER_S, NULL) &&
+	       !json_is_true(json_object_get(p->view, "idle"))) {
+		channel__flush(p->agent);
+		poll(NULL, 0, IDLE_POLL_MS);
+	}
+}
+
 void part__run(const struct experiment *e, const struct run_options *opts, uint64_t run_number,
 	       int fd)
 {
@@ -115,6 +131,7 @@ void part__run(const struct experiment *e, const struct run_options *opts, uint6
 							  .fd = fd,
 							  .poll = on_poll,
 							  .exchange_reads = exchange_reads,
+							  .await_clients = await_clients,
 							  .arg = &p};
 	status = run__execute(e, &part_opts, &res, &err);
 	channel__send(p.agent, "ended",

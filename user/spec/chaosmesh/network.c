@@ -568,13 +568,22 @@ static json_t *bytes(unsigned int n, unsigned int min)
 	return n ? json_integer(n < min ? min : n) : NULL;
 }
 
-/* Chaos Mesh shapes with a qdisc on the sending pod, which all its receivers share. */
-static void put_rate(struct yaml *y, struct yaml_node *f, const struct chaosmesh_rate *rate)
+/*
+ * Chaos Mesh shapes with a qdisc on the sending pod, which all its receivers share. Packets to the
+ * Service of a pod can be matched only at that pod, though, so each pair then has its own rate.
+ */
+static const char *rate_scope(const struct chaosmesh_fault *c)
+{
+	return !c->target.at && c->direction == DIRECTION_TO ? "sender" : "pair";
+}
+
+static void put_rate(struct yaml *y, struct yaml_node *f, const struct chaosmesh_fault *c,
+		     const struct chaosmesh_rate *rate)
 {
 	if (rate->at)
 		yaml__put_json(y, f, "rate", rate->at->pos,
 			       json_pack("{s:s,s:s,s:o*,s:o*}", "bandwidth", rate->rate, "per",
-					 "sender", "burst", bytes(rate->buffer, 0), "queue",
+					 rate_scope(c), "burst", bytes(rate->buffer, 0), "queue",
 					 bytes(rate->limit, QUEUE_MIN_BYTES)));
 }
 
@@ -590,8 +599,8 @@ static void add_peak(struct chaosmesh_output *out, const struct chaosmesh_fault 
 	f = yaml__from_json(out->y, c->pos, sides);
 	yaml__put_json(out->y, f, "rate", rate->at->pos,
 		       json_pack("{s:o,s:s,s:o*}", "bandwidth",
-				 json_sprintf("%" PRIu64 "bit", rate->peak_bits), "per", "sender",
-				 "burst", bytes(rate->min_burst, 0)));
+				 json_sprintf("%" PRIu64 "bit", rate->peak_bits), "per",
+				 rate_scope(c), "burst", bytes(rate->min_burst, 0)));
 	yaml__add(out->faults, f);
 }
 
@@ -610,8 +619,8 @@ static void add_fault(struct chaosmesh_output *out, const struct chaosmesh_fault
 	put_delay(out->y, f, &c->delay);
 	put_probability(out->y, f, "duplicate", &c->duplicate);
 	put_probability(out->y, f, "corrupt", &c->corrupt);
-	put_rate(out->y, f, &c->rate);
-	put_rate(out->y, f, &c->bandwidth);
+	put_rate(out->y, f, c, &c->rate);
+	put_rate(out->y, f, c, &c->bandwidth);
 	yaml__add(out->faults, f);
 }
 
