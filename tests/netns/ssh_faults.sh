@@ -250,6 +250,14 @@ run invariant <<-'END'
 END
 expect "an invariant waits for the commands of other machines" invariant '.invariants[0].verdict' '"pass"'
 
+run own_address <<-'END'
+	duration: 200ms
+	endpoints: {a: ssh:m1}
+	invariants: [{name: address, endpoints: [a], command: 'echo ${a.ip}', ok: '^10.77.0.1', timeout: 20s}]
+	settle: 0s
+END
+expect "a machine knows itself by the address that the others use" own_address '.invariants[0].verdict' '"pass"'
+
 like "a machine cannot be on one side twice" 'applied twice' \
 	"$(chaos inject delay 5ms --from ssh:m1 --to ssh:m3 --to cidr:10.77.0.0/24 --for 1s)"
 

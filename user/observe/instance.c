@@ -536,10 +536,15 @@ static bool is_on_this_machine(const struct instance *p)
 	return p->netns_fd >= 0 && netns_id__equal(&p->netns, &p->set->own_netns);
 }
 
-/* Many services of a machine listen only on loopback, and some there on an address of their own. */
+/*
+ * Many services of a machine listen only on loopback, and some there on an address of their own. A
+ * machine that is reached by SSH has the same address for all clients.
+ */
 static const char *local_address(const struct instance *p)
 {
-	return !strncmp(p->ip, "127.", strlen("127.")) ? p->ip : "127.0.0.1";
+	return !strncmp(p->ip, "127.", strlen("127.")) || !experiment__is_local(p->set->e)
+		       ? p->ip
+		       : "127.0.0.1";
 }
 
 const char *instance__address_of(const struct instance *from, const char *name, struct error *err)

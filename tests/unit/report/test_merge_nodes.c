@@ -4,7 +4,9 @@
  * are missing.
  */
 #include "unit/report/fixture.h"
+#include "judge/analysis/timing.h"
 #include "judge/judge.h"
+#include "lib/clock.h"
 #include "record/reader/history.h"
 
 static bool has_message(const json_t *summary, const char *message)
@@ -68,6 +70,36 @@ static void claims_of_two_clocks(void **state)
 			assert_true(may - widened > 2.02 && may - widened < 2.022);
 			fixture__close(&s);
 		}
+}
+
+/* The baseline ends when the fault may have begun by the clock of any host. */
+static void a_fault_may_have_begun_earlier(void **state)
+{
+	(void)state;
+	for (int exact = 0; exact < 2; exact++) {
+		_cleanup_(cleanup_history) struct history *h = NULL;
+		struct timing t = {0};
+		struct fixture s;
+
+		fixture__open(&s);
+		for (int i = 0; i < 2; i++) {
+			struct ev_record e;
+
+			begin_record(&e, i ? "b" : "a",
+				     exact ? ",\"clock_epsilon_ns\":0"
+					   : ",\"clock_epsilon_ns\":200" MS_JSON);
+			ev__armed(&e, "cut", 10000);
+			ev__cleared(&e, "cut", 20000, 4);
+			ev__end(&e, 30000, "complete", 0);
+			fixture__add_record(&s, &e);
+		}
+		h = fixture__merge(&s);
+		timing__compute(h, &t);
+		assert_int_equal(t.first_fault_ns, (exact ? 10000 : 9600) * NS_PER_MS);
+		assert_int_equal(t.cut_ns, 10 * NS_PER_S);
+		timing__free(&t);
+		fixture__close(&s);
+	}
 }
 
 /* A clock offset beyond the limit makes nothing certain, but the record is still readable. */
@@ -312,6 +344,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(claims_of_two_clocks),
+		cmocka_unit_test(a_fault_may_have_begun_earlier),
 		cmocka_unit_test(extreme_clock_offset),
 		cmocka_unit_test(killed_and_started_again),
 		cmocka_unit_test(armed_twice),

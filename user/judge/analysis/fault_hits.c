@@ -72,6 +72,8 @@ char *fault__likely_reason(const struct history *h, const struct history_fault *
 	const char *why = unreadable(h, f);
 	int port = 0;
 
+	if (history__is_incomplete(h))
+		return xstrdup(" on the nodes that have a record, but some records are incomplete");
 	if (has_matched(h, (size_t)(f - h->faults)))
 		return xstrdup(": it matched packets, but affected none");
 	if (why)

@@ -23,11 +23,25 @@ static int64_t timeline_end(const struct history *h)
 	return h->last_ns > 0 ? h->last_ns : 0;
 }
 
+/* Returns by how much the timestamps of any two hosts may differ for the same instant. */
+static int64_t clock_skew(const struct history *h)
+{
+	int64_t first = 0, second = 0;
+
+	for (size_t i = 0; i < h->n_hosts; i++) {
+		const int64_t error_ns = h->hosts[i].error_ns;
+
+		second = CLAMP(error_ns, second, first);
+		first = error_ns > first ? error_ns : first;
+	}
+	return first + second;
+}
+
 /*
- * Returns when any fault, or any partition, was active. @ret_end_ns is HISTORY_NONE if one of them
- * was never cleared.
+ * Returns when any fault, or any partition, was active, and @lead_ns before that. @ret_end_ns is
+ * HISTORY_NONE if one of them was never cleared.
  */
-static struct windows active_windows(const struct history *h, bool partitions,
+static struct windows active_windows(const struct history *h, bool partitions, int64_t lead_ns,
 				     int64_t *ret_start_ns, int64_t *ret_end_ns)
 {
 	struct windows w = {0};
@@ -38,8 +52,12 @@ static struct windows active_windows(const struct history *h, bool partitions,
 
 		if (partitions && !f->partition)
 			continue;
-		for (size_t k = 0; k < f->actual.n; k++)
-			*ARRAY_ADD(w.v, w.n) = f->actual.v[k];
+		for (size_t k = 0; k < f->actual.n; k++) {
+			struct window x = f->actual.v[k];
+
+			x.start_ns -= CLAMP(x.start_ns, 0, lead_ns);
+			*ARRAY_ADD(w.v, w.n) = x;
+		}
 		ended &= !f->uncleared;
 	}
 	windows__merge(&w);
@@ -200,8 +218,10 @@ void timing__compute(const struct history *h, struct timing *ret)
 	ret->end_ns = timeline_end(h);
 	for (size_t i = 0; i < h->n_faults; i++)
 		ret->partitioned |= h->faults[i].partition && h->faults[i].actual.n;
-	ret->faults = active_windows(h, false, &ret->first_fault_ns, &ret->last_clear_ns);
-	ret->cut = active_windows(h, ret->partitioned, &ret->cut_ns, &ret->heal_ns);
+	/* By the clock of a client, a fault on another host may have begun earlier. */
+	ret->faults =
+		active_windows(h, false, clock_skew(h), &ret->first_fault_ns, &ret->last_clear_ns);
+	ret->cut = active_windows(h, ret->partitioned, 0, &ret->cut_ns, &ret->heal_ns);
 	find_inner_heals(h, ret);
 	find_sides(h, ret);
 	find_recorded(h, ret);

@@ -4,7 +4,17 @@
 #include "lib/memory.h"
 #include "lib/text.h"
 
+#include <arpa/inet.h>
 #include <string.h>
+
+/* True if @value is an IPv6 address that becomes the host of a URL, and so needs brackets. */
+static bool needs_brackets(const struct text *before, const char *value)
+{
+	struct in6_addr addr;
+
+	return before->n >= 3 && !memcmp(before->v + before->n - 3, "://", 3) &&
+	       inet_pton(AF_INET6, value, &addr) == 1;
+}
 
 char *template__expand(const char *template, const char *(*lookup)(const char *name, void *arg),
 		       void *arg, struct error *err)
@@ -35,7 +45,7 @@ char *template__expand(const char *template, const char *(*lookup)(const char *n
 			err__set(err, -EINVAL, "unknown `${%.64s}`; `$${` gives a `${`", name);
 			return NULL;
 		}
-		text__put(&text, value, strlen(value));
+		text__add(&text, needs_brackets(&text, value) ? "[%s]" : "%s", value);
 		s = end + 1;
 	}
 	return text__take(&text);

@@ -366,6 +366,8 @@ static const char *lookup(const char *name, void *arg)
 	assert_string_equal(arg, "arg");
 	if (!strcmp(name, "ip"))
 		return "10.99.0.1";
+	if (!strcmp(name, "ip6"))
+		return "fd00::1";
 	return strcmp(name, "empty") ? NULL : "";
 }
 
@@ -377,6 +379,8 @@ static void test_expand(void **state)
 		{"", ""},
 		{"a ${ip}b", "a 10.99.0.1b"},
 		{"${ip}${empty}${ip}", "10.99.0.110.99.0.1"},
+		{"http://${ip6}:80/${ip6}", "http://[fd00::1]:80/fd00::1"},
+		{"http://[${ip6}]:80", "http://[fd00::1]:80"},
 		{"$$${ip}", "$10.99.0.1"},
 		{"$${ip}", "${ip}"},
 		{"$ip $ $", "$ip $ $"},
