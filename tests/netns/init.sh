@@ -46,7 +46,7 @@ init "a URL that looks like a template" "pid:$web" "netns:$B" --url 'http://loca
 
 init "without a URL" "pid:$web" "netns:$B"
 like "the service is found" "url: http://127.0.0.1:8080/ " "$out"
-like "the call is reset" "^    - .*from: \[python3\], to: $B, reset" "$out"
+like "the call is reset" "^    - .*from: \[python3\], to: $B, direction: from, reset" "$out"
 
 # Something else calls the unused server all the time, over one persistent connection and many short ones.
 ip netns exec "$A" python3 -c 'import socket, time

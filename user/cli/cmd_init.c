@@ -92,7 +92,7 @@ static int add_faults(struct text *t, const struct survey *v, const struct app_s
 	text__add(t, "%s{name: %s-reset, at: %ds, for: %ds, ", prefix, x->name, at, RESET_S);
 	if (has_callers)
 		text__add(t, "from: [%s], ", callers.v);
-	text__add(t, "to: %s, reset: true}\n", x->name);
+	text__add(t, "to: %s, %sreset: true}\n", x->name, has_callers ? "direction: from, " : "");
 	return at + RESET_S + AFTER_RESET_S;
 }
 
@@ -146,7 +146,7 @@ static int add_schedule(struct text *t, const struct survey *v, const struct app
 	text__add(
 		t,
 		"  # Each server is unreachable for %d s, as in an outage. Later its connections are reset,\n"
-		"  # as in a restart or a failover. `chaos help faults` has the other faults.\n"
+		"  # as in a crash before it could respond. `chaos help faults` has the other faults.\n"
 		"  faults:\n",
 		PARTITION_S);
 	for (const struct app_service *x = v->services.v; x < v->services.v + v->services.n; x++)
@@ -251,6 +251,11 @@ static void add_expectations(struct text *t, const struct survey *v, const char 
 		"%srecovery.time <= 3s\n"
 		"%srequests.error_rate <= 1%%  # if the application should work without these servers\n",
 		prefix, prefix);
+	text__add(
+		t,
+		"  # A request may take effect although it fails. Only a rule about your data can show the harm:\n"
+		"  # invariants:  # `chaos help invariants` also has sql, http and promql\n"
+		"  #   - {name: no-duplicates, command: ./count-duplicates.sh, expect: 0}\n");
 }
 
 static void add_clients(struct text *t, const struct survey *v, const struct app_service *x,

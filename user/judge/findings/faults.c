@@ -141,7 +141,7 @@ static void no_effect(struct finding *f)
 	if (matched && !affected)
 		finding__add(
 			f,
-			"Fault %s matched %s but affected none, so this run does not show its effect; make it stronger or longer, or send more traffic",
+			"Fault %s matched %s but affected none, so this run does not show its effect; make it stronger or longer, or send more traffic or connections",
 			json__text(f->element, "name", ""),
 			as_plural(matched, "packet", "packets").v);
 }

@@ -342,6 +342,10 @@ static void probe_sql(struct reader *r, const struct yaml_node *n, void *exchang
 	x->via = VIA_SQL;
 	if (reader__table(r, n, &sql_table, x))
 		parse_check_tls(r, n, NULL);
+	if (!x->sql.system && x->sql.port == 3306)
+		reader__reject_key(
+			r, n, "port",
+			"is that of MySQL, but the default is PostgreSQL; add `system: mysql` or `system: postgres`");
 	x->sql.system = x->sql.system ?: xstrdup(sql_systems[0]);
 }
 
