@@ -16,6 +16,7 @@ void resolution__reset(struct resolution *r)
 {
 	json_decref(r->members);
 	json_decref(r->picked);
+	json_decref(r->replacements);
 	free(r->left_out);
 	*r = (struct resolution){0};
 }
@@ -299,6 +300,40 @@ static bool is_listed(const json_t *list, const struct pod_info *f)
 	return false;
 }
 
+static json_t *pod_name(const struct pod_info *f)
+{
+	return json_sprintf("%s/%s", f->ns, f->name);
+}
+
+/* Fills the places of picked pods that are gone with the best of the other candidates @c. */
+static void find_replacements(struct resolver *r, const char *key, struct pod_candidates *c)
+{
+	const json_t *list = json_object_get(r->picked, key);
+	const json_t *sender = json_object_get(r->picked, CHAOSMESH_CHECK_ENDPOINT "/0");
+	json_auto_t *next = json_array();
+	size_t kept, n = 0;
+
+	for (size_t i = 0; i < c->n; i++) {
+		struct pod_candidate x = c->v[i];
+		json_auto_t *name = pod_name(&x.info);
+
+		if (x.info.deleting || !pod__is_alive(x.pod))
+			continue;
+		x.rank = pod_pick__rank(r->o->e->seed, key, json_string_value(name) ?: "");
+		if (is_listed(list, &x.info))
+			json_array_append(next, name);
+		else if (!is_listed(sender, &x.info))
+			c->v[n++] = x;
+	}
+	kept = json_array_size(next);
+	if (kept >= json_array_size(list) || kept + n < json_array_size(list))
+		return;
+	qsort(c->v, n, sizeof(*c->v), by_rank);
+	for (size_t i = 0; kept + i < json_array_size(list); i++)
+		json_array_append_new(next, pod_name(&c->v[i].info));
+	json_object_set(r->ret.replacements, key, next);
+}
+
 /*
  * Keep the picked pods that are running. A new pod with the name of a picked one may lack a label
  * of the selector, for example because it was taken out of service. It still is a member of this
@@ -332,6 +367,8 @@ static int pick(struct resolver *r, const struct endpoint *ep, size_t index,
 		return 0;
 	if (!r->picked)
 		return pick_now(r, ep, s, key, c);
+	if (r->o->kind == &run_kinds[RUN_WORKFLOW])
+		find_replacements(r, key, c);
 	keep_picked(r, key, c);
 	return 0;
 }
@@ -473,7 +510,8 @@ int resolve__pods(const struct pods *p, const struct cluster_object *o, const ch
 		.selected = selected,
 		.disrupted = disrupted,
 		.ret = {.members = json_pack("{s:s, s:[]}", "node", node, "endpoints"),
-			.picked = json_object()},
+			.picked = json_object(),
+			.replacements = json_object()},
 		.err = err,
 	};
 	json_auto_t *logs = access__log_namespaces(&r.access);

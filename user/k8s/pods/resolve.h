@@ -12,7 +12,9 @@
 struct resolution {
 	json_t *members; /* members.json without "exempt" */
 	json_t *picked; /* {"ENDPOINT/SELECTOR": ["NS/NAME", ...]} of the selectors with a `pick` */
-	size_t n_here;	/* pods on @node, each counted once */
+	/* During a run: the lists of @picked in which other pods could replace those that are gone. */
+	json_t *replacements;
+	size_t n_here; /* pods on @node, each counted once */
 	size_t n_all;
 	/* For the initial selection only: which matching pods are excluded and why, or NULL. */
 	char *left_out;

@@ -33,7 +33,7 @@ json_t *coordinate__conditional_patch(const json_t *obj, json_t *status);
 
 /* status.startAt, or 0. */
 int64_t coordinate__start_at(const json_t *obj);
-/* True after the first step. From then on, the spec and the picked pods do not change. */
+/* True after the first step. From then on, the spec does not change, nor do the picked pods, except in a Workflow. */
 bool coordinate__is_selected(const json_t *obj);
 
 /* True if an annotation, the deletion of the object, or a node has requested a stop. */
@@ -51,5 +51,9 @@ int64_t coordinate__rank(const json_t *nodes, const char *node);
 
 /* True if @obj has an older resourceVersion than @other; false if these are not numbers. */
 bool coordinate__is_older(const json_t *obj, const json_t *other);
+
+#define ABORT_ANNOTATION "workflow.chaos-mesh.org/abort"
+/* Unlike a stop, an abort is a failure. */
+bool coordinate__abort_requested(const json_t *obj);
 
 #endif

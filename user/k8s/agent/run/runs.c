@@ -49,8 +49,9 @@ struct run_placement {
 	unsigned long pods_version; /* of the cache */
 	size_t n_local;		    /* pods on this node */
 	json_t *nodes; /* {NODE: true} for the nodes with selected pods; NULL if not known yet */
-	int64_t changed_ns; /* when @nodes last changed */
-	char *check_node;   /* see resolve__check_node() */
+	int64_t changed_ns;	       /* when @nodes last changed */
+	char *check_node;	       /* see resolve__check_node() */
+	json_t *picked, *replacements; /* as in struct resolution */
 };
 
 struct agent_run {
@@ -466,6 +467,10 @@ static void update_placement(struct agent_run *r, const struct resolution *res)
 	json_auto_t *nodes = resolve__nodes(res->members);
 
 	p->n_local = res->n_here;
+	json_decref(p->picked);
+	json_decref(p->replacements);
+	p->picked = json_incref(res->picked);
+	p->replacements = json_incref(res->replacements);
 	replace_string(&p->check_node, resolve__check_node(&r->object.spec, res->members));
 	if (p->nodes && json_equal(p->nodes, nodes))
 		return;
@@ -565,7 +570,8 @@ static void refresh_members(struct agent_run *r)
 	struct error err = {0};
 	int rc;
 
-	if (!r->runs->pods || r->placement.pods_version == r->runs->pods_version)
+	if (!r->runs->pods || (r->placement.pods_version == r->runs->pods_version &&
+			       json_equal(picked ?: none, r->placement.picked ?: none)))
 		return;
 	/* If the status has no `picked`, nothing was picked at the start, and nothing is now. */
 	rc = resolve__pods(r->runs->pods, &r->object.spec, r->object.config->node,
@@ -932,6 +938,11 @@ static void reconcile_selected(struct agent_run *r)
 	if (!is_over(r))
 		workflow_runner__sync(r->workflow, r->local->report, r->runs->pods,
 				      r->placement.nodes);
+	if (!is_over(r) && json_equal(kube__status(r->object.json, "picked"), r->placement.picked))
+		workflow_runner__replace_pods(r->workflow, r->placement.replacements);
+	if (!is_over(r) && coordinate__abort_requested(r->object.json))
+		status_writer__stop(r->status, "Aborted",
+				    "it has the annotation " ABORT_ANNOTATION);
 	status_writer__schedule_start(r->status, r->placement.nodes);
 	if (has_record(r))
 		record_upload__sync(r->upload, r->local->directory);
@@ -1092,6 +1103,8 @@ static void agent_run__free(struct agent_run *r)
 	supervisor__free(r->supervisor);
 	run_object__reset(&r->object);
 	json_decref(r->placement.nodes);
+	json_decref(r->placement.picked);
+	json_decref(r->placement.replacements);
 	free(r->placement.check_node);
 	free(r->refusal);
 	free(r->waiting_for);

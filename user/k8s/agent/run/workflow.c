@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "k8s/agent/run/workflow.h"
 
+#include "inject/selection/plan.h"
 #include "k8s/client/json.h"
 #include "k8s/resource/coordinate.h"
 #include "k8s/resource/status.h"
@@ -8,6 +9,13 @@
 #include "lib/clock.h"
 #include "lib/text.h"
 #include "run/coordination.h"
+#include "spec/experiment/schedule.h"
+#include "spec/faults/after.h"
+
+#include <string.h>
+
+/* A pod is not replaced this soon after a fault, which may not have ended on all nodes. */
+#define REPLACE_AFTER_NS NS_PER_S
 
 struct workflow_runner {
 	struct run_object *object;
@@ -198,4 +206,73 @@ void workflow_runner__sync(struct workflow_runner *w, const json_t *report, cons
 		    t >= times[i].start_ns && t < times[i].deadline_ns &&
 		    !json_object_get(known, w->object->spec.e->steps[i].name))
 			task_runner__sync(w->tasks, i, times[i].deadline_ns - t, pods, nodes);
+}
+
+static bool fault_has_endpoint(const struct experiment *e, size_t fault, const char *name)
+{
+	const struct fault *f = &e->faults[fault];
+	bool found = names__contain(f->to.names, f->to.n, name);
+	struct edges edges = {0};
+
+	schedule__edges(e, fault, &edges);
+	for (const struct edge *x = edges.v; edges.n && x < edges.v + edges.n; x++)
+		found |= (x->from != EDGE_ANY && !strcmp(e->endpoints[x->from].name, name)) ||
+			 (x->to != EDGE_ANY && !strcmp(e->endpoints[x->to].name, name));
+	free(edges.v);
+	return found;
+}
+
+/* Returns the run time from which the pods of endpoint @name may be replaced, or INT64_MAX. */
+static int64_t replaceable_at(const struct workflow_runner *w, const char *name, int64_t t)
+{
+	const struct experiment *e = w->object->spec.e;
+	_cleanup_free_ struct step_time *times = times_at(w, t);
+	bool upcoming = false;
+
+	for (size_t i = 0; i < e->n_faults; i++) {
+		const struct fault *f = &e->faults[i];
+		const struct step_time *step =
+			f->after.step ? &times[steps__find(e->steps, e->n_steps, f->after.step)]
+				      : NULL;
+		struct step_window s;
+		int64_t shift_ns;
+
+		if ((step && step->skipped) || !fault_has_endpoint(e, i, name))
+			continue;
+		if (step && step->start_ns == STEP_TIME_UNKNOWN) {
+			upcoming = true;
+			continue;
+		}
+		shift_ns = step ? step->start_ns + after__delay(&f->after) - f->at_ns : 0;
+		planned_window(e, i, t - shift_ns - REPLACE_AFTER_NS, &s);
+		if (t < s.at_ns + shift_ns)
+			upcoming = true;
+		else if (t < s.end_ns + shift_ns + REPLACE_AFTER_NS)
+			return s.end_ns + shift_ns + REPLACE_AFTER_NS;
+	}
+	return upcoming ? t : INT64_MAX;
+}
+
+void workflow_runner__replace_pods(struct workflow_runner *w, const json_t *replacements)
+{
+	struct run_object *o = w->object;
+	const int64_t t = o->start_at_ns ? run_object__realtime(o) - o->start_at_ns : -1;
+	json_auto_t *picked = json_object();
+	const char *key;
+	json_t *list, *patch;
+
+	json_object_foreach((json_t *)replacements, key, list) {
+		_cleanup_free_ char *name = xstrndup(key, strcspn(key, "/"));
+		const int64_t at = replaceable_at(w, name, t);
+
+		if (at == t)
+			json_object_set(picked, key, list);
+		else if (at != INT64_MAX)
+			run_object__requeue_at(o, run_object__now(o) + at - t);
+	}
+	if (!json_object_size(picked) || !api_call__is_idle(&w->result))
+		return;
+	patch = coordinate__conditional_patch(o->json, json_pack("{s:O}", "picked", picked));
+	if (patch)
+		run_object__patch_status(o, &w->result, patch, on_patched);
 }

@@ -30,6 +30,12 @@ int64_t workflow_runner__current_step(const struct workflow_runner *w, int64_t t
 void workflow_runner__sync(struct workflow_runner *w, const json_t *report, const struct pods *pods,
 			   const json_t *nodes);
 
+/*
+ * In Chaos Mesh each step picks its pods when it starts, but here all do when the Workflow does. So
+ * this writes the @replacements (struct resolution) for the steps that have yet to start.
+ */
+void workflow_runner__replace_pods(struct workflow_runner *w, const json_t *replacements);
+
 /* The runner of its tasks, which @w owns. */
 struct task_runner *workflow_runner__tasks(const struct workflow_runner *w);
 

@@ -33,7 +33,7 @@ struct agent_schedule {
 	int64_t refusal_due_ns;
 	int64_t last_s; /* the last scheduled time that was handled (Unix time) */
 	int64_t creating_s, due_ns;
-	struct api_call create, prune, patch;
+	struct api_call create, change, patch;
 };
 
 const struct run_kind_info schedule_kinds[SCHEDULE_KINDS] = {
@@ -152,7 +152,9 @@ struct owned_objects {
 	const char *uid; /* of the schedule */
 	size_t active, finished;
 	int64_t last_s, oldest_s;
-	json_t *oldest; /* the oldest finished object */
+	json_t *oldest;	       /* the oldest finished object */
+	bool paused;	       /* the schedule is, and so its objects should be */
+	const json_t *differs; /* an active object whose status says otherwise */
 };
 
 static bool owned_by(const json_t *obj, const char *uid)
@@ -182,6 +184,8 @@ static void count_owned(void *arg, const json_t *obj, const json_t *live)
 		m->last_s = at_s;
 	if (!status__is_final(phase) && !(phase && !strcmp(phase, "Refused"))) {
 		m->active++;
+		if (json_is_true(kube__status(obj, "schedulePaused")) != m->paused)
+			m->differs = obj;
 		return;
 	}
 	m->finished++;
@@ -266,7 +270,7 @@ static void create(struct agent_schedule *x, int64_t at_s)
 	wake_at(x, now_ns(x->all) + NS_PER_S);
 }
 
-static void on_pruned(struct api_call *call, const struct kube_response *a)
+static void on_changed(struct api_call *call, const struct kube_response *a)
 {
 	struct agent_schedule *x = call->owner;
 
@@ -282,14 +286,29 @@ static void prune_oldest(struct agent_schedule *x, const struct owned_objects *m
 	json_int_t keep = json_is_integer(limit) ? json_integer_value(limit) : own ? 3 : 1;
 	const struct run_kind_info *k = run_kind__of(m->oldest);
 
-	if (x->prune.busy || !m->oldest || (json_int_t)(m->finished + m->active) <= keep)
+	if (x->change.busy || !m->oldest || (json_int_t)(m->finished + m->active) <= keep)
 		return;
 	/* Send the uid, so that a new object with the same name is not deleted. */
-	api_call__send(&x->prune, "DELETE",
+	api_call__send(&x->change, "DELETE",
 		       json_pack("{s:s,s:{s:s}}", "propagationPolicy", "Background",
 				 "preconditions", "uid", kube__meta(m->oldest, "uid")),
-		       on_pruned, "/apis/%s/namespaces/%s/%s/%s", k->group_version, x->ns,
+		       on_changed, "/apis/%s/namespaces/%s/%s/%s", k->group_version, x->ns,
 		       k->plural, kube__meta(m->oldest, "name"));
+}
+
+/* As in Chaos Mesh, pausing a Schedule pauses its objects. The agents may write only their status. */
+static void pass_on_pause(struct agent_schedule *x, const struct owned_objects *m)
+{
+	const struct run_kind_info *k = run_kind__of(m->differs);
+
+	if (!m->differs)
+		return;
+	wake_at(x, now_ns(x->all) + NS_PER_S);
+	if (!x->change.busy)
+		api_call__send(&x->change, "PATCH",
+			       json_pack("{s:{s:b}}", "status", "schedulePaused", m->paused),
+			       on_changed, "/apis/%s/namespaces/%s/%s/%s/status", k->group_version,
+			       x->ns, k->plural, kube__meta(m->differs, "name"));
 }
 
 /* --- one schedule ----------------------------------------------------------------------------- */
@@ -400,9 +419,11 @@ static void step(struct agent_schedule *x, const struct runs *runs)
 		return;
 	read_spec(x);
 	report_refusal(x);
-	if (x->refusal || coordinate__paused(x->obj) || coordinate__stop_requested(x->obj))
-		return;
+	m.paused = coordinate__paused(x->obj);
 	runs__each(runs, count_owned, &m);
+	pass_on_pause(x, &m);
+	if (x->refusal || m.paused || coordinate__stop_requested(x->obj))
+		return;
 	prune_oldest(x, &m);
 	if (x->create.busy)
 		return;
@@ -432,7 +453,7 @@ struct schedules *schedules__new(const struct runs_config *c)
 static void schedule__free(struct agent_schedule *x)
 {
 	api_call__cancel(&x->create);
-	api_call__cancel(&x->prune);
+	api_call__cancel(&x->change);
 	api_call__cancel(&x->patch);
 	json_decref(x->obj);
 	free(x->refusal);
@@ -519,7 +540,7 @@ void schedules__put(struct schedules *s, enum schedule_kind kind, const json_t *
 		x->ns = xstrdup(ns);
 		x->name = xstrdup(name);
 		api_call__init(&x->create, s->c.ops->api, s->c.arg, x, "create", s->c.node, uid);
-		api_call__init(&x->prune, s->c.ops->api, s->c.arg, x, "prune", s->c.node, uid);
+		api_call__init(&x->change, s->c.ops->api, s->c.arg, x, "change", s->c.node, uid);
 		api_call__init(&x->patch, s->c.ops->api, s->c.arg, x, "status", s->c.node, uid);
 		*at = x;
 	}
