@@ -103,6 +103,34 @@ static void classify_grpc(const json_t *tags, struct result *x)
 	snprintf(x->error, sizeof(x->error), "gRPC status %s", grpc_status_names[status]);
 }
 
+/* Completes the pending request with the sample that follows it. */
+static void complete_request(struct result_parser *p, const char *metric, double value)
+{
+	const bool has_outcome = !strcmp(metric, "http_req_failed");
+	struct result *x = &p->request;
+
+	if (!strcmp(metric, "http_req_blocked"))
+		x->duration_ns += ns_of(value / 1000);
+	if (p->untagged && !has_outcome && !strncmp(metric, "http_req_", strlen("http_req_")) &&
+	    strcmp(metric, "http_req_duration") != 0)
+		return;
+	p->has_request = false;
+	if (p->untagged && !has_outcome) {
+		p->malformed++;
+		return;
+	}
+	if (p->untagged && value == 0)
+		*x = (struct result){x->end_ns, x->duration_ns};
+	else if (p->untagged && x->cause != CAUSE_TIMEOUT)
+		*x = (struct result){x->end_ns, x->duration_ns, CAUSE_OTHER, 0, "failed"};
+	/* All times are 0 if a request timed out while it connected. */
+	if (x->cause == CAUSE_TIMEOUT && x->duration_ns < NS_PER_MS)
+		x->duration_ns = p->timeout_ns;
+	else if (x->cause == CAUSE_TIMEOUT)
+		p->timeout_ns = x->duration_ns;
+	p->found(x, p->arg);
+}
+
 /*
  * The duration of an HTTP request excludes the wait for its connection, which is the next sample.
  * Both have the time at which the request ended.
@@ -114,12 +142,12 @@ static void parse_k6_sample(struct result_parser *p, const char *metric, const j
 	const double value = json__number(data, "value", 0);
 	struct result x = {parse_time(json__text(data, "time", ""), now_ns), ns_of(value / 1000)};
 
-	if (p->has_request) {
-		p->request.duration_ns += strcmp(metric, "http_req_blocked") ? 0 : x.duration_ns;
-		p->found(&p->request, p->arg);
-	}
-	p->has_request = !strcmp(metric, "http_req_duration");
-	if (p->has_request) {
+	if (p->has_request)
+		complete_request(p, metric, value);
+	if (!strcmp(metric, "http_req_duration")) {
+		p->has_request = true;
+		p->untagged = !json_object_get(tags, "status") &&
+			      !json_object_get(tags, "expected_response");
 		classify_http(tags, &x);
 		p->request = x;
 	} else if (!strcmp(metric, "grpc_req_duration")) {

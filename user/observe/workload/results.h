@@ -26,8 +26,10 @@ struct result_parser {
 	void *arg;
 	bool has_request; /* k6 reports the rest of @request in a later line */
 	struct result request;
-	bool has_results;  /* a line had one of the formats */
-	int64_t malformed; /* invalid lines that have the key `ok`, or k6's key `metric` */
+	bool untagged; /* k6 has left out the status of @request, so only http_req_failed has its outcome */
+	int64_t timeout_ns; /* the duration of the latest request of k6 that timed out */
+	bool has_results;   /* a line had one of the formats */
+	int64_t malformed;  /* invalid lines that have the key `ok`, or k6's key `metric` */
 };
 
 /*

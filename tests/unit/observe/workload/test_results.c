@@ -132,6 +132,32 @@ static void k6(void **state)
 		assert_false(parse_prefix(&p, lines[1], n));
 }
 
+static void k6_without_times_or_tags(void **state)
+{
+	static const char *const lines[] = {
+		POINT("http_req_duration", 2000, "\"status\":\"0\",\"error_code\":\"1050\""),
+		POINT("http_req_duration", 0, "\"status\":\"0\",\"error_code\":\"1050\""),
+		POINT("http_req_duration", 1, ""),
+		POINT("http_req_blocked", 1, ""),
+		POINT("http_req_failed", 0, ""),
+		POINT("http_req_duration", 1, ""),
+		POINT("http_req_failed", 1, ""),
+		POINT("http_req_duration", 1, ""),
+		POINT("iterations", 1, ""),
+	};
+	struct collected c = {0};
+	struct result_parser p = {.found = collect, .arg = &c};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(lines); i++)
+		assert_true(parse(&p, lines[i]));
+	assert_int_equal(c.n, 4);
+	assert_int_equal(c.v[1].duration_ns, 2 * NS_PER_S);
+	assert_int_equal(c.v[2].cause, CAUSE_NONE);
+	assert_int_equal(c.v[3].cause, CAUSE_OTHER);
+	assert_int_equal(p.malformed, 1);
+}
+
 static const char report[] =
 	"\xef\xbb\xbf<?xml version=\"1.0\"?><testsuite><!-- <testcase/> -->"
 	"<testcase classname='c' name='quick' time='1,25'/>"
@@ -177,11 +203,9 @@ static void truncated_junit(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(json_lines),
-		cmocka_unit_test(malformed_lines_are_counted),
-		cmocka_unit_test(k6),
-		cmocka_unit_test(junit),
-		cmocka_unit_test(truncated_junit),
+		cmocka_unit_test(json_lines), cmocka_unit_test(malformed_lines_are_counted),
+		cmocka_unit_test(k6),	      cmocka_unit_test(k6_without_times_or_tags),
+		cmocka_unit_test(junit),      cmocka_unit_test(truncated_junit),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
