@@ -1148,7 +1148,7 @@ const struct metric metric_table[] = {
 	 .unit = UNIT_SECONDS,
 	 .get = longest_gap,
 	 .help = "Longest time in which a workload had no successful operation on one side, with or without a fault. "
-		 "A stall of the consumers of a log also counts. A conflict is a success here, as it is for requests.failed.",
+		 "A stall of the consumers of a log also counts. A conflict is a success, unless it counts in requests.failed.",
 	 .needs = {&need_workloads},
 	 .if_absent = "no operation succeeded",
 	 .worse = WORSE_HIGHER,
@@ -1310,7 +1310,7 @@ const struct metric metric_table[] = {
 	 .samples = SAMPLES_FAILED_REQUESTS,
 	 .help = "Requests that were due and had no successful response. "
 		 "Writes that a replica refused do not count. "
-		 "Conflicts count only after 9 s, or three leases of a lock, without a fault or a successful write.",
+		 "Conflicts count only if no write succeeds for 9 s, or three leases of a lock.",
 	 .needs = NEEDS_REQUESTS,
 	 .worse = WORSE_HIGHER,
 	 .scope = SCOPE_SCHEDULED},

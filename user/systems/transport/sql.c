@@ -261,20 +261,20 @@ static void create_tables(struct sql_store *s)
 /* --- a bank ----------------------------------------------------------------------------------- */
 
 /* Create the accounts if there are none, in one statement, so that no read sees only some. */
-static void create_accounts(struct sql_store *s, const char *name, struct response *a)
+static void create_accounts(struct sql_store *s, const char *name, struct sql_result *res,
+			    struct response *a)
 {
 	const struct dialect *d = &dialects[s->dialect];
 	_cleanup_(cleanup_text) struct text sql = {0};
-	struct sql_result res = {0};
 
-	step(s, &res, a, "SELECT SUM(v) FROM chaos_data WHERE workload = '%s'", name);
+	step(s, res, a, "SELECT SUM(v) FROM chaos_data WHERE workload = '%s'", name);
 	if (a->outcome != OUTCOME_OK || a->found)
 		return;
 	text__add(&sql, "%s chaos_data (workload, k, v) VALUES ", d->create);
 	for (unsigned int k = 0; k < s->store.spec.accounts; k++)
 		text__add(&sql, "%s('%s', %u, %u)", k ? ", " : "", name, k, s->store.spec.balance);
 	text__add(&sql, "%s", d->ignore_conflict);
-	s->run(s, sql.v, &res, a);
+	s->run(s, sql.v, res, a);
 	if (a->outcome != OUTCOME_OK)
 		a->outcome = OUTCOME_FAIL; /* The transfer itself has not begun. */
 }
@@ -333,7 +333,7 @@ static void transfer(struct sql_store *s, const struct request *rq, struct respo
 			create_tables(s);
 		res = (struct sql_result){0};
 		*a = (struct response){.value = NOTHING};
-		create_accounts(s, name, a);
+		create_accounts(s, name, &res, a);
 		if (a->outcome == OUTCOME_OK)
 			try_transfer(s, name, rq, &res, a);
 	}
@@ -363,6 +363,9 @@ void sql__execute(void *store, const struct request *rq, struct response *a)
 	}
 	if (rq->action == ACTION_CAS && a->outcome == OUTCOME_OK && !res.changed)
 		response__conflict(a, REFUSED_CAS_MISMATCH);
+	/* A read of all accounts can conflict with transfers too. */
+	if (rq->object == OBJECT_BANK && res.aborted)
+		a->cause = CAUSE_CONFLICT;
 }
 
 void sql__list(void *store, struct values *ret, struct response *a)

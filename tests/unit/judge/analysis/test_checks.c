@@ -196,7 +196,7 @@ static void lock_held_twice(void **state)
 		"client 1 on node n1 at 11.001 s");
 }
 
-/* The last grant is at 1 s, and the fault ends at 20 s. Then three leases of 3 s may pass. */
+/* The last grant is at 1 s, for 3 s. The refusals last for more than three leases. */
 static void a_lock_that_nobody_gets(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
@@ -209,7 +209,7 @@ static void a_lock_that_nobody_gets(void **state)
 		op(&e, 2, ms, ms + 1, "acquire", "2", "fail",
 		   ",\"cause\":\"conflict\",\"lease_ns\":3000000000");
 	s = finish(&e);
-	assert_number(s, "requests.failed", 10);
+	assert_number(s, "requests.failed", 290);
 }
 
 static void a_read_of_an_invalid_value_is_wrong(void **state)

@@ -49,6 +49,31 @@ static void a_fast_recovery_accepts_no_outage(void **state)
 	assert_non_null(by_default(slow, "availability.outage <= 10s"));
 }
 
+/* From the start of the fault on, each write is a conflict, for 8 s or for 12 s. */
+static void conflicts_without_a_winner(void **state)
+{
+	(void)state;
+	for (int n = 80; n <= 120; n += 40) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){.resources = "", .workloads = AT_N1});
+		ev__armed(&e, "cut", 10000);
+		ev__cleared(&e, "cut", 22000, 5);
+		for (long long i = 0, ns = 0; i < 300; i++, ns += 100000000)
+			ev__line(
+				&e,
+				"{\"t_ns\":%lld,\"type\":\"op\",\"workload\":\"set\",\"client\":0,\"node\":\"n1\",\"op\":\"add\",\"value\":%lld,\"intended_ns\":%lld,\"invoke_ns\":%lld,\"return_ns\":%lld,\"outcome\":%s}",
+				ns, i, ns, ns, ns,
+				i >= 100 && i < 100 + n
+					? "\"fail\",\"cause\":\"conflict\",\"error\":\"409\""
+					: "\"ok\"");
+		s = ev__complete(&e, 30000);
+		assert_number(s, "requests.failed", n == 120 ? 120 : 0);
+		assert_number(s, "availability.gap_s", n == 120 ? 12.1 : 0.1);
+	}
+}
+
 static void an_outage_without_a_fault(void **state)
 {
 	_cleanup_json_ json_t *s = outage("", 12000, 24600);
@@ -627,6 +652,7 @@ int main(void)
 		cmocka_unit_test(a_fast_recovery_accepts_no_outage),
 		cmocka_unit_test(a_slow_closed_loop_recovers),
 		cmocka_unit_test(a_slow_request_of_a_closed_loop_meets_the_fault),
+		cmocka_unit_test(conflicts_without_a_winner),
 		cmocka_unit_test(an_outage_without_a_fault),
 		cmocka_unit_test(responses_that_become_slow),
 		cmocka_unit_test(latency_replaces_no_default),

@@ -14,7 +14,8 @@
  *
  * A conflict is a success because another client has won. It is a failure if none has for 9 s without
  * a fault, or for three leases of a lock: servers let a lease run for up to twice its time, and start
- * it anew after a failover.
+ * it anew after a failover. If all writes of a workload are conflicts for that long, with or without
+ * a fault, each of them is a failure.
  */
 #include "judge/analysis/workload/outcomes.h"
 #include "judge/analysis/connectivity.h"
@@ -209,16 +210,23 @@ static void note_write(struct writer *w, const struct history_op *o)
 	w->last_ns = o->return_ns;
 }
 
+/* Returns how long conflicts like @o may last without a winner; INT64_MAX if it is no conflict. */
+static int64_t conflict_limit(const struct history_op *o)
+{
+	if (o->cause != CAUSE_CONFLICT || (o->verb == VERB_ACQUIRE && o->lease_ns <= 0))
+		return INT64_MAX;
+	return STUCK_LEASES * CLAMP(o->lease_ns, STUCK_NS / STUCK_LEASES, HISTORY_T_MAX / 4);
+}
+
 static bool is_stuck(const struct classifier *c, const struct history_op *o)
 {
 	const struct windows *faults = &c->t->faults;
 	int64_t since_ns;
 	size_t k;
 
-	if (o->cause != CAUSE_CONFLICT || (o->verb == VERB_ACQUIRE && o->lease_ns <= 0))
+	if (conflict_limit(o) == INT64_MAX)
 		return false;
-	since_ns = o->invoke_ns -
-		   STUCK_LEASES * CLAMP(o->lease_ns, STUCK_NS / STUCK_LEASES, HISTORY_T_MAX / 4);
+	since_ns = o->invoke_ns - conflict_limit(o);
 	k = windows__after(faults, since_ns);
 	return c->last_write_ns[o->workload] < since_ns &&
 	       (k == faults->n || faults->v[k].start_ns > o->return_ns);
@@ -245,6 +253,37 @@ static enum request_result classify(struct classifier *c, const struct history_o
 		return REQUEST_REPLICA_REFUSED;
 	s->last_failure_ns = o->return_ns;
 	return REQUEST_FAILED;
+}
+
+/* Consecutive writes of one workload that were all conflicts. */
+struct conflict_run {
+	bool open;
+	size_t unmarked; /* the index of its first operation that is not yet marked as failed */
+	int64_t start_ns;
+};
+
+static void fail_conflict_runs(const struct history *h, struct outcomes *x)
+{
+	_cleanup_free_ struct conflict_run *runs = xcalloc(h->n_workloads + 1, sizeof(*runs));
+
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+		struct conflict_run *run = &runs[o.workload];
+
+		if (o.kind == OP_READ)
+			continue;
+		if (!run->open || conflict_limit(&o) == INT64_MAX)
+			*run = (struct conflict_run){conflict_limit(&o) < INT64_MAX, i,
+						     o.return_ns};
+		if (!run->open || o.invoke_ns - run->start_ns <= conflict_limit(&o))
+			continue;
+		for (; run->unmarked <= i; run->unmarked++) {
+			const struct history_op earlier = history__op(h, run->unmarked);
+
+			if (earlier.workload == o.workload && earlier.kind != OP_READ)
+				x->result[run->unmarked] = REQUEST_FAILED;
+		}
+	}
 }
 
 /* ---- the baseline of each series ---- */
@@ -325,6 +364,7 @@ void outcomes__compute(const struct history *h, const struct timing *t, struct o
 
 		ret->result[i] = (uint8_t)classify(&c, &o);
 	}
+	fail_conflict_runs(h, ret);
 	measure_series(h, t, ret);
 }
 
