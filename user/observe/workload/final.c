@@ -627,7 +627,9 @@ int load__initial_read(struct load *l, int64_t until_ns, const _Atomic int *stop
 				l->base = max + 1;
 		}
 		unresponsive = first_unresponsive(readers, l->n_instances);
-		limit *= 2; /* a client program may take long to start */
+		/* A client program may take long to start. */
+		if (limit < until_ns - clock__now())
+			limit *= 2;
 		r = check_prepared(readers, l->n_instances, err);
 	} while (!r && unresponsive && clock__now() < until_ns &&
 		 !pause_until(clock__now() + RETRY_INTERVAL_NS, stop));
