@@ -4085,7 +4085,7 @@ spec:
                             minimum: 1
                             maximum: 10000
                             type: integer
-                            description: Number of clients at the start. Defaults to one per endpoint.
+                            description: "Number of clients at the start. Defaults to one per endpoint, even if that has several pods, containers or machines."
                           max_clients:
                             minimum: 1
                             maximum: 10000

@@ -258,6 +258,19 @@ run own_address <<-'END'
 END
 expect "a machine knows itself by the address that the others use" own_address '.invariants[0].verdict' '"pass"'
 
+run several <<-'END'
+	duration: 2s
+	endpoints: {db: [ssh:m1, ssh:m2], c: ssh:m3}
+	faults: [{name: cut, at: 0s, from: db, to: db, loss: 100%}]
+	systems: [{name: own, workload: {request: {command: 'true'}}}]
+	observe:
+	  workloads: [{name: set, system: own, check: none, endpoints: [db, c], rate: 10/s, timeout: 20s}]
+	  probes: [{name: loopback, endpoints: [db], command: ping -c1 -W20 127.0.0.1, timeout: 20s}]
+END
+expect "a fault among machines spares their loopback" several '.probes[0].verdict' '"pass"'
+expect "each endpoint gets a client, and an instance without one has no gap" several \
+	'[.availability.sides[] | select(.longest_gap_s).side]' '["c","db/m1"]'
+
 like "a machine cannot be on one side twice" 'applied twice' \
 	"$(chaos inject delay 5ms --from ssh:m1 --to ssh:m3 --to cidr:10.77.0.0/24 --for 1s)"
 

@@ -211,7 +211,9 @@ static int start_command(struct command_set *cs, const struct workload *w, struc
 		return r;
 	c->server = w->target ? instances__first_usable(cs->instances, w->target, &w->pos, err) : p;
 	r = c->server ? expand_command(c, err) : -EINVAL;
-	return r ?: start_worker(cs, c, instance__worker_netns(p), err);
+	if (r)
+		return r;
+	return start_worker(cs, c, instance__worker_netns(p), err);
 }
 
 int command_set__start(struct command_set *cs, struct error *err)

@@ -223,7 +223,9 @@ int observer__start_clients(struct observer *o, struct error *err)
 	const int r = workload_set__start(o->workloads, err);
 
 	record_gaps(o);
-	return r ?: command_set__start(o->commands, err);
+	if (r)
+		return r;
+	return command_set__start(o->commands, err);
 }
 
 void observer__finish_traffic(struct observer *o, int64_t now)
@@ -241,11 +243,15 @@ bool observer__read_final(struct observer *o)
 	struct journal *j = o->cfg.journal;
 	const bool commands = command_set__finish(o->commands);
 	const bool data = workload_set__stores_data(o->workloads);
+	struct error err = {0};
 	int64_t stopped_ns;
 
 	/* The clients of other machines may still change the state of the system. */
-	if (o->cfg.await_clients)
-		o->cfg.await_clients(o->cfg.exchange_arg, o->cfg.cancel);
+	if (o->cfg.await_clients &&
+	    o->cfg.await_clients(o->cfg.exchange_arg, o->cfg.cancel, &err)) {
+		journal__end(j, RUN_FAILED, "%s", err.msg);
+		return false;
+	}
 	stopped_ns = clock__now();
 	if (data && !*o->cfg.cancel) {
 		journal__log(j, journal__now(j), "reading the final data of the servers");

@@ -24,7 +24,7 @@ struct observer_config {
 	/* As in struct load_peers (observe/workload/load.h); may be NULL. */
 	const json_t *(*exchange_reads)(void *arg, const char *workload, json_t *own);
 	/* As in struct run_coordinator (run/run.h); may be NULL. */
-	void (*await_clients)(void *arg, const _Atomic int *cancel);
+	int (*await_clients)(void *arg, const _Atomic int *cancel, struct error *err);
 	void *exchange_arg;	   /* of both */
 	const _Atomic int *signal; /* nonzero once a signal has asked chaos to stop; may be NULL */
 	const _Atomic int *cancel; /* nonzero once long waits should end */

@@ -117,7 +117,10 @@ static int configure_clients(struct active_workload *aw, size_t i, struct error 
 	return check_variables(h, server, err);
 }
 
-/* Lists the instances of all endpoints of the workload, in order. */
+/*
+ * Lists the instances of all endpoints of the workload. The first of each endpoint come first, so
+ * that each endpoint gets a client before any gets a second.
+ */
 static int list_instances(struct workload_set *ws, struct active_workload *aw, struct error *err)
 {
 	const struct workload *w = aw->workload;
@@ -128,10 +131,22 @@ static int list_instances(struct workload_set *ws, struct active_workload *aw, s
 		if (!instances__may_be_absent(ws->instances, name) &&
 		    !instances__first_usable(ws->instances, name, &w->pos, err))
 			return -EINVAL;
-		for (struct instance *p = instances__next(ws->instances, name, NULL); p;
-		     p = instances__next(ws->instances, name, p))
-			ARRAY_ADD(aw->clients, aw->n_instances)->instance = p;
 	}
+	for (int others = 0; others < 2; others++)
+		for (size_t i = 0; i < w->n_endpoints; i++) {
+			struct instance *first =
+				instances__next(ws->instances, w->endpoints[i], NULL);
+
+			for (struct instance *p = first; p;
+			     p = instances__next(ws->instances, w->endpoints[i], p))
+				if ((p != first) == others)
+					ARRAY_ADD(aw->clients, aw->n_instances)->instance = p;
+		}
+	if (w->clients < aw->n_instances && w->clients >= w->n_endpoints && !w->consumer.log)
+		journal__log(
+			ws->cfg->journal, 0,
+			"workload %s: %s has no client; `clients: %zu` would give each instance one",
+			w->name, aw->clients[w->clients].instance->name, aw->n_instances);
 	aw->configs = xcalloc(aw->n_instances + 1, sizeof(*aw->configs));
 	return 0;
 }

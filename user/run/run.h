@@ -80,9 +80,9 @@ struct run_coordinator {
 	const json_t *(*exchange_reads)(void *arg, const char *workload, json_t *own);
 	/*
 	 * Reports that the clients and commands of this machine have stopped, and waits until those of
-	 * all machines have, or *@cancel is nonzero, or the coordinator is gone.
+	 * all machines have, or *@cancel is nonzero. Fails if the coordinator is gone.
 	 */
-	void (*await_clients)(void *arg, const _Atomic int *cancel);
+	int (*await_clients)(void *arg, const _Atomic int *cancel, struct error *err);
 	void *arg;
 };
 

@@ -113,7 +113,9 @@ static int check_health(const struct survey_request *q, const char *server)
 	curl_slist_free_all(headers);
 	if (code == CURLE_HTTP2_STREAM)
 		return -EAGAIN;
-	return r ?: q->response->grpc_status < 0 ? -EPROTO : 200;
+	if (r)
+		return r;
+	return q->response->grpc_status < 0 ? -EPROTO : 200;
 }
 
 /*

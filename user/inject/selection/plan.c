@@ -235,6 +235,14 @@ static void keep_local_members(const struct plan *p, struct dp_fault *f, struct 
 	named->n_members = n;
 }
 
+/* A fault among several machines does not affect what one of them sends to itself. */
+static bool is_to_itself(const struct plan *p, const struct dp_edge *e, size_t from_member,
+			 size_t to_member)
+{
+	return from_member == to_member && selector_of(p, to_member)->whole_machine &&
+	       e->from.n_members + e->to.n_members > 2;
+}
+
 /* Adds the parts of @e that this machine applies, and takes ownership of it. */
 static void add_own_parts(const struct plan *p, struct dp_fault *f, struct dp_edge *e)
 {
@@ -251,7 +259,8 @@ static void add_own_parts(const struct plan *p, struct dp_fault *f, struct dp_ed
 
 		*ARRAY_ADD(part.to.members, part.to.n_members) = e->to.members[k];
 		for (size_t i = 0; i < e->from.n_members; i++)
-			if (applies_here(p, f, e->from.members[i], e->to.members[k]))
+			if (applies_here(p, f, e->from.members[i], e->to.members[k]) &&
+			    !is_to_itself(p, e, e->from.members[i], e->to.members[k]))
 				*ARRAY_ADD(part.from.members, part.from.n_members) =
 					e->from.members[i];
 		if (part.from.n_members)
@@ -316,6 +325,32 @@ static int check_applied_once(const struct plan *p, size_t i, struct error *err)
 }
 
 /* ---- faults ---- */
+
+/* Refuses an endpoint in `except` that would exempt more than it selects. */
+static int check_exceptions(const struct plan *p, size_t i, struct error *err)
+{
+	const struct fault *f = &p->e->faults[i];
+
+	for (size_t k = 0; p->dp.faults[i].n_edges && k < p->selection->n; k++) {
+		const struct selector *s = p->selection->v[k].selector;
+		const char *name = p->e->endpoints[p->selection->v[k].endpoint].name;
+
+		if (!names__contain(f->except.names, f->except.n, name))
+			continue;
+		if (s->ports.n || s->proto)
+			return err__set(
+				err, -EINVAL,
+				"%s:%d:%d: fault `%s`: `except` would exempt all ports of `%s`; expected an endpoint without ports, or `match: {not: {ports: 22}}`",
+				at(p, f), f->name, name);
+		if (p->e->has_ssh && selector__machine(s) && !s->whole_machine &&
+		    !experiment__is_here(p->e, s))
+			return err__set(
+				err, -EINVAL,
+				"%s:%d:%d: fault `%s`: `%s` is only a part of its machine, which other machines cannot tell from the rest; expected the whole machine in `except`, or `match: {ports: ...}`",
+				at(p, f), f->name, name);
+	}
+	return 0;
+}
 
 /* Adds an edge for each pair of port classes of its two ends. */
 static int add_edge(const struct plan *p, struct dp_fault *f, struct edge_end from,
@@ -428,7 +463,10 @@ static int build_fault(struct plan *p, size_t i, struct error *err)
 	if (r)
 		return err__set(err, r, "%s:%d:%d: fault `%s`: %s", at(p, f), f->name,
 				r == -E2BIG ? "more than 100,000 occurrences" : strerror(-r));
-	return check_applied_once(p, i, err);
+	r = check_applied_once(p, i, err);
+	if (r)
+		return r;
+	return check_exceptions(p, i, err);
 }
 
 int plan__build(const struct experiment *e, const struct lab *lab, const char *members,

@@ -541,5 +541,7 @@ int sandbox__enter_agent(const char *directory, const char *const files[], size_
 {
 	const int r = replace_datagram_stdio() ?: become_agent();
 
-	return r ?: enter(AGENT, 0, &(struct sandbox_paths){&directory, 1, files, n});
+	if (r)
+		return r;
+	return enter(AGENT, 0, &(struct sandbox_paths){&directory, 1, files, n});
 }

@@ -100,13 +100,16 @@ static const json_t *exchange_reads(void *arg, const char *workload, json_t *own
 	return json_object_get(json_object_get(p->view, "reads"), workload) ?: json_null();
 }
 
-static void await_clients(void *arg, const _Atomic int *cancel)
+static int await_clients(void *arg, const _Atomic int *cancel, struct error *err)
 {
 	struct machine_part *p = arg;
 
 	channel__send(p->agent, "idle", NULL);
-	while (!*cancel && !receive_views(p, LEASE_S * NS_PER_S, NULL) &&
-	       !json_is_true(json_object_get(p->view, "idle"))) {
+	for (;;) {
+		const int r = receive_views(p, LEASE_S * NS_PER_S, err);
+
+		if (r || *cancel || json_is_true(json_object_get(p->view, "idle")))
+			return r;
 		channel__flush(p->agent);
 		poll(NULL, 0, IDLE_POLL_MS);
 	}

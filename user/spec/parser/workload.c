@@ -678,7 +678,7 @@ static const struct option_def workload_options[] = {
 	FIELD("for", DURATION, workload, for_ns, .lo = 1, .hi = TIME_MAX,
 	      .help = "Duration. Defaults to the rest of the run."),
 	FIELD("clients", UINT, workload, clients, .lo = 1, .hi = 10000,
-	      .help = "Number of clients at the start. Defaults to one per endpoint."),
+	      .help = "Number of clients at the start. Defaults to one per endpoint, even if that has several pods, containers or machines."),
 	FIELD("max_clients", UINT, workload, max_clients, .lo = 1, .hi = 10000,
 	      .help = "With mode open: clients are added up to this number while all are busy. Defaults to 1000 for http; for other systems to `clients` if that is given, else to 32."),
 	FIELD("mode", ENUM, workload, mode, .choices = load_modes, .def = "open",

@@ -28,6 +28,18 @@ static int64_t max_ns(int64_t a, int64_t b)
 	return a > b ? a : b; /* HISTORY_NONE is the lowest value */
 }
 
+/* True if a workload has fewer clients than nodes, of which @node is one. */
+static bool may_lack_clients(const struct history *h, int node)
+{
+	for (const struct history_workload *w = h->workloads; w < h->workloads + h->n_workloads;
+	     w++)
+		for (size_t i = 0;
+		     w->clients > 0 && (size_t)w->clients < w->nodes.n && i < w->nodes.n; i++)
+			if (w->nodes.v[i] == node)
+				return true;
+	return false;
+}
+
 /*
  * Returns for each node until when its clients were recorded. Nothing is known about them
  * afterwards, so that time is not a gap. The caller frees the result.
@@ -37,14 +49,14 @@ static int64_t *recorded_until(const struct history *h)
 	int64_t *until = xcalloc(h->nodes.n + 1, sizeof(*until));
 	const bool incomplete = history__is_incomplete(h);
 
-	for (size_t i = 0; h->n_hosts && i < h->n_ops; i++) {
+	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 
 		until[o.node] = max_ns(until[o.node], timing__host_end(h, o.host));
 	}
 	/* The operations of a node that has none may be in the part that is missing. */
 	for (size_t i = 0; i < h->nodes.n; i++)
-		if (!until[i] && !incomplete)
+		if (!until[i] && !incomplete && !may_lack_clients(h, (int)i))
 			until[i] = INT64_MAX;
 	return until;
 }
