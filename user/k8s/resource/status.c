@@ -328,6 +328,21 @@ static void add_health(json_t *list, const json_t *obj, const struct object_stat
 			      stalled ?: phase);
 }
 
+/* A kill is never undone, so it stays injected. The spec of a finished object may have been freed. */
+static bool has_killed(const json_t *obj, const char *phase)
+{
+	const json_t *spec = json_object_get(obj, "spec"), *x;
+	const char *action = json__text(spec, "action", "");
+	size_t i;
+
+	if (strcmp(phase, "Finished") != 0)
+		return false;
+	json_array_foreach(kube__status(obj, "conditions"), i, x)
+		if (!spec && !strcmp(json__text(x, "type", ""), "AllInjected"))
+			return !strcmp(json__text(x, "status", ""), "True");
+	return !strcmp(action, "pod-kill") || !strcmp(action, "container-kill");
+}
+
 /* A CI job waits for this condition, so a Workflow that was aborted must never have it. */
 static void add_accomplished(json_t *list, const json_t *obj, const struct object_status_input *f,
 			     const char *phase)
@@ -357,8 +372,9 @@ static json_t *conditions(const json_t *obj, const struct object_status_input *f
 	running = !final && started && t->running == t->n && t->n;
 	add_condition(list, obj, f, "Selected", condition_status(f->selected), phase);
 	add_condition(list, obj, f, "AllInjected",
-		      condition_status(running && !t->unresponsive_node && t->pods &&
-				       t->injected == t->pods),
+		      condition_status((running && !t->unresponsive_node && t->pods &&
+					t->injected == t->pods) ||
+				       has_killed(obj, phase)),
 		      phase);
 	/* As in Chaos Mesh: before the start nothing is injected and nothing has recovered. */
 	add_condition(

@@ -114,12 +114,15 @@ static const struct cel_rule step_rules[] = {CHAOSMESH_KIND_RULES("type"), EVERY
 const struct option_table chaosmesh_step_schedule_table = KEYS(
 	"a Schedule", "Repeats a fault until the deadline.", step_options, .rules = step_rules);
 
-/* A kill is over at once, so it never delays or overlaps the next one. */
+/*
+ * A kill is over at once, so it never delays or overlaps the next one. The agents need the time in
+ * between to pick another pod.
+ */
 static int64_t occurrence_length(const struct chaosmesh_schedule *s,
 				 const struct chaosmesh_fault *c)
 {
 	if (c->kind == CHAOSMESH_POD && c->pod.action != POD_FAILURE)
-		return s->every_ns < CHAOSMESH_KILL_NS ? s->every_ns : CHAOSMESH_KILL_NS;
+		return s->every_ns / 2 < CHAOSMESH_KILL_NS ? s->every_ns / 2 : CHAOSMESH_KILL_NS;
 	return c->duration_ns;
 }
 
