@@ -66,6 +66,9 @@ invariant rows "$(sql 'values (1), (2), (7)'), expect: '< 5'"
 invariant null-row "$(sql 'values (0), (null)'), expect: 0"
 invariant columns "$(sql 'select 0, 37'), expect: 0"
 invariant nan-row "$(sql "values (0::float), (''NaN'')"), expect: 0"
+invariant boolean "$(sql 'select 1 = 1'), ok: true"
+invariant ten "$(sql 'select 10'), ok: 0"
+invariant copy "$(sql 'copy (select 0) to stdout'), expect: 0"
 invariant each-row "$(sql 'values (true), (false)'), ok: '^t'"
 invariant all-rows "$(sql 'values (true), (true)'), ok: '^t'"
 invariant int64 "$(sql 'select 9007199254740993'), expect: 9007199254740992"
@@ -108,6 +111,9 @@ rows fail
 null-row unknown
 columns unknown
 nan-row unknown
+boolean pass
+ten fail
+copy unknown
 each-row fail
 all-rows pass
 int64 fail

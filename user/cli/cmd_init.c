@@ -3,6 +3,7 @@
 #include "cli/cli.h"
 #include "cli/init/survey.h"
 
+#include "lib/compare.h"
 #include "lib/text.h"
 #include "systems/transport/grpc.h"
 
@@ -17,6 +18,21 @@ enum { BASELINE_S = 5, PARTITION_S = 5, AFTER_PARTITION_S = 10, RESET_S = 2, AFT
 /* Further dependencies are left as comments, so that the first run stays short. */
 enum { DEPENDENCIES_MAX = 4 };
 enum { RATE_PER_S = 10, TIMEOUT_S = 2 };
+
+/* A slow application may serve only one request at a time, and must not be overloaded. */
+static int rate_per_s(const struct survey *v)
+{
+	const int64_t ns = v->response.status > 0 ? v->response.elapsed_ns : 0;
+
+	return ns > 0 ? (int)CLAMP(3 * NS_PER_S / (4 * ns), 1, RATE_PER_S) : RATE_PER_S;
+}
+
+/* An application that is slow without a fault gets more time. */
+static int timeout_s(const struct survey *v)
+{
+	return TIMEOUT_S +
+	       (v->response.status > 0 ? (int)(2 * v->response.elapsed_ns / NS_PER_S) : 0);
+}
 
 struct init_args {
 	struct cli_files selectors;
@@ -216,7 +232,7 @@ static void add_http_workload(struct text *t, const struct survey *v)
 		text__add(t, "        endpoints: [%s]  # this machine cannot reach it\n",
 			  v->entry->name);
 	add_status(t, v);
-	text__add(t, "        rate: %d/s\n        timeout: %ds\n", RATE_PER_S, TIMEOUT_S);
+	text__add(t, "        rate: %d/s\n        timeout: %ds\n", rate_per_s(v), timeout_s(v));
 }
 
 static void add_expectations(struct text *t, const struct survey *v, const char *optional)
@@ -237,7 +253,7 @@ static void add_expectations(struct text *t, const struct survey *v, const char 
 				"  expect:\n"
 				"    # While a server is unreachable, the application must still respond, if only with an error.\n"
 				"    # If its own timeouts are longer than %d s, raise `timeout` above, and `for` beyond that.\n",
-				TIMEOUT_S);
+				timeout_s(v));
 		add_timeout_expectation(t, "    - ", x);
 	}
 	prefix = n ? "    # - " : "  #   - ";

@@ -2,6 +2,7 @@
 #include "cli/init/survey.h"
 
 #include "lib/cleanup.h"
+#include "lib/compare.h"
 #include "lib/clock.h"
 #include "lib/os/resolver.h"
 #include "lib/os/worker.h"
@@ -145,8 +146,10 @@ static void send_request(void *arg)
 	const struct survey_request *q = arg;
 	_cleanup_free_ char *url = workload_url(q->url);
 	const bool grpc = scheme_of(q->url)->grpc;
+	const int64_t start_ns = clock__now();
 	int r = grpc ? send_grpc(q, url) : send_get(q, url);
 
+	q->response->elapsed_ns = clock__now() - start_ns;
 	/* A password in the URL must not go to a server that has not been verified. */
 	if (r == -EKEYREJECTED && !memchr(url, '@', strcspn(url, "?#"))) {
 		q->response->untrusted = true;
@@ -174,6 +177,7 @@ static struct survey_response request(const struct survey *v, const struct app_s
 	worker__join(&w, clock__now() + 3 * timeout_ns);
 	response = *q.response;
 	response.status = r ?: response.status;
+	response.elapsed_ns = CLAMP(response.elapsed_ns, 0, 3 * timeout_ns);
 	/* The worker has read what a server sent, so its results are not trusted. */
 	if (response.grpc_status < 0 || response.grpc_status >= GRPC_STATUSES)
 		response.grpc_status = GRPC_UNKNOWN;

@@ -20,6 +20,7 @@ struct survey_response {
 	int status;	/* of HTTP, or a negative errno */
 	bool untrusted; /* the server's certificate could not be verified, and was ignored */
 	int grpc_status;
+	int64_t elapsed_ns;
 };
 
 struct survey {

@@ -552,6 +552,21 @@ const struct option_table invariant_table =
 	KEYS("an invariant", "A rule about the state of the system.", invariant_options,
 	     .foreign = foreign_invariant_keys);
 
+/* An unquoted number or boolean is meant as a value: 0 is not 10, and PostgreSQL writes t for true. */
+static void match_as_value(const struct yaml_node *n, struct custom_exchange *x)
+{
+	_cleanup_free_ char *ok = n && n->plain ? TAKE_PTR(x->patterns[CUSTOM_OK]) : NULL;
+
+	if (!ok)
+		return;
+	if (*ok && !ok[strspn(ok, "0123456789")])
+		x->patterns[CUSTOM_OK] = xasprintf("(^|[^0-9.-])%s($|[^0-9.])", ok);
+	else if (x->via == VIA_SQL && (!strcmp(ok, "true") || !strcmp(ok, "false")))
+		x->patterns[CUSTOM_OK] = xasprintf("^(%s|%c|%d)$", ok, *ok, *ok == 't');
+	else
+		x->patterns[CUSTOM_OK] = TAKE_PTR(ok);
+}
+
 void parse_invariant(struct reader *r, const struct yaml_node *n, void *probe)
 {
 	struct probe_spec *w = probe;
@@ -577,6 +592,12 @@ void parse_invariant(struct reader *r, const struct yaml_node *n, void *probe)
 		reader__error(
 			r, n->pos,
 			"an invariant with `sql` needs `expect` or `ok`; expected e.g. `expect: 0` for a query that counts violations");
+	match_as_value(yaml__get(n, "ok"), x);
+	/* A bare comparison is true if any series satisfies it, and with `bool` always. */
+	if (yaml__get(n, "promql") && !x->comparison)
+		reader__error(
+			r, n->pos,
+			"an invariant with `promql` needs `expect`, which each series must satisfy; expected e.g. `query: min(balance)` and `expect: \">= 0\"`");
 	/* The body of an error page is no result, whatever matches it. */
 	if (x->via == VIA_HTTP && !x->has_statuses) {
 		x->has_statuses = true;

@@ -107,6 +107,8 @@ void parse_check_url(struct reader *r, struct pos pos, const char *url, const ch
 {
 	if (strncmp(url, "http://", 7) != 0 && strncmp(url, "https://", 8) != 0)
 		reader__error(r, pos, "`%.64s` is not a valid URL; expected e.g. %s", url, example);
+	else if (strchr(url, ' '))
+		reader__error(r, pos, "a URL cannot contain a space; expected %%20 in its place");
 }
 
 /* True if a shell would take the first word of @command for NAME=VALUE. */

@@ -400,6 +400,10 @@ static void check_command(struct reader *r, const struct yaml_node *n, struct wo
 	if (w->command.line && strstr(w->command.line, "${results}"))
 		reader__reject_key(r, n, "results",
 				   "is for a command that does not write to ${results}");
+	if (strstr(w->command.results ?: "", "**"))
+		reader__reject_key(
+			r, n, "results",
+			"has `**`, which does not search subdirectories; expected `*/` for each level");
 	if (w->n_endpoints > 1)
 		reader__reject_key(r, n, "endpoints",
 				   "has several; expected one, because a command runs once");

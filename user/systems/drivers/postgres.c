@@ -150,6 +150,10 @@ static PGresult *query(PGconn *conn, const char *text, int64_t deadline_ns, stru
 			break;
 		pq.PQclear(last);
 		last = next;
+		/* After COPY, libpq would return the same result for ever. */
+		if (pq.PQresultStatus(last) == PGRES_COPY_OUT ||
+		    pq.PQresultStatus(last) == PGRES_COPY_IN)
+			r = -EPROTO;
 	}
 	if (!r && last && pq.PQstatus(conn) == CONNECTION_OK)
 		return last;
