@@ -22,7 +22,6 @@ workflow()
 	    - {name: all, templateType: Serial, children: [verify, pause]}
 	    - name: verify
 	      templateType: Task
-	      deadline: 60s
 	      task:
 	        container:
 	          name: verify

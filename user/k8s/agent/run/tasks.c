@@ -6,6 +6,7 @@
 #include "k8s/resource/status.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
+#include "lib/compare.h"
 #include "lib/json.h"
 #include "spec/experiment/condition.h"
 
@@ -73,7 +74,7 @@ static json_t *build_pod(const struct task_runner *tr, size_t step, int64_t for_
 			    json_pack("[O*]", json_object_get(task, "container")));
 	json_object_set_new(spec, "restartPolicy", json_string("Never"));
 	json_object_set_new(spec, "activeDeadlineSeconds",
-			    json_integer(for_ns < NS_PER_S ? 1 : for_ns / NS_PER_S));
+			    json_integer(CLAMP(for_ns, NS_PER_S, STEP_TASK_NS) / NS_PER_S));
 	return json_pack("{s:s,s:s,s:{s:s,s:s,s:{s:s},s:[{s:s,s:s,s:s,s:s,s:b}]},s:o}",
 			 "apiVersion", "v1", "kind", "Pod", "metadata", "name", name, "namespace",
 			 tr->object->ns, "labels", LABEL, tr->object->uid, "ownerReferences",
