@@ -173,6 +173,9 @@ spec:
         apiVersions: ["*"]
         operations: [CREATE, UPDATE]
         resources: [schedules, workflows]
+  # The garbage collector must be able to remove its finalizers.
+  matchConditions:
+    - {name: new-spec, expression: oldObject == null || object.spec != oldObject.spec}
   variables:
     - name: templates
       expression: >-

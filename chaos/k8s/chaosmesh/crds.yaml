@@ -395,6 +395,9 @@ spec:
                   description: Not supported.
                   type: object
                   x-kubernetes-preserve-unknown-fields: true
+                  additionalProperties:
+                    x-kubernetes-preserve-unknown-fields: true
+                    additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                   x-kubernetes-validations:
                     - rule: "false"
                       message: "not supported; use the kind Schedule, with `schedule: \"@every 10m\"`, `type: NetworkChaos`, and this spec as `networkChaos`"
@@ -849,6 +852,9 @@ spec:
                       description: Not supported.
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
+                      additionalProperties:
+                        x-kubernetes-preserve-unknown-fields: true
+                        additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                       x-kubernetes-validations:
                         - rule: "false"
                           message: "not supported; use the kind Schedule, with `schedule: \"@every 10m\"`, `type: NetworkChaos`, and this spec as `networkChaos`"
@@ -998,6 +1004,9 @@ spec:
                       description: Not supported.
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
+                      additionalProperties:
+                        x-kubernetes-preserve-unknown-fields: true
+                        additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                       x-kubernetes-validations: [{rule: "false", message: "not supported; use the kind Schedule"}]
                   required: [action, selector, mode]
                   x-kubernetes-validations:
@@ -1128,6 +1137,9 @@ spec:
                       description: Not supported.
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
+                      additionalProperties:
+                        x-kubernetes-preserve-unknown-fields: true
+                        additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                       x-kubernetes-validations: [{rule: "false", message: "not supported; use the kind Schedule"}]
                   required: [action, selector, mode]
                   x-kubernetes-validations:
@@ -1268,6 +1280,9 @@ spec:
                       description: Not supported.
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
+                      additionalProperties:
+                        x-kubernetes-preserve-unknown-fields: true
+                        additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                       x-kubernetes-validations:
                         - rule: "false"
                           message: "not supported; use `abort` or `delay`: requests and responses cannot be modified"
@@ -1275,6 +1290,9 @@ spec:
                       description: Not supported.
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
+                      additionalProperties:
+                        x-kubernetes-preserve-unknown-fields: true
+                        additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                       x-kubernetes-validations:
                         - rule: "false"
                           message: "not supported; use `abort` or `delay`: requests and responses cannot be modified"
@@ -1288,6 +1306,9 @@ spec:
                       description: Not supported.
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
+                      additionalProperties:
+                        x-kubernetes-preserve-unknown-fields: true
+                        additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                       x-kubernetes-validations:
                         - rule: "false"
                           message: "not supported; use `path`, `method` and `request_headers`: only requests can be matched, not responses"
@@ -1295,6 +1316,9 @@ spec:
                       description: Not supported.
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
+                      additionalProperties:
+                        x-kubernetes-preserve-unknown-fields: true
+                        additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                       x-kubernetes-validations:
                         - rule: "false"
                           message: "not supported; use cleartext HTTP/1.1: encrypted traffic cannot be inspected"
@@ -1302,6 +1326,9 @@ spec:
                       description: Not supported.
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
+                      additionalProperties:
+                        x-kubernetes-preserve-unknown-fields: true
+                        additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                       x-kubernetes-validations: [{rule: "false", message: "not supported; use the kind Schedule"}]
                   required: [target, selector, mode, port]
                   x-kubernetes-validations:
@@ -1765,6 +1792,9 @@ spec:
                                     description: Not supported.
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
+                                    additionalProperties:
+                                      x-kubernetes-preserve-unknown-fields: true
+                                      additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                     x-kubernetes-validations:
                                       - rule: "false"
                                         message: "not supported; use the kind Schedule, with `schedule: \"@every 10m\"`, `type: NetworkChaos`, and this spec as `networkChaos`"
@@ -1920,6 +1950,9 @@ spec:
                                     description: Not supported.
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
+                                    additionalProperties:
+                                      x-kubernetes-preserve-unknown-fields: true
+                                      additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                     x-kubernetes-validations:
                                       - {rule: "false", message: "not supported; use the kind Schedule"}
                                 required: [action, selector, mode]
@@ -2057,6 +2090,9 @@ spec:
                                     description: Not supported.
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
+                                    additionalProperties:
+                                      x-kubernetes-preserve-unknown-fields: true
+                                      additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                     x-kubernetes-validations:
                                       - {rule: "false", message: "not supported; use the kind Schedule"}
                                 required: [action, selector, mode]
@@ -2204,6 +2240,9 @@ spec:
                                     description: Not supported.
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
+                                    additionalProperties:
+                                      x-kubernetes-preserve-unknown-fields: true
+                                      additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                     x-kubernetes-validations:
                                       - rule: "false"
                                         message: "not supported; use `abort` or `delay`: requests and responses cannot be modified"
@@ -2211,6 +2250,9 @@ spec:
                                     description: Not supported.
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
+                                    additionalProperties:
+                                      x-kubernetes-preserve-unknown-fields: true
+                                      additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                     x-kubernetes-validations:
                                       - rule: "false"
                                         message: "not supported; use `abort` or `delay`: requests and responses cannot be modified"
@@ -2224,6 +2266,9 @@ spec:
                                     description: Not supported.
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
+                                    additionalProperties:
+                                      x-kubernetes-preserve-unknown-fields: true
+                                      additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                     x-kubernetes-validations:
                                       - rule: "false"
                                         message: "not supported; use `path`, `method` and `request_headers`: only requests can be matched, not responses"
@@ -2231,6 +2276,9 @@ spec:
                                     description: Not supported.
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
+                                    additionalProperties:
+                                      x-kubernetes-preserve-unknown-fields: true
+                                      additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                     x-kubernetes-validations:
                                       - rule: "false"
                                         message: "not supported; use cleartext HTTP/1.1: encrypted traffic cannot be inspected"
@@ -2238,6 +2286,9 @@ spec:
                                     description: Not supported.
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
+                                    additionalProperties:
+                                      x-kubernetes-preserve-unknown-fields: true
+                                      additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                     x-kubernetes-validations:
                                       - {rule: "false", message: "not supported; use the kind Schedule"}
                                 required: [target, selector, mode, port]
@@ -2775,6 +2826,9 @@ spec:
                                 description: Not supported.
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
+                                additionalProperties:
+                                  x-kubernetes-preserve-unknown-fields: true
+                                  additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                 x-kubernetes-validations:
                                   - rule: "false"
                                     message: "not supported; use the kind Schedule, with `schedule: \"@every 10m\"`, `type: NetworkChaos`, and this spec as `networkChaos`"
@@ -2927,6 +2981,9 @@ spec:
                                 description: Not supported.
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
+                                additionalProperties:
+                                  x-kubernetes-preserve-unknown-fields: true
+                                  additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                 x-kubernetes-validations: [{rule: "false", message: "not supported; use the kind Schedule"}]
                             required: [action, selector, mode]
                             x-kubernetes-validations:
@@ -3060,6 +3117,9 @@ spec:
                                 description: Not supported.
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
+                                additionalProperties:
+                                  x-kubernetes-preserve-unknown-fields: true
+                                  additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                 x-kubernetes-validations: [{rule: "false", message: "not supported; use the kind Schedule"}]
                             required: [action, selector, mode]
                             x-kubernetes-validations:
@@ -3203,6 +3263,9 @@ spec:
                                 description: Not supported.
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
+                                additionalProperties:
+                                  x-kubernetes-preserve-unknown-fields: true
+                                  additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                 x-kubernetes-validations:
                                   - rule: "false"
                                     message: "not supported; use `abort` or `delay`: requests and responses cannot be modified"
@@ -3210,6 +3273,9 @@ spec:
                                 description: Not supported.
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
+                                additionalProperties:
+                                  x-kubernetes-preserve-unknown-fields: true
+                                  additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                 x-kubernetes-validations:
                                   - rule: "false"
                                     message: "not supported; use `abort` or `delay`: requests and responses cannot be modified"
@@ -3223,6 +3289,9 @@ spec:
                                 description: Not supported.
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
+                                additionalProperties:
+                                  x-kubernetes-preserve-unknown-fields: true
+                                  additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                 x-kubernetes-validations:
                                   - rule: "false"
                                     message: "not supported; use `path`, `method` and `request_headers`: only requests can be matched, not responses"
@@ -3230,6 +3299,9 @@ spec:
                                 description: Not supported.
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
+                                additionalProperties:
+                                  x-kubernetes-preserve-unknown-fields: true
+                                  additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                 x-kubernetes-validations:
                                   - rule: "false"
                                     message: "not supported; use cleartext HTTP/1.1: encrypted traffic cannot be inspected"
@@ -3237,6 +3309,9 @@ spec:
                                 description: Not supported.
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
+                                additionalProperties:
+                                  x-kubernetes-preserve-unknown-fields: true
+                                  additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                 x-kubernetes-validations: [{rule: "false", message: "not supported; use the kind Schedule"}]
                             required: [target, selector, mode, port]
                             x-kubernetes-validations:
@@ -3779,6 +3854,9 @@ spec:
                                 description: Not supported.
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
+                                additionalProperties:
+                                  x-kubernetes-preserve-unknown-fields: true
+                                  additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                 x-kubernetes-validations:
                                   - rule: "false"
                                     message: "not supported; use the kind Schedule, with `schedule: \"@every 10m\"`, `type: NetworkChaos`, and this spec as `networkChaos`"
@@ -3931,6 +4009,9 @@ spec:
                                 description: Not supported.
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
+                                additionalProperties:
+                                  x-kubernetes-preserve-unknown-fields: true
+                                  additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                 x-kubernetes-validations: [{rule: "false", message: "not supported; use the kind Schedule"}]
                             required: [action, selector, mode]
                             x-kubernetes-validations:
@@ -4064,6 +4145,9 @@ spec:
                                 description: Not supported.
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
+                                additionalProperties:
+                                  x-kubernetes-preserve-unknown-fields: true
+                                  additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                 x-kubernetes-validations: [{rule: "false", message: "not supported; use the kind Schedule"}]
                             required: [action, selector, mode]
                             x-kubernetes-validations:
@@ -4207,6 +4291,9 @@ spec:
                                 description: Not supported.
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
+                                additionalProperties:
+                                  x-kubernetes-preserve-unknown-fields: true
+                                  additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                 x-kubernetes-validations:
                                   - rule: "false"
                                     message: "not supported; use `abort` or `delay`: requests and responses cannot be modified"
@@ -4214,6 +4301,9 @@ spec:
                                 description: Not supported.
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
+                                additionalProperties:
+                                  x-kubernetes-preserve-unknown-fields: true
+                                  additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                 x-kubernetes-validations:
                                   - rule: "false"
                                     message: "not supported; use `abort` or `delay`: requests and responses cannot be modified"
@@ -4227,6 +4317,9 @@ spec:
                                 description: Not supported.
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
+                                additionalProperties:
+                                  x-kubernetes-preserve-unknown-fields: true
+                                  additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                 x-kubernetes-validations:
                                   - rule: "false"
                                     message: "not supported; use `path`, `method` and `request_headers`: only requests can be matched, not responses"
@@ -4234,6 +4327,9 @@ spec:
                                 description: Not supported.
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
+                                additionalProperties:
+                                  x-kubernetes-preserve-unknown-fields: true
+                                  additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                 x-kubernetes-validations:
                                   - rule: "false"
                                     message: "not supported; use cleartext HTTP/1.1: encrypted traffic cannot be inspected"
@@ -4241,6 +4337,9 @@ spec:
                                 description: Not supported.
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
+                                additionalProperties:
+                                  x-kubernetes-preserve-unknown-fields: true
+                                  additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                 x-kubernetes-validations: [{rule: "false", message: "not supported; use the kind Schedule"}]
                             required: [target, selector, mode, port]
                             x-kubernetes-validations:
@@ -4767,6 +4866,9 @@ spec:
                             description: Not supported.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
+                            additionalProperties:
+                              x-kubernetes-preserve-unknown-fields: true
+                              additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                             x-kubernetes-validations:
                               - rule: "false"
                                 message: "not supported; use the kind Schedule, with `schedule: \"@every 10m\"`, `type: NetworkChaos`, and this spec as `networkChaos`"
@@ -4919,6 +5021,9 @@ spec:
                             description: Not supported.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
+                            additionalProperties:
+                              x-kubernetes-preserve-unknown-fields: true
+                              additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                             x-kubernetes-validations: [{rule: "false", message: "not supported; use the kind Schedule"}]
                         required: [action, selector, mode]
                         x-kubernetes-validations:
@@ -5052,6 +5157,9 @@ spec:
                             description: Not supported.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
+                            additionalProperties:
+                              x-kubernetes-preserve-unknown-fields: true
+                              additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                             x-kubernetes-validations: [{rule: "false", message: "not supported; use the kind Schedule"}]
                         required: [action, selector, mode]
                         x-kubernetes-validations:
@@ -5195,6 +5303,9 @@ spec:
                             description: Not supported.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
+                            additionalProperties:
+                              x-kubernetes-preserve-unknown-fields: true
+                              additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                             x-kubernetes-validations:
                               - rule: "false"
                                 message: "not supported; use `abort` or `delay`: requests and responses cannot be modified"
@@ -5202,6 +5313,9 @@ spec:
                             description: Not supported.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
+                            additionalProperties:
+                              x-kubernetes-preserve-unknown-fields: true
+                              additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                             x-kubernetes-validations:
                               - rule: "false"
                                 message: "not supported; use `abort` or `delay`: requests and responses cannot be modified"
@@ -5215,6 +5329,9 @@ spec:
                             description: Not supported.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
+                            additionalProperties:
+                              x-kubernetes-preserve-unknown-fields: true
+                              additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                             x-kubernetes-validations:
                               - rule: "false"
                                 message: "not supported; use `path`, `method` and `request_headers`: only requests can be matched, not responses"
@@ -5222,6 +5339,9 @@ spec:
                             description: Not supported.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
+                            additionalProperties:
+                              x-kubernetes-preserve-unknown-fields: true
+                              additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                             x-kubernetes-validations:
                               - rule: "false"
                                 message: "not supported; use cleartext HTTP/1.1: encrypted traffic cannot be inspected"
@@ -5229,6 +5349,9 @@ spec:
                             description: Not supported.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
+                            additionalProperties:
+                              x-kubernetes-preserve-unknown-fields: true
+                              additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                             x-kubernetes-validations: [{rule: "false", message: "not supported; use the kind Schedule"}]
                         required: [target, selector, mode, port]
                         x-kubernetes-validations:
@@ -5434,6 +5557,9 @@ spec:
                   description: Not supported.
                   type: object
                   x-kubernetes-preserve-unknown-fields: true
+                  additionalProperties:
+                    x-kubernetes-preserve-unknown-fields: true
+                    additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                   x-kubernetes-validations: [{rule: "false", message: "not supported; use the kind Schedule"}]
               required: [action, selector, mode]
               x-kubernetes-validations:
@@ -5596,6 +5722,9 @@ spec:
                   description: Not supported.
                   type: object
                   x-kubernetes-preserve-unknown-fields: true
+                  additionalProperties:
+                    x-kubernetes-preserve-unknown-fields: true
+                    additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                   x-kubernetes-validations: [{rule: "false", message: "not supported; use the kind Schedule"}]
               required: [action, selector, mode]
               x-kubernetes-validations:
@@ -5768,6 +5897,9 @@ spec:
                   description: Not supported.
                   type: object
                   x-kubernetes-preserve-unknown-fields: true
+                  additionalProperties:
+                    x-kubernetes-preserve-unknown-fields: true
+                    additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                   x-kubernetes-validations:
                     - rule: "false"
                       message: "not supported; use `abort` or `delay`: requests and responses cannot be modified"
@@ -5775,6 +5907,9 @@ spec:
                   description: Not supported.
                   type: object
                   x-kubernetes-preserve-unknown-fields: true
+                  additionalProperties:
+                    x-kubernetes-preserve-unknown-fields: true
+                    additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                   x-kubernetes-validations:
                     - rule: "false"
                       message: "not supported; use `abort` or `delay`: requests and responses cannot be modified"
@@ -5788,6 +5923,9 @@ spec:
                   description: Not supported.
                   type: object
                   x-kubernetes-preserve-unknown-fields: true
+                  additionalProperties:
+                    x-kubernetes-preserve-unknown-fields: true
+                    additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                   x-kubernetes-validations:
                     - rule: "false"
                       message: "not supported; use `path`, `method` and `request_headers`: only requests can be matched, not responses"
@@ -5795,6 +5933,9 @@ spec:
                   description: Not supported.
                   type: object
                   x-kubernetes-preserve-unknown-fields: true
+                  additionalProperties:
+                    x-kubernetes-preserve-unknown-fields: true
+                    additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                   x-kubernetes-validations:
                     - rule: "false"
                       message: "not supported; use cleartext HTTP/1.1: encrypted traffic cannot be inspected"
@@ -5802,6 +5943,9 @@ spec:
                   description: Not supported.
                   type: object
                   x-kubernetes-preserve-unknown-fields: true
+                  additionalProperties:
+                    x-kubernetes-preserve-unknown-fields: true
+                    additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                   x-kubernetes-validations: [{rule: "false", message: "not supported; use the kind Schedule"}]
               required: [target, selector, mode, port]
               x-kubernetes-validations:
