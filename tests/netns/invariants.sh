@@ -68,6 +68,9 @@ invariant columns "$(sql 'select 0, 37'), expect: 0"
 invariant nan-row "$(sql "values (0::float), (''NaN'')"), expect: 0"
 invariant boolean "$(sql 'select 1 = 1'), ok: true"
 invariant ten "$(sql 'select 10'), ok: 0"
+invariant cents "$(sql 'select 250.00'), ok: 0.00"
+invariant zero-cents "$(sql 'select 0.00'), ok: 0"
+invariant negative "$(sql 'select -1.50'), ok: -1.5"
 invariant copy "$(sql 'copy (select 0) to stdout'), expect: 0"
 invariant each-row "$(sql 'values (true), (false)'), ok: '^t'"
 invariant all-rows "$(sql 'values (true), (true)'), ok: '^t'"
@@ -113,6 +116,9 @@ columns unknown
 nan-row unknown
 boolean pass
 ten fail
+cents fail
+zero-cents pass
+negative pass
 copy unknown
 each-row fail
 all-rows pass

@@ -96,6 +96,7 @@ static void a_fault_may_have_begun_earlier(void **state)
 		h = fixture__merge(&s);
 		timing__compute(h, &t);
 		assert_int_equal(t.first_fault_ns, (exact ? 10000 : 9600) * NS_PER_MS);
+		assert_int_equal(t.last_clear_ns, (exact ? 20000 : 20400) * NS_PER_MS);
 		assert_int_equal(t.cut_ns, 10 * NS_PER_S);
 		timing__free(&t);
 		fixture__close(&s);

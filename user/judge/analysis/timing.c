@@ -38,10 +38,10 @@ static int64_t clock_skew(const struct history *h)
 }
 
 /*
- * Returns when any fault, or any partition, was active, and @lead_ns before that. @ret_end_ns is
+ * Returns when any fault, or any partition, was active, and @margin_ns before and after. @ret_end_ns is
  * HISTORY_NONE if one of them was never cleared.
  */
-static struct windows active_windows(const struct history *h, bool partitions, int64_t lead_ns,
+static struct windows active_windows(const struct history *h, bool partitions, int64_t margin_ns,
 				     int64_t *ret_start_ns, int64_t *ret_end_ns)
 {
 	struct windows w = {0};
@@ -55,7 +55,8 @@ static struct windows active_windows(const struct history *h, bool partitions, i
 		for (size_t k = 0; k < f->actual.n; k++) {
 			struct window x = f->actual.v[k];
 
-			x.start_ns -= CLAMP(x.start_ns, 0, lead_ns);
+			x.start_ns -= CLAMP(x.start_ns, 0, margin_ns);
+			x.end_ns += margin_ns;
 			*ARRAY_ADD(w.v, w.n) = x;
 		}
 		ended &= !f->uncleared;
@@ -218,7 +219,7 @@ void timing__compute(const struct history *h, struct timing *ret)
 	ret->end_ns = timeline_end(h);
 	for (size_t i = 0; i < h->n_faults; i++)
 		ret->partitioned |= h->faults[i].partition && h->faults[i].actual.n;
-	/* By the clock of a client, a fault on another host may have begun earlier. */
+	/* By the clock of a client, a fault on another host may have begun earlier or ended later. */
 	ret->faults =
 		active_windows(h, false, clock_skew(h), &ret->first_fault_ns, &ret->last_clear_ns);
 	ret->cut = active_windows(h, ret->partitioned, 0, &ret->cut_ns, &ret->heal_ns);

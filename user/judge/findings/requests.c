@@ -230,6 +230,10 @@ static void never_recovered(struct finding *f)
 	if (after < 0.9 * before)
 		finding__add(f, ": %s/s at the end, %s/s before the fault", as_rate(after).v,
 			     as_rate(before).v);
+	else
+		finding__add(
+			f,
+			" for all clients: its total is as before, but a larger share of the requests is not served");
 }
 
 static void recovery_unfinished(struct finding *f)
@@ -414,7 +418,8 @@ static void missing_at_end(struct finding *f)
 	finding__add(f, "The clients of %s got ",
 		     f->h->workloads[f->a->clients.missing_workload].name);
 	if (missing < 1)
-		finding__add(f, "%.1f %% fewer %ss than in the baseline", 100 * missing, what);
+		finding__add(f, "%.1f %% fewer %ss per request than in the baseline", 100 * missing,
+			     what);
 	else
 		finding__add(f, "no %s", what);
 	finding__add(f, " in the last 5 s of the run, although no fault of this run was active");

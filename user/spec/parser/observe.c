@@ -552,6 +552,19 @@ const struct option_table invariant_table =
 	KEYS("an invariant", "A rule about the state of the system.", invariant_options,
 	     .foreign = foreign_invariant_keys);
 
+/* Returns a pattern for the decimal @number, with any number of zeros at the end of its fraction. */
+static char *number_pattern(const char *number)
+{
+	const int whole = (int)strcspn(number, ".");
+	const char *fraction = number + whole + (number[whole] == '.');
+	int n = (int)strlen(fraction);
+
+	while (n && fraction[n - 1] == '0')
+		n--;
+	return xasprintf("(^|[^0-9.-])%.*s(\\.%.*s0*)%s($|[^0-9.])", whole, number, n, fraction,
+			 n ? "" : "?");
+}
+
 /* An unquoted number or boolean is meant as a value: 0 is not 10, and PostgreSQL writes t for true. */
 static void match_as_value(const struct yaml_node *n, struct custom_exchange *x)
 {
@@ -559,8 +572,9 @@ static void match_as_value(const struct yaml_node *n, struct custom_exchange *x)
 
 	if (!ok)
 		return;
-	if (*ok && !ok[strspn(ok, "0123456789")])
-		x->patterns[CUSTOM_OK] = xasprintf("(^|[^0-9.-])%s($|[^0-9.])", ok);
+	if (strpbrk(ok, "0123456789") && !ok[strspn(ok, "-0123456789.")] &&
+	    strchr(ok, '.') == strrchr(ok, '.'))
+		x->patterns[CUSTOM_OK] = number_pattern(ok);
 	else if (x->via == VIA_SQL && (!strcmp(ok, "true") || !strcmp(ok, "false")))
 		x->patterns[CUSTOM_OK] = xasprintf("^(%s|%c|%d)$", ok, *ok, *ok == 't');
 	else

@@ -248,14 +248,30 @@ bool sql__settings(void *store, struct settings *ret)
 	return ok;
 }
 
-/* If two clients race to create the tables, they exist by the time that one fails. */
-static void create_tables(struct sql_store *s)
+/*
+ * If two clients race to create the tables, they exist by the time that one fails. Returns the
+ * response to the last statement.
+ */
+static struct response create_tables(struct sql_store *s)
 {
-	struct response ignored = {0};
 	struct sql_result res = {0};
+	struct response a;
 
-	for (size_t i = 0; i < ARRAY_SIZE(dialects->tables); i++, ignored = (struct response){0})
-		s->run(s, dialects[s->dialect].tables[i], &res, &ignored);
+	for (size_t i = 0; i < ARRAY_SIZE(dialects->tables); i++) {
+		a = (struct response){.value = NOTHING};
+		s->run(s, dialects[s->dialect].tables[i], &res, &a);
+	}
+	return a;
+}
+
+/* A replica that does not have the tables yet refuses a write as usual, and a read finds no row. */
+static void respond_as_replica(const struct request *rq, const struct response *created,
+			       const struct sql_result *res, struct response *a)
+{
+	if (res->no_table && created->cause == CAUSE_READ_ONLY)
+		*a = rq->action == ACTION_READ || rq->action == ACTION_FIND
+			     ? (struct response){.value = NOTHING}
+			     : *created;
 }
 
 /* --- a bank ----------------------------------------------------------------------------------- */
@@ -329,13 +345,15 @@ static void transfer(struct sql_store *s, const struct request *rq, struct respo
 
 	if (!try_transfer(s, quoted(s->store.spec.name, name), rq, &res, a) &&
 	    !rq->accounts_exist) {
-		if (res.no_table)
-			create_tables(s);
+		const struct response created =
+			res.no_table ? create_tables(s) : (struct response){0};
+
 		res = (struct sql_result){0};
 		*a = (struct response){.value = NOTHING};
 		create_accounts(s, name, &res, a);
 		if (a->outcome == OUTCOME_OK)
 			try_transfer(s, name, rq, &res, a);
+		respond_as_replica(rq, &created, &res, a);
 	}
 	/* The server works as it should if it aborts one of two transactions that conflict. */
 	if (res.aborted)
@@ -355,11 +373,13 @@ void sql__execute(void *store, const struct request *rq, struct response *a)
 	sql__statement(s->dialect, s->store.spec.name, rq, sql);
 	s->run(s, sql, &res, a);
 	if (res.no_table) {
+		const struct response created = create_tables(s);
+
 		/* The statement had no effect, so it can be retried. */
-		create_tables(s);
 		res = (struct sql_result){0};
 		*a = (struct response){.value = NOTHING};
 		s->run(s, sql, &res, a);
+		respond_as_replica(rq, &created, &res, a);
 	}
 	if (rq->action == ACTION_CAS && a->outcome == OUTCOME_OK && !res.changed)
 		response__conflict(a, REFUSED_CAS_MISMATCH);

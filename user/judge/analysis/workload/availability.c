@@ -8,8 +8,9 @@
  *                   end of the run
  *   heal tail       the longer of two times after the heal: until the possible end of the claim
  *                   that existed at the cut, and until the first acknowledgement on the slowest
- *                   side. Sides whose writes only a replica refuses are left out. If the requests
- *                   of a side fail until the end, it is "never", or a lower bound (recovery.h)
+ *                   side. A side that only has replicas counts until they refuse writes instead of
+ *                   failing. If the requests of a side fail until the end, it is "never", or a
+ *                   lower bound (recovery.h)
  */
 #include "judge/analysis/workload/availability.h"
 #include "judge/analysis/intervals.h"
@@ -206,6 +207,8 @@ static void first_acks(const struct history *h, const struct timing *t, const st
 	_cleanup_free_ int64_t *tails = xcalloc(t->n_sides + 1, sizeof(*tails));
 	_cleanup_free_ bool *served = xcalloc(t->n_sides + 1, sizeof(*served));
 	_cleanup_free_ bool *failing = xcalloc(t->n_sides + 1, sizeof(*failing));
+	/* When a side that had failed began to refuse writes as a replica does, after the heal. */
+	_cleanup_free_ int64_t *refused = xcalloc(t->n_sides + 1, sizeof(*refused));
 
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
@@ -220,6 +223,8 @@ static void first_acks(const struct history *h, const struct timing *t, const st
 			continue;
 		tails[s] = max_ns(tails[s], active.end_ns - t->heal_ns);
 		served[s] = x->result[i] == REQUEST_SUCCEEDED;
+		if (failing[s] && x->result[i] == REQUEST_REPLICA_REFUSED)
+			refused[s] = o.return_ns - t->heal_ns;
 		failing[s] = x->result[i] >= REQUEST_FAILED;
 		if (served[s])
 			a->first_ack_all_ns = max_ns(a->first_ack_all_ns, o.return_ns - t->heal_ns);
@@ -227,6 +232,8 @@ static void first_acks(const struct history *h, const struct timing *t, const st
 	for (size_t s = 0; s < t->n_sides; s++) {
 		const int64_t tail = tails[s];
 
+		if (!served[s] && !failing[s] && refused[s])
+			a->first_ack_all_ns = max_ns(a->first_ack_all_ns, refused[s]);
 		if (!failing[s] || !tail)
 			continue;
 		a->still_failing = tail < RECOVERY_NEVER_NS;

@@ -496,6 +496,22 @@ static bool has_transfer(const struct checks *c)
 	return false;
 }
 
+/* True if reads of the clients had responses, but none of them found the accounts. */
+static bool read_only_empty_banks(const struct checks *c)
+{
+	struct history_op o;
+	bool any = false;
+
+	for (size_t i = 0; i < c->n_attempts; i++) {
+		if (!read_op(c, i, &o) || o.verb != VERB_READ || o.outcome != OP_OK)
+			continue;
+		if (o.aux != HISTORY_NONE)
+			return false;
+		any = true;
+	}
+	return any;
+}
+
 /* Clients behind a load balancer may reach a replica at which the accounts have yet to arrive. */
 #define ACCOUNTS_LAG_NS NS_PER_S
 
@@ -1367,6 +1383,8 @@ static void check_workload(const struct history *h, size_t w, const struct claim
 		return;
 	if (checker == CHECKER_BANK && !has_transfer(&c))
 		untested = "no transfer succeeded";
+	else if (checker == CHECKER_BANK && read_only_empty_banks(&c))
+		untested = "no read of the clients found any account";
 	if (untested == too_long)
 		return add_result(&c, "", h->workloads[w].check, "unknown", NULL, too_long, out);
 	finals__compute(h, w, claims, &f);
