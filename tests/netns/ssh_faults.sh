@@ -62,6 +62,30 @@ like "a new login still gets through, and clear ends the fault" '^ended 1 run' "
 wait $pid
 like "the controller says where the run was stopped" 'm1: the run was stopped there' "$(cat "$d/inject")"
 
+# An address moves from m2, which is cut off from m1, to m3, which is not, and back.
+from_floating()
+{
+	on "$1" ping -qc1 -W1 -I 10.77.0.100 10.77.0.1
+}
+move_floating()
+{
+	on "$1" ip addr del 10.77.0.100/24 dev eth0
+	on "$2" ip addr add 10.77.0.100/24 dev eth0
+	on m1 ip neigh flush dev eth0
+}
+on m2 ip addr add 10.77.0.100/24 dev eth0
+"${controller[@]}" "$CHAOS" inject loss 100% --from ssh:m2 --to ssh:m1 >"$d/inject" 2>&1 &
+pid=$!
+check "a fault hits a floating address" wait_until 60 eval '! from_floating m2'
+move_floating m2 m3
+check "but not once it has moved to another machine" wait_until 60 from_floating m3
+move_floating m3 m2
+check "and again when it is back" wait_until 60 eval '! from_floating m2'
+kill -TERM $pid
+wait $pid
+check "the address works after the fault" wait_until 60 from_floating m2
+on m2 ip addr del 10.77.0.100/24 dev eth0
+
 # m3 gets a container behind a bridge, as with Docker.
 on m3 sh -ec 'ip netns add box
 	ip link add docker0 up type bridge

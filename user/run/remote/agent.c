@@ -26,6 +26,7 @@
 enum {
 	RECORD_CHUNK = 48 << 10,
 	RECORD_POLL_MS = 100,
+	ADDRESS_SCAN_MS = 100,
 	OUTPUT_MAX = 2 << 20, /* of a command, for each of its two streams */
 	ARGV_MAX = 64,
 };
@@ -37,6 +38,8 @@ struct ssh_agent {
 
 	char *dir; /* NULL until it is known to be ours */
 	json_t *request, *members;
+	json_t *addresses; /* of this machine, as the coordinator knows them */
+	int64_t next_scan_ns;
 	struct experiment *e;
 	bool keep_record; /* the record has not been delivered */
 
@@ -135,6 +138,7 @@ static void send_outputs(struct ssh_agent *a)
 static int on_prepare(struct ssh_agent *a, json_t *request, struct error *err)
 {
 	_cleanup_(cleanup_plan) struct plan *plan = NULL;
+	json_t *inventory;
 	int r;
 
 	if (a->dir)
@@ -157,8 +161,9 @@ static int on_prepare(struct ssh_agent *a, json_t *request, struct error *err)
 	r = plan__build(a->e, NULL, NULL, &plan, err);
 	if (r)
 		return r;
-	channel__send(a->coordinator, "inventory",
-		      inventory__take(plan->selection, a->opts->ssh_connection));
+	inventory = inventory__take(plan->selection, a->opts->ssh_connection);
+	a->addresses = json_incref(json_object_get(inventory, "addresses"));
+	channel__send(a->coordinator, "inventory", inventory);
 	return 0;
 }
 
@@ -237,7 +242,7 @@ static int on_members(struct ssh_agent *a, json_t *members, struct error *err)
 	return 0;
 }
 
-/* The run reads its start, and the results of steps, from the members file. */
+/* The run reads its start, the results of steps and new addresses from the members file. */
 static int on_start(struct ssh_agent *a, json_t *fields, struct error *err)
 {
 	if (!a->part)
@@ -314,7 +319,7 @@ static int on_request(struct ssh_agent *a, json_t *m, struct error *err)
 		kill(a->pid, SIGTERM);
 	else if (message__is(m, "remove"))
 		a->keep_record = false;
-	else if (message__is(m, "start") || message__is(m, "steps"))
+	else if (message__is(m, "start") || message__is(m, "steps") || message__is(m, "moved"))
 		return on_start(a, m, err);
 	else if (a->ended || a->ended_sent)
 		return 0;
@@ -386,6 +391,22 @@ static void serve_part(struct ssh_agent *a)
 	}
 }
 
+/* The other machines apply faults by address, so they must learn when one moves, as with VRRP. */
+static void report_addresses(struct ssh_agent *a)
+{
+	json_auto_t *now = NULL;
+
+	if (!a->part || !json_object_get(a->members, "start_ns") || clock__now() < a->next_scan_ns)
+		return;
+	a->next_scan_ns = clock__now() + ADDRESS_SCAN_MS * NS_PER_MS;
+	now = inventory__addresses(a->opts->ssh_connection);
+	if (json_equal(now, a->addresses))
+		return;
+	json_decref(a->addresses);
+	a->addresses = json_incref(now);
+	channel__send(a->coordinator, "addresses", json_pack("{s:O}", "addresses", now));
+}
+
 static void wait_for_input(struct ssh_agent *a)
 {
 	struct pollfd fds[2 * CHANNEL_FDS];
@@ -420,6 +441,7 @@ void ssh_agent__serve(const struct ssh_agent_options *opts)
 	channel__send(a.coordinator, "hello", json_pack("{s:s}", "version", CHAOS_VERSION));
 	while (!*opts->stop && serve_coordinator(&a)) {
 		serve_part(&a);
+		report_addresses(&a);
 		if (send_record(&a) && a.ended && !a.part) {
 			send_outputs(&a);
 			channel__send(a.coordinator, "ended", TAKE_PTR(a.ended));
@@ -436,6 +458,7 @@ void ssh_agent__serve(const struct ssh_agent_options *opts)
 	experiment__free(a.e);
 	json_decref(a.request);
 	json_decref(a.members);
+	json_decref(a.addresses);
 	json_decref(a.ended);
 	free(a.dir);
 }

@@ -11,6 +11,7 @@
  *   ping                             pong {monotonic_ns, realtime_ns}
  *   start {...}                      status, log, record {data}
  *   view {roles, writes, idle, reads}                         also the coordinator's heartbeat
+ *   moved {endpoints}                addresses {addresses}    when those of a machine change
  *                                    idle                     its clients have stopped
  *                                    read {workload, result}  of the final reads
  *   stop                             ended {exit, error, faults, impairment}

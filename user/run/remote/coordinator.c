@@ -263,6 +263,21 @@ static void on_read(struct coordinator *c, const struct machine *m, const json_t
 	c->views_dirty = true;
 }
 
+/* If the machines can no longer be told apart, they keep the addresses that they know. */
+static void on_addresses(struct coordinator *c, const struct machine *from, const json_t *message)
+{
+	json_auto_t *members = NULL;
+	struct error ignored = {0};
+
+	json_object_set(json_object_get(c->inventories, from->name), "addresses",
+			json_object_get(message, "addresses"));
+	if (members__combine(c->e, c->inventories, &members, &ignored))
+		return;
+	for_each_machine(c, m)
+		if (m->stage == MACHINE_RUNNING)
+			connection__send(m->connection, "moved", members__for(members, m->name));
+}
+
 /* The name of the file comes from the experiment, not from the machine. */
 static int on_output(const struct coordinator *c, const json_t *message, struct error *err)
 {
@@ -317,6 +332,8 @@ static int on_message(struct coordinator *c, struct machine *m, json_t *message,
 		return on_output(c, message, err);
 	} else if (message__is(message, "read")) {
 		on_read(c, m, message);
+	} else if (message__is(message, "addresses") && m->stage == MACHINE_RUNNING) {
+		on_addresses(c, m, message);
 	} else if (message__is(message, "idle")) {
 		m->idle = c->views_dirty = true;
 	} else if (message__is(message, "log")) {

@@ -45,8 +45,9 @@ static json_t *addresses_of(int netns_fd, json_t *lengths)
  * The first address of a machine is where clients and probes connect. That is the one at which it
  * was reached, which the user can choose.
  */
-static json_t *machine_addresses(int own_fd, const char *ssh_connection)
+json_t *inventory__addresses(const char *ssh_connection)
 {
+	_cleanup_close_ int own_fd = netns__open_self();
 	json_t *list = addresses_of(own_fd, NULL), *x;
 	char server[INET6_ADDRSTRLEN] = "";
 	size_t i;
@@ -91,8 +92,8 @@ json_t *inventory__take(const struct selection *sel, const char *ssh_connection)
 		json_array_append_new(json_object_get(endpoints, name),
 				      namespaces_of(&sel->dp->members[x->member], own_fd));
 	}
-	return json_pack("{s:o,s:s*,s:o}", "addresses", machine_addresses(own_fd, ssh_connection),
-			 "ssh", ssh_connection, "endpoints", endpoints);
+	return json_pack("{s:o,s:s*,s:o}", "addresses", inventory__addresses(ssh_connection), "ssh",
+			 ssh_connection, "endpoints", endpoints);
 }
 
 /* ---- in the coordinator ---- */

@@ -16,6 +16,8 @@
  * addresses}]]}}. @ssh_connection is $SSH_CONNECTION, or NULL.
  */
 json_t *inventory__take(const struct selection *sel, const char *ssh_connection);
+/* Returns the current `addresses` of that inventory. A floating address changes them. */
+json_t *inventory__addresses(const char *ssh_connection);
 
 /*
  * @inventories has the untrusted inventory of each machine by its name. Returns the members of the
