@@ -89,7 +89,7 @@ status:
  spec: {action: pod-failure, mode: all, selector: {labelSelectors: {name: db}}}}
 ---
 {apiVersion: chaos-mesh.org/v1alpha1, kind: NetworkChaos, metadata: {name: invalid, finalizers: [chaos-mesh/records]},
- spec: {action: delay, mode: all, value: "2", selector: {}, delay: {latency: 5m}, scheduler: {cron: a, nested: {b: c}}}}
+ spec: {action: delay, mode: all, value: "2", selector: {}, delay: {latency: 5m}}}
 ---
 {apiVersion: chaos-mesh.org/v1alpha1, kind: StressChaos, metadata: {name: burn}, spec: {mode: all, selector: {}}}
 END

@@ -395,9 +395,6 @@ spec:
                   description: Not supported.
                   type: object
                   x-kubernetes-preserve-unknown-fields: true
-                  additionalProperties:
-                    x-kubernetes-preserve-unknown-fields: true
-                    additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                   x-kubernetes-validations:
                     - rule: "false"
                       message: "not supported; use the kind Schedule, with `schedule: \"@every 10m\"`, `type: NetworkChaos`, and this spec as `networkChaos`"
@@ -852,9 +849,6 @@ spec:
                       description: Not supported.
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
-                      additionalProperties:
-                        x-kubernetes-preserve-unknown-fields: true
-                        additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                       x-kubernetes-validations:
                         - rule: "false"
                           message: "not supported; use the kind Schedule, with `schedule: \"@every 10m\"`, `type: NetworkChaos`, and this spec as `networkChaos`"
@@ -1004,9 +998,6 @@ spec:
                       description: Not supported.
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
-                      additionalProperties:
-                        x-kubernetes-preserve-unknown-fields: true
-                        additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                       x-kubernetes-validations: [{rule: "false", message: "not supported; use the kind Schedule"}]
                   required: [action, selector, mode]
                   x-kubernetes-validations:
@@ -1137,9 +1128,6 @@ spec:
                       description: Not supported.
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
-                      additionalProperties:
-                        x-kubernetes-preserve-unknown-fields: true
-                        additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                       x-kubernetes-validations: [{rule: "false", message: "not supported; use the kind Schedule"}]
                   required: [action, selector, mode]
                   x-kubernetes-validations:
@@ -1280,9 +1268,6 @@ spec:
                       description: Not supported.
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
-                      additionalProperties:
-                        x-kubernetes-preserve-unknown-fields: true
-                        additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                       x-kubernetes-validations:
                         - rule: "false"
                           message: "not supported; use `abort` or `delay`: requests and responses cannot be modified"
@@ -1290,9 +1275,6 @@ spec:
                       description: Not supported.
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
-                      additionalProperties:
-                        x-kubernetes-preserve-unknown-fields: true
-                        additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                       x-kubernetes-validations:
                         - rule: "false"
                           message: "not supported; use `abort` or `delay`: requests and responses cannot be modified"
@@ -1306,9 +1288,6 @@ spec:
                       description: Not supported.
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
-                      additionalProperties:
-                        x-kubernetes-preserve-unknown-fields: true
-                        additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                       x-kubernetes-validations:
                         - rule: "false"
                           message: "not supported; use `path`, `method` and `request_headers`: only requests can be matched, not responses"
@@ -1316,9 +1295,6 @@ spec:
                       description: Not supported.
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
-                      additionalProperties:
-                        x-kubernetes-preserve-unknown-fields: true
-                        additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                       x-kubernetes-validations:
                         - rule: "false"
                           message: "not supported; use cleartext HTTP/1.1: encrypted traffic cannot be inspected"
@@ -1326,9 +1302,6 @@ spec:
                       description: Not supported.
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
-                      additionalProperties:
-                        x-kubernetes-preserve-unknown-fields: true
-                        additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                       x-kubernetes-validations: [{rule: "false", message: "not supported; use the kind Schedule"}]
                   required: [target, selector, mode, port]
                   x-kubernetes-validations:
@@ -1792,9 +1765,6 @@ spec:
                                     description: Not supported.
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
-                                    additionalProperties:
-                                      x-kubernetes-preserve-unknown-fields: true
-                                      additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                     x-kubernetes-validations:
                                       - rule: "false"
                                         message: "not supported; use the kind Schedule, with `schedule: \"@every 10m\"`, `type: NetworkChaos`, and this spec as `networkChaos`"
@@ -1950,9 +1920,6 @@ spec:
                                     description: Not supported.
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
-                                    additionalProperties:
-                                      x-kubernetes-preserve-unknown-fields: true
-                                      additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                     x-kubernetes-validations:
                                       - {rule: "false", message: "not supported; use the kind Schedule"}
                                 required: [action, selector, mode]
@@ -2090,9 +2057,6 @@ spec:
                                     description: Not supported.
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
-                                    additionalProperties:
-                                      x-kubernetes-preserve-unknown-fields: true
-                                      additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                     x-kubernetes-validations:
                                       - {rule: "false", message: "not supported; use the kind Schedule"}
                                 required: [action, selector, mode]
@@ -2240,9 +2204,6 @@ spec:
                                     description: Not supported.
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
-                                    additionalProperties:
-                                      x-kubernetes-preserve-unknown-fields: true
-                                      additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                     x-kubernetes-validations:
                                       - rule: "false"
                                         message: "not supported; use `abort` or `delay`: requests and responses cannot be modified"
@@ -2250,9 +2211,6 @@ spec:
                                     description: Not supported.
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
-                                    additionalProperties:
-                                      x-kubernetes-preserve-unknown-fields: true
-                                      additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                     x-kubernetes-validations:
                                       - rule: "false"
                                         message: "not supported; use `abort` or `delay`: requests and responses cannot be modified"
@@ -2266,9 +2224,6 @@ spec:
                                     description: Not supported.
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
-                                    additionalProperties:
-                                      x-kubernetes-preserve-unknown-fields: true
-                                      additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                     x-kubernetes-validations:
                                       - rule: "false"
                                         message: "not supported; use `path`, `method` and `request_headers`: only requests can be matched, not responses"
@@ -2276,9 +2231,6 @@ spec:
                                     description: Not supported.
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
-                                    additionalProperties:
-                                      x-kubernetes-preserve-unknown-fields: true
-                                      additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                     x-kubernetes-validations:
                                       - rule: "false"
                                         message: "not supported; use cleartext HTTP/1.1: encrypted traffic cannot be inspected"
@@ -2286,9 +2238,6 @@ spec:
                                     description: Not supported.
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
-                                    additionalProperties:
-                                      x-kubernetes-preserve-unknown-fields: true
-                                      additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                     x-kubernetes-validations:
                                       - {rule: "false", message: "not supported; use the kind Schedule"}
                                 required: [target, selector, mode, port]
@@ -2826,9 +2775,6 @@ spec:
                                 description: Not supported.
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
-                                additionalProperties:
-                                  x-kubernetes-preserve-unknown-fields: true
-                                  additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                 x-kubernetes-validations:
                                   - rule: "false"
                                     message: "not supported; use the kind Schedule, with `schedule: \"@every 10m\"`, `type: NetworkChaos`, and this spec as `networkChaos`"
@@ -2981,9 +2927,6 @@ spec:
                                 description: Not supported.
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
-                                additionalProperties:
-                                  x-kubernetes-preserve-unknown-fields: true
-                                  additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                 x-kubernetes-validations: [{rule: "false", message: "not supported; use the kind Schedule"}]
                             required: [action, selector, mode]
                             x-kubernetes-validations:
@@ -3117,9 +3060,6 @@ spec:
                                 description: Not supported.
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
-                                additionalProperties:
-                                  x-kubernetes-preserve-unknown-fields: true
-                                  additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                 x-kubernetes-validations: [{rule: "false", message: "not supported; use the kind Schedule"}]
                             required: [action, selector, mode]
                             x-kubernetes-validations:
@@ -3263,9 +3203,6 @@ spec:
                                 description: Not supported.
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
-                                additionalProperties:
-                                  x-kubernetes-preserve-unknown-fields: true
-                                  additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                 x-kubernetes-validations:
                                   - rule: "false"
                                     message: "not supported; use `abort` or `delay`: requests and responses cannot be modified"
@@ -3273,9 +3210,6 @@ spec:
                                 description: Not supported.
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
-                                additionalProperties:
-                                  x-kubernetes-preserve-unknown-fields: true
-                                  additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                 x-kubernetes-validations:
                                   - rule: "false"
                                     message: "not supported; use `abort` or `delay`: requests and responses cannot be modified"
@@ -3289,9 +3223,6 @@ spec:
                                 description: Not supported.
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
-                                additionalProperties:
-                                  x-kubernetes-preserve-unknown-fields: true
-                                  additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                 x-kubernetes-validations:
                                   - rule: "false"
                                     message: "not supported; use `path`, `method` and `request_headers`: only requests can be matched, not responses"
@@ -3299,9 +3230,6 @@ spec:
                                 description: Not supported.
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
-                                additionalProperties:
-                                  x-kubernetes-preserve-unknown-fields: true
-                                  additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                 x-kubernetes-validations:
                                   - rule: "false"
                                     message: "not supported; use cleartext HTTP/1.1: encrypted traffic cannot be inspected"
@@ -3309,9 +3237,6 @@ spec:
                                 description: Not supported.
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
-                                additionalProperties:
-                                  x-kubernetes-preserve-unknown-fields: true
-                                  additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                 x-kubernetes-validations: [{rule: "false", message: "not supported; use the kind Schedule"}]
                             required: [target, selector, mode, port]
                             x-kubernetes-validations:
@@ -3854,9 +3779,6 @@ spec:
                                 description: Not supported.
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
-                                additionalProperties:
-                                  x-kubernetes-preserve-unknown-fields: true
-                                  additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                 x-kubernetes-validations:
                                   - rule: "false"
                                     message: "not supported; use the kind Schedule, with `schedule: \"@every 10m\"`, `type: NetworkChaos`, and this spec as `networkChaos`"
@@ -4009,9 +3931,6 @@ spec:
                                 description: Not supported.
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
-                                additionalProperties:
-                                  x-kubernetes-preserve-unknown-fields: true
-                                  additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                 x-kubernetes-validations: [{rule: "false", message: "not supported; use the kind Schedule"}]
                             required: [action, selector, mode]
                             x-kubernetes-validations:
@@ -4145,9 +4064,6 @@ spec:
                                 description: Not supported.
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
-                                additionalProperties:
-                                  x-kubernetes-preserve-unknown-fields: true
-                                  additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                 x-kubernetes-validations: [{rule: "false", message: "not supported; use the kind Schedule"}]
                             required: [action, selector, mode]
                             x-kubernetes-validations:
@@ -4291,9 +4207,6 @@ spec:
                                 description: Not supported.
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
-                                additionalProperties:
-                                  x-kubernetes-preserve-unknown-fields: true
-                                  additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                 x-kubernetes-validations:
                                   - rule: "false"
                                     message: "not supported; use `abort` or `delay`: requests and responses cannot be modified"
@@ -4301,9 +4214,6 @@ spec:
                                 description: Not supported.
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
-                                additionalProperties:
-                                  x-kubernetes-preserve-unknown-fields: true
-                                  additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                 x-kubernetes-validations:
                                   - rule: "false"
                                     message: "not supported; use `abort` or `delay`: requests and responses cannot be modified"
@@ -4317,9 +4227,6 @@ spec:
                                 description: Not supported.
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
-                                additionalProperties:
-                                  x-kubernetes-preserve-unknown-fields: true
-                                  additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                 x-kubernetes-validations:
                                   - rule: "false"
                                     message: "not supported; use `path`, `method` and `request_headers`: only requests can be matched, not responses"
@@ -4327,9 +4234,6 @@ spec:
                                 description: Not supported.
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
-                                additionalProperties:
-                                  x-kubernetes-preserve-unknown-fields: true
-                                  additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                 x-kubernetes-validations:
                                   - rule: "false"
                                     message: "not supported; use cleartext HTTP/1.1: encrypted traffic cannot be inspected"
@@ -4337,9 +4241,6 @@ spec:
                                 description: Not supported.
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
-                                additionalProperties:
-                                  x-kubernetes-preserve-unknown-fields: true
-                                  additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                 x-kubernetes-validations: [{rule: "false", message: "not supported; use the kind Schedule"}]
                             required: [target, selector, mode, port]
                             x-kubernetes-validations:
@@ -4866,9 +4767,6 @@ spec:
                             description: Not supported.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
-                            additionalProperties:
-                              x-kubernetes-preserve-unknown-fields: true
-                              additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                             x-kubernetes-validations:
                               - rule: "false"
                                 message: "not supported; use the kind Schedule, with `schedule: \"@every 10m\"`, `type: NetworkChaos`, and this spec as `networkChaos`"
@@ -5021,9 +4919,6 @@ spec:
                             description: Not supported.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
-                            additionalProperties:
-                              x-kubernetes-preserve-unknown-fields: true
-                              additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                             x-kubernetes-validations: [{rule: "false", message: "not supported; use the kind Schedule"}]
                         required: [action, selector, mode]
                         x-kubernetes-validations:
@@ -5157,9 +5052,6 @@ spec:
                             description: Not supported.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
-                            additionalProperties:
-                              x-kubernetes-preserve-unknown-fields: true
-                              additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                             x-kubernetes-validations: [{rule: "false", message: "not supported; use the kind Schedule"}]
                         required: [action, selector, mode]
                         x-kubernetes-validations:
@@ -5303,9 +5195,6 @@ spec:
                             description: Not supported.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
-                            additionalProperties:
-                              x-kubernetes-preserve-unknown-fields: true
-                              additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                             x-kubernetes-validations:
                               - rule: "false"
                                 message: "not supported; use `abort` or `delay`: requests and responses cannot be modified"
@@ -5313,9 +5202,6 @@ spec:
                             description: Not supported.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
-                            additionalProperties:
-                              x-kubernetes-preserve-unknown-fields: true
-                              additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                             x-kubernetes-validations:
                               - rule: "false"
                                 message: "not supported; use `abort` or `delay`: requests and responses cannot be modified"
@@ -5329,9 +5215,6 @@ spec:
                             description: Not supported.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
-                            additionalProperties:
-                              x-kubernetes-preserve-unknown-fields: true
-                              additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                             x-kubernetes-validations:
                               - rule: "false"
                                 message: "not supported; use `path`, `method` and `request_headers`: only requests can be matched, not responses"
@@ -5339,9 +5222,6 @@ spec:
                             description: Not supported.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
-                            additionalProperties:
-                              x-kubernetes-preserve-unknown-fields: true
-                              additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                             x-kubernetes-validations:
                               - rule: "false"
                                 message: "not supported; use cleartext HTTP/1.1: encrypted traffic cannot be inspected"
@@ -5349,9 +5229,6 @@ spec:
                             description: Not supported.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
-                            additionalProperties:
-                              x-kubernetes-preserve-unknown-fields: true
-                              additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                             x-kubernetes-validations: [{rule: "false", message: "not supported; use the kind Schedule"}]
                         required: [target, selector, mode, port]
                         x-kubernetes-validations:
@@ -5557,9 +5434,6 @@ spec:
                   description: Not supported.
                   type: object
                   x-kubernetes-preserve-unknown-fields: true
-                  additionalProperties:
-                    x-kubernetes-preserve-unknown-fields: true
-                    additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                   x-kubernetes-validations: [{rule: "false", message: "not supported; use the kind Schedule"}]
               required: [action, selector, mode]
               x-kubernetes-validations:
@@ -5722,9 +5596,6 @@ spec:
                   description: Not supported.
                   type: object
                   x-kubernetes-preserve-unknown-fields: true
-                  additionalProperties:
-                    x-kubernetes-preserve-unknown-fields: true
-                    additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                   x-kubernetes-validations: [{rule: "false", message: "not supported; use the kind Schedule"}]
               required: [action, selector, mode]
               x-kubernetes-validations:
@@ -5897,9 +5768,6 @@ spec:
                   description: Not supported.
                   type: object
                   x-kubernetes-preserve-unknown-fields: true
-                  additionalProperties:
-                    x-kubernetes-preserve-unknown-fields: true
-                    additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                   x-kubernetes-validations:
                     - rule: "false"
                       message: "not supported; use `abort` or `delay`: requests and responses cannot be modified"
@@ -5907,9 +5775,6 @@ spec:
                   description: Not supported.
                   type: object
                   x-kubernetes-preserve-unknown-fields: true
-                  additionalProperties:
-                    x-kubernetes-preserve-unknown-fields: true
-                    additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                   x-kubernetes-validations:
                     - rule: "false"
                       message: "not supported; use `abort` or `delay`: requests and responses cannot be modified"
@@ -5923,9 +5788,6 @@ spec:
                   description: Not supported.
                   type: object
                   x-kubernetes-preserve-unknown-fields: true
-                  additionalProperties:
-                    x-kubernetes-preserve-unknown-fields: true
-                    additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                   x-kubernetes-validations:
                     - rule: "false"
                       message: "not supported; use `path`, `method` and `request_headers`: only requests can be matched, not responses"
@@ -5933,9 +5795,6 @@ spec:
                   description: Not supported.
                   type: object
                   x-kubernetes-preserve-unknown-fields: true
-                  additionalProperties:
-                    x-kubernetes-preserve-unknown-fields: true
-                    additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                   x-kubernetes-validations:
                     - rule: "false"
                       message: "not supported; use cleartext HTTP/1.1: encrypted traffic cannot be inspected"
@@ -5943,9 +5802,6 @@ spec:
                   description: Not supported.
                   type: object
                   x-kubernetes-preserve-unknown-fields: true
-                  additionalProperties:
-                    x-kubernetes-preserve-unknown-fields: true
-                    additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                   x-kubernetes-validations: [{rule: "false", message: "not supported; use the kind Schedule"}]
               required: [target, selector, mode, port]
               x-kubernetes-validations:

@@ -123,19 +123,6 @@ static void add_rules(json_t *s, const struct cel_rule *v)
 }
 
 /*
- * The API server lets an old object keep a value that is now invalid, and so be deleted, only if the
- * schema has a path to each part of the value. This allows any keys, @depth levels deep.
- */
-static void allow_any_keys(json_t *s, int depth)
-{
-	set(s, "x-kubernetes-preserve-unknown-fields", json_true());
-	if (!depth)
-		return;
-	set(s, "additionalProperties", json_object());
-	allow_any_keys(json_object_get(s, "additionalProperties"), depth - 1);
-}
-
-/*
  * Unless the client asks for strict validation, the API server silently removes a key that the
  * schema lacks, and the object would run without it. So the schema has the key, and rejects it.
  */
@@ -146,7 +133,7 @@ static json_t *of_unsupported(const struct option_def *o)
 			      o->value_type == OPTION_UINT ? "integer" : "object");
 
 	if (o->value_type != OPTION_UINT)
-		allow_any_keys(s, 2);
+		set(s, "x-kubernetes-preserve-unknown-fields", json_true());
 	add_rules(s, (const struct cel_rule[]){{"false", message}, {0}});
 	return s;
 }
