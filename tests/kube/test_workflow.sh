@@ -59,8 +59,7 @@ END
 check "a step kills a pod" kn wait pod old --for=delete --timeout=60s
 pod new n2 app=victim | kn apply -f - >/dev/null
 check "a later step picks the pod that has replaced it" kn wait pod new --for=delete --timeout=60s
-kn annotate workflow twice workflow.chaos-mesh.org/abort=true >/dev/null
-check "a Workflow that the user aborts is stalled" kn wait workflow twice --for=condition=Stalled --timeout=60s
+kn delete workflow twice --wait=false >/dev/null
 
 kn apply -f - >/dev/null <<END
 apiVersion: chaos-mesh.org/v1alpha1

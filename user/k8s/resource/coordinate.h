@@ -52,8 +52,4 @@ int64_t coordinate__rank(const json_t *nodes, const char *node);
 /* True if @obj has an older resourceVersion than @other; false if these are not numbers. */
 bool coordinate__is_older(const json_t *obj, const json_t *other);
 
-#define ABORT_ANNOTATION "workflow.chaos-mesh.org/abort"
-/* Unlike a stop, an abort is a failure. */
-bool coordinate__abort_requested(const json_t *obj);
-
 #endif

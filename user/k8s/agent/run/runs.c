@@ -940,9 +940,6 @@ static void reconcile_selected(struct agent_run *r)
 				      r->placement.nodes);
 	if (!is_over(r) && json_equal(kube__status(r->object.json, "picked"), r->placement.picked))
 		workflow_runner__replace_pods(r->workflow, r->placement.replacements);
-	if (!is_over(r) && coordinate__abort_requested(r->object.json))
-		status_writer__stop(r->status, "Aborted",
-				    "it has the annotation " ABORT_ANNOTATION);
 	status_writer__schedule_start(r->status, r->placement.nodes);
 	if (has_record(r))
 		record_upload__sync(r->upload, r->local->directory);
