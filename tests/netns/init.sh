@@ -48,6 +48,16 @@ init "without a URL" "pid:$web" "netns:$B"
 like "the service is found" "url: http://127.0.0.1:8080/ " "$out"
 like "the call is reset" "^    - .*from: \[python3\], to: $B, direction: from, reset" "$out"
 
+ip netns exec "$A" socat TCP-LISTEN:7002,fork,reuseaddr SYSTEM:'read -r _; sleep 2; echo HTTP/1.0 200 OK; echo' &
+slow=$!
+bg+=("$slow")
+check "a server that takes 2 s listens" wait_until 120 listens 7002
+init "a slow server" "pid:$slow" --url http://localhost:7002/
+timeout=$(sed -n 's/^ *timeout: \([0-9]*\)s$/\1/p' <<<"$out")
+partition=$(sed -n 's/^    - .*for: \([0-9]*\)s, partition.*/\1/p' <<<"$out")
+check "its timeout is longer than that, and shorter than the partition" test "$timeout" -ge 6 -a "$timeout" -lt "$partition"
+kill "$slow"
+
 # Something else calls the unused server all the time, over one persistent connection and many short ones.
 ip netns exec "$A" python3 -c 'import socket, time
 kept = socket.create_connection(("127.0.0.1", 7000))

@@ -34,6 +34,12 @@ static int timeout_s(const struct survey *v)
 	       (v->response.status > 0 ? (int)(2 * v->response.elapsed_ns / NS_PER_S) : 0);
 }
 
+/* A request that hangs must time out before the partition ends. */
+static int partition_s(const struct survey *v)
+{
+	return PARTITION_S + timeout_s(v) - TIMEOUT_S;
+}
+
 struct init_args {
 	struct cli_files selectors;
 	const char *url;
@@ -99,12 +105,12 @@ static int add_faults(struct text *t, const struct survey *v, const struct app_s
 	const bool has_callers = v->url && x != v->entry && add_callers(&callers, v, x);
 
 	text__add(t, "%s{name: %s-down, at: %ds, for: %ds, partition: ", prefix, x->name, at,
-		  PARTITION_S);
+		  partition_s(v));
 	if (has_callers)
 		text__add(t, "{halves: [[%s], [%s]]}}\n", callers.v, x->name);
 	else
 		text__add(t, "{isolate: %s}}\n", x->name);
-	at += PARTITION_S + AFTER_PARTITION_S;
+	at += partition_s(v) + AFTER_PARTITION_S;
 	text__add(t, "%s{name: %s-reset, at: %ds, for: %ds, ", prefix, x->name, at, RESET_S);
 	if (has_callers)
 		text__add(t, "from: [%s], ", callers.v);
@@ -162,9 +168,9 @@ static int add_schedule(struct text *t, const struct survey *v, const struct app
 	text__add(
 		t,
 		"  # Each server is unreachable for %d s, as in an outage. Later its connections are reset,\n"
-		"  # as in a crash before it could respond. `chaos help faults` has the other faults.\n"
+		"  # as in a crash or a failover. `chaos help faults` has the other faults.\n"
 		"  faults:\n",
-		PARTITION_S);
+		partition_s(v));
 	for (const struct app_service *x = v->services.v; x < v->services.v + v->services.n; x++)
 		if (is_dependency(v, x) && n++ < DEPENDENCIES_MAX)
 			at = add_faults(t, v, x, at, true);

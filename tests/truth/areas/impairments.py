@@ -3,7 +3,7 @@
 from compare import defect, prop
 from scenario import add_fault, add_impairment, add_nodes, add_workload, family, isolate, uniform
 
-KINDS = ('lease_lapsed', 'window_missed', 'unfaulted_packets', 'not_attached', 'member_missed')
+KINDS = ('lease_lapsed', 'window_missed', 'unfaulted_packets', 'not_attached', 'member_missed', 'nodes_disagreed')
 
 
 @family(weight=0.5, real=False)
@@ -36,6 +36,16 @@ def impaired_run_never_passes(t, run):
     body = ''.join(line for line in run.body.splitlines(True) if '"type":"impairment"' not in line)
     if run.summary['verdict'] == 'fail' and type(run)(run.header, body, None).judge()['verdict'] != 'fail':
         yield 'the impairment turns the verdict into fail'
+
+
+@prop
+def only_a_disagreement_excuses_an_outage(t, run):
+    """The other kinds make a fault weaker, so requests that failed in spite of them still fail the run."""
+    if t.s['family'] != 'impaired' or not t.s['impairments'] or not run.summary['requests']['failed']:
+        return
+    expected = 'unknown' if t.s['impairments'][0]['kind'] == 'nodes_disagreed' else 'fail'
+    if (found := run.judge(expect=['requests.failed == 0'])['expectations'][0]['verdict']) != expected:
+        yield f'expected {expected}, found {found}'
 
 
 defect('impairments: the verdict ignores them', 'user/judge/verdict/verdict.c', 'i < h->n_impairments; i++) {',

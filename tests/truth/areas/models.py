@@ -53,12 +53,13 @@ def session(m):
 def bank(m):
     """
     A transfer may credit its account late, or never. Reads are stale by two transfers, and at first find no account.
-    The accounts may also vanish for a while or never reach the readers, and the last transfer may make the total negative.
+    The accounts may also vanish for a while or never be read (the replica is empty, or aborts each read), and the last transfer may make the total negative.
     """
     late, lost, refused = m.rng.choice([0, 0.2]), m.rng.choice([0, 0, 0.02]), m.rng.choice([0.1, 0.1, 0.1, 1])
     totals, total, wrong, any_transfer = [None, None, 500], 500, 0, False
     vanished = m.rng.choice([(), range(50, 55)]) if refused < 1 else ()
     empty = not vanished and m.rng.random() < 0.2
+    aborted = empty and m.rng.random() < 0.5
     m.declare('bank', total=500)
     for i in range(1, 10 * DURATION - 1):
         amount = m.rng.randint(1, 5)
@@ -71,7 +72,10 @@ def bank(m):
             totals.append(total - amount * (m.rng.random() < late))
         found = None if i in vanished or empty else totals[i]
         wrong += i in vanished or found not in (None, 500)
-        m.op(i / 10 + 0.05, 1, 'read', None, **({} if found is None else {'total': found}))
+        if aborted:
+            m.op(i / 10 + 0.05, 1, 'read', None, 'fail', cause='conflict')
+        else:
+            m.op(i / 10 + 0.05, 1, 'read', None, **({} if found is None else {'total': found}))
     total -= any_transfer * m.rng.choice([0, 0, 1, 600])  # by the last transfer, which only the final read shows
     m.world.record('final', DURATION, workload='w', node='n1', ok=True, attempt=1,
                    **({'values': [[total, total]]} if total >= 0 else {'values': [], 'negative_total': total}))

@@ -106,7 +106,7 @@ class RandomExpectation:
         too_high = x > self.limit if x != self.limit else self.op == '<' or self.op == '!=' and x > 0
         return self.row['worse'] == ('higher' if too_high else 'lower')
 
-    def verdicts(self, result, weak, uncertain):
+    def verdicts(self, result, weak, uncertain, disagreed):
         """Returns the verdicts that are right for @result, an element of "expectations"."""
         value, found, subject = result['value'], result['found'] or '', self.row['subject']
         bound = found[:8].strip() if found.startswith('at ') else None
@@ -117,6 +117,8 @@ class RandomExpectation:
             if weak and subject == 'system':
                 return {'unknown'}
             return {'pass', 'unknown'} if uncertain or self.window or weak is None else {'pass'}
+        if disagreed and subject != 'run' and self.row['performance']:
+            return {'unknown'}
         if subject == 'run' or subject == 'system' and self.is_worse(value) or weak is False:
             return {'fail'}
         return {'unknown'} if weak else {'fail', 'unknown'}
@@ -166,7 +168,7 @@ def expectations_follow_the_rules(t, run):
     for (e, value), result in zip(drawn, s['expectations']):
         if not e.window and not e.row['any_percentile'] and result['value'] != value:
             yield f"`{e.text}` is judged by {result['value']}, but summary.json has {value}"
-        if result['verdict'] not in e.verdicts(result, weak, uncertain):
+        if result['verdict'] not in e.verdicts(result, weak, uncertain, any(i['kind'] == 'nodes_disagreed' for i in t.s['impairments'])):
             yield f"`{e.text}` is {result['verdict']}: found {result['found']}, reason {result['reason']}"
         if result['verdict'] == 'unknown' and not result['reason']:
             yield f'`{e.text}` is unknown without a reason'

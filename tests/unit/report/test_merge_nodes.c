@@ -72,22 +72,25 @@ static void claims_of_two_clocks(void **state)
 		}
 }
 
-/* The baseline ends when the fault may have begun by the clock of any host. */
-static void a_fault_may_have_begun_earlier(void **state)
+/* A fault is longer at both ends by the errors of two clocks, but by at most a second. */
+static void clock_errors_widen_a_fault(void **state)
 {
+	static const int cases[][2] = {{0, 0}, {200, 400}, {60000, 1000}}; /* error, margin in ms */
+
 	(void)state;
-	for (int exact = 0; exact < 2; exact++) {
+	for (size_t k = 0; k < ARRAY_SIZE(cases); k++) {
 		_cleanup_(cleanup_history) struct history *h = NULL;
 		struct timing t = {0};
 		struct fixture s;
+		char clock[64];
 
+		snprintf(clock, sizeof(clock), ",\"clock_epsilon_ns\":%lld",
+			 cases[k][0] * 1000000LL);
 		fixture__open(&s);
 		for (int i = 0; i < 2; i++) {
 			struct ev_record e;
 
-			begin_record(&e, i ? "b" : "a",
-				     exact ? ",\"clock_epsilon_ns\":0"
-					   : ",\"clock_epsilon_ns\":200" MS_JSON);
+			begin_record(&e, i ? "b" : "a", clock);
 			ev__armed(&e, "cut", 10000);
 			ev__cleared(&e, "cut", 20000, 4);
 			ev__end(&e, 30000, "complete", 0);
@@ -95,8 +98,8 @@ static void a_fault_may_have_begun_earlier(void **state)
 		}
 		h = fixture__merge(&s);
 		timing__compute(h, &t);
-		assert_int_equal(t.first_fault_ns, (exact ? 10000 : 9600) * NS_PER_MS);
-		assert_int_equal(t.last_clear_ns, (exact ? 20000 : 20400) * NS_PER_MS);
+		assert_int_equal(t.first_fault_ns, (10000 - cases[k][1]) * NS_PER_MS);
+		assert_int_equal(t.last_clear_ns, (20000 + cases[k][1]) * NS_PER_MS);
 		assert_int_equal(t.cut_ns, 10 * NS_PER_S);
 		timing__free(&t);
 		fixture__close(&s);
@@ -345,7 +348,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(claims_of_two_clocks),
-		cmocka_unit_test(a_fault_may_have_begun_earlier),
+		cmocka_unit_test(clock_errors_widen_a_fault),
 		cmocka_unit_test(extreme_clock_offset),
 		cmocka_unit_test(killed_and_started_again),
 		cmocka_unit_test(armed_twice),

@@ -7,6 +7,7 @@
 #include "lib/compare.h"
 #include "lib/memory.h"
 #include "lib/text.h"
+#include "record/impairment.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -23,7 +24,10 @@ static int64_t timeline_end(const struct history *h)
 	return h->last_ns > 0 ? h->last_ns : 0;
 }
 
-/* Returns by how much the timestamps of any two hosts may differ for the same instant. */
+/*
+ * Returns by how much the timestamps of any two hosts may differ for the same instant, up to a limit.
+ * Without one, bad clocks would let a fault excuse the errors of the whole run.
+ */
 static int64_t clock_skew(const struct history *h)
 {
 	int64_t first = 0, second = 0;
@@ -34,7 +38,7 @@ static int64_t clock_skew(const struct history *h)
 		second = CLAMP(error_ns, second, first);
 		first = error_ns > first ? error_ns : first;
 	}
-	return first + second;
+	return CLAMP(first + second, 0, TOLERANCE_MAX_NS);
 }
 
 /*

@@ -230,10 +230,11 @@ static void never_recovered(struct finding *f)
 	if (after < 0.9 * before)
 		finding__add(f, ": %s/s at the end, %s/s before the fault", as_rate(after).v,
 			     as_rate(before).v);
-	else
+	else if (tail_ns >= RECOVERY_NEVER_NS)
 		finding__add(
 			f,
-			" for all clients: its total is as before, but a larger share of the requests is not served");
+			" as a share of the requests, although it was %s/s at the end and %s/s before the fault",
+			as_rate(after).v, as_rate(before).v);
 }
 
 static void recovery_unfinished(struct finding *f)

@@ -87,7 +87,7 @@ static const struct {
 	/* test: an_impaired_fault_never_passes */
 	{.rule = "A fault was not in effect for all of its window, or missed packets."},
 	/* test: a_weak_fault_explains_missing_damage */
-	{.rule = "After such a fault, a violation that was found still fails the run. An expectation that requires a violation, or is about the fault itself, is unknown."},
+	{.rule = "After such a fault, a violation that was found still fails the run. An expectation that requires a violation, or is about the fault itself, is unknown. So is one on errors, outages or latency, if several machines disagreed about a fault."},
 	/* test: each_workload_needs_a_success */
 	{.rule = "No write, no read or no request of some workload succeeded, or a check had no operations."},
 	/* test: a_workload_that_ends_while_failing */

@@ -33,7 +33,7 @@ json_t *coordinate__conditional_patch(const json_t *obj, json_t *status);
 
 /* status.startAt, or 0. */
 int64_t coordinate__start_at(const json_t *obj);
-/* True after the first step. From then on, the spec does not change, nor do the picked pods, except in a Workflow. */
+/* True after the first step. From then on, the spec is fixed, and only a Workflow picks pods. */
 bool coordinate__is_selected(const json_t *obj);
 
 /* True if an annotation, the deletion of the object, or a node has requested a stop. */

@@ -32,12 +32,15 @@ static int64_t max_ns(int64_t a, int64_t b)
 /* True if a workload has fewer clients than nodes, of which @node is one. */
 static bool may_lack_clients(const struct history *h, int node)
 {
-	for (const struct history_workload *w = h->workloads; w < h->workloads + h->n_workloads;
-	     w++)
-		for (size_t i = 0;
-		     w->clients > 0 && (size_t)w->clients < w->nodes.n && i < w->nodes.n; i++)
+	for (size_t k = 0; k < h->n_workloads; k++) {
+		const struct history_workload *w = &h->workloads[k];
+
+		if (w->clients <= 0 || (size_t)w->clients >= w->nodes.n)
+			continue;
+		for (size_t i = 0; i < w->nodes.n; i++)
 			if (w->nodes.v[i] == node)
 				return true;
+	}
 	return false;
 }
 

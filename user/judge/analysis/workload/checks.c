@@ -496,16 +496,16 @@ static bool has_transfer(const struct checks *c)
 	return false;
 }
 
-/* True if reads of the clients had responses, but none of them found the accounts. */
-static bool read_only_empty_banks(const struct checks *c)
+/* True if the clients tried to read the bank, but never found the accounts. */
+static bool no_read_found_accounts(const struct checks *c)
 {
 	struct history_op o;
 	bool any = false;
 
 	for (size_t i = 0; i < c->n_attempts; i++) {
-		if (!read_op(c, i, &o) || o.verb != VERB_READ || o.outcome != OP_OK)
+		if (!read_op(c, i, &o) || o.verb != VERB_READ)
 			continue;
-		if (o.aux != HISTORY_NONE)
+		if (o.outcome == OP_OK && o.aux != HISTORY_NONE)
 			return false;
 		any = true;
 	}
@@ -1383,7 +1383,7 @@ static void check_workload(const struct history *h, size_t w, const struct claim
 		return;
 	if (checker == CHECKER_BANK && !has_transfer(&c))
 		untested = "no transfer succeeded";
-	else if (checker == CHECKER_BANK && read_only_empty_banks(&c))
+	else if (checker == CHECKER_BANK && no_read_found_accounts(&c))
 		untested = "no read of the clients found any account";
 	if (untested == too_long)
 		return add_result(&c, "", h->workloads[w].check, "unknown", NULL, too_long, out);
