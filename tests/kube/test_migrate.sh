@@ -80,7 +80,7 @@ native_experiment one "partition: {isolate: {random: 1, of: web}}" >"$work/one.y
 "$cluster" sh "$KUBE_DIR" "$CHAOS" check --kubeconfig "$KUBE_DIR/kubeconfig" "$work/one.yaml" >"$work/checked" 2>&1
 is "chaos check --kubeconfig: exit status 0" 0 $?
 like "it names the pods and their nodes" "w2.*n2|n2.*w2" "$(cat "$work/checked")"
-check "nothing was created" eval '! kn get experiment one 2>/dev/null'
+like "nothing was created" NotFound "$(kn get experiment one 2>&1)"
 kn apply -f "$work/one.yaml" >/dev/null
 check "one random pod is isolated from the others" wait_until 60 cuts 4
 kn delete experiment one >/dev/null
@@ -102,16 +102,16 @@ spec:
     faults: [{at: 0s, for: 15s, from: web, to: web, loss: 100%}]
 END
 check "an ExperimentSchedule creates experiments on schedule" wait_until 60 cuts 6
-made()
-{
-	kn get experiments -o name | grep -c often-
-}
-first=$(kn get experiments -o name | grep often-)
+first=$(kn get experiments -o name | grep -m 1 often-)
 another()
 {
 	kn get experiments -o name | grep often- | grep -qv "$first"
 }
 check "it creates a second experiment" wait_until 90 another
-check "old experiments are pruned to historyLimit" test "$(made)" -le 2
+first_is_gone()
+{
+	[[ $(kn get "$first" 2>&1) == *NotFound* ]]
+}
+check "the first is deleted when the second has finished, because historyLimit is 1" wait_until 90 first_is_gone
 kn delete experimentschedule often --wait=false >/dev/null
 finish

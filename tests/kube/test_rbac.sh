@@ -12,15 +12,16 @@ cleanup()
 	k apply -k "$tap_root/chaos/k8s/chaosmesh" >/dev/null
 	wait_until 60 agents_ready
 }
+# may VERB RESOURCE...: prints yes or no, and nothing if the API server was not reached.
 may()
 {
-	k auth can-i "$@" --as=system:serviceaccount:netchaos:chaos-agent -A >/dev/null 2>&1
+	k auth can-i "$@" --as=system:serviceaccount:netchaos:chaos-agent -A 2>/dev/null
 }
 for what in "list pods" "watch nodes" "watch experiments.netchaos.dev" "patch experiments.netchaos.dev --subresource=status" \
 	"create events" "create results.netchaos.dev" "get results.netchaos.dev" "patch results.netchaos.dev" "list namespaces" "create networkchaos.chaos-mesh.org" \
 	"delete workflows.chaos-mesh.org" "create experiments.netchaos.dev" "delete experiments.netchaos.dev" "delete pods"; do
 	# shellcheck disable=SC2086
-	check "may $what" may $what
+	is "may $what" yes "$(may $what)"
 done
 # Only chaos/k8s/chaosmesh grants the permission to delete pods.
 k delete clusterrolebinding chaos-agent-pods >/dev/null
@@ -28,7 +29,7 @@ for what in "get secrets" "get configmaps" "create configmaps" "update configmap
 	"patch experiments.netchaos.dev" "delete results.netchaos.dev" "create deployments.apps" \
 	"get pods --subresource=log" "escalate clusterroles.rbac.authorization.k8s.io"; do
 	# shellcheck disable=SC2086
-	check "may not $what" eval '! may $what'
+	is "may not $what" no "$(may $what)"
 done
 
 # --- a run continues when the agents' permissions are revoked ---

@@ -40,7 +40,7 @@ start_pods a:n1 b:n2
 	pod thief n1
 	pod c n2
 } | user apply -f - >/dev/null
-check "the user may not see these pods" eval '! user -n "$ns" get pods >/dev/null 2>&1'
+like "the user may not see these pods" Forbidden "$(user -n "$ns" get pods 2>&1)"
 check "the user's own pods run" k -n "$theirs" wait pod thief c --for=condition=Ready --timeout=60s
 
 # ---- faults and probes on pods in another namespace

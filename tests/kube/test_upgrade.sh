@@ -124,7 +124,7 @@ check "deleting old objects does not hang, even an invalid one" kn delete podcha
 kn create rolebinding edit --clusterrole=edit --user=editor >/dev/null
 kn create rolebinding view --clusterrole=view --user=viewer >/dev/null
 check "the role edit may create faults" wait_until 30 kn auth can-i create networkchaos --as=editor
-check "but not write their status" eval '! kn auth can-i patch networkchaos --subresource=status --as=editor'
+is "but not write their status" no "$(kn auth can-i patch networkchaos --subresource=status --as=editor 2>/dev/null)"
 check "the role view may only read" eval 'kn auth can-i get results --as=viewer && ! kn auth can-i create networkchaos --as=viewer'
 check "helm upgrade adopts the replaced CRDs" helm upgrade chaos "$chart" -n "$ns" --reuse-values
 like "they are part of the release" 'name: podchaos.chaos-mesh.org' "$(helm get manifest chaos -n "$ns")"

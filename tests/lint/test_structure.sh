@@ -23,5 +23,5 @@ is "there is no internal header" "" "$(find user -name '*internal.h')"
 is "only one file creates processes" "" \
 	"$(grep -rlE '= (v?fork\(\)|syscall\(SYS_clone)' user | grep -v '^user/lib/os/process\.c$')"
 is "errors are returned at once, not chained" "" \
-	"$(grep -rnE '\b(r|e|rc) = \1 \?|\br \? r :' user --include='*.[ch]')"
+	"$(grep -rnE '\b(r|e|rc) = \1 \?|\br \? r :|(\br =|status =|return) \w+\(.*(err|why)\) \?: \w+\(' user --include='*.[ch]')"
 finish

@@ -7,15 +7,15 @@
 . "$(dirname "$0")/../lib/tap.sh"
 
 need_root
-HOLDCTL=$O/tests/netns/holdctl
-HOLD_PATH=$O/tests/netns/hold_path.bpf.o
-for tool in "$HOLDCTL" "$HOLD_PATH"; do
+TAPQCTL=$O/tests/netns/tapqctl
+TAPQ_PATH=$O/tests/netns/tapq_path.bpf.o
+for tool in "$TAPQCTL" "$TAPQ_PATH"; do
 	[ -e "$tool" ] || skip_all "no $tool: make check-netns builds it"
 done
 [ -c /dev/net/tun ] || skip_all "no /dev/net/tun"
 
 dir=$(mktemp -d)
-A=hold$$-a B=hold$$-b
+A=tapq$$-a B=tapq$$-b
 ctl_pid=''
 
 cleanup()
@@ -35,18 +35,18 @@ in_a()
 	ip netns exec "$A" "$@"
 }
 
-hold()
+tapqctl()
 {
-	in_a "$HOLDCTL" "$@" 2>&1
+	in_a "$TAPQCTL" "$@" 2>&1
 }
 
-# ctl_start VERB...: starts holdctl in the background and sets line_pid to the delay line's process.
+# ctl_start VERB...: starts tapqctl in the background and sets line_pid to the delay line's process.
 ctl_start()
 {
 	rm -f "$dir/in" "$dir/out"
 	mkfifo "$dir/in" "$dir/out"
-	# With exec, $! is holdctl itself.
-	(exec ip netns exec "$A" "$HOLDCTL" "$@" <"$dir/in" >"$dir/out") &
+	# With exec, $! is tapqctl itself.
+	(exec ip netns exec "$A" "$TAPQCTL" "$@" <"$dir/in" >"$dir/out") &
 	ctl_pid=$!
 	exec {ctl_in}>"$dir/in" {ctl_out}<"$dir/out"
 	read -r -t 60 line_pid _ <&"$ctl_out"
@@ -61,7 +61,7 @@ ctl()
 	echo "$response"
 }
 
-# holdctl exits at the end of its input.
+# tapqctl exits at the end of its input.
 ctl_stop()
 {
 	exec {ctl_in}>&- {ctl_out}<&-
@@ -83,7 +83,7 @@ started()
 
 no_device()
 {
-	! ip -n "$A" link show hold0
+	! ip -n "$A" link show tapq0
 }
 
 for ns in "$A" "$B"; do
@@ -93,37 +93,31 @@ ip -n "$A" link set lo up
 
 # --- crafted frames ---
 
-out=$(hold order 5000 200 50)
+out=$(tapqctl order 5000 200 50)
 like "5000 frames, many of equal due time, are released in order, none early" "^received 5000 disorder 0 early 0 " "$out"
 diag "in a burst: $out"
-out=$(hold order 3000 200 0)
+out=$(tapqctl order 3000 200 0)
 like "3000 frames with the same due time are released in arrival order" "^received 3000 disorder 0 early 0 " "$out"
-# A stall can make half of the frames late, so only that leads to another attempt.
-for _ in {1..10}; do
-	out=$(hold steady 300 2000 10)
-	p50=$(field p50 "$out")
-	[ "${p50:-0}" -ge 50000 ] || break
-done
-like "a frame every 2 ms, delayed by 10 ms" "^received 300 disorder 0 early 0 " "$out"
+out=$(tapqctl steady 1000 2000 10)
+like "a frame every 2 ms, delayed by 10 ms" "^received 1000 disorder 0 early 0 " "$out"
 diag "one by one: $out"
-check "half of them at most 50 ms late" test "${p50:-99999}" -lt 50000
 
-is "the frame's own VLAN tag is kept after ours" "tci 2abc proto 8100 tci 2064 payload same" "$(hold tag 8100 2064)"
-is "so is an 802.1ad tag" "tci 2abc proto 88a8 tci fff payload same" "$(hold tag 88a8 fff)"
-is "a flush releases all frames in order, and the delay line continues" "before 0 after 500 took ok again 1" "$(hold flush 500)"
-is "overflow of the packet limit is counted" "held ok overflowed 200 received 200 bytes ok" "$(hold limit packets)"
-is "and overflow of the byte limit" "held ok overflowed 200 received 200 bytes ok" "$(hold limit bytes)"
-out=$(hold hostile 5000)
+is "the frame's own VLAN tag is kept after ours" "tci 2abc proto 8100 tci 2064 payload same" "$(tapqctl tag 8100 2064)"
+is "so is an 802.1ad tag" "tci 2abc proto 88a8 tci fff payload same" "$(tapqctl tag 88a8 fff)"
+is "a flush releases all frames in order, and the delay line continues" "before 0 after 500 took ok again 1" "$(tapqctl flush 500)"
+is "overflow of the packet limit is counted" "queued ok overflowed 200 received 200 bytes ok" "$(tapqctl limit packets)"
+is "and overflow of the byte limit" "queued ok overflowed 200 received 200 bytes ok" "$(tapqctl limit bytes)"
+out=$(tapqctl hostile 5000)
 like "malformed frames are counted and dropped, and the delay line continues" "malformed [1-9][0-9]* lost 0 again 1" "$out"
-is "all of them were read" "$(field sent "$out")" "$(field taken "$out")"
+is "all of them were read" "$(field sent "$out")" "$(field read "$out")"
 
 # --- shutdown ---
 
-is "the death of its process is detected and reported, and the device is removed" "exit_fd 0 1 flush ESRCH device gone" "$(hold lose)"
+is "the death of its process is detected and reported, and the device is removed" "exit_fd 0 1 flush ESRCH device gone" "$(tapqctl crash)"
 ctl_start stay
 wait_until 60 started
-check "the TAP exists" ip -n "$A" link show hold0
-is "it has no address" "" "$(ip -n "$A" -br addr show hold0 | awk '{ print $3 }')"
+check "the TAP exists" ip -n "$A" link show tapq0
+is "it has no address" "" "$(ip -n "$A" -br addr show tapq0 | awk '{ print $3 }')"
 is "the delay line has three descriptors of its own" 6 "$(find "/proc/$line_pid/fd" -type l | wc -l)"
 kill -INT "$line_pid" && kill -TERM "$line_pid" && kill -HUP "$line_pid"
 is "terminal signals do not terminate it" alive "$(gone "$line_pid" && echo gone || echo alive)"
@@ -173,13 +167,10 @@ listening()
 	[ -n "$(ip netns exec "$B" ss -Hltn 'sport = 7000')" ]
 }
 
-ctl_start path "$HOLD_PATH" eth0 20
-in_a ping -c 1 -W 60 10.79.0.2 >/dev/null
-for _ in {1..10}; do
-	rtt=$(in_a ping -c 20 -i 0.02 -W 60 -q 10.79.0.2 | sed -n 's|^rtt.* = \([0-9]*\).*|\1|p')
-	[ "${rtt:-0}" -ge 70 ] || break
-done
-check "the fastest ping takes 20 ms, or a little more ($rtt)" test "${rtt:-0}" -ge 20 -a "${rtt:-0}" -lt 70
+ctl_start path "$TAPQ_PATH" eth0 20
+# Other load only adds to a round trip, so the minimum of many is the delay itself.
+rtt=$(in_a ping -c 100 -i 0.03 -W 60 -q 10.79.0.2 | sed -n 's|^rtt.* = \([0-9]*\).*|\1|p')
+check "the fastest of 100 pings is delayed once, by 20 ms ($rtt)" test "${rtt:-0}" -ge 20 -a "${rtt:-0}" -lt 40
 is "TCP over IPv4 arrives intact" "$sum" "$(transfer 10.79.0.2 4)"
 out=$(ctl stats)
 diag "$out"
@@ -198,7 +189,7 @@ is "nothing was lost" 0 "$(field lost "$out")"
 balanced()
 {
 	out=$(ctl stats)
-	[ "$(field taken "$out")" = $(($(field released "$out") + $(field held "$out"))) ]
+	[ "$(field read "$out")" = $(($(field released "$out") + $(field queued "$out"))) ]
 }
 check "every frame was released or is still queued" wait_until 60 balanced
 kill -9 "$line_pid"

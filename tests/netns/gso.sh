@@ -50,7 +50,7 @@ run()
 	crossed=$(ip -n "$B" -j -s link | jq 'map(select(.ifname | startswith("chaos-")).stats64.tx.packets) | add')
 	heal
 	matched=$(sed -n 's/.*packets: \([0-9]*\) matched.*/\1/p' "$tmp/fault")
-	diag "$*: $matched packets matched, $crossed crossed the delay line, $(wc -l <<<"$damage") messages were damaged"
+	diag "$*: $matched packets matched, $crossed crossed the delay line, $(wc -l <<<"$damage") messages were corrupted"
 }
 
 # A match on the length needs every segment.

@@ -65,8 +65,7 @@ like "a fault that delayed nothing is not a success" "fault .idle. reached no pr
 "$CHAOS" run --out "$tmp/killed" --set duration=100s --set for=90s "$tmp/x.yaml" >"$tmp/out" 2>&1 &
 chaos=$!
 check "a call is held" wait_until 90 grep -qsE '"fault":"stuck".*"first_hit"' "$tmp/killed/events.jsonl"
-kill -KILL $chaos
-wait $chaos 2>/dev/null
+kill_own KILL $chaos
 gone() { ! pgrep -f "$tmp/" >/dev/null; }
 check "after SIGKILL no server or supervisor is left" wait_until 20 gone
 

@@ -77,7 +77,8 @@ PY
 stream()
 {
 	listen stream
-	in_ns "$A" stream to
+	# A sender that migrates between CPUs can reorder its own packets, even without a fault.
+	(taskset -cp "$(taskset -cp $$ | grep -oE '[0-9]+$')" $BASHPID >/dev/null && in_ns "$A" stream to)
 	wait_listener
 	echo "$last_line"
 }
@@ -96,13 +97,7 @@ nstat_reset()
 
 dp_start -m "a=netns:$A" -m "b=netns:$B" -f a,b,rate=125000000 || fail "a rate"
 is "1 Gbit/s: all arrives" 40000000 "$(stream)"
-# On a busy host, a sender that migrates between CPUs occasionally reorders its own packets, even without a fault.
-for _ in {1..8}; do
-	out_of_order=$(nstat_counter TcpExtTCPOFOQueue)
-	[ "$out_of_order" -gt 50 ] || break
-	nstat_reset
-	stream >/dev/null
-done
+out_of_order=$(nstat_counter TcpExtTCPOFOQueue)
 check "1 Gbit/s: in order, except for $out_of_order packets" test "$out_of_order" -le 50
 dp_stop
 

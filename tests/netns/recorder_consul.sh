@@ -67,7 +67,7 @@ check "unknown writes may have taken effect, and these have" jq -s -e '
 	map(select(.type == "op" and .op == "add" and .outcome == "unknown" and (.error | test("leadership|closed"))).value) as $open |
 	map(select(.type == "final")) | last | [.values[] | range(.[0]; .[1] + 1)] as $there |
 	($open | length) > 0 and $open - $there == []' "$events"
-is "no request was sent twice" "" "$(jq -r 'select(.key).key' "$tmp/consul.data" | sort | uniq -d)"
+check "no request was sent twice" jq -s -e 'map(select(.key).key) | length > 100 and length == (unique | length)' "$tmp/consul.data"
 
 # ---- registers, compare-and-set, a counter and a lock; killed in the middle ----
 
@@ -133,5 +133,5 @@ is "every request was linearizable, and no session longer than needed" "" \
 end_server "$server"
 state '{"forgets": true}'
 kill_and_restart consul 8500 up -m consistent -R 0
-check "the lost writes are detected" eval '! check_set_history'
+is "the lost writes are detected" false "$(check_set_history)"
 finish

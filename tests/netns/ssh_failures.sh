@@ -114,7 +114,7 @@ check "the machine runs chaos" test "${#pids[@]}" -gt 0
 kill -STOP "${pids[@]}" $pid
 check "nothing runs any more: the kernel ends the partition" wait_until 60 reaches m2 m1
 kill -CONT "${pids[@]}"
-wait_until 60 eval '! on m2 test -e /run/chaos'
+wait_until 60 on m2 test ! -e /run/chaos
 is "a machine that loses contact with the coordinator ends its run" 0 $?
 kill -CONT $pid
 wait $pid

@@ -85,7 +85,7 @@ table()
 	need "... the first three" 'loss --first 3 --from netns:app --to netns:db --proto icmp' 'ping_replies 10 7 7'
 	need "... with a Gilbert-Elliott model" 'loss gemodel 30% 30% --from netns:app --to netns:db' 'ping_replies 80 2 79'
 	need "corrupted packets" 'corrupt 100% --to netns:db' 'fails set'
-	need "corruption that checksums do not detect" 'corrupt 100% --kind silent --from netns:web --to netns:app' damaged
+	need "corruption that checksums do not detect" 'corrupt 100% --kind silent --from netns:web --to netns:app' corrupted
 	need "duplicates" 'duplicate 100% --from netns:app --to netns:db' 'wait_until 60 ping_prints DUP'
 	need "reordered packets" 'reorder 50% --latency 30ms --from netns:app --to netns:db' 'wait_until 60 reordered'
 	need "a slow link" 'rate 2mbit --from netns:web --to netns:app' 'slow big && fast get'
@@ -165,7 +165,7 @@ refused()
 	! works "$@" && [ $((${EPOCHREALTIME/./} - start)) -lt 30000000 ]
 }
 # A download succeeds but its content differs. It may fail instead if the response header is corrupted.
-damaged()
+corrupted()
 {
 	for _ in {1..20}; do
 		timeout_s=5 works big && ! cmp -s big ../site/big && return

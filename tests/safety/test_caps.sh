@@ -140,8 +140,8 @@ for hold in fq tap; do
 	fi
 	like "a user's delay by $hold" 'time=(6[0-9]|[7-9][0-9]|[0-9]{3,})' "$(ip netns exec a ping -n -c 1 192.0.2.2)"
 	if [ $hold = tap ]; then
-		has "the TAP delay line's process has no capabilities" "$(child_named chaos-hold)" "$none"
-		is "and the user cannot ptrace it" 0 "$(stat -c %u "/proc/$(child_named chaos-hold)/environ")"
+		has "the TAP delay line's process has no capabilities" "$(child_named chaos-delay)" "$none"
+		is "and the user cannot ptrace it" 0 "$(stat -c %u "/proc/$(child_named chaos-delay)/environ")"
 	fi
 	kill -INT "$(controller)"
 	ends "the delay ends" 10

@@ -503,7 +503,10 @@ static int inject(struct inject_args *a)
 
 	if (a->argv && !a->dry_run && !fork_command(a, &status))
 		return status;
-	status = prepare(a, &e, &no_match) ?: add_backends(a, &e, &no_match);
+	status = prepare(a, &e, &no_match);
+	if (status)
+		return status;
+	status = add_backends(a, &e, &no_match);
 	if (status)
 		return status;
 	if (a->dry_run)

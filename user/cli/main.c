@@ -142,8 +142,10 @@ int main(int argc, char **argv)
 		snprintf(name, sizeof(name), "chaos %s", command->name);
 		argv[i] = name;
 		cli_command = command;
-		status = usage__check_options(command, argc - i, argv + i)
-				 ?: cli__run_remotely(command, argc - i, argv + i);
+		status = usage__check_options(command, argc - i, argv + i);
+		if (status)
+			return status;
+		status = cli__run_remotely(command, argc - i, argv + i);
 		if (status < 0)
 			status = command->run(argc - i, argv + i);
 	}

@@ -25,8 +25,10 @@ static int short_json(const char *text, const char *flag, json_t **ret, struct e
 {
 	json_auto_t *utf8 = json_string(text);
 	struct selector s = {0};
-	int r = cli__check_selector(text, err) ?: selector__parse_short(text, &s, err);
+	int r = cli__check_selector(text, err);
 
+	if (!r)
+		r = selector__parse_short(text, &s, err);
 	if (r)
 		return err__prefix(err, "%s", flag);
 	if (utf8)

@@ -147,7 +147,10 @@ static int probe_processes(struct sweep *s, struct error *err)
 	if (r || !json_array_size(faults))
 		return r;
 	v.faults = text = json_dumps(faults, JSON_COMPACT);
-	r = start_run(s, "probe", &v, 0, err) ?: wait_any(s, &res);
+	r = start_run(s, "probe", &v, 0, err);
+	if (r)
+		return r;
+	r = wait_any(s, &res);
 	if (r)
 		return r;
 	r = load_history(s, "probe", &res, &s->probe, err);
@@ -282,7 +285,10 @@ static int is_down(struct sweep *s, struct error *err)
 	int r;
 
 	run_dir__remove(path);
-	r = start_run(s, "health-check", &v, 0, err) ?: wait_any(s, &res);
+	r = start_run(s, "health-check", &v, 0, err);
+	if (r)
+		return r;
+	r = wait_any(s, &res);
 	if (r)
 		return r;
 	r = load_history(s, "health-check", &res, &h, &ignored);

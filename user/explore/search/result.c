@@ -238,7 +238,7 @@ void trial_result__from_summary(const json_t *summary, int status, struct trial_
 			json__number(json_object_get(summary, "recovery"), "goodput_baseline_per_s",
 				     1) == 0;
 	json_array_foreach(json_object_get(summary, "defaults"), i, r)
-		s.damaged |= !strcmp(json__text(r, "verdict", ""), "allowed") &&
+		s.allowed_violation |= !strcmp(json__text(r, "verdict", ""), "allowed") &&
 			     is_lasting(json__text(r, "expr", ""));
 	s.gap_ns = ns_of(availability, "gap_s");
 	s.tail_ns = ns_of(availability, "heal_tail_s");

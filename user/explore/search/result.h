@@ -43,7 +43,7 @@ struct trial_result {
 	int64_t tail_ns;      /* how long roles kept changing after the last fault */
 	bool no_baseline;     /* no request succeeded before the first fault */
 	bool unconverged;     /* at the end there were two leaders, or none */
-	bool damaged; /* its data is wrong or it has not recovered, but `allow` lists that */
+	bool allowed_violation; /* its data is wrong or it has not recovered, but `allow` lists that */
 	uint64_t fingerprint; /* equal if the system behaved in the same way, apart from timing */
 	struct violation violations[VIOLATIONS_MAX]; /* those of availability come last */
 	size_t n_violations;

@@ -650,7 +650,10 @@ static int loop(struct agent *a)
 		/* Read the counters of a child before its successor restarts them from 0. */
 		if (clock__now() >= a->metrics_updated_ns + METRICS_EVERY_MS * NS_PER_MS)
 			update_metrics(a);
-		r = update_pod_watches(a) ?: watch_admission(a);
+		r = update_pod_watches(a);
+		if (r)
+			return r;
+		r = watch_admission(a);
 		if (r)
 			return r;
 		r = wait_for_events(a, next);
@@ -794,7 +797,10 @@ static int open_all(struct agent *a, struct error *err)
 	a->schedules = schedules__new(&c);
 	if (a->http)
 		init_metrics(a);
-	r = probe_server__open(&c, a->runs, a->grants, &a->probes, err) ?: enter_sandbox(a, err);
+	r = probe_server__open(&c, a->runs, a->grants, &a->probes, err);
+	if (r)
+		return r;
+	r = enter_sandbox(a, err);
 	if (r)
 		return r;
 	r = watch_objects(a);

@@ -396,7 +396,11 @@ int access__check_probes(const json_t *all, const struct cluster_object *o, stru
 
 int access__check(const struct access *a, const struct cluster_object *o, struct error *err)
 {
-	return check(a, o, true, err) ?: access__check_probes(pods__grants(a->pods), o, err);
+	const int r = check(a, o, true, err);
+
+	if (r)
+		return r;
+	return access__check_probes(pods__grants(a->pods), o, err);
 }
 
 int access__check_networks(const struct access *a, const struct cluster_object *o,

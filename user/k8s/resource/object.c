@@ -257,8 +257,10 @@ static int parse(const json_t *obj, struct cluster_object *o, struct error *err)
 	r = experiment__parse_as(file, text, strlen(text), seed, NULL, &mode, &o->e, err);
 	if (r)
 		return r;
-	r = expressions__check(o->e, true, err)
-		    ?: check_literal_probes(json_object_get(obj, "spec"), o, err);
+	r = expressions__check(o->e, true, err);
+	if (r)
+		return r;
+	r = check_literal_probes(json_object_get(obj, "spec"), o, err);
 	if (r)
 		return r;
 	if (o->kind == &run_kinds[RUN_WORKFLOW])

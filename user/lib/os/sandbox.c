@@ -338,9 +338,11 @@ static int permit_system_files(int ruleset)
 static int permit_credential(int ruleset, const char *file)
 {
 	_cleanup_free_ char *copy = xstrdup(file);
+	const int r = permit(ruleset, dirname(copy), LANDLOCK_ACCESS_FS_READ_FILE);
 
-	return permit(ruleset, dirname(copy), LANDLOCK_ACCESS_FS_READ_FILE)
-		       ?: permit_next_to(ruleset, file);
+	if (r)
+		return r;
+	return permit_next_to(ruleset, file);
 }
 
 static int permit_writing(int ruleset, const char *directory, uint64_t access)
@@ -539,8 +541,11 @@ static int become_agent(void)
 
 int sandbox__enter_agent(const char *directory, const char *const files[], size_t n)
 {
-	const int r = replace_datagram_stdio() ?: become_agent();
+	int r = replace_datagram_stdio();
 
+	if (r)
+		return r;
+	r = become_agent();
 	if (r)
 		return r;
 	return enter(AGENT, 0, &(struct sandbox_paths){&directory, 1, files, n});

@@ -63,12 +63,21 @@ static int configure(struct kafka_consumer *c, rd_kafka_conf_t *conf)
 		{"isolation.level", spec->login->isolation ?: KAFKA_ISOLATION},
 		{"check.crcs", "true"},
 	};
+	int r;
 
-	return kafka__configure(conf, spec, c->why)
-	       ?: kafka__set(conf, all, ARRAY_SIZE(all), c->why)
-	       ?: set_ms(conf, "session.timeout.ms", session_ns, c->why)
-	       ?: set_ms(conf, "heartbeat.interval.ms", session_ns / 3 < HEARTBEAT_NS ? session_ns / 3 : 0, c->why)
-	       ?: set_ms(conf, "auto.commit.interval.ms", spec->consumer->commit_interval_ns, c->why);
+	r = kafka__configure(conf, spec, c->why);
+	if (r)
+		return r;
+	r = kafka__set(conf, all, ARRAY_SIZE(all), c->why);
+	if (r)
+		return r;
+	r = set_ms(conf, "session.timeout.ms", session_ns, c->why);
+	if (r)
+		return r;
+	r = set_ms(conf, "heartbeat.interval.ms", session_ns / 3 < HEARTBEAT_NS ? session_ns / 3 : 0, c->why);
+	if (r)
+		return r;
+	return set_ms(conf, "auto.commit.interval.ms", spec->consumer->commit_interval_ns, c->why);
 }
 
 static bool create_handle(struct kafka_consumer *c)

@@ -242,10 +242,14 @@ static bool check_status(struct nats_store *n, int status, struct response *a)
 
 static int ensure_inbox(struct nats_store *n)
 {
+	int r;
+
 	if (n->inbox)
 		return NATS_OK;
-	return nats.natsInbox_Create(&n->inbox)
-		       ?: nats.natsConnection_SubscribeSync(&n->replies, n->conn, n->inbox);
+	r = nats.natsInbox_Create(&n->inbox);
+	if (r)
+		return r;
+	return nats.natsConnection_SubscribeSync(&n->replies, n->conn, n->inbox);
 }
 
 bool nats__send(struct nats_store *n, const char *subject, const char *body, bool wants_replies,

@@ -67,9 +67,16 @@ int kafka__configure(rd_kafka_conf_t *conf, const struct store_spec *spec, char 
 	char address[SOCK_ADDRESS_SIZE];
 	const struct kafka_setting where = {"bootstrap.servers",
 					    sock__address(spec->ip, spec->port, address)};
+	int r;
 
 	rd.rd_kafka_conf_set_log_cb(conf, log_nothing);
-	return kafka__set(conf, &where, 1, why) ?: kafka__set(conf, common, ARRAY_SIZE(common), why) ?: set_security(conf, spec, why);
+	r = kafka__set(conf, &where, 1, why);
+	if (r)
+		return r;
+	r = kafka__set(conf, common, ARRAY_SIZE(common), why);
+	if (r)
+		return r;
+	return set_security(conf, spec, why);
 }
 
 void kafka__topic_of(const struct store_spec *spec, char ret[KAFKA_TOPIC_SIZE])

@@ -92,8 +92,10 @@ static int ensure_connected(struct memcached *m)
 static bool exchange(struct memcached *m, const char *command, struct response *a)
 {
 	size_t sent = 0;
-	int r = ensure_connected(m) ?: round_trip(m, command, &sent);
+	int r = ensure_connected(m);
 
+	if (!r)
+		r = round_trip(m, command, &sent);
 	if (r) {
 		response__errno(a, r, sent > 0);
 		memcached_close(m);

@@ -521,7 +521,7 @@ static int spawn(struct tapq *q, struct tapq_loop *l, int child_ctl)
 	q->pid = process__fork(&(struct fork_options){
 		.flags = FORK_RESET_SIGNALS | FORK_NEW_SESSION | FORK_CLOSE_FDS | FORK_UNMAP_BPF |
 			 FORK_CHDIR_ROOT,
-		.name = "chaos-hold",
+		.name = "chaos-delay",
 		.death_signal = SIGKILL,
 		.stdio = FORK_STDIO_NULL,
 		.keep_fds = own,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * hold_path.bpf.c: a minimal packet path for holdctl that delays a device's egress by a constant.
+ * tapq_path.bpf.c: a minimal packet path for tapqctl that delays a device's egress by a constant.
  */
 #include <stdbool.h>
 
@@ -22,22 +22,22 @@ const volatile __u64 delay_ns;
 const volatile __u32 tap, device;
 
 SEC("tc")
-int hold_out(struct __sk_buff *skb)
+int tapq_egress(struct __sk_buff *skb)
 {
-	struct chaos_tap_hdr held = {.due_ns = bpf_ktime_get_ns() + delay_ns, .port = PORT};
+	struct chaos_tap_hdr header = {.due_ns = bpf_ktime_get_ns() + delay_ns, .port = PORT};
 
 	if (skb->mark == MARK_DELAYED) {
 		skb->mark = 0;
 		return TC_ACT_OK;
 	}
-	if (bpf_skb_change_head(skb, sizeof(held), 0) ||
-	    bpf_skb_store_bytes(skb, 0, &held, sizeof(held), 0))
+	if (bpf_skb_change_head(skb, sizeof(header), 0) ||
+	    bpf_skb_store_bytes(skb, 0, &header, sizeof(header), 0))
 		return TC_ACT_SHOT;
 	return bpf_redirect(tap, 0);
 }
 
 SEC("tc")
-int hold_back(struct __sk_buff *skb)
+int tapq_return(struct __sk_buff *skb)
 {
 	if (!skb->vlan_present || (skb->vlan_tci & ~TAG_CFI) != PORT || bpf_skb_vlan_pop(skb))
 		return TC_ACT_SHOT;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * holdctl: tests the TAP queue (user/inject/datapath/delay_line/tapq.h) on its own TAP device in
+ * tapqctl: tests the TAP queue (user/inject/datapath/delay_line/tapq.h) on its own TAP device in
  * the caller's network namespace. A packet socket stands in for the packet path: it sends frames
  * with struct chaos_tap_hdr and receives tagged frames. Each command prints one line.
  *
@@ -9,12 +9,12 @@
  *   steady N GAP_US MS    a frame every GAP_US, delayed by MS: the same line
  *   tag PROTO TCI         `tci TCI proto PROTO tci TCI payload same|differs`
  *   flush N               N frames due in an hour: `before B after A took ok|late again C`
- *   limit packets|bytes   twice the queue limit: `held H overflowed O received B bytes ok|beyond`
- *   hostile N             `sent S taken T malformed M lost L again C`
+ *   limit packets|bytes   twice the queue limit: `queued Q overflowed O received B bytes ok|beyond`
+ *   hostile N             `sent S read T malformed M lost L again C`
  *   stay                  prints `PID IFINDEX` and runs until EOF on stdin
- *   path OBJ DEVICE MS    the same, and delays the egress of DEVICE by MS (hold_path.bpf.o); for
- *                         each input line: `taken T released R held H lost L late_max_us M`
- *   lose                  kills the process: `exit_fd readable flush ERRNO device gone`
+ *   path OBJ DEVICE MS    the same, and delays the egress of DEVICE by MS (tapq_path.bpf.o); for
+ *                         each input line: `read T released R queued Q lost L late_max_us M`
+ *   crash                 kills the process: `exit_fd readable flush ERRNO device gone`
  */
 #include "lib/abi.h"
 #include "lib/cleanup.h"
@@ -34,7 +34,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#define DEVICE "hold0"
+#define DEVICE "tapq0"
 
 enum {
 	QUEUE = 10000,
@@ -54,7 +54,7 @@ struct tap_rig {
 
 struct tap_frame {
 	struct virtio_net_hdr v;
-	struct chaos_tap_hdr held;
+	struct chaos_tap_hdr header;
 	uint8_t eth[3100];
 } __attribute__((packed));
 
@@ -69,7 +69,7 @@ struct released_frame {
 
 static _Noreturn void die(const char *what)
 {
-	fprintf(stderr, "holdctl: %s: %s\n", what, strerror(errno));
+	fprintf(stderr, "tapqctl: %s: %s\n", what, strerror(errno));
 	exit(2);
 }
 
@@ -97,7 +97,7 @@ static struct tap_rig open_rig(uint64_t packets, uint64_t bytes)
 
 	rig.tap = tapq__open_tap(DEVICE, QUEUE, &rig.ifindex, &err);
 	if (rig.tap < 0 || tapq__start(rig.tap, &limits, &rig.queue, &err)) {
-		fprintf(stderr, "holdctl: %s\n", err.msg);
+		fprintf(stderr, "tapqctl: %s\n", err.msg);
 		exit(2);
 	}
 	rig.tap = safe_close(rig.tap);
@@ -120,7 +120,7 @@ static struct tap_frame *new_frame(uint64_t due_ns)
 
 	if (!f)
 		die("memory");
-	f->held = (struct chaos_tap_hdr){.due_ns = due_ns, .port = PORT};
+	f->header = (struct chaos_tap_hdr){.due_ns = due_ns, .port = PORT};
 	memcpy(f->eth, ethernet, sizeof(ethernet));
 	return f;
 }
@@ -142,9 +142,9 @@ static void send_small(struct tap_rig *rig, uint64_t due_ns, uint32_t number)
 {
 	struct {
 		struct virtio_net_hdr v;
-		struct chaos_tap_hdr held;
+		struct chaos_tap_hdr header;
 		uint8_t eth[ETH_ZLEN];
-	} __attribute__((packed)) f = {.held = {.due_ns = due_ns, .port = PORT}};
+	} __attribute__((packed)) f = {.header = {.due_ns = due_ns, .port = PORT}};
 
 	memcpy(f.eth, ethernet, sizeof(ethernet));
 	memcpy(f.eth + ETH_HLEN, &number, sizeof(number));
@@ -357,7 +357,7 @@ static int cmd_tag(uint16_t proto, uint16_t tci)
 	_cleanup_free_ struct released_frame *b = new_rx_buffer();
 	const uint16_t tag[] = {htons(proto), htons(tci)};
 	struct tap_rig rig = open_rig(10, 1 << 20);
-	size_t before = offsetof(struct tap_frame, held) + 12;
+	size_t before = offsetof(struct tap_frame, header) + 12;
 	uint8_t *bytes = (uint8_t *)f;
 
 	for (int i = 0; i < 1500; i++)
@@ -417,18 +417,18 @@ static int cmd_limit(bool packets)
 	enum { N = 200, BYTES = 1 << 20 };
 	struct tap_rig rig = open_rig(packets ? N : N * 10, packets ? BYTES : N * 2048);
 	_cleanup_free_ struct released_frame *b = new_rx_buffer();
-	uint64_t later = (uint64_t)clock__now() + 3000 * (uint64_t)NS_PER_S, held, over;
+	uint64_t later = (uint64_t)clock__now() + 3000 * (uint64_t)NS_PER_S, queued, over;
 	bool beyond;
 
 	for (uint32_t i = 0; i < 2 * N; i++)
 		send_small(&rig, later, i);
 	await_received(&rig, 2 * N);
 	tapq__flush(rig.queue, 0); /* even if this times out, the process has run afterwards */
-	held = read_stat(&rig.queue->stats->queued);
+	queued = read_stat(&rig.queue->stats->queued);
 	beyond = read_stat(&rig.queue->stats->queued_bytes) > BYTES;
 	tapq__flush(rig.queue, WAIT_MS * NS_PER_MS);
 	over = read_stat(&rig.queue->stats->overflowed);
-	printf("held %s overflowed %llu received %u bytes %s\n", held <= N ? "ok" : "beyond",
+	printf("queued %s overflowed %llu received %u bytes %s\n", queued <= N ? "ok" : "beyond",
 	       (unsigned long long)over, receive_all(&rig, b, 50), beyond ? "beyond" : "ok");
 	close_rig(&rig);
 	return 0;
@@ -442,11 +442,11 @@ static int cmd_hostile(uint32_t n)
 	_cleanup_free_ struct tap_frame *f = new_frame(0);
 	_cleanup_free_ struct released_frame *b = new_rx_buffer();
 	struct rng rng = {.state = 9};
-	uint64_t sent = 0, taken, bad, accounted;
+	uint64_t sent = 0, n_read, bad, accounted;
 
 	for (uint32_t i = 0; i < n; i++) {
 		size_t len = 14 + rng__below(&rng, i % 10 ? 60 : 3000);
-		uint8_t *noise = (uint8_t *)&f->held;
+		uint8_t *noise = (uint8_t *)&f->header;
 
 		for (size_t j = 0; j < len; j++)
 			noise[j] = (uint8_t)(rng__next(&rng) % 3 ? 0 : rng__next(&rng));
@@ -460,13 +460,13 @@ static int cmd_hostile(uint32_t n)
 	await_received(&rig, sent);
 	tapq__flush(rig.queue, WAIT_MS * NS_PER_MS);
 	bad = read_stat(&s->malformed);
-	taken = read_stat(&s->received);
+	n_read = read_stat(&s->received);
 	accounted =
 		bad + read_stat(&s->released) + read_stat(&s->failed) + read_stat(&s->overflowed);
 	receive_all(&rig, b, 20);
 	send_small(&rig, (uint64_t)clock__now() + NS_PER_MS, 0);
-	printf("sent %llu taken %llu malformed %llu lost %lld again %d\n", (unsigned long long)sent,
-	       (unsigned long long)taken, (unsigned long long)bad, (long long)(taken - accounted),
+	printf("sent %llu read %llu malformed %llu lost %lld again %d\n", (unsigned long long)sent,
+	       (unsigned long long)n_read, (unsigned long long)bad, (long long)(n_read - accounted),
 	       receive(&rig, b, WAIT_MS));
 	close_rig(&rig);
 	return 0;
@@ -517,12 +517,12 @@ static int cmd_path(const char *file, const char *device, int64_t ms)
 	if (!rodata || bpf_map__set_initial_value(rodata, &config, sizeof(config)) ||
 	    bpf_object__load(obj))
 		die(file);
-	attach(obj, "hold_back", rig.ifindex, BPF_TC_INGRESS);
-	attach(obj, "hold_out", (int)config.device, BPF_TC_EGRESS);
+	attach(obj, "tapq_return", rig.ifindex, BPF_TC_INGRESS);
+	attach(obj, "tapq_egress", (int)config.device, BPF_TC_EGRESS);
 	printf("%d %d\n", rig.queue->pid, rig.ifindex);
 	fflush(stdout);
 	while (fgets(line, sizeof(line), stdin)) {
-		printf("taken %llu released %llu held %llu lost %llu late_max_us %llu\n",
+		printf("read %llu released %llu queued %llu lost %llu late_max_us %llu\n",
 		       (unsigned long long)read_stat(&s->received),
 		       (unsigned long long)read_stat(&s->released),
 		       (unsigned long long)read_stat(&s->queued),
@@ -536,7 +536,7 @@ static int cmd_path(const char *file, const char *device, int64_t ms)
 	return 0;
 }
 
-static int cmd_lose(void)
+static int cmd_crash(void)
 {
 	struct tap_rig rig = open_rig(1000, 1 << 20);
 	struct pollfd p = {.fd = rig.queue->pidfd, .events = POLLIN};
@@ -578,8 +578,8 @@ int main(int argc, char **argv)
 		return cmd_stay();
 	if (!strcmp(cmd, "path") && argc == 5)
 		return cmd_path(argv[2], argv[3], (int64_t)ARG(4, 10));
-	if (!strcmp(cmd, "lose"))
-		return cmd_lose();
-	fprintf(stderr, "holdctl: see the comment on top of tests/netns/tools/holdctl.c\n");
+	if (!strcmp(cmd, "crash"))
+		return cmd_crash();
+	fprintf(stderr, "tapqctl: see the comment on top of tests/netns/tools/tapqctl.c\n");
 	return 2;
 }
