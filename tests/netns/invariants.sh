@@ -67,6 +67,9 @@ invariant null-row "$(sql 'values (0), (null)'), expect: 0"
 invariant columns "$(sql 'select 0, 37'), expect: 0"
 invariant nan-row "$(sql "values (0::float), (''NaN'')"), expect: 0"
 invariant boolean "$(sql 'select 1 = 1'), ok: true"
+invariant quoted-boolean "$(sql 'select 1 = 1'), ok: 'True'"
+invariant no-rows "$(sql 'select 1 where false'), ok: '^\$'"
+invariant no-output "command: 'true', ok: '^\$'"
 invariant ten "$(sql 'select 10'), ok: 0"
 invariant cents "$(sql 'select 250.00'), ok: 0.00"
 invariant zero-cents "$(sql 'select 0.00'), ok: 0"
@@ -115,6 +118,9 @@ null-row unknown
 columns unknown
 nan-row unknown
 boolean pass
+quoted-boolean pass
+no-rows pass
+no-output pass
 ten fail
 cents fail
 zero-cents pass

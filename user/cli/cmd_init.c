@@ -174,6 +174,10 @@ static int add_schedule(struct text *t, const struct survey *v, const struct app
 	for (const struct app_service *x = v->services.v; x < v->services.v + v->services.n; x++)
 		if (is_dependency(v, x) && n++ < DEPENDENCIES_MAX)
 			at = add_faults(t, v, x, at, true);
+	if (!n && v->url)
+		text__add(
+			t,
+			"    # The request called no other server, so these faults act on the application itself.\n");
 	if (!n)
 		at = add_faults(t, v, target, at, true);
 	full_duration = at;
@@ -336,6 +340,8 @@ static void check_url(struct argp_state *state, const char *url)
 
 	if (!host)
 		argp_error(state, "--url needs its scheme; use `--url http://%s`", url);
+	else if (strchr(url, ' '))
+		argp_error(state, "a URL cannot contain a space; use %%20 in its place");
 	else if (!survey__is_supported_scheme(url))
 		argp_error(
 			state,

@@ -210,6 +210,13 @@ static int add_selector(struct app_services *all, const char *text, struct error
 	r = discover__match(all->s, sel.query, &m, err);
 	if (r)
 		return r;
+	if (sel.kind == SELECTOR_NETNS && m.n_processes &&
+	    all->s->processes[m.processes[0]].netns != DISCOVER_NONE &&
+	    all->s->netns[all->s->processes[m.processes[0]].netns].self)
+		return err__set(
+			err, -EINVAL,
+			"`%.64s` is the namespace that chaos itself runs in; run `chaos init` outside it, or select the server's processes, as in `comm:nginx`",
+			text);
 	if (!strncmp(text, "pid:", strlen("pid:")) && has_workers(all->s, &m)) {
 		_cleanup_free_ char *tree = xasprintf("tree:%s", text + strlen("pid:"));
 

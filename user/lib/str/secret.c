@@ -135,6 +135,10 @@ static int read_line(const char *ref, char **ret, struct error *err)
 	if (!path && !value)
 		return err__set(err, -ENOENT, "the variable %s is not set", name ? name : ref);
 	text[strcspn(text, "\r\n")] = '\0';
+	/* A CI job gets an empty variable for a secret that it may not read. */
+	if (!*text)
+		return err__set(err, -ENODATA, "%s %s is empty",
+				path ? "the first line of" : "the variable", path ?: name);
 	secret__register(text);
 	*ret = TAKE_PTR(text);
 	return 0;

@@ -189,6 +189,15 @@ static void match_sni(struct reader *r, const struct yaml_node *n, void *obj)
 			"is not a valid server name; expected a host name without scheme and port, with at most one `*`, e.g. api.example.org");
 		return;
 	}
+	/* RFC 6066, section 3, allows neither in the extension. */
+	if (*text == '.' || text[len - 1] == '.')
+		reader__invalid(
+			r, n,
+			"begins or ends with a dot; expected e.g. api.example.org or \"*.example.org\"");
+	else if (!text[strspn(text, "0123456789.")])
+		reader__invalid(
+			r, n,
+			"is an address, which clients do not send as a server name; select it as the target of the fault, as in `--to 192.0.2.1`");
 	for (size_t i = 0; i < len; i++)
 		m->sni[i] = (char)tolower((unsigned char)text[i]);
 }

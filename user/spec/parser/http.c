@@ -53,6 +53,11 @@ static void read_value(struct reader *r, const struct yaml_node *n, struct http_
 		return;
 	if (strpbrk(x->value, "\r\n"))
 		reader__error(r, n->pos, "a header value must be a single line");
+	else if (strstr(x->value, "{env:") || strstr(x->value, "{file:"))
+		reader__error(
+			r, n->pos,
+			"a reference within a string would be sent as it stands; use `token: {env: NAME}` for a bearer token, or `%.64s: {env: NAME}` with the whole value in the variable",
+			x->name);
 	else if (!refuse_environment(r, n, x->name))
 		free(parse_expand_template(r, n, true));
 }

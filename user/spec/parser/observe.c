@@ -483,6 +483,37 @@ static bool command_needs_lab(const struct experiment *e, const struct probe_spe
 	return false;
 }
 
+/* Returns a pattern for the decimal @number, with any number of zeros at the end of its fraction. */
+static char *number_pattern(const char *number)
+{
+	const int whole = (int)strcspn(number, ".");
+	const char *fraction = number + whole + (number[whole] == '.');
+	int n = (int)strlen(fraction);
+
+	while (n && fraction[n - 1] == '0')
+		n--;
+	return xasprintf("(^|[^0-9.-])%.*s(\\.%.*s0*)%s($|[^0-9.])", whole, number, n, fraction,
+			 n ? "" : "?");
+}
+
+/* An unquoted number is meant as a value, so 0 is not 10. So is a boolean, which PostgreSQL writes as t. */
+static void match_as_value(const struct yaml_node *n, struct custom_exchange *x)
+{
+	_cleanup_free_ char *ok = TAKE_PTR(x->patterns[CUSTOM_OK]);
+
+	if (!ok)
+		return;
+	if (n && n->plain && strpbrk(ok, "0123456789") && !ok[strspn(ok, "-0123456789.")] &&
+	    strchr(ok, '.') == strrchr(ok, '.'))
+		x->patterns[CUSTOM_OK] = number_pattern(ok);
+	else if (x->via == VIA_SQL && !strcasecmp(ok, "true"))
+		x->patterns[CUSTOM_OK] = xstrdup("^(true|True|TRUE|t|1)$");
+	else if (x->via == VIA_SQL && !strcasecmp(ok, "false"))
+		x->patterns[CUSTOM_OK] = xstrdup("^(false|False|FALSE|f|0)$");
+	else
+		x->patterns[CUSTOM_OK] = TAKE_PTR(ok);
+}
+
 static void check_request(struct reader *r, const struct yaml_node *n, struct probe_spec *w)
 {
 	const int kinds = !!yaml__get(n, "http") + !!yaml__get(n, "command") +
@@ -504,6 +535,7 @@ static void check_request(struct reader *r, const struct yaml_node *n, struct pr
 	else if (!x->comparison)
 		reader__reject_key(r, n, "value", "needs `expect`, e.g. \"== 0\"");
 	parse_probe_request(r, n, x);
+	match_as_value(yaml__get(n, "ok"), x);
 	parse_api_probe(r, n, x);
 	parse_check_own_server(r, n, w->endpoints, w->n_endpoints);
 	if (!yaml__get(n, "endpoints") &&
@@ -552,35 +584,6 @@ const struct option_table invariant_table =
 	KEYS("an invariant", "A rule about the state of the system.", invariant_options,
 	     .foreign = foreign_invariant_keys);
 
-/* Returns a pattern for the decimal @number, with any number of zeros at the end of its fraction. */
-static char *number_pattern(const char *number)
-{
-	const int whole = (int)strcspn(number, ".");
-	const char *fraction = number + whole + (number[whole] == '.');
-	int n = (int)strlen(fraction);
-
-	while (n && fraction[n - 1] == '0')
-		n--;
-	return xasprintf("(^|[^0-9.-])%.*s(\\.%.*s0*)%s($|[^0-9.])", whole, number, n, fraction,
-			 n ? "" : "?");
-}
-
-/* An unquoted number or boolean is meant as a value: 0 is not 10, and PostgreSQL writes t for true. */
-static void match_as_value(const struct yaml_node *n, struct custom_exchange *x)
-{
-	_cleanup_free_ char *ok = n && n->plain ? TAKE_PTR(x->patterns[CUSTOM_OK]) : NULL;
-
-	if (!ok)
-		return;
-	if (strpbrk(ok, "0123456789") && !ok[strspn(ok, "-0123456789.")] &&
-	    strchr(ok, '.') == strrchr(ok, '.'))
-		x->patterns[CUSTOM_OK] = number_pattern(ok);
-	else if (x->via == VIA_SQL && (!strcmp(ok, "true") || !strcmp(ok, "false")))
-		x->patterns[CUSTOM_OK] = xasprintf("^(%s|%c|%d)$", ok, *ok, *ok == 't');
-	else
-		x->patterns[CUSTOM_OK] = TAKE_PTR(ok);
-}
-
 void parse_invariant(struct reader *r, const struct yaml_node *n, void *probe)
 {
 	struct probe_spec *w = probe;
@@ -606,7 +609,6 @@ void parse_invariant(struct reader *r, const struct yaml_node *n, void *probe)
 		reader__error(
 			r, n->pos,
 			"an invariant with `sql` needs `expect` or `ok`; expected e.g. `expect: 0` for a query that counts violations");
-	match_as_value(yaml__get(n, "ok"), x);
 	/* A bare comparison is true if any series satisfies it, and with `bool` always. */
 	if (yaml__get(n, "promql") && !x->comparison)
 		reader__error(

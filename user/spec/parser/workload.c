@@ -851,8 +851,12 @@ static void check_workload_system(struct reader *r, const struct yaml_node *n,
 		const struct yaml_node *key = yaml__get(n, keys[i]);
 
 		if (key && (!s || !system__has(s->options, keys[i])))
-			reader__error(r, key->pos, "`%s` does not apply to system %s", keys[i],
-				      w->system);
+			reader__error(
+				r, key->pos, "`%s` does not apply to system %s%s", keys[i],
+				w->system,
+				sends_http(w) && system__has("user password", keys[i])
+					? "; use `headers: {Authorization: {env: AUTH}}`, with `Basic` and the base64 of USER:PASSWORD in that variable"
+					: "");
 	}
 	check_connection(r, n, w, s);
 	if (strcmp(w->check, "lock") != 0 || !s || !system__has(s->options, "resource"))

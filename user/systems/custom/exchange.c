@@ -477,10 +477,13 @@ static bool resolve(const char *host, char *ret_ip, size_t size)
 	return !r;
 }
 
-/* There must be a row, and each must match the pattern `ok`. */
+/* Each row must match the pattern `ok`. A result without rows must match it as an empty line. */
 static void match_rows(const struct matcher *matcher, const struct text *rows, struct response *a)
 {
-	if (!rows->n)
+	struct match_result empty = {0};
+
+	matcher__match_line(matcher, "", 0, &empty);
+	if (!rows->n && !empty.decided)
 		response__fail(a, OUTCOME_UNKNOWN, CAUSE_WRONG_RESPONSE,
 			       "the query returned no row");
 	for (size_t at = 0, n; at < rows->n; at += n + 1) {

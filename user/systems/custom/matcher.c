@@ -149,6 +149,9 @@ static void extract_all(const struct matcher *matcher, const char *text, size_t 
 static bool decide_by_any_line(const struct matcher *matcher, enum custom_pattern p,
 			       const char *text, size_t len, struct match_result *match)
 {
+	/* No output counts as one empty line, so that `^$` matches it. */
+	if (!len)
+		return decide(matcher, p, "", 0, match);
 	for (const char *at = text, *eol; at < text + len; at = eol + 1) {
 		eol = line_end(at, text + len);
 		if (decide(matcher, p, at, without_cr(at, (size_t)(eol - at)), match))
