@@ -14,7 +14,7 @@ holds "the run completed" '.status == "complete"' .status
 r='.split_brain.resources[0]'
 holds "n1 was the leader before the partition" "$r.claims | any(.node == \"n1\" and .from_s < 15)" "$r.claims"
 holds "a new leader 1.5-9 s after the partition starts, in a later epoch" \
-	"$r.claims | map(select(.node != \"n1\" and .from_s > 15)) | .[0] | .epoch > 1 and (.from_s - 15 | . > 1.5 and . < 9)" "$r.claims"
+	"$r.claims | (map(select(.node == \"n1\"))[0].epoch) as \$old | map(select(.node != \"n1\" and .from_s > 15)) | .[0] | .epoch > \$old and (.from_s - 15 | . > 1.5 and . < 9)" "$r.claims"
 holds "the old one has stepped down 1.5-9 s after it" \
 	"$r.claims | map(select(.node == \"n1\")) | .[-1].to_s - 15 | . > 1.5 and . < 9" "$r.claims"
 holds "never two leaders in one epoch" "$r.same_epoch == false" "$r.same_epoch"

@@ -41,16 +41,17 @@ static void try_range(const char *body, size_t size)
 
 static void try_error(const char *body, size_t size)
 {
-	struct response a = {0};
+	struct response resp = {0};
 
-	etcd__error(500, body, size, &a);
-	MUST(*a.error && memchr(a.error, 0, sizeof(a.error)) && a.outcome != OUTCOME_OK);
+	etcd__error(500, body, size, &resp);
+	MUST(*resp.error && memchr(resp.error, 0, sizeof(resp.error)) &&
+	     resp.outcome != OUTCOME_OK);
 }
 
 static void try_consul(const char *body, size_t size)
 {
 	json_t *o = json_loadb(body, size, JSON_DECODE_ANY, NULL);
-	struct consul_entry e = {.value = NOTHING};
+	struct consul_entry e = {.value = NO_VALUE};
 	struct values values = {0};
 	int64_t token = 0;
 	char id[40] = "";

@@ -25,7 +25,7 @@ static void read_reply(const redisReply *reply)
 {
 	struct sample s = {.epoch = -1};
 	struct values values = {0};
-	struct response a = {0};
+	struct response resp = {0};
 	char cursor[24] = "0";
 	int r;
 
@@ -43,8 +43,9 @@ static void read_reply(const redisReply *reply)
 	MUST(values__max(&values) <= VALUE_MAX);
 	values__reset(&values);
 	if (reply->type == REDIS_REPLY_ERROR) {
-		response__error(&a, redis__error_outcome(reply->str, reply->len), "%s", reply->str);
-		MUST(memchr(a.error, 0, sizeof(a.error)));
+		response__error(&resp, redis__error_outcome(reply->str, reply->len), "%s",
+				reply->str);
+		MUST(memchr(resp.error, 0, sizeof(resp.error)));
 	}
 }
 

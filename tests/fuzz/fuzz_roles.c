@@ -92,13 +92,13 @@ static void try_nats(const char *body, size_t size)
 	uint64_t sequence = 0;
 	int64_t value = 0, n = 0, total = 0;
 	json_t *o = nats__json(body, size);
-	struct response a = {0};
+	struct response resp = {0};
 
-	nats__error(o, OUTCOME_FAIL, &a);
+	nats__error(o, OUTCOME_FAIL, &resp);
 	nats__message(o, &value, &sequence);
 	nats__page(o, "s", &values, &n, &total);
-	nats__acknowledged(body, size, "s", &a);
-	MUST(memchr(a.error, 0, sizeof(a.error)));
+	nats__acknowledged(body, size, "s", &resp);
+	MUST(memchr(resp.error, 0, sizeof(resp.error)));
 	values__reset(&values);
 	json_decref(o);
 }

@@ -46,7 +46,7 @@ is "c to b is open" 20 "$(count_received c b)"
 check "a cannot reach b through the Service" eval '! http a "$service"'
 check "c reaches b through the Service" wait_until 6 http c "$service"
 is "the phase is Running" Running "$(status experiment/cut .phase)"
-check "the partition heals on schedule" wait_until 60 path_is_open a b
+check "the partition heals" wait_until 60 path_is_open a b
 is "the reverse path is healed too" 20 "$(count_received b a)"
 check "kubectl wait --for=condition=Finished" kn wait experiment/cut --for=condition=Finished --timeout=60s
 is "the final phase is Finished" Finished "$(status experiment/cut .phase)"

@@ -24,7 +24,9 @@ summary_field()
 }
 nothing_left()
 {
-	[ -z "$(kn get "$1" -o name)" ]
+	local names
+
+	names=$(kn get "$1" -o name) && [ -z "$names" ]
 }
 
 start_pods a:n1 b:n2

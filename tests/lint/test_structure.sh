@@ -24,4 +24,5 @@ is "only one file creates processes" "" \
 	"$(grep -rlE '= (v?fork\(\)|syscall\(SYS_clone)' user | grep -v '^user/lib/os/process\.c$')"
 is "errors are returned at once, not chained" "" \
 	"$(grep -rnE '\b(r|e|rc) = \1 \?|\br \? r :|(\br =|status =|return) \w+\(.*(err|why)\) \?: \w+\(' user --include='*.[ch]')"
+is "nor skipped past" "" "$(grep -rnE -A1 'if \(!r\)$' user --include='*.c' | grep -E '\sr = ')"
 finish

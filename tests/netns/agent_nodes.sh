@@ -86,14 +86,15 @@ reported_once()
 check "exactly one Event reports it" wait_until 60 reported_once
 check "healed" wait_until 60 all_open
 check "Failed, since one node had no faults" wait_until 60 status_is hung .phase Failed
+check "and no second Event has followed" reported_once
 
 # ---- it returns after the end and does not start the finished run
 
 kill -CONT "${agents[n2]}"
-partition_pods after 5s
-check "it takes part in the next run" wait_until 60 status_is after '.nodes.n2 | .segments == 1 and IN(.phase; "Running", "Done")' true
+partition_pods after 10s
+check "it takes part in the next run" wait_until 60 no_reach 11 12
 kill -STOP "${agents[n2]}"
-check "it hangs in the middle: the faults end in time" wait_until 60 all_open
+check "it hangs in the middle: the faults end without it" wait_until 60 all_open
 kill -CONT "${agents[n2]}"
 check "Finished, once it has reported" wait_until 60 status_is after .phase Finished
 check "the status still reports the run that it missed" status_reports hung NoAgent 'node n2: no agent has responded'

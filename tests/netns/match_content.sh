@@ -28,38 +28,38 @@ while True:
 EOT
 bg+=($!)
 
-# receive ADDRESS [HOW]: prints the number of bytes received and how the stream ended: end, reset, or silence. If HOW is
-# silence, a second of it suffices once the bytes before the fault have arrived.
+# receive ADDRESS [ENDING]: prints the number of bytes received and how the stream ended: eof, reset, or timeout. If ENDING is
+# timeout, one second suffices once the bytes before the fault have arrived.
 receive()
 {
 	ip netns exec "$A" python3 - "$1" "${2-}" <<'EOT'
 import socket
 import sys
-n, how = 0, "end"
+n, ending = 0, "eof"
 try:
     s = socket.create_connection((sys.argv[1], 8080), 30)
     s.sendall(b"x")
     while data := s.recv(65536):
         n += len(data)
-        if sys.argv[2] == "silence" and n > 65536 - 1500:
+        if sys.argv[2] == "timeout" and n > 65536 - 1500:
             s.settimeout(1)
 except socket.timeout:
-    how = "silence"
+    ending = "timeout"
 except ConnectionResetError:
-    how = "reset"
+    ending = "reset"
 except OSError:
-    how = "none"
-print(n, how)
+    ending = "none"
+print(n, ending)
 EOT
 }
 # shellcheck disable=SC2317 # called by wait_until
 whole()
 {
-	[ "$(receive 192.0.2.2)" = "1000000 end" ]
+	[ "$(receive 192.0.2.2)" = "1000000 eof" ]
 }
 check "the whole response arrives without a fault" wait_until 60 whole
 
-# after ADDRESS HOW: succeeds if the response ends in that way, less than one packet before 64 KiB.
+# after ADDRESS ENDING: succeeds if the response ends in that way, less than one packet before 64 KiB.
 after()
 {
 	local got
@@ -73,8 +73,8 @@ check "after: reset" after 192.0.2.2 reset
 check "after: reset, IPv6" after fd00:2::2 reset
 heal
 inject partition --after 64kb --from "netns:$B" --to "netns:$A"
-check "after: silence" after 192.0.2.2 silence
-check "after: each connection is counted separately" after 192.0.2.2 silence
+check "after: timeout" after 192.0.2.2 timeout
+check "after: each connection is counted separately" after 192.0.2.2 timeout
 heal
 inject reset --after 64kb --from "netns:$A" --to "netns:$B"
 check "after: bytes from the other side do not count" whole

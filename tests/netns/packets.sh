@@ -50,9 +50,9 @@ for size in 1000, 15950, 16100, 17000, 40000, 65507:
         print(size, "bytes are lost", end=" ")
 print(arrived)
 PY
-for hold in auto tap; do
-	dp_start --hold $hold -m "a=netns:$A" -f a,a,delay=2000 || fail "a delay on lo"
-	is "$hold: a delay on lo keeps datagrams of any length" 6 "$(in_ns "$A" large)"
+for backend in auto tap; do
+	dp_start --queue $backend -m "a=netns:$A" -f a,a,delay=2000 || fail "a delay on lo"
+	is "$backend: a delay on lo keeps datagrams of any length" 6 "$(in_ns "$A" large)"
 	dp_stop
 done
 
@@ -210,14 +210,14 @@ while True:
     if data[12:14] == b"\x88\xa8":
         sys.exit(print("same" if data[12:] == tagged_frame else data.hex()))
 PY
-for hold in auto tap; do
+for backend in auto tap; do
 	# Delay at the sender, because a packet socket sees arriving packets before any hook does.
-	dp_start --hold $hold -m "a=netns:$A" -m far=cidr:10.77.0.2 -f a,far,delay=20000 || fail "two tags"
+	dp_start --queue $backend -m "a=netns:$A" -m far=cidr:10.77.0.2 -f a,far,delay=20000 || fail "two tags"
 	listen tagged
 	in_ns "$A" tagged to
 	wait_listener
-	is "$hold: two VLAN tags and the payload survive a delay" same "$last_line"
-	is "$hold: it was delayed" "fault1 a far 1" "$(dp effects | cut -d ' ' -f -4)"
+	is "$backend: two VLAN tags and the payload survive a delay" same "$last_line"
+	is "$backend: it was delayed" "fault1 a far 1" "$(dp effects | cut -d ' ' -f -4)"
 	dp_stop
 done
 
@@ -234,14 +234,14 @@ print("ready", flush=True)
 sent = float(s.recv(100))
 print("held" if time.monotonic() - sent >= 0.8 else "early")
 PY
-for hold in auto tap; do
-	dp_start --hold $hold -m "a=netns:$A" -m "b=netns:$B" -f a,b,delay=800000 || fail "a delay"
+for backend in auto tap; do
+	dp_start --queue $backend -m "a=netns:$A" -m "b=netns:$B" -f a,b,delay=800000 || fail "a delay"
 	listen late
 	in_ns "$A" late to
 	# The listener has the pipe open, too.
 	echo quit >&"$dp_in"
 	dp_stop
 	wait_listener
-	is "$hold: a run waits for its queued packets before it ends" held "$last_line"
+	is "$backend: a run waits for its queued packets before it ends" held "$last_line"
 done
 finish

@@ -18,6 +18,7 @@ pair_cleanup()
 . "$(dirname "$0")/tools/pair.sh"
 cd "$tmp" || exit 2
 set -f
+export NAME=secret
 
 # rows FUNCTION: tries each row of standard input. FUNCTION INPUT runs chaos; with a second argument, without any effect.
 rows()
@@ -126,7 +127,7 @@ $lab, observe: {workloads: [{name: w, system: redis, check: set, @}]} | server: 
 $lab, observe: {workloads: [{name: w, system: kafka, check: set, target: db, @}]} | replication_factor: 3 | replicas: 3
 $lab, observe: {workloads: [{name: w, system: kafka, check: set, target: db, @}]} | min.insync.replicas: 2 | topic_config: {min.insync.replicas: 2}
 $lab, observe: {workloads: [{name: w, system: http, url: http://web/, @}]} | headers: {Authorization: Bearer \$PATH} | token: {env: PATH}
-$lab, observe: {workloads: [{name: w, system: http, url: http://web/, @}]} | headers: {Authorization: "Bearer {env: PATH}"} | token: {env: PATH}
+$lab, observe: {workloads: [{name: w, system: http, url: http://web/, @}]} | headers: {Authorization: "Bearer {env: NAME}"} | token: {env: NAME}
 $lab, observe: {workloads: [{name: w, system: http, url: http://web/, @}]} | headers: {Authorization: "Bearer \${PATH}"} | token: {env: PATH}
 $lab, observe: {probes: [{name: p, http: {url: http://web/, headers: {@}}}]} | X-Key: \$PATH | X-Key: {env: PATH}
 $lab, observe: {workloads: [{name: w, system: http, url: http://web/, body: @}]} | {id: 1} | '{"id": 1}'

@@ -131,15 +131,15 @@ like "root sees that it crashed" "user $uid.*crashed" "$("$CHAOS" status)"
 check "and clears it" "$CHAOS" clear
 as_before "nothing is left of what was killed" "$work/before" a b
 
-for hold in fq tap; do
-	start as $others $tool inject delay 60ms --hold $hold --from netns:a --to netns:b
+for backend in fq tap; do
+	start as $others $tool inject delay 60ms --queue $backend --from netns:a --to netns:b
 	if ! wait_until 10 active; then
 		ended 5
-		skip "a user's delay by $hold" "$(head -n 1 "$work/out")"
+		skip "a user's delay by $backend" "$(head -n 1 "$work/out")"
 		continue
 	fi
-	like "a user's delay by $hold" 'time=(6[0-9]|[7-9][0-9]|[0-9]{3,})' "$(ip netns exec a ping -n -c 1 192.0.2.2)"
-	if [ $hold = tap ]; then
+	like "a user's delay by $backend" 'time=(6[0-9]|[7-9][0-9]|[0-9]{3,})' "$(ip netns exec a ping -n -c 1 192.0.2.2)"
+	if [ $backend = tap ]; then
 		has "the TAP delay line's process has no capabilities" "$(child_named chaos-delay)" "$none"
 		is "and the user cannot ptrace it" 0 "$(stat -c %u "/proc/$(child_named chaos-delay)/environ")"
 	fi

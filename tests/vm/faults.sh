@@ -222,27 +222,27 @@ slow_enough()
 }
 
 traces >"$work/before"
-holds=()
-for hold in fq tap; do
-	if can $hold; then holds+=("$hold"); else skip "$hold" "not on $(uname -r)"; fi
+backends=()
+for backend in fq tap; do
+	if can $backend; then backends+=("$backend"); else skip "$backend" "not on $(uname -r)"; fi
 done
-if [ ${#holds[@]} -eq 0 ]; then
+if [ ${#backends[@]} -eq 0 ]; then
 	fail "fq or tap can delay packets" "$DOCTOR"
 	finish
 fi
 attach=clsact
 ! can tcx || attach=tcx
 # The rules do not depend on the delay backend, so test all faults once and the delay for each backend.
-for hold in "${holds[@]}"; do
-	how=$attach,$hold
-	[ "$hold" != "${holds[0]}" ] || wire_faults --attach $attach --hold "$hold"
-	whole_faults --attach $attach --hold "$hold"
+for backend in "${backends[@]}"; do
+	how=$attach,$backend
+	[ "$backend" != "${backends[0]}" ] || wire_faults --attach $attach --queue "$backend"
+	whole_faults --attach $attach --queue "$backend"
 done
 how=$attach
 reply_faults --attach $attach
 if [ $attach = tcx ]; then
-	how=clsact,${holds[0]}
-	whole_faults --attach clsact --hold "${holds[0]}"
+	how=clsact,${backends[0]}
+	whole_faults --attach clsact --queue "${backends[0]}"
 fi
 clean "nothing is left"
 finish

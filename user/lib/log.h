@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * log.h: messages for stderr and, once a run directory exists, for its chaos.log. Commands and the
- * run controller write to the log; other modules return errors instead.
+ * log.h: messages for stderr and, once a run directory exists, for its chaos.log. It is for what
+ * does not stop an operation; errors are returned instead.
  */
 #ifndef CHAOS_LOG_H
 #define CHAOS_LOG_H

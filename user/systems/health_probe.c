@@ -21,8 +21,8 @@ struct health_probe {
 
 static int health_open(void *state, struct error *err)
 {
-	struct health_probe *q = state;
-	const struct probe_config *c = q->role.config;
+	struct health_probe *probe = state;
+	const struct probe_config *c = probe->role.config;
 	const struct store_spec spec = {
 		.ip = c->ip, .name = c->resource, .lookup = c->lookup, .lookup_arg = c->lookup_arg};
 	const char *value = c->exchange->patterns[CUSTOM_VALUE];
@@ -31,29 +31,29 @@ static int health_open(void *state, struct error *err)
 	if (r)
 		return r;
 	http__bind_ports(c->local_port, c->n_local_ports);
-	q->store = store__open(&store_custom, &spec);
+	probe->store = store__open(&store_custom, &spec);
 	if (agent_link__is_used_by(c->exchange)) {
 		const int fd = agent_link__connect(c->resource, c->node);
 
 		if (fd < 0)
 			return err__set(err, fd, "cannot connect to the agent: %s", strerror(-fd));
-		((struct custom_store *)q->store)->fd = fd;
+		((struct custom_store *)probe->store)->fd = fd;
 	}
-	return value ? pattern__compile(value, &q->value, err) : 0;
+	return value ? pattern__compile(value, &probe->value, err) : 0;
 }
 
 /* Returns the next candidate for a number from *@at on, for the caller to free, or NULL. */
-static char *next_value(const struct health_probe *q, const struct text *response, size_t *at)
+static char *next_value(const struct health_probe *probe, const struct text *response, size_t *at)
 {
 	struct pattern_span m[2];
 
 	if (*at >= response->n)
 		return NULL;
-	if (!q->value)
+	if (!probe->value)
 		m[0] = m[1] = (struct pattern_span){*at, *at + strcspn(response->v + *at, "\n")};
-	else if (!pattern__find(q->value, response->v, response->n, *at, m))
+	else if (!pattern__find(probe->value, response->v, response->n, *at, m))
 		return NULL;
-	*at = m[0].to + (!q->value || m[0].to == m[0].from);
+	*at = m[0].to + (!probe->value || m[0].to == m[0].from);
 	return m[1].from == SIZE_MAX ? xstrdup("")
 				     : xstrndup(response->v + m[1].from, m[1].to - m[1].from);
 }
@@ -63,18 +63,18 @@ static char *next_value(const struct health_probe *q, const struct text *respons
  * a captured value that is no number may hide a violation, as "-1,200" does, so the result is
  * inconclusive. Only blank lines of a text are ignored.
  */
-static void compare(const struct health_probe *q, const struct match_result *match,
+static void compare(const struct health_probe *probe, const struct match_result *match,
 		    struct sample *s)
 {
-	const struct custom_exchange *x = q->role.config->exchange;
-	const bool is_text = !q->value && x->via != VIA_SQL;
+	const struct custom_exchange *x = probe->role.config->exchange;
+	const bool is_text = !probe->value && x->via != VIA_SQL;
 	_cleanup_free_ char *non_number = NULL;
 	bool found = false;
 	long double number;
 	size_t at = 0;
 
 	for (;;) {
-		_cleanup_free_ char *text = next_value(q, match->response, &at);
+		_cleanup_free_ char *text = next_value(probe, match->response, &at);
 
 		if (!text)
 			break;
@@ -123,14 +123,14 @@ static bool is_count(const struct custom_exchange *x, const struct match_result 
  * test(1), and so does any HTTP status but those that reject the request.
  */
 static bool is_violation(const struct custom_exchange *x, const struct match_result *match,
-			 const struct response *a)
+			 const struct response *resp)
 {
 	static const int rejections[] = {401, 403, 407, 408, 429, 502, 503, 504};
 
 	if (!match->complete)
 		return false;
 	if (x->patterns[CUSTOM_OK] || x->comparison)
-		return a->cause == CAUSE_WRONG_RESPONSE;
+		return resp->cause == CAUSE_WRONG_RESPONSE;
 	for (size_t i = 0; i < ARRAY_SIZE(rejections); i++)
 		if (match->status == rejections[i])
 			return false;
@@ -142,46 +142,46 @@ static bool is_violation(const struct custom_exchange *x, const struct match_res
  * invariants. It may have got no response, as curl with the status 7 or 28.
  */
 static bool has_no_result(const struct custom_exchange *x, const struct match_result *match,
-			  const struct response *a)
+			  const struct response *resp)
 {
-	return has_exit_status(x) && match->status && !is_violation(x, match, a);
+	return has_exit_status(x) && match->status && !is_violation(x, match, resp);
 }
 
 static void health_query(void *state, int64_t deadline_ns, struct sample *s)
 {
-	struct health_probe *q = state;
-	const struct probe_config *c = q->role.config;
-	struct custom_store *custom = (struct custom_store *)q->store;
+	struct health_probe *probe = state;
+	const struct probe_config *c = probe->role.config;
+	struct custom_store *custom = (struct custom_store *)probe->store;
 	_cleanup_(cleanup_text) struct text response = {0};
 	struct match_result match = {.response = &response};
-	struct response a = {0};
+	struct response resp = {0};
 
-	q->store->deadline_ns = deadline_ns;
+	probe->store->deadline_ns = deadline_ns;
 	custom->variables.value = (int64_t)++custom->variables.operation;
-	custom__exchange(custom, c->exchange, &match, &a);
+	custom__exchange(custom, c->exchange, &match, &resp);
 	if (c->exchange->via == VIA_HTTP)
 		s->status = match.status;
-	if (a.outcome == OUTCOME_OK || is_count(c->exchange, &match)) {
+	if (resp.outcome == OUTCOME_OK || is_count(c->exchange, &match)) {
 		if (c->exchange->comparison)
-			compare(q, &match, s);
+			compare(probe, &match, s);
 		return;
 	}
-	if (c->purpose != PURPOSE_HEALTH && is_violation(c->exchange, &match, &a))
-		a.cause = CAUSE_WRONG_RESPONSE;
-	else if ((c->purpose != PURPOSE_HEALTH && a.cause == CAUSE_WRONG_RESPONSE) ||
-		 has_no_result(c->exchange, &match, &a))
-		a.cause = CAUSE_OTHER;
-	sample__fail(s, a.cause, "%s", a.error);
-	if (a.cause == CAUSE_WRONG_RESPONSE)
+	if (c->purpose != PURPOSE_HEALTH && is_violation(c->exchange, &match, &resp))
+		resp.cause = CAUSE_WRONG_RESPONSE;
+	else if ((c->purpose != PURPOSE_HEALTH && resp.cause == CAUSE_WRONG_RESPONSE) ||
+		 has_no_result(c->exchange, &match, &resp))
+		resp.cause = CAUSE_OTHER;
+	sample__fail(s, resp.cause, "%s", resp.error);
+	if (resp.cause == CAUSE_WRONG_RESPONSE)
 		s->hash = hash__update(HASH_INIT, response.v, response.n);
 }
 
 static void health_close(void *state)
 {
-	struct health_probe *q = state;
+	struct health_probe *probe = state;
 
-	pattern__free(q->value);
-	store__close(q->store);
+	pattern__free(probe->value);
+	store__close(probe->store);
 }
 
 const struct role_ops health_probe_ops = {

@@ -133,8 +133,8 @@ enum outcome zookeeper__outcome(int rc);	 /* @rc: return code of a completion */
  * 0, -EPROTO or -EMSGSIZE.
  */
 int redis__page(const redisReply *r, char *ret_cursor, size_t size, struct values *ret);
-/* Set @a to the error in a response whose HTTP status is not 200. */
-void etcd__error(long status, const char *body, size_t len, struct response *a);
+/* Set @resp to the error in a response whose HTTP status is not 200. */
+void etcd__error(long status, const char *body, size_t len, struct response *resp);
 /*
  * etcd__key_after() computes the successor of the key @last by appending a zero byte. Both are in
  * base64.
@@ -145,7 +145,7 @@ int etcd__key_after(const char *last, char ret_key64[ETCD_KEY_SIZE]); /* 0 or -E
 int etcd__page(const json_t *o, size_t prefix_len, struct values *ret, bool *ret_more,
 	       char *ret_last, size_t last_size);
 /*
- * Parse an event of a watch, or a key of a range. The value is NOTHING if no workload wrote it.
+ * Parse an event of a watch, or a key of a range. The value is NO_VALUE if no workload wrote it.
  * Returns 0 or -EPROTO.
  */
 int etcd__event(const json_t *event, struct log_message *ret);
@@ -188,8 +188,8 @@ void nats__make_token(char *name); /* replace what a token of a subject cannot h
 bool nats__stream_sequence(const char *reply, int64_t *ret);
 /* The configuration with which the workload of @spec creates @stream; a new reference. */
 json_t *nats__stream_config(const struct store_spec *spec, const char *stream);
-/* Set @a to a non-retryable failure unless @actual has all settings of @wanted. */
-void nats__compare_config(json_t *wanted, const json_t *actual, struct response *a);
+/* Set @resp to a non-retryable failure unless @actual has all settings of @wanted. */
+void nats__compare_config(json_t *wanted, const json_t *actual, struct response *resp);
 /* Add the settings of @actual (may be NULL) that affect durability or were set explicitly. */
 void nats__report_config(const struct store_spec *spec, json_t *actual, struct settings *ret);
 #define NATS_GROUP_SIZE 64
@@ -203,12 +203,12 @@ void nats__stream_role(const char *jsz, const char *name, const char *self, stru
 void nats__add_term(const char *raftz, const char *group, struct sample *s);
 json_t *nats__json(const char *body, size_t len); /* the object in a response, or NULL */
 /*
- * Return the error code in a response, and put its description in @a. Returns 0 without changing @a
+ * Return the error code in a response, and put its description in @resp. Returns 0 without changing @resp
  * if there is no error, and -1 if the error has no valid code.
  */
-int nats__error(const json_t *o, enum outcome outcome, struct response *a);
+int nats__error(const json_t *o, enum outcome outcome, struct response *resp);
 /* Parse the response to a publish. Returns 0 with the outcome OK, JetStream's error code, or -1. */
-int nats__acknowledged(const char *body, size_t len, const char *stream, struct response *a);
+int nats__acknowledged(const char *body, size_t len, const char *stream, struct response *resp);
 /* Parse the message in a response. Returns 0 or -EPROTO. */
 int nats__message(const json_t *o, int64_t *ret_value, uint64_t *ret_sequence);
 /*

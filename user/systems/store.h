@@ -68,7 +68,7 @@ extern const char *const action_names[]; /* as recorded; ACTION_FIND is "read" t
  * partition.
  */
 #define DEFAULT_LEASE_NS 3000000000LL
-#define NOTHING (-1) /* no value: the key does not exist, or the queue is empty */
+#define NO_VALUE (-1) /* the key does not exist, or the queue is empty */
 
 struct request {
 	enum action action;
@@ -85,7 +85,7 @@ struct response {
 	enum outcome outcome;
 	enum cause cause; /* of a failure */
 	bool found;	  /* ACTION_FIND; a read of a bank: the accounts exist */
-	int64_t value;	  /* result of ACTION_READ, INC and POP if OK; may be NOTHING */
+	int64_t value;	  /* result of ACTION_READ, INC and POP if OK; may be NO_VALUE */
 	int64_t token; /* ACTION_ACQUIRE: the token; ACTION_USE: the number of this use, from 1 */
 	bool non_retryable;   /* a precondition failed, so a retry is pointless */
 	bool retry_elsewhere; /* this server rejected it; another (the leader) may accept it */
@@ -94,23 +94,23 @@ struct response {
 	char server[SOCK_ADDRESS_SIZE];
 };
 
-/* Set @a from the negative errno @r. The outcome is unknown if anything was @sent, else fail. */
-void response__errno(struct response *a, int r, bool sent);
-void response__fail(struct response *a, enum outcome outcome, enum cause cause, const char *fmt,
+/* Set @resp from the negative errno @r. The outcome is unknown if anything was @sent, else fail. */
+void response__errno(struct response *resp, int r, bool sent);
+void response__fail(struct response *resp, enum outcome outcome, enum cause cause, const char *fmt,
 		    ...) __attribute__((format(printf, 4, 5)));
 /* The server responded with an error. */
-#define response__error(a, outcome, ...) \
-	response__fail((a), (outcome), CAUSE_ERROR_RESPONSE, __VA_ARGS__)
+#define response__error(resp, outcome, ...) \
+	response__fail((resp), (outcome), CAUSE_ERROR_RESPONSE, __VA_ARGS__)
 #define REFUSED_CAS_MISMATCH "the current value is not the expected one"
 #define REFUSED_LOCK_HELD "another client holds the lock"
 #define REFUSED_LOCK_LOST "the lock was no longer held by this client"
-/* Mark @a as a definite failure, with the message @why, that must not be retried. */
-void response__non_retryable(struct response *a, const char *why);
+/* Mark @resp as a definite failure, with the message @why, that must not be retried. */
+void response__non_retryable(struct response *resp, const char *why);
 /*
  * The same for CAUSE_CONFLICT. Use it for a compare-and-set only if the key had another value: the
  * checker relies on that.
  */
-void response__conflict(struct response *a, const char *why);
+void response__conflict(struct response *resp, const char *why);
 
 /* The server and the client of a store. The pointers are borrowed for the life of the workload. */
 struct store_spec {
@@ -166,23 +166,23 @@ struct store_ops {
 	void (*close)(void *store); /* close the connection; the caller frees @store */
 	/*
 	 * Before the run, create what the clients need on the server. It is retried if it fails,
-	 * but with @a->non_retryable the run does not start. A run in a cluster omits this step, so
+	 * but with @resp->non_retryable the run does not start. A run in a cluster omits this step, so
 	 * the first operation must be able to do the same. May be NULL.
 	 */
-	void (*prepare)(void *store, struct response *a);
+	void (*prepare)(void *store, struct response *resp);
 	/* Execute one operation. On entry @ret has the outcome OK and no value. */
 	void (*execute)(void *store, const struct request *rq, struct response *ret);
 	/*
 	 * Of a consumer: wait up to POLL_WAIT_NS for messages, starting with the oldest of the log.
-	 * On entry @ret is empty. Messages in @ret are valid even if @a reports a failure.
+	 * On entry @ret is empty. Messages in @ret are valid even if @resp reports a failure.
 	 */
-	void (*poll)(void *store, struct poll_result *ret, struct response *a);
+	void (*poll)(void *store, struct poll_result *ret, struct response *resp);
 	/*
 	 * Read all values of a set or queue, in any order, skipping those that no workload wrote.
 	 * A value that is added to @ret twice counts as stored twice.
 	 * After each page of a long list, values__deadline() returns the new deadline.
 	 */
-	void (*list)(void *store, struct values *ret, struct response *a);
+	void (*list)(void *store, struct values *ret, struct response *resp);
 	/*
 	 * Add the settings that decide what the operations guarantee to @ret. It may query the
 	 * server until the deadline. If that fails it returns false, and is called again a second

@@ -167,34 +167,34 @@ const char *const outcome_names[] = {
 	[OUTCOME_UNKNOWN] = "unknown",
 };
 
-void response__fail(struct response *a, enum outcome outcome, enum cause cause, const char *fmt,
+void response__fail(struct response *resp, enum outcome outcome, enum cause cause, const char *fmt,
 		    ...)
 {
 	va_list ap;
 
-	a->outcome = outcome;
-	a->cause = cause;
+	resp->outcome = outcome;
+	resp->cause = cause;
 	va_start(ap, fmt);
-	vsnprintf(a->error, sizeof(a->error), fmt, ap);
+	vsnprintf(resp->error, sizeof(resp->error), fmt, ap);
 	va_end(ap);
 }
 
-void response__errno(struct response *a, int r, bool sent)
+void response__errno(struct response *resp, int r, bool sent)
 {
-	response__fail(a, sent ? OUTCOME_UNKNOWN : OUTCOME_FAIL, cause__of_errno(r), "%s",
+	response__fail(resp, sent ? OUTCOME_UNKNOWN : OUTCOME_FAIL, cause__of_errno(r), "%s",
 		       errno_text(r));
 }
 
-void response__non_retryable(struct response *a, const char *why)
+void response__non_retryable(struct response *resp, const char *why)
 {
-	response__error(a, OUTCOME_FAIL, "%s", why);
-	a->non_retryable = true;
+	response__error(resp, OUTCOME_FAIL, "%s", why);
+	resp->non_retryable = true;
 }
 
-void response__conflict(struct response *a, const char *why)
+void response__conflict(struct response *resp, const char *why)
 {
-	response__non_retryable(a, why);
-	a->cause = CAUSE_CONFLICT;
+	response__non_retryable(resp, why);
+	resp->cause = CAUSE_CONFLICT;
 }
 
 /* ---- stores ---- */
@@ -219,31 +219,31 @@ void store__close(struct store *s)
 
 struct response store__execute(struct store *s, const struct request *rq, int64_t deadline_ns)
 {
-	struct response a = {.value = NOTHING};
+	struct response resp = {.value = NO_VALUE};
 
 	s->deadline_ns = deadline_ns;
-	s->ops->execute(s, rq, &a);
-	return a;
+	s->ops->execute(s, rq, &resp);
+	return resp;
 }
 
 struct response store__poll(struct store *s, int64_t deadline_ns, struct poll_result *ret)
 {
-	struct response a = {.value = NOTHING};
+	struct response resp = {.value = NO_VALUE};
 
 	ret->assigned = ret->drained = false;
 	ret->n = 0;
 	s->deadline_ns = deadline_ns;
-	s->ops->poll(s, ret, &a);
-	return a;
+	s->ops->poll(s, ret, &resp);
+	return resp;
 }
 
 struct response store__list(struct store *s, int64_t deadline_ns, struct values *ret)
 {
-	struct response a = {.value = NOTHING};
+	struct response resp = {.value = NO_VALUE};
 
 	s->deadline_ns = deadline_ns;
-	s->ops->list(s, ret, &a);
-	return a;
+	s->ops->list(s, ret, &resp);
+	return resp;
 }
 
 bool system__routes(const char *name)

@@ -7,7 +7,7 @@
  *   hits                   FAULT FROM TO matched dropped matched_bytes
  *   effects                FAULT FROM TO delayed reordered duplicated corrupted shaped
  *                          overflowed reset rejected marked
- *   line                   MECHANISM held overflowed no_line
+ *   line                   MECHANISM queued overflowed no_line
  *   traffic NODE           rx_packets rx_bytes tx_packets tx_bytes rx_syn tx_syn dropped
  *   attached               NODE IFNAME
  *   processes NODE PID...  replaces the member's processes
@@ -210,7 +210,7 @@ static void set_effect(struct chaos_rule *r, const char *key, const char *v)
 		const char *name;
 		enum chaos_fault_bit bit;
 		size_t offset;
-	} chances[] = {
+	} probabilities[] = {
 		{"loss", CHAOS_BIT_LOSS, offsetof(struct chaos_rule, loss.probability)},
 		{"duplicate", CHAOS_BIT_DUPLICATE, offsetof(struct chaos_rule, duplicate)},
 		{"corrupt", CHAOS_BIT_CORRUPT, offsetof(struct chaos_rule, corrupt)},
@@ -220,12 +220,12 @@ static void set_effect(struct chaos_rule *r, const char *key, const char *v)
 		{"reorder", CHAOS_BIT_REORDER, offsetof(struct chaos_rule, reorder)},
 	};
 
-	for (size_t i = 0; i < ARRAY_SIZE(chances); i++) {
-		struct chaos_probability *c = (void *)((char *)r + chances[i].offset);
+	for (size_t i = 0; i < ARRAY_SIZE(probabilities); i++) {
+		struct chaos_probability *c = (void *)((char *)r + probabilities[i].offset);
 
-		if (strcmp(key, chances[i].name) != 0)
+		if (strcmp(key, probabilities[i].name) != 0)
 			continue;
-		r->types |= chances[i].bit;
+		r->types |= probabilities[i].bit;
 		c->p = probability(v);
 		if (strchr(v, '/'))
 			c->correlation = (__u64)(atof(strchr(v, '/') + 1) * 4294967296.0);
@@ -309,7 +309,7 @@ static void add_effects(struct ctl *c, char *arg)
 	add_edge(c, f, from, to);
 }
 
-enum { KEY_FROM = 256, KEY_TO, KEY_NEIGHBOUR, KEY_MODE, KEY_TRAFFIC, KEY_HOLD, KEY_EXPEDITE };
+enum { KEY_FROM = 256, KEY_TO, KEY_NEIGHBOUR, KEY_MODE, KEY_TRAFFIC, KEY_QUEUE, KEY_EXPEDITE };
 
 static const struct argp_option options[] = {
 	{"member", 'm', "NAME=netns:NS|NAME=dev:NS:IF|NAME=cidr:PREFIX|NAME=sock:NS:PID,...", 0,
@@ -318,7 +318,7 @@ static const struct argp_option options[] = {
 	{"oneway", 'o', "FROM,TO", 0, "partition one way", 0},
 	{"loss", 'l', "FROM,TO,P", 0, "packet loss, one way", 0},
 	{"fault", 'f', "FROM,TO,KEY[=VALUE]...", 0, "other faults, one way", 0},
-	{"hold", KEY_HOLD, "auto|fq|tap", 0, "delay backend", 0},
+	{"queue", KEY_QUEUE, "auto|fq|tap", 0, "delay backend", 0},
 	{"rcu-expedited", KEY_EXPEDITE, NULL, 0, "allow setting /sys/kernel/rcu_expedited", 0},
 	{"start", KEY_FROM, "S", 0, "start of the window, seconds after arming (0)", 0},
 	{"end", KEY_TO, "S", 0, "end of the window (600)", 0},
@@ -348,7 +348,7 @@ static error_t parse(int key, char *arg, struct argp_state *state)
 	case 'f':
 		add_effects(c, arg);
 		return 0;
-	case KEY_HOLD:
+	case KEY_QUEUE:
 		c->plan.queue = !strcmp(arg, "fq")    ? DP_QUEUE_FQ
 				: !strcmp(arg, "tap") ? DP_QUEUE_TAP
 						      : DP_QUEUE_AUTO;

@@ -25,7 +25,7 @@ start_and_wait_armed()
 	: >"$tmp/fault"
 	"$CHAOS" "$@" >"$tmp/fault" 2>&1 &
 	fault=$!
-	wait_until 60 grep -q "armed" "$tmp/fault" || { diag "$(cat "$tmp/fault")"; return 1; }
+	wait_until 60 grep -q "armed" "$tmp/fault" || { fail "chaos $*: the fault is armed" "$(cat "$tmp/fault")"; return 1; }
 }
 inject()
 {

@@ -85,7 +85,7 @@ reach()
 }
 no_reach()
 {
-	! in_pod "$1" ping -n -q -c 1 -W 0.3 "10.77.0.$2"
+	in_pod "$1" ping -n -q -c 3 -i 0.01 -W 0.3 "10.77.0.$2" 2>&1 | grep -q ' 0 received'
 }
 
 # entry N NODE ENDPOINT: prints pod N's entry in the members file of NODE's agent. Pods 1 to 9 are on n1, the others on

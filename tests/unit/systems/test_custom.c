@@ -63,7 +63,7 @@ static struct response act(struct world *o, enum action action, int64_t value, i
 			     .object = OBJECT_REGISTER,
 			     .key = 3,
 			     .value = value,
-			     .expect = NOTHING};
+			     .expect = NO_VALUE};
 
 	return store__execute(o->store, &rq, clock__now() + timeout_ns);
 }
@@ -78,17 +78,17 @@ static struct response command(const char *line, const char *ok, const char *fai
 				 .text = P(line),
 				 .sh = true,
 				 .patterns = {[CUSTOM_OK] = P(ok), [CUSTOM_FAIL] = P(fail)}}}};
-	struct response a;
+	struct response resp;
 
 	open_world(&o);
-	a = act(&o, ACTION_WRITE, 5, timeout_ns);
+	resp = act(&o, ACTION_WRITE, 5, timeout_ns);
 	close_world(&o);
-	return a;
+	return resp;
 }
 
 static void test_commands(void **state)
 {
-	struct response a;
+	struct response resp;
 
 	(void)state;
 	assert_int_equal(OUTCOME_OK, command("true", NULL, NULL, TIMEOUT_NS).outcome);
@@ -96,20 +96,20 @@ static void test_commands(void **state)
 					     "^3=5 by 7 of w$", NULL, TIMEOUT_NS)
 					     .outcome);
 	/* it may have taken effect before it failed */
-	a = command("echo partly; exit 3", NULL, NULL, TIMEOUT_NS);
-	assert_int_equal(OUTCOME_UNKNOWN, a.outcome);
-	assert_string_equal(a.error, "exit status 3: partly");
+	resp = command("echo partly; exit 3", NULL, NULL, TIMEOUT_NS);
+	assert_int_equal(OUTCOME_UNKNOWN, resp.outcome);
+	assert_string_equal(resp.error, "exit status 3: partly");
 	assert_int_equal(OUTCOME_UNKNOWN,
 			 command("echo done; exit 1", "done", NULL, TIMEOUT_NS).outcome);
 	assert_int_equal(OUTCOME_UNKNOWN, command("echo what", "done", NULL, TIMEOUT_NS).outcome);
 	assert_int_equal(OUTCOME_UNKNOWN, command("kill -9 $$$$", NULL, NULL, TIMEOUT_NS).outcome);
 	/* stderr is matched too, and the `fail` pattern overrides the exit status */
-	a = command("echo read-only >&2; exit 1", "done", "^read-only", TIMEOUT_NS);
-	assert_int_equal(OUTCOME_FAIL, a.outcome);
-	assert_string_equal(a.error, "read-only");
-	a = command("sleep 100", NULL, NULL, SHORT_NS);
-	assert_int_equal(OUTCOME_UNKNOWN, a.outcome);
-	assert_string_equal(a.error, "no response within the timeout");
+	resp = command("echo read-only >&2; exit 1", "done", "^read-only", TIMEOUT_NS);
+	assert_int_equal(OUTCOME_FAIL, resp.outcome);
+	assert_string_equal(resp.error, "read-only");
+	resp = command("sleep 100", NULL, NULL, SHORT_NS);
+	assert_int_equal(OUTCOME_UNKNOWN, resp.outcome);
+	assert_string_equal(resp.error, "no response within the timeout");
 	/* nothing is sent if the template is invalid */
 	assert_int_equal(OUTCOME_FAIL, command("echo ${nobody}", NULL, NULL, TIMEOUT_NS).outcome);
 }
@@ -204,54 +204,54 @@ static struct world session(const char *write)
 static void test_session(void **state)
 {
 	struct world o = session("set ${value}\\n");
-	struct response a;
+	struct response resp;
 
 	(void)state;
 	open_world(&o);
-	assert_int_equal(NOTHING, act(&o, ACTION_READ, NOTHING, TIMEOUT_NS).value);
+	assert_int_equal(NO_VALUE, act(&o, ACTION_READ, NO_VALUE, TIMEOUT_NS).value);
 	assert_int_equal(OUTCOME_OK, act(&o, ACTION_WRITE, 41, TIMEOUT_NS).outcome);
 	/* the same process is reused, so it still has the value */
-	a = act(&o, ACTION_READ, NOTHING, TIMEOUT_NS);
-	assert_int_equal(OUTCOME_OK, a.outcome);
-	assert_int_equal(41, a.value);
+	resp = act(&o, ACTION_READ, NO_VALUE, TIMEOUT_NS);
+	assert_int_equal(OUTCOME_OK, resp.outcome);
+	assert_int_equal(41, resp.value);
 	close_world(&o);
 }
 
 static void test_session_that_hangs(void **state)
 {
 	struct world o = session("hang ${value}\\n");
-	struct response a;
+	struct response resp;
 
 	(void)state;
 	open_world(&o);
-	assert_int_equal(OUTCOME_OK, act(&o, ACTION_READ, NOTHING, TIMEOUT_NS).outcome);
-	a = act(&o, ACTION_WRITE, 5, SHORT_NS);
-	assert_int_equal(OUTCOME_UNKNOWN, a.outcome);
-	assert_string_equal(a.error, "no response within the timeout");
+	assert_int_equal(OUTCOME_OK, act(&o, ACTION_READ, NO_VALUE, TIMEOUT_NS).outcome);
+	resp = act(&o, ACTION_WRITE, 5, SHORT_NS);
+	assert_int_equal(OUTCOME_UNKNOWN, resp.outcome);
+	assert_string_equal(resp.error, "no response within the timeout");
 	/* the program was restarted */
-	a = act(&o, ACTION_READ, NOTHING, TIMEOUT_NS);
-	assert_int_equal(OUTCOME_OK, a.outcome);
-	assert_int_equal(NOTHING, a.value);
+	resp = act(&o, ACTION_READ, NO_VALUE, TIMEOUT_NS);
+	assert_int_equal(OUTCOME_OK, resp.outcome);
+	assert_int_equal(NO_VALUE, resp.value);
 	close_world(&o);
 }
 
 static void test_session_that_ends(void **state)
 {
 	struct world o = session("exit\\n");
-	struct response a;
+	struct response resp;
 
 	(void)state;
 	open_world(&o);
 	assert_int_equal(OUTCOME_UNKNOWN, act(&o, ACTION_WRITE, 5, TIMEOUT_NS).outcome);
-	assert_int_equal(OUTCOME_OK, act(&o, ACTION_READ, NOTHING, TIMEOUT_NS).outcome);
+	assert_int_equal(OUTCOME_OK, act(&o, ACTION_READ, NO_VALUE, TIMEOUT_NS).outcome);
 	close_world(&o);
 	/* it exits before it is ready, so nothing was sent */
 	o = session("set ${value}\\n");
 	o.w.session = P("echo no server; exit 1");
 	open_world(&o);
-	a = act(&o, ACTION_WRITE, 5, TIMEOUT_NS);
-	assert_int_equal(OUTCOME_FAIL, a.outcome);
-	assert_string_equal(a.error, "no server");
+	resp = act(&o, ACTION_WRITE, 5, TIMEOUT_NS);
+	assert_int_equal(OUTCOME_FAIL, resp.outcome);
+	assert_string_equal(resp.error, "no server");
 	close_world(&o);
 	o.w.session = P("sleep 100");
 	open_world(&o);
@@ -268,7 +268,7 @@ static void test_session_that_starts_slowly(void **state)
 	char dir[] = "/tmp/test_custom-XXXXXX";
 	struct world o = session("set ${value}\\n");
 	_cleanup_free_ char *program = NULL, *go = NULL, *started = NULL;
-	struct response a;
+	struct response resp;
 
 	(void)state;
 	assert_non_null(mkdtemp(dir));
@@ -283,13 +283,13 @@ static void test_session_that_starts_slowly(void **state)
 	o.x[1].patterns[CUSTOM_OK] = P("^hello ([0-9]+)");
 	open_world(&o);
 	for (int i = 0; i < 3; i++) {
-		a = act(&o, ACTION_WRITE, 5, SHORT_NS);
-		assert_int_equal(OUTCOME_FAIL, a.outcome);
-		assert_int_equal(9, act(&o, ACTION_READ, NOTHING, TIMEOUT_NS).value);
+		resp = act(&o, ACTION_WRITE, 5, SHORT_NS);
+		assert_int_equal(OUTCOME_FAIL, resp.outcome);
+		assert_int_equal(9, act(&o, ACTION_READ, NO_VALUE, TIMEOUT_NS).value);
 	}
 	assert_int_equal(0, mkdir(go, 0700));
-	a = act(&o, ACTION_WRITE, 5, TIMEOUT_NS);
-	assert_int_equal(OUTCOME_OK, a.outcome);
+	resp = act(&o, ACTION_WRITE, 5, TIMEOUT_NS);
+	assert_int_equal(OUTCOME_OK, resp.outcome);
 	close_world(&o);
 	rmdir(go);
 	rmdir(started);
@@ -299,14 +299,14 @@ static void test_session_that_starts_slowly(void **state)
 static void test_response_matches_no_pattern(void **state)
 {
 	struct world o = session("none\\n");
-	struct response a;
+	struct response resp;
 
 	(void)state;
 	open_world(&o);
-	assert_int_equal(OUTCOME_OK, act(&o, ACTION_READ, NOTHING, TIMEOUT_NS).outcome);
-	a = act(&o, ACTION_WRITE, 5, NS_PER_S);
-	assert_int_equal(OUTCOME_UNKNOWN, a.outcome);
-	assert_string_equal(a.error, "the response matches no pattern: nothing");
+	assert_int_equal(OUTCOME_OK, act(&o, ACTION_READ, NO_VALUE, TIMEOUT_NS).outcome);
+	resp = act(&o, ACTION_WRITE, 5, NS_PER_S);
+	assert_int_equal(OUTCOME_UNKNOWN, resp.outcome);
+	assert_string_equal(resp.error, "the response matches no pattern: nothing");
 	close_world(&o);
 }
 
@@ -343,12 +343,12 @@ static struct response by_tcp(struct fake *f, int64_t timeout_ns)
 		       .via = VIA_SEND,
 		       .text = P("set ${value}\\r\\n"),
 		       .patterns = {[CUSTOM_OK] = P("^\\+OK"), [CUSTOM_FAIL] = P("^-READONLY")}}}};
-	struct response a;
+	struct response resp;
 
 	open_world(&o);
-	a = act(&o, ACTION_WRITE, 5, timeout_ns);
+	resp = act(&o, ACTION_WRITE, 5, timeout_ns);
 	close_world(&o);
-	return a;
+	return resp;
 }
 
 static void test_tcp(void **state)
@@ -375,13 +375,13 @@ static void test_tcp(void **state)
 		struct fake f = {.serve = cases[i].serve,
 				 .response = cases[i].response,
 				 .response_len = strlen(cases[i].response)};
-		struct response a;
+		struct response resp;
 
 		assert_int_equal(0, fake__start(&f));
-		a = by_tcp(&f, cases[i].outcome == OUTCOME_UNKNOWN ? SHORT_NS : TIMEOUT_NS);
+		resp = by_tcp(&f, cases[i].outcome == OUTCOME_UNKNOWN ? SHORT_NS : TIMEOUT_NS);
 		fake__end(&f);
-		if (a.outcome != cases[i].outcome)
-			fail_msg("case %zu: outcome %d, %s", i, a.outcome, a.error);
+		if (resp.outcome != cases[i].outcome)
+			fail_msg("case %zu: outcome %d, %s", i, resp.outcome, resp.error);
 	}
 	assert_int_equal(OUTCOME_FAIL, by_tcp(&nobody, TIMEOUT_NS).outcome);
 }

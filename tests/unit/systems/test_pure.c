@@ -346,18 +346,18 @@ static void test_etcd_outcome(void **state)
 
 static void test_errno_outcome(void **state)
 {
-	struct response a = {0};
+	struct response resp = {0};
 
 	(void)state;
-	response__errno(&a, -ECONNREFUSED, false);
-	assert_int_equal(a.outcome, OUTCOME_FAIL);
-	response__errno(&a, -ETIMEDOUT, false);
-	assert_int_equal(a.outcome, OUTCOME_FAIL);
-	response__errno(&a, -ETIMEDOUT, true);
-	assert_int_equal(a.outcome, OUTCOME_UNKNOWN);
-	response__errno(&a, -ECONNREFUSED, true);
-	assert_int_equal(a.outcome, OUTCOME_UNKNOWN);
-	assert_true(a.error[0]);
+	response__errno(&resp, -ECONNREFUSED, false);
+	assert_int_equal(resp.outcome, OUTCOME_FAIL);
+	response__errno(&resp, -ETIMEDOUT, false);
+	assert_int_equal(resp.outcome, OUTCOME_FAIL);
+	response__errno(&resp, -ETIMEDOUT, true);
+	assert_int_equal(resp.outcome, OUTCOME_UNKNOWN);
+	response__errno(&resp, -ECONNREFUSED, true);
+	assert_int_equal(resp.outcome, OUTCOME_UNKNOWN);
+	assert_true(resp.error[0]);
 }
 
 static int page(const char *body, struct values *v, bool *more, char *last, size_t size)

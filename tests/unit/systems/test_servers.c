@@ -227,7 +227,7 @@ static void test_stores_bad(void **state)
 		assert_int_equal(0, fake__start(&f));
 		for (size_t k = 0; k < n_systems; k++) {
 			const struct store_ops *store = systems[k]->store;
-			struct response a, r, l;
+			struct response resp, r, l;
 			struct values v = {0};
 			int64_t start = clock__now();
 			struct store *s;
@@ -236,11 +236,11 @@ static void test_stores_bad(void **state)
 			if (!store || !store->list || store->load)
 				continue;
 			s = open_store(store, f.port);
-			a = act(s, ACTION_ADD, 7, TIMEOUT_NS);
+			resp = act(s, ACTION_ADD, 7, TIMEOUT_NS);
 			r = act(s, ACTION_FIND, 7, TIMEOUT_NS);
-			if (a.outcome == OUTCOME_OK || !a.error[0] || r.outcome == OUTCOME_OK)
+			if (resp.outcome == OUTCOME_OK || !resp.error[0] || r.outcome == OUTCOME_OK)
 				fail_msg("%s, a server that %s: outcomes %d %d", systems[k]->name,
-					 b->name, a.outcome, r.outcome);
+					 b->name, resp.outcome, r.outcome);
 			l = store__list(s, clock__now() + TIMEOUT_NS, &v);
 			if (l.outcome == OUTCOME_OK || !l.error[0])
 				fail_msg("%s lists from a server that %s", systems[k]->name,
@@ -296,15 +296,15 @@ static enum outcome add_to(const struct store_ops *ops, void (*serve)(struct fak
 			   const char *response, size_t len)
 {
 	struct fake f = {.serve = serve, .response = response, .response_len = len};
-	struct response a;
+	struct response resp;
 	struct store *s;
 
 	assert_int_equal(0, fake__start(&f));
 	s = open_store(ops, f.port);
-	a = act(s, ACTION_ADD, 7, TIMEOUT_NS);
+	resp = act(s, ACTION_ADD, 7, TIMEOUT_NS);
 	store__close(s);
 	fake__end(&f);
-	return a.outcome;
+	return resp.outcome;
 }
 
 #define HTTP(status, len, body)                                                              \
@@ -437,14 +437,14 @@ static void test_consul_absent(void **state)
 		struct fake f = {.serve = fake__respond,
 				 .response = cases[i].response,
 				 .response_len = strlen(cases[i].response)};
-		struct response a;
+		struct response resp;
 		struct store *s;
 
 		assert_int_equal(0, fake__start(&f));
 		s = open_store(&store_consul, f.port);
-		a = act(s, ACTION_FIND, 7, NS_PER_S);
-		assert_int_equal(a.outcome, cases[i].outcome);
-		assert_false(a.found);
+		resp = act(s, ACTION_FIND, 7, NS_PER_S);
+		assert_int_equal(resp.outcome, cases[i].outcome);
+		assert_false(resp.found);
 		store__close(s);
 		fake__end(&f);
 	}
@@ -460,10 +460,10 @@ static void test_refused(void **state)
 	fake__end(&f); /* its port is now closed */
 	for (size_t k = 0; k < ARRAY_SIZE(all); k++) {
 		struct store *s = open_store(all[k], f.port);
-		struct response a = act(s, ACTION_ADD, 1, NS_PER_S);
+		struct response resp = act(s, ACTION_ADD, 1, NS_PER_S);
 
-		assert_int_equal(a.outcome, OUTCOME_FAIL);
-		assert_non_null(strstr(a.error, "refused"));
+		assert_int_equal(resp.outcome, OUTCOME_FAIL);
+		assert_non_null(strstr(resp.error, "refused"));
 		store__close(s);
 	}
 }
@@ -495,10 +495,10 @@ static void test_closed_between(void **state)
 		assert_int_equal(0, fake__start(&f));
 		s = open_store(cases[k].ops, f.port);
 		for (int i = 0; i < 5; i++) {
-			struct response a = act(s, ACTION_ADD, i, NS_PER_S);
+			struct response resp = act(s, ACTION_ADD, i, NS_PER_S);
 
-			assert_string_equal(a.error, "");
-			assert_int_equal(a.outcome, OUTCOME_OK);
+			assert_string_equal(resp.error, "");
+			assert_int_equal(resp.outcome, OUTCOME_OK);
 			while (f.closed <= i)
 				usleep(100);
 		}

@@ -305,11 +305,12 @@ static void test_nats_acknowledgements(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-		struct response a = {.outcome = OUTCOME_OK};
+		struct response resp = {.outcome = OUTCOME_OK};
 
-		assert_int_equal(nats__acknowledged(cases[i].body, strlen(cases[i].body), "s", &a),
-				 cases[i].result);
-		assert_int_equal(a.outcome, cases[i].outcome);
+		assert_int_equal(
+			nats__acknowledged(cases[i].body, strlen(cases[i].body), "s", &resp),
+			cases[i].result);
+		assert_int_equal(resp.outcome, cases[i].outcome);
 	}
 }
 
@@ -392,7 +393,7 @@ static void test_offsets_of_consumers(void **state)
 	assert_int_equal(etcd__event(put, &m), 0);
 	assert_true(m.offset == 9 && m.value == 42);
 	assert_int_equal(etcd__event(deleted, &m), 0);
-	assert_true(m.offset == 10 && m.value == NOTHING);
+	assert_true(m.offset == 10 && m.value == NO_VALUE);
 	assert_int_equal(etcd__event(NULL, &m), -EPROTO);
 }
 
@@ -404,7 +405,7 @@ static void test_nats_config(void **state)
 	const struct store_spec spec = {.object = OBJECT_SET, .topic = &topic};
 	json_auto_t *plain = nats__stream_config(&spec, "s"), *wanted = NULL, *actual = NULL;
 	_cleanup_(settings__reset) struct settings all = {0};
-	struct response a = {0};
+	struct response resp = {0};
 
 	(void)state;
 	assert_int_equal(json_object_size(plain), 2); /* the name and the subjects */
@@ -412,12 +413,12 @@ static void test_nats_config(void **state)
 	wanted = nats__stream_config(&spec, "s");
 	assert_int_equal(json_integer_value(json_object_get(wanted, "max_age")), 5);
 	actual = json_deep_copy(wanted);
-	nats__compare_config(wanted, actual, &a);
-	assert_int_equal(a.outcome, OUTCOME_OK);
+	nats__compare_config(wanted, actual, &resp);
+	assert_int_equal(resp.outcome, OUTCOME_OK);
 	json_object_set_new(actual, "num_replicas", json_integer(1));
-	nats__compare_config(wanted, actual, &a);
-	assert_true(a.non_retryable);
-	assert_non_null(strstr(a.error, "stream s has num_replicas=1, not 3"));
+	nats__compare_config(wanted, actual, &resp);
+	assert_true(resp.non_retryable);
+	assert_non_null(strstr(resp.error, "stream s has num_replicas=1, not 3"));
 	nats__report_config(&spec, actual, &all);
 	assert_string_equal(settings__value(&all, "num_replicas"), "1");
 	assert_string_equal(settings__value(&all, "storage"), "memory");
@@ -481,7 +482,7 @@ static void test_statements(void **state)
 	sql__statement(SQL_POSTGRES, "w:1", &rq, sql);
 	assert_string_equal(
 		sql, "UPDATE chaos_data SET v = 7 WHERE workload = 'w:1' AND k = 3 AND v = 5");
-	rq.expect = NOTHING;
+	rq.expect = NO_VALUE;
 	sql__statement(SQL_MYSQL, "w", &rq, sql);
 	assert_string_equal(sql,
 			    "INSERT IGNORE INTO chaos_data (workload, k, v) VALUES ('w', 3, 7)");

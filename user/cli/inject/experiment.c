@@ -27,8 +27,9 @@ static int short_json(const char *text, const char *flag, json_t **ret, struct e
 	struct selector s = {0};
 	int r = cli__check_selector(text, err);
 
-	if (!r)
-		r = selector__parse_short(text, &s, err);
+	if (r)
+		return err__prefix(err, "%s", flag);
+	r = selector__parse_short(text, &s, err);
 	if (r)
 		return err__prefix(err, "%s", flag);
 	if (utf8)

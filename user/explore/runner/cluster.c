@@ -171,7 +171,7 @@ api_call(struct cluster_pool *c, const char *method, const json_t *body, int wak
 	 struct error *err, const char *path_format, ...)
 {
 	_cleanup_free_ char *path = NULL;
-	struct kube_response a;
+	struct kube_response resp;
 	va_list ap;
 	int r;
 
@@ -179,8 +179,8 @@ api_call(struct cluster_pool *c, const char *method, const json_t *body, int wak
 	path = xvasprintf(path_format, ap);
 	va_end(ap);
 	r = kube__call(c->k, &(struct kube_request){.method = method, .path = path, .body = body},
-		       wake_fd, &a, ret);
-	return r ? err__set(err, r, "%s", a.message) : 0;
+		       wake_fd, &resp, ret);
+	return r ? err__set(err, r, "%s", resp.message) : 0;
 }
 
 static void delete_job(struct cluster_pool *c, unsigned int job)

@@ -45,6 +45,14 @@ static size_t count_started(const struct variation *v)
 	return v->summary.boundary.n - v->n_earlier;
 }
 
+static int check_loaded(const struct experiment *e, struct error *err)
+{
+	if (e->until_stopped)
+		return err__set(err, -EINVAL, "%s: `duration: until-stopped`; expected a time",
+				e->file);
+	return expressions__check(e, false, err);
+}
+
 /* Parse and check the experiment with the values of @p. */
 static int load(const struct vary_options *vary, struct grid_point p, uint64_t seed,
 		struct experiment **ret, struct error *err)
@@ -53,7 +61,6 @@ static int load(const struct vary_options *vary, struct grid_point p, uint64_t s
 	_cleanup_free_ char *values = axes__describe(vary->axes, vary->n_axes, p);
 	char settings[AXES_MAX][sizeof(vary->axes->name) + sizeof(vary->axes->v->text)];
 	const char *set[AXES_MAX + 1] = {0};
-	int r;
 
 	for (size_t i = 0; i < vary->n_axes; i++) {
 		const struct axis *a = &vary->axes[i];
@@ -61,13 +68,8 @@ static int load(const struct vary_options *vary, struct grid_point p, uint64_t s
 		snprintf(settings[i], sizeof(settings[i]), "%s=%s", a->name, a->v[p.at[i]].text);
 		set[i] = settings[i];
 	}
-	r = vary->load(vary->arg, set, seed & EXPERIMENT_SEED_MAX, &e, err);
-	if (!r)
-		r = expressions__check(e, false, err);
-	if (!r && e->until_stopped)
-		r = err__set(err, -EINVAL, "%s: `duration: until-stopped`; expected a time",
-			     e->file);
-	if (r) {
+	if (vary->load(vary->arg, set, seed & EXPERIMENT_SEED_MAX, &e, err) ||
+	    check_loaded(e, err)) {
 		err__prefix(err, "with %s", values);
 		return -EINVAL;
 	}
@@ -225,7 +227,7 @@ static int run_trials(struct variation *v, struct error *err)
 		r = pool__wait(v->pool, NS_PER_S, v->o->wake_fd, &res);
 		if (*v->o->stop)
 			r = -EINTR;
-		if (!r)
+		else if (r == 0)
 			r = finish_trial(v, &res, err);
 		json_decref(res.summary);
 		if (r && r != -EAGAIN)

@@ -195,33 +195,34 @@ static json_t *event_json(const struct events *e, const struct event_entry *x)
 
 /* True if nothing more must be sent for @x: the request succeeded, or would always fail. */
 static bool is_final_response(struct events *e, struct event_entry *x,
-			      const struct kube_response *a)
+			      const struct kube_response *resp)
 {
 	/* 409 on create means that an earlier request succeeded, but its response was lost. */
-	if ((a->status >= 200 && a->status < 300) || (a->status == 409 && !x->created)) {
+	if ((resp->status >= 200 && resp->status < 300) || (resp->status == 409 && !x->created)) {
 		x->created = true;
 		return true;
 	}
-	if (a->status == 404 && x->created) { /* the Event has expired, so create a new one */
+	if (resp->status == 404 && x->created) { /* the Event has expired, so create a new one */
 		x->created = false;
 		free(TAKE_PTR(x->name));
 		return false;
 	}
-	if (a->status >= 400 && a->status < 500 && a->status != 408 && a->status != 429) {
+	if (resp->status >= 400 && resp->status < 500 && resp->status != 408 &&
+	    resp->status != 429) {
 		e->dropped++;
 		return true;
 	}
 	return false;
 }
 
-static void on_sent(struct api_call *call, const struct kube_response *a)
+static void on_sent(struct api_call *call, const struct kube_response *resp)
 {
 	struct events *e = call->owner;
 	struct event_entry *x = e->sending;
 
-	api_call__succeeded(&e->call, a);
+	api_call__succeeded(&e->call, resp);
 	e->sending = NULL;
-	if (!is_final_response(e, x, a)) {
+	if (!is_final_response(e, x, resp)) {
 		api_call__back_off(&e->call, 0);
 		return;
 	}

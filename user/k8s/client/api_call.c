@@ -26,12 +26,12 @@ bool api_call__is_idle(const struct api_call *c)
 	return !c->busy && api_call__now(c) >= c->not_before_ns;
 }
 
-static void on_response(void *call, const struct kube_response *a)
+static void on_response(void *call, const struct kube_response *resp)
 {
 	struct api_call *c = call;
 
 	c->busy = false;
-	c->done(c, a);
+	c->done(c, resp);
 }
 
 void api_call__send(struct api_call *c, const char *method, json_t *body, api_done_fn *done,
@@ -59,9 +59,9 @@ void api_call__send(struct api_call *c, const char *method, json_t *body, api_do
 	json_decref(body);
 }
 
-bool api_call__succeeded(struct api_call *c, const struct kube_response *a)
+bool api_call__succeeded(struct api_call *c, const struct kube_response *resp)
 {
-	if (a->status < 200 || a->status >= 300)
+	if (resp->status < 200 || resp->status >= 300)
 		return false;
 	api_call__reset(c);
 	return true;

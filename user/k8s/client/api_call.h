@@ -24,7 +24,7 @@ struct api_ops {
 
 struct api_call;
 /* Handles a response. It must call api_call__succeeded(). */
-typedef void api_done_fn(struct api_call *c, const struct kube_response *a);
+typedef void api_done_fn(struct api_call *c, const struct kube_response *resp);
 
 struct api_call {
 	const struct api_ops *ops;
@@ -65,7 +65,7 @@ void api_call__send(struct api_call *c, const char *method, json_t *body, api_do
 		    const char *fmt, ...) __attribute__((format(printf, 5, 6)));
 
 /* Returns true for a 2xx response, and then also resets the backoff. */
-bool api_call__succeeded(struct api_call *c, const struct kube_response *a);
+bool api_call__succeeded(struct api_call *c, const struct kube_response *resp);
 
 /* Count a failure, and delay the next request by at least @least_ns. */
 void api_call__back_off(struct api_call *c, int64_t least_ns);

@@ -134,7 +134,7 @@ static bool retry(struct pending_request *p, struct transfer *t)
 static void request_done(struct transfer *t, CURLcode code)
 {
 	const struct pending_request p = *(struct pending_request *)t->owner;
-	struct kube_response a = {.status = t->status};
+	struct kube_response resp = {.status = t->status};
 	char text[TEXT_MAX + 1] = "";
 	json_auto_t *body = NULL;
 	struct error err = {0};
@@ -144,23 +144,23 @@ static void request_done(struct transfer *t, CURLcode code)
 	/* Free it first, because the callback may cancel requests. */
 	pending_request__free(t->owner);
 	if (!t->status)
-		a.error = t->network_error;
+		resp.error = t->network_error;
 	/* The new credentials are for the next request. */
 	if (t->status == 401)
 		kube_transport__refresh_credentials(p.k->transport, true, &err);
-	transfer__result(t, code, &body, a.message, sizeof(a.message));
-	a.body = body;
+	transfer__result(t, code, &body, resp.message, sizeof(resp.message));
+	resp.body = body;
 	if (!body && t->body.n) {
 		memcpy(text, t->body.v, t->body.n < TEXT_MAX ? t->body.n : TEXT_MAX);
-		a.text = text;
+		resp.text = text;
 	}
 	if (t->status == 101 && !t->error && t->body.n) {
-		a.frames = t->body.v;
-		a.frames_len = t->body.n;
+		resp.frames = t->body.v;
+		resp.frames_len = t->body.n;
 	}
 	if (p.k->on_response)
 		p.k->on_response(p.k->on_response_arg, t->status);
-	p.done(p.arg, &a);
+	p.done(p.arg, &resp);
 }
 
 int kube__request(struct kube *k, const struct kube_request *r)
@@ -206,25 +206,25 @@ struct blocking_call {
 	bool done;
 };
 
-static void call_done(void *arg, const struct kube_response *a)
+static void call_done(void *arg, const struct kube_response *resp)
 {
 	struct blocking_call *w = arg;
 
-	*w->response = *a;
+	*w->response = *resp;
 	w->response->body = NULL;
 	w->response->text = NULL;
-	w->body = json_incref((json_t *)a->body);
+	w->body = json_incref((json_t *)resp->body);
 	w->done = true;
 }
 
-static int call_errno(const struct kube_request *r, const struct kube_response *a,
+static int call_errno(const struct kube_request *r, const struct kube_response *resp,
 		      const json_t *body)
 {
-	if (a->status / 100 == 2)
+	if (resp->status / 100 == 2)
 		return body ? 0 : -EPROTO;
-	switch (a->status) {
+	switch (resp->status) {
 	case 0:
-		return a->error;
+		return resp->error;
 	case 401:
 	case 403:
 		return -EACCES;
@@ -235,7 +235,7 @@ static int call_errno(const struct kube_request *r, const struct kube_response *
 	case 410:
 		return -ESTALE;
 	default:
-		return a->status / 100 == 4 ? -EINVAL : -EPROTO;
+		return resp->status / 100 == 4 ? -EINVAL : -EPROTO;
 	}
 }
 

@@ -122,7 +122,7 @@ struct kube_response {
 	char message[256]; /* Status.message or libcurl's error; "" on success */
 };
 
-typedef void kube_done_fn(void *arg, const struct kube_response *a);
+typedef void kube_done_fn(void *arg, const struct kube_response *resp);
 
 struct kube_request {
 	const char *method; /* "GET", "POST", "PUT", "PATCH", "DELETE" */

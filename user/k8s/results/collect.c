@@ -93,10 +93,10 @@ static void enter(struct collector *c, enum collector_state s)
 	}
 }
 
-static bool is_rejected(const struct kube_response *a)
+static bool is_rejected(const struct kube_response *resp)
 {
-	return a->status >= 400 && a->status < 500 && a->status != 408 && a->status != 429 &&
-	       a->status != 409;
+	return resp->status >= 400 && resp->status < 500 && resp->status != 408 &&
+	       resp->status != 429 && resp->status != 409;
 }
 
 static void give_up(struct collector *c, const char *cause)
@@ -118,17 +118,17 @@ static json_t *timestamp_now(const struct collector *c)
 	return json_string(timestamp__format(api_call__realtime(&c->main), at, sizeof(at)));
 }
 
-static void on_acquired(struct api_call *call, const struct kube_response *a)
+static void on_acquired(struct api_call *call, const struct kube_response *resp)
 {
 	struct collector *c = call->owner;
 
-	if (api_call__succeeded(&c->main, a) && a->body) {
-		collector__put(c, a->body);
+	if (api_call__succeeded(&c->main, resp) && resp->body) {
+		collector__put(c, resp->body);
 		enter(c, FETCHING);
 		c->renewed_ns = now(c);
 		return;
 	}
-	if (a->status == 404) {
+	if (resp->status == 404) {
 		enter(c, DONE);
 		return;
 	}
@@ -137,12 +137,12 @@ static void on_acquired(struct api_call *call, const struct kube_response *a)
 	api_call__back_off(&c->main, 0);
 }
 
-static void on_renewed(struct api_call *call, const struct kube_response *a)
+static void on_renewed(struct api_call *call, const struct kube_response *resp)
 {
 	/*
 	 * After a failure another node may take over, which is harmless: it writes the same report.
 	 */
-	api_call__succeeded(call, a);
+	api_call__succeeded(call, resp);
 }
 
 static void renew(struct collector *c)
@@ -249,21 +249,21 @@ static void unpack_chunk(struct collector *c, const json_t *result_obj, struct e
 				     err);
 }
 
-static void on_chunk(struct api_call *call, const struct kube_response *a)
+static void on_chunk(struct api_call *call, const struct kube_response *resp)
 {
 	struct collector *c = call->owner;
 	const json_t *chunks = json_object_get(json_array_get(c->records, c->at), "chunks");
 	struct error err = {0};
 
-	if (!api_call__succeeded(&c->main, a) || !a->body) {
-		if (a->status == 404 ||
-		    (is_rejected(a) && c->main.backoff.failures >= REJECTIONS_MAX))
-			skip_node(c, a->message[0] ? a->message : "it is missing");
+	if (!api_call__succeeded(&c->main, resp) || !resp->body) {
+		if (resp->status == 404 ||
+		    (is_rejected(resp) && c->main.backoff.failures >= REJECTIONS_MAX))
+			skip_node(c, resp->message[0] ? resp->message : "it is missing");
 		else
 			api_call__back_off(&c->main, 0);
 		return;
 	}
-	unpack_chunk(c, a->body, &err);
+	unpack_chunk(c, resp->body, &err);
 	if (!err.code && ++c->chunk == json_integer_value(chunks)) {
 		if (record_unpack__finish(c->unpack, &err) == 0) {
 			record_unpack__free(TAKE_PTR(c->unpack));
@@ -384,34 +384,35 @@ static bool may_replace(const struct collector *c, const json_t *result_obj)
 }
 
 /* The Result exists. It is from an earlier object of this name, or from one of another kind. */
-static void on_existing(struct api_call *call, const struct kube_response *a)
+static void on_existing(struct api_call *call, const struct kube_response *resp)
 {
 	struct collector *c = call->owner;
 
-	if (api_call__succeeded(&c->main, a) && a->body) {
-		c->replace = may_replace(c, a->body) || c->name_has_uid;
+	if (api_call__succeeded(&c->main, resp) && resp->body) {
+		c->replace = may_replace(c, resp->body) || c->name_has_uid;
 		c->name_has_uid = c->name_has_uid || !c->replace;
-	} else if (a->status != 404) {
+	} else if (resp->status != 404) {
 		api_call__back_off(&c->main, 0);
 	}
 }
 
-static void on_written(struct api_call *call, const struct kube_response *a)
+static void on_written(struct api_call *call, const struct kube_response *resp)
 {
 	struct collector *c = call->owner;
 	json_t *summary = json_object_get(c->result, "summary");
 	char where[256];
 
-	if (api_call__succeeded(&c->main, a) && a->body) {
+	if (api_call__succeeded(&c->main, resp) && resp->body) {
 		json_object_set_new(summary, "report", json_sprintf("result/%s", c->result_name));
 		enter(c, REPORTING);
-	} else if (a->status == 409 && !c->replace) {
+	} else if (resp->status == 409 && !c->replace) {
 		request_result(c, "GET", c->result_name, NULL, on_existing);
-	} else if (is_rejected(a) && (a->status != 404 || !c->replace) &&
+	} else if (is_rejected(resp) && (resp->status != 404 || !c->replace) &&
 		   c->main.backoff.failures >= REJECTIONS_MAX) {
 		snprintf(where, sizeof(where), "the report is on node %.100s in %.100s: ", c->node,
 			 c->dir);
-		json_object_set_new(summary, "left_out", status__message(256, where, a->message));
+		json_object_set_new(summary, "left_out",
+				    status__message(256, where, resp->message));
 		enter(c, REPORTING);
 	} else {
 		c->replace = false;
@@ -426,11 +427,11 @@ static void write_result(struct collector *c)
 		       result_json(c), on_written);
 }
 
-static void on_reported(struct api_call *call, const struct kube_response *a)
+static void on_reported(struct api_call *call, const struct kube_response *resp)
 {
 	struct collector *c = call->owner;
 
-	if (api_call__succeeded(&c->main, a) || a->status == 404)
+	if (api_call__succeeded(&c->main, resp) || resp->status == 404)
 		enter(c, DONE);
 	else
 		api_call__back_off(&c->main, 0);

@@ -37,13 +37,13 @@ static int sleep_for(const struct download *d, int64_t ns)
 
 /* Send a request, and retry it if there is no response or a transient error. */
 static int get_with_retry(const struct download *d, const struct kube_request *rq,
-			  struct kube_response *a, json_t **ret_result)
+			  struct kube_response *resp, json_t **ret_result)
 {
 	for (int attempt = 1;; attempt++) {
-		int r = kube__call(d->k, rq, d->wake_fd, a, ret_result);
+		int r = kube__call(d->k, rq, d->wake_fd, resp, ret_result);
 
 		if (!r || r == -EINTR || attempt == ATTEMPTS_MAX ||
-		    (a->status >= 300 && a->status < 500 && a->status != 429))
+		    (resp->status >= 300 && resp->status < 500 && resp->status != 429))
 			return r;
 		r = sleep_for(d, RETRY_NS);
 		if (r)
@@ -58,15 +58,16 @@ static int fetch_chunk(struct download *d, const char *node, unsigned int i,
 	struct kube_request rq = {.method = "GET", .path = path, .timeout_ns = 120 * NS_PER_S};
 	json_auto_t *result = NULL;
 	const json_t *chunk;
-	struct kube_response a;
+	struct kube_response resp;
 	int r;
 
 	record__result_name(d->uid, node, i, name, sizeof(name));
 	snprintf(path, sizeof(path), RESULTS "/%s", d->ns, name);
-	r = get_with_retry(d, &rq, &a, &result);
+	r = get_with_retry(d, &rq, &resp, &result);
 	d->incomplete = d->incomplete || (r && r != -ENOENT);
 	if (r)
-		return err__set(err, r, "the record of node %s, chunk %u: %s", node, i, a.message);
+		return err__set(err, r, "the record of node %s, chunk %u: %s", node, i,
+				resp.message);
 	chunk = json_object_get(json_object_get(result, "binaryData"), "chunk");
 	if (!json_is_string(chunk))
 		return err__set(err, -EBADMSG, "the record of node %s, chunk %u: it has no data",

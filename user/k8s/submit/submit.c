@@ -90,41 +90,41 @@ static char *path_of(const struct submission *s, const char *name, const char *q
 }
 
 static int call(struct submit_client *sc, const char *method, char *path, const json_t *body,
-		struct kube_response *a, json_t **ret)
+		struct kube_response *resp, json_t **ret)
 {
 	const struct kube_request rq = {.method = method, .path = path, .body = body};
-	int r = kube__call(sc->k, &rq, -1, a, ret);
+	int r = kube__call(sc->k, &rq, -1, resp, ret);
 
 	free(path);
 	return r;
 }
 
-static int delete_object(struct submit_client *sc, struct kube_response *a)
+static int delete_object(struct submit_client *sc, struct kube_response *resp)
 {
 	json_auto_t *body = json_pack("{s:s,s:s,s:s}", "kind", "DeleteOptions", "apiVersion", "v1",
 				      "propagationPolicy", "Background");
 
-	return call(sc, "DELETE", path_of(&sc->s, sc->s.name, ""), body, a, NULL);
+	return call(sc, "DELETE", path_of(&sc->s, sc->s.name, ""), body, resp, NULL);
 }
 
 static json_t *get(struct submit_client *sc)
 {
-	struct kube_response a;
+	struct kube_response resp;
 	json_t *obj = NULL;
 
-	return call(sc, "GET", path_of(&sc->s, sc->s.name, ""), NULL, &a, &obj) ? NULL : obj;
+	return call(sc, "GET", path_of(&sc->s, sc->s.name, ""), NULL, &resp, &obj) ? NULL : obj;
 }
 
 /* For --replace: delete the old object, which stops its run, and wait until the name is free. */
 static int replace(struct submit_client *sc, struct error *err)
 {
 	int64_t end = clock__now() + REPLACE_WAIT_NS;
-	struct kube_response a;
-	int r = delete_object(sc, &a);
+	struct kube_response resp;
+	int r = delete_object(sc, &resp);
 
 	if (r && r != -ENOENT)
 		return err__set(err, r, "%s %s/%s cannot be deleted: %s", sc->s.kind, sc->s.ns,
-				sc->s.name, a.message);
+				sc->s.name, resp.message);
 	for (json_t *existing; (existing = get(sc)); json_decref(existing)) {
 		if (*sc->opts->stop || clock__now() > end) {
 			json_decref(existing);
@@ -140,9 +140,9 @@ static int replace(struct submit_client *sc, struct error *err)
 	return 0;
 }
 
-static int post(struct submit_client *sc, struct kube_response *a)
+static int post(struct submit_client *sc, struct kube_response *resp)
 {
-	return call(sc, "POST", path_of(&sc->s, NULL, ""), sc->s.obj, a, &sc->obj);
+	return call(sc, "POST", path_of(&sc->s, NULL, ""), sc->s.obj, resp, &sc->obj);
 }
 
 static int already_exists(struct submit_client *sc, struct error *err)
@@ -157,10 +157,10 @@ static int already_exists(struct submit_client *sc, struct error *err)
 }
 
 /* A request that got no response, or a server error, may still have taken effect. */
-static bool may_have_succeeded(const struct kube_response *a)
+static bool may_have_succeeded(const struct kube_response *resp)
 {
-	return a->status ? a->status / 100 == 2 || a->status >= 500
-			 : a->error != -ECONNREFUSED && a->error != -EHOSTUNREACH;
+	return resp->status ? resp->status / 100 == 2 || resp->status >= 500
+			    : resp->error != -ECONNREFUSED && resp->error != -EHOSTUNREACH;
 }
 
 /* Without permission to list the objects, the run would be created but could not be watched. */
@@ -170,27 +170,27 @@ static int check_can_watch(struct submit_client *sc, struct error *err)
 		xasprintf("?limit=1%s%s", sc->s.name ? "&fieldSelector=metadata.name%3D" : "",
 			  sc->s.name ?: "");
 	json_auto_t *list = NULL;
-	struct kube_response a;
+	struct kube_response resp;
 
-	if (call(sc, "GET", path_of(&sc->s, NULL, query), NULL, &a, &list) == -EACCES)
+	if (call(sc, "GET", path_of(&sc->s, NULL, query), NULL, &resp, &list) == -EACCES)
 		return err__set(err, -EACCES, "%s cannot be watched in namespace %s: %s",
-				sc->s.kind, sc->s.ns, a.message);
+				sc->s.kind, sc->s.ns, resp.message);
 	return 0; /* other errors are reported by the creation */
 }
 
 static int create(struct submit_client *sc, struct error *err)
 {
-	struct kube_response a;
+	struct kube_response resp;
 	int r = check_can_watch(sc, err);
 
 	if (r)
 		return r;
-	r = post(sc, &a);
+	r = post(sc, &resp);
 	if (r == -EEXIST && sc->s.name && sc->opts->replace) {
 		r = replace(sc, err);
 		if (r)
 			return r;
-		r = post(sc, &a);
+		r = post(sc, &resp);
 	}
 	if (r == -EEXIST && sc->s.name)
 		return already_exists(sc, err);
@@ -198,11 +198,11 @@ static int create(struct submit_client *sc, struct error *err)
 		return err__set(
 			err, r,
 			"the cluster has no resource %s (%s): is the agent installed? kubectl apply -k chaos/k8s (%s)",
-			sc->s.kind, sc->s.group_version, a.message);
+			sc->s.kind, sc->s.group_version, resp.message);
 	if (r)
 		return err__set(err, r, "%s cannot be created in namespace %s: %s%s", sc->s.kind,
-				sc->s.ns, a.message,
-				may_have_succeeded(&a) ? "; it may exist nevertheless" : "");
+				sc->s.ns, resp.message,
+				may_have_succeeded(&resp) ? "; it may exist nevertheless" : "");
 	if (!sc->s.name) {
 		const char *name = kube__meta(sc->obj, "name");
 
@@ -268,14 +268,14 @@ static int watch(struct submit_client *sc, struct error *err)
 	return r ? err__set(err, r, "%s: %s", path, strerror(-r)) : 0;
 }
 
-static void on_stop_response(void *arg, const struct kube_response *a)
+static void on_stop_response(void *arg, const struct kube_response *resp)
 {
 	struct submit_client *sc = arg;
 
-	if (a->status / 100 == 2 || a->status == 404)
+	if (resp->status / 100 == 2 || resp->status == 404)
 		return;
 	if (!sc->stop_failed)
-		report_error(sc, 0, "the run cannot be stopped: %s; retrying", a->message);
+		report_error(sc, 0, "the run cannot be stopped: %s; retrying", resp->message);
 	sc->stop_failed = true;
 	sc->stopping = false;
 	sc->stop_retry_ns = clock__now() + STOP_RETRY_NS;
@@ -442,7 +442,7 @@ static int finish(struct submit_client *sc, bool *ret_must_keep)
 
 static void clean_up(struct submit_client *sc, bool must_keep)
 {
-	struct kube_response a;
+	struct kube_response resp;
 
 	if (sc->deleted)
 		return;
@@ -451,10 +451,10 @@ static void clean_up(struct submit_client *sc, bool must_keep)
 			     sc->s.name);
 	else if (sc->opts->keep)
 		sc->ops->kept(sc->arg, &sc->s);
-	else if (delete_object(sc, &a) && a.status != 404)
+	else if (delete_object(sc, &resp) && resp.status != 404)
 		report_error(sc, 0,
 			     "%s %s/%s stays in the cluster because it cannot be deleted: %s",
-			     sc->s.kind, sc->s.ns, sc->s.name, a.message);
+			     sc->s.kind, sc->s.ns, sc->s.name, resp.message);
 }
 
 static int run(struct submit_client *sc)

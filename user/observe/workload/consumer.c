@@ -98,11 +98,11 @@ static void record_poll(const struct consumer_thread *t, struct load_subscriptio
 	s->progress->drained = polled->drained;
 }
 
-static void record_error(const struct consumer_thread *t, const struct response *a)
+static void record_error(const struct consumer_thread *t, const struct response *resp)
 {
 	json_t *o = json_object();
 
-	fields__redacted(o, "error", a->error);
+	fields__redacted(o, "error", resp->error);
 	record(t, "failed", clock__now(), o);
 }
 
@@ -116,15 +116,16 @@ static bool poll_all(const struct consumer_thread *t, struct store *store)
 	int64_t due = 0;
 
 	while (!halt__wait_until(&t->owner->worker.halt, due)) {
-		struct response a;
+		struct response resp;
 
 		store->draining = s->progress->draining;
-		a = store__poll(store, clock__now() + POLL_WAIT_NS + l->cfg.w.timeout_ns, &polled);
+		resp = store__poll(store, clock__now() + POLL_WAIT_NS + l->cfg.w.timeout_ns,
+				   &polled);
 		record_poll(t, s, &polled);
-		if (a.outcome != OUTCOME_OK && strcmp(a.error, last.error) != 0)
-			record_error(t, &a);
-		last = a.outcome == OUTCOME_OK ? (struct response){0} : a;
-		due = a.outcome == OUTCOME_OK ? 0 : clock__now() + ERROR_BACKOFF_NS;
+		if (resp.outcome != OUTCOME_OK && strcmp(resp.error, last.error) != 0)
+			record_error(t, &resp);
+		last = resp.outcome == OUTCOME_OK ? (struct response){0} : resp;
+		due = resp.outcome == OUTCOME_OK ? 0 : clock__now() + ERROR_BACKOFF_NS;
 	}
 	return polled.drained;
 }

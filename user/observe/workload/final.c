@@ -130,7 +130,7 @@ static struct response check_http(const struct final_reader *rd)
 	struct error err = {0};
 	_cleanup_free_ char *url = request_variables__expand(&v, w->url, &err);
 	struct http_request rq = {.url = url, .method = "HEAD", .options = &w->options};
-	struct response a = {0};
+	struct response resp = {0};
 	struct http h;
 	int r;
 
@@ -139,11 +139,11 @@ static struct response check_http(const struct final_reader *rd)
 	http__init(&h, 0);
 	r = url ? http__send(&h, &rq, rd->deadline_ns) : -EINVAL;
 	if (r && !(w->grpc && h.sent && r != -ETIMEDOUT))
-		response__errno(&a, r, false);
+		response__errno(&resp, r, false);
 	else if (h.status > 499 && h.status != 501)
-		response__error(&a, OUTCOME_FAIL, "HTTP status %ld", h.status);
+		response__error(&resp, OUTCOME_FAIL, "HTTP status %ld", h.status);
 	http__reset(&h);
-	return a;
+	return resp;
 }
 
 /* Add the values that @rd has popped to the file, and replace them by all values in it. */
@@ -162,21 +162,21 @@ static struct response read_store(struct final_reader *rd)
 	const struct load *l = rd->load;
 	struct store_spec spec = load__spec(l, rd->owner, -1);
 	struct store *s = store__open(l->ops, &spec);
-	struct response a = {0};
+	struct response resp = {0};
 
 	s->deadline_ns = rd->deadline_ns;
 	if (!rd->attempt && l->ops->prepare)
-		l->ops->prepare(s, &a);
-	rd->report->misconfigured = a.non_retryable;
-	if (a.outcome == OUTCOME_OK)
-		a = object__list(l, s, rd->deadline_ns, &rd->values);
-	if (l->object == OBJECT_BANK && a.found && a.value < 0)
-		rd->negative_total = a.value;
+		l->ops->prepare(s, &resp);
+	rd->report->misconfigured = resp.non_retryable;
+	if (resp.outcome == OUTCOME_OK)
+		resp = object__list(l, s, rd->deadline_ns, &rd->values);
+	if (l->object == OBJECT_BANK && resp.found && resp.value < 0)
+		rd->negative_total = resp.value;
 	store__close(s);
 	if (rd->popped_fd && share_popped(rd))
-		response__error(&a, OUTCOME_FAIL, "cannot store the popped values");
+		response__error(&resp, OUTCOME_FAIL, "cannot store the popped values");
 	values__drop_below(&rd->values, l->base);
-	return a;
+	return resp;
 }
 
 static int open_reader(void *arg, struct error *err)
@@ -190,16 +190,16 @@ static void read_instance(void *arg)
 {
 	struct final_reader *rd = arg;
 	struct read_report *report = rd->report;
-	struct response a = rd->load->ops ? read_store(rd) : check_http(rd);
-	bool ok = a.outcome == OUTCOME_OK;
+	struct response resp = rd->load->ops ? read_store(rd) : check_http(rd);
+	bool ok = resp.outcome == OUTCOME_OK;
 
-	record(rd, ok ? NULL : a.error, !ok && a.retry_elsewhere);
-	memcpy(report->why, a.error, sizeof(a.error));
+	record(rd, ok ? NULL : resp.error, !ok && resp.retry_elsewhere);
+	memcpy(report->why, resp.error, sizeof(resp.error));
 	/* A reader that failed may still have received some values. */
 	report->max = values__max(&rd->values);
 	report->digest = values__digest(&rd->values) ^ (uint64_t)rd->negative_total;
 	report->missing = ok && rd->attempt ? ledger__missing(rd->load->ledger, &rd->values) : 0;
-	report->result = ok ? COMPLETE : a.retry_elsewhere ? REJECTED : NO_RESPONSE;
+	report->result = ok ? COMPLETE : resp.retry_elsewhere ? REJECTED : NO_RESPONSE;
 }
 
 /* --- in the controller ------------------------------------------------------------------------ */

@@ -101,37 +101,37 @@ static bool body_matches(const struct http_loop *lp, struct loop_client *lc)
 
 static void classify_grpc(const struct http_workload *h, struct loop_client *lc)
 {
-	struct response *a = &lc->op.response;
+	struct response *resp = &lc->op.response;
 	const int status = lc->grpc_status;
 
 	if (status < 0 || status >= GRPC_STATUSES)
-		return response__error(a, OUTCOME_FAIL, "status %ld without a gRPC status",
+		return response__error(resp, OUTCOME_FAIL, "status %ld without a gRPC status",
 				       lc->status);
 	lc->status = grpc__http_status(status);
 	if (!statuses__has(&h->expected, status))
-		response__fail(a, OUTCOME_FAIL,
+		response__fail(resp, OUTCOME_FAIL,
 			       status == GRPC_DEADLINE_EXCEEDED ? CAUSE_TIMEOUT
 								: CAUSE_ERROR_RESPONSE,
 			       "gRPC status %s%s%s", grpc_status_names[status],
 			       *lc->grpc_message ? ": " : "", lc->grpc_message);
 	else if (status == GRPC_OK && !strcmp(h->method, GRPC_HEALTH_CHECK) &&
 		 !grpc__is_serving(lc->response.v, lc->response.n))
-		response__error(a, OUTCOME_FAIL, "the health check does not report SERVING");
+		response__error(resp, OUTCOME_FAIL, "the health check does not report SERVING");
 }
 
 static void classify_response(const struct http_loop *lp, struct loop_client *lc)
 {
 	const struct http_workload *h = &lp->load->cfg.w.http;
-	struct response *a = &lc->op.response;
+	struct response *resp = &lc->op.response;
 
 	if (http__fell_back(lc->easy, &h->options))
-		response__errno(a, -EPROTONOSUPPORT, true);
+		response__errno(resp, -EPROTONOSUPPORT, true);
 	else if (h->grpc)
 		classify_grpc(h, lc);
 	else if (!statuses__has(&h->expected, lc->status))
-		response__error(a, OUTCOME_FAIL, "status %ld", lc->status);
-	if (a->outcome == OUTCOME_OK && h->ok && lc->status / 100 == 2 && !body_matches(lp, lc))
-		response__fail(a, OUTCOME_FAIL, CAUSE_WRONG_RESPONSE,
+		response__error(resp, OUTCOME_FAIL, "status %ld", lc->status);
+	if (resp->outcome == OUTCOME_OK && h->ok && lc->status / 100 == 2 && !body_matches(lp, lc))
+		response__fail(resp, OUTCOME_FAIL, CAUSE_WRONG_RESPONSE,
 			       "the %sbody does not match `ok`",
 			       lc->response.n == RESPONSE_MAX ? "first MiB of the " : "");
 }
@@ -201,7 +201,7 @@ static bool has_whole_response(const struct loop_client *lc)
 
 static void classify(struct http_loop *lp, struct loop_client *lc, CURLcode code)
 {
-	struct response *a = &lc->op.response;
+	struct response *resp = &lc->op.response;
 	int r = http__errno(lc->easy, code);
 	bool sent = http__end(lp, lc) || lc->tries > 1;
 
@@ -211,17 +211,17 @@ static void classify(struct http_loop *lp, struct loop_client *lc, CURLcode code
 	if (r == -ECONNRESET && has_whole_response(lc))
 		r = 0;
 	if (code == CURLE_COULDNT_RESOLVE_HOST)
-		response__fail(a, OUTCOME_FAIL, CAUSE_CONNECTION,
+		response__fail(resp, OUTCOME_FAIL, CAUSE_CONNECTION,
 			       "the host name in the URL does not resolve");
 	else if (r)
-		response__errno(a, r, sent);
+		response__errno(resp, r, sent);
 	else
 		classify_response(lp, lc);
 	if (r && code == CURLE_HTTP2_STREAM)
-		snprintf(a->error, sizeof(a->error), "the HTTP/2 stream was reset");
+		snprintf(resp->error, sizeof(resp->error), "the HTTP/2 stream was reset");
 	/* A transfer that broke off after its status has no body that could be wrong. */
-	if (r && lc->status && a->cause == CAUSE_WRONG_RESPONSE)
-		a->cause = CAUSE_OTHER;
+	if (r && lc->status && resp->cause == CAUSE_WRONG_RESPONSE)
+		resp->cause = CAUSE_OTHER;
 }
 
 static bool add_transfer(struct http_loop *lp, struct loop_client *lc, bool reuse_only)

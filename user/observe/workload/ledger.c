@@ -54,7 +54,7 @@ struct ledger *ledger__new(enum object object, size_t n_instances, int64_t base)
 	pthread_mutex_init(&g->m->lock, &a);
 	pthread_mutexattr_destroy(&a);
 	for (size_t k = 0; k < KEYS; k++)
-		g->m->current[k] = NOTHING;
+		g->m->current[k] = NO_VALUE;
 	return g;
 }
 
@@ -111,7 +111,7 @@ static void add_to_batch(struct ledger *g, struct batch_ring *r, int64_t value, 
 	lock(g);
 	now = clock__now();
 	b = &r->v[(r->n - 1) % BATCHES];
-	in_order = !retried ? value : r->n ? b->in_order : NOTHING;
+	in_order = !retried ? value : r->n ? b->in_order : NO_VALUE;
 	if (!r->n || now - b->first_ns >= BATCH_NS) {
 		b = &r->v[r->n++ % BATCHES];
 		b->first_ns = now;
@@ -128,24 +128,24 @@ int64_t ledger__current(const struct ledger *g, const struct request *rq)
 }
 
 void ledger__record(struct ledger *g, size_t instance, const struct request *rq,
-		    const struct response *a, int64_t overwritten, bool retried)
+		    const struct response *resp, int64_t overwritten, bool retried)
 {
 	struct ledger_memory *m = g->m;
 
-	if (rq->action == ACTION_ADD && a->outcome == OUTCOME_UNKNOWN) {
+	if (rq->action == ACTION_ADD && resp->outcome == OUTCOME_UNKNOWN) {
 		lock(g);
 		m->indeterminate[m->n_indeterminate % INDETERMINATE] = rq->value;
 		m->n_indeterminate++;
 		pthread_mutex_unlock(&m->lock);
 	}
-	if (a->outcome != OUTCOME_OK)
+	if (resp->outcome != OUTCOME_OK)
 		return;
 	if (rq->action == ACTION_ADD)
 		add_to_batch(g, &m->rings[instance], rq->value, retried);
 	if (rq->action == ACTION_ADD || rq->action == ACTION_PUSH)
 		mark(g, m->expected, rq->value);
 	if (rq->action == ACTION_POP)
-		mark(g, m->removed, a->value);
+		mark(g, m->removed, resp->value);
 	if (rq->action == ACTION_INC)
 		m->increments++;
 	if (rq->action == ACTION_WRITE || rq->action == ACTION_CAS) {
@@ -164,7 +164,7 @@ int64_t ledger__missing(const struct ledger *g, const struct values *v)
 		return m->increments > values__max(v) ? m->increments - values__max(v) : 0;
 	/* A register lacks a write if it has no value, or one that was overwritten. */
 	for (size_t k = 0; k < KEYS; k++)
-		n += m->current[k] != NOTHING;
+		n += m->current[k] != NO_VALUE;
 	n = n > (int64_t)v->n ? n - (int64_t)v->n : 0;
 	for (int64_t i = 0; i <= m->highest / 64 && i < VALUES / 64; i++) {
 		uint64_t bits = registers ? m->removed[i] : m->expected[i] & ~m->removed[i];
@@ -196,7 +196,7 @@ int64_t ledger__next_indeterminate(const struct ledger *g, uint64_t *cursor)
 	uint64_t n = g->m->n_indeterminate;
 
 	if (*cursor >= n)
-		return NOTHING;
+		return NO_VALUE;
 	if (n - *cursor > INDETERMINATE)
 		*cursor = n - INDETERMINATE;
 	return g->m->indeterminate[(*cursor)++ % INDETERMINATE];

@@ -17,7 +17,7 @@ struct write_batch {
 	int64_t value;		   /* of the last */
 	/*
 	 * A retried write may be on a replica from an earlier attempt, ahead of the writes before
-	 * it. This is the last value up to @value that was not retried, or NOTHING.
+	 * it. This is the last value up to @value that was not retried, or NO_VALUE.
 	 */
 	int64_t in_order;
 };
@@ -32,11 +32,11 @@ struct ledger *ledger__new(enum object object, size_t n_instances, int64_t base)
 struct ledger *ledger__new_like(const struct ledger *g);
 void ledger__free(struct ledger *g); /* accepts NULL */
 
-/* Return the value that @rq overwrites if it succeeds, or NOTHING. Call this before it is sent. */
+/* Return the value that @rq overwrites if it succeeds, or NO_VALUE. Call this before it is sent. */
 int64_t ledger__current(const struct ledger *g, const struct request *rq);
 /* Record the response to @rq. @overwritten is what ledger__current() has returned. */
 void ledger__record(struct ledger *g, size_t instance, const struct request *rq,
-		    const struct response *a, int64_t overwritten, bool retried);
+		    const struct response *resp, int64_t overwritten, bool retried);
 /* @value was read, so it must stay, even if its write was never acknowledged. */
 void ledger__expect(struct ledger *g, int64_t value);
 /* Return whether @g includes all values of @other (see ledger__new_like()), or just the highest. */
@@ -49,7 +49,7 @@ uint64_t ledger__batches(const struct ledger *g, size_t instance);
 /* Return batch @i of @instance, or the oldest that is still stored. */
 struct write_batch ledger__batch(struct ledger *g, size_t instance, uint64_t i);
 /*
- * Return the value of the next recent write to a set whose outcome is unknown, or NOTHING. @cursor
+ * Return the value of the next recent write to a set whose outcome is unknown, or NO_VALUE. @cursor
  * starts at 0.
  */
 int64_t ledger__next_indeterminate(const struct ledger *g, uint64_t *cursor);

@@ -129,7 +129,7 @@ static void init_clients(struct load *l)
 		c->owner = &l->instances[i % l->n_instances];
 		c->rng = rng__fork(l->cfg.seed, STREAM_CLIENT + i);
 		pace__init(&c->pace, l->cfg.seed, i);
-		c->held_lock = NOTHING;
+		c->held_lock = NO_VALUE;
 		for (size_t k = 0; k < LOAD_KEYS; k++)
 			c->seen[k] = VALUE_UNKNOWN;
 	}

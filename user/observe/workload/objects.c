@@ -58,7 +58,7 @@ static void choose(struct load_client *c, uint64_t i, int64_t now, struct reques
 	bool read = !l->unchecked && load__is_read(l->cfg.seed, i, l->cfg.w.reads);
 
 	*rq = (struct request){
-		.object = l->object, .id = i, .key = key_of(c, i, read), .value = NOTHING};
+		.object = l->object, .id = i, .key = key_of(c, i, read), .value = NO_VALUE};
 	switch (l->object) {
 	case OBJECT_SET:
 		/* Before the first acknowledgement there is no value to read. */
@@ -83,13 +83,13 @@ static void choose(struct load_client *c, uint64_t i, int64_t now, struct reques
 	case OBJECT_LOCK:
 		/* If the lease has expired, the client no longer holds the lock. */
 		if (now >= c->lease_until_ns)
-			c->held_lock = NOTHING;
-		rq->action = c->held_lock == NOTHING ? ACTION_ACQUIRE
-			     : now < c->release_ns   ? ACTION_RENEW
-						     : ACTION_RELEASE;
+			c->held_lock = NO_VALUE;
+		rq->action = c->held_lock == NO_VALUE ? ACTION_ACQUIRE
+			     : now < c->release_ns    ? ACTION_RENEW
+						      : ACTION_RELEASE;
 		rq->value = c->held_lock;
 		rq->lease_ns = l->cfg.w.lease_ns ?: l->ops->lease_ns ?: DEFAULT_LEASE_NS;
-		if (c->held_lock != NOTHING && c->aux_store && !c->token_used) {
+		if (c->held_lock != NO_VALUE && c->aux_store && !c->token_used) {
 			rq->action = ACTION_USE;
 			rq->value = c->token;
 			rq->fenced = l->cfg.w.fenced;
@@ -111,8 +111,8 @@ static void choose(struct load_client *c, uint64_t i, int64_t now, struct reques
 /* Update the client's view of the objects from the response. */
 static void update_view(struct load_client *c, const struct request *rq, const struct operation *op)
 {
-	const struct response *a = &op->response;
-	bool ok = a->outcome == OUTCOME_OK;
+	const struct response *resp = &op->response;
+	bool ok = resp->outcome == OUTCOME_OK;
 
 	switch (rq->action) {
 	case ACTION_ADD:
@@ -123,26 +123,26 @@ static void update_view(struct load_client *c, const struct request *rq, const s
 		break;
 	case ACTION_READ:
 		if (ok && rq->object == OBJECT_CAS)
-			c->seen[rq->key] = a->value;
+			c->seen[rq->key] = resp->value;
 		break;
 	case ACTION_CAS:
 		c->seen[rq->key] = ok ? rq->value : VALUE_UNKNOWN;
 		break;
 	case ACTION_ACQUIRE:
-		c->held_lock = ok ? rq->value : NOTHING;
+		c->held_lock = ok ? rq->value : NO_VALUE;
 		c->lease_until_ns = op->invoke_ns + rq->lease_ns;
-		c->token = a->token;
+		c->token = resp->token;
 		c->release_ns = op->return_ns + c->load->cfg.w.hold_ns;
 		c->token_used = false;
 		break;
 	case ACTION_RENEW:
 		if (ok)
 			c->lease_until_ns = op->invoke_ns + rq->lease_ns;
-		else if (a->non_retryable)
-			c->held_lock = NOTHING;
+		else if (resp->non_retryable)
+			c->held_lock = NO_VALUE;
 		break;
 	case ACTION_RELEASE:
-		c->held_lock = NOTHING;
+		c->held_lock = NO_VALUE;
 		break;
 	case ACTION_USE:
 		c->token_used = true;
@@ -183,12 +183,12 @@ static void describe(const struct load *l, const struct request *rq, struct oper
 	if (rq->object == OBJECT_BANK)
 		return describe_bank(rq, op);
 	if (rq->action == ACTION_READ || rq->action == ACTION_INC || rq->action == ACTION_POP)
-		op->value = ok ? op->response.value : NOTHING;
-	op->response.found = op->value != NOTHING;
+		op->value = ok ? op->response.value : NO_VALUE;
+	op->response.found = op->value != NO_VALUE;
 	op->extra_fields = json_object();
 	if (rq->object == OBJECT_REGISTER || rq->object == OBJECT_CAS)
 		fields__int(op->extra_fields, "key", rq->key);
-	if (rq->action == ACTION_CAS && rq->expect == NOTHING)
+	if (rq->action == ACTION_CAS && rq->expect == NO_VALUE)
 		fields__null(op->extra_fields, "expect");
 	else if (rq->action == ACTION_CAS)
 		fields__int(op->extra_fields, "expect", rq->expect);
@@ -212,7 +212,7 @@ void object__attempt(struct load_client *c, struct operation *op, const struct r
 	const bool on_aux = rq->action == ACTION_USE || (rq->action == ACTION_READ && c->aux_store);
 	struct store *s = on_aux ? c->aux_store : c->store;
 	struct ledger *ledger = c->load->ledger;
-	const int64_t overwritten = ledger ? ledger__current(ledger, rq) : NOTHING;
+	const int64_t overwritten = ledger ? ledger__current(ledger, rq) : NO_VALUE;
 
 	/*
 	 * A read starts after the acknowledgement of its value, because choose() ran before this.
@@ -231,11 +231,11 @@ void object__describe_unsent(struct load_client *c, struct operation *op)
 {
 	/* The thread of @c may be changing its view, so this uses that of a new client. */
 	struct load_client fresh = {
-		.load = c->load, .index = c->index, .values = c->values++, .held_lock = NOTHING};
+		.load = c->load, .index = c->index, .values = c->values++, .held_lock = NO_VALUE};
 	struct request rq;
 
 	for (size_t k = 0; k < LOAD_KEYS; k++)
-		fresh.seen[k] = NOTHING;
+		fresh.seen[k] = NO_VALUE;
 	choose(&fresh, op->id, op->return_ns, &rq);
 	describe(c->load, &rq, op);
 }
@@ -245,20 +245,21 @@ struct response object__list(const struct load *l, struct store *s, int64_t dead
 {
 	struct request rq = {.action = ACTION_READ, .object = l->object};
 	unsigned int keys = l->object == OBJECT_COUNTER || l->object == OBJECT_BANK ? 1 : LOAD_KEYS;
-	struct response a = {0};
+	struct response resp = {0};
 
 	if (l->object == OBJECT_SET || l->object == OBJECT_QUEUE)
 		return store__list(s, deadline_ns, ret);
-	for (; rq.key < keys && a.outcome == OUTCOME_OK; rq.key++) {
-		a = store__execute(s, &rq, deadline_ns);
+	for (; rq.key < keys && resp.outcome == OUTCOME_OK; rq.key++) {
+		resp = store__execute(s, &rq, deadline_ns);
 		/* a counter that does not exist has the value 0 */
-		if (a.value == NOTHING && l->object == OBJECT_COUNTER)
-			a.value = 0;
+		if (resp.value == NO_VALUE && l->object == OBJECT_COUNTER)
+			resp.value = 0;
 		/* The caller takes a negative total from the response: @ret cannot hold it. */
-		if (l->object == OBJECT_BANK && a.value < 0)
+		if (l->object == OBJECT_BANK && resp.value < 0)
 			break;
-		if (a.outcome == OUTCOME_OK && a.value != NOTHING && values__add(ret, a.value))
-			response__errno(&a, -EMSGSIZE, true);
+		if (resp.outcome == OUTCOME_OK && resp.value != NO_VALUE &&
+		    values__add(ret, resp.value))
+			response__errno(&resp, -EMSGSIZE, true);
 	}
-	return a;
+	return resp;
 }

@@ -23,7 +23,7 @@ static void record(const struct load_client *c, const struct operation *op)
 	fields__int(o, "intent", (int64_t)op->id);
 	if (op->attempt)
 		fields__int(o, "attempt", op->attempt);
-	if (op->value == NOTHING)
+	if (op->value == NO_VALUE)
 		fields__null(o, "value");
 	else
 		fields__int(o, "value", op->value);
@@ -115,7 +115,7 @@ void operation__done(struct load_client *c, struct operation *op, int64_t due_ns
 void operation__begin(struct load_client *c, struct operation *op, uint64_t id,
 		      int64_t scheduled_ns)
 {
-	*op = (struct operation){.id = id, .scheduled_ns = scheduled_ns, .value = NOTHING};
+	*op = (struct operation){.id = id, .scheduled_ns = scheduled_ns, .value = NO_VALUE};
 	if (c->load->cfg.w.retry.budget > 0)
 		budget__deposit(&c->load->common->budget, c->load->cfg.w.retry.budget);
 }
@@ -131,10 +131,10 @@ bool operation__retry(struct load_client *c, struct operation *op, int64_t *ret_
 {
 	struct load *l = c->load;
 	const struct retry *retry = &l->cfg.w.retry;
-	const struct response *a = &op->response;
+	const struct response *resp = &op->response;
 
-	if (retry->policy == RETRY_NONE || a->outcome == OUTCOME_OK || a->non_retryable ||
-	    !op->invoke_ns || (a->outcome == OUTCOME_UNKNOWN && !op->idempotent))
+	if (retry->policy == RETRY_NONE || resp->outcome == OUTCOME_OK || resp->non_retryable ||
+	    !op->invoke_ns || (resp->outcome == OUTCOME_UNKNOWN && !op->idempotent))
 		return false;
 	if (op->attempt + 1 >= retry->attempts) {
 		count_locked(l, &l->common->stats.exhausted);

@@ -32,7 +32,7 @@
 struct position {
 	uint64_t next;	    /* it has all batches before this one */
 	int64_t until_ns;   /* it has all writes that were acknowledged before this time */
-	int64_t newest;	    /* the newest value that was found, or NOTHING */
+	int64_t newest;	    /* the newest value that was found, or NO_VALUE */
 	int64_t missing_ns; /* when the read began that did not find @missing; 0: none is missing */
 	struct write_batch missing;
 };
@@ -53,15 +53,15 @@ struct replica_reader {
 static bool has(struct replica_reader *r, int64_t value)
 {
 	const struct request rq = {.action = ACTION_FIND, .object = OBJECT_SET, .value = value};
-	struct response a;
+	struct response resp;
 
 	r->failed |= halt__is_set(&r->owner->worker.halt);
 	if (r->failed)
 		return false;
 	r->read_ns = clock__now();
-	a = store__execute(r->store, &rq, r->read_ns + r->load->cfg.w.timeout_ns);
-	r->failed = a.outcome != OUTCOME_OK;
-	return !r->failed && a.found;
+	resp = store__execute(r->store, &rq, r->read_ns + r->load->cfg.w.timeout_ns);
+	r->failed = resp.outcome != OUTCOME_OK;
+	return !r->failed && resp.found;
 }
 
 /* Read batch @i of @instance. If it is missing, it is stored in @p->missing. */
@@ -70,7 +70,7 @@ static bool has_batch(struct replica_reader *r, size_t instance, uint64_t i, str
 	struct write_batch b = ledger__batch(r->load->ledger, instance, i);
 
 	if (has(r, b.value)) {
-		if (b.in_order == b.value || b.in_order == NOTHING || has(r, b.in_order)) {
+		if (b.in_order == b.value || b.in_order == NO_VALUE || has(r, b.in_order)) {
 			p->newest = b.value;
 			return true;
 		}
@@ -218,7 +218,7 @@ static void record(const struct replica_reader *r, int64_t start_ns, int64_t fou
 		fields__int(o, "lacks", behind->missing.value);
 		fields__int(o, "lacked_ns", behind->missing_ns - t0);
 	}
-	if (found != NOTHING)
+	if (found != NO_VALUE)
 		fields__int(o, "found", found);
 	journal__append(l->journal, EVENT_REPLICA, clock__now(), o);
 }
@@ -236,10 +236,10 @@ static bool sample(struct replica_reader *r, bool all)
 	if (r->failed)
 		return false;
 	value = ledger__next_indeterminate(r->load->ledger, &r->indeterminate);
-	if (value != NOTHING && has(r, value))
+	if (value != NO_VALUE && has(r, value))
 		ledger__expect(r->load->ledger, value);
 	else
-		value = NOTHING;
+		value = NO_VALUE;
 	record(r, start, value);
 	return true;
 }
@@ -268,7 +268,7 @@ void *replica__sample(void *worker)
 	if (n > INSTANCES_AT_FULL_RATE)
 		every = every * (int64_t)n / INSTANCES_AT_FULL_RATE;
 	for (size_t i = 0; i < n; i++)
-		positions[i].newest = NOTHING;
+		positions[i].newest = NO_VALUE;
 	r.store = store__open(l->ops, &spec);
 	while (!halt__wait_until(&p->worker.halt, due)) {
 		responded = sample(&r, !responded);

@@ -51,8 +51,8 @@ struct load_client {
 	struct rng rng;		 /* for the delays of its retries */
 	struct store *store;
 	/* The client's view of the objects. */
-	int64_t seen[LOAD_KEYS]; /* last value read or set, NOTHING, or VALUE_UNKNOWN */
-	int64_t held_lock;	 /* value of the lock while it holds it, or NOTHING */
+	int64_t seen[LOAD_KEYS]; /* last value read or set, NO_VALUE, or VALUE_UNKNOWN */
+	int64_t held_lock;	 /* value of the lock while it holds it, or NO_VALUE */
 	int64_t lease_until_ns;	 /* the lease lasts at least until then */
 	int64_t release_ns;	 /* it renews the lease until then */
 	int64_t token;		 /* fencing token of that lock */
@@ -65,7 +65,7 @@ struct load_client {
 struct operation {
 	const char *verb;
 	bool is_read;
-	int64_t value;				    /* NOTHING is recorded as null */
+	int64_t value;				    /* NO_VALUE is recorded as null */
 	int64_t scheduled_ns, invoke_ns, return_ns; /* invoke 0: never sent */
 	uint64_t id;
 	unsigned int attempt;

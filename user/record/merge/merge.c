@@ -885,13 +885,14 @@ static int finish_segment(struct merge *m, struct merge_segment *seg)
  */
 static int queue_next(struct merge *m, struct heap *h, struct merge_segment *seg)
 {
-	int r = segment__next(seg);
+	const int r = segment__next(seg);
 
-	if (r > 0)
-		heap__set(h, (size_t)(seg - m->segments), seg->key);
-	else if (!r)
-		r = finish_segment(m, seg);
-	return r < 0 ? r : 0;
+	if (r < 0)
+		return r;
+	if (!r)
+		return finish_segment(m, seg);
+	heap__set(h, (size_t)(seg - m->segments), seg->key);
+	return 0;
 }
 
 static int second_pass(struct merge *m)

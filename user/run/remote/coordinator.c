@@ -952,8 +952,9 @@ int coordinator__execute(const char *machine, const json_t *argv, json_t **ret, 
 	struct connection *connection = NULL;
 	int r = connection__open(machine, &connection, err);
 
-	if (!r)
-		r = request_output(connection, argv, ret, err);
+	if (r)
+		return err__prefix(err, "%s", machine);
+	r = request_output(connection, argv, ret, err);
 	connection__close(connection, !r);
 	return r ? err__prefix(err, "%s", machine) : 0;
 }

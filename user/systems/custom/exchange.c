@@ -23,14 +23,14 @@
 
 /* --- templates -------------------------------------------------------------------------------- */
 
-/* Expand @template for the current operation. Returns NULL with the error in @a. */
-static char *expand(struct custom_store *s, const char *template, struct response *a)
+/* Expand @template for the current operation. Returns NULL with the error in @resp. */
+static char *expand(struct custom_store *s, const char *template, struct response *resp)
 {
 	struct error err = {0};
 	char *text = request_variables__expand(&s->variables, template, &err);
 
 	if (!text)
-		response__fail(a, OUTCOME_FAIL, CAUSE_OTHER, "%s", err.msg);
+		response__fail(resp, OUTCOME_FAIL, CAUSE_OTHER, "%s", err.msg);
 	return text;
 }
 
@@ -42,24 +42,25 @@ static void free_argv(char **argv)
 }
 
 /*
- * Split a command line into argv, or wrap it in /bin/sh -c. Returns NULL with the error in @a. Free
+ * Split a command line into argv, or wrap it in /bin/sh -c. Returns NULL with the error in @resp. Free
  * the result with free_argv().
  */
-static char **build_argv(struct custom_store *s, const char *command, bool sh, struct response *a)
+static char **build_argv(struct custom_store *s, const char *command, bool sh,
+			 struct response *resp)
 {
 	_cleanup_free_ char **args = NULL;
 	int n = sh ? 3 : argv__split(command, &args);
 	char **argv;
 
 	if (n <= 0) {
-		response__errno(a, -EINVAL, false);
+		response__errno(resp, -EINVAL, false);
 		return NULL;
 	}
 	argv = xcalloc((size_t)n + 1, sizeof(*argv));
 	/* The line is split before it is expanded, because a value may contain a space. */
 	for (int i = 0; i < n; i++) {
 		argv[i] = sh && i < 2 ? xstrdup(i ? "-c" : "/bin/sh")
-				      : expand(s, sh ? command : args[i], a);
+				      : expand(s, sh ? command : args[i], resp);
 		if (!argv[i]) {
 			free_argv(argv);
 			return NULL;
@@ -68,27 +69,28 @@ static char **build_argv(struct custom_store *s, const char *command, bool sh, s
 	return argv;
 }
 
-/* Set @a from the patterns that matched. Returns false if none decided the outcome. */
-static bool classify(const struct match_result *match, struct response *a)
+/* Set @resp from the patterns that matched. Returns false if none decided the outcome. */
+static bool classify(const struct match_result *match, struct response *resp)
 {
 	if (match->error) {
-		response__fail(a, OUTCOME_UNKNOWN, CAUSE_OTHER, "more values than a workload has");
+		response__fail(resp, OUTCOME_UNKNOWN, CAUSE_OTHER,
+			       "more values than a workload has");
 		return true;
 	}
 	if (!match->decided)
 		return false;
 	if (match->by == CUSTOM_OK || match->by == CUSTOM_NONE)
-		a->outcome = OUTCOME_OK;
+		resp->outcome = OUTCOME_OK;
 	else
-		response__error(a, match->by == CUSTOM_FAIL ? OUTCOME_FAIL : OUTCOME_UNKNOWN, "%s",
-				match->line);
-	a->retry_elsewhere = match->by == CUSTOM_FAIL;
+		response__error(resp, match->by == CUSTOM_FAIL ? OUTCOME_FAIL : OUTCOME_UNKNOWN,
+				"%s", match->line);
+	resp->retry_elsewhere = match->by == CUSTOM_FAIL;
 	return true;
 }
 
-static void set_no_match_error(const struct match_result *match, struct response *a)
+static void set_no_match_error(const struct match_result *match, struct response *resp)
 {
-	response__fail(a, OUTCOME_UNKNOWN, CAUSE_WRONG_RESPONSE,
+	response__fail(resp, OUTCOME_UNKNOWN, CAUSE_WRONG_RESPONSE,
 		       "the response matches no pattern: %.80s", match->line);
 }
 
@@ -186,22 +188,22 @@ static bool is_alive(struct custom_store *s)
 	return sock__drain(s->fd >= 0 ? s->fd : s->session.out);
 }
 
-static int send_hello(struct custom_store *s, struct response *a)
+static int send_hello(struct custom_store *s, struct response *resp)
 {
 	const char *template = s->store.spec.custom->hello;
-	_cleanup_free_ char *hello = template ? expand(s, template, a) : NULL;
+	_cleanup_free_ char *hello = template ? expand(s, template, resp) : NULL;
 
-	if (a->outcome != OUTCOME_OK || (hello && !custom__unescape(hello)))
+	if (resp->outcome != OUTCOME_OK || (hello && !custom__unescape(hello)))
 		return -EINVAL;
 	return hello ? transmit(s, hello, NULL) : 0;
 }
 
 /* Wait for the line that matches the pattern `ready`. */
-static int await_ready(struct custom_store *s, struct response *a)
+static int await_ready(struct custom_store *s, struct response *resp)
 {
 	const struct custom_workload *w = s->store.spec.custom;
 	_cleanup_free_ char *ready =
-		w->ready && strstr(w->ready, "${") ? expand(s, w->ready, a) : NULL;
+		w->ready && strstr(w->ready, "${") ? expand(s, w->ready, resp) : NULL;
 	char *patterns[CUSTOM_PATTERNS] = {[CUSTOM_OK] = ready ? ready : w->ready};
 	struct match_result match = {0};
 	struct error err = {0};
@@ -210,7 +212,7 @@ static int await_ready(struct custom_store *s, struct response *a)
 
 	if (!w->ready)
 		return 0;
-	if (a->outcome != OUTCOME_OK)
+	if (resp->outcome != OUTCOME_OK)
 		return -EINVAL;
 	r = matcher__init(&matcher, patterns, &err);
 	if (r)
@@ -218,14 +220,14 @@ static int await_ready(struct custom_store *s, struct response *a)
 	r = read_lines(s, &matcher, &match);
 	matcher__reset(&matcher);
 	if (r && match.line[0])
-		response__error(a, OUTCOME_FAIL, "%s", match.line);
+		response__error(resp, OUTCOME_FAIL, "%s", match.line);
 	return r;
 }
 
-static int begin_session(struct custom_store *s, struct response *a)
+static int begin_session(struct custom_store *s, struct response *resp)
 {
-	char **argv =
-		build_argv(s, s->store.spec.custom->session, s->store.spec.custom->session_sh, a);
+	char **argv = build_argv(s, s->store.spec.custom->session, s->store.spec.custom->session_sh,
+				 resp);
 	int r = argv ? program__start(argv, PROGRAM_STDIN | PROGRAM_STDERR, &s->session) : -EINVAL;
 
 	free_argv(argv);
@@ -233,13 +235,13 @@ static int begin_session(struct custom_store *s, struct response *a)
 	return r;
 }
 
-static int reconnect(struct custom_store *s, struct response *a)
+static int reconnect(struct custom_store *s, struct response *resp)
 {
 	int r = 0;
 
 	custom__close_stream(s);
 	if (s->store.spec.custom->session) {
-		r = begin_session(s, a);
+		r = begin_session(s, resp);
 	} else {
 		s->fd = sock__connect(s->store.spec.ip, s->store.spec.custom->port,
 				      s->store.deadline_ns);
@@ -247,29 +249,29 @@ static int reconnect(struct custom_store *s, struct response *a)
 	}
 	if (r)
 		return r;
-	return send_hello(s, a);
+	return send_hello(s, resp);
 }
 
-static int connect_and_wait(struct custom_store *s, struct response *a)
+static int connect_and_wait(struct custom_store *s, struct response *resp)
 {
 	if (!s->started_ns) {
-		int r = reconnect(s, a);
+		int r = reconnect(s, resp);
 
 		if (r)
 			return r;
 	}
-	return await_ready(s, a);
+	return await_ready(s, resp);
 }
 
 /* Connect if necessary. Nothing has been sent yet, so a failure here is a definite one. */
-static bool ensure_connected(struct custom_store *s, struct response *a)
+static bool ensure_connected(struct custom_store *s, struct response *resp)
 {
 	int r;
 
 	if (!s->started_ns && is_alive(s))
 		return true;
-	a->outcome = OUTCOME_OK;
-	r = connect_and_wait(s, a);
+	resp->outcome = OUTCOME_OK;
+	r = connect_and_wait(s, resp);
 	if (!r) {
 		s->started_ns = 0;
 		return true;
@@ -280,49 +282,49 @@ static bool ensure_connected(struct custom_store *s, struct response *a)
 	 */
 	if (r != -ETIMEDOUT || !s->started_ns || clock__now() - s->started_ns > START_TIMEOUT_NS)
 		custom__close_stream(s);
-	if (a->outcome == OUTCOME_OK)
-		response__errno(a, r, false);
+	if (resp->outcome == OUTCOME_OK)
+		response__errno(resp, r, false);
 	return false;
 }
 
 /* Perform an exchange over the client's session or connection. */
 static void exchange_stream(struct custom_store *s, const char *text, const struct matcher *matcher,
-			    struct match_result *match, struct response *a)
+			    struct match_result *match, struct response *resp)
 {
 	size_t sent = 0;
 	int r;
 
-	if (!ensure_connected(s, a))
+	if (!ensure_connected(s, resp))
 		return;
 	r = transmit(s, text, &sent);
 	if (r) {
 		custom__close_stream(s);
-		return response__errno(a, r, sent > 0);
+		return response__errno(resp, r, sent > 0);
 	}
 	r = read_lines(s, matcher, match);
-	if (!r && classify(match, a))
+	if (!r && classify(match, resp))
 		return;
 	custom__close_stream(s);
 	if (r == -ECONNRESET && match->line[0])
-		response__fail(a, OUTCOME_UNKNOWN, CAUSE_CONNECTION, "%s", match->line);
+		response__fail(resp, OUTCOME_UNKNOWN, CAUSE_CONNECTION, "%s", match->line);
 	else if (r == -ETIMEDOUT && match->line[0])
-		set_no_match_error(match, a);
+		set_no_match_error(match, resp);
 	else
-		response__errno(a, r, sent > 0);
+		response__errno(resp, r, sent > 0);
 }
 
 /* --- exchanges -------------------------------------------------------------------------------- */
 
-static void set_status_error(int status, const struct match_result *match, struct response *a)
+static void set_status_error(int status, const struct match_result *match, struct response *resp)
 {
 	if (WIFSIGNALED(status))
-		response__fail(a, OUTCOME_UNKNOWN, CAUSE_OTHER,
+		response__fail(resp, OUTCOME_UNKNOWN, CAUSE_OTHER,
 			       "the command was killed by signal %d", WTERMSIG(status));
 	else if (WEXITSTATUS(status))
-		response__error(a, OUTCOME_UNKNOWN, "exit status %d%s%.90s", WEXITSTATUS(status),
+		response__error(resp, OUTCOME_UNKNOWN, "exit status %d%s%.90s", WEXITSTATUS(status),
 				*match->line ? ": " : "", match->line);
 	else
-		set_no_match_error(match, a);
+		set_no_match_error(match, resp);
 }
 
 static void keep_response(struct match_result *match, int status, const char *text, size_t len)
@@ -335,20 +337,20 @@ static void keep_response(struct match_result *match, int status, const char *te
 
 /* @status is the wait status of the command that has printed @text. */
 static void classify_output(const struct matcher *matcher, int status, const char *text, size_t len,
-			    struct match_result *match, struct response *a)
+			    struct match_result *match, struct response *resp)
 {
 	if (WIFEXITED(status))
 		keep_response(match, WEXITSTATUS(status), text, len);
 	matcher__match_all(matcher, text, len, match);
 	/* Its output says `ok`, but its exit status is an error: the outcome is unknown. */
 	if (status && match->decided && match->by >= CUSTOM_NONE && !match->error)
-		return set_status_error(status, match, a);
-	if (classify(match, a))
+		return set_status_error(status, match, resp);
+	if (classify(match, resp))
 		return;
 	if (!status && !matcher->v[CUSTOM_OK])
-		a->outcome = OUTCOME_OK;
+		resp->outcome = OUTCOME_OK;
 	else
-		set_status_error(status, match, a);
+		set_status_error(status, match, resp);
 }
 
 static bool reads_output(const struct matcher *matcher)
@@ -361,9 +363,9 @@ static bool reads_output(const struct matcher *matcher)
 
 static void exchange_command(struct custom_store *s, const struct custom_exchange *x,
 			     const struct matcher *matcher, struct match_result *match,
-			     struct response *a)
+			     struct response *resp)
 {
-	char **argv = build_argv(s, x->text, x->sh, a);
+	char **argv = build_argv(s, x->text, x->sh, resp);
 	struct program p = PROGRAM_NONE;
 	_cleanup_free_ char *text = NULL;
 	size_t len = 0;
@@ -374,7 +376,7 @@ static void exchange_command(struct custom_store *s, const struct custom_exchang
 	r = program__start(argv, PROGRAM_STDERR, &p);
 	free_argv(argv);
 	if (r)
-		return response__errno(a, r, false);
+		return response__errno(resp, r, false);
 	text = xmalloc(RESPONSE_MAX);
 	r = program__collect(&p, s->store.deadline_ns, text, RESPONSE_MAX, &len);
 	status = program__kill(&p);
@@ -382,13 +384,13 @@ static void exchange_command(struct custom_store *s, const struct custom_exchang
 	if (!r && len == RESPONSE_MAX - 1 && (x->comparison || reads_output(matcher)))
 		r = -EMSGSIZE;
 	if (r)
-		return response__errno(a, r, true);
-	classify_output(matcher, status, text, len, match, a);
+		return response__errno(resp, r, true);
+	classify_output(matcher, status, text, len, match, resp);
 }
 
 /* The agent has run a command in the pod, or read an object and given the result a status. */
 static void exchange_agent(struct custom_store *s, const struct matcher *matcher,
-			   struct match_result *match, struct response *a)
+			   struct match_result *match, struct response *resp)
 {
 	_cleanup_free_ struct agent_response *r = xcalloc(1, sizeof(*r) + 1); /* with a NUL */
 	const ssize_t len = agent_link__request(s->fd, (uint32_t)s->variables.operation,
@@ -396,18 +398,18 @@ static void exchange_agent(struct custom_store *s, const struct matcher *matcher
 	char *text = (char *)r + offsetof(struct agent_response, text);
 
 	if (len == -ETIMEDOUT)
-		return response__errno(a, -ETIMEDOUT, true);
+		return response__errno(resp, -ETIMEDOUT, true);
 	if (len < 0)
-		return response__fail(a, OUTCOME_UNKNOWN, CAUSE_OTHER, "the agent: %s",
+		return response__fail(resp, OUTCOME_UNKNOWN, CAUSE_OTHER, "the agent: %s",
 				      strerror((int)-len));
 	text[len] = '\0';
 	if (r->status < 0)
-		return response__fail(a, OUTCOME_UNKNOWN, CAUSE_OTHER, "%s", text);
-	classify_output(matcher, W_EXITCODE(r->status & 0xff, 0), text, (size_t)len, match, a);
+		return response__fail(resp, OUTCOME_UNKNOWN, CAUSE_OTHER, "%s", text);
+	classify_output(matcher, W_EXITCODE(r->status & 0xff, 0), text, (size_t)len, match, resp);
 }
 
 /* Quotes the start of the body on one line, since the last line of JSON or HTML says nothing. */
-static void set_http_error(const struct http *h, enum cause cause, struct response *a)
+static void set_http_error(const struct http *h, enum cause cause, struct response *resp)
 {
 	char start[91];
 	size_t n = 0;
@@ -418,16 +420,16 @@ static void set_http_error(const struct http *h, enum cause cause, struct respon
 		else if (n && start[n - 1] != ' ')
 			start[n++] = ' ';
 	n -= n && start[n - 1] == ' ';
-	response__fail(a, OUTCOME_UNKNOWN, cause, "HTTP %ld%s%.*s", h->status, n ? ": " : "",
+	response__fail(resp, OUTCOME_UNKNOWN, cause, "HTTP %ld%s%.*s", h->status, n ? ": " : "",
 		       (int)n, start);
 }
 
 static void exchange_http(struct custom_store *s, const struct custom_exchange *x,
 			  const struct matcher *matcher, struct match_result *match,
-			  struct response *a)
+			  struct response *resp)
 {
-	_cleanup_free_ char *url = expand(s, x->text, a);
-	_cleanup_free_ char *body = x->body ? expand(s, x->body, a) : NULL;
+	_cleanup_free_ char *url = expand(s, x->text, resp);
+	_cleanup_free_ char *body = x->body ? expand(s, x->body, resp) : NULL;
 	struct http_request rq = {
 		.url = url, .method = x->method, .body = body, .options = &x->http};
 	struct error err = {0};
@@ -437,8 +439,8 @@ static void exchange_http(struct custom_store *s, const struct custom_exchange *
 
 	rq.headers = http__headers(&x->http, x->method, body, &s->variables, &err);
 	if (!rq.headers)
-		response__fail(a, OUTCOME_FAIL, CAUSE_OTHER, "%s", err.msg);
-	if (a->outcome == OUTCOME_OK) {
+		response__fail(resp, OUTCOME_FAIL, CAUSE_OTHER, "%s", err.msg);
+	if (resp->outcome == OUTCOME_OK) {
 		if (!s->has_http)
 			http__init(h, RESPONSE_MAX);
 		s->has_http = true;
@@ -447,18 +449,18 @@ static void exchange_http(struct custom_store *s, const struct custom_exchange *
 		if (!r && h->truncated)
 			r = -EMSGSIZE;
 		if (r)
-			response__errno(a, r, h->sent);
+			response__errno(resp, r, h->sent);
 	}
 	curl_slist_free_all(rq.headers);
-	if (a->outcome != OUTCOME_OK)
+	if (resp->outcome != OUTCOME_OK)
 		return;
 	keep_response(match, (int)h->status, h->body, h->len);
 	expected = x->has_statuses ? statuses__has(&x->statuses, h->status) : h->status / 100 == 2;
 	matcher__match_http(matcher, (int)h->status, expected, h->body, h->len, match);
-	if ((expected || !x->has_statuses) && classify(match, a))
+	if ((expected || !x->has_statuses) && classify(match, resp))
 		return;
 	if (matcher->v[CUSTOM_OK] || !expected)
-		set_http_error(h, expected ? CAUSE_WRONG_RESPONSE : CAUSE_ERROR_RESPONSE, a);
+		set_http_error(h, expected ? CAUSE_WRONG_RESPONSE : CAUSE_ERROR_RESPONSE, resp);
 }
 
 /* Prefers IPv4, on which more servers listen. */
@@ -478,13 +480,14 @@ static bool resolve(const char *host, char *ret_ip, size_t size)
 }
 
 /* Each row must match the pattern `ok`. A result without rows must match it as an empty line. */
-static void match_rows(const struct matcher *matcher, const struct text *rows, struct response *a)
+static void match_rows(const struct matcher *matcher, const struct text *rows,
+		       struct response *resp)
 {
 	struct match_result empty = {0};
 
 	matcher__match_line(matcher, "", 0, &empty);
 	if (!rows->n && !empty.decided)
-		response__fail(a, OUTCOME_UNKNOWN, CAUSE_WRONG_RESPONSE,
+		response__fail(resp, OUTCOME_UNKNOWN, CAUSE_WRONG_RESPONSE,
 			       "the query returned no row");
 	for (size_t at = 0, n; at < rows->n; at += n + 1) {
 		struct match_result row = {0};
@@ -492,7 +495,7 @@ static void match_rows(const struct matcher *matcher, const struct text *rows, s
 		n = strcspn(rows->v + at, "\n");
 		matcher__match_line(matcher, rows->v + at, n, &row);
 		if (!row.decided)
-			return response__fail(a, OUTCOME_UNKNOWN, CAUSE_WRONG_RESPONSE,
+			return response__fail(resp, OUTCOME_UNKNOWN, CAUSE_WRONG_RESPONSE,
 					      "a row does not match `ok`: %.80s",
 					      n ? row.line : "NULL or empty");
 	}
@@ -501,11 +504,11 @@ static void match_rows(const struct matcher *matcher, const struct text *rows, s
 /* Each query has a connection of its own, so it finds a server that has moved. */
 static void exchange_sql(struct custom_store *s, const struct custom_exchange *x,
 			 const struct matcher *matcher, struct match_result *match,
-			 struct response *a)
+			 struct response *resp)
 {
 	const struct store_ops *ops = system__find(x->sql.system)->store;
-	_cleanup_free_ char *host = expand(s, x->sql.host ?: "${ip}", a),
-			    *query = expand(s, x->text, a);
+	_cleanup_free_ char *host = expand(s, x->sql.host ?: "${ip}", resp),
+			    *query = expand(s, x->text, resp);
 	_cleanup_(cleanup_text) struct text rows = {0};
 	struct sql_result result = {.rows = &rows};
 	char ip[NI_MAXHOST];
@@ -514,7 +517,7 @@ static void exchange_sql(struct custom_store *s, const struct custom_exchange *x
 	if (!host || !query)
 		return;
 	if (!resolve(host, ip, sizeof(ip)))
-		return response__fail(a, OUTCOME_FAIL, CAUSE_CONNECTION,
+		return response__fail(resp, OUTCOME_FAIL, CAUSE_CONNECTION,
 				      "the name %.64s does not resolve", host);
 	sql = (struct sql_store *)store__open(ops,
 					      &(struct store_spec){.ip = ip,
@@ -523,16 +526,16 @@ static void exchange_sql(struct custom_store *s, const struct custom_exchange *x
 								   .login = &x->sql.login,
 								   .tls = &x->http.tls});
 	sql->store.deadline_ns = s->store.deadline_ns;
-	sql->run(sql, query, &result, a);
+	sql->run(sql, query, &result, resp);
 	store__close(&sql->store);
-	if (a->outcome != OUTCOME_OK)
+	if (resp->outcome != OUTCOME_OK)
 		return;
 	if (result.columns > 1)
-		return response__fail(a, OUTCOME_FAIL, CAUSE_OTHER,
+		return response__fail(resp, OUTCOME_FAIL, CAUSE_OTHER,
 				      "the query returns %u columns; expected one", result.columns);
 	keep_response(match, 0, rows.v ?: "", rows.n);
 	if (matcher->v[CUSTOM_OK])
-		match_rows(matcher, &rows, a);
+		match_rows(matcher, &rows, resp);
 }
 
 static void cleanup_patterns(char *(*patterns)[CUSTOM_PATTERNS])
@@ -542,7 +545,7 @@ static void cleanup_patterns(char *(*patterns)[CUSTOM_PATTERNS])
 }
 
 static int compile_patterns(struct custom_store *s, const struct custom_exchange *x,
-			    struct matcher *matcher, struct response *a)
+			    struct matcher *matcher, struct response *resp)
 {
 	char *patterns[CUSTOM_PATTERNS] = {0};
 	_cleanup_(cleanup_patterns) char *own[CUSTOM_PATTERNS] = {0};
@@ -553,36 +556,36 @@ static int compile_patterns(struct custom_store *s, const struct custom_exchange
 		patterns[i] = x->patterns[i];
 		if (!patterns[i] || !strstr(patterns[i], "${"))
 			continue;
-		patterns[i] = own[i] = expand(s, x->patterns[i], a);
+		patterns[i] = own[i] = expand(s, x->patterns[i], resp);
 		if (!own[i])
 			return -EINVAL;
 	}
 	r = matcher__init(matcher, patterns, &err);
 	if (r)
-		response__fail(a, OUTCOME_FAIL, CAUSE_OTHER, "%s", err.msg);
+		response__fail(resp, OUTCOME_FAIL, CAUSE_OTHER, "%s", err.msg);
 	return r;
 }
 
 void custom__exchange(struct custom_store *s, const struct custom_exchange *x,
-		      struct match_result *match, struct response *a)
+		      struct match_result *match, struct response *resp)
 {
 	_cleanup_free_ char *text = NULL;
 	struct matcher matcher;
 
-	if (compile_patterns(s, x, &matcher, a))
+	if (compile_patterns(s, x, &matcher, resp))
 		return;
 	if (x->via == VIA_COMMAND) {
-		exchange_command(s, x, &matcher, match, a);
+		exchange_command(s, x, &matcher, match, resp);
 	} else if (x->via == VIA_HTTP) {
-		exchange_http(s, x, &matcher, match, a);
+		exchange_http(s, x, &matcher, match, resp);
 	} else if (x->via == VIA_SQL) {
-		exchange_sql(s, x, &matcher, match, a);
+		exchange_sql(s, x, &matcher, match, resp);
 	} else if (!s->store.spec.custom) {
-		exchange_agent(s, &matcher, match, a);
+		exchange_agent(s, &matcher, match, resp);
 	} else {
-		text = expand(s, x->text, a);
+		text = expand(s, x->text, resp);
 		if (text && custom__unescape(text))
-			exchange_stream(s, text, &matcher, match, a);
+			exchange_stream(s, text, &matcher, match, resp);
 	}
 	matcher__reset(&matcher);
 }

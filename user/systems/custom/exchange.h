@@ -23,11 +23,11 @@ struct custom_store {
 };
 
 /*
- * Perform one exchange before the deadline of the store. @a->outcome is OK if `ok` or `none`
- * matched, or if no pattern is required; otherwise @a holds the error.
+ * Perform one exchange before the deadline of the store. @resp->outcome is OK if `ok` or `none`
+ * matched, or if no pattern is required; otherwise @resp holds the error.
  */
 void custom__exchange(struct custom_store *s, const struct custom_exchange *x,
-		      struct match_result *match, struct response *a);
+		      struct match_result *match, struct response *resp);
 
 /* Close the client's persistent session or connection. */
 void custom__close_stream(struct custom_store *s);

@@ -51,9 +51,9 @@ static void custom_open(void *store)
 	};
 }
 
-/* Set the template variables for @rq, and return its exchange, or NULL with the error in @a. */
+/* Set the template variables for @rq, and return its exchange, or NULL with the error in @resp. */
 static const struct custom_exchange *prepare(struct custom_store *s, const struct request *rq,
-					     const char *verb, struct response *a)
+					     const char *verb, struct response *resp)
 {
 	const char *check = object_names[s->store.spec.object];
 	const struct custom_exchange *x = NULL;
@@ -67,11 +67,11 @@ static const struct custom_exchange *prepare(struct custom_store *s, const struc
 	s->variables.operation = s->store.spec.client < 0 ? s->variables.operation + 1 : rq->id;
 	if (s->store.spec.unchecked)
 		return custom__request(s->store.spec.custom);
-	if (!strcmp(verb, "cas") && rq->expect == NOTHING)
+	if (!strcmp(verb, "cas") && rq->expect == NO_VALUE)
 		x = custom__find(s->store.spec.custom, check, "create");
 	x = x ? x : custom__find(s->store.spec.custom, check, verb);
 	if (!x)
-		response__fail(a, OUTCOME_FAIL, CAUSE_OTHER, "the system has no %s of %s", verb,
+		response__fail(resp, OUTCOME_FAIL, CAUSE_OTHER, "the system has no %s of %s", verb,
 			       check);
 	return x;
 }
@@ -83,76 +83,78 @@ static bool extracts_value(const struct custom_exchange *x)
 	       (x->patterns[CUSTOM_OK] && strchr(x->patterns[CUSTOM_OK], '('));
 }
 
-static void custom_execute(void *store, const struct request *rq, struct response *a)
+static void custom_execute(void *store, const struct request *rq, struct response *resp)
 {
-	const struct custom_exchange *x = prepare(store, rq, action_names[rq->action], a);
+	const struct custom_exchange *x = prepare(store, rq, action_names[rq->action], resp);
 	struct match_result match = {.sums = rq->object == OBJECT_BANK &&
 					     rq->action == ACTION_READ};
 	bool none, reads;
 
 	if (!x)
 		return;
-	custom__exchange(store, x, &match, a);
-	if (a->outcome != OUTCOME_OK || ((struct store *)store)->spec.unchecked)
+	custom__exchange(store, x, &match, resp);
+	if (resp->outcome != OUTCOME_OK || ((struct store *)store)->spec.unchecked)
 		return;
 	none = match.decided && match.by == CUSTOM_NONE;
 	reads = rq->action == ACTION_READ || rq->action == ACTION_POP || rq->action == ACTION_FIND;
 	if (none && !reads) {
-		response__non_retryable(a, match.line);
-		a->non_retryable = rq->action != ACTION_ADD;
+		response__non_retryable(resp, match.line);
+		resp->non_retryable = rq->action != ACTION_ADD;
 		if (rq->object == OBJECT_LOCK || rq->object == OBJECT_BANK ||
 		    rq->object == OBJECT_CAS)
-			a->cause = CAUSE_CONFLICT;
+			resp->cause = CAUSE_CONFLICT;
 	} else if (rq->object == OBJECT_SET) {
-		a->found = !none &&
-			   (!extracts_value(x) || (match.has_value && match.value == rq->value));
+		resp->found = !none &&
+			      (!extracts_value(x) || (match.has_value && match.value == rq->value));
 	} else if (!none && extracts_value(x) && match.bad_value &&
 		   (match.sums || !match.has_value)) {
-		response__fail(a, OUTCOME_UNKNOWN,
+		response__fail(resp, OUTCOME_UNKNOWN,
 			       rq->action == ACTION_READ ? CAUSE_INVALID_VALUE
 							 : CAUSE_WRONG_RESPONSE,
 			       "its value is not a number: %.80s", match.line);
 	} else if (!none && match.has_value) {
-		a->value = a->token = match.value;
-		a->found = true;
+		resp->value = resp->token = match.value;
+		resp->found = true;
 	} else if (rq->action == ACTION_ACQUIRE) {
-		response__fail(a, OUTCOME_UNKNOWN, CAUSE_WRONG_RESPONSE, "no fencing token: %.80s",
-			       match.line);
+		response__fail(resp, OUTCOME_UNKNOWN, CAUSE_WRONG_RESPONSE,
+			       "no fencing token: %.80s", match.line);
 	}
 }
 
 /* Read all values of a queue by popping them. */
-static void drain(struct custom_store *s, struct values *ret, struct response *a)
+static void drain(struct custom_store *s, struct values *ret, struct response *resp)
 {
-	const struct request rq = {
-		.action = ACTION_POP, .object = OBJECT_QUEUE, .value = NOTHING, .expect = NOTHING};
+	const struct request rq = {.action = ACTION_POP,
+				   .object = OBJECT_QUEUE,
+				   .value = NO_VALUE,
+				   .expect = NO_VALUE};
 
 	for (;;) {
 		size_t before = ret->n;
 
-		a->value = NOTHING;
-		custom_execute(s, &rq, a);
-		if (a->outcome != OUTCOME_OK || a->value == NOTHING)
+		resp->value = NO_VALUE;
+		custom_execute(s, &rq, resp);
+		if (resp->outcome != OUTCOME_OK || resp->value == NO_VALUE)
 			return;
-		if (values__add(ret, a->value))
-			return response__errno(a, -EMSGSIZE, false);
+		if (values__add(ret, resp->value))
+			return response__errno(resp, -EMSGSIZE, false);
 		s->store.deadline_ns =
 			values__deadline(ret, before, s->store.deadline_ns, clock__now());
 	}
 }
 
-static void custom_list(void *store, struct values *ret, struct response *a)
+static void custom_list(void *store, struct values *ret, struct response *resp)
 {
-	const struct request rq = {.value = NOTHING, .expect = NOTHING};
+	const struct request rq = {.value = NO_VALUE, .expect = NO_VALUE};
 	struct custom_store *s = store;
 	struct match_result match = {.all = ret};
 	const struct custom_exchange *x;
 
 	if (s->store.spec.object == OBJECT_QUEUE && custom__drains(s->store.spec.custom))
-		return drain(s, ret, a);
-	x = prepare(s, &rq, "list", a);
+		return drain(s, ret, resp);
+	x = prepare(s, &rq, "list", resp);
 	if (x)
-		custom__exchange(s, x, &match, a);
+		custom__exchange(s, x, &match, resp);
 }
 
 /* --- setup ------------------------------------------------------------------------------------ */

@@ -148,10 +148,10 @@ int consul__lock_index(const json_t *o, const char *key, int64_t *ret)
 
 /*
  * Send a request to /v1/@path. Returns true for a complete response, whatever its status, or false
- * with the error in @a.
+ * with the error in @resp.
  */
 static bool exchange(struct consul *s, const char *method, const char *path, const char *body,
-		     struct response *a)
+		     struct response *resp)
 {
 	char url[PATH_MAX_SIZE + 96];
 	struct http_request rq = {
@@ -163,7 +163,7 @@ static bool exchange(struct consul *s, const char *method, const char *path, con
 	if (!r && s->http.truncated)
 		r = -EMSGSIZE;
 	if (r)
-		response__errno(a, r, s->http.sent);
+		response__errno(resp, r, s->http.sent);
 	return !r;
 }
 
@@ -174,73 +174,73 @@ static json_t *parse(const struct consul *s)
 				     : NULL;
 }
 
-/* Set @a to the error in the last response. */
-static void set_error(const struct consul *s, struct response *a)
+/* Set @resp to the error in the last response. */
+static void set_error(const struct consul *s, struct response *resp)
 {
 	enum outcome outcome = consul__outcome(s->http.status, s->http.body, s->http.len);
 	int len = (int)strcspn(s->http.body, "\r\n");
 
 	if (s->http.status == 200)
-		return response__errno(a, -EPROTO, true);
-	response__error(a, outcome, "HTTP status %ld%s%.*s", s->http.status, len ? ": " : "", len,
-			s->http.body);
+		return response__errno(resp, -EPROTO, true);
+	response__error(resp, outcome, "HTTP status %ld%s%.*s", s->http.status, len ? ": " : "",
+			len, s->http.body);
 }
 
 /*
  * Write a key. Consul responds with true or false; false fails the operation with the message @why.
  */
 static void put(struct consul *s, const char *path, const char *body, const char *why,
-		struct response *a)
+		struct response *resp)
 {
 	json_auto_t *o = NULL;
 
-	if (!exchange(s, "PUT", path, body, a))
+	if (!exchange(s, "PUT", path, body, resp))
 		return;
 	o = parse(s);
 	if (json_is_false(o))
-		response__non_retryable(a, why);
+		response__non_retryable(resp, why);
 	else if (!json_is_true(o))
-		set_error(s, a);
+		set_error(s, resp);
 }
 
 /*
  * GET @path into @ret_list, which is NULL if the key does not exist. A 404 means that only if it
  * has the index header, and so comes from Consul's store.
  */
-static bool get(struct consul *s, const char *path, json_t **ret_list, struct response *a)
+static bool get(struct consul *s, const char *path, json_t **ret_list, struct response *resp)
 {
 	bool from_store;
 
-	if (!exchange(s, "GET", path, NULL, a))
+	if (!exchange(s, "GET", path, NULL, resp))
 		return false;
 	from_store = http__has_header(&s->http, "X-Consul-Index");
 	*ret_list = from_store ? parse(s) : NULL;
 	if (*ret_list || (from_store && s->http.status == 404))
 		return true;
-	set_error(s, a);
+	set_error(s, resp);
 	return false;
 }
 
-/* Read a key. Returns false with the error in @a. */
+/* Read a key. Returns false with the error in @resp. */
 static bool read_key(struct consul *s, const char *key, struct consul_entry *ret,
-		     struct response *a)
+		     struct response *resp)
 {
 	json_auto_t *list = NULL;
 	char path[PATH_MAX_SIZE];
 	int r = 0;
 
 	snprintf(path, sizeof(path), "kv/%s%s", key, s->read_query);
-	if (!get(s, path, &list, a))
+	if (!get(s, path, &list, resp))
 		return false;
-	*ret = (struct consul_entry){.value = NOTHING};
+	*ret = (struct consul_entry){.value = NO_VALUE};
 	if (list)
 		r = consul__entry(list, key, ret);
 	if (r)
-		response__errno(a, r, true);
+		response__errno(resp, r, true);
 	return !r;
 }
 
-static void consul_list(void *store, struct values *ret, struct response *a)
+static void consul_list(void *store, struct values *ret, struct response *resp)
 {
 	struct consul *s = store;
 	json_auto_t *list = NULL;
@@ -248,39 +248,40 @@ static void consul_list(void *store, struct values *ret, struct response *a)
 	int r = 0;
 
 	snprintf(path, sizeof(path), "kv/%s?keys&consistent", s->prefix);
-	if (get(s, path, &list, a) && list)
+	if (get(s, path, &list, resp) && list)
 		r = consul__keys(list, s->prefix, ret);
 	if (r)
-		response__errno(a, r, true);
+		response__errno(resp, r, true);
 }
 
 /* Perform a compare-and-set or an increment. */
-static void change(struct consul *s, const char *key, const struct request *rq, struct response *a)
+static void change(struct consul *s, const char *key, const struct request *rq,
+		   struct response *resp)
 {
 	char path[PATH_MAX_SIZE], text[24];
 	struct consul_entry e;
 
-	if (!read_key(s, key, &e, a)) {
+	if (!read_key(s, key, &e, resp)) {
 		/* Only a read has failed: nothing was changed. */
-		a->outcome = OUTCOME_FAIL;
+		resp->outcome = OUTCOME_FAIL;
 		return;
 	}
 	if (rq->action == ACTION_CAS && e.value != rq->expect)
-		return response__conflict(a, REFUSED_CAS_MISMATCH);
+		return response__conflict(resp, REFUSED_CAS_MISMATCH);
 	if (rq->action == ACTION_CAS)
-		a->value = rq->value;
+		resp->value = rq->value;
 	else
-		a->value = e.exists ? e.value + 1 : 1;
+		resp->value = e.exists ? e.value + 1 : 1;
 	/* Index 0: only if the key still does not exist. */
 	snprintf(path, sizeof(path), "kv/%s?cas=%" PRIu64, key, e.index);
-	snprintf(text, sizeof(text), "%" PRId64, a->value);
-	put(s, path, text, "another client changed the key concurrently", a);
+	snprintf(text, sizeof(text), "%" PRId64, resp->value);
+	put(s, path, text, "another client changed the key concurrently", resp);
 }
 
 /* --- locks ------------------------------------------------------------------------------------ */
 
 /* No other client can see a session, so a failure to create one is a definite failure. */
-static bool create_session(struct consul *s, int64_t lease_ns, struct response *a)
+static bool create_session(struct consul *s, int64_t lease_ns, struct response *resp)
 {
 	json_auto_t *o = NULL;
 	char body[192];
@@ -289,13 +290,13 @@ static bool create_session(struct consul *s, int64_t lease_ns, struct response *
 		 "{\"Name\":\"chaos\",\"TTL\":\"%llds\",\"Behavior\":\"release\","
 		 "\"LockDelay\":\"" LOCK_DELAY "\",\"Checks\":[],\"NodeChecks\":[]}",
 		 lease_ns / NS_PER_S);
-	if (exchange(s, "PUT", "session/create", body, a)) {
+	if (exchange(s, "PUT", "session/create", body, resp)) {
 		o = parse(s);
 		if (!consul__session(o, s->session, sizeof(s->session)))
 			return true;
-		set_error(s, a);
+		set_error(s, resp);
 	}
-	a->outcome = OUTCOME_FAIL;
+	resp->outcome = OUTCOME_FAIL;
 	return false;
 }
 
@@ -311,60 +312,60 @@ static void destroy_session(struct consul *s)
 }
 
 /* The lock is acquired in a transaction, because only that response has the LockIndex. */
-static void acquire(struct consul *s, const char *key, int64_t lease_ns, struct response *a)
+static void acquire(struct consul *s, const char *key, int64_t lease_ns, struct response *resp)
 {
 	char body[KEY_MAX + SESSION_MAX + 192];
 
 	s->session[0] = '\0';
-	if (!create_session(s, lease_ns, a))
+	if (!create_session(s, lease_ns, resp))
 		return;
 	snprintf(body, sizeof(body),
 		 "[{\"KV\":{\"Verb\":\"lock\",\"Key\":\"%s\",\"Value\":\"\",\"Session\":\"%s\"}}]",
 		 key, s->session);
-	if (exchange(s, "PUT", "txn", body, a)) {
+	if (exchange(s, "PUT", "txn", body, resp)) {
 		json_auto_t *o = parse(s);
 
 		if (s->http.status == 409)
-			response__conflict(a, REFUSED_LOCK_HELD);
-		else if (consul__lock_index(o, key, &a->token))
-			set_error(s, a);
+			response__conflict(resp, REFUSED_LOCK_HELD);
+		else if (consul__lock_index(o, key, &resp->token))
+			set_error(s, resp);
 	}
-	if (a->outcome == OUTCOME_FAIL)
+	if (resp->outcome == OUTCOME_FAIL)
 		destroy_session(s);
 }
 
 /* The status 404 means that the session was invalidated, which has released its lock. */
-static void renew(struct consul *s, struct response *a)
+static void renew(struct consul *s, struct response *resp)
 {
 	json_auto_t *sessions = NULL;
 	char path[128];
 
 	snprintf(path, sizeof(path), "session/renew/%s", s->session);
-	if (!exchange(s, "PUT", path, NULL, a))
+	if (!exchange(s, "PUT", path, NULL, resp))
 		return;
 	sessions = parse(s);
 	if (s->http.status == 404)
-		response__conflict(a, REFUSED_LOCK_LOST);
+		response__conflict(resp, REFUSED_LOCK_LOST);
 	else if (!json_array_size(sessions))
-		set_error(s, a);
+		set_error(s, resp);
 }
 
-static void release(struct consul *s, const char *key, struct response *a)
+static void release(struct consul *s, const char *key, struct response *resp)
 {
 	static const char gone[] = "the lock was no longer held by this client";
 	char path[PATH_MAX_SIZE];
 
 	if (!s->session[0])
-		return response__non_retryable(a, gone);
+		return response__non_retryable(resp, gone);
 	snprintf(path, sizeof(path), "kv/%s?release=%s", key, s->session);
-	put(s, path, "", gone, a);
-	if (a->outcome != OUTCOME_UNKNOWN)
+	put(s, path, "", gone, resp);
+	if (resp->outcome != OUTCOME_UNKNOWN)
 		destroy_session(s);
 }
 
 /* --- the store -------------------------------------------------------------------------------- */
 
-static void consul_execute(void *store, const struct request *rq, struct response *a)
+static void consul_execute(void *store, const struct request *rq, struct response *resp)
 {
 	char key[KEY_MAX], path[PATH_MAX_SIZE], text[24];
 	struct consul *s = store;
@@ -373,20 +374,20 @@ static void consul_execute(void *store, const struct request *rq, struct respons
 	snprintf(key, sizeof(key), "%s%" PRId64, s->prefix,
 		 rq->object == OBJECT_SET ? rq->value : rq->key);
 	if (rq->action == ACTION_CAS || rq->action == ACTION_INC) {
-		change(s, key, rq, a);
+		change(s, key, rq, resp);
 	} else if (rq->action == ACTION_ACQUIRE) {
-		acquire(s, key, rq->lease_ns, a);
+		acquire(s, key, rq->lease_ns, resp);
 	} else if (rq->action == ACTION_RENEW) {
-		renew(s, a);
+		renew(s, resp);
 	} else if (rq->action == ACTION_RELEASE) {
-		release(s, key, a);
+		release(s, key, resp);
 	} else if (rq->action == ACTION_ADD || rq->action == ACTION_WRITE) {
 		snprintf(path, sizeof(path), "kv/%s", key);
 		snprintf(text, sizeof(text), "%" PRId64, rq->value);
-		put(s, path, text, "the write was refused", a);
-	} else if (read_key(s, key, &e, a)) {
-		a->found = e.exists;
-		a->value = e.value;
+		put(s, path, text, "the write was refused", resp);
+	} else if (read_key(s, key, &e, resp)) {
+		resp->found = e.exists;
+		resp->value = e.value;
 	}
 }
 

@@ -48,7 +48,7 @@ int etcd__event(const json_t *event, struct log_message *ret)
 	*ret = (struct log_message){.offset = (int64_t)revision};
 	/* A deletion has no value. */
 	if (!value__decode(json_object_get(kv, "value"), &ret->value))
-		ret->value = NOTHING;
+		ret->value = NO_VALUE;
 	return 0;
 }
 
@@ -93,7 +93,7 @@ static void set_events(struct etcd_watch *w, json_t *events)
 }
 
 /* Read the next page of the keys whose revisions were compacted, ordered by revision. */
-static void read_compacted(struct etcd_watch *w, struct response *a)
+static void read_compacted(struct etcd_watch *w, struct response *resp)
 {
 	json_auto_t *o = NULL;
 	int r = connect_again(w);
@@ -104,79 +104,81 @@ static void read_compacted(struct etcd_watch *w, struct response *a)
 		 "\",\"sort_target\":\"MOD\",\"sort_order\":\"ASCEND\",\"limit\":%d}",
 		 w->range, w->next_revision, w->compacted - 1, PAGE);
 	snprintf(url, sizeof(url), "%s/v3/kv/range", w->base);
-	if (!r)
-		r = http__request(&w->http, url, w->request, w->store.deadline_ns);
 	if (r)
-		return response__errno(a, r, false);
+		return response__errno(resp, r, false);
+	r = http__request(&w->http, url, w->request, w->store.deadline_ns);
+	if (r)
+		return response__errno(resp, r, false);
 	if (w->http.status != 200)
-		return etcd__error(w->http.status, w->http.body, w->http.len, a);
+		return etcd__error(w->http.status, w->http.body, w->http.len, resp);
 	o = json_loadb(w->http.body, w->http.len, 0, NULL);
 	if (!json_object_get(o, "header"))
-		return response__errno(a, -EPROTO, false);
+		return response__errno(resp, -EPROTO, false);
 	set_events(w, json_object_get(o, "kvs"));
 	if (!json_array_size(w->events))
 		w->next_revision = w->compacted;
 }
 
-/* Set @a if @o, a response, ends the watch. */
-static void check_response(struct etcd_watch *w, const json_t *o, struct response *a)
+/* Set @resp if @o, a response, ends the watch. */
+static void check_response(struct etcd_watch *w, const json_t *o, struct response *resp)
 {
 	const json_t *result = json_object_get(o, "result"), *error = json_object_get(o, "error");
 	uint64_t compacted = 0;
 
 	if (!result || http__u64(result, "compact_revision", &compacted)) {
-		response__error(a, OUTCOME_FAIL, "%s",
+		response__error(resp, OUTCOME_FAIL, "%s",
 				json__text(json_is_object(error) ? error : o, "message",
 					   "malformed response"));
 	} else if (compacted > w->next_revision) {
 		w->compacted = compacted;
-		response__error(a, OUTCOME_FAIL, "the revisions before %" PRIu64 " were compacted",
-				compacted);
+		response__error(resp, OUTCOME_FAIL,
+				"the revisions before %" PRIu64 " were compacted", compacted);
 	} else if (json_is_true(json_object_get(result, "canceled"))) {
-		response__error(a, OUTCOME_FAIL, "the watch was canceled: %s",
+		response__error(resp, OUTCOME_FAIL, "the watch was canceled: %s",
 				json__text(result, "cancel_reason", "no reason"));
 	}
 }
 
-static void consume_events(struct etcd_watch *w, struct poll_result *ret, struct response *a)
+static void consume_events(struct etcd_watch *w, struct poll_result *ret, struct response *resp)
 {
 	while (w->next_event < json_array_size(w->events) && ret->n < POLL_MESSAGES) {
 		struct log_message *m = &ret->messages[ret->n];
 		const int r = etcd__event(json_array_get(w->events, w->next_event++), m);
 
 		if (r)
-			return response__errno(a, r, false);
+			return response__errno(resp, r, false);
 		w->next_revision = (uint64_t)m->offset + 1;
-		ret->n += m->value != NOTHING;
+		ret->n += m->value != NO_VALUE;
 	}
 }
 
-static void read_watch(struct etcd_watch *w, struct response *a)
+static void read_watch(struct etcd_watch *w, struct response *resp)
 {
 	_cleanup_free_ char *line = NULL;
 	json_auto_t *o = NULL;
 	int r = w->watching ? 0 : start_watch(w);
 
-	if (!r)
-		r = http__read_line(&w->http, clock__now() + POLL_WAIT_NS, &line);
+	if (r)
+		return response__errno(resp, r, false);
+	r = http__read_line(&w->http, clock__now() + POLL_WAIT_NS, &line);
 	if (r == -EAGAIN)
 		return;
 	if (r)
-		return response__errno(a, r, false);
+		return response__errno(resp, r, false);
 	o = json_loads(line, 0, NULL);
 	set_events(w, json_object_get(json_object_get(o, "result"), "events"));
-	check_response(w, o, a);
+	check_response(w, o, resp);
 }
 
-static void watch_poll(void *store, struct poll_result *ret, struct response *a)
+static void watch_poll(void *store, struct poll_result *ret, struct response *resp)
 {
 	struct etcd_watch *w = store;
 
 	if (w->next_event >= json_array_size(w->events))
-		(w->next_revision < w->compacted ? read_compacted : read_watch)(w, a);
-	if (a->outcome == OUTCOME_OK)
-		consume_events(w, ret, a);
-	if (a->outcome == OUTCOME_OK)
+		(w->next_revision < w->compacted ? read_compacted : read_watch)(w, resp);
+	if (resp->outcome == OUTCOME_OK)
+		consume_events(w, ret, resp);
+	if (resp->outcome == OUTCOME_OK)
 		return;
 	w->watching = false;
 	set_events(w, NULL);

@@ -63,7 +63,7 @@ enum outcome etcd__error_outcome(long status, const char *message)
 }
 
 /* Read {"error": text, "message": text, "code": n}; from version 3.5 on, only "message". */
-void etcd__error(long status, const char *body, size_t len, struct response *a)
+void etcd__error(long status, const char *body, size_t len, struct response *resp)
 {
 	json_auto_t *o = json_loadb(body, len, 0, NULL);
 	const char *text = json__text(o, "message", json__text(o, "error", NULL));
@@ -72,14 +72,14 @@ void etcd__error(long status, const char *body, size_t len, struct response *a)
 	snprintf(plain, sizeof(plain), "HTTP status %ld", status);
 	if (!text)
 		text = plain;
-	response__error(a, etcd__error_outcome(status, text), "%s", text);
+	response__error(resp, etcd__error_outcome(status, text), "%s", text);
 }
 
 /*
- * POST @json to @path. Returns the response as an object, or NULL with the error in @a. The gateway
+ * POST @json to @path. Returns the response as an object, or NULL with the error in @resp. The gateway
  * sends the response of a streaming call as its member `result`, or `error` with the status 200.
  */
-static json_t *post(struct etcd *s, const char *path, const char *json, struct response *a)
+static json_t *post(struct etcd *s, const char *path, const char *json, struct response *resp)
 {
 	const struct workload_login *l = s->store.spec.login;
 	const struct etcd_login login = {s->base, l->user, l->password};
@@ -87,18 +87,18 @@ static json_t *post(struct etcd *s, const char *path, const char *json, struct r
 	int r = etcd__post(&s->http, &login, path, json, s->store.deadline_ns);
 
 	if (r) {
-		response__errno(a, r, s->http.sent);
+		response__errno(resp, r, s->http.sent);
 		return NULL;
 	}
 	if (s->http.status != 200) {
-		etcd__error(s->http.status, s->http.body, s->http.len, a);
+		etcd__error(s->http.status, s->http.body, s->http.len, resp);
 		return NULL;
 	}
 	o = json_loadb(s->http.body, s->http.len, JSON_DISABLE_EOF_CHECK, NULL);
 	if (json_is_object(json_object_get(json_object_get(o, "result"), "header")))
 		return json_incref(json_object_get(o, "result"));
 	if (json_is_object(json_object_get(o, "error"))) {
-		response__error(a, OUTCOME_UNKNOWN, "%s",
+		response__error(resp, OUTCOME_UNKNOWN, "%s",
 				json__text(json_object_get(o, "error"), "message", "error"));
 		return NULL;
 	}
@@ -107,7 +107,7 @@ static json_t *post(struct etcd *s, const char *path, const char *json, struct r
 	 */
 	if (json_is_object(json_object_get(o, "header")))
 		return TAKE_PTR(o);
-	response__errno(a, s->http.truncated ? -EMSGSIZE : -EPROTO, true);
+	response__errno(resp, s->http.truncated ? -EMSGSIZE : -EPROTO, true);
 	return NULL;
 }
 
@@ -176,7 +176,7 @@ int etcd__key_after(const char *last, char ret_key64[ETCD_KEY_SIZE])
 
 /* Read one page of keys from @from64 on. Returns true, and advances @from64, if there are more. */
 static bool list_page(struct etcd *s, char *from64, const char *end64, struct values *ret,
-		      struct response *a)
+		      struct response *resp)
 {
 	char json[2048], last[ETCD_KEY_SIZE];
 	json_auto_t *o = NULL;
@@ -186,7 +186,7 @@ static bool list_page(struct etcd *s, char *from64, const char *end64, struct va
 	snprintf(json, sizeof(json),
 		 "{\"key\":\"%s\",\"range_end\":\"%s\",\"limit\":%d,\"keys_only\":true}", from64,
 		 end64, PAGE);
-	o = post(s, "/v3/kv/range", json, a);
+	o = post(s, "/v3/kv/range", json, resp);
 	if (!o)
 		return false;
 	r = etcd__page(o, s->prefix_len, ret, &more, last, sizeof(last));
@@ -194,11 +194,11 @@ static bool list_page(struct etcd *s, char *from64, const char *end64, struct va
 	if (!r && more)
 		r = *last ? etcd__key_after(last, from64) : -EPROTO;
 	if (r)
-		response__errno(a, r, true);
+		response__errno(resp, r, true);
 	return !r && more;
 }
 
-static void etcd_list(void *store, struct values *ret, struct response *a)
+static void etcd_list(void *store, struct values *ret, struct response *resp)
 {
 	char from[ETCD_KEY_SIZE], end[KEY64], after[PREFIX_MAX];
 	struct etcd *s = store;
@@ -212,7 +212,7 @@ static void etcd_list(void *store, struct values *ret, struct response *a)
 	base64__encode(end, after, s->prefix_len);
 	do {
 		before = ret->n;
-		more = list_page(s, from, end, ret, a);
+		more = list_page(s, from, end, ret, resp);
 		s->store.deadline_ns =
 			values__deadline(ret, before, s->store.deadline_ns, clock__now());
 	} while (more);
@@ -231,7 +231,7 @@ static int version_of(const json_t *kv, int64_t *ret)
 	return 0;
 }
 
-static void read_key(struct etcd *s, const char *key, struct response *a)
+static void read_key(struct etcd *s, const char *key, struct response *resp)
 {
 	const bool serializable = !strcmp(s->store.spec.login->consistency ?: "", "serializable");
 	bool is_counter = s->store.spec.object == OBJECT_COUNTER;
@@ -241,17 +241,17 @@ static void read_key(struct etcd *s, const char *key, struct response *a)
 
 	snprintf(json, sizeof(json), "{\"key\":\"%s\"%s}", key,
 		 serializable ? ",\"serializable\":true" : "");
-	o = post(s, "/v3/kv/range", json, a);
+	o = post(s, "/v3/kv/range", json, resp);
 	kvs = json_object_get(o, "kvs");
 	kv = json_array_get(kvs, 0);
-	a->found = kv;
+	resp->found = kv;
 	if ((kvs && !json_is_array(kvs)) ||
-	    (kv && (is_counter ? version_of(kv, &a->value)
-			       : !value__decode(json_object_get(kv, "value"), &a->value))))
-		response__errno(a, -EPROTO, true);
+	    (kv && (is_counter ? version_of(kv, &resp->value)
+			       : !value__decode(json_object_get(kv, "value"), &resp->value))))
+		response__errno(resp, -EPROTO, true);
 }
 
-static void put(struct etcd *s, const char *key, const char *value, struct response *a)
+static void put(struct etcd *s, const char *key, const char *value, struct response *resp)
 {
 	json_auto_t *o = NULL;
 	const json_t *before;
@@ -259,12 +259,12 @@ static void put(struct etcd *s, const char *key, const char *value, struct respo
 
 	snprintf(json, sizeof(json), "{\"key\":\"%s\",\"value\":\"%s\"%s}", key, value,
 		 s->store.spec.object == OBJECT_COUNTER ? ",\"prev_kv\":true" : "");
-	o = post(s, "/v3/kv/put", json, a);
+	o = post(s, "/v3/kv/put", json, resp);
 	before = json_object_get(o, "prev_kv");
-	a->value = 0;
-	if (before && version_of(before, &a->value))
-		response__errno(a, -EPROTO, true);
-	a->value++;
+	resp->value = 0;
+	if (before && version_of(before, &resp->value))
+		response__errno(resp, -EPROTO, true);
+	resp->value++;
 }
 
 /* The transaction condition that the key does not exist. */
@@ -272,7 +272,7 @@ static const char absent[] = "\"target\":\"CREATE\",\"create_revision\":\"0\"";
 
 /* Put @value if @condition is true; otherwise fail the operation with the message @why. */
 static void transact(struct etcd *s, const char *key, const char *condition, const char *value,
-		     const char *why, struct response *a)
+		     const char *why, struct response *resp)
 {
 	json_auto_t *o = NULL;
 	uint64_t revision = 0;
@@ -283,52 +283,53 @@ static void transact(struct etcd *s, const char *key, const char *condition, con
 		"{\"compare\":[{\"key\":\"%s\",\"result\":\"EQUAL\",%s}],\"success\":[{\"request_put\":{\"key\":\"%s\",\"value\":\"%s\",\"lease\":\"%" PRId64
 		"\"}}]}",
 		key, condition, key, value, s->lease);
-	o = post(s, "/v3/kv/txn", json, a);
+	o = post(s, "/v3/kv/txn", json, resp);
 	if (!o)
 		return;
 	if (http__u64(json_object_get(o, "header"), "revision", &revision) || revision > VALUE_MAX)
-		response__errno(a, -EPROTO, true);
+		response__errno(resp, -EPROTO, true);
 	/* JSON from the gateway leaves out members that are false */
 	else if (!json_is_true(json_object_get(o, "succeeded")))
-		response__conflict(a, why);
-	a->token = (int64_t)revision;
+		response__conflict(resp, why);
+	resp->token = (int64_t)revision;
 }
 
 static void swap(struct etcd *s, const char *key, const char *value, int64_t expect,
-		 struct response *a)
+		 struct response *resp)
 {
 	char value_equals[2 * VALUE64], expect64[VALUE64];
 
 	snprintf(value_equals, sizeof(value_equals), "\"target\":\"VALUE\",\"value\":\"%s\"",
 		 number64("", expect, expect64));
-	transact(s, key, expect == NOTHING ? absent : value_equals, value, REFUSED_CAS_MISMATCH, a);
+	transact(s, key, expect == NO_VALUE ? absent : value_equals, value, REFUSED_CAS_MISMATCH,
+		 resp);
 }
 
 /* Revoking a lease deletes the keys that were put with it. */
-static void revoke_lease(struct etcd *s, struct response *a)
+static void revoke_lease(struct etcd *s, struct response *resp)
 {
 	char json[64];
 
 	snprintf(json, sizeof(json), "{\"ID\":\"%" PRId64 "\"}", s->lease);
 	s->lease = 0;
-	json_decref(post(s, "/v3/lease/revoke", json, a));
+	json_decref(post(s, "/v3/lease/revoke", json, resp));
 }
 
 /* The TTL in the response is missing or not positive if the lease no longer exists. */
-static void renew_lease(struct etcd *s, struct response *a)
+static void renew_lease(struct etcd *s, struct response *resp)
 {
 	json_auto_t *o = NULL;
 	uint64_t ttl = 0;
 	char json[64];
 
 	snprintf(json, sizeof(json), "{\"ID\":\"%" PRId64 "\"}", s->lease);
-	o = post(s, "/v3/lease/keepalive", json, a);
+	o = post(s, "/v3/lease/keepalive", json, resp);
 	if (o && (http__u64(o, "TTL", &ttl) || !ttl))
-		response__conflict(a, REFUSED_LOCK_LOST);
+		response__conflict(resp, REFUSED_LOCK_LOST);
 }
 
 static void acquire(struct etcd *s, const char *key, const char *value, int64_t lease_ns,
-		    struct response *a)
+		    struct response *resp)
 {
 	struct response ignored = {0};
 	json_auto_t *o = NULL;
@@ -337,22 +338,22 @@ static void acquire(struct etcd *s, const char *key, const char *value, int64_t 
 
 	snprintf(json, sizeof(json), "{\"TTL\":%lld}", lease_ns / NS_PER_S);
 	s->lease = 0;
-	o = post(s, "/v3/lease/grant", json, a);
+	o = post(s, "/v3/lease/grant", json, resp);
 	if (!o) {
 		/* No other client can see a lease, so nothing has happened. */
-		a->outcome = OUTCOME_FAIL;
+		resp->outcome = OUTCOME_FAIL;
 		return;
 	}
 	if (http__u64(o, "ID", &id) || !id || id > INT64_MAX)
-		return response__non_retryable(a, "the lease grant has no valid ID");
+		return response__non_retryable(resp, "the lease grant has no valid ID");
 	s->lease = (int64_t)id;
-	transact(s, key, absent, value, REFUSED_LOCK_HELD, a);
+	transact(s, key, absent, value, REFUSED_LOCK_HELD, resp);
 	/* The lock was not acquired, so the lease is not needed. */
-	if (a->outcome == OUTCOME_FAIL)
+	if (resp->outcome == OUTCOME_FAIL)
 		revoke_lease(s, &ignored);
 }
 
-static void etcd_execute(void *store, const struct request *rq, struct response *a)
+static void etcd_execute(void *store, const struct request *rq, struct response *resp)
 {
 	struct etcd *s = store;
 	char key[KEY64], value[VALUE64];
@@ -360,19 +361,19 @@ static void etcd_execute(void *store, const struct request *rq, struct response 
 	number64(s->prefix, rq->object == OBJECT_SET ? rq->value : rq->key, key);
 	number64("", rq->value, value);
 	if (rq->action == ACTION_READ || rq->action == ACTION_FIND)
-		read_key(s, key, a);
+		read_key(s, key, resp);
 	else if (rq->action == ACTION_CAS)
-		swap(s, key, value, rq->expect, a);
+		swap(s, key, value, rq->expect, resp);
 	else if (rq->action == ACTION_ACQUIRE)
-		acquire(s, key, value, rq->lease_ns, a);
+		acquire(s, key, value, rq->lease_ns, resp);
 	else if (rq->action == ACTION_RENEW)
-		renew_lease(s, a);
+		renew_lease(s, resp);
 	else if (rq->action != ACTION_RELEASE)
-		put(s, key, value, a);
+		put(s, key, value, resp);
 	else if (s->lease)
-		revoke_lease(s, a);
+		revoke_lease(s, resp);
 	else
-		response__conflict(a, REFUSED_LOCK_LOST);
+		response__conflict(resp, REFUSED_LOCK_LOST);
 }
 
 /* --- the store -------------------------------------------------------------------------------- */

@@ -74,7 +74,8 @@ static int configure(struct kafka_consumer *c, rd_kafka_conf_t *conf)
 	r = set_ms(conf, "session.timeout.ms", session_ns, c->why);
 	if (r)
 		return r;
-	r = set_ms(conf, "heartbeat.interval.ms", session_ns / 3 < HEARTBEAT_NS ? session_ns / 3 : 0, c->why);
+	r = set_ms(conf, "heartbeat.interval.ms",
+		   session_ns / 3 < HEARTBEAT_NS ? session_ns / 3 : 0, c->why);
 	if (r)
 		return r;
 	return set_ms(conf, "auto.commit.interval.ms", spec->consumer->commit_interval_ns, c->why);
@@ -158,7 +159,7 @@ static void poll_message(struct kafka_consumer *c, struct poll_result *ret)
 	rd.rd_kafka_message_destroy(m);
 }
 
-static void consumer_poll(void *store, struct poll_result *ret, struct response *a)
+static void consumer_poll(void *store, struct poll_result *ret, struct response *resp)
 {
 	struct kafka_consumer *c = store;
 	int error;
@@ -166,13 +167,13 @@ static void consumer_poll(void *store, struct poll_result *ret, struct response 
 	*c->why = '\0';
 	c->assigned = false;
 	if (!c->rk && !create_handle(c))
-		return response__error(a, OUTCOME_FAIL, "%s", c->why);
+		return response__error(resp, OUTCOME_FAIL, "%s", c->why);
 	error = c->subscribed ? 0 : subscribe(c);
 	poll_message(c, ret);
 	ret->assigned = c->assigned;
 	/* The library reconnects by itself, so an error beside a message is no reason to back off. */
 	if (!ret->n && (error || *c->why))
-		response__error(a, OUTCOME_FAIL, "%s",
+		response__error(resp, OUTCOME_FAIL, "%s",
 				*c->why ? c->why : rd.rd_kafka_err2str(error));
 }
 

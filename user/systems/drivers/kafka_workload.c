@@ -191,12 +191,12 @@ static const char *describe_error(struct kafka *k, rd_kafka_t *rk, int error)
 	return rd.rd_kafka_err2str(error);
 }
 
-/* Set @a to a failure, because nothing of the operation was sent. Returns false. */
-static bool not_sent(struct kafka *k, int error, struct response *a)
+/* Set @resp to a failure, because nothing of the operation was sent. Returns false. */
+static bool not_sent(struct kafka *k, int error, struct response *resp)
 {
 	/* The errors of the client library are negative, those of a broker positive. */
-	response__fail(a, OUTCOME_FAIL, error < 0 ? CAUSE_CONNECTION : CAUSE_ERROR_RESPONSE, "%s",
-		       describe_error(k, k->rk, error));
+	response__fail(resp, OUTCOME_FAIL, error < 0 ? CAUSE_CONNECTION : CAUSE_ERROR_RESPONSE,
+		       "%s", describe_error(k, k->rk, error));
 	return false;
 }
 
@@ -237,7 +237,7 @@ static void admin__end(struct admin_request *q)
 }
 
 static bool request_topic(struct kafka *k, rd_kafka_NewTopic_t *topic, int64_t deadline_ns,
-			  struct response *a)
+			  struct response *resp)
 {
 	_cleanup_(admin__end) struct admin_request q =
 		admin__begin(k, RD_KAFKA_ADMIN_OP_CREATETOPICS, deadline_ns);
@@ -249,26 +249,26 @@ static bool request_topic(struct kafka *k, rd_kafka_NewTopic_t *topic, int64_t d
 	rd.rd_kafka_CreateTopics(k->rk, &topic, 1, q.options, q.queue);
 	error = admin__await(&q);
 	if (error)
-		return not_sent(k, error, a);
+		return not_sent(k, error, resp);
 	results = rd.rd_kafka_CreateTopics_result_topics(
 		rd.rd_kafka_event_CreateTopics_result(q.result), &n);
 	if (!n)
-		return not_sent(k, RD_KAFKA_RESP_ERR__UNKNOWN_TOPIC, a);
+		return not_sent(k, RD_KAFKA_RESP_ERR__UNKNOWN_TOPIC, resp);
 	error = rd.rd_kafka_topic_result_error(results[0]);
 	if (!error || error == RD_KAFKA_RESP_ERR_TOPIC_ALREADY_EXISTS)
 		return true;
-	response__error(a, OUTCOME_FAIL, "cannot create the topic: %s",
+	response__error(resp, OUTCOME_FAIL, "cannot create the topic: %s",
 			rd.rd_kafka_topic_result_error_string(results[0])
 				?: rd.rd_kafka_err2str(error));
 	/*
 	 * Other errors may be transient: too few brokers for the replicas are normal while they
 	 * start.
 	 */
-	a->non_retryable = error == RD_KAFKA_RESP_ERR_INVALID_CONFIG;
+	resp->non_retryable = error == RD_KAFKA_RESP_ERR_INVALID_CONFIG;
 	return false;
 }
 
-static bool create_topic(struct kafka *k, int64_t deadline_ns, struct response *a)
+static bool create_topic(struct kafka *k, int64_t deadline_ns, struct response *resp)
 {
 	const struct topic_options *t = k->store.spec.topic;
 	char why[KAFKA_MESSAGE_SIZE];
@@ -278,12 +278,12 @@ static bool create_topic(struct kafka *k, int64_t deadline_ns, struct response *
 	bool created;
 
 	if (!topic) {
-		response__error(a, OUTCOME_FAIL, "%s", why);
+		response__error(resp, OUTCOME_FAIL, "%s", why);
 		return false;
 	}
 	for (size_t i = 0; i < t->n_config; i++)
 		rd.rd_kafka_NewTopic_set_config(topic, t->config[i].name, t->config[i].value);
-	created = request_topic(k, topic, deadline_ns, a);
+	created = request_topic(k, topic, deadline_ns, resp);
 	rd.rd_kafka_NewTopic_destroy(topic);
 	return created;
 }
@@ -315,7 +315,7 @@ static int fetch_metadata(struct kafka *k, rd_kafka_t *rk, rd_kafka_topic_t *top
 /*
  * Look up the topic, and create it if necessary. A new topic takes a moment to reach all brokers.
  */
-static bool find_topic(struct kafka *k, int64_t deadline_ns, struct response *a)
+static bool find_topic(struct kafka *k, int64_t deadline_ns, struct response *resp)
 {
 	bool requested = false;
 
@@ -327,8 +327,8 @@ static bool find_topic(struct kafka *k, int64_t deadline_ns, struct response *a)
 			return true;
 		if (error < 0 || (error != RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART && !requested) ||
 		    now > deadline_ns)
-			return not_sent(k, error, a);
-		if (!requested && !create_topic(k, deadline_ns, a))
+			return not_sent(k, error, resp);
+		if (!requested && !create_topic(k, deadline_ns, resp))
 			return false;
 		if (requested)
 			clock__sleep_until(now + POLL_INTERVAL_NS);
@@ -337,7 +337,7 @@ static bool find_topic(struct kafka *k, int64_t deadline_ns, struct response *a)
 }
 
 /* Create the handles of the producer, which need no I/O. */
-static bool open_producer(struct kafka *k, int64_t deadline_ns, struct response *a)
+static bool open_producer(struct kafka *k, int64_t deadline_ns, struct response *resp)
 {
 	if (!k->rk) {
 		k->rk = create_handle(k, RD_KAFKA_PRODUCER, deadline_ns);
@@ -348,14 +348,14 @@ static bool open_producer(struct kafka *k, int64_t deadline_ns, struct response 
 		return true;
 	destroy_handle(k->rk, NULL);
 	k->rk = NULL;
-	return not_sent(k, 0, a);
+	return not_sent(k, 0, resp);
 }
 
 /* If a step fails here, nothing of the operation was sent. */
-static bool ensure_producer(struct kafka *k, int64_t deadline_ns, struct response *a)
+static bool ensure_producer(struct kafka *k, int64_t deadline_ns, struct response *resp)
 {
-	return open_producer(k, deadline_ns, a) &&
-	       (k->partitions || find_topic(k, give_up_ns(deadline_ns), a));
+	return open_producer(k, deadline_ns, resp) &&
+	       (k->partitions || find_topic(k, give_up_ns(deadline_ns), resp));
 }
 
 /* --- the settings of the topic ---------------------------------------------------------------- */
@@ -405,28 +405,28 @@ static void describe_layout(const struct kafka *k, struct settings *actual, stru
 }
 
 /* Create the topic, or check that the one that exists is as the experiment says. */
-static void kafka_prepare(void *store, struct response *a)
+static void kafka_prepare(void *store, struct response *resp)
 {
 	_cleanup_(settings__reset) struct settings actual = {0}, given = {0};
 	struct kafka *k = store;
 	int error = 0;
 
-	if (!ensure_producer(k, k->store.deadline_ns, a))
+	if (!ensure_producer(k, k->store.deadline_ns, resp))
 		return;
 	describe_layout(k, &actual, &given);
 	if (k->store.spec.topic->n_config)
 		error = describe_config(k, k->store.deadline_ns, &actual);
 	if (error) {
-		not_sent(k, error, a);
+		not_sent(k, error, resp);
 		return;
 	}
-	for (size_t i = 0; i < given.n && !a->non_retryable; i++) {
+	for (size_t i = 0; i < given.n && !resp->non_retryable; i++) {
 		const char *value = settings__value(&actual, given.v[i].name);
 
-		a->non_retryable = !value || strcasecmp(value, given.v[i].value) != 0;
-		if (a->non_retryable)
+		resp->non_retryable = !value || strcasecmp(value, given.v[i].value) != 0;
+		if (resp->non_retryable)
 			response__error(
-				a, OUTCOME_FAIL,
+				resp, OUTCOME_FAIL,
 				"topic %.32s exists with %s=%s, not %s; expected another `topic`",
 				k->topic_name, given.v[i].name, value ?: "(none)",
 				given.v[i].value);
@@ -458,7 +458,7 @@ static bool kafka_settings(void *store, struct settings *ret)
 	struct kafka *k = store;
 	const struct topic_options *t = k->store.spec.topic;
 	const int64_t deadline_ns = k->store.deadline_ns;
-	struct response a = {0};
+	struct response resp = {0};
 	int error;
 
 	settings__add_option(ret, "topic", t->name, k->topic_name);
@@ -467,7 +467,8 @@ static bool kafka_settings(void *store, struct settings *ret)
 		settings__add(ret, producer[i].key, SETTING_DRIVER, "%s", producer[i].value);
 	settings__add_option(ret, "isolation.level", k->store.spec.login->isolation,
 			     KAFKA_ISOLATION);
-	if (!open_producer(k, deadline_ns, &a) || fetch_metadata(k, k->rk, k->topic, deadline_ns))
+	if (!open_producer(k, deadline_ns, &resp) ||
+	    fetch_metadata(k, k->rk, k->topic, deadline_ns))
 		return false;
 	describe_layout(k, &actual, &given);
 	error = describe_config(k, deadline_ns, &actual);
@@ -494,7 +495,7 @@ static bool await_report(struct kafka *k, int64_t deadline_ns)
 }
 
 /* This is the only operation on the set, because a log cannot look up a single value. */
-static void kafka_add(void *store, const struct request *rq, struct response *a)
+static void kafka_add(void *store, const struct request *rq, struct response *resp)
 {
 	struct kafka *k = store;
 	int64_t deadline_ns = k->store.deadline_ns;
@@ -503,7 +504,7 @@ static void kafka_add(void *store, const struct request *rq, struct response *a)
 	int len = snprintf(body, sizeof(body), "%" PRId64, rq->value);
 	void *number;
 
-	if (!ensure_producer(k, deadline_ns, a))
+	if (!ensure_producer(k, deadline_ns, resp))
 		return;
 	k->number++;
 	k->reported = false;
@@ -513,26 +514,26 @@ static void kafka_add(void *store, const struct request *rq, struct response *a)
 	if (rd.rd_kafka_produce(k->topic, (int32_t)(rq->value % k->partitions), RD_KAFKA_MSG_F_COPY,
 				body, (size_t)len, NULL, 0, number)) {
 		k->partitions = 0;
-		not_sent(k, rd.rd_kafka_last_error(), a);
+		not_sent(k, rd.rd_kafka_last_error(), resp);
 		return;
 	}
 	if (!await_report(k, deadline_ns)) /* it may still be sent */
-		return response__errno(a, -ETIMEDOUT, true);
+		return response__errno(resp, -ETIMEDOUT, true);
 	outcome = kafka__outcome(k->error, k->status, atomic_load(&k->sent));
 	if (k->error == RD_KAFKA_RESP_ERR__UNKNOWN_TOPIC ||
 	    k->error == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART)
 		k->partitions = 0;
 	if (k->error >= 0 && k->broker >= 0)
-		snprintf(a->server, sizeof(a->server), "%" PRId32, k->broker);
+		snprintf(resp->server, sizeof(resp->server), "%" PRId32, k->broker);
 	if (outcome == OUTCOME_OK)
 		*k->why = '\0';
 	else if (outcome == OUTCOME_FAIL && k->error < 0)
-		not_sent(k, k->error, a);
+		not_sent(k, k->error, resp);
 	else if (k->error == RD_KAFKA_RESP_ERR__PURGE_QUEUE ||
 		 k->error == RD_KAFKA_RESP_ERR__PURGE_INFLIGHT)
-		response__errno(a, -ETIMEDOUT, true);
+		response__errno(resp, -ETIMEDOUT, true);
 	else
-		response__fail(a, outcome, k->error < 0 ? CAUSE_TIMEOUT : CAUSE_ERROR_RESPONSE,
+		response__fail(resp, outcome, k->error < 0 ? CAUSE_TIMEOUT : CAUSE_ERROR_RESPONSE,
 			       "%s", rd.rd_kafka_err2str(k->error));
 }
 
@@ -601,7 +602,7 @@ static int consume(struct kafka *k, rd_kafka_t *rk, rd_kafka_topic_t *topic, int
 	return r;
 }
 
-static void kafka_list(void *store, struct values *ret, struct response *a)
+static void kafka_list(void *store, struct values *ret, struct response *resp)
 {
 	struct kafka *k = store;
 	int64_t deadline_ns = k->store.deadline_ns;
@@ -613,9 +614,9 @@ static void kafka_list(void *store, struct values *ret, struct response *a)
 	for (unsigned int i = 0; !r && i < k->partitions; i++)
 		r = consume(k, rk, topic, (int32_t)i, ret, &error);
 	if (r == -EIO)
-		response__error(a, OUTCOME_FAIL, "%s", describe_error(k, rk, error));
+		response__error(resp, OUTCOME_FAIL, "%s", describe_error(k, rk, error));
 	else if (r)
-		response__errno(a, r, false);
+		response__errno(resp, r, false);
 	destroy_handle(rk, topic);
 }
 

@@ -132,15 +132,15 @@ static int open_connection(struct nats_store *n, int64_t ms)
 	return nats.natsConnection_Connect(&n->conn, o);
 }
 
-static void set_status_error(int status, enum outcome outcome, struct response *a)
+static void set_status_error(int status, enum outcome outcome, struct response *resp)
 {
 	if (status == NATS_TIMEOUT)
-		response__errno(a, -ETIMEDOUT, outcome != OUTCOME_FAIL);
+		response__errno(resp, -ETIMEDOUT, outcome != OUTCOME_FAIL);
 	else
-		response__fail(a, outcome, CAUSE_OTHER, "%s", nats.natsStatus_GetText(status));
+		response__fail(resp, outcome, CAUSE_OTHER, "%s", nats.natsStatus_GetText(status));
 }
 
-bool nats__connect(struct nats_store *n, struct response *a)
+bool nats__connect(struct nats_store *n, struct response *resp)
 {
 	int64_t ms = left_ms(n);
 	int s;
@@ -149,14 +149,14 @@ bool nats__connect(struct nats_store *n, struct response *a)
 		return true;
 	nats__disconnect(n);
 	if (ms < 1) {
-		response__errno(a, -ETIMEDOUT, false);
+		response__errno(resp, -ETIMEDOUT, false);
 		return false;
 	}
 	s = open_connection(n, ms);
 	if (!s)
 		return true;
 	n->conn = NULL;
-	set_status_error(s, OUTCOME_FAIL, a);
+	set_status_error(s, OUTCOME_FAIL, resp);
 	return false;
 }
 
@@ -201,25 +201,25 @@ static natsMsg *make_request(const char *subject, const char *body,
 
 enum nats_result nats__request(struct nats_store *n, const char *subject, const char *body,
 			       const struct nats_header *header, enum outcome if_no_reply,
-			       struct nats_reply *ret, struct response *a)
+			       struct nats_reply *ret, struct response *resp)
 {
 	int64_t ms = left_ms(n);
 	natsMsg *rq = ms >= 1 ? make_request(subject, body, header) : NULL, *m = NULL;
 	int s, r;
 
 	if (!rq) {
-		response__errno(a, ms >= 1 ? -ENOMEM : -ETIMEDOUT, false);
+		response__errno(resp, ms >= 1 ? -ENOMEM : -ETIMEDOUT, false);
 		return NATS_NO_REPLY;
 	}
 	s = nats.natsConnection_RequestMsg(&m, n->conn, rq, ms);
 	nats.natsMsg_Destroy(rq);
 	if (s == NATS_NO_RESPONDERS) {
-		response__error(a, OUTCOME_FAIL,
+		response__error(resp, OUTCOME_FAIL,
 				"no responders: no stream, or a stream without a leader (503)");
 		return NATS_UNHANDLED;
 	}
 	if (s) {
-		set_status_error(s, if_no_reply, a);
+		set_status_error(s, if_no_reply, resp);
 		nats__disconnect(n);
 		return NATS_NO_REPLY;
 	}
@@ -227,15 +227,15 @@ enum nats_result nats__request(struct nats_store *n, const char *subject, const 
 	nats.natsMsg_Destroy(m);
 	if (!r)
 		return NATS_REPLIED;
-	response__errno(a, r, if_no_reply != OUTCOME_FAIL);
+	response__errno(resp, r, if_no_reply != OUTCOME_FAIL);
 	return NATS_NO_REPLY;
 }
 
-static bool check_status(struct nats_store *n, int status, struct response *a)
+static bool check_status(struct nats_store *n, int status, struct response *resp)
 {
 	if (!status)
 		return true;
-	set_status_error(status, OUTCOME_FAIL, a);
+	set_status_error(status, OUTCOME_FAIL, resp);
 	nats__disconnect(n);
 	return false;
 }
@@ -253,7 +253,7 @@ static int ensure_inbox(struct nats_store *n)
 }
 
 bool nats__send(struct nats_store *n, const char *subject, const char *body, bool wants_replies,
-		struct response *a)
+		struct response *resp)
 {
 	int s = wants_replies ? ensure_inbox(n) : NATS_OK;
 
@@ -261,11 +261,11 @@ bool nats__send(struct nats_store *n, const char *subject, const char *body, boo
 		s = nats.natsConnection_PublishRequestString(n->conn, subject, n->inbox, body);
 	else if (!s)
 		s = nats.natsConnection_PublishString(n->conn, subject, body);
-	return check_status(n, s, a);
+	return check_status(n, s, resp);
 }
 
 bool nats__receive(struct nats_store *n, int64_t wait_ms, struct nats_reply *ret,
-		   struct response *a)
+		   struct response *resp)
 {
 	const bool optional = wait_ms && wait_ms < left_ms(n);
 	const int64_t ms = optional ? wait_ms : left_ms(n);
@@ -273,15 +273,15 @@ bool nats__receive(struct nats_store *n, int64_t wait_ms, struct nats_reply *ret
 	const natsStatus s = nats.natsSubscription_NextMsg(&m, n->replies, ms > 0 ? ms : 1);
 	int r;
 
-	if ((optional && s == NATS_TIMEOUT) || !check_status(n, s, a))
+	if ((optional && s == NATS_TIMEOUT) || !check_status(n, s, resp))
 		return false;
 	r = copy_reply(m, ret);
 	nats.natsMsg_Destroy(m);
-	return check_status(n, r ? NATS_PROTOCOL_ERROR : NATS_OK, a);
+	return check_status(n, r ? NATS_PROTOCOL_ERROR : NATS_OK, resp);
 }
 
 json_t *nats__api(struct nats_store *n, const char *what, const char *more, const char *body,
-		  enum outcome if_no_reply, struct response *a)
+		  enum outcome if_no_reply, struct response *resp)
 {
 	_cleanup_nats_reply_ struct nats_reply reply = {0};
 	char subject[NATS_SUBJECT_SIZE];
@@ -289,10 +289,10 @@ json_t *nats__api(struct nats_store *n, const char *what, const char *more, cons
 
 	snprintf(subject, sizeof(subject), "$JS.API.%s.%s%s%s", what, n->stream, more ? "." : "",
 		 more ? more : "");
-	if (nats__request(n, subject, body, NULL, if_no_reply, &reply, a) != NATS_REPLIED)
+	if (nats__request(n, subject, body, NULL, if_no_reply, &reply, resp) != NATS_REPLIED)
 		return NULL;
 	o = nats__json(reply.body, reply.len);
 	if (!o)
-		response__errno(a, -EPROTO, if_no_reply != OUTCOME_FAIL);
+		response__errno(resp, -EPROTO, if_no_reply != OUTCOME_FAIL);
 	return o;
 }

@@ -83,8 +83,8 @@ enum nats_result {
 
 /* Set the name of the stream. */
 void nats__open(void *store);
-/* Connect if necessary. Returns false with the error in @a. */
-bool nats__connect(struct nats_store *n, struct response *a);
+/* Connect if necessary. Returns false with the error in @resp. */
+bool nats__connect(struct nats_store *n, struct response *resp);
 void nats__disconnect(void *store);
 
 /*
@@ -94,25 +94,25 @@ void nats__disconnect(void *store);
  */
 enum nats_result nats__request(struct nats_store *n, const char *subject, const char *body,
 			       const struct nats_header *header, enum outcome if_no_reply,
-			       struct nats_reply *ret, struct response *a);
+			       struct nats_reply *ret, struct response *resp);
 void nats__reset_reply(struct nats_reply *r);
 
 /*
  * Send a message without waiting. With @wants_replies, any number of replies may follow, and
  * nats__receive() waits for the next. On failure, both functions close the connection and return
- * false with the error in @a. Unless @wait_ms is 0, nats__receive() also returns false after that
+ * false with the error in @resp. Unless @wait_ms is 0, nats__receive() also returns false after that
  * time, but without an error.
  */
 bool nats__send(struct nats_store *n, const char *subject, const char *body, bool wants_replies,
-		struct response *a);
+		struct response *resp);
 bool nats__receive(struct nats_store *n, int64_t wait_ms, struct nats_reply *ret,
-		   struct response *a);
+		   struct response *resp);
 
 /*
  * Send a request about the stream to JetStream's API: $JS.API.@what.STREAM[.@more]. Returns the
- * reply, or NULL with the error in @a.
+ * reply, or NULL with the error in @resp.
  */
 json_t *nats__api(struct nats_store *n, const char *what, const char *more, const char *body,
-		  enum outcome if_no_reply, struct response *a);
+		  enum outcome if_no_reply, struct response *resp);
 
 #endif

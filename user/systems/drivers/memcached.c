@@ -88,37 +88,44 @@ static int ensure_connected(struct memcached *m)
 	return strcmp(m->response, "STORED\r\n") ? -EACCES : 0;
 }
 
-/* Send a command and read its response. On error, set @a, close the connection and return false. */
-static bool exchange(struct memcached *m, const char *command, struct response *a)
+static int connect_and_send(struct memcached *m, const char *command, size_t *ret_sent)
+{
+	const int r = ensure_connected(m);
+
+	if (r)
+		return r;
+	return round_trip(m, command, ret_sent);
+}
+
+/* Send a command and read its response. On error, set @resp, close the connection and return false. */
+static bool exchange(struct memcached *m, const char *command, struct response *resp)
 {
 	size_t sent = 0;
-	int r = ensure_connected(m);
+	const int r = connect_and_send(m, command, &sent);
 
-	if (!r)
-		r = round_trip(m, command, &sent);
 	if (r) {
-		response__errno(a, r, sent > 0);
+		response__errno(resp, r, sent > 0);
 		memcached_close(m);
 	}
 	return !r;
 }
 
-/* Set @a to the error in the response. The server reports errors before it changes anything. */
-static void set_error(const struct memcached *m, struct response *a)
+/* Set @resp to the error in the response. The server reports errors before it changes anything. */
+static void set_error(const struct memcached *m, struct response *resp)
 {
-	response__error(a, strstr(m->response, "ERROR") ? OUTCOME_FAIL : OUTCOME_UNKNOWN, "%.*s",
+	response__error(resp, strstr(m->response, "ERROR") ? OUTCOME_FAIL : OUTCOME_UNKNOWN, "%.*s",
 			(int)strcspn(m->response, "\r\n"), m->response);
 }
 
 static bool read_key(struct memcached *m, const char *key, struct memcached_item *ret,
-		     struct response *a)
+		     struct response *resp)
 {
 	char command[KEY_MAX + 16];
 	int at = 0;
 
-	*ret = (struct memcached_item){.value = NOTHING};
+	*ret = (struct memcached_item){.value = NO_VALUE};
 	snprintf(command, sizeof(command), "gets %s\r\n", key);
-	if (!exchange(m, command, a))
+	if (!exchange(m, command, resp))
 		return false;
 	if (!strcmp(m->response, "END\r\n"))
 		return true;
@@ -127,7 +134,7 @@ static bool read_key(struct memcached *m, const char *key, struct memcached_item
 		ret->exists = true;
 		return true;
 	}
-	set_error(m, a);
+	set_error(m, resp);
 	return false;
 }
 
@@ -136,7 +143,7 @@ static bool read_key(struct memcached *m, const char *key, struct memcached_item
  * @was).
  */
 static void write_key(struct memcached *m, const char *verb, const char *key, int64_t value,
-		      const struct memcached_item *was, struct response *a)
+		      const struct memcached_item *was, struct response *resp)
 {
 	char command[KEY_MAX + 128], number[24], unique[24] = "";
 
@@ -145,55 +152,56 @@ static void write_key(struct memcached *m, const char *verb, const char *key, in
 		snprintf(unique, sizeof(unique), " %" PRIu64, was->unique);
 	snprintf(command, sizeof(command), "%s %s 0 0 %zu%s\r\n%s\r\n", verb, key, strlen(number),
 		 unique, number);
-	if (!exchange(m, command, a) || !strcmp(m->response, "STORED\r\n"))
+	if (!exchange(m, command, resp) || !strcmp(m->response, "STORED\r\n"))
 		return;
 	if (strstr(m->response, "ERROR"))
-		set_error(m, a);
+		set_error(m, resp);
 	else
-		response__conflict(a, REFUSED_CAS_MISMATCH);
+		response__conflict(resp, REFUSED_CAS_MISMATCH);
 }
 
-static void cas(struct memcached *m, const char *key, const struct request *rq, struct response *a)
+static void cas(struct memcached *m, const char *key, const struct request *rq,
+		struct response *resp)
 {
 	struct memcached_item now;
 
-	if (!read_key(m, key, &now, a))
-		a->outcome = OUTCOME_FAIL; /* only the read has failed: nothing was written */
+	if (!read_key(m, key, &now, resp))
+		resp->outcome = OUTCOME_FAIL; /* only the read has failed: nothing was written */
 	else if (now.value != rq->expect)
-		response__conflict(a, REFUSED_CAS_MISMATCH);
+		response__conflict(resp, REFUSED_CAS_MISMATCH);
 	else if (now.exists)
-		write_key(m, "cas", key, rq->value, &now, a);
+		write_key(m, "cas", key, rq->value, &now, resp);
 	else
-		write_key(m, "add", key, rq->value, NULL, a);
+		write_key(m, "add", key, rq->value, NULL, resp);
 }
 
 /*
  * Increment the counter, or create it with the value 1. If another client creates it first,
  * increment that.
  */
-static void increment(struct memcached *m, const char *key, struct response *a)
+static void increment(struct memcached *m, const char *key, struct response *resp)
 {
 	char command[KEY_MAX + 16];
 
 	snprintf(command, sizeof(command), "incr %s 1\r\n", key);
 	for (int tries = 0; tries < 2; tries++) {
-		*a = (struct response){.value = NOTHING};
-		if (!exchange(m, command, a) ||
-		    value__parse(m->response, strcspn(m->response, " \r\n"), &a->value))
+		*resp = (struct response){.value = NO_VALUE};
+		if (!exchange(m, command, resp) ||
+		    value__parse(m->response, strcspn(m->response, " \r\n"), &resp->value))
 			return;
 		if (strcmp(m->response, "NOT_FOUND\r\n") != 0)
-			return set_error(m, a);
-		write_key(m, "add", key, 1, NULL, a);
-		a->value = 1;
-		if (!a->non_retryable)
+			return set_error(m, resp);
+		write_key(m, "add", key, 1, NULL, resp);
+		resp->value = 1;
+		if (!resp->non_retryable)
 			return;
 	}
-	response__non_retryable(a, "the counter was evicted repeatedly");
+	response__non_retryable(resp, "the counter was evicted repeatedly");
 }
 
 /* --- the store -------------------------------------------------------------------------------- */
 
-static void memcached_execute(void *store, const struct request *rq, struct response *a)
+static void memcached_execute(void *store, const struct request *rq, struct response *resp)
 {
 	struct memcached *m = store;
 	char key[KEY_MAX + 1];
@@ -201,13 +209,13 @@ static void memcached_execute(void *store, const struct request *rq, struct resp
 
 	snprintf(key, sizeof(key), "chaos:%.200s:%u", m->store.spec.name, rq->key);
 	if (rq->action == ACTION_CAS)
-		cas(m, key, rq, a);
+		cas(m, key, rq, resp);
 	else if (rq->action == ACTION_INC)
-		increment(m, key, a);
+		increment(m, key, resp);
 	else if (rq->action == ACTION_WRITE)
-		write_key(m, "set", key, rq->value, NULL, a);
-	else if (read_key(m, key, &e, a))
-		a->value = e.value;
+		write_key(m, "set", key, rq->value, NULL, resp);
+	else if (read_key(m, key, &e, resp))
+		resp->value = e.value;
 }
 
 const struct store_ops store_memcached = {

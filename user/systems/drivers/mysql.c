@@ -98,9 +98,9 @@ static void set_tls(MYSQL *m, const struct tls_options *tls)
 	}
 }
 
-/* Connect. Returns NULL with a definite failure in @a, since nothing was sent. */
+/* Connect. Returns NULL with a definite failure in @resp, since nothing was sent. */
 static MYSQL *open_connection(const struct sql_login *login, int64_t deadline_ns,
-			      struct response *a)
+			      struct response *resp)
 {
 	MYSQL *m = maria.mysql_init(NULL), *done = NULL;
 	int want, got, r = 0;
@@ -123,23 +123,23 @@ static MYSQL *open_connection(const struct sql_login *login, int64_t deadline_ns
 		r = -ENOTCONN;
 	if (!r && done)
 		return m;
-	response__errno(a, r ?: -ECONNREFUSED, false);
+	response__errno(resp, r ?: -ECONNREFUSED, false);
 	/* The numbers from 2000 to 2999 are errors of the client library. */
 	if (!r && maria.mysql_errno(m) / 1000 != 2)
-		a->cause = CAUSE_ERROR_RESPONSE;
+		resp->cause = CAUSE_ERROR_RESPONSE;
 	if (!r)
-		library__copy_message(maria.mysql_error(m), a->error, sizeof(a->error));
+		library__copy_message(maria.mysql_error(m), resp->error, sizeof(resp->error));
 	close_connection(&m);
 	return NULL;
 }
 
 /*
  * Run the statement @text. @ret is its stored result, or NULL if it has none. Returns false with
- * the error in @a. The caller must then close the connection, unless it expected the server to
+ * the error in @resp. The caller must then close the connection, unless it expected the server to
  * reject the statement (mysql_errno()).
  */
 static bool query(MYSQL *m, const char *text, int64_t deadline_ns, MYSQL_RES **ret,
-		  struct response *a)
+		  struct response *resp)
 {
 	MYSQL_RES *res = NULL;
 	int failed = 0, want, got = 0, r = 0;
@@ -162,14 +162,15 @@ static bool query(MYSQL *m, const char *text, int64_t deadline_ns, MYSQL_RES **r
 	error = !r && (failed || !res) ? maria.mysql_errno(m) : 0;
 	/* 2000 to 2999 are errors of the library itself: the connection broke. */
 	if (r || (error >= 2000 && error < 3000)) {
-		response__errno(a, r ?: -ECONNRESET, true);
+		response__errno(resp, r ?: -ECONNRESET, true);
 		return false;
 	}
 	if (failed || error) {
-		a->outcome = mysql__outcome(error);
+		resp->outcome = mysql__outcome(error);
 		/* These are ER_OPTION_PREVENTS_STATEMENT, for read_only, and ER_READ_ONLY_MODE. */
-		a->cause = error == 1290 || error == 1836 ? CAUSE_READ_ONLY : CAUSE_ERROR_RESPONSE;
-		library__copy_message(maria.mysql_error(m), a->error, sizeof(a->error));
+		resp->cause =
+			error == 1290 || error == 1836 ? CAUSE_READ_ONLY : CAUSE_ERROR_RESPONSE;
+		library__copy_message(maria.mysql_error(m), resp->error, sizeof(resp->error));
 		return false;
 	}
 	*ret = res;
@@ -254,20 +255,20 @@ static void galera_query(void *state, int64_t deadline_ns, struct sample *s)
 	struct sql_login login = sql__probe_login(p->role.config);
 	struct galera_status g = {0};
 	MYSQL_RES *res = NULL;
-	struct response a = {0};
+	struct response resp = {0};
 	MYSQL_ROW row;
 	bool ok;
 
 	if (!p->conn)
-		p->conn = open_connection(&login, deadline_ns, &a);
+		p->conn = open_connection(&login, deadline_ns, &resp);
 	if (!p->conn)
-		return sample__fail(s, a.cause, "%s", a.error);
+		return sample__fail(s, resp.cause, "%s", resp.error);
 	s->send_ns = clock__now();
-	ok = query(p->conn, "SHOW STATUS LIKE 'wsrep\\_%'", deadline_ns, &res, &a);
+	ok = query(p->conn, "SHOW STATUS LIKE 'wsrep\\_%'", deadline_ns, &res, &resp);
 	s->recv_ns = clock__now();
 	if (!ok) {
 		galera_close(p);
-		return sample__fail(s, a.cause, "%s", a.error);
+		return sample__fail(s, resp.cause, "%s", resp.error);
 	}
 	while (res && maria.mysql_num_fields(res) >= 2 && (row = maria.mysql_fetch_row(res)))
 		galera__variable(row[0], row[1], &g);
@@ -342,7 +343,7 @@ static void disconnect(void *store)
 	close_connection(&m->conn);
 }
 
-static bool ensure_connected(struct mysql *m, struct response *a)
+static bool ensure_connected(struct mysql *m, struct response *resp)
 {
 	struct sql_login login = sql__client_login(&m->sql.store.spec);
 
@@ -350,25 +351,26 @@ static bool ensure_connected(struct mysql *m, struct response *a)
 		return true;
 	disconnect(m);
 	login.database = login.database ? login.database : "test";
-	if (sql__may_connect(&m->sql, a))
-		m->conn = open_connection(&login, m->sql.store.deadline_ns, a);
+	if (sql__may_connect(&m->sql, resp))
+		m->conn = open_connection(&login, m->sql.store.deadline_ns, resp);
 	/* If this fails, run() closes the connection. */
 	if (m->conn)
-		sql__set_session(&m->sql, a);
+		sql__set_session(&m->sql, resp);
 	return m->conn;
 }
 
-static void run(struct sql_store *s, const char *text, struct sql_result *ret, struct response *a)
+static void run(struct sql_store *s, const char *text, struct sql_result *ret,
+		struct response *resp)
 {
 	struct mysql *m = (struct mysql *)s;
 	MYSQL_RES *res = NULL;
 	MYSQL_ROW row;
 
-	if (!ensure_connected(m, a))
+	if (!ensure_connected(m, resp))
 		return;
-	if (!query(m->conn, text, s->store.deadline_ns, &res, a)) {
+	if (!query(m->conn, text, s->store.deadline_ns, &res, resp)) {
 		const unsigned int error =
-			a->outcome == OUTCOME_FAIL ? maria.mysql_errno(m->conn) : 0;
+			resp->outcome == OUTCOME_FAIL ? maria.mysql_errno(m->conn) : 0;
 
 		ret->no_table = error == ER_NO_SUCH_TABLE;
 		ret->aborted = error == ER_LOCK_DEADLOCK || error == ER_CHECKREAD;
@@ -377,7 +379,7 @@ static void run(struct sql_store *s, const char *text, struct sql_result *ret, s
 	} else if (res) {
 		ret->columns = maria.mysql_num_fields(res);
 		while ((row = maria.mysql_fetch_row(res)))
-			sql__add_row(row[0], ret, a);
+			sql__add_row(row[0], ret, resp);
 		maria.mysql_free_result(res);
 	} else {
 		ret->changed = (int64_t)maria.mysql_affected_rows(m->conn);

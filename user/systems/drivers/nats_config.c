@@ -65,7 +65,7 @@ static bool has_value(const json_t *actual, json_t *wanted)
 	return true;
 }
 
-void nats__compare_config(json_t *wanted, const json_t *actual, struct response *a)
+void nats__compare_config(json_t *wanted, const json_t *actual, struct response *resp)
 {
 	const char *key;
 	json_t *value;
@@ -76,11 +76,11 @@ void nats__compare_config(json_t *wanted, const json_t *actual, struct response 
 
 		if (has_value(json_object_get(actual, key), value))
 			continue;
-		response__error(a, OUTCOME_FAIL, "stream %.32s has %s=%s, not %s; expected %s",
+		response__error(resp, OUTCOME_FAIL, "stream %.32s has %s=%s, not %s; expected %s",
 				json__text(wanted, "name", ""), key, has, wants,
 				json_object_get(actual, key) ? "another `topic`, or no such stream"
 							     : "a setting that this server knows");
-		a->non_retryable = true;
+		resp->non_retryable = true;
 		return;
 	}
 }

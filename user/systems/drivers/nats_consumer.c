@@ -26,15 +26,15 @@ struct nats_consumer {
 		last; /* the message that is still to be acknowledged, if it has a reply */
 };
 
-static json_t *info(struct nats_consumer *c, int *ret_code, struct response *a)
+static json_t *info(struct nats_consumer *c, int *ret_code, struct response *resp)
 {
-	json_t *o = nats__api(&c->nats, "CONSUMER.INFO", c->name, "", OUTCOME_FAIL, a);
+	json_t *o = nats__api(&c->nats, "CONSUMER.INFO", c->name, "", OUTCOME_FAIL, resp);
 
-	*ret_code = o ? nats__error(o, OUTCOME_FAIL, a) : -1;
+	*ret_code = o ? nats__error(o, OUTCOME_FAIL, resp) : -1;
 	return o;
 }
 
-static bool create(struct nats_consumer *c, struct response *a)
+static bool create(struct nats_consumer *c, struct response *resp)
 {
 	json_auto_t *o = NULL;
 	char body[NATS_STREAM_SIZE + SUBSCRIPTION_SIZE + 256];
@@ -46,43 +46,43 @@ static bool create(struct nats_consumer *c, struct response *a)
 		",\"inactive_threshold\":%" PRId64 "}}",
 		c->nats.stream, c->name, c->nats.store.spec.consumer->session_timeout_ns,
 		(int64_t)INACTIVE_NS);
-	*a = (struct response){0};
-	o = nats__api(&c->nats, "CONSUMER.DURABLE.CREATE", c->name, body, OUTCOME_FAIL, a);
-	return o && !nats__error(o, OUTCOME_FAIL, a);
+	*resp = (struct response){0};
+	o = nats__api(&c->nats, "CONSUMER.DURABLE.CREATE", c->name, body, OUTCOME_FAIL, resp);
+	return o && !nats__error(o, OUTCOME_FAIL, resp);
 }
 
 /* A fetch from a consumer that does not exist gets no reply, so each connection checks first. */
-static bool ensure_consumer(struct nats_consumer *c, struct response *a)
+static bool ensure_consumer(struct nats_consumer *c, struct response *resp)
 {
 	int code;
 
 	if (c->nats.has_consumer)
 		return true;
-	json_decref(info(c, &code, a));
-	c->nats.has_consumer = !code || (code == NO_CONSUMER && create(c, a));
+	json_decref(info(c, &code, resp));
+	c->nats.has_consumer = !code || (code == NO_CONSUMER && create(c, resp));
 	return c->nats.has_consumer;
 }
 
-static bool is_drained(struct nats_consumer *c, struct response *a)
+static bool is_drained(struct nats_consumer *c, struct response *resp)
 {
 	int code;
-	json_auto_t *o = info(c, &code, a);
+	json_auto_t *o = info(c, &code, resp);
 
 	return !code && !json__integer(o, "num_pending", -1) &&
 	       !json__integer(o, "num_ack_pending", -1);
 }
 
 /* If this does not arrive, the server delivers the message again. */
-static bool acknowledge(struct nats_consumer *c, struct response *a)
+static bool acknowledge(struct nats_consumer *c, struct response *resp)
 {
-	const bool ok = !*c->last.reply || nats__send(&c->nats, c->last.reply, "+ACK", false, a);
+	const bool ok = !*c->last.reply || nats__send(&c->nats, c->last.reply, "+ACK", false, resp);
 
 	nats__reset_reply(&c->last);
 	return ok;
 }
 
 /* A fetch ends with its last message, or with a status when it expires. */
-static bool ensure_fetch(struct nats_consumer *c, struct response *a)
+static bool ensure_fetch(struct nats_consumer *c, struct response *resp)
 {
 	char subject[NATS_SUBJECT_SIZE], request[64];
 
@@ -93,38 +93,39 @@ static bool ensure_fetch(struct nats_consumer *c, struct response *a)
 	snprintf(request, sizeof(request), "{\"batch\":%d,\"expires\":%lld}", POLL_MESSAGES,
 		 POLL_WAIT_NS);
 	c->outstanding = POLL_MESSAGES;
-	return nats__send(&c->nats, subject, request, true, a);
+	return nats__send(&c->nats, subject, request, true, resp);
 }
 
 /* NATS 2.9 sometimes lets a fetch expire without a status, so silence gets a second fetch. */
-static bool receive(struct nats_consumer *c, struct response *a)
+static bool receive(struct nats_consumer *c, struct response *resp)
 {
-	if (nats__receive(&c->nats, 2 * POLL_WAIT_NS / NS_PER_MS, &c->last, a))
+	if (nats__receive(&c->nats, 2 * POLL_WAIT_NS / NS_PER_MS, &c->last, resp))
 		return true;
 	c->outstanding = 0;
-	return a->outcome == OUTCOME_OK && ensure_fetch(c, a) &&
-	       nats__receive(&c->nats, 0, &c->last, a);
+	return resp->outcome == OUTCOME_OK && ensure_fetch(c, resp) &&
+	       nats__receive(&c->nats, 0, &c->last, resp);
 }
 
-static void consumer_poll(void *store, struct poll_result *ret, struct response *a)
+static void consumer_poll(void *store, struct poll_result *ret, struct response *resp)
 {
 	struct nats_consumer *c = store;
 	struct log_message *m = &ret->messages[0];
 	bool idle;
 
-	if (!nats__connect(&c->nats, a) || !ensure_consumer(c, a) || !acknowledge(c, a) ||
-	    !ensure_fetch(c, a) || !receive(c, a))
+	if (!nats__connect(&c->nats, resp) || !ensure_consumer(c, resp) || !acknowledge(c, resp) ||
+	    !ensure_fetch(c, resp) || !receive(c, resp))
 		return;
 	/* During a fault, the extra round trip would stall the consumer or use up its timeout. */
 	idle = c->outstanding == POLL_MESSAGES && c->nats.store.draining;
 	c->outstanding = c->last.status ? 0 : c->outstanding - 1;
 	*m = (struct log_message){0};
 	if (c->last.status == NO_MESSAGES || c->last.status == EXPIRED)
-		ret->drained = idle && is_drained(c, a);
+		ret->drained = idle && is_drained(c, resp);
 	else if (c->last.status)
-		response__error(a, OUTCOME_FAIL, "the fetch failed with status %d", c->last.status);
+		response__error(resp, OUTCOME_FAIL, "the fetch failed with status %d",
+				c->last.status);
 	else if (!nats__stream_sequence(c->last.reply, &m->offset))
-		response__errno(a, -EPROTO, false);
+		response__errno(resp, -EPROTO, false);
 	else
 		ret->n = value__parse(c->last.body, c->last.len, &m->value);
 }
@@ -151,13 +152,13 @@ static bool consumer_settings(void *store, struct settings *ret)
 	struct nats_consumer *c = store;
 	const int64_t ack_wait_ns = c->nats.store.spec.consumer->session_timeout_ns;
 	json_auto_t *o = NULL;
-	struct response a = {0};
+	struct response resp = {0};
 	int code;
 
 	settings__add(ret, "ack_policy", SETTING_DRIVER, "explicit");
-	if (!nats__connect(&c->nats, &a))
+	if (!nats__connect(&c->nats, &resp))
 		return false;
-	o = info(c, &code, &a);
+	o = info(c, &code, &resp);
 	if (!code)
 		settings__add(ret, "ack_wait", ack_wait_ns ? SETTING_FILE : SETTING_SERVER, "%gs",
 			      (double)json__integer(json_object_get(o, "config"), "ack_wait", 0) /

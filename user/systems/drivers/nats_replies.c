@@ -83,32 +83,32 @@ json_t *nats__json(const char *body, size_t len)
 	return NULL;
 }
 
-int nats__error(const json_t *o, enum outcome outcome, struct response *a)
+int nats__error(const json_t *o, enum outcome outcome, struct response *resp)
 {
 	const json_t *e = json_object_get(o, "error");
 	int64_t code = json__integer(e, "err_code", -1);
 
 	if (!e)
 		return 0;
-	response__error(a, outcome, "%s",
+	response__error(resp, outcome, "%s",
 			json__text(e, "description", "an error without a description"));
 	return code > 0 && code < 100000 ? (int)code : -1;
 }
 
-int nats__acknowledged(const char *body, size_t len, const char *stream, struct response *a)
+int nats__acknowledged(const char *body, size_t len, const char *stream, struct response *resp)
 {
 	json_auto_t *o = nats__json(body, len);
-	int code = nats__error(o, OUTCOME_UNKNOWN, a);
+	int code = nats__error(o, OUTCOME_UNKNOWN, resp);
 
 	if (code) {
-		a->outcome = nats__outcome(code);
+		resp->outcome = nats__outcome(code);
 		return code;
 	}
 	if (strcmp(json__text(o, "stream", ""), stream) != 0 || json__integer(o, "seq", 0) <= 0) {
-		response__errno(a, -EPROTO, true);
+		response__errno(resp, -EPROTO, true);
 		return -1;
 	}
-	a->outcome = OUTCOME_OK;
+	resp->outcome = OUTCOME_OK;
 	return 0;
 }
 

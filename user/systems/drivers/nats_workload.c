@@ -31,8 +31,8 @@ enum {
 
 /* --- the stream ------------------------------------------------------------------------------- */
 
-/* Create the stream if it does not exist. Returns false with the error in @a. */
-static bool ensure_stream(struct nats_store *n, struct response *a)
+/* Create the stream if it does not exist. Returns false with the error in @resp. */
+static bool ensure_stream(struct nats_store *n, struct response *resp)
 {
 	json_auto_t *config = NULL, *o = NULL;
 	_cleanup_free_ char *body = NULL;
@@ -42,24 +42,24 @@ static bool ensure_stream(struct nats_store *n, struct response *a)
 		return true;
 	config = nats__stream_config(&n->store.spec, n->stream);
 	body = json_dumps(config, JSON_COMPACT);
-	o = nats__api(n, "STREAM.CREATE", NULL, body, OUTCOME_FAIL, a);
-	code = o ? nats__error(o, OUTCOME_FAIL, a) : -1;
-	a->non_retryable = code == INVALID_JSON || code == INVALID_CONFIG || code == NO_REPLICAS;
+	o = nats__api(n, "STREAM.CREATE", NULL, body, OUTCOME_FAIL, resp);
+	code = o ? nats__error(o, OUTCOME_FAIL, resp) : -1;
+	resp->non_retryable = code == INVALID_JSON || code == INVALID_CONFIG || code == NO_REPLICAS;
 	/* Another client may have created it. */
 	n->has_stream = !code || code == NAME_IN_USE;
 	return n->has_stream;
 }
 
-/* Read the configuration of the stream. Returns NULL with the error in @a. */
-static json_t *read_config(struct nats_store *n, struct response *a)
+/* Read the configuration of the stream. Returns NULL with the error in @resp. */
+static json_t *read_config(struct nats_store *n, struct response *resp)
 {
-	json_auto_t *o = nats__api(n, "STREAM.INFO", NULL, "", OUTCOME_FAIL, a);
+	json_auto_t *o = nats__api(n, "STREAM.INFO", NULL, "", OUTCOME_FAIL, resp);
 	json_t *config = json_object_get(o, "config");
 
-	if (!o || nats__error(o, OUTCOME_FAIL, a))
+	if (!o || nats__error(o, OUTCOME_FAIL, resp))
 		return NULL;
 	if (!config)
-		response__errno(a, -EPROTO, false);
+		response__errno(resp, -EPROTO, false);
 	return json_incref(config);
 }
 
@@ -67,27 +67,27 @@ static json_t *read_config(struct nats_store *n, struct response *a)
  * Create the stream, and check that it is as the experiment says: it may have existed, and the
  * server ignores settings that it does not know.
  */
-static void nats_prepare(void *store, struct response *a)
+static void nats_prepare(void *store, struct response *resp)
 {
 	struct nats_store *n = store;
 	json_auto_t *wanted = nats__stream_config(&n->store.spec, n->stream), *actual = NULL;
 	const char *retention;
 
-	if (!nats__connect(n, a) || !ensure_stream(n, a))
+	if (!nats__connect(n, resp) || !ensure_stream(n, resp))
 		return;
-	*a = (struct response){0};
-	actual = read_config(n, a);
+	*resp = (struct response){0};
+	actual = read_config(n, resp);
 	if (!actual)
 		return;
-	nats__compare_config(wanted, actual, a);
+	nats__compare_config(wanted, actual, resp);
 	retention = json__text(actual, "retention", "limits");
 	/* Such a stream deletes what was delivered, which the final reads would find lost. */
-	if (!a->non_retryable && n->store.spec.object != OBJECT_QUEUE &&
+	if (!resp->non_retryable && n->store.spec.object != OBJECT_QUEUE &&
 	    strcmp(retention, "limits") != 0) {
-		response__error(a, OUTCOME_FAIL,
+		response__error(resp, OUTCOME_FAIL,
 				"stream %.32s has retention=%s; expected limits, or `check: queue`",
 				n->stream, retention);
-		a->non_retryable = true;
+		resp->non_retryable = true;
 	}
 }
 
@@ -96,15 +96,15 @@ static bool nats_settings(void *store, struct settings *ret)
 	struct nats_store *n = store;
 	const struct store_spec *spec = &n->store.spec;
 	json_auto_t *actual = NULL;
-	struct response a = {0};
+	struct response resp = {0};
 
 	settings__add(ret, "stream", spec->topic->name ? SETTING_FILE : SETTING_DRIVER, "%s",
 		      n->stream);
 	if (spec->log)
 		settings__add_option(ret, "deduplicate", spec->topic->deduplicate ? "true" : NULL,
 				     "false");
-	if (nats__connect(n, &a))
-		actual = read_config(n, &a);
+	if (nats__connect(n, &resp))
+		actual = read_config(n, &resp);
 	nats__report_config(spec, actual, ret);
 	return actual;
 }
@@ -114,7 +114,7 @@ static bool nats_settings(void *store, struct settings *ret)
  * JetStream's error code, or -1 for any other error.
  */
 static int publish(struct nats_store *n, int64_t token, int64_t value,
-		   const struct nats_header *header, struct response *a)
+		   const struct nats_header *header, struct response *resp)
 {
 	_cleanup_nats_reply_ struct nats_reply reply = {0};
 	char subject[NATS_SUBJECT_SIZE], body[24];
@@ -123,24 +123,24 @@ static int publish(struct nats_store *n, int64_t token, int64_t value,
 
 	snprintf(subject, sizeof(subject), "%s.%" PRId64, n->stream, token);
 	snprintf(body, sizeof(body), "%" PRId64, value);
-	r = nats__request(n, subject, body, header, OUTCOME_UNKNOWN, &reply, a);
+	r = nats__request(n, subject, body, header, OUTCOME_UNKNOWN, &reply, resp);
 	/* Try twice, because another client may be creating the stream at the same time. */
-	for (int i = 0; i < 2 && r == NATS_UNHANDLED && may_be_new && ensure_stream(n, a); i++) {
+	for (int i = 0; i < 2 && r == NATS_UNHANDLED && may_be_new && ensure_stream(n, resp); i++) {
 		int64_t wait = i ? clock__now() + 50 * NS_PER_MS : 0;
 
 		if (wait >= n->store.deadline_ns)
 			break;
 		clock__sleep_until(wait);
-		r = nats__request(n, subject, body, header, OUTCOME_UNKNOWN, &reply, a);
+		r = nats__request(n, subject, body, header, OUTCOME_UNKNOWN, &reply, resp);
 	}
-	return r == NATS_REPLIED ? nats__acknowledged(reply.body, reply.len, n->stream, a) : -1;
+	return r == NATS_REPLIED ? nats__acknowledged(reply.body, reply.len, n->stream, resp) : -1;
 }
 
 /*
- * Read the message of STREAM.@token. Returns 1, 0 if there is none, or -EIO with the error in @a.
+ * Read the message of STREAM.@token. Returns 1, 0 if there is none, or -EIO with the error in @resp.
  */
 static int get_message(struct nats_store *n, int64_t token, enum outcome if_no_reply,
-		       struct response *a, json_t **ret)
+		       struct response *resp, json_t **ret)
 {
 	json_auto_t *o = NULL;
 	char body[NATS_SUBJECT_SIZE];
@@ -152,12 +152,12 @@ static int get_message(struct nats_store *n, int64_t token, enum outcome if_no_r
 	 */
 	snprintf(body, sizeof(body), "{\"seq\":1,\"next_by_subj\":\"%s.%" PRId64 "\"}", n->stream,
 		 token);
-	o = nats__api(n, "STREAM.MSG.GET", NULL, body, if_no_reply, a);
+	o = nats__api(n, "STREAM.MSG.GET", NULL, body, if_no_reply, resp);
 	if (!o)
 		return -EIO;
-	code = nats__error(o, OUTCOME_FAIL, a);
+	code = nats__error(o, OUTCOME_FAIL, resp);
 	if (code == NO_MESSAGE || code == NO_STREAM) {
-		a->outcome = OUTCOME_OK;
+		resp->outcome = OUTCOME_OK;
 		return 0;
 	}
 	if (code)
@@ -185,13 +185,13 @@ static int get_message(struct nats_store *n, int64_t token, enum outcome if_no_r
 enum { NO_MESSAGES = 404, NO_CONSUMER = 10014 };
 
 /*
- * Read the state of the consumer. Returns NULL with the error in @a; @ret_missing is set if the
+ * Read the state of the consumer. Returns NULL with the error in @resp; @ret_missing is set if the
  * consumer or its stream does not exist.
  */
-static json_t *info(struct nats_store *n, bool *ret_missing, struct response *a)
+static json_t *info(struct nats_store *n, bool *ret_missing, struct response *resp)
 {
-	json_t *o = nats__api(n, "CONSUMER.INFO", CONSUMER, "", OUTCOME_FAIL, a);
-	int code = nats__error(o, OUTCOME_FAIL, a);
+	json_t *o = nats__api(n, "CONSUMER.INFO", CONSUMER, "", OUTCOME_FAIL, resp);
+	int code = nats__error(o, OUTCOME_FAIL, resp);
 
 	*ret_missing = code == NO_CONSUMER || code == NO_STREAM;
 	if (!code)
@@ -200,35 +200,35 @@ static json_t *info(struct nats_store *n, bool *ret_missing, struct response *a)
 	return NULL;
 }
 
-static bool create_consumer(struct nats_store *n, struct response *a)
+static bool create_consumer(struct nats_store *n, struct response *resp)
 {
 	json_auto_t *o = NULL;
 	char body[NATS_STREAM_SIZE + 256];
 
-	if (!ensure_stream(n, a))
+	if (!ensure_stream(n, resp))
 		return false;
 	snprintf(body, sizeof(body),
 		 "{\"stream_name\":\"%s\",\"config\":{\"durable_name\":\"" CONSUMER
 		 "\",\"deliver_policy\":\"all\",\"ack_policy\":\"explicit\",\"ack_wait\":%" PRId64
 		 ",\"max_deliver\":-1,\"max_ack_pending\":-1}}",
 		 n->stream, (int64_t)ACK_WAIT_NS);
-	o = nats__api(n, "CONSUMER.DURABLE.CREATE", CONSUMER, body, OUTCOME_FAIL, a);
-	return o && !nats__error(o, OUTCOME_FAIL, a);
+	o = nats__api(n, "CONSUMER.DURABLE.CREATE", CONSUMER, body, OUTCOME_FAIL, resp);
+	return o && !nats__error(o, OUTCOME_FAIL, resp);
 }
 
 /*
  * Check once for each connection that the consumer exists, because a fetch from a missing one gets
  * no reply, not even a 503.
  */
-static bool ensure_consumer(struct nats_store *n, struct response *a)
+static bool ensure_consumer(struct nats_store *n, struct response *resp)
 {
 	json_auto_t *o = NULL;
 	bool missing;
 
 	if (n->has_consumer)
 		return true;
-	o = info(n, &missing, a);
-	n->has_consumer = o || (missing && create_consumer(n, a));
+	o = info(n, &missing, resp);
+	n->has_consumer = o || (missing && create_consumer(n, resp));
 	return n->has_consumer;
 }
 
@@ -236,47 +236,47 @@ static bool ensure_consumer(struct nats_store *n, struct response *a)
  * Fetch one message, or a status that says why there is none. Without an acknowledgement the
  * message stays in the stream.
  */
-static bool fetch(struct nats_store *n, struct nats_reply *ret, struct response *a)
+static bool fetch(struct nats_store *n, struct nats_reply *ret, struct response *resp)
 {
 	static const char request[] = "{\"batch\":1,\"no_wait\":true}";
 	char subject[NATS_SUBJECT_SIZE];
 
 	snprintf(subject, sizeof(subject), "$JS.API.CONSUMER.MSG.NEXT.%s." CONSUMER, n->stream);
-	return nats__request(n, subject, request, NULL, OUTCOME_FAIL, ret, a) == NATS_REPLIED;
+	return nats__request(n, subject, request, NULL, OUTCOME_FAIL, ret, resp) == NATS_REPLIED;
 }
 
 /*
- * The number of messages that were fetched but not acknowledged. Returns -1 with the error in @a.
+ * The number of messages that were fetched but not acknowledged. Returns -1 with the error in @resp.
  */
-static int64_t unacknowledged(struct nats_store *n, struct response *a)
+static int64_t unacknowledged(struct nats_store *n, struct response *resp)
 {
 	bool missing;
-	json_auto_t *o = info(n, &missing, a);
+	json_auto_t *o = info(n, &missing, resp);
 	int64_t pending = json__integer(o, "num_ack_pending", -1);
 
 	if (o && pending < 0)
-		response__errno(a, -EPROTO, false);
+		response__errno(resp, -EPROTO, false);
 	return pending;
 }
 
-static void acknowledge(struct nats_store *n, const struct nats_reply *m, struct response *a)
+static void acknowledge(struct nats_store *n, const struct nats_reply *m, struct response *resp)
 {
 	_cleanup_nats_reply_ struct nats_reply done = {0};
 	int64_t value;
 
 	if (!*m->reply || !value__parse(m->body, m->len, &value))
-		return response__errno(a, -EPROTO, false);
-	if (nats__request(n, m->reply, "+ACK", NULL, OUTCOME_UNKNOWN, &done, a) != NATS_REPLIED)
+		return response__errno(resp, -EPROTO, false);
+	if (nats__request(n, m->reply, "+ACK", NULL, OUTCOME_UNKNOWN, &done, resp) != NATS_REPLIED)
 		return;
-	a->outcome = OUTCOME_OK;
-	a->value = value;
+	resp->outcome = OUTCOME_OK;
+	resp->value = value;
 }
 
 /*
  * Back off while other clients hold the remaining messages. Returns false at the deadline, with the
- * error in @a.
+ * error in @resp.
  */
-static bool wait_for_others(const struct nats_store *n, struct response *a)
+static bool wait_for_others(const struct nats_store *n, struct response *resp)
 {
 	int64_t again = clock__now() + POLL_INTERVAL_NS;
 
@@ -284,54 +284,54 @@ static bool wait_for_others(const struct nats_store *n, struct response *a)
 		clock__sleep_until(again);
 		return true;
 	}
-	response__error(a, OUTCOME_FAIL,
+	response__error(resp, OUTCOME_FAIL,
 			"other clients got the remaining messages and have not acknowledged them");
 	return false;
 }
 
-static void pop(struct nats_store *n, struct response *a)
+static void pop(struct nats_store *n, struct response *resp)
 {
 	int64_t pending;
 
-	if (!ensure_consumer(n, a))
+	if (!ensure_consumer(n, resp))
 		return;
 	do {
 		_cleanup_nats_reply_ struct nats_reply m = {0};
 		int64_t limit = clock__now() + ACK_TIMEOUT_NS;
 
-		if (!fetch(n, &m, a))
+		if (!fetch(n, &m, resp))
 			return;
 		if (!m.status) {
 			if (limit < n->store.deadline_ns)
 				n->store.deadline_ns = limit;
-			return acknowledge(n, &m, a);
+			return acknowledge(n, &m, resp);
 		}
 		if (m.status != NO_MESSAGES)
-			return response__error(a, OUTCOME_FAIL, "the fetch failed with status %d",
-					       m.status);
-		pending = unacknowledged(n, a);
+			return response__error(resp, OUTCOME_FAIL,
+					       "the fetch failed with status %d", m.status);
+		pending = unacknowledged(n, resp);
 		if (!pending)
-			a->outcome = OUTCOME_OK;
-	} while (pending > 0 && wait_for_others(n, a));
+			resp->outcome = OUTCOME_OK;
+	} while (pending > 0 && wait_for_others(n, resp));
 }
 
 /* --- operations ------------------------------------------------------------------------------- */
 
 /*
- * Read the value of the key. If it does not exist, the value is NOTHING and the sequence number is
+ * Read the value of the key. If it does not exist, the value is NO_VALUE and the sequence number is
  * 0.
  */
 static bool get(struct nats_store *n, unsigned int key, enum outcome if_no_reply,
-		uint64_t *ret_sequence, struct response *a)
+		uint64_t *ret_sequence, struct response *resp)
 {
 	json_auto_t *o = NULL;
-	int r = get_message(n, key, if_no_reply, a, &o);
+	int r = get_message(n, key, if_no_reply, resp, &o);
 
 	*ret_sequence = 0;
 	if (r > 0) {
-		r = nats__message(o, &a->value, ret_sequence);
+		r = nats__message(o, &resp->value, ret_sequence);
 		if (r)
-			response__errno(a, r, if_no_reply != OUTCOME_FAIL);
+			response__errno(resp, r, if_no_reply != OUTCOME_FAIL);
 	}
 	return !r;
 }
@@ -340,78 +340,78 @@ static bool get(struct nats_store *n, unsigned int key, enum outcome if_no_reply
  * Write the key if its last message still has the sequence number @sequence. Returns as publish().
  */
 static int replace(struct nats_store *n, unsigned int key, int64_t value, uint64_t sequence,
-		   struct response *a)
+		   struct response *resp)
 {
 	char text[24];
 
 	snprintf(text, sizeof(text), "%" PRIu64, sequence);
 	return publish(n, key, value,
-		       &(struct nats_header){"Nats-Expected-Last-Subject-Sequence", text}, a);
+		       &(struct nats_header){"Nats-Expected-Last-Subject-Sequence", text}, resp);
 }
 
 /* The stream drops a message whose id it has seen within its duplicate_window. */
-static void append(struct nats_store *n, int64_t value, struct response *a)
+static void append(struct nats_store *n, int64_t value, struct response *resp)
 {
 	char text[24];
 	const struct nats_header id = {"Nats-Msg-Id", text};
 
 	snprintf(text, sizeof(text), "%" PRId64, value);
-	publish(n, value, value, n->store.spec.topic->deduplicate ? &id : NULL, a);
+	publish(n, value, value, n->store.spec.topic->deduplicate ? &id : NULL, resp);
 }
 
-static void cas(struct nats_store *n, const struct request *rq, struct response *a)
+static void cas(struct nats_store *n, const struct request *rq, struct response *resp)
 {
 	uint64_t sequence = 0;
 
 	/* Only the read has failed: nothing was written. */
-	if (rq->expect != NOTHING && !get(n, rq->key, OUTCOME_FAIL, &sequence, a))
+	if (rq->expect != NO_VALUE && !get(n, rq->key, OUTCOME_FAIL, &sequence, resp))
 		return;
-	if (a->value != rq->expect ||
-	    replace(n, rq->key, rq->value, sequence, a) == WRONG_LAST_SEQUENCE)
-		response__conflict(a, REFUSED_CAS_MISMATCH);
+	if (resp->value != rq->expect ||
+	    replace(n, rq->key, rq->value, sequence, resp) == WRONG_LAST_SEQUENCE)
+		response__conflict(resp, REFUSED_CAS_MISMATCH);
 }
 
-static void increment(struct nats_store *n, unsigned int key, struct response *a)
+static void increment(struct nats_store *n, unsigned int key, struct response *resp)
 {
 	uint64_t sequence;
 	int code;
 
 	do {
-		a->value = NOTHING;
-		if (!get(n, key, OUTCOME_FAIL, &sequence, a))
+		resp->value = NO_VALUE;
+		if (!get(n, key, OUTCOME_FAIL, &sequence, resp))
 			return;
-		a->value = a->value == NOTHING ? 1 : a->value + 1;
-		code = replace(n, key, a->value, sequence, a);
+		resp->value = resp->value == NO_VALUE ? 1 : resp->value + 1;
+		code = replace(n, key, resp->value, sequence, resp);
 	} while (code == WRONG_LAST_SEQUENCE && clock__now() < n->store.deadline_ns);
 }
 
-static void nats_execute(void *store, const struct request *rq, struct response *a)
+static void nats_execute(void *store, const struct request *rq, struct response *resp)
 {
 	struct nats_store *n = store;
 	json_auto_t *found = NULL;
 	uint64_t sequence;
 
-	if (!nats__connect(n, a))
+	if (!nats__connect(n, resp))
 		return;
 	if (rq->action == ACTION_FIND)
-		a->found = get_message(n, rq->value, OUTCOME_UNKNOWN, a, &found) > 0;
+		resp->found = get_message(n, rq->value, OUTCOME_UNKNOWN, resp, &found) > 0;
 	else if (rq->action == ACTION_READ)
-		get(n, rq->key, OUTCOME_UNKNOWN, &sequence, a);
+		get(n, rq->key, OUTCOME_UNKNOWN, &sequence, resp);
 	else if (rq->action == ACTION_WRITE)
-		publish(n, rq->key, rq->value, NULL, a);
+		publish(n, rq->key, rq->value, NULL, resp);
 	else if (rq->action == ACTION_CAS)
-		cas(n, rq, a);
+		cas(n, rq, resp);
 	else if (rq->action == ACTION_INC)
-		increment(n, rq->key, a);
+		increment(n, rq->key, resp);
 	else if (rq->action == ACTION_POP)
-		pop(n, a);
+		pop(n, resp);
 	else
-		append(n, rq->value, a);
+		append(n, rq->value, resp);
 }
 
-/* Read one page of the stream's subjects from its leader. Returns false with the error in @a. */
+/* Read one page of the stream's subjects from its leader. Returns false with the error in @resp. */
 static bool list_page(struct nats_store *n, int64_t offset, struct values *ret, int64_t *ret_n,
-		      int64_t *ret_total, struct response *a)
+		      int64_t *ret_total, struct response *resp)
 {
 	json_auto_t *o = NULL;
 	char body[96];
@@ -419,17 +419,17 @@ static bool list_page(struct nats_store *n, int64_t offset, struct values *ret, 
 
 	*ret_n = *ret_total = 0;
 	snprintf(body, sizeof(body), "{\"subjects_filter\":\">\",\"offset\":%" PRId64 "}", offset);
-	o = nats__api(n, "STREAM.INFO", NULL, body, OUTCOME_FAIL, a);
+	o = nats__api(n, "STREAM.INFO", NULL, body, OUTCOME_FAIL, resp);
 	if (!o)
 		return false;
-	code = nats__error(o, OUTCOME_FAIL, a);
+	code = nats__error(o, OUTCOME_FAIL, resp);
 	if (code == NO_STREAM)
-		a->outcome = OUTCOME_OK;
+		resp->outcome = OUTCOME_OK;
 	if (code)
 		return code == NO_STREAM;
 	r = nats__page(o, n->stream, ret, ret_n, ret_total);
 	if (r)
-		response__errno(a, r, false);
+		response__errno(resp, r, false);
 	return !r;
 }
 
@@ -437,7 +437,7 @@ static bool list_page(struct nats_store *n, int64_t offset, struct values *ret, 
  * Pages are sorted. A subject that is added meanwhile only shifts others to later pages, so none is
  * missed. If subjects are removed, some could be missed, so that is an error.
  */
-static void nats_list(void *store, struct values *ret, struct response *a)
+static void nats_list(void *store, struct values *ret, struct response *resp)
 {
 	int64_t offset = 0, count, total = 0, before;
 	struct nats_store *n = store;
@@ -446,17 +446,17 @@ static void nats_list(void *store, struct values *ret, struct response *a)
 		size_t n_before = ret->n;
 
 		before = total;
-		if (!nats__connect(n, a) || !list_page(n, offset, ret, &count, &total, a))
+		if (!nats__connect(n, resp) || !list_page(n, offset, ret, &count, &total, resp))
 			return;
 		offset += count;
 		n->store.deadline_ns =
 			values__deadline(ret, n_before, n->store.deadline_ns, clock__now());
 		if (total < before)
-			return response__error(a, OUTCOME_FAIL,
+			return response__error(resp, OUTCOME_FAIL,
 					       "values disappeared while the list was read");
 	} while (count && offset < total);
 	if (offset < total)
-		response__errno(a, -EPROTO, false);
+		response__errno(resp, -EPROTO, false);
 	/* To a set, the messages of a retried add are one value. */
 	if (!n->store.spec.log)
 		values__forget_duplicates(ret);

@@ -64,9 +64,9 @@ static void ignore_notice(void *arg, const char *message)
 	(void)arg, (void)message;
 }
 
-/* Connect. Returns NULL with a definite failure in @a, since nothing was sent. */
+/* Connect. Returns NULL with a definite failure in @resp, since nothing was sent. */
 static PGconn *open_connection(const struct sql_login *login, int64_t deadline_ns,
-			       struct response *a)
+			       struct response *resp)
 {
 	static const char *const keywords[] = {
 		"host",	   "hostaddr",	       "port",	     "user",	"password",
@@ -105,9 +105,9 @@ static PGconn *open_connection(const struct sql_login *login, int64_t deadline_n
 		pq.PQsetNoticeProcessor(conn, ignore_notice, NULL);
 		return conn;
 	}
-	response__errno(a, r ?: -ECONNREFUSED, false);
+	response__errno(resp, r ?: -ECONNREFUSED, false);
 	if (!r)
-		library__copy_message(pq.PQerrorMessage(conn), a->error, sizeof(a->error));
+		library__copy_message(pq.PQerrorMessage(conn), resp->error, sizeof(resp->error));
 	pq.PQfinish(conn);
 	return NULL;
 }
@@ -135,10 +135,10 @@ static int pump(PGconn *conn, int64_t deadline_ns)
 
 /*
  * Run @text, which may have several statements. Returns the result of the last one, even if that is
- * an error; free it with PQclear(). Returns NULL with the error in @a; the caller must then close
+ * an error; free it with PQclear(). Returns NULL with the error in @resp; the caller must then close
  * the connection with PQfinish().
  */
-static PGresult *query(PGconn *conn, const char *text, int64_t deadline_ns, struct response *a)
+static PGresult *query(PGconn *conn, const char *text, int64_t deadline_ns, struct response *resp)
 {
 	PGresult *last = NULL, *next;
 	int sent = pq.PQsendQuery(conn, text), r = sent ? 0 : -ECONNRESET;
@@ -158,7 +158,7 @@ static PGresult *query(PGconn *conn, const char *text, int64_t deadline_ns, stru
 	if (!r && last && pq.PQstatus(conn) == CONNECTION_OK)
 		return last;
 	pq.PQclear(last);
-	response__errno(a, r ?: -ECONNRESET, sent);
+	response__errno(resp, r ?: -ECONNRESET, sent);
 	return NULL;
 }
 
@@ -216,26 +216,27 @@ static void postgres_query(void *state, int64_t deadline_ns, struct sample *s)
 	struct postgres_probe *p = state;
 	struct sql_login login = sql__probe_login(p->role.config);
 	PGresult *res = NULL;
-	struct response a = {0};
+	struct response resp = {0};
 
 	if (!p->conn)
-		p->conn = open_connection(&login, deadline_ns, &a);
+		p->conn = open_connection(&login, deadline_ns, &resp);
 	if (!p->conn)
-		return sample__fail(s, a.cause, "%s", a.error);
+		return sample__fail(s, resp.cause, "%s", resp.error);
 	s->send_ns = clock__now();
-	res = query(p->conn, role_query, deadline_ns, &a);
+	res = query(p->conn, role_query, deadline_ns, &resp);
 	s->recv_ns = clock__now();
 	if (!res) {
 		postgres_close(p);
-		return sample__fail(s, a.cause, "%s", a.error);
+		return sample__fail(s, resp.cause, "%s", resp.error);
 	}
 	if (pq.PQresultStatus(res) == PGRES_TUPLES_OK && pq.PQntuples(res) == 1 &&
 	    pq.PQnfields(res) == 3) {
 		postgres__row(column(res, 0), column(res, 1), column(res, 2), s);
 	} else {
-		snprintf(a.error, sizeof(a.error), "the result is not one row of three columns");
-		library__copy_message(pq.PQresultErrorMessage(res), a.error, sizeof(a.error));
-		sample__fail(s, a.cause, "%s", a.error);
+		snprintf(resp.error, sizeof(resp.error),
+			 "the result is not one row of three columns");
+		library__copy_message(pq.PQresultErrorMessage(res), resp.error, sizeof(resp.error));
+		sample__fail(s, resp.cause, "%s", resp.error);
 	}
 	pq.PQclear(res);
 }
@@ -282,7 +283,7 @@ static bool is_alive(struct postgres *p)
 }
 
 static void parse_result(struct postgres *p, PGresult *res, struct sql_result *ret,
-			 struct response *a)
+			 struct response *resp)
 {
 	int status = pq.PQresultStatus(res);
 	const char *state, *severity;
@@ -291,22 +292,23 @@ static void parse_result(struct postgres *p, PGresult *res, struct sql_result *r
 		ret->changed = atoll(pq.PQcmdTuples(res));
 		ret->columns = (unsigned int)pq.PQnfields(res);
 		for (int i = 0; i < pq.PQntuples(res); i++)
-			sql__add_row(pq.PQgetvalue(res, i, 0), ret, a);
+			sql__add_row(pq.PQgetvalue(res, i, 0), ret, resp);
 		return;
 	}
 	state = pq.PQresultErrorField(res, PG_DIAG_SQLSTATE);
 	severity = pq.PQresultErrorField(res, PG_DIAG_SEVERITY_NONLOCALIZED);
 	ret->no_table = state && !strcmp(state, "42P01");
 	ret->aborted = state && (!strcmp(state, "40001") || !strcmp(state, "40P01"));
-	a->outcome = postgres__outcome(severity, state);
+	resp->outcome = postgres__outcome(severity, state);
 	/* This is read_only_sql_transaction, with which a standby refuses a write. */
-	a->cause = state && !strcmp(state, "25006") ? CAUSE_READ_ONLY : CAUSE_ERROR_RESPONSE;
-	library__copy_message(pq.PQresultErrorMessage(res), a->error, sizeof(a->error));
-	if (a->outcome == OUTCOME_UNKNOWN)
+	resp->cause = state && !strcmp(state, "25006") ? CAUSE_READ_ONLY : CAUSE_ERROR_RESPONSE;
+	library__copy_message(pq.PQresultErrorMessage(res), resp->error, sizeof(resp->error));
+	if (resp->outcome == OUTCOME_UNKNOWN)
 		disconnect(p);
 }
 
-static void run(struct sql_store *s, const char *text, struct sql_result *ret, struct response *a)
+static void run(struct sql_store *s, const char *text, struct sql_result *ret,
+		struct response *resp)
 {
 	struct postgres *p = (struct postgres *)s;
 	struct sql_login login = sql__client_login(&s->store.spec);
@@ -316,16 +318,17 @@ static void run(struct sql_store *s, const char *text, struct sql_result *ret, s
 
 	if (!is_alive(p)) {
 		disconnect(p);
-		p->conn = sql__may_connect(s, a) ? open_connection(&login, deadline_ns, a) : NULL;
+		p->conn = sql__may_connect(s, resp) ? open_connection(&login, deadline_ns, resp)
+						    : NULL;
 		if (!p->conn)
 			return;
 	}
 	if (!s->in_transaction)
 		sql__set_local(s, &sql);
 	text__add(&sql, "%s", text);
-	res = query(p->conn, sql.v, deadline_ns, a);
+	res = query(p->conn, sql.v, deadline_ns, resp);
 	if (res)
-		parse_result(p, res, ret, a);
+		parse_result(p, res, ret, resp);
 	else
 		disconnect(p);
 	pq.PQclear(res);

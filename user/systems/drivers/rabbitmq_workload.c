@@ -108,7 +108,7 @@ static void disconnect(void *store)
 	q->conn = NULL;
 }
 
-static void set_close_error(const amqp_method_t *m, enum outcome outcome, struct response *a)
+static void set_close_error(const amqp_method_t *m, enum outcome outcome, struct response *resp)
 {
 	amqp_bytes_t text = {0};
 
@@ -117,31 +117,32 @@ static void set_close_error(const amqp_method_t *m, enum outcome outcome, struct
 	else if (m->id == AMQP_CHANNEL_CLOSE_METHOD)
 		text = ((const amqp_channel_close_t *)m->decoded)->reply_text;
 	if (text.bytes)
-		response__error(a, outcome, "%.*s", (int)text.len, (const char *)text.bytes);
+		response__error(resp, outcome, "%.*s", (int)text.len, (const char *)text.bytes);
 	else
-		response__errno(a, -EPROTO, outcome != OUTCOME_FAIL);
+		response__errno(resp, -EPROTO, outcome != OUTCOME_FAIL);
 }
 
-static void set_status_error(int status, enum outcome outcome, struct response *a)
+static void set_status_error(int status, enum outcome outcome, struct response *resp)
 {
 	if (status == AMQP_STATUS_TIMEOUT)
-		response__errno(a, -ETIMEDOUT, outcome != OUTCOME_FAIL);
+		response__errno(resp, -ETIMEDOUT, outcome != OUTCOME_FAIL);
 	else
-		response__fail(a, outcome, CAUSE_CONNECTION, "%s", amqp.amqp_error_string2(status));
+		response__fail(resp, outcome, CAUSE_CONNECTION, "%s",
+			       amqp.amqp_error_string2(status));
 }
 
-/* Return whether @r is the expected reply. If not, set @a and close the connection. */
+/* Return whether @r is the expected reply. If not, set @resp and close the connection. */
 static bool is_normal(struct rabbit *q, amqp_rpc_reply_t r, enum outcome outcome,
-		      struct response *a)
+		      struct response *resp)
 {
 	if (r.reply_type == AMQP_RESPONSE_NORMAL)
 		return true;
 	if (r.reply_type == AMQP_RESPONSE_SERVER_EXCEPTION)
-		set_close_error(&r.reply, outcome, a);
+		set_close_error(&r.reply, outcome, resp);
 	else if (r.reply_type == AMQP_RESPONSE_LIBRARY_EXCEPTION)
-		set_status_error(r.library_error, outcome, a);
+		set_status_error(r.library_error, outcome, resp);
 	else
-		response__errno(a, -ECONNRESET, outcome != OUTCOME_FAIL);
+		response__errno(resp, -ECONNRESET, outcome != OUTCOME_FAIL);
 	disconnect(q);
 	return false;
 }
@@ -152,7 +153,7 @@ static bool is_normal(struct rabbit *q, amqp_rpc_reply_t r, enum outcome outcome
  * Declare the queue; with @passive, only check that it exists. Its reply comes after the server
  * has handled everything sent before.
  */
-static bool declare(struct rabbit *q, bool passive, enum outcome outcome, struct response *a)
+static bool declare(struct rabbit *q, bool passive, enum outcome outcome, struct response *resp)
 {
 	const char *type = passive ? NULL : q->store.spec.login->queue_type;
 	amqp_table_entry_t entry = {
@@ -164,10 +165,10 @@ static bool declare(struct rabbit *q, bool passive, enum outcome outcome, struct
 	amqp.amqp_set_rpc_timeout(q->conn, &tv);
 	amqp.amqp_queue_declare(q->conn, CHANNEL, bytes(q->store.spec.name), passive, 1, 0, 0,
 				table);
-	return is_normal(q, amqp.amqp_get_rpc_reply(q->conn), outcome, a);
+	return is_normal(q, amqp.amqp_get_rpc_reply(q->conn), outcome, resp);
 }
 
-static bool login(struct rabbit *q, struct response *a)
+static bool login(struct rabbit *q, struct response *resp)
 {
 	const struct workload_login *l = q->store.spec.login;
 	struct timeval tv = left(q);
@@ -176,16 +177,16 @@ static bool login(struct rabbit *q, struct response *a)
 	amqp.amqp_set_handshake_timeout(q->conn, &tv);
 	r = amqp.amqp_login(q->conn, l->database ?: "/", 0, FRAME_MAX, 0, AMQP_SASL_METHOD_PLAIN,
 			    l->user ? l->user : "guest", l->password ? l->password : "guest");
-	if (!is_normal(q, r, OUTCOME_FAIL, a))
+	if (!is_normal(q, r, OUTCOME_FAIL, resp))
 		return false;
 	tv = left(q);
 	amqp.amqp_set_rpc_timeout(q->conn, &tv);
 	amqp.amqp_channel_open(q->conn, CHANNEL);
-	if (!is_normal(q, amqp.amqp_get_rpc_reply(q->conn), OUTCOME_FAIL, a))
+	if (!is_normal(q, amqp.amqp_get_rpc_reply(q->conn), OUTCOME_FAIL, resp))
 		return false;
 	amqp.amqp_confirm_select(q->conn, CHANNEL);
-	return is_normal(q, amqp.amqp_get_rpc_reply(q->conn), OUTCOME_FAIL, a) &&
-	       declare(q, false, OUTCOME_FAIL, a);
+	return is_normal(q, amqp.amqp_get_rpc_reply(q->conn), OUTCOME_FAIL, resp) &&
+	       declare(q, false, OUTCOME_FAIL, resp);
 }
 
 /* Returns false if the library has to verify the name of the server itself. */
@@ -222,7 +223,7 @@ static int open_socket(struct rabbit *q)
 }
 
 /* If a step fails here, nothing of the operation was sent. */
-static bool ensure_connected(struct rabbit *q, struct response *a)
+static bool ensure_connected(struct rabbit *q, struct response *resp)
 {
 	int r;
 
@@ -233,8 +234,8 @@ static bool ensure_connected(struct rabbit *q, struct response *a)
 	q->conn = amqp.amqp_new_connection();
 	r = open_socket(q);
 	if (!r)
-		return login(q, a);
-	set_status_error(r, OUTCOME_FAIL, a);
+		return login(q, resp);
+	set_status_error(r, OUTCOME_FAIL, resp);
 	disconnect(q);
 	return false;
 }
@@ -250,7 +251,7 @@ static int next_frame(struct rabbit *q, amqp_frame_t *f)
 
 /* --- push ------------------------------------------------------------------------------------- */
 
-static void wait_confirm(struct rabbit *q, struct response *a)
+static void wait_confirm(struct rabbit *q, struct response *resp)
 {
 	bool is_returned = false;
 
@@ -259,7 +260,7 @@ static void wait_confirm(struct rabbit *q, struct response *a)
 		int r = next_frame(q, &f);
 
 		if (r) {
-			set_status_error(r, OUTCOME_UNKNOWN, a);
+			set_status_error(r, OUTCOME_UNKNOWN, resp);
 			return disconnect(q);
 		}
 		if (f.frame_type != AMQP_FRAME_METHOD)
@@ -272,22 +273,22 @@ static void wait_confirm(struct rabbit *q, struct response *a)
 			if (!ack || ack->delivery_tag < q->published)
 				continue;
 			if (is_returned)
-				response__error(a, OUTCOME_FAIL,
+				response__error(resp, OUTCOME_FAIL,
 						"the message could not be routed to a queue");
 			return;
 		} else {
 			/* After a negative confirm, some replicas may still have the message. */
 			if (f.payload.method.id == AMQP_BASIC_NACK_METHOD)
-				response__error(a, OUTCOME_UNKNOWN,
+				response__error(resp, OUTCOME_UNKNOWN,
 						"the broker sent a negative publisher confirm");
 			else
-				set_close_error(&f.payload.method, OUTCOME_UNKNOWN, a);
+				set_close_error(&f.payload.method, OUTCOME_UNKNOWN, resp);
 			return disconnect(q);
 		}
 	}
 }
 
-static void push(struct rabbit *q, int64_t value, struct response *a)
+static void push(struct rabbit *q, int64_t value, struct response *resp)
 {
 	amqp_basic_properties_t p = {._flags = AMQP_BASIC_DELIVERY_MODE_FLAG,
 				     .delivery_mode = AMQP_DELIVERY_PERSISTENT};
@@ -298,11 +299,11 @@ static void push(struct rabbit *q, int64_t value, struct response *a)
 	r = amqp.amqp_basic_publish(q->conn, CHANNEL, bytes(""), bytes(q->store.spec.name), 1, 0,
 				    &p, bytes(body));
 	if (r) {
-		set_status_error(r, OUTCOME_UNKNOWN, a);
+		set_status_error(r, OUTCOME_UNKNOWN, resp);
 		return disconnect(q);
 	}
 	q->published++;
-	wait_confirm(q, a);
+	wait_confirm(q, resp);
 }
 
 /* --- pop -------------------------------------------------------------------------------------- */
@@ -337,9 +338,9 @@ static int read_body(struct rabbit *q, char *buf, size_t *ret_len)
 
 /*
  * Get a message without acknowledging it. Returns 1, 0 if the queue is empty, or -EIO with the
- * error in @a.
+ * error in @resp.
  */
-static int get(struct rabbit *q, uint64_t *ret_tag, int64_t *ret_value, struct response *a)
+static int get(struct rabbit *q, uint64_t *ret_tag, int64_t *ret_value, struct response *resp)
 {
 	struct timeval tv = left(q);
 	char body[BODY_MAX];
@@ -350,7 +351,7 @@ static int get(struct rabbit *q, uint64_t *ret_tag, int64_t *ret_value, struct r
 	amqp.amqp_set_rpc_timeout(q->conn, &tv);
 	r = amqp.amqp_basic_get(q->conn, CHANNEL, bytes(q->store.spec.name), 0);
 	/* Without an acknowledgement the message stays in the queue. */
-	if (!is_normal(q, r, OUTCOME_FAIL, a))
+	if (!is_normal(q, r, OUTCOME_FAIL, resp))
 		return -EIO;
 	if (r.reply.id != AMQP_BASIC_GET_OK_METHOD)
 		return 0;
@@ -361,67 +362,67 @@ static int get(struct rabbit *q, uint64_t *ret_tag, int64_t *ret_value, struct r
 		e = -EPROTO;
 	if (!e)
 		return 1;
-	response__errno(a, e, false);
+	response__errno(resp, e, false);
 	disconnect(q);
 	return -EIO;
 }
 
-static void pop(struct rabbit *q, struct response *a)
+static void pop(struct rabbit *q, struct response *resp)
 {
 	uint64_t tag = 0;
-	int64_t value = NOTHING;
-	int r = get(q, &tag, &value, a);
+	int64_t value = NO_VALUE;
+	int r = get(q, &tag, &value, resp);
 
 	if (r <= 0)
 		return;
 	r = amqp.amqp_basic_ack(q->conn, CHANNEL, tag, 0);
 	if (r) {
-		set_status_error(r, OUTCOME_UNKNOWN, a);
+		set_status_error(r, OUTCOME_UNKNOWN, resp);
 		return disconnect(q);
 	}
-	if (declare(q, true, OUTCOME_UNKNOWN, a))
-		a->value = value;
+	if (declare(q, true, OUTCOME_UNKNOWN, resp))
+		resp->value = value;
 }
 
 /* --- the store -------------------------------------------------------------------------------- */
 
-static void rabbit_execute(void *store, const struct request *rq, struct response *a)
+static void rabbit_execute(void *store, const struct request *rq, struct response *resp)
 {
 	struct rabbit *q = store;
 
-	if (!ensure_connected(q, a))
+	if (!ensure_connected(q, resp))
 		return;
 	if (rq->action == ACTION_PUSH)
-		push(q, rq->value, a);
+		push(q, rq->value, resp);
 	else
-		pop(q, a);
+		pop(q, resp);
 	if (q->conn)
 		amqp.amqp_maybe_release_buffers(q->conn);
 }
 
 /* Get all messages, then requeue them. */
-static bool read_all(struct rabbit *q, struct values *ret, struct response *a)
+static bool read_all(struct rabbit *q, struct values *ret, struct response *resp)
 {
 	uint64_t tag = 0;
 	int64_t value;
 	int r;
 
-	while ((r = get(q, &tag, &value, a)) > 0) {
+	while ((r = get(q, &tag, &value, resp)) > 0) {
 		if (values__add(ret, value)) {
-			response__errno(a, -EMSGSIZE, false);
+			response__errno(resp, -EMSGSIZE, false);
 			return false;
 		}
 		q->store.deadline_ns =
 			values__deadline(ret, ret->n - 1, q->store.deadline_ns, clock__now());
 	}
 	if (!r && tag && amqp.amqp_basic_nack(q->conn, CHANNEL, 0, 1, 1)) {
-		response__fail(a, OUTCOME_FAIL, CAUSE_CONNECTION, "the connection is lost");
+		response__fail(resp, OUTCOME_FAIL, CAUSE_CONNECTION, "the connection is lost");
 		return false;
 	}
-	return !r && declare(q, true, OUTCOME_FAIL, a);
+	return !r && declare(q, true, OUTCOME_FAIL, resp);
 }
 
-static void rabbit_list(void *store, struct values *ret, struct response *a)
+static void rabbit_list(void *store, struct values *ret, struct response *resp)
 {
 	/* Another reader would not see the messages meanwhile, so only one may read at a time. */
 	static pthread_mutex_t reader_lock = PTHREAD_MUTEX_INITIALIZER;
@@ -429,9 +430,9 @@ static void rabbit_list(void *store, struct values *ret, struct response *a)
 	struct timespec until = ns_timespec(q->store.deadline_ns);
 
 	if (pthread_mutex_clocklock(&reader_lock, CLOCK_MONOTONIC, &until))
-		return response__error(a, OUTCOME_FAIL, "another reader has the messages");
+		return response__error(resp, OUTCOME_FAIL, "another reader has the messages");
 	/* Unacknowledged messages are requeued when the connection closes. */
-	if (!ensure_connected(q, a) || !read_all(q, ret, a))
+	if (!ensure_connected(q, resp) || !read_all(q, ret, resp))
 		disconnect(q);
 	pthread_mutex_unlock(&reader_lock);
 }

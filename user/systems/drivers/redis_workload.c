@@ -149,28 +149,28 @@ static int round_trip(struct redis_store *s, bool asking, const char **argv, red
 }
 
 static redisReply *exchange(struct redis_store *s, bool asking, const char **argv,
-			    struct response *a)
+			    struct response *resp)
 {
 	_cleanup_reply_ redisReply *reply = NULL;
 	bool sent = false;
 	int r = round_trip(s, asking, argv, &reply, &sent);
 
-	*a->server = '\0';
+	*resp->server = '\0';
 	if (!r && s->cluster)
-		sock__address(s->node, s->conn.port, a->server);
+		sock__address(s->node, s->conn.port, resp->server);
 	if (!r)
 		return TAKE_PTR(reply);
-	response__errno(a, r, sent);
+	response__errno(resp, r, sent);
 	/* Another node may have the slot now. */
 	connect_to_seed(s);
 	return NULL;
 }
 
 /*
- * Send a command and return its reply. Returns NULL with the error in @a if there is none or it is
+ * Send a command and return its reply. Returns NULL with the error in @resp if there is none or it is
  * an error.
  */
-static redisReply *command(struct redis_store *s, const char **argv, struct response *a)
+static redisReply *command(struct redis_store *s, const char **argv, struct response *resp)
 {
 	bool asking = false;
 
@@ -178,16 +178,17 @@ static redisReply *command(struct redis_store *s, const char **argv, struct resp
 		connect_to_seed(s);
 	s->redirections = 0;
 	for (;;) {
-		_cleanup_reply_ redisReply *reply = exchange(s, asking, argv, a);
+		_cleanup_reply_ redisReply *reply = exchange(s, asking, argv, resp);
 
 		if (!reply || reply->type != REDIS_REPLY_ERROR)
 			return TAKE_PTR(reply);
 		if (follow(s, reply->str, reply->len, &asking))
 			continue;
-		response__error(a, redis__error_outcome(reply->str, reply->len), "%s", reply->str);
+		response__error(resp, redis__error_outcome(reply->str, reply->len), "%s",
+				reply->str);
 		/* The error of a script has the code in its middle before Redis 7. */
 		if (strstr(reply->str, "READONLY "))
-			a->cause = CAUSE_READ_ONLY;
+			resp->cause = CAUSE_READ_ONLY;
 		return NULL;
 	}
 }
@@ -258,25 +259,25 @@ static bool add_member(void *values, const char *text, size_t len)
 
 /* Read one part of a set, in pages. */
 static void list_part(struct redis_store *s, const char *key, struct values *ret,
-		      struct response *a)
+		      struct response *resp)
 {
 	char cursor[24] = "0";
 	const char *argv[] = {"SSCAN", key, cursor, "COUNT", SCAN_COUNT, NULL};
 
 	do {
 		size_t before = ret->n;
-		_cleanup_reply_ redisReply *reply = command(s, argv, a);
+		_cleanup_reply_ redisReply *reply = command(s, argv, resp);
 		int r = reply ? redis__page(reply, cursor, sizeof(cursor), ret) : 0;
 
 		if (r)
-			response__errno(a, r, true);
+			response__errno(resp, r, true);
 		s->store.deadline_ns =
 			values__deadline(ret, before, s->store.deadline_ns, clock__now());
-	} while (a->outcome == OUTCOME_OK && strcmp(cursor, "0") != 0);
+	} while (resp->outcome == OUTCOME_OK && strcmp(cursor, "0") != 0);
 }
 
 /* Return whether the set has parts besides the first. */
-static bool has_parts(struct redis_store *s, struct response *a)
+static bool has_parts(struct redis_store *s, struct response *resp)
 {
 	_cleanup_free_ char(*keys)[KEY_SIZE] = xcalloc(PARTS, sizeof(*keys));
 	_cleanup_reply_ redisReply *reply = NULL;
@@ -284,24 +285,24 @@ static bool has_parts(struct redis_store *s, struct response *a)
 
 	for (int i = 1; i < PARTS; i++)
 		argv[i] = part_key(s, i, keys[i]);
-	reply = command(s, argv, a);
+	reply = command(s, argv, resp);
 	if (reply && reply->type != REDIS_REPLY_INTEGER)
-		response__errno(a, -EPROTO, true);
+		response__errno(resp, -EPROTO, true);
 	return reply && reply->integer > 0;
 }
 
-static void list_set(struct redis_store *s, struct values *ret, struct response *a)
+static void list_set(struct redis_store *s, struct values *ret, struct response *resp)
 {
 	char key[KEY_SIZE];
 
 	s->conn.on_string = add_member;
 	s->conn.on_string_arg = ret;
-	list_part(s, s->key, ret, a);
-	if (a->outcome == OUTCOME_OK && has_parts(s, a))
-		for (int i = 1; a->outcome == OUTCOME_OK && i < PARTS; i++)
-			list_part(s, part_key(s, i, key), ret, a);
+	list_part(s, s->key, ret, resp);
+	if (resp->outcome == OUTCOME_OK && has_parts(s, resp))
+		for (int i = 1; resp->outcome == OUTCOME_OK && i < PARTS; i++)
+			list_part(s, part_key(s, i, key), ret, resp);
 	s->conn.on_string = NULL;
-	if (a->outcome != OUTCOME_OK)
+	if (resp->outcome != OUTCOME_OK)
 		resp__reset(&s->conn);
 }
 
@@ -342,23 +343,23 @@ static const char *const refusals[] = {
 };
 
 /* Parse the reply. Returns false if it has the wrong type. */
-static bool parse_reply(enum action action, const redisReply *r, struct response *a)
+static bool parse_reply(enum action action, const redisReply *r, struct response *resp)
 {
 	if (action == ACTION_WRITE)
 		return reply__is_text(r);
 	if (action == ACTION_READ || action == ACTION_POP)
 		return r->type == REDIS_REPLY_NIL ||
-		       (reply__is_text(r) && value__parse(r->str, r->len, &a->value));
+		       (reply__is_text(r) && value__parse(r->str, r->len, &resp->value));
 	if (r->type != REDIS_REPLY_INTEGER || r->integer < 0 || r->integer > VALUE_MAX)
 		return false;
-	a->found = r->integer;
-	a->value = a->token = r->integer;
+	resp->found = r->integer;
+	resp->value = resp->token = r->integer;
 	/* Adding a value that is already a member is a success. */
 	if (!r->integer && action != ACTION_ADD && action != ACTION_FIND)
-		response__non_retryable(a, refusals[action]);
+		response__non_retryable(resp, refusals[action]);
 	if (action == ACTION_CAS || action == ACTION_ACQUIRE || action == ACTION_RELEASE ||
 	    action == ACTION_RENEW)
-		a->cause = CAUSE_CONFLICT;
+		resp->cause = CAUSE_CONFLICT;
 	return true;
 }
 
@@ -366,7 +367,7 @@ static bool parse_reply(enum action action, const redisReply *r, struct response
  * WAIT is about the writes of its own connection, so it must not open a new one. If too few
  * replicas acknowledge in time, the write is on the master and may or may not survive a failover.
  */
-static void wait_for_replicas(struct redis_store *s, struct response *a)
+static void wait_for_replicas(struct redis_store *s, struct response *resp)
 {
 	const unsigned int wanted = s->store.spec.login->wait_replicas;
 	const int64_t ms = (s->store.deadline_ns - clock__now()) / NS_PER_MS * 9 / 10;
@@ -378,19 +379,20 @@ static void wait_for_replicas(struct redis_store *s, struct response *a)
 	snprintf(timeout, sizeof(timeout), "%" PRId64, ms > 0 ? ms : 1); /* 0 would mean forever. */
 	r = resp__send(&s->conn, (const char *[]){"WAIT", replicas, timeout, NULL},
 		       s->store.deadline_ns, NULL);
-	if (!r)
-		r = resp__receive(&s->conn, s->store.deadline_ns, &reply);
 	if (r)
-		response__errno(a, r, true);
+		return response__errno(resp, r, true);
+	r = resp__receive(&s->conn, s->store.deadline_ns, &reply);
+	if (r)
+		response__errno(resp, r, true);
 	else if (reply->type != REDIS_REPLY_INTEGER)
-		response__error(a, OUTCOME_UNKNOWN, "WAIT: %s", reply->str ?: "malformed reply");
+		response__error(resp, OUTCOME_UNKNOWN, "WAIT: %s", reply->str ?: "malformed reply");
 	else if (reply->integer < wanted)
-		response__fail(a, OUTCOME_UNKNOWN, CAUSE_TIMEOUT,
+		response__fail(resp, OUTCOME_UNKNOWN, CAUSE_TIMEOUT,
 			       "%lld of %u replicas acknowledged the write in time", reply->integer,
 			       wanted);
 }
 
-static void redis_execute(void *store, const struct request *rq, struct response *a)
+static void redis_execute(void *store, const struct request *rq, struct response *resp)
 {
 	struct redis_store *s = store;
 	const bool is_set = rq->object == OBJECT_SET, uses = rq->action == ACTION_USE;
@@ -420,23 +422,23 @@ static void redis_execute(void *store, const struct request *rq, struct response
 		snprintf(object_key, sizeof(object_key), "%s%s", s->key, uses ? ":used" : "");
 	snprintf(second, sizeof(second), "%s:%s", s->key, uses ? "uses" : "token");
 	snprintf(value, sizeof(value), "%" PRId64, rq->value);
-	if (rq->expect != NOTHING)
+	if (rq->expect != NO_VALUE)
 		snprintf(expect, sizeof(expect), "%" PRId64, rq->expect);
 	snprintf(lease, sizeof(lease), "%lld", rq->lease_ns / NS_PER_MS);
-	reply = command(s, commands[rq->action], a);
-	if (reply && !parse_reply(rq->action, reply, a)) {
+	reply = command(s, commands[rq->action], resp);
+	if (reply && !parse_reply(rq->action, reply, resp)) {
 		resp__reset(&s->conn);
-		response__errno(a, -EPROTO, true);
+		response__errno(resp, -EPROTO, true);
 	}
-	if (a->outcome == OUTCOME_OK && s->store.spec.login->wait_replicas && !uses &&
+	if (resp->outcome == OUTCOME_OK && s->store.spec.login->wait_replicas && !uses &&
 	    rq->action != ACTION_READ && rq->action != ACTION_FIND)
-		wait_for_replicas(s, a);
+		wait_for_replicas(s, resp);
 }
 
-static void list_queue(struct redis_store *s, struct values *ret, struct response *a)
+static void list_queue(struct redis_store *s, struct values *ret, struct response *resp)
 {
 	const char *argv[] = {"LRANGE", s->key, "0", "-1", NULL};
-	_cleanup_reply_ redisReply *reply = command(s, argv, a);
+	_cleanup_reply_ redisReply *reply = command(s, argv, resp);
 
 	if (!reply || reply->type != REDIS_REPLY_ARRAY)
 		return;
@@ -446,17 +448,17 @@ static void list_queue(struct redis_store *s, struct values *ret, struct respons
 
 		if (reply__is_text(m) && value__parse(m->str, m->len, &value) &&
 		    values__add(ret, value))
-			return response__errno(a, -EMSGSIZE, true);
+			return response__errno(resp, -EMSGSIZE, true);
 	}
 }
 
-static void redis_list(void *store, struct values *ret, struct response *a)
+static void redis_list(void *store, struct values *ret, struct response *resp)
 {
 	struct redis_store *s = store;
 
 	if (s->store.spec.object == OBJECT_QUEUE)
-		return list_queue(s, ret, a);
-	list_set(s, ret, a);
+		return list_queue(s, ret, resp);
+	list_set(s, ret, resp);
 	/* SSCAN may return a member more than once. */
 	values__forget_duplicates(ret);
 }
@@ -471,12 +473,12 @@ static bool redis_settings(void *store, struct settings *ret)
 	settings__add(ret, "wait_replicas", replicas ? SETTING_FILE : SETTING_DRIVER, "%u",
 		      replicas);
 	for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
-		struct response a = {0};
+		struct response resp = {0};
 		_cleanup_reply_ redisReply *reply =
-			command(s, (const char *[]){"CONFIG", "GET", names[i], NULL}, &a);
+			command(s, (const char *[]){"CONFIG", "GET", names[i], NULL}, &resp);
 
 		if (!reply)
-			return a.cause == CAUSE_ERROR_RESPONSE;
+			return resp.cause == CAUSE_ERROR_RESPONSE;
 		if (reply->type == REDIS_REPLY_ARRAY && reply->elements == 2 &&
 		    reply__is_text(reply->element[1]))
 			settings__add(ret, names[i], SETTING_SERVER, "%s", reply->element[1]->str);

@@ -162,22 +162,22 @@ static void strings_done(int rc, const struct String_vector *s, const void *arg)
 }
 
 /*
- * Wait for the response to a request, and free @c. @rc is the result of submitting it. Sets @a, and
+ * Wait for the response to a request, and free @c. @rc is the result of submitting it. Sets @resp, and
  * stores the data in @ret, which may be NULL. Returns the return code of the response, or 1 if
  * there is none.
  */
 static int finish(struct zookeeper *z, struct zookeeper_call *c, int rc,
-		  struct zookeeper_result *ret, struct response *a)
+		  struct zookeeper_result *ret, struct response *resp)
 {
 	struct timespec until = ns_timespec(z->store.deadline_ns);
 	struct zookeeper_result got;
 	bool late;
 
-	*a = (struct response){.value = NOTHING};
+	*resp = (struct response){.value = NO_VALUE};
 	if (rc != ZOK) {
 		/* It was not submitted, so there will be no completion. */
 		call_free(c);
-		response__errno(a, -ENOTCONN, false);
+		response__errno(resp, -ENOTCONN, false);
 		return 1;
 	}
 	pthread_mutex_lock(&c->lock);
@@ -186,12 +186,12 @@ static int finish(struct zookeeper *z, struct zookeeper_call *c, int rc,
 	late = c->abandoned = !c->done;
 	pthread_mutex_unlock(&c->lock);
 	if (late) {
-		response__errno(a, -ETIMEDOUT, true);
+		response__errno(resp, -ETIMEDOUT, true);
 		return 1; /* the completion frees it */
 	}
 	got = c->result;
 	if (got.rc != ZOK)
-		response__fail(a, zookeeper__outcome(got.rc),
+		response__fail(resp, zookeeper__outcome(got.rc),
 			       zookeeper__outcome(got.rc) == OUTCOME_UNKNOWN ? CAUSE_CONNECTION
 									     : CAUSE_ERROR_RESPONSE,
 			       "%s", zk.zerror(got.rc));
@@ -206,29 +206,29 @@ static int finish(struct zookeeper *z, struct zookeeper_call *c, int rc,
 static struct ACL open_acl[] = {{PERM_ALL, {(char *)"world", (char *)"anyone"}}};
 static const struct ACL_vector acls = {1, open_acl};
 
-static int create(struct zookeeper *z, const char *path, const char *text, struct response *a)
+static int create(struct zookeeper *z, const char *path, const char *text, struct response *resp)
 {
 	struct zookeeper_call *c = call_new();
 	int rc = zk.zoo_acreate(z->handle, path, text, (int)strlen(text), &acls, 0, string_done, c);
 
-	return finish(z, c, rc, NULL, a);
+	return finish(z, c, rc, NULL, resp);
 }
 
 static int set(struct zookeeper *z, const char *path, const char *text, int32_t version,
-	       struct response *a)
+	       struct response *resp)
 {
 	struct zookeeper_call *c = call_new();
 	int rc = zk.zoo_aset(z->handle, path, text, (int)strlen(text), version, stat_done, c);
 
-	return finish(z, c, rc, NULL, a);
+	return finish(z, c, rc, NULL, resp);
 }
 
 static int get(struct zookeeper *z, const char *path, struct zookeeper_result *ret,
-	       struct response *a)
+	       struct response *resp)
 {
 	struct zookeeper_call *c = call_new();
 
-	return finish(z, c, zk.zoo_aget(z->handle, path, 0, data_done, c), ret, a);
+	return finish(z, c, zk.zoo_aget(z->handle, path, 0, data_done, c), ret, resp);
 }
 
 /* --- the session ------------------------------------------------------------------------------ */
@@ -260,7 +260,7 @@ static void add_credentials(struct zookeeper *z)
 }
 
 /* Wait for a connection first, or the library would queue the request and send it too late. */
-static bool ensure_connected(struct zookeeper *z, struct response *a)
+static bool ensure_connected(struct zookeeper *z, struct response *resp)
 {
 	int state = z->handle ? zk.zoo_state(z->handle) : STATE_EXPIRED, r = 0;
 	struct timespec until = ns_timespec(z->store.deadline_ns);
@@ -274,7 +274,7 @@ static bool ensure_connected(struct zookeeper *z, struct response *a)
 			add_credentials(z);
 	}
 	if (!z->handle) {
-		response__errno(a, -errno, false);
+		response__errno(resp, -errno, false);
 		return false;
 	}
 	pthread_mutex_lock(&z->lock);
@@ -282,42 +282,43 @@ static bool ensure_connected(struct zookeeper *z, struct response *a)
 		r = pthread_cond_timedwait(&z->changed, &z->lock, &until);
 	pthread_mutex_unlock(&z->lock);
 	if (r)
-		response__errno(a, -r, false);
+		response__errno(resp, -r, false);
 	return !r;
 }
 
 /* --- operations ------------------------------------------------------------------------------- */
 
 /* Add to the set. */
-static void add(struct zookeeper *z, const char *path, struct response *a)
+static void add(struct zookeeper *z, const char *path, struct response *resp)
 {
-	int rc = create(z, path, "", a);
+	int rc = create(z, path, "", resp);
 
 	if (rc == ZNONODE) {
-		create(z, z->path, "", a);
-		rc = create(z, path, "", a);
+		create(z, z->path, "", resp);
+		rc = create(z, path, "", resp);
 	}
 	/* The znode may already exist, from an earlier attempt whose response was lost. */
 	if (rc == ZNODEEXISTS)
-		a->outcome = OUTCOME_OK;
+		resp->outcome = OUTCOME_OK;
 }
 
-static void write_key(struct zookeeper *z, const char *path, const char *text, struct response *a)
+static void write_key(struct zookeeper *z, const char *path, const char *text,
+		      struct response *resp)
 {
-	int rc = set(z, path, text, -1, a);
+	int rc = set(z, path, text, -1, resp);
 
 	if (rc == ZNONODE)
-		rc = create(z, path, text, a);
+		rc = create(z, path, text, resp);
 	if (rc == ZNODEEXISTS)
-		set(z, path, text, -1, a);
+		set(z, path, text, -1, resp);
 }
 
 /* Wait until the server has all that the leader had committed. */
-static int sync_with_leader(struct zookeeper *z, struct response *a)
+static int sync_with_leader(struct zookeeper *z, struct response *resp)
 {
 	struct zookeeper_call *c = call_new();
 
-	return finish(z, c, zk.zoo_async(z->handle, z->path, string_done, c), NULL, a);
+	return finish(z, c, zk.zoo_async(z->handle, z->path, string_done, c), NULL, resp);
 }
 
 static bool syncs(const struct zookeeper *z)
@@ -325,102 +326,103 @@ static bool syncs(const struct zookeeper *z)
 	return !strcmp(z->store.spec.login->consistency ?: "", "sync");
 }
 
-static void read_key(struct zookeeper *z, const char *path, struct response *a)
+static void read_key(struct zookeeper *z, const char *path, struct response *resp)
 {
 	struct zookeeper_result got = {0};
-	int rc = get(z, path, &got, a);
+	int rc = get(z, path, &got, resp);
 
-	a->found = rc == ZOK;
+	resp->found = rc == ZOK;
 	if (rc == ZNONODE)
-		a->outcome = OUTCOME_OK;
+		resp->outcome = OUTCOME_OK;
 	else if (rc == ZOK && got.has_value)
-		a->value = got.value;
+		resp->value = got.value;
 	else if (rc == ZOK && z->store.spec.object != OBJECT_SET)
-		response__errno(a, -EPROTO, true);
+		response__errno(resp, -EPROTO, true);
 }
 
 static void cas(struct zookeeper *z, const char *path, const char *text, int64_t expect,
-		struct response *a)
+		struct response *resp)
 {
 	struct zookeeper_result got = {0};
 	int rc;
 
-	if (expect == NOTHING) {
-		if (create(z, path, text, a) == ZNODEEXISTS)
-			response__conflict(a, REFUSED_CAS_MISMATCH);
+	if (expect == NO_VALUE) {
+		if (create(z, path, text, resp) == ZNODEEXISTS)
+			response__conflict(resp, REFUSED_CAS_MISMATCH);
 		return;
 	}
-	rc = get(z, path, &got, a);
+	rc = get(z, path, &got, resp);
 	if (rc != ZOK && rc != ZNONODE)
-		a->outcome = OUTCOME_FAIL; /* only the read has failed: nothing was written */
+		resp->outcome = OUTCOME_FAIL; /* only the read has failed: nothing was written */
 	else if (rc == ZNONODE || !got.has_value || got.value != expect ||
-		 set(z, path, text, got.version, a) == ZBADVERSION)
-		response__conflict(a, REFUSED_CAS_MISMATCH);
+		 set(z, path, text, got.version, resp) == ZBADVERSION)
+		response__conflict(resp, REFUSED_CAS_MISMATCH);
 }
 
-static void increment(struct zookeeper *z, const char *path, struct response *a)
+static void increment(struct zookeeper *z, const char *path, struct response *resp)
 {
 	struct zookeeper_result got = {0};
 	char text[24];
 	int rc;
 
 	do {
-		rc = get(z, path, &got, a);
+		rc = get(z, path, &got, resp);
 		if (rc != ZOK && rc != ZNONODE) {
-			a->outcome = OUTCOME_FAIL;
+			resp->outcome = OUTCOME_FAIL;
 			return;
 		}
 		got.value = rc == ZOK && got.has_value ? got.value + 1 : 1;
 		snprintf(text, sizeof(text), "%" PRId64, got.value);
-		rc = rc == ZNONODE ? create(z, path, text, a) : set(z, path, text, got.version, a);
+		rc = rc == ZNONODE ? create(z, path, text, resp)
+				   : set(z, path, text, got.version, resp);
 	} while ((rc == ZBADVERSION || rc == ZNODEEXISTS) && clock__now() < z->store.deadline_ns);
 	if (rc == ZOK)
-		a->value = got.value;
+		resp->value = got.value;
 }
 
-static void zookeeper_execute(void *store, const struct request *rq, struct response *a)
+static void zookeeper_execute(void *store, const struct request *rq, struct response *resp)
 {
 	bool is_set = rq->object == OBJECT_SET;
 	struct zookeeper *z = store;
 	char path[PATH_SIZE], text[24];
 
-	if (!ensure_connected(z, a))
+	if (!ensure_connected(z, resp))
 		return;
 	snprintf(path, sizeof(path), "%s%c%" PRId64, z->path, is_set ? '/' : '-',
 		 is_set ? rq->value : rq->key);
 	snprintf(text, sizeof(text), "%" PRId64, rq->value);
 	if (rq->action == ACTION_ADD)
-		add(z, path, a);
+		add(z, path, resp);
 	else if (rq->action == ACTION_WRITE)
-		write_key(z, path, text, a);
+		write_key(z, path, text, resp);
 	else if (rq->action == ACTION_CAS)
-		cas(z, path, text, rq->expect, a);
+		cas(z, path, text, rq->expect, resp);
 	else if (rq->action == ACTION_INC)
-		increment(z, path, a);
-	else if (!syncs(z) || sync_with_leader(z, a) == ZOK)
-		read_key(z, path, a);
+		increment(z, path, resp);
+	else if (!syncs(z) || sync_with_leader(z, resp) == ZOK)
+		read_key(z, path, resp);
 }
 
-static void zookeeper_list(void *store, struct values *ret, struct response *a)
+static void zookeeper_list(void *store, struct values *ret, struct response *resp)
 {
 	struct zookeeper *z = store;
 	struct zookeeper_result got = {0};
 	struct zookeeper_call *c;
 	int rc;
 
-	if (!ensure_connected(z, a))
+	if (!ensure_connected(z, resp))
 		return;
-	rc = sync_with_leader(z, a);
+	rc = sync_with_leader(z, resp);
 	if (rc == ZOK) {
 		c = call_new();
 		rc = finish(z, c, zk.zoo_aget_children(z->handle, z->path, 0, strings_done, c),
-			    &got, a);
+			    &got, resp);
 		*ret = got.values;
 	}
 	if (rc == ZNONODE)
-		a->outcome = OUTCOME_OK;
+		resp->outcome = OUTCOME_OK;
 	if (got.too_many)
-		response__error(a, OUTCOME_UNKNOWN, "too many children");
+		response__error(resp, OUTCOME_UNKNOWN, "too many children");
 }
 
 /* --- the store -------------------------------------------------------------------------------- */

@@ -29,7 +29,7 @@ static const struct dialect {
 			.variables = {"transaction_isolation", "synchronous_commit",
 				      "synchronous_standby_names", "fsync"},
 			.create = "INSERT INTO",
-			.ignore_conflict = " ON CONFLICT DO NOTHING",
+			.ignore_conflict = " ON CONFLICT DO NO_VALUE",
 			.replace = "ON CONFLICT (workload, k) DO UPDATE SET",
 			.incremented = "chaos_data.v + 1",
 			.returning = " RETURNING v",
@@ -74,7 +74,7 @@ void sql__statement(enum sql_dialect dialect, const char *workload, const struct
 	char name[201];
 
 	quoted(workload, name);
-	if (rq->action == ACTION_ADD || (rq->action == ACTION_CAS && rq->expect == NOTHING))
+	if (rq->action == ACTION_ADD || (rq->action == ACTION_CAS && rq->expect == NO_VALUE))
 		snprintf(ret, SQL_TEXT,
 			 "%s chaos_data (workload, k, v) VALUES ('%s', %" PRId64 ", %" PRId64 ")%s",
 			 d->create, name, key, value, d->ignore_conflict);
@@ -110,54 +110,54 @@ void sql__statement(enum sql_dialect dialect, const char *workload, const struct
 			 key);
 }
 
-void sql__add_row(const char *text, struct sql_result *res, struct response *a)
+void sql__add_row(const char *text, struct sql_result *res, struct response *resp)
 {
 	int64_t v;
 
 	if (res->rows && res->rows->n > ROWS_MAX_BYTES)
-		return response__errno(a, -EMSGSIZE, true);
+		return response__errno(resp, -EMSGSIZE, true);
 	if (res->rows)
 		text__add(res->rows, "%s\n", text ?: "");
 	if (!text || !value__parse(text, strlen(text), &v))
 		return;
-	a->found = true;
-	a->value = v;
+	resp->found = true;
+	resp->value = v;
 	if (res->all && values__add(res->all, v))
-		response__errno(a, -EMSGSIZE, true);
+		response__errno(resp, -EMSGSIZE, true);
 }
 
-bool sql__may_connect(const struct sql_store *s, struct response *a)
+bool sql__may_connect(const struct sql_store *s, struct response *resp)
 {
 	if (s->in_transaction)
-		response__errno(a, -ECONNRESET, false);
+		response__errno(resp, -ECONNRESET, false);
 	return !s->in_transaction;
 }
 
-/* Run the statement @fmt, unless an earlier one has left an error in @a. */
+/* Run the statement @fmt, unless an earlier one has left an error in @resp. */
 __attribute__((format(printf, 4, 5))) static void step(struct sql_store *s, struct sql_result *res,
-						       struct response *a, const char *fmt, ...)
+						       struct response *resp, const char *fmt, ...)
 {
 	char sql[SQL_TEXT];
 	va_list ap;
 
-	if (a->outcome != OUTCOME_OK)
+	if (resp->outcome != OUTCOME_OK)
 		return;
 	va_start(ap, fmt);
 	vsnprintf(sql, sizeof(sql), fmt, ap);
 	va_end(ap);
-	s->run(s, sql, res, a);
+	s->run(s, sql, res, resp);
 }
 
 /* The default engine applies only to new tables, but those of an earlier run may be there. */
-static void check_engine(struct sql_store *s, struct response *a)
+static void check_engine(struct sql_store *s, struct response *resp)
 {
 	struct sql_result res = {0};
 
-	step(s, &res, a,
+	step(s, &res, resp,
 	     "SELECT 1 FROM information_schema.tables WHERE table_schema = DATABASE() AND table_name IN ('chaos_data', 'chaos_queue') AND engine != @@default_storage_engine");
-	if (a->outcome != OUTCOME_OK || !a->found)
+	if (resp->outcome != OUTCOME_OK || !resp->found)
 		return;
-	response__error(a, OUTCOME_FAIL,
+	response__error(resp, OUTCOME_FAIL,
 			"chaos_data or chaos_queue exists with another storage engine; drop both");
 	s->store.ops->close(s);
 }
@@ -171,16 +171,16 @@ static const char *isolation_level(const struct workload_login *l, char buf[32])
 	return buf;
 }
 
-void sql__set_session(struct sql_store *s, struct response *a)
+void sql__set_session(struct sql_store *s, struct response *resp)
 {
 	const struct workload_login *l = s->store.spec.login;
 	struct sql_result res = {0};
 	char level[32];
 
 	/* Without autocommit, a server would acknowledge each statement and never commit it. */
-	step(s, &res, a, "SET SESSION autocommit = 1");
+	step(s, &res, resp, "SET SESSION autocommit = 1");
 	if (l->isolation)
-		step(s, &res, a, "SET SESSION TRANSACTION ISOLATION LEVEL %s",
+		step(s, &res, resp, "SET SESSION TRANSACTION ISOLATION LEVEL %s",
 		     isolation_level(l, level));
 	for (size_t i = 0; i < l->session.n; i++) {
 		const struct setting *x = &l->session.v[i];
@@ -188,12 +188,12 @@ void sql__set_session(struct sql_store *s, struct response *a)
 		const char *quote =
 			*x->value && !x->value[strspn(x->value, "0123456789.-")] ? "" : "'";
 
-		step(s, &res, a, "SET SESSION %s = %s%s%s", x->name, quote, x->value, quote);
+		step(s, &res, resp, "SET SESSION %s = %s%s%s", x->name, quote, x->value, quote);
 		if (!strcasecmp(x->name, "default_storage_engine"))
-			check_engine(s, a);
+			check_engine(s, resp);
 	}
-	if (a->outcome != OUTCOME_OK)
-		a->outcome = OUTCOME_FAIL;
+	if (resp->outcome != OUTCOME_OK)
+		resp->outcome = OUTCOME_FAIL;
 }
 
 void sql__set_local(const struct sql_store *s, struct text *ret)
@@ -218,12 +218,13 @@ static bool add_variable(struct sql_store *s, const char *name, enum setting_sou
 			 struct settings *ret)
 {
 	_cleanup_(cleanup_text) struct text value = {0};
-	struct response a = {0};
+	struct response resp = {0};
 
-	step(s, &(struct sql_result){.rows = &value}, &a, "%s%s", dialects[s->dialect].show, name);
-	if (a.outcome == OUTCOME_OK && value.n)
+	step(s, &(struct sql_result){.rows = &value}, &resp, "%s%s", dialects[s->dialect].show,
+	     name);
+	if (resp.outcome == OUTCOME_OK && value.n)
 		settings__add(ret, name, source, "%.*s", (int)value.n - 1, value.v);
-	return a.outcome == OUTCOME_OK || a.cause == CAUSE_ERROR_RESPONSE;
+	return resp.outcome == OUTCOME_OK || resp.cause == CAUSE_ERROR_RESPONSE;
 }
 
 /* All values are those that the server reports for a session like that of a client. */
@@ -231,11 +232,11 @@ bool sql__settings(void *store, struct settings *ret)
 {
 	struct sql_store *s = store;
 	const struct workload_login *l = s->store.spec.login;
-	struct response a = {0};
+	struct response resp = {0};
 	bool ok;
 
-	step(s, &(struct sql_result){0}, &a, "SELECT 1");
-	ok = a.outcome == OUTCOME_OK;
+	step(s, &(struct sql_result){0}, &resp, "SELECT 1");
+	ok = resp.outcome == OUTCOME_OK;
 	for (size_t i = 0; ok && i < l->session.n; i++)
 		ok = add_variable(s, l->session.v[i].name, SETTING_FILE, ret);
 	for (const char *const *name = dialects[s->dialect].variables; ok && *name; name++)
@@ -255,44 +256,44 @@ bool sql__settings(void *store, struct settings *ret)
 static struct response create_tables(struct sql_store *s)
 {
 	struct sql_result res = {0};
-	struct response a;
+	struct response resp;
 
 	for (size_t i = 0; i < ARRAY_SIZE(dialects->tables); i++) {
-		a = (struct response){.value = NOTHING};
-		s->run(s, dialects[s->dialect].tables[i], &res, &a);
+		resp = (struct response){.value = NO_VALUE};
+		s->run(s, dialects[s->dialect].tables[i], &res, &resp);
 	}
-	return a;
+	return resp;
 }
 
 /* A replica that does not have the tables yet refuses a write as usual, and a read finds no row. */
 static void respond_as_replica(const struct request *rq, const struct response *created,
-			       const struct sql_result *res, struct response *a)
+			       const struct sql_result *res, struct response *resp)
 {
 	if (res->no_table && created->cause == CAUSE_READ_ONLY)
-		*a = rq->action == ACTION_READ || rq->action == ACTION_FIND
-			     ? (struct response){.value = NOTHING}
-			     : *created;
+		*resp = rq->action == ACTION_READ || rq->action == ACTION_FIND
+				? (struct response){.value = NO_VALUE}
+				: *created;
 }
 
 /* --- a bank ----------------------------------------------------------------------------------- */
 
 /* Create the accounts if there are none, in one statement, so that no read sees only some. */
 static void create_accounts(struct sql_store *s, const char *name, struct sql_result *res,
-			    struct response *a)
+			    struct response *resp)
 {
 	const struct dialect *d = &dialects[s->dialect];
 	_cleanup_(cleanup_text) struct text sql = {0};
 
-	step(s, res, a, "SELECT SUM(v) FROM chaos_data WHERE workload = '%s'", name);
-	if (a->outcome != OUTCOME_OK || a->found)
+	step(s, res, resp, "SELECT SUM(v) FROM chaos_data WHERE workload = '%s'", name);
+	if (resp->outcome != OUTCOME_OK || resp->found)
 		return;
 	text__add(&sql, "%s chaos_data (workload, k, v) VALUES ", d->create);
 	for (unsigned int k = 0; k < s->store.spec.accounts; k++)
 		text__add(&sql, "%s('%s', %u, %u)", k ? ", " : "", name, k, s->store.spec.balance);
 	text__add(&sql, "%s", d->ignore_conflict);
-	s->run(s, sql.v, res, a);
-	if (a->outcome != OUTCOME_OK)
-		a->outcome = OUTCOME_FAIL; /* The transfer itself has not begun. */
+	s->run(s, sql.v, res, resp);
+	if (resp->outcome != OUTCOME_OK)
+		resp->outcome = OUTCOME_FAIL; /* The transfer itself has not begun. */
 }
 
 /*
@@ -300,36 +301,36 @@ static void create_accounts(struct sql_store *s, const char *name, struct sql_re
  * keeps concurrent transfers from overwriting each other. Returns false if an account is missing.
  */
 static bool try_transfer(struct sql_store *s, const char *name, const struct request *rq,
-			 struct sql_result *res, struct response *a)
+			 struct sql_result *res, struct response *resp)
 {
 	const unsigned int keys[] = {rq->key, rq->to_key};
 	struct response ignored = {0};
 	int64_t balances[2];
 	bool missing = false;
 
-	step(s, res, a, "START TRANSACTION");
+	step(s, res, resp, "START TRANSACTION");
 	s->in_transaction = true;
 	for (size_t i = 0; i < 2; i++) {
-		a->found = false;
-		step(s, res, a, "SELECT v FROM chaos_data WHERE workload = '%s' AND k = %u", name,
-		     keys[i]);
-		balances[i] = a->value + (i ? rq->value : -rq->value);
-		if (a->outcome == OUTCOME_OK && !a->found) {
-			response__error(a, OUTCOME_FAIL, "account %u does not exist", keys[i]);
+		resp->found = false;
+		step(s, res, resp, "SELECT v FROM chaos_data WHERE workload = '%s' AND k = %u",
+		     name, keys[i]);
+		balances[i] = resp->value + (i ? rq->value : -rq->value);
+		if (resp->outcome == OUTCOME_OK && !resp->found) {
+			response__error(resp, OUTCOME_FAIL, "account %u does not exist", keys[i]);
 			missing = true;
 		}
 	}
-	if (a->outcome == OUTCOME_OK && balances[0] < 0)
-		response__conflict(a, "the balance is too low");
+	if (resp->outcome == OUTCOME_OK && balances[0] < 0)
+		response__conflict(resp, "the balance is too low");
 	/* The lower account is first, so that the locks of two updates cannot deadlock. */
 	for (size_t n = 0, i = keys[1] < keys[0]; n < 2; n++, i = !i)
-		step(s, res, a,
+		step(s, res, resp,
 		     "UPDATE chaos_data SET v = %" PRId64 " WHERE workload = '%s' AND k = %u",
 		     balances[i], name, keys[i]);
-	if (a->outcome == OUTCOME_OK) {
-		step(s, res, a, "COMMIT");
+	if (resp->outcome == OUTCOME_OK) {
+		step(s, res, resp, "COMMIT");
 	} else {
-		a->outcome = OUTCOME_FAIL; /* It was not committed, whatever has happened. */
+		resp->outcome = OUTCOME_FAIL; /* It was not committed, whatever has happened. */
 		step(s, &(struct sql_result){0}, &ignored, "ROLLBACK");
 		if (ignored.outcome != OUTCOME_OK)
 			s->store.ops->close(s);
@@ -338,57 +339,57 @@ static bool try_transfer(struct sql_store *s, const char *name, const struct req
 	return !missing && !res->no_table;
 }
 
-static void transfer(struct sql_store *s, const struct request *rq, struct response *a)
+static void transfer(struct sql_store *s, const struct request *rq, struct response *resp)
 {
 	struct sql_result res = {0};
 	char name[201];
 
-	if (!try_transfer(s, quoted(s->store.spec.name, name), rq, &res, a) &&
+	if (!try_transfer(s, quoted(s->store.spec.name, name), rq, &res, resp) &&
 	    !rq->accounts_exist) {
 		const struct response created =
 			res.no_table ? create_tables(s) : (struct response){0};
 
 		res = (struct sql_result){0};
-		*a = (struct response){.value = NOTHING};
-		create_accounts(s, name, &res, a);
-		if (a->outcome == OUTCOME_OK)
-			try_transfer(s, name, rq, &res, a);
-		respond_as_replica(rq, &created, &res, a);
+		*resp = (struct response){.value = NO_VALUE};
+		create_accounts(s, name, &res, resp);
+		if (resp->outcome == OUTCOME_OK)
+			try_transfer(s, name, rq, &res, resp);
+		respond_as_replica(rq, &created, &res, resp);
 	}
 	/* The server works as it should if it aborts one of two transactions that conflict. */
 	if (res.aborted)
-		a->cause = CAUSE_CONFLICT;
+		resp->cause = CAUSE_CONFLICT;
 }
 
 /* --- the store -------------------------------------------------------------------------------- */
 
-void sql__execute(void *store, const struct request *rq, struct response *a)
+void sql__execute(void *store, const struct request *rq, struct response *resp)
 {
 	struct sql_store *s = store;
 	struct sql_result res = {0};
 	char sql[SQL_TEXT];
 
 	if (rq->action == ACTION_TRANSFER)
-		return transfer(s, rq, a);
+		return transfer(s, rq, resp);
 	sql__statement(s->dialect, s->store.spec.name, rq, sql);
-	s->run(s, sql, &res, a);
+	s->run(s, sql, &res, resp);
 	if (res.no_table) {
 		const struct response created = create_tables(s);
 
 		/* The statement had no effect, so it can be retried. */
 		res = (struct sql_result){0};
-		*a = (struct response){.value = NOTHING};
-		s->run(s, sql, &res, a);
-		respond_as_replica(rq, &created, &res, a);
+		*resp = (struct response){.value = NO_VALUE};
+		s->run(s, sql, &res, resp);
+		respond_as_replica(rq, &created, &res, resp);
 	}
-	if (rq->action == ACTION_CAS && a->outcome == OUTCOME_OK && !res.changed)
-		response__conflict(a, REFUSED_CAS_MISMATCH);
+	if (rq->action == ACTION_CAS && resp->outcome == OUTCOME_OK && !res.changed)
+		response__conflict(resp, REFUSED_CAS_MISMATCH);
 	/* A read of all accounts can conflict with transfers too. */
 	if (rq->object == OBJECT_BANK && res.aborted)
-		a->cause = CAUSE_CONFLICT;
+		resp->cause = CAUSE_CONFLICT;
 }
 
-void sql__list(void *store, struct values *ret, struct response *a)
+void sql__list(void *store, struct values *ret, struct response *resp)
 {
 	struct sql_store *s = store;
 	struct sql_result res = {.all = ret};
@@ -398,9 +399,9 @@ void sql__list(void *store, struct values *ret, struct response *a)
 	snprintf(sql, sizeof(sql), "SELECT v FROM chaos_%s WHERE workload = '%s' LIMIT %" PRId64,
 		 s->store.spec.object == OBJECT_QUEUE ? "queue" : "data",
 		 quoted(s->store.spec.name, name), INT64_MAX);
-	s->run(s, sql, &res, a);
+	s->run(s, sql, &res, resp);
 	if (res.no_table)
-		a->outcome = OUTCOME_OK;
+		resp->outcome = OUTCOME_OK;
 }
 
 struct sql_login sql__probe_login(const struct probe_config *c)

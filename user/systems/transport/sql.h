@@ -24,7 +24,7 @@ struct sql_result {
 };
 
 /* Add a row with the value @text to a->found, a->value and res->all. */
-void sql__add_row(const char *text, struct sql_result *res, struct response *a);
+void sql__add_row(const char *text, struct sql_result *res, struct response *resp);
 
 enum sql_dialect { SQL_POSTGRES, SQL_MYSQL };
 
@@ -35,16 +35,16 @@ struct sql_store {
 	bool in_transaction; /* a statement must then fail rather than open a new connection */
 	/* Run one statement; connect first if necessary. */
 	void (*run)(struct sql_store *s, const char *sql, struct sql_result *ret,
-		    struct response *a);
+		    struct response *resp);
 };
 
 /*
- * Call this before a connection is opened. Returns false, with a definite failure in @a, if the
+ * Call this before a connection is opened. Returns false, with a definite failure in @resp, if the
  * previous one was lost in the middle of a transaction.
  */
-bool sql__may_connect(const struct sql_store *s, struct response *a);
-/* MySQL: applies the user's settings to a new connection. Any error in @a is definite. */
-void sql__set_session(struct sql_store *s, struct response *a);
+bool sql__may_connect(const struct sql_store *s, struct response *resp);
+/* MySQL: applies the user's settings to a new connection. Any error in @resp is definite. */
+void sql__set_session(struct sql_store *s, struct response *resp);
 /*
  * PostgreSQL: adds the statements that apply the user's settings to one transaction. They must be in
  * the same query as its first statement. Settings of the session would be lost behind a pooler such
@@ -53,8 +53,8 @@ void sql__set_session(struct sql_store *s, struct response *a);
 void sql__set_local(const struct sql_store *s, struct text *ret);
 
 /* These members of store_ops are common to all SQL drivers. */
-void sql__execute(void *store, const struct request *rq, struct response *a);
-void sql__list(void *store, struct values *ret, struct response *a);
+void sql__execute(void *store, const struct request *rq, struct response *resp);
+void sql__list(void *store, struct values *ret, struct response *resp);
 bool sql__settings(void *store, struct settings *ret);
 #define SQL_STORE_OPS                                                          \
 	.execute = sql__execute, .list = sql__list, .settings = sql__settings, \

@@ -80,11 +80,11 @@ static int teardown(void **state)
 
 static void respond(void)
 {
-	struct kube_response a = {.status = w.status};
+	struct kube_response resp = {.status = w.status};
 
 	assert_true(w.busy);
 	w.busy = false;
-	w.done(w.arg, &a);
+	w.done(w.arg, &resp);
 }
 
 /* Send all that is due, advancing the time as needed. */

@@ -41,9 +41,9 @@ static int64_t now(void *arg)
 
 static const struct api_ops ops = {request, cancel, now, now};
 
-static void done(struct api_call *c, const struct kube_response *a)
+static void done(struct api_call *c, const struct kube_response *resp)
 {
-	assert_true(api_call__succeeded(c, a));
+	assert_true(api_call__succeeded(c, resp));
 }
 
 static int setup(void **state)

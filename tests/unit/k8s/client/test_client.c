@@ -111,18 +111,18 @@ static int request(struct seen *s, kube_done_fn *done, void *arg)
 	return kube__request(s->k, &rq);
 }
 
-static void never(void *arg, const struct kube_response *a)
+static void never(void *arg, const struct kube_response *resp)
 {
-	(void)a;
+	(void)resp;
 	fail_msg("called after it was cancelled: %p", arg);
 }
 
 /* A callback that cancels itself and the other requests, and sends a new one. */
-static void on_done(void *arg, const struct kube_response *a)
+static void on_done(void *arg, const struct kube_response *resp)
 {
 	struct seen *s = arg;
 
-	assert_int_equal(a->status, 200);
+	assert_int_equal(resp->status, 200);
 	s->done++;
 	kube__cancel(s->k, s);
 	kube__cancel(s->k, &s->other);
@@ -234,13 +234,13 @@ static void test_date(void **state)
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
 		struct kube_request rq = {.method = "GET", .path = "/x"};
 		struct server server;
-		struct kube_response a;
+		struct kube_response resp;
 		int64_t lo, hi;
 		struct kube *k = start_as(&server, "{}", cases[i].headers, cases[i].name);
-		int r = kube__call(k, &rq, -1, &a, NULL);
+		int r = kube__call(k, &rq, -1, &resp, NULL);
 
 		if ((r == 0) != !cases[i].name || kube__clock(k, &lo, &hi) != cases[i].known)
-			fail_msg("%zu: %s", i, a.message);
+			fail_msg("%zu: %s", i, resp.message);
 		stop(&server, k);
 	}
 }
@@ -260,12 +260,12 @@ static void test_messages(void **state)
 
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
 		struct server server;
-		struct kube_response a;
+		struct kube_response resp;
 		struct kube *k = start(&server, cases[i].body);
 
 		server.status = 403;
-		assert_int_equal(-EACCES, kube__call(k, &rq, -1, &a, NULL));
-		assert_string_equal(a.message, cases[i].want);
+		assert_int_equal(-EACCES, kube__call(k, &rq, -1, &resp, NULL));
+		assert_string_equal(resp.message, cases[i].want);
 		stop(&server, k);
 	}
 }
@@ -276,13 +276,13 @@ static void test_call_until(void **state)
 	struct server s = listening("", NULL);
 	struct kube_request rq = {.method = "GET", .path = "/x"};
 	struct kube *k = client(&s, NULL);
-	struct kube_response a;
+	struct kube_response resp;
 	int p[2];
 
 	assert_int_equal(0, pipe(p));
 	assert_int_equal(1, write(p[1], "x", 1));
-	assert_int_equal(-EINTR, kube__call(k, &rq, p[0], &a, NULL));
-	assert_int_equal(a.status, 0);
+	assert_int_equal(-EINTR, kube__call(k, &rq, p[0], &resp, NULL));
+	assert_int_equal(resp.status, 0);
 	kube__close(k);
 	close(s.fd);
 	close(p[0]);

@@ -32,24 +32,24 @@ void pod_deleter__rewind(struct pod_deleter *d)
 	d->next = 0;
 }
 
-static void on_deleted(struct api_call *c, const struct kube_response *a)
+static void on_deleted(struct api_call *c, const struct kube_response *resp)
 {
 	struct pod_deleter *d = c->owner;
 	_cleanup_free_ char *message = NULL;
 
 	/* 404 or 409 means that the pod is gone, although a new pod may have its name. */
-	if (a->status == 404 || a->status == 409 || a->status == 403) {
+	if (resp->status == 404 || resp->status == 409 || resp->status == 403) {
 		api_call__reset(c);
 		d->object->dirty = true;
-	} else if (!run_object__handle_response(d->object, c, a)) {
+	} else if (!run_object__handle_response(d->object, c, resp)) {
 		return;
 	}
 	d->next++;
-	if (a->status != 403)
+	if (resp->status != 403)
 		return;
 	message = xasprintf(
 		"a pod was not deleted: %s; the agents' service account needs the RBAC permission to `delete` pods (kubectl apply -k chaos/k8s/chaosmesh)",
-		a->message);
+		resp->message);
 	run_object__set_message(d->object, message);
 	run_object__event(d->object, true, "NotDeleted", message);
 }

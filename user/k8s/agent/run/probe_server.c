@@ -82,7 +82,7 @@ static void fail(struct probe_client *c, const char *reason)
 	respond(c, AGENT_NO_RESULT, reason, strlen(reason));
 }
 
-static void on_response(void *arg, const struct kube_response *a)
+static void on_response(void *arg, const struct kube_response *resp)
 {
 	struct probe_client *c = arg;
 	json_auto_t *request = TAKE_PTR(c->request);
@@ -90,16 +90,16 @@ static void on_response(void *arg, const struct kube_response *a)
 	const bool exec = api_probe__is_exec(request);
 	int status = AGENT_NO_RESULT;
 
-	if (exec && a->frames) {
-		status = api_probe__exec_result(a->frames, a->frames_len, &output);
-	} else if (!exec && a->status == 200 && a->body) {
-		status = api_probe__state_result(request, a->body, &output);
+	if (exec && resp->frames) {
+		status = api_probe__exec_result(resp->frames, resp->frames_len, &output);
+	} else if (!exec && resp->status == 200 && resp->body) {
+		status = api_probe__state_result(request, resp->body, &output);
 	} else {
 		/* The 404 of a resource that does not exist names no object. */
-		if (!exec && a->status == 404 &&
-		    json_object_get(json_object_get(a->body, "details"), "name"))
+		if (!exec && resp->status == 404 &&
+		    json_object_get(json_object_get(resp->body, "details"), "name"))
 			status = 1;
-		text__add(&output, "%s", a->message);
+		text__add(&output, "%s", resp->message);
 	}
 	respond(c, status, output.v ?: "", output.n);
 }

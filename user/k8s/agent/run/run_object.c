@@ -126,18 +126,18 @@ void run_object__patch_status(struct run_object *o, struct api_call *c, json_t *
 }
 
 bool run_object__handle_response(struct run_object *o, struct api_call *c,
-				 const struct kube_response *a)
+				 const struct kube_response *resp)
 {
-	bool refused = a->status == 403 || a->status == 404 || a->status == 422;
+	bool refused = resp->status == 403 || resp->status == 404 || resp->status == 422;
 
 	o->dirty = true;
-	if (api_call__succeeded(c, a))
+	if (api_call__succeeded(c, resp))
 		return true;
 	/* 409 means that another agent was first; the watch will deliver the new version. */
-	if (a->status >= 300 && a->status < 500 && a->status != 409 && a->status != 429 &&
-	    !c->backoff.failures)
-		log_warn("%s %s/%s: %s: %d %s", o->kind->kind, o->ns, o->name, c->what, a->status,
-			 a->message);
+	if (resp->status >= 300 && resp->status < 500 && resp->status != 409 &&
+	    resp->status != 429 && !c->backoff.failures)
+		log_warn("%s %s/%s: %s: %d %s", o->kind->kind, o->ns, o->name, c->what,
+			 resp->status, resp->message);
 	api_call__back_off(c, refused ? 5 * NS_PER_S : 0);
 	return false;
 }

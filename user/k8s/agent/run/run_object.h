@@ -67,6 +67,6 @@ void run_object__patch_status(struct run_object *o, struct api_call *c, json_t *
 			      api_done_fn *done);
 /* Requeue the run, and log and back off after a failure. Returns true if the request succeeded. */
 bool run_object__handle_response(struct run_object *o, struct api_call *c,
-				 const struct kube_response *a);
+				 const struct kube_response *resp);
 
 #endif

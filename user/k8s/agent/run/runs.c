@@ -479,7 +479,7 @@ static void update_placement(struct agent_run *r, const struct resolution *res)
 	p->changed_ns = run_object__realtime(&r->object);
 }
 
-static void on_reviewed(struct api_call *c, const struct kube_response *a)
+static void on_reviewed(struct api_call *c, const struct kube_response *resp)
 {
 	struct agent_run *r = c->owner;
 	const struct probe_spec *p = &r->object.spec.e->probes[r->n_reviewed];
@@ -487,9 +487,9 @@ static void on_reviewed(struct api_call *c, const struct kube_response *a)
 	_cleanup_free_ char *message = NULL;
 	const bool exec = api_probe__is_exec(request);
 
-	if (!run_object__handle_response(&r->object, c, a) || !is_unselected(r))
+	if (!run_object__handle_response(&r->object, c, resp) || !is_unselected(r))
 		return;
-	if (json_is_true(kube__status(a->body, "allowed"))) {
+	if (json_is_true(kube__status(resp->body, "allowed"))) {
 		r->n_reviewed++;
 		return;
 	}
@@ -946,11 +946,11 @@ static void reconcile_selected(struct agent_run *r)
 	sync_node_status(r);
 }
 
-static void on_released(struct api_call *c, const struct kube_response *a)
+static void on_released(struct api_call *c, const struct kube_response *resp)
 {
 	struct agent_run *r = c->owner;
 
-	run_object__handle_response(&r->object, c, a);
+	run_object__handle_response(&r->object, c, resp);
 	r->release_since_ns = 0;
 }
 

@@ -62,18 +62,18 @@ static bool refers_to(const char *ref, const char *secret)
 	return strlen(secret) == n && !strncmp(ref, secret, n);
 }
 
-static void on_secret(struct api_call *c, const struct kube_response *a)
+static void on_secret(struct api_call *c, const struct kube_response *resp)
 {
 	struct secret_cache *s = c->owner;
 	const char *ref, *name = s->name;
 
-	if (!run_object__handle_response(s->object, c, a)) {
-		report_unreadable(s, name, a->message);
+	if (!run_object__handle_response(s->object, c, resp)) {
+		report_unreadable(s, name, resp->message);
 		return;
 	}
 	for (size_t i = 0; s->object->spec.e && experiment__secret(s->object->spec.e, i, &ref); i++)
 		if (refers_to(ref, name) &&
-		    !store_value(s, ref, json_object_get(a->body, "data"))) {
+		    !store_value(s, ref, json_object_get(resp->body, "data"))) {
 			report_unreadable(s, name, "a key is missing, or its value is not UTF-8");
 			api_call__back_off(c, 5 * NS_PER_S);
 			return;

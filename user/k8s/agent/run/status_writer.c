@@ -64,23 +64,23 @@ static int64_t server_time(const struct status_writer *w)
 	return run_object__realtime(w->object) - run_object__clock_ahead(w->object);
 }
 
-static void on_patched(struct api_call *c, const struct kube_response *a)
+static void on_patched(struct api_call *c, const struct kube_response *resp)
 {
 	struct status_writer *w = c->owner;
 
-	if (run_object__handle_response(w->object, c, a) && a->body)
-		run_object__update(w->object, a->body);
+	if (run_object__handle_response(w->object, c, resp) && resp->body)
+		run_object__update(w->object, resp->body);
 }
 
 /* --- selection and start ---------------------------------------------------------------------- */
 
-static void on_start_patched(struct api_call *c, const struct kube_response *a)
+static void on_start_patched(struct api_call *c, const struct kube_response *resp)
 {
 	struct status_writer *w = c->owner;
 
-	if (!run_object__handle_response(w->object, c, a))
+	if (!run_object__handle_response(w->object, c, resp))
 		return;
-	if (a->body && !coordinate__is_selected(a->body)) {
+	if (resp->body && !coordinate__is_selected(resp->body)) {
 		/*
 		 * If the schema of the CRD lacks the field, the server drops it without an error.
 		 */
@@ -90,13 +90,13 @@ static void on_start_patched(struct api_call *c, const struct kube_response *a)
 		api_call__back_off(c, BACKOFF_MAX_NS);
 		return;
 	}
-	if (coordinate__start_at(a->body))
+	if (coordinate__start_at(resp->body))
 		run_object__event(w->object, false, "Scheduled",
-				  json_string_value(kube__status(a->body, "startAt")));
+				  json_string_value(kube__status(resp->body, "startAt")));
 	else if (w->left_out)
 		run_object__event(w->object, true, "PodsLeftOut", w->left_out);
-	if (a->body)
-		run_object__update(w->object, a->body);
+	if (resp->body)
+		run_object__update(w->object, resp->body);
 }
 
 bool status_writer__may_select(struct status_writer *w, const json_t *nodes)
@@ -320,15 +320,15 @@ bool status_writer__sync_node(struct status_writer *w, const struct node_status_
 
 /* --- the status of the whole object ----------------------------------------------------------- */
 
-static void on_object_status_patched(struct api_call *c, const struct kube_response *a)
+static void on_object_status_patched(struct api_call *c, const struct kube_response *resp)
 {
 	struct status_writer *w = c->owner;
 	const char *phase, *message, *reason;
 	json_t *status;
 
-	if (!run_object__handle_response(w->object, c, a) || !a->body)
+	if (!run_object__handle_response(w->object, c, resp) || !resp->body)
 		return;
-	status = json_object_get(a->body, "status");
+	status = json_object_get(resp->body, "status");
 	phase = json__text(status, "phase", NULL);
 	message = json__text(status, "message", NULL);
 	reason = json__text(status, "reason", "");
@@ -347,7 +347,7 @@ static void on_object_status_patched(struct api_call *c, const struct kube_respo
 		run_object__event(w->object, !strcmp(phase, "Refused") || !strcmp(phase, "Failed"),
 				  phase, message ? message : phase);
 	}
-	run_object__update(w->object, a->body);
+	run_object__update(w->object, resp->body);
 }
 
 /* Requeue for the times at which the phase may change. They are in the clock of @f. */

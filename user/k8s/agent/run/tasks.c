@@ -83,24 +83,24 @@ static json_t *build_pod(const struct task_runner *tr, size_t step, int64_t for_
 			 "controller", 1, "spec", spec);
 }
 
-static void on_dry_run(struct api_call *c, const struct kube_response *a)
+static void on_dry_run(struct api_call *c, const struct kube_response *resp)
 {
 	struct task_runner *tr = c->owner;
-	bool forbidden = strstr(a->message, "cannot create resource") != NULL;
+	bool forbidden = strstr(resp->message, "cannot create resource") != NULL;
 
-	if (run_object__handle_response(tr->object, c, a)) {
+	if (run_object__handle_response(tr->object, c, resp)) {
 		tr->step++;
 		return;
 	}
-	if (a->status < 400 || a->status >= 500 || a->status == 429)
+	if (resp->status < 400 || resp->status >= 500 || resp->status == 429)
 		return;
 	free(tr->refusal);
 	if (forbidden)
 		tr->refusal = xasprintf(
 			"spec.templates: a Task cannot run: %s; an administrator can allow it: kubectl -n %s create rolebinding chaos-tasks --clusterrole=chaos-agent-tasks --serviceaccount=%s:chaos-agent",
-			a->message, tr->object->ns, tr->object->config->agent_ns ?: "netchaos");
+			resp->message, tr->object->ns, tr->object->config->agent_ns ?: "netchaos");
 	else
-		tr->refusal = xasprintf("spec.templates: a Task cannot run: %s", a->message);
+		tr->refusal = xasprintf("spec.templates: a Task cannot run: %s", resp->message);
 }
 
 void task_runner__reset(struct task_runner *tr)
@@ -151,7 +151,7 @@ static char *output_of(const char *log)
 	return xstrdup(text + strspn(text, " \t\r\n"));
 }
 
-static void on_log(struct api_call *c, const struct kube_response *a)
+static void on_log(struct api_call *c, const struct kube_response *resp)
 {
 	struct task_runner *tr = c->owner;
 	const struct experiment *e = tr->object->spec.e;
@@ -160,12 +160,12 @@ static void on_log(struct api_call *c, const struct kube_response *a)
 	json_t *next = json_array();
 
 	/* 400 means that the container has never run. */
-	if ((!run_object__handle_response(tr->object, c, a) && a->status != 400) || !e ||
+	if ((!run_object__handle_response(tr->object, c, resp) && resp->status != 400) || !e ||
 	    tr->step >= e->n_steps) {
 		json_decref(next);
 		return;
 	}
-	f.output = output = output_of(a->status == 400 ? NULL : a->text);
+	f.output = output = output_of(resp->status == 400 ? NULL : resp->text);
 	for (size_t i = tr->step + 1; i < tr->step + e->steps[tr->step].size;
 	     i += e->steps[i].size) {
 		bool matches = true;
@@ -179,32 +179,32 @@ static void on_log(struct api_call *c, const struct kube_response *a)
 		      json_pack("{s:i,s:o}", "exitCode", tr->exit_code, "next", next));
 }
 
-static void on_pod(struct api_call *c, const struct kube_response *a)
+static void on_pod(struct api_call *c, const struct kube_response *resp)
 {
 	struct task_runner *tr = c->owner;
-	const json_t *first = json_array_get(kube__status(a->body, "containerStatuses"), 0);
+	const json_t *first = json_array_get(kube__status(resp->body, "containerStatuses"), 0);
 	const json_t *code = json_object_get(
 		json_object_get(json_object_get(first, "state"), "terminated"), "exitCode");
 
-	if (!run_object__handle_response(tr->object, c, a))
+	if (!run_object__handle_response(tr->object, c, resp))
 		return;
 	/* Without a container status, the kubelet has terminated the pod, e.g. at its deadline. */
 	tr->exit_code = json_is_integer(code) ? (int)json_integer_value(code) : -1;
 	api_call__send(c, "GET", NULL, on_log,
 		       "/api/v1/namespaces/%s/pods/%s/log?timestamps=true&limitBytes=4096",
-		       tr->object->ns, kube__meta(a->body, "name"));
+		       tr->object->ns, kube__meta(resp->body, "name"));
 }
 
-static void on_created(struct api_call *c, const struct kube_response *a)
+static void on_created(struct api_call *c, const struct kube_response *resp)
 {
 	struct task_runner *tr = c->owner;
 
-	if (run_object__handle_response(tr->object, c, a) || a->status == 409)
+	if (run_object__handle_response(tr->object, c, resp) || resp->status == 409)
 		return;
 	/* The dry run succeeded, so the cause may be temporary, such as an exhausted quota. */
 	tr->created_ns = 0;
-	if (a->status >= 400 && a->status < 500)
-		run_object__event(tr->object, true, "TaskNotCreated", a->message);
+	if (resp->status >= 400 && resp->status < 500)
+		run_object__event(tr->object, true, "TaskNotCreated", resp->message);
 }
 
 void task_runner__sync(struct task_runner *tr, size_t step, int64_t left_ns,
@@ -240,13 +240,13 @@ void task_runner__sync(struct task_runner *tr, size_t step, int64_t left_ns,
 		       "/api/v1/namespaces/%s/pods", tr->object->ns);
 }
 
-static void on_deleted(struct api_call *c, const struct kube_response *a)
+static void on_deleted(struct api_call *c, const struct kube_response *resp)
 {
 	struct task_runner *tr = c->owner;
 
 	/* Without permission to delete the pods, they are garbage-collected with the Workflow. */
-	tr->pods_deleted = run_object__handle_response(tr->object, c, a) ||
-			   (a->status >= 400 && a->status < 500);
+	tr->pods_deleted = run_object__handle_response(tr->object, c, resp) ||
+			   (resp->status >= 400 && resp->status < 500);
 }
 
 void task_runner__clean_up(struct task_runner *tr)

@@ -68,25 +68,25 @@ static bool is_permanent_error(int status)
 	       status != 409;
 }
 
-static void chunk_done(struct api_call *c, const struct kube_response *a)
+static void chunk_done(struct api_call *c, const struct kube_response *resp)
 {
 	struct record_upload *u = c->owner;
 
 	/* The Result exists from an earlier upload that had fewer segments or was interrupted. */
-	if (a->status == 409 && !u->replace) {
+	if (resp->status == 409 && !u->replace) {
 		u->replace = true;
 		u->object->dirty = true;
 		return;
 	}
-	if (run_object__handle_response(u->object, c, a)) {
+	if (run_object__handle_response(u->object, c, resp)) {
 		u->replace = false;
 		if (++u->next_chunk == u->size.chunks)
 			u->state = UPLOAD_COMPLETE;
 		return;
 	}
-	u->replace = u->replace && a->status != 404;
-	if (is_permanent_error(a->status) && c->backoff.failures >= REFUSALS_MAX)
-		give_up(u, a->message);
+	u->replace = u->replace && resp->status != 404;
+	if (is_permanent_error(resp->status) && c->backoff.failures >= REFUSALS_MAX)
+		give_up(u, resp->message);
 }
 
 /* Compress a small record in this process, and a large one in a separate process. */

@@ -23,12 +23,12 @@ struct workflow_runner {
 	struct task_runner *tasks;
 };
 
-static void on_patched(struct api_call *c, const struct kube_response *a)
+static void on_patched(struct api_call *c, const struct kube_response *resp)
 {
 	struct workflow_runner *w = c->owner;
 
-	if (run_object__handle_response(w->object, c, a) && a->body)
-		run_object__update(w->object, a->body);
+	if (run_object__handle_response(w->object, c, resp) && resp->body)
+		run_object__update(w->object, resp->body);
 }
 
 /* Write @result to status.steps[@step]. This is a task_result_fn. */

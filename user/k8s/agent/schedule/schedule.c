@@ -208,13 +208,13 @@ static void wake_at(struct agent_schedule *x, int64_t mono_ns)
 		x->due_ns = mono_ns;
 }
 
-static void log_failure(struct api_call *call, const struct kube_response *a)
+static void log_failure(struct api_call *call, const struct kube_response *resp)
 {
 	struct agent_schedule *x = call->owner;
 
-	if (!api_call__succeeded(call, a) && a->status >= 400 && a->status != 404 &&
-	    a->status != 409)
-		log_warn("Schedule %s/%s: %d %s", x->ns, x->name, a->status, a->message);
+	if (!api_call__succeeded(call, resp) && resp->status >= 400 && resp->status != 404 &&
+	    resp->status != 409)
+		log_warn("Schedule %s/%s: %d %s", x->ns, x->name, resp->status, resp->message);
 }
 
 static void patch_status(struct agent_schedule *x, json_t *status)
@@ -229,15 +229,15 @@ static void event(struct agent_schedule *x, bool warning, const char *reason, co
 	x->all->c.ops->event(x->all->c.arg, x->obj, warning, reason, message);
 }
 
-static void on_created(struct api_call *call, const struct kube_response *a)
+static void on_created(struct api_call *call, const struct kube_response *resp)
 {
 	struct agent_schedule *x = call->owner;
 	char at[40], message[400];
 
 	x->due_ns = 0;
-	if (api_call__succeeded(&x->create, a) || a->status == 409) {
+	if (api_call__succeeded(&x->create, resp) || resp->status == 409) {
 		x->last_s = x->creating_s;
-		if (a->status == 409)
+		if (resp->status == 409)
 			return;
 		timestamp__format(x->creating_s * NS_PER_S, at, sizeof(at));
 		patch_status(x, json_pack("{s:s}", "time", at));
@@ -246,9 +246,9 @@ static void on_created(struct api_call *call, const struct kube_response *a)
 		return;
 	}
 	/* A rejected object would be rejected again. Other errors are retried. */
-	if (a->status >= 400 && a->status < 500 && a->status != 429) {
+	if (resp->status >= 400 && resp->status < 500 && resp->status != 429) {
 		x->last_s = x->creating_s;
-		event(x, true, "NotCreated", a->message);
+		event(x, true, "NotCreated", resp->message);
 		return;
 	}
 	api_call__back_off(&x->create, 0);
@@ -270,11 +270,11 @@ static void create(struct agent_schedule *x, int64_t at_s)
 	wake_at(x, now_ns(x->all) + NS_PER_S);
 }
 
-static void on_changed(struct api_call *call, const struct kube_response *a)
+static void on_changed(struct api_call *call, const struct kube_response *resp)
 {
 	struct agent_schedule *x = call->owner;
 
-	log_failure(call, a);
+	log_failure(call, resp);
 	x->due_ns = now_ns(x->all) + NS_PER_S;
 }
 

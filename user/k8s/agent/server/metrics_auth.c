@@ -57,23 +57,24 @@ static void cache_decision(struct metrics_auth *r, bool allowed, int seconds)
 	r->on_decision(r->arg);
 }
 
-static void on_access(struct api_call *call, const struct kube_response *a)
+static void on_access(struct api_call *call, const struct kube_response *resp)
 {
 	struct metrics_auth *r = call->owner;
-	bool ok = api_call__succeeded(&r->call, a);
+	bool ok = api_call__succeeded(&r->call, resp);
 
-	cache_decision(r, ok && json_is_true(kube__status(a->body, "allowed")),
+	cache_decision(r, ok && json_is_true(kube__status(resp->body, "allowed")),
 		       ok ? CACHE_TTL_S : ERROR_TTL_S);
 }
 
-static void on_token(struct api_call *call, const struct kube_response *a)
+static void on_token(struct api_call *call, const struct kube_response *resp)
 {
 	struct metrics_auth *r = call->owner;
-	bool ok = api_call__succeeded(&r->call, a);
-	const json_t *user = kube__status(a->body, "user");
+	bool ok = api_call__succeeded(&r->call, resp);
+	const json_t *user = kube__status(resp->body, "user");
 	json_t *spec;
 
-	if (!ok || !json_is_true(kube__status(a->body, "authenticated")) || !json_is_object(user)) {
+	if (!ok || !json_is_true(kube__status(resp->body, "authenticated")) ||
+	    !json_is_object(user)) {
 		cache_decision(r, false, ok ? CACHE_TTL_S : ERROR_TTL_S);
 		return;
 	}

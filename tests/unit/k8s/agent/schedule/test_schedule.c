@@ -121,9 +121,9 @@ static void put(struct world *w, json_t *obj)
 
 static void respond(struct world *w, int status)
 {
-	struct kube_response a = {.status = status};
+	struct kube_response resp = {.status = status};
 
-	w->last.done(w->last.arg, &a);
+	w->last.done(w->last.arg, &resp);
 }
 
 /* An object that the schedule created. */
