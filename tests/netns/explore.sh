@@ -81,5 +81,6 @@ is "the next search tries the corpus first, whatever faults are selected" "1 1" 
 
 sed -i 's/expect: .*/expect: ["writes.lost > 5"]/' "$tmp/x.yaml"
 explore
-is "an experiment that fails without faults is not searched" 2 $? || diag "$(cat "$tmp/output")"
+is "a violation without any fault is the finding" 1 $? || diag "$(cat "$tmp/output")"
+like "with the file that shows it" "Reproduce it: chaos run .*/trials/0/experiment.yaml" "$(cat "$tmp/output")"
 finish

@@ -51,7 +51,7 @@ for size in 1000, 15950, 16100, 17000, 40000, 65507:
 print(arrived)
 PY
 for backend in auto tap; do
-	dp_start --queue $backend -m "a=netns:$A" -f a,a,delay=2000 || fail "a delay on lo"
+	dp_start --queue-backend $backend -m "a=netns:$A" -f a,a,delay=2000 || fail "a delay on lo"
 	is "$backend: a delay on lo keeps datagrams of any length" 6 "$(in_ns "$A" large)"
 	dp_stop
 done
@@ -212,7 +212,7 @@ while True:
 PY
 for backend in auto tap; do
 	# Delay at the sender, because a packet socket sees arriving packets before any hook does.
-	dp_start --queue $backend -m "a=netns:$A" -m far=cidr:10.77.0.2 -f a,far,delay=20000 || fail "two tags"
+	dp_start --queue-backend $backend -m "a=netns:$A" -m far=cidr:10.77.0.2 -f a,far,delay=20000 || fail "two tags"
 	listen tagged
 	in_ns "$A" tagged to
 	wait_listener
@@ -235,7 +235,7 @@ sent = float(s.recv(100))
 print("held" if time.monotonic() - sent >= 0.8 else "early")
 PY
 for backend in auto tap; do
-	dp_start --queue $backend -m "a=netns:$A" -m "b=netns:$B" -f a,b,delay=800000 || fail "a delay"
+	dp_start --queue-backend $backend -m "a=netns:$A" -m "b=netns:$B" -f a,b,delay=800000 || fail "a delay"
 	listen late
 	in_ns "$A" late to
 	# The listener has the pipe open, too.

@@ -59,12 +59,19 @@ def create(request, context):
 def find(request, context):
     context.abort(grpc.StatusCode.NOT_FOUND, 'no such order')
 
+def late(request, context):
+    context.abort(grpc.StatusCode.DEADLINE_EXCEEDED, 'the database is slow')
+
+def zipped(request, context):
+    context.set_compression(grpc.Compression.Gzip)
+    return b'\x0a\x46' + b'created' * 10
+
 def service(name, **methods):
     return grpc.method_handlers_generic_handler(name, {k: grpc.unary_unary_rpc_method_handler(v) for k, v in methods.items()})
 
 log = open('calls.log', 'w')
 server = grpc.server(concurrent.futures.ThreadPoolExecutor(2),
-                     [service('grpc.health.v1.Health', Check=check), service('shop.Orders', Create=create, Find=find)])
+                     [service('grpc.health.v1.Health', Check=check), service('shop.Orders', Create=create, Find=find, Late=late, Zipped=zipped)])
 server.add_secure_port('127.0.0.1:50052', grpc.ssl_server_credentials([(open('server.key', 'rb').read(), open('server.crt', 'rb').read())]))
 server.add_insecure_port('0.0.0.0:50051')
 server.start()
@@ -120,6 +127,8 @@ auth='ca_file: ca.crt, token: {env: TOKEN}'
 	workload create grpc rpc 'url: "http://${ip}:50051", method: shop.Orders/Create, ok: created, headers: {tenant: "${workload}"},
 	  message: {1: "c${client}", 2: 300, 3: {1: true}, 4: [1, 2], 5: 1.5}'
 	workload find grpc rpc 'url: "http://${ip}:50051", method: shop.Orders/Find, message: CgF4'
+	workload deadline grpc rpc 'url: "http://${ip}:50051", method: shop.Orders/Late'
+	workload zipped grpc rpc 'url: "http://${ip}:50051", method: shop.Orders/Zipped, ok: createdcreated'
 	workload absent grpc rpc 'url: "http://${ip}:50051", method: shop.Orders/Find, expect_status: [OK, NOT_FOUND]'
 }
 sed -i 's/^\t/        /' e.yaml
@@ -137,7 +146,7 @@ seen()
 	awk -v path="$1" '$1 == path' access.log | cut -d' ' -f"$2"
 }
 
-for name in mtls h2 h2c insecure expected late unchecked health tls create absent; do
+for name in mtls h2 h2c insecure expected late unchecked health tls create zipped absent; do
 	is "$name succeeds" ok "$(results $name)"
 done
 is "a server without HTTP/2 is an error" "the server does not support HTTP/2" "$(results no-h2)"
@@ -157,6 +166,8 @@ is "the body is checked" "the body does not match \`ok\`" "$(results wrong-body)
 like "the finding counts wrong bodies" '[0-9]+ responses had a status of success and a wrong body' "$(jq -r '.finding_details[].text' run/summary.json)"
 is "a service that is not serving fails its health check" "the health check does not report SERVING" "$(results draining)"
 is "the gRPC status is the outcome" "gRPC status NOT_FOUND: no such order" "$(results find)"
+is "a prompt DEADLINE_EXCEEDED is a response, not a timeout" error_response \
+	"$(jq -rs 'map(select(.type == "op" and .workload == "deadline" and .status).cause) | unique | join(" ")' run/events.jsonl)"
 is "the gRPC server gets the message and the metadata" "0a02633010ac021a0208012001200229000000000000f83f create" "$(sort -u calls.log)"
 
 # The first line of each path is the readiness check, which has no headers.

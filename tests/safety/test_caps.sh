@@ -132,7 +132,7 @@ check "and clears it" "$CHAOS" clear
 as_before "nothing is left of what was killed" "$work/before" a b
 
 for backend in fq tap; do
-	start as $others $tool inject delay 60ms --queue $backend --from netns:a --to netns:b
+	start as $others $tool inject delay 60ms --queue-backend $backend --from netns:a --to netns:b
 	if ! wait_until 10 active; then
 		ended 5
 		skip "a user's delay by $backend" "$(head -n 1 "$work/out")"

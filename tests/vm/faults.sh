@@ -235,14 +235,14 @@ attach=clsact
 # The rules do not depend on the delay backend, so test all faults once and the delay for each backend.
 for backend in "${backends[@]}"; do
 	how=$attach,$backend
-	[ "$backend" != "${backends[0]}" ] || wire_faults --attach $attach --queue "$backend"
-	whole_faults --attach $attach --queue "$backend"
+	[ "$backend" != "${backends[0]}" ] || wire_faults --attach $attach --queue-backend "$backend"
+	whole_faults --attach $attach --queue-backend "$backend"
 done
 how=$attach
 reply_faults --attach $attach
 if [ $attach = tcx ]; then
 	how=clsact,${backends[0]}
-	whole_faults --attach clsact --queue "${backends[0]}"
+	whole_faults --attach clsact --queue-backend "${backends[0]}"
 fi
 clean "nothing is left"
 finish

@@ -112,10 +112,12 @@ void cli__diagnose_no_match(void *arg, const json_t *faults)
 
 	json_array_foreach(faults, i, f)
 		any |= cli__hit_nothing(f);
-	/* If a target has exited, no plan can be built, and there is no diagnosis. */
-	if (!any || plan__build(q->e, NULL, NULL, &plan, &err) < 0)
+	if (!any)
 		return;
-	q->reasons = cli__no_match_reasons(plan, true);
+	/* If a target has exited, as a command has, no plan can be built, and only the counters remain. */
+	q->reasons = plan__build(q->e, NULL, NULL, &plan, &err) < 0
+			     ? json_object()
+			     : cli__no_match_reasons(plan, true);
 	for (i = 0; i < q->e->n_faults; i++)
 		add_condition(q->reasons, &q->e->faults[i]);
 	json_array_foreach(faults, i, f)

@@ -318,7 +318,7 @@ static const struct argp_option options[] = {
 	{"oneway", 'o', "FROM,TO", 0, "partition one way", 0},
 	{"loss", 'l', "FROM,TO,P", 0, "packet loss, one way", 0},
 	{"fault", 'f', "FROM,TO,KEY[=VALUE]...", 0, "other faults, one way", 0},
-	{"queue", KEY_QUEUE, "auto|fq|tap", 0, "delay backend", 0},
+	{"queue-backend", KEY_QUEUE, "auto|fq|tap", 0, "delay backend", 0},
 	{"rcu-expedited", KEY_EXPEDITE, NULL, 0, "allow setting /sys/kernel/rcu_expedited", 0},
 	{"start", KEY_FROM, "S", 0, "start of the window, seconds after arming (0)", 0},
 	{"end", KEY_TO, "S", 0, "end of the window (600)", 0},

@@ -426,6 +426,15 @@ static void test_result(void **state)
 	trial_result__require_baseline(&s, summary);
 	assert_int_equal(s.verdict, RESULT_INVALID);
 	assert_string_equal(s.reason, "88 % of the requests had failed before the first fault");
+	/* Failures that precede the fault are not its finding. */
+	json_object_set_new(summary, "expectations",
+			    json_pack("[{s:s,s:s,s:s}]", "expr", "requests.failed_excess <= 1%",
+				      "verdict", "fail", "found", "88 %"));
+	trial_result__from_summary(summary, 1, &s);
+	assert_int_equal(s.verdict, RESULT_UNKNOWN);
+	json_object_del(summary, "requests");
+	trial_result__from_summary(summary, 1, &s);
+	assert_int_equal(s.verdict, RESULT_FAIL);
 	json_object_set_new(json_object_get(summary, "recorder"), "held_up_ms", json_integer(900));
 	trial_result__from_summary(summary, 1, &s);
 	assert_int_equal(s.verdict, RESULT_INVALID);

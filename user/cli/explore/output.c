@@ -136,6 +136,21 @@ static void print_search(const struct search_result *r, const char *dir)
 	fflush(stdout);
 }
 
+/* A violation that needs no fault is as small as a finding can be. Returns the exit status. */
+static int print_control(const struct trial_result *control, const char *dir)
+{
+	if (control->verdict != RESULT_FAIL)
+		return cli__error(
+			EXIT_USAGE,
+			"this experiment is inconclusive without any fault, so no trial could be judged: %s; see %s/trials/0",
+			control->reason, dir);
+	printf("\nFound: %s\n"
+	       "  It needs no fault, so no fault was tried. To search past it, `allow` that metric or remove its expectation.\n"
+	       "  Reproduce it: chaos run %s/trials/0/experiment.yaml\n",
+	       control->reason, dir);
+	return EXIT_EXPECTATION;
+}
+
 static bool has_servers(const struct experiment *e)
 {
 	for (size_t i = 0; i < e->n_nodes; i++)
@@ -171,12 +186,7 @@ int cli__explore_search(const struct experiment *e, const struct explore_options
 	if (r)
 		return fail(r == -EINVAL ? EXIT_USAGE : EXIT_RUNTIME, r, &err);
 	if (result.outcome == SEARCH_CONTROL_FAILED)
-		return cli__error(
-			EXIT_USAGE,
-			"%s without any fault, so there is nothing to search for: %s; see %s/trials/0",
-			result.control.verdict == RESULT_FAIL ? "this experiment fails"
-							      : "this experiment is inconclusive",
-			result.control.reason, o->out);
+		return print_control(&result.control, o->out);
 	return result.outcome == SEARCH_FOUND ? EXIT_EXPECTATION : EXIT_PASS;
 }
 

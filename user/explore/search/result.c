@@ -98,16 +98,36 @@ static void add_violation(struct trial_result *s, const char *expr, const char *
 		s->violations[s->n_violations++] = v;
 }
 
-/* Add the failed expectations of @list that are about @availability, or else the others. */
-static void add_failed(const json_t *list, bool availability, struct trial_result *s)
+static double baseline_error_rate(const json_t *summary)
 {
+	return json__number(json_object_get(summary, "requests"), "baseline_error_rate", 0);
+}
+
+/* Returns whether the failures before the first fault may be all that violates @expr. */
+static bool precedes_faults(const json_t *summary, const char *expr)
+{
+	_cleanup_(cleanup_expect) struct expect *e = NULL;
+	struct error err = {0};
+
+	return json_array_size(json_object_get(summary, "faults")) &&
+	       !expect__parse(expr, &e, &err) &&
+	       !strcmp(e->metric->path, "requests.failed_excess") &&
+	       baseline_error_rate(summary) > e->number;
+}
+
+/* Add the failed expectations of @list that are about @availability, or else the others. */
+static void add_failed(const json_t *summary, const char *key, bool availability,
+		       struct trial_result *s)
+{
+	const json_t *list = json_object_get(summary, key);
 	const json_t *x;
 	size_t i;
 
 	json_array_foreach(list, i, x) {
 		const char *expr = json__text(x, "expr", "?"), *found = json__text(x, "found", "?");
 
-		if (summary__verdict(x) != VERDICT_FAIL || is_availability(expr) != availability)
+		if (summary__verdict(x) != VERDICT_FAIL || is_availability(expr) != availability ||
+		    precedes_faults(summary, expr))
 			continue;
 		if (!s->n_violations) {
 			snprintf(s->reason, sizeof(s->reason), "%s, found %s", expr, found);
@@ -120,9 +140,16 @@ static void add_failed(const json_t *list, bool availability, struct trial_resul
 static void read_failed(const json_t *summary, struct trial_result *s)
 {
 	for (int availability = 0; availability <= 1; availability++) {
-		add_failed(json_object_get(summary, "expectations"), availability, s);
-		add_failed(json_object_get(summary, "defaults"), availability, s);
+		add_failed(summary, "expectations", availability, s);
+		add_failed(summary, "defaults", availability, s);
 	}
+	if (s->verdict != RESULT_FAIL || s->n_violations || !baseline_error_rate(summary))
+		return;
+	s->verdict = RESULT_UNKNOWN;
+	snprintf(
+		s->reason, sizeof(s->reason),
+		"%.0f %% of the requests had failed before the first fault; check `ready`, or set `allow: [requests.failed]`",
+		baseline_error_rate(summary) * 100);
 }
 
 bool trial_result__lacks_only_fault_metrics(const json_t *summary)
@@ -239,7 +266,7 @@ void trial_result__from_summary(const json_t *summary, int status, struct trial_
 				     1) == 0;
 	json_array_foreach(json_object_get(summary, "defaults"), i, r)
 		s.allowed_violation |= !strcmp(json__text(r, "verdict", ""), "allowed") &&
-			     is_lasting(json__text(r, "expr", ""));
+				       is_lasting(json__text(r, "expr", ""));
 	s.gap_ns = ns_of(availability, "gap_s");
 	s.tail_ns = ns_of(availability, "heal_tail_s");
 	json_array_foreach(json_object_get(split, "resources"), i, r) {
@@ -252,8 +279,7 @@ void trial_result__from_summary(const json_t *summary, int status, struct trial_
 
 void trial_result__require_baseline(struct trial_result *r, const json_t *summary)
 {
-	const double error_rate =
-		json__number(json_object_get(summary, "requests"), "baseline_error_rate", 0);
+	const double error_rate = baseline_error_rate(summary);
 
 	if (r->verdict != RESULT_FAIL || !r->availability_only || error_rate <= 0.5)
 		return;

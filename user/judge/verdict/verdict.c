@@ -151,12 +151,18 @@ static void check_impairments(const struct history *h, struct evidence_gaps *d)
 	}
 }
 
+/* Returns whether an expectation says how many requests may fail. */
 static bool expects_failures(const struct history *h)
 {
-	for (size_t i = 0; i < h->expect.n; i++)
-		if (strstr(h->expect.v[i], "requests.failed") ||
-		    strstr(h->expect.v[i], "requests.error_rate"))
+	for (size_t i = 0; i < h->expect.n; i++) {
+		_cleanup_(cleanup_expect) struct expect *e = NULL;
+		struct error ignored = {0};
+
+		if (!expect__parse(h->expect.v[i], &e, &ignored) &&
+		    (!strcmp(e->metric->path, "requests.failed") ||
+		     !strcmp(e->metric->path, "requests.error_rate")))
 			return true;
+	}
 	return false;
 }
 

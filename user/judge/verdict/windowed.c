@@ -103,6 +103,12 @@ int windowed__times(const struct analysis *a, const struct expect *e, struct win
 	const struct timing *t = &a->timing;
 	int64_t start, end;
 
+	for (size_t i = 0; t->faults.n && i < a->h->n_workloads; i++)
+		if (a->h->workloads[i].command.parallel)
+			return err__set(
+				why, -ENOENT,
+				"the tests of workload `%.60s` ran in parallel, and JUnit XML does not say in which phase; run them in sequence, or write JSON lines with `start`",
+				a->h->workloads[i].name);
 	if (e->phase == IN_NAMED_FAULT)
 		return named_fault_windows(a->h, e->fault, ret, why);
 	if (e->phase == IN_BASELINE) {

@@ -70,11 +70,15 @@ static bool annotated(const json_t *obj, const char *key)
 	return !strcmp(kube__annotation(obj, key) ?: "", "true");
 }
 
+bool coordinate__abort_requested(const json_t *obj)
+{
+	return annotated(obj, "workflow.chaos-mesh.org/abort");
+}
+
 bool coordinate__stop_requested(const json_t *obj)
 {
 	/* A finalizer may keep an object that is being deleted. */
-	return annotated(obj, "netchaos.dev/stop") ||
-	       annotated(obj, "workflow.chaos-mesh.org/abort") ||
+	return annotated(obj, "netchaos.dev/stop") || coordinate__abort_requested(obj) ||
 	       kube__meta(obj, "deletionTimestamp") || json_is_object(kube__status(obj, "stopped"));
 }
 

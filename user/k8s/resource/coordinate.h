@@ -36,6 +36,9 @@ int64_t coordinate__start_at(const json_t *obj);
 /* True after the first step. From then on, the spec is fixed, and only a Workflow picks pods. */
 bool coordinate__is_selected(const json_t *obj);
 
+/* True if @obj has the annotation with which Chaos Mesh aborts a Workflow. */
+bool coordinate__abort_requested(const json_t *obj);
+
 /* True if an annotation, the deletion of the object, or a node has requested a stop. */
 bool coordinate__stop_requested(const json_t *obj);
 bool coordinate__paused(const json_t *obj);

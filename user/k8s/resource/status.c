@@ -3,6 +3,7 @@
 #include "k8s/resource/status.h"
 
 #include "k8s/client/json.h"
+#include "k8s/resource/coordinate.h"
 #include "k8s/resource/timestamp.h"
 #include "lib/cleanup.h"
 #include "lib/json.h"
@@ -305,6 +306,8 @@ static const char *stalled_reason(const json_t *obj, const struct object_status_
 		return phase;
 	if (json_is_object(stopped))
 		return json__text(stopped, "reason", "Aborted");
+	if (!strcmp(phase, "Stopped") && coordinate__abort_requested(obj))
+		return "Aborted";
 	if (!strcmp(verdict, "fail"))
 		return "Failed";
 	return f->chaosmesh || !strcmp(verdict, "pass") ? NULL : "Inconclusive";

@@ -99,6 +99,20 @@ static bool body_matches(const struct http_loop *lp, struct loop_client *lc)
 	return found;
 }
 
+/*
+ * A server may end a call when the deadline that we sent expires, just before our own timeout. An
+ * earlier DEADLINE_EXCEEDED is about a deadline of its own, and is a response.
+ */
+static enum cause cause_of_grpc(const struct loop_client *lc)
+{
+	const int64_t timeout_ns = lc->c->load->cfg.w.timeout_ns;
+
+	return lc->grpc_status == GRPC_DEADLINE_EXCEEDED &&
+			       clock__now() - lc->op.invoke_ns > timeout_ns / 10 * 9
+		       ? CAUSE_TIMEOUT
+		       : CAUSE_ERROR_RESPONSE;
+}
+
 static void classify_grpc(const struct http_workload *h, struct loop_client *lc)
 {
 	struct response *resp = &lc->op.response;
@@ -109,11 +123,13 @@ static void classify_grpc(const struct http_workload *h, struct loop_client *lc)
 				       lc->status);
 	lc->status = grpc__http_status(status);
 	if (!statuses__has(&h->expected, status))
-		response__fail(resp, OUTCOME_FAIL,
-			       status == GRPC_DEADLINE_EXCEEDED ? CAUSE_TIMEOUT
-								: CAUSE_ERROR_RESPONSE,
-			       "gRPC status %s%s%s", grpc_status_names[status],
-			       *lc->grpc_message ? ": " : "", lc->grpc_message);
+		response__fail(resp, OUTCOME_FAIL, cause_of_grpc(lc), "gRPC status %s%s%s",
+			       grpc_status_names[status], *lc->grpc_message ? ": " : "",
+			       lc->grpc_message);
+	else if (grpc__decompress(&lc->response, RESPONSE_MAX) && h->ok)
+		response__fail(
+			resp, OUTCOME_UNKNOWN, CAUSE_OTHER,
+			"the response is compressed, but not by gzip or deflate, so `ok` cannot be checked");
 	else if (status == GRPC_OK && !strcmp(h->method, GRPC_HEALTH_CHECK) &&
 		 !grpc__is_serving(lc->response.v, lc->response.n))
 		response__error(resp, OUTCOME_FAIL, "the health check does not report SERVING");
@@ -329,6 +345,7 @@ static void add_grpc_headers(struct loop_client *lc, int64_t timeout_ns)
 
 	lc->headers = curl_slist_append(lc->headers, "Content-Type: application/grpc");
 	lc->headers = curl_slist_append(lc->headers, "TE: trailers");
+	lc->headers = curl_slist_append(lc->headers, "grpc-accept-encoding: gzip,deflate");
 	lc->headers = curl_slist_append(lc->headers, timeout);
 }
 

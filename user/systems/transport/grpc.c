@@ -7,6 +7,7 @@
 
 #include <endian.h>
 #include <string.h>
+#include <zlib.h>
 
 #define PREFIX_BYTES 5 /* a flag for compression, and the length */
 
@@ -137,6 +138,30 @@ int grpc__encode(const json_t *message, struct request_variables *v, struct text
 	text__put(ret, "", 1);
 	text__put(ret, (const char *)&len, sizeof(len));
 	text__put(ret, t.n ? t.v : "", t.n);
+	return 0;
+}
+
+int grpc__decompress(struct text *body, size_t max)
+{
+	_cleanup_free_ char *plain = NULL;
+	z_stream z = {0};
+	int r;
+
+	if (body->n < PREFIX_BYTES || !body->v[0])
+		return 0;
+	plain = xmalloc(max);
+	z.next_in = (Bytef *)body->v + PREFIX_BYTES;
+	z.avail_in = (uInt)(body->n - PREFIX_BYTES);
+	z.next_out = (Bytef *)plain;
+	z.avail_out = (uInt)(max - PREFIX_BYTES);
+	if (inflateInit2(&z, MAX_WBITS + 32) != Z_OK) /* 32 detects gzip and deflate */
+		return -ENOMEM;
+	r = inflate(&z, Z_FINISH);
+	inflateEnd(&z);
+	if (r != Z_STREAM_END && r != Z_BUF_ERROR)
+		return -EBADMSG;
+	body->n = PREFIX_BYTES;
+	text__put(body, plain, z.total_out);
 	return 0;
 }
 

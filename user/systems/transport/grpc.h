@@ -32,4 +32,10 @@ int grpc__encode(const json_t *message, struct request_variables *v, struct text
 /* Returns whether the @len bytes of @body are the response SERVING to a health check. */
 bool grpc__is_serving(const char *body, size_t len);
 
+/*
+ * Replaces the message in the response @body with its plain form, if it is compressed. The result is
+ * truncated to @max bytes. Returns 0, or -EBADMSG for an algorithm other than gzip and deflate.
+ */
+int grpc__decompress(struct text *body, size_t max);
+
 #endif

@@ -340,6 +340,28 @@ static void failed_tests_are_named(void **state)
 		       "with status 1. Failed tests: a: slow; b: wrong; c: lost; and more.");
 }
 
+/* The estimated times put three failures before the fault. */
+static json_t *fails_early(const char *expect, const char *more)
+{
+	struct ev_record e;
+
+	start_expecting(&e, COMMAND(""), expect, ",\"allow\":[\"commands\"]", 20000);
+	operations(&e, 1000, 4000, 500, NULL);
+	operations(&e, 4000, 5500, 500, "timed out");
+	operations(&e, 5500, 28000, 500, NULL);
+	return finish(&e, 1000, 28000, 1, more);
+}
+
+static void parallel_tests_have_no_phase(void **state)
+{
+	(void)state;
+	assert_verdict(fails_early("", JUNIT), "fail", "before the first fault");
+	assert_verdict(fails_early("", JUNIT ",\"parallel\":true"), "pass", "ran in parallel");
+	assert_verdict(
+		fails_early("\"requests.failed in baseline == 0\"", JUNIT ",\"parallel\":true"),
+		"unknown", "ran in parallel");
+}
+
 /* Each character of @results is an evaluation, 500 ms after the one before: true, or false. */
 static json_t *settles(const char *results)
 {
@@ -545,6 +567,7 @@ int main(void)
 		cmocka_unit_test(failures_are_listed_by_cause),
 		cmocka_unit_test(results_without_a_status_show_outages),
 		cmocka_unit_test(failed_tests_are_named),
+		cmocka_unit_test(parallel_tests_have_no_phase),
 		cmocka_unit_test(an_invariant_that_alternates),
 		cmocka_unit_test(within_must_settle_too),
 		cmocka_unit_test(a_background_fault_may_explain_an_outage),

@@ -316,6 +316,18 @@ static void health_follows_the_result(void **state)
 	}
 }
 
+static void a_workflow_that_the_user_aborts_is_stalled(void **state)
+{
+	const struct object_status_input f = {
+		.chaosmesh = true, .stop = true, .start_at_ns = T0, .now_ns = T0 + NS_PER_S};
+	json_auto_t *obj = json(
+		"{'metadata':{'annotations':{'workflow.chaos-mesh.org/abort':'true'}},'status':{'phase':'%s'}}",
+		"Running");
+	json_auto_t *d = status__object(obj, &f);
+
+	assert_string_equal(condition(d, "Stalled", "reason") ?: "", "Aborted");
+}
+
 static const char *message_with(const char *status, const struct object_status_input *f,
 				const char *all_injected)
 {
@@ -420,6 +432,7 @@ UNIT_TESTS(cmocka_unit_test(timestamps_round_trip),
 	   cmocka_unit_test(phases_follow_the_nodes), cmocka_unit_test(final_phases_do_not_change),
 	   cmocka_unit_test(conditions_are_those_that_kubectl_waits_for),
 	   cmocka_unit_test(health_follows_the_result),
+	   cmocka_unit_test(a_workflow_that_the_user_aborts_is_stalled),
 	   cmocka_unit_test(a_node_that_does_not_confirm_is_named),
 	   cmocka_unit_test(only_the_first_agent_writes_the_start),
 	   cmocka_unit_test(nodes_are_staggered), cmocka_unit_test(versions_do_not_go_back))

@@ -74,7 +74,8 @@ static void count_all(const struct history *h, const struct timing *t, const str
 
 		count(&r->all, &o, x->result[i]);
 		count(&r->by_endpoint[target < 0 ? o.node : target], &o, x->result[i]);
-		if (!t->faults.n || outcomes__time(x, t, &o) < t->first_fault_ns)
+		if (!t->faults.n || (outcomes__time(x, t, &o) < t->first_fault_ns &&
+				     !h->workloads[o.workload].command.parallel))
 			count(&r->baseline, &o, x->result[i]);
 		r->all.has_unknown_causes |=
 			request__has_failed(x->result[i]) && h->workloads[o.workload].command.junit;
@@ -198,6 +199,17 @@ static bool is_explained(const struct timing *t, const struct outcomes *x,
 	return k < t->faults.n &&
 	       (o->scheduled_ns >= t->faults.v[k].start_ns - outcomes__max_in_flight_at(x, o, k) ||
 		outcomes__may_be_hit(x, o, t->faults.v[k].start_ns));
+}
+
+/* A test whose time is unknown may have failed in any fault that overlaps its command. */
+static bool may_be_explained(const struct history *h, const struct timing *t,
+			     const struct history_op *o)
+{
+	const struct history_workload *w = &h->workloads[o->workload];
+	const size_t k = windows__after(&t->faults, w->active.start_ns);
+
+	return w->command.parallel && o->outcome != OP_OK && k < t->faults.n &&
+	       t->faults.v[k].start_ns < w->active.end_ns;
 }
 
 static void tally__add(struct tally *to, struct tally x, int sign)
@@ -329,7 +341,8 @@ static void measure_excess(const struct history *h, const struct timing *t,
 		const size_t at = o.scheduled_ns > 0 ? (size_t)(o.scheduled_ns / width) : 0;
 		struct tally one = {1, 0};
 
-		if (x->result[i] == REQUEST_REPLICA_REFUSED || is_explained(t, x, recovery, &o))
+		if (x->result[i] == REQUEST_REPLICA_REFUSED || is_explained(t, x, recovery, &o) ||
+		    may_be_explained(h, t, &o))
 			continue;
 		series[k].dropped += x->result[i] == REQUEST_NO_FREE_CLIENT;
 		series[k].stalled += x->result[i] == REQUEST_STALLED;
