@@ -246,6 +246,7 @@ static void test_headers_in_fragments(void **state)
 	for (uint64_t limit = now_ns() + 5000000000ULL;
 	     !fixture__stats(&b).unparsed && now_ns() < limit;)
 		poll(NULL, 0, 1);
+	assert_int_equal(fixture__stats(&b).unparsed, 1);
 	assert_int_equal(dropped(&b), 4);
 }
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 """
 make_soak.py: writes the events.jsonl of a long synthetic run, line by line, in bounded memory. 16 clients do 1,000
-operations a second. Every 100 s there is a 10 s fault, during which one write in ten gets no response. The output is
+operations per second. Every 100 s there is a 10 s fault, during which one write in ten gets no response. The output is
 deterministic.
 
   make_soak.py DIR 300000                 300,000 writes to a set, and reads of it; nothing is lost

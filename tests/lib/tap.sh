@@ -138,6 +138,12 @@ wait_gone()
 	done
 }
 
+# flaky WHY: a step is about to be repeated, once, because the host was too slow for it. tests/run counts the script as flaky.
+flaky()
+{
+	echo "# flaky: $1"
+}
+
 # kill_own SIGNAL PID...: signals those pids that still belong to this script, and waits for its children among them.
 # The pid of a process that has exited may have been reused by another test's server or one of its threads, which a
 # signal would kill.

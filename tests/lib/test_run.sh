@@ -148,8 +148,8 @@ check "the failures are listed at the end, with the command to repeat them" \
 	"  $dir/a;    not ok 1 - x;    # expected: 1;    repeat: tests/run $dir/a" \
 	"$(sed -n '/^Failed:/,$p' <<<"$out" | grep -A 3 "^  $dir/a" | paste -sd ';')"
 
-# flaky NAME FAILURES HEADER: a script that fails its first FAILURES attempts, and counts them in NAME.attempts.
-flaky()
+# flaky_script NAME FAILURES HEADER: a script that fails its first FAILURES attempts, and counts them in NAME.attempts.
+flaky_script()
 {
 	cat >"$dir/$1" <<-END
 	#!/bin/bash
@@ -165,7 +165,7 @@ flaky()
 retried()
 {
 	rm -f "$dir/f.attempts"
-	flaky f "$3" "$4"
+	flaky_script f "$3" "$4"
 	out=$("$run" -l "$dir/logs" "${@:5}" "$dir/f" "$dir/b" 2>&1; echo "status $?")
 	check "$1" "$2" "$(tail -n 3 <<<"$out" | paste -sd ';');$(wc -l <"$dir/f.attempts")"
 }

@@ -84,6 +84,14 @@ wait $pid 2>/dev/null
 check "which does not outlive a SIGKILL of chaos" wait_until 20 gone
 forget_runs "\"$tmp/"
 
+{
+	sed '/- {name/d' "$tmp/bad.yaml"
+	echo "    - {at: 0s, to: n1, command: setsid -f sleep 1000.$$}"
+	echo "    - {at: 2s, to: n1, command: pgrep -fx 'sleep 1000.$$'}"
+} >"$tmp/daemon.yaml"
+check "a daemon that an action starts in a lab keeps running" "$CHAOS" run --out "$tmp/daemon" "$tmp/daemon.yaml"
+check "until the run ends" gone
+
 # refused NAME FAULT PATTERN
 refused()
 {

@@ -104,7 +104,8 @@ start_ahead()
 {
 	local lead ns state
 
-	for lead in 4 15 60; do
+	for lead in 4 60; do
+		[ $lead = 4 ] || flaky "the runs were not armed within 4 s"
 		t0=$(($(now_ns) + lead * 1000000000)) children=() state=''
 		for ns; do
 			rm -rf "${tmp:?}/$ns" "$tmp/$ns.json"
@@ -178,7 +179,8 @@ check "the faults are removed" eval "reach $a && reach $b"
 # --- joined midway -------------------------------------------------------------------------------------
 
 # The run is 4 units from its end. If the host is too slow to join it before the last window ends, the unit grows.
-for unit in 1 4 20; do
+for unit in 1 10; do
+	[ $unit = 1 ] || flaky "the run was joined too late"
 	experiment $a $((20 * unit))s \
 		"{name: cut, at: ${unit}s, for: $((2 * unit))s, every: $((4 * unit))s, times: 5, partition: {isolate: [it]}}"
 	unit_ns=$((unit * 1000000000))

@@ -384,15 +384,10 @@ check "in both directions" edge cut n3 n1
 is "but not from each other" false "$(edge cut n1 n2)"
 check "a fault on one device of a lab node" edge lossy n3 n4
 
-# On a busy host the shell may need longer to write its log.
-for within in 300ms 3s 30s; do
-	sed 's/{run: \["ping -q -i 0.1 ${n2.ip}"\]}/{sh: true, run: ["echo one; echo two; sleep 600"], ready: {tcp: 1, within: '$within'}}/' \
-		"$file" >"$tmp/late.yaml"
-	rm -rf "$tmp/late"
-	out=$("$CHAOS" run "$tmp/late.yaml" --out "$tmp/late" 2>&1)
-	status=$?
-	[[ $out != *"chaos:   two"* ]] || break
-done
+sed 's/{run: \["ping -q -i 0.1 ${n2.ip}"\]}/{sh: true, run: ["echo one; echo two; sleep 600"], ready: {tcp: 1, within: 4s}}/' \
+	"$file" >"$tmp/late.yaml"
+out=$("$CHAOS" run "$tmp/late.yaml" --out "$tmp/late" 2>&1)
+status=$?
 is "a node that is not ready: exit status 3" 3 "$status"
 like "with the last lines of its log" "see .*/late/nodes/n1/sh.log:.*chaos:   one.*chaos:   two" "$(tr '\n' ' ' <<<"$out")"
 check "the recorded reason is one line" jq -es '.[-1] | .type == "end" and (.reason | test("^n1: not ready within [0-9]+m?s: .*sh.log$"))' "$tmp/late/events.jsonl"

@@ -83,12 +83,8 @@ heal
 
 # The server has processed the request, but the client gets no response.
 inject partition --direction from --http POST --from "netns:$A" --to "netns:$B"
-for _ in {1..30}; do
-	got=$(limit=1 http_status -d x=1 /order)
-	! grep -qx "POST /order" "$tmp/access" || break
-done
-is "no response to a POST" 000 "$got"
-is "the server received it" "POST /order" "$(tail -n 1 "$tmp/access")"
+is "no response to a POST" 000 "$(limit=3 http_status -d x=1 /order)"
+check "the server received it" wait_until 60 grep -qx "POST /order" "$tmp/access"
 is "a GET gets its response" 200 "$(http_status /order)"
 heal
 
@@ -121,6 +117,8 @@ unreadable()
 }
 unreadable TLS https://192.0.2.2:80/
 unreadable HTTP/2 --http2-prior-knowledge http://192.0.2.2/
+like "also when the sender was a command, which has exited" "nothing was hit: the connections use TLS" \
+	"$(ip netns exec "$A" "$CHAOS" inject reset --http '/unreadable*' --to 192.0.2.2 -- curl -s -m 60 https://192.0.2.2:80/ 2>&1)"
 
 for words in 503 'http 503' 'abort --http /api' '--status 503'; do
 	# shellcheck disable=SC2086 # several words

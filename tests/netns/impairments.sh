@@ -66,7 +66,8 @@ sleep 1000 &
 victim=$!
 bg+=("$victim")
 # If this script is stalled, the pause ends before the controller is stopped.
-for _ in {1..5}; do
+for attempt in 1 2; do
+	[ $attempt = 1 ] || flaky "the pause ended before the controller was stopped"
 	start inject pause --to "pid:$victim" --for 2s
 	kill -STOP "$fault"
 	grep -q cleared "$tmp/fault" || break

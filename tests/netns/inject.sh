@@ -171,7 +171,8 @@ ip netns exec a bash -c 'while :; do true </dev/tcp/192.0.2.2/81; sleep 0.1; don
 check "reset and reject: each for its protocol" counts 'length == 2 and all(.[]; .matched > 0)' reset reject "${ab[@]}"
 check "reject with --isolate" counts '.[0].matched > 0' reject --isolate netns:b
 # A controller that is stalled for a whole period misses a window, and says so.
-for ms in 100 1000 5000; do
+for ms in 300 5000; do
+	[ $ms = 300 ] || flaky "the controller was stalled for a whole period"
 	out=$("$CHAOS" inject loss 100 "${ab[@]}" --every $((2 * ms))ms --for ${ms}ms --times 3 2>&1)
 	[[ $out == *stalled* ]] || break
 done

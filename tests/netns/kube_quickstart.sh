@@ -67,9 +67,9 @@ for i in 0 1 2; do
 	like "etcd-$i reports its status through the JSON gateway" '^[0-9]+$' "$(gateway $i)"
 done
 # A stall of the host causes an election, after which the command has to run again.
-moves_leader()
-{
-	env "${job[@]}" && [ "$(ETCDCTL_API=3 leader)" = '"10.0.0.10:2379"' ]
-}
-check "etcd-0 is the leader" wait_until 60 moves_leader
+if [ "$(ETCDCTL_API=3 leader)" != '"10.0.0.10:2379"' ]; then
+	flaky "etcd-0 was not the leader after the Job"
+	wait_until 60 env "${job[@]}"
+fi
+is "etcd-0 is the leader" '"10.0.0.10:2379"' "$(ETCDCTL_API=3 leader)"
 finish

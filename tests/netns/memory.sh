@@ -36,9 +36,8 @@ anon=$(awk '/^RssAnon/ {print $2}' "/proc/$pid/status")
 check "it has less than 5 MiB of anonymous memory (${anon:-?} KiB)" test "${anon:-99999}" -lt 5120
 
 # Under memory pressure the OOM killer first kills the process that reads the record.
-for reader in $(pgrep -P "$pid"); do
-	[ "$(cat "/proc/$reader/oom_score_adj")" = 1000 ] && break
-done
+reader=$(for child in $(pgrep -P "$pid"); do [ "$(cat "/proc/$child/oom_score_adj")" != 1000 ] || echo "$child"; done)
+like "one process has the highest OOM score" '^[0-9]+$' "$reader"
 kill -KILL "$reader"
 kill -INT "$pid"
 wait "$pid"

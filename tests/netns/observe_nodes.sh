@@ -75,7 +75,7 @@ ops()
 {
 	events_of "$1" | jq -Rr "fromjson? | select(.type == \"op\" and .attempt == null) | $2" | sort -u
 }
-diag "operations a second that n1 sent, of 20: $(events_of n1 | jq -Rr 'fromjson? | select(.type == "op" and .attempt == null) | .intended_ns' |
+diag "operations per second that n1 sent, of 20: $(events_of n1 | jq -Rr 'fromjson? | select(.type == "op" and .attempt == null) | .intended_ns' |
 	sort -n | awk 'NR == 1 { a = $1 } { b = $1 } END { print (NR - 1) / ((b - a) / 1e9) }')"
 clients="$(ops n1 .client | paste -sd' ') | $(ops n2 .client | paste -sd' ')"
 # db comes after web, and client i runs in instance i modulo 2.

@@ -45,4 +45,16 @@ for w in set register counter; do
 	is "none fails, except by timeout" 0 "$(ops "$w" '.outcome == "fail" and .invoke_ns != null and (.error | test("timeout") | not)')"
 done
 check "operations succeed again after the partition" test "$(ops set '.outcome == "ok" and .invoke_ns > 5000000000')" -gt 0
+
+cat >"$tmp/kept.yaml" <<'END'
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+spec:
+  duration: 1s
+  lab: {nodes: {n1: {}}}
+  systems: [{name: kept, workload: {register: {read: {command: echo 7.00, value: '^(.+)$'}, write: {command: 'true'}}}}]
+  observe: {workloads: [{name: w, system: kept, check: register, endpoints: [n1]}]}
+END
+like "a register with a value of an earlier run, here a decimal, is refused" "keys already have values" \
+	"$("$CHAOS" run --out "$tmp/kept" "$tmp/kept.yaml" 2>&1)"
 finish

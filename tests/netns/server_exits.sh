@@ -59,4 +59,26 @@ kill -CONT "$parent"
 wait_until 30 grep -q server_exit "$tmp/zombie/events.jsonl"
 heal
 is "also if it is reaped late" "$expected" "$(jq .servers.crashed "$tmp/zombie/summary.json")" || diag "$(cat "$tmp/out")"
+
+# restart: starts the same program again, as a supervisor would.
+restart()
+{
+	ip netns exec "$B" sleep 1000 &
+	server=$!
+	bg+=("$server")
+	wait_until 30 grep -qx sleep "/proc/$server/comm"
+}
+restart
+ip netns exec "$A" "$CHAOS" run "$tmp/e.yaml" -o "$tmp/twice" >"$tmp/out" 2>&1 &
+fault=$!
+# shellcheck disable=SC2016,SC2034 # expanded by eval
+for n in 1 2; do
+	# chaos has a pidfd for each server that it watches.
+	wait_until 30 eval 'grep -qsx "Pid:.$server" /proc/$fault/fdinfo/*'
+	{ kill -KILL "$server" && wait "$server"; } 2>/dev/null
+	wait_until 30 eval '[ "$(grep -c server_exit "$tmp/twice/events.jsonl")" = $n ]'
+	restart
+done
+heal
+is "a server is watched again after a restart" 2 "$(jq '.servers.exits | length' "$tmp/twice/summary.json")" || diag "$(cat "$tmp/out")"
 finish

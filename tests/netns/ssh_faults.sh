@@ -308,20 +308,8 @@ like "the values of an earlier run are refused" 'already has values' "$out"
 
 # ---- servers at an address ----
 
-# observe NAME: like run, for 2 s. If the host was too busy to probe the servers in that time, it runs again for longer.
-observe()
-{
-	local spec duration
-
-	spec=$(cat)
-	for duration in 2s 20s; do
-		rm -rf "${d:?}/$1"
-		run "$1" <<<"duration: $duration"$'\n'"$spec"
-		jq -e '.writes.acked > 0 and (.split_brain.resources[0].claims | length >= 2)' "$d/$1/summary.json" >/dev/null && break
-	done
-}
-
-observe address <<-'END'
+run address <<-'END'
+	duration: 4s
 	endpoints: {a: {cidr: 10.77.0.1}, b: {cidr: 10.77.0.2}}
 	observe:
 	  roles: [{resource: redis, system: redis, endpoints: [a, b]}]
@@ -330,7 +318,8 @@ END
 expect "servers at an address report their roles" address '[.split_brain.resources[0].claims[].node] | unique' '["a","b"]'
 expect "clients use them" address '.writes | .acked > 0 and .lost == 0' true
 
-observe mixed <<-'END'
+run mixed <<-'END'
+	duration: 4s
 	endpoints: {a: {cidr: 10.77.0.1}, b: {ssh: m2}}
 	observe:
 	  roles: [{resource: redis, system: redis, endpoints: [a, b]}]

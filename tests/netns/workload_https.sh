@@ -163,7 +163,7 @@ like "the finding names the gRPC status" 'early ever succeeded; the most common 
 is "a compressed body is decompressed" ok "$(results gzip)"
 is "the server needs the token" "status 401" "$(results no-token)"
 is "the body is checked" "the body does not match \`ok\`" "$(results wrong-body)"
-like "the finding counts wrong bodies" '[0-9]+ responses had a status of success and a wrong body' "$(jq -r '.finding_details[].text' run/summary.json)"
+like "the finding counts wrong bodies" '[0-9]+ responses had a success status and a wrong body' "$(jq -r '.finding_details[].text' run/summary.json)"
 is "a service that is not serving fails its health check" "the health check does not report SERVING" "$(results draining)"
 is "the gRPC status is the outcome" "gRPC status NOT_FOUND: no such order" "$(results find)"
 is "a prompt DEADLINE_EXCEEDED is a response, not a timeout" error_response \

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* cmd_init.c: prints a first experiment for the application that runs here. */
+/* cmd_init.c: prints a first experiment for the application on this host. */
 #include "cli/cli.h"
 #include "cli/init/survey.h"
 
@@ -383,7 +383,7 @@ static const struct argp argp = {
 	options,
 	parse,
 	"[SELECTOR...]",
-	"Prints a first experiment for the application that runs here: its services, clients, and faults on each server that it calls. "
+	"Prints a first experiment for the application on this host: its services, clients, and faults on each server that it calls. "
 	"To see the calls, it sends a few GET requests or gRPC health checks to the application. It changes nothing else."
 	"\vWithout SELECTOR it takes one service that speaks HTTP or gRPC, preferably of a Compose project, and all that belongs to it. "
 	"`chaos targets` lists what can be selected.",
@@ -444,9 +444,9 @@ static const struct foreign_spelling foreign_options[] = {
 const struct command cmd_init = {
 	.name = "init",
 	.args = "[SELECTOR...]",
-	.summary = "print a first experiment for what runs here",
+	.summary = "print a first experiment for the services on this host",
 	.argp = &argp,
-	.examples = {{"Write an experiment for the application that runs here",
+	.examples = {{"Write an experiment for the application on this host",
 		      "chaos init >first.yaml"},
 		     {"The same for one Compose project and one request",
 		      "chaos init 'compose:shop/*' --url http://localhost:8080/cart"}},

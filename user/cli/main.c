@@ -31,7 +31,7 @@ static void print_help(FILE *f)
 		"Examples:\n"
 		"  # Run a test suite while the database is slow\n"
 		"  chaos inject delay 200ms --to compose:shop/db -- pytest\n"
-		"  # Get a verdict on the application that runs here\n"
+		"  # Get a verdict on the application on this host\n"
 		"  chaos init >first.yaml && chaos run first.yaml\n\n"
 		"`chaos help TOPIC` explains a command, an experiment key or a metric.\n"
 		"See also `man chaos` and `man chaos-experiment`.\n\n"

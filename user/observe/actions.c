@@ -4,6 +4,7 @@
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
+#include "lib/file.h"
 #include "lib/os/wait.h"
 #include "lib/os/worker.h"
 #include "lib/str/argv.h"
@@ -13,30 +14,35 @@
 #include "record/fields.h"
 #include "systems/transport/program.h"
 
+#include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
 #include <string.h>
 #include <sys/prctl.h>
 #include <sys/signalfd.h>
+#include <sys/wait.h>
 
 #define OUTPUT_MAX 1000
 /* How long a worker may take to kill its command. */
 #define KILL_NS (2 * NS_PER_S)
+#define REAP_EVERY_MS 200
 
 /* What the worker reports, in shared memory. */
 struct action_result {
 	int exec_errno; /* why the command could not be started, or 0 */
 	int status;	/* as from waitpid(), or -1 */
 	bool killed;
-	int64_t end_ns;		     /* CLOCK_MONOTONIC */
+	_Atomic bool complete; /* the other members are final, though the worker may live on */
+	int64_t end_ns;	       /* CLOCK_MONOTONIC */
 	char output[OUTPUT_MAX + 1]; /* its last lines */
 };
 
 struct action {
-	const struct fault *f;
+	const struct fault *f; /* NULL once its result is recorded */
 	const char *node;
 	char **argv;
 	int64_t start_ns; /* run time */
+	bool in_lab;
 	struct worker worker;
 	struct action_result *result;
 };
@@ -102,6 +108,35 @@ static int watch_parent(void)
 	return fd;
 }
 
+/* The worker is a subreaper, so the children of each one that it kills become its own. */
+static void kill_descendants(void)
+{
+	for (;;) {
+		_cleanup_free_ char *children = NULL;
+		size_t n;
+		long pid;
+
+		if (file__read_at(AT_FDCWD, "/proc/thread-self/children", 1 << 20, false, &children,
+				  &n) ||
+		    !n)
+			return;
+		for (char *s = children; (pid = strtol(s, &s, 10)) > 0;)
+			if (kill((pid_t)pid, SIGKILL) || waitpid((pid_t)pid, NULL, 0) < 0)
+				return;
+	}
+}
+
+/* A daemon that a command has started in a lab runs until one of @until is readable, as the lab does. */
+static void supervise_daemons(struct pollfd until[2])
+{
+	pid_t reaped;
+
+	while ((reaped = waitpid(-1, NULL, WNOHANG)) > 0 ||
+	       (!reaped && poll(until, 2, REAP_EVERY_MS) <= 0))
+		;
+	kill_descendants();
+}
+
 static void run_command(void *arg)
 {
 	enum { EXIT, OUTPUT, HALT, PARENT, FDS };
@@ -112,6 +147,7 @@ static void run_command(void *arg)
 	struct pollfd p[FDS];
 	struct program program;
 
+	prctl(PR_SET_CHILD_SUBREAPER, a->in_lab, 0, 0, 0);
 	result->exec_errno = -program__start(a->argv, PROGRAM_STDERR, &program);
 	if (result->exec_errno)
 		return;
@@ -128,6 +164,9 @@ static void run_command(void *arg)
 	read_output(program.out, &output);
 	result->status = program__kill(&program);
 	keep_last_lines(&output, result->output);
+	result->complete = true;
+	if (a->in_lab)
+		supervise_daemons(&p[HALT]);
 }
 
 /* ---- starting ---- */
@@ -184,6 +223,7 @@ static bool start_in(struct actions *set, const struct fault *f, const struct in
 
 	*a = (struct action){.f = f,
 			     .node = p->name,
+			     .in_lab = p->lab,
 			     .start_ns = journal__now(set->journal),
 			     .result = shared__new(sizeof(*a->result))};
 	a->result->status = -1;
@@ -226,7 +266,8 @@ unsigned int actions__start(struct actions *set, const struct fault *f)
 bool actions__are_running(const struct actions *set, const struct fault *f)
 {
 	for (size_t i = 0; i < set->n; i++)
-		if (set->v[i]->f == f && wait__for(set->v[i]->worker.pidfd, POLLIN, 0) <= 0)
+		if (set->v[i]->f == f && !set->v[i]->result->complete &&
+		    wait__for(set->v[i]->worker.pidfd, POLLIN, 0) <= 0)
 			return true;
 	return false;
 }
@@ -297,13 +338,16 @@ void actions__finish(struct actions *set, const struct fault *f)
 	for (size_t i = 0; i < set->n; i++) {
 		struct action *a = set->v[i];
 
-		if (a->f != f) {
-			set->v[kept++] = a;
-			continue;
+		if (a->f == f) {
+			if (!a->result->complete)
+				worker__join(&a->worker, clock__now() + KILL_NS);
+			record_result(set->journal, a);
+			a->f = NULL;
 		}
-		worker__join(&a->worker, clock__now() + KILL_NS);
-		record_result(set->journal, a);
-		action__free(a);
+		if (a->f || (a->worker.pid && wait__for(a->worker.pidfd, POLLIN, 0) <= 0))
+			set->v[kept++] = a;
+		else
+			action__free(a);
 	}
 	set->n = kept;
 }

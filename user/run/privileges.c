@@ -34,8 +34,11 @@ static bool is_pid(const char *s)
 	return s && *s && strspn(s, "0123456789") == strlen(s);
 }
 
-/* Returns true if the run keeps reading /proc/PID of other users' processes. */
-static bool selects_processes(const struct experiment *e)
+/*
+ * Returns true if the run keeps reading /proc/PID of other users' processes. One that
+ * @records also looks for the servers of a namespace after their restarts.
+ */
+static bool selects_processes(const struct experiment *e, bool records)
 {
 	for (size_t i = 0; i < e->n_endpoints; i++)
 		for (size_t k = 0; k < e->endpoints[i].n_selectors; k++)
@@ -45,7 +48,7 @@ static bool selects_processes(const struct experiment *e)
 			case SELECTOR_HOST:
 				break;
 			case SELECTOR_NETNS:
-				if (is_pid(e->endpoints[i].selectors[k].value))
+				if (records || is_pid(e->endpoints[i].selectors[k].value))
 					return true;
 				break;
 			case SELECTOR_INTERFACE:
@@ -97,7 +100,7 @@ int run__drop_privileges(const struct experiment *e, bool has_dir, bool permanen
 	/* The caller has CAP_SYS_ADMIN in place of CAP_BPF or CAP_PERFMON. */
 	if (keep & ~privilege__effective())
 		keep |= CAP_BIT(CAP_SYS_ADMIN);
-	if (selects_processes(e))
+	if (selects_processes(e, has_dir))
 		keep |= CAP_BIT(CAP_SYS_PTRACE);
 	for (size_t i = 0; i < e->n_faults; i++)
 		if (fault__is_process(&e->faults[i]))

@@ -194,7 +194,7 @@ static bool routes_requests(const struct experiment *e, const struct workload *w
 {
 	for (size_t i = 0; i < e->n_systems; i++)
 		if (!strcmp(e->systems[i].name, w->system) && e->systems[i].workload)
-			return custom__names_servers(e->systems[i].workload) ||
+			return custom__uses_endpoint_addresses(e->systems[i].workload) ||
 			       names_other_endpoint(e, w, e->systems[i].workload);
 	return system__routes(w->system);
 }

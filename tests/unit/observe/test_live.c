@@ -184,6 +184,7 @@ static void test_command_fails(void **state)
 				      .leader_re = (char *)"leader"},
 	       1, &st);
 	assert_string_equal(st.role, "error");
+	assert_non_null(strstr(st.error, "status 3"));
 	assert_false(st.claim);
 	assert_int_equal(-EINVAL, probe__start(&cfg, env.journal, &p, &err));
 	assert_null(p);

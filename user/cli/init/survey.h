@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * survey.h: finds the application that runs here, and what it depends on. It sends a few GET
+ * survey.h: finds the application on this host, and what it depends on. It sends a few GET
  * requests or gRPC health checks to the application, and compares the TCP sockets before and after
  * them. A connection that is new or has carried data is a call that these requests make.
  */

@@ -69,5 +69,5 @@ int dataplane__check(const struct dp_plan *plan, struct error *err)
 	}
 	in.instances = instances;
 	in.netns = netns;
-	return compile(&in, &numbers, &out, err);
+	return compile__plan(&in, &numbers, &out, err);
 }

@@ -102,7 +102,7 @@ static int compile_plan(struct dataplane *dp, bool recompile, struct compiled *r
 
 	for (size_t i = 0; i < dp->netns.n; i++)
 		ns[i] = (struct compile_netns){&dp->netns.v[i].scan, dp->netns.v[i].acquired_seq};
-	return compile(&in, &dp->numbers, ret, err);
+	return compile__plan(&in, &dp->numbers, ret, err);
 }
 
 /* Adds the endpoint's entry to traffic[], because the programs do not create entries. */

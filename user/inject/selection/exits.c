@@ -5,6 +5,7 @@
 #include "inject/selection/selection.h"
 #include "record/fields.h"
 #include "record/journal.h"
+#include "lib/algo/hash.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
@@ -22,7 +23,9 @@ struct watched_server {
 	pid_t pid; /* 0 once its exit is recorded */
 	uint64_t start;
 	int pidfd; /* or negative */
+	const struct selector *selector;
 	const char *endpoint, *fault;
+	uint64_t argv_hash; /* identifies its replacement after a restart */
 	/* Arguments are not recorded, because they may contain secrets. */
 	char comm[DISCOVER_COMM];
 	bool gone;
@@ -72,6 +75,46 @@ static struct watched_server *find(const struct server_exits *x, pid_t pid)
 	return NULL;
 }
 
+static uint64_t hash_argv(const struct discover_process *p)
+{
+	return hash__update(HASH_INIT, p->argv, p->argv_len);
+}
+
+static struct watched_server watch(const struct discover_process *p,
+				   const struct selector *selector, const char *endpoint)
+{
+	struct watched_server w = {.pid = p->pid,
+				   .start = p->start,
+				   .pidfd = discover_process__open(p->pid, p->start),
+				   .selector = selector,
+				   .endpoint = endpoint,
+				   .argv_hash = hash_argv(p)};
+
+	memcpy(w.comm, p->comm, sizeof(w.comm));
+	return w;
+}
+
+/* If the server @w, which has exited, runs again, watches the new process instead. */
+static void follow_restart(struct server_exits *x, const struct snapshot *s,
+			   struct watched_server *w)
+{
+	_cleanup_(discover_match__reset) struct discover_match m = {0};
+	struct error err = {0};
+
+	if (discover__match(s, w->selector->query, &m, &err))
+		return;
+	for (size_t i = 0; i < m.n_processes; i++) {
+		const struct discover_process *p = &s->processes[m.processes[i]];
+
+		if (p->start <= w->start || hash_argv(p) != w->argv_hash || find(x, p->pid) ||
+		    !is_server(s, w->selector->kind, &m, p))
+			continue;
+		safe_close(w->pidfd);
+		*w = watch(p, w->selector, w->endpoint);
+		return;
+	}
+}
+
 static void add_servers(struct server_exits *x, const struct snapshot *s,
 			const struct selector *selector, const char *endpoint)
 {
@@ -82,16 +125,9 @@ static void add_servers(struct server_exits *x, const struct snapshot *s,
 		return;
 	for (size_t i = 0; i < m.n_processes && x->n < SERVERS_MAX; i++) {
 		const struct discover_process *p = &s->processes[m.processes[i]];
-		struct watched_server *w;
 
-		if (find(x, p->pid) || !is_server(s, selector->kind, &m, p))
-			continue;
-		w = ARRAY_ADD(x->v, x->n);
-		*w = (struct watched_server){.pid = p->pid,
-					     .start = p->start,
-					     .pidfd = discover_process__open(p->pid, p->start),
-					     .endpoint = endpoint};
-		memcpy(w->comm, p->comm, sizeof(w->comm));
+		if (!find(x, p->pid) && is_server(s, selector->kind, &m, p))
+			*ARRAY_ADD(x->v, x->n) = watch(p, selector, endpoint);
 	}
 }
 
@@ -212,6 +248,20 @@ void server_exits__finish(struct server_exits *x)
 			record(x, &x->v[i], exit_status(&x->v[i]));
 }
 
+static void follow_restarts(struct server_exits *x)
+{
+	_cleanup_(snapshot__reset) struct snapshot s = {0};
+	struct error err = {0};
+
+	for (size_t i = 0; i < x->n; i++) {
+		if (x->v[i].pid)
+			continue;
+		if (!s.n_processes && snapshot__take("", &s, &err))
+			return;
+		follow_restart(x, &s, &x->v[i]);
+	}
+}
+
 void server_exits__poll(struct server_exits *x)
 {
 	for (size_t i = 0; x && i < x->n; i++) {
@@ -225,4 +275,6 @@ void server_exits__poll(struct server_exits *x)
 			w->gone_ns = journal__now(x->journal);
 		}
 	}
+	if (x)
+		follow_restarts(x);
 }

@@ -4,7 +4,7 @@
  *
  * The servers of an endpoint are the processes that its selectors match at the start, without their
  * descendants. In a container or a unit only the oldest of these counts, because the others are
- * health checks and the like. Pods are not watched, since their controllers may replace them at any
+ * health checks and the like. After an exit, a new process with the same arguments is its successor. Pods are not watched, since their controllers may replace them at any
  * time.
  */
 #ifndef CHAOS_SELECTION_EXITS_H
@@ -38,7 +38,7 @@ void server_exits__read(struct server_exits *x, const struct changes *c);
  * lost it. Their status is from their pidfd, and unknown before Linux 6.15. An event may follow the
  * exit by a moment, so a server is recorded by the second call that finds it gone. A zombie has no
  * status yet, and is recorded when it has been reaped, or after 10 s. It costs one read of /proc
- * for each server.
+ * for each server, and a snapshot of all processes while one has no successor.
  */
 void server_exits__poll(struct server_exits *x);
 /* Records the exits that server_exits__poll() has found and deferred. */

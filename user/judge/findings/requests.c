@@ -233,7 +233,7 @@ static void never_recovered(struct finding *f)
 	else if (tail_ns >= RECOVERY_NEVER_NS)
 		finding__add(
 			f,
-			" as a share of the requests, although it was %s/s at the end and %s/s before the fault",
+			": the success rate stayed low, although %s requests/s succeeded at the end, and %s/s before the fault",
 			as_rate(after).v, as_rate(before).v);
 }
 
@@ -346,7 +346,7 @@ static void client_limit(struct finding *f)
 		}
 	finding__add(
 		f,
-		" reached %s limit of clients (max_clients): %s not sent because all were waiting for responses",
+		" reached %s client limit (max_clients): %s not sent because all were waiting for responses",
 		n > 1 ? "their" : "its", as_plural(sum, "request was", "requests were").v);
 }
 
@@ -461,7 +461,7 @@ static int by_frequency(const void *a, const void *b)
 	return CMP(y->n, x->n) ?: CMP(x->order, y->order);
 }
 
-/* Adds the failures with @cause that have no status of failure, with their most common message. */
+/* Adds the failures with @cause that have no error status, with their most common message. */
 static void add_errors(const struct finding *f, enum cause cause, const char *what,
 		       struct failure_causes *c)
 {
@@ -492,7 +492,7 @@ static void add_errors(const struct finding *f, enum cause cause, const char *wh
 		add_cause(c, n, "with %s", what);
 }
 
-/* Adds the failures that have a status of failure. A gRPC status is given by its own name. */
+/* Adds the failures that have an error status. A gRPC status is given by its own name. */
 static void add_statuses(const struct finding *f, struct failure_causes *c)
 {
 	json_auto_t *grpc = json_object();
@@ -515,7 +515,7 @@ static void add_statuses(const struct finding *f, struct failure_causes *c)
 		json_object_set_new_nocheck(grpc, status,
 					    json_integer(json__integer(grpc, status, 0) + 1));
 	}
-	/* With a status of success, it was the rest of the response that failed. */
+	/* With a success status, it was the rest of the response that failed. */
 	for (int status = 300; status < HTTP_STATUSES; status++)
 		add_cause(c, http[status], "with status %d", status);
 	json_object_foreach(grpc, name, n)
@@ -528,8 +528,9 @@ static void describe_causes(struct finding *f)
 		[CAUSE_CONNECTION] = "a connection error",
 		[CAUSE_ERROR_RESPONSE] = "an error response",
 		[CAUSE_WRONG_RESPONSE] = "an unexpected result",
-		[CAUSE_CONFLICT] = "a conflict that no client won",
-		[CAUSE_READ_ONLY] = "a read-only error of a replica",
+		[CAUSE_CONFLICT] =
+			"a compare-and-set or lock conflict while no client made progress",
+		[CAUSE_READ_ONLY] = "a read-only error from a replica",
 		[CAUSE_OTHER] = "an error",
 	};
 	const struct requests *r = &f->a->requests;
@@ -578,7 +579,7 @@ static void wrong_responses(struct finding *f)
 			f, "%s%s %s%s", r->wrong_at_least ? "At least " : "",
 			as_plural(n, "response had", "responses had").v,
 			r->wrong_declared ? "wrong content (`cause: wrong_response`)"
-					  : "a status of success and a wrong body",
+					  : "a success status and a wrong body",
 			r->wrong_at_most
 				? ", but a fault may have modified or truncated it; `allow: [requests.wrong]` accepts that"
 				: "");
@@ -606,7 +607,7 @@ static void failed_outside_faults(struct finding *f)
 }
 
 const struct finding_type requests_findings[] = {
-	{"requests.wrong", SEVERITY_ERROR, "Responses with a status of success had a wrong body.",
+	{"requests.wrong", SEVERITY_ERROR, "Responses with a success status had a wrong body.",
 	 wrong_responses, .metrics = {"requests.wrong"}},
 	{"availability.outage", SEVERITY_ERROR,
 	 "A workload had a long outage while no fault was active.", outage,

@@ -278,7 +278,7 @@ static const struct foreign_spelling foreign_metrics[] = {
 	{"latency.p99 p99 http_req_duration response_time", "use `latency.intended.p99`, the response time"},
 	{"latency.p999 latency.max p999", "use `latency.intended.max` or p999, the response time"},
 	{"errors error_rate errors.rate http_req_failed success_rate", "use `requests.error_rate`"},
-	{"availability", "for a share of requests use `requests.error_rate <= 1%`, and for a time `availability.outage`"},
+	{"availability", "for a percentage of requests use `requests.error_rate <= 1%`, and for a time `availability.outage`"},
 	{"downtime outage uptime", "use `availability.outage`"},
 	{"mttr rto recovery_time", "use `recovery.time`"},
 	{"data_loss rpo lost_writes", "use `writes.lost`"},

@@ -1442,6 +1442,7 @@ const struct metric metric_table[] = {
 	{.path = "servers.crashed",
 	 .get = servers_crashed,
 	 .help = "Servers that exited unexpectedly, by a signal or with a non-zero status. "
+		 "A server that is restarted with the same arguments is watched again. "
 		 "Only main processes count, not the workers that they fork and restart; select a worker by `pid:` to watch it.",
 	 .needs = {&need_servers, &need_exit_status},
 	 .if_absent =

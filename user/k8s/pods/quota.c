@@ -19,7 +19,7 @@ static const struct {
 	[QUOTA_PODS] = {"pods", "spec.endpoints", "pods", 500},
 	[QUOTA_PROBES] = {"probes", "spec.observe", "probes", 1000},
 	[QUOTA_CLIENTS] = {"clients", "spec.observe.workloads", "clients", 100},
-	[QUOTA_RATE] = {"rate", "spec.observe.workloads", "operations a second", 2000},
+	[QUOTA_RATE] = {"rate", "spec.observe.workloads", "operations per second", 2000},
 };
 
 unsigned long quota__of(const struct pods *pods, const char *ns, enum quota q)

@@ -594,6 +594,13 @@ int load__settle(struct load *const *loads, size_t n, int64_t settle_ns, const _
 	return stop && *stop ? -EINTR : r;
 }
 
+/* A register that starts with a value would seem to return one that was never written. */
+static bool must_start_empty(const struct load *l)
+{
+	return l->cfg.custom && !l->cfg.shared_run_id &&
+	       (l->object == OBJECT_REGISTER || l->object == OBJECT_CAS);
+}
+
 /* Return -EINVAL if one of the @n servers cannot be prepared. */
 static int check_prepared(const struct final_reader *readers, size_t n, struct error *err)
 {
@@ -603,6 +610,10 @@ static int check_prepared(const struct final_reader *readers, size_t n, struct e
 		if (report->misconfigured)
 			return err__set(err, -EINVAL, "%.*s", (int)sizeof(report->why),
 					report->why);
+		if (report->max >= 0 && must_start_empty(readers[i].load))
+			return err__set(
+				err, -EINVAL,
+				"its keys already have values, as from an earlier run; put ${workload} into the keys, which differs in each run, or remove them with `setup`");
 	}
 	return 0;
 }

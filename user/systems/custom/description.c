@@ -152,15 +152,15 @@ bool custom__unescape(char *s)
 	return true;
 }
 
-static bool names_server(const char *template)
+static bool uses_endpoint_address(const char *template)
 {
 	return template && strstr(template, ".ip}");
 }
 
-bool custom__names_servers(const struct custom_workload *w)
+bool custom__uses_endpoint_addresses(const struct custom_workload *w)
 {
 	for (size_t i = 0; i < w->n_exchanges; i++)
-		if (names_server(w->exchanges[i].text))
+		if (uses_endpoint_address(w->exchanges[i].text))
 			return true;
-	return names_server(w->session);
+	return uses_endpoint_address(w->session);
 }

@@ -94,7 +94,7 @@ bool custom__drains(const struct custom_workload *w);
 /* Return whether the clients of @w execute commands, which decides their sandbox. */
 bool custom__runs_commands(const struct custom_workload *w);
 /* Return whether the clients of @w use the address of a named endpoint, as in ${n2.ip}. */
-bool custom__names_servers(const struct custom_workload *w);
+bool custom__uses_endpoint_addresses(const struct custom_workload *w);
 void custom__free(struct custom_workload *w);
 /* Like http_options__secret(). */
 char **custom_exchange__secret(struct custom_exchange *x, size_t *i, const char **ret_ref);

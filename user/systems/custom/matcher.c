@@ -28,13 +28,23 @@ int matcher__init(struct matcher *matcher, char *const patterns[CUSTOM_PATTERNS]
 	return 0;
 }
 
+/* Parses a value, which a column of type NUMERIC or a JSON encoder may give as 100.00. */
+static bool parse_integer(const char *text, size_t len, int64_t *ret)
+{
+	size_t n = len;
+
+	while (n && text[n - 1] == '0')
+		n--;
+	return value__parse(text, n && text[n - 1] == '.' ? n - 1 : len, ret);
+}
+
 /* One balance that cannot be read makes the sum meaningless, even if the others can. */
 static void add_value(const char *text, size_t len, struct match_result *match)
 {
 	const bool negative = *text == '-';
 	int64_t v;
 
-	if (!value__parse(text + negative, len - negative, &v) ||
+	if (!parse_integer(text + negative, len - negative, &v) ||
 	    llabs(match->value + (negative ? -v : v)) > VALUE_MAX) {
 		match->bad_value = true;
 		return;
@@ -52,7 +62,7 @@ static void parse_value(const char *line, const struct pattern_span m[2],
 		return;
 	if (match->sums)
 		return add_value(line + m[1].from, m[1].to - m[1].from, match);
-	if (!value__parse(line + m[1].from, m[1].to - m[1].from, &v)) {
+	if (!parse_integer(line + m[1].from, m[1].to - m[1].from, &v)) {
 		match->bad_value = match->bad_value || !match->has_value;
 		return;
 	}

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * world.h: synthetic plans and namespaces for tests of compile(), and a model of the packet path's
+ * world.h: synthetic plans and namespaces for tests of compile__plan(), and a model of the packet path's
  * lookups (bpf/lib/meta.h, rule.h) in the compiled tables.
  */
 #ifndef TESTS_INJECT_DATAPATH_WORLD_H
@@ -256,7 +256,7 @@ static inline int world__compile(struct compile_world *w)
 	in.netns = w->netns;
 	w->err = (struct error){0};
 	compiled__reset(&w->out);
-	r = compile(&in, &w->numbers, &w->out, &w->err);
+	r = compile__plan(&in, &w->numbers, &w->out, &w->err);
 	if (r)
 		assert_int_equal(w->err.code, r);
 	return r;

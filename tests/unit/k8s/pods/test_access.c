@@ -151,12 +151,13 @@ static void test_quota(void **state)
 
 	pods__set_grants(p, grants);
 	fails(p, WEB, load, -EPERM,
-	      "spec.observe.workloads: " QUOTA("2001", "operations a second", "2000", "rate=2001"));
+	      "spec.observe.workloads: " QUOTA("2001", "operations per second", "2000",
+					       "rate=2001"));
 	fails(p, WEB,
 	      ", 'observe': {'workloads': [{'name': 'w', 'system': 'redis', 'check': 'set', "
 	      "'endpoints': ['web'], 'clients': 3, 'mode': 'closed', 'think': '0s'}]}",
 	      -EPERM,
-	      "spec.observe.workloads: " QUOTA("30000", "operations a second", "2000",
+	      "spec.observe.workloads: " QUOTA("30000", "operations per second", "2000",
 					       "rate=30000"));
 	assert_true(access__update_grants(grants, few, false));
 	fails(p, WEB,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * compile.c: the passes of compile(), in order: edges and their sides, groups of addresses, owners
+ * compile.c: the passes of compile__plan(), in order: edges and their sides, groups of addresses, owners
  * of processes, rules for pairs of groups, and hooks.
  */
 #include "inject/datapath/compile/compile.h"
@@ -2202,8 +2202,8 @@ static int compile_all(struct compiler *c)
 	return 0;
 }
 
-int compile(const struct compile_input *in, struct compile_numbers *numbers, struct compiled *ret,
-	    struct error *err)
+int compile__plan(const struct compile_input *in, struct compile_numbers *numbers,
+		  struct compiled *ret, struct error *err)
 {
 	_cleanup_(cleanup_compiled) struct compiled out = {0};
 	struct compiler c = {.in = in, .plan = in->plan, .num = numbers, .out = &out, .err = err};

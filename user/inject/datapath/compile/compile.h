@@ -141,8 +141,8 @@ static inline void cleanup_compiled(struct compiled *c)
 }
 
 /* Returns -EINVAL, with the reason in @err, if the plan is contradictory. */
-int compile(const struct compile_input *in, struct compile_numbers *numbers, struct compiled *ret,
-	    struct error *err);
+int compile__plan(const struct compile_input *in, struct compile_numbers *numbers,
+		  struct compiled *ret, struct error *err);
 
 /* Returns whether @link is a bridge that leads only to other namespaces, like docker0. */
 bool compile__is_container_bridge(const struct netns_scan *s, const struct link_info *link);

@@ -159,7 +159,7 @@ static double expected_requests(const struct history *h, const struct herd *x,
 }
 
 /*
- * A closed loop whose requests fail at once speeds up by the share of time that it used to wait for
+ * A closed loop whose requests fail at once speeds up by the fraction of time that it used to wait for
  * responses. For a factor of 1.5 that is a third, so a third of a request was in flight on average.
  */
 static bool may_have_sped_up(const struct service_rates *before, const struct service_rates *fault)

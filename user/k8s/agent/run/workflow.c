@@ -234,7 +234,7 @@ static int64_t replaceable_at(const struct workflow_runner *w, const char *name,
 		const struct step_time *step =
 			f->after.step ? &times[steps__find(e->steps, e->n_steps, f->after.step)]
 				      : NULL;
-		struct step_window s;
+		struct step_window s = {0};
 		int64_t shift_ns;
 
 		if ((step && step->skipped) || !fault_has_endpoint(e, i, name))
