@@ -51,8 +51,8 @@ times_out()
 {
 	local ms
 
-	for ms in 1500 30000; do
-		[ $ms = 1500 ] || flaky "$1: the node had not reached its last state"
+	for ms in 700 8000; do
+		[ $ms = 700 ] || flaky "$1: the node had not reached its last state"
 		! reports "^error -110 n1: not ready within (${ms}ms|$((ms / 1000))s): $2" "${@:3}" -w $ms || break
 		ms=
 	done

@@ -128,6 +128,8 @@ $lab, observe: {workloads: [{name: w, system: kafka, check: set, target: db, @}]
 $lab, observe: {workloads: [{name: w, system: kafka, check: set, target: db, @}]} | min.insync.replicas: 2 | topic_config: {min.insync.replicas: 2}
 $lab, observe: {workloads: [{name: w, system: http, url: http://web/, @}]} | headers: {Authorization: Bearer \$PATH} | token: {env: PATH}
 $lab, observe: {workloads: [{name: w, system: http, url: http://web/, @}]} | headers: {Authorization: "Bearer {env: NAME}"} | token: {env: NAME}
+$lab, observe: {workloads: [{name: w, system: http, url: http://web/, token: @}]} | \$NAME | {env: NAME}
+$lab, observe: {workloads: [{name: w, system: http, url: http://web/, token: @}]} | "user-\${key}" | {env: NAME}
 $lab, observe: {workloads: [{name: w, system: http, url: http://web/, @}]} | headers: {Authorization: "Bearer \${PATH}"} | token: {env: PATH}
 $lab, observe: {probes: [{name: p, http: {url: http://web/, headers: {@}}}]} | X-Key: \$PATH | X-Key: {env: PATH}
 $lab, observe: {workloads: [{name: w, system: http, url: http://web/, body: @}]} | {id: 1} | '{"id": 1}'

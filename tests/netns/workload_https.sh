@@ -47,7 +47,7 @@ http {
 }
 END
 cat >server.py <<'END'
-import concurrent.futures, grpc
+import concurrent.futures, grpc, time
 
 def check(request, context):
     return b'\x08\x02' if b'draining' in request else b'\x08\x01'
@@ -66,6 +66,10 @@ def zipped(request, context):
     context.set_compression(grpc.Compression.Gzip)
     return b'\x0a\x46' + b'created' * 10
 
+def slow(request, context):
+    time.sleep(0.3)
+    return b'\x0a\x04done'
+
 def service(name, **methods):
     return grpc.method_handlers_generic_handler(name, {k: grpc.unary_unary_rpc_method_handler(v) for k, v in methods.items()})
 
@@ -75,6 +79,10 @@ server = grpc.server(concurrent.futures.ThreadPoolExecutor(2),
 server.add_secure_port('127.0.0.1:50052', grpc.ssl_server_credentials([(open('server.key', 'rb').read(), open('server.crt', 'rb').read())]))
 server.add_insecure_port('0.0.0.0:50051')
 server.start()
+# It sends GOAWAY while calls are in flight, and lets them finish.
+aging = grpc.server(concurrent.futures.ThreadPoolExecutor(8), [service('shop.Orders', Slow=slow)], options=[('grpc.max_connection_age_ms', 1000)])
+aging.add_insecure_port('0.0.0.0:50053')
+aging.start()
 server.wait_for_termination()
 END
 cat >e.yaml <<END
@@ -129,6 +137,7 @@ auth='ca_file: ca.crt, token: {env: TOKEN}'
 	workload find grpc rpc 'url: "http://${ip}:50051", method: shop.Orders/Find, message: CgF4'
 	workload deadline grpc rpc 'url: "http://${ip}:50051", method: shop.Orders/Late'
 	workload zipped grpc rpc 'url: "http://${ip}:50051", method: shop.Orders/Zipped, ok: createdcreated'
+	workload goaway grpc rpc 'url: "http://${ip}:50053", method: shop.Orders/Slow'
 	workload absent grpc rpc 'url: "http://${ip}:50051", method: shop.Orders/Find, expect_status: [OK, NOT_FOUND]'
 }
 sed -i 's/^\t/        /' e.yaml
@@ -146,7 +155,7 @@ seen()
 	awk -v path="$1" '$1 == path' access.log | cut -d' ' -f"$2"
 }
 
-for name in mtls h2 h2c insecure expected late unchecked health tls create zipped absent; do
+for name in mtls h2 h2c insecure expected late unchecked health tls create zipped goaway absent; do
 	is "$name succeeds" ok "$(results $name)"
 done
 is "a server without HTTP/2 is an error" "the server does not support HTTP/2" "$(results no-h2)"

@@ -15,6 +15,8 @@
  * a loss, so a healthy application recovers soon after a partition of 5 s.
  */
 enum { BASELINE_S = 5, PARTITION_S = 5, AFTER_PARTITION_S = 10, RESET_S = 2, AFTER_RESET_S = 8 };
+/* Failures count only from 5 s after a heal, and a low error rate needs many requests to show. */
+enum { TAIL_S = 12 };
 /* Further dependencies are left as comments, so that the first run stays short. */
 enum { DEPENDENCIES_MAX = 4 };
 enum { RATE_PER_S = 10, TIMEOUT_S = 2 };
@@ -195,9 +197,9 @@ static int add_schedule(struct text *t, const struct survey *v, const struct app
 		text__add(
 			t,
 			"    # For these, add a request that uses the server, %sand set `duration` to %ds.\n%s",
-			ret_optional->n ? "enable their lines in `expect`, " : "", full_duration,
-			commented_out.v);
-	return at;
+			ret_optional->n ? "enable their lines in `expect`, " : "",
+			full_duration + TAIL_S, commented_out.v);
+	return at + TAIL_S;
 }
 
 /* The workload accepts the response that the survey got, so that the file runs unchanged. */

@@ -134,6 +134,10 @@ def gaps(t):
     for name, ops in sides(t).items():
         if all_gaps := success_gaps(t, ops, False):
             low, high = max((gap_end(t, a, b, 1) - a for a, b in success_gaps(t, ops, True)), default=0), max(b - a for a, b in all_gaps)
+            if len(updates(t)) < len(operations(t)):
+                # Between rare writes, reads show that the service is up. A write that waits is still a gap.
+                low = max((b - a for a, b in success_gaps(t, ops, True) if b < t.s['duration'] - 1 and len(t.workloads()) == 1 and
+                           any(o[-1].ended == b and b - o[-1].sent > (b - a) / 2 + m for o in ops if served(o))), default=0)
             for workload in {o[0].workload for o in ops}:
                 own = [o for o in ops if o[0].workload == workload]
                 failures = [o[-1].ended for o in own if not served(o) and counts_against_the_service(t)]

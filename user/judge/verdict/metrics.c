@@ -1147,7 +1147,8 @@ const struct metric metric_table[] = {
 	 .performance = true,
 	 .unit = UNIT_SECONDS,
 	 .get = longest_gap,
-	 .help = "Longest time in which a workload had no successful operation on one side, with or without a fault. "
+	 .help = "Longest time in which a workload had no successful write or request on one side, with or without a fault. "
+		 "A time in which reads succeeded and no write failed or waited does not count. "
 		 "A stall of the consumers of a log also counts. A conflict is a success, unless it counts in requests.failed.",
 	 .needs = {&need_workloads},
 	 .if_absent = "no operation succeeded",

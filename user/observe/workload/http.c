@@ -140,6 +140,10 @@ static void classify_response(const struct http_loop *lp, struct loop_client *lc
 	const struct http_workload *h = &lp->load->cfg.w.http;
 	struct response *resp = &lc->op.response;
 
+	/* If the status was lost, the message tells it: a unary call that fails has none. */
+	if (h->grpc && lc->grpc_status < 0 && lc->status == 200 && http__drops_trailers() &&
+	    grpc__has_message(lc->response.v, lc->response.n))
+		lc->grpc_status = GRPC_OK;
 	if (http__fell_back(lc->easy, &h->options))
 		response__errno(resp, -EPROTONOSUPPORT, true);
 	else if (h->grpc)

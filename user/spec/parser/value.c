@@ -227,13 +227,26 @@ static void parse_local(struct reader *r, const struct yaml_node *n, const char 
 		*ret_ref = xasprintf("%s:%s", kind, value);
 }
 
+/* A credential is read once, so a variable in it would be sent as it stands. The message must not quote it. */
+void parse_credential(struct reader *r, const struct yaml_node *n, void *text)
+{
+	const char *s = n->text;
+
+	if (reader__string(r, n, "a string", text) &&
+	    (strstr(s, "${") || (*s == '$' && isupper((unsigned char)s[1]) &&
+				 !s[1 + strspn(s + 1, "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_")])))
+		reader__error(
+			r, n->pos,
+			"only `vars` are expanded in a credential; use `{env: NAME}` or `{file: PATH}` for a password or a token, and `headers` for a value that differs between requests");
+}
+
 void parse_secret(struct reader *r, const struct yaml_node *n, char **ret_text, char **ret_ref)
 {
 	const struct yaml_node *ref;
 	char *name = NULL, *key = NULL;
 
 	if (n->kind != YAML_MAPPING) {
-		reader__string(r, n, "a string", ret_text);
+		parse_credential(r, n, ret_text);
 		return;
 	}
 	if (!reader__table(r, n, &secret_table, NULL))

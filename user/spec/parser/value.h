@@ -52,4 +52,7 @@ extern const struct option_table pem_table;
 /* Parses the name of a topic into the char * at @name. */
 void parse_topic(struct reader *r, const struct yaml_node *n, void *name);
 
+/* Reads a user name, a database or a literal secret into the char * at @text. */
+void parse_credential(struct reader *r, const struct yaml_node *n, void *text);
+
 #endif

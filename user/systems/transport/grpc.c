@@ -165,6 +165,16 @@ int grpc__decompress(struct text *body, size_t max)
 	return 0;
 }
 
+bool grpc__has_message(const char *body, size_t len)
+{
+	uint32_t length;
+
+	if (len < PREFIX_BYTES)
+		return false;
+	memcpy(&length, body + 1, sizeof(length));
+	return be32toh(length) == len - PREFIX_BYTES;
+}
+
 bool grpc__is_serving(const char *body, size_t len)
 {
 	return len >= PREFIX_BYTES + 2 && !memcmp(body + PREFIX_BYTES, "\x08\x01", 2);

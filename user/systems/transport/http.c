@@ -273,11 +273,21 @@ void http__decompress(CURL *easy, const struct http_options *o)
 			curl_easy_setopt(easy, CURLOPT_ACCEPT_ENCODING, "");
 }
 
-bool http__repeats_preface(void)
+static bool is_7_88(void)
 {
 	const curl_version_info_data *v = curl_version_info(CURLVERSION_NOW);
 
 	return v && v->version_num >> 8 == 0x0758;
+}
+
+bool http__repeats_preface(void)
+{
+	return is_7_88();
+}
+
+bool http__drops_trailers(void)
+{
+	return is_7_88();
 }
 
 bool http__fell_back(CURL *easy, const struct http_options *o)

@@ -64,6 +64,8 @@ struct curl_slist *http__headers(const struct http_options *o, const char *metho
  * libcurl 7.88, which Debian 12 has, then sends a second connection preface.
  */
 bool http__repeats_preface(void);
+/* Return whether a response loses its trailers if a GOAWAY precedes them, as in that version. */
+bool http__drops_trailers(void);
 /* Return whether the last response of @easy came by another version than @o asks for. */
 bool http__fell_back(CURL *easy, const struct http_options *o);
 /* Translate the result of a transfer to the return value of http__request(). */

@@ -109,7 +109,7 @@ static void each_phase_has_its_own_metrics(void **state)
 		/* a gap is clipped to the phase */
 		"availability.sides[n1].longest_gap in fault == 7950ms",
 		"availability.gap in fault == 7950ms",
-		"availability.sides[n2,n3].longest_gap in recovery == 9s",
+		"availability.sides[n2,n3].longest_gap in recovery == 7990ms",
 		"availability.gap in baseline == 10s",
 		/* the tolerance allows for the sampling interval at both ends */
 		"split_brain.must_overlap in fault >= 7900ms",
@@ -182,7 +182,7 @@ static void verdicts_of_phases(void **state)
 	assert_string_at(s, "expectations.1.verdict", "pass");
 	assert_string_at(s, "expectations.2.verdict", "pass");
 	assert_string_at(s, "expectations.3.verdict", "fail");
-	assert_number(s, "expectations.3.value", 9);
+	assert_number(s, "expectations.3.value", 7.99);
 }
 
 /* ---- before the run ---- */

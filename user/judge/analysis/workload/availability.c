@@ -166,8 +166,19 @@ static void longest_gaps(const struct history *h, const struct timing *t,
 		struct success_series *own = &all[o.workload + 1];
 		const enum request_result result = outcomes->result[i];
 
-		if (o.kind == OP_READ || o.return_ns < w.start_ns)
+		if (o.return_ns < w.start_ns)
 			continue;
+		/* While reads are served and no write fails, writes may just be rare. */
+		if (o.kind == OP_READ && result == REQUEST_SUCCEEDED && !all->failed &&
+		    all->last_ns != HISTORY_NONE && o.return_ns >= all->last_ns &&
+		    o.return_ns <= w.end_ns)
+			end_gap(all, false, o.return_ns, 0);
+		if (o.kind == OP_READ)
+			continue;
+		all->failed |= result != REQUEST_SUCCEEDED;
+		own->failed |= result == REQUEST_SUCCEEDED && o.return_ns > w.end_ns &&
+			       own->last_ns != HISTORY_NONE &&
+			       o.invoke_ns - own->last_ns < w.end_ns - o.invoke_ns;
 		if (result == REQUEST_FAILED)
 			add_failure(own, max_ns(o.scheduled_ns, w.start_ns));
 		own->declined |= result == REQUEST_REPLICA_REFUSED;
