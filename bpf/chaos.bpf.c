@@ -42,7 +42,8 @@ static __always_inline __u32 line__processed_tag(const struct chaos_device *devi
 						 const struct chaos_hook *hook)
 {
 	/* Mix in the namespace, because the delay veth often has the same ifindex in several. */
-	return CHAOS_LINE_PROCESSED | ((device->veth_ifindex + 61 * hook->netns) & CHAOS_LINE_PORT);
+	return CHAOS_DELAY_LINE_PROCESSED |
+	       ((device->veth_ifindex + 61 * hook->netns) & CHAOS_DELAY_LINE_PORT);
 }
 
 /*
@@ -56,7 +57,7 @@ static __always_inline __u32 hook__tunnel_flags(const struct __sk_buff *skb,
 
 	if (!(hook->flags & CHAOS_HOOK_TUNNELS))
 		return 0;
-	if ((skb->tc_index & CHAOS_LINE_RETURNING) != CHAOS_LINE_PROCESSED)
+	if ((skb->tc_index & CHAOS_DELAY_LINE_RETURNING) != CHAOS_DELAY_LINE_PROCESSED)
 		return RULE_F_TUNNELS;
 	device = device__get(skb, hook);
 	return device && skb->tc_index == line__processed_tag(device, hook)
@@ -132,13 +133,14 @@ static __always_inline bool hook__already_processed(struct __sk_buff *skb,
 	__u32 tag = skb->tc_index;
 	struct chaos_device *device;
 
-	if ((tag & CHAOS_LINE_RETURNING) != CHAOS_LINE_RETURNING)
+	if ((tag & CHAOS_DELAY_LINE_RETURNING) != CHAOS_DELAY_LINE_RETURNING)
 		return false;
 	/* The packet continues to the ingress hook of lo, which needs the tag too. */
 	if (skb->ifindex == LOOPBACK_IFINDEX && direction == CHAOS_EGRESS)
 		return true;
 	device = device__get(skb, hook);
-	if (!device || (tag & CHAOS_LINE_PORT) != (device->veth_ifindex & CHAOS_LINE_PORT))
+	if (!device ||
+	    (tag & CHAOS_DELAY_LINE_PORT) != (device->veth_ifindex & CHAOS_DELAY_LINE_PORT))
 		return true;
 	skb->tc_index = hook->flags & CHAOS_HOOK_TUNNELS ? line__processed_tag(device, hook) : 0;
 	crossing__add(-crossing__segs(skb));
@@ -185,7 +187,7 @@ static __always_inline int hook__redirect(struct __sk_buff *skb, const struct ch
 		if (constants.have_owners || result != RULE_DEFER)
 			bpf_set_hash_invalid(skb);
 	}
-	stats__count(offsetof(struct chaos_stats, no_line));
+	stats__count(offsetof(struct chaos_stats, redirect_failed));
 	return TC_VERDICT_PASS;
 }
 
@@ -224,7 +226,7 @@ static __always_inline int hook__run(struct __sk_buff *skb, __u32 direction)
 	p->meta.direction = direction;
 	p->meta.sent = sent;
 	result = packet__handle(skb, hook, p, ctl, t0_ns, context, epoch);
-	redirect = result == RULE_DEFER || verdict__needs_line(p, result == RULE_DROP);
+	redirect = result == RULE_DEFER || verdict__needs_delay_line(p, result == RULE_DROP);
 	/* A redirected packet is captured on the delay line, once all rules have been applied. */
 	if (redirect)
 		return hook__redirect(skb, hook, p, result);

@@ -267,23 +267,23 @@ _Static_assert(sizeof(struct chaos_pair) == 64, "ABI");
 /* __sk_buff.tc_index of packets on the delay line, and on their way back from it. */
 enum {
 	/* Bits 0-13: the delay line port, an index into ports[]. */
-	CHAOS_LINE_PORT = (1 << 14) - 1,
-	CHAOS_LINE_COPY = 1 << 14, /* a duplicate, which is not duplicated again */
+	CHAOS_DELAY_LINE_PORT = (1 << 14) - 1,
+	CHAOS_DELAY_LINE_COPY = 1 << 14, /* a duplicate, which is not duplicated again */
 	/* The rules have been applied, and the packet has been queued. */
-	CHAOS_LINE_RELEASED = 1 << 15,
+	CHAOS_DELAY_LINE_RELEASED = 1 << 15,
 	/*
 	 * Both bits: the packet is returning to the hook that redirected it. Because several runs
 	 * may have hooks on one device, bits 0-13 then come from the ifindex of the delay veth. The
 	 * originating hook resets tc_index to 0.
 	 */
-	CHAOS_LINE_RETURNING = CHAOS_LINE_RELEASED | CHAOS_LINE_COPY,
+	CHAOS_DELAY_LINE_RETURNING = CHAOS_DELAY_LINE_RELEASED | CHAOS_DELAY_LINE_COPY,
 	/* Both bits, on the delay line: a reply that was generated there. */
-	CHAOS_LINE_REPLY = CHAOS_LINE_RETURNING,
+	CHAOS_DELAY_LINE_REPLY = CHAOS_DELAY_LINE_RETURNING,
 	/*
 	 * The packet has already been through the delay line, which it enters at most once per
 	 * namespace. Bits 0-13 distinguish namespaces and runs (CHAOS_HOOK_TUNNELS).
 	 */
-	CHAOS_LINE_PROCESSED = CHAOS_LINE_RELEASED,
+	CHAOS_DELAY_LINE_PROCESSED = CHAOS_DELAY_LINE_RELEASED,
 };
 
 /* skb->mark of replies on lo, for conntrack (user/inject/datapath/delay_line/loopback.h). */
@@ -356,14 +356,14 @@ _Static_assert(sizeof(struct chaos_traffic) == 72, "ABI");
 
 /* Totals of all hooks, stats[0], per CPU. */
 struct chaos_stats {
-	__u64 packets;	/* seen while armed */
-	__u64 unparsed; /* could not be parsed, so no fault was applied */
-	__u64 exempted; /* a rule matched, but the flow is exempt */
-	__u64 map_full; /* not counted because edges[] or rule_states[] was full */
-	__u64 no_line;	/* passed without a fault because the redirect to the delay line failed */
-	__u64 stray;	/* dropped on the delay line because it came from no hook of ours */
-	__u64 lost;	/* dropped because it could not be passed to the TAP queue */
-	__u64 line_busy_ns; /* time in which packets were crossing the delay line */
+	__u64 packets;	       /* seen while armed */
+	__u64 unparsed;	       /* could not be parsed, so no fault was applied */
+	__u64 exempted;	       /* a rule matched, but the flow is exempt */
+	__u64 map_full;	       /* not counted because edges[] or rule_states[] was full */
+	__u64 redirect_failed; /* passed without a fault because the redirect to the delay line failed */
+	__u64 stray;	       /* dropped on the delay line because it came from no hook of ours */
+	__u64 lost;	       /* dropped because it could not be passed to the TAP queue */
+	__u64 delay_line_busy_ns; /* time in which packets were crossing the delay line */
 };
 _Static_assert(sizeof(struct chaos_stats) == 64, "ABI");
 
@@ -392,7 +392,7 @@ _Static_assert(sizeof(struct chaos_exempt_key) == 20, "ABI");
  */
 struct chaos_tap_hdr {
 	__u64 due_ns; /* CLOCK_MONOTONIC */
-	/* Index into ports[], plus CHAOS_LINE_COPY for a reply. It is returned in a VLAN tag. */
+	/* Index into ports[], plus CHAOS_DELAY_LINE_COPY for a reply. It is returned in a VLAN tag. */
 	__u16 port;
 	__u16 no_tag; /* 1: the tag at byte 12 is not the frame's own */
 	__u32 pad;

@@ -11,13 +11,13 @@ enum chaos_fault_needs {
 	/* Nothing: the hook on the endpoint's device applies the fault. */
 	CHAOS_NEEDS_HOOK = 0,
 	/* A redirect through the delay line. */
-	CHAOS_NEEDS_LINE = 1 << 0,
+	CHAOS_NEEDS_DELAY_LINE = 1 << 0,
 	/* GSO packets must be segmented before the fault sees them. */
-	CHAOS_NEEDS_SEGMENTS = 1 << 1 | CHAOS_NEEDS_LINE,
+	CHAOS_NEEDS_SEGMENTS = 1 << 1 | CHAOS_NEEDS_DELAY_LINE,
 	/* Checksums must be filled in, because the fault modifies data that they cover. */
 	CHAOS_NEEDS_CHECKSUM = 1 << 2 | CHAOS_NEEDS_SEGMENTS,
 	/* A queue in which packets wait until their departure time. */
-	CHAOS_NEEDS_QUEUE = 1 << 3 | CHAOS_NEEDS_LINE,
+	CHAOS_NEEDS_QUEUE = 1 << 3 | CHAOS_NEEDS_DELAY_LINE,
 };
 
 /* The side on whose device a fault acts. If that side is not on this host, the other is used. */
@@ -44,7 +44,7 @@ enum chaos_fault_side {
 	X(LOSS, loss, CHAOS_AT_RECEIVER, CHAOS_NEEDS_SEGMENTS, dropped)                  \
 	X(CORRUPT, corrupt, CHAOS_AT_RECEIVER, CHAOS_NEEDS_CHECKSUM, corrupted)          \
 	X(ECN, ecn, CHAOS_AT_RECEIVER, CHAOS_NEEDS_SEGMENTS, marked)                     \
-	X(TTL, ttl, CHAOS_AT_SENDER, CHAOS_NEEDS_LINE, ttl_changed)                      \
+	X(TTL, ttl, CHAOS_AT_SENDER, CHAOS_NEEDS_DELAY_LINE, ttl_changed)                \
 	X(RATE, rate, CHAOS_AT_RECEIVER, CHAOS_NEEDS_QUEUE, shaped)                      \
 	X(REORDER, reorder, CHAOS_AT_RECEIVER, CHAOS_NEEDS_SEGMENTS | CHAOS_NEEDS_QUEUE, \
 	  reordered)                                                                     \

@@ -58,7 +58,7 @@ enum {
 
 static __always_inline struct chaos_port *port__get(__u32 tag)
 {
-	__u32 key = tag & CHAOS_LINE_PORT;
+	__u32 key = tag & CHAOS_DELAY_LINE_PORT;
 	struct chaos_port *port = bpf_map_lookup_elem(&ports, &key);
 
 	if (port && port->peer_ifindex)
@@ -129,7 +129,7 @@ static __always_inline bool line__rules(struct __sk_buff *skb, struct scratch *p
 	}
 	if (!copy)
 		packet__set_offset();
-	if (!rules__on_line(&p->meta, now_ns, t0_ns, copy))
+	if (!rules__on_delay_line(&p->meta, now_ns, t0_ns, copy))
 		return false;
 	local = traffic__get(&port->hook, port->loopback);
 	if (local)
@@ -168,10 +168,11 @@ static __always_inline int line__push_tap_hdr(struct __sk_buff *skb, struct chao
 static __always_inline int line__to_tap(struct __sk_buff *skb, __u32 tap, __u32 tag, __u64 due_ns)
 {
 	/* A reply has both bits set. One is preserved, and line_from_tap restores the other. */
-	bool reply = (tag & CHAOS_LINE_REPLY) == CHAOS_LINE_REPLY;
-	struct chaos_tap_hdr hdr = {
-		.due_ns = due_ns,
-		.port = tag & (reply ? CHAOS_LINE_PORT | CHAOS_LINE_COPY : CHAOS_LINE_PORT)};
+	bool reply = (tag & CHAOS_DELAY_LINE_REPLY) == CHAOS_DELAY_LINE_REPLY;
+	struct chaos_tap_hdr hdr = {.due_ns = due_ns,
+				    .port = tag &
+					    (reply ? CHAOS_DELAY_LINE_PORT | CHAOS_DELAY_LINE_COPY
+						   : CHAOS_DELAY_LINE_PORT)};
 
 	if (!line__push_tap_hdr(skb, &hdr))
 		return bpf_redirect(tap, 0);
@@ -191,9 +192,9 @@ static __always_inline int line__deliver(struct __sk_buff *skb, const struct cha
 		return TC_VERDICT_PASS;
 	}
 	/* Duplicates and replies are not counted until line_return. */
-	if (!(tag & CHAOS_LINE_COPY)) {
+	if (!(tag & CHAOS_DELAY_LINE_COPY)) {
 		crossing__add(-p->meta.segs);
-		skb->tc_index = tag | CHAOS_LINE_RELEASED;
+		skb->tc_index = tag | CHAOS_DELAY_LINE_RELEASED;
 	}
 	/*
 	 * Even a packet that is already due is queued, because earlier ones may still be waiting.
@@ -217,7 +218,7 @@ static __always_inline int line__deliver(struct __sk_buff *skb, const struct cha
 SEC("tc")
 int line_apply(struct __sk_buff *skb)
 {
-	__u32 tag = skb->tc_index, copy = tag & CHAOS_LINE_COPY ? 1 : 0;
+	__u32 tag = skb->tc_index, copy = tag & CHAOS_DELAY_LINE_COPY ? 1 : 0;
 	struct chaos_control *ctl = control__get();
 	struct chaos_port *port = port__get(tag);
 	struct scratch *p;
@@ -227,7 +228,7 @@ int line_apply(struct __sk_buff *skb)
 	if (!ctl || !port)
 		return verdict__drop(CHAOS_EGRESS);
 	t0_ns = *(volatile __u64 *)&ctl->t0_ns;
-	if ((tag & CHAOS_LINE_RELEASED) || !t0_ns) {
+	if ((tag & CHAOS_DELAY_LINE_RELEASED) || !t0_ns) {
 		skb->tstamp = 0;
 		return TC_VERDICT_PASS;
 	}
@@ -311,12 +312,12 @@ int line_return(struct __sk_buff *skb)
 	 * The hook subtracts every returning packet from the crossing count, so add those that are
 	 * not in it: queued packets, duplicates and replies.
 	 */
-	if (skb->tc_index & (CHAOS_LINE_RELEASED | CHAOS_LINE_COPY))
+	if (skb->tc_index & (CHAOS_DELAY_LINE_RELEASED | CHAOS_DELAY_LINE_COPY))
 		crossing__add(crossing__segs(skb));
-	reply = (skb->tc_index & CHAOS_LINE_REPLY) == CHAOS_LINE_REPLY;
+	reply = (skb->tc_index & CHAOS_DELAY_LINE_REPLY) == CHAOS_DELAY_LINE_REPLY;
 	if (port->loopback && reply)
 		skb->mark = CHAOS_MARK_REPLY;
-	skb->tc_index = CHAOS_LINE_RETURNING | (skb->ifindex & CHAOS_LINE_PORT);
+	skb->tc_index = CHAOS_DELAY_LINE_RETURNING | (skb->ifindex & CHAOS_DELAY_LINE_PORT);
 	/*
 	 * IPv4 accepts a packet with a local source address only if it has a dst entry. This helper
 	 * does an output route lookup, and the packet keeps the result across lo.
@@ -333,7 +334,7 @@ int line_return(struct __sk_buff *skb)
 SEC("tc")
 int line_from_tap(struct __sk_buff *skb)
 {
-	__u32 tag = skb->vlan_tci & (CHAOS_LINE_PORT | CHAOS_LINE_COPY);
+	__u32 tag = skb->vlan_tci & (CHAOS_DELAY_LINE_PORT | CHAOS_DELAY_LINE_COPY);
 	struct chaos_port *port;
 
 	if (!skb->vlan_present)
@@ -341,7 +342,7 @@ int line_from_tap(struct __sk_buff *skb)
 	port = port__get(tag);
 	if (!port || bpf_skb_vlan_pop(skb))
 		return TC_VERDICT_SHOT;
-	skb->tc_index = tag | CHAOS_LINE_RELEASED;
+	skb->tc_index = tag | CHAOS_DELAY_LINE_RELEASED;
 	return bpf_redirect(port->peer_ifindex, 0);
 }
 

@@ -186,7 +186,7 @@ static __always_inline int dns__tcp(struct __sk_buff *skb, struct scratch *p, __
 	if (bpf_skb_load_bytes(skb, packet__link_len(&p->pkt) + p->pkt.l4, &seg, sizeof(seg)) ||
 	    reset__shorten(skb, &p->pkt) || reset__build(skb, &p->pkt, &seg, false))
 		return -1;
-	skb->tc_index = tag | CHAOS_LINE_RELEASED;
+	skb->tc_index = tag | CHAOS_DELAY_LINE_RELEASED;
 	bpf_clone_redirect(skb, skb->ifindex, 0);
 	th->source = seg.dest;
 	th->dest = seg.source;
@@ -203,7 +203,7 @@ static __always_inline int dns__tcp(struct __sk_buff *skb, struct scratch *p, __
 /* Turns a DNS query into its response and returns the verdict. @tag is the packet's tc_index. */
 __global_func int dns__reply(struct __sk_buff *skb, __u32 tag)
 {
-	const __u32 copy = tag & CHAOS_LINE_COPY ? 1 : 0;
+	const __u32 copy = tag & CHAOS_DELAY_LINE_COPY ? 1 : 0;
 	struct scratch *p = scratch__get(copy);
 	struct udphdr *udp;
 	__u32 from, len;

@@ -14,10 +14,10 @@ static __always_inline bool duplicate__decide(struct fault_ctx *f)
 	return false;
 }
 
-/* Transmits a clone whose tc_index is the packet's, @tag, plus CHAOS_LINE_COPY. */
+/* Transmits a clone whose tc_index is the packet's, @tag, plus CHAOS_DELAY_LINE_COPY. */
 static __always_inline void duplicate__copy(struct __sk_buff *skb, __u32 tag)
 {
-	skb->tc_index = tag | CHAOS_LINE_COPY;
+	skb->tc_index = tag | CHAOS_DELAY_LINE_COPY;
 	bpf_clone_redirect(skb, skb->ifindex, 0);
 	skb->tc_index = tag;
 }

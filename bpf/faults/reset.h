@@ -115,7 +115,7 @@ static __always_inline int reset__reply(struct __sk_buff *skb, struct scratch *p
 	if ((to & CHAOS_RESET_RECEIVER) && !reset__build(skb, &p->pkt, &seg, false)) {
 		if (!(to & CHAOS_RESET_SENDER))
 			return TC_VERDICT_PASS;
-		skb->tc_index = tag | CHAOS_LINE_RELEASED;
+		skb->tc_index = tag | CHAOS_DELAY_LINE_RELEASED;
 		bpf_clone_redirect(skb, skb->ifindex, 0);
 	}
 	if ((to & CHAOS_RESET_SENDER) && !reset__build(skb, &p->pkt, &seg, true) &&

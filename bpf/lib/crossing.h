@@ -31,7 +31,7 @@ __global_func int crossing__add(__s32 segs)
 	if (!p || !totals)
 		return 0;
 	if (crossing__any(p, now_ns)) {
-		totals->line_busy_ns += now_ns - p->crossing_ns;
+		totals->delay_line_busy_ns += now_ns - p->crossing_ns;
 		segs += p->crossing;
 	}
 	p->crossing = segs;

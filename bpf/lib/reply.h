@@ -67,7 +67,7 @@ static __always_inline __u32 reply__ip_len(const struct packet *pkt)
 /* Sends the reply to the packet's sender, through the same hook in the opposite direction. */
 static __always_inline int reply__send(struct __sk_buff *skb, __u32 tag)
 {
-	skb->tc_index = (tag ^ 1) | CHAOS_LINE_REPLY;
+	skb->tc_index = (tag ^ 1) | CHAOS_DELAY_LINE_REPLY;
 	return TC_VERDICT_PASS;
 }
 

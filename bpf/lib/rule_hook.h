@@ -36,14 +36,14 @@ __global_func int rule__at_hook(__u32 rule_id, __u32 i, __u64 now_ns, __u64 run_
 	const struct chaos_rule *rule = bpf_map_lookup_elem(&rules, &rule_id);
 	struct scratch *p = scratch__get(0);
 	struct chaos_edge_counts *counts;
-	bool gso, line_busy;
+	bool gso, delay_line_busy;
 
 	if (!p || !rule)
 		return RULE_NONE;
 	gso = p->meta.segs > 1;
 	/* To keep the order, redirect behind packets in transit even if length or flags differ. */
-	line_busy = crossing__any(p, now_ns);
-	if (!match__packet(rule_id, run_ns, gso || line_busy ? MATCH_GSO : 0))
+	delay_line_busy = crossing__any(p, now_ns);
+	if (!match__packet(rule_id, run_ns, gso || delay_line_busy ? MATCH_GSO : 0))
 		return RULE_NONE;
 	/* DNS faults also apply to exempt resolvers. The delay line parses the query. */
 	if (rule->match.flags & CHAOS_MATCH_DNS)
@@ -54,7 +54,7 @@ __global_func int rule__at_hook(__u32 rule_id, __u32 i, __u64 now_ns, __u64 run_
 		if (flags & RULE_F_PROCESSED)
 			return RULE_NONE;
 		if ((flags & RULE_F_TUNNELS) || (rule->types & CHAOS_QUEUEING_FAULTS) ||
-		    line_busy || (gso && !segments__predictable(rule)))
+		    delay_line_busy || (gso && !segments__predictable(rule)))
 			return RULE_DEFER;
 		p->out.pending |= 1U << (i & 15);
 		return RULE_APPLIED;

@@ -6,14 +6,14 @@
 #include "content.h"
 #include "rule_apply.h"
 
-__global_func int rule__on_line(__u32 rule_id, __u32 i, __u64 now_ns, __u64 t0_ns, __u32 copy)
+__global_func int rule__on_delay_line(__u32 rule_id, __u32 i, __u64 now_ns, __u64 t0_ns, __u32 copy)
 {
 	return rule__apply(rule_id, i, now_ns, t0_ns, copy, ~0U);
 }
 
 /* Returns true if the packet is to be dropped. */
-static __always_inline bool rules__on_line(const struct packet_meta *meta, __u64 now_ns,
-					   __u64 t0_ns, __u32 copy)
+static __always_inline bool rules__on_delay_line(const struct packet_meta *meta, __u64 now_ns,
+						 __u64 t0_ns, __u32 copy)
 {
 	struct chaos_pair *pair = pair__of(meta);
 	__u32 i;
@@ -24,14 +24,14 @@ static __always_inline bool rules__on_line(const struct packet_meta *meta, __u64
 		if (i >= pair->n_rules)
 			break;
 		/*
-		 * These checks are outside rule__on_line() because three nested frames exceed the
+		 * These checks are outside rule__on_delay_line() because three nested frames exceed the
 		 * stack limit.
 		 */
 		if ((constants.have_content & CHAOS_MATCH_DNS) &&
 		    !content__matches(pair->rule[i], copy))
 			continue;
 		if (match__packet(pair->rule[i], now_ns - t0_ns, copy ? MATCH_COPY : 0) &&
-		    rule__on_line(pair->rule[i], i, now_ns, t0_ns, copy) == RULE_DROP)
+		    rule__on_delay_line(pair->rule[i], i, now_ns, t0_ns, copy) == RULE_DROP)
 			return true;
 	}
 	return false;

@@ -25,7 +25,7 @@ static __always_inline struct cached_verdict *verdict_cache__slot(__u32 id)
 }
 
 /* Returns whether the verdict includes an action that only the delay line can perform. */
-static __always_inline bool verdict__needs_line(const struct scratch *p, bool drop)
+static __always_inline bool verdict__needs_delay_line(const struct scratch *p, bool drop)
 {
 	return p->out.types & (drop ? CHAOS_EMITTING_FAULTS : ~0U);
 }
@@ -59,7 +59,7 @@ static __always_inline bool verdict_cache__load(struct __sk_buff *skb, struct sc
 		p->out = d->out;
 		return d->drop;
 	}
-	stats__count(offsetof(struct chaos_stats, no_line));
+	stats__count(offsetof(struct chaos_stats, redirect_failed));
 	return false;
 }
 

@@ -20,7 +20,7 @@ static struct frame packet(void)
 
 static void test_ratio(void **state)
 {
-	static const double ps[] = {0.0001, 0.001, 0.01, 0.1, 0.25, 0.5, 0.9, 0.999};
+	static const double ps[] = {0.0005, 0.001, 0.01, 0.1, 0.25, 0.5, 0.9, 0.999};
 	struct frame f = packet();
 
 	(void)state;

@@ -71,11 +71,11 @@ static void test_length_at_the_hook(void **state)
 	(void)state;
 	open_loss(&b, &m);
 	assert_int_equal(fixture__run(&b, CHAOS_EGRESS, &f), PASSED);
-	assert_int_equal(fixture__stats(&b).no_line, 0);
+	assert_int_equal(fixture__stats(&b).redirect_failed, 0);
 	b.gso_segs = 9;
 	assert_int_equal(fixture__run(&b, CHAOS_EGRESS, &f), PASSED);
 	/* It would be segmented on the delay line, which this test does not have. */
-	assert_int_equal(fixture__stats(&b).no_line, 1);
+	assert_int_equal(fixture__stats(&b).redirect_failed, 1);
 }
 
 static void test_dscp(void **state)
@@ -271,7 +271,7 @@ static void test_redirect(void **state)
 	}
 	/* It is counted where the rules are applied. */
 	assert_int_equal(fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).matched, 0);
-	assert_int_equal(fixture__stats(&b).no_line, 0);
+	assert_int_equal(fixture__stats(&b).redirect_failed, 0);
 	/* Outside the window nothing is redirected. */
 	fixture__window(&b, 0, 0, 0, 0);
 	assert_int_equal(fixture__run(&b, CHAOS_EGRESS, &f), PASSED);

@@ -263,7 +263,7 @@ static void test_dropped(void **state)
 }
 
 /* A drop on the delay line counts in the same series as at the hook. */
-static void test_dropped_on_line(void **state)
+static void test_dropped_on_delay_line(void **state)
 {
 	/* With a delay the hook does not decide. */
 	const struct chaos_rule lose = {.types = CHAOS_BIT_LOSS | CHAOS_BIT_DELAY,
@@ -324,7 +324,7 @@ int main(void)
 		bpf_test(test_resets),	   bpf_test(test_high_service),
 		bpf_test(test_once),	   bpf_test(test_other_protocols),
 		bpf_test(test_ipv6),	   bpf_test(test_gso),
-		bpf_test(test_dropped),	   bpf_test(test_dropped_on_line),
+		bpf_test(test_dropped),	   bpf_test(test_dropped_on_delay_line),
 		bpf_test(test_too_many),   bpf_test(test_not_armed),
 	};
 

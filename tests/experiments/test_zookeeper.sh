@@ -20,6 +20,7 @@ holds "the old one has stepped down 1.5-9 s after it" \
 holds "never two leaders in one epoch" "$r.same_epoch == false" "$r.same_epoch"
 holds "at most L2: never writes on both sides" '.split_brain.level | . == "L0" or . == "L1" or . == "L2"' .split_brain.level
 holds "no acknowledged write is lost" '.writes.lost == 0 and .writes.acked > 150' .writes
+check "n1 acknowledges writes before the partition" jq -se 'any(.type == "op" and .op == "add" and .outcome == "ok" and .node == "n1" and .t_ns < 15e9)' "$run/events.jsonl"
 is "the minority acknowledges no write once in-flight messages are delivered" 0 "$(jq -s '
 	map(select(.type == "op" and .op == "add" and .outcome == "ok" and .node == "n1" and
 		   .invoke_ns > 15.2e9 and .t_ns < 27e9)) | length' "$run/events.jsonl")"

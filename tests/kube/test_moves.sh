@@ -35,9 +35,10 @@ web_count_is()
 }
 all_cut()
 {
-	local p
+	local pods p
 
-	for p in $(web_pods); do
+	pods=$(web_pods) && [ -n "$pods" ] || return
+	for p in $pods; do
 		cache_pod_info "$p" && path_is_blocked "$p" b && path_is_blocked b "$p" || return
 	done
 }
@@ -71,9 +72,10 @@ check "they are partitioned there too" wait_until 20 all_cut
 kn annotate experiment moving netchaos.dev/stop=true >/dev/null
 all_open()
 {
-	local p
+	local pods p
 
-	for p in $(web_pods); do
+	pods=$(web_pods) && [ -n "$pods" ] || return
+	for p in $pods; do
 		cache_pod_info "$p" && path_is_open "$p" b || return
 	done
 }

@@ -47,7 +47,7 @@ logs()
 
 	for n in n1 n2; do
 		k -n netchaos logs "$(agent_on "$n")" --tail 50
-	done | grep -qE '403|forbidden'
+	done | grep -qE '\b403\b|forbidden'
 }
 check "an agent logs that its requests are forbidden" wait_until 60 logs
 is "an active fault stays active" 0 "$(count_received a b)"

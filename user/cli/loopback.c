@@ -101,7 +101,10 @@ int cli__refuse_loopback(const struct experiment *e, struct error *err)
 		}
 		free(edges.v);
 	}
-	for (size_t i = 0; i < e->n_endpoints && !r; i++)
+	for (size_t i = 0; i < e->n_endpoints; i++) {
 		r = on_edge[i] ? check_endpoint(e, &e->endpoints[i], err) : 0;
-	return r;
+		if (r)
+			return r;
+	}
+	return 0;
 }

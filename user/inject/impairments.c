@@ -24,7 +24,7 @@ struct failed_update {
 	int64_t since_ns;
 };
 
-enum counter { COUNTER_OVERFLOWED, COUNTER_NO_LINE, COUNTER_MAP_FULL, COUNTERS };
+enum counter { COUNTER_OVERFLOWED, COUNTER_REDIRECT_FAILED, COUNTER_MAP_FULL, COUNTERS };
 
 /* Consecutive polls in which a counter has grown are one impairment. */
 struct counter_growth {
@@ -121,8 +121,8 @@ static void record_growth(struct impairments *imp, enum counter counter)
 		[COUNTER_OVERFLOWED] =
 			{IMPAIRMENT_QUEUE_FULL,
 			 "that no fault should drop were dropped: the delay line was full"},
-		[COUNTER_NO_LINE] = {IMPAIRMENT_UNFAULTED_PACKETS,
-				     "passed without their fault: there was no delay line"},
+		[COUNTER_REDIRECT_FAILED] = {IMPAIRMENT_UNFAULTED_PACKETS,
+					     "passed without their fault: there was no delay line"},
 		/* Only a partition acts on a packet that has no counter. */
 		[COUNTER_MAP_FULL] =
 			{IMPAIRMENT_UNFAULTED_PACKETS,
@@ -175,12 +175,12 @@ static void check_lateness(struct impairments *imp, int64_t late_ns, int64_t now
 
 static void poll_counters(struct impairments *imp, struct dataplane *dp, int64_t now)
 {
-	struct dp_line_stats line;
+	struct dp_delay_line_stats line;
 	struct chaos_stats stats;
 
-	if (!dataplane__line_stats(dp, &line)) {
+	if (!dataplane__delay_line_stats(dp, &line)) {
 		sample_counter(imp, COUNTER_OVERFLOWED, line.overflowed, now);
-		sample_counter(imp, COUNTER_NO_LINE, line.no_line, now);
+		sample_counter(imp, COUNTER_REDIRECT_FAILED, line.redirect_failed, now);
 		check_lateness(imp, line.late_ns, now);
 	}
 	if (!dataplane__stats(dp, &stats))

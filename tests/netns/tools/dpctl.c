@@ -7,7 +7,7 @@
  *   hits                   FAULT FROM TO matched dropped matched_bytes
  *   effects                FAULT FROM TO delayed reordered duplicated corrupted shaped
  *                          overflowed reset rejected marked
- *   line                   MECHANISM queued overflowed no_line
+ *   delay_line             MECHANISM queued overflowed redirect_failed
  *   traffic NODE           rx_packets rx_bytes tx_packets tx_bytes rx_syn tx_syn dropped
  *   attached               NODE IFNAME
  *   processes NODE PID...  replaces the member's processes
@@ -418,16 +418,16 @@ static void print_effects(struct dataplane *dp, const struct ctl *c)
 	}
 }
 
-static void print_line(struct dataplane *dp)
+static void print_delay_line(struct dataplane *dp)
 {
-	struct dp_line_stats s;
+	struct dp_delay_line_stats s;
 
-	if (dataplane__line_stats(dp, &s))
+	if (dataplane__delay_line_stats(dp, &s))
 		printf("none\n");
 	else
 		printf("%s %llu %llu %llu\n", dataplane__queue_mechanism(dp),
 		       (unsigned long long)s.queued, (unsigned long long)s.overflowed,
-		       (unsigned long long)s.no_line);
+		       (unsigned long long)s.redirect_failed);
 }
 
 static void print_traffic(struct dataplane *dp, const char *node)
@@ -476,8 +476,8 @@ static bool command(struct dataplane *dp, struct ctl *c, char *line, int64_t t0)
 		print_hits(dp, c);
 	} else if (!strcmp(line, "effects")) {
 		print_effects(dp, c);
-	} else if (!strcmp(line, "line")) {
-		print_line(dp);
+	} else if (!strcmp(line, "delay_line")) {
+		print_delay_line(dp);
 	} else if (!strncmp(line, "traffic ", 8)) {
 		print_traffic(dp, line + 8);
 	} else if (!strncmp(line, "processes ", 10)) {

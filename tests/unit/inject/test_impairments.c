@@ -15,12 +15,12 @@
 
 #pragma GCC diagnostic ignored "-Wunused-parameter"
 
-static struct dp_line_stats line;
+static struct dp_delay_line_stats line;
 static struct chaos_stats stats;
 static struct impairment recorded;
 static int n_recorded;
 
-int dataplane__line_stats(struct dataplane *dp, struct dp_line_stats *ret)
+int dataplane__delay_line_stats(struct dataplane *dp, struct dp_delay_line_stats *ret)
 {
 	*ret = line;
 	return 0;
@@ -56,7 +56,7 @@ static struct impairments *start(void)
 {
 	struct impairments *imp = impairments__new(NULL);
 
-	line = (struct dp_line_stats){0};
+	line = (struct dp_delay_line_stats){0};
 	stats = (struct chaos_stats){0};
 	n_recorded = 0;
 	impairments__tick(imp, NULL, 0, 0);
@@ -85,7 +85,7 @@ static void lost_and_unfaulted_packets(void **state)
 	line.overflowed = 1;
 	assert_one(imp, IMPAIRMENT_QUEUE_FULL, 1);
 	imp = start();
-	line.no_line = 2;
+	line.redirect_failed = 2;
 	assert_one(imp, IMPAIRMENT_UNFAULTED_PACKETS, 2);
 	imp = start();
 	stats.map_full = 3;

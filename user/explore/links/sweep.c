@@ -349,8 +349,9 @@ static int test_links(struct sweep *s, link_trial_fn *trial_done, struct error *
 			skip_remaining(s, "not run, because the service was down; restart it");
 			return 0;
 		}
-		if (!r && again)
-			r = start_trial(s, res.id, err);
+		if (r)
+			return r;
+		r = again ? start_trial(s, res.id, err) : 0;
 		if (r)
 			return r;
 	}

@@ -549,10 +549,10 @@ const char *dataplane__queue_mechanism(const struct dataplane *dp)
 	return uses_tapq(dp) ? "tap" : "fq";
 }
 
-int dataplane__line_stats(struct dataplane *dp, struct dp_line_stats *ret)
+int dataplane__delay_line_stats(struct dataplane *dp, struct dp_delay_line_stats *ret)
 {
 	struct chaos_stats stats;
-	struct dp_line_stats s;
+	struct dp_delay_line_stats s;
 	int r;
 
 	if (!dp->line)
@@ -563,9 +563,9 @@ int dataplane__line_stats(struct dataplane *dp, struct dp_line_stats *ret)
 	r = dataplane__stats(dp, &stats);
 	if (r)
 		return r;
-	s.no_line = stats.no_line;
+	s.redirect_failed = stats.redirect_failed;
 	s.overflowed += stats.lost;
-	s.busy_ns += stats.line_busy_ns;
+	s.busy_ns += stats.delay_line_busy_ns;
 	*ret = s;
 	return 0;
 }

@@ -159,19 +159,19 @@ void dataplane__fault_mechanism(const struct dataplane *dp, size_t fault, char *
 /* Returns "fq" or "tap", or NULL if no fault of the plan queues packets. */
 const char *dataplane__queue_mechanism(const struct dataplane *dp);
 
-struct dp_line_stats {
+struct dp_delay_line_stats {
 	uint64_t queued; /* packets currently on the delay line */
 	/* Unintended loss: packets that were dropped because a queue was full. */
 	uint64_t overflowed;
 	/* Packets that passed without their fault because they could not enter the delay line. */
-	uint64_t no_line;
+	uint64_t redirect_failed;
 	/* The longest time by which the TAP queue has been behind its departure times. */
 	int64_t late_ns;
 	/* The CPU time that moving packets across the delay line has taken, on all CPUs. */
 	uint64_t busy_ns;
 };
 /* -ENOENT: there is no delay line. */
-int dataplane__line_stats(struct dataplane *dp, struct dp_line_stats *ret);
+int dataplane__delay_line_stats(struct dataplane *dp, struct dp_delay_line_stats *ret);
 
 /* Becomes readable if the TAP queue's process dies, which must end the run. -1: there is none. */
 int dataplane__failed_fd(const struct dataplane *dp);

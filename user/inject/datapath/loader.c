@@ -137,7 +137,7 @@ static size_t ports_needed(size_t n_devices)
 	const size_t n = 6 * HEADROOM(n_devices);
 
 	/* Port numbers start at 2, and the last one must still fit into the tag. */
-	return n < CHAOS_LINE_PORT ? n : CHAOS_LINE_PORT - 1;
+	return n < CHAOS_DELAY_LINE_PORT ? n : CHAOS_DELAY_LINE_PORT - 1;
 }
 
 /* An endpoint usually sees fewer than ten distinct reasons. */

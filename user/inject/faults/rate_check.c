@@ -101,11 +101,11 @@ static void sample_fault(struct rate_check *c, const struct fault_state *fs, boo
 
 void rate_check__tick(struct rate_check *c, const struct fault_state *faults, int64_t now)
 {
-	struct dp_line_stats line;
+	struct dp_delay_line_stats line;
 	bool busy;
 
 	if (!c->has_high_rate || now - c->sampled_ns < SAMPLE_NS ||
-	    dataplane__line_stats(c->ctx->dp, &line))
+	    dataplane__delay_line_stats(c->ctx->dp, &line))
 		return;
 	busy = (double)(line.busy_ns - c->busy_ns) >= BUSY_RATIO * (double)(now - c->sampled_ns);
 	for (const struct fault_state *fs = faults; fs->f; fs++)

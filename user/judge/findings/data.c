@@ -39,10 +39,10 @@ static void lost_writes(struct finding *f)
 	int64_t lost = finding__count(f, "writes.lost");
 	int64_t acked = finding__count(f, "writes.set_acked");
 
-	if (!lost || f->a->writes.all.lost_at_most)
+	if (!lost || f->a->writes.all.lost_is_upper_bound)
 		return;
-	finding__add(f, "%s%s of %s (%.1f %%) %s", f->a->writes.lost_at_least ? "At least " : "",
-		     as_count(lost).v,
+	finding__add(f, "%s%s of %s (%.1f %%) %s",
+		     f->a->writes.lost_is_lower_bound ? "At least " : "", as_count(lost).v,
 		     as_plural(acked, "acknowledged write", "acknowledged writes").v,
 		     100.0 * (double)lost / (double)acked, lost == 1 ? "was lost" : "were lost");
 	by_sides(f, lost);
@@ -58,7 +58,7 @@ static void missing_writes(struct finding *f)
 {
 	int64_t n = finding__count(f, "writes.lost");
 
-	if (f->a->writes.all.lost_at_most)
+	if (f->a->writes.all.lost_is_upper_bound)
 		finding__add(f, "The final reads lack %s of %s, which does not prove a loss: %s",
 			     as_count(n).v,
 			     as_plural(finding__count(f, "writes.set_acked"), "acknowledged write",
@@ -97,7 +97,7 @@ static void vanished_writes(struct finding *f)
 {
 	int64_t n = finding__count(f, "writes.vanished");
 
-	if (n && !f->a->writes.all.vanished_at_most)
+	if (n && !f->a->writes.all.vanished_is_upper_bound)
 		finding__add(
 			f, "%s read, but found on no replica at the end",
 			as_plural(n, "unacknowledged write was", "unacknowledged writes were").v);

@@ -548,13 +548,17 @@ static int watch_objects(struct agent *a)
 /* Most clusters do not rely on admission, and those before 1.30 do not have these kinds. */
 static int watch_admission(struct agent *a)
 {
-	int r = 0;
+	for (size_t k = 0; a->needs_admission && k < ACCESS_ADMISSION_KINDS; k++) {
+		const int r =
+			a->admission[k].watch
+				? 0
+				: watch(a, &a->admission[k], "admissionregistration.k8s.io/v1",
+					access_admission_kinds[k], NULL, on_admission);
 
-	for (size_t k = 0; a->needs_admission && !r && k < ACCESS_ADMISSION_KINDS; k++)
-		if (!a->admission[k].watch)
-			r = watch(a, &a->admission[k], "admissionregistration.k8s.io/v1",
-				  access_admission_kinds[k], NULL, on_admission);
-	return r;
+		if (r)
+			return r;
+	}
+	return 0;
 }
 
 static void unwatch(struct informer *s)

@@ -368,17 +368,26 @@ static int permit_paths(int ruleset, enum profile profile, const struct sandbox_
 {
 	int r = profile & NETWORK ? permit_system_files(ruleset) : 0;
 
+	if (r)
+		return r;
 	/* Not for the agent, which accesses files as root, and so could read the disks. */
-	if (!r && profile == CLIENT)
-		r = permit(ruleset, "/dev", LANDLOCK_ACCESS_FS_READ_FILE);
-	for (size_t i = 0; !r && i < p->n_directories; i++)
-		if (p->directories[i])
-			r = profile == AGENT ? permit(ruleset, p->directories[i], access)
-					     : permit_writing(ruleset, p->directories[i], access);
-	for (size_t i = 0; !r && i < p->n_credentials; i++)
-		if (p->credentials[i])
-			r = permit_credential(ruleset, p->credentials[i]);
-	return r;
+	r = profile == CLIENT ? permit(ruleset, "/dev", LANDLOCK_ACCESS_FS_READ_FILE) : 0;
+	if (r)
+		return r;
+	for (size_t i = 0; i < p->n_directories; i++) {
+		if (!p->directories[i])
+			continue;
+		r = profile == AGENT ? permit(ruleset, p->directories[i], access)
+				     : permit_writing(ruleset, p->directories[i], access);
+		if (r)
+			return r;
+	}
+	for (size_t i = 0; i < p->n_credentials; i++) {
+		r = p->credentials[i] ? permit_credential(ruleset, p->credentials[i]) : 0;
+		if (r)
+			return r;
+	}
+	return 0;
 }
 
 static int restrict_files(enum profile profile, const struct sandbox_paths *paths)

@@ -963,10 +963,13 @@ static int write_all(struct merge *m, size_t skipped)
 			return r;
 	}
 	r = second_pass(m);
-	for (size_t i = 0; i < m->n_faults && !r; i++)
-		r = emit_disagreement(m, &m->faults[i]);
 	if (r)
 		return r;
+	for (size_t i = 0; i < m->n_faults; i++) {
+		r = emit_disagreement(m, &m->faults[i]);
+		if (r)
+			return r;
+	}
 	return emit_end_event(m);
 }
 

@@ -143,8 +143,9 @@ static int download(struct connection *c, const json_t *machine, int fd, struct 
 		json_auto_t *m = NULL;
 		int r = connection__await(c, &m, err);
 
-		if (!r && message__is(m, "record"))
-			r = records__append(fd, m, err);
+		if (r)
+			return r;
+		r = message__is(m, "record") ? records__append(fd, m, err) : 0;
 		if (r)
 			return r;
 		if (message__is(m, "ended"))

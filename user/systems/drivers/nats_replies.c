@@ -145,8 +145,9 @@ int nats__page(json_t *o, const char *stream, struct values *ret, int64_t *ret_n
 		if (values__has(ret, v))
 			continue; /* Pages may overlap. */
 		r = values__add(ret, v);
-		if (!r && json_integer_value(count) > 1)
-			r = values__add(ret, v);
+		if (r)
+			return r;
+		r = json_integer_value(count) > 1 ? values__add(ret, v) : 0;
 		if (r)
 			return r;
 	}

@@ -18,11 +18,11 @@
 #define STEP_NS (500 * NS_PER_MS)
 #define REQUESTED 1e9 /* bytes per second */
 
-static struct dp_line_stats line;
+static struct dp_delay_line_stats line;
 static struct impairment recorded;
 static int n_recorded;
 
-int dataplane__line_stats(struct dataplane *dp, struct dp_line_stats *ret)
+int dataplane__delay_line_stats(struct dataplane *dp, struct dp_delay_line_stats *ret)
 {
 	*ret = line;
 	return 0;
@@ -47,7 +47,7 @@ static int impairments_of(const char *samples)
 	struct inject_context ctx = {.e = &e};
 	struct rate_check *c = rate_check__new(&ctx);
 
-	line = (struct dp_line_stats){0};
+	line = (struct dp_delay_line_stats){0};
 	n_recorded = 0;
 	for (const char *s = samples; *s; s++) {
 		line.busy_ns += *s == 'i' ? 0 : STEP_NS;

@@ -55,7 +55,7 @@ static void localhost_resolves(void **state)
 	hosts__close(h);
 }
 
-static void a_change_is_reported_once(void **state)
+static void the_first_lookup_is_reported_once(void **state)
 {
 	static const char *const names[] = {"192.0.2.7"};
 	struct hosts *h = hosts__open(names, 1);
@@ -72,7 +72,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_literal_address_resolves_to_itself),
 		cmocka_unit_test(localhost_resolves),
-		cmocka_unit_test(a_change_is_reported_once),
+		cmocka_unit_test(the_first_lookup_is_reported_once),
 	};
 
 	return cmocka_run_group_tests_name("hosts", tests, NULL, NULL);

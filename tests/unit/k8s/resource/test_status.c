@@ -143,8 +143,8 @@ static void problems_are_in_the_message(void **state)
 	assert_string_equal(message_of(&f), "cannot open it");
 	f.message = "mine";
 	assert_string_equal(message_of(&f), "mine");
-	f.message = "cut within a letter: \xc3";
-	assert_string_equal(message_of(&f), "cut within a letter: ?");
+	f.message = "a truncated UTF-8 sequence: \xc3";
+	assert_string_equal(message_of(&f), "a truncated UTF-8 sequence: ?");
 	/* Nothing is attached after the end, which is fine if something was before. */
 	f.message = NULL;
 	json_object_del(l, "warnings");

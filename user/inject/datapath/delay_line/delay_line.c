@@ -147,7 +147,7 @@ struct delay_line_needs delay_line__needs(const struct dp_plan *plan)
 			      ~(CHAOS_BIT_PARTITION | CHAOS_BIT_LOSS | CHAOS_QUEUEING_FAULTS);
 		n.longest_ns += max_queue_time(&plan->faults[i].rule);
 	}
-	n.any = all & CHAOS_NEEDS_LINE;
+	n.any = all & CHAOS_NEEDS_DELAY_LINE;
 	n.segments = (all & CHAOS_NEEDS_SEGMENTS) == CHAOS_NEEDS_SEGMENTS;
 	n.checksums = (all & CHAOS_NEEDS_CHECKSUM) == CHAOS_NEEDS_CHECKSUM;
 	n.queued = (all & CHAOS_NEEDS_QUEUE) == CHAOS_NEEDS_QUEUE;
@@ -529,15 +529,15 @@ int delay_line__tapq_pidfd(const struct delay_line *l)
 	return l->tapq ? l->tapq->pidfd : -1;
 }
 
-int delay_line__stats(struct delay_line *l, struct dp_line_stats *ret)
+int delay_line__stats(struct delay_line *l, struct dp_delay_line_stats *ret)
 {
 	struct rtnl_queues q = {0};
-	struct dp_line_stats s;
+	struct dp_delay_line_stats s;
 	int r = peer_stats(l, &q);
 
 	if (r)
 		return r;
-	s = (struct dp_line_stats){.queued = q.packets, .overflowed = q.drops};
+	s = (struct dp_delay_line_stats){.queued = q.packets, .overflowed = q.drops};
 	for (size_t i = 0; i < l->n_pairs; i++)
 		s.overflowed += veth_dropped(l, i);
 	if (l->tapq) {
@@ -558,7 +558,7 @@ void delay_line__drain(struct delay_line *l, int64_t limit_ns)
 {
 	int64_t longest = (int64_t)l->needs.longest_ns + 100 * NS_PER_MS;
 	int64_t end = clock__now() + (longest < limit_ns ? longest : limit_ns);
-	struct dp_line_stats s;
+	struct dp_delay_line_stats s;
 
 	do
 		poll(NULL, 0, LINE_DRAIN_POLL_MS);

@@ -64,7 +64,7 @@ void delay_line__disconnect(struct delay_line *l, size_t netns);
 void delay_line__drain(struct delay_line *l, int64_t limit_ns);
 void delay_line__close(struct delay_line *l);
 
-int delay_line__stats(struct delay_line *l, struct dp_line_stats *ret);
+int delay_line__stats(struct delay_line *l, struct dp_delay_line_stats *ret);
 
 /* Returns whether the delay line outlives this process (attach/pins.h). */
 bool delay_line__is_pinned(const struct delay_line *l);

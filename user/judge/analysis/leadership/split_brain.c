@@ -512,7 +512,8 @@ static bool lost_data(const struct history *h, size_t resource, const struct wri
 {
 	for (size_t i = 0; i < h->n_workloads; i++)
 		if (resource__serves(h, i, resource) &&
-		    ((w->workloads[i].lost > 0 && !(proven && w->workloads[i].lost_at_most)) ||
+		    ((w->workloads[i].lost > 0 &&
+		      !(proven && w->workloads[i].lost_is_upper_bound)) ||
 		     w->workloads[i].diverged > 0))
 			return true;
 	return false;

@@ -179,8 +179,8 @@ static void account(const struct history *h, const struct timing *t, int workloa
 		for (int k = 0; k < 64; k++)
 			if (bitmap.v[i].sent >> k & 1)
 				account_value(&bitmap.v[i], k, &read, ret);
-	ret->lost_at_most = ret->lost && !finals__prove_loss(f);
-	ret->vanished_at_most = ret->vanished && !finals__prove_loss(f);
+	ret->lost_is_upper_bound = ret->lost && !finals__prove_loss(f);
+	ret->vanished_is_upper_bound = ret->vanished && !finals__prove_loss(f);
 	ret->unresponsive = f->unresponsive;
 	/* Late values may yet reach all replicas, or only some. */
 	if (f->unsettled && (ret->unreplicated || (ret->lost && f->responded > 1)))
@@ -363,14 +363,14 @@ static void bound_totals(struct writes *w)
 	int64_t lost = 0, vanished = 0;
 
 	for (size_t i = 0; i < w->n_workloads; i++) {
-		lost += w->workloads[i].lost_at_most ? 0 : w->workloads[i].lost;
-		vanished += w->workloads[i].vanished_at_most ? 0 : w->workloads[i].vanished;
+		lost += w->workloads[i].lost_is_upper_bound ? 0 : w->workloads[i].lost;
+		vanished += w->workloads[i].vanished_is_upper_bound ? 0 : w->workloads[i].vanished;
 	}
-	w->lost_at_least = lost && lost < w->all.lost;
-	w->all.lost_at_most = !lost && w->all.lost;
+	w->lost_is_lower_bound = lost && lost < w->all.lost;
+	w->all.lost_is_upper_bound = !lost && w->all.lost;
 	w->all.lost = lost ?: w->all.lost;
-	w->vanished_at_least = vanished && vanished < w->all.vanished;
-	w->all.vanished_at_most = !vanished && w->all.vanished;
+	w->vanished_is_lower_bound = vanished && vanished < w->all.vanished;
+	w->all.vanished_is_upper_bound = !vanished && w->all.vanished;
 	w->all.vanished = vanished ?: w->all.vanished;
 }
 

@@ -22,7 +22,7 @@ struct workload_writes {
 	int64_t final, lost, unreplicated, duplicated, vanished, recovered, failed_present,
 		unexpected;
 	int64_t duplicated_retries; /* duplicated values whose write was sent more than once */
-	bool lost_at_most, vanished_at_most;
+	bool lost_is_upper_bound, vanished_is_upper_bound;
 	bool unresponsive; /* a replica did not respond: the other counts are lower bounds */
 	bool changing;	   /* values were still arriving when the final reads ended */
 };
@@ -34,9 +34,10 @@ struct writes {
 	size_t n_workloads;
 	size_t n_replicated;	    /* sets and queues that were read through several nodes */
 	struct workload_writes all; /* totals */
-	bool lost_at_least, vanished_at_least; /* the totals leave out what is not proved */
-	size_t n_sets;			       /* number of workloads that use a set */
-	bool has_final;			       /* each of them has a final read */
+	bool lost_is_lower_bound,
+		vanished_is_lower_bound; /* the totals leave out what is not proved */
+	size_t n_sets;			 /* number of workloads that use a set */
+	bool has_final;			 /* each of them has a final read */
 	struct window lost;    /* from the first to the last acknowledgement of a lost write */
 	int64_t *lost_by_side; /* by the side of workload__location() */
 	int64_t reads, reads_ok;
