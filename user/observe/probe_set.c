@@ -542,6 +542,24 @@ static bool is_at_endpoint(const struct probe_set *ps, const struct instance_pro
 	return !strcmp(ps->cfg->e->endpoints[pr->instance->endpoint].name, condition->endpoint);
 }
 
+/*
+ * Returns whether another server claims @resource in a later epoch than @epoch. Other machines do
+ * not report epochs, and all must reach the same result, so this is false if there are any.
+ */
+static bool is_deposed(const struct probe_set *ps, const char *resource, int64_t epoch)
+{
+	const struct instance_probe *pr;
+	struct probe_state st;
+	bool later = false;
+
+	for (size_t i = 0; (pr = next_probe_anywhere(ps, &i, resource, &st));) {
+		if (!pr->probe)
+			return false;
+		later |= st.claim && epoch >= 0 && st.epoch > epoch;
+	}
+	return later;
+}
+
 int probe_set__has_role(const struct probe_set *ps, const struct only_if *condition)
 {
 	struct probe_state st, found = {0};
@@ -562,7 +580,8 @@ int probe_set__has_role(const struct probe_set *ps, const struct only_if *condit
 		return 0;
 	return condition->role == ONLY_FOLLOWER
 		       ? !strcmp(found.role, probe_role_names[PROBE_FOLLOWER])
-		       : found.claim;
+		       : found.claim && (condition->follow ||
+					 !is_deposed(ps, condition->resource, found.epoch));
 }
 
 bool probe_set__lost_role(const struct probe_set *ps, const struct only_if *condition)

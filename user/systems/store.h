@@ -124,6 +124,8 @@ struct store_spec {
 		balance; /* of a bank: their number, and the initial balance of each */
 	bool unchecked;	 /* store_custom: each operation is custom__request() */
 	int client;	 /* -1: the store belongs to no client */
+	/* store_ops.prepare() has run, so a topic that is missing now was lost, and must stay so. */
+	bool prepared;
 	const struct workload_login *login;
 	const struct tls_options *tls; /* may be NULL */
 	const char *token;	       /* for authentication; NULL: none */

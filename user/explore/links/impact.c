@@ -11,6 +11,7 @@
 #include "lib/json.h"
 #include "lib/text.h"
 
+#include <math.h>
 #include <string.h>
 
 /* A response counts as slower if the median exceeds twice the baseline by this much. */
@@ -40,7 +41,8 @@ struct link_episode {
 	/* requests */
 	struct hist baseline, ok, failed; /* latencies */
 	size_t requests, failed_before, pending, ok_at_end;
-	int64_t until_ns; /* when the last pending request completed */
+	int64_t timeout_ns; /* the longest wait that the service itself ended during the fault */
+	int64_t until_ns;   /* when the last pending request completed */
 };
 
 static void count_request(struct link_episode *x, const struct history_op *o)
@@ -59,9 +61,9 @@ static void count_request(struct link_episode *x, const struct history_op *o)
 	x->requests++;
 	/*
 	 * Only requests from the first third of the fault count as pending. For a later one, the
-	 * service's own timeout may not have expired yet.
+	 * service's own timeout may not have expired yet. Nor has it if another request showed a longer one.
 	 */
-	if (o->return_ns > x->w.end_ns &&
+	if (o->return_ns > x->w.end_ns && x->w.end_ns - o->invoke_ns > x->timeout_ns + SLOWER_NS &&
 	    o->invoke_ns - x->w.start_ns < (x->w.end_ns - x->w.start_ns) / 3) {
 		x->pending++;
 		x->until_ns = o->return_ns > x->until_ns ? o->return_ns : x->until_ns;
@@ -74,6 +76,13 @@ static void count_request(struct link_episode *x, const struct history_op *o)
 
 static void read_requests(struct link_episode *x)
 {
+	for (size_t i = 0; i < x->h->n_ops; i++) {
+		const struct history_op o = history__op(x->h, i);
+
+		if (o.invoke_ns >= x->w.start_ns && o.return_ns < x->w.end_ns &&
+		    o.cause != CAUSE_TIMEOUT && o.return_ns - o.invoke_ns > x->timeout_ns)
+			x->timeout_ns = o.return_ns - o.invoke_ns;
+	}
 	for (size_t i = 0; i < x->h->n_ops; i++) {
 		const struct history_op o = history__op(x->h, i);
 
@@ -134,7 +143,7 @@ static void count(const struct link_episode *x, const struct history_bins *b, st
  * Return the retry amplification: calls to a service per user request, relative to the baseline.
  * During the fault, each new connection is a call, because a failed call needs one. If the baseline
  * uses keep-alive connections, each packet on them counts as a call, so the true factor can be
- * higher.
+ * higher. One call per request is never amplification: a cache may just have stopped hiding them.
  */
 static double amplification(const struct link_episode *x, const struct link_calls *c)
 {
@@ -144,7 +153,7 @@ static double amplification(const struct link_episode *x, const struct link_call
 
 	if (baseline <= 0 || c->in_fault < CALLS_MIN || !x->requests)
 		return 0;
-	return c->in_fault / (double)x->requests / (baseline / baseline_requests);
+	return c->in_fault / (double)x->requests / fmax(1, baseline / baseline_requests);
 }
 
 /* Return the highest amplification of any link, at least 1. @ret_of points into @x->h. */

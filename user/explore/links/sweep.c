@@ -24,6 +24,8 @@
 enum { REPEATS = 2 };
 /* A service counts as down if no request succeeds in a run of this length without a fault. */
 #define HEALTH_CHECK_NS (10 * NS_PER_S)
+/* A trial without a recovery is repeated with this much more time, as a circuit breaker needs. */
+#define RECOVERY_EXTRA_NS (15 * NS_PER_S)
 
 struct link_trial {
 	json_t *link;
@@ -31,6 +33,7 @@ struct link_trial {
 	size_t fault;  /* index into `faults` of the link */
 	int attempts;
 	bool users_served; /* at the end of the last attempt */
+	bool extended;	   /* this attempt has more time for a recovery */
 	bool done;
 };
 
@@ -207,6 +210,14 @@ static const char *name_of(const struct link_trial *t, char *buf, size_t size)
 	return buf;
 }
 
+static int64_t trial_duration(const struct sweep *s, const struct link_trial *t)
+{
+	const int64_t ns = link__duration(s->o->fault_ns) + (t->extended ? RECOVERY_EXTRA_NS : 0);
+
+	return t->extended && !s->e->until_stopped && s->e->duration_ns > ns ? s->e->duration_ns
+									     : ns;
+}
+
 static int start_trial(struct sweep *s, size_t id, struct error *err)
 {
 	const struct link_trial *t = &s->trials[id];
@@ -217,7 +228,7 @@ static int start_trial(struct sweep *s, size_t id, struct error *err)
 	 * restarted, so the first attempt still has it.
 	 */
 	const struct variant v = {.faults = faults,
-				  .duration_ns = link__duration(s->o->fault_ns),
+				  .duration_ns = trial_duration(s, t),
 				  .seed = s->o->seed,
 				  .removed_endpoints =
 					  t->attempts && !s->e->has_lab ? removed_endpoints : NULL};
@@ -268,7 +279,9 @@ static bool process_trial(struct sweep *s, const struct pool_result *res)
 		json_array_set(faults, t->fault, o);
 	json_array_foreach(killed, i, x)
 		json_object_set(s->killed, json__text(x, "node", ""), json_true());
-	t->done = json_array_size(killed) || !may_be_overload(res) || t->attempts == REPEATS;
+	t->done = json_array_size(killed) || !may_be_overload(res) || t->attempts == REPEATS ||
+		  (t->extended && !t->users_served);
+	t->extended |= json_object_get(o, "asked") && !t->users_served;
 	t->attempts += !t->done;
 	return !t->done;
 }

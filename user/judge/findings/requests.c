@@ -226,6 +226,8 @@ static void never_recovered(struct finding *f)
 		return;
 	before = finding__number(f, "recovery.goodput_baseline_per_s");
 	after = finding__number(f, "recovery.goodput_after_per_s");
+	if (before <= 0)
+		return;
 	/* These rates omit the reads, which may be all that still fails, as at a dead replica. */
 	if (after < 0.9 * before)
 		finding__add(f, ": %s/s at the end, %s/s before the fault", as_rate(after).v,

@@ -670,6 +670,41 @@ static void check_latencies(const struct compare_rows *rows, struct comparison *
 	}
 }
 
+static bool has_closed_loop(const struct history *h)
+{
+	for (size_t i = 0; i < h->n_workloads; i++)
+		if (h->workloads[i].closed)
+			return true;
+	return false;
+}
+
+/*
+ * A closed loop sends more requests if they fail fast than if they hang, so the same outage has more
+ * failures. If the timeouts changed the other way, the statistics of requests say nothing.
+ */
+static void check_closed_loop(const struct compare_rows *rows, const struct history *h,
+			      struct comparison *c)
+{
+	const json_t *at = json_object_get(rows->index, "requests.timed_out");
+	const struct comparison timeouts = at ? c[json_integer_value(at)] : (struct comparison){0};
+
+	if (!has_closed_loop(h) ||
+	    !(fmax(timeouts.before, timeouts.after) > 2 * fmin(timeouts.before, timeouts.after)))
+		return;
+	for (size_t i = 0; i < rows->n; i++) {
+		const struct metric *m = rows->v[i].metric;
+
+		if ((!m->quantile && m->samples != SAMPLES_FAILED_REQUESTS) ||
+		    strcmp(c[i].call,
+			   timeouts.after < timeouts.before ? "regression" : "improvement") != 0)
+			continue;
+		c[i].call = "unknown";
+		snprintf(
+			c[i].reason, sizeof(c[i].reason),
+			"a closed loop sends more requests if they fail fast than if they time out");
+	}
+}
+
 /* ---- what regressed, and what improved ---- */
 
 /*
@@ -855,6 +890,7 @@ json_t *compare__runs(const struct compare_side *before, const struct compare_si
 	for (size_t i = 0; i < rows.n; i++)
 		c[i] = compare_row(&rows.v[i], before, after);
 	check_latencies(&rows, c);
+	check_closed_loop(&rows, before->h[0], c);
 	add_expectations(worse, before, after);
 	add_expectations(better, after, before);
 	for (size_t i = 0; i < rows.n; i++) {

@@ -118,6 +118,11 @@ static int read_pem(const char *path, char **ret, struct error *err)
 		return err__set(err, r, "%s: %s", path, strerror(-r));
 	if (!strstr(text, "-----BEGIN "))
 		return err__set(err, -EINVAL, "%s: expected the PEM format, with -----BEGIN", path);
+	if (strstr(text, "-----BEGIN ENCRYPTED ") || strstr(text, "Proc-Type: 4,ENCRYPTED"))
+		return err__set(
+			err, -EINVAL,
+			"%s: the key has a passphrase; expected one without, as `openssl pkey -in FILE` prints it",
+			path);
 	*ret = TAKE_PTR(text);
 	return 0;
 }

@@ -645,6 +645,7 @@ int load__initial_read(struct load *l, int64_t until_ns, const _Atomic int *stop
 	} while (!r && unresponsive && clock__now() < until_ns &&
 		 !pause_until(clock__now() + RETRY_INTERVAL_NS, stop));
 	l->common->next_value = l->base;
+	l->prepared = !r && !unresponsive;
 	/* Several machines could not agree on where the values of this run begin. */
 	if (!r && l->base && l->cfg.shared_run_id)
 		r = err__set(

@@ -31,6 +31,7 @@ static struct store_spec client_spec(const struct load *l, const struct load_wor
 		.balance = l->cfg.w.balance,
 		.unchecked = l->unchecked,
 		.client = client,
+		.prepared = l->prepared,
 		.tls = &l->cfg.w.http.options.tls,
 		.token = http_options__token(&l->cfg.w.http.options),
 		.login = &l->cfg.w.login,

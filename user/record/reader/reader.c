@@ -562,6 +562,33 @@ static void parse_node(struct event_parser *ep, struct history *h, const json_t 
 	e->status = event__string(ep, o, "status");
 }
 
+/* Returns the action that was running on the node of @e, or NULL. The exit may be noticed late. */
+static const char *action_at(const struct history *h, const struct history_node_event *e)
+{
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
+		for (size_t i = 0; i < f->n_actions; i++)
+			if (h->endpoint_of[f->actions[i].node] == h->endpoint_of[e->node] &&
+			    e->t_ns >= f->actions[i].ran.start_ns &&
+			    e->t_ns <= f->actions[i].ran.end_ns + 2 * NS_PER_S)
+				return f->name;
+	return NULL;
+}
+
+/* A server that was told to stop during an action on it, such as a restart, has not crashed. */
+static void attribute_exits(struct history *h)
+{
+	static const char *const stopped[] = {"SIGTERM",	 "SIGINT",
+					      "SIGKILL",	 "exit status 143",
+					      "exit status 130", "exit status 137"};
+
+	for (struct history_node_event *e = h->node_events; e < h->node_events + h->n_node_events;
+	     e++)
+		for (size_t i = 0;
+		     i < ARRAY_SIZE(stopped) && !e->fault && !strcmp(e->event, "server_exit"); i++)
+			if (!strcmp(e->status, stopped[i]))
+				e->fault = action_at(h, e);
+}
+
 /* A server exited during the run. Its status is formatted as in the "node" event. */
 static void parse_server_exit(struct event_parser *ep, struct history *h, const json_t *o)
 {
@@ -1264,6 +1291,7 @@ int history_reader__finish(struct history_reader *x, struct history **ret, struc
 		add_warning(h, "the last line of the record is truncated and was ignored");
 	attempts__merge(h);
 	finish_instances(h);
+	attribute_exits(h);
 	sort_all(h);
 	derive_fault_windows(h);
 	h->ops.dir = NULL; /* the reader frees this string, and no more operations are added */

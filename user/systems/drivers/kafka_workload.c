@@ -326,7 +326,7 @@ static bool find_topic(struct kafka *k, int64_t deadline_ns, struct response *re
 		if (!error)
 			return true;
 		if (error < 0 || (error != RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART && !requested) ||
-		    now > deadline_ns)
+		    now > deadline_ns || k->store.spec.prepared)
 			return not_sent(k, error, resp);
 		if (!requested && !create_topic(k, deadline_ns, resp))
 			return false;

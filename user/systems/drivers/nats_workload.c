@@ -38,7 +38,7 @@ static bool ensure_stream(struct nats_store *n, struct response *resp)
 	_cleanup_free_ char *body = NULL;
 	int code;
 
-	if (n->has_stream)
+	if (n->has_stream || n->store.spec.prepared)
 		return true;
 	config = nats__stream_config(&n->store.spec, n->stream);
 	body = json_dumps(config, JSON_COMPACT);
@@ -118,7 +118,7 @@ static int publish(struct nats_store *n, int64_t token, int64_t value,
 {
 	_cleanup_nats_reply_ struct nats_reply reply = {0};
 	char subject[NATS_SUBJECT_SIZE], body[24];
-	const bool may_be_new = !n->has_stream;
+	const bool may_be_new = !n->has_stream && !n->store.spec.prepared;
 	enum nats_result r;
 
 	snprintf(subject, sizeof(subject), "%s.%" PRId64, n->stream, token);

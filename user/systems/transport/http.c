@@ -210,6 +210,9 @@ void http__configure_tls(CURL *easy, const struct tls_options *tls)
 		if (pem)
 			curl_easy_setopt(easy, blobs[i], &blob);
 	}
+	/* Without a passphrase, OpenSSL would prompt for that of an encrypted key in a Secret. */
+	if (tls__pem(tls, PEM_KEY))
+		curl_easy_setopt(easy, CURLOPT_KEYPASSWD, "");
 	/* Only the given authorities are trusted. Reading the public ones takes long, too. */
 	if (tls->pem[PEM_CA].text || tls->insecure) {
 		curl_easy_setopt(easy, CURLOPT_CAINFO, NULL);

@@ -16,6 +16,8 @@
  *   - a steady baseline, in which the clients were not still starting
  *   - requests that failed: load that was served may come from cache misses or a failover
  *   - clients that did not merely speed up because their requests failed fast
+ *   - more than one attempt for each request of the workloads, which cache misses or a failover
+ *     would explain too
  *
  * With only the first, the kind of herd is unknown.
  */
@@ -196,6 +198,18 @@ static int main_client(const struct history *h, const struct herd *x, const stru
 	return HISTORY_OTHER;
 }
 
+/* Returns the attempts per second of the workloads that reach @m, directly or not. */
+static double upstream_load(const struct history *h, const struct herd *x,
+			    const struct herd_metric *m)
+{
+	double sum = 0;
+
+	for (size_t i = 0; i < x->n; i++)
+		if (herd_metric__reaches(h, &x->v[i], m))
+			sum += x->v[i].load.fault;
+	return sum;
+}
+
 static void check_service(const struct history *h, struct herd *x, const struct herd_metric *m)
 {
 	struct service_rates before = service__rates(h, m->bins, x->baseline);
@@ -218,7 +232,8 @@ static void check_service(const struct history *h, struct herd *x, const struct 
 	}
 	if (!has_steady_baseline(h, x, m))
 		why_unknown = HERD_NO_BASELINE;
-	else if (!failing || may_have_sped_up(&before, &fault))
+	else if (!failing || may_have_sped_up(&before, &fault) ||
+		 fault.of[BINS_SYN] < RECORDED_STORM * upstream_load(h, x, m))
 		why_unknown =
 			"a service got more connections during the fault, but its traffic does not show whether they were retries";
 	client = main_client(h, x, m, fault.of[BINS_SYN]);

@@ -136,6 +136,8 @@ static int64_t error_in(const struct history *h, const struct clock_view *v, int
 struct served {
 	bool stale, both, both_after_heal, maybe_both;
 	int64_t unattributed; /* acknowledged writes whose claimant is not known */
+	/* One of them could be harmful without being lost: no check reads it, or it came after the heal. */
+	bool maybe_harmful;
 };
 
 /* The results for one resource, accumulated over all clocks. */
@@ -265,6 +267,10 @@ static void find_served(struct split_builder *g, const struct clock_view *view,
 		claimant = served_by(p, k, o, &c) ?: forwarded_to(g, p, k, o);
 		if (!claimant) {
 			unattributed += o->kind != OP_READ;
+			g->served.maybe_harmful |=
+				o->kind == OP_REQUEST ||
+				(o->kind != OP_READ &&
+				 is_after_heal(g->t, must, o, heal_error_ns + error));
 		} else if (o->kind == OP_READ) {
 			claimant->stale = true;
 		} else if (o->kind == OP_REQUEST && !is_certain_write(h, o)) {
@@ -618,9 +624,9 @@ static void analyze_resource(const struct history *h, const struct timing *t,
 	s->level = s->must_ns ? level_of(g.served, lost_data(h, resource, w, true)) : 0;
 	s->unattributed = g.served.unattributed;
 	s->unchecked_writes = s->level < 3 && g.served.maybe_both;
-	s->level_at_least =
-		s->unchecked_writes || ((s->level == 3 || (s->level < 3 && s->unattributed)) &&
-					lost_data(h, resource, w, false));
+	s->level_at_least = s->unchecked_writes || (s->level < 3 && g.served.maybe_harmful) ||
+			    ((s->level == 3 || (s->level < 3 && s->unattributed)) &&
+			     lost_data(h, resource, w, false));
 }
 
 void split__compute(const struct history *h, const struct timing *t, const struct claims *claims,

@@ -288,6 +288,8 @@ static void fail_conflict_runs(const struct history *h, struct outcomes *x)
 
 /* ---- the baseline of each series ---- */
 
+#define BASELINE_MIN_NS (200 * NS_PER_MS)
+
 struct series_sums {
 	int64_t slowest_ns[2]; /* before the first fault; later, outside of the faults */
 	double n, response_ns; /* before the first fault */
@@ -316,16 +318,37 @@ static void set_closed_loop(const struct history_workload *w, int64_t baseline_n
 	}
 }
 
+/*
+ * Returns until when the requests of @w are its baseline. If the first fault leaves it none, as a
+ * background delay or an action that loads data does, the time until the next fault must serve.
+ */
+static int64_t baseline_end(const struct history *h, const struct timing *t,
+			    const struct history_workload *w)
+{
+	const int64_t from_ns = w->active.start_ns + BASELINE_MIN_NS;
+	int64_t next_ns = INT64_MAX;
+
+	if (!t->faults.n)
+		return t->end_ns;
+	for (const struct history_fault *f = h->faults; w->closed && f < h->faults + h->n_faults;
+	     f++)
+		if (f->actual.n && f->actual.v[0].start_ns > from_ns &&
+		    f->actual.v[0].start_ns < next_ns)
+			next_ns = f->actual.v[0].start_ns;
+	return next_ns == INT64_MAX || t->first_fault_ns > from_ns ? t->first_fault_ns : next_ns;
+}
+
 static void measure_series(const struct history *h, const struct timing *t, struct outcomes *x)
 {
 	_cleanup_free_ struct series_sums *sums = xcalloc(2 * h->n_workloads + 1, sizeof(*sums));
-	const int64_t baseline_ns = t->faults.n ? t->first_fault_ns : t->end_ns;
 
+	for (size_t i = 0; i < 2 * h->n_workloads; i++)
+		x->series[i].baseline_end_ns = baseline_end(h, t, &h->workloads[i / 2]);
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 		struct series_sums *s = &sums[request__series(&o)];
 		const int64_t ns = o.return_ns - o.scheduled_ns;
-		const bool later = o.return_ns > baseline_ns;
+		const bool later = o.return_ns > x->series[request__series(&o)].baseline_end_ns;
 
 		if (!later) {
 			s->n++;
@@ -341,8 +364,9 @@ static void measure_series(const struct history *h, const struct timing *t, stru
 	}
 	for (size_t w = 0; w < h->n_workloads; w++)
 		set_closed_loop(&h->workloads[w],
-				window__length(window__intersect(h->workloads[w].active,
-								 (struct window){0, baseline_ns})),
+				window__length(window__intersect(
+					h->workloads[w].active,
+					(struct window){0, x->series[2 * w].baseline_end_ns})),
 				&sums[2 * w], &x->series[2 * w]);
 }
 

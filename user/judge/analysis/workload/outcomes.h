@@ -54,6 +54,7 @@ struct request_series {
 	int64_t slowest_later_ns; /* for later faults, as the service may be slower by then */
 	/* closed loop: the mean think time and response time before the first fault; else 0 */
 	double think_ns, response_ns;
+	int64_t baseline_end_ns; /* usually the start of the first fault */
 };
 
 struct outcomes {

@@ -375,8 +375,8 @@ static void add_in_flight(struct sparse_series *s, const struct history_op *o, b
 	s->overdue_ns = ns > s->overdue_ns ? ns : s->overdue_ns;
 }
 
-static struct sparse_series sum_up(const struct history *h, const struct timing *t,
-				   const struct goodput_bins *b, size_t series, struct window w)
+static struct sparse_series sum_up(const struct history *h, const struct goodput_bins *b,
+				   size_t series, struct window w)
 {
 	struct sparse_series s = {.failed_ns = w.start_ns, .in_flight_ns = w.start_ns};
 
@@ -388,7 +388,7 @@ static struct sparse_series sum_up(const struct history *h, const struct timing 
 		if (request__series(&o) != series || result == REQUEST_REPLICA_REFUSED ||
 		    result == REQUEST_STALLED || o.scheduled_ns >= w.end_ns)
 			continue;
-		if (served && o.return_ns <= t->first_fault_ns)
+		if (served && o.return_ns <= b->outcomes->series[series].baseline_end_ns)
 			weight_sums__add(&s.before, outcomes__weight(b->outcomes, &o));
 		else if (served && o.scheduled_ns >= w.start_ns)
 			weight_sums__add(&s.after, outcomes__weight(b->outcomes, &o));
@@ -416,7 +416,7 @@ static struct recovery_time review_sparse(const struct history *h, const struct 
 	if (!h->workloads[i / 2].closed ||
 	    b->v[i].all * NS_PER_S > SPARSE_PER_S * (double)active_ns)
 		return x;
-	s = sum_up(h, t, b, i, w);
+	s = sum_up(h, b, i, w);
 	ns = s.in_flight_ns - w.start_ns;
 	if (s.failed_ns - w.start_ns > window__length(w) / 2 ||
 	    (ns > window__length(w) / 2 &&
