@@ -28,6 +28,7 @@ struct scenario {
 	bool never_recovers; /* requests do not recover after the fault */
 	const char *user;
 	double retries;
+	bool cached; /* without a fault, only one request in five calls db */
 };
 
 static void write_request(FILE *f, const struct scenario *x, int at_ms, int i)
@@ -81,9 +82,9 @@ static struct history *record(const struct scenario *x)
 	fprintf(f,
 		"{\"t_ns\":9000000000,\"type\":\"bins\",\"client\":\"web\",\"server\":\"db\","
 		"\"proto\":\"tcp\","
-		"\"port\":1,\"start_ns\":0,\"bin_ns\":1000000000,\"n\":5,\"syn\":[9,10,%d,%d,%d]}"
+		"\"port\":1,\"start_ns\":0,\"bin_ns\":1000000000,\"n\":5,\"syn\":[%d,%d,%d,%d,%d]}"
 		"\n",
-		10 * x->calls, 10 * x->calls, 10 * x->calls);
+		x->cached ? 2 : 9, x->cached ? 2 : 10, 10 * x->calls, 10 * x->calls, 10 * x->calls);
 	fclose(f);
 	f = fmemopen(text, len, "r");
 	if (history__read(f, "record", &h, &err))
@@ -100,6 +101,8 @@ static void impact_is_classified(void **state)
 		{"slow", 400, "ok", 1, false, "slower", 1},
 		{"errors", 10, "fail", 1, false, "errors", 1},
 		{"a timeout below the fault's length", 1900, "fail", 1, false, "errors", 1},
+		{"a timeout just below it", 2500, "fail", 1, false, "errors", 1},
+		{"a cache that stops hiding calls", 10, "fail", 1, false, "errors", 1, true},
 		{"no timeout", 0, "ok", 1, false, "hangs", 1},
 		{"errors behind repeated calls", 300, "fail", 7, false, "errors", 7},
 		{"errors for ever", 10, "fail", 1, true, "never came back", 1},

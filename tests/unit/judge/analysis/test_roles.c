@@ -132,6 +132,29 @@ static void a_follower_forwards_to_the_leader_of_its_epoch(void **state)
 	}
 }
 
+/* Both leaders outlive the heal at 4 s, and n3, through which a write goes, follows neither. */
+static void writes_of_an_unknown_leader_after_the_heal_give_a_bound(void **state)
+{
+	(void)state;
+	for (int ms = 3000; ms <= 7000; ms += 4000) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){.resources = THREE_ROLES,
+					    .expect = "\"split_brain.level <= L1\""});
+		ev__armed(&e, "cut", 1000);
+		ev__cleared(&e, "cut", 4000, 5);
+		ev__roles(&e, "n1", 0, 9000, 1, 1);
+		ev__roles(&e, "n2", 0, 9000, 1, 2);
+		ev__roles(&e, "n3", 0, 9000, 0, 3);
+		ev__add(&e, "n3", 1, ms, ms + 50, "ok");
+		ev__final(&e, "n1", 1, 9100, true, "[1,1]");
+		ev__final(&e, "n2", 1, 9100, true, "[1,1]");
+		s = ev__complete(&e, 9200);
+		assert_int_equal(ev__has_finding(s, "(at least L1)"), ms > 4000);
+	}
+}
+
 /* n1 steps down late, and n3 is not sampled for 2 s or until the end. */
 static void a_gap_that_ends_hides_no_shared_epoch(void **state)
 {
@@ -196,6 +219,7 @@ int main(void)
 		cmocka_unit_test(one_of_several_writers_is_no_replica),
 		cmocka_unit_test(phases_classify_requests_as_the_run_does),
 		cmocka_unit_test(a_follower_forwards_to_the_leader_of_its_epoch),
+		cmocka_unit_test(writes_of_an_unknown_leader_after_the_heal_give_a_bound),
 		cmocka_unit_test(a_gap_that_ends_hides_no_shared_epoch),
 		cmocka_unit_test(an_untested_overlap_proves_no_upper_limit),
 		cmocka_unit_test(failing_probes_are_a_lost_source),

@@ -228,6 +228,47 @@ static void errors_and_small_changes(void **state)
 	}
 }
 
+/* One client in a closed loop, whose requests fail from 10 to 20 s, each after @fail_ms by @cause. */
+static void add_closed_loop(struct compared_runs *r, int fail_ms, const char *cause)
+{
+	struct ev_record e;
+
+	ev__run(&e,
+		(struct ev_run){
+			.resources = "",
+			.workloads =
+				"{\"name\":\"web\",\"system\":\"http\",\"check\":\"none\",\"nodes\":[\"n1\"],\"clients\":1,\"mode\":\"closed\"}"});
+	ev__armed(&e, "cut", 10000);
+	ev__cleared(&e, "cut", 20000, 5);
+	for (long long ms = 0, return_ms; ms < 30000; ms = return_ms) {
+		const bool fails = ms >= 10000 && ms < 20000;
+
+		return_ms = ms + (fails ? fail_ms : 50);
+		ev__line(&e,
+			 "{\"t_ns\":%1$lld,\"type\":\"op\",\"workload\":\"web\",\"client\":0,"
+			 "\"node\":\"n1\",\"op\":\"request\",\"intended_ns\":%2$lld,"
+			 "\"invoke_ns\":%2$lld,\"return_ns\":%1$lld,\"outcome\":\"%3$s%4$s\"}",
+			 return_ms * 1000000, ms * 1000000, fails ? "fail\",\"cause\":\"" : "ok",
+			 fails ? cause : "");
+	}
+	ev__end(&e, 30000, "complete", 0);
+	r->h[r->n] = ev__history(&e);
+	r->s[r->n] = judge__summary(r->h[r->n]);
+	r->n++;
+}
+
+static void failing_fast_is_no_regression(void **state)
+{
+	_cleanup_(cleanup_runs) struct compared_runs hangs = {0}, fails_fast = {0};
+	_cleanup_json_ json_t *c = NULL;
+
+	(void)state;
+	add_closed_loop(&hangs, 2000, "timeout");
+	add_closed_loop(&fails_fast, 50, "error_response");
+	c = compare(&hangs, &fails_fast);
+	assert_outcome(c, "requests.error_rate", "unknown", "closed loop");
+}
+
 static void several_runs(void **state)
 {
 	_cleanup_(cleanup_runs) struct compared_runs a = {0}, b = {0}, few = {0};
@@ -358,6 +399,7 @@ int main(void)
 		cmocka_unit_test(one_run_each),
 		cmocka_unit_test(rise_in_one_phase),
 		cmocka_unit_test(errors_and_small_changes),
+		cmocka_unit_test(failing_fast_is_no_regression),
 		cmocka_unit_test(several_runs),
 		cmocka_unit_test(changed_expectations),
 		cmocka_unit_test(bounds_never_and_unknown_runs),

@@ -143,6 +143,32 @@ static void a_server_that_exits_under_load(void **state)
 		s, "redis-server exited unexpectedly on n1 at +23.0 s: exit status 0"));
 }
 
+/* An action runs on n1 from 10 to 11 s. */
+static void a_restart_by_an_action_is_no_crash(void **state)
+{
+	static const struct {
+		const char *signal;
+		int at_s, crashed;
+	} cases[] = {{"SIGTERM", 10, 0}, {"SIGSEGV", 10, 1}, {"SIGTERM", 20, 1}};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){.resources = "", .workloads = AT_N1});
+		ev__line(
+			&e,
+			"{\"t_ns\":11000000000,\"type\":\"action\",\"fault\":\"cut\",\"node\":\"n1\",\"command\":\"restart\",\"from_ns\":10000000000,\"to_ns\":11000000000}");
+		ev__line(
+			&e,
+			"{\"t_ns\":%d500000000,\"type\":\"server_exit\",\"node\":\"n1\",\"command\":\"redis-server\",\"signal\":\"%s\"}",
+			cases[i].at_s, cases[i].signal);
+		s = ev__complete(&e, 31000);
+		assert_number(s, "servers.crashed", cases[i].crashed);
+	}
+}
+
 /* The same without a status: it may have been a normal exit. */
 static void an_unknown_status_is_no_crash(void **state)
 {
@@ -373,6 +399,7 @@ int main(void)
 		cmocka_unit_test(a_violated_check),
 		cmocka_unit_test(a_server_that_exits),
 		cmocka_unit_test(a_server_that_exits_under_load),
+		cmocka_unit_test(a_restart_by_an_action_is_no_crash),
 		cmocka_unit_test(an_unknown_status_is_no_crash),
 		cmocka_unit_test(a_server_that_exits_in_an_old_record),
 		cmocka_unit_test(why_a_fault_hit_nothing),

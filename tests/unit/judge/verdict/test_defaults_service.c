@@ -612,6 +612,56 @@ static void a_slow_request_of_a_closed_loop_meets_the_fault(void **state)
 	}
 }
 
+/* A first fault ends before the first response. After the cut, each takes five times as long. */
+static void a_fault_at_the_start_leaves_a_closed_loop_its_baseline(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e,
+		(struct ev_run){
+			.faults = CUT_OF("early", "") "," CUT,
+			.resources = "",
+			.workloads =
+				"{\"name\":\"web\",\"system\":\"http\",\"check\":\"none\",\"nodes\":[\"n1\"],\"clients\":1,\"mode\":\"closed\"}"});
+	ev__armed(&e, "early", 0);
+	ev__cleared(&e, "early", 50, 5);
+	ev__armed(&e, "cut", 10000);
+	ev__cleared(&e, "cut", 15000, 5);
+	for (long long ms = 0, return_ms; ms < 30000; ms = return_ms) {
+		return_ms = ms < 10000 ? ms + 100 : ms < 15000 ? 15000 : ms + 500;
+		ev__line(&e,
+			 "{\"t_ns\":%1$lld,\"type\":\"op\",\"workload\":\"web\",\"client\":0,"
+			 "\"node\":\"n1\",\"op\":\"request\",\"intended_ns\":%2$lld,"
+			 "\"invoke_ns\":%2$lld,\"return_ns\":%1$lld,\"outcome\":\"ok\"}",
+			 return_ms * 1000000, ms * 1000000);
+	}
+	ev__phase(&e, 30000, "final");
+	s = ev__complete(&e, 60000);
+	assert_string_at(s, "recovery.time_s", "never");
+}
+
+static void rare_writes_are_no_gap(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){.faults = "",
+				    .resources = "",
+				    .workloads = AT_N1,
+				    .expect = "\"availability.gap <= 1s\""});
+	for (int ms = 0; ms < 30000; ms += 200)
+		if (ms % 10000)
+			ev__read(&e, "n1", 0, ms, ms + 5, "ok", true);
+		else
+			ev__add(&e, "n1", ms / 10000, ms, ms + 5, "ok");
+	ev__phase(&e, 30000, "final");
+	s = ev__complete(&e, 31000);
+	assert_string_at(s, "expectations.0.verdict", "pass");
+}
+
 static void requests_in(int during, int after, const char *verdict)
 {
 	_cleanup_json_ json_t *s = NULL;
@@ -651,6 +701,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_fast_recovery_accepts_no_outage),
 		cmocka_unit_test(a_slow_closed_loop_recovers),
+		cmocka_unit_test(rare_writes_are_no_gap),
+		cmocka_unit_test(a_fault_at_the_start_leaves_a_closed_loop_its_baseline),
 		cmocka_unit_test(a_slow_request_of_a_closed_loop_meets_the_fault),
 		cmocka_unit_test(conflicts_without_a_winner),
 		cmocka_unit_test(an_outage_without_a_fault),
