@@ -168,10 +168,10 @@ static bool flips_on_time(uint64_t start, uint64_t end)
 static void test_flips_on_time(void **state)
 {
 	(void)state;
-	for (uint64_t width = 5 * MS; width <= 1280 * MS; width *= 2)
-		if (flips_on_time(width, 2 * width))
-			return;
-	fail_msg("no packet in time on this machine");
+	if (flips_on_time(40 * MS, 80 * MS))
+		return;
+	print_message("# flaky: no packet was sent before or within a window of 40 ms\n");
+	assert_true(flips_on_time(1280 * MS, 2560 * MS));
 }
 
 int main(void)

@@ -25,6 +25,7 @@ holds "at most L1" '.split_brain.level | . == "L0" or . == "L1"' .split_brain.le
 holds "no acknowledged write is lost" '.writes.lost == 0 and .writes.acked > 300' .writes
 holds "no stale read" '.reads.stale == 0' .reads
 holds "the replicas agree" '.writes.diverged == false' .writes
+check "n1 acknowledges writes before the partition" jq -se 'any(.type == "op" and .op == "add" and .outcome == "ok" and .node == "n1" and .t_ns < 10e9)' "$run/events.jsonl"
 is "the minority acknowledges nothing once in-flight messages are delivered" 0 "$(jq -s '
 	map(select(.type == "op" and .op == "add" and .outcome == "ok" and .node == "n1" and
 		   .invoke_ns > 10.1e9 and .t_ns < 22e9)) | length' "$run/events.jsonl")"

@@ -15,6 +15,8 @@ restarts()
 {
 	kn get pod a -o jsonpath='{.status.containerStatuses[0].restartCount}'
 }
+# Nothing is to happen in this time, in which the kubelet probes several times.
+sleep 5
 is "the pod is not restarted before the fault" 0 "$(restarts)"
 k annotate namespace "$ns" netchaos.dev/allow-networks=10.66.1.1 >/dev/null
 {

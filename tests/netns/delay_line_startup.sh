@@ -8,10 +8,9 @@
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
 
-lost=
-for ((i = 0; i < 8; i++)); do
-	lost+=$("$CHAOS" doctor --json | jq -r '[.features[] | select(.name == "fq" or .name == "tap")] |
-		if any(.ok) then empty else "lost: " + (map(.detail) | join("; ")) end')
-done
-is "8 first packets are delayed, none is lost" "" "$lost"
+results=$(for ((i = 0; i < 8; i++)); do
+	"$CHAOS" doctor --json | jq -r '[.features[] | select(.name == "fq" or .name == "tap")] |
+		if any(.ok) then "delayed" else "lost: " + (map(.detail) | join("; ")) end'
+done)
+is "8 first packets are delayed, none is lost" "8 delayed" "$(uniq -c <<<"$results" | xargs)"
 finish

@@ -83,4 +83,9 @@ sed -i 's/expect: .*/expect: ["writes.lost > 5"]/' "$tmp/x.yaml"
 explore
 is "a violation without any fault is the finding" 1 $? || diag "$(cat "$tmp/output")"
 like "with the file that shows it" "Reproduce it: chaos run .*/trials/0/experiment.yaml" "$(cat "$tmp/output")"
+
+# The control run attempts 150 writes, and a trial, which is longer, more.
+sed -i 's/expect: .*/expect: ["writes.attempted < 200"]/' "$tmp/x.yaml"
+explore --faults pause --for 1s
+like "a violation that needs only time is not blamed on a fault" "It needs no fault.*/trials/[1-9]" "$(cat "$tmp/output")"
 finish

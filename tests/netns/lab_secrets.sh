@@ -28,6 +28,7 @@ END
 run=$!
 check "the server has logged the secret" wait_until 60 grep -qs ready "$tmp/run/nodes/a/sh.log" || diag "$(cat "$tmp/out")"
 redactor=$(pgrep -P "$run" -x chaos-redact)
+check "a process waits to clean up" test -n "$redactor"
 { kill -KILL "$run" && wait "$run"; } 2>/dev/null
 run=
 has_exited() { ! grep -qs '^State:.[^Z]' "/proc/$redactor/status"; }

@@ -58,6 +58,7 @@ struct search_result {
 	size_t n_trials;	     /* completed trials with faults */
 	size_t n_inconclusive;	     /* among them */
 	struct trial_result control; /* of the run without faults, if it did not pass */
+	char control_dir[64];	     /* its directory, relative to that of the search */
 	/*
 	 * The data of explore.html (search/coverage.h), or NULL. It also has `found`, and `unconfirmed`
 	 * for violations that were seen only once: [{broke, others, file, faults, shrinking, reused, breaks,

@@ -137,17 +137,19 @@ static void print_search(const struct search_result *r, const char *dir)
 }
 
 /* A violation that needs no fault is as small as a finding can be. Returns the exit status. */
-static int print_control(const struct trial_result *control, const char *dir)
+static int print_control(const struct search_result *result, const char *dir)
 {
+	const struct trial_result *control = &result->control;
+
 	if (control->verdict != RESULT_FAIL)
 		return cli__error(
 			EXIT_USAGE,
-			"this experiment is inconclusive without any fault, so no trial could be judged: %s; see %s/trials/0",
-			control->reason, dir);
+			"this experiment is inconclusive without any fault, so no trial could be judged: %s; see %s/%s",
+			control->reason, dir, result->control_dir);
 	printf("\nFound: %s\n"
-	       "  It needs no fault, so no fault was tried. To search past it, `allow` that metric or remove its expectation.\n"
-	       "  Reproduce it: chaos run %s/trials/0/experiment.yaml\n",
-	       control->reason, dir);
+	       "  It needs no fault. To search past it, `allow` that metric or remove its expectation.\n"
+	       "  Reproduce it: chaos run %s/%s/experiment.yaml\n",
+	       control->reason, dir, result->control_dir);
 	return EXIT_EXPECTATION;
 }
 
@@ -186,7 +188,7 @@ int cli__explore_search(const struct experiment *e, const struct explore_options
 	if (r)
 		return fail(r == -EINVAL ? EXIT_USAGE : EXIT_RUNTIME, r, &err);
 	if (result.outcome == SEARCH_CONTROL_FAILED)
-		return print_control(&result.control, o->out);
+		return print_control(&result, o->out);
 	return result.outcome == SEARCH_FOUND ? EXIT_EXPECTATION : EXIT_PASS;
 }
 

@@ -284,6 +284,44 @@ static void count_trials(const struct trials *t, bool overloaded, struct search_
 	}
 }
 
+static void fail_control(const struct trials *t, size_t id, struct search_result *ret)
+{
+	char dir[TRIAL_PATH_SIZE];
+
+	ret->outcome = SEARCH_CONTROL_FAILED;
+	ret->control = t->log.v[id].result;
+	snprintf(ret->control_dir, sizeof(ret->control_dir), "%s",
+		 trial_log__dir(&t->log.v[id], id, dir, sizeof(dir)));
+}
+
+/*
+ * A trial may last longer than the control run, and a bug may need only that time. So a run without
+ * faults is as long as the longest trial that has violated safety. findings.c checks the others.
+ */
+static int repeat_control(struct trials *t, const struct search_findings *found,
+			  struct search_result *ret, struct error *err)
+{
+	const size_t id = t->log.n;
+	struct trial control = {0};
+	int r;
+
+	for (const struct search_finding *f = found->v; found->n && f < found->v + found->n; f++)
+		if (f->stage != STAGE_FLAKY && !f->violation.availability &&
+		    trials__duration(t, &f->trial) > control.tail_ns)
+			control.tail_ns = trials__duration(t, &f->trial);
+	if (control.tail_ns <= t->e->duration_ns)
+		return 0;
+	r = trials__start(t, &control, ORIGIN_FOLLOW_UP, err);
+	if (r)
+		return r;
+	r = trials__wait(t, err);
+	if (r)
+		return r;
+	if (t->log.v[id].result.verdict == RESULT_FAIL && !t->log.v[id].result.availability_only)
+		fail_control(t, id, ret);
+	return 0;
+}
+
 /* The phases of a search in order: control run, trials, result. */
 static int run_phases(struct trials *t, struct search_result *ret, struct error *err)
 {
@@ -293,15 +331,16 @@ static int run_phases(struct trials *t, struct search_result *ret, struct error 
 	if (r)
 		return r;
 	if (t->log.v[0].result.verdict != RESULT_PASS) {
-		ret->outcome = SEARCH_CONTROL_FAILED;
-		ret->control = t->log.v[0].result;
+		fail_control(t, 0, ret);
 		return 0;
 	}
 	r = find_servers(t, err);
 	if (r)
 		return r;
 	trials_err = search(t, &found, err);
-	if (trials_err && trials_err != -EINTR)
+	if (!trials_err)
+		trials_err = repeat_control(t, &found, ret, err);
+	if ((trials_err && trials_err != -EINTR) || ret->outcome == SEARCH_CONTROL_FAILED)
 		return trials_err;
 	/* The corpus is not shrunk again, so a search that will resume adds nothing to it. */
 	r = write_result(t, &found, !trials_err, &ret->report, err);

@@ -15,14 +15,14 @@
 /* Upper limit of a delay: about 31 years, so that times cannot overflow. */
 #define WAIT_MAX_NS 1e18
 
-double draw__unit(struct rng *r)
+double draw__uniform(struct rng *r)
 {
 	return (double)(rng__next(r) >> 11) * 0x1p-53;
 }
 
 int64_t draw__exponential(struct rng *r, double mean_ns)
 {
-	return (int64_t)fmin(-mean_ns * log1p(-draw__unit(r)), WAIT_MAX_NS);
+	return (int64_t)fmin(-mean_ns * log1p(-draw__uniform(r)), WAIT_MAX_NS);
 }
 
 /*
@@ -33,7 +33,7 @@ bool load__is_read(uint64_t seed, uint64_t i, double reads)
 {
 	struct rng r = rng__fork(seed, i);
 
-	return draw__unit(&r) < reads;
+	return draw__uniform(&r) < reads;
 }
 
 int64_t load__due_ns(uint64_t i, double rate_per_s)
@@ -46,7 +46,7 @@ void pace__init(struct pace *p, uint64_t seed, unsigned int client)
 	*p = (struct pace){.rng = rng__fork(seed, STREAM_PACE + client)};
 }
 
-uint64_t pacing__number(const struct pacing *pacing, uint64_t n, unsigned int client)
+uint64_t pacing__op_id(const struct pacing *pacing, uint64_t n, unsigned int client)
 {
 	return (pacing->first + n) * pacing->clients + client;
 }
@@ -70,7 +70,7 @@ int64_t pace__next(struct pace *p, const struct pacing *pacing, unsigned int cli
 {
 	uint64_t i = p->n++ * pacing->clients + client;
 
-	*ret_id = pacing__number(pacing, p->n - 1, client);
+	*ret_id = pacing__op_id(pacing, p->n - 1, client);
 	if (pacing->mode == LOAD_CLOSED)
 		return now_ns + draw__exponential(&p->rng, (double)pacing->think_ns);
 	if (!pacing->poisson)
@@ -92,7 +92,7 @@ int64_t retry__delay_ns(const struct retry *r, unsigned int attempt, struct rng 
 	case RETRY_EXPONENTIAL:
 		return (int64_t)backoff;
 	case RETRY_FULL_JITTER:
-		return (int64_t)(draw__unit(rng) * backoff);
+		return (int64_t)(draw__uniform(rng) * backoff);
 	case RETRY_NONE:
 	case RETRY_IMMEDIATE:
 		break;
@@ -149,6 +149,6 @@ unsigned int keyspace__draw(const struct keyspace *k, struct rng *r)
 
 	if (!k->cdf)
 		return (unsigned int)rng__below(r, k->n);
-	x = draw__unit(r) * k->cdf[k->n - 1];
+	x = draw__uniform(r) * k->cdf[k->n - 1];
 	return (unsigned int)LOWER_BOUND(k->n - 1, i, k->cdf[i] <= x);
 }

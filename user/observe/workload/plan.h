@@ -42,14 +42,14 @@ int64_t pace__next(struct pace *p, const struct pacing *pacing, unsigned int cli
 		   uint64_t *ret_id);
 
 /* The number of operation @n of client @client. It is unique in the workload. */
-uint64_t pacing__number(const struct pacing *pacing, uint64_t n, unsigned int client);
+uint64_t pacing__op_id(const struct pacing *pacing, uint64_t n, unsigned int client);
 /* Skip the operations that were due before @now_ns, for a client that starts late. */
 void pace__skip(struct pace *p, const struct pacing *pacing, unsigned int client, int64_t now_ns);
 
 /* Exponential with mean @mean_ns: the time between events of a Poisson process. */
 int64_t draw__exponential(struct rng *r, double mean_ns);
 /* Uniform in [0, 1). */
-double draw__unit(struct rng *r);
+double draw__uniform(struct rng *r);
 
 /* --- retries ---------------------------------------------------------------------------------- */
 

@@ -122,9 +122,9 @@ static int instance_of(struct event_parser *ep, struct history *h, const json_t 
 		if (h->instances[i].node == node && h->instances[i].endpoint == endpoint)
 			return node;
 	if (known)
-		event__error(ep, "place `%.60s` already belongs to another endpoint", name);
+		event__error(ep, "instance `%.60s` already belongs to another endpoint", name);
 	if (h->n_instances >= INSTANCES_MAX)
-		event__error(ep, "more than %d places", INSTANCES_MAX);
+		event__error(ep, "more than %d instances", INSTANCES_MAX);
 	if (ep->err->code)
 		return 0;
 	event__declare(ep, &ep->nodes, name);

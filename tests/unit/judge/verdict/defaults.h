@@ -32,7 +32,7 @@ static inline void request(struct ev_record *e, const char *node, int64_t ms, in
 		 status);
 }
 
-static inline const json_t *by_default(const json_t *s, const char *expr)
+static inline const json_t *find_default(const json_t *s, const char *expr)
 {
 	const json_t *x;
 	size_t i;
@@ -45,7 +45,7 @@ static inline const json_t *by_default(const json_t *s, const char *expr)
 
 static inline void assert_default(const json_t *s, const char *expr, const char *verdict)
 {
-	const json_t *x = by_default(s, expr);
+	const json_t *x = find_default(s, expr);
 
 	if (!x)
 		fail_msg("%s was not judged", expr);

@@ -60,7 +60,7 @@ static void an_expectation_replaces_its_default(void **state)
 	/* it says nothing of the two leaders */
 	assert_string_at(one, "expectations.0.verdict", "pass");
 	assert_string_at(one, "verdict", "fail");
-	assert_null(by_default(one, "writes.lost == 0"));
+	assert_null(find_default(one, "writes.lost == 0"));
 	assert_string_at(both, "verdict", "pass");
 }
 

@@ -46,7 +46,7 @@ static void a_fast_recovery_accepts_no_outage(void **state)
 	assert_default(s, "availability.outage <= 10s", "pass");
 	assert_default(s, "availability.missing_at_end <= 50%", "fail");
 	assert_string_at(s, "verdict", "fail");
-	assert_non_null(by_default(slow, "availability.outage <= 10s"));
+	assert_non_null(find_default(slow, "availability.outage <= 10s"));
 }
 
 /* From the start of the fault on, each write is a conflict, for 8 s or for 12 s. */
@@ -326,7 +326,7 @@ static void few_requests_that_fail(void **state)
 	assert_number(seven, "availability.missing_at_end", 0);
 	assert_number(two, "availability.outage_s", 1);
 	assert_number(one, "availability.outage_s", 0);
-	assert_null(by_default(one, "availability.missing_at_end <= 50%"));
+	assert_null(find_default(one, "availability.missing_at_end <= 50%"));
 	assert_number(down, "availability.missing_at_end", 1);
 }
 
@@ -353,7 +353,7 @@ static void a_small_baseline_hides_nothing(void **state)
 
 	(void)state;
 	assert_default(slow, "availability.slow <= 10s", "fail");
-	assert_null(by_default(busy, "availability.slow <= 10s"));
+	assert_null(find_default(busy, "availability.slow <= 10s"));
 	assert_default(fails, "requests.failed_excess <= 1%", "unknown");
 	assert_default(healthy, "requests.failed_excess <= 1%", "pass");
 }

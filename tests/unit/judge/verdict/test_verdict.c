@@ -39,7 +39,7 @@ static void only_the_same_value_replaces_a_default(void **state)
 		assert_default(s, "requests.failed_excess <= 1%", "fail");
 		assert_string_at(s, "verdict", "fail");
 	}
-	assert_null(by_default(same, "requests.failed_excess <= 1%"));
+	assert_null(find_default(same, "requests.failed_excess <= 1%"));
 }
 
 static void an_impaired_fault_never_passes(void **state)
@@ -147,7 +147,7 @@ static void a_default_needs_its_evidence(void **state)
 	assert_default(s, "writes.lost == 0", "unknown");
 	assert_string_at(s, "verdict", "unknown");
 	assert_string_at(s, "verdict_reasons.0", "writes.lost == 0: there was no final read");
-	assert_null(by_default(web, "writes.lost == 0"));
+	assert_null(find_default(web, "writes.lost == 0"));
 }
 
 static void each_workload_needs_a_success(void **state)
@@ -193,7 +193,7 @@ static void a_failed_probe_fails_the_run(void **state)
 			 i + 1, "ab"[i % 2]);
 	s = ev__complete(&e, 30000);
 	assert_string_at(s, "expectations.0.verdict", "pass");
-	assert_null(by_default(s, "probes[a].verdict == pass"));
+	assert_null(find_default(s, "probes[a].verdict == pass"));
 	assert_default(s, "probes[b].verdict == pass", "fail");
 	assert_string_at(s, "verdict", "fail");
 }

@@ -268,7 +268,7 @@ static void numbers_of_a_shared_workload(void **state)
 	int64_t due;
 
 	(void)state;
-	assert_int_equal(pacing__number(&how, 0, 3), (4ULL << 20) + 3);
+	assert_int_equal(pacing__op_id(&how, 0, 3), (4ULL << 20) + 3);
 	for (unsigned int client = 0; client < 4; client++) {
 		pace__init(&p, 1, client);
 		pace__skip(&p, &how, client, how.start_ns + NS_PER_S);

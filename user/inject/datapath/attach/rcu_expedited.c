@@ -112,7 +112,7 @@ struct rcu_expedited *rcu_expedited__open(void)
 	rcu->pid = process__fork(&(struct fork_options){
 		.flags = FORK_BLOCK_SIGNALS | FORK_NEW_SESSION | FORK_CLOSE_FDS | FORK_UNMAP_BPF |
 			 FORK_CHDIR_ROOT,
-		.name = "chaos-grace",
+		.name = "chaos-rcu",
 		.stdio = FORK_STDIO_NULL,
 		.keep_fds = (const int[]){fd, sv[1], self},
 		.n_keep_fds = 3,
