@@ -82,7 +82,9 @@ is()
 # like NAME ERE TEXT
 like()
 {
-	if grep -qE -- "$2" <<<"$3"; then
+	if [[ -z $2 || $2 == *$'\n'* ]]; then
+		fail "$1" "the pattern is empty, or has several lines, of which grep would need only one: $2"
+	elif grep -qE -- "$2" <<<"$3"; then
 		pass "$1"
 	else
 		fail "$1" "expected to match: $2

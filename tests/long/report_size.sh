@@ -25,7 +25,7 @@ within_budget()
 	check "$1: the page is below 2 MB ($size bytes)" [ "$size" -lt 2000000 ]
 	page=$(dom "$file")
 	is "$1: it is drawn without an error" 0 "$(attr errors "$page")$(attr error "$page")"
-	check "$1: it has log lines" grep -q 'Lines of all logs around' "$tmp/dom"
+	check "$1: it has log lines" grep -qE 'Lines of all logs around [-+0-9]' "$tmp/dom"
 	check "$1: it may load nothing" grep -q "Content-Security-Policy\" content=\"default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline';" "$file"
 	for _ in 1 2 3; do
 		browse paint "$file" "$tmp/ms"

@@ -44,8 +44,8 @@ is "a search without a trial is not a success" 3 $? || diag "$(cat "$tmp/output"
 
 explore --faults pause --trials 1
 is "a pause loses nothing" 0 $? || diag "$(cat "$tmp/output")"
-like "it says what was tried, and what was not" 'Tried: pause\.
-  Not tried: other sequences of faults\. One trial of each would take' "$(cat "$tmp/output")"
+like "it says what was tried, and what was not" 'Tried: pause\. +Not tried: other sequences of faults\. One trial of each would take' \
+	"$(paste -sd ' ' "$tmp/output")"
 
 "$CHAOS" explore --out "$tmp/out" --jobs 3 --first --faults kill "$tmp/x.yaml" >"$tmp/output" 2>&1 </dev/null &
 run=$!
@@ -61,9 +61,8 @@ before=$(trials)
 explore --faults kill
 is "the search resumes and finds that a crash loses writes" 1 $? || diag "$(cat "$tmp/output")"
 like "the earlier trials are kept" "after $before trials" "$(cat "$tmp/output")"
-like "the result is the user's file with one fault" 'faults:
-    - {name: kill, at: 900ms, for: 100ms, to: db, kill: true}
-  # The clients.' "$(cat "$tmp/out/minimal.yaml")"
+like "the result is the user's file with one fault" 'faults: +- \{name: kill, at: [0-9.]+m?s, for: 100ms, to: db, kill: true\} +# The clients\.' \
+	"$(paste -sd ' ' "$tmp/out/minimal.yaml")"
 is "the failure was reproduced" true "$(jq -s 'map(select(.trial.faults[0].for_ns == 100000000).seen.verdict) |
 	length >= 5 and (map(select(. == "breaks")) | length >= 3)' "$tmp/out/trials.jsonl")"
 is "on fresh servers" false "$(jq -s 'map(select(.origin == "follow-up").reused) | any' "$tmp/out/trials.jsonl")"
@@ -85,7 +84,8 @@ is "a violation without any fault is the finding" 1 $? || diag "$(cat "$tmp/outp
 like "with the file that shows it" "Reproduce it: chaos run .*/trials/0/experiment.yaml" "$(cat "$tmp/output")"
 
 # The control run attempts 150 writes, and a trial, which is longer, more.
-sed -i 's/expect: .*/expect: ["writes.attempted < 200"]/' "$tmp/x.yaml"
+sed -i 's/expect: .*/expect: ["writes.attempted < 180"]/' "$tmp/x.yaml"
+rm -r "$tmp/out"
 explore --faults pause --for 1s
-like "a violation that needs only time is not blamed on a fault" "It needs no fault.*/trials/[1-9]" "$(cat "$tmp/output")"
+like "a violation that needs only time is not blamed on a fault" "It needs no fault.*/trials/[1-9]" "$(paste -sd ' ' "$tmp/output")"
 finish

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * shortconn serve PORT CUT_PORT | call ADDRESS PORT CUT_PORT MS: makes short TCP connections as
+ * shortconn serve PORT BLOCKED_PORT | call ADDRESS PORT BLOCKED_PORT MS: makes short TCP connections as
  * fast as possible, from processes that are replaced every few hundred connections.
  *
  * Both modes print `ready` and wait for a line of input. `serve` forks a worker for every BATCH *
  * ROUNDS connections; at the next input line it prints how many it accepted on PORT and on
- * CUT_PORT. `call` forks workers likewise, CALLERS at a time, for MS. Each connection to PORT sends
- * a byte and is reset. As many connections to CUT_PORT are abandoned immediately, so that each is a
+ * BLOCKED_PORT. `call` forks workers likewise, CALLERS at a time, for MS. Each connection to PORT sends
+ * a byte and is reset. As many connections to BLOCKED_PORT are abandoned immediately, so that each is a
  * single SYN; one counts as opened if it got a response. `call` prints `MADE TRIED OPENED MS`.
  *
  * Every connection ends with a reset from an existing socket, so that the kernel sends no packet
@@ -242,7 +242,8 @@ int main(int argc, char **argv)
 		ready();
 		call(&to, &cut, atoi(argv[5]));
 	} else {
-		fprintf(stderr, "shortconn serve PORT CUT_PORT | call ADDRESS PORT CUT_PORT MS\n");
+		fprintf(stderr,
+			"shortconn serve PORT BLOCKED_PORT | call ADDRESS PORT BLOCKED_PORT MS\n");
 		return 2;
 	}
 	return fflush(stdout) ? 1 : 0;

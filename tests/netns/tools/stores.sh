@@ -17,7 +17,7 @@ fails_are_absent()
 	jq -s -e '
 	map(select(.type == "op" and .op == "add" and .outcome == "fail").value) as $failed |
 	map(select(.type == "final")) | (map(.attempt) | max) as $last |
-	all(.[] | select(.attempt == $last); [.values[] | range(.[0]; .[1] + 1)] as $there |
+	length > 0 and all(.[] | select(.attempt == $last); [.values[] | range(.[0]; .[1] + 1)] as $there |
 		($failed - ($failed - $there)) == [])' "$events"
 }
 

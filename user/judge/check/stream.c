@@ -444,11 +444,11 @@ void check_stream__add(struct check_stream *s, const struct check_op *op)
 	p->search_at = 2 * p->n > s->segment ? 2 * p->n : s->segment;
 }
 
-bool check_stream__passes(struct check_stream *s, size_t *ret_keys)
+bool check_stream__passes(struct check_stream *s, size_t *n_keys)
 {
 	for (size_t i = 0; i < s->n && !s->failed; i++)
 		s->failed = s->v[i].n && !check_segment(s, &s->v[i], s->v[i].n);
-	*ret_keys = s->n;
+	*n_keys = s->n;
 	return !s->failed;
 }
 

@@ -33,9 +33,9 @@ void check_stream__add(struct check_stream *s, const struct check_op *op);
 
 /*
  * Call this after the last operation. Returns true if the history is linearizable, and false if it
- * is not or could not be checked in segments. @ret_keys is the number of keys.
+ * is not or could not be checked in segments. @n_keys is the number of keys.
  */
-bool check_stream__passes(struct check_stream *s, size_t *ret_keys);
+bool check_stream__passes(struct check_stream *s, size_t *n_keys);
 
 /* The process numbers of a write from an earlier segment, and of a pop in a later one. */
 #define CHECK_BEFORE INT32_MIN

@@ -500,7 +500,7 @@ const struct finding_type leadership_findings[] = {
 	 bridged},
 	{"leader.unresponsive",
 	 SEVERITY_INFO,
-	 "A node responded to nothing, so it did not count as a leader.",
+	 "A node was unresponsive, so it did not count as a leader.",
 	 unresponsive_nodes,
 	 {".unresponsive"},
 	 RESOURCES},

@@ -413,18 +413,17 @@ static const char *success_name(const struct history *h, int workload)
 static void missing_at_end(struct finding *f)
 {
 	double missing = finding__number(f, "availability.missing_at_end");
-	const char *what;
+	const int workload = f->a->clients.missing_workload;
+	const char *name;
 
 	if (!finding__misses_default(f, "availability.missing_at_end"))
 		return;
-	what = success_name(f->h, f->a->clients.missing_workload);
-	finding__add(f, "The clients of %s got ",
-		     f->h->workloads[f->a->clients.missing_workload].name);
+	name = f->h->workloads[workload].name;
 	if (missing < 1)
-		finding__add(f, "%.1f %% fewer %ss per request than in the baseline", 100 * missing,
-			     what);
+		finding__add(f, "The success rate of %s was %.1f %% below its baseline", name,
+			     100 * missing);
 	else
-		finding__add(f, "no %s", what);
+		finding__add(f, "The clients of %s got no %s", name, success_name(f->h, workload));
 	finding__add(f, " in the last 5 s of the run, although no fault of this run was active");
 }
 

@@ -202,9 +202,8 @@ static void command_estimated(struct finding *f)
 }
 
 const struct finding_type servers_findings[] = {
-	{"invariant.violated", SEVERITY_ERROR,
-	 "An invariant had a wrong result when it had to be true.", invariant_violated,
-	 .metrics = {".violations"}, .each = "invariants"},
+	{"invariant.violated", SEVERITY_ERROR, "An invariant was violated while it was required.",
+	 invariant_violated, .metrics = {".violations"}, .each = "invariants"},
 	{"invariant.restored", SEVERITY_INFO, "How long after a heal an invariant was true.",
 	 invariant_restored, .metrics = {".time_s"}, .each = "invariants"},
 	{"command.failed", SEVERITY_ERROR, "The command of a workload did not exit with status 0.",

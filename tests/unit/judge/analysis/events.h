@@ -127,7 +127,7 @@ static inline void ev__role_of(struct ev_record *e, const char *resource, const 
 		 claim < 0 ? "error"
 		 : claim   ? "leader"
 			   : "follower",
-		 claim > 0 ? "true" : "false", number, claim < 0 ? ",\"error\":\"deaf\"" : "");
+		 claim > 0 ? "true" : "false", number, claim < 0 ? ",\"error\":\"timed out\"" : "");
 }
 
 static inline void ev__role(struct ev_record *e, const char *node, int64_t ms, int claim,

@@ -257,6 +257,7 @@ static void a_slow_service_has_no_outage_after_the_heal(void **state)
 	for (int ms = 0; ms < 18000; ms += 100)
 		operation(&e, ms, 11000, ms > 3500 && ms < 15000 ? "status 500" : NULL);
 	s = finish(&e, 0, 29000, 0, "");
+	assert_true(json_is_number(at(s, "availability.outage_s")));
 	assert_true(json_number_value(at(s, "availability.outage_s")) < 1);
 }
 
@@ -518,7 +519,7 @@ static void an_earlier_heal_does_not_show_the_last_recovery(void **state)
 static void no_goodput_follows_a_fault_until_the_end(void **state)
 {
 	(void)state;
-	assert_verdict(unhealed(NULL, "\"recovery.goodput_after >= 9\""), "unknown", "");
+	assert_verdict(unhealed(NULL, "\"recovery.goodput_after >= 9\""), "unknown", "heal");
 }
 
 /* Each response takes 1.9 s, so the requests that fail in a fault leave a gap after its heal. */

@@ -542,7 +542,7 @@ static void too_little_observed_without_expectations(void **state)
 	verdict((struct run_defects){GOOD, .gap = true}, "unknown", "not sampled");
 	verdict((struct run_defects){GOOD, .no_roles = true}, "unknown", "no valid role sample");
 	verdict((struct run_defects){GOOD, .unresponsive = true}, "unknown",
-		"no valid role sample: deaf");
+		"no valid role sample: timed out");
 	verdict((struct run_defects){.dropped = 5}, "unknown", "crashed");
 }
 
