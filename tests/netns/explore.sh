@@ -47,6 +47,7 @@ is "a pause loses nothing" 0 $? || diag "$(cat "$tmp/output")"
 like "it says what was tried, and what was not" 'Tried: pause\. +Not tried: other sequences of faults\. One trial of each would take' \
 	"$(paste -sd ' ' "$tmp/output")"
 
+rm -r "$tmp/out"
 "$CHAOS" explore --out "$tmp/out" --jobs 3 --first --faults kill "$tmp/x.yaml" >"$tmp/output" 2>&1 </dev/null &
 run=$!
 check "trials run" wait_until 120 has_trials || diag "$(cat "$tmp/output")"
@@ -56,7 +57,7 @@ wait $run
 is "it is stopped" 130 $?
 run=''
 check "the first trial has used the lab of the control run" grep -q 'servers are those of an earlier run' "$tmp/out/trials/1/chaos.log"
-check "and has started no server" test ! -e "$tmp/out/trials/1/nodes/db"
+check "and has started no server" test -e "$tmp/out/trials/0/nodes/db" -a ! -e "$tmp/out/trials/1/nodes/db"
 before=$(trials)
 explore --faults kill
 is "the search resumes and finds that a crash loses writes" 1 $? || diag "$(cat "$tmp/output")"
@@ -65,7 +66,7 @@ like "the result is the user's file with one fault" 'faults: +- \{name: kill, at
 	"$(paste -sd ' ' "$tmp/out/minimal.yaml")"
 is "the failure was reproduced" true "$(jq -s 'map(select(.trial.faults[0].for_ns == 100000000).seen.verdict) |
 	length >= 5 and (map(select(. == "breaks")) | length >= 3)' "$tmp/out/trials.jsonl")"
-is "on fresh servers" false "$(jq -s 'map(select(.origin == "follow-up").reused) | any' "$tmp/out/trials.jsonl")"
+is "on fresh servers" "[false]" "$(jq -cs 'map(select(.origin == "follow-up").reused) | unique' "$tmp/out/trials.jsonl")"
 check "there is a page with the map" grep -q '"kinds":' "$tmp/out/explore.html"
 
 "$CHAOS" run --out "$tmp/again" "$tmp/out/minimal.yaml" >"$tmp/output" 2>&1 </dev/null
@@ -86,6 +87,6 @@ like "with the file that shows it" "Reproduce it: chaos run .*/trials/0/experime
 # The control run attempts 150 writes, and a trial, which is longer, more.
 sed -i 's/expect: .*/expect: ["writes.attempted < 180"]/' "$tmp/x.yaml"
 rm -r "$tmp/out"
-explore --faults pause --for 1s
+explore --faults pause --trials 1
 like "a violation that needs only time is not blamed on a fault" "It needs no fault.*/trials/[1-9]" "$(paste -sd ' ' "$tmp/output")"
 finish

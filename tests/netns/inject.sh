@@ -54,14 +54,17 @@ idle()
 }
 
 # counts FILTER ARGUMENT...: succeeds if chaos does, and the jq filter is true of the counters. On a busy host the
-# senders may not run during a short fault, so longer ones follow.
+# senders may not run during a short fault, so longer ones follow. `check` captures the output, so that is reported on
+# a copy of standard output.
+exec {tap_out}>&1
 counts()
 {
 	local filter=$1 time out
 
 	shift
 	for time in 300ms 3s 15s; do
-		out=$("$CHAOS" inject "$@" --for "$time" --json) && jq -e "$filter" <<<"$out" && return
+		[ "$time" = 300ms ] || flaky "the counters were not as expected after a shorter fault: $*" >&"$tap_out"
+		out=$("$CHAOS" inject "$@" --for "$time" --json) && jq -en "input | $filter" <<<"$out" && return
 		echo "$out"
 	done
 	return 1
@@ -103,6 +106,7 @@ then
 	hits "a virtual address: the fault follows it" --from netns:a --to cidr:198.51.100.10
 	hits "with its port" --from netns:a --to cidr:198.51.100.10 --port 8080
 	hits "a published port" --from netns:a --to netns:b --port 8080
+	hits "a published port in the selector" --from netns:a --to 'netns:b#8080'
 	# A service behind a virtual address, with DNAT on the host between the two namespaces, as in Kubernetes.
 	sysctl -qw net.ipv4.ip_forward=1
 	for ns in a b; do

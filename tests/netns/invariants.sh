@@ -61,7 +61,7 @@ sql()
 	echo "sql: {host: db, user: postgres, query: '$1'}"
 }
 invariant plain "$(sql 'select count(*) - count(distinct id) from plain'), expect: 0"
-invariant keyed "$(sql 'select count(*) - count(distinct id) from keyed'), expect: 0"
+invariant keyed "$(sql 'select count(*) - count(distinct id) from keyed having count(*) > 0'), expect: 0"
 invariant rows "$(sql 'values (1), (2), (7)'), expect: '< 5'"
 invariant null-row "$(sql 'values (0), (null)'), expect: 0"
 invariant columns "$(sql 'select 0, 37'), expect: 0"
@@ -157,4 +157,20 @@ like "the finding has the wrong result" 'Invariant stuck was violated at the end
 is "the time until it was true is that of its third evaluation" true "$(jq -n --slurpfile e run/events.jsonl --slurpfile s run/summary.json '
 	($e | map(select(.probe == "restored"))[2].t_ns / 1e9) - $s[0].faults[0].cleared_at_s -
 	($s[0].invariants[] | select(.name == "restored").time_s) | fabs < 0.01')"
+
+# The harm appears only when the queue drains, after 25 evaluations, which is long after the clients have stopped.
+cat >late.yaml <<END
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+spec:
+  duration: 1s
+  lab: {nodes: {n1: {}}}
+  faults: [{at: 0s, to: n1, command: touch $tmp/queue}]
+  invariants:
+    - {name: drains, sh: true, command: 'echo >>$tmp/queue; test \$(wc -l <$tmp/queue) -gt 25', every: 250ms, within: 60s}
+    - {name: harmless, sh: true, command: 'test \$(wc -l <$tmp/queue) -le 25'}
+END
+"$CHAOS" run late.yaml --out late >out 2>&1
+is "an invariant of the end waits for one with \`within\`" "drains=pass harmless=fail" \
+	"$(jq -r '[.invariants[] | "\(.name)=\(.verdict)"] | join(" ")' late/summary.json)" || diag "$(cat out)"
 finish

@@ -544,6 +544,8 @@ static int command(int argc, char **argv)
 	json_decref(spec->from.backends);
 	json_decref(spec->to.backends);
 	json_decref(spec->isolate.backends);
+	json_decref(spec->to.ports);
+	json_decref(spec->isolate.ports);
 	free(a.text);
 	return status;
 }

@@ -258,7 +258,8 @@ static void probe_run(void *arg)
 		if (c->successes && p->successes >= c->successes)
 			p->state->verdict = 1;
 		p->state->settled = c->settles && has_settled(p, &s);
-		if (p->state->settled || p->state->verdict > 0 || (c->once && p->state->verdict))
+		if ((p->state->settled && !c->continues) || p->state->verdict > 0 ||
+		    (c->once && p->state->verdict))
 			break;
 		/*
 		 * If recording was slow, the next request is late, and that counts as scheduling

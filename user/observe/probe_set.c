@@ -85,6 +85,14 @@ static const struct probe_spec *spec_at(const struct experiment *e, size_t i)
 	return i - e->n_roles < e->n_probes ? &e->probes[i - e->n_roles] : NULL;
 }
 
+static bool has_within(const struct experiment *e)
+{
+	for (size_t i = 0; i < e->n_probes; i++)
+		if (e->probes[i].config.purpose == PURPOSE_WITHIN)
+			return true;
+	return false;
+}
+
 static void configure_request(const struct probe_set *ps, struct instance_probe *pr,
 			      struct probe_config *cfg)
 {
@@ -96,6 +104,7 @@ static void configure_request(const struct probe_set *ps, struct instance_probe 
 	cfg->lookup_arg = (void *)pr->instance;
 	if (ps->stopped_ns) {
 		cfg->settles = true;
+		cfg->continues = cfg->purpose != PURPOSE_WITHIN && has_within(ps->cfg->e);
 		cfg->every_ns = cfg->every_ns < SETTLE_EVERY_NS ? cfg->every_ns : SETTLE_EVERY_NS;
 		cfg->earliest_ns = ps->stopped_ns + ps->cfg->e->settle_ns;
 		cfg->quiet_ns = ps->cfg->e->has_settle ? 0 : SETTLE_QUIET_NS;
@@ -343,9 +352,13 @@ void probe_set__settle(struct probe_set *ps, int64_t stopped_ns)
 	probe_set__stop(ps, false);
 	ps->stopped_ns = stopped_ns;
 	probe_set__update(ps);
-	for (size_t i = 0; i < ps->n_probes; i++)
-		while (is_settling(ps, ps->probes[i], since_ns))
+	/* One that has settled may change again while another waits, so all must have at once. */
+	for (size_t i = 0; i < ps->n_probes;)
+		if (is_settling(ps, ps->probes[i++], since_ns)) {
 			poll(NULL, 0, RESPONSE_POLL_MS);
+			i = 0;
+		}
+	probe_set__stop(ps, false);
 }
 
 /* Sessions are treated specially because their program may be slow to start. */

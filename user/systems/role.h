@@ -60,6 +60,7 @@ struct probe_config {
 	 * @quiet_ns.
 	 */
 	bool settles;
+	bool continues; /* It goes on after that, because another invariant may show that the system has not settled. */
 	int64_t earliest_ns, due_ns, quiet_ns;
 };
 

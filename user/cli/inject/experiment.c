@@ -104,6 +104,7 @@ static int add_endpoint(json_t *endpoints, const char *name, const struct inject
 
 		if (r)
 			return r;
+		json_array_extend(json_object_get(s, "ports"), side->ports);
 		json_array_append_new(list, s);
 	}
 	json_array_extend(list, side->backends);
@@ -156,6 +157,12 @@ static struct inject_side *side_of(struct inject_spec *spec, const json_t *x)
 				       : &spec->isolate;
 }
 
+static void add_port(struct inject_side *side, const char *port)
+{
+	side->ports = side->ports ?: json_array();
+	json_array_append_new(side->ports, json_string(port));
+}
+
 bool inject_spec__add_backends(struct inject_spec *spec, const json_t *backends)
 {
 	static const char *const ports[] = {"ports", "dports"};
@@ -176,6 +183,9 @@ bool inject_spec__add_backends(struct inject_spec *spec, const json_t *backends)
 		if (addr)
 			json_array_append_new(side->backends, json_pack("{s:s,s:[s]}", "cidr", addr,
 									"ports", port));
+		/* A selector with a published port, as in container:web#8080, needs the inner one. */
+		if (!addr)
+			add_port(spec->to.n ? &spec->to : &spec->isolate, port);
 		for (size_t k = 0; k < ARRAY_SIZE(ports); k++)
 			json_array_append_new(json_object_get(spec->match, ports[k]),
 					      json_string(port));

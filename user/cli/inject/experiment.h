@@ -20,6 +20,7 @@ struct inject_side {
 	struct inject_selector v[INJECT_SIDE_MAX];
 	size_t n;
 	json_t *backends; /* DNAT backends, as selectors in file syntax; or NULL */
+	json_t *ports;	  /* of the backends, for the selectors that have ports; or NULL */
 };
 
 /* The parsed command line, without the options that control the run. */

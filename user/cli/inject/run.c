@@ -217,10 +217,14 @@ static int stop_runs_of_same_name(const struct experiment *e, const char *id)
 		json_auto_t *last = NULL;
 		struct error err = {0};
 
-		if (old->alive && old->owner.uid == geteuid() &&
-		    !strcmp(json__text(old->info, "name", ""), e->name) &&
-		    !strcmp(json__text(old->info, "file", ""), e->file) &&
-		    registry__stop(old, &last, &err))
+		if (!old->alive || old->owner.uid != geteuid() ||
+		    strcmp(json__text(old->info, "name", ""), e->name) != 0 ||
+		    strcmp(json__text(old->info, "file", ""), e->file) != 0)
+			continue;
+		if (*e->faults[0].match.sni && !cli_quiet)
+			fprintf(stderr,
+				"chaos: warning: connections that are open now have no fault any more, because --sni matches only their ClientHello; select them by --port to change a fault without a gap\n");
+		if (registry__stop(old, &last, &err))
 			status =
 				cli__error(EXIT_RUNTIME, "the earlier `%s` is still active too: %s",
 					   e->name, err.msg);

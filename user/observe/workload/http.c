@@ -260,8 +260,9 @@ static curl_socket_t on_open_socket(void *arg, curlsocktype purpose, struct curl
 	struct loop_client *lc = arg;
 
 	(void)purpose;
-	lc->needs_connection = lc->reuse_only;
-	if (lc->reuse_only)
+	/* libcurl would connect again to resend a request, which the server would see as a reconnect. */
+	lc->needs_connection = lc->reuse_only || lc->tries;
+	if (lc->needs_connection)
 		return CURL_SOCKET_BAD;
 	lc->fd = socket(a->family, a->socktype, a->protocol);
 	return lc->fd;
@@ -430,10 +431,8 @@ void http__add(struct http_loop *lp, struct loop_client *lc)
 		curl_easy_setopt(e, CURLOPT_HEADERFUNCTION, on_grpc_header);
 		curl_easy_setopt(e, CURLOPT_HEADERDATA, lc);
 	}
-	if (lp->repeats_preface) {
-		curl_easy_setopt(e, CURLOPT_OPENSOCKETFUNCTION, on_open_socket);
-		curl_easy_setopt(e, CURLOPT_OPENSOCKETDATA, lc);
-	}
+	curl_easy_setopt(e, CURLOPT_OPENSOCKETFUNCTION, on_open_socket);
+	curl_easy_setopt(e, CURLOPT_OPENSOCKETDATA, lc);
 	http__prepare(e, h->grpc ? NULL : h->method);
 	http__configure(e, &h->options);
 	if (h->ok)
