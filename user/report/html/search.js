@@ -35,7 +35,7 @@
 	document.title = S.name + ': ' + (found ? 'a fault breaks it' : 'nothing found');
 	[
 		el('section', { class: 'card head' }, el('div', { style: 'display:grid;gap:14px' },
-			el('div', { class: 'title' }, el('span', { class: 'badge ' + verdict }, R.icon(verdict), found ? 'FOUND' : 'NO_VALUE FOUND'), el('h1', {}, S.name)),
+			el('div', { class: 'title' }, el('span', { class: 'badge ' + verdict }, R.icon(verdict), found ? 'FOUND' : 'NOTHING FOUND'), el('h1', {}, S.name)),
 			el('ul', { class: 'findings' }, el('li', {}, `${R.plural(found, 'finding')} in ${R.plural(S.trials.length, 'trial')}.`),
 				S.classes.map((sentence) => el('li', {}, sentence))))),
 		...S.found.concat(S.unconfirmed).map(finding),

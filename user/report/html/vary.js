@@ -86,7 +86,7 @@
 	}
 
 	const any = (key) => S.points.some((p) => p[key]);
-	const [verdict, headline] = S.thresholds.some((t) => t.of === 'verdict') ? ['fail', 'THRESHOLD FOUND'] : any('failed') ? ['fail', 'BREAKS'] : any('passed') ? ['pass', 'NO_VALUE FOUND'] : ['unknown', 'UNKNOWN'];
+	const [verdict, headline] = S.thresholds.some((t) => t.of === 'verdict') ? ['fail', 'THRESHOLD FOUND'] : any('failed') ? ['fail', 'BREAKS'] : any('passed') ? ['pass', 'NOTHING FOUND'] : ['unknown', 'UNKNOWN'];
 	const byPosition = (a, b) => a.at[0] - b.at[0] || a.at[1] - b.at[1] || a.id - b.id;
 
 	document.title = `${S.name}: the verdict over ${S.variables.map((v) => v.name).join(' and ')}`;

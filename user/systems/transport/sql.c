@@ -29,7 +29,7 @@ static const struct dialect {
 			.variables = {"transaction_isolation", "synchronous_commit",
 				      "synchronous_standby_names", "fsync"},
 			.create = "INSERT INTO",
-			.ignore_conflict = " ON CONFLICT DO NO_VALUE",
+			.ignore_conflict = " ON CONFLICT DO NOTHING",
 			.replace = "ON CONFLICT (workload, k) DO UPDATE SET",
 			.incremented = "chaos_data.v + 1",
 			.returning = " RETURNING v",
