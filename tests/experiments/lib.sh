@@ -42,7 +42,8 @@ sanity_checks()
 	holds "the run completed" '.status == "complete"' .status
 	holds "no event was lost" '.recorder.lost_events == 0' .recorder
 	holds "the fault hit packets on its edges, and was cleared" \
-		'.faults | all(([.hits[]] | add) > 0 and .first_hit_at_s >= .armed_at_s and .cleared_at_s != null)' .faults
+		'.faults | length > 0 and
+		 all(([.hits[]] | add) > 0 and .armed_at_s != null and .first_hit_at_s >= .armed_at_s and .cleared_at_s != null)' .faults
 	check "the report is a self-contained file" sh -c \
 		"grep -qi '<html' '$run/report.html' && ! grep -qE '(src|href)=.?(https?:)?//' '$run/report.html'"
 	check "there is junit.xml" grep -q '<testsuite' "$run/junit.xml"

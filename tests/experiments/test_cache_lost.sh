@@ -23,6 +23,6 @@ check "many times more without it" test "$plain" -ge $((3 * guarded))
 holds "a cache stampede" '.herd.kind == "cache stampede"' .herd
 holds "at the origin; connections to memcached do not count as fetches" \
 	'.herd.evidence[0].words | test("^web had [0-9]+ connections to origin:8081 open at once")' .herd.evidence
-holds "nothing failed: only the origin is affected" '.writes.failed == null or .writes.failed == 0' .writes
+holds "nothing failed: only the origin is affected" '.requests | .sent > 0 and .failed == 0' .requests
 
 finish

@@ -19,6 +19,7 @@ holds "the others are Primary 4-17 s after the partition starts" \
 	"$r.claims | map(select(.node != \"n1\"))[0].from_s - 8 | . > 4 and . < 17" "$r.claims"
 holds "no certain overlap of two Primary components" "$r.must_overlap_s == 0" "$r.must_overlap_s"
 holds "no acknowledged write is lost" '.writes.lost == 0 and .writes.acked > 200' .writes
+check "n1 acknowledges writes before the partition" jq -se 'any(.type == "op" and .op == "add" and .outcome == "ok" and .node == "n1" and .t_ns < 8e9)' "$run/events.jsonl"
 is "the minority acknowledges nothing" 0 "$(jq -s '
 	map(select(.type == "op" and .op == "add" and .outcome == "ok" and .node == "n1" and
 		   .invoke_ns > 8.2e9 and .t_ns < 23e9)) | length' "$run/events.jsonl")"

@@ -28,6 +28,6 @@ holds "all by the old primary, after the partition started" \
 holds "it stopped acknowledging writes before the new primary took over" \
 	".writes.lost_window_s[1] as \$last | $r | [.claims[] | select(.node != \"n1\")] | .[0].from_s > \$last - 1" .writes
 holds "all replicas converge" '.writes.diverged == false' .writes
-check "the report mentions the lost writes" grep -q 'acknowledged writes' "$run/report.html"
+check "the report mentions the lost writes" grep -qE '[0-9] acknowledged writes \([0-9.]+ %\) were lost' "$run/report.html"
 
 finish

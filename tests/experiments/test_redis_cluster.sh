@@ -22,6 +22,6 @@ holds "the replica serves the slot 4-11 s after the long partition starts" \
 	"$r.claims | map(select(.node == \"n4\"))[0].from_s - 15 | . > 4 and . < 11" "$r.claims"
 holds "the old master stops serving it within 9 s of the partition" \
 	"$r.claims | map(select(.node == \"n1\"))[-1].to_s - 15 | . > 3 and . < 9" "$r.claims"
-holds "master and replicas converge" '.writes.diverged != true' .writes
+holds "master and replicas converge" '.writes.diverged == false' .writes
 
 finish

@@ -16,6 +16,7 @@ is "its expectations fail" 1 "$status"
 sanity_checks
 holds "acknowledged writes are lost" '.writes.lost > 100' .writes
 holds "the last lost write is 9-13 s after the partition starts" '.writes.lost_window_s[1] - 10 | . >= 9 and . <= 13' .writes.lost_window_s
+check "n1 acknowledges writes before the partition" jq -se 'any(.type == "op" and .op == "add" and .outcome == "ok" and .node == "n1" and .t_ns < 10e9)' "$run/events.jsonl"
 is "after that the old master acknowledges nothing during the partition" 0 "$(jq -s '
 	map(select(.type == "op" and .op == "add" and .outcome == "ok" and .node == "n1" and
 		   .invoke_ns > 23e9 and .t_ns < 30e9)) | length' "$run/events.jsonl")"

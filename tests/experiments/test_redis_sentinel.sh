@@ -27,7 +27,7 @@ holds "they are lost from the start of the partition until the demotion" \
 holds "all replicas converge" '.writes.diverged == false' .writes
 check "the recorded experiment has its seed" \
 	grep -q "seed: $(jq .seed "$run/summary.json")" "$run/experiment.yaml"
-cp "$run/summary.json" "$run.summary"
+mv "$run/summary.json" "$run.summary"
 "$CHAOS" report "$run" >/dev/null 2>&1
 check "rendered again from the events alone, the summary is the same" cmp "$run.summary" "$run/summary.json"
 

@@ -31,8 +31,9 @@ reproduces()
 	"$CHAOS" run --out "$tmp/again" "$tmp/bug/minimal.yaml" >"$tmp/output" 2>&1 </dev/null
 	jq -e '.verdict == "fail"' "$tmp/again/summary.json"
 }
-check "minimal.yaml reproduces it" wait_until 60 reproduces || diag "$(cat "$tmp/output")"
+reproduces >/dev/null || { flaky "minimal.yaml did not fail in its first run"; wait_until 60 reproduces; }
+is "minimal.yaml reproduces it" 0 $? || diag "$(cat "$tmp/output")"
 wait
 is "nothing is found in the correct store" 0 "$(cat "$tmp/correct.status")" || diag "$(cat "$tmp/correct.output")"
-is "followers that refuse reads and writes cause no errors" true "$(jq '.requests.error_rate < 0.3' "$tmp/correct/trials/0/summary.json")"
+is "followers that refuse reads and writes cause no errors" true "$(jq '(.requests.error_rate | numbers) < 0.3' "$tmp/correct/trials/0/summary.json")"
 finish

@@ -20,8 +20,12 @@ uid=$(k -n netchaos get pod "$agent" -o jsonpath='{.metadata.uid}')
 main=$(procs_of "$uid" | while read -r p; do
 	grep -qs '^Uid:.65529' "/proc/$p/status" && echo "$p"
 done | head -n 1)
-# Send a datagram every 50 ms, and log those that arrive at a.
-nsenter -t "${pid[b]}" -n ping -n -i 0.05 "${ip[a]}" >"$work/ping" 2>&1 &
+# Send a ping every 50 ms, and count those that arrive at a. The replies would prove nothing, because n2 drops them.
+arrived()
+{
+	nsenter -t "${pid[a]}" -n nstat -asz IcmpInEchos | awk '$1 == "IcmpInEchos" { print $2 }'
+}
+nsenter -t "${pid[b]}" -n ping -n -i 0.05 "${ip[a]}" >/dev/null 2>&1 &
 ping=$!
 check "the agent of n1 is killed" kill -KILL "$main"
 check "the kubelet restarts it" wait_until 60 eval '[ "$(restarts)" -gt "$before" ]'
@@ -36,9 +40,9 @@ k -n netchaos delete pod "$agent" --wait=false >/dev/null
 check "its pod is replaced" wait_until 60 eval '[ "$(agent_on n1)" != "$agent" ]'
 check "both agents are ready" wait_until 60 agents_ready
 check "the run has a third segment" wait_until 20 segments 3
-kill $ping
+check "b is still sending" kill $ping
 wait $ping
-is "no packet got through meanwhile" 0 "$(grep -c 'bytes from' "$work/ping")"
+is "no packet got through meanwhile" 0 "$(arrived)"
 check "the partition heals" wait_until 100 path_is_open a b
 end=$(date +%s%N)
 late=$(((end - $(start_ns experiment/killed)) / 1000000 - 91000))

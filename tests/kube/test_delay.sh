@@ -15,7 +15,7 @@ t=$(rtt a b)
 check "the delay applies once, not on both nodes (RTT $before ms before, $t ms now)" test "${t:-999}" -lt 400
 t=$(rtt a c)
 check "a to c is unaffected ($t ms)" test "${t:-999}" -lt 200
-check "the delay ends" wait_until 30 eval '! slow a b 200'
+check "the delay ends" wait_until 30 eval '[ "$(rtt a b 1)" -lt 200 ]'
 check "the run finishes" wait_phase experiment/targeted Finished
 {
 	experiment all 20s

@@ -31,7 +31,9 @@ children()
 check "no child process is left" wait_until 20 eval '[ -z "$(children)" ]'
 no_records()
 {
-	[ "$(kn get results -l netchaos.dev/run -o name | wc -l)" = 0 ]
+	local names
+
+	names=$(kn get results -l netchaos.dev/run -o name) && [ -z "$names" ]
 }
 check "no Result is left" wait_until 20 no_records
 finish

@@ -26,7 +26,9 @@ explore()
 }
 nothing_left()
 {
-	! kn get jobs,pods,configmaps -o name | grep -qv kube-root-ca
+	local names
+
+	names=$(kn get jobs,pods,configmaps -o name) && ! printf %s "$names" | grep -qv kube-root-ca
 }
 pods_made()
 {

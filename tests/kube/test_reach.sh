@@ -66,7 +66,7 @@ refused()
 	experiment file 8s
 	echo "  endpoints: {a: {pods: {name: a}}}"
 	echo "  observe: {probes: [{name: p, endpoints: [a], http: 'file:///var/run/secrets/kubernetes.io/serviceaccount/token'}]}"
-} | refused file 'http'
+} | refused file 'is not a valid URL'
 token=/var/run/secrets/kubernetes.io/serviceaccount/token
 {
 	experiment token 8s

@@ -36,6 +36,6 @@ kn delete networkchaos first --wait=false >/dev/null
 check "deleting the first reduces the delay below 450 ms" wait_until 20 eval '! slow a b 450'
 check "the second is still active" slow a b 300
 kn delete networkchaos second --wait=false >/dev/null
-check "deleting the second removes the delay" wait_until 20 eval '! slow a b 150'
-check "no finalizer keeps them" wait_until 20 eval '[ -z "$(kn get networkchaos -o name)" ]'
+check "deleting the second removes the delay" wait_until 20 eval '[ "$(rtt a b 1)" -lt 150 ]'
+check "no finalizer keeps them" wait_until 20 eval 'names=$(kn get networkchaos -o name) && [ -z "$names" ]'
 finish

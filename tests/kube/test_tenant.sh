@@ -88,7 +88,7 @@ if k get validatingadmissionpolicy netchaos-namespaces >/dev/null 2>&1; then
 	k -n "$ns" create role chaos --verb=create --resource=experiments.netchaos.dev >/dev/null
 	k -n "$ns" create rolebinding chaos --role=chaos --serviceaccount="$theirs:user" >/dev/null
 	check "with permissions there, the API server accepts the object" wait_until 10 eval 'user apply -f "$work/rights.yaml" >/dev/null 2>&1'
-	check "the agents start its run" wait_until 30 eval '[ "$(tenant_status experiment/rights .startAt)" != null ]'
+	check "the agents start its run" wait_until 30 eval '[[ $(tenant_status experiment/rights .startAt) == 2* ]]'
 	user delete experiment rights >/dev/null
 	k -n "$ns" delete rolebinding chaos >/dev/null
 	k annotate namespace "$ns" netchaos.dev/allow-from- >/dev/null
@@ -99,7 +99,7 @@ for what in networkchaos/cut experiment/read experiment/net; do
 	check "$what is refused" wait_until 30 tenant_status_is "$what" .phase Refused
 done
 check "the messages name the annotations that would allow them" eval '[[ $(tenant_status networkchaos/cut .message) == *allow-from* && $(tenant_status experiment/net .message) == *allow-networks* ]]'
-is "the message leaks no label of these pods" '' "$(tenant_status experiment/read .message | grep -o 'is a, b')"
+is "the message leaks no label of these pods" '' "$(tenant_status experiment/read .message | grep -oE 'is (a, b|b, a)')"
 is "no traffic was blocked" 20 "$(count_received a b)"
 
 # ---- the user's pod creates a child cgroup named after another pod
@@ -112,6 +112,7 @@ for at in /sys/fs/cgroup/*/ck-*/kubepods/*/pod"$thief"/* /sys/fs/cgroup/ck-*/kub
 	mkdir -p "$at/kubepods/pod$victim/$(printf '%064d' 5)" 2>/dev/null
 	echo "$thief_pid" >"$at/kubepods/pod$victim/$(printf '%064d' 5)/cgroup.procs" 2>/dev/null
 done
+check "the user's process is in that cgroup" grep -q "/pod$victim/" "/proc/$thief_pid/cgroup"
 pid[thief]=$thief_pid ip[thief]=$(k -n "$theirs" get pod thief -o jsonpath='{.status.podIP}')
 between real 60s "at: 0s, for: 50s, partition: {halves: [a, b]}" | kn apply -f - >/dev/null
 check "a fault on the victim pod takes effect" wait_until 30 path_is_blocked a b

@@ -105,17 +105,18 @@ finish()
 # leaves the CPU to whatever we wait for. It is a twentieth of the time so far, between 20 and 200 ms.
 wait_until()
 {
-	local start=${EPOCHREALTIME/./} limit=$(($1 * 1000000)) took pause
+	# The command sees these variables, so they must not hide those of the caller.
+	local tap_start=${EPOCHREALTIME/./} tap_limit=$(($1 * 1000000)) tap_took tap_pause
 
 	shift
 	until "$@" >/dev/null 2>&1; do
-		took=$((${EPOCHREALTIME/./} - start))
-		[ "$took" -lt "$limit" ] || return 1
-		pause=$((took / 20000))
-		[ "$pause" -ge 20 ] || pause=20
-		[ "$pause" -le 200 ] || pause=200
-		printf -v pause '0.%03d' "$pause"
-		sleep "$pause"
+		tap_took=$((${EPOCHREALTIME/./} - tap_start))
+		[ "$tap_took" -lt "$tap_limit" ] || return 1
+		tap_pause=$((tap_took / 20000))
+		[ "$tap_pause" -ge 20 ] || tap_pause=20
+		[ "$tap_pause" -le 200 ] || tap_pause=200
+		printf -v tap_pause '0.%03d' "$tap_pause"
+		sleep "$tap_pause"
 	done
 }
 
@@ -139,6 +140,24 @@ wait_gone()
 		wait_until "$limit" gone "$pid" || return 1
 	done
 }
+
+# With -e, jq 1.6 succeeds if it has no result at all, as for the empty output of a command that has failed. Later versions fail.
+if command -v jq >/dev/null; then
+	jq()
+	{
+		local argument out status
+
+		for argument; do
+			[[ $argument =~ ^-[a-zA-Z]*e[a-zA-Z]*$ ]] || continue
+			out=$(command jq "$@" && echo ".0" || echo ".$?")
+			status=${out##*.} out=${out%.*}
+			printf %s "$out"
+			[[ -n $out || $status != 0 ]] || status=4
+			return "$status"
+		done
+		command jq "$@"
+	}
+fi
 
 # flaky WHY: a step is about to be repeated, once, because the host was too slow for it. tests/run counts the script as flaky.
 flaky()

@@ -43,5 +43,5 @@ is "requests, failures and dropped iterations are those of k6" \
 	"$(jq -r '.metrics | (.dropped_iterations.count // 0) as $d | "\(.http_reqs.count + $d) \(.http_req_failed.passes + $d) \($d)"' k6.json)" \
 	"$(jq -r '.requests | "\(.due) \(.failed) \(.not_sent)"' run/summary.json)"
 is "the failures are in the fault" pass "$(jq -r '.expectations[0].verdict' run/summary.json)"
-is "the time after k6 has exited is no outage" true "$(jq '.availability.outage_s < 10' run/summary.json)"
+is "the time after k6 has exited is no outage" true "$(jq '(.availability.outage_s | numbers) < 10' run/summary.json)"
 finish

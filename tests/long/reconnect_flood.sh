@@ -34,7 +34,7 @@ policy()
 # check_greater NAME A B: checks that the number A is greater than B.
 check_greater()
 {
-	check "$1 ($2 > $3)" jq -en "$2 > $3"
+	check "$1 ($2 > $3)" jq -en "($2 | numbers) > ($3 | numbers)"
 }
 
 policy fixed

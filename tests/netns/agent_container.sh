@@ -41,15 +41,19 @@ is_stopped()
 {
 	grep -q '^State:.*[tT] (' "/proc/$1/status"
 }
+is_running()
+{
+	grep -q '^State:.*[RS] (' "/proc/$1/status"
+}
 for part in container:proxy process:tail; do
 	name=by-${part%:*}
 	api POST "$experiments" "$(jq -n --arg name "$name" --arg key "${part%:*}" --arg value "${part#*:}" '{metadata: {name: $name, namespace: "shop"},
 		spec: {duration: "600s", endpoints: {part: {pods: {name: "p1", ($key): $value}}}, faults: [{at: "0s", for: "500s", to: "part", pause: true}]}}')"
 	check "$part is paused" wait_until 60 is_stopped "${pid[proxy]}"
 	check "it is the only selected process" wait_until 60 run_log_has "$name" ": 1 process"
-	check "the other container keeps running" eval '! is_stopped ${pid[app]}'
+	check "the other container keeps running" is_running "${pid[app]}"
 	api DELETE "$experiments/$name"
-	check "it resumes when the experiment is deleted" wait_until 60 eval '! is_stopped ${pid[proxy]}'
+	check "it resumes when the experiment is deleted" wait_until 60 is_running "${pid[proxy]}"
 done
 
 # ---- privileges; unit/lib/os/test_sandbox.c has what the sandbox denies

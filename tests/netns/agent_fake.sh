@@ -388,6 +388,7 @@ curl -s "$url/api/v1/namespaces/shop/events" >>"$tmp/written"
 jq -r '.items[]? | .binaryData // {} | .[]' "$tmp/written" 2>/dev/null | while read -r part; do
 	base64 -d <<<"$part" | gunzip
 done >>"$tmp/written.parts" 2>/dev/null
+check "the compressed output of this run is searched too" grep -qaE '"name": ?"login"' "$tmp/written.parts"
 is "the password appears in no output" '' \
 	"$(grep -rlaF -e "$password" -e "$(printf %s "$password" | base64 -w0)" "$tmp/runs" "$tmp/agent.log" "$tmp"/written* /proc/[0-9]*/cmdline 2>/dev/null)"
 kill $web

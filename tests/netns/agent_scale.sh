@@ -50,8 +50,14 @@ diag "the last of 30 pods was cut off $late s after the start, the first one got
 # The hooks switch exactly at the start time (tests/kube/test_start_time.sh), but a stalled agent learns of it late.
 check "the fault is active from the start time" awk -v t="$late" 'BEGIN { exit !(t < 3) }'
 check "for the requested duration" awk -v t="$open" 'BEGIN { exit !(t >= 9.9) }'
+# all_healed START: a pod that never gets a reply would pass both checks above.
+all_healed()
+{
+	awk -v s="$1" -F '[][]' '/bytes from/ && $2 - s > 5 && !seen[FILENAME]++ { n++ } END { exit n != ARGC - 1 }' "$tmp"/ping-*
+}
+check "every pod gets replies again" wait_until 60 all_healed "$start"
 diag "$after requests changed the object"
 # Per node: ready, injected, counters at most once a second, done. For the run: selected, start time, and each phase.
-check "the number of requests is bounded" test "$after" -le $((nodes * 20 + 20))
+check "the number of requests is bounded" test "$after" -gt 0 -a "$after" -le $((nodes * 20 + 20))
 [ "$tap_bad" -eq 0 ] || diag "$(tail -n 12 "$tmp"/agent-*.log)"
 finish

@@ -67,6 +67,7 @@ for what in "cut dropped" "slow delayed" "spoil duplicated"; do
 	check "something was $word by $name" test "$n" -gt 0
 	is "each packet that $name $word has a comment" "$n" "$(commented flag "^fault $name: (.*, )?$word")"
 done
+check "something was corrupted by spoil" test "$(hits flag spoil corrupted)" -gt 0
 is "so do corrupted packets and their duplicates" "$(hits flag spoil corrupted)" "$(commented flag 'fault spoil: .*corrupted$')"
 check "the comment has the delay" test "$(commented flag 'delayed by (29|30)\.[0-9]{3} ms$')" -gt 0
 check "packets that no fault touched are there without a comment" test "$(commented flag '^$')" -gt 50

@@ -130,6 +130,7 @@ programs()
 }
 wait_until 60 attached n1 web/p2
 programs_before=$(programs)
+check "n1 has programs open" test "$programs_before" -gt 0
 for n in {1..12}; do
 	put n1 "$(entry 2 n1 web | sed "s|web/p2|web/x$n|")" "$db"
 	wait_until 60 attached n1 "web/x$n" || fail "web/x$n"

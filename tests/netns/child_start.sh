@@ -210,7 +210,8 @@ kill -TERM $child
 wait $child
 is "and exits cleanly" 130 $?
 "$CHAOS" report "$tmp/old" >/dev/null 2>"$tmp/old.err"
-is "its record can be read" "" "$(cat "$tmp/old.err")"
+# The exit status is that of the verdict.
+like "its record can be read" '^[01]$' "$?$(cat "$tmp/old.err")"
 
 experiment $a 300s '{name: cut, at: 10s, for: 280s, partition: {isolate: [it]}}'
 child $a in $(($(now_ns) - 60000000000))

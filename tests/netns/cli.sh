@@ -77,7 +77,7 @@ start_inject partition --from netns:"$a" --to netns:"$b" --for 300s
 check "a partition blocks IPv4" wait_until 60 is_blocked
 check "and IPv6" is_blocked 2001:db8::2
 check "status shows it" wait_until 60 status_shows ACTIVE
-check "status --json is JSON" jq -e 'any(.[]; .status.faults[0].active)' <("$CHAOS" status --json)
+check "status --json is JSON" jq -en 'input | any(.[]; .status.faults[0].active)' <("$CHAOS" status --json)
 check "stop ends it" "$CHAOS" stop "$(basename "$(states)")"
 wait $inject
 is "a stopped inject with --for exits as interrupted" 130 $?
@@ -91,7 +91,7 @@ for run in b:3 c:1 a:2; do
 done
 is "status sorts runs by start time" "c a b" "$("$CHAOS" status | awk '{ printf "%s%s", sep, $1; sep = " " }')"
 check "clear removes their state" "$CHAOS" clear
-is "no state directory is left" "" "$(states)"
+is "no state directory is left" "" "$(ls -d /run/chaos/{a,b,c} 2>/dev/null)"
 
 start_inject partition --isolate netns:"$a" --out "$tmp/endless"
 check "--isolate partitions" wait_until 60 is_blocked
@@ -109,7 +109,7 @@ like "the hits are reported" "[0-9]+ matched, [0-9]+ dropped" "$(cat "$tmp/out")
 
 out=$("$CHAOS" inject loss 100% --from netns:"$a" --to netns:"$b" --for 300ms --allow-idle --json)
 is "loss for 300 ms ends by itself with 0" 0 $?
-check "--json is JSON" jq -e '.[0].name == "loss"' <<<"$out"
+check "--json is JSON" jq -en 'input | .[0].name == "loss"' <<<"$out"
 check "and the network is back" ping_b
 
 start_inject partition --isolate netns:"$a"
@@ -181,7 +181,7 @@ usage_error "unknown command" 'unknown command `rnu`; did you mean `run`' rnu
 usage_error "unknown option" 'unknown option `--jsn`' --jsn status
 usage_error "unknown fault" 'unknown fault `partion`; did you mean `partition`' inject partion --from netns:"$a"
 usage_error "no target" "missing target" inject partition
-usage_error "unknown selector" 'netns' inject partition --from netnss:$a --to netns:"$b"
+usage_error "unknown selector" 'did you mean .netns:' inject partition --from netnss:$a --to netns:"$b"
 usage_error "no such namespace" "no.*namespace" inject partition --from netns:nosuch$$ --to netns:"$b"
 usage_error "probability above 100 %" "chaos: loss: .101%. is out of range" inject loss 101% --from netns:"$a" --to netns:"$b"
 usage_error "an error names its flag" "chaos: --jitter: .20. is not a valid duration" inject delay 100ms --jitter 20 --from netns:"$a"
@@ -265,7 +265,7 @@ check "and no end time for an open-ended run" grep -q 'when: until stopped' \
 	<("$CHAOS" check <(sed 's/duration: 4s/duration: until-stopped/; s/at: 500ms, for: 3s/at: 0s/' "$file"))
 like "check names the device" "eth0" "$("$CHAOS" check "$file")"
 like "check describes the fault" "cut: partition: splits a . b" "$("$CHAOS" check "$file")"
-check "check --json is JSON" jq -e '.[0].faults[0].edges | length == 2' <("$CHAOS" check --json "$file")
+check "check --json is JSON" jq -en 'input | .[0].faults[0].edges | length == 2' <("$CHAOS" check --json "$file")
 ip netns exec "$a" ping -q -n -i 0.05 -w 300 192.0.2.2 >/dev/null 2>&1 &
 pinger=$!
 out=$("$CHAOS" run "$file" --out "$tmp/run" 2>&1)
@@ -331,7 +331,7 @@ is "and no report path is printed" 0 "$(grep -c '^Report:' <<<"$out")"
 mount -o remount,ro chaos-small "$tmp/small"
 out=$("$CHAOS" report --json "$tmp/small/run" 2>"$tmp/err")
 is "report in a read-only directory: exit status 3" 3 $?
-check "it prints what it read" jq -e '.name == "short"' <<<"$out"
+check "it prints what it read" jq -en 'input | .name == "short"' <<<"$out"
 umount "$tmp/small"
 "$CHAOS" check "$file" >/dev/full 2>"$tmp/err"
 is "a write error on standard output is a failure" 3 $?
@@ -461,9 +461,9 @@ like "on a terminal as well" "starting.*: [0-9]+ of 11" \
 
 like "targets lists the namespace" "netns:$a" "$("$CHAOS" targets)"
 like "targets with a selector" "192.0.2.2" "$("$CHAOS" targets netns:"$b")"
-check "targets --json is JSON" jq -e ".namespaces | length > 1" <("$CHAOS" targets --json)
+check "targets --json is JSON" jq -en 'input | .namespaces | length > 1' <("$CHAOS" targets --json)
 check "doctor finds an attach mechanism" "$CHAOS" doctor
-check "doctor --json is JSON" jq -e '.features | length > 2' <("$CHAOS" doctor --json)
+check "doctor --json is JSON" jq -en 'input | .features | length > 2' <("$CHAOS" doctor --json)
 for verb in run inject check targets status stop clear report doctor; do
 	like "$verb -h" "Usage: chaos $verb" "$("$CHAOS" $verb -h)"
 done

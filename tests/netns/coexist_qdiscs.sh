@@ -132,8 +132,8 @@ if add tbf rate 4mbit burst 3000 latency 400ms; then
 	run loss loss 10% --from netns:a --to cidr:192.0.2.2/32 || fail "$how"
 	slow=$(rate)
 	end loss
-	check "$how: the rate is limited without the fault ($fast)" jq -ne "$fast < 3600000"
-	check "$how: and with the loss ($slow)" jq -ne "$slow < 3600000"
+	check "$how: the rate is limited without the fault ($fast)" jq -ne "$fast > 0 and $fast < 3600000"
+	check "$how: and with the loss ($slow)" jq -ne "$slow > 0 and $slow < 3600000"
 	remove
 fi
 

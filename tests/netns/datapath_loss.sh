@@ -114,5 +114,6 @@ for i in 1 2; do
 	"$NETIO" udp "$A" 10.77.0.1 "$B" 10.77.0.2 2000 >"$dp_dir/seed$i"
 	dp_stop
 done
+like "some packets are lost with that seed" '^2000 1[0-9]{3}$' "$(cat "$dp_dir/seed1")"
 is "the same seed loses the same number" "$(cat "$dp_dir/seed1")" "$(cat "$dp_dir/seed2")"
 finish

@@ -115,7 +115,7 @@ is "all of them were read" "$(field sent "$out")" "$(field read "$out")"
 
 is "the death of its process is detected and reported, and the device is removed" "exit_fd 0 1 flush ESRCH device gone" "$(tapqctl crash)"
 ctl_start stay
-wait_until 60 started
+check "the delay line ignores terminal signals" wait_until 60 started
 check "the TAP exists" ip -n "$A" link show tapq0
 is "it has no address" "" "$(ip -n "$A" -br addr show tapq0 | awk '{ print $3 }')"
 is "the delay line has three descriptors of its own" 6 "$(find "/proc/$line_pid/fd" -type l | wc -l)"
@@ -154,6 +154,8 @@ transfer()
 {
 	local server
 
+	# socat truncates the file only once it has accepted a connection.
+	rm -f "$dir/got"
 	ip netns exec "$B" timeout 120 socat -u "TCP$2-LISTEN:7000,reuseaddr" "OPEN:$dir/got,creat,trunc" &
 	server=$!
 	wait_until 60 listening || return

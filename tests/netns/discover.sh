@@ -90,7 +90,7 @@ in_ns "$b" socat "TCP4:$net.1:7001" EXEC:'sleep 1000'
 client=$!
 connected()
 {
-	process "$client" | jq -e '.peers | length == 1'
+	process "$client" | jq -en 'input | .peers | length == 1'
 }
 check "the client connects" wait_until 60 connected
 wait_until 60 eval 'ip netns exec "$a" ss -Hlun | grep :7002'
@@ -101,7 +101,7 @@ is "a client and its peer" "[[\"$net.1:7001\",false,1]]" \
 	"$(process "$client" | jq -c '[.peers[] | [.remote, .accepted, .connections]]')"
 accepted()
 {
-	json "tree:$server" | jq -e --arg peer "$net.2" '[.namespaces[].groups[].processes[].peers[]?] | any(.remote == $peer)'
+	json "tree:$server" | jq -en --arg peer "$net.2" 'input | [.namespaces[].groups[].processes[].peers[]?] | any(.remote == $peer)'
 }
 check "an accepted connection belongs to the server's child" wait_until 60 accepted
 is "a namespace's devices and addresses" "[\"$net.1/24\"]" \
@@ -132,7 +132,7 @@ like "bytes that are not UTF-8" 'no\\xffutf8' "$out"
 is "the JSON has the exact name" $'new\nline' \
 	"$(json "netns:$empty" | jq -r '.namespaces[].groups[].processes[].comm | select(contains("line"))')"
 json >"$tmp/all.json"
-check "the full listing is valid JSON" jq -e '.namespaces | length >= 4' "$tmp/all.json"
+check "the full listing is valid JSON" jq -en 'input | .namespaces | length >= 4' "$tmp/all.json"
 
 # --- other selectors ------------------------------------------------------------------------------
 
@@ -142,7 +142,7 @@ wait_until 60 test "/proc/$user/exe" -ef "$sleep"
 wait_until 60 grep -qz 1001.$$ "/proc/$user/cmdline"
 like "by user" "(^| )$user( |$)" "$(found user:nobody)"
 is "by arguments" "$user" "$(found "args:*sleep 1001.$$")"
-is "by executable" "${#odd[@]}" "$(for n in "${odd[@]}"; do found "exe:$tmp/$n"; done | wc -l)"
+is "by executable" "${#odd[@]}" "$(for n in "${odd[@]}"; do found "exe:$tmp/$n"; done | wc -w)"
 
 if [ -n "$v2" ] && mkdir "$group" "$group/in side" 2>/dev/null; then
 	echo "$user" >"$group/in side/cgroup.procs"
@@ -205,7 +205,7 @@ churn &
 churner=$!
 bad=0 runs=0
 while ! gone "$churner"; do
-	"$CHAOS" targets --json >"$tmp/churn.json" && jq -e . "$tmp/churn.json" >/dev/null || bad=$((bad + 1))
+	"$CHAOS" targets --json >"$tmp/churn.json" && jq -en input "$tmp/churn.json" >/dev/null || bad=$((bad + 1))
 	runs=$((runs + 1))
 done
 is "while processes start and exit ($runs times)" 0 $bad

@@ -52,7 +52,7 @@ is "its runtime and name" '["podman","one'$$'"]' \
 	"$(json "container:one$$" | jq -c '.namespaces[0].groups[0].container | [.runtime, .name]')"
 listens()
 {
-	json "container:one$$" | jq -e '.namespaces[0].groups[0].processes[0].listens == ["tcp:7001"]'
+	json "container:one$$" | jq -en 'input | .namespaces[0].groups[0].processes[0].listens == ["tcp:7001"]'
 }
 check "its port" wait_until 60 listens
 forked()

@@ -86,7 +86,7 @@ heal
 # A multicast DNS query has no single server whose response could be forged.
 ip -n "$A" route add 224.0.0.0/4 dev eth0
 inject dns timeout --name '*.local' --from "netns:$A"
-server=224.0.0.251 limit=1 lookup printer.local A -p 5353 >/dev/null
+is "a multicast query is sent" "timed out" "$(server=224.0.0.251 limit=1 lookup printer.local A -p 5353)"
 heal
 like "multicast DNS does not match" "no packet was hit" "$(cat "$tmp/fault")"
 

@@ -63,6 +63,7 @@ for what in "delay 100ms" "loss 1%" "rate 10mbit"; do
 	check "redirected: $what, through the NAT port" echoes "$A" 192.0.2.1 81
 	check "redirected: $what, through 127.0.0.1" echoes "$A" 127.0.0.1 81
 	heal
+	like "redirected: $what has matched these packets" "packets: [1-9][0-9]* matched" "$(cat "$tmp/fault")"
 done
 # Policy routing: 198.18.0.0/24 is local only for marked packets.
 a sysctl -qw net.ipv4.conf.all.rp_filter=0
@@ -83,6 +84,7 @@ if wait_until 60 echoes "$A" 198.18.0.5 15002; then
 	inject delay 100ms --to "pid:$!" || fail "routed by a mark: active"
 	check "routed by a mark: a delayed packet keeps its mark" echoes "$A" 198.18.0.5 15002
 	heal
+	like "routed by a mark: packets were delayed" "[1-9][0-9]* delayed" "$(cat "$tmp/fault")"
 else
 	skip "routed by a mark" "no such connection can be made here"
 fi

@@ -85,9 +85,9 @@ is "chaos inject then exits with 1" 1 "$status"
 
 start inject partition --isolate "netns:$A" --attach clsact
 ip -n "$A" link add extra type veth peer name extra-peer
-wait_until 60 eval "tc -n $A filter show dev extra egress | grep -q bpf"
+check "a new device gets a hook" wait_until 60 eval "tc -n $A filter show dev extra egress | grep -q bpf"
 ip -n "$A" link del extra
-wait_until 60 grep -q "is gone" "$tmp/fault"
+check "its removal is noticed" wait_until 60 grep -q "is gone" "$tmp/fault"
 is "a device that comes and goes is no impairment" '[]' "$(other_kinds)"
 tc -n "$A" qdisc del dev eth0 clsact
 check "a hook that is removed is an impairment" wait_until 60 is_impaired

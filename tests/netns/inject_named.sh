@@ -51,8 +51,9 @@ is "only that one" "0 1" "$(runs "$name") $(runs "$other")"
 
 sleep 600 &
 bg+=($!)
-for _ in 1 2; do
+for n in 1 2; do
 	"$CHAOS" inject pause --to "pid:${bg[-1]}" --for 60s --detach --name "$name" >/dev/null
+	is "pause $n starts" 0 $?
 done
 is "a pause replaces a pause" "1 t" "$(runs "$name") $(cut -d' ' -f3 "/proc/${bg[-1]}/stat")"
 "$CHAOS" stop "$name" >/dev/null

@@ -89,5 +89,6 @@ like "already running services cannot be explored in a cluster" "expected server
 
 explore escape '' --escape
 is "a result that would write outside its directory is refused" 2 "$status" || diag "$out"
+like "because of that file" 'cannot write .*/\.\./\.\./escaped' "$out"
 check "and wrote nothing" test ! -e "$tmp/escape/escaped"
 finish

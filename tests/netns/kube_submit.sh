@@ -42,6 +42,9 @@ spec:
 END
 python3 "$tap_root/tests/lib/make_events.py" redis "$tmp/events" --rate 10 >/dev/null
 events=$tmp/events/events.jsonl
+# Unlike that record, this one passes if it is complete.
+python3 "$tap_root/tests/lib/make_events.py" etcd "$tmp/passing" --rate 10 >/dev/null
+passing=$tmp/passing/events.jsonl
 
 # agents ARGUMENTS...: starts the fake agents in the background.
 agents()
@@ -114,9 +117,11 @@ done
 is "and the unchanged experiment file" "$(cat "$tmp/cut.yaml")" "$(cat "$tmp/one/experiment.yaml")"
 is "the record covers all nodes" "n1 n2" "$(jq -r '.cluster.nodes | map(.node) | join(" ")' "$tmp/one/summary.json")"
 is "nothing is missing in it" 0 "$(jq '.cluster.missing | length' "$tmp/one/summary.json")"
+rm "$tmp/one/report.html"
 # LeakSanitizer starts a process at exit, which the sandbox of `report` forbids.
 # shellcheck disable=SC2016
-check "it is rendered again from the record alone" bash -c 'ASAN_OPTIONS=detect_leaks=0 "$0" report "$1"; [ $? -le 1 ]' "$CHAOS" "$tmp/one"
+check "it is rendered again from the record alone" \
+	bash -c 'ASAN_OPTIONS=detect_leaks=0 "$0" report "$1"; [ $? -le 1 ] && [ -s "$1/report.html" ]' "$CHAOS" "$tmp/one"
 wait "$agent"
 is "the object is deleted at the end" '' "$(name_if_exists cut)"
 is "with its record" 0 "$(curl -s "$url/apis/netchaos.dev/v1alpha1/namespaces/shop/results" | jq '.items | length')"
@@ -141,7 +146,7 @@ fi
 
 # --- an incomplete record does not pass
 
-agents --broken n2
+events=$passing agents --broken n2
 run two --keep --json
 is "without a node's record the run does not pass" 1 "$status"
 is "--json prints the summary" n2 "$(sed -n '/^{/,$p' <<<"$out" | jq -r '.cluster.missing[].node')"
@@ -156,11 +161,11 @@ wait "$agent" 2>/dev/null
 old=$(curl -s "$url$experiments/cut" | jq -r .metadata.uid)
 (
 	until [ "$(curl -s "$url$experiments/cut" | jq -r '.metadata.uid // "none"')" != "$old" ]; do sleep 0.02; done
-	exec python3 "$tap_root/tests/tools/fake_agent.py" "$url" "$experiments" "$events"
+	exec python3 "$tap_root/tests/tools/fake_agent.py" "$url" "$experiments" "$passing"
 ) &
 agent=$!
 run four --replace
-is "--replace replaces it" 1 "$status"
+is "--replace replaces it, and the complete record passes" 0 "$status" || diag "$out"
 wait "$agent"
 
 # --- a Workflow
@@ -304,7 +309,7 @@ run faltering
 rules '[]'
 is "failed requests are retried" "n1 n2" "$(jq -r '.cluster.nodes | map(.node) | join(" ")' "$tmp/faltering/summary.json")"
 wait "$agent"
-agents
+events=$passing agents
 rules '["GET:-n2-=status:500"]'
 run without
 rules '[]'

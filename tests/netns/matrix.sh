@@ -53,6 +53,7 @@ far=$(rtt 192.0.2.3)
 for _ in {1..10}; do
 	near=$(rtt 192.0.2.2) own=$(rtt 127.0.0.1)
 	[ "${near:-0}" -ge 600 ] || [ "${own:-0}" -ge 100 ] || break
+	flaky "the pings took $near ms within the endpoint, and $own ms to itself"
 done
 check "within the endpoint: 100 ms each way ($near)" test "${near:-0}" -ge 200 -a "${near:-0}" -lt 600
 check "to the other endpoint: 300 ms each way ($far)" test "${far:-0}" -ge 600

@@ -75,7 +75,7 @@ for workload in name ip cidr; do
 done
 check "a command resolves a name that no URL has" wait_until 60 probed host
 wait_until 60 test -s "$tmp/mnt"
-is "an action that needs no name sees the mounts of chaos" "$(readlink "/proc/$fault/ns/mnt")" "$(cat "$tmp/mnt")"
+is "an action that needs no name sees the mounts of chaos" "$(readlink "/proc/$fault/ns/mnt" || echo "chaos has exited")" "$(cat "$tmp/mnt")"
 heal
 sed -i 's|address: 192.0.2.2|address: 192.0.2.0/24|' "$tmp/host.yaml"
 like "a network is not an address" 'address.ip.*no single address' \

@@ -174,7 +174,7 @@ for seed in {1..20}; do
 done
 is "mode one picks one" 1 "$(jq 'map(select(endswith("-app"))) | length' "$tmp/ones" | sort -u)"
 check "and not always the same: $(sort -u "$tmp/ones" | tr '\n' ' ')" test "$(sort -u "$tmp/ones" | wc -l)" -gt 1
-is "the same for the same seed" "$(mode one '')" "$(mode one '')"
+is "the same for the same seed" "$(head -n 3 "$tmp/ones")" "$(for seed in 1 2 3; do mode one ''; done)"
 apps()
 {
 	mode "$@" | jq 'map(select(endswith("-app"))) | length'

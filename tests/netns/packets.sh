@@ -53,6 +53,7 @@ PY
 for backend in auto tap; do
 	dp_start --queue-backend $backend -m "a=netns:$A" -f a,a,delay=2000 || fail "a delay on lo"
 	is "$backend: a delay on lo keeps datagrams of any length" 6 "$(in_ns "$A" large)"
+	like "$backend: they were delayed" '^fault1 a a ([6-9]|[0-9]{2,}) ' "$(dp effects)"
 	dp_stop
 done
 

@@ -84,7 +84,8 @@ wait_gone 60 $own && wait $own 2>/dev/null
 is "it is killed" 137 $?
 own=''
 # shellcheck disable=SC2016 # for the other shell
-is "the parent of chaos is not killed" alive "$(bash -c '"$0" inject kill --allow-host --to pid:$$ >/dev/null 2>&1; echo alive' "$CHAOS")"
+like "the parent of chaos is not killed" 'kill: 0 processes.* alive$' \
+	"$(bash -c '"$0" inject kill --allow-host --to pid:$$ 2>&1; echo alive' "$CHAOS" | paste -sd ' ')"
 
 cat >"$tmp/y.yaml" <<YAML
 apiVersion: netchaos.dev/v1alpha1

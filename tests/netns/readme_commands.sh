@@ -46,11 +46,14 @@ run_by()
 	esac
 }
 
+n=0
 while IFS= read -r line; do
+	n=$((n + 1))
 	by=$(run_by "$line")
 	check "$line: $by" test -n "$by" -a \( "$by" = here -o -e "$tap_root/$by" \)
 done < <(awk '/^```$/ { on = !on; next } /^```/ { on = 1; other = 1; next } on' "$readme" |
 	sed 's/^sudo //' | grep -E '^(make|ip|chaos|kubectl|chgrp) ' | sed 's/ \+#.*//' | sort -u)
+check "README.md has such commands ($n)" test $n -ge 10
 
 check "chaos check FILE" "$CHAOS" check "$tmp/e.yaml"
 "$CHAOS" run "$tmp/e.yaml" --out "$tmp/run" >"$tmp/out" 2>&1

@@ -53,6 +53,7 @@ is "clients start" 0 $?
 check "operations succeed" wait_until 60 more_ok_than 200
 rec_down
 is "clean shutdown" 0 $?
+check "reads return values" test "$(rec '[.[] | select(.type == "op" and .op == "read" and .outcome == "ok" and .value != null)] | length')" -gt 0
 # Each value is written once, so a read's value identifies the write that it observed.
 is "every value read was written" '[]' "$(jq -s -c '
 	map(select(.type == "op")) as $o |

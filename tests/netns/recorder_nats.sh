@@ -57,7 +57,7 @@ up()
 kill_and_restart nats 4222 up -R 0.1
 check "attempted = ok + fail + unknown; acknowledged writes are present" check_set_history
 check "failed writes are absent" fails_are_absent
-is "a stream of one replica" 1 "$(jsz 1 '.account_details[0].stream_detail[0].cluster.replicas // [] | length + 1')"
+is "a stream of one replica" 1 "$(jsz 1 '.account_details[0].stream_detail[0] | values | .cluster.replicas // [] | length + 1')"
 end_server "$server"
 kill_and_restart nats 4222 up -k queue
 check "the queue's history is consistent with the final reads" check_queue_history "$killed" "$single_server_redelivery_ns"
@@ -93,6 +93,11 @@ has_meta_leader()
 {
 	[ -n "$(jsz 1 '.meta_cluster.leader // ""')" ]
 }
+# served_after TIME: succeeds if each of the three servers has completed an operation that was sent after this run time.
+served_after()
+{
+	[ "$(rec "[.[] | select(.type == \"op\" and .outcome == \"ok\" and .invoke_ns > $1).node] | unique | length")" = 3 ]
+}
 # leader_killed RECCTL OPTION...: kills the leader while clients use all three servers.
 leader_killed()
 {
@@ -113,8 +118,10 @@ leader_killed()
 	check "operations succeed" wait_until 60 more_ok_than $((n + 200))
 	node "$leader"
 	check "the killed one is back" wait_until 60 healthy 1 2 3
+	now_ns
 	n=$(ops_ok)
-	check "operations succeed at all three" wait_until 60 more_ok_than $((n + 200))
+	check "operations succeed" wait_until 60 more_ok_than $((n + 200))
+	check "at all three" wait_until 60 served_after "$now"
 	check "final reads agree" rec_send final '^final 0$'
 	rec_down
 	is "clean shutdown" 0 $?

@@ -54,7 +54,7 @@ EOT
 run()
 {
 	: >"$tmp/got"
-	inject "${@:3}" --seed "$1" --from "netns:$A" --to "netns:$B"
+	inject "${@:3}" --seed "$1" --from "netns:$A" --to "netns:$B" || return
 	ip netns exec "$A" python3 "$tmp/send.py" "$2"
 	wait_until 60 grep -q end "$tmp/got"
 	heal
@@ -69,7 +69,8 @@ n=$(wc -l <<<"$first")
 diag "$((n - 1)) of 60 datagrams arrived"
 check "some datagrams are lost" test "$n" -gt 20 -a "$n" -lt 60
 is "the same ones are lost again, despite other traffic" "$first" "$(run 7 3 loss 30% --proto udp)"
-check "another seed loses different ones" test "$first" != "$(run 8 0 loss 30% --proto udp)"
+other=$(run 8 0 loss 30% --proto udp)
+check "another seed loses different ones" test "$first" != "$other" -a "$(tail -n 1 <<<"$other")" = end
 
 first=$(run 7 0 corrupt 30% --kind silent --proto tcp | grep -F '[')
 n=$(wc -l <<<"$first")
@@ -80,4 +81,5 @@ is "the same ones again, at the same offsets" "$first" "$(run 7 3 corrupt 30% --
 # A retransmission gets a new random decision, so no segment is dropped forever. The timeout doubles with each loss.
 ip -n "$A" route change 192.0.2.2/32 dev eth0 rto_min 5ms
 like "a connection gets through 40 % loss" '^end$' "$(run 7 0 loss 40% --proto tcp)"
+check "that fault has hit it" grep -q "first packet hit" "$tmp/fault"
 finish

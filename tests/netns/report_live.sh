@@ -109,7 +109,7 @@ is "every line is recorded or counted" 20004 "$(logs 'map((.omitted // 0) + (if 
 is "the flood is sampled" true "$(logs 'length < 5000')"
 is "a long line is truncated" 503 "$(logs 'map(.text | length) | max')"
 is "passwords are in no file of the run" "" "$(grep -rl hunter2 "$tmp/run")"
-is "markup is escaped" 0 "$(grep -c '<img' "$tmp/run/report.html")"
+is "markup is in the page, and is escaped" "1 0" "$(grep -c 'img src=x onerror' "$tmp/run/report.html") $(grep -c '<img' "$tmp/run/report.html")"
 data=$(sed -n 's|^<script id="data" type="application/json">\(.*\)</script>$|\1|p' "$tmp/run/report.html")
 flags() { jq "[.lanes.logs.lines[] | select(.[3] | test(\"$1\"))][0][2]" <<<"$data"; }
 is "a line that the baseline did not have is marked" 5 "$(flags 'leader lost')"

@@ -47,6 +47,7 @@ shape()
 shape redis 12 fail redis
 like "redis: the headline" 'class="lead">Split brain, in which both sides accepted writes.*: n1 and n2 both claimed redis for 22\.5' "$page"
 like "redis: lost writes can be navigated" 'id="lost-label">765 lost writes' "$page"
+like "redis: that navigation is not hidden" '<span class="lost" id="lost">' "$page"
 like "redis: lost writes are shown next to the lane" '765 of them lost' "$page"
 like "redis: the requests that were scheduled" '<dt>scheduled</dt><dd>[1-9]' "$page"
 like "redis: p95" '<td>p95</td><td class="n">[0-9]' "$page"
@@ -176,6 +177,7 @@ like "flood: the kind of herd is explained" 'class="kind">Clients re-established
 is "report prints the path of the page" "Report: $tmp/flood/report.html" "$(grep ^Report: "$tmp/flood.out")"
 flood hostile --server '<img src=x onerror=window.owned=1>'
 is "flood: a hostile server name stays text" "0 0" "$(grep -c '<img' <<<"$page") $(attr errors "$page")"
+like "flood: that name is shown" '&lt;img src=x onerror=window.owned=1&gt;' "$page"
 flood many --rate 1700
 size=$(stat -c %s "$tmp/many/report.html")
 check "a flood of $(wc -l <"$tmp/many/events.jsonl") events: a page below 400 kB ($size)" [ "$size" -lt 400000 ]

@@ -48,7 +48,7 @@ is "faults apply only to the nodes that have the role" "chase-n2 chase-n3 cut-n2
 check "the leader's packets were dropped" \
 	jq -e '.faults[] | select(.name == "cut-n2") | .hits.dropped > 0' "$tmp/run/summary.json"
 check "one of them moved with the role" jq -e '[.faults[] | select((.name | startswith("chase")) and .occurrences > 0)] |
-	.[0].cleared_at_s < 13.9 and .[1].armed_at_s > .[0].armed_at_s and .[1].cleared_at_s >= 13.9' "$tmp/run/summary.json"
+	(.[0].cleared_at_s // 14) < 13.9 and .[1].armed_at_s > .[0].armed_at_s and .[1].cleared_at_s >= 13.9' "$tmp/run/summary.json"
 check "the run's own experiment is valid" "$CHAOS" check "$tmp/run/experiment.yaml"
 
 # The probe's program does not respond for its first 2 s. It is started once, before the run.

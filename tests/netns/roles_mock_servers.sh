@@ -110,7 +110,7 @@ state lease '{"holder": "l2", "transitions": 4, "renew": false}'
 check "a lease that is not renewed expires" wait_until 60 role_is l2 none
 is "and so does the claim" "false false" "$(role l1 claim) $(role l2 claim)"
 state lease '{"holder": "", "transitions": 4}'
-check "a released lease has no holder" wait_until 60 role_is l1 none
+check "a released lease has no holder" wait_until 60 sees l1 none null 4
 
 rec_down
 is "clean shutdown" 0 $?

@@ -108,6 +108,7 @@ between()
 	for _ in {1..10}; do # the host may be busy
 		t=$(rtt "$a" "$to_c")
 		[ "${t:-0}" -ge 200 ] || break
+		flaky "$kind: a ping to the third took $t ms"
 	done
 	check "$kind: the third is not (${t:-?} ms)" test "${t:-999}" -lt 200
 	heal
@@ -190,7 +191,7 @@ spec:
   faults: [{partition: {isolate: one}, at: 0s}]
 END
 	))
-	check "host: the container is selected by its sockets" jq -e '.[0].endpoints[0].members[0].namespaces[0].whole | not' <<<"$t"
+	check "host: the container is selected by its sockets" jq -ne 'input[0].endpoints[0].members[0].namespaces[0].whole == false' <<<"$t"
 else
 	skip "host" "no container with the host's network: ${out##*$'\n'}"
 fi

@@ -134,7 +134,7 @@ spec:
   faults:
     - {partition: {isolate: alone}, at: 0s}
 EOF
-check "its whole namespace is selected" jq -e '.[0].endpoints[0].members[0] | .namespaces[0].whole and .containers[0].name == "alone'$$'"' \
+check "its whole namespace is selected" jq -ne 'input[0].endpoints[0].members[0] | .namespaces[0].whole and .containers[0].name == "alone'$$'"' \
 	<<<"$("$CHAOS" check --json "$tmp/x.yaml")"
 inject --isolate "container:alone$$" || fail "it starts" "$(cat "$tmp/out")"
 check "it is isolated" wait_until 60 is_blocked "$peer" 192.0.2.2 7001

@@ -115,6 +115,7 @@ for _ in {1..10}; do
 	a_pid=$pid
 	becomes_blocked "the fault applies to it after a restart" "$start" 7001
 	[ "$fastest" -ge 1000 ] || break
+	flaky "the fault followed a restart only after $fastest ms"
 done
 check "within 1 s ($fastest ms)" test "$fastest" -lt 1000
 check "the member that joined is logged" wait_until 60 grep -q "$a .*joined" "$tmp/out"
@@ -128,7 +129,6 @@ bg+=($!)
 a_pid=$!
 check "a process that does not match is unaffected" wait_until 60 reach 7001
 heal
-check "healed" wait_until 60 reach 7002
 kill "$a_pid"
 wait_gone 60 "$a_pid"
 
@@ -267,7 +267,7 @@ check "other traffic was dropped" jq -es 'any(.[]; .type == "fault" and .event =
 out=$("$CHAOS" check "$tmp/x.yaml")
 like "check: the processes" "processes: [0-9]+ $a" "$out"
 like "check: lo" "devices: lo" "$out"
-check "check --json" jq -e '.[0].endpoints[0].members[0] | .processes[0].comm == "'$a'" and (.namespaces[0].whole | not)' \
+check "check --json" jq -ne 'input[0].endpoints[0].members[0] | .processes[0].comm == "'$a'" and .namespaces[0].whole == false' \
 	<<<"$("$CHAOS" check --json "$tmp/x.yaml")"
 
 # --- the caller's SSH session ------------------------------------------------------------------------

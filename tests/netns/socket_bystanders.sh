@@ -47,10 +47,11 @@ datagrams()
 			>>"$dp_dir/udp-$1-$2"
 }
 
-# columns FILE N: prints the sums of the first N columns and the medians of the next two.
+# columns FILE N: prints the sums of the first N columns and the medians of the next two, or nothing unless each round has
+# given all of them.
 columns()
 {
-	awk -v n="$2" 'function median(c,    i, j, x, v) {
+	awk -v n="$2" -v rounds="$rounds" 'function median(c,    i, j, x, v) {
 			for (i = 1; i <= NR; i++) {
 				x = at[i, c]
 				for (j = i; j > 1 && v[j - 1] > x; j--) v[j] = v[j - 1]
@@ -59,7 +60,8 @@ columns()
 			return v[int((NR + 1) / 2)]
 		}
 		{ for (c = 1; c <= NF; c++) { at[NR, c] = $c; sum[c] += $c } }
-		END { for (c = 1; c <= n; c++) printf "%d ", sum[c]; printf "%d %d\n", median(n + 1), median(n + 2) }' "$1"
+		NF == n + 2 { complete++ }
+		END { if (complete != rounds) exit; for (c = 1; c <= n; c++) printf "%d ", sum[c]; printf "%d %d\n", median(n + 1), median(n + 2) }' "$1"
 }
 
 one_round()

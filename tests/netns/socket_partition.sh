@@ -92,7 +92,7 @@ dp_stop
 # A per-process delay through the delay line; other processes are not delayed.
 dp_start -m "x=sock:$A:$(pid x)" -m "y=sock:$A:$(pid y)" -m "far=sock:$B:$(pid far)" --fault x,y,delay=60000 --fault x,far,delay=60000 ||
 	fail "a delay"
-slow() { awk -v t="$1" 'BEGIN { exit !(t >= 60) }'; }
+slow() { awk -v t="$1" 'BEGIN { exit !(t ~ /^[0-9]/ && t >= 60) }'; }
 # quick ADDRESS PORT: succeeds if z connects without the delay, which on a busy host may take several attempts.
 quick() { awk -v t="$(peer_command z ms "$@")" 'BEGIN { exit !(t ~ /^[0-9]/ && t < 50) }'; }
 t=$(peer_command x ms 127.0.0.1 7002)

@@ -48,7 +48,7 @@ shows_fault()
 	chaos status --ssh m2 | grep ACTIVE
 }
 check "status shows the part of a machine" wait_until 60 shows_fault
-is "status has a document for each machine" '[1,0]' "$(chaos status --json --ssh m1 --ssh m3 | jq -c '[.m1, .m3 | length]')"
+is "status has a document for each machine" '[1,0]' "$(chaos status --json --ssh m1 --ssh m3 | jq -c '[.m1, .m3 | arrays | length]')"
 kill -TERM $pid
 wait $pid
 is "a signal is the normal end" 0 $?
@@ -176,7 +176,8 @@ sed -i 's/redis-server/etcd/' "$d/check.yaml"
 out=$(chaos check "$d/check.yaml")
 is "a selector that matches nothing there is a usage error" 2 $?
 like "with the machine and the position in the file" "^chaos: m1: $d/check.yaml:6:9: " "$out"
-like "targets lists what is there" 'redis-server' "$(chaos targets ssh:m1/comm:redis-server)"
+out=$(chaos targets ssh:m1/comm:redis-server)
+like "targets lists what is there" '^0 .*[0-9]+ +redis-server' "$? $(paste -sd ' ' <<<"$out")"
 like "doctor examines the kernel there" "$(uname -r)" "$(chaos doctor --ssh m3)"
 
 # ---- triggers, guards, steps ----
@@ -246,7 +247,7 @@ run steps <<-END
 	observe:
 	  probes: [{name: ping, endpoints: [b], command: redis-cli ping, step: healthy, successes: 8, every: 200ms, timeout: 20s}]
 END
-expect "a check on one machine starts the next step on all" steps '.faults[0].armed_at_s < 100 and .duration_s < 101' true
+expect "a check on one machine starts the next step on all" steps '(.faults[0].armed_at_s | . > 0 and . < 100) and .duration_s < 101' true
 check "the log of the server there is in the record" grep -q '"type":"log".*Accepted.*"host":"m2"' "$d/steps/events.jsonl"
 
 # The two servers do not replicate, so each lacks the writes of the other.

@@ -26,7 +26,7 @@ table()
 	need "... half of it each way" 'delay 350ms --from netns:app --to netns:db --direction both' 'slow set'
 	need "... with jitter" 'delay 750ms 20ms --to netns:db' 'slow set'
 	need "... normally distributed, as on the internet" 'delay 750ms 10ms 25% --distribution normal --to netns:db' 'slow set'
-	need "... slower and slower" 'delay 0ms..2s --ramp 20s --to netns:db' 'quick set; sleep 4; slow set'
+	need "... slower and slower" 'delay 0ms..2s --ramp 20s --to netns:db' 'fast set && sleep 4 && slow set'
 	need "one port is slow" 'delay 700ms --from netns:app --port 6379' 'slow set && fast get'
 	need "all ports but one are slow" "delay 700ms --from netns:app --port '!6379'" 'fast set && slow get'
 	need "an address is slow" 'delay 700ms --from netns:app --to 192.0.2.2' 'slow set && fast get'
@@ -63,7 +63,7 @@ table()
 	need "no ping" 'loss 100% --to netns:db --proto icmp' 'works set && ! pings app db'
 	need "packets with a DSCP mark are lost" 'loss 100% --to netns:db --dscp ef' '! pings app db -Q 0xb8 && pings app db'
 	need "large transfers hang" 'mtu 1000 --from netns:web' 'works get && fails big'
-	need "... unless the sender gets ICMP errors" 'mtu 1000 --icmp --from netns:web' 'works big'
+	need "... unless the sender gets ICMP errors" 'mtu 1000 --icmp --from netns:web' 'works big && in_ web ip route get 192.0.2.1 | grep "mtu 1000"'
 	need "connections hang after 64 kB" 'partition --from netns:web --after 64kb --to netns:app --direction to' 'works get && fails big'
 	need "some HTTP requests are slow" 'delay 700ms --http "GET /b*" --to netns:web' 'slow big && fast get'
 	need "some HTTP requests fail" 'reset --http "/big" --to netns:web' 'works get && fails big'
@@ -96,7 +96,7 @@ table()
 
 	# --- timing ---
 	need "periodically" 'partition --from netns:app --to netns:db --every 3s --for 1500ms' comes_and_goes
-	need "for a while" 'partition --from netns:app --to netns:db --for 4s' 'fails set; wait_until 60 works set'
+	need "for a while" 'partition --from netns:app --to netns:db --for 4s' 'fails set && wait_until 60 works set'
 	need "in a script" 'partition --from netns:app --to netns:db --detach' 'fails set'
 	need "a peer of the database, with a seed" 'loss 100% --seed 7 --from netns:web --to netns:db' 'fails set web && works set'
 }

@@ -76,14 +76,14 @@ start replica <<'END'
 END
 wait
 
-holds twice "each value counts as duplicated" '.verdict == "fail" and .writes.duplicated == .writes.acked'
+holds twice "each value counts as duplicated" '.verdict == "fail" and .writes.acked > 0 and .writes.duplicated == .writes.acked'
 holds outbox "late writes are not lost" '.verdict == "pass" and .writes.lost == 0'
 holds counts "nor are late increments" '.checks[0].verdict == "pass"'
-holds lost "writes that never arrive are" '.verdict == "fail" and .writes.lost == .writes.acked'
+holds lost "writes that never arrive are" '.verdict == "fail" and .writes.acked > 0 and .writes.lost == .writes.acked'
 check "lost: the run shows what it waits for" grep -q 'settling .*acknowledged writes are missing' "$tmp/lost/chaos.log"
 check "lost: and gives up after 3 s" jq -se 'map(select(.type == "final") | .t_ns) | (max - min) / 1e9 | . >= 3 and . < 25' \
 	"$tmp/lost/events.jsonl"
-holds batches "a store that showed its writes 7 s late gets that long again" '.writes.lost == 0'
+holds batches "a store that showed its writes 7 s late gets that long again" '.writes.acked > 0 and .writes.lost == 0'
 holds refills "old writes that are missing for 4 s are stale" '.reads.max_staleness_s > 4'
 holds slow "settle waits longer" '.verdict == "pass" and .writes.lost == 0'
 holds trickles "while writes still arrive, a loss is not proved" '.verdict == "unknown" and .bounds["writes.lost"] == "at most"'

@@ -222,10 +222,14 @@ for signal in SIGTERM SIGHUP; do
 	is $signal "first 24 resized 10 exit 0 restored left" "$(terminal $signal --every 20s)"
 done
 is "a crash" "first 24 resized 10 exit -6 restored left" "$(terminal SIGABRT)"
-"$CHAOS" watch >"$tmp/out" &
+"$CHAOS" watch --every 300ms >"$tmp/out" &
 watcher=$!
 bg+=("$watcher")
-check "no terminal: one table after another" wait_until 120 grep -q "tcp:7001" "$tmp/out"
+has_two_tables()
+{
+	[ "$(grep -cE "ape +$b/sink +tcp:7001" "$tmp/out")" -ge 2 ]
+}
+check "no terminal: one table after another" wait_until 120 has_two_tables
 is "without escape codes" "" "$(tr -d '\n[:print:]' <"$tmp/out")"
 kill "$watcher"
 wait "$watcher"

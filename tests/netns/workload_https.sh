@@ -181,7 +181,7 @@ is "the gRPC server gets the message and the metadata" "0a02633010ac021a02080120
 
 # The first line of each path is the readiness check, which has no headers.
 is "nginx sees the client certificate and the header from a file" "CN=client $(cat api-key)" "$(seen /mtls 4,6 | grep -v ' -$' | sort -u)"
-is "each request has a UUID of its own" "" "$(seen /mtls 5 | grep -vx -- - | sort | uniq -c |
+is "each request has a UUID of its own" "" "$(seen /mtls 5,6 | grep -v ' -$' | cut -d' ' -f1 | sort | uniq -c |
 	grep -vE '^ *1 [0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$')"
 is "a retry has the id of its operation" 2 "$(seen /busy/retried 5 | grep -vx -- - | sort | uniq -c | awk '{print $1}' | sort -n | tail -1)"
 is "the operations of a custom system have different ids" 1 "$(seen /described 5 | sort | uniq -c | awk '{print $1}' | sort -u)"

@@ -181,7 +181,7 @@ ends()
 # active: succeeds if a run responds and has an active fault.
 active()
 {
-	"$CHAOS" status --json | jq -e '[.[] | select(.alive) | .status.faults[]? | select(.active)] | length > 0'
+	"$CHAOS" status --json | jq -ne '[input[] | select(.alive) | .status.faults[]? | select(.active)] | length > 0'
 }
 
 # A short experiment with two Redis servers, for tests that interrupt it.

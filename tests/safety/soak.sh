@@ -70,6 +70,7 @@ for ((minute = 1; minute <= MINUTES; minute++)); do
 	measure >"$work/now.figures"
 	[ -s "$work/first.figures" ] || cp "$work/now.figures" "$work/first.figures"
 	diag "minute $minute: descriptors, programs, maps, KiB: $(cat "$work/now.figures")"
+	! freed || fail "minute $minute: its programs, maps and links are seen while it runs"
 	kill -KILL "$pid"
 	wait "$pid" 2>/dev/null
 	wait_until 1 can_ping a 192.0.2.2 || fail "minute $minute: traffic passes after SIGKILL"

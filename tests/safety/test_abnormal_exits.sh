@@ -61,6 +61,7 @@ for n in 1 2; do
 	check "lo $n: a delay is active" wait_until 10 grep -q armed "$work/out"
 	check "lo $n: packets return" can_ping a 192.0.2.1
 	check "lo $n: clear --crashed leaves it alone" "$CHAOS" clear --crashed
+	check "lo $n: it is still active" wait_until 10 active
 	check "lo $n: packets still return" can_ping a 192.0.2.1
 	kill -KILL "$pid"
 	ends "lo $n: SIGKILL ends it" 10

@@ -84,7 +84,7 @@ has()
 # second_run: succeeds if the second of two files is running and its fault is active.
 second_run()
 {
-	"$CHAOS" status --json | jq -e '.[0] | (.info.file | test("again/")) and any(.status.faults[]; .active)'
+	"$CHAOS" status --json | jq -ne 'input[0] | (.info.file | test("again/")) and any(.status.faults[]; .active)'
 }
 
 child_named()
@@ -233,8 +233,8 @@ is "doctor: what a run lacks" CAP_SYS_ADMIN \
 	"$(jq -r '.privileges.commands[] | select(.command == "run, inject") | .missing | join(" ")' "$work/doctor")"
 is "doctor: what works" '[]' \
 	"$(jq -c '.privileges.commands[] | select(.command | test("interface")) | .missing' "$work/doctor")"
-check "doctor as root lacks nothing that a command needs" \
-	sh -c "'$CHAOS' doctor --json | jq -e 'all(.privileges.commands[]; .missing == [])'"
+is "doctor as root lacks nothing that a command needs" '[[]]' \
+	"$("$CHAOS" doctor --json | jq -c '[.privileges.commands[].missing] | unique')"
 check "doctor: faults are possible with two" as $others $tool doctor
 
 # --- every retained capability is needed: without it, changes during a fault are not reconciled ---

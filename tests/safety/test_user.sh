@@ -118,10 +118,10 @@ spec:
           read: {command: /run/log-caps operation, ok: '^([0-9]+)$'}
     - name: session
       workload:
-        session: "sh -c '/run/log-caps session >&2; exec cat'"
+        session: "sh -c '/run/log-caps session >/dev/null; exec cat'"
         register:
           write: {send: 'OK\n', ok: OK}
-          read: {send: '1\n', ok: '^([0-9]+)$'}
+          read: {send: 'none\n', ok: '^([0-9]+)$', none: ^none}
   observe:
     roles:
       - {resource: a, system: role, endpoints: [a], every: 1s}
@@ -184,8 +184,8 @@ for task in glob.glob("/proc/[0-9]*/task/[0-9]*"):
 EOF
 as_user /usr/bin/python3 "$work/open.py" | sort -u >"$work/opened"
 is "the user cannot open its memory, nor that of the lab's init" seen "$(cat "$work/opened")"
-is "its environment and descriptors are inaccessible too" 0 \
-	"$(stat -c %u "/proc/$(pgrep -x chaos-lab)/environ" /proc/"$(pgrep -xo chaos-for-all)"/environ | sort -u)"
+is "its environment and descriptors are inaccessible too" "0 0" \
+	"$(stat -c %u "/proc/$(pgrep -x chaos-lab)/environ" /proc/"$(pgrep -xo chaos-for-all)"/environ | xargs)"
 kill -INT "$(pgrep -xo chaos-for-all)"
 ends "that run ends" 60
 
@@ -307,9 +307,9 @@ cp "$(type -P sleep)" "$strange"
 sleeper=$!
 wait_until 60 grep -q error /proc/$sleeper/comm
 "$CHAOS" targets >"$work/out"
+like "a process with such a name is listed" '::error::' "$(cat "$work/out")"
 "$CHAOS" inject partition --isolate $'comm:\n::error::x\033[2J' >>"$work/out" 2>&1
 "$CHAOS" $'x\n::error::x' >>"$work/out" 2>&1
-like "a process with such a name is listed" '::error::' "$(cat "$work/out")"
 is "no line is a command to a CI service" 0 "$(grep -cP '^\s*::[a-z]|\x1b' "$work/out")"
 kill $sleeper
 wait $sleeper 2>/dev/null

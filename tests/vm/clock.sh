@@ -69,7 +69,7 @@ up()
 # holds NAME JQ FILE: checks a jq expression on the file.
 holds()
 {
-	check "$1" jq -e "$2" "$3" || :
+	check "$1" jq -ne "input | $2" "$3" || :
 }
 
 sending=()
@@ -85,7 +85,7 @@ check "the partition starts" until_event '"fault":"cut","occurrence":0,"event":"
 sleep 1.5
 step -7200
 # `slow` is active for ten more seconds, which is enough even for an emulated VM to respond.
-check "chaos status: the delay is active" timeout 10 bash -c "until \"\$0\" status --json | jq -e '[.[].status.faults[]? |
+check "chaos status: the delay is active" timeout 10 bash -c "until \"\$0\" status --json | jq -ne '[input[].status.faults[]? |
 	select(.name == \"slow\" and .active)] | length > 0'; do sleep 0.1; done" "$CHAOS"
 wait "${sending[@]}"
 step 3600

@@ -173,8 +173,10 @@ reply_faults()
 	for ns in a b; do ip netns exec $ns sysctl -qw "net.ipv4.tcp_ecn=$ecn"; done
 	"$METER" tcp --send-netns a --recv-netns b --to 192.0.2.2 --port 7006 --seconds 2 >"$work/loss" 2>&1
 	stop
+	# Nothing listens on these ports, so the kernel of b would refuse the connections too.
+	expect "$how: the refusals came from the faults" 'hits("rst"; "reset") > 0 and hits("reject"; "rejected") > 0'
 	like "$how: an established connection is reset" "reset by peer" "$(cat "$work/rst-old")"
-	expect "$how: TCP discovers the path MTU from the ICMP error" '.bytes > 100000' "$(<"$work/pmtu")"
+	expect "$how: TCP discovers the path MTU from the ICMP error" '.bytes > 100000 and hits("pmtu"; "rejected") > 0' "$(<"$work/pmtu")"
 	expect "$how: the CE marks arrive ($((after - before)))" \
 		"$((after - before)) | . > 0 and . >= (hits(\"ce\"; \"marked\") / 2 | floor)"
 	# Loss applies to each segment of a GSO packet separately.

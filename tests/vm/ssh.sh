@@ -67,7 +67,7 @@ is "the record has both kernels" "${kernels[0]} ${kernels[1]}" \
 	"$(jq -r '[.cluster.nodes | reverse[].kernel | match("^[0-9]+\\.[0-9]+").string] | join(" ")' "$d/vms/summary.json")"
 is "their clocks are found to be 40 s apart" true \
 	"$(jq '.cluster.nodes | (.[1].clock_offset_ms - .[0].clock_offset_ms - 40000 | fabs) < 5000' "$d/vms/summary.json")"
-is "which is corrected, and not an error" true "$(jq '.cluster.clock_epsilon_ms < 1000' "$d/vms/summary.json")"
+is "which is corrected, and not an error" true "$(jq '.cluster.clock_epsilon_ms | . >= 0 and . < 1000' "$d/vms/summary.json")"
 # Each machine drops what it receives, so the probes of one fail by the clock of the other.
 for probe in to-a to-b; do
 	is "$probe fails during the partition, and works before and after it" '[true,false,true]' "$(jq -nc --arg probe $probe '

@@ -27,8 +27,9 @@ echo edited >all/jwks-rotation/service.py && rm all/jwks-rotation.yaml
 is "nothing is written if one file exists" "2 edited" "$? $(cat all/jwks-rotation/service.py all/jwks-rotation.yaml 2>/dev/null)"
 
 # Without a PATH, a valid experiment fails only at the last checks, for its servers or its targets.
+check "some have a cure" jq -ne 'any(input[]; .has_cure)' list.json
 is "each cure is a valid experiment" "" "$(for name in $(jq -r '.[] | select(.has_cure).name' list.json); do
-	PATH=/nonexistent "$CHAOS" check --example "$name" --set cure=true 2>&1 >/dev/null |
+	{ PATH=/nonexistent "$CHAOS" check --example "$name" --set cure=true >/dev/null || [ $? = 2 ] || echo "$name has failed"; } 2>&1 |
 		grep -vE 'is not (installed|in PATH)|no running (container|unit)'
 done)"
 

@@ -23,5 +23,5 @@ checked()
 check "the leader" checked '{role: leader}' cut
 check "a random follower" checked '{role: follower, random: 1}' cut
 check "one of its parts" checked '{role: leader}' cut-b
-like "another name is refused" 'cut-d' "$(checked '{role: leader}' cut-d || :)"
+like "another name is refused" 'no fault .cut-d.' "$(checked '{role: leader}' cut-d || :)"
 finish

@@ -23,7 +23,7 @@ check "the output notes that there is only one run each" grep -q 'one run on eac
 is "slower responses in all four runs: exit status 1" 1 $?
 check "the regressed metric is named" grep -q 'latency.intended_ms.p50 .*REGRESSION' out
 "$CHAOS" report --compare --json c1,c2,c3,c4 a1,a2,a3,a4 >out.json
-check "the other way round it is an improvement" jq -e '[.numbers[] | select(.path == "latency.service_ms.p50")][0] | .call == "improvement" and .better == "lower"' out.json
+check "the other way round it is an improvement" jq -ne '[input.numbers[] | select(.path == "latency.service_ms.p50")][0] | .call == "improvement" and .better == "lower"' out.json
 is "comparing writes only its page, into the first run after" "compare.html events.jsonl, events.jsonl" "$(cd a1 && echo *), $(cd a2 && echo *)"
 "$tap_root/tests/lib/make_events.py" etcd good --duration 40 >/dev/null
 "$CHAOS" report --compare good a1 >out

@@ -13,11 +13,11 @@ record()
 	local name=$1 expect=$2
 
 	shift 2
+	xml=$dir/$name/junit.xml
 	"$tap_root/tests/lib/make_events.py" redis "$dir/$name" --duration 40 "$@" >/dev/null || return
 	jq -c --argjson expect "$expect" 'if .type == "run" then .expect = $expect else . end' \
 		"$dir/$name/events.jsonl" >"$dir/$name/new" && mv "$dir/$name/new" "$dir/$name/events.jsonl"
 	"$CHAOS" report "$dir/$name" >/dev/null
-	xml=$dir/$name/junit.xml
 }
 
 count()

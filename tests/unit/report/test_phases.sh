@@ -16,7 +16,7 @@ jq -c 'if .type == "run" then .expect = [("baseline", "fault cut", "recovery") a
 	plain/events.jsonl >run/events.jsonl
 "$CHAOS" report --json run >summary.json
 is "the rows" '["baseline","fault cut","recovery"]' "$(jq -c '[.phases[].window]' summary.json)"
-is "their numbers are those of the expectations" "$(jq -c '[.expectations[].value]' summary.json)" \
+is "their numbers are those of the expectations" "$(jq -c '[.expectations[].value | numbers]' summary.json)" \
 	"$(jq -c '[.phases[] | .requests, .error_rate, .p95_ms]' summary.json)"
 
 mkdir early

@@ -11,6 +11,7 @@ trap 'rm -rf "$dir"' EXIT
 # peak OPERATIONS [ARG...]: the peak RSS of `chaos report` on such a run, in bytes.
 peak()
 {
+	rm -f "$dir/run/summary.json"
 	"$tap_root/tests/lib/make_soak.py" "$dir/run" "$@" || return
 	python3 - "$CHAOS" report "$dir/run" <<-'EOF'
 		import resource, subprocess, sys

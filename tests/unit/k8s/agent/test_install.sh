@@ -6,7 +6,8 @@
 . "$(dirname "$0")/../../../lib/tap.sh"
 
 for f in alerts.yaml dashboard.json; do
-	is "$f queries only exported metrics" '' "$(grep -oE '\bchaos_[a-z_]+' "$tap_root/chaos/k8s/monitoring/$f" | sort -u |
+	is "$f queries only exported metrics" '' "$({ grep -oE '\bchaos_[a-z_]+' "$tap_root/chaos/k8s/monitoring/$f" ||
+		echo "no metric at all"; } | sort -u |
 		while read -r name; do
 			grep -q "\"$name\"" "$tap_root/user/k8s/agent/server/metrics.c" || echo "$name"
 		done)"
