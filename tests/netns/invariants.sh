@@ -100,7 +100,8 @@ invariant by-name "command: $bin/pg_isready -t 50 -h db"
 count="sh: true, command: 'echo >>$tmp/\${workload}.n; wc -l <$tmp/\${workload}.n'"
 invariant once-wrong "$count, expect: '!= 1', when: always"
 invariant always "$count, expect: '> 0', when: always"
-invariant settles "$count, expect: '> 2'"
+invariant settles "${count%\'} | sed s/^[0-9][0-9].*/9/', expect: '> 2'"
+invariant still-rising "${count%\'} | sed s/^[0-9][0-9].*/10/', expect: '< 10'"
 invariant drains "${count%\'}; echo end', ok: '^(9|[0-9]{2,})\$'"
 invariant restored "$count, expect: '> 2', within: 10m"
 invariant too-late "command: 'false', within: 1ms"
@@ -149,6 +150,7 @@ by-name pass
 once-wrong fail
 always pass
 settles pass
+still-rising fail
 drains pass
 restored pass
 too-late fail

@@ -69,6 +69,17 @@ kill_own KILL $chaos
 gone() { ! pgrep -f "$tmp/" >/dev/null; }
 check "after SIGKILL no server or supervisor is left" wait_until 20 gone
 
+cat >"$tmp/unused.yaml" <<END
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+spec:
+  duration: 1s
+  lab: {nodes: {db: {run: sleep 100, disk: 1mb}}}
+  faults: [{name: full, at: 0s, to: db, disk: full}]
+END
+"$CHAOS" run --out "$tmp/unused" "$tmp/unused.yaml" >"$tmp/out" 2>&1
+like "a full disk that nothing uses proves nothing" "^unknown .*never created a file" "$(jq -r '[.verdict, .verdict_reasons[]] | join(" ")' "$tmp/unused/summary.json")"
+
 sed 's/disk: {latency: 1s}/disk: {state: errors, latency: 1s}/' "$tmp/x.yaml" >"$tmp/both.yaml"
 like "a state and a latency are two faults" "both.yaml:[0-9]+:[0-9]+: .state. cannot be combined with .latency." \
 	"$("$CHAOS" check "$tmp/both.yaml" 2>&1)"

@@ -214,13 +214,39 @@ static bool fill_disk(int disk)
 	return false;
 }
 
+static int64_t modified_ns(int fd)
+{
+	struct stat st;
+
+	return fstat(fd, &st) ? -1 : st.st_mtim.tv_sec * 1000000000LL + st.st_mtim.tv_nsec;
+}
+
+/* Fails with ENODATA if no file was ever created on @disk. */
+static bool is_used(int disk, int64_t created_ns)
+{
+	struct statfs st;
+
+	if (fstatfs(disk, &st) || st.f_files - st.f_ffree > 1 || modified_ns(disk) != created_ns)
+		return true;
+	errno = ENODATA;
+	return false;
+}
+
 static void set_disk(const int fds[INIT_FDS])
 {
-	int *disk = &disks[request_buf.req.disk % INIT_DISKS_MAX];
-	bool ok = !*disk		  ? create_disk(&request_buf.req, disk)
-		  : request_buf.req.bytes ? resize_disk(*disk, request_buf.req.bytes)
-					  : fill_disk(*disk);
+	static int64_t created_ns[INIT_DISKS_MAX];
+	const struct init_request *req = &request_buf.req;
+	const size_t i = req->disk % INIT_DISKS_MAX;
+	bool ok;
 
+	if (!disks[i]) {
+		ok = create_disk(req, &disks[i]);
+		created_ns[i] = ok ? modified_ns(disks[i]) : 0;
+	} else if (req->bytes) {
+		ok = resize_disk(disks[i], req->bytes) && is_used(disks[i], created_ns[i]);
+	} else {
+		ok = fill_disk(disks[i]);
+	}
 	send_status(fds[INIT_FD_STATUS], ok ? SPAWN_STARTED : SPAWN_DISK);
 }
 

@@ -111,7 +111,7 @@ int lab__set_clock(struct lab *lab, const char *node, int64_t offset_ns, double 
 /* Has a process of the node read a skewed time since the clock was last correct? */
 bool lab__clock_was_read(const struct lab *lab, const char *node);
 
-/* Make the node's disk full, or restore its size. */
+/* Make the node's disk full, or restore its size, which returns -ENODATA if it was never used. */
 int lab__fill_disk(struct lab *lab, const char *node, bool full);
 /*
  * Make syncing to the node's disk fail. Commands of the node that exit meanwhile are attributed to

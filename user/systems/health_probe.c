@@ -87,6 +87,9 @@ static void compare(const struct health_probe *probe, const struct match_result 
 			return sample__fail(s, CAUSE_WRONG_RESPONSE, "expected %s, found %.19Lg",
 					    x->comparison, number);
 		found = true;
+		/* A number that still changes may yet violate an invariant of the end. */
+		if (probe->role.config->purpose == PURPOSE_END)
+			s->hash = hash__update(s->hash, text, strlen(text));
 	}
 	if (non_number)
 		sample__fail(s, CAUSE_OTHER, "a %s of the response is not a number%s: %.70s",

@@ -397,8 +397,8 @@ def replicas_equal(t):
         return one_of(between(low - BOUND, high + BOUND), at_most(between(low - slack, t.finished)))
     # After the clients have stopped, only the final reads show it.
     step = POLLING if max(heals(t)) + high > t.s['duration'] - SAMPLING else SAMPLING
-    # With a client that waits for a response, the first of them may come much later.
-    late = at_most(between(low, t.finished)) if step == POLLING and t.end > t.s['duration'] + 0.5 else None
+    # They give only an upper bound.
+    late = at_most(between(low, t.finished)) if step == POLLING else None
     exact = between(0 if low < step + t.real * 0.3 else low - slack, high + step + t.real * 0.2 + slack)
     return one_of(exact, late) if late else exact
 

@@ -261,6 +261,8 @@ static json_t *describe(struct link_episode *x, size_t fault)
 	if (x->pending)
 		json_object_set_new(o, "until_s",
 				    json_real((double)(x->until_ns - x->w.end_ns) / NS_PER_S));
+	if (x->pending && x->timeout_ns > 2 * median(&x->baseline) + SLOWER_NS)
+		json_object_set_new(o, "timeout_s", json_real((double)x->timeout_ns / NS_PER_S));
 	if (retried)
 		json_object_set_new(o, "retried",
 				    json_sprintf("%s>%s", history__node(x->h, retried->client),

@@ -375,7 +375,12 @@ static void revert_clock_or_disk(struct process_faults *pf, const struct fault *
 		: slows_disk(f)		 ? update_disk_latency(pf, node)
 					 : lab__fill_disk(pf->ctx->lab, node, false);
 
-	if (r)
+	if (r == -ENODATA)
+		journal__impair_now(
+			pf->ctx->journal, IMPAIRMENT_FAULT_FAILED, f->name,
+			"%s: %s has never created a file on its disk, so the fault had no effect; keep its data in ${dir}/disk",
+			f->name, node);
+	else if (r)
 		journal__impair_now(pf->ctx->journal, IMPAIRMENT_FAULT_FAILED, f->name,
 				    "%s: the effect on %s could not be undone: %s", f->name, node,
 				    strerror(-r));

@@ -69,6 +69,15 @@ static void no_timeout(struct finding *f)
 {
 	const json_t *trial = trial_with(f, "hangs");
 
+	/* The service has a timeout, so the others may have waited for a worker. */
+	if (finding__is_true(f, ".hangs") && json_object_get(trial, "timeout_s")) {
+		name_trial(f, "Users wait: in", trial);
+		finding__add(
+			f,
+			", some requests ended after up to %.1f s, but others only %.1f s after the end of the fault",
+			json__number(trial, "timeout_s", 0), json__number(trial, "until_s", 0));
+		return;
+	}
 	if (finding__is_true(f, ".hangs"))
 		finding__add(
 			f,

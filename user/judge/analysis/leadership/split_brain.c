@@ -136,7 +136,7 @@ static int64_t error_in(const struct history *h, const struct clock_view *v, int
 struct served {
 	bool stale, both, both_after_heal, maybe_both;
 	int64_t unattributed; /* acknowledged writes whose claimant is not known */
-	/* One of them could be harmful without being lost: no check reads it, or it came after the heal. */
+	/* One of them could be harmful without being lost: no check reads it, or it came through a proxy or after the heal. */
 	bool maybe_harmful;
 };
 
@@ -221,6 +221,18 @@ static struct claimant *forwarded_to(const struct split_builder *g, struct claim
 	return p->n ? bsearch(&key, p->v, p->n, sizeof(*p->v), by_overlap_node) : NULL;
 }
 
+/* Returns false if @o went through a proxy, which may have sent it to any claimant. */
+static bool is_sent_to_member(const struct split_builder *g, const struct history_op *o)
+{
+	const struct history_nodes *members = &g->h->resources[g->resource].nodes;
+	const int server = workload__server(g->h, (size_t)o->workload, o->node);
+
+	for (size_t i = 0; i < members->n; i++)
+		if (members->v[i] == server)
+			return true;
+	return false;
+}
+
 /* A redirection, or an error that the user expects, acknowledges nothing. */
 static bool may_be_write(const struct history *h, const struct history_op *o)
 {
@@ -270,7 +282,8 @@ static void find_served(struct split_builder *g, const struct clock_view *view,
 			g->served.maybe_harmful |=
 				o->kind == OP_REQUEST ||
 				(o->kind != OP_READ &&
-				 is_after_heal(g->t, must, o, heal_error_ns + error));
+				 (!is_sent_to_member(g, o) ||
+				  is_after_heal(g->t, must, o, heal_error_ns + error)));
 		} else if (o->kind == OP_READ) {
 			claimant->stale = true;
 		} else if (o->kind == OP_REQUEST && !is_certain_write(h, o)) {

@@ -54,6 +54,7 @@ struct estimate {
 	bool measured;
 	bool growing; /* of staleness: the replica at @lower was stuck when the samples ended */
 	int64_t lower, best, upper;
+	int64_t by_final_ns; /* the highest convergence time that only a final read has shown */
 };
 
 static void raise_to(int64_t *x, int64_t y)
@@ -284,6 +285,8 @@ static void replica_convergence(const struct observation *v, size_t n, const str
 			has++;
 		add_convergence(e, heal, after ? v[after - 1].lacked_ns : HISTORY_NONE,
 				has < n ? v[has].t_ns : HISTORY_NEVER);
+		if (has < n && v[has].final)
+			raise_to(&e->by_final_ns, v[has].t_ns - heal);
 		if (n && after == n && v[n - 1].final && settled)
 			e->lower = HISTORY_NEVER;
 	}
@@ -398,7 +401,8 @@ static struct bounded_time convergence_of(const struct estimate *e)
 		return (struct bounded_time){.ns = HISTORY_NEVER};
 	if (e->upper == HISTORY_NEVER)
 		return (struct bounded_time){e->lower, .at_least = true};
-	if (e->upper - e->lower > RESOLUTION_NS)
+	/* The final reads are far apart, and the replica may have converged at any time between two. */
+	if (e->upper - e->lower > RESOLUTION_NS || (e->best && e->best == e->by_final_ns))
 		return (struct bounded_time){e->upper, .at_most = true};
 	return (struct bounded_time){.ns = e->best};
 }
