@@ -501,6 +501,10 @@ static int inject(struct inject_args *a)
 	json_auto_t *no_match = NULL;
 	int status;
 
+	if (a->argv && a->dry_run && inject_spec__lacks_sender(&a->spec))
+		return cli__error(
+			EXIT_USAGE,
+			"the sender is the command, which --dry-run does not start; add --from, or leave out --dry-run");
 	if (a->argv && !a->dry_run && !fork_command(a, &status))
 		return status;
 	status = prepare(a, &e, &no_match);

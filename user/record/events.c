@@ -296,7 +296,6 @@ static const struct field_spec command[] = {
 	{"to_ns", TIME, .help = "When it exited or was interrupted, or the end of its last operation if that is later or a test case."},
 	{"tests", BOOL, .help = "Its operations are test cases, as the key `test` of its JSON lines says."},
 	{"junit", BOOL, .help = "Its operations are test cases from JUnit XML, whose times are estimates."},
-	{"parallel", BOOL, .help = "These test cases ran in parallel, so each may have run at any time of the command."},
 	{"malformed", COUNT, .help = "Lines that look like results, but could not be parsed."},
 	{0},
 };

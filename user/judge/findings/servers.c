@@ -196,9 +196,8 @@ static void command_estimated(struct finding *f)
 	if (w->command.junit && f->a->timing.faults.n)
 		finding__add(
 			f,
-			"JUnit XML does not say when a test ran, so the numbers of workload %s for each phase are %s",
-			w->name,
-			w->command.parallel ? "unknown: its tests ran in parallel" : "estimates");
+			"JUnit XML does not say when a test ran, so the numbers of workload %s for each phase are estimates, and are not judged",
+			w->name);
 }
 
 const struct finding_type servers_findings[] = {

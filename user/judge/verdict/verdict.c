@@ -204,7 +204,7 @@ static void check_workloads(const struct history *h, struct evidence_gaps *d)
 			 !expects_failures(h))
 			add_reason(
 				d->workloads, "",
-				"the command%s exited with status 0, although %s failed; a pipe needs `set -o pipefail`; if tests may fail, add an expectation such as `requests.failed in baseline == 0`",
+				"the command%s exited with status 0, although %s failed; a pipe needs `set -o pipefail`; if tests may fail, add an expectation such as `requests.error_rate <= 10%%`",
 				of,
 				as_plural(t[OP_REQUEST].n - t[OP_REQUEST].ok, "test", "tests").v);
 		else if (c->reports && !t[OP_REQUEST].n)

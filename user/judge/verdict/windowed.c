@@ -27,6 +27,7 @@
 #include "judge/analysis/timing.h"
 #include "judge/analysis/workload/availability.h"
 #include "judge/analysis/workload/writes.h"
+#include "judge/verdict/evidence.h"
 #include "judge/verdict/expect.h"
 #include "judge/verdict/metrics.h"
 #include "judge/verdict/summary.h"
@@ -103,12 +104,6 @@ int windowed__times(const struct analysis *a, const struct expect *e, struct win
 	const struct timing *t = &a->timing;
 	int64_t start, end;
 
-	for (size_t i = 0; t->faults.n && i < a->h->n_workloads; i++)
-		if (a->h->workloads[i].command.parallel)
-			return err__set(
-				why, -ENOENT,
-				"the tests of workload `%.60s` ran in parallel, and JUnit XML does not say in which phase; run them in sequence, or write JSON lines with `start`",
-				a->h->workloads[i].name);
 	if (e->phase == IN_NAMED_FAULT)
 		return named_fault_windows(a->h, e->fault, ret, why);
 	if (e->phase == IN_BASELINE) {
@@ -342,12 +337,29 @@ static void summarize_slice(const struct analysis *whole, const struct request_f
 	analysis__free(&a);
 }
 
+/* The place of a test on the timeline is an estimate, which is far off if the tests ran in parallel. */
+static int check_times(const struct analysis *a, const struct expect *e, struct error *why)
+{
+	if (e->phase == IN_WHOLE_RUN || !a->timing.faults.n ||
+	    e->metric->needs[0] != &need_workloads)
+		return 0;
+	for (size_t i = 0; i < a->h->n_workloads; i++)
+		if (a->h->workloads[i].command.junit)
+			return err__set(
+				why, -ENOENT,
+				"JUnit XML does not say in which phase a test of workload `%.60s` ran; write JSON lines with `start`, or judge the whole run",
+				a->h->workloads[i].name);
+	return 0;
+}
+
 int windowed__summary(const struct analysis *a, const struct expect *e, json_t **ret,
 		      json_t **ret_worst, struct error *why)
 {
 	_cleanup_(cleanup_windows) struct windows s = {0};
-	int r;
+	int r = check_times(a, e, why);
 
+	if (r)
+		return r;
 	r = e->phase == IN_WHOLE_RUN ? 0 : windowed__times(a, e, &s, why);
 	if (r)
 		return r;

@@ -42,7 +42,7 @@ struct command_run {
 	int64_t realtime_offset_ns; /* CLOCK_REALTIME minus CLOCK_MONOTONIC */
 	int64_t interrupted_ns;	    /* 0: it was not interrupted */
 	int64_t operations, malformed, first_ns, last_ns;
-	bool has_junit, has_tests, parallel;
+	bool has_junit, has_tests;
 	size_t logged;
 	char last_line[160];
 };
@@ -174,7 +174,6 @@ static void read_rest(struct command_run *s, struct result_stream *in)
 	else if (!fstat(in->fd, &st))
 		results__parse_junit(&in->parser, in->pending.v,
 				     s->started_ns + s->realtime_offset_ns, modified_ns(&st));
-	s->parallel |= in->parser.parallel;
 	/*
 	 * An interruption may cut off the last line. Output without any result is only a log, which
 	 * may well quote a response such as {"ok": true}.
@@ -255,8 +254,6 @@ static void record_exit(const struct command_run *s, int64_t exited_ns, int stat
 		fields__int(o, "to_ns", active_until(s, exited_ns) - t0);
 		fields__bool(o, "junit", s->has_junit);
 	}
-	if (s->parallel)
-		fields__bool(o, "parallel", true);
 	if (s->has_tests)
 		fields__bool(o, "tests", true);
 	if (s->malformed)

@@ -327,8 +327,6 @@ void results__parse_junit(struct result_parser *p, const char *xml, int64_t from
 	for (const char *s = next_tag(xml); s; s = next_tag(s))
 		left += is_tag(s, "testcase") ? (double)duration_of(s) : 0;
 	scale = fmin(1, fmax(0, (double)(to_ns - from_ns)) / fmax(1, left));
-	/* Durations are rounded, so a little more than the lifetime proves nothing. */
-	p->parallel |= scale < 0.95;
 	for (const char *s = next_tag(xml); s; s = next_tag(s)) {
 		struct result x = {0};
 

@@ -29,8 +29,7 @@ struct result_parser {
 	bool untagged; /* k6 has left out the status of @request, so only http_req_failed has its outcome */
 	int64_t timeout_ns; /* the duration of the latest request of k6 that timed out */
 	bool has_results;   /* a line had one of the formats */
-	bool parallel; /* the tests of JUnit XML took longer than the command, so they overlapped */
-	int64_t malformed; /* invalid lines that have the key `ok`, or k6's key `metric` */
+	int64_t malformed;  /* invalid lines that have the key `ok`, or k6's key `metric` */
 };
 
 /*

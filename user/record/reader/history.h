@@ -163,11 +163,10 @@ struct history_workload {
 		int64_t status;	    /* 128 + N for signal N; HISTORY_NONE: it has not exited */
 		const char *signal; /* or NULL */
 		const char *last;   /* the last line of its output, or NULL */
-		bool tests;    /* its operations are test cases, which have no usual duration */
-		bool junit;    /* they are from JUnit XML, so their times are estimates */
-		bool parallel; /* they overlapped, so each may have run at any time of the command */
-		int64_t malformed;	 /* lines of its results that could not be parsed */
-		int64_t exit_ns;	 /* if it has exited */
+		bool tests;	   /* its operations are test cases, which have no usual duration */
+		bool junit;	   /* they are from JUnit XML, so their times are estimates */
+		int64_t malformed; /* lines of its results that could not be parsed */
+		int64_t exit_ns;   /* if it has exited */
 		struct window scheduled; /* by `at` and `for`, if it has exited */
 	} command;
 };

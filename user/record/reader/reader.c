@@ -877,7 +877,6 @@ static void parse_command(struct event_parser *ep, struct history *h, const json
 		x->command.signal ? signal_status(x->command.signal) : event__int(ep, o, "status");
 	x->command.last = event__string(ep, o, "last");
 	x->command.junit = event__bool(ep, o, "junit");
-	x->command.parallel = event__bool(ep, o, "parallel");
 	x->command.tests = event__bool(ep, o, "tests") || x->command.junit;
 	x->command.malformed = event__has(ep, o, "malformed") ? event__int(ep, o, "malformed") : 0;
 	x->command.exit_ns = ep->t_ns;

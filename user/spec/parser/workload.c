@@ -116,7 +116,8 @@ static void read_method(struct reader *r, const struct yaml_node *n, void *http)
 	if (!reader__string(r, n, "a method, e.g. GET", &h->method))
 		return;
 	if (h->grpc ? !is_grpc_method(h->method)
-		    : !parse_is_token(h->method) || strlen(h->method) > 32)
+		    : !parse_is_token(h->method) || strlen(h->method) > 32 ||
+			      (*h->method >= 'a' && *h->method <= 'z'))
 		reader__error(r, n->pos, "`%.64s` is not a valid method; expected e.g. %s",
 			      h->method, h->grpc ? "shop.v1.Orders/Create" : "GET or PUT");
 }

@@ -353,14 +353,13 @@ static json_t *fails_early(const char *expect, const char *more)
 	return finish(&e, 1000, 28000, 1, more);
 }
 
-static void parallel_tests_have_no_phase(void **state)
+static void junit_has_no_phases(void **state)
 {
 	(void)state;
-	assert_verdict(fails_early("", JUNIT), "fail", "before the first fault");
-	assert_verdict(fails_early("", JUNIT ",\"parallel\":true"), "pass", "ran in parallel");
-	assert_verdict(
-		fails_early("\"requests.failed in baseline == 0\"", JUNIT ",\"parallel\":true"),
-		"unknown", "ran in parallel");
+	assert_verdict(fails_early("", ""), "fail", "before the first fault");
+	assert_verdict(fails_early("", JUNIT), "pass", "are not judged");
+	assert_verdict(fails_early("\"requests.failed in baseline == 0\"", JUNIT), "unknown",
+		       "in which phase");
 }
 
 /* Each character of @results is an evaluation, 500 ms after the one before: true, or false. */
@@ -568,7 +567,7 @@ int main(void)
 		cmocka_unit_test(failures_are_listed_by_cause),
 		cmocka_unit_test(results_without_a_status_show_outages),
 		cmocka_unit_test(failed_tests_are_named),
-		cmocka_unit_test(parallel_tests_have_no_phase),
+		cmocka_unit_test(junit_has_no_phases),
 		cmocka_unit_test(an_invariant_that_alternates),
 		cmocka_unit_test(within_must_settle_too),
 		cmocka_unit_test(a_background_fault_may_explain_an_outage),

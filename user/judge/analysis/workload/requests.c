@@ -75,7 +75,7 @@ static void count_all(const struct history *h, const struct timing *t, const str
 		count(&r->all, &o, x->result[i]);
 		count(&r->by_endpoint[target < 0 ? o.node : target], &o, x->result[i]);
 		if (!t->faults.n || (outcomes__time(x, t, &o) < t->first_fault_ns &&
-				     !h->workloads[o.workload].command.parallel))
+				     !h->workloads[o.workload].command.junit))
 			count(&r->baseline, &o, x->result[i]);
 		r->all.has_unknown_causes |=
 			request__has_failed(x->result[i]) && h->workloads[o.workload].command.junit;
@@ -201,14 +201,14 @@ static bool is_explained(const struct timing *t, const struct outcomes *x,
 		outcomes__may_be_hit(x, o, t->faults.v[k].start_ns));
 }
 
-/* A test whose time is unknown may have failed in any fault that overlaps its command. */
+/* JUnit XML has no times, so a test may have failed in any fault that overlaps its command. */
 static bool may_be_explained(const struct history *h, const struct timing *t,
 			     const struct history_op *o)
 {
 	const struct history_workload *w = &h->workloads[o->workload];
 	const size_t k = windows__after(&t->faults, w->active.start_ns);
 
-	return w->command.parallel && o->outcome != OP_OK && k < t->faults.n &&
+	return w->command.junit && o->outcome != OP_OK && k < t->faults.n &&
 	       t->faults.v[k].start_ns < w->active.end_ns;
 }
 
