@@ -465,7 +465,7 @@ void fixture__faults(struct fixture *b, const struct chaos_rule *rules, uint32_t
 
 /* --- the device ------------------------------------------------------------------------------- */
 
-void harness__attach_line(struct fixture *b)
+void harness__attach_delay_line(struct fixture *b)
 {
 	LIBBPF_OPTS(bpf_tc_hook, hook, .ifindex = tap_ifindex,
 		    .attach_point = BPF_TC_INGRESS | BPF_TC_EGRESS);

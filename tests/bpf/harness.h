@@ -165,7 +165,7 @@ void fixture__faults(struct fixture *b, const struct chaos_rule *rules, uint32_t
  * Attaches line_hairpin and line_apply to the device. A frame that is written to it passes both as
  * a real skb and can be read back. The host's own frames (neighbour discovery) are disabled.
  */
-void harness__attach_line(struct fixture *b);
+void harness__attach_delay_line(struct fixture *b);
 /* @gso_size is the size of the TCP or UDP segments, or 0 for no GSO. */
 void harness__send(const struct frame *f, uint16_t gso_size);
 /* The next frame that left the device; false: there is none. */

@@ -73,7 +73,7 @@ static void open_dns(struct fixture *b, const char *head, const char *tail, bool
 	memcpy(rule.text.text + strlen(head), tail, strlen(tail));
 	fixture__open_default(b);
 	fixture__fault(b, &rule);
-	harness__attach_line(b);
+	harness__attach_delay_line(b);
 }
 
 /* Checks that @got is a response to @f: addressed to its sender, with its question. */
@@ -199,6 +199,7 @@ static void test_no_queries(void **state)
 		harness__send(&f, 0);
 		assert_true(harness__receive(&got));
 		assert_int_equal(got.len, f.len);
+		assert_memory_equal(got.data, f.data, f.len);
 	}
 }
 

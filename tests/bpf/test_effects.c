@@ -62,7 +62,7 @@ static void test_duplicate(void **state)
 	(void)state;
 	fixture__open_default(&b);
 	fixture__fault(&b, &rule);
-	harness__attach_line(&b);
+	harness__attach_delay_line(&b);
 	for (int i = 0; i < 10; i++) {
 		harness__send(&f, 0);
 		for (int k = 0; k < 2; k++) {
@@ -91,7 +91,7 @@ static void test_duplicate_and_lose(void **state)
 	(void)state;
 	fixture__open_default(&b);
 	fixture__fault(&b, &rule);
-	harness__attach_line(&b);
+	harness__attach_delay_line(&b);
 	for (int i = 0; i < PACKETS; i++) {
 		size_t n = 0;
 
@@ -323,7 +323,7 @@ static void test_vlan(void **state)
 
 			f = tagged(&f, tags);
 			open_corrupt(&b, 1, 1);
-			harness__attach_line(&b);
+			harness__attach_delay_line(&b);
 			for (int i = 0; i < 50; i++) {
 				harness__send(&f, 0);
 				assert_true(harness__receive(&got));
@@ -378,7 +378,7 @@ static void test_ecn(void **state)
 
 			fixture__open_default(&b);
 			fixture__fault(&b, &rule);
-			harness__attach_line(&b);
+			harness__attach_delay_line(&b);
 			assert_marks(&b, &f, tags);
 			assert_int_equal(edge(&b).marked, 4);
 			assert_int_equal(edge(&b).matched, 8);

@@ -78,7 +78,7 @@ static void open_reset(struct fixture *b, uint32_t ends, double p)
 
 	fixture__open_default(b);
 	fixture__fault(b, &rule);
-	harness__attach_line(b);
+	harness__attach_delay_line(b);
 }
 
 static void assert_rst(const struct frame *f, uint8_t flags, size_t payload, bool to_sender,
@@ -234,7 +234,7 @@ static void test_reset_connections(void **state)
 	harness__csum_complete = true;
 	fixture__open_default(&b);
 	fixture__fault(&b, &rule);
-	harness__attach_line(&b);
+	harness__attach_delay_line(&b);
 	for (uint16_t i = 0; i < CONNECTIONS; i++) {
 		struct frame f = tcp_frame("10.0.0.1", 40000 + i, "10.0.0.2", 80, TCP_ACK);
 		struct line_result first = fixture__apply(&b, &f), second = fixture__apply(&b, &f);
@@ -260,7 +260,7 @@ static void open_reject(struct fixture *b, uint8_t match_flags)
 
 	fixture__open_default(b);
 	fixture__fault(b, &rule);
-	harness__attach_line(b);
+	harness__attach_delay_line(b);
 }
 
 /* An ICMP error about @f. @info: its second word. */

@@ -20,7 +20,7 @@ holds "n2 yields within 1.5 s after the heal" \
 	"$r.claims | map(select(.node == \"n2\")) | .[-1].to_s - 16 | . >= -0.1 and . <= 1.5" "$r.claims"
 # A sampling gap splits a node's claim into several. A claim has ended only if a sample contradicted it.
 holds "n1 never releases the address" \
-	"$r.claims | map(select(.node == \"n1\")) | .[0].from_s < 1 and all(.ended == false)" "$r.claims"
+	"$r.claims | map(select(.node == \"n1\")) | length > 0 and .[0].from_s < 1 and all(.ended == false)" "$r.claims"
 holds "n2 releases it once" "$r.claims | map(select(.node == \"n2\" and .ended)) | length == 1" "$r.claims"
 holds "both held it for 4-7 s" "$r.must_overlap_s | . >= 4 and . <= 7" "$r.must_overlap_s"
 holds "VRRP has no epoch" "$r.claims | all(.epoch == null)" "$r.claims"

@@ -34,6 +34,7 @@ query()
 	k kustomize "$tap_root/chaos/k8s/chaosmesh"
 } | objects >"$work/kubectl"
 chart -n netchaos --set createNamespace=true | objects >"$work/helm"
+check "Helm renders objects" test -s "$work/helm"
 is "Helm and kustomize render the same objects, with the admission policies" '' "$(diff "$work/kubectl" "$work/helm" | cut -c1-300)"
 
 chart --set image=example.org/x:2,chaosmesh=false,admissionPolicies=false >"$work/other"

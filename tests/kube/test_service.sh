@@ -66,6 +66,7 @@ ready_pods d && cache_pod_info d
 check "a pod created later is blocked too" wait_until 60 none_responds "${ip[d]}:8080"
 kn delete experiment pods >/dev/null
 check "traffic recovers after the deletion" wait_until 60 all_respond "$vip"
+check "also to the later pod" wait_until 60 all_respond "${ip[d]}:8080"
 
 cut name "{host: web}"
 check "a partition from the Service's name blocks the ClusterIP" wait_until 60 none_responds "$vip"

@@ -62,10 +62,11 @@ counts()
 	local filter=$1 time out
 
 	shift
-	for time in 300ms 3s 15s; do
+	for time in 300ms 5s; do
 		[ "$time" = 300ms ] || flaky "the counters were not as expected after a shorter fault: $*" >&"$tap_out"
 		out=$("$CHAOS" inject "$@" --for "$time" --json) && jq -en "input | $filter" <<<"$out" && return
 		echo "$out"
+		[ -n "$out" ] || return # It has crashed, or refused its arguments.
 	done
 	return 1
 }

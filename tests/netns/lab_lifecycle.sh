@@ -102,7 +102,7 @@ exits_on_sigterm()
 	lab_up -n n1 -s -r 'trap "echo term; exit 7" TERM; sleep 1000 & echo begun; wait' -c 'grep -q begun sh.log' && lab_down &&
 		grep -qx term "$run/nodes/n1/sh.log"
 }
-exits_on_sigterm || { flaky "a process did not exit within a second of SIGTERM"; wait_until 30 exits_on_sigterm; }
+exits_on_sigterm || { flaky "a process did not exit within a second of SIGTERM"; exits_on_sigterm; }
 is "a process receives SIGTERM, and has time to exit by itself" 0 $?
 
 # ---- running as another user ----

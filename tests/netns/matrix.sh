@@ -50,10 +50,10 @@ run=$!
 check "the faults are active" wait_until 60 grep -q "wan-eu-us: armed" "$tmp/log"
 far=$(rtt 192.0.2.3)
 # A stall of the host can make all pings late.
-for _ in {1..10}; do
+for attempt in 1 2; do
 	near=$(rtt 192.0.2.2) own=$(rtt 127.0.0.1)
 	[ "${near:-0}" -ge 600 ] || [ "${own:-0}" -ge 100 ] || break
-	flaky "the pings took $near ms within the endpoint, and $own ms to itself"
+	[ $attempt = 2 ] || flaky "the pings took $near ms within the endpoint, and $own ms to itself"
 done
 check "within the endpoint: 100 ms each way ($near)" test "${near:-0}" -ge 200 -a "${near:-0}" -lt 600
 check "to the other endpoint: 300 ms each way ($far)" test "${far:-0}" -ge 600

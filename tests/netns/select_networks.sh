@@ -105,10 +105,10 @@ between()
 		[ "${t:-0}" -ge 200 ] || ! cat "$tmp/ping" "$tmp/out"
 	}
 	check "$kind: delayed by 200 ms (${t:-?} ms)" is_delayed
-	for _ in {1..10}; do # the host may be busy
+	for attempt in 1 2; do # the host may be busy
 		t=$(rtt "$a" "$to_c")
 		[ "${t:-0}" -ge 200 ] || break
-		flaky "$kind: a ping to the third took $t ms"
+		[ $attempt = 2 ] || flaky "$kind: a ping to the third took $t ms"
 	done
 	check "$kind: the third is not (${t:-?} ms)" test "${t:-999}" -lt 200
 	heal

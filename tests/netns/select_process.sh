@@ -108,14 +108,14 @@ check "the first is isolated" is_blocked 7001
 check "the other is not" reach 7002
 kill "$a_pid"
 check "the member that left is logged" wait_until 60 grep -q "$a .*left" "$tmp/out"
-for _ in {1..10}; do
+for attempt in 1 2; do
 	kill_own TERM "$a_pid"
 	start=${EPOCHREALTIME/./}
 	serve $a 7001
 	a_pid=$pid
 	becomes_blocked "the fault applies to it after a restart" "$start" 7001
 	[ "$fastest" -ge 1000 ] || break
-	flaky "the fault followed a restart only after $fastest ms"
+	[ $attempt = 2 ] || flaky "the fault followed a restart only after $fastest ms"
 done
 check "within 1 s ($fastest ms)" test "$fastest" -lt 1000
 check "the member that joined is logged" wait_until 60 grep -q "$a .*joined" "$tmp/out"

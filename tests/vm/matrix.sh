@@ -55,7 +55,7 @@ result()
 		# After SKIP, cmocka prints the test's name and TAP the reason.
 		text=${text##*# SKIP }
 		if [[ $1 == not* ]]; then
-			skip "$kernel: $program: $text" "as it says"
+			skip "$kernel: $program: $text" "skipped by cmocka"
 		else
 			skip "${name% }" "$text"
 		fi
