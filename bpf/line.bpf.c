@@ -99,9 +99,9 @@ static __always_inline __u64 port__delay_start(struct chaos_port *port, __u64 st
 	return stamp_ns - port->transit_ns * 3 / 2;
 }
 
-/* Returns true if the packet is to be dropped. @p is scratch[copy]. */
+/* Returns true if the packet is to be dropped. @p is scratch[is_duplicate]. */
 static __always_inline bool line__rules(struct __sk_buff *skb, struct scratch *p,
-					struct chaos_port *port, __u64 t0_ns, __u32 copy)
+					struct chaos_port *port, __u64 t0_ns, __u32 is_duplicate)
 {
 	struct chaos_traffic *local;
 	__u64 now_ns = bpf_ktime_get_ns(), stamp_ns = skb->tstamp;
@@ -110,13 +110,13 @@ static __always_inline bool line__rules(struct __sk_buff *skb, struct scratch *p
 	p->out.due_ns = now_ns;
 	if (stamp_ns + STAMP_MAX_NS > now_ns && stamp_ns < now_ns + STAMP_MAX_NS)
 		p->out.due_ns = port__delay_start(port, stamp_ns, now_ns);
-	if (packet__parse(skb, copy))
+	if (packet__parse(skb, is_duplicate))
 		return false;
-	if (!copy && port->has_verdict)
+	if (!is_duplicate && port->has_verdict)
 		return verdict_cache__load(skb, p);
 	if (constants.have_content & CHAOS_MATCH_DNS)
-		content__read(skb, copy);
-	if (copy) {
+		content__read(skb, is_duplicate);
+	if (is_duplicate) {
 		meta__from_original(&p->meta);
 	} else {
 		p->meta.segs = packet__segs(skb, &p->pkt);
@@ -127,15 +127,15 @@ static __always_inline bool line__rules(struct __sk_buff *skb, struct scratch *p
 		if (constants.have_owners)
 			meta__unpack_owners(skb, &p->meta);
 	}
-	if (!copy)
+	if (!is_duplicate)
 		packet__set_offset();
-	if (!rules__on_delay_line(&p->meta, now_ns, t0_ns, copy))
+	if (!rules__on_delay_line(&p->meta, now_ns, t0_ns, is_duplicate))
 		return false;
 	local = traffic__get(&port->hook, port->loopback);
 	if (local)
 		local->dropped += p->meta.segs;
 	if (constants.traffic_bin_ns)
-		record__dropped(copy, t0_ns);
+		record__dropped(is_duplicate, t0_ns);
 	return true;
 }
 
@@ -218,7 +218,7 @@ static __always_inline int line__deliver(struct __sk_buff *skb, const struct cha
 SEC("tc")
 int line_apply(struct __sk_buff *skb)
 {
-	__u32 tag = skb->tc_index, copy = tag & CHAOS_DELAY_LINE_COPY ? 1 : 0;
+	__u32 tag = skb->tc_index, is_duplicate = tag & CHAOS_DELAY_LINE_COPY ? 1 : 0;
 	struct chaos_control *ctl = control__get();
 	struct chaos_port *port = port__get(tag);
 	struct scratch *p;
@@ -232,12 +232,12 @@ int line_apply(struct __sk_buff *skb)
 		skb->tstamp = 0;
 		return TC_VERDICT_PASS;
 	}
-	p = scratch__get(copy);
+	p = scratch__get(is_duplicate);
 	if (!p)
 		return TC_VERDICT_PASS;
 	scratch__clear(p);
 	p->text_len = 0;
-	drop = line__rules(skb, p, port, t0_ns, copy);
+	drop = line__rules(skb, p, port, t0_ns, is_duplicate);
 	due_ns = p->out.due_ns;
 	if (faults__include(p->out.types, CHAOS_BIT_DUPLICATE))
 		duplicate__copy(skb, tag);
@@ -246,10 +246,10 @@ int line_apply(struct __sk_buff *skb)
 	if (constants.capture_snaplen) {
 		now_ns = bpf_ktime_get_ns();
 		capture__packet(skb, p, port->hook.netns, port->ifindex,
-				capture__flags(drop, due_ns > now_ns, copy),
+				capture__flags(drop, due_ns > now_ns, is_duplicate),
 				due_ns > now_ns ? due_ns - now_ns : 0);
 	}
-	if (drop && !copy)
+	if (drop && !is_duplicate)
 		crossing__add(-p->meta.segs);
 	if (drop) {
 		int verdict = faults__reply(skb, p, tag);

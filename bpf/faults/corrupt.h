@@ -26,7 +26,7 @@ static __always_inline bool corrupt__decide(struct fault_ctx *f)
 	if (!pkt->version || end <= (c->silent ? pkt->payload : pkt->l4))
 		return false;
 	/* Only the first fragment has the checksum that must be corrected. */
-	if (c->silent && (pkt->flags & PACKET_LATER_FRAGMENT))
+	if (c->silent && (pkt->flags & PACKET_NONFIRST_FRAGMENT))
 		return false;
 	draw = fault__draw(f, CHAOS_BIT_CORRUPT | DRAW_SECOND) & ~(__u64)CORRUPT_SILENT;
 	fault__change(f, CHAOS_FAULT_CORRUPT, draw | (c->silent ? CORRUPT_SILENT : 0));

@@ -81,12 +81,12 @@ static __always_inline __u32 dns__opt(struct __sk_buff *skb, __u32 at, __u8 *to)
 }
 
 /*
- * Writes the response to the query at frame offset @from into the reply buffer of scratch[copy], at
+ * Writes the response to the query at frame offset @from into the reply buffer of scratch[is_duplicate], at
  * offset @to. Returns the end of the response, or 0 if it does not fit.
  */
-__global_func int dns__message(struct __sk_buff *skb, __u32 copy, __u32 to, __u32 from)
+__global_func int dns__message(struct __sk_buff *skb, __u32 is_duplicate, __u32 to, __u32 from)
 {
-	struct scratch *p = scratch__get(copy & 1);
+	struct scratch *p = scratch__get(is_duplicate & 1);
 	const struct chaos_rule *rule;
 	const struct chaos_dns *d;
 	__u32 rule_id, prefix_len, record_len;
@@ -166,16 +166,16 @@ static __always_inline __u16 dns__checksum(struct scratch *p, __u32 len)
  * sends the A and AAAA queries in one segment, and both then have the same length.
  */
 static __always_inline __u32 dns__messages(struct __sk_buff *skb, const struct packet *pkt,
-					   __u32 copy, __u32 from)
+					   __u32 is_duplicate, __u32 from)
 {
 	__u32 payload = packet__payload_len(pkt);
-	__u32 len = dns__message(skb, copy, TCP_HEADER_LEN, from);
+	__u32 len = dns__message(skb, is_duplicate, TCP_HEADER_LEN, from);
 	__be16 query_len;
 
 	if (!len || bpf_skb_load_bytes(skb, from, &query_len, sizeof(query_len)) ||
 	    payload != 2U * (DNS_LENGTH_LEN + bpf_ntohs(query_len)))
 		return len;
-	return dns__message(skb, copy, len, from + payload / 2) ?: len;
+	return dns__message(skb, is_duplicate, len, from + payload / 2) ?: len;
 }
 
 /* Resets the server's end of the connection, and prepares a response with FIN for the client. */
@@ -203,8 +203,8 @@ static __always_inline int dns__tcp(struct __sk_buff *skb, struct scratch *p, __
 /* Turns a DNS query into its response and returns the verdict. @tag is the packet's tc_index. */
 __global_func int dns__reply(struct __sk_buff *skb, __u32 tag)
 {
-	const __u32 copy = tag & CHAOS_DELAY_LINE_COPY ? 1 : 0;
-	struct scratch *p = scratch__get(copy);
+	const __u32 is_duplicate = tag & CHAOS_DELAY_LINE_COPY ? 1 : 0;
+	struct scratch *p = scratch__get(is_duplicate);
 	struct udphdr *udp;
 	__u32 from, len;
 	bool tcp;
@@ -214,8 +214,8 @@ __global_func int dns__reply(struct __sk_buff *skb, __u32 tag)
 	tcp = p->pkt.proto == IPPROTO_TCP;
 	from = packet__link_len(&p->pkt) + p->pkt.payload;
 	__builtin_memset(p->reply, 0, REPLY_MAX);
-	len = tcp ? dns__messages(skb, &p->pkt, copy, from)
-		  : dns__message(skb, copy, sizeof(*udp), from);
+	len = tcp ? dns__messages(skb, &p->pkt, is_duplicate, from)
+		  : dns__message(skb, is_duplicate, sizeof(*udp), from);
 	if (!len || (tcp ? dns__tcp(skb, p, tag) : reset__shorten(skb, &p->pkt)))
 		return verdict__drop(CHAOS_EGRESS);
 	if (tcp) {

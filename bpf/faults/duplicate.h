@@ -7,7 +7,7 @@
 
 static __always_inline bool duplicate__decide(struct fault_ctx *f)
 {
-	if (f->copy || !fault__happens(f, &f->rule->duplicate, CHAOS_BIT_DUPLICATE))
+	if (f->is_duplicate || !fault__happens(f, &f->rule->duplicate, CHAOS_BIT_DUPLICATE))
 		return false;
 	fault__change(f, CHAOS_FAULT_DUPLICATE, 0);
 	fault__hit(f, &f->counts->duplicated);

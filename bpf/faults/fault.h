@@ -28,10 +28,10 @@ struct fault_ctx {
 	__u64 ordinal; /* number of this packet among those that the rule was applied to, from 0 */
 	__u64 now_ns;
 	__u32 rule_id;
-	__u32 ramp;	/* progress of the ramp, 0 ... 2^16 */
-	bool copy;	/* the packet is a duplicate */
-	bool hit;	/* a fault has affected it */
-	bool reordered; /* it skips the delay */
+	__u32 ramp;	   /* progress of the ramp, 0 ... 2^16 */
+	bool is_duplicate; /* the packet is a duplicate */
+	bool hit;	   /* a fault has affected it */
+	bool reordered;	   /* it skips the delay */
 };
 
 /* Count the packet in @counter, a member of f->counts. */

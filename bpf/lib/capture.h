@@ -10,11 +10,11 @@ enum {
 	RINGBUF_NO_WAKEUP = 1, /* BPF_RB_NO_WAKEUP: user space polls */
 };
 
-static __always_inline __u16 capture__flags(bool dropped, bool delayed, bool copy)
+static __always_inline __u16 capture__flags(bool dropped, bool delayed, bool is_duplicate)
 {
 	return (dropped ? CHAOS_CAPTURED_DROPPED : 0) |
 	       (delayed && !dropped ? CHAOS_CAPTURED_DELAYED : 0) |
-	       (copy ? CHAOS_CAPTURED_COPY : 0);
+	       (is_duplicate ? CHAOS_CAPTURED_COPY : 0);
 }
 
 static __always_inline void capture__packet(struct __sk_buff *skb, const struct scratch *p,

@@ -43,7 +43,7 @@ static __always_inline bool packet__is_dns(struct __sk_buff *skb, const struct p
 	struct dns_header dns;
 
 	if ((pkt->proto != IPPROTO_UDP && pkt->proto != IPPROTO_TCP) ||
-	    (pkt->flags & (PACKET_LATER_FRAGMENT | PACKET_MULTICAST)) ||
+	    (pkt->flags & (PACKET_NONFIRST_FRAGMENT | PACKET_MULTICAST)) ||
 	    len < at + sizeof(dns) + DNS_QUESTION_END)
 		return false;
 	if (headers__load(skb, pkt->base, pkt->payload + at, &dns, sizeof(dns)))
@@ -76,9 +76,9 @@ static __always_inline __u8 lowercase__bit(__u32 c)
  * Returns its length, or 0 if it is not a valid name. The end of the current label is stored in the
  * map so that the verifier does not explore each possible value.
  */
-__global_func int content__dns_name(__u32 copy)
+__global_func int content__dns_name(__u32 is_duplicate)
 {
-	struct scratch *p = scratch__get(copy & 1);
+	struct scratch *p = scratch__get(is_duplicate & 1);
 	volatile __u32 *label;
 	__u32 i;
 
@@ -138,10 +138,10 @@ static __always_inline __u32 content__copy(struct __sk_buff *skb, const struct p
 	return len;
 }
 
-/* If the packet in scratch[copy] is a DNS query, parses its name into text and text_len. */
-__global_func int content__read(struct __sk_buff *skb, __u32 copy)
+/* If the packet in scratch[is_duplicate] is a DNS query, parses its name into text and text_len. */
+__global_func int content__read(struct __sk_buff *skb, __u32 is_duplicate)
 {
-	struct scratch *p = scratch__get(copy & 1);
+	struct scratch *p = scratch__get(is_duplicate & 1);
 	__u32 len;
 
 	if (!p || !packet__is_dns(skb, &p->pkt))
@@ -150,7 +150,7 @@ __global_func int content__read(struct __sk_buff *skb, __u32 copy)
 			    CHAOS_PATTERN_MAX);
 	if (!len)
 		return 0;
-	p->text_len = content__dns_name(copy);
+	p->text_len = content__dns_name(is_duplicate);
 	if (!p->text_len || p->text_len + DNS_QUESTION_END > len) {
 		p->text_len = 0;
 		return 0;
@@ -160,11 +160,11 @@ __global_func int content__read(struct __sk_buff *skb, __u32 copy)
 	return 0;
 }
 
-/* Returns whether text[from ... text_len - 1] of scratch[copy] matches the rule's pattern. */
-__global_func int pattern__matches(__u32 rule_id, __u32 copy, __u32 from)
+/* Returns whether text[from ... text_len - 1] of scratch[is_duplicate] matches the rule's pattern. */
+__global_func int pattern__matches(__u32 rule_id, __u32 is_duplicate, __u32 from)
 {
 	const struct chaos_rule *rule = bpf_map_lookup_elem(&rules, &rule_id);
-	struct scratch *p = scratch__get(copy & 1);
+	struct scratch *p = scratch__get(is_duplicate & 1);
 	const volatile struct chaos_pattern *t;
 	__u32 i, len, n;
 
@@ -193,19 +193,19 @@ __global_func int pattern__matches(__u32 rule_id, __u32 copy, __u32 from)
 }
 
 /*
- * Returns whether the rule may be applied to the packet in scratch[copy]. Only rules that match on
+ * Returns whether the rule may be applied to the packet in scratch[is_duplicate]. Only rules that match on
  * DNS queries apply to an exempt DNS query.
  */
-__global_func int content__matches(__u32 rule_id, __u32 copy)
+__global_func int content__matches(__u32 rule_id, __u32 is_duplicate)
 {
 	const struct chaos_rule *rule = bpf_map_lookup_elem(&rules, &rule_id);
-	struct scratch *p = scratch__get(copy & 1);
+	struct scratch *p = scratch__get(is_duplicate & 1);
 
 	if (!rule || !p)
 		return 0;
 	if (!(rule->match.flags & CHAOS_MATCH_DNS))
 		return !(p->pkt.flags & PACKET_DNS) || !packet__exempt(&p->pkt);
-	return pattern__matches(rule_id, copy, 0);
+	return pattern__matches(rule_id, is_duplicate, 0);
 }
 
 #endif

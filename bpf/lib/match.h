@@ -29,7 +29,8 @@ static __always_inline bool match__ports(const struct chaos_match *m, const stru
 		return true;
 	/* A non-first fragment has ports, but they are unknown. */
 	if (!(pkt->flags & PACKET_PORTS))
-		return (m->flags & CHAOS_MATCH_PORTLESS) && !(pkt->flags & PACKET_LATER_FRAGMENT);
+		return (m->flags & CHAOS_MATCH_PORTLESS) &&
+		       !(pkt->flags & PACKET_NONFIRST_FRAGMENT);
 	if (m->n_sport && !ports__contain(m->sport, m->n_sport, pkt->sport))
 		return false;
 	if (m->n_dport && !ports__contain(m->dport, m->n_dport, pkt->dport))

@@ -26,17 +26,17 @@ enum {
 };
 
 enum packet_flags {
-	PACKET_PORTS = 1 << 0,		/* sport and dport are known */
-	PACKET_TCP_FLAGS = 1 << 1,	/* tcp_flags is known */
-	PACKET_NEIGHBOUR = 1 << 2,	/* ARP, IPv6 neighbour discovery, IGMP, MLD */
-	PACKET_MULTICAST = 1 << 3,	/* sent to more than one receiver */
-	PACKET_TAGGED = 1 << 4,		/* belongs to a VLAN */
-	PACKET_QUERY = 1 << 5,		/* an ICMP or ICMPv6 message that is not an error */
-	PACKET_LATER_FRAGMENT = 1 << 6, /* a fragment that is not the first */
-	PACKET_DNS = 1 << 7,		/* a DNS query; set only if a rule needs it (content.h) */
-	PACKET_REQUEST = 1 << 8,	/* may change its connection's request (request.h) */
-	PACKET_TLS = 1 << 9,		/* starts with a TLS record; set like PACKET_REQUEST */
-	PACKET_HTTP2 = 1 << 10,		/* starts with cleartext HTTP/2; likewise */
+	PACKET_PORTS = 1 << 0,		   /* sport and dport are known */
+	PACKET_TCP_FLAGS = 1 << 1,	   /* tcp_flags is known */
+	PACKET_NEIGHBOUR = 1 << 2,	   /* ARP, IPv6 neighbour discovery, IGMP, MLD */
+	PACKET_MULTICAST = 1 << 3,	   /* sent to more than one receiver */
+	PACKET_TAGGED = 1 << 4,		   /* belongs to a VLAN */
+	PACKET_QUERY = 1 << 5,		   /* an ICMP or ICMPv6 message that is not an error */
+	PACKET_NONFIRST_FRAGMENT = 1 << 6, /* a fragment that is not the first */
+	PACKET_DNS = 1 << 7,	 /* a DNS query; set only if a rule needs it (content.h) */
+	PACKET_REQUEST = 1 << 8, /* may change its connection's request (request.h) */
+	PACKET_TLS = 1 << 9,	 /* starts with a TLS record; set like PACKET_REQUEST */
+	PACKET_HTTP2 = 1 << 10,	 /* starts with cleartext HTTP/2; likewise */
 };
 
 enum {

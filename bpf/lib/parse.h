@@ -198,12 +198,12 @@ static __always_inline void packet__parse_icmp(struct __sk_buff *skb, struct pac
 }
 
 /*
- * Parses the transport header of the packet in scratch[copy]. If it is truncated, its fields stay
+ * Parses the transport header of the packet in scratch[is_duplicate]. If it is truncated, its fields stay
  * unknown; most rules need only the addresses.
  */
-__global_func int packet__parse_transport(struct __sk_buff *skb, __u32 copy)
+__global_func int packet__parse_transport(struct __sk_buff *skb, __u32 is_duplicate)
 {
-	struct scratch *p = scratch__get(copy & 1);
+	struct scratch *p = scratch__get(is_duplicate & 1);
 	struct tcp_start tcp = {};
 	struct packet *pkt;
 
@@ -271,7 +271,7 @@ static __always_inline int packet__parse_ipv4(struct __sk_buff *skb, struct pack
 	packet__set_ipv4(skb, pkt, &ip);
 	pkt->l4 = pkt->l3 + ip.ihl * 4;
 	if (ip.frag_off & bpf_htons(IPV4_FRAG_OFFSET))
-		pkt->flags |= PACKET_LATER_FRAGMENT;
+		pkt->flags |= PACKET_NONFIRST_FRAGMENT;
 	return 0;
 }
 
@@ -305,7 +305,7 @@ static __always_inline int packet__skip_extension(struct __sk_buff *skb, struct 
 		pkt->l4 += sizeof(ext);
 		if (!(ext.frag_off & bpf_htons(IPV6_FRAG_OFFSET)))
 			return 1;
-		pkt->flags |= PACKET_LATER_FRAGMENT;
+		pkt->flags |= PACKET_NONFIRST_FRAGMENT;
 		return 0;
 	}
 	/*
@@ -424,10 +424,10 @@ static __always_inline bool packet__parse_fast(struct __sk_buff *skb, struct pac
 	return true;
 }
 
-/* Parses the packets that packet__parse_fast() does not handle into scratch[copy]. */
-__global_func int packet__parse_slow(struct __sk_buff *skb, __u32 copy)
+/* Parses the packets that packet__parse_fast() does not handle into scratch[is_duplicate]. */
+__global_func int packet__parse_slow(struct __sk_buff *skb, __u32 is_duplicate)
 {
-	struct scratch *p = scratch__get(copy & 1);
+	struct scratch *p = scratch__get(is_duplicate & 1);
 	__be16 proto = skb->protocol;
 	struct packet *pkt;
 
@@ -448,16 +448,17 @@ __global_func int packet__parse_slow(struct __sk_buff *skb, __u32 copy)
 		return -1;
 	}
 	pkt->payload = pkt->l4;
-	return pkt->flags & PACKET_LATER_FRAGMENT ? 0 : packet__parse_transport(skb, copy);
+	return pkt->flags & PACKET_NONFIRST_FRAGMENT ? 0
+						     : packet__parse_transport(skb, is_duplicate);
 }
 
 /*
- * Parses the packet into scratch[copy], whose pkt must be zeroed. Returns 0, or -1 if it cannot be
+ * Parses the packet into scratch[is_duplicate], whose pkt must be zeroed. Returns 0, or -1 if it cannot be
  * parsed. PACKET_TAGGED is valid in both cases.
  */
-__global_func int packet__parse(struct __sk_buff *skb, __u32 copy)
+__global_func int packet__parse(struct __sk_buff *skb, __u32 is_duplicate)
 {
-	struct scratch *p = scratch__get(copy & 1);
+	struct scratch *p = scratch__get(is_duplicate & 1);
 
 	if (!p)
 		return -1;
@@ -465,7 +466,7 @@ __global_func int packet__parse(struct __sk_buff *skb, __u32 copy)
 	/* VLAN 0 means a priority without a VLAN. The device itself receives such frames. */
 	if (skb->vlan_present && (skb->vlan_tci & VLAN_VID_MASK))
 		p->pkt.flags |= PACKET_TAGGED;
-	return packet__parse_fast(skb, &p->pkt) ? 0 : packet__parse_slow(skb, copy);
+	return packet__parse_fast(skb, &p->pkt) ? 0 : packet__parse_slow(skb, is_duplicate);
 }
 
 /*

@@ -6,10 +6,10 @@
 #include "record_series.h"
 #include "window.h"
 
-/* Count the packet in scratch[copy] as dropped. */
-__global_func int record__dropped(__u32 copy, __u64 t0_ns)
+/* Count the packet in scratch[is_duplicate] as dropped. */
+__global_func int record__dropped(__u32 is_duplicate, __u64 t0_ns)
 {
-	struct scratch *p = scratch__get(copy & 1);
+	struct scratch *p = scratch__get(is_duplicate & 1);
 	__u64 now_ns = bpf_ktime_get_ns();
 	struct chaos_series series;
 	struct chaos_bin *bin;

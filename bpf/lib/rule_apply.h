@@ -50,11 +50,11 @@ static __always_inline bool rule_state__advance(struct fault_ctx *f, __u64 windo
 		s->delayed = 0;
 		s->free_ns = 0;
 	}
-	s->matched += !f->copy;
+	s->matched += !f->is_duplicate;
 	applies = !(nth > 1 && s->matched % nth);
 	if (first && (nth > 1 ? s->matched / nth : s->matched) > first)
 		applies = false;
-	if (f->copy)
+	if (f->is_duplicate)
 		applies = applied;
 	f->ordinal = s->ordinal;
 	s->ordinal += applies;
@@ -73,19 +73,20 @@ static __always_inline bool rule__is_stateless(const struct chaos_rule *rule)
 static __always_inline void rule__init_draws(struct fault_ctx *f, __u64 run_ns, __u64 window)
 {
 	f->draws = rng__at(f->rule->seed, f->meta->src.endpoint, f->meta->dst.endpoint,
-			   f->meta->offset + (f->copy ? OFFSET_COPY : 0));
+			   f->meta->offset + (f->is_duplicate ? OFFSET_COPY : 0));
 	f->ramp = ramp__progress(f->rule->ramp_step_ns, run_ns - (window - 1));
 }
 
 /*
- * Apply rule @i of the pair to the packet in scratch[copy], which it matches. Returns an enum
+ * Apply rule @i of the pair to the packet in scratch[is_duplicate], which it matches. Returns an enum
  * rule_result. @types: a constant, the only fault types that can occur here.
  */
 static __always_inline int rule__apply(__u32 rule_id, __u32 i, __u64 now_ns, __u64 t0_ns,
-				       __u32 copy, const __u32 types)
+				       __u32 is_duplicate, const __u32 types)
 {
-	struct scratch *p = scratch__get(copy & 1);
-	struct fault_ctx f = {.now_ns = now_ns, .rule_id = rule_id, .copy = copy & 1};
+	struct scratch *p = scratch__get(is_duplicate & 1);
+	struct fault_ctx f = {
+		.now_ns = now_ns, .rule_id = rule_id, .is_duplicate = is_duplicate & 1};
 	__u64 window;
 	bool drop;
 
@@ -102,7 +103,7 @@ static __always_inline int rule__apply(__u32 rule_id, __u32 i, __u64 now_ns, __u
 	if (!f.counts)
 		return RULE_NONE;
 	if (rule__is_stateless(f.rule)) {
-		if (f.copy && !original__applied(i))
+		if (f.is_duplicate && !original__applied(i))
 			return RULE_NONE;
 		rule__init_draws(&f, now_ns - t0_ns, window);
 		drop = loss__decide_stateless(&f);
@@ -116,7 +117,7 @@ static __always_inline int rule__apply(__u32 rule_id, __u32 i, __u64 now_ns, __u
 	p->out.applied |= 1U << (i & 15);
 	if (f.rule->types & CHAOS_QUEUEING_FAULTS)
 		p->out.queued = 1;
-	if (!f.copy) {
+	if (!f.is_duplicate) {
 		f.counts->matched += f.meta->segs;
 		f.counts->matched_bytes += f.meta->bytes;
 	}

@@ -6,14 +6,15 @@
 #include "content.h"
 #include "rule_apply.h"
 
-__global_func int rule__on_delay_line(__u32 rule_id, __u32 i, __u64 now_ns, __u64 t0_ns, __u32 copy)
+__global_func int rule__on_delay_line(__u32 rule_id, __u32 i, __u64 now_ns, __u64 t0_ns,
+				      __u32 is_duplicate)
 {
-	return rule__apply(rule_id, i, now_ns, t0_ns, copy, ~0U);
+	return rule__apply(rule_id, i, now_ns, t0_ns, is_duplicate, ~0U);
 }
 
 /* Returns true if the packet is to be dropped. */
 static __always_inline bool rules__on_delay_line(const struct packet_meta *meta, __u64 now_ns,
-						 __u64 t0_ns, __u32 copy)
+						 __u64 t0_ns, __u32 is_duplicate)
 {
 	struct chaos_pair *pair = pair__of(meta);
 	__u32 i;
@@ -28,10 +29,10 @@ static __always_inline bool rules__on_delay_line(const struct packet_meta *meta,
 		 * stack limit.
 		 */
 		if ((constants.have_content & CHAOS_MATCH_DNS) &&
-		    !content__matches(pair->rule[i], copy))
+		    !content__matches(pair->rule[i], is_duplicate))
 			continue;
-		if (match__packet(pair->rule[i], now_ns - t0_ns, copy ? MATCH_COPY : 0) &&
-		    rule__on_delay_line(pair->rule[i], i, now_ns, t0_ns, copy) == RULE_DROP)
+		if (match__packet(pair->rule[i], now_ns - t0_ns, is_duplicate ? MATCH_COPY : 0) &&
+		    rule__on_delay_line(pair->rule[i], i, now_ns, t0_ns, is_duplicate) == RULE_DROP)
 			return true;
 	}
 	return false;

@@ -142,14 +142,15 @@ bool fixture__drops(struct fixture *b, enum chaos_direction dir, const struct fr
 /* Makes packets on the delay line come from the hook in direction @dir. */
 void fixture__port(struct fixture *b, enum chaos_direction dir);
 /* The result of line_apply for a packet. */
-struct line_result {
+struct delay_line_result {
 	bool lost;	 /* dropped, without a reply */
 	uint64_t due_ns; /* 0: at once */
 	struct frame out;
 };
 /* @pace_ns: the delivery time that its sender gave; 0 = none. */
-struct line_result fixture__apply_at(struct fixture *b, const struct frame *f, uint64_t pace_ns);
-struct line_result fixture__apply(struct fixture *b, const struct frame *f);
+struct delay_line_result fixture__apply_at(struct fixture *b, const struct frame *f,
+					   uint64_t pace_ns);
+struct delay_line_result fixture__apply(struct fixture *b, const struct frame *f);
 bool fixture__lost(struct fixture *b, const struct frame *f);
 /* Runs the same packet repeatedly and ignores the output. */
 void fixture__apply_times(struct fixture *b, const struct frame *f, int repeat);

@@ -62,9 +62,10 @@ static int test_run(struct fixture *b, enum chaos_direction dir, const struct fr
 	return run_prog(b, b->skel->progs.chaos_hook, f, repeat, 0, NULL, NULL, ret_verdict);
 }
 
-struct line_result fixture__apply_at(struct fixture *b, const struct frame *f, uint64_t pace_ns)
+struct delay_line_result fixture__apply_at(struct fixture *b, const struct frame *f,
+					   uint64_t pace_ns)
 {
-	struct line_result d = {.out = {.len = 0}};
+	struct delay_line_result d = {.out = {.len = 0}};
 	struct __sk_buff ctx;
 	int verdict;
 
@@ -76,7 +77,7 @@ struct line_result fixture__apply_at(struct fixture *b, const struct frame *f, u
 	return d;
 }
 
-struct line_result fixture__apply(struct fixture *b, const struct frame *f)
+struct delay_line_result fixture__apply(struct fixture *b, const struct frame *f)
 {
 	return fixture__apply_at(b, f, 0);
 }

@@ -64,11 +64,11 @@ static inline void model__load(struct fixture *b, struct model_tables *t)
  */
 enum { MODEL_AHEAD_NS = 900000000 };
 
-static inline struct line_result model__decide(struct fixture *b, const struct frame *f,
-					       int64_t *ret_delay_ns)
+static inline struct delay_line_result model__decide(struct fixture *b, const struct frame *f,
+						     int64_t *ret_delay_ns)
 {
 	uint64_t pace_ns = now_ns() + MODEL_AHEAD_NS;
-	struct line_result d = fixture__apply_at(b, f, pace_ns);
+	struct delay_line_result d = fixture__apply_at(b, f, pace_ns);
 
 	if (now_ns() >= pace_ns)
 		fail_msg("this machine stalled for nearly a second");

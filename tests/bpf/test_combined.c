@@ -36,7 +36,7 @@ static void test_all_in_one(void **state)
 		.delay = {.latency_ns = constant_param(20 * MS)},
 	};
 	struct frame f = packet(946); /* 1000 bytes */
-	struct line_result d;
+	struct delay_line_result d;
 	struct parsed_frame s;
 	_fixture_ struct fixture b;
 	int64_t ns;

@@ -58,7 +58,7 @@ static void test_constant(void **state)
 	for (size_t i = 0; i < sizeof(latencies) / sizeof(latencies[0]); i++) {
 		struct chaos_rule rule = delay_rule(latencies[i], 0, 1);
 		_fixture_ struct fixture b;
-		struct line_result d;
+		struct delay_line_result d;
 		uint64_t before;
 
 		open_rule(&b, &rule);

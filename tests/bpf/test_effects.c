@@ -46,7 +46,7 @@ static bool same(const struct frame *a, const struct frame *b)
 
 static bool untouched(struct fixture *b, const struct frame *f)
 {
-	struct line_result d = fixture__apply(b, f);
+	struct delay_line_result d = fixture__apply(b, f);
 
 	return !d.lost && same(&d.out, f);
 }
@@ -148,7 +148,7 @@ static void test_corrupt_detected(void **state)
 
 		open_corrupt(&b, 1, 0);
 		for (int i = 0; i < PACKETS; i++) {
-			struct line_result d = fixture__apply(&b, &f);
+			struct delay_line_result d = fixture__apply(&b, &f);
 
 			assert_false(d.lost);
 			assert_int_equal(differing_bits(&f, &d.out, 0, f.len), 1);
@@ -184,7 +184,7 @@ static void test_corrupt_ratio(void **state)
 	(void)state;
 	open_corrupt(&b, 0.2, 0);
 	for (int i = 0; i < 4000; i++) {
-		struct line_result d = fixture__apply(&b, &f);
+		struct delay_line_result d = fixture__apply(&b, &f);
 
 		changed += !same(&f, &d.out);
 	}
@@ -211,7 +211,7 @@ static void test_corrupt_silent(void **state)
 			open_corrupt(&b, 1, 1);
 			for (int i = 0; i < 600; i++) {
 				const struct frame *f = &frames[i % 3];
-				struct line_result d = fixture__apply(&b, f);
+				struct delay_line_result d = fixture__apply(&b, f);
 				struct parsed_frame s = frame__parse(&d.out), was = frame__parse(f);
 				size_t sum = checksum_at(f);
 
@@ -230,7 +230,7 @@ static void test_corrupt_silent(void **state)
 static void test_corrupt_silent_without_checksum(void **state)
 {
 	struct frame f = packet(0, IPPROTO_UDP, 50);
-	struct line_result d;
+	struct delay_line_result d;
 	_fixture_ struct fixture b;
 
 	(void)state;
@@ -288,7 +288,7 @@ static void test_corrupt_fragment(void **state)
 	frame__payload(&f, 64);
 	frame__finish(&f);
 	for (int i = 0; i < 50; i++) {
-		struct line_result d = fixture__apply(&b, &f);
+		struct delay_line_result d = fixture__apply(&b, &f);
 
 		assert_int_equal(differing_bits(&f, &d.out, ETH_HLEN + 20, f.len), 1);
 		assert_int_equal(differing_bits(&f, &d.out, 0, ETH_HLEN + 20), 0);
@@ -413,7 +413,7 @@ static void test_ttl(void **state)
 	fixture__fault(&b, &rule);
 	for (size_t i = 0; i < 2; i++) {
 		struct frame *f = &frames[i];
-		struct line_result d;
+		struct delay_line_result d;
 		struct parsed_frame s;
 
 		frame__payload(f, 10);

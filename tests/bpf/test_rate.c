@@ -34,7 +34,7 @@ static void open_rule(struct fixture *b, const struct chaos_rule *rule)
 /* Sends a packet @at ns after the base time. Returns when it leaves, or -1 if it is dropped. */
 static int64_t departure(struct fixture *b, const struct frame *f, uint64_t at)
 {
-	struct line_result d = fixture__apply_at(b, f, base_ns + at);
+	struct delay_line_result d = fixture__apply_at(b, f, base_ns + at);
 
 	if (now_ns() >= base_ns + at)
 		fail_msg("this machine stalled");

@@ -152,7 +152,7 @@ static void test_reset(void **state)
 static void test_reset_in_a_test_run(void **state)
 {
 	struct frame f = segment(0, TCP_ACK, 100, PLAIN);
-	struct line_result d;
+	struct delay_line_result d;
 	_fixture_ struct fixture b;
 
 	(void)state;
@@ -193,7 +193,7 @@ static void test_reset_exemptions(void **state)
 	(void)state;
 	open_reset(&b, CHAOS_RESET_SENDER | CHAOS_RESET_RECEIVER, 1);
 	for (size_t i = 0; i < 3; i++) {
-		struct line_result d = fixture__apply(&b, &frames[i]);
+		struct delay_line_result d = fixture__apply(&b, &frames[i]);
 
 		assert_false(d.lost);
 		assert_int_equal(d.out.len, frames[i].len);
@@ -212,7 +212,7 @@ static void test_reset_ratio(void **state)
 	(void)state;
 	open_reset(&b, CHAOS_RESET_SENDER, 0.1);
 	for (int i = 0; i < 4000; i++) {
-		struct line_result d = fixture__apply(&b, &f);
+		struct delay_line_result d = fixture__apply(&b, &f);
 
 		n += !!(d.out.data[f.l4 + 13] & TCP_RST);
 	}
@@ -220,7 +220,7 @@ static void test_reset_ratio(void **state)
 	assert_int_equal(edge(&b).reset, n);
 }
 
-/* Drawn once per connection: either all its packets get a reply, in both directions, or none. */
+/* Drawn once per connection: either all its packets get a reply, or none. */
 static void test_reset_connections(void **state)
 {
 	enum { CONNECTIONS = 2000 };
@@ -237,7 +237,8 @@ static void test_reset_connections(void **state)
 	harness__attach_delay_line(&b);
 	for (uint16_t i = 0; i < CONNECTIONS; i++) {
 		struct frame f = tcp_frame("10.0.0.1", 40000 + i, "10.0.0.2", 80, TCP_ACK);
-		struct line_result first = fixture__apply(&b, &f), second = fixture__apply(&b, &f);
+		struct delay_line_result first = fixture__apply(&b, &f),
+					 second = fixture__apply(&b, &f);
 
 		assert_memory_equal(first.out.data, second.out.data, f.len);
 		n += !!(first.out.data[f.l4 + 13] & TCP_RST);
@@ -309,7 +310,7 @@ static void test_reject(void **state)
 static void test_reject_padded(void **state)
 {
 	struct frame f = datagram(0, 0, PLAIN), padded = f;
-	struct line_result d;
+	struct delay_line_result d;
 	_fixture_ struct fixture b;
 
 	(void)state;
@@ -344,7 +345,7 @@ static void test_no_error_about_an_error(void **state)
 	for (unsigned int type = 0; type < 256; type++)
 		for (int v6 = 0; v6 < 2; v6++) {
 			struct frame f = icmp(v6, (uint8_t)type, HOSTS[v6].dst);
-			struct line_result d = fixture__apply(&b, &f);
+			struct delay_line_result d = fixture__apply(&b, &f);
 			bool error4 = (type >= 3 && type <= 5) || type == 11 || type == 12,
 			     error6 = type < 128,
 			     /* Neighbour discovery, and reports of multicast listeners. */
@@ -411,7 +412,7 @@ static void test_no_error_about_tagged(void **state)
 static void test_reject_first_fragment(void **state)
 {
 	struct frame f;
-	struct line_result d;
+	struct delay_line_result d;
 	_fixture_ struct fixture b;
 
 	(void)state;
@@ -443,7 +444,7 @@ static void test_mtu(void **state)
 			int v6 = i & 1;
 			size_t headers = v6 ? 48 : 28, length = 999 + (size_t)i / 2;
 			struct frame f = datagram(v6, length - headers, PLAIN);
-			struct line_result d = fixture__apply(&b, &f);
+			struct delay_line_result d = fixture__apply(&b, &f);
 
 			if (length <= 1000) {
 				assert_false(d.lost);

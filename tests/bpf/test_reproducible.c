@@ -67,7 +67,7 @@ static struct frame packet(const char *src)
 static struct outcome decide(struct fixture *b, const struct frame *f)
 {
 	struct outcome outcome;
-	struct line_result d = model__decide(b, f, &outcome.delay_ns);
+	struct delay_line_result d = model__decide(b, f, &outcome.delay_ns);
 
 	outcome.lost = d.lost;
 	outcome.out = d.out;

@@ -43,5 +43,5 @@ END
 # shellcheck disable=SC2016 # a variable of jq
 check "the fault starts after the first claim" jq -e -s '
 	(map(select(.type == "role" and .claim)) | first.send_ns) as $claim |
-	$claim != null and any(.type == "fault" and .event == "armed" and .t_ns >= $claim)' run/events.jsonl
+	$claim != null and (map(select(.type == "fault" and .event == "armed")) | first.t_ns) >= $claim' run/events.jsonl
 finish

@@ -100,7 +100,7 @@ is "the samples are 50 ms apart" 50 "$(interval n2)"
 is "the other server has no errors" 0 "$(rec '[.[] | select(.type == "role" and .node == "n2" and .role == "error")] | length')"
 rec_down
 is "clean shutdown" 0 $?
-check "every event conforms to the schema" jq -s -e 'all(.[];
+check "every event has consistent fields" jq -s -e 'all(.[];
 	(.type == "role" and .t_ns == .recv_ns and .send_ns <= .recv_ns and (.claim | type) == "boolean" and
 		(.role == "error") == (.error | type == "string") and (.claim == (.role == "leader"))) or
 	(.type == "role_change" and .from != .to) or .type == "probe_gap")' "$events"

@@ -258,7 +258,7 @@ static void probe_run(void *arg)
 		if (c->successes && p->successes >= c->successes)
 			p->state->verdict = 1;
 		p->state->settled = c->settles && has_settled(p, &s);
-		if ((p->state->settled && !c->continues) || p->state->verdict > 0 ||
+		if ((p->state->settled && !c->keep_probing) || p->state->verdict > 0 ||
 		    (c->once && p->state->verdict))
 			break;
 		/*

@@ -104,7 +104,7 @@ static void configure_request(const struct probe_set *ps, struct instance_probe 
 	cfg->lookup_arg = (void *)pr->instance;
 	if (ps->stopped_ns) {
 		cfg->settles = true;
-		cfg->continues = cfg->purpose != PURPOSE_WITHIN && has_within(ps->cfg->e);
+		cfg->keep_probing = cfg->purpose != PURPOSE_WITHIN && has_within(ps->cfg->e);
 		cfg->every_ns = cfg->every_ns < SETTLE_EVERY_NS ? cfg->every_ns : SETTLE_EVERY_NS;
 		cfg->earliest_ns = ps->stopped_ns + ps->cfg->e->settle_ns;
 		cfg->quiet_ns = ps->cfg->e->has_settle ? 0 : SETTLE_QUIET_NS;

@@ -60,7 +60,7 @@ struct probe_config {
 	 * @quiet_ns.
 	 */
 	bool settles;
-	bool continues; /* It goes on after that, because another invariant may show that the system has not settled. */
+	bool keep_probing; /* after it has settled, until all invariants have */
 	int64_t earliest_ns, due_ns, quiet_ns;
 };
 
@@ -118,8 +118,8 @@ struct role_ops {
 	bool captures_packets;
 	/* The header that carries a token, as "X-Consul-Token: "; NULL if there is none. */
 	const char *token_header;
-	bool own_login; /* the driver logs in by itself, not by HTTP basic authentication */
-	size_t size;	/* of the driver's probe state */
+	bool native_auth; /* the driver logs in by itself, not by HTTP basic authentication */
+	size_t size;	  /* of the driver's probe state */
 	/* Initialize the zeroed members after struct role_probe. May be NULL. */
 	int (*open)(void *state, struct error *err);
 	/*

@@ -442,11 +442,11 @@ int sandbox__enter_server(void)
 	return enter(SERVER, CAP_BIT(CAP_DAC_READ_SEARCH), NULL);
 }
 
-#define NOBODY_NEEDS (CAP_BIT(CAP_SETUID) | CAP_BIT(CAP_SETGID) | CAP_BIT(CAP_KILL))
+#define CAPS_TO_BECOME_NOBODY (CAP_BIT(CAP_SETUID) | CAP_BIT(CAP_SETGID) | CAP_BIT(CAP_KILL))
 
 static bool can_become_nobody(void)
 {
-	return geteuid() == 0 && !privilege__missing(NOBODY_NEEDS);
+	return geteuid() == 0 && !privilege__missing(CAPS_TO_BECOME_NOBODY);
 }
 
 static int create_private_file(const char *text)
@@ -476,7 +476,7 @@ int sandbox__client_file(const char *text)
  */
 static int become_nobody(void)
 {
-	int r = privilege__drop(NOBODY_NEEDS);
+	int r = privilege__drop(CAPS_TO_BECOME_NOBODY);
 
 	if (r)
 		return r;

@@ -133,7 +133,7 @@ const struct system system_etcd = {
 	.role.query = etcd_query,
 	.role.queries_server = true,
 	.role.close = http_probe__close,
-	.role.own_login = true,
+	.role.native_auth = true,
 	.role.options = "port url user password " TLS_KEYS,
 	.store = &store_etcd,
 };

@@ -31,7 +31,7 @@ int http_probe__open(void *state, struct error *err)
 	struct http_probe *p = state;
 	const struct probe_config *c = p->role.config;
 	const char *prefix = p->role.ops->token_header;
-	const bool basic = !p->role.ops->own_login;
+	const bool basic = !p->role.ops->native_auth;
 	_cleanup_free_ char *from_file = NULL;
 	char base[96];
 	int r = 0;

@@ -17,7 +17,7 @@
 #include <cmocka.h>
 
 /*
- * Parses a copy of @text without its NUL, in an exact-size buffer, so that ASan detects an
+ * Parses a copy of @text in a buffer that ends with its NUL, so that ASan detects an
  * overread.
  */
 static int parse(const char *text, size_t len, int16_t **ret, size_t *ret_n, struct error *err)

@@ -21,10 +21,10 @@ static void add_rates(const struct history_bins *b, struct window w, struct serv
 static void estimate(struct service_rates *r)
 {
 	const double *of = r->of;
-	double sent = fmax(0, of[BINS_DATA_PACKETS] - of[BINS_RETRANSMITS]);
-	double answered = fmax(0, of[BINS_REPLY_DATA_PACKETS] - of[BINS_REPLY_RETRANSMITS]);
+	double request_packets = fmax(0, of[BINS_DATA_PACKETS] - of[BINS_RETRANSMITS]);
+	double response_packets = fmax(0, of[BINS_REPLY_DATA_PACKETS] - of[BINS_REPLY_RETRANSMITS]);
 
-	r->responses = fmax(of[BINS_FIRST_BYTE_N], fmin(sent, answered));
+	r->responses = fmax(of[BINS_FIRST_BYTE_N], fmin(request_packets, response_packets));
 	r->requests = fmax(of[BINS_SYN], r->responses);
 	/*
 	 * Earlier versions did not count payloads. A connection has three packets without a

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * runs.c: the controller. It reconciles each run, drives its phase (phase.h), and applies the
+ * runs.c: reconciles each run, drives its phase (phase.h), and applies the
  * limits that span runs. Each independent part of a run has its own handle and state.
  */
 #include "k8s/agent/run/runs.h"
