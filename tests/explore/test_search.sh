@@ -31,7 +31,7 @@ reproduces()
 	"$CHAOS" run --out "$tmp/again" "$tmp/bug/minimal.yaml" >"$tmp/output" 2>&1 </dev/null
 	jq -e '.verdict == "fail"' "$tmp/again/summary.json"
 }
-reproduces >/dev/null || { flaky "minimal.yaml did not fail in its first run"; reproduces >/dev/null; }
+reproduces >/dev/null
 is "minimal.yaml reproduces it" 0 $? || diag "$(cat "$tmp/output")"
 wait
 is "nothing is found in the correct store" 0 "$(cat "$tmp/correct.status")" || diag "$(cat "$tmp/correct.output")"

@@ -107,7 +107,7 @@ cut=far,$(each "t&" | joined +)
 for mode in tcx clsact; do
 	# shellcheck disable=SC2086
 	if ! dp_start --rcu-expedited --mode $mode --end 600 -m far=cidr:10.77.0.254 $members --cut "$cut"; then
-		grep -q "does not support tcx" "$dp_dir/dp.err" || fail "$mode: starts"
+		if grep -q "does not support tcx" "$dp_dir/dp.err"; then skip "$mode" "no tcx"; else fail "$mode: starts"; fi
 		continue
 	fi
 	is "$mode: each program is loaded once" 2 "$(count_programs)"

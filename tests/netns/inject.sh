@@ -104,11 +104,11 @@ table ip nat {
 RULES
 then
 	start_client 198.51.100.10:8080
-	hits "a virtual address: the fault follows it" --from netns:a --to cidr:198.51.100.10
+	hits "a virtual IP: the fault follows it" --from netns:a --to cidr:198.51.100.10
 	hits "with its port" --from netns:a --to cidr:198.51.100.10 --port 8080
 	hits "a published port" --from netns:a --to netns:b --port 8080
 	hits "a published port in the selector" --from netns:a --to 'netns:b#8080'
-	# A service behind a virtual address, with DNAT on the host between the two namespaces, as in Kubernetes.
+	# A service behind a virtual IP, with DNAT on the host between the two namespaces, as in Kubernetes.
 	sysctl -qw net.ipv4.ip_forward=1
 	for ns in a b; do
 		ip link add v$ns type veth peer name eth1 netns $ns
@@ -133,9 +133,9 @@ then
 		}
 	RULES
 	start_client 10.96.0.10:80
-	hits "responses from a service behind a virtual address" --from netns:b --to netns:a
+	hits "responses from a service behind a virtual IP" --from netns:b --to netns:a
 	hits "requests to it" --from netns:a --to netns:b
-	hits "selected by the virtual address" --from cidr:10.96.0.10 --to netns:a
+	hits "selected by the virtual IP" --from cidr:10.96.0.10 --to netns:a
 	nft add rule ip nat post ip daddr 10.2.0.2 masquerade
 	start_client 10.96.0.10:80
 	hits "responses to a client behind SNAT" --from netns:b --to netns:a

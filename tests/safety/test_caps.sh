@@ -222,8 +222,8 @@ as_before "nothing is left of the partition" "$work/before" a b
 
 check "check needs none" as "$none" $tool check "$work/light.yaml"
 check "targets needs none" as "$none" $tool targets
-like "check names the capability for an interface in another namespace" CAP_SYS_ADMIN \
-	"$(as "$none" $tool inject loss 1% --from interface:a/eth0 --to cidr:192.0.2.2 2>&1)"
+refused "a partition of an interface in another namespace" 'missing privileges: CAP_SYS_ADMIN$' \
+	as $own $tool inject partition --isolate interface:a/eth0
 check "clear needs three" as $others,sys_ptrace $tool clear
 
 as $own $tool doctor --json >"$work/doctor"

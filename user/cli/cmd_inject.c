@@ -437,7 +437,7 @@ static int prepare(struct inject_args *a, struct experiment **ret, json_t **ret_
 	return cli__fail(EXIT_USAGE, &err);
 }
 
-/* If the user selected virtual addresses or published ports, add their DNAT backends. */
+/* If the user selected virtual IPs or published ports, add their DNAT backends. */
 static int add_backends(struct inject_args *a, struct experiment **e, json_t **no_match)
 {
 	const char *fault = (*e)->faults[0].name;

@@ -155,7 +155,7 @@ static void test_second_bug(void **state)
 		assert_int_equal(trial__class(&found.v[1].trial), CLASS_PARTIAL);
 		search(two_bugs, (struct search_policy){0}, jobs, 100);
 		assert_int_equal(found.n, 2);
-		assert_finding(0, LOST, "leader isolated for 2s", STAGE_DONE);
+		assert_finding(0, LOST, "leader isolated for 2.5s", STAGE_DONE);
 		assert_finding(1, LOST, "leader partitioned from one follower for 100ms",
 			       STAGE_DONE);
 	}
@@ -166,7 +166,7 @@ static void test_first_only(void **state)
 	(void)state;
 	search(two_bugs, (struct search_policy){.first_only = true}, 1, 300);
 	assert_int_equal(found.n, 1);
-	assert_finding(0, LOST, "leader isolated for 2s", STAGE_DONE);
+	assert_finding(0, LOST, "leader isolated for 2.5s", STAGE_DONE);
 	assert_in_range(s.n, 10, 25);
 }
 
@@ -194,7 +194,7 @@ static void test_shrinking_keeps_its_violation(void **state)
 	(void)state;
 	search(two_violations, (struct search_policy){0}, 2, 100);
 	assert_int_equal(found.n, 2);
-	assert_finding(0, LOST, "leader isolated for 6.5s", STAGE_DONE);
+	assert_finding(0, LOST, "leader isolated for 7.5s", STAGE_DONE);
 	assert_finding(1, SPLIT, "leader isolated for 1s", STAGE_DONE);
 	/* A run with only the other violation is neither a failure nor a pass. */
 	tally = findings__count(&s, &found.v[1].trial, &found.v[0].violation);

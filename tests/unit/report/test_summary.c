@@ -291,8 +291,8 @@ static void nobody_leads(void **state)
 	assert_true(ev__has_finding(
 		s,
 		"There was no leader of db for 2.9 s from +21.0 s, while no fault of this run was active."));
-	assert_true(
-		ev__has_finding(s, "No split brain: at no time did two nodes certainly claim db."));
+	assert_true(ev__has_finding(
+		s, "No split brain: at no time did two nodes certainly claim to lead db."));
 }
 
 static void syn_bins(void **state)

@@ -105,28 +105,36 @@ static bool simplify(const struct strategy *s, struct search_finding *f)
 	return true;
 }
 
-/* Bisect the duration of fault @i. Returns false if a candidate is undecided. */
+/*
+ * Bisect the duration of fault @i. Returns false if a candidate is undecided. Just above the longest
+ * duration that passes, a violation depends on chance. So the result is the shortest that has failed
+ * and is at least a quarter longer.
+ */
 static bool shorten(const struct strategy *s, struct search_finding *f, size_t i)
 {
+	_cleanup_free_ int64_t *failed_ns = NULL; /* descending */
 	int64_t passes_ns = 0, next;
+	size_t n = 0;
+	enum decision d = FAILS;
 
-	while ((next = shrink__bisect(passes_ns, f->trial.v[i].for_ns))) {
+	*ARRAY_ADD(failed_ns, n) = f->trial.v[i].for_ns;
+	while (d != UNDECIDED && (next = shrink__bisect(passes_ns, failed_ns[n - 1]))) {
 		struct trial shorter = f->trial;
-		enum decision d;
 
 		shorter.v[i].for_ns = next;
 		d = decide(s, f, &shorter, PASSES_TO_REJECT);
-		if (d == UNDECIDED)
-			return false;
-		if (d == FAILS) {
-			f->trial = shorter;
+		if (d == FAILS)
+			*ARRAY_ADD(failed_ns, n) = next;
+		if (d != DOES_NOT_FAIL)
 			continue;
-		}
 		passes_ns = next;
 		if (findings__count(s, &shorter, &f->violation).passes)
 			f->passes = shorter;
 	}
-	return true;
+	while (n > 1 && failed_ns[n - 1] < passes_ns + passes_ns / 4)
+		n--;
+	f->trial.v[i].for_ns = failed_ns[n - 1];
+	return d != UNDECIDED;
 }
 
 /* True if @t is of the class of @known, or has the only fault of @known among its own. */

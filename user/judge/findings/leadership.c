@@ -142,7 +142,7 @@ static void no_split_brain(struct finding *f)
 	if (finding__ns(f, ".sampling_gap_s"))
 		finding__add(f, " longer than %s, the longest sampling gap",
 			     finding__seconds(f, ".sampling_gap_s").v);
-	finding__add(f, ": at no time did two nodes certainly claim %s", resource_name(f));
+	finding__add(f, ": at no time did two nodes certainly claim to lead %s", resource_name(f));
 	if (finding__ns(f, ".may_overlap_s"))
 		finding__add(f, " (possible for %s, between samples)",
 			     finding__seconds(f, ".may_overlap_s").v);

@@ -5,6 +5,11 @@
  */
 #include "observe/workload/pool.h"
 #include "lib/memory.h"
+#include "observe/workload/client.h"
+#include "observe/workload/objects.h"
+#include "observe/workload/operation.h"
+#include "observe/workload/replica.h"
+#include "observe/workload/reporter.h"
 
 #include <errno.h>
 #include <poll.h>

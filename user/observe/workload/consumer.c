@@ -11,6 +11,8 @@
 #include "lib/memory.h"
 #include "record/fields.h"
 #include "observe/workload/state.h"
+#include "observe/workload/consumer.h"
+#include "observe/workload/reporter.h"
 
 #include <string.h>
 

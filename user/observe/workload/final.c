@@ -22,6 +22,8 @@
 #include "record/fields.h"
 #include "systems/transport/http.h"
 #include "observe/workload/state.h"
+#include "observe/workload/final.h"
+#include "observe/workload/objects.h"
 
 #include <fcntl.h>
 #include <inttypes.h>

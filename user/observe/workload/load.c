@@ -10,6 +10,9 @@
 #include "record/fields.h"
 #include "systems/system.h"
 #include "observe/workload/loop.h"
+#include "observe/workload/client.h"
+#include "observe/workload/consumer.h"
+#include "observe/workload/final.h"
 
 #include <inttypes.h>
 #include <math.h>

@@ -3,6 +3,7 @@
 #include "lib/cleanup.h"
 #include "lib/memory.h"
 #include "record/fields.h"
+#include "observe/workload/operation.h"
 
 #include <poll.h>
 #include <string.h>

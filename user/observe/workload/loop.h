@@ -9,6 +9,7 @@
 #include "lib/algo/heap.h"
 #include "observe/workload/pool.h"
 #include "lib/text.h"
+#include "observe/workload/operation.h"
 
 #include <curl/curl.h>
 

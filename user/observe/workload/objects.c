@@ -4,6 +4,8 @@
 #include "lib/algo/rng.h"
 #include "record/fields.h"
 #include "observe/workload/state.h"
+#include "observe/workload/objects.h"
+#include "observe/workload/operation.h"
 
 #include <errno.h>
 #include <string.h>

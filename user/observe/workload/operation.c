@@ -3,6 +3,7 @@
 #include "lib/cleanup.h"
 #include "record/fields.h"
 #include "observe/workload/state.h"
+#include "observe/workload/operation.h"
 
 #include <string.h>
 

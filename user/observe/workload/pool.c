@@ -6,6 +6,8 @@
  */
 #include "observe/workload/pool.h"
 #include "lib/memory.h"
+#include "observe/workload/objects.h"
+#include "observe/workload/operation.h"
 
 #include <stdlib.h>
 

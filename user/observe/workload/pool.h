@@ -11,6 +11,7 @@
 #include "lib/algo/heap.h"
 #include "lib/window.h"
 #include "observe/workload/state.h"
+#include "observe/workload/operation.h"
 
 /* At the end, an operation that is already due waits at most this long for a client. */
 #define POOL_DRAIN_NS (100 * NS_PER_MS)

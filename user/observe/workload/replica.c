@@ -18,6 +18,7 @@
 #include "lib/memory.h"
 #include "record/fields.h"
 #include "observe/workload/state.h"
+#include "observe/workload/replica.h"
 
 #include <stdatomic.h>
 

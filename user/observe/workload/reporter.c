@@ -6,6 +6,7 @@
 #include "lib/cleanup.h"
 #include "record/fields.h"
 #include "observe/workload/state.h"
+#include "observe/workload/reporter.h"
 
 #define RETRY_NS NS_PER_S
 

@@ -61,19 +61,6 @@ struct load_client {
 };
 #define VALUE_UNKNOWN (-2)
 
-/* One operation, for the record. */
-struct operation {
-	const char *verb;
-	bool is_read;
-	int64_t value;				    /* NO_VALUE is recorded as null */
-	int64_t scheduled_ns, invoke_ns, return_ns; /* invoke 0: never sent */
-	uint64_t id;
-	unsigned int attempt;
-	bool idempotent; /* it may be retried after an unknown outcome */
-	struct response response;
-	json_t *extra_fields; /* further fields, or NULL */
-};
-
 /* Statistics of the workload, for its "load" event and the live display. */
 struct load_stats {
 	uint64_t operations, attempts, late, over_budget, exhausted;
@@ -144,61 +131,5 @@ struct request_variables load__variables(const struct load *l, const struct load
 struct store_spec load__spec(const struct load *l, const struct load_worker *p, int client);
 /* Call tls__open_files() for those stores, in a worker. */
 int load__open_tls(const struct load_worker *p, struct error *err);
-
-/* --- operation.c: one operation --------------------------------------------------------------- */
-
-/* Count and record a completed attempt, which was due at @due_ns. */
-void operation__done(struct load_client *c, struct operation *op, int64_t due_ns);
-/*
- * Return whether the operation is to be retried. If so, prepare @op, and set @ret_due_ns to the
- * time of the retry.
- */
-bool operation__retry(struct load_client *c, struct operation *op, int64_t *ret_due_ns);
-/* Prepare @op for a new operation. */
-void operation__begin(struct load_client *c, struct operation *op, uint64_t id,
-		      int64_t scheduled_ns);
-
-/* --- client.c: clients of stores --------------------------------------------------------- */
-
-/* Run the clients of @p until it is told to stop. */
-void clients__run(struct load *l, struct load_worker *p);
-
-/* --- consumer.c: the consumers of a log -------------------------------------------------- */
-
-void consumers__init(struct load *l);
-void consumers__reset(struct load *l);
-/* Run the consumers of @p until it is told to stop. */
-void consumers__run(struct load *l, struct load_worker *p);
-
-/* --- replica.c ------------------------------------------------------------------------- */
-
-bool replica__can_sample(const struct load *l);
-/* A thread that samples the lag of the server of a struct load_worker, until that is stopped. */
-void *replica__sample(void *worker);
-
-/* --- reporter.c ------------------------------------------------------------------------ */
-
-/* A thread that records the settings of the driver at a struct load_worker, and then ends. */
-void *reporter__run(void *worker);
-
-/* --- objects.c --------------------------------------------------------------------------- */
-
-/* Decide what operation @op is to do. */
-void object__choose(struct load_client *c, struct operation *op, struct request *ret);
-/* Perform one attempt. */
-void object__attempt(struct load_client *c, struct operation *op, const struct request *rq);
-/* Say what @op would have done. Another thread may be using @c. */
-void object__describe_unsent(struct load_client *c, struct operation *op);
-/* Read all values of the object. */
-struct response object__list(const struct load *l, struct store *s, int64_t deadline_ns,
-			     struct values *ret);
-
-/*
- * Read the values through every instance, at least once, until all servers have responded or
- * @until_ns has come. New values of a set start above those of an earlier run. Returns 0, or
- * -EINVAL if store_ops.prepare has failed with a non-retryable error.
- */
-int load__initial_read(struct load *l, int64_t until_ns, const _Atomic int *stop,
-		       struct error *err);
 
 #endif
