@@ -56,7 +56,7 @@ static void fill(struct fixture *b, const struct fill *f, const struct chaos_hoo
 	struct chaos_rule rule = {.types = f->actions};
 	char text[16];
 
-	fixture__open_for(b, hook, f->n + 1);
+	fixture__open_with_capacity(b, hook, f->n + 1);
 	address(text, BASE - 1);
 	fixture__ident(b, text, GROUP_B, ENDPOINT_B);
 	for (uint32_t i = 0; i < f->n; i++) {

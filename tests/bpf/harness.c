@@ -220,10 +220,10 @@ void fixture__open(struct fixture *b, const struct chaos_hook *hook)
 	if (hook)
 		port.hook = *hook;
 	put(b->line->maps.ports, &key, &port);
-	fixture__port(b, CHAOS_EGRESS);
+	fixture__set_direction(b, CHAOS_EGRESS);
 }
 
-void fixture__port(struct fixture *b, enum chaos_direction dir)
+void fixture__set_direction(struct fixture *b, enum chaos_direction dir)
 {
 	int fd = bpf_map__fd(b->line->maps.ports);
 	struct chaos_port port;
@@ -232,7 +232,7 @@ void fixture__port(struct fixture *b, enum chaos_direction dir)
 	assert_int_equal(bpf_map_lookup_elem(fd, &key, &port), 0);
 	port.direction = dir;
 	put(b->line->maps.ports, &key, &port);
-	b->port = dir;
+	b->direction = dir;
 }
 
 static void detach_line(void)
@@ -247,7 +247,8 @@ static void detach_line(void)
 
 uint32_t harness__prefix_len;
 
-void fixture__open_for(struct fixture *b, const struct chaos_hook *hook, uint32_t capacity)
+void fixture__open_with_capacity(struct fixture *b, const struct chaos_hook *hook,
+				 uint32_t capacity)
 {
 	struct chaos_bpf *skel = chaos_bpf__open();
 	uint32_t key = 0;
@@ -444,7 +445,7 @@ void fixture__partition(struct fixture *b, const struct chaos_match *match)
 uint32_t fixture__line_rule(struct fixture *b, uint32_t src, uint32_t dst,
 			    const struct chaos_rule *rule)
 {
-	return fixture__rule_on(b, src, dst, b->port, rule);
+	return fixture__rule_on(b, src, dst, b->direction, rule);
 }
 
 uint32_t fixture__fault(struct fixture *b, const struct chaos_rule *rule)
@@ -460,7 +461,7 @@ void fixture__faults(struct fixture *b, const struct chaos_rule *rules, uint32_t
 		pair.rule[i] = fixture__rule(b, &rules[i]);
 		fixture__window(b, rules[i].fault, 0, 0, FOREVER);
 	}
-	fixture__pair(b, GROUP_A, GROUP_B, b->port, &pair);
+	fixture__pair(b, GROUP_A, GROUP_B, b->direction, &pair);
 }
 
 /* --- the device ------------------------------------------------------------------------------- */

@@ -62,7 +62,7 @@ struct fixture {
 	uint32_t gso_size;
 	int ifindex; /* where packets pass; an Ethernet device unless set to LOOPBACK */
 	enum chaos_direction direction; /* of the last packet at a hook */
-	enum chaos_direction port;	/* the direction of the hook that redirected the packets */
+	enum chaos_direction direction; /* the direction of the hook that redirected the packets */
 };
 
 /* cmocka group setup: enters a private network namespace with a device. */
@@ -97,7 +97,8 @@ extern uint32_t harness__prefix_len;
  */
 void fixture__open(struct fixture *b, const struct chaos_hook *hook);
 /* With a capacity of @capacity rules, pairs, addresses, prefixes and edges. */
-void fixture__open_for(struct fixture *b, const struct chaos_hook *hook, uint32_t capacity);
+void fixture__open_with_capacity(struct fixture *b, const struct chaos_hook *hook,
+				 uint32_t capacity);
 int fixture__prog_fd(const struct fixture *b);
 void fixture__close(struct fixture *b);
 /*
@@ -140,7 +141,7 @@ bool fixture__drops(struct fixture *b, enum chaos_direction dir, const struct fr
 /* --- on the delay line ------------------------------------------------------------------------ */
 
 /* Makes packets on the delay line come from the hook in direction @dir. */
-void fixture__port(struct fixture *b, enum chaos_direction dir);
+void fixture__set_direction(struct fixture *b, enum chaos_direction dir);
 /* The result of line_apply for a packet. */
 struct delay_line_result {
 	bool lost;	 /* dropped, without a reply */

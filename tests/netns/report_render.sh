@@ -172,7 +172,7 @@ is "flood: lanes, errors" "22 0" "$(attr lanes "$page") $(attr errors "$page")$(
 for id in vrrp attempts connections retransmits timing queues drops traffic; do
 	like "flood: a lane of $id" "class=\"grp g-${id}[ \"]" "$page"
 done
-like "flood: the phase plot" 'class="wedge high"' "$page"
+like "flood: the histogram of arrivals" 'class="wedge high"' "$page"
 like "flood: the kind of herd is explained" 'class="kind">Clients re-established their broken connections all at once' "$page"
 is "report prints the path of the page" "Report: $tmp/flood/report.html" "$(grep ^Report: "$tmp/flood.out")"
 flood hostile --server '<img src=x onerror=window.owned=1>'

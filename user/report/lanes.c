@@ -1298,7 +1298,7 @@ static json_t *groups_json(const struct history *h, const struct chart_axis *a)
 }
 
 /*
- * ---- phase plots ----
+ * ---- polar histograms of arrivals ----
  *
  *   phase [{metric, service, workload (as in the summary, or null), period_us, r, from_us, to_us,
  *           sectors [count]}]
@@ -1411,7 +1411,7 @@ static void phase__sectors(struct phase_histogram *p, const struct history *h, c
 	p->n = p->n < 1 ? 1 : p->n;
 }
 
-static json_t *phase_plots_json(const struct analysis *an, const json_t *summary)
+static json_t *arrival_histograms_json(const struct analysis *an, const json_t *summary)
 {
 	const json_t *herd = json_object_get(summary, "herd"), *m;
 	json_t *out = json_array();
@@ -1453,13 +1453,13 @@ json_t *report__lanes(const struct history *h, const json_t *summary)
 		hosts_json(h), "phases", phases_json(h), "faults", faults_json(h, &a), "roles",
 		roles_json(&an, &a), "ops", ops_json(&an, &a), "latency", latency_json(h, &a),
 		"traffic", traffic_json(h, &t), "edges", edges_json(h), "notes", notes_json(h),
-		"groups", groups_json(h, &a), "phase", phase_plots_json(&an, summary));
+		"groups", groups_json(h, &a), "phase", arrival_histograms_json(&an, summary));
 }
 
-void report__add_phase_plot(const struct history *h, const json_t *summary, json_t *lanes)
+void report__add_arrival_histograms(const struct history *h, const json_t *summary, json_t *lanes)
 {
 	_cleanup_(analysis__free) struct analysis an = {.h = h};
 
 	timing__compute(h, &an.timing);
-	json_object_set_new(lanes, "phase", phase_plots_json(&an, summary));
+	json_object_set_new(lanes, "phase", arrival_histograms_json(&an, summary));
 }

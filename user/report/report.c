@@ -348,7 +348,7 @@ static json_t *analyse(const struct history *h, json_t **ret_lanes)
 		json_object_set_new(summary, "cure", json_string(h->cure));
 	if (h->n_settings)
 		json_object_set_new(summary, "settings", settings_json(h));
-	report__add_phase_plot(h, summary, d.lanes);
+	report__add_arrival_histograms(h, summary, d.lanes);
 	*ret_lanes = d.lanes;
 	return summary;
 }

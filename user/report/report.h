@@ -66,7 +66,7 @@ json_t *report__findings(const json_t *summary);
 
 /* The data for the charts of report.html (new reference); lanes.c describes it. */
 json_t *report__lanes(const struct history *h, const json_t *summary);
-/* report__lanes() with a @summary of NULL omits the phase plots. This adds them. */
-void report__add_phase_plot(const struct history *h, const json_t *summary, json_t *lanes);
+/* report__lanes() with a @summary of NULL omits the histograms of arrivals. This adds them. */
+void report__add_arrival_histograms(const struct history *h, const json_t *summary, json_t *lanes);
 
 #endif

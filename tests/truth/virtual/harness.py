@@ -7,7 +7,7 @@ from virtual.network import Network
 from virtual.settle import settle
 from virtual.world import Process, World, ns
 
-AFTERMATH = 40  # the service keeps running for this long, to show what would still have arrived
+DRAIN_S = 40  # the service keeps running for this long, to show what would still have arrived
 
 EXTENSIONS = []
 
@@ -64,5 +64,5 @@ def simulate(s):
     world.record('end', **{'status': 'complete', 'reason': '', 'restored': True, 'recorder': recorder, **world.footer})
     world.observing = False
     if t.workloads('kv'):
-        world.run_until(world.now + AFTERMATH)
+        world.run_until(world.now + DRAIN_S)
     return [header(world)] + world.events, t

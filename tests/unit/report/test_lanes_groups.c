@@ -236,7 +236,7 @@ static void drops_by_reason(void **state)
  * Arrivals every 2 s from the first fault on fall into one sector. Those outside the window are
  * ignored.
  */
-static void phase_plot(void **state)
+static void arrival_histogram(void **state)
 {
 	_cleanup_json_ json_t *summary =
 		json_pack("{s:{s:[{s:s, s:f, s:f}, {s:s, s:n, s:f}, {s:s, s:f, s:f}]}}", "herd",
@@ -305,7 +305,7 @@ int main(void)
 		cmocka_unit_test(service_time_excludes_retries),
 		cmocka_unit_test(queues_are_gauges),
 		cmocka_unit_test(drops_by_reason),
-		cmocka_unit_test(phase_plot),
+		cmocka_unit_test(arrival_histogram),
 		cmocka_unit_test(arrivals_at_a_service_without_a_port),
 		cmocka_unit_test(no_events_no_lanes),
 	};

@@ -1,4 +1,4 @@
-// The phase plot: a polar histogram of arrivals modulo the detected period, in which synchronized clients stand out.
+// A polar histogram of arrivals modulo the detected period, in which synchronized clients stand out.
 (() => {
 	const { el, svg } = R, SIZE = 270, MID = SIZE / 2, RIM = 92, HOLE = 26;
 	const polar = (r, turn) => [MID + r * Math.sin(2 * Math.PI * turn), MID - r * Math.cos(2 * Math.PI * turn)].map(v => v.toFixed(2)).join(' ');

@@ -186,7 +186,7 @@ static void devices_have_rates(void **state)
 	/* A device that was not there before. */
 	w->links[A].ifindex = 3;
 	t = world__table(w, 2.0, NULL);
-	assert_false(t->devices[0].known && t->devices[1].known);
+	assert_int_equal(t->devices[0].known + t->devices[1].known, 1);
 }
 
 static void fill(struct world *w)
