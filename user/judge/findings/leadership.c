@@ -361,13 +361,28 @@ static void unresponsive_nodes(struct finding *f)
 
 /* ---- minorities ---- */
 
+/* Returns what the `match` of a partition selects, or NULL if all partitions cut everything. */
+static const char *partition_match(const struct history *h)
+{
+	for (size_t i = 0; i < h->n_faults; i++)
+		if (h->faults[i].partition && h->faults[i].match)
+			return h->faults[i].match;
+	return NULL;
+}
+
+/* The record does not say which ports the servers need for their quorum. */
 static void minority_writes(struct finding *f)
 {
+	const char *nodes = json__text(f->element, "nodes", ""), *match = partition_match(f->h);
 	int64_t n = finding__count(f, ".acked");
 
-	if (n)
-		finding__add(f, "%s, a minority, acknowledged %s during the partition",
-			     json__text(f->element, "nodes", ""),
+	if (n && match)
+		finding__add(
+			f,
+			"%s acknowledged %s while it was partitioned from the majority on %s only; it may have kept its quorum over other connections",
+			nodes, as_plural(n, "write", "writes").v, match);
+	else if (n)
+		finding__add(f, "%s, a minority, acknowledged %s during the partition", nodes,
 			     as_plural(n, "write", "writes").v);
 }
 

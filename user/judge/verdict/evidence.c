@@ -437,9 +437,32 @@ static bool lists_invariants(const struct expect_names *x)
 	return x->n_invariants;
 }
 
+/* Only an invariant with `when: always` must have a result while a fault is active. */
+static bool invariants_are_lost(const struct history *h)
+{
+	_cleanup_free_ struct {
+		bool tried, has_result;
+	} *recent = xcalloc(h->n_probes + 1, sizeof(*recent));
+
+	for (size_t i = 0; i < h->n_probe_results && lost_since(h) >= 0; i++) {
+		const struct history_probe_result *x = &h->probe_results[i];
+
+		if (x->t_ns < lost_since(h))
+			continue;
+		recent[x->probe].tried = true;
+		recent[x->probe].has_result |= !x->error || x->cause == CAUSE_WRONG_RESPONSE;
+	}
+	for (size_t p = 0; p < h->n_probes; p++)
+		if (h->probes[p].purpose == PURPOSE_ALWAYS && recent[p].tried &&
+		    !recent[p].has_result)
+			return true;
+	return false;
+}
+
 const struct evidence need_invariants = {
 	.name = "an invariant",
 	.optional = true,
+	.is_lost = invariants_are_lost,
 	.possible = lists_invariants,
 	.impossible = "nothing measures it: there are no invariants:",
 };

@@ -54,6 +54,23 @@ static const char *lookup_request_variable(const char *name, void *reader)
 	return request_variables__lookup(name, &any) ? "1" : lookup_variable(name, r->e);
 }
 
+/*
+ * Reports a request's variable without braces at the end of @n, as in `Idempotency-Key: $uuid`.
+ * Elsewhere, and in a command, such a word may belong to GraphQL or to a shell.
+ */
+static void require_braces(struct reader *r, const struct yaml_node *n)
+{
+	const char *dollar = strrchr(n->text, '$');
+	struct request_variables any = {0};
+
+	if (!dollar || r->ctx->in_system || r->ctx->in_command ||
+	    (dollar > n->text && dollar[-1] == '$') || !request_variables__lookup(dollar + 1, &any))
+		return;
+	reader__error(r, n->pos,
+		      "`%s` would be sent as it stands; expected `${%s}`; `$$` gives a `$`", dollar,
+		      dollar + 1);
+}
+
 char *parse_expand_template(struct reader *r, const struct yaml_node *n, bool operation)
 {
 	struct error err = {0};
@@ -67,6 +84,8 @@ char *parse_expand_template(struct reader *r, const struct yaml_node *n, bool op
 			      : r->ctx->in_command	     ? "results, "
 							     : "",
 			      "ip, ip6, node, dir, ENDPOINT.ip, or NODE.ip6 of a lab node");
+	else if (operation)
+		require_braces(r, n);
 	return text;
 }
 

@@ -312,6 +312,18 @@ static void query_session(struct custom_probe *p, int64_t deadline_ns, struct sa
 	p->sent_ns = 0;
 }
 
+/*
+ * Returns whether the server failed or rejected the request, and so has not said that it is no
+ * leader. Many followers respond with status 503, and Vault's standbys with 429.
+ */
+static bool hides_role(long status, const char *response)
+{
+	if (status == 429)
+		return !strstr(response, "standby");
+	return status == 401 || status == 403 || status == 407 || status == 408 ||
+	       (status >= 500 && status != 503);
+}
+
 static void custom_query(void *state, int64_t deadline_ns, struct sample *s)
 {
 	static void (*const transports[])(struct custom_probe *, int64_t, struct sample *) = {
@@ -336,9 +348,8 @@ static void custom_query(void *state, int64_t deadline_ns, struct sample *s)
 	if (s->role == PROBE_NONE && truncated)
 		return sample__fail(s, CAUSE_OTHER,
 				    "no pattern matches the first 64 KiB of the response");
-	/* Many followers respond with status 503, so only the other 5xx statuses are errors. */
-	if (s->role == PROBE_NONE && p->system->kind == EXCHANGE_HTTP && p->http.status >= 500 &&
-	    p->http.status != 503)
+	if (s->role == PROBE_NONE && p->system->kind == EXCHANGE_HTTP &&
+	    hides_role(p->http.status, p->response))
 		return sample__error(s, "HTTP status %ld", p->http.status);
 	s->claim = s->role == PROBE_LEADER;
 	/* An HTTP status is not an epoch. */

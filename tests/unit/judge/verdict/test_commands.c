@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* A command or an invariant passes only with evidence. The fault is from 10 to 20 s of 30 s. */
+#include "judge/verdict/expect.h"
 #include "unit/judge/verdict/defaults.h"
 
 #define COMMAND(more)                                                                     \
@@ -392,6 +393,35 @@ static void an_invariant_that_alternates(void **state)
 	assert_verdict(settles("tftfttttttt"), "pass", "");
 }
 
+/* The invariant is true at 12 s, and from then on each evaluation has the given cause. */
+static bool is_lost_source(const char *cause, int until_ms)
+{
+	_cleanup_(cleanup_history) struct history *h = NULL;
+	struct ev_record e;
+
+	start(&e, WEB,
+	      ",\"probes\":[{\"name\":\"p\",\"nodes\":[\"n1\"],\"failures\":3,\"successes\":0,"
+	      "\"purpose\":\"always\",\"until_ns\":30000000000}]",
+	      20000);
+	ev__line(&e, "{\"t_ns\":12000000000,\"type\":\"probe\",\"probe\":\"p\",\"node\":\"n1\","
+		     "\"send_ns\":11999000000,\"good\":true}");
+	for (long long ms = 12500; ms <= until_ms; ms += 500)
+		ev__line(&e,
+			 "{\"t_ns\":%lld,\"type\":\"probe\",\"probe\":\"p\",\"node\":\"n1\","
+			 "\"send_ns\":%lld,\"good\":false,\"error\":\"x\",\"cause\":\"%s\"}",
+			 ms * 1000000, (ms - 1) * 1000000, cause);
+	h = ev__history(&e);
+	return expect__has_lost_source("invariants[p].violations > 5", h);
+}
+
+static void an_invariant_without_results_is_a_lost_source(void **state)
+{
+	(void)state;
+	assert_false(is_lost_source("connection", 21000));
+	assert_true(is_lost_source("connection", 23000));
+	assert_false(is_lost_source("wrong_response", 23000));
+}
+
 /* Under load, every second evaluation is false from the heal until @until_ms. */
 static json_t *relapses(int until_ms)
 {
@@ -569,6 +599,7 @@ int main(void)
 		cmocka_unit_test(failed_tests_are_named),
 		cmocka_unit_test(junit_has_no_phases),
 		cmocka_unit_test(an_invariant_that_alternates),
+		cmocka_unit_test(an_invariant_without_results_is_a_lost_source),
 		cmocka_unit_test(within_must_settle_too),
 		cmocka_unit_test(a_background_fault_may_explain_an_outage),
 		cmocka_unit_test(a_fault_until_the_end_has_no_recovery),

@@ -284,6 +284,8 @@ static const struct error_case cases[] = {
 	 "f.yaml:7:89: `a b` is not a valid header name"},
 	{LAB "  observe: {workloads: [{name: w, system: http, url: http://x, endpoints: n1, headers: {a: \"b\\nc\"}}]}\n",
 	 "f.yaml:7:92: a header value must be a single line"},
+	{LAB "  observe: {workloads: [{name: w, system: http, url: http://x, endpoints: n1, headers: {a: $uuid}}]}\n",
+	 "f.yaml:7:92: `$uuid` would be sent as it stands; expected `${uuid}`; `$$` gives a `$`"},
 	{LAB "  observe: {workloads: [{name: w, system: http, url: http://x, endpoints: n1, port: 80}]}\n",
 	 "f.yaml:7:85: `port` does not apply to system http; put it in `url`"},
 	{LAB "  observe: {workloads: [{name: w, system: http, url: http://x, endpoints: n1, target: n7}]}\n",
