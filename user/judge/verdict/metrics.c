@@ -1186,7 +1186,7 @@ const struct metric metric_table[] = {
 	 .unit = UNIT_RATIO,
 	 .max = 1,
 	 .field = OF(clients.missing),
-	 .help = "Relative drop of a workload's success rate in the last 5 s of the run, compared with its baseline. "
+	 .help = "Relative drop of the fraction of a workload's requests that succeed, in the last 5 s of the run, compared with its baseline. "
 		 "It needs ten requests in that time, or three if all of them failed.",
 	 .needs = {&need_workloads},
 	 .optional = true,
