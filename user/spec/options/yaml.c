@@ -139,6 +139,65 @@ static void decode_single_quoted(const char *s, const char *end, struct text *t)
 	}
 }
 
+/*
+ * libfyaml 0.7 also corrupts a double-quoted scalar in which an escaped line break follows `\\`, as
+ * YAML emitters may write it. So such line breaks are removed (YAML 1.2, section 7.3.1), and the rest
+ * is parsed again. @s follows the opening quote. Returns false if there is no escaped line break.
+ */
+static bool decode_escaped_breaks(const char *s, const char *end, struct text *t)
+{
+	const struct fy_parse_cfg cfg = {.flags = FYPCF_QUIET};
+	_cleanup_(cleanup_text) struct text joined = {0};
+	struct fy_document *doc;
+	const char *text;
+	bool found = false;
+	size_t len = 0;
+
+	text__put(&joined, "\"", 1);
+	while (s + 1 < end && *s != '"') {
+		if (*s != '\\' || (s[1] != '\n' && s[1] != '\r')) {
+			const size_t n = 1 + (*s == '\\');
+
+			text__put(&joined, s, n);
+			s += n;
+			continue;
+		}
+		found = true;
+		s++;
+		for (size_t breaks = 0; s < end && *s && strchr(" \t\r\n", *s); s++)
+			if (*s == '\n' && breaks++)
+				text__put(&joined, "\\n", 2);
+	}
+	text__put(&joined, "\"", 1);
+	doc = found ? fy_document_build_from_string(&cfg, joined.v, joined.n) : NULL;
+	if (!doc)
+		return false;
+	text = fy_node_get_scalar(fy_document_root(doc), &len);
+	text__put(t, text ?: "", len);
+	fy_document_destroy(doc);
+	return true;
+}
+
+/* Decodes the scalars that libfyaml may corrupt. Returns false for all others. */
+static bool decode_quoted(const struct yaml_builder *b, struct fy_event *ev, struct text *t)
+{
+	const enum fy_node_style style = fy_event_get_node_style(ev);
+	const struct fy_mark *mark = style == FYNS_SINGLE_QUOTED || style == FYNS_DOUBLE_QUOTED
+					     ? fy_token_start_mark(ev->scalar.value)
+					     : NULL;
+	const char *s, *end = b->source + b->source_len;
+
+	if (!mark || !mark->input_pos || mark->input_pos > b->source_len)
+		return false;
+	s = b->source + mark->input_pos;
+	if (style == FYNS_DOUBLE_QUOTED)
+		return s[-1] == '"' && decode_escaped_breaks(s, end, t);
+	if (s[-1] != '\'')
+		return false;
+	decode_single_quoted(s, end, t);
+	return true;
+}
+
 static int build_scalar(struct yaml_builder *b, struct fy_event *ev, struct yaml_node **ret)
 {
 	struct yaml_node *n = new_node(b->y, YAML_SCALAR, b->pos);
@@ -146,14 +205,9 @@ static int build_scalar(struct yaml_builder *b, struct fy_event *ev, struct yaml
 	enum fy_node_style style = fy_event_get_node_style(ev);
 	size_t len = 0;
 	const char *text = "";
-	const struct fy_mark *mark =
-		style == FYNS_SINGLE_QUOTED ? fy_token_start_mark(token) : NULL;
 	_cleanup_(cleanup_text) struct text decoded = {0};
 
-	if (mark && mark->input_pos && mark->input_pos <= b->source_len &&
-	    b->source[mark->input_pos - 1] == '\'') {
-		decode_single_quoted(b->source + mark->input_pos, b->source + b->source_len,
-				     &decoded);
+	if (decode_quoted(b, ev, &decoded)) {
 		text = decoded.v ?: "";
 		len = decoded.n;
 	} else if (token) {

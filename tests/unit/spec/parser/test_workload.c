@@ -63,6 +63,17 @@ static void test_single_quotes(void **state)
 	experiment__free(e);
 }
 
+static void test_escaped_line_breaks(void **state)
+{
+	struct experiment *e =
+		parse(BEGIN "    - {name: w, system: http, url: 'http://${ip}/',\n"
+			    "       body: \"a\\\\\\\n       b \\\n       \\ c\\\n\n       d\"}\n");
+
+	(void)state;
+	assert_string_equal(e->workloads[0].http.body, "a\\b  c\nd");
+	experiment__free(e);
+}
+
 static void test_defaults(void **state)
 {
 	struct experiment *e =
@@ -186,6 +197,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_defaults),
 		cmocka_unit_test(test_single_quotes),
+		cmocka_unit_test(test_escaped_line_breaks),
 		cmocka_unit_test(test_a_password_in_a_url_is_not_recorded),
 		cmocka_unit_test(test_ok_expects_no_redirect),
 		cmocka_unit_test(test_http),
