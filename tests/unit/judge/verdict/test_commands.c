@@ -153,6 +153,13 @@ static void a_command_whose_requests_hang(void **state)
 	operations(&e, 1000, 23000, 50, NULL);
 	operations(&e, 23000, 29000, 500, NULL);
 	assert_verdict(finish(&e, 0, 29000, 0, ""), "pass", "");
+
+	/* The same rate is no ramp if the responses have become slow. */
+	start(&e, COMMAND(""), "", 20000);
+	operations(&e, 0, 23000, 50, NULL);
+	for (int ms = 23000; ms < 28500; ms += 350)
+		operation(&e, ms, 350, NULL);
+	assert_verdict(finish(&e, 0, 29000, 0, ""), "unknown", "its requests may hang");
 }
 
 static void a_command_that_ends_while_failing(void **state)

@@ -809,6 +809,7 @@ static void check_unhealed(const struct history *h, const struct timing *t,
 #define RATE_WINDOW_NS (3 * NS_PER_S)
 #define RATE_REQUESTS 20
 #define RATE_RECOVERED 0.75
+#define RATE_SLOWER_NS (100 * NS_PER_MS) /* more than a busy host adds to the mean */
 
 /* Returns the successes per second of @s in @w. */
 static double rate_in(const struct goodput_bins *b, const struct goodput_series *s, struct window w)
@@ -818,6 +819,32 @@ static double rate_in(const struct goodput_bins *b, const struct goodput_series 
 	for (int64_t i = w.start_ns / b->width_ns; i < w.end_ns / b->width_ns; i++)
 		served += s->bins[i].served;
 	return served * NS_PER_S / (double)window__length(w);
+}
+
+/* Returns the mean response time of the requests of @workload that succeeded in @w, or 0. */
+static double mean_latency_ns(const struct history *h, size_t workload, struct window w)
+{
+	double sum = 0, n = 0;
+
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+
+		if (o.workload != (int)workload || o.outcome != OP_OK || o.return_ns < w.start_ns ||
+		    o.return_ns >= w.end_ns)
+			continue;
+		sum += (double)(o.return_ns - o.scheduled_ns);
+		n++;
+	}
+	return n ? sum / n : 0;
+}
+
+/* Returns whether responses were much slower in @last than @before, as they are not in a ramp-down. */
+static bool has_slowed(const struct history *h, size_t workload, struct window before,
+		       struct window last)
+{
+	const double usual_ns = mean_latency_ns(h, workload, before);
+
+	return mean_latency_ns(h, workload, last) > fmax(2 * usual_ns, usual_ns + RATE_SLOWER_NS);
 }
 
 /*
@@ -835,7 +862,7 @@ static void check_command_rate(const struct history *h, const struct timing *t,
 	const struct goodput_series *s = &b->v[i];
 	struct window after, last = before;
 	double baseline, expected;
-	int64_t width;
+	int64_t width, from_ns;
 	size_t k = 0;
 
 	while (k + 1 < t->faults.n && t->faults.v[k + 1].end_ns <= active.end_ns - RATE_WINDOW_NS)
@@ -852,7 +879,10 @@ static void check_command_rate(const struct history *h, const struct timing *t,
 	if (expected < RATE_REQUESTS || rate_in(b, s, after) > baseline * (1 - 3 / sqrt(expected)))
 		return;
 	width = (int64_t)fmax(RATE_WINDOW_NS, RATE_REQUESTS / baseline * NS_PER_S);
-	for (int64_t end = after.end_ns; end - width >= after.start_ns; end -= width / 6)
+	/* If the responses are slow at the end, an earlier good rate is no lasting recovery. */
+	last = window__intersect(after, (struct window){after.end_ns - width, after.end_ns});
+	from_ns = has_slowed(h, i / 2, before, last) ? last.start_ns : after.start_ns;
+	for (int64_t end = after.end_ns; end - width >= from_ns; end -= width / 6)
 		if (rate_in(b, s, (struct window){end - width, end}) >= RATE_RECOVERED * baseline)
 			return;
 	r->unfinished = (int)(i / 2);
