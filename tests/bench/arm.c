@@ -54,7 +54,7 @@ static enum stage watch__switch(enum stage to)
 		return r;                                 \
 	}
 
-WRAP(COMPILE, compile,
+WRAP(COMPILE, compile__plan,
      (const struct compile_input *in, struct compile_numbers *numbers, struct compiled *ret,
       struct error *err),
      (in, numbers, ret, err))

@@ -10,7 +10,7 @@ BENCH_CFLAGS  = $(ALL_CFLAGS) -Ibpf -Itests/bpf -Itests/bench -I$(O)/bench -MF $
 BENCH_HELPERS_cost := tests/bpf/harness.c tests/bpf/frame.c
 BENCH_HELPERS_blast := tests/bench/lane.c
 BENCH_HELPERS_inject := tests/bench/lane.c
-BENCH_LDFLAGS_arm := $(patsubst %,-Wl$(comma)--wrap=%,compile bpf_object__open_skeleton \
+BENCH_LDFLAGS_arm := $(patsubst %,-Wl$(comma)--wrap=%,compile__plan bpf_object__open_skeleton \
 	bpf_object__load_skeleton dp_maps__update hooks__sync)
 
 $(O)/bench/driver.bpf.o: tests/bench/driver.bpf.c

@@ -220,10 +220,10 @@ void fixture__open(struct fixture *b, const struct chaos_hook *hook)
 	if (hook)
 		port.hook = *hook;
 	put(b->line->maps.ports, &key, &port);
-	fixture__set_direction(b, CHAOS_EGRESS);
+	fixture__set_port_direction(b, CHAOS_EGRESS);
 }
 
-void fixture__set_direction(struct fixture *b, enum chaos_direction dir)
+void fixture__set_port_direction(struct fixture *b, enum chaos_direction dir)
 {
 	int fd = bpf_map__fd(b->line->maps.ports);
 	struct chaos_port port;
@@ -232,7 +232,7 @@ void fixture__set_direction(struct fixture *b, enum chaos_direction dir)
 	assert_int_equal(bpf_map_lookup_elem(fd, &key, &port), 0);
 	port.direction = dir;
 	put(b->line->maps.ports, &key, &port);
-	b->direction = dir;
+	b->port_direction = dir;
 }
 
 static void detach_line(void)
@@ -445,7 +445,7 @@ void fixture__partition(struct fixture *b, const struct chaos_match *match)
 uint32_t fixture__line_rule(struct fixture *b, uint32_t src, uint32_t dst,
 			    const struct chaos_rule *rule)
 {
-	return fixture__rule_on(b, src, dst, b->direction, rule);
+	return fixture__rule_on(b, src, dst, b->port_direction, rule);
 }
 
 uint32_t fixture__fault(struct fixture *b, const struct chaos_rule *rule)
@@ -461,7 +461,7 @@ void fixture__faults(struct fixture *b, const struct chaos_rule *rules, uint32_t
 		pair.rule[i] = fixture__rule(b, &rules[i]);
 		fixture__window(b, rules[i].fault, 0, 0, FOREVER);
 	}
-	fixture__pair(b, GROUP_A, GROUP_B, b->direction, &pair);
+	fixture__pair(b, GROUP_A, GROUP_B, b->port_direction, &pair);
 }
 
 /* --- the device ------------------------------------------------------------------------------- */

@@ -62,7 +62,8 @@ struct fixture {
 	uint32_t gso_size;
 	int ifindex; /* where packets pass; an Ethernet device unless set to LOOPBACK */
 	enum chaos_direction direction; /* of the last packet at a hook */
-	enum chaos_direction direction; /* the direction of the hook that redirected the packets */
+	enum chaos_direction
+		port_direction; /* the direction of the hook that redirected the packets */
 };
 
 /* cmocka group setup: enters a private network namespace with a device. */
@@ -141,7 +142,7 @@ bool fixture__drops(struct fixture *b, enum chaos_direction dir, const struct fr
 /* --- on the delay line ------------------------------------------------------------------------ */
 
 /* Makes packets on the delay line come from the hook in direction @dir. */
-void fixture__set_direction(struct fixture *b, enum chaos_direction dir);
+void fixture__set_port_direction(struct fixture *b, enum chaos_direction dir);
 /* The result of line_apply for a packet. */
 struct delay_line_result {
 	bool lost;	 /* dropped, without a reply */

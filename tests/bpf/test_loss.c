@@ -69,7 +69,7 @@ static void decide(uint64_t seed, enum chaos_direction dir, bool is_lost[DECISIO
 	_fixture_ struct fixture b;
 
 	fixture__open_default(&b);
-	fixture__set_direction(&b, dir);
+	fixture__set_port_direction(&b, dir);
 	fixture__fault(&b, &rule);
 	for (size_t i = 0; i < DECISIONS; i++)
 		is_lost[i] = fixture__lost(&b, &f);
@@ -131,7 +131,7 @@ static void test_two_rules(void **state)
 	fixture__window(&b, 1, 0, 0, FOREVER);
 	pair.rule[0] = fixture__rule(&b, &first);
 	pair.rule[1] = fixture__rule(&b, &second);
-	fixture__pair(&b, GROUP_A, GROUP_B, b.direction, &pair);
+	fixture__pair(&b, GROUP_A, GROUP_B, b.port_direction, &pair);
 	fixture__apply_times(&b, &f, DRAWS);
 	one = fixture__edge(&b, 0, ENDPOINT_A, ENDPOINT_B);
 	two = fixture__edge(&b, 1, ENDPOINT_A, ENDPOINT_B);

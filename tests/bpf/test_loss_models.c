@@ -222,7 +222,7 @@ static void test_first(void **state)
 	(void)state;
 	fixture__open_default(&b);
 	pair.rule[0] = fixture__fault(&b, &rule);
-	fixture__pair(&b, GROUP_C, GROUP_B, b.direction, &pair);
+	fixture__pair(&b, GROUP_C, GROUP_B, b.port_direction, &pair);
 	for (uint64_t window = 0; window < 3; window++) {
 		fixture__window(&b, 0, window & 1, window, FOREVER);
 		fixture__window(&b, 0, ~window & 1, 0, 0);

@@ -144,7 +144,7 @@ static void test_nth_of_each_edge(void **state)
 	(void)state;
 	fixture__open_default(&b);
 	pair.rule[0] = fixture__fault(&b, &rule);
-	fixture__pair(&b, GROUP_C, GROUP_B, b.direction, &pair);
+	fixture__pair(&b, GROUP_C, GROUP_B, b.port_direction, &pair);
 	for (int i = 1; i <= 10; i++) {
 		assert_int_equal(fixture__lost(&b, &ab), i % 2 == 0);
 		if (i % 3 == 0)

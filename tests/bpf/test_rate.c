@@ -149,7 +149,7 @@ static void test_links(void **state)
 	(void)state;
 	fixture__open_default(&b);
 	pair.rule[0] = fixture__fault(&b, &rule);
-	fixture__pair(&b, GROUP_C, GROUP_B, b.direction, &pair);
+	fixture__pair(&b, GROUP_C, GROUP_B, b.port_direction, &pair);
 	base_ns = now_ns() + 300 * MS;
 	for (int64_t i = 1; i <= 10; i++) {
 		assert_int_equal(departure(&b, &f, 0), i * SEND_NS);

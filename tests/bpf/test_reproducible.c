@@ -94,7 +94,7 @@ static void run(const struct chaos_rule *rule, uint64_t seed, bool others, struc
 	if (!tables.phi[0])
 		model__load(&b, &tables);
 	pair.rule[0] = fixture__fault(&b, &r);
-	fixture__pair(&b, GROUP_C, GROUP_B, b.direction, &pair);
+	fixture__pair(&b, GROUP_C, GROUP_B, b.port_direction, &pair);
 	for (size_t i = 0; i < PACKETS; i++) {
 		ret[i] = decide(&b, &f);
 		for (size_t k = 0; others && k < i % 4 && n < PACKETS; k++, n++)
