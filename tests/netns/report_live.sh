@@ -53,6 +53,8 @@ run=$!
 pids+=("$run")
 check "it listens on loopback" wait_until 60 grep -q 'the report is at http://127.0.0.1:' "$tmp/out"
 address=$(grep -om1 '127\.0\.0\.1:[0-9]*' "$tmp/out")
+is "the server has a seccomp filter of its own" $(($(awk '/^Seccomp_filters:/ { print $2 }' /proc/$$/status) + 1)) \
+	"$(awk '/^Seccomp_filters:/ { print $2 }' "/proc/$(pgrep -x -P "$run" chaos-listen)/status")"
 
 get() { curl -s --noproxy '*' --max-time 30 "$@"; }
 status() { get -o /dev/null -w '%{http_code}' "$@"; }

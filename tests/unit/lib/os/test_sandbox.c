@@ -30,7 +30,7 @@
 #include <sys/wait.h>
 #include <sys/xattr.h>
 
-enum { NONE = 0, ANALYSIS = 1, READONLY = 2, CLIENT = 4, AGENT = 8, ALL = 15 };
+enum { NONE = 0, ANALYSIS = 1, READONLY = 2, CLIENT = 4, SERVER = 8, AGENT = 16, ALL = 31 };
 
 /* The test's directory, which everybody may write, holds the run directory and other files. */
 static char top[] = "/tmp/test_sandbox.XXXXXX";
@@ -275,16 +275,17 @@ static const struct sandbox_action {
 	ACTION(unix_stream, NONE),
 	ACTION(unix_abstract, NONE),
 	ACTION(unix_dgram_pair, NONE),
-	ACTION(unix_dgram_stdin, NONE),
+	/* The server is started without such a socket, so its filter need not forbid this. */
+	ACTION(unix_dgram_stdin, SERVER),
 	ACTION(stream_pair, CLIENT | ANALYSIS | AGENT),
 	ACTION(tcp, CLIENT | AGENT),
 	ACTION(udp, CLIENT | AGENT),
 	ACTION(netlink_to_processes, NONE),
 	ACTION(listen_tcp, NONE),
-	ACTION(accept_inherited, AGENT),
+	ACTION(accept_inherited, SERVER | AGENT),
 	ACTION(name_lookup, ALL),
-	ACTION(thread, ANALYSIS | CLIENT | AGENT),
-	ACTION(child_process, ANALYSIS | AGENT),
+	ACTION(thread, ANALYSIS | CLIENT | SERVER | AGENT),
+	ACTION(child_process, ANALYSIS | SERVER | AGENT),
 	ACTION(kill_child, AGENT),
 	ACTION(execute, NONE),
 	ACTION(signal_other, NONE),
@@ -300,7 +301,7 @@ static const struct sandbox_action {
 	ACTION(write_run_dir, ANALYSIS | AGENT),
 	ACTION(create_link, NONE),
 	ACTION(write_elsewhere, NONE, .needs_landlock = true),
-	ACTION(read_elsewhere, ANALYSIS | READONLY, .needs_landlock = true),
+	ACTION(read_elsewhere, ANALYSIS | READONLY | SERVER, .needs_landlock = true),
 	ACTION(read_system_file, ALL),
 	ACTION(change_metadata, NONE),
 };
@@ -314,6 +315,8 @@ static int enter(unsigned int sandbox)
 		return sandbox__enter_readonly();
 	case CLIENT:
 		return sandbox__enter_client();
+	case SERVER:
+		return sandbox__enter_server();
 	case AGENT:
 		return sandbox__enter_agent("run", NULL, 0);
 	default:
@@ -393,6 +396,11 @@ static void test_client(void **state)
 	check_sandbox(CLIENT);
 }
 
+static void test_server(void **state)
+{
+	check_sandbox(SERVER);
+}
+
 static void test_agent(void **state)
 {
 	check_sandbox(AGENT);
@@ -465,6 +473,7 @@ int main(void)
 		cmocka_unit_test(test_analysis),
 		cmocka_unit_test(test_readonly),
 		cmocka_unit_test(test_client),
+		cmocka_unit_test(test_server),
 		cmocka_unit_test(test_agent),
 		cmocka_unit_test(test_capabilities_and_errno),
 	};
