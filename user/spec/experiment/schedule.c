@@ -354,5 +354,7 @@ int schedule__sides(const struct experiment *e, size_t fault, int *ret_side)
 			ret_side[i] = ret_side[i] < 0 ? 1 : ret_side[i];
 		n = 2;
 	}
+	/* An exempt endpoint still reaches every side. */
+	assign_sides(e, &f->except, -1, 0, ret_side);
 	return n;
 }

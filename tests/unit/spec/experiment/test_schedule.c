@@ -222,6 +222,7 @@ static void check_edges(const char *fault, const char *expected, const char *sid
 static void test_edges(void **state)
 {
 	(void)state;
+	check_edges("{at: 1s, partition: {isolate: n0}, except: n1}", "n0>* *>n0", "2: 0 -1 1 1");
 	check_edges("{at: 1s, from: n0, to: n1, loss: {probability: 1%}}", "n0>n1",
 		    "0: -1 -1 -1 -1");
 	check_edges("{at: 1s, from: n0, to: n1, direction: to, loss: {probability: 1%}}", "n0>n1",
