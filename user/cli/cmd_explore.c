@@ -328,7 +328,7 @@ static const struct argp argp = {
 	"FILE\nFILE --vary NAME=LO..HI\n--links --url URL SELECTOR...",
 	"Searches for faults that break a system, and shrinks each to a minimal reproducer."
 	"\vFILE is an experiment with servers, clients and expectations; its faults are ignored, except with --vary. "
-	"Exit status: 0 nothing was found, 1 a failure was found, 2 the experiment fails without faults, 3 no trial was conclusive.",
+	"Exit status: 0 nothing was found, 1 a failure was found, even without faults, 2 the experiment is invalid, or inconclusive without faults, 3 no trial was conclusive.",
 };
 
 static int command(int argc, char **argv)

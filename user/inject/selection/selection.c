@@ -1088,7 +1088,7 @@ static size_t count_processes(const struct snapshot *s, const struct dp_member *
 }
 
 /* A network counts once, even if `not` has split it. So does a lab node or an interface. */
-static size_t count_members(const struct selection *sel, const struct selection_member *x,
+static size_t count_matches(const struct selection *sel, const struct selection_member *x,
 			    const struct snapshot *s, const struct dp_member *m)
 {
 	const enum selector_kind kind = x->selector->kind;
@@ -1113,7 +1113,7 @@ static int check_max_endpoints(const struct selection *sel, const struct snapsho
 
 	for (size_t i = 0; i < sel->n; i++)
 		if (!sel->v[i].alias)
-			n += count_members(sel, &sel->v[i], s, &fresh[i].m);
+			n += count_matches(sel, &sel->v[i], s, &fresh[i].m);
 	if (!sel->e->max_endpoints || n <= sel->e->max_endpoints)
 		return 0;
 	return err__set(err, -EINVAL,
