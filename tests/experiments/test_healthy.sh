@@ -139,17 +139,20 @@ was_slow()
 		.type == "role" and (.cause == "timeout" or .recv_ns - .send_ns > 1e8))' "$1/events.jsonl" >/dev/null
 }
 
+# select_problems RUN FILTER
+select_problems()
+{
+	jq -r --arg benign "$benign" --arg stall_findings "$stall_findings" "$2" "$tmp/$1/summary.json" 2>&1
+}
+
 for ((i = 0; i < RUNS; i++)); do
 	run=$i-${systems[i % ${#systems[@]}]}
-	if was_slow "$tmp/$run" || was_stalled "$tmp/$run"; then
-		diag "$run: the host has stalled"
-		problems='(.verdict_reasons[] | select(test("^(availability|requests)|was not sampled for") | not)),
-			(.finding_details[] | select(.id | test($stall_findings) | not).text | select(test($benign) | not))'
-	else
-		problems='(.verdict | select(. != "pass")), (.findings[] | select(test($benign) | not))'
+	problems=$(select_problems "$run" '(.verdict | select(. != "pass")), (.findings[] | select(test($benign) | not))')
+	if [ -n "$problems" ] && { was_slow "$tmp/$run" || was_stalled "$tmp/$run"; }; then
+		flaky "$run: the host has stalled: ${problems%%$'\n'*}"
+		problems=$(select_problems "$run" '(.verdict_reasons[] | select(test("^(availability|requests)|was not sampled for") | not)),
+			(.finding_details[] | select(.id | test($stall_findings) | not).text | select(test($benign) | not))')
 	fi
-	is "$run: pass, and no finding reports a problem" "" \
-		"$(jq -r --arg benign "$benign" --arg stall_findings "$stall_findings" "$problems" "$tmp/$run/summary.json" 2>&1)" ||
-		diag "$(tail -30 "$tmp/$run.out")"
+	is "$run: pass, and no finding reports a problem" "" "$problems" || diag "$(tail -30 "$tmp/$run.out")"
 done
 finish

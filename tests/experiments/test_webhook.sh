@@ -28,7 +28,10 @@ holds "and describes it" \
 holds "with keys the check passes" '.checks[] | select(.name == "keyed") | .verdict == "pass"' .checks
 # The storm is so small that a stall of the sender takes it below the threshold.
 storm='.herd.kind == "retry storm"'
-! was_stalled "$run" || storm+=' or any(.herd.metrics[]; .metric == "syn" and .amplification > 1)'
+if ! jq -e "$storm" "$run/summary.json" >/dev/null && was_stalled "$run"; then
+	flaky "the sender has stalled"
+	storm='any(.herd.metrics[]; .metric == "syn" and .amplification > 1)'
+fi
 holds "the sender's retries are a small retry storm" "$storm" .herd
 
 finish

@@ -55,7 +55,7 @@ static void check_pods(const struct pods *p, const struct cluster_object *o, con
 	if (e)
 		MUST(*err.msg);
 	else
-		MUST(r.n_here <= r.n_all && r.n_all <= pods__count(p));
+		MUST(r.n_local <= r.n_all && r.n_all <= pods__count(p));
 	/* The selection is fixed from then on. */
 	if (!e) {
 		MUST(!resolve__pods(p, o, "n1", r.picked, &again, &err));

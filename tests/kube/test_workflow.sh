@@ -88,7 +88,7 @@ check "it heals between two runs" wait_until 30 path_is_open a b
 check "the next partition starts" wait_until 40 path_is_blocked a b
 check "it is a new object" eval '[ -n "$first" ] && [ "$(names)" != "$first" ]'
 kn patch schedule often --type merge -p '{"spec": {"networkChaos": {"duration": "10m"}}}' >/dev/null
-wait_until 60 eval 'kn get networkchaos -o json | jq -e "any(.items[]; .spec.duration == \"10m\" and .status.phase == \"Running\")"'
+check "the next object has the new duration" wait_until 60 eval 'kn get networkchaos -o json | jq -e "any(.items[]; .spec.duration == \"10m\" and .status.phase == \"Running\")"'
 kn annotate schedule often experiment.chaos-mesh.org/pause=true >/dev/null
 check "pausing the Schedule heals its partition" wait_until 30 path_is_open a b
 kn annotate schedule often experiment.chaos-mesh.org/pause- >/dev/null

@@ -511,7 +511,7 @@ defect('requests: a leader that refuses all writes is a replica', WORKLOAD + 'ou
        'if (o->cause != CAUSE_READ_ONLY && !may_be_replica(c, o))', 'if (false && !may_be_replica(c, o))',
        family='failover', caught_by='requests.declined')
 defect('requests: errors during a fault count against the service', WORKLOAD + 'requests.c',
-       '|| is_explained(t, x, recovery, &o))', '|| (is_explained(t, x, recovery, &o) && o.cause != CAUSE_ERROR_RESPONSE))',
+       '|| is_explained(t, x, recovery, &o) ||', '|| (is_explained(t, x, recovery, &o) && o.cause != CAUSE_ERROR_RESPONSE) ||',
        family='web', caught_by='requests.failed_excess')
 defect('requests: a run does not say how many failed', 'user/judge/findings/requests.c', 'if (!failed)\n', 'if (!failed || timed_out)\n',
        family='web', caught_by='finding requests.failed')

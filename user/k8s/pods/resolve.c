@@ -439,7 +439,7 @@ static void add_members(struct resolver *r, const struct endpoint *ep, size_t in
 
 		json_array_append_new(list, member(r, ep, x));
 		r->ret.n_all += !r->selected[x->at];
-		r->ret.n_here += !r->selected[x->at] && !strcmp(x->info.node, r->node);
+		r->ret.n_local += !r->selected[x->at] && !strcmp(x->info.node, r->node);
 		r->selected[x->at] = true;
 		r->disrupted[x->at] |= disrupted;
 	}
@@ -487,7 +487,7 @@ static int resolve_all(struct resolver *r)
 	if (!e->max_endpoints || r->ret.n_all <= e->max_endpoints) {
 		if (!r->picked)
 			return quota__check(r->p, r->o, r->ret.n_all, r->ret.members, r->err);
-		return r->ret.n_here ? access__check_networks(&r->access, r->o, r->err) : 0;
+		return r->ret.n_local ? access__check_networks(&r->access, r->o, r->err) : 0;
 	}
 	return err__set(r->err, -EINVAL,
 			"spec.maxEndpoints: the selectors match %zu pods, %u are allowed",

@@ -14,7 +14,7 @@ struct resolution {
 	json_t *picked; /* {"ENDPOINT/SELECTOR": ["NS/NAME", ...]} of the selectors with a `pick` */
 	/* During a run: the lists of @picked in which other pods could replace those that are gone. */
 	json_t *replacements;
-	size_t n_here; /* pods on @node, each counted once */
+	size_t n_local; /* pods on @node, each counted once */
 	size_t n_all;
 	/* For the initial selection only: which matching pods are excluded and why, or NULL. */
 	char *left_out;

@@ -28,7 +28,7 @@ static void test_members(void **state)
 		fail_msg("%s", json_dumps(r.members, 0));
 	assert_int_equal(json_object_size(r.picked), 0);
 	assert_int_equal(r.n_all, 4);
-	assert_int_equal(r.n_here, 2);
+	assert_int_equal(r.n_local, 2);
 	json_decref(want);
 }
 

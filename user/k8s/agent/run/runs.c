@@ -466,7 +466,7 @@ static void update_placement(struct agent_run *r, const struct resolution *res)
 	struct run_placement *p = &r->placement;
 	json_auto_t *nodes = resolve__nodes(res->members);
 
-	p->n_local = res->n_here;
+	p->n_local = res->n_local;
 	json_decref(p->picked);
 	json_decref(p->replacements);
 	p->picked = json_incref(res->picked);
@@ -587,7 +587,7 @@ static void refresh_members(struct agent_run *r)
 	if (rc < 0)
 		return supervisor__deny_logs(r->supervisor);
 	update_placement(r, &res);
-	if (res.n_here || r->local->members || r->local->segments)
+	if (res.n_local || r->local->members || r->local->segments)
 		supervisor__set_members(r->supervisor, json_incref(res.members));
 }
 
