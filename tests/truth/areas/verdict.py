@@ -211,6 +211,10 @@ def windows_have_their_own_requests_and_gaps(t, run):
     lead = 0.2 + max((o[-1].ended - o[0].due for o in operations(t) if o[-1].outcome == 'ok'), default=0)
     start = fault_windows(t)[0][0]
     count, gap = (r['value'] for r in run.judge(expect=['requests.due in fault > 0', 'availability.gap in baseline < 1s'])['expectations'])
+    if t.s.get('command', {}).get('junit'):
+        if count is not None:
+            yield f'{count} requests in the faults, although JUnit XML does not say when its tests ran'
+        return
     least, most = (sum(any(a - before <= x < b + after for a, b in fault_windows(t)) for x in due)
                    for before, after in ((-t.slack, -t.slack), (lead, t.slack)))
     if not least <= (count or 0) <= most:

@@ -131,7 +131,8 @@ static bool may_share_lab(const struct trials *t, const struct trial_entry *entr
 /* A server that was restarted may not be ready yet, although the others serve all requests. */
 static bool leaves_lab_reusable(const struct trial *trial, const struct trial_result *result)
 {
-	return result->verdict == RESULT_PASS && !result->unconverged && !result->allowed_violation &&
+	return result->verdict == RESULT_PASS && !result->unconverged &&
+	       !result->allowed_violation &&
 	       !has_action(trial, 1u << TRIAL_KILL | 1u << TRIAL_RESTART);
 }
 

@@ -581,12 +581,14 @@ static void attribute_exits(struct history *h)
 					      "SIGKILL",	 "exit status 143",
 					      "exit status 130", "exit status 137"};
 
-	for (struct history_node_event *e = h->node_events; e < h->node_events + h->n_node_events;
-	     e++)
+	for (size_t k = 0; k < h->n_node_events; k++) {
+		struct history_node_event *e = &h->node_events[k];
+
 		for (size_t i = 0;
 		     i < ARRAY_SIZE(stopped) && !e->fault && !strcmp(e->event, "server_exit"); i++)
 			if (!strcmp(e->status, stopped[i]))
 				e->fault = action_at(h, e);
+	}
 }
 
 /* A server exited during the run. Its status is formatted as in the "node" event. */
