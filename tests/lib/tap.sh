@@ -165,6 +165,17 @@ flaky()
 	echo "# flaky: $1"
 }
 
+# check_twice NAME COMMAND...: like check, for a measurement that one stall of the host can spoil. A second attempt counts as flaky.
+check_twice()
+{
+	if ("${@:2}") >/dev/null 2>&1; then
+		pass "$1"
+	else
+		flaky "$1"
+		check "$@"
+	fi
+}
+
 # kill_own SIGNAL PID...: signals those pids that still belong to this script, and waits for its children among them.
 # The pid of a process that has exited may have been reused by another test's server or one of its threads, which a
 # signal would kill.

@@ -120,7 +120,7 @@ heal
 inject dns nxdomain delay 700ms --name 'www.example.org' --from "netns:$A"
 check "a delayed error" slow www.example.org NXDOMAIN
 check "a delayed error, over TCP" slow www.example.org NXDOMAIN +tcp
-check "other names are not delayed" wait_until 60 fast www.example.net 192.0.2.90
+check_twice "other names are not delayed" fast www.example.net 192.0.2.90
 heal
 
 # As in a container: the resolver is in the same namespace, behind DNAT of port 53. dnsmasq closes TCP connections to an

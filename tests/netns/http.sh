@@ -73,7 +73,7 @@ like "the hits are counted" "[1-9][0-9]* reset" "$(cat "$tmp/fault")"
 
 inject delay 700ms --http '/slow*.html' --from "netns:$A" --to "netns:$B"
 check "delay: any method" slow -d x=1 /slow/7.html
-check "delay: the end of the path must match" wait_until 60 fast /slow/7.htm
+check_twice "delay: the end of the path must match" fast /slow/7.htm
 # Each line has the number of new connections and the time of one request.
 times=$(ip netns exec "$A" curl -sS -m 60 -w '%{num_connects} %{time_total}\n' -o /dev/null 'http://192.0.2.2/{slow.html,}' \
 	-o /dev/null 'http://192.0.2.2/{slow.html,}' -o /dev/null 'http://192.0.2.2/{slow.html,}')

@@ -63,7 +63,7 @@ check "they respond" wait_until 60 eval 'is_fast 10.79.1.2 && is_fast 10.79.2.2'
 if readme_line 'pod:shop-web .*pod:shop-db' && readme_run; then
 	t=$(rtt 10.79.1.2)
 	check "shop-db is delayed by 100 ms each way (${t:-?} ms)" test "${t:-0}" -ge 200
-	check "shop-log is not" wait_until 60 is_fast 10.79.2.2
+	check_twice "shop-log is not" is_fast 10.79.2.2
 	readme_end
 	check "the fault is removed" wait_until 60 is_fast 10.79.1.2
 fi

@@ -90,19 +90,19 @@ is "to an address: y is not" ok "$(peer_command y tcp 10.77.0.3 7001)"
 dp_stop
 
 # A per-process delay through the delay line; other processes are not delayed.
-dp_start -m "x=sock:$A:$(pid x)" -m "y=sock:$A:$(pid y)" -m "far=sock:$B:$(pid far)" --fault x,y,delay=60000 --fault x,far,delay=60000 ||
+dp_start -m "x=sock:$A:$(pid x)" -m "y=sock:$A:$(pid y)" -m "far=sock:$B:$(pid far)" --fault x,y,delay=300000 --fault x,far,delay=300000 ||
 	fail "a delay"
-slow() { awk -v t="$1" 'BEGIN { exit !(t ~ /^[0-9]/ && t >= 60) }'; }
-# quick ADDRESS PORT: succeeds if z connects without the delay, which on a busy host may take several attempts.
-quick() { awk -v t="$(peer_command z ms "$@")" 'BEGIN { exit !(t ~ /^[0-9]/ && t < 50) }'; }
+slow() { awk -v t="$1" 'BEGIN { exit !(t ~ /^[0-9]/ && t >= 300) }'; }
+# quick ADDRESS PORT: succeeds if z connects without the delay.
+quick() { awk -v t="$(peer_command z ms "$@")" 'BEGIN { exit !(t ~ /^[0-9]/ && t < 300) }'; }
 t=$(peer_command x ms 127.0.0.1 7002)
 check "a delay: x to y on lo ($t ms)" slow "$t"
 t=$(peer_command x ms ::1 7002)
 check "a delay: over IPv6 ($t ms)" slow "$t"
 t=$(peer_command x ms 10.77.0.2 7001)
 check "a delay: x to far ($t ms)" slow "$t"
-check "a delay: not z to y" wait_until 60 quick 127.0.0.1 7002
-check "a delay: not z to far" wait_until 60 quick 10.77.0.2 7001
+check_twice "a delay: not z to y" quick 127.0.0.1 7002
+check_twice "a delay: not z to far" quick 10.77.0.2 7001
 dp_stop
 
 # The sockets of a killed process still send packets. The peer must not see the connection close.

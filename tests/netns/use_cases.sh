@@ -156,7 +156,8 @@ timed()
 }
 slow() { timed "$@" && [ "$took" -ge 690 ]; }
 quick() { timed "$@" && [ "$took" -lt 690 ]; }
-fast() { wait_until 90 quick "$@"; } # the host may be busy
+# One stall of the host can spoil the measurement, so there is a second attempt, which counts as flaky.
+fast() { quick "$@" || { echo "${words[*]}: $*" >>../second-attempts && quick "$@"; }; }
 # The operation fails without waiting for its timeout.
 refused()
 {
@@ -367,4 +368,5 @@ while read -r result what; do
 	esac
 done < <(cat results*)
 is "all use cases were run" "$total" $tap_n
+[ ! -e second-attempts ] || flaky "$(tr '\n' ';' <second-attempts)"
 finish
