@@ -552,6 +552,33 @@ static void an_earlier_heal_does_not_show_the_last_recovery(void **state)
 	assert_verdict(unhealed(NULL, limit), "pass", "");
 }
 
+/* Requests fail from the first fault until @until_ms. The second lasts from @next_ms to the end. */
+static json_t *adjacent_faults(int next_ms, int until_ms)
+{
+	struct ev_record e;
+
+	ev__run(&e, (struct ev_run){.faults = CUT "," CUT_OF("next", ""),
+				    .resources = "",
+				    .workloads = WEB});
+	ev__armed(&e, "cut", 10000);
+	ev__cleared(&e, "cut", 12000, 5);
+	ev__armed(&e, "next", next_ms);
+	ev__cleared(&e, "next", 30000, 5);
+	operations(&e, 0, 10000, 50, NULL);
+	operations(&e, 10000, until_ms, 50, "HTTP 500");
+	operations(&e, until_ms, 30000, 50, NULL);
+	ev__phase(&e, 30100, "final");
+	return ev__complete(&e, 30200);
+}
+
+static void a_fault_after_the_heal_does_not_hide_an_outage(void **state)
+{
+	(void)state;
+	assert_verdict(adjacent_faults(12000, 30000), "unknown", "another fault was still active");
+	assert_verdict(adjacent_faults(12500, 30000), "unknown", "another fault was still active");
+	assert_verdict(adjacent_faults(12000, 12000), "pass", "");
+}
+
 static void no_goodput_follows_a_fault_until_the_end(void **state)
 {
 	(void)state;
@@ -611,6 +638,7 @@ int main(void)
 		cmocka_unit_test(a_background_fault_may_explain_an_outage),
 		cmocka_unit_test(a_fault_until_the_end_has_no_recovery),
 		cmocka_unit_test(an_earlier_heal_does_not_show_the_last_recovery),
+		cmocka_unit_test(a_fault_after_the_heal_does_not_hide_an_outage),
 		cmocka_unit_test(no_goodput_follows_a_fault_until_the_end),
 		cmocka_unit_test(the_goodput_of_a_slow_service_lags),
 		cmocka_unit_test(failures_after_the_end_keep_their_times),

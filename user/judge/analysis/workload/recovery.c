@@ -777,6 +777,37 @@ static void check_early_stop(const struct history *h, const struct timing *t,
 				fault.end_ns, RECOVERY_WORKLOAD_ENDED);
 }
 
+/*
+ * If the last fault begins before series @i has recovered from the heal before it, and leaves it
+ * failing, nothing shows that the service would have recovered.
+ */
+static void check_adjacent_fault(const struct history *h, const struct timing *t,
+				 const struct goodput_bins *b, size_t i, struct recovery *r)
+{
+	int64_t heal_ns = HISTORY_NONE;
+	struct window rest;
+
+	if (!t->faults.n)
+		return;
+	for (size_t f = 0; f < h->n_faults; f++)
+		for (size_t k = 0; k < h->faults[f].actual.n; k++) {
+			const struct window w = h->faults[f].actual.v[k];
+
+			if (window__exists(w) && !lasts_to_the_end(h, t, w) && w.end_ns > heal_ns)
+				heal_ns = w.end_ns;
+		}
+	if (heal_ns == HISTORY_NONE || r->time.ns == HISTORY_NEVER ||
+	    (r->by_workload[i / 2].ns != HISTORY_NONE &&
+	     (r->end != RECOVERY_NEXT_FAULT || r->heal_ns != heal_ns)))
+		return;
+	rest = window__intersect((struct window){heal_ns, t->end_ns}, timing__active(h, t, i / 2));
+	if (window__length(rest) < DOWN_MIN_NS ||
+	    !lasts_to_the_end(h, t, t->faults.v[t->faults.n - 1]) ||
+	    !ends_failing(h, t, b, i, rest))
+		return;
+	record_masked(r, i, heal_ns, true);
+}
+
 /* The recovery from an earlier fault is only a lower bound if a later one leaves series @i failing. */
 static void check_unhealed(const struct history *h, const struct timing *t,
 			   const struct goodput_bins *b, size_t i, struct recovery *r)
@@ -946,9 +977,12 @@ void recovery__compute(const struct history *h, const struct timing *t, const st
 			record_recovery(ret, i, b.v[i].unrecovered, HISTORY_NONE,
 					RECOVERY_OBSERVED);
 	}
-	for (size_t i = 0; i < b.n; i++)
-		if (b.v[i].bins)
-			check_unhealed(h, t, &b, i, ret);
+	for (size_t i = 0; i < b.n; i++) {
+		if (!b.v[i].bins)
+			continue;
+		check_adjacent_fault(h, t, &b, i, ret);
+		check_unhealed(h, t, &b, i, ret);
+	}
 	check_last_heal(h, t, ret);
 }
 
