@@ -86,7 +86,7 @@ forget_runs "\"$tmp/"
 
 {
 	sed '/- {name/d' "$tmp/bad.yaml"
-	echo "    - {at: 0s, to: n1, command: setsid -f sleep 1000.$$}"
+	echo "    - {at: 0s, to: n1, command: \"setsid --wait sh -c 'sleep 1000.$$ >/dev/null 2>&1 &'\"}"
 	echo "    - {at: 2s, to: n1, command: pgrep -fx 'sleep 1000.$$'}"
 } >"$tmp/daemon.yaml"
 check "a daemon that an action starts in a lab keeps running" "$CHAOS" run --out "$tmp/daemon" "$tmp/daemon.yaml"
