@@ -4,8 +4,8 @@
  *
  * The servers of an endpoint are the processes that its selectors match at the start, without their
  * descendants. In a container or a unit only the oldest of these counts, because the others are
- * health checks and the like. After an exit, a new process with the same arguments is its successor. Pods are not watched, since their controllers may replace them at any
- * time.
+ * health checks and the like. After an exit, a new process with the same arguments is its
+ * successor. Pods are not watched, since their controllers may replace them at any time.
  */
 #ifndef CHAOS_SELECTION_EXITS_H
 #define CHAOS_SELECTION_EXITS_H

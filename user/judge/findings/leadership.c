@@ -361,29 +361,22 @@ static void unresponsive_nodes(struct finding *f)
 
 /* ---- minorities ---- */
 
-/* Returns what the `match` of a partition selects, or NULL if all partitions cut everything. */
-static const char *partition_match(const struct history *h)
-{
-	for (size_t i = 0; i < h->n_faults; i++)
-		if (h->faults[i].partition && h->faults[i].match)
-			return h->faults[i].match;
-	return NULL;
-}
-
 /* The record does not say which ports the servers need for their quorum. */
 static void minority_writes(struct finding *f)
 {
-	const char *nodes = json__text(f->element, "nodes", ""), *match = partition_match(f->h);
+	const char *nodes = json__text(f->element, "nodes", "");
 	int64_t n = finding__count(f, ".acked");
 
-	if (n && match)
-		finding__add(
-			f,
-			"%s acknowledged %s while it was partitioned from the majority on %s only; it may have kept its quorum over other connections",
-			nodes, as_plural(n, "write", "writes").v, match);
-	else if (n)
+	if (!n)
+		return;
+	if (f->a->minorities.v[f->index].fully_cut)
 		finding__add(f, "%s, a minority, acknowledged %s during the partition", nodes,
 			     as_plural(n, "write", "writes").v);
+	else
+		finding__add(
+			f,
+			"%s acknowledged %s during a partition with `match`; it may have kept its quorum over other connections",
+			nodes, as_plural(n, "write", "writes").v);
 }
 
 static void no_minority_writes(struct finding *f)

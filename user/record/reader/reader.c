@@ -565,12 +565,14 @@ static void parse_node(struct event_parser *ep, struct history *h, const json_t 
 /* Returns the action that was running on the node of @e, or NULL. The exit may be noticed late. */
 static const char *action_at(const struct history *h, const struct history_node_event *e)
 {
-	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
-		for (size_t i = 0; i < f->n_actions; i++)
-			if (h->endpoint_of[f->actions[i].node] == h->endpoint_of[e->node] &&
-			    e->t_ns >= f->actions[i].ran.start_ns &&
-			    e->t_ns <= f->actions[i].ran.end_ns + 2 * NS_PER_S)
-				return f->name;
+	for (size_t f = 0; f < h->n_faults; f++)
+		for (size_t i = 0; i < h->faults[f].n_actions; i++) {
+			const struct history_action *a = &h->faults[f].actions[i];
+
+			if (h->endpoint_of[a->node] == h->endpoint_of[e->node] &&
+			    e->t_ns >= a->ran.start_ns && e->t_ns <= a->ran.end_ns + 2 * NS_PER_S)
+				return h->faults[f].name;
+		}
 	return NULL;
 }
 

@@ -43,8 +43,8 @@ int schedule__edges(const struct experiment *e, size_t fault, struct edges *ret)
 /*
  * The sides of a partition, for reports. @ret_side has e->n_endpoints elements: the side of each
  * endpoint, or -1 for a bridge node and for endpoints that are exempt or outside the partition.
- * Returns the number of sides, or 0 if the fault is no partition. isolate: side 0 is the isolated set, side 1 all other
- * endpoints.
+ * Returns the number of sides, or 0 if the fault is no partition. isolate: side 0 is the isolated
+ * set, side 1 all other endpoints.
  */
 int schedule__sides(const struct experiment *e, size_t fault, int *ret_side);
 

@@ -300,6 +300,34 @@ static void a_partial_cut_has_no_minority(void **state)
 	}
 }
 
+#define ISOLATE_N1(name, more)                                                       \
+	"{\"name\":\"" name "\",\"parts\":[\"partition\"],\"windows\":[],\"edges\":" \
+	"[[\"n1\",\"n2\"]],\"sides\":[[\"n1\"],[\"n2\",\"n3\"]]" more "}"
+
+/* n1 acknowledges writes while one port is cut and, if @both, later while everything is. */
+static void a_cut_port_may_leave_the_quorum(void **state)
+{
+	static const char faults[] = ISOLATE_N1(
+		"port", ",\"filtered\":true,\"match\":\"port 1\"") "," ISOLATE_N1("all", "");
+
+	(void)state;
+	for (int both = 0; both < 2; both++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){.resources = THREE_ROLES, .faults = faults});
+		ev__armed(&e, "port", 5000);
+		ev__cleared(&e, "port", 10000, 5);
+		ev__armed(&e, "all", 15000);
+		ev__cleared(&e, "all", 20000, 5);
+		for (int i = 0; i < (both ? 30 : 12); i++)
+			ev__add(&e, "n1", i, i * 1000, i * 1000 + 5, "ok");
+		s = ev__complete(&e, 31000);
+		assert_int_equal(ev__has_finding(s, "n1, a minority, acknowledged"), both);
+		assert_int_equal(ev__has_finding(s, "it may have kept its quorum"), !both);
+	}
+}
+
 /* No other node took over: n2 was re-elected in a new term. */
 static void a_reelected_leader_is_not_a_failover(void **state)
 {
@@ -405,6 +433,7 @@ int main(void)
 		cmocka_unit_test(why_a_fault_hit_nothing),
 		cmocka_unit_test(a_fault_that_affected_no_packet),
 		cmocka_unit_test(a_partial_cut_has_no_minority),
+		cmocka_unit_test(a_cut_port_may_leave_the_quorum),
 		cmocka_unit_test(a_reelected_leader_is_not_a_failover),
 		cmocka_unit_test(goodput_until_the_abort),
 		cmocka_unit_test(nothing_was_observed),

@@ -71,6 +71,7 @@ static void count_writes(const struct connectivity *c, size_t w, struct minoriti
 		if (!*at)
 			*at = 1 + find_minority(c, g, component, m);
 		m->v[*at - 1].acked += o.outcome == OP_OK;
+		m->v[*at - 1].fully_cut |= o.outcome == OP_OK && !g->filtered;
 	}
 }
 

@@ -12,6 +12,7 @@
 struct minority {
 	char *nodes; /* their names, separated by commas */
 	int64_t acked;
+	bool fully_cut; /* it acknowledged a write while no active partition had a `match` */
 };
 
 struct minorities {

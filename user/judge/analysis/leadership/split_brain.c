@@ -136,7 +136,10 @@ static int64_t error_in(const struct history *h, const struct clock_view *v, int
 struct served {
 	bool stale, both, both_after_heal, maybe_both;
 	int64_t unattributed; /* acknowledged writes whose claimant is not known */
-	/* One of them could be harmful without being lost: no check reads it, or it came through a proxy or after the heal. */
+	/*
+	 * One of them could be harmful without being lost: no check reads it, or it came through a
+	 * proxy or after the heal.
+	 */
 	bool maybe_harmful;
 };
 
