@@ -74,11 +74,14 @@ like "the hits are counted" "[1-9][0-9]* reset" "$(cat "$tmp/fault")"
 inject delay 700ms --http '/slow*.html' --from "netns:$A" --to "netns:$B"
 check "delay: any method" slow -d x=1 /slow/7.html
 check_twice "delay: the end of the path must match" fast /slow/7.htm
-# Each line has the number of new connections and the time of one request.
-times=$(ip netns exec "$A" curl -sS -m 60 -w '%{num_connects} %{time_total}\n' -o /dev/null 'http://192.0.2.2/{slow.html,}' \
-	-o /dev/null 'http://192.0.2.2/{slow.html,}' -o /dev/null 'http://192.0.2.2/{slow.html,}')
-is "delay: not the next request on that connection" "1 connection, fast" \
-	"$(awk '{ n += $1 } NR % 2 == 0 && $2 < 0.5 { fast = "fast" } END { print n " connection, " fast }' <<<"$times")" || diag "$times"
+# Three delayed requests alternate with three others. Each line has the number of new connections and the time of one request.
+others_are_fast()
+{
+	ip netns exec "$A" curl -sS -m 60 -w '%{num_connects} %{time_total}\n' -o /dev/null 'http://192.0.2.2/{slow.html,}' \
+		-o /dev/null 'http://192.0.2.2/{slow.html,}' -o /dev/null 'http://192.0.2.2/{slow.html,}' |
+		awk '{ print; n += $1 } NR % 2 == 0 && $2 < 0.5 { fast++ } END { exit !(n == 1 && fast == 3) }'
+}
+check_twice "delay: not the next request on that connection" others_are_fast
 heal
 
 # The server has processed the request, but the client gets no response.

@@ -30,6 +30,7 @@ check "the server has logged the secret" wait_until 60 grep -qs ready "$tmp/run/
 redactor=$(pgrep -P "$run" -x chaos-redact)
 check "a process waits to clean up" test -n "$redactor"
 { kill -KILL "$run" && wait "$run"; } 2>/dev/null
+forget_runs "\"$tmp/"
 run=
 has_exited() { ! grep -qs '^State:.[^Z]' "/proc/$redactor/status"; }
 check "the process that cleans up exits" wait_until 60 has_exited

@@ -68,6 +68,7 @@ check "a call is held" wait_until 90 grep -qsE '"fault":"stuck".*"first_hit"' "$
 kill_own KILL $chaos
 gone() { ! pgrep -f "$tmp/" >/dev/null; }
 check "after SIGKILL no server or supervisor is left" wait_until 20 gone
+forget_runs "\"$tmp/"
 
 cat >"$tmp/unused.yaml" <<END
 apiVersion: netchaos.dev/v1alpha1
