@@ -62,13 +62,14 @@ snapshot()
 	"$here/snapshot" "$@"
 }
 
-# same_as FILE [NETNS...]: succeeds if the state equals this snapshot and no BPF program is left.
+# same_as FILE [NETNS...]: succeeds if the state equals this snapshot. BPF programs belong to the whole host, so those
+# that were orphaned already are somebody else's, and may stay or go.
 same_as()
 {
 	local before=$1
 
 	shift
-	snapshot "$@" >"$work/now"
+	snapshot "$@" | grep -vxFf <(grep '^bpf program' "$before") >"$work/now"
 	diff -U 0 <(grep -v '^bpf program' "$before") "$work/now" >"$work/difference"
 }
 

@@ -38,6 +38,9 @@ ends "SIGKILL ends it" 10
 check "its lease expires" wait_until 6 passes
 same_as "$work/before" a b
 like "its filters are left behind" '\+a: filter eth0' "$(cat "$work/difference")"
+like "and their programs" '\+bpf program' "$(cat "$work/difference")"
+snapshot a b >"$work/with_orphans"
+check "programs that were orphaned before a snapshot are no difference" same_as "$work/with_orphans" a b
 check "chaos clear" "$CHAOS" clear
 check "then traffic passes" passes
 as_before "then nothing is left" "$work/before" a b
