@@ -153,10 +153,11 @@ static const struct syscall_rule syscall_rules[] = {
 
 	/*
 	 * A server has only TCP sockets and a connected pair, which ignore the address of a
-	 * message.
+	 * message. With MSG_FASTOPEN, a listening socket that was shut down would connect to it.
 	 */
-	{SERVER,
-	 "accept accept4 shutdown getsockname getsockopt setsockopt recvfrom sendto sendmsg"},
+	{SERVER, "accept accept4 shutdown getsockname getsockopt setsockopt recvfrom"},
+	{SERVER, "sendto", {ARG_MASKED(3, MSG_FASTOPEN, 0)}},
+	{SERVER, "sendmsg", {ARG_MASKED(2, MSG_FASTOPEN, 0)}},
 	{SERVER, "epoll_ctl epoll_wait epoll_pwait fork wait4 close_range"},
 	{SERVER, "clone", {ARG_MASKED(0, CLONE_NAMESPACES, 0)}},
 	{SERVER, "setpriority", {ARG_INT(0, PRIO_PROCESS), ARG_INT(1, 0)}},

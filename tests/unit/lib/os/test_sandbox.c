@@ -35,7 +35,7 @@ enum { NONE = 0, ANALYSIS = 1, READONLY = 2, CLIENT = 4, SERVER = 8, AGENT = 16,
 /* The test's directory, which everybody may write, holds the run directory and other files. */
 static char top[] = "/tmp/test_sandbox.XXXXXX";
 static struct sockaddr_un stream_addr, dgram_addr, abstract_addr;
-static int listener, inherited_dgram, terminal, victim_pid, capless_root_pid;
+static int listener, inherited_dgram, inherited_tcp, terminal, victim_pid, capless_root_pid;
 
 static bool connects(int fd, const struct sockaddr_un *to)
 {
@@ -104,6 +104,24 @@ static bool udp(void)
 static bool netlink_to_processes(void)
 {
 	return socket(AF_NETLINK, SOCK_RAW, NETLINK_USERSOCK) >= 0;
+}
+
+static bool netlink_routes(void)
+{
+	return socket(AF_NETLINK, SOCK_RAW, NETLINK_ROUTE) >= 0;
+}
+
+/* TCP Fast Open connects without connect(). Any error but that of the filter comes from TCP. */
+static bool connect_by_sending(void)
+{
+	struct sockaddr_in to = {AF_INET, htons(9), {htonl(INADDR_LOOPBACK)}};
+	const struct msghdr m = {.msg_name = &to, .msg_namelen = sizeof(to)};
+	const int flags = MSG_FASTOPEN | MSG_DONTWAIT | MSG_NOSIGNAL;
+
+	if (sendto(inherited_tcp, "x", 1, flags, (struct sockaddr *)&to, sizeof(to)) >= 0 ||
+	    errno != EPERM)
+		return true;
+	return sendmsg(inherited_tcp, &m, flags) >= 0 || errno != EPERM;
 }
 
 static bool listen_tcp(void)
@@ -207,6 +225,12 @@ static bool new_namespace(void)
 	return pid > 0 || !unshare(CLONE_NEWUSER);
 }
 
+/* The kernel checks the descriptor before any capability, so only the filter gives EPERM. */
+static bool enter_namespace(void)
+{
+	return setns(-1, CLONE_NEWNET) < 0 && errno == EBADF;
+}
+
 static bool bpf_map(void)
 {
 	union bpf_attr map = {
@@ -281,6 +305,8 @@ static const struct sandbox_action {
 	ACTION(tcp, CLIENT | AGENT),
 	ACTION(udp, CLIENT | AGENT),
 	ACTION(netlink_to_processes, NONE),
+	ACTION(netlink_routes, CLIENT | AGENT),
+	ACTION(connect_by_sending, CLIENT | AGENT),
 	ACTION(listen_tcp, NONE),
 	ACTION(accept_inherited, SERVER | AGENT),
 	ACTION(name_lookup, ALL),
@@ -294,6 +320,7 @@ static const struct sandbox_action {
 	ACTION(open_memory_of_root, NONE, .optional = true, .needs_root = true),
 	ACTION(outlive_parent, NONE),
 	ACTION(new_namespace, NONE, .optional = true),
+	ACTION(enter_namespace, NONE),
 	ACTION(bpf_map, NONE, .optional = true),
 	ACTION(type_into_terminal, NONE, .optional = true),
 	ACTION(reconfigure_terminal, NONE),
@@ -357,9 +384,21 @@ static bool succeeds_in(unsigned int sandbox, bool (*succeeds)(void))
 	return !status;
 }
 
+static bool has_landlock(void)
+{
+	return syscall(SYS_landlock_create_ruleset, NULL, 0, 1) > 0;
+}
+
+/* check_sandbox() omits the actions that this host cannot test, which must show as a skip. */
+static void test_no_action_is_omitted(void **state)
+{
+	if (!has_landlock() || geteuid())
+		skip();
+}
+
 static void check_sandbox(unsigned int sandbox)
 {
-	const bool landlock = syscall(SYS_landlock_create_ruleset, NULL, 0, 1) > 0;
+	const bool landlock = has_landlock();
 	int wrong = 0;
 
 	for (const struct sandbox_action *a = actions; a < actions + ARRAY_SIZE(actions); a++) {
@@ -457,6 +496,7 @@ static int setup(void **state)
 	serve(SOCK_STREAM, &abstract_addr, NULL);
 	serve(SOCK_DGRAM, &dgram_addr, "dgram");
 	inherited_dgram = socket(AF_UNIX, SOCK_DGRAM, 0);
+	inherited_tcp = socket(AF_INET, SOCK_STREAM, 0);
 	victim_pid = getpid();
 	return 0;
 }
@@ -470,6 +510,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_without_sandbox),
+		cmocka_unit_test(test_no_action_is_omitted),
 		cmocka_unit_test(test_analysis),
 		cmocka_unit_test(test_readonly),
 		cmocka_unit_test(test_client),
