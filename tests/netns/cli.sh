@@ -64,6 +64,7 @@ experiment()
 }
 
 check "packets pass before" ping_b
+check "also over IPv6" wait_until 60 eval '! is_blocked 2001:db8::2'
 
 # --- inject ---------------------------------------------------------------------------------------
 
@@ -370,6 +371,10 @@ sed 's/faults\[cut\]/faults[cuts]/' "$file" >"$tmp/nosuch.yaml"
 sed 's/when: "[^"]*"/when: "writes.lost > 1000"/' "$tmp/nosuch.yaml" >"$tmp/late.yaml"
 echo '  observe: {workloads: [{name: set, system: redis, check: set, endpoints: [n1], clients: 1, rate: 1/s}]}' >>"$tmp/late.yaml"
 like "a guard on a value that needs the final reads" ':17:19: warning: .* from the final reads: the guard never triggers' \
+	"$("$CHAOS" check "$tmp/late.yaml" 2>&1)"
+sed 's/when: "[^"]*"/when: "invariants[paid].violations > 0"/' "$tmp/nosuch.yaml" >"$tmp/late.yaml"
+echo '  invariants: [{name: paid, command: "true"}]' >>"$tmp/late.yaml"
+like "a guard on an invariant that is evaluated at the end" ':17:19: warning: invariant .paid. .* the guard never triggers' \
 	"$("$CHAOS" check "$tmp/late.yaml" 2>&1)"
 usage_error "a guard on an unknown fault" ':17:26: no fault `cuts`; did you mean `cut`?' check "$tmp/nosuch.yaml"
 check "a run with a lab" eval '"$CHAOS" run -q "$file" --out "$tmp/together" >"$tmp/quiet" 2>&1'

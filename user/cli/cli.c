@@ -354,6 +354,12 @@ static void warn_ineffective_guards(const struct experiment *e)
 			fprintf(stderr,
 				"chaos: %s:%d:%d: warning: this metric is only known after the run, from the final reads: the guard never triggers\n",
 				e->file, g->pos.line, g->pos.col + g->quoted);
+		for (const struct probe_spec *p = e->probes; p && p < e->probes + e->n_probes; p++)
+			if (p->config.purpose == PURPOSE_END &&
+			    expect__names_invariant(g->text, p->resource))
+				fprintf(stderr,
+					"chaos: %s:%d:%d: warning: invariant `%s` is evaluated only after the run: the guard never triggers; give it `when: always`\n",
+					e->file, g->pos.line, g->pos.col + g->quoted, p->resource);
 	}
 }
 

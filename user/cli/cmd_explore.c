@@ -356,6 +356,7 @@ static int command(int argc, char **argv)
 	if ((a.file ? cli__load(a.file, a.example, a.opts.seed, &mode, &e, &err)
 		    : explore_services__experiment(&a.running, a.opts.seed, &e, &err)) < 0)
 		return cli__fail(EXIT_USAGE, &err);
+	e->gets_faults = !a.vary.n_axes;
 	/* Without a lab, all trials use the same servers. */
 	if (!e->has_lab)
 		a.opts.jobs = 1;

@@ -145,6 +145,7 @@ int expressions__check(const struct experiment *e, bool by_field, struct error *
 	struct expect_names names = {
 		.faults = faults,
 		.n_faults = e->n_faults,
+		.gets_faults = e->gets_faults,
 		.resources = resources,
 		.n_resources = e->n_roles,
 		.probes = probes,

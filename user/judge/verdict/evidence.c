@@ -78,12 +78,13 @@ static int64_t lost_since(const struct history *h)
 }
 
 /* Slow clients may send nothing for long, so only those that could not run count as lost. */
-static bool clients_are_lost(const struct history *h)
+static bool clients_are_lost(const struct history *h, const char *name)
 {
 	_cleanup_free_ struct {
 		bool stalled, ran;
 	} *recent = xcalloc(h->n_workloads + 1, sizeof(*recent));
 
+	(void)name;
 	for (size_t i = h->n_ops; lost_since(h) >= 0 && i-- > 0;) {
 		const struct history_op o = history__op(h, i);
 
@@ -438,7 +439,7 @@ static bool lists_invariants(const struct expect_names *x)
 }
 
 /* Only an invariant with `when: always` must have a result while a fault is active. */
-static bool invariants_are_lost(const struct history *h)
+static bool invariants_are_lost(const struct history *h, const char *name)
 {
 	_cleanup_free_ struct {
 		bool tried, has_result;
@@ -454,7 +455,7 @@ static bool invariants_are_lost(const struct history *h)
 	}
 	for (size_t p = 0; p < h->n_probes; p++)
 		if (h->probes[p].purpose == PURPOSE_ALWAYS && recent[p].tried &&
-		    !recent[p].has_result)
+		    !recent[p].has_result && (!name || !strcmp(name, h->probes[p].name)))
 			return true;
 	return false;
 }
@@ -635,7 +636,7 @@ static bool has_faults(const struct metric_at *at)
 
 static bool lists_faults(const struct expect_names *x)
 {
-	return x->n_faults;
+	return x->n_faults || x->gets_faults;
 }
 
 const struct evidence need_faults = {
@@ -689,10 +690,10 @@ static bool role_is_lost(const struct history *h, size_t resource)
 	return tried;
 }
 
-static bool roles_are_lost(const struct history *h)
+static bool roles_are_lost(const struct history *h, const char *name)
 {
 	for (size_t r = 0; r < h->n_resources && lost_since(h) >= 0; r++)
-		if (role_is_lost(h, r))
+		if ((!name || !strcmp(name, h->resources[r].name)) && role_is_lost(h, r))
 			return true;
 	return false;
 }

@@ -28,8 +28,11 @@ struct evidence {
 	bool to_fail; /* without it, a default cannot fail either */
 	bool final;   /* it exists only when the run has ended, so no guard can use it */
 
-	/* For a guard: whether it has stopped arriving in a run that goes on. May be NULL. */
-	bool (*is_lost)(const struct history *h);
+	/*
+	 * For a guard: whether it has stopped arriving in a run that goes on. @name is the invariant or
+	 * the resource that the guard names, or NULL for all of them. May be NULL.
+	 */
+	bool (*is_lost)(const struct history *h, const char *name);
 
 	/* In the experiment: whether a run can provide it, and the reason if it cannot. */
 	bool (*possible)(const struct expect_names *x);

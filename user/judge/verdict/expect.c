@@ -587,7 +587,7 @@ static const char *missing_input(const struct expect *e, const struct expect_nam
 
 	if (x->guard)
 		return NULL;
-	if (!x->n_faults && (e->phase == IN_FAULT || e->phase == IN_RECOVERY))
+	if (!x->n_faults && !x->gets_faults && (e->phase == IN_FAULT || e->phase == IN_RECOVERY))
 		return "there is no fault, so the run has no such phase";
 	for (size_t i = 0; i < METRIC_NEEDS_MAX && needs[i]; i++)
 		if (needs[i]->possible && !needs[i]->possible(x))
@@ -867,15 +867,39 @@ int expect__check(const char *text, const struct expect_names *names, int *ret_c
 	return parse(text, names, &e, ret_col, err);
 }
 
-bool expect__has_lost_source(const char *text, const struct history *h)
+/* Returns the name by which @e selects from its outermost list, if that has such @names, or NULL. */
+static const char *selected_name(const struct expect *e, enum metric_names names)
+{
+	const struct metric_list *list = e->metric->list;
+
+	while (list && list->in)
+		list = list->in;
+	for (size_t i = 0; list && list->names == names && i < METRIC_STEPS_MAX; i++)
+		if (e->index[i])
+			return e->index[i];
+	return NULL;
+}
+
+bool expect__names_invariant(const char *text, const char *name)
 {
 	_cleanup_(cleanup_expect) struct expect *e = NULL;
 	struct error err = {0};
 
+	return !expect__parse(text, &e, &err) &&
+	       !strcmp(selected_name(e, NAMES_INVARIANTS) ?: "", name);
+}
+
+bool expect__has_lost_source(const char *text, const struct history *h)
+{
+	_cleanup_(cleanup_expect) struct expect *e = NULL;
+	struct error err = {0};
+	const char *name;
+
 	if (expect__parse(text, &e, &err) || e->metric->subject != SUBJECT_SYSTEM)
 		return false;
+	name = selected_name(e, NAMES_INVARIANTS) ?: selected_name(e, NAMES_RESOURCES);
 	for (size_t i = 0; i < METRIC_NEEDS_MAX && e->metric->needs[i]; i++)
-		if (e->metric->needs[i]->is_lost && e->metric->needs[i]->is_lost(h))
+		if (e->metric->needs[i]->is_lost && e->metric->needs[i]->is_lost(h, name))
 			return true;
 	return false;
 }

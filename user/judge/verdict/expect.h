@@ -64,6 +64,7 @@ struct expect_names {
 	size_t n_faults, n_resources, n_workloads;
 	/* Further names in @faults, each for a group of faults. Only `in fault NAME` takes them. */
 	size_t n_fault_groups;
+	bool gets_faults;	   /* `chaos explore` adds faults, which have no names here */
 	const char *const *checks; /* of each workload: set, none ...; may be NULL */
 	/*
 	 * The endpoints with counted requests, and all endpoints; NULL if their members are pods.
@@ -90,6 +91,9 @@ int expect__check(const char *text, const struct expect_names *names, int *ret_c
  * it can never abort the run. @text must have passed expect__check().
  */
 bool expect__needs_final_reads(const char *text);
+
+/* Returns whether @text is about the invariant @name. */
+bool expect__names_invariant(const char *text, const char *name);
 
 struct history;
 

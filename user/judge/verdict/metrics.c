@@ -1043,7 +1043,8 @@ const struct metric metric_table[] = {
 	{.path = "split_brain.minorities[nodes].acked",
 	 .list = &minorities,
 	 .field = MEMBER(struct minority, acked),
-	 .help = "Writes that a minority of the servers acknowledged while it was cut off.",
+	 .help = "Writes that a minority of the servers acknowledged while a partition cut it off. "
+		 "With `match`, it may have kept its quorum over other connections.",
 	 .needs = {&need_workloads},
 	 .worse = WORSE_HIGHER},
 	{CLAIM("node"), .unit = UNIT_STRING, .get = claim_node,

@@ -401,7 +401,7 @@ static void an_invariant_that_alternates(void **state)
 }
 
 /* The invariant is true at 12 s, and from then on each evaluation has the given cause. */
-static bool is_lost_source(const char *cause, int until_ms)
+static bool is_lost_source(const char *guard, const char *cause, int until_ms)
 {
 	_cleanup_(cleanup_history) struct history *h = NULL;
 	struct ev_record e;
@@ -418,15 +418,18 @@ static bool is_lost_source(const char *cause, int until_ms)
 			 "\"send_ns\":%lld,\"good\":false,\"error\":\"x\",\"cause\":\"%s\"}",
 			 ms * 1000000, (ms - 1) * 1000000, cause);
 	h = ev__history(&e);
-	return expect__has_lost_source("invariants[p].violations > 5", h);
+	return expect__has_lost_source(guard, h);
 }
 
 static void an_invariant_without_results_is_a_lost_source(void **state)
 {
+	const char *guard = "invariants[p].violations > 5";
+
 	(void)state;
-	assert_false(is_lost_source("connection", 21000));
-	assert_true(is_lost_source("connection", 23000));
-	assert_false(is_lost_source("wrong_response", 23000));
+	assert_false(is_lost_source(guard, "connection", 21000));
+	assert_true(is_lost_source(guard, "connection", 23000));
+	assert_false(is_lost_source(guard, "wrong_response", 23000));
+	assert_false(is_lost_source("invariants[other].violations > 5", "connection", 23000));
 }
 
 /* Under load, every second evaluation is false from the heal until @until_ms. */
