@@ -34,7 +34,9 @@ inside()
 }
 like "the program runs" 'Usage: chaos' "$(inside /usr/bin/chaos --help 2>&1)"
 is "no shared library is missing" "" "$(inside ldd /usr/bin/chaos | grep 'not found')"
-for library in $(grep -rhoE '"lib[a-z_]+\.so\.[0-9.]+"' "$tap_root/user" | tr -d '"' | sort -u); do
+libraries=$(grep -rhoE '"lib[a-z0-9_]+\.so\.[0-9.]+"' "$tap_root/user" | tr -d '"' | sort -u)
+like "the source names the libraries that are loaded on demand" 'libsqlite3' "$libraries"
+for library in $libraries; do
 	check "a library that is loaded on demand is present: $library" eval 'inside ldconfig -p | grep -qF "$library"'
 done
 check "CA certificates are present, for HTTPS to a bucket" test -s "$tmp/root/etc/ssl/certs/ca-certificates.crt"

@@ -41,7 +41,7 @@ kube_end()
 trap kube_end EXIT
 trap 'exit 130' INT TERM
 
-k create namespace "$ns" >/dev/null || skip_all "the cluster of $KUBE_DIR does not respond"
+k create namespace "$ns" >/dev/null || { fail "the cluster of $KUBE_DIR responds"; finish; }
 # Pods are rejected until the default service account exists.
 kn create serviceaccount default >/dev/null 2>&1 || wait_until 30 kn get serviceaccount default
 

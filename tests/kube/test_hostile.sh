@@ -18,6 +18,7 @@ restarts()
 kn create rolebinding user --clusterrole=chaos-edit --user=tenant >/dev/null
 start_pods a:n1 b:n2
 before=$(restarts)
+like "both agents have a restart count" '^[0-9]+ [0-9]+$' "$before"
 
 # ---- a namespace that does not exist yet
 

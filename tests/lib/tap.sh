@@ -54,13 +54,15 @@ skip_all()
 	exit 0
 }
 
-# check NAME COMMAND...: passes if the command succeeds; its output is shown if it does not.
+# check NAME COMMAND...: passes if the command succeeds; its output is shown if it does not. What it
+# reports with `flaky` is always shown.
 check()
 {
 	local name=$1 out
 
 	shift
 	if out=$("$@" 2>&1); then
+		[[ $out != *'# flaky: '* ]] || grep '^# flaky: ' <<<"$out"
 		pass "$name"
 	else
 		fail "$name" "exit status $? of: $*
@@ -103,6 +105,7 @@ finish()
 
 # wait_until SECONDS COMMAND...: polls until the command succeeds; returns 1 on timeout. The pause between polls only
 # leaves the CPU to whatever we wait for. It is a twentieth of the time so far, between 20 and 200 ms.
+# It is for events. Polling a measurement of a steady state would be a hidden retry: use `check` or `check_twice`.
 wait_until()
 {
 	# The command sees these variables, so they must not hide those of the caller.

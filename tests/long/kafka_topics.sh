@@ -71,8 +71,9 @@ run "topic_config: {retention.ms: 7200000}"
 like "a topic with another setting is refused" '^[1-9] .*topic chaos-w exists with retention.ms=3600000, not 7200000' \
 	"$status $(paste -sd ' ' <<<"$out")"
 run "topic: plain, partitions: 3"
-like "and one with other partitions" 'topic plain exists with partitions=2, not 3' "$out"
+like "and one with other partitions" '^[1-9] .*topic plain exists with partitions=2, not 3' "$status $(paste -sd ' ' <<<"$out")"
 run "topic: new, topic_config: {min.insync.replica: 2}"
-like "and a setting that Kafka does not know" 'cannot create the topic: .*min.insync.replica' "$out"
+like "and a setting that Kafka does not know" '^[1-9] .*cannot create the topic: .*min.insync.replica' \
+	"$status $(paste -sd ' ' <<<"$out")"
 
 finish

@@ -69,7 +69,7 @@ is "their status is not written" "null null" "$(status old .) $(status handled .
 api PATCH "$objects/handled" '{"metadata": {"annotations": {"netchaos.dev/adopt": "true"}}}' $merge
 check "an adopted object starts" wait_until 90 condition handled AllInjected True
 check "without a target, the selected pods reach neither each other nor other pods" wait_until 60 all_cut
-check "a pod still reaches itself" wait_until 60 reach 1 1
+check "a pod still reaches itself" reach_once 1 1
 api DELETE "$objects/handled"
 check "the network heals" wait_until 60 all_open
 

@@ -45,7 +45,7 @@ api POST /api/v1/namespaces/shop/pods "$(jq -n --arg uid "$(uid_of 3)" '{metadat
 host 4
 pod 3 n1
 check "a new pod is partitioned before its address is known" wait_until 60 no_reach 3 12
-check "but not from others" wait_until 60 reach 3 4
+check "but not from others" reach_once 3 4
 kill -9 "$(child_of n1 killed)"
 check "a run process is killed: the status reports how long its faults were off" \
 	wait_until 60 status_reports killed Warning 'node n1: the faults were off for [0-9.]+ s, until .* its process was killed'

@@ -128,10 +128,10 @@ check "packets are duplicated" wait_until 60 is_duplicated
 check "confirmed" wait_until 60 condition double AllInjected True
 kill -9 "${agents[n1]}"
 check "the agent is gone" wait_until 60 eval '! pgrep -f "^chaos run --out $tmp/runs-n1/" >/dev/null'
-check "packets are still duplicated" wait_until 30 is_duplicated
+check_twice "packets are still duplicated" is_duplicated
 start_agent n1 --pins "$pins/chaos"
 check "the next agent takes it over" wait_until 60 segments double 2
-check "packets are still duplicated" wait_until 30 is_duplicated
+check_twice "packets are still duplicated" is_duplicated
 api DELETE "$objects/double"
 check "deleted: no duplicates" wait_until 60 eval '! is_duplicated'
 delay_devices_are()
@@ -146,7 +146,7 @@ check "confirmed" wait_until 60 condition slow AllInjected True
 kill -9 "${agents[n1]}"
 check "the agent is gone" wait_until 60 eval '! pgrep -f "^chaos run --out $tmp/runs-n1/" >/dev/null'
 if ip netns exec "chp99-$$" tc qdisc add dev lo root fq 2>/dev/null; then
-	check "packets are still delayed" wait_until 30 slow
+	check_twice "packets are still delayed" slow
 else
 	check "without fq, packets pass on time" wait_until 30 eval 'reach 1 2 && ! slow'
 fi

@@ -49,7 +49,7 @@ read -r late open < <(awk -v s="$start" -F '[][]' 'FNR == 1 { last = 0 } /bytes 
 diag "the last of 30 pods was cut off $late s after the start, the first one got a reply again after $open s"
 # The hooks switch exactly at the start time (tests/kube/test_start_time.sh), but a stalled agent learns of it late.
 check "the fault is active from the start time" awk -v t="$late" 'BEGIN { exit !(t < 3) }'
-check "for the requested duration" awk -v t="$open" 'BEGIN { exit !(t >= 9.9) }'
+check "for the requested duration" awk -v t="$open" 'BEGIN { exit !(t >= 9.9 && t < 20) }'
 # all_healed START: a pod that never gets a reply would pass both checks above.
 all_healed()
 {

@@ -51,12 +51,12 @@ members n1 1 11
 members n2 1 11
 experiment slow 300s '{name: slow, at: 0s, for: 300s, from: web, to: db, direction: both, delay: {latency: 200ms}}'
 start slow
-# 200 ms each way; applied twice, the RTT would be 800 ms. A busy host only adds to it, so one ping is proof enough.
+# 200 ms each way; applied twice, the RTT would be 800 ms. A busy host only adds to it, so the fastest ping counts.
 delayed_once()
 {
-	in_pod 1 ping -n -c 1 -W 5 10.77.0.11 | grep 'time=[45][0-9][0-9] ms'
+	in_pod 1 ping -n -c 3 -i 0.2 -W 5 10.77.0.11 | grep 'mdev = [45][0-9][0-9]\.'
 }
-check "a delay of 200 ms each way is applied once" wait_until 60 delayed_once
+check_twice "a delay of 200 ms each way is applied once" delayed_once
 stop slow
 
 # --- a loss -------------------------------------------------------------------------------------------

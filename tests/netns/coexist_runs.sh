@@ -58,7 +58,7 @@ delays()
 	end one
 }
 
-# carries BYTES [OPTION...]: succeeds if TCP carries more than that in a second, which it does not during a stall.
+# carries BYTES [OPTION...]: succeeds if TCP carries more than that, by default in a second, which it does not during a stall.
 carries()
 {
 	[ "$(value bytes "$(meter_tcp --seconds 1 "${@:2}")")" -gt "$1" ]
@@ -82,7 +82,7 @@ partitions()
 	run one delay 20ms "${e[@]}" --attach "$1" || return
 	check "$how: a later delay does not bypass the partition" silent a 192.0.2.2
 	end two
-	check "$how: TCP keeps its throughput under the remaining delay" wait_until 60 carries 5000000
+	check_twice "$how: TCP keeps its throughput under the remaining delay" carries 15000000 --seconds 3
 	end one
 }
 

@@ -35,9 +35,8 @@ slow()
 	diag "$got after $ms ms"
 	[ "$got" = "$2" ] && [ "$ms" -ge 700 ]
 }
-# fast NAME ADDRESS: succeeds if the response arrives sooner, by dig's own measurement. On a busy host that may take several
-# attempts.
-# shellcheck disable=SC2317 # called by wait_until
+# fast NAME ADDRESS: succeeds if the response arrives sooner, by dig's own measurement.
+# shellcheck disable=SC2317 # called by check_twice
 fast()
 {
 	local out

@@ -47,8 +47,8 @@ slow()
 	diag "$got after $ms ms"
 	[ "$got" = 200 ] && [ "$ms" -ge 700 ]
 }
-# fast PATH: succeeds if the response arrives within 500 ms, which on a busy host may take several attempts.
-# shellcheck disable=SC2317 # called by wait_until
+# fast PATH: succeeds if the response arrives within 500 ms.
+# shellcheck disable=SC2317 # called by check_twice
 fast()
 {
 	[ "$(limit=0.5 http_status "$1")" = 200 ]

@@ -54,16 +54,14 @@ idle()
 }
 
 # counts FILTER ARGUMENT...: succeeds if chaos does, and the jq filter is true of the counters. On a busy host the
-# senders may not run during a short fault, so longer ones follow. `check` captures the output, so that is reported on
-# a copy of standard output.
-exec {tap_out}>&1
+# senders may not run during a short fault, so longer ones follow.
 counts()
 {
 	local filter=$1 time out
 
 	shift
 	for time in 300ms 5s; do
-		[ "$time" = 300ms ] || flaky "the counters were not as expected after a shorter fault: $*" >&"$tap_out"
+		[ "$time" = 300ms ] || flaky "the counters were not as expected after a shorter fault: $*"
 		out=$("$CHAOS" inject "$@" --for "$time" --json) && jq -en "input | $filter" <<<"$out" && return
 		echo "$out"
 		[ -n "$out" ] || return # It has crashed, or refused its arguments.

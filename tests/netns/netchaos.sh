@@ -108,10 +108,11 @@ check "chaos check accepts it" "$CHAOS" check "$tmp/delay.yaml"
 start "$tmp/delay.yaml"
 t=$(rtt web 2)
 check "the target is delayed (${t:-?} ms)" test "${t:-0}" -ge 1000
-check "a third pod is not" wait_until 60 eval '[ "$(rtt web 3)" -lt 500 ]'
+check_twice "a third pod is not" eval '[ "$(rtt web 3)" -lt 500 ]'
 stop
 # A stall of the host delays packets for too long, and the run then has no verdict.
 grep -q '"type":"impairment".*stalled' "$tmp/directory/events.jsonl" && expected=1 || expected=0
+[ "$expected" = 0 ] || flaky "the delay was impaired by a stall"
 is "it lasts until it is stopped, and exits with 0" "$expected" "$status"
 diag "$(tail -n 3 "$tmp/out")"
 check "the run directory has an experiment" grep -q 'kind: Experiment' "$tmp/directory/experiment.yaml"
@@ -128,7 +129,7 @@ check_partition() # DIRECTION EXPECTED: 1 if db receives web's pings
 $target" >"$tmp/cut.yaml"
 	start "$tmp/cut.yaml"
 	check "$1: partitioned" wait_until 60 eval '! can_ping web 2 1'
-	check "$1: not from a third pod" wait_until 60 can_ping web 3 1
+	check "$1: not from a third pod" test -n "$(rtt web 3)"
 	n_echoes=$(echoes db)
 	pings web 2 2 -W 1 >/dev/null
 	n_echoes=$(($(echoes db) - n_echoes))

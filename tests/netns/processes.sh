@@ -76,7 +76,11 @@ wait $run 2>/dev/null
 forget_runs "\"pid\":$run,"
 run=''
 # applied FAULT...: succeeds if `chaos inject` does, or if it reports that a stall has kept it from being on time.
-applied() { "$CHAOS" inject "$@" --to "pid:$own" >"$tmp/out" 2>&1 </dev/null || grep -q "was stalled" "$tmp/out"; }
+applied()
+{
+	"$CHAOS" inject "$@" --to "pid:$own" >"$tmp/out" 2>&1 </dev/null && return
+	grep -q "was stalled" "$tmp/out" && flaky "$1: a stall kept it from being on time"
+}
 check "a short pause" applied pause --for 200ms || diag "$(cat "$tmp/out")"
 check "it also resumes when the fault ends" wait_until 60 is_in S
 check "a kill" applied kill || diag "$(cat "$tmp/out")"

@@ -18,8 +18,7 @@ wait_until 60 can_ping a 192.0.2.2
 ip netns exec a ping -n -q -i 0.02 192.0.2.2 >/dev/null 2>&1 &
 
 # hits COMMAND: succeeds if it runs and matches a packet. On a busy host ping may not run during a short fault, so a longer
-# one follows. It is reported on descriptor 3, because `check` hides the output.
-exec 3>&1
+# one follows.
 hits()
 {
 	local words=() times=(200ms 5s) time out
@@ -29,7 +28,7 @@ hits()
 	# In 200 ms ping sends too few packets for --nth.
 	[[ $1 != *--nth* ]] || times=(1s 5s)
 	for time in "${times[@]}"; do
-		[ "$time" = "${times[0]}" ] || flaky "$1: repeated for $time" >&3
+		[ "$time" = "${times[0]}" ] || flaky "$1: repeated for $time"
 		out=$("$CHAOS" "${words[@]:1}" --for "$time" --allow-idle --json) || break
 		# There is no matching traffic here for TCP faults, ports, DNS queries, HTTP requests or TLS.
 		[[ $1 =~ reset|--port|--http|--sni|dns ]] || jq -ne 'input | map(.matched) | add > 0' <<<"$out" || continue

@@ -41,7 +41,7 @@ ops()
 }
 for w in set register counter; do
 	check "operations of $w succeed" test "$(ops "$w" '.outcome == "ok"')" -gt 0
-	check "those during the partition are unknown, since they may have been sent" test "$(ops "$w" '.outcome == "unknown"')" -gt 0
+	check "those during the partition are unknown, since they may have been sent" test "$(ops "$w" '.outcome == "unknown" and .invoke_ns > 1500000000 and .invoke_ns < 5000000000')" -gt 0
 	is "none fails, except by timeout" 0 "$(ops "$w" '.outcome == "fail" and .invoke_ns != null and (.error | test("timeout") | not)')"
 done
 check "operations succeed again after the partition" test "$(ops set '.outcome == "ok" and .invoke_ns > 5000000000')" -gt 0

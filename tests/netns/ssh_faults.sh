@@ -42,7 +42,7 @@ expect()
 "${controller[@]}" "$CHAOS" inject partition --from ssh:m1 --to ssh:m2 >"$d/inject" 2>&1 &
 pid=$!
 check "inject partitions two machines" wait_until 60 is_partitioned m1 m2 || diag "$(cat "$d/inject")"
-check "the third is not affected" wait_until 60 reaches m1 m3
+check "the third is not affected" on m1 ping -qc1 -W30 10.77.0.3
 shows_fault()
 {
 	chaos status --ssh m2 | grep ACTIVE

@@ -80,15 +80,16 @@ lost()
 # 25 ms. A stall of the host can delay all of them further, so the measurement is repeated in that case only.
 delayed()
 {
-	local name=$1 us=$(($2 * 1000)) out fastest
+	local name=$1 us=$(($2 * 1000)) out fastest attempt
 
 	until_done delay
-	for _ in {1..10}; do
+	for attempt in 1 2; do
 		out=$(meter_udp --count 200 --interval 2ms --size 200 "${ending[@]}" "${@:3}" 2>&1)
 		fastest=$(value min "$out")
 		if [ "$(value received "$out")" != 200 ] || [ "${fastest%.*}" -lt $((us + 25000)) ]; then
 			break
 		fi
+		[ "$attempt" -eq 2 ] || flaky "$how: $name: the fastest packet took $fastest us"
 	done
 	queue_check "$name: $2 ms" \
 		".lost.packets == 0 and .delay_us.min >= $us and .delay_us.min < $us + 25000" "$out"

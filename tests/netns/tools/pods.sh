@@ -83,6 +83,11 @@ reach()
 {
 	in_pod "$1" ping -n -q -c 1 -i 0.2 -w 5 "10.77.0.$2"
 }
+# reach_once FROM TO: sends a single packet, so that a fault which hits only some is noticed.
+reach_once()
+{
+	in_pod "$1" ping -n -q -c 1 -W 30 "10.77.0.$2"
+}
 no_reach()
 {
 	in_pod "$1" ping -n -q -c 3 -i 0.01 -W 0.3 "10.77.0.$2" 2>&1 | grep -q ' 0 received'

@@ -315,7 +315,7 @@ static int cmd_order(uint32_t n, int64_t ms, int64_t spread_ms)
 	struct order_stats f = new_order_stats(n);
 	uint32_t last = UINT32_MAX;
 
-	/* Retry with more time on a busy host. */
+	/* The order is only defined if all frames are queued before the first is due, so find such a lead time. */
 	for (; !send_spread(&rig, n, ms, spread_ms, due) && ms < WAIT_MS; ms *= 2)
 		for (uint32_t i = 0; i < n; i++)
 			receive(&rig, b, WAIT_MS);
