@@ -2,7 +2,7 @@
 /*
  * chaos.bpf.c: the hook, which is the tc program that runs on each device in both directions. It
  * parses a packet, identifies its sender and receiver, counts it, and applies the rules for that
- * pair. The packet is then passed, dropped, or redirected to the delay line (line.bpf.c).
+ * pair. The packet is then passed, dropped, or redirected to the delay line (delay_line.bpf.c).
  */
 #include "vmlinux.h"
 
@@ -16,7 +16,7 @@
 #include "lib/maps.h"
 #include "lib/content.h"
 #include "lib/count.h"
-#include "lib/crossing.h"
+#include "lib/in_transit.h"
 #include "lib/verdict_cache.h"
 #include "lib/flow_cache.h"
 #include "lib/mark.h"
@@ -38,8 +38,8 @@ static __always_inline struct chaos_device *device__get(const struct __sk_buff *
 }
 
 /* The tc_index of packets that have already been on the delay line of this namespace. */
-static __always_inline __u32 line__processed_tag(const struct chaos_device *device,
-						 const struct chaos_hook *hook)
+static __always_inline __u32 delay_line__processed_tag(const struct chaos_device *device,
+						       const struct chaos_hook *hook)
 {
 	/* Mix in the namespace, because the delay veth often has the same ifindex in several. */
 	return CHAOS_DELAY_LINE_PROCESSED |
@@ -60,7 +60,7 @@ static __always_inline __u32 hook__tunnel_flags(const struct __sk_buff *skb,
 	if ((skb->tc_index & CHAOS_DELAY_LINE_RETURNING) != CHAOS_DELAY_LINE_PROCESSED)
 		return RULE_F_TUNNELS;
 	device = device__get(skb, hook);
-	return device && skb->tc_index == line__processed_tag(device, hook)
+	return device && skb->tc_index == delay_line__processed_tag(device, hook)
 		       ? RULE_F_TUNNELS | RULE_F_PROCESSED
 		       : RULE_F_TUNNELS;
 }
@@ -142,8 +142,9 @@ static __always_inline bool hook__already_processed(struct __sk_buff *skb,
 	if (!device ||
 	    (tag & CHAOS_DELAY_LINE_PORT) != (device->veth_ifindex & CHAOS_DELAY_LINE_PORT))
 		return true;
-	skb->tc_index = hook->flags & CHAOS_HOOK_TUNNELS ? line__processed_tag(device, hook) : 0;
-	crossing__add(-crossing__segs(skb));
+	skb->tc_index =
+		hook->flags & CHAOS_HOOK_TUNNELS ? delay_line__processed_tag(device, hook) : 0;
+	in_transit__add(-in_transit__segs(skb));
 	return true;
 }
 
@@ -179,10 +180,10 @@ static __always_inline int hook__redirect(struct __sk_buff *skb, const struct ch
 			if (constants.have_owners)
 				meta__pack_owners(skb, meta);
 		}
-		crossing__add(meta->segs);
+		in_transit__add(meta->segs);
 		if (bpf_clone_redirect(skb, device->veth_ifindex, 0) >= 0)
 			return verdict__drop(direction);
-		crossing__add(-meta->segs);
+		in_transit__add(-meta->segs);
 		skb->tc_index = old_tag;
 		if (constants.have_owners || result != RULE_DEFER)
 			bpf_set_hash_invalid(skb);

@@ -363,7 +363,7 @@ struct chaos_stats {
 	__u64 redirect_failed; /* passed without a fault because the redirect to the delay line failed */
 	__u64 stray;	       /* dropped on the delay line because it came from no hook of ours */
 	__u64 lost;	       /* dropped because it could not be passed to the TAP queue */
-	__u64 delay_line_busy_ns; /* time in which packets were crossing the delay line */
+	__u64 delay_line_busy_ns; /* time in which packets were in transit through the delay line */
 };
 _Static_assert(sizeof(struct chaos_stats) == 64, "ABI");
 

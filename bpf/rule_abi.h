@@ -189,9 +189,9 @@ enum { CHAOS_PATTERN_MAX = 256 }; /* a power of two: it is used as a mask */
 /* A pattern with at most one `*`. */
 struct chaos_pattern {
 	__u8 text[CHAOS_PATTERN_MAX]; /* the prefix before the `*`, followed by the suffix */
-	__u16 n_head;
-	__u16 n_tail;
-	__u32 whole; /* 1: there is no `*` */
+	__u16 prefix_len;
+	__u16 suffix_len;
+	__u32 exact; /* 1: there is no `*` */
 };
 _Static_assert(sizeof(struct chaos_pattern) == 264, "ABI");
 

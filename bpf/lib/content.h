@@ -172,19 +172,19 @@ __global_func int pattern__matches(__u32 rule_id, __u32 is_duplicate, __u32 from
 		return 0;
 	t = &rule->text;
 	len = p->text_len - from;
-	n = t->n_head + t->n_tail;
-	if (len < n || (t->whole && len != n))
+	n = t->prefix_len + t->suffix_len;
+	if (len < n || (t->exact && len != n))
 		return 0;
 	/*
-	 * n_head and n_tail are reloaded in each iteration. Otherwise the verifier would track the
+	 * prefix_len and suffix_len are reloaded in each iteration. Otherwise the verifier would track the
 	 * result of each comparison and explore too many paths.
 	 */
 	for (i = 0; i < CHAOS_PATTERN_MAX; i++) {
 		__u32 at = from + i;
 
-		if (i >= (__u32)t->n_head + t->n_tail)
+		if (i >= (__u32)t->prefix_len + t->suffix_len)
 			break;
-		if (i >= t->n_head)
+		if (i >= t->prefix_len)
 			at += len - n;
 		if (p->text[at & (CHAOS_PATTERN_MAX - 1)] != t->text[i])
 			return 0;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause) */
-/* rule.h: rule handling shared by the hooks (rule_hook.h) and the delay line (rule_line.h). */
+/* rule.h: rule handling shared by the hooks (rule_hook.h) and the delay line (rule_delay_line.h). */
 #ifndef RULE_H
 #define RULE_H
 

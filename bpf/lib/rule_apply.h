@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause) */
-/* rule_apply.h: applies a rule, at a hook (rule_hook.h) or on the delay line (rule_line.h). */
+/* rule_apply.h: applies a rule, at a hook (rule_hook.h) or on the delay line (rule_delay_line.h). */
 #ifndef RULE_APPLY_H
 #define RULE_APPLY_H
 

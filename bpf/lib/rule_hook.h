@@ -7,7 +7,7 @@
 #ifndef RULE_HOOK_H
 #define RULE_HOOK_H
 
-#include "crossing.h"
+#include "in_transit.h"
 #include "request.h"
 #include "segments.h"
 #include "stream_offset.h"
@@ -42,7 +42,7 @@ __global_func int rule__at_hook(__u32 rule_id, __u32 i, __u64 now_ns, __u64 run_
 		return RULE_NONE;
 	gso = p->meta.segs > 1;
 	/* To keep the order, redirect behind packets in transit even if length or flags differ. */
-	delay_line_busy = crossing__any(p, now_ns);
+	delay_line_busy = in_transit__any(p, now_ns);
 	if (!match__packet(rule_id, run_ns, gso || delay_line_busy ? MATCH_GSO : 0))
 		return RULE_NONE;
 	/* DNS faults also apply to exempt resolvers. The delay line parses the query. */

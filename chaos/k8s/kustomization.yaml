@@ -8,7 +8,7 @@
 #   resources: [chaos/k8s]
 #   images: [{name: chaos, newName: registry.example.org/chaos, newTag: "0.1.0"}]
 #
-# Where Chaos Mesh is installed, use the chart, which can leave its kinds alone. Otherwise each fault is injected twice.
+# Where Chaos Mesh is installed, use the chart, which can ignore its custom resources. Otherwise each fault is injected twice.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

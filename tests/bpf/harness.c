@@ -22,7 +22,7 @@ uint64_t harness__bin_ns;
  * teardown frees these.)
  */
 static struct fixture_slot {
-	struct line_bpf *line;
+	struct delay_line_bpf *line;
 	struct chaos_bpf *skel;
 	bool in_use;
 } slots[FIXTURES_MAX];
@@ -68,7 +68,7 @@ int harness__teardown(void **state)
 	(void)state;
 	for (size_t i = 0; i < FIXTURES_MAX; i++) {
 		chaos_bpf__destroy(slots[i].skel);
-		line_bpf__destroy(slots[i].line);
+		delay_line_bpf__destroy(slots[i].line);
 	}
 	return close(tap_fd);
 }
@@ -126,7 +126,7 @@ static void map__clear(const struct bpf_map *map)
 	}
 }
 
-static void share_maps(const struct line_bpf *line, struct chaos_bpf *skel)
+static void share_maps(const struct delay_line_bpf *line, struct chaos_bpf *skel)
 {
 	struct bpf_map *map;
 
@@ -171,10 +171,10 @@ static void set_constants(struct chaos_bpf *s)
 static void slot__load(struct fixture_slot *p)
 {
 	libbpf_set_print(print_warnings);
-	p->line = line_bpf__open();
+	p->line = delay_line_bpf__open();
 	assert_non_null(p->line);
 	p->line->rodata->constants.traffic_bin_ns = harness__bin_ns;
-	assert_int_equal(line_bpf__load(p->line), 0);
+	assert_int_equal(delay_line_bpf__load(p->line), 0);
 	p->skel = chaos_bpf__open();
 	assert_non_null(p->skel);
 	set_constants(p->skel);

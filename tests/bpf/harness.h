@@ -29,7 +29,7 @@
 
 #include "lib/abi.h"
 #include "chaos.skel.h"
-#include "line.skel.h"
+#include "delay_line.skel.h"
 #include "frame.h"
 
 enum {
@@ -56,9 +56,9 @@ static const uint64_t ALWAYS = 1ULL << 32;
 
 struct fixture {
 	struct chaos_bpf *skel;
-	struct line_bpf *line; /* the same maps */
-	uint32_t n_rules;      /* added so far */
-	uint32_t gso_segs;     /* of subsequent packets; 0 = no GSO */
+	struct delay_line_bpf *line; /* the same maps */
+	uint32_t n_rules;	     /* added so far */
+	uint32_t gso_segs;	     /* of subsequent packets; 0 = no GSO */
 	uint32_t gso_size;
 	int ifindex; /* where packets pass; an Ethernet device unless set to LOOPBACK */
 	enum chaos_direction direction; /* of the last packet at a hook */

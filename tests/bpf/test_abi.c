@@ -62,7 +62,7 @@ static void assert_layouts(const struct btf *btf)
 static void test_skeletons(void **state)
 {
 	struct chaos_bpf *skel = chaos_bpf__open();
-	struct line_bpf *line = line_bpf__open();
+	struct delay_line_bpf *line = delay_line_bpf__open();
 	struct owner_bpf *owner = owner_bpf__open();
 	struct traffic_bpf *trace = traffic_bpf__open();
 
@@ -76,7 +76,7 @@ static void test_skeletons(void **state)
 	assert_layouts(bpf_object__btf(trace->obj));
 	traffic_bpf__destroy(trace);
 	owner_bpf__destroy(owner);
-	line_bpf__destroy(line);
+	delay_line_bpf__destroy(line);
 	chaos_bpf__destroy(skel);
 }
 
@@ -138,7 +138,7 @@ static void assert_shares_maps(const struct bpf_object *obj)
 
 static void test_shared_maps(void **state)
 {
-	struct line_bpf *line = line_bpf__open();
+	struct delay_line_bpf *line = delay_line_bpf__open();
 	struct owner_bpf *owner = owner_bpf__open();
 	struct traffic_bpf *trace = traffic_bpf__open();
 
@@ -151,14 +151,14 @@ static void test_shared_maps(void **state)
 	assert_shares_maps(trace->obj);
 	traffic_bpf__destroy(trace);
 	owner_bpf__destroy(owner);
-	line_bpf__destroy(line);
+	delay_line_bpf__destroy(line);
 }
 
 /* Keys and values of the maps are these structs. */
 static void test_maps(void **state)
 {
 	struct chaos_bpf *skel = chaos_bpf__open();
-	struct line_bpf *line = line_bpf__open();
+	struct delay_line_bpf *line = delay_line_bpf__open();
 
 	(void)state;
 	assert_non_null(skel);
@@ -192,7 +192,7 @@ static void test_maps(void **state)
 	assert_int_equal(bpf_map__key_size(line->maps.rule_states),
 			 sizeof(struct chaos_rule_state_key));
 #undef MAP
-	line_bpf__destroy(line);
+	delay_line_bpf__destroy(line);
 	chaos_bpf__destroy(skel);
 }
 

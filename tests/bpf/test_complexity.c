@@ -120,7 +120,7 @@ static void test_hooks(void **state)
 
 static void test_line(void **state)
 {
-	struct line_bpf *line = line_bpf__open();
+	struct delay_line_bpf *line = delay_line_bpf__open();
 	char *logs[PROGRAMS_MAX];
 
 	(void)state;
@@ -128,15 +128,15 @@ static void test_line(void **state)
 	line->rodata->constants.traffic_bin_ns = BIN_NS;
 	line->rodata->constants.capture_snaplen = SNAPLEN;
 	assert_int_equal(request_logs(line->obj, logs), 4);
-	must_load(line_bpf__load(line), line->obj, logs);
+	must_load(delay_line_bpf__load(line), line->obj, logs);
 	compare(line->obj, logs);
-	line_bpf__destroy(line);
+	delay_line_bpf__destroy(line);
 }
 
-static bool kernel_has(const char *function)
+static bool kernel_has(const char *name, unsigned int kind)
 {
 	struct btf *btf = btf__load_vmlinux_btf();
-	bool has = btf && btf__find_by_name_kind(btf, function, BTF_KIND_FUNC) > 0;
+	bool has = btf && btf__find_by_name_kind(btf, name, kind) > 0;
 
 	btf__free(btf);
 	return has;
@@ -166,7 +166,7 @@ static void test_owner(void **state)
 	(void)state;
 	if (load_owner(true, logs, &owner)) {
 		/* Linux 6.18 rejected them for a while, and the fallback scan hid that. */
-		assert_false(kernel_has("bpf_sock_from_file"));
+		assert_false(kernel_has("bpf_sock_from_file", BTF_KIND_FUNC));
 		for (size_t i = 0; i < 6; i++)
 			free(logs[i]);
 		owner_bpf__destroy(owner);
@@ -193,17 +193,11 @@ static void test_traffic(void **state)
 {
 	struct traffic_bpf *t;
 	char *logs[PROGRAMS_MAX];
-	int r = -1;
 
 	(void)state;
-	for (int n_omitted = 0; r && n_omitted < 3; n_omitted++) {
-		r = load_traffic(n_omitted < 2, n_omitted < 1, logs, &t);
-		for (size_t i = 0; r && i < 5; i++)
-			free(logs[i]);
-		if (r)
-			traffic_bpf__destroy(t);
-	}
-	assert_int_equal(r, 0);
+	assert_int_equal(load_traffic(kernel_has("skb_drop_reason", BTF_KIND_ENUM),
+				      kernel_has("sk_rst_reason", BTF_KIND_ENUM), logs, &t),
+			 0);
 	compare(t->obj, logs);
 	traffic_bpf__destroy(t);
 }

@@ -64,9 +64,9 @@ static void open_dns(struct fixture *b, const char *head, const char *tail, bool
 {
 	struct chaos_rule rule = {.types = CHAOS_BIT_DNS,
 				  .match = {.flags = CHAOS_MATCH_DNS},
-				  .text = {.n_head = (uint16_t)strlen(head),
-					   .n_tail = (uint16_t)strlen(tail),
-					   .whole = whole},
+				  .text = {.prefix_len = (uint16_t)strlen(head),
+					   .suffix_len = (uint16_t)strlen(tail),
+					   .exact = whole},
 				  .dns = {.answer = CHAOS_DNS_CODE, .code = NXDOMAIN}};
 
 	memcpy(rule.text.text, head, strlen(head));

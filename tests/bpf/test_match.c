@@ -285,7 +285,7 @@ static void test_no_overtaking(void **state)
 {
 	struct chaos_rule rule = {.types = CHAOS_BIT_LOSS};
 	struct frame f = sized(0, 100);
-	int verdict = PASSED;
+	int n_fast = 0;
 	_fixture_ struct fixture b;
 
 	(void)state;
@@ -293,14 +293,21 @@ static void test_no_overtaking(void **state)
 	fixture__fault(&b, &rule);
 	connect_line(&b);
 	assert_int_equal(fixture__run(&b, CHAOS_EGRESS, &f), PASSED);
-	/* This process may lose its CPU in between. */
-	for (int tries = 0; tries < 100 && verdict == PASSED; tries++) {
+	/* A pair that takes longer than IN_TRANSIT_EXPIRY_NS may have either verdict. */
+	for (int i = 0; i < 100; i++) {
+		const uint64_t start_ns = now_ns();
+		int verdict;
+
 		b.gso_segs = 9;
 		assert_int_equal(fixture__run(&b, CHAOS_EGRESS, &f), REDIRECTED);
 		b.gso_segs = 0;
 		verdict = fixture__run(&b, CHAOS_EGRESS, &f);
+		if (now_ns() - start_ns >= 1000000)
+			continue;
+		assert_int_equal(verdict, REDIRECTED);
+		n_fast++;
 	}
-	assert_int_equal(verdict, REDIRECTED);
+	assert_true(n_fast > 0);
 	usleep(2000);
 	assert_int_equal(fixture__run(&b, CHAOS_EGRESS, &f), PASSED);
 }

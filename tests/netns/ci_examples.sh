@@ -70,5 +70,5 @@ printf '#!/bin/sh\necho "WARNING: bpftool not found for kernel" >&2\nexit 2\n' >
 printf '#!/bin/sh\n' >"$tmp/tools/6.8.0-1-generic/bpftool"
 chmod +x "$tmp/wrapper/bpftool" "$tmp/tools/6.8.0-1-generic/bpftool"
 like "on Ubuntu, the build finds a bpftool that works" "$tmp/tools/6.8.0-1-generic/bpftool gen skeleton" \
-	"$(PATH=$tmp/wrapper:$PATH make -C "$tap_root" -nB LINUX_TOOLS="$tmp/tools" O="$tmp/o" "$tmp/o/gen/line.skel.h" 2>&1)"
+	"$(PATH=$tmp/wrapper:$PATH make -C "$tap_root" -nB LINUX_TOOLS="$tmp/tools" O="$tmp/o" "$tmp/o/gen/delay_line.skel.h" 2>&1)"
 finish

@@ -39,9 +39,10 @@ static json_t *fault_json(const struct plan *p, size_t i, const json_t *no_match
 				      json_pack("[f,f]", (double)p->windows[i].v[j].start_ns / 1e9,
 						(double)p->windows[i].v[j].end_ns / 1e9));
 	return json_pack("{s:s,s:s*,s:o,s:s,s:o,s:o,s:s*}", "fault", f->name, "after",
-			 fault__event(f, event, sizeof(event)), "parts", fault__types_json(f),
-			 "what", fault__describe(f, description, sizeof(description)), "windows_s",
-			 windows, "edges", plan__edges(p, i), "may_hit_nothing",
+			 fault__describe_trigger(f, event, sizeof(event)), "parts",
+			 fault__types_json(f), "what",
+			 fault__describe(f, description, sizeof(description)), "windows_s", windows,
+			 "edges", plan__edges(p, i), "may_hit_nothing",
 			 cli__format_no_match(no_match, f->name));
 }
 

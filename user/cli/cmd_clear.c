@@ -103,7 +103,7 @@ static int command(int argc, char **argv)
 	status = cli__need_privileges(CAPS_CLEAR);
 	if (status)
 		return status;
-	/* continue on error: stale filters can still be removed */
+	/* Continue after an error, since stale filters can still be removed. */
 	status = cli__list_runs(&list, &n);
 	if (!a.force)
 		n = skip_reporting(list, n);

@@ -470,7 +470,7 @@ static json_t *overlap__json(const struct history *h, const struct claims *cs, b
 	int last = -1;
 
 	for (size_t i = 0; i < cs->n; i++) {
-		/* claims are sorted by node */
+		/* The claims are sorted by node. */
 		if (cs->v[i].node == last || !within(&cs->v[i], certain, w))
 			continue;
 		last = cs->v[i].node;

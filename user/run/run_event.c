@@ -61,7 +61,7 @@ static json_t *trigger_json(const struct fault *f)
 	const struct only_if *o = &f->only_if;
 	char event[128];
 
-	if (!fault__event(f, event, sizeof(event)))
+	if (!fault__describe_trigger(f, event, sizeof(event)))
 		return NULL;
 	if (!o->resource)
 		return json_sprintf("%s", event);

@@ -276,8 +276,8 @@ static void set_effect(struct chaos_rule *r, const char *key, const char *v)
 		r->match.proto = IPPROTO_TCP;
 		r->match.flags = CHAOS_MATCH_REQUEST;
 		r->http.any_method = 1;
-		r->text.whole = 1;
-		r->text.n_head = (__u16)strlen(v);
+		r->text.exact = 1;
+		r->text.prefix_len = (__u16)strlen(v);
 		memcpy(r->text.text, v, strlen(v));
 	} else if (!strcmp(key, "proto")) {
 		r->match.proto = (__u8)atoi(v);

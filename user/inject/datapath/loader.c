@@ -15,7 +15,7 @@
 #include <signal.h>
 
 #include "chaos.skel.h"
-#include "line.skel.h"
+#include "delay_line.skel.h"
 #include "owner.skel.h"
 #include "traffic.skel.h"
 
@@ -48,7 +48,7 @@
 	_Static_assert(1, "consumes the semicolon")
 
 OBJECT(chaos);
-OBJECT(line);
+OBJECT(delay_line);
 OBJECT(owner);
 OBJECT(traffic);
 
@@ -226,7 +226,7 @@ static int size_map(const struct loader_input *in, const struct dp_maps *maps, e
 		[DP_MAP_marks] = !needs.any  ? 1
 				 : n_dynamic ? flows_needed()
 					     : 0,
-		/* each address also has a CHAOS_EXEMPT_MARKER entry */
+		/* Each address also has a CHAOS_EXEMPT_MARKER entry. */
 		[DP_MAP_exempt] = HEADROOM(2 * in->plan->n_exempts),
 		[DP_MAP_established] = flags & CHAOS_MATCH_ESTABLISHED ? ESTABLISHED_MAX : 1,
 		[DP_MAP_streams] = has_after(in->plan) ? CHAOS_CONNS_MAX : 1,
@@ -387,7 +387,7 @@ static int load_hook(const struct loader_input *in, struct dp_maps *maps, struct
 
 static int load_line(const struct dp_plan *plan, struct dp_maps *maps, int ret[N_LINE_PROGS])
 {
-	_cleanup_(cleanup_line) struct line_bpf *s = line_bpf__open();
+	_cleanup_(cleanup_delay_line) struct delay_line_bpf *s = delay_line_bpf__open();
 	const struct bpf_program *progs[N_LINE_PROGS];
 	int r;
 

@@ -322,7 +322,7 @@ static bool poll_trigger(struct timeline *tl, struct fault_state *fs, int64_t no
 
 	if (now < f->at_ns)
 		return false;
-	fault__event(f, buf, sizeof(buf));
+	fault__describe_trigger(f, buf, sizeof(buf));
 	t = trigger_time(tl, fs, now);
 	if (f->after.step && t == STEP_TIME_UNKNOWN)
 		return false;

@@ -35,7 +35,7 @@ enum {
 	PODS_BATCH_MS = 50, /* changes of pods are batched for this long */
 	METRICS_EVERY_MS = 1000,
 	REPORT_TIMEOUT_S = 4, /* for writing the final status */
-	/* for the children to exit, within the pod's grace period of 30 s */
+	/* The children have this long to exit, within the pod's grace period of 30 s. */
 	SHUTDOWN_TIMEOUT_S = 8,
 };
 

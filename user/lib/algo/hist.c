@@ -63,7 +63,7 @@ int64_t hist__quantile(const struct hist *h, double q)
 		if (seen < rank)
 			continue;
 		v = hist__bucket_low(i) + hist__bucket_width(i) / 2;
-		/* the largest value is known exactly */
+		/* The largest value is known exactly. */
 		if (rank == h->n)
 			return h->max;
 		return v < h->min ? h->min : v > h->max ? h->max : v;

@@ -253,7 +253,7 @@ struct response object__list(const struct load *l, struct store *s, int64_t dead
 		return store__list(s, deadline_ns, ret);
 	for (; rq.key < keys && resp.outcome == OUTCOME_OK; rq.key++) {
 		resp = store__execute(s, &rq, deadline_ns);
-		/* a counter that does not exist has the value 0 */
+		/* A counter that does not exist has the value 0. */
 		if (resp.value == NO_VALUE && l->object == OBJECT_COUNTER)
 			resp.value = 0;
 		/* The caller takes a negative total from the response: @ret cannot hold it. */

@@ -104,7 +104,7 @@ int64_t after__delay(const struct after *a)
 				      : a->wait_ns;
 }
 
-const char *fault__event(const struct fault *f, char *buf, size_t size)
+const char *fault__describe_trigger(const struct fault *f, char *buf, size_t size)
 {
 	const struct after *a = &f->after;
 	struct text t = text__in(buf, size);

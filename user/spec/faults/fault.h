@@ -371,7 +371,7 @@ int fault__compile(const struct fault *f, uint64_t seed, const char *file, struc
  * Describes the event that triggers @f in @buf: "a leader change of redis", "the end of cut and
  * 2s". Returns @buf, or NULL if @f has no trigger.
  */
-const char *fault__event(const struct fault *f, char *buf, size_t size);
+const char *fault__describe_trigger(const struct fault *f, char *buf, size_t size);
 
 /* Resolves @table relative to the experiment @file. The caller frees the result. */
 char *fault__table_path(const char *file, const char *table);

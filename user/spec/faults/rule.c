@@ -18,9 +18,9 @@ void fault_rule__pattern(struct chaos_pattern *t, const char *start, const char 
 	const int n = snprintf((char *)t->text, sizeof(t->text), "%s%.*s%s", start, (int)head_len,
 			       pattern, tail);
 
-	t->whole = !pattern[head_len];
-	t->n_tail = (__u16)strlen(tail);
-	t->n_head = (__u16)((size_t)n - t->n_tail);
+	t->exact = !pattern[head_len];
+	t->suffix_len = (__u16)strlen(tail);
+	t->prefix_len = (__u16)((size_t)n - t->suffix_len);
 }
 
 struct chaos_probability fault_rule__probability(const struct probability *c)

@@ -186,7 +186,7 @@ static void skip_tags(struct kafka_reader *in)
 {
 	uint32_t n = get_varint(in);
 
-	/* each field takes at least two bytes, so `left` limits the loop */
+	/* Each field takes at least two bytes, so `left` limits the loop. */
 	while (n-- && !in->bad) {
 		get_varint(in);
 		consume(in, get_varint(in));

@@ -132,7 +132,7 @@ static int set_timeouts(rd_kafka_conf_t *conf, bool produces, int ms, char *why)
 				    {"request.timeout.ms", timeout}};
 
 	snprintf(timeout, sizeof(timeout), "%d", ms);
-	/* a consumer needs at least 1 s more than fetch.wait.max.ms */
+	/* A consumer needs at least 1 s more than fetch.wait.max.ms. */
 	snprintf(socket, sizeof(socket), "%d", ms < 1100 ? 1100 : ms < 300000 ? ms : 300000);
 	return kafka__set(conf, s, produces ? ARRAY_SIZE(s) : 1, why);
 }

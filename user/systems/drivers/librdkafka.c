@@ -12,10 +12,10 @@ static const struct kafka_setting common[] = {
 	{"socket.connection.setup.timeout.ms", "1000"},
 	{"reconnect.backoff.ms", "50"},
 	{"reconnect.backoff.max.ms", "500"},
-	/* notice a new leader soon */
+	/* A new leader must be noticed soon. */
 	{"topic.metadata.refresh.interval.ms", "1000"},
 	{"topic.metadata.refresh.fast.interval.ms", "100"},
-	/* we wait for a new topic ourselves */
+	/* We wait for a new topic ourselves. */
 	{"topic.metadata.propagation.max.ms", "1000"},
 };
 

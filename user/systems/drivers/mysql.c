@@ -61,7 +61,7 @@ static int wait_for(MYSQL *m, int want, int64_t deadline_ns, int *ret)
 		return r;
 	*ret = (r & POLLIN ? MYSQL_WAIT_READ : 0) | (r & POLLOUT ? MYSQL_WAIT_WRITE : 0) |
 	       (r & POLLPRI ? MYSQL_WAIT_EXCEPT : 0);
-	/* after an error or the end of the stream, the next read or write reports it */
+	/* After an error or the end of the stream, the next read or write reports it. */
 	if (!*ret)
 		*ret = want & (MYSQL_WAIT_READ | MYSQL_WAIT_WRITE);
 	return 0;
@@ -233,7 +233,7 @@ void galera__status(const struct galera_status *g, struct sample *s)
 {
 	if (!g->any || !*g->cluster_status)
 		return sample__error(s, "the server has no wsrep_ status: it is not a Galera node");
-	/* not synchronized with the component yet, or in none */
+	/* The server is not synchronized with its component yet, or is in none. */
 	if ((!strcmp(g->cluster_status, "Primary") && strcmp(g->ready, "ON") != 0) ||
 	    !strcmp(g->cluster_status, "Disconnected")) {
 		s->role = PROBE_NONE;

@@ -48,7 +48,7 @@ static int vrrp_open(void *state, struct error *err)
 {
 	struct vrrp_probe *p = state;
 	const char *vip = p->role.config->vip;
-	/* keepalived writes a prefix length after the address */
+	/* keepalived writes a prefix length after the address. */
 	_cleanup_free_ char *address = xstrndup(vip, strcspn(vip, "/"));
 	int r;
 

@@ -88,7 +88,7 @@ static int exchange(const struct probe_config *c, char *buf, size_t size, int64_
 			return (int)n;
 		if (!n)
 			break;
-		/* replace NULs, so that the response is one string */
+		/* Replace NULs, so that the response is one string. */
 		for (size_t i = len; i < len + (size_t)n; i++)
 			if (!buf[i])
 				buf[i] = '?';

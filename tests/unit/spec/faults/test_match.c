@@ -161,8 +161,8 @@ static void http_requests(void **state)
 	assert_int_equal(rule.match.flags, CHAOS_MATCH_REQUEST);
 	assert_int_equal(rule.match.conn_seed, 42);
 	assert_string_equal(rule.text.text, "GET /api/.js");
-	assert_int_equal(rule.text.n_head, 9);
-	assert_int_equal(rule.text.n_tail, 3);
+	assert_int_equal(rule.text.prefix_len, 9);
+	assert_int_equal(rule.text.suffix_len, 3);
 	assert_int_equal(rule.http.any_method, 0);
 	assert_string_equal(rule.http.header, "\nx-tenant:acme\r");
 	assert_int_equal(rule.http.n_name, 10);
@@ -171,8 +171,8 @@ static void http_requests(void **state)
 	f.match.http = (struct http_match){.set = true, .header = "x-tenant: a*", .ratio = 0.5};
 	rule = compile(&f).rule;
 	assert_int_equal(rule.http.any_method, 1);
-	assert_int_equal(rule.text.n_head + rule.text.n_tail, 0);
-	assert_int_equal(rule.text.whole, 0);
+	assert_int_equal(rule.text.prefix_len + rule.text.suffix_len, 0);
+	assert_int_equal(rule.text.exact, 0);
 	assert_string_equal(rule.http.header, "\nx-tenant:a");
 	assert_int_equal(rule.http.ratio, 1U << 31);
 }

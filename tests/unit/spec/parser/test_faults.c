@@ -382,7 +382,7 @@ static void test_processes(void **state)
 
 		assert_string_equal(fault__describe(&e->faults[i], buf, sizeof(buf)),
 				    description[i][0]);
-		event = fault__event(&e->faults[i], buf, sizeof(buf));
+		event = fault__describe_trigger(&e->faults[i], buf, sizeof(buf));
 		if (description[i][1])
 			assert_string_equal(event, description[i][1]);
 		else

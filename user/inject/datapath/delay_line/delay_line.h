@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * delay_line.h: the delay line, through which packets are redirected if a fault delays or modifies
- * them, or if they must be segmented first (bpf/line.bpf.c). Each namespace with hooks gets a delay
+ * them, or if they must be segmented first (bpf/delay_line.bpf.c). Each namespace with hooks gets a delay
  * veth. All their peers are in an anonymous namespace that only this process references, so the
  * kernel removes it when the process exits.
  *
@@ -39,7 +39,7 @@ struct delay_line_needs {
 
 struct delay_line_needs delay_line__needs(const struct dp_plan *plan);
 
-/* The programs of bpf/line.bpf.c. */
+/* The programs of bpf/delay_line.bpf.c. */
 enum { LINE_HAIRPIN, LINE_APPLY, LINE_RETURN, LINE_FROM_TAP, N_LINE_PROGS };
 
 struct delay_line_config {

@@ -3,7 +3,7 @@
  * loopback.h: lets the packets of a loopback device return from the delay line.
  *
  * On the delay line, packets lose the dst entry and the conntrack entry that they normally retain
- * across lo. line_return (line.bpf.c) looks up the route again. But conntrack would treat a NATed
+ * across lo. line_return (delay_line.bpf.c) looks up the route again. But conntrack would treat a NATed
  * packet as the start of a new connection, and the replies would be misdirected. An nftables rule
  * therefore sets notrack for packets on lo that have no conntrack entry, which are ours. Replies
  * that the delay line generates are marked and excluded from the rule, because they need reverse

@@ -72,7 +72,8 @@ struct herd_metric {
 	bool has_requests; /* set in exactly one metric of each service */
 	struct service_bins bins; /* of a service */
 	struct herd_rate baseline, fault, recovery, heal, later;
-	double pbr, fault_pbr, recovery_pbr, amplification; /* -1 if unknown */
+	/* pbr is the peak-to-baseline ratio. All four are -1 if unknown. */
+	double pbr, fault_pbr, recovery_pbr, amplification;
 	struct synchrony synchrony;
 	int64_t baseline_period_ns; /* searched for only if there is a period later */
 	int64_t first_byte_ns; /* of a service: mean time from the SYN to the first response byte */

@@ -447,7 +447,7 @@ static void update_times(struct agent_run *r)
 	r->object.start_at_ns = coordinate__start_at(r->object.json);
 	if (!r->object.start_at_ns)
 		r->object.end_ns = 0;
-	/* a finished run may have no spec, but its report needs the end time */
+	/* A finished run may have no spec, but its report needs the end time. */
 	else if (r->object.spec.e)
 		r->object.end_ns =
 			r->object.spec.e->until_stopped

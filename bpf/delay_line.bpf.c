@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause)
 /*
- * line.bpf.c: the programs of the delay line. The delay line is a veth pair: the delay veth is in
+ * delay_line.bpf.c: the programs of the delay line. The delay line is a veth pair: the delay veth is in
  * the namespace with the hooks, and its peer is in a private namespace.
  *
  * 	hook -> veth ==> peer ingress: line_hairpin -> peer egress: line_apply -> queue
@@ -27,7 +27,7 @@
 #include "lib/maps.h"
 #include "lib/content.h"
 #include "lib/count.h"
-#include "lib/crossing.h"
+#include "lib/in_transit.h"
 #include "lib/verdict_cache.h"
 #include "lib/meta.h"
 #include "lib/mark.h"
@@ -35,7 +35,7 @@
 #include "lib/parse.h"
 #include "lib/stream_offset.h"
 #include "lib/record_dropped.h"
-#include "lib/rule_line.h"
+#include "lib/rule_delay_line.h"
 #include "lib/uapi.h"
 #include "lib/verdict.h"
 
@@ -100,8 +100,9 @@ static __always_inline __u64 port__delay_start(struct chaos_port *port, __u64 st
 }
 
 /* Returns true if the packet is to be dropped. @p is scratch[is_duplicate]. */
-static __always_inline bool line__rules(struct __sk_buff *skb, struct scratch *p,
-					struct chaos_port *port, __u64 t0_ns, __u32 is_duplicate)
+static __always_inline bool delay_line__rules(struct __sk_buff *skb, struct scratch *p,
+					      struct chaos_port *port, __u64 t0_ns,
+					      __u32 is_duplicate)
 {
 	struct chaos_traffic *local;
 	__u64 now_ns = bpf_ktime_get_ns(), stamp_ns = skb->tstamp;
@@ -147,7 +148,8 @@ static __always_inline bool line__rules(struct __sk_buff *skb, struct scratch *p
  * skb->vlan_tci, and the others make space for @hdr between the MAC addresses and the rest of the
  * frame.
  */
-static __always_inline int line__push_tap_hdr(struct __sk_buff *skb, struct chaos_tap_hdr *hdr)
+static __always_inline int delay_line__push_tap_hdr(struct __sk_buff *skb,
+						    struct chaos_tap_hdr *hdr)
 {
 	__u8 macs[2 * 6];
 	__u32 i;
@@ -165,7 +167,8 @@ static __always_inline int line__push_tap_hdr(struct __sk_buff *skb, struct chao
 }
 
 /* Passes the packet to the TAP queue. */
-static __always_inline int line__to_tap(struct __sk_buff *skb, __u32 tap, __u32 tag, __u64 due_ns)
+static __always_inline int delay_line__to_tap(struct __sk_buff *skb, __u32 tap, __u32 tag,
+					      __u64 due_ns)
 {
 	/* A reply has both bits set. One is preserved, and line_from_tap restores the other. */
 	bool reply = (tag & CHAOS_DELAY_LINE_REPLY) == CHAOS_DELAY_LINE_REPLY;
@@ -174,15 +177,16 @@ static __always_inline int line__to_tap(struct __sk_buff *skb, __u32 tap, __u32 
 					    (reply ? CHAOS_DELAY_LINE_PORT | CHAOS_DELAY_LINE_COPY
 						   : CHAOS_DELAY_LINE_PORT)};
 
-	if (!line__push_tap_hdr(skb, &hdr))
+	if (!delay_line__push_tap_hdr(skb, &hdr))
 		return bpf_redirect(tap, 0);
 	stats__count(offsetof(struct chaos_stats, lost));
 	return verdict__drop(CHAOS_EGRESS);
 }
 
 /* Sends the packet in @p on at its departure time. */
-static __always_inline int line__deliver(struct __sk_buff *skb, const struct chaos_control *ctl,
-					 const struct scratch *p, __u32 tag)
+static __always_inline int delay_line__deliver(struct __sk_buff *skb,
+					       const struct chaos_control *ctl,
+					       const struct scratch *p, __u32 tag)
 {
 	__u64 now_ns = bpf_ktime_get_ns(), due_ns = p->out.due_ns;
 	__u32 tap = ctl->tap_ifindex;
@@ -193,14 +197,14 @@ static __always_inline int line__deliver(struct __sk_buff *skb, const struct cha
 	}
 	/* Duplicates and replies are not counted until line_return. */
 	if (!(tag & CHAOS_DELAY_LINE_COPY)) {
-		crossing__add(-p->meta.segs);
+		in_transit__add(-p->meta.segs);
 		skb->tc_index = tag | CHAOS_DELAY_LINE_RELEASED;
 	}
 	/*
 	 * Even a packet that is already due is queued, because earlier ones may still be waiting.
 	 */
 	if (tap)
-		return line__to_tap(skb, tap, tag, due_ns);
+		return delay_line__to_tap(skb, tap, tag, due_ns);
 	if (due_ns < now_ns + FQ_MIN_DELAY_NS)
 		due_ns = now_ns + FQ_MIN_DELAY_NS;
 	/*
@@ -237,7 +241,7 @@ int line_apply(struct __sk_buff *skb)
 		return TC_VERDICT_PASS;
 	scratch__clear(p);
 	p->text_len = 0;
-	drop = line__rules(skb, p, port, t0_ns, is_duplicate);
+	drop = delay_line__rules(skb, p, port, t0_ns, is_duplicate);
 	due_ns = p->out.due_ns;
 	if (faults__include(p->out.types, CHAOS_BIT_DUPLICATE))
 		duplicate__copy(skb, tag);
@@ -250,16 +254,16 @@ int line_apply(struct __sk_buff *skb)
 				due_ns > now_ns ? due_ns - now_ns : 0);
 	}
 	if (drop && !is_duplicate)
-		crossing__add(-p->meta.segs);
+		in_transit__add(-p->meta.segs);
 	if (drop) {
 		int verdict = faults__reply(skb, p, tag);
 
 		/* If the rule also has a delay, the DNS response is delayed. */
 		return verdict == TC_VERDICT_PASS && (p->out.types & CHAOS_BIT_DNS)
-			       ? line__deliver(skb, ctl, p, skb->tc_index)
+			       ? delay_line__deliver(skb, ctl, p, skb->tc_index)
 			       : verdict;
 	}
-	return line__deliver(skb, ctl, p, tag);
+	return delay_line__deliver(skb, ctl, p, tag);
 }
 
 /* --- redirects -------------------------------------------------------------------------------- */
@@ -271,7 +275,7 @@ int line_hairpin(struct __sk_buff *skb)
 	return bpf_redirect(skb->ifindex, 0);
 }
 
-__global_func int line__restore_mark(struct __sk_buff *skb)
+__global_func int delay_line__restore_mark(struct __sk_buff *skb)
 {
 	struct scratch *p = scratch__get(0);
 	struct chaos_conn_key key;
@@ -307,13 +311,13 @@ int line_return(struct __sk_buff *skb)
 	skb->tstamp = 0;
 	bpf_set_hash_invalid(skb);
 	if (ctl && ctl->has_marks)
-		line__restore_mark(skb);
+		delay_line__restore_mark(skb);
 	/*
-	 * The hook subtracts every returning packet from the crossing count, so add those that are
+	 * The hook subtracts every returning packet from the packets in transit, so add those that are
 	 * not in it: queued packets, duplicates and replies.
 	 */
 	if (skb->tc_index & (CHAOS_DELAY_LINE_RELEASED | CHAOS_DELAY_LINE_COPY))
-		crossing__add(crossing__segs(skb));
+		in_transit__add(in_transit__segs(skb));
 	reply = (skb->tc_index & CHAOS_DELAY_LINE_REPLY) == CHAOS_DELAY_LINE_REPLY;
 	if (port->loopback && reply)
 		skb->mark = CHAOS_MARK_REPLY;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause) */
-/* rule_line.h: rules on the delay line, where all faults can be applied. */
-#ifndef RULE_LINE_H
-#define RULE_LINE_H
+/* rule_delay_line.h: rules on the delay line, where all faults can be applied. */
+#ifndef RULE_DELAY_LINE_H
+#define RULE_DELAY_LINE_H
 
 #include "content.h"
 #include "rule_apply.h"
