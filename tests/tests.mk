@@ -106,6 +106,11 @@ CI_TESTS	 := $(sort $(wildcard tests/ci/test_*.sh))
 QUICK_TESTS	 := $(patsubst %,tests/netns/%.sh,datapath_partition datapath_loss datapath_scan delay_line lab_fail \
 			lab_servers select_hosts readme_faults)
 
+# These unit tests take 5 to 25 s of CPU time each, so test-quick omits them.
+SLOW_UNIT_TESTS	 := $(patsubst %,tests/unit/%.sh,report/test_soak report/test_compare cli/test_help) \
+		    $(patsubst %,$(O)/unit/%,judge/check/test_planted judge/check/test_exhaustive judge/verdict/test_compare \
+			judge/analysis/test_checks explore/test_search)
+
 include tests/vm/vm.mk
 include tests/kube/kube.mk
 
@@ -132,9 +137,9 @@ test-all: test-setup deps-image ## the same with clang-tidy, ThreadSanitizer, al
 	+$(Q)$(MAKE) lint check-long check-tsan check-defects check-dist
 	$(Q)PAUSE_MINORITY=1 $(TEST_RUN) $(MAIN_TESTS) $(KUBE_TESTS) tests/kube/image.sh tests/vm/ssh.sh $(wildcard tests/long/*.sh) $(CI_TESTS)
 
-test-quick: deps-test ## a selection: unit tests, BPF programs, the main tests in network namespaces (as root)
+test-quick: deps-test ## a selection: most unit tests, BPF programs, the main tests in network namespaces (as root)
 	+$(Q)$(REMAKE) $(UNIT_BINS) $(ALL_TOOLS)
-	$(Q)$(TEST_RUN) $(UNIT_TESTS) $(BPF_TESTS) $(QUICK_TESTS)
+	$(Q)$(TEST_RUN) $(filter-out $(SLOW_UNIT_TESTS),$(UNIT_TESTS)) $(BPF_TESTS) $(QUICK_TESTS)
 
 unit: $(UNIT_BINS)
 

@@ -84,8 +84,8 @@ static void test_skeletons(void **state)
 static void test_built_objects(void **state)
 {
 	static const char *const built[] = {
-		"x86_64/chaos", "x86_64/line", "x86_64/owner", "x86_64/traffic",
-		"arm64/chaos",	"arm64/line",  "arm64/owner",  "arm64/traffic",
+		"x86_64/chaos", "x86_64/delay_line", "x86_64/owner", "x86_64/traffic",
+		"arm64/chaos",	"arm64/delay_line",  "arm64/owner",  "arm64/traffic",
 	};
 	const size_t n = sizeof(built) / sizeof(built[0]);
 	const char *out = getenv("O");
