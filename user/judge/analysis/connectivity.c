@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * connectivity.c: the record says where a client ran, but not which server responded. Two things
+ * connectivity.c: the record says where a client ran, but rarely which server responded. Two things
  * are known nevertheless: the server that the client sends to, unless its driver follows
  * redirections; and that no response crosses a partition.
  *

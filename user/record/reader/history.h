@@ -258,6 +258,8 @@ struct history_op {
 	int64_t lease_ns;   /* VERB_ACQUIRE and VERB_RENEW, or HISTORY_NONE */
 	int64_t request_id; /* unique in its workload; HISTORY_NONE: only one attempt */
 	const char *error;  /* or NULL */
+	const char
+		*server; /* that responded, by the name in history_role.leader; NULL: not known */
 	int workload, client, node;
 	int host;     /* or HISTORY_NO_HOST */
 	int key;      /* from 0, or HISTORY_KEY_NONE */

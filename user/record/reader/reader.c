@@ -797,6 +797,7 @@ static void parse_op(struct event_parser *ep, struct history *h, const json_t *o
 	x.return_ns = event__int(ep, o, "return_ns");
 	x.found = event__bool(ep, o, "found");
 	x.error = event__string(ep, o, "error");
+	x.server = event__string(ep, o, "server");
 	if (x.outcome != OP_OK)
 		x.cause = parse_cause(ep, o, x.error);
 	if (x.invoke_ns == HISTORY_NONE && x.cause != CAUSE_STALLED)

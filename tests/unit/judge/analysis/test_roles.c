@@ -155,6 +155,55 @@ static void writes_of_an_unknown_leader_after_the_heal_give_a_bound(void **state
 	}
 }
 
+/* The clients choose their server, as those of Kafka do. The second write goes to @second. */
+static json_t *two_leaders_and_named_writes(const char *second)
+{
+	struct ev_record e;
+
+	ev__run(&e, (struct ev_run){
+			    .faults = "",
+			    .resources = THREE_ROLES,
+			    .workloads = "{\"name\":\"set\",\"system\":\"kafka\",\"check\":\"set\","
+					 "\"nodes\":[\"n3\"],\"clients\":1,\"routes\":true,"
+					 "\"timeout_ns\":1000000000}"});
+	for (long long ns = 0; ns < 5000000000; ns += 20000000)
+		for (int n = 1; n <= 3; n++)
+			ev__line(
+				&e,
+				"{\"t_ns\":%lld,\"type\":\"role\",\"resource\":\"db\",\"node\":\"n%d\","
+				"\"send_ns\":%lld,\"recv_ns\":%lld,\"role\":\"%s\",\"claim\":%s,"
+				"\"epoch\":%d,\"leader\":\"%d\"}",
+				ns + 1000, n, ns, ns + 1000, n < 3 ? "leader" : "follower",
+				n < 3 ? "true" : "false", n < 3 ? n : 2, n < 3 ? n : 2);
+	for (long long i = 1; i <= 2; i++)
+		ev__line(
+			&e,
+			"{\"t_ns\":%lld,\"type\":\"op\",\"workload\":\"set\",\"client\":0,\"node\":\"n3\","
+			"\"op\":\"add\",\"value\":%lld,\"intended_ns\":%lld,\"invoke_ns\":%lld,"
+			"\"return_ns\":%lld,\"outcome\":\"ok\",\"server\":\"%s\"}",
+			i * 1000000000 + 1000, i, i * 1000000000, i * 1000000000,
+			i * 1000000000 + 1000, i == 1 ? "2" : second);
+	return ev__complete(&e, 5000);
+}
+
+static void writes_that_name_one_leader_leave_no_doubt(void **state)
+{
+	static const struct {
+		const char *second;
+		int unattributed;
+	} cases[] = {{"2", 0}, {"1", 2}, {"3", 1}};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		_cleanup_json_ json_t *s = two_leaders_and_named_writes(cases[i].second);
+
+		assert_string_at(s, "split_brain.level", "L1");
+		assert_number(s, "split_brain.resources.0.unattributed_writes",
+			      cases[i].unattributed);
+		assert_int_equal(ev__has_finding(s, "(at least L1)"), cases[i].unattributed > 0);
+	}
+}
+
 /* n1 steps down late, and n3 is not sampled for 2 s or until the end. */
 static void a_gap_that_ends_hides_no_shared_epoch(void **state)
 {
@@ -220,6 +269,7 @@ int main(void)
 		cmocka_unit_test(phases_classify_requests_as_the_run_does),
 		cmocka_unit_test(a_follower_forwards_to_the_leader_of_its_epoch),
 		cmocka_unit_test(writes_of_an_unknown_leader_after_the_heal_give_a_bound),
+		cmocka_unit_test(writes_that_name_one_leader_leave_no_doubt),
 		cmocka_unit_test(a_gap_that_ends_hides_no_shared_epoch),
 		cmocka_unit_test(an_untested_overlap_proves_no_upper_limit),
 		cmocka_unit_test(failing_probes_are_a_lost_source),

@@ -62,6 +62,8 @@ struct claimant {
 	int node;
 	bool stale, acked, acked_after_heal;
 	bool maybe_acked; /* an HTTP request that may be a write */
+	/* Writes that the client says it acknowledged, perhaps as the leader of another partition. */
+	int64_t named_acks;
 };
 
 struct claimants {
@@ -224,6 +226,52 @@ static struct claimant *forwarded_to(const struct split_builder *g, struct claim
 	return p->n ? bsearch(&key, p->v, p->n, sizeof(*p->v), by_overlap_node) : NULL;
 }
 
+/* Returns, by node, the name under which it reports itself as the leader. The caller frees it. */
+static const char **leader_names(const struct history *h, size_t resource)
+{
+	const char **names = xcalloc(h->nodes.n + 1, sizeof(*names));
+
+	for (size_t i = 0; i < h->n_roles; i++)
+		if (h->roles[i].resource == (int)resource && h->roles[i].claim &&
+		    h->roles[i].leader)
+			names[h->roles[i].node] = h->roles[i].leader;
+	return names;
+}
+
+/* Returns the claimant of overlap @k that the client of the write @o names as its server, or NULL. */
+static struct claimant *named_by(struct claimants *p, size_t k, const struct history_op *o,
+				 const char **names)
+{
+	if (!o->server || o->kind != OP_ADD)
+		return NULL;
+	for (size_t i = LOWER_BOUND(p->n, j, p->v[j].overlap < k); i < p->n && p->v[i].overlap == k;
+	     i++)
+		if (!strcmp(names[p->v[i].node] ?: "", o->server))
+			return &p->v[i];
+	return NULL;
+}
+
+/*
+ * Named acknowledgements are harmless if no other claimant of the overlap has acknowledged anything.
+ * Returns the number of the others.
+ */
+static int64_t contested_acks(const struct claimants *p)
+{
+	int64_t sum = 0;
+
+	for (size_t i = 0; i < p->n;) {
+		const size_t overlap = p->v[i].overlap;
+		int64_t named = 0, serving = 0;
+
+		for (; i < p->n && p->v[i].overlap == overlap; i++) {
+			named += p->v[i].named_acks;
+			serving += p->v[i].named_acks || p->v[i].acked || p->v[i].maybe_acked;
+		}
+		sum += serving > 1 ? named : 0;
+	}
+	return sum;
+}
+
 /* Returns false if @o went through a proxy, which may have sent it to any claimant. */
 static bool is_sent_to_member(const struct split_builder *g, const struct history_op *o)
 {
@@ -260,15 +308,17 @@ static void find_served(struct split_builder *g, const struct clock_view *view,
 {
 	_cleanup_(connectivity__free) struct connectivity c = {0};
 	const struct history *h = g->h;
-	int64_t unattributed = 0;
+	_cleanup_free_ const char **names = NULL;
+	int64_t unattributed = 0, contested;
 
 	if (!must->n)
 		return;
+	names = leader_names(h, g->resource);
 	connectivity__compute(h, &h->resources[g->resource].nodes, &c);
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op op = history__op(h, i), *o = &op;
 		int64_t error = error_in(h, view, o->host);
-		struct claimant *claimant;
+		struct claimant *claimant, *named;
 		size_t k;
 
 		if (o->outcome != OP_OK || (o->kind == OP_REQUEST && !may_be_write(h, o)) ||
@@ -280,7 +330,10 @@ static void find_served(struct split_builder *g, const struct clock_view *view,
 		    !resource__serves(h, (size_t)o->workload, g->resource))
 			continue;
 		claimant = served_by(p, k, o, &c) ?: forwarded_to(g, p, k, o);
-		if (!claimant) {
+		named = claimant ? NULL : named_by(p, k, o, names);
+		if (named) {
+			named->named_acks++;
+		} else if (!claimant) {
 			unattributed += o->kind != OP_READ;
 			g->served.maybe_harmful |=
 				o->kind == OP_REQUEST ||
@@ -298,6 +351,9 @@ static void find_served(struct split_builder *g, const struct clock_view *view,
 		}
 	}
 	add_claimants(p, &g->served);
+	contested = contested_acks(p);
+	unattributed += contested;
+	g->served.maybe_harmful |= contested > 0;
 	if (unattributed > g->served.unattributed)
 		g->served.unattributed = unattributed;
 }
