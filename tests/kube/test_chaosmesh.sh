@@ -43,13 +43,22 @@ apply()
 	END
 }
 
-# row WHAT KIND SPEC SEEN: the command SEEN succeeds while this object exists, and fails after its deletion.
+# is_healthy: none of the faults below is active.
+is_healthy()
+{
+	cuts 0 && path_is_open db w1 && arrives w1 db 100 100 &&
+		[ "$(rtt w1 w2)" -lt 50 ] && [ "$(rtt w1 db)" -lt 50 ] && [ "$(http_status /api/x)" = 404 ] &&
+		[ "$(dns_rcode kubernetes.default.svc.cluster.local)" != SERVFAIL ]
+}
+
+# row WHAT KIND SPEC SEEN: the command SEEN succeeds once this object is injected, and its deletion heals everything.
 row()
 {
 	apply "$2" "$3"
-	check "$1" wait_until 30 eval "$4"
-	kn delete "${2,,}" row --wait=false >/dev/null
-	check "$1: ends on deletion" wait_until 20 eval "! { $4; }"
+	kn wait "${2,,}/row" --for=condition=AllInjected --timeout=60s >/dev/null
+	check_twice "$1" eval "$4"
+	kn delete "${2,,}" row --timeout=60s >/dev/null
+	check "$1: ends on deletion" wait_until 20 is_healthy
 }
 
 # http_status PATH: the HTTP status that w1 gets from the db pod's web server, or 000 if there is no response.
@@ -75,7 +84,7 @@ row "a delay among the same pods" NetworkChaos "action: delay, mode: all, $web, 
 	'slow w1 w2 200 && ! slow w1 db 100'
 row "netem: a delay and a loss" NetworkChaos \
 	"action: netem, mode: all, $web, target: {mode: all, $db}, delay: {latency: 100ms}, loss: {loss: '50', correlation: '0'}" \
-	'slow w2 db 100 && arrives w1 db 25 75'
+	'[ "$(rtt w2 db 20)" -ge 100 ] && arrives w1 db 25 75'
 row "bandwidth, with a peak rate" NetworkChaos \
 	"action: bandwidth, mode: all, $web, target: {mode: all, $db}, bandwidth: {rate: 1kbps, limit: 100, buffer: 1, peakrate: 8000, minburst: 1}" \
 	'slow w1 db 50 && ! slow w1 w2 50'

@@ -39,6 +39,7 @@ partition_pods killed 600s
 check "the partition is active on both nodes" wait_until 60 all_cut
 check "both confirm it" wait_until 60 condition killed AllInjected True
 check "the status has no reason or message, unless the host stalled" status_reports killed '(null|Warning)' '(null$|.* stalled)'
+! status_reports killed Warning '.* stalled' >/dev/null || flaky "the status reports a stall"
 # As in a real cluster, a new pod's address is published only once its containers run.
 api POST /api/v1/namespaces/shop/pods "$(jq -n --arg uid "$(uid_of 3)" '{metadata: {name: "p3", namespace: "shop", uid: $uid,
 	labels: {app: "web"}}, spec: {nodeName: "n1"}, status: {phase: "Pending"}}')"

@@ -43,6 +43,7 @@ stop()
 		"$(live n1 '.warnings | map(select(test("wrong targets.*do not change|stalled") | not)) | length') $(
 			live n2 '.warnings | map(select(test("stalled") | not)) | length')" ||
 		diag "$(live n1 .warnings) $(live n2 .warnings)"
+	[[ $(live n1 .warnings; live n2 .warnings) != *stalled* ]] || flaky "$1: a run was stalled"
 }
 
 # --- a delay ------------------------------------------------------------------------------------------

@@ -59,7 +59,7 @@ for what in partition reset; do
 		check "$what of established connections: counted" wait_until 60 grep -q "first packet hit" "$tmp/fault"
 	fi
 	is "$what of established connections: other ports are unaffected" response "$(old send 9090 50)"
-	check "$what of established connections: new connections work" wait_until 60 echoes "$A" 192.0.2.2 8080
+	check "$what of established connections: new connections work" eval 'limit=60 echoes "$A" 192.0.2.2 8080'
 	heal
 	[ $what = reset ] || is "$what of established connections: the connection resumes afterwards" response "$(old wait 8080 50)"
 	eval "exec ${OLD[1]}>&-"

@@ -103,8 +103,9 @@ if [ "$static" ]; then
 		  lab: {nodes: {static: {run: "$static sh -c 'while :; do date; sleep 0.1; done'"}}}
 		  faults: [{name: jump, at: 100ms, for: 500ms, to: static, clock: 1h}]
 	END
-	like "a clock fault that reached no process is not a success" "Verdict: unknown.*fault .jump. (reached no process|was never armed.*chaos was stalled)" \
-		"$("$CHAOS" run -o "$tmp/unreached" "$tmp/unreached.yaml" 2>&1 | tr '\n' ' ')"
+	out=$("$CHAOS" run -o "$tmp/unreached" "$tmp/unreached.yaml" 2>&1 | tr '\n' ' ')
+	[[ $out == *"reached no process"* ]] || flaky "the clock fault was never armed"
+	like "a clock fault that reached no process is not a success" "Verdict: unknown.*fault .jump. (reached no process|was never armed.*chaos was stalled)" "$out"
 else
 	skip "a process that the fault cannot reach is reported" "no static busybox"
 fi

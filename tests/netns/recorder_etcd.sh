@@ -88,7 +88,7 @@ check "attempted = ok + fail + unknown; acknowledged writes are present" check_s
 is "200 operations per second were offered" 5000000 "$(rec '[.[] | select(.type == "op").intended_ns] | sort |
 	[range(1; length) as $i | .[$i] - .[$i - 1]] | sort | .[length / 2 | floor]')"
 # On a busy host some operations are still queued at the end, and an election fails those that are in flight.
-is "all that were sent succeed" "" "$(rec '[.[] | select(.type == "op" and .invoke_ns).error | values |
+is "none that was sent fails, except by a timeout or an election" "" "$(rec '[.[] | select(.type == "op" and .invoke_ns).error | values |
 	select(test("timeout|timed out|leader") | not)] | unique | join("; ")')"
 is "reads are linearizable: each finds the acknowledged write" true \
 	"$(rec '[.[] | select(.type == "op" and .op == "read" and .outcome == "ok").found] | length > 20 and all')"
@@ -111,7 +111,7 @@ find_leader()
 	for leader in 1 2 3; do [ "$(status "$leader" 5)" != true ] || return 0; done
 	return 1
 }
-wait_until 60 find_leader
+eventually "the cluster has a leader" find_leader
 follower=$((leader % 3 + 1)) third=$((6 - leader - (leader % 3 + 1)))
 rec_up -w "etcd,2379,127.0.0.$leader" -c 4 -r 100 -t 400
 is "clients start" 0 $?

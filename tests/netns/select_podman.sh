@@ -100,7 +100,9 @@ check "the other still is not" reach "$two" 127.0.0.1 7002
 check "a process in it" inside "podman_ exec -d one$$ $serve 7003 -e cat"
 becomes_blocked "the fault applies to a process started in it later" "${EPOCHREALTIME/./}" "$two" 127.0.0.1 7003
 check "a process in the other" inside "podman_ exec -d two$$ $serve 7004 -e cat"
-check "is unaffected" wait_until 60 reach "$two" 127.0.0.1 7004
+check "starts" wait_until 60 reach "$two" 127.0.0.1 7004
+sleep 1.2 # Processes are rescanned at least once a second.
+check "and is unaffected" reach "$two" 127.0.0.1 7004
 heal
 check "healed" wait_until 60 reach "$two" 127.0.0.1 7001
 

@@ -127,7 +127,9 @@ wait_until 60 gone "$a_pid"
 "${in_ns[@]}" bash -c 'exec -a x "$0" TCP-LISTEN:7001,fork,reuseaddr EXEC:cat' "$tmp/$b" >/dev/null 2>&1 &
 bg+=($!)
 a_pid=$!
-check "a process that does not match is unaffected" wait_until 60 reach 7001
+check "a process that does not match starts" wait_until 60 reach 7001
+sleep 1.2 # Processes are rescanned at least once a second.
+check "and is unaffected" reach 7001
 heal
 kill "$a_pid"
 wait_gone 60 "$a_pid"

@@ -86,13 +86,13 @@ table()
 	need "... with a Gilbert-Elliott model" 'loss gemodel 30% 30% --from netns:app --to netns:db' 'ping_replies 80 2 79'
 	need "corrupted packets" 'corrupt 100% --to netns:db' 'fails set'
 	need "corruption that checksums do not detect" 'corrupt 100% --kind silent --from netns:web --to netns:app' corrupted
-	need "duplicates" 'duplicate 100% --from netns:app --to netns:db' 'wait_until 60 ping_prints DUP'
-	need "reordered packets" 'reorder 50% --latency 30ms --from netns:app --to netns:db' 'wait_until 60 reordered'
+	need "duplicates" 'duplicate 100% --from netns:app --to netns:db' 'ping_prints DUP -c 5 -W 30'
+	need "reordered packets" 'reorder 50% --latency 30ms --from netns:app --to netns:db' reordered
 	need "a slow link" 'rate 2mbit --from netns:web --to netns:app' 'slow big && fast get'
 	need "... with a slower downlink" 'rate 100mbit --from netns:app --to netns:web --back 2mbit' 'slow big'
 	need "... with high latency and loss" 'delay 350ms loss 1% rate 20mbit --from netns:app --to netns:web --direction both' 'slow get'
-	need "too many hops" 'ttl 5 --from netns:db --to netns:app' 'wait_until 60 ping_prints ttl=5'
-	need "a congested link (ECN)" 'ecn 100% --from netns:app --to netns:db' 'wait_until 60 marked'
+	need "too many hops" 'ttl 5 --from netns:db --to netns:app' 'ping_prints ttl=5 -W 30'
+	need "a congested link (ECN)" 'ecn 100% --from netns:app --to netns:db' marked
 
 	# --- timing ---
 	need "periodically" 'partition --from netns:app --to netns:db --every 3s --for 1500ms' comes_and_goes
@@ -217,7 +217,7 @@ ping_prints()
 # db's kernel counts the packets with a CE mark.
 marked()
 {
-	ping_prints ms -Q 2 && in_ db nstat -asz IpExtInCEPkts | grep 'CEPkts *[1-9]'
+	ping_prints ms -Q 2 -W 30 && in_ db nstat -asz IpExtInCEPkts | grep 'CEPkts *[1-9]'
 }
 reordered()
 {

@@ -206,6 +206,7 @@ verdict frozen pass ""
 # If the probe itself was stalled meanwhile, chaos knows only that it has no samples.
 stall="was unresponsive for"
 ! grep -q '"probe_gap".*"n1"' "$tmp/frozen/events.jsonl" || stall="was (unresponsive|not sampled) for"
+[ "$stall" = "was unresponsive for" ] || flaky "the probe of the frozen server was stalled"
 like "frozen: the stall is reported" "n1 $stall" "$(jq -r '.findings[]' "$tmp/frozen/summary.json")"
 verdict forgets fail "writes.lost == 0"
 verdict two fail "split_brain.resources[db].same_epoch == false"

@@ -116,7 +116,7 @@ plausible()
 		[ "$(one ".devices[] | select(.netns == \"$a\" and .name == \"eth0\") |
 			.out_bytes_per_s > 500")" = true ]
 }
-check "plausible rates for the flow and its device" wait_until 120 plausible
+check_twice "plausible rates for the flow and its device" plausible
 is "both ends by name, in one row" "[\"$a/esc\\u001b[2Jape\",\"$b/sink\",\"tcp\",1]" \
 	"$(one "$flow | [.from.name, .to.name, .proto, .connections]")"
 is "bytes flow in one direction only" true "$(one "$flow | .in_bytes_per_s == 0")"
@@ -163,9 +163,10 @@ while True:
 brief=$!
 counts_new_connections()
 {
-	[ "$(now "[.flows[] | .new_per_s] | add > 5" "netns:$a")" = true ]
+	[ "$(now "[.flows[] | .new_per_s] | add > $1" "netns:$a")" = true ]
 }
-check "connections that close between two samples are counted" wait_until 120 counts_new_connections
+check "a client opens short connections" wait_until 120 counts_new_connections 0
+check_twice "connections that close between two samples are counted" counts_new_connections 5
 kill -9 "$brief"
 wait_gone 60 "$brief"
 
@@ -187,9 +188,10 @@ fault=".runs[] | select(.id == \"$run\") | .faults[0]"
 hit()
 {
 	"$CHAOS" watch --json --every 1200ms | head -n 3 | tail -n 1 >"$tmp/one.json"
-	[ "$(one "$fault | .hits.delayed > 10 and .hits_per_s.delayed > 0 and .hits.dropped > 0")" = true ]
+	[ "$(one "$fault | $1")" = true ]
 }
-check "hits, in total and per second" wait_until 120 hit
+check "hits are counted" wait_until 120 hit '.hits.delayed > 10 and .hits.dropped > 0'
+check_twice "also per second" hit '.hits_per_s.delayed > 0'
 is "and is active" true "$(one "$fault | .active")"
 out=$("$CHAOS" watch --once --every 300ms "netns:$a")
 like "text: the fault" "delay-loss ACTIVE .*delayed [0-9]" "$out"

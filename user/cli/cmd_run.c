@@ -345,7 +345,7 @@ static const struct argp argp = {
 	parse,
 	"FILE...\n--example NAME",
 	"Runs experiments in sequence and records what happened. All files are validated before the first one starts."
-	"\vThe run directory has report.html, summary.json, summary.md, junit.xml, events.jsonl, series.csv, chaos.log, and experiment.yaml, which repeats the run.",
+	"\vThe run directory has report.html, summary.json, summary.md, junit.xml, events.jsonl, series.csv, chaos.log, and experiment.yaml, which reproduces the run.",
 };
 
 static int command(int argc, char **argv)

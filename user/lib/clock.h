@@ -76,13 +76,13 @@ static inline int64_t clock__from_realtime(int64_t realtime_ns)
 	int64_t best = INT64_MAX, offset = 0;
 
 	for (int i = 0; i < 5; i++) {
-		int64_t before = clock__now(), real = clock__realtime(), took;
+		int64_t before = clock__now(), real = clock__realtime(), elapsed;
 
-		took = clock__now() - before;
-		if (took >= best)
+		elapsed = clock__now() - before;
+		if (elapsed >= best)
 			continue;
-		best = took;
-		offset = real - (before + took / 2);
+		best = elapsed;
+		offset = real - (before + elapsed / 2);
 	}
 	return realtime_ns - offset;
 }

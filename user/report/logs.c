@@ -6,8 +6,8 @@
  *         lines [[us, index of the source, flags, text]], total}
  *
  * The counts include the lines that the collector omitted; `new` and `errors` count recorded lines.
- * The page has a fixed budget for the text, so `lines` may be a sample, in which marked lines come
- * first.
+ * The page has a fixed budget for the text, so `lines` may be a sample, in which new lines and errors
+ * come first.
  */
 #include "report/logs.h"
 #include "judge/analysis/format.h"

@@ -260,6 +260,9 @@ static void test_attacks(void **state)
 	close(w->fd);
 	unlink(w->file);
 	unlink(w->open_file);
+	/* Only root can start the process of another user for attack_other(). */
+	if (geteuid())
+		skip();
 }
 
 static void open_resolv_conf(void *arg)

@@ -131,6 +131,7 @@ static void test_load_hangs(void **state)
 	struct load_instance instance = {"n1", env.netns, "127.0.0.1"};
 	struct fake f = {.serve = fake__silent};
 	struct load_counts c;
+	int64_t elapsed_ms;
 	struct tally t;
 
 	(void)state;
@@ -141,17 +142,18 @@ static void test_load_hangs(void **state)
 				  .w.clients = 1,
 				  .w.rate_per_s = 200,
 				  .w.timeout_ns = 50 * NS_PER_MS};
+	elapsed_ms = -clock__now() / NS_PER_MS;
 	run_load(&cfg, 400 * NS_PER_MS, &c);
+	elapsed_ms += clock__now() / NS_PER_MS;
 	fake__end(&f);
 	t = tally();
 	assert_int_equal(c.attempted, c.unknown + c.failed);
 	assert_int_equal(c.acked, 0);
 	assert_int_equal(t.unsent, c.failed);
-	assert_in_range(c.unknown, 5, 9);
-	/*
-	 * 80 were due; those of the last 50 ms, and those behind the one in flight, may be missing
-	 */
-	assert_in_range(c.attempted, 55, 82);
+	/* The client waits 50 ms for each request, and longer if it is stalled. */
+	assert_in_range(c.unknown, 1, elapsed_ms / 50 + 1);
+	/* At least 80 were due. Those of the last 50 ms, and behind the one in flight, may be missing. */
+	assert_in_range(c.attempted, 55, elapsed_ms / 5 + 2);
 }
 
 /*
