@@ -21,13 +21,14 @@ spec:
     cure: false
     host: 192.0.2.2 # an address for documentation; set that of your server
     port: 80
+    delay: 200ms
   duration: 12s
   allowHost: true # The fault acts on this machine, but only on the packets to that port.
   endpoints:
     here: netns:/proc/self/ns/net
     server: {host: "${host}", ports: ["${port}"]}
   faults:
-    - {name: far, at: 3s, for: 6s, from: here, to: server, delay: 200ms}
+    - {name: far, at: 3s, for: 6s, from: here, to: server, delay: "${delay}"}
   observe:
     workloads:
       - {name: users, system: http, url: "http://${host}:${port}/", rate: 10/s, timeout: 3s,

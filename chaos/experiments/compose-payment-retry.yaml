@@ -21,6 +21,7 @@ spec:
   vars:
     cure: false
     project: compose-payment-retry
+    outage: 4s
     # The database outlives a run, so the duplicates of the bug must not count against the cure.
     prefix: {if: cure, then: keyed, else: naive}
   duration: 14s
@@ -30,7 +31,7 @@ spec:
   faults:
     - name: lost-responses
       at: 4s
-      for: 4s
+      for: ${outage}
       to: payments
       direction: from
       match: {http: {method: POST, path: /charges}}

@@ -21,11 +21,12 @@ spec:
     cure: false
     unit: nginx
     url: http://localhost/
+    resets: 20%
   duration: 11s
   endpoints:
     web: unit:${unit}
   faults:
-    - {name: resets, at: 3s, for: 5s, to: web, match: {requests: 20%}, reset: true}
+    - {name: resets, at: 3s, for: 5s, to: web, match: {requests: "${resets}"}, reset: true}
   observe:
     workloads:
       - name: users

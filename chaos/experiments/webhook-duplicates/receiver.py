@@ -1,21 +1,20 @@
 # SPDX-License-Identifier: GPL-2.0-only
 """Receives webhooks: POST counts an event, and GET returns the count."""
 import asyncio
+import collections
 
-events = 0   # at /naive
-keys = set() # at /keyed
+events = collections.defaultdict(list)  # by path: their idempotency keys
 
 
 async def serve(reader, writer):
-    global events
     try:
         request = (await reader.readuntil(b"\r\n\r\n")).decode()
-        naive = " /naive" in request
-        if request.startswith("POST") and naive:
-            events += 1
-        elif request.startswith("POST"):
-            keys.add(request.split("Idempotency-Key: ")[1].split()[0])
-        text = "events %d" % (events if naive else len(keys))
+        method, path = request.split()[:2]
+        if method == "POST":
+            key = request.split("Idempotency-Key: ")[1].split()[0]
+            if path.startswith("/naive") or key not in events[path]:
+                events[path].append(key)
+        text = "events %d" % len(events[path])
         writer.write(f"HTTP/1.1 200 OK\r\nContent-Length: {len(text)}\r\n\r\n{text}".encode())
         await writer.drain()
     except (asyncio.IncompleteReadError, OSError):

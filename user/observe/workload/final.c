@@ -596,11 +596,14 @@ int load__settle(struct load *const *loads, size_t n, int64_t settle_ns, const _
 	return stop && *stop ? -EINTR : r;
 }
 
-/* A register that starts with a value would seem to return one that was never written. */
-static bool must_start_empty(const struct load *l)
+/* A register or counter that starts with a value, at most @max, would seem to have invented it. */
+static bool has_old_values(const struct load *l, int64_t max)
 {
-	return l->cfg.custom && !l->cfg.shared_run_id &&
-	       (l->object == OBJECT_REGISTER || l->object == OBJECT_CAS);
+	if (!l->cfg.custom || l->cfg.shared_run_id)
+		return false;
+	return l->object == OBJECT_COUNTER
+		       ? max > 0
+		       : max >= 0 && (l->object == OBJECT_REGISTER || l->object == OBJECT_CAS);
 }
 
 /* Return -EINVAL if one of the @n servers cannot be prepared. */
@@ -612,7 +615,7 @@ static int check_prepared(const struct final_reader *readers, size_t n, struct e
 		if (report->misconfigured)
 			return err__set(err, -EINVAL, "%.*s", (int)sizeof(report->why),
 					report->why);
-		if (report->max >= 0 && must_start_empty(readers[i].load))
+		if (has_old_values(readers[i].load, report->max))
 			return err__set(
 				err, -EINVAL,
 				"its keys already have values, as from an earlier run; put ${workload} into the keys, which differs in each run, or remove them with `setup`");
