@@ -7,6 +7,7 @@
 
 #include "lib/array.h"
 #include "lib/cleanup.h"
+#include "lib/clock.h"
 #include "lib/compare.h"
 #include "lib/file.h"
 #include "lib/os/worker.h"
@@ -352,4 +353,17 @@ int procfs__read(struct snapshot_builder *builder)
 		qsort(builder->s->processes, builder->s->n_processes,
 		      sizeof(*builder->s->processes), by_pid);
 	return 0;
+}
+
+int64_t procfs__idle_ns(void)
+{
+	_cleanup_free_ char *text = NULL;
+	const char *idle;
+	size_t len;
+	const int r = file__read_at(AT_FDCWD, "/proc/uptime", MAX_STAT, true, &text, &len);
+
+	if (r)
+		return r;
+	idle = strchr(text, ' ');
+	return idle ? (int64_t)(strtod(idle, NULL) * NS_PER_S) : -EBADMSG;
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "inject/faults/rate_check.h"
+#include "inject/discover/procfs.h"
 #include "lib/clock.h"
 #include "lib/memory.h"
 
@@ -9,8 +10,12 @@
 /* This many samples in a row must be limited, so that a brief stall of the host does not count. */
 #define LIMITED_SAMPLES 3
 #define REACHED_RATIO 0.9
-/* A saturated delay line does not fill a CPU, because TCP needs its share of it. */
-#define BUSY_RATIO 0.7
+/*
+ * A saturated delay line does not use all the CPU time that it could get, because TCP needs its
+ * share. Measured on two CPUs: 0.7 of one on an idle host, 0.55 on a busy one, 0.2 on an overloaded one.
+ */
+#define BUSY_RATIO 0.5
+#define BUSY_MIN 0.15
 /*
  * Any host can shape 100 Mbit/s. If the delay line is busy below that, another fault is the cause.
  */
@@ -30,6 +35,7 @@ struct rate_check {
 	bool has_high_rate; /* some fault's rate is above SHAPEABLE_BYTES_PER_S */
 	int64_t sampled_ns;
 	uint64_t busy_ns;
+	int64_t host_idle_ns;
 };
 
 /* The lowest bandwidth that @f allows, in bytes per second, or 0 if it has no rate. */
@@ -99,17 +105,32 @@ static void sample_fault(struct rate_check *c, const struct fault_state *fs, boo
 		record_limit(c, fs->f, s, now);
 }
 
+static bool is_saturated(const struct rate_check *c, uint64_t busy_ns, int64_t host_idle_ns,
+			 int64_t now)
+{
+	const double interval = (double)(now - c->sampled_ns),
+		     busy = (double)(busy_ns - c->busy_ns) / interval,
+		     idle = host_idle_ns < 0 ? 1
+					     : (double)(host_idle_ns - c->host_idle_ns) / interval;
+
+	/* It could get the idle time of the host too, but no more than one CPU. */
+	return busy >= BUSY_MIN && busy >= BUSY_RATIO * fmin(1, busy + idle);
+}
+
 void rate_check__tick(struct rate_check *c, const struct fault_state *faults, int64_t now)
 {
 	struct dp_delay_line_stats line;
+	int64_t host_idle_ns;
 	bool busy;
 
 	if (!c->has_high_rate || now - c->sampled_ns < SAMPLE_NS ||
 	    dataplane__delay_line_stats(c->ctx->dp, &line))
 		return;
-	busy = (double)(line.busy_ns - c->busy_ns) >= BUSY_RATIO * (double)(now - c->sampled_ns);
+	host_idle_ns = procfs__idle_ns();
+	busy = is_saturated(c, line.busy_ns, host_idle_ns, now);
 	for (const struct fault_state *fs = faults; fs->f; fs++)
 		sample_fault(c, fs, busy, now);
 	c->sampled_ns = now;
 	c->busy_ns = line.busy_ns;
+	c->host_idle_ns = host_idle_ns;
 }
