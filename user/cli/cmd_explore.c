@@ -52,7 +52,7 @@ static const struct argp_option options[] = {
 	{"first", CLI_INTO(struct explore_args, opts.first), NULL, 0,
 	 "stop when the first violation has been found and shrunk"},
 	{"fresh", CLI_INTO(struct explore_args, opts.fresh), NULL, 0,
-	 "start new servers for each trial, also after one that has passed"},
+	 "start new servers for each trial, and run it to its end"},
 	{"jobs", KEY_JOBS, "N", 0,
 	 "parallel trials (default: as CPUs and memory allow; 10 in a cluster)"},
 	{"seed", CLI_INTO(struct explore_args, opts.seed), "N", 0, "random seed of the search"},

@@ -310,14 +310,15 @@ static int run_next(const struct run_args *first, const char *dir, struct experi
 
 /*
  * Run @e, and then further experiments in its lab. Standard input is a socket. After each completed
- * run, we send the exit status on it as one byte, and receive the next run directory or EOF.
+ * run, we send the exit status on it as one byte, and receive EOF or the next request: `0`, or `1`
+ * for --until-steady, followed by the run directory.
  */
 static int run_in_one_lab(const struct experiment *e, const struct run_args *args)
 {
 	_cleanup_free_ struct experiment **later = NULL;
 	struct run_args a = *args;
 	struct lab *lab = NULL;
-	char dir[PATH_MAX];
+	char request[1 + PATH_MAX];
 	size_t n = 0;
 	int status;
 
@@ -328,11 +329,12 @@ static int run_in_one_lab(const struct experiment *e, const struct run_args *arg
 		ssize_t len = send(STDIN_FILENO, &byte, 1, MSG_NOSIGNAL);
 
 		if (len > 0)
-			len = recv(STDIN_FILENO, dir, sizeof(dir) - 1, 0);
+			len = recv(STDIN_FILENO, request, sizeof(request) - 1, 0);
 		if (len <= 0)
 			break;
-		dir[len] = '\0';
-		status = run_next(&a, dir, ARRAY_ADD(later, n));
+		request[len] = '\0';
+		a.opts.until_steady = request[0] == '1';
+		status = run_next(&a, request + 1, ARRAY_ADD(later, n));
 	}
 	lab__destroy(lab);
 	for (size_t i = 0; i < n; i++)

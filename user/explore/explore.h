@@ -73,7 +73,7 @@ void search_result__reset(struct search_result *r);
 /*
  * Search for faults that make @e fail, and write the minimal files and explore.html. @e needs a lab
  * with servers. Returns 0, -EINTR if *o->stop was set, -EINVAL if a trial is not a valid experiment,
- * or another negative errno. After -EINTR, @ret has the results so far.
+ * or another negative errno. Even then, @ret has the results so far.
  */
 int explore__search(const struct experiment *e, const struct explore_options *o,
 		    const struct search_ui *ui, struct search_result *ret, struct error *err);

@@ -25,6 +25,14 @@ bool variant__can_evaluate(const char *text, bool has_faults)
 	return has_faults || (e->phase != IN_FAULT && e->phase != IN_RECOVERY);
 }
 
+bool variant__needs_time(const char *text)
+{
+	_cleanup_(cleanup_expect) struct expect *e = NULL;
+	struct error err = {0};
+
+	return !expect__parse(text, &e, &err) && (e->op == EXPECT_GT || e->op == EXPECT_GE);
+}
+
 static bool applies(const struct yaml_node *condition, bool has_faults)
 {
 	return variant__can_evaluate((yaml__get(condition, "when") ?: condition)->text, has_faults);

@@ -24,6 +24,9 @@ struct variant {
  * either.
  */
 bool variant__can_evaluate(const char *text, bool has_faults);
+
+/* Returns whether the expectation @text is a lower limit, which a shorter run may not reach. */
+bool variant__needs_time(const char *text);
 /* Remove what a variant cannot evaluate from `expect` and `guard` of @spec. */
 void variant__filter_conditions(struct yaml_node *spec, bool has_faults);
 

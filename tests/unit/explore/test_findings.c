@@ -136,7 +136,7 @@ static void test_what_was_not_tried(void **state)
 		"[\"Tried: complete partition, a follower and then the leader, kill.\", "
 		"\"Tried, but inconclusive: pause.\", "
 		"\"Not tried: partial partition, one-way partition, partition of one port, other sequences of faults, restart, delay, reset, disk errors, slow disk. One trial of each would take about 5 min.\", "
-		"\"Excluded by --faults, or not possible with these servers: loss.\", "
+		"\"Excluded by --faults: loss.\", "
 		"\"Of the 38 single faults, counted by type and target, 35 were not tried. One trial of each would take about 18 min.\"]");
 }
 

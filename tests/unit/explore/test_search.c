@@ -135,9 +135,10 @@ static void test_text_is_kept(void **state)
 	assert_non_null(strstr(file, "# Found\n# My file\n"));
 	assert_non_null(
 		strstr(file, "  duration: 1m # at least\n  lab: {nodes: {n1: &a {run: x}, n2: *a"));
-	assert_non_null(
-		strstr(file, "q: *a}}\n  faults:\n    - {name: cut, at: 3s, for: 3.5s, partition: "
-			     "{isolate: {role: leader, resource: r}}}\n  # Who leads\n"));
+	assert_non_null(strstr(
+		file,
+		"q: *a}}\n  seed: 7\n  faults:\n    - {name: cut, at: 3s, for: 3.5s, partition: "
+		"{isolate: {role: leader, resource: r}}}\n  # Who leads\n"));
 	/* The faults of the source file are replaced, and its description of them is dropped. */
 	assert_true(asprintf(&with_faults_yaml,
 			     "%.*s  description: >-\n    One is cut off.\n%.*s%s%s",
@@ -404,7 +405,7 @@ static void test_result(void **state)
 
 	(void)state;
 	assert_non_null(summary);
-	trial_result__from_summary(summary, 1, &s);
+	trial_result__from_summary(summary, 1, true, &s);
 	assert_int_equal(s.verdict, RESULT_FAIL);
 	assert_string_equal(s.reason, "writes.lost == 0, found 7");
 	assert_false(s.availability_only);
@@ -415,10 +416,10 @@ static void test_result(void **state)
 	assert_int_equal(s.level, 4);
 	assert_false(s.no_baseline);
 	json_object_set_new(summary, "recovery", json_pack("{s:f}", "goodput_baseline_per_s", 0.0));
-	trial_result__from_summary(summary, 1, &s);
+	trial_result__from_summary(summary, 1, true, &s);
 	assert_true(s.no_baseline);
 	json_object_del(summary, "defaults");
-	trial_result__from_summary(summary, 1, &s);
+	trial_result__from_summary(summary, 1, true, &s);
 	assert_true(s.availability_only);
 	trial_result__require_baseline(&s, summary);
 	assert_int_equal(s.verdict, RESULT_FAIL);
@@ -430,13 +431,20 @@ static void test_result(void **state)
 	json_object_set_new(summary, "expectations",
 			    json_pack("[{s:s,s:s,s:s}]", "expr", "requests.failed_excess <= 1%",
 				      "verdict", "fail", "found", "88 %"));
-	trial_result__from_summary(summary, 1, &s);
+	trial_result__from_summary(summary, 1, true, &s);
 	assert_int_equal(s.verdict, RESULT_UNKNOWN);
+	/* They are one if the load is varied. */
+	trial_result__from_summary(summary, 1, false, &s);
+	assert_int_equal(s.verdict, RESULT_FAIL);
 	json_object_del(summary, "requests");
-	trial_result__from_summary(summary, 1, &s);
+	json_object_set_new(summary, "status", json_string("aborted"));
+	trial_result__from_summary(summary, 3, true, &s);
+	assert_int_equal(s.verdict, RESULT_FAIL);
+	json_object_set_new(summary, "status", json_string("complete"));
+	trial_result__from_summary(summary, 1, true, &s);
 	assert_int_equal(s.verdict, RESULT_FAIL);
 	json_object_set_new(json_object_get(summary, "recorder"), "held_up_ms", json_integer(900));
-	trial_result__from_summary(summary, 1, &s);
+	trial_result__from_summary(summary, 1, true, &s);
 	assert_int_equal(s.verdict, RESULT_INVALID);
 	assert_string_equal(s.reason,
 			    "the host was overloaded: chaos itself waited 900 ms for a CPU");
@@ -444,19 +452,19 @@ static void test_result(void **state)
 	/* A fault that started too late had no effect. */
 	json_object_set_new(json_array_get(json_object_get(summary, "faults"), 0), "cleared_at_s",
 			    json_null());
-	trial_result__from_summary(summary, 1, &s);
+	trial_result__from_summary(summary, 1, true, &s);
 	assert_int_equal(s.verdict, RESULT_INVALID);
 	/* A long reason is truncated, here in the middle of a character. */
 	for (size_t i = 0; i < 300; i++)
 		reason[i] = "\xe2\x82\xac"[i % 3];
 	json_object_set_new(summary, "status", json_string("failed"));
 	json_object_set_new(summary, "findings", json_pack("[s]", reason));
-	trial_result__from_summary(summary, 1, &s);
+	trial_result__from_summary(summary, 1, true, &s);
 	assert_int_equal(strlen(s.reason), 198);
 	j = trial_result__to_json(&s);
 	assert_non_null(j);
 	json_decref(j);
-	trial_result__from_summary(NULL, 3, &s);
+	trial_result__from_summary(NULL, 3, true, &s);
 	assert_int_equal(s.verdict, RESULT_INVALID);
 }
 

@@ -168,8 +168,10 @@ int cli__explore_search(const struct experiment *e, const struct explore_options
 	int r;
 
 	if (!has_servers(e))
-		return cli__error(EXIT_USAGE, "%s: no servers in `lab`; the search starts its own",
-				  e->file);
+		return cli__error(
+			EXIT_USAGE,
+			"%s: no servers in `lab`; the search starts its own. For running services, use --vary or --links",
+			e->file);
 	if (e->n_faults && !cli_quiet)
 		printf("The faults of %s are ignored\n", e->file);
 	for (size_t i = 0; i < e->n_expect && !cli_quiet; i++)
@@ -228,7 +230,7 @@ static void print_points(const json_t *result)
 			       json__text(json_object_get(values, json__text(m, "path", "")),
 					  "text", "-"));
 	}
-	printf("\n");
+	printf("\n  These values cover the whole run, not only its faults.\n");
 }
 
 static bool stays_down(const json_t *point)

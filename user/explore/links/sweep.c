@@ -107,7 +107,7 @@ static bool may_be_overload(const struct pool_result *res)
 {
 	struct trial_result result;
 
-	trial_result__from_summary(res->summary, res->status, &result);
+	trial_result__from_summary(res->summary, res->status, true, &result);
 	return result.verdict != RESULT_PASS &&
 	       (result.verdict != RESULT_FAIL || result.availability_only);
 }

@@ -132,10 +132,12 @@ static pid_t run(const struct local_pool *local, const char *dir, const char *fi
 /* Hand the run in @dir to an idle process. Returns false if there is none. */
 static bool reuse_lab(struct local_pool *local, const char *dir, size_t id)
 {
+	_cleanup_free_ char *request = xasprintf("%d%s", local->pool.until_steady, dir);
+
 	for (struct local_run *j = local->jobs; j < local->jobs + local->pool.jobs; j++) {
 		if (!is_idle(j))
 			continue;
-		if (send(j->sock, dir, strlen(dir), MSG_NOSIGNAL) < 0) {
+		if (send(j->sock, request, strlen(request), MSG_NOSIGNAL) < 0) {
 			reap(j);
 			continue;
 		}

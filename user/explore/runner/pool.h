@@ -41,7 +41,7 @@ struct pool_watch {
 struct pool {
 	size_t jobs, running;
 	struct pool_watch watch;
-	bool until_steady; /* for local runs, as in struct run_options */
+	bool until_steady; /* for the local runs that start from now on, as in struct run_options */
 	/* The implementation, called by the functions below. */
 	int (*start)(struct pool *p, const char *dir, const char *yaml, size_t id,
 		     struct error *err);

@@ -3,6 +3,7 @@
 
 #include "lib/cleanup.h"
 #include "lib/file.h"
+#include "lib/text.h"
 
 #include <glob.h>
 #include <inttypes.h>
@@ -14,11 +15,11 @@ static void corpus_path(const struct trials *t, const struct trial *trial, char 
 	snprintf(buf, size, "%s/corpus/%016" PRIx64 ".json", t->o->out, trial__hash(trial));
 }
 
-int corpus__add(const struct trials *t, const struct trial *trial)
+int corpus__add(const struct trials *t, const struct trial *trial, bool is_minimal)
 {
 	_cleanup_free_ char *description = trials__describe(t, trial);
-	json_auto_t *j =
-		json_pack("{s:s,s:o}", "words", description, "trial", trial__to_json(trial));
+	json_auto_t *j = json_pack("{s:s,s:o,s:b}", "words", description, "trial",
+				   trial__to_json(trial), "minimal", is_minimal);
 	char path[4096];
 
 	snprintf(path, sizeof(path), "%s/corpus", t->o->out);
@@ -63,16 +64,22 @@ static int replay_file(struct trials *t, const char *path, struct error *err)
 		if (r)
 			return r;
 	}
-	return trials__start(t, &trial, ORIGIN_CORPUS, err);
+	/* The findings shrink all trials but those of the corpus. */
+	return trials__start(t, &trial,
+			     json_is_false(json_object_get(j, "minimal")) ? ORIGIN_FOLLOW_UP
+									  : ORIGIN_CORPUS,
+			     err);
 }
 
 int corpus__replay(struct trials *t, struct error *err)
 {
 	_cleanup_(globfree) glob_t files = {0};
-	char pattern[4096];
+	_cleanup_(cleanup_text) struct text pattern = {0};
 
-	snprintf(pattern, sizeof(pattern), "%s/corpus/*.json", t->o->out);
-	if (glob(pattern, 0, NULL, &files))
+	for (const char *c = t->o->out; *c; c++)
+		text__add(&pattern, "%s%c", strchr("\\*?[", *c) ? "\\" : "", *c);
+	text__add(&pattern, "/corpus/*.json");
+	if (glob(pattern.v, 0, NULL, &files))
 		return 0;
 	for (size_t i = 0; i < files.gl_pathc; i++) {
 		int r = replay_file(t, files.gl_pathv[i], err);

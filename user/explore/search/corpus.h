@@ -10,6 +10,6 @@
 
 /* Start each trial of the corpus that still applies to the experiment. */
 int corpus__replay(struct trials *t, struct error *err);
-int corpus__add(const struct trials *t, const struct trial *trial);
+int corpus__add(const struct trials *t, const struct trial *trial, bool is_minimal);
 
 #endif

@@ -115,16 +115,18 @@ static json_t *describe_classes(const struct strategy *s, const struct trial_fau
 				size_t n_kinds, size_t jobs)
 {
 	const unsigned int all = ((1u << CLASSES) - 1) & ~(1u << (CLASS_ACTION + TRIAL_PARTITION)),
+			   applicable = strategy__classes(s->servers, (1u << TRIAL_ACTIONS) - 1),
 			   possible = strategy__classes(s->servers, s->actions);
 	const size_t untried = count_untried(s, kinds, n_kinds);
 	_cleanup_(cleanup_text) struct text t = {0};
 	unsigned int ended = 0, conclusive = 0;
 	json_t *list = json_array();
-	size_t n;
+	size_t n, n_early = 0;
 
 	for (size_t i = 0; i < s->n; i++) {
 		if (!s->v[i].trial.n || s->v[i].result.verdict == RESULT_RUNNING)
 			continue;
+		n_early += s->v[i].ended_early;
 		ended |= 1u << trial__class(&s->v[i].trial);
 		conclusive |= (unsigned int)is_conclusive(&s->v[i]) << trial__class(&s->v[i].trial);
 	}
@@ -136,8 +138,10 @@ static json_t *describe_classes(const struct strategy *s, const struct trial_fau
 	if (n)
 		add_estimate(s, n, jobs, &t);
 	add_sentence(list, &t);
-	list_classes("Excluded by --faults, or not possible with these servers",
-		     all & ~possible & ~ended, &t);
+	list_classes("Excluded by --faults", applicable & ~possible & ~ended, &t);
+	add_sentence(list, &t);
+	list_classes("Not applicable to the roles, ports and disks of these servers",
+		     all & ~applicable & ~ended, &t);
 	add_sentence(list, &t);
 	if (untried) {
 		text__add(&t,
@@ -145,6 +149,12 @@ static json_t *describe_classes(const struct strategy *s, const struct trial_fau
 			  n_kinds, untried, untried == 1 ? "was" : "were");
 		add_estimate(s, untried, jobs, &t);
 	}
+	add_sentence(list, &t);
+	if (n_early)
+		text__add(
+			&t,
+			"%zu %s ended early, once the system was steady; --fresh runs each to its end.",
+			n_early, n_early == 1 ? "trial" : "trials");
 	add_sentence(list, &t);
 	return list;
 }

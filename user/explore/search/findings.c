@@ -83,6 +83,15 @@ static enum decision decide(const struct strategy *s, struct search_finding *f,
 	return UNDECIDED;
 }
 
+static unsigned int actions_of(const struct trial *t)
+{
+	unsigned int actions = 0;
+
+	for (size_t i = 0; i < t->n; i++)
+		actions |= 1u << t->v[i].action;
+	return actions;
+}
+
 /* Returns false if a candidate is undecided. */
 static bool simplify(const struct strategy *s, struct search_finding *f)
 {
@@ -94,7 +103,8 @@ static bool simplify(const struct strategy *s, struct search_finding *f)
 		/*
 		 * Stay within the class: another one gets its own trials, and may show another bug.
 		 */
-		if (simpler.n < f->trial.n || trial__class(&simpler) == trial__class(&f->trial))
+		if ((simpler.n < f->trial.n || trial__class(&simpler) == trial__class(&f->trial)) &&
+		    !(actions_of(&simpler) & ~(s->actions | actions_of(&f->trial))))
 			d = decide(s, f, &simpler, PASSES_TO_REJECT);
 		if (d == UNDECIDED)
 			return false;

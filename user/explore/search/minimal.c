@@ -98,7 +98,26 @@ static char *without_description(const char *source)
 	return xasprintf("%.*s%s", (int)(from - source), source, to);
 }
 
-/* Write the source with the new faults and duration. Returns false if its layout prevents that. */
+/* Remove the line of `seed` from @source, if it has one of its own. */
+static void remove_seed(char *source)
+{
+	_cleanup_(yaml__reset) struct yaml y = {0};
+	const struct yaml_node *key;
+	const char *from, *to;
+	struct pos pos;
+	size_t i;
+
+	if (yaml__parse(source, strlen(source), &y, &pos, NULL))
+		return;
+	key = block_key(source, yaml__get(y.root, "spec"), "seed", &i);
+	if (!key)
+		return;
+	from = line_of(source, key->pos.line);
+	to = line_of(source, key->pos.line + 1);
+	memmove(source + (from - source), to, strlen(to) + 1);
+}
+
+/* Write the source with the new faults, seed and duration. Returns false if its layout prevents that. */
 static bool edit(const struct minimal *m, const struct yaml_node *spec, struct text *out)
 {
 	size_t i_observe, i_duration, i_faults = 0;
@@ -137,6 +156,7 @@ static bool edit(const struct minimal *m, const struct yaml_node *spec, struct t
 		at_duration = skip_to;
 	}
 	text__put(out, at_duration, (size_t)(at_observe - at_duration));
+	text__add(out, "%*sseed: %" PRIu64 "\n", observe->pos.col - 1, "", m->seed);
 	text__add(out, "%*sfaults:\n", observe->pos.col - 1, "");
 	snprintf(time, sizeof(time), "%*s", observe->pos.col + 1, "");
 	trial__write_faults(m->trial, m->servers, time, out);
@@ -155,6 +175,7 @@ char *minimal__generate(const struct minimal *m)
 	struct pos pos;
 	size_t comment;
 
+	remove_seed(source);
 	edited.source = source;
 	text__add(&out, "%s", m->comment);
 	comment = out.n;

@@ -33,6 +33,12 @@ static const char *first_string(const json_t *summary, const char *key, const ch
 	return text ? text : fallback;
 }
 
+/* A guard has ended the run. That is a result, which a repetition would only confirm. */
+static bool is_aborted(const json_t *summary)
+{
+	return !strcmp(json__text(summary, "status", ""), "aborted");
+}
+
 /* Write the reason why the trial is invalid and must be repeated, or "" if it is valid. */
 static void find_invalidity(const json_t *summary, char *ret, size_t size)
 {
@@ -47,7 +53,7 @@ static void find_invalidity(const json_t *summary, char *ret, size_t size)
 			late += json_is_null(json_object_get(f, "cleared_at_s"));
 		}
 	*ret = '\0';
-	if (strcmp(json__text(summary, "status", ""), "complete") != 0)
+	if (strcmp(json__text(summary, "status", ""), "complete") != 0 && !is_aborted(summary))
 		snprintf(ret, size, "%s",
 			 first_string(summary, "findings", "the run did not complete"));
 	else if (sched_delay_ms > SCHED_DELAY_MAX_MS)
@@ -56,6 +62,8 @@ static void find_invalidity(const json_t *summary, char *ret, size_t size)
 			 sched_delay_ms);
 	else if (json__integer(recorder, "lost_events", 0) > 0)
 		snprintf(ret, size, "the host was overloaded: chaos could not record all events");
+	else if (is_aborted(summary))
+		return;
 	else if (json_array_size(faults) && !started)
 		snprintf(ret, size, "no fault started: there was no leader when it was due");
 	else if (late)
@@ -116,7 +124,7 @@ static bool precedes_faults(const json_t *summary, const char *expr)
 }
 
 /* Add the failed expectations of @list that are about @availability, or else the others. */
-static void add_failed(const json_t *summary, const char *key, bool availability,
+static void add_failed(const json_t *summary, const char *key, bool availability, bool only_faults,
 		       struct trial_result *s)
 {
 	const json_t *list = json_object_get(summary, key);
@@ -127,7 +135,7 @@ static void add_failed(const json_t *summary, const char *key, bool availability
 		const char *expr = json__text(x, "expr", "?"), *found = json__text(x, "found", "?");
 
 		if (summary__verdict(x) != VERDICT_FAIL || is_availability(expr) != availability ||
-		    precedes_faults(summary, expr))
+		    (only_faults && precedes_faults(summary, expr)))
 			continue;
 		if (!s->n_violations) {
 			snprintf(s->reason, sizeof(s->reason), "%s, found %s", expr, found);
@@ -137,11 +145,11 @@ static void add_failed(const json_t *summary, const char *key, bool availability
 	}
 }
 
-static void read_failed(const json_t *summary, struct trial_result *s)
+static void read_failed(const json_t *summary, bool only_faults, struct trial_result *s)
 {
 	for (int availability = 0; availability <= 1; availability++) {
-		add_failed(summary, "expectations", availability, s);
-		add_failed(summary, "defaults", availability, s);
+		add_failed(summary, "expectations", availability, only_faults, s);
+		add_failed(summary, "defaults", availability, only_faults, s);
 	}
 	if (s->verdict != RESULT_FAIL || s->n_violations || !baseline_error_rate(summary))
 		return;
@@ -235,7 +243,8 @@ static void read_anomalies(const json_t *summary, struct trial_result *s)
 	s->fingerprint = hash__update(s->fingerprint, parts, sizeof(parts));
 }
 
-void trial_result__from_summary(const json_t *summary, int status, struct trial_result *ret)
+void trial_result__from_summary(const json_t *summary, int status, bool only_faults,
+				struct trial_result *ret)
 {
 	const json_t *split = json_object_get(summary, "split_brain"), *r,
 		     *availability = json_object_get(summary, "availability");
@@ -243,7 +252,7 @@ void trial_result__from_summary(const json_t *summary, int status, struct trial_
 	struct trial_result s = {.fingerprint = HASH_INIT};
 	size_t i;
 
-	if (!summary || status > 1) {
+	if (!summary || (status > 1 && !is_aborted(summary))) {
 		*ret = (struct trial_result){.verdict = RESULT_INVALID,
 					     .reason = "the run did not complete"};
 		return;
@@ -258,7 +267,7 @@ void trial_result__from_summary(const json_t *summary, int status, struct trial_
 		snprintf(s.reason, sizeof(s.reason), "%s",
 			 first_string(summary, "verdict_reasons", ""));
 	else
-		read_failed(summary, &s);
+		read_failed(summary, only_faults, &s);
 	utf8__trim(s.reason); /* JSON needs valid UTF-8 */
 	s.level = (unsigned int)(json__text(split, "level", "L0")[1] - '0') % 10;
 	s.no_baseline = json_array_size(json_object_get(summary, "faults")) &&

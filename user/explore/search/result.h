@@ -59,8 +59,12 @@ const struct violation *trial_result__violation(const struct trial_result *r, co
  */
 bool trial_result__lacks_only_fault_metrics(const json_t *summary);
 
-/* @summary is NULL if the run wrote none. @status is its exit status. */
-void trial_result__from_summary(const json_t *summary, int status, struct trial_result *ret);
+/*
+ * @summary is NULL if the run wrote none. @status is its exit status. With @only_faults, the trials
+ * differ in nothing else, so requests that fail before the first fault are no finding.
+ */
+void trial_result__from_summary(const json_t *summary, int status, bool only_faults,
+				struct trial_result *ret);
 
 /*
  * Invalidate @r if only availability has suffered, and most requests had failed before the first

@@ -151,7 +151,8 @@ static int write_minimal(const struct trials *t, const struct search_finding *f,
 			    .trial = &postponed,
 			    .servers = &t->servers,
 			    .duration_ns = trials__duration(t, &postponed),
-			    .seed = t->seed};
+			    /* The seed decides which requests meet a short fault. */
+			    .seed = t->seed + all.last_failed};
 	int r;
 
 	text__add(&comment, "# Found by `chaos explore`: %s.\n# %s, in %zu of %zu runs.\n",
@@ -230,7 +231,7 @@ static int report_finding(const struct trials *t, const struct search_finding *f
 	r = write_minimal(t, f, name, err);
 	if (r || !to_corpus)
 		return r;
-	r = corpus__add(t, &f->trial);
+	r = corpus__add(t, &f->trial, f->stage != STAGE_SHRINK);
 	return r ? err__set(err, r, "cannot write to %s/corpus: %m", t->o->out) : 0;
 }
 
@@ -294,31 +295,52 @@ static void fail_control(const struct trials *t, size_t id, struct search_result
 		 trial_log__dir(&t->log.v[id], id, dir, sizeof(dir)));
 }
 
-/*
- * A trial may last longer than the control run, and a bug may need only that time. So a run without
- * faults is as long as the longest trial that has violated safety. findings.c checks the others.
- */
-static int repeat_control(struct trials *t, const struct search_findings *found,
-			  struct search_result *ret, struct error *err)
+/* Set @ret_id to a run without faults that lasts @duration_ns, and run it unless there is one. */
+static int run_control_of(struct trials *t, int64_t duration_ns, size_t *ret_id, struct error *err)
 {
-	const size_t id = t->log.n;
-	struct trial control = {0};
 	int r;
 
-	for (const struct search_finding *f = found->v; found->n && f < found->v + found->n; f++)
-		if (f->stage != STAGE_FLAKY && !f->violation.availability &&
-		    trials__duration(t, &f->trial) > control.tail_ns)
-			control.tail_ns = trials__duration(t, &f->trial);
-	if (control.tail_ns <= t->e->duration_ns)
-		return 0;
-	r = trials__start(t, &control, ORIGIN_FOLLOW_UP, err);
+	for (*ret_id = 0; *ret_id < t->log.n; ++*ret_id) {
+		const struct trial_entry *x = &t->log.v[*ret_id];
+
+		if (!x->trial.n && trials__duration(t, &x->trial) == duration_ns &&
+		    (x->result.verdict == RESULT_PASS || x->result.verdict == RESULT_FAIL))
+			return 0;
+	}
+	r = trials__start(t, &(struct trial){.tail_ns = duration_ns}, ORIGIN_FOLLOW_UP, err);
 	if (r)
 		return r;
-	r = trials__wait(t, err);
-	if (r)
-		return r;
-	if (t->log.v[id].result.verdict == RESULT_FAIL && !t->log.v[id].result.availability_only)
-		fail_control(t, id, ret);
+	return trials__wait(t, err);
+}
+
+/*
+ * A trial is longer or shorter than the control run, and a violation may need only that. So remove
+ * each finding that a run of its length shows without faults. If none is left, that run is the result.
+ */
+static int remove_faultless(struct trials *t, struct search_findings *found,
+			    struct search_result *ret, struct error *err)
+{
+	size_t id, failed_id = 0, n_left = 0;
+
+	for (size_t i = found->n; i-- > 0;) {
+		struct search_finding *f = &found->v[i];
+		const struct trial postponed = trials__postpone(t, &f->trial);
+		int r;
+
+		if (count(t, f, &f->trial).failures < REPRODUCED)
+			continue;
+		r = run_control_of(t, trials__duration(t, &postponed), &id, err);
+		if (r)
+			return r;
+		if (!trial_result__violation(&t->log.v[id].result, f->violation.expr)) {
+			n_left++;
+			continue;
+		}
+		failed_id = id;
+		memmove(f, f + 1, (--found->n - i) * sizeof(*f));
+	}
+	if (failed_id && !n_left)
+		fail_control(t, failed_id, ret);
 	return 0;
 }
 
@@ -339,13 +361,13 @@ static int run_phases(struct trials *t, struct search_result *ret, struct error 
 		return r;
 	trials_err = search(t, &found, err);
 	if (!trials_err)
-		trials_err = repeat_control(t, &found, ret, err);
-	if ((trials_err && trials_err != -EINTR) || ret->outcome == SEARCH_CONTROL_FAILED)
-		return trials_err;
-	/* The corpus is not shrunk again, so a search that will resume adds nothing to it. */
-	r = write_result(t, &found, !trials_err, &ret->report, err);
+		trials_err = remove_faultless(t, &found, ret, err);
+	if (ret->outcome == SEARCH_CONTROL_FAILED)
+		return 0;
+	/* What was found is kept after an error too. A search that will resume adds nothing to the corpus. */
+	r = write_result(t, &found, !trials_err, &ret->report, trials_err ? NULL : err);
 	if (r)
-		return r;
+		return trials_err ?: r;
 	count_trials(t, found.overloaded, ret);
 	if (json_array_size(json_object_get(ret->report, "found")))
 		ret->outcome = SEARCH_FOUND;
@@ -372,8 +394,6 @@ int explore__search(const struct experiment *e, const struct explore_options *o,
 	if (t.log.resumed)
 		ui->resumed(o->out, result.n_trials);
 	r = run_phases(&t, &result, err);
-	if (r && r != -EINTR)
-		return r;
 	/* A failed control run also finishes the log, so that the next search repeats it. */
 	if (!r)
 		trial_log__finish(&t.log, outcome_names[result.outcome]);

@@ -5,6 +5,7 @@
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/algo/hash.h"
+#include "lib/json.h"
 #include "run/run.h"
 
 #include <string.h>
@@ -52,7 +53,6 @@ int trials__open(struct trials *t, const struct experiment *e, const struct expl
 	r = explore__pool(o, o->jobs, &t->pool, err);
 	if (r)
 		return r;
-	t->pool->until_steady = true;
 	r = variant__generate(e->resolved, &plain, &yaml, err);
 	if (r)
 		return r;
@@ -60,7 +60,13 @@ int trials__open(struct trials *t, const struct experiment *e, const struct expl
 	for (size_t i = 0; i < e->n_expect; i++)
 		if (!variant__can_evaluate(e->expect[i].text, false))
 			hash = hash__update(hash, e->expect[i].text, strlen(e->expect[i].text));
-	return trial_log__open(o->out, hash, &t->seed, &t->log, err);
+	r = trial_log__open(o->out, hash, &t->seed, &t->log, err);
+	if (r)
+		return r;
+	for (size_t i = 0; i < t->log.n; i++)
+		if (t->log.v[i].warmup_ns > t->warmup_ns)
+			t->warmup_ns = t->log.v[i].warmup_ns;
+	return 0;
 }
 
 void trials__close(struct trials *t)
@@ -70,15 +76,30 @@ void trials__close(struct trials *t)
 	servers__reset(&t->servers);
 }
 
+/* Return true if @e has parts that are scheduled, or expectations that may need its whole duration. */
+static bool needs_own_duration(const struct experiment *e)
+{
+	bool needs = false;
+
+	for (size_t i = 0; i < e->n_workloads; i++)
+		needs |= e->workloads[i].at_ns || e->workloads[i].for_ns;
+	for (size_t i = 0; i < e->n_probes; i++)
+		needs |= e->probes[i].health.at_ns || e->probes[i].health.for_ns;
+	for (size_t i = 0; i < e->n_expect; i++)
+		needs |= variant__needs_time(e->expect[i].text);
+	return needs;
+}
+
 int64_t trials__duration(const struct trials *t, const struct trial *trial)
 {
 	const struct strategy s = trials__strategy(t);
 	struct strategy_timing timing;
+	int64_t ns;
 
 	strategy__timing(&s, &timing);
+	ns = trial__duration(trial, timing.elect_ns * 3 / 2);
 	/* The control run has the duration that the user configured. */
-	return trial->n || trial->tail_ns ? trial__duration(trial, timing.elect_ns * 3 / 2)
-					  : t->e->duration_ns;
+	return !ns || (ns < t->e->duration_ns && needs_own_duration(t->e)) ? t->e->duration_ns : ns;
 }
 
 char *trials__describe(const struct trials *t, const struct trial *trial)
@@ -157,9 +178,26 @@ static bool release_lab(struct trials *t, const struct pool_result *res,
 	return entry->reused && inconclusive;
 }
 
+/*
+ * A system may look steady and fail later. So a trial may end early only if another one of its class
+ * has passed, and never if it confirms or shrinks a finding.
+ */
+static bool may_end_early(const struct trials *t, const struct trial_entry *entry)
+{
+	if (t->o->fresh || entry->origin != ORIGIN_SEARCH || !entry->trial.n ||
+	    needs_own_duration(t->e))
+		return false;
+	for (const struct trial_entry *x = t->log.v; x < t->log.v + t->log.n; x++)
+		if (x->trial.n && x->result.verdict == RESULT_PASS &&
+		    trial__class(&x->trial) == trial__class(&entry->trial))
+			return true;
+	return false;
+}
+
 static int run(struct trials *t, size_t id, struct error *err)
 {
 	struct trial_entry *entry = &t->log.v[id];
+	const struct trial postponed = trials__postpone(t, &entry->trial);
 	_cleanup_free_ char *yaml = NULL, *faults = trials__describe(t, &entry->trial);
 	char name[TRIAL_PATH_SIZE], dir[4096];
 	int r = trials__generate(t, &entry->trial, id, &yaml, err);
@@ -168,6 +206,9 @@ static int run(struct trials *t, size_t id, struct error *err)
 		return r;
 	entry->attempts++;
 	entry->start_ns = clock__now();
+	entry->duration_ns = trials__duration(t, &postponed);
+	entry->warmup_ns = t->warmup_ns;
+	t->pool->until_steady = may_end_early(t, entry);
 	snprintf(dir, sizeof(dir), "%s/%s", t->o->out,
 		 trial_log__dir(entry, id, name, sizeof(name)));
 	run_dir__remove(dir); /* left behind by an interrupted trial */
@@ -201,7 +242,11 @@ int trials__wait(struct trials *t, struct error *err)
 			continue;
 		if (r)
 			return r;
-		trial_result__from_summary(res.summary, res.status, &result);
+		trial_result__from_summary(res.summary, res.status, true, &result);
+		t->log.v[res.id].ended_early =
+			result.verdict == RESULT_PASS &&
+			json__number(res.summary, "duration_s", 0) + 1 <
+				(double)t->log.v[res.id].duration_ns / NS_PER_S;
 		if (!t->log.v[res.id].trial.n && result.verdict == RESULT_UNKNOWN &&
 		    trial_result__lacks_only_fault_metrics(res.summary)) {
 			result.verdict = RESULT_PASS;

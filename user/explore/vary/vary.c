@@ -187,7 +187,7 @@ static int finish_trial(struct variation *v, const struct pool_result *res, stru
 
 	if (res->status == POOL_REFUSED)
 		return err__set(err, -EINVAL, "with %s: %s", values, res->message);
-	trial_result__from_summary(res->summary, res->status, &result);
+	trial_result__from_summary(res->summary, res->status, v->only_faults, &result);
 	if (v->only_faults)
 		trial_result__require_baseline(&result, res->summary);
 	line = vary_summary__trial(&v->summary, res->id, trial->point, &result, res->summary);
