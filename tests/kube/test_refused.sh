@@ -76,6 +76,8 @@ if k version -o json | jq -e '.serverVersion.minor | tonumber >= 30' >/dev/null;
 	like "editing a started run is rejected" 'has started' "$(between begun 60s 'at: 1s, from: a, loss: 6%' | refused)"
 	check "reapplying it unchanged is accepted" eval 'between begun 60s "at: 1s, from: a, loss: 5%" | kn apply -f - >/dev/null'
 	check "the stop annotation is accepted" kn annotate experiment begun netchaos.dev/stop=true
+else
+	skip "the admission policies" "no ValidatingAdmissionPolicy"
 fi
 
 # --- the agents ---

@@ -81,5 +81,7 @@ if k api-resources -o name | grep -q '^validatingadmissionpolicies'; then
 	kn create rolebinding user --role=user --serviceaccount="$ns:user" >/dev/null
 	like "a user who may not create pods may not create a Task" "needs the permission to create pods in this namespace" \
 		"$(workflow his | kn --as="system:serviceaccount:$ns:user" apply -f - 2>&1)"
+else
+	skip "the admission policy of Tasks" "no ValidatingAdmissionPolicy"
 fi
 finish

@@ -71,7 +71,7 @@ spec:
   endpoints: {c: {pods: {name: c}}, node: {cidr: 10.66.0.0/16}}
   faults: [{at: 0s, partition: {halves: [c, node]}}]
 END
-if k get validatingadmissionpolicy netchaos-namespaces >/dev/null 2>&1; then
+if k api-resources -o name | grep -q '^validatingadmissionpolicies'; then
 	like "the API server refuses them" "namespace .$theirs. may not select pods of namespace .$ns." \
 		"$(user apply -f "$work/others.yaml" 2>&1)"
 	# A role in both namespaces is enough if the administrator allows it with this annotation.
@@ -93,6 +93,8 @@ if k get validatingadmissionpolicy netchaos-namespaces >/dev/null 2>&1; then
 	k -n "$ns" delete rolebinding chaos >/dev/null
 	k annotate namespace "$ns" netchaos.dev/allow-from- >/dev/null
 	k delete validatingadmissionpolicybinding netchaos-namespaces >/dev/null
+else
+	skip "the API server refuses them" "no ValidatingAdmissionPolicy"
 fi
 check "without the admission policy, the API server accepts the objects" wait_until 20 eval 'user apply -f "$work/others.yaml" >/dev/null 2>&1'
 for what in networkchaos/cut experiment/read experiment/net; do

@@ -248,6 +248,8 @@ if mount -t bpf bpf "$tmp/bpf"; then
 	like "after the kill it does not start" " 8 received" "$(ip netns exec $a ping -n -q -c 8 -i 0.1 -W 10 10.77.1.2)"
 	experiment $a 300s '{name: cut, at: 10s, for: 280s, partition: {isolate: [it]}}'
 	umount "$tmp/bpf"
+else
+	skip "pinned links" "no bpffs"
 fi
 
 # --- already ended ------------------------------------------------------------------------------------

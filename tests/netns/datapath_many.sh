@@ -115,6 +115,7 @@ for mode in tcx clsact; do
 	is "$mode: all are partitioned" 0 "$(count_reachable)"
 	is "$mode: rcu_expedited is released" "" "$(locks)"
 	check "$mode: and restored" wait_until 120 restored
+	[ -e $expedited ] || skip "$mode: the order in which descriptors are released" "no $expedited"
 	[ $mode = clsact ] || [ ! -e $expedited ] ||
 		is "$mode: the programs are released first, then the socket that signals the exit, then the links" "bpf-map socket" "$(highest_fds)"
 	killed

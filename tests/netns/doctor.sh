@@ -27,5 +27,7 @@ like "on a hosted runner" 'write `sudo chaos` in this step' \
 if unshare -Ur true 2>/dev/null; then
 	like "in a rootless container" 'start the container as root' "$(unshare -Ur "${inject[@]}" 2>&1 | tail -n 1)"
 	like "doctor says so too" '^Not ready: .*start the container as root' "$(unshare -Ur "$CHAOS" doctor 2>&1 | tail -n 1)"
+else
+	skip "in a user namespace" "user namespaces are not allowed"
 fi
 finish

@@ -39,7 +39,7 @@ flips()
 
 # --- a stalled controller ---
 
-if "$CHAOS" inject partition --isolate "netns:$A" --for 1ms --attach tcx --allow-idle >/dev/null 2>&1; then
+if "$CHAOS" doctor --json | jq -e '.features[] | select(.name == "tcx").ok' >/dev/null; then
 	start inject partition --isolate "netns:$A" --for 600ms --every 1200ms --times 400 --attach tcx
 	kill -STOP "$fault"
 	check "pulses go on while the controller is stopped" flips 4
@@ -48,6 +48,8 @@ if "$CHAOS" inject partition --isolate "netns:$A" --for 1ms --attach tcx --allow
 	is "which is no impairment" '[]' "$(kinds)"
 	is "each is recorded at its time" '[0,600,1200,1800,2400,3000]' \
 		"$(record '[.[] | select(.event == "armed" or .event == "cleared").t_ns / 1e6][:6]')"
+else
+	skip "pulses go on while the controller is stopped" "no tcx"
 fi
 
 start inject partition --isolate "netns:$A" --for 10m --attach clsact

@@ -122,6 +122,8 @@ server.wait_for_termination()' &
 	init "a gRPC URL" "pid:$rpc" --url grpc://localhost:50051
 	like "becomes that of a workload" "url: http://localhost:50051$" "$out"
 	like "the server needs no health check" "expect_status: \[UNIMPLEMENTED\]" "$out"
+else
+	skip "a gRPC server" "no python3-grpcio"
 fi
 
 init "a server alone" "netns:$B"

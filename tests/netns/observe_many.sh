@@ -75,6 +75,8 @@ check "and a client" wait_until 60 seen ".type == \"op\" and .node == \"db/$b\" 
 # Probes have real-time priority so that they run on a busy host; clients do not.
 if chrt -r 1 true 2>/dev/null; then
 	is "only the two probes have real-time priority" 2 "$(ps -L -o cls= --ppid "$run" | awk '/RR/ { n++ } END { print n + 0 }')"
+else
+	skip "real-time priority" "it is not allowed here"
 fi
 
 # --- an instance leaves ---

@@ -147,6 +147,8 @@ if [ -c /dev/net/tun ]; then
 	dp_start -m "a=netns:$A" -m vm=cidr:10.78.0.2 -f vm,a,ecn=1 || fail "a virtual machine"
 	is "a virtual machine's GSO packet is segmented" 10 "$(in_ns "$A" machine)"
 	dp_stop
+else
+	skip "a TUN device" "no /dev/net/tun"
 fi
 
 # --- packets from a source address that the namespace does not have (yet) ---

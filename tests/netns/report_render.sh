@@ -93,7 +93,7 @@ mkdir "$tmp/logs"
 	tail -n +2 "$tmp/redis/events.jsonl"
 } >"$tmp/logs/events.jsonl"
 "$CHAOS" report "$tmp/logs" >/dev/null
-sed "s|</body>|<script>document.querySelector('li.lead .instant').click(); R.clock = 'UTC'; R.draw();</script></body>|" \
+sed "s|</body>|<script>document.querySelector('li.lead .timestamp').click(); R.clock = 'UTC'; R.draw();</script></body>|" \
 	"$tmp/logs/report.html" >"$tmp/logs.html"
 page=$(dom "$tmp/logs.html")
 is "logs: lanes, errors, elements" "14 0 0" "$(attr lanes "$page") $(attr errors "$page")$(attr error "$page") $(grep -c '<img' <<<"$page")"

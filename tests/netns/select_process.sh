@@ -231,6 +231,8 @@ if mount -t bpf bpf "$tmp/bpf"; then
 	{ kill -9 "$run" && wait "$run"; } 2>/dev/null
 	check "killed, its faults on processes end" wait_until 60 reach 7001
 	umount "$tmp/bpf"
+else
+	skip "pinned links" "no bpffs"
 fi
 
 # --- chaos's own probes ----------------------------------------------------------------------------------

@@ -78,6 +78,7 @@ report()
 			[[ $line != not* || $line == *"# SKIP"* ]] || bad=1
 			result "$line"
 			;;
+		"# flaky: "*) echo "$line" ;;
 		"# "*) [[ $program != *.sh ]] || echo "$line" ;;
 		esac
 	done <"$work/lines"

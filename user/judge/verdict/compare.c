@@ -565,7 +565,8 @@ static void compare_never(const struct compare_row *row, const double *a, size_t
 	else if (isinf(a[0]) && !isinf(b[m - 1]))
 		c->call = direction(row->metric, -1);
 	else
-		snprintf(c->reason, sizeof(c->reason), "it is never in only some runs of a side");
+		snprintf(c->reason, sizeof(c->reason),
+			 "the value is `never` in only some runs of one group");
 }
 
 static size_t count_verdict(const struct compare_side *s, enum verdict v)
@@ -868,7 +869,7 @@ static enum verdict verdict_of(const struct compare_side *before, const struct c
 	return VERDICT_PASS;
 }
 
-/* A median that has grown this much must not be folded away just because its noise is unknown. */
+/* A median that has grown this much must not be hidden just because its noise is unknown. */
 static bool is_large_but_unknown(const struct compare_row *row, const struct comparison *c)
 {
 	return row->phases[1] && row->metric->quantile == 0.5 && !strcmp(c->call, "unknown") &&

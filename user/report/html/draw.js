@@ -264,7 +264,7 @@
 		let clipped = row.up ? notches(c, b, row.up, 0, per, upH, 1) : false;
 		clipped = (down && notches(c, b, down, row.plot, perDown, downH, -1)) || clipped;
 		row.clipped = clipped;
-		rule(c, y0 - 0.5, 'mute');
+		rule(c, y0 - 0.5, 'muted');
 		(row.outages || []).forEach(o => {
 			const d = R.dur(o[2] / 1e6);
 			hline(c, o[0], o[1], 1.5, 'bad', 3);
@@ -361,7 +361,7 @@
 		paint(c, { fill: 'lead' });
 		if (row.limit)
 			line(c, [{ move: 1, x: 0, y: H - row.limit * per }, { x: A.W, y: H - row.limit * per }], 'bad', 1, [4, 3]);
-		rule(c, H - 1, 'mute');
+		rule(c, H - 1, 'muted');
 		drawPoints(c, row);
 	}
 

@@ -105,7 +105,7 @@
 		hit: () => [stroke('M9 1V11M6 4 9 1 12 4', 'ink', 1.4)], lead: () => [rect('lead', 12)], may: () => [rect('may', 12)],
 		maylead: () => [rect('may', 12), svg('rect', { x: 5, y: 0, width: 8, height: 12, fill: 'var(--lead)' })], two: () => [rect('bad', 12), stripes('white')],
 		follow: () => [rect('idle', 3, { rx: 0 })], candidate: () => [stroke('M0 6H18', 'cand', 3, '4 3')], error: () => [rect('card', 11, { stroke: 'var(--fail)' }), stripes('fail')],
-		gap: () => [svg('rect', { x: .5, y: 1.5, width: 17, height: 9, fill: 'none', stroke: 'var(--mute)', 'stroke-dasharray': '2 2' })]
+		gap: () => [svg('rect', { x: .5, y: 1.5, width: 17, height: 9, fill: 'none', stroke: 'var(--muted)', 'stroke-dasharray': '2 2' })]
 	};
 	R.swatch = (name, text) => key(pic(...PICS[name]()), text);
 	// The legend entry of a series. With @rug, the series is drawn as ticks under the plot.

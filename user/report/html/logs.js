@@ -54,17 +54,17 @@
 	const onlyMarked = el('input', { type: 'checkbox', id: 'log-marked' });
 	const panel = el('section', { class: 'loglist', id: 'loglist', 'aria-label': 'Log lines around the cursor' },
 		el('header', {}, caption, el('label', {}, onlyMarked, ' only new lines and errors')), list);
-	let instant = null, shownKey = null;
+	let timestamp = null, shownKey = null;
 
 	function item(l, here) {
 		return el('li', { class: (l.flags & ERROR ? 'error' : l.flags ? 'new' : '') + (here ? ' here' : '') },
-			el('span', { class: 'mute' }, R.at(l.at, 1e3)), el('span', { class: 'who' }, l.source.node + ' ' + l.source.source),
+			el('span', { class: 'muted' }, R.at(l.at, 1e3)), el('span', { class: 'who' }, l.source.node + ' ' + l.source.source),
 			el('span', { class: 'flag' }, l.flags & ERROR ? 'error' : l.flags ? 'new' : ''), el('span', { class: 'text' }, l.text));
 	}
 	function show(t) {
 		const from = onlyMarked.checked ? marked : lines, next = from.findIndex(l => l.at >= t), at = next < 0 ? from.length - 1 : next;
 		const first = Math.max(0, at - AROUND), key = [at, onlyMarked.checked, R.clock].join();
-		instant = t;
+		timestamp = t;
 		caption.textContent = 'Lines of all logs around ' + R.at(t, 1e3) + R.unit() +
 			(lines.length < logs.total ? '; this page has ' + R.count(lines.length) + ' of ' + R.count(logs.total) : '');
 		if (key === shownKey)
@@ -74,15 +74,15 @@
 		if (from.length)
 			list.scrollTop = list.children[at - first].offsetTop - list.clientHeight / 3;
 	}
-	onlyMarked.addEventListener('change', () => show(instant));
+	onlyMarked.addEventListener('change', () => show(timestamp));
 	// Selecting and scrolling text must not zoom the timeline.
 	['pointerdown', 'pointermove', 'dblclick', 'wheel', 'keydown'].forEach(e => panel.addEventListener(e, ev => ev.stopPropagation()));
 
-	// The list keeps its instant when the cursor leaves, so that it can be scrolled and copied from.
+	// The list keeps its timestamp when the cursor leaves, so that it can be scrolled and copied from.
 	function follow(t) {
 		if (t !== null)
 			panel.classList.add('follow');
-		show(t !== null ? t : instant !== null ? instant : (marked.find(l => l.flags & NEW) || marked[0] || lines[0] || { at: 0 }).at);
+		show(t !== null ? t : timestamp !== null ? timestamp : (marked.find(l => l.flags & NEW) || marked[0] || lines[0] || { at: 0 }).at);
 	}
 	R.logGroup = () => ({
 		id: 'logs', title: 'Logs', after: panel, follow, quiet: !marked.length,

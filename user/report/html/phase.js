@@ -29,6 +29,6 @@
 					return svg('text', { x: tx, y: +ty + 4, 'text-anchor': q === 0.25 ? 'start' : q === 0.75 ? 'end' : 'middle', dx: q === 0.25 ? -8 : q === 0.75 ? 8 : 0 }, R.dur(q * period));
 				})),
 			el('figcaption', {}, el('b', {}, p.title || p.metric), el('span', {}, caption + ', ' + R.plural(total, 'arrival')),
-				el('span', { class: 'mute' }, 'The dashed ring is the expected level for independent clients.')));
+				el('span', { class: 'muted' }, 'The dashed ring is the expected level for independent clients.')));
 	};
 })();

@@ -42,7 +42,7 @@
 		else if (s[2] !== 'leader')
 			hline(c, s[0], s[1], 13, 'idle', 2, [1, 4]);
 		if (s[2] === 'candidate')
-			inside(c, s[0], s[1], 9, (R.has(s[3]) ? ['candidate, ' + epochName + ' ' + s[3]] : []).concat('candidate'), { fill: 'mute', bold: false });
+			inside(c, s[0], s[1], 9, (R.has(s[3]) ? ['candidate, ' + epochName + ' ' + s[3]] : []).concat('candidate'), { fill: 'muted', bold: false });
 	}
 	function drawClaim(c, k, over, epochName) {
 		box(c, k.out_from_us, k.out_to_us, 4, 18, { fill: 'may', r: 3 });
@@ -70,8 +70,8 @@
 		}
 		n.spans.forEach(s => drawSpan(c, s, epochName));
 		n.gaps.forEach(p => {
-			box(c, p[0], p[1], 5, 16, { stroke: 'mute', dash: [2, 2] });
-			inside(c, p[0], p[1], 17, ['sampling gap', '?'], { fill: 'mute', halo: 'card', bold: false });
+			box(c, p[0], p[1], 5, 16, { stroke: 'muted', dash: [2, 2] });
+			inside(c, p[0], p[1], 17, ['sampling gap', '?'], { fill: 'muted', halo: 'card', bold: false });
 		});
 		n.claims.forEach(k => drawClaim(c, k, over, epochName));
 	};

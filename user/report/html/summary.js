@@ -43,7 +43,7 @@
 		return about('recovery.') || about('metastable') ? phase('recovery') : about('herd.') ? phase('fault') : null;
 	}
 	function link(t, label) {
-		const a = el('a', { href: '#tl', class: 'instant', title: 'Show this on the timeline' }, label || 'at\u00a0' + R.at(t, 1e5) + R.unit().replace(' ', '\u00a0'));
+		const a = el('a', { href: '#tl', class: 'timestamp', title: 'Show this on the timeline' }, label || 'at\u00a0' + R.at(t, 1e5) + R.unit().replace(' ', '\u00a0'));
 		a.addEventListener('click', e => {
 			e.preventDefault();
 			R.showInstant(t);
@@ -68,7 +68,7 @@
 		return !(S.phases || []).length ? null : el('div', { id: 'phases' },
 			el('h2', { class: 'over' }, 'Requests by phase ', R.helpButton('Requests by phase', 'The values that an expectation such as `requests.error_rate in fault NAME` is judged by. A request counts in the phase in which it was due. Faults that overlap have a row for each combination. Percentiles are of the response time, and include timeouts.')),
 			table([['Phase'], ['Requests/s', 'n'], ['Error rate', 'n'], ['p50', 'n'], ['p95', 'n'], ['p99', 'n']], S.phases.flatMap(p => [p].concat(p.workloads || [])).map(p => columns.map(c => c(p)))),
-			S.live ? el('p', { class: 'mute' }, 'Requests in flight are not counted yet.') : null);
+			S.live ? el('p', { class: 'muted' }, 'Requests in flight are not counted yet.') : null);
 	}
 
 	// A pass next to a high error rate needs an explanation.
@@ -88,7 +88,7 @@
 				el('div', {}, el('h1', {}, run.name || 'unnamed run'), el('div', { class: 'why' }, headline()))),
 			!S.live && run.status && run.status !== 'complete' ?
 				el('p', { class: 'banner' }, 'The run is not complete: ' + run.status + (run.reason ? ', ' + run.reason : '') + '.') : null,
-			findingList(), tolerated() ? el('p', { class: 'mute' }, withCode(tolerated())) : null);
+			findingList(), tolerated() ? el('p', { class: 'muted' }, withCode(tolerated())) : null);
 		if (S.cure)
 			left.appendChild(el('p', { class: 'cure' }, el('b', {}, 'Cure: '), withCode(S.cure)));
 		head.appendChild(left);
@@ -109,8 +109,8 @@
 		const shown = (S.expectations || []).concat(defaults.filter(e => e.verdict !== 'pass'));
 		const rows = list => table([['Verdict'], ['Expected'], ['Measured', 'n']], list.map(e => [
 			el('span', { class: 'pill ' + e.verdict }, R.icon(e.verdict), e.verdict),
-			[el('code', {}, e.expr), ' ', R.helpButton(e.expr.split(' ')[0], e.definition), defaults.includes(e) ? el('span', { class: 'mute' }, ' by default') : null,
-				e.reason ? el('div', { class: 'mute' }, withCode(e.reason.replace(/(\d) (ms|s|%)(?!\w)/g, '$1\u00a0$2'))) : null],
+			[el('code', {}, e.expr), ' ', R.helpButton(e.expr.split(' ')[0], e.definition), defaults.includes(e) ? el('span', { class: 'muted' }, ' by default') : null,
+				e.reason ? el('div', { class: 'muted' }, withCode(e.reason.replace(/(\d) (ms|s|%)(?!\w)/g, '$1\u00a0$2'))) : null],
 			e.found || '\u2013']));
 		return !shown.length && !passed.length ? null : el('div', {}, shown.length ? [el('h2', { class: 'over' }, 'Expectations'), rows(shown)] : null,
 			passed.length ? el('details', { id: 'passed' }, el('summary', {}, R.plural(passed.length, 'default expectation') + ' passed'), rows(passed)) : null);

@@ -18,7 +18,7 @@
 			out.push(card('Packets by fault and direction', table(
 				[['Fault'], ['From'], ['To'], ['Matched', 'n'], ['Dropped', 'n'], ['First hit', 'n'], ['Last hit', 'n']],
 				L.edges.map(e => [e.fault, e.from, e.to, R.count(e.matched),
-					[R.count(e.dropped), e.matched ? el('span', { class: 'mute' }, '  ' + R.pct(e.dropped, e.matched)) : null], us(e.first_hit_us), us(e.last_hit_us)]))));
+					[R.count(e.dropped), e.matched ? el('span', { class: 'muted' }, '  ' + R.pct(e.dropped, e.matched)) : null], us(e.first_hit_us), us(e.last_hit_us)]))));
 		return out;
 	}
 
@@ -32,17 +32,17 @@
 		const action = /final/.test(o.op) ? 'looked for ' + show(o.value) : o.op === 'cas' ? 'set ' + show(o.expect) + ' to ' + show(o.value) : o.op === 'read' ? 'read ' + show(o.value) :
 			(VERB[o.op] || o.op) + ' ' + show(o.value);
 		const time = R.has(o.invoke_s) ? (R.has(o.return_s) ? 'between ' + when(o.invoke_s) + ' and ' + when(o.return_s) : 'from ' + when(o.invoke_s) + ' on, without a response') : '';
-		return [el('b', {}, client), ' ' + action + key + (time ? ', ' : ''), el('span', { class: 'mute' }, time)];
+		return [el('b', {}, client), ' ' + action + key + (time ? ', ' : ''), el('span', { class: 'muted' }, time)];
 	}
 	function checks() {
 		const all = S.checks || [];
 		if (!all.length)
 			return null;
 		return card('Consistency checks', el('div', { class: 'checks' }, all.map(c => el('div', { class: 'check ' + c.verdict },
-			el('header', {}, pill(c.verdict, CHECK_LABELS[c.verdict] || c.verdict), el('b', {}, c.name), el('span', { class: 'mute' }, c.check +
+			el('header', {}, pill(c.verdict, CHECK_LABELS[c.verdict] || c.verdict), el('b', {}, c.name), el('span', { class: 'muted' }, c.check +
 				(c.violations > 0 ? ', ' + R.plural(c.violations, 'violation') : ''))),
 			c.words ? el('p', {}, c.words) : null,
-			(c.witness || []).length ? [el('p', { class: 'mute' }, term('counterexample', 'Counterexample'), ':'),
+			(c.witness || []).length ? [el('p', { class: 'muted' }, term('counterexample', 'Counterexample'), ':'),
 				el('ol', { class: 'witness' }, c.witness.map(o => el('li', {}, sentence(o, c.witness.some(x => x.key > 0)))))] : null))));
 	}
 	function errors() {
@@ -106,7 +106,7 @@
 	// --- statistics ---
 	const count = path => metric(path, R.count), time = path => metric(path, R.dur);
 	// Formats a metric or, for one whose absence needs an explanation, the reason.
-	const explained = (path, format) => metric(path, format) || el('span', { class: 'mute' }, 'unknown: ' + (R.whyUnknown(path) || 'it was not measured'));
+	const explained = (path, format) => metric(path, format) || el('span', { class: 'muted' }, 'unknown: ' + (R.whyUnknown(path) || 'it was not measured'));
 	function requests() {
 		const q = S.requests || {};
 		return !R.has(q.due) ? null : card('Requests', facts([
@@ -166,7 +166,7 @@
 		return card('Cluster nodes', R.table([['Node', 'id'], ['Record'], ['Clock error', 'id'], ['Kernel'], ['Mechanism']],
 			(c.missing || []).map(n => [n.node, bad('none: ' + n.why), '\u2013', '\u2013', '\u2013'])
 				.concat(c.nodes.map(n => [n.node, record(n), off(n.clock_epsilon_ms), n.kernel || '\u2013', n.mechanism || '\u2013']))),
-			c.nodes.length > 1 ? el('p', { class: 'mute' }, R.has(c.clock_epsilon_ms) ?
+			c.nodes.length > 1 ? el('p', { class: 'muted' }, R.has(c.clock_epsilon_ms) ?
 				'A result that compares two nodes is called certain only if it holds despite the clock error, which is at most ' +
 					R.dur(c.clock_epsilon_ms / 1000) + '.' :
 				'The clock error of some nodes is unknown, so results that compare two nodes may be wrong.') : null);
@@ -180,11 +180,11 @@
 			['events recorded', R.has(rec.events) ? R.count(rec.events) : null], ['events lost', R.has(rec.lost_events) ? R.count(rec.lost_events) : null],
 			[term('probe gap', 'probe gaps'), probed && R.has(rec.probe_gaps) ? R.count(rec.probe_gaps) : null],
 			['max probe scheduling delay', probed && R.has(rec.held_up_ms) ? R.dur(rec.held_up_ms / 1000) : null]].concat(more.map(k => [k.replace(/_/g, ' '), value(rec[k])]))),
-			lost ? el('p', { class: 'mute' }, 'Counts and rates are lower bounds.') : null);
+			lost ? el('p', { class: 'muted' }, 'Counts and rates are lower bounds.') : null);
 	}
 	function notes() {
 		return L.notes.length ? card('Notes', el('ul', { class: 'notes' }, L.notes.map(n =>
-			el('li', {}, el('span', { class: 'mute' }, us(n.at_us)), el('span', { class: 'lv-' + n.level }, n.level), el('span', {}, n.text))))) : null;
+			el('li', {}, el('span', { class: 'muted' }, us(n.at_us)), el('span', { class: 'lv-' + n.level }, n.level), el('span', {}, n.text))))) : null;
 	}
 
 	const cards = list => list.filter(Boolean), cols = list => cards(list).length ? el('div', { class: 'cols' }, cards(list)) : null;

@@ -119,7 +119,7 @@
 			drawBackground(c, 42, tk);
 		tk.list.forEach(t => {
 			const s = R.at(t, tk.step), w = R.textWidth(s) / 2;
-			R.text(c, s, Math.max(w, Math.min(A.W - w, x(t))), 36, { fill: 'mute', align: 'center', halo: 'card', bold: false });
+			R.text(c, s, Math.max(w, Math.min(A.W - w, x(t))), 36, { fill: 'muted', align: 'center', halo: 'card', bold: false });
 		});
 		edges.forEach(e => {
 			const p = x(e.t), s = e.s + ' ' + R.at(e.t, Math.min(1e5, tk.step / 10)), w = R.textWidth(s) + 8, a = p + w > A.W ? p - w : p;

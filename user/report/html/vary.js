@@ -48,7 +48,7 @@
 		const known = (p) => p && of(p) && of(p).value !== 'never';
 		const path = S.points.map((p, i) => known(p) ? `${known(S.points[i - 1]) ? 'L' : 'M'}${x(p.at[0])} ${y(of(p).value)}` : '').join('');
 
-		return el('div', {}, el('h3', {}, metric.label, ' ', el('code', { class: 'mute' }, metric.path)),
+		return el('div', {}, el('h3', {}, metric.label, ' ', el('code', { class: 'muted' }, metric.path)),
 			svg('svg', { viewBox: `0 0 ${W} ${H}`, role: 'img', 'aria-label': `${metric.label} over ${X.name}` },
 				xAxis(x, top, bottom),
 				[...Array(steps + 1).keys()].map((k) => yTick(y(k * step), left, right, FORMATS[metric.unit](k * step))),

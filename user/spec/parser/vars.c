@@ -321,6 +321,7 @@ bool parse_expand_vars(struct reader *r, struct yaml *y, const char *const *set)
 	root = expand(&vars, y->root);
 	if (root && check_size(&vars, root, map->pos))
 		y->root = root;
+	/* The report of a failed run recommends metadata.cure, unless the run has applied it. */
 	cure = find_variable(&vars, "cure", strlen("cure"));
 	if (cure && yaml__is(cure->value, "true") &&
 	    yaml__get(yaml__get(y->root, "metadata"), "cure"))

@@ -389,11 +389,16 @@ static bool has_landlock(void)
 	return syscall(SYS_landlock_create_ruleset, NULL, 0, 1) > 0;
 }
 
-/* check_sandbox() omits the actions that this host cannot test, which must show as a skip. */
+/* A denial proves nothing if the host lacks or forbids the action, which must show as a skip. */
 static void test_no_action_is_omitted(void **state)
 {
 	if (!has_landlock() || geteuid())
 		skip();
+	for (const struct sandbox_action *a = actions; a < actions + ARRAY_SIZE(actions); a++)
+		if (a->optional && !succeeds_in(NONE, a->succeeds)) {
+			print_message("# this host forbids %s\n", a->name);
+			skip();
+		}
 }
 
 static void check_sandbox(unsigned int sandbox)

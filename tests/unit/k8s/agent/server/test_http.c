@@ -184,7 +184,7 @@ static void test_hostile(void **state)
 	assert_response(request("GET", "/healthz"), "200", "ok");
 }
 
-/* Idle connections are limited, and do not lock out others from the same address forever. */
+/* The server recovers from more connections than it accepts. netns/agent_fake.sh tests the limits. */
 static void test_many(void **state)
 {
 	int fds[HTTP_CONNECTIONS_MAX + 20];
