@@ -114,6 +114,9 @@ struct role_ops {
 	 * The probe queries the data server itself, so if it gets no response, neither do clients.
 	 */
 	bool queries_server;
+	/* One leader may follow another in the same epoch. Otherwise epochs are terms, as in Raft. */
+	bool shares_epochs;
+	bool only_monitors; /* it reports who leads another service, and never leads itself */
 	/* Its packets are captured as well, as for VRRP; see observe/traffic/vrrp_monitor.h. */
 	bool captures_packets;
 	/* The header that carries a token, as "X-Consul-Token: "; NULL if there is none. */

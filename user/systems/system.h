@@ -54,6 +54,13 @@ extern const size_t n_systems;
 
 bool system__routes(const char *name);		     /* see store_ops.routes */
 const struct system *system__find(const char *name); /* NULL if it is not built in */
+/* See role_ops.only_monitors. */
+static inline bool system__only_monitors(const char *name)
+{
+	const struct system *system = system__find(name);
+
+	return system && system->role.only_monitors;
+}
 /* Return whether the space-separated @list contains @name. @list may be NULL. */
 bool system__has(const char *list, const char *name);
 /*

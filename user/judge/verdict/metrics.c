@@ -994,7 +994,7 @@ const struct metric metric_table[] = {
 	 .worse = WORSE_HIGHER, .scope = SCOPE_COMPLETED},
 	{RESOURCE("same_epoch"), .unit = UNIT_BOOL,
 	 .field = MEMBER(struct split_resource, same_epoch),
-	 .help = "Two nodes were leader in the same epoch, no matter how far apart in time.",
+	 .help = "Two nodes were leader in the same epoch at the same time or, where epochs are terms as in etcd, one after the other.",
 	 .if_absent = "no claim had an epoch", .optional = true, .worse = WORSE_HIGHER,
 	 .scope = SCOPE_COMPLETED, .by_default = "== false"},
 	{RESOURCE("outlived_heal_s"), .unit = UNIT_SECONDS,

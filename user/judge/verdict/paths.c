@@ -3,6 +3,7 @@
 #include "judge/analysis/format.h"
 #include "lib/cleanup.h"
 #include "lib/json.h"
+#include "systems/system.h"
 
 #include <errno.h>
 #include <math.h>
@@ -160,7 +161,7 @@ static bool only_monitors(const json_t *x)
 {
 	const char *system = json_string_value(json_object_get(x, "system"));
 
-	return system && !strcmp(system, "sentinel");
+	return system && system__only_monitors(system);
 }
 
 static bool parse_index(const char *s, size_t *ret)

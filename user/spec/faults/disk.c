@@ -20,8 +20,7 @@ static void check(struct reader *r, const struct yaml_node *n, struct fault *f)
 	if (!f->disk.latency_ns)
 		return;
 	f->disk.state = DISK_SLOW;
-	reader__reject_key(r, n, "state",
-			   "cannot be combined with `latency`; expected a fault for each");
+	reader__reject_key(r, n, "state", "cannot be combined with `latency`; use two faults");
 }
 
 static void describe(const struct fault *f, struct text *t)

@@ -110,4 +110,5 @@ const struct system system_lease = {
 	.role.options = "port url token_file token identity lease " TLS_KEYS,
 	.role.needs = "lease",
 	.role.needs_meaning = "NAMESPACE/NAME",
+	.role.shares_epochs = true,
 };

@@ -288,6 +288,7 @@ const struct system system_galera = {
 	.role.queries_server = true,
 	.role.close = galera_close,
 	.role.options = "port user password database " TLS_KEYS,
+	.role.shares_epochs = true,
 };
 
 /* --- workloads -------------------------------------------------------------------------------- */

@@ -67,4 +67,5 @@ const struct system system_patroni = {
 	.role.query = patroni_query,
 	.role.close = http_probe__close,
 	.role.options = "port url user password " TLS_KEYS,
+	.role.shares_epochs = true,
 };

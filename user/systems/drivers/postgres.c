@@ -362,5 +362,6 @@ const struct system system_postgres = {
 	.role.queries_server = true,
 	.role.close = postgres_close,
 	.role.options = "port user password database " TLS_KEYS,
+	.role.shares_epochs = true,
 	.store = &store_postgres,
 };

@@ -133,6 +133,7 @@ const struct system system_redis = {
 	.role.queries_server = true,
 	.role.close = resp_probe__close,
 	.role.options = "port user password " TLS_KEYS,
+	.role.shares_epochs = true,
 	.store = &store_redis,
 };
 
@@ -146,4 +147,6 @@ const struct system system_sentinel = {
 	.role.query = sentinel_query,
 	.role.close = resp_probe__close,
 	.role.options = "port master_name user password " TLS_KEYS,
+	.role.shares_epochs = true,
+	.role.only_monitors = true,
 };

@@ -170,5 +170,6 @@ const struct system system_redis_cluster = {
 	.role.queries_server = true,
 	.role.close = resp_probe__close,
 	.role.options = "port slot user password " TLS_KEYS,
+	.role.shares_epochs = true,
 	.store = &store_redis_cluster,
 };

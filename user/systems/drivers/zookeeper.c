@@ -121,5 +121,6 @@ const struct system system_zookeeper = {
 	.role.query = zookeeper_query,
 	.role.queries_server = true,
 	.role.options = "port " TLS_KEYS,
+	.role.shares_epochs = true,
 	.store = &store_zookeeper,
 };

@@ -412,7 +412,7 @@ static void analyze_resource(const struct history *h, size_t resource, size_t *a
 	_cleanup_free_ bool *responded = xcalloc(h->nodes.n + 1, sizeof(*responded));
 	struct claim_builder b = {.h = h, .c = ret};
 
-	ret->leads = strcmp(r->system, "sentinel") != 0;
+	ret->leads = !system__only_monitors(r->system);
 	ret->gap_ns = 5 * r->every_ns + 50 * NS_PER_MS;
 	ret->tolerated_ns = GAP_TOLERATED_SAMPLES * r->every_ns;
 	if (ret->tolerated_ns < GAP_TOLERATED_NS)

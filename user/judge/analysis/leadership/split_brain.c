@@ -49,6 +49,7 @@
 #include "lib/json.h"
 #include "lib/memory.h"
 #include "lib/window.h"
+#include "systems/system.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -419,17 +420,12 @@ static bool overlap_in_epoch(const struct history *h, const struct claim *const 
 	return false;
 }
 
-/* Returns whether the epochs of @system are terms, each of which has at most one leader. */
-static bool has_terms(const char *system)
+/* Returns whether the epochs of the system @name are terms, each of which has at most one leader. */
+static bool has_terms(const char *name)
 {
-	static const char *const others[] = {"zookeeper",     "galera",	  "mysql",
-					     "postgres",      "patroni",  "redis",
-					     "redis-cluster", "sentinel", "lease"};
+	const struct system *system = system__find(name);
 
-	for (size_t i = 0; i < ARRAY_SIZE(others); i++)
-		if (!strcmp(system, others[i]))
-			return false;
-	return true;
+	return !system || !system->role.shares_epochs;
 }
 
 static bool is_single(const struct claim *c)

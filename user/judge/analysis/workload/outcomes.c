@@ -113,7 +113,7 @@ static bool may_be_replica(const struct classifier *c, const struct history_op *
 		struct history_role role;
 
 		if (!resource__serves(c->h, (size_t)o->workload, r) ||
-		    !strcmp(c->h->resources[r].system, "sentinel"))
+		    system__only_monitors(c->h->resources[r].system))
 			continue;
 		if (roles__during(c->h, r, server, o, &role) && role.claim)
 			return false;
