@@ -52,6 +52,7 @@ is_healthy()
 }
 
 # row WHAT KIND SPEC SEEN: the command SEEN succeeds once this object is injected, and its deletion heals everything.
+# SEEN has timeouts of a second, and bounds on round trips, which a stall of the host can exceed.
 row()
 {
 	apply "$2" "$3"

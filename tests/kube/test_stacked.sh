@@ -32,6 +32,8 @@ t=$(rtt a b)
 check "the delay applies only once ($t ms)" test "${t:-999}" -lt 300
 chaos second 300ms | kn apply -f - >/dev/null
 check "both objects add up to 450 ms" wait_until 30 slow a b 450
+t=$(rtt a b)
+check "for every packet, and once ($t ms)" test "${t:-0}" -ge 450 -a "${t:-0}" -lt 600
 kn delete networkchaos first --wait=false >/dev/null
 check "deleting the first reduces the delay below 450 ms" wait_until 20 eval '! slow a b 450'
 check "the second is still active" slow a b 300

@@ -171,10 +171,13 @@ flaky()
 # check_twice NAME COMMAND...: like check, for a measurement that one stall of the host can spoil. A second attempt counts as flaky.
 check_twice()
 {
-	if ("${@:2}") >/dev/null 2>&1; then
+	local tap_first
+
+	if tap_first=$("${@:2}" 2>&1); then
 		pass "$1"
 	else
 		flaky "$1"
+		[ -z "$tap_first" ] || diag "$tap_first"
 		check "$@"
 	fi
 }

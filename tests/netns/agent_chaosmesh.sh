@@ -61,7 +61,7 @@ for node in n1 n2; do
 done
 check "an object that is older than the installation is ignored" wait_until 60 is_ignored old older
 check "so is one that Chaos Mesh has handled" wait_until 60 is_ignored handled 'Chaos Mesh has handled'
-check "no fault is active" wait_until 60 all_open
+check "no fault is active" eval 'reach_once 1 2 && reach_once 1 11 && reach_once 1 3'
 is "their status is not written" "null null" "$(status old .) $(status handled .)"
 
 # ---- no target

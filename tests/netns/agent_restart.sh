@@ -117,7 +117,7 @@ change()
 }
 is_duplicated()
 {
-	in_pod 1 ping -n -c 3 -i 0.2 -W 1 10.77.0.2 | grep -q DUP
+	in_pod 1 ping -n -c 3 -i 0.2 -W 30 10.77.0.2 | grep -q DUP
 }
 slow()
 {
@@ -128,10 +128,10 @@ check "packets are duplicated" wait_until 60 is_duplicated
 check "confirmed" wait_until 60 condition double AllInjected True
 kill -9 "${agents[n1]}"
 check "the agent is gone" wait_until 60 eval '! pgrep -f "^chaos run --out $tmp/runs-n1/" >/dev/null'
-check_twice "packets are still duplicated" is_duplicated
+check "packets are still duplicated" is_duplicated
 start_agent n1 --pins "$pins/chaos"
 check "the next agent takes it over" wait_until 60 segments double 2
-check_twice "packets are still duplicated" is_duplicated
+check "packets are still duplicated" is_duplicated
 api DELETE "$objects/double"
 check "deleted: no duplicates" wait_until 60 eval '! is_duplicated'
 delay_devices_are()

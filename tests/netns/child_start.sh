@@ -215,7 +215,7 @@ like "its record can be read" '^[01]$' "$?$(cat "$tmp/old.err")"
 
 experiment $a 300s '{name: cut, at: 10s, for: 280s, partition: {isolate: [it]}}'
 child $a in $(($(now_ns) - 60000000000))
-check "a fault whose window has started is active immediately" wait_until 60 phase in fault
+check "a fault whose window has started becomes active" wait_until 60 phase in fault
 check "it partitions" is_blocked $a
 kill -TERM $child
 wait $child

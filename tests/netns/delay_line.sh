@@ -129,7 +129,7 @@ ctl_stop
 ctl_start stay
 ctl_stop
 check "a normal exit of the controller terminates it" wait_gone 60 "$line_pid"
-check "and removes the TAP immediately" wait_until 60 no_device
+check "and removes the TAP" wait_until 60 no_device
 
 # --- real traffic: a's egress is delayed by 20 ms ---
 

@@ -88,7 +88,8 @@ for n in n1 n2; do
 	is "$n: every instance is declared before it is referenced" "" "$(events_of $n | jq -Rr 'fromjson? |
 		if .type == "run" then .places[].place | "known \(.)" elif .type == "place" then "known \(.place)"
 		elif .type == "role" or .type == "op" or .type == "traffic" then "used \(.node)" else empty end' |
-		awk '$1 == "known" { known[$2] = 1 } $1 == "used" && $2 != "web" && $2 != "db" && !($2 in known) { print $2 }' | sort -u)"
+		awk '$1 == "known" { known[$2] = 1 } $1 == "used" && $2 != "web" && $2 != "db" && !($2 in known) { print $2 }
+			$1 == "used" { used = 1 } END { if (!used) print "no instance is used" }' | sort -u)"
 	check "$n: its record can be read alone" eval '"$CHAOS" report "$tmp/many-$n" 2>&1 | grep -q Report:'
 done
 
