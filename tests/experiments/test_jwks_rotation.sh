@@ -23,8 +23,12 @@ check "without: a storm" test "$each" -ge $((5 * single))
 holds "a cache stampede" '.herd.kind == "cache stampede"' .herd
 holds "from the service that fetches for every request" \
 	'.herd.evidence[0].words | test("^service had [0-9]+ connections to issuer:8081 open at once")' .herd.evidence
-holds "it is the first finding, except for those that a stall of the host causes" \
-	'.finding_details | map(select(.id | test("^(availability|requests|run.inconclusive)") | not))[0].text | test("^Cache stampede")' .findings
+first='.finding_details[0]'
+if ! jq -e "$first.text | test(\"^Cache stampede\")" "$run/summary.json" >/dev/null && was_stalled "$run"; then
+	flaky "a stall of the host has caused another finding"
+	first='.finding_details | map(select(.id | test("^(availability|requests|run.inconclusive)") | not))[0]'
+fi
+holds "it is the first finding" "$first.text | test(\"^Cache stampede\")" .findings
 check "hardly any token was rejected, so the fetches alone are the cause" jq -se 'map(select(.type == "op" and .status == 401)) | length <= 5' \
 	"$run/events.jsonl"
 

@@ -17,8 +17,12 @@ has_verdict()
 }
 check "the status has a verdict" wait_until 60 has_verdict
 diag "$(status experiment/etcd-leader-isolated '{verdict, summary, nodes: (.nodes | map_values(.phase))}')"
-# The verdict may be unknown if the host was too busy for the probes.
-like "the verdict is pass or unknown" '^(pass|unknown)$' "$(status experiment/etcd-leader-isolated .verdict)"
+expected=pass
+if status experiment/etcd-leader-isolated 'select(.verdict == "unknown")' | grep -qE 'was stalled|was not sampled'; then
+	flaky "the verdict was unknown, because the host was too busy for the probes"
+	expected=unknown
+fi
+is "the verdict" "$expected" "$(status experiment/etcd-leader-isolated .verdict)"
 is "two servers claimed leadership" L1 "$(status experiment/etcd-leader-isolated .summary.split_brain.level)"
 is "no acknowledged write is lost" 0 "$(status experiment/etcd-leader-isolated .summary.writes.lost)"
 check "writes were acknowledged" test "$(status experiment/etcd-leader-isolated .summary.writes.acked)" -gt 0

@@ -69,8 +69,8 @@ like "a missing program" "missing: the command failed in n1: cannot run /no/such
 like "a timeout" "hangs: the command failed in n1: it was still running" "$reasons"
 like "the end of the run" "outlasts: the command failed in n1: it was still running" "$reasons"
 is "the output of the failure is recorded" "3 no such member" "$(action bad fails '"\(.status) \(.output)"')"
-gone() { ! pgrep -f "sleep 1000\.$$" >/dev/null; }
-check "no command is left, nor a child of one" wait_until 10 gone
+nothing_runs() { ! pgrep -f "sleep 1000\.$$" >/dev/null; }
+check "no command is left, nor a child of one" wait_until 10 nothing_runs
 
 {
 	sed -e '/- {name/d' -e 's/duration: 4s/duration: 120s/' "$tmp/bad.yaml"
@@ -81,7 +81,7 @@ pid=$!
 check "an action starts a child" wait_until 60 test -e "$tmp/started"
 kill -KILL $pid
 wait $pid 2>/dev/null
-check "which does not outlive a SIGKILL of chaos" wait_until 20 gone
+check "which does not outlive a SIGKILL of chaos" wait_until 20 nothing_runs
 forget_runs "\"$tmp/"
 
 {
@@ -90,7 +90,7 @@ forget_runs "\"$tmp/"
 	echo "    - {at: 2s, to: n1, command: pgrep -fx 'sleep 1000.$$'}"
 } >"$tmp/daemon.yaml"
 check "a daemon that an action starts in a lab keeps running" "$CHAOS" run --out "$tmp/daemon" "$tmp/daemon.yaml"
-check "until the run ends" gone
+check "until the run ends" nothing_runs
 
 # refused NAME FAULT PATTERN
 refused()

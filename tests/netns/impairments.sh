@@ -25,7 +25,11 @@ ended()
 record() { jq -cs "$1" "$dir/events.jsonl"; }
 kinds() { record '[.[] | select(.type == "impairment").kind] | unique'; }
 # A stall of the host adds these kinds.
-other_kinds() { kinds | jq -c '. - ["member_missed", "window_missed"]'; }
+other_kinds()
+{
+	[[ $(kinds) != *_missed* ]] || flaky "a stall has added an impairment: $(kinds)" >&2
+	kinds | jq -c '. - ["member_missed", "window_missed"]'
+}
 is_impaired() { grep -q '"not_attached"' "$dir/events.jsonl"; }
 can_ping() { ip netns exec "$A" ping -q -n -c 1 -W 0.2 192.0.2.2 >/dev/null; }
 silent() { ! can_ping; }

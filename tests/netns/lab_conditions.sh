@@ -91,6 +91,7 @@ is "it is also slow" 0.5 "$(seen clock '$2 < -9.9 && !m { m = $1; off = $2 } $2 
 is "timed waits keep their duration" "" "$(seen clock '$3 < 0.05 || $3 > 30')"
 is "other nodes are unaffected" "" "$(seen apart '$2 > 0.5 || $2 < -0.5')"
 if [ "$static" ]; then
+	! grep -q '"level":"warning".*stalled' "$tmp/run/events.jsonl" || flaky "the run was stalled"
 	is "a node that the fault cannot reach is reported" "jump: no process of static used the changed clock" \
 		"$(jq -r 'select(.type == "note" and .level == "warning" and (.text | test("stalled") | not)).text |
 			sub(": the fault.*"; "")' "$tmp/run/events.jsonl")"

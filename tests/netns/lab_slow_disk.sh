@@ -66,8 +66,8 @@ like "a fault that delayed nothing is not a success" "fault .idle. reached no pr
 chaos=$!
 check "a call is held" wait_until 90 grep -qsE '"fault":"stuck".*"first_hit"' "$tmp/killed/events.jsonl"
 kill_own KILL $chaos
-gone() { ! pgrep -f "$tmp/" >/dev/null; }
-check "after SIGKILL no server or supervisor is left" wait_until 20 gone
+nothing_runs() { ! pgrep -f "$tmp/" >/dev/null; }
+check "after SIGKILL no server or supervisor is left" wait_until 20 nothing_runs
 forget_runs "\"$tmp/"
 
 cat >"$tmp/unused.yaml" <<END

@@ -31,10 +31,14 @@
 struct observation {
 	int node;
 	bool final;
-	int64_t t_ns, has_until_ns; /* by then it had all writes before this; or HISTORY_NONE */
-	/* at that time it lacked a write that was acknowledged at this; or HISTORY_NEVER */
+	/* At t_ns, the replica had every write before has_until_ns, its high-water mark, or HISTORY_NONE. */
+	int64_t t_ns, has_until_ns;
+	/*
+	 * At lacked_ns, the oldest write that it lacked had been acknowledged at lacks_from_ns. That
+	 * is HISTORY_NEVER if it lacked none.
+	 */
 	int64_t lacked_ns, lacks_from_ns;
-	int64_t stale_from_ns; /* the same for a write that is not lost */
+	int64_t stale_from_ns; /* like lacks_from_ns, but for the writes that are not lost */
 };
 
 struct observations {
@@ -181,7 +185,7 @@ static void collect(const struct history *h, const struct writes *w, int workloa
 
 /* ---- staleness ---- */
 
-/* Returns the last instant of [@from, @to] in @w, or HISTORY_NONE. */
+/* Returns the last time in [@from, @to] in @w, or HISTORY_NONE. */
 static int64_t last_within(const struct windows *w, int64_t from, int64_t to)
 {
 	size_t i = windows__after(w, to);
