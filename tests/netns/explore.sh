@@ -78,12 +78,14 @@ check "there is a page with the map" grep -q '"kinds":' "$tmp/out/explore.html"
 "$CHAOS" run --out "$tmp/again" "$tmp/out/minimal.yaml" >"$tmp/output" 2>&1 </dev/null
 is "the minimal file reproduces it" 1 $? || diag "$(cat "$tmp/output")"
 
-# A corpus entry from an experiment that had a second server.
-jq '.trial.faults[0] += {action: "partition", peer: "other"}' "$tmp"/out/corpus/*.json >"$tmp/other.json"
-mv "$tmp/other.json" "$tmp/out/corpus/"
+jq '.servers = ["gone"]' "$tmp"/out/corpus/*.json >"$tmp/gone.json"
+mv "$tmp/gone.json" "$tmp/out/corpus/"
+# Another server comes first now, so the entries must find theirs by name.
+sed -i 's/^      db: /      idle: {run: "sleep 600"}\n&/' "$tmp/x.yaml"
 explore --faults pause --trials 1
 is "the next search tries the corpus first, whatever faults are selected" "1 1" "$? $(jq -r 'select(.seen.verdict == "breaks") | .id' "$tmp/out/trials.jsonl" | head -1)" ||
 	diag "$(cat "$tmp/output")"
+like "it warns of an entry whose server is gone" 'gone.json is not replayed' "$(cat "$tmp/output")"
 
 sed -i 's/expect: .*/expect: ["writes.lost > 5"]/' "$tmp/x.yaml"
 explore

@@ -3,12 +3,16 @@
 #include "judge/verdict/evidence.h"
 #include "judge/verdict/expect.h"
 #include "lib/cleanup.h"
+#include "lib/clock.h"
 #include "spec/options/yaml.h"
 
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+
+/* A greater limit, such as `never`, is not worth waiting for. */
+#define TIME_LIMIT_MAX_S 600
 
 bool variant__can_evaluate(const char *text, bool has_faults)
 {
@@ -31,6 +35,55 @@ bool variant__needs_time(const char *text)
 	struct error err = {0};
 
 	return !expect__parse(text, &e, &err) && (e->op == EXPECT_GT || e->op == EXPECT_GE);
+}
+
+/* Returns true for an upper limit on a latency, an error rate or another metric of performance. */
+static bool is_performance_limit(const struct expect *e)
+{
+	return e->metric->performance && e->metric->worse == WORSE_HIGHER &&
+	       (e->op == EXPECT_LE || e->op == EXPECT_LT || (e->op == EXPECT_EQ && !e->number));
+}
+
+int64_t variant__time_limit(const char *text)
+{
+	_cleanup_(cleanup_expect) struct expect *e = NULL;
+	struct error err = {0};
+
+	if (expect__parse(text, &e, &err) || !is_performance_limit(e) ||
+	    e->metric->unit != UNIT_SECONDS || variant__can_evaluate(text, false) ||
+	    e->phase != IN_WHOLE_RUN || e->number > TIME_LIMIT_MAX_S)
+		return 0;
+	return (int64_t)(e->number * NS_PER_S);
+}
+
+char *variant__without_faults(const char *text)
+{
+	_cleanup_(cleanup_expect) struct expect *e = NULL;
+	_cleanup_free_ char *whole = NULL;
+	struct error err = {0};
+	const char *phase = strstr(text, " in ");
+
+	if (!phase || expect__parse(text, &e, &err) || !is_performance_limit(e) ||
+	    (e->phase != IN_FAULT && e->phase != IN_RECOVERY))
+		return xstrdup(text);
+	whole = xasprintf("%.*s %s", (int)(phase - text), text, phase + strcspn(phase, "<="));
+	return variant__can_evaluate(whole, false) ? TAKE_PTR(whole) : xstrdup(text);
+}
+
+/* A system that exceeds a limit without any fault does so during one too. */
+static void remove_phases(struct yaml *y, struct yaml_node *spec)
+{
+	struct yaml_node *list = yaml__get(spec, "expect");
+
+	for (size_t i = 0; list && list->kind == YAML_SEQUENCE && i < list->n; i++) {
+		_cleanup_free_ char *text = NULL;
+
+		if (list->items[i]->kind != YAML_SCALAR)
+			continue;
+		text = variant__without_faults(list->items[i]->text);
+		if (strcmp(text, list->items[i]->text) != 0)
+			list->items[i] = yaml__new_scalar(y, text);
+	}
 }
 
 static bool applies(const struct yaml_node *condition, bool has_faults)
@@ -85,6 +138,8 @@ int variant__generate(const char *resolved, const struct variant *v, char **ret,
 		if (yaml__get(spec, "endpoints"))
 			yaml__remove(yaml__get(spec, "endpoints"), name);
 	yaml__remove(spec, "faults");
+	if (!faults)
+		remove_phases(&y, spec);
 	variant__filter_conditions(spec, faults);
 	if (faults)
 		yaml__set(&y, spec, "faults", faults);

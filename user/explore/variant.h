@@ -27,6 +27,15 @@ bool variant__can_evaluate(const char *text, bool has_faults);
 
 /* Returns whether the expectation @text is a lower limit, which a shorter run may not reach. */
 bool variant__needs_time(const char *text);
+
+/* Returns the limit of the expectation @text if it is one on a time after a fault, or else 0. */
+int64_t variant__time_limit(const char *text);
+
+/*
+ * Returns the expectation @text as a run without faults has it: a limit on performance `in fault` or
+ * `in recovery` applies to the whole run. The caller frees it.
+ */
+char *variant__without_faults(const char *text);
 /* Remove what a variant cannot evaluate from `expect` and `guard` of @spec. */
 void variant__filter_conditions(struct yaml_node *spec, bool has_faults);
 

@@ -210,6 +210,33 @@ static void test_conditions(void **state)
 			fail_msg("%s", cases[i].text);
 }
 
+static void test_limits(void **state)
+{
+	static const struct {
+		const char *text, *without_faults;
+		int64_t time_limit_ns;
+		bool needs_time;
+	} cases[] = {
+		{"latency.service.p50 in fault <= 100ms", "latency.service.p50 <= 100ms"},
+		{"requests.failed in recovery == 0", "requests.failed == 0"},
+		{"requests.failed in fault > 0", NULL, .needs_time = true},
+		{"writes.acked >= 480", NULL, .needs_time = true},
+		{"recovery.time <= 20s", NULL, 20 * S},
+		{"recovery.time != never"},
+		{"availability.gap <= 20s"},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		_cleanup_free_ char *text = variant__without_faults(cases[i].text);
+
+		if (strcmp(text, cases[i].without_faults ?: cases[i].text) != 0 ||
+		    variant__time_limit(cases[i].text) != cases[i].time_limit_ns ||
+		    variant__needs_time(cases[i].text) != cases[i].needs_time)
+			fail_msg("%s: %s", cases[i].text, text);
+	}
+}
+
 static void test_json(void **state)
 {
 	const struct trial t = {
@@ -509,6 +536,7 @@ int main(void)
 		cmocka_unit_test(test_result),
 		cmocka_unit_test(test_shipped_files),
 		cmocka_unit_test(test_conditions),
+		cmocka_unit_test(test_limits),
 		cmocka_unit_test(test_control_result),
 		cmocka_unit_test(test_old_result),
 	};

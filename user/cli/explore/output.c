@@ -84,10 +84,19 @@ static void print_overloaded(void)
 		       "From now on a trial that only affects availability is inconclusive.\n");
 }
 
+static void print_skipped(const char *path, const char *faults)
+{
+	clear_status();
+	fprintf(stderr,
+		"chaos: warning: %s is not replayed: the experiment lacks a server or a role for `%s`\n",
+		path, faults);
+}
+
 static const struct search_ui progress_ui = {.resumed = print_resumed,
 					     .progress = draw_status,
 					     .trial_done = print_trial,
-					     .overloaded = print_overloaded};
+					     .overloaded = print_overloaded,
+					     .skipped = print_skipped};
 
 static void print_example(const char *outcome, const json_t *x, const char *dir)
 {
@@ -185,6 +194,9 @@ int cli__explore_search(const struct experiment *e, const struct explore_options
 	clear_status();
 	if (result.report)
 		print_search(&result, o->out);
+	if (r && result.outcome == SEARCH_FOUND)
+		printf("The findings have not yet been compared with runs without faults.\n");
+	fflush(stdout);
 	if (r == -EINTR)
 		return cli__error(EXIT_INTERRUPTED, "interrupted; run the same command to resume");
 	if (r)

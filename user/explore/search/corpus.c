@@ -3,6 +3,7 @@
 
 #include "lib/cleanup.h"
 #include "lib/file.h"
+#include "lib/json.h"
 #include "lib/text.h"
 
 #include <glob.h>
@@ -15,11 +16,51 @@ static void corpus_path(const struct trials *t, const struct trial *trial, char 
 	snprintf(buf, size, "%s/corpus/%016" PRIx64 ".json", t->o->out, trial__hash(trial));
 }
 
+/* A trial names a server by its class, which is only an index. So the file has a name for each. */
+static json_t *class_names(const struct trial_servers *p)
+{
+	json_t *names = json_array();
+
+	for (size_t c = 0; c < p->n_classes; c++)
+		for (size_t i = 0; i < p->n && json_array_size(names) == c; i++)
+			if (p->v[i].class == c)
+				json_array_append_new(names, json_string(p->v[i].name));
+	return names;
+}
+
+/* Replace @class by that which its server in @names has now. Returns false if that is gone. */
+static bool update_class(const struct trial_servers *p, const json_t *names, unsigned int *class)
+{
+	const char *name = json_string_value(json_array_get(names, *class));
+
+	for (size_t i = 0; name && i < p->n; i++)
+		if (!strcmp(p->v[i].name, name)) {
+			*class = (unsigned int)p->v[i].class;
+			return true;
+		}
+	return false;
+}
+
+/* Returns false if a server of @trial, which is from the corpus file @j, is gone. */
+static bool update_classes(const struct trials *t, const json_t *j, struct trial *trial)
+{
+	const json_t *names = json_object_get(j, "servers");
+	bool found = true;
+
+	for (struct trial_fault *f = trial->v; names && f < trial->v + trial->n; f++)
+		found &=
+			(f->target != VICTIM_NODE || update_class(&t->servers, names, &f->class)) &&
+			(f->peer != VICTIM_NODE ||
+			 update_class(&t->servers, names, &f->peer_class));
+	return found;
+}
+
 int corpus__add(const struct trials *t, const struct trial *trial, bool is_minimal)
 {
 	_cleanup_free_ char *description = trials__describe(t, trial);
-	json_auto_t *j = json_pack("{s:s,s:o,s:b}", "words", description, "trial",
-				   trial__to_json(trial), "minimal", is_minimal);
+	json_auto_t *j =
+		json_pack("{s:s,s:o,s:b,s:o}", "words", description, "trial", trial__to_json(trial),
+			  "minimal", is_minimal, "servers", class_names(&t->servers));
 	char path[4096];
 
 	snprintf(path, sizeof(path), "%s/corpus", t->o->out);
@@ -53,8 +94,10 @@ static int replay_file(struct trials *t, const char *path, struct error *err)
 
 	if (trial__from_json(json_object_get(j, "trial"), &trial) < 0 || !trial.n)
 		return err__set(err, -EINVAL, "%s does not contain a trial", path);
-	if (!applies(t, &trial))
+	if (!update_classes(t, j, &trial) || !applies(t, &trial)) {
+		t->ui->skipped(path, json__text(j, "words", "?"));
 		return 0;
+	}
 	/* A resumed search may have run it already. */
 	for (size_t i = 0; i < t->log.n; i++)
 		if (trial__hash(&t->log.v[i].trial) == trial__hash(&trial))

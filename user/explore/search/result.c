@@ -160,6 +160,28 @@ static void read_failed(const json_t *summary, bool only_faults, struct trial_re
 		baseline_error_rate(summary) * 100);
 }
 
+/* @list is of evaluated expectations. */
+static bool misses_recovery(const json_t *list)
+{
+	const json_t *x;
+	size_t i;
+
+	json_array_foreach(list, i, x) {
+		_cleanup_(cleanup_expect) struct expect *e = NULL;
+		const char *verdict = json__text(x, "verdict", "");
+		struct error err = {0};
+
+		if (expect__parse(json__text(x, "expr", ""), &e, &err) ||
+		    strcmp(e->metric->path, "recovery.time_s") != 0)
+			continue;
+		if (!strcmp(verdict, "fail")
+			    ? !strcmp(json__text(x, "value", ""), "never")
+			    : !strcmp(verdict, "unknown") && json__text(x, "found", NULL))
+			return true;
+	}
+	return false;
+}
+
 bool trial_result__lacks_only_fault_metrics(const json_t *summary)
 {
 	const json_t *x;
@@ -265,7 +287,8 @@ void trial_result__from_summary(const json_t *summary, int status, bool only_fau
 		s.verdict = RESULT_INVALID;
 	else if (s.verdict == RESULT_UNKNOWN)
 		snprintf(s.reason, sizeof(s.reason), "%s",
-			 first_string(summary, "verdict_reasons", ""));
+			 first_string(summary, is_aborted(summary) ? "findings" : "verdict_reasons",
+				      ""));
 	else
 		read_failed(summary, only_faults, &s);
 	utf8__trim(s.reason); /* JSON needs valid UTF-8 */
@@ -276,6 +299,9 @@ void trial_result__from_summary(const json_t *summary, int status, bool only_fau
 	json_array_foreach(json_object_get(summary, "defaults"), i, r)
 		s.allowed_violation |= !strcmp(json__text(r, "verdict", ""), "allowed") &&
 				       is_lasting(json__text(r, "expr", ""));
+	s.unrecovered = !is_aborted(summary) &&
+			(misses_recovery(json_object_get(summary, "expectations")) ||
+			 misses_recovery(json_object_get(summary, "defaults")));
 	s.gap_ns = ns_of(availability, "gap_s");
 	s.tail_ns = ns_of(availability, "heal_tail_s");
 	json_array_foreach(json_object_get(split, "resources"), i, r) {

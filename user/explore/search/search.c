@@ -6,6 +6,7 @@
 #include "explore/search/findings.h"
 #include "explore/search/minimal.h"
 #include "explore/search/trials.h"
+#include "explore/variant.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/file.h"
@@ -16,6 +17,8 @@
 
 /* A violation that was seen in fewer runs of one trial is reported, but is no finding. */
 enum { REPRODUCED = 2 };
+/* Runs without faults for each finding, since a failure that needs no fault may be intermittent. */
+enum { CONTROL_RUNS = 3 };
 
 /* Run without faults, unless a search that resumes has done so. */
 static int run_control(struct trials *t, struct error *err)
@@ -152,7 +155,7 @@ static int write_minimal(const struct trials *t, const struct search_finding *f,
 			    .servers = &t->servers,
 			    .duration_ns = trials__duration(t, &postponed),
 			    /* The seed decides which requests meet a short fault. */
-			    .seed = t->seed + all.last_failed};
+			    .seed = trials__seed(t, all.last_failed)};
 	int r;
 
 	text__add(&comment, "# Found by `chaos explore`: %s.\n# %s, in %zu of %zu runs.\n",
@@ -295,22 +298,37 @@ static void fail_control(const struct trials *t, size_t id, struct search_result
 		 trial_log__dir(&t->log.v[id], id, dir, sizeof(dir)));
 }
 
-/* Set @ret_id to a run without faults that lasts @duration_ns, and run it unless there is one. */
-static int run_control_of(struct trials *t, int64_t duration_ns, size_t *ret_id, struct error *err)
+/*
+ * Set @ret_id to a run without faults of @duration_ns that violates @expr, or to 0 if CONTROL_RUNS of
+ * them do not. The runs that are missing are made.
+ */
+static int find_failed_control(struct trials *t, int64_t duration_ns, const char *expr,
+			       size_t *ret_id, struct error *err)
 {
-	int r;
+	for (size_t id = 0, n = 0;; id++) {
+		const struct trial_entry *x;
+		int r;
 
-	for (*ret_id = 0; *ret_id < t->log.n; ++*ret_id) {
-		const struct trial_entry *x = &t->log.v[*ret_id];
-
-		if (!x->trial.n && trials__duration(t, &x->trial) == duration_ns &&
-		    (x->result.verdict == RESULT_PASS || x->result.verdict == RESULT_FAIL))
+		*ret_id = 0;
+		if (id == t->log.n) {
+			if (n >= CONTROL_RUNS)
+				return 0;
+			r = trials__start(t, &(struct trial){.tail_ns = duration_ns},
+					  ORIGIN_FOLLOW_UP, err);
+			if (r)
+				return r;
+			r = trials__wait(t, err);
+			if (r)
+				return r;
+		}
+		x = &t->log.v[id];
+		if (x->trial.n || trials__duration(t, &x->trial) != duration_ns)
+			continue;
+		*ret_id = id;
+		if (trial_result__violation(&x->result, expr))
 			return 0;
+		n++;
 	}
-	r = trials__start(t, &(struct trial){.tail_ns = duration_ns}, ORIGIN_FOLLOW_UP, err);
-	if (r)
-		return r;
-	return trials__wait(t, err);
 }
 
 /*
@@ -325,22 +343,32 @@ static int remove_faultless(struct trials *t, struct search_findings *found,
 	for (size_t i = found->n; i-- > 0;) {
 		struct search_finding *f = &found->v[i];
 		const struct trial postponed = trials__postpone(t, &f->trial);
+		_cleanup_free_ char *expr = NULL;
 		int r;
 
 		if (count(t, f, &f->trial).failures < REPRODUCED)
 			continue;
-		r = run_control_of(t, trials__duration(t, &postponed), &id, err);
+		expr = variant__without_faults(f->violation.expr);
+		r = find_failed_control(t, trials__duration(t, &postponed), expr, &id, err);
 		if (r)
 			return r;
-		if (!trial_result__violation(&t->log.v[id].result, f->violation.expr)) {
+		if (!id) {
 			n_left++;
 			continue;
 		}
 		failed_id = id;
 		memmove(f, f + 1, (--found->n - i) * sizeof(*f));
 	}
-	if (failed_id && !n_left)
+	if (failed_id && !n_left) {
+		_cleanup_free_ char *page = xasprintf("%s/explore.html", t->o->out);
+
+		/* An interrupted search has written these for the findings that are now refuted. */
+		if (t->log.resumed) {
+			remove_old_minimals(t, 0);
+			unlink(page);
+		}
 		fail_control(t, failed_id, ret);
+	}
 	return 0;
 }
 

@@ -18,6 +18,10 @@ enum {
 #define TICK_NS NS_PER_S
 #define WARMUP_STEP_NS (4 * NS_PER_S)
 #define WARMUP_MAX_NS (12 * NS_PER_S)
+/* The verdict takes this long to see that a recovery has lasted. */
+#define RECOVERY_MARGIN_NS (6 * NS_PER_S)
+/* A system that has not recovered gets this much more time, as a circuit breaker needs. */
+#define RECOVERY_EXTRA_NS (15 * NS_PER_S)
 
 static void report_progress(const struct trials *t)
 {
@@ -26,6 +30,17 @@ static void report_progress(const struct trials *t)
 						  .running = pool__running(t->pool),
 						  .elapsed_ns = clock__now() - t->start_ns,
 						  .budget_ns = t->o->for_ns});
+}
+
+/* Return the time after the last fault that the expectations of @e need for their verdict. */
+static int64_t tail_for_expectations(const struct experiment *e)
+{
+	int64_t ns = 0;
+
+	for (size_t i = 0; i < e->n_expect; i++)
+		if (variant__time_limit(e->expect[i].text) > ns)
+			ns = variant__time_limit(e->expect[i].text);
+	return ns ? ns + RECOVERY_MARGIN_NS : 0;
 }
 
 int trials__open(struct trials *t, const struct experiment *e, const struct explore_options *o,
@@ -45,6 +60,7 @@ int trials__open(struct trials *t, const struct experiment *e, const struct expl
 			     .ui = ui,
 			     .start_ns = clock__now(),
 			     .fresh = !explore__reuses_labs(e, o),
+			     .min_tail_ns = tail_for_expectations(e),
 			     .seed = o->seed};
 	t->log.fd = -1;
 	r = explore__create_directories(o->out, err);
@@ -63,9 +79,12 @@ int trials__open(struct trials *t, const struct experiment *e, const struct expl
 	r = trial_log__open(o->out, hash, &t->seed, &t->log, err);
 	if (r)
 		return r;
-	for (size_t i = 0; i < t->log.n; i++)
+	for (size_t i = 0; i < t->log.n; i++) {
 		if (t->log.v[i].warmup_ns > t->warmup_ns)
 			t->warmup_ns = t->log.v[i].warmup_ns;
+		if (t->log.v[i].min_tail_ns > t->min_tail_ns)
+			t->min_tail_ns = t->log.v[i].min_tail_ns;
+	}
 	return 0;
 }
 
@@ -118,7 +137,14 @@ struct trial trials__postpone(const struct trials *t, const struct trial *trial)
 	struct trial postponed = *trial;
 
 	postponed.v[0].wait_ns += postponed.n ? t->warmup_ns : 0;
+	if (postponed.n && postponed.tail_ns < t->min_tail_ns)
+		postponed.tail_ns = t->min_tail_ns;
 	return postponed;
+}
+
+uint64_t trials__seed(const struct trials *t, size_t id)
+{
+	return (t->seed + id) & EXPERIMENT_SEED_MAX;
 }
 
 int trials__generate(const struct trials *t, const struct trial *trial, size_t id, char **ret,
@@ -126,7 +152,8 @@ int trials__generate(const struct trials *t, const struct trial *trial, size_t i
 {
 	const struct trial postponed = trials__postpone(t, trial);
 	_cleanup_(cleanup_text) struct text faults = {0};
-	struct variant v = {.duration_ns = trials__duration(t, &postponed), .seed = t->seed + id};
+	struct variant v = {.duration_ns = trials__duration(t, &postponed),
+			    .seed = trials__seed(t, id)};
 
 	trial__write_faults(&postponed, &t->servers, "", &faults);
 	v.faults = faults.v;
@@ -208,6 +235,7 @@ static int run(struct trials *t, size_t id, struct error *err)
 	entry->start_ns = clock__now();
 	entry->duration_ns = trials__duration(t, &postponed);
 	entry->warmup_ns = t->warmup_ns;
+	entry->min_tail_ns = t->min_tail_ns;
 	t->pool->until_steady = may_end_early(t, entry);
 	snprintf(dir, sizeof(dir), "%s/%s", t->o->out,
 		 trial_log__dir(entry, id, name, sizeof(name)));
@@ -223,6 +251,17 @@ int trials__start(struct trials *t, const struct trial *trial, enum trial_origin
 
 	t->log.v[id].origin = origin;
 	return run(t, id, err);
+}
+
+/*
+ * The system has not recovered by the end of @entry. Give all trials more time, once in a search.
+ * Returns true if @entry had less than that, and must be run again.
+ */
+static bool extend_tail(struct trials *t, const struct trial_entry *entry)
+{
+	if (t->min_tail_ns == tail_for_expectations(t->e))
+		t->min_tail_ns = trials__postpone(t, &entry->trial).tail_ns + RECOVERY_EXTRA_NS;
+	return entry->min_tail_ns < t->min_tail_ns;
 }
 
 int trials__wait(struct trials *t, struct error *err)
@@ -266,6 +305,9 @@ int trials__wait(struct trials *t, struct error *err)
 			t->warmup_ns += WARMUP_STEP_NS;
 			retry = true;
 		}
+		if (result.unrecovered &&
+		    (result.verdict != RESULT_FAIL || result.availability_only))
+			retry |= extend_tail(t, &t->log.v[res.id]);
 		if (!retry || t->log.v[res.id].attempts >= ATTEMPTS)
 			break;
 		r = run(t, res.id, err);

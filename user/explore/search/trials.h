@@ -16,8 +16,9 @@ struct trials {
 	struct pool *pool;
 	uint64_t seed;
 	int64_t start_ns;
-	int64_t warmup_ns; /* added to the start of all faults if clients are slow to start */
-	bool fresh;	   /* no further trial runs in the lab of an earlier one */
+	int64_t warmup_ns;   /* added to the start of all faults if clients are slow to start */
+	int64_t min_tail_ns; /* every trial lasts at least this long after its last fault */
+	bool fresh;	     /* no further trial runs in the lab of an earlier one */
 	unsigned int reuse_failures; /* runs in such a lab that were inconclusive */
 };
 
@@ -34,8 +35,9 @@ int64_t trials__duration(const struct trials *t, const struct trial *trial);
 
 /* Return a description such as "leader isolated for 10s". The caller frees it. */
 char *trials__describe(const struct trials *t, const struct trial *trial);
-/* Return @trial with its faults postponed by warmup_ns, so that requests succeed before them. */
+/* Return @trial as it is run: its faults are postponed by warmup_ns, and it has min_tail_ns. */
 struct trial trials__postpone(const struct trials *t, const struct trial *trial);
+uint64_t trials__seed(const struct trials *t, size_t id);
 /* Generate the YAML of @trial, which is trial number @id. The caller frees @ret. */
 int trials__generate(const struct trials *t, const struct trial *trial, size_t id, char **ret,
 		     struct error *err);
