@@ -122,6 +122,6 @@ chaos host '  action: loss
 check "hostNetwork: Refused" is_refused_with networkchaos/host 'hostNetwork'
 fault 'from: a, loss: 130%' percent | kn apply -f - >/dev/null
 check "a loss of 130%: Refused" is_refused_with experiment/percent 'spec\.faults.*\.loss'
-is "none of the refused objects has started" "" \
-	"$(kn get experiment,networkchaos -o json | jq -r '.items[] | select(.status.phase == "Refused" and .status.startAt) | .metadata.name')"
+is "none of the refused objects has started" "[null]" \
+	"$(kn get experiment,networkchaos -o json | jq -c '[.items[].status | select(.phase == "Refused").startAt] | unique')"
 finish

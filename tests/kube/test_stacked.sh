@@ -35,7 +35,7 @@ check "both objects add up to 450 ms" wait_until 30 slow a b 450
 t=$(rtt a b)
 check "for every packet, and once ($t ms)" test "${t:-0}" -ge 450 -a "${t:-0}" -lt 600
 kn delete networkchaos first --wait=false >/dev/null
-check "deleting the first reduces the delay below 450 ms" wait_until 20 eval '! slow a b 450'
+check "deleting the first reduces the delay below 450 ms" wait_until 20 eval '[ "$(rtt a b 1)" -lt 450 ]'
 check "the second is still active" slow a b 300
 kn delete networkchaos second --wait=false >/dev/null
 check "deleting the second removes the delay" wait_until 20 eval '[ "$(rtt a b 1)" -lt 150 ]'

@@ -145,9 +145,10 @@ check "packets are delayed" wait_until 60 slow
 check "confirmed" wait_until 60 condition slow AllInjected True
 kill -9 "${agents[n1]}"
 check "the agent is gone" wait_until 60 eval '! pgrep -f "^chaos run --out $tmp/runs-n1/" >/dev/null'
-if ip netns exec "chp99-$$" tc qdisc add dev lo root fq 2>/dev/null; then
+if printf '6.4\n%s\n' "$(uname -r)" | sort -CV && ip netns exec "chp99-$$" tc qdisc add dev lo root fq 2>/dev/null; then
 	check_twice "packets are still delayed" slow
 else
+	skip "packets are still delayed" "no fq qdisc, or a kernel before 6.4"
 	check "without fq, packets pass on time" wait_until 30 eval 'reach 1 2 && ! slow'
 fi
 start_agent n1 --pins "$pins/chaos"

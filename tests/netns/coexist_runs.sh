@@ -107,6 +107,7 @@ loopback()
 	for to in 127.0.0.1 192.0.2.1 2001:db8::1; do
 		local_lost "together" 0.44 $to
 	done
+	# At a loss of 44 %, a connection may spend its whole second in retransmission timeouts, so this waits for the first byte.
 	check "$how: TCP makes progress" wait_until 120 carries 0 --recv-netns a --to 127.0.0.1 --port 5203
 	local_end one
 	if [ -n "${CHAOS_VM-}" ]; then

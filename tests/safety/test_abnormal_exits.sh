@@ -97,7 +97,7 @@ as_before "a deleted run directory: nothing is left" "$work/before" a b
 
 # --- a server dies during the run ---
 
-sed 's|"redis-server.*"|&, "sleep 2"|; s|run: \["redis|run: ["redis|' "$work/light.yaml" >"$work/dies.yaml"
+sed 's|"redis-server.*"|&, "sleep 2"|' "$work/light.yaml" >"$work/dies.yaml"
 start "$CHAOS" run --out "$work/dies" "$work/dies.yaml"
 ends "a command that exits does not abort the run" 30
 like "the run exits with its verdict" '^[01]$' "$status"
@@ -148,7 +148,7 @@ first=$pid
 check "the first fault is active" wait_until 10 silent a 192.0.2.2
 start "$CHAOS" inject loss 100% --from netns:b --to netns:a --attach clsact
 two_runs() { [ "$("$CHAOS" status --json | jq length)" = 2 ]; }
-wait_until 60 two_runs
+check "two runs are active" wait_until 60 two_runs
 kill -INT "$first"
 wait "$first"
 check "ending the first leaves the second active" wait_until 5 silent b 192.0.2.1

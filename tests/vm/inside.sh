@@ -59,4 +59,36 @@ for mode in "${modes[@]}"; do
 done
 # Also from b to itself, over lo.
 killed delay 100ms --from netns:b
+
+# An agent that is replaced leaves its delays pinned. That needs Linux 6.4, which every kernel with tcx is.
+pinned_delay()
+{
+	local rtt
+
+	cat >"$work/delay.yaml" <<-END
+		apiVersion: netchaos.dev/v1alpha1
+		kind: Experiment
+		metadata: {name: pinned}
+		spec:
+		  duration: 600s
+		  endpoints: {a: {netns: a}, b: {netns: b}}
+		  faults: [{name: slow, at: 0s, for: 590s, from: a, to: b, delay: 200ms}]
+	END
+	start "$CHAOS" run --out "$work/pinned" --no-report --pins /sys/fs/bpf/run "$work/delay.yaml"
+	check "a delay with pins starts" wait_until 60 grep -qs '"event":"armed"' "$work/pinned/events.jsonl"
+	kill -KILL "$pid"
+	ended 10 2>/dev/null
+	rtt=$(ip netns exec a ping -n -c 3 -i 0.3 -W 5 192.0.2.2 | sed -nE 's/.* = ([0-9]+)[.0-9]*\/.*/\1/p')
+	check "it stays active after SIGKILL (${rtt:-no reply} ms)" test "${rtt:-0}" -ge 200
+	rm -r /sys/fs/bpf/run
+	"$CHAOS" clear >/dev/null
+	clean "without its pins, nothing is left"
+}
+if ! can tcx; then
+	skip "a pinned delay with tcx" "$(uname -r) has none"
+elif ! can fq; then
+	skip "a pinned delay" "no fq qdisc"
+else
+	pinned_delay
+fi
 finish

@@ -113,6 +113,8 @@ static void test_long_record(void **state)
 	journal__free(journal);
 	snprintf(remove, sizeof(remove), "rm -r %s", dir);
 	assert_int_equal(system(remove), 0);
+	if (before < 0)
+		skip();
 }
 
 /* Stalled clients yield no data, so their guard could never fire. The run is aborted. */

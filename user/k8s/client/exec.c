@@ -98,14 +98,14 @@ static int run(const struct kube_exec *x, char **env, int64_t end_ns, char *text
 	return 0;
 }
 
-/* Parse RFC 3339 in UTC; other forms are not used here. */
+/* Parse RFC 3339 in UTC; other formats are not used here. */
 static int64_t parse_time(const char *s)
 {
 	struct tm tm = {0};
 	const char *end = s ? strptime(s, "%Y-%m-%dT%H:%M:%S", &tm) : NULL;
 	int64_t t = end ? (int64_t)timegm(&tm) : INT64_MAX;
 
-	/* A year after 4000 means that it does not expire. */
+	/* A time that overflows means that it does not expire. */
 	return t < 0 ? 0 : t > INT64_MAX / NS_PER_S ? INT64_MAX : t * NS_PER_S;
 }
 

@@ -406,7 +406,7 @@ int connection__receive(struct connection *c, json_t **ret, struct error *err)
 	if (r == -EPIPE)
 		return explain_end(c, err);
 	if (r < 0)
-		return err__set(err, r, "it has sent something that is not a message of chaos");
+		return err__set(err, r, "protocol error: it has sent an invalid message");
 	if (!r)
 		return 0;
 	if (c->state != ESTABLISHED &&
