@@ -71,7 +71,7 @@ page()
 }
 listed()
 {
-	page '' | grep -q "$ns.*bad-chaos.*$(status experiment/bad .verdict)"
+	page '' | grep -q "$ns.*bad-chaos.*$(status experiment/bad '.verdict // "no verdict"')"
 }
 check "it lists the run with its verdict" wait_until 60 listed
 kn delete experiment bad --wait=true >/dev/null

@@ -89,7 +89,11 @@ remove()
 }
 
 modes=(clsact)
-! can tcx || modes=(tcx clsact)
+if can tcx; then
+	modes=(tcx clsact)
+else
+	skip "tcx" "not on $(uname -r)"
+fi
 # An emulated VM is slow, so there we test only the qdiscs that the host's kernel may lack.
 if [ -n "${CHAOS_VM-}" ]; then
 	modes=("${modes[0]}")

@@ -118,7 +118,7 @@ static const struct {
 	{.rule = "`chaos check` rejects an expectation that nothing in the experiment measures."},
 	{.heading = "Leadership"},
 	/* test: must_and_may */
-	{.rule = "A sample is true at some point between its request and its response. A claim is certain from the response of its first sample to the request of its last."},
+	{.rule = "A sample shows the role at some time between its request and its response. A claim is certain from the response of its first sample to the request of its last."},
 	/* test: one_sample_is_proof */
 	{.rule = "A single sample proves a claim at that point in time."},
 	/* test: every_level */

@@ -509,7 +509,7 @@ int agent__check_kinds(const char *kinds, struct error *err)
 	if (schedules && known != RUN_KINDS)
 		return err__set(
 			err, -EINVAL,
-			"Schedule needs all other kinds, because the agents follow the objects that it creates");
+			"Schedule needs all other kinds, because the agents reconcile the objects that it creates");
 	return 0;
 }
 

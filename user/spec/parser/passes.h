@@ -11,6 +11,8 @@
 
 /* Expands and removes `vars`. @set is experiment_mode.set. Returns false after an error. */
 bool parse_expand_vars(struct reader *r, struct yaml *y, const char *const *set);
+/* Rewrites `web: compose:shop/web` in `endpoints` as a mapping. Returns false after an error. */
+bool parse_expand_selectors(struct reader *r, struct yaml *y);
 /* Inlines the files that `systems` and lab nodes name. @len is the input size so far. */
 void parse_include_files(struct reader *r, struct yaml *y, size_t len,
 			 const struct experiment_source *source);
@@ -24,8 +26,5 @@ bool parse_expand_members(struct reader *r, struct yaml *y);
 bool parse_expand_faults(struct reader *r, struct yaml *y);
 /* In a cluster, rejects what an agent cannot do, or must not do on behalf of an API user. */
 void parse_cluster_check(struct reader *r, const struct yaml *y);
-
-/* Rewrites `web: compose:shop/web` in `endpoints` as a mapping. Returns false after an error. */
-bool parse_expand_selectors(struct reader *r, struct yaml *y);
 
 #endif

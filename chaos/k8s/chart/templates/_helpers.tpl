@@ -21,7 +21,7 @@
 {{- $kinds = ternary (list "NetworkChaos" "PodChaos" "DNSChaos" "HTTPChaos" "Workflow" "Schedule") list (eq true $kinds) }}
 {{- end }}
 {{- if and (has "Schedule" $kinds) (lt (len $kinds) 6) }}
-{{- fail "chaosmesh: Schedule needs all other kinds, because the agents follow the objects that it creates" }}
+{{- fail "chaosmesh: Schedule needs all other kinds, because the agents reconcile the objects that it creates" }}
 {{- end }}
 {{- join "," $kinds }}
 {{- end }}
