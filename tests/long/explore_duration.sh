@@ -1,0 +1,81 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# timeout: 600
+#
+# The length of a trial of `chaos explore` follows the system: it ends early only in a class that has passed, and it is
+# extended if the system has not recovered.
+. "$(dirname "$0")/../lib/tap.sh"
+need_root
+for program in redis-server jq python3; do
+	command -v $program >/dev/null || skip_all "no $program"
+done
+
+tmp=$(mktemp -d)
+trap 'rm -rf "$tmp"' EXIT
+
+# explore NAME OPTION...: searches $tmp/NAME.yaml.
+explore() { "$CHAOS" explore --out "$tmp/$1" --jobs 1 --seed 1 "${@:2}" "$tmp/$1.yaml" >"$tmp/output" 2>&1 </dev/null; }
+# trials NAME FILTER: applies the jq filter to the array of the trials with faults.
+trials() { jq -cs "map(select(.trial.faults[0])) | $2" "$tmp/$1/trials.jsonl"; }
+
+cat >"$tmp/steady.yaml" <<'YAML'
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+metadata: {name: steady}
+spec:
+  duration: 10s
+  lab:
+    nodes:
+      n1:
+        run: redis-server --bind 0.0.0.0 --protected-mode no --save '' --repl-diskless-sync-delay 0
+        ready: {tcp: 6379, within: 30s}
+      n2:
+        run: redis-server --bind 0.0.0.0 --protected-mode no --save '' --replicaof ${n1.ip} 6379
+        ready: {command: "sh -c 'redis-cli -h ${ip} info replication | grep -q master_link_status:up'", within: 30s}
+      app: {}
+  observe:
+    roles: [{resource: redis, system: redis, endpoints: [n1, n2], every: 200ms}]
+    workloads:
+      - {name: set, system: redis, check: set, endpoints: [app], target: n1, clients: 4, rate: 10/s, timeout: 1s}
+  expect: [writes.lost == 0]
+YAML
+explore steady --faults reset --trials 3
+is "a reset loses nothing" 0 $? || diag "$(cat "$tmp/output")"
+is "the first trial of a class runs to its end" false "$(trials steady '.[0].ended_early')"
+is "a later one ends early, also in a lab that is reused" true "$(trials steady 'any(.ended_early and .reused)')" ||
+	diag "$(trials steady 'map({words, reused, ended_early})')"
+like "the result says so" 'trials? ended early' "$(cat "$tmp/output")"
+
+cat >"$tmp/slow.yaml" <<'YAML'
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+metadata: {name: slow}
+spec:
+  duration: 3s
+  lab:
+    nodes:
+      web:
+        files:
+          server.py: |
+            # It responds with 503 for 7 s after a pause.
+            import http.server, time
+            seen, down_until = None, 0
+            class Handler(http.server.BaseHTTPRequestHandler):
+                def do_GET(self):
+                    global seen, down_until
+                    if seen and time.time() - seen > 2:
+                        down_until = time.time() + 7
+                    seen = time.time()
+                    self.send_response(503 if seen < down_until else 200)
+                    self.end_headers()
+            http.server.ThreadingHTTPServer(("0.0.0.0", 8080), Handler).serve_forever()
+        run: python3 server.py
+        ready: {tcp: 8080, within: 30s}
+  observe:
+    workloads: [{name: users, system: http, url: "http://${web.ip}:8080/", rate: 10/s, timeout: 1s}]
+  allow: [availability, requests]
+YAML
+explore slow --faults pause --trials 1 --fresh
+is "a recovery that takes longer than the trial is no finding" 0 $? || diag "$(cat "$tmp/output")"
+is "because the trial was repeated with more time" true "$(trials slow '.[0] | .attempts > 1 and .min_tail_ns > 15e9')"
+finish
