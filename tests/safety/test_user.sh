@@ -93,7 +93,7 @@ cat >/run/log-caps <<'EOF'
 	awk '/^Cap(Inh|Prm|Eff|Amb)/ { print $2 }' /proc/self/status
 	readlink /proc/$$/fd/* | grep -vE '^(pipe:.*|/dev/null|/run/log-caps|.*\.log)$'
 } | sort -u | xargs echo "$1" >>/run/seen
-echo 1
+echo 0
 EOF
 chmod 755 /run/log-caps
 cat >"$work/commands.yaml" <<'EOF'
@@ -108,7 +108,7 @@ spec:
         run: ["sh -c '/run/log-caps run; exec sleep 1000'"]
         ready: {command: /run/log-caps ready, within: 60s}
   systems:
-    - {name: role, command: /run/log-caps role, leader: 1}
+    - {name: role, command: /run/log-caps role, leader: 0}
     - {name: kept, session: {command: "sh -c '/run/log-caps role-session; exec cat'", send: 'x\n'}, leader: x, follower: y}
     - name: client
       workload:
