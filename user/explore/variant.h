@@ -25,6 +25,9 @@ struct variant {
  */
 bool variant__can_evaluate(const char *text, bool has_faults);
 
+/* A trial without a recovery is repeated with this much more time, as a circuit breaker needs. */
+#define RECOVERY_EXTRA_NS (15 * NS_PER_S)
+
 /* Returns whether the expectation @text is a lower limit, which a shorter run may not reach. */
 bool variant__needs_time(const char *text);
 

@@ -24,8 +24,6 @@
 enum { REPEATS = 2 };
 /* A service counts as down if no request succeeds in a run of this length without a fault. */
 #define HEALTH_CHECK_NS (10 * NS_PER_S)
-/* A trial without a recovery is repeated with this much more time, as a circuit breaker needs. */
-#define RECOVERY_EXTRA_NS (15 * NS_PER_S)
 
 struct link_trial {
 	json_t *link;

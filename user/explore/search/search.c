@@ -335,8 +335,8 @@ static int find_failed_control(struct trials *t, int64_t duration_ns, const char
  * A trial is longer or shorter than the control run, and a violation may need only that. So remove
  * each finding that a run of its length shows without faults. If none is left, that run is the result.
  */
-static int remove_faultless(struct trials *t, struct search_findings *found,
-			    struct search_result *ret, struct error *err)
+static int compare_with_controls(struct trials *t, struct search_findings *found,
+				 struct search_result *ret, struct error *err)
 {
 	size_t id, failed_id = 0, n_left = 0;
 
@@ -389,7 +389,7 @@ static int run_phases(struct trials *t, struct search_result *ret, struct error 
 		return r;
 	trials_err = search(t, &found, err);
 	if (!trials_err)
-		trials_err = remove_faultless(t, &found, ret, err);
+		trials_err = compare_with_controls(t, &found, ret, err);
 	if (ret->outcome == SEARCH_CONTROL_FAILED)
 		return 0;
 	/* What was found is kept after an error too. A search that will resume adds nothing to the corpus. */

@@ -20,8 +20,6 @@ enum {
 #define WARMUP_MAX_NS (12 * NS_PER_S)
 /* The verdict takes this long to see that a recovery has lasted. */
 #define RECOVERY_MARGIN_NS (6 * NS_PER_S)
-/* A system that has not recovered gets this much more time, as a circuit breaker needs. */
-#define RECOVERY_EXTRA_NS (15 * NS_PER_S)
 
 static void report_progress(const struct trials *t)
 {

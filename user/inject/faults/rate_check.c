@@ -12,7 +12,7 @@
 #define REACHED_RATIO 0.9
 /*
  * A saturated delay line does not use all the CPU time that it could get, because TCP needs its
- * share. Measured on two CPUs: 0.7 of one on an idle host, 0.55 on a busy one, 0.2 on an overloaded one.
+ * share. Measured on two CPUs: 0.55 of one on a busy host, and 0.2 to 0.3 on an overloaded one.
  */
 #define BUSY_RATIO 0.5
 #define BUSY_MIN 0.15

@@ -256,7 +256,7 @@ static struct claimant *named_by(struct claimants *p, size_t k, const struct his
  * Named acknowledgements are harmless if no other claimant of the overlap has acknowledged anything.
  * Returns the number of the others.
  */
-static int64_t contested_acks(const struct claimants *p)
+static int64_t conflicting_acks(const struct claimants *p)
 {
 	int64_t sum = 0;
 
@@ -310,7 +310,7 @@ static void find_served(struct split_builder *g, const struct clock_view *view,
 	_cleanup_(connectivity__free) struct connectivity c = {0};
 	const struct history *h = g->h;
 	_cleanup_free_ const char **names = NULL;
-	int64_t unattributed = 0, contested;
+	int64_t unattributed = 0, conflicting;
 
 	if (!must->n)
 		return;
@@ -352,9 +352,9 @@ static void find_served(struct split_builder *g, const struct clock_view *view,
 		}
 	}
 	add_claimants(p, &g->served);
-	contested = contested_acks(p);
-	unattributed += contested;
-	g->served.maybe_harmful |= contested > 0;
+	conflicting = conflicting_acks(p);
+	unattributed += conflicting;
+	g->served.maybe_harmful |= conflicting > 0;
 	if (unattributed > g->served.unattributed)
 		g->served.unattributed = unattributed;
 }
