@@ -78,4 +78,11 @@ YAML
 explore slow --faults pause --trials 1 --fresh
 is "a recovery that takes longer than the trial is no finding" 0 $? || diag "$(cat "$tmp/output")"
 is "because the trial was repeated with more time" true "$(trials slow '.[0] | .attempts > 1 and .min_tail_ns > 15e9')"
+
+# This server stops responding after the length of the first run without faults.
+sed 's/seen and time.time() - seen > 2/time.time() - started > 6/; s/^\( *\)seen, down_until = .*/&\n\1started = time.time()/; /allow:/d' \
+	"$tmp/slow.yaml" >"$tmp/ages.yaml"
+explore ages --faults pause --trials 1 --fresh
+is "an outage that needs only time fails the search" 1 $? || diag "$(cat "$tmp/output")"
+like "and is not blamed on a fault" 'It needs no fault' "$(cat "$tmp/output")"
 finish

@@ -442,6 +442,16 @@ static void test_result(void **state)
 	assert_int_equal(s.changes, 1);
 	assert_int_equal(s.level, 4);
 	assert_false(s.no_baseline);
+	/* The claim that a pause has left open does not count beside the next one of its node. */
+	json_array_append_new(
+		json_object_get(
+			json_array_get(json_object_get(json_object_get(summary, "split_brain"),
+						       "resources"),
+				       0),
+			"claims"),
+		json_pack("{s:s,s:i,s:b}", "node", "n3", "from_s", 8, "ended", false));
+	trial_result__from_summary(summary, 1, true, &s);
+	assert_false(s.unconverged);
 	json_object_set_new(summary, "recovery", json_pack("{s:f}", "goodput_baseline_per_s", 0.0));
 	trial_result__from_summary(summary, 1, true, &s);
 	assert_true(s.no_baseline);

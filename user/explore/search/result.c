@@ -241,7 +241,12 @@ static void read_claims(const json_t *resource, struct trial_result *s)
 				break;
 		s->fingerprint = hash__update(s->fingerprint, &k, sizeof(k));
 		s->changes += before && strcmp(json__text(before, "node", ""), node) != 0;
-		open_claims += json_is_false(json_object_get(c, "ended"));
+		/* A pause leaves a claim without an end, but the node's next claim supersedes it. */
+		for (k = i + 1; k < json_array_size(claims); k++)
+			if (!strcmp(json__text(json_array_get(claims, k), "node", ""), node))
+				break;
+		open_claims +=
+			k == json_array_size(claims) && json_is_false(json_object_get(c, "ended"));
 		before = c;
 	}
 	s->unconverged |= json_array_size(claims) && open_claims != 1;

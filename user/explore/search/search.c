@@ -300,18 +300,18 @@ static void fail_control(const struct trials *t, size_t id, struct search_result
 
 /*
  * Set @ret_id to a run without faults of @duration_ns that violates @expr, or to 0 if CONTROL_RUNS of
- * them do not. The runs that are missing are made.
+ * them do not. The runs that are missing are made, and as many again in place of inconclusive ones.
  */
 static int find_failed_control(struct trials *t, int64_t duration_ns, const char *expr,
 			       size_t *ret_id, struct error *err)
 {
-	for (size_t id = 0, n = 0;; id++) {
+	for (size_t id = 0, n = 0, inconclusive = 0;; id++) {
 		const struct trial_entry *x;
 		int r;
 
 		*ret_id = 0;
 		if (id == t->log.n) {
-			if (n >= CONTROL_RUNS)
+			if (n >= CONTROL_RUNS || n + inconclusive >= 2 * CONTROL_RUNS)
 				return 0;
 			r = trials__start(t, &(struct trial){.tail_ns = duration_ns},
 					  ORIGIN_FOLLOW_UP, err);
@@ -327,7 +327,10 @@ static int find_failed_control(struct trials *t, int64_t duration_ns, const char
 		*ret_id = id;
 		if (trial_result__violation(&x->result, expr))
 			return 0;
-		n++;
+		if (x->result.verdict == RESULT_PASS || x->result.verdict == RESULT_FAIL)
+			n++;
+		else
+			inconclusive++;
 	}
 }
 
@@ -372,10 +375,20 @@ static int compare_with_controls(struct trials *t, struct search_findings *found
 	return 0;
 }
 
+/* Return the first run without faults from @first_id on that has failed, or 0. */
+static size_t first_failed_control(const struct trials *t, size_t first_id)
+{
+	for (size_t id = first_id; id < t->log.n; id++)
+		if (!t->log.v[id].trial.n && t->log.v[id].result.verdict == RESULT_FAIL)
+			return id;
+	return 0;
+}
+
 /* The phases of a search in order: control run, trials, result. */
 static int run_phases(struct trials *t, struct search_result *ret, struct error *err)
 {
 	_cleanup_(findings__reset) struct search_findings found = {0};
+	const size_t first_id = t->log.n;
 	int r = run_control(t, err), trials_err;
 
 	if (r)
@@ -399,6 +412,8 @@ static int run_phases(struct trials *t, struct search_result *ret, struct error 
 	count_trials(t, found.overloaded, ret);
 	if (json_array_size(json_object_get(ret->report, "found")))
 		ret->outcome = SEARCH_FOUND;
+	else if (!trials_err && first_failed_control(t, first_id))
+		fail_control(t, first_failed_control(t, first_id), ret);
 	else if (!trials_err && ret->n_trials == ret->n_inconclusive)
 		return err__set(
 			err, -ENODATA,
