@@ -296,6 +296,7 @@ static const struct field_spec command[] = {
 	{"to_ns", TIME, .help = "When it exited or was interrupted, or the end of its last operation if that is later or a test case."},
 	{"tests", BOOL, .help = "Its operations are test cases, as the key `test` of its JSON lines says."},
 	{"junit", BOOL, .help = "Its operations are test cases from JUnit XML, whose times are estimates."},
+	{"full_load", BOOL, .help = "It ended with nearly as many clients as it ever had, as k6's metric `vus` says."},
 	{"malformed", COUNT, .help = "Lines that look like results, but could not be parsed."},
 	{0},
 };

@@ -42,7 +42,7 @@ struct command_run {
 	int64_t realtime_offset_ns; /* CLOCK_REALTIME minus CLOCK_MONOTONIC */
 	int64_t interrupted_ns;	    /* 0: it was not interrupted */
 	int64_t operations, malformed, first_ns, last_ns;
-	bool has_junit, has_tests;
+	bool has_junit, has_tests, full_load;
 	size_t logged;
 	char last_line[160];
 };
@@ -180,6 +180,7 @@ static void read_rest(struct command_run *s, struct result_stream *in)
 	 */
 	if (!in->is_output || in->parser.has_results)
 		s->malformed += s->interrupted_ns ? malformed : in->parser.malformed;
+	s->full_load |= results__at_full_load(&in->parser);
 	free(in->pending.v);
 }
 
@@ -256,6 +257,8 @@ static void record_exit(const struct command_run *s, int64_t exited_ns, int stat
 	}
 	if (s->has_tests)
 		fields__bool(o, "tests", true);
+	if (s->full_load)
+		fields__bool(o, "full_load", true);
 	if (s->malformed)
 		fields__int(o, "malformed", s->malformed);
 	journal__append(j, EVENT_COMMAND, exited_ns, o);

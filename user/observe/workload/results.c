@@ -157,7 +157,17 @@ static void parse_k6_sample(struct result_parser *p, const char *metric, const j
 		x = (struct result){x.end_ns, 0, CAUSE_NOT_SENT, 0, "not sent: k6 had no free VU"};
 		for (int i = 0; i < value && i < K6_DROPPED_MAX; i++)
 			p->found(&x, p->arg);
+	} else if (!strcmp(metric, "vus")) {
+		p->peak_vus = fmax(p->peak_vus, value);
+		p->last_vus[1] = p->last_vus[0];
+		p->last_vus[0] = value;
 	}
+}
+
+bool results__at_full_load(const struct result_parser *p)
+{
+	/* The very last sample may have been taken while k6 stopped. */
+	return p->peak_vus > 1 && fmax(p->last_vus[0], p->last_vus[1]) >= 0.9 * p->peak_vus;
 }
 
 /* ---- lines of either format ---- */

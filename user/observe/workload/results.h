@@ -27,9 +27,10 @@ struct result_parser {
 	bool has_request; /* k6 reports the rest of @request in a later line */
 	struct result request;
 	bool untagged; /* k6 has left out the status of @request, so only http_req_failed has its outcome */
-	int64_t timeout_ns; /* the duration of the latest request of k6 that timed out */
-	bool has_results;   /* a line had one of the formats */
-	int64_t malformed;  /* invalid lines that have the key `ok`, or k6's key `metric` */
+	int64_t timeout_ns;	      /* the duration of the latest request of k6 that timed out */
+	double peak_vus, last_vus[2]; /* the virtual users of k6, which it samples once a second */
+	bool has_results;	      /* a line had one of the formats */
+	int64_t malformed; /* invalid lines that have the key `ok`, or k6's key `metric` */
 };
 
 /*
@@ -37,6 +38,9 @@ struct result_parser {
  * formats.
  */
 bool results__parse_line(struct result_parser *p, const char *line, size_t n, int64_t now_ns);
+
+/* Returns whether k6 ended with nearly as many virtual users as it had at any time. */
+bool results__at_full_load(const struct result_parser *p);
 
 /* Returns whether a file that starts with @text is XML. */
 bool results__is_xml(const char *text);

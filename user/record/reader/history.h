@@ -165,6 +165,7 @@ struct history_workload {
 		const char *last;   /* the last line of its output, or NULL */
 		bool tests;	   /* its operations are test cases, which have no usual duration */
 		bool junit;	   /* they are from JUnit XML, so their times are estimates */
+		bool full_load;	   /* it is known not to have ramped down at its end */
 		int64_t malformed; /* lines of its results that could not be parsed */
 		int64_t exit_ns;   /* if it has exited */
 		struct window scheduled; /* by `at` and `for`, if it has exited */

@@ -883,6 +883,7 @@ static void parse_command(struct event_parser *ep, struct history *h, const json
 	x->command.last = event__string(ep, o, "last");
 	x->command.junit = event__bool(ep, o, "junit");
 	x->command.tests = event__bool(ep, o, "tests") || x->command.junit;
+	x->command.full_load = event__bool(ep, o, "full_load");
 	x->command.malformed = event__has(ep, o, "malformed") ? event__int(ep, o, "malformed") : 0;
 	x->command.exit_ns = ep->t_ns;
 	x->command.scheduled = x->active;

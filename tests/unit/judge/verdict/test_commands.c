@@ -154,7 +154,14 @@ static void a_command_whose_requests_hang(void **state)
 	operations(&e, 23000, 29000, 500, NULL);
 	assert_verdict(finish(&e, 0, 29000, 0, ""), "pass", "");
 
-	/* The same rate is no ramp if the responses have become slow. */
+	/* It is no ramp if all clients were still running. */
+	start(&e, COMMAND(""), "", 20000);
+	operations(&e, 0, 23000, 50, NULL);
+	operations(&e, 23000, 29000, 500, NULL);
+	assert_verdict(finish(&e, 0, 29000, 0, ",\"full_load\":true"), "unknown",
+		       "its requests may hang");
+
+	/* Nor is it if the responses have become slow. */
 	start(&e, COMMAND(""), "", 20000);
 	operations(&e, 0, 23000, 50, NULL);
 	for (int ms = 23000; ms < 28500; ms += 350)

@@ -132,6 +132,20 @@ static void k6(void **state)
 		assert_false(parse_prefix(&p, lines[1], n));
 }
 
+static void k6_says_whether_it_ramped_down(void **state)
+{
+	struct collected c = {0};
+	struct result_parser p = {.found = collect, .arg = &c};
+
+	(void)state;
+	assert_false(results__at_full_load(&p));
+	assert_true(parse(&p, POINT("vus", 10, "")));
+	assert_true(parse(&p, POINT("vus", 4, "")));
+	assert_true(results__at_full_load(&p));
+	assert_true(parse(&p, POINT("vus", 2, "")));
+	assert_false(results__at_full_load(&p));
+}
+
 static void k6_without_times_or_tags(void **state)
 {
 	static const char *const lines[] = {
@@ -203,9 +217,13 @@ static void truncated_junit(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(json_lines), cmocka_unit_test(malformed_lines_are_counted),
-		cmocka_unit_test(k6),	      cmocka_unit_test(k6_without_times_or_tags),
-		cmocka_unit_test(junit),      cmocka_unit_test(truncated_junit),
+		cmocka_unit_test(json_lines),
+		cmocka_unit_test(malformed_lines_are_counted),
+		cmocka_unit_test(k6),
+		cmocka_unit_test(k6_says_whether_it_ramped_down),
+		cmocka_unit_test(k6_without_times_or_tags),
+		cmocka_unit_test(junit),
+		cmocka_unit_test(truncated_junit),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

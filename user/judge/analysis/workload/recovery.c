@@ -910,9 +910,10 @@ static void check_command_rate(const struct history *h, const struct timing *t,
 	if (expected < RATE_REQUESTS || rate_in(b, s, after) > baseline * (1 - 3 / sqrt(expected)))
 		return;
 	width = (int64_t)fmax(RATE_WINDOW_NS, RATE_REQUESTS / baseline * NS_PER_S);
-	/* If the responses are slow at the end, an earlier good rate is no lasting recovery. */
+	/* Unless the end may be a ramp-down, an earlier good rate is no lasting recovery. */
 	last = window__intersect(after, (struct window){after.end_ns - width, after.end_ns});
-	from_ns = has_slowed(h, i / 2, before, last) ? last.start_ns : after.start_ns;
+	from_ns =
+		c->full_load || has_slowed(h, i / 2, before, last) ? last.start_ns : after.start_ns;
 	for (int64_t end = after.end_ns; end - width >= from_ns; end -= width / 6)
 		if (rate_in(b, s, (struct window){end - width, end}) >= RATE_RECOVERED * baseline)
 			return;
