@@ -50,7 +50,7 @@ k delete -k "$tap_root/chaos/k8s" --timeout=180s >/dev/null
 # ---- a cluster in which Chaos Mesh has run
 
 # Like those of Chaos Mesh, these CRDs belong to no release of Helm, and remove the fields of a status that they do not know.
-for kind in PodChaos NetworkChaos StressChaos; do
+for kind in PodChaos NetworkChaos HTTPChaos StressChaos; do
 	cat <<-END
 	---
 	apiVersion: apiextensions.k8s.io/v1
@@ -66,7 +66,7 @@ for kind in PodChaos NetworkChaos StressChaos; do
 	        status: {type: object, properties: {experiment: *any, conditions: {type: array, items: *any}}}}}}}
 	END
 done | k create -f - >/dev/null
-k wait crd {pod,network,stress}chaos.chaos-mesh.org --for=condition=Established >/dev/null
+k wait crd {pod,network,http,stress}chaos.chaos-mesh.org --for=condition=Established >/dev/null
 kn create -f - >/dev/null <<'END'
 apiVersion: chaos-mesh.org/v1alpha1
 kind: PodChaos
@@ -90,6 +90,10 @@ status:
 ---
 {apiVersion: chaos-mesh.org/v1alpha1, kind: NetworkChaos, metadata: {name: invalid, finalizers: [chaos-mesh/records]},
  spec: {action: delay, mode: all, value: "2", selector: {}, delay: {latency: 5m}}}
+---
+{apiVersion: chaos-mesh.org/v1alpha1, kind: HTTPChaos, metadata: {name: rewrites, finalizers: [chaos-mesh/records]},
+ spec: {mode: all, selector: {}, target: Response, port: 80, response_headers: {a: b}, replace: {code: 503, headers: {a: b}},
+        patch: {body: {type: JSON, value: '{}'}, headers: [[a, b]]}, tls: {secretName: a}}}
 ---
 {apiVersion: chaos-mesh.org/v1alpha1, kind: StressChaos, metadata: {name: burn}, spec: {mode: all, selector: {}}}
 END
@@ -119,7 +123,8 @@ partition short "duration: 3s"
 check "after it has, a new object runs to its end" kn wait networkchaos/short --for=condition=Ready --timeout=180s
 is "the old objects have not run, nor has the refused one" "Running 20 Refused" \
 	"$(kn get pod canary -o jsonpath='{.status.phase}') $(count_received web db) $(status networkchaos/early .phase)"
-check "deleting old objects does not hang, even an invalid one" kn delete podchaos/last-month networkchaos/{last-month,invalid} --timeout=90s
+check "deleting old objects does not hang, even an invalid one" kn delete podchaos/last-month networkchaos/{last-month,invalid} \
+	httpchaos/rewrites --timeout=90s
 
 kn create rolebinding edit --clusterrole=edit --user=editor >/dev/null
 kn create rolebinding view --clusterrole=view --user=viewer >/dev/null

@@ -394,7 +394,7 @@ spec:
                 scheduler:
                   description: Not supported.
                   type: object
-                  x-kubernetes-preserve-unknown-fields: true
+                  additionalProperties: {type: string}
                   x-kubernetes-validations:
                     - rule: "false"
                       message: "not supported; use the kind Schedule, with `schedule: \"@every 10m\"`, `type: NetworkChaos`, and this spec as `networkChaos`"
@@ -848,7 +848,7 @@ spec:
                     scheduler:
                       description: Not supported.
                       type: object
-                      x-kubernetes-preserve-unknown-fields: true
+                      additionalProperties: {type: string}
                       x-kubernetes-validations:
                         - rule: "false"
                           message: "not supported; use the kind Schedule, with `schedule: \"@every 10m\"`, `type: NetworkChaos`, and this spec as `networkChaos`"
@@ -997,7 +997,7 @@ spec:
                     scheduler:
                       description: Not supported.
                       type: object
-                      x-kubernetes-preserve-unknown-fields: true
+                      additionalProperties: {type: string}
                       x-kubernetes-validations: [{rule: "false", message: "not supported; use the kind Schedule"}]
                   required: [action, selector, mode]
                   x-kubernetes-validations:
@@ -1127,7 +1127,7 @@ spec:
                     scheduler:
                       description: Not supported.
                       type: object
-                      x-kubernetes-preserve-unknown-fields: true
+                      additionalProperties: {type: string}
                       x-kubernetes-validations: [{rule: "false", message: "not supported; use the kind Schedule"}]
                   required: [action, selector, mode]
                   x-kubernetes-validations:
@@ -1268,6 +1268,25 @@ spec:
                       description: Not supported.
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
+                      properties:
+                        path:
+                          x-kubernetes-preserve-unknown-fields: true
+                          additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                        method:
+                          x-kubernetes-preserve-unknown-fields: true
+                          additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                        code:
+                          x-kubernetes-preserve-unknown-fields: true
+                          additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                        body:
+                          x-kubernetes-preserve-unknown-fields: true
+                          additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                        queries:
+                          x-kubernetes-preserve-unknown-fields: true
+                          additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                        headers:
+                          x-kubernetes-preserve-unknown-fields: true
+                          additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                       x-kubernetes-validations:
                         - rule: "false"
                           message: "not supported; use `abort` or `delay`: requests and responses cannot be modified"
@@ -1275,6 +1294,16 @@ spec:
                       description: Not supported.
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
+                      properties:
+                        body:
+                          x-kubernetes-preserve-unknown-fields: true
+                          additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                        queries:
+                          x-kubernetes-preserve-unknown-fields: true
+                          additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                        headers:
+                          x-kubernetes-preserve-unknown-fields: true
+                          additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                       x-kubernetes-validations:
                         - rule: "false"
                           message: "not supported; use `abort` or `delay`: requests and responses cannot be modified"
@@ -1287,21 +1316,21 @@ spec:
                     response_headers:
                       description: Not supported.
                       type: object
-                      x-kubernetes-preserve-unknown-fields: true
+                      additionalProperties: {type: string}
                       x-kubernetes-validations:
                         - rule: "false"
                           message: "not supported; use `path`, `method` and `request_headers`: only requests can be matched, not responses"
                     tls:
                       description: Not supported.
                       type: object
-                      x-kubernetes-preserve-unknown-fields: true
+                      additionalProperties: {type: string}
                       x-kubernetes-validations:
                         - rule: "false"
                           message: "not supported; use cleartext HTTP/1.1: encrypted traffic cannot be inspected"
                     scheduler:
                       description: Not supported.
                       type: object
-                      x-kubernetes-preserve-unknown-fields: true
+                      additionalProperties: {type: string}
                       x-kubernetes-validations: [{rule: "false", message: "not supported; use the kind Schedule"}]
                   required: [target, selector, mode, port]
                   x-kubernetes-validations:
@@ -1764,7 +1793,7 @@ spec:
                                   scheduler:
                                     description: Not supported.
                                     type: object
-                                    x-kubernetes-preserve-unknown-fields: true
+                                    additionalProperties: {type: string}
                                     x-kubernetes-validations:
                                       - rule: "false"
                                         message: "not supported; use the kind Schedule, with `schedule: \"@every 10m\"`, `type: NetworkChaos`, and this spec as `networkChaos`"
@@ -1919,7 +1948,7 @@ spec:
                                   scheduler:
                                     description: Not supported.
                                     type: object
-                                    x-kubernetes-preserve-unknown-fields: true
+                                    additionalProperties: {type: string}
                                     x-kubernetes-validations:
                                       - {rule: "false", message: "not supported; use the kind Schedule"}
                                 required: [action, selector, mode]
@@ -2056,7 +2085,7 @@ spec:
                                   scheduler:
                                     description: Not supported.
                                     type: object
-                                    x-kubernetes-preserve-unknown-fields: true
+                                    additionalProperties: {type: string}
                                     x-kubernetes-validations:
                                       - {rule: "false", message: "not supported; use the kind Schedule"}
                                 required: [action, selector, mode]
@@ -2204,6 +2233,25 @@ spec:
                                     description: Not supported.
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
+                                    properties:
+                                      path:
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                                      method:
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                                      code:
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                                      body:
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                                      queries:
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                                      headers:
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                     x-kubernetes-validations:
                                       - rule: "false"
                                         message: "not supported; use `abort` or `delay`: requests and responses cannot be modified"
@@ -2211,6 +2259,16 @@ spec:
                                     description: Not supported.
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
+                                    properties:
+                                      body:
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                                      queries:
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                                      headers:
+                                        x-kubernetes-preserve-unknown-fields: true
+                                        additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                     x-kubernetes-validations:
                                       - rule: "false"
                                         message: "not supported; use `abort` or `delay`: requests and responses cannot be modified"
@@ -2223,21 +2281,21 @@ spec:
                                   response_headers:
                                     description: Not supported.
                                     type: object
-                                    x-kubernetes-preserve-unknown-fields: true
+                                    additionalProperties: {type: string}
                                     x-kubernetes-validations:
                                       - rule: "false"
                                         message: "not supported; use `path`, `method` and `request_headers`: only requests can be matched, not responses"
                                   tls:
                                     description: Not supported.
                                     type: object
-                                    x-kubernetes-preserve-unknown-fields: true
+                                    additionalProperties: {type: string}
                                     x-kubernetes-validations:
                                       - rule: "false"
                                         message: "not supported; use cleartext HTTP/1.1: encrypted traffic cannot be inspected"
                                   scheduler:
                                     description: Not supported.
                                     type: object
-                                    x-kubernetes-preserve-unknown-fields: true
+                                    additionalProperties: {type: string}
                                     x-kubernetes-validations:
                                       - {rule: "false", message: "not supported; use the kind Schedule"}
                                 required: [target, selector, mode, port]
@@ -2774,7 +2832,7 @@ spec:
                               scheduler:
                                 description: Not supported.
                                 type: object
-                                x-kubernetes-preserve-unknown-fields: true
+                                additionalProperties: {type: string}
                                 x-kubernetes-validations:
                                   - rule: "false"
                                     message: "not supported; use the kind Schedule, with `schedule: \"@every 10m\"`, `type: NetworkChaos`, and this spec as `networkChaos`"
@@ -2926,7 +2984,7 @@ spec:
                               scheduler:
                                 description: Not supported.
                                 type: object
-                                x-kubernetes-preserve-unknown-fields: true
+                                additionalProperties: {type: string}
                                 x-kubernetes-validations: [{rule: "false", message: "not supported; use the kind Schedule"}]
                             required: [action, selector, mode]
                             x-kubernetes-validations:
@@ -3059,7 +3117,7 @@ spec:
                               scheduler:
                                 description: Not supported.
                                 type: object
-                                x-kubernetes-preserve-unknown-fields: true
+                                additionalProperties: {type: string}
                                 x-kubernetes-validations: [{rule: "false", message: "not supported; use the kind Schedule"}]
                             required: [action, selector, mode]
                             x-kubernetes-validations:
@@ -3203,6 +3261,25 @@ spec:
                                 description: Not supported.
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
+                                properties:
+                                  path:
+                                    x-kubernetes-preserve-unknown-fields: true
+                                    additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                                  method:
+                                    x-kubernetes-preserve-unknown-fields: true
+                                    additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                                  code:
+                                    x-kubernetes-preserve-unknown-fields: true
+                                    additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                                  body:
+                                    x-kubernetes-preserve-unknown-fields: true
+                                    additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                                  queries:
+                                    x-kubernetes-preserve-unknown-fields: true
+                                    additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                                  headers:
+                                    x-kubernetes-preserve-unknown-fields: true
+                                    additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                 x-kubernetes-validations:
                                   - rule: "false"
                                     message: "not supported; use `abort` or `delay`: requests and responses cannot be modified"
@@ -3210,6 +3287,16 @@ spec:
                                 description: Not supported.
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
+                                properties:
+                                  body:
+                                    x-kubernetes-preserve-unknown-fields: true
+                                    additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                                  queries:
+                                    x-kubernetes-preserve-unknown-fields: true
+                                    additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                                  headers:
+                                    x-kubernetes-preserve-unknown-fields: true
+                                    additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                 x-kubernetes-validations:
                                   - rule: "false"
                                     message: "not supported; use `abort` or `delay`: requests and responses cannot be modified"
@@ -3222,21 +3309,21 @@ spec:
                               response_headers:
                                 description: Not supported.
                                 type: object
-                                x-kubernetes-preserve-unknown-fields: true
+                                additionalProperties: {type: string}
                                 x-kubernetes-validations:
                                   - rule: "false"
                                     message: "not supported; use `path`, `method` and `request_headers`: only requests can be matched, not responses"
                               tls:
                                 description: Not supported.
                                 type: object
-                                x-kubernetes-preserve-unknown-fields: true
+                                additionalProperties: {type: string}
                                 x-kubernetes-validations:
                                   - rule: "false"
                                     message: "not supported; use cleartext HTTP/1.1: encrypted traffic cannot be inspected"
                               scheduler:
                                 description: Not supported.
                                 type: object
-                                x-kubernetes-preserve-unknown-fields: true
+                                additionalProperties: {type: string}
                                 x-kubernetes-validations: [{rule: "false", message: "not supported; use the kind Schedule"}]
                             required: [target, selector, mode, port]
                             x-kubernetes-validations:
@@ -3778,7 +3865,7 @@ spec:
                               scheduler:
                                 description: Not supported.
                                 type: object
-                                x-kubernetes-preserve-unknown-fields: true
+                                additionalProperties: {type: string}
                                 x-kubernetes-validations:
                                   - rule: "false"
                                     message: "not supported; use the kind Schedule, with `schedule: \"@every 10m\"`, `type: NetworkChaos`, and this spec as `networkChaos`"
@@ -3930,7 +4017,7 @@ spec:
                               scheduler:
                                 description: Not supported.
                                 type: object
-                                x-kubernetes-preserve-unknown-fields: true
+                                additionalProperties: {type: string}
                                 x-kubernetes-validations: [{rule: "false", message: "not supported; use the kind Schedule"}]
                             required: [action, selector, mode]
                             x-kubernetes-validations:
@@ -4063,7 +4150,7 @@ spec:
                               scheduler:
                                 description: Not supported.
                                 type: object
-                                x-kubernetes-preserve-unknown-fields: true
+                                additionalProperties: {type: string}
                                 x-kubernetes-validations: [{rule: "false", message: "not supported; use the kind Schedule"}]
                             required: [action, selector, mode]
                             x-kubernetes-validations:
@@ -4207,6 +4294,25 @@ spec:
                                 description: Not supported.
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
+                                properties:
+                                  path:
+                                    x-kubernetes-preserve-unknown-fields: true
+                                    additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                                  method:
+                                    x-kubernetes-preserve-unknown-fields: true
+                                    additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                                  code:
+                                    x-kubernetes-preserve-unknown-fields: true
+                                    additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                                  body:
+                                    x-kubernetes-preserve-unknown-fields: true
+                                    additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                                  queries:
+                                    x-kubernetes-preserve-unknown-fields: true
+                                    additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                                  headers:
+                                    x-kubernetes-preserve-unknown-fields: true
+                                    additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                 x-kubernetes-validations:
                                   - rule: "false"
                                     message: "not supported; use `abort` or `delay`: requests and responses cannot be modified"
@@ -4214,6 +4320,16 @@ spec:
                                 description: Not supported.
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
+                                properties:
+                                  body:
+                                    x-kubernetes-preserve-unknown-fields: true
+                                    additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                                  queries:
+                                    x-kubernetes-preserve-unknown-fields: true
+                                    additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                                  headers:
+                                    x-kubernetes-preserve-unknown-fields: true
+                                    additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                                 x-kubernetes-validations:
                                   - rule: "false"
                                     message: "not supported; use `abort` or `delay`: requests and responses cannot be modified"
@@ -4226,21 +4342,21 @@ spec:
                               response_headers:
                                 description: Not supported.
                                 type: object
-                                x-kubernetes-preserve-unknown-fields: true
+                                additionalProperties: {type: string}
                                 x-kubernetes-validations:
                                   - rule: "false"
                                     message: "not supported; use `path`, `method` and `request_headers`: only requests can be matched, not responses"
                               tls:
                                 description: Not supported.
                                 type: object
-                                x-kubernetes-preserve-unknown-fields: true
+                                additionalProperties: {type: string}
                                 x-kubernetes-validations:
                                   - rule: "false"
                                     message: "not supported; use cleartext HTTP/1.1: encrypted traffic cannot be inspected"
                               scheduler:
                                 description: Not supported.
                                 type: object
-                                x-kubernetes-preserve-unknown-fields: true
+                                additionalProperties: {type: string}
                                 x-kubernetes-validations: [{rule: "false", message: "not supported; use the kind Schedule"}]
                             required: [target, selector, mode, port]
                             x-kubernetes-validations:
@@ -4766,7 +4882,7 @@ spec:
                           scheduler:
                             description: Not supported.
                             type: object
-                            x-kubernetes-preserve-unknown-fields: true
+                            additionalProperties: {type: string}
                             x-kubernetes-validations:
                               - rule: "false"
                                 message: "not supported; use the kind Schedule, with `schedule: \"@every 10m\"`, `type: NetworkChaos`, and this spec as `networkChaos`"
@@ -4918,7 +5034,7 @@ spec:
                           scheduler:
                             description: Not supported.
                             type: object
-                            x-kubernetes-preserve-unknown-fields: true
+                            additionalProperties: {type: string}
                             x-kubernetes-validations: [{rule: "false", message: "not supported; use the kind Schedule"}]
                         required: [action, selector, mode]
                         x-kubernetes-validations:
@@ -5051,7 +5167,7 @@ spec:
                           scheduler:
                             description: Not supported.
                             type: object
-                            x-kubernetes-preserve-unknown-fields: true
+                            additionalProperties: {type: string}
                             x-kubernetes-validations: [{rule: "false", message: "not supported; use the kind Schedule"}]
                         required: [action, selector, mode]
                         x-kubernetes-validations:
@@ -5195,6 +5311,25 @@ spec:
                             description: Not supported.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
+                            properties:
+                              path:
+                                x-kubernetes-preserve-unknown-fields: true
+                                additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                              method:
+                                x-kubernetes-preserve-unknown-fields: true
+                                additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                              code:
+                                x-kubernetes-preserve-unknown-fields: true
+                                additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                              body:
+                                x-kubernetes-preserve-unknown-fields: true
+                                additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                              queries:
+                                x-kubernetes-preserve-unknown-fields: true
+                                additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                              headers:
+                                x-kubernetes-preserve-unknown-fields: true
+                                additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                             x-kubernetes-validations:
                               - rule: "false"
                                 message: "not supported; use `abort` or `delay`: requests and responses cannot be modified"
@@ -5202,6 +5337,16 @@ spec:
                             description: Not supported.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
+                            properties:
+                              body:
+                                x-kubernetes-preserve-unknown-fields: true
+                                additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                              queries:
+                                x-kubernetes-preserve-unknown-fields: true
+                                additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                              headers:
+                                x-kubernetes-preserve-unknown-fields: true
+                                additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                             x-kubernetes-validations:
                               - rule: "false"
                                 message: "not supported; use `abort` or `delay`: requests and responses cannot be modified"
@@ -5214,21 +5359,21 @@ spec:
                           response_headers:
                             description: Not supported.
                             type: object
-                            x-kubernetes-preserve-unknown-fields: true
+                            additionalProperties: {type: string}
                             x-kubernetes-validations:
                               - rule: "false"
                                 message: "not supported; use `path`, `method` and `request_headers`: only requests can be matched, not responses"
                           tls:
                             description: Not supported.
                             type: object
-                            x-kubernetes-preserve-unknown-fields: true
+                            additionalProperties: {type: string}
                             x-kubernetes-validations:
                               - rule: "false"
                                 message: "not supported; use cleartext HTTP/1.1: encrypted traffic cannot be inspected"
                           scheduler:
                             description: Not supported.
                             type: object
-                            x-kubernetes-preserve-unknown-fields: true
+                            additionalProperties: {type: string}
                             x-kubernetes-validations: [{rule: "false", message: "not supported; use the kind Schedule"}]
                         required: [target, selector, mode, port]
                         x-kubernetes-validations:
@@ -5433,7 +5578,7 @@ spec:
                 scheduler:
                   description: Not supported.
                   type: object
-                  x-kubernetes-preserve-unknown-fields: true
+                  additionalProperties: {type: string}
                   x-kubernetes-validations: [{rule: "false", message: "not supported; use the kind Schedule"}]
               required: [action, selector, mode]
               x-kubernetes-validations:
@@ -5595,7 +5740,7 @@ spec:
                 scheduler:
                   description: Not supported.
                   type: object
-                  x-kubernetes-preserve-unknown-fields: true
+                  additionalProperties: {type: string}
                   x-kubernetes-validations: [{rule: "false", message: "not supported; use the kind Schedule"}]
               required: [action, selector, mode]
               x-kubernetes-validations:
@@ -5768,6 +5913,25 @@ spec:
                   description: Not supported.
                   type: object
                   x-kubernetes-preserve-unknown-fields: true
+                  properties:
+                    path:
+                      x-kubernetes-preserve-unknown-fields: true
+                      additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                    method:
+                      x-kubernetes-preserve-unknown-fields: true
+                      additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                    code:
+                      x-kubernetes-preserve-unknown-fields: true
+                      additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                    body:
+                      x-kubernetes-preserve-unknown-fields: true
+                      additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                    queries:
+                      x-kubernetes-preserve-unknown-fields: true
+                      additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                    headers:
+                      x-kubernetes-preserve-unknown-fields: true
+                      additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                   x-kubernetes-validations:
                     - rule: "false"
                       message: "not supported; use `abort` or `delay`: requests and responses cannot be modified"
@@ -5775,6 +5939,16 @@ spec:
                   description: Not supported.
                   type: object
                   x-kubernetes-preserve-unknown-fields: true
+                  properties:
+                    body:
+                      x-kubernetes-preserve-unknown-fields: true
+                      additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                    queries:
+                      x-kubernetes-preserve-unknown-fields: true
+                      additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                    headers:
+                      x-kubernetes-preserve-unknown-fields: true
+                      additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                   x-kubernetes-validations:
                     - rule: "false"
                       message: "not supported; use `abort` or `delay`: requests and responses cannot be modified"
@@ -5787,21 +5961,21 @@ spec:
                 response_headers:
                   description: Not supported.
                   type: object
-                  x-kubernetes-preserve-unknown-fields: true
+                  additionalProperties: {type: string}
                   x-kubernetes-validations:
                     - rule: "false"
                       message: "not supported; use `path`, `method` and `request_headers`: only requests can be matched, not responses"
                 tls:
                   description: Not supported.
                   type: object
-                  x-kubernetes-preserve-unknown-fields: true
+                  additionalProperties: {type: string}
                   x-kubernetes-validations:
                     - rule: "false"
                       message: "not supported; use cleartext HTTP/1.1: encrypted traffic cannot be inspected"
                 scheduler:
                   description: Not supported.
                   type: object
-                  x-kubernetes-preserve-unknown-fields: true
+                  additionalProperties: {type: string}
                   x-kubernetes-validations: [{rule: "false", message: "not supported; use the kind Schedule"}]
               required: [target, selector, mode, port]
               x-kubernetes-validations:

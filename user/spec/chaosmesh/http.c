@@ -35,6 +35,10 @@ static void read_headers(struct reader *r, const struct yaml_node *n, void *fiel
 #define NO_RESPONSE_MATCH \
 	"`path`, `method` and `request_headers`: only requests can be matched, not responses"
 
+static const char *const replace_keys[] = {"path",    "method",	 "code", "body",
+					   "queries", "headers", NULL};
+static const char *const patch_keys[] = {"body", "queries", "headers", NULL};
+
 static const struct option_def http_options[] = {
 	FIELD("target", ENUM, chaosmesh_fault, http.target, .required = true, .choices = targets,
 	      .help = "Whether the fault acts on the request, or on the response after the server has got the request."),
@@ -54,8 +58,10 @@ static const struct option_def http_options[] = {
 	      .unit = "headers, e.g. {name: value}", .value_type = OPTION_TEXT, .forms = FORM_NAMED,
 	      .items_max = 1, .hi = 96, .pattern = "^[^*]+$",
 	      .help = "One header that the request must have."),
-	OPTION("replace", UNSUPPORTED, .forms = FORM_MAP, .alternative = NO_REWRITE),
-	OPTION("patch", UNSUPPORTED, .forms = FORM_MAP, .alternative = NO_REWRITE),
+	OPTION("replace", UNSUPPORTED, .forms = FORM_MAP, .alternative = NO_REWRITE,
+	       .choices = replace_keys),
+	OPTION("patch", UNSUPPORTED, .forms = FORM_MAP, .alternative = NO_REWRITE,
+	       .choices = patch_keys),
 	OPTION("code", UNSUPPORTED, .forms = FORM_SCALAR, .value_type = OPTION_UINT,
 	       .alternative = NO_RESPONSE_MATCH),
 	OPTION("response_headers", UNSUPPORTED, .forms = FORM_MAP,

@@ -153,9 +153,10 @@ struct option_def {
 	const char *help;	     /* whole sentences */
 	/* The unit of a number ("packets"), or a noun for an enum or string ("retry policy"). */
 	const char *unit;
-	const char *def;	    /* the default as a user would write it; NULL: none */
-	const char *example;	    /* an example value */
-	const char *const *choices; /* the allowed names; NULL-terminated */
+	const char *def;     /* the default as a user would write it; NULL: none */
+	const char *example; /* an example value */
+	const char *const *
+		choices; /* the allowed names, or the keys of an unsupported mapping; NULL-terminated */
 	/* A regular expression for strings, in addition to `choices` or stricter than the type. */
 	const char *pattern;
 	const struct option_table *sub; /* the keys, if the value is a mapping */

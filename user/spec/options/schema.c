@@ -123,6 +123,27 @@ static void add_rules(json_t *s, const struct cel_rule *v)
 }
 
 /*
+ * The API server lets an old, invalid object lose its finalizers only if it can tell that the spec is
+ * unchanged, and it compares no key that the schema lacks. So describe the keys of the mapping @s:
+ * those of @o->choices, or else any that has a string.
+ */
+static void add_foreign_keys(json_t *s, const struct option_def *o)
+{
+	static const char preserve[] = "x-kubernetes-preserve-unknown-fields";
+	json_t *properties;
+
+	if (!o->choices)
+		return set(s, "additionalProperties", json_pack("{s:s}", "type", "string"));
+	properties = json_object();
+	for (const char *const *key = o->choices; *key; key++)
+		set(properties, *key,
+		    json_pack("{s:b,s:{s:b}}", preserve, true, "additionalProperties", preserve,
+			      true));
+	set(s, preserve, json_true());
+	set(s, "properties", properties);
+}
+
+/*
  * Unless the client asks for strict validation, the API server silently removes a key that the
  * schema lacks, and the object would run without it. So the schema has the key, and rejects it.
  */
@@ -133,7 +154,7 @@ static json_t *of_unsupported(const struct option_def *o)
 			      o->value_type == OPTION_UINT ? "integer" : "object");
 
 	if (o->value_type != OPTION_UINT)
-		set(s, "x-kubernetes-preserve-unknown-fields", json_true());
+		add_foreign_keys(s, o);
 	add_rules(s, (const struct cel_rule[]){{"false", message}, {0}});
 	return s;
 }
