@@ -91,6 +91,12 @@ forget_runs "\"$tmp/"
 } >"$tmp/daemon.yaml"
 check "a daemon that an action starts in a lab keeps running" "$CHAOS" run --out "$tmp/daemon" "$tmp/daemon.yaml"
 check "until the run ends" nothing_runs
+{
+	cat "$tmp/daemon.yaml"
+	echo "    - {name: crash, at: 2.5s, to: n1, kill: true}"
+	echo "    - {at: 3s, to: n1, command: {sh: true, run: \"! pgrep -fx 'sleep 1000.$$'\"}}"
+} >"$tmp/crash.yaml"
+check "a fault on the processes of its node reaches it" "$CHAOS" run --out "$tmp/crash" "$tmp/crash.yaml"
 
 # refused NAME FAULT PATTERN
 refused()

@@ -41,6 +41,21 @@ like "its expectation is a comment too" "^    # - requests.timed_out in fault so
 like "requests must not hang while it is cut" "^    - requests.timed_out in fault $B-down == 0$" "$out"
 like "the URL is the user's" "url: http://localhost:8080/cart$" "$out"
 
+init "the server is not selected" "pid:$web" --url http://localhost:8080/cart
+like "its call is cut all the same" "^    - .*halves: \[\[python3\], \[$B\]\]" "$out"
+
+# No interface has this address, as if it were on another machine.
+ip -n "$B" route add local 198.51.100.0/24 dev lo
+ip -n "$A" route add 198.51.100.0/24 via 192.0.2.2
+PORT=8081 ip netns exec "$A" python3 "$(dirname "$0")/tools/shop.py" redis=198.51.100.9 &
+far=$!
+bg+=("$far")
+check "a service with a remote server responds" wait_until 120 ip netns exec "$A" curl -sf http://127.0.0.1:8081/
+init "a server on another machine" "pid:$far" --url http://localhost:8081/cart
+like "it is an endpoint by its address" '^    redis: "cidr:198.51.100.9#6379" +# Redis, port 6379; called by python3$' "$out"
+like "its call is cut" '^    - .*halves: \[\[python3\], \[redis\]\]' "$out"
+kill "$far"
+
 # shellcheck disable=SC2016
 init "a URL that looks like a template" "pid:$web" "netns:$B" --url 'http://localhost:8080/cart?q=${x}'
 

@@ -104,8 +104,13 @@ static int add_faults(struct text *t, const struct survey *v, const struct app_s
 {
 	_cleanup_(cleanup_text) struct text callers = {0};
 	const char *prefix = active ? "    - " : "    # - ";
-	const bool has_callers = v->url && x != v->entry && add_callers(&callers, v, x);
+	bool has_callers = v->url && x != v->entry && add_callers(&callers, v, x);
 
+	/* Others may use a server that the user has not selected, so only the application loses it. */
+	if (!has_callers && x->outside && v->entry) {
+		text__add(&callers, "%s", v->entry->name);
+		has_callers = true;
+	}
 	text__add(t, "%s{name: %s-down, at: %ds, for: %ds, partition: ", prefix, x->name, at,
 		  partition_s(v));
 	if (has_callers)
@@ -179,7 +184,7 @@ static int add_schedule(struct text *t, const struct survey *v, const struct app
 	if (!n && v->url)
 		text__add(
 			t,
-			"    # The request called no other server, so these faults act on the application itself.\n");
+			"    # No call to another server was seen, so these faults act on the application itself.\n");
 	if (!n)
 		at = add_faults(t, v, target, at, true);
 	full_duration = at;

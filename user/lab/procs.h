@@ -10,6 +10,12 @@
 #include "lab/spawn.h"
 
 /*
+ * An operator's action runs outside of the lab's pid namespace. The process that adopts its daemons
+ * takes this name, so that procs__kill() includes them.
+ */
+#define PROCS_SUPERVISOR "chaos-daemons"
+
+/*
  * Call @fn for each process in the pid namespace @ns except its init, with a borrowed pidfd and its
  * network namespace. Returns 0, or a negative errno if /proc cannot be read.
  */

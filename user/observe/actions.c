@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "observe/actions.h"
 #include "lab/lab.h"
+#include "lab/procs.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
@@ -164,6 +165,8 @@ static void run_command(void *arg)
 	read_output(program.out, &output);
 	result->status = program__kill(&program);
 	keep_last_lines(&output, result->output);
+	if (a->in_lab)
+		prctl(PR_SET_NAME, PROCS_SUPERVISOR, 0, 0, 0);
 	result->complete = true;
 	if (a->in_lab)
 		supervise_daemons(&p[HALT]);

@@ -97,13 +97,10 @@ static char *expand_command(const struct instance *p, const char *command, struc
 	return text__take(&t);
 }
 
-/*
- * Expands a regular expression only if it contains `${...}`, because a plain `$` matches the end of
- * a line.
- */
 static char *expand_pattern(const struct instance *p, const char *pattern, struct error *err)
 {
-	return strstr(pattern, "${") ? instance__expand(p, pattern, err) : xstrdup(pattern);
+	return template__is_in_pattern(pattern) ? instance__expand(p, pattern, err)
+						: xstrdup(pattern);
 }
 
 int instance__expand_system(const struct instance *p, const struct custom_system *sys,

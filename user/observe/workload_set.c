@@ -6,6 +6,7 @@
 #include "lib/json.h"
 #include "lib/text.h"
 #include "lib/units.h"
+#include "lib/str/template.h"
 #include "observe/expand.h"
 #include "observe/workload/load.h"
 #include "systems/variables.h"
@@ -79,7 +80,7 @@ static int check_variables(const struct http_workload *h, const struct instance 
 	struct variable_check c = {server, err};
 	struct request_variables v = {.lookup = check_variable, .lookup_arg = &c};
 	const char *const templates[] = {h->url, h->body,
-					 h->ok && strstr(h->ok, "${") ? h->ok : NULL};
+					 h->ok && template__is_in_pattern(h->ok) ? h->ok : NULL};
 
 	for (size_t i = 0; i < ARRAY_SIZE(templates) + h->options.n_headers; i++) {
 		const char *template =

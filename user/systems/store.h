@@ -87,6 +87,7 @@ struct response {
 	bool found;	  /* ACTION_FIND; a read of a bank: the accounts exist */
 	int64_t value;	  /* result of ACTION_READ, INC and POP if OK; may be NO_VALUE */
 	int64_t token; /* ACTION_ACQUIRE: the token; ACTION_USE: the number of this use, from 1 */
+	int status;    /* of HTTP, if the operation of a custom system has failed; otherwise 0 */
 	bool non_retryable;   /* a precondition failed, so a retry is pointless */
 	bool retry_elsewhere; /* this server rejected it; another (the leader) may accept it */
 	char error[128];
@@ -118,6 +119,7 @@ struct store_spec {
 	uint16_t port;
 	/* the workload's name; except for sets, followed by a colon and a run id in hex */
 	const char *name;
+	uint64_t run; /* a random number, which no earlier run had */
 	enum object object;
 	bool log; /* the set is a log, which has consumers */
 	unsigned int accounts,

@@ -5,6 +5,7 @@ It keeps one connection to each. Without --reconnect it has two common bugs: a q
 connection that has failed is never replaced.
 """
 import http.server
+import os
 import socket
 import struct
 import sys
@@ -76,4 +77,4 @@ class Handler(http.server.BaseHTTPRequestHandler):
 kinds = {"redis": Redis, "postgres": Postgres}
 backends = [kinds[a.split("=")[0]](a.split("=")[1]) for a in sys.argv[1:] if "=" in a]
 http.server.ThreadingHTTPServer.request_queue_size = 128
-http.server.ThreadingHTTPServer(("", 8080), Handler).serve_forever()
+http.server.ThreadingHTTPServer(("", int(os.environ.get("PORT", 8080))), Handler).serve_forever()

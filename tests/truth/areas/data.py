@@ -66,7 +66,10 @@ def outbox(rng, s):
 def absent_replica(rng, s):
     """A replica does not respond to the final reads, or rejects them."""
     add_store(rng, s, rng.randint(2, 3))
-    add_episode(s, rng.choice(['unlisted', 'mute']), rng.choice([['n1'], ['n1'], s['servers']]))
+    what, nodes = rng.choice(['unlisted', 'unlisted', 'mute']), rng.choice([['n1'], ['n1'], s['servers']])
+    add_episode(s, what, nodes)
+    if what == 'unlisted' and nodes == ['n1'] and rng.random() < 0.7:
+        add_episode(s, 'errors', nodes, api='kv', op='read', status=503)
     if rng.random() < 0.7:
         add_episode(s, rng.choice(['local', 'drop']), [rng.choice(['n1', 'n2'])], 1, 3, ratio=0.5)
 
@@ -117,9 +120,11 @@ def final(t, name):
     """What the replicas of a workload had when it was last read, and whether that is all that can be known."""
     w = next(w for w in t.workloads('kv') if w['name'] == name)
     until = t.read_until.get(name, t.finished)
-    listable = [n for n in servers_of(w) if not is_down(t, n) and not scripted(t, 'unlisted', n)]
+    # A node that serves no reads at all is no replica.
+    listable = [n for n in servers_of(w) if not is_down(t, n) and
+                not (scripted(t, 'unlisted', n) and scripted(t, 'errors', n))]
     sets = {n: Counter({k: c for k, c in replicas(t, until)[n].items() if k[0] == name})
-            for n in listable if not scripted(t, 'mute', n)}
+            for n in listable if not scripted(t, 'mute', n) and not scripted(t, 'unlisted', n)}
     f = SimpleNamespace(sets=sets, until=until, unresponsive=len(sets) < len(listable), any=set().union(*sets.values()))
     f.all = {k for k in f.any if all(k in s for s in sets.values())}
     f.acked = {k for k in acked(t) if k[0] == name}

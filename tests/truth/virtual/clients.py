@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 """A model of the clients of chaos (user/observe/workload)."""
 import math
-from collections import Counter, deque
+from collections import Counter, defaultdict, deque
 
 from scenario import HTTP_PORT, KV_PORT
 from truth import Attempt
@@ -12,6 +12,7 @@ START = 0.02  # the clients start a little after run time 0
 LATENESS = 50e-6
 MAX_CLIENTS = 1000
 BUDGET_TOKENS = 10
+RETRY_AFTER_END = 3
 ERRORS = {'not_sent': 'not sent: the client was still waiting for earlier responses',
           'timeout': 'no response within the timeout', 'connection': 'Connection refused', 'error_response': 'refused',
           'stalled': 'the client got no CPU time'}
@@ -34,6 +35,8 @@ class Workload:
         self.backlog = {node: deque() for node in spec['nodes']}
         self.size = len(self.clients)
         self.operations = self.values = self.in_flight = 0
+        self.failures = defaultdict(lambda: deque(maxlen=16))  # by node: of its last attempts
+        self.waiting = {}  # by client: when its retry is due
         self.last_acked = None
         self.tokens = 0
         self.counts = Counter()
@@ -133,6 +136,13 @@ class Workload:
         limit = min(retry['cap'], retry['base'] * 2 ** min(attempt.number, 60))
         return {'immediate': 0, 'fixed': retry['delay'], 'exponential': limit,
                 'full-jitter': limit * self.rng.random()}[retry['policy']]
+
+    def may_retry(self, node, due):
+        end = self.world.s['duration']
+        return due < end or due <= end + RETRY_AFTER_END and (self.running() or sum(self.failures[node]) <= 12)
+
+    def is_busy(self):
+        return self.in_flight or any(self.may_retry(client.node, due) for client, due in self.waiting.items())
 
     def lateness(self):
         busy = self.world.s.get('busy_host')
@@ -242,13 +252,19 @@ class Client:
         a, self.attempt = self.attempt, None
         self.workload.record(a)
         self.workload.in_flight -= 1
+        if self.workload.running():
+            self.workload.failures[self.node].append(a.outcome != 'ok')
         delay = self.workload.backoff(a)
-        if delay is None or self.world.now + delay >= self.world.s['duration']:
+        if delay is None or not self.workload.may_retry(self.node, self.world.now + delay):
             self.workload.release(self)
         else:
+            self.workload.waiting[self] = self.world.now + delay
             self.world.after(delay, self.retry, a)
 
     def retry(self, a):
+        if not self.workload.may_retry(self.node, self.workload.waiting.pop(self)):
+            self.workload.release(self)
+            return
         self.workload.in_flight += 1
         self.world.after(self.workload.lateness(), self.send,
                          Attempt(a.workload, a.client, a.node, a.server, a.op, a.value, a.operation, a.number + 1, a.due))

@@ -48,7 +48,7 @@ def simulate(s):
         function(world)
 
     world.run_until(s['duration'])
-    while any(w.in_flight for w in workloads):
+    while any(w.is_busy() for w in workloads):
         world.run_until(world.timers[0][0])
     t.end = world.now
     for w in workloads:

@@ -273,10 +273,10 @@ int app_services__find(const struct snapshot *s, const char *const *selectors, s
 		       struct app_services *ret, struct error *err)
 {
 	const struct discover_process *self = snapshot__process(s, s->self);
-	/* There is at most one service for each process, so pointers to them stay valid. */
+	/* The array never has to grow, so pointers to services stay valid. */
 	_cleanup_(app_services__reset) struct app_services all = {
 		.s = s,
-		.v = xcalloc(s->n_processes + 1, sizeof(*all.v)),
+		.v = xcalloc(s->n_processes + REMOTE_SERVICES_MAX, sizeof(*all.v)),
 		.of_process = xcalloc(s->n_processes + 1, sizeof(struct app_service *)),
 	};
 
@@ -356,22 +356,100 @@ struct app_service *app_services__at(const struct app_services *all, uint8_t fam
 	return found;
 }
 
+static bool is_remote(const struct app_service *x)
+{
+	return !strncmp(x->selector, "cidr:", strlen("cidr:"));
+}
+
+/* Returns whether @o owns a socket that a client in @netns reaches at @addr and @port. */
+static bool listens_at(const struct snapshot *s, const struct discover_owner *o, uint32_t netns,
+		       const struct chaos_addr *addr, uint16_t port)
+{
+	const struct discover_socket *k = &s->netns[o->netns].sockets[o->socket];
+
+	return k->listening && k->proto == DISCOVER_TCP && k->local_port == port &&
+	       (addr__is_loopback(addr) ? o->netns == netns
+					: has_address(&s->netns[o->netns], addr));
+}
+
 struct app_service *app_services__server(const struct app_services *all, uint32_t netns,
 					 uint8_t family, const uint8_t addr[16], uint16_t port)
 {
 	const struct snapshot *s = all->s;
 	const struct chaos_addr a = addr__from(family, addr);
+	char ip[sizeof(all->v->ip)];
+
+	for (const struct discover_owner *o = s->owners; o < s->owners + s->n_owners; o++)
+		if (all->of_process[o->process] && listens_at(s, o, netns, &a, port))
+			return all->of_process[o->process];
+	addr__format(&a, ip, sizeof(ip));
+	for (struct app_service *x = all->v; x < all->v + all->n; x++)
+		if (is_remote(x) && x->ports[0] == port && !strcmp(x->ip, ip))
+			return x;
+	return NULL;
+}
+
+/* The service of a process includes its workers, and the rest of its container or unit. */
+static struct app_service *add_local_server(struct app_services *all, size_t process)
+{
+	const struct snapshot *s = all->s;
+	const size_t n = all->n;
+	const char *name;
+	_cleanup_free_ char *selector = selector_of(s, &s->processes[process], &name);
 
 	for (const struct discover_owner *o = s->owners; o < s->owners + s->n_owners; o++) {
-		const struct discover_socket *k = &s->netns[o->netns].sockets[o->socket];
+		_cleanup_free_ char *other =
+			s->processes[o->process].netns == DISCOVER_NONE
+				? NULL
+				: selector_of(s, &s->processes[o->process], &name);
 
-		if (k->listening && k->proto == DISCOVER_TCP && k->local_port == port &&
-		    all->of_process[o->process] &&
-		    (addr__is_loopback(&a) ? o->netns == netns
-					   : has_address(&s->netns[o->netns], &a)))
-			return all->of_process[o->process];
+		if (other && !strcmp(other, selector))
+			add_process(all, o->process, NULL);
 	}
-	return NULL;
+	add_ports(all);
+	if (all->n > n)
+		all->v[n].outside = true;
+	return all->of_process[process];
+}
+
+static struct app_service *add_remote_server(struct app_services *all, uint32_t netns,
+					     const struct chaos_addr *addr, uint16_t port)
+{
+	struct app_service x = {.netns = netns, .outside = true, .ports = {port}, .n_ports = 1};
+	_cleanup_free_ char *name = NULL;
+
+	if (all->n_remote == REMOTE_SERVICES_MAX)
+		return NULL;
+	addr__format(addr, x.ip, sizeof(x.ip));
+	x.selector = xasprintf("cidr:%s#%u", x.ip, port);
+	recognize(&x, "", port);
+	name = x.known ? xstrdup(x.known->name) : xasprintf("port-%u", port);
+	for (char *c = name; *c; c++)
+		*c = (char)tolower((unsigned char)*c);
+	name_service(all, name, &x);
+	all->n_remote++;
+	all->v[all->n] = x;
+	return &all->v[all->n++];
+}
+
+struct app_service *app_services__add_server(struct app_services *all, uint32_t netns,
+					     uint8_t family, const uint8_t addr[16], uint16_t port)
+{
+	const struct snapshot *s = all->s;
+	const struct discover_process *self = snapshot__process(s, s->self);
+	const struct chaos_addr a = addr__from(family, addr);
+
+	for (const struct discover_owner *o = s->owners; o < s->owners + s->n_owners; o++) {
+		const struct discover_process *p = &s->processes[o->process];
+
+		if (!listens_at(s, o, netns, &a, port))
+			continue;
+		if (p->netns == DISCOVER_NONE || system__has(machine_daemons, p->comm) ||
+		    process__is_ancestor(s, p, self))
+			return NULL;
+		return add_local_server(all, o->process);
+	}
+	return addr__is_loopback(&a) || port == 53 ? NULL : add_remote_server(all, netns, &a, port);
 }
 
 /* ---- suggestions for an invalid selector ---- */

@@ -9,7 +9,7 @@
 #include "inject/discover/discover.h"
 #include "spec/options/reader.h"
 
-enum { SERVICE_PORTS_MAX = 8 };
+enum { SERVICE_PORTS_MAX = 8, REMOTE_SERVICES_MAX = 64 };
 
 /* A server that is recognized by its program or its port, and is not the application itself. */
 struct known_server {
@@ -20,13 +20,14 @@ struct known_server {
 };
 
 struct app_service {
-	char name[NAME_MAX_LEN + 1];	   /* valid and unique as the name of an endpoint */
-	char base[40];			   /* @name without the suffix that makes it unique */
-	char *selector;			   /* in the syntax of the command line */
-	const struct known_server *known;  /* or NULL */
-	uint32_t netns;			   /* of its first process; index in the snapshot */
-	bool own_netns;			   /* it has that namespace to itself */
-	bool replicated;		   /* it has several namespaces */
+	char name[NAME_MAX_LEN + 1];	  /* valid and unique as the name of an endpoint */
+	char base[40];			  /* @name without the suffix that makes it unique */
+	char *selector;			  /* in the syntax of the command line */
+	const struct known_server *known; /* or NULL */
+	uint32_t netns;			  /* of its first process; index in the snapshot */
+	bool own_netns;			  /* it has that namespace to itself */
+	bool replicated;		  /* it has several namespaces */
+	bool outside; /* it is known only as the other end of a call; see app_services__add_server() */
 	char ip[46];			   /* of that namespace, as seen from this machine */
 	uint16_t ports[SERVICE_PORTS_MAX]; /* TCP ports that it listens on */
 	size_t n_ports;
@@ -35,7 +36,7 @@ struct app_service {
 struct app_services {
 	const struct snapshot *s; /* borrowed; loaded with SNAPSHOT_SOCKETS or more */
 	struct app_service *v;
-	size_t n;
+	size_t n, n_remote;		 /* all; those that are only an address */
 	struct app_service **of_process; /* for each process of the snapshot; NULL: none */
 };
 
@@ -56,6 +57,12 @@ struct app_service *app_services__owner(const struct app_services *all, uint32_t
 /* The service that a client in @netns reaches at the address and port, or NULL. */
 struct app_service *app_services__server(const struct app_services *all, uint32_t netns,
 					 uint8_t family, const uint8_t addr[16], uint16_t port);
+/*
+ * Adds the server that app_services__server() has not found: a process that was not selected, or else
+ * the address, as of another machine. Returns NULL for the machine's own daemons.
+ */
+struct app_service *app_services__add_server(struct app_services *all, uint32_t netns,
+					     uint8_t family, const uint8_t addr[16], uint16_t port);
 /* The service that has the namespace with this address to itself, or NULL. */
 struct app_service *app_services__at(const struct app_services *all, uint8_t family,
 				     const uint8_t addr[16]);

@@ -325,10 +325,10 @@ static const struct app_service *entry_service_of(const struct survey *v, const 
 	const uint16_t port = port_of(url);
 
 	for (const struct app_service *x = all->v; x < all->v + all->n; x++)
-		if (endpoint__is_named_in(x->name, url) ||
-		    (app_service__listens_on(x, port) &&
-		     (x->own_netns ? endpoint__is_named_in(x->ip, url)
-				   : v->snapshot.netns[x->netns].self)))
+		if (!x->outside && (endpoint__is_named_in(x->name, url) ||
+				    (app_service__listens_on(x, port) &&
+				     (x->own_netns ? endpoint__is_named_in(x->ip, url)
+						   : v->snapshot.netns[x->netns].self))))
 			return x;
 	for (uint32_t i = 0; i < v->snapshot.n_netns; i++)
 		for (size_t k = 0; k < v->snapshot.netns[i].n_nat && !found; k++) {
@@ -340,7 +340,8 @@ static const struct app_service *entry_service_of(const struct survey *v, const 
 		}
 	/* A proxy such as docker-proxy has connected to it from outside the application. */
 	for (size_t i = 0; i < v->n_calls && !found; i++)
-		if (v->calls[i].used && !v->calls[i].from && !v->calls[i].to->known)
+		if (v->calls[i].used && !v->calls[i].from && !v->calls[i].to->known &&
+		    !v->calls[i].to->outside)
 			found = v->calls[i].to;
 	return found;
 }
@@ -373,11 +374,36 @@ static struct service_call *call_of(struct survey *v, const struct app_service *
 }
 
 /* A socket was used if it is new, or has carried data since it had the counters @earlier. */
-static void add_socket(struct service_call *c, const struct discover_traffic *t,
-		       const struct discover_traffic *earlier)
+static bool was_used(const struct discover_traffic *t, const struct discover_traffic *earlier)
 {
-	c->opened += !earlier;
-	c->used |= !earlier || (t->has_counters && t->bytes_sent != earlier->bytes_sent);
+	return !earlier || (t->has_counters && t->bytes_sent != earlier->bytes_sent);
+}
+
+/*
+ * Adds the servers of the connections that were used since @before, if they are no services yet. A
+ * connection without an owner to @url_port may be our own.
+ */
+static void add_called_servers(struct survey *v, const struct snapshot *before, uint16_t url_port)
+{
+	struct app_services *all = &v->services;
+
+	for (uint32_t n = 0; n < v->snapshot.n_netns; n++) {
+		const struct discover_netns *netns = &v->snapshot.netns[n];
+
+		for (size_t i = 0; i < netns->n_sockets; i++) {
+			const struct discover_socket *k = &netns->sockets[i];
+
+			if (k->listening || k->accepted || k->proto != DISCOVER_TCP ||
+			    !was_used(&netns->traffic[i],
+				      find_earlier(before, netns, &netns->traffic[i])) ||
+			    (!app_services__owner(all, n, i) &&
+			     (!netns->self || k->remote_port == url_port)))
+				continue;
+			if (!app_services__server(all, n, k->family, k->remote, k->remote_port))
+				app_services__add_server(all, n, k->family, k->remote,
+							 k->remote_port);
+		}
+	}
 }
 
 /* The socket at either end reveals a call. After a close, only the one in TIME_WAIT remains. */
@@ -392,6 +418,7 @@ static void find_calls(struct survey *v, const struct snapshot *before)
 		for (size_t i = 0; i < netns->n_sockets; i++) {
 			const struct discover_socket *k = &netns->sockets[i];
 			const struct app_service *from, *to;
+			const struct discover_traffic *earlier;
 			struct service_call *call;
 
 			if (k->listening || k->proto != DISCOVER_TCP)
@@ -407,9 +434,11 @@ static void find_calls(struct survey *v, const struct snapshot *before)
 			if (from == to)
 				continue;
 			call = call_of(v, from, to);
-			if (before)
-				add_socket(call, &netns->traffic[i],
-					   find_earlier(before, netns, &netns->traffic[i]));
+			if (!before)
+				continue;
+			earlier = find_earlier(before, netns, &netns->traffic[i]);
+			call->opened += !earlier;
+			call->used |= was_used(&netns->traffic[i], earlier);
 		}
 	}
 }
@@ -428,8 +457,9 @@ static void mark_relevant(struct survey *v, bool selected)
 	v->relevant = xcalloc(all->n + 1, sizeof(*v->relevant));
 	for (size_t i = 0; i < all->n; i++)
 		v->relevant[i] =
-			selected || (entry ? entry == &all->v[i] || same_project(entry, &all->v[i])
-					   : all->v[i].known != NULL);
+			!all->v[i].outside &&
+			(selected || (entry ? entry == &all->v[i] || same_project(entry, &all->v[i])
+					    : all->v[i].known != NULL));
 	for (size_t round = 0; round < v->n_calls; round++)
 		for (const struct service_call *c = v->calls; c < v->calls + v->n_calls; c++)
 			if (c->from ? v->relevant[c->from - all->v]
@@ -485,8 +515,10 @@ static void check_unattributed(struct survey *v, const char *const *selectors, s
 		return;
 	clock__sleep_until(clock__now() + NS_PER_S);
 	known = !discover_services(&idle, selectors, n, &ignored);
-	if (known)
+	if (known) {
+		add_called_servers(&idle, &v->snapshot, 0);
 		find_calls(&idle, &v->snapshot);
+	}
 	for (struct service_call *c = v->calls; c < v->calls + v->n_calls; c++)
 		if (is_unattributed(v, c))
 			c->used =
@@ -514,6 +546,8 @@ int survey__run(const char *const *selectors, size_t n, const char *url, struct 
 	r = discover_services(ret, selectors, n, err);
 	if (r)
 		return r;
+	if (url)
+		add_called_servers(ret, &before.snapshot, port_of(url));
 	find_calls(ret, &before.snapshot);
 	ret->guessed = guess;
 	ret->from_inside = before.from_inside;

@@ -100,7 +100,7 @@ static void stalled(struct finding *f)
 	if (x->stall_end && x->stall_before && x->stall_before->client != x->stall_end->client)
 		finding__add(f, ", until another consumer on %s took over",
 			     history__node(f->h, x->stall_end->node));
-	finding__add(f, "; the lag reached %s", count_of(f, ".lag").v);
+	finding__add(f, "; the highest lag of the whole run was %s", count_of(f, ".lag").v);
 }
 
 static void duplicates(struct finding *f)

@@ -197,6 +197,15 @@ static void slice_ops(const struct analysis *a, const struct windows *s, bool by
 	p->h.n_attempts = n;
 }
 
+/* As for a request, that is when it was sent or, if it was in flight at the start of a fault, that start. */
+static int64_t probe_time(const struct timing *t, const struct history_probe_result *x)
+{
+	const size_t i = windows__after(&t->faults, x->send_ns);
+	const int64_t start_ns = i < t->faults.n ? t->faults.v[i].start_ns : INT64_MAX;
+
+	return x->send_ns < start_ns && start_ns < x->t_ns ? start_ns : x->send_ns;
+}
+
 static void slice_probe_results(const struct analysis *a, const struct windows *s,
 				struct history_slice *p)
 {
@@ -204,7 +213,7 @@ static void slice_probe_results(const struct analysis *a, const struct windows *
 	p->h.probe_results = p->probe_results;
 	p->h.n_probe_results = 0;
 	for (size_t i = 0; i < a->h->n_probe_results; i++)
-		if (contains(s, a->h->probe_results[i].t_ns, a->timing.end_ns))
+		if (contains(s, probe_time(&a->timing, &a->h->probe_results[i]), a->timing.end_ns))
 			p->probe_results[p->h.n_probe_results++] = a->h->probe_results[i];
 }
 

@@ -12,7 +12,13 @@
 #include <string.h>
 #include <sys/stat.h>
 
-enum { SECRET_MIN = 4, SECRET_MAX = 16384, PEM_MAX = 4 << 20, CHUNK_BYTES = 1 << 20 };
+enum {
+	SECRET_MIN = 4,
+	PART_MIN = 10,
+	SECRET_MAX = 16384,
+	PEM_MAX = 4 << 20,
+	CHUNK_BYTES = 1 << 20
+};
 
 static struct {
 	char **v; /* longest first, because a shorter one may be its prefix */
@@ -90,13 +96,34 @@ static void add_as_latin1(const char *value)
 	add_known(text);
 }
 
+/*
+ * A server may repeat a part of a header: the credentials without their scheme, one cookie, or one
+ * parameter. Short parts are left alone, since they are ordinary words in most cases.
+ */
+static void add_parts(const char *line)
+{
+	_cleanup_free_ char *copy = xstrdup(line);
+
+	for (char *rest = copy, *part; (part = strsep(&rest, " ;,\""));) {
+		const char *equals = strchr(part, '=');
+
+		/* Base64 ends with equals signs. */
+		if (equals && equals[strspn(equals, "=")])
+			part += equals - part + 1;
+		else if (part == copy)
+			continue;
+		if (strlen(part) >= PART_MIN)
+			add_with_base64(part);
+	}
+}
+
 void secret__register(const char *value)
 {
 	_cleanup_free_ char *line = xstrndup(value, strcspn(value, "\r\n"));
 
 	add_with_base64(line);
 	add_as_latin1(line);
-	/* A server may repeat the credentials of a header without their scheme, or decode them. */
+	add_parts(line);
 	if (after(line, "Bearer ") || after(line, "Basic "))
 		add_with_base64(strchr(line, ' ') + 1);
 	if (after(line, "Basic "))

@@ -50,3 +50,8 @@ char *template__expand(const char *template, const char *(*lookup)(const char *n
 	}
 	return text__take(&text);
 }
+
+bool template__is_in_pattern(const char *pattern)
+{
+	return strstr(pattern, "${") || strstr(pattern, "$$");
+}

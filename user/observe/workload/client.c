@@ -36,6 +36,22 @@ struct client_thread {
 	bool has_job; /* false after a wake-up: the thread is to end */
 };
 
+/* Sleep until a retry is due. Returns false if the end of the workload cancels it. */
+static bool back_off(struct client_thread *t, int64_t due_ns)
+{
+	struct dispatcher *d = t->dispatcher;
+	bool may_retry;
+
+	if (!halt__wait_until(&t->c->owner->worker.halt, due_ns))
+		return true;
+	pthread_mutex_lock(&d->lock);
+	may_retry = client_pool__may_retry(&d->pool, due_ns);
+	pthread_mutex_unlock(&d->lock);
+	if (may_retry)
+		clock__sleep_until(due_ns);
+	return may_retry;
+}
+
 static void perform(struct client_thread *t)
 {
 	struct dispatcher *d = t->dispatcher;
@@ -49,10 +65,10 @@ static void perform(struct client_thread *t)
 	do {
 		object__attempt(c, &op, &rq);
 		pthread_mutex_lock(&d->lock);
-		client_pool__attribute(&d->pool, &op);
+		client_pool__attempted(&d->pool, &op);
 		pthread_mutex_unlock(&d->lock);
 		operation__done(c, &op, due);
-	} while (operation__retry(c, &op, &due) && !halt__wait_until(&c->owner->worker.halt, due));
+	} while (operation__retry(c, &op, &due) && back_off(t, due));
 }
 
 static void *client_run(void *arg)

@@ -13,6 +13,7 @@
 #include "observe/workload/loop.h"
 #include "lib/str/pattern.h"
 #include "lib/units.h"
+#include "lib/str/template.h"
 #include "systems/transport/grpc.h"
 
 #include <inttypes.h>
@@ -459,7 +460,7 @@ void http__open(struct http_loop *lp)
 	const struct http_workload *h = &lp->load->cfg.w.http;
 	struct error err = {0};
 
-	if (h->ok && !strstr(h->ok, "${") && pattern__compile(h->ok, &lp->ok, &err))
+	if (h->ok && !template__is_in_pattern(h->ok) && pattern__compile(h->ok, &lp->ok, &err))
 		worker__fail("`ok` of workload %s: %s", lp->load->cfg.w.name, err.msg);
 	lp->repeats_preface = h->options.http2 && http__repeats_preface();
 	lp->multi = curl_multi_init();

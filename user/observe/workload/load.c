@@ -13,6 +13,7 @@
 #include "observe/workload/client.h"
 #include "observe/workload/consumer.h"
 #include "observe/workload/final.h"
+#include "observe/workload/pool.h"
 
 #include <inttypes.h>
 #include <math.h>
@@ -442,7 +443,8 @@ void load__join(struct load *l, size_t index)
 {
 	struct load_worker *p = &l->instances[index];
 
-	if (!worker__join(&p->worker, clock__now() + l->cfg.w.timeout_ns + STOP_NS) &&
+	if (!worker__join(&p->worker,
+			  clock__now() + POOL_RETRY_NS + l->cfg.w.timeout_ns + STOP_NS) &&
 	    !p->counts->ended)
 		l->unrecorded = p->instance.node;
 }

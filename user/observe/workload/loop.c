@@ -32,6 +32,19 @@ static void release(struct http_loop *lp, struct loop_client *lc)
 	client_pool__release(&lp->pool, index_of(lp, lc));
 }
 
+static bool may_retry(const struct http_loop *lp, int64_t due_ns)
+{
+	return !lp->stopping || client_pool__may_retry(&lp->pool, due_ns);
+}
+
+static bool has_retries(const struct http_loop *lp)
+{
+	for (const struct loop_client *lc = lp->clients; lc < lp->clients + lp->n; lc++)
+		if (lc->state == LOOP_WAITING && may_retry(lp, lc->due_ns))
+			return true;
+	return false;
+}
+
 static void done(struct http_loop *lp, struct loop_client *lc)
 {
 	struct operation *op = &lc->op;
@@ -43,9 +56,9 @@ static void done(struct http_loop *lp, struct loop_client *lc)
 	if (lc->status)
 		fields__int(op->extra_fields, "status", lc->status);
 	fields__bool(op->extra_fields, "conn", lc->new_connection);
-	client_pool__attribute(&lp->pool, op);
+	client_pool__attempted(&lp->pool, op);
 	operation__done(lc->c, op, lc->due_ns);
-	if (!lp->stopping && operation__retry(lc->c, op, &due))
+	if (may_retry(lp, op->return_ns) && operation__retry(lc->c, op, &due) && may_retry(lp, due))
 		wait_until(lp, lc, due);
 	else
 		release(lp, lc);
@@ -105,7 +118,7 @@ static void on_timer(struct http_loop *lp, size_t owner)
 	if (owner == lp->pool.limit) {
 		http__ready(lp, CURL_SOCKET_TIMEOUT, 0);
 	} else if (lc->state == LOOP_WAITING) {
-		if (!lp->stopping)
+		if (may_retry(lp, lc->due_ns))
 			begin(lp, lc);
 	} else if (lc->state == LOOP_IN_FLIGHT) {
 		response__errno(&lc->op.response, -ETIMEDOUT, http__end(lp, lc));
@@ -176,7 +189,7 @@ void loop__serve(struct load *l, struct load_worker *p)
 	struct http_loop lp = {.load = l, .owner = p};
 
 	loop__init(&lp);
-	while (!client_pool__is_drained(&lp.pool) || lp.in_flight) {
+	while (!client_pool__is_drained(&lp.pool) || lp.in_flight || has_retries(&lp)) {
 		wait_for_events(&lp);
 		/* This comes last, because nothing would wake a loop that has stopped. */
 		dispatch(&lp);

@@ -37,6 +37,8 @@ static void record(const struct load_client *c, const struct operation *op)
 		fields__null(o, "invoke_ns");
 	fields__int(o, "return_ns", op->return_ns - t0);
 	fields__string(o, "outcome", outcome_names[op->response.outcome]);
+	if (op->response.status)
+		fields__int(o, "status", op->response.status);
 	if (*op->response.server)
 		fields__string(o, "server", op->response.server);
 	if (op->is_read && op->response.outcome == OUTCOME_OK)

@@ -106,11 +106,24 @@ static bool was_stalled(const struct client_pool *p, int64_t from, int64_t to)
 	return end - start > (to - from) / 2;
 }
 
-void client_pool__attribute(struct client_pool *p, struct operation *op)
+void client_pool__attempted(struct client_pool *p, struct operation *op)
 {
 	note_stall(p, op->return_ns);
 	if (op->response.cause == CAUSE_TIMEOUT && was_stalled(p, op->invoke_ns, op->return_ns))
 		op->response.cause = CAUSE_STALLED;
+	if (p->stop_ns == INT64_MAX)
+		p->failures = (uint16_t)(p->failures << 1 | (op->response.outcome != OUTCOME_OK));
+}
+
+/*
+ * A request must not fail only because the run ends during its backoff. But a service that fails
+ * nearly all attempts may recover once the load has stopped, and would seem to have done so under it.
+ */
+bool client_pool__may_retry(const struct client_pool *p, int64_t due_ns)
+{
+	const int64_t stop_ns = p->stop_ns != INT64_MAX ? p->stop_ns : clock__now();
+
+	return due_ns <= stop_ns + POOL_RETRY_NS && __builtin_popcount(p->failures) <= 12;
 }
 
 /* ---- assigning operations ---- */

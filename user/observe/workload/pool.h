@@ -16,6 +16,9 @@
 /* At the end, an operation that is already due waits at most this long for a client. */
 #define POOL_DRAIN_NS (100 * NS_PER_MS)
 
+/* At the end, a retry is still sent if it is due within this time; see client_pool__may_retry(). */
+#define POOL_RETRY_NS (3 * NS_PER_S)
+
 /* A slot is the number of a client within its instance. */
 struct client_pool {
 	struct load *load;
@@ -29,6 +32,7 @@ struct client_pool {
 	int64_t full_ns;     /* when an operation last found all clients busy at the limit */
 	int64_t skipping_ns; /* since when only overdue operations were found, or 0 */
 	struct window stall; /* the last time in which the worker was not scheduled */
+	uint16_t failures;   /* a bit for each of the last attempts before @stop_ns */
 };
 
 /* An operation for the client in @slot. */
@@ -52,7 +56,9 @@ void client_pool__release(struct client_pool *p, size_t slot);
 void client_pool__stop(struct client_pool *p);
 /* Return whether all operations that were due before client_pool__stop() have been taken. */
 bool client_pool__is_drained(const struct client_pool *p);
-/* Attribute the timeout of a completed attempt to this host, if that was stalled meanwhile. */
-void client_pool__attribute(struct client_pool *p, struct operation *op);
+/* Return whether a retry that is due at @due_ns is sent, although the workload was told to stop. */
+bool client_pool__may_retry(const struct client_pool *p, int64_t due_ns);
+/* Count a completed attempt. Its timeout is attributed to this host, if that was stalled meanwhile. */
+void client_pool__attempted(struct client_pool *p, struct operation *op);
 
 #endif

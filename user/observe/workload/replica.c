@@ -10,10 +10,12 @@
  * which is read until it arrives. The judge notices if other reads contradict the assumption.
  *
  * A replica that restarts may have the newest writes before it has fetched the old ones again, so
- * every fifth sample also reads the oldest write.
+ * every fifth sample also reads the oldest write. One that catches up may do so out of order, as by
+ * shard, so up to 64 of the writes that the search has skipped then are read too.
  *
  * A sample also looks for a value whose write got no response. Once read, it must not disappear.
  */
+#include "lib/algo/rng.h"
 #include "lib/cleanup.h"
 #include "lib/memory.h"
 #include "record/fields.h"
@@ -28,6 +30,11 @@
 /* A server that does not respond is sampled less often, so as not to add to a reconnect flood. */
 #define BACKOFF 3
 #define SAMPLES_PER_AUDIT 5
+/* If one in 16 of the skipped writes is missing, this many reads find one 98 times in 100. */
+#define AUDIT_READS 64
+#define AUDIT_READS_PER_SAMPLE 8
+/* A replica that advances by more batches than this in one sample has caught up. */
+#define CATCH_UP_BATCHES 4
 
 /* What the replica is known to have of the writes of one instance. */
 struct position {
@@ -36,6 +43,8 @@ struct position {
 	int64_t newest;	    /* the newest value that was found, or NO_VALUE */
 	int64_t missing_ns; /* when the read began that did not find @missing; 0: none is missing */
 	struct write_batch missing;
+	uint64_t skipped_from, skipped_to; /* the batches that it passed while it caught up */
+	uint64_t audited;		   /* the reads of those so far */
 };
 
 struct replica_reader {
@@ -46,6 +55,8 @@ struct replica_reader {
 	size_t last_instance;	    /* the instance whose writes were read last */
 	uint64_t indeterminate;	    /* for ledger__next_indeterminate() */
 	uint64_t samples;
+	struct rng rng;
+	bool was_down;	 /* the sample before this one has failed */
 	int64_t read_ns; /* when the last read began */
 	bool failed;	 /* a read of this sample has failed */
 };
@@ -92,6 +103,22 @@ static void note_visibility(struct replica_reader *r, const struct position *bef
 		;
 }
 
+static uint64_t audit_reads(const struct position *p)
+{
+	const uint64_t n = p->skipped_to - p->skipped_from;
+
+	return n < AUDIT_READS ? n : AUDIT_READS;
+}
+
+/* Add the batches from @p->next until @to to those that are audited. */
+static void note_skipped(struct position *p, uint64_t to)
+{
+	if (p->audited == audit_reads(p) || p->next < p->skipped_from)
+		p->skipped_from = p->next;
+	p->skipped_to = to;
+	p->audited = 0;
+}
+
 /* Update the position in the writes of @instance. */
 static void locate(struct replica_reader *r, size_t instance)
 {
@@ -130,6 +157,8 @@ static void locate(struct replica_reader *r, size_t instance)
 		return;
 	if (lagged && hi > p.next && &r->load->instances[instance] == r->owner)
 		note_visibility(r, &r->positions[instance]);
+	if ((lagged || r->was_down) && hi > p.next + CATCH_UP_BATCHES)
+		note_skipped(&p, hi);
 	/* The newest batch may still grow, so it is read again. */
 	p.next = hi < n || !n ? hi : n - 1;
 	p.until_ns = hi < n ? p.missing.first_ns : now;
@@ -188,17 +217,41 @@ static void update_positions(struct replica_reader *r, bool all)
 	}
 }
 
-/* Starts the position in the writes of one instance anew if the oldest of them is missing. */
+/* Move the position in the writes of @instance back to batch @i, if that is missing. */
+static void audit(struct replica_reader *r, size_t instance, uint64_t i)
+{
+	struct position p = r->positions[instance];
+
+	if (i >= p.next || has_batch(r, instance, i, &p) || r->failed)
+		return;
+	p.next = i;
+	p.until_ns = p.missing.first_ns;
+	r->positions[instance] = p;
+}
+
 static void audit_oldest(struct replica_reader *r)
 {
 	const size_t instance = r->samples / SAMPLES_PER_AUDIT % r->load->n_instances;
-	struct position p = r->positions[instance];
 
-	if (!p.next || p.missing_ns || has_batch(r, instance, 0, &p) || r->failed)
-		return;
-	p.next = 0;
-	p.until_ns = p.missing.first_ns;
-	r->positions[instance] = p;
+	if (!r->positions[instance].missing_ns)
+		audit(r, instance, 0);
+}
+
+/* Read one random batch of each equal part of the skipped ones, from the oldest on. */
+static void audit_skipped(struct replica_reader *r)
+{
+	int left = AUDIT_READS_PER_SAMPLE;
+
+	for (size_t i = 0; i < r->load->n_instances; i++) {
+		struct position *p = &r->positions[i];
+		const uint64_t n = p->skipped_to - p->skipped_from, parts = audit_reads(p);
+
+		for (; left && p->audited < parts && !r->failed; left--) {
+			audit(r, i,
+			      p->skipped_from + (p->audited * n + rng__below(&r->rng, n)) / parts);
+			p->audited += !r->failed;
+		}
+	}
 }
 
 static void record(const struct replica_reader *r, int64_t start_ns, int64_t found)
@@ -230,9 +283,11 @@ static bool sample(struct replica_reader *r, bool all)
 	const int64_t start = clock__now();
 	int64_t value;
 
+	r->was_down = r->failed;
 	r->failed = false;
 	if (++r->samples % SAMPLES_PER_AUDIT == 0)
 		audit_oldest(r);
+	audit_skipped(r);
 	update_positions(r, all);
 	if (r->failed)
 		return false;

@@ -26,6 +26,7 @@ static struct store_spec client_spec(const struct load *l, const struct load_wor
 		.ip = p->instance.ip,
 		.port = l->cfg.w.port,
 		.name = l->key_prefix,
+		.run = l->run,
 		.object = l->object,
 		.accounts = l->cfg.w.accounts,
 		.balance = l->cfg.w.balance,

@@ -106,8 +106,8 @@ void parse_pattern(struct reader *r, const struct yaml_node *n, bool operation, 
 
 	if (!reader__string(r, n, "a pattern, a POSIX extended regular expression", ret))
 		return;
-	/* Only `${` starts a variable. `$` alone matches the end of a line. */
-	text = strstr(*ret, "${") ? parse_expand_template(r, n, operation) : xstrdup(*ret);
+	text = template__is_in_pattern(*ret) ? parse_expand_template(r, n, operation)
+					     : xstrdup(*ret);
 	if (!text)
 		return;
 	if (pattern__compile(text, &p, &err)) {

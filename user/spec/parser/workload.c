@@ -491,6 +491,20 @@ static void check_consumers(struct reader *r, const struct yaml_node *n, struct 
 	w->mode = LOAD_CLOSED;
 }
 
+/* Each workload numbers its messages by itself, and would take those of another for its own. */
+static void check_own_topic(struct reader *r, size_t index)
+{
+	const struct workload *w = &r->e->workloads[index];
+
+	for (const struct workload *x = r->e->workloads; x < w && w->topic.name && w->system; x++)
+		if (!strcmp(x->topic.name ?: "", w->topic.name) &&
+		    !strcmp(x->system ?: "", w->system) && !x->consumer.log && !w->consumer.log)
+			return reader__error(
+				r, w->pos,
+				"workload %s already writes to the topic `%s`; expected another topic, or one workload with several `endpoints`",
+				x->name ?: "", w->topic.name);
+}
+
 void parse_check_logs(struct reader *r)
 {
 	const struct experiment *e = r->e;
@@ -506,6 +520,7 @@ void parse_check_logs(struct reader *r)
 				r, w->pos,
 				"a log needs consumers; expected another workload, e.g. {name: readers, consumes: %s}",
 				w->name);
+		check_own_topic(r, i);
 	}
 }
 

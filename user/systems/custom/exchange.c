@@ -8,6 +8,7 @@
 #include "lib/clock.h"
 #include "lib/memory.h"
 #include "lib/str/argv.h"
+#include "lib/str/template.h"
 #include "systems/transport/agent_link.h"
 #include "systems/transport/sock.h"
 #include "systems/system.h"
@@ -203,7 +204,7 @@ static int await_ready(struct custom_store *s, struct response *resp)
 {
 	const struct custom_workload *w = s->store.spec.custom;
 	_cleanup_free_ char *ready =
-		w->ready && strstr(w->ready, "${") ? expand(s, w->ready, resp) : NULL;
+		w->ready && template__is_in_pattern(w->ready) ? expand(s, w->ready, resp) : NULL;
 	char *patterns[CUSTOM_PATTERNS] = {[CUSTOM_OK] = ready ? ready : w->ready};
 	struct match_result match = {0};
 	struct error err = {0};
@@ -554,7 +555,7 @@ static int compile_patterns(struct custom_store *s, const struct custom_exchange
 
 	for (size_t i = 0; i < CUSTOM_PATTERNS; i++) {
 		patterns[i] = x->patterns[i];
-		if (!patterns[i] || !strstr(patterns[i], "${"))
+		if (!patterns[i] || !template__is_in_pattern(patterns[i]))
 			continue;
 		patterns[i] = own[i] = expand(s, x->patterns[i], resp);
 		if (!own[i])

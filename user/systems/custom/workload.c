@@ -88,12 +88,17 @@ static void custom_execute(void *store, const struct request *rq, struct respons
 	const struct custom_exchange *x = prepare(store, rq, action_names[rq->action], resp);
 	struct match_result match = {.sums = rq->object == OBJECT_BANK &&
 					     rq->action == ACTION_READ};
+	const bool unchecked = ((struct store *)store)->spec.unchecked;
 	bool none, reads;
 
 	if (!x)
 		return;
 	custom__exchange(store, x, &match, resp);
-	if (resp->outcome != OUTCOME_OK || ((struct store *)store)->spec.unchecked)
+	/* In a check, a body that matches no pattern is an unknown outcome, and no wrong response. */
+	if (resp->outcome != OUTCOME_OK && x->via == VIA_HTTP &&
+	    (unchecked || match.status / 100 != 2))
+		resp->status = match.status;
+	if (resp->outcome != OUTCOME_OK || unchecked)
 		return;
 	none = match.decided && match.by == CUSTOM_NONE;
 	reads = rq->action == ACTION_READ || rq->action == ACTION_POP || rq->action == ACTION_FIND;

@@ -349,13 +349,13 @@ static int replace(struct nats_store *n, unsigned int key, int64_t value, uint64
 		       &(struct nats_header){"Nats-Expected-Last-Subject-Sequence", text}, resp);
 }
 
-/* The stream drops a message whose id it has seen within its duplicate_window. */
+/* The stream drops a message whose id it has seen within its duplicate_window, even after a purge. */
 static void append(struct nats_store *n, int64_t value, struct response *resp)
 {
-	char text[24];
+	char text[48];
 	const struct nats_header id = {"Nats-Msg-Id", text};
 
-	snprintf(text, sizeof(text), "%" PRId64, value);
+	snprintf(text, sizeof(text), "%" PRIx64 "-%" PRId64, n->store.spec.run, value);
 	publish(n, value, value, n->store.spec.topic->deduplicate ? &id : NULL, resp);
 }
 

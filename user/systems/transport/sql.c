@@ -384,9 +384,11 @@ void sql__execute(void *store, const struct request *rq, struct response *resp)
 	}
 	if (rq->action == ACTION_CAS && resp->outcome == OUTCOME_OK && !res.changed)
 		response__conflict(resp, REFUSED_CAS_MISMATCH);
-	/* A read of all accounts can conflict with transfers too. */
-	if (rq->object == OBJECT_BANK && res.aborted)
+	if (res.aborted)
 		resp->cause = CAUSE_CONFLICT;
+	/* A definite failure would tell the checker that the key had another value. */
+	if (res.aborted && rq->action == ACTION_CAS)
+		resp->outcome = OUTCOME_UNKNOWN;
 }
 
 void sql__list(void *store, struct values *ret, struct response *resp)

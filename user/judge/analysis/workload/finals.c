@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
  * finals.c: the final state of a workload is the last final read of each replica. A node is not a
- * replica if it rejects reads, as a follower may, or if its server has exited. If the clients have
+ * replica if it rejects all reads, as a follower may, or if its server has exited. If the clients have
  * one target, all nodes read the same server, and one response is enough.
  */
 #include "judge/analysis/workload/finals.h"
 #include "lib/algo/binary_search.h"
+#include "lib/clock.h"
 #include "lib/memory.h"
 
 #include <stdlib.h>
@@ -111,6 +112,29 @@ static bool has_exited(const struct history *h, int node)
 	return false;
 }
 
+/* Returns whether @node had served reads of @workload until its clients stopped. */
+static bool served_reads(const struct history *h, size_t workload, int node)
+{
+	int64_t served_ns = HISTORY_NONE, end_ns = 0;
+
+	for (size_t i = 0; i < h->n_replica_samples; i++) {
+		const struct history_replica_sample *s = &h->replica_samples[i];
+
+		if (s->workload == (int)workload && s->node == node)
+			served_ns = s->t_ns;
+	}
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+
+		if (o.workload != (int)workload)
+			continue;
+		end_ns = o.scheduled_ns > end_ns ? o.scheduled_ns : end_ns;
+		if (o.node == node && o.kind == OP_READ && o.return_ns > served_ns)
+			served_ns = o.outcome == OP_OK ? o.return_ns : HISTORY_NONE;
+	}
+	return served_ns != HISTORY_NONE && served_ns >= end_ns - NS_PER_S;
+}
+
 static void add_replica(struct finals *x, const struct history_final *f,
 			const struct history_final *first)
 {
@@ -143,7 +167,9 @@ void finals__compute(const struct history *h, size_t workload, const struct clai
 
 		ret->attempted |= f != NULL;
 		if (f)
-			ret->is_replica[i] = f->ok || !(f->no_replica || has_exited(h, (int)i));
+			ret->is_replica[i] =
+				f->ok || (!has_exited(h, (int)i) &&
+					  (!f->no_replica || served_reads(h, workload, (int)i)));
 		if (!f || !f->ok) {
 			ret->unresponsive |= ret->is_replica[i];
 			last[i] = NULL;

@@ -38,11 +38,12 @@
 #define RECENT_WRITES 20
 #define STUCK_LEASES 3
 #define STUCK_NS (9 * NS_PER_S)
-#define IN_FLIGHT_MARGIN_NS (100 * NS_PER_MS)
 /* This many reads may be in flight when a leader steps down. */
 #define READS_IN_FLIGHT 4
 /* For a baseline of n responses, the slowest response time is scaled by 1 + FEW_RESPONSES / n. */
 #define FEW_RESPONSES 3
+/* With this many responses, those that are slower than all but one are too rare to matter. */
+#define MANY_RESPONSES 40
 /* Response times vary by this much on any host. */
 #define JITTER_NS (2 * NS_PER_MS)
 
@@ -293,7 +294,18 @@ static void fail_conflict_runs(const struct history *h, struct outcomes *x)
 struct series_sums {
 	int64_t slowest_ns[2]; /* before the first fault; later, outside of the faults */
 	double n, response_ns; /* before the first fault */
+	/* of the successes in the second half of the baseline: their number, and the two slowest */
+	int64_t n_warm, warm_ns[2];
 };
+
+static void add_warm(struct series_sums *s, int64_t ns)
+{
+	s->n_warm++;
+	if (ns > s->warm_ns[1])
+		s->warm_ns[1] = ns < s->warm_ns[0] ? ns : s->warm_ns[0];
+	if (ns > s->warm_ns[0])
+		s->warm_ns[0] = ns;
+}
 
 static bool overlaps_fault(const struct timing *t, const struct history_op *o)
 {
@@ -348,15 +360,20 @@ static void measure_series(const struct history *h, const struct timing *t, stru
 		const struct history_op o = history__op(h, i);
 		struct series_sums *s = &sums[request__series(&o)];
 		const int64_t ns = o.return_ns - o.scheduled_ns;
-		const bool later = o.return_ns > x->series[request__series(&o)].baseline_end_ns;
+		const int64_t end_ns = x->series[request__series(&o)].baseline_end_ns;
+		const bool later = o.return_ns > end_ns;
 
 		if (!later) {
 			s->n++;
 			s->response_ns += (double)ns;
 		}
-		if (x->result[i] == REQUEST_SUCCEEDED && ns > s->slowest_ns[later] &&
-		    !overlaps_fault(t, &o))
+		if (x->result[i] != REQUEST_SUCCEEDED || overlaps_fault(t, &o))
+			continue;
+		if (ns > s->slowest_ns[later])
 			s->slowest_ns[later] = ns;
+		if (!later && o.return_ns - ns / 2 >=
+				      end_ns / 2 + h->workloads[o.workload].active.start_ns / 2)
+			add_warm(s, ns);
 	}
 	for (size_t i = 0; i < 2 * h->n_workloads; i++) {
 		x->series[i].slowest_ns = sums[i].slowest_ns[0] ?: sums[i].slowest_ns[1];
@@ -368,6 +385,10 @@ static void measure_series(const struct history *h, const struct timing *t, stru
 					h->workloads[w].active,
 					(struct window){0, x->series[2 * w].baseline_end_ns})),
 				&sums[2 * w], &x->series[2 * w]);
+	for (size_t i = 0; i < 2 * h->n_workloads; i++)
+		x->series[i].usual_ns = sums[i].n_warm < MANY_RESPONSES / 4
+						? x->series[i].slowest_ns
+						: sums[i].warm_ns[sums[i].n_warm >= MANY_RESPONSES];
 }
 
 void outcomes__compute(const struct history *h, const struct timing *t, struct outcomes *ret)
@@ -405,6 +426,12 @@ void outcomes__free(struct outcomes *x)
 {
 	free(x->result);
 	free(x->series);
+}
+
+bool outcomes__is_late(const struct outcomes *x, const struct history_op *o)
+{
+	return o->return_ns - o->scheduled_ns >
+	       x->series[request__series(o)].usual_ns + IN_FLIGHT_MARGIN_NS;
 }
 
 int64_t outcomes__max_in_flight(const struct outcomes *x, const struct history_op *o)

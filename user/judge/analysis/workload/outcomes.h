@@ -8,9 +8,13 @@
 #define CHAOS_ANALYSIS_OUTCOMES_H
 
 #include "judge/analysis/timing.h"
+#include "lib/clock.h"
 #include "record/reader/history.h"
 
 #include <stdint.h>
+
+/* Response times and the start of a fault are uncertain by this much. */
+#define IN_FLIGHT_MARGIN_NS (100 * NS_PER_MS)
 
 enum request_result {
 	/* It succeeded, or lost a compare-and-set or a lock to another client. */
@@ -52,6 +56,8 @@ struct request_series {
 	 */
 	int64_t slowest_ns;
 	int64_t slowest_later_ns; /* for later faults, as the service may be slower by then */
+	/* Like @slowest_ns, but without what the start of the service or a single request has added. */
+	int64_t usual_ns;
 	/* closed loop: the mean think time and response time before the first fault; else 0 */
 	double think_ns, response_ns;
 	int64_t baseline_end_ns; /* usually the start of the first fault */
@@ -67,6 +73,8 @@ void outcomes__compute(const struct history *h, const struct timing *t, struct o
 void outcomes__slice(const struct outcomes *whole, const struct history *h, struct outcomes *ret);
 void outcomes__free(struct outcomes *x);
 
+/* Returns whether @o took longer than the responses of its baseline usually did. */
+bool outcomes__is_late(const struct outcomes *x, const struct history_op *o);
 /* Returns how long before a fault a request like @o can be due, and still be in flight. */
 int64_t outcomes__max_in_flight(const struct outcomes *x, const struct history_op *o);
 /* Returns the same for window @k of timing.faults. */

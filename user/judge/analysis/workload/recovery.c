@@ -147,8 +147,7 @@ static void add_request(struct goodput_bins *b, const struct timing *t, const st
 	const bool served = result == REQUEST_SUCCEEDED && !lost;
 	struct goodput_series *s = &b->v[request__series(o)];
 	const double weight = served ? outcomes__weight(x, o) : fmax(1, outcomes__weight(x, o));
-	const bool late =
-		!is_test && o->return_ns - o->scheduled_ns > outcomes__max_in_flight(x, o);
+	const bool late = !is_test && outcomes__is_late(x, o);
 
 	s->all++;
 	s->max_in_flight_ns = outcomes__max_in_flight(x, o);

@@ -7,8 +7,8 @@
  *               have failed in a longer run, so the error rate is only a lower bound
  *   excess      the error rate that no fault explains. A fault explains the failure of a request
  *               that was due while it was active, just before it (outcomes.h), or in the 5 to
- *               10 s after it (recovery.c). Only the due time decides, so an error and a timeout
- *               are treated alike. For each series of requests (outcomes.h), the other requests
+ *               10 s after it (recovery.c), unless it had ended before the fault. An error and a
+ *               timeout are treated alike. For each series of requests (outcomes.h), the other requests
  *               give an error rate before the first fault, one after it, and one for every 10 s, so
  *               that a long run does not dilute a burst. The excess is the highest of these. A few
  *               isolated failures, as any busy host causes, count as 0. If requests kept failing
@@ -196,7 +196,7 @@ static bool is_explained(const struct timing *t, const struct outcomes *x,
 {
 	const size_t k = LOWER_BOUND(t->faults.n, i, recovery->effect_end_ns[i] <= o->scheduled_ns);
 
-	return k < t->faults.n &&
+	return k < t->faults.n && o->return_ns >= t->faults.v[k].start_ns - IN_FLIGHT_MARGIN_NS &&
 	       (o->scheduled_ns >= t->faults.v[k].start_ns - outcomes__max_in_flight_at(x, o, k) ||
 		outcomes__may_be_hit(x, o, t->faults.v[k].start_ns));
 }
