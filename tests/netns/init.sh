@@ -61,6 +61,7 @@ init "a URL that looks like a template" "pid:$web" "netns:$B" --url 'http://loca
 
 init "without a URL" "pid:$web" "netns:$B"
 like "the service is found" "url: http://127.0.0.1:8080/ " "$out"
+like "its idle connection is reset" "^    - .*to: $B, match: .connections: existing., reset" "$out"
 like "the call is reset" "^    - .*from: \[python3\], to: $B, direction: from, reset" "$out"
 
 ip netns exec "$A" socat TCP-LISTEN:7002,fork,reuseaddr SYSTEM:'read -r _; sleep 2; echo HTTP/1.0 200 OK; echo' &

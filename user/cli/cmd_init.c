@@ -14,7 +14,14 @@
  * The schedule, in seconds. With exponential backoff, TCP's fifth retransmission comes 6.2 s after
  * a loss, so a healthy application recovers soon after a partition of 5 s.
  */
-enum { BASELINE_S = 5, PARTITION_S = 5, AFTER_PARTITION_S = 10, RESET_S = 2, AFTER_RESET_S = 8 };
+enum {
+	BASELINE_S = 5,
+	PARTITION_S = 5,
+	AFTER_PARTITION_S = 10,
+	RESET_S = 2,
+	AFTER_RESET_S = 8,
+	AFTER_IDLE_S = 6
+};
 /* Failures count only from 5 s after a heal, and a low error rate needs many requests to show. */
 enum { TAIL_S = 12 };
 /* Further dependencies are left as comments, so that the first run stays short. */
@@ -98,6 +105,14 @@ static void add_endpoint(struct text *t, const struct survey *v, const struct ap
 	text__add(t, "\n");
 }
 
+static bool has_pool(const struct survey *v, const struct app_service *x)
+{
+	for (const struct service_call *c = v->calls; c < v->calls + v->n_calls; c++)
+		if (c->to == x && c->kept && is_relevant(v, c->from))
+			return true;
+	return false;
+}
+
 /* Appends the faults on @x from time @at on, as comments unless @active. Returns when they end. */
 static int add_faults(struct text *t, const struct survey *v, const struct app_service *x, int at,
 		      bool active)
@@ -122,7 +137,14 @@ static int add_faults(struct text *t, const struct survey *v, const struct app_s
 	if (has_callers)
 		text__add(t, "from: [%s], ", callers.v);
 	text__add(t, "to: %s, %sreset: true}\n", x->name, has_callers ? "direction: from, " : "");
-	return at + RESET_S + AFTER_RESET_S;
+	at += RESET_S + AFTER_RESET_S;
+	if (!has_callers || !has_pool(v, x))
+		return at;
+	text__add(
+		t,
+		"%s{name: %s-idle, at: %ds, for: 1s, from: [%s], to: %s, match: {connections: existing}, reset: true}\n",
+		prefix, x->name, at, callers.v, x->name);
+	return at + 1 + AFTER_IDLE_S;
 }
 
 static bool is_used(const struct survey *v, const struct app_service *x)
@@ -174,8 +196,9 @@ static int add_schedule(struct text *t, const struct survey *v, const struct app
 
 	text__add(
 		t,
-		"  # Each server is unreachable for %d s, as in an outage. Later its connections are reset,\n"
-		"  # as in a crash or a failover. `chaos help faults` has the other faults.\n"
+		"  # Each server is unreachable for %d s, as in an outage. Later its connections are reset, as in a\n"
+		"  # crash or a failover: first in place of a response, then also idle ones of a pool.\n"
+		"  # `chaos help faults` has the other faults.\n"
 		"  faults:\n",
 		partition_s(v));
 	for (const struct app_service *x = v->services.v; x < v->services.v + v->services.n; x++)

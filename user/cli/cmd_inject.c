@@ -495,6 +495,14 @@ static bool fork_command(struct inject_args *a, int *ret_status)
 	return true;
 }
 
+static bool enters_namespace(char *const *argv)
+{
+	const char *program = basename(argv[0]);
+
+	return !strcmp(program, "nsenter") ||
+	       (!strcmp(program, "ip") && argv[1] && !strcmp(argv[1], "netns"));
+}
+
 static int inject(struct inject_args *a)
 {
 	_cleanup_(cleanup_experiment) struct experiment *e = NULL;
@@ -505,6 +513,10 @@ static int inject(struct inject_args *a)
 		return cli__error(
 			EXIT_USAGE,
 			"the sender is the command, which --dry-run does not start; add --from, or leave out --dry-run");
+	if (a->argv && inject_spec__lacks_sender(&a->spec) && enters_namespace(a->argv))
+		return cli__error(
+			EXIT_USAGE,
+			"the fault would follow the command into another network namespace only after its first packets; name that namespace, as in `--from netns:NAME`");
 	if (a->argv && !a->dry_run && !fork_command(a, &status))
 		return status;
 	status = prepare(a, &e, &no_match);

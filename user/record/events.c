@@ -335,6 +335,12 @@ static const struct field_spec setting[] = {
 	{0},
 };
 
+static const struct field_spec stall[] = {
+	{"workload", NAME("workload"), REQUIRED, .help = "The workload."},
+	{"from_ns", TIME, REQUIRED, .help = "When its clients should have run. They ran again at the time of the event."},
+	{0},
+};
+
 static const struct field_spec replica[] = {
 	{"workload", NAME("workload"), REQUIRED, .help = "The workload."},
 	{"node", NODE, REQUIRED, .help = "Where the replica was read."},
@@ -701,6 +707,8 @@ const struct event_spec event_specs[EVENT_TYPES] = {
 	 .help = "The final reads of a workload have ended."},
 	[EVENT_SETTING] = {"setting", setting, SINCE(2),
 	 .help = "A setting of the clients or the server with which a workload runs. The verdict does not depend on it."},
+	[EVENT_STALL] = {"stall", stall, SINCE(2),
+	 .help = "The clients of a workload at one node could not run for 200 ms or more."},
 	[EVENT_REPLICA] = {"replica", replica, SINCE(2), .frequent = true,
 	 .help = "A sample of how far a replica lags behind the acknowledged writes to a set."},
 	[EVENT_CONSUMER] = {"consumer", consumer, SINCE(2), .frequent = true,

@@ -8,7 +8,7 @@ from collections import Counter
 from itertools import pairwise
 
 import chaos
-from compare import ANY, NEVER, OTHERS, UNKNOWN, agrees, at_least, between, defect, finding, metric, metrics, near, one_of, prop
+from compare import ANY, NEVER, OTHERS, UNKNOWN, agrees, at_least, at_most, between, defect, finding, metric, metrics, near, one_of, prop
 from scenario import FOREVER, add_episode, add_fault, add_nodes, add_workload, family, isolate, uniform
 from truth import fact, fault_windows, operations
 
@@ -207,6 +207,21 @@ def _(t):
     return between(*stalled(t)) if operations(t) else UNKNOWN
 
 
+def longest_stall(t):
+    start, end = (t.s.get('busy_host') or {}).get('stall', (0, 0))
+    return end - start if end < t.s['duration'] else 0
+
+
+@metric('requests.longest_stall_s')
+def _(t):
+    return UNKNOWN if not operations(t) else between(0, t.slack + 0.2) if t.real else near(longest_stall(t), 1e-6)
+
+
+@finding('requests.host_stalled')
+def _(t):
+    return t.slack > 0.3 and ANY if t.real else longest_stall(t) >= 0.5
+
+
 @finding('requests.stalled')
 def _(t):
     least, most = stalled(t)
@@ -231,6 +246,8 @@ def percentile(t, name, samples):
     low = sorted(seconds for seconds, _ in samples)[rank]
     high = sorted(math.inf if no_response(o) else seconds for seconds, o in samples)[rank]
     value = near(1000 * low, 1e-3)
+    if longest_stall(t) and high <= 1.011 * low:
+        return one_of(value, at_least(value), at_most(value))
     return value if high <= 1.009 * low else at_least(value) if high > 1.011 * low else one_of(value, at_least(value))
 
 

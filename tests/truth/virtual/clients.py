@@ -41,6 +41,9 @@ class Workload:
         self.tokens = 0
         self.counts = Counter()
         self.times = {'lateness_ns': [], 'intended_ns': [], 'service_ns': []}
+        start, end = (world.s.get('busy_host') or {}).get('stall', (0, 0))
+        if start < end < world.s['duration']:
+            world.at(end, lambda: world.record('stall', workload=spec['name'], from_ns=ns(start)))
         if spec['mode'] == 'open':
             world.at(self.start, self.arrive)
         else:

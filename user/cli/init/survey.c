@@ -14,6 +14,7 @@
 
 #include <ctype.h>
 #include <fcntl.h>
+#include <netinet/tcp.h>
 #include <string.h>
 
 /* A port that does not speak HTTP may never respond, so a guess has a shorter timeout. */
@@ -438,6 +439,8 @@ static void find_calls(struct survey *v, const struct snapshot *before)
 				continue;
 			earlier = find_earlier(before, netns, &netns->traffic[i]);
 			call->opened += !earlier;
+			call->kept |= netns->traffic[i].state == TCP_ESTABLISHED &&
+				      was_used(&netns->traffic[i], earlier);
 			call->used |= was_used(&netns->traffic[i], earlier);
 		}
 	}

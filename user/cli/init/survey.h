@@ -13,6 +13,7 @@ struct service_call {
 	const struct app_service *from; /* NULL: not known */
 	const struct app_service *to;
 	bool used;     /* during our requests; otherwise the connection was idle */
+	bool kept;     /* a connection is open after our requests, as in a pool */
 	size_t opened; /* connections since the previous snapshot */
 };
 

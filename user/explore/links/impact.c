@@ -14,7 +14,7 @@
 #include <math.h>
 #include <string.h>
 
-/* A response counts as slower if the median exceeds twice the baseline by this much. */
+/* Responses are slower if their median exceeds twice that of the baseline by this much. */
 #define SLOWER_NS (100 * NS_PER_MS)
 /* Users have not recovered if goodput in this last interval is below half of the baseline. */
 #define FINAL_INTERVAL_NS NS_PER_S
@@ -91,11 +91,28 @@ static void read_requests(struct link_episode *x)
 	}
 }
 
+/*
+ * Returns the lowest quantile at which responses are slower in the fault, or 0. A link may serve only
+ * some of the requests, but a few slow ones need a larger margin, since any busy host causes those.
+ */
+static double slower_quantile(const struct link_episode *x)
+{
+	static const struct {
+		double q;
+		int64_t margin_ns;
+	} levels[] = {{0.5, SLOWER_NS}, {0.75, SLOWER_NS}, {0.95, 5 * SLOWER_NS}};
+
+	for (size_t i = 0; i < ARRAY_SIZE(levels); i++)
+		if (hist__quantile(&x->ok, levels[i].q) >
+		    2 * hist__quantile(&x->baseline, levels[i].q) + levels[i].margin_ns)
+			return levels[i].q;
+	return 0;
+}
+
 static enum link_impact classify(struct link_episode *x)
 {
 	const double expected =
 		(double)x->baseline.n * FINAL_INTERVAL_NS / (double)x->fault_start_ns;
-	const int64_t baseline = median(&x->baseline), in_fault = median(&x->ok);
 	const double baseline_error_rate =
 		(double)x->failed_before / (double)(x->baseline.n + x->failed_before);
 
@@ -108,7 +125,7 @@ static enum link_impact classify(struct link_episode *x)
 	if (x->failed.n > 1 &&
 	    (double)x->failed.n > (baseline_error_rate + 0.02) * (double)x->requests)
 		return IMPACT_ERRORS;
-	return in_fault > 2 * baseline + SLOWER_NS ? IMPACT_SLOWER : IMPACT_NONE;
+	return slower_quantile(x) ? IMPACT_SLOWER : IMPACT_NONE;
 }
 
 /* ---- calls between services ---- */
@@ -191,12 +208,14 @@ static double most_retried(const struct link_episode *x, const struct history_bi
 
 static void describe_impact(struct link_episode *x, enum link_impact impact, struct text *t)
 {
+	const double q = slower_quantile(x);
+
 	switch (impact) {
 	case IMPACT_SLOWER:
-		text__add(t, "slower: ");
-		text__seconds(t, median(&x->ok));
+		text__add(t, q > 0.5 ? "slower: p%.0f " : "slower: ", 100 * q);
+		text__seconds(t, hist__quantile(&x->ok, q));
 		text__add(t, " instead of ");
-		text__seconds(t, median(&x->baseline));
+		text__seconds(t, hist__quantile(&x->baseline, q));
 		break;
 	case IMPACT_ERRORS:
 		if (median(&x->failed) <= 2 * median(&x->baseline) + SLOWER_NS) {

@@ -248,7 +248,31 @@ int64_t timing__load_end(const struct history *h, const struct timing *t, size_t
 	const int64_t end_ns = timing__scheduled(h, t, workload).end_ns;
 	const bool planned = h->duration_ns > 0 && !h->workloads[workload].command.exists;
 
+	if (timing__reported_end(h, t, workload) > t->end_ns)
+		return timing__reported_end(h, t, workload);
 	return planned && h->duration_ns < end_ns ? h->duration_ns : end_ns;
+}
+
+int64_t timing__reported_end(const struct history *h, const struct timing *t, size_t workload)
+{
+	const struct history_workload *w = &h->workloads[workload];
+	const bool has_requests =
+		w->command.exists && w->command.status != HISTORY_NONE && !w->command.tests;
+
+	return has_requests && w->active.end_ns > t->end_ns ? w->active.end_ns : t->end_ns;
+}
+
+int64_t timing__longest_stall(const struct history *h, int workload, struct window w)
+{
+	int64_t longest = 0;
+
+	for (size_t i = 0; i < h->n_stalls; i++) {
+		const int64_t ns = window__length(window__intersect(h->stalls[i].during, w));
+
+		if ((workload < 0 || h->stalls[i].workload == workload) && ns > longest)
+			longest = ns;
+	}
+	return longest;
 }
 
 int64_t timing__gap_end(struct window gap, int64_t load_end_ns, int64_t margin_ns)

@@ -69,6 +69,13 @@ int64_t timing__load_end(const struct history *h, const struct timing *t, size_t
  * @margin_ns before @load_end_ns, the wait for the last slow responses is left out.
  */
 int64_t timing__gap_end(struct window gap, int64_t load_end_ns, int64_t margin_ns);
+/*
+ * Returns until when the responses of @workload are known. That is the end of the timeline, but a
+ * command may go on after it.
+ */
+int64_t timing__reported_end(const struct history *h, const struct timing *t, size_t workload);
+/* Returns the longest time within @w in which clients of @workload, or if negative of any, could not run. */
+int64_t timing__longest_stall(const struct history *h, int workload, struct window w);
 void timing__free(struct timing *t);
 
 #endif

@@ -104,10 +104,12 @@ static void retry_storm(struct finding *f)
 			most = trial;
 	calls = json__text(most, "retried", "");
 	at = strchr(calls, '>');
-	name_trial(f, "Retry storm: in", most);
-	finding__add(f, ", %.*s calls %s %.0f times as often per request",
-		     at ? (int)(at - calls) : 0, calls, at ? at + 1 : "",
-		     finding__number(f, ".retries"));
+	name_trial(f, "Load amplification: in", most);
+	finding__add(
+		f,
+		", %.*s calls %s at least %.0f times as often per request, by retries or cache misses",
+		at ? (int)(at - calls) : 0, calls, at ? at + 1 : "",
+		finding__number(f, ".retries"));
 }
 
 /* A kill, or a service that never came back, has a finding of its own. */

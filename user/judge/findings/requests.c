@@ -362,6 +362,15 @@ static void declined(struct finding *f)
 			as_plural(finding__count(f, "requests.due"), "request", "requests").v);
 }
 
+static void host_stalled(struct finding *f)
+{
+	if (finding__ns(f, "requests.longest_stall_s") >= NS_PER_S / 2)
+		finding__add(
+			f,
+			"The clients of chaos could not run for %s, as on an overloaded host. Response times and gaps that this may explain are upper bounds",
+			finding__seconds(f, "requests.longest_stall_s").v);
+}
+
 static void stalled(struct finding *f)
 {
 	if (finding__count(f, "requests.stalled"))
@@ -634,6 +643,9 @@ const struct finding_type requests_findings[] = {
 	{"requests.stalled", SEVERITY_WARNING,
 	 "Requests failed because their clients could not run.", stalled,
 	 .metrics = {"requests.stalled"}},
+	{"requests.host_stalled", SEVERITY_WARNING,
+	 "The clients could not run for half a second or more.", host_stalled,
+	 .metrics = {"requests.longest_stall_s"}},
 	{"recovery.unfinished", SEVERITY_WARNING,
 	 "The run or a workload ended before a recovery could be seen.", recovery_unfinished,
 	 .metrics = {"recovery.time_s"}},

@@ -268,7 +268,7 @@ static struct metric_value gap_of_clients(const struct analysis *a, int64_t ns)
 {
 	struct metric_value v = seconds(ns);
 
-	if (a->clients.stalled && v.kind == VALUE_EXACT)
+	if (v.kind == VALUE_EXACT && (a->clients.stalled || a->latency.stall_ns > ns / 2))
 		v.kind = VALUE_AT_MOST;
 	return v;
 }
@@ -345,6 +345,8 @@ static struct metric_value percentile(const struct metric_at *at, const struct l
 
 	if (v.kind == VALUE_EXACT && p.at_least)
 		v.kind = VALUE_AT_LEAST;
+	else if (v.kind == VALUE_EXACT && p.at_most)
+		v.kind = VALUE_AT_MOST;
 	return v;
 }
 
@@ -735,22 +737,24 @@ static const struct metric_list links = {.names = NAMES_EDGES}; /* see explore/l
 #define NO_STEPDOWN "no leader that was cut off stepped down"
 #define NO_ELECTION "no new leader was elected after a fault"
 
-#define PERCENTILE(name, of, step, q, sampled, text)                                            \
+#define PERCENTILE(name, of, step, q, sampled, in, text)                                        \
 	{                                                                                       \
 		.path = "latency." name "_ms." step, .unit = UNIT_MS, .get = of, .quantile = q, \
 		.any_percentile = q == 0, .help = text, .needs = {&need_workloads},             \
 		.if_absent = "it was not measured for any operation", .worse = WORSE_HIGHER,    \
-		.samples = sampled, .scope = SCOPE_SCHEDULED, .performance = true               \
+		.samples = sampled, .scope = in, .performance = true                            \
 	}
-#define LATENCY(name, of, sampled, what)                                                        \
-	PERCENTILE(name, of, "p50", 0.5, sampled, "Median " what "."),                          \
-		PERCENTILE(name, of, "p90", 0.9, sampled, "90th percentile of the " what "."),  \
-		PERCENTILE(name, of, "p95", 0.95, sampled, "95th percentile of the " what "."), \
-		PERCENTILE(name, of, "p99", 0.99, sampled, "99th percentile of the " what "."), \
-		PERCENTILE(name, of, "p999", 0.999, sampled,                                    \
-			   "99.9th percentile of the " what "."),                               \
-		PERCENTILE(name, of, "max", 1, SAMPLES_NONE, "Longest " what "."),              \
-		PERCENTILE(name, of, "pN", 0, SAMPLES_NONE,                                     \
+#define LATENCY(name, of, sampled, in, what)                                                       \
+	PERCENTILE(name, of, "p50", 0.5, sampled, in, "Median " what "."),                         \
+		PERCENTILE(name, of, "p90", 0.9, sampled, in, "90th percentile of the " what "."), \
+		PERCENTILE(name, of, "p95", 0.95, sampled, in,                                     \
+			   "95th percentile of the " what "."),                                    \
+		PERCENTILE(name, of, "p99", 0.99, sampled, in,                                     \
+			   "99th percentile of the " what "."),                                    \
+		PERCENTILE(name, of, "p999", 0.999, sampled, in,                                   \
+			   "99.9th percentile of the " what "."),                                  \
+		PERCENTILE(name, of, "max", 1, SAMPLES_NONE, in, "Longest " what "."),             \
+		PERCENTILE(name, of, "pN", 0, SAMPLES_NONE, in,                                    \
 			   "Any other percentile, such as p75 or p99.99, of the " what ".")
 
 #define CONSUMERS(name, ...)                                 \
@@ -1346,6 +1350,13 @@ const struct metric metric_table[] = {
 	 .needs = NEEDS_REQUESTS,
 	 .subject = SUBJECT_RUN,
 	 .scope = SCOPE_SCHEDULED},
+	{.path = "requests.longest_stall_s",
+	 .performance = true,
+	 .unit = UNIT_SECONDS,
+	 .field = OF(latency.stall_ns),
+	 .help = "Longest time in which the clients of chaos could not run, if that was 0.2 s or more. Response times that it may explain are upper bounds.",
+	 .needs = NEEDS_REQUESTS,
+	 .subject = SUBJECT_RUN},
 	{.path = "requests.wrong",
 	 .field = OF(requests.wrong),
 	 .at_least = OF(requests.wrong_at_least),
@@ -1561,12 +1572,12 @@ const struct metric metric_table[] = {
 	 .samples = SAMPLES_GOODPUT_AFTER,
 	 .why_no_phase = AGAINST_BASELINE},
 
-	LATENCY("intended", response_time, SAMPLES_RESPONSE_TIMES,
+	LATENCY("intended", response_time, SAMPLES_RESPONSE_TIMES, SCOPE_SCHEDULED,
 		"response time, from when an operation was scheduled"),
-	LATENCY("service", service_time, SAMPLES_SERVICE_TIMES,
+	LATENCY("service", service_time, SAMPLES_SERVICE_TIMES, SCOPE_SCHEDULED,
 		"service time, from when an operation was sent"),
-	LATENCY("lateness", lateness, SAMPLES_NONE,
-		"delay from when an operation was scheduled until it was sent"),
+	LATENCY("lateness", lateness, SAMPLES_NONE, SCOPE_RUN,
+		"delay of chaos itself in sending an operation that was due and had an idle client"),
 
 	{.path = "herd.kind",
 	 .performance = true,
@@ -1742,8 +1753,8 @@ const struct metric metric_table[] = {
 	{LINK("recovers"), .unit = UNIT_BOOL, .help = "Users were served again after each fault.",
 	 .worse = WORSE_LOWER, .by_default = "== true"},
 	{LINK("retries"), .unit = UNIT_RATIO,
-	 .help = "Calls to a service per request, relative to the baseline.", .worse = WORSE_HIGHER,
-	 .by_default = "< 3"},
+	 .help = "Calls to a service per request, relative to the baseline, or to one call if that has fewer.",
+	 .worse = WORSE_HIGHER, .by_default = "< 3"},
 	{LINK("killed"), .help = "Servers that exited after a fault on the link had begun.",
 	 .worse = WORSE_HIGHER, .by_default = "== 0"},
 	{LINK("verdict"), .unit = UNIT_STRING, .choices = CHOICES("pass", "fail"), .good = "pass",

@@ -191,6 +191,7 @@ static void read_file(struct command_run *s, const char *path)
 	struct result_stream in = new_stream(s, fd, false);
 	struct stat st;
 
+	in.parser.needs_start = true;
 	if (fd >= 0 && !fstat(fd, &st) && S_ISREG(st.st_mode) &&
 	    modified_ns(&st) >= s->started_ns + s->realtime_offset_ns - MTIME_SLACK_NS)
 		read_rest(s, &in);

@@ -8,11 +8,13 @@
 #include "lib/memory.h"
 #include "observe/workload/objects.h"
 #include "observe/workload/operation.h"
+#include "record/fields.h"
 
 #include <stdlib.h>
 
 /* A worker that wakes up later than this was stalled. */
 #define STALL_NS (50 * NS_PER_MS)
+#define RECORDED_STALL_NS (200 * NS_PER_MS)
 /* After the stop, a backlog is recorded for at most this long; load__join() waits longer. */
 #define BACKLOG_NS (3 * NS_PER_S)
 /* The worker wakes up at least this often, so that it notices a stall. */
@@ -88,10 +90,23 @@ void client_pool__reset(struct client_pool *p)
 
 /* ---- stalls ---- */
 
+static void record_stall(const struct client_pool *p, int64_t now)
+{
+	struct journal *j = p->load->journal;
+	json_t *o = json_object();
+
+	fields__string(o, "workload", p->load->cfg.w.name);
+	fields__int(o, "from_ns", p->wake_ns - journal__shared_t0(j));
+	journal__append(j, EVENT_STALL, now, o);
+}
+
 static void note_stall(struct client_pool *p, int64_t now)
 {
 	if (now - p->wake_ns <= STALL_NS)
 		return;
+	if (now - p->wake_ns >= RECORDED_STALL_NS && p->load->journal &&
+	    now > p->load->pacing.start_ns)
+		record_stall(p, now);
 	if (p->wake_ns - p->stall.end_ns > STALL_NS)
 		p->stall.start_ns = p->wake_ns;
 	p->stall.end_ns = p->wake_ns = now;

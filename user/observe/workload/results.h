@@ -24,6 +24,7 @@ struct result {
 struct result_parser {
 	void (*found)(const struct result *x, void *arg);
 	void *arg;
+	bool needs_start; /* the lines are read long after they were written */
 	bool has_request; /* k6 reports the rest of @request in a later line */
 	struct result request;
 	bool untagged; /* k6 has left out the status of @request, so only http_req_failed has its outcome */

@@ -63,6 +63,7 @@ void history__free(struct history *h)
 	history_ops__free(&h->ops);
 	free(h->settings);
 	free(h->finals);
+	free(h->stalls);
 	free(h->replica_samples);
 	free(h->consumers);
 	free(h->consumer_events);

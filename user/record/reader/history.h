@@ -346,6 +346,12 @@ struct history_replica_sample {
 	int64_t found; /* a value that it had, whose write got no response; or HISTORY_NONE */
 };
 
+/* A time in which clients of a workload could not run. */
+struct history_stall {
+	int workload;
+	struct window during;
+};
+
 enum traffic_count {
 	TRAFFIC_RX_PACKETS,
 	TRAFFIC_RX_BYTES,
@@ -574,6 +580,8 @@ struct history {
 	size_t n_settings;
 	struct history_final *finals;
 	size_t n_finals;
+	struct history_stall *stalls;
+	size_t n_stalls;
 	struct history_replica_sample *replica_samples;
 	size_t n_replica_samples;
 	struct history_consumers *consumers;

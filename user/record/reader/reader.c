@@ -914,6 +914,14 @@ static void parse_setting(struct event_parser *ep, struct history *h, const json
 	s->source = event__string(ep, o, "source");
 }
 
+static void parse_stall(struct event_parser *ep, struct history *h, const json_t *o)
+{
+	struct history_stall *s = ARRAY_ADD(h->stalls, h->n_stalls);
+
+	s->workload = event__name(ep, &ep->workloads, o, "workload");
+	s->during = (struct window){event__int(ep, o, "from_ns"), ep->t_ns};
+}
+
 static void parse_replica(struct event_parser *ep, struct history *h, const json_t *o)
 {
 	struct history_replica_sample *s = ARRAY_ADD(h->replica_samples, h->n_replica_samples);
@@ -1109,6 +1117,7 @@ static void (*const parsers[EVENT_TYPES])(struct event_parser *ep, struct histor
 	[EVENT_FINAL] = parse_final,
 	[EVENT_SETTLE] = parse_settle,
 	[EVENT_SETTING] = parse_setting,
+	[EVENT_STALL] = parse_stall,
 	[EVENT_REPLICA] = parse_replica,
 	[EVENT_CONSUMER] = parse_consumer,
 	[EVENT_PROBE] = parse_probe_result,

@@ -66,6 +66,11 @@ static void json_lines(void **state)
 	assert_true(parse(&p, "{\"test\": \"login\", \"ok\": false, \"duration\": 9}"));
 	assert_true(c.v[4].is_test);
 	assert_string_equal(c.v[4].error, "login: failed");
+	assert_false(
+		parse(&p, "{\"ok\": true, \"duration\": 1, \"start\": \"2026-01-01T00:00:00Z\"}"));
+	p.needs_start = true;
+	assert_false(parse(&p, "{\"ok\": true, \"duration\": 1}"));
+	assert_int_equal(p.malformed, 2);
 }
 
 static void malformed_lines_are_counted(void **state)

@@ -82,7 +82,9 @@ static struct windows load_of_side(const struct history *h, const struct timing 
 		for (size_t i = 0; i < nodes->n; i++)
 			if ((size_t)t->side_of[nodes->v[i]] == side)
 				active.end_ns = max_ns(active.end_ns, until[nodes->v[i]]);
-		active = window__intersect(active, timing__scheduled(h, t, k));
+		active = window__intersect(active, h->workloads[k].active);
+		active = window__intersect(active,
+					   (struct window){0, timing__reported_end(h, t, k)});
 		if (window__length(active) > 0)
 			*ARRAY_ADD(w.v, w.n) = active;
 	}
@@ -289,8 +291,8 @@ void availability__compute(const struct history *h, const struct timing *t,
 	}
 	ret->stepdown_at_least &= ret->stepdown_ns != HISTORY_NEVER;
 	ret->elect_at_least &= ret->elect_ns != HISTORY_NEVER;
-	longest_gaps(h, t, x, (struct window){0, t->end_ns}, t->cut_ns, ret->side_gap,
-		     ret->side_workload);
+	longest_gaps(h, t, x, (struct window){0, max_ns(t->end_ns, load_end(h, t, ALL_WORKLOADS))},
+		     t->cut_ns, ret->side_gap, ret->side_workload);
 	if (t->heal_ns != HISTORY_NONE)
 		after_heal(h, t, x, ret);
 }

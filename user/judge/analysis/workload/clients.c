@@ -127,6 +127,15 @@ static bool is_client_paced(const struct history_workload *w, const struct histo
 	       (double)took_ns * x->served <= STALL_FACTOR * x->served_ns;
 }
 
+/* Returns whether the clients could not run for most of the time from @from until @o succeeded. */
+static bool is_mostly_stall(const struct history *h, const struct history_op *o, int64_t from,
+			    const struct outage_state *x)
+{
+	return !x->tried && o->return_ns - from >= x->min_ns &&
+	       2 * timing__longest_stall(h, o->workload, (struct window){from, o->return_ns}) >
+		       o->return_ns - from;
+}
+
 /* A closed loop that fails fast during a fault sends far more than at its usual pace. */
 static bool is_fast_failure(const struct history *h, const struct timing *t,
 			    const struct history_op *o, enum request_result result)
@@ -212,7 +221,8 @@ static void find_outages(const struct history *h, const struct timing *t,
 
 		if (o->return_ns > timing__record_end(t, (size_t)o->workload))
 			continue;
-		if (o->kind == OP_READ || result != REQUEST_SUCCEEDED || o->return_ns > t->end_ns) {
+		if (o->kind == OP_READ || result != REQUEST_SUCCEEDED ||
+		    o->return_ns > timing__reported_end(h, t, (size_t)o->workload)) {
 			state[o->workload].late += result > REQUEST_FAILED;
 			state[o->workload].tried += result == REQUEST_FAILED;
 			continue;
@@ -220,7 +230,8 @@ static void find_outages(const struct history *h, const struct timing *t,
 		if (last[o->workload] == HISTORY_NONE)
 			s->outage_ns = s->outage_ns == HISTORY_NONE ? 0 : s->outage_ns;
 		else if (is_client_paced(&h->workloads[o->workload], o, last[o->workload],
-					 &state[o->workload]))
+					 &state[o->workload]) ||
+			 is_mostly_stall(h, o, last[o->workload], &state[o->workload]))
 			state[o->workload].late = 0;
 		else
 			add_success_gap(faults, o->workload, last[o->workload], o->invoke_ns,
@@ -229,7 +240,8 @@ static void find_outages(const struct history *h, const struct timing *t,
 	}
 	for (size_t w = 0; w < h->n_workloads; w++) {
 		const struct outage_state *x = &state[w];
-		const int64_t end_ns = timing__active(h, t, w).end_ns;
+		const int64_t end_ns = x->load_end_ns > t->end_ns ? x->load_end_ns
+								  : timing__active(h, t, w).end_ns;
 
 		if (last[w] == HISTORY_NONE)
 			continue;

@@ -7,11 +7,16 @@
  *
  * An error counts with its duration. A request that timed out or was never sent counts with its
  * duration as a lower bound, and a percentile is a lower bound if it could be higher for that
- * reason. Percentiles are exact up to a million requests, and within 0.4 % above that.
+ * reason. It is an upper bound if it could be lower without the time in which the clients could not
+ * run. Percentiles are exact up to a million requests, and within 0.4 % above that.
  */
 #include "judge/analysis/workload/latency.h"
+#include "judge/analysis/intervals.h"
+#include "judge/analysis/timing.h"
 #include "lib/array.h"
+#include "lib/cleanup.h"
 #include "lib/algo/binary_search.h"
+#include "lib/clock.h"
 #include "lib/compare.h"
 #include "lib/memory.h"
 
@@ -19,6 +24,7 @@
 #include <stdlib.h>
 
 #define EXACT_MAX 1000000 /* sorting more would take too long */
+#define STALL_EFFECT_MIN_NS (10 * NS_PER_MS)
 
 ORDER_VALUES(by_int, int64_t);
 
@@ -51,8 +57,40 @@ void latencies__sort(struct latencies *d)
 	durations__sort(&d->censored);
 }
 
+static void count_stall(struct latencies *d, int64_t ns)
+{
+	d->n_stalled += ns > 0;
+	d->stall_ns = ns > d->stall_ns ? ns : d->stall_ns;
+}
+
+static void count_stalls(const struct history *h, struct latency *l)
+{
+	_cleanup_(cleanup_windows) struct windows stalls = {0};
+
+	for (size_t i = 0; i < h->n_stalls; i++)
+		*ARRAY_ADD(stalls.v, stalls.n) = h->stalls[i].during;
+	windows__merge(&stalls);
+	l->stall_ns = timing__longest_stall(h, -1, (struct window){0, HISTORY_T_MAX});
+	for (size_t i = 0; stalls.n && i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+		const size_t k = windows__after(&stalls, o.scheduled_ns);
+
+		if (k == stalls.n)
+			continue;
+		count_stall(&l->response,
+			    window__length(window__intersect(
+				    stalls.v[k], (struct window){o.scheduled_ns, o.return_ns})));
+		if (o.service_ns != HISTORY_NONE)
+			count_stall(&l->service,
+				    window__length(window__intersect(
+					    stalls.v[k], (struct window){o.return_ns - o.service_ns,
+									 o.return_ns})));
+	}
+}
+
 void latency__compute(const struct history *h, struct latency *ret)
 {
+	count_stalls(h, ret);
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 		const bool censored = o.cause == CAUSE_TIMEOUT || o.cause == CAUSE_NOT_SENT ||
@@ -99,6 +137,15 @@ static int64_t durations__at(const struct durations *d, size_t i)
 	return hist__quantile(d->hist, ((double)i + 0.5) / (double)d->n);
 }
 
+/* Without the stalls, the duration @ns of @rank would be shorter by at most their length and number. */
+static bool may_be_lower(const struct latencies *d, size_t rank, int64_t ns)
+{
+	if (d->stall_ns <= ns / 10)
+		return false;
+	return rank <= d->n_stalled || durations__at(&d->complete, rank - 1 - d->n_stalled) <
+					       ns - ns / 10 - STALL_EFFECT_MIN_NS;
+}
+
 struct percentile latencies__quantile(const struct latencies *d, double q)
 {
 	const struct durations *a = &d->complete, *b = &d->censored;
@@ -115,5 +162,6 @@ struct percentile latencies__quantile(const struct latencies *d, double q)
 	if (k && durations__at(b, k - 1) > ns)
 		ns = durations__at(b, k - 1);
 	/* If the censored requests had taken forever, the result would be this; 1 % is no change. */
-	return (struct percentile){ns, durations__at(a, rank - 1) - ns > ns / 100};
+	return (struct percentile){ns, durations__at(a, rank - 1) - ns > ns / 100,
+				   may_be_lower(d, rank, ns)};
 }

@@ -19,16 +19,21 @@ struct durations {
 /* A request without a response is censored: it would have taken longer than it was given. */
 struct latencies {
 	struct durations complete, censored;
+	/* how many of them overlap a stall of their clients, and the longest such overlap */
+	size_t n_stalled;
+	int64_t stall_ns;
 };
 
 struct latency {
 	struct latencies response, service;
 	struct latencies lateness; /* of the load generator; it borrows the history's histogram */
+	int64_t stall_ns;	   /* the longest stall of any clients */
 };
 
 struct percentile {
 	int64_t ns; /* HISTORY_NONE if there are no samples */
 	bool at_least;
+	bool at_most; /* a stall of the clients may account for more than a tenth of it */
 };
 
 void latency__compute(const struct history *h, struct latency *ret);

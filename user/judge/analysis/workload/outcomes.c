@@ -36,6 +36,7 @@
 /* A workload accepts writes if its last success is this recent, or this many mean intervals. */
 #define RECENT_NS (2 * NS_PER_S)
 #define RECENT_WRITES 20
+#define BASELINE_MIN_NS (200 * NS_PER_MS)
 #define STUCK_LEASES 3
 #define STUCK_NS (9 * NS_PER_S)
 /* This many reads may be in flight when a leader steps down. */
@@ -146,8 +147,24 @@ static void end_refusals(const struct timing *t, struct site *s, int64_t until)
 	s->refusing_ns = HISTORY_NONE;
 }
 
+/* Returns when the first fault began that may cause a failover. One that is on from the start cannot. */
+static int64_t first_disruption(const struct history *h, const struct timing *t)
+{
+	int64_t first_ns = t->end_ns;
+
+	if (!t->faults.n || t->first_fault_ns > BASELINE_MIN_NS)
+		return t->faults.n ? t->first_fault_ns : HISTORY_NONE;
+	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
+		if (f->actual.n && f->actual.v[0].start_ns < first_ns &&
+		    (f->partition || f->processes_of.n ||
+		     f->actual.v[0].start_ns > BASELINE_MIN_NS))
+			first_ns = f->actual.v[0].start_ns;
+	return first_ns < t->end_ns ? first_ns : HISTORY_NONE;
+}
+
 static void find_replicas(struct classifier *c)
 {
+	const int64_t baseline_end_ns = first_disruption(c->h, c->t);
 	const size_t n_sites = c->h->n_workloads * c->h->nodes.n;
 
 	for (size_t i = 0; i < n_sites; i++)
@@ -173,7 +190,7 @@ static void find_replicas(struct classifier *c)
 		if (!c->writers[o.workload].acks++)
 			c->writers[o.workload] =
 				(struct writer){1, o.return_ns, 0, o.node, HISTORY_NONE};
-		if (!s->acked_in_baseline && c->t->faults.n && o.return_ns < c->t->first_fault_ns) {
+		if (!s->acked_in_baseline && o.return_ns < baseline_end_ns) {
 			s->acked_in_baseline = true;
 			c->writers[o.workload].baseline_nodes++;
 		}
@@ -288,8 +305,6 @@ static void fail_conflict_runs(const struct history *h, struct outcomes *x)
 }
 
 /* ---- the baseline of each series ---- */
-
-#define BASELINE_MIN_NS (200 * NS_PER_MS)
 
 struct series_sums {
 	int64_t slowest_ns[2]; /* before the first fault; later, outside of the faults */
