@@ -160,6 +160,14 @@ static bool is_dependency(const struct survey *v, const struct app_service *x)
 	return v->url && is_relevant(v, x) && is_used(v, x);
 }
 
+static bool has_dependency(const struct survey *v)
+{
+	for (size_t i = 0; i < v->services.n; i++)
+		if (is_dependency(v, &v->services.v[i]))
+			return true;
+	return false;
+}
+
 /* Without HTTP, the target is a server: preferably one for which chaos has clients. */
 static const struct app_service *default_target(const struct survey *v)
 {
@@ -457,6 +465,10 @@ static int command(int argc, char **argv)
 	if (v.response.untrusted && !cli_quiet)
 		fprintf(stderr,
 			"chaos: warning: the certificate of %s is not trusted, so the workload has `insecure: true`; `ca_file` verifies it\n",
+			v.url);
+	if (v.url && !has_dependency(&v) && !cli_quiet)
+		fprintf(stderr,
+			"chaos: warning: %s was not seen to call another server, so the file tests no dependency; give --url a request that uses one\n",
 			v.url);
 	print_experiment(&v, target);
 	return 0;

@@ -421,5 +421,5 @@ defect('availability: an outage that lasts until the end is none', CLIENTS,
        'add_success_gap(faults, (int)w, last[w], end_ns, end_ns, &state[w], s);', '',
        family='degraded', caught_by='availability.outage_s')
 defect('availability: the longest gap ends with the heal', 'user/judge/analysis/workload/availability.c',
-       '(struct window){0, t->end_ns}, t->cut_ns', '(struct window){0, t->heal_ns > 0 ? t->heal_ns : t->end_ns}, t->cut_ns',
+       'max_ns(t->end_ns, load_end(h, t, ALL_WORKLOADS))', 't->heal_ns > 0 ? t->heal_ns : t->end_ns',
        family='comeback', caught_by='availability.gap_s')

@@ -529,10 +529,16 @@ static void check_unattributed(struct survey *v, const char *const *selectors, s
 				!call_of(&idle, NULL, same_service(&idle.services, c->to))->opened;
 }
 
+static void send_requests(struct survey *v, const char *url, int n)
+{
+	for (int i = 0; url && i < n && v->response.status >= 0; i++)
+		v->response = request(v, v->from_inside ? v->entry : NULL, url, REQUEST_TIMEOUT_NS);
+}
+
 int survey__run(const char *const *selectors, size_t n, const char *url, struct survey *ret,
 		struct error *err)
 {
-	_cleanup_(survey__reset) struct survey before = {0};
+	_cleanup_(survey__reset) struct survey before = {0}, warm = {0};
 	_cleanup_free_ char *guess = NULL, *written = NULL;
 	int r = discover_services(&before, selectors, n, err);
 
@@ -543,15 +549,18 @@ int survey__run(const char *const *selectors, size_t n, const char *url, struct 
 		define_names(&before.services, url);
 	else
 		url = guess = guess_url(&before);
-	for (int i = 0; url && i < REQUESTS && before.response.status >= 0; i++)
-		before.response = request(&before, before.from_inside ? before.entry : NULL, url,
-					  REQUEST_TIMEOUT_NS);
+	/* The first request may fill a cache, and so call a server that no later one does. */
+	send_requests(&before, url, 1);
+	r = discover_services(&warm, selectors, n, err);
+	if (r)
+		return r;
+	send_requests(&before, url, REQUESTS);
 	r = discover_services(ret, selectors, n, err);
 	if (r)
 		return r;
 	if (url)
-		add_called_servers(ret, &before.snapshot, port_of(url));
-	find_calls(ret, &before.snapshot);
+		add_called_servers(ret, &warm.snapshot, port_of(url));
+	find_calls(ret, &warm.snapshot);
 	ret->guessed = guess;
 	ret->from_inside = before.from_inside;
 	ret->response = before.response;

@@ -135,7 +135,7 @@ static const struct {
 	/* test: final_reads_and_refusals */
 	{.rule = "A refused compare-and-set shows that the register had a different value."},
 	/* test: fifo_order_is_optional */
-	{.rule = "A queue delivers each value once, in any order. `ordered: true` also requires FIFO order."},
+	{.rule = "A queue delivers each value once, in any order, and is not empty while it has one. `ordered: true` also requires FIFO order."},
 };
 /* clang-format on */
 

@@ -83,6 +83,21 @@ static void many_keys_are_not_a_stampede(void **state)
 	assert_string_at(s, "herd.kind", "none");
 }
 
+/* No cache can merge writes, even of one key. */
+static void writes_are_not_a_stampede(void **state)
+{
+	struct ev_record e;
+	_cleanup_(cleanup_history) struct history *h = NULL;
+	_cleanup_json_ json_t *s = NULL;
+
+	(void)state;
+	fetches(&e, true, 1);
+	h = ev__history(&e);
+	h->workloads[0].writes = true;
+	s = judge__summary(h);
+	assert_string_at(s, "herd.kind", "none");
+}
+
 static int filled(int i)
 {
 	return i == 152 ? 30 : 0;
@@ -223,6 +238,7 @@ int main(void)
 		cmocka_unit_test(a_load_balancer_is_not_a_cache),
 		cmocka_unit_test(cluster_members_are_not_caches),
 		cmocka_unit_test(many_keys_are_not_a_stampede),
+		cmocka_unit_test(writes_are_not_a_stampede),
 		cmocka_unit_test(a_refilling_pool_is_not_a_stampede),
 		cmocka_unit_test(a_plain_proxy_is_not_a_cache),
 		cmocka_unit_test(a_stampede_behind_persistent_connections),

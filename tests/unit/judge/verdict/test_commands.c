@@ -625,6 +625,102 @@ static void failures_after_the_end_keep_their_times(void **state)
 	assert_verdict(finish(&e, 40000, 41000, 0, ""), "fail", "between +40.0 s and +41.0 s");
 }
 
+#define OPEN_LOOP \
+	"{\"name\":\"web\",\"system\":\"http\",\"check\":\"none\",\"nodes\":[\"n1\"],\"clients\":1,\"rate_per_s\":20}"
+
+static json_t *complete(struct ev_record *e)
+{
+	ev__phase(e, 30000, "final");
+	return ev__complete(e, 30000);
+}
+
+static void one_slow_response_excuses_nothing(void **state)
+{
+	struct ev_record e;
+
+	(void)state;
+	start(&e, OPEN_LOOP, "", 20000);
+	operations(&e, 50, 3000, 50, NULL);
+	operation(&e, 0, 3000, NULL);
+	operations(&e, 3000, 7200, 50, NULL);
+	operations(&e, 7200, 9800, 50, "status 500");
+	operations(&e, 9800, 30000, 50, NULL);
+	assert_verdict(complete(&e), "fail", "before the first fault");
+
+	start_expecting(&e, OPEN_LOOP, "\"recovery.time <= 1s\"", "", 20000);
+	operations(&e, 50, 3000, 50, NULL);
+	operation(&e, 0, 3000, NULL);
+	operations(&e, 3000, 20000, 50, NULL);
+	for (int ms = 20000; ms < 23000; ms += 50)
+		operation(&e, ms, 23000 - ms, NULL);
+	operations(&e, 23000, 30000, 50, NULL);
+	assert_verdict(complete(&e), "fail", "2.9 s after the heal");
+}
+
+static void a_stall_of_the_clients_is_no_outage(void **state)
+{
+	static const char *const expect[] = {"\"latency.intended.p99 <= 200ms\"",
+					     "\"availability.outage <= 1s\""};
+
+	(void)state;
+	for (int i = 0; i < 4; i++) {
+		const bool stalled = i / 2;
+		struct ev_record e;
+
+		start_expecting(&e, OPEN_LOOP, expect[i % 2], "", 20000);
+		operations(&e, 0, 3000, 50, NULL);
+		if (stalled)
+			ev__line(
+				&e,
+				"{\"t_ns\":5000000000,\"type\":\"stall\",\"workload\":\"web\",\"from_ns\":3000000000}");
+		for (int ms = 3000; ms < 5000; ms += 50)
+			operation(&e, ms, 5005 - ms, NULL);
+		operations(&e, 5000, 30000, 50, NULL);
+		assert_verdict(complete(&e),
+			       !stalled ? "fail"
+			       : i % 2	? "pass"
+					: "unknown",
+			       stalled ? "could not run for 2.0 s" : "");
+	}
+}
+
+static void the_outage_of_a_command_outlasts_the_run(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	start(&e, COMMAND(""), "", 29000);
+	operations(&e, 0, 10000, 100, NULL);
+	operations(&e, 10000, 45000, 100, "status 500");
+	s = finish(&e, 0, 45000, 0, "");
+	assert_number(s, "availability.outage_s", 16);
+	assert_true(json_number_value(at(s, "availability.gap_s")) >= 35);
+}
+
+static void a_probe_is_in_the_phase_in_which_it_was_sent(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	start_expecting(
+		&e, "", "\"probes[p].failed in recovery == 0\",\"probes[p].failed in fault == 2\"",
+		",\"probes\":[{\"name\":\"p\",\"nodes\":[\"n1\"],\"failures\":3,\"successes\":0,\"until_ns\":30000000000}]",
+		20000);
+	for (long long ms = 500; ms < 29000; ms += 1000)
+		ev__line(
+			&e,
+			"{\"t_ns\":%lld,\"type\":\"probe\",\"probe\":\"p\",\"node\":\"n1\",\"send_ns\":%lld,%s}",
+			(ms + 900) * 1000000, ms * 1000000,
+			ms == 9500 || ms == 19500
+				? "\"good\":false,\"cause\":\"timeout\",\"error\":\"timed out\""
+				: "\"good\":true");
+	s = complete(&e);
+	assert_string_at(s, "expectations.0.verdict", "pass");
+	assert_string_at(s, "expectations.1.verdict", "pass");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -652,6 +748,10 @@ int main(void)
 		cmocka_unit_test(no_goodput_follows_a_fault_until_the_end),
 		cmocka_unit_test(the_goodput_of_a_slow_service_lags),
 		cmocka_unit_test(failures_after_the_end_keep_their_times),
+		cmocka_unit_test(one_slow_response_excuses_nothing),
+		cmocka_unit_test(a_stall_of_the_clients_is_no_outage),
+		cmocka_unit_test(the_outage_of_a_command_outlasts_the_run),
+		cmocka_unit_test(a_probe_is_in_the_phase_in_which_it_was_sent),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -70,6 +70,18 @@ static void test_secret(void **state)
 	assert_int_equal(secret__read("file:/nonexistent", &value, &err), -ENOENT);
 }
 
+static void test_part_of_a_header(void **state)
+{
+	char text[] = "Token 9944b09199c6 or 9944b09199c6, sessionid zq8s7d6f5g4h, lang en";
+
+	(void)state;
+	secret__register("Token 9944b09199c6");
+	secret__register("sessionid=zq8s7d6f5g4h; lang=en");
+	secret__redact(text, strlen(text));
+	assert_string_equal(text,
+			    "****************** or ************, sessionid ************, lang en");
+}
+
 /* What is between the brackets must be overwritten. */
 static void test_encoded_secret(void **state)
 {
@@ -121,9 +133,9 @@ static void test_encoded_secret(void **state)
 
 int main(void)
 {
-	const struct CMUnitTest tests[] = {cmocka_unit_test(test_escape),
-					   cmocka_unit_test(test_secret),
-					   cmocka_unit_test(test_encoded_secret)};
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_escape), cmocka_unit_test(test_secret),
+		cmocka_unit_test(test_part_of_a_header), cmocka_unit_test(test_encoded_secret)};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,0 +1,58 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# timeout: 180
+#
+# Clients of a service over HTTP: a replica that catches up out of order, statuses and bodies of a custom system, and retries
+# at the end of the run.
+# shellcheck disable=SC2016
+. "$(dirname "$0")/../lib/tap.sh"
+need_root
+for program in python3 jq; do
+	command -v $program >/dev/null || skip_all "$program is not installed"
+done
+tmp=$(mktemp -d) || exit 1
+trap 'rm -rf "$tmp"' EXIT
+cp "$(dirname "$0")/tools/sharded_set.py" "$tmp/"
+
+cat >"$tmp/e.yaml" <<'END'
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+spec:
+  duration: 10s
+  lab:
+    nodes:
+      n1: {files: &files {set.py: {file: sharded_set.py}}, run: python3 set.py n2, ready: &ready {tcp: 8080, within: 60s}}
+      n2: {files: *files, run: python3 set.py n1, ready: *ready}
+  systems:
+    - name: set
+      workload:
+        set:
+          add: {http: "http://${ip}:8080/add/${value}"}
+          read: {http: "http://${ip}:8080/has/${value}", ok: '^(true|1)$', none: '^(false|0)$'}
+          list: {http: "http://${ip}:8080/list", value: '([0-9]+)'}
+    - {name: broken, workload: {request: {http: "http://n1:8080/status/500"}}}
+    - {name: wrong, workload: {request: {http: "http://n1:8080/status/200", ok: free}}}
+  faults:
+    - {name: cut, at: 1s, for: 2500ms, partition: {halves: [n1, n2]}}
+  observe:
+    workloads:
+      - {name: set, system: set, check: set, endpoints: [n1, n2], clients: 2, rate: 30/s, reads: 0, timeout: 30s}
+      - {name: broken, system: broken, check: none, endpoints: [n1], rate: 1/s, timeout: 30s}
+      - {name: wrong, system: wrong, check: none, endpoints: [n1], rate: 1/s, timeout: 30s}
+      - {name: flaky, system: http, url: "http://n1:8080/flaky/${id}", ok: 'price \$$5', endpoints: [n1], rate: 4/s, timeout: 30s,
+         retry: {policy: fixed, delay: 1s, attempts: 2}}
+END
+(cd "$tmp" && "$CHAOS" run e.yaml --out run >out 2>&1)
+summary() { jq "$1" "$tmp/run/summary.json"; }
+events() { jq -s "$1" "$tmp/run/events.jsonl"; }
+
+is "the replicas converge only with their last shard" true "$(summary '.availability.replicas_equal_s >= 3')" || diag "$(cat "$tmp/out")"
+is "a group in \`ok\` may list the responses that mean yes" true \
+	"$(events 'map(select(.type == "replica")) | any(.has_until_ns > 8e9)')"
+is "a custom system counts its statuses" "$(events 'map(select(.type == "op" and .workload == "broken")) | length')" \
+	"$(summary '.requests.failed_by_status["500"]')"
+is "and its wrong bodies, but \$\$ in a pattern is a dollar sign" \
+	"$(events 'map(select(.type == "op" and .workload == "wrong")) | length')" "$(summary .requests.wrong)"
+is "a request whose backoff outlasts the run gets its retry" true \
+	"$(events 'map(select(.type == "op" and .workload == "flaky")) | length > 0 and (group_by(.intent) | all(any(.outcome == "ok")))')"
+finish

@@ -1,0 +1,53 @@
+# SPDX-License-Identifier: GPL-2.0-only
+"""sharded_set.py PEER: a set over HTTP that sends its values to PEER. After an outage, one shard of 16 follows 4 s late.
+
+/flaky/ID fails the first attempt of each ID, and /status/N responds with that status.
+"""
+import http.server
+import sys
+import threading
+import time
+import urllib.request
+
+values, unsent, attempted = set(), set(), set()
+
+
+def replicate():
+    hold_until, held = 0, set()
+    while not time.sleep(0.05):
+        batch = set(unsent) - (held if time.time() < hold_until else set())
+        try:
+            urllib.request.urlopen(f"http://{sys.argv[1]}:8080/copy/" + ",".join(batch), timeout=0.3).close()
+            unsent.difference_update(batch)
+        except OSError:
+            hold_until, held = time.time() + 4, {v for v in set(unsent) if int(v) % 16 == 5}
+
+
+class Handler(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        verb, _, argument = self.path[1:].partition("/")
+        status, body = 200, "price $5"
+        if verb in ("add", "copy"):
+            values.update(filter(None, argument.split(",")))
+        if verb == "add":
+            unsent.add(argument)
+        elif verb == "has":
+            body = str(argument in values).lower()
+        elif verb == "list":
+            body = "\n".join(set(values))
+        elif verb == "flaky" and argument not in attempted:
+            attempted.add(argument)
+            status = 503
+        elif verb == "status":
+            status = int(argument)
+        self.send_response(status)
+        self.end_headers()
+        self.wfile.write(body.encode())
+
+    def log_message(self, *args):
+        pass
+
+
+threading.Thread(target=replicate, daemon=True).start()
+http.server.ThreadingHTTPServer.request_queue_size = 128
+http.server.ThreadingHTTPServer(("", 8080), Handler).serve_forever()
