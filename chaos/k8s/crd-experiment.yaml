@@ -741,7 +741,7 @@ spec:
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one. In the read of a set it must then be the element, unless the group has only literal text."
                                   fail:
                                     minLength: 1
                                     type: string
@@ -825,7 +825,7 @@ spec:
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one. In the read of a set it must then be the element, unless the group has only literal text."
                                   fail:
                                     minLength: 1
                                     type: string
@@ -909,7 +909,7 @@ spec:
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one. In the read of a set it must then be the element, unless the group has only literal text."
                                   fail:
                                     minLength: 1
                                     type: string
@@ -998,7 +998,7 @@ spec:
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one. In the read of a set it must then be the element, unless the group has only literal text."
                                   fail:
                                     minLength: 1
                                     type: string
@@ -1082,7 +1082,7 @@ spec:
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one. In the read of a set it must then be the element, unless the group has only literal text."
                                   fail:
                                     minLength: 1
                                     type: string
@@ -1171,7 +1171,7 @@ spec:
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one. In the read of a set it must then be the element, unless the group has only literal text."
                                   fail:
                                     minLength: 1
                                     type: string
@@ -1255,7 +1255,7 @@ spec:
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one. In the read of a set it must then be the element, unless the group has only literal text."
                                   fail:
                                     minLength: 1
                                     type: string
@@ -1339,7 +1339,7 @@ spec:
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one. In the read of a set it must then be the element, unless the group has only literal text."
                                   fail:
                                     minLength: 1
                                     type: string
@@ -1428,7 +1428,7 @@ spec:
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one. In the read of a set it must then be the element, unless the group has only literal text."
                                   fail:
                                     minLength: 1
                                     type: string
@@ -1512,7 +1512,7 @@ spec:
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one. In the read of a set it must then be the element, unless the group has only literal text."
                                   fail:
                                     minLength: 1
                                     type: string
@@ -1601,7 +1601,7 @@ spec:
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one. In the read of a set it must then be the element, unless the group has only literal text."
                                   fail:
                                     minLength: 1
                                     type: string
@@ -1685,7 +1685,7 @@ spec:
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one. In the read of a set it must then be the element, unless the group has only literal text."
                                   fail:
                                     minLength: 1
                                     type: string
@@ -1769,7 +1769,7 @@ spec:
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one. In the read of a set it must then be the element, unless the group has only literal text."
                                   fail:
                                     minLength: 1
                                     type: string
@@ -1858,7 +1858,7 @@ spec:
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one. In the read of a set it must then be the element, unless the group has only literal text."
                                   fail:
                                     minLength: 1
                                     type: string
@@ -1942,7 +1942,7 @@ spec:
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one. In the read of a set it must then be the element, unless the group has only literal text."
                                   fail:
                                     minLength: 1
                                     type: string
@@ -2026,7 +2026,7 @@ spec:
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one. In the read of a set it must then be the element, unless the group has only literal text."
                                   fail:
                                     minLength: 1
                                     type: string
@@ -2115,7 +2115,7 @@ spec:
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one. In the read of a set it must then be the element, unless the group has only literal text."
                                   fail:
                                     minLength: 1
                                     type: string
@@ -2199,7 +2199,7 @@ spec:
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one. In the read of a set it must then be the element, unless the group has only literal text."
                                   fail:
                                     minLength: 1
                                     type: string
@@ -2286,7 +2286,7 @@ spec:
                               ok:
                                 minLength: 1
                                 type: string
-                                description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one."
+                                description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one. In the read of a set it must then be the element, unless the group has only literal text."
                               fail:
                                 minLength: 1
                                 type: string

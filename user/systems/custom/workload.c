@@ -83,13 +83,16 @@ static bool extracts_value(const struct custom_exchange *x)
 	       (x->patterns[CUSTOM_OK] && strchr(x->patterns[CUSTOM_OK], '('));
 }
 
-/* In the read of a set, a group of `ok` may only list the responses that mean yes, as (true|1) does. */
+/*
+ * In the read of a set, a group of `ok` that has only literal text, as (true|1) does, cannot stand for
+ * any element. It lists the responses that mean yes.
+ */
 static bool captures_element(const struct custom_exchange *x, const struct match_result *match)
 {
 	const char *group = strchr(x->patterns[CUSTOM_OK] ?: "", '(');
 
 	return x->patterns[CUSTOM_VALUE] || ((match->has_value || match->bad_value) && group &&
-					     group[strcspn(group, "|)")] != '|');
+					     strchr("[.\\$", group[strcspn(group, "[.\\$)")]));
 }
 
 static void custom_execute(void *store, const struct request *rq, struct response *resp)
@@ -117,10 +120,9 @@ static void custom_execute(void *store, const struct request *rq, struct respons
 		if (rq->object == OBJECT_LOCK || rq->object == OBJECT_BANK ||
 		    rq->object == OBJECT_CAS)
 			resp->cause = CAUSE_CONFLICT;
-	} else if (rq->object == OBJECT_SET && (none || !reads || !captures_element(x, &match))) {
-		resp->found = !none;
-	} else if (rq->object == OBJECT_SET && (match.has_value || !match.bad_value)) {
-		resp->found = match.has_value && match.value == rq->value;
+	} else if (rq->object == OBJECT_SET) {
+		resp->found = !none && (!captures_element(x, &match) ||
+					(match.has_value && match.value == rq->value));
 	} else if (!none && extracts_value(x) && match.bad_value &&
 		   (match.sums || !match.has_value)) {
 		response__fail(resp, OUTCOME_UNKNOWN,
