@@ -42,7 +42,8 @@ like "requests must not hang while it is cut" "^    - requests.timed_out in faul
 like "the URL is the user's" "url: http://localhost:8080/cart$" "$out"
 
 init "the server is not selected" "pid:$web" --url http://localhost:8080/cart
-like "its call is cut all the same" "^    - .*halves: \[\[python3\], \[$B\]\]" "$out"
+# If another test has the same addresses, the server is an endpoint by its address.
+like "its call is cut all the same" "^    - .*halves: \[\[python3\], \[($B|redis)\]\]" "$out"
 
 # No interface has this address, as if it were on another machine.
 ip -n "$B" route add local 198.51.100.0/24 dev lo

@@ -438,8 +438,13 @@ struct app_service *app_services__add_server(struct app_services *all, uint32_t 
 	const struct snapshot *s = all->s;
 	const struct discover_process *self = snapshot__process(s, s->self);
 	const struct chaos_addr a = addr__from(family, addr);
+	size_t n_namespaces = 0;
 
-	for (const struct discover_owner *o = s->owners; o < s->owners + s->n_owners; o++) {
+	/* Separate networks may use the same address, and then only the address is certain. */
+	for (size_t i = 0; i < s->n_netns && !addr__is_loopback(&a); i++)
+		n_namespaces += has_address(&s->netns[i], &a);
+	for (const struct discover_owner *o = s->owners;
+	     n_namespaces < 2 && o < s->owners + s->n_owners; o++) {
 		const struct discover_process *p = &s->processes[o->process];
 
 		if (!listens_at(s, o, netns, &a, port))

@@ -22,6 +22,8 @@
 #define REQUEST_TIMEOUT_NS (10 * NS_PER_S)
 /* More than one, because a cache or a load balancer may hide a dependency from the first. */
 enum { REQUESTS = 5, BODY_MAX = 4096 };
+/* An application that responds within this time gets three times as many requests. */
+#define FAST_NS (200 * NS_PER_MS)
 enum { GRPC_ATTEMPTS = 20 };
 
 /* ---- requests ---- */
@@ -500,8 +502,9 @@ static bool is_unattributed(const struct survey *v, const struct service_call *c
 }
 
 /*
- * A connection that is closed has no owner. It counts as one of the application only if each
- * request opened one, and none is opened in a second without requests. Otherwise the file would put
+ * A connection that is closed has no owner. It counts as one of the application only if the
+ * requests opened several, and none is opened in a second without requests. Not each one is seen,
+ * since only the end that closes first stays in TIME_WAIT. Otherwise the file would put
  * faults on a server that has nothing to do with the application.
  */
 static void check_unattributed(struct survey *v, const char *const *selectors, size_t n)
@@ -511,7 +514,7 @@ static void check_unattributed(struct survey *v, const char *const *selectors, s
 	bool any = false, known;
 
 	for (struct service_call *c = v->calls; c < v->calls + v->n_calls; c++) {
-		c->used &= !is_unattributed(v, c) || c->opened >= REQUESTS;
+		c->used &= !is_unattributed(v, c) || c->opened > 1;
 		any |= is_unattributed(v, c);
 	}
 	if (!any)
@@ -554,7 +557,7 @@ int survey__run(const char *const *selectors, size_t n, const char *url, struct 
 	r = discover_services(&warm, selectors, n, err);
 	if (r)
 		return r;
-	send_requests(&before, url, REQUESTS);
+	send_requests(&before, url, before.response.elapsed_ns < FAST_NS ? 3 * REQUESTS : REQUESTS);
 	r = discover_services(ret, selectors, n, err);
 	if (r)
 		return r;

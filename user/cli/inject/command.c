@@ -138,7 +138,8 @@ static int wait_for_both(pid_t command, pid_t pid, const sigset_t *signals)
 
 static void forwarded_signals(sigset_t *ret)
 {
-	static const int signals[] = {SIGINT, SIGTERM, SIGHUP, SIGQUIT, SIGUSR1, SIGUSR2, SIGCHLD};
+	static const int signals[] = {SIGINT,  SIGTERM, SIGHUP,	 SIGQUIT,
+				      SIGUSR1, SIGUSR2, SIGALRM, SIGCHLD};
 
 	sigemptyset(ret);
 	for (size_t i = 0; i < ARRAY_SIZE(signals); i++)

@@ -7,6 +7,7 @@
 #include "record/reader/history.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
+#include "lib/algo/binary_search.h"
 #include "lib/algo/hist.h"
 #include "lib/json.h"
 #include "lib/text.h"
@@ -91,22 +92,35 @@ static void read_requests(struct link_episode *x)
 	}
 }
 
-/*
- * Returns the lowest quantile at which responses are slower in the fault, or 0. A link may serve only
- * some of the requests, but a few slow ones need a larger margin, since any busy host causes those.
- */
-static double slower_quantile(const struct link_episode *x)
+/* Returns how many response times of @h are above @ns. */
+static double count_above(const struct hist *h, int64_t ns)
 {
-	static const struct {
-		double q;
-		int64_t margin_ns;
-	} levels[] = {{0.5, SLOWER_NS}, {0.75, SLOWER_NS}, {0.95, 5 * SLOWER_NS}};
+	return (double)(h->n -
+			LOWER_BOUND(h->n, i,
+				    hist__quantile(h, ((double)i + 0.5) / (double)h->n) <= ns));
+}
 
-	for (size_t i = 0; i < ARRAY_SIZE(levels); i++)
-		if (hist__quantile(&x->ok, levels[i].q) >
-		    2 * hist__quantile(&x->baseline, levels[i].q) + levels[i].margin_ns)
-			return levels[i].q;
-	return 0;
+/*
+ * Returns the fraction of the responses that the fault has made slow, or 0. A link may serve only some
+ * requests. Below the median, their share must exceed that of the baseline by three standard errors,
+ * because a service may have a slow tail of its own.
+ */
+static double slow_fraction(const struct link_episode *x)
+{
+	const int64_t slow_ns = 2 * median(&x->baseline) + SLOWER_NS;
+	const double n = (double)x->ok.n, n_before = (double)x->baseline.n;
+	const double slow = count_above(&x->ok, slow_ns),
+		     slow_before = count_above(&x->baseline, slow_ns);
+	double pooled;
+
+	if (!n || !n_before)
+		return 0;
+	pooled = (slow + slow_before) / (n + n_before);
+	return median(&x->ok) > slow_ns ||
+			       slow / n - slow_before / n_before >
+				       3 * sqrt(pooled * (1 - pooled) * (1 / n + 1 / n_before))
+		       ? slow / n
+		       : 0;
 }
 
 static enum link_impact classify(struct link_episode *x)
@@ -125,7 +139,7 @@ static enum link_impact classify(struct link_episode *x)
 	if (x->failed.n > 1 &&
 	    (double)x->failed.n > (baseline_error_rate + 0.02) * (double)x->requests)
 		return IMPACT_ERRORS;
-	return slower_quantile(x) ? IMPACT_SLOWER : IMPACT_NONE;
+	return slow_fraction(x) ? IMPACT_SLOWER : IMPACT_NONE;
 }
 
 /* ---- calls between services ---- */
@@ -208,14 +222,14 @@ static double most_retried(const struct link_episode *x, const struct history_bi
 
 static void describe_impact(struct link_episode *x, enum link_impact impact, struct text *t)
 {
-	const double q = slower_quantile(x);
+	const double slow = slow_fraction(x);
 
 	switch (impact) {
 	case IMPACT_SLOWER:
-		text__add(t, q > 0.5 ? "slower: p%.0f " : "slower: ", 100 * q);
-		text__seconds(t, hist__quantile(&x->ok, q));
+		text__add(t, slow > 0.5 ? "slower: " : "slower: %.0f %% took ", 100 * slow);
+		text__seconds(t, hist__quantile(&x->ok, slow > 0.5 ? 0.5 : 1 - slow / 2));
 		text__add(t, " instead of ");
-		text__seconds(t, hist__quantile(&x->baseline, q));
+		text__seconds(t, median(&x->baseline));
 		break;
 	case IMPACT_ERRORS:
 		if (median(&x->failed) <= 2 * median(&x->baseline) + SLOWER_NS) {

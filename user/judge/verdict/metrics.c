@@ -715,6 +715,8 @@ static const struct metric_list links = {.names = NAMES_EDGES}; /* see explore/l
 		&need_workloads, &need_requests \
 	}
 #define WHOLE_FINAL "the final reads cover the whole run"
+#define SAMPLED_IN_ORDER \
+	"Not every write is read, so a single one that later writes overtake may go unnoticed."
 #define FROM_FAULT "it is measured from the start or the end of the fault"
 #define COUNTED "it is counted over the whole run"
 #define AGAINST_BASELINE "it compares the time after the faults with the baseline"
@@ -958,7 +960,7 @@ const struct metric metric_table[] = {
 	 .unit = UNIT_SECONDS,
 	 .field = OF(replication.staleness.ns),
 	 .at_least = OF(replication.staleness.at_least),
-	 .help = "Highest age of the oldest acknowledged write that a replica still lacked, sampled every 100 ms until the clients stop; lost writes do not count. The replicas are the servers that the clients use, so with a `target` there is one.",
+	 .help = "Highest age of the oldest acknowledged write that a replica still lacked, sampled every 100 ms until the clients stop; lost writes do not count. The replicas are the servers that the clients use, so with a `target` there is one. " SAMPLED_IN_ORDER,
 	 .finite = true,
 	 .needs = {&need_workloads, &need_sets},
 	 .if_absent = "no write was acknowledged, or no replica was read",
@@ -1291,7 +1293,7 @@ const struct metric metric_table[] = {
 	 .field = OF(replication.convergence.ns),
 	 .at_least = OF(replication.convergence.at_least),
 	 .at_most = OF(replication.convergence.at_most),
-	 .help = "Longest time from a heal until every replica had all writes that were acknowledged before it. The replicas are the servers that the clients use.",
+	 .help = "Longest time from a heal until every replica had all writes that were acknowledged before it. The replicas are the servers that the clients use. " SAMPLED_IN_ORDER,
 	 .needs = {&need_workloads, &need_checked_workloads, &need_faults},
 	 .if_absent = "no fault has ended, no write was acknowledged, or no replica was read",
 	 .worse = WORSE_HIGHER,

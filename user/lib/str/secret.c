@@ -8,6 +8,7 @@
 #include "lib/str/base64.h"
 #include "lib/str/unescape.h"
 
+#include <ctype.h>
 #include <fcntl.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -66,9 +67,27 @@ static void add_base64(const char *value, size_t offset)
 	add_known(own);
 }
 
+/* Web frameworks decode the value of a cookie. */
+static void add_percent_decoded(const char *value)
+{
+	_cleanup_free_ char *plain = xstrdup(value);
+	size_t n = 0;
+
+	for (const char *c = value; *c; c++) {
+		const bool escaped =
+			*c == '%' && isxdigit((unsigned char)c[1]) && isxdigit((unsigned char)c[2]);
+
+		plain[n++] = (char)(escaped ? strtol((const char[]){c[1], c[2], 0}, NULL, 16) : *c);
+		c += escaped ? 2 : 0;
+	}
+	plain[n] = '\0';
+	add_known(plain);
+}
+
 static void add_with_base64(const char *value)
 {
 	add_known(value);
+	add_percent_decoded(value);
 	for (size_t offset = 0; offset < 3 && strlen(value) >= SECRET_MIN; offset++)
 		add_base64(value, offset);
 }
@@ -124,6 +143,10 @@ void secret__register(const char *value)
 	add_with_base64(line);
 	add_as_latin1(line);
 	add_parts(line);
+	/* HTTP removes the blanks around the value of a header. */
+	for (size_t n = strlen(line); n && isblank((unsigned char)line[n - 1]);)
+		line[--n] = '\0';
+	add_with_base64(line + strspn(line, " \t"));
 	if (after(line, "Bearer ") || after(line, "Basic "))
 		add_with_base64(strchr(line, ' ') + 1);
 	if (after(line, "Basic "))

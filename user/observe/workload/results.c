@@ -35,8 +35,11 @@ static bool parse_operation(struct result_parser *p, const json_t *o, int64_t no
 			   .status = to_status(json__number(o, "status", 0)),
 			   .is_test = test};
 
-	if (!json_is_boolean(ok) || !json_is_number(json_object_get(o, "duration")) ||
-	    ((p->needs_start || (start && !json_is_null(start))) && !json_is_number(start)))
+	if (!json_is_boolean(ok) || !json_is_number(json_object_get(o, "duration")))
+		return false;
+	/* This is no quote in a log, so a wrong `start` must not go unnoticed. */
+	p->has_results = true;
+	if ((p->needs_start || (start && !json_is_null(start))) && !json_is_number(start))
 		return false;
 	x.end_ns = json_is_number(start) ? ns_of(json_number_value(start)) + x.duration_ns : now_ns;
 	if (json_is_false(ok)) {

@@ -83,8 +83,8 @@ static void many_keys_are_not_a_stampede(void **state)
 	assert_string_at(s, "herd.kind", "none");
 }
 
-/* No cache can merge writes, even of one key. */
-static void writes_are_not_a_stampede(void **state)
+/* The bodies of writes may differ, so their key proves nothing. */
+static void writes_have_no_key(void **state)
 {
 	struct ev_record e;
 	_cleanup_(cleanup_history) struct history *h = NULL;
@@ -95,7 +95,7 @@ static void writes_are_not_a_stampede(void **state)
 	h = ev__history(&e);
 	h->workloads[0].writes = true;
 	s = judge__summary(h);
-	assert_string_at(s, "herd.kind", "none");
+	assert_true(any_contains(at(s, "herd.evidence"), "words", "usually "));
 }
 
 static int filled(int i)
@@ -238,7 +238,7 @@ int main(void)
 		cmocka_unit_test(a_load_balancer_is_not_a_cache),
 		cmocka_unit_test(cluster_members_are_not_caches),
 		cmocka_unit_test(many_keys_are_not_a_stampede),
-		cmocka_unit_test(writes_are_not_a_stampede),
+		cmocka_unit_test(writes_have_no_key),
 		cmocka_unit_test(a_refilling_pool_is_not_a_stampede),
 		cmocka_unit_test(a_plain_proxy_is_not_a_cache),
 		cmocka_unit_test(a_stampede_behind_persistent_connections),

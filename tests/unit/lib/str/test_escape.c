@@ -72,14 +72,15 @@ static void test_secret(void **state)
 
 static void test_part_of_a_header(void **state)
 {
-	char text[] = "Token 9944b09199c6 or 9944b09199c6, sessionid zq8s7d6f5g4h, lang en";
+	char text[] = "Token 9944b09199c6 or 9944b09199c6, sessionid s:8s7d6f5g4h, lang en, k3y5";
 
 	(void)state;
 	secret__register("Token 9944b09199c6");
-	secret__register("sessionid=zq8s7d6f5g4h; lang=en");
+	secret__register("sessionid=s%3A8s7d6f5g4h; lang=en");
+	secret__register("k3y5 ");
 	secret__redact(text, strlen(text));
-	assert_string_equal(text,
-			    "****************** or ************, sessionid ************, lang en");
+	assert_string_equal(
+		text, "****************** or ************, sessionid ************, lang en, ****");
 }
 
 /* What is between the brackets must be overwritten. */
@@ -94,7 +95,7 @@ static void test_encoded_secret(void **state)
 		"?a=[p%22w%5c/+%26%c3%a9%F0%9F%98%80z]&b",
 		"[p%2522w%255C%252F%2520%2526é😀z]",
 		"[p&quot;w\\&#x2F; &amp;&#233;😀z]",
-		"[50%25off] [50%2525off]",
+		"[50%25off] [50%2525off] [50%off]",
 		/* u:open>>>sesame, us:open>>>sesame, use:open>>>sesame */
 		"dTp[vcGVuPj4+c2VzYW1l]",
 		"dTp[vcGVuPj4-c2VzYW1l] dTp[vcGVuPj4%2Bc2VzYW1l]",
@@ -102,7 +103,7 @@ static void test_encoded_secret(void **state)
 		"dXNlOm[9wZW4+Pj5zZXNhbW]U=",
 		"the header had the password [swordfish]",
 		"as Latin-1: [cafÃ©-token] [caf\\u00c3\\u00a9-token]",
-		"p\"w/ &é😀z 50%off \\\\\\ %2 &# \\u",
+		"p\"w/ &é😀z 50%of \\\\\\ %2 &# \\u",
 	};
 	char cut[] = "at p%22w%5C%2";
 

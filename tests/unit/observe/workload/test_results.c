@@ -69,7 +69,9 @@ static void json_lines(void **state)
 	assert_false(
 		parse(&p, "{\"ok\": true, \"duration\": 1, \"start\": \"2026-01-01T00:00:00Z\"}"));
 	p.needs_start = true;
+	p.has_results = false;
 	assert_false(parse(&p, "{\"ok\": true, \"duration\": 1}"));
+	assert_true(p.has_results);
 	assert_int_equal(p.malformed, 2);
 }
 

@@ -182,7 +182,7 @@ static void find_peak(const struct conn_series *f, struct open_peak *ret)
 
 /*
  * Counts the distinct keys requested during [@from, @to) by the workloads that target @server or
- * have no target. No cache can merge two writes, so each counts. Returns -1 if some reads have no key.
+ * have no target. Returns -1 if some requests have no key, or are writes, whose bodies may differ.
  */
 static int64_t distinct_keys(const struct history *h, int server, int64_t from, int64_t to)
 {
@@ -199,14 +199,11 @@ static int64_t distinct_keys(const struct history *h, int server, int64_t from, 
 		target = h->workloads[a.workload].target;
 		if (target >= 0 && target != server)
 			continue;
-		if (h->workloads[a.workload].writes)
-			distinct++;
-		else if (a.key == HISTORY_KEY_NONE)
+		if (a.key == HISTORY_KEY_NONE || h->workloads[a.workload].writes)
 			return -1;
-		else
-			keys[n++] = a.key;
+		keys[n++] = a.key;
 	}
-	if (!n && !distinct)
+	if (!n)
 		return -1;
 	qsort(keys, n, sizeof(*keys), by_int);
 	for (size_t i = 0; i < n; i++)
