@@ -60,6 +60,11 @@ like "the status says so" 'more than 16 MiB' "$(status workflow/big-12-11 .messa
 is "the first one waits for its pods" Pending "$(status workflow/big-12-0 .phase)"
 kn delete workflow --all --wait=false >/dev/null
 
+# This pod has 1.45 MB in etcd, and 8.7 MB as JSON. Only a raw request keeps kubectl from escaping it too.
+check "a pod is created whose JSON is above the limit of a response" eval 'kn create --raw "/api/v1/namespaces/$ns/pods" -f - >/dev/null' < <(
+	python3 -c 'import json; print(json.dumps({"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "big"}, "spec": {
+		"schedulerName": "none", "containers": [{"name": "c", "image": "x", "env": [{"name": "A", "value": "<" * 1450000}]}]}}))')
+
 between small 60s "at: 0s, partition: {halves: [a, b]}" | kn apply -f - >/dev/null
 check "another run starts" wait_until 90 path_is_blocked a b
 is "no agent was restarted" "$before" "$(restarts)"

@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "k8s/client/frame.h"
+#include "k8s/client/json.h"
 #include "k8s/client/kube.h"
 
 #include "lib/cleanup.h"
 
 #include <string.h>
+
+/* An object has fewer fields, so all of its short ones fit into the second half of the limit. */
+enum { FIELDS_MAX = 256 };
 
 void frame__init(struct json_frame *f, enum frame_kind kind, size_t object_max, uint64_t bytes_max)
 {
@@ -114,15 +118,54 @@ static bool belongs_to_rest(const struct json_frame *f, char c)
 	       !(f->in_items && f->depth == 2 && (c == ',' || is_space(c)));
 }
 
+/* True directly inside a member of the API object, such as its spec. A watch event adds a level. */
+static bool is_between_fields(const struct json_frame *f)
+{
+	return f->in_object && !f->in_string &&
+	       f->depth == f->base + (f->kind == FRAME_STREAM ? 3 : 2);
+}
+
+static bool follows_colon(const struct text *t)
+{
+	size_t n = t->n;
+
+	while (n && is_space(t->v[n - 1]))
+		n--;
+	return n && t->v[n - 1] == ':';
+}
+
+/* Append to the object that is being extracted. */
+static int store(struct json_frame *f, const char *data, size_t n)
+{
+	static const char truncated[] = "{\"" KUBE_TRUNCATED "\":true}";
+	const size_t end = f->object.n + n;
+
+	if (f->dropping)
+		return 0;
+	if (!f->field_from || end <= f->object_max / 2 ||
+	    end - f->field_from <= f->object_max / 2 / FIELDS_MAX + sizeof(truncated))
+		return frame__append(&f->object, f->object_max, data, n);
+	f->dropping = true;
+	f->object.n = f->field_from;
+	return frame__append(&f->object, f->object_max, truncated, strlen(truncated));
+}
+
 static int feed_one(struct json_frame *f, char c, frame_fn *fn, void *arg)
 {
 	bool was_object = f->in_object;
-	int r = scan_char(f, c);
+	int r;
 
+	if ((c == '"' || c == '{' || c == '[') && is_between_fields(f) && follows_colon(&f->object))
+		f->field_from = f->object.n;
+	r = scan_char(f, c);
 	if (r)
 		return r;
 	if (was_object || f->in_object) {
-		r = frame__append(&f->object, f->object_max, &c, 1);
+		r = store(f, &c, 1);
+		if (is_between_fields(f)) {
+			f->field_from = 0;
+			f->dropping = false;
+		}
 		if (r || f->in_string || f->depth != f->base || (c != '}' && c != ']'))
 			return r;
 		f->in_object = false;
@@ -156,8 +199,7 @@ int frame__feed(struct json_frame *f, const char *data, size_t n, frame_fn *fn, 
 		return -EMSGSIZE;
 	while (n) {
 		size_t run = plain_run(f, data, n);
-		int r = run ? frame__append(&f->object, f->object_max, data, run)
-			    : feed_one(f, *data, fn, arg);
+		int r = run ? store(f, data, run) : feed_one(f, *data, fn, arg);
 
 		if (r)
 			return r;

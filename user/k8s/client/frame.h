@@ -3,6 +3,10 @@
  * frame.h: splits a byte stream into JSON objects, so that only one is in memory at a time. The
  * input may arrive in pieces of any size. Only strings and brackets are scanned, so the objects
  * must still be parsed. This module does no I/O.
+ *
+ * The size of a pod in etcd does not bound its JSON: one byte can become six. So that no object can
+ * fail the stream of all, the long fields of one that is half as large as the limit, such as
+ * spec.containers, are replaced by {KUBE_TRUNCATED: true} while they arrive.
  */
 #ifndef CHAOS_K8S_CLIENT_FRAME_H
 #define CHAOS_K8S_CLIENT_FRAME_H
@@ -27,6 +31,8 @@ struct json_frame {
 	bool at_items;	    /* the last string at depth 1 was "items" */
 	bool complete;	    /* FRAME_LIST: its last } was read */
 	size_t string_from; /* the offset in @rest of the last string at depth 1 */
+	size_t field_from;  /* the offset in @object of the value of the current field, or 0 */
+	bool dropping;	    /* that value is too long, and is not stored */
 	struct text object, rest;
 	size_t object_max;
 	uint64_t bytes, bytes_max;

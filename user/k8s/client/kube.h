@@ -28,7 +28,8 @@
 #include <stdint.h>
 
 enum {
-	KUBE_RESPONSE_MAX = 8 * 1024 * 1024, /* etcd accepts objects of 1.5 MiB */
+	KUBE_RESPONSE_MAX =
+		8 * 1024 * 1024, /* lists and watches truncate larger objects; see frame.h */
 	KUBE_LIST_MAX = 1024 * 1024 * 1024,
 	KUBE_DEPTH_MAX = 128,
 	KUBE_VALUES_MAX = 1000000,

@@ -98,6 +98,24 @@ static void test_list(void **state)
 	check(FRAME_LIST, "{\"items\":[[{}]]}", "", "{\"items\":[[{}]]}");
 }
 
+/* One pod whose JSON was above the limit used to fail the list of all namespaces. */
+static void test_long_fields(void **state)
+{
+#define POD(containers, message)                 \
+	"{\"spec\":{\"containers\": " containers \
+	",\"nodeName\":\"n1\"},\"status\":{\"message\":" message "}}"
+#define CUT "{\"" KUBE_TRUNCATED "\":true}"
+	char value[1201] = "", text[3000];
+
+	for (int i = 0; i < 200; i++)
+		strcat(value, "\\u003c");
+	snprintf(text, sizeof(text), "{\"items\":[" POD("[{\"a\":\"%s]\"}]", "\"%s\"") ",{}]}",
+		 value, value);
+	check(FRAME_LIST, text, POD(CUT, CUT) "\n{}\n", "{\"items\":[]}");
+	snprintf(text, sizeof(text), "{\"object\":" POD("[\"%s\"]", "\"a\"") "}{}", value);
+	check(FRAME_STREAM, text, "{\"object\":" POD(CUT, "\"a\"") "}\n{}\n", NULL);
+}
+
 static void refuses(enum frame_kind kind, int want, const char *text, size_t max)
 {
 	struct got g = {.text = ""};
@@ -252,4 +270,5 @@ static void test_unreadable_parts(void **state)
 
 UNIT_TESTS(cmocka_unit_test(test_large_parts), cmocka_unit_test(test_unreadable_parts),
 	   cmocka_unit_test(test_stream), cmocka_unit_test(test_list),
-	   cmocka_unit_test(test_refused), cmocka_unit_test(test_stop), cmocka_unit_test(test_json))
+	   cmocka_unit_test(test_long_fields), cmocka_unit_test(test_refused),
+	   cmocka_unit_test(test_stop), cmocka_unit_test(test_json))
