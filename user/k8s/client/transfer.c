@@ -300,6 +300,7 @@ static void start_transfer(struct transfer *t)
 	curl_easy_setopt(e, CURLOPT_PRIVATE, t);
 	curl_easy_setopt(e, CURLOPT_ERRORBUFFER, t->curl_error);
 	curl_easy_setopt(e, CURLOPT_CONNECTTIMEOUT_MS, CONNECT_TIMEOUT_MS);
+	curl_easy_setopt(e, CURLOPT_QUICK_EXIT, 1L); /* A timeout must not wait for the resolver. */
 	/* 0 would mean no timeout. */
 	curl_easy_setopt(e, CURLOPT_TIMEOUT_MS, (long)(t->call.timeout_ns / NS_PER_MS) + 1);
 	curl_easy_setopt(e, CURLOPT_WRITEFUNCTION, on_body);

@@ -422,8 +422,6 @@ void http__add(struct http_loop *lp, struct loop_client *lc)
 	/* This is only a fallback: the loop's own timeout comes first and is exact. */
 	curl_easy_setopt(e, CURLOPT_CONNECTTIMEOUT_MS,
 			 (long)(cfg->w.timeout_ns / NS_PER_MS) + 1000);
-	/* Do not wait for name resolution, which ends by itself after the limits of resolv.conf. */
-	curl_easy_setopt(e, CURLOPT_QUICK_EXIT, 1L);
 	if (cfg->w.connection_per_attempt) {
 		curl_easy_setopt(e, CURLOPT_FRESH_CONNECT, 1L);
 		curl_easy_setopt(e, CURLOPT_FORBID_REUSE, 1L);

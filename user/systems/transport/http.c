@@ -189,6 +189,8 @@ void http__prepare(CURL *easy, const char *method)
 	curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "http,https");
 	curl_easy_setopt(easy, CURLOPT_PROXY, ""); /* ignore proxies in the environment */
 	curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
+	/* After a timeout, do not wait for name resolution, which has the limits of resolv.conf. */
+	curl_easy_setopt(easy, CURLOPT_QUICK_EXIT, 1L);
 	curl_easy_setopt(easy, CURLOPT_HTTP_VERSION, CURL_HTTP_VERSION_1_1);
 	curl_easy_setopt(easy, CURLOPT_MAXCONNECTS, 1L);
 	if (method && !strcmp(method, "HEAD"))
