@@ -147,8 +147,9 @@ static void emit_schedule(struct chaosmesh_output *out, const struct yaml_node *
 			"the duration exceeds the interval, so with concurrencyPolicy Allow occurrences would overlap; expected Forbid");
 		return;
 	}
-	/* With Forbid, occurrences that are due while the previous one is active are skipped. */
-	every *= (duration + every - 1) / every;
+	/* With Forbid, an occurrence that is due while the previous one is active waits for it. */
+	if (every < duration)
+		every = duration;
 	t.every_ns = every;
 	if (step_timing->for_ns) {
 		end = step_timing->at_ns + step_timing->for_ns;

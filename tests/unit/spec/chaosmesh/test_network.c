@@ -329,10 +329,10 @@ static void test_schedule(void **state)
 	assert_int_equal(e->faults[0].for_ns, 10 * S);
 	assert_int_equal(e->duration_ns, 720 * 3600 * S);
 	experiment__free(e);
-	/* Occurrences that are due while one is active are skipped. */
+	/* An occurrence that is due while one is active is deferred. */
 	e = parse(SCHEDULE("'@every 10s'", "Forbid", ", duration: 12s"));
 	assert_int_equal(e->faults[0].at_ns, 10 * S);
-	assert_int_equal(e->faults[0].every_ns, 20 * S);
+	assert_int_equal(e->faults[0].every_ns, 12 * S);
 	experiment__free(e);
 }
 

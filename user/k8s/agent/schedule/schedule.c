@@ -33,6 +33,7 @@ struct agent_schedule {
 	int64_t refusal_due_ns;
 	int64_t last_s; /* the last scheduled time that was handled (Unix time) */
 	int64_t creating_s, due_ns;
+	int64_t created_ns; /* when the object for @creating_s was known to exist */
 	struct api_call create, change, patch;
 };
 
@@ -237,6 +238,7 @@ static void on_created(struct api_call *call, const struct kube_response *resp)
 	x->due_ns = 0;
 	if (api_call__succeeded(&x->create, resp) || resp->status == 409) {
 		x->last_s = x->creating_s;
+		x->created_ns = now_ns(x->all);
 		if (resp->status == 409)
 			return;
 		timestamp__format(x->creating_s * NS_PER_S, at, sizeof(at));
@@ -379,18 +381,23 @@ static int64_t last_handled_s(struct agent_schedule *x, const struct owned_objec
 	return base;
 }
 
-static bool may_start(struct agent_schedule *x, const struct owned_objects *m, int64_t at_s,
-		      int64_t now_s)
+static bool is_missed(const struct agent_schedule *x, int64_t at_s, int64_t now_s)
 {
-	const json_t *spec = json_object_get(x->obj, "spec"),
-		     *deadline = json_object_get(spec, "startingDeadlineSeconds");
+	const json_t *deadline =
+		json_object_get(json_object_get(x->obj, "spec"), "startingDeadlineSeconds");
 
-	if (json_is_integer(deadline) && now_s - at_s > json_integer_value(deadline)) {
-		event(x, true, "MissedSchedule",
-		      "the time has passed by more than spec.startingDeadlineSeconds");
-		return false;
-	}
-	return !m->active || !strcmp(json__text(spec, "concurrencyPolicy", ""), "Allow");
+	return json_is_integer(deadline) && now_s - at_s > json_integer_value(deadline);
+}
+
+/* As in Chaos Mesh and for a CronJob, Forbid defers a scheduled time and does not drop it. */
+static bool must_defer(const struct agent_schedule *x, const struct owned_objects *m)
+{
+	const json_t *spec = json_object_get(x->obj, "spec");
+	/* A deferred object may be created just before the next time, and not be in the cache yet. */
+	const bool unseen = m->last_s < x->creating_s && now_ns(x->all) < x->created_ns + NS_PER_S;
+
+	return (m->active || unseen) &&
+	       strcmp(json__text(spec, "concurrencyPolicy", ""), "Allow") != 0;
 }
 
 static bool must_ignore(struct agent_schedule *x)
@@ -429,12 +436,17 @@ static void step(struct agent_schedule *x, const struct runs *runs)
 		return;
 	base = last_handled_s(x, &m);
 	at_s = schedule__latest(&x->cron, base, (real_ns - jitter_ns(x)) / NS_PER_S);
-	if (at_s >= 0 && may_start(x, &m, at_s, real_ns / NS_PER_S)) {
-		create(x, at_s);
+	if (at_s >= 0 && is_missed(x, at_s, real_ns / NS_PER_S)) {
+		event(x, true, "MissedSchedule",
+		      "the time has passed by more than spec.startingDeadlineSeconds");
+		x->last_s = base = at_s;
+	} else if (at_s >= 0) {
+		if (must_defer(x, &m))
+			wake_at(x, now_ns(x->all) + NS_PER_S / 2);
+		else
+			create(x, at_s);
 		return;
 	}
-	if (at_s >= 0)
-		x->last_s = base = at_s;
 	next = cron__next(&x->cron, base);
 	if (next >= 0)
 		wake_at(x, now_ns(x->all) + next * NS_PER_S + jitter_ns(x) - real_ns + NS_PER_MS);

@@ -190,7 +190,7 @@ static void one_object_is_created_at_each_time(void **state)
 	assert_string_equal(w->requests, expected);
 }
 
-static void a_time_is_skipped_while_a_run_is_active(void **state)
+static void a_time_is_deferred_while_a_run_is_active(void **state)
 {
 	struct world *w = *state;
 
@@ -199,10 +199,14 @@ static void a_time_is_skipped_while_a_run_is_active(void **state)
 	advance(w, 40);
 	assert_string_equal(w->requests, "");
 	put_created(w, DAY + 20, "Finished");
-	advance(w, 5);
-	assert_string_equal(w->requests, "");
+	advance(w, 1);
+	assert_string_equal(w->requests, "POST networkchaos nightly-1800057660\n");
+	/* The next time is due before the watch has delivered that object. */
+	w->requests[0] = '\0';
 	advance(w, 60);
-	assert_non_null(strstr(w->requests, "POST"));
+	respond(w, 409);
+	advance(w, 0);
+	assert_string_equal(w->requests, "");
 }
 
 static void policy_allow_permits_concurrent_runs(void **state)
@@ -285,7 +289,7 @@ static void it_owns_the_objects_that_it_creates(void **state)
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
 
 UNIT_TESTS(TEST(the_last_time_is_found_however_long_ago), TEST(one_object_is_created_at_each_time),
-	   TEST(a_time_is_skipped_while_a_run_is_active),
+	   TEST(a_time_is_deferred_while_a_run_is_active),
 	   TEST(policy_allow_permits_concurrent_runs), TEST(a_time_that_is_too_long_ago_is_missed),
 	   TEST(the_oldest_is_pruned_over_the_history_limit),
 	   TEST(an_invalid_template_is_reported_at_once), TEST(it_owns_the_objects_that_it_creates))
