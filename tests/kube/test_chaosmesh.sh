@@ -103,9 +103,9 @@ restarts()
 apply PodChaos "action: container-kill, containerNames: [c], mode: all, selector: {labelSelectors: {name: w3}}"
 check "container-kill: the container restarts" wait_until 40 eval '[ "$(restarts)" = 1 ]'
 kn delete podchaos row --wait=false >/dev/null
-apply PodChaos "action: pod-kill, mode: all, selector: {labelSelectors: {name: w2}}"
+apply PodChaos "action: pod-kill, duration: 1h, mode: all, selector: {labelSelectors: {name: w2}}"
 check "pod-kill: the pod is deleted" wait_until 40 eval '! kn get pod w2 2>/dev/null'
-wait_phase podchaos/row Finished
+check "a kill finishes, whatever its duration" wait_phase podchaos/row Finished
 sleep 5
 check "a kill stays injected" kn wait podchaos row --for=condition=AllInjected --timeout=0
 check "the other pods remain" kn get pod w1 w3 db

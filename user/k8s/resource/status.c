@@ -331,19 +331,27 @@ static void add_health(json_t *list, const json_t *obj, const struct object_stat
 			      stalled ?: phase);
 }
 
+bool status__is_kill(const json_t *obj)
+{
+	const char *action = json__text(json_object_get(obj, "spec"), "action", "");
+
+	return !strcmp(action, "pod-kill") || !strcmp(action, "container-kill");
+}
+
 /* A kill is never undone, so it stays injected. The spec of a finished object may have been freed. */
 static bool has_killed(const json_t *obj, const char *phase)
 {
-	const json_t *spec = json_object_get(obj, "spec"), *x;
-	const char *action = json__text(spec, "action", "");
+	const bool finished = !strcmp(phase, "Finished");
+	bool injected = false;
+	const json_t *x;
 	size_t i;
 
-	if (strcmp(phase, "Finished") != 0)
-		return false;
 	json_array_foreach(kube__status(obj, "conditions"), i, x)
-		if (!spec && !strcmp(json__text(x, "type", ""), "AllInjected"))
-			return !strcmp(json__text(x, "status", ""), "True");
-	return !strcmp(action, "pod-kill") || !strcmp(action, "container-kill");
+		if (!strcmp(json__text(x, "type", ""), "AllInjected"))
+			injected = !strcmp(json__text(x, "status", ""), "True");
+	if (!json_object_get(obj, "spec"))
+		return finished && injected;
+	return status__is_kill(obj) && (finished || injected);
 }
 
 /* A CI job waits for this condition, so a Workflow that was aborted must never have it. */

@@ -44,6 +44,9 @@ static void read_chaos(struct reader *r, const struct yaml_node *n, enum chaosme
 	chaosmesh_fault__read(r, n, kind, c);
 	if (reader__errors(r) != before)
 		return;
+	/* In Chaos Mesh, an object is finished once it has killed, whatever its duration. */
+	if (r->ctx->scope != EXPERIMENT_LOCAL && chaosmesh_fault__is_kill(c))
+		c->duration_ns = 0;
 	t.for_ns = chaosmesh_fault__duration(c);
 	if (!t.for_ns) {
 		out->n_unbounded++;

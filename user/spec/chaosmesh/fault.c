@@ -76,9 +76,14 @@ void chaosmesh__read_type(struct reader *r, const struct yaml_node *n, void *typ
 			text, what);
 }
 
+bool chaosmesh_fault__is_kill(const struct chaosmesh_fault *c)
+{
+	return c->kind == CHAOSMESH_POD && c->pod.action != POD_FAILURE;
+}
+
 int64_t chaosmesh_fault__duration(const struct chaosmesh_fault *c)
 {
-	if (!c->duration_ns && c->kind == CHAOSMESH_POD && c->pod.action != POD_FAILURE)
+	if (!c->duration_ns && chaosmesh_fault__is_kill(c))
 		return CHAOSMESH_KILL_NS;
 	return c->duration_ns;
 }

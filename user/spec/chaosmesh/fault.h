@@ -174,6 +174,8 @@ void chaosmesh_fault__read(struct reader *r, const struct yaml_node *n, enum cha
 int chaosmesh__find_kind(const char *name);
 /* Parses the `type` of a Schedule into an int, which is -1 after an error. */
 void chaosmesh__read_type(struct reader *r, const struct yaml_node *n, void *type);
+/* True for pod-kill and container-kill, which act once. */
+bool chaosmesh_fault__is_kill(const struct chaosmesh_fault *c);
 /* The duration of the fault in ns, or 0 if it lasts until it is stopped. */
 int64_t chaosmesh_fault__duration(const struct chaosmesh_fault *c);
 /* Adds the endpoints and faults of @c, or reports that there are too many. */

@@ -121,7 +121,7 @@ const struct option_table chaosmesh_step_schedule_table = KEYS(
 static int64_t occurrence_length(const struct chaosmesh_schedule *s,
 				 const struct chaosmesh_fault *c)
 {
-	if (c->kind == CHAOSMESH_POD && c->pod.action != POD_FAILURE)
+	if (chaosmesh_fault__is_kill(c))
 		return s->every_ns / 2 < CHAOSMESH_KILL_NS ? s->every_ns / 2 : CHAOSMESH_KILL_NS;
 	return c->duration_ns;
 }

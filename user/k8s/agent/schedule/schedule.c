@@ -151,7 +151,9 @@ int schedule__load(const json_t *schedule, struct cron *ret_cron, struct cluster
 
 struct owned_objects {
 	const char *uid; /* of the schedule */
+	int64_t real_ns; /* the current time */
 	size_t active, finished;
+	size_t blocking; /* active objects that Forbid waits for */
 	int64_t last_s, oldest_s;
 	json_t *oldest;	       /* the oldest finished object */
 	bool paused;	       /* the schedule is, and so its objects should be */
@@ -170,6 +172,14 @@ static bool owned_by(const json_t *obj, const char *uid)
 	return false;
 }
 
+/* A kill is over at once, although its object goes on recording. The deletion takes a moment. */
+static bool has_killed(const json_t *obj, int64_t real_ns)
+{
+	const int64_t start_ns = coordinate__start_at(obj);
+
+	return status__is_kill(obj) && start_ns && real_ns > start_ns + NS_PER_S;
+}
+
 static void count_owned(void *arg, const json_t *obj, const json_t *live)
 {
 	const char *name = kube__meta(obj, "name"), *dash = name ? strrchr(name, '-') : NULL,
@@ -185,6 +195,7 @@ static void count_owned(void *arg, const json_t *obj, const json_t *live)
 		m->last_s = at_s;
 	if (!status__is_final(phase) && !(phase && !strcmp(phase, "Refused"))) {
 		m->active++;
+		m->blocking += !has_killed(obj, m->real_ns);
 		if (json_is_true(kube__status(obj, "schedulePaused")) != m->paused)
 			m->differs = obj;
 		return;
@@ -396,7 +407,7 @@ static bool must_defer(const struct agent_schedule *x, const struct owned_object
 	/* A deferred object may be created just before the next time, and not be in the cache yet. */
 	const bool unseen = m->last_s < x->creating_s && now_ns(x->all) < x->created_ns + NS_PER_S;
 
-	return (m->active || unseen) &&
+	return (m->blocking || unseen) &&
 	       strcmp(json__text(spec, "concurrencyPolicy", ""), "Allow") != 0;
 }
 
@@ -426,6 +437,7 @@ static void step(struct agent_schedule *x, const struct runs *runs)
 		return;
 	read_spec(x);
 	report_refusal(x);
+	m.real_ns = real_ns;
 	m.paused = coordinate__paused(x->obj);
 	runs__each(runs, count_owned, &m);
 	pass_on_pause(x, &m);

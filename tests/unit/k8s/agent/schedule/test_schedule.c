@@ -209,6 +209,21 @@ static void a_time_is_deferred_while_a_run_is_active(void **state)
 	assert_string_equal(w->requests, "");
 }
 
+static void a_kill_does_not_defer_the_next(void **state)
+{
+	struct world *w = *state;
+	json_auto_t *kill = json(
+		"{'metadata':{'name':'nightly-1','namespace':'shop','uid':'u','ownerReferences':[{'uid':'s-1'}]},"
+		"'spec':{'action':'pod-kill'},'status':{'phase':'Running','startAt':'2027-01-16T00:01:15Z'}}");
+
+	put(w, schedule(""));
+	runs__put(w->runs, RUN_PODCHAOS, kill);
+	advance(w, 40);
+	assert_string_equal(w->requests, "");
+	advance(w, 7);
+	assert_non_null(strstr(w->requests, "POST"));
+}
+
 static void policy_allow_permits_concurrent_runs(void **state)
 {
 	struct world *w = *state;
@@ -289,7 +304,7 @@ static void it_owns_the_objects_that_it_creates(void **state)
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
 
 UNIT_TESTS(TEST(the_last_time_is_found_however_long_ago), TEST(one_object_is_created_at_each_time),
-	   TEST(a_time_is_deferred_while_a_run_is_active),
+	   TEST(a_time_is_deferred_while_a_run_is_active), TEST(a_kill_does_not_defer_the_next),
 	   TEST(policy_allow_permits_concurrent_runs), TEST(a_time_that_is_too_long_ago_is_missed),
 	   TEST(the_oldest_is_pruned_over_the_history_limit),
 	   TEST(an_invalid_template_is_reported_at_once), TEST(it_owns_the_objects_that_it_creates))
