@@ -411,6 +411,16 @@ static bool must_defer(const struct agent_schedule *x, const struct owned_object
 	       strcmp(json__text(spec, "concurrencyPolicy", ""), "Allow") != 0;
 }
 
+/* The times at which a schedule was ignored were not missed. The status tells later agents so. */
+static void adopt(struct agent_schedule *x)
+{
+	char at[40];
+
+	x->last_s = x->all->c.ops->api->realtime(x->all->c.arg) / NS_PER_S;
+	timestamp__format(x->last_s * NS_PER_S, at, sizeof(at));
+	patch_status(x, json_pack("{s:s}", "time", at));
+}
+
 static bool must_ignore(struct agent_schedule *x)
 {
 	const int64_t installed_ns = x->all->c.ops->installed_at(x->all->c.arg);
@@ -423,6 +433,8 @@ static bool must_ignore(struct agent_schedule *x)
 	reason = foreign__reason(x->obj, installed_ns);
 	if (reason && !x->foreign)
 		event(x, true, "Ignored", reason);
+	if (!reason && x->foreign)
+		adopt(x);
 	x->foreign = reason != NULL;
 	return x->foreign;
 }

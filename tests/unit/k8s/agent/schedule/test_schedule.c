@@ -245,6 +245,22 @@ static void a_time_that_is_too_long_ago_is_missed(void **state)
 	assert_non_null(strstr(w->requests, "POST"));
 }
 
+static void an_adopted_schedule_waits_for_its_next_time(void **state)
+{
+	struct world *w = *state;
+	json_t *s = schedule("");
+
+	json_object_set_new(s, "status", json("{'active':[]}"));
+	put(w, json_deep_copy(s));
+	advance(w, 3600);
+	json_object_set_new(json_object_get(s, "metadata"), "annotations",
+			    json("{'netchaos.dev/adopt':'true'}"));
+	put(w, s);
+	assert_string_equal(w->requests, "PATCH status \n");
+	advance(w, 32);
+	assert_non_null(strstr(w->requests, "POST"));
+}
+
 static void the_oldest_is_pruned_over_the_history_limit(void **state)
 {
 	struct world *w = *state;
@@ -306,5 +322,6 @@ static void it_owns_the_objects_that_it_creates(void **state)
 UNIT_TESTS(TEST(the_last_time_is_found_however_long_ago), TEST(one_object_is_created_at_each_time),
 	   TEST(a_time_is_deferred_while_a_run_is_active), TEST(a_kill_does_not_defer_the_next),
 	   TEST(policy_allow_permits_concurrent_runs), TEST(a_time_that_is_too_long_ago_is_missed),
+	   TEST(an_adopted_schedule_waits_for_its_next_time),
 	   TEST(the_oldest_is_pruned_over_the_history_limit),
 	   TEST(an_invalid_template_is_reported_at_once), TEST(it_owns_the_objects_that_it_creates))
