@@ -56,6 +56,29 @@ for part in container:proxy process:tail; do
 	check "it resumes when the experiment is deleted" wait_until 60 is_running "${pid[proxy]}"
 done
 
+# ---- a kill is not repeated when its run is resumed
+
+objects=$experiments
+api POST "$objects" '{"metadata": {"name": "once"}, "spec": {"duration": "600s", "endpoints": {"p": {"pods": {"name": "p1"}}},
+	"faults": [{"at": "0s", "for": "500s", "to": "p", "kill": {"container": "proxy"}}]}}'
+check "a container is killed" wait_gone 60 "${pid[proxy]}"
+# pause VALUE PHASE
+pause()
+{
+	api PATCH "$objects/once" "{\"metadata\": {\"annotations\": {\"netchaos.dev/pause\": \"$1\"}}}" application/merge-patch+json
+	wait_until 60 status_is once '.nodes.n1 | "\(.phase) \(.pods[].phase == "Waiting")"' "$2 false"
+}
+check "the run is paused" pause true Paused
+ip netns exec "chp1-$$" sleep 600 </dev/null >/dev/null 2>&1 &
+restarted=$!
+bg+=($!)
+disown
+echo $restarted >"$v2/ck$$-n1/kubepods/besteffort/pod$(uid_of 1)/${id[proxy]}/cgroup.procs"
+check "and resumed" pause false Running
+check "and paused again" pause true Paused
+check "the restarted container was not killed" is_running $restarted
+api DELETE "$objects/once"
+
 # ---- privileges; unit/lib/os/test_sandbox.c has what the sandbox denies
 
 is "the agent has its own user, no capabilities and a seccomp filter" "65529 0000000000000000 2" \

@@ -2,11 +2,13 @@
 #include "inject/faults/timeline.h"
 #include "inject/faults/established.h"
 #include "inject/faults/process.h"
+#include "inject/selection/members_file.h"
 #include "lib/algo/binary_search.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/compare.h"
 #include "lib/hits.h"
+#include "lib/json.h"
 #include "spec/faults/after.h"
 #include "spec/faults/endpoint_set.h"
 
@@ -647,6 +649,19 @@ static void begin_by_kernel(struct timeline *tl, struct fault_state *fs, int64_t
 		fs->skipped = true;
 }
 
+/*
+ * Returns true for a kill that was due before the agent started this process. An earlier process or
+ * another node has done it, and the pods and containers that run now are the replacements.
+ */
+static bool is_past_kill(const struct timeline *tl, const struct fault_state *fs)
+{
+	const struct selection *sel = tl->ctx->plan->selection;
+
+	return fault__is_kill(fs->f) && sel && sel->members &&
+	       fs->windows->v[fs->next].start_ns <
+		       json__integer(sel->members->root, "spawned_ns", 0);
+}
+
 static void begin_window(struct timeline *tl, struct fault_state *fs, int64_t now,
 			 struct missed_time *missed)
 {
@@ -656,7 +671,9 @@ static void begin_window(struct timeline *tl, struct fault_state *fs, int64_t no
 	const int64_t due_ns =
 		later(fs->windows->v[fs->next].start_ns, journal__joined(tl->ctx->journal));
 
-	if (fs->f->only_if.resource)
+	if (is_past_kill(tl, fs))
+		fs->skipped = true;
+	else if (fs->f->only_if.resource)
 		begin_if_role(tl, fs, now, missed);
 	else if (fault__is_process(fs->f) || fs->f->match.existing)
 		begin_by_controller(tl, fs, due_ns, missed);

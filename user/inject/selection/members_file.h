@@ -16,6 +16,7 @@
  * {"since_ns": ..., "why": "its process was killed"} is present if an earlier process of this run
  * exited prematurely. "logs": {"shop": true} has the namespaces whose logs may be recorded.
  * "view" has the roles of the pods on other nodes, in the form that observer__set_view() accepts.
+ * "spawned_ns" is the run time at which this process was started, if that was after the start.
  * A pod with "exempt_ports": true sends its HTTP probes from ports that no fault affects.
  *
  * With `ssh`, the coordinator writes the file (run/remote/members.h). It lists the network

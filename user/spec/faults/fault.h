@@ -333,6 +333,11 @@ static inline bool fault__is_process(const struct fault *f)
 	return f->types >> CHAOS_FAULT_TYPES;
 }
 
+static inline bool fault__is_kill(const struct fault *f)
+{
+	return f->types >> FAULT_KILL & 1;
+}
+
 /* True if @f fails or delays fsync() and similar calls. */
 static inline bool fault__affects_syncs(const struct fault *f)
 {

@@ -30,6 +30,7 @@ enum {
 struct supervisor {
 	struct run_object *object;
 	struct supervisor_state state;
+	int64_t spawned_ns; /* the run time at which the last child was started */
 	int64_t next_poll_ns;
 	enum { SENT_NOTHING, SENT_SIGTERM, SENT_SIGKILL } signalled;
 	int64_t sigterm_ns;
@@ -156,6 +157,8 @@ void supervisor__set_members(struct supervisor *s, json_t *members)
 		json_object_set_new(members, "exempt", exempt);
 	if (s->object->start_at_ns)
 		json_object_set_new(members, "start_ns", json_integer(s->object->start_at_ns));
+	if (s->spawned_ns > 0)
+		json_object_set_new(members, "spawned_ns", json_integer(s->spawned_ns));
 	if (kube__status(s->object->json, "steps"))
 		json_object_set(members, "steps", kube__status(s->object->json, "steps"));
 	if (shares_roles(s)) {
@@ -249,7 +252,9 @@ int supervisor__start(struct supervisor *s, const json_t *secrets, struct error 
 
 	if (spec.segment > RECORD_SEGMENTS_MAX)
 		return err__set(err, -EUSERS, "its process was restarted too many times");
-	if (s->outage_since_ns)
+	if (s->object->start_at_ns)
+		s->spawned_ns = run_object__realtime(s->object) - s->object->start_at_ns;
+	if (s->outage_since_ns || s->spawned_ns > 0)
 		supervisor__set_members(s, json_copy(s->state.members));
 	r = prepare_dir(s, err);
 	if (r)
