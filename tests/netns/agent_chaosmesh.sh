@@ -119,7 +119,7 @@ workflow()
 			{name: "all", templateType: "Parallel", children: ["slow", "health"]},
 			{name: "slow", templateType: "NetworkChaos", deadline: $deadline,
 				networkChaos: {action: "loss", mode: "all", selector: $selector, loss: {loss: "1"}}},
-			{name: "health", templateType: "StatusCheck", deadline: $deadline, abortWithStatusCheck: true,
+			{name: "health", templateType: "StatusCheck", deadline: $deadline,
 				statusCheck: {mode: "Continuous", type: "HTTP", intervalSeconds: 1, failureThreshold: 1000,
 					http: {url: "http://10.77.0.1/", criteria: {statusCode: "200"}}}}]}}')"
 }
@@ -130,9 +130,14 @@ workflow short '{"labelSelectors": {"app": "web"}}' 1s
 check "a Workflow that runs to its end is Accomplished" wait_until 120 condition short Accomplished True
 workflow orphan '{"labelSelectors": {"app": "web"}}' 600s
 check "with another pod the Workflow runs" wait_until 90 status_is orphan .phase Running
+pod 12 n2
+pod_object 12 n2 db
 api DELETE /api/v1/namespaces/shop/pods/p3
-check "it is aborted when that pod is gone" wait_until 60 status_reports orphan Aborted '.* StatusChecks is gone'
+check "when that pod is gone, another sends the checks" wait_until 60 status_is orphan '.nodes.n2.pods["shop/p12"].place' checks/p12
+api DELETE /api/v1/namespaces/shop/pods/p12
+check "it is aborted when none is left" wait_until 60 status_reports orphan Aborted '.* StatusChecks is gone'
 check "and is not Accomplished" condition orphan Accomplished False
+check "its check has not passed" wait_until 60 status_is orphan .verdict unknown
 
 objects=$networkchaos
 check "the finalizer of Chaos Mesh is removed from a deleted object" wait_until 60 finalizers_are deleted '["example.org/x"]'

@@ -8,7 +8,6 @@
 #include "lib/compare.h"
 #include "lib/json.h"
 #include "inject/selection/plan.h"
-#include "spec/chaosmesh/chaosmesh.h"
 
 #include <string.h>
 
@@ -305,11 +304,23 @@ static json_t *pod_name(const struct pod_info *f)
 	return json_sprintf("%s/%s", f->ns, f->name);
 }
 
+/* True if a fault selects the pod, or is about to. The sender is the last endpoint to be resolved. */
+static bool is_taken(const struct resolver *r, const struct pod_candidate *x)
+{
+	const json_t *list;
+	const char *key;
+
+	json_object_foreach(r->ret.replacements, key, list)
+		if (is_listed(list, &x->info))
+			return true;
+	return r->selected[x->at];
+}
+
 /* Fills the places of picked pods that are gone with the best of the other candidates @c. */
 static void find_replacements(struct resolver *r, const char *key, struct pod_candidates *c)
 {
 	const json_t *list = json_object_get(r->picked, key);
-	const json_t *sender = json_object_get(r->picked, CHAOSMESH_CHECK_ENDPOINT "/0");
+	const json_t *sender = json_object_get(r->picked, RESOLVE_SENDER);
 	json_auto_t *next = json_array();
 	size_t kept, n = 0;
 
@@ -322,7 +333,7 @@ static void find_replacements(struct resolver *r, const char *key, struct pod_ca
 		x.rank = pod_pick__rank(r->o->e->seed, key, json_string_value(name) ?: "");
 		if (is_listed(list, &x.info))
 			json_array_append(next, name);
-		else if (!is_listed(sender, &x.info))
+		else if (list == sender ? !is_taken(r, &x) : !is_listed(sender, &x.info))
 			c->v[n++] = x;
 	}
 	kept = json_array_size(next);

@@ -8,6 +8,10 @@
 
 #include "k8s/resource/object.h"
 #include "k8s/pods/pods.h"
+#include "spec/chaosmesh/chaosmesh.h"
+
+/* The key in status.picked of the pod that sends the StatusChecks. */
+#define RESOLVE_SENDER CHAOSMESH_CHECK_ENDPOINT "/0"
 
 struct resolution {
 	json_t *members; /* members.json without "exempt" */

@@ -910,20 +910,31 @@ static bool is_fully_reported(const struct agent_run *r)
 	return true;
 }
 
-/* Only the node that sends the StatusChecks evaluates them, so the others must notice its loss. */
+/*
+ * Only the node that sends the StatusChecks evaluates them, so the others must notice its loss. A
+ * check that is not sent would pass on its earlier results, or hold up the next step.
+ */
 static void abort_without_checks(struct agent_run *r)
 {
 	const char *node = r->placement.check_node, *phase;
+	const int64_t response_due_ns = r->placement.changed_ns + STATUS_RESPONSE_NS;
 	const json_t *status;
+	bool silent;
 
-	if (!node || !r->object.spec.e->n_guards || is_over(r) || status__is_over(r->object.json))
+	if (!node || is_over(r) || status__is_over(r->object.json) ||
+	    json_is_array(json_object_get(r->placement.replacements, RESOLVE_SENDER)) ||
+	    !workflow_runner__has_checks_left(r->workflow))
 		return;
 	status = json_object_get(kube__status(r->object.json, "nodes"), node);
 	phase = json__text(status, "phase", "");
+	/* A node that gets the sender after the start is never marked as missing. */
+	silent = !status && r->object.start_at_ns &&
+		 run_object__realtime(&r->object) > response_due_ns;
 	if (!*node)
-		status_writer__stop(r->status, "Aborted",
-				    "the pod that sends the StatusChecks is gone");
-	else if (status__is_missing(status) || !strcmp(phase, "Failed") ||
+		status_writer__stop(
+			r->status, "Aborted",
+			"the pod that sends the StatusChecks is gone, and no other can replace it");
+	else if (silent || status__is_missing(status) || !strcmp(phase, "Failed") ||
 		 !strcmp(phase, "Refused"))
 		status_writer__stop(
 			r->status, "Aborted",

@@ -3,6 +3,7 @@
 
 #include "inject/selection/plan.h"
 #include "k8s/client/json.h"
+#include "k8s/pods/resolve.h"
 #include "k8s/resource/coordinate.h"
 #include "k8s/resource/status.h"
 #include "lib/cleanup.h"
@@ -208,6 +209,32 @@ void workflow_runner__sync(struct workflow_runner *w, const json_t *report, cons
 			task_runner__sync(w->tasks, i, times[i].deadline_ns - t, pods, nodes);
 }
 
+/* The run time, or -1 if the start is not set yet. */
+static int64_t run_time(const struct workflow_runner *w)
+{
+	const struct run_object *o = w->object;
+
+	return o->start_at_ns ? run_object__realtime(o) - o->start_at_ns : -1;
+}
+
+bool workflow_runner__has_checks_left(const struct workflow_runner *w)
+{
+	const struct experiment *e = w->object->spec.e;
+	const int64_t t = run_time(w);
+	_cleanup_free_ struct step_time *times = times_at(w, t);
+
+	for (const struct probe_spec *p = e->probes; p < e->probes + e->n_probes; p++) {
+		const struct step_time *step =
+			p->health.step ? &times[steps__find(e->steps, e->n_steps, p->health.step)]
+				       : NULL;
+
+		if (step ? !step->skipped && t < step->end_ns
+			 : t < p->health.at_ns + p->health.for_ns)
+			return true;
+	}
+	return false;
+}
+
 static bool fault_has_endpoint(const struct experiment *e, size_t fault, const char *name)
 {
 	const struct fault *f = &e->faults[fault];
@@ -256,14 +283,14 @@ static int64_t replaceable_at(const struct workflow_runner *w, const char *name,
 void workflow_runner__replace_pods(struct workflow_runner *w, const json_t *replacements)
 {
 	struct run_object *o = w->object;
-	const int64_t t = o->start_at_ns ? run_object__realtime(o) - o->start_at_ns : -1;
+	const int64_t t = run_time(w);
 	json_auto_t *picked = json_object();
 	const char *key;
 	json_t *list, *patch;
 
 	json_object_foreach((json_t *)replacements, key, list) {
 		_cleanup_free_ char *name = xstrndup(key, strcspn(key, "/"));
-		const int64_t at = replaceable_at(w, name, t);
+		const int64_t at = strcmp(key, RESOLVE_SENDER) ? replaceable_at(w, name, t) : t;
 
 		if (at == t)
 			json_object_set(picked, key, list);

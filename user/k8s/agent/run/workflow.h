@@ -30,9 +30,13 @@ int64_t workflow_runner__current_step(const struct workflow_runner *w, int64_t t
 void workflow_runner__sync(struct workflow_runner *w, const json_t *report, const struct pods *pods,
 			   const json_t *nodes);
 
+/* True if a StatusCheck is in progress, or may still start. */
+bool workflow_runner__has_checks_left(const struct workflow_runner *w);
+
 /*
  * In Chaos Mesh each step picks its pods when it starts, but here all do when the Workflow does. So
- * this writes the @replacements (struct resolution) for the steps that have yet to start.
+ * this writes the @replacements (struct resolution) for the steps that have yet to start, and for
+ * the sender of the StatusChecks.
  */
 void workflow_runner__replace_pods(struct workflow_runner *w, const json_t *replacements);
 
