@@ -139,6 +139,28 @@ check "it is aborted when none is left" wait_until 60 status_reports orphan Abor
 check "and is not Accomplished" condition orphan Accomplished False
 check "its check has not passed" wait_until 60 status_is orphan .verdict unknown
 
+# ---- pods that a Workflow has killed
+
+# The selector of the second step matches the pod that the first one kills, and later its replacement.
+pod_object 3 n1 victim
+api POST "$objects" "$(jq -n '{mode: "one", selector: {labelSelectors: {app: "victim"}}} as $one | {metadata: {name: "killer"}, spec: {
+	entry: "all", templates: [
+		{name: "all", templateType: "Serial", children: ["kill", "both"]},
+		{name: "kill", templateType: "PodChaos", deadline: "3s", podChaos: ($one + {action: "pod-kill"})},
+		{name: "both", templateType: "Parallel", children: ["cut", "again"]},
+		{name: "cut", templateType: "NetworkChaos", deadline: "600s", networkChaos: ($one + {action: "partition"})},
+		{name: "again", templateType: "Schedule", deadline: "600s",
+			schedule: {schedule: "@every 1s", type: "PodChaos", podChaos: ($one + {action: "pod-kill"})}}]}}')"
+check "a kill that finds no pod says so" wait_until 60 grep -rqs 'again: there was no running pod to kill' "$tmp/runs-n1"
+pod_object 12 n2 victim
+check "a step that began without a pod gets the replacement" wait_until 60 status_is killer '.picked["selected-2/0"][0]' shop/p12
+is_deleted()
+{
+	api GET "/api/v1/namespaces/shop/pods/$1" && jq -e '.code == 404' "$tmp/response"
+}
+check "a kill that is repeated each second gets it too" wait_until 60 is_deleted p12
+api DELETE "$objects/killer"
+
 objects=$networkchaos
 check "the finalizer of Chaos Mesh is removed from a deleted object" wait_until 60 finalizers_are deleted '["example.org/x"]'
 [ "$tap_bad" -eq 0 ] || diag "$(tail -n 30 "$tmp"/agent-*.log)"

@@ -174,6 +174,21 @@ static int find_outside_lab(struct process_faults *pf, const struct fault *f,
 	return 0;
 }
 
+/* Returns true if @f selects pods of a cluster, and no node has one. */
+static bool has_no_pods(const struct process_faults *pf, const struct fault *f)
+{
+	const struct selection *sel = pf->ctx->plan->selection;
+	const struct experiment *e = pf->ctx->e;
+
+	if (!selection__lists_pods(sel))
+		return false;
+	for (size_t i = 0; i < sel->members->n_pods; i++)
+		if (names__contain(f->to.names, f->to.n,
+				   e->endpoints[sel->members->pods[i].endpoint].name))
+			return false;
+	return true;
+}
+
 /* Calls @fn for each lab node of the fault, and returns the sum of its positive results. */
 static int for_each_node(struct process_faults *pf, const struct process_fault_state *fs,
 			 int (*fn)(struct process_faults *pf, const struct process_fault_state *fs,
@@ -315,6 +330,10 @@ unsigned int process_faults__begin(struct process_faults *pf, size_t fault, int6
 	n += outside.n_pods + (r > 0 ? r : 0);
 	if (!n && pf->ctx->e->has_ssh) /* the processes may be on another machine */
 		return 0;
+	/* The hits of other occurrences would otherwise hide this one. */
+	if (!n && fault__is_kill(f) && has_no_pods(pf, f))
+		journal__impair_now(pf->ctx->journal, IMPAIRMENT_FAULT_FAILED, f->name,
+				    "%s: there was no running pod to kill", f->name);
 	fault__describe(f, description, sizeof(description));
 	journal__log(pf->ctx->journal, t_ns, "%s: %s: %d %s%s", f->name, description, n,
 		     f->process.delete_pods ? "pod" : "process",

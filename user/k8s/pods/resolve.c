@@ -337,8 +337,12 @@ static void find_replacements(struct resolver *r, const char *key, struct pod_ca
 			c->v[n++] = x;
 	}
 	kept = json_array_size(next);
-	if (kept >= json_array_size(list) || kept + n < json_array_size(list))
+	if (kept >= json_array_size(list))
 		return;
+	if (kept + n < json_array_size(list)) {
+		json_object_set_new(r->ret.replacements, key, json_null());
+		return;
+	}
 	qsort(c->v, n, sizeof(*c->v), by_rank);
 	for (size_t i = 0; kept + i < json_array_size(list); i++)
 		json_array_append_new(next, pod_name(&c->v[i].info));

@@ -16,7 +16,10 @@
 struct resolution {
 	json_t *members; /* members.json without "exempt" */
 	json_t *picked; /* {"ENDPOINT/SELECTOR": ["NS/NAME", ...]} of the selectors with a `pick` */
-	/* During a run: the lists of @picked in which other pods could replace those that are gone. */
+	/*
+	 * During a run: the lists of @picked that have lost pods, each with other pods in their
+	 * place, or null if there are too few.
+	 */
 	json_t *replacements;
 	size_t n_local; /* pods on @node, each counted once */
 	size_t n_all;

@@ -114,10 +114,7 @@ static const struct cel_rule step_rules[] = {CHAOSMESH_KIND_RULES("type"), EVERY
 const struct option_table chaosmesh_step_schedule_table = KEYS(
 	"a Schedule", "Repeats a fault until the deadline.", step_options, .rules = step_rules);
 
-/*
- * A kill is over at once, so it never delays or overlaps the next one. The agents need the time in
- * between to pick another pod.
- */
+/* A kill is over at once, so it never delays or overlaps the next one. */
 static int64_t occurrence_length(const struct chaosmesh_schedule *s,
 				 const struct chaosmesh_fault *c)
 {

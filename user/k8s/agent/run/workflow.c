@@ -8,6 +8,7 @@
 #include "k8s/resource/status.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
+#include "lib/json.h"
 #include "lib/text.h"
 #include "run/coordination.h"
 #include "spec/experiment/schedule.h"
@@ -17,11 +18,14 @@
 
 /* A pod is not replaced this soon after a fault, which may not have ended on all nodes. */
 #define REPLACE_AFTER_NS NS_PER_S
+/* A kill acts only at the start of its window, which all nodes have passed after this time. */
+#define REPLACE_AFTER_KILL_NS (250 * NS_PER_MS)
 
 struct workflow_runner {
 	struct run_object *object;
 	struct api_call result;
 	struct task_runner *tasks;
+	json_t *lost_at; /* {KEY of status.picked: the run time since which it lacks a pod} */
 };
 
 static void on_patched(struct api_call *c, const struct kube_response *resp)
@@ -71,6 +75,7 @@ void workflow_runner__free(struct workflow_runner *w)
 		return;
 	api_call__cancel(&w->result);
 	task_runner__free(w->tasks);
+	json_decref(w->lost_at);
 	free(w);
 }
 
@@ -249,8 +254,12 @@ static bool fault_has_endpoint(const struct experiment *e, size_t fault, const c
 	return found;
 }
 
-/* Returns the run time from which the pods of endpoint @name may be replaced, or INT64_MAX. */
-static int64_t replaceable_at(const struct workflow_runner *w, const char *name, int64_t t)
+/*
+ * Returns the run time from which the pod that endpoint @name lost at @lost_ns may be replaced, or
+ * INT64_MAX. As in Chaos Mesh, a fault that has started on a pod does not move to another one.
+ */
+static int64_t replaceable_at(const struct workflow_runner *w, const char *name, int64_t lost_ns,
+			      int64_t t)
 {
 	const struct experiment *e = w->object->spec.e;
 	_cleanup_free_ struct step_time *times = times_at(w, t);
@@ -271,8 +280,19 @@ static int64_t replaceable_at(const struct workflow_runner *w, const char *name,
 			continue;
 		}
 		shift_ns = step ? step->start_ns + after__delay(&f->after) - f->at_ns : 0;
+		if (fault__is_kill(f)) {
+			const int64_t since_ns = t - shift_ns - f->at_ns;
+			const int64_t n = since_ns > 0 && f->every_ns ? since_ns / f->every_ns : 0;
+			const int64_t after_ns = since_ns - n * f->every_ns;
+
+			if (after_ns >= 0 && after_ns < REPLACE_AFTER_KILL_NS)
+				return t + REPLACE_AFTER_KILL_NS - after_ns;
+			upcoming |=
+				since_ns < 0 || (f->every_ns && (!f->times || n + 1 < f->times));
+			continue;
+		}
 		planned_window(e, i, t - shift_ns - REPLACE_AFTER_NS, &s);
-		if (t < s.at_ns + shift_ns)
+		if (lost_ns < s.at_ns + shift_ns && t < s.end_ns + shift_ns)
 			upcoming = true;
 		else if (t < s.end_ns + shift_ns + REPLACE_AFTER_NS)
 			return s.end_ns + shift_ns + REPLACE_AFTER_NS;
@@ -284,14 +304,20 @@ void workflow_runner__replace_pods(struct workflow_runner *w, const json_t *repl
 {
 	struct run_object *o = w->object;
 	const int64_t t = run_time(w);
-	json_auto_t *picked = json_object();
+	json_auto_t *picked = json_object(), *previous = w->lost_at;
 	const char *key;
 	json_t *list, *patch;
 
+	w->lost_at = json_object();
 	json_object_foreach((json_t *)replacements, key, list) {
 		_cleanup_free_ char *name = xstrndup(key, strcspn(key, "/"));
-		const int64_t at = strcmp(key, RESOLVE_SENDER) ? replaceable_at(w, name, t) : t;
+		const int64_t lost_ns = json__integer(previous, key, t);
+		int64_t at;
 
+		json_object_set_new(w->lost_at, key, json_integer(lost_ns));
+		if (json_is_null(list))
+			continue;
+		at = strcmp(key, RESOLVE_SENDER) ? replaceable_at(w, name, lost_ns, t) : t;
 		if (at == t)
 			json_object_set(picked, key, list);
 		else if (at != INT64_MAX)

@@ -35,7 +35,7 @@ bool workflow_runner__has_checks_left(const struct workflow_runner *w);
 
 /*
  * In Chaos Mesh each step picks its pods when it starts, but here all do when the Workflow does. So
- * this writes the @replacements (struct resolution) for the steps that have yet to start, and for
+ * this writes the @replacements (struct resolution) for the steps that had yet to start, and for
  * the sender of the StatusChecks.
  */
 void workflow_runner__replace_pods(struct workflow_runner *w, const json_t *replacements);
