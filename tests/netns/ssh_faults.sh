@@ -266,6 +266,36 @@ expect "clients read the writes of other machines" remote '.reads.stale > 0' tru
 is "a setup runs once" 1 "$(on m1 redis-cli get setups)"
 is "the output of a command arrives" "all is well" "$(cat "$d/remote/workloads/suite.log")"
 
+# Like a broker, `list` hides the messages while it reads them.
+cat >"$d/list" <<-'END'
+	redis-cli -h 10.77.0.1 rename "$1" "$1-held" | grep -q OK || exit 0
+	redis-cli -h 10.77.0.1 lrange "$1-held" 0 -1
+	sleep 0.3
+	redis-cli -h 10.77.0.1 rename "$1-held" "$1"
+END
+run queues <<-END
+	duration: 1s
+	endpoints: {a: ssh:m2, b: ssh:m3, db: ssh:m1}
+	systems:
+	  - name: popped
+	    workload:
+	      queue:
+	        push: {command: 'redis-cli -h 10.77.0.1 rpush \${workload} \${value}', ok: '^[0-9]+'}
+	        pop: {command: 'redis-cli --no-raw -h 10.77.0.1 lpop \${workload}', ok: '^"([0-9]+)', none: nil}
+	  - name: held
+	    workload:
+	      queue:
+	        push: {command: 'redis-cli -h 10.77.0.1 rpush \${workload} \${value}', ok: '^[0-9]+'}
+	        pop: {command: 'redis-cli --no-raw -h 10.77.0.1 lpop \${workload}', ok: '^"([0-9]+)', none: nil}
+	        list: {command: 'sh $d/list \${workload}', value: '^([0-9]+)'}
+	observe:
+	  workloads:
+	    - {name: held, system: held, check: queue, endpoints: [a, b], target: db, rate: 10/s, reads: 0, timeout: 20s}
+	    - {name: popped, system: popped, check: queue, endpoints: [a, b], target: db, rate: 10/s, reads: 0, timeout: 20s}
+	settle: 0s
+END
+expect "two machines find all that is left in one queue" queues '[.checks[].verdict]' '["pass","pass"]'
+
 run invariant <<-'END'
 	duration: 1s
 	endpoints: {a: ssh:m1, b: ssh:m2}

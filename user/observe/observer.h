@@ -23,9 +23,11 @@ struct observer_config {
 	uint64_t run_number; /* of struct run_coordinator; 0: use the agreed start time */
 	/* As in struct load_peers (observe/workload/load.h); may be NULL. */
 	const json_t *(*exchange_reads)(void *arg, const char *workload, json_t *own);
+	bool (*lock_reads)(void *arg, const _Atomic int *stop);
+	void (*unlock_reads)(void *arg);
 	/* As in struct run_coordinator (run/run.h); may be NULL. */
 	int (*await_clients)(void *arg, const _Atomic int *cancel, struct error *err);
-	void *exchange_arg;	   /* of both */
+	void *exchange_arg;	   /* of all four */
 	const _Atomic int *signal; /* nonzero once a signal has asked chaos to stop; may be NULL */
 	const _Atomic int *cancel; /* nonzero once long waits should end */
 };

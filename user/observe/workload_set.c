@@ -256,7 +256,8 @@ static int open_workload(struct workload_set *ws, struct active_workload *aw, in
 			ws->cfg->run_number ?: (uint64_t)journal__start_realtime(ws->cfg->journal);
 	if (cfg.shared_run_id) {
 		cfg.process_name = ws->cfg->node;
-		cfg.peers = (struct load_peers){ws->cfg->exchange_reads, ws->cfg->exchange_arg};
+		cfg.peers = (struct load_peers){ws->cfg->exchange_reads, ws->cfg->lock_reads,
+						ws->cfg->unlock_reads, ws->cfg->exchange_arg};
 		cfg.joined_ns = journal__joined(ws->cfg->journal);
 	}
 	return load__open(&cfg, &aw->load, err);

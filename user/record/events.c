@@ -314,6 +314,10 @@ static const struct field_spec final[] = {
 	 .help = "The total of a bank, if it is below zero. `values` is then empty."},
 	{"no_replica", BOOL, SINCE(2),
 	 .help = "The read failed because the node is gone or rejects reads, not because of a timeout."},
+	{"popped", BOOL, SINCE(2),
+	 .help = "`values` has all that this host has popped from a queue so far, even if the read failed. Other hosts have the rest."},
+	{"from_ns", TIME, SINCE(2),
+	 .help = "When the read of a queue began, if other hosts may have used the queue meanwhile."},
 	{0},
 };
 

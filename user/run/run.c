@@ -171,6 +171,8 @@ static int create_injector_and_observer(struct run *run, struct error *err)
 		.node = run->opts->node,
 		.run_number = coordinator ? coordinator->run_number : 0,
 		.exchange_reads = coordinator ? coordinator->exchange_reads : NULL,
+		.lock_reads = coordinator ? coordinator->lock_reads : NULL,
+		.unlock_reads = coordinator ? coordinator->unlock_reads : NULL,
 		.await_clients = coordinator ? coordinator->await_clients : NULL,
 		.exchange_arg = coordinator ? coordinator->arg : NULL,
 		.signal = run->opts->stop,

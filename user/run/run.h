@@ -78,6 +78,8 @@ struct run_coordinator {
 	int (*poll)(void *arg, bool started, json_t **ret_view, struct error *err);
 	/* As in struct load_peers (observe/workload/load.h). */
 	const json_t *(*exchange_reads)(void *arg, const char *workload, json_t *own);
+	bool (*lock_reads)(void *arg, const _Atomic int *stop);
+	void (*unlock_reads)(void *arg);
 	/*
 	 * Reports that the clients and commands of this machine have stopped, and waits until those of
 	 * all machines have, or *@cancel is nonzero. Fails if the coordinator is gone.

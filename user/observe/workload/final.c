@@ -13,6 +13,10 @@
  * A node of a cluster cannot compare its replicas with those of other nodes. It waits 30 s for the
  * writes of its own clients, and otherwise until nothing has changed for 3 s. Machines with a
  * coordinator exchange the results of their reads, and so follow the same rules as a single host.
+ *
+ * A reader of a queue may hide messages from the others while it holds them, so only one reads at a
+ * time. Machines take a lock from their coordinator. The nodes of a cluster use time slots, and
+ * record when each read began, so that the judge notices if two have overlapped nevertheless.
  */
 #include "lib/cleanup.h"
 #include "lib/clock.h"
@@ -42,6 +46,9 @@
 /* Servers that reject reads, as followers may, are ignored after this time. */
 #define REJECTED_NS (1500 * NS_PER_MS)
 #define PROGRESS_EVERY_NS (5 * NS_PER_S)
+/* The time slot of one reader of a queue in a cluster, and the most that all slots take together. */
+#define SLOT_NS (250 * NS_PER_MS)
+#define ALL_SLOTS_NS (3 * NS_PER_S)
 
 enum result {
 	COMPLETE, /* the server has sent all values */
@@ -62,13 +69,15 @@ struct final_reader {
 	const struct load *load;
 	const struct load_worker *owner;
 	int64_t deadline_ns;
-	int attempt; /* 0: before the start; it is not recorded */
+	int attempt;	 /* 0: before the start; it is not recorded */
+	bool unlocked;	 /* it reads a queue that another host may be using at the same time */
+	int64_t from_ns; /* run time at which it began, if @unlocked */
 	struct worker worker;
 	struct read_report *report;
 	enum result result; /* set when the worker has exited */
 	/*
-	 * For a queue that can only be read by popping its values: a file to which the readers at
-	 * all instances add the popped values. Each reader then uses all values in the file. 0: the
+	 * For a queue that can only be read by popping its values: a file to which the readers on
+	 * this host add the popped values. Each reader then uses all values in the file. 0: the
 	 * values stay in the queue.
 	 */
 	int popped_fd;
@@ -79,6 +88,7 @@ struct final_reader {
 static void record(const struct final_reader *rd, const char *why, bool no_replica)
 {
 	const struct load *l = rd->load;
+	const bool popped = rd->popped_fd && l->cfg.shared_run_id;
 	json_t *o;
 
 	if (!l->journal || !rd->attempt || rd->owner->instance.remote)
@@ -87,16 +97,21 @@ static void record(const struct final_reader *rd, const char *why, bool no_repli
 	fields__string(o, "workload", l->cfg.w.name);
 	fields__string(o, "node", rd->owner->instance.node);
 	fields__bool(o, "ok", !why);
-	if (!why)
+	/* No other host can find the values that a failed read has popped. */
+	if (!why || popped)
 		json_object_set_new_nocheck(o, "values", values__ranges(&rd->values));
-	else
+	if (why)
 		fields__redacted(o, "error", why);
-	if (!why && rd->values.duplicates)
+	if ((!why || popped) && rd->values.duplicates)
 		json_object_set_new_nocheck(o, "duplicates", values__ranges(rd->values.duplicates));
 	if (!why && rd->negative_total)
 		fields__int(o, "negative_total", rd->negative_total);
 	if (no_replica)
 		fields__bool(o, "no_replica", true);
+	if (popped)
+		fields__bool(o, "popped", true);
+	if (rd->unlocked)
+		fields__int(o, "from_ns", rd->from_ns);
 	fields__int(o, "attempt", rd->attempt);
 	journal__append(l->journal, EVENT_FINAL, clock__now(), o);
 }
@@ -250,6 +265,58 @@ static void end_reader(struct final_reader *rd, const _Atomic int *stop)
 		fail(rd, "the process that read them has died");
 }
 
+/* Sleep until @ns. Returns true if *@stop was set. */
+static bool pause_until(int64_t ns, const _Atomic int *stop)
+{
+	while (!(stop && *stop)) {
+		int64_t now = clock__now();
+
+		if (now >= ns)
+			return false;
+		clock__sleep_until(now + STOP_POLL_NS < ns ? now + STOP_POLL_NS : ns);
+	}
+	return true;
+}
+
+/* All nodes count run time from the same start, and have the same instances in the same order. */
+static void await_slot(const struct load *l, size_t instance, const _Atomic int *stop)
+{
+	const int64_t n = (int64_t)l->n_instances, slot_ns = CLAMP(ALL_SLOTS_NS / n, 1, SLOT_NS);
+	const int64_t period_ns = n * slot_ns, phase_ns = journal__now(l->journal) % period_ns;
+
+	pause_until(clock__now() + ((int64_t)instance * slot_ns - phase_ns + period_ns) % period_ns,
+		    stop);
+}
+
+static bool has_remote_instance(const struct load *l)
+{
+	for (size_t i = 0; i < l->n_instances; i++)
+		if (l->instances[i].instance.remote)
+			return true;
+	return false;
+}
+
+/* Read a queue through @instance, while no other reader does. */
+static void read_queue(struct final_reader *rd, size_t instance, int64_t timeout_ns,
+		       const _Atomic int *stop)
+{
+	const struct load *l = rd->load;
+	const struct load_peers *peers = &l->cfg.peers;
+	const bool shared =
+		l->journal && rd->owner->instance.netns_fd >= 0 && has_remote_instance(l);
+
+	rd->unlocked = shared && !(peers->lock && peers->lock(peers->arg, stop));
+	if (rd->unlocked) {
+		await_slot(l, instance, stop);
+		rd->from_ns = journal__now(l->journal);
+	}
+	rd->deadline_ns = clock__now() + timeout_ns;
+	start_reader(rd);
+	end_reader(rd, stop);
+	if (shared && peers->unlock)
+		peers->unlock(peers->arg);
+}
+
 /* Start a read through every instance. @timeout_ns applies to the first page of values. */
 static void start_all(const struct load *l, struct final_reader *readers, int attempt,
 		      int popped_fd, int64_t timeout_ns, const _Atomic int *stop)
@@ -264,10 +331,10 @@ static void start_all(const struct load *l, struct final_reader *readers, int at
 			.report = readers[i].report,
 			.values = {.idle_timeout_ns = IDLE_TIMEOUT_NS},
 		};
-		start_reader(&readers[i]);
-		/* A reader of a queue may hide messages from the others while it holds them. */
 		if (attempt && l->object == OBJECT_QUEUE)
-			end_reader(&readers[i], stop);
+			read_queue(&readers[i], i, timeout_ns, stop);
+		else
+			start_reader(&readers[i]);
 	}
 }
 
@@ -311,19 +378,6 @@ static struct final_reader *alloc_readers(size_t n)
 	for (size_t i = 0; i < n; i++)
 		readers[i].report = &report[i];
 	return readers;
-}
-
-/* Sleep until @ns. Returns true if *@stop was set. */
-static bool pause_until(int64_t ns, const _Atomic int *stop)
-{
-	while (!(stop && *stop)) {
-		int64_t now = clock__now();
-
-		if (now >= ns)
-			return false;
-		clock__sleep_until(now + STOP_POLL_NS < ns ? now + STOP_POLL_NS : ns);
-	}
-	return true;
 }
 
 bool load__has_state(const struct load *l)
@@ -386,8 +440,8 @@ static struct final_state compare_reads(struct settling *s)
 	return x;
 }
 
-/* Adds the latest reads of the other machines to @x. */
-static void add_peers(const struct load *l, struct final_state *x)
+/* Adds the latest reads of the other machines to @x. Each has other values if they are @popped. */
+static void add_peers(const struct load *l, bool popped, struct final_state *x)
 {
 	const struct load_peers *peers = &l->cfg.peers;
 	size_t known = 0;
@@ -415,7 +469,8 @@ static void add_peers(const struct load *l, struct final_state *x)
 			continue;
 		if (!x->responded++)
 			x->digest = digest;
-		x->differ |= digest != x->digest || json_is_true(json_object_get(o, "differ"));
+		x->differ |= (!popped && digest != x->digest) ||
+			     json_is_true(json_object_get(o, "differ"));
 		x->missing = missing > x->missing ? missing : x->missing;
 	}
 	if (all)
@@ -536,7 +591,7 @@ static bool settling__update(struct settling *s, int64_t ns, int64_t settle_ns)
 	const char *why;
 
 	s->state = compare_reads(s);
-	add_peers(s->load, &s->state);
+	add_peers(s->load, s->popped_fd > 0, &s->state);
 	s->first_ns = s->first_ns ?: now;
 	if (s->state.changed) {
 		if (now - last_change(s) > s->longest_pause_ns)

@@ -61,10 +61,14 @@ struct load_instance {
 /*
  * Lets the processes of a distributed workload compare their final reads. @exchange takes ownership
  * of this process's result @own. It returns the latest result of each peer as a borrowed
- * {NAME: RESULT}, or NULL if the peers cannot be reached.
+ * {NAME: RESULT}, or NULL if the peers cannot be reached. @lock waits until this process is the only
+ * one that may read, until it calls @unlock. It returns false if *@stop was set (@stop may be NULL)
+ * or the peers cannot be reached.
  */
 struct load_peers {
 	const json_t *(*exchange)(void *arg, const char *workload, json_t *own);
+	bool (*lock)(void *arg, const _Atomic int *stop);
+	void (*unlock)(void *arg);
 	void *arg;
 };
 

@@ -303,6 +303,9 @@ struct history_final {
 	struct history_range *duplicates; /* the values that it has more than once */
 	size_t n_duplicates;
 	bool no_replica; /* it failed because the node is gone, or rejects reads */
+	bool popped;	 /* @ranges is only the part of a queue that @host has popped */
+	int host;
+	int64_t from_ns; /* when it began, if other hosts may have used its queue; or HISTORY_NONE */
 	int64_t attempt; /* the last attempt of each node counts */
 	const char *error;
 };

@@ -849,6 +849,9 @@ static void parse_final(struct event_parser *ep, struct history *h, const json_t
 	if (f->ok)
 		event__require(ep, o, "values");
 	f->no_replica = event__bool(ep, o, "no_replica");
+	f->popped = event__bool(ep, o, "popped");
+	f->host = event_host(ep, h);
+	f->from_ns = event__int(ep, o, "from_ns");
 	f->ranges = parse_ranges(event__json(ep, o, "values"), &f->n_ranges);
 	f->duplicates = parse_ranges(event__json(ep, o, "duplicates"), &f->n_duplicates);
 	total = event__int(ep, o, "negative_total");

@@ -61,7 +61,8 @@ struct machine {
 	enum machine_stage stage;
 	int record_fd;
 	bool has_record, complete;
-	bool idle; /* its clients and commands have stopped */
+	bool idle;		   /* its clients and commands have stopped */
+	int64_t ticket, ticket_ns; /* its request for the lock, or 0; and when that arrived */
 
 	struct clock_offset before, after; /* measured before and after the run */
 	struct clock_offset *measuring;	   /* where the samples go, or NULL */
@@ -336,6 +337,10 @@ static int on_message(struct coordinator *c, struct machine *m, json_t *message,
 		on_addresses(c, m, message);
 	} else if (message__is(message, "idle")) {
 		m->idle = c->views_dirty = true;
+	} else if (message__is(message, "lock") || message__is(message, "unlock")) {
+		m->ticket = json__integer(message, "ticket", 0);
+		m->ticket_ns = clock__now();
+		c->views_dirty = true;
 	} else if (message__is(message, "log")) {
 		on_log(c, m, message);
 	} else if (message__is(message, "ended")) {
@@ -384,6 +389,18 @@ static bool are_all_idle(const struct coordinator *c)
 	return true;
 }
 
+/* The machines get the lock for their final reads in the order of their requests. */
+static const struct machine *lock_holder(const struct coordinator *c)
+{
+	const struct machine *first = NULL;
+
+	for_each_machine(c, m)
+		if (m->ticket && m->connection && m->stage != MACHINE_ENDED &&
+		    (!first || m->ticket_ns < first->ticket_ns))
+			first = m;
+	return first;
+}
+
 static json_t *view_of(const struct coordinator *c, const struct machine *m)
 {
 	json_t *view = coordination__view(c->reports, m->name), *x;
@@ -394,6 +411,8 @@ static json_t *view_of(const struct coordinator *c, const struct machine *m)
 		json_object_del(x, m->name);
 	json_object_set_new(view, "reads", reads);
 	json_object_set_new(view, "idle", json_boolean(are_all_idle(c)));
+	if (m == lock_holder(c))
+		json_object_set_new(view, "lock", json_integer(m->ticket));
 	return view;
 }
 

@@ -12,8 +12,9 @@ enum { IDLE_POLL_MS = 10 };
 struct machine_part {
 	struct channel *agent;
 	int64_t received_ns;
-	bool ready;   /* the coordinator has been notified */
-	json_t *view; /* the latest one, or NULL */
+	bool ready;	/* the coordinator has been notified */
+	json_t *view;	/* the latest one, or NULL */
+	int64_t ticket; /* numbers the requests for the lock, so that an old view grants none */
 };
 
 json_t *part__string(const char *text)
@@ -100,6 +101,28 @@ static const json_t *exchange_reads(void *arg, const char *workload, json_t *own
 	return json_object_get(json_object_get(p->view, "reads"), workload) ?: json_null();
 }
 
+static bool lock_reads(void *arg, const _Atomic int *stop)
+{
+	struct machine_part *p = arg;
+
+	channel__send(p->agent, "lock", json_pack("{s:I}", "ticket", (json_int_t)++p->ticket));
+	while (!receive_views(p, LEASE_S * NS_PER_S, NULL) && !(stop && *stop)) {
+		if (json__integer(p->view, "lock", 0) == p->ticket)
+			return true;
+		channel__flush(p->agent);
+		poll(NULL, 0, IDLE_POLL_MS);
+	}
+	return false;
+}
+
+static void unlock_reads(void *arg)
+{
+	struct machine_part *p = arg;
+
+	channel__send(p->agent, "unlock", NULL);
+	channel__flush(p->agent);
+}
+
 static int await_clients(void *arg, const _Atomic int *cancel, struct error *err)
 {
 	struct machine_part *p = arg;
@@ -134,6 +157,8 @@ void part__run(const struct experiment *e, const struct run_options *opts, uint6
 							  .fd = fd,
 							  .poll = on_poll,
 							  .exchange_reads = exchange_reads,
+							  .lock_reads = lock_reads,
+							  .unlock_reads = unlock_reads,
 							  .await_clients = await_clients,
 							  .arg = &p};
 	status = run__execute(e, &part_opts, &res, &err);

@@ -145,6 +145,53 @@ static void clocks_of_two_hosts(void **state)
 		     "the history is linearizable, with 3 operations");
 }
 
+/* 1 and 2 were pushed. Two hosts read the queue; the read of the first takes from 24 s to 25 s. */
+static void queue_on_two_hosts(void **state)
+{
+	static const struct {
+		const char *name, *a, *b, *verdict;
+		int b_from_ms,
+			empty_ms; /* when the second read began; and a pop that found nothing */
+		bool popped;
+	} cases[] = {
+		{"each pops a part", "[1,1]", "[2,2]", "pass", 24000, 0, true},
+		{"nobody pops 2", "[1,1]", "", "fail", 24000, 0, true},
+		{"both pop 2", "[1,2]", "[2,2]", "fail", 24000, 0, true},
+		{"a late client finds it emptied", "[1,2]", "", "pass", 25500, 25100, true},
+		{"an earlier client finds it empty", "[1,2]", "", "fail", 25500, 23000, true},
+		{"each hides a part", "[1,1]", "[2,2]", "unknown", 24000, 0, false},
+		{"they differ, read in turn", "[1,1]", "[2,2]", "fail", 25500, 0, false},
+		{"a client still runs", "[1,1]", "[1,2]", "unknown", 25500, 25100, false},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		print_message("%s\n", cases[i].name);
+		ev__run(&e,
+			(struct ev_run){
+				.workloads = WORKLOAD("queue"),
+				.more = ",\"cluster\":{\"nodes\":[{\"node\":\"a\",\"clock_epsilon_ns\":1},{\"node\":\"b\",\"clock_epsilon_ns\":1}]}"});
+		op(&e, 1, 1000, 1001, "push", "1", "ok", ",\"host\":\"a\"");
+		op(&e, 2, 2000, 2001, "push", "2", "ok", ",\"host\":\"b\"");
+		if (cases[i].empty_ms)
+			op(&e, 2, cases[i].empty_ms, cases[i].empty_ms + 1, "pop", "null", "ok",
+			   ",\"host\":\"b\"");
+		for (int b = 0; b < 2; b++)
+			ev__line(
+				&e,
+				"{\"t_ns\":%d000000000,\"type\":\"final\",\"workload\":\"w\",\"node\":\"n%d\",\"ok\":true,"
+				"\"values\":[%s],\"popped\":%s,\"from_ns\":%d000000,\"host\":\"%c\"}",
+				25 + b, 1 + b, b ? cases[i].b : cases[i].a,
+				cases[i].popped ? "true" : "false", b ? cases[i].b_from_ms : 24000,
+				'a' + b);
+		s = finish(&e);
+		assert_string_at(s, "checks.0.verdict", cases[i].verdict);
+	}
+}
+
 /*
  * The write is acknowledged and then overwritten by an older value; only the final read shows it.
  */
@@ -707,6 +754,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(stale_register),
 		cmocka_unit_test(clocks_of_two_hosts),
+		cmocka_unit_test(queue_on_two_hosts),
 		cmocka_unit_test(a_lock_that_nobody_gets),
 		cmocka_unit_test(a_read_of_an_invalid_value_is_wrong),
 		cmocka_unit_test(lost_update),

@@ -110,6 +110,7 @@ struct checks {
 	const struct finals *finals; /* NULL: the final reads are left out */
 	size_t n_attempts;
 	int64_t after_ns; /* later than the completion of all operations */
+	int64_t read_ns;  /* from then on, a final read may have taken messages out of a queue */
 	struct check_op *ops;
 	int *from;	    /* for each operation: its index in the history, or -1 */
 	size_t n, n_from;   /* their lengths, which are equal */
@@ -146,6 +147,7 @@ static struct checks checks__init(const struct history *h, size_t w, const struc
 	return (struct checks){.h = h,
 			       .workload = w,
 			       .finals = finals,
+			       .read_ns = finals__earliest_read(h, w),
 			       .n_attempts = h->workloads[w].is_set ? h->n_ops : h->n_attempts,
 			       .incomplete = history__is_incomplete(h)};
 }
@@ -264,6 +266,10 @@ static void add_op(struct checks *c, size_t i, const struct history_op *o)
 		append_op(c, (int)i, op);
 		return;
 	}
+	/* The queue may have been empty because the final read of another host had begun. */
+	if (o->verb == VERB_POP && op.outcome == CHECK_OK && op.value == CHECK_NIL &&
+	    op.complete_ns >= c->read_ns)
+		return;
 	/* Reads of a set only look for the last value written; reads.stale covers them. */
 	if (o->invoke_ns == HISTORY_NONE || o->outcome == OP_FAIL || o->verb == VERB_USE ||
 	    o->verb == VERB_RENEW || (o->verb == VERB_READ && c->h->workloads[c->workload].is_set))
@@ -352,8 +358,13 @@ static void pop_all(struct checks *c, const struct history_range *v, size_t n)
 	size_t k = 0;
 
 	for (size_t i = 0; i < n; i++)
-		for (int64_t x = v[i].first; x <= v[i].last && k < c->h->n_ops; x++, k++)
-			append_op(c, -1, final_op(c, -1, CHECK_POP, x));
+		for (int64_t x = v[i].first; x <= v[i].last && k < c->h->n_ops; x++, k++) {
+			struct check_op op = final_op(c, -1, CHECK_POP, x);
+
+			if (c->read_ns < op.invoke_ns)
+				op.invoke_ns = c->read_ns;
+			append_op(c, -1, op);
+		}
 }
 
 /* If the replicas differ, the queue is that of the leader, or else what all of them have. */
@@ -1358,6 +1369,8 @@ static void withdraw_pass(json_t *result, const char *why)
 /* Returns why a violation in the final reads would be no proof, or NULL. */
 static const char *why_final_unknown(const struct finals *f, enum checker checker)
 {
+	if (f->overlapped)
+		return "a node read the queue while another one used it, so the final read may lack messages";
 	if (f->changing || (f->unsettled && checker != CHECKER_SET))
 		return "the system had not settled when the final reads ended; `settle` sets how long to wait";
 	if (checker == CHECKER_SET && !finals__prove_loss(f))

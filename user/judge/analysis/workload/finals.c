@@ -2,10 +2,12 @@
 /*
  * finals.c: the final state of a workload is the last final read of each replica. A node is not a
  * replica if it rejects all reads, as a follower may, or if its server has exited. If the clients have
- * one target, all nodes read the same server, and one response is enough.
+ * one target, all nodes read the same server, and one response is enough. If several hosts have
+ * emptied a queue, its final state is what they have popped together.
  */
 #include "judge/analysis/workload/finals.h"
 #include "lib/algo/binary_search.h"
+#include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/memory.h"
 
@@ -148,6 +150,78 @@ static void add_replica(struct finals *x, const struct history_final *f,
 	range_set__intersect(&x->all, f->ranges, f->n_ranges);
 }
 
+static bool is_unlocked(const struct history_final *f, size_t workload)
+{
+	return f->workload == (int)workload && f->from_ns != HISTORY_NONE;
+}
+
+int64_t finals__earliest_read(const struct history *h, size_t workload)
+{
+	int64_t earliest_ns = HISTORY_NEVER;
+
+	for (const struct history_final *f = h->finals; f && f < h->finals + h->n_finals; f++)
+		if (is_unlocked(f, workload) &&
+		    f->from_ns - history__clock_error(h, f->host) < earliest_ns)
+			earliest_ns = f->from_ns - history__clock_error(h, f->host);
+	return earliest_ns;
+}
+
+/* Returns whether a reader or a client of another host may have used the queue during the read @f. */
+static bool is_overlapped(const struct history *h, const struct history_final *f)
+{
+	if (f->popped || f->from_ns == HISTORY_NONE)
+		return false;
+	for (const struct history_final *g = h->finals; g < h->finals + h->n_finals; g++) {
+		const int64_t error =
+			history__clock_error(h, f->host) + history__clock_error(h, g->host);
+
+		if (is_unlocked(g, (size_t)f->workload) && g->host != f->host &&
+		    g->from_ns - error <= f->t_ns && f->from_ns - error <= g->t_ns)
+			return true;
+	}
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+
+		if (o.workload == f->workload && o.host != f->host &&
+		    o.return_ns + history__clock_error(h, o.host) >=
+			    f->from_ns - history__clock_error(h, f->host))
+			return true;
+	}
+	return h->n_missing > 0;
+}
+
+/* Replaces the values in @x by those that the hosts have popped, if that is how they have read. */
+static void join_popped(const struct history *h, size_t workload, struct finals *x)
+{
+	struct range_set all = {0};
+	bool popped = false;
+
+	for (int host = -1; host < (int)h->n_hosts; host++) {
+		_cleanup_(range_set__free) struct range_set own = {0}, twice = {0};
+
+		for (size_t i = 0; i < h->n_finals; i++) {
+			const struct history_final *f = &h->finals[i];
+
+			if (f->workload != (int)workload || f->host != host || !f->popped)
+				continue;
+			popped = true;
+			range_set__add(&own, f->ranges, f->n_ranges);
+			range_set__add(&x->duplicates, f->duplicates, f->n_duplicates);
+		}
+		range_set__add(&twice, own.v, own.n);
+		range_set__intersect(&twice, all.v, all.n);
+		range_set__add(&x->duplicates, twice.v, twice.n);
+		range_set__add(&all, own.v, own.n);
+	}
+	if (popped) {
+		range_set__add(&x->any, all.v, all.n);
+		range_set__add(&x->all, all.v, all.n);
+		x->differ = false;
+		x->leader = NULL;
+	}
+	range_set__free(&all);
+}
+
 void finals__compute(const struct history *h, size_t workload, const struct claims *claims,
 		     struct finals *ret)
 {
@@ -177,14 +251,16 @@ void finals__compute(const struct history *h, size_t workload, const struct clai
 		}
 		first = first ?: f;
 		add_replica(ret, f, first);
+		ret->overlapped |= is_overlapped(h, f);
 		range_set__add(&ret->duplicates, f->duplicates, f->n_duplicates);
 	}
 	/* The host whose record is missing may have had a replica. */
 	ret->unresponsive |= h->n_missing > 0;
 	if (w->target != HISTORY_OTHER && ret->responded)
 		ret->unresponsive = false;
-	ret->unsettled = w->changing || (w->partial && ret->differ);
 	ret->leader = leader_final(h, workload, claims, last);
+	join_popped(h, workload, ret);
+	ret->unsettled = w->changing || ret->overlapped || (w->partial && ret->differ);
 }
 
 void finals__free(struct finals *f)

@@ -33,13 +33,19 @@ struct finals {
 	bool differ;	   /* the replicas that responded have different values */
 	bool unresponsive; /* a replica did not respond, so it may have anything */
 	bool changing;	   /* values were still arriving when the run stopped waiting */
-	bool unsettled;	   /* a difference between the replicas may be mere lag */
+	bool overlapped;   /* another host may have hidden messages from a read of a queue */
+	bool unsettled;	   /* a difference between the replicas may be due to that, or mere lag */
 	struct range_set any, all, duplicates; /* on any replica; on all; more than once on any */
 };
 
 /* @claims may be NULL, and then there is no leader. */
 void finals__compute(const struct history *h, size_t workload, const struct claims *claims,
 		     struct finals *ret);
+/*
+ * Returns the earliest time at which a host may have read the queue of @workload while the clients
+ * of others still ran, or HISTORY_NEVER.
+ */
+int64_t finals__earliest_read(const struct history *h, size_t workload);
 void finals__free(struct finals *f);
 /* Returns 1 if the replicas have diverged, 0 if they have not, or -1 if that is unknown. */
 int finals__diverged(const struct finals *f);
