@@ -457,6 +457,10 @@ static const struct field_spec fault[] = {
 	{"edges", ARRAY(OBJECT(edge_hits)), MERGE(ELEMENTS), .help = "The same for each direction."},
 	{"syncs", COUNT, SINCE(2), MERGE(SUM),
 	 .help = "With `cleared`, the calls of fsync() and the like that a disk fault failed or delayed since the start of the run."},
+	{"last_armed_ns", TIME, SINCE(2),
+	 .help = "With `cleared` in a merged record, when the last host armed it, if later than the first."},
+	{"first_cleared_ns", TIME, SINCE(2),
+	 .help = "Likewise when the first host cleared it. Only between the two was it certainly active."},
 	{0},
 };
 

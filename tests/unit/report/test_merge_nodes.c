@@ -106,6 +106,46 @@ static void clock_errors_widen_a_fault(void **state)
 	}
 }
 
+/* n1 is cut off from 10 s to 20 s by the record of a, and acknowledges a write every second. */
+static void a_partition_is_certain_while_all_have_it(void **state)
+{
+	/* When b armed and cleared it (0: never), and the writes in between. */
+	static const int cases[][3] = {{10000, 20000, 10}, {10100, 18900, 8}, {0, 0, 0}};
+	static const char cut[] =
+		"{\"name\":\"cut\",\"parts\":[\"partition\"],\"windows\":[],\"edges\":[],\"sides\":[[\"n1\"],[\"n2\",\"n3\"]]}";
+
+	(void)state;
+	for (size_t k = 0; k < ARRAY_SIZE(cases); k++) {
+		_cleanup_(cleanup_history) struct history *h = NULL;
+		_cleanup_json_ json_t *summary = NULL;
+		struct ev_record e;
+		struct fixture s;
+		char text[64];
+
+		fixture__open(&s);
+		for (int b = 0; b < 2; b++) {
+			ev__run(&e,
+				(struct ev_run){.resources = THREE_ROLES,
+						.faults = cut,
+						.more = b ? ",\"node\":\"b\"" : ",\"node\":\"a\""});
+			if (!b || cases[k][0]) {
+				ev__armed(&e, "cut", b ? cases[k][0] : 10000);
+				ev__cleared(&e, "cut", b ? cases[k][1] : 20000, 4);
+			}
+			for (int i = 0; i < 30 && b; i++)
+				ev__add(&e, "n1", i, i * 1000 + 10, i * 1000 + 15, "ok");
+			ev__end(&e, 30000, "complete", 0);
+			fixture__add_record(&s, &e);
+		}
+		h = fixture__merge(&s);
+		summary = judge__summary(h);
+		snprintf(text, sizeof(text), "n1, a minority, acknowledged %d writes", cases[k][2]);
+		assert_int_equal(has_message(summary, "a minority, acknowledged"), cases[k][2] > 0);
+		assert_int_equal(has_message(summary, text), cases[k][2] > 0);
+		fixture__close(&s);
+	}
+}
+
 /* A clock offset beyond the limit makes nothing certain, but the record is still readable. */
 static void extreme_clock_offset(void **state)
 {
@@ -349,6 +389,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(claims_of_two_clocks),
 		cmocka_unit_test(clock_errors_widen_a_fault),
+		cmocka_unit_test(a_partition_is_certain_while_all_have_it),
 		cmocka_unit_test(extreme_clock_offset),
 		cmocka_unit_test(killed_and_started_again),
 		cmocka_unit_test(armed_twice),

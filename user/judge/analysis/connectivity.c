@@ -224,6 +224,16 @@ void connectivity__free(struct connectivity *c)
 	free(c->is_server);
 }
 
+/* Returns the index of the window of @ws that contains all of @w, or -1. */
+static ssize_t find_enclosing(const struct windows *ws, struct window w)
+{
+	const size_t k = windows__after(ws, w.start_ns);
+
+	if (k == ws->n || ws->v[k].start_ns > w.start_ns || ws->v[k].end_ns < w.end_ns)
+		return -1;
+	return (ssize_t)k;
+}
+
 int connectivity__component(const struct connectivity *c, const struct history_op *o,
 			    const struct components **ret)
 {
@@ -231,15 +241,20 @@ int connectivity__component(const struct connectivity *c, const struct history_o
 	int64_t error = 2 * history__clock_error(c->h, o->host);
 	int server = workload__server(c->h, (size_t)o->workload, o->node);
 	const struct components *g;
-	size_t k;
+	struct window during;
+	ssize_t k;
 
 	if (o->invoke_ns == HISTORY_NONE)
 		return -1;
-	k = windows__after(&c->periods, o->invoke_ns - error);
-	if (k == c->periods.n || c->periods.v[k].start_ns > o->invoke_ns - error ||
-	    c->periods.v[k].end_ns < o->return_ns + error)
+	during = (struct window){o->invoke_ns - error, o->return_ns + error};
+	k = find_enclosing(&c->periods, during);
+	if (k < 0)
 		return -1;
 	g = *ret = &c->v[c->of_period[k]];
+	/* The host that applies a partition may have been the last to arm it, or the first to clear it. */
+	for (size_t f = 0; f < c->h->n_faults; f++)
+		if (g->active[f] == '1' && find_enclosing(&c->h->faults[f].certain, during) < 0)
+			return -1;
 	/* A partition of the servers' own ports does not stop a proxy or a client. */
 	if (g->filtered && (server < 0 || !c->is_server[server]))
 		return -1;

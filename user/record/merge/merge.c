@@ -50,8 +50,13 @@ struct merge_segment {
 /* One occurrence of a fault, over all segments. */
 struct merged_occurrence {
 	int64_t armed_ns, hit_ns, cleared_ns;
-	uint32_t pending; /* how often segments have yet to clear it */
-	uint32_t active;  /* segments in which it is armed now */
+	/* In the current window: when the last segment armed it, and when the first cleared it. */
+	struct window everywhere;
+	uint32_t armed; /* segments that have armed it in the current window */
+	uint32_t
+		handed_over; /* those that have ended, and whose successors have yet to take it over */
+	uint32_t pending;    /* how often segments have yet to clear it */
+	uint32_t active;     /* segments in which it is armed now */
 	const struct merge_segment *armed_by;
 	/* A segment arms it more than once, as when it follows a role, so it has several windows. */
 	bool repeats;
@@ -108,6 +113,22 @@ static int segment__rewind(struct merge_segment *seg)
 static const char *segment__string(struct merge_segment *seg, const char *key)
 {
 	return event__get(&seg->in, seg->in.root, key).s;
+}
+
+#define CLOCK_MAX_NS 1000000000000000LL /* bound for times in untrusted files: 12 days */
+
+/* Return when the agent joined the run: 0 if it was there at the start, or the time is invalid. */
+static int64_t joined_at(const json_t *run)
+{
+	int64_t t = json__integer(run, "joined_ns", 0);
+
+	return t > 0 && t <= CLOCK_MAX_NS ? t : 0;
+}
+
+/* True if the faults of the previous segment stayed active until @seg took them over. */
+static bool took_over(const struct merge_segment *seg)
+{
+	return json_is_true(json_object_get(seg->run, "took_over"));
 }
 
 static void segment__reset(struct merge_segment *seg, size_t n_faults)
@@ -327,15 +348,31 @@ static json_t *fault_event_json(const struct merge *m, size_t fault, size_t i, c
 /* True if a later segment of the same node includes these counts. */
 static bool is_in_next(const struct merge *m, size_t k, size_t fault)
 {
-	while (++k < m->n && m->segments[k].seq &&
-	       json_is_true(json_object_get(m->segments[k].run, "took_over")))
+	while (++k < m->n && m->segments[k].seq && took_over(&m->segments[k]))
 		if (m->segments[k].cleared && m->segments[k].cleared[fault])
 			return true;
 	return false;
 }
 
+/* Nothing says which nodes apply a fault, so it is certainly active only while all have it armed. */
+static struct window armed_everywhere(const struct merge *m, const struct merged_occurrence *x)
+{
+	const struct window w = {x->everywhere.start_ns, x->everywhere.end_ns < x->cleared_ns
+								 ? x->everywhere.end_ns
+								 : x->cleared_ns};
+	uint32_t present = 0;
+
+	for (const struct merge_segment *seg = m->segments; seg < m->segments + m->n; seg++)
+		present += joined_at(seg->run) <= w.start_ns && seg->last_ns > w.start_ns;
+	if (x->armed && x->armed >= present && w.start_ns < w.end_ns)
+		return w;
+	return (struct window){x->cleared_ns, x->cleared_ns};
+}
+
 static int emit_cleared(struct merge *m, size_t fault, size_t i)
 {
+	const struct merged_occurrence *x = &m->faults[fault].v[i];
+	const struct window w = armed_everywhere(m, x);
 	json_auto_t *counts = json_array();
 	json_t *o;
 
@@ -345,14 +382,23 @@ static int emit_cleared(struct merge *m, size_t fault, size_t i)
 			json_array_append(counts, m->segments[k].cleared[fault]);
 	o = combine__fields(event_specs[EVENT_FAULT].fields, counts);
 	json_object_update_new(o, fault_event_json(m, fault, i, "cleared"));
-	return emit_event(m, EVENT_FAULT, m->faults[fault].v[i].cleared_ns, o);
+	if (w.start_ns > x->armed_ns)
+		json_object_set_new(o, "last_armed_ns", json_integer(w.start_ns));
+	if (w.end_ns < x->cleared_ns)
+		json_object_set_new(o, "first_cleared_ns", json_integer(w.end_ns));
+	return emit_event(m, EVENT_FAULT, x->cleared_ns, o);
 }
 
 static int clear_on_segment(struct merge *m, struct merge_segment *seg, size_t fault, size_t i,
 			    int64_t t_ns)
 {
 	struct merged_occurrence *x = &m->faults[fault].v[i];
+	int r;
 
+	if (t_ns == seg->last_ns && !seg->last_segment && took_over(seg + 1))
+		x->handed_over++;
+	else if (t_ns < x->everywhere.end_ns)
+		x->everywhere.end_ns = t_ns;
 	if (x->pending)
 		x->pending--;
 	if (x->active && seg->open[fault] == (int64_t)i)
@@ -363,7 +409,22 @@ static int clear_on_segment(struct merge *m, struct merge_segment *seg, size_t f
 	if (x->repeats ? x->active : x->pending)
 		return 0;
 	x->armed_written = x->hit_written = false;
-	return emit_cleared(m, fault, i);
+	r = emit_cleared(m, fault, i);
+	x->armed = x->handed_over = 0;
+	return r;
+}
+
+static void arm_on_segment(struct merged_occurrence *x, const struct merge_segment *seg)
+{
+	x->active++;
+	if (x->handed_over && took_over(seg)) {
+		x->handed_over--;
+		return;
+	}
+	if (!x->armed++)
+		x->everywhere = (struct window){seg->in.t_ns, INT64_MAX};
+	else if (seg->in.t_ns > x->everywhere.start_ns)
+		x->everywhere.start_ns = seg->in.t_ns;
 }
 
 static int emit_fault(struct merge *m, struct merge_segment *seg)
@@ -376,7 +437,8 @@ static int emit_fault(struct merge *m, struct merge_segment *seg)
 		return m->err->code;
 	switch ((enum fault_event)event__enum(&seg->in, "event")) {
 	case FAULT_ARMED:
-		x->active += seg->open[fault] != (int64_t)i;
+		if (seg->open[fault] != (int64_t)i)
+			arm_on_segment(x, seg);
 		seg->open[fault] = (int64_t)i;
 		if (x->armed_written)
 			return 0;
@@ -620,8 +682,6 @@ static int emit_end_event(struct merge *m)
 				    recorder_totals(m)));
 }
 
-#define CLOCK_MAX_NS 1000000000000000LL /* bound for times in untrusted files: 12 days */
-
 /* ---- first pass: run events ---- */
 
 /*
@@ -746,14 +806,6 @@ static int scan_line(struct merge *m, struct merge_segment *seg)
 	return m->err->code;
 }
 
-/* Return when the agent joined the run: 0 if it was there at the start, or the time is invalid. */
-static int64_t joined_at(const json_t *run)
-{
-	int64_t t = json__integer(run, "joined_ns", 0);
-
-	return t > 0 && t <= CLOCK_MAX_NS ? t : 0;
-}
-
 static int scan_segment(struct merge *m, struct merge_segment *seg)
 {
 	const json_t *x;
@@ -869,9 +921,7 @@ static int finish_segment(struct merge *m, struct merge_segment *seg)
 			"%s: its record ends at %.3f s%s%s%s, and resumes at %.3f s: in between, %s there and nothing was recorded",
 			seg->node, SECONDS(seg->last_ns), status ? " (" : "", status ?: truncated,
 			status ? ")" : "", SECONDS(seg[1].from_ns),
-			json_is_true(json_object_get(seg[1].run, "took_over"))
-				? "the faults stayed active"
-				: "no fault was active");
+			took_over(seg + 1) ? "the faults stayed active" : "no fault was active");
 	if (seg->end)
 		return 0;
 	return emit_warning(

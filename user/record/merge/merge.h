@@ -12,6 +12,7 @@
  *     hit at the earliest hit on any node, and is cleared by the last node, with the sums of hits
  *     and edges. If an agent was killed, its faults ended with it. An occurrence that is armed
  *     several times, because it follows a role, has a window whenever any node has it armed.
+ *     The `cleared` event also says in which part of the window all nodes had it armed.
  *   - If the nodes did not arm a fault with a role or a trigger at the same time (agreement.h),
  *     there is an impairment.
  *   - A packet that two nodes have in their "bins" is counted only where it was sent. If the sender
@@ -21,7 +22,7 @@
  *
  * A segment without an end event (its agent was killed) ends at its last complete event. Notes
  * report such segments, and gaps between segments. The files are read twice, and memory use does
- * not grow with their size: one line per file, 48 bytes per occurrence of a fault, and 64 more for each
+ * not grow with their size: one line per file, 72 bytes per occurrence of a fault, and 64 more for each
  * node if the fault has a role or a trigger.
  */
 #ifndef CHAOS_RECORD_MERGE_H

@@ -19,6 +19,7 @@ void history__free(struct history *h)
 		free(f->windows.v);
 		free(f->edges);
 		free(f->actual.v);
+		free(f->certain.v);
 		free(f->actions);
 	}
 	for (size_t i = 0; i < h->n_resources; i++)

@@ -125,6 +125,7 @@ struct history_fault {
 	const char *match;		   /* description of the packets that it affects, or NULL */
 	const char *written_as; /* the fault in the experiment file that it is part of, or NULL */
 	struct windows actual;	/* as recorded; the last one may end with the record */
+	struct windows certain; /* the parts of @actual in which all hosts had it armed */
 	bool uncleared;		/* the last window was never cleared */
 	bool skipped;		/* a task's result caused its step to be skipped */
 	struct history_action *actions; /* in file order */
@@ -451,6 +452,7 @@ struct history_fault_event {
 	enum fault_event event;
 	/* FAULT_CLEARED: totals since the start of the run; HISTORY_NONE: not applicable */
 	int64_t hits[HITS], syncs;
+	int64_t last_armed_ns, first_cleared_ns; /* HISTORY_NONE: all hosts did so at once */
 	struct history_edge_hits *edges;
 	size_t n_edges;
 };

@@ -643,6 +643,8 @@ static void parse_fault(struct event_parser *ep, struct history *h, const json_t
 	for (size_t i = 0; i < HITS; i++)
 		e->hits[i] = HISTORY_NONE;
 	e->syncs = event__int(ep, o, "syncs");
+	e->last_armed_ns = event__int(ep, o, "last_armed_ns");
+	e->first_cleared_ns = event__int(ep, o, "first_cleared_ns");
 	e->fault = event__name(ep, &ep->faults, o, "fault");
 	e->occurrence = event__int(ep, o, "occurrence");
 	e->event = (enum fault_event)event__enum(ep, "event");
@@ -1199,11 +1201,17 @@ static void derive_fault_windows(struct history *h)
 		struct history_fault *f = &h->faults[e->fault];
 
 		if (e->event == FAULT_CLEARED && f->uncleared) {
-			f->actual.v[f->actual.n - 1].end_ns = e->t_ns;
+			struct window *w = &f->certain.v[f->certain.n - 1];
+
+			w->end_ns = f->actual.v[f->actual.n - 1].end_ns = e->t_ns;
+			w->start_ns = CLAMP(e->last_armed_ns, w->start_ns, w->end_ns);
+			if (e->first_cleared_ns != HISTORY_NONE)
+				w->end_ns = CLAMP(e->first_cleared_ns, w->start_ns, w->end_ns);
 			f->uncleared = false;
 		} else if (e->event == FAULT_ARMED && !f->uncleared) {
 			*ARRAY_ADD(f->actual.v, f->actual.n) = (struct window){
 				e->t_ns, e->t_ns > h->last_ns ? e->t_ns : h->last_ns};
+			*ARRAY_ADD(f->certain.v, f->certain.n) = f->actual.v[f->actual.n - 1];
 			f->uncleared = true;
 		}
 	}
