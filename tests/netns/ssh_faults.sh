@@ -178,6 +178,7 @@ is "a selector that matches nothing there is a usage error" 2 $?
 like "with the machine and the position in the file" "^chaos: m1: $d/check.yaml:6:9: " "$out"
 out=$(chaos targets ssh:m1/comm:redis-server)
 like "targets lists what is there" '^0 .*[0-9]+ +redis-server' "$? $(paste -sd ' ' <<<"$out")"
+like "init says that it does not go there" 'examines only this machine' "$(chaos init ssh:m1)"
 like "doctor examines the kernel there" "$(uname -r)" "$(chaos doctor --ssh m3)"
 
 # ---- triggers, guards, steps ----

@@ -436,9 +436,15 @@ static int command(int argc, char **argv)
 	int status;
 
 	cli__parse(&argp, argc, argv, &a);
-	for (size_t i = 0; i < a.selectors.n; i++)
+	for (size_t i = 0; i < a.selectors.n; i++) {
 		if (cli__check_selector(a.selectors.v[i], &err))
 			return cli__fail(EXIT_USAGE, &err);
+		if (!strncmp(a.selectors.v[i], "ssh:", 4))
+			return cli__error(
+				EXIT_USAGE,
+				"`%.64s`: init examines only this machine; run it there, and add `ssh` to the endpoints that it writes",
+				a.selectors.v[i]);
+	}
 	status = cli__need_privileges(CAPS_SOCKETS);
 	if (status)
 		return status;

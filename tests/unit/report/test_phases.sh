@@ -57,6 +57,11 @@ is "a change names its workload" 'During faults cut + slow, 100.0 % of the reque
 is "the latency of one does not move the requests of the other" 30 "$(jq '.phases[2].workloads[1].requests' summary.json)"
 check "a gap names its workload" grep -q 'Clients of workload `web` went without' summary.json
 
+mkdir sides
+jq -c 'if .type == "run" then .nodes += ["b"] | .workloads[1].nodes += ["b"] elif .workload == "static" then ., .node = "b" else . end' \
+	two/events.jsonl | sed -E 's/([0-9]+)[eE]\+?9/\1000000000/g; s/1[eE]\+?8/100000000/' >sides/events.jsonl
+like "and does not lend it to a node where it has no clients" '`web` at a .* those of all workloads at b' "$("$CHAOS" report --json sides)"
+
 mkdir cut-short
 jq -c 'if .type == "run" then .expect = ["requests.error_rate < 5%", "requests.failed < 5"] else select(.t_ns < 9e9) end' both/events.jsonl |
 	sed -E 's/([0-9]+)[eE]\+?9/\1000000000/g; s/1[eE]\+?8/100000000/' >cut-short/events.jsonl

@@ -14,11 +14,12 @@
 #define PAUSE_NS (2 * NS_PER_S)
 #define IMMEDIATE_NS (10 * NS_PER_MS)
 
-static bool has_clients(const struct history *h, int node)
+static bool has_clients(const struct history *h, int workload, int node)
 {
 	for (size_t w = 0; w < h->n_workloads; w++)
 		for (size_t i = 0; i < h->workloads[w].nodes.n; i++)
-			if (h->workloads[w].nodes.v[i] == node)
+			if (h->workloads[w].nodes.v[i] == node &&
+			    (workload == ALL_WORKLOADS || workload == (int)w))
 				return true;
 	return false;
 }
@@ -28,16 +29,22 @@ static void describe_clients(struct finding *f, size_t side)
 {
 	const int workload = f->a->availability.side_workload[side];
 	size_t n = 0, sides = 0;
+	bool named = false;
 
+	for (size_t s = 0; s < side; s++)
+		named |= f->a->availability.side_gap[s] != HISTORY_NONE &&
+			 f->a->availability.side_workload[s] != ALL_WORKLOADS;
 	if (workload != ALL_WORKLOADS && f->h->n_workloads > 1)
 		finding__add(f, "of workload `%s` ", f->h->workloads[workload].name);
+	else if (named && f->h->n_workloads > 1)
+		finding__add(f, "of all workloads "); /* "those" would mean the one named before */
 	for (size_t s = 0; s < f->a->timing.n_sides; s++)
 		sides += f->a->availability.side_gap[s] != HISTORY_NONE;
 	if (sides < 2)
 		return;
 	finding__add(f, "at ");
 	for (size_t i = 0; i < f->h->nodes.n; i++)
-		if (f->a->timing.side_of[i] == (int)side && has_clients(f->h, (int)i))
+		if (f->a->timing.side_of[i] == (int)side && has_clients(f->h, workload, (int)i))
 			finding__add(f, "%s%s", n++ ? "," : "", f->h->nodes.v[i]);
 	finding__add(f, "%s ", n ? "" : f->a->timing.side_names[side]);
 }
