@@ -84,19 +84,49 @@ wait $pid 2>/dev/null
 check "which does not outlive a SIGKILL of chaos" wait_until 20 nothing_runs
 forget_runs "\"$tmp/"
 
-{
-	sed '/- {name/d' "$tmp/bad.yaml"
-	echo "    - {at: 0s, to: n1, command: \"setsid --wait sh -c 'sleep 1000.$$ >/dev/null 2>&1 &'\"}"
-	echo "    - {at: 2s, to: n1, command: pgrep -fx 'sleep 1000.$$'}"
-} >"$tmp/daemon.yaml"
-check "a daemon that an action starts in a lab keeps running" "$CHAOS" run --out "$tmp/daemon" "$tmp/daemon.yaml"
-check "until the run ends" nothing_runs
-{
-	cat "$tmp/daemon.yaml"
-	echo "    - {name: crash, at: 2.5s, to: n1, kill: true}"
-	echo "    - {at: 3s, to: n1, command: {sh: true, run: \"! pgrep -fx 'sleep 1000.$$'\"}}"
-} >"$tmp/crash.yaml"
-check "a fault on the processes of its node reaches it" "$CHAOS" run --out "$tmp/crash" "$tmp/crash.yaml"
+# The sleep stands for a second server of the node, such as an exporter.
+cat >"$tmp/daemon.yaml" <<'END'
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+metadata: {name: daemon}
+spec:
+  vars: {redis: 'redis-server --save "" --pidfile redis.pid', mark: 0}
+  duration: 6s
+  lab:
+    nodes:
+      n1: {run: ["${redis}", "sleep 1000"], disk: 1MB, ready: {command: redis-cli ping, within: 60s}}
+  endpoints: {db: "netns:n1"}
+  faults:
+    - name: replace
+      at: 0s
+      to: n1
+      command:
+        sh: true
+        run: >-
+          cd ${dir} && mountpoint disk && kill $$(cat redis.pid) && while redis-cli ping; do sleep 0.05; done;
+          ${redis} & until redis-cli ping; do sleep 0.05; done
+    - {name: freeze, after: {fault: replace}, for: 1500ms, to: n1, pause: true}
+    - {name: frozen, after: {fault: freeze, begins: 100ms}, to: db, command: pgrep -c --runstates T redis-server}
+    - {name: crash, after: {fault: freeze}, for: 100ms, to: n1, kill: true}
+    - {name: back, after: {fault: crash}, to: n1, command: {sh: true, run: "until redis-cli ping; do sleep 0.05; done"}}
+    - {name: stays, after: {fault: back}, to: n1, command: {sh: true, run: "sleep 1000.${mark} &"}}
+  observe:
+    workloads:
+      - name: watch
+        endpoints: n1
+        sh: true
+        command: >-
+          until grep -qs '"fault":"back"' ${dir}/../../events.jsonl; do sleep 0.1; done;
+          cat /proc/$$(cat ${dir}/redis.pid)/comm
+END
+"$CHAOS" run --out "$tmp/daemon" "$tmp/daemon.yaml" --set mark=$$ >"$tmp/out" 2>&1
+is "in a lab, an action sees the pids and the disk of its node, and can replace a server" 0 "$(action daemon replace .status)" ||
+	diag "$(cat "$tmp/out")"
+is "a pause reaches that daemon" 1 "$(action daemon frozen .output)"
+is "after a kill, the node is back with its own server" 0 "$(action daemon back .status)"
+is "a workload's command sees the same pids, and is neither paused nor killed" "0 redis-server" \
+	"$(jq -r 'select(.type == "command") | "\(.status) \(.last)"' "$tmp/daemon/events.jsonl")"
+is "a daemon ends with the run" "0 gone" "$(action daemon stays .status) $(nothing_runs && echo gone)"
 
 # refused NAME FAULT PATTERN
 refused()

@@ -200,9 +200,13 @@ void lab_files__remove(struct lab_nodes *nodes, bool keep)
 		rmdir(nodes->dir);
 }
 
-static bool wait_for_exit(int pidfd)
+/* The init cannot exit while a killed worker in its namespace is not reaped, which may be never. */
+#define INIT_EXIT_MS 5000
+
+static bool wait_for_exit(int pidfd, int timeout_ms)
 {
-	return TEMP_FAILURE_RETRY(poll(&(struct pollfd){.fd = pidfd, .events = POLLIN}, 1, -1)) > 0;
+	return TEMP_FAILURE_RETRY(
+		       poll(&(struct pollfd){.fd = pidfd, .events = POLLIN}, 1, timeout_ms)) >= 0;
 }
 
 /* By then the path of @dir may lead to the files of another run, so it is not used. */
@@ -210,8 +214,8 @@ static _Noreturn void remove_after_exit(struct lab_nodes *nodes, int dir, int pa
 {
 	const uint64_t needed = CAP_BIT(CAP_DAC_OVERRIDE) | CAP_BIT(CAP_FOWNER);
 
-	if (privilege__drop(privilege__effective() & needed) || !wait_for_exit(parent) ||
-	    !wait_for_exit(init) || fchdir(dir))
+	if (privilege__drop(privilege__effective() & needed) || !wait_for_exit(parent, -1) ||
+	    !wait_for_exit(init, INIT_EXIT_MS) || fchdir(dir))
 		_exit(1);
 	for (size_t i = 0; i < nodes->e->n_nodes; i++)
 		nodes->v[i].dir = nodes->v[i].spec->name;

@@ -51,18 +51,6 @@ static _Noreturn void fail(int fd, enum spawn_step step)
 	_exit(127);
 }
 
-/*
- * Mount a /proc that shows the lab's own processes. If that is not allowed, the host's /proc stays;
- * then only programs that look up their own pid have a problem. With slave propagation, file
- * systems that the host unmounts are unmounted here too, and do not stay busy.
- */
-static void mount_proc(void)
-{
-	if (unshare(CLONE_NEWNS) || mount(NULL, "/", NULL, MS_REC | MS_SLAVE, NULL))
-		return;
-	mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, NULL);
-}
-
 /* True if one of the first @n strings sets the same variable as @entry. */
 static bool is_overridden(const char *entry, uint32_t n)
 {
@@ -121,7 +109,7 @@ static _Noreturn void command_main(const char *dir, const struct as_user *as,
 	if (setns(fds[INIT_FD_NETNS], CLONE_NEWNET))
 		fail(fds[INIT_FD_STATUS], SPAWN_NETNS);
 	resolver__enter(fds[INIT_FD_NETNS]);
-	mount_proc();
+	process__mount_proc();
 	if (as->set) {
 		if (!switch_user(as))
 			fail(fds[INIT_FD_STATUS], SPAWN_USER);
@@ -316,14 +304,13 @@ static int reap(int sock)
 
 static void send_namespace(int sock)
 {
-	struct netns_id id = {0};
-	struct stat st;
+	const int fd = open("/proc/self/ns/pid", O_RDONLY | O_CLOEXEC);
+	struct init_request empty = {0};
 
-	if (stat("/proc/self/ns/pid", &st))
+	if (fd < 0 ||
+	    init__send(sock, &empty, sizeof(empty), (const int[INIT_FDS]){fd, fd, fd, fd}))
 		_exit(1);
-	id.dev = st.st_dev;
-	id.ino = st.st_ino;
-	send(sock, &id, sizeof(id), MSG_NOSIGNAL);
+	close(fd);
 }
 
 _Noreturn void init__main(int sock)

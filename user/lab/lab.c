@@ -12,6 +12,7 @@
 #include "lab/network.h"
 #include "lab/nodes.h"
 #include "lab/procs.h"
+#include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/os/resolver.h"
@@ -49,6 +50,8 @@ struct lab {
 	bool lost;	/* the init has died, and with it all processes */
 	int epoll;	/* watches the socket to the init, and @event */
 	int event;	/* an eventfd that is set while there is an unreported exit */
+	struct lab_action **actions;
+	size_t n_actions;
 	lab_progress_fn *progress;
 	void *progress_arg;
 };
@@ -58,6 +61,14 @@ int lab__netns(const struct lab *lab, const char *node)
 	const struct running_node *n = lab_nodes__find(lab->nodes, node);
 
 	return n ? n->netns : -ENOENT;
+}
+
+const char *lab__node_of(const struct lab *lab, const struct netns_id *id)
+{
+	for (size_t i = 0; i < lab->e->n_nodes; i++)
+		if (netns_id__equal(&lab->nodes->v[i].id, id))
+			return lab->e->nodes[i].name;
+	return NULL;
 }
 
 const char *lab__ip(const struct lab *lab, const char *node)
@@ -125,6 +136,15 @@ static void record_exits(struct lab *lab, pid_t ns_pid, int status)
 			ready->status = status;
 		}
 	}
+	for (size_t i = 0; i < lab->n_actions; i++) {
+		struct lab_action *a = lab->actions[i];
+
+		if (a->running && (!ns_pid || a->ns_pid == ns_pid)) {
+			a->running = false;
+			a->status = status;
+			a->exit_ns = clock__now();
+		}
+	}
 }
 
 static void collect_exits(struct lab *lab)
@@ -150,6 +170,7 @@ static int run_command(struct lab *lab, const struct spawn *s, struct lab_comman
 	collect_exits(lab);
 	r = spawn__run(&lab->pidns, s, &c->pid, &c->ns_pid, err);
 	c->running = !r;
+	c->met_action = false;
 	return r;
 }
 
@@ -163,19 +184,24 @@ static char **environment_of(const struct running_node *n)
 	return v;
 }
 
+/* Run @s with the network, the variables, the clock and the disk of @n. */
+static int run_in_node(struct lab *lab, const struct running_node *n, struct spawn s,
+		       struct lab_command *c, struct error *err)
+{
+	_cleanup_free_ char **environment = environment_of(n);
+
+	s.netns = n->netns;
+	s.disk = n->disk;
+	s.environment = environment;
+	return run_command(lab, &s, c, err);
+}
+
 static int start_command(struct lab *lab, struct lab_command *c, struct error *err)
 {
 	const struct running_node *n = c->node;
-	_cleanup_free_ char **environment = environment_of(n);
-	struct spawn s = {.argv = c->argv,
-			  .dir = n->dir,
-			  .log = c->log,
-			  .netns = n->netns,
-			  .disk = n->disk,
-			  .environment = environment,
-			  .as = n->as};
+	const struct spawn s = {.argv = c->argv, .dir = n->dir, .log = c->log, .as = n->as};
 	struct error why = {0};
-	int r = run_command(lab, &s, c, &why);
+	int r = run_in_node(lab, n, s, c, &why);
 
 	return r ? err__set(err, r, "%s: %s", n->spec->name, why.msg) : 0;
 }
@@ -204,6 +230,43 @@ int lab__start(struct lab *lab, struct error *err)
 				      lab->e->n_nodes);
 	}
 	return 0;
+}
+
+int lab__start_action(struct lab *lab, const char *node, char *const *argv,
+		      const struct lab_action **ret, struct error *err)
+{
+	struct running_node *n = lab_nodes__find(lab->nodes, node);
+	_cleanup_free_ char *cwd = getcwd(NULL, 0), *log = NULL;
+	struct lab_command c = {0};
+	struct lab_action *a;
+	int r;
+
+	if (!n)
+		return err__set(err, -ENOENT, "%s is not a node of the lab", node);
+	log = xasprintf("%s/action-%zu.log", n->dir, lab->n_actions + 1);
+	r = run_in_node(
+		lab, n,
+		(struct spawn){.argv = argv, .dir = cwd ?: "/", .log = log, .log_flags = O_TRUNC},
+		&c, err);
+	if (r)
+		return r;
+	for (size_t k = 0; k < n->spec->n_run; k++)
+		n->commands[k].met_action |= n->commands[k].running;
+	a = xmalloc(sizeof(*a));
+	*a = (struct lab_action){.log = TAKE_PTR(log), .ns_pid = c.ns_pid, .running = true};
+	*ret = *ARRAY_ADD(lab->actions, lab->n_actions) = a;
+	return 0;
+}
+
+bool lab__action_is_running(struct lab *lab, const struct lab_action *a)
+{
+	collect_exits(lab);
+	return a->running;
+}
+
+void lab__kill_action(struct lab *lab, const struct lab_action *a)
+{
+	pidns__kill_group(&lab->pidns, a->ns_pid);
 }
 
 int lab__event_fd(const struct lab *lab)
@@ -255,6 +318,8 @@ void lab__rotate_logs(struct lab *lab)
 		if (lab_log__rotate(c->log, LAB_LOG_MAX, &c->discarded) > 0)
 			c->rotated = true;
 	}
+	for (size_t i = 0; i < lab->n_actions; i++)
+		lab_log__rotate(lab->actions[i]->log, LAB_LOG_MAX, &(off_t){0});
 }
 
 const char *lab__next_rotated(struct lab *lab, const char **ret_log)
@@ -327,6 +392,8 @@ static int wait_terminated(struct lab *lab, const struct running_node *n, const 
 /* Restart the commands that a fault has terminated. Returns how many, or a negative errno. */
 static int restart_terminated(struct lab *lab, struct running_node *n, struct error *err)
 {
+	/* A daemon of an action may have replaced a command, which returns as after a reboot. */
+	const bool is_empty = !lab__kill(lab, n->spec->name, NULL, 0);
 	int r, started = 0;
 	bool any_running = false;
 
@@ -334,7 +401,7 @@ static int restart_terminated(struct lab *lab, struct running_node *n, struct er
 	for (size_t k = 0; k < n->spec->n_run; k++) {
 		struct lab_command *c = &n->commands[k];
 
-		if (!c->running && c->fault) {
+		if (!c->running && (c->fault || (c->met_action && is_empty))) {
 			r = start_command(lab, c, err);
 			if (r)
 				return r;
@@ -347,7 +414,7 @@ static int restart_terminated(struct lab *lab, struct running_node *n, struct er
 	 * If no command is running, daemons may still be. If there are none either, rerun the last
 	 * command.
 	 */
-	if (!any_running && n->spec->n_run && !lab__kill(lab, n->spec->name, NULL, 0)) {
+	if (!any_running && n->spec->n_run && is_empty) {
 		r = start_command(lab, &n->commands[n->spec->n_run - 1], err);
 		if (r)
 			return r;
@@ -616,6 +683,8 @@ static int setup(struct lab *lab, struct error *err)
 	r = pidns__create(&lab->pidns, err);
 	if (r)
 		return r;
+	for (size_t i = 0; i < lab->e->n_nodes; i++)
+		worker__bind_pidns(lab->nodes->v[i].netns, lab->pidns.fd);
 	if (secret__any())
 		lab->redactor = lab_files__remove_after_exit(lab->nodes, lab->pidns.init_pidfd);
 	if (lab->redactor < 0)
@@ -633,7 +702,13 @@ static void teardown(struct lab *lab, bool keep_files)
 		pidns__terminate(&lab->pidns);
 		wait__for(lab->pidns.init_pidfd, POLLIN, clock__now() + GRACE_NS);
 	}
+	worker__unbind_pidns(lab->pidns.fd);
 	pidns__close(&lab->pidns);
+	for (size_t i = 0; i < lab->n_actions; i++) {
+		free(lab->actions[i]->log);
+		free(lab->actions[i]);
+	}
+	free(lab->actions);
 	safe_close(lab->epoll);
 	safe_close(lab->event);
 	safe_close(lab->bridge_netns);

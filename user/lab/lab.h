@@ -14,6 +14,7 @@
 #include "lab/logs.h"
 #include "spec/experiment/experiment.h"
 #include "lib/error.h"
+#include "lib/os/netns.h"
 
 #include <sys/types.h>
 
@@ -55,6 +56,8 @@ int lab__wait_ready(struct lab *lab, const _Atomic int *stop,
 
 /* Returns a borrowed descriptor of the node's network namespace, or -ENOENT. */
 int lab__netns(const struct lab *lab, const char *node);
+/* Returns the name of the node whose network namespace is @id, or NULL. */
+const char *lab__node_of(const struct lab *lab, const struct netns_id *id);
 /* For tests: the pid of the lab's init, and a borrowed descriptor of the bridge's namespace. */
 pid_t lab__init_pid(const struct lab *lab);
 int lab__bridge_netns(const struct lab *lab);
@@ -77,6 +80,25 @@ struct lab_exit {
  */
 int lab__event_fd(const struct lab *lab);
 int lab__next_exit(struct lab *lab, struct lab_exit *ret);
+
+/* An operator's action. The lab owns it. */
+struct lab_action {
+	char *log; /* path of its output, and of that of its daemons */
+	pid_t ns_pid;
+	bool running;
+	int status;	 /* as from waitpid */
+	int64_t exit_ns; /* CLOCK_MONOTONIC */
+};
+
+/*
+ * Start @argv as a process of @node, but as our user and in our working directory. What it leaves
+ * running belongs to the node too.
+ */
+int lab__start_action(struct lab *lab, const char *node, char *const *argv,
+		      const struct lab_action **ret, struct error *err);
+bool lab__action_is_running(struct lab *lab, const struct lab_action *a);
+/* Kill the process group of an action that is running. */
+void lab__kill_action(struct lab *lab, const struct lab_action *a);
 
 /* Formats a wait status as "exit status 1" or "killed by signal 9 (Killed)". Returns @buf. */
 const char *exit__describe(int status, char *buf, size_t size);

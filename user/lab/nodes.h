@@ -21,8 +21,9 @@ struct lab_command {
 	char *log;
 	pid_t pid, ns_pid; /* in our pid namespace and in the lab's; 0 if not started */
 	bool running;
-	bool unreported;	/* exited, and lab__next_exit() has not returned it yet */
-	bool rotated;		/* its log has been rotated */
+	bool met_action; /* it was running when an action began, which may have replaced it */
+	bool unreported; /* exited, and lab__next_exit() has not returned it yet */
+	bool rotated;	 /* its log has been rotated */
 	bool rotation_reported; /* lab__next_rotated() has reported it */
 	off_t discarded;	/* bytes of its log that were discarded */
 	struct lab_exit exit;	/* the last one */

@@ -27,6 +27,69 @@ static bool ns_of(int proc, pid_t pid, const char *kind, struct netns_id *ret)
 	return true;
 }
 
+/* Returns the parent of @pid, 0 if we cannot see one, or -1 if @pid has exited. */
+static pid_t parent_of(int proc, pid_t pid)
+{
+	_cleanup_free_ char *path = xasprintf("%d/stat", pid), *stat = NULL;
+	const char *state;
+	size_t len;
+
+	if (file__read_at(proc, path, 4096, true, &stat, &len) < 0)
+		return -1;
+	state = strrchr(stat, ')');
+	/* A process that is being reaped has the state X, and shows no parent. */
+	return state && strlen(state) > 4 && state[2] != 'X' ? (pid_t)strtol(state + 4, NULL, 10)
+							     : -1;
+}
+
+/* All other processes descend from the init, which also adopts those whose parent exits. */
+static bool is_guest(int proc, pid_t pid, const struct pidns *ns)
+{
+	while (pid > 0 && pid != ns->init)
+		pid = parent_of(proc, pid);
+	return !pid;
+}
+
+static void visit(int proc, pid_t pid, const struct pidns *ns, procs_fn *fn, void *arg)
+{
+	_cleanup_close_ int pidfd = -1;
+	struct netns_id id;
+
+	if (pid == ns->init || !ns_of(proc, pid, "pid", &id) || !netns_id__equal(&id, &ns->id) ||
+	    is_guest(proc, pid, ns))
+		return;
+	/*
+	 * Read it again: the pid may have been reused before the pidfd was opened, but not after.
+	 */
+	pidfd = pidfd_open(pid, 0);
+	if (pidfd < 0 || !ns_of(proc, pid, "pid", &id) || !netns_id__equal(&id, &ns->id) ||
+	    !ns_of(proc, pid, "net", &id))
+		return;
+	fn(pid, pidfd, &id, arg);
+}
+
+int procs__each(const struct pidns *ns, procs_fn *fn, void *arg)
+{
+	_cleanup_closedir_ DIR *dir = opendir("/proc");
+	const struct dirent *d;
+
+	if (!dir)
+		return -errno;
+	while ((d = readdir(dir)))
+		if (isdigit((unsigned char)d->d_name[0]))
+			visit(dirfd(dir), (pid_t)strtol(d->d_name, NULL, 10), ns, fn, arg);
+	return 0;
+}
+
+bool procs__is_alive(pid_t pid)
+{
+	char path[64];
+
+	/* A zombie has no namespace any more. */
+	snprintf(path, sizeof(path), "/proc/%d/ns/net", pid);
+	return !access(path, F_OK);
+}
+
 static bool has_comm(pid_t pid, const char *comm)
 {
 	_cleanup_free_ char *path = xasprintf("/proc/%d/comm", pid), *actual = NULL;
@@ -37,89 +100,6 @@ static bool has_comm(pid_t pid, const char *comm)
 	actual[strcspn(actual, "\n")] = '\0';
 	/* The kernel keeps 15 characters. */
 	return !strncmp(actual, comm, TASK_COMM_LEN - 1);
-}
-
-/* Returns the parent of @pid, or 0. */
-static pid_t parent_of(pid_t pid)
-{
-	_cleanup_free_ char *path = xasprintf("/proc/%d/stat", pid), *stat = NULL;
-	const char *state;
-	size_t len;
-
-	if (file__read_at(AT_FDCWD, path, 4096, true, &stat, &len) < 0)
-		return 0;
-	state = strrchr(stat, ')');
-	return state && strlen(state) > 4 ? (pid_t)strtol(state + 4, NULL, 10) : 0;
-}
-
-static bool is_supervised(pid_t pid)
-{
-	/* The limit matters only if PIDs are reused meanwhile. */
-	for (int depth = 0; depth < 64 && (pid = parent_of(pid)) > 1; depth++)
-		if (has_comm(pid, PROCS_SUPERVISOR))
-			return true;
-	return false;
-}
-
-struct scan {
-	const struct pidns *ns;
-	const struct netns_id
-		*daemons_in; /* the node whose supervised daemons count too, or NULL */
-	procs_fn *fn;
-	void *arg;
-};
-
-static bool belongs(int proc, pid_t pid, const struct scan *s)
-{
-	struct netns_id id;
-
-	if (pid == s->ns->init || !ns_of(proc, pid, "pid", &id))
-		return false;
-	return netns_id__equal(&id, &s->ns->id) ||
-	       (s->daemons_in && ns_of(proc, pid, "net", &id) &&
-		netns_id__equal(&id, s->daemons_in) && is_supervised(pid));
-}
-
-static void visit(int proc, pid_t pid, const struct scan *s)
-{
-	_cleanup_close_ int pidfd = -1;
-	struct netns_id id;
-
-	if (!belongs(proc, pid, s))
-		return;
-	/*
-	 * Read it again: the pid may have been reused before the pidfd was opened, but not after.
-	 */
-	pidfd = pidfd_open(pid, 0);
-	if (pidfd >= 0 && belongs(proc, pid, s) && ns_of(proc, pid, "net", &id))
-		s->fn(pid, pidfd, &id, s->arg);
-}
-
-static int scan__run(const struct scan *s)
-{
-	_cleanup_closedir_ DIR *dir = opendir("/proc");
-	const struct dirent *d;
-
-	if (!dir)
-		return -errno;
-	while ((d = readdir(dir)))
-		if (isdigit((unsigned char)d->d_name[0]))
-			visit(dirfd(dir), (pid_t)strtol(d->d_name, NULL, 10), s);
-	return 0;
-}
-
-int procs__each(const struct pidns *ns, procs_fn *fn, void *arg)
-{
-	return scan__run(&(struct scan){.ns = ns, .fn = fn, .arg = arg});
-}
-
-bool procs__is_alive(pid_t pid)
-{
-	char path[64];
-
-	/* A zombie has no namespace any more. */
-	snprintf(path, sizeof(path), "/proc/%d/ns/net", pid);
-	return !access(path, F_OK);
 }
 
 struct kill_state {
@@ -153,7 +133,7 @@ int procs__kill(const struct pidns *ns, const struct netns_id *netns, const char
 
 	do {
 		k.n_new = 0;
-		r = scan__run(&(struct scan){ns, netns, kill_one, &k});
+		r = procs__each(ns, kill_one, &k);
 	} while (!r && k.n_new && --rounds);
 	free(k.seen);
 	if (r)

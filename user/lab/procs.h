@@ -2,7 +2,8 @@
 /*
  * procs.h: the processes of a lab, daemons included. A process belongs to a node if it is in the
  * lab's pid namespace and in the node's network namespace. So a tool that a user runs in the node's
- * network namespace is not taken for a server.
+ * network namespace is not taken for a server. Neither is a guest: a process that was started from
+ * outside in the pid namespace, such as the worker of a probe, and its descendants.
  */
 #ifndef CHAOS_LAB_PROCS_H
 #define CHAOS_LAB_PROCS_H
@@ -10,14 +11,8 @@
 #include "lab/spawn.h"
 
 /*
- * An operator's action runs outside of the lab's pid namespace. The process that adopts its daemons
- * takes this name, so that procs__kill() includes them.
- */
-#define PROCS_SUPERVISOR "chaos-daemons"
-
-/*
- * Call @fn for each process in the pid namespace @ns except its init, with a borrowed pidfd and its
- * network namespace. Returns 0, or a negative errno if /proc cannot be read.
+ * Call @fn for each process in the pid namespace @ns except its init and guests, with a borrowed
+ * pidfd and its network namespace. Returns 0, or a negative errno if /proc cannot be read.
  */
 typedef void procs_fn(pid_t pid, int pidfd, const struct netns_id *netns, void *arg);
 int procs__each(const struct pidns *ns, procs_fn *fn, void *arg);

@@ -58,7 +58,7 @@ static int start_init(struct pidns *ns)
 
 static int open_pidns(struct pidns *ns)
 {
-	int r = start_init(ns);
+	int fds[INIT_FDS], r = start_init(ns);
 
 	if (r)
 		return r;
@@ -66,9 +66,12 @@ static int open_pidns(struct pidns *ns)
 	if (ns->init_pidfd < 0)
 		return -errno;
 	/* The init reports its pid namespace, because others may not read its /proc files. */
-	return TEMP_FAILURE_RETRY(recv(ns->sock, &ns->id, sizeof(ns->id), 0)) == sizeof(ns->id)
-		       ? 0
-		       : -ESRCH;
+	if (TEMP_FAILURE_RETRY(init__receive(ns->sock, fds)) <= 0 || fds[0] < 0)
+		return -ESRCH;
+	ns->fd = fds[0];
+	for (int i = 1; i < INIT_FDS; i++)
+		close(fds[i]);
+	return netns__id(ns->fd, &ns->id);
 }
 
 int pidns__create(struct pidns *ret, struct error *err)
@@ -123,6 +126,7 @@ void pidns__close(struct pidns *ns)
 		TEMP_FAILURE_RETRY(waitpid(ns->init, NULL, 0));
 	safe_close(ns->init_pidfd);
 	safe_close(ns->sock);
+	safe_close(ns->fd);
 	*ns = PIDNS_NONE;
 }
 

@@ -22,10 +22,11 @@ struct pidns {
 	pid_t init;
 	int init_pidfd;
 	int sock;	    /* socket to the init; it closes when the init dies */
-	struct netns_id id; /* of the pid namespace */
+	int fd;		    /* of the pid namespace */
+	struct netns_id id; /* likewise */
 };
 
-#define PIDNS_NONE ((struct pidns){.init_pidfd = -1, .sock = -1})
+#define PIDNS_NONE ((struct pidns){.init_pidfd = -1, .sock = -1, .fd = -1})
 
 /* Must be called from the longest-lived thread. On failure *ret is PIDNS_NONE. */
 int pidns__create(struct pidns *ret, struct error *err);

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "observe/actions.h"
 #include "lab/lab.h"
-#include "lab/procs.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
-#include "lib/file.h"
 #include "lib/os/wait.h"
 #include "lib/os/worker.h"
 #include "lib/str/argv.h"
@@ -21,35 +19,35 @@
 #include <string.h>
 #include <sys/prctl.h>
 #include <sys/signalfd.h>
-#include <sys/wait.h>
+#include <sys/stat.h>
 
 #define OUTPUT_MAX 1000
 /* How long a worker may take to kill its command. */
 #define KILL_NS (2 * NS_PER_S)
-#define REAP_EVERY_MS 200
+#define READ_BYTES 65536
 
-/* What the worker reports, in shared memory. */
+/* It is in shared memory, for a worker to fill in. */
 struct action_result {
 	int exec_errno; /* why the command could not be started, or 0 */
 	int status;	/* as from waitpid(), or -1 */
 	bool killed;
-	_Atomic bool complete; /* the other members are final, though the worker may live on */
-	int64_t end_ns;	       /* CLOCK_MONOTONIC */
+	int64_t end_ns;		     /* CLOCK_MONOTONIC */
 	char output[OUTPUT_MAX + 1]; /* its last lines */
 };
 
 struct action {
-	const struct fault *f; /* NULL once its result is recorded */
+	const struct fault *f;
 	const char *node;
 	char **argv;
-	int64_t start_ns; /* run time */
-	bool in_lab;
+	int64_t start_ns;		 /* run time */
+	const struct lab_action *in_lab; /* NULL: it has a worker, or could not be executed */
 	struct worker worker;
 	struct action_result *result;
 };
 
 struct actions {
 	const struct instances *instances;
+	struct lab *lab;
 	struct journal *journal;
 	struct action **v;
 	size_t n;
@@ -80,7 +78,7 @@ static void keep_last_lines(struct text *output, char ret[OUTPUT_MAX + 1])
 /* Appends what @fd has to @output, whose older part is discarded. Returns the result of read(). */
 static ssize_t read_output(int fd, struct text *output)
 {
-	char buf[65536];
+	char buf[READ_BYTES];
 	const ssize_t n = read(fd, buf, sizeof(buf));
 
 	if (output->n > 2 * sizeof(buf)) {
@@ -109,35 +107,6 @@ static int watch_parent(void)
 	return fd;
 }
 
-/* The worker is a subreaper, so the children of each one that it kills become its own. */
-static void kill_descendants(void)
-{
-	for (;;) {
-		_cleanup_free_ char *children = NULL;
-		size_t n;
-		long pid;
-
-		if (file__read_at(AT_FDCWD, "/proc/thread-self/children", 1 << 20, false, &children,
-				  &n) ||
-		    !n)
-			return;
-		for (char *s = children; (pid = strtol(s, &s, 10)) > 0;)
-			if (kill((pid_t)pid, SIGKILL) || waitpid((pid_t)pid, NULL, 0) < 0)
-				return;
-	}
-}
-
-/* A daemon that a command has started in a lab runs until one of @until is readable, as the lab does. */
-static void supervise_daemons(struct pollfd until[2])
-{
-	pid_t reaped;
-
-	while ((reaped = waitpid(-1, NULL, WNOHANG)) > 0 ||
-	       (!reaped && poll(until, 2, REAP_EVERY_MS) <= 0))
-		;
-	kill_descendants();
-}
-
 static void run_command(void *arg)
 {
 	enum { EXIT, OUTPUT, HALT, PARENT, FDS };
@@ -148,7 +117,6 @@ static void run_command(void *arg)
 	struct pollfd p[FDS];
 	struct program program;
 
-	prctl(PR_SET_CHILD_SUBREAPER, a->in_lab, 0, 0, 0);
 	result->exec_errno = -program__start(a->argv, PROGRAM_STDERR, &program);
 	if (result->exec_errno)
 		return;
@@ -165,11 +133,36 @@ static void run_command(void *arg)
 	read_output(program.out, &output);
 	result->status = program__kill(&program);
 	keep_last_lines(&output, result->output);
-	if (a->in_lab)
-		prctl(PR_SET_NAME, PROCS_SUPERVISOR, 0, 0, 0);
-	result->complete = true;
-	if (a->in_lab)
-		supervise_daemons(&p[HALT]);
+}
+
+/* ---- in a lab ---- */
+
+static void start_in_lab(struct actions *set, struct action *a, const char *node)
+{
+	struct error ignored = {0};
+
+	a->result->exec_errno = -lab__start_action(set->lab, node, a->argv, &a->in_lab, &ignored);
+}
+
+static void finish_in_lab(struct lab *lab, struct action *a)
+{
+	_cleanup_(cleanup_text) struct text output = {0};
+	struct action_result *result = a->result;
+	_cleanup_close_ int log = -1;
+	struct stat st;
+
+	result->killed = lab__action_is_running(lab, a->in_lab);
+	if (result->killed)
+		lab__kill_action(lab, a->in_lab);
+	result->status = result->killed ? SIGKILL : a->in_lab->status;
+	result->end_ns = a->in_lab->exit_ns;
+	log = lab_log__open(a->in_lab->log, O_RDONLY);
+	if (log < 0 || fstat(log, &st))
+		return;
+	if (st.st_size > READ_BYTES)
+		lseek(log, st.st_size - READ_BYTES, SEEK_SET);
+	read_output(log, &output);
+	keep_last_lines(&output, result->output);
 }
 
 /* ---- starting ---- */
@@ -206,37 +199,37 @@ static int expand_command(struct action *a, const struct instance *p, struct err
 static int start_worker(struct action *a, const struct instance *p, struct error *err)
 {
 	/* An action such as `podman restart` mounts file systems that the host must see. */
-	const bool needs_names = p->lab || instances__are_named_in(p->set, a->f->command.line);
+	const bool needs_names = instances__are_named_in(p->set, a->f->command.line);
 	const struct worker_job job = {.netns_fd = instance__worker_netns(p),
 				       .runs_commands = true,
 				       .host_mounts = !needs_names,
 				       .run = run_command,
 				       .arg = a};
-	int r = expand_command(a, p, err);
 
-	if (r)
-		return r;
 	return worker__start(&a->worker, &job, err);
 }
 
 static bool start_in(struct actions *set, const struct fault *f, const struct instance *p)
 {
+	/* An endpoint may select a lab node under another name. */
+	const char *node = set->lab ? lab__node_of(set->lab, &p->netns) : NULL;
 	struct action *a = xmalloc(sizeof(*a));
 	struct error err = {0};
 
 	*a = (struct action){.f = f,
 			     .node = p->name,
-			     .in_lab = p->lab,
 			     .start_ns = journal__now(set->journal),
 			     .result = shared__new(sizeof(*a->result))};
 	a->result->status = -1;
-	if (start_worker(a, p, &err)) {
+	if (expand_command(a, p, &err) || (!node && start_worker(a, p, &err))) {
 		journal__impair_now(set->journal, IMPAIRMENT_FAULT_FAILED, f->name,
 				    "%s: the command could not be started in %s: %s", f->name,
 				    p->name, err.msg);
 		action__free(a);
 		return false;
 	}
+	if (node)
+		start_in_lab(set, a, node);
 	*ARRAY_ADD(set->v, set->n) = a;
 	return true;
 }
@@ -266,11 +259,17 @@ unsigned int actions__start(struct actions *set, const struct fault *f)
 
 /* ---- results ---- */
 
+static bool is_running(const struct actions *set, const struct action *a)
+{
+	if (a->in_lab)
+		return lab__action_is_running(set->lab, a->in_lab);
+	return a->worker.pid && wait__for(a->worker.pidfd, POLLIN, 0) <= 0;
+}
+
 bool actions__are_running(const struct actions *set, const struct fault *f)
 {
 	for (size_t i = 0; i < set->n; i++)
-		if (set->v[i]->f == f && !set->v[i]->result->complete &&
-		    wait__for(set->v[i]->worker.pidfd, POLLIN, 0) <= 0)
+		if (set->v[i]->f == f && is_running(set, set->v[i]))
 			return true;
 	return false;
 }
@@ -341,25 +340,25 @@ void actions__finish(struct actions *set, const struct fault *f)
 	for (size_t i = 0; i < set->n; i++) {
 		struct action *a = set->v[i];
 
-		if (a->f == f) {
-			if (!a->result->complete)
-				worker__join(&a->worker, clock__now() + KILL_NS);
-			record_result(set->journal, a);
-			a->f = NULL;
-		}
-		if (a->f || (a->worker.pid && wait__for(a->worker.pidfd, POLLIN, 0) <= 0))
+		if (a->f != f) {
 			set->v[kept++] = a;
-		else
-			action__free(a);
+			continue;
+		}
+		if (a->in_lab)
+			finish_in_lab(set->lab, a);
+		worker__join(&a->worker, clock__now() + KILL_NS);
+		record_result(set->journal, a);
+		action__free(a);
 	}
 	set->n = kept;
 }
 
-struct actions *actions__new(const struct instances *instances, struct journal *journal)
+struct actions *actions__new(const struct instances *instances, struct lab *lab,
+			     struct journal *journal)
 {
 	struct actions *set = xmalloc(sizeof(*set));
 
-	*set = (struct actions){.instances = instances, .journal = journal};
+	*set = (struct actions){.instances = instances, .lab = lab, .journal = journal};
 	return set;
 }
 

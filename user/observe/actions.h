@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * actions.h: runs the commands of `command` faults, an operator's actions. The timeline of the
- * faults decides when. Each command runs in a worker (lib/os/worker.h) in the network namespace of
- * an instance, and its result is recorded as an "action" event.
+ * faults decides when. In a lab, a command is a process of its node. Elsewhere it runs in a worker
+ * (lib/os/worker.h) in the network namespace of an instance. Its result is an "action" event.
  *
  * A command that cannot be started, fails or has to be killed is an impairment: the experiment
  * relies on its effect, so the run must not pass without it.
@@ -14,9 +14,10 @@
 
 struct actions;
 
-/* The arguments are borrowed. */
-struct actions *actions__new(const struct instances *instances, struct journal *journal);
-/* Kills the commands that are still running, without recording them. */
+/* The arguments are borrowed. @lab may be NULL. */
+struct actions *actions__new(const struct instances *instances, struct lab *lab,
+			     struct journal *journal);
+/* Kills the commands that are still running outside the lab, without recording them. */
 void actions__free(struct actions *set);
 
 /* Starts the command of @f in each instance of its endpoints. Returns how many were started. */

@@ -16,6 +16,7 @@
 /* All pointers are borrowed for the lifetime of the observer. */
 struct observer_config {
 	const struct experiment *e;
+	struct lab *lab; /* may be NULL */
 	struct journal *journal;
 	const struct selection *selection;
 	const struct step_time *step_times; /* for each step; the caller keeps them up to date */

@@ -165,6 +165,7 @@ static int create_injector_and_observer(struct run *run, struct error *err)
 		return r;
 	run->observer = observer__new(&(struct observer_config){
 		.e = run->e,
+		.lab = run->lab,
 		.journal = run->journal,
 		.selection = injector__plan(run->injector)->selection,
 		.step_times = step_tracker__times(run->steps),

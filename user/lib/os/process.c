@@ -9,6 +9,7 @@
 #include <stdbool.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/mount.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
 
@@ -130,32 +131,49 @@ static int setup_child(const struct fork_options *o, pid_t parent)
 }
 
 /* What getppid() returns in the child for as long as its parent lives. */
-static pid_t expected_parent(unsigned long clone_flags)
+static pid_t expected_parent(const struct fork_options *o)
 {
-	if (clone_flags & CLONE_NEWPID)
+	if (o->clone_flags & CLONE_NEWPID || o->pidns_fd)
 		return 0;
-	return clone_flags & CLONE_PARENT ? getppid() : getpid();
+	return o->clone_flags & CLONE_PARENT ? getppid() : getpid();
+}
+
+static pid_t fork_or_clone(const struct fork_options *o)
+{
+	_cleanup_close_ int own = -1;
+	pid_t pid;
+
+	if (o->pidns_fd) {
+		own = open("/proc/self/ns/pid", O_RDONLY | O_CLOEXEC);
+		/* The first call proves that the way back is permitted. */
+		if (own < 0 || setns(own, CLONE_NEWPID) || setns(o->pidns_fd, CLONE_NEWPID))
+			return -errno;
+	}
+	if (o->flags & FORK_RAW_CLONE)
+		pid = (pid_t)syscall(SYS_clone, o->clone_flags | SIGCHLD, 0, 0, 0, 0);
+	else
+		pid = fork();
+	if (pid < 0)
+		pid = -errno;
+	if (pid && own >= 0)
+		setns(own, CLONE_NEWPID);
+	return pid;
 }
 
 pid_t process__fork(const struct fork_options *o)
 {
-	const pid_t parent = expected_parent(o->clone_flags);
+	const pid_t parent = expected_parent(o);
 	sigset_t all, mask;
 	pid_t pid;
 
 	sigfillset(&all);
 	pthread_sigmask(SIG_SETMASK, &all, &mask);
-	if (o->flags & FORK_RAW_CLONE)
-		pid = (pid_t)syscall(SYS_clone, o->clone_flags | SIGCHLD, 0, 0, 0, 0);
-	else
-		pid = fork();
-	if (pid < 0) {
-		pid = -errno;
-	} else if (pid > 0) {
+	pid = fork_or_clone(o);
+	if (pid > 0) {
 		/* Both sides do this, because the parent may signal the group at any moment. */
 		if (o->flags & FORK_NEW_PGRP)
 			setpgid(pid, pid);
-	} else {
+	} else if (!pid) {
 		if (setup_child(o, parent))
 			_exit(o->failure_status ?: 1);
 		if (o->flags & FORK_BLOCK_SIGNALS)
@@ -165,4 +183,12 @@ pid_t process__fork(const struct fork_options *o)
 	}
 	pthread_sigmask(SIG_SETMASK, &mask, NULL);
 	return pid;
+}
+
+void process__mount_proc(void)
+{
+	/* With slave propagation, a file system that the host unmounts does not stay busy here. */
+	if (unshare(CLONE_NEWNS) || mount(NULL, "/", NULL, MS_REC | MS_SLAVE, NULL))
+		return;
+	mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, NULL);
 }

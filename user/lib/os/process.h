@@ -41,15 +41,16 @@ struct fork_options {
 	const int *keep_fds; /* for FORK_CLOSE_FDS; negative entries are ignored */
 	size_t n_keep_fds;
 	unsigned long clone_flags; /* for FORK_RAW_CLONE, such as CLONE_NEWPID */
-	int failure_status;	   /* the child's exit status if its setup fails; 0 means 1 */
+	int pidns_fd;	    /* the pid namespace of the child, which needs CAP_SYS_ADMIN; 0: ours */
+	int failure_status; /* the child's exit status if its setup fails; 0 means 1 */
 };
 
 /*
  * Returns the child's pid in the parent, 0 in the child, or a negative errno. Signals are blocked
  * until the child is set up, so that no handler of the parent runs in between.
  *
- * A child whose parent died before @death_signal was armed exits. With CLONE_NEWPID it cannot see
- * its parent, and must detect that case itself, for example by EOF on a socket.
+ * A child whose parent died before @death_signal was armed exits. In another pid namespace it cannot
+ * see its parent, and must detect that case itself, for example by EOF on a socket.
  */
 pid_t process__fork(const struct fork_options *o);
 
@@ -58,5 +59,12 @@ pid_t process__fork(const struct fork_options *o);
  * Returns -ESRCH if @parent has already exited.
  */
 int process__set_death_signal(int sig, pid_t parent);
+
+/*
+ * Mount a /proc that shows the caller's pid namespace, in a new mount namespace. If that is not
+ * allowed, the host's /proc stays; then only programs that look up a pid there have a problem.
+ * Async-signal-safe.
+ */
+void process__mount_proc(void);
 
 #endif

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "lib/os/worker.h"
+#include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/os/sandbox.h"
@@ -38,6 +39,39 @@ bool halt__is_set(const struct halt *h)
 bool halt__wait_until(const struct halt *h, int64_t ns)
 {
 	return wait__for(h->fd, POLLIN, ns) > 0;
+}
+
+/* --- pid namespaces --------------------------------------------------------------------------- */
+
+static struct pidns_binding {
+	int netns_fd, pidns_fd;
+} * bindings;
+static size_t n_bindings;
+
+void worker__bind_pidns(int netns_fd, int pidns_fd)
+{
+	*ARRAY_ADD(bindings, n_bindings) = (struct pidns_binding){netns_fd, pidns_fd};
+}
+
+void worker__unbind_pidns(int pidns_fd)
+{
+	size_t kept = 0;
+
+	for (size_t i = 0; i < n_bindings; i++)
+		if (bindings[i].pidns_fd != pidns_fd)
+			bindings[kept++] = bindings[i];
+	n_bindings = kept;
+	if (!kept)
+		free(TAKE_PTR(bindings));
+}
+
+/* Returns the value for fork_options.pidns_fd. */
+static int pidns_of(const struct worker_job *job)
+{
+	for (size_t i = 0; job->runs_commands && i < n_bindings; i++)
+		if (netns__same(bindings[i].netns_fd, job->netns_fd))
+			return bindings[i].pidns_fd;
+	return 0;
 }
 
 /* --- the worker's side ------------------------------------------------------------------------ */
@@ -131,7 +165,8 @@ static pid_t spawn(const struct worker *w, const struct worker_job *job, int sta
 {
 	const int keep[] = {job->netns_fd, job->keep_fds[0], job->keep_fds[1], w->halt.fd,
 			    status_w};
-	const pid_t parent = getpid();
+	const int pidns_fd = pidns_of(job);
+	const pid_t parent = pidns_fd ? 0 : getpid();
 	pid_t pid = process__fork(&(struct fork_options){
 		.flags = FORK_BLOCK_SIGNALS | FORK_NEW_SESSION | FORK_LOG | FORK_CLOSE_FDS |
 			 FORK_UNMAP_BPF,
@@ -140,11 +175,14 @@ static pid_t spawn(const struct worker *w, const struct worker_job *job, int sta
 		.stdio = FORK_STDIO(FORK_DEV_NULL, FORK_DEV_NULL, STDERR_FILENO),
 		.keep_fds = keep,
 		.n_keep_fds = ARRAY_SIZE(keep),
+		.pidns_fd = pidns_fd,
 	});
 
-	if (!pid)
-		worker_main(job, status_w, parent);
-	return pid;
+	if (pid)
+		return pid;
+	if (pidns_fd)
+		process__mount_proc();
+	worker_main(job, status_w, parent);
 }
 
 int worker__start(struct worker *w, const struct worker_job *job, struct error *err)
