@@ -103,6 +103,7 @@ void response__fail(struct response *resp, enum outcome outcome, enum cause caus
 #define response__error(resp, outcome, ...) \
 	response__fail((resp), (outcome), CAUSE_ERROR_RESPONSE, __VA_ARGS__)
 #define REFUSED_CAS_MISMATCH "the current value is not the expected one"
+#define REFUSED_CHANGED "another client changed the key concurrently"
 #define REFUSED_LOCK_HELD "another client holds the lock"
 #define REFUSED_LOCK_LOST "the lock was no longer held by this client"
 /* Mark @resp as a definite failure, with the message @why, that must not be retried. */

@@ -392,6 +392,31 @@ static void test_not_sent_twice(void **state)
 	is_not_sent_twice(&store_etcd, "{\"header\":{\"revision\":\"2\"}}");
 }
 
+/* The key does not exist when it is read, but does when it is written. */
+static void lose_the_race(struct fake *f, int fd)
+{
+	if (fake__request(f, fd) > 0)
+		send(fd,
+		     TEXT("HTTP/1.1 404 Not Found\r\nX-Consul-Index: 1\r\nContent-Length: 0\r\n\r\n"),
+		     MSG_NOSIGNAL);
+	if (fake__request(f, fd) > 0)
+		send(fd, HTTP("200 OK", "5", "false"), MSG_NOSIGNAL);
+	fake__silent(f, fd);
+}
+
+static void test_lost_race_is_a_conflict(void **state)
+{
+	struct fake f = {.serve = lose_the_race};
+	struct store *s;
+
+	(void)state;
+	assert_int_equal(0, fake__start(&f));
+	s = open_store(&store_consul, f.port);
+	assert_int_equal(act(s, ACTION_INC, 1, 20 * NS_PER_S).cause, CAUSE_CONFLICT);
+	store__close(s);
+	fake__end(&f);
+}
+
 /* Only the first response has the header. The client must not carry it over to the second. */
 static void forget_the_index(struct fake *f, int fd)
 {
@@ -543,11 +568,17 @@ static void test_late_response(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_probes_bad),     cmocka_unit_test(test_probe_dead_then_back),
-		cmocka_unit_test(test_stores_bad),     cmocka_unit_test(test_outcomes),
-		cmocka_unit_test(test_long_list),      cmocka_unit_test(test_refused),
-		cmocka_unit_test(test_closed_between), cmocka_unit_test(test_late_response),
-		cmocka_unit_test(test_not_sent_twice), cmocka_unit_test(test_consul_absent),
+		cmocka_unit_test(test_probes_bad),
+		cmocka_unit_test(test_probe_dead_then_back),
+		cmocka_unit_test(test_stores_bad),
+		cmocka_unit_test(test_outcomes),
+		cmocka_unit_test(test_long_list),
+		cmocka_unit_test(test_refused),
+		cmocka_unit_test(test_closed_between),
+		cmocka_unit_test(test_late_response),
+		cmocka_unit_test(test_not_sent_twice),
+		cmocka_unit_test(test_lost_race_is_a_conflict),
+		cmocka_unit_test(test_consul_absent),
 		cmocka_unit_test(test_consul_header),
 	};
 

@@ -529,6 +529,8 @@ static void exchange_sql(struct custom_store *s, const struct custom_exchange *x
 	sql->store.deadline_ns = s->store.deadline_ns;
 	sql->run(sql, query, &result, resp);
 	store__close(&sql->store);
+	if (result.aborted)
+		resp->cause = CAUSE_CONFLICT;
 	if (resp->outcome != OUTCOME_OK)
 		return;
 	if (result.columns > 1)

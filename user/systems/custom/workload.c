@@ -106,6 +106,11 @@ static void custom_execute(void *store, const struct request *rq, struct respons
 	if (!x)
 		return;
 	custom__exchange(store, x, &match, resp);
+	/* An aborted transaction does not show that the key had another value, or the lock was lost. */
+	if (resp->cause == CAUSE_CONFLICT && rq->action == ACTION_CAS)
+		resp->outcome = OUTCOME_UNKNOWN;
+	if (resp->cause == CAUSE_CONFLICT && rq->action == ACTION_RENEW)
+		resp->cause = CAUSE_ERROR_RESPONSE;
 	/* In a check, a body that matches no pattern is an unknown outcome, and no wrong response. */
 	if (resp->outcome != OUTCOME_OK && x->via == VIA_HTTP &&
 	    (unchecked || match.status / 100 != 2))
@@ -118,7 +123,7 @@ static void custom_execute(void *store, const struct request *rq, struct respons
 		response__non_retryable(resp, match.line);
 		resp->non_retryable = rq->action != ACTION_ADD;
 		if (rq->object == OBJECT_LOCK || rq->object == OBJECT_BANK ||
-		    rq->object == OBJECT_CAS)
+		    rq->object == OBJECT_CAS || rq->object == OBJECT_COUNTER)
 			resp->cause = CAUSE_CONFLICT;
 	} else if (rq->object == OBJECT_SET) {
 		resp->found = !none && (!captures_element(x, &match) ||

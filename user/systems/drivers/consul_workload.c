@@ -16,7 +16,7 @@
  * success of the first.
  *
  * A compare-and-set reads the key with its ModifyIndex, then writes it with ?cas=INDEX. It tries
- * once: if another client has changed a counter in between, the operation fails.
+ * once: if another client has changed a counter in between, that is a conflict.
  *
  * A lock is a key that is held by a session. The session expires after 10 s or later. It has no
  * health checks that could end it earlier, and no lock delay (Consul's default is 15 s before the
@@ -186,9 +186,7 @@ static void set_error(const struct consul *s, struct response *resp)
 			len, s->http.body);
 }
 
-/*
- * Write a key. Consul responds with true or false; false fails the operation with the message @why.
- */
+/* Write a key. Consul responds with true or false; false is the conflict @why, unless that is NULL. */
 static void put(struct consul *s, const char *path, const char *body, const char *why,
 		struct response *resp)
 {
@@ -197,8 +195,10 @@ static void put(struct consul *s, const char *path, const char *body, const char
 	if (!exchange(s, "PUT", path, body, resp))
 		return;
 	o = parse(s);
-	if (json_is_false(o))
-		response__non_retryable(resp, why);
+	if (json_is_false(o) && why)
+		response__conflict(resp, why);
+	else if (json_is_false(o))
+		response__non_retryable(resp, "the write was refused");
 	else if (!json_is_true(o))
 		set_error(s, resp);
 }
@@ -275,7 +275,7 @@ static void change(struct consul *s, const char *key, const struct request *rq,
 	/* Index 0: only if the key still does not exist. */
 	snprintf(path, sizeof(path), "kv/%s?cas=%" PRIu64, key, e.index);
 	snprintf(text, sizeof(text), "%" PRId64, resp->value);
-	put(s, path, text, "another client changed the key concurrently", resp);
+	put(s, path, text, REFUSED_CHANGED, resp);
 }
 
 /* --- locks ------------------------------------------------------------------------------------ */
@@ -352,13 +352,12 @@ static void renew(struct consul *s, struct response *resp)
 
 static void release(struct consul *s, const char *key, struct response *resp)
 {
-	static const char gone[] = "the lock was no longer held by this client";
 	char path[PATH_MAX_SIZE];
 
 	if (!s->session[0])
-		return response__non_retryable(resp, gone);
+		return response__conflict(resp, REFUSED_LOCK_LOST);
 	snprintf(path, sizeof(path), "kv/%s?release=%s", key, s->session);
-	put(s, path, "", gone, resp);
+	put(s, path, "", REFUSED_LOCK_LOST, resp);
 	if (resp->outcome != OUTCOME_UNKNOWN)
 		destroy_session(s);
 }
@@ -384,7 +383,7 @@ static void consul_execute(void *store, const struct request *rq, struct respons
 	} else if (rq->action == ACTION_ADD || rq->action == ACTION_WRITE) {
 		snprintf(path, sizeof(path), "kv/%s", key);
 		snprintf(text, sizeof(text), "%" PRId64, rq->value);
-		put(s, path, text, "the write was refused", resp);
+		put(s, path, text, NULL, resp);
 	} else if (read_key(s, key, &e, resp)) {
 		resp->found = e.exists;
 		resp->value = e.value;

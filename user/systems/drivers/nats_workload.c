@@ -374,15 +374,12 @@ static void cas(struct nats_store *n, const struct request *rq, struct response 
 static void increment(struct nats_store *n, unsigned int key, struct response *resp)
 {
 	uint64_t sequence;
-	int code;
 
-	do {
-		resp->value = NO_VALUE;
-		if (!get(n, key, OUTCOME_FAIL, &sequence, resp))
-			return;
-		resp->value = resp->value == NO_VALUE ? 1 : resp->value + 1;
-		code = replace(n, key, resp->value, sequence, resp);
-	} while (code == WRONG_LAST_SEQUENCE && clock__now() < n->store.deadline_ns);
+	if (!get(n, key, OUTCOME_FAIL, &sequence, resp))
+		return;
+	resp->value = resp->value == NO_VALUE ? 1 : resp->value + 1;
+	if (replace(n, key, resp->value, sequence, resp) == WRONG_LAST_SEQUENCE)
+		response__conflict(resp, REFUSED_CHANGED);
 }
 
 static void nats_execute(void *store, const struct request *rq, struct response *resp)

@@ -363,19 +363,17 @@ static void increment(struct zookeeper *z, const char *path, struct response *re
 {
 	struct zookeeper_result got = {0};
 	char text[24];
-	int rc;
+	int rc = get(z, path, &got, resp);
 
-	do {
-		rc = get(z, path, &got, resp);
-		if (rc != ZOK && rc != ZNONODE) {
-			resp->outcome = OUTCOME_FAIL;
-			return;
-		}
-		got.value = rc == ZOK && got.has_value ? got.value + 1 : 1;
-		snprintf(text, sizeof(text), "%" PRId64, got.value);
-		rc = rc == ZNONODE ? create(z, path, text, resp)
-				   : set(z, path, text, got.version, resp);
-	} while ((rc == ZBADVERSION || rc == ZNODEEXISTS) && clock__now() < z->store.deadline_ns);
+	if (rc != ZOK && rc != ZNONODE) {
+		resp->outcome = OUTCOME_FAIL;
+		return;
+	}
+	got.value = rc == ZOK && got.has_value ? got.value + 1 : 1;
+	snprintf(text, sizeof(text), "%" PRId64, got.value);
+	rc = rc == ZNONODE ? create(z, path, text, resp) : set(z, path, text, got.version, resp);
+	if (rc == ZBADVERSION || rc == ZNODEEXISTS)
+		response__conflict(resp, REFUSED_CHANGED);
 	if (rc == ZOK)
 		resp->value = got.value;
 }
