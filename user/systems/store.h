@@ -114,6 +114,17 @@ void response__non_retryable(struct response *resp, const char *why);
  */
 void response__conflict(struct response *resp, const char *why);
 
+/*
+ * The token that a login has returned, in memory that the stores of one workload and instance share.
+ * It has no lock, because a worker may be killed at any time.
+ */
+struct login_token {
+	_Atomic int64_t busy_until_ns; /* the deadline of the login in progress, or 0 */
+	_Atomic int error;	       /* the result of the last login */
+	_Atomic unsigned int version;  /* the number of tokens so far */
+	char text[2][2048];	       /* by parity of @version; enough for a JWT */
+};
+
 /* The server and the client of a store. The pointers are borrowed for the life of the workload. */
 struct store_spec {
 	const char *ip;
@@ -130,8 +141,9 @@ struct store_spec {
 	/* store_ops.prepare() has run, so a topic that is missing now was lost, and must stay so. */
 	bool prepared;
 	const struct workload_login *login;
-	const struct tls_options *tls; /* may be NULL */
-	const char *token;	       /* for authentication; NULL: none */
+	struct login_token *login_token; /* needed only with a user */
+	const struct tls_options *tls;	 /* may be NULL */
+	const char *token;		 /* for authentication; NULL: none */
 	const struct topic_options *topic;
 	const struct custom_workload *custom; /* store_custom */
 	/* Returns the values of template variables; see struct load_instance. */

@@ -417,6 +417,60 @@ static void test_lost_race_is_a_conflict(void **state)
 	fake__end(&f);
 }
 
+static _Atomic int logins;
+static _Atomic int valid_token;
+
+/* An etcd that accepts only the token of the login number @valid_token. */
+static void count_logins(struct fake *f, int fd)
+{
+	char request[4096] = "", text[256], token[32];
+	bool ok;
+
+	if (fake__read(f, fd, request, sizeof(request) - 1) <= 0)
+		return;
+	ok = strstr(request, "/auth/authenticate");
+	if (ok)
+		valid_token = ++logins;
+	snprintf(token, sizeof(token), "Authorization: %d\r", valid_token);
+	ok |= strstr(request, token) != NULL;
+	snprintf(text, sizeof(text),
+		 "HTTP/1.1 %d X\r\nConnection: close\r\n\r\n{\"header\":{},\"token\":\"%d\"}",
+		 ok ? 200 : 401, valid_token);
+	send(fd, text, strlen(text), MSG_NOSIGNAL);
+	shutdown(fd, SHUT_WR);
+	fake__silent(f, fd);
+}
+
+static void test_etcd_clients_share_a_login(void **state)
+{
+	const struct workload_login login = {.user = (char *)"root"};
+	struct fake f = {.serve = count_logins};
+	struct login_token token = {0};
+	struct store *s[3];
+
+	(void)state;
+	assert_int_equal(0, fake__start(&f));
+	for (size_t i = 0; i < ARRAY_SIZE(s); i++) {
+		s[i] = open_store(&store_etcd, f.port);
+		s[i]->spec.login = &login;
+		s[i]->spec.login_token = &token;
+	}
+	/* While another client logs in, none adds a login of its own. */
+	token.busy_until_ns = INT64_MAX;
+	assert_int_equal(OUTCOME_FAIL, act(s[0], ACTION_ADD, 1, 20 * NS_PER_MS).outcome);
+	token.busy_until_ns = 0;
+	for (int round = 1; round <= 2; round++) {
+		valid_token = 0;
+		for (size_t i = 0; i < ARRAY_SIZE(s); i++)
+			assert_int_equal(OUTCOME_OK,
+					 act(s[i], ACTION_ADD, 1, 20 * NS_PER_S).outcome);
+		assert_int_equal(round, logins);
+	}
+	for (size_t i = 0; i < ARRAY_SIZE(s); i++)
+		store__close(s[i]);
+	fake__end(&f);
+}
+
 /* Only the first response has the header. The client must not carry it over to the second. */
 static void forget_the_index(struct fake *f, int fd)
 {
@@ -577,6 +631,7 @@ int main(void)
 		cmocka_unit_test(test_closed_between),
 		cmocka_unit_test(test_late_response),
 		cmocka_unit_test(test_not_sent_twice),
+		cmocka_unit_test(test_etcd_clients_share_a_login),
 		cmocka_unit_test(test_lost_race_is_a_conflict),
 		cmocka_unit_test(test_consul_absent),
 		cmocka_unit_test(test_consul_header),

@@ -36,6 +36,7 @@ static struct store_spec client_spec(const struct load *l, const struct load_wor
 		.tls = &l->cfg.w.http.options.tls,
 		.token = http_options__token(&l->cfg.w.http.options),
 		.login = &l->cfg.w.login,
+		.login_token = &p->counts->login_token,
 		.topic = &l->cfg.w.topic,
 		.custom = l->cfg.custom,
 		.lookup = p->instance.lookup,

@@ -9,18 +9,31 @@
 #include "systems/system.h"
 
 #include <inttypes.h>
+#include <poll.h>
+#include <stdatomic.h>
 #include <string.h>
 
 /* A member responds late while it waits for its disk. After this time, it counts as down. */
 #define TIMEOUT_NS (300 * NS_PER_MS)
 
-int etcd__log_in(struct http *h, const struct etcd_login *l, int64_t deadline_ns)
+#define LOGIN_POLL_MS 5
+#define TOKEN_HEADER "Authorization: "
+
+struct etcd_login {
+	const char *base; /* of the URLs */
+	const char *user, *password;
+	struct login_token *shared; /* receives the token; may be NULL */
+};
+
+/* Get a token for the later requests of @h. h->sent is false afterwards: nothing was changed. */
+static int log_in(struct http *h, const struct etcd_login *l, int64_t deadline_ns)
 {
 	json_auto_t *request =
 		json_pack("{s:s,s:s}", "name", l->user, "password", l->password ?: "");
 	_cleanup_free_ char *url = xasprintf("%s/v3/auth/authenticate", l->base);
 	_cleanup_free_ char *body = json_dumps(request, 0);
 	json_auto_t *o = NULL;
+	const char *token;
 	int r;
 
 	http__set_token(h, NULL, NULL);
@@ -29,28 +42,82 @@ int etcd__log_in(struct http *h, const struct etcd_login *l, int64_t deadline_ns
 	if (r)
 		return r;
 	o = response__parse_json(h->body, h->len);
-	http__set_token(h, "Authorization: ", json__text(o, "token", NULL));
-	if (h->token_headers)
-		return 0;
+	token = json__text(o, "token", NULL);
 	/* A login needs a quorum. */
-	return h->status >= 500 ? -EBUSY : -EACCES;
+	if (!token)
+		return h->status >= 500 ? -EBUSY : -EACCES;
+	http__set_token(h, TOKEN_HEADER, token);
+	if (!l->shared)
+		return 0;
+	if (strlen(token) >= sizeof(*l->shared->text))
+		return -EMSGSIZE;
+	strcpy(l->shared->text[(l->shared->version + 1) % 2], token);
+	l->shared->version++;
+	return 0;
 }
 
-int etcd__post(struct http *h, const struct etcd_login *l, const char *path, const char *json,
-	       int64_t deadline_ns)
+/*
+ * Wait for a token that is newer than @version. A login costs the server a bcrypt hash, even if the
+ * client has given up, so concurrent ones would overload it. Only one store logs in, and never one
+ * that has already spent a part of its timeout waiting for another.
+ */
+static int renew_token(struct http *h, const struct etcd_login *l, unsigned int version,
+		       int64_t deadline_ns)
 {
-	_cleanup_free_ char *url = xasprintf("%s%s", l->base, path);
+	struct login_token *t = l->shared;
+	int64_t busy = t->busy_until_ns;
+
+	h->sent = false;
+	if (busy <= clock__now() &&
+	    atomic_compare_exchange_strong(&t->busy_until_ns, &busy, deadline_ns)) {
+		const int r = t->version == version ? log_in(h, l, deadline_ns) : 0;
+
+		t->error = r;
+		atomic_compare_exchange_strong(&t->busy_until_ns, &deadline_ns, 0);
+		return r;
+	}
+	while (t->version == version) {
+		const int r = t->busy_until_ns ? 0 : t->error;
+
+		if (r < 0 && r != -ETIMEDOUT)
+			return r;
+		if (clock__now() >= deadline_ns)
+			return -ETIMEDOUT;
+		poll(NULL, 0, LOGIN_POLL_MS);
+	}
+	return 0;
+}
+
+static void use_token(struct http *h, const struct login_token *t, unsigned int version)
+{
+	_cleanup_free_ char *token = xasprintf("%.*s", (int)sizeof(*t->text), t->text[version % 2]);
+
+	http__set_token(h, TOKEN_HEADER, token);
+}
+
+int etcd__post(const struct store *s, struct http *h, const char *base, const char *path,
+	       const char *json)
+{
+	const struct etcd_login l = {base, s->spec.login->user, s->spec.login->password,
+				     s->spec.login_token};
+	_cleanup_free_ char *url = xasprintf("%s%s", base, path);
+	unsigned int version;
 	int r;
 
-	if (!l->user || h->token_headers) {
-		r = http__request(h, url, json, deadline_ns);
-		if (r || !l->user || h->status != 401)
+	if (!l.user)
+		return http__request(h, url, json, s->deadline_ns);
+	version = l.shared->version;
+	if (version) {
+		use_token(h, l.shared, version);
+		r = http__request(h, url, json, s->deadline_ns);
+		if (r || h->status != 401)
 			return r;
 	}
-	r = etcd__log_in(h, l, deadline_ns);
+	r = renew_token(h, &l, version, s->deadline_ns);
 	if (r)
 		return r;
-	return http__request(h, url, json, deadline_ns);
+	use_token(h, l.shared, l.shared->version);
+	return http__request(h, url, json, s->deadline_ns);
 }
 
 void etcd__status(const char *body, size_t len, struct sample *s)
@@ -96,7 +163,7 @@ static void etcd_query(void *state, int64_t deadline_ns, struct sample *s)
 {
 	struct etcd_probe *p = state;
 	const struct probe_config *c = p->http.role.config;
-	const struct etcd_login login = {p->http.base, c->user, c->password};
+	const struct etcd_login login = {p->http.base, c->user, c->password, NULL};
 	struct http *h = &p->http.http;
 	int64_t limit = s->send_ns + TIMEOUT_NS;
 	int r = 0;
@@ -106,7 +173,7 @@ static void etcd_query(void *state, int64_t deadline_ns, struct sample *s)
 	 * role of a member that is cut off, so it happens only on demand.
 	 */
 	if (c->user && p->denied) {
-		r = etcd__log_in(h, &login, deadline_ns);
+		r = log_in(h, &login, deadline_ns);
 		limit = clock__now() + TIMEOUT_NS;
 	}
 	if (r)

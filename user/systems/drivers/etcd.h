@@ -3,20 +3,15 @@
 #ifndef CHAOS_SYSTEMS_ETCD_H
 #define CHAOS_SYSTEMS_ETCD_H
 
+#include "systems/store.h"
 #include "systems/transport/http.h"
 
-struct etcd_login {
-	const char *base;	     /* of the URLs */
-	const char *user, *password; /* NULL: none */
-};
-
 /*
- * Get a token for the later requests of @h. Returns as http__request() does, or -EACCES if the
- * server rejects the credentials. h->sent is false afterwards, because nothing was changed.
+ * As http__request(), for @path below the URL @base, until the deadline of @s. With a user, it
+ * sends the token that the stores share, and logs in if there is none or it has expired. Returns
+ * -EACCES if the server rejects the credentials.
  */
-int etcd__log_in(struct http *h, const struct etcd_login *l, int64_t deadline_ns);
-/* As http__request(), for @path. It logs in first, and again if the token has expired. */
-int etcd__post(struct http *h, const struct etcd_login *l, const char *path, const char *json,
-	       int64_t deadline_ns);
+int etcd__post(const struct store *s, struct http *h, const char *base, const char *path,
+	       const char *json);
 
 #endif

@@ -56,13 +56,17 @@ int etcd__event(const json_t *event, struct log_message *ret)
 static int connect_again(struct etcd_watch *w)
 {
 	const struct store_spec *spec = &w->store.spec;
-	const struct etcd_login login = {w->base, spec->login->user, spec->login->password};
+	char check[RANGE_SIZE + 64];
 
 	http__reset(&w->http);
 	http__init(&w->http, UNREAD_MAX);
 	http__authorize(&w->http, NULL, NULL, spec->tls);
 	http__base(w->base, sizeof(w->base), spec->ip, spec->port, spec->tls);
-	return login.user ? etcd__log_in(&w->http, &login, w->store.deadline_ns) : 0;
+	if (!spec->login->user)
+		return 0;
+	/* A stream does not report an expired token by its status, so a read of one key tests it. */
+	snprintf(check, sizeof(check), "{%s,\"limit\":1,\"serializable\":true}", w->range);
+	return etcd__post(&w->store, &w->http, w->base, "/v3/kv/range", check);
 }
 
 static int start_watch(struct etcd_watch *w)

@@ -81,10 +81,8 @@ void etcd__error(long status, const char *body, size_t len, struct response *res
  */
 static json_t *post(struct etcd *s, const char *path, const char *json, struct response *resp)
 {
-	const struct workload_login *l = s->store.spec.login;
-	const struct etcd_login login = {s->base, l->user, l->password};
 	json_auto_t *o = NULL;
-	int r = etcd__post(&s->http, &login, path, json, s->store.deadline_ns);
+	int r = etcd__post(&s->store, &s->http, s->base, path, json);
 
 	if (r) {
 		response__errno(resp, r, s->http.sent);
