@@ -64,6 +64,27 @@ static const char *bound(const json_t *s, const char *path)
 	return json_string_value(json_object_get(at(s, "bounds"), path)) ?: "";
 }
 
+/* As in NATS, messages that were in flight at a fault come again after a timeout. */
+static void a_redelivery_is_no_stall(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	start(&e, "\"group\":true", NULL);
+	event(&e, 0, 0, "started", "");
+	receive(&e, 0, 1, 9, 0);
+	receive(&e, 0, 12, MESSAGES, 20010);
+	ev__phase(&e, 60000, "final");
+	ev__final(&e, "n1", 1, 60100, true, "[1,59]");
+	receive(&e, 0, 10, 11, 80000);
+	event(&e, 0, 81000, "stopped", ",\"drained\":true");
+	s = ev__complete(&e, 82000);
+	assert_number(s, "consumers.0.stall_s", 10);
+	assert_number(s, "consumers.0.outage_s", 0.01);
+	assert_number(s, "consumers.0.delay_ms.max", 70000);
+}
+
 static void a_stall_is_no_service(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
@@ -301,6 +322,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_stall_is_no_service),
+		cmocka_unit_test(a_redelivery_is_no_stall),
 		cmocka_unit_test(a_stall_names_the_consumer_that_had_the_partition),
 		cmocka_unit_test(messages_of_a_silent_partition_are_pending),
 		cmocka_unit_test(waiting_for_the_producer_is_no_stall),

@@ -18,7 +18,8 @@
  *               since its last assignment, unless that very message is repeated; or the message is new, and the consumer already has a
  *               later one of the partition
  *   stall       a time in which a message of a partition waited, and nothing new arrived from it,
- *               except during the start-up of the subscription
+ *               except during the start-up of the subscription. If delivery is not ordered, a
+ *               message that a later one has overtaken only waits for its redelivery
  *   outage      the part of a stall in which no fault was active
  *   lag         the number of messages that wait
  *   delay       from the first attempt to send a message until it is first received
@@ -54,6 +55,9 @@ struct first_delivery {
 	const struct sent_message *message;
 	const struct history_consumer_event *event; /* NULL: the message is pending */
 	int partition;
+	int64_t latest_sent_ns; /* of the messages that had arrived by then */
+	/* the first acknowledgement of the messages that could cause a stall until then, but not later */
+	int64_t waiting_ns;
 };
 
 /* What one consumer has received from one partition. */
@@ -184,7 +188,8 @@ static void receive(struct subscription *s, const struct history_consumer_event 
 	x->received += counted;
 	*p = (struct partition_progress){
 		true, p->seen ? higher(p->latest_sent_ns, m->sent_ns) : m->sent_ns, e->t_ns};
-	*ARRAY_ADD(s->deliveries, s->n_deliveries) = (struct first_delivery){m, e, e->partition};
+	*ARRAY_ADD(s->deliveries, s->n_deliveries) =
+		(struct first_delivery){m, e, e->partition, p->latest_sent_ns, HISTORY_NEVER};
 }
 
 static void apply(struct subscription *s, const struct history_consumer_event *e)
@@ -276,8 +281,9 @@ static void find_undelivered(struct subscription *s)
 		partition = pending_in(s, m);
 		if (partition >= 0) {
 			x->pending++;
-			*ARRAY_ADD(s->deliveries, s->n_deliveries) =
-				(struct first_delivery){m, NULL, partition};
+			*ARRAY_ADD(s->deliveries, s->n_deliveries) = (struct first_delivery){
+				m, NULL, partition, s->partitions[partition].latest_sent_ns,
+				HISTORY_NEVER};
 		} else if (!x->missed++ || m->acked_ns < x->first_missed_ns) {
 			x->first_missed = m->value;
 			x->first_missed_ns = m->acked_ns;
@@ -355,6 +361,18 @@ static int64_t startup_end(const struct subscription *s)
 	return higher(end_ns, s->active.start_ns);
 }
 
+/*
+ * Returns the delivery until which the message of delivery @i can cause a stall. Otherwise the end of
+ * the producers would begin a stall, although the subscription receives each new message at once.
+ */
+static size_t waits_until(const struct subscription *s, size_t i)
+{
+	if (s->log->result->plan->ordered || s->log->n_partitions > 1)
+		return i;
+	return LOWER_BOUND(i, k,
+			   s->deliveries[k].latest_sent_ns <= s->deliveries[i].message->acked_ns);
+}
+
 /* This goes back in time, because a stall depends on the oldest message that arrives after it. */
 static void find_stalls(const struct subscription *s)
 {
@@ -365,12 +383,13 @@ static void find_stalls(const struct subscription *s)
 
 	for (size_t i = s->n_deliveries; i-- > 0;) {
 		const struct first_delivery *d = &s->deliveries[i];
+		struct first_delivery *until = &s->deliveries[waits_until(s, i)];
 		typeof(later) p = &later[d->partition];
 
-		if (p->next)
+		if (p->next && p->waiting_ns != HISTORY_NEVER)
 			add_stall(s, higher(delivery_time(s, d), p->waiting_ns), d->event, p->next);
-		if (!p->next || d->message->acked_ns < p->waiting_ns)
-			p->waiting_ns = d->message->acked_ns;
+		until->waiting_ns = lower(until->waiting_ns, d->message->acked_ns);
+		p->waiting_ns = p->next ? lower(p->waiting_ns, d->waiting_ns) : d->waiting_ns;
 		p->next = d;
 	}
 	for (size_t i = 0; i < s->log->n_partitions; i++)
