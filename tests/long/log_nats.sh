@@ -60,6 +60,37 @@ run_log ids --set deduplicate=true
 check "messages were retried" grep -q '"op":"add".*"attempt":[1-9].*"outcome":"ok"' "$run/events.jsonl"
 holds "with ids, none is stored twice" '.writes.duplicated == 0 and .checks[0].verdict == "pass"' '[.writes, .checks]'
 
+# The server remembers the ids of purged messages, and a run on an empty stream counts from 0 again.
+ns=log-nats-$$
+add_netns "$ns" && ip -n "$ns" link set lo up
+ip netns exec "$ns" nats-server --http_port 8222 --jetstream --store_dir "$tmp/js" 2>/dev/null &
+trap 'kill $!; wait; ip netns del "$ns"; rm -rf "$tmp"' EXIT
+wait_until 60 ip netns exec "$ns" curl -sf -o /dev/null http://127.0.0.1:8222/healthz
+cat >"$tmp/again.yaml" <<END
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+metadata: {name: again}
+spec:
+  duration: 1s
+  endpoints: {nats: "netns:$ns"}
+  observe:
+    workloads:
+      - {name: orders, system: nats, check: log, topic: orders, deduplicate: true, endpoints: [nats], rate: 20/s}
+      - {name: readers, consumes: orders, endpoints: [nats]}
+END
+purge()
+{
+	# shellcheck disable=SC2016
+	ip netns exec "$ns" timeout 20 bash -c 'exec 3<>/dev/tcp/127.0.0.1/4222
+		printf "%s\r\n" "CONNECT {}" "SUB r 1" "PUB \$JS.API.STREAM.PURGE.orders r 0" "" >&3
+		grep -q "\"purged\":[1-9]" <&3'
+}
+"$CHAOS" run --out "$tmp/first" "$tmp/again.yaml" 2>&1 | sed 's/^/# /'
+check "the messages of a first run are purged" purge
+run=$tmp/second
+"$CHAOS" run --out "$run" "$tmp/again.yaml" 2>&1 | sed 's/^/# /'
+holds "those of the next run are not dropped as duplicates" '.writes.final > 0 and .writes.lost == 0' .writes
+
 run_log replicas --set replicas=3
 check "one server cannot have three replicas" grep -q 'workload orders: .*replicas' "$run.out"
 refused() { [ "$status" -gt 1 ] && ! grep -qs '"type":"op"' "$run/events.jsonl"; }

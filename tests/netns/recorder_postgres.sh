@@ -38,4 +38,17 @@ is_ready_or_exited()
 kill_and_restart postgres 5432 up -R 0.1
 check "attempted = ok + fail + unknown; acknowledged writes are present" check_set_history
 check "failed writes are absent" fails_are_absent
+
+sql() { inside "$bin/psql" -qAt -h 127.0.0.1 -U postgres -c "$1" >/dev/null; }
+# An increment that waits for this transaction is aborted when it commits.
+provoke_abort()
+{
+	sql 'BEGIN ISOLATION LEVEL READ COMMITTED; UPDATE chaos_data SET v = v WHERE k = 0; SELECT pg_sleep(0.1); COMMIT'
+	grep -q 'could not serialize' "$events"
+}
+sql 'ALTER ROLE postgres SET default_transaction_isolation = serializable'
+rec_up -w postgres,5432,127.0.0.1 -k counter -c 4 -r 100
+check "the server aborts an increment" wait_until 60 provoke_abort
+rec_down
+is "which is a conflict, and no error" conflict "$(rec '[.[] | select(.error // "" | test("could not serialize")).cause] | unique[]')"
 finish

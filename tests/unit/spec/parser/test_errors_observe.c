@@ -147,6 +147,10 @@ static const struct error_case cases[] = {
 	{LAB "  observe: {workloads: [{name: w, system: kafka, check: set, endpoints: n1, topic: a/b, acks: 0}]}\n",
 	 "f.yaml:7:84: `a/b` is not a valid topic; expected at most 249 letters, digits and . _ -\n"
 "f.yaml:7:95: unknown acks `0`; expected all, 1"},
+	{LAB "  observe:\n    workloads:\n"
+	     "    - {name: a, system: kafka, check: set, endpoints: n1, topic: t}\n"
+	     "    - {name: b, system: kafka, check: set, endpoints: n1, topic: t}\n",
+	 "f.yaml:10:7: workload a already writes to the topic `t`; expected another topic, or one workload with several `endpoints`"},
 	{LAB "  observe: {workloads: [{name: w, system: redis, check: set, endpoints: n1, acks: 1}]}\n",
 	 "f.yaml:7:83: `acks` does not apply to system redis"},
 	{LAB "  observe: {roles: [{resource: r, system: kafka, endpoints: n1, partition: 1}]}\n",
