@@ -3,6 +3,7 @@
 With real packets: the record of the clients and probes agrees with what the servers saw, and the faults were on the wire.
 The models in virtual/ have to pass the same checks, in every tenth scenario.
 """
+import math
 from collections import defaultdict, namedtuple
 
 import scenario
@@ -56,9 +57,14 @@ def logged_status(e):
 
 def disturbed(t, start, end):
     """Returns whether a fault or an exit may have kept a packet from arriving in this time."""
-    # TCP backs off, so a fault has effects for about as long again.
-    return (any(a - t.slack < end and start < 2 * b - a + 1 + t.slack for a, b in fault_windows(t)) or
-            any(e.t < end + t.slack for e in t.entries('exit')))
+    # TCP backs off, so a fault has effects for about as long again. A window that begins meanwhile prolongs the backoff.
+    since, until = 0, -math.inf
+    for a, b in sorted(fault_windows(t)):
+        since = since if a < until else a
+        until = max(until, 2 * b - since + 1)
+        if a - t.slack < end and start < until + t.slack:
+            return True
+    return any(e.t < end + t.slack for e in t.entries('exit'))
 
 
 def assign(x, responses, taken, tried):
