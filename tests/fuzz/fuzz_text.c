@@ -40,7 +40,7 @@ static void try_pattern(const char *pattern, const char *s, size_t n)
 
 	if (pattern__compile(pattern, &p, &err))
 		return;
-	if (pattern__find(p, s, n, 0, m))
+	if (pattern__find(p, s, n, 0, m) > 0)
 		MUST(m[0].from <= m[0].to && m[0].to <= n &&
 		     (m[1].from == SIZE_MAX || (m[1].from <= m[1].to && m[1].to <= n)));
 	pattern__free(p);

@@ -42,20 +42,25 @@ static int health_open(void *state, struct error *err)
 	return value ? pattern__compile(value, &probe->value, err) : 0;
 }
 
-/* Returns the next candidate for a number from *@at on, for the caller to free, or NULL. */
-static char *next_value(const struct health_probe *probe, const struct text *response, size_t *at)
+/* Finds the next candidate for a number from *@at on, for the caller to free. Returns as pattern__find(). */
+static int next_value(const struct health_probe *probe, const struct text *response, size_t *at,
+		      char **ret)
 {
 	struct pattern_span m[2];
+	int r = 1;
 
 	if (*at >= response->n)
-		return NULL;
+		return 0;
 	if (!probe->value)
 		m[0] = m[1] = (struct pattern_span){*at, *at + strcspn(response->v + *at, "\n")};
-	else if (!pattern__find(probe->value, response->v, response->n, *at, m))
-		return NULL;
+	else
+		r = pattern__find(probe->value, response->v, response->n, *at, m);
+	if (r <= 0)
+		return r;
 	*at = m[0].to + (!probe->value || m[0].to == m[0].from);
-	return m[1].from == SIZE_MAX ? xstrdup("")
+	*ret = m[1].from == SIZE_MAX ? xstrdup("")
 				     : xstrndup(response->v + m[1].from, m[1].to - m[1].from);
+	return 1;
 }
 
 /*
@@ -74,9 +79,12 @@ static void compare(const struct health_probe *probe, const struct match_result 
 	size_t at = 0;
 
 	for (;;) {
-		_cleanup_free_ char *text = next_value(probe, match->response, &at);
+		_cleanup_free_ char *text = NULL;
+		const int r = next_value(probe, match->response, &at, &text);
 
-		if (!text)
+		if (r < 0)
+			return sample__fail(s, CAUSE_OTHER, PATTERN_TOO_SLOW);
+		if (!r)
 			break;
 		if (!comparison__number(text, &number)) {
 			if (!non_number && !(is_text && !text[strspn(text, " \t\r")]))
@@ -128,16 +136,11 @@ static bool is_count(const struct custom_exchange *x, const struct match_result 
 static bool is_violation(const struct custom_exchange *x, const struct match_result *match,
 			 const struct response *resp)
 {
-	static const int rejections[] = {401, 403, 407, 408, 429, 502, 503, 504};
-
 	if (!match->complete)
 		return false;
 	if (x->patterns[CUSTOM_OK] || x->comparison)
 		return resp->cause == CAUSE_WRONG_RESPONSE;
-	for (size_t i = 0; i < ARRAY_SIZE(rejections); i++)
-		if (match->status == rejections[i])
-			return false;
-	return x->via == VIA_HTTP || match->status == 1;
+	return x->via == VIA_HTTP ? !http_status__is_rejection(match->status) : match->status == 1;
 }
 
 /*

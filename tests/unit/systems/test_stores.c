@@ -552,6 +552,10 @@ static void test_http_status_is_not_body(void **state)
 		{NULL, "^HTTP 429$", "", 429, CUSTOM_OK, -1},
 		{"^HTTP 204", "(.+)", "", 204, CUSTOM_NONE, -1},
 		{"404", "(.+)", "", 404, CUSTOM_NONE, -1},
+		{"^$", "(.+)", "", 404, CUSTOM_NONE, -1},
+		{"^$", "(.+)", "", 500, -1, -1},
+		{"not found", "(.+)", "key not found", 400, CUSTOM_NONE, -1},
+		{"not found", "(.+)", "upstream not found", 503, -1, -1},
 	};
 
 	(void)state;

@@ -12,6 +12,7 @@
 #include <tre/tre.h>
 
 #define TIMEOUT_NS (100 * NS_PER_MS)
+#define TIMEOUT_NS_PER_BYTE 1000
 
 struct pattern {
 	regex_t re;
@@ -182,21 +183,21 @@ static void rewind_to(size_t at, void *context)
 	((struct match_input *)context)->at = at;
 }
 
-bool pattern__find(const struct pattern *p, const char *text, size_t len, size_t at,
-		   struct pattern_span m[2])
+int pattern__find(const struct pattern *p, const char *text, size_t len, size_t at,
+		  struct pattern_span m[2])
 {
 	struct match_input s = {.pattern = p, .text = text + at, .len = len - at};
 	const tre_str_source source = {next, rewind_to, NULL, &s};
 	regmatch_t found[2];
 
 	if (!p)
-		return false;
-	s.end_ns = clock__cpu() + TIMEOUT_NS;
+		return 0;
+	s.end_ns = clock__cpu() + TIMEOUT_NS + TIMEOUT_NS_PER_BYTE * (int64_t)s.len;
 	if (tre_reguexec(&p->re, &source, 2, found, at ? REG_NOTBOL : 0) || s.timed_out)
-		return false;
+		return s.timed_out ? -ETIME : 0;
 	for (int i = 0; i < 2 && m; i++)
 		m[i] = found[i].rm_so < 0 ? (struct pattern_span){SIZE_MAX, SIZE_MAX}
 					  : (struct pattern_span){at + (size_t)found[i].rm_so,
 								  at + (size_t)found[i].rm_eo};
-	return true;
+	return 1;
 }

@@ -15,6 +15,7 @@
 
 #define PATTERN_MAX 512	  /* bytes */
 #define PATTERN_SIZE 4096 /* bytes, with {n} repetitions expanded */
+#define PATTERN_TOO_SLOW "the pattern takes too long to match"
 
 struct pattern;
 
@@ -30,9 +31,10 @@ size_t pattern__groups(const struct pattern *p);
 
 /*
  * Search the @len bytes of @text from offset @at. @m (may be NULL) receives the match and its first
- * group. Also returns false if @p is NULL, or if the search takes more than 0.1 s of CPU time.
+ * group. Returns 1 for a match, 0 for none or if @p is NULL, and -ETIME if the search takes more
+ * CPU time than 0.1 s and 1 s for each MB.
  */
-bool pattern__find(const struct pattern *p, const char *text, size_t len, size_t at,
-		   struct pattern_span m[2]);
+int pattern__find(const struct pattern *p, const char *text, size_t len, size_t at,
+		  struct pattern_span m[2]);
 
 #endif

@@ -77,14 +77,14 @@ static struct request_variables variables_of(const struct http_loop *lp,
 	return v;
 }
 
-static bool body_matches(const struct http_loop *lp, struct loop_client *lc)
+static void check_body(const struct http_loop *lp, struct loop_client *lc)
 {
 	struct request_variables v = variables_of(lp, lc);
 	struct text *body = &lc->response;
 	_cleanup_free_ char *text = NULL;
 	struct pattern *own = NULL;
 	struct error err = {0};
-	bool found;
+	int found;
 
 	if (!lp->ok) {
 		text = request_variables__expand(&v, lp->load->cfg.w.http.ok, &err);
@@ -97,7 +97,12 @@ static bool body_matches(const struct http_loop *lp, struct loop_client *lc)
 			body->v[i] = '\n';
 	found = pattern__find(lp->ok ?: own, body->n ? body->v : "", body->n, 0, NULL);
 	pattern__free(own);
-	return found;
+	if (found < 0)
+		response__fail(&lc->op.response, OUTCOME_UNKNOWN, CAUSE_OTHER, PATTERN_TOO_SLOW);
+	else if (!found)
+		response__fail(&lc->op.response, OUTCOME_FAIL, CAUSE_WRONG_RESPONSE,
+			       "the %sbody does not match `ok`",
+			       body->n == RESPONSE_MAX ? "first MiB of the " : "");
 }
 
 /*
@@ -151,10 +156,8 @@ static void classify_response(const struct http_loop *lp, struct loop_client *lc
 		classify_grpc(h, lc);
 	else if (!statuses__has(&h->expected, lc->status))
 		response__error(resp, OUTCOME_FAIL, "status %ld", lc->status);
-	if (resp->outcome == OUTCOME_OK && h->ok && lc->status / 100 == 2 && !body_matches(lp, lc))
-		response__fail(resp, OUTCOME_FAIL, CAUSE_WRONG_RESPONSE,
-			       "the %sbody does not match `ok`",
-			       lc->response.n == RESPONSE_MAX ? "first MiB of the " : "");
+	if (resp->outcome == OUTCOME_OK && h->ok && lc->status / 100 == 2)
+		check_body(lp, lc);
 }
 
 /* --- libcurl and the loop --------------------------------------------------------------------- */

@@ -109,12 +109,14 @@ static int matches(struct condition_parser *p, const char *text, const char *pat
 {
 	struct pattern *compiled = NULL;
 	struct error why = {0};
+	int r;
 
 	if (pattern__compile(pattern, &compiled, &why))
 		return err__set(p->err, -EINVAL, "the pattern `%.40s` %s", pattern, why.msg);
-	*ret = pattern__find(compiled, text, strlen(text), 0, NULL);
+	r = pattern__find(compiled, text, strlen(text), 0, NULL);
 	pattern__free(compiled);
-	return 0;
+	*ret = r > 0;
+	return r < 0 ? err__set(p->err, r, PATTERN_TOO_SLOW) : 0;
 }
 
 /* `<=` must precede its prefix `<`. */

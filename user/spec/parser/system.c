@@ -137,7 +137,7 @@ static const struct option_def exchange_options[] = {
 	PATTERN("fail", "that indicates a definite failure."),
 	PATTERN("unknown", "that indicates an indeterminate outcome."),
 	PATTERN("none",
-		"that indicates completion with no value, or with a different value than expected."),
+		"that indicates completion with no value, or with a different value than expected. The body of a proxy's error, such as 502, never matches."),
 	PATTERN("value", "whose first group captures a value, if `ok` does not."),
 };
 static const struct option_table exchange_table =

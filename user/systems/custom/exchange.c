@@ -74,8 +74,9 @@ static char **build_argv(struct custom_store *s, const char *command, bool sh,
 static bool classify(const struct match_result *match, struct response *resp)
 {
 	if (match->error) {
-		response__fail(resp, OUTCOME_UNKNOWN, CAUSE_OTHER,
-			       "more values than a workload has");
+		response__fail(resp, OUTCOME_UNKNOWN, CAUSE_OTHER, "%s",
+			       match->error == -ETIME ? PATTERN_TOO_SLOW
+						      : "more values than a workload has");
 		return true;
 	}
 	if (!match->decided)

@@ -73,6 +73,16 @@ static void parse_value(const char *line, const struct pattern_span m[2],
 		match->error = values__add(match->all, v);
 }
 
+static bool find(const struct pattern *p, const char *line, size_t len, size_t at,
+		 struct pattern_span m[2], struct match_result *match)
+{
+	const int r = match->error ? 0 : pattern__find(p, line, len, at, m);
+
+	if (r < 0)
+		match->error = r;
+	return r > 0;
+}
+
 static void extract_values(const struct matcher *matcher, const char *line, size_t len,
 			   struct match_result *match)
 {
@@ -82,7 +92,7 @@ static void extract_values(const struct matcher *matcher, const char *line, size
 
 	if (!matcher->v[CUSTOM_VALUE] || (only_first && match->has_value))
 		return;
-	while (at <= len && pattern__find(matcher->v[CUSTOM_VALUE], line, len, at, m)) {
+	while (at <= len && find(matcher->v[CUSTOM_VALUE], line, len, at, m, match)) {
 		parse_value(line, m, match);
 		if (only_first || match->error)
 			return;
@@ -107,7 +117,7 @@ static bool decide(const struct matcher *matcher, enum custom_pattern p, const c
 {
 	struct pattern_span m[2];
 
-	if (!pattern__find(matcher->v[p], line, len, 0, m))
+	if (!find(matcher->v[p], line, len, 0, m, match))
 		return false;
 	match->decided = true;
 	match->by = p;
@@ -179,6 +189,20 @@ void matcher__match_all(const struct matcher *matcher, const char *text, size_t 
 			return;
 }
 
+bool http_status__is_rejection(int status)
+{
+	return status == 401 || status == 403 || status == 407 || status == 408 || status == 429 ||
+	       (status >= 502 && status <= 504);
+}
+
+/* Returns whether the body of an error response can decide the outcome @p. */
+static bool error_body_decides(enum custom_pattern p, int status, size_t len)
+{
+	if (p != CUSTOM_NONE)
+		return p != CUSTOM_OK;
+	return status == 404 || status == 410 || (len && !http_status__is_rejection(status));
+}
+
 void matcher__match_http(const struct matcher *matcher, int status, bool success, const char *body,
 			 size_t len, struct match_result *match)
 {
@@ -192,7 +216,8 @@ void matcher__match_http(const struct matcher *matcher, int status, bool success
 		if ((matcher->names_status[p] || (!success && p != CUSTOM_OK)) &&
 		    decide(matcher, p, line, n, match))
 			return;
-		if ((success || p != CUSTOM_OK) && decide_by_any_line(matcher, p, body, len, match))
+		if ((success || error_body_decides(p, status, len)) &&
+		    decide_by_any_line(matcher, p, body, len, match))
 			return;
 	}
 }

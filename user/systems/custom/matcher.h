@@ -25,7 +25,7 @@ struct match_result {
 	int64_t value;
 	struct values *all; /* collects all values; NULL = only the first one is needed */
 	bool sums;	    /* @value is the sum of all values, which may be negative */
-	int error;	    /* from adding to @all: -EMSGSIZE */
+	int error;	    /* -EMSGSIZE from adding to @all, or -ETIME from a pattern */
 	/* If set, the whole output of a command, or the body of an HTTP response, is added to it. */
 	struct text *response;
 	bool complete;	/* the command has exited by itself, or the response has arrived */
@@ -51,8 +51,11 @@ void matcher__match_all(const struct matcher *matcher, const char *text, size_t 
  * The same for an HTTP response, whose @status is a @success or not. The line "HTTP STATUS" is
  * matched only by a pattern that contains "HTTP", so that `([0-9]+)` does not find 200 in it; and
  * after an error also by `unknown`, `fail` and `none`. The body of an error never matches `ok`.
+ * It matches `none` only if the status is 404 or 410, or if it is not empty and no rejection.
  */
 void matcher__match_http(const struct matcher *matcher, int status, bool success, const char *body,
 			 size_t len, struct match_result *match);
+/* Returns whether @status says that the request did not reach the data, as that of a gateway does. */
+bool http_status__is_rejection(int status);
 
 #endif

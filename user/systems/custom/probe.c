@@ -187,7 +187,7 @@ int64_t custom__epoch(const struct pattern *pattern, const char *response)
 	struct pattern_span m[2];
 	int64_t v = 0;
 
-	if (!pattern__find(pattern, response, strlen(response), 0, m))
+	if (pattern__find(pattern, response, strlen(response), 0, m) <= 0)
 		return -1;
 	if (m[1].from == SIZE_MAX)
 		m[1] = m[0];
@@ -205,11 +205,15 @@ int64_t custom__epoch(const struct pattern *pattern, const char *response)
 /* The role according to the first @len bytes of the response. */
 static enum probe_role role_of(const struct custom_probe *p, size_t len)
 {
-	if (pattern__find(p->leader, p->response, len, 0, NULL))
-		return PROBE_LEADER;
-	if (pattern__find(p->candidate, p->response, len, 0, NULL))
-		return PROBE_CANDIDATE;
-	return pattern__find(p->follower, p->response, len, 0, NULL) ? PROBE_FOLLOWER : PROBE_NONE;
+	int r = pattern__find(p->leader, p->response, len, 0, NULL);
+
+	if (r)
+		return r > 0 ? PROBE_LEADER : PROBE_NONE;
+	r = pattern__find(p->candidate, p->response, len, 0, NULL);
+	if (r)
+		return r > 0 ? PROBE_CANDIDATE : PROBE_NONE;
+	r = pattern__find(p->follower, p->response, len, 0, NULL);
+	return r > 0 ? PROBE_FOLLOWER : PROBE_NONE;
 }
 
 /* ---- sessions ---- */

@@ -101,20 +101,35 @@ static void test_hostile(void **state)
 		clock_t start = clock();
 
 		if (!pattern__compile(patterns[i], &p, &err))
-			assert_false(pattern__find(p, text, sizeof(text), 0, NULL));
+			assert_true(pattern__find(p, text, sizeof(text), 0, NULL) <= 0);
 		pattern__free(p);
-		/* The limit is 0.1 s; sanitizers make each step slower. */
+		/* The limit is 0.17 s; sanitizers make each step slower. */
 		if (clock() - start > 3 * CLOCKS_PER_SEC)
 			fail_msg("%s took %.1f s", patterns[i],
 				 (double)(clock() - start) / CLOCKS_PER_SEC);
 	}
 }
 
+static void test_timeout_is_no_mismatch(void **state)
+{
+	static char text[65536];
+	struct pattern *p = NULL;
+	struct error err = {0};
+
+	(void)state;
+	memset(text, 'a', sizeof(text));
+	text[sizeof(text) - 1] = 'b';
+	assert_int_equal(pattern__compile("(a?){200}b", &p, &err), 0);
+	assert_int_equal(pattern__find(p, text, sizeof(text), 0, NULL), -ETIME);
+	pattern__free(p);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_find), cmocka_unit_test(test_refused),
-		cmocka_unit_test(test_perl_escapes), cmocka_unit_test(test_hostile)};
+		cmocka_unit_test(test_perl_escapes), cmocka_unit_test(test_hostile),
+		cmocka_unit_test(test_timeout_is_no_mismatch)};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
