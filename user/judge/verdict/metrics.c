@@ -915,7 +915,8 @@ const struct metric metric_table[] = {
 	 .help = "The replicas differ when the system has settled.",
 	 .needs = {&need_workloads, &need_checked_workloads, &need_final_state,
 		   &need_several_finals},
-	 .if_absent = "a replica did not respond to the final read, or the system had not settled",
+	 .if_absent =
+		 "a replica did not respond to the final read, the system had not settled, or only the totals of a bank were read",
 	 .worse = WORSE_HIGHER,
 	 .why_no_phase = WHOLE_FINAL,
 	 .by_default = "== false",
@@ -1182,7 +1183,8 @@ const struct metric metric_table[] = {
 	 .field = OF(clients.interrupted),
 	 .at_most = OF(clients.stalled),
 	 .help = "Fraction of the fault-free time that a workload spent in repeated outages. "
-		 "An outage counts if it lasted at least 1 s and ten requests were due in it.",
+		 "An outage counts if it lasted at least 1 s and ten requests were due in it. "
+		 "In a closed loop, a request must have failed in it, or the response before it must have taken 1 s too.",
 	 .needs = {&need_workloads},
 	 .optional = true,
 	 .if_absent = "a fault was always active, or no write or request succeeded",

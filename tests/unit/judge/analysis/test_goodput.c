@@ -40,6 +40,33 @@ static void names_the_fault_that_ended_the_service(void **state)
 		ev__has_finding(s, "after the heal (no request has succeeded since fault reset)"));
 }
 
+/* One response in 15 takes 2.5 s. The others are held for @held_ms after the heal at 10 s. */
+static json_t *with_latency_tail(int held_ms)
+{
+	struct ev_record e;
+
+	ev__run(&e, (struct ev_run){.resources = ""});
+	ev__armed(&e, "cut", 8000);
+	ev__cleared(&e, "cut", 10000, 5);
+	for (int i = 0, ms = 0; ms < 25000; i++, ms += 50) {
+		const int from = ms >= 10000 && ms < 10000 + held_ms ? 10000 + held_ms : ms;
+
+		ev__add(&e, "n2", i, ms, i % 15 ? from + 2 : ms + 2500,
+			ms >= 8000 && ms < 10000 ? "fail" : "ok");
+	}
+	return ev__until(&e, 28000, "final");
+}
+
+static void a_latency_tail_hides_no_outage(void **state)
+{
+	_cleanup_json_ json_t *held = with_latency_tail(2400), *healthy = with_latency_tail(0);
+
+	(void)state;
+	/* The first two of the held responses pass for a part of the tail. */
+	assert_number(held, "recovery.time_s", 2.3);
+	assert_number(healthy, "recovery.time_s", 0);
+}
+
 /* The service is back 6 s after the first heal, but a second fault begins after 2 s. */
 static void the_next_fault_makes_recovery_a_lower_bound(void **state)
 {
@@ -186,6 +213,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(recovery),
 		cmocka_unit_test(names_the_fault_that_ended_the_service),
+		cmocka_unit_test(a_latency_tail_hides_no_outage),
 		cmocka_unit_test(the_next_fault_makes_recovery_a_lower_bound),
 		cmocka_unit_test(a_pause_is_no_relapse),
 		cmocka_unit_test(latencies_are_order_statistics),

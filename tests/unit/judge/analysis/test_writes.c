@@ -108,6 +108,34 @@ static void what_was_not_measured_is_null(void **state)
 	assert_null_at(t, "reads.stale");
 }
 
+static json_t *bank_with_totals(const char *n1, const char *n2)
+{
+	struct ev_record e;
+
+	ev__run(&e,
+		(struct ev_run){
+			.workloads =
+				"{\"name\":\"set\",\"system\":\"mysql\",\"check\":\"bank\",\"total\":500,"
+				"\"nodes\":[\"n1\",\"n2\"],\"clients\":2}"});
+	ev__armed(&e, "cut", 10000);
+	ev__cleared(&e, "cut", 20000, 5);
+	ev__final(&e, "n1", 1, 30000, true, n1);
+	ev__final(&e, "n2", 1, 30000, true, n2);
+	return ev__complete(&e, 31000);
+}
+
+/* Transfers keep the total, so replicas with different balances have the same one. */
+static void equal_totals_prove_no_convergence(void **state)
+{
+	_cleanup_json_ json_t *equal = bank_with_totals("[500,500]", "[500,500]");
+	_cleanup_json_ json_t *different = bank_with_totals("[500,500]", "[497,497]");
+
+	(void)state;
+	assert_null_at(equal, "writes.diverged");
+	assert_null_at(equal, "availability.replicas_equal_s");
+	assert_true(json_is_true(at(different, "writes.diverged")));
+}
+
 static void the_last_attempt_counts(void **state)
 {
 	struct ev_record e;
@@ -318,6 +346,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(planted_losses),
 		cmocka_unit_test(what_was_not_measured_is_null),
+		cmocka_unit_test(equal_totals_prove_no_convergence),
 		cmocka_unit_test(the_last_attempt_counts),
 		cmocka_unit_test(only_what_no_replica_has_is_lost),
 		cmocka_unit_test(an_unsettled_system_proves_nothing),

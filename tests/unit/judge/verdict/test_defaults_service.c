@@ -184,6 +184,27 @@ static void few_responses_that_are_slow(void **state)
 	assert_default(cut, "availability.slow <= 10s", "pass");
 }
 
+/* The only client waits 3 s for one response in 100. */
+static void a_latency_tail_is_no_outage(void **state)
+{
+	static const char closed[] =
+		"{\"name\":\"set\",\"system\":\"redis\",\"check\":\"set\",\"nodes\":[\"n1\"],\"clients\":1,\"mode\":\"closed\"}";
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){.faults = "", .resources = "", .workloads = closed});
+	for (int n = 0, ms = 0; ms < 27000; n++) {
+		const int took = n % 100 == 50 ? 3000 : 5;
+
+		ev__add(&e, "n1", n, ms, ms + took, "ok");
+		ms += took + 5;
+	}
+	ev__phase(&e, 30000, "final");
+	s = ev__complete(&e, 31000);
+	assert_default(s, "availability.interrupted <= 10%", "pass");
+}
+
 /* Nine of ten operations are fast reads. From second 5 on, for 12 s, each write takes 2 s. */
 static void slow_writes_among_fast_reads(void **state)
 {
@@ -709,6 +730,7 @@ int main(void)
 		cmocka_unit_test(responses_that_become_slow),
 		cmocka_unit_test(latency_replaces_no_default),
 		cmocka_unit_test(few_responses_that_are_slow),
+		cmocka_unit_test(a_latency_tail_is_no_outage),
 		cmocka_unit_test(slow_writes_among_fast_reads),
 		cmocka_unit_test(few_writes_among_reads),
 		cmocka_unit_test(clients_that_are_late),

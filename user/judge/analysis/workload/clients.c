@@ -45,6 +45,8 @@ struct outage_state {
 	double served,
 		served_ns;   /* the successful operations of the run, and their total duration */
 	int64_t late, tried; /* operations since the last success: stalled or dropped; failed */
+	int64_t took_ns;     /* the duration of the last success */
+	bool tail;	     /* is_latency_tail() of the current gap */
 	int64_t *failed_ns;  /* when each failed write or request of the run was due, sorted */
 	size_t n_failed;
 };
@@ -87,7 +89,7 @@ static void add_outage(const struct windows *faults, int workload, int64_t from,
 			s->outage_from_ns = outage.start_ns;
 			s->outage_workload = workload;
 		}
-		if (until - from >= NS_PER_S && until - from >= x->min_ns && !healed) {
+		if (until - from >= NS_PER_S && until - from >= x->min_ns && !healed && !x->tail) {
 			x->sum_ns += until - from;
 			if (until - from > x->longest_ns)
 				x->longest_ns = until - from;
@@ -125,6 +127,15 @@ static bool is_client_paced(const struct history_workload *w, const struct histo
 		return false;
 	return w->command.tests || took_ns <= (o->return_ns - from) / 2 ||
 	       (double)took_ns * x->served <= STALL_FACTOR * x->served_ns;
+}
+
+/*
+ * In a closed loop, one slow response for each client stops all requests, although the service may
+ * be up all the time. Only a failure, or a second slow response in a row, shows more than that.
+ */
+static bool is_latency_tail(const struct history_workload *w, const struct outage_state *x)
+{
+	return w->closed && !x->tried && x->took_ns < NS_PER_S;
 }
 
 /* Returns whether the clients could not run for most of the time from @from until @o succeeded. */
@@ -227,6 +238,9 @@ static void find_outages(const struct history *h, const struct timing *t,
 			state[o->workload].tried += result == REQUEST_FAILED;
 			continue;
 		}
+		state[o->workload].tail =
+			is_latency_tail(&h->workloads[o->workload], &state[o->workload]);
+		state[o->workload].took_ns = o->return_ns - o->invoke_ns;
 		if (last[o->workload] == HISTORY_NONE)
 			s->outage_ns = s->outage_ns == HISTORY_NONE ? 0 : s->outage_ns;
 		else if (is_client_paced(&h->workloads[o->workload], o, last[o->workload],
@@ -245,6 +259,7 @@ static void find_outages(const struct history *h, const struct timing *t,
 
 		if (last[w] == HISTORY_NONE)
 			continue;
+		state[w].tail = is_latency_tail(&h->workloads[w], x);
 		add_success_gap(faults, (int)w, last[w], end_ns, end_ns, &state[w], s);
 		if (fault_free_ns <= 0 ||
 		    (double)(x->sum_ns - x->longest_ns) / (double)fault_free_ns < s->interrupted)

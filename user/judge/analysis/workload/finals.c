@@ -229,6 +229,7 @@ void finals__compute(const struct history *h, size_t workload, const struct clai
 	const struct history_final **last = xcalloc(h->nodes.n + 1, sizeof(*last)), *first = NULL;
 
 	*ret = (struct finals){.last = last, .changing = w->changing};
+	ret->only_total = !strcmp(w->check, "bank");
 	ret->is_replica = xcalloc(h->nodes.n + 1, sizeof(*ret->is_replica));
 	for (size_t i = 0; i < w->nodes.n; i++)
 		ret->is_replica[w->nodes.v[i]] = !h->has_instances[w->nodes.v[i]];

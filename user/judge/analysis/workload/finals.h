@@ -31,6 +31,7 @@ struct finals {
 	size_t responded;
 	bool attempted;	   /* there is a final read, if only one that failed */
 	bool differ;	   /* the replicas that responded have different values */
+	bool only_total;   /* of a bank: replicas that agree in it may still differ */
 	bool unresponsive; /* a replica did not respond, so it may have anything */
 	bool changing;	   /* values were still arriving when the run stopped waiting */
 	bool overlapped;   /* another host may have hidden messages from a read of a queue */

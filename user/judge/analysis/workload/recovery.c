@@ -25,6 +25,7 @@
  * the same service shows the recovery afterwards. So does a command whose rate stays low.
  */
 #include "judge/analysis/workload/recovery.h"
+#include "lib/algo/hist.h"
 #include "lib/cleanup.h"
 #include "lib/memory.h"
 #include "judge/analysis/intervals.h"
@@ -83,7 +84,18 @@ struct goodput_bin {
 	bool failed; /* a request that was due was never served */
 };
 
+/*
+ * A token bucket that admits slow responses as often as the baseline had them. So a latency tail
+ * causes no deficit, but does not hide an outage that is no longer than it.
+ */
+struct latency_tail {
+	int64_t from_ns; /* a response that takes longer is slow; 0: there is no baseline */
+	double rate;	 /* tokens for each response */
+	double used, depth;
+};
+
 struct goodput_series {
+	struct latency_tail tail;
 	struct goodput_bin *bins; /* NULL: it has no requests */
 	double due, served;	  /* before the first fault */
 	double dropped;		  /* of those that were due then */
@@ -136,6 +148,58 @@ static void spread(const struct goodput_bins *b, struct goodput_series *s, struc
 	}
 }
 
+/* Returns whether the response @o is within what @tail admits. */
+static bool tail__admit(struct latency_tail *tail, const struct history_op *o)
+{
+	tail->used = fmax(0, tail->used - tail->rate);
+	if (!tail->from_ns || o->return_ns - o->scheduled_ns <= tail->from_ns)
+		return true;
+	if (tail->used + 1 > tail->depth)
+		return false;
+	tail->used++;
+	return true;
+}
+
+/* Returns the next success of series @i in its baseline, from operation *@at on. */
+static bool next_in_baseline(const struct history *h, const struct outcomes *x, size_t i,
+			     size_t *at, struct history_op *ret)
+{
+	while (*at < h->n_ops) {
+		const enum request_result result = x->result[*at];
+
+		*ret = history__op(h, (*at)++);
+		if (ret->return_ns > x->series[i].baseline_end_ns)
+			return false;
+		if (result == REQUEST_SUCCEEDED && request__series(ret) == i)
+			return true;
+	}
+	return false;
+}
+
+/* Rate and depth are twice what the baseline has needed, since it is only a sample. */
+static struct latency_tail tail__measure(const struct history *h, const struct outcomes *x,
+					 size_t i)
+{
+	_cleanup_free_ struct hist *times = xcalloc(1, sizeof(*times));
+	struct latency_tail tail = {.depth = INFINITY};
+	double slow = 1, needed = 1;
+	struct history_op o;
+
+	for (size_t at = 0; next_in_baseline(h, x, i, &at, &o);)
+		hist__add(times, o.return_ns - o.scheduled_ns);
+	if (!times->n)
+		return tail;
+	tail.from_ns = 2 * hist__quantile(times, 0.5) + IN_FLIGHT_MARGIN_NS;
+	for (size_t at = 0; next_in_baseline(h, x, i, &at, &o);)
+		slow += o.return_ns - o.scheduled_ns > tail.from_ns;
+	tail.rate = 2 * slow / (double)times->n;
+	for (size_t at = 0; next_in_baseline(h, x, i, &at, &o);) {
+		tail__admit(&tail, &o);
+		needed = fmax(needed, tail.used);
+	}
+	return (struct latency_tail){tail.from_ns, tail.rate, .depth = 2 * needed};
+}
+
 /*
  * A response in the usual time counts when its request was due, so that the requests in flight
  * cause no deficit. A later one counts when it arrives. A test case has no usual time.
@@ -147,7 +211,8 @@ static void add_request(struct goodput_bins *b, const struct timing *t, const st
 	const bool served = result == REQUEST_SUCCEEDED && !lost;
 	struct goodput_series *s = &b->v[request__series(o)];
 	const double weight = served ? outcomes__weight(x, o) : fmax(1, outcomes__weight(x, o));
-	const bool late = !is_test && outcomes__is_late(x, o);
+	const bool late =
+		!is_test && (outcomes__is_late(x, o) || (served && !tail__admit(&s->tail, o)));
 
 	s->all++;
 	s->max_in_flight_ns = outcomes__max_in_flight(x, o);
@@ -178,6 +243,9 @@ static void fill_bins(const struct history *h, const struct timing *t, const str
 	b->v = xcalloc(b->n + 1, sizeof(*b->v));
 	b->width_ns = BIN_NS * (1 + t->end_ns / BIN_NS * (int64_t)b->n / BINS_MAX);
 	b->n_bins = (size_t)(t->end_ns / b->width_ns) + 1;
+	for (size_t i = 0; i < b->n; i++)
+		if (!h->workloads[i / 2].closed)
+			b->v[i].tail = tail__measure(h, x, i);
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 

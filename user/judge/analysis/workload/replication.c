@@ -303,7 +303,7 @@ static void final_convergence(const struct history *h, int workload, const struc
 	int64_t converged = heal;
 	_cleanup_free_ int64_t *since = xcalloc(h->nodes.n + 1, sizeof(*since));
 
-	if (!x->responded)
+	if (!x->responded || (x->only_total && !x->differ))
 		return;
 	for (size_t i = 0; i < h->n_finals; i++) {
 		const struct history_final *f = &h->finals[i];

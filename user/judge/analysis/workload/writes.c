@@ -393,6 +393,8 @@ void writes__compute(const struct history *h, const struct timing *t, const stru
 		/* HTTP workloads and locks have no final state. */
 		if (!ret->workloads[i].finals.attempted && !h->workloads[i].is_set)
 			continue;
+		if (ret->workloads[i].finals.only_total && ret->workloads[i].diverged < 1)
+			continue;
 		add_up(&ret->workloads[i], &ret->all);
 		stateful = true;
 	}
