@@ -198,6 +198,10 @@ done
 wait_until 60 sh -c "'$CHAOS' status | grep -Eq '[0-9] packets? (was|were) dropped'"
 like "stop reports the hits" "^$run: ended; partition: [0-9]+ packets? (was|were) dropped" "$("$CHAOS" stop "$run")"
 check "and returns once the fault is removed" can_ping a 192.0.2.2
+# shellcheck disable=SC2016
+check "no helper of a recording keeps the caller's pipe open" timeout 120 bash -c '"$@" 2>&1 | cat' - \
+	"$CHAOS" inject partition --from netns:a --to netns:b --detach --name recorded --out /run/recorded --listen 0
+"$CHAOS" stop recorded >/dev/null
 is "an error before detaching sets the exit status" 2 "$("$CHAOS" inject partition --from netns:a --to netns:nosuch --detach 2>/dev/null; echo $?)"
 
 # The examples of using chaos in a user's own tests.

@@ -31,6 +31,8 @@ enum fork_flags {
 #define FORK_DEV_NULL (-1)
 #define FORK_STDIO(in, out, err) ((const int[3]){(in), (out), (err)})
 #define FORK_STDIO_NULL FORK_STDIO(FORK_DEV_NULL, FORK_DEV_NULL, FORK_DEV_NULL)
+/* For helpers: one that kept stdout would block `$(chaos inject --detach)` for the whole run. */
+#define FORK_STDIO_STDERR_ONLY FORK_STDIO(FORK_DEV_NULL, FORK_DEV_NULL, STDERR_FILENO)
 
 /* All zeros is a plain fork(). */
 struct fork_options {

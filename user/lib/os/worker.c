@@ -172,7 +172,7 @@ static pid_t spawn(const struct worker *w, const struct worker_job *job, int sta
 			 FORK_UNMAP_BPF,
 		.name = job->exempt ? WORKER_NAME_EXEMPT : WORKER_NAME,
 		.death_signal = SIGKILL,
-		.stdio = FORK_STDIO(FORK_DEV_NULL, FORK_DEV_NULL, STDERR_FILENO),
+		.stdio = FORK_STDIO_STDERR_ONLY,
 		.keep_fds = keep,
 		.n_keep_fds = ARRAY_SIZE(keep),
 		.pidns_fd = pidns_fd,

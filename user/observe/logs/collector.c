@@ -327,6 +327,7 @@ static int start_process(struct log_collector *c)
 			 FORK_UNMAP_BPF,
 		.name = "chaos-logs",
 		.death_signal = SIGKILL,
+		.stdio = FORK_STDIO_STDERR_ONLY,
 		.keep_fds = keep,
 		.n_keep_fds = n,
 	});
