@@ -57,13 +57,33 @@ like "it is an endpoint by its address" '^    redis: "cidr:198.51.100.9#6379" +#
 like "its call is cut" '^    - .*halves: \[\[python3\], \[redis\]\]' "$out"
 kill "$far"
 
+# The proxy reaches the service through a Unix socket, so no TCP connection leads there.
+ip netns exec "$A" python3 -c 'import http.server, socket, socketserver, sys
+redis = socket.create_connection(("192.0.2.2", 6379))
+class Handler(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        redis.send(b"PING\r\n")
+        redis.recv(16)
+        self.send_response_only(200)
+        self.end_headers()
+socketserver.UnixStreamServer(sys.argv[1], Handler).serve_forever()' "$tmp/app.sock" &
+app=$!
+ip netns exec "$A" socat TCP-LISTEN:8082,fork,reuseaddr "UNIX:$tmp/app.sock" &
+proxy=$!
+bg+=("$app" "$proxy")
+check "a service behind a proxy responds" wait_until 120 ip netns exec "$A" curl -sf http://127.0.0.1:8082/
+init "behind a Unix socket" --url http://localhost:8082/
+like "the service is found by its calls" ": tree:$app( |$)" "$out"
+like "and its call is cut" "^    - .*halves: " "$out"
+kill "$app" "$proxy"
+
 # shellcheck disable=SC2016
 init "a URL that looks like a template" "pid:$web" "netns:$B" --url 'http://localhost:8080/cart?q=${x}'
 
 init "without a URL" "pid:$web" "netns:$B"
 like "the service is found" "url: http://127.0.0.1:8080/ " "$out"
 like "its idle connection is reset" "^    - .*to: $B, match: .connections: existing., reset" "$out"
-like "the call is reset" "^    - .*from: \[python3\], to: $B, direction: from, reset" "$out"
+like "the call is reset" "^    - .*from: \[python3\], to: $B, direction: from, match: .state: established., reset" "$out"
 
 ip netns exec "$A" socat TCP-LISTEN:7002,fork,reuseaddr SYSTEM:'read -r _; sleep 2; echo HTTP/1.0 200 OK; echo' &
 slow=$!

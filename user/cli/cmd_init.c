@@ -136,7 +136,9 @@ static int add_faults(struct text *t, const struct survey *v, const struct app_s
 	text__add(t, "%s{name: %s-reset, at: %ds, for: %ds, ", prefix, x->name, at, RESET_S);
 	if (has_callers)
 		text__add(t, "from: [%s], ", callers.v);
-	text__add(t, "to: %s, %sreset: true}\n", x->name, has_callers ? "direction: from, " : "");
+	/* The handshake must succeed, or the request of a new connection would never take effect. */
+	text__add(t, "to: %s, %sreset: true}\n", x->name,
+		  has_callers ? "direction: from, match: {state: established}, " : "");
 	at += RESET_S + AFTER_RESET_S;
 	if (!has_callers || !has_pool(v, x))
 		return at;

@@ -453,6 +453,17 @@ static bool same_project(const struct app_service *a, const struct app_service *
 	return is_compose(a) && !strncmp(a->selector, b->selector, strcspn(a->selector, "/") + 1);
 }
 
+static void mark_called(struct survey *v)
+{
+	const struct app_service *all = v->services.v, *entry = v->entry;
+
+	for (size_t round = 0; round < v->n_calls; round++)
+		for (const struct service_call *c = v->calls; c < v->calls + v->n_calls; c++)
+			if (c->from ? v->relevant[c->from - all]
+				    : c->used && entry && c->to->netns == entry->netns)
+				v->relevant[c->to - all] = true;
+}
+
 /* Without selectors, the application is the entry point, its project, and all that these call. */
 static void mark_relevant(struct survey *v, bool selected)
 {
@@ -465,11 +476,7 @@ static void mark_relevant(struct survey *v, bool selected)
 			!all->v[i].outside &&
 			(selected || (entry ? entry == &all->v[i] || same_project(entry, &all->v[i])
 					    : all->v[i].known != NULL));
-	for (size_t round = 0; round < v->n_calls; round++)
-		for (const struct service_call *c = v->calls; c < v->calls + v->n_calls; c++)
-			if (c->from ? v->relevant[c->from - all->v]
-				    : c->used && entry && c->to->netns == entry->netns)
-				v->relevant[c->to - all->v] = true;
+	mark_called(v);
 }
 
 /* ---- the survey ---- */
@@ -495,6 +502,25 @@ static const struct app_service *same_service(const struct app_services *all,
 	return NULL;
 }
 
+/* Takes the survey @ret of the calls since @v. Returns false if that fails. */
+static bool survey_again(const struct survey *v, const char *const *selectors, size_t n,
+			 struct survey *ret)
+{
+	struct error ignored = {0};
+
+	if (discover_services(ret, selectors, n, &ignored))
+		return false;
+	add_called_servers(ret, &v->snapshot, 0);
+	find_calls(ret, &v->snapshot);
+	return true;
+}
+
+/* Returns the call of @v that corresponds to @c of another survey. */
+static const struct service_call *same_call(struct survey *v, const struct service_call *c)
+{
+	return call_of(v, same_service(&v->services, c->from), same_service(&v->services, c->to));
+}
+
 /* Returns whether any program of this machine may have made the call @c. */
 static bool is_unattributed(const struct survey *v, const struct service_call *c)
 {
@@ -510,7 +536,6 @@ static bool is_unattributed(const struct survey *v, const struct service_call *c
 static void check_unattributed(struct survey *v, const char *const *selectors, size_t n)
 {
 	_cleanup_(survey__reset) struct survey idle = {0};
-	struct error ignored = {0};
 	bool any = false, known;
 
 	for (struct service_call *c = v->calls; c < v->calls + v->n_calls; c++) {
@@ -520,22 +545,47 @@ static void check_unattributed(struct survey *v, const char *const *selectors, s
 	if (!any)
 		return;
 	clock__sleep_until(clock__now() + NS_PER_S);
-	known = !discover_services(&idle, selectors, n, &ignored);
-	if (known) {
-		add_called_servers(&idle, &v->snapshot, 0);
-		find_calls(&idle, &v->snapshot);
-	}
+	known = survey_again(v, selectors, n, &idle);
 	for (struct service_call *c = v->calls; c < v->calls + v->n_calls; c++)
 		if (is_unattributed(v, c))
-			c->used =
-				known &&
-				!call_of(&idle, NULL, same_service(&idle.services, c->to))->opened;
+			c->used = known && !same_call(&idle, c)->opened;
 }
 
 static void send_requests(struct survey *v, const char *url, int n)
 {
 	for (int i = 0; url && i < n && v->response.status >= 0; i++)
 		v->response = request(v, v->from_inside ? v->entry : NULL, url, REQUEST_TIMEOUT_NS);
+}
+
+static bool is_from_elsewhere(const struct survey *v, const struct service_call *c)
+{
+	return c->used && c->from && !v->relevant[c->from - v->services.v];
+}
+
+/*
+ * A service may be called in a way that no TCP socket shows, as through a Unix socket. It belongs
+ * to the application if its own calls stop with our requests, and resume with them.
+ */
+static void mark_indirect(struct survey *v, struct survey *client, const char *url)
+{
+	_cleanup_(survey__reset) struct survey start = {0}, idle = {0}, busy = {0};
+	bool any = false;
+
+	for (const struct service_call *c = v->calls; c < v->calls + v->n_calls; c++)
+		any |= is_from_elsewhere(v, c);
+	if (!any || !survey_again(v, NULL, 0, &start))
+		return;
+	clock__sleep_until(clock__now() + NS_PER_S);
+	if (!survey_again(&start, NULL, 0, &idle))
+		return;
+	send_requests(client, url, REQUESTS);
+	if (!survey_again(&idle, NULL, 0, &busy))
+		return;
+	for (const struct service_call *c = v->calls; c < v->calls + v->n_calls; c++)
+		if (is_from_elsewhere(v, c) && !same_call(&idle, c)->used &&
+		    same_call(&busy, c)->used)
+			v->relevant[c->from - v->services.v] = true;
+	mark_called(v);
 }
 
 int survey__run(const char *const *selectors, size_t n, const char *url, struct survey *ret,
@@ -572,6 +622,8 @@ int survey__run(const char *const *selectors, size_t n, const char *url, struct 
 			   : NULL;
 	check_unattributed(ret, selectors, n);
 	mark_relevant(ret, n);
+	if (url && !n)
+		mark_indirect(ret, &before, url);
 	/* The user's URL may have the name of a service, which must then stay. */
 	if (!url || guess || !ret->entry || !endpoint__is_named_in(ret->entry->name, url) ||
 	    !strcmp(ret->entry->name, ret->entry->base))
