@@ -351,6 +351,20 @@ static bool open_producer(struct kafka *k, int64_t deadline_ns, struct response 
 	return not_sent(k, 0, resp);
 }
 
+/*
+ * Select the partition of @value among those that the topic had when this process first wrote.
+ * Consumers learn of added partitions only minutes later, and would seem to skip their messages.
+ */
+static int32_t partition_of(const struct kafka *k, int64_t value)
+{
+	static atomic_uint at_first;
+	unsigned int n = 0;
+
+	if (atomic_compare_exchange_strong(&at_first, &n, k->partitions) || n > k->partitions)
+		n = k->partitions;
+	return (int32_t)(value % n);
+}
+
 /* If a step fails here, nothing of the operation was sent. */
 static bool ensure_producer(struct kafka *k, int64_t deadline_ns, struct response *resp)
 {
@@ -511,8 +525,8 @@ static void kafka_add(void *store, const struct request *rq, struct response *re
 	atomic_store(&k->sent, 0);
 	/* NOLINTNEXTLINE(performance-no-int-to-ptr): a number that the report returns to us */
 	number = (void *)k->number;
-	if (rd.rd_kafka_produce(k->topic, (int32_t)(rq->value % k->partitions), RD_KAFKA_MSG_F_COPY,
-				body, (size_t)len, NULL, 0, number)) {
+	if (rd.rd_kafka_produce(k->topic, partition_of(k, rq->value), RD_KAFKA_MSG_F_COPY, body,
+				(size_t)len, NULL, 0, number)) {
 		k->partitions = 0;
 		not_sent(k, rd.rd_kafka_last_error(), resp);
 		return;
