@@ -753,7 +753,7 @@ spec:
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. The body of a proxy's error, such as 502, never matches."
                                   value:
                                     minLength: 1
                                     type: string
@@ -837,7 +837,7 @@ spec:
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. The body of a proxy's error, such as 502, never matches."
                                   value:
                                     minLength: 1
                                     type: string
@@ -921,7 +921,7 @@ spec:
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. The body of a proxy's error, such as 502, never matches."
                                   value:
                                     minLength: 1
                                     type: string
@@ -1010,7 +1010,7 @@ spec:
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. The body of a proxy's error, such as 502, never matches."
                                   value:
                                     minLength: 1
                                     type: string
@@ -1094,7 +1094,7 @@ spec:
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. The body of a proxy's error, such as 502, never matches."
                                   value:
                                     minLength: 1
                                     type: string
@@ -1183,7 +1183,7 @@ spec:
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. The body of a proxy's error, such as 502, never matches."
                                   value:
                                     minLength: 1
                                     type: string
@@ -1267,7 +1267,7 @@ spec:
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. The body of a proxy's error, such as 502, never matches."
                                   value:
                                     minLength: 1
                                     type: string
@@ -1351,7 +1351,7 @@ spec:
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. The body of a proxy's error, such as 502, never matches."
                                   value:
                                     minLength: 1
                                     type: string
@@ -1440,7 +1440,7 @@ spec:
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. The body of a proxy's error, such as 502, never matches."
                                   value:
                                     minLength: 1
                                     type: string
@@ -1524,7 +1524,7 @@ spec:
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. The body of a proxy's error, such as 502, never matches."
                                   value:
                                     minLength: 1
                                     type: string
@@ -1613,7 +1613,7 @@ spec:
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. The body of a proxy's error, such as 502, never matches."
                                   value:
                                     minLength: 1
                                     type: string
@@ -1697,7 +1697,7 @@ spec:
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. The body of a proxy's error, such as 502, never matches."
                                   value:
                                     minLength: 1
                                     type: string
@@ -1781,7 +1781,7 @@ spec:
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. The body of a proxy's error, such as 502, never matches."
                                   value:
                                     minLength: 1
                                     type: string
@@ -1870,7 +1870,7 @@ spec:
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. The body of a proxy's error, such as 502, never matches."
                                   value:
                                     minLength: 1
                                     type: string
@@ -1954,7 +1954,7 @@ spec:
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. The body of a proxy's error, such as 502, never matches."
                                   value:
                                     minLength: 1
                                     type: string
@@ -2038,7 +2038,7 @@ spec:
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. The body of a proxy's error, such as 502, never matches."
                                   value:
                                     minLength: 1
                                     type: string
@@ -2127,7 +2127,7 @@ spec:
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. The body of a proxy's error, such as 502, never matches."
                                   value:
                                     minLength: 1
                                     type: string
@@ -2211,7 +2211,7 @@ spec:
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. The body of a proxy's error, such as 502, never matches."
                                   value:
                                     minLength: 1
                                     type: string
@@ -2298,7 +2298,7 @@ spec:
                               none:
                                 minLength: 1
                                 type: string
-                                description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected."
+                                description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected. The body of a proxy's error, such as 502, never matches."
                               value:
                                 minLength: 1
                                 type: string

@@ -34,6 +34,8 @@ static const struct sysctl node_sysctls[] = {
 	{"ipv6/conf/all/accept_dad", "0"},
 	{"ipv6/conf/default/accept_dad", "0"},
 	{"ipv6/conf/default/router_solicitations", "0"},
+	/* MLD reports end before the run begins, so that a fault has no hits without traffic. */
+	{"ipv6/conf/default/mldv2_unsolicited_report_interval", "1"},
 };
 
 /* The bridge has no addresses and sends no packets of its own. */
