@@ -319,26 +319,51 @@ static json_t *find_pod_config(const char *db, size_t len, const char *uid)
 	return NULL;
 }
 
+/*
+ * Returns the member `labels` of the object whose further members begin at @at, an empty object if it
+ * has none, or NULL if it is cut off. What follows the object may be a remnant of another container's.
+ */
+static json_t *labels_of_object(const char *at, const char *end)
+{
+	static const char key[] = "\"labels\":";
+	bool quoted = false;
+
+	for (int depth = 0; at < end && (unsigned char)*at >= ' '; at++) {
+		const size_t left = (size_t)(end - at);
+
+		if (!quoted && !depth && left > strlen(key) && !memcmp(at, key, strlen(key)))
+			return json_loadb(at + strlen(key), left - strlen(key),
+					  JSON_DISABLE_EOF_CHECK, NULL);
+		if (quoted && *at == '\\' && left > 1)
+			at++;
+		else if (*at == '"')
+			quoted = !quoted;
+		else if (!quoted)
+			depth += (*at == '{') - (*at == '}');
+		if (depth < 0)
+			return json_object();
+	}
+	return NULL;
+}
+
 /* A container's configuration is stored in the same way, with `id` before any labels. */
 static bool find_container_labels(struct snapshot_builder *builder, struct discover_container *c,
 				  const char *db, size_t len)
 {
-	static const char labels[] = "\"labels\":{", next[] = "{\"spec\":";
-	const char *end = db + len, *at, *stop;
+	const char *at = db, *end = db + len;
 	json_auto_t *j = NULL;
 	char prefix[128];
 	int n = snprintf(prefix, sizeof(prefix), "\"id\":\"%s\",\"name\":\"", c->id);
 
-	at = n < 0 || (size_t)n >= sizeof(prefix) ? NULL : memmem(db, len, prefix, (size_t)n);
-	if (!at)
+	if (n < 0 || (size_t)n >= sizeof(prefix))
 		return false;
-	if ((size_t)(end - at) > MAX_POD)
-		end = at + MAX_POD;
-	stop = memmem(at, (size_t)(end - at), next, strlen(next));
-	at = memmem(at, (size_t)((stop ? stop : end) - at), labels, strlen(labels));
-	if (at)
-		at += strlen(labels) - 1;
-	j = at ? json_loadb(at, (size_t)(end - at), JSON_DISABLE_EOF_CHECK, NULL) : json_object();
+	for (int tries = 0; tries < 16 && !j; tries++) {
+		at = memmem(at, (size_t)(end - at), prefix, (size_t)n);
+		if (!at)
+			break;
+		j = labels_of_object(at, (size_t)(end - at) > MAX_POD ? at + MAX_POD : end);
+		at += n;
+	}
 	c->labels = parse_labels(builder, j, &c->n_labels);
 	return j != NULL;
 }

@@ -213,7 +213,11 @@ static void podman(void **state)
 		   "config{\"id\":\"" ID_D
 		   "\",\"name\":\"mypod\",\"labels\":{\"tier\":\"a\",\"app\":"
 		   "\"web\",\"io.kubernetes.pod.namespace\":\"shop\"}}\3{\"id\":\"" ID_A
-		   "\",\"name\":\"x\",\"labels\":{\"app\":\"other\"}}");
+		   "\",\"name\":\"x\",\"labels\":{\"app\":\"other\"}}"
+		   /* A container without labels, followed by the remnant of another. */
+		   "{\"spec\":{},\"id\":\"" ID_C
+		   "\",\"name\":\"}\\\"\",\"net\":{\"labels\":{\"a\":\"b\"}}}"
+		   "ot\",\"labels\":{\"app\":\"stale\"}}");
 	s = fake__take(f);
 	g = fake__cgroup(&s, 51);
 	c = &s.containers[g->container];
@@ -225,6 +229,8 @@ static void podman(void **state)
 	assert_string_equal(c->name, "in pod");
 	assert_string_equal(c->image, "localhost/bb:latest");
 	assert_false(c->infra);
+	assert_non_null(c->labels);
+	assert_int_equal(c->n_labels, 0);
 	assert_string_equal(s.pods[g->pod].name, "mypod");
 	assert_string_equal(s.pods[g->pod].uid, ID_D);
 	assert_true(s.pods[g->pod].podman);
