@@ -113,6 +113,14 @@ static bool has_pool(const struct survey *v, const struct app_service *x)
 	return false;
 }
 
+static bool is_used(const struct survey *v, const struct app_service *x)
+{
+	for (const struct service_call *c = v->calls; c < v->calls + v->n_calls; c++)
+		if (c->to == x && c->used && (!c->from || is_relevant(v, c->from)))
+			return x != v->entry;
+	return false;
+}
+
 /* Appends the faults on @x from time @at on, as comments unless @active. Returns when they end. */
 static int add_faults(struct text *t, const struct survey *v, const struct app_service *x, int at,
 		      bool active)
@@ -138,7 +146,8 @@ static int add_faults(struct text *t, const struct survey *v, const struct app_s
 		text__add(t, "from: [%s], ", callers.v);
 	/* The handshake must succeed, or the request of a new connection would never take effect. */
 	text__add(t, "to: %s, %sreset: true}\n", x->name,
-		  has_callers ? "direction: from, match: {state: established}, " : "");
+		  has_callers || is_used(v, x) ? "direction: from, match: {state: established}, "
+					       : "");
 	at += RESET_S + AFTER_RESET_S;
 	if (!has_callers || !has_pool(v, x))
 		return at;
@@ -147,14 +156,6 @@ static int add_faults(struct text *t, const struct survey *v, const struct app_s
 		"%s{name: %s-idle, at: %ds, for: 1s, from: [%s], to: %s, match: {connections: existing}, reset: true}\n",
 		prefix, x->name, at, callers.v, x->name);
 	return at + 1 + AFTER_IDLE_S;
-}
-
-static bool is_used(const struct survey *v, const struct app_service *x)
-{
-	for (const struct service_call *c = v->calls; c < v->calls + v->n_calls; c++)
-		if (c->to == x && c->used && (!c->from || is_relevant(v, c->from)))
-			return x != v->entry;
-	return false;
 }
 
 static bool is_dependency(const struct survey *v, const struct app_service *x)

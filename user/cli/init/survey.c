@@ -14,6 +14,7 @@
 
 #include <ctype.h>
 #include <fcntl.h>
+#include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <string.h>
 
@@ -376,6 +377,24 @@ static struct service_call *call_of(struct survey *v, const struct app_service *
 	return &v->calls[i];
 }
 
+/* Returns the service that the client's socket @k in namespace @n leads to, also through a published port. */
+static const struct app_service *server_of(const struct survey *v, uint32_t n,
+					   const struct discover_socket *k)
+{
+	const struct discover_netns *netns = &v->snapshot.netns[n];
+
+	for (const struct discover_nat *t = netns->nat; t < netns->nat + netns->n_nat; t++)
+		if (t->proto == IPPROTO_TCP && t->client_port == k->local_port &&
+		    t->orig_port == k->remote_port) {
+			const struct app_service *x = app_services__server(
+				&v->services, n, t->family, t->server, t->server_port);
+
+			if (x)
+				return x;
+		}
+	return app_services__server(&v->services, n, k->family, k->remote, k->remote_port);
+}
+
 /* A socket was used if it is new, or has carried data since it had the counters @earlier. */
 static bool was_used(const struct discover_traffic *t, const struct discover_traffic *earlier)
 {
@@ -402,7 +421,7 @@ static void add_called_servers(struct survey *v, const struct snapshot *before, 
 			    (!app_services__owner(all, n, i) &&
 			     (!netns->self || k->remote_port == url_port)))
 				continue;
-			if (!app_services__server(all, n, k->family, k->remote, k->remote_port))
+			if (!server_of(v, n, k))
 				app_services__add_server(all, n, k->family, k->remote,
 							 k->remote_port);
 		}
@@ -428,8 +447,7 @@ static void find_calls(struct survey *v, const struct snapshot *before)
 				continue;
 			to = k->accepted ? app_services__server(all, n, k->family, k->local,
 								k->local_port)
-					 : app_services__server(all, n, k->family, k->remote,
-								k->remote_port);
+					 : server_of(v, n, k);
 			if (!to)
 				continue;
 			from = k->accepted ? app_services__at(all, k->family, k->remote)
@@ -460,7 +478,8 @@ static void mark_called(struct survey *v)
 	for (size_t round = 0; round < v->n_calls; round++)
 		for (const struct service_call *c = v->calls; c < v->calls + v->n_calls; c++)
 			if (c->from ? v->relevant[c->from - all]
-				    : c->used && entry && c->to->netns == entry->netns)
+				    : c->used && entry &&
+					      (c->to->netns == entry->netns || !entry->own_netns))
 				v->relevant[c->to - all] = true;
 }
 
