@@ -27,6 +27,7 @@ certificate client -CA ca.crt -CAkey ca.key
 export TOKEN=Zq7xW-$RANDOM$RANDOM
 echo "key-$RANDOM$RANDOM" >api-key
 
+head -c 2000000 /dev/zero >large
 cat >nginx.conf <<END
 daemon off; master_process off; pid $tmp/nginx.pid; error_log stderr;
 events {}
@@ -41,6 +42,7 @@ http {
 		if (\$http_authorization != "Bearer $TOKEN") { return 401; }
 		location / { return 200 "order \$arg_id"; }
 		location /gzip { gzip on; gzip_min_length 1; return 200 "order"; }
+		location /large { alias $tmp/large; }
 		location /busy { return 429; }
 		location /echo { return 500 "$(printf '%058d' 0) bad credentials: \$http_authorization"; }
 	}
@@ -66,6 +68,9 @@ def zipped(request, context):
     context.set_compression(grpc.Compression.Gzip)
     return b'\x0a\x46' + b'created' * 10
 
+def large(request, context):
+    return b'\x0a\xc0\x84\x3d' + bytes(1000000)
+
 def slow(request, context):
     time.sleep(0.3)
     return b'\x0a\x04done'
@@ -75,7 +80,7 @@ def service(name, **methods):
 
 log = open('calls.log', 'w')
 server = grpc.server(concurrent.futures.ThreadPoolExecutor(2),
-                     [service('grpc.health.v1.Health', Check=check), service('shop.Orders', Create=create, Find=find, Late=late, Zipped=zipped)])
+                     [service('grpc.health.v1.Health', Check=check), service('shop.Orders', Create=create, Find=find, Late=late, Zipped=zipped, Large=large)])
 server.add_secure_port('127.0.0.1:50052', grpc.ssl_server_credentials([(open('server.key', 'rb').read(), open('server.crt', 'rb').read())]))
 server.add_insecure_port('0.0.0.0:50051')
 server.start()
@@ -118,6 +123,8 @@ auth='ca_file: ca.crt, token: {env: TOKEN}'
 	  headers: {Idempotency-Key: '\${uuid}', X-Api-Key: {file: api-key}}"
 	workload h2 http web "url: $url/h2, $auth, http2: true"
 	workload h2c http web 'url: "http://${ip}:8080/h2c", token: {env: TOKEN}, http2: true'
+	workload large http web 'url: "http://${ip}:8080/large", token: {env: TOKEN}, http2: true'
+	workload large-rpc grpc rpc 'url: "http://${ip}:50051", method: shop.Orders/Large'
 	workload no-h2 http web "url: 'https://127.0.0.1:8444/', $auth, http2: true"
 	workload insecure http web 'url: "https://${ip}:8443/", insecure: true, token: {env: TOKEN}'
 	workload no-token http web "url: $url/, ca_file: ca.crt"
@@ -155,7 +162,7 @@ seen()
 	awk -v path="$1" '$1 == path' access.log | cut -d' ' -f"$2"
 }
 
-for name in mtls h2 h2c insecure expected late unchecked health tls create zipped goaway absent; do
+for name in mtls h2 h2c large large-rpc insecure expected late unchecked health tls create zipped goaway absent; do
 	is "$name succeeds" ok "$(results $name)"
 done
 is "a server without HTTP/2 is an error" "the server does not support HTTP/2" "$(results no-h2)"

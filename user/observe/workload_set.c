@@ -418,6 +418,10 @@ int workload_set__start(struct workload_set *ws, struct error *err)
 void workload_set__stop_load(struct workload_set *ws)
 {
 	ws->started = false;
+	/* No workload may go on sending while another waits for its last responses. */
+	for (size_t i = 0; i < ws->n; i++)
+		if (!ws->v[i].workload->consumer.log)
+			load__signal_stop(ws->v[i].load);
 	for (size_t i = 0; i < ws->n; i++)
 		if (!ws->v[i].workload->consumer.log)
 			load__stop(ws->v[i].load);

@@ -38,6 +38,7 @@ struct result_stream {
 struct command_run {
 	const struct command_job *job;
 	struct program program;
+	const struct result_parser *results; /* of the file ${results} */
 	int64_t started_ns;
 	int64_t realtime_offset_ns; /* CLOCK_REALTIME minus CLOCK_MONOTONIC */
 	int64_t interrupted_ns;	    /* 0: it was not interrupted */
@@ -100,6 +101,7 @@ static void log_line(struct command_run *s, char *line, size_t n)
 {
 	const size_t blanks = strspn(line, " \t\r\n");
 
+	results__parse_k6_log(s->results, line, n, clock__realtime());
 	secret__redact(line, n);
 	if (blanks < n)
 		snprintf(s->last_line, sizeof(s->last_line), "%.*s",
@@ -280,6 +282,7 @@ void command__run(void *arg)
 	if (halt__wait_until(job->halt, job->from_ns))
 		return;
 	s.started_ns = clock__now();
+	s.results = &file.parser;
 	job->shared->exec_errno = -program__start(job->argv, PROGRAM_STDERR, &s.program);
 	if (job->shared->exec_errno)
 		return;

@@ -24,6 +24,7 @@
 #include <strings.h>
 
 #define RESPONSE_MAX (1U << 20) /* what is kept of a body */
+#define DRAIN_MAX 64 /* extra reads in a row, so that an endless response cannot block the loop */
 
 /* --- the response ----------------------------------------------------------------------------- */
 
@@ -33,6 +34,7 @@ static size_t on_body(const char *data, size_t item_size, size_t n, void *arg)
 	const struct http_workload *h = &lc->c->load->cfg.w.http;
 	const size_t left = RESPONSE_MAX - lc->response.n;
 
+	lc->loop->has_received = true;
 	if (h->ok || h->grpc)
 		text__put(&lc->response, data, n < left ? n : left);
 	return item_size * n;
@@ -141,6 +143,15 @@ static void classify_grpc(const struct http_workload *h, struct loop_client *lc)
 		response__error(resp, OUTCOME_FAIL, "the health check does not report SERVING");
 }
 
+/* The body may have been longer than what was kept of it. */
+static size_t body_size(const struct loop_client *lc)
+{
+	curl_off_t received = 0;
+
+	curl_easy_getinfo(lc->easy, CURLINFO_SIZE_DOWNLOAD_T, &received);
+	return lc->response.n < RESPONSE_MAX ? lc->response.n : (size_t)received;
+}
+
 static void classify_response(const struct http_loop *lp, struct loop_client *lc)
 {
 	const struct http_workload *h = &lp->load->cfg.w.http;
@@ -148,7 +159,7 @@ static void classify_response(const struct http_loop *lp, struct loop_client *lc
 
 	/* If the status was lost, the message tells it: a unary call that fails has none. */
 	if (h->grpc && lc->grpc_status < 0 && lc->status == 200 && http__drops_trailers() &&
-	    grpc__has_message(lc->response.v, lc->response.n))
+	    grpc__has_message(lc->response.v, body_size(lc)))
 		lc->grpc_status = GRPC_OK;
 	if (http__fell_back(lc->easy, &h->options))
 		response__errno(resp, -EPROTONOSUPPORT, true);
@@ -330,6 +341,12 @@ void http__ready(struct http_loop *lp, curl_socket_t fd, uint32_t events)
 	act(lp, fd,
 	    (events & EPOLLIN ? CURL_CSELECT_IN : 0) | (events & EPOLLOUT ? CURL_CSELECT_OUT : 0) |
 		    (events & (EPOLLERR | EPOLLHUP) ? CURL_CSELECT_ERR : 0));
+	lp->has_received = events & EPOLLIN;
+	/* libcurl 7.88 may leave the end of a large HTTP/2 response in its buffer, where epoll does not see it. */
+	for (int i = 0; i < DRAIN_MAX && lp->repeats_preface && lp->has_received; i++) {
+		lp->has_received = false;
+		act(lp, fd, CURL_CSELECT_IN);
+	}
 }
 
 /* libcurl calls this before it sends the request. A resend is aborted. */
@@ -437,6 +454,9 @@ void http__add(struct http_loop *lp, struct loop_client *lc)
 	curl_easy_setopt(e, CURLOPT_OPENSOCKETDATA, lc);
 	http__prepare(e, h->grpc ? NULL : h->method);
 	http__configure(e, &h->options);
+	/* With a smaller buffer than its own input's, libcurl 7.88 suspends HTTP/2 and may not resume. */
+	if (lp->repeats_preface)
+		curl_easy_setopt(e, CURLOPT_BUFFERSIZE, 128 * 1024L);
 	if (h->ok)
 		http__decompress(e, &h->options);
 }

@@ -473,10 +473,15 @@ int load__resume(struct load *l, size_t index, const struct load_instance *from,
 	return start_at(l, p, err);
 }
 
-void load__stop(struct load *l)
+void load__signal_stop(struct load *l)
 {
 	for (size_t i = 0; i < l->n_instances; i++)
 		worker__signal_stop(&l->instances[i].worker);
+}
+
+void load__stop(struct load *l)
+{
+	load__signal_stop(l);
 	for (size_t i = 0; i < l->n_instances; i++)
 		load__join(l, i);
 	if (l->started)

@@ -154,6 +154,8 @@ int load__resume(struct load *l, size_t instance, const struct load_instance *p,
 		 struct error *err);
 /* Start no new operations, wait for the attempts in flight, then write the "load" event. */
 void load__stop(struct load *l);
+/* Tells the clients to stop, without waiting for their operations in flight. */
+void load__signal_stop(struct load *l);
 /*
  * Let the systems of @n workloads settle, and read their final state; final.c has the rules.
  * @settle_ns is how long to wait, or -1 to wait as long as necessary. Writes a "final" event for

@@ -149,12 +149,13 @@ static void parse_k6_sample(struct result_parser *p, const char *metric, const j
 	if (p->has_request)
 		complete_request(p, metric, value);
 	if (!strcmp(metric, "http_req_duration")) {
-		p->has_request = true;
+		p->has_request = p->has_http = true;
 		p->untagged = !json_object_get(tags, "status") &&
 			      !json_object_get(tags, "expected_response");
 		classify_http(tags, &x);
 		p->request = x;
 	} else if (!strcmp(metric, "grpc_req_duration")) {
+		p->has_grpc = true;
 		classify_grpc(tags, &x);
 		p->found(&x, p->arg);
 	} else if (!strcmp(metric, "dropped_iterations")) {
@@ -166,6 +167,22 @@ static void parse_k6_sample(struct result_parser *p, const char *metric, const j
 		p->last_vus[1] = p->last_vus[0];
 		p->last_vus[0] = value;
 	}
+}
+
+void results__parse_k6_log(const struct result_parser *p, const char *line, size_t n,
+			   int64_t now_ns)
+{
+	static const char start[] = "level=error msg=\"GoError: ";
+	const char *at = p->has_grpc && !p->has_http ? memmem(line, n, start, strlen(start)) : NULL;
+	struct result x = {now_ns, 0, CAUSE_CONNECTION};
+	_cleanup_free_ char *text = NULL;
+
+	if (!at)
+		return;
+	at += strlen(start);
+	text = xstrndup(at, (size_t)(line + n - at));
+	snprintf(x.error, sizeof(x.error), "%.*s", (int)strcspn(text, "\\\"\n"), text);
+	p->found(&x, p->arg);
 }
 
 bool results__at_full_load(const struct result_parser *p)

@@ -30,6 +30,7 @@ struct result_parser {
 	bool untagged; /* k6 has left out the status of @request, so only http_req_failed has its outcome */
 	int64_t timeout_ns;	      /* the duration of the latest request of k6 that timed out */
 	double peak_vus, last_vus[2]; /* the virtual users of k6, which it samples once a second */
+	bool has_http, has_grpc;      /* k6 has reported such a request */
 	bool has_results;	      /* a line had one of the formats */
 	int64_t malformed; /* invalid lines that have the key `ok`, or k6's key `metric` */
 };
@@ -39,6 +40,13 @@ struct result_parser {
  * formats.
  */
 bool results__parse_line(struct result_parser *p, const char *line, size_t n, int64_t now_ns);
+
+/*
+ * Reports a failure if the @n bytes of @line, from the log of k6, are an exception of a script that
+ * has made only gRPC calls. k6 writes no sample for a connection that fails there.
+ */
+void results__parse_k6_log(const struct result_parser *p, const char *line, size_t n,
+			   int64_t now_ns);
 
 /* Returns whether k6 ended with nearly as many virtual users as it had at any time. */
 bool results__at_full_load(const struct result_parser *p);

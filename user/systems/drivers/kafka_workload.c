@@ -352,7 +352,8 @@ static bool open_producer(struct kafka *k, int64_t deadline_ns, struct response 
 }
 
 /*
- * Select the partition of @value among those that the topic had when this process first wrote.
+ * Select the partition of @value among those of the experiment, or else among those that the topic
+ * had when this process first wrote.
  * Consumers learn of added partitions only minutes later, and would seem to skip their messages.
  */
 static int32_t partition_of(const struct kafka *k, int64_t value)
@@ -360,9 +361,10 @@ static int32_t partition_of(const struct kafka *k, int64_t value)
 	static atomic_uint at_first;
 	unsigned int n = 0;
 
-	if (atomic_compare_exchange_strong(&at_first, &n, k->partitions) || n > k->partitions)
-		n = k->partitions;
-	return (int32_t)(value % n);
+	atomic_compare_exchange_strong(&at_first, &n,
+				       k->store.spec.topic->partitions ?: k->partitions);
+	n = at_first;
+	return (int32_t)(value % (n < k->partitions ? n : k->partitions));
 }
 
 /* If a step fails here, nothing of the operation was sent. */

@@ -156,7 +156,11 @@ bool nats__connect(struct nats_store *n, struct response *resp)
 	if (!s)
 		return true;
 	n->conn = NULL;
-	set_status_error(s, OUTCOME_FAIL, resp);
+	/* libnats calls it a protocol error if the server's greeting comes too late. */
+	if (left_ms(n) < 1)
+		response__errno(resp, -ETIMEDOUT, false);
+	else
+		set_status_error(s, OUTCOME_FAIL, resp);
 	return false;
 }
 

@@ -29,7 +29,7 @@ int grpc__http_status(int status);
 int grpc__encode(const json_t *message, struct request_variables *v, struct text *ret,
 		 struct error *err);
 
-/* Returns whether the @len bytes of @body are one whole message. */
+/* Returns whether the @len bytes of @body are one whole message. Only its prefix is read. */
 bool grpc__has_message(const char *body, size_t len);
 
 /* Returns whether the @len bytes of @body are the response SERVING to a health check. */

@@ -139,6 +139,24 @@ static void k6(void **state)
 		assert_false(parse_prefix(&p, lines[1], n));
 }
 
+static void k6_logs_a_failed_grpc_connection(void **state)
+{
+	static const char log[] =
+		"time=\"…\" level=error msg=\"GoError: context deadline exceeded\\n\\tat default\" source=stacktrace\n";
+	struct collected c = {0};
+	struct result_parser p = {.found = collect, .arg = &c};
+
+	(void)state;
+	assert_true(parse(&p, POINT("grpc_req_duration", 1, "\"status\":\"0\"")));
+	results__parse_k6_log(&p, log, strlen(log), NOW_NS);
+	assert_int_equal(c.n, 2);
+	assert_string_equal(c.v[1].error, "context deadline exceeded");
+	/* With HTTP, the request that made the script throw has a sample of its own. */
+	assert_true(parse(&p, POINT("http_req_duration", 1, "\"status\":\"0\"")));
+	results__parse_k6_log(&p, log, strlen(log), NOW_NS);
+	assert_int_equal(c.n, 2);
+}
+
 static void k6_says_whether_it_ramped_down(void **state)
 {
 	struct collected c = {0};
@@ -227,6 +245,7 @@ int main(void)
 		cmocka_unit_test(json_lines),
 		cmocka_unit_test(malformed_lines_are_counted),
 		cmocka_unit_test(k6),
+		cmocka_unit_test(k6_logs_a_failed_grpc_connection),
 		cmocka_unit_test(k6_says_whether_it_ramped_down),
 		cmocka_unit_test(k6_without_times_or_tags),
 		cmocka_unit_test(junit),
