@@ -74,6 +74,7 @@ invariant ten "$(sql 'select 10'), ok: 0"
 invariant cents "$(sql 'select 250.00'), ok: 0.00"
 invariant zero-cents "$(sql 'select 0.00'), ok: 0"
 invariant negative "$(sql 'select -1.50'), ok: -1.5"
+invariant footer "command: 'echo 2; echo 1 row', sh: true, ok: 1"
 invariant copy "$(sql 'copy (select 0) to stdout'), expect: 0"
 invariant each-row "$(sql 'values (true), (false)'), ok: '^t'"
 invariant all-rows "$(sql 'values (true), (true)'), ok: '^t'"
@@ -126,6 +127,7 @@ ten fail
 cents fail
 zero-cents pass
 negative pass
+footer unknown
 copy unknown
 each-row fail
 all-rows pass

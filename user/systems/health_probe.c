@@ -109,6 +109,24 @@ static void compare(const struct health_probe *probe, const struct match_result 
 			     *match->line ? ": " : "", match->line);
 }
 
+/* Returns whether @response has different numbers, so that a match may be that of another, as in "(1 row)". */
+static bool has_different_numbers(const struct text *response)
+{
+	char *at = response->n ? response->v : NULL;
+	bool found = false;
+	double first = 0;
+
+	while (at && (at = strpbrk(at, "0123456789"))) {
+		const double x = strtod(at > response->v && at[-1] == '-' ? at - 1 : at, &at);
+
+		if (found && x != first)
+			return true;
+		found = true;
+		first = x;
+	}
+	return false;
+}
+
 static bool has_exit_status(const struct custom_exchange *x)
 {
 	return x->via == VIA_COMMAND || agent_link__is_used_by(x);
@@ -170,6 +188,11 @@ static void health_query(void *state, int64_t deadline_ns, struct sample *s)
 	if (resp.outcome == OUTCOME_OK || is_count(c->exchange, &match)) {
 		if (c->exchange->comparison)
 			compare(probe, &match, s);
+		else if (c->purpose != PURPOSE_HEALTH && c->exchange->ok_is_number &&
+			 has_different_numbers(&response))
+			sample__fail(
+				s, CAUSE_OTHER,
+				"the response has several numbers; capture one with `value`, and use `expect`");
 		return;
 	}
 	if (c->purpose != PURPOSE_HEALTH && is_violation(c->exchange, &match, &resp))

@@ -506,8 +506,9 @@ static void match_as_value(const struct yaml_node *n, struct custom_exchange *x)
 
 	if (!ok)
 		return;
-	if (n && n->plain && strpbrk(ok, "0123456789") && !ok[strspn(ok, "-0123456789.")] &&
-	    strchr(ok, '.') == strrchr(ok, '.'))
+	x->ok_is_number = n && n->plain && strpbrk(ok, "0123456789") &&
+			  !ok[strspn(ok, "-0123456789.")] && strchr(ok, '.') == strrchr(ok, '.');
+	if (x->ok_is_number)
 		x->patterns[CUSTOM_OK] = number_pattern(ok);
 	else if (x->via == VIA_SQL && !strcasecmp(ok, "true"))
 		x->patterns[CUSTOM_OK] = xstrdup("^(true|True|TRUE|t|1)$");
