@@ -127,13 +127,22 @@ def success_gaps(t, ops, certain):
     return list(pairwise([start for start in starts if not times or start < times[0]] + times + [t.end]))
 
 
+def busy_from(t, ops, start, end):
+    """Returns from when on a gap certainly counts: clients that are slow or think may send nothing for a while."""
+    if end - start <= 0.25 or all(w['rate'] >= 20 and w['mode'] == 'open' for w in t.workloads()):
+        return start
+    due = min((o[0].due for o in ops if o[-1].ended > start), default=end)
+    return min(due, end) if due - start > 0.25 - 2 * t.slack else start
+
+
 @fact
 def gaps(t):
     """One workload's successes must not hide the gap of another whose requests fail."""
     found, m = {}, 2 * margin(t)
     for name, ops in sides(t).items():
         if all_gaps := success_gaps(t, ops, False):
-            low, high = max((gap_end(t, a, b, 1) - a for a, b in success_gaps(t, ops, True)), default=0), max(b - a for a, b in all_gaps)
+            low = max((gap_end(t, a, b, 1) - busy_from(t, ops, a, b) for a, b in success_gaps(t, ops, True)), default=0)
+            high = max(b - a for a, b in all_gaps)
             if len(updates(t)) < len(operations(t)):
                 # Between rare writes, reads show that the service is up. A write that waits is still a gap.
                 low = max((b - a for a, b in success_gaps(t, ops, True) if b < t.s['duration'] - 1 and len(t.workloads()) == 1 and
@@ -174,6 +183,19 @@ def _(t):
     return bool(t.faults) or exceeds(tuple(map(max, zip(*gaps(t).values()))), 2)
 
 
+def earlier_tails(t):
+    """Returns the bounds of the longest wait after the heals before the last, and whether one lasted until the next cut."""
+    low, high, unfinished, heal, m = 0, 0, False, None, margin(t)
+    for start, end in sorted(partition_windows(t)):
+        for ops in sides(t).values() if heal is not None and start > heal else ():
+            times = [x for x in successes(t, ops) if heal - m <= x < start + m]
+            certain = [x for x in times if heal + m <= x < start - m]
+            low = max(low, min(times) - heal) if certain else low
+            high, unfinished = max(high, min(certain, default=start) - heal), unfinished or not certain
+        heal = max(heal or 0, end)
+    return low, high, unfinished
+
+
 @fact
 def first_ack(t):
     if not partition_windows(t) or not updates(t):
@@ -181,16 +203,17 @@ def first_ack(t):
     heal, m = max(end for _, end in partition_windows(t)), margin(t)
     if heal + m >= t.s['duration']:
         return ANY
-    low = high = 0
+    low, high, unfinished = earlier_tails(t)
     for ops in sides(t).values():
         times = [o[-1].ended for o in ops if served(o) and o[-1].ended >= heal - m]
         if not any(x >= heal + m for x in times):
             if times or len(sides(t)) > 1 or not counts_against_the_service(t) or not any(o[0].due > heal + m for o in ops):
                 return ANY
             tail = t.end - heal
-            return ANY if abs(tail - 5) <= m else NEVER if tail > 5 else at_least(near(tail, m))
+            return ANY if abs(tail - 5) <= m else NEVER if tail > 5 else at_least(between(tail - m, max(tail, high) + m))
         low, high = max(low, min(times) - heal), max(high, min(x for x in times if x >= heal + m) - heal)
-    return between(low - 2 * m, high + 2 * m)
+    expected = between(low - 2 * m, high + 2 * m)
+    return one_of(expected, at_least(expected)) if unfinished else expected
 
 
 metric('availability.first_ack_everywhere_s')(lambda t: unless_stalled(t, first_ack(t)))

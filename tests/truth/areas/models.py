@@ -142,7 +142,7 @@ defect('models: a session may read an older value of another client', 'user/judg
        's.v[i].write != NO_OP && ops[i].complete_ns != T_INF', '!reads && ops[i].complete_ns != T_INF',
        family='health', caught_by='models_are_checked')
 defect('models: the final total of a bank is not checked', 'user/judge/analysis/workload/checks.c',
-       'f && f->ok && (f->n_ranges || has_transfer(c))', 'f && false', family='health', caught_by='models_are_checked')
+       '!f || !f->ok || (!f->n_ranges && !has_transfer(c))', 'f || !f', family='health', caught_by='models_are_checked')
 defect('models: a renewal does not extend a lease', 'user/judge/analysis/workload/checks.c',
        'return c->renewals[after - 1].until_ns;', 'return acquire->invoke_ns + lease_ns;', family='health',
        caught_by='models_are_checked')

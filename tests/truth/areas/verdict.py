@@ -10,6 +10,7 @@ import re
 from itertools import pairwise
 
 import chaos
+from areas.availability import busy_from
 from compare import defect, elements, prop, steps
 from scenario import add_fault, add_impairment, add_nodes, add_workload, family, isolate, uniform
 from truth import fault_windows, operations
@@ -219,9 +220,10 @@ def windows_have_their_own_requests_and_gaps(t, run):
                    for before, after in ((-t.slack, -t.slack), (lead, t.slack)))
     if not least <= (count or 0) <= most:
         yield f'{count} requests in the faults, not {least} to {most}'
-    longest = max(b - a for a, b in pairwise([0] + sorted(x for x in done if x < start) + [start]))
-    if len(t.workloads()[0]['nodes']) == 1 and start > 0 and gap is not None and abs(gap - longest) > 2 * t.slack + 1e-3:
-        yield f'a gap of {gap} s in the baseline, not {longest}'
+    gaps, m = list(pairwise([0] + sorted(x for x in done if x < start) + [start])), 2 * t.slack + 1e-3
+    least, most = max(b - busy_from(t, operations(t), a, b) for a, b in gaps), max(b - a for a, b in gaps)
+    if len(t.workloads()[0]['nodes']) == 1 and start > 0 and gap is not None and not least - m <= gap <= most + m:
+        yield f'a gap of {gap} s in the baseline, not {least} to {most}'
 
 
 @prop

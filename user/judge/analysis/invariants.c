@@ -194,6 +194,13 @@ static void judge_inner_heal(const struct history *h, const struct timing *t, st
 	free(own.why);
 }
 
+static bool held_at_end(struct evaluations e, struct window w)
+{
+	const size_t end = LOWER_BOUND(e.n, i, e.v[i].t_ns < w.end_ns);
+
+	return end && e.v[end - 1].send_ns >= w.start_ns && !e.v[end - 1].error;
+}
+
 static void judge_within(const struct history *h, const struct timing *t, struct invariant *inv,
 			 struct evaluations e)
 {
@@ -205,7 +212,8 @@ static void judge_within(const struct history *h, const struct timing *t, struct
 			    xasprintf("invariant `%s` counts from a heal, but no fault was active",
 				      inv->probe->name));
 	for (size_t i = 0; i < t->n_inner_heals; i++)
-		judge_inner_heal(h, t, inv, e, t->inner_heals[i].after);
+		if (!t->inner_heals[i].outage || held_at_end(e, t->inner_heals[i].before))
+			judge_inner_heal(h, t, inv, e, t->inner_heals[i].after);
 	for (size_t i = 0; i < faults->n; i++)
 		judge_heal(h, t, inv, e, &at,
 			   (struct window){faults->v[i].end_ns, i + 1 < faults->n

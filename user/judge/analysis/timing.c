@@ -3,6 +3,7 @@
 #include "judge/analysis/timing.h"
 #include "judge/analysis/intervals.h"
 #include "lib/array.h"
+#include "lib/algo/binary_search.h"
 #include "lib/cleanup.h"
 #include "lib/compare.h"
 #include "lib/memory.h"
@@ -71,9 +72,10 @@ static struct windows active_windows(const struct history *h, bool partitions, i
 	return w;
 }
 
-static bool is_background(const struct history *h, const struct history_fault *f, struct window w)
+static bool is_background(const struct history *h, const struct history_fault *f, struct window w,
+			  bool outage)
 {
-	if (f->partition || f->processes_of.n)
+	if (!outage && (f->partition || f->processes_of.n))
 		return false;
 	for (const struct history_fault *g = h->faults; g < h->faults + h->n_faults; g++) {
 		size_t k = windows__after(&g->actual, w.start_ns);
@@ -85,29 +87,35 @@ static bool is_background(const struct history *h, const struct history_fault *f
 	return false;
 }
 
-static void find_inner_heals(const struct history *h, struct timing *t)
+/* With @outage, partitions and faults on processes may be background too, and only the further heals are added. */
+static void find_inner_heals(const struct history *h, struct timing *t, bool outage)
 {
+	const size_t n_known = t->n_inner_heals;
 	_cleanup_(cleanup_windows) struct windows others = {0};
 
 	for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
 		for (size_t k = 0; k < f->actual.n; k++)
-			if (!is_background(h, f, f->actual.v[k]))
+			if (!is_background(h, f, f->actual.v[k], outage))
 				*ARRAY_ADD(others.v, others.n) = f->actual.v[k];
 	windows__merge(&others);
 	for (size_t i = 0; i < others.n; i++) {
 		const int64_t heal_ns = others.v[i].end_ns;
 		const size_t k = windows__after(&t->faults, heal_ns);
 		int64_t next_ns = i + 1 < others.n ? others.v[i + 1].start_ns : INT64_MAX;
+		const size_t known =
+			LOWER_BOUND(n_known, j, t->inner_heals[j].after.start_ns < heal_ns);
 		struct window before;
 
+		if (known < n_known && t->inner_heals[known].after.start_ns == heal_ns)
+			continue;
 		if (k == t->faults.n || t->faults.v[k].start_ns >= heal_ns || heal_ns >= t->end_ns)
 			continue;
 		if (k + 1 < t->faults.n && t->faults.v[k + 1].start_ns < next_ns)
 			next_ns = t->faults.v[k + 1].start_ns;
 		before.start_ns = t->faults.v[k].start_ns;
 		before.end_ns = others.v[windows__after(&others, before.start_ns)].start_ns;
-		*ARRAY_ADD(t->inner_heals, t->n_inner_heals) =
-			(struct inner_heal){before, {heal_ns, next_ns}, t->faults.v[k].end_ns};
+		*ARRAY_ADD(t->inner_heals, t->n_inner_heals) = (struct inner_heal){
+			before, {heal_ns, next_ns}, t->faults.v[k].end_ns, outage};
 	}
 }
 
@@ -218,6 +226,17 @@ static void find_recorded(const struct history *h, struct timing *t)
 	}
 }
 
+static void find_last_returns(const struct history *h, struct timing *t)
+{
+	t->last_return_ns = xcalloc(h->n_workloads + 1, sizeof(*t->last_return_ns));
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+
+		if (o.return_ns > t->last_return_ns[o.workload])
+			t->last_return_ns[o.workload] = o.return_ns;
+	}
+}
+
 void timing__compute(const struct history *h, struct timing *ret)
 {
 	ret->end_ns = timeline_end(h);
@@ -227,9 +246,11 @@ void timing__compute(const struct history *h, struct timing *ret)
 	ret->faults =
 		active_windows(h, false, clock_skew(h), &ret->first_fault_ns, &ret->last_clear_ns);
 	ret->cut = active_windows(h, ret->partitioned, 0, &ret->cut_ns, &ret->heal_ns);
-	find_inner_heals(h, ret);
+	find_inner_heals(h, ret, false);
+	find_inner_heals(h, ret, true);
 	find_sides(h, ret);
 	find_recorded(h, ret);
+	find_last_returns(h, ret);
 }
 
 struct window timing__scheduled(const struct history *h, const struct timing *t, size_t workload)
@@ -262,6 +283,12 @@ int64_t timing__reported_end(const struct history *h, const struct timing *t, si
 	return has_requests && w->active.end_ns > t->end_ns ? w->active.end_ns : t->end_ns;
 }
 
+int64_t timing__observed_end(const struct history *h, const struct timing *t, size_t workload)
+{
+	return CLAMP(t->last_return_ns[workload], timing__load_end(h, t, workload),
+		     timing__reported_end(h, t, workload));
+}
+
 int64_t timing__longest_stall(const struct history *h, int workload, struct window w)
 {
 	int64_t longest = 0;
@@ -287,6 +314,7 @@ void timing__free(struct timing *t)
 	for (size_t i = 0; t->side_names && i < t->n_sides; i++)
 		free(t->side_names[i]);
 	free(t->recorded_ns);
+	free(t->last_return_ns);
 	free(t->side_names);
 	free(t->side_size);
 	free(t->side_of);

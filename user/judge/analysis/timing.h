@@ -12,13 +12,13 @@
 
 /*
  * The end of a fault after which only background faults are active. Such a fault, for example a
- * delay that models a WAN, affects packets, is not a partition, and begins before and ends after
- * another fault.
+ * delay that models a WAN, begins before and ends after another fault.
  */
 struct inner_heal {
 	struct window before; /* in which only the background was active, before all other faults */
 	struct window after;  /* from the heal until the next fault, or INT64_MAX */
 	int64_t clear_ns;     /* when the background ended */
+	bool outage;	      /* the background has a partition or a fault on processes */
 };
 
 #define ALL_WORKLOADS (-1) /* instead of the index of one */
@@ -45,7 +45,8 @@ struct timing {
 	char **side_names; /* the node names, separated by commas */
 	size_t *side_size;
 	size_t n_sides;
-	int64_t *recorded_ns; /* by workload, for timing__record_end(); NULL with one machine */
+	int64_t *last_return_ns; /* by workload: when its last operation ended */
+	int64_t *recorded_ns;	 /* by workload, for timing__record_end(); NULL with one machine */
 };
 
 /* Returns when the record of @host breaks off, or INT64_MAX if it is complete. */
@@ -74,6 +75,11 @@ int64_t timing__gap_end(struct window gap, int64_t load_end_ns, int64_t margin_n
  * command may go on after it.
  */
 int64_t timing__reported_end(const struct history *h, const struct timing *t, size_t workload);
+/*
+ * Returns until when @workload observed its service: the end of its load, or of its last request.
+ * The timeline may go on only to wait for another workload.
+ */
+int64_t timing__observed_end(const struct history *h, const struct timing *t, size_t workload);
 /* Returns the longest time within @w in which clients of @workload, or if negative of any, could not run. */
 int64_t timing__longest_stall(const struct history *h, int workload, struct window w);
 void timing__free(struct timing *t);

@@ -320,7 +320,9 @@ static void leaderless_in_fault(struct finding *f)
 	const struct timing *t = &f->a->timing;
 	int64_t from = f->a->failovers[f->index].leaderless_in_fault_from_ns;
 	size_t k = windows__after(&t->cut, from);
-	bool partition = t->partitioned && k < t->cut.n && t->cut.v[k].start_ns <= from;
+	bool partition = t->partitioned && k < t->cut.n && t->cut.v[k].start_ns <= from &&
+			 from + f->a->failovers[f->index].leaderless_in_fault_ns <=
+				 t->cut.v[k].end_ns + NS_PER_S;
 
 	if (!finding__ns(f, ".leaderless_in_fault_s"))
 		return;

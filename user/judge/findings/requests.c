@@ -215,7 +215,8 @@ static void never_recovered(struct finding *f)
 
 	if (!finding__is_never(f, "recovery.time_s"))
 		return;
-	tail_ns = t->end_ns - t->faults.v[t->faults.n - 1].end_ns;
+	tail_ns = timing__load_end(f->h, t, (size_t)f->a->recovery.workload) -
+		  t->faults.v[t->faults.n - 1].end_ns;
 	finding__add(f, "Goodput");
 	if (f->h->n_workloads > 1)
 		finding__add(f, " of %s", f->h->workloads[f->a->recovery.workload].name);

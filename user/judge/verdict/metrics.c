@@ -143,18 +143,27 @@ static struct metric_value resource_system(const struct metric_at *at)
 	return string(at->a->h->resources[at->i].system);
 }
 
+static struct metric_value bounded_seconds(int64_t ns, bool at_least, bool at_most)
+{
+	struct metric_value v = seconds_at_least(ns, at_least);
+
+	if (v.kind == VALUE_EXACT && at_most)
+		v.kind = VALUE_AT_MOST;
+	return v;
+}
+
 static struct metric_value resource_stepdown(const struct metric_at *at)
 {
 	const struct failovers *f = &at->a->failovers[at->i];
 
-	return seconds_at_least(f->stepdown_ns, f->stepdown_at_least);
+	return bounded_seconds(f->stepdown_ns, f->stepdown_at_least, f->stepdown_at_most);
 }
 
 static struct metric_value resource_elect(const struct metric_at *at)
 {
 	const struct failovers *f = &at->a->failovers[at->i];
 
-	return seconds_at_least(f->elect_ns, f->elect_at_least);
+	return bounded_seconds(f->elect_ns, f->elect_at_least, f->elect_at_most);
 }
 
 static struct metric_value resource_leaderless(const struct metric_at *at)
@@ -1013,7 +1022,7 @@ const struct metric metric_table[] = {
 	 .help = "Longest time from the start of a fault until the old leader stepped down, or stopped responding to anything.",
 	 .if_absent = NO_STEPDOWN, .worse = WORSE_HIGHER, .why_no_phase = FROM_FAULT},
 	{RESOURCE("t_elect_s"), .unit = UNIT_SECONDS, .get = resource_elect,
-	 .help = "Longest time from the start of a fault until a new leader was elected.",
+	 .help = "Longest time from the start of a fault until a new leader was elected. With a probe whose `every` is long, it is an upper bound.",
 	 .if_absent = NO_ELECTION, .worse = WORSE_HIGHER, .why_no_phase = FROM_FAULT},
 	{RESOURCE("unattributed_writes"), .field = MEMBER(struct split_resource, unattributed),
 	 .help = "Writes during an overlap that cannot be attributed to either leader.",
@@ -1156,7 +1165,7 @@ const struct metric metric_table[] = {
 	 .unit = UNIT_SECONDS,
 	 .get = longest_gap,
 	 .help = "Longest time in which a workload had no successful write or request on one side, with or without a fault. "
-		 "A time in which reads succeeded and no write failed or waited does not count. "
+		 "A time in which reads succeeded and no write failed or waited does not count, nor does more than 250 ms before the next one is due. "
 		 "A stall of the consumers of a log also counts. A conflict is a success, unless it counts in requests.failed.",
 	 .needs = {&need_workloads},
 	 .if_absent = "no operation succeeded",
@@ -1240,6 +1249,7 @@ const struct metric metric_table[] = {
 	 .unit = UNIT_SECONDS,
 	 .field = OF(availability.stepdown_ns),
 	 .at_least = OF(availability.stepdown_at_least),
+	 .at_most = OF(availability.stepdown_at_most),
 	 .if_at_least = "another fault hit the leader, and ended before that happened",
 	 .help = "Longest time from the start of a fault until the old leader stepped down, or stopped responding to anything.",
 	 .needs = {&need_roles},
@@ -1251,8 +1261,9 @@ const struct metric metric_table[] = {
 	 .unit = UNIT_SECONDS,
 	 .field = OF(availability.elect_ns),
 	 .at_least = OF(availability.elect_at_least),
+	 .at_most = OF(availability.elect_at_most),
 	 .if_at_least = "another fault hit the leader, and ended before that happened",
-	 .help = "Longest time from the start of a fault until a new leader was elected.",
+	 .help = "Longest time from the start of a fault until a new leader was elected. With a probe whose `every` is long, it is an upper bound.",
 	 .needs = {&need_roles},
 	 .if_absent = NO_ELECTION,
 	 .worse = WORSE_HIGHER,
@@ -1264,7 +1275,7 @@ const struct metric metric_table[] = {
 	 .field = OF(availability.heal_tail_ns),
 	 .at_least = OF(availability.still_failing),
 	 .at_most = OF(clients.stalled),
-	 .help = "Time from the end of the fault until operations succeeded on every side and the old leader had stepped down.",
+	 .help = "Longest time from the end of a partition, or without one of any fault, until operations succeeded on every side and the old leader had stepped down.",
 	 .if_absent = "no fault ended, or nothing succeeded after it",
 	 .worse = WORSE_HIGHER,
 	 .why_no_phase = FROM_FAULT},
@@ -1284,7 +1295,7 @@ const struct metric metric_table[] = {
 	 .field = OF(availability.first_ack_all_ns),
 	 .at_least = OF(availability.still_failing),
 	 .at_most = OF(clients.stalled),
-	 .help = "Time from the end of the fault until an operation had succeeded on every side, or a side with only replicas refused writes as they do.",
+	 .help = "Longest time from the end of a partition, or without one of any fault, until an operation had succeeded on every side, or a side with only replicas refused writes as they do.",
 	 .needs = {&need_workloads},
 	 .if_absent = "no write or request followed a heal",
 	 .worse = WORSE_HIGHER,
@@ -1544,9 +1555,10 @@ const struct metric metric_table[] = {
 	 .unit = UNIT_SECONDS,
 	 .field = OF(recovery.time.ns),
 	 .at_least = OF(recovery.time.is_bound),
+	 .at_most = OF(recovery.time.at_most),
 	 .is_finite = has_recovered,
 	 .help = "Longest time from a heal until a workload's goodput was back at 90 % of its baseline and stayed there. "
-		 "It is a lower bound if the next fault began first, at least 1 s after the heal. "
+		 "It is a lower bound if the next fault began first, at least 1 s after the heal, and an upper bound if requests are too rare. "
 		 "It is `never` if goodput was still lower at the end of the run, at least 5 s after the heal.",
 	 .needs = {&need_faults, &need_workloads},
 	 .if_absent = "no request followed a heal",
@@ -1652,7 +1664,7 @@ const struct metric metric_table[] = {
 	 .needs = {&need_herd_load}, .help = "Attempts per second at the end of the run.",
 	 .worse = WORSE_HIGHER},
 	{LOAD("recovery_s"), .unit = UNIT_SECONDS, OF_WORKLOAD(recovery_time.ns),
-	 .at_least = OF_LOAD(recovery_time.is_bound),
+	 .at_least = OF_LOAD(recovery_time.is_bound), .at_most = OF_LOAD(recovery_time.at_most),
 	 .help = "The same as recovery.time, for one workload.",
 	 .if_absent = "no request followed a heal", .worse = WORSE_HIGHER},
 	{LOAD("metastable"), .unit = UNIT_BOOL, .field = OF_LOAD(metastable),

@@ -123,6 +123,14 @@ int64_t history__clock_error(const struct history *h, int host)
 	return host >= 0 && (size_t)host < h->n_hosts ? h->hosts[host].error_ns : 0;
 }
 
+bool history__clients_stopped(const struct history *h)
+{
+	for (size_t i = 0; i < h->n_phases; i++)
+		if (!strcmp(h->phases[i].phase, "final") || !strcmp(h->phases[i].phase, "end"))
+			return true;
+	return h->end.present || h->n_finals;
+}
+
 bool history__is_incomplete(const struct history *h)
 {
 	bool incomplete = h->n_missing > 0;

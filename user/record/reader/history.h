@@ -685,6 +685,8 @@ int64_t history__clock_error(const struct history *h, int host);
 
 /* True if the record of a host is missing, or has a segment without an end event. */
 bool history__is_incomplete(const struct history *h);
+/* Returns whether the clients had stopped when the record ended. If not, it lacks their operations in flight. */
+bool history__clients_stopped(const struct history *h);
 
 /* The name of a node, "other" for HISTORY_OTHER. */
 const char *history__node(const struct history *h, int node);

@@ -67,6 +67,92 @@ static void a_latency_tail_hides_no_outage(void **state)
 	assert_number(healthy, "recovery.time_s", 0);
 }
 
+static void the_drain_is_no_recovery(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+	int64_t v;
+
+	(void)state;
+	ev__cut(&e);
+	v = acks(&e, "n2", 0, 0, 10000, 20);
+	v = fails(&e, v, 10000, 20000, 20);
+	/* It serves two thirds of the load, and catches up only when the clients stop at 30 s. */
+	for (int i = 0; i < 200; i++)
+		ev__add(&e, "n2", v++, 20000 + 50 * i, 20000 + 75 * i, "ok");
+	s = ev__until(&e, 35000, "final");
+	assert_string_at(s, "recovery.time_s", "never");
+}
+
+static void the_wait_for_another_workload_is_no_outage(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){0});
+	ev__armed(&e, "cut", 25000);
+	ev__cleared(&e, "cut", 27000, 5);
+	fails(&e, acks(&e, "n2", 0, 0, 25000, 20), 25000, 30000, 20);
+	s = ev__until(&e, 40000, "final");
+	assert_true(json_number_value(at(s, "recovery.time_s")) <= 3);
+	assert_number(s, "availability.outage_s", 3);
+}
+
+static void every_heal_has_a_tail(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+	int64_t v;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){.faults = CUT_OF("long", "") "," CUT_OF("short", "")});
+	ev__armed(&e, "long", 3000);
+	ev__cleared(&e, "long", 6000, 5);
+	ev__armed(&e, "short", 15000);
+	ev__cleared(&e, "short", 16000, 5);
+	v = acks(&e, "n2", 0, 0, 3000, 20);
+	v = fails(&e, v, 3000, 10000, 20);
+	acks(&e, "n2", v, 10000, 30000, 20);
+	s = ev__until(&e, 30000, "final");
+	assert_number(s, "availability.first_ack_everywhere_s", 4);
+}
+
+static void rare_requests_give_only_a_bound(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){.expect = "\"recovery.time <= 2s\""});
+	ev__armed(&e, "cut", 10000);
+	ev__cleared(&e, "cut", 11900, 5);
+	for (int i = 0; i < 10; i++)
+		ev__add(&e, "n2", i, 3000 * i, 3000 * i + 5, i == 4 ? "fail" : "ok");
+	s = ev__until(&e, 30000, "final");
+	assert_number(s, "recovery.time_s", 3.1);
+	assert_string_at(s, "expectations.0.verdict", "unknown");
+}
+
+static void a_longer_partition_hides_no_heal(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+	int64_t v;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){.faults = CUT_OF("long", "") "," CUT_OF("short", "")});
+	ev__armed(&e, "long", 2000);
+	ev__armed(&e, "short", 6000);
+	ev__cleared(&e, "short", 7000, 5);
+	ev__cleared(&e, "long", 20000, 5);
+	v = acks(&e, "n2", 0, 0, 6000, 20);
+	v = fails(&e, v, 6000, 13000, 20);
+	acks(&e, "n2", v, 13000, 30000, 20);
+	s = ev__until(&e, 30000, "final");
+	assert_number(s, "recovery.time_s", 6);
+}
+
 /* The service is back 6 s after the first heal, but a second fault begins after 2 s. */
 static void the_next_fault_makes_recovery_a_lower_bound(void **state)
 {
@@ -215,6 +301,11 @@ int main(void)
 		cmocka_unit_test(names_the_fault_that_ended_the_service),
 		cmocka_unit_test(a_latency_tail_hides_no_outage),
 		cmocka_unit_test(the_next_fault_makes_recovery_a_lower_bound),
+		cmocka_unit_test(the_drain_is_no_recovery),
+		cmocka_unit_test(the_wait_for_another_workload_is_no_outage),
+		cmocka_unit_test(every_heal_has_a_tail),
+		cmocka_unit_test(rare_requests_give_only_a_bound),
+		cmocka_unit_test(a_longer_partition_hides_no_heal),
 		cmocka_unit_test(a_pause_is_no_relapse),
 		cmocka_unit_test(latencies_are_order_statistics),
 	};

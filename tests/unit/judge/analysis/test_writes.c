@@ -136,6 +136,46 @@ static void equal_totals_prove_no_convergence(void **state)
 	assert_true(json_is_true(at(different, "writes.diverged")));
 }
 
+static void add_register_op(struct ev_record *e, const char *op, int value, int ms)
+{
+	ev__line(e,
+		 "{\"t_ns\":%d" MS_JSON
+		 ",\"type\":\"op\",\"workload\":\"r\",\"client\":0,\"node\":\"n1\",\"op\":\"%s\","
+		 "\"key\":0,\"value\":%d,\"intended_ns\":%d" MS_JSON ",\"invoke_ns\":%d" MS_JSON
+		 ",\"return_ns\":%d" MS_JSON ",\"outcome\":\"ok\"}",
+		 ms + 1, op, value, ms, ms, ms + 1);
+}
+
+/* The record is still being written, as for a guard. A read has seen a value whose write is not in it. */
+static json_t *with_unexplained_read(int read_ms)
+{
+	struct ev_record e;
+
+	ev__run(&e,
+		(struct ev_run){
+			.faults = "",
+			.resources = "",
+			.workloads =
+				"{\"name\":\"r\",\"system\":\"redis\",\"check\":\"register\",\"nodes\":[\"n1\"],\"timeout_ns\":1000" MS_JSON
+				"}"});
+	for (int ms = 100; ms < 5000; ms += 100) {
+		add_register_op(&e, "write", ms, ms);
+		if (ms == read_ms)
+			add_register_op(&e, "read", 7, ms + 2);
+	}
+	return ev__summary(&e);
+}
+
+static void a_write_in_flight_is_no_violation(void **state)
+{
+	_cleanup_json_ json_t *recent = with_unexplained_read(4500),
+			      *old = with_unexplained_read(2000);
+
+	(void)state;
+	assert_string_not_equal(json_string_value(at(recent, "checks.0.verdict")), "fail");
+	assert_string_at(old, "checks.0.verdict", "fail");
+}
+
 static void the_last_attempt_counts(void **state)
 {
 	struct ev_record e;
@@ -347,6 +387,7 @@ int main(void)
 		cmocka_unit_test(planted_losses),
 		cmocka_unit_test(what_was_not_measured_is_null),
 		cmocka_unit_test(equal_totals_prove_no_convergence),
+		cmocka_unit_test(a_write_in_flight_is_no_violation),
 		cmocka_unit_test(the_last_attempt_counts),
 		cmocka_unit_test(only_what_no_replica_has_is_lost),
 		cmocka_unit_test(an_unsettled_system_proves_nothing),

@@ -205,6 +205,22 @@ static void a_latency_tail_is_no_outage(void **state)
 	assert_default(s, "availability.interrupted <= 10%", "pass");
 }
 
+static void think_time_is_no_gap(void **state)
+{
+	static const char closed[] =
+		"{\"name\":\"set\",\"system\":\"redis\",\"check\":\"set\",\"nodes\":[\"n1\"],\"clients\":1,\"mode\":\"closed\"}";
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){.faults = "", .resources = "", .workloads = closed});
+	for (int n = 0; n < 7; n++)
+		ev__add(&e, "n1", n, 4000 * n, 4000 * n + 50, "ok");
+	ev__phase(&e, 30000, "final");
+	s = ev__complete(&e, 31000);
+	assert_number(s, "availability.gap_s", 0.05);
+}
+
 /* Nine of ten operations are fast reads. From second 5 on, for 12 s, each write takes 2 s. */
 static void slow_writes_among_fast_reads(void **state)
 {
@@ -731,6 +747,7 @@ int main(void)
 		cmocka_unit_test(latency_replaces_no_default),
 		cmocka_unit_test(few_responses_that_are_slow),
 		cmocka_unit_test(a_latency_tail_is_no_outage),
+		cmocka_unit_test(think_time_is_no_gap),
 		cmocka_unit_test(slow_writes_among_fast_reads),
 		cmocka_unit_test(few_writes_among_reads),
 		cmocka_unit_test(clients_that_are_late),

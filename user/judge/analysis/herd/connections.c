@@ -142,7 +142,8 @@ static void connections__free(struct connections *c)
 
 /*
  * Counts the first attempts of each workload that may have opened a connection. Only HTTP clients
- * record whether they did. A backlog may also open connections further upstream.
+ * record whether they did. A backlog may also open connections further upstream, and so may a
+ * request that was held up, shortly before it succeeds.
  */
 static void count_first_attempts(const struct history *h, struct bin_counts *by_workload)
 {
@@ -156,6 +157,9 @@ static void count_first_attempts(const struct history *h, struct bin_counts *by_
 		if (bin_at(c, a.invoke_ns) < c->n && (a.new_conn || a.kind != OP_REQUEST ||
 						      a.invoke_ns - a.scheduled_ns > HERD_BIN_NS))
 			c->v[bin_at(c, a.invoke_ns)]++;
+		if (bin_at(c, a.return_ns) < c->n && a.outcome == OP_OK &&
+		    a.return_ns - a.invoke_ns > 2 * c->width_ns)
+			c->v[bin_at(c, a.return_ns)]++;
 	}
 }
 

@@ -5,7 +5,7 @@
  * A cache is a node that is the server of one service (downstream) and a client of another
  * (upstream). The fetches in flight are the opened minus the closed connections from the cache to
  * the upstream service. If the downstream clients record their keys, the pigeonhole principle gives
- * a proof: with more fetches in flight than distinct keys, some key has two. Without keys, the
+ * a proof: with more fetches in flight than distinct keys, some key has two. The fetches must also have been more frequent than usual. Without keys, the
  * evidence is a spike. At its peak, 5 times as many fetches are in flight as in the baseline, and in the
  * surrounding second 5 times as many are opened, relative to the downstream traffic, as in the rest
  * of the run. So the cache forwarded more although its clients did not request more. Downstream
@@ -33,9 +33,11 @@
 #include "lib/memory.h"
 #include "lib/window.h"
 
+#include <math.h>
 #include <stdlib.h>
 
 #define FETCHES_MIN 3
+#define FETCHES_PER_S_MIN 4
 #define SPIKE 5
 #define BINS_MAX 1000000
 /* Fewer packets in the baseline, about ten requests, do not show what a node forwards. */
@@ -150,6 +152,7 @@ struct open_peak {
 	int64_t median; /* median over all bins */
 	int64_t min;	/* the minimum before the peak */
 	size_t bin;
+	size_t rise_bin; /* the last bin before the peak with the minimum */
 };
 
 ORDER_VALUES(by_int, int64_t);
@@ -174,7 +177,10 @@ static void find_peak(const struct conn_series *f, struct open_peak *ret)
 	c.open -= lowest;
 	c.min = c.open;
 	for (size_t i = 0; i < c.bin; i++)
-		c.min = open[i] - lowest < c.min ? open[i] - lowest : c.min;
+		if (open[i] - lowest <= c.min) {
+			c.min = open[i] - lowest;
+			c.rise_bin = i;
+		}
 	qsort(open, f->n, sizeof(*open), by_int);
 	c.median = open[f->n / 2] - lowest;
 	*ret = c;
@@ -251,6 +257,25 @@ static double forwarding_ratio(const struct conn_series *up, const struct conn_s
 	return up_in / down_in / (up_out / down_out);
 }
 
+/*
+ * Returns whether more fetches led to the peak than the rate of @baseline explains, by 4 standard
+ * deviations. Otherwise they only took longer (Little's law), and the node may have no cache at all.
+ */
+static bool fetched_more(const struct conn_series *up, const struct open_peak *c,
+			 struct window baseline)
+{
+	const size_t from = (size_t)(baseline.start_ns / up->width_ns),
+		     to = (size_t)(baseline.end_ns / up->width_ns);
+	double expected;
+
+	if (baseline.start_ns < 0 || window__length(baseline) < HERD_BASELINE_MIN_NS || to <= from)
+		return true;
+	expected = (double)sum(up->opened, from, to, up->n) / (double)(to - from) *
+		   (double)(c->bin - c->rise_bin);
+	return (double)sum(up->opened, c->rise_bin + 1, c->bin + 1, up->n) >=
+	       expected + 4 * sqrt(expected);
+}
+
 struct stampede {
 	int64_t fetches;
 	struct open_peak peak;
@@ -282,7 +307,7 @@ static void describe(const struct history *h, int cache, const char *origin,
 			times);
 }
 
-static void evaluate(const struct history *h, const struct timing *t,
+static void evaluate(const struct history *h, const struct timing *t, struct window baseline,
 		     const struct herd_metric *down, const struct history_bins *edge,
 		     const char *up_name, struct stampede *best)
 {
@@ -299,10 +324,13 @@ static void evaluate(const struct history *h, const struct timing *t,
 	if (fetches < FETCHES_MIN || fetches <= best->fetches ||
 	    2 * sum(up.closed, c.bin, up.n, up.n) < fetches)
 		return;
+	/* A single client that times out and reconnects leaves connections that a hung server never closes. */
+	if (fetches * NS_PER_S < FETCHES_PER_S_MIN * (int64_t)(c.bin - c.rise_bin) * up.width_ns)
+		return;
 	at = (int64_t)c.bin * up.width_ns;
 	keys = distinct_keys(h, edge->client, at, at + up.width_ns);
 	times = forwarding_ratio(&up, &in, c.bin);
-	if (keys > 0 ? fetches < 2 * keys
+	if (keys > 0 ? fetches < 2 * keys || !fetched_more(&up, &c, baseline)
 		     : c.open < SPIKE * (c.median ? c.median : 1) || (times >= 0 && times < SPIKE))
 		return;
 	stampede__free(best);
@@ -323,7 +351,7 @@ static void check_cache(const struct history *h, const struct timing *t, const s
 		    are_peers(h, edge->client, edge->server, &h->bins[down->bins.first]) ||
 		    forwards_most(h, t, x, edge, &h->bins[down->bins.first]))
 			continue;
-		evaluate(h, t, down, edge, up->service, best);
+		evaluate(h, t, x->baseline, down, edge, up->service, best);
 	}
 }
 

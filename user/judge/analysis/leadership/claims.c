@@ -414,6 +414,7 @@ static void analyze_resource(const struct history *h, size_t resource, size_t *a
 
 	ret->leads = !system__only_monitors(r->system);
 	ret->gap_ns = 5 * r->every_ns + 50 * NS_PER_MS;
+	ret->every_ns = r->every_ns;
 	ret->tolerated_ns = GAP_TOLERATED_SAMPLES * r->every_ns;
 	if (ret->tolerated_ns < GAP_TOLERATED_NS)
 		ret->tolerated_ns = GAP_TOLERATED_NS;
@@ -478,8 +479,14 @@ bool claims__leaderless(const struct claims *c, int64_t start, int64_t end, stru
 	struct window longest = {0, 0};
 	int64_t covered = start;
 
-	for (size_t i = 0; i < c->n; i++)
-		*ARRAY_ADD(with_leader.v, with_leader.n) = c->v[i].outer;
+	for (size_t i = 0; i < c->n; i++) {
+		struct window w = c->v[i].outer;
+
+		/* The run ended before the next sample was due. */
+		if (c->v[i].end == CLAIM_RECORD_ENDED)
+			w.end_ns += c->every_ns;
+		*ARRAY_ADD(with_leader.v, with_leader.n) = w;
+	}
 	for (size_t i = 0; i < c->n_gaps; i++)
 		if (!c->gaps[i].unresponsive)
 			*ARRAY_ADD(with_leader.v, with_leader.n) = c->gaps[i].w;

@@ -53,6 +53,7 @@ struct claims {
 	bool leads;	      /* its nodes can lead; false for Sentinel, which only monitors */
 	bool sampled;	      /* there is at least one valid sample */
 	int64_t gap_ns;	      /* a longer time without a valid sample is a sampling gap */
+	int64_t every_ns;     /* between samples */
 	int64_t tolerated_ns; /* a longer gap makes the verdict unknown */
 	struct claim *v;      /* sorted by node, then time */
 	size_t n;

@@ -265,6 +265,12 @@ static bool raise_to_bound(int64_t *ns, int64_t bound_ns)
 	return true;
 }
 
+/* A change is seen up to one interval late. Returns whether that is a notable part of @ns. */
+static bool is_coarse(int64_t ns, int64_t every_ns)
+{
+	return ns != HISTORY_NONE && every_ns > NS_PER_S / 4 && every_ns > ns / 10;
+}
+
 static void find_failovers(const struct history *h, const struct timing *t, const struct claims *c,
 			   size_t r, struct failovers *ret)
 {
@@ -300,6 +306,8 @@ static void find_failovers(const struct history *h, const struct timing *t, cons
 	}
 	ret->stepdown_at_least = raise_to_bound(&ret->stepdown_ns, without_stepdown_ns);
 	ret->elect_at_least = raise_to_bound(&ret->elect_ns, without_election_ns);
+	ret->stepdown_at_most = is_coarse(ret->stepdown_ns, h->resources[r].every_ns);
+	ret->elect_at_most = is_coarse(ret->elect_ns, h->resources[r].every_ns);
 }
 
 /* ---- times without a leader, or without a sample ---- */
@@ -337,7 +345,14 @@ static void find_leaderless(const struct timing *t, const struct claims *c, stru
 	}
 	keep_longest(c, (struct window){from, t->end_ns}, &ret->leaderless_ns,
 		     &ret->leaderless_from_ns);
+	/* A background fault that lasts to the end may be the cause, so there is only a bound. */
+	for (const struct inner_heal *x = t->inner_heals;
+	     c->n && x < t->inner_heals + t->n_inner_heals; x++)
+		if (!x->outage && x->after.end_ns >= t->end_ns && x->after.start_ns < from)
+			from = x->after.start_ns;
 	ret->still_leaderless = from <= t->end_ns - NS_PER_S && ends_leaderless(c, t);
+	if (ret->still_leaderless)
+		ret->leaderless_ns = max_ns(ret->leaderless_ns, 0);
 }
 
 static void find_gaps(const struct claims *c, struct failovers *ret)

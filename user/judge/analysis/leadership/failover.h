@@ -33,6 +33,7 @@ struct failovers {
 	size_t n;
 	int64_t stepdown_ns, elect_ns, old_end_ns; /* the longest of them */
 	bool stepdown_at_least, elect_at_least;
+	bool stepdown_at_most, elect_at_most; /* the samples are too far apart for more than that */
 	/* The longest time without a leader during a fault, and at other times; and their starts. */
 	int64_t leaderless_in_fault_ns, leaderless_ns;
 	bool still_leaderless; /* at the end, without a fault: @leaderless_ns is a lower bound */

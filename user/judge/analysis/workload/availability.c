@@ -6,7 +6,7 @@
  *                   workloads was served, during a fault or not. It is measured from the first
  *                   success, the first failed request or the cut, whichever is earliest, to the
  *                   end of the run
- *   heal tail       the longer of two times after the heal: until the possible end of the claim
+ *   heal tail       the longer of two times after the worst heal: until the possible end of the claim
  *                   that existed at the cut, and until the first acknowledgement on the slowest
  *                   side. A side that only has replicas counts until they refuse writes instead of
  *                   failing. If the requests of a side fail until the end, it is "never", or a
@@ -84,7 +84,7 @@ static struct windows load_of_side(const struct history *h, const struct timing 
 				active.end_ns = max_ns(active.end_ns, until[nodes->v[i]]);
 		active = window__intersect(active, h->workloads[k].active);
 		active = window__intersect(active,
-					   (struct window){0, timing__reported_end(h, t, k)});
+					   (struct window){0, timing__observed_end(h, t, k)});
 		if (window__length(active) > 0)
 			*ARRAY_ADD(w.v, w.n) = active;
 	}
@@ -112,11 +112,47 @@ static int64_t longest_part(const struct windows *load, struct window gap)
 	return longest;
 }
 
+/* A gap includes the wait for the next request to be due, unless that is longer than this. */
+#define IDLE_MAX_NS (250 * NS_PER_MS)
+/* At this rate, clients that are idle for so long have stalled. */
+#define STEADY_PER_S 20
+
+/*
+ * Returns for each operation when the first write or request on its side was due that ended after
+ * it. That is HISTORY_NONE if the record may lack some, as it does those of a command that hang.
+ * The caller frees the result.
+ */
+static int64_t *next_due(const struct history *h, const struct timing *t)
+{
+	int64_t *due = xcalloc(h->n_ops + 1, sizeof(*due));
+	_cleanup_free_ int64_t *first = xcalloc(t->n_sides + 1, sizeof(*first));
+	bool complete = history__clients_stopped(h) && !history__is_incomplete(h);
+	bool may_idle = false;
+
+	for (const struct history_workload *w = h->workloads; w < h->workloads + h->n_workloads;
+	     w++) {
+		complete &= !w->command.exists;
+		may_idle |= w->closed || (w->rate_per_s > 0 && w->rate_per_s < STEADY_PER_S);
+	}
+	for (size_t s = 0; s < t->n_sides; s++)
+		first[s] = complete && may_idle ? HISTORY_T_MAX : HISTORY_NONE;
+	for (size_t i = h->n_ops; i--;) {
+		const struct history_op o = history__op(h, i);
+		int64_t *of_side = &first[t->side_of[o.node]];
+
+		due[i] = *of_side;
+		if (o.kind != OP_READ && o.scheduled_ns < *of_side)
+			*of_side = o.scheduled_ns;
+	}
+	return due;
+}
+
 /* The successes of one workload on one side, or of all that side's workloads. */
 struct success_series {
 	struct windows load;
 	int64_t load_end_ns, last_ns, longest_ns;
-	bool failed; /* a request has failed since @last_ns */
+	int64_t due_ns; /* next_due() of the success at @last_ns, or HISTORY_NONE */
+	bool failed;	/* a request has failed since @last_ns */
 	bool served, declined;
 };
 
@@ -128,12 +164,20 @@ static void end_gap(struct success_series *x, bool single, int64_t to, int64_t w
 {
 	struct window gap = {x->last_ns, to};
 
+	if (x->due_ns != HISTORY_NONE && x->due_ns - x->last_ns > IDLE_MAX_NS)
+		gap.start_ns = x->due_ns < to ? x->due_ns : to;
 	gap.end_ns = timing__gap_end(gap, x->load_end_ns, NS_PER_S);
 	if (x->last_ns != HISTORY_NONE && to >= x->last_ns &&
 	    (!single || x->failed || waited_ns > (to - x->last_ns) / 2))
 		x->longest_ns = max_ns(x->longest_ns, longest_part(&x->load, gap));
 	x->last_ns = to;
 	x->failed = false;
+}
+
+static void add_success(struct success_series *all, int64_t at_ns, int64_t next_due_ns)
+{
+	end_gap(all, false, at_ns, 0);
+	all->due_ns = next_due_ns;
 }
 
 static void add_failure(struct success_series *x, int64_t due_ns)
@@ -155,12 +199,14 @@ static void longest_gaps(const struct history *h, const struct timing *t,
 	const size_t n = h->n_workloads + 1;
 	_cleanup_free_ struct success_series *v = xcalloc(t->n_sides * n + 1, sizeof(*v));
 	_cleanup_free_ int64_t *until = recorded_until(h);
+	_cleanup_free_ int64_t *due = next_due(h, t);
 
 	for (size_t i = 0; i < t->n_sides * n; i++)
 		v[i] = (struct success_series){
 			.load = load_of_side(h, t, until, i / n, (int)(i % n) + ALL_WORKLOADS),
 			.load_end_ns = load_end(h, t, (int)(i % n) + ALL_WORKLOADS),
 			.last_ns = from,
+			.due_ns = HISTORY_NONE,
 			.longest_ns = HISTORY_NONE};
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
@@ -174,7 +220,7 @@ static void longest_gaps(const struct history *h, const struct timing *t,
 		if (o.kind == OP_READ && result == REQUEST_SUCCEEDED && !all->failed &&
 		    all->last_ns != HISTORY_NONE && o.return_ns >= all->last_ns &&
 		    o.return_ns <= w.end_ns)
-			end_gap(all, false, o.return_ns, 0);
+			add_success(all, o.return_ns, due[i]);
 		if (o.kind == OP_READ)
 			continue;
 		all->failed |= result != REQUEST_SUCCEEDED;
@@ -187,7 +233,7 @@ static void longest_gaps(const struct history *h, const struct timing *t,
 		own->served |= result == REQUEST_SUCCEEDED;
 		if (result != REQUEST_SUCCEEDED || o.return_ns > w.end_ns)
 			continue;
-		end_gap(all, false, o.return_ns, 0);
+		add_success(all, o.return_ns, due[i]);
 		end_gap(own, true, o.return_ns, o.return_ns - o.invoke_ns);
 	}
 	for (size_t i = 0; i < t->n_sides * n; i++) {
@@ -217,45 +263,78 @@ void availability__gaps(const struct history *h, const struct timing *t, const s
 
 /* ---- after the heal ---- */
 
+/* What one side saw after one heal. */
+struct side_tail {
+	int64_t observed_ns; /* for how long it had load */
+	int64_t refused_ns;  /* when it began to refuse writes as a replica does, after failures */
+	bool served, failing;
+};
+
+/*
+ * Follows the operations from *@at on through @w, which is from a heal to the next cut. Returns for
+ * how long a side that was still failing at the end had been, or 0.
+ */
+static int64_t first_acks_in(const struct history *h, const struct timing *t,
+			     const struct outcomes *x, struct window w, size_t *at,
+			     struct availability *a)
+{
+	_cleanup_free_ struct side_tail *sides = xcalloc(t->n_sides + 1, sizeof(*sides));
+	int64_t failing_ns = 0;
+
+	for (; *at < h->n_ops; ++*at) {
+		const struct history_op o = history__op(h, *at);
+		const enum request_result result = x->result[*at];
+		struct side_tail *s = &sides[t->side_of[o.node]];
+		struct window active = timing__scheduled(h, t, (size_t)o.workload);
+
+		if (o.return_ns >= w.end_ns)
+			break;
+		/* A workload that starts later cannot tell when the service was back. */
+		if (o.kind == OP_READ || o.return_ns < w.start_ns || s->served ||
+		    active.start_ns > w.start_ns)
+			continue;
+		active = window__intersect(active, (struct window){0, timing__host_end(h, o.host)});
+		active = window__intersect(
+			active, (struct window){0, timing__observed_end(h, t, (size_t)o.workload)});
+		s->observed_ns =
+			max_ns(s->observed_ns, window__length(window__intersect(active, w)));
+		s->served = result == REQUEST_SUCCEEDED;
+		if (s->failing && result == REQUEST_REPLICA_REFUSED)
+			s->refused_ns = o.return_ns - w.start_ns;
+		s->failing = result >= REQUEST_FAILED;
+		if (s->served)
+			a->first_ack_all_ns = max_ns(a->first_ack_all_ns, o.return_ns - w.start_ns);
+	}
+	for (const struct side_tail *s = sides; s < sides + t->n_sides; s++)
+		if (s->failing)
+			failing_ns = max_ns(failing_ns, s->observed_ns);
+		else if (!s->served && s->refused_ns)
+			a->first_ack_all_ns = max_ns(a->first_ack_all_ns, s->refused_ns);
+	return failing_ns;
+}
+
+/* A side that fails until the next cut gives a lower bound, unless the cuts are so close that they act as one. */
 static void first_acks(const struct history *h, const struct timing *t, const struct outcomes *x,
 		       struct availability *a)
 {
-	_cleanup_free_ int64_t *tails = xcalloc(t->n_sides + 1, sizeof(*tails));
-	_cleanup_free_ bool *served = xcalloc(t->n_sides + 1, sizeof(*served));
-	_cleanup_free_ bool *failing = xcalloc(t->n_sides + 1, sizeof(*failing));
-	/* When a side that had failed began to refuse writes as a replica does, after the heal. */
-	_cleanup_free_ int64_t *refused = xcalloc(t->n_sides + 1, sizeof(*refused));
+	int64_t bound_ns = 0, failing_ns;
+	size_t at = 0;
 
-	for (size_t i = 0; i < h->n_ops; i++) {
-		const struct history_op o = history__op(h, i);
-		int s = t->side_of[o.node];
-		const struct window active =
-			window__intersect(timing__scheduled(h, t, (size_t)o.workload),
-					  (struct window){0, timing__host_end(h, o.host)});
+	for (size_t k = 0; k + 1 < t->cut.n; k++) {
+		const struct window w = {t->cut.v[k].end_ns, t->cut.v[k + 1].start_ns};
 
-		/* A workload that starts later cannot tell when the service was back. */
-		if (o.kind == OP_READ || o.return_ns < t->heal_ns || served[s] ||
-		    active.start_ns > t->heal_ns)
-			continue;
-		tails[s] = max_ns(tails[s], active.end_ns - t->heal_ns);
-		served[s] = x->result[i] == REQUEST_SUCCEEDED;
-		if (failing[s] && x->result[i] == REQUEST_REPLICA_REFUSED)
-			refused[s] = o.return_ns - t->heal_ns;
-		failing[s] = x->result[i] >= REQUEST_FAILED;
-		if (served[s])
-			a->first_ack_all_ns = max_ns(a->first_ack_all_ns, o.return_ns - t->heal_ns);
+		bound_ns = max_ns(bound_ns, first_acks_in(h, t, x, w, &at, a));
 	}
-	for (size_t s = 0; s < t->n_sides; s++) {
-		const int64_t tail = tails[s];
-
-		if (!served[s] && !failing[s] && refused[s])
-			a->first_ack_all_ns = max_ns(a->first_ack_all_ns, refused[s]);
-		if (!failing[s] || !tail)
-			continue;
-		a->still_failing = tail < RECOVERY_NEVER_NS;
-		a->first_ack_all_ns =
-			max_ns(a->first_ack_all_ns, a->still_failing ? tail : HISTORY_NEVER);
+	failing_ns = first_acks_in(h, t, x, (struct window){t->heal_ns, INT64_MAX}, &at, a);
+	if (failing_ns >= RECOVERY_NEVER_NS) {
+		a->first_ack_all_ns = HISTORY_NEVER;
+		return;
 	}
+	if (bound_ns >= NS_PER_S && bound_ns > a->first_ack_all_ns)
+		failing_ns = max_ns(failing_ns, bound_ns);
+	a->still_failing = failing_ns > 0;
+	if (a->still_failing)
+		a->first_ack_all_ns = max_ns(a->first_ack_all_ns, failing_ns);
 }
 
 static void after_heal(const struct history *h, const struct timing *t, const struct outcomes *x,
@@ -288,6 +367,8 @@ void availability__compute(const struct history *h, const struct timing *t,
 		ret->old_end_after_heal_ns = max_ns(ret->old_end_after_heal_ns, s->old_end_ns);
 		ret->stepdown_at_least |= s->stepdown_at_least;
 		ret->elect_at_least |= s->elect_at_least;
+		ret->stepdown_at_most |= s->stepdown_at_most;
+		ret->elect_at_most |= s->elect_at_most;
 	}
 	ret->stepdown_at_least &= ret->stepdown_ns != HISTORY_NEVER;
 	ret->elect_at_least &= ret->elect_ns != HISTORY_NEVER;

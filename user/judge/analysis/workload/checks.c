@@ -111,6 +111,7 @@ struct checks {
 	size_t n_attempts;
 	int64_t after_ns; /* later than the completion of all operations */
 	int64_t read_ns;  /* from then on, a final read may have taken messages out of a queue */
+	int64_t until_ns; /* recorded_until() */
 	struct check_op *ops;
 	int *from;	    /* for each operation: its index in the history, or -1 */
 	size_t n, n_from;   /* their lengths, which are equal */
@@ -141,6 +142,22 @@ static int key_value__compare(const void *a, const void *b)
 	return COMPARE_2(key, value);
 }
 
+/* A worker writes its operations within this time of their end. */
+#define RECORDED_WITHIN_NS (500 * NS_PER_MS)
+
+/*
+ * Returns until when all operations that began are in the record. A guard, or a report after a
+ * crash, lacks those in flight, whose effects others may have seen already.
+ */
+static int64_t recorded_until(const struct history *h, size_t w)
+{
+	const int64_t timeout_ns = h->workloads[w].timeout_ns;
+
+	if (history__clients_stopped(h) || h->n_hosts || timeout_ns == HISTORY_NONE)
+		return INT64_MAX;
+	return h->last_ns - timeout_ns - RECORDED_WITHIN_NS;
+}
+
 /* A set has one operation per logical request, however often its value was retried. */
 static struct checks checks__init(const struct history *h, size_t w, const struct finals *finals)
 {
@@ -148,17 +165,21 @@ static struct checks checks__init(const struct history *h, size_t w, const struc
 			       .workload = w,
 			       .finals = finals,
 			       .read_ns = finals__earliest_read(h, w),
+			       .until_ns = recorded_until(h, w),
 			       .n_attempts = h->workloads[w].is_set ? h->n_ops : h->n_attempts,
 			       .incomplete = history__is_incomplete(h)};
 }
 
-/* Reads attempt @i. Returns false if it belongs to another workload. */
+/* Reads attempt @i as it stood at @until_ns. Returns false if it began later, or belongs to another workload. */
 static bool read_op(const struct checks *c, size_t i, struct history_op *ret)
 {
-	if (!c->h->workloads[c->workload].is_set)
-		return history__attempt(c->h, i, ret) && ret->workload == (int)c->workload;
-	*ret = history__op(c->h, i);
-	return ret->workload == (int)c->workload;
+	if (c->h->workloads[c->workload].is_set)
+		*ret = history__op(c->h, i);
+	else if (!history__attempt(c->h, i, ret))
+		return false;
+	if (ret->return_ns > c->until_ns && ret->outcome == OP_OK)
+		ret->outcome = OP_UNKNOWN;
+	return ret->workload == (int)c->workload && ret->invoke_ns <= c->until_ns;
 }
 
 static void cleanup_checks(struct checks *c)
@@ -559,14 +580,15 @@ static void add_bank(struct checks *c)
 		o.value = o.aux == HISTORY_NONE ? 0 : o.aux;
 		add_total(c, (int)i, to_check_op(c->h, &o));
 	}
-	c->after_ns++;
 	for (size_t i = 0; c->finals && c->finals->responded && i < c->h->nodes.n; i++) {
 		const struct history_final *f = c->finals->last[i];
 
-		if (f && f->ok && (f->n_ranges || has_transfer(c)))
-			add_total(c, -1,
-				  final_op(c, (int)i, CHECK_READ,
-					   f->n_ranges ? f->ranges[0].first : 0));
+		if (!f || !f->ok || (!f->n_ranges && !has_transfer(c)))
+			continue;
+		/* The message gives this time, and the workload may have ended long before. */
+		c->after_ns = f->t_ns > c->after_ns ? f->t_ns : c->after_ns + 1;
+		add_total(c, -1,
+			  final_op(c, (int)i, CHECK_READ, f->n_ranges ? f->ranges[0].first : 0));
 	}
 }
 

@@ -254,8 +254,11 @@ static void find_outages(const struct history *h, const struct timing *t,
 	}
 	for (size_t w = 0; w < h->n_workloads; w++) {
 		const struct outage_state *x = &state[w];
-		const int64_t end_ns = x->load_end_ns > t->end_ns ? x->load_end_ns
-								  : timing__active(h, t, w).end_ns;
+		const struct window observed = {0, timing__observed_end(h, t, w)};
+		const int64_t end_ns =
+			x->load_end_ns > t->end_ns
+				? x->load_end_ns
+				: window__intersect(timing__active(h, t, w), observed).end_ns;
 
 		if (last[w] == HISTORY_NONE)
 			continue;

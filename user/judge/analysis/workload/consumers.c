@@ -345,17 +345,19 @@ static void add_stall(const struct subscription *s, int64_t from_ns,
 /*
  * A new subscription may take long to get its first message: Kafka first creates the topic for the
  * offsets, and waits for more members. That start-up ends with the message, or when a fault is
- * active. A subscription that never gets a message has stalled from its start.
+ * active. A subscription that never gets a message has stalled from its start, which is not known
+ * before the clients have stopped.
  */
 static int64_t startup_end(const struct subscription *s)
 {
 	const struct windows *faults = &s->log->timing->faults;
 	const size_t i = windows__after(faults, s->active.start_ns);
-	int64_t end_ns;
+	int64_t end_ns = s->active.start_ns + STARTUP_MAX_NS;
 
-	if (!s->n_deliveries || !s->deliveries[0].event)
+	if (s->n_deliveries && s->deliveries[0].event)
+		end_ns = lower(end_ns, s->deliveries[0].event->t_ns);
+	else if (history__clients_stopped(s->log->h))
 		return s->active.start_ns;
-	end_ns = lower(s->deliveries[0].event->t_ns, s->active.start_ns + STARTUP_MAX_NS);
 	if (i < faults->n)
 		end_ns = lower(end_ns, faults->v[i].start_ns);
 	return higher(end_ns, s->active.start_ns);

@@ -443,10 +443,14 @@ void outcomes__free(struct outcomes *x)
 	free(x->series);
 }
 
+int64_t outcomes__usual_time(const struct outcomes *x, const struct history_op *o)
+{
+	return x->series[request__series(o)].usual_ns + IN_FLIGHT_MARGIN_NS;
+}
+
 bool outcomes__is_late(const struct outcomes *x, const struct history_op *o)
 {
-	return o->return_ns - o->scheduled_ns >
-	       x->series[request__series(o)].usual_ns + IN_FLIGHT_MARGIN_NS;
+	return o->return_ns - o->scheduled_ns > outcomes__usual_time(x, o);
 }
 
 int64_t outcomes__max_in_flight(const struct outcomes *x, const struct history_op *o)

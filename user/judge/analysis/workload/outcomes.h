@@ -73,7 +73,9 @@ void outcomes__compute(const struct history *h, const struct timing *t, struct o
 void outcomes__slice(const struct outcomes *whole, const struct history *h, struct outcomes *ret);
 void outcomes__free(struct outcomes *x);
 
-/* Returns whether @o took longer than the responses of its baseline usually did. */
+/* Returns the time within which the responses in the baseline of @o usually came. */
+int64_t outcomes__usual_time(const struct outcomes *x, const struct history_op *o);
+/* Returns whether @o took longer than that. */
 bool outcomes__is_late(const struct outcomes *x, const struct history_op *o);
 /* Returns how long before a fault a request like @o can be due, and still be in flight. */
 int64_t outcomes__max_in_flight(const struct outcomes *x, const struct history_op *o);

@@ -4,7 +4,7 @@
  * 1954), for each series of requests (outcomes.h) and each heal.
  *
  * Each request that is due adds 0.9 of the baseline's success ratio to a deficit, and each one that
- * is served subtracts 1, unless it is a write that was lost later. So the deficit grows while
+ * is served subtracts 1, unless it is a write that was lost without a later fault. So the deficit grows while
  * goodput is below 90 % of the baseline, and the result does not depend on the arrival process. The
  * deficit stays between 0 and a limit, at which it starts. The service is down whenever the deficit
  * would exceed the limit, and has recovered with the first success after the last such time. After
@@ -48,6 +48,8 @@
 #define INTERVAL_MIN_NS (2 * NS_PER_S)
 /* A service that comes back this soon after a fault has ended was down because of it. */
 #define AT_ONCE_NS NS_PER_S
+/* A longer interval between two requests is too coarse to time a recovery. */
+#define IDLE_MAX_NS (1500 * NS_PER_MS)
 
 /* The limit of the deficit: more than two requests, and the requests of 0.2 s. */
 #define LIMIT_REQUESTS 2.5
@@ -101,6 +103,8 @@ struct goodput_series {
 	double dropped;		  /* of those that were due then */
 	double all;		  /* the requests of the whole run */
 	int64_t max_in_flight_ns;
+	int64_t usual_ns;    /* outcomes__usual_time() */
+	int64_t load_end_ns; /* timing__load_end() */
 	/* Since it last recovered: the time without a fault, and what its heals have shown. */
 	int64_t down_ns;
 	int64_t confirmed_down_ns; /* the part of it in long intervals at whose end it was down */
@@ -211,11 +215,13 @@ static void add_request(struct goodput_bins *b, const struct timing *t, const st
 	const bool served = result == REQUEST_SUCCEEDED && !lost;
 	struct goodput_series *s = &b->v[request__series(o)];
 	const double weight = served ? outcomes__weight(x, o) : fmax(1, outcomes__weight(x, o));
+	const int64_t last_ns = (s->load_end_ns < t->end_ns ? s->load_end_ns : t->end_ns) - 1;
 	const bool late =
 		!is_test && (outcomes__is_late(x, o) || (served && !tail__admit(&s->tail, o)));
 
 	s->all++;
 	s->max_in_flight_ns = outcomes__max_in_flight(x, o);
+	s->usual_ns = outcomes__usual_time(x, o);
 	if (o->scheduled_ns < t->first_fault_ns - s->max_in_flight_ns) {
 		s->due++;
 		s->served += served;
@@ -226,12 +232,19 @@ static void add_request(struct goodput_bins *b, const struct timing *t, const st
 	if (late && !served && o->return_ns - o->scheduled_ns > FINAL_NS / 2)
 		spread(b, s, (struct window){o->scheduled_ns, o->return_ns}, weight - 1, stop_ns);
 	else if (late)
-		bin_at(b, s, o->return_ns < t->end_ns ? o->return_ns : t->end_ns - 1)->due +=
+		bin_at(b, s, o->return_ns < last_ns ? o->return_ns : last_ns)->due +=
 			(float)(weight - 1);
 	if (served)
 		bin_at(b, s, late ? o->return_ns : o->scheduled_ns)->served++;
 	else
 		bin_at(b, s, o->scheduled_ns)->failed = true;
+}
+
+/* A later fault may have destroyed a write, which then says nothing about an earlier recovery. */
+static bool is_lost(const struct timing *t, const struct writes *w, size_t i,
+		    const struct history_op *o)
+{
+	return w->op_lost[i] && o->return_ns >= t->faults.v[t->faults.n - 1].start_ns;
 }
 
 static void fill_bins(const struct history *h, const struct timing *t, const struct writes *w,
@@ -243,14 +256,16 @@ static void fill_bins(const struct history *h, const struct timing *t, const str
 	b->v = xcalloc(b->n + 1, sizeof(*b->v));
 	b->width_ns = BIN_NS * (1 + t->end_ns / BIN_NS * (int64_t)b->n / BINS_MAX);
 	b->n_bins = (size_t)(t->end_ns / b->width_ns) + 1;
-	for (size_t i = 0; i < b->n; i++)
+	for (size_t i = 0; i < b->n; i++) {
+		b->v[i].load_end_ns = timing__load_end(h, t, i / 2);
 		if (!h->workloads[i / 2].closed)
 			b->v[i].tail = tail__measure(h, x, i);
+	}
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 
 		if (x->result[i] != REQUEST_REPLICA_REFUSED && x->result[i] != REQUEST_STALLED)
-			add_request(b, t, x, &o, x->result[i], w->op_lost[i],
+			add_request(b, t, x, &o, x->result[i], is_lost(t, w, i, &o),
 				    h->workloads[o.workload].command.tests,
 				    h->duration_ns > 0 ? h->duration_ns : t->end_ns);
 	}
@@ -266,6 +281,8 @@ struct cusum {
 	int64_t down_ns;	      /* when it was last down, or HISTORY_NONE */
 	int64_t outage_ns;	      /* when the current series of outages began */
 	int64_t up_ns;		      /* the first success since it was down, or HISTORY_NONE */
+	int64_t idle_ns;	      /* for how long nothing was due before @up_ns */
+	int64_t due_ns;		      /* when a request was last due, or the heal */
 	int64_t longest_up_ns;	      /* of the recoveries that did not last */
 	double surplus;		      /* successes in excess of @need since it was down */
 	double pause;		      /* by how much a pause may exceed the limit */
@@ -283,7 +300,8 @@ static struct cusum cusum__init(const struct goodput_series *s, bool closed, str
 {
 	const double ratio = s->served ? s->served / s->due : 1;
 	const double per_s = s->all * NS_PER_S / (double)window__length(active);
-	struct cusum c = {.down_ns = HISTORY_NONE, .outage_ns = heal, .up_ns = heal};
+	struct cusum c = {
+		.down_ns = HISTORY_NONE, .outage_ns = heal, .up_ns = heal, .due_ns = heal};
 
 	c.need = ratio * (closed || is_saturated(s) ? RECOVERED_CLOSED : RECOVERED);
 	c.limit = fmax(LIMIT_REQUESTS + LIMIT_PER_ERROR_RATE * (1 - ratio), LIMIT_S * per_s);
@@ -295,7 +313,9 @@ static struct cusum cusum__init(const struct goodput_series *s, bool closed, str
 static void cusum__add(struct cusum *c, const struct goodput_bin *b, int64_t at)
 {
 	const double change = c->need * b->due - b->served;
+	const int64_t idle_ns = b->due > 0 ? at - c->due_ns : 0;
 
+	c->due_ns = b->due > 0 ? at : c->due_ns;
 	c->due += b->due;
 	c->served += b->served;
 	c->surplus -= change;
@@ -306,8 +326,10 @@ static void cusum__add(struct cusum *c, const struct goodput_bin *b, int64_t at)
 	    (c->healthy && c->deficit + change <= c->limit + c->pause &&
 	     at - c->within_ns <= CATCH_UP_NS)) {
 		c->deficit = fmax(0, c->deficit + change);
-		if (c->up_ns == HISTORY_NONE && b->served > 0)
+		if (c->up_ns == HISTORY_NONE && b->served > 0) {
 			c->up_ns = at;
+			c->idle_ns = idle_ns;
+		}
 		return;
 	}
 	if (c->up_ns != HISTORY_NONE && at - c->up_ns > c->longest_up_ns)
@@ -343,6 +365,15 @@ static bool has_recovered(const struct cusum *c, int64_t now)
 	       now - c->up_ns >= c->longest_up_ns;
 }
 
+/* The service may have been back at any time in which nothing was asked of it. */
+static struct recovery_time time_until_up(const struct cusum *c, int64_t heal_ns)
+{
+	const int64_t ns = c->up_ns - heal_ns;
+
+	return (struct recovery_time){ns,
+				      .at_most = c->idle_ns > IDLE_MAX_NS && c->idle_ns > ns / 4};
+}
+
 static bool is_still_down(const struct cusum *c, struct window w)
 {
 	return w.end_ns - w.start_ns >= RECOVERY_NEVER_NS && p_value_if_down(c) >= P_VALUE_DOWN &&
@@ -350,12 +381,17 @@ static bool is_still_down(const struct cusum *c, struct window w)
 	       c->down_ns - c->outage_ns >= DOWN_MIN_NS;
 }
 
-/* @w is from the heal to the next fault or, if @last, to the end of the run. */
+/*
+ * @w is from the heal to the next fault or, if @last, to the end of the run. The time after the end
+ * of the load proves nothing, since even an overloaded service catches up then.
+ */
 static struct recovery_time after_heal(const struct goodput_bins *b, const struct goodput_series *s,
-				       struct cusum c, struct window w, bool last)
+				       struct cusum c, struct window until_next, bool last)
 {
+	const struct window w =
+		window__intersect(until_next, (struct window){until_next.start_ns, s->load_end_ns});
 	/* Saturated clients have a backlog, which is not sent once they have stopped. */
-	const int64_t end = last && !is_saturated(s) ? w.end_ns : w.end_ns - s->max_in_flight_ns;
+	const int64_t end = last && !is_saturated(s) ? w.end_ns : w.end_ns - s->usual_ns;
 
 	for (int64_t i = (w.start_ns + b->width_ns - 1) / b->width_ns; i * b->width_ns < end; i++) {
 		const int64_t at = i * b->width_ns;
@@ -364,7 +400,7 @@ static struct recovery_time after_heal(const struct goodput_bins *b, const struc
 			continue;
 		if (c.up_ns != HISTORY_NONE && at - c.up_ns >= FINAL_NS && c.served &&
 		    has_recovered(&c, at))
-			return (struct recovery_time){c.up_ns - w.start_ns, false};
+			return time_until_up(&c, w.start_ns);
 		if (!c.deficit)
 			c.outage_ns = at;
 		cusum__add(&c, &s->bins[i], at);
@@ -374,7 +410,7 @@ static struct recovery_time after_heal(const struct goodput_bins *b, const struc
 	if (!c.due && !c.served)
 		return (struct recovery_time){HISTORY_NONE, false};
 	if (has_recovered(&c, end))
-		return (struct recovery_time){c.up_ns - w.start_ns, false};
+		return time_until_up(&c, w.start_ns);
 	if (is_still_down(&c, w))
 		return (struct recovery_time){HISTORY_NEVER, false};
 	if (c.up_ns == HISTORY_NONE)
@@ -504,6 +540,7 @@ static bool keep_longest(struct recovery_time *longest, struct recovery_time x)
 	const bool longer = x.ns > longest->ns;
 
 	longest->ns = longer ? x.ns : longest->ns;
+	longest->at_most = longer ? x.at_most : longest->at_most;
 	longest->at_least = (longest->at_least || x.at_least) && longest->ns != HISTORY_NEVER;
 	longest->is_bound =
 		(longest->is_bound || x.is_bound || x.at_least) && longest->ns != HISTORY_NEVER;

@@ -16,6 +16,7 @@ struct recovery_time {
 	int64_t ns;    /* HISTORY_NEVER; HISTORY_NONE if no request followed a heal */
 	bool at_least; /* the run or the workload ended too soon to tell more */
 	bool is_bound; /* @at_least, or the next fault began first and a recovery came later */
+	bool at_most;  /* no request was due for a while before the first success */
 };
 
 /* What ended the measurement of a recovery time. */

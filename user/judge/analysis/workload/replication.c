@@ -249,6 +249,9 @@ static void find_heals(const struct timing *t, struct heals *ret)
 		*ARRAY_ADD(ret->v, ret->n) = t->cut.v[i].end_ns;
 	for (size_t i = 0; i + (t->last_clear_ns == HISTORY_NONE) < t->faults.n; i++)
 		*ARRAY_ADD(ret->v, ret->n) = t->faults.v[i].end_ns;
+	for (size_t i = 0; i < t->n_inner_heals; i++)
+		if (!t->inner_heals[i].outage)
+			*ARRAY_ADD(ret->v, ret->n) = t->inner_heals[i].after.start_ns;
 	stable_sort(ret->v, ret->n, sizeof(*ret->v), by_time);
 }
 
