@@ -344,6 +344,22 @@ static bool has_address(const struct discover_netns *netns, const struct chaos_a
 	return false;
 }
 
+bool app_services__is_host(const struct app_services *all, uint8_t family, const uint8_t addr[16])
+{
+	const struct chaos_addr a = addr__from(family, addr);
+	bool found = false;
+
+	for (uint32_t i = 0; i < all->s->n_netns && !addr__is_loopback(&a); i++) {
+		if (!has_address(&all->s->netns[i], &a))
+			continue;
+		/* Separate networks may use the same address. */
+		if (!all->s->netns[i].self)
+			return false;
+		found = true;
+	}
+	return found;
+}
+
 struct app_service *app_services__at(const struct app_services *all, uint8_t family,
 				     const uint8_t addr[16])
 {

@@ -66,6 +66,8 @@ struct app_service *app_services__add_server(struct app_services *all, uint32_t 
 /* The service that has the namespace with this address to itself, or NULL. */
 struct app_service *app_services__at(const struct app_services *all, uint8_t family,
 				     const uint8_t addr[16]);
+/* Returns whether @addr belongs to the network namespace of chaos, and to no other. */
+bool app_services__is_host(const struct app_services *all, uint8_t family, const uint8_t addr[16]);
 
 /*
  * For a selector that was refused: returns a valid one for what @text seems to mean here, such as

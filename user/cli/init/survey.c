@@ -455,6 +455,9 @@ static void find_calls(struct survey *v, const struct snapshot *before)
 			if (from == to)
 				continue;
 			call = call_of(v, from, to);
+			call->from_host |=
+				k->accepted ? app_services__is_host(all, k->family, k->remote)
+					    : netns->self;
 			if (!before)
 				continue;
 			earlier = find_earlier(before, netns, &netns->traffic[i]);
@@ -479,7 +482,8 @@ static void mark_called(struct survey *v)
 		for (const struct service_call *c = v->calls; c < v->calls + v->n_calls; c++)
 			if (c->from ? v->relevant[c->from - all]
 				    : c->used && entry &&
-					      (c->to->netns == entry->netns || !entry->own_netns))
+					      (c->to->netns == entry->netns ||
+					       (c->from_host && !entry->own_netns)))
 				v->relevant[c->to - all] = true;
 }
 
@@ -540,6 +544,13 @@ static const struct service_call *same_call(struct survey *v, const struct servi
 	return call_of(v, same_service(&v->services, c->from), same_service(&v->services, c->to));
 }
 
+/* A periodic job that ran during our requests is likely to run in a pause that is twice as long. */
+static void pause_requests(const struct survey *v)
+{
+	clock__sleep_until(clock__now() +
+			   CLAMP(v->response.elapsed_ns * 2 * REQUESTS, NS_PER_S, 10 * NS_PER_S));
+}
+
 /* Returns whether any program of this machine may have made the call @c. */
 static bool is_unattributed(const struct survey *v, const struct service_call *c)
 {
@@ -548,7 +559,7 @@ static bool is_unattributed(const struct survey *v, const struct service_call *c
 
 /*
  * A connection that is closed has no owner. It counts as one of the application only if the
- * requests opened several, and none is opened in a second without requests. Not each one is seen,
+ * requests opened several, and none is opened in a pause of the requests. Not each one is seen,
  * since only the end that closes first stays in TIME_WAIT. Otherwise the file would put
  * faults on a server that has nothing to do with the application.
  */
@@ -563,7 +574,7 @@ static void check_unattributed(struct survey *v, const char *const *selectors, s
 	}
 	if (!any)
 		return;
-	clock__sleep_until(clock__now() + NS_PER_S);
+	pause_requests(v);
 	known = survey_again(v, selectors, n, &idle);
 	for (struct service_call *c = v->calls; c < v->calls + v->n_calls; c++)
 		if (is_unattributed(v, c))
@@ -578,7 +589,8 @@ static void send_requests(struct survey *v, const char *url, int n)
 
 static bool is_from_elsewhere(const struct survey *v, const struct service_call *c)
 {
-	return c->used && c->from && !v->relevant[c->from - v->services.v];
+	return c->used && c->from && v->entry && c->from->netns == v->entry->netns &&
+	       !v->relevant[c->from - v->services.v];
 }
 
 /*
@@ -594,7 +606,7 @@ static void mark_indirect(struct survey *v, struct survey *client, const char *u
 		any |= is_from_elsewhere(v, c);
 	if (!any || !survey_again(v, NULL, 0, &start))
 		return;
-	clock__sleep_until(clock__now() + NS_PER_S);
+	pause_requests(v);
 	if (!survey_again(&start, NULL, 0, &idle))
 		return;
 	send_requests(client, url, REQUESTS);

@@ -12,9 +12,10 @@
 struct service_call {
 	const struct app_service *from; /* NULL: not known */
 	const struct app_service *to;
-	bool used;     /* during our requests; otherwise the connection was idle */
-	bool kept;     /* a connection is open after our requests, as in a pool */
-	size_t opened; /* connections since the previous snapshot */
+	bool used;	/* during our requests; otherwise the connection was idle */
+	bool from_host; /* a connection came from the network namespace of chaos */
+	bool kept;	/* a connection is open after our requests, as in a pool */
+	size_t opened;	/* connections since the previous snapshot */
 };
 
 struct survey_response {
