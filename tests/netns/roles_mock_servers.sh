@@ -62,7 +62,7 @@ state vault '{"leader": 2, "acting": [1]}'
 check "a 200 from the health endpoint alone is not a claim" wait_until 60 role_is v1 none
 is "which is recorded as such" false "$(role v1 claim)"
 state vault '{"leader": 2, "sealed": [3]}'
-check "a sealed server is an error" wait_until 60 role_is v3 error
+check "a sealed server has no role" wait_until 60 role_is v3 none
 state vault '{"leader": 0}'
 check "without an active node the servers are followers" wait_until 60 role_is v2 follower
 is "and none claims" "" "$(claims v1 v2 v3)"

@@ -149,7 +149,9 @@ static void parse_k6_sample(struct result_parser *p, const char *metric, const j
 	if (p->has_request)
 		complete_request(p, metric, value);
 	if (!strcmp(metric, "http_req_duration")) {
-		p->has_request = p->has_http = true;
+		p->has_request = true;
+		/* A request of setup() has the group "::setup", and is not part of the load. */
+		p->has_http |= strcmp(json__text(tags, "group", ""), "::setup") != 0;
 		p->untagged = !json_object_get(tags, "status") &&
 			      !json_object_get(tags, "expected_response");
 		classify_http(tags, &x);
@@ -172,7 +174,7 @@ static void parse_k6_sample(struct result_parser *p, const char *metric, const j
 void results__parse_k6_log(const struct result_parser *p, const char *line, size_t n,
 			   int64_t now_ns)
 {
-	static const char start[] = "level=error msg=\"GoError: ";
+	static const char start[] = "\"GoError: "; /* the message, as text or as JSON */
 	const char *at = p->has_grpc && !p->has_http ? memmem(line, n, start, strlen(start)) : NULL;
 	struct result x = {now_ns, 0, CAUSE_CONNECTION};
 	_cleanup_free_ char *text = NULL;

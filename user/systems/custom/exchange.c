@@ -448,7 +448,7 @@ static void exchange_http(struct custom_store *s, const struct custom_exchange *
 		s->has_http = true;
 		h->no_resend = true; /* resending the request could apply it twice */
 		r = http__send(h, &rq, s->store.deadline_ns);
-		if (!r && h->truncated)
+		if (!r && h->truncated && (x->comparison || reads_output(matcher)))
 			r = -EMSGSIZE;
 		if (r)
 			response__errno(resp, r, h->sent);

@@ -194,9 +194,13 @@ static const char *describe_error(struct kafka *k, rd_kafka_t *rk, int error)
 /* Set @resp to a failure, because nothing of the operation was sent. Returns false. */
 static bool not_sent(struct kafka *k, int error, struct response *resp)
 {
+	const char *text = describe_error(k, k->rk, error);
 	/* The errors of the client library are negative, those of a broker positive. */
-	response__fail(resp, OUTCOME_FAIL, error < 0 ? CAUSE_CONNECTION : CAUSE_ERROR_RESPONSE,
-		       "%s", describe_error(k, k->rk, error));
+	enum cause cause = error < 0 ? CAUSE_CONNECTION : CAUSE_ERROR_RESPONSE;
+
+	if (error == RD_KAFKA_RESP_ERR__TIMED_OUT && !*k->why)
+		cause = CAUSE_TIMEOUT;
+	response__fail(resp, OUTCOME_FAIL, cause, "%s", text);
 	return false;
 }
 
@@ -364,7 +368,9 @@ static int32_t partition_of(const struct kafka *k, int64_t value)
 	atomic_compare_exchange_strong(&at_first, &n,
 				       k->store.spec.topic->partitions ?: k->partitions);
 	n = at_first;
-	return (int32_t)(value % (n < k->partitions ? n : k->partitions));
+	n = n < k->partitions ? n : k->partitions;
+	/* On several machines, a client's values are a multiple of a power of 2 apart (Fibonacci hashing). */
+	return (int32_t)(((uint64_t)value * 0x9e3779b97f4a7c15 >> 32) * n >> 32);
 }
 
 /* If a step fails here, nothing of the operation was sent. */

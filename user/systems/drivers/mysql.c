@@ -10,6 +10,7 @@
  */
 #include "lib/cleanup.h"
 #include "lib/clock.h"
+#include "lib/compare.h"
 #include "lib/os/wait.h"
 #include "systems/library.h"
 #include "systems/parsers.h"
@@ -46,6 +47,35 @@ LIBRARY_DEFINE(maria, MARIADB_FUNCTIONS, LIBRARY_MARIADB)
 
 /* --- the connection: each step has a deadline ------------------------------------------------- */
 
+/* Of the call that this thread is making. */
+static _Thread_local int64_t tls_deadline_ns;
+
+/* With TLS, the library waits by itself, even in its non-blocking calls. Returns 1 if @fd is ready. */
+static int wait_for_tls(my_socket fd, my_bool is_read, int timeout)
+{
+	(void)timeout;
+	return wait__for(fd, is_read ? POLLIN : POLLOUT, tls_deadline_ns) > 0;
+}
+
+/* The library reports an expired wait_for_tls() as a broken connection. */
+static int timed_out_or(int r)
+{
+	return clock__now() >= tls_deadline_ns ? -ETIMEDOUT : r;
+}
+
+/* It also makes the socket blocking. Such a call must return, so that wait_for_tls() can end it. */
+static void set_tls_deadline(MYSQL *m, int64_t deadline_ns)
+{
+	const int64_t us = CLAMP((deadline_ns - clock__now()) / 1000, 1, INT64_MAX);
+	const struct timeval left = {us / 1000000, us % 1000000};
+
+	tls_deadline_ns = deadline_ns;
+	if (maria.mysql_get_socket(m) < 0)
+		return;
+	setsockopt(maria.mysql_get_socket(m), SOL_SOCKET, SO_RCVTIMEO, &left, sizeof(left));
+	setsockopt(maria.mysql_get_socket(m), SOL_SOCKET, SO_SNDTIMEO, &left, sizeof(left));
+}
+
 /* Wait for the events @want that the library has requested. @ret is set to those that occurred. */
 static int wait_for(MYSQL *m, int want, int64_t deadline_ns, int *ret)
 {
@@ -59,6 +89,7 @@ static int wait_for(MYSQL *m, int want, int64_t deadline_ns, int *ret)
 
 	if (r < 0)
 		return r;
+	set_tls_deadline(m, deadline_ns);
 	*ret = (r & POLLIN ? MYSQL_WAIT_READ : 0) | (r & POLLOUT ? MYSQL_WAIT_WRITE : 0) |
 	       (r & POLLPRI ? MYSQL_WAIT_EXCEPT : 0);
 	/* After an error or the end of the stream, the next read or write reports it. */
@@ -87,6 +118,7 @@ static void set_tls(MYSQL *m, const struct tls_options *tls)
 							     [PEM_KEY] = MYSQL_OPT_SSL_KEY};
 	char path[TLS_PATH_SIZE];
 
+	maria.mysql_options(m, MARIADB_OPT_IO_WAIT, (const void *)wait_for_tls);
 	maria.mysql_options(m, MYSQL_OPT_SSL_ENFORCE, &(my_bool){true});
 	maria.mysql_options(m, MYSQL_OPT_SSL_VERIFY_SERVER_CERT,
 			    &(my_bool){(my_bool)!tls->insecure});
@@ -105,6 +137,7 @@ static MYSQL *open_connection(const struct sql_login *login, int64_t deadline_ns
 	MYSQL *m = maria.mysql_init(NULL), *done = NULL;
 	int want, got, r = 0;
 
+	tls_deadline_ns = deadline_ns;
 	maria.mysql_options(m, MYSQL_OPT_NONBLOCK, NULL);
 	/* Some versions of the library send a server any local file that it requests. */
 	maria.mysql_options(m, MYSQL_OPT_LOCAL_INFILE, &(unsigned int){0});
@@ -123,6 +156,8 @@ static MYSQL *open_connection(const struct sql_login *login, int64_t deadline_ns
 		r = -ENOTCONN;
 	if (!r && done)
 		return m;
+	if (!r)
+		r = timed_out_or(0);
 	response__errno(resp, r ?: -ECONNREFUSED, false);
 	/* The numbers from 2000 to 2999 are errors of the client library. */
 	if (!r && maria.mysql_errno(m) / 1000 != 2)
@@ -145,6 +180,7 @@ static bool query(MYSQL *m, const char *text, int64_t deadline_ns, MYSQL_RES **r
 	int failed = 0, want, got = 0, r = 0;
 	unsigned int error;
 
+	set_tls_deadline(m, deadline_ns);
 	want = maria.mysql_real_query_start(&failed, m, text, strlen(text));
 	while (!r && want) {
 		r = wait_for(m, want, deadline_ns, &got);
@@ -162,7 +198,7 @@ static bool query(MYSQL *m, const char *text, int64_t deadline_ns, MYSQL_RES **r
 	error = !r && (failed || !res) ? maria.mysql_errno(m) : 0;
 	/* 2000 to 2999 are errors of the library itself: the connection broke. */
 	if (r || (error >= 2000 && error < 3000)) {
-		response__errno(resp, r ?: -ECONNRESET, true);
+		response__errno(resp, r ?: timed_out_or(-ECONNRESET), true);
 		return false;
 	}
 	if (failed || error) {

@@ -37,10 +37,13 @@ static void vault_query(void *state, int64_t deadline_ns, struct sample *s)
 
 	if (!health)
 		return;
-	if (health == 501)
-		return sample__error(s, "Vault is not initialized");
-	if (health == 503)
-		return sample__error(s, "Vault is sealed");
+	/* Such a server does not know the leader, but certainly is not active. */
+	if (health == 501 || health == 503) {
+		s->role = PROBE_NONE;
+		snprintf(s->detail, sizeof(s->detail), "%s",
+			 health == 501 ? "not initialized" : "sealed");
+		return;
+	}
 	if (http_probe__get(p, "/v1/sys/leader", NULL, deadline_ns, s))
 		vault__leader(p->http.body, p->http.len, health, s);
 }
