@@ -107,8 +107,13 @@ static void filter_list(struct yaml_node *spec, const char *key, bool has_faults
 
 void variant__filter_conditions(struct yaml_node *spec, bool has_faults)
 {
+	const struct yaml_node *invariants = yaml__get(spec, "invariants");
+
 	filter_list(spec, "expect", has_faults);
 	filter_list(spec, "guard", has_faults);
+	/* Without a heal, an invariant must be true at the end. */
+	for (size_t i = 0; !has_faults && invariants && i < invariants->n; i++)
+		yaml__remove(invariants->items[i], "within");
 }
 
 int variant__generate(const char *resolved, const struct variant *v, char **ret, struct error *err)

@@ -3,6 +3,7 @@
 #include "explore/links/links.h"
 
 #include "judge/analysis/format.h"
+#include "judge/analysis/intervals.h"
 #include "judge/verdict/verdict.h"
 #include "record/reader/history.h"
 #include "lib/cleanup.h"
@@ -36,15 +37,22 @@ static int64_t median(const struct hist *h)
 /* The fault of a trial, and its recovery period up to @end_ns. */
 struct link_episode {
 	const struct history *h;
+	int workload; /* whose requests count, or -1 for all */
 	struct window w;
 	int64_t fault_start_ns;
 	int64_t end_ns;
 	/* requests */
 	struct hist baseline, ok, failed; /* latencies */
 	size_t requests, failed_before, pending, ok_at_end;
-	int64_t timeout_ns; /* the longest wait that the service itself ended during the fault */
-	int64_t until_ns;   /* when the last pending request completed */
+	bool suffers_at_end; /* a request failed, or was slow, in the final interval or after it */
+	int64_t timeout_ns;  /* the longest wait that the service itself ended during the fault */
+	int64_t until_ns;    /* when the last pending request completed */
 };
+
+static bool is_delay(const struct history_fault *f)
+{
+	return f->types.n && !strcmp(f->types.v[0], "delay");
+}
 
 static void count_request(struct link_episode *x, const struct history_op *o)
 {
@@ -53,6 +61,8 @@ static void count_request(struct link_episode *x, const struct history_op *o)
 
 	if (ok && o->return_ns > x->end_ns - FINAL_INTERVAL_NS && o->return_ns <= x->end_ns)
 		x->ok_at_end++;
+	if (o->return_ns > x->end_ns - FINAL_INTERVAL_NS && !x->suffers_at_end)
+		x->suffers_at_end = !ok || latency > 2 * median(&x->baseline) + SLOWER_NS;
 	if (o->return_ns < x->fault_start_ns && ok)
 		hist__add(&x->baseline, latency);
 	x->failed_before += o->return_ns < x->fault_start_ns && !ok;
@@ -63,8 +73,10 @@ static void count_request(struct link_episode *x, const struct history_op *o)
 	/*
 	 * Only requests from the first third of the fault count as pending. For a later one, the
 	 * service's own timeout may not have expired yet. Nor has it if another request showed a longer one.
+	 * Under a delay, each call returns, and a request may just make many.
 	 */
-	if (o->return_ns > x->w.end_ns && x->w.end_ns - o->invoke_ns > x->timeout_ns + SLOWER_NS &&
+	if (!(ok && is_delay(x->h->faults)) && o->return_ns > x->w.end_ns &&
+	    x->w.end_ns - o->invoke_ns > x->timeout_ns + SLOWER_NS &&
 	    o->invoke_ns - x->w.start_ns < (x->w.end_ns - x->w.start_ns) / 3) {
 		x->pending++;
 		x->until_ns = o->return_ns > x->until_ns ? o->return_ns : x->until_ns;
@@ -75,19 +87,25 @@ static void count_request(struct link_episode *x, const struct history_op *o)
 	}
 }
 
+static bool belongs_to(const struct link_episode *x, const struct history_op *o)
+{
+	return x->workload < 0 || o->workload == x->workload;
+}
+
 static void read_requests(struct link_episode *x)
 {
 	for (size_t i = 0; i < x->h->n_ops; i++) {
 		const struct history_op o = history__op(x->h, i);
 
-		if (o.invoke_ns >= x->w.start_ns && o.return_ns < x->w.end_ns &&
-		    o.cause != CAUSE_TIMEOUT && o.return_ns - o.invoke_ns > x->timeout_ns)
+		if (belongs_to(x, &o) && o.invoke_ns >= x->w.start_ns &&
+		    o.return_ns < x->w.end_ns && o.cause != CAUSE_TIMEOUT &&
+		    o.return_ns - o.invoke_ns > x->timeout_ns)
 			x->timeout_ns = o.return_ns - o.invoke_ns;
 	}
 	for (size_t i = 0; i < x->h->n_ops; i++) {
 		const struct history_op o = history__op(x->h, i);
 
-		if (o.invoke_ns != HISTORY_NONE)
+		if (belongs_to(x, &o) && o.invoke_ns != HISTORY_NONE)
 			count_request(x, &o);
 	}
 }
@@ -132,7 +150,7 @@ static enum link_impact classify(struct link_episode *x)
 
 	if (!x->requests || !x->baseline.n)
 		return IMPACT_UNKNOWN;
-	if ((double)x->ok_at_end < expected / 2)
+	if ((double)x->ok_at_end < expected / 2 && x->suffers_at_end)
 		return IMPACT_NO_RECOVERY;
 	if (x->pending * 50 > x->requests)
 		return IMPACT_HANGS;
@@ -140,6 +158,20 @@ static enum link_impact classify(struct link_episode *x)
 	    (double)x->failed.n > (baseline_error_rate + 0.02) * (double)x->requests)
 		return IMPACT_ERRORS;
 	return slow_fraction(x) ? IMPACT_SLOWER : IMPACT_NONE;
+}
+
+/* Replaces @x by the workload with the worst impact, if the requests of the others hide that. */
+static void narrow_to_worst(struct link_episode *x)
+{
+	for (size_t i = 0; x->h->n_workloads > 1 && i < x->h->n_workloads; i++) {
+		struct link_episode own = {x->h, (int)i, x->w, x->fault_start_ns, x->end_ns};
+		enum link_impact impact;
+
+		read_requests(&own);
+		impact = classify(&own);
+		if (impact != IMPACT_UNKNOWN && impact > classify(x))
+			*x = own;
+	}
 }
 
 /* ---- calls between services ---- */
@@ -181,10 +213,16 @@ static double amplification(const struct link_episode *x, const struct link_call
 	const double baseline_requests = (double)(x->baseline.n + x->failed_before);
 	const double keepalive = c->packets - 6 * c->connections;
 	const double baseline = c->connections > keepalive ? c->connections : keepalive;
+	const double scale = (double)window__length(x->w) / (double)x->fault_start_ns;
+	double calls;
 
 	if (baseline <= 0 || c->in_fault < CALLS_MIN || !x->requests)
 		return 0;
-	return c->in_fault / (double)x->requests / fmax(1, baseline / baseline_requests);
+	calls = c->in_fault / fmax(1, baseline / baseline_requests);
+	/* If the users have slowed down, calls that the service makes by itself weigh more. */
+	if (2 * (double)x->requests < baseline_requests * scale)
+		calls = fmin(calls, c->in_fault - (baseline - baseline_requests) * scale);
+	return calls / (double)x->requests;
 }
 
 /* Return the highest amplification of any link, at least 1. @ret_of points into @x->h. */
@@ -270,13 +308,17 @@ static bool has_hit(const struct history *h, size_t fault)
 static json_t *describe(struct link_episode *x, size_t fault)
 {
 	const bool hit = has_hit(x->h, fault);
-	const enum link_impact impact = hit ? classify(x) : IMPACT_UNKNOWN;
 	const struct history_bins *retried = NULL;
 	const double retries = most_retried(x, &retried);
 	struct text phrase = {0};
 	_cleanup_free_ char *description = NULL;
+	enum link_impact impact;
 	json_t *o;
 
+	narrow_to_worst(x);
+	impact = hit ? classify(x) : IMPACT_UNKNOWN;
+	if (hit && x->workload >= 0)
+		text__add(&phrase, "%s: ", x->h->workloads[x->workload].name);
 	if (hit)
 		describe_impact(x, impact, &phrase);
 	else
@@ -380,7 +422,7 @@ json_t *link__not_tested(const char *fault, const char *reason)
 json_t *link__judge(const struct history *h, const json_t *summary, const json_t *control)
 {
 	const struct history_fault *f = &h->faults[0];
-	struct link_episode x = {.h = h, .end_ns = h->duration_ns};
+	struct link_episode x = {.h = h, .workload = -1, .end_ns = h->duration_ns};
 	json_t *o, *killed;
 
 	if (!f->actual.n)

@@ -112,11 +112,21 @@ static bool may_be_overload(const struct pool_result *res)
 
 /* ---- link discovery ---- */
 
+/* A run keeps the duration of the file if that is longer and an expectation may need it, or with @extended. */
+static int64_t run_duration(const struct sweep *s, bool extended)
+{
+	const int64_t ns = link__duration(s->o->fault_ns) + (extended ? RECOVERY_EXTRA_NS : 0);
+	bool keep = extended;
+
+	for (size_t i = 0; i < s->e->n_expect; i++)
+		keep |= variant__needs_time(s->e->expect[i].text);
+	return keep && !s->e->until_stopped && s->e->duration_ns > ns ? s->e->duration_ns : ns;
+}
+
 /* The control run lasts as long as a trial, to show which servers exit even without a fault. */
 static int run_control(struct sweep *s, struct error *err)
 {
-	const struct variant v = {.duration_ns = link__duration(s->o->fault_ns),
-				  .seed = s->o->seed};
+	const struct variant v = {.duration_ns = run_duration(s, false), .seed = s->o->seed};
 	_cleanup_free_ char *path = path_of(s, "control");
 	struct pool_result res = {0};
 	int r;
@@ -208,14 +218,6 @@ static const char *name_of(const struct link_trial *t, char *buf, size_t size)
 	return buf;
 }
 
-static int64_t trial_duration(const struct sweep *s, const struct link_trial *t)
-{
-	const int64_t ns = link__duration(s->o->fault_ns) + (t->extended ? RECOVERY_EXTRA_NS : 0);
-
-	return t->extended && !s->e->until_stopped && s->e->duration_ns > ns ? s->e->duration_ns
-									     : ns;
-}
-
 static int start_trial(struct sweep *s, size_t id, struct error *err)
 {
 	const struct link_trial *t = &s->trials[id];
@@ -226,7 +228,7 @@ static int start_trial(struct sweep *s, size_t id, struct error *err)
 	 * restarted, so the first attempt still has it.
 	 */
 	const struct variant v = {.faults = faults,
-				  .duration_ns = trial_duration(s, t),
+				  .duration_ns = run_duration(s, t->extended),
 				  .seed = s->o->seed,
 				  .removed_endpoints =
 					  t->attempts && !s->e->has_lab ? removed_endpoints : NULL};
