@@ -160,7 +160,10 @@ def gaps(t):
 
 @metric('availability.sides[side].longest_gap_s')
 def _(t):
-    return {name: unless_stalled(t, between(*bounds)) for name, bounds in gaps(t).items()}
+    """A side that has only replicas, which refuse all writes, has no gap."""
+    replicas = {name for name, ops in sides(t).items() if not any(map(served, ops)) and not counts_against_the_service(t)}
+    expected = {name: unless_stalled(t, between(*bounds)) for name, bounds in gaps(t).items()}
+    return {name: one_of(UNKNOWN, x) if name in replicas else x for name, x in expected.items()}
 
 
 @fact

@@ -34,6 +34,7 @@ void analysis__finish(struct analysis *a)
 	replication__compute(a->h, &a->timing, &a->writes, NULL, &a->replication);
 	goodput__compute(a->h, &a->timing, &a->writes, &a->goodput);
 	clients__compute(a->h, &a->timing, &a->outcomes, &a->recovery, &a->clients);
+	a->availability.first_ack_at_most |= a->clients.stalled;
 	a->consumers = consumers__compute(a->h, &a->timing, &a->writes, NULL);
 	herd__compute(a->h, &a->timing, &a->recovery, &a->herd);
 	invariants__compute(a->h, &a->timing, &a->invariants);

@@ -72,6 +72,9 @@ static struct windows active_windows(const struct history *h, bool partitions, i
 	return w;
 }
 
+/* Faults that are planned for the same time are armed within this time of each other. */
+#define SIMULTANEOUS_NS (50 * NS_PER_MS)
+
 static bool is_background(const struct history *h, const struct history_fault *f, struct window w,
 			  bool outage)
 {
@@ -80,8 +83,13 @@ static bool is_background(const struct history *h, const struct history_fault *f
 	for (const struct history_fault *g = h->faults; g < h->faults + h->n_faults; g++) {
 		size_t k = windows__after(&g->actual, w.start_ns);
 
-		k += k < g->actual.n && g->actual.v[k].start_ns <= w.start_ns;
-		if (k < g->actual.n && g->actual.v[k].end_ns < w.end_ns)
+		k += k < g->actual.n &&
+		     g->actual.v[k].start_ns <= w.start_ns - (outage ? 0 : SIMULTANEOUS_NS);
+		if (k < g->actual.n &&
+		    g->actual.v[k].end_ns <
+			    w.end_ns - (g->actual.v[k].start_ns < w.start_ns + SIMULTANEOUS_NS
+						? NS_PER_S
+						: 0))
 			return true;
 	}
 	return false;

@@ -644,6 +644,12 @@ static struct comparison compare_row(const struct compare_row *row,
 	return c;
 }
 
+static bool is_without_errors(const struct compare_row *row)
+{
+	return json__number(row->phases[0], "error_rate", 1) == 0 &&
+	       json__number(row->phases[1], "error_rate", 1) == 0;
+}
+
 /*
  * An error may come sooner than a response, so a service that fails more can look faster, and the
  * fixed one slower. The latency says nothing then.
@@ -663,7 +669,7 @@ static void check_latencies(const struct compare_rows *rows, struct comparison *
 		const double change = c[i].after - c[i].before;
 
 		if (!m->quantile || strcmp(c[i].call, direction(m, change)) != 0 ||
-		    strcmp(errors, direction(m, -change)) != 0)
+		    strcmp(errors, direction(m, -change)) != 0 || is_without_errors(&rows->v[i]))
 			continue;
 		c[i].call = "unknown";
 		snprintf(c[i].reason, sizeof(c[i].reason),

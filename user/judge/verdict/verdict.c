@@ -124,7 +124,7 @@ static void check_faults(const struct history *h, struct evidence_gaps *d)
 				   f->waits_for ?: "");
 		else if (f->processes_of.n)
 			add_reason(d->faults, "", "fault `%s` reached no process%s", f->name,
-				   f->types.n && !strcmp(f->types.v[0], "disk")
+				   f->types.n && !strncmp(f->types.v[0], "disk", strlen("disk"))
 					   ? " that calls fsync() or the like"
 					   : "");
 		else {

@@ -116,6 +116,8 @@ static int64_t longest_part(const struct windows *load, struct window gap)
 #define IDLE_MAX_NS (250 * NS_PER_MS)
 /* At this rate, clients that are idle for so long have stalled. */
 #define STEADY_PER_S 20
+/* The requests that waited in a gap are assumed to end within this time after it. */
+#define QUIET_MAX_NS (10 * NS_PER_S)
 
 /*
  * Returns for each operation when the first write or request on its side was due that ended after
@@ -126,7 +128,7 @@ static int64_t *next_due(const struct history *h, const struct timing *t)
 {
 	int64_t *due = xcalloc(h->n_ops + 1, sizeof(*due));
 	_cleanup_free_ int64_t *first = xcalloc(t->n_sides + 1, sizeof(*first));
-	bool complete = history__clients_stopped(h) && !history__is_incomplete(h);
+	bool complete = !history__is_incomplete(h);
 	bool may_idle = false;
 
 	for (const struct history_workload *w = h->workloads; w < h->workloads + h->n_workloads;
@@ -154,6 +156,8 @@ struct success_series {
 	int64_t due_ns; /* next_due() of the success at @last_ns, or HISTORY_NONE */
 	bool failed;	/* a request has failed since @last_ns */
 	bool served, declined;
+	struct window
+		quiet; /* a recent gap that has not counted, but in which a request may have waited */
 };
 
 /*
@@ -164,14 +168,27 @@ static void end_gap(struct success_series *x, bool single, int64_t to, int64_t w
 {
 	struct window gap = {x->last_ns, to};
 
-	if (x->due_ns != HISTORY_NONE && x->due_ns - x->last_ns > IDLE_MAX_NS)
+	if (x->due_ns != HISTORY_NONE && x->last_ns != HISTORY_NONE &&
+	    x->due_ns - x->last_ns > IDLE_MAX_NS)
 		gap.start_ns = x->due_ns < to ? x->due_ns : to;
 	gap.end_ns = timing__gap_end(gap, x->load_end_ns, NS_PER_S);
 	if (x->last_ns != HISTORY_NONE && to >= x->last_ns &&
 	    (!single || x->failed || waited_ns > (to - x->last_ns) / 2))
 		x->longest_ns = max_ns(x->longest_ns, longest_part(&x->load, gap));
+	else if (x->last_ns != HISTORY_NONE && (window__length(gap) > window__length(x->quiet) ||
+						to - x->quiet.end_ns > QUIET_MAX_NS))
+		x->quiet = gap;
 	x->last_ns = to;
 	x->failed = false;
+}
+
+/* The request that has waited longest need not be the first to end. */
+static void count_if_waited(struct success_series *x, const struct history_op *o)
+{
+	if (o->invoke_ns != HISTORY_NONE && o->return_ns >= x->quiet.end_ns &&
+	    x->quiet.end_ns - o->invoke_ns > window__length(x->quiet) / 2 &&
+	    window__length(x->quiet) > IDLE_MAX_NS)
+		x->longest_ns = max_ns(x->longest_ns, longest_part(&x->load, x->quiet));
 }
 
 static void add_success(struct success_series *all, int64_t at_ns, int64_t next_due_ns)
@@ -216,6 +233,9 @@ static void longest_gaps(const struct history *h, const struct timing *t,
 
 		if (o.return_ns < w.start_ns)
 			continue;
+		if (all->due_ns == HISTORY_NONE && due[i] != HISTORY_NONE)
+			all->due_ns = o.kind != OP_READ && o.scheduled_ns < due[i] ? o.scheduled_ns
+										   : due[i];
 		/* While reads are served and no write fails, writes may just be rare. */
 		if (o.kind == OP_READ && result == REQUEST_SUCCEEDED && !all->failed &&
 		    all->last_ns != HISTORY_NONE && o.return_ns >= all->last_ns &&
@@ -223,6 +243,7 @@ static void longest_gaps(const struct history *h, const struct timing *t,
 			add_success(all, o.return_ns, due[i]);
 		if (o.kind == OP_READ)
 			continue;
+		count_if_waited(own, &o);
 		all->failed |= result != REQUEST_SUCCEEDED;
 		own->failed |= result == REQUEST_SUCCEEDED && o.return_ns > w.end_ns &&
 			       own->last_ns != HISTORY_NONE &&
@@ -231,6 +252,8 @@ static void longest_gaps(const struct history *h, const struct timing *t,
 			add_failure(own, max_ns(o.scheduled_ns, w.start_ns));
 		own->declined |= result == REQUEST_REPLICA_REFUSED;
 		own->served |= result == REQUEST_SUCCEEDED;
+		all->declined |= own->declined;
+		all->served |= own->served;
 		if (result != REQUEST_SUCCEEDED || o.return_ns > w.end_ns)
 			continue;
 		add_success(all, o.return_ns, due[i]);
@@ -267,6 +290,7 @@ void availability__gaps(const struct history *h, const struct timing *t, const s
 struct side_tail {
 	int64_t observed_ns; /* for how long it had load */
 	int64_t refused_ns;  /* when it began to refuse writes as a replica does, after failures */
+	int64_t last_ns;     /* when its last operation ended */
 	bool served, failing;
 };
 
@@ -302,8 +326,12 @@ static int64_t first_acks_in(const struct history *h, const struct timing *t,
 		if (s->failing && result == REQUEST_REPLICA_REFUSED)
 			s->refused_ns = o.return_ns - w.start_ns;
 		s->failing = result >= REQUEST_FAILED;
-		if (s->served)
-			a->first_ack_all_ns = max_ns(a->first_ack_all_ns, o.return_ns - w.start_ns);
+		if (s->served && o.return_ns - w.start_ns > a->first_ack_all_ns) {
+			a->first_ack_all_ns = o.return_ns - w.start_ns;
+			a->first_ack_at_most =
+				o.scheduled_ns - max_ns(s->last_ns, w.start_ns) > RECOVERY_IDLE_NS;
+		}
+		s->last_ns = o.return_ns;
 	}
 	for (const struct side_tail *s = sides; s < sides + t->n_sides; s++)
 		if (s->failing)

@@ -16,7 +16,8 @@ struct availability {
 	int *side_workload; /* whose gap that is; ALL_WORKLOADS if none had a success in it */
 	int64_t stepdown_ns, elect_ns, old_end_after_heal_ns, first_ack_all_ns, heal_tail_ns;
 	bool stepdown_at_least, elect_at_least, stepdown_at_most, elect_at_most;
-	bool still_failing; /* first_ack_all_ns and heal_tail_ns are lower bounds */
+	bool first_ack_at_most; /* they are upper bounds: no request was due for a while */
+	bool still_failing;	/* first_ack_all_ns and heal_tail_ns are lower bounds */
 };
 
 void availability__compute(const struct history *h, const struct timing *t,

@@ -400,7 +400,7 @@ bool clients__is_slow(int64_t ns, int64_t baseline_ns)
 }
 
 struct slow_bucket {
-	int64_t from_ns, to_ns, median_ns;
+	int64_t from_ns, to_ns, median_ns, upper_quartile_ns;
 };
 
 struct slow_series {
@@ -426,7 +426,8 @@ static void cleanup_series(struct slow_series **c)
 static void close_bucket(struct slow_series *c, int64_t at)
 {
 	if (c->hist->n >= BUCKET_SAMPLES)
-		c->v[c->n++] = (struct slow_bucket){c->from_ns, at, hist__quantile(c->hist, 0.5)};
+		c->v[c->n++] = (struct slow_bucket){c->from_ns, at, hist__quantile(c->hist, 0.5),
+						    hist__quantile(c->hist, 0.75)};
 	if (c->hist->n)
 		*c->hist = (struct hist){0};
 }
@@ -490,9 +491,15 @@ static void find_slow(struct slow_series *c, int workload, const struct windows 
 {
 	int64_t first_fault = faults->n ? faults->v[0].start_ns : INT64_MAX;
 	int64_t baseline = INT64_MAX, from = HISTORY_NONE, slowest = 0;
+	int64_t quartile = INT64_MAX;
 
-	for (size_t i = 0; i < c->n && c->v[i].to_ns <= first_fault; i++)
-		baseline = c->v[i].median_ns < baseline ? c->v[i].median_ns : baseline;
+	for (const struct slow_bucket *p = c->v; p < c->v + c->n && p->to_ns <= first_fault; p++) {
+		baseline = p->median_ns < baseline ? p->median_ns : baseline;
+		quartile = p->upper_quartile_ns < quartile ? p->upper_quartile_ns : quartile;
+	}
+	/* With hits and misses of a cache, some bucket has a majority of hits by chance. */
+	if (baseline != INT64_MAX && clients__is_slow(quartile, baseline))
+		baseline = quartile;
 	c->baseline_ns = baseline;
 	if (baseline == INT64_MAX)
 		return;

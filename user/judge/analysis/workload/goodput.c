@@ -86,6 +86,8 @@ void goodput__compute(const struct history *h, const struct timing *t, const str
 
 		arrivals__collect(&good, &a);
 		add_rate(&a, window__intersect(served, before), &g->baseline_per_s);
-		add_rate(&a, last_fifth(window__intersect(served, after)), &g->after_per_s);
+		/* For a guard, the run has no last fifth yet. */
+		if (history__clients_stopped(h))
+			add_rate(&a, last_fifth(window__intersect(served, after)), &g->after_per_s);
 	}
 }

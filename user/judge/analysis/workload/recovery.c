@@ -48,8 +48,6 @@
 #define INTERVAL_MIN_NS (2 * NS_PER_S)
 /* A service that comes back this soon after a fault has ended was down because of it. */
 #define AT_ONCE_NS NS_PER_S
-/* A longer interval between two requests is too coarse to time a recovery. */
-#define IDLE_MAX_NS (1500 * NS_PER_MS)
 
 /* The limit of the deficit: more than two requests, and the requests of 0.2 s. */
 #define LIMIT_REQUESTS 2.5
@@ -370,8 +368,8 @@ static struct recovery_time time_until_up(const struct cusum *c, int64_t heal_ns
 {
 	const int64_t ns = c->up_ns - heal_ns;
 
-	return (struct recovery_time){ns,
-				      .at_most = c->idle_ns > IDLE_MAX_NS && c->idle_ns > ns / 4};
+	return (struct recovery_time){ns, .at_most = c->idle_ns > RECOVERY_IDLE_NS &&
+						     c->idle_ns > ns / 4};
 }
 
 static bool is_still_down(const struct cusum *c, struct window w)
@@ -709,9 +707,16 @@ static void analyze_inner_heal(const struct history *h, const struct timing *t,
 		const struct window before = window__intersect(heal->before, active);
 		struct recovery_time x;
 
-		if (!b->v[i].bins || active.end_ns < w.end_ns ||
-		    window__length(before) < HEALTHY_NS)
+		if (!b->v[i].bins || active.end_ns < w.end_ns)
 			continue;
+		/* Even if the background was never alone, a full recovery under it is one. */
+		if (window__length(before) < HEALTHY_NS) {
+			x = recovery_in(h, t, b, i, w, last);
+			if (!heal->outage && active.start_ns < w.start_ns && is_recovered(x) &&
+			    w.start_ns + x.ns < heal->clear_ns)
+				record_recovery(r, i, x, w.start_ns, RECOVERY_OBSERVED);
+			continue;
+		}
 		x = recovery_in(h, t, b, i, before, false);
 		if (!is_recovered(x) || x.ns > window__length(before) / 2)
 			continue;

@@ -11,6 +11,8 @@
 
 /* A service has not come back if it is still down this long after the heal, when the run ends. */
 #define RECOVERY_NEVER_NS (5 * NS_PER_S)
+/* A longer interval between two requests is too coarse to time a recovery. */
+#define RECOVERY_IDLE_NS (1500 * NS_PER_MS)
 
 struct recovery_time {
 	int64_t ns;    /* HISTORY_NEVER; HISTORY_NONE if no request followed a heal */

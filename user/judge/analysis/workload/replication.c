@@ -299,7 +299,7 @@ static void replica_convergence(const struct observation *v, size_t n, const str
 	}
 }
 
-/* For a workload without a set: a replica has converged when it has its final values. */
+/* For a workload without a set: a replica has converged when it has its final values. @heal is the first, since any may have taken longest. */
 static void final_convergence(const struct history *h, int workload, const struct finals *x,
 			      int64_t heal, struct estimate *e)
 {
@@ -427,7 +427,7 @@ void replication__compute(const struct history *h, const struct timing *t, const
 		if (h->workloads[i].is_set)
 			analyze_set(h, w, (int)i, &e);
 		else if (!w->n_sets && heals.n)
-			final_convergence(h, (int)i, &w->workloads[i].finals, heals.v[heals.n - 1],
+			final_convergence(h, (int)i, &w->workloads[i].finals, heals.v[0],
 					  &e.convergence);
 	*ret = (struct replication){staleness_of(&e.staleness), convergence_of(&e.convergence),
 				    e.stalest};
