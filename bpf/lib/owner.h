@@ -126,28 +126,44 @@ static __always_inline bool nat__is_translated(const volatile struct bpf_sock *s
 	       (pkt->version == 4 ? v4 : v6);
 }
 
-/* Saves @tgid as the sender of the connection of @pkt. 0 forgets an earlier one of the same tuple. */
-static __always_inline void nat__save(const struct packet *pkt, __u32 tgid)
+/* Saves @tgid as the sender of the packet in scratch[0]. 0 forgets an earlier one of the same tuple. */
+__global_func int nat__save(__u32 tgid)
 {
-	const struct chaos_conn_key key = {pkt->src, pkt->dst, pkt->sport, pkt->dport};
-	const __u32 *saved = bpf_map_lookup_elem(&translated, &key);
+	struct scratch *p = scratch__get(0);
+	const __u32 *saved;
 
+	if (!p)
+		return 0;
+	p->nat_key.client = p->pkt.src;
+	p->nat_key.server = p->pkt.dst;
+	p->nat_key.client_port = p->pkt.sport;
+	p->nat_key.server_port = p->pkt.dport;
+	saved = bpf_map_lookup_elem(&translated, &p->nat_key);
 	if (saved ? *saved != tgid : tgid != 0)
-		bpf_map_update_elem(&translated, &key, &tgid, BPF_ANY);
+		bpf_map_update_elem(&translated, &p->nat_key, &tgid, BPF_ANY);
+	return 0;
 }
 
-static __always_inline void nat__add_receiver(const struct packet *pkt, struct packet_meta *meta)
+/* Identifies the receiver of the packet in scratch[0], if that is a reply on a saved connection. */
+__global_func int nat__add_receiver(void)
 {
-	const struct chaos_conn_key key = {pkt->dst, pkt->src, pkt->dport, pkt->sport};
-	const __u32 *tgid =
-		pkt->proto == IPPROTO_TCP ? bpf_map_lookup_elem(&translated, &key) : NULL;
-	const struct chaos_process *process =
-		tgid && *tgid ? bpf_map_lookup_elem(&processes, tgid) : NULL;
+	struct scratch *p = scratch__get(0);
+	const struct chaos_process *process;
+	const __u32 *tgid;
 
+	if (!p || p->pkt.proto != IPPROTO_TCP)
+		return 0;
+	p->nat_key.client = p->pkt.dst;
+	p->nat_key.server = p->pkt.src;
+	p->nat_key.client_port = p->pkt.dport;
+	p->nat_key.server_port = p->pkt.sport;
+	tgid = bpf_map_lookup_elem(&translated, &p->nat_key);
+	process = tgid && *tgid ? bpf_map_lookup_elem(&processes, tgid) : NULL;
 	if (!process || !process->owner)
-		return;
-	meta->dst_owner = process->owner;
-	meta->dst = owner__ident(process->owner, meta->dst);
+		return 0;
+	p->meta.dst_owner = process->owner;
+	p->meta.dst = owner__ident(process->owner, p->meta.dst);
+	return 0;
 }
 
 /* --- the sender, at egress -------------------------------------------------------------------- */
@@ -186,11 +202,11 @@ static __always_inline void owner__sender(struct __sk_buff *skb, const struct pa
 	if (!owner) {
 		owner__read_sender(skb, meta);
 		if (tcp && (pkt->tcp_flags & TCP_FLAG_SYN) && !meta->src_owner)
-			nat__save(pkt, 0);
+			nat__save(0);
 		return;
 	}
 	if (tcp && sk->dst_port && nat__is_translated(sk, pkt))
-		nat__save(pkt, s->tgid);
+		nat__save(s->tgid);
 	meta->src_owner = owner;
 	meta->src = socket__ident(s, owner, epoch, meta->src);
 	owner__stamp_sender(skb, s->tgid);
@@ -251,7 +267,7 @@ static __always_inline void owner__receiver(struct __sk_buff *skb, const struct 
 		return;
 	}
 	if (!sk && !meta->src_local)
-		nat__add_receiver(pkt, meta);
+		nat__add_receiver();
 	if (!sk)
 		return;
 	owner__from_socket(sk, meta, epoch);
@@ -270,7 +286,7 @@ static __always_inline void meta__add_owners(struct __sk_buff *skb, const struct
 	if (meta->direction == CHAOS_EGRESS) {
 		owner__sender(skb, pkt, meta, epoch, has_owners);
 		if (meta->dst_local && (pkt->flags & PACKET_PORTS))
-			nat__add_receiver(pkt, meta);
+			nat__add_receiver();
 		return;
 	}
 	owner__read_sender(skb, meta);

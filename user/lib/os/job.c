@@ -72,7 +72,8 @@ int job__start(job_fn *fn, void *arg, const char *directory, int nice, struct jo
 		.flags = FORK_RESET_SIGNALS | FORK_NEW_SESSION | FORK_LOG | FORK_CLOSE_FDS |
 			 FORK_UNMAP_BPF,
 		.death_signal = SIGKILL,
-		.stdio = FORK_STDIO_STDERR_ONLY,
+		/* A caller that is in a sandbox cannot open /dev/null. */
+		.stdio = FORK_STDIO(STDIN_FILENO, STDERR_FILENO, STDERR_FILENO),
 		.keep_fds = &fds[1],
 		.n_keep_fds = 1,
 	});

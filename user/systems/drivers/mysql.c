@@ -156,8 +156,8 @@ static MYSQL *open_connection(const struct sql_login *login, int64_t deadline_ns
 		r = -ENOTCONN;
 	if (!r && done)
 		return m;
-	if (!r)
-		r = timed_out_or(0);
+	if (!r && clock__now() >= deadline_ns)
+		r = -ETIMEDOUT;
 	response__errno(resp, r ?: -ECONNREFUSED, false);
 	/* The numbers from 2000 to 2999 are errors of the client library. */
 	if (!r && maria.mysql_errno(m) / 1000 != 2)

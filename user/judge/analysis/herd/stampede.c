@@ -325,7 +325,8 @@ static void evaluate(const struct history *h, const struct timing *t, struct win
 	    2 * sum(up.closed, c.bin, up.n, up.n) < fetches)
 		return;
 	/* A single client that times out and reconnects leaves connections that a hung server never closes. */
-	if (fetches * NS_PER_S < FETCHES_PER_S_MIN * (int64_t)(c.bin - c.rise_bin) * up.width_ns)
+	if (sum(up.opened, c.rise_bin, c.bin + 1, up.n) * NS_PER_S <
+	    FETCHES_PER_S_MIN * (int64_t)(c.bin - c.rise_bin) * up.width_ns)
 		return;
 	at = (int64_t)c.bin * up.width_ns;
 	keys = distinct_keys(h, edge->client, at, at + up.width_ns);

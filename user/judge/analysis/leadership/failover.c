@@ -346,10 +346,12 @@ static void find_leaderless(const struct timing *t, const struct claims *c, stru
 	keep_longest(c, (struct window){from, t->end_ns}, &ret->leaderless_ns,
 		     &ret->leaderless_from_ns);
 	/* A background fault that lasts to the end may be the cause, so there is only a bound. */
-	for (const struct inner_heal *x = t->inner_heals;
-	     c->n && x < t->inner_heals + t->n_inner_heals; x++)
+	for (size_t i = 0; c->n && i < t->n_inner_heals; i++) {
+		const struct inner_heal *x = &t->inner_heals[i];
+
 		if (!x->outage && x->after.end_ns >= t->end_ns && x->after.start_ns < from)
 			from = x->after.start_ns;
+	}
 	ret->still_leaderless = from <= t->end_ns - NS_PER_S && ends_leaderless(c, t);
 	if (ret->still_leaderless)
 		ret->leaderless_ns = max_ns(ret->leaderless_ns, 0);

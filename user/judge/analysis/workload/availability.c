@@ -131,8 +131,9 @@ static int64_t *next_due(const struct history *h, const struct timing *t)
 	bool complete = !history__is_incomplete(h);
 	bool may_idle = false;
 
-	for (const struct history_workload *w = h->workloads; w < h->workloads + h->n_workloads;
-	     w++) {
+	for (size_t k = 0; k < h->n_workloads; k++) {
+		const struct history_workload *w = &h->workloads[k];
+
 		complete &= !w->command.exists;
 		may_idle |= w->closed || (w->rate_per_s > 0 && w->rate_per_s < STEADY_PER_S);
 	}

@@ -493,7 +493,9 @@ static void find_slow(struct slow_series *c, int workload, const struct windows 
 	int64_t baseline = INT64_MAX, from = HISTORY_NONE, slowest = 0;
 	int64_t quartile = INT64_MAX;
 
-	for (const struct slow_bucket *p = c->v; p < c->v + c->n && p->to_ns <= first_fault; p++) {
+	for (size_t i = 0; i < c->n && c->v[i].to_ns <= first_fault; i++) {
+		const struct slow_bucket *p = &c->v[i];
+
 		baseline = p->median_ns < baseline ? p->median_ns : baseline;
 		quartile = p->upper_quartile_ns < quartile ? p->upper_quartile_ns : quartile;
 	}
