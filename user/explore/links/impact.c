@@ -44,9 +44,9 @@ struct link_episode {
 	/* requests */
 	struct hist baseline, ok, failed; /* latencies */
 	size_t requests, failed_before, pending, ok_at_end;
-	bool suffers_at_end; /* a request failed, or was slow, in the final interval or after it */
-	int64_t timeout_ns;  /* the longest wait that the service itself ended during the fault */
-	int64_t until_ns;    /* when the last pending request completed */
+	bool degraded_at_end; /* a request failed, or was slow, in the final interval or after it */
+	int64_t timeout_ns;   /* the longest wait that the service itself ended during the fault */
+	int64_t until_ns;     /* when the last pending request completed */
 };
 
 static bool is_delay(const struct history_fault *f)
@@ -61,8 +61,8 @@ static void count_request(struct link_episode *x, const struct history_op *o)
 
 	if (ok && o->return_ns > x->end_ns - FINAL_INTERVAL_NS && o->return_ns <= x->end_ns)
 		x->ok_at_end++;
-	if (o->return_ns > x->end_ns - FINAL_INTERVAL_NS && !x->suffers_at_end)
-		x->suffers_at_end = !ok || latency > 2 * median(&x->baseline) + SLOWER_NS;
+	if (o->return_ns > x->end_ns - FINAL_INTERVAL_NS && !x->degraded_at_end)
+		x->degraded_at_end = !ok || latency > 2 * median(&x->baseline) + SLOWER_NS;
 	if (o->return_ns < x->fault_start_ns && ok)
 		hist__add(&x->baseline, latency);
 	x->failed_before += o->return_ns < x->fault_start_ns && !ok;
@@ -150,7 +150,7 @@ static enum link_impact classify(struct link_episode *x)
 
 	if (!x->requests || !x->baseline.n)
 		return IMPACT_UNKNOWN;
-	if ((double)x->ok_at_end < expected / 2 && x->suffers_at_end)
+	if ((double)x->ok_at_end < expected / 2 && x->degraded_at_end)
 		return IMPACT_NO_RECOVERY;
 	if (x->pending * 50 > x->requests)
 		return IMPACT_HANGS;

@@ -159,13 +159,12 @@ static void judge_heal(const struct history *h, const struct timing *t, struct i
 		false_ns = x->send_ns - since_ns;
 	}
 	if (true_ns == HISTORY_NONE && false_ns != HISTORY_NONE) {
-		inv->time_at_least |= !last && false_ns >= inv->time_ns;
+		inv->time_at_least |= !last;
 		inv->time_ns = last			 ? HISTORY_NEVER
 			       : false_ns > inv->time_ns ? false_ns
 							 : inv->time_ns;
 	} else if (true_ns > inv->time_ns) {
 		inv->time_ns = true_ns;
-		inv->time_at_least = false;
 	}
 	if (true_ns == HISTORY_NONE ? last || window__length(w) > within_ns : true_ns > within_ns)
 		set_unknown(

@@ -75,21 +75,24 @@ static struct windows active_windows(const struct history *h, bool partitions, i
 /* Faults that are planned for the same time are armed within this time of each other. */
 #define SIMULTANEOUS_NS (50 * NS_PER_MS)
 
+/* Returns whether another fault lies within the window @w of @f. Without @outage, it may begin together with @f. */
 static bool is_background(const struct history *h, const struct history_fault *f, struct window w,
 			  bool outage)
 {
+	const int64_t from_ns = outage ? w.start_ns : w.start_ns - SIMULTANEOUS_NS;
+
 	if (!outage && (f->partition || f->processes_of.n))
 		return false;
 	for (const struct history_fault *g = h->faults; g < h->faults + h->n_faults; g++) {
 		size_t k = windows__after(&g->actual, w.start_ns);
+		bool simultaneous;
 
-		k += k < g->actual.n &&
-		     g->actual.v[k].start_ns <= w.start_ns - (outage ? 0 : SIMULTANEOUS_NS);
-		if (k < g->actual.n &&
-		    g->actual.v[k].end_ns <
-			    w.end_ns - (g->actual.v[k].start_ns < w.start_ns + SIMULTANEOUS_NS
-						? NS_PER_S
-						: 0))
+		k += k < g->actual.n && g->actual.v[k].start_ns <= from_ns;
+		if (k == g->actual.n)
+			continue;
+		/* Faults that begin together and end within a second of each other act as one. */
+		simultaneous = g->actual.v[k].start_ns < w.start_ns + SIMULTANEOUS_NS;
+		if (g->actual.v[k].end_ns + (simultaneous ? NS_PER_S : 0) < w.end_ns)
 			return true;
 	}
 	return false;

@@ -63,7 +63,7 @@ static int timed_out_or(int r)
 	return clock__now() >= tls_deadline_ns ? -ETIMEDOUT : r;
 }
 
-/* It also makes the socket blocking. Such a call must return, so that wait_for_tls() can end it. */
+/* With TLS, the library makes the socket blocking. A read or write must return, so that wait_for_tls() can end it. */
 static void set_tls_deadline(MYSQL *m, int64_t deadline_ns)
 {
 	const int64_t us = CLAMP((deadline_ns - clock__now()) / 1000, 1, INT64_MAX);

@@ -39,6 +39,9 @@ static void vault_query(void *state, int64_t deadline_ns, struct sample *s)
 		return;
 	/* Such a server does not know the leader, but certainly is not active. */
 	if (health == 501 || health == 503) {
+		if (!p->http.len ||
+		    !memmem(p->http.body, p->http.len, "\"sealed\"", strlen("\"sealed\"")))
+			return sample__error(s, "status %ld, which is not from Vault", health);
 		s->role = PROBE_NONE;
 		snprintf(s->detail, sizeof(s->detail), "%s",
 			 health == 501 ? "not initialized" : "sealed");

@@ -184,16 +184,17 @@ static void few_responses_that_are_slow(void **state)
 	assert_default(cut, "availability.slow <= 10s", "pass");
 }
 
+static const char one_closed_client[] =
+	"{\"name\":\"set\",\"system\":\"redis\",\"check\":\"set\",\"nodes\":[\"n1\"],\"clients\":1,\"mode\":\"closed\"}";
+
 /* The only client waits 3 s for one response in 100. */
 static void a_latency_tail_is_no_outage(void **state)
 {
-	static const char closed[] =
-		"{\"name\":\"set\",\"system\":\"redis\",\"check\":\"set\",\"nodes\":[\"n1\"],\"clients\":1,\"mode\":\"closed\"}";
 	_cleanup_json_ json_t *s = NULL;
 	struct ev_record e;
 
 	(void)state;
-	ev__run(&e, (struct ev_run){.faults = "", .resources = "", .workloads = closed});
+	ev__run(&e, (struct ev_run){.faults = "", .resources = "", .workloads = one_closed_client});
 	for (int n = 0, ms = 0; ms < 27000; n++) {
 		const int took = n % 100 == 50 ? 3000 : 5;
 
@@ -207,13 +208,11 @@ static void a_latency_tail_is_no_outage(void **state)
 
 static void think_time_is_no_gap(void **state)
 {
-	static const char closed[] =
-		"{\"name\":\"set\",\"system\":\"redis\",\"check\":\"set\",\"nodes\":[\"n1\"],\"clients\":1,\"mode\":\"closed\"}";
 	_cleanup_json_ json_t *s = NULL;
 	struct ev_record e;
 
 	(void)state;
-	ev__run(&e, (struct ev_run){.faults = "", .resources = "", .workloads = closed});
+	ev__run(&e, (struct ev_run){.faults = "", .resources = "", .workloads = one_closed_client});
 	for (int n = 0; n < 7; n++)
 		ev__add(&e, "n1", n, 4000 * n, 4000 * n + 50, "ok");
 	ev__phase(&e, 30000, "final");

@@ -5,7 +5,8 @@
  * A cache is a node that is the server of one service (downstream) and a client of another
  * (upstream). The fetches in flight are the opened minus the closed connections from the cache to
  * the upstream service. If the downstream clients record their keys, the pigeonhole principle gives
- * a proof: with more fetches in flight than distinct keys, some key has two. The fetches must also have been more frequent than usual. Without keys, the
+ * a proof: with more fetches in flight than distinct keys, some key has two. The fetches
+ * must also have been more frequent than usual. Without keys, the
  * evidence is a spike. At its peak, 5 times as many fetches are in flight as in the baseline, and in the
  * surrounding second 5 times as many are opened, relative to the downstream traffic, as in the rest
  * of the run. So the cache forwarded more although its clients did not request more. Downstream

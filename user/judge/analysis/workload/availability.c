@@ -117,7 +117,7 @@ static int64_t longest_part(const struct windows *load, struct window gap)
 /* At this rate, clients that are idle for so long have stalled. */
 #define STEADY_PER_S 20
 /* The requests that waited in a gap are assumed to end within this time after it. */
-#define QUIET_MAX_NS (10 * NS_PER_S)
+#define WAIT_MAX_NS (10 * NS_PER_S)
 
 /*
  * Returns for each operation when the first write or request on its side was due that ended after
@@ -157,8 +157,8 @@ struct success_series {
 	int64_t due_ns; /* next_due() of the success at @last_ns, or HISTORY_NONE */
 	bool failed;	/* a request has failed since @last_ns */
 	bool served, declined;
-	struct window
-		quiet; /* a recent gap that has not counted, but in which a request may have waited */
+	/* A recent gap that has not counted, but in which a request may have waited. */
+	struct window uncounted;
 };
 
 /*
@@ -176,9 +176,10 @@ static void end_gap(struct success_series *x, bool single, int64_t to, int64_t w
 	if (x->last_ns != HISTORY_NONE && to >= x->last_ns &&
 	    (!single || x->failed || waited_ns > (to - x->last_ns) / 2))
 		x->longest_ns = max_ns(x->longest_ns, longest_part(&x->load, gap));
-	else if (x->last_ns != HISTORY_NONE && (window__length(gap) > window__length(x->quiet) ||
-						to - x->quiet.end_ns > QUIET_MAX_NS))
-		x->quiet = gap;
+	else if (x->last_ns != HISTORY_NONE &&
+		 (window__length(gap) > window__length(x->uncounted) ||
+		  to - x->uncounted.end_ns > WAIT_MAX_NS))
+		x->uncounted = gap;
 	x->last_ns = to;
 	x->failed = false;
 }
@@ -186,10 +187,10 @@ static void end_gap(struct success_series *x, bool single, int64_t to, int64_t w
 /* The request that has waited longest need not be the first to end. */
 static void count_if_waited(struct success_series *x, const struct history_op *o)
 {
-	if (o->invoke_ns != HISTORY_NONE && o->return_ns >= x->quiet.end_ns &&
-	    x->quiet.end_ns - o->invoke_ns > window__length(x->quiet) / 2 &&
-	    window__length(x->quiet) > IDLE_MAX_NS)
-		x->longest_ns = max_ns(x->longest_ns, longest_part(&x->load, x->quiet));
+	if (o->invoke_ns != HISTORY_NONE && o->return_ns >= x->uncounted.end_ns &&
+	    x->uncounted.end_ns - o->invoke_ns > window__length(x->uncounted) / 2 &&
+	    window__length(x->uncounted) > IDLE_MAX_NS)
+		x->longest_ns = max_ns(x->longest_ns, longest_part(&x->load, x->uncounted));
 }
 
 static void add_success(struct success_series *all, int64_t at_ns, int64_t next_due_ns)
@@ -359,7 +360,7 @@ static void first_acks(const struct history *h, const struct timing *t, const st
 		a->first_ack_all_ns = HISTORY_NEVER;
 		return;
 	}
-	if (bound_ns >= NS_PER_S && bound_ns > a->first_ack_all_ns)
+	if (bound_ns >= NS_PER_S)
 		failing_ns = max_ns(failing_ns, bound_ns);
 	a->still_failing = failing_ns > 0;
 	if (a->still_failing)
