@@ -103,7 +103,7 @@ static __always_inline int packet__handle(struct __sk_buff *skb, const struct ch
 	new = flow_cache__lookup(hook, loopback, p, context, epoch);
 	meta__finalize(hook, meta);
 	if (constants.have_owners)
-		meta__add_owners(skb, hook, pkt, meta, ctl->owners_epoch);
+		meta__add_owners(skb, hook->flags & CHAOS_HOOK_OWNERS, ctl->owners_epoch);
 	if (constants.traffic_bin_ns)
 		record__packet(skb, t0_ns);
 	pair = pair__of(meta);

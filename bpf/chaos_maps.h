@@ -40,6 +40,7 @@
 	X(scratch, PERCPU_ARRAY, 0, 2, __u32, struct scratch)                                   \
 	X(sockets, SK_STORAGE, BPF_F_NO_PREALLOC | BPF_F_CLONE, 0, int, struct chaos_socket)    \
 	X(open_sockets, HASH, BPF_F_NO_PREALLOC, 65536, __u64, struct chaos_open_socket)        \
+	X(translated, LRU_HASH, 0, 4096, struct chaos_conn_key, __u32)                          \
 	X(processes, HASH, BPF_F_NO_PREALLOC, 65536, __u32, struct chaos_process)               \
 	X(cgroups, HASH, BPF_F_NO_PREALLOC, 4096, __u64, __u32)                                 \
 	X(owner_idents, HASH, 0, 4096, struct chaos_owner_key, struct chaos_ident)              \

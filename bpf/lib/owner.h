@@ -104,6 +104,68 @@ static __always_inline struct chaos_socket *socket__get(struct bpf_sock *sk)
 	return bpf_sk_storage_get(&sockets, full, &new, BPF_SK_STORAGE_GET_F_CREATE);
 }
 
+/* --- NAT -------------------------------------------------------------------------------------- */
+
+/*
+ * A packet reaches the ingress hook before NAT has restored its tuple, so no socket is found for it.
+ * The egress hook sees both the socket and the translated tuple, and saves the process for the
+ * replies. This is only for TCP, because the outer UDP packets of a tunnel keep the inner socket.
+ *
+ * If the replies come from a namespace with hooks, they are identified at its egress. At our ingress,
+ * br_netfilter may have restored a part of the tuple, and the delay line would lose the rest.
+ */
+
+/* Without volatile, clang selects a pointer to one of the fields, which the verifier rejects. */
+static __always_inline bool nat__is_translated(const volatile struct bpf_sock *sk,
+					       const struct packet *pkt)
+{
+	const __u32 v4 = (sk->src_ip4 ^ pkt->src.w[3]) | (sk->dst_ip4 ^ pkt->dst.w[3]);
+	const __u32 v6 = (sk->src_ip6[3] ^ pkt->src.w[3]) | (sk->dst_ip6[3] ^ pkt->dst.w[3]);
+
+	return (sk->src_port ^ pkt->sport) | (sk->dst_port ^ bpf_htons(pkt->dport)) |
+	       (pkt->version == 4 ? v4 : v6);
+}
+
+/* Saves @tgid as the sender of the packet in scratch[0]. 0 forgets an earlier one of the same tuple. */
+__global_func int nat__save(__u32 tgid)
+{
+	struct scratch *p = scratch__get(0);
+	const __u32 *saved;
+
+	if (!p)
+		return 0;
+	p->nat_key.client = p->pkt.src;
+	p->nat_key.server = p->pkt.dst;
+	p->nat_key.client_port = p->pkt.sport;
+	p->nat_key.server_port = p->pkt.dport;
+	saved = bpf_map_lookup_elem(&translated, &p->nat_key);
+	if (saved ? *saved != tgid : tgid != 0)
+		bpf_map_update_elem(&translated, &p->nat_key, &tgid, BPF_ANY);
+	return 0;
+}
+
+/* Identifies the receiver of the packet in scratch[0], if that is a reply on a saved connection. */
+__global_func int nat__add_receiver(void)
+{
+	struct scratch *p = scratch__get(0);
+	const struct chaos_process *process;
+	const __u32 *tgid;
+
+	if (!p || p->pkt.proto != IPPROTO_TCP)
+		return 0;
+	p->nat_key.client = p->pkt.dst;
+	p->nat_key.server = p->pkt.src;
+	p->nat_key.client_port = p->pkt.dport;
+	p->nat_key.server_port = p->pkt.sport;
+	tgid = bpf_map_lookup_elem(&translated, &p->nat_key);
+	process = tgid && *tgid ? bpf_map_lookup_elem(&processes, tgid) : NULL;
+	if (!process || !process->owner)
+		return 0;
+	p->meta.dst_owner = process->owner;
+	p->meta.dst = owner__ident(process->owner, p->meta.dst);
+	return 0;
+}
+
 /* --- the sender, at egress -------------------------------------------------------------------- */
 
 static __always_inline void owner__stamp_sender(struct __sk_buff *skb, __u32 tgid)
@@ -129,17 +191,22 @@ static __always_inline void owner__read_sender(struct __sk_buff *skb, struct pac
 	meta->src = owner__ident(process->owner, meta->src);
 }
 
-static __always_inline void owner__sender(struct __sk_buff *skb, struct packet_meta *meta,
-					  __u32 epoch, bool has_owners)
+static __always_inline void owner__sender(struct __sk_buff *skb, const struct packet *pkt,
+					  struct packet_meta *meta, __u32 epoch, bool has_owners)
 {
+	const bool tcp = has_owners && pkt->proto == IPPROTO_TCP && (pkt->flags & PACKET_PORTS);
 	struct bpf_sock *sk = has_owners ? skb->sk : NULL;
 	struct chaos_socket *s = sk ? socket__get(sk) : NULL;
 	__u32 owner = s ? socket__owner(s, epoch) : CHAOS_OWNER_NONE;
 
 	if (!owner) {
 		owner__read_sender(skb, meta);
+		if (tcp && (pkt->tcp_flags & TCP_FLAG_SYN) && !meta->src_owner)
+			nat__save(0);
 		return;
 	}
+	if (tcp && sk->dst_port && nat__is_translated(sk, pkt))
+		nat__save(s->tgid);
 	meta->src_owner = owner;
 	meta->src = socket__ident(s, owner, epoch, meta->src);
 	owner__stamp_sender(skb, s->tgid);
@@ -199,6 +266,8 @@ static __always_inline void owner__receiver(struct __sk_buff *skb, const struct 
 	} else {
 		return;
 	}
+	if (!sk && !meta->src_local)
+		nat__add_receiver();
 	if (!sk)
 		return;
 	owner__from_socket(sk, meta, epoch);
@@ -207,20 +276,28 @@ static __always_inline void owner__receiver(struct __sk_buff *skb, const struct 
 
 /* --- both ------------------------------------------------------------------------------------- */
 
-/* Must be called after meta__finalize(). */
-static __always_inline void meta__add_owners(struct __sk_buff *skb, const struct chaos_hook *hook,
-					     const struct packet *pkt, struct packet_meta *meta,
-					     __u32 epoch)
+/*
+ * Adds the owners to the packet in scratch[0], after meta__finalize(). @has_owners is nonzero if the
+ * hook's namespace has selected sockets. Inlined, its locals would be in the hook's stack frame,
+ * below the frames of the rules, and exceed the 512 bytes of Linux 5.10.
+ */
+__global_func int meta__add_owners(struct __sk_buff *skb, __u32 has_owners, __u32 epoch)
 {
-	bool has_owners = hook->flags & CHAOS_HOOK_OWNERS;
+	struct scratch *p = scratch__get(0);
 
-	if (meta->direction == CHAOS_EGRESS) {
-		owner__sender(skb, meta, epoch, has_owners);
-		return;
+	/* Before Linux 6.8, the verifier also checks global functions that are never called. */
+	if (!constants.have_owners || !p)
+		return 0;
+	if (p->meta.direction == CHAOS_EGRESS) {
+		owner__sender(skb, &p->pkt, &p->meta, epoch, has_owners);
+		if (p->meta.dst_local && (p->pkt.flags & PACKET_PORTS))
+			nat__add_receiver();
+		return 0;
 	}
-	owner__read_sender(skb, meta);
+	owner__read_sender(skb, &p->meta);
 	if (has_owners)
-		owner__receiver(skb, pkt, meta, epoch);
+		owner__receiver(skb, &p->pkt, &p->meta, epoch);
+	return 0;
 }
 
 /* On the delay line, skb->hash carries both owners. */

@@ -221,6 +221,7 @@ static int size_map(const struct loader_input *in, const struct dp_maps *maps, e
 		[DP_MAP_owner_idents] = in->plan->by_socket ? HEADROOM(4 * c->n_owner_idents) : 1,
 		/* 0 selects the default of bpf/chaos_maps.h. */
 		[DP_MAP_open_sockets] = !in->plan->by_socket,
+		[DP_MAP_translated] = !in->plan->by_socket,
 		[DP_MAP_processes] = !in->plan->by_socket,
 		[DP_MAP_cgroups] = !in->plan->by_socket,
 		[DP_MAP_marks] = !needs.any  ? 1

@@ -1547,6 +1547,16 @@ static bool is_behind_dnat(const struct compiler *c, uint32_t src, uint32_t dst)
 }
 
 /*
+ * Returns whether the sockets @dst may reach @src through DNAT. Then the rule is at both ends: the
+ * sender's hook identifies only the translated connections, and the receiver's only the others.
+ */
+static bool replies_to_sockets(const struct compiler *c, uint32_t src, uint32_t dst)
+{
+	return src < c->n_groups && c->groups[src].dnat && dst < c->n_groups &&
+	       !c->groups[dst].of_address && location__is_local(compiler__group_location(c, src));
+}
+
+/*
  * Returns whether @e matches all egress traffic of its senders, also to each other. Such an edge
  * acts only at the sender. A packet to the address of a Service would otherwise be hit twice: there
  * as one to any address, and after DNAT at a receiver that is a member too.
@@ -1582,7 +1592,7 @@ static int add_use(struct compiler *c, const struct set_edge *e, bool observe_on
 
 	if (!location__is_local(location))
 		return 0;
-	if (u->n == COMPILE_PAIRS_MAX)
+	if (u->n + 1 >= COMPILE_PAIRS_MAX)
 		return err__set(
 			c->err, -EINVAL,
 			"the faults need rules for more than %d pairs of endpoints: select larger groups",
@@ -1596,6 +1606,13 @@ static int add_use(struct compiler *c, const struct set_edge *e, bool observe_on
 		.observe_only = observe_only,
 		.box = e->box,
 	};
+	if (at_receiver && replies_to_sockets(c, src, dst)) {
+		struct edge_use at_egress = u->v[u->n - 1];
+
+		at_egress.key.direction = CHAOS_EGRESS;
+		at_egress.key.scope = (__u16)location__scope(compiler__group_location(c, src));
+		*ARRAY_ADD(u->v, u->n) = at_egress;
+	}
 	return 0;
 }
 
