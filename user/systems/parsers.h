@@ -177,6 +177,8 @@ bool redis__redirection(const char *text, size_t len, char ret_ip[REDIS_IP_SIZE]
  * @sent counts the requests that carried the message.
  */
 enum outcome kafka__outcome(int error, int status, unsigned int sent);
+/* Why a request failed with @error. @why is librdkafka's last message about a connection, or "". */
+enum cause kafka__cause(int error, const char *why);
 /* The topic of workload @name, of at most 249 characters that Kafka allows. */
 #define KAFKA_TOPIC_SIZE (TOPIC_NAME_MAX + 1)
 void kafka__topic(const char *name, char *buf, size_t size);

@@ -107,6 +107,21 @@ static void test_kafka(void **state)
 				 OUTCOME_UNKNOWN);
 }
 
+static void test_kafka_cause(void **state)
+{
+	enum { TRANSPORT = -195, MSG_TIMED_OUT = -192, PURGE_QUEUE = -152 };
+	static const char setup[] = "n1:9092/1: Connection setup timed out in state CONNECT";
+	static const char refused[] = "n1:9092/1: Connect to n1:9092 failed: Connection refused";
+
+	(void)state;
+	assert_int_equal(kafka__cause(PURGE_QUEUE, ""), CAUSE_TIMEOUT);
+	assert_int_equal(kafka__cause(MSG_TIMED_OUT, setup), CAUSE_TIMEOUT);
+	assert_int_equal(kafka__cause(PURGE_QUEUE, refused), CAUSE_CONNECTION);
+	assert_int_equal(kafka__cause(TRANSPORT, ""), CAUSE_CONNECTION);
+	assert_int_equal(kafka__cause(-1, ""), CAUSE_ERROR_RESPONSE);
+	assert_int_equal(kafka__cause(19, refused), CAUSE_ERROR_RESPONSE);
+}
+
 static void test_kafka_topic(void **state)
 {
 	char name[300], topic[300], small[10];
@@ -676,6 +691,7 @@ int main(void)
 		cmocka_unit_test(test_mysql),
 		cmocka_unit_test(test_zookeeper),
 		cmocka_unit_test(test_kafka),
+		cmocka_unit_test(test_kafka_cause),
 		cmocka_unit_test(test_kafka_topic),
 		cmocka_unit_test(test_consul_errors),
 		cmocka_unit_test(test_consul_entry),

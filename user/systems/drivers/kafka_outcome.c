@@ -44,6 +44,22 @@ enum outcome kafka__outcome(int error, int status, unsigned int sent)
 	return OUTCOME_UNKNOWN;
 }
 
+enum cause kafka__cause(int error, const char *why)
+{
+	switch (error) {
+	case RD_KAFKA_RESP_ERR__TIMED_OUT:
+	case RD_KAFKA_RESP_ERR__TIMED_OUT_QUEUE:
+	case RD_KAFKA_RESP_ERR__MSG_TIMED_OUT:
+	case RD_KAFKA_RESP_ERR__PURGE_QUEUE:
+	case RD_KAFKA_RESP_ERR__PURGE_INFLIGHT:
+		/* librdkafka keeps a request while it reconnects, also to a broker that refuses. */
+		return !*why || strcasestr(why, "timed out") ? CAUSE_TIMEOUT : CAUSE_CONNECTION;
+	default:
+		/* The errors of the client library are negative, except UNKNOWN_SERVER_ERROR. */
+		return error < RD_KAFKA_RESP_ERR_UNKNOWN ? CAUSE_CONNECTION : CAUSE_ERROR_RESPONSE;
+	}
+}
+
 void kafka__topic(const char *name, char *buf, size_t size)
 {
 	snprintf(buf, size < KAFKA_TOPIC_SIZE ? size : KAFKA_TOPIC_SIZE, "chaos-%s", name);

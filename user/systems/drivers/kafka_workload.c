@@ -195,12 +195,8 @@ static const char *describe_error(struct kafka *k, rd_kafka_t *rk, int error)
 static bool not_sent(struct kafka *k, int error, struct response *resp)
 {
 	const char *text = describe_error(k, k->rk, error);
-	/* The errors of the client library are negative, those of a broker positive. */
-	enum cause cause = error < 0 ? CAUSE_CONNECTION : CAUSE_ERROR_RESPONSE;
 
-	if (error == RD_KAFKA_RESP_ERR__TIMED_OUT && !*k->why)
-		cause = CAUSE_TIMEOUT;
-	response__fail(resp, OUTCOME_FAIL, cause, "%s", text);
+	response__fail(resp, OUTCOME_FAIL, kafka__cause(error, k->why), "%s", text);
 	return false;
 }
 
@@ -555,8 +551,8 @@ static void kafka_add(void *store, const struct request *rq, struct response *re
 		 k->error == RD_KAFKA_RESP_ERR__PURGE_INFLIGHT)
 		response__errno(resp, -ETIMEDOUT, true);
 	else
-		response__fail(resp, outcome, k->error < 0 ? CAUSE_TIMEOUT : CAUSE_ERROR_RESPONSE,
-			       "%s", rd.rd_kafka_err2str(k->error));
+		response__fail(resp, outcome, kafka__cause(k->error, ""), "%s",
+			       rd.rd_kafka_err2str(k->error));
 }
 
 /* --- consume ---------------------------------------------------------------------------------- */
