@@ -166,6 +166,9 @@ fi
 init "a server alone" "netns:$B"
 like "gets the clients of chaos" "system: redis, check: set, target: $B, port: 6379" "$out"
 
+out=$(nsenter --net="/run/netns/$B" "$CHAOS" init "netns:$B" 2>&1)
+like "the namespace of chaos itself is refused, as in a file" "^2 .*run .chaos init. outside it" "$? $out"
+
 out=$(nsenter --net="/run/netns/$A" "$CHAOS" init "netns:$B" --url http://localhost:1/ 2>&1)
 like "a URL that does not respond is an error" "^2 .*Connection refused" "$? $out"
 finish

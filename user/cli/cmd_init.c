@@ -129,11 +129,19 @@ static int add_faults(struct text *t, const struct survey *v, const struct app_s
 	const char *prefix = active ? "    - " : "    # - ";
 	bool has_callers = v->url && x != v->entry && add_callers(&callers, v, x);
 
-	/* Others may use a server that the user has not selected, so only the application loses it. */
-	if (!has_callers && x->outside && v->entry) {
-		text__add(&callers, "%s", v->entry->name);
-		has_callers = true;
+	/*
+	 * Others may use a server that the user has not selected, so only the application loses it.
+	 * If the connections had no owner, any of its programs may have made them, also one behind
+	 * its proxy.
+	 */
+	for (size_t i = 0; !has_callers && !x->own && v->entry && i < v->services.n; i++) {
+		const struct app_service *y = &v->services.v[i];
+
+		if (y == v->entry || (is_relevant(v, y) && y != x && y->netns == v->entry->netns &&
+				      !y->known && (y->own || v->entry->proxy)))
+			text__add(&callers, "%s%s", callers.n ? ", " : "", y->name);
 	}
+	has_callers = callers.n;
 	text__add(t, "%s{name: %s-down, at: %ds, for: %ds, partition: ", prefix, x->name, at,
 		  partition_s(v));
 	if (has_callers)
@@ -456,6 +464,11 @@ static int command(int argc, char **argv)
 	if (v.response.status < 0 && !v.guessed)
 		return refuse_url(a.url, v.response.status);
 	target = default_target(&v);
+	if (!target && a.url)
+		return cli__error(
+			EXIT_USAGE,
+			"%s responds, but no service of this machine was seen to serve it; run init where the application runs, or select it, as in `chaos init 'compose:shop/*' --url URL`",
+			a.url);
 	if (!target)
 		return cli__error(
 			EXIT_USAGE,

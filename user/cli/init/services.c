@@ -5,10 +5,12 @@
 #include "inject/selection/selection.h"
 #include "lib/addr.h"
 #include "lib/cleanup.h"
+#include "lib/file.h"
 #include "systems/system.h"
 
 #include <arpa/inet.h>
 #include <ctype.h>
+#include <dirent.h>
 #include <string.h>
 
 static const struct known_server known_servers[] = {
@@ -31,6 +33,8 @@ static const struct known_server known_servers[] = {
 /* A fault on these would cut the user off, or hit all containers at once. */
 static const char machine_daemons[] =
 	"sshd sshd-session systemd systemd-resolve systemd-network dnsmasq aardvark-dns dockerd docker-proxy containerd conmon rootlessport rootlesskit slirp4netns pasta kubelet cupsd rpcbind exim4 master tailscaled chaos";
+
+static const char proxies[] = "nginx openresty traefik haproxy envoy caddy httpd apache2 varnishd";
 
 /* ---- which service a process belongs to ---- */
 
@@ -245,6 +249,46 @@ bool app_service__listens_on(const struct app_service *x, uint16_t port)
 	return false;
 }
 
+/* Returns whether @pid has one of the listening sockets in @table, which is its /proc/PID/net/unix. */
+static bool has_unix_listener(pid_t pid, const char *table)
+{
+	_cleanup_free_ char *path = xasprintf("/proc/%d/fd", pid);
+	_cleanup_closedir_ DIR *fds = opendir(path);
+
+	for (const struct dirent *e; fds && (e = readdir(fds));) {
+		char link[64], row[64];
+
+		if (file__read_link(dirfd(fds), e->d_name, link, sizeof(link)) < 0 ||
+		    strncmp(link, "socket:[", strlen("socket:[")) != 0)
+			continue;
+		/* The columns are the flag __SO_ACCEPTCON, SOCK_STREAM, the state and the inode. */
+		snprintf(row, sizeof(row), " 00010000 0001 01 %5lu ",
+			 strtoul(link + strlen("socket:["), NULL, 10));
+		if (strstr(table, row))
+			return true;
+	}
+	return false;
+}
+
+bool app_services__listens_on_unix(const struct app_services *all, const struct app_service *x)
+{
+	_cleanup_free_ char *table = NULL;
+
+	for (size_t i = 0; i < all->s->n_processes; i++) {
+		const pid_t pid = all->s->processes[i].pid;
+		char path[64];
+		size_t len;
+
+		if (all->of_process[i] != x)
+			continue;
+		snprintf(path, sizeof(path), "/proc/%d/net/unix", pid);
+		if ((table || !file__read(path, 16 << 20, &table, &len)) &&
+		    has_unix_listener(pid, table))
+			return true;
+	}
+	return false;
+}
+
 static void recognize(struct app_service *x, const char *comm, uint16_t port)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(known_servers) && !x->known; i++)
@@ -264,6 +308,7 @@ static void add_ports(struct app_services *all)
 		if (!x || !k->listening || k->proto != DISCOVER_TCP)
 			continue;
 		recognize(x, s->processes[o->process].comm, k->local_port);
+		x->proxy |= system__has(proxies, s->processes[o->process].comm);
 		if (x->n_ports < SERVICE_PORTS_MAX && !app_service__listens_on(x, k->local_port))
 			x->ports[x->n_ports++] = k->local_port;
 	}
@@ -365,16 +410,29 @@ struct app_service *app_services__at(const struct app_services *all, uint8_t fam
 {
 	const struct chaos_addr a = addr__from(family, addr);
 	struct app_service *found = NULL;
+	size_t n = 0;
 
-	for (uint32_t i = 0; i < all->s->n_netns && !found && !addr__is_loopback(&a); i++)
-		if (has_address(&all->s->netns[i], &a))
+	for (uint32_t i = 0; i < all->s->n_netns && !addr__is_loopback(&a); i++)
+		if (has_address(&all->s->netns[i], &a) && !n++)
 			found = netns_sole_service(all, i);
-	return found;
+	return n == 1 ? found : NULL;
 }
 
 static bool is_remote(const struct app_service *x)
 {
 	return !strncmp(x->selector, "cidr:", strlen("cidr:"));
+}
+
+/* Several servers may share a port, each with an address of its own. */
+static bool is_bound_to(const struct discover_socket *k, const struct chaos_addr *addr)
+{
+	static const uint8_t any[16];
+	const struct chaos_addr bound = addr__from(k->family, k->local);
+
+	if (k->family == AF_INET && !memcmp(k->local, any, sizeof(struct in_addr)))
+		return addr__is_v4(addr);
+	return addr__equal(&bound, addr) ||
+	       (k->family == AF_INET6 && !memcmp(k->local, any, sizeof(any)));
 }
 
 /* Returns whether @o owns a socket that a client in @netns reaches at @addr and @port. */
@@ -384,6 +442,7 @@ static bool listens_at(const struct snapshot *s, const struct discover_owner *o,
 	const struct discover_socket *k = &s->netns[o->netns].sockets[o->socket];
 
 	return k->listening && k->proto == DISCOVER_TCP && k->local_port == port &&
+	       is_bound_to(k, addr) &&
 	       (addr__is_loopback(addr) ? o->netns == netns
 					: has_address(&s->netns[o->netns], addr));
 }
@@ -393,11 +452,23 @@ struct app_service *app_services__server(const struct app_services *all, uint32_
 {
 	const struct snapshot *s = all->s;
 	const struct chaos_addr a = addr__from(family, addr);
+	struct app_service *found = NULL;
 	char ip[sizeof(all->v->ip)];
+	uint32_t found_in = 0;
+	bool ambiguous = false;
 
-	for (const struct discover_owner *o = s->owners; o < s->owners + s->n_owners; o++)
-		if (all->of_process[o->process] && listens_at(s, o, netns, &a, port))
+	for (const struct discover_owner *o = s->owners; o < s->owners + s->n_owners; o++) {
+		if (!all->of_process[o->process] || !listens_at(s, o, netns, &a, port))
+			continue;
+		if (o->netns == netns)
 			return all->of_process[o->process];
+		/* Separate networks may use the same address. */
+		ambiguous |= found && o->netns != found_in;
+		found = found ?: all->of_process[o->process];
+		found_in = o->netns;
+	}
+	if (found && !ambiguous)
+		return found;
 	addr__format(&a, ip, sizeof(ip));
 	for (struct app_service *x = all->v; x < all->v + all->n; x++)
 		if (is_remote(x) && x->ports[0] == port && !strcmp(x->ip, ip))

@@ -27,6 +27,8 @@ struct app_service {
 	uint32_t netns;			  /* of its first process; index in the snapshot */
 	bool own_netns;			  /* it has that namespace to itself */
 	bool replicated;		  /* it has several namespaces */
+	bool proxy; /* its program is a reverse proxy, which may serve several applications */
+	bool own; /* set by the survey: it is the application itself, not a server that this calls */
 	bool outside; /* it is known only as the other end of a call; see app_services__add_server() */
 	char ip[46];			   /* of that namespace, as seen from this machine */
 	uint16_t ports[SERVICE_PORTS_MAX]; /* TCP ports that it listens on */
@@ -51,10 +53,11 @@ void app_services__reset(struct app_services *all);
 void app_services__rename(struct app_services *all, const bool *keep);
 
 bool app_service__listens_on(const struct app_service *x, uint16_t port);
+bool app_services__listens_on_unix(const struct app_services *all, const struct app_service *x);
 /* The service that socket @socket of namespace @netns belongs to, or NULL. */
 struct app_service *app_services__owner(const struct app_services *all, uint32_t netns,
 					size_t socket);
-/* The service that a client in @netns reaches at the address and port, or NULL. */
+/* The service that a client in @netns reaches at the address and port; NULL if none or several fit. */
 struct app_service *app_services__server(const struct app_services *all, uint32_t netns,
 					 uint8_t family, const uint8_t addr[16], uint16_t port);
 /*
@@ -63,7 +66,7 @@ struct app_service *app_services__server(const struct app_services *all, uint32_
  */
 struct app_service *app_services__add_server(struct app_services *all, uint32_t netns,
 					     uint8_t family, const uint8_t addr[16], uint16_t port);
-/* The service that has the namespace with this address to itself, or NULL. */
+/* The service that has the namespace with this address to itself; NULL if none or several have it. */
 struct app_service *app_services__at(const struct app_services *all, uint8_t family,
 				     const uint8_t addr[16]);
 /* Returns whether @addr belongs to the network namespace of chaos, and to no other. */

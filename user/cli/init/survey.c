@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "cli/init/survey.h"
 
+#include "lib/addr.h"
 #include "lib/cleanup.h"
 #include "lib/compare.h"
 #include "lib/clock.h"
@@ -26,6 +27,10 @@ enum { REQUESTS = 5, BODY_MAX = 4096 };
 /* An application that responds within this time gets three times as many requests. */
 #define FAST_NS (200 * NS_PER_MS)
 enum { GRPC_ATTEMPTS = 20 };
+/* A cache that lasts longer could let the file's shortest fault pass without a call. */
+#define PAUSE_NS (2 * NS_PER_S)
+/* How often a pause and the requests are repeated for a call that may be somebody else's. */
+enum { CONFIRMATIONS = 2 };
 
 /* ---- requests ---- */
 
@@ -68,6 +73,16 @@ struct survey_request {
 	int64_t timeout_ns;
 	struct survey_response *response; /* shared with the worker */
 };
+
+static void save_peer(CURL *c, struct survey_response *response)
+{
+	char *ip = NULL;
+
+	if (!c || curl_easy_getinfo(c, CURLINFO_PRIMARY_IP, &ip) || !ip)
+		return;
+	/* Servers print this address when they start, and Linux takes it for the loopback address. */
+	addr__parse(strcmp(ip, "0.0.0.0") ? ip : "127.0.0.1", &response->peer);
+}
 
 /* The status is in a trailer, or in a header if there is no message. */
 static size_t on_grpc_header(char *line, size_t size, size_t n, void *status)
@@ -114,6 +129,7 @@ static int check_health(const struct survey_request *q, const char *server)
 	curl_easy_setopt(c, CURLOPT_TIMEOUT_MS, (long)(q->timeout_ns / NS_PER_MS));
 	code = curl_easy_perform(c);
 	r = http__errno(c, code);
+	save_peer(c, q->response);
 	curl_easy_cleanup(c);
 	curl_slist_free_all(headers);
 	if (code == CURLE_HTTP2_STREAM)
@@ -139,10 +155,13 @@ static int send_grpc(const struct survey_request *q, const char *server)
 static int send_get(const struct survey_request *q, const char *url)
 {
 	_cleanup_(http__reset) struct http h;
+	int r;
 
 	http__init(&h, BODY_MAX);
 	h.any_certificate = q->response->untrusted;
-	return http__request(&h, url, NULL, clock__now() + q->timeout_ns) ?: (int)h.status;
+	r = http__request(&h, url, NULL, clock__now() + q->timeout_ns);
+	save_peer(h.easy, q->response);
+	return r ?: (int)h.status;
 }
 
 static void send_request(void *arg)
@@ -321,32 +340,54 @@ static uint16_t port_of(const char *url)
 	return strcmp(scheme_of(url)->in_file, "https://") ? 80 : 443;
 }
 
-/* The service behind the user's URL: by its name, its address, a published port, or its port. */
+/* Returns the service that a client in @netns has reached at the response's peer and @port. */
+static const struct app_service *server_at_peer(const struct survey *v, uint32_t netns,
+						uint16_t port)
+{
+	const struct discover_netns *n = &v->snapshot.netns[netns];
+	const struct chaos_addr *peer = &v->response.peer;
+
+	for (size_t i = 0; i < n->n_nat; i++) {
+		const struct discover_nat *t = &n->nat[i];
+		const struct chaos_addr published = addr__from(t->family, t->orig_dst);
+
+		if (t->proto == IPPROTO_TCP && t->orig_port == port &&
+		    addr__equal(&published, peer))
+			return app_services__server(&v->services, netns, t->family, t->server,
+						    t->server_port);
+	}
+	return app_services__server(&v->services, netns, AF_INET6, (const uint8_t *)peer, port);
+}
+
+/* The service behind the user's URL: by its name, or by the address that has responded. */
 static const struct app_service *entry_service_of(const struct survey *v, const char *url)
 {
 	const struct app_services *all = &v->services;
 	const struct app_service *found = NULL;
-	const uint16_t port = port_of(url);
 
 	for (const struct app_service *x = all->v; x < all->v + all->n; x++)
-		if (!x->outside && (endpoint__is_named_in(x->name, url) ||
-				    (app_service__listens_on(x, port) &&
-				     (x->own_netns ? endpoint__is_named_in(x->ip, url)
-						   : v->snapshot.netns[x->netns].self))))
+		if (!x->outside && endpoint__is_named_in(x->name, url) &&
+		    (x->own_netns || app_service__listens_on(x, port_of(url))))
 			return x;
 	for (uint32_t i = 0; i < v->snapshot.n_netns; i++)
-		for (size_t k = 0; k < v->snapshot.netns[i].n_nat && !found; k++) {
-			const struct discover_nat *t = &v->snapshot.netns[i].nat[k];
+		if (v->snapshot.netns[i].self)
+			found = server_at_peer(v, i, port_of(url));
+	return found && !found->outside ? found : NULL;
+}
 
-			if (v->snapshot.netns[i].self && t->orig_port == port)
-				found = app_services__server(all, i, t->family, t->server,
-							     t->server_port);
-		}
-	/* A proxy such as docker-proxy has connected to it from outside the application. */
-	for (size_t i = 0; i < v->n_calls && !found; i++)
-		if (v->calls[i].used && !v->calls[i].from && !v->calls[i].to->known &&
-		    !v->calls[i].to->outside)
-			found = v->calls[i].to;
+/* The service to which a proxy such as docker-proxy has passed the requests, or NULL. */
+static const struct app_service *proxied_entry(const struct survey *v, bool selected)
+{
+	const struct app_service *found = NULL;
+
+	for (const struct service_call *c = v->calls; c < v->calls + v->n_calls; c++) {
+		if (!c->used || c->from || c->to->known || c->to->outside)
+			continue;
+		if (c->follows)
+			return c->to;
+		if (selected && !found)
+			found = c->to;
+	}
 	return found;
 }
 
@@ -461,7 +502,11 @@ static void find_calls(struct survey *v, const struct snapshot *before)
 			if (!before)
 				continue;
 			earlier = find_earlier(before, netns, &netns->traffic[i]);
-			call->opened += !earlier;
+			/* An older connection without a caller may be the other end of anybody's. */
+			if (!earlier)
+				call->activity++;
+			else if (from && was_used(&netns->traffic[i], earlier))
+				call->activity += netns->traffic[i].segs_out - earlier->segs_out;
 			call->kept |= netns->traffic[i].state == TCP_ESTABLISHED &&
 				      was_used(&netns->traffic[i], earlier);
 			call->used |= was_used(&netns->traffic[i], earlier);
@@ -474,32 +519,65 @@ static bool same_project(const struct app_service *a, const struct app_service *
 	return is_compose(a) && !strncmp(a->selector, b->selector, strcspn(a->selector, "/") + 1);
 }
 
-static void mark_called(struct survey *v)
-{
-	const struct app_service *all = v->services.v, *entry = v->entry;
+/* ---- what belongs to the application ---- */
 
-	for (size_t round = 0; round < v->n_calls; round++)
-		for (const struct service_call *c = v->calls; c < v->calls + v->n_calls; c++)
-			if (c->from ? v->relevant[c->from - all]
-				    : c->used && entry &&
-					      (c->to->netns == entry->netns ||
-					       (c->from_host && !entry->own_netns)))
-				v->relevant[c->to - all] = true;
+/* Returns whether all traffic of @c is the application's. A proxy may serve others too. */
+static bool is_own_call(const struct service_call *c)
+{
+	return c->from && c->from->own && (!c->from->proxy || c->to->own);
 }
 
-/* Without selectors, the application is the entry point, its project, and all that these call. */
-static void mark_relevant(struct survey *v, bool selected)
+/* Returns whether the caller of @c may be called through a Unix socket, which no TCP socket shows. */
+static bool is_indirect(const struct survey *v, const struct service_call *c)
 {
-	const struct app_services *all = &v->services;
-	const struct app_service *entry = v->entry;
+	return c->follows && c->from && v->entry && c->from->netns == v->entry->netns &&
+	       app_services__listens_on_unix(&v->services, c->from);
+}
 
-	v->relevant = xcalloc(all->n + 1, sizeof(*v->relevant));
-	for (size_t i = 0; i < all->n; i++)
-		v->relevant[i] =
-			!all->v[i].outside &&
-			(selected || (entry ? entry == &all->v[i] || same_project(entry, &all->v[i])
-					    : all->v[i].known != NULL));
-	mark_called(v);
+static bool leads_to_dependency(const struct survey *v, const struct service_call *c)
+{
+	if (c->from)
+		return v->relevant[c->from - v->services.v] && (is_own_call(c) || c->follows);
+	return c->follows && v->entry &&
+	       (c->to->netns == v->entry->netns || (c->from_host && !v->entry->own_netns));
+}
+
+/*
+ * Without selectors, the application is the entry point and its project; without a URL either, it
+ * is the known servers. What it calls is relevant too.
+ */
+static void mark_relevant(struct survey *v, bool selected, bool has_url)
+{
+	struct app_service *all = v->services.v;
+
+	free(v->relevant);
+	v->relevant = xcalloc(v->services.n + 1, sizeof(*v->relevant));
+	for (struct app_service *x = all; x < all + v->services.n; x++) {
+		x->own = !x->outside &&
+			 (selected || (v->entry ? v->entry == x || same_project(v->entry, x)
+						: !has_url && x->known));
+		v->relevant[x - all] = x->own;
+	}
+	for (size_t i = 0; i < v->n_calls && !selected; i++)
+		if (is_indirect(v, &v->calls[i]))
+			v->relevant[v->calls[i].from - all] = true;
+	for (size_t round = 0; round < v->n_calls; round++)
+		for (const struct service_call *c = v->calls; c < v->calls + v->n_calls; c++)
+			v->relevant[c->to - all] |= leads_to_dependency(v, c);
+}
+
+/* Returns whether the file depends on @c, for which there is no evidence but its timing. */
+static bool is_doubtful(const struct survey *v, const struct service_call *c)
+{
+	if (!c->follows || is_own_call(c) || c->to == v->entry)
+		return false;
+	if (c->from)
+		return v->relevant[c->from - v->services.v];
+	/* This may be just the server's end of the application's connections. */
+	for (const struct service_call *d = v->calls; d < v->calls + v->n_calls; d++)
+		if (d->to == c->to && d->used && is_own_call(d))
+			return false;
+	return !v->entry || v->relevant[c->to - v->services.v];
 }
 
 /* ---- the survey ---- */
@@ -544,41 +622,10 @@ static const struct service_call *same_call(struct survey *v, const struct servi
 	return call_of(v, same_service(&v->services, c->from), same_service(&v->services, c->to));
 }
 
-/* A periodic job that ran during our requests is likely to run in a pause that is twice as long. */
-static void pause_requests(const struct survey *v)
+/* Returns whether a call that was @busy during the requests has all but stopped in the pause before. */
+static bool follows_requests(const struct service_call *idle, const struct service_call *busy)
 {
-	clock__sleep_until(clock__now() +
-			   CLAMP(v->response.elapsed_ns * 2 * REQUESTS, NS_PER_S, 10 * NS_PER_S));
-}
-
-/* Returns whether any program of this machine may have made the call @c. */
-static bool is_unattributed(const struct survey *v, const struct service_call *c)
-{
-	return c->used && !c->from && v->entry && c->to != v->entry && !v->entry->own_netns;
-}
-
-/*
- * A connection that is closed has no owner. It counts as one of the application only if the
- * requests opened several, and none is opened in a pause of the requests. Not each one is seen,
- * since only the end that closes first stays in TIME_WAIT. Otherwise the file would put
- * faults on a server that has nothing to do with the application.
- */
-static void check_unattributed(struct survey *v, const char *const *selectors, size_t n)
-{
-	_cleanup_(survey__reset) struct survey idle = {0};
-	bool any = false, known;
-
-	for (struct service_call *c = v->calls; c < v->calls + v->n_calls; c++) {
-		c->used &= !is_unattributed(v, c) || c->opened > 1;
-		any |= is_unattributed(v, c);
-	}
-	if (!any)
-		return;
-	pause_requests(v);
-	known = survey_again(v, selectors, n, &idle);
-	for (struct service_call *c = v->calls; c < v->calls + v->n_calls; c++)
-		if (is_unattributed(v, c))
-			c->used = known && !same_call(&idle, c)->opened;
+	return busy->activity > 2 * idle->activity;
 }
 
 static void send_requests(struct survey *v, const char *url, int n)
@@ -587,44 +634,48 @@ static void send_requests(struct survey *v, const char *url, int n)
 		v->response = request(v, v->from_inside ? v->entry : NULL, url, REQUEST_TIMEOUT_NS);
 }
 
-static bool is_from_elsewhere(const struct survey *v, const struct service_call *c)
+static void send_burst(struct survey *client, const char *url)
 {
-	return c->used && c->from && v->entry && c->from->netns == v->entry->netns &&
-	       !v->relevant[c->from - v->services.v];
+	send_requests(client, url, client->response.elapsed_ns < FAST_NS ? 3 * REQUESTS : REQUESTS);
 }
 
 /*
- * A service may be called in a way that no TCP socket shows, as through a Unix socket. It belongs
- * to the application if its own calls stop with our requests, and resume with them.
+ * A closed connection has no owner, and a proxy or a dependency also makes calls for others. Such a
+ * call counts only if it stops in each pause and resumes with each burst of requests, of which the
+ * first began at @start_ns. A pause lasts as long as all that came since. So a periodic job that
+ * has run in two bursts also runs in the next pause.
  */
-static void mark_indirect(struct survey *v, struct survey *client, const char *url)
+static void confirm_calls(struct survey *v, struct survey *client, const char *const *selectors,
+			  size_t n, const char *url, int64_t start_ns)
 {
-	_cleanup_(survey__reset) struct survey start = {0}, idle = {0}, busy = {0};
-	bool any = false;
+	for (int round = 0; round < CONFIRMATIONS; round++) {
+		_cleanup_(survey__reset) struct survey start = {0}, idle = {0}, busy = {0};
+		bool any = false, known;
 
-	for (const struct service_call *c = v->calls; c < v->calls + v->n_calls; c++)
-		any |= is_from_elsewhere(v, c);
-	if (!any || !survey_again(v, NULL, 0, &start))
-		return;
-	pause_requests(v);
-	if (!survey_again(&start, NULL, 0, &idle))
-		return;
-	send_requests(client, url, REQUESTS);
-	if (!survey_again(&idle, NULL, 0, &busy))
-		return;
-	for (const struct service_call *c = v->calls; c < v->calls + v->n_calls; c++)
-		if (is_from_elsewhere(v, c) && !same_call(&idle, c)->used &&
-		    same_call(&busy, c)->used)
-			v->relevant[c->from - v->services.v] = true;
-	mark_called(v);
+		mark_relevant(v, n, true);
+		for (const struct service_call *c = v->calls; c < v->calls + v->n_calls; c++)
+			any |= is_doubtful(v, c);
+		if (!any)
+			return;
+		known = survey_again(v, selectors, n, &start);
+		clock__sleep_until(clock__now() +
+				   CLAMP(clock__now() - start_ns, PAUSE_NS, 60 * NS_PER_S));
+		known = known && survey_again(&start, selectors, n, &idle);
+		send_burst(client, url);
+		known = known && survey_again(&idle, selectors, n, &busy);
+		for (struct service_call *c = v->calls; c < v->calls + v->n_calls; c++)
+			c->follows &=
+				known && follows_requests(same_call(&idle, c), same_call(&busy, c));
+	}
 }
 
 int survey__run(const char *const *selectors, size_t n, const char *url, struct survey *ret,
 		struct error *err)
 {
-	_cleanup_(survey__reset) struct survey before = {0}, warm = {0};
+	_cleanup_(survey__reset) struct survey before = {0}, warm = {0}, idle = {0};
 	_cleanup_free_ char *guess = NULL, *written = NULL;
 	int r = discover_services(&before, selectors, n, err);
+	int64_t start_ns;
 
 	if (r)
 		return r;
@@ -638,23 +689,40 @@ int survey__run(const char *const *selectors, size_t n, const char *url, struct 
 	r = discover_services(&warm, selectors, n, err);
 	if (r)
 		return r;
-	send_requests(&before, url, before.response.elapsed_ns < FAST_NS ? 3 * REQUESTS : REQUESTS);
+	/* The pause shows what happens without requests, and lets a short-lived cache expire. */
+	if (url && before.response.status >= 0)
+		clock__sleep_until(clock__now() + PAUSE_NS);
+	r = discover_services(&idle, selectors, n, err);
+	if (r)
+		return r;
+	start_ns = clock__now();
+	send_burst(&before, url);
 	r = discover_services(ret, selectors, n, err);
 	if (r)
 		return r;
-	if (url)
-		add_called_servers(ret, &warm.snapshot, port_of(url));
-	find_calls(ret, &warm.snapshot);
+	if (url) {
+		add_called_servers(&idle, &warm.snapshot, port_of(url));
+		add_called_servers(ret, &idle.snapshot, port_of(url));
+	}
+	find_calls(&idle, &warm.snapshot);
+	find_calls(ret, &idle.snapshot);
+	for (struct service_call *c = ret->calls; c < ret->calls + ret->n_calls; c++)
+		c->follows = url && before.response.status >= 0 &&
+			     follows_requests(same_call(&idle, c), c);
 	ret->guessed = guess;
 	ret->from_inside = before.from_inside;
 	ret->response = before.response;
 	ret->entry = guess ? same_service(&ret->services, before.entry)
 		     : url ? entry_service_of(ret, url)
 			   : NULL;
-	check_unattributed(ret, selectors, n);
-	mark_relevant(ret, n);
-	if (url && !n)
-		mark_indirect(ret, &before, url);
+	if (url && n && !ret->entry)
+		ret->entry = proxied_entry(ret, true);
+	confirm_calls(ret, &before, selectors, n, url, start_ns);
+	if (url && !ret->entry)
+		ret->entry = proxied_entry(ret, false);
+	mark_relevant(ret, n, url);
+	for (struct service_call *c = ret->calls; c < ret->calls + ret->n_calls; c++)
+		c->used &= c->follows || is_own_call(c);
 	/* The user's URL may have the name of a service, which must then stay. */
 	if (!url || guess || !ret->entry || !endpoint__is_named_in(ret->entry->name, url) ||
 	    !strcmp(ret->entry->name, ret->entry->base))

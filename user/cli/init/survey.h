@@ -8,6 +8,7 @@
 #define CHAOS_CLI_INIT_SURVEY_H
 
 #include "cli/init/services.h"
+#include "lib/abi.h"
 
 struct service_call {
 	const struct app_service *from; /* NULL: not known */
@@ -15,7 +16,8 @@ struct service_call {
 	bool used;	/* during our requests; otherwise the connection was idle */
 	bool from_host; /* a connection came from the network namespace of chaos */
 	bool kept;	/* a connection is open after our requests, as in a pool */
-	size_t opened;	/* connections since the previous snapshot */
+	bool follows;	/* it has begun and ended with our requests */
+	size_t activity; /* new connections, and segments of older ones, since the previous snapshot */
 };
 
 struct survey_response {
@@ -23,6 +25,7 @@ struct survey_response {
 	bool untrusted; /* the server's certificate could not be verified, and was ignored */
 	int grpc_status;
 	int64_t elapsed_ns;
+	struct chaos_addr peer; /* the address that has responded */
 };
 
 struct survey {
