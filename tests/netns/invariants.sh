@@ -23,7 +23,7 @@ install -d -o postgres pg
 as_postgres "$bin/initdb" -D pg -U postgres --no-sync --locale=C -A trust >initdb.log 2>&1
 echo 'host all all all trust' >>pg/pg_hba.conf
 as_postgres "$bin/postgres" --single -F -D pg >>initdb.log 2>&1 <<<'create table plain (id text); create table keyed (id text unique)'
-mkdir -p www/dir && echo '{"pending": 0, "stuck": 2}' >www/state
+mkdir -p www/dir && : >www/empty && echo '{"pending": 0, "stuck": 2}' >www/state
 
 cat >e.yaml <<END
 apiVersion: netchaos.dev/v1alpha1
@@ -70,6 +70,9 @@ invariant boolean "$(sql 'select 1 = 1'), ok: true"
 invariant quoted-boolean "$(sql 'select 1 = 1'), ok: 'True'"
 invariant no-rows "$(sql 'select 1 where false'), ok: '^\$'"
 invariant no-output "command: 'true', ok: '^\$'"
+invariant only-newline "command: echo, ok: '^\$'"
+invariant blank-last-line "command: 'echo duplicate; echo', sh: true, ok: '^\$'"
+invariant empty-page "http: 'http://web:8080/empty', ok: '^\$'"
 invariant ten "$(sql 'select 10'), ok: 0"
 invariant cents "$(sql 'select 250.00'), ok: 0.00"
 invariant zero-cents "$(sql 'select 0.00'), ok: 0"
@@ -123,6 +126,9 @@ boolean pass
 quoted-boolean pass
 no-rows pass
 no-output pass
+only-newline pass
+blank-last-line fail
+empty-page pass
 ten fail
 cents fail
 zero-cents pass

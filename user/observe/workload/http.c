@@ -86,6 +86,7 @@ static void check_body(const struct http_loop *lp, struct loop_client *lc)
 	_cleanup_free_ char *text = NULL;
 	struct pattern *own = NULL;
 	struct error err = {0};
+	size_t n = 0;
 	int found;
 
 	if (!lp->ok) {
@@ -93,11 +94,19 @@ static void check_body(const struct http_loop *lp, struct loop_client *lc)
 		if (!text || pattern__compile(text, &own, &err))
 			worker__fail("`ok` of workload %s: %s", v.workload, err.msg);
 	}
-	/* A pattern sees neither the NULs of a binary body nor the CRs of its lines. */
+	/*
+	 * A pattern sees neither the NULs of a binary body nor the CRs of its lines. Nor does it see
+	 * empty lines, so that `^$` matches only an empty body.
+	 */
 	for (size_t i = 0; i < body->n; i++)
-		if (!body->v[i] || body->v[i] == '\r')
-			body->v[i] = '\n';
-	found = pattern__find(lp->ok ?: own, body->n ? body->v : "", body->n, 0, NULL);
+		if (body->v[i] && body->v[i] != '\r' && body->v[i] != '\n')
+			body->v[n++] = body->v[i];
+		else if (n && body->v[n - 1] != '\n')
+			body->v[n++] = '\n';
+	n -= n && body->v[n - 1] == '\n';
+	if (n)
+		body->v[n] = '\0';
+	found = pattern__find(lp->ok ?: own, n ? body->v : "", n, 0, NULL);
 	pattern__free(own);
 	if (found < 0)
 		response__fail(&lc->op.response, OUTCOME_UNKNOWN, CAUSE_OTHER, PATTERN_TOO_SLOW);

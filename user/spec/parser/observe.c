@@ -523,6 +523,7 @@ static void check_request(struct reader *r, const struct yaml_node *n, struct pr
 	const int kinds = !!yaml__get(n, "http") + !!yaml__get(n, "command") +
 			  !!yaml__get(n, "sql") + !!yaml__get(n, "promql") +
 			  !!yaml__get(n, "exec") + !!yaml__get(n, "state");
+	const struct yaml_node *ok = yaml__get(n, "ok");
 	struct custom_exchange *x = &w->health.exchange;
 
 	w->pos = n->pos;
@@ -538,8 +539,12 @@ static void check_request(struct reader *r, const struct yaml_node *n, struct pr
 		set_promql_patterns(x);
 	else if (!x->comparison)
 		reader__reject_key(r, n, "value", "needs `expect`, e.g. \"== 0\"");
+	if (ok && yaml__is_string(ok) && comparison__apply(ok->text, 0) >= 0)
+		reader__error(r, ok->pos,
+			      "`ok` is a pattern, not a comparison; expected `expect: \"%.64s\"`",
+			      ok->text);
 	parse_probe_request(r, n, x);
-	match_as_value(yaml__get(n, "ok"), x);
+	match_as_value(ok, x);
 	parse_api_probe(r, n, x);
 	parse_check_own_server(r, n, w->endpoints, w->n_endpoints);
 	if (!yaml__get(n, "endpoints") &&

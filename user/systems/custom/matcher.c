@@ -169,15 +169,19 @@ static void extract_all(const struct matcher *matcher, const char *text, size_t 
 static bool decide_by_any_line(const struct matcher *matcher, enum custom_pattern p,
 			       const char *text, size_t len, struct match_result *match)
 {
-	/* No output counts as one empty line, so that `^$` matches it. */
-	if (!len)
-		return decide(matcher, p, "", 0, match);
+	bool has_text = false;
+
 	for (const char *at = text, *eol; at < text + len; at = eol + 1) {
+		size_t n;
+
 		eol = line_end(at, text + len);
-		if (decide(matcher, p, at, without_cr(at, (size_t)(eol - at)), match))
+		n = without_cr(at, (size_t)(eol - at));
+		has_text |= n;
+		if ((n || p != CUSTOM_OK) && decide(matcher, p, at, n, match))
 			return true;
 	}
-	return false;
+	/* `ok: '^$'` asks for no output. An empty line next to others is no success. */
+	return !has_text && decide(matcher, p, "", 0, match);
 }
 
 void matcher__match_all(const struct matcher *matcher, const char *text, size_t len,

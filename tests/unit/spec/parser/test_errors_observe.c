@@ -86,6 +86,8 @@ static const struct error_case cases[] = {
 	 "f.yaml:7:72: `resource` only applies to check lock of system redis: it is the server that the lock protects"},
 	{LAB "  observe: {workloads: [{name: w, system: redis, check: lock, fenced: true, endpoints: n1}]}\n",
 	 "f.yaml:7:71: `fenced` without a `resource` to fence"},
+	{LAB "  invariants: [{name: i, command: x, ok: '== 0'}]\n",
+	 "f.yaml:7:42: `ok` is a pattern, not a comparison; expected `expect: \"== 0\"`"},
 	{LAB "  observe: {workloads: [{name: w, system: redis, check: lock, resource: n9, endpoints: n1}]}\n",
 	 "f.yaml:7:73: unknown endpoint `n9`; expected n1, n2, n3"},
 	{LAB "  observe: {roles: [{resource: r, system: redis, master_name: m, endpoints: n1}]}\n",
