@@ -613,6 +613,9 @@ static void unknown_key(struct reader *r, const struct yaml_node *map, const str
 	const char *advice = suggest__foreign(t->foreign, key->text);
 	size_t n = 0;
 
+	if (!strncmp(key->text, "x-", strlen("x-")))
+		advice =
+			"put an anchor on its first use, as in `a: &base {...}` and `b: {<<: *base}`";
 	if (advice) {
 		reader__error(r, key->pos, "unknown key `%.64s`; %s", key->text, advice);
 		return;

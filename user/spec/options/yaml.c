@@ -13,6 +13,7 @@
 
 /* Limits against hostile input. No experiment needs more. */
 #define DEPTH_MAX 24
+#define MERGED_KEYS_MAX 256
 #define TEXT_PER_WEIGHT 32 /* bytes of text that count as one node */
 
 struct yaml_anchor {
@@ -235,6 +236,52 @@ static int build_scalar(struct yaml_builder *b, struct fy_event *ev, struct yaml
 static int build_node(struct yaml_builder *b, struct fy_event *ev, unsigned int depth,
 		      struct yaml_node **ret);
 
+/* Adds the keys of @from that @map does not have yet. */
+static int merge_from(struct yaml_builder *b, struct yaml_node *map, const struct yaml_node *from)
+{
+	if (from->kind != YAML_MAPPING)
+		return err__set(
+			b->err, -EINVAL,
+			"`<<` merges only mappings; expected e.g. `<<: *base` or `<<: [*a, *b]`");
+	if (map->n + from->n > 2 * MERGED_KEYS_MAX)
+		return err__set(b->err, -EINVAL, "more than %d keys to merge", MERGED_KEYS_MAX);
+	for (size_t i = 0; i < from->n; i += 2)
+		if (from->items[i]->kind != YAML_SCALAR || !yaml__get(map, from->items[i]->text)) {
+			yaml__add(map, from->items[i]);
+			yaml__add(map, from->items[i + 1]);
+		}
+	return 0;
+}
+
+/*
+ * The merge key of YAML 1.1, which Compose files use (yaml.org/type/merge.html). The keys of @map
+ * take precedence, then those of earlier mappings.
+ */
+static int resolve_merge_key(struct yaml_builder *b, struct yaml_node *map)
+{
+	const struct yaml_node *from = yaml__get(map, "<<");
+	bool plain = false;
+
+	for (size_t i = 0; from && i < map->n && !plain; i += 2)
+		plain = map->items[i + 1] == from && map->items[i]->plain &&
+			yaml__is(map->items[i], "<<");
+	if (!plain)
+		return 0;
+	b->pos = map->pos;
+	yaml__remove(map, "<<");
+	if (yaml__get(map, "<<"))
+		return err__set(b->err, -EINVAL, "a second `<<`; expected `<<: [*a, *b]`");
+	if (from->kind != YAML_SEQUENCE)
+		return merge_from(b, map, from);
+	for (size_t i = 0; i < from->n; i++) {
+		const int r = merge_from(b, map, from->items[i]);
+
+		if (r)
+			return r;
+	}
+	return 0;
+}
+
 /* The anchor is added at the end, so that an alias cannot make a cycle. */
 static int build_collection(struct yaml_builder *b, struct fy_event *ev, unsigned int depth,
 			    struct yaml_node **ret)
@@ -265,6 +312,9 @@ static int build_collection(struct yaml_builder *b, struct fy_event *ev, unsigne
 			return r;
 		yaml__add(n, child);
 	}
+	r = resolve_merge_key(b, n);
+	if (r)
+		return r;
 	*ret = n;
 	add_anchor(b, ev, n);
 	return 0;

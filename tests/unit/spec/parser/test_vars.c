@@ -34,6 +34,25 @@ static void expect_error(const char *text, const char *const *set, const char *e
 	assert_string_equal(err.msg, expected);
 }
 
+static void test_merge_keys(void **state)
+{
+	(void)state;
+	expect_same(
+		HEAD
+		"  duration: 2s\n"
+		"  lab: {nodes: {a: &a {run: x}, b: &b {sh: true, <<: *a, run: y}, c: {<<: [*a, *b]}}}\n",
+		NULL,
+		HEAD
+		"  duration: 2s\n"
+		"  lab: {nodes: {a: {run: x}, b: {sh: true, run: y}, c: {run: x, sh: true}}}\n");
+	expect_error(
+		"a: {<<: 1}\n", NULL,
+		"f.yaml:1:4: `<<` merges only mappings; expected e.g. `<<: *base` or `<<: [*a, *b]`");
+	expect_error(
+		HEAD "  duration: 2s\nx-base: {}\n", NULL,
+		"f.yaml:6:1: unknown key `x-base`; put an anchor on its first use, as in `a: &base {...}` and `b: {<<: *base}`");
+}
+
 static void test_values(void **state)
 {
 	static const char text[] = HEAD
@@ -138,11 +157,9 @@ static void test_growth_is_bounded(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_values),
-		cmocka_unit_test(test_conditionals),
-		cmocka_unit_test(test_wrong_settings),
-		cmocka_unit_test(test_errors),
-		cmocka_unit_test(test_growth_is_bounded),
+		cmocka_unit_test(test_values),	     cmocka_unit_test(test_merge_keys),
+		cmocka_unit_test(test_conditionals), cmocka_unit_test(test_wrong_settings),
+		cmocka_unit_test(test_errors),	     cmocka_unit_test(test_growth_is_bounded),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
