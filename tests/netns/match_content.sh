@@ -79,6 +79,12 @@ heal
 inject reset --after 64kb --from "netns:$A" --to "netns:$B"
 check "after: bytes from the other side do not count" whole
 heal
+serve "$B" 7443
+ip netns exec "$A" socat -u TCP:192.0.2.2:7443,retry=600,interval=0.1 /dev/null &
+bg+=($!)
+check "a connection to another port is open" wait_until 60 bash -c "ss -N $A -Htn dport = :7443 | grep ESTAB"
+like "sni: that is not taken for the reason if it matches nothing" "try without .sni." \
+	"$("$CHAOS" inject reset --sni b.test --port 443 --from "netns:$A" --to "netns:$B" --for 100ms 2>&1)"
 like "after: TCP only" "udp has no connections" \
 	"$("$CHAOS" inject loss 1% --proto udp --after 1kb --to "netns:$B" --for 1s 2>&1)"
 finish

@@ -362,6 +362,8 @@ static void find_connections(struct diagnosis *d, struct text *t)
 		text__add(t, "their connections use %s, as %u",
 			  d->f->not_ports ? "only excluded ports" : "other ports",
 			  seen.wrong_port.port);
+		/* A connection to the right port may have been closed since. */
+		d->inconclusive = true;
 	} else if (seen.inside) {
 		text__add(t, "the connections of %s do not leave it", netns_name(d, seen.inside));
 		text__add(&d->advice, "select it on both sides, or select the processes");

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* fault_hits.c: detects and explains faults that hit no packet. */
 #include "judge/analysis/fault_hits.h"
+#include "judge/analysis/format.h"
 #include "record/reader/history.h"
 #include "lib/hits.h"
 #include "lib/memory.h"
+
+#include <stdio.h>
 
 /* A limit also applies to packets that stay within it, which may be the purpose of a mitigation. */
 static bool is_limit(const struct history_fault *f)
@@ -65,11 +68,32 @@ static const char *unreadable(const struct history *h, const struct history_faul
 	return why;
 }
 
+/* Returns the last exit by itself, before @f ended, of a server at an end of @f or @anywhere; or NULL. */
+static const struct history_node_event *exit_before(const struct history *h,
+						    const struct history_fault *f, bool anywhere)
+{
+	const struct history_node_event *found = NULL;
+
+	for (size_t i = 0; i < h->n_node_events; i++) {
+		const struct history_node_event *e = &h->node_events[i];
+
+		if (strcmp(e->event, "server_exit") != 0 || e->fault ||
+		    e->t_ns > f->actual.v[f->actual.n - 1].end_ns)
+			continue;
+		for (size_t k = 0; k < f->n_edges; k++)
+			if (anywhere || f->edges[k].from == e->node || f->edges[k].to == e->node)
+				found = e;
+	}
+	return found;
+}
+
 /* The guess is based on the traffic between the endpoints while the fault was active. */
 char *fault__likely_reason(const struct history *h, const struct history_fault *f)
 {
 	int64_t packets = 0, all = 0;
 	const char *why = unreadable(h, f);
+	const struct history_node_event *gone;
+	char example[32] = "";
 	int port = 0;
 
 	if (history__is_incomplete(h))
@@ -96,6 +120,17 @@ char *fault__likely_reason(const struct history *h, const struct history_fault *
 			port = between && b->port ? b->port : port;
 		}
 	}
+	if (port)
+		snprintf(example, sizeof(example), "; some went to port %d", port);
+	/* Without any traffic, the server that has exited may have been the source of all. */
+	gone = packets ? NULL : exit_before(h, f, !all);
+	if (gone)
+		return xasprintf(": the server of %s had exited at %s",
+				 history__node(h, gone->node), as_time(gone->t_ns).v);
+	if (packets && f->match)
+		return xasprintf(
+			": its endpoints exchanged %lld packets, but none met its `match` (%s)%s",
+			(long long)packets, f->match, example);
 	if (packets && port)
 		return xasprintf(
 			", although its endpoints exchanged %lld packets, for example to port %d: does the fault match another port or protocol?",

@@ -244,6 +244,36 @@ static void why_a_fault_hit_nothing(void **state)
 	}
 }
 
+static void a_fault_whose_match_or_server_is_the_reason(void **state)
+{
+	static const char *const cases[][2] = {
+		{"\"type\":\"bins\",\"client\":\"n1\",\"server\":\"n2\",\"proto\":\"tcp\",\"port\":443,"
+		 "\"start_ns\":11000000000,\"bin_ns\":100000000,\"n\":2,\"packets\":[3,4]",
+		 "none met its `match` (tcp TLS to b.test)"},
+		{"\"type\":\"node\",\"node\":\"n2\",\"event\":\"server_exit\",\"command\":\"db\","
+		 "\"status\":\"exit status 1\"",
+		 "hit no packet: the server of n2 had exited at +12"},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		_cleanup_json_ json_t *s = NULL;
+		_cleanup_free_ char *text = NULL;
+		struct ev_record e;
+
+		ev__run(&e,
+			(struct ev_run){.faults = CUT_OF("cut", "\"match\":\"tcp TLS to b.test\","),
+					.resources = "",
+					.workloads = ""});
+		ev__armed(&e, "cut", 10000);
+		ev__line(&e, "{\"t_ns\":12000000000,%s}", cases[i][0]);
+		ev__cleared(&e, "cut", 20000, 0);
+		s = ev__complete(&e, 31000);
+		text = json_dumps(s, 0);
+		assert_non_null(strstr(text, cases[i][1]));
+	}
+}
+
 static void a_fault_that_affected_no_packet(void **state)
 {
 	static const char *const cases[][2] = {{"loss", "unknown"}, {"mtu", "pass"}};
@@ -431,6 +461,7 @@ int main(void)
 		cmocka_unit_test(an_unknown_status_is_no_crash),
 		cmocka_unit_test(a_server_that_exits_in_an_old_record),
 		cmocka_unit_test(why_a_fault_hit_nothing),
+		cmocka_unit_test(a_fault_whose_match_or_server_is_the_reason),
 		cmocka_unit_test(a_fault_that_affected_no_packet),
 		cmocka_unit_test(a_partial_cut_has_no_minority),
 		cmocka_unit_test(a_cut_port_may_leave_the_quorum),
