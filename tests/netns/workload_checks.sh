@@ -13,7 +13,8 @@ tmp=$(mktemp -d "${TMPDIR:-/tmp}/workload-checks-XXXXXX") || exit 1
 trap 'rm -rf "$tmp"' EXIT
 trap 'exit 1' HUP INT TERM
 
-sed 's|[$]clients|endpoints: client, target: master, clients: 3, rate: 30/s, timeout: 20s|' >"$tmp/e.yaml" <<'END'
+sed 's|[$]clients|endpoints: client, target: master, clients: 3, rate: 30/s, timeout: 20s|
+	s|[$]one|endpoints: client, target: master, clients: 1, mode: closed, think: 50ms, timeout: 20s|' >"$tmp/e.yaml" <<'END'
 apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 metadata: {name: checks}
@@ -24,6 +25,7 @@ spec:
       master: {run: 'redis-server --protected-mode no --save ""', ready: {tcp: 6379, within: 60s}}
       replica: {run: 'redis-server --protected-mode no --save "" --replicaof ${master.ip} 6379', ready: {tcp: 6379, within: 60s}}
       client: {}
+      slow: {}
   systems:
     - name: described
       workload:
@@ -52,12 +54,15 @@ spec:
           release: {send: 'del ${workload}\r\n', ok: '^:'}
   faults:
     - {name: cut, at: 0s, for: 7s, from: master, to: replica, loss: 100%}
+    - {name: overlap, at: 0s, for: 7s, from: slow, to: master, delay: 20ms}
   observe:
     workloads:
       - {name: session, system: redis, check: session, $clients}
       - {name: session-replica, system: redis, check: session, read_from: replica, $clients}
       - {name: session-described, system: described, check: session, $clients}
-      - {name: bank, system: bank, check: bank, accounts: 2, balance: 1, $clients}
+      - {name: bank, system: bank, check: bank, accounts: 2, balance: 1, endpoints: slow, target: master, clients: 3, mode: closed, timeout: 20s}
+      - {name: bank-serial, system: bank, check: bank, accounts: 2, balance: 1, $one}
+      - {name: lock-alone, system: redis, check: lock, $one}
       - {name: bank-leaky, system: leaky, check: bank, accounts: 2, balance: 1, $clients}
       - {name: lock, system: redis, check: lock, lease: 3s, hold: 5s, $clients}
       - {name: lock-forgetful, system: forgetful, check: lock, lease: 3s, hold: 1h, $clients}
@@ -75,6 +80,8 @@ result session-described '^pass: no client read a value older .* on 3 keys'
 result session-replica '^fail: read of session-replica/. by client . on node client .*\(read your writes\)'
 result bank '^pass: the total was 2 in'
 result bank-leaky '^fail: the accounts of bank-leaky had a total of [0-9]+, not 2, in a read at .* by client . on node client$'
+result bank-serial '^unknown: no two transfers overlapped'
+result lock-alone '^unknown: only one client'
 result lock '^pass'
 result lock-renewals '^pass'
 result lock-forgetful '^fail: two clients held'

@@ -61,6 +61,9 @@ def bank(m):
     empty = not vanished and m.rng.random() < 0.2
     aborted = empty and m.rng.random() < 0.5
     m.declare('bank', total=500)
+    overlap = m.rng.random() < 0.7
+    if overlap:
+        m.op(0.095, 2, 'transfer', 1, 'fail', cause='conflict', key=1, to_key=0)
     for i in range(1, 10 * DURATION - 1):
         amount = m.rng.randint(1, 5)
         if m.rng.random() < refused:
@@ -79,7 +82,8 @@ def bank(m):
     total -= any_transfer * m.rng.choice([0, 0, 1, 600])  # by the last transfer, which only the final read shows
     m.world.record('final', DURATION, workload='w', node='n1', ok=True, attempt=1,
                    **({'values': [[total, total]]} if total >= 0 else {'values': [], 'negative_total': total}))
-    m.violations, m.pattern = {'w': wrong + (total != 500) if any_transfer and (not empty or total != 500) else None}, 'not 500'
+    wrong += total != 500
+    m.violations, m.pattern = {'w': wrong if any_transfer and (not empty or total != 500) and (overlap or wrong) else None}, 'not 500'
 
 
 def lease(m):
@@ -105,7 +109,7 @@ def lease(m):
         else:
             m.op(at, 0, 'renew', 1, 'fail', cause='conflict', lease_ns=ns(1))
             holds, lost = False, int(at < renewed + 1)
-    m.violations, m.pattern = {'w': stolen, 'w-tokens': 0, 'w-renewals': lost}, 'its renewal was refused'
+    m.violations, m.pattern = {'w': stolen if holder == 1 else None, 'w-tokens': 0, 'w-renewals': lost}, 'its renewal was refused'
 
 
 MODELS = [session, bank, lease]

@@ -528,6 +528,43 @@ static bool has_transfer(const struct checks *c)
 	return false;
 }
 
+ORDER_BY(by_start, struct window, start_ns, end_ns);
+
+/* Transfers that run one after the other keep the total at any isolation level. */
+static bool transfers_overlap(const struct checks *c)
+{
+	_cleanup_free_ struct window *v = NULL;
+	struct history_op o;
+	size_t n = 0;
+
+	for (size_t i = 0; i < c->n_attempts; i++)
+		if (read_op(c, i, &o) && o.verb == VERB_TRANSFER && o.invoke_ns != HISTORY_NONE)
+			*ARRAY_ADD(v, n) = (struct window){o.invoke_ns, o.return_ns};
+	if (n)
+		qsort(v, n, sizeof(*v), by_start);
+	for (size_t i = 1; i < n; i++)
+		if (v[i].start_ns < v[i - 1].end_ns)
+			return true;
+	return false;
+}
+
+/* Returns whether exactly one client has tried to get the lock. */
+static bool has_single_contender(const struct checks *c)
+{
+	struct history_op o, first = {0};
+	bool any = false;
+
+	for (size_t i = 0; i < c->n_attempts; i++) {
+		if (!read_op(c, i, &o) || o.verb != VERB_ACQUIRE || o.invoke_ns == HISTORY_NONE)
+			continue;
+		if (any && (o.client != first.client || o.node != first.node))
+			return false;
+		first = o;
+		any = true;
+	}
+	return any;
+}
+
 /* True if the clients tried to read the bank, but never found the accounts. */
 static bool no_read_found_accounts(const struct checks *c)
 {
@@ -1420,6 +1457,12 @@ static void check_workload(const struct history *h, size_t w, const struct claim
 		untested = "no transfer succeeded";
 	else if (checker == CHECKER_BANK && no_read_found_accounts(&c))
 		untested = "no read of the clients found any account";
+	else if (checker == CHECKER_BANK && !transfers_overlap(&c))
+		untested =
+			"no two transfers overlapped, so isolation was not tested; use `mode: closed` with several `clients`, or a higher `rate`";
+	else if (checker == CHECKER_LOCK && has_single_contender(&c))
+		untested =
+			"only one client tried to get the lock, so mutual exclusion was not tested; use several `clients`";
 	if (untested == too_long)
 		return add_result(&c, "", h->workloads[w].check, "unknown", NULL, too_long, out);
 	finals__compute(h, w, claims, &f);
