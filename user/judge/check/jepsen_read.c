@@ -176,16 +176,20 @@ static int parse_list(struct jepsen_reader *r, json_t *x)
 	return 0;
 }
 
-/* Jepsen reports the balance of a missing account as nil, which adds nothing to the total. */
+/*
+ * Jepsen reports the balance of a missing account as nil, which adds nothing to the total.
+ * Without any account, the total is CHECK_NIL.
+ */
 static int parse_total(struct jepsen_reader *r, json_t *x, int64_t *ret)
 {
 	json_auto_t *balances = json_is_array(x) ? json_incref(x) : json_array();
 	const char *account;
 	int64_t total = 0;
+	bool any = false;
 	json_t *balance;
 	size_t i;
 
-	if (!json_is_array(x) && !json_is_object(x))
+	if (!json_is_array(x) && !json_is_object(x) && !json_is_null(x))
 		return edn__error(&r->edn, r->at, "expected the balances, such as {0 40, 1 60}");
 	json_object_foreach(x, account, balance)
 		json_array_append(balances, balance);
@@ -193,8 +197,9 @@ static int parse_total(struct jepsen_reader *r, json_t *x, int64_t *ret)
 		if ((!json_is_integer(balance) && !json_is_null(balance)) ||
 		    __builtin_add_overflow(total, json_integer_value(balance), &total))
 			return edn__error(&r->edn, r->at, "expected integers as the balances");
+		any |= json_is_integer(balance);
 	}
-	*ret = total;
+	*ret = any ? total : CHECK_NIL;
 	return 0;
 }
 
@@ -485,7 +490,10 @@ static void set_reads(struct jepsen_reader *r)
 
 /* ---- the whole history ---- */
 
-/* Keeps only the reads that succeeded, and gives each the @total that it must have. */
+/*
+ * Keeps only the reads that succeeded, and gives each the @total that it must have. If that is
+ * CHECK_NIL, reads from before the accounts were opened are skipped, and the next one has it.
+ */
 static int bank_reads(struct jepsen_reader *r, int64_t total)
 {
 	struct jepsen *j = r->j;
@@ -495,12 +503,16 @@ static int bank_reads(struct jepsen_reader *r, int64_t total)
 		if (j->ops[i].kind != CHECK_READ || j->ops[i].outcome != CHECK_OK)
 			continue;
 		total = total == CHECK_NIL ? j->ops[i].value : total;
+		if (total == CHECK_NIL)
+			continue;
+		if (j->ops[i].value == CHECK_NIL)
+			j->ops[i].value = 0;
 		j->ops[i].arg = total;
 		j->lines[n] = j->lines[i];
 		j->ops[n++] = j->ops[i];
 	}
 	j->n = j->n_lines = n;
-	return n ? 0 : edn__error(&r->edn, r->edn.text, "no read of this history succeeded");
+	return n ? 0 : edn__error(&r->edn, r->edn.text, "no read of this history found an account");
 }
 
 static bool is_written(const struct jepsen *j, int64_t value)
