@@ -88,6 +88,21 @@ sed -i -e '/probes:/d' -e '/name: suite/,$d' e.yaml
 echo "      - {name: only, timeout: 4m, command: 'true'}" >>e.yaml
 "$CHAOS" run e.yaml --out passed >out 2>&1
 is "a command needs no results to pass" 0 $? || diag "$(cat out)"
+cat >timing.yaml <<'END'
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+spec:
+  duration: 1s
+  lab: {nodes: {client: {}}}
+  observe:
+    workloads:
+      - {name: ms, timeout: 4m, sh: true, command: "echo '{\"ok\": false, \"duration\": 900}'"}
+      - {name: buffered, timeout: 4m, sh: true, command: "sleep 1.1; yes '{\"ok\": true, \"duration\": 0.01}' | head -n 50"}
+  expect: [requests.failed == 0]
+END
+out=$("$CHAOS" run timing.yaml --out timing 2>&1 | tr -s ' \n' ' ')
+like "a run that fails points to durations in milliseconds" 'workload .ms. reported .* not milliseconds' "$out"
+like "and to lines that were not flushed" 'workload .buffered. arrived in batches' "$out"
 sed -i "s/'true'/absent-program/" e.yaml
 like "a command that cannot start ends the run" 'cannot run absent-program: No such file' "$("$CHAOS" run e.yaml --out absent 2>&1)"
 finish

@@ -297,6 +297,8 @@ static const struct field_spec command[] = {
 	{"tests", BOOL, .help = "Its operations are test cases, as the key `test` of its JSON lines says."},
 	{"junit", BOOL, .help = "Its operations are test cases from JUnit XML, whose times are estimates."},
 	{"full_load", BOOL, .help = "It ended with nearly as many clients as it ever had, as k6's metric `vus` says."},
+	{"too_long", BOOL, .help = "An operation had a longer duration than the command had run."},
+	{"buffered", BOOL, .help = "Most of its JSON lines without `start` arrived in batches."},
 	{"malformed", COUNT, .help = "Lines that look like results, but could not be parsed."},
 	{0},
 };

@@ -195,6 +195,16 @@ static void check_workloads(const struct history *h, struct evidence_gaps *d)
 		const struct op_tally *t = all[w];
 		const struct history_command *c = &h->workloads[w].command;
 
+		if (c->too_long)
+			add_reason(
+				d->workloads, "",
+				"the command%s reported a `duration` that is longer than it had run; expected seconds, not milliseconds",
+				of);
+		if (c->buffered)
+			add_reason(
+				d->workloads, "",
+				"the JSON lines of the command%s arrived in batches, so their times are not known; flush each line, or add `start`",
+				of);
 		if (c->malformed)
 			add_reason(
 				d->workloads, "",

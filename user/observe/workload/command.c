@@ -23,6 +23,9 @@
 #define LOG_MAX_BYTES (256U << 20)
 /* A file's timestamp comes from a clock that is updated once per tick. */
 #define MTIME_SLACK_NS (20 * NS_PER_MS)
+/* So many lines in one read, after so long a silence, have been waiting in a buffer. */
+#define BATCH_LINES 10
+#define BATCH_SILENCE_NS NS_PER_S
 #define CLOCK_ERROR_MAX_NS (3600 * NS_PER_S)
 
 /* The output of the command, or a file of results. */
@@ -43,6 +46,10 @@ struct command_run {
 	int64_t realtime_offset_ns; /* CLOCK_REALTIME minus CLOCK_MONOTONIC */
 	int64_t interrupted_ns;	    /* 0: it was not interrupted */
 	int64_t operations, malformed, first_ns, last_ns;
+	/* These count the lines without `start`, and those of them that came in batches. */
+	int64_t by_arrival, batched;
+	int64_t arrived_ns; /* when the latest of them was read, or 0 */
+	bool too_long;	    /* an operation claims to be older than the command */
 	bool has_junit, has_tests, full_load;
 	size_t logged;
 	char last_line[160];
@@ -70,6 +77,8 @@ static void record_result(const struct result *x, void *arg)
 		s->malformed++;
 		return;
 	}
+	s->too_long |= x->duration_ns > clock__now() - s->started_ns + NS_PER_S;
+	s->by_arrival += x->is_timed_by_arrival;
 	o = json_object();
 	s->first_ns = s->operations++ && s->first_ns < start ? s->first_ns : start;
 	s->last_ns = s->last_ns > end ? s->last_ns : end;
@@ -133,11 +142,24 @@ static void consume_lines(struct command_run *s, struct result_stream *in, bool 
 		memmove(t->v, t->v + at, t->n + 1);
 }
 
+/* One read has brought @lines without `start`. */
+static void count_batch(struct command_run *s, int64_t lines)
+{
+	const int64_t now = clock__now();
+
+	if (!lines)
+		return;
+	if (lines >= BATCH_LINES && now - (s->arrived_ns ?: s->started_ns) >= BATCH_SILENCE_NS)
+		s->batched += lines;
+	s->arrived_ns = now;
+}
+
 /* Returns the number of bytes, 0 at the end of the data, or -1. */
 static ssize_t read_chunk(struct command_run *s, struct result_stream *in)
 {
 	char buf[CHUNK];
 	const ssize_t n = in->fd < 0 ? 0 : read(in->fd, buf, sizeof(buf));
+	const int64_t before = s->by_arrival;
 
 	if (n <= 0)
 		return n;
@@ -148,6 +170,7 @@ static ssize_t read_chunk(struct command_run *s, struct result_stream *in)
 	in->has_data = true;
 	if (!in->is_xml)
 		consume_lines(s, in, false);
+	count_batch(s, s->by_arrival - before);
 	return n;
 }
 
@@ -262,6 +285,11 @@ static void record_exit(const struct command_run *s, int64_t exited_ns, int stat
 		fields__bool(o, "tests", true);
 	if (s->full_load)
 		fields__bool(o, "full_load", true);
+	if (s->too_long && !s->has_junit)
+		fields__bool(o, "too_long", true);
+	/* The responses that an outage has held back come in a batch too, but are a small part. */
+	if (4 * s->batched > 3 * s->by_arrival)
+		fields__bool(o, "buffered", true);
 	if (s->malformed)
 		fields__int(o, "malformed", s->malformed);
 	journal__append(j, EVENT_COMMAND, exited_ns, o);

@@ -33,6 +33,7 @@ static bool parse_operation(struct result_parser *p, const json_t *o, int64_t no
 	const char *cause = json__text(o, "cause", ""), *test = json__text(o, "test", NULL);
 	struct result x = {.duration_ns = ns_of(json__number(o, "duration", 0)),
 			   .status = to_status(json__number(o, "status", 0)),
+			   .is_timed_by_arrival = !json_is_number(start),
 			   .is_test = test};
 
 	if (!json_is_boolean(ok) || !json_is_number(json_object_get(o, "duration")))

@@ -18,7 +18,8 @@ struct result {
 	enum cause cause; /* CAUSE_NONE: it succeeded */
 	int status;	  /* of HTTP, or 0 */
 	char error[200];
-	bool is_test; /* a test case that a JSON line has named */
+	bool is_timed_by_arrival; /* a JSON line without `start` */
+	bool is_test;		  /* a test case that a JSON line has named */
 };
 
 struct result_parser {

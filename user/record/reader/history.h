@@ -167,6 +167,8 @@ struct history_workload {
 		bool tests;	   /* its operations are test cases, which have no usual duration */
 		bool junit;	   /* they are from JUnit XML, so their times are estimates */
 		bool full_load;	   /* it is known not to have ramped down at its end */
+		bool too_long;	   /* an operation was older than the command */
+		bool buffered;	   /* its lines were read long after their operations */
 		int64_t malformed; /* lines of its results that could not be parsed */
 		int64_t exit_ns;   /* if it has exited */
 		struct window scheduled; /* by `at` and `for`, if it has exited */

@@ -889,6 +889,8 @@ static void parse_command(struct event_parser *ep, struct history *h, const json
 	x->command.junit = event__bool(ep, o, "junit");
 	x->command.tests = event__bool(ep, o, "tests") || x->command.junit;
 	x->command.full_load = event__bool(ep, o, "full_load");
+	x->command.too_long = event__bool(ep, o, "too_long");
+	x->command.buffered = event__bool(ep, o, "buffered");
 	x->command.malformed = event__has(ep, o, "malformed") ? event__int(ep, o, "malformed") : 0;
 	x->command.exit_ns = ep->t_ns;
 	x->command.scheduled = x->active;
