@@ -5,7 +5,7 @@
 #
 # The check `log` on a real Kafka broker. A member of a consumer group is cut off: its partition stalls until the group
 # rebalances, and the other member repeats the messages whose offsets were not committed. A consumer outside of the group
-# is not affected.
+# is not affected. All begin after the messages that the topic already has.
 . "$(dirname "$0")/../experiments/lib.sh"
 home=$("$tap_root/tests/tools/kafka" 3.9.1) || skip_all "no Kafka"
 tmp=$(mktemp -d)
@@ -30,6 +30,7 @@ spec:
             listeners=PLAINTEXT://${ip}:9092,CONTROLLER://${ip}:9093
             log.dirs=${dir}/data
             log.cleaner.enable=false
+            num.partitions=2
             offsets.topic.replication.factor=1
             offsets.topic.num.partitions=1
             group.initial.rebalance.delay.ms=0
@@ -39,14 +40,21 @@ spec:
             exec $$java kafka.Kafka ${dir}/server.properties
         run: ["sh -f ${dir}/start"]
         ready: {tcp: 9092, within: 240s}
-      producer: {}
+      producer:                               # fills the topic, as another application may have
+        depends_on: [broker]
+        sh: true
+        run: >-
+          java -Xmx128m -XX:TieredStopAtLevel=1 -cp '${home}/libs/*' org.apache.kafka.tools.ProducerPerformance --topic orders
+          --num-records 50000 --record-size 10 --throughput -1 --producer-props bootstrap.servers=${broker.ip}:9092 &&
+          touch done && exec sleep inf
+        ready: {command: 'test -e ${dir}/done', within: 120s}
       c1: {}
       c2: {}
   faults:
     - {name: cut, at: 20s, for: 15s, partition: {isolate: c2}}
   observe:
     workloads:
-      - {name: orders, system: kafka, check: log, partitions: 2, endpoints: [producer], target: broker, rate: 20/s, timeout: 10s}
+      - {name: orders, system: kafka, check: log, topic: orders, partitions: 2, endpoints: [producer], target: broker, rate: 20/s, timeout: 10s}
       - {name: billing, consumes: orders, endpoints: [c1, c2], group: true, session_timeout: 6s, commit_interval: 1h}
       - {name: audit, consumes: orders, endpoints: [c1]}
 END

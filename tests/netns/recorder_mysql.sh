@@ -30,4 +30,11 @@ accepts_connections()
 kill_and_restart mysql 3306 up -R 0.1
 check "attempted = ok + fail + unknown; acknowledged writes are present" check_set_history
 check "failed writes are absent" fails_are_absent
+
+rec_up -w mysql,3306,127.0.0.1 -k queue -c 4 -r 200
+is "clients of a queue start" 0 $?
+check "operations succeed" wait_until 60 more_ok_than 200
+rec_down
+is "values are popped, each by one client" true \
+	"$(rec '[.[] | select(.type == "op" and .op == "pop" and .outcome == "ok") | .value // empty] | length > 20 and length == (unique | length)')"
 finish

@@ -88,6 +88,8 @@ const char *instance__address_of(const struct instance *from, const char *name, 
  * address, it is the namespace of chaos itself.
  */
 int instance__worker_netns(const struct instance *p);
+/* The port of an endpoint that is an address with one port, as in "db:6380"; otherwise 0. */
+uint16_t instance__port(const struct instance *p);
 /* The number of ports of @p, from *@ret_first on, that no fault affects. It is usually 0. */
 uint16_t instance__exempt_ports(const struct instance *p, uint16_t *ret_first);
 /* The "places" of the "run" event. */

@@ -6,6 +6,7 @@
 #include "lib/json.h"
 #include "observe/expand.h"
 #include "observe/probe.h"
+#include "systems/system.h"
 
 #include <poll.h>
 #include <string.h>
@@ -123,6 +124,19 @@ static void configure_request(const struct probe_set *ps, struct instance_probe 
 	cfg->until_ns = health->for_ns ? cfg->from_ns + health->for_ns : 0;
 }
 
+/* The port of an endpoint is that of its clients, and some systems report roles on another. */
+static uint16_t role_port(const struct probe_spec *spec, const struct instance *p)
+{
+	const struct system *system = spec->system ? system__find(spec->system) : NULL;
+
+	if (!system || !system->store)
+		return 0;
+	return (spec->config.topic ? system->role.topic_port : system->role.port) ==
+			       system->store->port
+		       ? instance__port(p)
+		       : 0;
+}
+
 static int start_probe(struct probe_set *ps, struct instance_probe *pr, struct error *err)
 {
 	const struct probe_spec *spec = pr->spec;
@@ -144,6 +158,7 @@ static int start_probe(struct probe_set *ps, struct instance_probe *pr, struct e
 	cfg.node = instance->name;
 	cfg.netns_fd = instance__worker_netns(instance);
 	cfg.ip = instance->ip;
+	cfg.port = cfg.port ?: role_port(spec, instance);
 	cfg.url = url;
 	cfg.identity = identity;
 	if (probe_spec__is_health(spec))

@@ -119,7 +119,7 @@ static struct destination workload_destination(const struct instance *p, const s
 		d = url_destination(p, w->http.url);
 	} else if (system && system->store && !system->store->routes) {
 		snprintf(d.host, sizeof(d.host), "%s", p->ip);
-		d.port = w->port ?: system->store->port;
+		d.port = w->port ?: instance__port(p) ?: system->store->port;
 	}
 	d.target = w->target;
 	return d;

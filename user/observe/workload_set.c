@@ -121,6 +121,7 @@ static int configure_clients(struct active_workload *aw, size_t i, struct error 
 		.netns_fd = instance__worker_netns(p),
 		.remote = p->remote,
 		.ip = server->ip,
+		.port = aw->workload->port ?: instance__port(server),
 		.lookup = instance__lookup,
 		.lookup_arg = (void *)server,
 	};
@@ -196,6 +197,23 @@ static int find_servers(const struct workload_set *ws, struct active_workload *a
 	return find_server(ws, w, w->resource ?: w->read_from, &aw->aux, err);
 }
 
+/* Two servers on one host differ only in their ports, which only an address can give. */
+static int check_read_from(const struct workload_set *ws, const struct active_workload *aw,
+			   struct error *err)
+{
+	const struct workload *w = aw->workload;
+
+	if (!w->read_from || !aw->target || aw->aux == aw->target || !*aw->aux->ip ||
+	    strcmp(aw->aux->ip, aw->target->ip) != 0 ||
+	    (instance__port(aw->aux) && instance__port(aw->aux) != aw->configs[0].port))
+		return 0;
+	return err__set(
+		err, -EINVAL,
+		"%s:%d:%d: `%s` and `%s` have the same address and port, so all reads would go to `%s`; expected an endpoint with its port, such as `%s: \"%s:PORT\"`",
+		ws->cfg->e->file, w->pos.line, w->pos.col, w->target, w->read_from, w->target,
+		w->read_from, aw->aux->ip);
+}
+
 static const struct load *find_load(const struct workload_set *ws, const char *name)
 {
 	for (size_t i = 0; name && i < ws->n; i++)
@@ -234,6 +252,9 @@ static int open_workload(struct workload_set *ws, struct active_workload *aw, in
 		if (r)
 			return r;
 	}
+	r = check_read_from(ws, aw, err);
+	if (r)
+		return r;
 	if (has_constant_key(&w->http))
 		journal__note(
 			ws->cfg->journal, NOTE_WARNING,
@@ -247,6 +268,7 @@ static int open_workload(struct workload_set *ws, struct active_workload *aw, in
 		.instances = aw->configs,
 		.n_instances = aw->n_instances,
 		.aux_ip = aw->aux ? aw->aux_ip : NULL,
+		.aux_port = aw->aux ? instance__port(aw->aux) : 0,
 		.seed = ws->cfg->e->seed,
 		.ready_by_ns = deadline_ns,
 		.stop = ws->cfg->cancel,

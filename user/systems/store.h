@@ -151,6 +151,11 @@ struct store_spec {
 	void *lookup_arg;
 	/* For a consumer; the members above are those of its log. */
 	const struct consumer_options *consumer;
+	/*
+	 * For each of PARTITIONS_MAX partitions, the offset of the next message before the run, or 0
+	 * if that is not known. store_ops.prepare() sets it, in memory that all consumers share.
+	 */
+	int64_t *first_offsets;
 	char subscription[SUBSCRIPTION_SIZE]; /* its name, which the members of a group share */
 };
 
@@ -190,7 +195,7 @@ struct store_ops {
 	/* Execute one operation. On entry @ret has the outcome OK and no value. */
 	void (*execute)(void *store, const struct request *rq, struct response *ret);
 	/*
-	 * Of a consumer: wait up to POLL_WAIT_NS for messages, starting with the oldest of the log.
+	 * Of a consumer: wait up to POLL_WAIT_NS for messages, starting at spec.first_offsets.
 	 * On entry @ret is empty. Messages in @ret are valid even if @resp reports a failure.
 	 */
 	void (*poll)(void *store, struct poll_result *ret, struct response *resp);

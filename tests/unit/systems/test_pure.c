@@ -331,6 +331,8 @@ static void test_etcd_outcome(void **state)
 {
 	(void)state;
 	assert_int_equal(OUTCOME_FAIL, etcd__error_outcome(503, "etcdserver: no leader"));
+	assert_int_equal(OUTCOME_UNKNOWN,
+			 etcd__error_outcome(429, "etcdserver: mvcc: database space exceeded"));
 	assert_int_equal(OUTCOME_FAIL, etcd__error_outcome(429, "etcdserver: too many requests"));
 	assert_int_equal(OUTCOME_FAIL, etcd__error_outcome(404, "Not Found"));
 	assert_int_equal(OUTCOME_UNKNOWN,

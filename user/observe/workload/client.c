@@ -102,6 +102,7 @@ static void add_thread(struct dispatcher *d)
 	*t = (struct client_thread){.dispatcher = d, .c = c};
 	c->store = store__open(l->ops, &spec);
 	spec.ip = l->cfg.aux_ip;
+	spec.port = l->cfg.aux_port ?: spec.port;
 	if (spec.ip)
 		c->aux_store = store__open(l->ops, &spec);
 	sem_init(&t->assigned, 0, 0);

@@ -41,6 +41,7 @@ static size_t n_subscriptions(const struct load *l)
 
 void consumers__init(struct load *l)
 {
+	l->first_offsets = shared__new(PARTITIONS_MAX * sizeof(*l->first_offsets));
 	l->subscriptions = xcalloc(n_subscriptions(l), sizeof(*l->subscriptions));
 	for (size_t i = 0; i < n_subscriptions(l); i++) {
 		struct load_subscription *s = &l->subscriptions[i];
@@ -57,6 +58,8 @@ void consumers__reset(struct load *l)
 		shared__free(l->subscriptions[i].progress, sizeof(struct subscription_progress));
 	}
 	free(l->subscriptions);
+	if (l->first_offsets)
+		shared__free(l->first_offsets, PARTITIONS_MAX * sizeof(*l->first_offsets));
 }
 
 /* --- in the worker ---------------------------------------------------------------------------- */

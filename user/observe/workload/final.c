@@ -185,7 +185,7 @@ static struct response read_store(struct final_reader *rd)
 	if (!rd->attempt && l->ops->prepare)
 		l->ops->prepare(s, &resp);
 	rd->report->misconfigured = resp.non_retryable;
-	if (resp.outcome == OUTCOME_OK)
+	if (resp.outcome == OUTCOME_OK && !l->cfg.log)
 		resp = object__list(l, s, rd->deadline_ns, &rd->values);
 	if (l->object == OBJECT_BANK && resp.found && resp.value < 0)
 		rd->negative_total = resp.value;
@@ -685,7 +685,7 @@ int load__initial_read(struct load *l, int64_t until_ns, const _Atomic int *stop
 	int64_t limit = l->cfg.w.timeout_ns < NS_PER_S ? l->cfg.w.timeout_ns : NS_PER_S;
 	int r;
 
-	if (l->ops && !load__has_state(l) && !l->sessions)
+	if (l->ops && !load__has_state(l) && !l->sessions && !l->cfg.log)
 		return 0; /* There is nothing to read. */
 	readers = alloc_readers(l->n_instances);
 	do {

@@ -315,9 +315,11 @@ int load__open(const struct load_config *cfg, struct load **ret, struct error *e
 	init_workers(l);
 	init_clients(l);
 	init_shared(l);
+	if (cfg->log)
+		consumers__init(l);
 	e = l->ops ? set_up(l, err) : 0;
 	if (!e && (!cfg->shared_run_id || cfg->peers.exchange) &&
-	    (cfg->ready_by_ns || (load__has_state(l) && l->object == OBJECT_SET)))
+	    (cfg->ready_by_ns || cfg->log || (load__has_state(l) && l->object == OBJECT_SET)))
 		e = load__initial_read(l, cfg->ready_by_ns, cfg->stop, err);
 	if (e) {
 		err__prefix(err, "workload %s", cfg->w.name);
@@ -328,8 +330,6 @@ int load__open(const struct load_config *cfg, struct load **ret, struct error *e
 		l->ledger =
 			ledger__new(l->object, l->n_instances,
 				    l->base + (int64_t)(l->pacing.first * l->cfg.w.max_clients));
-	if (cfg->log)
-		consumers__init(l);
 	*ret = l;
 	return 0;
 }

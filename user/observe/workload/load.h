@@ -50,6 +50,7 @@ struct load_instance {
 	int netns_fd;	/* borrowed; -1: none now, until load__resume() */
 	bool remote;	/* with netns_fd -1: another node of the run has these clients */
 	const char *ip; /* address of the server that these clients use */
+	uint16_t port;	/* of that server; 0: that of the workload */
 	/*
 	 * Returns the value of the template variable ${@name}: a name of the lab, or "node" or "ip"
 	 * of this instance. Returns NULL for an unknown name.
@@ -80,6 +81,7 @@ struct load_config {
 	const struct load_instance *instances;
 	size_t n_instances;
 	const char *aux_ip; /* the auxiliary server, of `resource` or `read_from`; or NULL */
+	uint16_t aux_port;  /* 0: that of the other server */
 	uint64_t seed;
 	/*
 	 * For a workload that is distributed over several processes, each with some of the

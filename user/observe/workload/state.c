@@ -24,7 +24,7 @@ static struct store_spec client_spec(const struct load *l, const struct load_wor
 	return (struct store_spec){
 		.log = l->cfg.w.check && !strcmp(l->cfg.w.check, "log"),
 		.ip = p->instance.ip,
-		.port = l->cfg.w.port,
+		.port = p->instance.port ?: l->cfg.w.port,
 		.name = l->key_prefix,
 		.run = l->run,
 		.object = l->object,
@@ -52,7 +52,8 @@ struct store_spec load__spec(const struct load *l, const struct load_worker *p, 
 	if (!l->cfg.log)
 		return spec;
 	spec.consumer = &l->cfg.w.consumer;
-	/* A new name for each run starts at the beginning of the log. */
+	spec.first_offsets = l->first_offsets;
+	/* Each run has a new name, so that it inherits no committed offsets. */
 	snprintf(spec.subscription, sizeof(spec.subscription), "chaos-%s-%" PRIx64 "-%u",
 		 l->cfg.w.name, l->cfg.shared_run_id ?: l->run, spec.consumer->group ? 0 : index);
 	return spec;

@@ -115,8 +115,9 @@ struct load {
 	/* an instance whose clients exited with unrecorded operations, or NULL */
 	const char *unrecorded;
 
-	int64_t base;  /* lower values are from an earlier run */
-	bool prepared; /* every server has responded to the initial read */
+	int64_t base;		/* lower values are from an earlier run */
+	int64_t *first_offsets; /* of consumers; see struct store_spec */
+	bool prepared;		/* every server has responded to the initial read */
 	/* its server did not respond before the start, or NULL */
 	const struct load_worker *unresponsive;
 	char unresponsive_why[128];

@@ -473,6 +473,8 @@ static void check_consumers(struct reader *r, const struct yaml_node *n, struct 
 	check_consumer_keys(r, n, w, s->consumer);
 	if (!w->target && log->target)
 		w->target = xstrdup(log->target);
+	if (!w->target || (log->target && !strcmp(w->target, log->target)))
+		w->port = log->port;
 	if (!yaml__get(n, "timeout"))
 		w->timeout_ns = log->timeout_ns;
 	if (!yaml__get(n, "ordered"))
@@ -654,7 +656,7 @@ static const struct option_def workload_options[] = {
 	FIELD("ordered", BOOL, workload, ordered, .def = "false",
 	      .help = "With queue: require FIFO order. With consumes: require the order of each partition, which is the default except for nats."),
 	FIELD("port", PORT, workload, port,
-	      .help = "Server port. Defaults to the system's standard port."),
+	      .help = "Server port. Defaults to that of an endpoint such as `db:6380`, or else to the system's standard port."),
 	FIELD("user", CUSTOM, workload, login.user, .parse = parse_credential, .value_type = OPTION_STRING, .help = "User to log in as."),
 	FIELD("password", CUSTOM, workload, login, .parse = workload_password,
 	      .value_type = OPTION_STRING, .sub = &secret_table, .forms = FORM_MAP | FORM_SCALAR,

@@ -52,21 +52,46 @@ int etcd__event(const json_t *event, struct log_message *ret)
 	return 0;
 }
 
+static int read_one_key(struct etcd_watch *w)
+{
+	char request[RANGE_SIZE + 64];
+
+	snprintf(request, sizeof(request), "{%s,\"limit\":1,\"serializable\":true}", w->range);
+	return etcd__post(&w->store, &w->http, w->base, "/v3/kv/range", request);
+}
+
 /* This ends an earlier stream, whose token may have expired. */
 static int connect_again(struct etcd_watch *w)
 {
 	const struct store_spec *spec = &w->store.spec;
-	char check[RANGE_SIZE + 64];
 
 	http__reset(&w->http);
 	http__init(&w->http, UNREAD_MAX);
 	http__authorize(&w->http, NULL, NULL, spec->tls);
 	http__base(w->base, sizeof(w->base), spec->ip, spec->port, spec->tls);
-	if (!spec->login->user)
-		return 0;
-	/* A stream does not report an expired token by its status, so a read of one key tests it. */
-	snprintf(check, sizeof(check), "{%s,\"limit\":1,\"serializable\":true}", w->range);
-	return etcd__post(&w->store, &w->http, w->base, "/v3/kv/range", check);
+	/* A stream does not report an expired token by its status, so a read tests it. */
+	return spec->login->user ? read_one_key(w) : 0;
+}
+
+/* A watch from an earlier revision would also replay keys that have been deleted since. */
+static void watch_prepare(void *store, struct response *resp)
+{
+	struct etcd_watch *w = store;
+	json_auto_t *o = NULL;
+	uint64_t revision = 0;
+	int r = connect_again(w);
+
+	if (r)
+		return response__errno(resp, r, false);
+	r = read_one_key(w);
+	if (r)
+		return response__errno(resp, r, false);
+	if (w->http.status != 200)
+		return etcd__error(w->http.status, w->http.body, w->http.len, resp);
+	o = json_loadb(w->http.body, w->http.len, 0, NULL);
+	if (http__u64(json_object_get(o, "header"), "revision", &revision) || revision >= VALUE_MAX)
+		return response__errno(resp, -EPROTO, false);
+	w->store.spec.first_offsets[0] = (int64_t)revision + 1;
 }
 
 static int start_watch(struct etcd_watch *w)
@@ -200,7 +225,7 @@ static void watch_open(void *store)
 	prefix[len - 1]++;
 	base64__encode(end, prefix, len);
 	snprintf(w->range, sizeof(w->range), "\"key\":\"%s\",\"range_end\":\"%s\"", from, end);
-	w->next_revision = 1;
+	w->next_revision = (uint64_t)w->store.spec.first_offsets[0] ?: 1;
 }
 
 static void watch_close(void *store)
@@ -216,5 +241,6 @@ const struct store_ops consumer_etcd = {
 	.size = sizeof(struct etcd_watch),
 	.open = watch_open,
 	.close = watch_close,
+	.prepare = watch_prepare,
 	.poll = watch_poll,
 };

@@ -40,12 +40,14 @@ struct etcd {
 
 enum outcome etcd__error_outcome(long status, const char *message)
 {
-	/* These errors occur before a request is proposed, or applied by the state machine. */
+	/*
+	 * These errors occur before a request is proposed, or applied by the state machine. "database
+	 * space exceeded" is not among them: the write that exceeds the quota is still applied.
+	 */
 	static const char *const definite_failures[] = {
 		"etcdserver: no leader",
 		"etcdserver: too many requests",
 		"etcdserver: request is too large",
-		"etcdserver: mvcc: database space exceeded",
 		"etcdserver: not capable",
 		"etcdserver: permission denied",
 		"etcdserver: user name is empty",

@@ -3,10 +3,12 @@
  * kafka_consumer.c: a consumer of a log in Kafka, through librdkafka. A member of a group
  * subscribes to the topic, and the library commits its offsets at an interval, so a rebalance may
  * repeat messages. Any other consumer assigns all partitions to itself and commits nothing, so it
- * does not depend on a coordinator. Without a valid offset, both start at the oldest message.
+ * does not depend on a coordinator. Without a valid offset, both start at the oldest message, and
+ * then skip those from before the run.
  */
 #include "lib/cleanup.h"
 #include "lib/clock.h"
+#include "lib/compare.h"
 #include "systems/drivers/librdkafka.h"
 #include "systems/system.h"
 
@@ -20,6 +22,7 @@ struct kafka_consumer {
 	char topic[KAFKA_TOPIC_SIZE];
 	rd_kafka_t *rk; /* NULL = none */
 	bool subscribed;
+	bool skipped[PARTITIONS_MAX]; /* the messages from before the run */
 	/* The callbacks set these during a poll. */
 	bool assigned;
 	char why[KAFKA_MESSAGE_SIZE];
@@ -99,17 +102,21 @@ static bool create_handle(struct kafka_consumer *c)
 	return true;
 }
 
+static int left_ms(const struct kafka_consumer *c)
+{
+	return (int)CLAMP((c->store.deadline_ns - clock__now()) / NS_PER_MS, 1, INT32_MAX);
+}
+
 /* Returns an error of Kafka or librdkafka, as when the producers have not created the topic yet. */
 static int count_partitions(struct kafka_consumer *c, int *ret)
 {
 	rd_kafka_topic_t *topic = rd.rd_kafka_topic_new(c->rk, c->topic, NULL);
-	const int64_t left_ms = (c->store.deadline_ns - clock__now()) / NS_PER_MS;
 	const struct rd_kafka_metadata *md;
 	int error;
 
 	if (!topic)
 		return rd.rd_kafka_last_error();
-	error = rd.rd_kafka_metadata(c->rk, 0, topic, &md, left_ms > 0 ? (int)left_ms : 1);
+	error = rd.rd_kafka_metadata(c->rk, 0, topic, &md, left_ms(c));
 	rd.rd_kafka_topic_destroy(topic);
 	if (error)
 		return error;
@@ -142,6 +149,16 @@ static int subscribe(struct kafka_consumer *c)
 	return error;
 }
 
+/* Only once, because a partition that is truncated gives the same offsets to new messages. */
+static void skip_old_messages(struct kafka_consumer *c, const rd_kafka_message_t *m)
+{
+	const int64_t first = c->store.spec.first_offsets[m->partition];
+
+	if (m->offset + 1 < first && !c->skipped[m->partition])
+		c->skipped[m->partition] =
+			!rd.rd_kafka_seek(m->rkt, m->partition, first, POLL_WAIT_NS / NS_PER_MS);
+}
+
 /* The library hands out one message at a time, and considers it consumed from then on. */
 static void poll_message(struct kafka_consumer *c, struct poll_result *ret)
 {
@@ -151,11 +168,13 @@ static void poll_message(struct kafka_consumer *c, struct poll_result *ret)
 	if (!m)
 		return;
 	*to = (struct log_message){.partition = m->partition, .offset = m->offset};
-	if (m->err)
+	if (m->err) {
 		library__copy_message(rd.rd_kafka_err2str(m->err), c->why, sizeof(c->why));
-	else if (m->partition >= 0 && m->partition < PARTITIONS_MAX && m->offset >= 0 &&
-		 m->offset <= VALUE_MAX)
+	} else if (m->partition >= 0 && m->partition < PARTITIONS_MAX && m->offset >= 0 &&
+		   m->offset <= VALUE_MAX) {
 		ret->n = value__parse(m->payload, m->len, &to->value);
+		skip_old_messages(c, m);
+	}
 	rd.rd_kafka_message_destroy(m);
 }
 
@@ -175,6 +194,25 @@ static void consumer_poll(void *store, struct poll_result *ret, struct response 
 	if (!ret->n && (error || *c->why))
 		response__error(resp, OUTCOME_FAIL, "%s",
 				*c->why ? c->why : rd.rd_kafka_err2str(error));
+}
+
+static void consumer_prepare(void *store, struct response *resp)
+{
+	struct kafka_consumer *c = store;
+	int partitions = 0, error;
+
+	if (!create_handle(c))
+		return response__error(resp, OUTCOME_FAIL, "%s", c->why);
+	error = count_partitions(c, &partitions);
+	for (int i = 0; !error && i < partitions; i++) {
+		int64_t begin;
+
+		error = rd.rd_kafka_query_watermark_offsets(
+			c->rk, c->topic, i, &begin, &c->store.spec.first_offsets[i], left_ms(c));
+	}
+	/* The producers on another machine may not have created the topic yet. */
+	if (error && error != RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART)
+		response__error(resp, OUTCOME_FAIL, "%s", rd.rd_kafka_err2str(error));
 }
 
 static void consumer_open(void *store)
@@ -226,6 +264,7 @@ const struct store_ops consumer_kafka = {
 	.size = sizeof(struct kafka_consumer),
 	.open = consumer_open,
 	.close = consumer_close,
+	.prepare = consumer_prepare,
 	.poll = consumer_poll,
 	.settings = consumer_settings,
 };

@@ -59,6 +59,7 @@
 	X(rd_kafka_event_DescribeConfigs_result)       \
 	X(rd_kafka_DescribeConfigs_result_resources)   \
 	X(rd_kafka_query_watermark_offsets)            \
+	X(rd_kafka_seek)                               \
 	X(rd_kafka_conf_get)                           \
 	X(rd_kafka_conf_set_rebalance_cb)              \
 	X(rd_kafka_poll_set_consumer)                  \

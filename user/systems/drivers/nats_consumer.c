@@ -6,6 +6,7 @@
  * later ones, so delivery is not ordered. The offset is the sequence number in the stream.
  */
 #include "lib/clock.h"
+#include "lib/compare.h"
 #include "lib/json.h"
 #include "systems/drivers/libnats.h"
 #include "systems/system.h"
@@ -16,7 +17,7 @@
 /* The server deletes the consumer of a run that has ended after this time. */
 #define INACTIVE_NS (3600 * NS_PER_S)
 
-enum { NO_MESSAGES = 404, EXPIRED = 408, NO_CONSUMER = 10014 };
+enum { NO_MESSAGES = 404, EXPIRED = 408, NO_CONSUMER = 10014, NO_STREAM = 10059 };
 
 struct nats_consumer {
 	struct nats_store nats;
@@ -42,10 +43,11 @@ static bool create(struct nats_consumer *c, struct response *resp)
 	/* An ack_wait of 0 selects the default of the server. */
 	snprintf(
 		body, sizeof(body),
-		"{\"stream_name\":\"%s\",\"config\":{\"durable_name\":\"%s\",\"deliver_policy\":\"all\",\"ack_policy\":\"explicit\",\"ack_wait\":%" PRId64
+		"{\"stream_name\":\"%s\",\"config\":{\"durable_name\":\"%s\",\"deliver_policy\":\"by_start_sequence\",\"opt_start_seq\":%" PRId64
+		",\"ack_policy\":\"explicit\",\"ack_wait\":%" PRId64
 		",\"inactive_threshold\":%" PRId64 "}}",
-		c->nats.stream, c->name, c->nats.store.spec.consumer->session_timeout_ns,
-		(int64_t)INACTIVE_NS);
+		c->nats.stream, c->name, c->nats.store.spec.first_offsets[0] ?: 1,
+		c->nats.store.spec.consumer->session_timeout_ns, (int64_t)INACTIVE_NS);
 	*resp = (struct response){0};
 	o = nats__api(&c->nats, "CONSUMER.DURABLE.CREATE", c->name, body, OUTCOME_FAIL, resp);
 	return o && !nats__error(o, OUTCOME_FAIL, resp);
@@ -130,6 +132,24 @@ static void consumer_poll(void *store, struct poll_result *ret, struct response 
 		ret->n = value__parse(c->last.body, c->last.len, &m->value);
 }
 
+static void consumer_prepare(void *store, struct response *resp)
+{
+	struct nats_consumer *c = store;
+	json_auto_t *o = NULL;
+
+	if (!nats__connect(&c->nats, resp))
+		return;
+	o = nats__api(&c->nats, "STREAM.INFO", NULL, "", OUTCOME_FAIL, resp);
+	/* The producers on another machine may not have created the stream yet. */
+	if (o && nats__error(o, OUTCOME_FAIL, resp) == NO_STREAM)
+		*resp = (struct response){0};
+	if (resp->outcome == OUTCOME_OK)
+		c->nats.store.spec.first_offsets[0] =
+			CLAMP(json__integer(json_object_get(o, "state"), "last_seq", 0), 0,
+			      VALUE_MAX) +
+			1;
+}
+
 static void consumer_open(void *store)
 {
 	struct nats_consumer *c = store;
@@ -172,6 +192,7 @@ const struct store_ops consumer_nats = {
 	.size = sizeof(struct nats_consumer),
 	.open = consumer_open,
 	.close = consumer_close,
+	.prepare = consumer_prepare,
 	.poll = consumer_poll,
 	.settings = consumer_settings,
 };

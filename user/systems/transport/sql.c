@@ -17,8 +17,6 @@ static const struct dialect {
 	const char *replace;		      /* INSERT a row, or change the one that exists */
 	const char *incremented;	      /* the old value + 1 */
 	const char *returning;		      /* the new value */
-	/* around the condition that selects a queue's first row */
-	const char *first_where, *first_end;
 } dialects[] = {
 	[SQL_POSTGRES] =
 		{
@@ -33,8 +31,6 @@ static const struct dialect {
 			.replace = "ON CONFLICT (workload, k) DO UPDATE SET",
 			.incremented = "chaos_data.v + 1",
 			.returning = " RETURNING v",
-			.first_where = "id = (SELECT id FROM chaos_queue WHERE ",
-			.first_end = " FOR UPDATE SKIP LOCKED)",
 		},
 	[SQL_MYSQL] =
 		{
@@ -51,8 +47,6 @@ static const struct dialect {
 			.replace = "ON DUPLICATE KEY UPDATE",
 			.incremented = "v + 1",
 			.returning = "",
-			.first_where = "",
-			.first_end = "",
 		},
 };
 
@@ -99,11 +93,16 @@ void sql__statement(enum sql_dialect dialect, const char *workload, const struct
 	else if (rq->object == OBJECT_BANK)
 		snprintf(ret, SQL_TEXT, "SELECT SUM(v) FROM chaos_data WHERE workload = '%s'",
 			 name);
-	else if (rq->action == ACTION_POP)
+	else if (rq->action == ACTION_POP && dialect == SQL_POSTGRES)
 		snprintf(
 			ret, SQL_TEXT,
-			"DELETE FROM chaos_queue WHERE %sworkload = '%s' ORDER BY id LIMIT 1%s RETURNING v",
-			d->first_where, name, d->first_end);
+			"DELETE FROM chaos_queue WHERE id = (SELECT id FROM chaos_queue WHERE workload = '%s' ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED) RETURNING v",
+			name);
+	else if (rq->action == ACTION_POP) /* see delete_first() */
+		snprintf(
+			ret, SQL_TEXT,
+			"SELECT v FROM chaos_queue WHERE workload = '%s' ORDER BY id LIMIT 1 FOR UPDATE",
+			name);
 	else
 		snprintf(ret, SQL_TEXT,
 			 "SELECT v FROM chaos_data WHERE workload = '%s' AND k = %" PRId64, name,
@@ -363,6 +362,29 @@ static void transfer(struct sql_store *s, const struct request *rq, struct respo
 
 /* --- the store -------------------------------------------------------------------------------- */
 
+/*
+ * MySQL has no DELETE ... RETURNING. So @select has only read the first value of the queue, which
+ * belongs to the client that deletes it. If another one was faster, this tries the next value.
+ */
+static void delete_first(struct sql_store *s, const char *select, struct sql_result *res,
+			 struct response *resp)
+{
+	char name[201];
+
+	while (resp->outcome == OUTCOME_OK && resp->found) {
+		step(s, res, resp,
+		     "DELETE FROM chaos_queue WHERE workload = '%s' AND v = %" PRId64
+		     " ORDER BY id LIMIT 1",
+		     quoted(s->store.spec.name, name), resp->value);
+		if (resp->outcome != OUTCOME_OK || res->changed)
+			break;
+		*resp = (struct response){.value = NO_VALUE};
+		s->run(s, select, res, resp);
+	}
+	if (resp->outcome != OUTCOME_OK)
+		resp->value = NO_VALUE;
+}
+
 void sql__execute(void *store, const struct request *rq, struct response *resp)
 {
 	struct sql_store *s = store;
@@ -382,6 +404,8 @@ void sql__execute(void *store, const struct request *rq, struct response *resp)
 		s->run(s, sql, &res, resp);
 		respond_as_replica(rq, &created, &res, resp);
 	}
+	if (rq->action == ACTION_POP && s->dialect == SQL_MYSQL)
+		delete_first(s, sql, &res, resp);
 	if (rq->action == ACTION_CAS && resp->outcome == OUTCOME_OK && !res.changed)
 		response__conflict(resp, REFUSED_CAS_MISMATCH);
 	if (res.aborted)

@@ -176,6 +176,38 @@ static void a_write_in_flight_is_no_violation(void **state)
 	assert_string_at(old, "checks.0.verdict", "fail");
 }
 
+/* A server of @system is killed at 3 s. The read at @read_ms gets a value that nobody wrote. */
+static bool fails_by_read(const char *system, int read_ms)
+{
+	_cleanup_free_ char *workload = xasprintf(
+		"{\"name\":\"r\",\"system\":\"%s\",\"check\":\"register\",\"nodes\":[\"n1\"]}",
+		system);
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	ev__run(&e,
+		(struct ev_run){
+			.faults =
+				"{\"name\":\"f\",\"parts\":[\"kill\"],\"windows\":[[3000000000,6000000000]],\"edges\":[],\"sides\":[]}",
+			.resources = "",
+			.workloads = workload});
+	add_register_op(&e, "write", 75, 100);
+	ev__armed(&e, "f", 3000);
+	ev__cleared(&e, "f", 6000, 5);
+	add_register_op(&e, "read", 7, read_ms);
+	s = ev__complete(&e, 10000);
+	return !strcmp(json_string_value(at(s, "checks.0.verdict")), "fail");
+}
+
+static void a_kill_may_truncate_a_read(void **state)
+{
+	(void)state;
+	assert_false(fails_by_read("mine", 3000));
+	assert_true(fails_by_read("mine", 2000));
+	assert_true(fails_by_read("mine", 5000));
+	assert_true(fails_by_read("redis", 3000)); /* Its protocol has lengths. */
+}
+
 static void the_last_attempt_counts(void **state)
 {
 	struct ev_record e;
@@ -387,6 +419,7 @@ int main(void)
 		cmocka_unit_test(planted_losses),
 		cmocka_unit_test(what_was_not_measured_is_null),
 		cmocka_unit_test(equal_totals_prove_no_convergence),
+		cmocka_unit_test(a_kill_may_truncate_a_read),
 		cmocka_unit_test(a_write_in_flight_is_no_violation),
 		cmocka_unit_test(the_last_attempt_counts),
 		cmocka_unit_test(only_what_no_replica_has_is_lost),

@@ -18,6 +18,7 @@
 #include "judge/analysis/leadership/claims.h"
 #include "judge/analysis/timing.h"
 #include "judge/analysis/workload/finals.h"
+#include "judge/analysis/workload/requests.h"
 #include "judge/check/check.h"
 #include "judge/check/jepsen.h"
 #include "judge/check/stream.h"
@@ -29,6 +30,7 @@
 #include "lib/compare.h"
 #include "lib/memory.h"
 #include "lib/text.h"
+#include "systems/system.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -126,7 +128,8 @@ struct checks {
 	bool is_segment;    /* @ops is only the segment of the history that failed */
 	bool only_present;  /* for a set: values that the final reads lack are left out */
 	bool all;	    /* also collect the operations that are known to be valid */
-	bool incomplete;    /* operations may be missing from the record */
+	bool by_patterns; /* the system is described in the file, so no driver validates a response */
+	bool incomplete;		      /* operations may be missing from the record */
 	char process[96], key[96], value[24]; /* buffers for names */
 };
 
@@ -167,6 +170,8 @@ static struct checks checks__init(const struct history *h, size_t w, const struc
 			       .read_ns = finals__earliest_read(h, w),
 			       .until_ns = recorded_until(h, w),
 			       .n_attempts = h->workloads[w].is_set ? h->n_ops : h->n_attempts,
+			       .by_patterns = h->workloads[w].system &&
+					      !system__find(h->workloads[w].system),
 			       .incomplete = history__is_incomplete(h)};
 }
 
@@ -178,6 +183,10 @@ static bool read_op(const struct checks *c, size_t i, struct history_op *ret)
 	else if (!history__attempt(c->h, i, ret))
 		return false;
 	if (ret->return_ns > c->until_ns && ret->outcome == OP_OK)
+		ret->outcome = OP_UNKNOWN;
+	/* A part of a response can match the patterns too, as with some of a bank's accounts. */
+	if (c->by_patterns && ret->verb == VERB_READ && ret->outcome == OP_OK &&
+	    request__may_be_truncated(c->h, ret))
 		ret->outcome = OP_UNKNOWN;
 	return ret->workload == (int)c->workload && ret->invoke_ns <= c->until_ns;
 }
@@ -518,14 +527,20 @@ static void add_total(struct checks *c, int from, struct check_op op)
 		append_op(c, from, op);
 }
 
-static bool has_transfer(const struct checks *c)
+/* Returns how many operations with @verb there are, or -1 if one of them has succeeded. */
+static int64_t count_if_all_failed(const struct checks *c, enum op_verb verb)
 {
 	struct history_op o;
+	int64_t n = 0;
 
-	for (size_t i = 0; i < c->n_attempts; i++)
-		if (read_op(c, i, &o) && o.verb == VERB_TRANSFER && o.outcome == OP_OK)
-			return true;
-	return false;
+	for (size_t i = 0; i < c->n_attempts; i++) {
+		if (!read_op(c, i, &o) || o.verb != verb)
+			continue;
+		if (o.outcome == OP_OK)
+			return -1;
+		n++;
+	}
+	return n;
 }
 
 ORDER_BY(by_start, struct window, start_ns, end_ns);
@@ -620,7 +635,7 @@ static void add_bank(struct checks *c)
 	for (size_t i = 0; c->finals && c->finals->responded && i < c->h->nodes.n; i++) {
 		const struct history_final *f = c->finals->last[i];
 
-		if (!f || !f->ok || (!f->n_ranges && !has_transfer(c)))
+		if (!f || !f->ok || (!f->n_ranges && count_if_all_failed(c, VERB_TRANSFER) >= 0))
 			continue;
 		/* The message gives this time, and the workload may have ended long before. */
 		c->after_ns = f->t_ns > c->after_ns ? f->t_ns : c->after_ns + 1;
@@ -1453,7 +1468,7 @@ static void check_workload(const struct history *h, size_t w, const struct claim
 
 	if (checker == CHECKER_COUNT)
 		return;
-	if (checker == CHECKER_BANK && !has_transfer(&c))
+	if (checker == CHECKER_BANK && count_if_all_failed(&c, VERB_TRANSFER) >= 0)
 		untested = "no transfer succeeded";
 	else if (checker == CHECKER_BANK && no_read_found_accounts(&c))
 		untested = "no read of the clients found any account";
@@ -1463,6 +1478,8 @@ static void check_workload(const struct history *h, size_t w, const struct claim
 	else if (checker == CHECKER_LOCK && has_single_contender(&c))
 		untested =
 			"only one client tried to get the lock, so mutual exclusion was not tested; use several `clients`";
+	else if (lists && checker != CHECKER_SET && count_if_all_failed(&c, VERB_POP) > 0)
+		untested = "no pop succeeded";
 	if (untested == too_long)
 		return add_result(&c, "", h->workloads[w].check, "unknown", NULL, too_long, out);
 	finals__compute(h, w, claims, &f);

@@ -135,6 +135,23 @@ static bool is_declared_wrong(const struct history *h, const struct history_op *
 	       !c->junit;
 }
 
+/* A body without a length ends with its connection, so a truncated one looks complete. */
+bool request__may_be_truncated(const struct history *h, const struct history_op *o)
+{
+	for (size_t i = 0; i < h->n_faults; i++) {
+		const struct history_fault *f = &h->faults[i];
+		const size_t k = windows__after(&f->actual, o->invoke_ns);
+
+		if (k == f->actual.n || f->actual.v[k].start_ns > o->return_ns ||
+		    o->invoke_ns >= f->actual.v[k].start_ns + DYING_NS)
+			continue;
+		for (size_t j = 0; j < f->types.n; j++)
+			if (!strcmp(f->types.v[j], "kill"))
+				return true;
+	}
+	return false;
+}
+
 static bool may_modify(const struct history_fault *f, const struct history_op *o, int endpoint)
 {
 	const size_t k = windows__after(&f->actual, o->invoke_ns);
@@ -142,13 +159,8 @@ static bool may_modify(const struct history_fault *f, const struct history_op *o
 
 	if (k == f->actual.n || f->actual.v[k].start_ns > o->return_ns)
 		return false;
-	for (size_t i = 0; i < f->types.n; i++) {
-		/* A body without a length ends with its connection, so a truncated one looks complete. */
-		if (!strcmp(f->types.v[i], "kill") &&
-		    o->invoke_ns < f->actual.v[k].start_ns + DYING_NS)
-			return true;
+	for (size_t i = 0; i < f->types.n; i++)
 		modifies |= !strcmp(f->types.v[i], "corrupt") || !strcmp(f->types.v[i], "http");
-	}
 	for (const struct history_edge *e = f->edges; modifies && e < f->edges + f->n_edges; e++)
 		at_client |= e->from == o->node || e->to == o->node || e->from == endpoint ||
 			     e->to == endpoint || e->from == HISTORY_OTHER ||
@@ -163,12 +175,13 @@ static void count_wrong(const struct history *h, struct requests *r)
 	struct history_op o;
 
 	for (size_t i = 0; i < h->n_attempts; i++) {
-		bool maybe_modified = false;
+		bool maybe_modified;
 
 		if (!history__attempt(h, i, &o) ||
 		    !(has_wrong_body(&o) || is_declared_wrong(h, &o)))
 			continue;
 		r->wrong_declared |= is_declared_wrong(h, &o);
+		maybe_modified = request__may_be_truncated(h, &o);
 		for (size_t k = 0; k < h->n_faults && !maybe_modified; k++)
 			maybe_modified = may_modify(&h->faults[k], &o, h->endpoint_of[o.node]);
 		modified += maybe_modified;
