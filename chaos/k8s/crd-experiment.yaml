@@ -4489,6 +4489,7 @@ spec:
                 message: {description: 'Why, in a sentence.', type: string}
                 selectedAt: {description: 'When its pods were selected; their nodes get ready from then on.', type: string, format: date-time}
                 startAt: {description: 'Run time 0, the same for all nodes; written once, when they are ready.', type: string, format: date-time}
+                decider: {description: 'The node that decides for all who holds a role; written once.', type: string}
                 observedGeneration: {type: integer, format: int64}
                 picked:
                   description: What `pick` chose, by ENDPOINT/SELECTOR; written once.
@@ -4521,6 +4522,10 @@ spec:
                           x-kubernetes-preserve-unknown-fields: true
                       roles:
                         description: What the role probes report, by pod, if a fault depends on a role.
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      decisions:
+                        description: On the decider, when each fault with a role is active.
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       checks:

@@ -43,6 +43,7 @@ on_leader follow "a, b, c" | kn apply -f - >/dev/null
 check "the node of the leader drops what a follower sends" wait_until 90 path_is_blocked b a
 check "the other node drops what the leader sends" wait_until 30 path_is_blocked a b
 is "the followers reach each other" 20 "$(count_received b c)"
+is "one node decides for both" true "$(status experiment/follow '[.decider] == (.nodes | map_values(.decisions // empty) | keys)')"
 
 set_role a follower
 set_role b leader

@@ -140,6 +140,20 @@ machine_kill()
 	unset "machine_pid[$1]"
 }
 
+# set_delay SECONDS: the delay of the host `far` in each direction.
+set_delay()
+{
+	echo "$1" >"$machines_dir/delay.new" && mv "$machines_dir/delay.new" "$machines_dir/delay"
+}
+
+# machine_far mN SECONDS: makes the host `far` a name for this machine, with a delayed connection.
+machine_far()
+{
+	set_delay "$2"
+	printf 'Host far\nHostName 10.77.0.%s\nProxyCommand python3 %s %%h %s\n' "${1#m}" "$tap_root/tests/tools/delay_proxy.py" \
+		"$machines_dir/delay" >>"$machines_dir/ssh_config"
+}
+
 # reaches mA mB
 reaches()
 {

@@ -200,20 +200,8 @@ is "the merged record has it once" 1 "$(grep -c '"type":"guard"' "$d/guard/event
 expect "a fault has followed the writes of another machine" guard '.faults[0].armed_at_s > 0' true
 check "the process runs again" on m2 timeout 30 redis-cli ping
 
-# While the file `slow` exists, all that the controller sends to m2 arrives at least 1 s late.
-cat >"$d/relay.py" <<-'END'
-	import os, socket, sys, threading, time
-	server = socket.create_connection(('10.77.0.2', 22))
-	def receive():
-	    while data := server.recv(65536):
-	        os.write(1, data)
-	    os._exit(0)
-	threading.Thread(target=receive, daemon=True).start()
-	while data := os.read(0, 65536):
-	    time.sleep(os.path.exists(sys.argv[1]))
-	    server.sendall(data)
-END
-printf 'Host far\nHostName 10.77.0.2\nProxyCommand python3 %s %s\n' "$d/relay.py" "$d/slow" >>"$d/ssh_config"
+# The delay makes m1 the decider. Later it grows far beyond the lead time that was derived from it.
+machine_far m2 0.02
 on m1 redis-cli config set min-replicas-to-write 1 >/dev/null
 experiment late <<-'END'
 	duration: 120s
@@ -228,14 +216,15 @@ END
 "${controller[@]}" "$CHAOS" run "$d/late.yaml" --out "$d/late" >"$d/inject" 2>&1 &
 pid=$!
 wait_until 60 grep -qs '"type":"op"' "$d"/m1/chaos-record-*/run/events.jsonl
-touch "$d/slow"
+set_delay 1
 on m1 redis-cli config set min-replicas-to-write 0 >/dev/null
 wait_until 60 grep -qs '"event":"cleared"' "$d"/m2/chaos-record-*/run/events.jsonl
-mv "$d/slow" "$d/m1/done"
+set_delay 0
+touch "$d/m1/done"
 wait $pid
 out=$(cat "$d/inject")
 expect "a machine that learns late of a trigger makes the run unknown, though requests failed" late \
-	'[.verdict, .requests.failed > 0, any(.verdict_reasons[]; test("cut: the fault was off on (far|m1) from"))]' '["unknown",true,true]'
+	'[.verdict, .requests.failed > 0, any(.verdict_reasons[]; test("cut: the fault was off on far from"))]' '["unknown",true,true]'
 
 run steps <<-END
 	duration: 120s

@@ -12,6 +12,7 @@ struct inject_context {
 	const char *run_id;
 	struct lab *lab; /* or NULL */
 	const struct step_time *step_times;
+	bool coordinated; /* see struct injector_config */
 	struct plan *plan;
 	struct dataplane *dp;	    /* NULL unless attached */
 	struct server_exits *exits; /* or NULL */

@@ -68,6 +68,7 @@ int injector__new(const struct injector_config *cfg, struct injector **ret, stru
 		.run_id = cfg->run_id,
 		.lab = cfg->lab,
 		.step_times = cfg->step_times,
+		.coordinated = cfg->coordinated,
 		.plan = plan,
 		.impairments = impairments__new(cfg->journal),
 	};
@@ -269,6 +270,11 @@ static void update_phase(struct injector *inj)
 		journal__enter_phase(journal, "recovery");
 	else if (!*phase)
 		journal__enter_phase(journal, "baseline");
+}
+
+void injector__set_view(struct injector *inj, const json_t *view)
+{
+	timeline__set_view(inj->timeline, view);
 }
 
 void injector__tick(struct injector *inj, int64_t now)
@@ -512,6 +518,7 @@ static json_t *instances_json(const struct injector *inj)
 void injector__add_status(struct injector *inj, bool full, json_t *status)
 {
 	json_t *faults = json_array(), *pods = timeline__pods_to_delete(inj->timeline);
+	json_t *decisions = timeline__decisions(inj->timeline);
 
 	for (const struct fault_state *fs = timeline__faults(inj->timeline); fs->f; fs++) {
 		timeline__read_counts(inj->timeline, fs->i);
@@ -524,6 +531,8 @@ void injector__add_status(struct injector *inj, bool full, json_t *status)
 	json_object_set_new(status, "faults", faults);
 	if (full)
 		json_object_set_new(status, "places", instances_json(inj));
+	if (decisions)
+		json_object_set_new(status, "decisions", decisions);
 	if (pods)
 		json_object_set(status, "doomed", pods);
 }
@@ -536,5 +545,5 @@ uint64_t injector__status_hash(const struct injector *inj)
 
 	for (const struct fault_state *fs = timeline__faults(inj->timeline); fs->f; fs++)
 		s = s * 1000003 + fs->next * 4 + fs->active * 2 + fs->hit;
-	return s;
+	return s * 1000003 + timeline__n_decisions(inj->timeline);
 }

@@ -32,6 +32,7 @@ struct injector_config {
 	struct lab *lab;		    /* or NULL */
 	const struct step_time *step_times; /* for each step; the caller keeps them up to date */
 	const char *members_file;	    /* path (members_file.h), or NULL */
+	bool coordinated; /* one of several nodes, which decides nothing unless its view says so */
 	const char *pin_dir; /* where faults are pinned to outlive this process, or NULL */
 	enum dp_attach_mode mode;
 	enum dp_queue_mode queue;
@@ -118,6 +119,11 @@ int64_t injector__next_reconcile(const struct injector *inj);
  * Renews the lease if that is due. Needed only before run time 0; injector__tick() does it later.
  */
 void injector__renew_lease(struct injector *inj, int64_t now);
+/*
+ * Sets the view of this node (run/coordination.h). With {lead_ns} it is the decider; otherwise it
+ * applies {decisions}. If these disappear, the faults with a role end, which is an impairment.
+ */
+void injector__set_view(struct injector *inj, const json_t *view);
 /* Starts and ends the faults that are due, programs their next windows, and updates the phase. */
 void injector__tick(struct injector *inj, int64_t now);
 /* The run time at which injector__tick() is due, or INT64_MAX. */
@@ -133,8 +139,8 @@ struct dataplane *injector__dataplane(const struct injector *inj);
 bool injector__took_over(const struct injector *inj);
 
 /*
- * Adds "mechanism", "faults" and "doomed" to the status of a run (run/run.h). @full adds the edges
- * and endpoints of each fault, and "places".
+ * Adds "mechanism", "faults", "decisions" and "doomed" to the status of a run (run/run.h). @full adds
+ * the edges and endpoints of each fault, and "places".
  */
 void injector__add_status(struct injector *inj, bool full, json_t *status);
 /* A hash that changes with the members and the state of a fault, but not with counters. */

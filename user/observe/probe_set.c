@@ -539,6 +539,7 @@ static void remote_state(const struct probe_set *ps, const struct instance_probe
 			if (!strcmp(json__text(x, "role", ""), probe_role_names[k]))
 				ret->role = probe_role_names[k];
 		ret->claim = json_is_true(json_object_get(x, "claim"));
+		ret->epoch = json__integer(x, "epoch", -1);
 		ret->samples = json_is_true(json_object_get(x, "responded"));
 	}
 }
@@ -570,21 +571,14 @@ static bool is_at_endpoint(const struct probe_set *ps, const struct instance_pro
 	return !strcmp(ps->cfg->e->endpoints[pr->instance->endpoint].name, condition->endpoint);
 }
 
-/*
- * Returns whether another server claims @resource in a later epoch than @epoch. Other machines do
- * not report epochs, and all must reach the same result, so this is false if there are any.
- */
+/* Returns whether another server claims @resource in a later epoch than @epoch. */
 static bool is_deposed(const struct probe_set *ps, const char *resource, int64_t epoch)
 {
-	const struct instance_probe *pr;
 	struct probe_state st;
 	bool later = false;
 
-	for (size_t i = 0; (pr = next_probe_anywhere(ps, &i, resource, &st));) {
-		if (!pr->probe)
-			return false;
+	for (size_t i = 0; next_probe_anywhere(ps, &i, resource, &st);)
 		later |= st.claim && epoch >= 0 && st.epoch > epoch;
-	}
 	return later;
 }
 

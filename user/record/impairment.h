@@ -35,7 +35,7 @@
 	X(WORKER_LOST, "worker_lost")                                                            \
 	/* The guards could not be evaluated. */                                                 \
 	X(GUARD_LOST, "guard_lost")                                                              \
-	/* The nodes of a run chose different times or servers for a fault. */                   \
+	/* A decision about a fault did not reach all nodes of a run in time. */                 \
 	X(NODES_DISAGREED, "nodes_disagreed")
 
 enum impairment_kind {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "run/coordination.h"
+#include "inject/faults/decisions.h"
 #include "lib/cleanup.h"
 #include "lib/compare.h"
 #include "lib/json.h"
@@ -10,8 +11,7 @@
 #define WRITES_MAX (1LL << 40)
 
 /*
- * Epochs are left out: faults do not need them, and each new epoch of a candidate would cause a new
- * report.
+ * Only claims keep their epoch, because each new epoch of a candidate would cause a new report.
  */
 static json_t *roles_of(const json_t *status)
 {
@@ -22,7 +22,8 @@ static json_t *roles_of(const json_t *status)
 		json_auto_t *roles = json_deep_copy(json_object_get(instance, "roles"));
 
 		json_array_foreach(roles, k, role)
-			json_object_del(role, "epoch");
+			if (!json_is_true(json_object_get(role, "claim")))
+				json_object_del(role, "epoch");
 		if (json_array_size(roles))
 			json_object_set(all, json__text(instance, "node", ""), roles);
 	}
@@ -43,29 +44,31 @@ static json_t *checks_of(const json_t *status)
 	return all;
 }
 
-bool coordination__needs_roles(const struct experiment *e)
+bool coordination__needs_decider(const struct experiment *e)
 {
-	for (const struct fault *f = e->faults; f < e->faults + e->n_faults; f++)
-		if (f->only_if.resource || f->after.leader_change)
+	for (size_t i = 0; i < e->n_faults; i++)
+		if (fault__needs_decider(&e->faults[i]))
 			return true;
 	return false;
 }
 
 json_t *coordination__report(const struct experiment *e, const json_t *status)
 {
-	const bool roles = coordination__needs_roles(e);
-	bool checks = false, writes = false, reads = false;
+	bool roles = false, checks = false, writes = false, reads = false;
 
-	for (size_t i = 0; i < e->n_faults; i++)
+	for (size_t i = 0; i < e->n_faults; i++) {
+		roles |= e->faults[i].only_if.resource || e->faults[i].after.leader_change;
 		writes |= e->faults[i].after.writes > 0;
+	}
 	for (size_t i = 0; i < e->n_steps; i++)
 		checks |= e->steps[i].kind == STEP_CHECK;
 	for (size_t i = 0; i < e->n_workloads; i++)
 		reads |= e->workloads[i].reads > 0;
-	return json_pack("{s:o*,s:o*,s:O*,s:O*}", "roles", roles ? roles_of(status) : NULL,
+	return json_pack("{s:o*,s:o*,s:O*,s:O*,s:O*}", "roles", roles ? roles_of(status) : NULL,
 			 "checks", checks ? checks_of(status) : NULL, "writes",
 			 writes ? json_object_get(status, "writes") : NULL, "last_acked",
-			 reads ? json_object_get(status, "last_acked") : NULL);
+			 reads ? json_object_get(status, "last_acked") : NULL, "decisions",
+			 json_object_get(status, "decisions"));
 }
 
 /* Keeps the latest acknowledged write of each workload. */
@@ -80,9 +83,10 @@ static void keep_latest(json_t *latest, const json_t *writes)
 			json_object_set(latest, workload, x);
 }
 
-json_t *coordination__view(const json_t *reports, const char *node)
+json_t *coordination__view(const json_t *reports, const char *node, const struct decider *decider)
 {
-	json_t *roles = json_object(), *last_acked = json_object(), *report;
+	json_auto_t *roles = json_object();
+	json_t *last_acked = json_object(), *report;
 	int64_t writes = 0;
 	const char *name;
 
@@ -93,8 +97,13 @@ json_t *coordination__view(const json_t *reports, const char *node)
 		writes += CLAMP(json__integer(report, "writes", 0), 0, WRITES_MAX);
 		keep_latest(last_acked, json_object_get(report, "last_acked"));
 	}
-	return json_pack("{s:o,s:I,s:o}", "roles", roles, "writes", (json_int_t)writes,
-			 "last_acked", last_acked);
+	if (decider->node && !strcmp(decider->node, node))
+		return json_pack("{s:o,s:O,s:I,s:I}", "last_acked", last_acked, "roles", roles,
+				 "writes", (json_int_t)writes, "lead_ns",
+				 (json_int_t)decider->lead_ns);
+	report = decider->node ? json_object_get(reports, decider->node) : NULL;
+	return json_pack("{s:o,s:O*}", "last_acked", last_acked, "decisions",
+			 json_object_get(report, "decisions"));
 }
 
 int coordination__step_result(const json_t *reports, const char *step)

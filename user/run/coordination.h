@@ -10,6 +10,11 @@
  *
  * A cluster has no process in the middle, so that a run survives the loss of any agent.
  *
+ * One node is the decider for the whole run. It alone sees the roles and writes of the others, and
+ * decides who holds a role and when a trigger has occurred. Its report has these decisions
+ * (inject/faults/decisions.h), and the other nodes see only them. No other node takes over from it,
+ * since that one could contradict a decision that is still on its way.
+ *
  * @reports has the untrusted report of each node by its name. Results are new references.
  */
 #ifndef CHAOS_RUN_COORDINATION_H
@@ -19,8 +24,13 @@
 
 #include <jansson.h>
 
-/* True if a fault of @e depends on a role. */
-bool coordination__needs_roles(const struct experiment *e);
+struct decider {
+	const char *node; /* NULL until one is chosen */
+	int64_t lead_ns;  /* the time that a decision is given to reach all nodes */
+};
+
+/* True if a fault of @e depends on a role, or on an event other than a step. */
+bool coordination__needs_decider(const struct experiment *e);
 
 /*
  * Returns what the other nodes need to know of a node's @status (run/run.h). Each of the keys is
@@ -28,11 +38,15 @@ bool coordination__needs_roles(const struct experiment *e);
  *
  *   roles {INSTANCE: [...]}   checks {STEP: "pending" | "passed" | "failed"}
  *   writes N                  last_acked {WORKLOAD: {value, t_ns}}
+ *   decisions {FAULT: {...}}
  */
 json_t *coordination__report(const struct experiment *e, const json_t *status);
 
-/* Returns the argument of observer__set_view() for @node. */
-json_t *coordination__view(const json_t *reports, const char *node);
+/*
+ * Returns the argument of observer__set_view() and injector__set_view() for @node: {last_acked, roles,
+ * writes, lead_ns} for the decider, and {last_acked, decisions} for the others.
+ */
+json_t *coordination__view(const json_t *reports, const char *node, const struct decider *decider);
 
 /*
  * Returns 1 if check @step has passed on all nodes that have a probe of it, -1 if it has failed on

@@ -150,6 +150,7 @@ static int create_injector_and_observer(struct run *run, struct error *err)
 		.lab = run->lab,
 		.step_times = step_tracker__times(run->steps),
 		.members_file = run->opts->members,
+		.coordinated = run->opts->node && run->opts->members,
 		.pin_dir = run->opts->pin_dir,
 		.mode = run->opts->mode,
 		.queue = run->opts->queue,
@@ -249,6 +250,12 @@ static bool worker_failed(struct run *run)
 	return check_workers(run);
 }
 
+static void set_view(struct run *run, const json_t *view)
+{
+	observer__set_view(run->observer, view);
+	injector__set_view(run->injector, view);
+}
+
 /* Applies the coordinator's messages. Ends the run and returns true if the coordinator is gone. */
 static bool lost_coordinator(struct run *run)
 {
@@ -261,7 +268,7 @@ static bool lost_coordinator(struct run *run)
 		return true;
 	}
 	if (view)
-		observer__set_view(run->observer, view);
+		set_view(run, view);
 	return false;
 }
 
@@ -292,9 +299,9 @@ static bool reconcile(struct run *run)
 
 	if (scope_changed)
 		publish_scope(run);
-	/* In a cluster, the agent passes on what the other nodes observe. */
+	/* In a cluster, the agent passes on what the other nodes observe and decide. */
 	if (members_file(run) && !run->opts->coordinator)
-		observer__set_view(run->observer, json_object_get(members_file(run)->root, "view"));
+		set_view(run, json_object_get(members_file(run)->root, "view"));
 	if (!r)
 		return true;
 	journal__note(run->journal, NOTE_ERROR, "%s", err.msg);

@@ -41,6 +41,7 @@ enum {
  *                 hits {counter: n}, mechanism, first_hit_at_s, cleared_at_s}]
  *   nodes       [{node, roles [{resource, responded, role, claim, epoch}], acks_per_s,
  *                 fails_per_s, exited}]
+ *   decisions   only on the decider of several nodes; see coordination.h
  *   writes      the successful writes and requests so far
  *   workloads   [{workload, intended_ms {p50, p99}, service_ms {p50, p99}}]
  *   commands    [{workload, ok, failed}]: the totals of the commands that have reported operations
@@ -73,7 +74,7 @@ struct run_coordinator {
 	int fd;		     /* readable when @poll has something to do */
 	/*
 	 * Is called at least once a second from the time when the run is ready. Sets @ret_view to a
-	 * new reference for observer__set_view() if one has arrived. An error ends the run.
+	 * new reference to a view (coordination.h) if one has arrived. An error ends the run.
 	 */
 	int (*poll)(void *arg, bool started, json_t **ret_view, struct error *err);
 	/* As in struct load_peers (observe/workload/load.h). */

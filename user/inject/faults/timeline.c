@@ -24,6 +24,9 @@ enum {
  */
 #define ROLE_WAIT_NS (10 * NS_PER_S)
 
+/* How long a superseded decision is still published, for nodes that are slow to apply it. */
+#define DECISION_KEPT_NS (LEASE_S * NS_PER_S)
+
 #define SECONDS(ns) ((double)(ns) / NS_PER_S)
 
 /* The time in which a fault should have been active but was not, over consecutive windows. */
@@ -42,6 +45,11 @@ struct timeline {
 	const int64_t *clock; /* see timeline__set_clock() */
 	bool disarmed;
 	bool capacity_freed; /* a fault has ended; see dataplane__has_deferred_rules() */
+
+	bool decides;	      /* this node is the decider, or the only node */
+	int64_t lead_ns;      /* its decisions take effect this much later */
+	uint64_t n_decisions; /* that it has made */
+	bool has_decider;     /* the last view had the decisions of another node */
 };
 
 struct timeline *timeline__new(const struct inject_context *ctx, int64_t lease_ns)
@@ -50,6 +58,7 @@ struct timeline *timeline__new(const struct inject_context *ctx, int64_t lease_n
 
 	tl->ctx = ctx;
 	tl->lease_ns = lease_ns;
+	tl->decides = !ctx->coordinated;
 	tl->processes = process_faults__new(ctx);
 	tl->faults = xcalloc(tl->ctx->e->n_faults + 1, sizeof(*tl->faults));
 	for (size_t i = 0; i < tl->ctx->e->n_faults; i++)
@@ -64,6 +73,8 @@ struct timeline *timeline__new(const struct inject_context *ctx, int64_t lease_n
 void timeline__free(struct timeline *tl)
 {
 	process_faults__free(tl->processes);
+	for (struct fault_state *fs = tl->faults; fs->f; fs++)
+		free(fs->decisions.changes);
 	free(tl->faults);
 	free(tl);
 }
@@ -121,14 +132,17 @@ static void add_missed(struct missed_time *m, const struct fault_state *fs,
 	m->exceeds_tolerance |= kind == IMPAIRMENT_LEASE_LAPSED || until - from > tolerance(w);
 }
 
-static void record_missed(const struct timeline *tl, const struct missed_time *m)
+static void record_missed(const struct timeline *tl, const struct fault_state *fs,
+			  const struct missed_time *m)
 {
 	if (m->exceeds_tolerance)
 		journal__impair(tl->ctx->journal, &m->event,
 				"%s: the fault was off from %.1f s to %.1f s: chaos was stalled%s",
 				m->event.fault, SECONDS(m->event.from_ns), SECONDS(m->event.to_ns),
 				m->event.kind == IMPAIRMENT_LEASE_LAPSED ? ", and the lease ended"
-									 : "");
+				: !tl->decides && fault__needs_decider(fs->f)
+					? ", or the decision arrived late"
+					: "");
 }
 
 /* ---- windows and the lease ---- */
@@ -315,32 +329,32 @@ static void check_trigger_delay(const struct timeline *tl, const struct fault_st
 				fs->f->name, SECONDS(now - event.from_ns));
 }
 
-/* Returns true once the windows of the fault are known, or the fault is skipped. */
-static bool poll_trigger(struct timeline *tl, struct fault_state *fs, int64_t now)
+/* Decides when the fault starts, or that it is skipped, if that is known by now. */
+static void decide_trigger(struct timeline *tl, struct fault_state *fs, int64_t now)
 {
 	const struct fault *f = fs->f;
 	char buf[128];
 	int64_t t, start;
 
 	if (now < f->at_ns)
-		return false;
+		return;
 	fault__describe_trigger(f, buf, sizeof(buf));
 	t = trigger_time(tl, fs, now);
 	if (f->after.step && t == STEP_TIME_UNKNOWN)
-		return false;
+		return;
 	if (f->after.step && step_time(tl, f->after.step)->skipped) {
 		journal__event(tl->ctx->journal, EVENT_LEFT_OUT, now,
 			       json_pack("{s:s}", "fault", f->name));
-		fs->windows->n = 0;
-		return true;
+		fs->decisions.trigger = TRIGGER_SKIPPED;
+		return;
 	}
 	if (t < 0) {
 		if (!f->after.within_ns || now < f->at_ns + f->after.within_ns)
-			return false;
+			return;
 		journal__note(tl->ctx->journal, NOTE_WARNING,
 			      "%s: skipped, because its trigger did not occur: %s", f->name, buf);
-		fs->windows->n = 0;
-		return true;
+		fs->decisions.trigger = TRIGGER_SKIPPED;
+		return;
 	}
 	start = t + after__delay(&f->after);
 	/*
@@ -348,23 +362,167 @@ static bool poll_trigger(struct timeline *tl, struct fault_state *fs, int64_t no
 	 * for one.
 	 */
 	if (f->after.fault && f->only_if.resource &&
-	    (now < start || !find_leader(tl, f->only_if.resource, NULL)))
-		return false;
+	    (now + tl->lead_ns < start || !find_leader(tl, f->only_if.resource, NULL)))
+		return;
 	/*
 	 * Likewise, the write that reaches the number may come while the leader's probe times out.
 	 */
 	if (f->after.writes && f->only_if.resource && f->only_if.role != ONLY_FOLLOWER &&
 	    !find_leader(tl, f->only_if.resource, NULL))
-		return false;
+		return;
 	/* A step starts at the same time on all nodes, so its start is not moved. */
-	if (!f->after.packets && !f->after.step) {
+	if (fault__has_decided_trigger(f)) {
 		check_trigger_delay(tl, fs, f->after.fault ? start : f->at_ns, now);
-		start = later(start, now);
+		start = later(start, now + tl->lead_ns);
 	}
 	if (!f->after.step)
 		journal__log(tl->ctx->journal, now, "%s: starts after %s", f->name, buf);
-	shift_windows(tl, fs, start - f->at_ns);
+	fs->decisions.trigger = TRIGGER_OCCURRED;
+	fs->decisions.start_ns = start;
+}
+
+/* Returns true once the windows of the fault are known, or the fault is skipped. */
+static bool poll_trigger(struct timeline *tl, struct fault_state *fs, int64_t now)
+{
+	if (tl->decides || !fault__has_decided_trigger(fs->f))
+		decide_trigger(tl, fs, now);
+	if (fs->decisions.trigger == TRIGGER_PENDING)
+		return false;
+	if (fs->decisions.trigger == TRIGGER_SKIPPED)
+		fs->windows->n = 0;
+	else
+		shift_windows(tl, fs, fs->decisions.start_ns - fs->f->at_ns);
+	tl->n_decisions++;
 	return true;
+}
+
+/* ---- roles: whether the endpoint of only_if has its role ---- */
+
+/*
+ * The change may have happened just after the previous tick, and so it is dated. If the decider was
+ * stalled, the fault is thus late on every node, which notices that.
+ */
+static void change_role(struct timeline *tl, struct fault_state *fs, bool held)
+{
+	const struct window *w = &fs->windows->v[fs->undecided];
+	const int64_t t_ns = CLAMP(later(tl->tick_ns, 0) + tl->lead_ns, w->start_ns, w->end_ns);
+
+	decisions__add(&fs->decisions, (struct role_change){fs->undecided, t_ns, held},
+		       tl->tick_ns - DECISION_KEPT_NS);
+	tl->n_decisions++;
+}
+
+/* For a fault that stays on its endpoint. Returns false if window fs->undecided must wait. */
+static bool choose_holder(struct timeline *tl, struct fault_state *fs, int64_t now)
+{
+	const struct only_if *o = &fs->f->only_if;
+	const struct window *w = &fs->windows->v[fs->undecided];
+
+	/* The role may have moved since an earlier process chose the target of this window. */
+	if (journal__joined(tl->ctx->journal) > w->start_ns + tolerance(w))
+		journal__impair(
+			tl->ctx->journal,
+			&(struct impairment){.kind = IMPAIRMENT_WINDOW_MISSED,
+					     .fault = fs->f->name,
+					     .from_ns = now,
+					     .to_ns = w->end_ns},
+			"%s: the fault is off, because this node joined after the holder of the role was to be chosen",
+			fs->f->name);
+	else if (fs->has_role == -EAGAIN && now < w->start_ns + ROLE_WAIT_NS)
+		return false;
+	else if (fs->has_role > 0)
+		change_role(tl, fs, true);
+	else
+		journal__log(tl->ctx->journal, now, "%s: skipped, because %s is not a %s of %s",
+			     fs->f->name, o->endpoint, fault_role_names[o->role], o->resource);
+	return true;
+}
+
+/* If the role has moved, this fault ends when the one on the new holder of the role starts. */
+static void follow_holder(struct timeline *tl, struct fault_state *fs, bool window_is_over)
+{
+	if (!decisions__held(&fs->decisions, fs->undecided, INT64_MAX)) {
+		if (fs->has_role > 0)
+			change_role(tl, fs, true);
+	} else if (!window_is_over &&
+		   tl->ctx->hooks.lost_role(tl->ctx->hooks.arg, &fs->f->only_if)) {
+		change_role(tl, fs, false);
+	}
+}
+
+/* Decides each window the lead time before it starts, so that it starts as planned on all nodes. */
+static void decide_role(struct timeline *tl, struct fault_state *fs, int64_t now)
+{
+	if (fs->undecided < fs->next)
+		fs->undecided = fs->next;
+	for (; fs->undecided < fs->windows->n; fs->undecided++) {
+		const struct window *w = &fs->windows->v[fs->undecided];
+		const bool over = !tl->ctx->e->until_stopped && now + tl->lead_ns >= w->end_ns;
+
+		if (now + tl->lead_ns < w->start_ns)
+			return;
+		if (fs->f->only_if.follow)
+			follow_holder(tl, fs, over);
+		else if (choose_holder(tl, fs, now))
+			continue;
+		if (!over)
+			return;
+	}
+}
+
+/* ---- decisions of a run on several nodes ---- */
+
+json_t *timeline__decisions(const struct timeline *tl)
+{
+	json_t *all = tl->decides && tl->ctx->coordinated ? json_object() : NULL;
+
+	for (const struct fault_state *fs = tl->faults; all && fs->f; fs++)
+		if (fault__needs_decider(fs->f))
+			json_object_set_new(all, fs->f->name, decisions__json(&fs->decisions));
+	return all;
+}
+
+uint64_t timeline__n_decisions(const struct timeline *tl)
+{
+	return tl->n_decisions;
+}
+
+static void report_lost_decider(const struct timeline *tl)
+{
+	const int64_t now = current_time(tl);
+
+	for (const struct fault_state *fs = tl->faults; fs->f; fs++)
+		if (fs->next < fs->windows->n && fault__needs_decider(fs->f) &&
+		    (fs->waiting || fs->f->only_if.resource)) {
+			journal__impair(
+				tl->ctx->journal,
+				&(struct impairment){.kind = IMPAIRMENT_WINDOW_MISSED,
+						     .from_ns = now,
+						     .to_ns = now},
+				"the faults with a role or a trigger are off from %.1f s on: the node that decides them is gone",
+				SECONDS(now));
+			return;
+		}
+}
+
+void timeline__set_view(struct timeline *tl, const json_t *view)
+{
+	const int64_t lead_ns = json__integer(view, "lead_ns", -1);
+	const json_t *all = json_object_get(view, "decisions");
+
+	if (lead_ns >= 0) {
+		tl->decides = true;
+		tl->lead_ns = lead_ns;
+	}
+	if (tl->decides)
+		return;
+	if (tl->has_decider && !all)
+		report_lost_decider(tl);
+	tl->has_decider = all;
+	for (struct fault_state *fs = tl->faults; fs->f; fs++)
+		if (fault__needs_decider(fs->f))
+			decisions__parse(&fs->decisions, json_object_get(all, fs->f->name),
+					 tl->ctx->e->duration_ns);
 }
 
 /* ---- counters ---- */
@@ -599,38 +757,15 @@ static void begin_by_controller(struct timeline *tl, struct fault_state *fs, int
 	begin_fault(tl, fs, now);
 }
 
-/* Starts window fs->next of a fault with only_if, or skips it. */
+/* Starts window fs->next of a fault with only_if, if its endpoint has the role. */
 static void begin_if_role(struct timeline *tl, struct fault_state *fs, int64_t now,
 			  struct missed_time *missed)
 {
-	const struct only_if *o = &fs->f->only_if;
-	const struct window *w = &fs->windows->v[fs->next];
+	const struct role_change *held = decisions__held(&fs->decisions, fs->next, now);
 
-	/* The role may have moved since the other nodes chose the target of this window. */
-	if (!o->follow && journal__joined(tl->ctx->journal) > w->start_ns + tolerance(w)) {
-		journal__impair(
-			tl->ctx->journal,
-			&(struct impairment){.kind = IMPAIRMENT_WINDOW_MISSED,
-					     .fault = fs->f->name,
-					     .from_ns = now,
-					     .to_ns = w->end_ns},
-			"%s: the fault is off on this node, which joined after the holder of the role was chosen",
-			fs->f->name);
-		fs->skipped = true;
-		return;
-	}
-	if (fs->has_role == -EAGAIN && now < w->start_ns + ROLE_WAIT_NS)
-		return;
-	if (fs->has_role <= 0 && o->follow)
-		return;
-	if (fs->has_role <= 0) {
-		fs->skipped = true;
-		journal__log(tl->ctx->journal, now, "%s: skipped, because %s is not a %s of %s",
-			     fs->f->name, o->endpoint, fault_role_names[o->role], o->resource);
-		return;
-	}
-	/* Until the previous tick, the endpoint was not known to have the role. */
-	begin_by_controller(tl, fs, earlier(later(w->start_ns, tl->tick_ns), w->end_ns), missed);
+	if (held)
+		begin_by_controller(tl, fs, later(held->t_ns, journal__joined(tl->ctx->journal)),
+				    missed);
 }
 
 /* Records the start of a window that the kernel starts by itself if it was programmed in time. */
@@ -717,15 +852,11 @@ static int64_t end_of_process_fault(struct timeline *tl, const struct fault_stat
 	return now;
 }
 
-/*
- * If the role has moved, ends this fault, so that the one on the new holder of the role can start.
- */
-static void follow_role(struct timeline *tl, struct fault_state *fs)
+/* Ends a fault with only_if if the role has moved, or if the decider is gone. */
+static void clear_unless_role(struct timeline *tl, struct fault_state *fs, int64_t now)
 {
-	const struct only_if *o = &fs->f->only_if;
-	int64_t now;
-
-	if (!o->follow || !fs->active || !tl->ctx->hooks.lost_role(tl->ctx->hooks.arg, o))
+	if (!fs->f->only_if.resource || !fs->active ||
+	    decisions__held(&fs->decisions, fs->next, now))
 		return;
 	now = current_time(tl); /* pausing processes takes time */
 	dataplane__set_window_end(tl->ctx->dp, fs->i, fs->next % CHAOS_WINDOWS, (uint64_t)now);
@@ -756,6 +887,8 @@ static void tick_fault(struct timeline *tl, struct fault_state *fs, int64_t now)
 
 	if (fs->waiting && poll_trigger(tl, fs, now))
 		stop_waiting(tl, fs, now);
+	if (tl->decides && !fs->waiting && fs->f->only_if.resource)
+		decide_role(tl, fs, now);
 	while (!fs->waiting && fs->next < fs->windows->n) {
 		const struct window *w = &fs->windows->v[fs->next];
 
@@ -769,7 +902,7 @@ static void tick_fault(struct timeline *tl, struct fault_state *fs, int64_t now)
 			check_hit(tl, fs, w->end_ns);
 		if ((tl->ctx->e->until_stopped || now < w->end_ns) &&
 		    !(fs->active && process_faults__is_done(tl->processes, fs->i))) {
-			follow_role(tl, fs);
+			clear_unless_role(tl, fs, now);
 			break;
 		}
 		end_window(tl, fs,
@@ -777,7 +910,7 @@ static void tick_fault(struct timeline *tl, struct fault_state *fs, int64_t now)
 								  : w->end_ns);
 		program_window(tl, fs, fs->next + CHAOS_WINDOWS - 1);
 	}
-	record_missed(tl, &missed);
+	record_missed(tl, fs, &missed);
 }
 
 void timeline__prime(struct timeline *tl, int64_t now)
@@ -828,7 +961,7 @@ void timeline__tick(struct timeline *tl, int64_t now)
 	timeline__renew(tl, now);
 	/* Query all roles first: once one server is killed, another may take over its role. */
 	for (struct fault_state *fs = tl->faults; fs->f; fs++)
-		if (fs->f->only_if.resource)
+		if (tl->decides && fs->f->only_if.resource)
 			fs->has_role = tl->ctx->hooks.has_role(tl->ctx->hooks.arg, &fs->f->only_if);
 	for (struct fault_state *fs = tl->faults; fs->f; fs++)
 		tick_fault(tl, fs, now);
@@ -836,6 +969,17 @@ void timeline__tick(struct timeline *tl, int64_t now)
 		install_deferred_rules(tl, now);
 	tl->capacity_freed = false;
 	tl->tick_ns = now;
+}
+
+/* When a fault with only_if next needs a decision, or ends. That may be in the past. */
+static int64_t next_for_role(const struct timeline *tl, const struct fault_state *fs)
+{
+	const struct windows *w = fs->windows;
+	const int64_t t = w->v[fs->next].end_ns;
+
+	return tl->decides && fs->undecided < w->n
+		       ? earlier(t, w->v[fs->undecided].start_ns - tl->lead_ns)
+		       : t;
 }
 
 int64_t timeline__next(const struct timeline *tl, int64_t now)
@@ -850,15 +994,14 @@ int64_t timeline__next(const struct timeline *tl, int64_t now)
 			continue;
 		w = &fs->windows->v[fs->next];
 		t = fs->active || fs->skipped ? w->end_ns : w->start_ns;
-		if (fs->f->only_if.follow && w->start_ns <= now)
-			t = now;
+		if (fs->f->only_if.resource && !fs->waiting)
+			t = next_for_role(tl, fs);
 		/* Poll again soon for the role, the trigger, the first hit or a command's exit. */
 		if ((t <= now && (fs->f->only_if.resource || fs->waiting)) ||
 		    (fs->active && (!fs->hit || fs->f->command.line) &&
 		     now + FIRST_HIT_MS * NS_PER_MS < t))
 			t = now + FIRST_HIT_MS * NS_PER_MS;
-		if (t < next)
-			next = t;
+		next = earlier(next, earlier(t, decisions__next(&fs->decisions, now)));
 	}
 	return next;
 }

@@ -5,6 +5,9 @@
  * are periodic, renews the lease, waits for the triggers of `after` and the roles of `only_if`, and
  * records what happened. All times are run time.
  *
+ * Triggers and roles are first decided (decisions.h), and then applied. Of several nodes only one
+ * decides, a lead time ahead, which the decisions need to reach the others (run/coordination.h).
+ *
  * "armed" and "cleared" have the times at which a fault really started and ended. If the controller
  * was late, these differ from the plan, and beyond a tolerance that is an impairment.
  */
@@ -12,6 +15,7 @@
 #define CHAOS_INJECT_TIMELINE_H
 
 #include "inject/context.h"
+#include "inject/faults/decisions.h"
 
 /* The progress of one fault. Only the timeline changes it. */
 struct fault_state {
@@ -29,7 +33,9 @@ struct fault_state {
 
 	struct chaos_edge_counts before; /* @total at the start of this occurrence */
 	int has_role;			 /* the last result of injector_hooks.has_role */
-	bool skipped;	    /* this window: it was missed, or the role of only_if is lacking */
+	struct decisions decisions;
+	size_t undecided;   /* the first window in which the role of only_if may still change */
+	bool skipped;	    /* this window was missed */
 	const char *leader; /* the leader when it started to wait; NULL until one is known */
 	bool has_writes;
 	uint64_t writes; /* successful writes before it started to wait; valid if @has_writes */
@@ -58,6 +64,13 @@ void timeline__tick(struct timeline *tl, int64_t now);
 int64_t timeline__next(const struct timeline *tl, int64_t now);
 /* All faults were disarmed at @now. Those that are still active then end at @end_ns. */
 void timeline__finish(struct timeline *tl, int64_t now, int64_t end_ns);
+
+/* As injector__set_view(). */
+void timeline__set_view(struct timeline *tl, const json_t *view);
+/* Returns a new {FAULT: decisions__json()} if this node decides for others, otherwise NULL. */
+json_t *timeline__decisions(const struct timeline *tl);
+/* A number that grows when these change. */
+uint64_t timeline__n_decisions(const struct timeline *tl);
 
 /* The state of each fault, terminated by a zeroed element. */
 const struct fault_state *timeline__faults(const struct timeline *tl);

@@ -15,7 +15,7 @@
  * "steps" has the results of checks and tasks, in the form that steps__times() accepts. "off":
  * {"since_ns": ..., "why": "its process was killed"} is present if an earlier process of this run
  * exited prematurely. "logs": {"shop": true} has the namespaces whose logs may be recorded.
- * "view" has the roles of the pods on other nodes, in the form that observer__set_view() accepts.
+ * "view" has what this node needs to know of the others (run/coordination.h).
  * "spawned_ns" is the run time at which this process was started, if that was after the start.
  * A pod with "exempt_ports": true sends its HTTP probes from ports that no fault affects.
  *

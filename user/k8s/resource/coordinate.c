@@ -22,6 +22,11 @@ json_t *coordinate__conditional_patch(const json_t *obj, json_t *status)
 	return json_pack("{s:{s:s},s:o}", "metadata", "resourceVersion", v, "status", status);
 }
 
+const char *coordinate__decider(const json_t *obj)
+{
+	return json_string_value(kube__status(obj, "decider"));
+}
+
 int64_t coordinate__start_at(const json_t *obj)
 {
 	return timestamp__get(json_object_get(obj, "status"), "startAt");

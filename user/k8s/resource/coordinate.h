@@ -31,6 +31,8 @@ json_t *coordinate__start(const json_t *obj, int64_t now_ns, int64_t lead_ns, js
  */
 json_t *coordinate__conditional_patch(const json_t *obj, json_t *status);
 
+/* status.decider, the node that decides roles for all (run/coordination.h); or NULL. */
+const char *coordinate__decider(const json_t *obj);
 /* status.startAt, or 0. */
 int64_t coordinate__start_at(const json_t *obj);
 /* True after the first step. From then on, the spec is fixed, and only a Workflow picks pods. */

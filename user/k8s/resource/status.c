@@ -72,6 +72,14 @@ static bool has_phase(const json_t *node, const char *phase)
 	return !strcmp(json__text(node, "phase", ""), phase);
 }
 
+bool status__is_unresponsive(const json_t *node, int64_t now_ns)
+{
+	const int64_t seen = timestamp__get(node, "seenAt");
+
+	return (has_phase(node, "Running") || has_phase(node, "Armed")) && seen &&
+	       now_ns > seen + STATUS_UNRESPONSIVE_NS;
+}
+
 bool status__is_missing(const json_t *node)
 {
 	return has_phase(node, "Missing");
@@ -134,11 +142,9 @@ static struct node_tally tally(const json_t *obj, const struct object_status_inp
 	const char *name;
 
 	json_object_foreach((json_t *)nodes, name, node) {
-		bool active = has_phase(node, "Running") || has_phase(node, "Armed"),
-		     done = has_phase(node, "Done");
+		bool done = has_phase(node, "Done");
 		bool failed = has_phase(node, "Failed") || has_phase(node, "Refused") ||
 			      has_phase(node, "Missing");
-		int64_t seen = timestamp__get(node, "seenAt");
 
 		t.n++;
 		tally_pods(&t, node);
@@ -150,7 +156,7 @@ static struct node_tally tally(const json_t *obj, const struct object_status_inp
 			note_message(&t, name, node, true);
 		if (!failed && !done)
 			t.unfinished_node = name;
-		if (active && seen && f->now_ns > seen + STATUS_UNRESPONSIVE_NS)
+		if (status__is_unresponsive(node, f->now_ns))
 			t.unresponsive_node = name;
 	}
 	json_object_foreach((json_t *)nodes, name, node)

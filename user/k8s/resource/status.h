@@ -91,6 +91,9 @@ struct object_status_input {
 #define STATUS_HEARTBEAT_NS (15LL * 1000000000)
 #define STATUS_UNRESPONSIVE_NS (45LL * 1000000000)
 
+/* @node is an entry of status.nodes, and @now_ns is by the clock of the API server. */
+bool status__is_unresponsive(const json_t *node, int64_t now_ns);
+
 /*
  * Until when (CLOCK_REALTIME, ns) to wait for @nodes: 0 if all are ready, INT64_MAX if none is.
  * @ret_missing gets a status for each node that has not responded.

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * agreement.h: checks that all nodes had a fault active at the same time. Each node decides by
- * itself when a trigger has occurred and who holds a role, and learns of the others with a delay.
- * If they decide differently, each applies its half of a different fault. Times are run time in ns.
+ * agreement.h: checks that all nodes had a fault active at the same time. One node decides when a
+ * trigger has occurred and who holds a role, and a node that such a decision never reaches cannot
+ * notice that itself. Times are run time in ns.
  */
 #ifndef CHAOS_RECORD_AGREEMENT_H
 #define CHAOS_RECORD_AGREEMENT_H

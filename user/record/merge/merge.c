@@ -66,7 +66,7 @@ struct merged_occurrence {
 struct merged_fault {
 	const char *name;
 	bool on_processes;
-	/* Each node decides when to arm it. For other faults, a node notices itself if it is late. */
+	/* One node decides when to arm it. For other faults, a node notices itself if it is late. */
 	bool conditional;
 	struct agreement agreement; /* only if @conditional */
 	struct merged_occurrence *v;

@@ -10,7 +10,7 @@
  *   members {...}                    ready                    all is attached, and the servers respond
  *   ping                             pong {monotonic_ns, realtime_ns}
  *   start {...}                      status, log, record {data}
- *   view {roles, writes, idle, reads, lock}                   also the coordinator's heartbeat
+ *   view {idle, reads, lock, ...}                             also the coordinator's heartbeat
  *   moved {endpoints}                addresses {addresses}    when those of a machine change
  *                                    idle                     its clients have stopped
  *                                    lock {ticket}, unlock    around the final read of a queue

@@ -31,6 +31,9 @@ enum {
 	/* The start is this far ahead, plus some round trips, so that no machine is late. */
 	LEAD_MS = 500,
 	LEAD_ROUND_TRIPS = 4,
+	/* Likewise for a decision, which needs at most one round trip to get to another machine. */
+	DECISION_LEAD_MS = 100,
+	DECISION_ROUND_TRIPS = 2,
 	/*
 	 * Limits the messages read from one machine at a time, so that it cannot starve the others.
 	 */
@@ -82,11 +85,12 @@ struct coordinator {
 	int64_t run_number; /* see struct run_coordinator */
 	/* By the name of the machine: */
 	json_t *inventories, *statuses, *reports, *endings;
-	json_t *reads;	  /* {workload: {machine: the result of its last final read}} */
-	json_t *owners;	  /* {instance: the name of its machine} */
-	json_t *status;	  /* of the whole run, as last shown */
-	json_t *recent;	  /* {line: when it was shown} */
-	json_t *steps;	  /* the results of checks, as steps__times() accepts them */
+	json_t *reads;	/* {workload: {machine: the result of its last final read}} */
+	json_t *owners; /* {instance: the name of its machine} */
+	json_t *status; /* of the whole run, as last shown */
+	json_t *recent; /* {line: when it was shown} */
+	json_t *steps;	/* the results of checks, as steps__times() accepts them */
+	struct decider decider;
 	bool views_dirty; /* the views may have changed since they were sent */
 
 	char id[160];
@@ -403,7 +407,7 @@ static const struct machine *lock_holder(const struct coordinator *c)
 
 static json_t *view_of(const struct coordinator *c, const struct machine *m)
 {
-	json_t *view = coordination__view(c->reports, m->name), *x;
+	json_t *view = coordination__view(c->reports, m->name, &c->decider), *x;
 	json_t *reads = json_deep_copy(c->reads);
 	const char *workload;
 
@@ -654,6 +658,19 @@ static int create_records(struct coordinator *c, struct error *err)
 	return write_index(c, err);
 }
 
+/* The nearest machine decides, because the reports of the others reach it first. */
+static void choose_decider(struct coordinator *c, int64_t round_trip_ns)
+{
+	const struct machine *nearest = c->machines;
+
+	for_each_machine(c, m)
+		if (m->before.error_ns < nearest->before.error_ns)
+			nearest = m;
+	c->decider = (struct decider){nearest->name, DECISION_LEAD_MS * NS_PER_MS +
+							     DECISION_ROUND_TRIPS * round_trip_ns};
+	c->views_dirty = true;
+}
+
 /*
  * Each machine gets the same point in time in its own CLOCK_MONOTONIC, by which its kernel arms the
  * faults.
@@ -665,6 +682,8 @@ static void start(struct coordinator *c)
 	for_each_machine(c, m)
 		if (2 * m->before.error_ns > round_trip_ns)
 			round_trip_ns = 2 * m->before.error_ns;
+	if (coordination__needs_decider(c->e))
+		choose_decider(c, round_trip_ns);
 	start_ns = clock__realtime() + LEAD_MS * NS_PER_MS + LEAD_ROUND_TRIPS * round_trip_ns;
 	journal__start_at(c->journal, start_ns);
 	c->started = true;

@@ -150,7 +150,7 @@ void part__run(const struct experiment *e, const struct run_options *opts, uint6
 	part_opts.last = part_opts.no_report = part_opts.start_in_members = true;
 	part_opts.node = e->machine;
 	part_opts.ui = (struct run_ui){.event = on_event, .tick = on_tick, .arg = &p};
-	/* A new role is reported at once, so that all machines act on it at nearly the same time. */
+	/* A new role or decision is reported at once, so that it arrives within the lead time. */
 	part_opts.watch = on_tick;
 	part_opts.watch_arg = &p;
 	part_opts.coordinator = &(struct run_coordinator){.run_number = run_number,

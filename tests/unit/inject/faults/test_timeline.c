@@ -356,6 +356,99 @@ static void a_stall_until_after_the_end(void **state)
 		"cut: the fault was off from 7.0 s to 12.0 s: chaos was stalled, and the lease ended");
 }
 
+static int has_role(void *arg, const struct only_if *condition)
+{
+	(void)condition;
+	return *(bool *)arg;
+}
+
+static bool lost_role(void *arg, const struct only_if *condition)
+{
+	(void)condition;
+	return !*(bool *)arg;
+}
+
+/* One of several nodes, with a fault from 1 to 5 s on a role. Without @leads it cannot decide. */
+static struct timeline_fixture *node__new(bool follow, bool *leads)
+{
+	struct timeline_fixture *o = fixture__new(10 * S, 4 * S, 1);
+	json_auto_t *view = leads ? json_pack("{s:I}", "lead_ns", (json_int_t)(S / 2)) : NULL;
+
+	o->fault.only_if = (struct only_if){o->fault.name, o->fault.name, ONLY_LEADER, follow};
+	o->ctx.coordinated = true;
+	if (leads)
+		o->ctx.hooks = (struct injector_hooks){
+			.has_role = has_role, .lost_role = lost_role, .arg = leads};
+	timeline__free(o->timeline);
+	o->timeline = timeline__new(&o->ctx, LEASE_S * S);
+	timeline__set_clock(o->timeline, &o->now);
+	timeline__set_view(o->timeline, view);
+	prime(o, 0);
+	return o;
+}
+
+/* Ticks both every quarter of a second, so that a decision arrives one tick later. */
+static void run_nodes(struct timeline_fixture *decider, struct timeline_fixture *other,
+		      int64_t until)
+{
+	while (decider->now < until) {
+		json_auto_t *view =
+			json_pack("{s:o}", "decisions", timeline__decisions(decider->timeline));
+
+		timeline__set_view(other->timeline, view);
+		tick(decider, decider->now + S / 4);
+		tick(other, decider->now);
+	}
+}
+
+static void a_role_that_moves_after_the_decision_changes_nothing(void **state)
+{
+	bool leads = true;
+	struct timeline_fixture *decider = node__new(false, &leads),
+				*other = node__new(false, NULL);
+
+	(void)state;
+	assert_int_equal(timeline__next(decider->timeline, 0), S / 2);
+	run_nodes(decider, other, 3 * S / 4);
+	assert_int_equal(timeline__next(other->timeline, other->now), S);
+	leads = false;
+	run_nodes(decider, other, 6 * S);
+	assert_recorded(decider, "+1 -5 ", NULL);
+	assert_recorded(other, "+1 -5 ", NULL);
+}
+
+static void all_nodes_follow_a_role_at_once(void **state)
+{
+	bool leads = true;
+	struct timeline_fixture *decider = node__new(true, &leads), *other = node__new(true, NULL);
+
+	(void)state;
+	run_nodes(decider, other, 2 * S);
+	leads = false;
+	run_nodes(decider, other, 3 * S);
+	leads = true;
+	run_nodes(decider, other, 6 * S);
+	assert_recorded(decider, "+1 -2.5 +3.5 -5 ", NULL);
+	assert_recorded(other, "+1 -2.5 +3.5 -5 ", NULL);
+}
+
+static void a_fault_ends_without_its_decider(void **state)
+{
+	bool leads = true;
+	struct timeline_fixture *decider = node__new(false, &leads),
+				*other = node__new(false, NULL);
+
+	(void)state;
+	run_nodes(decider, other, 2 * S);
+	fixture__free(decider);
+	timeline__set_view(other->timeline, NULL);
+	tick(other, 2 * S);
+	assert_int_equal(other->kernel.slot[0].end_ns, 2 * S);
+	assert_recorded(
+		other, "+1 -2 ",
+		"the faults with a role or a trigger are off from 2.0 s on: the node that decides them is gone");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -373,6 +466,9 @@ int main(void)
 		cmocka_unit_test(slight_lateness_is_recorded_but_tolerated),
 		cmocka_unit_test(a_lapse_splits_a_window),
 		cmocka_unit_test(a_stall_until_after_the_end),
+		cmocka_unit_test(a_role_that_moves_after_the_decision_changes_nothing),
+		cmocka_unit_test(all_nodes_follow_a_role_at_once),
+		cmocka_unit_test(a_fault_ends_without_its_decider),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

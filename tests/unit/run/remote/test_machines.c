@@ -134,8 +134,10 @@ static void test_a_machine_reports_only_its_own_endpoints(void **state)
 {
 	json_auto_t *owners = load("{'a': 'm1', 'b': 'm2'}");
 	json_auto_t *status = load(
-		"{'nodes': [{'node': 'a', 'roles': [1]}, {'node': 'b', 'roles': [{'claim': true, 'epoch': 3}]}], 'writes': 2, 'checks': {'c': true}}");
-	json_auto_t *expected = load("{'roles': {'b': [{'claim': true}]}}"), *report = NULL;
+		"{'nodes': [{'node': 'a', 'roles': [1]}, {'node': 'b', 'roles': [{'claim': true, 'epoch': 3}, {'claim': false, 'epoch': 4}]}], 'writes': 2, 'checks': {'c': true}}");
+	json_auto_t *expected = load(
+			    "{'roles': {'b': [{'claim': true, 'epoch': 3}, {'claim': false}]}}"),
+		    *report = NULL;
 	_cleanup_(cleanup_experiment) struct experiment *e = NULL;
 
 	(void)state;
@@ -154,11 +156,24 @@ static void test_a_view_has_the_reports_of_the_others(void **state)
 	json_auto_t *reports = load(
 		"{'m1': {'roles': {'a': [1]}, 'writes': 2, 'last_acked': {'w': {'value': 9, 't_ns': 1}}}, 'm2': {'roles': 7, 'writes': -5, 'last_acked': {'w': {'value': 3, 't_ns': 2}}}, 'm3': {'roles': {'c': [3]}, 'writes': 40}}");
 	json_auto_t *expected = load(
-		"{'roles': {'a': [1]}, 'writes': 2, 'last_acked': {'w': {'value': 3, 't_ns': 2}}}");
-	json_auto_t *view = coordination__view(reports, "m3");
+		"{'roles': {'a': [1]}, 'writes': 2, 'lead_ns': 5, 'last_acked': {'w': {'value': 3, 't_ns': 2}}}");
+	json_auto_t *view = coordination__view(reports, "m3", &(struct decider){"m3", 5});
 
 	(void)state;
 	assert_true(json_equal(view, expected));
+}
+
+static void test_other_nodes_see_only_what_the_decider_has_decided(void **state)
+{
+	json_auto_t *reports = load(
+		"{'m1': {'roles': {'a': [1]}, 'writes': 2, 'decisions': {'f': 1}}, 'm2': {'decisions': {'f': 2}}}");
+	json_auto_t *expected = load("{'decisions': {'f': 1}, 'last_acked': {}}");
+	json_auto_t *view = coordination__view(reports, "m3", &(struct decider){"m1", 5});
+	json_auto_t *lost = coordination__view(reports, "m3", &(struct decider){"m4", 5});
+
+	(void)state;
+	assert_true(json_equal(view, expected));
+	assert_null(json_object_get(lost, "decisions"));
 }
 
 static void test_a_check_needs_all_nodes_that_probe_it(void **state)
@@ -178,6 +193,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_refusals),
 		cmocka_unit_test(test_a_view_has_the_reports_of_the_others),
+		cmocka_unit_test(test_other_nodes_see_only_what_the_decider_has_decided),
 		cmocka_unit_test(test_a_check_needs_all_nodes_that_probe_it),
 		cmocka_unit_test(test_clock_error_covers_asymmetry_and_drift),
 		cmocka_unit_test(test_shared_addresses_identify_no_machine),

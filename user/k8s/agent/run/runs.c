@@ -951,6 +951,9 @@ static void reconcile_selected(struct agent_run *r)
 				      r->placement.nodes);
 	if (!is_over(r) && json_equal(kube__status(r->object.json, "picked"), r->placement.picked))
 		workflow_runner__replace_pods(r->workflow, r->placement.replacements);
+	/* Only a node whose child is ready can decide. */
+	if (r->local->child && r->local->live)
+		status_writer__claim_decider(r->status);
 	status_writer__schedule_start(r->status, r->placement.nodes);
 	if (has_record(r))
 		record_upload__sync(r->upload, r->local->directory);

@@ -7,6 +7,7 @@
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/json.h"
+#include "run/coordination.h"
 
 #include <string.h>
 
@@ -150,6 +151,20 @@ void status_writer__schedule_start(struct status_writer *w, const json_t *nodes)
 		run_object__patch_status(w->object, &w->start, patch, on_start_patched);
 }
 
+void status_writer__claim_decider(struct status_writer *w)
+{
+	const struct experiment *e = w->object->spec.e;
+	json_t *patch;
+
+	if (!e || !coordination__needs_decider(e) || coordinate__decider(w->object->json) ||
+	    !api_call__is_idle(&w->start))
+		return;
+	patch = coordinate__conditional_patch(
+		w->object->json, json_pack("{s:s}", "decider", w->object->config->node));
+	if (patch)
+		run_object__patch_status(w->object, &w->start, patch, on_patched);
+}
+
 /* --- the status of this node ------------------------------------------------------------------ */
 
 /* Renew `seenAt` as a heartbeat, which shows that this agent is alive if nothing else changes. */
@@ -237,12 +252,13 @@ static bool only_counters(const json_t *d)
 }
 
 /*
- * Such a patch is urgent: other nodes wait for the result of a check, and apply a fault to the
- * wrong pod until they know a new role.
+ * Such a patch is urgent: other nodes wait for the result of a check or for a decision, and a fault
+ * stays on the wrong pod until the decider knows a new role.
  */
 static bool changes_report(const json_t *d)
 {
-	return json_object_get(d, "roles") || json_object_get(d, "checks");
+	return json_object_get(d, "roles") || json_object_get(d, "checks") ||
+	       json_object_get(d, "decisions");
 }
 
 /*
@@ -255,6 +271,9 @@ static int64_t patch_interval(const struct status_writer *w, const json_t *d)
 	int64_t n = (int64_t)json_object_size(kube__status(w->object->json, "nodes")),
 		interval = PATCH_EVERY_NODE_MS * n;
 
+	/* Only one node has decisions, and they must arrive within the lead time. */
+	if (json_object_get(d, "decisions"))
+		return PATCH_EVERY_NODE_MS * NS_PER_MS;
 	if (changes_report(d))
 		return interval * NS_PER_MS;
 	if (only_counters(d)) {

@@ -24,6 +24,8 @@ void status_writer__select(struct status_writer *w, const json_t *picked, const 
 void status_writer__schedule_start(struct status_writer *w, const json_t *nodes);
 /* True while one of these two patches is in flight. */
 bool status_writer__is_starting(const struct status_writer *w);
+/* Write this node to status.decider, if the run needs one and no other node was first. */
+void status_writer__claim_decider(struct status_writer *w);
 
 /*
  * Write status.nodes[NODE]. If this node has no entry yet, it is not written before @first_at_ns

@@ -5,6 +5,7 @@
 #include "k8s/agent/run/child.h"
 #include "k8s/agent/run/work_dir.h"
 #include "k8s/client/json.h"
+#include "k8s/resource/coordinate.h"
 #include "k8s/resource/status.h"
 #include "k8s/resource/timestamp.h"
 #include "k8s/results/record.h"
@@ -143,7 +144,20 @@ void supervisor__unpin(struct supervisor *s)
 
 static bool shares_roles(const struct supervisor *s)
 {
-	return s->object->spec.e && coordination__needs_roles(s->object->spec.e);
+	return s->object->spec.e && coordination__needs_decider(s->object->spec.e);
+}
+
+static json_t *view_of(const struct run_object *o)
+{
+	/* A decision gets as much time to reach all nodes as the result of a step. */
+	const struct decider decider = {coordinate__decider(o->json), o->config->lead_ns / 2};
+	json_auto_t *reports = status__reports(o->json);
+
+	if (decider.node &&
+	    status__is_unresponsive(json_object_get(reports, decider.node),
+				    run_object__realtime(o) - run_object__clock_ahead(o)))
+		json_object_del(reports, decider.node);
+	return coordination__view(reports, o->config->node, &decider);
 }
 
 void supervisor__set_members(struct supervisor *s, json_t *members)
@@ -161,11 +175,8 @@ void supervisor__set_members(struct supervisor *s, json_t *members)
 		json_object_set_new(members, "spawned_ns", json_integer(s->spawned_ns));
 	if (kube__status(s->object->json, "steps"))
 		json_object_set(members, "steps", kube__status(s->object->json, "steps"));
-	if (shares_roles(s)) {
-		json_auto_t *reports = status__reports(s->object->json);
-
-		json_object_set_new(members, "view", coordination__view(reports, c->node));
-	}
+	if (shares_roles(s))
+		json_object_set_new(members, "view", view_of(s->object));
 	if (s->outage_since_ns)
 		json_object_set_new(members, "off",
 				    json_pack("{s:I,s:s}", "since_ns",

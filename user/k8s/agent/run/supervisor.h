@@ -26,7 +26,7 @@ void supervisor__unpin(struct supervisor *s);
 void supervisor__set_members(struct supervisor *s, json_t *members);
 /* Remove the permission to record logs from members.json. */
 void supervisor__deny_logs(struct supervisor *s);
-/* Add the start time, the results of steps and the roles on other nodes to members.json. */
+/* Add the start time, the results of steps and the view of the other nodes to members.json. */
 void supervisor__update_members(struct supervisor *s);
 
 /* False while the restart of a killed child is backing off; the run is requeued for its end. */

@@ -1,0 +1,117 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# timeout: 300
+#
+# One machine decides who holds a role and when a trigger has occurred, so all apply the same faults, although one of them
+# is a round trip of 200 ms away. If the decider is lost, the others heal.
+. "$(dirname "$0")/../lib/tap.sh"
+. "$(dirname "$0")/../lib/machines.sh"
+need_root
+d=$machines_dir
+
+machines_init && machine_start m1 && machine_start m2 || exit
+machine_far m2 0.1
+
+# lead mN EPOCH: makes this machine the leader, and the other one its follower.
+lead()
+{
+	local m
+
+	for m in m1 m2; do
+		echo "$([ $m = "$1" ] && echo leader || echo follower) $2" >"$d/$m/role.new"
+		mv "$d/$m/role.new" "$d/$m/role"
+	done
+}
+
+# Prints run time 0 in ms since the epoch, once it is known.
+start_time()
+{
+	jq -e '.start_ns | numbers | . / 1e6 | floor' "$d"/m1/chaos-record-*/members.json
+}
+
+# start NAME: starts an experiment with the duration and the faults on the standard input, and sets $pid.
+start()
+{
+	lead m1 1
+	cat - <(
+		cat <<-'END'
+			endpoints: {a: ssh:m1, b: ssh:far}
+			systems:
+			  - {name: db, command: cat /var/tmp/role, leader: ^leader, follower: ^follower, epoch: '([0-9]+)'}
+			  - {name: own, workload: {request: {command: 'true'}}}
+			observe:
+			  roles: [{resource: db, system: db, endpoints: [a, b], every: 40ms}]
+			  workloads: [{name: load, system: own, check: none, endpoints: [a], clients: 1, rate: 5/s, timeout: 10s}]
+			settle: 0s
+		END
+	) | experiment "$1"
+	"${controller[@]}" timeout 200 "$CHAOS" run "$d/$1.yaml" --out "$d/$1" >"$d/out" 2>&1 &
+	pid=$!
+	wait_until 60 start_time >/dev/null && return
+	fail "the run starts" "$(cat "$d/out")"
+	kill_own TERM $pid
+	finish
+}
+
+# ---- the role moves at the start of a fault; one fault follows another ----
+
+start moves <<-'END'
+	duration: 8s
+	faults:
+	  - {name: cut, at: 2s, for: 1s, every: 1500ms, times: 4, partition: {isolate: {role: leader}}}
+	  - {name: first, after: {writes: 1}, for: 1s, from: a, to: b, loss: 100%}
+	  - {name: second, after: {fault: first, ends: 0s}, for: 1s, from: b, to: a, loss: 100%}
+END
+start_ms=$(start_time)
+# The role moves 70 ms before each of the first three windows, too late for the news to cross, and at about the times at
+# which they are decided. For the last window it is stable.
+for epoch in {2..9}; do
+	left_ms=$((start_ms + 430 + 500 * epoch - $(date +%s%3N)))
+	[ "$left_ms" -le 0 ] || sleep "${left_ms}e-3"
+	lead "m$((1 + epoch % 2))" "$epoch"
+done
+wait $pid
+
+# events FILTER: applies it to [[the fault events of m1], [those of m2]].
+events()
+{
+	local record
+
+	for record in "$d"/moves/machines/[01].jsonl; do
+		jq -sc 'map(select(.type == "fault"))' "$record"
+	done | jq -sc "$1"
+}
+chosen='map(select(.event == "armed" and (.fault | startswith("cut"))) | [.occurrence, .fault]) | sort'
+is "both machines isolate the same servers" "$(events ".[0] | $chosen")" "$(events ".[1] | $chosen")" || diag "$(cat "$d/out")"
+is "never two at once" true "$(events "map($chosen | map(.[0]) | . == unique) | all")"
+is "and a stable leader is one of them" '[3,"cut-b"]' "$(events ".[0] | $chosen | last")"
+times_of()
+{
+	events "map(.[] | select(.fault == \"$1\" and .event == \"$2\").t_ns)"
+}
+is "a triggered fault ends at the same time on both" '[2,1]' "$(times_of first cleared | jq -c '[length, (unique | length)]')"
+is "the next one begins on neither before that" true \
+	"$(jq -n "$(times_of second armed) | length == 2 and min >= ($(times_of first cleared) | max)")"
+
+# ---- the decider is lost ----
+
+set_delay 0.02
+start lost <<-'END'
+	duration: 900s
+	faults: [{name: cut, at: 0s, partition: {isolate: {role: leader, follow: true}}}]
+END
+far_has()
+{
+	jq -se --arg f "$1" --arg e "$2" 'any(.fault == $f and .event == $e)' "$d"/m2/chaos-record-*/run/events.jsonl
+}
+check "the far machine applies a decision" wait_until 60 far_has cut-a armed
+lead m2 2
+check "and follows the role" wait_until 60 eval 'far_has cut-a cleared && far_has cut-b armed'
+check "which cuts it off from the controller" eval '! on m2 ping -qc1 -W1 10.77.0.254'
+machine_kill m1
+wait $pid
+is "without the decider the run has no verdict" "3 unknown" "$? $(jq -r .verdict "$d/lost/summary.json")" || diag "$(cat "$d/out")"
+like "the reason has the machine, the time and the cause" 'm1 is missing from [0-9.]+ s on: it has not responded for 5 s' \
+	"$(jq -r '.verdict_reasons[]' "$d/lost/summary.json")"
+check "the other machine has healed" on m2 ping -qc1 -W30 10.77.0.254
+finish
