@@ -100,11 +100,25 @@ check "the coordinator is killed: the machines heal" wait_until 60 reaches m2 m1
 check "their processes exit" wait_until 60 eval '! runs_chaos m1 && ! runs_chaos m2'
 check "they keep their records" test -s "$d"/m1/chaos-record-*/run/events.jsonl
 like "the report says how to get them" 'report --fetch' "$("${controller[@]}" "$CHAOS" report "$d/killed" 2>&1)"
+
+# The record of m1 is replaced by a directory of another user, who could forge its contents.
+record=$(echo "$d"/m1/chaos-record-*)
+chown 1000 "$record"
+cp "$d/killed/machines/0.jsonl" "$d/streamed"
+like "a record that belongs to another user is not fetched" '^chaos: m1: there is no record in' "$(fetch killed)"
+check "what had arrived of it is kept" cmp "$d/streamed" "$d/killed/machines/0.jsonl"
+is "the other machine's is fetched nevertheless" '[false,true]' "$(jq -c '[.machines[].complete]' "$d/killed/machines/index.json")"
+chown 0 "$record"
+cp -r "$d/killed" "$d/foreign"
+jq '.machines[0].name = "-oProxyCommand=false"' "$d/killed/machines/index.json" >"$d/foreign/machines/index.json"
+like "a directory from someone else cannot pass options to ssh" 'this is not the name of a machine' "$(fetch foreign)"
+
 out=$(fetch killed)
 is "which can be fetched, and give no verdict" unknown "$(jq -r .verdict "$d/killed/summary.json")" || diag "$out"
 like "the report says why" 'coordinator' "$out"
 is "and has the packets that were dropped" true "$(jq '.faults[0].hits.dropped > 0' "$d/killed/summary.json")"
 check "then nothing is left" wait_until 60 nothing_left m1 m2
+is "a second fetch needs no machine, and gives the same report" "$out" "$(CHAOS_SSH_COMMAND=false fetch killed)"
 
 # ---- the coordinator hangs, and so does the process that applies the partition ----
 
@@ -134,6 +148,7 @@ like "it cannot be fetched while it is down" '^chaos: m2: (cannot connect|it doe
 machine_start m2
 check "the other machine has healed" wait_until 60 reaches m2 m1
 fetch reboot >/dev/null
+like "the fetched report still says why" 'm2 is missing from [0-9.]+ s on: ' "$(jq -r '.verdict_reasons[]' "$d/reboot/summary.json")"
 is "after the reboot its record is fetched" '[true,true]' "$(jq -c '[.machines[].complete]' "$d/reboot/machines/index.json")"
 check "and nothing is left" wait_until 60 nothing_left m1 m2
 finish
