@@ -147,6 +147,7 @@ set_delay()
 }
 
 # machine_far mN SECONDS: makes the host `far` a name for this machine, with a delayed connection.
+# shellcheck disable=SC2154 # tap.sh sets tap_root
 machine_far()
 {
 	set_delay "$2"
