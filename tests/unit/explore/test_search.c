@@ -505,6 +505,22 @@ static void test_result(void **state)
 	assert_int_equal(s.verdict, RESULT_INVALID);
 }
 
+/* The summary lists the claims by node. Here n3 leads, then n1, then n2, and then n1 again. */
+static void test_order_of_claims(void **state)
+{
+	json_auto_t *summary = json_pack(
+		"{s:s,s:s,s:[{s:i,s:i}],s:{s:[{s:[{s:s,s:i},{s:s,s:i},{s:s,s:i},{s:s,s:i}]}]}}",
+		"verdict", "pass", "status", "complete", "faults", "armed_at_s", 3, "cleared_at_s",
+		9, "split_brain", "resources", "claims", "node", "n1", "from_s", 5, "node", "n1",
+		"from_s", 12, "node", "n2", "from_s", 8, "node", "n3", "from_s", 0);
+	struct trial_result s;
+
+	(void)state;
+	trial_result__from_summary(summary, 0, true, &s);
+	assert_int_equal(s.elect_ns, 2 * S);
+	assert_int_equal(s.changes, 3);
+}
+
 static void test_control_result(void **state)
 {
 	json_auto_t *summary = json_pack("{s:[{s:s,s:s,s:n}],s:[s]}", "expectations", "expr",
@@ -547,6 +563,7 @@ int main(void)
 		cmocka_unit_test(test_shipped_files),
 		cmocka_unit_test(test_conditions),
 		cmocka_unit_test(test_limits),
+		cmocka_unit_test(test_order_of_claims),
 		cmocka_unit_test(test_control_result),
 		cmocka_unit_test(test_old_result),
 	};

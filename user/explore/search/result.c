@@ -194,10 +194,27 @@ bool trial_result__lacks_only_fault_metrics(const json_t *summary)
 	return n && n == json_array_size(json_object_get(summary, "verdict_reasons"));
 }
 
-/* Measure the time from the start of a fault to a leader change during that fault. */
-static void read_election(const json_t *summary, const json_t *resource, struct trial_result *s)
+/* Return the claims of @resource in the order of their start. The summary lists them by node. */
+static json_t *claims_by_time(const json_t *resource)
 {
-	const json_t *claims = json_object_get(resource, "claims"), *c, *f;
+	json_t *sorted = json_array(), *c;
+	size_t i;
+
+	json_array_foreach(json_object_get(resource, "claims"), i, c) {
+		size_t k = i;
+
+		while (k && json__number(json_array_get(sorted, k - 1), "from_s", 0) >
+				    json__number(c, "from_s", 0))
+			k--;
+		json_array_insert(sorted, k, c);
+	}
+	return sorted;
+}
+
+/* Measure the time from the start of a fault to a leader change during that fault. */
+static void read_election(const json_t *summary, const json_t *claims, struct trial_result *s)
+{
+	const json_t *c, *f;
 	const char *before = NULL;
 	size_t i, k;
 
@@ -228,9 +245,9 @@ static int64_t magnitude(int64_t x)
 }
 
 /* Hash the sequence of leaders into the fingerprint. Nodes are numbered by their first claim. */
-static void read_claims(const json_t *resource, struct trial_result *s)
+static void read_claims(const json_t *claims, struct trial_result *s)
 {
-	const json_t *claims = json_object_get(resource, "claims"), *c, *before = NULL;
+	const json_t *c, *before = NULL;
 	size_t i, k, open_claims = 0;
 
 	json_array_foreach(claims, i, c) {
@@ -310,8 +327,10 @@ void trial_result__from_summary(const json_t *summary, int status, bool only_fau
 	s.gap_ns = ns_of(availability, "gap_s");
 	s.tail_ns = ns_of(availability, "heal_tail_s");
 	json_array_foreach(json_object_get(split, "resources"), i, r) {
-		read_claims(r, &s);
-		read_election(summary, r, &s);
+		json_auto_t *claims = claims_by_time(r);
+
+		read_claims(claims, &s);
+		read_election(summary, claims, &s);
 	}
 	read_anomalies(summary, &s);
 	*ret = s;
