@@ -1,9 +1,9 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 600
+# timeout: 900
 #
 # The length of a trial of `chaos explore` follows the system: it ends early only in a class that has passed, and it is
-# extended if the system has not recovered.
+# extended if the system has not recovered. Servers that were killed are used again once they are back.
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
 for program in redis-server jq python3; do
@@ -45,6 +45,11 @@ is "the first trial of a class runs to its end" false "$(trials steady '.[0].end
 is "a later one ends early, also in a lab that is reused" true "$(trials steady 'any(.ended_early and .reused)')" ||
 	diag "$(trials steady 'map({words, reused, ended_early})')"
 like "the result says so" 'trials? ended early' "$(cat "$tmp/output")"
+
+sed "s/--save ''/& --dir \${dir} --appendonly yes --appendfsync always/" "$tmp/steady.yaml" >"$tmp/durable.yaml"
+explore durable --faults kill --trials 2
+is "servers that have rejoined after a kill are used again" "[true,true]" "$(trials durable 'map(.reused)')" ||
+	diag "$(cat "$tmp/output")"
 
 cat >"$tmp/slow.yaml" <<'YAML'
 apiVersion: netchaos.dev/v1alpha1

@@ -174,7 +174,7 @@ static int write_experiment(const char *file, const char *yaml)
 }
 
 static int start(struct local_pool *local, const char *dir, const char *yaml, size_t id,
-		 bool shared, struct error *err)
+		 bool shared, bool fresh, struct error *err)
 {
 	_cleanup_free_ char *file = xasprintf("%s.yaml", dir), *log_name = xasprintf("%s.log", dir);
 	_cleanup_close_ int log = -1, parent_fd = -1, child_fd = -1;
@@ -188,7 +188,7 @@ static int start(struct local_pool *local, const char *dir, const char *yaml, si
 	log = open(log_name, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666);
 	if (log < 0)
 		return err__set(err, -errno, "cannot write %s: %s", log_name, strerror(errno));
-	if (shared && reuse_lab(local, dir, id))
+	if (!fresh && reuse_lab(local, dir, id))
 		return 0;
 	if (shared && socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair) < 0)
 		return err__set(err, -errno, "cannot start a run: %m");
@@ -210,13 +210,13 @@ static int start(struct local_pool *local, const char *dir, const char *yaml, si
 static int local_pool__start(struct pool *p, const char *dir, const char *yaml, size_t id,
 			     struct error *err)
 {
-	return start((struct local_pool *)p, dir, yaml, id, false, err);
+	return start((struct local_pool *)p, dir, yaml, id, false, true, err);
 }
 
 static int local_pool__start_shared(struct pool *p, const char *dir, const char *yaml, size_t id,
-				    struct error *err)
+				    bool fresh, struct error *err)
 {
-	return start((struct local_pool *)p, dir, yaml, id, true, err);
+	return start((struct local_pool *)p, dir, yaml, id, true, fresh, err);
 }
 
 static void finish(struct local_run *j, int status, struct pool_result *ret)
@@ -321,9 +321,10 @@ int pool__start(struct pool *p, const char *dir, const char *yaml, const char *f
 }
 
 int pool__start_shared(struct pool *p, const char *dir, const char *yaml, const char *faults,
-		       size_t id, struct error *err)
+		       size_t id, bool fresh, struct error *err)
 {
-	int r = (p->start_shared ?: p->start)(p, dir, yaml, id, err);
+	int r = p->start_shared ? p->start_shared(p, dir, yaml, id, fresh, err)
+				: p->start(p, dir, yaml, id, err);
 
 	if (!r)
 		count_start(p, dir, faults, id);

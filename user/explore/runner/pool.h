@@ -47,7 +47,7 @@ struct pool {
 		     struct error *err);
 	/* These two are NULL if the pool cannot reuse labs. */
 	int (*start_shared)(struct pool *p, const char *dir, const char *yaml, size_t id,
-			    struct error *err);
+			    bool fresh, struct error *err);
 	void (*drop_lab)(struct pool *p, size_t id);
 	int (*wait)(struct pool *p, int64_t timeout_ns, int wake_fd, struct pool_result *ret);
 	void (*free)(struct pool *p);
@@ -85,12 +85,13 @@ int pool__start(struct pool *p, const char *dir, const char *yaml, const char *f
 		struct error *err);
 
 /*
- * The same, but in the lab that an earlier such run has left, if there is one. The lab then keeps
- * running until pool__drop_lab() is called with the @id of its last run, or its slot is needed. See
- * run_options.shared_lab for which experiments may share a lab. In a cluster no lab is reused.
+ * The same, but the lab keeps running until pool__drop_lab() is called with the @id of its last run,
+ * or its slot is needed. Unless it must be @fresh, it is one that an earlier such run has left, if
+ * there is one. See run_options.shared_lab for which experiments may share a lab. In a cluster no lab
+ * is reused.
  */
 int pool__start_shared(struct pool *p, const char *dir, const char *yaml, const char *faults,
-		       size_t id, struct error *err);
+		       size_t id, bool fresh, struct error *err);
 
 static inline void pool__drop_lab(struct pool *p, size_t id)
 {

@@ -2,18 +2,20 @@
 #include "explore/search/trials.h"
 
 #include "explore/variant.h"
+#include "judge/steady.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/algo/hash.h"
 #include "lib/json.h"
+#include "record/reader/history.h"
 #include "run/run.h"
 
 #include <string.h>
 
 enum {
 	ATTEMPTS = 3,
-	LAB_RUNS_MAX = 10, /* each run reads what the earlier ones have written */
-	REUSE_FAILURES_MAX = 2,
+	LAB_RUNS_MAX = 10,	/* each run reads what the earlier ones have written */
+	REUSE_FAILURES_MAX = 2, /* in a row */
 };
 #define TICK_NS NS_PER_S
 #define WARMUP_STEP_NS (4 * NS_PER_S)
@@ -166,20 +168,58 @@ static bool has_action(const struct trial *trial, unsigned int actions)
 	return false;
 }
 
-/* Disk faults must be prepared before the servers start. */
-static bool may_share_lab(const struct trials *t, const struct trial_entry *entry)
+/* Disk faults must be prepared before the servers start, and that changes their disks for good. */
+static bool may_share_lab(const struct trials *t, const struct trial *trial)
 {
-	return !t->fresh && entry->origin == ORIGIN_SEARCH &&
-	       (entry->attempts == 1 || !entry->trial.n) &&
-	       !has_action(&entry->trial, 1u << TRIAL_DISK | 1u << TRIAL_SLOW_DISK);
+	return !t->fresh && !has_action(trial, 1u << TRIAL_DISK | 1u << TRIAL_SLOW_DISK);
 }
 
-/* A server that was restarted may not be ready yet, although the others serve all requests. */
-static bool leaves_lab_reusable(const struct trial *trial, const struct trial_result *result)
+/*
+ * Only the first run of a trial may get the lab of another one. Every decision about a finding takes
+ * at least two runs, so none rests on the state that earlier trials have left. A trial of the corpus
+ * may get only one run.
+ */
+static bool needs_fresh_lab(const struct trials *t, const struct trial_entry *entry)
+{
+	for (const struct trial_entry *x = t->log.v; x < entry; x++)
+		if (trial__hash(&x->trial) == trial__hash(&entry->trial))
+			return true;
+	return entry->attempts > 1 || entry->origin == ORIGIN_CORPUS;
+}
+
+/*
+ * A server that was restarted may not be ready yet, although the others serve all requests. Only a
+ * role probe shows that it has rejoined them.
+ */
+static bool servers_are_back(const struct trials *t, size_t id)
+{
+	const struct trial_entry *entry = &t->log.v[id];
+	_cleanup_(cleanup_history) struct history *h = NULL;
+	_cleanup_free_ char *dir = NULL;
+	struct error ignored = {0};
+	char name[TRIAL_PATH_SIZE];
+	bool restarted = false;
+
+	for (size_t i = 0; i < entry->trial.n; i++) {
+		const struct trial_fault *f = &entry->trial.v[i];
+
+		if (f->action != TRIAL_KILL && f->action != TRIAL_RESTART)
+			continue;
+		if (f->target == VICTIM_NODE)
+			return false;
+		restarted = true;
+	}
+	if (!restarted)
+		return true;
+	dir = xasprintf("%s/%s", t->o->out, trial_log__dir(entry, id, name, sizeof(name)));
+	return !history__load(dir, &h, &ignored) && judge__is_steady(h);
+}
+
+static bool leaves_lab_reusable(const struct trials *t, size_t id,
+				const struct trial_result *result)
 {
 	return result->verdict == RESULT_PASS && !result->unconverged &&
-	       !result->allowed_violation &&
-	       !has_action(trial, 1u << TRIAL_KILL | 1u << TRIAL_RESTART);
+	       !result->allowed_violation && servers_are_back(t, id);
 }
 
 /* Reuse or destroy the lab of a run that has ended. Returns true if the trial needs a fresh one. */
@@ -193,12 +233,12 @@ static bool release_lab(struct trials *t, const struct pool_result *res,
 	entry->reused = res->lab_runs > 1;
 	/*
 	 * Some systems cannot be tested twice, for example because their setup fails the second
-	 * time.
+	 * time. A conclusive run shows that this one can, and that earlier ones had other causes.
 	 */
-	if (entry->reused && inconclusive && ++t->reuse_failures >= REUSE_FAILURES_MAX)
-		t->fresh = true;
-	if (t->fresh || res->lab_runs >= LAB_RUNS_MAX ||
-	    !leaves_lab_reusable(&entry->trial, result))
+	if (entry->reused)
+		t->reuse_failures = inconclusive ? t->reuse_failures + 1 : 0;
+	t->fresh |= t->reuse_failures >= REUSE_FAILURES_MAX;
+	if (t->fresh || res->lab_runs >= LAB_RUNS_MAX || !leaves_lab_reusable(t, res->id, result))
 		pool__drop_lab(t->pool, res->id);
 	return entry->reused && inconclusive;
 }
@@ -238,8 +278,9 @@ static int run(struct trials *t, size_t id, struct error *err)
 	snprintf(dir, sizeof(dir), "%s/%s", t->o->out,
 		 trial_log__dir(entry, id, name, sizeof(name)));
 	run_dir__remove(dir); /* left behind by an interrupted trial */
-	return (may_share_lab(t, entry) ? pool__start_shared : pool__start)(t->pool, dir, yaml,
-									    faults, id, err);
+	if (!may_share_lab(t, &entry->trial))
+		return pool__start(t->pool, dir, yaml, faults, id, err);
+	return pool__start_shared(t->pool, dir, yaml, faults, id, needs_fresh_lab(t, entry), err);
 }
 
 int trials__start(struct trials *t, const struct trial *trial, enum trial_origin origin,

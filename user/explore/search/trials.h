@@ -19,7 +19,7 @@ struct trials {
 	int64_t warmup_ns;   /* added to the start of all faults if clients are slow to start */
 	int64_t min_tail_ns; /* every trial lasts at least this long after its last fault */
 	bool fresh;	     /* no further trial runs in the lab of an earlier one */
-	unsigned int reuse_failures; /* runs in such a lab that were inconclusive */
+	unsigned int reuse_failures; /* the latest runs in such a lab, if inconclusive */
 };
 
 /*
@@ -42,8 +42,8 @@ uint64_t trials__seed(const struct trials *t, size_t id);
 int trials__generate(const struct trials *t, const struct trial *trial, size_t id, char **ret,
 		     struct error *err);
 /*
- * Start @trial. The pool must have a free slot. A new trial of the search may run in the lab of one that
- * has passed; repetitions and shrinking always get a fresh lab.
+ * Start @trial. The pool must have a free slot. Its first run may get the lab of a run that has
+ * passed; a repetition always gets a fresh one.
  */
 int trials__start(struct trials *t, const struct trial *trial, enum trial_origin origin,
 		  struct error *err);

@@ -1,0 +1,182 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* test_trials.c: which runs of a search get the lab of an earlier run. The pool is a fake. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "explore/search/trials.h"
+#include "lib/clock.h"
+#include "run/run.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* A search with one job. Its runs end at once. */
+static struct {
+	char dir[32];
+	struct experiment *e;
+	struct explore_options options;
+	struct trials trials;
+	struct pool pool;
+	size_t id;
+	unsigned int lab_runs;
+	const char *verdicts; /* of the next runs: `p`ass, `f`ail or `u`nknown */
+	char labs[8];	      /* of the runs of a trial: `n`ew or `r`eused */
+} x;
+
+static int start_shared(struct pool *p, const char *dir, const char *yaml, size_t id, bool fresh,
+			struct error *err)
+{
+	(void)p, (void)dir, (void)yaml, (void)err;
+	x.id = id;
+	x.lab_runs = fresh ? 1 : x.lab_runs + 1;
+	x.labs[strlen(x.labs)] = x.lab_runs > 1 ? 'r' : 'n';
+	return 0;
+}
+
+static int start(struct pool *p, const char *dir, const char *yaml, size_t id, struct error *err)
+{
+	start_shared(p, dir, yaml, id, true, err);
+	x.lab_runs = 0;
+	return 0;
+}
+
+static void drop_lab(struct pool *p, size_t id)
+{
+	(void)p, (void)id;
+	x.lab_runs = 0;
+}
+
+static int finish(struct pool *p, int64_t timeout_ns, int wake_fd, struct pool_result *ret)
+{
+	const char verdict = *x.verdicts++;
+
+	(void)p, (void)timeout_ns, (void)wake_fd;
+	assert_true(verdict);
+	*ret = (struct pool_result){.id = x.id,
+				    .lab_runs = x.lab_runs,
+				    .summary =
+					    json_pack("{s:s,s:s}", "status", "complete", "verdict",
+						      verdict == 'p'   ? "pass"
+						      : verdict == 'f' ? "fail"
+								       : "unknown")};
+	return 0;
+}
+
+static void ignore_pool(struct pool *p)
+{
+	(void)p;
+}
+
+static void ignore_progress(const struct search_progress *p)
+{
+	(void)p;
+}
+
+static void ignore_trial(size_t id, const struct trial_result *result, const char *faults)
+{
+	(void)id, (void)result, (void)faults;
+}
+
+/* Run a fault of @seconds on the leader, or none if that is 0. Returns the labs of its runs. */
+static const char *run(enum trial_action action, int seconds, enum trial_origin origin,
+		       const char *verdicts)
+{
+	const struct trial trial = {
+		.n = seconds > 0,
+		.v = {{.action = action, .target = VICTIM_LEADER, .for_ns = seconds * NS_PER_S}}};
+	struct error err = {0};
+
+	x.verdicts = verdicts;
+	memset(x.labs, 0, sizeof(x.labs));
+	if (trials__start(&x.trials, &trial, origin, &err) || trials__wait(&x.trials, &err))
+		fail_msg("%s", err.msg);
+	return x.labs;
+}
+
+static int set_up(void **state)
+{
+	static const char source[] = "apiVersion: netchaos.dev/v1alpha1\n"
+				     "kind: Experiment\n"
+				     "metadata: {name: x}\n"
+				     "spec: {duration: 5s, lab: {nodes: {n1: {run: x}}}}\n";
+	static const struct search_ui ui = {.progress = ignore_progress,
+					    .trial_done = ignore_trial};
+	static const _Atomic int stop;
+	struct error err = {0};
+
+	(void)state;
+	strcpy(x.dir, "/tmp/trials-XXXXXX");
+	x.options = (struct explore_options){.out = mkdtemp(x.dir), .jobs = 1, .stop = &stop};
+	if (experiment__parse("x.yaml", source, strlen(source), 1, &x.e, &err) ||
+	    trials__open(&x.trials, x.e, &x.options, &ui, &err))
+		fail_msg("%s", err.msg);
+	pool__free(x.trials.pool);
+	x.pool = (struct pool){.jobs = 1,
+			       .start = start,
+			       .start_shared = start_shared,
+			       .drop_lab = drop_lab,
+			       .wait = finish,
+			       .free = ignore_pool};
+	x.trials.pool = &x.pool;
+	x.lab_runs = 0;
+	assert_string_equal(run(0, 0, ORIGIN_SEARCH, "p"), "n");
+	return 0;
+}
+
+static int tear_down(void **state)
+{
+	(void)state;
+	trials__close(&x.trials);
+	experiment__free(x.e);
+	run_dir__remove(x.dir);
+	return 0;
+}
+
+static void test_only_first_runs_reuse(void **state)
+{
+	(void)state;
+	assert_string_equal(run(TRIAL_PARTITION, 9, ORIGIN_SEARCH, "f"), "r");
+	assert_string_equal(run(TRIAL_PARTITION, 9, ORIGIN_FOLLOW_UP, "f"), "n");
+	assert_string_equal(run(TRIAL_PAUSE, 9, ORIGIN_SEARCH, "p"), "n");
+	/* A smaller variant of the finding, and its repetition, which leaves its lab. */
+	assert_string_equal(run(TRIAL_PARTITION, 1, ORIGIN_FOLLOW_UP, "p"), "r");
+	assert_string_equal(run(TRIAL_PARTITION, 1, ORIGIN_FOLLOW_UP, "p"), "n");
+	assert_string_equal(run(TRIAL_DELAY, 9, ORIGIN_SEARCH, "p"), "r");
+	assert_string_equal(run(0, 0, ORIGIN_FOLLOW_UP, "p"), "n");
+	assert_string_equal(run(TRIAL_LOSS, 9, ORIGIN_CORPUS, "p"), "n");
+}
+
+static void test_labs_that_are_not_kept(void **state)
+{
+	(void)state;
+	assert_string_equal(run(TRIAL_DISK, 9, ORIGIN_SEARCH, "p"), "n");
+	/* No record shows that the killed server is back. */
+	assert_string_equal(run(TRIAL_KILL, 9, ORIGIN_SEARCH, "p"), "n");
+	assert_string_equal(run(TRIAL_PAUSE, 9, ORIGIN_SEARCH, "p"), "n");
+}
+
+static void test_inconclusive_runs(void **state)
+{
+	(void)state;
+	assert_string_equal(run(TRIAL_PAUSE, 1, ORIGIN_SEARCH, "up"), "rn");
+	assert_string_equal(run(TRIAL_PAUSE, 2, ORIGIN_SEARCH, "p"), "r");
+	assert_string_equal(run(TRIAL_PAUSE, 3, ORIGIN_SEARCH, "up"), "rn");
+	/* The second one in a row ends the reuse. */
+	assert_string_equal(run(TRIAL_PAUSE, 4, ORIGIN_SEARCH, "up"), "rn");
+	assert_string_equal(run(TRIAL_PAUSE, 5, ORIGIN_SEARCH, "p"), "n");
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test_setup_teardown(test_only_first_runs_reuse, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(test_labs_that_are_not_kept, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(test_inconclusive_runs, set_up, tear_down),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
