@@ -60,7 +60,7 @@ spec:
       - {name: session, system: redis, check: session, $clients}
       - {name: session-replica, system: redis, check: session, read_from: replica, $clients}
       - {name: session-described, system: described, check: session, $clients}
-      - {name: bank, system: bank, check: bank, accounts: 2, balance: 1, endpoints: slow, target: master, clients: 3, mode: closed, timeout: 20s}
+      - {name: bank, system: bank, check: bank, accounts: 2, balance: 1, endpoints: slow, target: master, clients: 3, mode: closed, think: 1ms, timeout: 20s}
       - {name: bank-serial, system: bank, check: bank, accounts: 2, balance: 1, $one}
       - {name: lock-alone, system: redis, check: lock, $one}
       - {name: bank-leaky, system: leaky, check: bank, accounts: 2, balance: 1, $clients}

@@ -40,7 +40,7 @@ http {
 		ssl_certificate $tmp/server.crt; ssl_certificate_key $tmp/server.key;
 		ssl_client_certificate $tmp/ca.crt; ssl_verify_client optional;
 		if (\$http_authorization != "Bearer $TOKEN") { return 401; }
-		location / { return 200 "order \$arg_id"; }
+		location / { return 200 "order \$arg_id\\n"; }
 		location /gzip { gzip on; gzip_min_length 1; return 200 "order"; }
 		location /large { alias $tmp/large; }
 		location /busy { return 429; }
@@ -129,6 +129,7 @@ auth='ca_file: ca.crt, token: {env: TOKEN}'
 	workload insecure http web 'url: "https://${ip}:8443/", insecure: true, token: {env: TOKEN}'
 	workload no-token http web "url: $url/, ca_file: ca.crt"
 	workload wrong-body http web "url: $url/, $auth, ok: receipt"
+	workload not-empty http web "url: $url/, $auth, ok: '^$'"
 	workload expected http web "url: $url/busy, $auth, expect_status: [200, 429], ok: receipt"
 	workload retried http web "url: $url/busy/retried, $auth, headers: {Idempotency-Key: '\${id}'}, retry: {policy: immediate, attempts: 2}"
 	workload late http web "url: $url/, $auth, at: 2s, for: 3s"
@@ -179,6 +180,7 @@ like "the finding names the gRPC status" 'early ever succeeded; the most common 
 is "a compressed body is decompressed" ok "$(results gzip)"
 is "the server needs the token" "status 401" "$(results no-token)"
 is "the body is checked" "the body does not match \`ok\`" "$(results wrong-body)"
+is "the end of its last line is no empty body" "the body does not match \`ok\`" "$(results not-empty)"
 like "the finding counts wrong bodies" '[0-9]+ responses had a success status and a wrong body' "$(jq -r '.finding_details[].text' run/summary.json)"
 is "a service that is not serving fails its health check" "the health check does not report SERVING" "$(results draining)"
 is "the gRPC status is the outcome" "gRPC status NOT_FOUND: no such order" "$(results find)"

@@ -250,8 +250,8 @@ static void a_fault_whose_match_or_server_is_the_reason(void **state)
 		{"\"type\":\"bins\",\"client\":\"n1\",\"server\":\"n2\",\"proto\":\"tcp\",\"port\":443,"
 		 "\"start_ns\":11000000000,\"bin_ns\":100000000,\"n\":2,\"packets\":[3,4]",
 		 "none met its `match` (tcp TLS to b.test)"},
-		{"\"type\":\"node\",\"node\":\"n2\",\"event\":\"server_exit\",\"command\":\"db\","
-		 "\"status\":\"exit status 1\"",
+		{"\"type\":\"server_exit\",\"node\":\"n2\",\"command\":\"db\","
+		 "\"status\":1",
 		 "hit no packet: the server of n2 had exited at +12"},
 	};
 

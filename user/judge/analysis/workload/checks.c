@@ -1474,7 +1474,7 @@ static void check_workload(const struct history *h, size_t w, const struct claim
 		untested = "no read of the clients found any account";
 	else if (checker == CHECKER_BANK && !transfers_overlap(&c))
 		untested =
-			"no two transfers overlapped, so isolation was not tested; use `mode: closed` with several `clients`, or a higher `rate`";
+			"no two transfers overlapped, so isolation was not tested; use `mode: closed` with several `clients` and a short `think`";
 	else if (checker == CHECKER_LOCK && has_single_contender(&c))
 		untested =
 			"only one client tried to get the lock, so mutual exclusion was not tested; use several `clients`";
