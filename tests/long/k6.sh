@@ -44,4 +44,37 @@ is "requests, failures and dropped iterations are those of k6" \
 	"$(jq -r '.requests | "\(.due) \(.failed) \(.not_sent)"' run/summary.json)"
 is "the failures are in the fault" pass "$(jq -r '.expectations[0].verdict' run/summary.json)"
 is "the time after k6 has exited is no outage" true "$(jq '(.availability.outage_s | numbers) < 10' run/summary.json)"
+
+if ! /usr/bin/python3 -c 'import grpc' 2>/dev/null; then
+	skip "gRPC" "no python3-grpcio"
+	finish
+fi
+echo 'syntax = "proto3"; message M {} service S { rpc Call(M) returns (M); }' >s.proto
+cat >rpc.py <<'END'
+import concurrent.futures, grpc
+server = grpc.server(concurrent.futures.ThreadPoolExecutor(2))
+server.add_generic_rpc_handlers([grpc.method_handlers_generic_handler('S', {'Call': grpc.unary_unary_rpc_method_handler(lambda m, c: b'')})])
+server.add_insecure_port('0.0.0.0:50051')
+server.start()
+server.wait_for_termination()
+END
+cat >load.js <<'END'
+import {group} from 'k6';
+import http from 'k6/http';
+import grpc from 'k6/net/grpc';
+const client = new grpc.Client();
+client.load([], 's.proto');
+export const options = {scenarios: {open: {executor: 'constant-arrival-rate', rate: 10, duration: '12s', preAllocatedVUs: 20}}};
+export const setup = () => group('login', () => http.get('http://web:8080/').status);
+export default () => {
+  client.connect('rpc:50051', {plaintext: true, timeout: '1s'});
+  client.invoke('S/Call', {}, {timeout: '1s'});
+  client.close();
+};
+END
+sed -i -e "/^      web:/a\\      rpc: {run: /usr/bin/python3 $tmp/rpc.py, ready: {tcp: 50051, within: 90s}}" -e 's/isolate: web/isolate: rpc/' \
+	-e 's/run -q/run -q --log-format json/' e.yaml
+"$CHAOS" run e.yaml --out rpc >out 2>&1
+is "failed gRPC connections count, with a login in setup() and a JSON log" true \
+	"$(jq -s 'any(.type == "op" and .cause == "connection")' rpc/events.jsonl)" || diag "$(cat out)"
 finish

@@ -144,6 +144,7 @@ static void parse_k6_sample(struct result_parser *p, const char *metric, const j
 			    int64_t now_ns)
 {
 	const json_t *tags = json_object_get(data, "tags");
+	const char *group = json__text(tags, "group", "");
 	const double value = json__number(data, "value", 0);
 	struct result x = {parse_time(json__text(data, "time", ""), now_ns), ns_of(value / 1000)};
 
@@ -151,8 +152,9 @@ static void parse_k6_sample(struct result_parser *p, const char *metric, const j
 		complete_request(p, metric, value);
 	if (!strcmp(metric, "http_req_duration")) {
 		p->has_request = true;
-		/* A request of setup() has the group "::setup", and is not part of the load. */
-		p->has_http |= strcmp(json__text(tags, "group", ""), "::setup") != 0;
+		/* A request of setup() is in the group "::setup" or below, and is not part of the load. */
+		p->has_http |= strcmp(group, "::setup") != 0 &&
+			       strncmp(group, "::setup::", strlen("::setup::")) != 0;
 		p->untagged = !json_object_get(tags, "status") &&
 			      !json_object_get(tags, "expected_response");
 		classify_http(tags, &x);

@@ -157,6 +157,22 @@ static void k6_logs_a_failed_grpc_connection(void **state)
 	assert_int_equal(c.n, 2);
 }
 
+static void k6_logs_json_after_a_login(void **state)
+{
+	static const char log[] =
+		"{\"level\":\"error\",\"msg\":\"GoError: context deadline exceeded\\n\\tat default\"}\n";
+	struct collected c = {0};
+	struct result_parser p = {.found = collect, .arg = &c};
+
+	(void)state;
+	parse(&p, POINT("http_req_duration", 1, "\"status\":\"200\",\"group\":\"::setup\""));
+	parse(&p, POINT("http_req_duration", 1, "\"status\":\"200\",\"group\":\"::setup::login\""));
+	parse(&p, POINT("grpc_req_duration", 1, "\"status\":\"0\""));
+	results__parse_k6_log(&p, log, strlen(log), NOW_NS);
+	assert_int_equal(c.n, 4);
+	assert_string_equal(c.v[3].error, "context deadline exceeded");
+}
+
 static void k6_says_whether_it_ramped_down(void **state)
 {
 	struct collected c = {0};
@@ -245,6 +261,7 @@ int main(void)
 		cmocka_unit_test(json_lines),
 		cmocka_unit_test(malformed_lines_are_counted),
 		cmocka_unit_test(k6),
+		cmocka_unit_test(k6_logs_json_after_a_login),
 		cmocka_unit_test(k6_logs_a_failed_grpc_connection),
 		cmocka_unit_test(k6_says_whether_it_ramped_down),
 		cmocka_unit_test(k6_without_times_or_tags),
