@@ -90,4 +90,42 @@ sed 's/seen and time.time() - seen > 2/time.time() - started > 6/; s/^\( *\)seen
 explore ages --faults pause --trials 1 --fresh
 is "an outage that needs only time fails the search" 1 $? || diag "$(cat "$tmp/output")"
 like "and is not blamed on a fault" 'It needs no fault' "$(cat "$tmp/output")"
+cat >"$tmp/links.yaml" <<'YAML'
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+metadata: {name: links}
+spec:
+  duration: 16s
+  lab:
+    nodes:
+      db: {run: python3 -m http.server 8080, ready: {tcp: 8080, within: 60s}}
+      web:
+        files:
+          server.py: |
+            import http.server, urllib.request
+            class Handler(http.server.BaseHTTPRequestHandler):
+                def do_GET(self):
+                    while self.path == '/pay':  # it never gives up
+                        try:
+                            urllib.request.urlopen('http://db:8080/').read()
+                            break
+                        except OSError:
+                            __import__('time').sleep(1)
+                    self.send_response(200)
+                    self.end_headers()
+            http.server.ThreadingHTTPServer(('', 8080), Handler).serve_forever()
+        run: python3 server.py
+        ready: {tcp: 8080, within: 60s}
+  observe:
+    workloads:
+      - {name: browse, system: http, url: "http://web:8080/", rate: 40/s}
+      - {name: pay, system: http, url: "http://web:8080/pay", rate: 1/s}
+  faults: [{at: 1s, for: 1s, partition: {isolate: db}}] # `within` needs one; the sweep replaces it
+  invariants: [{name: up, http: "http://web:8080/", within: 10s}]
+  expect: [requests.due >= 550]
+YAML
+"$CHAOS" explore --links --jobs 3 --out "$tmp/links" "$tmp/links.yaml" >"$tmp/output" 2>&1 </dev/null
+is "a sweep sees a rare workload hang" true "$(jq '.links[0].hangs' "$tmp/links/summary.json")" || diag "$(cat "$tmp/output")"
+is "its runs last long enough for a lower limit" pass \
+	"$(find "$tmp/links" -mindepth 2 -name summary.json -exec cat {} + | jq -r '.expectations[0].verdict' | sort -u)" || diag "$(cat "$tmp/output")"
 finish

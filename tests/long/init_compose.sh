@@ -48,9 +48,9 @@ faults_of()
 	"$CHAOS" check --json "$1" | jq -r '[.[0].faults[].fault] | sort | join(" ")'
 }
 "$CHAOS" init --url http://localhost:8000/ >"$tmp/url.yaml"
-is "the calls behind a published port" "cache-down cache-reset db-down db-reset" "$(faults_of "$tmp/url.yaml")"
+is "the calls behind a published port" "cache-down cache-idle cache-reset db-down db-idle db-reset" "$(faults_of "$tmp/url.yaml")"
 "$CHAOS" init "compose:shop$$/*" >"$tmp/first.yaml"
-is "the same without a URL" "cache-down cache-reset db-down db-reset" "$(faults_of "$tmp/first.yaml")"
+is "the same without a URL" "cache-down cache-idle cache-reset db-down db-idle db-reset" "$(faults_of "$tmp/first.yaml")"
 diag "$(cat "$tmp/first.yaml")"
 like "a service's name is explained" "did you mean .compose:shop$$/db" "$("$CHAOS" inject loss 1 --to db 2>&1)"
 

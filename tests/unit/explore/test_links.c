@@ -28,7 +28,9 @@ struct scenario {
 	bool never_recovers; /* requests do not recover after the fault */
 	const char *user;
 	double retries;
-	bool cached; /* without a fault, only one request in five calls db */
+	bool cached;	     /* without a fault, only one request in five calls db */
+	int every;	     /* above 1: only every so many requests are sent */
+	int rare_latency_ms; /* a second workload sends two requests; that in the fault takes so long */
 };
 
 static void write_request(FILE *f, const struct scenario *x, int at_ms, int i)
@@ -48,6 +50,15 @@ static void write_request(FILE *f, const struct scenario *x, int at_ms, int i)
 		at_ms, end_ms, affected ? x->outcome : "ok");
 }
 
+static void write_rare_request(FILE *f, int at_ms, int latency_ms)
+{
+	fprintf(f,
+		"{\"t_ns\":%d000000,\"type\":\"op\",\"workload\":\"pay\",\"client\":99,\"node\":\"user\","
+		"\"op\":\"request\",\"intended_ns\":%d000000,\"invoke_ns\":%d000000,"
+		"\"return_ns\":%d000000,\"outcome\":\"ok\"}\n",
+		at_ms + latency_ms, at_ms, at_ms, at_ms + latency_ms);
+}
+
 static struct history *record(const struct scenario *x)
 {
 	_cleanup_free_ char *text = NULL;
@@ -65,14 +76,24 @@ static struct history *record(const struct scenario *x)
 		"\"db\"]]}],"
 		"\"resources\":[],\"workloads\":[{\"name\":\"visit\",\"system\":\"http\",\"check\":"
 		"\"none\","
-		"\"nodes\":[\"user\"]}],\"expect\":[]}\n",
-		DURATION_MS, BEGIN_MS, END_MS);
+		"\"nodes\":[\"user\"]}%s],\"expect\":[]}\n",
+		DURATION_MS, BEGIN_MS, END_MS,
+		x->rare_latency_ms
+			? ",{\"name\":\"pay\",\"system\":\"http\",\"check\":\"none\",\"nodes\":[\"user\"]}"
+			: "");
 	fprintf(f,
 		"{\"t_ns\":%d000000,\"type\":\"fault\",\"fault\":\"cut\",\"occurrence\":0,"
 		"\"event\":\"armed\"}\n",
 		BEGIN_MS);
-	for (int i = 1; i < DURATION_MS / 100; i++)
+	for (int i = 1; i < DURATION_MS / 100; i += x->every ?: 1)
 		write_request(f, x, i * 100, i);
+	if (x->rare_latency_ms) {
+		write_rare_request(f, 100, 20);
+		write_rare_request(f, BEGIN_MS + 100, x->rare_latency_ms);
+		/* With these, one request is less than 2 % of all. */
+		for (int i = 0; i < 40; i++)
+			write_request(f, x, BEGIN_MS + 50 * i, 100 + i);
+	}
 	fprintf(f,
 		"{\"t_ns\":%d000000,\"type\":\"fault\",\"fault\":\"cut\",\"occurrence\":0,"
 		"\"event\":\"cleared\","
@@ -106,6 +127,12 @@ static void impact_is_classified(void **state)
 		{"no timeout", 0, "ok", 1, false, "hangs", 1},
 		{"errors behind repeated calls", 300, "fail", 7, false, "errors", 7},
 		{"errors for ever", 10, "fail", 1, true, "never came back", 1},
+		{"rare requests, none in the last second", 20, "ok", 0, false, "unaffected", 1,
+		 .every = 25},
+		{"a rare workload that works", 20, "ok", 1, false, "unaffected", 1,
+		 .rare_latency_ms = 20},
+		{"a rare workload that hangs", 20, "ok", 1, false, "hangs", 1,
+		 .rare_latency_ms = 3400},
 	};
 
 	(void)state;

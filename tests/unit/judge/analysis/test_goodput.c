@@ -19,6 +19,41 @@ static int64_t fails(struct ev_record *e, int64_t value, int64_t from_ms, int64_
 	return value;
 }
 
+/* A guard judges the record while it grows. Here it ends at 21 s, 1 s after the heal. */
+static void a_guard_waits_for_the_last_fifth(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__cut(&e);
+	fails(&e, acks(&e, "n2", 0, 0, 10000, 20), 10000, 21000, 20);
+	s = ev__summary(&e);
+	assert_null_at(s, "recovery.goodput_after_per_s");
+}
+
+/* The client thinks for 3 s between writes, or each of its writes takes that long. */
+static void a_guard_takes_no_think_time_for_a_gap(void **state)
+{
+	(void)state;
+	for (int latency_ms = 10; latency_ms <= 2990; latency_ms += 2980) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e,
+			(struct ev_run){
+				.workloads =
+					"{\"name\":\"set\",\"system\":\"redis\",\"check\":\"set\","
+					"\"nodes\":[\"n2\"],\"clients\":1,\"mode\":\"closed\"}"});
+		for (int i = 0; i < 3; i++)
+			ev__add(&e, "n2", i, 3000 * i, 3000 * i + latency_ms, "ok");
+		s = ev__summary(&e);
+		assert_true(json_is_number(at(s, "availability.gap_s")));
+		assert_int_equal(json_number_value(at(s, "availability.gap_s")) > 1,
+				 latency_ms > 1000);
+	}
+}
+
 static void names_the_fault_that_ended_the_service(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
@@ -307,6 +342,8 @@ int main(void)
 		cmocka_unit_test(rare_requests_give_only_a_bound),
 		cmocka_unit_test(a_longer_partition_hides_no_heal),
 		cmocka_unit_test(a_pause_is_no_relapse),
+		cmocka_unit_test(a_guard_waits_for_the_last_fifth),
+		cmocka_unit_test(a_guard_takes_no_think_time_for_a_gap),
 		cmocka_unit_test(latencies_are_order_statistics),
 	};
 
