@@ -53,6 +53,30 @@ static void a_cache_stampede(void **state)
 	}
 }
 
+/* The requests were sent late, or were held until a partition between client and cache ended. */
+static void the_backlog_of_the_clients_is_not_a_stampede(void **state)
+{
+	(void)state;
+	for (int held = 0; held < 2; held++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){.faults = held ? CUT : "", .workloads = HTTP});
+		if (held) {
+			ev__armed(&e, "cut", 13000);
+			ev__cleared(&e, "cut", 14900, 5);
+		}
+		bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, downstream, downstream,
+					      downstream});
+		bins(&e, (struct herd_series){"n2", "n3", 8080, 100, 300, upstream, upstream,
+					      upstream_end});
+		for (int i = 0, due = 13100; i < 16; i++, due += 100)
+			request(&e, i, 0, due, held ? due : 14950, 15250, "ok", ",\"key\":0");
+		s = ev__until(&e, 30000, "end");
+		assert_false(any_contains(at(s, "herd.evidence"), "words", "open at once"));
+	}
+}
+
 /* The members of an etcd cluster connect to each other, and reconnect after a heal. */
 static void cluster_members_are_not_caches(void **state)
 {
@@ -235,6 +259,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_cache_stampede),
+		cmocka_unit_test(the_backlog_of_the_clients_is_not_a_stampede),
 		cmocka_unit_test(a_load_balancer_is_not_a_cache),
 		cmocka_unit_test(cluster_members_are_not_caches),
 		cmocka_unit_test(many_keys_are_not_a_stampede),

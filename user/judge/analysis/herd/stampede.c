@@ -19,6 +19,9 @@
  * Members of a cluster are not caches of each other either: a node is not a cache of a server that
  * also connects to it, or that serves other clients on the same port as the node.
  *
+ * The backlog of chaos's own clients is no stampede: requests that they sent late, or that a fault
+ * kept from the cache until it ended, arrive at once. Each of those may explain one fetch.
+ *
  * An idle connection would count as a fetch. So the lowest number of open connections before the
  * peak is subtracted, and only connections that close again count, which excludes connection pools.
  * If several services show a stampede, the one with the most fetches is reported.
@@ -218,6 +221,53 @@ static int64_t distinct_keys(const struct history *h, int server, int64_t from, 
 	return distinct;
 }
 
+/* Returns whether @f keeps requests from @client away from @cache. */
+static bool holds_requests(const struct history *h, const struct history_fault *f, int client,
+			   int cache)
+{
+	for (size_t i = 0; i < f->processes_of.n; i++)
+		if (h->endpoint_of[f->processes_of.v[i]] == h->endpoint_of[cache])
+			return true;
+	for (const struct history_edge *e = f->edges; f->n_edges && e < f->edges + f->n_edges; e++)
+		if ((e->from == client && e->to == cache) || (e->from == cache && e->to == client))
+			return true;
+	return false;
+}
+
+/* Returns whether @a waited in its client, or for the end of a fault, before @at_ns. */
+static bool is_backlog(const struct history *h, const struct history_op *a, int cache,
+		       int64_t at_ns)
+{
+	if (a->invoke_ns - a->scheduled_ns > HERD_BIN_NS)
+		return true;
+	for (size_t i = 0; i < h->n_faults; i++) {
+		const struct history_fault *f = &h->faults[i];
+		const size_t k = windows__after(&f->actual, a->invoke_ns);
+
+		if (k < f->actual.n && f->actual.v[k].end_ns <= at_ns &&
+		    holds_requests(h, f, a->node, cache))
+			return true;
+	}
+	return false;
+}
+
+/* Counts the first attempts of the backlog that were in flight to @cache during @w. */
+static int64_t own_backlog(const struct history *h, int cache, struct window w)
+{
+	int64_t n = 0;
+
+	for (size_t i = 0; i < h->n_attempts; i++) {
+		struct history_op a;
+
+		if (!history__attempt(h, i, &a) || a.attempt || a.invoke_ns >= w.end_ns ||
+		    a.return_ns < w.start_ns)
+			continue;
+		if (h->workloads[a.workload].target < 0 || h->workloads[a.workload].target == cache)
+			n += is_backlog(h, &a, cache, w.end_ns);
+	}
+	return n;
+}
+
 static int64_t sum(const int64_t *v, size_t from, size_t to, size_t n)
 {
 	int64_t x = 0;
@@ -330,6 +380,9 @@ static void evaluate(const struct history *h, const struct timing *t, struct win
 	    FETCHES_PER_S_MIN * (int64_t)(c.bin - c.rise_bin) * up.width_ns)
 		return;
 	at = (int64_t)c.bin * up.width_ns;
+	if (fetches - own_backlog(h, edge->client, (struct window){at, at + up.width_ns}) <
+	    fmax(FETCHES_MIN, (double)fetches / 2))
+		return;
 	keys = distinct_keys(h, edge->client, at, at + up.width_ns);
 	times = forwarding_ratio(&up, &in, c.bin);
 	if (keys > 0 ? fetches < 2 * keys || !fetched_more(&up, &c, baseline)
