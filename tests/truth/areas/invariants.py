@@ -4,7 +4,7 @@ import copy
 import random
 
 import chaos
-from compare import ANY, NEVER, UNKNOWN, agrees, between, finding, metric, near, prop
+from compare import ANY, NEVER, UNKNOWN, agrees, between, defect, finding, metric, near, prop
 from scenario import FOREVER, add_fault, add_nodes, add_workload, family, isolate, uniform
 from virtual.harness import extension
 from virtual.world import ns
@@ -51,9 +51,11 @@ def evaluate(world):
         at = {'end': s['duration'] + 1, 'always': 0, 'within': r.get('since', heal(s))}[r['name']] + 0.01
         while at < s['duration'] + QUIET:
             cause = {'false': 'wrong_response', 'silent': 'connection'}[r['state']] if is_violated(r, at) else None
-            world.record('probe', at + r.get('took', TOOK), probe=r['name'], node='c1', send_ns=ns(at), good=not cause,
+            hangs_from, hangs_to = r.get('hangs', (0, 0))
+            took = hangs_to - at if hangs_from <= at < hangs_to else r.get('took', TOOK)
+            world.record('probe', at + took, probe=r['name'], node='c1', send_ns=ns(at), good=not cause,
                          **({'cause': cause, 'error': r['state']} if cause else {}))
-            at += max(r.get('every', EVERY), r.get('took', 0))
+            at += max(r.get('every', EVERY), took)
     if 'command' in s:
         world.header['workloads'].append({'name': 'suite', 'system': 'command', 'check': 'none', 'nodes': ['c1'], 'command': True})
         world.record('command', s['command_exits'], workload='suite', **s['command'])
@@ -117,7 +119,7 @@ def exit_status(s):
 
 @metric('commands[name].exit_status')
 def _(t):
-    return {'suite': exit_status(t.s)} if 'command' in t.s else {}
+    return {'suite': exit_status(t.s)} if 'command' in t.s else {w['name']: 0 for w in t.workloads() if 'pauses' in w}
 
 
 @finding('command.failed')
@@ -203,6 +205,20 @@ def always_needs_results_during_most_of_a_fault(t, run):
 
 
 @prop
+def always_needs_a_response_during_each_fault(t, run):
+    """A query hangs throughout the fault from 2 to 4 s, and is true after the heal."""
+    if t.s['family'] != 'rules' or t.s['seed'] % 2 or not t.s['faults'] or not t.s['invariants']:
+        return
+    rng, s = random.Random(t.s['seed']), copy.deepcopy(t.s)
+    s.update(expect=[], allow=[], impairments=[], busy_host=None)
+    s['invariants'] = [{'name': 'always', 'within': 0, 'state': 'false', 'from': 0, 'to': 0, 'hangs': (rng.choice([1.7, 2.2]), 4.05)}]
+    if rng.random() < 0.5:
+        add_fault(s, 'partition', 5, 3, sides=isolate(s, 'n1'))
+    if (found := chaos.run_virtual(s)[1].summary['invariants'][0])['verdict'] is not UNKNOWN:
+        yield f'{found}'
+
+
+@prop
 def the_next_fault_does_not_erase_the_time(t, run):
     """The rule is false from the heal at 4 s until the heal of a second fault, which begins at 8 s."""
     if t.s['family'] != 'rules' or t.s['seed'] % 2 or not t.s['faults'] or not t.s['invariants']:
@@ -236,3 +252,7 @@ def partial_workload(t, run):
             yield f"{name} is {value}, expected {low} to {high}, with {s['workloads'][0]['more']}"
     if summary['verdict'] != 'pass' or summary['herd']['kind'] not in (None, 'none'):
         yield f"the verdict is {summary['verdict']}, and the herd {summary['herd']['kind']}"
+
+
+defect('invariants: a query that hangs throughout a fault is a result', 'user/judge/analysis/invariants.c',
+       'x->t_ns > fault.end_ns &&', 'x->t_ns < 0 &&', family='rules', caught_by='always_needs_a_response_during_each_fault')

@@ -13,8 +13,9 @@
  *
  *   end     it did not turn from true to false in the 3 s before that
  *   always  fewer evaluations in a row had no result than the failure threshold, one had a result
- *           during a fault or in the second after it, and those without a result cover at most
- *           half of the time of the faults
+ *           during a fault or in the second after it, and the time without a result is at most
+ *           half of that of the faults, and at most 1 s or half of each one. A query that hangs
+ *           for over 1 s of a fault, until that has ended, has no result for it
  *   within  after each heal it was seen to be true in time, unless the next fault came first
  *
  * Its time is the longest from a heal to the end of the first evaluation that found it true, and
@@ -62,26 +63,46 @@ static void set_unknown(struct invariant *inv, char *why)
 		inv->why = why;
 }
 
-/* Returns the time of the faults from each evaluation without a result until the next one. */
-static int64_t time_without_result(const struct windows *faults, struct evaluations e)
+/* Returns the time of @fault from each evaluation without a result for it until the next one. */
+static int64_t time_without_result(struct window fault, struct evaluations e)
 {
+	const size_t first = LOWER_BOUND(e.n, i, e.v[i].send_ns < fault.start_ns);
 	int64_t sum = 0;
 
-	for (size_t i = 0; i + 1 < e.n; i++) {
-		const struct window w = {e.v[i].send_ns, e.v[i + 1].send_ns};
+	for (size_t i = first ? first - 1 : 0; i + 1 < e.n && e.v[i].send_ns < fault.end_ns; i++) {
+		const struct history_probe_result *x = &e.v[i];
+		const int64_t ns = window__length(
+			window__intersect((struct window){x->send_ns, x[1].send_ns}, fault));
 
-		if (!e.v[i].error || is_wrong(&e.v[i]))
-			continue;
-		for (size_t k = windows__after(faults, w.start_ns);
-		     k < faults->n && faults->v[k].start_ns < w.end_ns; k++)
-			sum += window__length(window__intersect(w, faults->v[k]));
+		if (!is_wrong(x) && (x->error || (x->t_ns > fault.end_ns && ns > NS_PER_S)))
+			sum += ns;
 	}
 	return sum;
 }
 
+static void check_faults_observed(const struct windows *faults, struct invariant *inv,
+				  struct evaluations e)
+{
+	int64_t sum = 0;
+	bool missed = false;
+
+	for (size_t k = 0; k < faults->n; k++) {
+		const int64_t ns = time_without_result(faults->v[k], e);
+
+		sum += ns;
+		missed |= ns > NS_PER_S && 2 * ns > window__length(faults->v[k]);
+	}
+	if (missed || 2 * sum > windows__length(faults))
+		set_unknown(
+			inv,
+			xasprintf(
+				"invariant `%s` had no result for %s of the %s in which faults were active",
+				inv->probe->name, as_seconds(sum).v,
+				as_seconds(windows__length(faults)).v));
+}
+
 static void judge_always(const struct windows *faults, struct invariant *inv, struct evaluations e)
 {
-	const int64_t unobserved_ns = time_without_result(faults, e);
 	bool saw_fault = !faults->n;
 	int64_t missing = 0;
 
@@ -99,13 +120,7 @@ static void judge_always(const struct windows *faults, struct invariant *inv, st
 					      inv->probe->name, as_time(x[1 - missing].send_ns).v,
 					      x->error));
 	}
-	if (2 * unobserved_ns > windows__length(faults))
-		set_unknown(
-			inv,
-			xasprintf(
-				"invariant `%s` had no result for %s of the %s in which faults were active",
-				inv->probe->name, as_seconds(unobserved_ns).v,
-				as_seconds(windows__length(faults)).v));
+	check_faults_observed(faults, inv, e);
 	if (!saw_fault)
 		set_unknown(
 			inv,
