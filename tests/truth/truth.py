@@ -87,10 +87,20 @@ def operations(t):
 @fact
 def fault_windows(t):
     """Returns the times in which any fault was scheduled, sorted and merged."""
+    return merge(w for f in t.faults.values() for w in f.windows)
+
+
+def merge(windows):
     merged = []
-    for start, end in sorted(w for f in t.faults.values() for w in f.windows):
+    for start, end in sorted(windows):
         if merged and start <= merged[-1][1]:
             merged[-1] = (merged[-1][0], max(end, merged[-1][1]))
         else:
             merged.append((start, end))
     return merged
+
+
+def active(t, w):
+    """Returns from when until when the workload `w` was to send."""
+    at = w['more'].get('at', 0)
+    return at, min(t.s['duration'], at + w['more'].get('for', t.s['duration']))

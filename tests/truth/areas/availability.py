@@ -4,12 +4,14 @@ Gaps, outages, slowdowns and goodput. Most functions return the lowest and the h
 which both the metric and its finding follow.
 """
 import math
+from bisect import bisect_right
 from itertools import pairwise
+from statistics import fmean as mean
 
-from areas.requests import downtime, last_requests_succeed, failed, has_backlog, is_down_for_good, failures_are_unambiguous, served
+from areas.requests import downtime, last_requests_succeed, failed, has_backlog, is_down_for_good, failures_are_unambiguous, refusals, served
 from compare import ANY, NEVER, UNKNOWN, at_least, at_most, between, defect, finding, metric, near, one_of
-from scenario import add_episode, add_fault, add_nodes, add_workload, family, isolate, nodes, uniform
-from truth import fact, fault_windows, operations
+from scenario import FOREVER, add_episode, add_fault, add_nodes, add_workload, family, isolate, nodes, uniform
+from truth import active, fact, fault_windows, merge, operations
 
 NONE_OR_ZERO = one_of(UNKNOWN, 0)
 
@@ -38,6 +40,56 @@ def degraded(rng, s):
         add_episode(s, what, ['n1'], s['duration'] - 4)
     if how in ('outage', 'flapping') and rng.random() < 0.4:
         add_fault(s, 'partition', uniform(rng, 2, 9), 2, sides=isolate(s, 'n1'))
+
+
+def add_outages(rng, s, kind):
+    """
+    Adds one to three faults: apart, adjacent, nested in a delay, or so close that the server is not back in between. It
+    fails all requests from the start of each until some time after its heal, or for good.
+    """
+    def add(at, length, kind):
+        where = {'sides': isolate(s, 'n1')} if kind == 'partition' else {'source': 'c1', 'target': 'n1', 'latency': 0.002}
+        add_fault(s, kind, at, length, **where)
+
+    at, back, n = uniform(rng, 4, 6), 0, rng.choice([1, 2, 2, 3])
+    for i in range(n):
+        length = rng.choice([1, 2, 3])
+        add(at, length, kind)
+        heal = at + length
+        back = max(back, FOREVER if i == n - 1 and rng.random() < 0.2 else heal + rng.choice([0, uniform(rng, 0.5, 4)]))
+        add_episode(s, 'errors', ['n1'], at + 0.01, back)
+        at = heal + rng.choice([0, uniform(rng, 1.2, 3), uniform(rng, 5, 7)])
+    s['duration'], s['plain_outages'] = math.ceil(heal + rng.choice([3, 8, 14])), True
+    if n == 1 and rng.random() < 0.5 and s['duration'] > heal + 7:
+        add(2, heal + 4, 'delay')
+
+
+@family(weight=2, real=False)
+def sparse(rng, s):
+    """Several heals, and a workload that is dense or sparse, thinks, starts late, ends early, or is a command that pauses."""
+    add_nodes(s, 1, 1)
+    add_outages(rng, s, rng.choice(['partition', 'delay']))
+    how, end = rng.choice(['dense', 'sparse', 'sparse', 'thinks', 'part', 'pauses', 'pauses']), s['duration']
+    w = add_workload(s, 'http', ['c1'], 'n1', rate=rng.choice([0.3, 1, 2]) if how == 'sparse' else 8, timeout=0.5,
+                     arrival=rng.choice(['even', 'poisson']))
+    if how == 'thinks':
+        w.update(mode='closed', think=rng.choice([0.3, 1.5]))
+    elif how == 'part':
+        w['more'] = rng.choice([{'at': uniform(rng, 2, end - 2)}, {'for': uniform(rng, 5, end)}])
+    elif how == 'pauses':
+        start = uniform(rng, 5, end - 1)
+        w['pauses'] = [[start, start + rng.choice([1, 4, 12, FOREVER])]]
+
+
+@family(weight=0.5, real=False)
+def stragglers(rng, s):
+    """A few requests hang for long, also when the load ends. A second workload may follow the first."""
+    add_nodes(s, 1, 1)
+    s['duration'], end = 16, rng.choice([8, 16])
+    add_workload(s, 'http', ['c1'], 'n1', rate=rng.choice([1, 3, 10]), timeout=12, **{'for': end})
+    if end < 16:
+        add_workload(s, 'http', ['c1'], 'n1', rate=5, timeout=0.5, at=rng.choice([8, 11]))
+    add_episode(s, 'hang', ['n1'], 2, ratio=rng.choice([0.1, 0.3]))
 
 
 def margin(t):
@@ -114,67 +166,114 @@ def unless_stalled(t, expected):
     return one_of(expected, at_most(expected))
 
 
-def gap_end(t, start, end, within):
-    """Returns the earliest end of a gap: the wait for the last responses need not count if there was a success just before."""
-    return min(end, max(start, t.s['duration'])) if start > t.s['duration'] - within - 2 * margin(t) else end
+IDLE = 0.25  # a longer time in which no request is due or in flight says nothing about the service
 
 
-def success_gaps(t, ops, certain):
-    """A gap counts from the first success, or from the start of the partition or a failed request if that is earlier."""
-    times = successes(t, ops)
-    failures = [o[0].due for o in ops if not served(o) and (not times or o[-1].ended < times[0])]
-    starts = sorted([start for start, _ in partition_windows(t)] + failures * (not certain or counts_against_the_service(t)))[:1]
-    return list(pairwise([start for start in starts if not times or start < times[0]] + times + [t.end]))
+def waits(t, ops):
+    """
+    Returns when some client waited for one of `ops`, as sorted and disjoint [from, to]. A request no longer counts once a
+    younger one has succeeded, nor after the end of the load if there was a success in its last second.
+    """
+    ends = {w['name']: t.end if 'pauses' in w else active(t, w)[1] for w in t.workloads()}
+    times, overtaken, found = successes(t, ops), math.inf, []
+    for o in sorted(ops, key=lambda o: (-o[0].due, -o[-1].ended)):
+        end, load_end = min(o[-1].ended, overtaken, t.end), ends[o[0].workload]
+        recent = bisect_right(times, load_end - 1)
+        if load_end - IDLE <= end == o[-1].ended < load_end or end > load_end and recent < len(times) and times[recent] < o[-1].ended:
+            end = load_end
+        found += [[o[0].due, end]] * (o[0].due <= end)
+        overtaken = min(overtaken, o[-1].ended) if served(o) else overtaken
+    merged = []
+    for start, end in reversed(found):
+        if merged and start - merged[-1][1] <= IDLE:
+            merged[-1][1] = max(merged[-1][1], end)
+        else:
+            merged.append([start, end])
+    return merged
 
 
-def busy_from(t, ops, start, end):
-    """Returns from when on a gap certainly counts: clients that are slow or think may send nothing for a while."""
-    if end - start <= 0.25 or all(w['rate'] >= 20 and w['mode'] == 'open' for w in t.workloads()):
-        return start
-    due = min((o[0].due for o in ops if o[-1].ended > start), default=end)
-    return min(due, end) if due - start > 0.25 - 2 * t.slack else start
+class Clients:
+    """What the clients of some requests saw. With `unsent`, a request that was never sent counts as a failure."""
+
+    def __init__(self, t, ops, unsent):
+        self.waits = waits(t, ops)
+        self.failures = [(o[0].due, o[-1].ended) for o in ops
+                         if not served(o) and (unsent or o[0].sent is not None and o[-1].cause != 'stalled')]
+
+    def waiting(self, start, end):
+        return [(max(a, start), min(b, end)) for a, b in self.waits if b > start and a <= end]
+
+    def failed(self, start, end):
+        return [(due, ended) for due, ended in self.failures if start <= due and ended <= end]
+
+    def unserved(self, start, end):
+        """Nothing succeeded in this time. Returns for how long the service was certainly down, and for how long it may have been."""
+        parts, failures = self.waiting(start, end), self.failed(start, end)
+        if not parts:
+            return None
+        lengths = [b - a for a, b in parts]
+        if failing := [p for p in parts if any(p[0] <= due <= p[1] for due, _ in failures)]:
+            lengths.append(failing[-1][1] - failing[0][0])
+        return max(lengths), max(lengths + [parts[-1][1] - p[0] for p in failing[:1]])
+
+    def earliest_return(self, heal, end):
+        """Returns how soon after the heal the service may have been back, if nothing succeeded until `end`."""
+        parts = [(heal, heal)] + self.waiting(heal, end) + [(end, end)]
+        idle = [(a, b) for (_, a), (b, _) in pairwise(parts) if b > a]
+        return end - heal - (idle[-1][1] - idle[-1][0] if idle and not self.failed(idle[-1][1], end) else 0)
+
+
+def longest(times):
+    """Returns the bounds of the longest of some times, each of which is (at least, at most) or None."""
+    return tuple(map(max, zip(*filter(None, times)))) or None
+
+
+def time_without_success(t, variants):
+    """Each variant is (at least, at most) or None. The value is the latter, and an upper bound if they differ by over a quarter."""
+    known, m = list(filter(None, variants)), 2 * margin(t)
+    if not known:
+        return UNKNOWN
+    value = between(min(high for _, high in known) - m, max(high for _, high in known) + m)
+    excess = [high - low - max(IDLE, high / 4) for low, high in known]
+    return unless_stalled(t, one_of(*[value] * (min(excess) <= m), *[at_most(value)] * (max(excess) >= -m),
+                                    *[UNKNOWN] * (None in variants)))
+
+
+def gaps_in(t, ops, start, end, unsent):
+    clients, times = Clients(t, ops, unsent), [x for x in successes(t, ops) if start <= x <= end]
+    return longest([clients.unserved(a, b) for a, b in pairwise([start] + times + [end])] + [(0, 0)] * bool(times))
 
 
 @fact
-def gaps(t):
-    """One workload's successes must not hide the gap of another whose requests fail."""
-    found, m = {}, 2 * margin(t)
-    for name, ops in sides(t).items():
-        if all_gaps := success_gaps(t, ops, False):
-            low = max((gap_end(t, a, b, 1) - busy_from(t, ops, a, b) for a, b in success_gaps(t, ops, True)), default=0)
-            high = max(b - a for a, b in all_gaps)
-            if len(updates(t)) < len(operations(t)):
-                # Between rare writes, reads show that the service is up. A write that waits is still a gap.
-                low = max((b - a for a, b in success_gaps(t, ops, True) if b < t.s['duration'] - 1 and len(t.workloads()) == 1 and
-                           any(o[-1].ended == b and b - o[-1].sent > (b - a) / 2 + m for o in ops if served(o))), default=0)
-            for workload in {o[0].workload for o in ops}:
-                own = [o for o in ops if o[0].workload == workload]
-                failures = [o[-1].ended for o in own if not served(o) and counts_against_the_service(t)]
-                high = max([high] + [b - a for a, b in success_gaps(t, own, False)])
-                for a, b in success_gaps(t, own, True):
-                    if b - a > low and any(a + m < x < b - m for x in failures):
-                        low = max(low, gap_end(t, a, b, 1) - a)
-            found[name] = (low - m, high + m)
+def gaps(t, most):
+    """
+    Returns the longest gap of each side, if all that may count against the service does (`most`), or only what certainly does.
+    A gap counts from the first success, failure or partition. Clients that have only replicas have none.
+    """
+    declined, found = set(map(id, refusals(t)[not most])), {}
+    for name, all_ops in sides(t).items():
+        times = []
+        for ops in [all_ops] + [own for w in t.workloads() if (own := [o for o in all_ops if o[0].workload == w['name']]) != all_ops]:
+            first = successes(t, ops)[:1]
+            if not first and any(id(o) in declined for o in ops):
+                continue
+            failures = [o[0].due for o in ops if not served(o) and id(o) not in declined and o[-1].ended < min(first, default=math.inf) and
+                        (most or o[0].sent is not None and o[-1].cause != 'stalled')]
+            start = min(first + failures + [a for a, _ in partition_windows(t)], default=None)
+            times += [gaps_in(t, ops, start, t.end, most)] if start is not None else []
+        found[name] = longest(times)
     return found
 
 
 @metric('availability.sides[side].longest_gap_s')
 def _(t):
-    """A side that has only replicas, which refuse all writes, has no gap."""
-    replicas = {name for name, ops in sides(t).items() if not any(map(served, ops)) and not counts_against_the_service(t)}
-    expected = {name: unless_stalled(t, between(*bounds)) for name, bounds in gaps(t).items()}
-    return {name: one_of(UNKNOWN, x) if name in replicas else x for name, x in expected.items()}
-
-
-@fact
-def gap(t):
-    found = list(gaps(t).values()) + [outage(t)] * bool(outage(t))
-    return tuple(map(max, zip(*found))) or UNKNOWN
+    return {name: time_without_success(t, [gaps(t, most)[name] for most in (False, True)]) for name in sides(t)}
 
 
 @metric('availability.gap_s')
 def _(t):
-    return unless_stalled(t, within(gap(t)))
+    outages = [x > 0 and (x, x) for x in outage(t) or (0, 0)]
+    return time_without_success(t, [longest([*gaps(t, most).values(), outages[most]]) for most in (False, True)])
 
 
 @finding('availability.gap')
@@ -183,40 +282,53 @@ def _(t):
         return False
     if not successes(t, updates(t)):
         return ANY
-    return bool(t.faults) or exceeds(tuple(map(max, zip(*gaps(t).values()))), 2)
+    return bool(t.faults) or exceeds([(longest(gaps(t, most).values()) or [0])[0] + (2 * most - 1) * margin(t) for most in (0, 1)], 2)
 
 
-def earlier_tails(t):
-    """Returns the bounds of the longest wait after the heals before the last, and whether one lasted until the next cut."""
-    low, high, unfinished, heal, m = 0, 0, False, None, margin(t)
-    for start, end in sorted(partition_windows(t)):
-        for ops in sides(t).values() if heal is not None and start > heal else ():
-            times = [x for x in successes(t, ops) if heal - m <= x < start + m]
-            certain = [x for x in times if heal + m <= x < start - m]
-            low = max(low, min(times) - heal) if certain else low
-            high, unfinished = max(high, min(certain, default=start) - heal), unfinished or not certain
-        heal = max(heal or 0, end)
-    return low, high, unfinished
+def tails(t, most, shift):
+    """Returns (at least, at most) or NEVER for each side and heal, if that is `shift` later. At most is None if it was cut short."""
+    declined, cuts, found = set(map(id, refusals(t)[not most])), merge(partition_windows(t)), []
+    for ops in sides(t).values():
+        clients = Clients(t, ops, most)
+        for heal, until in zip((b + shift for _, b in cuts), [a for a, _ in cuts[1:]] + [math.inf]):
+            after = sorted((o for o in ops if heal <= o[-1].ended < until), key=lambda o: o[-1].ended)
+            back = [o[-1].ended for o in after if served(o)][:1]
+            if not back and after and id(after[-1]) in declined:
+                back = [b[-1].ended for a, b in pairwise(after) if id(a) not in declined and id(b) in declined][-1:]
+            elif not back and until - heal >= 1 and (unserved := clients.unserved(heal, until)) and unserved[1]:
+                end = clients.waiting(heal, until)[-1][1]
+                found.append(NEVER if until == math.inf and unserved[0] >= 5 else (clients.earliest_return(heal, end), None))
+            found += [(clients.earliest_return(heal, x), x - heal) for x in back]
+    return found
 
 
 @fact
 def first_ack(t):
     if not partition_windows(t) or not updates(t):
         return UNKNOWN
-    heal, m = max(end for _, end in partition_windows(t)), margin(t)
-    if heal + m >= t.s['duration']:
+    m, results = margin(t), []
+    if t.real and (m > 1 or max(end for _, end in partition_windows(t)) + m >= t.s['duration']) or not replicas_are_known(t):
         return ANY
-    low, high, unfinished = earlier_tails(t)
-    for ops in sides(t).values():
-        times = [o[-1].ended for o in ops if served(o) and o[-1].ended >= heal - m]
-        if not any(x >= heal + m for x in times):
-            if times or len(sides(t)) > 1 or not counts_against_the_service(t) or not any(o[0].due > heal + m for o in ops):
-                return ANY
-            tail = t.end - heal
-            return ANY if abs(tail - 5) <= m else NEVER if tail > 5 else at_least(between(tail - m, max(tail, high) + m))
-        low, high = max(low, min(times) - heal), max(high, min(x for x in times if x >= heal + m) - heal)
-    expected = between(low - 2 * m, high + 2 * m)
-    return one_of(expected, at_least(expected)) if unfinished else expected
+    for found in (tails(t, most, shift) for most in (False, True) for shift in (-m, 0, m)):
+        if NEVER in found:
+            results.append(NEVER)
+        elif any(high is None for _, high in found):
+            results.append(at_least(near(max(low for low, _ in found), 2 * m)))
+        else:
+            results.append(time_without_success(t, [longest(found)]))
+    return one_of(*{repr(x): x for x in results}.values())
+
+
+def replicas_are_known(t):
+    """They are not if a side that has no success after some heal may have been a replica, or broken."""
+    certain, possible = (set(map(id, some)) for some in refusals(t))
+    cuts = merge(partition_windows(t))
+    for (_, heal), (until, _) in pairwise(cuts + [(math.inf, None)]):
+        for ops in sides(t).values():
+            after = [o for o in ops if heal <= o[-1].ended < until]
+            if not any(map(served, after)) and any(id(o) in possible and id(o) not in certain for o in after):
+                return False
+    return True
 
 
 metric('availability.first_ack_everywhere_s')(lambda t: unless_stalled(t, first_ack(t)))
@@ -243,33 +355,36 @@ def min_goodput_lag(t, ops):
 
 def fault_free_gaps(t, ops, certain=False):
     """
-    Yields the length of each fault-free time without a success, and whether it follows a heal. In a closed loop, only a
-    request that fails for good makes it certain that the clients were not merely thinking.
+    Yields for each fault-free time without a success how long clients certainly waited, whether it follows a heal, and how
+    many requests failed in it. In a closed loop or a command, a wait for responses of the usual duration is no outage.
     """
     w = next(w for w in t.workloads() if w['name'] == ops[0][0].workload)
-    failures = [o[-1].ended for o in ops if not served(o)]
+    declined = set(map(id, refusals(t)[certain]))
+    clients = Clients(t, [o for o in ops if id(o) not in declined], not certain)
     lag = max_goodput_lag(t, ops) if certain else min_goodput_lag(t, ops)
+    usual = 3 * mean([o[-1].ended - o[0].sent for o in ops if served(o)] or [0])
     for start, end in pairwise(successes(t, ops) + [t.end]):
-        if certain and w['mode'] == 'closed' and not any(start < x < end for x in failures):
-            continue
-        if certain and end > t.s['duration']:
-            end = gap_end(t, start, end, min_outage(t, ops))
-        healed = certain and any(0 <= start - last < lag for _, last in fault_windows(t))
+        if (w['mode'] == 'closed' or 'pauses' in w) and end < t.end and not any(start < x <= end for _, x in clients.failures):
+            if (clients.unserved(start, end) or [0])[0] <= usual + t.slack * (2 * certain - 1):
+                continue
+        healed, parts = certain and any(0 <= start - last < lag for _, last in fault_windows(t)), []
         for first, last in fault_windows(t):
             last += lag  # no response can arrive earlier
             if first < end and last > start:
-                if first > start:
-                    yield first - start, healed
+                parts.append((start, first, healed))
                 start, healed = last, True
-        if end > start:
-            yield end - start, healed
+        for a, b, healed in parts + [(start, end, healed)]:
+            if b > a and (unserved := clients.unserved(a, b)):
+                m = margin(t) * (2 * certain - 1) * bool(t.faults)
+                yield unserved[0], healed, len(clients.failed(a + m, b - m))
 
 
 def min_outage(t, ops):
     """An outage is at least as long as the time in which ten requests are due, without those that a fault made a closed loop send."""
-    closed = next(w for w in t.workloads() if w['name'] == ops[0][0].workload)['mode'] == 'closed'
-    extra = sum(closed and not served(o) and any(a <= o[0].due < b for a, b in fault_windows(t)) for o in ops)
-    return 10 * t.end / max(1, len(ops) - extra)
+    w = next(w for w in t.workloads() if w['name'] == ops[0][0].workload)
+    extra = sum(w['mode'] == 'closed' and not served(o) and any(a <= o[0].due < b for a, b in fault_windows(t)) for o in ops)
+    start = min(o[0].due for o in ops) if 'pauses' in w else active(t, w)[0]
+    return 10 * (min(t.end, start + w['more'].get('for', t.end)) - start) / max(1, len(ops) - extra)
 
 
 @fact
@@ -277,10 +392,10 @@ def outage(t):
     m, found = 2 * margin(t), []
     for ops in by_workload(t):
         if successes(t, ops):
-            low, high = (max((x for x, _ in fault_free_gaps(t, ops, certain)), default=0) for certain in (True, False))
             least = min_outage(t, ops)
-            possible = high + m >= least or sum(not served(o) for o in ops) >= 2
-            found.append(((low - m) * (low - m >= least and counts_against_the_service(t)), (high + m) * possible))
+            low = max((x - m for x, _, n in fault_free_gaps(t, ops, True) if x - m >= least or n >= 2), default=0)
+            high = max((x + m for x, _, n in fault_free_gaps(t, ops) if x + m >= least or n >= 2), default=0)
+            found.append((low * counts_against_the_service(t), high))
     return tuple(map(max, zip(*found))) or UNKNOWN
 
 
@@ -297,9 +412,10 @@ def interrupted(t):
         if ops:
             least, all_gaps = max(1, min_outage(t, ops)), list(fault_free_gaps(t, ops))
             # With real packets, it is not certain whether a success came just before a heal or just after it.
-            certain = [x - m for x, healed in fault_free_gaps(t, ops, True) if x - m >= least and not healed and
+            closed = next(w for w in t.workloads() if w['name'] == ops[0][0].workload)['mode'] == 'closed'
+            certain = [x - m for x, healed, n in fault_free_gaps(t, ops, True) if x - m >= least and not healed and (n or not closed) and
                        counts_against_the_service(t) and not (t.real and t.faults)]
-            possible = [x + m for x, healed in all_gaps if x + m >= least and (t.real or not healed)]
+            possible = [x + m for x, healed, _ in all_gaps if x + m >= least and (t.real or not healed)]
             found.append((sum(sorted(certain)[:-1]) / (fault_free + uncertainty), sum(sorted(possible)[:-1]) / (fault_free - uncertainty)))
     return ANY if m >= 1 else tuple(map(max, zip(*found)))
 
@@ -363,18 +479,32 @@ def _(t):
 
 # Goodput
 
-def goodput(t, start, end, lag=0):
-    """A write that was lost later is no goodput. A single server that is never killed loses none."""
-    m = margin(t)
-    if not updates(t):
-        return UNKNOWN
-    if end - start - lag <= 4 * m:
-        return ANY
+def load(t, ops):
+    """Returns when the workload of `ops` ran. A command runs from its first request to its last."""
+    w = next(w for w in t.workloads() if w['name'] == ops[0][0].workload)
+    return (waits(t, ops)[0][0], waits(t, ops)[-1][1]) if 'pauses' in w else active(t, w)
+
+
+def goodput(t, part, lag=0):
+    """
+    Sums the rates of the workloads, each in `part(start, end)` of its load. A write that was lost later is no goodput. A
+    single server that is never killed loses none.
+    """
+    m, rates = margin(t), []
     durable = (len(t.s['servers']) == 1 and not t.entries('killed') and
                all(e['what'] in ('errors', 'hang', 'slow') for e in t.s['script']))
-    low = sum(start + m <= x < end - m for x in successes(t, [o for o in updates(t) if durable or o[0].op == 'request']))
-    high = sum(served(o) and start - m <= o[-1].ended < end + m for o in updates(t))
-    return between(low / (end - start + 2 * m), high / (end - start - lag - 2 * m))
+    if not updates(t):
+        return UNKNOWN
+    for ops in filter(None, by_workload(t)):
+        start, end = part(*load(t, ops))
+        if end <= start:
+            continue
+        if end - start - lag <= 4 * m:
+            return ANY
+        low = sum(start + m <= x < end - m for x in successes(t, [o for o in ops if durable or o[0].op == 'request']))
+        high = sum(served(o) and start - m <= o[-1].ended < end + m for o in ops)
+        rates.append((low / (end - start + 2 * m), high / (end - start - lag - 2 * m)))
+    return between(*map(sum, zip(*rates))) if rates else UNKNOWN
 
 
 @metric('recovery.goodput_baseline_per_s')
@@ -382,7 +512,7 @@ def _(t):
     lag = max((max_goodput_lag(t, ops) for ops in by_workload(t)), default=0)
     if not fault_windows(t) and lag:
         return ANY
-    return goodput(t, 0, fault_windows(t)[0][0] if fault_windows(t) else t.s['duration'], lag)
+    return goodput(t, lambda start, end: (start, min([end] + [a for a, _ in fault_windows(t)])), lag)
 
 
 @metric('recovery.goodput_after_per_s')
@@ -391,10 +521,9 @@ def _(t):
     if not fault_windows(t):
         return UNKNOWN
     heal = fault_windows(t)[-1][1]
-    end = t.s['duration']
-    if heal >= end or any(max_goodput_lag(t, ops) for ops in by_workload(t)):
+    if heal >= t.s['duration'] or any(max_goodput_lag(t, ops) for ops in by_workload(t)):
         return ANY
-    return goodput(t, end - (end - heal) / 5, end)
+    return goodput(t, lambda start, end: (end - (end - max(start, heal)) / 5, end))
 
 
 @fact
@@ -447,5 +576,24 @@ defect('availability: an outage that lasts until the end is none', CLIENTS,
        'add_success_gap(faults, (int)w, last[w], end_ns, end_ns, &state[w], s);', '',
        family='degraded', caught_by='availability.outage_s')
 defect('availability: the longest gap ends with the heal', 'user/judge/analysis/workload/availability.c',
-       'max_ns(t->end_ns, load_end(h, t, ALL_WORKLOADS))', 't->heal_ns > 0 ? t->heal_ns : t->end_ns',
+       '{0, HISTORY_T_MAX}', '{0, t->heal_ns > 0 ? t->heal_ns : t->end_ns}',
        family='comeback', caught_by='availability.gap_s')
+DEMAND, AVAILABILITY, RECOVERY = (f'user/judge/analysis/workload/{name}.c' for name in ('demand', 'availability', 'recovery'))
+defect('idle: a pause of seconds is demand', DEMAND, '(250 * NS_PER_MS)', '(2500 * NS_PER_MS)',
+       family='sparse', caught_by='availability.gap_s')
+defect('idle: it ends an outage between two failures', DEMAND, 'part.end_ns < failing.start_ns ||', 'failing.end_ns >= 0 ||',
+       family='sparse', caught_by='availability.outage_s')
+defect('idle: the silence of a command that has ended is an outage', DEMAND, 'if (!ended && ', 'if ((!ended || w->command.exists) && ',
+       family='sparse', caught_by='availability.outage_s')
+defect('idle: a request that was overtaken is demand', DEMAND, 'if (later < b->served.n)', 'if (later > b->served.n)',
+       family='stragglers', caught_by='availability.gap_s')
+defect('idle: the drain is a gap', DEMAND, '#define DRAIN_NS NS_PER_S', '#define DRAIN_NS (-99 * NS_PER_S)',
+       family='stragglers', caught_by='availability.gap_s')
+defect('idle: a side with only replicas has a gap', AVAILABILITY, '!v[i].demand->declined)', 'v[i].demand)',
+       family='failover', caught_by='availability.sides')
+defect('idle: a tail that the next cut ends is exact', AVAILABILITY, 'tails->unfinished = true;', 'tails->unfinished |= last;',
+       family='sparse', caught_by='availability.first_ack_everywhere_s')
+defect('idle: a service has recovered before it is asked', RECOVERY, '!c.served && !s->reads &&', '!c.served && s->reads &&',
+       family='sparse', caught_by='recovery.time_s')
+defect('idle: an upper bound becomes a lower bound', RECOVERY, 'longest->ns = min_ns;', '(void)0;',
+       family='sparse', caught_by='recovery.time_s')

@@ -6,7 +6,7 @@ from collections import Counter
 
 from compare import ANY, OTHERS, UNKNOWN, between, defect, finding, metric, metrics, near, one_of
 from scenario import add_episode, add_fault, add_nodes, add_workload, family, isolate, uniform
-from truth import fact, fault_windows, operations
+from truth import active, fact, fault_windows, operations
 
 BIN = 0.1
 
@@ -61,6 +61,8 @@ def phases(t):
     """Returns the start and the end of each phase by name, or None if the truth does not have them exactly."""
     faults, end = fault_windows(t), t.s['duration']
     if t.real or t.s['impairments'] or not faults or faults[-1][1] >= end or t.end < end:
+        return None
+    if any('pauses' in w or active(t, w) != (0, end) for w in t.workloads()):
         return None
     first, clear = faults[0][0], faults[-1][1]
     return {'baseline': (min(first / 5, 2), first), 'fault': (first, clear), 'recovery': (clear, end),

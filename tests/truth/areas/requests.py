@@ -10,7 +10,7 @@ from itertools import pairwise
 import chaos
 from compare import ANY, NEVER, OTHERS, UNKNOWN, agrees, at_least, at_most, between, defect, finding, metric, metrics, near, one_of, prop
 from scenario import FOREVER, add_episode, add_fault, add_nodes, add_workload, family, isolate, uniform
-from truth import fact, fault_windows, operations
+from truth import active, fact, fault_windows, operations
 
 
 @family(weight=2)
@@ -119,7 +119,7 @@ def _(t, name):
 
 @metrics('requests.endpoints[endpoint].%s', ['due', 'sent', 'failed', 'error_rate'])
 def _(t, name):
-    if not failures_are_unambiguous(t):
+    if not failures_are_unambiguous(t) or any('pauses' in w for w in t.workloads()):  # a command does not name its server
         return ANY
     due, bad = (Counter(o[0].server for o in some) for some in (operations(t), failed(t)))
     sent = Counter(o[0].server for o in operations(t) if o[0].sent is not None)
@@ -161,14 +161,14 @@ def a_wrong_response_fails_the_run(t, run):
 
 
 @fact
-def declined(t):
-    """Returns the lowest and the highest number of requests that a replica refused while a leader accepted writes."""
+def refusals(t):
+    """Returns the requests that a replica certainly refused while a leader accepted writes, and those that it may have."""
     refused = [o for o in failed(t) if o[0].op != 'request' and any(a.cause == 'error_response' for a in o)]
     if sum(len(w['nodes']) for w in t.workloads('kv')) < 2:
-        return 0, 0
+        return [], []
     terms = [e for e in t.s['script'] if e['what'] == 'lead']
     if not terms:
-        return 0, len(refused)
+        return [], refused
     writes = [a for a in t.attempts if a.op == 'add' and a.outcome == 'ok']
 
     def has_term(o, margin):
@@ -178,7 +178,11 @@ def declined(t):
                any(a.workload == o[0].workload and o[0].ended - 1.9 < a.ended < o[0].ended for a in writes)]
     # A leader that rejects a write does not count as a replica. With real packets, its role may not have been sampled at that time.
     margin = -0.6 - 2 * t.s['roles'] if t.s['roles'] and not t.real and not any(w.get('routes') for w in t.workloads()) else -math.inf
-    return len(certain) * (not t.real), sum(not has_term(o, margin) for o in refused)
+    return certain * (not t.real), [o for o in refused if not has_term(o, margin)]
+
+
+def declined(t):
+    return tuple(map(len, refusals(t)))
 
 
 @metric('requests.declined')
@@ -286,7 +290,7 @@ def latency_has_any_percentile(t, run):
 def downtime(t):
     """Returns for how long after the heal the script of the family `comeback` fails requests, or None."""
     episodes = t.s['script']
-    if (len(episodes) != 1 or episodes[0]['what'] not in ('errors', 'hang') or fault_windows(t) != [(4, 6)] or
+    if (t.s.get('plain_outages') or len(episodes) != 1 or episodes[0]['what'] not in ('errors', 'hang') or fault_windows(t) != [(4, 6)] or
             t.s['duration'] < 20 or len(t.workloads()) != 1 or t.s['impairments'] or episodes[0]['from'] < 5):
         return None
     return episodes[0]['to'] - 6
@@ -307,11 +311,51 @@ def has_backlog(t):
     return any(a.sent is None for a in t.attempts) and any(a.outcome == 'ok' and a.ended > t.s['duration'] - 2 for a in t.attempts)
 
 
+def heals(t):
+    """Returns (heal, next fault) for each fault, unless another one goes on that is no mere background."""
+    every = sorted(w for f in t.faults.values() for w in f.windows)
+    inner = [w for w in every if not any(w[0] < a and b < w[1] for a, b in every)]
+    return [(end, min((a for a, _ in every if a > end), default=t.s['duration'])) for end in {b for _, b in every}
+            if not any(a <= end < b for a, b in inner)]
+
+
+def recovery_of_script(t):
+    """
+    The script says when the server was back after each heal, whatever the clients saw of that. An upper bound must not be
+    below that time, a lower bound not above it, and a value must be within a quarter. Enough requests must give a value.
+    """
+    if t.s['impairments'] or not t.s['workloads']:
+        return ANY
+    tolerance, w, ops = 0.28, t.workloads()[0], operations(t)
+    start, end = active(t, w)
+    seen, true, decided, failing = [], [0], True, 0
+    for heal, until in heals(t):
+        back = max((e['to'] for e in t.s['script'] if e['from'] <= heal < e['to']), default=heal)
+        after = [o for o in ops if heal + 0.01 <= o[0].due < until - 0.15]
+        true.append(back - heal)
+        decided &= start < heal and sum(map(served, after)) >= 8
+        if start < heal and after and min(until, end) - heal > 1.1:
+            seen.append(min(back, until) - heal)
+        if start < heal and until == t.s['duration'] and back > until and len(after) >= 4:
+            failing = max(failing, after[-1][0].due - heal)
+    # A command whose rate drops after the last heal may hang.
+    decided &= all(b < fault_windows(t)[-1][1] for _, b in w.get('pauses', ()))
+    if failing > 5.1 and len(heals(t)) == len(fault_windows(t)):
+        return NEVER
+    low, high = max(seen, default=0) - tolerance, max(true) + tolerance
+    results = [between(low, high / 0.75), at_most(between(low, t.end))]
+    if not decided:
+        results += [at_least(between(0, high))] + [UNKNOWN] * (not seen) + [NEVER] * (high > t.end)
+    return one_of(*results)
+
+
 @metric('recovery.time_s')
 def _(t):
     """A client may wait for one timeout after the service is back, and the requests that waited for it one more."""
     if not fault_windows(t) or not operations(t):
         return UNKNOWN
+    if t.s.get('plain_outages'):
+        return recovery_of_script(t)
     if downtime(t) is None:
         return ANY
     if is_down_for_good(t):
@@ -385,7 +429,8 @@ def a_service_that_stays_down_fails(t, run):
 @prop
 def a_service_that_is_down_between_faults_never_recovered(t, run):
     last = max((a.ended for a in t.attempts if a.outcome == 'ok'), default=0)
-    idle = [b - a for (_, a), (b, _) in pairwise(fault_windows(t)) if a > last]
+    failures = [o[0].due for o in failed(t)]
+    idle = [max((x for x in failures if a < x < b), default=a) - a for (_, a), (b, _) in pairwise(fault_windows(t)) if a > last]
     if failures_are_unambiguous(t) and last and not t.s['impairments'] and sum(x for x in idle if x > 2.1) > 5.1:
         if run.summary['recovery']['time_s'] != 'never':
             yield f"recovery.time is {run.summary['recovery']['time_s']}"
@@ -532,8 +577,8 @@ defect('requests: errors during a fault count against the service', WORKLOAD + '
        family='web', caught_by='requests.failed_excess')
 defect('requests: a run does not say how many failed', 'user/judge/findings/requests.c', 'if (!failed)\n', 'if (!failed || timed_out)\n',
        family='web', caught_by='finding requests.failed')
-defect('recovery: a service that never came back has a recovery time', WORKLOAD + 'recovery.c', 'if (is_still_down(&c, w))',
-       'if (is_still_down(&c, w) && !last)', family='comeback', caught_by='recovery.time_s')
+defect('recovery: a service that never came back has a recovery time', WORKLOAD + 'recovery.c', 'if (is_still_down(&c, ',
+       'if (!last && is_still_down(&c, ', family='comeback', caught_by='recovery.time_s')
 defect('recovery: the next fault ends an outage', WORKLOAD + 'recovery.c', 'b.v[i].down_ns >= TAIL_MIN_NS', 'b.v[i].down_ns < 0',
        family='repeated', caught_by='a_service_that_is_down_between_faults_never_recovered')
 defect('requests: a wrong response during a fault passes', 'user/judge/verdict/evidence.c', 'return at->a->requests.wrong;',

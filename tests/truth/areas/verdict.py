@@ -7,11 +7,10 @@ import math
 import operator
 import random
 import re
-from itertools import pairwise
 
 import chaos
-from areas.availability import busy_from
-from compare import defect, elements, prop, steps
+from areas.availability import gaps_in, time_without_success
+from compare import agrees, defect, elements, prop, steps
 from scenario import add_fault, add_impairment, add_nodes, add_workload, family, isolate, uniform
 from truth import fault_windows, operations
 
@@ -208,7 +207,7 @@ def windows_have_their_own_requests_and_gaps(t, run):
         return
     if t.s['seed'] % 3 and len(fault_windows(t)) == 1:
         return
-    due, done = [o[0].due for o in operations(t)], [a.ended for a in t.attempts if a.outcome == 'ok']
+    due = [o[0].due for o in operations(t)]
     lead = 0.2 + max((o[-1].ended - o[0].due for o in operations(t) if o[-1].outcome == 'ok'), default=0)
     start = fault_windows(t)[0][0]
     count, gap = (r['value'] for r in run.judge(expect=['requests.due in fault > 0', 'availability.gap in baseline < 1s'])['expectations'])
@@ -220,10 +219,9 @@ def windows_have_their_own_requests_and_gaps(t, run):
                    for before, after in ((-t.slack, -t.slack), (lead, t.slack)))
     if not least <= (count or 0) <= most:
         yield f'{count} requests in the faults, not {least} to {most}'
-    gaps, m = list(pairwise([0] + sorted(x for x in done if x < start) + [start])), 2 * t.slack + 1e-3
-    least, most = max(b - busy_from(t, operations(t), a, b) for a, b in gaps), max(b - a for a, b in gaps)
-    if len(t.workloads()[0]['nodes']) == 1 and start > 0 and gap is not None and not least - m <= gap <= most + m:
-        yield f'a gap of {gap} s in the baseline, not {least} to {most}'
+    expected = time_without_success(t, [gaps_in(t, operations(t), 0, start, unsent) for unsent in (False, True)])
+    if len(t.workloads()[0]['nodes']) == 1 and start > 0 and not any(agrees(expected, gap, bound) for bound in (None, 'at most')):
+        yield f'a gap of {gap} s in the baseline, not {expected}'
 
 
 @prop

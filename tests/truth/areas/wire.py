@@ -8,7 +8,7 @@ from collections import defaultdict, namedtuple
 
 import scenario
 from compare import prop
-from truth import fact, fault_windows, operations
+from truth import active, fact, fault_windows, operations
 
 # `status` is what the client says it received, or None. `arrived` is False if it says that the request never left.
 Exchange = namedtuple('Exchange', 'sent ended timeout status cause arrived source')
@@ -133,7 +133,7 @@ def every_due_operation_is_recorded(t, run):
         return
     for w in t.workloads():
         due = sorted(o[0].due for o in operations(t) if o[0].workload == w['name'])
-        if w['mode'] != 'open' or w['arrival'] != 'even':
+        if w['mode'] != 'open' or w['arrival'] != 'even' or 'pauses' in w:
             continue
         step = 1 / w['rate']
         yield from (f"{w['name']}: nothing is due between {a:.3f} s and {b:.3f} s" for a, b in zip(due, due[1:])
@@ -142,7 +142,7 @@ def every_due_operation_is_recorded(t, run):
         numbers = sorted(o[0].operation for o in operations(t) if o[0].workload == w['name'])
         if numbers[:1] != [0]:
             yield f"{w['name']}: the first operations have the numbers {numbers[:3]}"
-        if not due or due[-1] < t.s['duration'] - step - t.slack - 0.001:
+        if not due or due[-1] < active(t, w)[1] - step - t.slack - 0.001:
             yield f"{w['name']}: the operations are due from {due[:1]} to {due[-1:]}"
 
 

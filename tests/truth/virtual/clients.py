@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-only
-"""A model of the clients of chaos (user/observe/workload)."""
+"""A model of the clients of chaos (user/observe/workload). A workload with `pauses` stands for a command of the user."""
 import math
 from collections import Counter, defaultdict, deque
 
@@ -53,6 +53,8 @@ class Workload:
     def describe(self):
         """Returns its entry in the event "run"."""
         w, retry = self.spec, self.spec['retry']
+        if 'pauses' in w:
+            return {'name': w['name'], 'system': 'command', 'check': 'none', 'nodes': w['nodes'], 'command': True}
         pace = ({'rate_per_s': float(w['rate']), 'arrival': w['arrival']} if w['mode'] == 'open' else
                 {'think_ns': ns(w['think'])})
         return {'name': w['name'], 'system': 'http' if w['api'] == 'http' else 'truth',
@@ -82,6 +84,11 @@ class Workload:
     def arrive(self):
         if not self.running():
             return
+        for start, end in self.spec.get('pauses', ()):
+            if start <= self.world.now < end:
+                self.start = end - self.operations / self.spec['rate']
+                self.world.at(end + LATENESS, self.arrive)
+                return
         w, now, operation = self.spec, self.world.now, self.next_operation_id()
         client = self.clients[operation % len(self.clients)]
         if not client.busy:
@@ -186,6 +193,10 @@ class Workload:
             return {'n': len(times), **{name: ns(times[math.ceil(q * len(times)) - 1]) if times else None for name, q in
                                         (('p50', .5), ('p90', .9), ('p99', .99), ('p999', .999), ('max', 1))}}
 
+        if 'pauses' in self.spec:
+            own = [a for a in self.world.truth.attempts if a.workload == self.spec['name']]
+            times = {'from_ns': ns(min(a.due for a in own)), 'to_ns': ns(self.world.now)} if own else {}
+            self.world.record('command', workload=self.spec['name'], status=0, interrupted=False, **times)
         histogram = sorted(Counter(map(bucket, self.times['lateness_ns'])).items())
         self.world.record('load', workload=self.spec['name'], intents=self.operations,
                           lateness_counts=[x for pair in histogram for x in pair],

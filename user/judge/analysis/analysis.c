@@ -27,14 +27,17 @@ void analysis__finish(struct analysis *a)
 	split__compute(a->h, &a->timing, a->claims, &a->writes, true, &a->worst);
 	failovers__compute(a->h, &a->timing, a->claims, &a->failovers);
 	minorities__compute(a->h, a->claims, &a->minorities);
-	recovery__compute(a->h, &a->timing, &a->writes, &a->outcomes, &a->recovery);
+	demands__compute(a->h, &a->timing, &a->outcomes, &a->demands);
+	recovery__compute(a->h, &a->timing, &a->writes, &a->outcomes, &a->demands, &a->recovery);
 	requests__compute(a->h, &a->timing, &a->outcomes, &a->recovery, &a->requests);
 	latency__compute(a->h, &a->latency);
-	availability__compute(a->h, &a->timing, a->failovers, &a->outcomes, &a->availability);
+	availability__compute(a->h, &a->timing, a->failovers, &a->outcomes, &a->demands,
+			      &a->availability);
 	replication__compute(a->h, &a->timing, &a->writes, NULL, &a->replication);
-	goodput__compute(a->h, &a->timing, &a->writes, &a->goodput);
-	clients__compute(a->h, &a->timing, &a->outcomes, &a->recovery, &a->clients);
+	goodput__compute(a->h, &a->timing, &a->writes, &a->demands, &a->goodput);
+	clients__compute(a->h, &a->timing, &a->outcomes, &a->demands, &a->recovery, &a->clients);
 	a->availability.first_ack_at_most |= a->clients.stalled;
+	a->availability.heal_tail_at_most |= a->clients.stalled;
 	a->consumers = consumers__compute(a->h, &a->timing, &a->writes, NULL);
 	herd__compute(a->h, &a->timing, &a->recovery, &a->herd);
 	invariants__compute(a->h, &a->timing, &a->invariants);
@@ -56,6 +59,7 @@ void analysis__free(struct analysis *a)
 	latency__free(&a->latency);
 	requests__free(&a->requests);
 	recovery__free(&a->recovery);
+	demands__free(&a->demands);
 	outcomes__free(&a->outcomes);
 	fault_intervals__free(&a->fault_intervals);
 	minorities__free(&a->minorities);

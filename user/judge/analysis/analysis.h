@@ -18,6 +18,7 @@
 #include "judge/analysis/workload/availability.h"
 #include "judge/analysis/workload/clients.h"
 #include "judge/analysis/workload/consumers.h"
+#include "judge/analysis/workload/demand.h"
 #include "judge/analysis/workload/goodput.h"
 #include "judge/analysis/workload/latency.h"
 #include "judge/analysis/workload/outcomes.h"
@@ -38,6 +39,7 @@ struct analysis {
 	struct split worst; /* as if every node had claimed during its sampling gaps */
 	struct outcomes outcomes;
 	struct fault_intervals fault_intervals;
+	struct demands demands;
 	struct recovery recovery;
 	struct requests requests;
 	struct latency latency;

@@ -211,7 +211,8 @@ static void find_sides(const struct history *h, struct timing *t)
 	name_sides(h, t, partitioned);
 }
 
-int64_t timing__host_end(const struct history *h, int host)
+/* Returns when the record of @host breaks off, or INT64_MAX if it is complete. */
+static int64_t host_end(const struct history *h, int host)
 {
 	const struct history_segment *last;
 
@@ -230,21 +231,10 @@ static void find_recorded(const struct history *h, struct timing *t)
 		t->recorded_ns[i] = INT64_MAX;
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
-		const int64_t end_ns = timing__host_end(h, o.host);
+		const int64_t end_ns = host_end(h, o.host);
 
 		if (end_ns < t->recorded_ns[o.workload])
 			t->recorded_ns[o.workload] = end_ns;
-	}
-}
-
-static void find_last_returns(const struct history *h, struct timing *t)
-{
-	t->last_return_ns = xcalloc(h->n_workloads + 1, sizeof(*t->last_return_ns));
-	for (size_t i = 0; i < h->n_ops; i++) {
-		const struct history_op o = history__op(h, i);
-
-		if (o.return_ns > t->last_return_ns[o.workload])
-			t->last_return_ns[o.workload] = o.return_ns;
 	}
 }
 
@@ -261,7 +251,6 @@ void timing__compute(const struct history *h, struct timing *ret)
 	find_inner_heals(h, ret, true);
 	find_sides(h, ret);
 	find_recorded(h, ret);
-	find_last_returns(h, ret);
 }
 
 struct window timing__scheduled(const struct history *h, const struct timing *t, size_t workload)
@@ -294,12 +283,6 @@ int64_t timing__reported_end(const struct history *h, const struct timing *t, si
 	return has_requests && w->active.end_ns > t->end_ns ? w->active.end_ns : t->end_ns;
 }
 
-int64_t timing__observed_end(const struct history *h, const struct timing *t, size_t workload)
-{
-	return CLAMP(t->last_return_ns[workload], timing__load_end(h, t, workload),
-		     timing__reported_end(h, t, workload));
-}
-
 int64_t timing__longest_stall(const struct history *h, int workload, struct window w)
 {
 	int64_t longest = 0;
@@ -313,19 +296,11 @@ int64_t timing__longest_stall(const struct history *h, int workload, struct wind
 	return longest;
 }
 
-int64_t timing__gap_end(struct window gap, int64_t load_end_ns, int64_t margin_ns)
-{
-	if (gap.start_ns <= load_end_ns - margin_ns || gap.end_ns <= load_end_ns)
-		return gap.end_ns;
-	return gap.start_ns > load_end_ns ? gap.start_ns : load_end_ns;
-}
-
 void timing__free(struct timing *t)
 {
 	for (size_t i = 0; t->side_names && i < t->n_sides; i++)
 		free(t->side_names[i]);
 	free(t->recorded_ns);
-	free(t->last_return_ns);
 	free(t->side_names);
 	free(t->side_size);
 	free(t->side_of);

@@ -45,12 +45,8 @@ struct timing {
 	char **side_names; /* the node names, separated by commas */
 	size_t *side_size;
 	size_t n_sides;
-	int64_t *last_return_ns; /* by workload: when its last operation ended */
-	int64_t *recorded_ns;	 /* by workload, for timing__record_end(); NULL with one machine */
+	int64_t *recorded_ns; /* by workload, for timing__record_end(); NULL with one machine */
 };
-
-/* Returns when the record of @host breaks off, or INT64_MAX if it is complete. */
-int64_t timing__host_end(const struct history *h, int host);
 
 /* Returns when the first record of a machine with clients of @workload breaks off, or INT64_MAX. */
 static inline int64_t timing__record_end(const struct timing *t, size_t workload)
@@ -66,20 +62,10 @@ struct window timing__active(const struct history *h, const struct timing *t, si
 /* Returns until when requests of @workload were due. The run goes on while some are in flight. */
 int64_t timing__load_end(const struct history *h, const struct timing *t, size_t workload);
 /*
- * Returns until when @gap, a time without a success, counts. If the last success was less than
- * @margin_ns before @load_end_ns, the wait for the last slow responses is left out.
- */
-int64_t timing__gap_end(struct window gap, int64_t load_end_ns, int64_t margin_ns);
-/*
  * Returns until when the responses of @workload are known. That is the end of the timeline, but a
  * command may go on after it.
  */
 int64_t timing__reported_end(const struct history *h, const struct timing *t, size_t workload);
-/*
- * Returns until when @workload observed its service: the end of its load, or of its last request.
- * The timeline may go on only to wait for another workload.
- */
-int64_t timing__observed_end(const struct history *h, const struct timing *t, size_t workload);
 /* Returns the longest time within @w in which clients of @workload, or if negative of any, could not run. */
 int64_t timing__longest_stall(const struct history *h, int workload, struct window w);
 void timing__free(struct timing *t);

@@ -27,19 +27,19 @@ static bool has_clients(const struct history *h, int workload, int node)
 /* Names the workload that had the longest gap on @side, and the nodes at which clients ran. */
 static void describe_clients(struct finding *f, size_t side)
 {
-	const int workload = f->a->availability.side_workload[side];
+	const int workload = f->a->availability.side_gap[side].workload;
 	size_t n = 0, sides = 0;
 	bool named = false;
 
 	for (size_t s = 0; s < side; s++)
-		named |= f->a->availability.side_gap[s] != HISTORY_NONE &&
-			 f->a->availability.side_workload[s] != ALL_WORKLOADS;
+		named |= f->a->availability.side_gap[s].ns != HISTORY_NONE &&
+			 f->a->availability.side_gap[s].workload != ALL_WORKLOADS;
 	if (workload != ALL_WORKLOADS && f->h->n_workloads > 1)
 		finding__add(f, "of workload `%s` ", f->h->workloads[workload].name);
 	else if (named && f->h->n_workloads > 1)
 		finding__add(f, "of all workloads "); /* "those" would mean the one named before */
 	for (size_t s = 0; s < f->a->timing.n_sides; s++)
-		sides += f->a->availability.side_gap[s] != HISTORY_NONE;
+		sides += f->a->availability.side_gap[s].ns != HISTORY_NONE;
 	if (sides < 2)
 		return;
 	finding__add(f, "at ");
@@ -68,19 +68,22 @@ static void unavailability(struct finding *f)
 	size_t listed = 0;
 
 	for (size_t s = 0; s < p->n_sides; s++)
-		notable |= f->a->availability.side_gap[s] > PAUSE_NS;
+		notable |= f->a->availability.side_gap[s].min_ns > PAUSE_NS;
 	if (!notable || !(f->a->writes.acked + f->a->writes.requests_ok))
 		return;
 	for (size_t i = 0; i < f->h->n_ops; i++) {
 		const struct history_op o = history__op(f->h, i);
-		const int side = p->side_of[o.node], of = f->a->availability.side_workload[side];
+		const int side = p->side_of[o.node],
+			  of = f->a->availability.side_gap[side].workload;
 
 		if (o.kind != OP_READ && request__is_served(&o) &&
 		    (of == ALL_WORKLOADS || of == o.workload))
 			served[side] = true;
 	}
 	for (size_t s = 0; s < p->n_sides && listed < 6; s++) {
-		if (f->a->availability.side_gap[s] == HISTORY_NONE)
+		const struct gap *gap = &f->a->availability.side_gap[s];
+
+		if (gap->ns == HISTORY_NONE)
 			continue;
 		finding__add(f, listed++ ? ", those " : "Clients ");
 		describe_clients(f, s);
@@ -90,7 +93,9 @@ static void unavailability(struct finding *f)
 		}
 		if (!described)
 			finding__add(f, "went without %s ", success);
-		finding__add(f, "for %s", as_seconds(f->a->availability.side_gap[s]).v);
+		finding__add(f, "for %s%s",
+			     demand__is_coarse(gap->min_ns, gap->ns) ? "at most " : "",
+			     as_seconds(gap->ns).v);
 		described = true;
 	}
 	if (listed && history__is_incomplete(f->h) && has_resumed_record(f->h))

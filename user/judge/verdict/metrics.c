@@ -266,20 +266,19 @@ static struct metric_value claim_ended(const struct metric_at *at)
 static bool side_with_gap(struct metric_at *at)
 {
 	set_name(at, "side", at->a->timing.side_names[at->i]);
-	return at->a->availability.side_gap[at->i] != HISTORY_NONE;
+	return at->a->availability.side_gap[at->i].ns != HISTORY_NONE;
 }
 
 static const struct metric_list sides = {
 	.names = NAMES_SIDES, .count = n_sides, .element = side_with_gap};
 
-/* Clients that could not run leave only an upper bound. */
-static struct metric_value gap_of_clients(const struct analysis *a, int64_t ns)
+/* Idle time, and clients that could not run, leave only an upper bound. */
+static struct metric_value gap_of_clients(const struct analysis *a, struct gap x)
 {
-	struct metric_value v = seconds(ns);
-
-	if (v.kind == VALUE_EXACT && (a->clients.stalled || a->latency.stall_ns > ns / 2))
-		v.kind = VALUE_AT_MOST;
-	return v;
+	return bounded_seconds(x.ns, false,
+			       x.ns != HISTORY_NONE &&
+				       (demand__is_coarse(x.min_ns, x.ns) || a->clients.stalled ||
+					a->latency.stall_ns > x.ns / 2));
 }
 
 static struct metric_value side_gap(const struct metric_at *at)
@@ -287,20 +286,31 @@ static struct metric_value side_gap(const struct metric_at *at)
 	return gap_of_clients(at->a, at->a->availability.side_gap[at->i]);
 }
 
-/* An outage may be longer than the gaps, which leave out some pauses of a single workload. */
+/* An outage may be longer than the gaps, because it joins the failures of all sides. */
 static struct metric_value longest_gap(const struct metric_at *at)
 {
 	const struct analysis *a = at->a;
-	int64_t longest = a->clients.outage_ns > 0 ? a->clients.outage_ns : HISTORY_NONE;
+	struct gap longest = {HISTORY_NONE};
 	int64_t stall = 0;
 
+	if (a->clients.outage_ns > 0)
+		longest = (struct gap){a->clients.outage_ns, a->clients.outage_ns};
 	for (size_t s = 0; s < a->timing.n_sides; s++)
-		if (a->availability.side_gap[s] > longest)
-			longest = a->availability.side_gap[s];
+		gap__add(&longest, a->availability.side_gap[s]);
 	for (size_t i = 0; i < a->h->n_consumers; i++)
 		if (a->consumers[i].stall_ns > stall)
 			stall = a->consumers[i].stall_ns;
-	return stall > 0 && stall > longest ? seconds(stall) : gap_of_clients(a, longest);
+	longest.min_ns = stall > longest.min_ns ? stall : longest.min_ns;
+	return stall > 0 && stall > longest.ns ? seconds(stall) : gap_of_clients(a, longest);
+}
+
+static struct metric_value longest_outage(const struct metric_at *at)
+{
+	const struct clients *c = &at->a->clients;
+
+	if (c->max_outage_ns && demand__is_coarse(c->outage_ns, c->max_outage_ns))
+		return bounded_seconds(c->max_outage_ns, false, true);
+	return bounded_seconds(c->outage_ns, false, c->stalled);
 }
 
 /*
@@ -1165,7 +1175,8 @@ const struct metric metric_table[] = {
 	 .unit = UNIT_SECONDS,
 	 .get = longest_gap,
 	 .help = "Longest time in which a workload had no successful write or request on one side, with or without a fault. "
-		 "A time in which reads succeeded and no write failed or waited does not count, nor does more than 250 ms before the next one is due. "
+		 "Idle time, in which none is due or in flight for over 250 ms, counts only between a failure and a later request. "
+		 "It is an upper bound if over a quarter of it is idle time that is not between two failures. "
 		 "A stall of the consumers of a log also counts. A conflict is a success, unless it counts in requests.failed.",
 	 .needs = {&need_workloads},
 	 .if_absent = "no operation succeeded",
@@ -1174,11 +1185,10 @@ const struct metric metric_table[] = {
 	{.path = "availability.outage_s",
 	 .performance = true,
 	 .unit = UNIT_SECONDS,
-	 .field = OF(clients.outage_ns),
-	 .at_most = OF(clients.stalled),
+	 .get = longest_outage,
 	 .help = "Longest time without a successful operation while no fault was active. "
-		 "A gap counts if at least ten requests were due in it, or two failed. "
-		 "With fewer than ten, if the failures span less than half of the gap, only that span counts. "
+		 "Idle time, in which no request is due or in flight for over 250 ms, counts only between two failures. "
+		 "An outage counts if it is as long as ten requests take to be due, or two failed in it. "
 		 "If even the fastest write or request took 100 ms or more, a gap begins no earlier than that long after a heal, because no response can arrive sooner.",
 	 .needs = {&need_workloads},
 	 .if_absent = "no write or request succeeded",
@@ -1274,7 +1284,7 @@ const struct metric metric_table[] = {
 	 .negative = true,
 	 .field = OF(availability.heal_tail_ns),
 	 .at_least = OF(availability.still_failing),
-	 .at_most = OF(availability.first_ack_at_most),
+	 .at_most = OF(availability.heal_tail_at_most),
 	 .help = "Longest time from the end of a partition, or without one of any fault, until operations succeeded on every side and the old leader had stepped down.",
 	 .if_absent = "no fault ended, or nothing succeeded after it",
 	 .worse = WORSE_HIGHER,

@@ -270,20 +270,6 @@ static void set_stale(const struct writes *whole, const struct history_slice *p,
 	}
 }
 
-static void set_side_gaps(struct analysis *a, const struct windows *s)
-{
-	_cleanup_free_ int64_t *v = xcalloc(a->timing.n_sides + 1, sizeof(*v));
-
-	for (size_t i = 0; i < a->timing.n_sides; i++)
-		a->availability.side_gap[i] = HISTORY_NONE;
-	for (size_t k = 0; k < s->n; k++) {
-		availability__gaps(a->h, &a->timing, &a->outcomes, &s->v[k], v);
-		for (size_t i = 0; i < a->timing.n_sides; i++)
-			if (v[i] > a->availability.side_gap[i])
-				a->availability.side_gap[i] = v[i];
-	}
-}
-
 /* In a slice nothing succeeds outside of its windows, so the outage comes from the whole run. */
 static void set_outage(const struct clients *whole, const struct windows *s, struct clients *ret)
 {
@@ -291,6 +277,7 @@ static void set_outage(const struct clients *whole, const struct windows *s, str
 				      whole->outage_from_ns + whole->outage_ns};
 
 	ret->outage_ns = HISTORY_NONE;
+	ret->max_outage_ns = 0;
 	ret->stalled |= whole->stalled;
 	for (size_t k = 0; k < s->n && whole->outage_ns > 0; k++) {
 		const struct window w = clip(&outage, &s->v[k]);
@@ -317,7 +304,8 @@ static void analyze(const struct analysis *whole, const struct windows *s, struc
 	replication__compute(whole->h, &whole->timing, &whole->writes, s, &a->replication);
 	consumers__free(a->consumers, p->h.n_consumers);
 	a->consumers = consumers__compute(whole->h, &whole->timing, &whole->writes, s);
-	set_side_gaps(a, s);
+	availability__gaps(whole->h, &whole->timing, &whole->outcomes, &whole->demands, s,
+			   a->availability.side_gap);
 	set_outage(&whole->clients, s, &a->clients);
 }
 

@@ -228,10 +228,13 @@ static void a_missing_record_is_no_gap(void **state)
 		ev__run(&e, (struct ev_run){.more = cluster});
 		acked(&e, 0, 0, 1, 3990, 4000);
 		acked(&e, 1, 1, 2, 3990, 4000);
+		if (complete)
+			acked(&e, 0, 0, 3, 4000, 10000);
+		acked(&e, 1, 1, 4, 4000, 10000);
 		ev__phase(&e, 10000, "end");
 		ev__analyze(&e, &m);
-		assert_int_equal(m.a.availability.side_gap[0], (complete ? 6 : 1) * NS_PER_S);
-		assert_int_equal(m.a.availability.side_gap[1], 6 * NS_PER_S);
+		assert_int_equal(m.a.availability.side_gap[0].ns, (complete ? 6 : 0) * NS_PER_S);
+		assert_int_equal(m.a.availability.side_gap[1].ns, 6 * NS_PER_S);
 	}
 }
 

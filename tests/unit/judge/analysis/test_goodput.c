@@ -216,6 +216,36 @@ static void the_next_fault_makes_recovery_a_lower_bound(void **state)
 	assert_string_at(s, "expectations.1.verdict", "pass");
 }
 
+/* The writes from the first heal, at 7 s, until @until_ms are lost. A second fault begins at 18 s. */
+static json_t *loses_until(int until_ms)
+{
+	struct ev_record e;
+	char kept[32];
+
+	ev__run(&e, (struct ev_run){.faults = CUT_OF("down", "") "," CUT_OF("reset", ""),
+				    .resources = "",
+				    .expect = "\"recovery.time <= 2s\""});
+	ev__armed(&e, "down", 5000);
+	ev__cleared(&e, "down", 7000, 5);
+	ev__armed(&e, "reset", 18000);
+	ev__cleared(&e, "reset", 20000, 5);
+	acks(&e, "n2", 0, 0, 30000, 20);
+	ev__phase(&e, 30000, "final");
+	snprintf(kept, sizeof(kept), "[0,139],[%d,599]", until_ms / 50);
+	ev__final(&e, "n1", 1, 30100, true, kept);
+	ev__final(&e, "n2", 1, 30100, true, kept);
+	return ev__complete(&e, 31000);
+}
+
+static void a_later_fault_excuses_only_the_last_writes(void **state)
+{
+	_cleanup_json_ json_t *some = loses_until(12000), *all = loses_until(18000);
+
+	(void)state;
+	assert_number(some, "recovery.time_s", 5);
+	assert_string_at(all, "expectations.0.verdict", "unknown");
+}
+
 static void recovery(void **state)
 {
 	struct ev_record e;
@@ -333,6 +363,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(recovery),
+		cmocka_unit_test(a_later_fault_excuses_only_the_last_writes),
 		cmocka_unit_test(names_the_fault_that_ended_the_service),
 		cmocka_unit_test(a_latency_tail_hides_no_outage),
 		cmocka_unit_test(the_next_fault_makes_recovery_a_lower_bound),

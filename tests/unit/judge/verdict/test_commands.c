@@ -169,6 +169,20 @@ static void a_command_whose_requests_hang(void **state)
 	assert_verdict(finish(&e, 0, 29000, 0, ""), "unknown", "its requests may hang");
 }
 
+/* It sends nothing in its last 12 s. With all of its clients still running, they may hang. */
+static void a_command_that_ends_idle(void **state)
+{
+	(void)state;
+	for (int full_load = 0; full_load < 2; full_load++) {
+		struct ev_record e;
+
+		start(&e, COMMAND(""), ",\"allow\":[\"recovery.time\"]", 11000);
+		operations(&e, 0, 17000, 100, NULL);
+		assert_verdict(finish(&e, 0, 29000, 0, full_load ? ",\"full_load\":true" : ""),
+			       full_load ? "unknown" : "pass", "");
+	}
+}
+
 static void a_command_that_ends_while_failing(void **state)
 {
 	(void)state;
@@ -727,6 +741,7 @@ int main(void)
 		cmocka_unit_test(a_command_that_misses_the_faults),
 		cmocka_unit_test(results_that_cannot_be_parsed),
 		cmocka_unit_test(a_command_whose_requests_hang),
+		cmocka_unit_test(a_command_that_ends_idle),
 		cmocka_unit_test(a_command_that_ends_while_failing),
 		cmocka_unit_test(a_green_suite_may_end_with_slow_tests),
 		cmocka_unit_test(json_lines_may_be_slow_tests),

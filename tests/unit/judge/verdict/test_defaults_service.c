@@ -358,9 +358,9 @@ static void few_requests_that_fail(void **state)
 	_cleanup_json_ json_t *down = low_rate_fails(24000, 30000);
 
 	(void)state;
-	assert_number(seven, "availability.outage_s", 8);
+	assert_number(seven, "availability.outage_s", 6.005);
 	assert_number(seven, "availability.missing_at_end", 0);
-	assert_number(two, "availability.outage_s", 1);
+	assert_number(two, "availability.outage_s", 1.005);
 	assert_number(one, "availability.outage_s", 0);
 	assert_null(find_default(one, "availability.missing_at_end <= 50%"));
 	assert_number(down, "availability.missing_at_end", 1);

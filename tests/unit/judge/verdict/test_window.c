@@ -106,11 +106,11 @@ static void each_phase_has_its_own_metrics(void **state)
 		"latency.intended.max in fault == 2s",
 		"latency.intended.max in recovery <= 20ms",
 		"latency.service.p50 in baseline == 10ms",
-		/* a gap is clipped to the phase */
-		"availability.sides[n1].longest_gap in fault == 7950ms",
-		"availability.gap in fault == 7950ms",
-		"availability.sides[n2,n3].longest_gap in recovery == 7990ms",
-		"availability.gap in baseline == 10s",
+		/* a gap is clipped to the phase, and idle time counts only after a failure */
+		"availability.sides[n1].longest_gap in fault == 50ms",
+		"availability.gap in fault <= 5s",
+		"availability.sides[n2,n3].longest_gap in recovery == 1s",
+		"availability.gap in baseline == 10ms",
 		/* the tolerance allows for the sampling interval at both ends */
 		"split_brain.must_overlap in fault >= 7900ms",
 		"split_brain.must_overlap in fault <= 8s",
@@ -173,7 +173,7 @@ static void verdicts_of_phases(void **state)
 {
 	_cleanup_(cleanup_history) struct history *h =
 		a_run("\"writes.lost in fault == 0\",\"writes.acked in recovery >= 2\","
-		      "\"writes.lost in baseline == 0\",\"availability.gap in recovery <= 1s\"");
+		      "\"writes.lost in baseline == 0\",\"availability.gap in recovery < 1s\"");
 	_cleanup_json_ json_t *s = judge__summary(h);
 
 	(void)state;
@@ -182,7 +182,7 @@ static void verdicts_of_phases(void **state)
 	assert_string_at(s, "expectations.1.verdict", "pass");
 	assert_string_at(s, "expectations.2.verdict", "pass");
 	assert_string_at(s, "expectations.3.verdict", "fail");
-	assert_number(s, "expectations.3.value", 7.99);
+	assert_number(s, "expectations.3.value", 1);
 }
 
 /* ---- before the run ---- */

@@ -5,9 +5,9 @@
  *   outage       the longest time in which no write or request of a workload succeeded while no
  *                fault was active. A refused lock or compare-and-set counts as a success. An
  *                outage starts at a success, or when a response can have arrived after the end of
- *                a fault, and ends at the next success, the next fault or the end of the run. It
- *                counts only after the workload's first success, and only if ten writes or
- *                requests were scheduled in it, or two that failed (sparse_outage()). If the
+ *                a fault, and ends at the next success, the next fault or the end of the run. Only
+ *                its part that is certain counts (demand.h), only after the workload's first
+ *                success, and only if it is as long as ten requests or two failed in it. If the
  *                clients themselves could not send, nothing is known about the server.
  *                Clients that set their own pace have one only if a request failed or stalled
  *   interrupted  the fraction of the fault-free time that the worst workload spent in repeated
@@ -21,7 +21,6 @@
 #include "judge/analysis/workload/clients.h"
 #include "judge/analysis/intervals.h"
 #include "judge/analysis/workload/goodput.h"
-#include "lib/algo/binary_search.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/compare.h"
@@ -40,32 +39,15 @@
 struct outage_state {
 	int64_t min_ns;		 /* a shorter time without a success is not an outage */
 	int64_t min_response_ns; /* goodput__min_response_time() */
-	int64_t load_end_ns;	 /* timing__load_end() */
+	const struct demand *demand;
+	bool tests; /* a test case that fails says little about the time until the next one */
 	int64_t sum_ns, longest_ns;
 	double served,
 		served_ns;   /* the successful operations of the run, and their total duration */
 	int64_t late, tried; /* operations since the last success: stalled or dropped; failed */
 	int64_t took_ns;     /* the duration of the last success */
 	bool tail;	     /* is_latency_tail() of the current gap */
-	int64_t *failed_ns;  /* when each failed write or request of the run was due, sorted */
-	size_t n_failed;
 };
-
-/*
- * Returns the outage in @gap, which is too short for ten requests. Failed requests prove one from the
- * first to the last. If that is half of the gap, all of it counts, as it does at a higher rate.
- */
-static struct window sparse_outage(const struct outage_state *x, struct window gap)
-{
-	const size_t first = LOWER_BOUND(x->n_failed, i, x->failed_ns[i] < gap.start_ns);
-	const size_t end = LOWER_BOUND(x->n_failed, i, x->failed_ns[i] < gap.end_ns);
-	struct window proven;
-
-	if (end < first + 2)
-		return (struct window){0};
-	proven = (struct window){x->failed_ns[first], x->failed_ns[end - 1]};
-	return 2 * window__length(proven) >= window__length(gap) ? gap : proven;
-}
 
 /* Accounts for the fault-free parts of [@from, @to), in which nothing succeeded. */
 static void add_outage(const struct windows *faults, int workload, int64_t from, int64_t to,
@@ -80,19 +62,22 @@ static void add_outage(const struct windows *faults, int workload, int64_t from,
 	for (size_t i = next; from < to; i++) {
 		bool fault = i < faults->n && faults->v[i].start_ns < to;
 		int64_t until = fault ? faults->v[i].start_ns : to;
-		struct window outage = {from, until};
+		const struct window part = {from, until > from ? until : from};
+		const struct unserved u = demand__unserved(x->demand, part);
+		const int64_t ns = window__length(u.certain);
+		const int64_t silent_ns =
+			window__length(window__intersect(x->demand->silent, part));
 
-		if (until - from < x->min_ns)
-			outage = sparse_outage(x, outage);
-		if (outage.end_ns - outage.start_ns > s->outage_ns) {
-			s->outage_ns = outage.end_ns - outage.start_ns;
-			s->outage_from_ns = outage.start_ns;
+		if ((ns >= x->min_ns || (u.failures >= 2 && !x->tests)) && ns > s->outage_ns) {
+			s->outage_ns = ns;
+			s->outage_from_ns = u.certain.start_ns;
 			s->outage_workload = workload;
 		}
-		if (until - from >= NS_PER_S && until - from >= x->min_ns && !healed && !x->tail) {
-			x->sum_ns += until - from;
-			if (until - from > x->longest_ns)
-				x->longest_ns = until - from;
+		if (silent_ns && window__length(u.span) + silent_ns > s->max_outage_ns)
+			s->max_outage_ns = window__length(u.span) + silent_ns;
+		if (ns >= NS_PER_S && ns >= x->min_ns && !healed && !x->tail) {
+			x->sum_ns += ns;
+			x->longest_ns = ns > x->longest_ns ? ns : x->longest_ns;
 		}
 		healed = fault;
 		from = fault ? faults->v[i].end_ns + x->min_response_ns : to;
@@ -106,27 +91,26 @@ static void add_outage(const struct windows *faults, int workload, int64_t from,
 static void add_success_gap(const struct windows *faults, int workload, int64_t from, int64_t sent,
 			    int64_t to, struct outage_state *x, struct clients *s)
 {
-	const int64_t until = timing__gap_end((struct window){from, to}, x->load_end_ns, x->min_ns);
-
 	if (!x->late || x->tried || to - sent > (to - from) / 2)
-		add_outage(faults, workload, from, until, x, s);
+		add_outage(faults, workload, from, to, x, s);
 	x->late = x->tried = 0;
 }
 
 /*
  * Returns whether the clients themselves explain why nothing succeeded from @from until @o did. In a
- * closed loop or a command they may all think, or wait for a response of the usual duration, at once.
+ * closed loop or a command they may all wait for a response of the usual duration at once.
  * A test case has no usual duration.
  */
 static bool is_client_paced(const struct history_workload *w, const struct history_op *o,
 			    int64_t from, const struct outage_state *x)
 {
-	const int64_t took_ns = o->return_ns - o->invoke_ns;
+	struct unserved u;
 
 	if (x->tried || !(w->closed || w->command.exists))
 		return false;
-	return w->command.tests || took_ns <= (o->return_ns - from) / 2 ||
-	       (double)took_ns * x->served <= STALL_FACTOR * x->served_ns;
+	u = demand__unserved(x->demand, (struct window){from, o->return_ns});
+	return x->tests ||
+	       (double)window__length(u.certain) * x->served <= STALL_FACTOR * x->served_ns;
 }
 
 /*
@@ -157,8 +141,6 @@ static bool is_fast_failure(const struct history *h, const struct timing *t,
 	       t->faults.v[k].start_ns <= o->scheduled_ns;
 }
 
-ORDER_VALUES(compare_times, int64_t);
-
 /* A test case that fails says little about the time until the next one. */
 static bool is_failed_update(const struct history *h, const struct history_op *o,
 			     enum request_result result)
@@ -167,45 +149,13 @@ static bool is_failed_update(const struct history *h, const struct history_op *o
 	       !h->workloads[o->workload].command.tests;
 }
 
-/* Sets failed_ns of each of @state, and returns the memory that they point into. */
-static int64_t *list_failures(const struct history *h, const struct outcomes *outcomes,
-			      struct outage_state *state)
-{
-	size_t n = 0;
-	int64_t *all;
-
-	for (size_t i = 0; i < h->n_ops; i++) {
-		const struct history_op o = history__op(h, i);
-		const bool failed = is_failed_update(h, &o, outcomes->result[i]);
-
-		state[o.workload].n_failed += failed;
-		n += failed;
-	}
-	all = xcalloc(n + 1, sizeof(*all));
-	for (size_t w = 0, at = 0; w < h->n_workloads; w++) {
-		state[w].failed_ns = all + at;
-		at += state[w].n_failed;
-		state[w].n_failed = 0;
-	}
-	for (size_t i = 0; n && i < h->n_ops; i++) {
-		const struct history_op o = history__op(h, i);
-		struct outage_state *x = &state[o.workload];
-
-		if (is_failed_update(h, &o, outcomes->result[i]))
-			x->failed_ns[x->n_failed++] = o.scheduled_ns;
-	}
-	for (size_t w = 0; w < h->n_workloads; w++)
-		qsort(state[w].failed_ns, state[w].n_failed, sizeof(*all), compare_times);
-	return all;
-}
-
 static void find_outages(const struct history *h, const struct timing *t,
-			 const struct outcomes *outcomes, struct clients *s)
+			 const struct outcomes *outcomes, const struct demands *demands,
+			 struct clients *s)
 {
 	const struct windows *faults = &t->faults;
 	_cleanup_free_ int64_t *last = xcalloc(h->n_workloads + 1, sizeof(*last));
 	_cleanup_free_ struct outage_state *state = xcalloc(h->n_workloads + 1, sizeof(*state));
-	_cleanup_free_ int64_t *failures = list_failures(h, outcomes, state);
 	int64_t fault_free_ns = t->end_ns - windows__length(faults);
 
 	for (size_t i = 0; i < h->n_ops; i++) {
@@ -222,7 +172,8 @@ static void find_outages(const struct history *h, const struct timing *t,
 		const int64_t length = window__length(timing__active(h, t, w));
 
 		last[w] = HISTORY_NONE;
-		state[w].load_end_ns = timing__load_end(h, t, w);
+		state[w].demand = demands__of_series(demands, 2 * w);
+		state[w].tests = h->workloads[w].command.tests;
 		state[w].min_response_ns = goodput__min_response_time(h, w);
 		state[w].min_ns = state[w].min_ns ? OUTAGE_MIN_OPS * (length / state[w].min_ns) : 0;
 	}
@@ -254,11 +205,8 @@ static void find_outages(const struct history *h, const struct timing *t,
 	}
 	for (size_t w = 0; w < h->n_workloads; w++) {
 		const struct outage_state *x = &state[w];
-		const struct window observed = {0, timing__observed_end(h, t, w)};
 		const int64_t end_ns =
-			x->load_end_ns > t->end_ns
-				? x->load_end_ns
-				: window__intersect(timing__active(h, t, w), observed).end_ns;
+			CLAMP(timing__record_end(t, w), 0, timing__reported_end(h, t, w));
 
 		if (last[w] == HISTORY_NONE)
 			continue;
@@ -619,13 +567,13 @@ static void find_slowdowns(const struct history *h, const struct timing *t, stru
 }
 
 void clients__compute(const struct history *h, const struct timing *t,
-		      const struct outcomes *outcomes, const struct recovery *recovery,
-		      struct clients *ret)
+		      const struct outcomes *outcomes, const struct demands *demands,
+		      const struct recovery *recovery, struct clients *ret)
 {
 	ret->outage_ns = ret->slow_ns = HISTORY_NONE;
 	ret->missing = ret->interrupted = -1;
 	ret->stalled = have_stalled(h, outcomes);
-	find_outages(h, t, outcomes, ret);
+	find_outages(h, t, outcomes, demands, ret);
 	measure_end(h, t, outcomes, recovery, ret);
 	find_slowdowns(h, t, ret);
 }

@@ -4,6 +4,7 @@
 #define CHAOS_ANALYSIS_CLIENTS_H
 
 #include "judge/analysis/timing.h"
+#include "judge/analysis/workload/demand.h"
 #include "judge/analysis/workload/outcomes.h"
 #include "judge/analysis/workload/recovery.h"
 #include "record/reader/history.h"
@@ -14,6 +15,7 @@
 struct clients {
 	int64_t outage_ns; /* longest time without a success while no fault was active */
 	int64_t outage_from_ns;
+	int64_t max_outage_ns; /* if the requests of a silent command hung (demand.h) */
 	int outage_workload;
 	double missing; /* fraction of the baseline's successes that is missing at the end */
 	int missing_workload;
@@ -27,8 +29,8 @@ struct clients {
 };
 
 void clients__compute(const struct history *h, const struct timing *t,
-		      const struct outcomes *outcomes, const struct recovery *recovery,
-		      struct clients *ret);
+		      const struct outcomes *outcomes, const struct demands *demands,
+		      const struct recovery *recovery, struct clients *ret);
 /* Returns whether a service time of @ns counts as a slowdown. */
 bool clients__is_slow(int64_t ns, int64_t baseline_ns);
 

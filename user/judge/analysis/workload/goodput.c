@@ -64,8 +64,20 @@ static int64_t lag(const struct history *h, size_t workload)
 	return w->closed || w->command.exists ? 0 : goodput__min_response_time(h, workload);
 }
 
+/* A command has no schedule, so its load ends with its demand, unless its requests may hang. */
+static int64_t load_end(const struct history *h, const struct timing *t, const struct demands *d,
+			size_t workload)
+{
+	const struct demand *demand = demands__of_series(d, 2 * workload);
+	const struct window load = {0, timing__load_end(h, t, workload)};
+
+	if (!h->workloads[workload].command.exists || window__exists(demand->silent))
+		return load.end_ns;
+	return demand__observed(demand, load).end_ns;
+}
+
 void goodput__compute(const struct history *h, const struct timing *t, const struct writes *w,
-		      struct goodput *g)
+		      const struct demands *d, struct goodput *g)
 {
 	const int64_t cut = t->first_fault_ns == HISTORY_NONE ? t->end_ns : t->first_fault_ns;
 	const int64_t heal = t->last_clear_ns;
@@ -79,7 +91,7 @@ void goodput__compute(const struct history *h, const struct timing *t, const str
 	for (size_t i = 0; i < h->n_workloads && (w->attempted || w->requests); i++) {
 		const struct time_source good = {h->n_ops, goodput_time, h, w, (int)i};
 		const struct window active = timing__active(h, t, i);
-		const struct window load = {active.start_ns, timing__load_end(h, t, i) + lag(h, i)};
+		const struct window load = {active.start_ns, load_end(h, t, d, i) + lag(h, i)};
 		const struct window served = window__intersect(active, load);
 		const struct window before = {active.start_ns + lag(h, i), cut};
 		_cleanup_(arrivals__free) struct arrivals a = {0};

@@ -4,6 +4,7 @@
 #define CHAOS_ANALYSIS_GOODPUT_H
 
 #include "judge/analysis/timing.h"
+#include "judge/analysis/workload/demand.h"
 #include "judge/analysis/workload/writes.h"
 #include "record/reader/history.h"
 
@@ -14,6 +15,6 @@ struct goodput {
 /* Returns the duration of the fastest successful write or request, or 0 if that is below 100 ms. */
 int64_t goodput__min_response_time(const struct history *h, size_t workload);
 void goodput__compute(const struct history *h, const struct timing *t, const struct writes *w,
-		      struct goodput *g);
+		      const struct demands *d, struct goodput *g);
 
 #endif

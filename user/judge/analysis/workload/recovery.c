@@ -4,7 +4,7 @@
  * 1954), for each series of requests (outcomes.h) and each heal.
  *
  * Each request that is due adds 0.9 of the baseline's success ratio to a deficit, and each one that
- * is served subtracts 1, unless it is a write that was lost without a later fault. So the deficit grows while
+ * is served subtracts 1, unless it is a write that was lost (find_losses()). So the deficit grows while
  * goodput is below 90 % of the baseline, and the result does not depend on the arrival process. The
  * deficit stays between 0 and a limit, at which it starts. The service is down whenever the deficit
  * would exceed the limit, and has recovered with the first success after the last such time. After
@@ -81,7 +81,8 @@
 
 struct goodput_bin {
 	float due, served;
-	bool failed; /* a request that was due was never served */
+	bool failed;   /* a request that was due was never served */
+	bool doubtful; /* a write counts as served only because a later fault may have destroyed it */
 };
 
 /*
@@ -95,6 +96,8 @@ struct latency_tail {
 };
 
 struct goodput_series {
+	const struct demand *demand;
+	bool reads;
 	struct latency_tail tail;
 	struct goodput_bin *bins; /* NULL: it has no requests */
 	double due, served;	  /* before the first fault */
@@ -238,16 +241,40 @@ static void add_request(struct goodput_bins *b, const struct timing *t, const st
 		bin_at(b, s, o->scheduled_ns)->failed = true;
 }
 
-/* A later fault may have destroyed a write, which then says nothing about an earlier recovery. */
-static bool is_lost(const struct timing *t, const struct writes *w, size_t i,
-		    const struct history_op *o)
+/*
+ * Returns for each operation whether it is a write that the service lost by itself. A later fault may
+ * have destroyed the last writes that a node accepted before it, but not those that are followed by
+ * one that survived, or by the refusals of a replica. The caller frees the result.
+ */
+static bool *find_losses(const struct history *h, const struct timing *t, const struct writes *w,
+			 const struct outcomes *x)
 {
-	return w->op_lost[i] && o->return_ns >= t->faults.v[t->faults.n - 1].start_ns;
+	/* By workload and node: when the next write ended that shows this, or 0. */
+	_cleanup_free_ int64_t *proof_ns =
+		xcalloc(h->n_workloads * h->nodes.n + 1, sizeof(*proof_ns));
+	bool *lost = xcalloc(h->n_ops + 1, sizeof(*lost));
+
+	for (size_t i = h->n_ops; i--;) {
+		const struct history_op o = history__op(h, i);
+		const size_t next =
+			LOWER_BOUND(t->faults.n, k, t->faults.v[k].start_ns <= o.return_ns);
+		int64_t *proof = &proof_ns[(size_t)o.workload * h->nodes.n + (size_t)o.node];
+
+		if (w->op_lost[i])
+			lost[i] = next == t->faults.n ||
+				  (*proof && *proof < t->faults.v[next].start_ns);
+		else if (o.kind == OP_ADD &&
+			 (o.outcome == OP_OK || x->result[i] == REQUEST_REPLICA_REFUSED))
+			*proof = o.return_ns;
+	}
+	return lost;
 }
 
 static void fill_bins(const struct history *h, const struct timing *t, const struct writes *w,
-		      const struct outcomes *x, struct goodput_bins *b)
+		      const struct outcomes *x, const struct demands *d, struct goodput_bins *b)
 {
+	_cleanup_free_ bool *lost = find_losses(h, t, w, x);
+
 	b->outcomes = x;
 	b->writes = w;
 	b->n = 2 * h->n_workloads;
@@ -255,6 +282,8 @@ static void fill_bins(const struct history *h, const struct timing *t, const str
 	b->width_ns = BIN_NS * (1 + t->end_ns / BIN_NS * (int64_t)b->n / BINS_MAX);
 	b->n_bins = (size_t)(t->end_ns / b->width_ns) + 1;
 	for (size_t i = 0; i < b->n; i++) {
+		b->v[i].demand = demands__of_series(d, i);
+		b->v[i].reads = i % 2;
 		b->v[i].load_end_ns = timing__load_end(h, t, i / 2);
 		if (!h->workloads[i / 2].closed)
 			b->v[i].tail = tail__measure(h, x, i);
@@ -263,9 +292,11 @@ static void fill_bins(const struct history *h, const struct timing *t, const str
 		const struct history_op o = history__op(h, i);
 
 		if (x->result[i] != REQUEST_REPLICA_REFUSED && x->result[i] != REQUEST_STALLED)
-			add_request(b, t, x, &o, x->result[i], is_lost(t, w, i, &o),
+			add_request(b, t, x, &o, x->result[i], lost[i],
 				    h->workloads[o.workload].command.tests,
 				    h->duration_ns > 0 ? h->duration_ns : t->end_ns);
+		if (w->op_lost[i] && !lost[i])
+			bin_at(b, &b->v[request__series(&o)], o.scheduled_ns)->doubtful = true;
 	}
 }
 
@@ -279,12 +310,11 @@ struct cusum {
 	int64_t down_ns;	      /* when it was last down, or HISTORY_NONE */
 	int64_t outage_ns;	      /* when the current series of outages began */
 	int64_t up_ns;		      /* the first success since it was down, or HISTORY_NONE */
-	int64_t idle_ns;	      /* for how long nothing was due before @up_ns */
-	int64_t due_ns;		      /* when a request was last due, or the heal */
 	int64_t longest_up_ns;	      /* of the recoveries that did not last */
 	double surplus;		      /* successes in excess of @need since it was down */
 	double pause;		      /* by how much a pause may exceed the limit */
 	int64_t within_ns;	      /* when the deficit was last within the limit */
+	bool doubtful;		      /* the recovery rests on writes that were lost */
 	bool healthy;		      /* it has recovered, and no request has failed since */
 };
 
@@ -298,8 +328,7 @@ static struct cusum cusum__init(const struct goodput_series *s, bool closed, str
 {
 	const double ratio = s->served ? s->served / s->due : 1;
 	const double per_s = s->all * NS_PER_S / (double)window__length(active);
-	struct cusum c = {
-		.down_ns = HISTORY_NONE, .outage_ns = heal, .up_ns = heal, .due_ns = heal};
+	struct cusum c = {.down_ns = HISTORY_NONE, .outage_ns = heal, .up_ns = heal};
 
 	c.need = ratio * (closed || is_saturated(s) ? RECOVERED_CLOSED : RECOVERED);
 	c.limit = fmax(LIMIT_REQUESTS + LIMIT_PER_ERROR_RATE * (1 - ratio), LIMIT_S * per_s);
@@ -311,23 +340,20 @@ static struct cusum cusum__init(const struct goodput_series *s, bool closed, str
 static void cusum__add(struct cusum *c, const struct goodput_bin *b, int64_t at)
 {
 	const double change = c->need * b->due - b->served;
-	const int64_t idle_ns = b->due > 0 ? at - c->due_ns : 0;
 
-	c->due_ns = b->due > 0 ? at : c->due_ns;
 	c->due += b->due;
 	c->served += b->served;
 	c->surplus -= change;
 	c->healthy &= !b->failed;
+	c->doubtful |= b->doubtful && !c->healthy;
 	if (c->deficit + change <= c->limit)
 		c->within_ns = at;
 	if (c->deficit + change <= c->limit ||
 	    (c->healthy && c->deficit + change <= c->limit + c->pause &&
 	     at - c->within_ns <= CATCH_UP_NS)) {
 		c->deficit = fmax(0, c->deficit + change);
-		if (c->up_ns == HISTORY_NONE && b->served > 0) {
+		if (c->up_ns == HISTORY_NONE && b->served > 0)
 			c->up_ns = at;
-			c->idle_ns = idle_ns;
-		}
 		return;
 	}
 	if (c->up_ns != HISTORY_NONE && at - c->up_ns > c->longest_up_ns)
@@ -364,12 +390,21 @@ static bool has_recovered(const struct cusum *c, int64_t now)
 }
 
 /* The service may have been back at any time in which nothing was asked of it. */
-static struct recovery_time time_until_up(const struct cusum *c, int64_t heal_ns)
+static struct recovery_time time_until_up(const struct goodput_series *s, const struct cusum *c,
+					  int64_t heal_ns)
 {
 	const int64_t ns = c->up_ns - heal_ns;
+	const int64_t idle_ns = demand__last_idle(s->demand, (struct window){heal_ns, c->up_ns});
 
-	return (struct recovery_time){ns, .at_most = c->idle_ns > RECOVERY_IDLE_NS &&
-						     c->idle_ns > ns / 4};
+	if (c->doubtful)
+		return (struct recovery_time){ns - idle_ns, .is_bound = true};
+	return (struct recovery_time){ns, .at_most = demand__is_coarse(ns - idle_ns, ns),
+				      .idle_ns = idle_ns};
+}
+
+static int64_t shortest(struct recovery_time x)
+{
+	return x.ns - x.idle_ns;
 }
 
 static bool is_still_down(const struct cusum *c, struct window w)
@@ -398,7 +433,11 @@ static struct recovery_time after_heal(const struct goodput_bins *b, const struc
 			continue;
 		if (c.up_ns != HISTORY_NONE && at - c.up_ns >= FINAL_NS && c.served &&
 		    has_recovered(&c, at))
-			return time_until_up(&c, w.start_ns);
+			return time_until_up(s, &c, w.start_ns);
+		/* After idle time, only a success shows a recovery. Reads may just be rare. */
+		if (!c.due && !c.served && !s->reads &&
+		    demand__last_idle(s->demand, (struct window){w.start_ns, at}))
+			c.up_ns = HISTORY_NONE;
 		if (!c.deficit)
 			c.outage_ns = at;
 		cusum__add(&c, &s->bins[i], at);
@@ -408,12 +447,14 @@ static struct recovery_time after_heal(const struct goodput_bins *b, const struc
 	if (!c.due && !c.served)
 		return (struct recovery_time){HISTORY_NONE, false};
 	if (has_recovered(&c, end))
-		return time_until_up(&c, w.start_ns);
-	if (is_still_down(&c, w))
+		return time_until_up(s, &c, w.start_ns);
+	if (is_still_down(&c, demand__observed(s->demand, w)))
 		return (struct recovery_time){HISTORY_NEVER, false};
-	if (c.up_ns == HISTORY_NONE)
-		c.up_ns = last ? c.down_ns : w.end_ns;
-	return (struct recovery_time){c.up_ns - w.start_ns, true};
+	if (c.up_ns != HISTORY_NONE)
+		return (struct recovery_time){shortest(time_until_up(s, &c, w.start_ns)), true};
+	if (last && c.down_ns != HISTORY_NONE)
+		return (struct recovery_time){c.down_ns - w.start_ns, true};
+	return (struct recovery_time){demand__unserved_since(s->demand, w), true};
 }
 
 /* ---- closed loops with few requests ---- */
@@ -536,12 +577,16 @@ static struct recovery_time review_sparse(const struct history *h, const struct 
 static bool keep_longest(struct recovery_time *longest, struct recovery_time x)
 {
 	const bool longer = x.ns > longest->ns;
+	const int64_t min_ns = shortest(x) > shortest(*longest) ? shortest(x) : shortest(*longest);
 
 	longest->ns = longer ? x.ns : longest->ns;
-	longest->at_most = longer ? x.at_most : longest->at_most;
 	longest->at_least = (longest->at_least || x.at_least) && longest->ns != HISTORY_NEVER;
 	longest->is_bound =
 		(longest->is_bound || x.is_bound || x.at_least) && longest->ns != HISTORY_NEVER;
+	if (longest->is_bound)
+		longest->ns = min_ns;
+	longest->idle_ns = longest->ns - min_ns;
+	longest->at_most = demand__is_coarse(min_ns, longest->ns);
 	return longer;
 }
 
@@ -649,7 +694,7 @@ static void analyze_heal(const struct history *h, const struct timing *t,
 			x = review_sparse(h, t, b, i, seen, x);
 		if (!ends && !is_recovered(x))
 			end = RECOVERY_NEXT_FAULT;
-		x = record_heal(s, seen, ends, x);
+		x = record_heal(s, demand__observed(s->demand, seen), ends, x);
 		/* Whether this remains a bound is up to check_early_stop(). */
 		if (x.at_least && recovery__stops_early(h, t, i / 2)) {
 			x.at_least = false;
@@ -658,7 +703,7 @@ static void analyze_heal(const struct history *h, const struct timing *t,
 		keep_longest(&longest, x);
 		record_recovery(r, i, x, w.start_ns, end);
 	}
-	r->effect_end_ns[k] = w.start_ns + effect_length(longest.ns);
+	r->effect_end_ns[k] = w.start_ns + effect_length(shortest(longest));
 	if (k && r->effect_end_ns[k] < r->effect_end_ns[k - 1])
 		r->effect_end_ns[k] = r->effect_end_ns[k - 1];
 }
@@ -718,13 +763,13 @@ static void analyze_inner_heal(const struct history *h, const struct timing *t,
 			continue;
 		}
 		x = recovery_in(h, t, b, i, before, false);
-		if (!is_recovered(x) || x.ns > window__length(before) / 2)
+		if (!is_recovered(x) || shortest(x) > window__length(before) / 2)
 			continue;
 		x = recovery_under(h, t, b, i, before, w);
 		if (is_recovered(x) && w.start_ns + x.ns < heal->clear_ns)
 			record_recovery(r, i, x, w.start_ns, RECOVERY_OBSERVED);
 		if (x.ns == HISTORY_NONE ||
-		    (is_recovered(x) && w.start_ns + x.ns - AT_ONCE_NS < heal->clear_ns))
+		    (is_recovered(x) && w.start_ns + shortest(x) - AT_ONCE_NS < heal->clear_ns))
 			continue;
 		record_masked(r, i, w.start_ns, last && x.ns == HISTORY_NEVER);
 	}
@@ -1061,7 +1106,7 @@ static void check_last_heal(const struct history *h, const struct timing *t, str
 }
 
 void recovery__compute(const struct history *h, const struct timing *t, const struct writes *w,
-		       const struct outcomes *x, struct recovery *ret)
+		       const struct outcomes *x, const struct demands *d, struct recovery *ret)
 {
 	_cleanup_(cleanup_bins) struct goodput_bins b = {0};
 
@@ -1072,7 +1117,7 @@ void recovery__compute(const struct history *h, const struct timing *t, const st
 	for (size_t i = 0; i < h->n_workloads; i++)
 		ret->by_workload[i] = ret->time;
 	if (t->faults.n && t->end_ns > 0)
-		fill_bins(h, t, w, x, &b);
+		fill_bins(h, t, w, x, d, &b);
 	for (size_t k = 0; k < t->faults.n; k++)
 		analyze_heal(h, t, &b, k, ret);
 	for (size_t k = 0; k < t->n_inner_heals; k++)

@@ -4,6 +4,7 @@
 #define CHAOS_ANALYSIS_RECOVERY_H
 
 #include "judge/analysis/timing.h"
+#include "judge/analysis/workload/demand.h"
 #include "judge/analysis/workload/outcomes.h"
 #include "judge/analysis/workload/writes.h"
 #include "record/reader/history.h"
@@ -11,14 +12,13 @@
 
 /* A service has not come back if it is still down this long after the heal, when the run ends. */
 #define RECOVERY_NEVER_NS (5 * NS_PER_S)
-/* A longer interval between two requests is too coarse to time a recovery. */
-#define RECOVERY_IDLE_NS (1500 * NS_PER_MS)
 
 struct recovery_time {
-	int64_t ns;    /* HISTORY_NEVER; HISTORY_NONE if no request followed a heal */
-	bool at_least; /* the run or the workload ended too soon to tell more */
-	bool is_bound; /* @at_least, or the next fault began first and a recovery came later */
-	bool at_most;  /* no request was due for a while before the first success */
+	int64_t ns;	 /* HISTORY_NEVER; HISTORY_NONE if no request followed a heal */
+	bool at_least;	 /* the run or the workload ended too soon to tell more */
+	bool is_bound;	 /* @at_least, or the next fault began first and a recovery came later */
+	bool at_most;	 /* @idle_ns is too much of it (demand__is_coarse()) */
+	int64_t idle_ns; /* the service may have been back this much earlier */
 };
 
 /* What ended the measurement of a recovery time. */
@@ -47,7 +47,7 @@ struct recovery {
 };
 
 void recovery__compute(const struct history *h, const struct timing *t, const struct writes *w,
-		       const struct outcomes *x, struct recovery *ret);
+		       const struct outcomes *x, const struct demands *d, struct recovery *ret);
 /* Returns whether @workload stopped well before the end of the run. */
 bool recovery__stops_early(const struct history *h, const struct timing *t, size_t workload);
 void recovery__free(struct recovery *r);
