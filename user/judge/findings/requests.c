@@ -324,7 +324,8 @@ static void outage(struct finding *f)
 {
 	const struct clients *s = &f->a->clients;
 
-	if (s->stalled || !finding__misses_default(f, "availability.outage_s"))
+	if (s->stalled || demand__is_coarse(s->outage_ns, s->max_outage_ns) ||
+	    !finding__misses_default(f, "availability.outage_s"))
 		return;
 	finding__add(
 		f,
