@@ -333,7 +333,7 @@ def recovery_of_script(t):
         back = max((e['to'] for e in t.s['script'] if e['from'] <= heal < e['to']), default=heal)
         after = [o for o in ops if heal + 0.01 <= o[0].due < until - 0.15]
         true.append(back - heal)
-        decided &= start < heal and sum(map(served, after)) >= 8
+        decided &= start < heal and sum(map(served, after)) >= (40 if 'pauses' in w else 8)
         if start < heal and after and min(until, end) - heal > 1.1:
             seen.append(min(back, until) - heal)
         if start < heal and until == t.s['duration'] and back > until and len(after) >= 4:
@@ -343,6 +343,7 @@ def recovery_of_script(t):
     if failing > 5.1 and len(heals(t)) == len(fault_windows(t)):
         return NEVER
     low, high = max(seen, default=0) - tolerance, max(true) + tolerance
+    high += w['timeout'] * (w['mode'] == 'closed')  # its client first waits for the request that the fault has hit
     results = [between(low, high / 0.75), at_most(between(low, t.end))]
     if not decided:
         results += [at_least(between(0, high))] + [UNKNOWN] * (not seen) + [NEVER] * (high > t.end)

@@ -27,6 +27,7 @@
 #include "judge/analysis/workload/recovery.h"
 #include "lib/algo/hist.h"
 #include "lib/cleanup.h"
+#include "lib/compare.h"
 #include "lib/memory.h"
 #include "judge/analysis/intervals.h"
 
@@ -425,6 +426,7 @@ static struct recovery_time after_heal(const struct goodput_bins *b, const struc
 		window__intersect(until_next, (struct window){until_next.start_ns, s->load_end_ns});
 	/* Saturated clients have a backlog, which is not sent once they have stopped. */
 	const int64_t end = last && !is_saturated(s) ? w.end_ns : w.end_ns - s->usual_ns;
+	bool may_be_up;
 
 	for (int64_t i = (w.start_ns + b->width_ns - 1) / b->width_ns; i * b->width_ns < end; i++) {
 		const int64_t at = i * b->width_ns;
@@ -448,7 +450,10 @@ static struct recovery_time after_heal(const struct goodput_bins *b, const struc
 		return (struct recovery_time){HISTORY_NONE, false};
 	if (has_recovered(&c, end))
 		return time_until_up(s, &c, w.start_ns);
-	if (is_still_down(&c, demand__observed(s->demand, w)))
+	/* A first success after idle time may well be the recovery, although it proves none. */
+	may_be_up = c.up_ns != HISTORY_NONE && !c.down_served &&
+		    time_until_up(s, &c, w.start_ns).idle_ns;
+	if (is_still_down(&c, demand__observed(s->demand, w)) && !may_be_up)
 		return (struct recovery_time){HISTORY_NEVER, false};
 	if (c.up_ns != HISTORY_NONE)
 		return (struct recovery_time){shortest(time_until_up(s, &c, w.start_ns)), true};
@@ -542,6 +547,19 @@ static struct sparse_series sum_up(const struct history *h, const struct goodput
 	return s;
 }
 
+/* The service was back after @from_ns, and by the time at which it was next asked. */
+static struct recovery_time until_next_demand(const struct demand *d, int64_t heal_ns,
+					      int64_t from_ns)
+{
+	const size_t k = windows__after(&d->busy, from_ns);
+	const int64_t idle_ns =
+		k < d->busy.n ? CLAMP(d->busy.v[k].start_ns - from_ns, 0, INT64_MAX) : 0;
+	const int64_t ns = from_ns - heal_ns + idle_ns;
+
+	return (struct recovery_time){ns, .at_most = demand__is_coarse(ns - idle_ns, ns),
+				      .idle_ns = idle_ns};
+}
+
 /*
  * Rechecks @x, which says that the service did not recover after the last heal. If nothing failed
  * in the second half of @w, the service has recovered if it is as fast as before, and has not if it
@@ -565,7 +583,7 @@ static struct recovery_time review_sparse(const struct history *h, const struct 
 	     s.overdue_ns / SLOWEST_FACTOR > b->v[i].max_in_flight_ns))
 		return x;
 	if (s.after.n && RECOVERED_CLOSED * s.after.sum <= s.after.n)
-		return (struct recovery_time){ns, false};
+		return until_next_demand(b->v[i].demand, w.start_ns, s.in_flight_ns);
 	if (x.ns != HISTORY_NEVER || (s.after.n && is_slower(&s.before, &s.after)))
 		return x;
 	return (struct recovery_time){ns < window__length(w) ? ns : window__length(w), true};
@@ -644,10 +662,13 @@ static struct recovery_time recovery_in(const struct history *h, const struct ti
 	return after_heal(b, &b->v[i], c, w, last);
 }
 
-/* Records the result @x of the heal before @w. Returns the time to report if it recovers later. */
-static struct recovery_time record_heal(struct goodput_series *s, struct window w, bool last,
+/* Records the result @x of the heal before @seen. Returns the time to report if it recovers later. */
+static struct recovery_time record_heal(struct goodput_series *s, struct window seen, bool last,
 					struct recovery_time x)
 {
+	const struct window w = demand__observed(s->demand, seen);
+	int64_t max_ns;
+
 	if (x.ns == HISTORY_NONE)
 		return x;
 	if (is_recovered(x)) {
@@ -656,7 +677,8 @@ static struct recovery_time record_heal(struct goodput_series *s, struct window 
 		return x;
 	}
 	s->down_ns += w.end_ns - w.start_ns;
-	if (w.end_ns - w.start_ns >= INTERVAL_MIN_NS && w.end_ns - w.start_ns - x.ns < DOWN_MIN_NS)
+	if (w.end_ns - w.start_ns >= INTERVAL_MIN_NS &&
+	    (x.ns >= window__length(w) || window__length(seen) - x.ns < DOWN_MIN_NS))
 		s->confirmed_down_ns += w.end_ns - w.start_ns;
 	keep_longest(&s->unrecovered, x);
 	if (s->confirmed_down_ns >= RECOVERY_NEVER_NS &&
@@ -665,7 +687,10 @@ static struct recovery_time record_heal(struct goodput_series *s, struct window 
 	if (last)
 		return x;
 	x.ns = x.ns == HISTORY_NEVER ? window__length(w) : x.ns;
-	return (struct recovery_time){x.ns, .is_bound = x.ns >= DOWN_MIN_NS};
+	/* The service may have been down for all of the idle time that follows. */
+	max_ns = until_next_demand(s->demand, w.start_ns, w.start_ns + x.ns).ns;
+	return (struct recovery_time){x.ns, .is_bound = max_ns >= DOWN_MIN_NS &&
+							window__length(seen) >= DOWN_MIN_NS};
 }
 
 static void analyze_heal(const struct history *h, const struct timing *t,
@@ -694,7 +719,7 @@ static void analyze_heal(const struct history *h, const struct timing *t,
 			x = review_sparse(h, t, b, i, seen, x);
 		if (!ends && !is_recovered(x))
 			end = RECOVERY_NEXT_FAULT;
-		x = record_heal(s, demand__observed(s->demand, seen), ends, x);
+		x = record_heal(s, seen, ends, x);
 		/* Whether this remains a bound is up to check_early_stop(). */
 		if (x.at_least && recovery__stops_early(h, t, i / 2)) {
 			x.at_least = false;
