@@ -54,10 +54,10 @@ objects Workflow 6 "${workflow/PADDING/[\"x\" * 1000] * 1000}" | kn --as=tenant 
 check "six Workflows of 1 MB are refused" kn wait workflow --all --for=condition=Stalled --timeout=120s
 like "because of their size" 'the limits are' "$(status workflow/big-6-5 .message)"
 kn delete workflow --all --wait=false >/dev/null
-objects Workflow 12 "${workflow/PADDING/[dict()] * 7900}" | kn --as=tenant create -f - >/dev/null
-check "valid objects are refused once those of the namespace need too much memory" wait_phase workflow/big-12-11 Refused
-like "the status says so" 'more than 16 MiB' "$(status workflow/big-12-11 .message)"
-is "the first one waits for its pods" Pending "$(status workflow/big-12-0 .phase)"
+objects Workflow 20 "${workflow/PADDING/[dict()] * 7900}" | kn --as=tenant create -f - >/dev/null
+check "valid objects are refused once those of the namespace need too much memory" wait_phase workflow/big-20-19 Refused
+like "the status says so" 'more than 32 MiB' "$(status workflow/big-20-19 .message)"
+is "the first one waits for its pods" Pending "$(status workflow/big-20-0 .phase)"
 kn delete workflow --all --wait=false >/dev/null
 
 # This pod has 1.45 MB in etcd, and 8.7 MB as JSON. Only a raw request keeps kubectl from escaping it too.

@@ -81,6 +81,22 @@ check "an object of 1 MB is refused" wait_until 90 status_reports big Refused 's
 check "without being parsed, which takes 80 MB" test "$(awk '/VmHWM/ {print $2}' "/proc/${agents[n1]}/status")" -lt 60000
 api DELETE "$objects/big"
 
+# Each of these has 59 kB, and needs over 10 MB once its steps are expanded.
+objects=${networkchaos/networkchaos/workflows}
+for i in 1 2 3 4; do
+	api POST "$objects" "$(jq -nc --arg name "wide-$i" '{metadata: {name: $name}, spec: {entry: "e", templates: [
+		{name: "e", templateType: "Serial", children: [range(99) | "f"]}, {name: "f", templateType: "PodChaos", deadline: "1s",
+		podChaos: {action: "pod-kill", mode: "all", selector: {pods: {shop: [range(1950) | "a-pod-that-is-missing-\(.)"]}}}}]}}')"
+done
+one_is_too_large()
+{
+	curl -s "$url$objects" | jq -r '.items[].status.message' | grep -q 'more than 32 MiB'
+}
+check "the memory of a namespace is counted after expansion" wait_until 90 one_is_too_large
+for i in 1 2 3 4; do
+	api DELETE "$objects/wide-$i"
+done
+
 # ---- permissions
 
 objects=${networkchaos/shop/other}

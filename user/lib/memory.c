@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "lib/memory.h"
 
+#include <malloc.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -60,4 +61,20 @@ char *xasprintf(const char *fmt, ...)
 	s = xvasprintf(fmt, ap);
 	va_end(ap);
 	return s;
+}
+
+/* A sanitizer replaces the allocator, and defines this. */
+size_t sanitizer_allocated(void) __asm__("__sanitizer_get_current_allocated_bytes")
+	__attribute__((weak));
+
+unsigned int memory__allocated(void)
+{
+	/* mallinfo2() needs glibc 2.33. */
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wdeprecated-declarations"
+	const struct mallinfo m = mallinfo();
+#pragma GCC diagnostic pop
+
+	return sanitizer_allocated ? (unsigned int)sanitizer_allocated()
+				   : (unsigned int)m.uordblks + (unsigned int)m.hblkhd;
 }

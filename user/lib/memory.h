@@ -24,4 +24,10 @@ char *xstrndup(const char *s, size_t max) NEVER_NULL __attribute__((malloc));
 char *xasprintf(const char *fmt, ...) NEVER_NULL __attribute__((format(printf, 1, 2)));
 char *xvasprintf(const char *fmt, va_list ap) NEVER_NULL __attribute__((format(printf, 1, 0)));
 
+/*
+ * The bytes that the process has allocated, modulo 2^32, so only a difference is meaningful. Freed
+ * blocks in the cache of a thread count too, which makes an error of up to 250 kB.
+ */
+unsigned int memory__allocated(void);
+
 #endif

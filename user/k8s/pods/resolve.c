@@ -49,6 +49,7 @@ struct resolver {
 	bool *disrupted;      /* and whether a fault acts on its processes or DNS queries */
 	struct resolution ret;
 	struct error *err;
+	size_t n_members; /* in ret.members */
 };
 
 /* --- which pods match ------------------------------------------------------------------------- */
@@ -463,6 +464,9 @@ static void add_members(struct resolver *r, const struct endpoint *ep, size_t in
 					(json_int_t)index, "pods", list));
 }
 
+/* The quota counts a pod once, but each selector that selects it needs over 1 kB for it. */
+enum { MEMBERS_MAX = 20000 };
+
 static int resolve_selector(struct resolver *r, const struct endpoint *ep, size_t index)
 {
 	_cleanup_(cleanup_candidates) struct pod_candidates c = {0};
@@ -479,6 +483,12 @@ static int resolve_selector(struct resolver *r, const struct endpoint *ep, size_
 	e = pick(r, ep, index, &c);
 	if (e)
 		return e;
+	r->n_members += c.n;
+	if (r->n_members > MEMBERS_MAX)
+		return err__set(
+			r->err, -EPERM,
+			"%s: more than %d pods, counting a pod once for each selector or step that selects it",
+			resolve__path(ep, s), MEMBERS_MAX);
 	add_members(r, ep, index, &c);
 	return 0;
 }

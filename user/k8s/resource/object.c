@@ -275,8 +275,12 @@ static int parse(const json_t *obj, struct cluster_object *o, struct error *err)
 int object__load(const json_t *obj, struct cluster_object *ret, struct error *err)
 {
 	struct cluster_object o = {0};
-	int r = parse(obj, &o, err);
+	const unsigned int before = memory__allocated();
+	const int r = parse(obj, &o, err);
+	const int grown = (int)(memory__allocated() - before);
 
+	/* This is measured, because the text says little: a Workflow repeats its templates. */
+	o.bytes = grown > 0 ? (size_t)grown : 0;
 	if (r) {
 		utf8__repair(err->msg); /* the API accepts only UTF-8 */
 		cluster_object__reset(&o);

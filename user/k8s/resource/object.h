@@ -36,6 +36,7 @@ struct cluster_object {
 	char *ns, *name, *uid;
 	int64_t created_ns; /* CLOCK_REALTIME; 0: not known; OBJECT_NOT_CREATED in a dry run */
 	json_t *templates;  /* spec.templates of a Workflow; else NULL */
+	size_t bytes;	    /* that object__load() has allocated for all this */
 };
 
 /*

@@ -8,7 +8,8 @@
 
 #include <string.h>
 
-enum { OWNERS_MAX = 4, FINALIZERS_MAX = 16, UID_MAX_LEN = 128 };
+enum { OWNERS_MAX = 4, FINALIZERS_MAX = 16, UID_MAX_LEN = 128, ANNOTATION_MAX_LEN = 128 };
+enum { SMALL_BYTES = 1 << 20 };
 
 /* Longer values are truncated. Only a description can be that long and valid. */
 static json_t *copy_annotations(const json_t *obj)
@@ -30,10 +31,11 @@ static json_t *copy_annotations(const json_t *obj)
 
 	for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
 		const char *value = kube__annotation(obj, keys[i]);
+		const size_t max = strcmp(keys[i], "netchaos.dev/description") ? ANNOTATION_MAX_LEN
+									       : STATUS_MESSAGE_MAX;
 
 		if (value)
-			json_object_set_new(copy, keys[i],
-					    status__message(STATUS_MESSAGE_MAX, "", value));
+			json_object_set_new(copy, keys[i], status__message(max, "", value));
 	}
 	return copy;
 }
@@ -78,25 +80,48 @@ json_t *retain__copy(const json_t *obj, const struct run_kind_info *kind)
 }
 
 /* The sizes are those of jansson's structs on a 64-bit machine, with the overhead of malloc(). */
-static size_t bytes_of(const json_t *v)
+size_t retain__bytes(const json_t *v)
 {
-	size_t sum = json_is_object(v)	? 224
-		     : json_is_array(v) ? 128
-					: 80 + json_string_length(v),
+	size_t sum = !v			 ? 0
+		     : json_is_object(v) ? 224
+		     : json_is_array(v)	 ? 128
+					 : 80 + json_string_length(v),
 	       i;
 	const char *key;
 	json_t *child;
 
 	json_object_foreach((json_t *)v, key, child)
-		sum += 96 + strlen(key) + bytes_of(child);
+		sum += 96 + strlen(key) + retain__bytes(child);
 	json_array_foreach(v, i, child)
-		sum += 16 + bytes_of(child);
+		sum += 16 + retain__bytes(child);
 	return sum;
 }
 
-size_t retain__spec_bytes(const json_t *obj)
-{
-	const json_t *spec = json_object_get(obj, "spec");
+#define OVER_LIMIT(what, mib)                                            \
+	"spec: the " what " of this namespace would need more than " mib \
+	" MiB in each agent; delete some, and create this one again"
 
-	return spec ? bytes_of(spec) : 0;
+const char *retain__refusal(struct retain_usage u)
+{
+	/* With the margin of retain__is_exhausted(), the totals are below half of the pod's limit. */
+	static const struct {
+		size_t own, total;
+		const char *message;
+	} limits[] = {
+		[RETAIN_RUNS] = {32 << 20, 150 << 20, OVER_LIMIT("objects", "32")},
+		[RETAIN_SCHEDULES] = {8 << 20, 36 << 20, OVER_LIMIT("schedules", "8")},
+	};
+	const size_t total = limits[u.budget].total;
+
+	if (u.own > limits[u.budget].own)
+		return limits[u.budget].message;
+	/* The last third is for namespaces that use little, so that a few cannot lock out the rest. */
+	if (u.total > (u.own > SMALL_BYTES ? total / 3 * 2 : total))
+		return "spec: the objects of all namespaces together would need too much memory in each agent; delete some, and create this one again";
+	return NULL;
+}
+
+bool retain__is_exhausted(struct retain_usage u)
+{
+	return retain__refusal((struct retain_usage){u.budget, u.own / 5 * 4, u.total / 5 * 4});
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * retain.h: bounds what an agent keeps in memory of the objects of one namespace. The size of one
+ * retain.h: bounds what an agent keeps in memory of the objects, by namespace and in total. The size of one
  * object is limited before it is parsed (k8s/client/json.h), but a tenant can create any number of
  * them. This module does no I/O.
  */
@@ -12,13 +12,28 @@
 enum {
 	RETAIN_RUNS_MAX = 2000,
 	RETAIN_SCHEDULES_MAX = 200,
-	/* For the specs of the runs that have not ended, and again for those of the schedules. */
-	RETAIN_SPEC_BYTES = 16 << 20,
+	RETAIN_OBJECT_BYTES = 8192, /* for the structs and the messages of each object */
 };
 
-/* The message for an object whose spec does not fit. */
-#define RETAIN_OVER_LIMIT \
-	"spec: the objects of this namespace that have not ended would need more than 16 MiB in each agent; delete some, and create this one again"
+/* Runs and schedules have separate budgets. */
+enum retain_budget { RETAIN_RUNS, RETAIN_SCHEDULES };
+
+/* The bytes that the objects of one namespace use, and those of all namespaces. */
+struct retain_usage {
+	enum retain_budget budget;
+	size_t own, total;
+};
+
+/* The reason why the object that @u includes must be refused, or NULL if it fits. */
+const char *retain__refusal(struct retain_usage u);
+
+/*
+ * True if @u is a quarter above the limits. Refused objects and runs in progress need memory too, so
+ * new objects are then ignored, and no run may grow.
+ */
+bool retain__is_exhausted(struct retain_usage u);
+#define RETAIN_EXHAUSTED \
+	"the agents have no memory left for objects of this namespace; delete some, and create this one again"
 
 /*
  * A new shallow copy of @obj, with the kind and apiVersion of @kind, which list items lack. Its
@@ -26,7 +41,7 @@ enum {
  */
 json_t *retain__copy(const json_t *obj, const struct run_kind_info *kind);
 
-/* An estimate of the bytes that the spec of @obj occupies; 0 if it has none. */
-size_t retain__spec_bytes(const json_t *obj);
+/* An estimate of the bytes that @v occupies; 0 for NULL. */
+size_t retain__bytes(const json_t *v);
 
 #endif

@@ -66,9 +66,10 @@ struct agent_run {
 	int64_t slot_wait_since_ns; /* since when it waits in may_prepare(), or 0 */
 	bool deferred;		    /* the last runs__step() had no time left for it */
 	bool spec_change_reported;
-	size_t spec_bytes;	  /* what its spec counts against RETAIN_SPEC_BYTES */
-	bool over_limit;	  /* its spec was dropped because of that limit */
-	bool foreign;		  /* the object is left alone; see foreign.h */
+	size_t json_bytes, members_bytes; /* see memory_usage() */
+	const char
+		*over_limit; /* the refusal of retain.h for which its spec was dropped, or NULL */
+	bool foreign;	     /* the object is left alone; see foreign.h */
 	struct api_call release;  /* removes the finalizer of Chaos Mesh */
 	int64_t release_since_ns; /* since when that finalizer blocks the deletion, or 0 */
 	struct api_call review;	  /* of the agents' permission for the request of a probe */
@@ -132,8 +133,31 @@ static bool is_unselected(const struct agent_run *r)
 	return r->phase == AGENT_RUN_PENDING || r->phase == AGENT_RUN_QUEUED;
 }
 
+/* All that the runs keep in memory, in any phase. */
+static struct retain_usage memory_usage(const struct runs *runs, const char *ns)
+{
+	struct retain_usage u = {.budget = RETAIN_RUNS};
+
+	for (const struct agent_run *x = runs->first; x; x = x->next) {
+		const size_t bytes = RETAIN_OBJECT_BYTES + x->json_bytes + x->object.spec.bytes +
+				     x->members_bytes;
+
+		u.total += bytes;
+		u.own += strcmp(x->object.ns, ns) ? 0 : bytes;
+	}
+	return u;
+}
+
+static void count_json(struct agent_run *r)
+{
+	r->json_bytes = retain__bytes(r->object.json) + retain__bytes(r->local->live) +
+			retain__bytes(r->local->report);
+}
+
 static void unload_spec(struct agent_run *r)
 {
+	if (!r->local->members)
+		r->members_bytes = 0;
 	cluster_object__reset(&r->object.spec);
 	api_call__cancel(&r->review);
 	r->n_reviewed = 0;
@@ -143,8 +167,8 @@ static void unload_spec(struct agent_run *r)
 /* The spec can be needed again only after an update of the object, which delivers it anew. */
 static void drop_spec(struct agent_run *r)
 {
-	json_object_del(r->object.json, "spec");
-	r->spec_bytes = 0;
+	if (!json_object_del(r->object.json, "spec"))
+		count_json(r);
 }
 
 /* @event is AGENT_RUN_ON_REFUSE or AGENT_RUN_ON_FORBID. */
@@ -154,6 +178,19 @@ static void refuse(struct agent_run *r, enum agent_run_event event, const char *
 		return;
 	replace_string(&r->refusal, message);
 	unload_spec(r);
+}
+
+/* Returns true if the run, which has just grown, is refused. One that has started never is. */
+static bool refuse_if_too_large(struct agent_run *r)
+{
+	const char *refusal =
+		coordinate__is_selected(r->object.json) || status_writer__is_starting(r->status)
+			? NULL
+			: retain__refusal(memory_usage(r->runs, r->object.ns));
+
+	if (refusal)
+		refuse(r, AGENT_RUN_ON_REFUSE, refusal);
+	return refusal;
 }
 
 static void retry(struct agent_run *r)
@@ -404,7 +441,7 @@ static void load_spec(struct agent_run *r)
 	}
 	if (r->over_limit && !coordinate__is_selected(r->object.json)) {
 		retry(r);
-		refuse(r, AGENT_RUN_ON_REFUSE, RETAIN_OVER_LIMIT);
+		refuse(r, AGENT_RUN_ON_REFUSE, r->over_limit);
 		return;
 	}
 	spec = effective_object(r);
@@ -419,6 +456,8 @@ static void load_spec(struct agent_run *r)
 	r->placement.pods_version = 0;
 	if (object__load(spec, &r->object.spec, &err))
 		refuse(r, AGENT_RUN_ON_REFUSE, err.msg);
+	else
+		refuse_if_too_large(r);
 }
 
 /*
@@ -547,6 +586,9 @@ static void select_pods(struct agent_run *r)
 		refuse(r, AGENT_RUN_ON_FORBID, err.msg);
 	if (rc)
 		return;
+	r->members_bytes = retain__bytes(res.members);
+	if (refuse_if_too_large(r))
+		return;
 	update_placement(r, &res);
 	if (!status_writer__may_select(r->status, r->placement.nodes) || !review_probes(r))
 		return;
@@ -556,6 +598,23 @@ static void select_pods(struct agent_run *r)
 	if (rc)
 		return;
 	status_writer__select(r->status, res.picked, res.left_out);
+}
+
+/* A tenant can add pods during a run. Returns false after failing a run that @members outgrow. */
+static bool members_fit(struct agent_run *r, const json_t *members)
+{
+	const size_t before = r->members_bytes;
+
+	r->members_bytes = retain__bytes(members);
+	if (!before || r->members_bytes <= before ||
+	    !retain__is_exhausted(memory_usage(r->runs, r->object.ns)))
+		return true;
+	r->members_bytes = before;
+	if (!has_failed(r))
+		fail_locally(
+			r, "OverQuota",
+			"ended: the agent has no memory left for the pods that the objects of this namespace select");
+	return false;
 }
 
 /*
@@ -584,7 +643,7 @@ static void refresh_members(struct agent_run *r)
 	}
 	if (rc == -EPERM && !has_failed(r))
 		fail_locally(r, "NotAllowed", err.msg);
-	if (rc < 0)
+	if (rc < 0 || !members_fit(r, res.members))
 		return supervisor__deny_logs(r->supervisor);
 	update_placement(r, &res);
 	if (res.n_local || r->local->members || r->local->segments)
@@ -910,6 +969,15 @@ static bool is_fully_reported(const struct agent_run *r)
 	return true;
 }
 
+/* The collector is the last to need the members. */
+static void drop_members(struct agent_run *r)
+{
+	if (!is_fully_reported(r) || r->collector || !kube__status(r->object.json, "verdict"))
+		return;
+	supervisor__drop_members(r->supervisor);
+	r->members_bytes = 0;
+}
+
 /*
  * Only the node that sends the StatusChecks evaluates them, so the others must notice its loss. A
  * check that is not sent would pass on its earlier results, or hold up the next step.
@@ -1055,6 +1123,7 @@ static void reconcile(struct agent_run *r)
 	sync_object_status(r);
 	task_runner__clean_up(workflow_runner__tasks(r->workflow));
 	sync_collector(r);
+	drop_members(r);
 	run_object__requeue_retries(&r->object);
 }
 
@@ -1162,7 +1231,8 @@ static bool overflows(struct runs *runs, enum run_kind kind, const json_t *obj)
 
 	for (const struct agent_run *x = runs->first; x; x = x->next)
 		n += !strcmp(x->object.ns, ns);
-	if (n < RETAIN_RUNS_MAX || (coordinate__is_selected(obj) && !status__is_over(obj)))
+	if ((n < RETAIN_RUNS_MAX && !retain__is_exhausted(memory_usage(runs, ns))) ||
+	    (coordinate__is_selected(obj) && !status__is_over(obj)))
 		return false;
 	if (runs->overflow_reported_ns &&
 	    now < runs->overflow_reported_ns + OVERFLOW_EVERY_S * NS_PER_S)
@@ -1171,7 +1241,9 @@ static bool overflows(struct runs *runs, enum run_kind kind, const json_t *obj)
 	copy = retain__copy(obj, &run_kinds[kind]);
 	runs->c.ops->event(
 		runs->c.arg, copy, true, "Ignored",
-		"this namespace has more than 2000 objects; delete some, and create this one again");
+		n < RETAIN_RUNS_MAX
+			? RETAIN_EXHAUSTED
+			: "this namespace has more than 2000 objects; delete some, and create this one again");
 	return true;
 }
 
@@ -1183,25 +1255,24 @@ static void limit_spec(struct agent_run *r)
 {
 	const json_t *obj = r->object.json;
 	const bool selected = coordinate__is_selected(obj);
-	size_t sum = 0;
 
-	if (status__is_over(obj))
+	if (status__is_over(obj)) {
 		enter_selected(r);
+		drop_members(r);
+		r->members_bytes = retain__bytes(r->local->members);
+	}
+	count_json(r);
 	if (is_refused(obj) || is_fully_reported(r) ||
 	    (selected && observed_generation(obj) &&
 	     observed_generation(obj) != generation_of(obj))) {
-		r->over_limit = false;
+		r->over_limit = NULL;
 		drop_spec(r);
 		return;
 	}
 	/* A version that the watch has delivered late was not cached. */
 	if (r->over_limit && !json_object_get(obj, "spec"))
 		return;
-	r->spec_bytes = retain__spec_bytes(obj);
-	for (const struct agent_run *x = r->runs->first; x && !selected; x = x->next)
-		if (!strcmp(x->object.ns, r->object.ns))
-			sum += x->spec_bytes;
-	r->over_limit = sum > RETAIN_SPEC_BYTES;
+	r->over_limit = selected ? NULL : retain__refusal(memory_usage(r->runs, r->object.ns));
 	if (r->over_limit)
 		drop_spec(r);
 }

@@ -160,6 +160,11 @@ static json_t *view_of(const struct run_object *o)
 	return coordination__view(reports, o->config->node, &decider);
 }
 
+void supervisor__drop_members(struct supervisor *s)
+{
+	json_decref(TAKE_PTR(s->state.members));
+}
+
 void supervisor__set_members(struct supervisor *s, json_t *members)
 {
 	const char *traffic = kube__annotation(s->object->json, "netchaos.dev/node-traffic") ?: "";

@@ -24,6 +24,8 @@ void supervisor__unpin(struct supervisor *s);
 
 /* Replace members.json. Takes ownership of @members, which is as in struct resolution. */
 void supervisor__set_members(struct supervisor *s, json_t *members);
+/* Free the members of a run that is over. */
+void supervisor__drop_members(struct supervisor *s);
 /* Remove the permission to record logs from members.json. */
 void supervisor__deny_logs(struct supervisor *s);
 /* Add the start time, the results of steps and the view of the other nodes to members.json. */

@@ -25,9 +25,9 @@ struct agent_schedule {
 	json_t *obj;
 	json_int_t generation; /* of the spec that was parsed, or -1 */
 	struct cron cron;
-	size_t spec_bytes; /* what its spec counts against RETAIN_SPEC_BYTES */
-	bool over_limit;   /* its spec was dropped because of that limit */
-	char *refusal;	   /* why the spec is invalid, or NULL */
+	size_t bytes;		/* what it counts against the budget of retain.h */
+	const char *over_limit; /* the refusal for which its spec was dropped, or NULL */
+	char *refusal;		/* why the spec is invalid, or NULL */
 	bool refusal_reported;
 	bool foreign; /* the schedule is left alone; see foreign.h */
 	int64_t refusal_due_ns;
@@ -341,7 +341,7 @@ static void read_spec(struct agent_schedule *x)
 	x->refusal_reported = false;
 	x->refusal_due_ns = 0;
 	if (x->over_limit)
-		x->refusal = xstrdup(RETAIN_OVER_LIMIT);
+		x->refusal = xstrdup(x->over_limit);
 	else if (schedule__load(x->obj, &x->cron, &o, &err))
 		x->refusal = xstrdup(err.msg);
 }
@@ -519,7 +519,8 @@ static struct agent_schedule **find(struct schedules *s, const char *uid)
 	return at;
 }
 
-static void report_overflow(struct schedules *s, enum schedule_kind kind, const json_t *obj)
+static void report_overflow(struct schedules *s, enum schedule_kind kind, const json_t *obj,
+			    bool too_many)
 {
 	json_auto_t *copy = NULL;
 
@@ -529,24 +530,27 @@ static void report_overflow(struct schedules *s, enum schedule_kind kind, const 
 	copy = retain__copy(obj, &schedule_kinds[kind]);
 	s->c.ops->event(
 		s->c.arg, copy, true, "Ignored",
-		"this namespace has more than 200 schedules; delete some, and create this one again");
+		too_many
+			? "this namespace has more than 200 schedules; delete some, and create this one again"
+			: RETAIN_EXHAUSTED);
 }
 
-/*
- * @others is what the other schedules of the namespace use. A refusal applies until the spec
- * changes.
- */
-static void limit_spec(struct agent_schedule *x, size_t others)
+/* @u is what the other schedules use. A refusal applies until the spec changes. */
+static void limit_spec(struct agent_schedule *x, struct retain_usage u)
 {
 	const bool same = x->generation ==
 			  json__integer(json_object_get(x->obj, "metadata"), "generation", 0);
 
-	x->spec_bytes = retain__spec_bytes(x->obj);
-	x->over_limit = (same && x->over_limit) || others + x->spec_bytes > RETAIN_SPEC_BYTES;
+	x->bytes = RETAIN_OBJECT_BYTES + retain__bytes(x->obj);
+	u.own += x->bytes;
+	u.total += x->bytes;
+	/* A spec that was accepted stays, whatever others have added since. */
+	if (!same)
+		x->over_limit = retain__refusal(u);
 	if (!x->over_limit)
 		return;
 	json_object_del(x->obj, "spec");
-	x->spec_bytes = 0;
+	x->bytes = RETAIN_OBJECT_BYTES + retain__bytes(x->obj);
 }
 
 void schedules__put(struct schedules *s, enum schedule_kind kind, const json_t *obj)
@@ -554,19 +558,24 @@ void schedules__put(struct schedules *s, enum schedule_kind kind, const json_t *
 	const char *uid = kube__meta(obj, "uid"), *ns = kube__meta(obj, "namespace"),
 		   *name = kube__meta(obj, "name");
 	struct agent_schedule **at, *x;
-	size_t others = 0, bytes = 0;
+	struct retain_usage u = {.budget = RETAIN_SCHEDULES};
+	size_t others = 0;
 
 	if (!uid || !ns || !name)
 		return;
 	at = find(s, uid);
 	x = *at;
-	for (const struct agent_schedule *y = s->first; y; y = y->next)
-		if (y != x && !strcmp(y->ns, ns)) {
+	for (const struct agent_schedule *y = s->first; y; y = y->next) {
+		if (y == x)
+			continue;
+		u.total += y->bytes;
+		if (!strcmp(y->ns, ns)) {
 			others++;
-			bytes += y->spec_bytes;
+			u.own += y->bytes;
 		}
-	if (!x && others >= RETAIN_SCHEDULES_MAX) {
-		report_overflow(s, kind, obj);
+	}
+	if (!x && (others >= RETAIN_SCHEDULES_MAX || retain__is_exhausted(u))) {
+		report_overflow(s, kind, obj, others >= RETAIN_SCHEDULES_MAX);
 		return;
 	}
 	if (!x) {
@@ -583,7 +592,7 @@ void schedules__put(struct schedules *s, enum schedule_kind kind, const json_t *
 	json_decref(x->obj);
 	x->obj = retain__copy(obj, &schedule_kinds[kind]);
 	x->due_ns = 0;
-	limit_spec(x, bytes);
+	limit_spec(x, u);
 }
 
 void schedules__remove(struct schedules *s, const json_t *obj)

@@ -378,15 +378,43 @@ static void a_namespace_cannot_fill_the_memory(void **state)
 		json_array_append_new(padding, json_object());
 	json_object_set_new(json_object_get(obj, "spec"), "padding", padding);
 	annotate(obj, "example.org/large");
-	put_copies(w, RETAIN_RUNS_MAX + 5, obj);
+	put_copies(w, RETAIN_RUNS_MAX, obj);
 	for (const struct agent_run *r = w->runs->first; r; r = r->next) {
 		n++;
-		bytes += retain__spec_bytes(r->object.json);
+		bytes += RETAIN_OBJECT_BYTES + retain__bytes(r->object.json);
 		assert_null(kube__annotation(r->object.json, "example.org/large"));
 	}
-	assert_int_equal(n, RETAIN_RUNS_MAX);
-	assert_in_range(bytes, RETAIN_SPEC_BYTES / 2, RETAIN_SPEC_BYTES);
+	assert_in_range(n, 1, RETAIN_RUNS_MAX - 1);
+	assert_in_range(bytes, 32 << 20, 41 << 20);
+	assert_non_null(strstr(w->events, "Ignored: " RETAIN_EXHAUSTED));
+}
+
+static void a_namespace_has_at_most_2000_runs(void **state)
+{
+	struct world *w = *state;
+
+	put_copies(w, RETAIN_RUNS_MAX + 1, object(w, "{}"));
 	assert_non_null(strstr(w->events, "Ignored: this namespace has more than 2000 objects"));
+}
+
+/* Each namespace stays within its own limit. */
+static void many_namespaces_cannot_fill_the_memory(void **state)
+{
+	struct world *w = *state;
+	_cleanup_free_ char *text = xcalloc(1, 30 << 20);
+	json_auto_t *padding = json_stringn_nocheck(text, 30 << 20);
+
+	for (int i = 0; i < 7; i++) {
+		json_t *obj = object(w, "{}"), *meta = json_object_get(obj, "metadata");
+
+		json_object_set_new(meta, "uid", json_sprintf("%d", i));
+		json_object_set_new(meta, "namespace", json_sprintf("t%d", i));
+		if (i < 6)
+			json_object_set(json_object_get(obj, "spec"), "padding", padding);
+		runs__put(w->runs, RUN_NETWORKCHAOS, obj);
+		json_decref(obj);
+		assert_int_equal(w->runs->first->over_limit != NULL, i >= 3 && i < 6);
+	}
 }
 
 /* The children become ready only when the file `go` exists. */
@@ -467,4 +495,5 @@ UNIT_TESTS(TEST(pods_are_selected_once_and_the_start_comes_when_all_are_ready),
 	   TEST(pods_are_watched_only_where_needed), TEST(a_namespace_with_spaces_is_ignored),
 	   TEST(malformed_objects_are_ignored), TEST(a_step_has_a_time_budget_and_starves_no_run),
 	   TEST(runs_over_the_quota_are_queued), TEST(a_namespace_cannot_fill_the_memory),
+	   TEST(a_namespace_has_at_most_2000_runs), TEST(many_namespaces_cannot_fill_the_memory),
 	   TEST(only_a_few_children_prepare_at_a_time), TEST(a_workflow_reports_its_current_steps))
