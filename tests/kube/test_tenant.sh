@@ -76,6 +76,7 @@ if k api-resources -o name | grep -q '^validatingadmissionpolicies'; then
 		"$(user apply -f "$work/others.yaml" 2>&1)"
 	# A role in both namespaces is enough if the administrator allows it with this annotation.
 	k annotate namespace "$ns" netchaos.dev/allow-from=@rights >/dev/null
+	sleep 2 # the agents accept only objects that are this much newer than the annotation
 	for s in "namespace: $ns" "namespaces: $ns" "namespaces: [$ns]" "names: $ns/a" "names: [$ns/a]" \
 		"fields: {metadata.namespace: $ns}"; do
 		{

@@ -101,7 +101,13 @@ done
 
 objects=${networkchaos/shop/other}
 api POST /api/v1/namespaces '{"metadata": {"name": "shop", "annotations": {"netchaos.dev/allow-from": "@rights"}}}'
-api PATCH /api/v1/namespaces/shop '{"metadata": {"creationTimestamp": "2020-01-01T00:00:00Z"}}' $merge
+# annotated_at TIME: records when the annotation was set, as a real API server does.
+annotated_at()
+{
+	api PATCH /api/v1/namespaces/shop '{"metadata": {"creationTimestamp": "2020-01-01T00:00:00Z", "managedFields": [{"time": "'"$1"'",
+		"fieldsV1": {"f:metadata": {"f:annotations": {"f:netchaos.dev/allow-from": {}}}}}]}}' $merge
+}
+annotated_at 2020-01-01T00:00:00Z
 is_unchecked()
 {
 	api DELETE "$objects/unchecked"
@@ -122,6 +128,8 @@ is_admitted()
 }
 check "with the policy, a new object starts" wait_until 90 is_admitted
 api DELETE "$objects/checked"
+annotated_at 2100-01-01T00:00:00Z
+check "an object that is older than the annotation does not" wait_until 90 is_unchecked
 check "the refused one stays refused" status_is unchecked .phase Refused
 
 # ---- StatusChecks

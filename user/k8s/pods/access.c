@@ -23,10 +23,11 @@
 #define BY_RBAC "@rights"
 #define POLICY "netchaos-namespaces"
 #define PROBES_POLICY "netchaos-probes"
-#define CREATED "created" /* in the grants of a namespace: its creation time, in ns */
+#define SINCE \
+	"since" /* in the grants of a namespace: when FROM last changed at the latest, in ns */
 /*
- * The key of the grants that has {RESOURCE: 0} once it is listed, and {RESOURCE/NAME: creation
- * time}.
+ * The key of the grants that has {RESOURCE: 0} once it is listed, and {RESOURCE/NAME: time of
+ * its spec}.
  */
 #define ADMISSION "@admission"
 /* Timestamps are whole seconds, and admission reads policies and namespaces from a cache. */
@@ -40,6 +41,48 @@ static int64_t created_at(const json_t *obj)
 	return timestamp__get(json_object_get(obj, "metadata"), "creationTimestamp");
 }
 
+/*
+ * An upper bound of the time at which a field of @obj got its value, or INT64_MAX if there is none.
+ * The API server records the last change by each manager, with the fields that it owns. @path lists
+ * the keys of the field in that record, and ends with NULL.
+ */
+static int64_t changed_at(const json_t *obj, const char *const *path)
+{
+	const json_t *entry;
+	int64_t latest = 0;
+	size_t i;
+
+	json_array_foreach(json_object_get(json_object_get(obj, "metadata"), "managedFields"), i,
+			   entry) {
+		const json_t *field = json_object_get(entry, "fieldsV1");
+		const int64_t at = timestamp__get(entry, "time") ?: INT64_MAX;
+
+		for (const char *const *key = path; *key; key++)
+			field = json_object_get(field, *key);
+		if (field && at > latest)
+			latest = at;
+	}
+	return !latest ? INT64_MAX : latest > created_at(obj) ? latest : created_at(obj);
+}
+
+/* An earlier version of a policy or binding may have covered other kinds, or only warned. */
+static int64_t in_force_since(const json_t *obj)
+{
+	if (json__integer(json_object_get(obj, "metadata"), "generation", 1) == 1)
+		return created_at(obj);
+	return changed_at(obj, (const char *const[]){"f:spec", NULL});
+}
+
+/*
+ * The policy asks the authorizer only if the annotation allows the object in no other way, so it is
+ * known to have checked only the objects that were created under the present value.
+ */
+static int64_t allowed_since(const json_t *ns)
+{
+	return changed_at(ns,
+			  (const char *const[]){"f:metadata", "f:annotations", "f:" FROM, NULL});
+}
+
 bool access__needs_admission(const json_t *ns)
 {
 	return strstr(kube__annotation(ns, FROM) ?: "", BY_RBAC) != NULL;
@@ -50,7 +93,7 @@ bool access__update_admission(json_t *grants, size_t kind, const json_t *obj, bo
 	const char *name = kube__meta(obj, "name") ?: "";
 	_cleanup_free_ char *key =
 		xasprintf("%s%s%s", access_admission_kinds[kind], obj ? "/" : "", name);
-	const int64_t at = obj && !deleted ? created_at(obj) : 0;
+	const int64_t at = obj && !deleted ? in_force_since(obj) : 0;
 	json_t *times = json_object_get(grants, ADMISSION);
 
 	if ((obj && strcmp(name, POLICY) != 0 && strcmp(name, PROBES_POLICY) != 0) ||
@@ -81,7 +124,8 @@ bool access__update_grants(json_t *grants, const json_t *ns, bool deleted)
 					    json_string(kube__annotation(ns, keys[i])));
 	if (!json_object_size(annotations))
 		return !json_object_del(grants, name);
-	json_object_set_new(annotations, CREATED, json_integer(created_at(ns)));
+	if (access__needs_admission(ns))
+		json_object_set_new(annotations, SINCE, json_integer(allowed_since(ns)));
 	changed = !json_equal(annotations, json_object_get(grants, name));
 	json_object_set(grants, name, annotations);
 	return changed;
@@ -230,13 +274,13 @@ static int check_policy(const json_t *all, const char *policy, int64_t created_n
 	return created_ns - ADMISSION_LAG_NS >= latest ? 0 : -EPERM;
 }
 
-/* The policy is evaluated for each namespace, so @ns must have existed too. */
+/* The policy is evaluated for each namespace, which must have had its annotation by then. */
 static int check_admitted(const struct access *a, const char *ns)
 {
 	const json_t *all = pods__grants(a->pods);
 
 	return check_policy(all, POLICY, a->created_ns,
-			    json__integer(json_object_get(all, ns), CREATED, 0));
+			    json__integer(json_object_get(all, ns), SINCE, INT64_MAX));
 }
 
 static bool may_select(const struct access *a, const char *ns)
@@ -295,7 +339,7 @@ static int check_namespace(const struct access *a, const char *path, const char 
 			err, -EPERM,
 			"%s: the creator's permission in namespace `%s` was not checked; " FROM
 			": " BY_RBAC " needs the admission policy " POLICY
-			", and an object that is at least 2 s newer than both the policy and that namespace",
+			", and an object that is at least 2 s newer than the last change of both the policy and that annotation",
 			path, name);
 	return err__set(
 		err, -EPERM,

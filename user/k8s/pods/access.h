@@ -7,7 +7,7 @@
  *     On the namespace of the pods: objects in these namespaces may select its pods.
  *     `*` allows all objects. `@rights` allows an object whose creator has the RBAC permission
  *     to create it in that namespace too, which chaos/k8s/policy.yaml checks at admission.
- *     So it applies only to objects that are newer than that policy and than the namespace.
+ *     So it applies only to objects that are newer than that policy and this annotation.
  *   netchaos.dev/allow-networks: 192.0.2.0/24, db.example.org
  *     On the namespace of the object: what `cidr:` and `host:` may select. `*` allows anything.
  *   netchaos.dev/allow-logs: shop, qa

@@ -20,6 +20,20 @@ static int resolves(const struct pods *p, const struct cluster_object *o)
 	return resolve__pods(p, o, "n1", NULL, &r, &err);
 }
 
+/* Set allow-from of the namespace `other` to @rights at @time, or with NULL at an unknown time. */
+static void grant_rights(json_t *grants, const char *time)
+{
+	json_t *ns = json(
+		"{'metadata': {'name': 'other', 'creationTimestamp': '2020-01-01T00:00:00Z', "
+		"'annotations': {'netchaos.dev/allow-from': '@rights'}, 'managedFields': ["
+		"{'time': '2030-01-01T00:00:00Z', 'fieldsV1': {'f:status': {}}}, {'time': '%s', "
+		"'fieldsV1': {'f:metadata': {'f:annotations': {'f:%s': {}}}}}]}}",
+		time ?: "2020-01-01T00:00:00Z", time ? "netchaos.dev/allow-from" : "x");
+
+	assert_true(access__update_grants(grants, ns, false));
+	json_decref(ns);
+}
+
 /* By default an object reaches only its own namespace, and learns nothing about others. */
 static void test_foreign(void **state)
 {
@@ -82,7 +96,7 @@ static void test_foreign(void **state)
 		assert_members(p, &o, none, "e/0:");
 	}
 	/* admission has checked only the namespaces that the object names */
-	grant(grants, "other", "@rights", "");
+	grant_rights(grants, "2027-01-01T00:00:00Z");
 	/* and only if the policy and its binding existed when the object was created */
 	any.created_ns = 1800000000LL * NS_PER_S;
 	assert_int_equal(resolves(p, &any), -ENOENT);
@@ -111,11 +125,19 @@ static void test_foreign(void **state)
 
 		o.created_ns = any.created_ns;
 		assert_members(p, &o, NULL, "e/0: [e/web-1]");
-		/* admission has not checked a namespace that was created later */
-		input = json("{'metadata': {'name': 'other', 'creationTimestamp': "
-			     "'2027-01-16T08:00:00Z', 'annotations': {'netchaos.dev/allow-from': "
-			     "'@rights'}}}");
-		assert_true(access__update_grants(grants, input, false));
+		/* under an earlier value of the annotation, admission may not have checked it */
+		grant_rights(grants, "2027-01-16T08:00:00Z");
+		assert_int_equal(resolves(p, &o), -EPERM);
+		assert_members(p, &o, none, "e/0:");
+		grant_rights(grants, NULL);
+		assert_int_equal(resolves(p, &o), -EPERM);
+		grant_rights(grants, "2027-01-01T00:00:00Z");
+		assert_int_equal(resolves(p, &o), 0);
+		/* nor under an earlier version of the policy */
+		input = json("{'metadata': {'name': 'netchaos-namespaces', 'generation': 2, "
+			     "'creationTimestamp': '2027-01-15T08:00:00Z', 'managedFields': "
+			     "[{'time': '2027-01-16T08:00:00Z', 'fieldsV1': {'f:spec': {}}}]}}");
+		assert_true(access__update_admission(grants, 0, input, false));
 		json_decref(input);
 		assert_int_equal(resolves(p, &o), -EPERM);
 	}
