@@ -35,7 +35,7 @@ spec:
     - {name: names, expression: "variables.templates.map(t, t.name)"}
     - name: skips
       expression: >-
-        object.kind == 'Workflow' && has(object.metadata.annotations) && 'netchaos.dev/skip-unsupported' in object.metadata.annotations
+        has(object.metadata.annotations) && 'netchaos.dev/skip-unsupported' in object.metadata.annotations
         && object.metadata.annotations['netchaos.dev/skip-unsupported'] == 'true'
   validations:
     - expression: "!variables.begun"
@@ -53,7 +53,7 @@ spec:
         ['Serial', 'Parallel', 'Suspend', 'Task', 'StatusCheck', 'Schedule', 'NetworkChaos', 'PodChaos', 'DNSChaos', 'HTTPChaos'])
       message: >-
         templates: this templateType is not supported; expected Serial, Parallel, Suspend, Task, StatusCheck, Schedule, NetworkChaos,
-        PodChaos, DNSChaos or HTTPChaos, or on a Workflow the annotation netchaos.dev/skip-unsupported: "true" to skip such steps
+        PodChaos, DNSChaos or HTTPChaos, or the annotation netchaos.dev/skip-unsupported: "true" to skip such steps
     - expression: >-
         size(variables.templates) == 0 || variables.templates.exists(t, t.templateType in
         ['Schedule', 'NetworkChaos', 'PodChaos', 'DNSChaos', 'HTTPChaos'])

@@ -5,10 +5,12 @@
 #include "k8s/resource/api_probe.h"
 #include "k8s/resource/status.h"
 #include "k8s/resource/timestamp.h"
+#include "k8s/resource/validate.h"
 #include "lib/cleanup.h"
 #include "lib/json.h"
 #include "lib/str/utf8.h"
 #include "run/run.h"
+#include "spec/chaosmesh/chaosmesh.h"
 
 #include <string.h>
 
@@ -25,6 +27,13 @@ const struct run_kind_info run_kinds[RUN_KINDS] = {
 	[RUN_DNSCHAOS] = {"DNSChaos", MESH_GROUP, "dnschaos", "dnsChaos"},
 	[RUN_HTTPCHAOS] = {"HTTPChaos", MESH_GROUP, "httpchaos", "httpChaos"},
 	[RUN_WORKFLOW] = {"Workflow", MESH_GROUP, "workflows", "workflow"},
+};
+
+/* The API server checks each Experiment, because no other tool has that kind. */
+static const struct option_table *const schemas[RUN_KINDS] = {
+	[RUN_NETWORKCHAOS] = &chaosmesh_network_table, [RUN_PODCHAOS] = &chaosmesh_pod_table,
+	[RUN_DNSCHAOS] = &chaosmesh_dns_table,	       [RUN_HTTPCHAOS] = &chaosmesh_http_table,
+	[RUN_WORKFLOW] = &chaosmesh_workflow_table,
 };
 
 void cluster_object__reset(struct cluster_object *o)
@@ -255,6 +264,12 @@ static int parse(const json_t *obj, struct cluster_object *o, struct error *err)
 	seed = pod_pick__rank(0, "seed", o->uid) >> 32; /* 32 bits, like a random seed */
 	file = xasprintf("%s %s/%s", o->kind->kind, o->ns, o->name);
 	r = experiment__parse_as(file, text, strlen(text), seed, NULL, &mode, &o->e, err);
+	if (r)
+		return r;
+	/* This comes second, because the parser has the better messages. */
+	r = schemas[o->kind - run_kinds] ? validate__spec(schemas[o->kind - run_kinds],
+							  json_object_get(obj, "spec"), err)
+					 : 0;
 	if (r)
 		return r;
 	r = expressions__check(o->e, true, err);

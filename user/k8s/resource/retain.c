@@ -11,33 +11,43 @@
 enum { OWNERS_MAX = 4, FINALIZERS_MAX = 16, UID_MAX_LEN = 128, ANNOTATION_MAX_LEN = 128 };
 enum { SMALL_BYTES = 1 << 20 };
 
+/* All annotations that the agents read. Those that do not define a run control the object itself. */
+static const struct {
+	const char *key;
+	bool defines_run;
+} annotations[] = {
+	{"netchaos.dev/adopt", false},
+	{"netchaos.dev/description", true},
+	{"netchaos.dev/duration", true},
+	{"netchaos.dev/max-endpoints", true},
+	{"netchaos.dev/node-traffic", true},
+	{"netchaos.dev/pause", false},
+	{"netchaos.dev/seed", true},
+	{"netchaos.dev/skip-unsupported", true},
+	{"netchaos.dev/stop", false},
+	{"experiment.chaos-mesh.org/pause", false},
+	{"workflow.chaos-mesh.org/abort", false},
+};
+
 /* Longer values are truncated. Only a description can be that long and valid. */
-static json_t *copy_annotations(const json_t *obj)
+static json_t *copy_annotations(const json_t *obj, bool all)
 {
-	static const char *const keys[] = {
-		"netchaos.dev/adopt",
-		"netchaos.dev/description",
-		"netchaos.dev/duration",
-		"netchaos.dev/max-endpoints",
-		"netchaos.dev/node-traffic",
-		"netchaos.dev/pause",
-		"netchaos.dev/seed",
-		"netchaos.dev/skip-unsupported",
-		"netchaos.dev/stop",
-		"experiment.chaos-mesh.org/pause",
-		"workflow.chaos-mesh.org/abort",
-	};
 	json_t *copy = json_object();
 
-	for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
-		const char *value = kube__annotation(obj, keys[i]);
-		const size_t max = strcmp(keys[i], "netchaos.dev/description") ? ANNOTATION_MAX_LEN
-									       : STATUS_MESSAGE_MAX;
+	for (size_t i = 0; i < ARRAY_SIZE(annotations); i++) {
+		const char *key = annotations[i].key, *value = kube__annotation(obj, key);
+		const size_t max = strcmp(key, "netchaos.dev/description") ? ANNOTATION_MAX_LEN
+									   : STATUS_MESSAGE_MAX;
 
-		if (value)
-			json_object_set_new(copy, keys[i], status__message(max, "", value));
+		if (value && (all || annotations[i].defines_run))
+			json_object_set_new(copy, key, status__message(max, "", value));
 	}
 	return copy;
+}
+
+json_t *retain__run_annotations(const json_t *obj)
+{
+	return copy_annotations(obj, false);
 }
 
 static json_t *copy_owners(const json_t *meta)
@@ -69,7 +79,7 @@ json_t *retain__copy(const json_t *obj, const struct run_kind_info *kind)
 
 	for (size_t i = 0; i < ARRAY_SIZE(keys); i++)
 		json_object_set(meta, keys[i], json_object_get(all, keys[i]));
-	json_object_set_new(meta, "annotations", copy_annotations(obj));
+	json_object_set_new(meta, "annotations", copy_annotations(obj, true));
 	json_object_set_new(meta, "ownerReferences", copy_owners(all));
 	/* The list is written back when one is removed, so it must be complete or absent. */
 	if (json_array_size(finalizers) <= FINALIZERS_MAX)

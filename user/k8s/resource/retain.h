@@ -41,6 +41,9 @@ bool retain__is_exhausted(struct retain_usage u);
  */
 json_t *retain__copy(const json_t *obj, const struct run_kind_info *kind);
 
+/* A new object with the annotations of @obj that define a run, which a schedule passes on. */
+json_t *retain__run_annotations(const json_t *obj);
+
 /* An estimate of the bytes that @v occupies; 0 for NULL. */
 size_t retain__bytes(const json_t *v);
 

@@ -151,8 +151,12 @@ static void emit_schedule(struct chaosmesh_output *out, const struct yaml_node *
 	if (step_timing->for_ns) {
 		end = step_timing->at_ns + step_timing->for_ns;
 		/* Only occurrences that end before the Schedule does are kept. */
-		if (end - t.at_ns < duration)
+		if (end - t.at_ns < duration) {
+			reader__error(
+				out->r, n->pos,
+				"no fault fits into this step: the first starts after one interval, and must end by the deadline; expected a later deadline, or a shorter interval or duration");
 			return;
+		}
 		t.times = (unsigned int)((end - t.at_ns - duration) / every + 1);
 	} else {
 		end = every > UNBOUNDED_NS / OCCURRENCES_MAX ? UNBOUNDED_NS

@@ -106,8 +106,8 @@ static void read_pods(struct reader *r, const struct yaml_node *n, void *pods)
 
 	for (size_t i = 0; i < count; i++) {
 		const struct yaml_node *list = n->items[2 * i + 1];
-		size_t names =
-			chaosmesh__is_empty(list) ? 0 : reader__list(r, list, "names of pods");
+		/* An empty list is an error: without names, the whole namespace would be selected. */
+		size_t names = reader__list(r, list, "names of pods");
 
 		for (size_t k = 0; k < names; k++)
 			add_pod(r, n->items[2 * i], reader__item(list, k), pods);

@@ -233,13 +233,19 @@ static const struct cel_rule template_rules[] = {
 static const struct option_table template_table =
 	KEYS("a template", "Definition of a step.", template_options, .rules = template_rules);
 
+/* The key of the embedded spec of @type, which is TYPE_TASK or a later one. */
+static const char *spec_key(int type)
+{
+	return type == TYPE_SCHEDULE ? "schedule"
+	       : type == TYPE_CHECK  ? "statusCheck"
+	       : type == TYPE_TASK   ? "task"
+				     : chaosmesh_keys[type - TYPE_CHAOS];
+}
+
 /* Parses the embedded spec of the fault, Schedule, StatusCheck or Task. */
 static void read_spec(struct reader *r, const struct yaml_node *n, struct workflow_template *t)
 {
-	const char *key = t->type == TYPE_SCHEDULE ? "schedule"
-			  : t->type == TYPE_CHECK  ? "statusCheck"
-			  : t->type == TYPE_TASK   ? "task"
-						   : chaosmesh_keys[t->type - TYPE_CHAOS];
+	const char *key = spec_key(t->type);
 	size_t path;
 
 	t->spec = yaml__get(n, key);
@@ -265,9 +271,9 @@ static void check_template(struct reader *r, const struct yaml_node *n, struct w
 
 	if (t->type < 0)
 		return;
-	for (size_t i = 0; i < CHAOSMESH_KINDS && !has_action && !t->skipped; i++)
-		if (yaml__get(n, chaosmesh_keys[i]))
-			reader__error(r, n->pos, "`%s` in a template of type %s", chaosmesh_keys[i],
+	for (int i = TYPE_TASK; i < TYPES && !t->skipped; i++)
+		if (i != t->type && yaml__get(n, spec_key(i)))
+			reader__error(r, n->pos, "`%s` in a template of type %s", spec_key(i),
 				      type_name(t->type));
 	if (has_action)
 		read_spec(r, n, t);

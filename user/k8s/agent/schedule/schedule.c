@@ -9,11 +9,14 @@
 #include "k8s/resource/retain.h"
 #include "k8s/resource/status.h"
 #include "k8s/resource/timestamp.h"
+#include "k8s/resource/validate.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/algo/hash.h"
 #include "lib/json.h"
 #include "lib/log.h"
+#include "lib/str/utf8.h"
+#include "spec/chaosmesh/chaosmesh.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -27,6 +30,7 @@ struct agent_schedule {
 	struct cron cron;
 	size_t bytes;		/* what it counts against the budget of retain.h */
 	const char *over_limit; /* the refusal for which its spec was dropped, or NULL */
+	json_t *annotations;	/* those for its objects, when the spec was parsed */
 	char *refusal;		/* why the spec is invalid, or NULL */
 	bool refusal_reported;
 	bool foreign; /* the schedule is left alone; see foreign.h */
@@ -117,9 +121,10 @@ json_t *schedule__object(const json_t *schedule, int64_t at_s, struct error *err
 		return NULL;
 	}
 	snprintf(object_name, sizeof(object_name), "%.240s-%" PRId64, name, at_s);
-	return json_pack("{s:s,s:s,s:{s:s,s:s,s:{s:s},s:[{s:s,s:s,s:s,s:s,s:b}]},s:O}",
+	return json_pack("{s:s,s:s,s:{s:s,s:s,s:o,s:{s:s},s:[{s:s,s:s,s:s,s:s,s:b}]},s:O}",
 			 "apiVersion", k->group_version, "kind", k->kind, "metadata", "name",
-			 object_name, "namespace", ns, "labels", "managed-by", name,
+			 object_name, "namespace", ns, "annotations",
+			 retain__run_annotations(schedule), "labels", "managed-by", name,
 			 "ownerReferences", "apiVersion", own->group_version, "kind", own->kind,
 			 "name", name, "uid", uid, "controller", 1, "spec", template);
 }
@@ -132,6 +137,7 @@ int schedule__load(const json_t *schedule, struct cron *ret_cron, struct cluster
 		   *zone = json__text(spec, "timeZone", "");
 	_cleanup_free_ char *in_zone = *zone ? xasprintf("CRON_TZ=%s %s", zone, text) : NULL;
 	json_auto_t *obj = NULL;
+	struct cluster_object o;
 	int r;
 
 	r = cron__parse(in_zone ? in_zone : text, ret_cron, err);
@@ -144,7 +150,19 @@ int schedule__load(const json_t *schedule, struct cron *ret_cron, struct cluster
 		return -EINVAL;
 	json_object_set_new(json_object_get(obj, "metadata"), "uid",
 			    json_string(kube__meta(schedule, "uid")));
-	return object__load(obj, ret, err);
+	r = object__load(obj, &o, err);
+	if (r)
+		return r;
+	r = kind_of(schedule) == &schedule_kinds[SCHEDULE_MESH]
+		    ? validate__spec(&chaosmesh_schedule_table, spec, err)
+		    : 0;
+	if (r) {
+		utf8__repair(err->msg);
+		cluster_object__reset(&o);
+		return r;
+	}
+	*ret = o;
+	return 0;
 }
 
 /* --- the objects that a schedule has created -------------------------------------------------- */
@@ -331,10 +349,14 @@ static void read_spec(struct agent_schedule *x)
 {
 	int64_t generation = json__integer(json_object_get(x->obj, "metadata"), "generation", 0);
 	_cleanup_(cluster_object__reset) struct cluster_object o = {0};
+	json_auto_t *annotations = retain__run_annotations(x->obj);
 	struct error err = {0};
 
-	if (x->generation == generation)
+	/* A change of annotations is no new generation. */
+	if (x->generation == generation && json_equal(x->annotations, annotations))
 		return;
+	json_decref(x->annotations);
+	x->annotations = TAKE_PTR(annotations);
 	x->generation = generation;
 	free(x->refusal);
 	x->refusal = NULL;
@@ -492,6 +514,7 @@ static void schedule__free(struct agent_schedule *x)
 	api_call__cancel(&x->change);
 	api_call__cancel(&x->patch);
 	json_decref(x->obj);
+	json_decref(x->annotations);
 	free(x->refusal);
 	free(x->uid);
 	free(x->ns);

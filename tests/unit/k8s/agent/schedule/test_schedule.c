@@ -4,6 +4,7 @@
 
 #include "k8s/agent/schedule/cron.h"
 #include "k8s/agent/schedule/schedule.h"
+#include "k8s/client/json.h"
 #include "lib/clock.h"
 
 #include <stdlib.h>
@@ -302,7 +303,12 @@ static void it_owns_the_objects_that_it_creates(void **state)
 	json_t *s = schedule(""), *o;
 	struct error err = {0};
 
+	json_object_set_new(json_object_get(s, "metadata"), "annotations",
+			    json_pack("{s:s,s:s}", "netchaos.dev/node-traffic", "fault",
+				      "netchaos.dev/pause", "true"));
 	o = schedule__object(s, 77, &err);
+	assert_string_equal(kube__annotation(o, "netchaos.dev/node-traffic") ?: "", "fault");
+	assert_null(kube__annotation(o, "netchaos.dev/pause"));
 	assert_ptr_equal(run_kind__of(o), &run_kinds[RUN_NETWORKCHAOS]);
 	assert_string_equal(json__text(json_object_get(o, "metadata"), "name", ""), "nightly-77");
 	assert_string_equal(

@@ -1,0 +1,56 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# timeout: 300
+#
+# agent_admission.sh: an agent refuses each object that our CRDs and policies reject, and no valid one. Objects that were
+# stored under the CRDs of Chaos Mesh have passed neither.
+# shellcheck source=tests/lib/tap.sh
+. "$(dirname "$0")/../lib/tap.sh"
+# shellcheck source=tests/netns/tools/pods.sh
+. "$(dirname "$0")/tools/pods.sh"
+# shellcheck source=tests/netns/tools/agents.sh
+. "$(dirname "$0")/tools/agents.sh"
+
+python3 -c 'import yaml' 2>/dev/null || skip_all "no PyYAML"
+work=$tmp ns=shop
+# shellcheck source=tests/kube/admission_rows.sh
+. "$tap_root/tests/kube/admission_rows.sh"
+# Only the agents can tell this.
+workflow "{name: a, templateType: Schedule, deadline: 10s, schedule: {schedule: '@every 4s', type: NetworkChaos, networkChaos: {$cut, duration: 8s}}}" .
+
+serve
+api POST /api/v1/namespaces '{"metadata": {"name": "shop", "annotations": {"netchaos.dev/allow-networks": "*"}}}'
+python3 - "$url" "$work"/rows/* >"$tmp/lists" <<-'END'
+	import json, sys, urllib.request, yaml
+
+	for file in sys.argv[2:]:
+	    o = yaml.safe_load(open(file))
+	    plural = o["kind"].lower() + ("" if o["kind"].endswith("Chaos") else "s")
+	    url = f"{sys.argv[1]}/apis/{o['apiVersion']}/namespaces/shop/{plural}"
+	    urllib.request.urlopen(urllib.request.Request(url, json.dumps(o).encode(), {"Content-Type": "application/json"})).read()
+	    print(url)
+END
+start_agent n1
+
+# The permissions for a schedule are checked on the objects that it creates.
+for i in "${!specs[@]}"; do
+	[[ ${specs[i]} != ExperimentSchedule* || ${patterns[i]} != 'may not select' ]] || unset 'specs[i]'
+done
+all_are_refused()
+{
+	sort -u "$tmp/lists" | xargs curl -s | jq -r '.items[] | select(.status.phase == "Refused") | "\(.metadata.name) \(.status.message)"' >"$tmp/refused"
+	refused=$(<"$tmp/refused")
+	for i in "${!specs[@]}"; do
+		[[ -z ${patterns[i]} || $refused == *"row-$i-x "* ]] || return
+	done
+}
+wait_until 30 all_are_refused
+for i in "${!specs[@]}"; do
+	if [ -n "${patterns[i]}" ]; then
+		check "refused: ${specs[i]}" grep -q "^row-$i-x " "$tmp/refused"
+	else
+		is "accepted: ${specs[i]}" '' "$(grep "^row-$i-x " "$tmp/refused")"
+	fi
+done
+check "a step into which no fault fits is named" grep -q 'spec.templates.1..schedule: no fault fits' "$tmp/refused"
+finish
