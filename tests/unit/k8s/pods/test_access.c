@@ -2,6 +2,7 @@
 /* What an administrator allows an object of a namespace: pods of others, networks, quotas. */
 #include "lib/cleanup.h"
 #include "lib/clock.h"
+#include "lib/text.h"
 #include "resolve.h"
 
 #define FORBIDDEN(ns)                                                                           \
@@ -153,6 +154,26 @@ static void test_foreign(void **state)
 	json_decref(none);
 }
 
+/* 405 pods are within the quota, but 50 selectors repeat them. */
+static void test_members(void **state)
+{
+	_cleanup_(cleanup_text) struct text t = {0};
+	PODS p = cluster();
+
+	for (int i = 0; i < 400; i++) {
+		char path[32], ip[32];
+
+		snprintf(path, sizeof(path), "shop/more-%d", i);
+		snprintf(ip, sizeof(ip), "10.2.%d.%d", i / 200, i % 200 + 1);
+		put(p, make_pod(path, "n1", "'app': 'web'", ip));
+	}
+	for (int i = 0; i < 50; i++)
+		text__add(&t, "%s'e%d': {'pods': {'labels': {'app': 'web'}}}", i ? ", " : "", i);
+	fails(p, t.v, "", -EPERM,
+	      "spec.endpoints.e9: more than 20000 pods, counting a pod once for each selector or "
+	      "step that selects it");
+}
+
 static void test_quota(void **state)
 {
 #define QUOTA(n, what, may, key)                                                                   \
@@ -245,6 +266,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_foreign),
 		cmocka_unit_test(test_quota),
+		cmocka_unit_test(test_members),
 		cmocka_unit_test(test_logs),
 	};
 
