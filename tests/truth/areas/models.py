@@ -64,6 +64,8 @@ def bank(m):
     overlap = m.rng.random() < 0.7
     if overlap:
         m.op(0.095, 2, 'transfer', 1, 'fail', cause='conflict', key=1, to_key=0)
+    else:
+        m.op(0.095, 2, 'transfer', 1, 'unknown', cause='timeout', key=1, to_key=0)
     for i in range(1, 10 * DURATION - 1):
         amount = m.rng.randint(1, 5)
         if m.rng.random() < refused:
@@ -146,7 +148,7 @@ defect('models: a session may read an older value of another client', 'user/judg
        's.v[i].write != NO_OP && ops[i].complete_ns != T_INF', '!reads && ops[i].complete_ns != T_INF',
        family='health', caught_by='models_are_checked')
 defect('models: the final total of a bank is not checked', 'user/judge/analysis/workload/checks.c',
-       '!f || !f->ok || (!f->n_ranges && !has_transfer(c))', 'f || !f', family='health', caught_by='models_are_checked')
+       '!f || !f->ok || (!f->n_ranges && count_if_all_failed(c, VERB_TRANSFER) >= 0)', 'f || !f', family='health', caught_by='models_are_checked')
 defect('models: a renewal does not extend a lease', 'user/judge/analysis/workload/checks.c',
        'return c->renewals[after - 1].until_ns;', 'return acquire->invoke_ns + lease_ns;', family='health',
        caught_by='models_are_checked')

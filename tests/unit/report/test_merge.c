@@ -307,6 +307,7 @@ static void pods_are_on_the_side_of_their_endpoint(void **state)
 	ev__line(&e, instance_event, 12000, "left");
 	for (int i = 0; i < 10; i++)
 		ev__add(&e, "n1/x", i, 11000 + i, 11001 + i, "ok");
+	ev__add(&e, "n2", 10, 13000, 14000, "unknown");
 	ev__line(&e, instance_event, 15000, "joined");
 	ev__roles(&e, "n1/x", 15000, 20000, 1, 1);
 	ev__cleared(&e, "cut", 20000, 1);

@@ -121,17 +121,18 @@ static void gaps_by_side(void **state)
 
 	(void)state;
 	ev__cut(&e);
-	/* n1: silent from 1 s to 4 s (no cut), and from 9 s to 21.5 s */
+	/* n1: waiting from 1 s to 4 s (no cut), and from 9 s to 21.5 s */
 	ev__add(&e, "n1", 1, 990, 1000, "ok");
-	ev__add(&e, "n1", 2, 3990, 4000, "ok");
-	ev__add(&e, "n1", 3, 8990, 9000, "ok");
-	ev__add(&e, "n1", 4, 12000, 13000, "unknown");
-	ev__add(&e, "n1", 5, 21400, 21500, "ok");
+	ev__add(&e, "n1", 2, 1000, 4000, "ok");
+	ev__add(&e, "n1", 3, 4000, 9000, "ok");
+	ev__add(&e, "n1", 4, 9000, 13000, "unknown");
+	ev__add(&e, "n1", 5, 13000, 21500, "ok");
 	/* the other side has clients at two nodes, and its gap is between those */
 	ev__add(&e, "n2", 6, 9900, 9990, "ok");
-	ev__add(&e, "n3", 7, 12400, 12490, "ok");
-	ev__add(&e, "n2", 8, 19900, 19910, "ok");
-	ev__add(&e, "n2", 9, 20200, 20300, "ok");
+	ev__add(&e, "n3", 7, 9990, 12490, "ok");
+	ev__add(&e, "n2", 8, 12490, 19910, "ok");
+	ev__add(&e, "n2", 9, 19910, 20300, "ok");
+	ev__add(&e, "n2", 10, 20300, 30000, "unknown");
 	s = ev__until(&e, 30000, "final");
 	assert_string_at(s, "availability.sides.0.side", "n1");
 	assert_number(s, "availability.sides.0.longest_gap_s", 12.5);
@@ -153,9 +154,35 @@ static void gap_before_partition_counts(void **state)
 	ev__cut(&e);
 	ev__add(&e, "n1", 1, 100, 100, "ok");
 	for (int i = 9; i < 30; i += 3)
-		ev__add(&e, "n1", i, i * 1000, i * 1000, "ok");
+		ev__add(&e, "n1", i, i == 9 ? 100 : (i - 3) * 1000, i * 1000, "ok");
 	s = ev__until(&e, 30000, "final");
 	assert_number(s, "availability.sides.0.longest_gap_s", 8.9);
+}
+
+/* Each workload meets the fault, but neither runs from 12 to 18 s. */
+static void no_gap_spans_the_time_between_workloads(void **state)
+{
+	static const char op[] =
+		"{\"t_ns\":%3$d" MS_JSON
+		",\"type\":\"op\",\"workload\":\"%1$s\",\"client\":0,\"node\":\"n1\",\"op\":\"request\",\"intended_ns\":%2$d" MS_JSON
+		",\"invoke_ns\":%2$d" MS_JSON ",\"return_ns\":%3$d" MS_JSON
+		",\"outcome\":\"%4$s\"}";
+	struct ev_record e;
+	_cleanup_json_ json_t *s = NULL;
+
+	(void)state;
+	ev__run(&e,
+		(struct ev_run){
+			.workloads =
+				"{\"name\":\"u\",\"system\":\"http\",\"check\":\"none\",\"nodes\":[\"n1\"]},{\"name\":\"v\",\"system\":\"http\",\"check\":\"none\",\"nodes\":[\"n1\"]}"});
+	ev__armed(&e, "cut", 10000);
+	ev__cleared(&e, "cut", 20000, 5);
+	ev__line(&e, op, "u", 9900, 10000, "ok");
+	ev__line(&e, op, "u", 10000, 12000, "fail");
+	ev__line(&e, op, "v", 18000, 20000, "fail");
+	ev__line(&e, op, "v", 20000, 21000, "ok");
+	s = ev__until(&e, 21000, "final");
+	assert_number(s, "availability.sides.0.longest_gap_s", 3);
 }
 
 static void an_earlier_leader_is_not_the_next_one(void **state)
@@ -181,6 +208,17 @@ static void an_earlier_leader_is_not_the_next_one(void **state)
 	assert_number(s, "split_brain.resources.0.claims.2.may_to_s", 13.021);
 }
 
+static void add_timeout(struct ev_record *e, const char *node, int value, int from_ms, int to_ms)
+{
+	ev__line(
+		e,
+		"{\"t_ns\":%4$d" MS_JSON
+		",\"type\":\"op\",\"workload\":\"set\",\"client\":0,\"node\":\"%1$s\",\"op\":\"add\",\"value\":%2$d,\"intended_ns\":%3$d" MS_JSON
+		",\"invoke_ns\":%3$d" MS_JSON ",\"return_ns\":%4$d" MS_JSON
+		",\"outcome\":\"unknown\",\"cause\":\"timeout\"}",
+		node, value, from_ms, to_ms);
+}
+
 static void a_side_without_any_ack(void **state)
 {
 	struct ev_record e;
@@ -189,6 +227,8 @@ static void a_side_without_any_ack(void **state)
 	(void)state;
 	ev__cut(&e);
 	ev__add(&e, "n2", 6, 9900, 9990, "ok");
+	add_timeout(&e, "n1", 7, 10000, 30000);
+	add_timeout(&e, "n2", 8, 9990, 30000);
 	s = ev__until(&e, 30000, "final");
 	/*
 	 * It had no response before the partition either, so the gap counts from the partition's
@@ -358,10 +398,10 @@ static void client_findings(void **state)
 	(void)state;
 	ev__cut(&e);
 	ev__add(&e, "n1", 1, 9000, 9000, "ok");
-	ev__add(&e, "n1", 2, 21000, 21000, "ok");
+	ev__add(&e, "n1", 2, 9000, 21000, "ok");
 	ev__add(&e, "n2", 3, 9500, 9500, "ok");
-	ev__add(&e, "n2", 4, 12500, 12500, "ok");
-	ev__add(&e, "n2", 5, 20500, 20500, "unknown");
+	ev__add(&e, "n2", 4, 9500, 12500, "ok");
+	ev__add(&e, "n2", 5, 12500, 21000, "unknown");
 	ev__phase(&e, 21000, "final");
 	ev__final(&e, "n1", 1, 21000, true, "[1,5]");
 	s = ev__summary(&e);
@@ -374,6 +414,8 @@ static void client_findings(void **state)
 
 	ev__cut(&e);
 	ev__add(&e, "n2", 3, 9500, 9500, "ok");
+	add_timeout(&e, "n1", 4, 10000, 21000);
+	add_timeout(&e, "n2", 5, 9500, 21000);
 	t = ev__until(&e, 21000, "final");
 	assert_true(ev__has_finding(
 		t, "Clients at n1 never had an acknowledgement, those at n2 went without an "
@@ -438,6 +480,8 @@ static void sides_of_two_partitions(void **state)
 	ev__cleared(&e, "cut", 20000, 5);
 	ev__armed(&e, "two", 22000);
 	ev__cleared(&e, "two", 24000, 5);
+	ev__add(&e, "n1", 2, 10, 20, "ok");
+	ev__add(&e, "n2", 3, 10, 20, "ok");
 	ev__add(&e, "n3", 1, 10, 20, "ok");
 	s = ev__until(&e, 30000, "final");
 	assert_int_equal(json_array_size(at(s, "availability.sides")), 3);
@@ -458,8 +502,9 @@ static void without_a_partition_every_node_is_a_side(void **state)
 	ev__armed(&e, "loss", 10000);
 	ev__cleared(&e, "loss", 20000, 5);
 	ev__add(&e, "n1", 1, 9000, 9000, "ok");
-	ev__add(&e, "n1", 2, 12000, 12000, "ok");
-	ev__add(&e, "n1", 3, 25000, 25000, "ok");
+	ev__add(&e, "n2", 4, 9000, 9000, "ok");
+	ev__add(&e, "n1", 2, 9000, 12000, "ok");
+	ev__add(&e, "n1", 3, 12000, 25000, "ok");
 	s = ev__until(&e, 30000, "final");
 	assert_string_at(s, "availability.sides.0.side", "n1");
 	assert_number(s, "availability.sides.0.longest_gap_s", 13);
@@ -611,6 +656,7 @@ int main(void)
 		cmocka_unit_test(names_and_units),
 		cmocka_unit_test(gaps_by_side),
 		cmocka_unit_test(gap_before_partition_counts),
+		cmocka_unit_test(no_gap_spans_the_time_between_workloads),
 		cmocka_unit_test(an_earlier_leader_is_not_the_next_one),
 		cmocka_unit_test(a_side_without_any_ack),
 		cmocka_unit_test(a_failover_that_does_not_happen_is_a_bound),

@@ -205,6 +205,11 @@ static void check_workloads(const struct history *h, struct evidence_gaps *d)
 				d->workloads, "",
 				"the JSON lines of the command%s arrived in batches, so their times are not known; flush each line, or add `start`",
 				of);
+		if (c->unfinished)
+			add_reason(
+				d->workloads, "",
+				"the command%s gave up at least %lld of its iterations at the end, so their requests may have hung; expected a request `timeout` and a sleep that fit into k6's `gracefulStop`",
+				of, (long long)c->unfinished);
 		if (c->malformed)
 			add_reason(
 				d->workloads, "",

@@ -45,7 +45,7 @@ struct command_run {
 	int64_t started_ns;
 	int64_t realtime_offset_ns; /* CLOCK_REALTIME minus CLOCK_MONOTONIC */
 	int64_t interrupted_ns;	    /* 0: it was not interrupted */
-	int64_t operations, malformed, first_ns, last_ns;
+	int64_t operations, malformed, unfinished, first_ns, last_ns;
 	/* These count the lines without `start`, and those of them that came in batches. */
 	int64_t by_arrival, batched;
 	int64_t arrived_ns; /* when the latest of them was read, or 0 */
@@ -206,6 +206,8 @@ static void read_rest(struct command_run *s, struct result_stream *in)
 	if (!in->is_output || in->parser.has_results)
 		s->malformed += s->interrupted_ns ? malformed : in->parser.malformed;
 	s->full_load |= results__at_full_load(&in->parser);
+	if (!s->interrupted_ns)
+		s->unfinished += results__unfinished(&in->parser);
 	free(in->pending.v);
 }
 
@@ -290,6 +292,8 @@ static void record_exit(const struct command_run *s, int64_t exited_ns, int stat
 	/* The responses that an outage has held back come in a batch too, but are a small part. */
 	if (4 * s->batched > 3 * s->by_arrival)
 		fields__bool(o, "buffered", true);
+	if (s->unfinished)
+		fields__int(o, "unfinished", s->unfinished);
 	if (s->malformed)
 		fields__int(o, "malformed", s->malformed);
 	journal__append(j, EVENT_COMMAND, exited_ns, o);

@@ -171,6 +171,9 @@ static void parse_k6_sample(struct result_parser *p, const char *metric, const j
 		p->peak_vus = fmax(p->peak_vus, value);
 		p->last_vus[1] = p->last_vus[0];
 		p->last_vus[0] = value;
+		p->quiet_samples += p->quiet_samples < 2;
+	} else if (!strcmp(metric, "iterations")) {
+		p->quiet_samples = 0;
 	}
 }
 
@@ -194,6 +197,11 @@ bool results__at_full_load(const struct result_parser *p)
 {
 	/* The very last sample may have been taken while k6 stopped. */
 	return p->peak_vus > 1 && fmax(p->last_vus[0], p->last_vus[1]) >= 0.9 * p->peak_vus;
+}
+
+int64_t results__unfinished(const struct result_parser *p)
+{
+	return p->quiet_samples < 2 ? 0 : (int64_t)fmax(0, fmin(p->last_vus[0], INT32_MAX));
 }
 
 /* ---- lines of either format ---- */

@@ -31,6 +31,7 @@ struct result_parser {
 	bool untagged; /* k6 has left out the status of @request, so only http_req_failed has its outcome */
 	int64_t timeout_ns;	      /* the duration of the latest request of k6 that timed out */
 	double peak_vus, last_vus[2]; /* the virtual users of k6, which it samples once a second */
+	int quiet_samples;	      /* of @last_vus, since an iteration last ended */
 	bool has_http, has_grpc;      /* k6 has reported such a request */
 	bool has_results;	      /* a line had one of the formats */
 	int64_t malformed; /* invalid lines that have the key `ok`, or k6's key `metric` */
@@ -51,6 +52,12 @@ void results__parse_k6_log(const struct result_parser *p, const char *line, size
 
 /* Returns whether k6 ended with nearly as many virtual users as it had at any time. */
 bool results__at_full_load(const struct result_parser *p);
+
+/*
+ * Returns the number of iterations that k6 gave up at its end, after it had waited for them for at
+ * least a second. It reports no request of theirs that was in flight.
+ */
+int64_t results__unfinished(const struct result_parser *p);
 
 /* Returns whether a file that starts with @text is XML. */
 bool results__is_xml(const char *text);

@@ -170,7 +170,8 @@ struct history_workload {
 		bool too_long;	   /* an operation was older than the command */
 		bool buffered;	   /* its lines were read long after their operations */
 		int64_t malformed; /* lines of its results that could not be parsed */
-		int64_t exit_ns;   /* if it has exited */
+		int64_t unfinished;	 /* iterations that k6 gave up at its end */
+		int64_t exit_ns;	 /* if it has exited */
 		struct window scheduled; /* by `at` and `for`, if it has exited */
 	} command;
 };

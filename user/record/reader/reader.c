@@ -892,6 +892,8 @@ static void parse_command(struct event_parser *ep, struct history *h, const json
 	x->command.too_long = event__bool(ep, o, "too_long");
 	x->command.buffered = event__bool(ep, o, "buffered");
 	x->command.malformed = event__has(ep, o, "malformed") ? event__int(ep, o, "malformed") : 0;
+	x->command.unfinished =
+		event__has(ep, o, "unfinished") ? event__int(ep, o, "unfinished") : 0;
 	x->command.exit_ns = ep->t_ns;
 	x->command.scheduled = x->active;
 	x->active = (struct window){0};

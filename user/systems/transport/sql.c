@@ -264,14 +264,12 @@ static struct response create_tables(struct sql_store *s)
 	return resp;
 }
 
-/* A replica that does not have the tables yet refuses a write as usual, and a read finds no row. */
-static void respond_as_replica(const struct request *rq, const struct response *created,
-			       const struct sql_result *res, struct response *resp)
+/* A replica that does not have the tables yet refuses a write as usual. */
+static void respond_as_replica(const struct response *created, const struct sql_result *res,
+			       struct response *resp)
 {
 	if (res->no_table && created->cause == CAUSE_READ_ONLY)
-		*resp = rq->action == ACTION_READ || rq->action == ACTION_FIND
-				? (struct response){.value = NO_VALUE}
-				: *created;
+		*resp = *created;
 }
 
 /* --- a bank ----------------------------------------------------------------------------------- */
@@ -353,7 +351,7 @@ static void transfer(struct sql_store *s, const struct request *rq, struct respo
 		create_accounts(s, name, &res, resp);
 		if (resp->outcome == OUTCOME_OK)
 			try_transfer(s, name, rq, &res, resp);
-		respond_as_replica(rq, &created, &res, resp);
+		respond_as_replica(&created, &res, resp);
 	}
 	/* The server works as it should if it aborts one of two transactions that conflict. */
 	if (res.aborted)
@@ -395,14 +393,17 @@ void sql__execute(void *store, const struct request *rq, struct response *resp)
 		return transfer(s, rq, resp);
 	sql__statement(s->dialect, s->store.spec.name, rq, sql);
 	s->run(s, sql, &res, resp);
-	if (res.no_table) {
+	if (res.no_table && (rq->action == ACTION_READ || rq->action == ACTION_FIND)) {
+		/* An administrator could create the tables even on a replica, and so break it. */
+		*resp = (struct response){.value = NO_VALUE};
+	} else if (res.no_table) {
 		const struct response created = create_tables(s);
 
 		/* The statement had no effect, so it can be retried. */
 		res = (struct sql_result){0};
 		*resp = (struct response){.value = NO_VALUE};
 		s->run(s, sql, &res, resp);
-		respond_as_replica(rq, &created, &res, resp);
+		respond_as_replica(&created, &res, resp);
 	}
 	if (rq->action == ACTION_POP && s->dialect == SQL_MYSQL)
 		delete_first(s, sql, &res, resp);

@@ -185,6 +185,10 @@ static void k6_says_whether_it_ramped_down(void **state)
 	assert_true(results__at_full_load(&p));
 	assert_true(parse(&p, POINT("vus", 2, "")));
 	assert_false(results__at_full_load(&p));
+	assert_int_equal(results__unfinished(&p), 2);
+	assert_true(parse(&p, POINT("iterations", 1, "")));
+	assert_true(parse(&p, POINT("vus", 2, "")));
+	assert_int_equal(results__unfinished(&p), 0);
 }
 
 static void k6_without_times_or_tags(void **state)

@@ -545,7 +545,10 @@ static int64_t count_if_all_failed(const struct checks *c, enum op_verb verb)
 
 ORDER_BY(by_start, struct window, start_ns, end_ns);
 
-/* Transfers that run one after the other keep the total at any isolation level. */
+/*
+ * Transfers that run one after the other keep the total at any isolation level. One that timed out
+ * may never have reached the server.
+ */
 static bool transfers_overlap(const struct checks *c)
 {
 	_cleanup_free_ struct window *v = NULL;
@@ -553,7 +556,8 @@ static bool transfers_overlap(const struct checks *c)
 	size_t n = 0;
 
 	for (size_t i = 0; i < c->n_attempts; i++)
-		if (read_op(c, i, &o) && o.verb == VERB_TRANSFER && o.invoke_ns != HISTORY_NONE)
+		if (read_op(c, i, &o) && o.verb == VERB_TRANSFER &&
+		    (o.outcome == OP_OK || o.cause == CAUSE_CONFLICT))
 			*ARRAY_ADD(v, n) = (struct window){o.invoke_ns, o.return_ns};
 	if (n)
 		qsort(v, n, sizeof(*v), by_start);

@@ -101,6 +101,15 @@ static void add_silence(struct demand *d, const struct demand_builder *b, const 
 		d->silent = silence;
 }
 
+static void add_load(struct demand *d, const struct demand *workload)
+{
+	const struct windows *busy = &workload->busy;
+
+	if (busy->n)
+		*ARRAY_ADD(d->loads.v, d->loads.n) =
+			(struct window){busy->v[0].start_ns, busy->v[busy->n - 1].end_ns};
+}
+
 void demands__compute(const struct history *h, const struct timing *t, const struct outcomes *x,
 		      struct demands *ret)
 {
@@ -142,12 +151,20 @@ void demands__compute(const struct history *h, const struct timing *t, const str
 		join(&ret->v[i].busy);
 		free(b[i].served.v);
 	}
+	for (size_t side = 0; side < t->n_sides; side++) {
+		struct demand *all = demands__of_side(ret, side, ALL_WORKLOADS);
+
+		for (size_t w = 0; w < h->n_workloads; w++)
+			add_load(all, demands__of_side(ret, side, (int)w));
+		join(&all->loads);
+	}
 }
 
 void demands__free(struct demands *d)
 {
 	for (size_t i = 0; i < d->n; i++) {
 		free(d->v[i].busy.v);
+		free(d->v[i].loads.v);
 		free(d->v[i].failed);
 	}
 	free(d->v);
@@ -175,7 +192,7 @@ static struct window failures_in(const struct demand *d, struct window w, size_t
 	return span;
 }
 
-struct unserved demand__unserved(const struct demand *d, struct window w)
+static struct unserved unserved_in(const struct demand *d, struct window w)
 {
 	struct unserved u = {{w.start_ns, w.start_ns}, {w.start_ns, w.start_ns}};
 	const struct window failing = failures_in(d, w, &u.failures);
@@ -198,6 +215,25 @@ struct unserved demand__unserved(const struct demand *d, struct window w)
 	if (window__length(u.certain) > window__length(u.span))
 		u.span = u.certain;
 	return u;
+}
+
+struct unserved demand__unserved(const struct demand *d, struct window w)
+{
+	struct unserved worst = {{w.start_ns, w.start_ns}, {w.start_ns, w.start_ns}};
+
+	if (d->loads.n < 2)
+		return unserved_in(d, w);
+	for (size_t k = windows__after(&d->loads, w.start_ns);
+	     k < d->loads.n && d->loads.v[k].start_ns <= w.end_ns; k++) {
+		const struct unserved u = unserved_in(d, window__intersect(d->loads.v[k], w));
+
+		if (window__length(u.certain) > window__length(worst.certain))
+			worst.certain = u.certain;
+		if (window__length(u.span) > window__length(worst.span))
+			worst.span = u.span;
+		worst.failures += u.failures;
+	}
+	return worst;
 }
 
 /* Returns the number of busy windows that begin before @t_ns. */

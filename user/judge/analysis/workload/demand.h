@@ -14,8 +14,9 @@
 /* The demand of a set of requests. */
 struct demand {
 	const struct history *h;
-	struct windows busy; /* sorted and disjoint */
-	uint32_t *failed;    /* the operations that failed, in the order in which they ended */
+	struct windows busy;  /* sorted and disjoint */
+	struct windows loads; /* if it has several workloads: when any of them ran */
+	uint32_t *failed;     /* the operations that failed, in the order in which they ended */
 	size_t n_failed;
 	bool served, declined; /* some request succeeded; some was refused by a replica */
 	/* The last time in which a command reported nothing, although its requests may have hung. */
@@ -57,6 +58,7 @@ struct unserved {
 	size_t failures;    /* that were due and ended in that time */
 };
 
+/* Of the parts of @w in which a workload ran, this takes the worst. */
 struct unserved demand__unserved(const struct demand *d, struct window w);
 /* Returns @w up to its last demand. */
 struct window demand__observed(const struct demand *d, struct window w);
