@@ -96,7 +96,7 @@ static void try_nats(const char *body, size_t size)
 
 	nats__error(o, OUTCOME_FAIL, &resp);
 	nats__message(o, &value, &sequence);
-	nats__page(o, "s", &values, &n, &total);
+	nats__page(o, "s.", &values, &n, &total);
 	nats__acknowledged(body, size, "s", &resp);
 	MUST(memchr(resp.error, 0, sizeof(resp.error)));
 	values__reset(&values);

@@ -11,7 +11,8 @@ need_root
 KAFKA_HOME=$("$tap_root/tests/tools/kafka" 4.1.0) || { echo "Bail out! Kafka cannot be installed"; exit 1; }
 export KAFKA_HOME
 tmp=$(mktemp -d) || exit 1
-trap 'kill_own KILL $broker; wait; rm -rf "$tmp"' EXIT
+other=
+trap 'kill_own KILL $broker $other; wait; rm -rf "$tmp"' EXIT
 cd "$tmp" || exit 1
 
 is_listening()
@@ -19,7 +20,7 @@ is_listening()
 	[ "$(ss -Hlnt 'sport = 9092')" ]
 }
 
-# run WORKLOAD_KEYS: runs a workload, and sets out and status.
+# run WORKLOAD_KEYS [SPEC_LINE]: runs a workload, and sets out and status.
 run()
 {
 	cat >experiment.yaml <<-END
@@ -28,6 +29,7 @@ run()
 	metadata: {name: topics}
 	spec:
 	  duration: 5s
+	  ${2-}
 	  observe:
 	    workloads: [{name: w, system: kafka, check: set, clients: 2, rate: 10/s, timeout: 20s, $1}]
 	END
@@ -49,7 +51,8 @@ all_are_read()
 }
 
 ip link set lo up
-printf '%s\n' controller.quorum.voters=1@127.0.0.1:9093 num.partitions=2 min.insync.replicas=1 >kafka.properties
+printf '%s\n' controller.quorum.voters=1@127.0.0.1:9093 num.partitions=2 min.insync.replicas=1 \
+	transaction.state.log.{replication.factor,min.isr,num.partitions}=1 >kafka.properties
 sh "$tap_root/chaos/experiments/kafka/node.sh" n1 127.0.0.1 >broker.log 2>&1 &
 broker=$!
 check "the broker starts" wait_until 300 is_listening
@@ -75,5 +78,15 @@ like "and one with other partitions" '^[1-9] .*topic plain exists with partition
 run "topic: new, topic_config: {min.insync.replica: 2}"
 like "and a setting that Kafka does not know" '^[1-9] .*cannot create the topic: .*min.insync.replica' \
 	"$status $(paste -sd ' ' <<<"$out")"
+
+# Another application sends messages in a transaction, which it never ends.
+java -Xmx128m -XX:TieredStopAtLevel=1 -cp "$KAFKA_HOME/libs/*" org.apache.kafka.tools.ProducerPerformance --topic plain \
+	--num-records 100000 --record-size 20000 --throughput 5 --transactional-id other --transaction-duration-ms 900000 \
+	--producer-props bootstrap.servers=127.0.0.1:9092 transaction.timeout.ms=900000 >other.log 2>&1 &
+other=$!
+check "a transaction is open" wait_until 120 grep -q 'records sent' other.log
+run "topic: plain, isolation: read_committed" "settle: 0s"
+check "the writes that it hides are not lost" jq -e '.checks[0].verdict == "unknown" and .writes.lost == null' run/summary.json
+like "and the reason is given" 'an open transaction hides' "$(paste -sd ' ' <<<"$out")"
 
 finish

@@ -45,7 +45,7 @@ spec:
         sh: true
         run: >-
           java -Xmx128m -XX:TieredStopAtLevel=1 -cp '${home}/libs/*' org.apache.kafka.tools.ProducerPerformance --topic orders
-          --num-records 50000 --record-size 10 --throughput -1 --producer-props bootstrap.servers=${broker.ip}:9092 &&
+          --num-records 50000 --payload-monotonic --throughput -1 --producer-props bootstrap.servers=${broker.ip}:9092 &&
           touch done && exec sleep inf
         ready: {command: 'test -e ${dir}/done', within: 120s}
       c1: {}
@@ -67,6 +67,8 @@ holds "the check passes" '.checks[0].verdict == "pass"' .checks
 # shellcheck disable=SC2016
 holds "all have received every message, in order" '.writes.final as $n | $n > 0 and (.consumers |
 	all(.received == $n and .missed == 0 and .reordered == 0))' '[.writes, .consumers]'
+is "the numbers that the topic already had were not even read" 0 \
+	"$(jq -s 'map(select(.type == "op").value) | min' "$run/events.jsonl")"
 holds "the group has stalled, and rebalanced" '.consumers[0] | .stall_s > 3 and .rebalances > 0' .consumers
 is "the remaining member has repeated messages of the other" true "$(jq -s 'map(select(.consumers == "billing" and .event == "received"))
 	| group_by(.value) | any(.[0].node == "c2" and .[1].node == "c1")' "$run/events.jsonl")"

@@ -64,7 +64,8 @@ holds "with ids, none is stored twice" '.writes.duplicated == 0 and .checks[0].v
 ns=log-nats-$$
 add_netns "$ns" && ip -n "$ns" link set lo up
 ip netns exec "$ns" nats-server --http_port 8222 --jetstream --store_dir "$tmp/js" 2>/dev/null &
-trap 'kill $!; wait; ip netns del "$ns"; rm -rf "$tmp"' EXIT
+server=$!
+trap 'kill $server; wait; ip netns del "$ns"; rm -rf "$tmp"' EXIT
 wait_until 60 ip netns exec "$ns" curl -sf -o /dev/null http://127.0.0.1:8222/healthz
 cat >"$tmp/again.yaml" <<END
 apiVersion: netchaos.dev/v1alpha1
@@ -90,6 +91,19 @@ check "the messages of a first run are purged" purge
 run=$tmp/second
 "$CHAOS" run --out "$run" "$tmp/again.yaml" 2>&1 | sed 's/^/# /'
 holds "those of the next run are not dropped as duplicates" '.writes.final > 0 and .writes.lost == 0' .writes
+
+# Another application publishes to the same stream, with numbers in its subjects and bodies.
+# shellcheck disable=SC2016
+ip netns exec "$ns" timeout 60 bash -c 'exec 3<>/dev/tcp/127.0.0.1/4222
+	printf "CONNECT {\"verbose\":false}\r\n" >&3
+	for ((i = 1000; ; i++)); do printf "PUB orders.%d 4\r\n%d\r\n" $i $i >&3; sleep 0.1; done' &
+other=$!
+run=$tmp/shared
+"$CHAOS" run --out "$run" "$tmp/again.yaml" 2>&1 | sed 's/^/# /'
+kill "$other"
+holds "the messages of another application are ignored" \
+	'.writes.final > 0 and .writes.unexpected == 0 and .consumers[0].unexpected == 0' '[.writes, .consumers]'
+is "no run has left its consumer on the server" 0 "$(ip netns exec "$ns" curl -s http://127.0.0.1:8222/jsz | jq .consumers)"
 
 run_log replicas --set replicas=3
 check "one server cannot have three replicas" grep -q 'workload orders: .*replicas' "$run.out"

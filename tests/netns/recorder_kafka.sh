@@ -148,7 +148,7 @@ check "operations succeed" wait_until 60 more_ok_than 20
 check "final reads agree" rec_send final '^final 0$'
 rec_down
 is "clean shutdown" 0 $?
-check "its values start above the existing ones" check_set_history
+check "it reads none of the existing values" check_set_history
 
 # ---- a missing topic, which the mock cannot create ----
 # check_topic_creation NAME BROKERS ERROR CREATE: starts another server, whose first responses to topic creation are ERROR. CREATE is

@@ -9,6 +9,7 @@
 #include "lib/str/template.h"
 #include "observe/expand.h"
 #include "observe/workload/load.h"
+#include "systems/settle.h"
 #include "systems/variables.h"
 
 #include <math.h>
@@ -222,6 +223,13 @@ static const struct load *find_load(const struct workload_set *ws, const char *n
 	return NULL;
 }
 
+static int64_t max_run_ns(const struct experiment *e)
+{
+	if (e->until_stopped)
+		return 0;
+	return e->duration_ns + (e->has_settle ? e->settle_ns : SETTLE_MAX_NS);
+}
+
 /* Returns 1 if the run continues without this workload. */
 static int open_workload(struct workload_set *ws, struct active_workload *aw, int64_t deadline_ns,
 			 struct error *err)
@@ -270,6 +278,7 @@ static int open_workload(struct workload_set *ws, struct active_workload *aw, in
 		.aux_ip = aw->aux ? aw->aux_ip : NULL,
 		.aux_port = aw->aux ? instance__port(aw->aux) : 0,
 		.seed = ws->cfg->e->seed,
+		.max_run_ns = max_run_ns(ws->cfg->e),
 		.ready_by_ns = deadline_ns,
 		.stop = ws->cfg->cancel,
 	};
@@ -452,8 +461,10 @@ void workload_set__stop_load(struct workload_set *ws)
 void workload_set__stop(struct workload_set *ws)
 {
 	ws->started = false;
-	for (size_t i = 0; i < ws->n; i++)
+	for (size_t i = 0; i < ws->n; i++) {
 		load__stop(ws->v[i].load);
+		load__unsubscribe(ws->v[i].load);
+	}
 }
 
 bool workload_set__stores_data(const struct workload_set *ws)

@@ -214,10 +214,10 @@ int nats__acknowledged(const char *body, size_t len, const char *stream, struct 
 /* Parse the message in a response. Returns 0 or -EPROTO. */
 int nats__message(const json_t *o, int64_t *ret_value, uint64_t *ret_sequence);
 /*
- * Parse one page of a stream's subjects, which has @ret_n of all @ret_total. Returns 0, -EPROTO or
- * -EMSGSIZE.
+ * Parse one page of a stream's subjects, which has @ret_n of all @ret_total, and add the values
+ * that follow @prefix. Returns 0, -EPROTO or -EMSGSIZE.
  */
-int nats__page(json_t *o, const char *stream, struct values *ret, int64_t *ret_n,
+int nats__page(json_t *o, const char *prefix, struct values *ret, int64_t *ret_n,
 	       int64_t *ret_total);
 
 #endif

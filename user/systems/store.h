@@ -131,7 +131,8 @@ struct store_spec {
 	uint16_t port;
 	/* the workload's name; except for sets, followed by a colon and a run id in hex */
 	const char *name;
-	uint64_t run; /* a random number, which no earlier run had */
+	uint64_t run;  /* a random number, which no earlier run had */
+	uint64_t mark; /* likewise, but the same on all machines; see store_ops.marks */
 	enum object object;
 	bool log; /* the set is a log, which has consumers */
 	unsigned int accounts,
@@ -149,14 +150,16 @@ struct store_spec {
 	/* Returns the values of template variables; see struct load_instance. */
 	const char *(*lookup)(const char *name, void *arg);
 	void *lookup_arg;
-	/* For a consumer; the members above are those of its log. */
-	const struct consumer_options *consumer;
 	/*
 	 * For each of PARTITIONS_MAX partitions, the offset of the next message before the run, or 0
-	 * if that is not known. store_ops.prepare() sets it, in memory that all consumers share.
+	 * if that is not known. store_ops.prepare() sets it, in memory that the stores of a workload
+	 * share. It is NULL for producers on several machines, which cannot keep it up to date.
 	 */
-	int64_t *first_offsets;
+	_Atomic int64_t *first_offsets;
+	/* For a consumer; the members above, except for @first_offsets, are those of its log. */
+	const struct consumer_options *consumer;
 	char subscription[SUBSCRIPTION_SIZE]; /* its name, which the members of a group share */
+	int64_t max_run_ns; /* the subscription is needed for at most this time; 0: not known */
 };
 
 /* The first member of each driver's store. */
@@ -172,7 +175,12 @@ struct store_ops {
 	const char *options; /* the keys of a workload that this driver uses, as "user password" */
 	const char *consistency; /* the values of `consistency`, if @options has that key */
 	bool no_reads;		 /* it cannot read single values, only list all at the end */
-	bool appends;	    /* an add that is sent twice is stored twice, so it is not retried */
+	bool appends; /* an add that is sent twice is stored twice, so it is not retried */
+	/*
+	 * Each value of a set is stored with store_spec.mark, and reads ignore all others. So earlier
+	 * runs and other applications do not matter, and there is no list() before the run.
+	 */
+	bool marks;
 	bool routes;	    /* it chooses the server by itself, or follows redirections */
 	bool only_requests; /* http: it stores nothing, and the other members are unused */
 	bool ordered;	    /* a consumer: it receives each partition in order */
@@ -199,6 +207,8 @@ struct store_ops {
 	 * On entry @ret is empty. Messages in @ret are valid even if @resp reports a failure.
 	 */
 	void (*poll)(void *store, struct poll_result *ret, struct response *resp);
+	/* Of a consumer: delete its subscription, which nobody uses any more. May be NULL. */
+	void (*unsubscribe)(void *store);
 	/*
 	 * Read all values of a set or queue, in any order, skipping those that no workload wrote.
 	 * A value that is added to @ret twice counts as stored twice.

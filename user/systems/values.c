@@ -20,9 +20,14 @@ struct values_chunk {
 	uint64_t bits[CHUNK_WORDS];
 };
 
+int64_t values__extend(const struct values *s, int64_t deadline_ns, int64_t now)
+{
+	return s->idle_timeout_ns ? now + s->idle_timeout_ns : deadline_ns;
+}
+
 int64_t values__deadline(const struct values *s, size_t before, int64_t deadline_ns, int64_t now)
 {
-	return s->idle_timeout_ns && s->n > before ? now + s->idle_timeout_ns : deadline_ns;
+	return s->n > before ? values__extend(s, deadline_ns, now) : deadline_ns;
 }
 
 /* The index of chunk @number, or the index at which to insert it. */

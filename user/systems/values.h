@@ -30,6 +30,8 @@ struct values {
  * page.
  */
 int64_t values__deadline(const struct values *s, size_t before, int64_t deadline_ns, int64_t now);
+/* The same after any progress of a list that is known to end, even without a new value. */
+int64_t values__extend(const struct values *s, int64_t deadline_ns, int64_t now);
 int values__add(struct values *s, int64_t value); /* -EMSGSIZE above VALUES_CHUNKS_MAX */
 /* Write all values to the file @fd, or add all values from it. Returns 0 or a negative errno. */
 int values__write(const struct values *s, int fd);

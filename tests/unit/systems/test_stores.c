@@ -377,16 +377,16 @@ static void test_nats_pages(void **state)
 	int64_t n, total;
 
 	(void)state;
-	assert_int_equal(nats__page(page, "s", &v, &n, &total), 0);
+	assert_int_equal(nats__page(page, "s.", &v, &n, &total), 0);
 	assert_int_equal(n, 7);
 	assert_int_equal(total, 100003);
 	assert_int_equal(v.n, 2);
 	assert_true(values__has(&v, 7));
 	assert_true(values__has(&v, 8));
-	assert_int_equal(nats__page(empty, "s", &v, &n, &total), 0);
+	assert_int_equal(nats__page(empty, "s.", &v, &n, &total), 0);
 	assert_int_equal(n, 0);
 	assert_int_equal(v.n, 2);
-	assert_int_equal(nats__page(without_state, "s", &v, &n, &total), -EPROTO);
+	assert_int_equal(nats__page(without_state, "s.", &v, &n, &total), -EPROTO);
 	values__reset(&v);
 }
 

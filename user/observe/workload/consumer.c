@@ -18,6 +18,7 @@
 
 #define ERROR_BACKOFF_NS (100 * NS_PER_MS)
 #define DRAIN_POLL_NS (50 * NS_PER_MS)
+#define UNSUBSCRIBE_NS (2 * NS_PER_S)
 
 /* A group, or a consumer that is in none. */
 struct load_subscription {
@@ -41,7 +42,6 @@ static size_t n_subscriptions(const struct load *l)
 
 void consumers__init(struct load *l)
 {
-	l->first_offsets = shared__new(PARTITIONS_MAX * sizeof(*l->first_offsets));
 	l->subscriptions = xcalloc(n_subscriptions(l), sizeof(*l->subscriptions));
 	for (size_t i = 0; i < n_subscriptions(l); i++) {
 		struct load_subscription *s = &l->subscriptions[i];
@@ -58,8 +58,6 @@ void consumers__reset(struct load *l)
 		shared__free(l->subscriptions[i].progress, sizeof(struct subscription_progress));
 	}
 	free(l->subscriptions);
-	if (l->first_offsets)
-		shared__free(l->first_offsets, PARTITIONS_MAX * sizeof(*l->first_offsets));
 }
 
 /* --- in the worker ---------------------------------------------------------------------------- */
@@ -177,7 +175,50 @@ void consumers__run(struct load *l, struct load_worker *p)
 	p->counts->ended = true;
 }
 
+static int open_tls(void *arg, struct error *err)
+{
+	return load__open_tls(arg, err);
+}
+
+/* Each member of a group tries, because some may not reach their server. */
+static void unsubscribe(void *arg)
+{
+	const struct load_worker *p = arg;
+	const struct load *l = p->load;
+	const int64_t deadline_ns = clock__now() + UNSUBSCRIBE_NS;
+
+	for (size_t i = load__first_client(l, p); i < l->cfg.w.clients; i += l->n_instances) {
+		const struct store_spec spec = load__spec(l, p, (int)i);
+		struct store *store = store__open(l->ops, &spec);
+
+		store->deadline_ns = deadline_ns;
+		l->ops->unsubscribe(store);
+		store__close(store);
+	}
+}
+
 /* --- in the controller ------------------------------------------------------------------------ */
+
+void load__unsubscribe(struct load *l)
+{
+	/* Another machine may still use a subscription, so it is left to expire. */
+	if (!l->cfg.log || !l->ops->unsubscribe || !l->started || l->unsubscribed ||
+	    l->cfg.shared_run_id)
+		return;
+	l->unsubscribed = true;
+	for (struct load_worker *p = l->instances; p < l->instances + l->n_instances; p++) {
+		const struct worker_job job = {.netns_fd = p->instance.netns_fd,
+					       .open = open_tls,
+					       .run = unsubscribe,
+					       .arg = p};
+		struct error err = {0};
+
+		if (job.netns_fd >= 0)
+			worker__start(&p->worker, &job, &err);
+	}
+	for (size_t i = 0; i < l->n_instances; i++)
+		worker__join(&l->instances[i].worker, clock__now() + 2 * UNSUBSCRIBE_NS);
+}
 
 static bool has_caught_up(const struct load *l, const struct load_subscription *s, int64_t since_ns,
 			  int64_t settle_ns)

@@ -179,13 +179,14 @@ static struct response read_store(struct final_reader *rd)
 	const struct load *l = rd->load;
 	struct store_spec spec = load__spec(l, rd->owner, -1);
 	struct store *s = store__open(l->ops, &spec);
+	const bool is_empty = !rd->attempt && l->ops->marks && l->object == OBJECT_SET;
 	struct response resp = {0};
 
 	s->deadline_ns = rd->deadline_ns;
 	if (!rd->attempt && l->ops->prepare)
 		l->ops->prepare(s, &resp);
 	rd->report->misconfigured = resp.non_retryable;
-	if (resp.outcome == OUTCOME_OK && !l->cfg.log)
+	if (resp.outcome == OUTCOME_OK && !l->cfg.log && !is_empty)
 		resp = object__list(l, s, rd->deadline_ns, &rd->values);
 	if (l->object == OBJECT_BANK && resp.found && resp.value < 0)
 		rd->negative_total = resp.value;

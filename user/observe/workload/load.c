@@ -150,6 +150,8 @@ static void init_shared(struct load *l)
 	pthread_mutex_init(&l->common->lock, &a);
 	pthread_mutexattr_destroy(&a);
 	l->common->last_acked = -1;
+	if (l->cfg.log || (l->ops && l->ops->marks && !l->cfg.shared_run_id))
+		l->first_offsets = shared__new(PARTITIONS_MAX * sizeof(*l->first_offsets));
 }
 
 /*
@@ -496,6 +498,7 @@ void load__free(struct load *l)
 	keyspace__reset(&l->keys);
 	consumers__reset(l);
 	ledger__free(l->ledger);
+	shared__free(l->first_offsets, PARTITIONS_MAX * sizeof(*l->first_offsets));
 	shared__free(l->common, sizeof(*l->common));
 	shared__free(l->counts, l->n_instances * sizeof(*l->counts));
 	shared__free(l->clients, l->cfg.w.max_clients * sizeof(*l->clients));

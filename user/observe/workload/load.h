@@ -19,8 +19,9 @@
  * to a set.
  *
  * Check "set": each add writes a new value (0, 1, 2 ...; above the values that an earlier run left
- * on any server). A read looks up the value whose add was acknowledged last, by any client. The
- * seed decides which operations are reads. replica.c measures how far each server lags.
+ * on any server, unless the driver marks those of this run). A read looks up the value whose add
+ * was acknowledged last, by any client. The seed decides which operations are reads.
+ * replica.c measures how far each server lags.
  *
  * Check "log": a set without reads. Its consumers are separate workloads (consumer.c).
  *
@@ -83,6 +84,7 @@ struct load_config {
 	const char *aux_ip; /* the auxiliary server, of `resource` or `read_from`; or NULL */
 	uint16_t aux_port;  /* 0: that of the other server */
 	uint64_t seed;
+	int64_t max_run_ns; /* the duration of the run and of its settling; 0: not known */
 	/*
 	 * For a workload that is distributed over several processes, each with some of the
 	 * instances, @shared_run_id is a number that all of them have in common and no other run
@@ -170,6 +172,8 @@ int load__settle(struct load *const *loads, size_t n, int64_t settle_ns, const _
  * (CLOCK_MONOTONIC), and stop them. @settle_ns and @stop are as for load__settle().
  */
 void load__drain(struct load *l, int64_t since_ns, int64_t settle_ns, const _Atomic int *stop);
+/* After the last load__stop(), delete the subscriptions of consumers, if the server responds. */
+void load__unsubscribe(struct load *l);
 /* Return whether the workload stores values that the final reads can check. */
 bool load__has_state(const struct load *l);
 void load__free(struct load *l); /* stops the clients first; accepts NULL */

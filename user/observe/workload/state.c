@@ -27,6 +27,7 @@ static struct store_spec client_spec(const struct load *l, const struct load_wor
 		.port = p->instance.port ?: l->cfg.w.port,
 		.name = l->key_prefix,
 		.run = l->run,
+		.mark = l->cfg.shared_run_id ?: l->run,
 		.object = l->object,
 		.accounts = l->cfg.w.accounts,
 		.balance = l->cfg.w.balance,
@@ -49,10 +50,11 @@ struct store_spec load__spec(const struct load *l, const struct load_worker *p, 
 	struct store_spec spec = client_spec(l->cfg.log ?: l, p, client);
 	const unsigned int index = client < 0 ? load__first_client(l, p) : (unsigned int)client;
 
+	spec.first_offsets = l->first_offsets;
 	if (!l->cfg.log)
 		return spec;
 	spec.consumer = &l->cfg.w.consumer;
-	spec.first_offsets = l->first_offsets;
+	spec.max_run_ns = l->cfg.max_run_ns;
 	/* Each run has a new name, so that it inherits no committed offsets. */
 	snprintf(spec.subscription, sizeof(spec.subscription), "chaos-%s-%" PRIx64 "-%u",
 		 l->cfg.w.name, l->cfg.shared_run_id ?: l->run, spec.consumer->group ? 0 : index);

@@ -111,13 +111,13 @@ struct load {
 	struct ledger *ledger;		/* NULL: the workload stores nothing */
 	struct instance_counts *counts; /* for each instance */
 	struct load_subscription *subscriptions; /* of consumers; see consumer.c */
-	bool started, recorded;
+	bool started, recorded, unsubscribed;
 	/* an instance whose clients exited with unrecorded operations, or NULL */
 	const char *unrecorded;
 
-	int64_t base;		/* lower values are from an earlier run */
-	int64_t *first_offsets; /* of consumers; see struct store_spec */
-	bool prepared;		/* every server has responded to the initial read */
+	int64_t base;			/* lower values are from an earlier run */
+	_Atomic int64_t *first_offsets; /* see struct store_spec */
+	bool prepared;			/* every server has responded to the initial read */
 	/* its server did not respond before the start, or NULL */
 	const struct load_worker *unresponsive;
 	char unresponsive_why[128];

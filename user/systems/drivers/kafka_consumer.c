@@ -172,7 +172,7 @@ static void poll_message(struct kafka_consumer *c, struct poll_result *ret)
 		library__copy_message(rd.rd_kafka_err2str(m->err), c->why, sizeof(c->why));
 	} else if (m->partition >= 0 && m->partition < PARTITIONS_MAX && m->offset >= 0 &&
 		   m->offset <= VALUE_MAX) {
-		ret->n = value__parse(m->payload, m->len, &to->value);
+		ret->n = kafka__value(&c->store.spec, m, &to->value);
 		skip_old_messages(c, m);
 	}
 	rd.rd_kafka_message_destroy(m);
@@ -205,10 +205,12 @@ static void consumer_prepare(void *store, struct response *resp)
 		return response__error(resp, OUTCOME_FAIL, "%s", c->why);
 	error = count_partitions(c, &partitions);
 	for (int i = 0; !error && i < partitions; i++) {
-		int64_t begin;
+		int64_t begin, end;
 
-		error = rd.rd_kafka_query_watermark_offsets(
-			c->rk, c->topic, i, &begin, &c->store.spec.first_offsets[i], left_ms(c));
+		error = rd.rd_kafka_query_watermark_offsets(c->rk, c->topic, i, &begin, &end,
+							    left_ms(c));
+		if (!error)
+			c->store.spec.first_offsets[i] = end;
 	}
 	/* The producers on another machine may not have created the topic yet. */
 	if (error && error != RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART)

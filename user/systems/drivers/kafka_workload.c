@@ -10,8 +10,8 @@
  * append. librdkafka itself reports "not persisted" in more cases. Example: a leader that waits for
  * its followers loses the leadership. It has appended the message, but responds that it is not the
  * leader, and librdkafka sends the message again to the next leader. In all such cases the outcome
- * here is unknown. The set is read from the start of each partition to the high watermark at the
- * start of that read.
+ * here is unknown. Each partition is read from where it ended before the run to the high watermark
+ * at the start of that read. With read_committed, that means waiting for open transactions.
  *
  * librdkafka starts threads, which are in the network namespace of the thread that creates the
  * handle. poll() calls its callbacks in our thread, except those for sent requests and for its log.
@@ -51,6 +51,24 @@ struct kafka {
 	int32_t broker; /* to which it was sent last; -1 = none */
 };
 
+/* Where the messages of this run begin in @partition; NULL if that is not tracked. */
+static _Atomic int64_t *first_offset(const struct kafka *k, int32_t partition)
+{
+	_Atomic int64_t *all = k->store.spec.first_offsets;
+
+	return all && partition >= 0 && partition < PARTITIONS_MAX ? &all[partition] : NULL;
+}
+
+/* A partition that has lost messages from before the run gives their offsets to ours. */
+static void notice_truncation(const struct kafka *k, const rd_kafka_message_t *m)
+{
+	_Atomic int64_t *slot = first_offset(k, m->partition);
+
+	/* Unacknowledged messages may precede this one, so the whole partition must be read. */
+	if (slot && !m->err && m->offset >= 0 && m->offset < *slot)
+		*slot = 0;
+}
+
 /* --- callbacks -------------------------------------------------------------------------------- */
 
 static void on_error(rd_kafka_t *rk, int error, const char *reason, void *arg)
@@ -68,6 +86,7 @@ static void on_delivery(rd_kafka_t *rk, const rd_kafka_message_t *m, void *arg)
 	struct kafka *k = arg;
 
 	(void)rk;
+	notice_truncation(k, m);
 	if ((uintptr_t)m->_private != k->number)
 		return;
 	k->reported = true;
@@ -143,8 +162,10 @@ static rd_kafka_t *create_handle(struct kafka *k, int type, int64_t deadline_ns)
 	const struct topic_options *t = k->store.spec.topic;
 	const bool produces = type == RD_KAFKA_PRODUCER;
 	const struct kafka_setting acks = {"acks", t->acks ?: DEFAULT_ACKS};
-	const struct kafka_setting isolation = {"isolation.level",
-						k->store.spec.login->isolation ?: KAFKA_ISOLATION};
+	/* The producer queries high watermarks; with read_committed it would get last stable offsets. */
+	const struct kafka_setting isolation = {
+		"isolation.level",
+		produces ? "read_uncommitted" : k->store.spec.login->isolation ?: KAFKA_ISOLATION};
 	rd_kafka_conf_t *conf = rd.rd_kafka_conf_new();
 	rd_kafka_t *rk = NULL;
 
@@ -155,7 +176,8 @@ static rd_kafka_t *create_handle(struct kafka *k, int type, int64_t deadline_ns)
 		rd.rd_kafka_conf_interceptor_add_on_new(conf, "chaos", intercept, k);
 	}
 	if (!kafka__configure(conf, &k->store.spec, k->why) &&
-	    !kafka__set(conf, produces ? &acks : &isolation, 1, k->why) &&
+	    !kafka__set(conf, &isolation, 1, k->why) &&
+	    !kafka__set(conf, &acks, produces, k->why) &&
 	    !kafka__set(conf, produces ? producer : consumer,
 			produces ? ARRAY_SIZE(producer) : ARRAY_SIZE(consumer), k->why) &&
 	    !set_timeouts(conf, produces, left_ms(deadline_ns), k->why))
@@ -422,6 +444,30 @@ static void describe_layout(const struct kafka *k, struct settings *actual, stru
 		settings__add(given, t->config[i].name, SETTING_FILE, "%s", t->config[i].value);
 }
 
+static int query_offsets(struct kafka *k, rd_kafka_t *rk, int32_t partition, int64_t *ret_begin,
+			 int64_t *ret_end)
+{
+	return rd.rd_kafka_query_watermark_offsets(rk, k->topic_name, partition, ret_begin, ret_end,
+						   left_ms(k->store.deadline_ns));
+}
+
+/* This also shows that each partition has a leader that responds. */
+static void find_first_offsets(struct kafka *k, struct response *resp)
+{
+	for (int32_t i = 0; i < (int32_t)k->partitions; i++) {
+		_Atomic int64_t *slot = first_offset(k, i);
+		int64_t begin, end;
+		const int error = query_offsets(k, k->rk, i, &begin, &end);
+
+		if (error) {
+			not_sent(k, error, resp);
+			return;
+		}
+		if (slot)
+			*slot = end;
+	}
+}
+
 /* Create the topic, or check that the one that exists is as the experiment says. */
 static void kafka_prepare(void *store, struct response *resp)
 {
@@ -449,6 +495,8 @@ static void kafka_prepare(void *store, struct response *resp)
 				k->topic_name, given.v[i].name, value ?: "(none)",
 				given.v[i].value);
 	}
+	if (!resp->non_retryable)
+		find_first_offsets(k, resp);
 }
 
 /* Of the many settings of a topic, report those that affect durability, and the given ones. */
@@ -518,7 +566,7 @@ static void kafka_add(void *store, const struct request *rq, struct response *re
 	struct kafka *k = store;
 	int64_t deadline_ns = k->store.deadline_ns;
 	enum outcome outcome;
-	char body[24];
+	char body[24], key[KAFKA_KEY_SIZE];
 	int len = snprintf(body, sizeof(body), "%" PRId64, rq->value);
 	void *number;
 
@@ -530,7 +578,8 @@ static void kafka_add(void *store, const struct request *rq, struct response *re
 	/* NOLINTNEXTLINE(performance-no-int-to-ptr): a number that the report returns to us */
 	number = (void *)k->number;
 	if (rd.rd_kafka_produce(k->topic, partition_of(k, rq->value), RD_KAFKA_MSG_F_COPY, body,
-				(size_t)len, NULL, 0, number)) {
+				(size_t)len, key, kafka__key(&k->store.spec, rq->value, key),
+				number)) {
 		k->partitions = 0;
 		not_sent(k, rd.rd_kafka_last_error(), resp);
 		return;
@@ -557,31 +606,39 @@ static void kafka_add(void *store, const struct request *rq, struct response *re
 
 /* --- consume ---------------------------------------------------------------------------------- */
 
+static bool reads_committed(const struct kafka *k)
+{
+	return !strcmp(k->store.spec.login->isolation ?: KAFKA_ISOLATION, "read_committed");
+}
+
 /*
  * Add the value of a message. Returns 1 if there are more, 0 for the last before @end, or -EIO with
  * @error set.
  */
-static int add_message(const rd_kafka_message_t *m, int64_t end, struct values *ret, int *error)
+static int add_message(const struct kafka *k, const rd_kafka_message_t *m, int64_t end,
+		       struct values *ret, int *error)
 {
+	const bool eof = m->err == RD_KAFKA_RESP_ERR__PARTITION_EOF;
 	int64_t v;
 
 	*error = m->err;
-	if (m->err == RD_KAFKA_RESP_ERR__PARTITION_EOF &&
-	    m->offset >= end) /* some offsets belong to control records, not to messages */
+	if (eof && m->offset >= end) /* some offsets belong to control records, not to messages */
 		return 0;
+	if (eof && reads_committed(k)) /* more follows when the open transaction has ended */
+		return 1;
 	if (m->err)
 		return -EIO;
-	if (m->offset < end && value__parse(m->payload, m->len, &v))
+	if (m->offset < end && kafka__value(&k->store.spec, m, &v))
 		if (values__add(ret, v))
 			return -EMSGSIZE;
 	return m->offset + 1 < end;
 }
 
-/* Read one partition up to @end. Each value extends @deadline_ns. */
-static int consume_all(rd_kafka_topic_t *topic, int32_t partition, int64_t end,
-		       int64_t *deadline_ns, struct values *ret, int *error)
+/* Read one partition up to @end. Each message extends the deadline, whoever has sent it. */
+static int consume_all(struct kafka *k, rd_kafka_topic_t *topic, int32_t partition, int64_t end,
+		       struct values *ret, int *error)
 {
-	size_t before;
+	int64_t *deadline_ns = &k->store.deadline_ns;
 	int r = 1;
 
 	while (r > 0) {
@@ -591,38 +648,45 @@ static int consume_all(rd_kafka_topic_t *topic, int32_t partition, int64_t end,
 			m = rd.rd_kafka_consume(topic, partition, left_ms(*deadline_ns));
 		if (!m)
 			return -ETIMEDOUT;
-		before = ret->n;
-		r = add_message(m, end, ret, error);
-		*deadline_ns = values__deadline(ret, before, *deadline_ns, clock__now());
+		r = add_message(k, m, end, ret, error);
+		if (!m->err)
+			*deadline_ns = values__extend(ret, *deadline_ns, clock__now());
 		rd.rd_kafka_message_destroy(m);
 	}
 	return r;
 }
 
+/* Returns -EBUSY if an open transaction hides the end of the partition. */
 static int consume(struct kafka *k, rd_kafka_t *rk, rd_kafka_topic_t *topic, int32_t partition,
 		   struct values *ret, int *error)
 {
-	int64_t begin = 0, end = 0;
+	const _Atomic int64_t *slot = first_offset(k, partition);
+	const int64_t first = slot ? *slot : 0;
+	int64_t begin = 0, stable = 0, end;
 	int r;
 
-	*error = rd.rd_kafka_query_watermark_offsets(rk, k->topic_name, partition, &begin, &end,
-						     left_ms(k->store.deadline_ns));
+	*error = query_offsets(k, rk, partition, &begin, &stable);
+	end = stable;
+	if (!*error && reads_committed(k))
+		*error = query_offsets(k, k->rk, partition, &begin, &end);
 	if (*error)
 		return -EIO;
+	/* A partition that ends before its first offset was truncated. */
+	if (first > begin && first <= end)
+		begin = first;
 	if (begin >= end)
 		return 0;
 	if (rd.rd_kafka_consume_start(topic, partition, begin)) {
 		*error = rd.rd_kafka_last_error();
 		return -EIO;
 	}
-	r = consume_all(topic, partition, end, &k->store.deadline_ns, ret, error);
+	r = consume_all(k, topic, partition, end, ret, error);
 	rd.rd_kafka_consume_stop(topic, partition);
-	return r;
+	return r == -ETIMEDOUT && stable < end ? -EBUSY : r;
 }
 
-static void kafka_list(void *store, struct values *ret, struct response *resp)
+static void read_topic(struct kafka *k, struct values *ret, struct response *resp)
 {
-	struct kafka *k = store;
 	int64_t deadline_ns = k->store.deadline_ns;
 	rd_kafka_t *rk = create_handle(k, RD_KAFKA_CONSUMER, deadline_ns);
 	rd_kafka_topic_t *topic = rk ? rd.rd_kafka_topic_new(rk, k->topic_name, NULL) : NULL;
@@ -633,9 +697,21 @@ static void kafka_list(void *store, struct values *ret, struct response *resp)
 		r = consume(k, rk, topic, (int32_t)i, ret, &error);
 	if (r == -EIO)
 		response__error(resp, OUTCOME_FAIL, "%s", describe_error(k, rk, error));
+	else if (r == -EBUSY)
+		response__error(
+			resp, OUTCOME_FAIL,
+			"an open transaction hides the end of the topic from read_committed");
 	else if (r)
 		response__errno(resp, r, false);
 	destroy_handle(rk, topic);
+}
+
+static void kafka_list(void *store, struct values *ret, struct response *resp)
+{
+	struct kafka *k = store;
+
+	if (!reads_committed(k) || open_producer(k, k->store.deadline_ns, resp))
+		read_topic(k, ret, resp);
 }
 
 /* --- the store -------------------------------------------------------------------------------- */
@@ -656,6 +732,7 @@ static void kafka_close(void *store)
 
 const struct store_ops store_kafka = {
 	.routes = true,
+	.marks = true,
 	.port = 9092,
 	.load = rd__load,
 	.client_library = LIBRARY_RDKAFKA,

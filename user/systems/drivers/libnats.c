@@ -6,6 +6,7 @@
 #include "lib/text.h"
 #include "systems/transport/sock.h"
 
+#include <inttypes.h>
 #include <string.h>
 
 LIBRARY_DEFINE(nats, NATS_FUNCTIONS, LIBRARY_NATS)
@@ -29,6 +30,11 @@ void nats__open(void *store)
 	else
 		nats__stream_name(spec->object, spec->name, n->stream);
 	nats__make_token(n->stream);
+	if (spec->object == OBJECT_SET)
+		snprintf(n->prefix, sizeof(n->prefix), "%s.chaos-%" PRIx64 "-", n->stream,
+			 spec->mark);
+	else
+		snprintf(n->prefix, sizeof(n->prefix), "%s.", n->stream);
 }
 
 void nats__disconnect(void *store)
@@ -280,6 +286,7 @@ bool nats__receive(struct nats_store *n, int64_t wait_ms, struct nats_reply *ret
 	if ((optional && s == NATS_TIMEOUT) || !check_status(n, s, resp))
 		return false;
 	r = copy_reply(m, ret);
+	ret->ours = !strncmp(nats.natsMsg_GetSubject(m) ?: "", n->prefix, strlen(n->prefix));
 	nats.natsMsg_Destroy(m);
 	return check_status(n, r ? NATS_PROTOCOL_ERROR : NATS_OK, resp);
 }

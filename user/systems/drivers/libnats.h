@@ -40,6 +40,7 @@
 	X(natsOptions_SetSendAsap)              \
 	X(natsMsg_Create)                       \
 	X(natsMsg_Destroy)                      \
+	X(natsMsg_GetSubject)                   \
 	X(natsMsg_GetReply)                     \
 	X(natsMsg_GetData)                      \
 	X(natsMsg_GetDataLength)                \
@@ -58,6 +59,7 @@ struct nats_store {
 	natsInbox *inbox;
 	natsSubscription *replies;
 	char stream[NATS_STREAM_SIZE];
+	char prefix[NATS_STREAM_SIZE + 32]; /* of our subjects; a value or a key follows */
 	/* checked once for each connection */
 	bool has_stream, has_consumer;
 };
@@ -69,6 +71,7 @@ struct nats_header {
 struct nats_reply {
 	int status;		       /* status code in the header, such as 404; 0: none */
 	char reply[NATS_SUBJECT_SIZE]; /* subject for a reply; "" = none */
+	bool ours;		       /* from nats__receive(): the subject has our prefix */
 	char *body;		       /* of @len bytes */
 	size_t len;
 };
@@ -81,7 +84,7 @@ enum nats_result {
 	NATS_NO_REPLY	/* the request failed or timed out; the response holds the error */
 };
 
-/* Set the name of the stream. */
+/* Set the name of the stream, and the prefix of the subjects. */
 void nats__open(void *store);
 /* Connect if necessary. Returns false with the error in @resp. */
 bool nats__connect(struct nats_store *n, struct response *resp);

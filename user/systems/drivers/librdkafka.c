@@ -3,6 +3,9 @@
 #include "lib/cleanup.h"
 #include "systems/transport/sock.h"
 
+#include <inttypes.h>
+#include <string.h>
+
 LIBRARY_DEFINE(rd, KAFKA_FUNCTIONS, LIBRARY_RDKAFKA)
 
 static const struct kafka_setting common[] = {
@@ -85,4 +88,20 @@ void kafka__topic_of(const struct store_spec *spec, char ret[KAFKA_TOPIC_SIZE])
 		snprintf(ret, KAFKA_TOPIC_SIZE, "%s", spec->topic->name);
 	else
 		kafka__topic(spec->name, ret, KAFKA_TOPIC_SIZE);
+}
+
+size_t kafka__key(const struct store_spec *spec, int64_t value, char ret[KAFKA_KEY_SIZE])
+{
+	return (size_t)snprintf(ret, KAFKA_KEY_SIZE, "chaos-%" PRIx64 "-%" PRId64, spec->mark,
+				value);
+}
+
+bool kafka__value(const struct store_spec *spec, const rd_kafka_message_t *m, int64_t *ret)
+{
+	char key[KAFKA_KEY_SIZE];
+	/* Only the mark is compared, so that a body that has changed counts as unexpected. */
+	const size_t len = kafka__key(spec, 0, key) - strlen("0");
+
+	return m->key_len > len && !memcmp(m->key, key, len) &&
+	       value__parse(m->payload, m->len, ret);
 }

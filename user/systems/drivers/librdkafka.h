@@ -90,4 +90,10 @@ int kafka__configure(rd_kafka_conf_t *conf, const struct store_spec *spec, char 
 
 void kafka__topic_of(const struct store_spec *spec, char ret[KAFKA_TOPIC_SIZE]);
 
+/* The key marks a message as one of this run. It is unique, so compaction keeps the message. */
+#define KAFKA_KEY_SIZE 48
+size_t kafka__key(const struct store_spec *spec, int64_t value, char ret[KAFKA_KEY_SIZE]);
+/* Parse the value of @m. Returns false if this run has not sent the message. */
+bool kafka__value(const struct store_spec *spec, const rd_kafka_message_t *m, int64_t *ret);
+
 #endif

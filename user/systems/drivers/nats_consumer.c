@@ -14,8 +14,12 @@
 #include <inttypes.h>
 #include <string.h>
 
-/* The server deletes the consumer of a run that has ended after this time. */
-#define INACTIVE_NS (3600 * NS_PER_S)
+/*
+ * The server deletes a consumer that we have left, when it has been inactive for as long as the run
+ * may take, and this margin. No fault can cut it off for so long.
+ */
+#define INACTIVE_MARGIN_NS (60 * NS_PER_S)
+#define UNKNOWN_RUN_NS (3600 * NS_PER_S)
 
 enum { NO_MESSAGES = 404, EXPIRED = 408, NO_CONSUMER = 10014, NO_STREAM = 10059 };
 
@@ -37,6 +41,7 @@ static json_t *info(struct nats_consumer *c, int *ret_code, struct response *res
 
 static bool create(struct nats_consumer *c, struct response *resp)
 {
+	const int64_t first = c->nats.store.spec.first_offsets[0];
 	json_auto_t *o = NULL;
 	char body[NATS_STREAM_SIZE + SUBSCRIPTION_SIZE + 256];
 
@@ -46,8 +51,9 @@ static bool create(struct nats_consumer *c, struct response *resp)
 		"{\"stream_name\":\"%s\",\"config\":{\"durable_name\":\"%s\",\"deliver_policy\":\"by_start_sequence\",\"opt_start_seq\":%" PRId64
 		",\"ack_policy\":\"explicit\",\"ack_wait\":%" PRId64
 		",\"inactive_threshold\":%" PRId64 "}}",
-		c->nats.stream, c->name, c->nats.store.spec.first_offsets[0] ?: 1,
-		c->nats.store.spec.consumer->session_timeout_ns, (int64_t)INACTIVE_NS);
+		c->nats.stream, c->name, first ?: 1,
+		c->nats.store.spec.consumer->session_timeout_ns,
+		(int64_t)((c->nats.store.spec.max_run_ns ?: UNKNOWN_RUN_NS) + INACTIVE_MARGIN_NS));
 	*resp = (struct response){0};
 	o = nats__api(&c->nats, "CONSUMER.DURABLE.CREATE", c->name, body, OUTCOME_FAIL, resp);
 	return o && !nats__error(o, OUTCOME_FAIL, resp);
@@ -129,7 +135,7 @@ static void consumer_poll(void *store, struct poll_result *ret, struct response 
 	else if (!nats__stream_sequence(c->last.reply, &m->offset))
 		response__errno(resp, -EPROTO, false);
 	else
-		ret->n = value__parse(c->last.body, c->last.len, &m->value);
+		ret->n = c->last.ours && value__parse(c->last.body, c->last.len, &m->value);
 }
 
 static void consumer_prepare(void *store, struct response *resp)
@@ -148,6 +154,16 @@ static void consumer_prepare(void *store, struct response *resp)
 			CLAMP(json__integer(json_object_get(o, "state"), "last_seq", 0), 0,
 			      VALUE_MAX) +
 			1;
+}
+
+static void consumer_unsubscribe(void *store)
+{
+	struct nats_consumer *c = store;
+	struct response resp = {0};
+
+	if (nats__connect(&c->nats, &resp))
+		json_decref(
+			nats__api(&c->nats, "CONSUMER.DELETE", c->name, "", OUTCOME_FAIL, &resp));
 }
 
 static void consumer_open(void *store)
@@ -194,5 +210,6 @@ const struct store_ops consumer_nats = {
 	.close = consumer_close,
 	.prepare = consumer_prepare,
 	.poll = consumer_poll,
+	.unsubscribe = consumer_unsubscribe,
 	.settings = consumer_settings,
 };

@@ -123,11 +123,11 @@ int nats__message(const json_t *o, int64_t *ret_value, uint64_t *ret_sequence)
 	return 0;
 }
 
-int nats__page(json_t *o, const char *stream, struct values *ret, int64_t *ret_n,
+int nats__page(json_t *o, const char *prefix, struct values *ret, int64_t *ret_n,
 	       int64_t *ret_total)
 {
 	json_t *subjects = json_object_get(json_object_get(o, "state"), "subjects");
-	size_t len = strlen(stream);
+	size_t len = strlen(prefix);
 	const char *subject;
 	json_t *count;
 
@@ -139,8 +139,8 @@ int nats__page(json_t *o, const char *stream, struct values *ret, int64_t *ret_n
 		int64_t v;
 		int r;
 
-		if (strncmp(subject, stream, len) != 0 || subject[len] != '.' ||
-		    !value__parse(subject + len + 1, strlen(subject + len + 1), &v))
+		if (strncmp(subject, prefix, len) != 0 ||
+		    !value__parse(subject + len, strlen(subject + len), &v))
 			continue;
 		if (values__has(ret, v))
 			continue; /* Pages may overlap. */

@@ -2,8 +2,9 @@
 /*
  * nats_workload.c: workloads of NATS JetStream, through its C client (libnats.c). A workload has a
  * stream, chaos-CHECK-NAME by default. It is created with the server's defaults for all that the
- * experiment does not set, which means one replica. Value V of a set, log or queue has the subject
- * STREAM.V. Key K of other objects has STREAM.K, which keeps only its last message.
+ * experiment does not set, which means one replica. Value V of a set or log has the subject
+ * STREAM.chaos-MARK-V, and that of a queue STREAM.V. Key K of other objects has STREAM.K, which
+ * keeps only its last message.
  *
  * A write has succeeded when the stream acknowledges it: a quorum has the message, but maybe not
  * on disk yet. Status 503 is a certain failure: there are no responders, because the stream has no
@@ -110,7 +111,7 @@ static bool nats_settings(void *store, struct settings *ret)
 }
 
 /*
- * Publish to STREAM.@token. The outcome is OK only if the stream acknowledges it. Returns 0,
+ * Publish to PREFIX@token. The outcome is OK only if the stream acknowledges it. Returns 0,
  * JetStream's error code, or -1 for any other error.
  */
 static int publish(struct nats_store *n, int64_t token, int64_t value,
@@ -121,7 +122,7 @@ static int publish(struct nats_store *n, int64_t token, int64_t value,
 	const bool may_be_new = !n->has_stream && !n->store.spec.prepared;
 	enum nats_result r;
 
-	snprintf(subject, sizeof(subject), "%s.%" PRId64, n->stream, token);
+	snprintf(subject, sizeof(subject), "%s%" PRId64, n->prefix, token);
 	snprintf(body, sizeof(body), "%" PRId64, value);
 	r = nats__request(n, subject, body, header, OUTCOME_UNKNOWN, &reply, resp);
 	/* Try twice, because another client may be creating the stream at the same time. */
@@ -137,7 +138,7 @@ static int publish(struct nats_store *n, int64_t token, int64_t value,
 }
 
 /*
- * Read the message of STREAM.@token. Returns 1, 0 if there is none, or -EIO with the error in @resp.
+ * Read the message of PREFIX@token. Returns 1, 0 if there is none, or -EIO with the error in @resp.
  */
 static int get_message(struct nats_store *n, int64_t token, enum outcome if_no_reply,
 		       struct response *resp, json_t **ret)
@@ -150,7 +151,7 @@ static int get_message(struct nats_store *n, int64_t token, enum outcome if_no_r
 	 * There is at most one message, so the first is also the last. nats-server 2.9.10 crashes
 	 * on a request for the last one while it is being replaced.
 	 */
-	snprintf(body, sizeof(body), "{\"seq\":1,\"next_by_subj\":\"%s.%" PRId64 "\"}", n->stream,
+	snprintf(body, sizeof(body), "{\"seq\":1,\"next_by_subj\":\"%s%" PRId64 "\"}", n->prefix,
 		 token);
 	o = nats__api(n, "STREAM.MSG.GET", NULL, body, if_no_reply, resp);
 	if (!o)
@@ -424,7 +425,7 @@ static bool list_page(struct nats_store *n, int64_t offset, struct values *ret, 
 		resp->outcome = OUTCOME_OK;
 	if (code)
 		return code == NO_STREAM;
-	r = nats__page(o, n->stream, ret, ret_n, ret_total);
+	r = nats__page(o, n->prefix, ret, ret_n, ret_total);
 	if (r)
 		response__errno(resp, r, false);
 	return !r;
@@ -440,14 +441,11 @@ static void nats_list(void *store, struct values *ret, struct response *resp)
 	struct nats_store *n = store;
 
 	do {
-		size_t n_before = ret->n;
-
 		before = total;
 		if (!nats__connect(n, resp) || !list_page(n, offset, ret, &count, &total, resp))
 			return;
 		offset += count;
-		n->store.deadline_ns =
-			values__deadline(ret, n_before, n->store.deadline_ns, clock__now());
+		n->store.deadline_ns = values__extend(ret, n->store.deadline_ns, clock__now());
 		if (total < before)
 			return response__error(resp, OUTCOME_FAIL,
 					       "values disappeared while the list was read");
@@ -462,6 +460,7 @@ static void nats_list(void *store, struct values *ret, struct response *resp)
 /* --- the store -------------------------------------------------------------------------------- */
 
 const struct store_ops store_nats = {
+	.marks = true,
 	.port = 4222,
 	.load = nats__load,
 	.client_library = LIBRARY_NATS,
