@@ -96,7 +96,7 @@ holds "those of the next run are not dropped as duplicates" '.writes.final > 0 a
 # shellcheck disable=SC2016
 ip netns exec "$ns" timeout 60 bash -c 'exec 3<>/dev/tcp/127.0.0.1/4222
 	printf "CONNECT {\"verbose\":false}\r\n" >&3
-	for ((i = 1000; ; i++)); do printf "PUB orders.%d 4\r\n%d\r\n" $i $i >&3; sleep 0.1; done' &
+	for ((i = 1000; ; i += 1000)); do printf "PUB orders.%d %d\r\n%d\r\n" $i ${#i} $i >&3; sleep 0.1; done' &
 other=$!
 run=$tmp/shared
 "$CHAOS" run --out "$run" "$tmp/again.yaml" 2>&1 | sed 's/^/# /'
