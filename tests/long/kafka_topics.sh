@@ -7,9 +7,9 @@
 # the topic cannot satisfy is refused.
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
-[ "${CHAOS_OWN_NET-}" ] || CHAOS_OWN_NET=1 exec unshare --net "$0"
 KAFKA_HOME=$("$tap_root/tests/tools/kafka" 4.1.0) || { echo "Bail out! Kafka cannot be installed"; exit 1; }
 export KAFKA_HOME
+[ "${CHAOS_OWN_NET-}" ] || CHAOS_OWN_NET=1 exec unshare --net "$0"
 tmp=$(mktemp -d) || exit 1
 other=
 trap 'kill_own KILL $broker $other; wait; rm -rf "$tmp"' EXIT

@@ -251,7 +251,7 @@ static void describe_failover(struct finding *f, size_t i)
 		finding__add(f, "; ");
 		describe_stepdown(f, i, "it");
 	} else if (v->stepdown_ns == HISTORY_NEVER) {
-		finding__add(f, "; %s never stopped claiming it", history__node(f->h, v->old));
+		finding__add(f, "; %s was never seen to give it up", history__node(f->h, v->old));
 	} else if (v->old_throughout && v->elected_end_ns != HISTORY_NONE) {
 		finding__add(
 			f, " and gave it up %s after the heal; %s claimed it throughout",

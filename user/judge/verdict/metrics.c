@@ -1571,7 +1571,7 @@ const struct metric metric_table[] = {
 		 "It is a lower bound if the next fault began first, at least 1 s after the heal, and an upper bound if requests are too rare. "
 		 "It is `never` if goodput was still lower at the end of the run, at least 5 s after the heal.",
 	 .needs = {&need_faults, &need_workloads},
-	 .if_absent = "no request followed a heal",
+	 .if_absent = "no workload sent requests both before and after a heal",
 	 .optional = true,
 	 .worse = WORSE_HIGHER,
 	 .why_no_phase = AGAINST_BASELINE,
@@ -1676,7 +1676,8 @@ const struct metric metric_table[] = {
 	{LOAD("recovery_s"), .unit = UNIT_SECONDS, OF_WORKLOAD(recovery_time.ns),
 	 .at_least = OF_LOAD(recovery_time.is_bound), .at_most = OF_LOAD(recovery_time.at_most),
 	 .help = "The same as recovery.time, for one workload.",
-	 .if_absent = "no request followed a heal", .worse = WORSE_HIGHER},
+	 .if_absent = "no workload sent requests both before and after a heal",
+	 .worse = WORSE_HIGHER},
 	{LOAD("metastable"), .unit = UNIT_BOOL, .field = OF_LOAD(metastable),
 	 .needs = {&need_herd_load}, .why = OF_LOAD(metastable_unknown),
 	 .help = "The same as herd.metastable, for one workload or service.",
