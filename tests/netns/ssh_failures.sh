@@ -95,6 +95,10 @@ check "nothing is left on the machines" wait_until 60 nothing_left m1 m2
 # ---- the coordinator is killed ----
 
 start killed
+like "a run in progress is not fetched" '^chaos: the run in .* is in progress' "$(fetch killed)"
+mkdir "$d/copy" && cp -r "$d/killed/machines" "$d/copy"
+like "nor through a copy of its directory" '^chaos: m1: the record in .* is in use' "$(fetch copy)"
+check "and it keeps its records" test -s "$d"/m1/chaos-record-*/run/events.jsonl
 kill_own KILL $pid
 check "the coordinator is killed: the machines heal" wait_until 60 reaches m2 m1
 check "their processes exit" wait_until 60 eval '! runs_chaos m1 && ! runs_chaos m2'

@@ -15,6 +15,7 @@
 #include <libgen.h>
 #include <limits.h>
 #include <string.h>
+#include <sys/file.h>
 #include <sys/mman.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
@@ -37,6 +38,7 @@ struct ssh_agent {
 	int64_t received_ns;
 
 	char *dir; /* NULL until it is known to be ours */
+	int lock_fd; /* locks @dir, so that no other agent fetches or removes it */
 	json_t *request, *members;
 	json_t *addresses; /* of this machine, as the coordinator knows them */
 	int64_t next_scan_ns;
@@ -69,6 +71,24 @@ static int directory_path(const json_t *request, char **ret, struct error *err)
 	return 0;
 }
 
+/* Makes *@path the directory of this agent, unless it is that of another one. */
+static int take_directory(struct ssh_agent *a, char **path, struct error *err)
+{
+	_cleanup_close_ int fd = open(*path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
+	struct stat st;
+
+	/* Any user can create a directory of this name after ours is gone. */
+	if (fd < 0 || fstat(fd, &st) < 0 || st.st_uid != geteuid())
+		return err__set(err, -ENOENT, "there is no record in `%s`", *path);
+	if (flock(fd, LOCK_EX | LOCK_NB) < 0 && errno == EWOULDBLOCK)
+		return err__set(err, -EBUSY,
+				"the record in `%s` is in use; try again when the run has ended there",
+				*path);
+	a->dir = TAKE_PTR(*path);
+	a->lock_fd = TAKE_FD(fd);
+	return 0;
+}
+
 static int create_directory(struct ssh_agent *a, const json_t *request, struct error *err)
 {
 	_cleanup_free_ char *path = NULL;
@@ -78,8 +98,7 @@ static int create_directory(struct ssh_agent *a, const json_t *request, struct e
 		return r;
 	if (mkdir(path, 0700) < 0)
 		return err__set(err, -errno, "cannot create `%s`: %m", path);
-	a->dir = TAKE_PTR(path);
-	return 0;
+	return take_directory(a, &path, err);
 }
 
 static int write_members(const struct ssh_agent *a, struct error *err)
@@ -255,16 +274,14 @@ static int on_start(struct ssh_agent *a, json_t *fields, struct error *err)
 static int on_fetch(struct ssh_agent *a, json_t *request, struct error *err)
 {
 	_cleanup_free_ char *path = NULL;
-	struct stat st;
 	int r = a->dir ? err__set(err, -EPROTO, "a second experiment")
 		       : directory_path(request, &path, err);
 
 	if (r)
 		return r;
-	/* Any user can create a directory of this name after ours is gone. */
-	if (lstat(path, &st) < 0 || !S_ISDIR(st.st_mode) || st.st_uid != geteuid())
-		return err__set(err, -ENOENT, "there is no record in `%s`", path);
-	a->dir = TAKE_PTR(path);
+	r = take_directory(a, &path, err);
+	if (r)
+		return r;
 	a->keep_record = true;
 	a->ended = json_pack("{s:i}", "exit", EXIT_PASS);
 	return 0;
@@ -431,7 +448,7 @@ static void remove_executable(void)
 
 void ssh_agent__serve(const struct ssh_agent_options *opts)
 {
-	struct ssh_agent a = {.opts = opts, .record_fd = -1, .received_ns = clock__now()};
+	struct ssh_agent a = {.opts = opts, .record_fd = -1, .lock_fd = -1, .received_ns = clock__now()};
 
 	if (opts->temporary)
 		remove_executable();
@@ -453,6 +470,7 @@ void ssh_agent__serve(const struct ssh_agent_options *opts)
 		reap_part(&a);
 	if (a.dir && !a.keep_record)
 		run_dir__remove(a.dir);
+	safe_close(a.lock_fd);
 	channel__free(a.coordinator);
 	safe_close(a.record_fd);
 	experiment__free(a.e);

@@ -9,6 +9,7 @@
 #include "spec/selector/selector.h"
 
 #include <string.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 
 #define SUBDIR "/machines"
@@ -67,8 +68,20 @@ int records__create(const char *dir, size_t i, struct error *err)
 {
 	_cleanup_close_ int subdir = open_subdir(dir, err);
 	_cleanup_free_ char *path = record_path(dir, i);
+	const int fd = subdir < 0 ? subdir : create_file(path, err);
 
-	return subdir < 0 ? subdir : create_file(path, err);
+	/* For is_being_written(). On a file system without locks, the agents still refuse a fetch. */
+	if (fd >= 0)
+		flock(fd, LOCK_EX | LOCK_NB);
+	return fd;
+}
+
+static bool is_being_written(const char *dir, size_t i)
+{
+	_cleanup_free_ char *path = record_path(dir, i);
+	_cleanup_close_ int fd = open(path, O_RDONLY | O_NONBLOCK | O_NOFOLLOW | O_CLOEXEC);
+
+	return fd >= 0 && flock(fd, LOCK_SH | LOCK_NB) < 0 && errno == EWOULDBLOCK;
 }
 
 int records__append(int fd, const json_t *message, struct error *err)
@@ -211,6 +224,8 @@ int records__fetch(const char *dir, struct error *err)
 
 	if (r)
 		return r;
+	if (is_being_written(dir, 0))
+		return err__set(err, -EINVAL, "the run in `%s` is in progress; nothing was fetched", dir);
 	json_array_foreach(json_object_get(index, "machines"), i, m) {
 		struct error machine_err = {0};
 

@@ -28,7 +28,8 @@ int records__write_output(const char *dir, const char *workload, const json_t *m
 int records__merge(const char *dir, struct error *err);
 /*
  * Fetches the records that are not complete, and removes them from their machines. Goes on after a
- * failure; @err then has a line for each machine. Returns -EINVAL if @dir has no index.
+ * failure; @err then has a line for each machine. Returns -EINVAL if @dir has no index, or if
+ * its run is in progress.
  */
 int records__fetch(const char *dir, struct error *err);
 
