@@ -12,6 +12,7 @@ enum {
 	/* An evaluation may take this long, plus a multiple of the CPU time of the last one. */
 	TIMEOUT_MS = 5000,
 	TIMEOUT_FACTOR = 10,
+	END_LAG_MS = 2 * INTERVAL_MS,
 };
 
 struct guards {
@@ -91,6 +92,18 @@ static bool abort_without_data(struct guards *g, const char *condition, int64_t 
 			  condition, SOURCE_LOST_S);
 
 	g->checked_ns = now - SOURCE_LOST_S * NS_PER_S;
+	return abort_unguarded(g, reason, now);
+}
+
+bool guards__check_lag(struct guards *g, const char *machine, int64_t lag_ns, bool at_end,
+		       int64_t now)
+{
+	_cleanup_free_ char *reason = NULL;
+
+	if (lag_ns <= (at_end ? END_LAG_MS : TIMEOUT_MS) * NS_PER_MS)
+		return false;
+	reason = xasprintf("the record of %.200s arrives %.1f s late; its connection is too slow",
+			   machine, (double)lag_ns / NS_PER_S);
 	return abort_unguarded(g, reason, now);
 }
 

@@ -39,6 +39,12 @@ int64_t guards__next(const struct guards *g);
  * injector__active_counts().
  */
 void guards__set_counts(struct guards *g, json_t *counts);
+/*
+ * For a coordinator: the record of @machine arrives @lag_ns late. Ends the run as aborted and returns
+ * true if that is too late for the guards. The limit is lower @at_end, when no evaluation follows.
+ */
+bool guards__check_lag(struct guards *g, const char *machine, int64_t lag_ns, bool at_end,
+		       int64_t now);
 /* The condition of the guard that has fired, or NULL. Accepts NULL. */
 const char *guards__fired(const struct guards *g);
 

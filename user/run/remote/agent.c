@@ -37,7 +37,7 @@ struct ssh_agent {
 	struct channel *coordinator;
 	int64_t received_ns;
 
-	char *dir; /* NULL until it is known to be ours */
+	char *dir;   /* NULL until it is known to be ours */
 	int lock_fd; /* locks @dir, so that no other agent fetches or removes it */
 	json_t *request, *members;
 	json_t *addresses; /* of this machine, as the coordinator knows them */
@@ -48,8 +48,9 @@ struct ssh_agent {
 	struct channel *part; /* NULL unless the run's process is alive */
 	pid_t pid;
 	int record_fd;
-	json_t *ended;	 /* sent after the whole record */
-	bool ended_sent; /* "ended" has been sent */
+	int64_t next_mark_ns; /* when "recorded" is due */
+	json_t *ended;	      /* sent after the whole record */
+	bool ended_sent;      /* "ended" has been sent */
 };
 
 static void end_with_error(struct ssh_agent *a, int r, const struct error *err)
@@ -81,9 +82,10 @@ static int take_directory(struct ssh_agent *a, char **path, struct error *err)
 	if (fd < 0 || fstat(fd, &st) < 0 || st.st_uid != geteuid())
 		return err__set(err, -ENOENT, "there is no record in `%s`", *path);
 	if (flock(fd, LOCK_EX | LOCK_NB) < 0 && errno == EWOULDBLOCK)
-		return err__set(err, -EBUSY,
-				"the record in `%s` is in use; try again when the run has ended there",
-				*path);
+		return err__set(
+			err, -EBUSY,
+			"the record in `%s` is in use; try again when the run has ended there",
+			*path);
 	a->dir = TAKE_PTR(*path);
 	a->lock_fd = TAKE_FD(fd);
 	return 0;
@@ -109,6 +111,18 @@ static int write_members(const struct ssh_agent *a, struct error *err)
 	return r ? err__set(err, r, "cannot write into `%s`: %m", a->dir) : 0;
 }
 
+/* The coordinator evaluates the guards, so it must know how far its copy of the record lags. */
+static void mark_record(struct ssh_agent *a)
+{
+	const int64_t now = clock__now();
+
+	if (!a->part || !a->keep_record || now < a->next_mark_ns)
+		return;
+	a->next_mark_ns = now + RECORD_POLL_MS * NS_PER_MS;
+	channel__send(a->coordinator, "recorded",
+		      json_pack("{s:I}", "monotonic_ns", (json_int_t)now));
+}
+
 /* Returns true if all that has been recorded so far is on its way. */
 static bool send_record(struct ssh_agent *a)
 {
@@ -122,8 +136,10 @@ static bool send_record(struct ssh_agent *a)
 	while (channel__flush(a->coordinator) < CHANNEL_BACKLOG) {
 		ssize_t n = a->record_fd < 0 ? 0 : read(a->record_fd, chunk, sizeof(chunk));
 
-		if (n <= 0)
+		if (n <= 0) {
+			mark_record(a);
 			return true;
+		}
 		channel__send(a->coordinator, "record",
 			      json_pack("{s:s}", "data", base64__encode(text, chunk, (size_t)n)));
 	}
@@ -448,7 +464,8 @@ static void remove_executable(void)
 
 void ssh_agent__serve(const struct ssh_agent_options *opts)
 {
-	struct ssh_agent a = {.opts = opts, .record_fd = -1, .lock_fd = -1, .received_ns = clock__now()};
+	struct ssh_agent a = {
+		.opts = opts, .record_fd = -1, .lock_fd = -1, .received_ns = clock__now()};
 
 	if (opts->temporary)
 		remove_executable();

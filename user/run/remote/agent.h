@@ -10,6 +10,7 @@
  *   members {...}                    ready                    all is attached, and the servers respond
  *   ping                             pong {monotonic_ns, realtime_ns}
  *   start {...}                      status, log, record {data}
+ *                                    recorded {monotonic_ns}  the record has been sent up to then
  *   view {idle, reads, lock, ...}                             also the coordinator's heartbeat
  *   moved {endpoints}                addresses {addresses}    when those of a machine change
  *                                    idle                     its clients have stopped

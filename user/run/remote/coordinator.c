@@ -64,7 +64,8 @@ struct machine {
 	enum machine_stage stage;
 	int record_fd;
 	bool has_record, complete;
-	bool idle;		   /* its clients and commands have stopped */
+	int64_t recorded_ns; /* its record has arrived up to this time of our CLOCK_MONOTONIC */
+	bool idle;	     /* its clients and commands have stopped */
 	int64_t ticket, ticket_ns; /* its request for the lock, or 0; and when that arrived */
 
 	struct clock_offset before, after; /* measured before and after the run */
@@ -333,6 +334,10 @@ static int on_message(struct coordinator *c, struct machine *m, json_t *message,
 	} else if (message__is(message, "record") && m->record_fd >= 0) {
 		m->has_record = true;
 		return records__append(m->record_fd, message, err);
+	} else if (message__is(message, "recorded")) {
+		m->recorded_ns =
+			CLAMP(json__integer(message, "monotonic_ns", 0), 0, INT64_MAX / 2) -
+			m->before.monotonic_ns;
 	} else if (message__is(message, "output") && c->dir) {
 		return on_output(c, message, err);
 	} else if (message__is(message, "read")) {
@@ -753,6 +758,35 @@ static void update_status(struct coordinator *c, int64_t now)
 					 "warnings", journal__warnings(c->journal)));
 }
 
+static void abort_for_guards(struct coordinator *c)
+{
+	stop_all(c);
+	err__set(c->err, -EIO, "%s", journal__reason(c->journal));
+}
+
+/*
+ * The guards see only what has arrived. During the run, a machine that is silent is left to
+ * check_silence(), which gives the better reason.
+ */
+static void check_lag(struct coordinator *c, int64_t now)
+{
+	const int64_t t0 = journal__t0(c->journal);
+	const bool at_end = now > c->e->duration_ns;
+
+	if (!c->guards || !c->e->n_guards)
+		return;
+	for_each_machine(c, m) {
+		const int64_t recorded_ns = m->recorded_ns > t0 ? m->recorded_ns : t0;
+		int64_t due_ns;
+
+		if (is_ending(c) || m->stage != MACHINE_RUNNING)
+			continue;
+		due_ns = at_end ? t0 + c->e->duration_ns : connection__last_received(m->connection);
+		if (guards__check_lag(c->guards, m->name, due_ns - recorded_ns, at_end, now))
+			abort_for_guards(c);
+	}
+}
+
 /* The guards wait for the first events of all machines, without which nothing can be merged. */
 static void check_guards(struct coordinator *c, int64_t now)
 {
@@ -771,10 +805,8 @@ static void check_guards(struct coordinator *c, int64_t now)
 		return;
 	}
 	guards__set_counts(c->guards, overview__active_counts(c->status));
-	if (!guards__tick(c->guards, NULL, now))
-		return;
-	stop_all(c);
-	err__set(c->err, -EIO, "%s", journal__reason(c->journal));
+	if (guards__tick(c->guards, NULL, now))
+		abort_for_guards(c);
 }
 
 static void monitor(struct coordinator *c)
@@ -787,14 +819,20 @@ static void monitor(struct coordinator *c)
 
 		serve(c);
 		now = journal__now(c->journal);
-		if (now < next_tick || is_ending(c) || now > c->e->duration_ns)
+		if (now < next_tick || is_ending(c))
 			continue;
+		if (now > c->e->duration_ns) {
+			check_lag(c, now);
+			next_tick = INT64_MAX;
+			continue;
+		}
 		next_tick = now + TICK_MS * NS_PER_MS;
 		update_status(c, now);
 		if (ui->tick)
 			ui->tick(ui->arg, c->status);
 		decide_steps(c, now);
 		check_guards(c, now);
+		check_lag(c, now);
 	}
 	if (!is_ending(c))
 		journal__end(c->journal, RUN_COMPLETE, "%s", "");

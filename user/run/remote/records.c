@@ -225,7 +225,8 @@ int records__fetch(const char *dir, struct error *err)
 	if (r)
 		return r;
 	if (is_being_written(dir, 0))
-		return err__set(err, -EINVAL, "the run in `%s` is in progress; nothing was fetched", dir);
+		return err__set(err, -EINVAL, "the run in `%s` is in progress; nothing was fetched",
+				dir);
 	json_array_foreach(json_object_get(index, "machines"), i, m) {
 		struct error machine_err = {0};
 
