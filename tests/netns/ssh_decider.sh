@@ -93,9 +93,33 @@ is "a triggered fault ends at the same time on both" '[2,1]' "$(times_of first c
 is "the next one begins on neither before that" true \
 	"$(jq -n "$(times_of second armed) | length == 2 and min >= ($(times_of first cleared) | max)")"
 
-# ---- the decider is lost ----
+# ---- the reports and the record of a machine are held up ----
 
 set_delay 0.02
+start stale <<-'END'
+	duration: 4s
+	faults: [{name: cut, at: 2500ms, for: 1s, partition: {isolate: {role: leader}}}]
+	guard: [{when: requests.failed > 1000}]
+END
+# The decider m1 sees its own server step down, but does not learn in time that the other one has taken over.
+wait_until 60 grep -q 'a claims to lead' "$d/out"
+set_delay 3
+lead m2 2
+wait_until 60 grep -q '"type":"end"' "$d"/m1/chaos-record-*/run/events.jsonl
+set_delay 0.02
+wait $pid
+# On a very slow host, the role may have moved too late for the decision to be wrong.
+if jq -se 'any(.type == "role" and .node == "b" and .claim and .t_ns < 1.5e9)' "$d/stale/events.jsonl" >/dev/null; then
+	like "a decision on a stale report is an impairment" 'cut-b: .* decided to be off, although b had been a leader of db' \
+		"$(jq -r 'select(.type == "impairment").text' "$d/stale/events.jsonl")" || diag "$(cat "$d/out")"
+	like "guards do not wait for a record that lags" 'guards can no longer be evaluated: the record of far arrives' \
+		"$(jq -r '.verdict_reasons[]' "$d/stale/summary.json")"
+else
+	skip "stale reports and a record that lags" "the role has moved too late"
+fi
+
+# ---- the decider is lost ----
+
 start lost <<-'END'
 	duration: 900s
 	faults: [{name: cut, at: 0s, partition: {isolate: {role: leader, follow: true}}}]

@@ -485,6 +485,20 @@ static const struct field_spec left_out[] = {
 	{0},
 };
 
+static const struct field_spec decision[] = {
+	{"fault", NAME("fault"), REQUIRED, .help = "The fault."},
+	{"resource", NAME("resource"), REQUIRED, .help = "The resource."},
+	{"endpoint", STRING, REQUIRED, .help = "The endpoint that must have the role, or the instance that led."},
+	{"role", ONE_OF("leader", "holder", "follower", "predecessor"), REQUIRED,
+	 .help = "The role. `leader_change` waits until the leader is a predecessor: another server claims the resource."},
+	{"follow", BOOL, .help = "The fault follows the role."},
+	{"held", BOOL, REQUIRED, .help = "The endpoint had the role, according to the reports that had arrived."},
+	{"from_ns", TIME, REQUIRED, .help = "When this was first decided."},
+	{"to_ns", TIME, REQUIRED, .help = "When it was last decided."},
+	{"max_age_ns", DURATION, REQUIRED, .help = "How long a report may take before the run is impaired."},
+	{0},
+};
+
 static const struct field_spec impairment[] = {
 	{"kind", ENUM(impairment_names), REQUIRED, .help = "What went wrong."},
 	{"fault", NAME("fault"), .help = "The fault that it concerns; without it, all faults or none."},
@@ -703,6 +717,8 @@ const struct event_spec event_specs[EVENT_TYPES] = {
 	 .help = "A command of a lab node, or the main process of an endpoint, exited during the experiment."},
 	[EVENT_FAULT] = {"fault", fault, .help = "The state of a fault has changed."},
 	[EVENT_LEFT_OUT] = {"left_out", left_out, .help = "A fault does not start, because its step was skipped."},
+	[EVENT_DECISION] = {"decision", decision, SINCE(2),
+	 .help = "The host that decides for all has acted on the role of an endpoint. The merge compares this with the samples."},
 	[EVENT_ACTION] = {"action", action, SINCE(2),
 	 .help = "The result of a `command` fault, an operator's action, in one instance."},
 	[EVENT_IMPAIRMENT] = {"impairment", impairment, SINCE(2),

@@ -35,7 +35,7 @@
 	X(WORKER_LOST, "worker_lost")                                                            \
 	/* The guards could not be evaluated. */                                                 \
 	X(GUARD_LOST, "guard_lost")                                                              \
-	/* A decision about a fault did not reach all nodes of a run in time. */                 \
+	/* A decision about a fault, or a role that it depends on, reached a node too late. */   \
 	X(NODES_DISAGREED, "nodes_disagreed")
 
 enum impairment_kind {

@@ -384,6 +384,72 @@ static void nodes_choose_different_servers(void **state)
 	}
 }
 
+/* The role moves from n1 to n2 at 10 s. The decider, whose reports may be 400 ms old, is on neither. */
+static void decisions_on_stale_roles(void **state)
+{
+	static const struct {
+		const char *endpoint, *role;
+		bool follow, held;
+		int from_ms, to_ms;
+		int n1_claims_ms, n1_probed_ms; /* until when */
+		const char *text;
+	} cases[] = {
+		{"n1", "leader", false, true, 13000, 13000, 10000, 20000,
+		 "at 13.0 s the fault was decided to be on, although n1 had not been a leader of db since 10.0 s"},
+		{"n2", "leader", false, false, 13000, 13000, 10000, 20000,
+		 "off, although n2 had been"},
+		{"n2", "follower", false, true, 13000, 13000, 10000, 20000, "not been a follower"},
+		{"n1", "leader", true, true, 5000, 11000, 10000, 20000, "at 11.0 s"},
+		{"n1", "predecessor", false, false, 5000, 13000, 10000, 20000,
+		 "n1 had been a former leader"},
+		{"n1", "predecessor", false, false, 5000, 10300, 10000, 20000, NULL},
+		/* The role moves after the decision, or while the report may be on its way. */
+		{"n1", "leader", false, true, 9900, 9900, 10000, 20000, NULL},
+		{"n1", "leader", false, true, 10300, 10300, 10000, 20000, NULL},
+		{"n1", "leader", true, true, 5000, 10300, 10000, 20000, NULL},
+		{"n2", "leader", true, false, 5000, 10300, 10000, 20000, NULL},
+		{"n2", "leader", false, true, 13000, 13000, 10000, 20000, NULL},
+		/* n1 is deposed, but still claims the role. */
+		{"n1", "leader", false, false, 13000, 13000, 20000, 20000, NULL},
+		{"n1", "leader", false, true, 13000, 13000, 20000, 20000, "n1 had not been"},
+		{"n1", "leader", true, true, 5000, 15000, 20000, 20000, NULL},
+		/* n1 is gone, and its last sample was a claim. */
+		{"n1", "leader", true, false, 10100, 15000, 10000, 10000, NULL},
+	};
+
+	(void)state;
+	for (size_t k = 0; k < ARRAY_SIZE(cases); k++) {
+		_cleanup_(cleanup_history) struct history *h = NULL;
+		struct ev_record e[2];
+		struct fixture s;
+
+		fixture__open(&s);
+		begin_record(&e[0], "a", "");
+		begin_record(&e[1], "b", "");
+		ev__line(
+			&e[0],
+			"{\"type\":\"decision\",\"t_ns\":%d" MS_JSON ",\"from_ns\":%d" MS_JSON
+			",\"to_ns\":%d" MS_JSON ",\"max_age_ns\":400" MS_JSON
+			",\"fault\":\"cut\",\"resource\":\"db\",\"endpoint\":\"%s\",\"role\":\"%s\",\"follow\":%s,\"held\":%s}",
+			cases[k].to_ms, cases[k].from_ms, cases[k].to_ms, cases[k].endpoint,
+			cases[k].role, cases[k].follow ? "true" : "false",
+			cases[k].held ? "true" : "false");
+		ev__roles(&e[1], "n1", 0, cases[k].n1_claims_ms, 1, 1);
+		ev__roles(&e[1], "n1", cases[k].n1_claims_ms, cases[k].n1_probed_ms, 0, 2);
+		ev__roles(&e[1], "n2", 0, 10000, 0, 1);
+		ev__roles(&e[1], "n2", 10000, 20000, 1, 2);
+		for (int i = 0; i < 2; i++) {
+			ev__end(&e[i], 20000, "complete", 0);
+			fixture__add_record(&s, &e[i]);
+		}
+		h = fixture__merge(&s);
+		assert_int_equal(h->n_impairments, cases[k].text != NULL);
+		if (cases[k].text)
+			assert_non_null(strstr(h->impairments[0].text, cases[k].text));
+		fixture__close(&s);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -397,6 +463,7 @@ int main(void)
 		cmocka_unit_test(an_armed_fault_ends_with_its_process),
 		cmocka_unit_test(a_node_is_missing),
 		cmocka_unit_test(nodes_choose_different_servers),
+		cmocka_unit_test(decisions_on_stale_roles),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -230,6 +230,37 @@ int64_t timeline__lease_end(const struct timeline *tl)
 	return tl->leased ? tl->lease_end_ns : INT64_MAX;
 }
 
+/* ---- what the decider assumes about roles, which the merge checks (role_audit.h) ---- */
+
+static void record_assumption(const struct timeline *tl, struct fault_state *fs)
+{
+	const struct assumption *a = &fs->assumed;
+
+	if (!a->role)
+		return;
+	journal__event(tl->ctx->journal, EVENT_DECISION, a->to_ns,
+		       json_pack("{s:s,s:s,s:s,s:s,s:b,s:b,s:I,s:I,s:I}", "fault", fs->f->name,
+				 "resource", a->resource, "endpoint", a->endpoint, "role", a->role,
+				 "follow", a->follow, "held", a->held, "from_ns",
+				 (json_int_t)a->from_ns, "to_ns", (json_int_t)a->to_ns,
+				 "max_age_ns", (json_int_t)a->max_age_ns));
+	fs->assumed = (struct assumption){0};
+}
+
+/* Notes that the decider acts on @a now. A report may take the lead time and @tolerance_ns. */
+static void assume(const struct timeline *tl, struct fault_state *fs, struct assumption a,
+		   int64_t tolerance_ns)
+{
+	if (!tl->ctx->coordinated || tl->disarmed)
+		return;
+	if (fs->assumed.role != a.role || fs->assumed.held != a.held)
+		record_assumption(tl, fs);
+	a.to_ns = current_time(tl);
+	a.from_ns = fs->assumed.role ? fs->assumed.from_ns : a.to_ns;
+	a.max_age_ns = tl->lead_ns + tolerance_ns;
+	fs->assumed = a;
+}
+
 /* ---- triggers: the event that a fault with `after` waits for ---- */
 
 static const struct step_time *step_time(const struct timeline *tl, const char *name)
@@ -248,9 +279,16 @@ static const char *find_leader(const struct timeline *tl, const char *resource, 
  */
 static bool leader_changed(const struct timeline *tl, struct fault_state *fs, const char *resource)
 {
+	static const char role[] = "predecessor";
+
 	if (!fs->leader)
 		fs->leader = find_leader(tl, resource, NULL);
-	return fs->leader && find_leader(tl, resource, fs->leader);
+	if (!fs->leader)
+		return false;
+	if (find_leader(tl, resource, fs->leader))
+		return true;
+	assume(tl, fs, (struct assumption){resource, fs->leader, role}, TOLERANCE_MAX_NS);
+	return false;
 }
 
 /*
@@ -388,6 +426,7 @@ static bool poll_trigger(struct timeline *tl, struct fault_state *fs, int64_t no
 		decide_trigger(tl, fs, now);
 	if (fs->decisions.trigger == TRIGGER_PENDING)
 		return false;
+	record_assumption(tl, fs);
 	if (fs->decisions.trigger == TRIGGER_SKIPPED)
 		fs->windows->n = 0;
 	else
@@ -412,6 +451,17 @@ static void change_role(struct timeline *tl, struct fault_state *fs, bool held)
 	tl->n_decisions++;
 }
 
+/* A stale report only delays a fault that follows the role, but misplaces any other for good. */
+static void assume_role(const struct timeline *tl, struct fault_state *fs, bool held)
+{
+	const struct only_if *o = &fs->f->only_if;
+
+	assume(tl, fs,
+	       (struct assumption){o->resource, o->endpoint, fault_role_names[o->role], o->follow,
+				   held},
+	       o->follow ? tolerance(&fs->windows->v[fs->undecided]) : TOLERANCE_MIN_NS);
+}
+
 /* For a fault that stays on its endpoint. Returns false if window fs->undecided must wait. */
 static bool choose_holder(struct timeline *tl, struct fault_state *fs, int64_t now)
 {
@@ -419,7 +469,7 @@ static bool choose_holder(struct timeline *tl, struct fault_state *fs, int64_t n
 	const struct window *w = &fs->windows->v[fs->undecided];
 
 	/* The role may have moved since an earlier process chose the target of this window. */
-	if (journal__joined(tl->ctx->journal) > w->start_ns + tolerance(w))
+	if (journal__joined(tl->ctx->journal) > w->start_ns + tolerance(w)) {
 		journal__impair(
 			tl->ctx->journal,
 			&(struct impairment){.kind = IMPAIRMENT_WINDOW_MISSED,
@@ -428,9 +478,13 @@ static bool choose_holder(struct timeline *tl, struct fault_state *fs, int64_t n
 					     .to_ns = w->end_ns},
 			"%s: the fault is off, because this node joined after the holder of the role was to be chosen",
 			fs->f->name);
-	else if (fs->has_role == -EAGAIN && now < w->start_ns + ROLE_WAIT_NS)
+		return true;
+	}
+	if (fs->has_role == -EAGAIN && now < w->start_ns + ROLE_WAIT_NS)
 		return false;
-	else if (fs->has_role > 0)
+	assume_role(tl, fs, fs->has_role > 0);
+	record_assumption(tl, fs);
+	if (fs->has_role > 0)
 		change_role(tl, fs, true);
 	else
 		journal__log(tl->ctx->journal, now, "%s: skipped, because %s is not a %s of %s",
@@ -448,6 +502,10 @@ static void follow_holder(struct timeline *tl, struct fault_state *fs, bool wind
 		   tl->ctx->hooks.lost_role(tl->ctx->hooks.arg, &fs->f->only_if)) {
 		change_role(tl, fs, false);
 	}
+	if (window_is_over)
+		record_assumption(tl, fs);
+	else
+		assume_role(tl, fs, decisions__held(&fs->decisions, fs->undecided, INT64_MAX));
 }
 
 /* Decides each window the lead time before it starts, so that it starts as planned on all nodes. */
@@ -692,6 +750,7 @@ static void end_window(struct timeline *tl, struct fault_state *fs, int64_t t_ns
 {
 	if (fs->active)
 		clear_fault(tl, fs, t_ns);
+	record_assumption(tl, fs);
 	fs->skipped = false;
 	tl->ctx->plan->dp.faults[fs->i].next_window = ++fs->next;
 	tl->capacity_freed = true;
@@ -1010,7 +1069,9 @@ void timeline__finish(struct timeline *tl, int64_t now, int64_t end_ns)
 {
 	tl->disarmed = true;
 	timeline__tick(tl, now);
-	for (struct fault_state *fs = tl->faults; fs->f; fs++)
+	for (struct fault_state *fs = tl->faults; fs->f; fs++) {
+		record_assumption(tl, fs);
 		if (fs->active)
 			end_window(tl, fs, end_ns);
+	}
 }

@@ -17,6 +17,13 @@
 #include "inject/context.h"
 #include "inject/faults/decisions.h"
 
+/* The decider has acted on an endpoint having a role or not; see the event `decision`. */
+struct assumption {
+	const char *resource, *endpoint, *role; /* NULL: there is none */
+	bool follow, held;
+	int64_t from_ns, to_ns, max_age_ns;
+};
+
 /* The progress of one fault. Only the timeline changes it. */
 struct fault_state {
 	const struct fault *f;
@@ -34,6 +41,7 @@ struct fault_state {
 	struct chaos_edge_counts before; /* @total at the start of this occurrence */
 	int has_role;			 /* the last result of injector_hooks.has_role */
 	struct decisions decisions;
+	struct assumption assumed; /* the latest one, until it is recorded */
 	size_t undecided;   /* the first window in which the role of only_if may still change */
 	bool skipped;	    /* this window was missed */
 	const char *leader; /* the leader when it started to wait; NULL until one is known */

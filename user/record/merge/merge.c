@@ -16,6 +16,7 @@
 #include "record/impairment.h"
 #include "record/merge/agreement.h"
 #include "record/merge/combine.h"
+#include "record/merge/role_audit.h"
 #include "record/reader/event_parser.h"
 #include "record/writer.h"
 
@@ -83,9 +84,10 @@ struct merge {
 	struct merged_fault *faults;
 	size_t n_faults;
 	json_t **node_instances; /* for each node, an object with its instances as keys */
-	json_t *all_instances;	 /* the instances of all nodes */
-	uint64_t phases;	 /* number of phases written so far */
-	int phase;		 /* the last one of them, or -1 */
+	json_t *all_instances;	 /* {instance: its endpoint}, of all nodes */
+	struct role_audit *roles;
+	uint64_t phases; /* number of phases written so far */
+	int phase;	 /* the last one of them, or -1 */
 	FILE *out;
 	struct error *err;
 };
@@ -201,10 +203,11 @@ static __attribute__((format(printf, 3, 4))) int emit_warning(struct merge *m, i
  * used that concern its own instances. A dropped packet is counted only by the node that drops it.
  */
 
-static void add_instance(struct merge *m, const struct merge_segment *seg, const char *instance)
+static void add_instance(struct merge *m, const struct merge_segment *seg, const char *instance,
+			 const char *endpoint)
 {
 	json_object_set_new(m->node_instances[seg->node_index], instance, json_true());
-	json_object_set_new(m->all_instances, instance, json_true());
+	json_object_set_new(m->all_instances, instance, json_string(endpoint ?: instance));
 }
 
 /* True if the instance at the @end ("client" or "server") of the event is on another node. */
@@ -800,9 +803,12 @@ static int scan_line(struct merge *m, struct merge_segment *seg)
 	else if (seg->in.type == EVENT_FAULT)
 		return scan_fault(m, seg);
 	else if (seg->in.type == EVENT_PLACE && !strcmp(segment__string(seg, "event"), "joined"))
-		add_instance(m, seg, segment__string(seg, "place"));
+		add_instance(m, seg, segment__string(seg, "place"),
+			     segment__string(seg, "endpoint"));
 	else if (seg->in.type == EVENT_END)
 		seg->end = event__fields(&seg->in);
+	else
+		role_audit__add(m->roles, &seg->in, seg->run);
 	return m->err->code;
 }
 
@@ -814,7 +820,8 @@ static int scan_segment(struct merge *m, struct merge_segment *seg)
 
 	json_array_foreach(json_object_get(seg->run, "places"), i, x)
 		if (json_is_true(json_object_get(x, "here")))
-			add_instance(m, seg, json__text(x, "place", ""));
+			add_instance(m, seg, json__text(x, "place", ""),
+				     json__text(x, "endpoint", NULL));
 	/* These remain if the agent was killed before it recorded any event. */
 	seg->from_ns = seg->last_ns = joined_at(seg->run);
 	while ((r = segment__next(seg)) > 0 && !(r = scan_line(m, seg)))
@@ -869,6 +876,7 @@ static int first_pass(struct merge *m)
 	number_nodes(m);
 	m->node_instances = xcalloc(m->n_nodes + 1, sizeof(json_t *));
 	m->all_instances = json_object();
+	m->roles = role_audit__new();
 	for (size_t i = 0; i < m->n_nodes; i++)
 		m->node_instances[i] = json_object();
 	index_faults(m);
@@ -999,6 +1007,43 @@ static int emit_disagreement(struct merge *m, struct merged_fault *f)
 	return 0;
 }
 
+/* The most by which the times in the records of two nodes may differ, as far as that is known. */
+static int64_t clock_error(const struct merge *m)
+{
+	int64_t worst = 0;
+
+	for (const struct merge_segment *seg = m->segments; seg < m->segments + m->n; seg++) {
+		int64_t ns =
+			seg->clock_epsilon_ns == RECORD_CLOCK_UNKNOWN ? 0 : seg->clock_epsilon_ns;
+
+		if (!seg->clock_corrected && seg->clock_offset_ns != RECORD_CLOCK_UNKNOWN)
+			ns += llabs(seg->clock_offset_ns);
+		worst = ns > worst ? ns : worst;
+	}
+	return 2 * worst;
+}
+
+/* Records the first decision about @f that was based on a role that had changed long before. */
+static int emit_stale_decision(struct merge *m, const struct merged_fault *f)
+{
+	struct stale_decision d;
+
+	if (!role_audit__find_stale(m->roles, f->name, m->all_instances, clock_error(m), &d))
+		return 0;
+	return emit_event(
+		m, EVENT_IMPAIRMENT, d.wrong.end_ns,
+		json_pack(
+			"{s:s,s:s,s:I,s:I,s:o}", "kind",
+			impairment_names[IMPAIRMENT_NODES_DISAGREED], "fault", f->name, "from_ns",
+			(json_int_t)d.wrong.start_ns, "to_ns", (json_int_t)d.wrong.end_ns, "text",
+			json_sprintf(
+				"%s: at %.1f s the fault was decided to be %s, although %s had %s a %s of %s since %.1f s: that news did not reach the deciding node in time",
+				f->name, SECONDS(d.wrong.end_ns), d.held ? "on" : "off", d.endpoint,
+				d.held ? "not been" : "been",
+				!strcmp(d.role, "predecessor") ? "former leader" : d.role,
+				d.resource, SECONDS(d.wrong.start_ns))));
+}
+
 static int write_all(struct merge *m, size_t skipped)
 {
 	int r = emit_run_event(m);
@@ -1017,6 +1062,9 @@ static int write_all(struct merge *m, size_t skipped)
 		return r;
 	for (size_t i = 0; i < m->n_faults; i++) {
 		r = emit_disagreement(m, &m->faults[i]);
+		if (r)
+			return r;
+		r = emit_stale_decision(m, &m->faults[i]);
 		if (r)
 			return r;
 	}
@@ -1078,6 +1126,7 @@ static void cleanup_merge(struct merge *m)
 	free(m->faults);
 	free(m->node_instances);
 	free(m->segments);
+	role_audit__free(m->roles);
 	json_decref(m->all_instances);
 	json_decref(m->index);
 }
