@@ -450,6 +450,41 @@ static void decisions_on_stale_roles(void **state)
 	}
 }
 
+static const char *growing;
+
+/* Replaces the function of libc, which the merge calls between its two passes. */
+void rewind(FILE *f)
+{
+	_cleanup_fclose_ FILE *out = growing ? fopen(growing, "ae") : NULL;
+
+	if (out)
+		fputs("{\"t_ns\":11000" MS_JSON
+		      ",\"type\":\"fault\",\"fault\":\"cut\",\"occurrence\":0,\"event\":\"first_hit\"}\n",
+		      out);
+	clearerr(f);
+	assert_int_equal(fseeko(f, 0, SEEK_SET), 0);
+}
+
+/* The guards merge the records while those still arrive. */
+static void a_record_grows_during_the_merge(void **state)
+{
+	_cleanup_(cleanup_history) struct history *h = NULL;
+	struct ev_record e;
+	struct fixture s;
+
+	(void)state;
+	fixture__open(&s);
+	begin_record(&e, "a", "");
+	ev__line(&e, "{\"t_ns\":10000" MS_JSON
+		     ",\"type\":\"fault\",\"fault\":\"cut\",\"occurrence\":0,\"event\":\"armed\"}");
+	fixture__add_record(&s, &e);
+	growing = s.paths[0];
+	h = fixture__merge(&s);
+	growing = NULL;
+	assert_int_equal(h->n_fault_events, 2); /* armed and cleared */
+	fixture__close(&s);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -464,6 +499,7 @@ int main(void)
 		cmocka_unit_test(a_node_is_missing),
 		cmocka_unit_test(nodes_choose_different_servers),
 		cmocka_unit_test(decisions_on_stale_roles),
+		cmocka_unit_test(a_record_grows_during_the_merge),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

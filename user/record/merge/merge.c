@@ -41,6 +41,7 @@ struct merge_segment {
 	bool clock_corrected;
 	int64_t from_ns, last_ns; /* of its events after the run event */
 	uint64_t events;
+	uint64_t queued; /* events after the run event that the second pass has read */
 	json_t *end;	 /* the end event, or NULL */
 	uint64_t phases; /* number of its current phase; see emit_phase() */
 	/* for each fault */
@@ -940,6 +941,7 @@ static int finish_segment(struct merge *m, struct merge_segment *seg)
 
 /*
  * Read the next line of @seg and queue it by its time. At the end of the file, finish the segment.
+ * The file of a run in progress grows, so it ends where it ended for the first pass.
  */
 static int queue_next(struct merge *m, struct heap *h, struct merge_segment *seg)
 {
@@ -947,7 +949,7 @@ static int queue_next(struct merge *m, struct heap *h, struct merge_segment *seg
 
 	if (r < 0)
 		return r;
-	if (!r)
+	if (!r || ++seg->queued == seg->events)
 		return finish_segment(m, seg);
 	heap__set(h, (size_t)(seg - m->segments), seg->key);
 	return 0;
