@@ -246,13 +246,14 @@ attaches_new_device()
 {
 	local set=-all,+${1//,/,+} found
 
-	rm -f "$work/in" "$work/err"
+	# The background job truncates its output only later, and the last one's says "ready".
+	rm -f "$work/in" "$work/err" "$work/dp"
 	mkfifo -m 666 "$work/in"
 	ip netns exec a setpriv --reuid=$uid --regid=$uid --clear-groups --inh-caps="$set" --ambient-caps="$set" \
 		--bounding-set="$set" /run/dpctl --mode "$2" -m a=netns:/proc/self/ns/net -m b="$4" \
 		--cut a,b <"$work/in" >"$work/dp" 2>"$work/err" &
 	exec 7>"$work/in"
-	if wait_until 10 grep -q ready "$work/dp"; then
+	if wait_until 10 grep -qs ready "$work/dp"; then
 		[ "$3" = 0 ] || echo "without $3" >&7
 		[ "$3" = 0 ] || wait_until 5 grep -q '^\.' "$work/dp"
 		ip netns exec a sysctl -qw net.ipv4.ip_forward=1
