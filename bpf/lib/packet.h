@@ -147,7 +147,7 @@ struct scratch {
 	/* Parser state: the end of a DNS label, the start of a path, or header bytes matched. */
 	__u32 text_pos;
 	__u8 reply[REPLY_MAX + REPLY_SPARE]; /* faults/dns.h */
-	struct chaos_conn_key nat_key;	     /* the stack has no room for it (owner.h) */
+	struct chaos_conn_key nat_key;	     /* a map key of owner.h, kept off the stack */
 	__u32 n_verdicts; /* verdicts that this CPU has passed to the delay line */
 	__s32 in_transit; /* wire packets that are in transit through the delay line (in_transit.h) */
 	__u64 in_transit_ns; /* when that number last changed */

@@ -3592,7 +3592,7 @@ spec:
                             minimum: 1
                             maximum: 65535
                             type: integer
-                            description: "Server port. Defaults to the system's standard port."
+                            description: "Server port. Defaults to the system's standard port, or if clients use that too, to the port of an endpoint such as `db:6380`."
                           master_name:
                             minLength: 1
                             type: string

@@ -38,7 +38,7 @@ spec:
          timeout: 30s}
       - {name: wrong, http: {url: "http://${web.ip}:8080/", status: 404}, endpoints: web, timeout: 30s}
       - {name: text, http: "http://${web.ip}:8080/", ok: Directory listing, endpoints: web, timeout: 30s}
-      - {name: holds, promql: {url: "http://${mon.ip}:9090", query: "vector(1) < 2"}, endpoints: web, timeout: 30s}
+      - {name: holds, promql: {url: "http://${mon.ip}:9090", query: 'label_replace(vector(1), "a", "${mon.ip}", "", "") and label_replace(vector(1), "a", "10.99.0.2", "", "") < 2'}, endpoints: web, timeout: 30s}
       - {name: exceeded, promql: {url: "http://${mon.ip}:9090/", query: "vector(3) < 2"}, endpoints: web, timeout: 30s}
       - {name: here, command: "test ${ip} = 127.0.0.1", timeout: 30s}
       - {name: later, command: "false", sh: true, at: 6s, for: 2s}

@@ -31,6 +31,15 @@ kill_and_restart mysql 3306 up -R 0.1
 check "attempted = ok + fail + unknown; acknowledged writes are present" check_set_history
 check "failed writes are absent" fails_are_absent
 
+# A table that a read creates on a replica stops its replication.
+sql() { inside mariadb --no-defaults --socket="$tmp/db/socket" -N -e "$1" test; }
+check "the tables are dropped" sql 'DROP TABLE chaos_data, chaos_queue'
+rec_up -w mysql,3306,127.0.0.1 -k register -c 2 -r 100 -R 0.999999999
+is "clients that only read start" 0 $?
+check "reads succeed without them" wait_until 60 more_ok_than 20
+rec_down
+is "and do not create them" "" "$(sql 'SHOW TABLES' 2>&1)"
+
 rec_up -w mysql,3306,127.0.0.1 -k queue -c 4 -r 200
 is "clients of a queue start" 0 $?
 check "operations succeed" wait_until 60 more_ok_than 200

@@ -359,6 +359,8 @@ experiment pair <<-'END'
 	faults: [{name: cut, at: 0s, partition: {halves: [[a], [b, app]]}}]
 END
 like "so is one pair of them in a larger fault" '.a. and .b. are both known only by address' "$(chaos check "$d/pair.yaml")"
+sed -i 's/host: \([0-9.]*\)/cidr: \1/g; s/{halves: .*]}/{isolate: a}/' "$d/pair.yaml"
+like "and the isolation of one of them" '.a. and .b. are both known only by address' "$(chaos check "$d/pair.yaml")"
 
 # ---- jump hosts ----
 

@@ -753,8 +753,8 @@ uint16_t instance__port(const struct instance *p)
 	const struct endpoint *endpoint = &p->set->e->endpoints[p->endpoint];
 	const struct selector *s = endpoint->selectors;
 
-	if (endpoint->n_selectors != 1 || (s->kind != SELECTOR_CIDR && s->kind != SELECTOR_HOST) ||
-	    s->ports.n != 1 || s->ports.v[0].lo != s->ports.v[0].hi)
+	if (!endpoint__is_address(endpoint) || s->ports.n != 1 ||
+	    s->ports.v[0].lo != s->ports.v[0].hi)
 		return 0;
 	return s->ports.v[0].lo;
 }

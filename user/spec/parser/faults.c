@@ -727,6 +727,27 @@ static bool is_only_addresses(const struct experiment *e, size_t endpoint)
 	return true;
 }
 
+/* An isolated server at an address would still reach the others, although the report says not. */
+static void check_isolated_addresses(struct reader *r, size_t fault)
+{
+	const struct experiment *e = r->e;
+	const struct fault *f = &e->faults[fault];
+	_cleanup_free_ int *side = xcalloc(e->n_endpoints + 1, sizeof(*side));
+	const char *names[2] = {0};
+
+	if (!(f->types & CHAOS_BIT_PARTITION) || f->partition.kind != PARTITION_ISOLATE)
+		return;
+	schedule__sides(e, fault, side);
+	for (size_t i = e->n_endpoints; i-- > 0;)
+		if (side[i] >= 0 && endpoint__is_address(&e->endpoints[i]))
+			names[side[i]] = e->endpoints[i].name;
+	if (names[0] && names[1])
+		reader__error(
+			r, f->pos,
+			"`%s` and `%s` are both known only by address, so `isolate` cannot separate them; expected one of them by `ssh` or on this machine, or `except: [%s]`",
+			names[0], names[1], names[1]);
+}
+
 void parse_check_addresses(struct reader *r)
 {
 	const struct experiment *e = r->e;
@@ -745,5 +766,7 @@ void parse_check_addresses(struct reader *r)
 					e->endpoints[edges.v[k].from].name,
 					e->endpoints[edges.v[k].to].name);
 		free(edges.v);
+		if (!reader__errors(r))
+			check_isolated_addresses(r, i);
 	}
 }

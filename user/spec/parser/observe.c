@@ -135,7 +135,7 @@ static const struct option_def role_options[] = {
 	NETNS_ENDPOINTS(probe_spec, .required = true, .example = "[n1, n2, n3]",
 			.help = "Endpoints to probe."),
 	FIELD("port", PORT, probe_spec, config.port,
-	      .help = "Server port. Defaults to the system's standard port."),
+	      .help = "Server port. Defaults to the system's standard port, or if clients use that too, to the port of an endpoint such as `db:6380`."),
 	FIELD("master_name", STRING, probe_spec, config.master_name, .def = "mymaster",
 	      .help = "With sentinel: the name of the master."),
 	FIELD("vip", CUSTOM, probe_spec, config.vip, .parse = role_vip, .value_type = OPTION_STRING,
@@ -262,8 +262,16 @@ static char *promql_url(const struct promql *q)
 
 	text__add(&t, "%.*s/api/v1/query?query=", (int)(n && q->url[n - 1] == '/' ? n - 1 : n),
 		  q->url);
-	for (const unsigned char *c = (const unsigned char *)q->query; *c; c++)
-		text__add(&t, isalnum(*c) ? "%c" : "%%%02X", *c);
+	for (const char *c = q->query; *c; c++) {
+		/* A variable is expanded with the rest of the URL, so it must not be encoded. */
+		if (!strncmp(c, "${", 2) && strchr(c, '}')) {
+			text__put(&t, c, strcspn(c, "}") + 1);
+			c = strchr(c, '}');
+			continue;
+		}
+		c += !strncmp(c, "$$", 2);
+		text__add(&t, isalnum((unsigned char)*c) ? "%c" : "%%%02X", (unsigned char)*c);
+	}
 	return text__take(&t);
 }
 
@@ -275,6 +283,7 @@ static void probe_promql(struct reader *r, const struct yaml_node *n, void *exch
 	x->via = VIA_HTTP;
 	if (reader__table(r, n, &promql_table, &q) && q.url && q.query) {
 		parse_check_url(r, yaml__get(n, "url")->pos, q.url, "http://prometheus:9090");
+		free(parse_expand_template(r, yaml__get(n, "query"), true));
 		x->text = promql_url(&q);
 	}
 	free(q.url);

@@ -8,7 +8,6 @@
  */
 #include "lib/cleanup.h"
 #include "lib/clock.h"
-#include "lib/compare.h"
 #include "systems/drivers/librdkafka.h"
 #include "systems/system.h"
 
@@ -102,11 +101,6 @@ static bool create_handle(struct kafka_consumer *c)
 	return true;
 }
 
-static int left_ms(const struct kafka_consumer *c)
-{
-	return (int)CLAMP((c->store.deadline_ns - clock__now()) / NS_PER_MS, 1, INT32_MAX);
-}
-
 /* Returns an error of Kafka or librdkafka, as when the producers have not created the topic yet. */
 static int count_partitions(struct kafka_consumer *c, int *ret)
 {
@@ -116,7 +110,7 @@ static int count_partitions(struct kafka_consumer *c, int *ret)
 
 	if (!topic)
 		return rd.rd_kafka_last_error();
-	error = rd.rd_kafka_metadata(c->rk, 0, topic, &md, left_ms(c));
+	error = rd.rd_kafka_metadata(c->rk, 0, topic, &md, kafka__left_ms(c->store.deadline_ns));
 	rd.rd_kafka_topic_destroy(topic);
 	if (error)
 		return error;
@@ -208,7 +202,7 @@ static void consumer_prepare(void *store, struct response *resp)
 		int64_t begin, end;
 
 		error = rd.rd_kafka_query_watermark_offsets(c->rk, c->topic, i, &begin, &end,
-							    left_ms(c));
+							    kafka__left_ms(c->store.deadline_ns));
 		if (!error)
 			c->store.spec.first_offsets[i] = end;
 	}

@@ -115,16 +115,6 @@ static int intercept(rd_kafka_t *rk, const rd_kafka_conf_t *conf, void *arg, cha
 
 /* --- handles ---------------------------------------------------------------------------------- */
 
-/* Milliseconds until @deadline_ns; at least 1, because 0 would not wait at all. */
-static int left_ms(int64_t deadline_ns)
-{
-	int64_t ms = (deadline_ns - clock__now()) / NS_PER_MS;
-
-	if (ms < 1)
-		return 1;
-	return ms < 600000 ? (int)ms : 600000;
-}
-
 static int64_t give_up_ns(int64_t deadline_ns)
 {
 	int64_t quarter = (deadline_ns - clock__now()) / 4;
@@ -180,7 +170,7 @@ static rd_kafka_t *create_handle(struct kafka *k, int type, int64_t deadline_ns)
 	    !kafka__set(conf, &acks, produces, k->why) &&
 	    !kafka__set(conf, produces ? producer : consumer,
 			produces ? ARRAY_SIZE(producer) : ARRAY_SIZE(consumer), k->why) &&
-	    !set_timeouts(conf, produces, left_ms(deadline_ns), k->why))
+	    !set_timeouts(conf, produces, kafka__left_ms(deadline_ns), k->why))
 		rk = rd.rd_kafka_new(type, conf, k->why, sizeof(k->why));
 	/* rd_kafka_conf_set() may write to k->why even on success. */
 	if (rk)
@@ -237,7 +227,7 @@ static struct admin_request admin__begin(struct kafka *k, rd_kafka_admin_op_t op
 {
 	struct admin_request q = {.queue = rd.rd_kafka_queue_new(k->rk),
 				  .options = rd.rd_kafka_AdminOptions_new(k->rk, op),
-				  .timeout_ms = left_ms(deadline_ns)};
+				  .timeout_ms = kafka__left_ms(deadline_ns)};
 
 	rd.rd_kafka_AdminOptions_set_request_timeout(q.options, q.timeout_ms, NULL, 0);
 	return q;
@@ -318,7 +308,7 @@ static int fetch_metadata(struct kafka *k, rd_kafka_t *rk, rd_kafka_topic_t *top
 			  int64_t deadline_ns)
 {
 	const struct rd_kafka_metadata *md;
-	int error = rd.rd_kafka_metadata(rk, 0, topic, &md, left_ms(deadline_ns));
+	int error = rd.rd_kafka_metadata(rk, 0, topic, &md, kafka__left_ms(deadline_ns));
 
 	if (error)
 		return error;
@@ -448,7 +438,7 @@ static int query_offsets(struct kafka *k, rd_kafka_t *rk, int32_t partition, int
 			 int64_t *ret_end)
 {
 	return rd.rd_kafka_query_watermark_offsets(rk, k->topic_name, partition, ret_begin, ret_end,
-						   left_ms(k->store.deadline_ns));
+						   kafka__left_ms(k->store.deadline_ns));
 }
 
 /* This also shows that each partition has a leader that responds. */
@@ -551,12 +541,12 @@ static bool await_report(struct kafka *k, int64_t deadline_ns)
 	int64_t give_up = give_up_ns(deadline_ns);
 
 	while (!k->reported && clock__now() < give_up)
-		rd.rd_kafka_poll(k->rk, left_ms(give_up));
+		rd.rd_kafka_poll(k->rk, kafka__left_ms(give_up));
 	if (!k->reported)
 		rd.rd_kafka_purge(k->rk, RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_INFLIGHT |
 						 RD_KAFKA_PURGE_F_NON_BLOCKING);
 	while (!k->reported && clock__now() < deadline_ns)
-		rd.rd_kafka_poll(k->rk, left_ms(deadline_ns));
+		rd.rd_kafka_poll(k->rk, kafka__left_ms(deadline_ns));
 	return k->reported;
 }
 
@@ -645,7 +635,7 @@ static int consume_all(struct kafka *k, rd_kafka_topic_t *topic, int32_t partiti
 		rd_kafka_message_t *m = NULL;
 
 		if (clock__now() < *deadline_ns)
-			m = rd.rd_kafka_consume(topic, partition, left_ms(*deadline_ns));
+			m = rd.rd_kafka_consume(topic, partition, kafka__left_ms(*deadline_ns));
 		if (!m)
 			return -ETIMEDOUT;
 		r = add_message(k, m, end, ret, error);

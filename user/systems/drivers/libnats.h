@@ -52,6 +52,8 @@ LIBRARY_DECLARE(nats, NATS_FUNCTIONS)
 
 #define NATS_SUBJECT_SIZE 512
 
+enum { NO_CONSUMER = 10014, NO_STREAM = 10059 }; /* error codes of the API */
+
 struct nats_store {
 	struct store store;
 	natsConnection *conn; /* NULL = none */

@@ -3,6 +3,7 @@
 #ifndef CHAOS_SYSTEMS_LIBRDKAFKA_H
 #define CHAOS_SYSTEMS_LIBRDKAFKA_H
 
+#include "lib/clock.h"
 #include "systems/library.h"
 #include "systems/parsers.h"
 #include "systems/store.h"
@@ -87,6 +88,16 @@ struct kafka_setting {
 int kafka__set(rd_kafka_conf_t *conf, const struct kafka_setting *s, size_t n, char *why);
 /* Set how to connect to the brokers of @spec. */
 int kafka__configure(rd_kafka_conf_t *conf, const struct store_spec *spec, char *why);
+
+/* Milliseconds until @deadline_ns; at least 1, because 0 would not wait at all. */
+static inline int kafka__left_ms(int64_t deadline_ns)
+{
+	int64_t ms = (deadline_ns - clock__now()) / NS_PER_MS;
+
+	if (ms < 1)
+		return 1;
+	return ms < 600000 ? (int)ms : 600000;
+}
 
 void kafka__topic_of(const struct store_spec *spec, char ret[KAFKA_TOPIC_SIZE]);
 

@@ -21,7 +21,7 @@
 #define INACTIVE_MARGIN_NS (60 * NS_PER_S)
 #define UNKNOWN_RUN_NS (3600 * NS_PER_S)
 
-enum { NO_MESSAGES = 404, EXPIRED = 408, NO_CONSUMER = 10014, NO_STREAM = 10059 };
+enum { NO_MESSAGES = 404, EXPIRED = 408 };
 
 struct nats_consumer {
 	struct nats_store nats;

@@ -25,7 +25,6 @@ enum {
 	NO_MESSAGE = 10037,
 	INVALID_CONFIG = 10052,
 	NAME_IN_USE = 10058,
-	NO_STREAM = 10059,
 	WRONG_LAST_SEQUENCE = 10071,
 	NO_REPLICAS = 10074
 };
@@ -183,7 +182,7 @@ static int get_message(struct nats_store *n, int64_t token, enum outcome if_no_r
 #define ACK_TIMEOUT_NS (ACK_WAIT_NS / 2)
 #define POLL_INTERVAL_NS (10 * NS_PER_MS)
 
-enum { NO_MESSAGES = 404, NO_CONSUMER = 10014 };
+enum { NO_MESSAGES = 404 };
 
 /*
  * Read the state of the consumer. Returns NULL with the error in @resp; @ret_missing is set if the

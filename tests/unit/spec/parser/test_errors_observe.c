@@ -70,6 +70,8 @@ static const struct error_case cases[] = {
 	 "f.yaml:7:46: `x` is not a valid URL; expected e.g. http://prometheus:9090"},
 	{LAB "  invariants: [{name: a, promql: {url: 'http://x', query: balance >= 0}}]\n",
 	 "f.yaml:7:16: an invariant with `promql` needs `expect`, which each series must satisfy; expected e.g. `query: min(balance)` and `expect: \">= 0\"`"},
+	{LAB "  observe: {probes: [{name: a, promql: {url: 'http://x', query: '${y}'}}]}\n",
+	 "f.yaml:7:65: unknown `${y}`<...>"},
 	{LAB "  observe: {trafic: {}}\n",
 	 "f.yaml:7:13: unknown key `trafic`; did you mean `traffic`?"},
 	{LAB "  observe: {roles: [{resource: r, system: rediss, endpoints: n1}]}\n",
