@@ -52,7 +52,7 @@ is "the calls behind a published port" "cache-down cache-idle cache-reset db-dow
 "$CHAOS" init "compose:shop$$/*" >"$tmp/first.yaml"
 is "the same without a URL" "cache-down cache-idle cache-reset db-down db-idle db-reset" "$(faults_of "$tmp/first.yaml")"
 diag "$(cat "$tmp/first.yaml")"
-like "a service's name is explained" "did you mean .compose:shop$$/db" "$("$CHAOS" inject loss 1 --to db 2>&1)"
+like "a service's name is explained" "did you mean .*compose:shop$$/db" "$("$CHAOS" inject loss 1 --to db 2>&1)"
 
 out=$("$CHAOS" inject delay 200ms --to "compose:shop$$/db" -- curl -sf http://localhost:8000/ 2>&1)
 is "a command runs under a fault on a service" 0 $? || diag "$out"

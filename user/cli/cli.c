@@ -239,7 +239,7 @@ int cli__check_selector(const char *text, struct error *err)
 	const int r = selector__parse_short(text, &s, err);
 
 	guess = r ? app_services__guess(text) : NULL;
-	return guess ? err__set(err, r, "`%.64s` has no kind; did you mean `%s`?", text, guess) : r;
+	return guess ? err__set(err, r, "`%.64s` has no kind; did you mean %s?", text, guess) : r;
 }
 
 int cli__list_runs(struct registry_entry **ret, size_t *ret_n)

@@ -75,9 +75,9 @@ static int check_endpoint(const struct experiment *e, const struct endpoint *ep,
 			guess = app_services__guess(port);
 		return err__set(
 			err, -EINVAL,
-			"%s:%d:%d: `%s` is a loopback address, which the clients have too, so the fault would hit nothing; select the server that listens there%s `%s%s`",
-			e->file, s->pos.line, s->pos.col, s->value, guess ? ":" : ", e.g.",
-			guess ?: "comm:NAME", guess ? "" : port);
+			"%s:%d:%d: `%s` is a loopback address, which the clients have too, so the fault would hit nothing; select the server that listens there%s%s%s",
+			e->file, s->pos.line, s->pos.col, s->value,
+			guess ? ": " : ", e.g. `comm:NAME", guess ?: port, guess ? "" : "`");
 	}
 	return 0;
 }

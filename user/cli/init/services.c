@@ -554,7 +554,7 @@ static char *guess_by_port(const struct app_services *all, uint16_t port)
 	for (const struct app_service *x = all->v; x < all->v + all->n; x++)
 		if (app_service__listens_on(x, port) && (!found || all->s->netns[x->netns].self))
 			found = x;
-	return found ? xasprintf("%s#%u", found->selector, port) : NULL;
+	return found ? xasprintf("`%s#%u`", found->selector, port) : NULL;
 }
 
 static bool matches(const struct snapshot *s, const char *selector)
@@ -567,18 +567,28 @@ static bool matches(const struct snapshot *s, const char *selector)
 	       !discover__match(s, &t, &m, &ignored);
 }
 
-static char *guess_by_name(const struct app_services *all, const char *name)
+static char *guess_by_name(const struct app_services *all, const char *name, const char *port)
 {
 	static const char *const kinds[] = {"container", "compose", "netns", "unit", "pod", "comm"};
+	char *list = NULL;
 
-	for (const struct app_service *x = all->v; x < all->v + all->n; x++)
-		if (!strcmp(x->name, name) && !strncmp(x->selector, "compose:", strlen("compose:")))
-			return xstrdup(x->selector);
+	/* Many projects have a `db`, and the first that is found may be someone else's. */
+	for (const struct app_service *x = all->v; x < all->v + all->n; x++) {
+		_cleanup_free_ char *before = NULL;
+
+		if (strcmp(x->name, name) || strncmp(x->selector, "compose:", strlen("compose:")))
+			continue;
+		before = list;
+		list = xasprintf("%s%s`%s%s`", before ?: "", before ? " or " : "", x->selector,
+				 port);
+	}
+	if (list)
+		return list;
 	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++) {
 		_cleanup_free_ char *selector = xasprintf("%s:%s", kinds[i], name);
 
 		if (matches(all->s, selector))
-			return TAKE_PTR(selector);
+			return xasprintf("`%s%s`", selector, port);
 	}
 	return NULL;
 }
@@ -587,9 +597,10 @@ char *app_services__guess(const char *text)
 {
 	_cleanup_(snapshot__reset) struct snapshot s = {0};
 	_cleanup_(app_services__reset) struct app_services all = {0};
-	_cleanup_free_ char *host = NULL, *selector = NULL;
+	_cleanup_free_ char *host = NULL;
 	const uint16_t port = selector__split_port(text, &host);
 	struct error ignored = {0};
+	char suffix[8] = "";
 
 	if (strchr(host, ':') && !selector__is_local(host))
 		return NULL;
@@ -599,6 +610,7 @@ char *app_services__guess(const char *text)
 	app_services__find(&s, NULL, 0, &all, &ignored);
 	if (selector__is_local(host))
 		return guess_by_port(&all, port);
-	selector = guess_by_name(&all, host);
-	return selector && port ? xasprintf("%s#%u", selector, port) : TAKE_PTR(selector);
+	if (port)
+		snprintf(suffix, sizeof(suffix), "#%u", port);
+	return guess_by_name(&all, host, suffix);
 }

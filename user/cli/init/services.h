@@ -73,9 +73,9 @@ struct app_service *app_services__at(const struct app_services *all, uint8_t fam
 bool app_services__is_host(const struct app_services *all, uint8_t family, const uint8_t addr[16]);
 
 /*
- * For a selector that was refused: returns a valid one for what @text seems to mean here, such as
- * "compose:shop/db#5432" for ":5432" or "container:web" for "web". The caller frees it. Returns
- * NULL if nothing fits.
+ * For a selector that was refused: returns the valid ones that @text may mean here, quoted for a
+ * message, such as "`compose:shop/db#5432`" for ":5432" or "`compose:a/web` or `compose:b/web`" for
+ * "web". The caller frees the text. Returns NULL if nothing fits.
  */
 char *app_services__guess(const char *text);
 
