@@ -566,7 +566,7 @@ def a_resource_without_a_leader_never_passes(t, run):
 
 
 metric('availability.leaderless_s')(needs_roles(leaderless_in_all))
-resource_metric('leaderless_s')(lambda t: leaderless_time(t, False))
+resource_metric('leaderless_s')(leaderless_in_all)
 resource_metric('leaderless_in_fault_s')(lambda t: leaderless_time(t, True))
 role_finding('leader.none')(lambda t: was_leaderless(t, False))
 role_finding('leader.none_in_fault')(lambda t: was_leaderless(t, True))

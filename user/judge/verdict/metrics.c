@@ -168,12 +168,16 @@ static struct metric_value resource_elect(const struct metric_at *at)
 
 static struct metric_value resource_leaderless(const struct metric_at *at)
 {
-	return seconds(at->a->failovers[at->i].leaderless_ns);
+	const struct failovers *f = &at->a->failovers[at->i];
+
+	return seconds_at_least(f->leaderless_ns, f->leaderless_at_least);
 }
 
 static struct metric_value resource_leaderless_in_fault(const struct metric_at *at)
 {
-	return seconds(at->a->failovers[at->i].leaderless_in_fault_ns);
+	const struct failovers *f = &at->a->failovers[at->i];
+
+	return seconds_at_least(f->leaderless_in_fault_ns, f->leaderless_in_fault_at_least);
 }
 
 static struct metric_value resource_sampling_gap(const struct metric_at *at)
@@ -388,15 +392,15 @@ static struct metric_value longest_leaderless(const struct metric_at *at)
 {
 	struct metric_value v;
 	int64_t ns = HISTORY_NONE;
-	bool still = false;
+	bool at_least = false;
 
 	for (size_t r = 0; r < at->a->h->n_resources; r++) {
 		if (at->a->failovers[r].leaderless_ns > ns)
 			ns = at->a->failovers[r].leaderless_ns;
-		still |= at->a->failovers[r].still_leaderless;
+		at_least |= at->a->failovers[r].leaderless_at_least;
 	}
 	v = metric_value__of(ns, UNIT_SECONDS);
-	if (still)
+	if (at_least)
 		v.kind = VALUE_AT_LEAST;
 	return v;
 }

@@ -467,8 +467,8 @@ static void a_server_that_keeps_crashing(void **state)
 	assert_default(once, "availability.interrupted <= 10%", "pass");
 }
 
-/* n1 leads until 8 s and from @again_ms on. */
-static json_t *leaderless(int64_t again_ms)
+/* n1 leads until 8 s and from @again_ms on. n3 is not sampled for @gap_ms from 15 s on. */
+static json_t *leaderless(int64_t again_ms, int64_t gap_ms)
 {
 	struct ev_record e;
 
@@ -477,19 +477,31 @@ static json_t *leaderless(int64_t again_ms)
 	ev__roles(&e, "n1", 8000, again_ms, 0, 1);
 	ev__roles(&e, "n1", again_ms, 30000, 1, 2);
 	ev__roles(&e, "n2", 0, 30000, 0, 1);
-	ev__roles(&e, "n3", 0, 30000, 0, 1);
+	ev__roles(&e, "n3", 0, 15000, 0, 1);
+	ev__roles(&e, "n3", 15000 + gap_ms, 30000, 0, 2);
 	ev__phase(&e, 30000, "final");
 	return ev__complete(&e, 31000);
 }
 
+static void a_sampling_gap_is_no_leader(void **state)
+{
+	_cleanup_json_ json_t *tolerated = leaderless(22000, 200), *s = leaderless(22000, 3000);
+
+	(void)state;
+	assert_default(tolerated, "availability.leaderless <= 10s", "fail");
+	assert_true(ev__has_finding(tolerated, "There was no leader of db for 14.0 s"));
+	assert_default(s, "availability.leaderless <= 10s", "unknown");
+	assert_true(ev__has_finding(s, "There was no leader of db for at least 7.0 s"));
+}
+
 static void nobody_leads_without_a_fault(void **state)
 {
-	_cleanup_json_ json_t *s = leaderless(30000), *brief = leaderless(12000);
+	_cleanup_json_ json_t *s = leaderless(30000, 0), *brief = leaderless(12000, 0);
 
 	(void)state;
 	assert_default(s, "availability.leaderless <= 10s", "fail");
 	assert_true(ev__has_finding(
-		s, "There was no leader of db for 22.0 s from +8.0 s until the end"));
+		s, "There was no leader of db for at least 22.0 s from +8.0 s until the end"));
 	assert_default(brief, "availability.leaderless <= 10s", "pass");
 	assert_true(ev__has_finding(brief, "There was no leader of db for 4.0 s from +8.0 s"));
 }
@@ -758,6 +770,7 @@ int main(void)
 		cmocka_unit_test(an_outage_until_the_end),
 		cmocka_unit_test(a_server_that_keeps_crashing),
 		cmocka_unit_test(nobody_leads_without_a_fault),
+		cmocka_unit_test(a_sampling_gap_is_no_leader),
 		cmocka_unit_test(a_paused_leader_does_not_count),
 		cmocka_unit_test(grpc_statuses_have_their_names),
 		cmocka_unit_test(half_of_all_responses_are_errors),

@@ -487,8 +487,9 @@ bool claims__leaderless(const struct claims *c, int64_t start, int64_t end, stru
 			w.end_ns += c->every_ns;
 		*ARRAY_ADD(with_leader.v, with_leader.n) = w;
 	}
+	/* A tolerated gap interrupts a time without a leader no more than it interrupts a claim. */
 	for (size_t i = 0; i < c->n_gaps; i++)
-		if (!c->gaps[i].unresponsive)
+		if (!c->gaps[i].unresponsive && window__length(c->gaps[i].w) > c->tolerated_ns)
 			*ARRAY_ADD(with_leader.v, with_leader.n) = c->gaps[i].w;
 	windows__merge(&with_leader);
 	for (size_t i = 0; i <= with_leader.n && covered < end; i++) {

@@ -67,8 +67,8 @@ void claims__free(struct claims *c, size_t n);
 /* Returns the longest sampling gap in which a node may have been the leader, or NULL. */
 const struct sampling_gap *claims__longest_gap(const struct claims *c);
 /*
- * Finds the longest time in [@start, @end) in which no node can have been the leader. Returns false
- * if it is too short to report.
+ * Finds the longest time in [@start, @end) without a claim, and without a sampling gap that is too
+ * long to be tolerated. Returns false if it is too short to report.
  */
 bool claims__leaderless(const struct claims *c, int64_t start, int64_t end, struct window *ret);
 

@@ -352,9 +352,22 @@ static void find_leaderless(const struct timing *t, const struct claims *c, stru
 		if (!x->outage && x->after.end_ns >= t->end_ns && x->after.start_ns < from)
 			from = x->after.start_ns;
 	}
-	ret->still_leaderless = from <= t->end_ns - NS_PER_S && ends_leaderless(c, t);
-	if (ret->still_leaderless)
+	ret->leaderless_at_least = from <= t->end_ns - NS_PER_S && ends_leaderless(c, t);
+	if (ret->leaderless_at_least)
 		ret->leaderless_ns = max_ns(ret->leaderless_ns, 0);
+}
+
+/* The times are only lower bounds if they would be longer with no leader in the sampling gaps. */
+static void bound_leaderless(const struct timing *t, const struct claims *c, struct failovers *ret)
+{
+	struct failovers most = {0};
+	struct claims seen = *c;
+
+	seen.n_gaps = 0;
+	find_leaderless(t, &seen, &most);
+	ret->leaderless_at_least |= most.leaderless_ns > max_ns(ret->leaderless_ns, 0);
+	ret->leaderless_in_fault_at_least =
+		most.leaderless_in_fault_ns > max_ns(ret->leaderless_in_fault_ns, 0);
 }
 
 static void find_gaps(const struct claims *c, struct failovers *ret)
@@ -389,6 +402,7 @@ void failovers__compute(const struct history *h, const struct timing *t,
 			continue;
 		find_failovers(h, t, &claims[r], r, f);
 		find_leaderless(t, &claims[r], f);
+		bound_leaderless(t, &claims[r], f);
 		find_gaps(&claims[r], f);
 	}
 }

@@ -36,7 +36,8 @@ struct failovers {
 	bool stepdown_at_most, elect_at_most; /* the samples are too far apart for more than that */
 	/* The longest time without a leader during a fault, and at other times; and their starts. */
 	int64_t leaderless_in_fault_ns, leaderless_ns;
-	bool still_leaderless; /* at the end, without a fault: @leaderless_ns is a lower bound */
+	/* They are lower bounds: a long sampling gap or the end of the record cuts them short. */
+	bool leaderless_in_fault_at_least, leaderless_at_least;
 	int64_t leaderless_in_fault_from_ns, leaderless_from_ns;
 	int64_t sampling_gap_ns; /* the longest in which a node may have been the leader */
 	struct unresponsive_node *unresponsive; /* for longer than a tolerated sampling gap */
