@@ -111,6 +111,20 @@ kill -TERM $pid
 wait $pid
 is "a signal completes the record of an inject without a duration" complete "$(jq -r .status "$d/endless/summary.json")"
 
+# The receiver applies a fault, so it must know the subnet of the sender's containers.
+box_reaches()
+{
+	on m3 ip netns exec box ping -qc1 -W1 "10.77.0.$1"
+}
+on m2 ip route add 172.18.0.0/16 via 10.77.0.3
+"${controller[@]}" "$CHAOS" inject loss 100% --from ssh:m3 --to ssh:m1 >"$d/inject" 2>&1 &
+pid=$!
+check "a fault between two machines is on" wait_until 60 is_partitioned m1 m3
+check "it hits the routed packets of the sender's container" eval '! box_reaches 1'
+check "but not those to a third machine" wait_until 60 box_reaches 2
+kill -TERM $pid
+wait $pid
+
 # A server in that container is part of the machine, but not once its device is routed instead.
 on m3 ip netns exec box redis-server --dir /var/tmp --save '' --daemonize yes --pidfile box.pid >/dev/null
 wait_until 60 on m3 ip netns exec box redis-cli ping
@@ -382,6 +396,11 @@ run itself <<-'END'
 	faults: [{name: cut, at: 0s, for: 8s, partition: {isolate: a}}]
 END
 expect "so does the connection to an isolated machine which is its own jump host" itself .status '"complete"'
+
+# A master connection would take the user's other sessions with it when the run ends.
+printf 'Host shared\nHostName 10.77.0.1\nControlMaster auto\nControlPersist 5\nControlPath %s/master\n' "$d" >>"$d/ssh_config"
+check "a machine is reached with ControlMaster" chaos status --ssh shared
+check "and chaos has not become the master" test ! -e "$d/master"
 
 check "nothing is left on the machines" wait_until 60 nothing_left m1 m2 m3
 finish

@@ -19,6 +19,8 @@ struct dp_prefix {
 	uint8_t len;		/* out of 128 bits */
 	/* Another host has the hooks for this address, and the rules for packets to it. */
 	bool remote;
+	/* It is the subnet of another machine's containers, except those that are members. */
+	bool containers;
 	/* Name in reports, borrowed for the lifetime of the plan; NULL: the member's name. */
 	const char *label;
 };

@@ -88,7 +88,8 @@ static int parse_pod(struct members_parser *parser, const json_t *o, size_t endp
 			       .ns = json__text(o, "namespace", NULL),
 			       .name = json__text(o, "name", NULL),
 			       .uid = json__text(o, "uid", ""),
-			       .containers = json_object_get(o, "containers")};
+			       .containers = json_object_get(o, "containers"),
+			       .subnets = json_object_get(o, "subnets")};
 	const char *instance = json__text(o, "place", "");
 	const json_t *here = json_object_get(o, "here");
 	int r;

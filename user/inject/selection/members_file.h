@@ -46,6 +46,8 @@ struct member_pod {
 	bool own; /* with `ssh`: it is the namespace of its machine, not of a container there */
 	/* {NAME: the first 16 digits of its ID}, borrowed from members_file.root; or NULL */
 	const json_t *containers;
+	/* With `own`: [{address, length}] of the bridges to its containers, borrowed too; or NULL. */
+	const json_t *subnets;
 	struct chaos_addr *ips;
 	size_t n_ips;
 };

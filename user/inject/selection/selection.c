@@ -3,6 +3,7 @@
 #include "lib/addr.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
+#include "lib/json.h"
 #include "lib/clock.h"
 #include "lib/compare.h"
 #include "lib/os/netns.h"
@@ -694,6 +695,26 @@ static const char *label_of(const struct selection *sel, const struct member_pod
 	return strcmp(p->instance, sel->e->endpoints[p->endpoint].name) ? p->instance : NULL;
 }
 
+static void add_container_subnets(const struct selection *sel, const struct member_pod *p,
+				  struct dp_member *m)
+{
+	const json_t *subnet;
+	size_t i;
+
+	json_array_foreach(p->subnets, i, subnet) {
+		const int64_t len = json__integer(subnet, "length", 0);
+		struct chaos_addr addr;
+		struct dp_prefix x;
+
+		if (len <= 0 || len >= 128 || addr__parse(json__text(subnet, "address", ""), &addr))
+			continue;
+		x = prefix__make(AF_INET6, (const uint8_t *)&addr, (unsigned int)len);
+		x.containers = true;
+		x.label = label_of(sel, p);
+		*ARRAY_ADD(m->prefixes, m->n_prefixes) = x;
+	}
+}
+
 /*
  * A selector of another machine is a set of addresses here. They are not marked as remote, because
  * the plan has only the edges that this machine applies.
@@ -705,10 +726,13 @@ static int find_on_other_machine(const struct selection *sel, const struct selec
 	const struct member_pod *v =
 		sel->members ? members_file__pods(sel->members, x->endpoint, x->index, &n) : NULL;
 
-	for (size_t i = 0; i < n; i++)
+	for (size_t i = 0; i < n; i++) {
 		for (size_t k = 0; k < v[i].n_ips; k++)
 			*ARRAY_ADD(m->prefixes, m->n_prefixes) = (struct dp_prefix){
 				.addr = v[i].ips[k], .len = 128, .label = label_of(sel, &v[i])};
+		if (x->selector->whole_machine)
+			add_container_subnets(sel, &v[i], m);
+	}
 	if (m->n_prefixes)
 		qsort(m->prefixes, m->n_prefixes, sizeof(*m->prefixes), prefix__order);
 	return 0;

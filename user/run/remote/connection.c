@@ -62,9 +62,17 @@ static const char *const bootstrap[] = {
 /*
  * Nothing may prompt, since many connections are opened at once: an unknown host key is an error,
  * unless the user's configuration says otherwise. The machine gets no access to the user's keys.
+ * An existing master connection is used, but ours never becomes one: it is killed at the end, and
+ * would take the user's other sessions with it.
  */
 static const char *const ssh_options[] = {
-	"-T", "-a", "-x", "-oBatchMode=yes", "-oClearAllForwardings=yes", "-oRemoteCommand=none",
+	"-T",
+	"-a",
+	"-x",
+	"-oBatchMode=yes",
+	"-oClearAllForwardings=yes",
+	"-oRemoteCommand=none",
+	"-oControlMaster=no",
 	"--",
 };
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "run/remote/members.h"
+#include "inject/datapath/compile/compile.h"
 #include "lib/addr.h"
 #include "lib/cleanup.h"
 #include "lib/json.h"
@@ -14,10 +15,11 @@ enum { ADDRESSES_MAX = 256, NAMESPACES_MAX = 1024 };
 /* ---- on a machine ---- */
 
 /*
- * The global addresses of a namespace, those of IPv4 first. @lengths, which may be NULL, gets their
- * prefix lengths, as addr__in() takes them.
+ * The global addresses of a namespace, those of IPv4 first. For each of them, @lengths gets the
+ * prefix length, as addr__in() takes it, and @bridges whether its device leads to containers. Both
+ * may be NULL.
  */
-static json_t *addresses_of(int netns_fd, json_t *lengths)
+static json_t *addresses_of(int netns_fd, json_t *lengths, json_t *bridges)
 {
 	_cleanup_(netns_scan__reset) struct netns_scan scan = {0};
 	json_t *list = json_array();
@@ -36,6 +38,10 @@ static json_t *addresses_of(int netns_fd, json_t *lengths)
 				json_array_append_new(list, json_string(text));
 				json_array_append_new(lengths,
 						      json_integer(a->prefixlen + (v6 ? 0 : 96)));
+				json_array_append_new(
+					bridges,
+					json_boolean(compile__is_container_bridge(
+						&scan, netns_scan__link(&scan, a->ifindex))));
 			}
 		}
 	return list;
@@ -48,7 +54,7 @@ static json_t *addresses_of(int netns_fd, json_t *lengths)
 json_t *inventory__addresses(const char *ssh_connection)
 {
 	_cleanup_close_ int own_fd = netns__open_self();
-	json_t *list = addresses_of(own_fd, NULL), *x;
+	json_t *list = addresses_of(own_fd, NULL, NULL), *x;
 	char server[INET6_ADDRSTRLEN] = "";
 	size_t i;
 
@@ -68,13 +74,14 @@ static json_t *namespaces_of(const struct dp_member *m, int own_fd)
 
 	for (size_t i = 0; i < m->n_instances; i++) {
 		const int fd = m->instances[i].netns_fd;
-		json_auto_t *lengths = json_array();
+		json_auto_t *lengths = json_array(), *bridges = json_array();
 
 		if (!netns__id(fd, &id))
 			json_array_append_new(
-				list, json_pack("{s:I,s:b,s:o,s:O}", "netns", (json_int_t)id.ino,
-						"own", netns__same(fd, own_fd), "addresses",
-						addresses_of(fd, lengths), "lengths", lengths));
+				list, json_pack("{s:I,s:b,s:o,s:O,s:O}", "netns",
+						(json_int_t)id.ino, "own", netns__same(fd, own_fd),
+						"addresses", addresses_of(fd, lengths, bridges),
+						"lengths", lengths, "bridges", bridges));
 	}
 	return list;
 }
@@ -168,30 +175,85 @@ static void claim_all_addresses(struct member_combiner *c)
 				claim_addresses(c, selector__machine(&ep->selectors[k]), x);
 }
 
+/* Returns whether @text is an address in the subnet of address @i of the namespace @ns. */
+static bool in_subnet(const json_t *ns, size_t i, const char *text)
+{
+	const json_int_t len =
+		json_integer_value(json_array_get(json_object_get(ns, "lengths"), i));
+	char buf[INET6_ADDRSTRLEN];
+	struct chaos_addr peer, own;
+
+	return address_at(json_object_get(ns, "addresses"), i, buf) && !addr__parse(buf, &own) &&
+	       !addr__parse(text, &peer) && len > 0 && len <= 128 &&
+	       addr__in(&peer, &own, (unsigned int)len);
+}
+
 /* Returns whether the namespace @ns of @machine is in the same subnet as another machine. */
 static bool shares_subnet(const struct member_combiner *c, const char *machine, const json_t *ns)
 {
-	const json_t *list = json_object_get(ns, "addresses"),
-		     *lengths = json_object_get(ns, "lengths");
 	char buf[INET6_ADDRSTRLEN];
-	struct chaos_addr peer, own;
 	const char *other;
 	json_t *x;
 
 	json_object_foreach((json_t *)c->inventories, other, x) {
 		if (!strcmp(other, machine) ||
 		    !address_at(json_object_get(x, "addresses"), 0, buf) ||
-		    !json__text(c->owners, buf, NULL) || addr__parse(buf, &peer))
+		    !json__text(c->owners, buf, NULL))
 			continue;
-		for (size_t i = 0; i < json_array_size(list); i++) {
-			const json_int_t len = json_integer_value(json_array_get(lengths, i));
-
-			if (address_at(list, i, buf) && !addr__parse(buf, &own) && len > 0 &&
-			    len <= 128 && addr__in(&peer, &own, (unsigned int)len))
+		for (size_t i = 0; i < json_array_size(json_object_get(ns, "addresses")); i++)
+			if (in_subnet(ns, i, buf))
 				return true;
-		}
 	}
 	return false;
+}
+
+/*
+ * Returns whether the subnet of address @i of @ns means the same on every machine. It does not if
+ * several have the same address in it, like that of docker0: each then has a subnet of its own,
+ * with strangers at the same addresses. With @exclusively, only @machine may have addresses in it.
+ */
+static bool is_unique_subnet(const struct member_combiner *c, const char *machine, const json_t *ns,
+			     size_t i, bool exclusively)
+{
+	const char *address;
+	json_t *owner;
+
+	json_object_foreach(c->owners, address, owner)
+		if (in_subnet(ns, i, address) &&
+		    (json_is_null(owner) ||
+		     (exclusively && strcmp(json_string_value(owner), machine) != 0)))
+			return false;
+	return true;
+}
+
+static void add_container_addresses(const struct member_combiner *c, const char *machine,
+				    const json_t *ns, json_t *to)
+{
+	const json_t *list = json_object_get(ns, "addresses");
+	char buf[INET6_ADDRSTRLEN];
+
+	for (size_t i = 0; i < json_array_size(list); i++)
+		if (address_at(list, i, buf) && json__text(c->owners, buf, NULL) &&
+		    is_unique_subnet(c, machine, ns, i, false))
+			json_array_append_new(to, json_string(buf));
+}
+
+/* The packets of a machine's containers keep their addresses if their subnet is routed. */
+static json_t *container_subnets(const struct member_combiner *c, const char *machine,
+				 const json_t *ns)
+{
+	const json_t *list = json_object_get(ns, "addresses");
+	json_t *subnets = json_array();
+	char buf[INET6_ADDRSTRLEN];
+
+	for (size_t i = 0; i < json_array_size(list); i++)
+		if (json_is_true(json_array_get(json_object_get(ns, "bridges"), i)) &&
+		    address_at(list, i, buf) && is_unique_subnet(c, machine, ns, i, true))
+			json_array_append_new(
+				subnets,
+				json_pack("{s:s,s:O?}", "address", buf, "length",
+					  json_array_get(json_object_get(ns, "lengths"), i)));
+	return subnets;
 }
 
 /*
@@ -205,13 +267,17 @@ static json_t *instance_json(const struct member_combiner *c, const char *machin
 	const bool own = json_is_true(json_object_get(ns, "own"));
 	json_t *ips = json_array();
 
-	if (own || !shares_subnet(c, machine, ns))
-		add_unique(c, json_object_get(c->inventories, machine), ips);
-	if (!own)
+	if (!own && shares_subnet(c, machine, ns)) {
 		add_unique(c, ns, ips);
-	return json_pack("{s:s,s:s,s:o,s:s,s:o,s:b}", "namespace", "", "name", machine, "uid",
+	} else {
+		add_unique(c, json_object_get(c->inventories, machine), ips);
+		if (!own)
+			add_container_addresses(c, machine, ns, ips);
+	}
+	return json_pack("{s:s,s:s,s:o,s:s,s:o,s:b,s:o*}", "namespace", "", "name", machine, "uid",
 			 json_sprintf("%lld", (long long)json__integer(ns, "netns", 0)), "node",
-			 machine, "ips", ips, "own", own);
+			 machine, "ips", ips, "own", own, "subnets",
+			 own ? container_subnets(c, machine, ns) : NULL);
 }
 
 /* A single instance takes the name of its endpoint. Several are ENDPOINT/MACHINE[/NETNS]. */

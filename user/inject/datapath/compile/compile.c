@@ -601,6 +601,19 @@ static void add_entry(struct compiler *c, struct addr_entry e)
 	*ARRAY_ADD(c->entries, c->n_entries) = e;
 }
 
+static struct addr_entry prefix_entry(struct compiler *c, size_t member, const struct dp_prefix *p)
+{
+	return (struct addr_entry){
+		.addr = p->addr,
+		.len = p->len,
+		.netns = p->remote ? -1 : (int32_t)c->member_netns[member],
+		.member = (uint32_t)member,
+		.endpoint = p->label ? compiler__endpoint(c, p->label) : c->member_endpoint[member],
+		.remote = p->remote,
+		.containers = p->containers,
+	};
+}
+
 static int static_entries(struct compiler *c)
 {
 	const struct addr_entry all = all_ipv4();
@@ -615,15 +628,9 @@ static int static_entries(struct compiler *c)
 			if (p->len > 128)
 				return err__set(c->err, -EINVAL, "`%s`: a prefix of %d bits",
 						m->name, p->len);
-			add_entry(c, (struct addr_entry){
-					     .addr = p->addr,
-					     .len = p->len,
-					     .netns = p->remote ? -1 : (int32_t)c->member_netns[i],
-					     .member = (uint32_t)i,
-					     .endpoint = p->label ? compiler__endpoint(c, p->label)
-								  : c->member_endpoint[i],
-					     .remote = p->remote,
-				     });
+			if (p->containers)
+				continue;
+			add_entry(c, prefix_entry(c, i, p));
 			encloses_ipv4 |= contains(&c->entries[c->n_entries - 1], &all);
 		}
 	}
@@ -739,6 +746,19 @@ static void container_entries(struct compiler *c, size_t instance)
 			continue;
 		e.addr = masked(&e.addr, e.len);
 		if (!is_foreign_subnet(c, &e))
+			add_entry(c, e);
+	}
+}
+
+/* The same for a member that is another machine, which has reported its subnets. */
+static void reported_container_entries(struct compiler *c, size_t member)
+{
+	const struct dp_member *m = &c->plan->members[member];
+
+	for (size_t i = 0; i < m->n_prefixes; i++) {
+		const struct addr_entry e = prefix_entry(c, member, &m->prefixes[i]);
+
+		if (e.containers && !is_foreign_subnet(c, &e))
 			add_entry(c, e);
 	}
 }
@@ -977,6 +997,8 @@ static int compiler__idents(struct compiler *c)
 	for (size_t i = 0; i < c->in->n_instances; i++)
 		if (c->plan->members[c->in->instances[i].member].whole_machine)
 			container_entries(c, i);
+	for (size_t i = 0; i < c->plan->n_members; i++)
+		reported_container_entries(c, i);
 	if (c->n_entries)
 		qsort(c->entries, c->n_entries, sizeof(*c->entries), by_entry);
 	c->out->idents = xcalloc(c->n_entries, sizeof(*c->out->idents));
