@@ -125,6 +125,33 @@ check "but not those to a third machine" wait_until 60 box_reaches 2
 kill -TERM $pid
 wait $pid
 
+# The container's port 7000 is published as 7001, and the client is a container too.
+on m3 nft 'add table ip nat; add chain ip nat in { type nat hook prerouting priority -100; }
+	add rule ip nat in ip daddr 10.77.0.3 tcp dport 7001 dnat to 172.18.0.2:7000'
+on m1 sh -ec 'ip netns add app
+	ip link add app up type veth peer eth0 netns app
+	ip addr add 172.19.0.1/24 dev app
+	ip -n app addr add 172.19.0.2/24 dev eth0
+	ip -n app link set eth0 up
+	ip -n app route add default via 172.19.0.1
+	echo 1 >/proc/sys/net/ipv4/ip_forward
+	nft "add table ip nat; add chain ip nat out { type nat hook postrouting priority 100; }
+		add rule ip nat out ip saddr 172.19.0.2 masquerade"'
+"${controller[@]}" "$CHAOS" inject delay 1ms --direction both --from ssh:m1/netns:app --to 'ssh:m3/netns:box#7000' --json >"$d/inject" 2>&1 &
+pid=$!
+is_on()
+{
+	chaos status --json --ssh m1 --ssh m3 | jq -e '.m3[0].status.faults[0].active'
+}
+wait_until 60 is_on
+on m1 ip netns exec app bash -c ': </dev/tcp/10.77.0.3/7001' 2>/dev/null
+kill -TERM $pid
+wait $pid
+is "the SYN to a port that is published under another number is delayed, and so is the RST" 2 "$(jq '.[0].hits.delayed' "$d/inject")" ||
+	diag "$(cat "$d/inject")"
+on m1 sh -c 'nft delete table ip nat; ip link del app; ip netns del app'
+on m3 nft delete table ip nat
+
 # A server in that container is part of the machine, but not once its device is routed instead.
 on m3 ip netns exec box redis-server --dir /var/tmp --save '' --daemonize yes --pidfile box.pid >/dev/null
 wait_until 60 on m3 ip netns exec box redis-cli ping
@@ -332,6 +359,22 @@ expect "each endpoint gets a client, and an instance without one has no gap" sev
 
 like "a machine cannot be on one side twice" 'applied twice' \
 	"$(chaos inject delay 5ms --from ssh:m1 --to ssh:m3 --to cidr:10.77.0.0/24 --for 1s)"
+like "nor can two machines be on both sides" 'applied twice' \
+	"$(chaos inject delay 5ms --direction both --from ssh:m1 --from ssh:m2 --to cidr:10.77.0.0/24 --for 1s)"
+experiment holder <<-'END'
+	duration: 1s
+	allowHost: true
+	endpoints: {a: ssh:m1, b: ssh:m3, service: {host: 10.77.0.3}}
+	faults: [{name: slow, at: 0s, to: service, delay: 5ms}]
+END
+like "an address of a machine needs its peer named" 'applied twice; expected both' "$(chaos check "$d/holder.yaml")"
+experiment group <<-'END'
+	duration: 1s
+	endpoints: {db: [ssh:m1, ssh:m2]}
+	faults: [{name: cut, at: 0s, partition: {isolate: {role: leader}}}]
+	observe: {roles: [{resource: r, system: redis, endpoints: [db]}]}
+END
+like "a fault on a role needs an endpoint for each server" 'has several servers' "$(chaos check "$d/group.yaml")"
 
 run stale <<-'END'
 	duration: 1s

@@ -5,6 +5,7 @@
 #include "inject/selection/plan.h"
 #include "lib/json.h"
 #include "run/remote/coordinator.h"
+#include "spec/faults/endpoint_set.h"
 
 struct check_args {
 	struct cli_files files;
@@ -31,6 +32,7 @@ static const struct argp_option options[] = {
 static json_t *fault_json(const struct plan *p, size_t i, const json_t *no_match)
 {
 	const struct fault *f = &p->e->faults[i];
+	const struct only_if *o = &f->only_if;
 	json_t *windows = json_array();
 	char description[512], event[128];
 
@@ -38,12 +40,15 @@ static json_t *fault_json(const struct plan *p, size_t i, const json_t *no_match
 		json_array_append_new(windows,
 				      json_pack("[f,f]", (double)p->windows[i].v[j].start_ns / 1e9,
 						(double)p->windows[i].v[j].end_ns / 1e9));
-	return json_pack("{s:s,s:s*,s:o,s:s,s:o,s:o,s:s*}", "fault", f->name, "after",
+	return json_pack("{s:s,s:s*,s:o,s:s,s:o,s:o,s:o*,s:s*}", "fault", f->name, "after",
 			 fault__describe_trigger(f, event, sizeof(event)), "parts",
 			 fault__types_json(f), "what",
 			 fault__describe(f, description, sizeof(description)), "windows_s", windows,
-			 "edges", plan__edges(p, i), "may_hit_nothing",
-			 cli__format_no_match(no_match, f->name));
+			 "edges", plan__edges(p, i), "only_if",
+			 o->resource ? json_sprintf("%s is a %s of %s", o->endpoint,
+						    fault_role_names[o->role], o->resource)
+				     : NULL,
+			 "may_hit_nothing", cli__format_no_match(no_match, f->name));
 }
 
 /* @no_match is the result of cli__no_match_reasons(). */
@@ -102,6 +107,9 @@ static void print_faults(const json_t *list, bool until_stopped)
 		json_array_foreach(windows, j, x)
 			if (is_shown(windows, j, 8))
 				print_window(x, until_stopped);
+		x = json_object_get(f, "only_if");
+		if (x)
+			printf("\n    only if: %s", json_string_value(x));
 		if (json_array_size(edges))
 			printf("\n    packets:");
 		json_array_foreach(edges, j, x)

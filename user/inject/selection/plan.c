@@ -4,7 +4,9 @@
 #include "lib/array.h"
 #include "lib/algo/binary_search.h"
 #include "lib/cleanup.h"
+#include "lib/os/netns.h"
 #include "inject/selection/exempt.h"
+#include "inject/selection/members_file.h"
 
 #include <string.h>
 
@@ -188,6 +190,30 @@ static const struct selector *selector_of(const struct plan *p, size_t member)
 	return p->selection->v[member].selector;
 }
 
+static bool has_edge(const struct edges *edges, size_t from, size_t to)
+{
+	for (const struct edge *x = edges->v; x < edges->v + edges->n; x++)
+		if (x->from == from && x->to == to)
+			return true;
+	return false;
+}
+
+/*
+ * True if the fault hits the requests to a port of a container or process, and these are the
+ * responses. Only the server's machine can recognize them, because the port may be published under
+ * another number.
+ */
+static bool are_responses(const struct plan *p, const struct dp_fault *f, size_t from_member,
+			  size_t to_member)
+{
+	const struct selection_member *from = &p->selection->v[from_member],
+				      *to = &p->selection->v[to_member];
+
+	return !from->selector->whole_machine && from->selector->ports.n &&
+	       !to->selector->ports.n &&
+	       has_edge(&p->edges[f - p->dp.faults], to->endpoint, from->endpoint);
+}
+
 /*
  * The receiver's machine applies it, as a loss on the wire would, unless the receiver has no
  * machine, or the sender is a part of its machine that only that machine can identify, or all
@@ -197,10 +223,11 @@ static bool applies_here(const struct plan *p, const struct dp_fault *f, size_t 
 			 size_t to_member)
 {
 	const struct selector *from = selector_of(p, from_member), *to = selector_of(p, to_member);
-	const bool at_sender =
-		!selector__machine(to) || (to->whole_machine && selector__machine(from) &&
-					   (!from->whole_machine || f->rule.rate.per_sender));
+	bool at_sender = !selector__machine(to);
 
+	if (!at_sender && selector__machine(from))
+		at_sender = to->whole_machine ? !from->whole_machine || f->rule.rate.per_sender
+					      : are_responses(p, f, from_member, to_member);
 	return experiment__is_here(p->e, at_sender ? from : to);
 }
 
@@ -271,19 +298,22 @@ static void add_own_parts(const struct plan *p, struct dp_fault *f, struct dp_ed
 	free_edge(e);
 }
 
-/* True if @a is known only by address, and includes an address of @m, which is on another machine. */
+/* True if @a is known only by address, and includes an address of @m, which is on a machine. */
 static bool covers_machine(const struct plan *p, const struct selection_member *a,
 			   const struct selection_member *m)
 {
-	const struct dp_member *x = &p->dp.members[a->member], *y = &p->dp.members[m->member];
+	const struct dp_member *x = &p->dp.members[a->member];
+	const struct member_pod *v;
+	size_t n;
 
 	if (selector__machine(a->selector) || !selector__machine(m->selector))
 		return false;
-	for (size_t i = 0; i < x->n_prefixes; i++)
-		for (size_t k = 0; k < y->n_prefixes; k++)
-			if (addr__in(&y->prefixes[k].addr, &x->prefixes[i].addr,
-				     x->prefixes[i].len))
-				return true;
+	v = members_file__pods(p->selection->members, m->endpoint, m->index, &n);
+	for (; n; n--, v++)
+		for (size_t i = 0; i < x->n_prefixes; i++)
+			for (size_t k = 0; k < v->n_ips; k++)
+				if (addr__in(&v->ips[k], &x->prefixes[i].addr, x->prefixes[i].len))
+					return true;
 	return false;
 }
 
@@ -300,31 +330,113 @@ static bool share_peer(const struct edges *edges, size_t a, size_t b, bool send)
 }
 
 /*
- * If a side has a machine both by itself and within an address range, the machines at both ends may
- * apply the fault to the same packet. That is harmless only for a partition.
+ * True if another machine sends to the addresses @a by @edges, while @m, which is among them,
+ * receives from addresses that include that machine.
+ */
+static bool meets_other_machine(const struct plan *p, const struct edges *edges,
+				const struct selection_member *a, const struct selection_member *m)
+{
+	const struct selection_member *end = p->selection->v + p->selection->n;
+
+	for (const struct selection_member *b = p->selection->v; b < end; b++) {
+		if (selector__machine(b->selector) || !has_edge(edges, b->endpoint, m->endpoint))
+			continue;
+		for (const struct selection_member *s = p->selection->v; s < end; s++)
+			if (!experiment__is_here(p->e, s->selector) && covers_machine(p, b, s) &&
+			    has_edge(edges, s->endpoint, a->endpoint))
+				return true;
+	}
+	return false;
+}
+
+/* Returns why the fault would hit a packet of @m twice, if the addresses @a include it, or NULL. */
+static const char *why_twice(const struct plan *p, size_t i, const struct selection_member *a,
+			     const struct selection_member *m)
+{
+	const struct edges *edges = &p->edges[i];
+
+	if (experiment__is_here(p->e, m->selector))
+		return meets_other_machine(p, edges, a, m)
+			       ? "`not` in the `cidr`, or the machines on both sides instead"
+			       : NULL;
+	if (has_edge(edges, EDGE_ANY, a->endpoint) || has_edge(edges, a->endpoint, EDGE_ANY))
+		return "both `from` and `to`, or the machine instead of its address";
+	if (share_peer(edges, a->endpoint, m->endpoint, false) ||
+	    ((!m->selector->whole_machine || p->dp.faults[i].rule.rate.per_sender) &&
+	     share_peer(edges, a->endpoint, m->endpoint, true)))
+		return "either the machine or the address on that side";
+	return NULL;
+}
+
+/*
+ * If a fault has a machine within an address range, the machines at both ends may apply it to the
+ * same packet. That is harmless only for a partition.
  */
 static int check_applied_once(const struct plan *p, size_t i, struct error *err)
 {
 	const struct selection_member *end = p->selection->v + p->selection->n;
 	const struct fault *f = &p->e->faults[i];
-	const struct chaos_rule *rule = &p->dp.faults[i].rule;
 
-	if (!p->e->has_ssh || fault__is_process(f) || rule->types == CHAOS_BIT_PARTITION)
+	if (!p->e->has_ssh || !p->selection->members || fault__is_process(f) ||
+	    p->dp.faults[i].rule.types == CHAOS_BIT_PARTITION)
 		return 0;
 	for (const struct selection_member *a = p->selection->v; a < end; a++)
-		for (const struct selection_member *m = p->selection->v; m < end; m++)
-			if (covers_machine(p, a, m) &&
-			    (share_peer(&p->edges[i], a->endpoint, m->endpoint, false) ||
-			     ((!m->selector->whole_machine || rule->rate.per_sender) &&
-			      share_peer(&p->edges[i], a->endpoint, m->endpoint, true))))
+		for (const struct selection_member *m = p->selection->v; m < end; m++) {
+			const char *instead =
+				covers_machine(p, a, m) ? why_twice(p, i, a, m) : NULL;
+
+			if (instead)
 				return err__set(
 					err, -EINVAL,
-					"%s:%d:%d: fault `%s`: one side has the machine `%s`, and also an address of it, so the fault would be applied twice; expected one of them",
-					at(p, f), f->name, selector__machine(m->selector));
+					"%s:%d:%d: fault `%s`: `%s` includes an address of the machine `%s`, so the fault would be applied twice; expected %s",
+					at(p, f), f->name, a->selector->value,
+					selector__machine(m->selector), instead);
+		}
 	return 0;
 }
 
 /* ---- faults ---- */
+
+/* True if @endpoint is in several network namespaces, whose roles are then probed one by one. */
+static bool has_several_servers(const struct plan *p, size_t endpoint)
+{
+	const struct selection *sel = p->selection;
+	int first_fd = -1;
+
+	for (const struct selection_member *x = sel->v; x < sel->v + sel->n; x++) {
+		const struct dp_member *m = &p->dp.members[x->member];
+		const struct member_pod *v = NULL;
+		size_t n = 0;
+
+		if (x->endpoint != endpoint || x->selector->kind == SELECTOR_NODE)
+			continue;
+		if (p->e->has_ssh && sel->members)
+			v = members_file__pods(sel->members, endpoint, x->index, &n);
+		if (n && strcmp(v->instance, p->e->endpoints[endpoint].name) != 0)
+			return true;
+		for (size_t i = 0; !sel->members && i < m->n_instances; i++) {
+			if (first_fd < 0)
+				first_fd = m->instances[i].netns_fd;
+			else if (!netns__same(first_fd, m->instances[i].netns_fd))
+				return true;
+		}
+	}
+	return false;
+}
+
+static int check_role(const struct plan *p, size_t i, struct error *err)
+{
+	const struct fault *f = &p->e->faults[i];
+	const struct endpoint *ep =
+		f->only_if.endpoint ? experiment__endpoint(p->e, f->only_if.endpoint) : NULL;
+
+	if (!ep || !has_several_servers(p, (size_t)(ep - p->e->endpoints)))
+		return 0;
+	return err__set(
+		err, -EINVAL,
+		"%s:%d:%d: a fault on a role hits a whole endpoint, but `%s` has several servers; expected an endpoint for each, such as `%s1: ...` and `%s2: ...`",
+		at(p, f), ep->name, ep->name, ep->name);
+}
 
 /* Refuses an endpoint in `except` that would exempt more than it selects. */
 static int check_exceptions(const struct plan *p, size_t i, struct error *err)
@@ -463,6 +575,9 @@ static int build_fault(struct plan *p, size_t i, struct error *err)
 	if (r)
 		return err__set(err, r, "%s:%d:%d: fault `%s`: %s", at(p, f), f->name,
 				r == -E2BIG ? "more than 100,000 occurrences" : strerror(-r));
+	r = check_role(p, i, err);
+	if (r)
+		return r;
 	r = check_applied_once(p, i, err);
 	if (r)
 		return r;

@@ -89,7 +89,7 @@ struct coordinator {
 	json_t *reads;	/* {workload: {machine: the result of its last final read}} */
 	json_t *owners; /* {instance: the name of its machine} */
 	json_t *status; /* of the whole run, as last shown */
-	json_t *recent; /* {line: when it was shown} */
+	json_t *recent; /* {line: {at_ns, machine}} of when it was shown */
 	json_t *steps;	/* the results of checks, as steps__times() accepts them */
 	struct decider decider;
 	bool views_dirty; /* the views may have changed since they were sent */
@@ -239,17 +239,22 @@ static void on_log(struct coordinator *c, const struct machine *m, const json_t 
 	static const char no_hit[] = ", no packet was hit";
 	const int64_t now = clock__now(), t_ns = json__integer(message, "t_ns", 0);
 	char line[400], *tail;
+	const json_t *shown;
 
 	snprintf(line, sizeof(line), "%s", json__text(message, "text", ""));
 	/* That says nothing about the fault, whose packets may all pass other machines. */
 	tail = strstr(line, no_hit);
 	if (tail)
 		*tail = '\0';
-	if (now - json__integer(c->recent, line, INT64_MIN / 2) < REPEAT_MS * NS_PER_MS)
+	/* A line that one machine repeats is news, and so is a count, which is that of its machine. */
+	shown = json_object_get(c->recent, line);
+	if (now - json__integer(shown, "at_ns", INT64_MIN / 2) < REPEAT_MS * NS_PER_MS &&
+	    strcmp(json__text(shown, "machine", ""), m->name) != 0 && !strstr(line, ": cleared, "))
 		return;
 	if (json_object_size(c->recent) > RECENT_LINES_MAX)
 		json_object_clear(c->recent);
-	json_object_set_new(c->recent, line, json_integer(now));
+	json_object_set_new(c->recent, line,
+			    json_pack("{s:I,s:s}", "at_ns", (json_int_t)now, "machine", m->name));
 	journal__log(c->journal, c->started ? t_ns : 0, "%s [%s]", line, m->name);
 }
 
