@@ -26,6 +26,7 @@
 #include "lib/record_dropped.h"
 #include "lib/request.h"
 #include "lib/rule_hook.h"
+#include "lib/sender.h"
 #include "lib/uapi.h"
 #include "lib/verdict.h"
 
@@ -43,7 +44,7 @@ static __always_inline __u32 delay_line__processed_tag(const struct chaos_device
 {
 	/* Mix in the namespace, because the delay veth often has the same ifindex in several. */
 	return CHAOS_DELAY_LINE_PROCESSED |
-	       ((device->veth_ifindex + 61 * hook->netns) & CHAOS_DELAY_LINE_PORT);
+	       ((device->veth_ifindex + 61 * hook->netns) & (CHAOS_DELAY_LINE_STAMPED - 1));
 }
 
 /*
@@ -53,14 +54,15 @@ static __always_inline __u32 delay_line__processed_tag(const struct chaos_device
 static __always_inline __u32 hook__tunnel_flags(const struct __sk_buff *skb,
 						const struct chaos_hook *hook)
 {
+	__u32 tag = skb->tc_index & ~CHAOS_DELAY_LINE_STAMPED;
 	struct chaos_device *device;
 
 	if (!(hook->flags & CHAOS_HOOK_TUNNELS))
 		return 0;
-	if ((skb->tc_index & CHAOS_DELAY_LINE_RETURNING) != CHAOS_DELAY_LINE_PROCESSED)
+	if (!tag__is_processed(tag))
 		return RULE_F_TUNNELS;
 	device = device__get(skb, hook);
-	return device && skb->tc_index == delay_line__processed_tag(device, hook)
+	return device && tag == delay_line__processed_tag(device, hook)
 		       ? RULE_F_TUNNELS | RULE_F_PROCESSED
 		       : RULE_F_TUNNELS;
 }
@@ -109,6 +111,8 @@ static __always_inline int packet__handle(struct __sk_buff *skb, const struct ch
 	pair = pair__of(meta);
 	if (constants.use_flow_cache && new)
 		flow_cache__store(new, pair, ctl->n_exempt);
+	if (pair && ctl->n_exempt && packet__is_icmp_error(pkt))
+		exempt__check_quote(skb);
 	result = rules__at_hook(skb, p, pair, t0_ns,
 				(ctl->n_exempt ? RULE_F_CHECK_EXEMPT : 0) |
 					hook__tunnel_flags(skb, hook));
@@ -124,11 +128,12 @@ static __always_inline int packet__handle(struct __sk_buff *skb, const struct ch
 /*
  * Returns true if this hook has already processed the packet. A packet returns from the delay line
  * to the hook that redirected it, and may pass the hooks of other runs a second time on the way.
- * All of them pass it. The originating hook also clears the tag, so that later hooks process the
- * packet.
+ * All of them pass it. The originating hook also clears the tag and restores the sender, so that
+ * later hooks process the packet.
  */
 static __always_inline bool hook__already_processed(struct __sk_buff *skb,
-						    const struct chaos_hook *hook, __u32 direction)
+						    const struct chaos_hook *hook, __u32 number,
+						    __u32 direction)
 {
 	__u32 tag = skb->tc_index;
 	struct chaos_device *device;
@@ -145,6 +150,7 @@ static __always_inline bool hook__already_processed(struct __sk_buff *skb,
 	skb->tc_index =
 		hook->flags & CHAOS_HOOK_TUNNELS ? delay_line__processed_tag(device, hook) : 0;
 	in_transit__add(-in_transit__segs(skb));
+	sender__restore(skb, number);
 	return true;
 }
 
@@ -154,7 +160,7 @@ static __always_inline bool hook__already_processed(struct __sk_buff *skb,
  * (tcp_small_queue_check()). If the delay veth has just been removed, the packet passes.
  */
 static __always_inline int hook__redirect(struct __sk_buff *skb, const struct chaos_hook *hook,
-					  struct scratch *p, int result)
+					  __u32 number, struct scratch *p, int result)
 {
 	const struct packet_meta *meta = &p->meta;
 	__u32 direction = meta->direction;
@@ -172,6 +178,7 @@ static __always_inline int hook__redirect(struct __sk_buff *skb, const struct ch
 		    (direction == CHAOS_INGRESS || skb->tstamp < now_ns))
 			bpf_skb_set_tstamp(skb, now_ns, BPF_SKB_TSTAMP_DELIVERY_MONO);
 		mark__save(skb, &p->pkt);
+		sender__save(skb, number);
 		if (result != RULE_DEFER) {
 			skb->tc_index = device->port_verdict + direction;
 			verdict_cache__store(skb, p, result == RULE_DROP);
@@ -205,7 +212,7 @@ static __always_inline int hook__run(struct __sk_buff *skb, __u32 direction)
 
 	if (!ctl || !hook)
 		return TC_VERDICT_PASS;
-	if (hook__already_processed(skb, hook, direction))
+	if (hook__already_processed(skb, hook, number, direction))
 		return TC_VERDICT_PASS;
 	/* Read once: user space may clear it at any time. */
 	t0_ns = *(volatile __u64 *)&ctl->t0_ns;
@@ -230,7 +237,7 @@ static __always_inline int hook__run(struct __sk_buff *skb, __u32 direction)
 	redirect = result == RULE_DEFER || verdict__needs_delay_line(p, result == RULE_DROP);
 	/* A redirected packet is captured on the delay line, once all rules have been applied. */
 	if (redirect)
-		return hook__redirect(skb, hook, p, result);
+		return hook__redirect(skb, hook, number, p, result);
 	capture__packet(skb, p, hook->netns, skb->ifindex,
 			result == RULE_DROP ? CHAOS_CAPTURED_DROPPED : 0, 0);
 	return result == RULE_DROP ? verdict__drop(direction) : TC_VERDICT_PASS;

@@ -16,7 +16,7 @@
 
 #include "chaos_faults.h"
 
-#define CHAOS_ABI_VERSION 5
+#define CHAOS_ABI_VERSION 6
 
 enum chaos_direction {
 	CHAOS_INGRESS = 0,
@@ -147,7 +147,8 @@ struct chaos_control {
 	__u32 owners_epoch;
 	/* Entries of processes[] whose process has exited since user space reset this counter. */
 	__u32 n_exited;
-	__u32 has_marks; /* 1: marks[] has entries; 0 skips its lookups */
+	__u16 has_marks;   /* 1: marks[] has entries; 0 skips its lookups */
+	__u16 has_senders; /* likewise for senders[] */
 	/*
 	 * User space increments this after each change to hooks, idents, prefixes, pairs, rules or
 	 * exempt, which invalidates the flow cache. It starts at 1.
@@ -165,13 +166,18 @@ _Static_assert(sizeof(struct chaos_control) == 32, "ABI");
  * sender too. The packet therefore carries the sender's tgid in the low bits of skb->hash, with
  * tc_index set to CHAOS_SENDER. All runs write the same values, and each looks up the owner in its
  * own maps. The upper bits of the hash are preserved because the kernel uses them to select queues
- * and CPUs. On the delay line, the hash contains the owners of both sides instead.
+ * and CPUs. On the delay line, the hash contains the owners of both sides instead, and the stamp
+ * is restored afterwards (lib/sender.h).
  */
 enum {
 	CHAOS_OWNER_NONE = 0,
 	CHAOS_OWNERS_MAX = 0xffff,
 	CHAOS_SENDER = 0x5e4d, /* in tc_index; distinct from every value used on the delay line */
 	CHAOS_SENDER_TGID = (1 << 22) - 1, /* PID_MAX_LIMIT */
+	/* The packet was sent in this namespace, but has lost its socket on a delay line. */
+	CHAOS_SENDER_ORPHANED = 1 << 22,
+	/* The process is unknown, so the low bits are still those of the flow's hash. */
+	CHAOS_SENDER_NO_TGID = 1 << 23,
 };
 
 /* Value of sockets, a BPF_MAP_TYPE_SK_STORAGE. An accepted socket inherits its listener's. */
@@ -281,9 +287,11 @@ enum {
 	CHAOS_DELAY_LINE_REPLY = CHAOS_DELAY_LINE_RETURNING,
 	/*
 	 * The packet has already been through the delay line, which it enters at most once per
-	 * namespace. Bits 0-13 distinguish namespaces and runs (CHAOS_HOOK_TUNNELS).
+	 * namespace. Bits 0-12 distinguish namespaces and runs (CHAOS_HOOK_TUNNELS).
 	 */
 	CHAOS_DELAY_LINE_PROCESSED = CHAOS_DELAY_LINE_RELEASED,
+	/* With CHAOS_DELAY_LINE_PROCESSED, this stands for CHAOS_SENDER. */
+	CHAOS_DELAY_LINE_STAMPED = 1 << 13,
 };
 
 /* skb->mark of replies on lo, for conntrack (user/inject/datapath/delay_line/loopback.h). */
@@ -364,8 +372,9 @@ struct chaos_stats {
 	__u64 stray;	       /* dropped on the delay line because it came from no hook of ours */
 	__u64 lost;	       /* dropped because it could not be passed to the TAP queue */
 	__u64 delay_line_busy_ns; /* time in which packets were in transit through the delay line */
+	__u64 sender_lost; /* another run's delay line took the socket, and no lookup found it */
 };
-_Static_assert(sizeof(struct chaos_stats) == 64, "ABI");
+_Static_assert(sizeof(struct chaos_stats) == 72, "ABI");
 
 /*
  * Key of exempt: one side of a flow that no fault may affect, such as the user's SSH session, their

@@ -52,6 +52,7 @@
 	X(services, ARRAY, BPF_F_MMAPABLE, 1, __u32, struct chaos_services)                     \
 	X(conns, LRU_HASH, 0, CHAOS_CONNS_MAX, struct chaos_conn_key, struct chaos_conn)        \
 	X(marks, LRU_HASH, 0, 4096, struct chaos_conn_key, __u32)                               \
+	X(senders, LRU_HASH, 0, 1, struct sender_key, __u32)                                    \
 	X(netns_endpoints, HASH, 0, 1024, __u32, struct chaos_netns)                            \
 	X(drops, HASH, 0, 4096, struct chaos_reason_key, __u64)                                 \
 	X(resets, HASH, 0, 4096, struct chaos_reason_key, __u64)

@@ -5,6 +5,7 @@
 
 #include "maps.h"
 #include "packet.h"
+#include "parse.h"
 
 static __always_inline bool exempt__has(const struct chaos_addr *addr, __u16 port, __u8 proto)
 {
@@ -26,10 +27,47 @@ static __always_inline bool packet__exempt(const struct packet *pkt)
 {
 	__u8 proto = pkt->flags & PACKET_NEIGHBOUR ? 0 : pkt->proto;
 
+	if (pkt->flags & PACKET_QUOTES_EXEMPT)
+		return true;
 	if (exempt__has(&pkt->src, 0, proto) || exempt__has(&pkt->dst, 0, proto))
 		return true;
 	return (pkt->flags & PACKET_PORTS) && (exempt__has(&pkt->src, pkt->sport, proto) ||
 					       exempt__has(&pkt->dst, pkt->dport, proto));
+}
+
+static __always_inline bool packet__is_icmp_error(const struct packet *pkt)
+{
+	return pkt->proto == (pkt->version == 4 ? IPPROTO_ICMP : NEXTHDR_ICMPV6) &&
+	       !(pkt->flags & (PACKET_QUERY | PACKET_NONFIRST_FRAGMENT));
+}
+
+/*
+ * Exempts the ICMP error in scratch[0] if it quotes a packet of an exempt flow. It may come from any
+ * router, and without path MTU discovery the flow would stall at its first full-size packet.
+ */
+__global_func int exempt__check_quote(struct __sk_buff *skb)
+{
+	struct scratch *p = scratch__get(0);
+	struct packet quoted = {};
+	struct ports ports;
+
+	if (!p)
+		return 0;
+	quoted.base = p->pkt.base;
+	quoted.l3 = p->pkt.payload;
+	if (p->pkt.version == 4 ? packet__parse_ipv4(skb, &quoted)
+				: packet__parse_ipv6(skb, &quoted))
+		return 0;
+	if (!(quoted.flags & PACKET_NONFIRST_FRAGMENT) &&
+	    !headers__load(skb, quoted.base, quoted.l4, &ports, sizeof(ports))) {
+		quoted.sport = bpf_ntohs(ports.source);
+		quoted.dport = bpf_ntohs(ports.dest);
+		quoted.flags |= PACKET_PORTS;
+	}
+	/* The entries with protocol 0 are for neighbour discovery only. */
+	if ((quoted.proto == IPPROTO_TCP || quoted.proto == IPPROTO_UDP) && packet__exempt(&quoted))
+		p->pkt.flags |= PACKET_QUOTES_EXEMPT;
+	return 0;
 }
 
 #endif

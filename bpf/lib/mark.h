@@ -30,7 +30,7 @@ static __always_inline void mark__save(const struct __sk_buff *skb, const struct
 	bpf_map_update_elem(&marks, &key, &mark, BPF_ANY);
 	ctl = control__get();
 	if (ctl && !ctl->has_marks)
-		*(volatile __u32 *)&ctl->has_marks = 1;
+		*(volatile __u16 *)&ctl->has_marks = 1;
 }
 
 #endif

@@ -9,8 +9,10 @@
 #ifndef OWNER_H
 #define OWNER_H
 
+#include "count.h"
 #include "maps.h"
 #include "packet.h"
+#include "stamp.h"
 #include "uapi.h"
 
 enum {
@@ -104,6 +106,44 @@ static __always_inline struct chaos_socket *socket__get(struct bpf_sock *sk)
 	return bpf_sk_storage_get(&sockets, full, &new, BPF_SK_STORAGE_GET_F_CREATE);
 }
 
+static __always_inline bool packet__is_tcp_or_udp(const struct packet *pkt)
+{
+	return (pkt->flags & PACKET_PORTS) &&
+	       (pkt->proto == IPPROTO_TCP || pkt->proto == IPPROTO_UDP);
+}
+
+/*
+ * Looks up the socket that receives a TCP or UDP packet, or with @sender the one that would receive
+ * a reply. The caller releases it.
+ */
+static __always_inline struct bpf_sock *socket__lookup(struct __sk_buff *skb,
+						       const struct packet *pkt, bool sender)
+{
+	const struct chaos_addr *remote = sender ? &pkt->dst : &pkt->src;
+	const struct chaos_addr *local = sender ? &pkt->src : &pkt->dst;
+	const __be16 remote_port = bpf_htons(sender ? pkt->dport : pkt->sport);
+	const __be16 local_port = bpf_htons(sender ? pkt->sport : pkt->dport);
+	struct bpf_sock_tuple t = {};
+
+	/* The verifier requires a constant length. */
+	if (pkt->version == 4) {
+		t.ipv4.saddr = remote->w[3];
+		t.ipv4.daddr = local->w[3];
+		t.ipv4.sport = remote_port;
+		t.ipv4.dport = local_port;
+		return pkt->proto == IPPROTO_TCP
+			       ? bpf_skc_lookup_tcp(skb, &t, sizeof(t.ipv4), NETNS_CURRENT, 0)
+			       : bpf_sk_lookup_udp(skb, &t, sizeof(t.ipv4), NETNS_CURRENT, 0);
+	}
+	__builtin_memcpy(t.ipv6.saddr, remote, sizeof(*remote));
+	__builtin_memcpy(t.ipv6.daddr, local, sizeof(*local));
+	t.ipv6.sport = remote_port;
+	t.ipv6.dport = local_port;
+	return pkt->proto == IPPROTO_TCP
+		       ? bpf_skc_lookup_tcp(skb, &t, sizeof(t.ipv6), NETNS_CURRENT, 0)
+		       : bpf_sk_lookup_udp(skb, &t, sizeof(t.ipv6), NETNS_CURRENT, 0);
+}
+
 /* --- NAT -------------------------------------------------------------------------------------- */
 
 /*
@@ -168,21 +208,13 @@ __global_func int nat__add_receiver(void)
 
 /* --- the sender, at egress -------------------------------------------------------------------- */
 
-static __always_inline void owner__stamp_sender(struct __sk_buff *skb, __u32 tgid)
-{
-	__u32 hash = bpf_get_hash_recalc(skb);
-
-	bpf_set_hash(skb, (hash & ~CHAOS_SENDER_TGID) | (tgid & CHAOS_SENDER_TGID));
-	skb->tc_index = CHAOS_SENDER;
-}
-
 /* Reads the sender that a hook on this host, possibly of another run, stamped on the packet. */
 static __always_inline void owner__read_sender(struct __sk_buff *skb, struct packet_meta *meta)
 {
-	__u32 tgid = skb->hash & CHAOS_SENDER_TGID;
+	__u32 tgid = stamp__get(skb) & CHAOS_SENDER_TGID;
 	struct chaos_process *process;
 
-	if (skb->tc_index != CHAOS_SENDER)
+	if (!tgid)
 		return;
 	process = bpf_map_lookup_elem(&processes, &tgid);
 	if (!process)
@@ -209,26 +241,47 @@ static __always_inline void owner__sender(struct __sk_buff *skb, const struct pa
 		nat__save(s->tgid);
 	meta->src_owner = owner;
 	meta->src = socket__ident(s, owner, epoch, meta->src);
-	owner__stamp_sender(skb, s->tgid);
+	stamp__set(skb, s->tgid);
+}
+
+/*
+ * Does for an orphaned packet in scratch[0] what owner__sender() does with the socket. No socket has
+ * the packet's tuple if NAT has changed it, or if the socket was closed during the delay.
+ */
+__global_func int owner__recover_sender(struct __sk_buff *skb, __u32 tgid)
+{
+	struct scratch *p = scratch__get(0);
+	const struct chaos_process *process;
+	struct chaos_socket *s;
+	struct bpf_sock *sk;
+	bool found = false;
+
+	if (!constants.have_owners || !p || !packet__is_tcp_or_udp(&p->pkt))
+		return 0;
+	sk = socket__lookup(skb, &p->pkt, true);
+	if (sk) {
+		/* A listener sends nothing but SYN-ACKs. */
+		found = !bpf_get_listener_sock(sk) || (p->pkt.tcp_flags & TCP_FLAG_SYN);
+		s = found && !tgid ? socket__get(sk) : NULL;
+		if (s)
+			stamp__set(skb, s->tgid | CHAOS_SENDER_ORPHANED);
+		bpf_sk_release(sk);
+	}
+	if (found)
+		return 0;
+	if (!tgid) {
+		/* The last ACK or RST of a connection often outlives its socket. */
+		if (packet__payload_len(&p->pkt) || (p->pkt.tcp_flags & TCP_FLAG_SYN))
+			stats__count(offsetof(struct chaos_stats, sender_lost));
+		return 0;
+	}
+	process = bpf_map_lookup_elem(&processes, &tgid);
+	if (process && process->owner && p->pkt.proto == IPPROTO_TCP)
+		nat__save(tgid);
+	return 0;
 }
 
 /* --- the receiver, at ingress ----------------------------------------------------------------- */
-
-static __always_inline __u32 tuple__fill(const struct packet *pkt, struct bpf_sock_tuple *t)
-{
-	if (pkt->version == 4) {
-		t->ipv4.saddr = pkt->src.w[3];
-		t->ipv4.daddr = pkt->dst.w[3];
-		t->ipv4.sport = bpf_htons(pkt->sport);
-		t->ipv4.dport = bpf_htons(pkt->dport);
-		return sizeof(t->ipv4);
-	}
-	__builtin_memcpy(t->ipv6.saddr, &pkt->src, sizeof(pkt->src));
-	__builtin_memcpy(t->ipv6.daddr, &pkt->dst, sizeof(pkt->dst));
-	t->ipv6.sport = bpf_htons(pkt->sport);
-	t->ipv6.dport = bpf_htons(pkt->dport);
-	return sizeof(t->ipv6);
-}
 
 /* The caller holds a reference to the receiving socket. */
 static __always_inline void owner__from_socket(struct bpf_sock *sk, struct packet_meta *meta,
@@ -246,26 +299,11 @@ static __always_inline void owner__from_socket(struct bpf_sock *sk, struct packe
 static __always_inline void owner__receiver(struct __sk_buff *skb, const struct packet *pkt,
 					    struct packet_meta *meta, __u32 epoch)
 {
-	struct bpf_sock_tuple tuple = {};
 	struct bpf_sock *sk;
-	__u32 len;
 
-	if (!(pkt->flags & PACKET_PORTS))
+	if (!packet__is_tcp_or_udp(pkt))
 		return;
-	len = tuple__fill(pkt, &tuple);
-	if (pkt->proto == IPPROTO_TCP) {
-		/* The verifier requires a constant length. */
-		sk = len == sizeof(tuple.ipv4)
-			     ? bpf_skc_lookup_tcp(skb, &tuple, sizeof(tuple.ipv4), NETNS_CURRENT, 0)
-			     : bpf_skc_lookup_tcp(skb, &tuple, sizeof(tuple.ipv6), NETNS_CURRENT,
-						  0);
-	} else if (pkt->proto == IPPROTO_UDP) {
-		sk = len == sizeof(tuple.ipv4)
-			     ? bpf_sk_lookup_udp(skb, &tuple, sizeof(tuple.ipv4), NETNS_CURRENT, 0)
-			     : bpf_sk_lookup_udp(skb, &tuple, sizeof(tuple.ipv6), NETNS_CURRENT, 0);
-	} else {
-		return;
-	}
+	sk = socket__lookup(skb, pkt, false);
 	if (!sk && !meta->src_local)
 		nat__add_receiver();
 	if (!sk)
@@ -284,10 +322,18 @@ static __always_inline void owner__receiver(struct __sk_buff *skb, const struct 
 __global_func int meta__add_owners(struct __sk_buff *skb, __u32 has_owners, __u32 epoch)
 {
 	struct scratch *p = scratch__get(0);
+	__u32 stamp = stamp__get(skb);
 
 	/* Before Linux 6.8, the verifier also checks global functions that are never called. */
 	if (!constants.have_owners || !p)
 		return 0;
+	if (stamp & CHAOS_SENDER_ORPHANED) {
+		/* A packet that arrives from another namespace has no socket to look up here. */
+		if (p->meta.direction == CHAOS_INGRESS && skb->ifindex != LOOPBACK_IFINDEX)
+			stamp__set(skb, stamp & CHAOS_SENDER_TGID);
+		else if (has_owners)
+			owner__recover_sender(skb, stamp & CHAOS_SENDER_TGID);
+	}
 	if (p->meta.direction == CHAOS_EGRESS) {
 		owner__sender(skb, &p->pkt, &p->meta, epoch, has_owners);
 		if (p->meta.dst_local && (p->pkt.flags & PACKET_PORTS))

@@ -33,10 +33,11 @@ enum packet_flags {
 	PACKET_TAGGED = 1 << 4,		   /* belongs to a VLAN */
 	PACKET_QUERY = 1 << 5,		   /* an ICMP or ICMPv6 message that is not an error */
 	PACKET_NONFIRST_FRAGMENT = 1 << 6, /* a fragment that is not the first */
-	PACKET_DNS = 1 << 7,	 /* a DNS query; set only if a rule needs it (content.h) */
-	PACKET_REQUEST = 1 << 8, /* may change its connection's request (request.h) */
-	PACKET_TLS = 1 << 9,	 /* starts with a TLS record; set like PACKET_REQUEST */
-	PACKET_HTTP2 = 1 << 10,	 /* starts with cleartext HTTP/2; likewise */
+	PACKET_DNS = 1 << 7,		/* a DNS query; set only if a rule needs it (content.h) */
+	PACKET_REQUEST = 1 << 8,	/* may change its connection's request (request.h) */
+	PACKET_TLS = 1 << 9,		/* starts with a TLS record; set like PACKET_REQUEST */
+	PACKET_HTTP2 = 1 << 10,		/* starts with cleartext HTTP/2; likewise */
+	PACKET_QUOTES_EXEMPT = 1 << 11, /* an ICMP error about an exempt flow (exempt.h) */
 };
 
 enum {
@@ -129,6 +130,12 @@ enum {
 	REPLY_SPARE = 288, /* slack for the verifier: the largest single copy */
 };
 
+/* Key of senders: a flow at one hook (sender.h). */
+struct sender_key {
+	struct chaos_conn_key flow;
+	__u32 hook;
+};
+
 /*
  * Working memory for the packet that this CPU is processing. It is in a map rather than on the
  * stack so that the verifier does not track its values; otherwise it would verify the code after
@@ -148,6 +155,7 @@ struct scratch {
 	__u32 text_pos;
 	__u8 reply[REPLY_MAX + REPLY_SPARE]; /* faults/dns.h */
 	struct chaos_conn_key nat_key;	     /* a map key of owner.h, kept off the stack */
+	struct sender_key sender_key;	     /* likewise of sender.h */
 	__u32 n_verdicts; /* verdicts that this CPU has passed to the delay line */
 	__s32 in_transit; /* wire packets that are in transit through the delay line (in_transit.h) */
 	__u64 in_transit_ns; /* when that number last changed */

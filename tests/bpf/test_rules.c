@@ -363,6 +363,44 @@ static void test_exempt(void **state)
 	assert_false(drops(&b, &arp));
 }
 
+/* An ICMP message from a to b that quotes the first 8 bytes of a segment from b to port @dport. */
+static bool icmp_drops(struct fixture *b, bool v6, uint8_t type, uint16_t dport)
+{
+	const struct frame quoted = v6 ? tcp_frame("2001:db8::2", 22, "2001:db8::9", dport, TCP_ACK)
+				       : tcp_frame("10.0.0.2", 22, "10.0.0.9", dport, TCP_ACK);
+	struct frame f;
+
+	frame__eth(&f, v6 ? ETH_P_IPV6 : ETH_P_IP);
+	if (v6)
+		frame__ipv6(&f, "2001:db8::1", "2001:db8::2", IPPROTO_ICMPV6);
+	else
+		frame__ipv4(&f, "10.0.0.1", "10.0.0.2", IPPROTO_ICMP, 0, 0);
+	frame__icmp(&f, type);
+	f.len = f.l4 + 8;
+	frame__bytes(&f, quoted.data + quoted.l3, quoted.l4 - quoted.l3 + 8);
+	frame__finish(&f);
+	return drops(b, &f);
+}
+
+/* Path MTU discovery of an exempt flow needs the errors of routers that are not exempt. */
+static void test_exempt_icmp_errors(void **state)
+{
+	enum { UNREACHABLE = 3, ECHO = 8, TOO_BIG = 2, ECHO6 = 128 };
+	_fixture_ struct fixture b;
+
+	(void)state;
+	fixture__open_default(&b);
+	fixture__partition(&b, NULL);
+	fixture__exempt(&b, "10.0.0.9", 4000, IPPROTO_TCP);
+	fixture__exempt(&b, "2001:db8::9", 4000, IPPROTO_TCP);
+	for (int v6 = 0; v6 < 2; v6++) {
+		assert_false(icmp_drops(&b, v6, v6 ? TOO_BIG : UNREACHABLE, 4000));
+		assert_true(icmp_drops(&b, v6, v6 ? TOO_BIG : UNREACHABLE, 4001));
+		assert_true(icmp_drops(&b, v6, v6 ? ECHO6 : ECHO, 4000));
+	}
+	assert_int_equal(fixture__stats(&b).exempted, 2);
+}
+
 /* Only packets that a rule matches are looked up and counted as exempted. */
 static void test_exempt_is_last(void **state)
 {
@@ -423,6 +461,7 @@ int main(void)
 		bpf_test(test_counts),
 		bpf_test(test_map_full),
 		bpf_test(test_exempt),
+		bpf_test(test_exempt_icmp_errors),
 		bpf_test(test_exempt_is_last),
 		bpf_test(test_many_pairs),
 	};

@@ -11,12 +11,16 @@ here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 . "$here/../lib/tap.sh"
 
 # Re-executes the script in its own network, mount, PID and IPC namespaces, with an empty /run. It then sees only what
-# it creates, nothing else on the host sees it, and everything disappears when it exits.
+# it creates, nothing else on the host sees it, and everything disappears when it exits. A script that selects processes
+# sets host_pids=1 to stay in the host's PID namespace, and has to end its processes itself.
 private_host()
 {
+	local pids=(--pid)
+
 	need_root
+	[ -z "${host_pids-}" ] || pids=()
 	if [ "${CHAOS_PRIVATE_HOST-}" != 1 ]; then
-		CHAOS_PRIVATE_HOST=1 exec unshare --net --mount --pid --ipc --fork --kill-child "$0" "$@"
+		CHAOS_PRIVATE_HOST=1 exec unshare --net --mount "${pids[@]}" --ipc --fork --kill-child "$0" "$@"
 	fi
 	work=$(mktemp -d)
 	trap 'umount -l "$work/proc"; rm -rf --one-file-system "$work"' EXIT

@@ -24,7 +24,13 @@ struct failed_update {
 	int64_t since_ns;
 };
 
-enum counter { COUNTER_OVERFLOWED, COUNTER_REDIRECT_FAILED, COUNTER_MAP_FULL, COUNTERS };
+enum counter {
+	COUNTER_OVERFLOWED,
+	COUNTER_REDIRECT_FAILED,
+	COUNTER_MAP_FULL,
+	COUNTER_SENDER_LOST,
+	COUNTERS,
+};
 
 /* Consecutive polls in which a counter has grown are one impairment. */
 struct counter_growth {
@@ -127,6 +133,9 @@ static void record_growth(struct impairments *imp, enum counter counter)
 		[COUNTER_MAP_FULL] =
 			{IMPAIRMENT_UNFAULTED_PACKETS,
 			 "were not counted, and most faults had no effect on them: a BPF map was full"},
+		[COUNTER_SENDER_LOST] =
+			{IMPAIRMENT_UNFAULTED_PACKETS,
+			 "may have passed without their fault: their process was unknown after the delay line of another run"},
 	};
 	struct counter_growth *c = &imp->counters[counter];
 	const struct impairment event = {.kind = counters[counter].kind,
@@ -183,8 +192,13 @@ static void poll_counters(struct impairments *imp, struct dataplane *dp, int64_t
 		sample_counter(imp, COUNTER_REDIRECT_FAILED, line.redirect_failed, now);
 		check_lateness(imp, line.late_ns, now);
 	}
-	if (!dataplane__stats(dp, &stats))
+	if (!dataplane__stats(dp, &stats)) {
 		sample_counter(imp, COUNTER_MAP_FULL, stats.map_full, now);
+		/* The hooks count these packets also while no fault is active. */
+		if (imp->faulted_ns < 0 || imp->faulted_ns < imp->polled_ns)
+			imp->counters[COUNTER_SENDER_LOST].last = stats.sender_lost;
+		sample_counter(imp, COUNTER_SENDER_LOST, stats.sender_lost, now);
+	}
 }
 
 /* Returns true if hooks were removed, which the next update attaches again. */

@@ -90,6 +90,9 @@ static void lost_and_unfaulted_packets(void **state)
 	imp = start();
 	stats.map_full = 3;
 	assert_one(imp, IMPAIRMENT_UNFAULTED_PACKETS, 3);
+	imp = start();
+	stats.sender_lost = 4;
+	assert_one(imp, IMPAIRMENT_UNFAULTED_PACKETS, 4);
 }
 
 static void late_packets(void **state)

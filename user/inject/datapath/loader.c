@@ -131,6 +131,9 @@ static size_t flows_needed(void)
 	return 1024 + 128 * (size_t)(cpus > 0 ? cpus : 1);
 }
 
+/* Flows with packets on the delay line whose sender is remembered. Each takes about 100 bytes. */
+enum { QUEUED_FLOWS = 8192 };
+
 /* Each device needs six ports (struct chaos_device). Those of a removed device are not reused. */
 static size_t ports_needed(size_t n_devices)
 {
@@ -227,6 +230,7 @@ static int size_map(const struct loader_input *in, const struct dp_maps *maps, e
 		[DP_MAP_marks] = !needs.any  ? 1
 				 : n_dynamic ? flows_needed()
 					     : 0,
+		[DP_MAP_senders] = !needs.any ? 1 : flows_needed() + (n_dynamic ? 0 : QUEUED_FLOWS),
 		/* Each address also has a CHAOS_EXEMPT_MARKER entry. */
 		[DP_MAP_exempt] = HEADROOM(2 * in->plan->n_exempts),
 		[DP_MAP_established] = flags & CHAOS_MATCH_ESTABLISHED ? ESTABLISHED_MAX : 1,
