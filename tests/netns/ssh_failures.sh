@@ -124,6 +124,33 @@ is "and has the packets that were dropped" true "$(jq '.faults[0].hits.dropped >
 check "then nothing is left" wait_until 60 nothing_left m1 m2
 is "a second fetch needs no machine, and gives the same report" "$out" "$(CHAOS_SSH_COMMAND=false fetch killed)"
 
+# ---- what a machine has left ----
+
+experiment output <<-'END'
+	duration: 900s
+	endpoints: {a: {ssh: m1}}
+	observe: {workloads: [{name: job, endpoints: [a], sh: true, command: "echo working; sleep 900"}]}
+END
+"${controller[@]}" "$CHAOS" run "$d/output.yaml" --out "$d/output" >"$d/out" 2>&1 &
+pid=$!
+wait_until 60 eval "grep -qs working $d/m1/chaos-record-*/run/workloads/job.log"
+kill_own KILL $pid
+wait_until 60 eval '! runs_chaos m1'
+like "clear keeps a record that can be fetched" 'chaos-record-.*: kept' "$(on m1 "$CHAOS" clear)"
+fetch output >/dev/null
+check "a fetch brings the output of a command" grep -q working "$d/output/workloads/job.log"
+
+"${controller[@]}" "$CHAOS" inject partition --from ssh:m1 --to ssh:m2 --for 900s >"$d/out" 2>&1 &
+pid=$!
+wait_until 60 is_partitioned m1 m2
+on m1 "$CHAOS" clear --crashed >/dev/null
+check "clear keeps the directory of an active run" test -d "$d"/m1/chaos-record-*
+mapfile -t pids < <(runs_chaos m1)
+kill -KILL "${pids[@]}"
+wait $pid
+"${controller[@]}" "$CHAOS" clear --crashed --ssh m1 >/dev/null
+check "and removes that of a killed one, which has no record" wait_until 60 nothing_left m1 m2
+
 # ---- the coordinator hangs, and so does the process that applies the partition ----
 
 start stopped

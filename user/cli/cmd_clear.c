@@ -4,6 +4,7 @@
 #include "inject/datapath/dataplane.h"
 #include "lib/clock.h"
 #include "run/registry.h"
+#include "run/remote/agent.h"
 
 enum { STOP_TIMEOUT_S = 15, EXIT_TIMEOUT_S = 3 };
 
@@ -83,6 +84,15 @@ static unsigned int stop_runs(struct registry_entry *list, size_t n, bool force,
 	return remaining;
 }
 
+static void print_directory(const char *path, bool removed)
+{
+	if (removed)
+		printf("%s: removed, since it has no record\n", path);
+	else
+		printf("%s: kept for `chaos report --fetch`; delete it if its run is not needed\n",
+		       path);
+}
+
 static const struct argp argp = {
 	options,
 	cli__parse_option,
@@ -118,6 +128,7 @@ static int command(int argc, char **argv)
 	n_crashed += dataplane__clear_pins();
 	if (dataplane__clear_stale(&filters, &err) < 0)
 		status = cli__fail(EXIT_RUNTIME, &err);
+	ssh_agent__clear(print_directory);
 	printf("ended %u run%s; cleaned up %u crashed run%s and %u filter%s\n", runs,
 	       runs == 1 ? "" : "s", n_crashed, n_crashed == 1 ? "" : "s", filters,
 	       filters == 1 ? "" : "s");

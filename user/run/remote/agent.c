@@ -12,6 +12,7 @@
 #include "run/remote/part.h"
 #include "run/run.h"
 
+#include <glob.h>
 #include <libgen.h>
 #include <limits.h>
 #include <string.h>
@@ -30,6 +31,7 @@ enum {
 	ADDRESS_SCAN_MS = 100,
 	OUTPUT_MAX = 2 << 20, /* of a command, for each of its two streams */
 	ARGV_MAX = 64,
+	UNLOCKED_MAX_S = 60, /* from the creation of a directory until its agent has locked it */
 };
 
 struct ssh_agent {
@@ -62,33 +64,80 @@ static void end_with_error(struct ssh_agent *a, int r, const struct error *err)
 
 /* ---- the directory ---- */
 
+static bool is_id(const char *id)
+{
+	return *id && !id[strspn(id, "0123456789abcdef-")];
+}
+
 static int directory_path(const json_t *request, char **ret, struct error *err)
 {
 	const char *id = json__text(request, "id", "");
 
-	if (!*id || id[strspn(id, "0123456789abcdef-")])
+	if (!is_id(id))
 		return err__set(err, -EPROTO, "`%.64s` is not the id of a record", id);
 	*ret = xasprintf(AGENT_DIR_PREFIX "%s", id);
 	return 0;
 }
 
-/* Makes *@path the directory of this agent, unless it is that of another one. */
-static int take_directory(struct ssh_agent *a, char **path, struct error *err)
+/* Returns a descriptor that holds the lock of a directory, unless an agent is using it. */
+static int lock_directory(const char *path, struct error *err)
 {
-	_cleanup_close_ int fd = open(*path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
+	_cleanup_close_ int fd = open(path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
 	struct stat st;
 
 	/* Any user can create a directory of this name after ours is gone. */
 	if (fd < 0 || fstat(fd, &st) < 0 || st.st_uid != geteuid())
-		return err__set(err, -ENOENT, "there is no record in `%s`", *path);
+		return err__set(err, -ENOENT, "there is no record in `%s`", path);
 	if (flock(fd, LOCK_EX | LOCK_NB) < 0 && errno == EWOULDBLOCK)
 		return err__set(
 			err, -EBUSY,
 			"the record in `%s` is in use; try again when the run has ended there",
-			*path);
+			path);
+	return TAKE_FD(fd);
+}
+
+/* Makes *@path the directory of this agent, unless it is that of another one. */
+static int take_directory(struct ssh_agent *a, char **path, struct error *err)
+{
+	const int fd = lock_directory(*path, err);
+
+	if (fd < 0)
+		return fd;
 	a->dir = TAKE_PTR(*path);
-	a->lock_fd = TAKE_FD(fd);
+	a->lock_fd = fd;
 	return 0;
+}
+
+static bool is_new(const char *path)
+{
+	_cleanup_free_ char *members = xasprintf("%s/" MEMBERS_FILE, path);
+	struct stat st;
+
+	return access(members, F_OK) < 0 && !stat(path, &st) &&
+	       llabs(clock__realtime() / NS_PER_S - st.st_mtime) < UNLOCKED_MAX_S;
+}
+
+void ssh_agent__clear(void (*report)(const char *path, bool removed))
+{
+	glob_t found;
+
+	if (glob(AGENT_DIR_PREFIX "*", 0, NULL, &found))
+		return;
+	for (size_t i = 0; i < found.gl_pathc; i++) {
+		const char *path = found.gl_pathv[i], *id = path + strlen(AGENT_DIR_PREFIX);
+		_cleanup_close_ int fd =
+			!is_id(id) || is_new(path) ? -1 : lock_directory(path, NULL);
+		struct stat st;
+		bool has_record;
+
+		if (fd < 0)
+			continue;
+		has_record = !fstatat(fd, RUN_DIR "/events.jsonl", &st, 0) && st.st_size;
+		if (!has_record)
+			run_dir__remove(path);
+		report(path, !has_record);
+	}
+	globfree(&found);
 }
 
 static int create_directory(struct ssh_agent *a, const json_t *request, struct error *err)
@@ -146,26 +195,35 @@ static bool send_record(struct ssh_agent *a)
 	return false;
 }
 
-/* Sends the end of the output of each command workload that ran here. */
+static void send_output(struct ssh_agent *a, const char *path)
+{
+	const char *file = strrchr(path, '/') + 1;
+	_cleanup_close_ int fd = open(path, O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
+	const off_t size = fd < 0 ? 0 : lseek(fd, 0, SEEK_END);
+	_cleanup_free_ char *data = xmalloc(OUTPUT_MAX), *text = xmalloc(BASE64_SIZE(OUTPUT_MAX));
+	const ssize_t n =
+		size <= 0 ? 0
+			  : pread(fd, data, OUTPUT_MAX, size > OUTPUT_MAX ? size - OUTPUT_MAX : 0);
+
+	if (n > 0)
+		channel__send(a->coordinator, "output",
+			      json_pack("{s:s%,s:s}", "workload", file,
+					strlen(file) - strlen(".log"), "data",
+					base64__encode(text, data, (size_t)n)));
+}
+
+/* Sends the end of the output of each command workload. A fetch has no experiment to list them. */
 static void send_outputs(struct ssh_agent *a)
 {
-	for (size_t i = 0; a->e && a->keep_record && i < a->e->n_workloads; i++) {
-		const char *name = a->e->workloads[i].name;
-		_cleanup_free_ char *path =
-			xasprintf("%s/" RUN_DIR "/workloads/%s.log", a->dir, name);
-		_cleanup_close_ int fd = open(path, O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
-		const off_t size = fd < 0 ? 0 : lseek(fd, 0, SEEK_END);
-		_cleanup_free_ char *data = xmalloc(OUTPUT_MAX),
-				    *text = xmalloc(BASE64_SIZE(OUTPUT_MAX));
-		const ssize_t n = size <= 0 ? 0
-					    : pread(fd, data, OUTPUT_MAX,
-						    size > OUTPUT_MAX ? size - OUTPUT_MAX : 0);
+	_cleanup_free_ char *pattern =
+		a->keep_record ? xasprintf("%s/" RUN_DIR "/workloads/*.log", a->dir) : NULL;
+	glob_t found;
 
-		if (n > 0)
-			channel__send(a->coordinator, "output",
-				      json_pack("{s:s,s:s}", "workload", name, "data",
-						base64__encode(text, data, (size_t)n)));
-	}
+	if (!pattern || glob(pattern, 0, NULL, &found))
+		return;
+	for (size_t i = 0; i < found.gl_pathc; i++)
+		send_output(a, found.gl_pathv[i]);
+	globfree(&found);
 }
 
 /* ---- requests ---- */

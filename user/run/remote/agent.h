@@ -16,6 +16,7 @@
  *                                    idle                     its clients have stopped
  *                                    lock {ticket}, unlock    around the final read of a queue
  *                                    read {workload, result}  of the final reads
+ *                                    output {workload, data}  of a command, before "ended"
  *   stop                             ended {exit, error, faults, impairment}
  *   remove                                                    the record has arrived
  *
@@ -47,5 +48,10 @@ struct ssh_agent_options {
 
 /* Serves one coordinator on the standard input and output. */
 void ssh_agent__serve(const struct ssh_agent_options *opts);
+/*
+ * Removes the directories of this user that no agent uses and that have no record to fetch. Calls
+ * @report for each of them, and for each unused one that stays.
+ */
+void ssh_agent__clear(void (*report)(const char *path, bool removed));
 
 #endif

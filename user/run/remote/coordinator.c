@@ -642,10 +642,12 @@ static int write_index(const struct coordinator *c, struct error *err)
 	const int64_t end_ns = is_ending(c) || c->e->until_stopped
 				       ? clock__now()
 				       : clock__now() + c->e->duration_ns;
-	json_auto_t *machines = json_array(), *index = NULL;
+	json_auto_t *machines = json_array(), *workloads = json_array(), *index = NULL;
 
 	if (!c->dir)
 		return 0;
+	for (size_t i = 0; i < c->e->n_workloads; i++)
+		json_array_append_new(workloads, json_string(c->e->workloads[i].name));
 	for_each_machine(c, m)
 		json_array_append_new(
 			machines,
@@ -654,7 +656,8 @@ static int write_index(const struct coordinator *c, struct error *err)
 				  "clock_epsilon_ns",
 				  (json_int_t)clock_offset__error(&m->before, &m->after, end_ns),
 				  "complete", m->complete));
-	index = json_pack("{s:O,s:o*}", "machines", machines, "end", end_json(c));
+	index = json_pack("{s:O,s:O,s:o*}", "machines", machines, "workloads", workloads, "end",
+			  end_json(c));
 	return records__write_index(c->dir, index, err);
 }
 

@@ -150,7 +150,26 @@ int records__merge(const char *dir, struct error *err)
 	return r;
 }
 
-static int download(struct connection *c, const json_t *machine, int fd, struct error *err)
+/* The run directory, and what its index says about one machine. */
+struct fetch {
+	const char *dir;
+	const json_t *machine, *workloads;
+};
+
+/* Neither the machine nor an index from someone else may choose a path. */
+static int store_output(const struct fetch *f, const json_t *message, struct error *err)
+{
+	const char *name = json__text(message, "workload", "");
+	const json_t *x;
+	size_t i;
+
+	json_array_foreach(f->workloads, i, x)
+		if (json_equal(x, json_object_get(message, "workload")) && !strchr(name, '/'))
+			return records__write_output(f->dir, name, message, err);
+	return 0;
+}
+
+static int download(struct connection *c, const struct fetch *f, int fd, struct error *err)
 {
 	for (;;) {
 		json_auto_t *m = NULL;
@@ -158,7 +177,10 @@ static int download(struct connection *c, const json_t *machine, int fd, struct 
 
 		if (r)
 			return r;
-		r = message__is(m, "record") ? records__append(fd, m, err) : 0;
+		if (message__is(m, "record"))
+			r = records__append(fd, m, err);
+		else if (message__is(m, "output"))
+			r = store_output(f, m, err);
 		if (r)
 			return r;
 		if (message__is(m, "ended"))
@@ -166,22 +188,23 @@ static int download(struct connection *c, const json_t *machine, int fd, struct 
 				       ? err__set(err, -EIO, "%s", json__text(m, "error", ""))
 				       : 0;
 		/* The agent gives up on a coordinator that is silent. */
-		if (message__is(m, "record"))
+		if (message__is(m, "record") || message__is(m, "output"))
 			connection__send(c, "view", NULL);
 		else if (message__is(m, "hello"))
-			connection__send(c, "fetch",
-					 json_pack("{s:s}", "id", json__text(machine, "id", "")));
+			connection__send(
+				c, "fetch",
+				json_pack("{s:s}", "id", json__text(f->machine, "id", "")));
 	}
 }
 
 /* The part that arrived during the run is replaced only by a whole record that is no shorter. */
-static int replace_record(struct connection *c, const json_t *machine, const char *path,
+static int replace_record(struct connection *c, const struct fetch *f, const char *path,
 			  struct error *err)
 {
 	_cleanup_free_ char *tmp = xasprintf("%s" FILE_TMP_SUFFIX, path);
 	_cleanup_close_ int fd = create_file(tmp, err);
 	struct stat old = {0};
-	int r = fd < 0 ? fd : download(c, machine, fd, err);
+	int r = fd < 0 ? fd : download(c, f, fd, err);
 
 	stat(path, &old);
 	if (!r && lseek(fd, 0, SEEK_CUR) >= old.st_size && (fsync(fd) < 0 || rename(tmp, path) < 0))
@@ -204,7 +227,8 @@ static int fetch_one(const char *dir, json_t *index, size_t i, struct error *err
 	r = connection__open(name, &c, err);
 	if (r)
 		return r;
-	r = replace_record(c, machine, path, err);
+	r = replace_record(c, &(struct fetch){dir, machine, json_object_get(index, "workloads")},
+			   path, err);
 	if (!r) {
 		json_object_set_new(machine, "complete", json_true());
 		r = records__write_index(dir, index, err);

@@ -3,7 +3,7 @@
  * records.h: the records of the machines in the coordinator's run directory. machines/N.jsonl is
  * the record of machine N as far as it has arrived. machines/index.json is
  *
- *   {machines [{name, id, clock_offset_ns, clock_epsilon_ns, complete}], end {...}}
+ *   {machines [{name, id, clock_offset_ns, clock_epsilon_ns, complete}], workloads [NAME], end {...}}
  *
  * where id names the record on the machine, and "end" is that of record__merge_coordinated(). The
  * index exists before the first fault begins, so the records can be fetched and merged even if the
@@ -27,9 +27,9 @@ int records__write_output(const char *dir, const char *workload, const json_t *m
 /* Replaces events.jsonl by the merged records. It parses them, so call it in a sandbox. */
 int records__merge(const char *dir, struct error *err);
 /*
- * Fetches the records that are not complete, and removes them from their machines. Goes on after a
- * failure; @err then has a line for each machine. Returns -EINVAL if @dir has no index, or if
- * its run is in progress.
+ * Fetches the records that are not complete, with the output of commands, and removes them from
+ * their machines. Goes on after a failure; @err then has a line for each machine. Returns -EINVAL if
+ * @dir has no index, or if its run is in progress.
  */
 int records__fetch(const char *dir, struct error *err);
 
