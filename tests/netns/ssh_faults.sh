@@ -407,6 +407,20 @@ expect "the controller takes part like another machine" mixed '[.cluster.nodes[]
 expect "it observes the address" mixed '[.split_brain.resources[0].claims[].node] | unique' '["a","b"]'
 expect "and runs the clients" mixed '.writes | .acked > 0 and .lost == 0' true
 
+# Only the controller knows this name.
+experiment private <<-'END'
+	duration: 2s
+	endpoints: {db: {host: db.test}, app: {ssh: m3}}
+	observe: {workloads: [{name: set, system: redis, check: set, target: db, clients: 1, rate: 10/s}]}
+END
+echo 10.77.0.2 db.test >"$d/hosts"
+# shellcheck disable=SC2016
+knowing=("${controller[@]}" sh -c 'mount --bind "$0" /etc/hosts && exec "$@"' "$d/hosts" "$CHAOS")
+out=$("${knowing[@]}" run "$d/private.yaml" --out "$d/private" 2>&1)
+expect "a name need not resolve on a machine that does not use it" private '.writes.acked > 0' true
+echo '  faults: [{name: cut, at: 0s, from: app, to: db, loss: 100%}]' >>"$d/private.yaml"
+like "but on one that applies a fault to it" 'm3: .*db.test' "$("${knowing[@]}" check "$d/private.yaml" 2>&1)"
+
 echo '  faults: [{name: cut, at: 0s, for: 1s, partition: {groups: [[a], [b]]}}]' >>"$d/address.yaml"
 like "a fault between two addresses is refused" 'neither .*a.* nor .*b.* is on this host' "$(chaos check "$d/address.yaml")"
 

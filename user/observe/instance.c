@@ -759,6 +759,16 @@ uint16_t instance__port(const struct instance *p)
 	return s->ports.v[0].lo;
 }
 
+const char *instance__host(const struct instance *p)
+{
+	const struct endpoint *endpoint = *p->name ? &p->set->e->endpoints[p->endpoint] : NULL;
+
+	if (!endpoint || !endpoint__is_address(endpoint) ||
+	    endpoint->selectors->kind != SELECTOR_HOST)
+		return NULL;
+	return strcmp(endpoint->selectors->value, p->ip) != 0 ? endpoint->selectors->value : NULL;
+}
+
 uint16_t instance__exempt_ports(const struct instance *p, uint16_t *ret_first)
 {
 	const struct members_file *m = p->set ? p->set->selection->members : NULL;

@@ -88,6 +88,8 @@ const char *instance__address_of(const struct instance *from, const char *name, 
  * address, it is the namespace of chaos itself.
  */
 int instance__worker_netns(const struct instance *p);
+/* The DNS name of an endpoint that is one `host`, or NULL. */
+const char *instance__host(const struct instance *p);
 /* The port of an endpoint that is an address with one port, as in "db:6380"; otherwise 0. */
 uint16_t instance__port(const struct instance *p);
 /* The number of ports of @p, from *@ret_first on, that no fault affects. It is usually 0. */

@@ -210,6 +210,9 @@ static int probe_open(void *arg, struct error *err)
 
 	if (r)
 		return r;
+	/* A URL is resolved as an application would do it, so that a `dns` fault affects it. */
+	if (p->is_health ? p->config.exchange->sql.system != NULL : !p->config.url)
+		tls__pin_host(tls, p->config.host, p->config.ip);
 	if (!p->is_health)
 		set_realtime_priority();
 	return role__open(p->ops, &p->config, &p->role, err);
@@ -293,6 +296,7 @@ static void prepare(struct probe *p, const struct probe_config *cfg)
 	p->timeout_ns = cfg->timeout_ns ?: probe__timeout_ns(cfg->every_ns);
 	p->config = *cfg;
 	p->config.ip = cfg->ip ?: "127.0.0.1";
+	p->config.tls = tls__for_server(&cfg->tls, cfg->host, p->config.ip);
 	p->config.master_name = cfg->master_name ?: "mymaster";
 	p->config.vip = cfg->vip ?: "";
 	p->config.port = cfg->port ?: (cfg->topic ? p->ops->topic_port : 0) ?: p->ops->port;

@@ -158,6 +158,7 @@ static int start_probe(struct probe_set *ps, struct instance_probe *pr, struct e
 	cfg.node = instance->name;
 	cfg.netns_fd = instance__worker_netns(instance);
 	cfg.ip = instance->ip;
+	cfg.host = instance__host(instance);
 	cfg.port = cfg.port ?: role_port(spec, instance);
 	cfg.url = url;
 	cfg.identity = identity;

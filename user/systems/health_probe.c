@@ -23,8 +23,11 @@ static int health_open(void *state, struct error *err)
 {
 	struct health_probe *probe = state;
 	const struct probe_config *c = probe->role.config;
-	const struct store_spec spec = {
-		.ip = c->ip, .name = c->resource, .lookup = c->lookup, .lookup_arg = c->lookup_arg};
+	const struct store_spec spec = {.ip = c->ip,
+					.host = c->host,
+					.name = c->resource,
+					.lookup = c->lookup,
+					.lookup_arg = c->lookup_arg};
 	const char *value = c->exchange->patterns[CUSTOM_VALUE];
 	const int r = system__load(c->exchange->sql.system, err);
 

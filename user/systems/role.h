@@ -22,6 +22,7 @@ struct probe_config {
 	const char *resource, *system, *node;
 	int netns_fd;			    /* borrowed for the life of the probe */
 	const char *ip;			    /* address of the node to query */
+	const char *host;		    /* the DNS name of @ip, for TLS; or NULL */
 	uint16_t port;			    /* 0 = the system's default */
 	const char *master_name;	    /* sentinel */
 	const char *vip;		    /* vrrp */

@@ -128,6 +128,7 @@ struct login_token {
 /* The server and the client of a store. The pointers are borrowed for the life of the workload. */
 struct store_spec {
 	const char *ip;
+	const char *host; /* the DNS name of @ip, for TLS; or NULL */
 	uint16_t port;
 	/* the workload's name; except for sets, followed by a colon and a run id in hex */
 	const char *name;
@@ -166,7 +167,8 @@ struct store_spec {
 struct store {
 	const struct store_ops *ops;
 	struct store_spec spec;
-	int64_t deadline_ns; /* of the current operation (CLOCK_MONOTONIC) */
+	struct tls_options tls; /* spec.tls points here, unless it is NULL */
+	int64_t deadline_ns;	/* of the current operation (CLOCK_MONOTONIC) */
 	bool draining; /* the producers have stopped, so a consumer should report poll_result.drained */
 };
 

@@ -205,6 +205,10 @@ struct store *store__open(const struct store_ops *ops, const struct store_spec *
 
 	s->ops = ops;
 	s->spec = *spec;
+	if (spec->tls) {
+		s->tls = tls__for_server(spec->tls, spec->host, spec->ip);
+		s->spec.tls = &s->tls;
+	}
 	if (ops->open)
 		ops->open(s);
 	return s;

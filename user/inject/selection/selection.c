@@ -823,9 +823,9 @@ static bool is_empty(int r)
 }
 
 /*
- * Finds what @x matches in @s. In the @initial match, a selector that matches nothing is -EINVAL;
- * later its member is just empty and may fill again. Other errors mean that the host could not be
- * examined.
+ * Finds what @x matches in @s. In the @initial match, a selector that matches nothing is -EINVAL,
+ * except for a DNS name that only other machines use; later its member is just empty and may fill
+ * again. Other errors mean that the host could not be examined.
  */
 static int match_selector(struct selection *sel, const struct selection_member *x,
 			  const struct snapshot *s, bool initial, struct selector_match *ret,
@@ -838,7 +838,7 @@ static int match_selector(struct selection *sel, const struct selection_member *
 		return 0;
 	clear_member(&ret->m);
 	discover_match__reset(&ret->match);
-	if (!initial)
+	if (!initial || (x->host >= 0 && !experiment__needs_address(sel->e, x->endpoint)))
 		return is_empty(r) ? 0 : r;
 	err__prefix(err, "%s:%d:%d", sel->e->file, sr->pos.line, sr->pos.col);
 	/* A selector that matches nothing makes the experiment invalid. */

@@ -77,14 +77,19 @@ static void define(int netns_fd, char *hosts, char *resolv_conf)
 	free(resolv_conf);
 }
 
-void resolver__add_hosts(int netns_fd, const char *hosts)
+static char *before_own_hosts(const char *hosts)
 {
 	_cleanup_free_ char *own = NULL;
 	size_t n;
 
 	if (file__read(files[HOSTS].path, HOSTS_MAX, &own, &n))
 		own = NULL;
-	define(netns_fd, xasprintf("%s%s", hosts, own ?: ""), NULL);
+	return xasprintf("%s%s", hosts, own ?: "");
+}
+
+void resolver__add_hosts(int netns_fd, const char *hosts)
+{
+	define(netns_fd, before_own_hosts(hosts), NULL);
 }
 
 /*
@@ -127,11 +132,9 @@ static void mount_file(size_t i, const char *text)
 		mount(files[i].staged, files[i].path, NULL, MS_BIND, NULL);
 }
 
-void resolver__enter(int netns_fd)
+static void mount_files(const struct resolver_files *x)
 {
-	const struct resolver_files *x = find(netns_fd);
-
-	if (!x || unshare(CLONE_NEWNS) || mount(NULL, "/", NULL, MS_REC | MS_SLAVE, NULL) ||
+	if (unshare(CLONE_NEWNS) || mount(NULL, "/", NULL, MS_REC | MS_SLAVE, NULL) ||
 	    mount("tmpfs", STAGE, "tmpfs", MS_NOSUID | MS_NODEV | MS_NOEXEC, "mode=755"))
 		return;
 	for (size_t i = 0; i < N_FILES; i++)
@@ -141,4 +144,19 @@ void resolver__enter(int netns_fd)
 	if (x->text[HOSTS] && access(files[HOSTS].path, F_OK))
 		mount("overlay", "/etc", "overlay", MS_RDONLY, "lowerdir=" STAGE ":/etc");
 	umount2(STAGE, MNT_DETACH);
+}
+
+void resolver__enter(int netns_fd)
+{
+	const struct resolver_files *x = find(netns_fd);
+
+	if (x)
+		mount_files(x);
+}
+
+void resolver__pin(const char *name, const char *ip)
+{
+	_cleanup_free_ char *line = xasprintf("%s %s\n", ip, name), *text = before_own_hosts(line);
+
+	mount_files(&(struct resolver_files){.text[HOSTS] = text});
 }

@@ -25,5 +25,7 @@ void resolver__forget(int netns_fd);
  * Async-signal-safe.
  */
 void resolver__enter(int netns_fd);
+/* Likewise, but adds one name to the hosts file that the child sees now. It allocates memory. */
+void resolver__pin(const char *name, const char *ip);
 
 #endif

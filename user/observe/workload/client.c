@@ -102,6 +102,7 @@ static void add_thread(struct dispatcher *d)
 	*t = (struct client_thread){.dispatcher = d, .c = c};
 	c->store = store__open(l->ops, &spec);
 	spec.ip = l->cfg.aux_ip;
+	spec.host = l->cfg.aux_host;
 	spec.port = l->cfg.aux_port ?: spec.port;
 	if (spec.ip)
 		c->aux_store = store__open(l->ops, &spec);

@@ -48,10 +48,11 @@
 
 struct load_instance {
 	const char *node;
-	int netns_fd;	/* borrowed; -1: none now, until load__resume() */
-	bool remote;	/* with netns_fd -1: another node of the run has these clients */
-	const char *ip; /* address of the server that these clients use */
-	uint16_t port;	/* of that server; 0: that of the workload */
+	int netns_fd;	  /* borrowed; -1: none now, until load__resume() */
+	bool remote;	  /* with netns_fd -1: another node of the run has these clients */
+	const char *ip;	  /* address of the server that these clients use */
+	const char *host; /* its DNS name, for TLS; or NULL */
+	uint16_t port;	  /* of that server; 0: that of the workload */
 	/*
 	 * Returns the value of the template variable ${@name}: a name of the lab, or "node" or "ip"
 	 * of this instance. Returns NULL for an unknown name.
@@ -81,8 +82,9 @@ struct load_config {
 	const struct load *log;		      /* the workload that w.consumer.log names, or NULL */
 	const struct load_instance *instances;
 	size_t n_instances;
-	const char *aux_ip; /* the auxiliary server, of `resource` or `read_from`; or NULL */
-	uint16_t aux_port;  /* 0: that of the other server */
+	const char *aux_ip;   /* the auxiliary server, of `resource` or `read_from`; or NULL */
+	const char *aux_host; /* its DNS name, for TLS; or NULL */
+	uint16_t aux_port;    /* 0: that of the other server */
 	uint64_t seed;
 	int64_t max_run_ns; /* the duration of the run and of its settling; 0: not known */
 	/*

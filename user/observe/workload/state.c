@@ -24,6 +24,7 @@ static struct store_spec client_spec(const struct load *l, const struct load_wor
 	return (struct store_spec){
 		.log = l->cfg.w.check && !strcmp(l->cfg.w.check, "log"),
 		.ip = p->instance.ip,
+		.host = p->instance.host,
 		.port = p->instance.port ?: l->cfg.w.port,
 		.name = l->key_prefix,
 		.run = l->run,
@@ -73,6 +74,11 @@ int load__open_tls(const struct load_worker *p, struct error *err)
 	if (!p->load->cfg.custom && (tls__pem(tls, PEM_CA) || tls->insecure)) {
 		setenv("SSL_CERT_FILE", "/dev/null", 1);
 		setenv("SSL_CERT_DIR", "/dev/null", 1);
+	}
+	/* A URL is resolved as an application would do it, so that a `dns` fault affects it. */
+	if (!p->load->cfg.custom && !p->load->cfg.w.http.url) {
+		tls__pin_host(tls, p->instance.host, p->instance.ip);
+		tls__pin_host(tls, p->load->cfg.aux_host, p->load->cfg.aux_ip);
 	}
 	return tls__open_files(tls, err);
 }

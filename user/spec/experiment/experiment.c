@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "spec/experiment/experiment.h"
+#include "spec/experiment/schedule.h"
 #include "spec/experiment/steps.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
@@ -104,6 +105,46 @@ static bool observes_locally(const struct experiment *e)
 	for (const struct workload *w = e->workloads; w < e->workloads + e->n_workloads; w++)
 		any |= runs_on(e, w->endpoints, w->n_endpoints, MACHINE_LOCAL);
 	return any;
+}
+
+static bool is_partly_here(const struct experiment *e, size_t endpoint)
+{
+	bool any = endpoint == EDGE_ANY;
+
+	for (size_t i = 0; !any && i < e->endpoints[endpoint].n_selectors; i++)
+		any = experiment__is_here(e, &e->endpoints[endpoint].selectors[i]);
+	return any;
+}
+
+static bool fault_needs_address(const struct experiment *e, size_t fault, size_t endpoint)
+{
+	const struct endpoint_set *except = &e->faults[fault].except;
+	struct edges edges = {0};
+	bool any = schedule__edges(e, fault, &edges) != 0;
+
+	for (size_t i = 0; !any && i < except->n; i++)
+		any = !strcmp(except->names[i], e->endpoints[endpoint].name);
+	for (size_t i = 0; !any && i < edges.n; i++)
+		any = (edges.v[i].from == endpoint && is_partly_here(e, edges.v[i].to)) ||
+		      (edges.v[i].to == endpoint && is_partly_here(e, edges.v[i].from));
+	free(edges.v);
+	return any;
+}
+
+bool experiment__needs_address(const struct experiment *e, size_t endpoint)
+{
+	const char *name = e->endpoints[endpoint].name;
+
+	if (experiment__is_local(e) || endpoint__is_named_in(name, e->resolved))
+		return true;
+	for (size_t i = 0; i < e->n_faults; i++)
+		if (fault_needs_address(e, i, endpoint))
+			return true;
+	for (const struct workload *w = e->workloads; w < e->workloads + e->n_workloads; w++)
+		if (runs_on(e, w->endpoints, w->n_endpoints, e->machine) &&
+		    (!strcmp(w->target ?: "", name) || !strcmp(w->resource ?: w->read_from ?: "", name)))
+			return true;
+	return false;
 }
 
 const char **experiment__machines(const struct experiment *e, size_t *ret_n)

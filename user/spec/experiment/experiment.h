@@ -370,6 +370,8 @@ static inline bool experiment__is_coordinated(const struct experiment *e)
 bool experiment__is_here(const struct experiment *e, const struct selector *s);
 /* True if this process runs the probes and clients that have no namespace of their own. */
 bool experiment__is_local(const struct experiment *e);
+/* False if only other machines use the address of endpoint number @endpoint, which has a `host`. */
+bool experiment__needs_address(const struct experiment *e, size_t endpoint);
 /*
  * Lists the machines that have a part in @e, with MACHINE_LOCAL last if anything runs or is
  * selected there. The caller frees the list, whose names are borrowed.

@@ -481,6 +481,16 @@ static bool resolve(const char *host, char *ret_ip, size_t size)
 	return !r;
 }
 
+/* The DNS name of @host, which resolves to @ip, or NULL. A name without a dot is an endpoint. */
+static const char *certificate_name(const struct custom_store *s, const char *host, const char *ip)
+{
+	const struct store_spec *own = &s->store.spec;
+
+	if (strchr(host, '.') && strcmp(host, ip) != 0)
+		return host;
+	return own->host && !strcmp(ip, own->ip) ? own->host : NULL;
+}
+
 /* Each row must match the pattern `ok`. A result without rows must match it as an empty line. */
 static void match_rows(const struct matcher *matcher, const struct text *rows,
 		       struct response *resp)
@@ -521,12 +531,13 @@ static void exchange_sql(struct custom_store *s, const struct custom_exchange *x
 	if (!resolve(host, ip, sizeof(ip)))
 		return response__fail(resp, OUTCOME_FAIL, CAUSE_CONNECTION,
 				      "the name %.64s does not resolve", host);
-	sql = (struct sql_store *)store__open(ops,
-					      &(struct store_spec){.ip = ip,
-								   .port = x->sql.port ?: ops->port,
-								   .name = "",
-								   .login = &x->sql.login,
-								   .tls = &x->http.tls});
+	sql = (struct sql_store *)store__open(
+		ops, &(struct store_spec){.ip = ip,
+					  .host = certificate_name(s, host, ip),
+					  .port = x->sql.port ?: ops->port,
+					  .name = "",
+					  .login = &x->sql.login,
+					  .tls = &x->http.tls});
 	sql->store.deadline_ns = s->store.deadline_ns;
 	sql->run(sql, query, &result, resp);
 	store__close(&sql->store);

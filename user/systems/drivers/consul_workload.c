@@ -43,7 +43,7 @@
 struct consul {
 	struct store store;
 	struct http http;
-	char base[96];
+	char base[HTTP_BASE_SIZE];
 	char prefix[KEY_MAX - 24]; /* chaos/NAME/ */
 	char read_query[16];	   /* such as "?stale"; "" in the default mode */
 	char session[SESSION_MAX]; /* session of the lock that this client holds; "": none */
@@ -153,7 +153,7 @@ int consul__lock_index(const json_t *o, const char *key, int64_t *ret)
 static bool exchange(struct consul *s, const char *method, const char *path, const char *body,
 		     struct response *resp)
 {
-	char url[PATH_MAX_SIZE + 96];
+	char url[HTTP_BASE_SIZE + PATH_MAX_SIZE + sizeof("/v1/")];
 	struct http_request rq = {
 		.url = url, .method = method, .body = body, .headers = s->http.headers};
 	int r;

@@ -33,7 +33,7 @@ struct etcd_watch {
 	uint64_t compacted; /* a watch cannot begin before this revision */
 	json_t *events;	    /* the events or keys of the last response, or NULL */
 	size_t next_event;
-	char base[96];
+	char base[HTTP_BASE_SIZE];
 	char range[RANGE_SIZE]; /* the members of a request that select the keys */
 	char request[RANGE_SIZE + 256];
 };
@@ -97,7 +97,7 @@ static void watch_prepare(void *store, struct response *resp)
 static int start_watch(struct etcd_watch *w)
 {
 	const int r = connect_again(w);
-	char url[128];
+	char url[HTTP_BASE_SIZE + 32];
 
 	if (r)
 		return r;
@@ -126,7 +126,7 @@ static void read_compacted(struct etcd_watch *w, struct response *resp)
 {
 	json_auto_t *o = NULL;
 	int r = connect_again(w);
-	char url[128];
+	char url[HTTP_BASE_SIZE + 32];
 
 	snprintf(w->request, sizeof(w->request),
 		 "{%s,\"min_mod_revision\":\"%" PRIu64 "\",\"max_mod_revision\":\"%" PRIu64

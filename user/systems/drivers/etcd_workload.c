@@ -32,7 +32,7 @@
 struct etcd {
 	struct store store;
 	struct http http;
-	char base[96];
+	char base[HTTP_BASE_SIZE];
 	char prefix[PREFIX_MAX]; /* chaos/NAME/ */
 	size_t prefix_len;
 	int64_t lease; /* of the lock that this client holds; 0: none */

@@ -91,11 +91,12 @@ static int set_credentials(const struct store_spec *spec, natsOptions *o)
 
 static int set_options(const struct nats_store *n, natsOptions *o, int64_t ms)
 {
-	char address[SOCK_ADDRESS_SIZE], url[96];
+	char address[SOCK_ADDRESS_SIZE], url[sizeof("nats://") + SOCK_ADDRESS_SIZE];
+	const struct store_spec *spec = &n->store.spec;
 	int s;
 
 	snprintf(url, sizeof(url), "nats://%s",
-		 sock__address(n->store.spec.ip, n->store.spec.port, address));
+		 sock__address(tls__host(spec->tls, spec->ip), spec->port, address));
 	s = nats.natsOptions_SetURL(o, url);
 	if (s)
 		return s;

@@ -68,8 +68,9 @@ static int set_security(rd_kafka_conf_t *conf, const struct store_spec *spec, ch
 int kafka__configure(rd_kafka_conf_t *conf, const struct store_spec *spec, char *why)
 {
 	char address[SOCK_ADDRESS_SIZE];
-	const struct kafka_setting where = {"bootstrap.servers",
-					    sock__address(spec->ip, spec->port, address)};
+	const struct kafka_setting where = {
+		"bootstrap.servers",
+		sock__address(tls__host(spec->tls, spec->ip), spec->port, address)};
 	int r;
 
 	rd.rd_kafka_conf_set_log_cb(conf, log_nothing);

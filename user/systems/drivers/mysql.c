@@ -139,11 +139,13 @@ static MYSQL *open_connection(const struct sql_login *login, int64_t deadline_ns
 
 	tls_deadline_ns = deadline_ns;
 	maria.mysql_options(m, MYSQL_OPT_NONBLOCK, NULL);
+	/* The name localhost would otherwise mean a Unix socket. */
+	maria.mysql_options(m, MYSQL_OPT_PROTOCOL, &(unsigned int){MYSQL_PROTOCOL_TCP});
 	/* Some versions of the library send a server any local file that it requests. */
 	maria.mysql_options(m, MYSQL_OPT_LOCAL_INFILE, &(unsigned int){0});
 	if (tls__is_on(login->tls))
 		set_tls(m, login->tls);
-	want = maria.mysql_real_connect_start(&done, m, login->host,
+	want = maria.mysql_real_connect_start(&done, m, tls__host(login->tls, login->host),
 					      login->user ? login->user : "root", login->password,
 					      login->database, login->port, NULL, 0);
 	while (!r && want) {

@@ -72,8 +72,10 @@ static PGconn *open_connection(const struct sql_login *login, int64_t deadline_n
 		"host",	   "hostaddr",	       "port",	     "user",	"password",
 		"dbname",  "application_name", "gssencmode", "sslmode", "sslrootcert",
 		"sslcert", "sslkey",	       NULL};
+	/* This is only for the certificate and for SNI, which opportunistic TLS needs too. */
+	const char *host = login->tls && login->tls->host ? login->tls->host : login->host;
 	char port[8], paths[PEM_COUNT][TLS_PATH_SIZE];
-	const char *values[] = {login->host, /* The certificate is verified for this. */
+	const char *values[] = {host,
 				login->host,
 				port,
 				login->user ? login->user : "postgres",

@@ -199,6 +199,7 @@ static bool require_address(amqp_socket_t *socket, const char *ip)
 static int open_socket(struct rabbit *q)
 {
 	const struct store_spec *spec = &q->store.spec;
+	const char *host = tls__host(spec->tls, spec->ip);
 	char paths[PEM_COUNT][TLS_PATH_SIZE];
 	const char *ca = tls__path(spec->tls, PEM_CA, paths[PEM_CA]);
 	const char *cert = tls__path(spec->tls, PEM_CERT, paths[PEM_CERT]);
@@ -213,13 +214,13 @@ static int open_socket(struct rabbit *q)
 
 		amqp.amqp_ssl_socket_set_verify_peer(socket, verify);
 		amqp.amqp_ssl_socket_set_verify_hostname(
-			socket, verify && !require_address(socket, spec->ip));
+			socket, verify && (host != spec->ip || !require_address(socket, spec->ip)));
 	}
 	if ((ca && amqp.amqp_ssl_socket_set_cacert(socket, ca)) ||
 	    (cert && amqp.amqp_ssl_socket_set_key(socket, cert,
 						  tls__path(spec->tls, PEM_KEY, paths[PEM_KEY]))))
 		return AMQP_STATUS_SSL_ERROR;
-	return amqp.amqp_socket_open_noblock(socket, spec->ip, spec->port, &tv);
+	return amqp.amqp_socket_open_noblock(socket, host, spec->port, &tv);
 }
 
 /* If a step fails here, nothing of the operation was sent. */

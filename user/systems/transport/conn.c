@@ -27,7 +27,7 @@ static int connect_tls(struct conn *c, const char *ip, uint16_t port, const stru
 {
 	const int64_t left_ms = (deadline_ns - clock__now()) / NS_PER_MS;
 	curl_socket_t fd = CURL_SOCKET_BAD;
-	char url[96];
+	char url[HTTP_BASE_SIZE];
 	int r;
 
 	if (left_ms < 1)

@@ -452,7 +452,7 @@ void http__base(char *buf, size_t size, const char *ip, uint16_t port,
 	char address[SOCK_ADDRESS_SIZE];
 
 	snprintf(buf, size, "http%s://%s", tls__is_on(tls) ? "s" : "",
-		 sock__address(ip, port, address));
+		 sock__address(tls__host(tls, ip), port, address));
 }
 
 int http__u64(const json_t *object, const char *key, uint64_t *ret)

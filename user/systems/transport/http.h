@@ -8,6 +8,7 @@
 
 #include "lib/error.h"
 #include "systems/transport/http_options.h"
+#include "systems/transport/sock.h"
 #include "systems/variables.h"
 
 #include <curl/curl.h>
@@ -120,7 +121,8 @@ int http__read_line(struct http *h, int64_t until_ns, char **ret);
 /* Return whether the last response has the header @name. */
 bool http__has_header(const struct http *h, const char *name);
 
-/* "http://IP:PORT", or https if @tls is on, with brackets around an IPv6 address. */
+/* "http://IP:PORT", with brackets around an IPv6 address, or with TLS https and tls__host(). */
+#define HTTP_BASE_SIZE (sizeof("https://") + SOCK_ADDRESS_SIZE)
 void http__base(char *buf, size_t size, const char *ip, uint16_t port,
 		const struct tls_options *tls);
 

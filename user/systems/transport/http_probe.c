@@ -33,7 +33,7 @@ int http_probe__open(void *state, struct error *err)
 	const char *prefix = p->role.ops->token_header;
 	const bool basic = !p->role.ops->native_auth;
 	_cleanup_free_ char *from_file = NULL;
-	char base[96];
+	char base[HTTP_BASE_SIZE];
 	int r = 0;
 
 	http__init(&p->http, RESPONSE_MAX);

@@ -11,8 +11,8 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-/* "IP:PORT", with brackets around an IPv6 address. */
-#define SOCK_ADDRESS_SIZE 80
+/* "IP:PORT", with brackets around an IPv6 address. @ip may also be a DNS name. */
+#define SOCK_ADDRESS_SIZE (255 + sizeof(":65535"))
 const char *sock__address(const char *ip, uint16_t port, char buf[SOCK_ADDRESS_SIZE]);
 
 /* Connect to @ip (IPv4 or IPv6) from the thread's network namespace. Returns the descriptor. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "systems/transport/tls.h"
 #include "lib/cleanup.h"
+#include "lib/os/resolver.h"
 #include "lib/os/sandbox.h"
 
 #include <stdio.h>
@@ -11,6 +12,27 @@
 bool tls__is_on(const struct tls_options *t)
 {
 	return t && (t->enabled || t->insecure || t->pem[PEM_CA].ref || t->pem[PEM_CERT].ref);
+}
+
+struct tls_options tls__for_server(const struct tls_options *t, const char *host, const char *ip)
+{
+	struct tls_options copy = *t;
+
+	copy.host = host;
+	copy.ip = ip;
+	return copy;
+}
+
+const char *tls__host(const struct tls_options *t, const char *ip)
+{
+	/* A server may redirect its client to another address. */
+	return tls__is_on(t) && t->host && !strcmp(ip, t->ip) ? t->host : ip;
+}
+
+void tls__pin_host(const struct tls_options *t, const char *host, const char *ip)
+{
+	if (tls__is_on(t) && host && *ip)
+		resolver__pin(host, ip);
 }
 
 const char *tls__pem(const struct tls_options *t, enum tls_pem which)

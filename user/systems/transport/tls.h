@@ -24,10 +24,24 @@ struct tls_options {
 	bool insecure; /* the server's certificate is not verified */
 	struct secret_value pem[PEM_COUNT];
 	int fds[PEM_COUNT]; /* see tls__open_files() */
+	/* The DNS name of the server at @ip, or NULL. Both are borrowed; see tls__for_server(). */
+	const char *host, *ip;
 };
 
 /* Return whether a connection uses TLS. @t may be NULL. */
 bool tls__is_on(const struct tls_options *t);
+/* Return a shallow copy of @t for the server at @ip, whose DNS name is @host or NULL. */
+struct tls_options tls__for_server(const struct tls_options *t, const char *host, const char *ip);
+/*
+ * Return the host to connect to for the address @ip: with TLS, its DNS name if it has one. Client
+ * libraries verify the certificate for that host, and send it as SNI. @t may be NULL.
+ */
+const char *tls__host(const struct tls_options *t, const char *ip);
+/*
+ * With TLS, make @host resolve to @ip in this worker. So a client connects to the same address as
+ * without TLS, and never waits for a name server. Call it like tls__open_files(). @host may be NULL.
+ */
+void tls__pin_host(const struct tls_options *t, const char *host, const char *ip);
 /* Return the text of a PEM file, or NULL. The key defaults to the certificate's file. */
 const char *tls__pem(const struct tls_options *t, enum tls_pem which);
 
