@@ -28,8 +28,21 @@ cat >"$tmp/stale.edn" <<END
 {:type :ok, :f :read, :value 1, :process 1, :time 6000000}
 END
 judge 1 "a stale read" "Verdict: fail .*process 1 at 0.006 s returned 1, but 2 .* start on lines 1, 3 and 6\." stale.edn register
-head -5 "$tmp/stale.edn" >"$tmp/good.edn"
-judge 0 "two writes" "Verdict: pass .* No violation was found in 2 operations\." good.edn register
+sed '$s/:value 1/:value 2/' "$tmp/stale.edn" >"$tmp/good.edn"
+judge 0 "a fresh read" "Verdict: pass .* No violation was found in 3 operations\." good.edn register
+judge 1 "only writes" "Verdict: unknown .* no operation observed a value" /dev/stdin register < <(head -5 "$tmp/stale.edn")
+judge 1 "a set whose final read timed out" "Verdict: unknown" /dev/stdin set <<END
+{:type :invoke, :f :read, :process 0}
+{:type :ok, :f :read, :value #{}, :process 0}
+{:type :invoke, :f :add, :value 1, :process 0}
+{:type :ok, :f :add, :value 1, :process 0}
+{:type :invoke, :f :read, :process 0}
+{:type :info, :f :read, :process 0}
+END
+judge 1 "a bank that was read once" "Verdict: unknown .* only one read" /dev/stdin bank <<END
+{:type :invoke, :f :read, :process 0}
+{:type :ok, :f :read, :value {0 50, 1 47}, :process 0}
+END
 judge 1 "a value from before" "If the register had an initial value, give it with --initial" /dev/stdin register <<END
 {"type": "invoke", "f": "read", "process": 0}
 {"type": "ok", "f": "read", "process": 0, "value": 5}

@@ -178,6 +178,36 @@ static int read_text(const char *file, char **ret, size_t *ret_len, struct error
 	return r;
 }
 
+static bool has_observed_value(const struct check_op *o, enum checker model)
+{
+	if (o->outcome != CHECK_OK)
+		return false;
+	if (o->kind == CHECK_CONTAINS)
+		return o->arg;
+	if (o->kind == CHECK_CAS || o->kind == CHECK_ACQUIRE)
+		return true;
+	return o->value != CHECK_NIL && (o->kind == CHECK_READ || o->kind == CHECK_POP ||
+					 (o->kind == CHECK_ADD && model == CHECKER_COUNTER));
+}
+
+/* A history in which nothing was observed cannot have a violation, so its pass means nothing. */
+static void require_evidence(const struct jepsen *h, enum checker model, int64_t initial,
+			     struct check_result *res)
+{
+	/* The first read of a bank only says what the total is. */
+	const size_t needed = model == CHECKER_BANK && initial == CHECK_NIL ? 2 : 1;
+	size_t n = 0;
+
+	for (size_t i = 0; i < h->n; i++)
+		n += has_observed_value(&h->ops[i], model);
+	if (res->verdict != CHECK_PASS || n >= needed)
+		return;
+	res->verdict = CHECK_INCONCLUSIVE;
+	res->decided_ns = 0;
+	res->reason = n ? "only one read succeeded, and --initial does not give the total"
+			: "no operation observed a value";
+}
+
 static int check(const char *file, enum checker model, int64_t initial, json_t **ret,
 		 struct error *err)
 {
@@ -198,6 +228,7 @@ static int check(const char *file, enum checker model, int64_t initial, json_t *
 			   err);
 	if (r)
 		return err__prefix(err, "%s", file);
+	require_evidence(&h, model, initial, &res);
 	*ret = summary(&h, model, initial, &res);
 	return 0;
 }

@@ -95,6 +95,15 @@ static void use_token(struct http *h, const struct login_token *t, unsigned int 
 	http__set_token(h, TOKEN_HEADER, token);
 }
 
+/* A JWT also becomes invalid with any change of users or roles, but that has another status. */
+static bool is_token_refused(const struct http *h)
+{
+	static const char stale[] = "revision of auth store is old";
+
+	return h->status == 401 ||
+	       (h->status != 200 && h->len && memmem(h->body, h->len, stale, strlen(stale)));
+}
+
 int etcd__post(const struct store *s, struct http *h, const char *base, const char *path,
 	       const char *json)
 {
@@ -110,7 +119,7 @@ int etcd__post(const struct store *s, struct http *h, const char *base, const ch
 	if (version) {
 		use_token(h, l.shared, version);
 		r = http__request(h, url, json, s->deadline_ns);
-		if (r || h->status != 401)
+		if (r || !is_token_refused(h))
 			return r;
 	}
 	r = renew_token(h, &l, version, s->deadline_ns);
