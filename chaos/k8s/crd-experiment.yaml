@@ -91,7 +91,7 @@ spec:
                             maxItems: 4096
                             minLength: 1
                             x-kubernetes-preserve-unknown-fields: true
-                            description: "Command lines to start, in this order."
+                            description: "Command lines to start, in this order. They run in the node's own directory, so a program elsewhere needs an absolute path."
                           env:
                             additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                             type: object

@@ -65,6 +65,23 @@ for what in partition reset; do
 	eval "exec ${OLD[1]}>&-"
 	wait "$pid" 2>/dev/null
 done
+
+# It takes longer to list the connections than these faults last. On a busy machine the reset may be given up too.
+for what in partition reset; do
+	coproc OLD { ip netns exec "$A" python3 "$tmp/old"; }
+	pid=$OLD_PID
+	read -r -t 60 -u "${OLD[0]}" _
+	out=$("$CHAOS" inject $what --from "netns:$A" --to "netns:$B" --port 8080 --connections existing --for 1ms 2>&1)
+	status=$?
+	if [ $what = reset ] && [[ $out != *"was stalled"* ]]; then
+		is "a short reset happens, and is counted" "reset 0" "$(old wait 8080 50) $status" || diag "$out"
+	else
+		like "a short $what says why it was missed" "took that long to list the connections" "$out"
+		is "a short $what has no effect after its end" response "$(old send 8080 50)"
+	fi
+	eval "exec ${OLD[1]}>&-"
+	wait "$pid" 2>/dev/null
+done
 like "--connections: a misspelt value" "did you mean .existing" \
 	"$("$CHAOS" inject loss 1% --from "netns:$A" --to "netns:$B" --connections exsting --for 1s 2>&1)"
 finish

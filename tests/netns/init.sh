@@ -45,6 +45,21 @@ init "the server is not selected" "pid:$web" --url http://localhost:8080/cart
 # If another test has the same addresses, the server is an endpoint by its address.
 like "its call is cut all the same" "^    - .*halves: \[\[python3\], \[($B|redis)\]\]" "$out"
 
+# It serves one request, as if the others exceeded a rate limit.
+ip netns exec "$A" python3 -c 'import http.server
+statuses = iter([200])
+class Handler(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        self.send_response_only(next(statuses, 403))
+        self.end_headers()
+http.server.HTTPServer(("", 8089), Handler).serve_forever()' &
+limited=$!
+bg+=("$limited")
+check "a service with a rate limit listens" wait_until 120 listens 8089
+init "a rate limit" "pid:$limited" --url http://localhost:8089/
+is "its response is not the expected one" "" "$(grep expect_status <<<"$out")"
+kill "$limited"
+
 # No interface has this address, as if it were on another machine.
 ip -n "$B" route add local 198.51.100.0/24 dev lo
 ip -n "$A" route add 198.51.100.0/24 via 192.0.2.2

@@ -49,6 +49,18 @@ check "the earlier fault is gone" pings 60
 like "it is stopped by its name" "ended; ttl" "$("$CHAOS" stop "$name")"
 is "only that one" "0 1" "$(runs "$name") $(runs "$other")"
 
+"$CHAOS" inject ttl 9 --from "netns:$A" --to "netns:$B" --for 10m --detach --name "$name" 3>"$tmp/inherited" >/dev/null
+is "a detached fault closes the descriptors of its caller" "" "$(find /proc/[0-9]*/fd -lname "$tmp/inherited" 2>/dev/null)"
+printf '%s\n' "apiVersion: netchaos.dev/v1alpha1" "kind: Experiment" "metadata: {name: $name}" \
+	"spec: {duration: 10m, lab: {nodes: {n1: {run: sleep 600}}}}" >"$tmp/same.yaml"
+"$CHAOS" run "$tmp/same.yaml" --out "$tmp/same" >/dev/null 2>&1 &
+experiment=$!
+bg+=("$experiment")
+check "an experiment has the same name" wait_until 60 test -s "$tmp/same/events.jsonl"
+is "the name stops the fault first" 1 "$("$CHAOS" stop "$name" | wc -l)"
+like "and then the experiment" "ended$" "$("$CHAOS" stop "$name")"
+wait "$experiment"
+
 sleep 600 &
 bg+=($!)
 for n in 1 2; do

@@ -78,6 +78,11 @@ invariant cents "$(sql 'select 250.00'), ok: 0.00"
 invariant zero-cents "$(sql 'select 0.00'), ok: 0"
 invariant negative "$(sql 'select -1.50'), ok: -1.5"
 invariant footer "command: 'echo 2; echo 1 row', sh: true, ok: 1"
+invariant mantissa "command: echo 1e-05, ok: 1"
+invariant exponent "command: echo 5e+1, ok: 1"
+invariant exponent-0 "command: echo size1.0e+00, ok: 1"
+invariant part-of-word "$(sql "select ''unpaid''"), ok: paid"
+invariant whole-lines "command: 'echo a 0; echo b 5; echo c 0', sh: true, value: '^\\w+ (\\d+)\\s', expect: 0"
 invariant copy "$(sql 'copy (select 0) to stdout'), expect: 0"
 invariant each-row "$(sql 'values (true), (false)'), ok: '^t'"
 invariant all-rows "$(sql 'values (true), (true)'), ok: '^t'"
@@ -133,6 +138,11 @@ ten fail
 cents fail
 zero-cents pass
 negative pass
+mantissa fail
+exponent fail
+exponent-0 pass
+part-of-word fail
+whole-lines fail
 footer unknown
 copy unknown
 each-row fail

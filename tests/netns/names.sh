@@ -28,25 +28,32 @@ spec:
     nodes:
       app:
         depends_on: [db]
-        env: {DB: db, OWN: "${node}", TZ: lab}
+        env: {DB: db, OWN: "${node}", TZ: lab, LD_PRELOAD: libm.so.6}
         run: >-
-          bash -ec 'exec 3<>/dev/tcp/$DB/7000; echo "$OWN $TZ" >seen.log; exec python3 -m http.server 8080'
+          bash -ec 'exec 3<>/dev/tcp/$DB/7000; echo "$OWN $TZ" >seen.log; getent hosts other >other.log; echo "$LD_PRELOAD" >preload.log; exec python3 -m http.server 8080'
         ready: {http: "http://app:8080/", within: 120s}
       db:
         run: >-
           sh -c 'sleep 0.5; exec socat TCP-LISTEN:7000,fork,reuseaddr EXEC:cat'
         ready: {tcp: 7000, within: 120s}
+  faults: [{name: skew, at: 9m, to: app, clock: 1h}]
   observe:
     probes: [{name: up, http: "http://${app.ip}:8080/", timeout: 30s}]
     workloads: [{name: visit, system: http, url: "http://app:8080/", rate: 3/s, timeout: 30s}]
 EOF
 hosts=$(cat /etc/hosts)
-TZ=UTC "$CHAOS" run "$tmp/lab.yaml" --out "$tmp/lab" >"$tmp/fault" 2>&1 &
+# A developer's own lines for the same names must not lead the clients astray.
+printf '127.0.0.1 localhost\n127.0.0.1\tAPP other db # web\n::1 web\n127.0.0.1 unnamed\n' >"$tmp/hosts"
+# shellcheck disable=SC2016
+own_hosts=(unshare -m sh -c 'mount --bind "$0" /etc/hosts; exec "$@"' "$tmp/hosts")
+TZ=UTC "${own_hosts[@]}" "$CHAOS" run "$tmp/lab.yaml" --out "$tmp/lab" >"$tmp/fault" 2>&1 &
 fault=$!
 check "clients run in a node of their own" wait_until 120 served lab visit || diag "$(cat "$tmp/fault")"
 check "so does a probe of a node" wait_until 60 probed lab
 is "a node starts after the one it depends on, finds it by name, and has its variables" "app lab" \
 	"$(cat "$tmp/lab/nodes/app/seen.log")"
+like "other names of a line still resolve" '^127.0.0.1 +other$' "$(cat "$tmp/lab/nodes/app/other.log")"
+like "its LD_PRELOAD is kept beside that of a clock fault" '^libm.so.6:/' "$(cat "$tmp/lab/nodes/app/preload.log")"
 is "the names of this machine are unchanged" "$hosts" "$(cat /etc/hosts)"
 heal
 
@@ -67,7 +74,7 @@ spec:
       - {name: ip, system: http, url: "http://\${web.ip}:8080/", rate: 3/s, timeout: 30s}
       - {name: cidr, system: http, url: "http://\${address.ip}:8080/", rate: 3/s, timeout: 30s}
 EOF
-ip netns exec "$A" "$CHAOS" run - --out "$tmp/host" <"$tmp/host.yaml" >"$tmp/fault" 2>&1 &
+ip netns exec "$A" "${own_hosts[@]}" "$CHAOS" run - --out "$tmp/host" <"$tmp/host.yaml" >"$tmp/fault" 2>&1 &
 fault=$!
 for workload in name ip cidr; do
 	check "clients on this machine reach an endpoint by $workload" wait_until 60 served host $workload ||

@@ -103,6 +103,67 @@ END
 out=$("$CHAOS" run timing.yaml --out timing 2>&1 | tr -s ' \n' ' ')
 like "a run that fails points to durations in milliseconds" 'workload .ms. reported .* not milliseconds' "$out"
 like "and to lines that were not flushed" 'workload .buffered. arrived in batches' "$out"
+# Each version of the results stays until chaos has read it, which the position of a descriptor shows.
+cat >twice.sh <<'END'
+await_read()
+{
+	until find /proc/$PPID/fd -lname "$1" | sed s/fd/fdinfo/ | xargs -r grep -qx "pos:.$(wc -c <"$1")" &&
+		find /proc/$PPID/fd -lname "$1" | grep -q .; do
+		sleep 0.05
+	done
+}
+line()
+{
+	echo "{\"ok\": $1, \"duration\": 0, \"start\": $(date +%s), \"error\": \"$2\"}"
+}
+case $1 in
+xml) echo '<testcase name="a"><error>1</error></testcase>' ;;
+*) line 'true ' a ;;
+esac >"$2"
+await_read "$2"
+case $1 in
+xml) echo '<testcase name="b"><error>2</error></testcase>' >"$2" ;;
+same-size) line false b >"$2" ;;
+renamed) line false b >"$2.new" && mv "$2.new" "$2" ;;
+appended) line false b >>"$2" ;;
+throws) echo 'level=error msg="SyntaxError" executor=constant-vus source=stacktrace' ;;
+esac
+END
+sed '/name: ms/,$d' timing.yaml >twice.yaml
+for how in xml same-size renamed appended throws; do
+	echo "      - {name: $how, timeout: 4m, command: 'sh twice.sh $how \${results}'}"
+done >>twice.yaml
+rm -r run
+"$CHAOS" run twice.yaml --out run >out 2>&1
+is "both reports in one file are read" "fail a: 1; fail b: 2" "$(operations xml)"
+for how in same-size renamed appended; do
+	is "so are the lines of both versions: $how" "ok; fail b" "$(operations $how)"
+done
+is "results may be missing unless they were appended" "xml same-size renamed" \
+	"$(jq -r '[.verdict_reasons[] | capture("`(?<w>.*)` overwrote").w] | join(" ")' run/summary.json)"
+like "exceptions of k6 that no failure explains are reported" 'workload .throws. logged 1 exception' "$(cat run/summary.json)"
+
+# The file of `results` has a line of an earlier run, and k6's samples are read only after its log.
+echo "{\"ok\": false, \"duration\": 0, \"start\": $(($(date +%s) - 5))}" >ops.jsonl
+cat >late.sh <<'END'
+echo "{\"ok\": true, \"duration\": 0, \"start\": $(date +%s)}" >>ops.jsonl
+END
+cat >grpc.sh <<'END'
+echo 'level=error msg="GoError: refused" source=stacktrace'
+echo '{"type": "Point", "metric": "grpc_req_duration", "data": {"value": 1, "tags": {"status": "0"}}}' >k6.json
+END
+sed '/name: ms/,$d' timing.yaml >late.yaml
+cat >>late.yaml <<'END'
+      - {name: appends, timeout: 4m, command: sh late.sh, results: ops.jsonl}
+      - {name: grpc, timeout: 4m, command: sh grpc.sh, results: k6.json}
+      - {name: space, timeout: 4m, sh: true, command: "echo '<testcase/>' >${results}"}
+END
+rm -r run
+"$CHAOS" run late.yaml --out "my run" >out 2>&1
+mv "my run" run
+is "the lines of an earlier run are ignored" ok "$(operations appends)"
+is "a failed connect of k6 counts with \`results\` too" "ok 200; unknown refused" "$(operations grpc)"
+is "a shell gets a path without spaces" "ok <testcase/>" "$(operations space) $(cat run/workloads/space.results)"
 sed -i "s/'true'/absent-program/" e.yaml
 like "a command that cannot start ends the run" 'cannot run absent-program: No such file' "$("$CHAOS" run e.yaml --out absent 2>&1)"
 finish

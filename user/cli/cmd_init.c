@@ -217,6 +217,7 @@ static int add_schedule(struct text *t, const struct survey *v, const struct app
 		t,
 		"  # Each server is unreachable for %d s, as in an outage. Later its connections are reset, as in a\n"
 		"  # crash or a failover: first in place of a response, then also idle ones of a pool.\n"
+		"  # A circuit breaker must have closed again before the next fault, or that hits nothing.\n"
 		"  # `chaos help faults` has the other faults.\n"
 		"  faults:\n",
 		partition_s(v));
@@ -255,7 +256,8 @@ static void add_status(struct text *t, const struct survey *v)
 	const struct survey_response *r = &v->response;
 	const int status = v->grpc ? grpc__http_status(r->grpc_status) : r->status;
 	/* A gRPC server need not implement the health check. */
-	const bool rejected = (status >= 400 && status < 500) || (v->grpc && status == 501);
+	const bool rejected =
+		(status >= 400 && status < 500 && status != 429) || (v->grpc && status == 501);
 
 	if (rejected && v->grpc)
 		text__add(t, "        expect_status: [%s]", grpc_status_names[r->grpc_status]);
@@ -263,6 +265,10 @@ static void add_status(struct text *t, const struct survey *v)
 		text__add(t, "        expect_status: [%d]", status);
 	if (rejected)
 		text__add(t, "  # its response without a fault\n");
+	if (status == 429)
+		text__add(
+			t,
+			"        # The service has limited the rate of requests, so `rate` may have to be lower.\n");
 	if (status == 401 || status == 403)
 		text__add(
 			t,

@@ -426,7 +426,7 @@ static int prepare(struct inject_args *a, struct experiment **ret, json_t **ret_
 
 	if (!inject_spec__assign_excludes(&a->spec, &err) &&
 	    !inject_spec__serialize(&a->spec, &a->text, &err) &&
-	    !experiment__parse("inject", a->text, strlen(a->text), a->spec.seed, ret, &err)) {
+	    !experiment__parse(INJECT_FILE, a->text, strlen(a->text), a->spec.seed, ret, &err)) {
 		(*ret)->allow_host |= a->allow_host;
 		status = a->dry_run ? 0 : cli__need_privileges(run__privileges(*ret));
 		if (status || !cli__precheck(*ret, NULL, ret_no_match, &err))

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "cli/cli.h"
 
+#include "cli/inject/experiment.h"
 #include "lib/json.h"
 #include "lib/str/suggest.h"
 #include "run/registry.h"
@@ -50,6 +51,13 @@ static bool is_named(const struct registry_entry *s, const char *run)
 	return !strcmp(s->id, run) || !strcmp(json__text(s->info, "name", s->id), run);
 }
 
+/* An experiment that is named after a service may well have the name of a fault on that service. */
+static bool is_named_fault(const struct registry_entry *s, const char *run)
+{
+	return run && s->alive && is_named(s, run) &&
+	       !strcmp(json__text(s->info, "file", ""), INJECT_FILE);
+}
+
 static int no_such_run(const char *run, const struct registry_entry *list, size_t n)
 {
 	_cleanup_free_ const char **names = xcalloc(n + 1, sizeof(*names));
@@ -77,7 +85,7 @@ static const struct argp argp = {
 	options,
 	cli__parse_operand,
 	"[RUN]",
-	"Stops a run and waits until the network is restored. RUN is a name from `chaos status`, or that of `chaos inject --name` or of an experiment, which stops all its runs; it may be omitted if only one run is active.",
+	"Stops a run and waits until the network is restored. RUN is a name from `chaos status`, or that of `chaos inject --name` or else of an experiment, which stops all its runs; it may be omitted if only one run is active.",
 };
 
 static int command(int argc, char **argv)
@@ -85,20 +93,24 @@ static int command(int argc, char **argv)
 	struct stop_args a = {0};
 	struct registry_entry *list = NULL;
 	size_t n = 0, alive = 0, matched = 0;
+	bool only_faults = false;
 	int status = 0;
 
 	cli__parse(&argp, argc, argv, &a);
 	if (cli__list_runs(&list, &n))
 		return EXIT_RUNTIME;
-	for (size_t i = 0; i < n; i++)
+	for (size_t i = 0; i < n; i++) {
 		alive += list[i].alive;
+		only_faults |= is_named_fault(&list[i], a.run);
+	}
 	if (!a.run && !a.all && alive > 1) {
 		fprintf(stderr, "chaos: %zu runs are active; name one (chaos status), or --all\n",
 			alive);
 		status = EXIT_USAGE;
 	} else {
 		for (size_t i = 0; i < n; i++) {
-			if (!list[i].alive || (a.run && !is_named(&list[i], a.run)))
+			if (!list[i].alive || (a.run && !is_named(&list[i], a.run)) ||
+			    (only_faults && !is_named_fault(&list[i], a.run)))
 				continue;
 			matched++;
 			if (stop_one(&list[i]))

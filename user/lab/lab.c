@@ -15,6 +15,7 @@
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
+#include "lib/os/environment.h"
 #include "lib/os/resolver.h"
 #include "lib/os/wait.h"
 #include "lib/os/worker.h"
@@ -174,7 +175,7 @@ static int run_command(struct lab *lab, const struct spawn *s, struct lab_comman
 	return r;
 }
 
-/* The node's variables, and then those for its clock: if both set LD_PRELOAD, the last wins. */
+/* The node's variables, and then those for its clock: the last LD_PRELOAD wins, and has both. */
 static char **environment_of(const struct running_node *n)
 {
 	char **v = xcalloc(n->spec->n_env + ARRAY_SIZE(n->clock_env), sizeof(*v));
@@ -517,6 +518,18 @@ static void find_faults(const struct experiment *e, const char *node, bool *ret_
 	}
 }
 
+/* The node's own libraries stay first, as a sanitizer requires. */
+static char *preload_with_clock(const struct running_node *n)
+{
+	static const char variable[] = "LD_PRELOAD=";
+	const char *own = environment__get("LD_PRELOAD") ?: "";
+
+	for (size_t i = 0; i < n->spec->n_env; i++)
+		if (!strncmp(n->env[i], variable, strlen(variable)))
+			own = n->env[i] + strlen(variable);
+	return xasprintf("%s%s%s%s/" CLOCK_LIBRARY, variable, own, *own ? ":" : "", n->dir);
+}
+
 static int create_clock_files(struct running_node *n, int dir)
 {
 	_cleanup_close_ int lib =
@@ -530,7 +543,7 @@ static int create_clock_files(struct running_node *n, int dir)
 	if (n->clock < 0 || fchmod(n->clock, 0666) ||
 	    write(n->clock, &page, sizeof(page)) != sizeof(page))
 		return -errno;
-	n->clock_env[0] = xasprintf("LD_PRELOAD=%s/" CLOCK_LIBRARY, n->dir);
+	n->clock_env[0] = preload_with_clock(n);
 	n->clock_env[1] = xasprintf(CLOCK_PAGE_VARIABLE "=%s/" CLOCK_FILE, n->dir);
 	return 0;
 }

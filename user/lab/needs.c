@@ -33,11 +33,16 @@ static void cleanup_missing(struct missing_programs *m)
 	free(m->v);
 }
 
-static bool is_program(const char *path)
+static bool is_regular(const char *path)
 {
 	struct stat st;
 
-	return !stat(path, &st) && S_ISREG(st.st_mode) && !access(path, X_OK);
+	return !stat(path, &st) && S_ISREG(st.st_mode);
+}
+
+static bool is_program(const char *path)
+{
+	return is_regular(path) && !access(path, X_OK);
 }
 
 /* A distribution may have the version of a server in its path. */
@@ -128,6 +133,55 @@ static void check_node(struct missing_programs *m, const struct lab_node *n)
 		check_command(m, n, n->ready.command);
 }
 
+static bool is_in_node_dir(const char *path)
+{
+	return !strchr("/-~", *path) && !strpbrk(path, "$=*") && !strstr(path, "..");
+}
+
+static bool is_interpreter(const char *program)
+{
+	static const char *const names[] = {"bash", "node", "perl", "php", "python", "ruby", "sh"};
+	const char *name = strrchr(program, '/') ? strrchr(program, '/') + 1 : program;
+	const size_t n = strcspn(name, "0123456789");
+
+	for (size_t i = 0; i < ARRAY_SIZE(names); i++)
+		if (strlen(names[i]) == n && !strncmp(name, names[i], n))
+			return true;
+	return false;
+}
+
+static bool has_file(const struct lab_node *n, const char *path)
+{
+	for (size_t i = 0; i < n->n_files; i++)
+		if (!strcmp(n->files[i].name, strncmp(path, "./", 2) ? path : path + 2))
+			return true;
+	return false;
+}
+
+/*
+ * When its first command starts, the directory of a node has only its `files`, and none of them is
+ * executable. A later command may run what an earlier one has created.
+ */
+static int check_relative_path(const struct lab_node *n, struct error *err)
+{
+	_cleanup_free_ char **argv = NULL;
+	_cleanup_free_ char *absolute = NULL;
+	const int argc = n->n_run ? argv__split(n->run[0], &argv) : 0;
+	const bool is_script = argc > 1 && is_interpreter(argv[0]);
+	const char *path = argc > 0 ? argv[is_script] : NULL;
+
+	if (!path || !is_in_node_dir(path))
+		return 0;
+	absolute = realpath(path, NULL);
+	if (is_script ? !absolute || !is_regular(absolute) || has_file(n, path)
+		      : !strchr(path, '/') || (n->sh && *path != '.'))
+		return 0;
+	return err__set(
+		err, -EINVAL,
+		"%s: `%s` is relative to the node's own directory, not to the working directory; expected an absolute path%s%s, or an interpreter and a script from `files`",
+		n->name, path, absolute ? " such as " : "", absolute ?: "");
+}
+
 /* The `needs` of any node may name the package. */
 static const char *package_of(const struct experiment *e, const char *program)
 {
@@ -173,8 +227,12 @@ int lab__check(const struct experiment *e, struct error *err)
 	r = lab_nodes__expand_all(nodes, err);
 	if (r)
 		return r;
-	for (size_t i = 0; i < e->n_nodes; i++)
+	for (size_t i = 0; i < e->n_nodes; i++) {
+		r = check_relative_path(&e->nodes[i], err);
+		if (r)
+			return r;
 		check_node(&m, &e->nodes[i]);
+	}
 	if (m.n)
 		return missing_error(e, &m, err);
 	/* Check users last, because they may come with a package. */

@@ -25,13 +25,14 @@
 /* Recording millions of results takes a while. */
 #define RECORD_NS (600 * NS_PER_S)
 #define COPY_BYTES (16 << 20)
+#define SHELL_SPECIAL " \t\n\"'\\`$&|;<>()[]*?"
 
 struct active_command {
 	struct command_job job;
 	struct worker worker;
 	const struct instance *server; /* the instance that ${ip} refers to */
 	char *results;		       /* the value of ${results} */
-	char *private_dir; /* contains @results if the run has secrets; otherwise NULL */
+	char *private_dir; /* contains @results if the run directory cannot; otherwise NULL */
 	int copy_fd;	   /* with @private_dir: NAME.results in the run directory */
 };
 
@@ -104,22 +105,24 @@ static int create_file(const struct command_set *cs, const char *name, const cha
 
 /*
  * A command may repeat a secret in its results. It then writes them outside of the run directory,
- * so that the secret never gets there, even if chaos is killed.
+ * so that the secret never gets there, even if chaos is killed. So does a shell that would split the
+ * path of the run directory; quoting is no cure, because the line may have quotes of its own.
  */
 static int create_results(const struct command_set *cs, struct active_command *c, struct error *err)
 {
 	const char *name = c->job.workload->name, *tmp = environment__get("TMPDIR");
+	const char *run_dir = journal__dir(cs->cfg->journal);
 	_cleanup_close_ int fd = create_file(cs, name, "results", err), private_fd = -1;
 	_cleanup_free_ char *dir = NULL;
 
 	if (fd < 0)
 		return fd;
-	if (!secret__any()) {
-		c->results =
-			xasprintf("%s/workloads/%s.results", journal__dir(cs->cfg->journal), name);
+	if (!secret__any() && !(c->job.workload->command.sh && strpbrk(run_dir, SHELL_SPECIAL))) {
+		c->results = xasprintf("%s/workloads/%s.results", run_dir, name);
 		return 0;
 	}
-	dir = xasprintf("%s/chaos-results-XXXXXX", tmp && *tmp == '/' ? tmp : "/tmp");
+	dir = xasprintf("%s/chaos-results-XXXXXX",
+			tmp && *tmp == '/' && !strpbrk(tmp, SHELL_SPECIAL) ? tmp : "/tmp");
 	if (!mkdtemp(dir))
 		return err__set(err, -errno, "%s: %s", dir, strerror(errno));
 	c->results = xasprintf("%s/%s.results", dir, name);

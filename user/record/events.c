@@ -299,6 +299,8 @@ static const struct field_spec command[] = {
 	{"full_load", BOOL, .help = "It ended with nearly as many clients as it ever had, as k6's metric `vus` says."},
 	{"too_long", BOOL, .help = "An operation had a longer duration than the command had run."},
 	{"buffered", BOOL, .help = "Most of its JSON lines without `start` arrived in batches."},
+	{"overwritten", BOOL, .help = "It overwrote or replaced the results that it had written, so some may be missing."},
+	{"exceptions", COUNT, .help = "Exceptions of its script that k6 has logged."},
 	{"unfinished", COUNT, .help = "Iterations that k6 gave up at its very end."},
 	{"malformed", COUNT, .help = "Lines that look like results, but could not be parsed."},
 	{0},

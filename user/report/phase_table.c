@@ -88,6 +88,42 @@ static void insert_changes(const json_t *summary, json_t *list, size_t first)
 	}
 }
 
+/* Inserts the failed ones of the @expectations at @at. Returns the index that follows them. */
+static size_t insert_failed(const json_t *expectations, json_t *list, size_t at)
+{
+	const json_t *x;
+	size_t i;
+
+	json_array_foreach(expectations, i, x) {
+		const char *found = json__text(x, "found", NULL);
+
+		if (strcmp(json__text(x, "verdict", ""), "fail") != 0)
+			continue;
+		json_array_insert_new(
+			list, at++,
+			json_pack("{s:o,s:s}", "text",
+				  json_sprintf("Expected `%s`%s%s.", json__text(x, "expr", ""),
+					       found ? ", but found " : ", which failed",
+					       found ?: ""),
+				  "severity", "error"));
+	}
+	return at;
+}
+
+/* Moves the reasons of an unknown verdict forward to @at. Returns the index that follows them. */
+static size_t move_inconclusive(json_t *list, size_t at)
+{
+	for (size_t i = at; i < json_array_size(list); i++) {
+		json_t *x = json_array_get(list, i);
+
+		if (strcmp(json__text(x, "id", ""), "run.inconclusive") != 0)
+			continue;
+		json_array_insert(list, at++, x);
+		json_array_remove(list, i + 1);
+	}
+	return at;
+}
+
 json_t *report__findings(const json_t *summary)
 {
 	const json_t *details = json_object_get(summary, "finding_details"), *text;
@@ -105,6 +141,12 @@ json_t *report__findings(const json_t *summary)
 						      json_string_value(text), "severity", severity,
 						      "id", json__text(x, "id", "")));
 	}
+	/* The reason of a failure must come first. An error says more than the default that it fails. */
+	errors = insert_failed(json_object_get(summary, "expectations"), list, errors);
+	if (!errors)
+		errors = insert_failed(json_object_get(summary, "defaults"), list, errors);
+	if (!strcmp(json__text(summary, "verdict", ""), "unknown"))
+		errors = move_inconclusive(list, errors);
 	insert_changes(summary, list, errors);
 	return list;
 }

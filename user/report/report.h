@@ -59,8 +59,8 @@ json_t *report__phase_table(const json_t *summary);
 
 /*
  * Returns the findings of @summary and the changes of its phases in the order of report.html, each
- * with its `text` (new reference). Errors come first, then what each fault did. The first is the
- * headline.
+ * with its `text` (new reference). Errors come first, then the verdict's reasons, then what each
+ * fault did. The first is the headline.
  */
 json_t *report__findings(const json_t *summary);
 

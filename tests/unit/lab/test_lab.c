@@ -197,12 +197,25 @@ static void test_user(void **state)
 
 static void test_check_commands(void **state)
 {
+	_cleanup_close_ int here = open(".", O_PATH | O_CLOEXEC);
 	struct fixture *f = *state;
 
 	free_nodes(f);
 	f->nodes[1].n_run = 1;
 	f->nodes[1].run = run_relative;
 	expect_lab_check(f, 0, "");
+	f->nodes[1].run = (char *[]){(char[]){"./no-such-program x"}};
+	assert_int_equal(lab__check(&f->e, &f->err), -EINVAL);
+	assert_non_null(
+		strstr(f->err.msg, "n2: `./no-such-program` is relative to the node's own"));
+	assert_true(here >= 0 && !chdir("/etc"));
+	f->nodes[1].run = (char *[]){(char[]){"sh passwd"}};
+	assert_int_equal(lab__check(&f->e, &f->err), -EINVAL);
+	assert_non_null(strstr(f->err.msg, "an absolute path such as /etc/passwd,"));
+	f->nodes[1].files = &(struct lab_file){(char[]){"passwd"}, empty};
+	f->nodes[1].n_files = 1;
+	expect_lab_check(f, 0, "");
+	assert_int_equal(fchdir(here), 0);
 	f->nodes[1].run = run_empty;
 	expect_lab_check(f, -EINVAL, "n2: run: `  `: an empty command");
 	f->nodes[1].run = run_bad_quote;

@@ -183,6 +183,26 @@ static void the_headline_says_what_a_fault_did(void **state)
 	assert_non_null(strstr(without, "\n**Down.**\n\n- Slow.\n- Lost.\n"));
 }
 
+static void the_headline_says_why_a_run_failed(void **state)
+{
+	_cleanup_json_ json_t *s = json_loads(
+		"{\"phases\":[{\"change\":\"Down.\"}],\"expectations\":[{\"expr\":\"a\",\"verdict\":\"pass\"},"
+		"{\"expr\":\"b\",\"verdict\":\"fail\",\"found\":\"35\"}]}",
+		0, NULL);
+	_cleanup_free_ char *text = report__markdown(s);
+
+	(void)state;
+	assert_non_null(strstr(text, "\n**Expected `b`, but found 35.**\n\n- Down.\n"));
+	json_decref(s);
+	free(text);
+	s = json_loads(
+		"{\"verdict\":\"unknown\",\"phases\":[{\"change\":\"Down.\"}],\"findings\":[\"A.\",\"Why.\"],"
+		"\"finding_details\":[{},{\"id\":\"run.inconclusive\"}]}",
+		0, NULL);
+	text = report__markdown(s);
+	assert_non_null(strstr(text, "\n**Why.**\n\n- Down.\n- A.\n"));
+}
+
 static void lost_writes_are_points(void **state)
 {
 	_cleanup_json_ json_t *l = NULL;
@@ -460,6 +480,7 @@ int main(void)
 		cmocka_unit_test(an_outage_has_its_gap),
 		cmocka_unit_test(live_rates_are_lower_bounds),
 		cmocka_unit_test(the_headline_says_what_a_fault_did),
+		cmocka_unit_test(the_headline_says_why_a_run_failed),
 		cmocka_unit_test(lost_writes_are_points),
 		cmocka_unit_test(points_are_bounded),
 		cmocka_unit_test(claims_are_intervals),

@@ -546,6 +546,28 @@ struct app_service *app_services__add_server(struct app_services *all, uint32_t 
 
 /* ---- suggestions for an invalid selector ---- */
 
+/* Only a recent connection shows where a published @port leads. */
+static char *guess_by_translation(const struct app_services *all, uint16_t port)
+{
+	for (uint32_t i = 0; i < all->s->n_netns; i++) {
+		const struct discover_netns *n = &all->s->netns[i];
+
+		for (size_t k = 0; n->self && k < n->n_nat; k++) {
+			const struct discover_nat *t = &n->nat[k];
+			const struct chaos_addr published = addr__from(t->family, t->orig_dst);
+			const struct app_service *x;
+
+			if (t->proto != IPPROTO_TCP || t->orig_port != port ||
+			    !addr__is_loopback(&published))
+				continue;
+			x = app_services__server(all, i, t->family, t->server, t->server_port);
+			if (x)
+				return xasprintf("`%s#%u`", x->selector, t->server_port);
+		}
+	}
+	return NULL;
+}
+
 /* A server of this machine is preferred to one in a container. */
 static char *guess_by_port(const struct app_services *all, uint16_t port)
 {
@@ -608,8 +630,10 @@ char *app_services__guess(const char *text)
 		return NULL;
 	snapshot__load(&s, SNAPSHOT_SOCKETS);
 	app_services__find(&s, NULL, 0, &all, &ignored);
-	if (selector__is_local(host))
-		return guess_by_port(&all, port);
+	if (selector__is_local(host)) {
+		snapshot__load_nat(&s);
+		return guess_by_translation(&all, port) ?: guess_by_port(&all, port);
+	}
 	if (port)
 		snprintf(suffix, sizeof(suffix), "#%u", port);
 	return guess_by_name(&all, host, suffix);

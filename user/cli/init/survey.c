@@ -628,10 +628,29 @@ static bool follows_requests(const struct service_call *idle, const struct servi
 	return busy->activity > 2 * idle->activity;
 }
 
+/*
+ * Returns whether @now may be the response of a rate limit, unlike the one @before. These requests
+ * come faster than those of the experiment. A limit may use any status; that of nginx is 503.
+ */
+static bool is_throttled(const struct survey_response *before, const struct survey_response *now,
+			 bool grpc)
+{
+	const int earlier = grpc ? grpc__http_status(before->grpc_status) : before->status;
+	const int status = grpc ? grpc__http_status(now->grpc_status) : now->status;
+
+	return before->status > 0 && now->status > 0 && status >= 400 &&
+	       (earlier < 400 || status == 429 || status == 503);
+}
+
 static void send_requests(struct survey *v, const char *url, int n)
 {
-	for (int i = 0; url && i < n && v->response.status >= 0; i++)
-		v->response = request(v, v->from_inside ? v->entry : NULL, url, REQUEST_TIMEOUT_NS);
+	for (int i = 0; url && i < n && v->response.status >= 0; i++) {
+		const struct survey_response r =
+			request(v, v->from_inside ? v->entry : NULL, url, REQUEST_TIMEOUT_NS);
+
+		if (!is_throttled(&v->response, &r, scheme_of(url)->grpc))
+			v->response = r;
+	}
 }
 
 static void send_burst(struct survey *client, const char *url)

@@ -23,6 +23,9 @@ struct inject_side {
 	json_t *ports;	  /* of the backends, for the selectors that have ports; or NULL */
 };
 
+/* The file name of such an experiment, in errors and in the registry of runs. */
+#define INJECT_FILE "inject"
+
 /* The parsed command line, without the options that control the run. */
 struct inject_spec {
 	struct fault_args faults, reverse; /* reverse: after --back, if it has a type */

@@ -233,6 +233,22 @@ static int stop_runs_of_same_name(const struct experiment *e, const char *id)
 	return status;
 }
 
+/*
+ * The caller may wait for the end of a pipe that it has passed on, or have a lock on a file. The
+ * descriptors of chaos itself are all close-on-exec.
+ */
+static void close_inherited_fds(void)
+{
+	_cleanup_closedir_ DIR *d = opendir("/proc/self/fd");
+
+	for (const struct dirent *e; d && (e = readdir(d));) {
+		const int fd = (int)strtol(e->d_name, NULL, 10);
+
+		if (fd > STDERR_FILENO && !(fcntl(fd, F_GETFD) & FD_CLOEXEC))
+			close(fd);
+	}
+}
+
 int inject__detach(const struct experiment *e, struct run_options *opts,
 		   const struct inject_run *run)
 {
@@ -251,6 +267,7 @@ int inject__detach(const struct experiment *e, struct run_options *opts,
 		return cli__error(EXIT_RUNTIME, "--detach: %s", strerror(-pid));
 	if (!pid) {
 		safe_close(fds[0]);
+		close_inherited_fds();
 		opts->stop = cli__catch_signals(&opts->wake_fd);
 		cli_quiet = true;
 		opts->ui = (struct run_ui){.tick = on_tick, .arg = &fds[1]};

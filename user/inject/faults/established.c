@@ -13,6 +13,8 @@ struct established {
 	size_t fault;
 	uint64_t *keys; /* of the connections, in the data plane */
 	size_t n_keys;
+	struct snapshot snapshot; /* until established__begin() */
+	struct error err;	  /* of the snapshot */
 };
 
 static struct dp_connection connection_of(const struct discover_socket *k)
@@ -43,16 +45,6 @@ static int register_connections(struct established *set, const struct snapshot *
 				return r;
 		}
 	return 0;
-}
-
-static int snapshot_and_register(struct established *set, struct snapshot *s, struct error *err)
-{
-	int r = snapshot__take("", s, err);
-
-	if (r)
-		return r;
-	snapshot__load(s, SNAPSHOT_TRAFFIC);
-	return register_connections(set, s);
 }
 
 struct reset_scan {
@@ -89,24 +81,27 @@ static int reset_connections(const struct established *set, const struct snapsho
 	return e.error;
 }
 
-struct established *established__begin(const struct inject_context *ctx, size_t fault)
+struct established *established__list(const struct inject_context *ctx, size_t fault)
 {
-	const struct fault *f = &ctx->e->faults[fault];
-	struct established *set;
-	_cleanup_(snapshot__reset) struct snapshot s = {0};
-	struct error err = {0};
-	int r;
+	struct established *set = xcalloc(1, sizeof(*set));
 
-	if (!f->match.existing)
-		return NULL;
-	set = xcalloc(1, sizeof(*set));
 	*set = (struct established){.ctx = ctx, .fault = fault};
-	r = snapshot_and_register(set, &s, &err);
-	if (r)
+	if (!snapshot__take("", &set->snapshot, &set->err))
+		snapshot__load(&set->snapshot, SNAPSHOT_TRAFFIC);
+	return set;
+}
+
+void established__begin(struct established *set)
+{
+	const struct inject_context *ctx = set->ctx;
+	const struct fault *f = &ctx->e->faults[set->fault];
+	int r = register_connections(set, &set->snapshot);
+
+	if (r || set->err.msg[0])
 		journal__impair_now(ctx->journal, IMPAIRMENT_FAULT_FAILED, f->name,
 				    "%s: cannot list all established connections: %s", f->name,
-				    err.msg[0] ? err.msg : strerror(-r));
-	r = f->types & CHAOS_BIT_RESET ? reset_connections(set, &s) : 0;
+				    set->err.msg[0] ? set->err.msg : strerror(-r));
+	r = f->types & CHAOS_BIT_RESET ? reset_connections(set, &set->snapshot) : 0;
 	if (r == -EOPNOTSUPP)
 		journal__note(
 			ctx->journal, NOTE_WARNING,
@@ -116,7 +111,7 @@ struct established *established__begin(const struct inject_context *ctx, size_t 
 		journal__impair_now(ctx->journal, IMPAIRMENT_FAULT_FAILED, f->name,
 				    "%s: not all idle connections were reset: %s", f->name,
 				    strerror(-r));
-	return set;
+	snapshot__reset(&set->snapshot);
 }
 
 void established__end(struct established *set)
@@ -125,6 +120,7 @@ void established__end(struct established *set)
 		return;
 	for (size_t i = 0; i < set->n_keys; i++)
 		dataplane__set_established(set->ctx->dp, set->keys[i], false);
+	snapshot__reset(&set->snapshot);
 	free(set->keys);
 	free(set);
 }

@@ -11,10 +11,12 @@
 struct established;
 
 /*
- * Registers the established connections with the data plane; a reset fault also aborts them at
- * once. Returns NULL if fault number @fault is not restricted to established connections.
+ * Lists the connections of this host for fault number @fault, which has no effect yet. That takes a
+ * snapshot of all processes, and so may take longer than a short fault lasts.
  */
-struct established *established__begin(const struct inject_context *ctx, size_t fault);
+struct established *established__list(const struct inject_context *ctx, size_t fault);
+/* Registers the connections with the data plane; a reset fault also aborts them at once. */
+void established__begin(struct established *set);
 /* Removes the connections from the data plane, and frees @set. Accepts NULL. */
 void established__end(struct established *set);
 

@@ -15,7 +15,8 @@
 #include <string.h>
 
 enum {
-	FIRST_HIT_MS = 20, /* polling interval for the first hit of an occurrence */
+	FIRST_HIT_MS = 20,    /* polling interval for the first hit of an occurrence */
+	RESET_TRANSIT_MS = 5, /* for the RST of an aborted socket to reach its hook */
 };
 
 /*
@@ -117,6 +118,18 @@ static int64_t tolerance(const struct window *w)
 	return impairment__tolerance(w->end_ns - w->start_ns);
 }
 
+/* Such a fault does its work when it starts, so it matters little how much of its window is left. */
+static bool resets_existing(const struct fault *f)
+{
+	return f->match.existing && f->types & CHAOS_BIT_RESET;
+}
+
+/* How late the window fs->next may start. */
+static int64_t start_tolerance(const struct fault_state *fs)
+{
+	return resets_existing(fs->f) ? TOLERANCE_MAX_NS : tolerance(&fs->windows->v[fs->next]);
+}
+
 /* The fault was due at @from, but was off until @until, which may be after its window. */
 static void add_missed(struct missed_time *m, const struct fault_state *fs,
 		       enum impairment_kind kind, int64_t from, int64_t until)
@@ -129,7 +142,8 @@ static void add_missed(struct missed_time *m, const struct fault_state *fs,
 		m->event = (struct impairment){.kind = kind, .fault = fs->f->name, .from_ns = from};
 	m->any = true;
 	m->event.to_ns = earlier(until, w->end_ns);
-	m->exceeds_tolerance |= kind == IMPAIRMENT_LEASE_LAPSED || until - from > tolerance(w);
+	m->exceeds_tolerance |=
+		kind == IMPAIRMENT_LEASE_LAPSED || until - from > start_tolerance(fs);
 }
 
 static void record_missed(const struct timeline *tl, const struct fault_state *fs,
@@ -142,6 +156,8 @@ static void record_missed(const struct timeline *tl, const struct fault_state *f
 				m->event.kind == IMPAIRMENT_LEASE_LAPSED ? ", and the lease ended"
 				: !tl->decides && fault__needs_decider(fs->f)
 					? ", or the decision arrived late"
+				: fs->f->match.existing
+					? ", or it took that long to list the connections"
 					: "");
 }
 
@@ -706,12 +722,31 @@ static void check_process_hit(struct timeline *tl, struct fault_state *fs, int64
 		record_hit(tl, fs, now);
 }
 
+/*
+ * The data plane counts the resets only within the window, and none may follow its end. So the
+ * window stays open until the last connection is aborted.
+ */
+static void reset_existing(struct timeline *tl, struct fault_state *fs)
+{
+	struct window *w = &fs->windows->v[fs->next];
+	const size_t slot = fs->next % CHAOS_WINDOWS;
+
+	dataplane__set_window_end(tl->ctx->dp, fs->i, slot,
+				  (uint64_t)(current_time(tl) + LEASE_S * NS_PER_S));
+	established__begin(fs->established);
+	w->end_ns = later(w->end_ns, current_time(tl) + RESET_TRANSIT_MS * NS_PER_MS);
+	dataplane__set_window_end(tl->ctx->dp, fs->i, slot, kernel_end(tl, w));
+}
+
 static void begin_fault(struct timeline *tl, struct fault_state *fs, int64_t t_ns)
 {
 	fs->active = true;
 	fs->started_ns = t_ns;
 	fs->hit = false;
-	fs->established = established__begin(tl->ctx, fs->i);
+	if (resets_existing(fs->f))
+		reset_existing(tl, fs);
+	else if (fs->established)
+		established__begin(fs->established);
 	record_fault(tl, fs, "armed", t_ns);
 	journal__log(tl->ctx->journal, t_ns, "%s: armed", fs->f->name);
 	if (fault__is_process(fs->f))
@@ -794,19 +829,31 @@ static void check_hit(struct timeline *tl, struct fault_state *fs, int64_t end_n
 	journal__log(tl->ctx->journal, t_ns, "%s: first packet hit", fs->f->name);
 }
 
-/*
- * Starts a fault that has no effect until the controller applies it, and that was due at @due_ns.
- * If the window is already over, only a fault on processes that is slightly late still starts.
- */
+/* If the window is already over, only a fault that acts at once and is slightly late still starts. */
+static bool can_begin(const struct timeline *tl, const struct fault_state *fs, int64_t due_ns,
+		      int64_t now)
+{
+	return !tl->disarmed && (now < fs->windows->v[fs->next].end_ns ||
+				 ((fault__is_process(fs->f) || resets_existing(fs->f)) &&
+				  now - due_ns <= start_tolerance(fs)));
+}
+
+/* Starts a fault that has no effect until the controller applies it, and that was due at @due_ns. */
 static void begin_by_controller(struct timeline *tl, struct fault_state *fs, int64_t due_ns,
 				struct missed_time *missed)
 {
 	const struct window *w = &fs->windows->v[fs->next];
-	const int64_t now = current_time(tl);
+	int64_t now;
 
+	if (fs->f->match.existing && can_begin(tl, fs, due_ns, current_time(tl)))
+		fs->established = established__list(tl->ctx, fs->i);
+	now = current_time(tl);
 	add_missed(missed, fs, IMPAIRMENT_WINDOW_MISSED, due_ns, now);
-	if (tl->disarmed ||
-	    (now >= w->end_ns && (!fault__is_process(fs->f) || now - due_ns > tolerance(w)))) {
+	if (!can_begin(tl, fs, due_ns, now)) {
+		/* A short window may have passed within the tolerance, which needs an explanation too. */
+		missed->exceeds_tolerance |=
+			fs->f->match.existing && now >= w->end_ns && missed->any;
+		established__end(TAKE_PTR(fs->established));
 		fs->skipped = true;
 		return;
 	}
@@ -885,10 +932,12 @@ static void split_at_lapse(struct timeline *tl, struct fault_state *fs, struct m
 	check_hit(tl, fs, lapse.start_ns);
 	clear_fault(tl, fs, lapse.start_ns);
 	add_missed(missed, fs, IMPAIRMENT_LEASE_LAPSED, lapse.start_ns, lapse.end_ns);
-	if (lapse.end_ns < w->end_ns && !tl->disarmed)
-		begin_fault(tl, fs, lapse.end_ns);
-	else
+	if (lapse.end_ns >= w->end_ns || tl->disarmed)
 		fs->skipped = true;
+	else if (fs->f->match.existing)
+		begin_by_controller(tl, fs, lapse.end_ns, missed);
+	else
+		begin_fault(tl, fs, lapse.end_ns);
 }
 
 /* Returns when the active fault on processes ends: now, or with the run if that is about now. */

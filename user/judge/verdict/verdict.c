@@ -205,6 +205,19 @@ static void check_workloads(const struct history *h, struct evidence_gaps *d)
 				d->workloads, "",
 				"the JSON lines of the command%s arrived in batches, so their times are not known; flush each line, or add `start`",
 				of);
+		if (c->overwritten)
+			add_reason(
+				d->workloads, "",
+				"the command%s overwrote its results, so some may be missing; write ${results} only once, or use several files and a pattern in `results`",
+				of);
+		/* A script may well throw once for each request that has failed. */
+		if (t[OP_REQUEST].n && c->exceptions > t[OP_REQUEST].n - t[OP_REQUEST].ok)
+			add_reason(
+				d->workloads, "",
+				"the command%s logged %s of its script, but only %s failed; see its log; k6 ignores exceptions, so catch them and use a check with a threshold",
+				of, as_plural(c->exceptions, "exception", "exceptions").v,
+				as_plural(t[OP_REQUEST].n - t[OP_REQUEST].ok, "request", "requests")
+					.v);
 		if (c->unfinished)
 			add_reason(
 				d->workloads, "",

@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "lib/os/resolver.h"
+#include "lib/algo/hash.h"
+#include "lib/algo/intern.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/file.h"
 #include "lib/memory.h"
 #include "lib/os/netns.h"
+#include "lib/text.h"
 
+#include <ctype.h>
 #include <fcntl.h>
 #include <linux/openat2.h>
 #include <sched.h>
@@ -77,14 +81,52 @@ static void define(int netns_fd, char *hosts, char *resolv_conf)
 	free(resolv_conf);
 }
 
+/* Returns the next word of @line, which is overwritten, in lower case, or NULL. */
+static char *next_word(char **line)
+{
+	char *word = strtok_r(NULL, " \t\r\n", line);
+
+	for (char *c = word; c && *c; c++)
+		*c = (char)tolower((unsigned char)*c);
+	return word;
+}
+
+/* Appends a @line of a hosts file without the names in @omitted, unless it has no other name. */
+static void add_line(struct text *t, char *line, const struct intern *omitted)
+{
+	const size_t start = t->n;
+	const char *address;
+
+	line[strcspn(line, "#")] = '\0';
+	address = strtok_r(line, " \t\r", &line);
+	for (const char *name; address && (name = next_word(&line));)
+		if (intern__find(omitted, name, strlen(name)) == HASH_NONE)
+			text__add(t, "%s %s", t->n == start ? address : "", name);
+	if (t->n > start)
+		text__add(t, "\n");
+}
+
+/*
+ * It is not enough to come first. The C library returns the addresses of all lines with a name, and
+ * prefers a loopback address, such as that of a developer's `127.0.0.1 db`.
+ */
 static char *before_own_hosts(const char *hosts)
 {
-	_cleanup_free_ char *own = NULL;
+	_cleanup_free_ char *own = NULL, *words = xstrdup(hosts);
+	_cleanup_(intern__reset) struct intern defined = {0};
+	struct text t = {0};
+	char *rest = words;
 	size_t n;
 
+	for (const char *word; (word = next_word(&rest));)
+		if (strcmp(word, "localhost") != 0)
+			intern__put(&defined, word, strlen(word));
 	if (file__read(files[HOSTS].path, HOSTS_MAX, &own, &n))
 		own = NULL;
-	return xasprintf("%s%s", hosts, own ?: "");
+	text__add(&t, "%s", hosts);
+	for (rest = own; rest;)
+		add_line(&t, strsep(&rest, "\n"), &defined);
+	return text__take(&t);
 }
 
 void resolver__add_hosts(int netns_fd, const char *hosts)

@@ -10,8 +10,8 @@
 #include <sys/types.h>
 
 /*
- * Sets the files of the namespace @netns_fd to those of this machine, with the lines @hosts before
- * the contents of /etc/hosts.
+ * Sets the files of the namespace @netns_fd to those of this machine, with the lines @hosts added to
+ * /etc/hosts. Their names, except for localhost, lose the addresses that they had there.
  */
 void resolver__add_hosts(int netns_fd, const char *hosts);
 /* Sets them to copies of the files that process @pid sees. One that it lacks is not replaced. */

@@ -188,12 +188,13 @@ int pattern__find(const struct pattern *p, const char *text, size_t len, size_t 
 {
 	struct match_input s = {.pattern = p, .text = text + at, .len = len - at};
 	const tre_str_source source = {next, rewind_to, NULL, &s};
+	const int flags = at && text[at - 1] != '\n' ? REG_NOTBOL : 0;
 	regmatch_t found[2];
 
 	if (!p)
 		return 0;
 	s.end_ns = clock__cpu() + TIMEOUT_NS + TIMEOUT_NS_PER_BYTE * (int64_t)s.len;
-	if (tre_reguexec(&p->re, &source, 2, found, at ? REG_NOTBOL : 0) || s.timed_out)
+	if (tre_reguexec(&p->re, &source, 2, found, flags) || s.timed_out)
 		return s.timed_out ? -ETIME : 0;
 	for (int i = 0; i < 2 && m; i++)
 		m[i] = found[i].rm_so < 0 ? (struct pattern_span){SIZE_MAX, SIZE_MAX}

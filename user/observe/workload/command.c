@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "observe/workload/command.h"
+#include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/file.h"
@@ -17,6 +18,8 @@
 
 #define POLL_MS 100
 #define CHUNK 65536
+/* This much of a file is read again, to notice that it was overwritten. */
+#define TAIL_BYTES 4096
 /* A longer line is passed on in pieces. */
 #define LINE_MAX_BYTES (1U << 20)
 #define XML_MAX_BYTES (256U << 20)
@@ -26,6 +29,7 @@
 /* So many lines in one read, after so long a silence, have been waiting in a buffer. */
 #define BATCH_LINES 10
 #define BATCH_SILENCE_NS NS_PER_S
+#define LOG_ERRORS_MAX 100000
 #define CLOCK_ERROR_MAX_NS (3600 * NS_PER_S)
 
 /* The output of the command, or a file of results. */
@@ -36,12 +40,17 @@ struct result_stream {
 	bool has_data;	     /* its format is known */
 	struct text pending; /* an incomplete line */
 	struct result_parser parser;
+	int64_t modified_ns;   /* of a file, when it was last read */
+	char tail[TAIL_BYTES]; /* the last bytes that were read */
+	size_t n_tail;
 };
 
 struct command_run {
 	const struct command_job *job;
 	struct program program;
-	const struct result_parser *results; /* of the file ${results} */
+	bool has_http, has_grpc;   /* k6 has reported such a request, in any stream */
+	struct result *log_errors; /* from k6's log, until it is known whether they count */
+	size_t n_log_errors;
 	int64_t started_ns;
 	int64_t realtime_offset_ns; /* CLOCK_REALTIME minus CLOCK_MONOTONIC */
 	int64_t interrupted_ns;	    /* 0: it was not interrupted */
@@ -50,6 +59,9 @@ struct command_run {
 	int64_t by_arrival, batched;
 	int64_t arrived_ns; /* when the latest of them was read, or 0 */
 	bool too_long;	    /* an operation claims to be older than the command */
+	bool overwritten;   /* ${results} has lost its earlier contents */
+	int64_t earlier;    /* operations in the files of `results` that precede the command */
+	int64_t exceptions; /* that k6 has logged */
 	bool has_junit, has_tests, full_load;
 	size_t logged;
 	char last_line[160];
@@ -106,11 +118,33 @@ static void record_result(const struct result *x, void *arg)
 	journal__append(j, EVENT_OP, end, o);
 }
 
+static void keep_log_error(const struct result *x, void *arg)
+{
+	struct command_run *s = arg;
+
+	if (s->n_log_errors < LOG_ERRORS_MAX)
+		*ARRAY_ADD(s->log_errors, s->n_log_errors) = *x;
+}
+
+/* The samples that show a script to have only gRPC calls may be read long after its log. */
+static void record_log_errors(struct command_run *s)
+{
+	if (!s->has_grpc || s->has_http)
+		return;
+	for (size_t i = 0; i < s->n_log_errors; i++)
+		record_result(&s->log_errors[i], s);
+	s->n_log_errors = 0;
+}
+
 static void log_line(struct command_run *s, char *line, size_t n)
 {
+	const struct result_parser log = {
+		.found = keep_log_error, .arg = s, .has_grpc = true, .has_http = s->has_http};
 	const size_t blanks = strspn(line, " \t\r\n");
 
-	results__parse_k6_log(s->results, line, n, clock__realtime());
+	results__parse_k6_log(&log, line, n, clock__realtime());
+	record_log_errors(s);
+	s->exceptions += results__is_k6_exception(line, n);
 	secret__redact(line, n);
 	if (blanks < n)
 		snprintf(s->last_line, sizeof(s->last_line), "%.*s",
@@ -135,6 +169,8 @@ static void consume_lines(struct command_run *s, struct result_stream *in, bool 
 		if (!results__parse_line(&in->parser, t->v + at, n, clock__realtime()) &&
 		    in->is_output)
 			log_line(s, t->v + at, n);
+		s->has_http |= in->parser.has_http;
+		s->has_grpc |= in->parser.has_grpc;
 		at += n;
 	}
 	t->n -= at;
@@ -154,6 +190,34 @@ static void count_batch(struct command_run *s, int64_t lines)
 	s->arrived_ns = now;
 }
 
+static int64_t modified_ns(const struct stat *st)
+{
+	return st->st_mtim.tv_sec * NS_PER_S + st->st_mtim.tv_nsec;
+}
+
+/* The @n bytes of @buf have just been read from the file @in. */
+static void note_read(struct result_stream *in, const char *buf, size_t n)
+{
+	const size_t added = n < TAIL_BYTES ? n : TAIL_BYTES;
+	const size_t kept = in->n_tail + added < TAIL_BYTES ? in->n_tail : TAIL_BYTES - added;
+	struct stat st;
+
+	memmove(in->tail, in->tail + in->n_tail - kept, kept);
+	memcpy(in->tail + kept, buf + n - added, added);
+	in->n_tail = kept + added;
+	in->modified_ns = fstat(in->fd, &st) ? clock__realtime() : modified_ns(&st);
+}
+
+/* The size does not show it, because the new contents may already be as long as the old. */
+static bool is_overwritten(const struct result_stream *in)
+{
+	const ssize_t n = (ssize_t)in->n_tail;
+	char now[TAIL_BYTES];
+
+	return n && (pread(in->fd, now, in->n_tail, lseek(in->fd, 0, SEEK_CUR) - n) != n ||
+		     memcmp(now, in->tail, in->n_tail) != 0);
+}
+
 /* Returns the number of bytes, 0 at the end of the data, or -1. */
 static ssize_t read_chunk(struct command_run *s, struct result_stream *in)
 {
@@ -163,6 +227,8 @@ static ssize_t read_chunk(struct command_run *s, struct result_stream *in)
 
 	if (n <= 0)
 		return n;
+	if (!in->is_output)
+		note_read(in, buf, (size_t)n);
 	if (in->pending.n < XML_MAX_BYTES)
 		text__put(&in->pending, buf, (size_t)n);
 	if (!in->has_data && !in->is_output)
@@ -180,25 +246,17 @@ static struct result_stream new_stream(struct command_run *s, int fd, bool is_ou
 		.fd = fd, .is_output = is_output, .parser = {.found = record_result, .arg = s}};
 }
 
-static int64_t modified_ns(const struct stat *st)
+/* Parses what is left of the data that was read. */
+static void finish_stream(struct command_run *s, struct result_stream *in)
 {
-	return st->st_mtim.tv_sec * NS_PER_S + st->st_mtim.tv_nsec;
-}
+	const int64_t malformed = in->parser.malformed;
 
-static void read_rest(struct command_run *s, struct result_stream *in)
-{
-	struct stat st;
-	int64_t malformed;
-
-	while (read_chunk(s, in) > 0)
-		;
-	malformed = in->parser.malformed;
 	s->has_junit |= in->is_xml;
 	if (!in->is_xml)
 		consume_lines(s, in, true);
-	else if (!fstat(in->fd, &st))
+	else
 		results__parse_junit(&in->parser, in->pending.v,
-				     s->started_ns + s->realtime_offset_ns, modified_ns(&st));
+				     s->started_ns + s->realtime_offset_ns, in->modified_ns);
 	/*
 	 * An interruption may cut off the last line. Output without any result is only a log, which
 	 * may well quote a response such as {"ok": true}.
@@ -211,17 +269,84 @@ static void read_rest(struct command_run *s, struct result_stream *in)
 	free(in->pending.v);
 }
 
-/* Reads a file unless an earlier run has left it. */
-static void read_file(struct command_run *s, const char *path)
+static void read_rest(struct command_run *s, struct result_stream *in)
+{
+	while (read_chunk(s, in) > 0)
+		;
+	finish_stream(s, in);
+}
+
+/* Returns -1 if there is no such file, or if an earlier run has left it. */
+static int open_results(const struct command_run *s, const char *path)
 {
 	_cleanup_close_ int fd = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
-	struct result_stream in = new_stream(s, fd, false);
 	struct stat st;
 
+	if (fd < 0 || fstat(fd, &st) || !S_ISREG(st.st_mode) ||
+	    modified_ns(&st) < s->started_ns + s->realtime_offset_ns - MTIME_SLACK_NS)
+		return -1;
+	return TAKE_FD(fd);
+}
+
+/* A program that appends to its file also has the operations of its earlier runs in it. */
+static void record_unless_earlier(const struct result *x, void *arg)
+{
+	struct command_run *s = arg;
+	const bool whole_seconds = (x->end_ns - x->duration_ns) % NS_PER_S == 0;
+
+	if (x->end_ns + (whole_seconds ? NS_PER_S : MTIME_SLACK_NS) <
+	    s->started_ns + s->realtime_offset_ns)
+		s->earlier++;
+	else
+		record_result(x, s);
+}
+
+static void read_file(struct command_run *s, const char *path)
+{
+	_cleanup_close_ int fd = open_results(s, path);
+	struct result_stream in = new_stream(s, fd, false);
+
 	in.parser.needs_start = true;
-	if (fd >= 0 && !fstat(fd, &st) && S_ISREG(st.st_mode) &&
-	    modified_ns(&st) >= s->started_ns + s->realtime_offset_ns - MTIME_SLACK_NS)
+	in.parser.found = record_unless_earlier;
+	if (fd >= 0)
 		read_rest(s, &in);
+}
+
+/* Opens the file that has replaced ${results}, which is open as @fd. Returns -1 if none has. */
+static int open_replacement(const struct command_run *s, int fd)
+{
+	struct stat old, now;
+
+	if (!s->job->results || stat(s->job->results, &now) ||
+	    (!fstat(fd, &old) && old.st_dev == now.st_dev && old.st_ino == now.st_ino))
+		return -1;
+	return open_results(s, s->job->results);
+}
+
+/*
+ * Starts over if the command has overwritten or replaced ${results}. What it wrote just before that
+ * may never have been read.
+ */
+static void follow_file(struct command_run *s, struct result_stream *file)
+{
+	const int replacement = open_replacement(s, file->fd);
+	const bool overwritten = is_overwritten(file);
+	const bool needs_start = file->parser.needs_start || replacement >= 0;
+
+	if (!overwritten && replacement < 0)
+		return;
+	if (overwritten)
+		finish_stream(s, file);
+	else
+		read_rest(s, file);
+	s->overwritten |= file->has_data;
+	if (replacement < 0)
+		lseek(file->fd, 0, SEEK_SET);
+	else if (file->fd >= 0)
+		close(file->fd);
+	*file = new_stream(s, replacement < 0 ? file->fd : replacement, false);
+	/* A file that is moved into place may have been written long before. */
+	file->parser.needs_start = needs_start;
 }
 
 static void read_files(struct command_run *s)
@@ -233,6 +358,9 @@ static void read_files(struct command_run *s)
 	for (size_t i = 0; i < found.gl_pathc; i++)
 		read_file(s, found.gl_pathv[i]);
 	globfree(&found);
+	/* Without any recent operation, the times are more likely from another clock. */
+	if (!s->operations)
+		s->malformed += s->earlier;
 }
 
 /* Follows the command until it exits or must be killed. */
@@ -248,6 +376,7 @@ static void follow(struct command_run *s, struct result_stream *output, struct r
 		poll(p, ARRAY_SIZE(p), more ? 0 : POLL_MS);
 		if (p[1].revents && !read_chunk(s, output))
 			p[1].fd = -1;
+		follow_file(s, file);
 		more = read_chunk(s, file) > 0;
 		if (!s->interrupted_ns && !p[0].revents &&
 		    (clock__now() >= job->until_ns || halt__is_set(job->halt))) {
@@ -292,6 +421,10 @@ static void record_exit(const struct command_run *s, int64_t exited_ns, int stat
 	/* The responses that an outage has held back come in a batch too, but are a small part. */
 	if (4 * s->batched > 3 * s->by_arrival)
 		fields__bool(o, "buffered", true);
+	if (s->overwritten)
+		fields__bool(o, "overwritten", true);
+	if (s->exceptions)
+		fields__int(o, "exceptions", s->exceptions);
 	if (s->unfinished)
 		fields__int(o, "unfinished", s->unfinished);
 	if (s->malformed)
@@ -307,27 +440,29 @@ void command__run(void *arg)
 		job->results ? open(job->results, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC)
 			     : -1;
 	_cleanup_close_ int output_fd = -1;
-	struct result_stream output, file = new_stream(&s, file_fd, false);
+	struct result_stream output, file = new_stream(&s, -1, false);
 	int64_t exited_ns;
 	int status;
 
 	if (halt__wait_until(job->halt, job->from_ns))
 		return;
 	s.started_ns = clock__now();
-	s.results = &file.parser;
 	job->shared->exec_errno = -program__start(job->argv, PROGRAM_STDERR, &s.program);
 	if (job->shared->exec_errno)
 		return;
 	output_fd = TAKE_FD(s.program.out);
 	output = new_stream(&s, output_fd, true);
+	file.fd = TAKE_FD(file_fd);
 	follow(&s, &output, &file);
 	exited_ns = clock__now();
 	status = program__kill(&s.program);
 	read_rest(&s, &output);
+	follow_file(&s, &file);
 	read_rest(&s, &file);
-	/* The command may have replaced the file instead of writing to it. */
-	if (job->results && !file.has_data)
-		read_file(&s, job->results);
+	if (file.fd >= 0)
+		close(file.fd);
 	read_files(&s);
+	record_log_errors(&s);
+	free(s.log_errors);
 	record_exit(&s, exited_ns, status);
 }

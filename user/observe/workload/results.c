@@ -193,6 +193,13 @@ void results__parse_k6_log(const struct result_parser *p, const char *line, size
 	p->found(&x, p->arg);
 }
 
+bool results__is_k6_exception(const char *line, size_t n)
+{
+	static const char text[] = " source=stacktrace", json[] = "\"source\":\"stacktrace\"";
+
+	return memmem(line, n, text, strlen(text)) || memmem(line, n, json, strlen(json));
+}
+
 bool results__at_full_load(const struct result_parser *p)
 {
 	/* The very last sample may have been taken while k6 stopped. */
@@ -269,22 +276,33 @@ static bool is_tag(const char *tag, const char *name)
 	return !strncmp(tag, name, n) && strchr(BLANKS "/>", tag[n]);
 }
 
+/* Returns the ASCII character of the entity at @s, or 0 if there is none. */
+static char parse_entity(const char *s)
+{
+	static const char *const entities[] = {"&lt;", "&gt;", "&amp;", "&quot;", "&apos;"};
+	static const char characters[] = "<>&\"'";
+	unsigned long c;
+	char *end;
+
+	for (size_t i = 0; i < ARRAY_SIZE(entities); i++)
+		if (!strncmp(s, entities[i], strlen(entities[i])))
+			return characters[i];
+	if (strncmp(s, "&#", 2) != 0)
+		return 0;
+	c = s[2] == 'x' ? strtoul(s + 3, &end, 16) : strtoul(s + 2, &end, 10);
+	return (char)(*end == ';' && c < 127 && (c >= ' ' || c == '\n' || c == '\r') ? c : 0);
+}
+
 /* Appends the first line of the text from @s to @end, with its entities resolved. */
 static void add_unescaped(struct text *t, const char *s, const char *end)
 {
-	static const char *const entities[] = {"&lt;",	 "&gt;",  "&amp;", "&quot;",
-					       "&apos;", "&#34;", "&#39;"};
-	static const char characters[] = "<>&\"'\"'";
+	while (s < end) {
+		const char entity = parse_entity(s), *c = entity ? &entity : s;
 
-	while (s < end && *s != '\n' && strncmp(s, "&#10;", 5) != 0 &&
-	       strncmp(s, "&#xA;", 5) != 0) {
-		size_t i = 0;
-
-		while (i < ARRAY_SIZE(entities) &&
-		       strncmp(s, entities[i], strlen(entities[i])) != 0)
-			i++;
-		text__put(t, i < ARRAY_SIZE(entities) ? &characters[i] : s, 1);
-		s += i < ARRAY_SIZE(entities) ? strlen(entities[i]) : 1;
+		if (*c == '\n' || *c == '\r')
+			return;
+		text__put(t, c, 1);
+		s = (entity ? strchr(s, ';') : s) + 1;
 	}
 }
 
@@ -302,6 +320,41 @@ static void add_attribute(struct text *t, const char *tag, const char *name)
 			return add_unescaped(t, quote + 1, end);
 		s = end + 1;
 	}
+}
+
+/* Appends the first line of text of the element @tag to @t. */
+static void add_content(struct text *t, const char *tag)
+{
+	static const char cdata[] = "<![CDATA[";
+	const char *s = tag, *end;
+
+	/* The value of an attribute may contain a >. */
+	while (*(s += strcspn(s, "\"'>")) && *s != '>' && (end = strchr(s + 1, *s)))
+		s = end + 1;
+	if (*s != '>' || s[-1] == '/')
+		return;
+	s += 1 + strspn(s + 1, BLANKS);
+	if (strncmp(s, cdata, strlen(cdata)) != 0)
+		return add_unescaped(t, s, s + strcspn(s, "<\r\n"));
+	s += strlen(cdata);
+	s += strspn(s, BLANKS);
+	end = s + strcspn(s, "\r\n");
+	end = memmem(s, (size_t)(end - s), "]]>", 3) ?: end;
+	text__put(t, s, (size_t)(end - s));
+}
+
+/* mocha and jest-junit have the message in the text of the element, and some tools have only a type. */
+static void add_message(struct text *t, const char *failure)
+{
+	const size_t start = t->n;
+
+	add_attribute(t, failure, "message");
+	if (t->n == start)
+		add_content(t, failure);
+	if (t->n == start)
+		add_attribute(t, failure, "type");
+	if (t->n == start)
+		text__add(t, "failed");
 }
 
 static int64_t duration_of(const char *testcase)
@@ -340,7 +393,7 @@ static bool parse_testcase(const char *testcase, struct result *x)
 		x->cause = CAUSE_WRONG_RESPONSE;
 		add_attribute(&error, testcase, "name");
 		text__add(&error, ": ");
-		add_attribute(&error, s, "message");
+		add_message(&error, s);
 		break;
 	}
 	return true;

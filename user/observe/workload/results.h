@@ -50,6 +50,9 @@ bool results__parse_line(struct result_parser *p, const char *line, size_t n, in
 void results__parse_k6_log(const struct result_parser *p, const char *line, size_t n,
 			   int64_t now_ns);
 
+/* Returns whether the @n bytes of @line, from the log of k6, are an exception that ended an iteration. */
+bool results__is_k6_exception(const char *line, size_t n);
+
 /* Returns whether k6 ended with nearly as many virtual users as it had at any time. */
 bool results__at_full_load(const struct result_parser *p);
 

@@ -164,12 +164,14 @@ struct history_workload {
 		int64_t status;	    /* 128 + N for signal N; HISTORY_NONE: it has not exited */
 		const char *signal; /* or NULL */
 		const char *last;   /* the last line of its output, or NULL */
-		bool tests;	   /* its operations are test cases, which have no usual duration */
-		bool junit;	   /* they are from JUnit XML, so their times are estimates */
-		bool full_load;	   /* it is known not to have ramped down at its end */
-		bool too_long;	   /* an operation was older than the command */
-		bool buffered;	   /* its lines were read long after their operations */
-		int64_t malformed; /* lines of its results that could not be parsed */
+		bool tests;	  /* its operations are test cases, which have no usual duration */
+		bool junit;	  /* they are from JUnit XML, so their times are estimates */
+		bool full_load;	  /* it is known not to have ramped down at its end */
+		bool too_long;	  /* an operation was older than the command */
+		bool buffered;	  /* its lines were read long after their operations */
+		bool overwritten; /* some of its results may not have been read */
+		int64_t exceptions;	 /* of a script of k6 */
+		int64_t malformed;	 /* lines of its results that could not be parsed */
 		int64_t unfinished;	 /* iterations that k6 gave up at its end */
 		int64_t exit_ns;	 /* if it has exited */
 		struct window scheduled; /* by `at` and `for`, if it has exited */

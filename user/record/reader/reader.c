@@ -891,6 +891,9 @@ static void parse_command(struct event_parser *ep, struct history *h, const json
 	x->command.full_load = event__bool(ep, o, "full_load");
 	x->command.too_long = event__bool(ep, o, "too_long");
 	x->command.buffered = event__bool(ep, o, "buffered");
+	x->command.overwritten = event__bool(ep, o, "overwritten");
+	x->command.exceptions =
+		event__has(ep, o, "exceptions") ? event__int(ep, o, "exceptions") : 0;
 	x->command.malformed = event__has(ep, o, "malformed") ? event__int(ep, o, "malformed") : 0;
 	x->command.unfinished =
 		event__has(ep, o, "unfinished") ? event__int(ep, o, "unfinished") : 0;

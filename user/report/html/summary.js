@@ -50,12 +50,16 @@
 		});
 		return a;
 	}
-	// Errors come first, then what each fault did. The first is the headline, and what is only informative is collapsed.
+	// Errors come first, then the reasons of the verdict, then what each fault did. The first is the headline, and what is only informative is collapsed.
 	function findingList() {
 		const all = S.finding_details || [], of = severity => all.filter(f => f.severity === severity);
 		const changes = (S.phases || []).filter(p => p.change).sort((p, q) => q.error_rate - p.error_rate)
 			.map(p => ({ id: 'phase', severity: 'warning', text: p.change, at_us: p.from_s * 1e6 }));
-		const list = of('error').concat(changes, of('warning'), of('info')), open = Math.max(2, list.length - of('info').length);
+		const failed = list => (list || []).filter(x => x.verdict === 'fail')
+			.map(x => ({ id: 'expectation', severity: 'error', text: 'Expected `' + x.expr + '`' + (x.found ? ', but found ' + x.found : ', which failed') + '.' }));
+		const errors = of('error').concat(failed(S.expectations));
+		const reasons = of('warning').filter(f => verdict === 'unknown' && f.id === 'run.inconclusive');
+		const list = (errors.length ? errors : failed(S.defaults)).concat(reasons, changes, of('warning').filter(f => !reasons.includes(f)), of('info')), open = Math.max(2, list.length - of('info').length);
 		const item = (f, lead) => el('li', { class: lead ? 'lead' : f.severity }, withCode(f.text), R.has(timeOf(f)) ? [' ', link(timeOf(f))] : null);
 		return !list.length ? null : el('div', {}, el('ul', { class: 'findings' }, list.slice(0, open).map((f, i) => item(f, !i))),
 			list.length > open ? el('details', {}, el('summary', {}, R.plural(list.length - open, 'more finding')),

@@ -36,6 +36,8 @@ static void read_path(struct reader *r, const struct yaml_node *n, void *obj)
 	const char *text = n->kind == YAML_SCALAR ? n->text : "";
 	const size_t len = strlen(text);
 
+	if (reader__reject_variables(r, n))
+		return;
 	if (!len || len >= sizeof(h->path) || (!strchr("/*", *text) && strncmp(text, "http", 4)) ||
 	    strpbrk(text, " ?#") || strchr(text, '*') != strrchr(text, '*')) {
 		reader__invalid(
@@ -53,6 +55,8 @@ static void read_header(struct reader *r, const struct yaml_node *n, void *obj)
 	const size_t len = strlen(text);
 	size_t name = 0;
 
+	if (reader__reject_variables(r, n))
+		return;
 	while (isalnum((unsigned char)text[name]) ||
 	       (text[name] && strchr(TOKEN_CHARS, text[name])))
 		name++;

@@ -286,6 +286,10 @@ static void check_tcp(struct reader *r, const struct yaml_node *n, struct match 
 	if (m->state != MATCH_ANY && m->tcp_mask & TCP_SYN && syn != (m->state == MATCH_NEW))
 		reader__error(r, flags->pos, "these flags contradict state %s, which implies `%s`",
 			      state->text, m->state == MATCH_NEW ? "syn" : "!syn");
+	if (m->state == MATCH_NEW && match__has_request(m))
+		reader__error(
+			r, state->pos,
+			"state new matches only a SYN, which has no server name or request; expected no `state`");
 	m->proto = IPPROTO_TCP;
 }
 

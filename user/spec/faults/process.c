@@ -24,6 +24,8 @@ static const struct option_def kill_options[] = {
 static void check(struct reader *r, const struct yaml_node *n, struct fault *f)
 {
 	(void)f;
+	reader__reject_variables(r, yaml__get(n, "process") ?: n);
+	reader__reject_variables(r, yaml__get(n, "container"));
 	if (n->plain && yaml__is(n, "false"))
 		reader__error(r, n->pos, "`false` is not a process; expected true or a name");
 }

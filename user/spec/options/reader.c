@@ -229,6 +229,15 @@ bool reader__string(struct reader *r, const struct yaml_node *n, const char *wha
 	return true;
 }
 
+bool reader__reject_variables(struct reader *r, const struct yaml_node *n)
+{
+	if (!n || n->kind != YAML_SCALAR || !strstr(n->text, "${"))
+		return false;
+	reader__invalid(r, n,
+			"would be matched as it stands; expected only variables of `vars` here");
+	return true;
+}
+
 bool reader__bool(struct reader *r, const struct yaml_node *n, bool *ret)
 {
 	const bool is_true = text_of(n) && !strcmp(n->text, "true");

@@ -223,6 +223,8 @@ bool reader__shorthand(struct reader *r, const struct yaml_node *n, const struct
 
 /* These parse a scalar. They return false after reporting an error. */
 bool reader__string(struct reader *r, const struct yaml_node *n, const char *what, char **ret);
+/* Reports a ${NAME} in @n, which may be NULL, for a value that is no template. Returns true if so. */
+bool reader__reject_variables(struct reader *r, const struct yaml_node *n);
 bool reader__bool(struct reader *r, const struct yaml_node *n, bool *ret);
 bool reader__u64(struct reader *r, const struct yaml_node *n, uint64_t lo, uint64_t hi,
 		 uint64_t *ret);

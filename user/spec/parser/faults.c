@@ -748,6 +748,28 @@ static void check_isolated_addresses(struct reader *r, size_t fault)
 			names[0], names[1], names[1]);
 }
 
+/*
+ * A fault excuses the failed requests until its end. Outside a lab, a supervisor restarts what was
+ * killed, so a kill that lasts for the rest of the run would excuse clients that never reconnect.
+ */
+void parse_check_kills(struct reader *r)
+{
+	const struct experiment *e = r->e;
+
+	for (size_t i = 0; i < e->n_faults && e->n_workloads && !e->until_stopped; i++) {
+		const struct fault *f = &e->faults[i];
+
+		if (!fault__is_kill(f) || f->for_ns >= 0 || f->flap.down.hi_ns)
+			continue;
+		for (size_t k = 0; k < f->to.n; k++)
+			if (!parse_find_node(e, f->to.names[k]))
+				return reader__error(
+					r, f->pos,
+					"outside a lab, `kill` needs `for`: the time in which `%s` is restarted and requests may fail, e.g. `for: 5s`; if it stays down, the rest of the run",
+					f->to.names[k]);
+	}
+}
+
 void parse_check_addresses(struct reader *r)
 {
 	const struct experiment *e = r->e;

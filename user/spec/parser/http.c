@@ -58,7 +58,8 @@ static void read_value(struct reader *r, const struct yaml_node *n, struct http_
 			r, n->pos,
 			"a reference within a string would be sent as it stands; use `token: {env: NAME}` for a bearer token, or `%.64s: {env: NAME}` with the whole value in the variable",
 			x->name);
-	else if (!refuse_environment(r, n, x->name))
+	else if (!refuse_environment(r, n, x->name) &&
+		 !parse_refuse_environment(r, n->pos, n->text))
 		free(parse_expand_template(r, n, true));
 }
 
@@ -83,7 +84,8 @@ void parse_body(struct reader *r, const struct yaml_node *n, void *text)
 {
 	if (n->kind != YAML_SCALAR)
 		reader__expected(r, n, "a string; put JSON in quotes, as in `'{\"id\": 1}'`");
-	else if (reader__string(r, n, "the data to send", text))
+	else if (reader__string(r, n, "the data to send", text) &&
+		 !parse_refuse_environment(r, n->pos, n->text))
 		free(parse_expand_template(r, n, true));
 }
 

@@ -110,7 +110,8 @@ static void node_env(struct reader *r, const struct yaml_node *n, void *obj)
 					"is not a valid variable; expected e.g. {PORT: 8080}");
 		else if (!yaml__is_string(value))
 			reader__expected(r, value, "the variable's value, or \"\" for none");
-		else if (parse_template(r, value))
+		else if (!parse_refuse_environment(r, value->pos, value->text) &&
+			 parse_template(r, value))
 			*ARRAY_ADD(node->env, node->n_env) =
 				xasprintf("%s=%s", key->text, value->text);
 	}
@@ -220,7 +221,7 @@ static const struct option_def node_options[] = {
 	       .help = "Files to create in the node's directory, as a map of names to contents, in which `${ip}` and other variables are expanded. `{file: PATH}` instead of the contents copies a file unchanged."),
 	OPTION("run", CUSTOM, .parse = node_run, .value_type = OPTION_STRING,
 	       .forms = FORM_SCALAR | FORM_LIST, .example = "redis-server ${dir}/redis.conf",
-	       .help = "Command lines to start, in this order."),
+	       .help = "Command lines to start, in this order. They run in the node's own directory, so a program elsewhere needs an absolute path."),
 	OPTION("env", CUSTOM, .parse = node_env, .forms = FORM_NAMED,
 	       .example = "{DATABASE_URL: \"postgres://db/shop\"}",
 	       .help = "Environment variables of the commands, in addition to those of chaos."),

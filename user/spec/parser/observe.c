@@ -10,6 +10,7 @@
 #include "spec/parser/system.h"
 #include "spec/parser/value.h"
 #include "lib/cleanup.h"
+#include "lib/str/pattern.h"
 #include "lib/clock.h"
 #include "lib/memory.h"
 #include "lib/text.h"
@@ -495,20 +496,37 @@ static bool command_needs_lab(const struct experiment *e, const struct probe_spe
 	return false;
 }
 
-/* Returns a pattern for the decimal @number, with any number of zeros at the end of its fraction. */
+/*
+ * Returns a pattern for the decimal @number, with any number of zeros at the end of its fraction. It
+ * matches neither the mantissa nor the exponent of another number, such as 1e-05 or 5e+1.
+ */
 static char *number_pattern(const char *number)
 {
+	static const char before[] = "(^|[^0-9.eE+-]|(^|[^0-9])[eE]|(^|[^eE])[+])";
+	static const char after[] = "([eE][+-]?0+)?($|[^0-9.eE]|[eE]($|[^0-9+-]))";
 	const int whole = (int)strcspn(number, ".");
 	const char *fraction = number + whole + (number[whole] == '.');
 	int n = (int)strlen(fraction);
 
 	while (n && fraction[n - 1] == '0')
 		n--;
-	return xasprintf("(^|[^0-9.-])%.*s(\\.%.*s0*)%s($|[^0-9.])", whole, number, n, fraction,
-			 n ? "" : "?");
+	return xasprintf("%s%.*s(\\.%.*s0*)%s%s", before, whole, number, n, fraction, n ? "" : "?",
+			 after);
 }
 
-/* An unquoted number is meant as a value, so 0 is not 10. So is a boolean, which PostgreSQL writes as t. */
+static bool is_word(const char *text)
+{
+	const char *s = text;
+
+	while (isalpha((unsigned char)*s))
+		s++;
+	return !*s && s > text && s - text < PATTERN_MAX / 2;
+}
+
+/*
+ * An unquoted number is meant as a value, so 0 is not 10. So is a boolean, which PostgreSQL writes as
+ * t, and a single word, so `paid` is not "unpaid".
+ */
 static void match_as_value(const struct yaml_node *n, struct custom_exchange *x)
 {
 	_cleanup_free_ char *ok = TAKE_PTR(x->patterns[CUSTOM_OK]);
@@ -523,6 +541,8 @@ static void match_as_value(const struct yaml_node *n, struct custom_exchange *x)
 		x->patterns[CUSTOM_OK] = xstrdup("^(true|True|TRUE|t|1)$");
 	else if (x->via == VIA_SQL && !strcasecmp(ok, "false"))
 		x->patterns[CUSTOM_OK] = xstrdup("^(false|False|FALSE|f|0)$");
+	else if (is_word(ok))
+		x->patterns[CUSTOM_OK] = xasprintf("(^|\\W)%s($|\\W)", ok);
 	else
 		x->patterns[CUSTOM_OK] = TAKE_PTR(ok);
 }

@@ -411,6 +411,8 @@ int experiment__parse_as(const char *file, const char *text, size_t len, uint64_
 			parse_check_only_if(&reader);
 			parse_check_after(&reader);
 			parse_check_addresses(&reader);
+			if (!reader__errors(&reader))
+				parse_check_kills(&reader);
 			parse_check_logs(&reader);
 			parse_check_client(&reader);
 		}

@@ -33,5 +33,7 @@ void parse_expectation(struct reader *r, const struct yaml_node *n, void *expect
 void parse_check_only_if(struct reader *r);
 void parse_check_after(struct reader *r);
 void parse_check_addresses(struct reader *r);
+/* A kill outside a lab must say for how long it explains failed requests. */
+void parse_check_kills(struct reader *r);
 
 #endif

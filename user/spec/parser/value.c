@@ -71,6 +71,26 @@ static void require_braces(struct reader *r, const struct yaml_node *n)
 		      dollar + 1);
 }
 
+bool parse_refuse_environment(struct reader *r, struct pos pos, const char *text)
+{
+	for (const char *s = text; !r->ctx->in_system && (s = strchr(s, '$'));
+	     s += 1 + (s[1] == '$')) {
+		const int len = (int)strspn(s + 1, "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_");
+
+		/* Within a word, as in a password hash, a $ is no variable. */
+		if (len < 2 || !isupper((unsigned char)s[1]) ||
+		    isalpha((unsigned char)s[1 + len]) ||
+		    (s > text && isalnum((unsigned char)s[-1])))
+			continue;
+		reader__error(
+			r, pos,
+			"`$%.*s`: environment variables are not expanded; use `vars` with `--set`, or for a secret `{env: NAME}` as a whole header or token; `$$` gives a `$`",
+			len < 64 ? len : 64, s + 1);
+		return true;
+	}
+	return false;
+}
+
 char *parse_expand_template(struct reader *r, const struct yaml_node *n, bool operation)
 {
 	struct error err = {0};
@@ -128,6 +148,8 @@ void parse_check_url(struct reader *r, struct pos pos, const char *url, const ch
 		reader__error(r, pos, "`%.64s` is not a valid URL; expected e.g. %s", url, example);
 	else if (strchr(url, ' '))
 		reader__error(r, pos, "a URL cannot contain a space; expected %%20 in its place");
+	else
+		parse_refuse_environment(r, pos, url);
 }
 
 /* True if a shell would take the first word of @command for NAME=VALUE. */

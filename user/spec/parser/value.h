@@ -16,6 +16,8 @@ bool parse_template(struct reader *r, const struct yaml_node *n);
  * frees, or NULL after an error.
  */
 char *parse_expand_template(struct reader *r, const struct yaml_node *n, bool operation);
+/* Reports a $NAME in upper case in @text, which no shell will expand. Returns true if it has. */
+bool parse_refuse_environment(struct reader *r, struct pos pos, const char *text);
 /*
  * Parses a regular expression with at least @groups capture groups. @captures names what the
  * first group must capture. @operation is as for parse_expand_template().

@@ -145,14 +145,31 @@ static void read_status(struct reader *r, const struct yaml_node *n, void *http)
 	}
 }
 
-/* Refuses an unquoted value that looks like a number, but would be sent as a string. */
+static bool is_yaml_constant(const char *text)
+{
+	static const char *const words[] = {"",	    "~",     "null",  "true", "false",
+					    ".inf", "+.inf", "-.inf", ".nan"};
+
+	for (size_t i = 0; i < ARRAY_SIZE(words); i++)
+		if (!strcasecmp(text, words[i]))
+			return true;
+	return false;
+}
+
+/* Refuses an unquoted value that looks like another type, but would be sent as a string. */
 static void check_string_field(struct reader *r, const struct yaml_node *n)
 {
 	char *end;
 
 	if (!n->plain)
 		return;
-	if (isfinite(strtod(n->text, &end)) && end != n->text && !*end)
+	if (is_yaml_constant(n->text))
+		reader__error(
+			r, n->pos,
+			"`%s` would be sent as a string; expected true, false, a number, or a string in quotes; omit a field that is not set",
+			n->text);
+	else if ((isfinite(strtod(n->text, &end)) && end != n->text && !*end) ||
+		 (!strncmp(n->text, "0o", 2) && !n->text[2 + strspn(n->text + 2, "01234567")]))
 		reader__invalid(
 			r, n,
 			"is not a decimal number in the range of int64; quote it to send a string, or give the message in base64");
@@ -548,6 +565,20 @@ static void check_grpc(struct reader *r, const struct yaml_node *n, struct http_
 		h->method = xstrdup(GRPC_HEALTH_CHECK);
 }
 
+/* The URL decides where the requests go. `target` only gives ${ip} and ${node} their values. */
+static void check_url_target(struct reader *r, const struct yaml_node *n, const struct workload *w)
+{
+	const char *url = w->http.url;
+
+	if (strstr(url, "${ip") || strstr(url, "${node}") || endpoint__is_named_in(w->target, url))
+		return;
+	for (size_t i = 0; i < r->e->n_endpoints; i++)
+		if (endpoint__is_named_in(r->e->endpoints[i].name, url))
+			return reader__reject_key(
+				r, n, "target",
+				"is not the endpoint that `url` names; expected ${ip} in the URL, or no `target`");
+}
+
 static void check_options(struct reader *r, const struct yaml_node *n, struct workload *w)
 {
 	static const char *const http_keys[] = {"url", "method",  "body", "expect_status",
@@ -589,6 +620,13 @@ static void check_options(struct reader *r, const struct yaml_node *n, struct wo
 		check_grpc(r, n, &w->http);
 	if (http)
 		parse_check_tls(r, n, w->http.url);
+	if (http && w->http.method && !strcmp(w->http.method, "HEAD")) {
+		reader__reject_key(r, n, "body", "is not sent with method HEAD");
+		reader__reject_key(r, n, "ok",
+				   "cannot match with method HEAD, whose response has no body");
+	}
+	if (http && w->target && w->http.url)
+		check_url_target(r, n, w);
 	if (http && !yaml__get(n, "url"))
 		reader__error(r, n->pos, "system %s needs `url`", w->system);
 	if (http && check && w->check && strcmp(w->check, "none") != 0)

@@ -25,6 +25,7 @@ static void test_find(void **state)
 		{"(.)$", "a€", 0, 1, 4, 1, 4},
 		{"\\x61(.)", "a€", 0, 0, 2, 1, 2}, /* bytes */
 		{"^a", "aa", 1, SIZE_MAX, 0, 0, 0},
+		{"^(.)\\s", "a\nb\nc\n", 2, 2, 4, 2, 3},
 	};
 
 	(void)state;

@@ -244,6 +244,30 @@ static void junit(void **state)
 	assert_string_equal(c.v[2].error, "a < b: first");
 }
 
+static void junit_messages_outside_of_the_attribute(void **state)
+{
+	static const char xml[] =
+		"<testsuite><testcase name='a'><failure>\n 1 &#x3E; &#x27;2&#x27;\n at x</failure></testcase>"
+		"<testcase name='b'><error type='a>b' message=''><![CDATA[&lt; <]]></error></testcase>"
+		"<testcase name='c'><failure type='Timeout'/>text</testcase>"
+		"<testcase name='d'><failure></failure></testcase></testsuite>";
+	struct collected c = {0};
+	struct result_parser p = {.found = collect, .arg = &c};
+
+	(void)state;
+	results__parse_junit(&p, xml, 0, NOW_NS);
+	assert_string_equal(c.v[0].error, "a: 1 > '2'");
+	assert_string_equal(c.v[1].error, "b: &lt; <");
+	assert_string_equal(c.v[2].error, "c: Timeout");
+	assert_string_equal(c.v[3].error, "d: failed");
+	for (size_t n = 0; n < sizeof(xml); n++) {
+		_cleanup_free_ char *part = strndup(xml, n);
+
+		c.n = 0;
+		results__parse_junit(&p, part, 0, NOW_NS);
+	}
+}
+
 static void truncated_junit(void **state)
 {
 	(void)state;
@@ -270,6 +294,7 @@ int main(void)
 		cmocka_unit_test(k6_says_whether_it_ramped_down),
 		cmocka_unit_test(k6_without_times_or_tags),
 		cmocka_unit_test(junit),
+		cmocka_unit_test(junit_messages_outside_of_the_attribute),
 		cmocka_unit_test(truncated_junit),
 	};
 
