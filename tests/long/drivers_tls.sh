@@ -149,6 +149,9 @@ for system in ${SYSTEMS:-redis sentinel memcached etcd postgres patroni mysql na
 		;;
 	etcd | consul)
 		is "$system: a lease is renewed" pass "$(jq -r '.checks[] | select(.name == "renews-renewals").verdict' "$system/summary.json")"
+		[ "$system" = etcd ] || continue
+		check "etcd: a user is added during the run" test -e user_added
+		is "etcd: the clients then log in again" 0 "$(grep -c 'revision of auth store' etcd/events.jsonl)"
 		;;
 	postgres)
 		setting synchronous_commit off file
