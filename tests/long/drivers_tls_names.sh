@@ -41,6 +41,13 @@ succeeded()
 	jq -r "$1" "$system/events.jsonl" | sort -u | paste -sd ' '
 }
 
+# Returns true if operations have begun, and a client has the name before those of the host.
+is_pinned()
+{
+	grep -qs invoke_ns "$system/events.jsonl" &&
+		head -n 1 "/proc/$(pgrep -o --ns $$ --nslist net -x chaos-client)/root/etc/hosts" | grep -q "^$ip "
+}
+
 for system in ${SYSTEMS:-redis memcached etcd postgres mysql nats rabbitmq}; do
 	user=root login='user: chaos, password' check=register
 	case $system in
@@ -72,7 +79,11 @@ for system in ${SYSTEMS:-redis memcached etcd postgres mysql nats rabbitmq}; do
 	env -C "$system.data" unshare --pid --fork --kill-child setpriv --reuid "$user" --pdeathsig keep \
 		"$tmp/secure_server" "$system" $ip "$tmp" >"$system.log" 2>&1 &
 	server=$!
-	wait_until 240 test -e "$system.data/ready" && "$CHAOS" run -q --out "$system" "$system.yaml" >"$system.log" 2>&1
+	wait_until 240 test -e "$system.data/ready"
+	"$CHAOS" run -q --out "$system" "$system.yaml" >>"$system.log" 2>&1 &
+	pid=$!
+	check "$system: clients need no name server" wait_until 20 is_pinned
+	wait $pid
 	stop_server
 	is "$system: clients trust only the name of the certificate" db \
 		"$(succeeded 'select(.type == "op" and .outcome == "ok").workload')" ||

@@ -74,6 +74,23 @@ uint64_t run__privileges(const struct experiment *e)
 	return CAP_BIT(CAP_NET_ADMIN) | CAP_BIT(CAP_BPF) | CAP_BIT(CAP_PERFMON);
 }
 
+/* Returns true if workers may call tls__pin_host(), which mounts a file. */
+static bool pins_hosts(const struct experiment *e)
+{
+	bool has_host = false, has_tls = false;
+
+	for (const struct endpoint *ep = e->endpoints; ep < e->endpoints + e->n_endpoints; ep++)
+		has_host |= endpoint__is_address(ep) && ep->selectors->kind == SELECTOR_HOST;
+	for (size_t i = 0; i < e->n_roles; i++)
+		has_tls |= tls__is_on(&e->roles[i].config.tls);
+	for (size_t i = 0; i < e->n_probes; i++)
+		has_tls |= tls__is_on(&e->probes[i].health.exchange.http.tls);
+	for (size_t i = 0; i < e->n_workloads; i++)
+		has_tls |=
+			!e->workloads[i].http.url && tls__is_on(&e->workloads[i].http.options.tls);
+	return has_host && has_tls;
+}
+
 /* VRRP roles are derived from advertisements, which are read from a packet socket. */
 static bool reads_vrrp(const struct experiment *e)
 {
@@ -100,6 +117,8 @@ int run__drop_privileges(const struct experiment *e, bool has_dir, bool permanen
 	/* The caller has CAP_SYS_ADMIN in place of CAP_BPF or CAP_PERFMON. */
 	if (keep & ~privilege__effective())
 		keep |= CAP_BIT(CAP_SYS_ADMIN);
+	if (pins_hosts(e))
+		keep |= privilege__effective() & CAP_BIT(CAP_SYS_ADMIN);
 	if (selects_processes(e, has_dir))
 		keep |= CAP_BIT(CAP_SYS_PTRACE);
 	for (size_t i = 0; i < e->n_faults; i++)
