@@ -159,6 +159,7 @@ static int start_probe(struct probe_set *ps, struct instance_probe *pr, struct e
 	cfg.netns_fd = instance__worker_netns(instance);
 	cfg.ip = instance->ip;
 	cfg.host = instance__host(instance);
+	cfg.outside = instance->netns_fd < 0;
 	cfg.port = cfg.port ?: role_port(spec, instance);
 	cfg.url = url;
 	cfg.identity = identity;

@@ -20,12 +20,13 @@
 /* The pointers are borrowed until the probe has started; its process then has its own copy. */
 struct probe_config {
 	const char *resource, *system, *node;
-	int netns_fd;			    /* borrowed for the life of the probe */
-	const char *ip;			    /* address of the node to query */
-	const char *host;		    /* the DNS name of @ip, for TLS; or NULL */
-	uint16_t port;			    /* 0 = the system's default */
-	const char *master_name;	    /* sentinel */
-	const char *vip;		    /* vrrp */
+	int netns_fd;		 /* borrowed for the life of the probe */
+	const char *ip;		 /* address of the node to query */
+	const char *host;	 /* the DNS name of @ip, for TLS; or NULL */
+	bool outside;		 /* the node is only an address, so its loopback is not ours */
+	uint16_t port;		 /* 0 = the system's default */
+	const char *master_name; /* sentinel */
+	const char *vip;	 /* vrrp */
 	const struct custom_system *custom; /* with its templates expanded for this node */
 	int64_t every_ns;
 

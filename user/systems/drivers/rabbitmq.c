@@ -21,7 +21,7 @@ struct rabbitmq {
 	struct probe_config guest;
 };
 
-/* The user guest may log in only over loopback. The probe is inside the node, so that works. */
+/* The user guest may log in only over loopback by default, so a probe inside the node uses that. */
 static int rabbitmq_open(void *state, struct error *err)
 {
 	struct rabbitmq *p = state;
@@ -30,7 +30,7 @@ static int rabbitmq_open(void *state, struct error *err)
 		p->guest = *p->http.role.config;
 		p->guest.user = "guest";
 		p->guest.password = p->guest.password ?: "guest";
-		if (strncmp(p->guest.ip, "127.", 4) != 0)
+		if (!p->guest.outside && strncmp(p->guest.ip, "127.", 4) != 0)
 			p->guest.ip = "127.0.0.1";
 		p->http.role.config = &p->guest;
 	}
