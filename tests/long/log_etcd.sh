@@ -53,4 +53,10 @@ holds "the check still passes" '.checks[0].verdict == "pass"' .checks
 # shellcheck disable=SC2016
 holds "the consumer has received every message once, in order" '.writes.final as $n | .consumers[1] |
 	.received == $n and .missed == 0 and .duplicates == 0 and .reordered == 0' '[.writes, .consumers]'
+
+# The server aborts the connection during a partition, so its reset is lost.
+sed -i 's|from: db, to: far, reset: true}|partition: {isolate: far}}\n    - {name: abort, at: 6s, to: db, command: "ss -K dst ${far.ip}"}|' "$tmp/log.yaml"
+run=$tmp/aborted
+"$CHAOS" run --out "$run" "$tmp/log.yaml" 2>&1 | sed 's/^/# /'
+holds "a watch notices a connection that the server has lost" '.consumers[1].received == .writes.final' '[.writes, .consumers]'
 finish

@@ -95,15 +95,34 @@ holds "those of the next run are not dropped as duplicates" '.writes.final > 0 a
 # Another application publishes to the same stream, with numbers in its subjects and bodies.
 # shellcheck disable=SC2016
 ip netns exec "$ns" timeout 60 bash -c 'exec 3<>/dev/tcp/127.0.0.1/4222
-	printf "CONNECT {\"verbose\":false}\r\n" >&3
-	for ((i = 1000; ; i += 1000)); do printf "PUB orders.%d %d\r\n%d\r\n" $i ${#i} $i >&3; sleep 0.1; done' &
+	printf "CONNECT {\"verbose\":false,\"headers\":true}\r\n" >&3
+	for ((i = 1000; ; i += 1000)); do
+		printf "HPUB orders.%d 25 %d\r\nNATS/1.0\r\nStatus: 200\r\n\r\n%d\r\n" $i $((25 + ${#i})) $i >&3
+		sleep 0.1
+	done' &
 other=$!
 run=$tmp/shared
 "$CHAOS" run --out "$run" "$tmp/again.yaml" 2>&1 | sed 's/^/# /'
 kill "$other"
 holds "the messages of another application are ignored" \
 	'.writes.final > 0 and .writes.unexpected == 0 and .consumers[0].unexpected == 0' '[.writes, .consumers]'
+is "so is their header Status" 0 "$(grep -c 'status 200' "$run/events.jsonl")"
 is "no run has left its consumer on the server" 0 "$(ip netns exec "$ns" curl -s http://127.0.0.1:8222/jsz | jq .consumers)"
+
+cat >"$tmp/restart.yaml" <<'END'
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+spec:
+  duration: 9s
+  lab: {nodes: {n1: {run: "nats-server --http_port 8222 --jetstream --store_dir ${dir}", ready: {tcp: 4222}}}}
+  faults: [{name: restart, at: 2100ms, for: 200ms, to: n1, restart: true}]
+  observe:
+    roles: [{resource: orders, system: nats, topic: orders, endpoints: [n1], every: 2s}]
+    workloads: [{name: a, system: nats, check: set, topic: orders, target: n1, rate: 10/s}]
+END
+"$CHAOS" run -q --out "$tmp/restart" "$tmp/restart.yaml" >/dev/null 2>&1
+is "an unnamed server that restarts between two probes still leads" leader \
+	"$(jq -rs 'map(select(.type == "role")) | last.role' "$tmp/restart/events.jsonl")"
 
 run_log replicas --set replicas=3
 check "one server cannot have three replicas" grep -q 'workload orders: .*replicas' "$run.out"

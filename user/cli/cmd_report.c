@@ -51,6 +51,8 @@ static void validate_args(const struct report_args *a, struct argp_state *state)
 		argp_error(state, "--history needs --model: " JEPSEN_MODELS);
 	if (!a->history && (a->model != CHECKER_COUNT || a->initial != CHECK_NIL))
 		argp_error(state, "--model and --initial are for --history");
+	if (a->initial != CHECK_NIL && a->model >= CHECKER_LOCK && a->model <= CHECKER_SET)
+		argp_error(state, "--initial is for the models register, cas, session and bank");
 	if (a->fetch && (a->compare || a->history || a->export))
 		argp_error(state, "--fetch takes one run directory, and only --json beside it");
 	if (a->all && !a->compare)

@@ -185,7 +185,9 @@ static int copy_reply(natsMsg *m, struct nats_reply *ret)
 	int len = nats.natsMsg_GetDataLength(m);
 
 	*ret = (struct nats_reply){.len = len > 0 ? (size_t)len : 0};
-	if (!nats.natsMsgHeader_Get(m, "Status", &status) && status)
+	/* A message of a stream has a subject for its acknowledgement, and the headers of its sender. */
+	if ((!reply || strncmp(reply, "$JS.ACK.", strlen("$JS.ACK.")) != 0) &&
+	    !nats.natsMsgHeader_Get(m, "Status", &status) && status)
 		ret->status = atoi(status);
 	if (reply && strlen(reply) >= sizeof(ret->reply))
 		return -EPROTO;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
  * nats.c: queries the monitoring port for the leader of JetStream's metadata group, or of a stream:
- * /jsz has the leader that the server knows, /varz the name of the server (fetched once), and /raftz
+ * /jsz has the leader that the server knows, /varz the name of the server (fetched once per start), and /raftz
  * the term, from version 2.11 on. A stream with one replica has no Raft group, and so no term.
  * There is no set of in-sync replicas: `current` in /jsz changes with every message in flight.
  */
@@ -18,6 +18,7 @@
 struct nats {
 	struct http_probe http;
 	bool no_raftz; /* an older server without /raftz */
+	char id[96];   /* the member "server_id" of /jsz when the name was fetched */
 };
 
 bool nats__self(const char *body, size_t len, char *buf, size_t size)
@@ -109,10 +110,20 @@ void nats__stream_role(const char *jsz, const char *name, const char *self, stru
 		}
 }
 
-static bool fetch_name(struct http_probe *p, int64_t deadline_ns, struct sample *s)
+/* Each start of a server has a new ID, which is also its name unless it has been given one. */
+static bool update_name(struct nats *n, const char *jsz, int64_t deadline_ns, struct sample *s)
 {
-	long status = http_probe__request(p, "/varz", NULL, deadline_ns, s);
+	const char *key = strstr(jsz, "\"server_id\"") ?: "";
+	struct http_probe *p = &n->http;
+	char id[sizeof(n->id)];
+	long status;
 
+	snprintf(id, sizeof(id), "%.*s", (int)strcspn(key, ","), key);
+	if (*p->self && !strcmp(id, n->id))
+		return true;
+	*p->self = '\0';
+	strcpy(n->id, id);
+	status = http_probe__request(p, "/varz", NULL, deadline_ns, s);
 	if (!status)
 		return false;
 	if (status == 200 && nats__self(p->http.body, p->http.len, p->self, sizeof(p->self)))
@@ -156,19 +167,11 @@ static void nats_query(void *state, int64_t deadline_ns, struct sample *s)
 	const bool of_stream = p->role.config->topic;
 	_cleanup_free_ char *jsz = NULL;
 
-	if (!p->self[0] && !fetch_name(p, deadline_ns, s))
+	if (!http_probe__get(p, of_stream ? "/jsz?streams=1&raft=1" : "/jsz", NULL, deadline_ns, s))
 		return;
-	s->send_ns = clock__now();
-	if (!http_probe__get(p, of_stream ? "/jsz?streams=1&raft=1" : "/jsz", NULL, deadline_ns,
-			     s)) {
-		/*
-		 * Fetch the name again next time, since another server may have this address by
-		 * then.
-		 */
-		p->self[0] = '\0';
-		return;
-	}
 	jsz = xstrdup(p->http.body);
+	if (!update_name(n, jsz, deadline_ns, s))
+		return;
 	if (of_stream)
 		query_stream(n, jsz, deadline_ns, s);
 	else

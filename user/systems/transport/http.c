@@ -392,6 +392,8 @@ int http__send(struct http *h, const struct http_request *rq, int64_t deadline_n
 	return code == CURLE_WRITE_ERROR && h->truncated ? 0 : http__errno(c, code);
 }
 
+#define STREAM_KEEPALIVE_S 2L
+
 void http__start_stream(struct http *h, const struct http_request *rq, int64_t deadline_ns)
 {
 	const int64_t ms = (deadline_ns - clock__now()) / NS_PER_MS;
@@ -399,6 +401,10 @@ void http__start_stream(struct http *h, const struct http_request *rq, int64_t d
 	end_stream(h);
 	set_request(h, rq);
 	curl_easy_setopt(h->easy, CURLOPT_CONNECTTIMEOUT_MS, (long)(ms > 0 ? ms : 1));
+	/* A client that only reads would never notice that the server has lost the connection. */
+	curl_easy_setopt(h->easy, CURLOPT_TCP_KEEPALIVE, 1L);
+	curl_easy_setopt(h->easy, CURLOPT_TCP_KEEPIDLE, STREAM_KEEPALIVE_S);
+	curl_easy_setopt(h->easy, CURLOPT_TCP_KEEPINTVL, STREAM_KEEPALIVE_S);
 	h->multi = curl_multi_init();
 	curl_multi_add_handle(h->multi, h->easy);
 }
