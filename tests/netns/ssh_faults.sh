@@ -84,7 +84,27 @@ check "and again when it is back" wait_until 60 eval '! from_floating m2'
 kill -TERM $pid
 wait $pid
 check "the address works after the fault" wait_until 60 from_floating m2
+
+# m2 has the address at the start, and it moves to m3, which is on the same side. Then both have it.
+"${controller[@]}" "$CHAOS" inject loss 100% --from ssh:m2 --from ssh:m3 --to ssh:m1 >"$d/inject" 2>&1 &
+pid=$!
+wait_until 60 eval '! from_floating m2'
+move_floating m2 m3
+check "the receiver learns that it has moved" wait_until 20 grep -q 'm3 at 10.77.0.100 joined' "$d/inject"
+check "and the fault follows it to another endpoint" eval '! from_floating m3'
+on m2 ip addr add 10.77.0.100/24 dev eth0
+check "two holders are reported" wait_until 20 grep -q 'several machines have the address 10.77.0.100' "$d/inject" || diag "$(cat "$d/inject")"
+kill -TERM $pid
+wait $pid
 on m2 ip addr del 10.77.0.100/24 dev eth0
+on m3 ip addr del 10.77.0.100/24 dev eth0
+
+"${controller[@]}" "$CHAOS" inject loss 100% --from ssh:m1 --from ssh:m2 --to ssh:m1 --to ssh:m2 >"$d/inject" 2>&1 &
+pid=$!
+wait_until 60 eval 'is_partitioned m1 m2 && is_partitioned m2 m1'
+check "a machine on both sides keeps its loopback" on m1 ping -qc1 -W10 127.0.0.1
+kill -TERM $pid
+wait $pid
 
 # m3 gets a container behind a bridge, as with Docker.
 on m3 sh -ec 'ip netns add box
@@ -124,6 +144,18 @@ check "it hits the routed packets of the sender's container" eval '! box_reaches
 check "but not those to a third machine" wait_until 60 box_reaches 2
 kill -TERM $pid
 wait $pid
+
+# For m1, the same subnet is now that of a stranger behind m2.
+on m2 ip addr add 172.18.0.9/32 dev lo
+on m1 ip route replace 172.18.0.0/16 via 10.77.0.2
+"${controller[@]}" "$CHAOS" inject loss 100% --from ssh:m3 --to ssh:m1 >"$d/inject" 2>&1 &
+pid=$!
+wait_until 60 is_partitioned m1 m3
+check "a subnet that is routed elsewhere is not hit" on m1 ping -qc1 -W10 172.18.0.9
+kill -TERM $pid
+wait $pid
+on m2 ip addr del 172.18.0.9/32 dev lo
+on m1 ip route replace 172.18.0.0/16 via 10.77.0.3
 
 # The container's port 7000 is published as 7001, and the client is a container too.
 on m3 nft 'add table ip nat; add chain ip nat in { type nat hook prerouting priority -100; }

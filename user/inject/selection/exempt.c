@@ -5,6 +5,7 @@
 #include "lib/cleanup.h"
 #include "lib/file.h"
 #include "lib/json.h"
+#include "lib/os/netns.h"
 #include "inject/discover/discover.h"
 #include "inject/selection/members_file.h"
 #include "inject/selection/prefix.h"
@@ -89,13 +90,34 @@ static void add_ssh(struct dp_plan *plan)
 		}
 }
 
+/* Returns true if this machine is an endpoint, and others can reach it at @text. */
+static bool is_selected_machine(const struct dp_plan *plan, const char *text)
+{
+	_cleanup_(netns_scan__reset) struct netns_scan scan = {0};
+	struct chaos_addr addr;
+
+	if (addr__parse(text, &addr) || addr__is_loopback(&addr))
+		return false;
+	for (size_t i = 0; i < plan->n_members && !scan.n_addrs; i++)
+		if (plan->members[i].whole_machine && plan->members[i].n_instances)
+			netns__scan(plan->members[i].instances->netns_fd, &scan);
+	for (size_t i = 0; i < scan.n_addrs; i++) {
+		const struct chaos_addr own = addr__from(scan.addrs[i].family, scan.addrs[i].addr);
+
+		if (addr__equal(&own, &addr))
+			return true;
+	}
+	return false;
+}
+
 static void add_name_servers(struct dp_plan *plan)
 {
 	_cleanup_fclose_ FILE *f = fopen("/etc/resolv.conf", "re");
 	char line[512], server[64];
 
 	while (f && fgets(line, sizeof(line), f)) {
-		if (sscanf(line, "nameserver %63s", server) != 1)
+		if (sscanf(line, "nameserver %63s", server) != 1 ||
+		    is_selected_machine(plan, server))
 			continue;
 		add(plan, server, 53, IPPROTO_UDP, "name server");
 		add(plan, server, 53, IPPROTO_TCP, "name server");

@@ -89,6 +89,7 @@ static int parse_pod(struct members_parser *parser, const json_t *o, size_t endp
 			       .name = json__text(o, "name", NULL),
 			       .uid = json__text(o, "uid", ""),
 			       .containers = json_object_get(o, "containers"),
+			       .contested = json__text(o, "contested", NULL),
 			       .subnets = json_object_get(o, "subnets")};
 	const char *instance = json__text(o, "place", "");
 	const json_t *here = json_object_get(o, "here");

@@ -48,6 +48,8 @@ struct member_pod {
 	const json_t *containers;
 	/* With `own`: [{address, length}] of the bridges to its containers, borrowed too; or NULL. */
 	const json_t *subnets;
+	/* A floating address that another machine has too, and that @ips lacks; borrowed, or NULL. */
+	const char *contested;
 	struct chaos_addr *ips;
 	size_t n_ips;
 };

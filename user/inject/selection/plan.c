@@ -266,7 +266,10 @@ static void keep_local_members(const struct plan *p, struct dp_fault *f, struct 
 static bool is_to_itself(const struct plan *p, const struct dp_edge *e, size_t from_member,
 			 size_t to_member)
 {
-	return from_member == to_member && selector_of(p, to_member)->whole_machine &&
+	const struct selector *from = selector_of(p, from_member), *to = selector_of(p, to_member);
+
+	return from->whole_machine && to->whole_machine &&
+	       !strcmp(selector__machine(from), selector__machine(to)) &&
 	       e->from.n_members + e->to.n_members > 2;
 }
 

@@ -205,6 +205,46 @@ static int handle_match_error(struct reconciler *rc, int r, struct error *err)
 	return 0;
 }
 
+static const char *contested_address(const struct selection *sel, const struct dp_side *side)
+{
+	for (size_t i = 0; i < side->n_members; i++) {
+		const struct selection_member *x = &sel->v[side->members[i]];
+		size_t n;
+		const struct member_pod *v =
+			members_file__pods(sel->members, x->endpoint, x->index, &n);
+
+		if (n && v->contested && !v->here)
+			return v->contested;
+	}
+	return NULL;
+}
+
+/*
+ * While two machines have the same floating address, a third cannot tell whose packets it sees.
+ * Those two can, because it is their own.
+ */
+static void check_floating_addresses(const struct reconciler *rc)
+{
+	const struct selection *sel = rc->selection;
+	_cleanup_free_ char *message = NULL;
+	const char *address = NULL;
+
+	for (const struct dp_fault *f = sel->dp->faults; f < sel->dp->faults + sel->dp->n_faults;
+	     f++)
+		for (size_t i = 0; i < f->n_edges && !address; i++)
+			address = contested_address(sel, &f->edges[i].from)
+					  ?: contested_address(sel, &f->edges[i].to);
+	for (size_t i = 0; address && i < sel->members->n_pods; i++)
+		if (sel->members->pods[i].here &&
+		    !strcmp(sel->members->pods[i].contested ?: "", address))
+			address = NULL;
+	if (address)
+		message = xasprintf(
+			"several machines have the address %s, so a fault between this machine and one of them misses its packets",
+			address);
+	inject_context__updated(rc->ctx, UPDATE_FLOATING_ADDRESSES, message);
+}
+
 /* Returns false if the file is unchanged or invalid. The old members then stay in effect. */
 static bool reload_members(struct reconciler *rc)
 {
@@ -215,6 +255,8 @@ static bool reload_members(struct reconciler *rc)
 
 	if (r)
 		inject_context__updated(rc->ctx, UPDATE_MEMBERS_FILE, message);
+	if (r > 0 && rc->selection->e->has_ssh)
+		check_floating_addresses(rc);
 	return r > 0;
 }
 

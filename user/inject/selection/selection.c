@@ -6,7 +6,9 @@
 #include "lib/json.h"
 #include "lib/clock.h"
 #include "lib/compare.h"
+#include "lib/os/netlink.h"
 #include "lib/os/netns.h"
+#include "lib/os/rtnl.h"
 #include "inject/selection/hosts.h"
 #include "inject/selection/members_file.h"
 #include "inject/selection/prefix.h"
@@ -695,6 +697,24 @@ static const char *label_of(const struct selection *sel, const struct member_pod
 	return strcmp(p->instance, sel->e->endpoints[p->endpoint].name) ? p->instance : NULL;
 }
 
+/* The same numbers may be those of a stranger's network here, which another router leads to. */
+static bool is_routed_to(const struct member_pod *machine, const struct chaos_addr *addr)
+{
+	_cleanup_close_ int own_fd = netns__open_self();
+	_cleanup_(cleanup_mnl) struct mnl_socket *nl = NULL;
+	const bool v4 = addr__is_v4(addr);
+	struct chaos_addr next = *addr;
+
+	if (rtnl__open(own_fd, &nl) ||
+	    rtnl__next_hop(nl, v4 ? AF_INET : AF_INET6, &next.w[v4 ? 3 : 0]))
+		return false;
+	for (size_t i = 0; i < machine->n_ips; i++)
+		if (addr__equal(&machine->ips[i], &next))
+			return true;
+	/* This machine has no address in the subnet, so a route without a gateway is a tunnel. */
+	return addr__equal(addr, &next);
+}
+
 static void add_container_subnets(const struct selection *sel, const struct member_pod *p,
 				  struct dp_member *m)
 {
@@ -706,7 +726,9 @@ static void add_container_subnets(const struct selection *sel, const struct memb
 		struct chaos_addr addr;
 		struct dp_prefix x;
 
-		if (len <= 0 || len >= 128 || addr__parse(json__text(subnet, "address", ""), &addr))
+		if (len <= 0 || len >= 128 ||
+		    addr__parse(json__text(subnet, "address", ""), &addr) ||
+		    !is_routed_to(p, &addr))
 			continue;
 		x = prefix__make(AF_INET6, (const uint8_t *)&addr, (unsigned int)len);
 		x.containers = true;

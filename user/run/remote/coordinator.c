@@ -45,6 +45,8 @@ enum {
 	 * final reads of a large system take minutes.
 	 */
 	STAGE_TIMEOUT_S = 900,
+	/* By default, the sshd of a jump host begins to drop connections at 10 that are logging in. */
+	CONNECTING_MAX = 8,
 };
 
 enum machine_stage {
@@ -280,8 +282,8 @@ static void on_addresses(struct coordinator *c, const struct machine *from, cons
 	json_auto_t *members = NULL;
 	struct error ignored = {0};
 
-	json_object_set(json_object_get(c->inventories, from->name), "addresses",
-			json_object_get(message, "addresses"));
+	inventory__set_addresses(json_object_get(c->inventories, from->name),
+				 json_object_get(message, "addresses"));
 	if (members__combine(c->e, c->inventories, &members, &ignored))
 		return;
 	for_each_machine(c, m)
@@ -549,7 +551,13 @@ static int connect_all(struct coordinator *c, struct error *err)
 	r = package__build(c->e, &c->package, err);
 	if (r)
 		return r;
+	c->deadline_ns = clock__now() + STAGE_TIMEOUT_S * NS_PER_S;
 	for_each_machine(c, m) {
+		while (!is_ending(c) &&
+		       c->n - count_reached(c, MACHINE_PREPARING) >= CONNECTING_MAX)
+			serve(c);
+		if (is_ending(c))
+			break;
 		if (connection__open(m->name, &m->connection, err))
 			return err__prefix(err, "%s", m->name);
 		m->stage = MACHINE_CONNECTING;

@@ -105,6 +105,14 @@ json_t *inventory__take(const struct selection *sel, const char *ssh_connection)
 
 /* ---- in the coordinator ---- */
 
+void inventory__set_addresses(json_t *inventory, json_t *addresses)
+{
+	if (!json_object_get(inventory, "first_addresses"))
+		json_object_set(inventory, "first_addresses",
+				json_object_get(inventory, "addresses"));
+	json_object_set(inventory, "addresses", addresses);
+}
+
 struct member_combiner {
 	const struct experiment *e;
 	const json_t *inventories;
@@ -172,7 +180,41 @@ static void claim_all_addresses(struct member_combiner *c)
 	     ep++)
 		for (size_t k = 0; k < ep->n_selectors; k++)
 			json_array_foreach(namespaces_at(c, ep, k), n, x)
-				claim_addresses(c, selector__machine(&ep->selectors[k]), x);
+				/* Those of the machine itself are current only in its own list. */
+				if (!json_is_true(json_object_get(x, "own")))
+					claim_addresses(c, selector__machine(&ep->selectors[k]), x);
+}
+
+static bool has_address(const json_t *list, const char *address)
+{
+	char buf[INET6_ADDRSTRLEN];
+
+	for (size_t i = 0; i < json_array_size(list); i++)
+		if (address_at(list, i, buf) && !strcmp(buf, address))
+			return true;
+	return false;
+}
+
+/* Returns an address of @machine that has become that of several during the run, or NULL. */
+static json_t *contested_address(const struct member_combiner *c, const char *machine)
+{
+	const json_t *list = json_object_get(json_object_get(c->inventories, machine), "addresses");
+	char buf[INET6_ADDRSTRLEN];
+	const char *other;
+	json_t *x;
+
+	for (size_t i = 0; i < json_array_size(list); i++) {
+		if (!address_at(list, i, buf) || json__text(c->owners, buf, NULL))
+			continue;
+		json_object_foreach((json_t *)c->inventories, other, x) {
+			const json_t *first = json_object_get(x, "first_addresses");
+
+			if (first && !has_address(first, buf) &&
+			    has_address(json_object_get(x, "addresses"), buf))
+				return json_string(buf);
+		}
+	}
+	return NULL;
 }
 
 /* Returns whether @text is an address in the subnet of address @i of the namespace @ns. */
@@ -274,10 +316,11 @@ static json_t *instance_json(const struct member_combiner *c, const char *machin
 		if (!own)
 			add_container_addresses(c, machine, ns, ips);
 	}
-	return json_pack("{s:s,s:s,s:o,s:s,s:o,s:b,s:o*}", "namespace", "", "name", machine, "uid",
-			 json_sprintf("%lld", (long long)json__integer(ns, "netns", 0)), "node",
-			 machine, "ips", ips, "own", own, "subnets",
-			 own ? container_subnets(c, machine, ns) : NULL);
+	return json_pack("{s:s,s:s,s:o,s:s,s:o,s:b,s:o*,s:o*}", "namespace", "", "name", machine,
+			 "uid", json_sprintf("%lld", (long long)json__integer(ns, "netns", 0)),
+			 "node", machine, "ips", ips, "own", own, "subnets",
+			 own ? container_subnets(c, machine, ns) : NULL, "contested",
+			 contested_address(c, machine));
 }
 
 /* A single instance takes the name of its endpoint. Several are ENDPOINT/MACHINE[/NETNS]. */

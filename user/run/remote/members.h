@@ -18,6 +18,8 @@
 json_t *inventory__take(const struct selection *sel, const char *ssh_connection);
 /* Returns the current `addresses` of that inventory. A floating address changes them. */
 json_t *inventory__addresses(const char *ssh_connection);
+/* In the coordinator: replaces them, and keeps those of the start as `first_addresses`. */
+void inventory__set_addresses(json_t *inventory, json_t *addresses);
 
 /*
  * @inventories has the untrusted inventory of each machine by its name. Returns the members of the
