@@ -720,7 +720,7 @@ spec:
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       follow_redirects:
                                         type: boolean
-                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Default: false."
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Other hosts get the headers too, but not the token. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -804,7 +804,7 @@ spec:
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       follow_redirects:
                                         type: boolean
-                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Default: false."
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Other hosts get the headers too, but not the token. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -888,7 +888,7 @@ spec:
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       follow_redirects:
                                         type: boolean
-                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Default: false."
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Other hosts get the headers too, but not the token. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -977,7 +977,7 @@ spec:
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       follow_redirects:
                                         type: boolean
-                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Default: false."
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Other hosts get the headers too, but not the token. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -1061,7 +1061,7 @@ spec:
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       follow_redirects:
                                         type: boolean
-                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Default: false."
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Other hosts get the headers too, but not the token. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -1150,7 +1150,7 @@ spec:
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       follow_redirects:
                                         type: boolean
-                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Default: false."
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Other hosts get the headers too, but not the token. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -1234,7 +1234,7 @@ spec:
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       follow_redirects:
                                         type: boolean
-                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Default: false."
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Other hosts get the headers too, but not the token. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -1318,7 +1318,7 @@ spec:
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       follow_redirects:
                                         type: boolean
-                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Default: false."
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Other hosts get the headers too, but not the token. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -1407,7 +1407,7 @@ spec:
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       follow_redirects:
                                         type: boolean
-                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Default: false."
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Other hosts get the headers too, but not the token. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -1491,7 +1491,7 @@ spec:
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       follow_redirects:
                                         type: boolean
-                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Default: false."
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Other hosts get the headers too, but not the token. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -1580,7 +1580,7 @@ spec:
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       follow_redirects:
                                         type: boolean
-                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Default: false."
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Other hosts get the headers too, but not the token. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -1664,7 +1664,7 @@ spec:
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       follow_redirects:
                                         type: boolean
-                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Default: false."
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Other hosts get the headers too, but not the token. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -1748,7 +1748,7 @@ spec:
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       follow_redirects:
                                         type: boolean
-                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Default: false."
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Other hosts get the headers too, but not the token. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -1837,7 +1837,7 @@ spec:
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       follow_redirects:
                                         type: boolean
-                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Default: false."
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Other hosts get the headers too, but not the token. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -1921,7 +1921,7 @@ spec:
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       follow_redirects:
                                         type: boolean
-                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Default: false."
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Other hosts get the headers too, but not the token. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -2005,7 +2005,7 @@ spec:
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       follow_redirects:
                                         type: boolean
-                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Default: false."
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Other hosts get the headers too, but not the token. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -2094,7 +2094,7 @@ spec:
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       follow_redirects:
                                         type: boolean
-                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Default: false."
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Other hosts get the headers too, but not the token. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -2178,7 +2178,7 @@ spec:
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       follow_redirects:
                                         type: boolean
-                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Default: false."
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Other hosts get the headers too, but not the token. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -2265,7 +2265,7 @@ spec:
                                     description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                   follow_redirects:
                                     type: boolean
-                                    description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Default: false."
+                                    description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Other hosts get the headers too, but not the token. Default: false."
                                   body: {minLength: 1, type: string, description: Request body.}
                                   status:
                                     minItems: 1
@@ -3721,7 +3721,7 @@ spec:
                                 description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                               follow_redirects:
                                 type: boolean
-                                description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Default: false."
+                                description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Other hosts get the headers too, but not the token. Default: false."
                               body: {minLength: 1, type: string, description: Request body.}
                               status:
                                 minItems: 1
@@ -4298,7 +4298,7 @@ spec:
                             description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                           follow_redirects:
                             type: boolean
-                            description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Default: false."
+                            description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Other hosts get the headers too, but not the token. Default: false."
                           body: {minLength: 1, type: string, description: Request body.}
                           status:
                             minItems: 1

@@ -106,6 +106,18 @@ check "a machine on both sides keeps its loopback" on m1 ping -qc1 -W10 127.0.0.
 kill -TERM $pid
 wait $pid
 
+echo nameserver 10.77.0.1 >"$d/resolv.conf"
+on m1 mount --bind "$d/resolv.conf" /etc/resolv.conf
+"${controller[@]}" "$CHAOS" inject loss 100% --from ssh:m2 --to ssh:m1 >"$d/inject" 2>&1 &
+pid=$!
+wait_until 60 is_partitioned m2 m1
+on m2 bash -c 'echo >/dev/udp/10.77.0.1/53'
+kill -TERM $pid
+wait $pid
+# shellcheck disable=SC2016
+is "a machine that is its own name server loses the queries of others" 0 "$(on m1 awk '/^Udp: [0-9]/ { print $3 }' /proc/net/snmp)"
+on m1 umount /etc/resolv.conf
+
 # m3 gets a container behind a bridge, as with Docker.
 on m3 sh -ec 'ip netns add box
 	ip link add docker0 up type bridge
