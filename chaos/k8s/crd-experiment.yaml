@@ -3800,7 +3800,7 @@ spec:
                               query:
                                 minLength: 1
                                 type: string
-                                description: "PromQL comparison. It succeeds if it is true for any series. With `expect`: an expression, all of whose series are compared."
+                                description: "PromQL comparison. It succeeds if it is true for any series. With `expect`: an expression, all of whose series are compared. At the end, an invariant waits for the next scrape."
                             required: [url, query]
                             type: object
                             description: Query to Prometheus or a compatible API.
@@ -4371,7 +4371,7 @@ spec:
                           query:
                             minLength: 1
                             type: string
-                            description: "PromQL comparison. It succeeds if it is true for any series. With `expect`: an expression, all of whose series are compared."
+                            description: "PromQL comparison. It succeeds if it is true for any series. With `expect`: an expression, all of whose series are compared. At the end, an invariant waits for the next scrape."
                         required: [url, query]
                         type: object
                         description: Query to Prometheus or a compatible API.

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 180
+# timeout: 360
 #
 # Health probes before, during and after a fault: HTTP, a command, and a query to a real Prometheus. A guard aborts a
 # run when a probe fails.
@@ -73,4 +73,31 @@ echo '  guard: [{when: "probes[page].verdict == fail"}]' >>"$tmp/e.yaml"
 "$CHAOS" run "$tmp/e.yaml" --out "$tmp/guarded" >"$tmp/out" 2>&1
 is "a guard aborts the run" "aborted guard: probes[page].verdict == fail" \
 	"$(jq -rs 'map(select(.type == "end"))[0] | .status + " " + .reason' "$tmp/guarded/events.jsonl")"
+
+# The lab is ready just after a scrape, so the next one comes long after the end of the run.
+cat >"$tmp/stale.yaml" <<'END2'
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+spec:
+  duration: 1s
+  lab:
+    nodes:
+      web:
+        files: {m.txt: "duplicates 0\npending 1\n"}
+        run: python3 -m http.server 8080
+        ready: {tcp: 8080, within: 60s}
+      mon:
+        files: {p.yml: "scrape_configs: [{job_name: web, scrape_interval: 15s, metrics_path: /m.txt, static_configs: [{targets: ['web:8080']}]}]"}
+        run: prometheus --config.file=p.yml --storage.tsdb.path=data
+        depends_on: [web]
+        ready: {command: "python3 -c \"import urllib.request as u; assert b'value' in u.urlopen('http://mon:9090/api/v1/query?query=pending').read()\"", within: 90s}
+  faults: [{at: 0s, to: web, command: "sed -i y/01/10/ ${dir}/m.txt"}]
+  invariants:
+    - {name: end, promql: {url: "http://mon:9090", query: duplicates}, expect: 0, timeout: 30s}
+    - {name: always, promql: {url: "http://mon:9090", query: duplicates}, expect: 0, when: always, timeout: 30s}
+    - {name: drained, promql: {url: "http://mon:9090", query: pending}, expect: 0, timeout: 30s}
+END2
+"$CHAOS" run "$tmp/stale.yaml" --out "$tmp/stale" >"$tmp/out" 2>&1
+is "a PromQL invariant waits for the next scrape" "end=fail always=fail drained=pass" \
+	"$(jq -r '[.invariants[] | "\(.name)=\(.verdict)"] | join(" ")' "$tmp/stale/summary.json")" || diag "$(cat "$tmp/out")"
 finish

@@ -9,6 +9,7 @@
 #include "record/fields.h"
 #include "lib/os/worker.h"
 #include "observe/traffic/vrrp_monitor.h"
+#include "systems/health_probe.h"
 #include "systems/system.h"
 #include "lib/str/secret.h"
 #include "spec/experiment/experiment.h"
@@ -228,6 +229,8 @@ static bool has_settled(struct probe *p, const struct sample *s)
 		p->changed_ns = s->send_ns;
 	p->first_ns = p->first_ns ?: s->send_ns;
 	p->previous = *s;
+	if (health_probe__awaits_data(p->role))
+		return false;
 	if (s->send_ns < c->earliest_ns || (s->role == PROBE_ERROR && s->send_ns <= c->due_ns))
 		return false;
 	if (s->role == PROBE_ERROR && !violated)

@@ -3,9 +3,12 @@
  * health_probe.c: the driver of health probes and invariants, which send an HTTP request or a
  * query, or run a command. The sample is an error if the response is not the expected one.
  */
+#include "systems/health_probe.h"
 #include "lib/algo/hash.h"
 #include "lib/cleanup.h"
+#include "lib/clock.h"
 #include "systems/custom/exchange.h"
+#include "systems/promql.h"
 #include "systems/system.h"
 #include "systems/transport/agent_link.h"
 #include "systems/transport/http.h"
@@ -17,6 +20,9 @@ struct health_probe {
 	struct role_probe role;
 	struct store *store;
 	struct pattern *value; /* finds the numbers to compare; NULL: each is a line of its own */
+	/* These are for the final evaluations of a PromQL query. */
+	bool scraped, awaits_scrape;
+	int64_t give_up_ns;
 };
 
 static int health_open(void *state, struct error *err)
@@ -174,16 +180,14 @@ static bool has_no_result(const struct custom_exchange *x, const struct match_re
 	return has_exit_status(x) && match->status && !is_violation(x, match, resp);
 }
 
-static void health_query(void *state, int64_t deadline_ns, struct sample *s)
+static void evaluate(struct health_probe *probe, struct sample *s)
 {
-	struct health_probe *probe = state;
 	const struct probe_config *c = probe->role.config;
 	struct custom_store *custom = (struct custom_store *)probe->store;
 	_cleanup_(cleanup_text) struct text response = {0};
 	struct match_result match = {.response = &response};
 	struct response resp = {0};
 
-	probe->store->deadline_ns = deadline_ns;
 	custom->variables.value = (int64_t)++custom->variables.operation;
 	custom__exchange(custom, c->exchange, &match, &resp);
 	if (c->exchange->via == VIA_HTTP)
@@ -206,6 +210,81 @@ static void health_query(void *state, int64_t deadline_ns, struct sample *s)
 	sample__fail(s, resp.cause, "%s", resp.error);
 	if (resp.cause == CAUSE_WRONG_RESPONSE)
 		s->hash = hash__update(HASH_INIT, response.v, response.n);
+}
+
+/* This is max(time() - timestamp(up)). An age does not depend on the clock of the server. */
+#define SCRAPE_AGE_QUERY "max%28time%28%29-timestamp%28up%29%29"
+
+/*
+ * Returns 1 if Prometheus has scraped each of its targets since @since_ns, 0 if not, or -EIO. A
+ * server without targets gets its samples in another way, of which nothing is known.
+ */
+static int has_scraped_since(struct health_probe *probe, int64_t since_ns)
+{
+	const struct custom_exchange *own = probe->role.config->exchange;
+	_cleanup_free_ char *url = xasprintf("%.*s%s", (int)(promql__query(own) - own->text),
+					     own->text, SCRAPE_AGE_QUERY);
+	const struct custom_exchange x = {.via = VIA_HTTP, .text = url, .http = own->http};
+	_cleanup_(cleanup_text) struct text response = {0};
+	struct match_result match = {.response = &response};
+	const int64_t send_ns = clock__now();
+	struct response resp = {0};
+	const char *value, *age;
+
+	custom__exchange((struct custom_store *)probe->store, &x, &match, &resp);
+	if (resp.outcome != OUTCOME_OK || !response.n)
+		return -EIO;
+	/* A series has the member "value": [TIME, "NUMBER"]. */
+	value = strstr(response.v, "\"value\"");
+	if (!value)
+		return 1;
+	age = strchr(value + strlen("\"value\""), '"');
+	if (!age)
+		return -EIO;
+	return strtod(age + 1, NULL) * NS_PER_S <= (double)(send_ns - since_ns);
+}
+
+/*
+ * A result does not change between two scrapes, so that is no sign that the system has settled.
+ * The final one must be from a scrape after the time at which any other invariant could settle.
+ */
+static void evaluate_after_scrape(struct health_probe *probe, struct sample *s)
+{
+	const struct probe_config *c = probe->role.config;
+	const int64_t since_ns = c->earliest_ns + c->quiet_ns;
+	const int r = has_scraped_since(probe, since_ns);
+	bool has_result;
+
+	if (!probe->give_up_ns)
+		probe->give_up_ns =
+			(s->send_ns > since_ns ? s->send_ns : since_ns) + PROMQL_SCRAPE_MAX_NS;
+	evaluate(probe, s);
+	has_result = s->role != PROBE_ERROR || s->cause == CAUSE_WRONG_RESPONSE;
+	probe->scraped = r > 0;
+	probe->awaits_scrape = !r && s->send_ns < probe->give_up_ns;
+	if (r < 0 && has_result)
+		sample__fail(s, CAUSE_OTHER, "cannot query the time of the last scrape");
+	else if (!r && !probe->awaits_scrape)
+		sample__fail(
+			s, CAUSE_OTHER,
+			"Prometheus has not scraped all of its targets since the clients stopped; it needs a `scrape_interval` of at most 2m");
+}
+
+static void health_query(void *state, int64_t deadline_ns, struct sample *s)
+{
+	struct health_probe *probe = state;
+	const struct probe_config *c = probe->role.config;
+
+	probe->store->deadline_ns = deadline_ns;
+	if (c->settles && !probe->scraped && promql__query(c->exchange))
+		evaluate_after_scrape(probe, s);
+	else
+		evaluate(probe, s);
+}
+
+bool health_probe__awaits_data(const struct role_probe *role)
+{
+	return ((const struct health_probe *)role)->awaits_scrape;
 }
 
 static void health_close(void *state)

@@ -4,6 +4,7 @@
 #include "spec/experiment/steps.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
+#include "systems/promql.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -172,7 +173,8 @@ const char **experiment__machines(const struct experiment *e, size_t *ret_n)
 
 int64_t probe_spec__settle_ns(const struct experiment *e, const struct probe_spec *w)
 {
-	return e->settle_ns + w->health.within_ns + SETTLE_MAX_NS + w->config.timeout_ns;
+	return e->settle_ns + w->health.within_ns + SETTLE_MAX_NS + w->config.timeout_ns +
+	       (promql__query(&w->health.exchange) ? PROMQL_SCRAPE_MAX_NS : 0);
 }
 
 char **experiment__secret(const struct experiment *e, size_t i, const char **ret_ref)

@@ -16,6 +16,7 @@
 #include "lib/text.h"
 #include "systems/system.h"
 #include "spec/parser/http.h"
+#include "systems/promql.h"
 
 #include <ctype.h>
 #include <stdlib.h>
@@ -251,7 +252,7 @@ static const struct option_def promql_options[] = {
 	      .example = "http://prometheus.monitoring:9090", .help = "Base URL of the server."),
 	FIELD("query", STRING, promql, query, .required = true,
 	      .example = "rate(http_errors_total[1m]) < 5",
-	      .help = "PromQL comparison. It succeeds if it is true for any series. With `expect`: an expression, all of whose series are compared."),
+	      .help = "PromQL comparison. It succeeds if it is true for any series. With `expect`: an expression, all of whose series are compared. At the end, an invariant waits for the next scrape."),
 };
 static const struct option_table promql_table =
 	KEYS("a query", "Query to Prometheus or a compatible API.", promql_options);
@@ -261,8 +262,7 @@ static char *promql_url(const struct promql *q)
 	struct text t = {0};
 	size_t n = strlen(q->url);
 
-	text__add(&t, "%.*s/api/v1/query?query=", (int)(n && q->url[n - 1] == '/' ? n - 1 : n),
-		  q->url);
+	text__add(&t, "%.*s" PROMQL_PATH, (int)(n && q->url[n - 1] == '/' ? n - 1 : n), q->url);
 	for (const char *c = q->query; *c; c++) {
 		/* A variable is expanded with the rest of the URL, so it must not be encoded. */
 		if (!strncmp(c, "${", 2) && strchr(c, '}')) {
