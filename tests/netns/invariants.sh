@@ -69,6 +69,8 @@ invariant nan-row "$(sql "values (0::float), (''NaN'')"), expect: 0"
 invariant boolean "$(sql 'select 1 = 1'), ok: true"
 invariant quoted-boolean "$(sql 'select 1 = 1'), ok: 'True'"
 invariant no-rows "$(sql 'select 1 where false'), ok: '^\$'"
+invariant only-null "$(sql 'select null'), ok: '^\$'"
+invariant committed "$(sql 'begin; select 1; commit'), ok: '^\$'"
 invariant no-output "command: 'true', ok: '^\$'"
 invariant only-newline "command: echo, ok: '^\$'"
 invariant blank-last-line "command: 'echo duplicate; echo', sh: true, ok: '^\$'"
@@ -130,6 +132,8 @@ nan-row unknown
 boolean pass
 quoted-boolean pass
 no-rows pass
+only-null fail
+committed unknown
 no-output pass
 only-newline pass
 blank-last-line fail

@@ -491,7 +491,10 @@ static const char *certificate_name(const struct custom_store *s, const char *ho
 	return own->host && !strcmp(ip, own->ip) ? own->host : NULL;
 }
 
-/* Each row must match the pattern `ok`. A result without rows must match it as an empty line. */
+/*
+ * Each row must match the pattern `ok`. A result without rows must match it as an empty line. So a
+ * row that is NULL or empty never matches, or it would pass for the absence of rows.
+ */
 static void match_rows(const struct matcher *matcher, const struct text *rows,
 		       struct response *resp)
 {
@@ -506,7 +509,7 @@ static void match_rows(const struct matcher *matcher, const struct text *rows,
 
 		n = strcspn(rows->v + at, "\n");
 		matcher__match_line(matcher, rows->v + at, n, &row);
-		if (!row.decided)
+		if (!n || !row.decided)
 			return response__fail(resp, OUTCOME_UNKNOWN, CAUSE_WRONG_RESPONSE,
 					      "a row does not match `ok`: %.80s",
 					      n ? row.line : "NULL or empty");
@@ -545,6 +548,10 @@ static void exchange_sql(struct custom_store *s, const struct custom_exchange *x
 		resp->cause = CAUSE_CONFLICT;
 	if (resp->outcome != OUTCOME_OK)
 		return;
+	if (!result.columns && (x->comparison || matcher->v[CUSTOM_OK]))
+		return response__fail(
+			resp, OUTCOME_FAIL, CAUSE_OTHER,
+			"the last statement returns no column; expected a query with one, and no COMMIT after it");
 	if (result.columns > 1)
 		return response__fail(resp, OUTCOME_FAIL, CAUSE_OTHER,
 				      "the query returns %u columns; expected one", result.columns);
