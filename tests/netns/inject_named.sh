@@ -44,6 +44,16 @@ wait $pinger
 like "no packet has passed meanwhile" "[1-9][0-9]* packets transmitted, 0 received" "$(cat "$tmp/ping")"
 is "one run has the name" 1 "$(runs "$name")"
 
+like "--after warns of its gap" "warning: .*--after" "$(detach loss 100% --after 1kb --name "$name")"
+for n in 1 2; do
+	detach loss 100% --connections 30% --name "$name" --out "$tmp/ratio$n" >/dev/null
+done
+seed_of()
+{
+	grep -om1 '"seed": *"\?[0-9]*' "$tmp/$1/events.jsonl" || echo "none in $1"
+}
+is "a replacement has the same seed, and so the same connections" "$(seed_of ratio1)" "$(seed_of ratio2)"
+
 detach ttl 9 --name "$name" >/dev/null
 check "the earlier fault is gone" pings 60
 like "it is stopped by its name" "ended; ttl" "$("$CHAOS" stop "$name")"
@@ -64,9 +74,10 @@ wait "$experiment"
 sleep 600 &
 bg+=($!)
 for n in 1 2; do
-	"$CHAOS" inject pause --to "pid:${bg[-1]}" --for 60s --detach --name "$name" >/dev/null
+	"$CHAOS" inject pause --to "pid:${bg[-1]}" --for 60s --detach --name "$name" >/dev/null 2>"$tmp/pause$n"
 	is "pause $n starts" 0 $?
 done
+is "only the second warns of a gap" "$tmp/pause2" "$(grep -l "run in between" "$tmp"/pause?)"
 is "a pause replaces a pause" "1 t" "$(runs "$name") $(cut -d' ' -f3 "/proc/${bg[-1]}/stat")"
 "$CHAOS" stop "$name" >/dev/null
 like "a name needs --detach" "only a fault with --detach" "$("$CHAOS" inject loss 1% --to "netns:$B" --name x --for 1s 2>&1)"

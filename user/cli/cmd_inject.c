@@ -10,6 +10,7 @@
 #include "cli/inject/run.h"
 #include "cli/listen/listen.h"
 
+#include "lib/algo/hash.h"
 #include "lib/json.h"
 #include "lib/text.h"
 #include "lib/units.h"
@@ -64,7 +65,7 @@ static const struct argp_option common_options[] = {
 	{"every", KEY_EVERY, "TIME", 0, "repeat the fault with this period, as in --every 4s --for 2s", 4},
 	{"times", CLI_INTO(struct inject_args, spec.times), "N", 0, "with --every: number of repetitions (default: until Ctrl-C)", 4},
 	{"ramp", KEY_RAMP, "TIME", 0, "time over which a value A..B changes from A to B (default: --for)", 4},
-	{"seed", CLI_INTO(struct inject_args, spec.seed), "N", 0, "random seed", 4},
+	{"seed", CLI_INTO(struct inject_args, spec.seed), "N", 0, "random seed; for a fault with a name, it is derived from the name by default", 4},
 	{"attach", CLI_INTO(struct inject_args, opts.mode), "MODE", 0, "how to attach BPF programs: auto (default), tcx or clsact", 4},
 	{"queue-backend", CLI_INTO(struct inject_args, opts.queue), "MODE", 0, "what queues delayed packets: auto (default), fq or tap", 4},
 	{"hold", CLI_INTO(struct inject_args, opts.queue), "MODE", OPTION_HIDDEN, NULL, 4},
@@ -73,7 +74,7 @@ static const struct argp_option common_options[] = {
 	{"allow-idle", CLI_INTO(struct inject_args, run.allow_idle), NULL, 0, "exit with status 0 even if no packet was affected", 4},
 	{"detach", CLI_INTO(struct inject_args, detach), NULL, 0, "return once the fault is active, and print the name of the run for `chaos stop`", 4},
 	{"dry-run", CLI_INTO(struct inject_args, dry_run), NULL, 0, "show what would be affected, as `chaos check` does, and change nothing", 4},
-	{"name", KEY_NAME, "NAME", 0, "with --detach: a name for `chaos stop`; a fault that already has this name is replaced without a gap, except that it ends just before a pause begins. For dns: the name in the query, where `*` matches any string", 4},
+	{"name", KEY_NAME, "NAME", 0, "with --detach: a name for `chaos stop`; a fault that already has this name is replaced without a gap, except with pause, --sni and --after. For dns: the name in the query, where `*` matches any string", 4},
 	{"id", CLI_INTO(struct inject_args, spec.name), "NAME", 0, "the name for `chaos stop`; use it with dns, where --name is the name in the query", 4},
 	{"status", KEY_STATUS, "CODE", OPTION_HIDDEN, NULL, 4},
 	{"out", 'o', "DIR", 0, "write a run directory with the record and the report", 4},
@@ -544,6 +545,7 @@ static int command(int argc, char **argv)
 					 .extra = json_object(),
 					 .seed = cli__random_seed()}};
 	struct inject_spec *spec = &a.spec;
+	const uint64_t random_seed = spec->seed;
 	int status;
 
 	fault_args__init(&spec->faults);
@@ -552,6 +554,9 @@ static int command(int argc, char **argv)
 	a.argv = split_command(&argc, argv);
 	/* Parse in order, because a flag applies to the fault before it. */
 	cli__parse_with(argp, argc, argv, ARGP_IN_ORDER, &a);
+	/* A fault that replaces another must select the same connections and targets. */
+	if (spec->name && spec->seed == random_seed)
+		spec->seed = (uint32_t)hash__string(spec->name);
 	status = inject(&a);
 	fault_args__reset(&spec->faults);
 	fault_args__reset(&spec->reverse);

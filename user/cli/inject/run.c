@@ -196,6 +196,18 @@ static void on_tick(void *arg, const json_t *status)
 	safe_close(null);
 }
 
+/* Returns what is not handed over when @f replaces another fault, or NULL. */
+static const char *replacement_gap(const struct fault *f)
+{
+	if (f->types & 1U << FAULT_PAUSE)
+		return "the earlier fault ends before this pause begins, so the processes run in between, for up to a few seconds; for one long pause, give a long --for and end it with `chaos stop`";
+	if (*f->match.sni)
+		return "connections that are open now have no fault any more, because --sni matches only their ClientHello; select them by --port to change a fault without a gap";
+	if (f->match.after)
+		return "connections that are open now have no fault until they have sent the bytes of --after once more; leave out --after to change a fault without a gap";
+	return NULL;
+}
+
 /*
  * Stops the earlier runs of `chaos inject` that have the name of @e, whose run @id is already
  * active, or NULL if it is yet to start. Of two runs that replace a third at the same time, the
@@ -203,6 +215,7 @@ static void on_tick(void *arg, const json_t *status)
  */
 static int stop_runs_of_same_name(const struct experiment *e, const char *id)
 {
+	const char *gap = replacement_gap(&e->faults[0]);
 	struct registry_entry *list = NULL;
 	size_t n = 0, own = 0;
 	int status = EXIT_PASS;
@@ -221,9 +234,8 @@ static int stop_runs_of_same_name(const struct experiment *e, const char *id)
 		    strcmp(json__text(old->info, "name", ""), e->name) != 0 ||
 		    strcmp(json__text(old->info, "file", ""), e->file) != 0)
 			continue;
-		if (*e->faults[0].match.sni && !cli_quiet)
-			fprintf(stderr,
-				"chaos: warning: connections that are open now have no fault any more, because --sni matches only their ClientHello; select them by --port to change a fault without a gap\n");
+		if (gap && !cli_quiet)
+			fprintf(stderr, "chaos: warning: %s\n", gap);
 		if (registry__stop(old, &last, &err))
 			status =
 				cli__error(EXIT_RUNTIME, "the earlier `%s` is still active too: %s",
