@@ -70,6 +70,14 @@ like "the tree" "container:one$$ podman" "$("$CHAOS" targets)"
 like "the tree has the pod" "pod:pod$$ container:in$$ podman" "$("$CHAOS" targets)"
 out=$("$CHAOS" targets "container:onee$$" 2>&1)
 like "a misspelt name gets a suggestion" "did you mean .one$$." "$out"
+check "a second project with the same service" inside "podman_ $run --label com.docker.compose.project=blog$$ \
+	--label com.docker.compose.service=front --name three$$ localhost/bb nc -l -p 7001"
+names_both()
+{
+	"$CHAOS" inject loss 1% --to front --dry-run 2>&1 | grep "compose:shop$$/front" | grep -q "compose:blog$$/front"
+}
+check "a bare service name gets a suggestion for each project" wait_until 60 names_both
+like "a misspelt service gets one in the same form" "did you mean .compose:shop$$/front." "$("$CHAOS" targets "compose:shop$$/frontx" 2>&1)"
 
 before=$(found "container:one$$")
 check "podman restarts it" inside "podman_ restart -t 0 one$$"

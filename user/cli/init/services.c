@@ -598,7 +598,9 @@ static char *guess_by_name(const struct app_services *all, const char *name, con
 	for (const struct app_service *x = all->v; x < all->v + all->n; x++) {
 		_cleanup_free_ char *before = NULL;
 
-		if (strcmp(x->name, name) || strncmp(x->selector, "compose:", strlen("compose:")))
+		/* The name of @x is no help, since it is made unique: the second `db` is `db-2`. */
+		if (strncmp(x->selector, "compose:", strlen("compose:")) != 0 ||
+		    strcmp(strrchr(x->selector, '/') + 1, name) != 0)
 			continue;
 		before = list;
 		list = xasprintf("%s%s`%s%s`", before ?: "", before ? " or " : "", x->selector,

@@ -462,6 +462,41 @@ static bool container_matches(const struct discover_container *c, const char *na
 	return c->name && glob__matches(name, c->name);
 }
 
+static bool is_one_of(const char *s, const char *const *v, size_t n)
+{
+	for (size_t i = 0; i < n; i++)
+		if (strcmp(v[i], s) == 0)
+			return true;
+	return false;
+}
+
+/* Suggests only a service of the same project, since another one may be someone else's. */
+static int no_compose_service(const struct snapshot *s, const char *service, struct error *err)
+{
+	static const char key[] = "com.docker.compose.service=";
+	const char *name = strchr(service, '/') + 1, *closest;
+	const int len = (int)(name - service);
+	_cleanup_free_ char *project = xasprintf("%.*s*", len, service);
+	_cleanup_free_ const char **names = NULL;
+	size_t n = 0;
+
+	for (size_t i = 0; i < s->n_containers; i++) {
+		const struct discover_container *c = &s->containers[i];
+
+		for (size_t k = 0; k < c->n_labels; k++)
+			if (!strncmp(c->labels[k], key, strlen(key)) && in_compose(c, project) &&
+			    !in_compose(c, service) &&
+			    !is_one_of(c->labels[k] + strlen(key), names, n))
+				*ARRAY_ADD(names, n) = c->labels[k] + strlen(key);
+	}
+	closest = suggest__closest(name, names, n);
+	if (closest)
+		return err__set(err, -ENOENT,
+				"no running container `%s`; did you mean `compose:%.*s%s`?",
+				service, len, service, closest);
+	return not_found(s, "running container", service, 0, container_name, err);
+}
+
 static int match_container(const struct snapshot *s, const struct selector_query *t,
 			   struct match_flags *c, struct error *err)
 {
@@ -497,6 +532,8 @@ static int match_container(const struct snapshot *s, const struct selector_query
 	}
 	if (flag_cgroup_members(s, cgroup, c))
 		return 0;
+	if (selector_query__is_compose(t))
+		return no_compose_service(s, t->name, err);
 	return not_found(s, "running container", t->name, s->n_containers, container_name, err);
 }
 
@@ -509,14 +546,6 @@ static const char *namespace_of(const struct discover_pod *p)
 char *discover_pod__path(const struct discover_pod *p)
 {
 	return xasprintf("%s/%s", namespace_of(p), p->name ? p->name : p->uid);
-}
-
-static bool is_one_of(const char *s, const char *const *v, size_t n)
-{
-	for (size_t i = 0; i < n; i++)
-		if (strcmp(v[i], s) == 0)
-			return true;
-	return false;
 }
 
 static bool is_listed(const struct discover_pod *p, const char *path)
