@@ -203,4 +203,21 @@ is "a workload runs only from \`at\` and for \`for\`" true \
 like "the server has repeated the token" 'Bearer \*+' "$(jq -r 'select(.type == "probe").error' run/events.jsonl)"
 is "no secret is in the run directory or the output, nor a part of one" "" \
 	"$(grep -rlF -e "${TOKEN:0:6}" -e "$(cat api-key)" -e "$(sed -n 2p client.key)" run out)"
+
+# The requests that were sent during the partition time out, whatever the load of the host.
+sed '/^  systems:/,$d' e.yaml >cut.yaml
+cat >>cut.yaml <<'END'
+  faults: [{at: 2s, for: 3s, partition: {halves: [web, rpc]}}]
+  observe:
+    workloads:
+      - {name: h2, system: http, endpoints: rpc, url: "http://web:8080/", http2: true, expect_status: 401, rate: 3/s, max_clients: 1, timeout: 500ms}
+      - {name: rpc, system: grpc, endpoints: web, url: "http://rpc:50051", rate: 3/s, max_clients: 1, timeout: 500ms}
+END
+"$CHAOS" run cut.yaml --out cut >out 2>&1
+for name in h2 rpc; do
+	is "$name opens a new connection after a timeout" true "$(jq -s --arg w $name '
+		map(select(.type == "op" and .workload == $w and .invoke_ns)) |
+		[range(1; length) as $i | select(.[$i - 1] | .cause == "timeout" and (.status | not)) | .[$i].conn] | length > 0 and all' cut/events.jsonl)" ||
+		diag "$(cat out)"
+done
 finish

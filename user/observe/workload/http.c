@@ -215,7 +215,8 @@ static int on_timeout(CURLM *multi, long ms, void *arg)
 	return 0;
 }
 
-bool http__end(struct http_loop *lp, struct loop_client *lc)
+/* Returns false if no part of the request was sent. */
+static bool end_transfer(struct http_loop *lp, struct loop_client *lc)
 {
 	long connects = 0, sent = 0;
 
@@ -226,6 +227,31 @@ bool http__end(struct http_loop *lp, struct loop_client *lc)
 	lc->new_connection = connects > 0 || sent <= 0;
 	curl_multi_remove_handle(lp->multi, lc->easy);
 	return sent > 0;
+}
+
+/* This closes the connection in the previous cache. */
+static void new_connection_cache(struct loop_client *lc)
+{
+	CURLSH *old = lc->share;
+
+	lc->share = curl_share_init();
+	curl_share_setopt(lc->share, CURLSHOPT_SHARE, CURL_LOCK_DATA_CONNECT);
+	curl_easy_setopt(lc->easy, CURLOPT_SHARE, lc->share);
+	if (old)
+		curl_share_cleanup(old);
+}
+
+/*
+ * With HTTP/2, libcurl resets only the stream. The connection may be in retransmission backoff
+ * until long after a heal, and the timeouts on it would be blamed on the server.
+ */
+bool http__abort(struct http_loop *lp, struct loop_client *lc)
+{
+	const bool sent = end_transfer(lp, lc);
+
+	if (lp->load->cfg.w.http.options.http2)
+		new_connection_cache(lc);
+	return sent;
 }
 
 /* A server may respond before it has read the request, and then refuse the rest (RFC 9113, 8.1). */
@@ -247,7 +273,7 @@ static void classify(struct http_loop *lp, struct loop_client *lc, CURLcode code
 {
 	struct response *resp = &lc->op.response;
 	int r = http__errno(lc->easy, code);
-	bool sent = http__end(lp, lc) || lc->tries > 1;
+	bool sent = end_transfer(lp, lc) || lc->tries > 1;
 
 	/* libcurl wanted to resend the request, and on_open_socket() refused. */
 	if (lc->needs_connection && lc->tries)
@@ -440,9 +466,7 @@ void http__add(struct http_loop *lp, struct loop_client *lc)
 
 	lc->loop = lp;
 	lc->easy = e;
-	lc->share = curl_share_init();
-	curl_share_setopt(lc->share, CURLSHOPT_SHARE, CURL_LOCK_DATA_CONNECT);
-	curl_easy_setopt(e, CURLOPT_SHARE, lc->share);
+	new_connection_cache(lc);
 	curl_easy_setopt(e, CURLOPT_PRIVATE, lc);
 	curl_easy_setopt(e, CURLOPT_WRITEFUNCTION, on_body);
 	curl_easy_setopt(e, CURLOPT_WRITEDATA, lc);

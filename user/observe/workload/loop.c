@@ -121,7 +121,7 @@ static void on_timer(struct http_loop *lp, size_t owner)
 		if (may_retry(lp, lc->due_ns))
 			begin(lp, lc);
 	} else if (lc->state == LOOP_IN_FLIGHT) {
-		response__errno(&lc->op.response, -ETIMEDOUT, http__end(lp, lc));
+		response__errno(&lc->op.response, -ETIMEDOUT, http__abort(lp, lc));
 		loop__complete(lp, lc);
 	}
 }

@@ -74,10 +74,10 @@ void http__close(struct http_loop *lp);
 /* Start an attempt. loop__complete() may be called before this returns. */
 void http__begin(struct http_loop *lp, struct loop_client *lc);
 /*
- * Finish or abort the transfer of @lc, without calling loop__complete(). Returns false if no part
- * of the request was sent.
+ * Abort the transfer of @lc and close its connection, without calling loop__complete(). Returns
+ * false if no part of the request was sent.
  */
-bool http__end(struct http_loop *lp, struct loop_client *lc);
+bool http__abort(struct http_loop *lp, struct loop_client *lc);
 /* The descriptor @fd is ready for @events of epoll; CURL_SOCKET_TIMEOUT: libcurl's timer is due. */
 void http__ready(struct http_loop *lp, curl_socket_t fd, uint32_t events);
 

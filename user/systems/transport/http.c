@@ -386,6 +386,13 @@ int http__send(struct http *h, const struct http_request *rq, int64_t deadline_n
 	curl_easy_getinfo(c, CURLINFO_RESPONSE_CODE, &h->status);
 	if (code == CURLE_OK && rq->options && http__fell_back(c, rq->options))
 		return -EPROTONOSUPPORT;
+	/* libcurl would keep an HTTP/2 connection, which may be in retransmission backoff. */
+	if (code == CURLE_OPERATION_TIMEDOUT && rq->options && rq->options->http2) {
+		end_stream(h);
+		curl_easy_cleanup(c);
+		h->easy = curl_easy_init();
+		return -ETIMEDOUT;
+	}
 	/* The reconnect failed, but the request had been sent on the first connection. */
 	if (h->no_resend && h->sent && code == CURLE_COULDNT_CONNECT)
 		return -ECONNRESET;
