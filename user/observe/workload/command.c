@@ -292,10 +292,8 @@ static int open_results(const struct command_run *s, const char *path)
 static void record_unless_earlier(const struct result *x, void *arg)
 {
 	struct command_run *s = arg;
-	const bool whole_seconds = (x->end_ns - x->duration_ns) % NS_PER_S == 0;
 
-	if (x->end_ns + (whole_seconds ? NS_PER_S : MTIME_SLACK_NS) <
-	    s->started_ns + s->realtime_offset_ns)
+	if (x->end_ns + MTIME_SLACK_NS < s->started_ns + s->realtime_offset_ns)
 		s->earlier++;
 	else
 		record_result(x, s);

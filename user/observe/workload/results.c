@@ -3,6 +3,7 @@
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
+#include "lib/compare.h"
 #include "lib/json.h"
 #include "lib/text.h"
 #include "systems/transport/grpc.h"
@@ -27,6 +28,18 @@ static int to_status(double x)
 
 /* ---- a JSON line per operation ---- */
 
+/*
+ * A start in whole seconds, as from `date +%s`, is up to 1 s early, which would date the failures
+ * of a fault before it. So take the latest time that both it and the arrival of the line allow.
+ */
+static int64_t end_of(struct result_parser *p, double start, int64_t duration_ns, int64_t now_ns)
+{
+	const int64_t end_ns = ns_of(start) + duration_ns;
+
+	p->has_fraction |= start != floor(start);
+	return p->has_fraction ? end_ns : CLAMP(now_ns, end_ns, end_ns + NS_PER_S);
+}
+
 static bool parse_operation(struct result_parser *p, const json_t *o, int64_t now_ns)
 {
 	const json_t *ok = json_object_get(o, "ok"), *start = json_object_get(o, "start");
@@ -42,7 +55,9 @@ static bool parse_operation(struct result_parser *p, const json_t *o, int64_t no
 	p->has_results = true;
 	if ((p->needs_start || (start && !json_is_null(start))) && !json_is_number(start))
 		return false;
-	x.end_ns = json_is_number(start) ? ns_of(json_number_value(start)) + x.duration_ns : now_ns;
+	x.end_ns = json_is_number(start)
+			   ? end_of(p, json_number_value(start), x.duration_ns, now_ns)
+			   : now_ns;
 	if (json_is_false(ok)) {
 		x.cause = CAUSE_ERROR_RESPONSE;
 		for (enum cause c = CAUSE_NOT_SENT; c <= CAUSE_WRONG_RESPONSE; c++)

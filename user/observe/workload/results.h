@@ -25,8 +25,9 @@ struct result {
 struct result_parser {
 	void (*found)(const struct result *x, void *arg);
 	void *arg;
-	bool needs_start; /* the lines are read long after they were written */
-	bool has_request; /* k6 reports the rest of @request in a later line */
+	bool needs_start;  /* the lines are read long after they were written */
+	bool has_fraction; /* a `start` was more precise than a second */
+	bool has_request;  /* k6 reports the rest of @request in a later line */
 	struct result request;
 	bool untagged; /* k6 has left out the status of @request, so only http_req_failed has its outcome */
 	int64_t timeout_ns;	      /* the duration of the latest request of k6 that timed out */

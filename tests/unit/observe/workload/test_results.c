@@ -41,6 +41,23 @@ static bool parse(struct result_parser *p, const char *line)
 	return parse_prefix(p, line, strlen(line));
 }
 
+static void start_in_whole_seconds(void **state)
+{
+	static const char whole[] = "{\"ok\": false, \"duration\": 0, \"start\": 7}";
+	struct collected c = {0};
+	struct result_parser p = {.found = collect, .arg = &c};
+
+	(void)state;
+	assert_true(results__parse_line(&p, whole, strlen(whole), 7800 * NS_PER_MS));
+	assert_true(results__parse_line(&p, whole, strlen(whole), 20 * NS_PER_S));
+	assert_true(parse(&p, "{\"ok\": false, \"duration\": 0, \"start\": 6.5}"));
+	assert_true(results__parse_line(&p, whole, strlen(whole), 20 * NS_PER_S));
+	assert_int_equal(c.v[0].end_ns, 7800 * NS_PER_MS);
+	assert_int_equal(c.v[1].end_ns, 8 * NS_PER_S);
+	assert_int_equal(c.v[2].end_ns, 6500 * NS_PER_MS);
+	assert_int_equal(c.v[3].end_ns, 7 * NS_PER_S);
+}
+
 static void json_lines(void **state)
 {
 	struct collected c = {0};
@@ -59,7 +76,7 @@ static void json_lines(void **state)
 	assert_int_equal(c.v[0].end_ns, NOW_NS);
 	assert_int_equal(c.v[0].duration_ns, 250 * NS_PER_MS);
 	assert_int_equal(c.v[1].cause, CAUSE_TIMEOUT);
-	assert_int_equal(c.v[1].end_ns, 9 * NS_PER_S);
+	assert_int_equal(c.v[1].end_ns, 10 * NS_PER_S);
 	assert_int_equal(c.v[2].cause, CAUSE_ERROR_RESPONSE);
 	assert_string_equal(c.v[2].error, "bad");
 	assert_false(c.v[2].is_test);
@@ -287,6 +304,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(json_lines),
+		cmocka_unit_test(start_in_whole_seconds),
 		cmocka_unit_test(malformed_lines_are_counted),
 		cmocka_unit_test(k6),
 		cmocka_unit_test(k6_logs_json_after_a_login),
