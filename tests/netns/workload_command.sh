@@ -150,6 +150,7 @@ echo "{\"ok\": true, \"duration\": 0, \"start\": $(date +%s)}" >>ops.jsonl
 END
 cat >grpc.sh <<'END'
 echo 'level=error msg="GoError: refused" source=stacktrace'
+echo 'running (0m50.0s), 0/7 VUs, 1400 complete and 3 interrupted iterations'
 echo '{"type": "Point", "metric": "grpc_req_duration", "data": {"value": 1, "tags": {"status": "0"}}}' >k6.json
 END
 sed '/name: ms/,$d' timing.yaml >late.yaml
@@ -163,6 +164,7 @@ rm -r run
 mv "my run" run
 is "the lines of an earlier run are ignored" ok "$(operations appends)"
 is "a failed connect of k6 counts with \`results\` too" "ok 200; unknown refused" "$(operations grpc)"
+like "iterations that k6's log calls interrupted are reported" 'workload .grpc. gave up at least 3 of' "$(cat run/summary.json)"
 is "a shell gets a path without spaces" "ok <testcase/>" "$(operations space) $(cat run/workloads/space.results)"
 sed -i "s/'true'/absent-program/" e.yaml
 like "a command that cannot start ends the run" 'cannot run absent-program: No such file' "$("$CHAOS" run e.yaml --out absent 2>&1)"

@@ -62,6 +62,7 @@ struct command_run {
 	bool overwritten;   /* ${results} has lost its earlier contents */
 	int64_t earlier;    /* operations in the files of `results` that precede the command */
 	int64_t exceptions; /* that k6 has logged */
+	int64_t given_up;   /* iterations, according to k6's log before any interruption */
 	bool has_junit, has_tests, full_load;
 	size_t logged;
 	char last_line[160];
@@ -145,6 +146,8 @@ static void log_line(struct command_run *s, char *line, size_t n)
 	results__parse_k6_log(&log, line, n, clock__realtime());
 	record_log_errors(s);
 	s->exceptions += results__is_k6_exception(line, n);
+	if (!s->interrupted_ns)
+		s->given_up = results__k6_interrupted(line, n) ?: s->given_up;
 	secret__redact(line, n);
 	if (blanks < n)
 		snprintf(s->last_line, sizeof(s->last_line), "%.*s",
@@ -462,5 +465,8 @@ void command__run(void *arg)
 	read_files(&s);
 	record_log_errors(&s);
 	free(s.log_errors);
+	/* The samples do not show what one scenario has given up while another ran on. */
+	if ((s.has_http || s.has_grpc) && s.given_up > s.unfinished)
+		s.unfinished = s.given_up;
 	record_exit(&s, exited_ns, status);
 }

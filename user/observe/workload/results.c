@@ -215,6 +215,17 @@ bool results__is_k6_exception(const char *line, size_t n)
 	return memmem(line, n, text, strlen(text)) || memmem(line, n, json, strlen(json));
 }
 
+int64_t results__k6_interrupted(const char *line, size_t n)
+{
+	static const char before[] = " complete and ", after[] = " interrupted iterations";
+	const char *start = memmem(line, n, before, strlen(before));
+	const char *end = memmem(line, n, after, strlen(after));
+
+	return start && end && start < end
+		       ? CLAMP(strtoll(start + strlen(before), NULL, 10), 0, INT32_MAX)
+		       : 0;
+}
+
 bool results__at_full_load(const struct result_parser *p)
 {
 	/* The very last sample may have been taken while k6 stopped. */

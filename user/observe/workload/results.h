@@ -53,6 +53,8 @@ void results__parse_k6_log(const struct result_parser *p, const char *line, size
 
 /* Returns whether the @n bytes of @line, from the log of k6, are an exception that ended an iteration. */
 bool results__is_k6_exception(const char *line, size_t n);
+/* Returns the number of interrupted iterations if @line is k6's progress line, else 0. */
+int64_t results__k6_interrupted(const char *line, size_t n);
 
 /* Returns whether k6 ended with nearly as many virtual users as it had at any time. */
 bool results__at_full_load(const struct result_parser *p);
