@@ -14,16 +14,9 @@
  * The schedule, in seconds. With exponential backoff, TCP's fifth retransmission comes 6.2 s after
  * a loss, so a healthy application recovers soon after a partition of 5 s.
  */
-enum {
-	BASELINE_S = 5,
-	PARTITION_S = 5,
-	AFTER_PARTITION_S = 10,
-	RESET_S = 2,
-	AFTER_RESET_S = 8,
-	AFTER_IDLE_S = 6
-};
+enum { BASELINE_S = 5, PARTITION_S = 5, RESET_S = 2, PAUSE_S = 13 };
 /* Failures count only from 5 s after a heal, and a low error rate needs many requests to show. */
-enum { TAIL_S = 12 };
+enum { TAIL_S = 5 };
 /* Further dependencies are left as comments, so that the first run stays short. */
 enum { DEPENDENCIES_MAX = 4 };
 enum { RATE_PER_S = 10, TIMEOUT_S = 2 };
@@ -47,6 +40,15 @@ static int timeout_s(const struct survey *v)
 static int partition_s(const struct survey *v)
 {
 	return PARTITION_S + timeout_s(v) - TIMEOUT_S;
+}
+
+/*
+ * The time after each fault. It exceeds the default limit of 10 s for an outage, so an application
+ * that stays down fails even if the next fault revives it.
+ */
+static int pause_s(const struct survey *v)
+{
+	return PAUSE_S + timeout_s(v) - TIMEOUT_S;
 }
 
 struct init_args {
@@ -148,7 +150,7 @@ static int add_faults(struct text *t, const struct survey *v, const struct app_s
 		text__add(t, "{halves: [[%s], [%s]]}}\n", callers.v, x->name);
 	else
 		text__add(t, "{isolate: %s}}\n", x->name);
-	at += partition_s(v) + AFTER_PARTITION_S;
+	at += partition_s(v) + pause_s(v);
 	text__add(t, "%s{name: %s-reset, at: %ds, for: %ds, ", prefix, x->name, at, RESET_S);
 	if (has_callers)
 		text__add(t, "from: [%s], ", callers.v);
@@ -156,14 +158,14 @@ static int add_faults(struct text *t, const struct survey *v, const struct app_s
 	text__add(t, "to: %s, %sreset: true}\n", x->name,
 		  has_callers || is_used(v, x) ? "direction: from, match: {state: established}, "
 					       : "");
-	at += RESET_S + AFTER_RESET_S;
+	at += RESET_S + pause_s(v);
 	if (!has_callers || !has_pool(v, x))
 		return at;
 	text__add(
 		t,
 		"%s{name: %s-idle, at: %ds, for: 1s, from: [%s], to: %s, match: {connections: existing}, reset: true}\n",
 		prefix, x->name, at, callers.v, x->name);
-	return at + 1 + AFTER_IDLE_S;
+	return at + 1 + pause_s(v);
 }
 
 static bool is_dependency(const struct survey *v, const struct app_service *x)
@@ -307,8 +309,8 @@ static void add_expectations(struct text *t, const struct survey *v, const char 
 
 	text__add(
 		t,
-		"  # Requests may fail during a fault. The run fails if errors or an outage outlast it\n"
-		"  # (`chaos help verdict`).\n");
+		"  # Requests may fail during a fault. The run fails if errors or an outage outlast it by\n"
+		"  # more than 10 s, so keep the faults further apart than that (`chaos help verdict`).\n");
 	for (const struct app_service *x = v->services.v; x < v->services.v + v->services.n; x++) {
 		if (!is_dependency(v, x) || n++ >= DEPENDENCIES_MAX)
 			continue;

@@ -353,10 +353,11 @@ def min_goodput_lag(t, ops):
     return fastest if fastest >= 0.1 else 0
 
 
-def fault_free_gaps(t, ops, certain=False):
+def fault_free_gaps(t, ops, certain=False, cut=False):
     """
     Yields for each fault-free time without a success how long clients certainly waited, whether it follows a heal, and how
     many requests failed in it. In a closed loop or a command, a wait for responses of the usual duration is no outage.
+    With `cut`, it yields only the times that a fault ends while clients go on sending.
     """
     w = next(w for w in t.workloads() if w['name'] == ops[0][0].workload)
     declined = set(map(id, refusals(t)[certain]))
@@ -373,7 +374,9 @@ def fault_free_gaps(t, ops, certain=False):
             if first < end and last > start:
                 parts.append((start, first, healed))
                 start, healed = last, True
-        for a, b, healed in parts + [(start, end, healed)]:
+        for a, b, healed in parts + [(start, end, healed)] * (not cut):
+            if cut and not any(o[-1].ended > b + margin(t) * (2 * certain - 1) for o in ops):
+                continue
             if b > a and (unserved := clients.unserved(a, b)):
                 m = margin(t) * (2 * certain - 1) * bool(t.faults)
                 yield unserved[0], healed, len(clients.failed(a + m, b - m))
@@ -397,6 +400,21 @@ def outage(t):
             high = max((x + m for x, _, n in fault_free_gaps(t, ops) if x + m >= least or n >= 2), default=0)
             found.append((low * counts_against_the_service(t), high))
     return tuple(map(max, zip(*found))) or UNKNOWN
+
+
+def outage_metric(t):
+    """It is a lower bound if a fault began after 5 s or more of an outage."""
+    def is_cut(certain):
+        m = 2 * margin(t) * (1 - 2 * certain) + 1e-6 * (1 - 2 * certain)
+        return any(x + m >= 5 and (x + m >= min_outage(t, ops) or n >= 2)
+                   for ops in by_workload(t) if successes(t, ops) for x, _, n in fault_free_gaps(t, ops, certain, cut=True))
+
+    exact = within(outage(t))
+    if not is_cut(False):
+        return unless_stalled(t, exact)
+    if is_cut(True) and counts_against_the_service(t) and not has_stalled(t):
+        return at_least(exact)
+    return one_of(at_least(exact), unless_stalled(t, exact))
 
 
 @fact
@@ -464,7 +482,8 @@ def slowdown(t):
 
 for path, name, function, limit in (('outage_s', 'outage', outage, 10), ('interrupted', 'repeated_outages', interrupted, 0.1),
                                     ('missing_at_end', 'missing_at_end', missing_at_end, 0.5), ('slow_s', 'slow', slowdown, 10)):
-    metric('availability.' + path)(lambda t, function=function: unless_stalled(t, within(function(t))))
+    metric('availability.' + path)(outage_metric if function is outage else
+                                   lambda t, function=function: unless_stalled(t, within(function(t))))
     finding('availability.' + name)(lambda t, function=function, limit=limit:
                                     ANY if has_stalled(t) else exceeds(function(t), limit))
 

@@ -314,7 +314,7 @@ static struct metric_value longest_outage(const struct metric_at *at)
 
 	if (c->max_outage_ns && demand__is_coarse(c->outage_ns, c->max_outage_ns))
 		return bounded_seconds(c->max_outage_ns, false, true);
-	return bounded_seconds(c->outage_ns, false, c->stalled);
+	return bounded_seconds(c->outage_ns, c->outage_cut_ns && !c->stalled, c->stalled);
 }
 
 /*
@@ -1193,6 +1193,7 @@ const struct metric metric_table[] = {
 	 .help = "Longest time without a successful operation while no fault was active. "
 		 "Idle time, in which no request is due or in flight for over 250 ms, counts only between two failures. "
 		 "An outage counts if it is as long as ten requests take to be due, or two failed in it. "
+		 "It is a lower bound if a fault began after 5 s or more of an outage. "
 		 "If even the fastest write or request took 100 ms or more, a gap begins no earlier than that long after a heal, because no response can arrive sooner.",
 	 .needs = {&need_workloads},
 	 .if_absent = "no write or request succeeded",

@@ -63,6 +63,8 @@ static const struct {
 	{.rule = "During a fault, the status 502, 503 or 504 counts as no response. So does a command that exits with a status above 1, as curl does, or with any but 0 if it has `ok` or `expect`."},
 	/* test: an_outage_without_a_fault */
 	{.rule = "While no fault is active, no workload has an outage of more than 10 s."},
+	/* test: the_next_fault_cuts_an_outage_short */
+	{.rule = "If a fault begins after 5 to 10 s of an outage, its length is only a lower bound, so the run is unknown."},
 	/* test: clients_that_are_late */
 	{.rule = "Time in which clients send nothing because this host is overloaded is not an outage."},
 	/* test: a_server_that_keeps_crashing */

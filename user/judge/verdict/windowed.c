@@ -277,13 +277,16 @@ static void set_outage(const struct clients *whole, const struct windows *s, str
 				      whole->outage_from_ns + whole->outage_ns};
 
 	ret->outage_ns = HISTORY_NONE;
-	ret->max_outage_ns = 0;
+	ret->max_outage_ns = ret->outage_cut_ns = 0;
 	ret->stalled |= whole->stalled;
 	for (size_t k = 0; k < s->n && whole->outage_ns > 0; k++) {
 		const struct window w = clip(&outage, &s->v[k]);
 
 		if (w.end_ns - w.start_ns > ret->outage_ns)
 			ret->outage_ns = w.end_ns - w.start_ns;
+		if (s->v[k].start_ns < whole->outage_cut_ns &&
+		    whole->outage_cut_ns <= s->v[k].end_ns)
+			ret->outage_cut_ns = whole->outage_cut_ns;
 	}
 }
 

@@ -85,6 +85,39 @@ static void an_outage_without_a_fault(void **state)
 	assert_true(ev__has_finding(s, "Workload set had an outage of 12.7 s from +11.9 s"));
 }
 
+/* The service is down from the first fault until the second one, which revives it. */
+static void the_next_fault_cuts_an_outage_short(void **state)
+{
+	static const struct {
+		int pause_ms, up_ms; /* both count from the heal */
+		const char *verdict;
+	} cases[] = {
+		{3000, 3000, "pass"},
+		{10000, 7000, "pass"},
+		{10000, 10000, "unknown"},
+		{13000, 13000, "fail"},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){.faults = CUT "," CUT_OF("next", ""),
+					    .resources = "",
+					    .workloads = WEB});
+		ev__armed(&e, "cut", 3000);
+		ev__cleared(&e, "cut", 5000, 5);
+		ev__armed(&e, "next", 5000 + cases[i].pause_ms);
+		ev__cleared(&e, "next", 6000 + cases[i].pause_ms, 5);
+		for (int ms = 0; ms < 30000; ms += 100)
+			request(&e, "n1", ms, ms >= 3000 && ms < 5000 + cases[i].up_ms ? 503 : 200);
+		s = ev__complete(&e, 30000);
+		assert_default(s, "availability.outage <= 10s", cases[i].verdict);
+		assert_string_at(s, "verdict", cases[i].verdict);
+	}
+}
+
 static void latency_replaces_no_default(void **state)
 {
 	_cleanup_json_ json_t *in =
@@ -754,6 +787,7 @@ int main(void)
 		cmocka_unit_test(a_slow_request_of_a_closed_loop_meets_the_fault),
 		cmocka_unit_test(conflicts_without_a_winner),
 		cmocka_unit_test(an_outage_without_a_fault),
+		cmocka_unit_test(the_next_fault_cuts_an_outage_short),
 		cmocka_unit_test(responses_that_become_slow),
 		cmocka_unit_test(latency_replaces_no_default),
 		cmocka_unit_test(few_responses_that_are_slow),

@@ -9,7 +9,10 @@
  *                its part that is certain counts (demand.h), only after the workload's first
  *                success, and only if it is as long as ten requests or two failed in it. If the
  *                clients themselves could not send, nothing is known about the server.
- *                Clients that set their own pace have one only if a request failed or stalled
+ *                Clients that set their own pace have one only if a request failed or stalled.
+ *                If a fault begins after 5 s or more of an outage, the result is a lower bound:
+ *                the fault hides the rest, or even ends it. Closer faults act as one, because a
+ *                healthy service may need that long to recover
  *   interrupted  the fraction of the fault-free time that the worst workload spent in repeated
  *                outages of at least a second. The longest outage is excluded, and so are those
  *                that directly follow a fault or have fewer than ten requests
@@ -67,8 +70,12 @@ static void add_outage(const struct windows *faults, int workload, int64_t from,
 		const int64_t ns = window__length(u.certain);
 		const int64_t silent_ns =
 			window__length(window__intersect(x->demand->silent, part));
+		const bool counts = ns >= x->min_ns || (u.failures >= 2 && !x->tests);
 
-		if ((ns >= x->min_ns || (u.failures >= 2 && !x->tests)) && ns > s->outage_ns) {
+		if (counts && fault && ns >= RECOVERY_NEVER_NS && !s->outage_cut_ns &&
+		    window__length(demand__observed(x->demand, (struct window){until, to})) > 0)
+			s->outage_cut_ns = until;
+		if (counts && ns > s->outage_ns) {
 			s->outage_ns = ns;
 			s->outage_from_ns = u.certain.start_ns;
 			s->outage_workload = workload;
