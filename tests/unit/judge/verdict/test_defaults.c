@@ -378,6 +378,27 @@ static void a_reelected_leader_is_not_a_failover(void **state)
 		s, "n2 became leader of db again 16.8 s after the partition began"));
 }
 
+/* Just after the cut, n1 reports a new timeline. It steps down only at 14 s. */
+static void a_new_epoch_is_no_stepdown(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+
+	(void)state;
+	ev__run(&e, (struct ev_run){.workloads = ""});
+	ev__armed(&e, "cut", 10000);
+	ev__cleared(&e, "cut", 20000, 5);
+	ev__roles(&e, "n1", 0, 10100, 1, 1);
+	ev__roles(&e, "n1", 10100, 14000, 1, 2);
+	ev__roles(&e, "n1", 14000, 30000, 0, 2);
+	ev__roles(&e, "n2", 0, 16000, 0, 2);
+	ev__roles(&e, "n2", 16000, 30000, 1, 3);
+	s = ev__complete(&e, 30000);
+	assert_number(s, "availability.t_stepdown_s", 4.001);
+	assert_number(s, "availability.t_elect_s", 6.001);
+	assert_true(ev__has_finding(s, "n2 took over"));
+}
+
 /* A guard ended the run 2 s into its fault. */
 static void goodput_until_the_abort(void **state)
 {
@@ -466,6 +487,7 @@ int main(void)
 		cmocka_unit_test(a_partial_cut_has_no_minority),
 		cmocka_unit_test(a_cut_port_may_leave_the_quorum),
 		cmocka_unit_test(a_reelected_leader_is_not_a_failover),
+		cmocka_unit_test(a_new_epoch_is_no_stepdown),
 		cmocka_unit_test(goodput_until_the_abort),
 		cmocka_unit_test(nothing_was_observed),
 		cmocka_unit_test(silent_before_the_start),

@@ -340,6 +340,19 @@ static bool stayed_follower(const struct history_role *last, const struct histor
 	       (t->first_fault_ns == HISTORY_NONE || s->recv_ns <= t->first_fault_ns);
 }
 
+/*
+ * Returns whether @s follows the valid sample @last so closely that the node cannot have been down
+ * between them. Probes may fail briefly while a server is being promoted.
+ */
+static bool follows_closely(const struct claims *c, const struct history_role *last,
+			    const struct history_role *s)
+{
+	const int64_t ns = s->recv_ns - last->send_ns;
+
+	return last->host == s->host && ns <= c->gap_ns &&
+	       (s == last + 1 || ns <= GAP_TOLERATED_NS);
+}
+
 /* Scans the samples of one node, in order. They should cover run time 0 to t->end_ns. */
 static void scan_samples(struct claim_builder *b, const struct history_role *s, size_t n,
 			 const struct timing *t)
@@ -386,6 +399,8 @@ static void scan_samples(struct claim_builder *b, const struct history_role *s, 
 					  !s[i].claim				? CLAIM_OTHER_ROLE
 					  : same_epoch(open->epoch, s[i].epoch) ? CLAIM_GAP
 										: CLAIM_EPOCH);
+			if (open && open->end == CLAIM_EPOCH)
+				open->renewed = follows_closely(b->c, last, &s[i]);
 			if (s[i].claim)
 				start_claim(b, &s[i], since);
 			open = s[i].claim ? &b->c->v[b->c->n - 1] : NULL;

@@ -31,6 +31,7 @@ struct claim {
 	struct window inner;
 	struct window outer; /* when it may have claimed */
 	enum claim_end end;
+	bool renewed; /* it ends with CLAIM_EPOCH, but the node was seen to claim without a break */
 };
 
 /*

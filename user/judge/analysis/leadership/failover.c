@@ -4,8 +4,11 @@
  *
  *   t_stepdown  from the start to the possible end of the claim that existed then; never if that
  *               claim and its successor both last until the end of the run
- *   t_elect     from the start to the certain start of the next claim by another node or in
- *               another epoch; never if the run ends without a leader
+ *   t_elect     from the start to the certain start of the next claim by another node, or by the
+ *               same one after a break; never if the run ends without a leader
+ *
+ * A new epoch alone is no step-down and no election: a PostgreSQL server that has just been promoted
+ * reports its old timeline for a moment.
  *
  * If one fault caused a failover, and a longer one that hit the leader did not, the length of that
  * one is a lower bound.
@@ -51,10 +54,22 @@ static const struct claim *claim_at(const struct claims *c, int64_t at_ns)
 	return certain ?: possible;
 }
 
-/* Returns the last part of a claim that continues after sampling gaps. */
+/* Returns whether the next claim is a part of @x, after a sampling gap or in a new epoch. */
+static bool continues(const struct claims *c, const struct claim *x)
+{
+	return (x->end == CLAIM_GAP || x->renewed) && x + 1 < c->v + c->n && x[1].node == x->node;
+}
+
+static bool lasts_without_gap(const struct claim *x)
+{
+	while (x->renewed)
+		x++;
+	return x->end == CLAIM_RECORD_ENDED;
+}
+
 static const struct claim *last_part(const struct claims *c, const struct claim *x)
 {
-	while (x->end == CLAIM_GAP && x + 1 < c->v + c->n && x[1].node == x->node)
+	while (continues(c, x))
 		x++;
 	return x;
 }
@@ -95,7 +110,7 @@ static const struct claim *successor(const struct claims *c, const struct claim 
 
 	for (size_t i = 0; i < c->n; i++) {
 		const struct claim *x = &c->v[i];
-		bool resumed = i && x[-1].node == x->node && x[-1].end == CLAIM_GAP;
+		bool resumed = i && continues(c, x - 1);
 
 		if (x != old && !resumed && x->inner.start_ns > w.start_ns &&
 		    x->inner.start_ns <= w.end_ns &&
@@ -235,7 +250,7 @@ static void measure_failover(const struct claims *c, const struct timing *t,
 
 	v->old = old ? old->node : -1;
 	v->elected = next ? next->node : -1;
-	v->old_throughout = old && old->end == CLAIM_RECORD_ENDED;
+	v->old_throughout = old && lasts_without_gap(old);
 	v->stepdown_ns = v->elect_ns = v->old_end_ns = v->elected_end_ns = HISTORY_NONE;
 	/* Without a successor, a later end belongs to a later fault. */
 	if (end != HISTORY_NONE && end >= v->at_ns && (next || end <= until_ns)) {
