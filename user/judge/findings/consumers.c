@@ -128,7 +128,8 @@ static void complete(struct finding *f)
 	if (finding__count(f, ".missed"))
 		return;
 	describe_subject(f);
-	finding__add(f, "missed no message of the log; the median delivery delay was %s",
+	finding__add(f, "missed no message of the log; the median delivery delay was %s%s",
+		     consumption__delay(consumption_of(f), 0.5).at_most ? "at most " : "",
 		     as_seconds(llround(finding__number(f, ".delay_ms.p50") * NS_PER_MS)).v);
 }
 

@@ -361,9 +361,8 @@ static struct metric_value endpoint_error_rate(const struct metric_at *at)
 	return count(HISTORY_NONE);
 }
 
-static struct metric_value percentile(const struct metric_at *at, const struct latencies *of)
+static struct metric_value percentile_value(struct percentile p)
 {
-	const struct percentile p = latencies__quantile(of, at->quantile);
 	struct metric_value v = metric_value__of(p.ns, UNIT_MS);
 
 	if (v.kind == VALUE_EXACT && p.at_least)
@@ -371,6 +370,11 @@ static struct metric_value percentile(const struct metric_at *at, const struct l
 	else if (v.kind == VALUE_EXACT && p.at_most)
 		v.kind = VALUE_AT_MOST;
 	return v;
+}
+
+static struct metric_value percentile(const struct metric_at *at, const struct latencies *of)
+{
+	return percentile_value(latencies__quantile(of, at->quantile));
 }
 
 static struct metric_value response_time(const struct metric_at *at)
@@ -439,7 +443,7 @@ static struct metric_value missed_messages(const struct metric_at *at)
 
 static struct metric_value delivery_delay(const struct metric_at *at)
 {
-	return percentile(at, &at->a->consumers[at->i].delay);
+	return percentile_value(consumption__delay(&at->a->consumers[at->i], at->quantile));
 }
 
 /* ---- herds ---- */

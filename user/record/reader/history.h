@@ -338,6 +338,7 @@ struct history_consumer_event {
 	int64_t offset, value; /* of CONSUMER_RECEIVED */
 	const char *error;     /* of CONSUMER_FAILED */
 	int consumers, node;
+	int host; /* whose clock the time is from, or HISTORY_NO_HOST */
 	uint16_t partition;
 	uint8_t client;
 	bool drained; /* of CONSUMER_STOPPED */

@@ -956,6 +956,7 @@ static void parse_consumer(struct event_parser *ep, struct history *h, const jso
 	e->consumers = event__name(ep, &ep->consumers, o, "consumers");
 	e->client = (uint8_t)event__int(ep, o, "client");
 	e->node = event__name(ep, &ep->nodes, o, "node");
+	e->host = event_host(ep, h);
 	e->kind = (enum consumer_event)event__enum(ep, "event");
 	if (e->kind == CONSUMER_RECEIVED) {
 		event__require(ep, o, "offset");

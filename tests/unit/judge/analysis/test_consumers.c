@@ -318,6 +318,40 @@ static void a_consumed_message_must_stay(void **state)
 	}
 }
 
+/* Each clock has an error of 40 ms, and the producer is on host a. */
+static void clock_errors_are_no_delay(void **state)
+{
+	static const struct {
+		const char *host, *bound;
+		int delay_ms, reported_ms;
+	} cases[] = {{"a", "", 20, 20}, {"b", "at most", 20, 100}, {"b", "", 900, 900}};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+		_cleanup_free_ char *received =
+			xasprintf(",\"offset\":1,\"value\":1,\"host\":\"%s\"", cases[i].host);
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e,
+			(struct ev_run){
+				.faults = "",
+				.resources = "",
+				.workloads =
+					"{\"name\":\"set\",\"system\":\"kafka\",\"check\":\"log\",\"nodes\":[\"n1\"]}",
+				.more = ",\"consumers\":[{\"name\":\"c\",\"workload\":\"set\",\"nodes\":[\"n2\"]}],"
+					"\"cluster\":{\"nodes\":[{\"node\":\"a\",\"clock_epsilon_ns\":40000000},"
+					"{\"node\":\"b\",\"clock_epsilon_ns\":40000000}]}"});
+		ev__line(
+			&e,
+			"{\"t_ns\":1010000000,\"type\":\"op\",\"workload\":\"set\",\"client\":0,\"node\":\"n1\",\"host\":\"a\",\"op\":\"add\",\"value\":1,\"intended_ns\":1000000000,\"invoke_ns\":1000000000,\"return_ns\":1010000000,\"outcome\":\"ok\"}");
+		event(&e, 0, 1000 + cases[i].delay_ms, "received", received);
+		s = finish(&e, "[1,1]", true);
+		assert_number(s, "consumers.0.delay_ms.p50", cases[i].reported_ms);
+		assert_string_equal(bound(s, "consumers[c].delay_ms.p50"), cases[i].bound);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -333,6 +367,7 @@ int main(void)
 		cmocka_unit_test(duplicates_after_a_rebalance_are_reported),
 		cmocka_unit_test(each_subscription_needs_all_messages),
 		cmocka_unit_test(a_consumed_message_must_stay),
+		cmocka_unit_test(clock_errors_are_no_delay),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

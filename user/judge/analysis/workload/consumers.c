@@ -45,9 +45,10 @@
 #define STARTUP_MAX_NS (30 * NS_PER_S)
 
 struct sent_message {
-	int64_t value, sent_ns;
-	int64_t acked_ns; /* or HISTORY_NEVER */
-	bool received;	  /* by the current subscription */
+	int64_t value;
+	int64_t sent_ns, acked_ns; /* at the earliest; at the latest, or HISTORY_NEVER */
+	int host;		   /* of the producer */
+	bool received;		   /* by the current subscription */
 };
 
 /* The first delivery of a message to a subscription. */
@@ -131,6 +132,7 @@ static void collect_messages(struct log_analysis *l, int workload)
 			continue;
 		*ARRAY_ADD(l->messages, l->n_messages) = (struct sent_message){
 			.value = o.value,
+			.host = o.host,
 			.sent_ns = o.invoke_ns - error,
 			.acked_ns = o.outcome == OP_OK ? o.return_ns + error : HISTORY_NEVER,
 		};
@@ -435,14 +437,34 @@ static void find_lag(const struct subscription *s)
 
 static void add_delays(const struct subscription *s)
 {
+	const struct history *h = s->log->h;
+	struct consumption *x = s->log->result;
+
 	for (size_t i = 0; i < s->n_deliveries; i++) {
 		const struct first_delivery *d = &s->deliveries[i];
+		const int64_t error = history__clock_error(h, d->message->host);
+		const int64_t recorded_ns = d->message->sent_ns + error;
+		int64_t ns = delivery_time(s, d) - recorded_ns;
 
-		if (is_within(s->log, d->message->sent_ns))
-			latencies__add(&s->log->result->delay,
-				       higher(delivery_time(s, d) - d->message->sent_ns, 0),
-				       !d->event, s->log->h->n_consumer_events);
+		if (!is_within(s->log, recorded_ns))
+			continue;
+		latencies__add(&x->delay, ns, !d->event, h->n_consumer_events);
+		/* The error of a single clock cancels out. */
+		if (d->event && d->event->host != d->message->host)
+			ns += error + history__clock_error(h, d->event->host);
+		if (h->n_hosts > 1)
+			latencies__add(&x->max_delay, ns, !d->event, h->n_consumer_events);
 	}
+}
+
+struct percentile consumption__delay(const struct consumption *x, double q)
+{
+	const struct percentile p = latencies__quantile(&x->delay, q);
+	const struct percentile most = latencies__quantile(&x->max_delay, q);
+
+	if (p.at_least || most.ns == HISTORY_NONE || most.ns - p.ns <= p.ns / 10)
+		return p;
+	return (struct percentile){most.ns, .at_most = true};
 }
 
 /* ---- subscriptions ---- */
@@ -514,6 +536,7 @@ static void analyze(struct log_analysis *l)
 		if (exists[client])
 			analyze_subscription(l, client);
 	latencies__sort(&x->delay);
+	latencies__sort(&x->max_delay);
 	free(l->messages);
 }
 
@@ -538,8 +561,10 @@ struct consumption *consumers__compute(const struct history *h, const struct tim
 
 void consumers__free(struct consumption *v, size_t n)
 {
-	for (size_t i = 0; v && i < n; i++)
+	for (size_t i = 0; v && i < n; i++) {
 		latencies__free(&v[i].delay);
+		latencies__free(&v[i].max_delay);
+	}
 	free(v);
 }
 

@@ -15,7 +15,7 @@ struct consumption {
 	int64_t received, missed, pending, unexpected, duplicates, reordered, rebalances, lag;
 	int64_t stall_ns, outage_ns;
 	bool stall_at_least, outage_at_least; /* it lasted until the consumers stopped */
-	struct latencies delay;
+	struct latencies delay, max_delay;    /* as the clocks show it; with their errors added */
 
 	/* These are for the findings. The pointers are into the history, and may be NULL. */
 	int64_t stall_from_ns;
@@ -32,6 +32,8 @@ struct consumption {
 struct consumption *consumers__compute(const struct history *h, const struct timing *t,
 				       const struct writes *w, const struct windows *within);
 void consumers__free(struct consumption *v, size_t n); /* accepts NULL */
+/* Returns the quantile @q of the delay. It is an upper bound if clock errors exceed a tenth of it. */
+struct percentile consumption__delay(const struct consumption *x, double q);
 
 /*
  * The result of the check `log` in @checks (see checks.h) covers the stored messages. This adds
