@@ -74,6 +74,7 @@ for system in ${SYSTEMS:-redis memcached etcd postgres mysql nats rabbitmq}; do
 		  invariants:
 		    - {name: own, endpoints: [db], sql: {query: select 1, $keys}, ok: '1'}
 		    - {name: named, sql: {host: $SERVER_NAME, query: select 1, $keys}, ok: '1'}
+		    - {name: endpoint, sql: {host: db, query: select 1, $keys}, ok: '1'}
 	END
 	install -do "$user" "$system.data"
 	env -C "$system.data" unshare --pid --fork --kill-child setpriv --reuid "$user" --pdeathsig keep \
@@ -92,6 +93,6 @@ for system in ${SYSTEMS:-redis memcached etcd postgres mysql nats rabbitmq}; do
 	! grep -q roles: "$system.yaml" ||
 		is "$system: so do probes" db "$(succeeded 'select(.type == "role" and .role != "error").node')"
 	! grep -q invariants: "$system.yaml" ||
-		is "$system: and invariants" '["pass","pass"]' "$(jq -c '[.invariants[].verdict]' "$system/summary.json")"
+		is "$system: and invariants" '["pass","pass","pass"]' "$(jq -c '[.invariants[].verdict]' "$system/summary.json")"
 done
 finish

@@ -98,7 +98,15 @@ static void configure_request(const struct probe_set *ps, struct instance_probe 
 			      struct probe_config *cfg)
 {
 	const struct health_probe_spec *health = &pr->spec->health;
+	const char *sql_host = health->exchange.sql.host;
+	const struct instance *server =
+		sql_host ? instances__next(ps->instances, sql_host, NULL) : NULL;
 
+	/* The certificate has the name of the queried endpoint, wherever the probe runs. */
+	if (server && instance__host(server)) {
+		cfg->ip = server->ip;
+		cfg->host = instance__host(server);
+	}
 	cfg->exchange = &health->exchange;
 	cfg->n_local_ports = instance__exempt_ports(pr->instance, &cfg->local_port);
 	cfg->lookup = instance__lookup;
