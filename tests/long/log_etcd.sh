@@ -55,6 +55,7 @@ holds "the consumer has received every message once, in order" '.writes.final as
 	.received == $n and .missed == 0 and .duplicates == 0 and .reordered == 0' '[.writes, .consumers]'
 
 # The server aborts the connection during a partition, so its reset is lost.
+# shellcheck disable=SC2016
 sed -i 's|from: db, to: far, reset: true}|partition: {isolate: far}}\n    - {name: abort, at: 6s, to: db, command: "ss -K dst ${far.ip}"}|' "$tmp/log.yaml"
 run=$tmp/aborted
 "$CHAOS" run --out "$run" "$tmp/log.yaml" 2>&1 | sed 's/^/# /'
