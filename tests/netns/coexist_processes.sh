@@ -127,7 +127,11 @@ run one loss 100% --from "$process" --to cidr:192.0.2.2/32 && run two delay 30ms
 end_all
 check "$how: and its run is impaired" impaired one
 
-# With a tunnel in the namespace, the tag of the delay line stays on the packet.
+# With a tunnel in the namespace, the tag of the delay line stays on the packet. The tunnel gets no IPv6: no lookup finds a
+# socket for its encapsulated router solicitations, so they would count as packets of an unknown process.
+for ns in a b; do
+	ip netns exec $ns sh -c 'echo 1 >/proc/sys/net/ipv6/conf/default/disable_ipv6'
+done
 if ip -n a link add vx0 up type vxlan id 1 remote 192.0.2.2 dstport 4789 && ip -n a addr add 198.51.100.1/24 dev vx0 &&
 	ip -n b link add vx0 up type vxlan id 1 remote 192.0.2.1 dstport 4789 && ip -n b addr add 198.51.100.2/24 dev vx0; then
 	how="beside a tunnel"
