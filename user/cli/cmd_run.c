@@ -209,12 +209,12 @@ static int run_one(const struct experiment *e, const struct run_args *a, bool la
 		cli__print_failed(res.summary);
 	if (status == EXIT_PASS || status == EXIT_EXPECTATION)
 		report_faults_without_hits(e, a, res.faults, no_match.reasons);
-	/* Ctrl-C is the normal end of such a run, so its verdict counts like that of any other. */
+	/* Ctrl-C is the normal end of such a run. It makes the verdict unknown at best. */
 	if (status == EXIT_INTERRUPTED && e->until_stopped)
-		status = !res.summary || a->opts.members ||
-					 summary__verdict(res.summary) == VERDICT_PASS
-				 ? EXIT_PASS
-				 : EXIT_EXPECTATION;
+		status = res.summary && !a->opts.members &&
+					 summary__verdict(res.summary) == VERDICT_FAIL
+				 ? EXIT_EXPECTATION
+				 : EXIT_PASS;
 	if (status == EXIT_RUNTIME || status == EXIT_INTERRUPTED)
 		fprintf(stderr, "chaos: %s; the network has been restored\n",
 			status == EXIT_INTERRUPTED ? "interrupted"
