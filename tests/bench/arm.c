@@ -247,7 +247,7 @@ int main(int argc, char **argv)
 			.first = 10 << 24,
 			.actions = CHAOS_BIT_PARTITION,
 			.group = "arm",
-			.plan.expedite_rcu = true};
+			.plan.expedite_rcu_from = DP_MANY_DEVICES};
 	size_t n_netns;
 	int first;
 

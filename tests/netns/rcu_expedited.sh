@@ -50,4 +50,20 @@ is "off: it is never written" "untouched 0" "$(outcome 0 --rcu-expedited off)"
 is "off: not even to reset the value of a killed run" "untouched 0" "$(outcome 25448 --rcu-expedited off)"
 is "a run of the agent does not write it by default" "untouched 0" "$(outcome 0 --node n1)"
 is "a run of the agent writes it on request" "written 1" "$(outcome 0 --node n1 --rcu-expedited=on)"
+
+# few_devices OPTION...: prints whether a fault between two namespaces wrote to the file, by the time that it has ended.
+few_devices()
+{
+	echo 0 >"$dp_dir/knob"
+	touch -d @1 "$dp_dir/knob"
+	# shellcheck disable=SC2016
+	unshare -m sh -c 'mount --bind "$0" "$1" && shift && exec "$@"' "$dp_dir/knob" $knob \
+		"$CHAOS" inject partition --from "netns:dp$$-1" --to "netns:dp$$-2" --allow-idle "$@" >"$dp_dir/log" 2>&1
+	[[ $* != *--detach* ]] || "$CHAOS" stop "dp$$" >/dev/null
+	if [ "$(stat -c %Y "$dp_dir/knob")" = 1 ]; then echo untouched; else echo written; fi
+}
+
+is "a few devices do not need it" untouched "$(few_devices --for 100ms)"
+is "a detached fault sets it for a few too" written "$(few_devices --for 1m --detach --name "dp$$")"
+is "unless it is off" untouched "$(few_devices --for 1m --detach --name "dp$$" --rcu-expedited off)"
 finish

@@ -37,7 +37,7 @@ static const struct argp_option options[] = {
 	{"pins", CLI_INTO(struct agent_args, opts.pins), "DIR", 0,
 	 "pin BPF objects in this bpffs directory, so that faults stay active while the agent is replaced"},
 	{"rcu-expedited", CLI_INTO(struct agent_args, rcu), "MODE", 0,
-	 "expedite RCU grace periods host-wide while attaching to or detaching from many devices: auto (default; means off), on or off. `on` interrupts all CPUs; with `off`, detaching takes about 30 ms per device"},
+	 "expedite RCU grace periods host-wide while attaching and detaching: auto (default; means off), on or off. `on` interrupts all CPUs; with `off`, detaching takes about 30 ms per device"},
 	{"lead", KEY_LEAD, "TIME", 0,
 	 "lead time between scheduling a run and its start (default: 2s)"},
 	{"listen", KEY_LISTEN, "ADDR:PORT", 0,

@@ -69,7 +69,7 @@ static const struct argp_option common_options[] = {
 	{"attach", CLI_INTO(struct inject_args, opts.mode), "MODE", 0, "how to attach BPF programs: auto (default), tcx or clsact", 4},
 	{"queue-backend", CLI_INTO(struct inject_args, opts.queue), "MODE", 0, "what queues delayed packets: auto (default), fq or tap", 4},
 	{"hold", CLI_INTO(struct inject_args, opts.queue), "MODE", OPTION_HIDDEN, NULL, 4},
-	{"rcu-expedited", CLI_INTO(struct inject_args, opts.rcu), "MODE", 0, "expedite RCU grace periods host-wide while attaching to or detaching from many devices: auto (default; means on), on or off. `on` interrupts all CPUs; with `off`, detaching takes about 30 ms per device", 4},
+	{"rcu-expedited", CLI_INTO(struct inject_args, opts.rcu), "MODE", 0, "expedite RCU grace periods host-wide while attaching and detaching: auto (default; for more than 8 devices, or with --detach), on or off. That interrupts all CPUs; without it, detaching takes about 30 ms per device", 4},
 	{"allow-host", CLI_INTO(struct inject_args, allow_host), NULL, 0, "allow faults in the network namespace of chaos itself", 4},
 	{"allow-idle", CLI_INTO(struct inject_args, run.allow_idle), NULL, 0, "exit with status 0 even if no packet was affected", 4},
 	{"detach", CLI_INTO(struct inject_args, detach), NULL, 0, "return once the fault is active, and print the name of the run for `chaos stop`", 4},
@@ -534,6 +534,9 @@ static int inject(struct inject_args *a)
 	a->run.named = a->spec.name;
 	a->run.no_match = no_match;
 	a->run.labels = a->spec.faults.labels;
+	/* A script waits for `chaos stop`, whose time is mostly the grace periods of the links. */
+	if (a->detach && a->opts.rcu == DP_RCU_AUTO)
+		a->opts.rcu = DP_RCU_ON;
 	return a->detach ? inject__detach(e, &a->opts, &a->run) : inject__run(e, &a->opts, &a->run);
 }
 

@@ -49,7 +49,7 @@ static const struct argp_option options[] = {
 	{"queue-backend", CLI_INTO(struct run_args, opts.queue), "MODE", 0,
 	 "what queues delayed packets: auto (default), fq or tap"},
 	{"rcu-expedited", CLI_INTO(struct run_args, opts.rcu), "MODE", 0,
-	 "expedite RCU grace periods host-wide while attaching to or detaching from many devices: auto (default; means on), on or off. `on` interrupts all CPUs; with `off`, detaching takes about 30 ms per device"},
+	 "expedite RCU grace periods host-wide while attaching and detaching: auto (default; for more than 8 devices), on or off. That interrupts all CPUs; without it, detaching takes about 30 ms per device"},
 	{"allow-host", CLI_INTO(struct run_args, allow_host), NULL, 0,
 	 "allow faults in the network namespace of chaos itself"},
 	{"capture", CLI_INTO(struct run_args, capture), NULL, 0,

@@ -36,7 +36,7 @@ struct injector_config {
 	const char *pin_dir; /* where faults are pinned to outlive this process, or NULL */
 	enum dp_attach_mode mode;
 	enum dp_queue_mode queue;
-	bool expedite_rcu; /* see dp_plan.expedite_rcu */
+	size_t expedite_rcu_from; /* as in struct dp_plan */
 	/* Reports the progress of attaching, possibly from another thread. */
 	void (*progress)(void *arg, const char *what, size_t done, size_t of);
 	void *progress_arg;

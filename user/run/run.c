@@ -140,6 +140,13 @@ static int register_run(struct run *run, struct error *err)
 	return 0;
 }
 
+static size_t expedite_rcu_from(const struct run_options *opts)
+{
+	if (opts->rcu == DP_RCU_ON)
+		return 1;
+	return opts->rcu == DP_RCU_AUTO && !opts->node ? DP_MANY_DEVICES : 0;
+}
+
 static int create_injector_and_observer(struct run *run, struct error *err)
 {
 	const struct run_coordinator *coordinator = run->opts->coordinator;
@@ -154,8 +161,7 @@ static int create_injector_and_observer(struct run *run, struct error *err)
 		.pin_dir = run->opts->pin_dir,
 		.mode = run->opts->mode,
 		.queue = run->opts->queue,
-		.expedite_rcu = run->opts->rcu == DP_RCU_ON ||
-				(run->opts->rcu == DP_RCU_AUTO && !run->opts->node),
+		.expedite_rcu_from = expedite_rcu_from(run->opts),
 		.progress = on_progress,
 		.progress_arg = run,
 	};

@@ -354,7 +354,7 @@ static error_t parse(int key, char *arg, struct argp_state *state)
 						      : DP_QUEUE_AUTO;
 		return 0;
 	case KEY_EXPEDITE:
-		c->plan.expedite_rcu = true;
+		c->plan.expedite_rcu_from = DP_MANY_DEVICES;
 		return 0;
 	case KEY_FROM:
 		c->from_s = atof(arg);

@@ -317,7 +317,7 @@ int dataplane__open(const struct dp_plan *plan, struct dataplane **ret, struct e
 	int r;
 
 	bpf_log__begin();
-	if (plan->expedite_rcu)
+	if (plan->expedite_rcu_from)
 		rcu_expedited__restore();
 	r = start(dp, err);
 	if (r)

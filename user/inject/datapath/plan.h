@@ -125,8 +125,9 @@ enum dp_attach_mode { DP_ATTACH_AUTO, DP_ATTACH_TCX, DP_ATTACH_CLSACT };
 /* How delayed packets are queued (--queue-backend). */
 enum dp_queue_mode { DP_QUEUE_AUTO, DP_QUEUE_FQ, DP_QUEUE_TAP };
 
-/* The values of --rcu-expedited. AUTO means on, except in the runs of a cluster's agent. */
+/* The values of --rcu-expedited. AUTO means from DP_MANY_DEVICES on, and never in a cluster. */
 enum dp_rcu_mode { DP_RCU_AUTO, DP_RCU_ON, DP_RCU_OFF };
+enum { DP_MANY_DEVICES = 9 };
 
 struct dp_plan {
 	struct dp_member *members;
@@ -163,8 +164,8 @@ struct dp_plan {
 	/* Reports a change to a host-wide setting to the user. May be NULL. */
 	void (*notify)(void *arg, const char *message);
 	void *progress_arg; /* passed to both callbacks */
-	/* Allows setting the host-wide /sys/kernel/rcu_expedited while many hooks change. */
-	bool expedite_rcu;
+	/* Sets the host-wide /sys/kernel/rcu_expedited while this many hooks change. 0: never. */
+	size_t expedite_rcu_from;
 	/*
 	 * A bpffs directory for this run. If this process is killed, armed faults then stay active
 	 * until their windows end or the run's next process calls dataplane__take_over(). If it is

@@ -25,7 +25,7 @@ struct agent_options {
 	/* The kinds of Chaos Mesh to handle, separated by commas; NULL: all. */
 	const char *chaosmesh;
 	bool opt_in;	   /* see access__require_opt_in() */
-	bool expedite_rcu; /* as in struct dp_plan */
+	bool expedite_rcu; /* --rcu-expedited on */
 	int64_t lead_ns;
 	const _Atomic int *stop; /* set by signal handlers */
 	int wake_fd;		 /* becomes readable when *stop is set */

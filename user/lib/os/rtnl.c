@@ -185,6 +185,8 @@ static void put_veth_end(struct nlmsghdr *h, const struct rtnl_veth_end *end)
 		mnl_attr_put(h, IFLA_ADDRESS, 6, end->mac);
 	if (end->mtu)
 		mnl_attr_put_u32(h, IFLA_MTU, end->mtu);
+	if (end->group)
+		mnl_attr_put_u32(h, IFLA_GROUP, end->group);
 	if (end->master)
 		mnl_attr_put_u32(h, IFLA_MASTER, (uint32_t)end->master);
 	if (!end->segments_gso)
@@ -291,6 +293,14 @@ int rtnl__tx_dropped(struct mnl_socket *nl, int ifindex, uint64_t *ret)
 int rtnl__delete_link(struct mnl_socket *nl, int ifindex)
 {
 	return transact(nl, link_request(RTM_DELLINK, ifindex));
+}
+
+int rtnl__delete_group(struct mnl_socket *nl, uint32_t group)
+{
+	struct nlmsghdr *h = link_request(RTM_DELLINK, 0);
+
+	mnl_attr_put_u32(h, IFLA_GROUP, group);
+	return transact(nl, h);
 }
 
 /* Returns a request that adds a root qdisc to the device. */

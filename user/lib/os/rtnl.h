@@ -41,6 +41,7 @@ struct rtnl_veth_end {
 	const char *name;
 	const uint8_t *mac; /* 6 bytes; NULL: the kernel chooses */
 	uint32_t mtu;	    /* 0: the kernel's default */
+	uint32_t group;	    /* for rtnl__delete_group(); 0: the default group */
 	int master;	    /* the bridge of which it is a port; 0: none */
 	bool up;
 	bool silent;	   /* no ARP, no multicast group */
@@ -67,6 +68,8 @@ int rtnl__up_silent(struct mnl_socket *nl, int ifindex);
 int rtnl__tx_dropped(struct mnl_socket *nl, int ifindex, uint64_t *ret);
 
 int rtnl__delete_link(struct mnl_socket *nl, int ifindex);
+/* Deletes all devices of @group, which takes as long as deleting one: about 20 ms. */
+int rtnl__delete_group(struct mnl_socket *nl, uint32_t group);
 
 /*
  * A veth device transmits nothing until it has a qdisc. The end that comes up first only gets one

@@ -218,8 +218,6 @@ static void detach_unwanted(struct hooks *hooks, const bool *wanted, struct erro
 	}
 }
 
-/* Expedited grace periods are worthwhile when more devices than this change. */
-#define MANY_DEVICES 8
 /* Descriptor numbers left free for the files that a run opens after attaching. */
 #define FD_HEADROOM 512
 
@@ -284,11 +282,12 @@ static int sync_devices(struct hooks *hooks, bool initial, struct error *err)
 
 int hooks__sync(struct hooks *hooks, bool initial, struct error *err)
 {
-	bool many = hooks->cfg.tables->n_hooks > hooks->n_attached + MANY_DEVICES ||
-		    hooks->n_attached > hooks->cfg.tables->n_hooks + MANY_DEVICES;
+	const size_t least = hooks->cfg.plan->expedite_rcu_from;
+	const bool many = least && (hooks->cfg.tables->n_hooks >= hooks->n_attached + least ||
+				    hooks->n_attached >= hooks->cfg.tables->n_hooks + least);
 	int r;
 
-	if (many && hooks->cfg.plan->expedite_rcu && !hooks->rcu) {
+	if (many && !hooks->rcu) {
 		hooks->rcu = rcu_expedited__open();
 		if (hooks->rcu && hooks->cfg.plan->notify)
 			hooks->cfg.plan->notify(

@@ -4,7 +4,7 @@
  * each tcx link, the kernel waits for a grace period while holding the RTNL. That takes 15 to 30
  * ms, or 0.1 ms if /sys/kernel/rcu_expedited is non-zero. bpf/README.md has measurements.
  *
- * The setting is host-wide, so it is used only with dp_plan.expedite_rcu. A helper process sets it,
+ * The setting is host-wide, so dp_plan.expedite_rcu_from limits its use. A helper process sets it,
  * and restores it when the controller has finished or exited. If the controller is killed, the
  * helper also expedites the detaching of its links. Concurrent runs coordinate with a flock on the
  * file. If the helper is killed too while the setting is on, the next run that may write it or

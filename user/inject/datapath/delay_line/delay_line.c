@@ -38,6 +38,7 @@ enum {
 	UNSEGMENTED_PACKET_MAX_NS = 1000000,
 	UNSEGMENTED_QUEUE_MIN_PACKETS = 16,
 	LINE_MTU = 65535, /* the maximum */
+	PEER_GROUP = 1,	  /* the device group of the peers */
 };
 
 /* The veth pair between a namespace with hooks and the delay line's namespace. */
@@ -291,7 +292,7 @@ static int create_veth(struct delay_line *l, struct delay_line_pair *p, const ch
 					   .mtu = LINE_MTU,
 					   .silent = true,
 					   .segments_gso = l->needs.segments};
-	const struct rtnl_veth_end peer = {.name = peer_name, .mtu = LINE_MTU};
+	const struct rtnl_veth_end peer = {.name = peer_name, .mtu = LINE_MTU, .group = PEER_GROUP};
 	_cleanup_(cleanup_mnl) struct mnl_socket *nl = NULL;
 	int r;
 
@@ -570,42 +571,61 @@ void delay_line__drain(struct delay_line *l, int64_t limit_ns)
 	poll(NULL, 0, LINE_DRAIN_POLL_MS);
 }
 
-/* The veth would also be removed with the delay line's namespace, but some milliseconds later. */
-static void remove_veth(struct delay_line *l, size_t netns)
+static void detach_pair(struct delay_line *l, size_t netns)
 {
-	_cleanup_(netns__leave) int old = -1;
-	_cleanup_(cleanup_mnl) struct mnl_socket *nl = NULL;
+	struct delay_line_pair *p = pair_of(l, netns);
 
-	if (netns__enter(l->cfg.netns->v[netns].fd, &old))
+	if (!p->created)
 		return;
-	if (pair_of(l, netns)->veth > 0 && !netlink__open(NETLINK_ROUTE, &nl))
-		rtnl__delete_link(nl, pair_of(l, netns)->veth);
-	loopback__close(&pair_of(l, netns)->loopback);
-}
-
-void delay_line__disconnect(struct delay_line *l, size_t netns)
-{
-	struct delay_line_pair *p;
-
-	if (netns >= l->n_pairs || !pair_of(l, netns)->created)
-		return;
-	p = pair_of(l, netns);
 	pins__remove_links(l->cfg.pins, "line", &p->peer_attach);
 	pins__remove_links(l->cfg.pins, "line", &p->veth_attach);
 	if (p->peer_attach.ifindex)
 		attach__close(l->netns, &p->peer_attach);
 	if (p->veth_attach.ifindex)
 		attach__close(l->cfg.netns->v[netns].fd, &p->veth_attach);
-	remove_veth(l, netns);
+}
+
+/* Restores the loopback device of @netns, once its veth is gone. */
+static void reset_pair(struct delay_line *l, size_t netns)
+{
+	struct delay_line_pair *p = pair_of(l, netns);
+	_cleanup_(netns__leave) int old = -1;
+
+	if (p->created && !netns__enter(l->cfg.netns->v[netns].fd, &old))
+		loopback__close(&p->loopback);
 	*p = (struct delay_line_pair){0};
+}
+
+void delay_line__disconnect(struct delay_line *l, size_t netns)
+{
+	_cleanup_(cleanup_mnl) struct mnl_socket *nl = NULL;
+
+	if (netns >= l->n_pairs)
+		return;
+	detach_pair(l, netns);
+	if (pair_of(l, netns)->veth > 0 && !rtnl__open(l->cfg.netns->v[netns].fd, &nl))
+		rtnl__delete_link(nl, pair_of(l, netns)->veth);
+	reset_pair(l, netns);
+}
+
+/* The veths would also be removed with the delay line's namespace, but some milliseconds later. */
+static void disconnect_all(struct delay_line *l)
+{
+	_cleanup_(cleanup_mnl) struct mnl_socket *nl = NULL;
+
+	for (size_t i = 0; i < l->n_pairs; i++)
+		detach_pair(l, i);
+	if (l->n_pairs && !rtnl__open(l->netns, &nl))
+		rtnl__delete_group(nl, PEER_GROUP);
+	for (size_t i = 0; i < l->n_pairs; i++)
+		reset_pair(l, i);
 }
 
 void delay_line__close(struct delay_line *l)
 {
 	if (!l)
 		return;
-	for (size_t i = 0; i < l->n_pairs; i++)
-		delay_line__disconnect(l, i);
+	disconnect_all(l);
 	if (l->tap_attach.ifindex)
 		attach__close(l->netns, &l->tap_attach);
 	tapq__stop(l->tapq);

@@ -20,7 +20,7 @@ struct launcher_config {
 	const char *node;
 	/* Where to pin the faults, so that they stay active if a run is killed. May be NULL. */
 	const char *pins;
-	bool expedite_rcu; /* as in struct dp_plan */
+	bool expedite_rcu; /* --rcu-expedited on */
 };
 
 struct launcher;
