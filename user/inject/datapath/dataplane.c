@@ -565,7 +565,8 @@ int dataplane__delay_line_stats(struct dataplane *dp, struct dp_delay_line_stats
 		return r;
 	s.redirect_failed = stats.redirect_failed;
 	s.overflowed += stats.lost;
-	s.busy_ns += stats.delay_line_busy_ns;
+	if (delay_line__tapq_pidfd(dp->line) < 0)
+		s.overdue_ns = stats.delay_line_busy_ns;
 	*ret = s;
 	return 0;
 }

@@ -167,8 +167,11 @@ struct dp_delay_line_stats {
 	uint64_t redirect_failed;
 	/* The longest time by which the TAP queue has been behind its departure times. */
 	int64_t late_ns;
-	/* The CPU time that moving packets across the delay line has taken, on all CPUs. */
-	uint64_t busy_ns;
+	/*
+	 * The time in which packets waited for the delay line itself, and not for a fault. Without a
+	 * TAP queue, that is their time in transit, summed over all CPUs.
+	 */
+	uint64_t overdue_ns;
 };
 /* -ENOENT: there is no delay line. */
 int dataplane__delay_line_stats(struct dataplane *dp, struct dp_delay_line_stats *ret);

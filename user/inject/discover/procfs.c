@@ -354,16 +354,3 @@ int procfs__read(struct snapshot_builder *builder)
 		      sizeof(*builder->s->processes), by_pid);
 	return 0;
 }
-
-int64_t procfs__idle_ns(void)
-{
-	_cleanup_free_ char *text = NULL;
-	const char *idle;
-	size_t len;
-	const int r = file__read_at(AT_FDCWD, "/proc/uptime", MAX_STAT, true, &text, &len);
-
-	if (r)
-		return r;
-	idle = strchr(text, ' ');
-	return idle ? (int64_t)(strtod(idle, NULL) * NS_PER_S) : -EBADMSG;
-}

@@ -10,9 +10,6 @@ enum { MAX_CGROUP = 256 * 1024 }; /* bytes of /proc/PID/cgroup */
 /* Add all processes to the snapshot, sorted by pid. */
 int procfs__read(struct snapshot_builder *builder);
 
-/* Returns the time that the CPUs of the host have been idle, summed over all, or a negative errno. */
-int64_t procfs__idle_ns(void);
-
 /* These parse the whole contents of a file, and return 0 or -EBADMSG. */
 
 /* Sets ppid, kernel and start. Returns -ESRCH for a zombie. */

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "inject/faults/rate_check.h"
-#include "inject/discover/procfs.h"
 #include "lib/clock.h"
 #include "lib/memory.h"
 
@@ -11,11 +10,10 @@
 #define LIMITED_SAMPLES 3
 #define REACHED_RATIO 0.9
 /*
- * A saturated delay line does not use all the CPU time that it could get, because TCP needs its
- * share. Measured on two CPUs: 0.55 of one on a busy host, and 0.2 to 0.3 on an overloaded one.
+ * The delay line is saturated if packets wait for it this much of the time. It does not reach 1,
+ * because TCP needs its share of the CPUs. A sender of 300 Mbit/s caused 0.2 to 0.3 on a busy host.
  */
-#define BUSY_RATIO 0.5
-#define BUSY_MIN 0.15
+#define OVERDUE_RATIO 0.5
 /*
  * Any host can shape 100 Mbit/s. If the delay line is busy below that, another fault is the cause.
  */
@@ -34,8 +32,7 @@ struct rate_check {
 	struct limited_samples *faults;
 	bool has_high_rate; /* some fault's rate is above SHAPEABLE_BYTES_PER_S */
 	int64_t sampled_ns;
-	uint64_t busy_ns;
-	int64_t host_idle_ns;
+	uint64_t overdue_ns;
 };
 
 /* The lowest bandwidth that @f allows, in bytes per second, or 0 if it has no rate. */
@@ -105,32 +102,18 @@ static void sample_fault(struct rate_check *c, const struct fault_state *fs, boo
 		record_limit(c, fs->f, s, now);
 }
 
-static bool is_saturated(const struct rate_check *c, uint64_t busy_ns, int64_t host_idle_ns,
-			 int64_t now)
-{
-	const double interval = (double)(now - c->sampled_ns),
-		     busy = (double)(busy_ns - c->busy_ns) / interval,
-		     idle = host_idle_ns < 0 ? 1
-					     : (double)(host_idle_ns - c->host_idle_ns) / interval;
-
-	/* It could get the idle time of the host too, but no more than one CPU. */
-	return busy >= BUSY_MIN && busy >= BUSY_RATIO * fmin(1, busy + idle);
-}
-
 void rate_check__tick(struct rate_check *c, const struct fault_state *faults, int64_t now)
 {
 	struct dp_delay_line_stats line;
-	int64_t host_idle_ns;
 	bool busy;
 
 	if (!c->has_high_rate || now - c->sampled_ns < SAMPLE_NS ||
 	    dataplane__delay_line_stats(c->ctx->dp, &line))
 		return;
-	host_idle_ns = procfs__idle_ns();
-	busy = is_saturated(c, line.busy_ns, host_idle_ns, now);
+	busy = (double)(line.overdue_ns - c->overdue_ns) >=
+	       OVERDUE_RATIO * (double)(now - c->sampled_ns);
 	for (const struct fault_state *fs = faults; fs->f; fs++)
 		sample_fault(c, fs, busy, now);
 	c->sampled_ns = now;
-	c->busy_ns = line.busy_ns;
-	c->host_idle_ns = host_idle_ns;
+	c->overdue_ns = line.overdue_ns;
 }

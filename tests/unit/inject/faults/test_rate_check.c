@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
  * test_rate_check.c: when a rate that is not reached is an impairment. A real one would take several
- * Gbit/s, so this file stands in for the data plane, the host and the journal.
+ * Gbit/s, so this file stands in for the data plane and the journal.
  */
 #include <setjmp.h>
 #include <stdarg.h>
@@ -10,7 +10,6 @@
 
 #include <cmocka.h>
 
-#include "inject/discover/procfs.h"
 #include "inject/faults/rate_check.h"
 #include "lib/clock.h"
 
@@ -22,12 +21,6 @@
 static struct dp_delay_line_stats line;
 static struct impairment recorded;
 static int n_recorded;
-static int64_t host_idle_ns;
-
-int64_t procfs__idle_ns(void)
-{
-	return host_idle_ns;
-}
 
 int dataplane__delay_line_stats(struct dataplane *dp, struct dp_delay_line_stats *ret)
 {
@@ -44,7 +37,7 @@ void journal__impair(struct journal *j, const struct impairment *imp, const char
 /*
  * Returns the number of impairments. Each character is a sample: `x` is half of the rate with a busy
  * delay line, `i` the same with an idle one, `r` the whole rate, and `l` very little. With `p` the
- * delay line is partly busy, and with `P` the host has no idle CPU either.
+ * delay line is partly busy.
  */
 static int impairments_of(const char *samples)
 {
@@ -57,10 +50,8 @@ static int impairments_of(const char *samples)
 
 	line = (struct dp_delay_line_stats){0};
 	n_recorded = 0;
-	host_idle_ns = 0;
 	for (const char *s = samples; *s; s++) {
-		line.busy_ns += *s == 'i' ? 0 : *s == 'p' || *s == 'P' ? STEP_NS / 4 : STEP_NS;
-		host_idle_ns += *s == 'P' ? 0 : STEP_NS;
+		line.overdue_ns += *s == 'i' ? 0 : *s == 'p' ? STEP_NS / 4 : STEP_NS;
 		states[0].total.matched_bytes += (uint64_t)(REQUESTED / (*s == 'r'   ? 2
 									 : *s == 'l' ? 2000
 										     : 4));
@@ -76,7 +67,6 @@ static void a_saturated_delay_line_is_reported_once(void **state)
 	assert_int_equal(recorded.kind, IMPAIRMENT_RATE_NOT_REACHED);
 	assert_int_equal(recorded.from_ns, STEP_NS);
 	assert_int_equal(recorded.to_ns, 4 * STEP_NS);
-	assert_int_equal(impairments_of("PPP"), 1);
 }
 
 static void other_limits_are_no_impairment(void **state)

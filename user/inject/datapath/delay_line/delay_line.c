@@ -547,7 +547,7 @@ int delay_line__stats(struct delay_line *l, struct dp_delay_line_stats *ret)
 		s.late_ns = clock__now() - (int64_t)tap_stats->alive_ns;
 		if (s.late_ns < (int64_t)tap_stats->late_max_ns)
 			s.late_ns = (int64_t)tap_stats->late_max_ns;
-		s.busy_ns = tap_stats->busy_ns;
+		s.overdue_ns = tap_stats->overdue_ns;
 		s.queued += tap_stats->queued;
 		s.overflowed += tap_stats->overflowed + tap_stats->failed + tap_stats->malformed;
 	}

@@ -24,6 +24,7 @@
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/mman.h>
+#include <sys/param.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
@@ -155,9 +156,10 @@ struct tapq_loop {
 	struct tapq_pool pool;
 	struct tapq_order queue;
 	struct iovec rx_iov[TAPQ_CHAIN_MAX];
-	uint64_t armed_ns; /* what the timer is set to, 0 = off */
-	int64_t lead_ns;   /* how long before the departure time it fires */
-	bool more;	   /* the TAP may have more to read */
+	uint64_t armed_ns;   /* what the timer is set to, 0 = off */
+	int64_t lead_ns;     /* how long before the departure time it fires */
+	uint64_t written_ns; /* when the last frame was written */
+	bool more;	     /* the TAP may have more to read */
 };
 
 enum {
@@ -268,6 +270,8 @@ static int64_t write_due(struct tapq_loop *l, int64_t now_ns)
 		now_ns = clock__now();
 		if ((uint64_t)now_ns - due_ns > l->stats->late_max_ns)
 			set_stat(&l->stats->late_max_ns, (uint64_t)now_ns - due_ns);
+		add(&l->stats->overdue_ns, (uint64_t)now_ns - MAX(due_ns, l->written_ns));
+		l->written_ns = (uint64_t)now_ns;
 	}
 	return now_ns;
 }
@@ -376,15 +380,12 @@ static void tapq_loop__run(struct tapq_loop *l)
 	l->lead_ns = 0;
 	l->more = true;
 	while (!r) {
-		const uint64_t frames = l->stats->received + l->stats->released;
 		bool busy;
 
 		now_ns = clock__now();
 		set_stat(&l->stats->alive_ns, (uint64_t)now_ns);
 		now_ns = write_due(l, now_ns);
 		r = read_batch(l, &now_ns);
-		if (l->stats->received + l->stats->released != frames)
-			add(&l->stats->busy_ns, (uint64_t)now_ns - l->stats->alive_ns);
 		update_queue_stats(l);
 		busy = l->more || tapq_order__due(&l->queue) <= (uint64_t)(now_ns + l->lead_ns);
 		if (r || (busy && now_ns - polled_ns < CTL_EVERY_NS))

@@ -38,7 +38,7 @@ struct tapq_stats {
 	uint64_t failed;	     /* dropped: the write to the device failed */
 	/* The longest time from a frame's departure time to the completion of its write. */
 	uint64_t late_max_ns;
-	uint64_t busy_ns; /* time spent on reading and writing frames */
+	uint64_t overdue_ns; /* time in which some frame was due but not yet written */
 };
 
 struct tapq {
