@@ -18,13 +18,13 @@ apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 metadata: {name: slow}
 spec:
-  vars: {hundreds: 1, limit: 3}
+  vars: {hundreds: 1, limit: 3, seconds: 2}
   duration: 4s
   lab:
     nodes:
       db: {run: "redis-server --bind 0.0.0.0 --protected-mode no --dir ${dir} --save ''", ready: {tcp: 6379, within: 60s}}
       app: {}
-  faults: [{at: 1s, for: 2s, from: app, to: db, delay: "${hundreds}00ms"}]
+  faults: [{at: 1s, for: "${seconds}s", from: app, to: db, delay: "${hundreds}00ms"}]
   observe:
     workloads: [{name: set, system: redis, check: set, endpoints: [app], target: db, clients: 10, rate: 10/s, timeout: 3s}]
   expect: ["latency.service.p50 in fault <= ${limit}99ms"]
@@ -55,4 +55,8 @@ like "two variables give a heat map" '2 \|  o  X' "$(cat "$tmp/output")"
 page=$(dom "$tmp/out/explore.html")
 is "the heat map is drawn without an error" 0 "$(attr errors "$page")" || diag "$(attr error "$page")"
 like "with its thresholds" 'class="threshold"' "$page"
+
+rm -rf "$tmp/out"
+explore --vary seconds=1..2 --trials 2
+is "a longer fault has the same time after it" "4 5" "$(jq '.duration_s | round' "$tmp"/out/trials/*/summary.json | sort | xargs)"
 finish

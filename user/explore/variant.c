@@ -116,11 +116,19 @@ void variant__filter_conditions(struct yaml_node *spec, bool has_faults)
 		yaml__remove(invariants->items[i], "within");
 }
 
+static void set_duration(struct yaml *y, struct yaml_node *spec, int64_t ns)
+{
+	char text[32];
+
+	snprintf(text, sizeof(text), "%" PRId64 "ms", ns / 1000000);
+	yaml__set(y, spec, "duration", yaml__new_scalar(y, text));
+}
+
 int variant__generate(const char *resolved, const struct variant *v, char **ret, struct error *err)
 {
 	_cleanup_(yaml__reset) struct yaml y = {0};
 	struct yaml_node *spec, *faults = NULL;
-	char duration[32], seed[32];
+	char seed[32];
 	const json_t *x;
 	const char *name;
 	struct pos pos;
@@ -137,7 +145,6 @@ int variant__generate(const char *resolved, const struct variant *v, char **ret,
 	spec = yaml__get(y.root, "spec");
 	if (!spec)
 		return err__set(err, -EINVAL, "no `spec`");
-	snprintf(duration, sizeof(duration), "%" PRId64 "ms", v->duration_ns / 1000000);
 	snprintf(seed, sizeof(seed), "%" PRIu64, v->seed);
 	json_object_foreach((json_t *)v->removed_endpoints, name, x)
 		if (yaml__get(spec, "endpoints"))
@@ -148,8 +155,23 @@ int variant__generate(const char *resolved, const struct variant *v, char **ret,
 	variant__filter_conditions(spec, faults);
 	if (faults)
 		yaml__set(&y, spec, "faults", faults);
-	yaml__set(&y, spec, "duration", yaml__new_scalar(&y, duration));
+	set_duration(&y, spec, v->duration_ns);
 	yaml__set(&y, spec, "seed", yaml__new_scalar(&y, seed));
+	*ret = yaml__emit(y.root);
+	return 0;
+}
+
+int variant__with_duration(const char *resolved, int64_t duration_ns, char **ret, struct error *err)
+{
+	_cleanup_(yaml__reset) struct yaml y = {0};
+	struct pos pos;
+	int r = yaml__parse(resolved, strlen(resolved), &y, &pos, err);
+
+	if (r)
+		return r;
+	if (!yaml__get(y.root, "spec"))
+		return err__set(err, -EINVAL, "no `spec`");
+	set_duration(&y, yaml__get(y.root, "spec"), duration_ns);
 	*ret = yaml__emit(y.root);
 	return 0;
 }

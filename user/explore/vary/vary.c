@@ -13,7 +13,16 @@
 #include "run/run.h"
 
 #include <string.h>
+#include <sys/param.h>
 #include <sys/sysinfo.h>
+
+/* What the corners of the grid show about all trials. */
+struct corners {
+	uint64_t hash;	  /* of them and of all values; it identifies this search */
+	bool only_faults; /* all trials are the same until their first fault */
+	/* The longest time from the last fault to the end. 0 if the duration itself is varied. */
+	int64_t tail_ns;
+};
 
 struct variation {
 	const struct vary_options *vary;
@@ -24,7 +33,7 @@ struct variation {
 	int fd; /* trials.jsonl */
 	uint64_t seed;
 	int64_t start_ns;
-	bool only_faults; /* all trials are the same until their first fault */
+	struct corners corners;
 	/*
 	 * The trials of this process have the ids from @first_id, and the positions from
 	 * @n_earlier.
@@ -77,17 +86,27 @@ static int load(const struct vary_options *vary, struct grid_point p, uint64_t s
 	return 0;
 }
 
-/*
- * Load the corners of the grid, so that an invalid range is refused before anything starts. The
- * hash of them and of all values identifies this search. @ret_only_faults is true if the corners
- * differ only in their faults.
- */
-static int check_corners(const struct vary_options *vary, uint64_t *ret_hash, bool *ret_only_faults,
-			 struct error *err)
+/* Return the time from the end of the last fault that has one to the end of @e, at most. */
+static int64_t tail_of(const struct experiment *e)
 {
+	int64_t end_ns = 0;
+
+	for (const struct fault *f = e->faults; f < e->faults + e->n_faults; f++) {
+		if (f->for_ns < 0 || (f->every_ns && !f->times))
+			continue;
+		end_ns = MAX(end_ns, f->at_ns + MAX(f->after.wait_ns, 0) + f->for_ns +
+					     (f->every_ns ? (f->times - 1) * f->every_ns : 0));
+	}
+	return e->duration_ns - end_ns;
+}
+
+/* Load the corners of the grid, so that an invalid range is refused before anything starts. */
+static int check_corners(const struct vary_options *vary, struct corners *ret, struct error *err)
+{
+	struct corners c = {.hash = HASH_INIT, .only_faults = true};
 	_cleanup_free_ char *first = NULL;
-	uint64_t hash = HASH_INIT;
-	bool only_faults = true;
+	bool same_duration = true;
+	int64_t duration_ns = 0;
 
 	for (size_t i = 0; i < 1u << vary->n_axes; i++) {
 		const struct grid_point p = {
@@ -102,23 +121,24 @@ static int check_corners(const struct vary_options *vary, uint64_t *ret_hash, bo
 		if (r)
 			return r;
 		first = first ?: xstrdup(plain);
-		only_faults &= !strcmp(first, plain);
-		hash = hash__update(hash, e->resolved, strlen(e->resolved));
+		duration_ns = duration_ns ?: e->duration_ns;
+		same_duration &= e->duration_ns == duration_ns;
+		c.only_faults &= !strcmp(first, plain);
+		c.tail_ns = same_duration ? MAX(c.tail_ns, tail_of(e)) : 0;
+		c.hash = hash__update(c.hash, e->resolved, strlen(e->resolved));
 	}
 	for (const struct axis *a = vary->axes; a < vary->axes + vary->n_axes; a++)
 		for (size_t i = 0; i < a->n; i++)
-			hash = hash__update(hash, a->v[i].text, strlen(a->v[i].text));
-	*ret_hash = hash;
-	*ret_only_faults = only_faults;
+			c.hash = hash__update(c.hash, a->v[i].text, strlen(a->v[i].text));
+	*ret = c;
 	return 0;
 }
 
 int vary_options__check(const struct vary_options *vary, struct error *err)
 {
-	bool only_faults;
-	uint64_t hash;
+	struct corners c;
 
-	return check_corners(vary, &hash, &only_faults, err);
+	return check_corners(vary, &c, err);
 }
 
 static void resume(struct variation *v, const json_t *earlier)
@@ -146,15 +166,14 @@ static void resume(struct variation *v, const json_t *earlier)
 static int open_variation(struct variation *v, struct error *err)
 {
 	json_auto_t *earlier = NULL;
-	uint64_t hash;
-	int r = check_corners(v->vary, &hash, &v->only_faults, err);
+	int r = check_corners(v->vary, &v->corners, err);
 
 	if (r)
 		return r;
 	r = explore__create_directories(v->o->out, err);
 	if (r)
 		return r;
-	v->fd = trials_file__open(v->o->out, hash, &v->seed, &earlier, err);
+	v->fd = trials_file__open(v->o->out, v->corners.hash, &v->seed, &earlier, err);
 	if (v->fd < 0)
 		return v->fd;
 	resume(v, earlier);
@@ -167,13 +186,22 @@ static int start_trial(struct variation *v, struct grid_point p, struct error *e
 	_cleanup_free_ char *dir = xasprintf("%s/trials/%zu", v->o->out, id),
 			    *values = axes__describe(v->vary->axes, v->vary->n_axes, p);
 	_cleanup_(cleanup_experiment) struct experiment *e = NULL;
+	_cleanup_free_ char *longer = NULL;
 	int r = load(v->vary, p, v->seed + id, &e, err);
 
 	if (r)
 		return r;
+	/* Otherwise a longer fault leaves less time to recover, which would look like a threshold. */
+	if (v->corners.tail_ns > MAX(tail_of(e), 0)) {
+		r = variant__with_duration(e->resolved,
+					   e->duration_ns + v->corners.tail_ns - tail_of(e),
+					   &longer, err);
+		if (r)
+			return r;
+	}
 	run_dir__remove(dir); /* left behind by an earlier search */
 	ARRAY_ADD(v->summary.boundary.v, v->summary.boundary.n)->point = p;
-	return pool__start(v->pool, dir, e->resolved, values, id, err);
+	return pool__start(v->pool, dir, longer ?: e->resolved, values, id, err);
 }
 
 static int finish_trial(struct variation *v, const struct pool_result *res, struct error *err)
@@ -187,8 +215,8 @@ static int finish_trial(struct variation *v, const struct pool_result *res, stru
 
 	if (res->status == POOL_REFUSED)
 		return err__set(err, -EINVAL, "with %s: %s", values, res->message);
-	trial_result__from_summary(res->summary, res->status, v->only_faults, &result);
-	if (v->only_faults)
+	trial_result__from_summary(res->summary, res->status, v->corners.only_faults, &result);
+	if (v->corners.only_faults)
 		trial_result__require_baseline(&result, res->summary);
 	line = vary_summary__trial(&v->summary, res->id, trial->point, &result, res->summary);
 	if (!v->o->cluster.image && getloadavg(&load_average, 1) == 1)
