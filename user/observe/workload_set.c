@@ -279,6 +279,7 @@ static int open_workload(struct workload_set *ws, struct active_workload *aw, in
 		.aux_ip = aw->aux ? aw->aux_ip : NULL,
 		.aux_host = aw->aux ? instance__host(aw->aux) : NULL,
 		.aux_port = aw->aux ? instance__port(aw->aux) : 0,
+		.in_lab = ws->cfg->lab,
 		.seed = ws->cfg->e->seed,
 		.max_run_ns = max_run_ns(ws->cfg->e),
 		.ready_by_ns = deadline_ns,

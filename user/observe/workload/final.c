@@ -61,6 +61,7 @@ struct read_report {
 	_Atomic int result;
 	_Atomic bool misconfigured; /* the server cannot be prepared as the experiment says */
 	_Atomic int64_t max, missing;
+	_Atomic size_t listed; /* the values, including those of earlier runs */
 	_Atomic uint64_t digest;
 	char why[sizeof(((struct response *)0)->error)];
 };
@@ -193,7 +194,12 @@ static struct response read_store(struct final_reader *rd)
 	store__close(s);
 	if (rd->popped_fd && share_popped(rd))
 		response__error(&resp, OUTCOME_FAIL, "cannot store the popped values");
+	rd->report->listed = rd->values.n;
 	values__drop_below(&rd->values, l->base);
+	/* The record has no writes of these values, so their loss can only void the read. */
+	if (rd->attempt && resp.outcome == OUTCOME_OK &&
+	    rd->report->listed - rd->values.n < l->old_values)
+		response__error(&resp, OUTCOME_FAIL, "values that it had before the run are gone");
 	return resp;
 }
 
@@ -679,6 +685,20 @@ static int check_prepared(const struct final_reader *readers, size_t n, struct e
 	return 0;
 }
 
+/* Return the number of values that each of the @n servers that sent any had at least. */
+static size_t fewest_listed(const struct final_reader *readers, size_t n)
+{
+	size_t fewest = 0;
+
+	for (size_t i = 0; i < n; i++) {
+		const size_t listed = readers[i].report->listed;
+
+		if (listed && (!fewest || listed < fewest))
+			fewest = listed;
+	}
+	return fewest;
+}
+
 int load__initial_read(struct load *l, int64_t until_ns, const _Atomic int *stop, struct error *err)
 {
 	struct final_reader *readers;
@@ -706,6 +726,8 @@ int load__initial_read(struct load *l, int64_t until_ns, const _Atomic int *stop
 	} while (!r && unresponsive && clock__now() < until_ns &&
 		 !pause_until(clock__now() + RETRY_INTERVAL_NS, stop));
 	l->common->next_value = l->base;
+	if (l->cfg.in_lab && l->base)
+		l->old_values = fewest_listed(readers, l->n_instances);
 	l->prepared = !r && !unresponsive;
 	/* Several machines could not agree on where the values of this run begin. */
 	if (!r && l->base && l->cfg.shared_run_id)

@@ -85,6 +85,7 @@ struct load_config {
 	const char *aux_ip;   /* the auxiliary server, of `resource` or `read_from`; or NULL */
 	const char *aux_host; /* its DNS name, for TLS; or NULL */
 	uint16_t aux_port;    /* 0: that of the other server */
+	bool in_lab;	      /* nobody else uses the servers, or removes values from them */
 	uint64_t seed;
 	int64_t max_run_ns; /* the duration of the run and of its settling; 0: not known */
 	/*
