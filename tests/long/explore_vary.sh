@@ -5,14 +5,14 @@
 # `chaos explore --vary` finds the delay at which a limit on the response time is exceeded, resumes, and draws its pages.
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
-for program in redis-server jq; do
+for program in redis-server jq python3; do
 	command -v $program >/dev/null || skip_all "no $program"
 done
 # shellcheck source=../lib/browser.sh
 . "$(dirname "$0")/../lib/browser.sh"
 
-tmp=$(mktemp -d)
-trap 'stop_browser; rm -rf "$tmp"' EXIT
+tmp=$(mktemp -d) server=''
+trap 'stop_browser; [ -z "$server" ] || kill $server; ip netns del "vary$$" 2>/dev/null; rm -rf "$tmp"' EXIT
 cat >"$tmp/x.yaml" <<'YAML'
 apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
@@ -59,4 +59,34 @@ like "with its thresholds" 'class="threshold"' "$page"
 rm -rf "$tmp/out"
 explore --vary seconds=1..2 --trials 2
 is "a longer fault has the same time after it" "4 5" "$(jq '.duration_s | round' "$tmp"/out/trials/*/summary.json | sort | xargs)"
+
+# A server outside a lab, which fails for good once it has had more than 35 requests in a second.
+add_netns "vary$$" && ip -n "vary$$" link set lo up
+ip netns exec "vary$$" python3 -c 'import http.server, time
+times = []
+class Handler(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        times.append(time.monotonic())
+        self.send_response(500 if any(b - a < 1 for a, b in zip(times, times[35:])) else 200)
+        self.send_header("Content-Length", "0")
+        self.end_headers()
+    do_HEAD = do_GET
+http.server.HTTPServer(("127.0.0.1", 8080), Handler).serve_forever()' 2>/dev/null &
+server=$!
+cat >"$tmp/x.yaml" <<YAML
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+metadata: {name: shared}
+spec:
+  vars: {rate: 5}
+  duration: 3s
+  endpoints: {app: "netns:vary$$"}
+  observe:
+    workloads: [{name: users, system: http, url: "http://127.0.0.1:8080/", endpoints: [app], rate: "\${rate}/s"}]
+YAML
+rm -rf "$tmp/out"
+check "the server listens" wait_until 60 ip netns exec "vary$$" bash -c ': </dev/tcp/127.0.0.1/8080'
+explore --vary rate=5..100
+is "it stops when a trial has broken the server" "3 2" "$? $(result '.trials | length')" || diag "$(cat "$tmp/output" "$tmp/err")"
+like "and says so" 'after trial 2, a run without faults does not pass' "$(cat "$tmp/err")"
 finish

@@ -27,8 +27,8 @@ struct search_progress {
 
 /* Progress callbacks; all are required. This module prints nothing itself. */
 struct search_ui {
-	/* The search in @dir continues after @n_trials earlier trials. */
-	void (*resumed)(const char *dir, size_t n_trials);
+	/* The search in @dir continues after @n_trials earlier trials, and with their @seed. */
+	void (*resumed)(const char *dir, size_t n_trials, uint64_t seed);
 	/* Called at least once a second while the search waits for a trial. */
 	void (*progress)(const struct search_progress *p);
 	void (*trial_done)(size_t id, const struct trial_result *result, const char *faults);

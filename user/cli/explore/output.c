@@ -70,11 +70,11 @@ static void print_trial(size_t id, const struct trial_result *s, const char *fau
 	fflush(stdout);
 }
 
-static void print_resumed(const char *dir, size_t n_trials)
+static void print_resumed(const char *dir, size_t n_trials, uint64_t seed)
 {
 	if (!cli_quiet)
-		printf("resuming the search in %s, after %zu trial%s\n", dir, n_trials,
-		       n_trials == 1 ? "" : "s");
+		printf("resuming the search in %s, after %zu trial%s, with its seed %llu\n", dir,
+		       n_trials, n_trials == 1 ? "" : "s", (unsigned long long)seed);
 }
 
 static void print_overloaded(void)

@@ -160,13 +160,17 @@ static void read_failed(const json_t *summary, bool only_faults, struct trial_re
 		baseline_error_rate(summary) * 100);
 }
 
-/* @list is of evaluated expectations. */
-static bool misses_recovery(const json_t *list)
+/* @list is the member of @summary with evaluated expectations. */
+static bool misses_recovery(const json_t *summary, const char *list)
 {
 	const json_t *x;
 	size_t i;
 
-	json_array_foreach(list, i, x) {
+	/* An expectation on a time that was measured is unknown for a reason other than time. */
+	if (json_is_number(json_object_get(json_object_get(summary, "recovery"), "time_s")) &&
+	    !json_object_get(json_object_get(summary, "bounds"), "recovery.time_s"))
+		return false;
+	json_array_foreach(json_object_get(summary, list), i, x) {
 		_cleanup_(cleanup_expect) struct expect *e = NULL;
 		const char *verdict = json__text(x, "verdict", "");
 		struct error err = {0};
@@ -321,9 +325,10 @@ void trial_result__from_summary(const json_t *summary, int status, bool only_fau
 	json_array_foreach(json_object_get(summary, "defaults"), i, r)
 		s.allowed_violation |= !strcmp(json__text(r, "verdict", ""), "allowed") &&
 				       is_lasting(json__text(r, "expr", ""));
-	s.unrecovered = !is_aborted(summary) &&
-			(misses_recovery(json_object_get(summary, "expectations")) ||
-			 misses_recovery(json_object_get(summary, "defaults")));
+	s.unrecovered = !is_aborted(summary) && (misses_recovery(summary, "expectations") ||
+						 misses_recovery(summary, "defaults"));
+	s.server_exited =
+		json_array_size(json_object_get(json_object_get(summary, "servers"), "exits"));
 	s.gap_ns = ns_of(availability, "gap_s");
 	s.tail_ns = ns_of(availability, "heal_tail_s");
 	json_array_foreach(json_object_get(split, "resources"), i, r) {

@@ -44,6 +44,7 @@ struct trial_result {
 	bool no_baseline;     /* no request succeeded before the first fault */
 	bool unrecovered; /* the verdict is not `pass` because no recovery was seen until the end */
 	bool unconverged; /* at the end there were two leaders, or none */
+	bool server_exited;	/* by itself */
 	bool allowed_violation; /* its data is wrong or it has not recovered, but `allow` lists that */
 	uint64_t fingerprint; /* equal if the system behaved in the same way, apart from timing */
 	struct violation violations[VIOLATIONS_MAX]; /* those of availability come last */

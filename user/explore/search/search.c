@@ -334,6 +334,26 @@ static int find_failed_control(struct trials *t, int64_t duration_ns, const char
 	}
 }
 
+static int64_t duration_of(const struct trials *t, const struct search_finding *f)
+{
+	const struct trial postponed = trials__postpone(t, &f->trial);
+
+	return trials__duration(t, &postponed);
+}
+
+/* Findings share their runs without faults with one that is at most a quarter longer. */
+static int64_t control_duration(const struct trials *t, const struct search_findings *found,
+				const struct search_finding *f)
+{
+	const int64_t own_ns = duration_of(t, f);
+	int64_t ns = own_ns;
+
+	for (const struct search_finding *x = found->v; x < found->v + found->n; x++)
+		if (duration_of(t, x) > ns && duration_of(t, x) <= own_ns + own_ns / 4)
+			ns = duration_of(t, x);
+	return ns;
+}
+
 /*
  * A trial is longer or shorter than the control run, and a violation may need only that. So remove
  * each finding that a run of its length shows without faults. If none is left, that run is the result.
@@ -345,14 +365,13 @@ static int compare_with_controls(struct trials *t, struct search_findings *found
 
 	for (size_t i = found->n; i-- > 0;) {
 		struct search_finding *f = &found->v[i];
-		const struct trial postponed = trials__postpone(t, &f->trial);
 		_cleanup_free_ char *expr = NULL;
 		int r;
 
 		if (count(t, f, &f->trial).failures < REPRODUCED)
 			continue;
 		expr = variant__without_faults(f->violation.expr);
-		r = find_failed_control(t, trials__duration(t, &postponed), expr, &id, err);
+		r = find_failed_control(t, control_duration(t, found, f), expr, &id, err);
 		if (r)
 			return r;
 		if (!id) {
@@ -382,6 +401,21 @@ static size_t first_failed_control(const struct trials *t, size_t first_id)
 		if (!t->log.v[id].trial.n && t->log.v[id].result.verdict == RESULT_FAIL)
 			return id;
 	return 0;
+}
+
+static int explain_no_result(const struct trials *t, size_t n_trials, struct error *err)
+{
+	const struct trial_result *last = &t->log.v[t->log.n - 1].result;
+
+	if (!n_trials)
+		return err__set(err, -ENODATA,
+				"no time was left for a trial with faults; increase --for");
+	if (last->verdict == RESULT_UNKNOWN)
+		return err__set(err, -ENODATA, "all trials were inconclusive; the last one: %s",
+				last->reason);
+	return err__set(
+		err, -ENODATA,
+		"all trials were inconclusive; more time (--for) or less load on this host (--jobs 1) may help");
 }
 
 /* The phases of a search in order: control run, trials, result. */
@@ -415,9 +449,7 @@ static int run_phases(struct trials *t, struct search_result *ret, struct error 
 	else if (!trials_err && first_failed_control(t, first_id))
 		fail_control(t, first_failed_control(t, first_id), ret);
 	else if (!trials_err && ret->n_trials == ret->n_inconclusive)
-		return err__set(
-			err, -ENODATA,
-			"all trials were inconclusive; more time (--for) or less load on this host (--jobs 1) may help");
+		return explain_no_result(t, ret->n_trials, err);
 	return trials_err;
 }
 
@@ -435,7 +467,7 @@ int explore__search(const struct experiment *e, const struct explore_options *o,
 		return r;
 	count_trials(&t, false, &result);
 	if (t.log.resumed)
-		ui->resumed(o->out, result.n_trials);
+		ui->resumed(o->out, result.n_trials, t.seed);
 	r = run_phases(&t, &result, err);
 	/* A failed control run also finishes the log, so that the next search repeats it. */
 	if (!r)

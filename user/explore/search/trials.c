@@ -218,7 +218,7 @@ static bool servers_are_back(const struct trials *t, size_t id)
 static bool leaves_lab_reusable(const struct trials *t, size_t id,
 				const struct trial_result *result)
 {
-	return result->verdict == RESULT_PASS && !result->unconverged &&
+	return result->verdict == RESULT_PASS && !result->unconverged && !result->server_exited &&
 	       !result->allowed_violation && servers_are_back(t, id);
 }
 

@@ -16,6 +16,9 @@
 #include <sys/param.h>
 #include <sys/sysinfo.h>
 
+/* The system may still recover during the first run after a trial that has failed. */
+enum { CONTROL_ATTEMPTS = 2 };
+
 /* What the corners of the grid show about all trials. */
 struct corners {
 	uint64_t hash;	  /* of them and of all values; it identifies this search */
@@ -34,6 +37,7 @@ struct variation {
 	uint64_t seed;
 	int64_t start_ns;
 	struct corners corners;
+	bool shares_servers; /* there is no lab, so a trial finds what the last one has left */
 	/*
 	 * The trials of this process have the ids from @first_id, and the positions from
 	 * @n_earlier.
@@ -160,7 +164,7 @@ static void resume(struct variation *v, const json_t *earlier)
 	}
 	v->n_earlier = b->n;
 	if (b->n)
-		v->ui->resumed(v->o->out, b->n);
+		v->ui->resumed(v->o->out, b->n, v->seed);
 }
 
 static int open_variation(struct variation *v, struct error *err)
@@ -234,31 +238,96 @@ static bool may_start(const struct variation *v)
 	       (!v->o->trials || count_started(v) < v->o->trials);
 }
 
-static int run_trials(struct variation *v, struct error *err)
+/* Wait for the next run to end. Returns -ECHILD if there is none. */
+static int wait_for_run(const struct variation *v, const char *phase, struct pool_result *ret)
 {
-	for (;;) {
-		struct pool_result res = {0};
-		struct grid_point next;
-		int r = 0;
+	int r;
 
-		while (!r && may_start(v) && boundary__next(&v->summary.boundary, &next))
-			r = start_trial(v, next, err);
-		if (r)
-			return r;
+	do {
 		v->ui->progress(&(struct search_progress){
-			.phase = "varying",
+			.phase = phase,
 			.trial = v->first_id + count_started(v) - 1,
 			.running = pool__running(v->pool),
 			.elapsed_ns = clock__now() - v->start_ns,
 			.budget_ns = v->o->for_ns,
 		});
-		r = pool__wait(v->pool, NS_PER_S, v->o->wake_fd, &res);
-		if (*v->o->stop)
-			r = -EINTR;
-		else if (r == 0)
+		r = pool__wait(v->pool, NS_PER_S, v->o->wake_fd, ret);
+	} while (r == -EAGAIN && !*v->o->stop);
+	return *v->o->stop ? -EINTR : r;
+}
+
+/* Run the experiment without faults, with the values of the first trial that passed, if any. */
+static int run_control(struct variation *v, struct trial_result *ret, struct error *err)
+{
+	const struct boundary_search *b = &v->summary.boundary;
+	_cleanup_free_ char *dir = xasprintf("%s/control", v->o->out), *yaml = NULL;
+	_cleanup_(cleanup_experiment) struct experiment *e = NULL;
+	struct pool_result res = {0};
+	size_t i = b->n - 1;
+	int r;
+
+	for (size_t k = b->n; k-- > 0;)
+		i = b->v[k].verdict == RESULT_PASS ? k : i;
+	r = load(v->vary, b->v[i].point, v->seed, &e, err);
+	if (r)
+		return r;
+	r = variant__generate(e->resolved,
+			      &(struct variant){.duration_ns = e->duration_ns, .seed = e->seed},
+			      &yaml, err);
+	if (r)
+		return r;
+	run_dir__remove(dir);
+	r = pool__start(v->pool, dir, yaml, "without faults", 0, err);
+	if (r)
+		return r;
+	r = wait_for_run(v, "control", &res);
+	trial_result__from_summary(res.summary, res.status, false, ret);
+	if (ret->verdict == RESULT_UNKNOWN && trial_result__lacks_only_fault_metrics(res.summary))
+		ret->verdict = RESULT_PASS;
+	json_decref(res.summary);
+	return r;
+}
+
+/* A trial that left the servers broken would make all later values fail. */
+static int check_servers(struct variation *v, struct error *err)
+{
+	const struct boundary_search *b = &v->summary.boundary;
+	struct trial_result result;
+
+	if (!v->shares_servers || !b->n || b->v[b->n - 1].verdict == RESULT_PASS)
+		return 0;
+	for (int i = 0; i < CONTROL_ATTEMPTS; i++) {
+		int r = run_control(v, &result, err);
+
+		if (r || result.verdict == RESULT_PASS)
+			return r;
+	}
+	return err__set(
+		err, -EHOSTDOWN,
+		"after trial %zu, a run without faults does not pass either: %s (%s/control); restore the servers, and run the same command to continue",
+		v->first_id + count_started(v) - 1, result.reason, v->o->out);
+}
+
+static int run_trials(struct variation *v, struct error *err)
+{
+	for (;;) {
+		struct pool_result res = {0};
+		struct grid_point next;
+		int r;
+
+		while (may_start(v) && boundary__next(&v->summary.boundary, &next)) {
+			r = check_servers(v, err);
+			if (r)
+				return r;
+			r = start_trial(v, next, err);
+			if (r)
+				return r;
+		}
+		r = wait_for_run(v, "varying", &res);
+		if (r == 0)
 			r = finish_trial(v, &res, err);
 		json_decref(res.summary);
-		if (r && r != -EAGAIN)
+		if (r)
 			return r == -ECHILD ? 0 : r;
 	}
 }
@@ -277,6 +346,7 @@ int explore__vary(const struct experiment *e, const struct vary_options *vary,
 			    .boundary.size = {vary->axes[0].n,
 					      vary->n_axes > 1 ? vary->axes[1].n : 1},
 			    .trials = json_array()},
+		.shares_servers = !e->has_lab,
 		.fd = -1,
 		.seed = o->seed,
 		.start_ns = clock__now(),
@@ -287,12 +357,12 @@ int explore__vary(const struct experiment *e, const struct vary_options *vary,
 	if (r)
 		return r;
 	trials_err = run_trials(&v, err);
-	if (trials_err && trials_err != -EINTR)
+	if (trials_err && trials_err != -EINTR && trials_err != -EHOSTDOWN)
 		return trials_err;
 	*ret = vary_summary__json(&v.summary);
-	r = report__vary(o->out, *ret, err);
+	r = report__vary(o->out, *ret, trials_err ? NULL : err);
 	if (r)
-		return r;
+		return trials_err ?: r;
 	/* Unless it is complete, the same command continues with a new budget. */
 	if (json_is_true(json_object_get(*ret, "complete")))
 		trials_file__finish(v.fd, "complete");
