@@ -63,6 +63,8 @@ def respond(workload, verb, *args):
     def is_broken(name):
         return misbehave and broken == name
     key, value = args[0] if args else None, args[-1] if args else None
+    if verb == "list" and broken == "ages" and not s.values:
+        return "v 0\nv 1\nend " + value
     if verb == "list":
         return "".join("v %s\n" % v for v in s.values + ["123456"] * (broken == "invents" and bool(s.values))) + "end " + value
     if verb == "get":
@@ -187,6 +189,7 @@ start frozen 9s 'n1: {sh: true, run: "redis-server --bind ${ip} --protected-mode
     n2: {run: "redis-server --bind ${ip} --protected-mode no --replicaof ${n1.ip} 6379", ready: {tcp: 6379, within: 60s}}' \
 	'roles: [{resource: db, system: redis, endpoints: [n1, n2], every: 100ms}]'
 start two 5s "$(server n1 sound), $(server n2 sound)" 'roles: [{resource: db, system: little, endpoints: [n1, n2], every: 50ms}]'
+start ages 2s "store: {run: 'python3 $tmp/store.py', ready: {tcp: 8080, within: 60s}}, $c" "workloads: [$(use ages set)]"
 start forgets 8s 'n1: {sh: true, run: [redis-server --protected-mode no, "'"$(await forgets outcome.:.ok)"'; redis-cli flushall; sleep 1000"], ready: {tcp: 6379, within: 60s}}' \
 	'workloads: [{name: set, system: redis, check: set, endpoints: n1, clients: 2, rate: 40/s, timeout: 20s}]'
 start store 6s "store: {run: 'python3 $tmp/store.py', ready: {tcp: 8080, within: 60s}},
@@ -208,6 +211,8 @@ stall="was unresponsive for"
 ! grep -q '"probe_gap".*"n1"' "$tmp/frozen/events.jsonl" || stall="was (unresponsive|not sampled) for"
 [ "$stall" = "was unresponsive for" ] || flaky "the probe of the frozen server was stalled"
 like "frozen: the stall is reported" "n1 $stall" "$(jq -r '.findings[]' "$tmp/frozen/summary.json")"
+verdict ages unknown ""
+like "ages: the values of an earlier run are missed" "before the run are gone" "$(cat "$tmp/ages.out")"
 verdict forgets fail "writes.lost == 0"
 verdict two fail "split_brain.resources[db].same_epoch == false"
 verdict store fail "$(printf ', %s' 'writes.lost == 0' 'writes.unexpected == 0' \

@@ -196,9 +196,10 @@ static struct response read_store(struct final_reader *rd)
 		response__error(&resp, OUTCOME_FAIL, "cannot store the popped values");
 	rd->report->listed = rd->values.n;
 	values__drop_below(&rd->values, l->base);
-	/* The record has no writes of these values, so their loss can only void the read. */
+	/* The record has no writes of these values, so their loss alone can only void the read. */
 	if (rd->attempt && resp.outcome == OUTCOME_OK &&
-	    rd->report->listed - rd->values.n < l->old_values)
+	    rd->report->listed - rd->values.n < l->old_values &&
+	    !ledger__missing(l->ledger, &rd->values))
 		response__error(&resp, OUTCOME_FAIL, "values that it had before the run are gone");
 	return resp;
 }
