@@ -128,13 +128,15 @@ static void test_what_was_not_tried(void **state)
 	(void)state;
 	search(no_bug, (struct search_policy){0}, 1, 4);
 	entries[2].result.verdict = RESULT_UNKNOWN;
+	entries[3].result =
+		(struct trial_result){.verdict = RESULT_FAIL, .availability_only = true};
 	s.actions &= ~(1u << TRIAL_LOSS);
-	coverage = coverage__build("x", &s, 2);
+	coverage = coverage__build("x", &s, 2, true);
 	text = json_dumps(json_object_get(coverage, "classes"), 0);
 	assert_string_equal(
 		text,
-		"[\"Tried: complete partition, a follower and then the leader, kill.\", "
-		"\"Tried, but inconclusive: pause.\", "
+		"[\"Tried: complete partition, a follower and then the leader.\", "
+		"\"Tried, but inconclusive: pause, kill.\", "
 		"\"Not tried: partial partition, one-way partition, partition of one port, other sequences of faults, restart, delay, reset, disk errors, slow disk. One trial of each would take about 5 min.\", "
 		"\"Excluded by --faults: loss.\", "
 		"\"Of the 38 single faults, counted by type and target, 35 were not tried. One trial of each would take about 18 min.\"]");

@@ -49,11 +49,6 @@ static json_t *name_kind(const struct trial_fault *kind, const struct trial_serv
 
 /* ---- classes ---- */
 
-static bool is_conclusive(const struct trial_entry *t)
-{
-	return t->result.verdict == RESULT_PASS || t->result.verdict == RESULT_FAIL;
-}
-
 /* Write how long @trials more trials would take, if that is known from earlier ones. */
 static void add_estimate(const struct strategy *s, size_t trials, size_t jobs, struct text *t)
 {
@@ -112,7 +107,7 @@ static size_t count_untried(const struct strategy *s, const struct trial_fault *
 }
 
 static json_t *describe_classes(const struct strategy *s, const struct trial_fault *kinds,
-				size_t n_kinds, size_t jobs)
+				size_t n_kinds, size_t jobs, bool overloaded)
 {
 	const unsigned int all = ((1u << CLASSES) - 1) & ~(1u << (CLASS_ACTION + TRIAL_PARTITION)),
 			   applicable = strategy__classes(s->servers, (1u << TRIAL_ACTIONS) - 1),
@@ -121,14 +116,16 @@ static json_t *describe_classes(const struct strategy *s, const struct trial_fau
 	_cleanup_(cleanup_text) struct text t = {0};
 	unsigned int ended = 0, conclusive = 0;
 	json_t *list = json_array();
-	size_t n, n_early = 0;
+	size_t n, n_early = 0, n_reused = 0;
 
 	for (size_t i = 0; i < s->n; i++) {
 		if (!s->v[i].trial.n || s->v[i].result.verdict == RESULT_RUNNING)
 			continue;
 		n_early += s->v[i].ended_early;
+		n_reused += s->v[i].reused && s->v[i].result.verdict == RESULT_PASS;
 		ended |= 1u << trial__class(&s->v[i].trial);
-		conclusive |= (unsigned int)is_conclusive(&s->v[i]) << trial__class(&s->v[i].trial);
+		conclusive |= (unsigned int)trial_result__is_conclusive(&s->v[i].result, overloaded)
+			      << trial__class(&s->v[i].trial);
 	}
 	list_classes("Tried", conclusive, &t);
 	add_sentence(list, &t);
@@ -150,6 +147,12 @@ static json_t *describe_classes(const struct strategy *s, const struct trial_fau
 		add_estimate(s, untried, jobs, &t);
 	}
 	add_sentence(list, &t);
+	if (n_reused)
+		text__add(
+			&t,
+			"%zu %s passed on the servers of earlier ones; --fresh starts new ones for each.",
+			n_reused, n_reused == 1 ? "trial" : "trials");
+	add_sentence(list, &t);
 	if (n_early)
 		text__add(
 			&t,
@@ -159,7 +162,7 @@ static json_t *describe_classes(const struct strategy *s, const struct trial_fau
 	return list;
 }
 
-json_t *coverage__build(const char *name, const struct strategy *s, size_t jobs)
+json_t *coverage__build(const char *name, const struct strategy *s, size_t jobs, bool overloaded)
 {
 	const struct trial_servers *p = s->servers;
 	_cleanup_free_ struct trial_fault *kinds = NULL;
@@ -185,5 +188,5 @@ json_t *coverage__build(const char *name, const struct strategy *s, size_t jobs)
 						"faults", write_faults(&t->trial, kinds, n)));
 	}
 	return json_pack("{s:s,s:o,s:o,s:o}", "name", name, "kinds", names, "trials", trials,
-			 "classes", describe_classes(s, kinds, n, jobs));
+			 "classes", describe_classes(s, kinds, n, jobs, overloaded));
 }

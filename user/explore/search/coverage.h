@@ -11,8 +11,8 @@
  * Returns {name, classes: [sentence], kinds: [description], trials: [{id, dir, verdict, broke, words,
  * faults: [{kind, moment, for_s, wait_s}]}]}, a new reference. `moment` is the trigger. `classes` says which classes of trials
  * were tried, and how long the rest would take with @jobs at a time. A kind is a fault type with the
- * servers that it targets; `kind` is an index into `kinds`.
+ * servers that it targets; `kind` is an index into `kinds`. @overloaded is as in struct search_findings.
  */
-json_t *coverage__build(const char *name, const struct strategy *s, size_t jobs);
+json_t *coverage__build(const char *name, const struct strategy *s, size_t jobs, bool overloaded);
 
 #endif

@@ -51,6 +51,13 @@ struct trial_result {
 	size_t n_violations;
 };
 
+/* On an @overloaded host, poor availability says nothing about a fault. */
+static inline bool trial_result__is_conclusive(const struct trial_result *r, bool overloaded)
+{
+	return r->verdict == RESULT_PASS ||
+	       (r->verdict == RESULT_FAIL && !(overloaded && r->availability_only));
+}
+
 /* Return the violation of @r with the expression @expr, or NULL. */
 const struct violation *trial_result__violation(const struct trial_result *r, const char *expr);
 

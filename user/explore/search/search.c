@@ -249,7 +249,7 @@ static int write_result(const struct trials *t, const struct search_findings *fo
 			json_t **ret, struct error *err)
 {
 	const struct strategy s = trials__strategy(t);
-	json_auto_t *report = coverage__build(t->e->name, &s, t->o->jobs);
+	json_auto_t *report = coverage__build(t->e->name, &s, t->o->jobs, found->overloaded);
 	size_t n;
 	int r;
 
@@ -282,9 +282,7 @@ static void count_trials(const struct trials *t, bool overloaded, struct search_
 		if (!t->log.v[i].trial.n || x->verdict == RESULT_RUNNING)
 			continue;
 		ret->n_trials++;
-		ret->n_inconclusive += x->verdict == RESULT_FAIL
-					       ? overloaded && x->availability_only
-					       : x->verdict != RESULT_PASS;
+		ret->n_inconclusive += !trial_result__is_conclusive(x, overloaded);
 	}
 }
 

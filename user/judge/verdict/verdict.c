@@ -100,13 +100,15 @@ static bool had_effect(const struct history *h, size_t fault)
 
 /*
  * One fault of the experiment may be recorded as several. Returns whether another of them had an
- * effect: with two leaders, the fault on one may already have isolated the other.
+ * effect: with two leaders, the fault on one may already have isolated the other. If @f was never
+ * armed, one that was has the better explanation.
  */
-static bool sibling_had_effect(const struct history *h, const struct history_fault *f)
+static bool is_covered_by_sibling(const struct history *h, const struct history_fault *f)
 {
 	for (size_t i = 0; i < h->n_faults && f->written_as; i++)
 		if (h->faults[i].written_as && !strcmp(h->faults[i].written_as, f->written_as) &&
-		    had_effect(h, i))
+		    (had_effect(h, i) ||
+		     (!f->actual.n && h->faults[i].actual.n && !h->faults[i].skipped)))
 			return true;
 	return false;
 }
@@ -116,7 +118,7 @@ static void check_faults(const struct history *h, struct evidence_gaps *d)
 	for (size_t i = 0; i < h->n_faults; i++) {
 		const struct history_fault *f = &h->faults[i];
 
-		if (f->skipped || had_effect(h, i) || sibling_had_effect(h, f))
+		if (f->skipped || had_effect(h, i) || is_covered_by_sibling(h, f))
 			continue;
 		if (!f->actual.n)
 			add_reason(d->faults, "", "fault `%s` was never armed%s%s", f->name,

@@ -172,6 +172,7 @@ static const struct option_def ready_options[] = {
 /* clang-format off */
 static const struct foreign_spelling foreign_probe_keys[] = {
 	{"test exec", "use `command: redis-cli ping`"},
+	{"sh", "use `command: sh -c '...'`"},
 	{"tcpSocket port", "use `tcp: 6379`"},
 	{"httpGet url", "use `http: http://localhost:8080/health`"},
 	{"timeout start_period retries interval", "use `within: 30s`; it is tried again until then"},
