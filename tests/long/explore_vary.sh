@@ -57,6 +57,7 @@ is "the heat map is drawn without an error" 0 "$(attr errors "$page")" || diag "
 like "with its thresholds" 'class="threshold"' "$page"
 
 rm -rf "$tmp/out"
+sed -i 's/faults: \[{at: 1s,/faults: [{name: first, at: 500ms, for: 300ms, from: app, to: db, delay: 1ms}, {after: {fault: first, ends: 200ms},/' "$tmp/x.yaml"
 explore --vary seconds=1..2 --trials 2
 is "a longer fault has the same time after it" "4 5" "$(jq '.duration_s | round' "$tmp"/out/trials/*/summary.json | sort | xargs)"
 

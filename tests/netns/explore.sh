@@ -40,6 +40,7 @@ sed '/^  lab:/,/^  # The clients/c\  allowHost: true\n  endpoints: {app: {netns:
 "$CHAOS" explore --out "$tmp/running" "$tmp/running.yaml" >"$tmp/output" 2>&1 </dev/null
 is "an experiment without lab servers cannot be searched" "2 no servers in" "$? $(grep -o 'no servers in' "$tmp/output")" || diag "$(cat "$tmp/output")"
 sed 's/expect: .*/expect: ["recovery.time < 5s", "availability.longest_gap in fault < 9s"]/' "$tmp/x.yaml" >"$tmp/recovers.yaml"
+echo '  invariants: [{name: up, command: "true", within: 9s}]' >>"$tmp/recovers.yaml"
 "$CHAOS" explore --out "$tmp/recovers" --for 1ms "$tmp/recovers.yaml" >"$tmp/output" 2>&1 </dev/null
 is "a file without faults may have expectations about those of the search" 3 $? || diag "$(cat "$tmp/output")"
 explore --for 1ms

@@ -339,7 +339,7 @@ static int command(int argc, char **argv)
 	struct explore_args a = {.opts = {.for_ns = 30 * 60 * NS_PER_S,
 					  .fault_ns = 3 * NS_PER_S,
 					  .seed = cli__random_seed()}};
-	const struct experiment_mode mode = {.set = a.set.v};
+	struct experiment_mode mode = {.set = a.set.v};
 	struct error err = {0};
 	int status;
 
@@ -353,10 +353,11 @@ static int command(int argc, char **argv)
 		a.opts.actions = (1u << TRIAL_ACTIONS) - 1;
 	if (!a.opts.jobs)
 		a.opts.jobs = a.opts.cluster.image ? JOBS_IN_CLUSTER : default_jobs();
+	mode.gets_faults = !a.vary.n_axes;
 	if ((a.file ? cli__load(a.file, a.example, a.opts.seed, &mode, &e, &err)
 		    : explore_services__experiment(&a.running, a.opts.seed, &e, &err)) < 0)
 		return cli__fail(EXIT_USAGE, &err);
-	e->gets_faults = !a.vary.n_axes;
+	e->gets_faults = mode.gets_faults;
 	/* Without a lab, all trials use the same servers. */
 	if (!e->has_lab)
 		a.opts.jobs = 1;

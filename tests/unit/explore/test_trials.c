@@ -8,6 +8,7 @@
 #include <cmocka.h>
 
 #include "explore/search/trials.h"
+#include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "run/run.h"
 
@@ -170,12 +171,33 @@ static void test_inconclusive_runs(void **state)
 	assert_string_equal(run(TRIAL_PAUSE, 5, ORIGIN_SEARCH, "p"), "n");
 }
 
+static void test_equivalent_servers(void **state)
+{
+	static const char source[] =
+		"apiVersion: netchaos.dev/v1alpha1\n"
+		"kind: Experiment\n"
+		"spec: {duration: 5s, lab: {nodes: {n1: {run: python3 db.py 1}, n2: {run: python3 web.py 2},\n"
+		"  n10: {run: python3 db.py 10}, cache: {run: python3 db.py 1}, n3: {run: python3 db.py 3, env: {A: b}}}}}\n";
+	static const unsigned int classes[] = {0, 1, 0, 2, 3};
+	_cleanup_(cleanup_experiment) struct experiment *e = NULL;
+	_cleanup_(servers__reset) struct trial_servers servers = {0};
+	struct error err = {0};
+
+	(void)state;
+	if (experiment__parse("x.yaml", source, strlen(source), 1, &e, &err))
+		fail_msg("%s", err.msg);
+	servers__find(e, NULL, &servers);
+	for (size_t i = 0; i < ARRAY_SIZE(classes); i++)
+		assert_int_equal(servers.v[i].class, classes[i]);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(test_only_first_runs_reuse, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_labs_that_are_not_kept, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_inconclusive_runs, set_up, tear_down),
+		cmocka_unit_test(test_equivalent_servers),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

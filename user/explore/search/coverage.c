@@ -106,6 +106,23 @@ static size_t count_untried(const struct strategy *s, const struct trial_fault *
 	return untried;
 }
 
+/* Name the servers without a role of which a fault on one stands for a fault on each. */
+static void describe_equivalent(const struct trial_servers *p, struct text *t)
+{
+	for (unsigned int class = 0; class < p->n_classes; class ++) {
+		_cleanup_(cleanup_text) struct text names = {0};
+		size_t n = 0;
+
+		for (size_t i = 0; i < p->n; i++)
+			if (!p->v[i].member && p->v[i].class == class)
+				text__add(&names, "%s%s", n++ ? ", " : "", p->v[i].name);
+		if (n > 1)
+			text__add(t, "%s%s", t->n ? "; " : "Treated as equivalent: ", names.v);
+	}
+	if (t->n)
+		text__add(t, ".");
+}
+
 static json_t *describe_classes(const struct strategy *s, const struct trial_fault *kinds,
 				size_t n_kinds, size_t jobs, bool overloaded)
 {
@@ -146,6 +163,8 @@ static json_t *describe_classes(const struct strategy *s, const struct trial_fau
 			  n_kinds, untried, untried == 1 ? "was" : "were");
 		add_estimate(s, untried, jobs, &t);
 	}
+	add_sentence(list, &t);
+	describe_equivalent(s->servers, &t);
 	add_sentence(list, &t);
 	if (n_reused)
 		text__add(

@@ -15,16 +15,33 @@ void servers__reset(struct trial_servers *p)
 	*p = (struct trial_servers){0};
 }
 
-/* True if @a and @b run the same programs. Their arguments may differ. */
-static bool runs_same_programs(const struct lab_node *a, const struct lab_node *b)
+static bool equal_but_for_numbers(const char *a, const char *b)
 {
-	bool same = a->n_run == b->n_run;
+	static const char digits[] = "0123456789";
 
-	for (size_t i = 0; same && i < a->n_run; i++) {
-		size_t n = strcspn(a->run[i], " \n");
-
-		same = n == strcspn(b->run[i], " \n") && !strncmp(a->run[i], b->run[i], n);
+	for (;; a++, b++) {
+		a += strspn(a, digits);
+		b += strspn(b, digits);
+		if (*a != *b || !*a)
+			return *a == *b;
 	}
+}
+
+/*
+ * True if @a and @b are numbered replicas. The program alone says too little, since two services
+ * may both be run by python3, and a fault on one of a class stands for a fault on all.
+ */
+static bool are_equivalent(const struct lab_node *a, const struct lab_node *b)
+{
+	bool same = equal_but_for_numbers(a->name, b->name) && a->n_run == b->n_run &&
+		    a->n_files == b->n_files && a->n_env == b->n_env;
+
+	for (size_t i = 0; same && i < a->n_run; i++)
+		same = equal_but_for_numbers(a->run[i], b->run[i]);
+	for (size_t i = 0; same && i < a->n_files; i++)
+		same = equal_but_for_numbers(a->files[i].template, b->files[i].template);
+	for (size_t i = 0; same && i < a->n_env; i++)
+		same = equal_but_for_numbers(a->env[i], b->env[i]);
 	return same;
 }
 
@@ -78,9 +95,9 @@ void servers__find(const struct experiment *e, const json_t *control, struct tri
 		p.has_other_nodes |= probe && !is_member(probe, node->name);
 		if (!node->n_run)
 			continue;
-		while (!runs_same_programs(&e->nodes[k], node))
+		while (!are_equivalent(&e->nodes[k], node))
 			k++;
-		/* Use the class of the first node that runs the same programs, or a new one. */
+		/* Use the class of the first equivalent node, or a new one. */
 		x->class = (unsigned int)p.n_classes;
 		for (size_t j = 0; j < p.n; j++)
 			if (!strcmp(p.v[j].name, e->nodes[k].name))

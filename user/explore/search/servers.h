@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * servers.h: the servers that the faults of a search can target: the members of a resource by their
- * role, and other servers by the programs that they run. The search treats all nodes of one class
+ * role, and other servers by their class. The search treats all nodes of one class
  * as equivalent. Pure functions.
  */
 #ifndef CHAOS_EXPLORE_SERVERS_H
@@ -19,7 +19,7 @@ struct server_ports {
 
 struct trial_server {
 	char *name;	    /* of the node */
-	unsigned int class; /* nodes that run the same programs have the same class */
+	unsigned int class; /* the same for nodes that differ only in numbers */
 	bool member;	    /* a probe polls its role in the resource */
 	struct server_ports ports;
 };

@@ -47,12 +47,11 @@ int trials__open(struct trials *t, const struct experiment *e, const struct expl
 		 const struct search_ui *ui, struct error *err)
 {
 	/*
-	 * This YAML and the expectations that were filtered out of it identify the search. It has
-	 * no random seed, so equal files give equal YAML.
+	 * This YAML has all that a trial is judged by, and identifies the search. It has no random
+	 * seed, so equal files give equal YAML.
 	 */
-	const struct variant plain = {.duration_ns = e->duration_ns};
+	const struct variant plain = {.faults = "[]", .duration_ns = e->duration_ns};
 	_cleanup_free_ char *yaml = NULL;
-	uint64_t hash;
 	int r;
 
 	*t = (struct trials){.e = e,
@@ -72,11 +71,7 @@ int trials__open(struct trials *t, const struct experiment *e, const struct expl
 	r = variant__generate(e->resolved, &plain, &yaml, err);
 	if (r)
 		return r;
-	hash = hash__string(yaml);
-	for (size_t i = 0; i < e->n_expect; i++)
-		if (!variant__can_evaluate(e->expect[i].text, false))
-			hash = hash__update(hash, e->expect[i].text, strlen(e->expect[i].text));
-	r = trial_log__open(o->out, hash, &t->seed, &t->log, err);
+	r = trial_log__open(o->out, hash__string(yaml), &t->seed, &t->log, err);
 	if (r)
 		return r;
 	for (size_t i = 0; i < t->log.n; i++) {

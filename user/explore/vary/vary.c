@@ -11,6 +11,7 @@
 #include "lib/json.h"
 #include "report/report.h"
 #include "run/run.h"
+#include "spec/faults/after.h"
 
 #include <string.h>
 #include <sys/param.h>
@@ -28,6 +29,7 @@ struct corners {
 };
 
 struct variation {
+	const struct experiment *e; /* with the values of its file */
 	const struct vary_options *vary;
 	const struct explore_options *o;
 	const struct search_ui *ui;
@@ -37,7 +39,6 @@ struct variation {
 	uint64_t seed;
 	int64_t start_ns;
 	struct corners corners;
-	bool shares_servers; /* there is no lab, so a trial finds what the last one has left */
 	/*
 	 * The trials of this process have the ids from @first_id, and the positions from
 	 * @n_earlier.
@@ -90,16 +91,42 @@ static int load(const struct vary_options *vary, struct grid_point p, uint64_t s
 	return 0;
 }
 
-/* Return the time from the end of the last fault that has one to the end of @e, at most. */
+/* Return the time from the start of @f to the end of its last occurrence, or 0 if it has none. */
+static int64_t span_of(const struct fault *f)
+{
+	if (f->for_ns < 0 || (f->every_ns && !f->times))
+		return 0;
+	return f->for_ns + (f->every_ns ? (f->times - 1) * f->every_ns : 0);
+}
+
+/*
+ * Return the time from the end of the last fault to the end of @e, if every event that a fault waits
+ * for comes at once.
+ */
 static int64_t tail_of(const struct experiment *e)
 {
+	_cleanup_free_ int64_t *start_ns = xcalloc(e->n_faults + 1, sizeof(*start_ns));
 	int64_t end_ns = 0;
+	bool changed = true;
 
-	for (const struct fault *f = e->faults; f < e->faults + e->n_faults; f++) {
-		if (f->for_ns < 0 || (f->every_ns && !f->times))
-			continue;
-		end_ns = MAX(end_ns, f->at_ns + MAX(f->after.wait_ns, 0) + f->for_ns +
-					     (f->every_ns ? (f->times - 1) * f->every_ns : 0));
+	/* A fault may wait for one that comes later in the file. */
+	for (size_t pass = 0; changed && pass <= e->n_faults; pass++) {
+		changed = false;
+		for (size_t i = 0; i < e->n_faults; i++) {
+			const struct fault *f = &e->faults[i];
+			const struct after *a = &f->after;
+			int64_t ns = f->at_ns + MAX(a->wait_ns, 0);
+
+			for (size_t k = 0; a->fault && k < e->n_faults; k++)
+				if (fault__has_name(&e->faults[k], a->fault))
+					ns = MAX(ns, start_ns[k] + after__delay(a) +
+							     (a->after_start_ns < 0
+								      ? span_of(&e->faults[k])
+								      : 0));
+			changed |= ns != start_ns[i];
+			start_ns[i] = ns;
+			end_ns = MAX(end_ns, ns + span_of(f));
+		}
 	}
 	return e->duration_ns - end_ns;
 }
@@ -256,21 +283,25 @@ static int wait_for_run(const struct variation *v, const char *phase, struct poo
 	return *v->o->stop ? -EINTR : r;
 }
 
-/* Run the experiment without faults, with the values of the first trial that passed, if any. */
+/* Run the experiment without faults, with the values of the first trial that passed, or its own. */
 static int run_control(struct variation *v, struct trial_result *ret, struct error *err)
 {
 	const struct boundary_search *b = &v->summary.boundary;
 	_cleanup_free_ char *dir = xasprintf("%s/control", v->o->out), *yaml = NULL;
-	_cleanup_(cleanup_experiment) struct experiment *e = NULL;
+	_cleanup_(cleanup_experiment) struct experiment *passed = NULL;
 	struct pool_result res = {0};
-	size_t i = b->n - 1;
+	const struct experiment *e = v->e;
+	size_t i = 0;
 	int r;
 
-	for (size_t k = b->n; k-- > 0;)
-		i = b->v[k].verdict == RESULT_PASS ? k : i;
-	r = load(v->vary, b->v[i].point, v->seed, &e, err);
-	if (r)
-		return r;
+	while (i < b->n && b->v[i].verdict != RESULT_PASS)
+		i++;
+	if (i < b->n) {
+		r = load(v->vary, b->v[i].point, v->seed, &passed, err);
+		if (r)
+			return r;
+		e = passed;
+	}
 	r = variant__generate(e->resolved,
 			      &(struct variant){.duration_ns = e->duration_ns, .seed = e->seed},
 			      &yaml, err);
@@ -288,13 +319,13 @@ static int run_control(struct variation *v, struct trial_result *ret, struct err
 	return r;
 }
 
-/* A trial that left the servers broken would make all later values fail. */
+/* Without a lab, a trial that left the servers broken would make all later values fail. */
 static int check_servers(struct variation *v, struct error *err)
 {
 	const struct boundary_search *b = &v->summary.boundary;
 	struct trial_result result;
 
-	if (!v->shares_servers || !b->n || b->v[b->n - 1].verdict == RESULT_PASS)
+	if (v->e->has_lab || !b->n || b->v[b->n - 1].verdict == RESULT_PASS)
 		return 0;
 	for (int i = 0; i < CONTROL_ATTEMPTS; i++) {
 		int r = run_control(v, &result, err);
@@ -304,7 +335,7 @@ static int check_servers(struct variation *v, struct error *err)
 	}
 	return err__set(
 		err, -EHOSTDOWN,
-		"after trial %zu, a run without faults does not pass either: %s (%s/control); restore the servers, and run the same command to continue",
+		"after trial %zu, a run without faults does not pass either: %s (%s/control); restore the servers, or give `vars` values that pass, and run the same command to continue",
 		v->first_id + count_started(v) - 1, result.reason, v->o->out);
 }
 
@@ -337,6 +368,7 @@ int explore__vary(const struct experiment *e, const struct vary_options *vary,
 		  struct error *err)
 {
 	_cleanup_(variation__reset) struct variation v = {
+		.e = e,
 		.vary = vary,
 		.o = o,
 		.ui = ui,
@@ -346,7 +378,6 @@ int explore__vary(const struct experiment *e, const struct vary_options *vary,
 			    .boundary.size = {vary->axes[0].n,
 					      vary->n_axes > 1 ? vary->axes[1].n : 1},
 			    .trials = json_array()},
-		.shares_servers = !e->has_lab,
 		.fd = -1,
 		.seed = o->seed,
 		.start_ns = clock__now(),

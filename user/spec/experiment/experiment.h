@@ -311,6 +311,7 @@ struct experiment_mode {
 	bool paths;
 	/* "NAME=VALUE" for variables of `vars`, NULL-terminated; may be NULL. The last one wins. */
 	const char *const *set;
+	bool gets_faults; /* as in struct experiment */
 	/* EXPERIMENT_CLUSTER: */
 	const char *ns;			/* namespace of the object, and the default for pods */
 	experiment_members_fn *members; /* EXPERIMENT_LOCAL: needed to expand members */

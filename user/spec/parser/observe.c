@@ -638,7 +638,7 @@ void parse_invariant(struct reader *r, const struct yaml_node *n, void *probe)
 	if (yaml__get(n, "within")) {
 		w->config.purpose = PURPOSE_WITHIN;
 		reader__reject_key(r, n, "when", "cannot be combined with `within`");
-		if (!r->e->n_faults)
+		if (!r->e->n_faults && !r->e->gets_faults)
 			reader__reject_key(
 				r, n, "within",
 				"counts from a heal, but there is no fault; expected `when: end` or `when: always`");

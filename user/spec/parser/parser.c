@@ -393,6 +393,7 @@ int experiment__parse_as(const char *file, const char *text, size_t len, uint64_
 	ctx.scope = mode->scope;
 	ctx.ns = mode->ns;
 	ctx.members = mode->members;
+	e->gets_faults = mode->gets_faults;
 	r = yaml__parse(text, len, &y, &pos, &why);
 	if (r)
 		return report_syntax_error(file, r, pos, &why, mode->paths, err);
