@@ -6,6 +6,7 @@
 #include "k8s/resource/timestamp.h"
 #include "lib/clock.h"
 #include "lib/algo/hash.h"
+#include "lib/json.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -80,11 +81,21 @@ bool coordinate__abort_requested(const json_t *obj)
 	return annotated(obj, "workflow.chaos-mesh.org/abort");
 }
 
+const json_t *coordinate__stopped(const json_t *obj)
+{
+	const json_t *stopped = kube__status(obj, "stopped");
+	const char *uid = kube__meta(obj, "uid") ?: "";
+
+	return json_is_object(stopped) && !strcmp(json__text(stopped, "uid", uid), uid) ? stopped
+											: NULL;
+}
+
 bool coordinate__stop_requested(const json_t *obj)
 {
 	/* A finalizer may keep an object that is being deleted. */
 	return annotated(obj, "netchaos.dev/stop") || coordinate__abort_requested(obj) ||
-	       kube__meta(obj, "deletionTimestamp") || json_is_object(kube__status(obj, "stopped"));
+	       kube__meta(obj, "deletionTimestamp") || coordinate__stopped(obj) ||
+	       json_is_string(kube__status(obj, "stopRequest"));
 }
 
 bool coordinate__paused(const json_t *obj)

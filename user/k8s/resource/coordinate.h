@@ -40,6 +40,11 @@ bool coordinate__is_selected(const json_t *obj);
 
 /* True if @obj has the annotation with which Chaos Mesh aborts a Workflow. */
 bool coordinate__abort_requested(const json_t *obj);
+/*
+ * status.stopped, with which an agent aborts the run, or NULL. An abort must not wait for conflicts,
+ * so its patch is unconditional and names the UID. One for an earlier object of this name is ignored.
+ */
+const json_t *coordinate__stopped(const json_t *obj);
 
 /* True if an annotation, the deletion of the object, or a node has requested a stop. */
 bool coordinate__stop_requested(const json_t *obj);

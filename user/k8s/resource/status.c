@@ -176,10 +176,11 @@ static const char *phase_of(const json_t *obj, const struct object_status_input 
 			    const struct node_tally *t)
 {
 	const char *previous = json__text(json_object_get(obj, "status"), "phase", NULL);
-	bool stop = f->stop || json_is_object(kube__status(obj, "stopped")),
-	     all_ended = t->done + t->failed == t->n;
+	bool stop = f->stop || coordinate__stopped(obj), all_ended = t->done + t->failed == t->n;
 	bool over = f->end_ns && f->now_ns >= f->end_ns, given_up, failed;
 
+	if (status__is_final(previous))
+		return previous;
 	if (f->refused)
 		return "Refused";
 	if (!f->start_at_ns)
@@ -189,9 +190,6 @@ static const char *phase_of(const json_t *obj, const struct object_status_input 
 						   : "Pending";
 	given_up = (over && f->now_ns >= f->end_ns + f->settle_ns + STATUS_GIVE_UP_NS) ||
 		   (stop && f->stop_seen_ns && f->now_ns >= f->stop_seen_ns + STATUS_GIVE_UP_NS);
-	/* A final phase never changes, even after a later stop. */
-	if (status__is_final(previous))
-		return previous;
 	/* Before the start, more nodes may still join, so the run does not fail yet. */
 	failed = all_ended && t->n && t->failed == t->n && f->now_ns >= f->start_at_ns;
 	if (!over && !stop && !failed)
@@ -203,7 +201,20 @@ static const char *phase_of(const json_t *obj, const struct object_status_input 
 		return "Running";
 	if (t->failed)
 		return "Failed";
-	return stop && !over ? "Stopped" : "Finished";
+	return stop ? "Stopped" : "Finished";
+}
+
+/*
+ * The value of status.stopRequest, or NULL. It is written once, so that removing the annotation
+ * does not undo the stop, and adding one does not change a final state.
+ */
+static const char *stop_request(const json_t *obj, const struct object_status_input *f)
+{
+	const char *recorded = json_string_value(kube__status(obj, "stopRequest"));
+
+	if (recorded || !f->stop || f->refused || status__is_over(obj) || coordinate__stopped(obj))
+		return recorded;
+	return f->aborted || coordinate__abort_requested(obj) ? "Abort" : "Stop";
 }
 
 /* Add a condition. Its lastTransitionTime is kept if its status has not changed. */
@@ -306,13 +317,13 @@ static const char *stalled_reason(const json_t *obj, const struct object_status_
 				  const char *phase)
 {
 	const char *verdict = json_string_value(kube__status(obj, "verdict")) ?: "pass";
-	const json_t *stopped = kube__status(obj, "stopped");
+	const json_t *stopped = coordinate__stopped(obj);
 
 	if (f->refused || !strcmp(phase, "Failed"))
 		return phase;
-	if (json_is_object(stopped))
+	if (stopped)
 		return json__text(stopped, "reason", "Aborted");
-	if (!strcmp(phase, "Stopped") && coordinate__abort_requested(obj))
+	if (!strcmp(phase, "Stopped") && !strcmp(stop_request(obj, f) ?: "", "Abort"))
 		return "Aborted";
 	if (!strcmp(verdict, "fail"))
 		return "Failed";
@@ -364,10 +375,10 @@ static bool has_killed(const json_t *obj, const char *phase)
 static void add_accomplished(json_t *list, const json_t *obj, const struct object_status_input *f,
 			     const char *phase)
 {
-	const json_t *stopped = kube__status(obj, "stopped");
+	const json_t *stopped = coordinate__stopped(obj);
 
 	add_condition(list, obj, f, "Accomplished",
-		      condition_status(!strcmp(phase, "Finished") && !json_is_object(stopped)),
+		      condition_status(!strcmp(phase, "Finished") && !stopped),
 		      json__text(stopped, "reason", phase));
 }
 
@@ -411,14 +422,14 @@ struct phase_reason {
 static struct phase_reason explain(const json_t *obj, const struct object_status_input *f,
 				   const struct node_tally *t, const char *phase)
 {
-	const json_t *stopped = kube__status(obj, "stopped");
+	const json_t *stopped = coordinate__stopped(obj);
 	bool final = status__is_final(phase);
 
 	if (f->refused)
 		return (struct phase_reason){"Refused", json_string(f->refused)};
 	if (!strcmp(phase, "Pending") && f->pending && !f->selected)
 		return (struct phase_reason){"Waiting", json_string(f->pending)};
-	if (json_is_object(stopped))
+	if (stopped)
 		return (struct phase_reason){json__text(stopped, "reason", "Aborted"),
 					     json_sprintf("node %s: %s",
 							  json__text(stopped, "by", "?"),
@@ -439,7 +450,7 @@ static struct phase_reason explain(const json_t *obj, const struct object_status
 	if (t->message)
 		return (struct phase_reason){t->reason,
 					     json_sprintf("node %s: %s", t->node, t->message)};
-	if (final && !t->n)
+	if (final && !t->n && f->start_at_ns)
 		return (struct phase_reason){
 			"NoAgent", json_string("no selected pod was on a node with an agent")};
 	return (struct phase_reason){0};
@@ -449,7 +460,8 @@ static struct phase_reason explain(const json_t *obj, const struct object_status
 static json_t *own_part(const json_t *status)
 {
 	static const char *const keys[] = {
-		"phase", "reason", "message", "conditions", "observedGeneration", "step"};
+		"phase", "reason",     "message", "conditions", "observedGeneration",
+		"step",	 "stopRequest"};
 	const char *desired =
 		json__text(json_object_get(status, "experiment"), "desiredPhase", NULL);
 	json_t *o = json_object();
@@ -465,7 +477,7 @@ static json_t *own_part(const json_t *status)
 	return o;
 }
 
-json_t *status__object(const json_t *obj, const struct object_status_input *f)
+static json_t *object_patch(const json_t *obj, const struct object_status_input *f)
 {
 	const json_t *status = json_object_get(obj, "status");
 	const struct node_tally t = tally(obj, f);
@@ -480,6 +492,8 @@ json_t *status__object(const json_t *obj, const struct object_status_input *f)
 		json_object_set_new(want, "reason", json_string(w.reason));
 		json_object_set_new(want, "message", w.message);
 	}
+	if (stop_request(obj, f))
+		json_object_set_new(want, "stopRequest", json_string(stop_request(obj, f)));
 	if (f->step && !strcmp(phase, "Running"))
 		json_object_set_new(want, "step", json_string(f->step));
 	/* Once its pods are selected, a run keeps the generation whose spec it uses. */
@@ -498,4 +512,14 @@ json_t *status__object(const json_t *obj, const struct object_status_input *f)
 	json_decref(want);
 	json_decref(have);
 	return d;
+}
+
+json_t *status__object(const json_t *obj, const struct object_status_input *f)
+{
+	struct object_status_input input = *f;
+
+	/* An annotation or a spec that has become invalid since does not change a final state. */
+	if (status__is_over(obj))
+		input.refused = NULL;
+	return object_patch(obj, &input);
 }

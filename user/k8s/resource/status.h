@@ -68,6 +68,7 @@ struct object_status_input {
 	const char *step;    /* the current step of a Workflow, or NULL */
 	bool chaosmesh;	     /* also write the conditions of Chaos Mesh */
 	bool stop, paused;
+	bool aborted;		/* the stop is a user's abort of a Workflow */
 	bool selected;		/* coordinate__is_selected() */
 	const json_t *nodes;	/* {NODE: true} for nodes with selected pods; NULL: not known */
 	int64_t nodes_since_ns; /* when @nodes changed last */

@@ -328,6 +328,47 @@ static void a_workflow_that_the_user_aborts_is_stalled(void **state)
 	assert_string_equal(condition(d, "Stalled", "reason") ?: "", "Aborted");
 }
 
+/* Apply the patch for @f to @obj, and return its status. */
+static json_t *update(json_t *obj, const struct object_status_input *f)
+{
+	json_auto_t *d = status__object(obj, f);
+
+	json_object_update(json_object_get(obj, "status"), d);
+	return json_object_get(obj, "status");
+}
+
+static void a_stop_outlives_its_annotation(void **state)
+{
+	static const char *const keys[] = {"netchaos.dev/stop", "workflow.chaos-mesh.org/abort"};
+
+	for (size_t i = 0; i < 4; i++) {
+		struct object_status_input f = {.chaosmesh = true,
+						.stop = true,
+						.start_at_ns = i / 2 ? T0 : 0,
+						.now_ns = T0};
+		json_auto_t *obj =
+			json("{'metadata':{'annotations':{'%s':'true'}},'status':{}}", keys[i % 2]);
+
+		assert_string_equal(json__text(update(obj, &f), "phase", ""), "Stopped");
+		assert_true(f.start_at_ns || !json_object_get(update(obj, &f), "reason"));
+		json_object_set_new(obj, "metadata", json_object());
+		assert_true(coordinate__stop_requested(obj));
+		f.stop = false;
+		f.paused = true;
+		f.refused = "an annotation is invalid";
+		assert_json(status__object(obj, &f), "{}");
+		f.stop = f.aborted = true;
+		assert_json(status__object(obj, &f), "{}");
+	}
+}
+
+static void an_abort_of_an_earlier_object_is_ignored(void **state)
+{
+	json_auto_t *obj = json("{'metadata':{'uid':'new'},'status':{'stopped':{'uid':'old'}}}");
+
+	assert_false(coordinate__stop_requested(obj));
+}
+
 static const char *message_with(const char *status, const struct object_status_input *f,
 				const char *all_injected)
 {
@@ -433,6 +474,8 @@ UNIT_TESTS(cmocka_unit_test(timestamps_round_trip),
 	   cmocka_unit_test(conditions_are_those_that_kubectl_waits_for),
 	   cmocka_unit_test(health_follows_the_result),
 	   cmocka_unit_test(a_workflow_that_the_user_aborts_is_stalled),
+	   cmocka_unit_test(a_stop_outlives_its_annotation),
+	   cmocka_unit_test(an_abort_of_an_earlier_object_is_ignored),
 	   cmocka_unit_test(a_node_that_does_not_confirm_is_named),
 	   cmocka_unit_test(only_the_first_agent_writes_the_start),
 	   cmocka_unit_test(nodes_are_staggered), cmocka_unit_test(versions_do_not_go_back))

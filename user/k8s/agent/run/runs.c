@@ -66,6 +66,7 @@ struct agent_run {
 	int64_t slot_wait_since_ns; /* since when it waits in may_prepare(), or 0 */
 	bool deferred;		    /* the last runs__step() had no time left for it */
 	bool spec_change_reported;
+	bool aborted;			  /* the stop at object.stop_seen_ns was a user's abort */
 	size_t json_bytes, members_bytes; /* see memory_usage() */
 	const char
 		*over_limit; /* the refusal of retain.h for which its spec was dropped, or NULL */
@@ -492,10 +493,13 @@ static void update_times(struct agent_run *r)
 			r->object.spec.e->until_stopped
 				? 0
 				: r->object.start_at_ns + workflow_runner__duration(r->workflow);
-	if (!coordinate__stop_requested(r->object.json))
-		r->object.stop_seen_ns = 0;
-	else if (!r->object.stop_seen_ns)
+	if (coordinate__stop_requested(r->object.json) && !r->object.stop_seen_ns) {
 		r->object.stop_seen_ns = run_object__realtime(&r->object);
+		r->aborted = coordinate__abort_requested(r->object.json);
+	}
+	/* A stop ends the child at once, so it counts even if it is withdrawn before it is recorded. */
+	if (!coordinate__stop_requested(r->object.json) && !coordinate__is_selected(r->object.json))
+		r->object.stop_seen_ns = 0;
 }
 
 /* --- selecting pods --------------------------------------------------------------------------- */
@@ -875,7 +879,8 @@ static struct object_status_input object_status_input_of(const struct agent_run 
 		.refused = r->refusal,
 		.pending = r->waiting_for,
 		.chaosmesh = r->object.kind != &run_kinds[RUN_EXPERIMENT],
-		.stop = coordinate__stop_requested(r->object.json),
+		.stop = r->object.stop_seen_ns != 0,
+		.aborted = r->aborted,
 		.paused = coordinate__paused(r->object.json),
 		.stop_seen_ns = r->object.stop_seen_ns ? r->object.stop_seen_ns - ahead_ns : 0,
 		.selected = coordinate__is_selected(r->object.json),

@@ -130,7 +130,8 @@ void status_writer__schedule_start(struct status_writer *w, const json_t *nodes)
 	json_auto_t *missing = NULL;
 	json_t *patch;
 
-	if (w->object->start_at_ns || !nodes || coordinate__stop_requested(w->object->json))
+	if (w->object->start_at_ns || !nodes || w->object->stop_seen_ns ||
+	    status__is_over(w->object->json))
 		return;
 	missing = json_object();
 	at = status__ready_at(w->object->json, nodes, missing);
@@ -416,8 +417,8 @@ void status_writer__stop(struct status_writer *w, const char *reason, const char
 	if (coordinate__stop_requested(w->object->json) || !api_call__is_idle(&w->stop))
 		return;
 	run_object__patch_status(w->object, &w->stop,
-				 json_pack("{s:{s:{s:s,s:s,s:o}}}", "status", "stopped", "by",
-					   w->object->config->node, "reason", reason, "why",
-					   status__message(1024, "", message)),
+				 json_pack("{s:{s:{s:s,s:s,s:s,s:o}}}", "status", "stopped", "uid",
+					   w->object->uid, "by", w->object->config->node, "reason",
+					   reason, "why", status__message(1024, "", message)),
 				 on_patched);
 }

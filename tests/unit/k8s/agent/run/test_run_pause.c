@@ -136,6 +136,24 @@ static void why_a_child_ended_is_not_lost_to_a_pause(void **state)
 	json_decref(obj);
 }
 
-UNIT_TESTS(TEST(a_resume_while_the_child_terminates),
+static void a_stop_that_is_withdrawn_at_once_is_recorded(void **state)
+{
+	struct world *w = *state;
+	json_auto_t *obj = begin(w, script);
+	json_t *aborted = with_status(w, obj, "{}");
+	struct sent_request *a;
+
+	annotate(aborted, "workflow.chaos-mesh.org/abort");
+	put_settled(w, aborted);
+	put_version(w, obj, false);
+	while ((a = find(w, "PATCH", PATH, "conditions")))
+		respond(w, a, 409, NULL);
+	advance_time(w, 10 * NS_PER_S);
+	a = expect(w, "PATCH", PATH, "stopRequest");
+	assert_string_equal(json_string_value(kube__status(a->body, "stopRequest")), "Abort");
+}
+
+UNIT_TESTS(TEST(a_stop_that_is_withdrawn_at_once_is_recorded),
+	   TEST(a_resume_while_the_child_terminates),
 	   TEST(a_hanging_child_is_killed_after_a_resume),
 	   TEST(why_a_child_ended_is_not_lost_to_a_pause))
