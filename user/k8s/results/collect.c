@@ -142,7 +142,8 @@ static void on_renewed(struct api_call *call, const struct kube_response *resp)
 	/*
 	 * After a failure another node may take over, which is harmless: it writes the same report.
 	 */
-	api_call__succeeded(call, resp);
+	if (api_call__succeeded(call, resp) && resp->body)
+		collector__put(call->owner, resp->body);
 }
 
 static void renew(struct collector *c)
@@ -151,8 +152,9 @@ static void renew(struct collector *c)
 		return;
 	c->renewed_ns = now(c);
 	patch_object(c, &c->renew,
-		     json_pack("{s:{s:{s:s,s:o}}}", "status", "collector", "node", c->node,
-			       "renewed", timestamp_now(c)),
+		     coordinate__conditional_patch(c->obj,
+						   json_pack("{s:{s:s,s:o}}", "collector", "node",
+							     c->node, "renewed", timestamp_now(c))),
 		     on_renewed);
 }
 

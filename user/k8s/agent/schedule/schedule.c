@@ -10,6 +10,7 @@
 #include "k8s/resource/status.h"
 #include "k8s/resource/timestamp.h"
 #include "k8s/resource/validate.h"
+#include "k8s/results/record.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/algo/hash.h"
@@ -101,7 +102,7 @@ json_t *schedule__object(const json_t *schedule, int64_t at_s, struct error *err
 				   : json__text(spec, "type", ""),
 		   *name = kube__meta(schedule, "name"), *ns = kube__meta(schedule, "namespace"),
 		   *uid = kube__meta(schedule, "uid");
-	char object_name[254];
+	char object_name[254], label[RECORD_NAME_MAX];
 
 	if (!name || !ns || !uid)
 		return err__set(err, -EINVAL, "metadata: no name, namespace or uid"), NULL;
@@ -124,9 +125,10 @@ json_t *schedule__object(const json_t *schedule, int64_t at_s, struct error *err
 	return json_pack("{s:s,s:s,s:{s:s,s:s,s:o,s:{s:s},s:[{s:s,s:s,s:s,s:s,s:b}]},s:O}",
 			 "apiVersion", k->group_version, "kind", k->kind, "metadata", "name",
 			 object_name, "namespace", ns, "annotations",
-			 retain__run_annotations(schedule), "labels", "managed-by", name,
-			 "ownerReferences", "apiVersion", own->group_version, "kind", own->kind,
-			 "name", name, "uid", uid, "controller", 1, "spec", template);
+			 retain__run_annotations(schedule), "labels", "managed-by",
+			 record__label(name, label, sizeof(label)), "ownerReferences", "apiVersion",
+			 own->group_version, "kind", own->kind, "name", name, "uid", uid,
+			 "controller", 1, "spec", template);
 }
 
 int schedule__load(const json_t *schedule, struct cron *ret_cron, struct cluster_object *ret,
@@ -168,7 +170,7 @@ int schedule__load(const json_t *schedule, struct cron *ret_cron, struct cluster
 /* --- the objects that a schedule has created -------------------------------------------------- */
 
 struct owned_objects {
-	const char *uid; /* of the schedule */
+	const char *ns, *uid; /* of the schedule */
 	int64_t real_ns; /* the current time */
 	size_t active, finished;
 	size_t blocking; /* active objects that Forbid waits for */
@@ -178,12 +180,15 @@ struct owned_objects {
 	const json_t *differs; /* an active object whose status says otherwise */
 };
 
-static bool owned_by(const json_t *obj, const char *uid)
+/* Anyone can name any UID as an owner, so as in Kubernetes it counts only in the same namespace. */
+static bool owned_by(const json_t *obj, const char *ns, const char *uid)
 {
 	const json_t *list = json_object_get(json_object_get(obj, "metadata"), "ownerReferences"),
 		     *o;
 	size_t i;
 
+	if (strcmp(kube__meta(obj, "namespace") ?: "", ns) != 0)
+		return false;
 	json_array_foreach(list, i, o)
 		if (!strcmp(json__text(o, "uid", ""), uid))
 			return true;
@@ -206,7 +211,7 @@ static void count_owned(void *arg, const json_t *obj, const json_t *live)
 	int64_t at_s;
 
 	(void)live;
-	if (!dash || !owned_by(obj, m->uid))
+	if (!dash || !owned_by(obj, m->ns, m->uid))
 		return;
 	at_s = strtoll(dash + 1, NULL, 10);
 	if (at_s > m->last_s)
@@ -247,11 +252,25 @@ static void log_failure(struct api_call *call, const struct kube_response *resp)
 		log_warn("Schedule %s/%s: %d %s", x->ns, x->name, resp->status, resp->message);
 }
 
+static void on_patched(struct api_call *call, const struct kube_response *resp)
+{
+	struct agent_schedule *x = call->owner;
+
+	log_failure(call, resp);
+	if (resp->status != 409)
+		return;
+	/* Compare the refusal with the new version, once the watch has delivered it. */
+	x->refusal_reported = false;
+	x->refusal_due_ns = now_ns(x->all) + NS_PER_S;
+	wake_at(x, x->refusal_due_ns);
+}
+
+/* The patch is conditional, because the name may belong to a new schedule by now. */
 static void patch_status(struct agent_schedule *x, json_t *status)
 {
-	api_call__send(&x->patch, "PATCH", json_pack("{s:o}", "status", status), log_failure,
-		       "/apis/%s/namespaces/%s/%s/%s/status", kind_of(x->obj)->group_version, x->ns,
-		       kind_of(x->obj)->plural, x->name);
+	api_call__send(&x->patch, "PATCH", coordinate__conditional_patch(x->obj, status),
+		       on_patched, "/apis/%s/namespaces/%s/%s/%s/status",
+		       kind_of(x->obj)->group_version, x->ns, kind_of(x->obj)->plural, x->name);
 }
 
 static void event(struct agent_schedule *x, bool warning, const char *reason, const char *message)
@@ -337,7 +356,8 @@ static void pass_on_pause(struct agent_schedule *x, const struct owned_objects *
 	wake_at(x, now_ns(x->all) + NS_PER_S);
 	if (!x->change.busy)
 		api_call__send(&x->change, "PATCH",
-			       json_pack("{s:{s:b}}", "status", "schedulePaused", m->paused),
+			       coordinate__conditional_patch(
+				       m->differs, json_pack("{s:b}", "schedulePaused", m->paused)),
 			       on_changed, "/apis/%s/namespaces/%s/%s/%s/status", k->group_version,
 			       x->ns, k->plural, kube__meta(m->differs, "name"));
 }
@@ -463,7 +483,7 @@ static bool must_ignore(struct agent_schedule *x)
 
 static void step(struct agent_schedule *x, const struct runs *runs)
 {
-	struct owned_objects m = {.uid = x->uid};
+	struct owned_objects m = {.ns = x->ns, .uid = x->uid};
 	int64_t real_ns = x->all->c.ops->api->realtime(x->all->c.arg), base, at_s, next;
 
 	x->due_ns = now_ns(x->all) + 60 * NS_PER_S;

@@ -27,6 +27,9 @@ static int do_request(void *arg, const struct kube_request *r)
 	const char *name = json__text(json_object_get(r->body, "metadata"), "name", "");
 	struct world *w = arg;
 
+	/* A name alone may mean another object by the time that the request arrives. */
+	if (!strcmp(r->method, "PATCH"))
+		assert_non_null(kube__meta(r->body, "resourceVersion"));
 	if (!strcmp(r->method, "POST"))
 		w->last = *r;
 	snprintf(w->requests + strlen(w->requests), sizeof(w->requests) - strlen(w->requests),
@@ -105,12 +108,13 @@ static void advance(struct world *w, int64_t s)
 /* A Schedule for each minute; @more is added to its spec. */
 static json_t *schedule(const char *more)
 {
-	return json("{'metadata':{'name':'nightly','namespace':'shop','uid':'s-1','generation':1,"
-		    "'creationTimestamp':'2027-01-16T00:00:10Z'},'spec':{'schedule':'* * * * *',"
-		    "'type':'NetworkChaos',%s'networkChaos':{'action':'partition','mode':'all','"
-		    "duration':'10s',"
-		    "'selector':{'namespaces':['shop']}}}}",
-		    more);
+	return json(
+		"{'metadata':{'name':'nightly','namespace':'shop','uid':'s-1','generation':1,'resourceVersion':'1',"
+		"'creationTimestamp':'2027-01-16T00:00:10Z'},'spec':{'schedule':'* * * * *',"
+		"'type':'NetworkChaos',%s'networkChaos':{'action':'partition','mode':'all','"
+		"duration':'10s',"
+		"'selector':{'namespaces':['shop']}}}}",
+		more);
 }
 
 static void put(struct world *w, json_t *obj)
@@ -323,9 +327,51 @@ static void it_owns_the_objects_that_it_creates(void **state)
 	json_decref(s);
 }
 
+static void put_owned(struct world *w, const char *ns)
+{
+	json_auto_t *o = json(
+		"{'metadata':{'name':'x-9999999999','namespace':'%s','uid':'u-%s','resourceVersion':'2','ownerReferences':[{'uid':'s-1'}]}}",
+		ns, ns);
+
+	runs__put(w->runs, RUN_PODCHAOS, o);
+}
+
+static void an_owner_in_another_namespace_does_not_count(void **state)
+{
+	struct world *w = *state;
+	json_t *paused = schedule("");
+
+	put_owned(w, "other");
+	json_object_set_new(json_object_get(paused, "metadata"), "annotations",
+			    json("{'netchaos.dev/pause':'true'}"));
+	put(w, json_incref(paused));
+	assert_string_equal(w->requests, "");
+	put(w, schedule(""));
+	advance(w, 40);
+	assert_non_null(strstr(w->requests, "POST"));
+	put_owned(w, "shop");
+	put(w, paused);
+	assert_non_null(strstr(w->requests, "PATCH"));
+}
+
+static void a_long_name_is_shortened_in_the_label(void **state)
+{
+	json_auto_t *s = schedule(""), *o = NULL;
+	struct error err = {0};
+
+	json_object_set_new(json_object_get(s, "metadata"), "name", json_sprintf("%070d", 1));
+	o = schedule__object(s, 77, &err);
+	assert_int_equal(
+		strlen(json__text(json_object_get(json_object_get(o, "metadata"), "labels"),
+				  "managed-by", "")),
+		63);
+}
+
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
 
-UNIT_TESTS(TEST(the_last_time_is_found_however_long_ago), TEST(one_object_is_created_at_each_time),
+UNIT_TESTS(TEST(an_owner_in_another_namespace_does_not_count),
+	   TEST(a_long_name_is_shortened_in_the_label),
+	   TEST(the_last_time_is_found_however_long_ago), TEST(one_object_is_created_at_each_time),
 	   TEST(a_time_is_deferred_while_a_run_is_active), TEST(a_kill_does_not_defer_the_next),
 	   TEST(policy_allow_permits_concurrent_runs), TEST(a_time_that_is_too_long_ago_is_missed),
 	   TEST(an_adopted_schedule_waits_for_its_next_time),
