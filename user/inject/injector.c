@@ -526,6 +526,8 @@ void injector__add_status(struct injector *inj, bool full, json_t *status)
 		if (fault__is_process(fs->f))
 			json_object_set_new(json_array_get(faults, fs->i), "processes",
 					    json_integer((json_int_t)fs->processes));
+		if (fs->failed)
+			json_object_set_new(json_array_get(faults, fs->i), "failed", json_true());
 	}
 	json_object_set_new(status, "mechanism", json_string(dataplane__mechanism(inj->ctx.dp)));
 	json_object_set_new(status, "faults", faults);

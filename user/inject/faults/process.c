@@ -14,6 +14,7 @@
 struct process_fault_state {
 	const struct fault *f;
 	bool active;
+	bool failed;		     /* processes outside the lab could not be paused or killed */
 	int64_t start_ns;	     /* run time */
 	struct ptrace_stop *stopped; /* paused processes outside the lab, or NULL */
 	uint64_t syncs;		     /* calls that it failed or delayed in earlier occurrences */
@@ -327,6 +328,7 @@ unsigned int process_faults__begin(struct process_faults *pf, size_t fault, int6
 		journal__impair_now(pf->ctx->journal, IMPAIRMENT_FAULT_FAILED, f->name,
 				    "%s: not all processes were killed: %s", f->name,
 				    strerror(-outside.error));
+	fs->failed |= r < 0 || outside.error;
 	n += outside.n_pods + (r > 0 ? r : 0);
 	if (!n && pf->ctx->e->has_ssh) /* the processes may be on another machine */
 		return 0;
@@ -357,6 +359,11 @@ bool process_faults__was_hit(struct process_faults *pf, size_t fault)
 	if (has_type(fs->f, FAULT_CLOCK))
 		return for_each_node(pf, fs, clock_was_read);
 	return count_syncs(pf, fs->f) > fs->syncs_at_start;
+}
+
+bool process_faults__has_failed(const struct process_faults *pf, size_t fault)
+{
+	return pf->faults[fault].failed;
 }
 
 uint64_t process_faults__syncs(const struct process_faults *pf, size_t fault)

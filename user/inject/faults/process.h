@@ -43,5 +43,7 @@ bool process_faults__is_done(const struct process_faults *pf, size_t fault);
  * The pods that the agent is to delete, as a borrowed [{namespace, name, uid, grace_s}], or NULL.
  */
 json_t *process_faults__pods_to_delete(const struct process_faults *pf);
+/* Returns true if @fault has failed to pause or kill a process outside the lab. */
+bool process_faults__has_failed(const struct process_faults *pf, size_t fault);
 
 #endif

@@ -711,6 +711,7 @@ static void begin_process_fault(struct timeline *tl, struct fault_state *fs, int
 	unsigned int n = process_faults__begin(tl->processes, fs->i, t_ns);
 
 	fs->processes += n;
+	fs->failed = process_faults__has_failed(tl->processes, fs->i);
 	if (n && !process_fault__detects_hits(fs->f))
 		record_hit(tl, fs, t_ns);
 }

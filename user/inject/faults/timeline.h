@@ -37,6 +37,7 @@ struct fault_state {
 	int64_t started_ns, cleared_ns; /* when it last started and ended, or -1 */
 	struct chaos_edge_counts total;
 	uint64_t processes; /* the total number that a process fault has affected */
+	bool failed;	    /* see process_faults__has_failed() */
 
 	struct chaos_edge_counts before; /* @total at the start of this occurrence */
 	int has_role;			 /* the last result of injector_hooks.has_role */

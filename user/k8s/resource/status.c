@@ -61,6 +61,7 @@ bool status__is_over(const json_t *obj)
 struct node_tally {
 	size_t n, running, done, failed, paused, interrupted;
 	size_t pods, injected;
+	size_t killed, not_killed;     /* nodes; see enum node_kill */
 	const char *unfinished_node;   /* a node whose part is not over */
 	const char *unresponsive_node; /* a node whose agent is unresponsive */
 	/* The node whose message is shown. A failure takes precedence over a warning. */
@@ -152,6 +153,8 @@ static struct node_tally tally(const json_t *obj, const struct object_status_inp
 		t.paused += has_phase(node, "Paused");
 		t.interrupted += has_phase(node, "Interrupted");
 		t.done += done;
+		t.killed += json_is_true(json_object_get(node, "killed"));
+		t.not_killed += json_is_false(json_object_get(node, "killed"));
 		if (failed && !t.failed++)
 			note_message(&t, name, node, true);
 		if (!failed && !done)
@@ -355,22 +358,6 @@ bool status__is_kill(const json_t *obj)
 	return !strcmp(action, "pod-kill") || !strcmp(action, "container-kill");
 }
 
-/* A kill is never undone, so it stays injected. The spec of a finished object may have been freed. */
-static bool has_killed(const json_t *obj, const char *phase)
-{
-	const bool finished = !strcmp(phase, "Finished");
-	bool injected = false;
-	const json_t *x;
-	size_t i;
-
-	json_array_foreach(kube__status(obj, "conditions"), i, x)
-		if (!strcmp(json__text(x, "type", ""), "AllInjected"))
-			injected = !strcmp(json__text(x, "status", ""), "True");
-	if (!json_object_get(obj, "spec"))
-		return finished && injected;
-	return status__is_kill(obj) && (finished || injected);
-}
-
 /* A CI job waits for this condition, so a Workflow that was aborted must never have it. */
 static void add_accomplished(json_t *list, const json_t *obj, const struct object_status_input *f,
 			     const char *phase)
@@ -380,6 +367,14 @@ static void add_accomplished(json_t *list, const json_t *obj, const struct objec
 	add_condition(list, obj, f, "Accomplished",
 		      condition_status(!strcmp(phase, "Finished") && !stopped),
 		      json__text(stopped, "reason", phase));
+}
+
+static bool is_all_injected(const struct node_tally *t, bool running)
+{
+	/* A kill is never undone, so it stays injected. */
+	if (t->killed || t->not_killed)
+		return !t->not_killed && !t->failed;
+	return running && !t->unresponsive_node && t->pods && t->injected == t->pods;
 }
 
 static json_t *conditions(const json_t *obj, const struct object_status_input *f,
@@ -399,10 +394,7 @@ static json_t *conditions(const json_t *obj, const struct object_status_input *f
 		add_accomplished(list, obj, f, phase);
 	running = !final && started && t->running == t->n && t->n;
 	add_condition(list, obj, f, "Selected", condition_status(f->selected), phase);
-	add_condition(list, obj, f, "AllInjected",
-		      condition_status((running && !t->unresponsive_node && t->pods &&
-					t->injected == t->pods) ||
-				       has_killed(obj, phase)),
+	add_condition(list, obj, f, "AllInjected", condition_status(is_all_injected(t, running)),
 		      phase);
 	/* As in Chaos Mesh: before the start nothing is injected and nothing has recovered. */
 	add_condition(

@@ -34,6 +34,13 @@ enum node_phase {
 };
 extern const char *const node_phases[];
 
+/* status.nodes[NODE].killed, for a PodChaos that kills. */
+enum node_kill {
+	NODE_KILL_NONE, /* it had no selected pod before the start */
+	NODE_KILL_DUE,
+	NODE_KILL_DONE,
+};
+
 struct node_status_input {
 	enum node_phase phase;
 	const char *agent; /* its pod; may be NULL */
@@ -46,6 +53,8 @@ struct node_status_input {
 	const json_t *live;	     /* the state file of the last child; may be NULL */
 	bool ended;		     /* there is no child, and none will start */
 	const json_t *report;	     /* for the other nodes (run/coordination.h); may be NULL */
+	bool undeleted; /* the deletion of a pod that @live lists is outstanding, or has failed */
+	enum node_kill kill;
 	bool clock_known;
 	int64_t clock_lo_ns, clock_hi_ns; /* bounds on our clock minus the API server's */
 	size_t chunks;			  /* of the record, once it is uploaded */
@@ -54,6 +63,9 @@ struct node_status_input {
 
 /* True if @key is true for @instance in the child's state file @live. */
 bool status__instance_flag(const json_t *live, const char *instance, const char *key);
+
+/* True if the state file @live has faults, and all have affected processes without an error. */
+bool status__has_hit_processes(const json_t *live);
 
 /* status.nodes[NODE] */
 json_t *status__node(const struct node_status_input *f);

@@ -49,6 +49,7 @@ struct pod_effect {
 	const json_t *first, *cleared; /* run times in seconds; NULL: none */
 	bool named;		       /* a fault names its endpoint */
 	bool active;
+	bool failed; /* a fault on its processes has had no effect */
 	const char *mechanism;
 };
 
@@ -62,6 +63,22 @@ static bool names_endpoint(const json_t *fault, const char *instance)
 		if (json_string_length(name) == n && !strncmp(json_string_value(name), instance, n))
 			return true;
 	return false;
+}
+
+static bool has_hit_processes(const json_t *fault)
+{
+	return json__integer(fault, "processes", 0) > 0 && !json_object_get(fault, "failed");
+}
+
+bool status__has_hit_processes(const json_t *live)
+{
+	const json_t *faults = json_object_get(live, "faults"), *fault;
+	size_t i;
+
+	json_array_foreach(faults, i, fault)
+		if (!has_hit_processes(fault))
+			return false;
+	return json_array_size(faults) > 0;
 }
 
 static void add_fault(struct pod_effect *x, const json_t *fault, const char *instance)
@@ -86,6 +103,7 @@ static void add_fault(struct pod_effect *x, const json_t *fault, const char *ins
 	}
 	if (named && json_is_true(json_object_get(fault, "active"))) {
 		x->active = true;
+		x->failed |= json_object_get(fault, "processes") && !has_hit_processes(fault);
 		x->mechanism = mechanism ? mechanism : x->mechanism;
 	}
 	if (!touched)
@@ -114,6 +132,8 @@ static const char *pod_phase(const struct node_status_input *f, const struct pod
 
 	if (!x->named && !hit && json_array_size(json_object_get(f->live, "faults")))
 		return "Observed";
+	if (x->failed)
+		return "NotInjected";
 	if (f->ended || f->phase == NODE_PAUSED || f->phase == NODE_INTERRUPTED ||
 	    f->phase == NODE_DONE || f->phase == NODE_FAILED)
 		return attached || hit ? "Recovered" : "NotInjected";
@@ -124,9 +144,20 @@ static const char *pod_phase(const struct node_status_input *f, const struct pod
 	return x->cleared || hit ? "Recovered" : "Armed";
 }
 
-static json_t *pod_json(const struct node_status_input *f, const char *instance)
+static bool is_undeleted(const struct node_status_input *f, const json_t *pod)
 {
-	struct pod_effect x = {.hits = json_object()};
+	const json_t *x;
+	size_t i;
+
+	json_array_foreach(f->undeleted ? json_object_get(f->live, "doomed") : NULL, i, x)
+		if (json_equal(json_object_get(x, "uid"), json_object_get(pod, "uid")))
+			return true;
+	return false;
+}
+
+static json_t *pod_json(const struct node_status_input *f, const json_t *pod, const char *instance)
+{
+	struct pod_effect x = {.hits = json_object(), .failed = is_undeleted(f, pod)};
 	json_t *o;
 	const json_t *fault;
 	char at[40];
@@ -160,7 +191,7 @@ static json_t *pods_json(const struct node_status_input *f)
 			    !json_is_true(json_object_get(pod, "here")))
 				continue;
 			snprintf(key, sizeof(key), "%s/%s", ns, name);
-			json_object_set_new(o, key, pod_json(f, instance));
+			json_object_set_new(o, key, pod_json(f, pod, instance));
 		}
 	return o;
 }
@@ -241,6 +272,8 @@ json_t *status__node(const struct node_status_input *f)
 			      "agent", f->agent, "uid", f->uid);
 
 	add_message(o, f, pods);
+	if (f->kill)
+		json_object_set_new(o, "killed", json_boolean(f->kill == NODE_KILL_DONE));
 	if (f->phase == NODE_ARMED || f->phase == NODE_RUNNING)
 		json_object_update(o, (json_t *)f->report);
 	if (f->clock_known)

@@ -95,7 +95,8 @@ enum collect_readiness { COLLECT_NOT_YET, COLLECT_READY, COLLECT_COMPLETE };
  * Decide whether the records can be collected at @now_ns. @expected may be NULL. With
  * COLLECT_NOT_YET, @ret_at_ns is when to check again. With COLLECT_READY, the caller gets two new
  * arrays: @ret_records of {node, chunks, offset_ns, epsilon_ns} (the last two are null if the clock
- * is not known), and @ret_missing of {node, why}.
+ * is not known), and @ret_missing of {node, why}. The record of a node that is not Done also has
+ * the message `failure`.
  */
 enum collect_readiness collect__check(const json_t *obj, const json_t *expected, int64_t end_ns,
 				      int64_t now_ns, int64_t *ret_at_ns, json_t **ret_records,

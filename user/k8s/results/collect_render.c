@@ -9,6 +9,7 @@
 #include "lib/str/base64.h"
 #include "lib/cleanup.h"
 #include "lib/file.h"
+#include "lib/json.h"
 #include "lib/units.h"
 #include "record/merge/merge.h"
 #include "report/report.h"
@@ -69,9 +70,24 @@ static int merge_inputs__add_node(struct merge_inputs *p, const char *dir, const
 	return n < 0 ? -errno : 0;
 }
 
+/* A record may be complete although its agent has failed, for example to delete a pod. */
+static json_t *failed_end(const json_t *records)
+{
+	const json_t *x;
+	size_t i;
+
+	json_array_foreach(records, i, x)
+		if (json_object_get(x, "failure"))
+			return json_pack("{s:s,s:o}", "status", "failed", "reason",
+					 json_sprintf("%s: %s", json__text(x, "node", ""),
+						      json__text(x, "failure", "")));
+	return NULL;
+}
+
 static int merge(const struct collect_render *rd, const char *out, struct error *err)
 {
 	_cleanup_(merge_inputs__reset) struct merge_inputs inputs = {0};
+	json_auto_t *end = failed_end(rd->records);
 	const json_t *x;
 	char path[PATH_MAX];
 	size_t i;
@@ -83,7 +99,7 @@ static int merge(const struct collect_render *rd, const char *out, struct error 
 			return err__set(err, r, "%s: %s", rd->dir, strerror(-r));
 	}
 	/* Missing nodes are written into the record, so that summary, JUnit and report agree. */
-	r = record__merge(inputs.v, inputs.n, rd->missing, out, err);
+	r = record__merge_coordinated(inputs.v, inputs.n, rd->missing, end, out, err);
 	json_array_foreach(rd->records, i, x) {
 		snprintf(path, sizeof(path), "%s/%s", rd->dir,
 			 json_string_value(json_object_get(x, "node")));

@@ -50,10 +50,14 @@ static json_int_t chunks_of(const json_t *node)
 static json_t *record_of(const char *name, const json_t *node)
 {
 	const json_t *clock = json_object_get(node, "clock");
+	const char *failure =
+		!strcmp(json__text(node, "phase", ""), "Done")
+			? NULL
+			: json__text(node, "message", "it has not reported completion");
 
-	return json_pack("{s:s,s:I,s:o,s:o}", "node", name, "chunks", chunks_of(node), "offset_ns",
-			 ms_to_ns(json_object_get(clock, "offsetMs")), "epsilon_ns",
-			 ms_to_ns(json_object_get(clock, "epsilonMs")));
+	return json_pack("{s:s,s:s*,s:I,s:o,s:o}", "node", name, "failure", failure, "chunks",
+			 chunks_of(node), "offset_ns", ms_to_ns(json_object_get(clock, "offsetMs")),
+			 "epsilon_ns", ms_to_ns(json_object_get(clock, "epsilonMs")));
 }
 
 static json_t *short_message(const char *s)

@@ -419,6 +419,48 @@ static void a_node_that_does_not_confirm_is_named(void **state)
 	json_decref(nodes);
 }
 
+static void a_kill_is_injected_once_all_nodes_confirm_it(void **state)
+{
+	static const char *const cases[][2] = {
+		{"'n1':{'phase':'Done','killed':true},'n2':{'phase':'Done'}", "True"},
+		{"'n1':{'phase':'Done','killed':true},'n2':{'phase':'Done','killed':false}",
+		 "False"},
+		{"'n1':{'phase':'Done','killed':true},'n2':{'phase':'Missing'}", "False"},
+		{"'n1':{'phase':'Done'}", "False"},
+	};
+	const struct object_status_input f = {.chaosmesh = true, .start_at_ns = T0, .now_ns = T0};
+
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		json_auto_t *obj = json(
+			"{'spec':{'action':'pod-kill'},'status':{'phase':'Finished','nodes':{%s}}}",
+			cases[i][0]);
+
+		assert_string_equal(condition(update(obj, &f), "AllInjected", "status"),
+				    cases[i][1]);
+	}
+}
+
+static void a_pod_whose_processes_were_not_hit_is_not_injected(void **state)
+{
+	static const char *const cases[][2] = {
+		{"2", "Injected"}, {"0", "NotInjected"}, {"2,'failed':true", "NotInjected"}};
+	json_auto_t *m = json("%s", members);
+
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		json_auto_t *l = json(
+			"{'faults':[{'active':true,'endpoints':['web'],'processes':%s}],'places':[{'place':'web/a','attached':true}]}",
+			cases[i][0]);
+		json_auto_t *o = status__node(&(struct node_status_input){
+			.phase = NODE_RUNNING, .members = m, .live = l});
+
+		assert_string_equal(
+			json__text(json_object_get(json_object_get(o, "pods"), "shop/a"), "phase",
+				   ""),
+			cases[i][1]);
+		assert_int_equal(status__has_hit_processes(l), i == 0);
+	}
+}
+
 static void only_the_first_agent_writes_the_start(void **state)
 {
 	json_t *obj = json("{'metadata':{'resourceVersion':'7','generation':2}}"),
@@ -477,5 +519,7 @@ UNIT_TESTS(cmocka_unit_test(timestamps_round_trip),
 	   cmocka_unit_test(a_stop_outlives_its_annotation),
 	   cmocka_unit_test(an_abort_of_an_earlier_object_is_ignored),
 	   cmocka_unit_test(a_node_that_does_not_confirm_is_named),
+	   cmocka_unit_test(a_kill_is_injected_once_all_nodes_confirm_it),
+	   cmocka_unit_test(a_pod_whose_processes_were_not_hit_is_not_injected),
 	   cmocka_unit_test(only_the_first_agent_writes_the_start),
 	   cmocka_unit_test(nodes_are_staggered), cmocka_unit_test(versions_do_not_go_back))

@@ -123,6 +123,22 @@ static void test_missing(void **state)
 	collector__free(c);
 }
 
+static void test_failed_node(void **state)
+{
+	json_auto_t *sum = NULL;
+	struct collector *c;
+
+	record("n1");
+	json_object_update_new(json_object_get(status("nodes"), "n1"),
+			       json_pack("{s:s,s:s}", "phase", "Failed", "message", "denied"));
+	c = collector("n1");
+	drive(c, 100 * S);
+	assert_json_string(status("verdict"), "unknown");
+	sum = summary_json("cut-chaos");
+	assert_json_string(json_object_get(sum, "status"), "failed");
+	collector__free(c);
+}
+
 static void test_nothing_recorded(void **state)
 {
 	struct collector *c;
@@ -305,6 +321,7 @@ UNIT_TESTS(cmocka_unit_test_setup_teardown(test_report, setup, teardown),
 	   cmocka_unit_test_setup_teardown(test_failed_requests, setup, teardown),
 	   cmocka_unit_test_setup_teardown(test_missing, setup, teardown),
 	   cmocka_unit_test_setup_teardown(test_nothing_recorded, setup, teardown),
+	   cmocka_unit_test_setup_teardown(test_failed_node, setup, teardown),
 	   cmocka_unit_test_setup_teardown(test_hostile_record, setup, teardown),
 	   cmocka_unit_test_setup_teardown(test_name_taken, setup, teardown),
 	   cmocka_unit_test_setup_teardown(test_other_object, setup, teardown),

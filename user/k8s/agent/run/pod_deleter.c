@@ -4,10 +4,14 @@
 #include "lib/cleanup.h"
 #include "lib/json.h"
 
+#include <string.h>
+
 struct pod_deleter {
 	struct run_object *object;
 	struct api_call request;
 	size_t next; /* index in the child's list */
+	bool last_attempt;
+	char *failure;
 };
 
 struct pod_deleter *pod_deleter__new(struct run_object *object)
@@ -24,6 +28,7 @@ void pod_deleter__free(struct pod_deleter *d)
 	if (!d)
 		return;
 	api_call__cancel(&d->request);
+	free(d->failure);
 	free(d);
 }
 
@@ -32,26 +37,46 @@ void pod_deleter__rewind(struct pod_deleter *d)
 	d->next = 0;
 }
 
+void pod_deleter__close(struct pod_deleter *d)
+{
+	d->next = SIZE_MAX;
+}
+
+bool pod_deleter__is_pending(const struct pod_deleter *d, const json_t *live)
+{
+	return d->next < json_array_size(json_object_get(live, "doomed"));
+}
+
+const char *pod_deleter__failure(const struct pod_deleter *d)
+{
+	return d->failure;
+}
+
+/* An admission policy or webhook may deny a request with any 4xx status. */
+static bool is_denied(int status)
+{
+	return status >= 400 && status < 500 && status != 401 && status != 408 && status != 429;
+}
+
 static void on_deleted(struct api_call *c, const struct kube_response *resp)
 {
 	struct pod_deleter *d = c->owner;
-	_cleanup_free_ char *message = NULL;
-
 	/* 404 or 409 means that the pod is gone, although a new pod may have its name. */
-	if (resp->status == 404 || resp->status == 409 || resp->status == 403) {
-		api_call__reset(c);
-		d->object->dirty = true;
-	} else if (!run_object__handle_response(d->object, c, resp)) {
+	const bool gone = resp->status == 404 || resp->status == 409 ||
+			  run_object__handle_response(d->object, c, resp);
+
+	if (!gone && !is_denied(resp->status) && !d->last_attempt)
 		return;
-	}
+	api_call__reset(c);
+	d->object->dirty = true;
 	d->next++;
-	if (resp->status != 403)
+	if (gone || d->failure)
 		return;
-	message = xasprintf(
-		"a pod was not deleted: %s; the agents' service account needs the RBAC permission to `delete` pods (kubectl apply -k chaos/k8s/chaosmesh)",
-		resp->message);
-	run_object__set_message(d->object, message);
-	run_object__event(d->object, true, "NotDeleted", message);
+	d->failure = xasprintf(
+		"a pod was not deleted: %s%s", resp->message,
+		strstr(resp->message, "cannot delete resource")
+			? "; the agents' service account needs the RBAC permission to `delete` pods (kubectl apply -k chaos/k8s/chaosmesh)"
+			: "");
 }
 
 /* RBAC may let the agent delete any pod, so it checks that this one is a local member. */
@@ -74,11 +99,15 @@ static bool is_local_member(const json_t *members, const json_t *pod)
 	return false;
 }
 
-void pod_deleter__sync(struct pod_deleter *d, const json_t *live, const json_t *members)
+void pod_deleter__sync(struct pod_deleter *d, const json_t *live, const json_t *members,
+		       bool last_attempt)
 {
 	const json_t *to_delete = json_object_get(live, "doomed"), *pod;
 
-	if (!members || d->request.busy)
+	if (last_attempt && !d->last_attempt)
+		api_call__reset(&d->request);
+	d->last_attempt = last_attempt;
+	if (d->request.busy)
 		return;
 	while ((pod = json_array_get(to_delete, d->next)) && !is_local_member(members, pod))
 		d->next++;

@@ -16,7 +16,17 @@ void pod_deleter__free(struct pod_deleter *d);
 
 /* Call this for each new child, whose list starts empty. */
 void pod_deleter__rewind(struct pod_deleter *d);
-/* Delete the next pod that the state file @live lists, if it is a local pod of @members. */
-void pod_deleter__sync(struct pod_deleter *d, const json_t *live, const json_t *members);
+/* Delete nothing more, because a previous agent has reported the result. */
+void pod_deleter__close(struct pod_deleter *d);
+/*
+ * Delete the next pod that the state file @live lists, if it is a local pod of @members. With
+ * @last_attempt, temporary errors are no longer retried.
+ */
+void pod_deleter__sync(struct pod_deleter *d, const json_t *live, const json_t *members,
+		       bool last_attempt);
+/* True if the result for a pod that @live lists is not known yet. */
+bool pod_deleter__is_pending(const struct pod_deleter *d, const json_t *live);
+/* Why the first pod that is left was not deleted, or NULL. */
+const char *pod_deleter__failure(const struct pod_deleter *d);
 
 #endif

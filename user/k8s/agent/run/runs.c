@@ -82,6 +82,7 @@ struct agent_run {
 	struct secret_cache *secrets;
 	struct workflow_runner *workflow;
 	struct pod_deleter *deleter;
+	enum node_kill kill;
 	struct record_upload *upload;
 	struct collector *collector; /* NULL unless the report is outstanding */
 };
@@ -230,6 +231,9 @@ static void enter_selected(struct agent_run *r)
 	if (strcmp(json__text(own, "uid", r->object.uid), r->object.uid) != 0)
 		own = NULL;
 	supervisor__restore(r->supervisor, own);
+	if (json_object_get(own, "killed"))
+		r->kill = json_is_true(json_object_get(own, "killed")) ? NODE_KILL_DONE
+								       : NODE_KILL_DUE;
 
 	phase = json__text(own, "phase", "");
 	if (!strcmp(phase, "Failed"))
@@ -237,6 +241,7 @@ static void enter_selected(struct agent_run *r)
 	else if (strcmp(phase, "Done") != 0)
 		return;
 	advance(r, AGENT_RUN_ON_FINISH);
+	pod_deleter__close(r->deleter);
 	message = json__text(own, "message", NULL);
 	if (message)
 		run_object__set_message(&r->object, message);
@@ -670,6 +675,9 @@ static void start_child(struct agent_run *r)
 		run_object__requeue_at(&r->object, run_object__now(&r->object) + NS_PER_S);
 		return;
 	}
+	/* A new child would replace the list of pods to delete. */
+	if (pod_deleter__is_pending(r->deleter, r->local->live))
+		return;
 	if (!secret_cache__sync(r->secrets) || !may_prepare(r))
 		return;
 	rc = supervisor__start(r->supervisor, secret_cache__values(r->secrets), &err);
@@ -822,11 +830,12 @@ static enum node_phase node_phase_of(const struct agent_run *r)
 		return started ? NODE_RUNNING : NODE_WAITING;
 	}
 	/*
-	 * The collector does not wait for a node that is Done or Failed, so upload the record
-	 * first.
+	 * The collector does not wait for a node that is Done or Failed, so everything that the
+	 * result depends on comes first.
 	 */
 	if (is_over(r) && r->local->segments &&
-	    (upload == UPLOAD_NOT_STARTED || upload == UPLOAD_SENDING))
+	    (upload == UPLOAD_NOT_STARTED || upload == UPLOAD_SENDING ||
+	     pod_deleter__is_pending(r->deleter, r->local->live)))
 		return NODE_RUNNING;
 	if (has_failed(r))
 		return r->local->segments ? NODE_FAILED : NODE_REFUSED;
@@ -835,6 +844,12 @@ static enum node_phase node_phase_of(const struct agent_run *r)
 	if (coordinate__paused(r->object.json))
 		return NODE_PAUSED;
 	return r->runs->shutting_down && r->local->segments ? NODE_INTERRUPTED : NODE_WAITING;
+}
+
+static bool has_undeleted_pods(const struct agent_run *r)
+{
+	return pod_deleter__is_pending(r->deleter, r->local->live) ||
+	       pod_deleter__failure(r->deleter);
 }
 
 /* Returns true if this node's status is up to date. */
@@ -854,6 +869,8 @@ static bool sync_node_status(struct agent_run *r)
 		.live = r->local->live,
 		.ended = is_over(r),
 		.report = r->local->report,
+		.undeleted = has_undeleted_pods(r),
+		.kill = r->kill,
 		.clock_known = r->local->clock_known,
 		.clock_lo_ns = r->local->clock_lo_ns,
 		.clock_hi_ns = r->local->clock_hi_ns,
@@ -1014,11 +1031,44 @@ static void abort_without_checks(struct agent_run *r)
 			"the node that sends the StatusChecks takes no part in the run");
 }
 
+/* The child only lists the pods to delete, so its record does not show whether that has worked. */
+static void reconcile_kills(struct agent_run *r)
+{
+	const struct experiment *e = r->object.spec.e;
+
+	pod_deleter__sync(r->deleter, r->local->live, r->local->members, is_over(r));
+	if (pod_deleter__failure(r->deleter) && !has_failed(r))
+		fail_locally(r, "NotDeleted", pod_deleter__failure(r->deleter));
+	if (r->object.kind != &run_kinds[RUN_PODCHAOS] || !e->n_faults ||
+	    !fault__is_kill(&e->faults[0]))
+		return;
+	if (status__has_hit_processes(r->local->live) && !has_undeleted_pods(r))
+		r->kill = NODE_KILL_DONE;
+	/* A pod that appears after the start is a replacement, which is not killed. */
+	else if (!r->kill && r->placement.n_local &&
+		 (!r->object.start_at_ns ||
+		  run_object__realtime(&r->object) < r->object.start_at_ns))
+		r->kill = NODE_KILL_DUE;
+}
+
+/* Without its pod, a Task just times out, and the Workflow would pass without it. */
+static void fail_without_task(struct agent_run *r)
+{
+	_cleanup_free_ char *message = NULL;
+
+	if (!participates(r) || is_over(r) || has_failed(r) || r->object.stop_seen_ns)
+		return;
+	message = workflow_runner__missed_task(r->workflow, r->runs->pods);
+	if (message)
+		fail_locally(r, "TaskNotStarted", message);
+}
+
 static void reconcile_selected(struct agent_run *r)
 {
+	fail_without_task(r);
 	reconcile_local(r);
 	abort_without_checks(r);
-	pod_deleter__sync(r->deleter, r->local->live, r->local->members);
+	reconcile_kills(r);
 	if (!is_over(r))
 		workflow_runner__sync(r->workflow, r->local->report, r->runs->pods,
 				      r->placement.nodes);

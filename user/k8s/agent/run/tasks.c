@@ -28,6 +28,8 @@ struct task_runner {
 	int exit_code;	      /* of the container of @step */
 	bool has_tasks;	      /* cached, because the spec of a run that is over is dropped */
 	bool pods_deleted;
+	char *rejection;
+	json_t *started; /* {POD: true} */
 };
 
 struct task_runner *task_runner__new(struct run_object *object, task_result_fn *on_result,
@@ -48,6 +50,8 @@ void task_runner__free(struct task_runner *tr)
 		return;
 	api_call__cancel(&tr->request);
 	free(tr->refusal);
+	free(tr->rejection);
+	json_decref(tr->started);
 	free(tr);
 }
 
@@ -199,12 +203,31 @@ static void on_created(struct api_call *c, const struct kube_response *resp)
 {
 	struct task_runner *tr = c->owner;
 
+	free(TAKE_PTR(tr->rejection));
 	if (run_object__handle_response(tr->object, c, resp) || resp->status == 409)
 		return;
+	tr->rejection = xstrdup(resp->message);
 	/* The dry run succeeded, so the cause may be temporary, such as an exhausted quota. */
 	tr->created_ns = 0;
 	if (resp->status >= 400 && resp->status < 500)
 		run_object__event(tr->object, true, "TaskNotCreated", resp->message);
+}
+
+bool task_runner__has_started(struct task_runner *tr, size_t step, const struct pods *pods)
+{
+	_cleanup_free_ char *name = pod_name(tr, step);
+	const struct pod *pod = pods__by_name(pods, tr->object->ns, name);
+
+	if (!tr->started)
+		tr->started = json_object();
+	if (pod && pod__info(pods, pod).phase != POD_PENDING)
+		json_object_set_new(tr->started, name, json_true());
+	return json_object_get(tr->started, name);
+}
+
+const char *task_runner__rejection(const struct task_runner *tr)
+{
+	return tr->rejection;
 }
 
 void task_runner__sync(struct task_runner *tr, size_t step, int64_t left_ns,

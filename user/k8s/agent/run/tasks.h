@@ -33,6 +33,10 @@ void task_runner__reset(struct task_runner *tr);
  */
 void task_runner__sync(struct task_runner *tr, size_t step, int64_t left_ns,
 		       const struct pods *pods, const json_t *nodes);
+/* True if the pod of task @step has left the phase Pending, now or at an earlier call. */
+bool task_runner__has_started(struct task_runner *tr, size_t step, const struct pods *pods);
+/* The reason for which the API server has last rejected the pod of a task, or NULL. */
+const char *task_runner__rejection(const struct task_runner *tr);
 /* Delete the pods of the tasks once the run is over. */
 void task_runner__clean_up(struct task_runner *tr);
 

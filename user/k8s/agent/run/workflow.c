@@ -222,6 +222,28 @@ static int64_t run_time(const struct workflow_runner *w)
 	return o->start_at_ns ? run_object__realtime(o) - o->start_at_ns : -1;
 }
 
+char *workflow_runner__missed_task(struct workflow_runner *w, const struct pods *pods)
+{
+	const struct experiment *e = w->object->spec.e;
+	const json_t *known = kube__status(w->object->json, "steps");
+	const int64_t t = run_time(w);
+	_cleanup_free_ struct step_time *times = times_at(w, t);
+
+	for (size_t i = 0; pods && i < e->n_steps; i++) {
+		const int64_t start = times[i].start_ns;
+
+		if (e->steps[i].kind != STEP_TASK || t < start || start >= times[i].deadline_ns ||
+		    json_object_get(known, e->steps[i].name) ||
+		    task_runner__has_started(w->tasks, i, pods))
+			continue;
+		if (t >= times[i].deadline_ns || t - start >= STEP_TASK_NS)
+			return xasprintf("Task %s has not run: %s", e->steps[i].name,
+					 task_runner__rejection(w->tasks)
+						 ?: "its pod did not start in time");
+	}
+	return NULL;
+}
+
 bool workflow_runner__has_checks_left(const struct workflow_runner *w)
 {
 	const struct experiment *e = w->object->spec.e;

@@ -30,6 +30,12 @@ int64_t workflow_runner__current_step(const struct workflow_runner *w, int64_t t
 void workflow_runner__sync(struct workflow_runner *w, const json_t *report, const struct pods *pods,
 			   const json_t *nodes);
 
+/*
+ * Returns a message, which the caller frees, if a task has timed out before its pod has started,
+ * and otherwise NULL. @pods may be NULL.
+ */
+char *workflow_runner__missed_task(struct workflow_runner *w, const struct pods *pods);
+
 /* True if a StatusCheck is in progress, or may still start. */
 bool workflow_runner__has_checks_left(const struct workflow_runner *w);
 

@@ -148,8 +148,10 @@ static void pods_of_the_run_are_deleted_and_no_others(void **state)
 	advance_time(w, NS_PER_S);
 	a = expect(w, "DELETE", "/pods/", NULL);
 	assert_string_equal(a->path, "/api/v1/namespaces/shop/pods/web-2");
-	respond(w, a, 403, NULL);
+	respond(w, a, 422, NULL);
+	settle(w);
 	assert_non_null(strstr(w->events, "NotDeleted: a pod was not deleted: because"));
+	assert_int_equal(runs__count(w->runs).failed, 1);
 	advance_time(w, NS_PER_S);
 	assert_null(find(w, "DELETE", "/pods/", NULL));
 }

@@ -123,5 +123,19 @@ static void its_result_selects_the_next_step(void **state)
 	assert_null(find(w, "PATCH", FLOW, "steps"));
 }
 
-UNIT_TESTS(TEST(a_dry_run_precedes_the_run), TEST(what_is_not_admitted_is_refused),
-	   TEST(its_result_selects_the_next_step))
+static void a_task_whose_pod_is_denied_fails_the_run(void **state)
+{
+	struct world *w = *state;
+
+	put_pod(w, "web-1", "n1", "10.1.0.5");
+	put_running_flow(w, "");
+	respond(w, expect(w, "POST", "/api/v1/namespaces/shop/pods", NULL), 422, NULL);
+	advance_time(w, 56 * NS_PER_S);
+	assert_int_equal(runs__count(w->runs).failed, 0);
+	advance_time(w, 2 * NS_PER_S);
+	assert_non_null(strstr(w->events, "TaskNotStarted: Task verify has not run: because"));
+	assert_int_equal(runs__count(w->runs).failed, 1);
+}
+
+UNIT_TESTS(TEST(a_task_whose_pod_is_denied_fails_the_run), TEST(a_dry_run_precedes_the_run),
+	   TEST(what_is_not_admitted_is_refused), TEST(its_result_selects_the_next_step))
