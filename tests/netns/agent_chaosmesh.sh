@@ -152,6 +152,14 @@ check "a StatusCheck is refused if the faults select all pods" \
 	wait_until 60 status_reports crowded Refused 'spec.templates: a StatusCheck needs a pod'
 workflow short '{"labelSelectors": {"app": "web"}}' 1s
 check "a Workflow that runs to its end is Accomplished" wait_until 120 condition short Accomplished True
+api POST "$objects" '{"metadata": {"name": "last"}, "spec": {"entry": "all", "templates": [
+	{"name": "all", "templateType": "Serial", "children": ["slow", "health"]},
+	{"name": "slow", "templateType": "NetworkChaos", "deadline": "1s",
+		"networkChaos": {"action": "loss", "mode": "all", "selector": {"labelSelectors": {"app": "web"}}, "loss": {"loss": "1"}}},
+	{"name": "health", "templateType": "StatusCheck", "deadline": "1s", "abortWithStatusCheck": true,
+		"statusCheck": {"type": "HTTP", "http": {"url": "http://10.77.0.1:9/", "criteria": {"statusCode": "200"}}}}]}}'
+check "one whose last check does not succeed is complete" wait_until 60 condition last Complete True
+is "and aborted" "Stopped Aborted" "$(status last .phase) $(status last .reason)"
 workflow orphan '{"labelSelectors": {"app": "web"}}' 600s
 check "with another pod the Workflow runs" wait_until 90 status_is orphan .phase Running
 pod 12 n2
@@ -184,6 +192,12 @@ is_deleted()
 }
 check "a kill that is repeated each second gets it too" wait_until 60 is_deleted p12
 api DELETE "$objects/killer"
+
+objects=${networkchaos/networkchaos/podchaos}
+pod_object 12 n2 once
+api POST "$objects" '{"metadata": {"name": "once"}, "spec": {"action": "pod-kill", "mode": "all", "selector": {"labelSelectors": {"app": "once"}}}}'
+check "a pod-kill is injected" wait_until 60 condition once AllInjected True
+check "once its pod is deleted" is_deleted p12
 
 objects=$networkchaos
 check "the finalizer of Chaos Mesh is removed from a deleted object" wait_until 60 finalizers_are deleted '["example.org/x"]'

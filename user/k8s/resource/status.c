@@ -358,15 +358,16 @@ bool status__is_kill(const json_t *obj)
 	return !strcmp(action, "pod-kill") || !strcmp(action, "container-kill");
 }
 
-/* A CI job waits for this condition, so a Workflow that was aborted must never have it. */
+/* A CI job returns as soon as this condition is true, so it waits for the verdict. */
 static void add_accomplished(json_t *list, const json_t *obj, const struct object_status_input *f,
 			     const char *phase)
 {
-	const json_t *stopped = coordinate__stopped(obj);
+	const char *stalled = stalled_reason(obj, f, phase);
 
 	add_condition(list, obj, f, "Accomplished",
-		      condition_status(!strcmp(phase, "Finished") && !stopped),
-		      json__text(stopped, "reason", phase));
+		      condition_status(!strcmp(phase, "Finished") && !stalled &&
+				       json_is_string(kube__status(obj, "verdict"))),
+		      stalled ?: phase);
 }
 
 static bool is_all_injected(const struct node_tally *t, bool running)

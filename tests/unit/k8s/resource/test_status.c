@@ -461,6 +461,23 @@ static void a_pod_whose_processes_were_not_hit_is_not_injected(void **state)
 	}
 }
 
+static void accomplished_waits_for_the_verdict(void **state)
+{
+	static const char *const cases[][2] = {{"", "False"},
+					       {",'verdict':'fail'", "False"},
+					       {",'verdict':'pass','stopped':{}", "False"},
+					       {",'verdict':'pass'", "True"}};
+	const struct object_status_input f = {.chaosmesh = true, .start_at_ns = T0, .now_ns = T0};
+
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		json_auto_t *obj =
+			json("{'kind':'Workflow','status':{'phase':'Finished'%s}}", cases[i][0]);
+
+		assert_string_equal(condition(update(obj, &f), "Accomplished", "status"),
+				    cases[i][1]);
+	}
+}
+
 static void only_the_first_agent_writes_the_start(void **state)
 {
 	json_t *obj = json("{'metadata':{'resourceVersion':'7','generation':2}}"),
@@ -521,5 +538,6 @@ UNIT_TESTS(cmocka_unit_test(timestamps_round_trip),
 	   cmocka_unit_test(a_node_that_does_not_confirm_is_named),
 	   cmocka_unit_test(a_kill_is_injected_once_all_nodes_confirm_it),
 	   cmocka_unit_test(a_pod_whose_processes_were_not_hit_is_not_injected),
+	   cmocka_unit_test(accomplished_waits_for_the_verdict),
 	   cmocka_unit_test(only_the_first_agent_writes_the_start),
 	   cmocka_unit_test(nodes_are_staggered), cmocka_unit_test(versions_do_not_go_back))

@@ -837,6 +837,8 @@ static enum node_phase node_phase_of(const struct agent_run *r)
 	    (upload == UPLOAD_NOT_STARTED || upload == UPLOAD_SENDING ||
 	     pod_deleter__is_pending(r->deleter, r->local->live)))
 		return NODE_RUNNING;
+	if (is_over(r) && status_writer__is_stopping(r->status))
+		return NODE_RUNNING;
 	if (has_failed(r))
 		return r->local->segments ? NODE_FAILED : NODE_REFUSED;
 	if (is_over(r))
@@ -1031,6 +1033,26 @@ static void abort_without_checks(struct agent_run *r)
 			"the node that sends the StatusChecks takes no part in the run");
 }
 
+/* No guard fires if the run ends together with the check, or is paused during it. */
+static void abort_after_missed_check(struct agent_run *r)
+{
+	const char *step;
+	char message[200];
+
+	/* At the end, the child completes its record first, so that the verdict shows the failure. */
+	if (r->local->child && r->object.end_ns &&
+	    run_object__realtime(&r->object) >= r->object.end_ns)
+		return;
+	if (!participates(r) || !r->object.start_at_ns || r->object.stop_seen_ns ||
+	    status__is_over(r->object.json) || supervisor__abort_message(r->supervisor))
+		return;
+	step = workflow_runner__missed_check(r->workflow);
+	if (!step)
+		return;
+	snprintf(message, sizeof(message), "the check %.100s has not succeeded", step);
+	status_writer__stop(r->status, "Aborted", message);
+}
+
 /* The child only lists the pods to delete, so its record does not show whether that has worked. */
 static void reconcile_kills(struct agent_run *r)
 {
@@ -1068,6 +1090,7 @@ static void reconcile_selected(struct agent_run *r)
 	fail_without_task(r);
 	reconcile_local(r);
 	abort_without_checks(r);
+	abort_after_missed_check(r);
 	reconcile_kills(r);
 	if (!is_over(r))
 		workflow_runner__sync(r->workflow, r->local->report, r->runs->pods,

@@ -31,6 +31,7 @@ struct status_writer {
 	int64_t stale_since_ns; /* since when the object's phase and conditions are stale, or 0 */
 	json_t *pod_phases;	/* the phase in the last Event on each pod; NULL before the first */
 	char event_phase[16];	/* the phase in the last Event on the object */
+	bool stop_wanted;
 	bool unresponsive_reported; /* an Event about an unresponsive node was emitted */
 };
 
@@ -412,8 +413,15 @@ bool status_writer__sync_object(struct status_writer *w, const struct object_sta
 	return false;
 }
 
+bool status_writer__is_stopping(const struct status_writer *w)
+{
+	return w->stop_wanted && !coordinate__stop_requested(w->object->json) &&
+	       !status__is_over(w->object->json);
+}
+
 void status_writer__stop(struct status_writer *w, const char *reason, const char *message)
 {
+	w->stop_wanted = true;
 	if (coordinate__stop_requested(w->object->json) || !api_call__is_idle(&w->stop))
 		return;
 	run_object__patch_status(w->object, &w->stop,

@@ -42,5 +42,7 @@ bool status_writer__sync_object(struct status_writer *w, const struct object_sta
 				bool urgent);
 /* Write status.stopped, which stops the run on all nodes. */
 void status_writer__stop(struct status_writer *w, const char *reason, const char *message);
+/* True from that call until the object shows a stop or is over. */
+bool status_writer__is_stopping(const struct status_writer *w);
 
 #endif

@@ -20,6 +20,8 @@
 #define REPLACE_AFTER_NS NS_PER_S
 /* A kill acts only at the start of its window, which all nodes have passed after this time. */
 #define REPLACE_AFTER_KILL_NS (250 * NS_PER_MS)
+/* After the deadline of a check, its guard has this long to abort the run with a better message. */
+#define GUARD_GRACE_NS (5 * NS_PER_S)
 
 struct workflow_runner {
 	struct run_object *object;
@@ -241,6 +243,24 @@ char *workflow_runner__missed_task(struct workflow_runner *w, const struct pods 
 					 task_runner__rejection(w->tasks)
 						 ?: "its pod did not start in time");
 	}
+	return NULL;
+}
+
+const char *workflow_runner__missed_check(const struct workflow_runner *w)
+{
+	const struct experiment *e = w->object->spec.e;
+	const json_t *known = kube__status(w->object->json, "steps");
+	const int64_t t = run_time(w);
+	const bool over = t >= workflow_runner__duration(w);
+	_cleanup_free_ struct step_time *times = times_at(w, t);
+
+	for (size_t i = 0; i < e->n_steps; i++)
+		if (e->steps[i].must_pass && !times[i].skipped &&
+		    !json_is_true(
+			    json_object_get(json_object_get(known, e->steps[i].name), "passed")) &&
+		    (over ||
+		     (t >= times[i].start_ns && t - GUARD_GRACE_NS >= times[i].deadline_ns)))
+			return e->steps[i].name;
 	return NULL;
 }
 

@@ -36,6 +36,9 @@ void workflow_runner__sync(struct workflow_runner *w, const json_t *report, cons
  */
 char *workflow_runner__missed_task(struct workflow_runner *w, const struct pods *pods);
 
+/* The name of a check that must pass and no longer can, or NULL. */
+const char *workflow_runner__missed_check(const struct workflow_runner *w);
+
 /* True if a StatusCheck is in progress, or may still start. */
 bool workflow_runner__has_checks_left(const struct workflow_runner *w);
 
