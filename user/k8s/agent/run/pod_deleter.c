@@ -109,8 +109,10 @@ void pod_deleter__sync(struct pod_deleter *d, const json_t *live, const json_t *
 	d->last_attempt = last_attempt;
 	if (d->request.busy)
 		return;
-	while ((pod = json_array_get(to_delete, d->next)) && !is_local_member(members, pod))
+	while ((pod = json_array_get(to_delete, d->next)) && !is_local_member(members, pod)) {
 		d->next++;
+		d->object->dirty = true;
+	}
 	if (!pod || !api_call__is_idle(&d->request))
 		return;
 	api_call__send(&d->request, "DELETE",
