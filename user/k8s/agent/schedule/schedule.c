@@ -171,7 +171,7 @@ int schedule__load(const json_t *schedule, struct cron *ret_cron, struct cluster
 
 struct owned_objects {
 	const char *ns, *uid; /* of the schedule */
-	int64_t real_ns; /* the current time */
+	int64_t real_ns;      /* the current time */
 	size_t active, finished;
 	size_t blocking; /* active objects that Forbid waits for */
 	int64_t last_s, oldest_s;
