@@ -44,6 +44,7 @@ spec:
               properties:
                 vars:
                   additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                  maxProperties: 4096
                   type: object
                   description: "Variables with their default values, which `--set NAME=VALUE` overrides. `${NAME}` inserts one into any value. `{if: NAME, then: A, else: B}` in place of a value chooses by a boolean variable; if the chosen branch is missing, the key or list item is omitted."
                 seed:
@@ -84,6 +85,7 @@ spec:
                               required: [file]
                               pattern: ""
                               x-kubernetes-preserve-unknown-fields: true
+                            maxProperties: 4096
                             type: object
                             description: "Files to create in the node's directory, as a map of names to contents, in which `${ip}` and other variables are expanded. `{file: PATH}` instead of the contents copies a file unchanged."
                           run:
@@ -94,6 +96,7 @@ spec:
                             description: "Command lines to start, in this order. They run in the node's own directory, so a program elsewhere needs an absolute path."
                           env:
                             additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                            maxProperties: 4096
                             type: object
                             description: "Environment variables of the commands, in addition to those of chaos."
                           depends_on:
@@ -139,10 +142,12 @@ spec:
                             description: "Readiness probe. One of tcp, http and command."
                           needs:
                             additionalProperties: {type: string}
+                            maxProperties: 4096
                             type: object
                             description: "Programs that must be installed, each with its Debian package or with a sentence that says how to get it. A path may contain `*`, or name a directory such as that of a Python module."
                         nullable: true
                         type: object
+                      maxProperties: 4096
                       type: object
                       description: "Nodes by name. Each is a network namespace with its own address, and an endpoint of the same name. The names resolve in all nodes."
                     warm_up:
@@ -261,6 +266,7 @@ spec:
                           labels:
                             additionalProperties: {type: string}
                             minProperties: 1
+                            maxProperties: 4096
                             type: object
                             description: Pods with all these labels.
                           node: {minLength: 1, type: string, description: Pods on this node.}
@@ -314,6 +320,7 @@ spec:
                           annotations:
                             additionalProperties: {type: string}
                             minProperties: 1
+                            maxProperties: 4096
                             type: object
                             description: Pods with all these annotations. Only in a cluster.
                           nodes:
@@ -325,6 +332,7 @@ spec:
                           nodeLabels:
                             additionalProperties: {type: string}
                             minProperties: 1
+                            maxProperties: 4096
                             type: object
                             description: Pods on nodes with all these labels. Only in a cluster.
                           phases:
@@ -336,6 +344,7 @@ spec:
                           fields:
                             additionalProperties: {type: string}
                             minProperties: 1
+                            maxProperties: 4096
                             type: object
                             description: Pods with all these fields. Only in a cluster.
                         type: object
@@ -464,6 +473,7 @@ spec:
                               labels:
                                 additionalProperties: {type: string}
                                 minProperties: 1
+                                maxProperties: 4096
                                 type: object
                                 description: Pods with all these labels.
                               node: {minLength: 1, type: string, description: Pods on this node.}
@@ -517,6 +527,7 @@ spec:
                               annotations:
                                 additionalProperties: {type: string}
                                 minProperties: 1
+                                maxProperties: 4096
                                 type: object
                                 description: Pods with all these annotations. Only in a cluster.
                               nodes:
@@ -528,6 +539,7 @@ spec:
                               nodeLabels:
                                 additionalProperties: {type: string}
                                 minProperties: 1
+                                maxProperties: 4096
                                 type: object
                                 description: Pods on nodes with all these labels. Only in a cluster.
                               phases:
@@ -539,6 +551,7 @@ spec:
                               fields:
                                 additionalProperties: {type: string}
                                 minProperties: 1
+                                maxProperties: 4096
                                 type: object
                                 description: Pods with all these fields. Only in a cluster.
                             type: object
@@ -563,6 +576,7 @@ spec:
                         description: "Selects a subset of the pods. It is sampled at the start, so pods that start later are excluded."
                     pattern: "[:.]"
                     x-kubernetes-preserve-unknown-fields: true
+                  maxProperties: 4096
                   type: object
                   description: "Named targets for faults, probes and workloads. Each is a selector or a list of selectors. A selector is a mapping, or a string as on the command line, such as compose:shop/web."
                 systems:
@@ -694,6 +708,7 @@ spec:
                                         description: "HTTP method. Default: GET."
                                       headers:
                                         additionalProperties: {pattern: ".", x-kubernetes-preserve-unknown-fields: true}
+                                        maxProperties: 4096
                                         type: object
                                         description: Request headers. A value that is given by reference is never recorded.
                                       token:
@@ -778,6 +793,7 @@ spec:
                                         description: "HTTP method. Default: GET."
                                       headers:
                                         additionalProperties: {pattern: ".", x-kubernetes-preserve-unknown-fields: true}
+                                        maxProperties: 4096
                                         type: object
                                         description: Request headers. A value that is given by reference is never recorded.
                                       token:
@@ -862,6 +878,7 @@ spec:
                                         description: "HTTP method. Default: GET."
                                       headers:
                                         additionalProperties: {pattern: ".", x-kubernetes-preserve-unknown-fields: true}
+                                        maxProperties: 4096
                                         type: object
                                         description: Request headers. A value that is given by reference is never recorded.
                                       token:
@@ -951,6 +968,7 @@ spec:
                                         description: "HTTP method. Default: GET."
                                       headers:
                                         additionalProperties: {pattern: ".", x-kubernetes-preserve-unknown-fields: true}
+                                        maxProperties: 4096
                                         type: object
                                         description: Request headers. A value that is given by reference is never recorded.
                                       token:
@@ -1035,6 +1053,7 @@ spec:
                                         description: "HTTP method. Default: GET."
                                       headers:
                                         additionalProperties: {pattern: ".", x-kubernetes-preserve-unknown-fields: true}
+                                        maxProperties: 4096
                                         type: object
                                         description: Request headers. A value that is given by reference is never recorded.
                                       token:
@@ -1124,6 +1143,7 @@ spec:
                                         description: "HTTP method. Default: GET."
                                       headers:
                                         additionalProperties: {pattern: ".", x-kubernetes-preserve-unknown-fields: true}
+                                        maxProperties: 4096
                                         type: object
                                         description: Request headers. A value that is given by reference is never recorded.
                                       token:
@@ -1208,6 +1228,7 @@ spec:
                                         description: "HTTP method. Default: GET."
                                       headers:
                                         additionalProperties: {pattern: ".", x-kubernetes-preserve-unknown-fields: true}
+                                        maxProperties: 4096
                                         type: object
                                         description: Request headers. A value that is given by reference is never recorded.
                                       token:
@@ -1292,6 +1313,7 @@ spec:
                                         description: "HTTP method. Default: GET."
                                       headers:
                                         additionalProperties: {pattern: ".", x-kubernetes-preserve-unknown-fields: true}
+                                        maxProperties: 4096
                                         type: object
                                         description: Request headers. A value that is given by reference is never recorded.
                                       token:
@@ -1381,6 +1403,7 @@ spec:
                                         description: "HTTP method. Default: GET."
                                       headers:
                                         additionalProperties: {pattern: ".", x-kubernetes-preserve-unknown-fields: true}
+                                        maxProperties: 4096
                                         type: object
                                         description: Request headers. A value that is given by reference is never recorded.
                                       token:
@@ -1465,6 +1488,7 @@ spec:
                                         description: "HTTP method. Default: GET."
                                       headers:
                                         additionalProperties: {pattern: ".", x-kubernetes-preserve-unknown-fields: true}
+                                        maxProperties: 4096
                                         type: object
                                         description: Request headers. A value that is given by reference is never recorded.
                                       token:
@@ -1554,6 +1578,7 @@ spec:
                                         description: "HTTP method. Default: GET."
                                       headers:
                                         additionalProperties: {pattern: ".", x-kubernetes-preserve-unknown-fields: true}
+                                        maxProperties: 4096
                                         type: object
                                         description: Request headers. A value that is given by reference is never recorded.
                                       token:
@@ -1638,6 +1663,7 @@ spec:
                                         description: "HTTP method. Default: GET."
                                       headers:
                                         additionalProperties: {pattern: ".", x-kubernetes-preserve-unknown-fields: true}
+                                        maxProperties: 4096
                                         type: object
                                         description: Request headers. A value that is given by reference is never recorded.
                                       token:
@@ -1722,6 +1748,7 @@ spec:
                                         description: "HTTP method. Default: GET."
                                       headers:
                                         additionalProperties: {pattern: ".", x-kubernetes-preserve-unknown-fields: true}
+                                        maxProperties: 4096
                                         type: object
                                         description: Request headers. A value that is given by reference is never recorded.
                                       token:
@@ -1811,6 +1838,7 @@ spec:
                                         description: "HTTP method. Default: GET."
                                       headers:
                                         additionalProperties: {pattern: ".", x-kubernetes-preserve-unknown-fields: true}
+                                        maxProperties: 4096
                                         type: object
                                         description: Request headers. A value that is given by reference is never recorded.
                                       token:
@@ -1895,6 +1923,7 @@ spec:
                                         description: "HTTP method. Default: GET."
                                       headers:
                                         additionalProperties: {pattern: ".", x-kubernetes-preserve-unknown-fields: true}
+                                        maxProperties: 4096
                                         type: object
                                         description: Request headers. A value that is given by reference is never recorded.
                                       token:
@@ -1979,6 +2008,7 @@ spec:
                                         description: "HTTP method. Default: GET."
                                       headers:
                                         additionalProperties: {pattern: ".", x-kubernetes-preserve-unknown-fields: true}
+                                        maxProperties: 4096
                                         type: object
                                         description: Request headers. A value that is given by reference is never recorded.
                                       token:
@@ -2068,6 +2098,7 @@ spec:
                                         description: "HTTP method. Default: GET."
                                       headers:
                                         additionalProperties: {pattern: ".", x-kubernetes-preserve-unknown-fields: true}
+                                        maxProperties: 4096
                                         type: object
                                         description: Request headers. A value that is given by reference is never recorded.
                                       token:
@@ -2152,6 +2183,7 @@ spec:
                                         description: "HTTP method. Default: GET."
                                       headers:
                                         additionalProperties: {pattern: ".", x-kubernetes-preserve-unknown-fields: true}
+                                        maxProperties: 4096
                                         type: object
                                         description: Request headers. A value that is given by reference is never recorded.
                                       token:
@@ -2239,6 +2271,7 @@ spec:
                                     description: "HTTP method. Default: GET."
                                   headers:
                                     additionalProperties: {pattern: ".", x-kubernetes-preserve-unknown-fields: true}
+                                    maxProperties: 4096
                                     type: object
                                     description: Request headers. A value that is given by reference is never recorded.
                                   token:
@@ -3394,6 +3427,7 @@ spec:
                             description: "Whether jitter may reorder packets (free) or not (keep). Default: free."
                           matrix:
                             additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                            maxProperties: 4096
                             type: object
                             description: "Latency for each pair of endpoints, instead of `latency`, `from` and `to`. If only one direction is given, it applies to both. A latency from an endpoint to itself applies between its members."
                         pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h))(\\.\\.(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)))? *$"
@@ -3695,6 +3729,7 @@ spec:
                                 description: "HTTP method. Default: GET."
                               headers:
                                 additionalProperties: {pattern: ".", x-kubernetes-preserve-unknown-fields: true}
+                                maxProperties: 4096
                                 type: object
                                 description: Request headers. A value that is given by reference is never recorded.
                               token:
@@ -4033,6 +4068,7 @@ spec:
                             description: "With rabbitmq: the type of the queue. Defaults to that of the virtual host."
                           session_settings:
                             additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                            maxProperties: 4096
                             type: object
                             description: "With postgres and mysql: variables that each session sets. All others are those of the server."
                           wait_replicas:
@@ -4060,6 +4096,7 @@ spec:
                             description: "With kafka and nats: the replicas of the topic or stream. Defaults to the server's: default.replication.factor of Kafka, 1 for NATS."
                           topic_config:
                             additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
+                            maxProperties: 4096
                             type: object
                             description: "With kafka and nats: settings of the topic or stream, as the server's API spells them. All others are those of the server."
                           deduplicate:
@@ -4183,6 +4220,7 @@ spec:
                             description: "With grpc: the request, as protobuf fields by number, or encoded and in base64. Defaults to an empty one."
                           headers:
                             additionalProperties: {pattern: ".", x-kubernetes-preserve-unknown-fields: true}
+                            maxProperties: 4096
                             type: object
                             description: Request headers. A value that is given by reference is never recorded.
                           token:
@@ -4272,6 +4310,7 @@ spec:
                             description: "HTTP method. Default: GET."
                           headers:
                             additionalProperties: {pattern: ".", x-kubernetes-preserve-unknown-fields: true}
+                            maxProperties: 4096
                             type: object
                             description: Request headers. A value that is given by reference is never recorded.
                           token:

@@ -42,6 +42,8 @@ cron()
 experiment='duration: 5s, endpoints: {a: {pods: {name: a}}}, faults: [{at: 0s, from: a, loss: 5%}]'
 
 net 'action: delay, delay: {latency: 1m, jitter: 0ms, correlation: "0"}, direction: "", value: "", duration: 1h30m'
+net 'action: loss, loss: {loss: "5", correlation: "0"}, direction: to, partitionBehavior: drop'
+net 'action: bandwidth, bandwidth: {rate: 100 Kbps, limit: 1, buffer: 1}, partitionBehavior: drop'
 net 'action: netem, rate: {rate: 0.5mbps}, loss: {loss: "5"}'
 net 'action: loss, loss: {loss: "100", correlation: "100"}'
 net 'action: partition, externalTargets: [10.0.0.0/8, "10.0.0.1:80", "[fd00::1]:80", "fd00::/8", example.org]'
@@ -49,7 +51,7 @@ net 'action: delay' 'needs .delay'
 net 'action: netem' 'needs one of'
 net 'action: bandwidth' 'needs .bandwidth'
 net 'action: partition, loss: {loss: "5"}' 'do not use'
-net 'action: loss, loss: {loss: "5"}, partitionBehavior: drop' 'only action partition'
+net 'action: loss, loss: {loss: "5"}, partitionBehavior: reject' 'only action partition'
 net 'action: loss, loss: {loss: "0"}' 'no effect'
 net 'action: loss, loss: {loss: "5", correlation: "100"}' 'correlation 100'
 net 'action: delay, delay: {latency: 50s, jitter: 5s}' 'more than 60s'
@@ -73,6 +75,7 @@ selector 'podPhaseSelectors: [running]' 'podPhaseSelectors'
 selector 'expressionSelectors: [{key: a, operator: In}]' 'need .values'
 selector "pods: {$ns: []}" 'at least 1 items'
 selector "expressionSelectors: [$(printf '{key: a, operator: Exists}, %.0s' {1..65})]" 'at most 64'
+selector "labelSelectors: {$(printf 'a%d: b, ' {0..4096})}" 'at most 4096'
 selector 'namespaces: [default]' 'may not select'
 
 row PodChaos "$all, action: container-kill, containerNames: [c]"
@@ -114,7 +117,7 @@ row Experiment "${experiment/\{pods: \{name: a\}\}/\"pod:a\"}" 'spec.endpoints'
 
 check='statusCheck: {type: HTTP, http: {url: "http://a/", headers: {A: [b, c]}, criteria: {statusCode: "200"}}}'
 workflow "{name: a, templateType: Serial, children: [b, cut]}, {name: b, templateType: StatusCheck, $check}"
-workflow "{name: a, templateType: Schedule, deadline: 1m, schedule: {schedule: '@every 9s', type: PodChaos, podChaos: {$all, action: pod-kill}}}"
+workflow "{name: a, templateType: Schedule, deadline: 1m, schedule: {schedule: '@every 9s', concurrencyPolicy: '', type: PodChaos, podChaos: {$all, action: pod-kill}}}"
 workflow '{name: b, templateType: Serial, children: [cut]}' 'entry. is not the name'
 workflow '{name: a, templateType: Serial, children: [cat]}' 'not the name of another template'
 workflow '{name: a, templateType: Serial, children: [a]}' 'not the name of another template'

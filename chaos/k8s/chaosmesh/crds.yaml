@@ -47,6 +47,7 @@ spec:
                       description: Pods in these namespaces. Defaults to the namespace of the object.
                     labelSelectors:
                       additionalProperties: {type: string}
+                      maxProperties: 4096
                       type: object
                       description: Pods with all these labels.
                     expressionSelectors:
@@ -71,10 +72,12 @@ spec:
                       description: Pods whose labels satisfy all these requirements.
                     annotationSelectors:
                       additionalProperties: {type: string}
+                      maxProperties: 4096
                       type: object
                       description: Pods with all these annotations.
                     fieldSelectors:
                       additionalProperties: {type: string}
+                      maxProperties: 4096
                       type: object
                       description: "Pods with all these fields, e.g. metadata.name."
                     nodes:
@@ -89,10 +92,12 @@ spec:
                         maxItems: 4096
                         items: {minLength: 1, type: string}
                         type: array
+                      maxProperties: 4096
                       type: object
                       description: Pod names by namespace.
                     nodeSelectors:
                       additionalProperties: {type: string}
+                      maxProperties: 4096
                       type: object
                       description: Pods on nodes with all these labels.
                     podPhaseSelectors:
@@ -140,6 +145,7 @@ spec:
                           description: Pods in these namespaces. Defaults to the namespace of the object.
                         labelSelectors:
                           additionalProperties: {type: string}
+                          maxProperties: 4096
                           type: object
                           description: Pods with all these labels.
                         expressionSelectors:
@@ -164,10 +170,12 @@ spec:
                           description: Pods whose labels satisfy all these requirements.
                         annotationSelectors:
                           additionalProperties: {type: string}
+                          maxProperties: 4096
                           type: object
                           description: Pods with all these annotations.
                         fieldSelectors:
                           additionalProperties: {type: string}
+                          maxProperties: 4096
                           type: object
                           description: "Pods with all these fields, e.g. metadata.name."
                         nodes:
@@ -182,10 +190,12 @@ spec:
                             maxItems: 4096
                             items: {minLength: 1, type: string}
                             type: array
+                          maxProperties: 4096
                           type: object
                           description: Pod names by namespace.
                         nodeSelectors:
                           additionalProperties: {type: string}
+                          maxProperties: 4096
                           type: object
                           description: Pods on nodes with all these labels.
                         podPhaseSelectors:
@@ -421,8 +431,8 @@ spec:
                   message: "the actions partition and bandwidth do not use delay, loss, duplicate, corrupt or rate"
                 - rule: "self.action == 'bandwidth' || !has(self.bandwidth)"
                   message: "only action bandwidth uses `bandwidth`"
-                - rule: "self.action == 'partition' || !has(self.partitionBehavior)"
-                  message: "only action partition uses `partitionBehavior`"
+                - rule: "self.action == 'partition' || !has(self.partitionBehavior) || self.partitionBehavior == 'drop'"
+                  message: "only action partition uses `partitionBehavior: reject`"
                 - rule: "has(self.target) || !has(self.targetDevice) || self.targetDevice == ''"
                   message: "`targetDevice` without `target`"
                 - rule: "(!has(self.device) || self.device != 'lo') && (!has(self.targetDevice) || self.targetDevice != 'lo')"
@@ -475,7 +485,7 @@ spec:
                   description: Kind of the object to create.
                 concurrencyPolicy:
                   type: string
-                  enum: [Forbid, Allow]
+                  enum: [Forbid, Allow, ""]
                   description: "Whether a new object may start while the previous one is still active. Default: Forbid."
                 historyLimit:
                   minimum: 1
@@ -501,6 +511,7 @@ spec:
                           description: Pods in these namespaces. Defaults to the namespace of the object.
                         labelSelectors:
                           additionalProperties: {type: string}
+                          maxProperties: 4096
                           type: object
                           description: Pods with all these labels.
                         expressionSelectors:
@@ -525,10 +536,12 @@ spec:
                           description: Pods whose labels satisfy all these requirements.
                         annotationSelectors:
                           additionalProperties: {type: string}
+                          maxProperties: 4096
                           type: object
                           description: Pods with all these annotations.
                         fieldSelectors:
                           additionalProperties: {type: string}
+                          maxProperties: 4096
                           type: object
                           description: "Pods with all these fields, e.g. metadata.name."
                         nodes:
@@ -543,10 +556,12 @@ spec:
                             maxItems: 4096
                             items: {minLength: 1, type: string}
                             type: array
+                          maxProperties: 4096
                           type: object
                           description: Pod names by namespace.
                         nodeSelectors:
                           additionalProperties: {type: string}
+                          maxProperties: 4096
                           type: object
                           description: Pods on nodes with all these labels.
                         podPhaseSelectors:
@@ -594,6 +609,7 @@ spec:
                               description: Pods in these namespaces. Defaults to the namespace of the object.
                             labelSelectors:
                               additionalProperties: {type: string}
+                              maxProperties: 4096
                               type: object
                               description: Pods with all these labels.
                             expressionSelectors:
@@ -618,10 +634,12 @@ spec:
                               description: Pods whose labels satisfy all these requirements.
                             annotationSelectors:
                               additionalProperties: {type: string}
+                              maxProperties: 4096
                               type: object
                               description: Pods with all these annotations.
                             fieldSelectors:
                               additionalProperties: {type: string}
+                              maxProperties: 4096
                               type: object
                               description: "Pods with all these fields, e.g. metadata.name."
                             nodes:
@@ -636,10 +654,12 @@ spec:
                                 maxItems: 4096
                                 items: {minLength: 1, type: string}
                                 type: array
+                              maxProperties: 4096
                               type: object
                               description: Pod names by namespace.
                             nodeSelectors:
                               additionalProperties: {type: string}
+                              maxProperties: 4096
                               type: object
                               description: Pods on nodes with all these labels.
                             podPhaseSelectors:
@@ -876,8 +896,8 @@ spec:
                       message: "the actions partition and bandwidth do not use delay, loss, duplicate, corrupt or rate"
                     - rule: "self.action == 'bandwidth' || !has(self.bandwidth)"
                       message: "only action bandwidth uses `bandwidth`"
-                    - rule: "self.action == 'partition' || !has(self.partitionBehavior)"
-                      message: "only action partition uses `partitionBehavior`"
+                    - rule: "self.action == 'partition' || !has(self.partitionBehavior) || self.partitionBehavior == 'drop'"
+                      message: "only action partition uses `partitionBehavior: reject`"
                     - rule: "has(self.target) || !has(self.targetDevice) || self.targetDevice == ''"
                       message: "`targetDevice` without `target`"
                     - rule: "(!has(self.device) || self.device != 'lo') && (!has(self.targetDevice) || self.targetDevice != 'lo')"
@@ -902,6 +922,7 @@ spec:
                           description: Pods in these namespaces. Defaults to the namespace of the object.
                         labelSelectors:
                           additionalProperties: {type: string}
+                          maxProperties: 4096
                           type: object
                           description: Pods with all these labels.
                         expressionSelectors:
@@ -926,10 +947,12 @@ spec:
                           description: Pods whose labels satisfy all these requirements.
                         annotationSelectors:
                           additionalProperties: {type: string}
+                          maxProperties: 4096
                           type: object
                           description: Pods with all these annotations.
                         fieldSelectors:
                           additionalProperties: {type: string}
+                          maxProperties: 4096
                           type: object
                           description: "Pods with all these fields, e.g. metadata.name."
                         nodes:
@@ -944,10 +967,12 @@ spec:
                             maxItems: 4096
                             items: {minLength: 1, type: string}
                             type: array
+                          maxProperties: 4096
                           type: object
                           description: Pod names by namespace.
                         nodeSelectors:
                           additionalProperties: {type: string}
+                          maxProperties: 4096
                           type: object
                           description: Pods on nodes with all these labels.
                         podPhaseSelectors:
@@ -1027,6 +1052,7 @@ spec:
                           description: Pods in these namespaces. Defaults to the namespace of the object.
                         labelSelectors:
                           additionalProperties: {type: string}
+                          maxProperties: 4096
                           type: object
                           description: Pods with all these labels.
                         expressionSelectors:
@@ -1051,10 +1077,12 @@ spec:
                           description: Pods whose labels satisfy all these requirements.
                         annotationSelectors:
                           additionalProperties: {type: string}
+                          maxProperties: 4096
                           type: object
                           description: Pods with all these annotations.
                         fieldSelectors:
                           additionalProperties: {type: string}
+                          maxProperties: 4096
                           type: object
                           description: "Pods with all these fields, e.g. metadata.name."
                         nodes:
@@ -1069,10 +1097,12 @@ spec:
                             maxItems: 4096
                             items: {minLength: 1, type: string}
                             type: array
+                          maxProperties: 4096
                           type: object
                           description: Pod names by namespace.
                         nodeSelectors:
                           additionalProperties: {type: string}
+                          maxProperties: 4096
                           type: object
                           description: Pods on nodes with all these labels.
                         podPhaseSelectors:
@@ -1157,6 +1187,7 @@ spec:
                           description: Pods in these namespaces. Defaults to the namespace of the object.
                         labelSelectors:
                           additionalProperties: {type: string}
+                          maxProperties: 4096
                           type: object
                           description: Pods with all these labels.
                         expressionSelectors:
@@ -1181,10 +1212,12 @@ spec:
                           description: Pods whose labels satisfy all these requirements.
                         annotationSelectors:
                           additionalProperties: {type: string}
+                          maxProperties: 4096
                           type: object
                           description: Pods with all these annotations.
                         fieldSelectors:
                           additionalProperties: {type: string}
+                          maxProperties: 4096
                           type: object
                           description: "Pods with all these fields, e.g. metadata.name."
                         nodes:
@@ -1199,10 +1232,12 @@ spec:
                             maxItems: 4096
                             items: {minLength: 1, type: string}
                             type: array
+                          maxProperties: 4096
                           type: object
                           description: Pod names by namespace.
                         nodeSelectors:
                           additionalProperties: {type: string}
+                          maxProperties: 4096
                           type: object
                           description: Pods on nodes with all these labels.
                         podPhaseSelectors:
@@ -1404,7 +1439,7 @@ spec:
                                 description: Kind of the object to create.
                               concurrencyPolicy:
                                 type: string
-                                enum: [Forbid, Allow]
+                                enum: [Forbid, Allow, ""]
                                 description: "Whether a new object may start while the previous one is still active. Default: Forbid."
                               historyLimit:
                                 minimum: 1
@@ -1437,6 +1472,7 @@ spec:
                                         description: Pods in these namespaces. Defaults to the namespace of the object.
                                       labelSelectors:
                                         additionalProperties: {type: string}
+                                        maxProperties: 4096
                                         type: object
                                         description: Pods with all these labels.
                                       expressionSelectors:
@@ -1464,10 +1500,12 @@ spec:
                                         description: Pods whose labels satisfy all these requirements.
                                       annotationSelectors:
                                         additionalProperties: {type: string}
+                                        maxProperties: 4096
                                         type: object
                                         description: Pods with all these annotations.
                                       fieldSelectors:
                                         additionalProperties: {type: string}
+                                        maxProperties: 4096
                                         type: object
                                         description: "Pods with all these fields, e.g. metadata.name."
                                       nodes:
@@ -1482,10 +1520,12 @@ spec:
                                           maxItems: 4096
                                           items: {minLength: 1, type: string}
                                           type: array
+                                        maxProperties: 4096
                                         type: object
                                         description: Pod names by namespace.
                                       nodeSelectors:
                                         additionalProperties: {type: string}
+                                        maxProperties: 4096
                                         type: object
                                         description: Pods on nodes with all these labels.
                                       podPhaseSelectors:
@@ -1536,6 +1576,7 @@ spec:
                                             description: Pods in these namespaces. Defaults to the namespace of the object.
                                           labelSelectors:
                                             additionalProperties: {type: string}
+                                            maxProperties: 4096
                                             type: object
                                             description: Pods with all these labels.
                                           expressionSelectors:
@@ -1563,10 +1604,12 @@ spec:
                                             description: Pods whose labels satisfy all these requirements.
                                           annotationSelectors:
                                             additionalProperties: {type: string}
+                                            maxProperties: 4096
                                             type: object
                                             description: Pods with all these annotations.
                                           fieldSelectors:
                                             additionalProperties: {type: string}
+                                            maxProperties: 4096
                                             type: object
                                             description: "Pods with all these fields, e.g. metadata.name."
                                           nodes:
@@ -1581,10 +1624,12 @@ spec:
                                               maxItems: 4096
                                               items: {minLength: 1, type: string}
                                               type: array
+                                            maxProperties: 4096
                                             type: object
                                             description: Pod names by namespace.
                                           nodeSelectors:
                                             additionalProperties: {type: string}
+                                            maxProperties: 4096
                                             type: object
                                             description: Pods on nodes with all these labels.
                                           podPhaseSelectors:
@@ -1821,8 +1866,8 @@ spec:
                                     message: "the actions partition and bandwidth do not use delay, loss, duplicate, corrupt or rate"
                                   - rule: "self.action == 'bandwidth' || !has(self.bandwidth)"
                                     message: "only action bandwidth uses `bandwidth`"
-                                  - rule: "self.action == 'partition' || !has(self.partitionBehavior)"
-                                    message: "only action partition uses `partitionBehavior`"
+                                  - rule: "self.action == 'partition' || !has(self.partitionBehavior) || self.partitionBehavior == 'drop'"
+                                    message: "only action partition uses `partitionBehavior: reject`"
                                   - rule: "has(self.target) || !has(self.targetDevice) || self.targetDevice == ''"
                                     message: "`targetDevice` without `target`"
                                   - rule: "(!has(self.device) || self.device != 'lo') && (!has(self.targetDevice) || self.targetDevice != 'lo')"
@@ -1847,6 +1892,7 @@ spec:
                                         description: Pods in these namespaces. Defaults to the namespace of the object.
                                       labelSelectors:
                                         additionalProperties: {type: string}
+                                        maxProperties: 4096
                                         type: object
                                         description: Pods with all these labels.
                                       expressionSelectors:
@@ -1874,10 +1920,12 @@ spec:
                                         description: Pods whose labels satisfy all these requirements.
                                       annotationSelectors:
                                         additionalProperties: {type: string}
+                                        maxProperties: 4096
                                         type: object
                                         description: Pods with all these annotations.
                                       fieldSelectors:
                                         additionalProperties: {type: string}
+                                        maxProperties: 4096
                                         type: object
                                         description: "Pods with all these fields, e.g. metadata.name."
                                       nodes:
@@ -1892,10 +1940,12 @@ spec:
                                           maxItems: 4096
                                           items: {minLength: 1, type: string}
                                           type: array
+                                        maxProperties: 4096
                                         type: object
                                         description: Pod names by namespace.
                                       nodeSelectors:
                                         additionalProperties: {type: string}
+                                        maxProperties: 4096
                                         type: object
                                         description: Pods on nodes with all these labels.
                                       podPhaseSelectors:
@@ -1979,6 +2029,7 @@ spec:
                                         description: Pods in these namespaces. Defaults to the namespace of the object.
                                       labelSelectors:
                                         additionalProperties: {type: string}
+                                        maxProperties: 4096
                                         type: object
                                         description: Pods with all these labels.
                                       expressionSelectors:
@@ -2006,10 +2057,12 @@ spec:
                                         description: Pods whose labels satisfy all these requirements.
                                       annotationSelectors:
                                         additionalProperties: {type: string}
+                                        maxProperties: 4096
                                         type: object
                                         description: Pods with all these annotations.
                                       fieldSelectors:
                                         additionalProperties: {type: string}
+                                        maxProperties: 4096
                                         type: object
                                         description: "Pods with all these fields, e.g. metadata.name."
                                       nodes:
@@ -2024,10 +2077,12 @@ spec:
                                           maxItems: 4096
                                           items: {minLength: 1, type: string}
                                           type: array
+                                        maxProperties: 4096
                                         type: object
                                         description: Pod names by namespace.
                                       nodeSelectors:
                                         additionalProperties: {type: string}
+                                        maxProperties: 4096
                                         type: object
                                         description: Pods on nodes with all these labels.
                                       podPhaseSelectors:
@@ -2116,6 +2171,7 @@ spec:
                                         description: Pods in these namespaces. Defaults to the namespace of the object.
                                       labelSelectors:
                                         additionalProperties: {type: string}
+                                        maxProperties: 4096
                                         type: object
                                         description: Pods with all these labels.
                                       expressionSelectors:
@@ -2143,10 +2199,12 @@ spec:
                                         description: Pods whose labels satisfy all these requirements.
                                       annotationSelectors:
                                         additionalProperties: {type: string}
+                                        maxProperties: 4096
                                         type: object
                                         description: Pods with all these annotations.
                                       fieldSelectors:
                                         additionalProperties: {type: string}
+                                        maxProperties: 4096
                                         type: object
                                         description: "Pods with all these fields, e.g. metadata.name."
                                       nodes:
@@ -2161,10 +2219,12 @@ spec:
                                           maxItems: 4096
                                           items: {minLength: 1, type: string}
                                           type: array
+                                        maxProperties: 4096
                                         type: object
                                         description: Pod names by namespace.
                                       nodeSelectors:
                                         additionalProperties: {type: string}
+                                        maxProperties: 4096
                                         type: object
                                         description: Pods on nodes with all these labels.
                                       podPhaseSelectors:
@@ -2431,6 +2491,7 @@ spec:
                                       maxItems: 4096
                                       items: {type: string}
                                       type: array
+                                    maxProperties: 4096
                                     type: object
                                     description: Request headers.
                                   body: {minLength: 1, type: string, description: Request body.}
@@ -2479,6 +2540,7 @@ spec:
                                     description: Pods in these namespaces. Defaults to the namespace of the object.
                                   labelSelectors:
                                     additionalProperties: {type: string}
+                                    maxProperties: 4096
                                     type: object
                                     description: Pods with all these labels.
                                   expressionSelectors:
@@ -2503,10 +2565,12 @@ spec:
                                     description: Pods whose labels satisfy all these requirements.
                                   annotationSelectors:
                                     additionalProperties: {type: string}
+                                    maxProperties: 4096
                                     type: object
                                     description: Pods with all these annotations.
                                   fieldSelectors:
                                     additionalProperties: {type: string}
+                                    maxProperties: 4096
                                     type: object
                                     description: "Pods with all these fields, e.g. metadata.name."
                                   nodes:
@@ -2521,10 +2585,12 @@ spec:
                                       maxItems: 4096
                                       items: {minLength: 1, type: string}
                                       type: array
+                                    maxProperties: 4096
                                     type: object
                                     description: Pod names by namespace.
                                   nodeSelectors:
                                     additionalProperties: {type: string}
+                                    maxProperties: 4096
                                     type: object
                                     description: Pods on nodes with all these labels.
                                   podPhaseSelectors:
@@ -2575,6 +2641,7 @@ spec:
                                         description: Pods in these namespaces. Defaults to the namespace of the object.
                                       labelSelectors:
                                         additionalProperties: {type: string}
+                                        maxProperties: 4096
                                         type: object
                                         description: Pods with all these labels.
                                       expressionSelectors:
@@ -2602,10 +2669,12 @@ spec:
                                         description: Pods whose labels satisfy all these requirements.
                                       annotationSelectors:
                                         additionalProperties: {type: string}
+                                        maxProperties: 4096
                                         type: object
                                         description: Pods with all these annotations.
                                       fieldSelectors:
                                         additionalProperties: {type: string}
+                                        maxProperties: 4096
                                         type: object
                                         description: "Pods with all these fields, e.g. metadata.name."
                                       nodes:
@@ -2620,10 +2689,12 @@ spec:
                                           maxItems: 4096
                                           items: {minLength: 1, type: string}
                                           type: array
+                                        maxProperties: 4096
                                         type: object
                                         description: Pod names by namespace.
                                       nodeSelectors:
                                         additionalProperties: {type: string}
+                                        maxProperties: 4096
                                         type: object
                                         description: Pods on nodes with all these labels.
                                       podPhaseSelectors:
@@ -2860,8 +2931,8 @@ spec:
                                 message: "the actions partition and bandwidth do not use delay, loss, duplicate, corrupt or rate"
                               - rule: "self.action == 'bandwidth' || !has(self.bandwidth)"
                                 message: "only action bandwidth uses `bandwidth`"
-                              - rule: "self.action == 'partition' || !has(self.partitionBehavior)"
-                                message: "only action partition uses `partitionBehavior`"
+                              - rule: "self.action == 'partition' || !has(self.partitionBehavior) || self.partitionBehavior == 'drop'"
+                                message: "only action partition uses `partitionBehavior: reject`"
                               - rule: "has(self.target) || !has(self.targetDevice) || self.targetDevice == ''"
                                 message: "`targetDevice` without `target`"
                               - rule: "(!has(self.device) || self.device != 'lo') && (!has(self.targetDevice) || self.targetDevice != 'lo')"
@@ -2886,6 +2957,7 @@ spec:
                                     description: Pods in these namespaces. Defaults to the namespace of the object.
                                   labelSelectors:
                                     additionalProperties: {type: string}
+                                    maxProperties: 4096
                                     type: object
                                     description: Pods with all these labels.
                                   expressionSelectors:
@@ -2910,10 +2982,12 @@ spec:
                                     description: Pods whose labels satisfy all these requirements.
                                   annotationSelectors:
                                     additionalProperties: {type: string}
+                                    maxProperties: 4096
                                     type: object
                                     description: Pods with all these annotations.
                                   fieldSelectors:
                                     additionalProperties: {type: string}
+                                    maxProperties: 4096
                                     type: object
                                     description: "Pods with all these fields, e.g. metadata.name."
                                   nodes:
@@ -2928,10 +3002,12 @@ spec:
                                       maxItems: 4096
                                       items: {minLength: 1, type: string}
                                       type: array
+                                    maxProperties: 4096
                                     type: object
                                     description: Pod names by namespace.
                                   nodeSelectors:
                                     additionalProperties: {type: string}
+                                    maxProperties: 4096
                                     type: object
                                     description: Pods on nodes with all these labels.
                                   podPhaseSelectors:
@@ -3014,6 +3090,7 @@ spec:
                                     description: Pods in these namespaces. Defaults to the namespace of the object.
                                   labelSelectors:
                                     additionalProperties: {type: string}
+                                    maxProperties: 4096
                                     type: object
                                     description: Pods with all these labels.
                                   expressionSelectors:
@@ -3038,10 +3115,12 @@ spec:
                                     description: Pods whose labels satisfy all these requirements.
                                   annotationSelectors:
                                     additionalProperties: {type: string}
+                                    maxProperties: 4096
                                     type: object
                                     description: Pods with all these annotations.
                                   fieldSelectors:
                                     additionalProperties: {type: string}
+                                    maxProperties: 4096
                                     type: object
                                     description: "Pods with all these fields, e.g. metadata.name."
                                   nodes:
@@ -3056,10 +3135,12 @@ spec:
                                       maxItems: 4096
                                       items: {minLength: 1, type: string}
                                       type: array
+                                    maxProperties: 4096
                                     type: object
                                     description: Pod names by namespace.
                                   nodeSelectors:
                                     additionalProperties: {type: string}
+                                    maxProperties: 4096
                                     type: object
                                     description: Pods on nodes with all these labels.
                                   podPhaseSelectors:
@@ -3147,6 +3228,7 @@ spec:
                                     description: Pods in these namespaces. Defaults to the namespace of the object.
                                   labelSelectors:
                                     additionalProperties: {type: string}
+                                    maxProperties: 4096
                                     type: object
                                     description: Pods with all these labels.
                                   expressionSelectors:
@@ -3171,10 +3253,12 @@ spec:
                                     description: Pods whose labels satisfy all these requirements.
                                   annotationSelectors:
                                     additionalProperties: {type: string}
+                                    maxProperties: 4096
                                     type: object
                                     description: Pods with all these annotations.
                                   fieldSelectors:
                                     additionalProperties: {type: string}
+                                    maxProperties: 4096
                                     type: object
                                     description: "Pods with all these fields, e.g. metadata.name."
                                   nodes:
@@ -3189,10 +3273,12 @@ spec:
                                       maxItems: 4096
                                       items: {minLength: 1, type: string}
                                       type: array
+                                    maxProperties: 4096
                                     type: object
                                     description: Pod names by namespace.
                                   nodeSelectors:
                                     additionalProperties: {type: string}
+                                    maxProperties: 4096
                                     type: object
                                     description: Pods on nodes with all these labels.
                                   podPhaseSelectors:
@@ -3479,7 +3565,7 @@ spec:
                             description: Kind of the object to create.
                           concurrencyPolicy:
                             type: string
-                            enum: [Forbid, Allow]
+                            enum: [Forbid, Allow, ""]
                             description: "Whether a new object may start while the previous one is still active. Default: Forbid."
                           historyLimit:
                             minimum: 1
@@ -3512,6 +3598,7 @@ spec:
                                     description: Pods in these namespaces. Defaults to the namespace of the object.
                                   labelSelectors:
                                     additionalProperties: {type: string}
+                                    maxProperties: 4096
                                     type: object
                                     description: Pods with all these labels.
                                   expressionSelectors:
@@ -3536,10 +3623,12 @@ spec:
                                     description: Pods whose labels satisfy all these requirements.
                                   annotationSelectors:
                                     additionalProperties: {type: string}
+                                    maxProperties: 4096
                                     type: object
                                     description: Pods with all these annotations.
                                   fieldSelectors:
                                     additionalProperties: {type: string}
+                                    maxProperties: 4096
                                     type: object
                                     description: "Pods with all these fields, e.g. metadata.name."
                                   nodes:
@@ -3554,10 +3643,12 @@ spec:
                                       maxItems: 4096
                                       items: {minLength: 1, type: string}
                                       type: array
+                                    maxProperties: 4096
                                     type: object
                                     description: Pod names by namespace.
                                   nodeSelectors:
                                     additionalProperties: {type: string}
+                                    maxProperties: 4096
                                     type: object
                                     description: Pods on nodes with all these labels.
                                   podPhaseSelectors:
@@ -3608,6 +3699,7 @@ spec:
                                         description: Pods in these namespaces. Defaults to the namespace of the object.
                                       labelSelectors:
                                         additionalProperties: {type: string}
+                                        maxProperties: 4096
                                         type: object
                                         description: Pods with all these labels.
                                       expressionSelectors:
@@ -3635,10 +3727,12 @@ spec:
                                         description: Pods whose labels satisfy all these requirements.
                                       annotationSelectors:
                                         additionalProperties: {type: string}
+                                        maxProperties: 4096
                                         type: object
                                         description: Pods with all these annotations.
                                       fieldSelectors:
                                         additionalProperties: {type: string}
+                                        maxProperties: 4096
                                         type: object
                                         description: "Pods with all these fields, e.g. metadata.name."
                                       nodes:
@@ -3653,10 +3747,12 @@ spec:
                                           maxItems: 4096
                                           items: {minLength: 1, type: string}
                                           type: array
+                                        maxProperties: 4096
                                         type: object
                                         description: Pod names by namespace.
                                       nodeSelectors:
                                         additionalProperties: {type: string}
+                                        maxProperties: 4096
                                         type: object
                                         description: Pods on nodes with all these labels.
                                       podPhaseSelectors:
@@ -3893,8 +3989,8 @@ spec:
                                 message: "the actions partition and bandwidth do not use delay, loss, duplicate, corrupt or rate"
                               - rule: "self.action == 'bandwidth' || !has(self.bandwidth)"
                                 message: "only action bandwidth uses `bandwidth`"
-                              - rule: "self.action == 'partition' || !has(self.partitionBehavior)"
-                                message: "only action partition uses `partitionBehavior`"
+                              - rule: "self.action == 'partition' || !has(self.partitionBehavior) || self.partitionBehavior == 'drop'"
+                                message: "only action partition uses `partitionBehavior: reject`"
                               - rule: "has(self.target) || !has(self.targetDevice) || self.targetDevice == ''"
                                 message: "`targetDevice` without `target`"
                               - rule: "(!has(self.device) || self.device != 'lo') && (!has(self.targetDevice) || self.targetDevice != 'lo')"
@@ -3919,6 +4015,7 @@ spec:
                                     description: Pods in these namespaces. Defaults to the namespace of the object.
                                   labelSelectors:
                                     additionalProperties: {type: string}
+                                    maxProperties: 4096
                                     type: object
                                     description: Pods with all these labels.
                                   expressionSelectors:
@@ -3943,10 +4040,12 @@ spec:
                                     description: Pods whose labels satisfy all these requirements.
                                   annotationSelectors:
                                     additionalProperties: {type: string}
+                                    maxProperties: 4096
                                     type: object
                                     description: Pods with all these annotations.
                                   fieldSelectors:
                                     additionalProperties: {type: string}
+                                    maxProperties: 4096
                                     type: object
                                     description: "Pods with all these fields, e.g. metadata.name."
                                   nodes:
@@ -3961,10 +4060,12 @@ spec:
                                       maxItems: 4096
                                       items: {minLength: 1, type: string}
                                       type: array
+                                    maxProperties: 4096
                                     type: object
                                     description: Pod names by namespace.
                                   nodeSelectors:
                                     additionalProperties: {type: string}
+                                    maxProperties: 4096
                                     type: object
                                     description: Pods on nodes with all these labels.
                                   podPhaseSelectors:
@@ -4047,6 +4148,7 @@ spec:
                                     description: Pods in these namespaces. Defaults to the namespace of the object.
                                   labelSelectors:
                                     additionalProperties: {type: string}
+                                    maxProperties: 4096
                                     type: object
                                     description: Pods with all these labels.
                                   expressionSelectors:
@@ -4071,10 +4173,12 @@ spec:
                                     description: Pods whose labels satisfy all these requirements.
                                   annotationSelectors:
                                     additionalProperties: {type: string}
+                                    maxProperties: 4096
                                     type: object
                                     description: Pods with all these annotations.
                                   fieldSelectors:
                                     additionalProperties: {type: string}
+                                    maxProperties: 4096
                                     type: object
                                     description: "Pods with all these fields, e.g. metadata.name."
                                   nodes:
@@ -4089,10 +4193,12 @@ spec:
                                       maxItems: 4096
                                       items: {minLength: 1, type: string}
                                       type: array
+                                    maxProperties: 4096
                                     type: object
                                     description: Pod names by namespace.
                                   nodeSelectors:
                                     additionalProperties: {type: string}
+                                    maxProperties: 4096
                                     type: object
                                     description: Pods on nodes with all these labels.
                                   podPhaseSelectors:
@@ -4180,6 +4286,7 @@ spec:
                                     description: Pods in these namespaces. Defaults to the namespace of the object.
                                   labelSelectors:
                                     additionalProperties: {type: string}
+                                    maxProperties: 4096
                                     type: object
                                     description: Pods with all these labels.
                                   expressionSelectors:
@@ -4204,10 +4311,12 @@ spec:
                                     description: Pods whose labels satisfy all these requirements.
                                   annotationSelectors:
                                     additionalProperties: {type: string}
+                                    maxProperties: 4096
                                     type: object
                                     description: Pods with all these annotations.
                                   fieldSelectors:
                                     additionalProperties: {type: string}
+                                    maxProperties: 4096
                                     type: object
                                     description: "Pods with all these fields, e.g. metadata.name."
                                   nodes:
@@ -4222,10 +4331,12 @@ spec:
                                       maxItems: 4096
                                       items: {minLength: 1, type: string}
                                       type: array
+                                    maxProperties: 4096
                                     type: object
                                     description: Pod names by namespace.
                                   nodeSelectors:
                                     additionalProperties: {type: string}
+                                    maxProperties: 4096
                                     type: object
                                     description: Pods on nodes with all these labels.
                                   podPhaseSelectors:
@@ -4491,6 +4602,7 @@ spec:
                                   maxItems: 4096
                                   items: {type: string}
                                   type: array
+                                maxProperties: 4096
                                 type: object
                                 description: Request headers.
                               body: {minLength: 1, type: string, description: Request body.}
@@ -4532,6 +4644,7 @@ spec:
                                 description: Pods in these namespaces. Defaults to the namespace of the object.
                               labelSelectors:
                                 additionalProperties: {type: string}
+                                maxProperties: 4096
                                 type: object
                                 description: Pods with all these labels.
                               expressionSelectors:
@@ -4556,10 +4669,12 @@ spec:
                                 description: Pods whose labels satisfy all these requirements.
                               annotationSelectors:
                                 additionalProperties: {type: string}
+                                maxProperties: 4096
                                 type: object
                                 description: Pods with all these annotations.
                               fieldSelectors:
                                 additionalProperties: {type: string}
+                                maxProperties: 4096
                                 type: object
                                 description: "Pods with all these fields, e.g. metadata.name."
                               nodes:
@@ -4574,10 +4689,12 @@ spec:
                                   maxItems: 4096
                                   items: {minLength: 1, type: string}
                                   type: array
+                                maxProperties: 4096
                                 type: object
                                 description: Pod names by namespace.
                               nodeSelectors:
                                 additionalProperties: {type: string}
+                                maxProperties: 4096
                                 type: object
                                 description: Pods on nodes with all these labels.
                               podPhaseSelectors:
@@ -4628,6 +4745,7 @@ spec:
                                     description: Pods in these namespaces. Defaults to the namespace of the object.
                                   labelSelectors:
                                     additionalProperties: {type: string}
+                                    maxProperties: 4096
                                     type: object
                                     description: Pods with all these labels.
                                   expressionSelectors:
@@ -4652,10 +4770,12 @@ spec:
                                     description: Pods whose labels satisfy all these requirements.
                                   annotationSelectors:
                                     additionalProperties: {type: string}
+                                    maxProperties: 4096
                                     type: object
                                     description: Pods with all these annotations.
                                   fieldSelectors:
                                     additionalProperties: {type: string}
+                                    maxProperties: 4096
                                     type: object
                                     description: "Pods with all these fields, e.g. metadata.name."
                                   nodes:
@@ -4670,10 +4790,12 @@ spec:
                                       maxItems: 4096
                                       items: {minLength: 1, type: string}
                                       type: array
+                                    maxProperties: 4096
                                     type: object
                                     description: Pod names by namespace.
                                   nodeSelectors:
                                     additionalProperties: {type: string}
+                                    maxProperties: 4096
                                     type: object
                                     description: Pods on nodes with all these labels.
                                   podPhaseSelectors:
@@ -4910,8 +5032,8 @@ spec:
                             message: "the actions partition and bandwidth do not use delay, loss, duplicate, corrupt or rate"
                           - rule: "self.action == 'bandwidth' || !has(self.bandwidth)"
                             message: "only action bandwidth uses `bandwidth`"
-                          - rule: "self.action == 'partition' || !has(self.partitionBehavior)"
-                            message: "only action partition uses `partitionBehavior`"
+                          - rule: "self.action == 'partition' || !has(self.partitionBehavior) || self.partitionBehavior == 'drop'"
+                            message: "only action partition uses `partitionBehavior: reject`"
                           - rule: "has(self.target) || !has(self.targetDevice) || self.targetDevice == ''"
                             message: "`targetDevice` without `target`"
                           - rule: "(!has(self.device) || self.device != 'lo') && (!has(self.targetDevice) || self.targetDevice != 'lo')"
@@ -4936,6 +5058,7 @@ spec:
                                 description: Pods in these namespaces. Defaults to the namespace of the object.
                               labelSelectors:
                                 additionalProperties: {type: string}
+                                maxProperties: 4096
                                 type: object
                                 description: Pods with all these labels.
                               expressionSelectors:
@@ -4960,10 +5083,12 @@ spec:
                                 description: Pods whose labels satisfy all these requirements.
                               annotationSelectors:
                                 additionalProperties: {type: string}
+                                maxProperties: 4096
                                 type: object
                                 description: Pods with all these annotations.
                               fieldSelectors:
                                 additionalProperties: {type: string}
+                                maxProperties: 4096
                                 type: object
                                 description: "Pods with all these fields, e.g. metadata.name."
                               nodes:
@@ -4978,10 +5103,12 @@ spec:
                                   maxItems: 4096
                                   items: {minLength: 1, type: string}
                                   type: array
+                                maxProperties: 4096
                                 type: object
                                 description: Pod names by namespace.
                               nodeSelectors:
                                 additionalProperties: {type: string}
+                                maxProperties: 4096
                                 type: object
                                 description: Pods on nodes with all these labels.
                               podPhaseSelectors:
@@ -5064,6 +5191,7 @@ spec:
                                 description: Pods in these namespaces. Defaults to the namespace of the object.
                               labelSelectors:
                                 additionalProperties: {type: string}
+                                maxProperties: 4096
                                 type: object
                                 description: Pods with all these labels.
                               expressionSelectors:
@@ -5088,10 +5216,12 @@ spec:
                                 description: Pods whose labels satisfy all these requirements.
                               annotationSelectors:
                                 additionalProperties: {type: string}
+                                maxProperties: 4096
                                 type: object
                                 description: Pods with all these annotations.
                               fieldSelectors:
                                 additionalProperties: {type: string}
+                                maxProperties: 4096
                                 type: object
                                 description: "Pods with all these fields, e.g. metadata.name."
                               nodes:
@@ -5106,10 +5236,12 @@ spec:
                                   maxItems: 4096
                                   items: {minLength: 1, type: string}
                                   type: array
+                                maxProperties: 4096
                                 type: object
                                 description: Pod names by namespace.
                               nodeSelectors:
                                 additionalProperties: {type: string}
+                                maxProperties: 4096
                                 type: object
                                 description: Pods on nodes with all these labels.
                               podPhaseSelectors:
@@ -5197,6 +5329,7 @@ spec:
                                 description: Pods in these namespaces. Defaults to the namespace of the object.
                               labelSelectors:
                                 additionalProperties: {type: string}
+                                maxProperties: 4096
                                 type: object
                                 description: Pods with all these labels.
                               expressionSelectors:
@@ -5221,10 +5354,12 @@ spec:
                                 description: Pods whose labels satisfy all these requirements.
                               annotationSelectors:
                                 additionalProperties: {type: string}
+                                maxProperties: 4096
                                 type: object
                                 description: Pods with all these annotations.
                               fieldSelectors:
                                 additionalProperties: {type: string}
+                                maxProperties: 4096
                                 type: object
                                 description: "Pods with all these fields, e.g. metadata.name."
                               nodes:
@@ -5239,10 +5374,12 @@ spec:
                                   maxItems: 4096
                                   items: {minLength: 1, type: string}
                                   type: array
+                                maxProperties: 4096
                                 type: object
                                 description: Pod names by namespace.
                               nodeSelectors:
                                 additionalProperties: {type: string}
+                                maxProperties: 4096
                                 type: object
                                 description: Pods on nodes with all these labels.
                               podPhaseSelectors:
@@ -5483,6 +5620,7 @@ spec:
                       description: Pods in these namespaces. Defaults to the namespace of the object.
                     labelSelectors:
                       additionalProperties: {type: string}
+                      maxProperties: 4096
                       type: object
                       description: Pods with all these labels.
                     expressionSelectors:
@@ -5507,10 +5645,12 @@ spec:
                       description: Pods whose labels satisfy all these requirements.
                     annotationSelectors:
                       additionalProperties: {type: string}
+                      maxProperties: 4096
                       type: object
                       description: Pods with all these annotations.
                     fieldSelectors:
                       additionalProperties: {type: string}
+                      maxProperties: 4096
                       type: object
                       description: "Pods with all these fields, e.g. metadata.name."
                     nodes:
@@ -5525,10 +5665,12 @@ spec:
                         maxItems: 4096
                         items: {minLength: 1, type: string}
                         type: array
+                      maxProperties: 4096
                       type: object
                       description: Pod names by namespace.
                     nodeSelectors:
                       additionalProperties: {type: string}
+                      maxProperties: 4096
                       type: object
                       description: Pods on nodes with all these labels.
                     podPhaseSelectors:
@@ -5640,6 +5782,7 @@ spec:
                       description: Pods in these namespaces. Defaults to the namespace of the object.
                     labelSelectors:
                       additionalProperties: {type: string}
+                      maxProperties: 4096
                       type: object
                       description: Pods with all these labels.
                     expressionSelectors:
@@ -5664,10 +5807,12 @@ spec:
                       description: Pods whose labels satisfy all these requirements.
                     annotationSelectors:
                       additionalProperties: {type: string}
+                      maxProperties: 4096
                       type: object
                       description: Pods with all these annotations.
                     fieldSelectors:
                       additionalProperties: {type: string}
+                      maxProperties: 4096
                       type: object
                       description: "Pods with all these fields, e.g. metadata.name."
                     nodes:
@@ -5682,10 +5827,12 @@ spec:
                         maxItems: 4096
                         items: {minLength: 1, type: string}
                         type: array
+                      maxProperties: 4096
                       type: object
                       description: Pod names by namespace.
                     nodeSelectors:
                       additionalProperties: {type: string}
+                      maxProperties: 4096
                       type: object
                       description: Pods on nodes with all these labels.
                     podPhaseSelectors:
@@ -5802,6 +5949,7 @@ spec:
                       description: Pods in these namespaces. Defaults to the namespace of the object.
                     labelSelectors:
                       additionalProperties: {type: string}
+                      maxProperties: 4096
                       type: object
                       description: Pods with all these labels.
                     expressionSelectors:
@@ -5826,10 +5974,12 @@ spec:
                       description: Pods whose labels satisfy all these requirements.
                     annotationSelectors:
                       additionalProperties: {type: string}
+                      maxProperties: 4096
                       type: object
                       description: Pods with all these annotations.
                     fieldSelectors:
                       additionalProperties: {type: string}
+                      maxProperties: 4096
                       type: object
                       description: "Pods with all these fields, e.g. metadata.name."
                     nodes:
@@ -5844,10 +5994,12 @@ spec:
                         maxItems: 4096
                         items: {minLength: 1, type: string}
                         type: array
+                      maxProperties: 4096
                       type: object
                       description: Pod names by namespace.
                     nodeSelectors:
                       additionalProperties: {type: string}
+                      maxProperties: 4096
                       type: object
                       description: Pods on nodes with all these labels.
                     podPhaseSelectors:

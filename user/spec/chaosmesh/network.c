@@ -200,13 +200,17 @@ PROBABILITY_TABLE(corrupt, "a corruption", "Flips a bit in packets.");
 
 static void read_rate(struct reader *r, const struct yaml_node *n, void *field)
 {
-	char **rate = field;
+	_cleanup_free_ char *rate = xstrdup(yaml__is_string(n) ? n->text : "");
+	char *unit = rate + strspn(rate, "0123456789.");
 	double x;
 
-	if (yaml__is_string(n) && !units__bandwidth(n->text, &x)) {
-		*rate = xstrdup(n->text);
-		for (char *s = *rate; *s; s++)
-			*s = (char)tolower((unsigned char)*s);
+	/* Chaos Mesh allows a space before the unit. */
+	if (*unit == ' ')
+		memmove(unit, unit + 1, strlen(unit));
+	for (char *s = unit; *s; s++)
+		*s = (char)tolower((unsigned char)*s);
+	if (!units__bandwidth(rate, &x)) {
+		*(char **)field = TAKE_PTR(rate);
 		return;
 	}
 	reader__invalid(
@@ -349,8 +353,8 @@ static const struct cel_rule spec_rules[] = {
 	 "the actions partition and bandwidth do not use delay, loss, duplicate, corrupt or rate"},
 	{"self.action == 'bandwidth' || !has(self.bandwidth)",
 	 "only action bandwidth uses `bandwidth`"},
-	{"self.action == 'partition' || !has(self.partitionBehavior)",
-	 "only action partition uses `partitionBehavior`"},
+	{"self.action == 'partition' || !has(self.partitionBehavior) || self.partitionBehavior == 'drop'",
+	 "only action partition uses `partitionBehavior: reject`"},
 	{"has(self.target) || !has(self.targetDevice) || self.targetDevice == ''",
 	 "`targetDevice` without `target`"},
 	{"(!has(self.device) || self.device != 'lo') && (!has(self.targetDevice) || self.targetDevice != 'lo')",
@@ -394,7 +398,8 @@ static void check_action_fields(struct reader *r, const struct yaml_node *n,
 	}
 	if (c->action != ACTION_BANDWIDTH)
 		reject_field(r, n, "bandwidth", c);
-	if (c->action != ACTION_PARTITION)
+	/* Chaos Mesh stores the default in objects of all actions. */
+	if (c->action != ACTION_PARTITION && c->behavior != PARTITION_DROPS)
 		reject_field(r, n, "partitionBehavior", c);
 	if (c->action == ACTION_NETEM && !any)
 		reader__error(r, n->pos,

@@ -19,7 +19,7 @@
 struct chaosmesh_schedule {
 	int type; /* enum chaosmesh_kind; -1: an error was reported */
 	int64_t every_ns;
-	enum { POLICY_FORBID, POLICY_ALLOW } policy; /* concurrencyPolicy */
+	bool allows_overlap; /* concurrencyPolicy: Allow */
 };
 
 static void read_every(struct reader *r, const struct yaml_node *n, void *every_ns)
@@ -58,7 +58,16 @@ static void schedule_workflow(struct reader *r, const struct yaml_node *n, void 
 
 static const char *const schedule_types[] = {"Workflow", "NetworkChaos", "PodChaos",
 					     "DNSChaos", "HTTPChaos",	 NULL};
-static const char *const policies[] = {"Forbid", "Allow", NULL};
+/* An empty string means the default. Chaos Mesh writes it into the templates of a Workflow. */
+static const char *const policies[] = {"Forbid", "Allow", "", NULL};
+
+static void read_policy(struct reader *r, const struct yaml_node *n, void *obj)
+{
+	struct chaosmesh_schedule *s = obj;
+
+	if (n->kind != YAML_SCALAR || *n->text)
+		s->allows_overlap = reader__enum(r, n, "concurrency policy", policies, 2) == 1;
+}
 
 /* The syntax of k8s/agent/schedule/cron.c, which also checks time zones and the order in ranges. */
 #define CRON_ITEM(value) "([*?]|(" value ")(-(" value "))?)(/0*[1-9][0-9]*)?"
@@ -82,9 +91,8 @@ static const char *const policies[] = {"Forbid", "Allow", NULL};
 	FIELD("type", CUSTOM, chaosmesh_schedule, type, .required = true, \
 	      .parse = chaosmesh__read_type, .choices = (types), \
 	      .help = "Kind of the object to create."), \
-	FIELD("concurrencyPolicy", ENUM, chaosmesh_schedule, policy, .choices = policies, \
-	      .unit = "concurrency policy", \
-	      .help = "Whether a new object may start while the previous one is still active. Default: Forbid."), \
+	OPTION("concurrencyPolicy", CUSTOM, .parse = read_policy, .choices = policies, \
+	       .help = "Whether a new object may start while the previous one is still active. Default: Forbid."), \
 	OPTION("historyLimit", CUSTOM, .parse = schedule_number, .value_type = OPTION_UINT, .lo = 1, \
 	       .help = "Number of finished objects to keep. Default: 1."), \
 	OPTION("startingDeadlineSeconds", CUSTOM, .parse = schedule_number, \
@@ -138,7 +146,7 @@ static void emit_schedule(struct chaosmesh_output *out, const struct yaml_node *
 		reader__error(out->r, c->pos, "a scheduled fault needs its `duration`");
 		return;
 	}
-	if (duration > every && s->policy == POLICY_ALLOW) {
+	if (duration > every && s->allows_overlap) {
 		reader__error(
 			out->r, n->pos,
 			"the duration exceeds the interval, so with concurrencyPolicy Allow occurrences would overlap; expected Forbid");

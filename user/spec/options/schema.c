@@ -246,8 +246,8 @@ static json_t *of_forms(const struct option_def *o, unsigned int forms, enum sch
 		    or_variable(of_forms(o, forms & ~(unsigned int)FORM_NAMED, d), d));
 		if (o->items_min)
 			set(s, "minProperties", json_integer(o->items_min));
-		if (o->items_max && forms == FORM_NAMED)
-			set(s, "maxProperties", json_integer(o->items_max));
+		set(s, "maxProperties",
+		    json_integer(o->items_max && forms == FORM_NAMED ? o->items_max : LIST_MAX));
 		name_types(s, IS_OBJECT, d);
 		return s;
 	}

@@ -361,7 +361,7 @@ static const struct {
 	{SPEC "action: bandwidth, bandwidth: {rate: 1mbps, limit: 0, buffer: 1}}", "f.yaml:4:106: spec.bandwidth.limit: `0` is out of range; expected 1 to 4294967295"},
 	{SPEC "action: partition, delay: {latency: 1s}}", "f.yaml:4:81: spec.delay: `delay` with action partition, which does not use it"},
 	{SPEC "action: loss, loss: {loss: 1}, bandwidth: {rate: 1bps, limit: 1, buffer: 1}}", "f.yaml:4:97: spec.bandwidth: `bandwidth` with action loss, which does not use it"},
-	{SPEC "action: loss, loss: {loss: 1}, partitionBehavior: drop}", "f.yaml:4:105: spec.partitionBehavior: `partitionBehavior` with action loss, which does not use it"},
+	{SPEC "action: loss, loss: {loss: 1}, partitionBehavior: reject}", "f.yaml:4:105: spec.partitionBehavior: `partitionBehavior` with action loss, which does not use it"},
 	{SPEC "action: partition, partitionBehavior: rejct}", "f.yaml:4:93: spec.partitionBehavior: `rejct` is not a valid partition behavior; expected drop or reject; did you mean `reject`?"},
 	{SPEC "action: partition, direction: in}", "f.yaml:4:85: spec.direction: `in` is not a valid direction; expected to, from or both"},
 	{SPEC "action: partition, targetDevice: eth0}", "f.yaml:4:88: spec: `targetDevice` without `target`"},

@@ -202,6 +202,73 @@ static void test_steps_with_many_names(void **state)
 	}
 }
 
+/* Replaces each <...> in @text with its contents, or with nothing, and translates the result. */
+static struct experiment *parse_with_defaults(const char *text, bool defaults)
+{
+	const struct experiment_mode cluster = {
+		.scope = EXPERIMENT_CLUSTER, .paths = true, .ns = "shop"};
+	struct experiment *e = NULL;
+	struct error err = {0};
+	bool inside = false;
+	char buf[4096];
+	size_t n = 0;
+
+	for (; *text; text++)
+		if (*text == '<' || *text == '>')
+			inside = *text == '<';
+		else if (defaults || !inside)
+			buf[n++] = *text;
+	if (experiment__parse_as("f.yaml", buf, n, 1, NULL, &cluster, &e, &err))
+		fail_msg("%s", err.msg);
+	return e;
+}
+
+#define PODS "mode: all, selector: {<namespaces: [shop]>}"
+#define NETWORK(rest) "networkChaos: {" PODS ", <direction: to, partitionBehavior: drop, >" rest "}"
+#define STEP(name, type, spec) \
+	"  - {name: " name ", templateType: " type ", deadline: 30s, " spec "}\n"
+#define UNCORRELATED "<, correlation: '0'>"
+
+/* The values in <...> are all that the CRDs and the webhooks of Chaos Mesh add to stored objects. */
+static void test_stored_defaults(void **state)
+{
+	/* clang-format off */
+	static const char text[] = WORKFLOW
+		"  - {name: a, templateType: Parallel, children: [b, c, d, e, f, g, h, i, j, k, l, m, n, o]}\n"
+		STEP("b", "NetworkChaos", NETWORK("action: delay, delay: {latency: 1s<, jitter: 0ms>" UNCORRELATED
+						  ", reorder: {reorder: '5'<, gap: 0>" UNCORRELATED "}}"))
+		STEP("c", "NetworkChaos", NETWORK("action: loss, loss: {loss: '5'" UNCORRELATED "}"))
+		STEP("d", "NetworkChaos", NETWORK("action: duplicate, duplicate: {duplicate: '5'" UNCORRELATED "}"))
+		STEP("e", "NetworkChaos", NETWORK("action: corrupt, corrupt: {corrupt: '5'" UNCORRELATED "}"))
+		STEP("f", "NetworkChaos", NETWORK("action: netem, rate: {rate: 1mbps}"))
+		STEP("g", "NetworkChaos", NETWORK("action: bandwidth, bandwidth: {rate: 100 Kbps, limit: 1, buffer: 1}"))
+		STEP("h", "NetworkChaos", NETWORK("action: partition, target: {" PODS "}"))
+		STEP("i", "PodChaos", "podChaos: {action: pod-kill, mode: all, selector: {<namespaces: [shop], >pods: {other: [a]}}}")
+		STEP("j", "DNSChaos", "dnsChaos: {action: error, " PODS "}")
+		STEP("k", "HTTPChaos", "httpChaos: {target: Request, port: 80, abort: true, " PODS "}")
+		STEP("l", "Schedule", "schedule: {schedule: '@every 9s', <concurrencyPolicy: '', >type: NetworkChaos, "
+				      NETWORK("action: loss, loss: {loss: '5'}, duration: 1s") "}")
+		STEP("m", "Schedule", "schedule: {schedule: '@every 9s', <concurrencyPolicy: Forbid, startingDeadlineSeconds: null, >"
+				      "type: PodChaos, podChaos: {action: pod-kill, " PODS "}}")
+		STEP("n", "StatusCheck", "statusCheck: {<mode: Synchronous, type: HTTP, timeoutSeconds: 1, intervalSeconds: 10, "
+					 "failureThreshold: 3, successThreshold: 1, recordsHistoryLimit: 100, >"
+					 "http: {url: 'http://a/', <method: GET, >criteria: {statusCode: '200'}}}")
+		STEP("o", "Task", "task: {container: {name: c, image: a<, resources: {}>, ports: [{containerPort: 1<, protocol: TCP>}]}}")
+		"<status: {}>\n";
+	/* clang-format on */
+	struct experiment *written = parse_with_defaults(text, false);
+	struct experiment *stored = parse_with_defaults(text, true);
+	char a[256], b[256];
+
+	(void)state;
+	assert_int_equal(stored->n_faults, written->n_faults);
+	for (size_t i = 0; i < stored->n_faults; i++)
+		assert_string_equal(fault__describe(&stored->faults[i], a, sizeof(a)),
+				    fault__describe(&written->faults[i], b, sizeof(b)));
+	experiment__free(written);
+	experiment__free(stored);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -209,6 +276,7 @@ int main(void)
 		cmocka_unit_test(test_status_check),
 		cmocka_unit_test(test_repeated_check),
 		cmocka_unit_test(test_task),
+		cmocka_unit_test(test_stored_defaults),
 		cmocka_unit_test(test_hostile_workflow),
 		cmocka_unit_test(test_steps_with_many_names),
 	};
