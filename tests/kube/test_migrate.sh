@@ -42,7 +42,7 @@ cuts()
 web='selector: {labelSelectors: {app: web}}'
 chaosmesh NetworkChaos all "" "action: partition, mode: all, $web, direction: both, target: {mode: all, $web}"
 check "a selected hostNetwork pod is skipped, and the others are partitioned" wait_until 60 cuts 6
-check "an Event names the skipped pod" has_event all "pod .$ns/host. uses hostNetwork"
+check "an Event names the skipped pod" has_event all "with hostNetwork.*: $ns/host"
 kn delete networkchaos all --wait=false >/dev/null
 
 chaosmesh NetworkChaos device "" "action: loss, mode: all, selector: {labelSelectors: {name: w1}}, device: eth7, loss: {loss: '100'}"

@@ -4,6 +4,7 @@
 #include "k8s/pods/access.h"
 #include "k8s/pods/quota.h"
 #include "k8s/pods/resolve_errors.h"
+#include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/compare.h"
 #include "lib/json.h"
@@ -19,6 +20,23 @@ void resolution__reset(struct resolution *r)
 	free(r->left_out);
 	*r = (struct resolution){0};
 }
+
+/* Why a pod that matches a selector is no candidate. */
+enum skip_reason {
+	SKIP_NONE,
+	SKIP_HOST_NETWORK,
+	SKIP_NO_ADDRESS,
+	SKIP_TERMINATED,
+	SKIP_TERMINATING,
+	SKIP_REASONS,
+};
+
+static const char *const skip_texts[SKIP_REASONS] = {
+	[SKIP_HOST_NETWORK] = "with hostNetwork, so a fault would hit the node",
+	[SKIP_NO_ADDRESS] = "without an address",
+	[SKIP_TERMINATED] = "terminated",
+	[SKIP_TERMINATING] = "terminating",
+};
 
 struct pod_candidate {
 	const struct pod *pod;
@@ -39,6 +57,16 @@ static void cleanup_candidates(struct pod_candidates *c)
 	free(c->v);
 }
 
+struct skipped_pods {
+	struct pod_candidates by_reason[SKIP_REASONS];
+};
+
+static void cleanup_skipped(struct skipped_pods *s)
+{
+	for (size_t i = 0; i < SKIP_REASONS; i++)
+		cleanup_candidates(&s->by_reason[i]);
+}
+
 struct resolver {
 	const struct pods *p;
 	struct access access;
@@ -48,6 +76,7 @@ struct resolver {
 	bool *selected;	      /* for each pod of @p: whether a selector has selected it */
 	bool *disrupted;      /* and whether a fault acts on its processes or DNS queries */
 	struct resolution ret;
+	struct text left_out; /* becomes ret.left_out */
 	struct error *err;
 	size_t n_members; /* in ret.members */
 };
@@ -90,26 +119,42 @@ static bool can_be_member(const struct resolver *r, const struct pod *pod)
 	       (r->picked && !f.n_ips && f.phase == POD_PENDING && !strcmp(f.node, r->node));
 }
 
-/* Find the matching live pods, sorted by name. @ret_host gets one that uses hostNetwork, if any. */
+static enum skip_reason why_skipped(const struct resolver *r, const struct selector_query *t,
+				    const struct pod_candidate *x)
+{
+	if (x->info.phase == POD_SUCCEEDED || x->info.phase == POD_FAILED)
+		return SKIP_TERMINATED;
+	if (!can_be_member(r, x->pod))
+		return SKIP_NO_ADDRESS;
+	if (x->info.host_network)
+		return SKIP_HOST_NETWORK;
+	if (!r->picked && t->pick.mode != PICK_ALL && x->info.deleting)
+		return SKIP_TERMINATING;
+	return SKIP_NONE;
+}
+
+/* Each matching pod goes either to @ret, which is sorted by name, or to @ret_skipped. */
 static void find(const struct resolver *r, const struct selector_query *t,
-		 struct pod_candidates *ret, const struct pod **ret_host)
+		 struct pod_candidates *ret, struct skipped_pods *ret_skipped)
 {
 	const struct pod *pod;
 
-	*ret_host = NULL;
 	ret->n = 0;
 	ret->v = xcalloc(pods__count(r->p) + 1, sizeof(*ret->v));
 	for (size_t i = 0; (pod = access__next(&r->access, &i)) != NULL; i++) {
-		struct pod_info f;
+		struct pod_candidates *skipped;
+		struct pod_candidate x;
+		enum skip_reason why;
 
-		if (!can_be_member(r, pod) || !pod__matches(r->p, pod, t) ||
-		    is_excluded(r->p, pod, t))
+		if (!pod__matches(r->p, pod, t) || is_excluded(r->p, pod, t))
 			continue;
-		f = pod__info(r->p, pod);
-		if (!f.host_network)
-			ret->v[ret->n++] = (struct pod_candidate){.pod = pod, .info = f, .at = i};
+		x = (struct pod_candidate){.pod = pod, .info = pod__info(r->p, pod), .at = i};
+		why = why_skipped(r, t, &x);
+		skipped = &ret_skipped->by_reason[why];
+		if (why == SKIP_NONE)
+			ret->v[ret->n++] = x;
 		else
-			*ret_host = pod;
+			*ARRAY_ADD(skipped->v, skipped->n) = x;
 	}
 	qsort(ret->v, ret->n, sizeof(*ret->v), by_name);
 }
@@ -130,21 +175,69 @@ static bool matches_whole_cluster(const struct resolver *r, const struct pod_can
 	return n == c->n;
 }
 
-#define HOST_NETWORK "%s: pod `%s/%s` uses hostNetwork: a fault on it would hit the node"
-
 /* Other pods match too, and the fault affects them, so this is only a warning. */
-static void warn_host_network(struct resolver *r, const char *path, const struct pod_info *f)
+static void warn_left_out(struct resolver *r, const char *path, const char *why,
+			  struct pod_candidates *c)
 {
-	char *message = xasprintf("%s%s" HOST_NETWORK, r->ret.left_out ? r->ret.left_out : "",
-				  r->ret.left_out ? "\n" : "", path, f->ns, f->name);
+	enum { NAMED_MAX = 3 };
+	struct text *w = &r->left_out;
 
-	free(r->ret.left_out);
-	r->ret.left_out = message;
+	if (!c->n)
+		return;
+	qsort(c->v, c->n, sizeof(*c->v), by_name);
+	text__add(w, "%s%s: left out, %s: ", w->n ? "\n" : "", path, why);
+	for (size_t i = 0; i < c->n && i < NAMED_MAX; i++)
+		text__add(w, "%s%s/%s", i ? ", " : "", c->v[i].info.ns, c->v[i].info.name);
+	if (c->n > NAMED_MAX)
+		text__add(w, " and %zu more", c->n - NAMED_MAX);
+}
+
+static bool deletes_pods(const struct experiment *e, const struct endpoint *ep)
+{
+	for (const struct fault *f = e->faults; f < e->faults + e->n_faults; f++)
+		if (fault__is_kill(f) && f->process.delete_pods &&
+		    names__contain(f->to.names, f->to.n, ep->name))
+			return true;
+	return false;
+}
+
+/* Only a deletion could have an effect on a pod that has terminated. */
+static void warn_skipped(struct resolver *r, const struct endpoint *ep, const struct selector *s,
+			 struct skipped_pods *skipped)
+{
+	for (size_t i = SKIP_NONE + 1; i < SKIP_REASONS; i++)
+		if (i != SKIP_TERMINATED || deletes_pods(r->o->e, ep))
+			warn_left_out(r, resolve__path(ep, s), skip_texts[i],
+				      &skipped->by_reason[i]);
+}
+
+static bool has_container(const struct pods *p, const struct pod *pod, const char *name)
+{
+	const char *running;
+	char id[17];
+
+	for (size_t i = 0; (running = pod__container(p, pod, i, id)) != NULL; i++)
+		if (!strcmp(running, name))
+			return true;
+	return false;
+}
+
+static int warn_container(struct resolver *r, const char *path, const struct pod_candidates *c,
+			  const char *name)
+{
+	_cleanup_(cleanup_candidates) struct pod_candidates without = {0};
+	_cleanup_free_ char *why = xasprintf("without a container `%s`", name);
+
+	for (size_t i = 0; i < c->n; i++)
+		if (!has_container(r->p, c->v[i].pod, name))
+			*ARRAY_ADD(without.v, without.n) = c->v[i];
+	warn_left_out(r, path, why, &without);
+	return 0;
 }
 
 /* One of the pods must have a container @name. It may not have run yet, so a run waits for it. */
-static int check_container(const struct resolver *r, const char *path,
-			   const struct pod_candidates *c, const char *name)
+static int check_container(struct resolver *r, const char *path, const struct pod_candidates *c,
+			   const char *name)
 {
 	_cleanup_(cleanup_text) struct text w = {0};
 	const char *known[100], *running;
@@ -164,11 +257,14 @@ static int check_container(const struct resolver *r, const char *path,
 	return err__set(r->err, -ENOENT, "%s", w.v);
 }
 
-static int check_containers(const struct resolver *r, const struct endpoint *ep,
-			    const struct selector *s, const struct pod_candidates *c)
+/* Calls @fn for each container that the selector or a fault on @ep names, until one fails. */
+static int for_each_container(struct resolver *r, const struct endpoint *ep,
+			      const struct selector *s, const struct pod_candidates *c,
+			      int (*fn)(struct resolver *r, const char *path,
+					const struct pod_candidates *c, const char *name))
 {
 	const char *path = resolve__path(ep, s);
-	int e = s->query->container ? check_container(r, path, c, s->query->container) : 0;
+	int e = s->query->container ? fn(r, path, c, s->query->container) : 0;
 
 	if (e)
 		return e;
@@ -179,7 +275,7 @@ static int check_containers(const struct resolver *r, const struct endpoint *ep,
 		     k++) {
 			if (strcmp(f->to.names[k], ep->name) != 0)
 				continue;
-			e = check_container(r, path, c, f->process.container);
+			e = fn(r, path, c, f->process.container);
 			if (e)
 				return e;
 		}
@@ -188,16 +284,18 @@ static int check_containers(const struct resolver *r, const struct endpoint *ep,
 }
 
 static int check_initial(struct resolver *r, const struct endpoint *ep, const struct selector *s,
-			 const struct pod_candidates *c, const struct pod *host)
+			 const struct pod_candidates *c, const struct skipped_pods *skipped)
 {
-	if (host) {
-		struct pod_info f = pod__info(r->p, host);
+	const struct pod_candidates *host = &skipped->by_reason[SKIP_HOST_NETWORK];
 
-		if (!c->n)
-			return err__set(r->err, -EINVAL, HOST_NETWORK, resolve__path(ep, s), f.ns,
-					f.name);
-		warn_host_network(r, resolve__path(ep, s), &f);
-	}
+	if (!c->n && skipped->by_reason[SKIP_TERMINATING].n)
+		return err__set(r->err, -ENOENT, "%s: all pods that match are terminating",
+				resolve__path(ep, s));
+	if (!c->n && host->n)
+		return err__set(
+			r->err, -EINVAL,
+			"%s: pod `%s/%s` uses hostNetwork: a fault on it would hit the node",
+			resolve__path(ep, s), host->v->info.ns, host->v->info.name);
 	if (!c->n)
 		return resolve__explain_no_match(&r->access, ep, s, r->err);
 	if (s->query->pick.mode == PICK_ALL && !r->o->e->max_endpoints &&
@@ -209,7 +307,7 @@ static int check_initial(struct resolver *r, const struct endpoint *ep, const st
 			r->o->kind == &run_kinds[RUN_EXPERIMENT]
 				? "spec.maxEndpoints"
 				: "annotation netchaos.dev/max-endpoints");
-	return check_containers(r, ep, s, c);
+	return for_each_container(r, ep, s, c, check_container);
 }
 
 /* --- pick ------------------------------------------------------------------------------------- */
@@ -249,27 +347,20 @@ static bool affects_only_selected_pods(const struct experiment *e)
 	return true;
 }
 
-/* Keep the pods that the seed picks. Terminating pods are not picked. */
+/* Keep the pods that the seed picks. */
 static int pick_now(struct resolver *r, const struct endpoint *ep, const struct selector *s,
 		    const char *key, struct pod_candidates *c)
 {
 	uint64_t seed = r->o->e->seed;
+	const size_t n = c->n;
 	json_t *list;
-	size_t n = 0;
 
-	for (size_t i = 0; i < c->n; i++)
-		if (!c->v[i].info.deleting)
-			c->v[n++] = c->v[i];
-	c->n = n;
 	for (size_t i = 0; i < n; i++) {
 		_cleanup_free_ char *name = xasprintf("%s/%s", c->v[i].info.ns, c->v[i].info.name);
 		c->v[i].rank = pod_pick__rank(seed, key, name);
 		c->v[i].selected = r->selected[c->v[i].at];
 		c->v[i].disrupted = sends_checks(r->o, ep->name) && r->disrupted[c->v[i].at];
 	}
-	if (!n)
-		return err__set(r->err, -ENOENT, "%s: all pods that match are terminating",
-				resolve__path(ep, s));
 	qsort(c->v, n, sizeof(*c->v), by_rank);
 	if (c->v[0].selected && sends_checks(r->o, ep->name) &&
 	    (c->v[0].disrupted || !affects_only_selected_pods(r->o->e)))
@@ -470,19 +561,24 @@ enum { MEMBERS_MAX = 20000 };
 static int resolve_selector(struct resolver *r, const struct endpoint *ep, size_t index)
 {
 	_cleanup_(cleanup_candidates) struct pod_candidates c = {0};
+	_cleanup_(cleanup_skipped) struct skipped_pods skipped = {0};
 	const struct selector *s = &ep->selectors[index];
-	const struct pod *host;
 	int e;
 
-	find(r, s->query, &c, &host);
+	find(r, s->query, &c, &skipped);
 	if (!r->picked) {
-		e = check_initial(r, ep, s, &c, host);
+		e = check_initial(r, ep, s, &c, &skipped);
 		if (e)
 			return e;
 	}
 	e = pick(r, ep, index, &c);
 	if (e)
 		return e;
+	/* Any pod may send the StatusChecks, so none is left out there. */
+	if (!r->picked && !sends_checks(r->o, ep->name)) {
+		warn_skipped(r, ep, s, &skipped);
+		for_each_container(r, ep, s, &c, warn_container);
+	}
 	r->n_members += c.n;
 	if (r->n_members > MEMBERS_MAX)
 		return err__set(
@@ -542,6 +638,7 @@ int resolve__pods(const struct pods *p, const struct cluster_object *o, const ch
 	json_auto_t *logs = access__log_namespaces(&r.access);
 	int e = resolve_all(&r);
 
+	r.ret.left_out = r.left_out.v;
 	if (json_object_size(logs))
 		json_object_set(r.ret.members, "logs", logs);
 	if (e)

@@ -280,11 +280,56 @@ static void test_refused(void **state)
 	assert_string_equal(members(&r), "a/0: a/web-1");
 	assert_string_equal(
 		r.left_out,
-		"spec.endpoints.a: pod `shop/agent` uses hostNetwork: a fault on it would hit the node");
+		"spec.endpoints.a: left out, with hostNetwork, so a fault would hit the node: shop/agent");
 	resolution__reset(&r);
 	assert_int_equal(resolve__pods(p, &all, "n1", none, &r, &err), 0);
 	assert_int_equal(r.n_all, 9);
 	json_decref(none);
+}
+
+static void assert_left_out(const struct pods *p, const char *endpoints, const char *more,
+			    const char *expected)
+{
+	OBJECT o = object(endpoints, more);
+	RESOLUTION r = {0};
+	struct error err = {0};
+
+	assert_int_equal(resolve__pods(p, &o, "n1", NULL, &r, &err), 0);
+	assert_string_equal(r.left_out ?: "", expected);
+}
+
+static void put_web(struct pods *p, const char *name, const char *meta, const char *status)
+{
+	put(p, json("{'metadata': {'namespace': 'shop', 'name': '%s', 'uid': '%s', 'labels': "
+		    "{'app': 'web'}%s}, 'spec': {'nodeName': 'n1'}, 'status': {%s}}",
+		    name, name, meta, status));
+}
+
+#define KILL(how) ", 'faults': [{'at': '0s', 'for': '1s', 'to': 'web', 'kill': {" how "}}]"
+#define LEFT_OUT "spec.endpoints.web: left out, "
+#define NO_ADDRESS LEFT_OUT "without an address: shop/p1, shop/p2, shop/p3 and 2 more"
+
+static void test_left_out(void **state)
+{
+	PODS p = cluster();
+
+	assert_left_out(p, WEB, KILL("'delete': true"), "");
+	put_web(p, "done", "", "'phase': 'Succeeded', 'podIP': '10.1.0.70'");
+	put_web(p, "old", ", 'deletionTimestamp': '2027-01-01T00:00:00Z'",
+		"'phase': 'Running', 'podIP': '10.1.0.71', 'containerStatuses': [{'name': 'c', "
+		"'containerID': 'containerd://0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef'}]");
+	assert_left_out(p, WEB, "", "");
+	assert_left_out(p, WEB, KILL("'delete': true"), LEFT_OUT "terminated: shop/done");
+	assert_left_out(p, "'web': {'pods': {'labels': {'app': 'web'}}, 'pick': 'one'}", "",
+			LEFT_OUT "terminating: shop/old");
+	assert_left_out(p, WEB, KILL("'container': 'c'"),
+			LEFT_OUT
+			"without a container `c`: shop/web-1, shop/web-2, shop/web-3 and 2 more");
+	for (char name[] = "p5"; name[1] > '0'; name[1]--)
+		put_web(p, name, "", "'phase': 'Pending'");
+	assert_left_out(p, WEB, "", NO_ADDRESS);
+	assert_left_out(p, WEB, KILL("'delete': true"),
+			NO_ADDRESS "\n" LEFT_OUT "terminated: shop/done");
 }
 
 /* `mode: one` twice on the same labels: one pod against another, under each seed. */
@@ -315,6 +360,7 @@ int main(void)
 		cmocka_unit_test(test_pick_terminating),
 		cmocka_unit_test(test_nothing),
 		cmocka_unit_test(test_refused),
+		cmocka_unit_test(test_left_out),
 		cmocka_unit_test(test_one_against_another),
 		cmocka_unit_test(test_container),
 	};
