@@ -88,6 +88,9 @@ status:
 {apiVersion: chaos-mesh.org/v1alpha1, kind: PodChaos, metadata: {name: pause},
  spec: {action: pod-failure, mode: all, selector: {labelSelectors: {name: db}}}}
 ---
+{apiVersion: chaos-mesh.org/v1alpha1, kind: PodChaos, metadata: {name: pending},
+ spec: {action: pod-kill, mode: all, selector: {podPhaseSelectors: [Pending]}}}
+---
 {apiVersion: chaos-mesh.org/v1alpha1, kind: NetworkChaos, metadata: {name: invalid, finalizers: [chaos-mesh/records]},
  spec: {action: delay, mode: all, value: "2", selector: {}, delay: {latency: 5m}}}
 ---
@@ -100,7 +103,7 @@ END
 report=$("$cluster" sh "$KUBE_DIR" "$CHAOS" check --kubeconfig "$KUBE_DIR/kubeconfig" 2>&1)
 is "chaos check without a file: exit status 2, because some objects would not run" 2 $?
 for line in "PodChaos $ns/last-month: runs the same" "PodChaos $ns/pause: runs differently" "NetworkChaos $ns/invalid: does not run" \
-	"StressChaos $ns/burn: does not run"; do
+	"PodChaos $ns/pending: runs differently" "StressChaos $ns/burn: does not run"; do
 	like "it says: ${line/$ns/NS}" "^$line" "$report"
 done
 
@@ -109,9 +112,14 @@ helm install chaos "$chart" -n "$ns" --set optIn=true,rbac.aggregate=true >"$wor
 is "helm install succeeds where CRDs exist" 0 $?
 like "and names them" 'already there.*networkchaos.*podchaos' "$(<"$work/install")"
 check "the agents start in the namespace of the release" kn rollout status daemonset/chaos-agent --timeout=180s
+# This object is newer than the installation, and has only the empty status that the webhook of Chaos Mesh adds.
+kn create -f - >/dev/null <<'END'
+{apiVersion: chaos-mesh.org/v1alpha1, kind: PodChaos, metadata: {name: late}, status: {experiment: {}},
+ spec: {action: pod-kill, mode: all, selector: {labelSelectors: {name: canary}}}}
+END
 check "the command of its notes replaces the CRDs" "$cluster" sh "$KUBE_DIR" bash -c \
 	"set -o pipefail; $(sed -n "/helm template/,\$ s|CHART|$chart|; /helm template/,/kubectl apply/p" "$work/install")"
-for object in PodChaos/last-month NetworkChaos/last-month PodChaos/pause; do
+for object in PodChaos/last-month NetworkChaos/last-month PodChaos/pause PodChaos/late; do
 	check "$object is ignored" wait_until 90 is_ignored "${object%/*}" "${object#*/}"
 done
 

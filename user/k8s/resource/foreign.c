@@ -4,6 +4,7 @@
 #include "k8s/client/json.h"
 #include "k8s/resource/coordinate.h"
 #include "k8s/resource/timestamp.h"
+#include "lib/json.h"
 
 #include <string.h>
 
@@ -31,13 +32,34 @@ static bool has_mesh_finalizer(const json_t *obj)
 	return false;
 }
 
+bool foreign__has_status_manager(const json_t *obj)
+{
+	const json_t *entry;
+	size_t i;
+
+	json_array_foreach(metadata(obj, "managedFields"), i, entry)
+		if (!strcmp(json__text(entry, "subresource", ""), "status"))
+			return true;
+	return false;
+}
+
+/*
+ * With our CRDs, only the subresource can write a status. The webhooks of Chaos Mesh add one to each
+ * object, so this also finds a Schedule that has not fired yet.
+ */
+static bool has_foreign_status(const json_t *obj)
+{
+	return json_object_get(obj, "status") && metadata(obj, "managedFields") &&
+	       !foreign__has_status_manager(obj);
+}
+
 /*
  * The agents write none of these fields. The owner does not matter: where the two tools share a
  * cluster, a Schedule or Workflow of Chaos Mesh creates objects for the agents.
  */
 static bool is_handled_by_mesh(const json_t *obj)
 {
-	return has_mesh_finalizer(obj) ||
+	return has_mesh_finalizer(obj) || has_foreign_status(obj) ||
 	       json_object_get(kube__status(obj, "experiment"), "containerRecords") ||
 	       kube__status(obj, "entryNode") || kube__status(obj, "active");
 }

@@ -8,6 +8,7 @@
 #define CHAOS_K8S_RESOURCE_FOREIGN_H
 
 #include <jansson.h>
+#include <stdbool.h>
 #include <stdint.h>
 
 /*
@@ -15,6 +16,9 @@
  * @installed_ns is the time of the installation (CLOCK_REALTIME), or 0 if there is none.
  */
 const char *foreign__reason(const json_t *obj, int64_t installed_ns);
+
+/* True if the managedFields of @obj show a write to the subresource `status`. */
+bool foreign__has_status_manager(const json_t *obj);
 
 /*
  * A merge patch that removes the finalizer of Chaos Mesh. Returns NULL unless @obj has it and is

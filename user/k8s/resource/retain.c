@@ -2,6 +2,7 @@
 #include "k8s/resource/retain.h"
 
 #include "k8s/client/json.h"
+#include "k8s/resource/foreign.h"
 #include "k8s/resource/status.h"
 #include "lib/cleanup.h"
 #include "lib/json.h"
@@ -81,6 +82,11 @@ json_t *retain__copy(const json_t *obj, const struct run_kind_info *kind)
 		json_object_set(meta, keys[i], json_object_get(all, keys[i]));
 	json_object_set_new(meta, "annotations", copy_annotations(obj, true));
 	json_object_set_new(meta, "ownerReferences", copy_owners(all));
+	/* Of this large list, only what foreign__reason() needs is kept. */
+	if (json_object_get(all, "managedFields"))
+		json_object_set_new(meta, "managedFields",
+				    json_pack("[{s:s}]", "subresource",
+					      foreign__has_status_manager(obj) ? "status" : ""));
 	/* The list is written back when one is removed, so it must be complete or absent. */
 	if (json_array_size(finalizers) <= FINALIZERS_MAX)
 		json_object_set(meta, "finalizers", finalizers);

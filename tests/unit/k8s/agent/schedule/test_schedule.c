@@ -367,6 +367,32 @@ static void a_long_name_is_shortened_in_the_label(void **state)
 		63);
 }
 
+static json_t *with_status(const char *subresource)
+{
+	json_t *s = schedule("");
+
+	json_object_set_new(s, "status", json_object());
+	json_object_set_new(
+		json_object_get(s, "metadata"), "managedFields",
+		json("[{'manager':'a'},{'manager':'b','subresource':'%s'}]", subresource));
+	return s;
+}
+
+/* It is newer than the installation, and has not created an object yet. */
+static void a_schedule_that_chaos_mesh_stored_is_ignored(void **state)
+{
+	struct world *w = *state;
+
+	put(w, with_status(""));
+	advance(w, 60);
+	advance(w, 10);
+	assert_null(strstr(w->requests, "POST"));
+	put(w, with_status("status"));
+	advance(w, 60);
+	advance(w, 10);
+	assert_non_null(strstr(w->requests, "POST"));
+}
+
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
 
 UNIT_TESTS(TEST(an_owner_in_another_namespace_does_not_count),
@@ -375,5 +401,6 @@ UNIT_TESTS(TEST(an_owner_in_another_namespace_does_not_count),
 	   TEST(a_time_is_deferred_while_a_run_is_active), TEST(a_kill_does_not_defer_the_next),
 	   TEST(policy_allow_permits_concurrent_runs), TEST(a_time_that_is_too_long_ago_is_missed),
 	   TEST(an_adopted_schedule_waits_for_its_next_time),
+	   TEST(a_schedule_that_chaos_mesh_stored_is_ignored),
 	   TEST(the_oldest_is_pruned_over_the_history_limit),
 	   TEST(an_invalid_template_is_reported_at_once), TEST(it_owns_the_objects_that_it_creates))
