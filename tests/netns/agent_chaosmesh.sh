@@ -183,7 +183,7 @@ api POST "$objects" "$(jq -n '{mode: "one", selector: {labelSelectors: {app: "vi
 		{name: "cut", templateType: "NetworkChaos", deadline: "600s", networkChaos: ($one + {action: "partition"})},
 		{name: "again", templateType: "Schedule", deadline: "600s",
 			schedule: {schedule: "@every 1s", type: "PodChaos", podChaos: ($one + {action: "pod-kill"})}}]}}')"
-check "a kill that finds no pod says so" wait_until 60 grep -rqs 'again: there was no running pod to kill' "$tmp/runs-n1"
+check "a kill that finds no pod says so" wait_until 60 grep -rqs 'again: no pod was killed: the selected pods were gone' "$tmp/runs-n1"
 pod_object 12 n2 victim
 check "a step that began without a pod gets the replacement" wait_until 60 status_is killer '.picked["selected-2/0"][0]' shop/p12
 is_deleted()

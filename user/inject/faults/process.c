@@ -334,8 +334,10 @@ unsigned int process_faults__begin(struct process_faults *pf, size_t fault, int6
 		return 0;
 	/* The hits of other occurrences would otherwise hide this one. */
 	if (!n && fault__is_kill(f) && has_no_pods(pf, f))
-		journal__impair_now(pf->ctx->journal, IMPAIRMENT_FAULT_FAILED, f->name,
-				    "%s: there was no running pod to kill", f->name);
+		journal__impair_now(
+			pf->ctx->journal, IMPAIRMENT_FAULT_FAILED, f->name,
+			"%s: no pod was killed: the selected pods were gone, and no others had been selected yet",
+			f->name);
 	fault__describe(f, description, sizeof(description));
 	journal__log(pf->ctx->journal, t_ns, "%s: %s: %d %s%s", f->name, description, n,
 		     f->process.delete_pods ? "pod" : "process",
