@@ -53,4 +53,12 @@ for i in "${!specs[@]}"; do
 	fi
 done
 check "a step into which no fault fits is named" grep -q 'spec.templates.1..schedule: no fault fits' "$tmp/refused"
+
+# Each draw of this fault is another fault with 900 endpoints on each side.
+experiments=/apis/netchaos.dev/v1alpha1/namespaces/shop/experiments
+api POST "$experiments" "$(jq -nc '[range(900) | "e\(.)"] as $all | {metadata: {name: "slow", namespace: "shop"}, spec: {duration: "1h",
+	endpoints: ($all | map({(.): {pods: {name: .}}}) | add),
+	faults: [{at: "0s", every: "2s", for: "1s", times: 900, from: {random: 895, of: $all}, to: $all, loss: "1%"}]}}')"
+objects=$experiments check "a spec that takes long to parse is refused" \
+	wait_until 60 status_is slow '"\(.phase) \(.message // "" | test("1 s of CPU time"))"' 'Refused true'
 finish

@@ -283,7 +283,14 @@ static int check_admitted(const struct access *a, const char *ns)
 			    json__integer(json_object_get(all, ns), SINCE, INT64_MAX));
 }
 
-static bool may_select(const struct access *a, const char *ns)
+void access_scan__reset(struct access_scan *s)
+{
+	json_decref(s->allowed);
+	free(s->next);
+	*s = (struct access_scan){0};
+}
+
+static bool is_allowed(const struct access *a, const char *ns)
 {
 	if (!is_enabled(a, ns))
 		return false;
@@ -291,12 +298,48 @@ static bool may_select(const struct access *a, const char *ns)
 	       (relies_on_admission(a, ns) && !check_admitted(a, ns));
 }
 
+/* The answer is cached, because it can take a pass over all selectors. */
+static bool may_select(const struct access *a, const char *ns)
+{
+	struct access_scan *s = a->scan;
+
+	s->allowed = s->allowed ?: json_object();
+	if (!json_object_get(s->allowed, ns))
+		json_object_set_new_nocheck(s->allowed, ns, json_boolean(is_allowed(a, ns)));
+	return json_is_true(json_object_get(s->allowed, ns));
+}
+
+enum { WORK_MAX = 200 * 1000 * 1000, WORK_PER_POD = 6 };
+
+bool access__charge(const struct access *a, uint64_t work)
+{
+	a->scan->work += work;
+	return a->scan->work <= WORK_MAX;
+}
+
+/* With this index, the pods of other tenants add nothing to the work of a selector. */
+static size_t *index_pods(const struct access *a)
+{
+	const size_t n = pods__count(a->pods);
+	size_t *next = xcalloc(n + 1, sizeof(*next));
+
+	next[n] = n;
+	for (size_t i = n; i-- > 0;)
+		next[i] = may_select(a, pod__info(a->pods, pods__at(a->pods, i)).ns) ? i
+										     : next[i + 1];
+	return next;
+}
+
 const struct pod *access__next(const struct access *a, size_t *i)
 {
+	struct access_scan *s = a->scan;
 	const struct pod *pod;
 
-	while ((pod = pods__at(a->pods, *i)) && !may_select(a, pod__info(a->pods, pod).ns))
-		++*i;
+	s->next = s->next ?: index_pods(a);
+	*i = s->next[*i];
+	pod = pods__at(a->pods, *i);
+	if (!pod || !access__charge(a, WORK_PER_POD + match_cost__for(&s->cost, a->pods, pod)))
+		return NULL;
 	return pod;
 }
 

@@ -25,6 +25,16 @@
 #include "k8s/resource/object.h"
 #include "k8s/pods/pods.h"
 
+/* The state of one selection. It starts zeroed. */
+struct access_scan {
+	json_t *allowed;	/* {NAMESPACE: bool}, as far as it was asked */
+	size_t *next;		/* for each index of the cache, the result of access__next() */
+	struct match_cost cost; /* of the selector that is being matched */
+	uint64_t work;		/* so far, in the unit of struct match_cost */
+};
+
+void access_scan__reset(struct access_scan *s);
+
 struct access {
 	const struct pods *pods;
 	const char *from; /* namespace of the object */
@@ -33,9 +43,19 @@ struct access {
 	 */
 	const struct experiment *e;
 	int64_t created_ns; /* of the object; see struct cluster_object */
+	struct access_scan *scan;
 };
 
-/* The first pod at index *@i or later that the object may select, or NULL. Updates *@i. */
+/*
+ * Adds @work to that of the selection. Returns false once that is over the limit, which is about a
+ * second. It is counted and not timed, so that all nodes agree, however busy they are.
+ */
+bool access__charge(const struct access *a, uint64_t work);
+
+/*
+ * The first pod at index *@i or later that the object may select, or NULL. Updates *@i. Each pod is
+ * charged, and there are none beyond the limit, so that all loops over pods end.
+ */
 const struct pod *access__next(const struct access *a, size_t *i);
 
 /* The namespaces whose logs the object may record, as the keys of a new object. */

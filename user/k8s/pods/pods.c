@@ -772,3 +772,49 @@ bool pod__matches(const struct pods *p, const struct pod *pod, const struct sele
 			return false;
 	return true;
 }
+
+static uint64_t strings_cost(char *const *v, size_t n)
+{
+	uint64_t sum = n;
+
+	for (size_t i = 0; i < n; i++)
+		sum += strlen(v[i]) / 8;
+	return sum;
+}
+
+struct match_cost match_cost__of(const struct selector_query *t)
+{
+	struct match_cost c = {
+		.ns = t->pod_namespace
+			      ?: t->n_namespaces == 1 ? t->namespaces[0]
+						      : NULL,
+		.fixed = 4 + t->n_phases + 8 * t->n_fields +
+			 strings_cost(t->namespaces, t->n_namespaces) +
+			 strings_cost(t->pods, t->n_pods) + strings_cost(t->nodes, t->n_nodes) +
+			 strings_cost(t->labels, t->n_labels) +
+			 strings_cost(t->node_labels, t->n_node_labels) +
+			 strings_cost(t->annotations, t->n_annotations),
+		.lookups = t->n_labels + t->n_node_labels + t->n_annotations,
+		.expressions = t->n_expressions,
+	};
+
+	for (size_t i = 0; i < t->n_expressions; i++)
+		c.fixed += strings_cost(&t->expressions[i].key, 1) +
+			   strings_cost(t->expressions[i].values, t->expressions[i].n_values);
+	for (size_t i = 0; i < t->n_excludes; i++) {
+		const struct match_cost x = match_cost__of(&t->excludes[i]);
+
+		c.fixed += x.fixed;
+		c.lookups += x.lookups;
+		c.expressions += x.expressions;
+	}
+	return c;
+}
+
+uint64_t match_cost__for(const struct match_cost *c, const struct pods *p, const struct pod *pod)
+{
+	if (c->ns && strcmp(c->ns, label_pool__get(&p->namespaces, pod->ns)) != 0)
+		return 0;
+	return c->fixed + c->lookups * (2 + (pod->n_labels + pod->n_annotations) / 8U) +
+	       c->expressions * pod->n_labels;
+}

@@ -72,6 +72,16 @@ bool pod__is_alive(const struct pod *pod);
 
 /* True if @t (of kind SELECTOR_PODS) selects the pod. Excludes and `pick` are not considered. */
 bool pod__matches(const struct pods *p, const struct pod *pod, const struct selector_query *t);
+
+/* The work of pod__matches() for a query and its exclusions, in comparisons of short strings. */
+struct match_cost {
+	const char *ns;	      /* pods of other namespaces cost nothing; NULL: none is exempt */
+	uint64_t fixed;	      /* for any pod */
+	uint64_t lookups;     /* searches through the hashes or IDs of a pod */
+	uint64_t expressions; /* searches through the text of its labels */
+};
+struct match_cost match_cost__of(const struct selector_query *t);
+uint64_t match_cost__for(const struct match_cost *c, const struct pods *p, const struct pod *pod);
 /* Label @i of a pod as "key=value", or NULL after the last. */
 const char *pod__label(const struct pods *p, const struct pod *pod, size_t i);
 

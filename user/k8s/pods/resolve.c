@@ -47,6 +47,9 @@ struct pod_candidate {
 	uint64_t rank;
 };
 
+/* For access__charge(): formatting, hashing and sorting the name of a pod or a container. */
+enum { WORK_PER_MATCH = 100 };
+
 struct pod_candidates {
 	struct pod_candidate *v;
 	size_t n;
@@ -79,6 +82,8 @@ struct resolver {
 	struct text left_out; /* becomes ret.left_out */
 	struct error *err;
 	size_t n_members; /* in ret.members */
+	size_t n_names;	  /* of endpoints, in all faults */
+	size_t n_picked;  /* pods in all lists of @picked */
 };
 
 /* --- which pods match ------------------------------------------------------------------------- */
@@ -140,7 +145,7 @@ static void find(const struct resolver *r, const struct selector_query *t,
 	const struct pod *pod;
 
 	ret->n = 0;
-	ret->v = xcalloc(pods__count(r->p) + 1, sizeof(*ret->v));
+	ret->v = xreallocarray(NULL, pods__count(r->p) + 1, sizeof(*ret->v));
 	for (size_t i = 0; (pod = access__next(&r->access, &i)) != NULL; i++) {
 		struct pod_candidates *skipped;
 		struct pod_candidate x;
@@ -244,9 +249,10 @@ static int check_container(struct resolver *r, const char *path, const struct po
 	size_t n = 0;
 	char id[17];
 
-	for (size_t i = 0; i < c->n; i++)
+	for (size_t i = 0; i < c->n && access__charge(&r->access, 1); i++)
 		for (size_t k = 0; (running = pod__container(r->p, c->v[i].pod, k, id)) != NULL;
 		     k++) {
+			access__charge(&r->access, WORK_PER_MATCH);
 			if (!strcmp(running, name))
 				return 0;
 			n = resolve__add_candidate(known, n, ARRAY_SIZE(known), running);
@@ -416,7 +422,10 @@ static void find_replacements(struct resolver *r, const char *key, struct pod_ca
 	json_auto_t *next = json_array();
 	size_t kept, n = 0;
 
-	for (size_t i = 0; i < c->n; i++) {
+	for (size_t i = 0;
+	     i < c->n &&
+	     access__charge(&r->access, 2 * (list == sender ? r->n_picked : json_array_size(list)));
+	     i++) {
 		struct pod_candidate x = c->v[i];
 		json_auto_t *name = pod_name(&x.info);
 
@@ -456,6 +465,7 @@ static void keep_picked(struct resolver *r, const char *key, struct pod_candidat
 	     i++) {
 		struct pod_info f = pod__info(r->p, pod);
 
+		access__charge(&r->access, 2 * json_array_size(list));
 		if (can_be_member(r, pod) && !f.host_network && is_listed(list, &f))
 			c->v[c->n++] = (struct pod_candidate){.pod = pod, .info = f, .at = i};
 	}
@@ -539,9 +549,13 @@ static void add_members(struct resolver *r, const struct endpoint *ep, size_t in
 			const struct pod_candidates *c)
 {
 	const bool disrupted = is_disrupted(r->o->e, ep);
+	uint64_t work = r->o->e->n_faults + r->o->e->n_endpoints;
 	json_t *list = json_array();
 
-	for (size_t i = 0; i < c->n; i++) {
+	/* A member takes a pass over the faults and the endpoints, and over the selectors of its own. */
+	for (size_t k = 0; k < ep->n_selectors; k++)
+		work += 1 + (ep->selectors[k].query ? 2 * ep->selectors[k].query->n_pods : 0);
+	for (size_t i = 0; i < c->n && access__charge(&r->access, work); i++) {
 		const struct pod_candidate *x = &c->v[i];
 
 		json_array_append_new(list, member(r, ep, x));
@@ -565,7 +579,10 @@ static int resolve_selector(struct resolver *r, const struct endpoint *ep, size_
 	const struct selector *s = &ep->selectors[index];
 	int e;
 
+	r->access.scan->cost = match_cost__of(s->query);
 	find(r, s->query, &c, &skipped);
+	if (!access__charge(&r->access, r->n_names + c.n * WORK_PER_MATCH))
+		return -EPERM;
 	if (!r->picked) {
 		e = check_initial(r, ep, s, &c, &skipped);
 		if (e)
@@ -593,9 +610,15 @@ static int resolve_all(struct resolver *r)
 {
 	const struct experiment *e = r->o->e;
 	int access_err = r->picked ? 0 : access__check(&r->access, r->o, r->err);
+	const json_t *list;
+	const char *key;
 
 	if (access_err)
 		return access_err;
+	for (size_t i = 0; i < e->n_faults; i++)
+		r->n_names += e->faults[i].from.n + e->faults[i].to.n;
+	json_object_foreach((json_t *)r->picked, key, list)
+		r->n_picked += json_array_size(list);
 	for (size_t i = 0; i < e->n_endpoints; i++)
 		for (size_t k = 0; k < e->endpoints[i].n_selectors; k++) {
 			int err = e->endpoints[i].selectors[k].kind == SELECTOR_PODS
@@ -620,11 +643,12 @@ int resolve__pods(const struct pods *p, const struct cluster_object *o, const ch
 {
 	_cleanup_free_ bool *selected = xcalloc(pods__count(p) + 1, sizeof(*selected));
 	_cleanup_free_ bool *disrupted = xcalloc(pods__count(p) + 1, sizeof(*disrupted));
+	_cleanup_(access_scan__reset) struct access_scan scan = {0};
 	const bool checked_by_admission =
 		o->kind == &run_kinds[RUN_EXPERIMENT] || o->kind == &run_kinds[RUN_NETWORKCHAOS];
 	struct resolver r = {
 		.p = p,
-		.access = {p, o->ns, checked_by_admission ? o->e : NULL, o->created_ns},
+		.access = {p, o->ns, checked_by_admission ? o->e : NULL, o->created_ns, &scan},
 		.o = o,
 		.node = node,
 		.picked = picked,
@@ -639,6 +663,11 @@ int resolve__pods(const struct pods *p, const struct cluster_object *o, const ch
 	int e = resolve_all(&r);
 
 	r.ret.left_out = r.left_out.v;
+	/* Beyond the limit some pods were skipped, so no other result is valid. */
+	if (!access__charge(&r.access, 0))
+		e = err__set(
+			err, -EPERM,
+			"spec: matching its selectors against the pods is too much work; expected fewer selectors or steps, or shorter lists in them");
 	if (json_object_size(logs))
 		json_object_set(r.ret.members, "logs", logs);
 	if (e)

@@ -115,11 +115,13 @@ static bool explain_attribute(struct text *w, const struct access *a, const char
 
 		if (!strcmp(value, word))
 			return false;
+		access__charge(a, n / 8);
 		if (*value)
 			n = resolve__add_candidate(known, n, KNOWN_MAX, value);
 	}
 	text__add(w, "no pod is %s `%s`", where, word);
-	resolve__suggest(w, word, known, n);
+	if (access__charge(a, n * 8 * strlen(word)))
+		resolve__suggest(w, word, known, n);
 	return true;
 }
 
@@ -200,9 +202,9 @@ static void list_label_values(struct text *w, const struct access *a,
 	for (size_t i = 0; (pod = access__next(a, &i)) != NULL && n < ARRAY_SIZE(seen); i++) {
 		const char *label;
 
-		for (size_t k = 0; pod__matches(a->pods, pod, all) &&
-				   (label = pod__label(a->pods, pod, k)) != NULL;
-		     k++) {
+		if (!pod__matches(a->pods, pod, all))
+			continue;
+		for (size_t k = 0; (label = pod__label(a->pods, pod, k)) != NULL; k++) {
 			if (!strncmp(label, key, len) && label[len] == '=')
 				n = resolve__add_candidate(seen, n, ARRAY_SIZE(seen), label);
 		}

@@ -165,6 +165,8 @@ static const struct syscall_rule syscall_rules[] = {
 	/* It polls the pidfds of the runs. As a user of its own, it can kill only its jobs. */
 	{AGENT, "accept accept4 pidfd_open setsid"},
 	{AGENT, "kill", {ARG_INT(1, SIGKILL)}},
+	/* A trial parse limits its own CPU time. */
+	{AGENT, "setitimer"},
 
 	{CLIENT, "clone", {ARG_MASKED(0, CLONE_THREAD | CLONE_NAMESPACES, CLONE_THREAD)}},
 	{NETWORK, "epoll_create epoll_create1 epoll_ctl epoll_wait epoll_pwait epoll_pwait2"},

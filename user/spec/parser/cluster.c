@@ -172,20 +172,26 @@ static bool is_partial(const struct experiment *e, size_t endpoint)
 }
 
 /* One side of a fault must be whole pods, because a node only knows its own containers. */
-static void check_partial_sides(struct reader *r, const struct fault *f, size_t fault)
+static void check_partial_sides(struct reader *r)
 {
-	struct edges edges = {0};
+	const struct experiment *e = r->e;
+	bool any = false;
 
-	if (fault__is_process(f) || schedule__edges(r->e, fault, &edges))
-		return;
-	for (size_t i = 0; i < edges.n; i++)
-		if (is_partial(r->e, edges.v[i].from) && is_partial(r->e, edges.v[i].to)) {
-			reader__error(
-				r, f->pos,
-				"both sides select by `container` or `process`, which no single node can resolve; expected one side of whole pods");
-			break;
-		}
-	free(edges.v);
+	/* A fault can have a million edges, so they are built only if one can be wrong. */
+	for (size_t i = 0; i < e->n_endpoints; i++)
+		any |= is_partial(e, i);
+	for (size_t i = 0; any && i < e->n_faults && !reader__errors(r); i++) {
+		struct edges edges = {0};
+
+		if (fault__is_process(&e->faults[i]) || schedule__edges(e, i, &edges))
+			continue;
+		for (size_t k = 0; k < edges.n && !reader__errors(r); k++)
+			if (is_partial(e, edges.v[k].from) && is_partial(e, edges.v[k].to))
+				reader__error(
+					r, e->faults[i].pos,
+					"both sides select by `container` or `process`, which no single node can resolve; expected one side of whole pods");
+		free(edges.v);
+	}
 }
 
 #define RUNS_AS_ROOT \
@@ -242,8 +248,7 @@ void parse_cluster_check(struct reader *r, const struct yaml *y)
 		for (size_t k = 0; k < e->endpoints[i].n_selectors; k++)
 			if (e->endpoints[i].selectors[k].value)
 				check_selector(r, &e->endpoints[i].selectors[k]);
-	for (size_t i = 0; i < e->n_faults && !reader__errors(r); i++)
-		check_partial_sides(r, &e->faults[i], i);
+	check_partial_sides(r);
 	for (size_t i = 0; i < e->n_faults; i++)
 		if (e->faults[i].types >> FAULT_COMMAND & 1)
 			reader__error(r, e->faults[i].type_pos[FAULT_COMMAND],

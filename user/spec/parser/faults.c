@@ -773,11 +773,15 @@ void parse_check_kills(struct reader *r)
 void parse_check_addresses(struct reader *r)
 {
 	const struct experiment *e = r->e;
+	bool any = false;
 
+	/* A fault can have a million edges, so they are built only if one can be wrong. */
+	for (size_t i = 0; i < e->n_endpoints; i++)
+		any |= is_only_addresses(e, i);
 	for (size_t i = 0; i < e->n_faults && !reader__errors(r); i++) {
 		struct edges edges = {0};
 
-		if (fault__is_process(&e->faults[i]) || schedule__edges(e, i, &edges))
+		if (fault__is_process(&e->faults[i]) || (any && schedule__edges(e, i, &edges)))
 			continue;
 		for (size_t k = 0; k < edges.n && !reader__errors(r); k++)
 			if (is_only_addresses(e, edges.v[k].from) &&

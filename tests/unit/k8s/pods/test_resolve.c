@@ -350,6 +350,39 @@ static void test_one_against_another(void **state)
 	}
 }
 
+/* The work is the product of the selectors and the pods, and a tenant creates both. */
+static void test_work_is_bounded(void **state)
+{
+	json_auto_t *j =
+		json("{'apiVersion': 'netchaos.dev/v1alpha1', 'kind': 'Experiment', 'metadata': "
+		     "{'name': 'x', 'namespace': 'shop', 'uid': '1'}, 'spec': {'duration': '30s', "
+		     "'endpoints': {}}}");
+	json_t *endpoints = json_object_get(json_object_get(j, "spec"), "endpoints");
+	PODS p = cluster();
+	OBJECT o = {0};
+	RESOLUTION r = {0}, again = {0};
+	struct error err = {0};
+	char name[32];
+
+	for (int i = 0; i < 1000; i++) {
+		snprintf(name, sizeof(name), "e%d", i);
+		json_object_set_new(endpoints, name, json("{'pods': {'name': 'web-1'}}"));
+	}
+	assert_int_equal(object__load(j, &o, &err), 0);
+	/* Pods that it may not select do not count. */
+	for (int i = 0; i < 25000; i++) {
+		snprintf(name, sizeof(name), "closed/c%d", i);
+		put(p, make_pod(name, "n2", "", "10.2.0.1"));
+	}
+	assert_int_equal(resolve__pods(p, &o, "n1", NULL, &r, &err), 0);
+	for (int i = 0; i < 25000; i++) {
+		snprintf(name, sizeof(name), "shop/s%d", i);
+		put(p, make_pod(name, "n2", "", "10.2.0.1"));
+	}
+	assert_int_equal(resolve__pods(p, &o, "n1", NULL, &again, &err), -EPERM);
+	assert_non_null(strstr(err.msg, "too much work"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -363,6 +396,7 @@ int main(void)
 		cmocka_unit_test(test_left_out),
 		cmocka_unit_test(test_one_against_another),
 		cmocka_unit_test(test_container),
+		cmocka_unit_test(test_work_is_bounded),
 	};
 
 	return cmocka_run_group_tests(tests, setup, teardown);

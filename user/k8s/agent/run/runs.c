@@ -6,12 +6,14 @@
 #include "k8s/agent/run/runs.h"
 
 #include "k8s/agent/run/child.h"
+#include "k8s/agent/run/fair_queue.h"
 #include "k8s/agent/run/phase.h"
 #include "k8s/agent/run/pod_deleter.h"
 #include "k8s/agent/run/work_dir.h"
 #include "k8s/agent/run/secrets.h"
 #include "k8s/agent/run/status_writer.h"
 #include "k8s/agent/run/supervisor.h"
+#include "k8s/agent/run/trial.h"
 #include "k8s/agent/run/upload.h"
 #include "k8s/agent/run/workflow.h"
 #include "k8s/client/json.h"
@@ -33,7 +35,6 @@
 #include <sys/stat.h>
 
 enum {
-	STEP_MS = 200,		/* the time budget of one runs__step() */
 	START_REPORT_MS = 2000, /* how long after the start the child may take to report it */
 	OVERRUN_MAX_S = 60,	/* how long a child may keep running after the end of the run */
 	PENDING_FACTOR = 4,    /* pending runs of a namespace, as a multiple of its quota of runs */
@@ -64,7 +65,7 @@ struct agent_run {
 	char *waiting_for;     /* the message in the phases PENDING and QUEUED, or NULL */
 	struct run_placement placement;
 	int64_t slot_wait_since_ns; /* since when it waits in may_prepare(), or 0 */
-	bool deferred;		    /* the last runs__step() had no time left for it */
+	int64_t due_since_ns;	    /* since when it waits for its turn in runs__step(), or 0 */
 	bool spec_change_reported;
 	bool aborted;			  /* the stop at object.stop_seen_ns was a user's abort */
 	size_t json_bytes, members_bytes; /* see memory_usage() */
@@ -95,7 +96,7 @@ struct runs {
 	char *pods_error;	      /* why the pods are not known, or NULL */
 	int64_t overflow_reported_ns; /* of the last Event about an ignored object, or 0 */
 	bool shutting_down;
-	bool deferred; /* the last runs__step() had no time left for some runs */
+	struct fair_queue queue;
 };
 
 /* Returns true if the string has changed. Accepts NULL. */
@@ -433,12 +434,21 @@ static json_t *effective_object(struct agent_run *r)
 	return NULL;
 }
 
+static void parse_on_trial(const json_t *obj)
+{
+	_cleanup_(cluster_object__reset) struct cluster_object o = {0};
+	struct error err = {0};
+
+	object__load(obj, &o, &err);
+}
+
 static void load_spec(struct agent_run *r)
 {
 	json_int_t observed =
 		coordinate__is_selected(r->object.json) ? observed_generation(r->object.json) : 0;
 	struct error err = {0};
 	json_auto_t *spec = NULL;
+	int rc;
 
 	if (r->local->child ||
 	    (observed && r->object.spec.e && (r->generation == observed || r->local->segments))) {
@@ -450,6 +460,9 @@ static void load_spec(struct agent_run *r)
 		refuse(r, AGENT_RUN_ON_REFUSE, r->over_limit);
 		return;
 	}
+	/* Close to the limit, a faster node may have accepted the spec. All nodes then follow it. */
+	if (observed && r->refusal && !strcmp(r->refusal, TRIAL_REFUSAL))
+		r->generation = -1;
 	spec = effective_object(r);
 	if (spec && r->generation == generation_of(spec) && (r->object.spec.e || r->refusal))
 		return;
@@ -458,9 +471,15 @@ static void load_spec(struct agent_run *r)
 	enter_selected(r);
 	if (!spec)
 		return;
+	rc = observed ? 0 : trial__run(parse_on_trial, spec, &err);
+	if (rc == -EAGAIN) {
+		replace_string(&r->waiting_for, err.msg);
+		run_object__requeue_at(&r->object, run_object__now(&r->object) + NS_PER_S);
+		return;
+	}
 	r->generation = generation_of(spec);
 	r->placement.pods_version = 0;
-	if (object__load(spec, &r->object.spec, &err))
+	if (rc || object__load(spec, &r->object.spec, &err))
 		refuse(r, AGENT_RUN_ON_REFUSE, err.msg);
 	else
 		refuse_if_too_large(r);
@@ -1287,6 +1306,7 @@ void runs__free(struct runs *r)
 		r->first = x->next;
 		agent_run__free(x);
 	}
+	fair_queue__reset(&r->queue);
 	free(r->pods_error);
 	free(r);
 }
@@ -1486,46 +1506,53 @@ struct watch_scope runs__watch_scope(const struct runs *runs)
 	return w;
 }
 
-/*
- * Reconciling many large objects takes a long time, and the kubelet restarts an agent that does not
- * respond. So a step has a time budget, and the next step starts with the runs that this one did
- * not reach.
- */
+/* Faults that are active must end on time, whatever else their namespace has created. */
+static bool is_urgent(const struct agent_run *r)
+{
+	return r->phase == AGENT_RUN_DELETED || coordinate__is_selected(r->object.json);
+}
+
+static void remove_run(struct runs *runs, struct agent_run *r)
+{
+	struct agent_run **at = &runs->first;
+
+	while (*at != r)
+		at = &(*at)->next;
+	*at = r->next;
+	agent_run__free(r);
+}
+
 int64_t runs__step(struct runs *runs)
 {
 	const struct runs_config *c = &runs->c;
 	int64_t now = c->ops->api->now(c->arg), next = INT64_MAX;
-	bool only_deferred = runs->deferred, out_of_time = false;
+	struct agent_run *r;
 
-	runs->deferred = false;
-	for (struct agent_run **at = &runs->first; *at;) {
-		struct agent_run *r = *at;
-		bool is_due = r->object.dirty || r->object.due_ns <= now ||
-			      record_upload__fd(r->upload) >= 0 || r->collector ||
-			      supervisor__has_exited(r->supervisor);
-
-		if (is_due && only_deferred && !r->deferred) {
-			next = now;
-		} else if (is_due && out_of_time) {
-			r->deferred = runs->deferred = true;
-			next = now;
-		} else if (is_due) {
-			r->deferred = false;
-			if (r->phase != AGENT_RUN_DELETED) {
-				reconcile(r);
-			} else if (finalize(r)) {
-				*at = r->next;
-				agent_run__free(r);
-				continue;
-			}
-			out_of_time = c->ops->api->now(c->arg) > now + STEP_MS * NS_PER_MS;
-		}
+	fair_queue__begin(&runs->queue, now);
+	for (r = runs->first; r; r = r->next) {
+		if (!r->due_since_ns && (r->object.dirty || r->object.due_ns <= now ||
+					 record_upload__fd(r->upload) >= 0 || r->collector ||
+					 supervisor__has_exited(r->supervisor)))
+			r->due_since_ns = now;
+		if (r->due_since_ns)
+			fair_queue__add(&runs->queue, r, r->object.ns, r->due_since_ns,
+					is_urgent(r));
+	}
+	while ((r = fair_queue__next(&runs->queue, c->ops->api->now(c->arg)))) {
+		r->due_since_ns = 0;
+		if (r->phase != AGENT_RUN_DELETED)
+			reconcile(r);
+		else if (finalize(r))
+			remove_run(runs, r);
+	}
+	for (r = runs->first; r; r = r->next) {
 		/* Continue at once if something has changed during this step. */
-		if (r->object.dirty)
-			next = now;
-		if (r->object.due_ns < next)
-			next = r->object.due_ns;
-		at = &r->next;
+		int64_t at = r->due_since_ns || r->object.dirty ? now : r->object.due_ns;
+
+		if (at < next)
+			at = fair_queue__ready_at(&runs->queue, r->object.ns, at, is_urgent(r));
+		if (at < next)
+			next = at;
 	}
 	return next;
 }

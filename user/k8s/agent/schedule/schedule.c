@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "k8s/agent/schedule/schedule.h"
 
+#include "k8s/agent/run/fair_queue.h"
+#include "k8s/agent/run/trial.h"
 #include "k8s/agent/schedule/cron.h"
 #include "k8s/client/json.h"
 #include "k8s/resource/coordinate.h"
@@ -38,7 +40,8 @@ struct agent_schedule {
 	int64_t refusal_due_ns;
 	int64_t last_s; /* the last scheduled time that was handled (Unix time) */
 	int64_t creating_s, due_ns;
-	int64_t created_ns; /* when the object for @creating_s was known to exist */
+	int64_t due_since_ns; /* since when it waits for its turn in schedules__step(), or 0 */
+	int64_t created_ns;   /* when the object for @creating_s was known to exist */
 	struct api_call create, change, patch;
 };
 
@@ -59,6 +62,7 @@ static const struct run_kind_info *kind_of(const json_t *schedule)
 struct schedules {
 	struct runs_config c;
 	struct agent_schedule *first;
+	struct fair_queue queue;
 	int64_t overflow_reported_ns; /* when an Event last reported that one is ignored, or 0 */
 };
 
@@ -364,17 +368,48 @@ static void pass_on_pause(struct agent_schedule *x, const struct owned_objects *
 
 /* --- one schedule ----------------------------------------------------------------------------- */
 
-/* An error in the template is reported now, not at the first scheduled time. */
-static void read_spec(struct agent_schedule *x)
+static void parse_on_trial(const json_t *schedule)
+{
+	_cleanup_(cluster_object__reset) struct cluster_object o = {0};
+	struct error err = {0};
+	struct cron cron;
+
+	schedule__load(schedule, &cron, &o, &err);
+}
+
+static bool status_has_refusal(const json_t *schedule, int64_t generation, const char *message)
+{
+	const json_t *status = json_object_get(schedule, "status");
+
+	return !strcmp(json__text(status, "phase", ""), "Refused") &&
+	       !strcmp(json__text(status, "message", ""), message) &&
+	       json__integer(status, "observedGeneration", -1) == generation;
+}
+
+/*
+ * An error in the template is reported now, not at the first scheduled time. Returns false if the
+ * spec must be read again later.
+ */
+static bool read_spec(struct agent_schedule *x)
 {
 	int64_t generation = json__integer(json_object_get(x->obj, "metadata"), "generation", 0);
+	/* That refusal is final until the spec changes, for faster nodes and later agents too. */
+	const char *refusal = status_has_refusal(x->obj, generation, TRIAL_REFUSAL) ? TRIAL_REFUSAL
+										    : x->over_limit;
 	_cleanup_(cluster_object__reset) struct cluster_object o = {0};
 	json_auto_t *annotations = retain__run_annotations(x->obj);
 	struct error err = {0};
+	int r;
 
 	/* A change of annotations is no new generation. */
-	if (x->generation == generation && json_equal(x->annotations, annotations))
-		return;
+	if (x->generation == generation && json_equal(x->annotations, annotations) &&
+	    (x->refusal || !refusal))
+		return true;
+	r = refusal ? 0 : trial__run(parse_on_trial, x->obj, &err);
+	if (r == -EAGAIN) {
+		wake_at(x, now_ns(x->all) + NS_PER_S);
+		return false;
+	}
 	json_decref(x->annotations);
 	x->annotations = TAKE_PTR(annotations);
 	x->generation = generation;
@@ -382,10 +417,11 @@ static void read_spec(struct agent_schedule *x)
 	x->refusal = NULL;
 	x->refusal_reported = false;
 	x->refusal_due_ns = 0;
-	if (x->over_limit)
-		x->refusal = xstrdup(x->over_limit);
-	else if (schedule__load(x->obj, &x->cron, &o, &err))
+	if (refusal)
+		x->refusal = xstrdup(refusal);
+	else if (r || schedule__load(x->obj, &x->cron, &o, &err))
 		x->refusal = xstrdup(err.msg);
+	return true;
 }
 
 /* With a jitter of half a second, most agents see that another one has created the object. */
@@ -409,15 +445,16 @@ static void report_refusal(struct agent_schedule *x)
 		return;
 	}
 	x->refusal_reported = true;
-	if (x->refusal &&
-	    (!status_is_refused || strcmp(json__text(status, "message", ""), x->refusal) != 0)) {
+	if (x->refusal && !status_has_refusal(x->obj, x->generation, x->refusal)) {
 		/* kstatus reports an object with this condition as failed. */
-		patch_status(x, json_pack("{s:s,s:s,s:[{s:s,s:s,s:s}]}", "phase", "Refused",
-					  "message", x->refusal, "conditions", "type", "Stalled",
-					  "status", "True", "reason", "Refused"));
+		patch_status(x, json_pack("{s:s,s:I,s:s,s:[{s:s,s:s,s:s}]}", "phase", "Refused",
+					  "observedGeneration", x->generation, "message",
+					  x->refusal, "conditions", "type", "Stalled", "status",
+					  "True", "reason", "Refused"));
 		event(x, true, "Refused", x->refusal);
 	} else if (!x->refusal && status_is_refused) {
-		patch_status(x, json_pack("{s:n,s:n,s:n}", "phase", "message", "conditions"));
+		patch_status(x, json_pack("{s:n,s:n,s:n,s:n}", "phase", "observedGeneration",
+					  "message", "conditions"));
 	}
 }
 
@@ -487,9 +524,8 @@ static void step(struct agent_schedule *x, const struct runs *runs)
 	int64_t real_ns = x->all->c.ops->api->realtime(x->all->c.arg), base, at_s, next;
 
 	x->due_ns = now_ns(x->all) + 60 * NS_PER_S;
-	if (must_ignore(x))
+	if (must_ignore(x) || !read_spec(x))
 		return;
-	read_spec(x);
 	report_refusal(x);
 	m.real_ns = real_ns;
 	m.paused = coordinate__paused(x->obj);
@@ -544,7 +580,10 @@ static void schedule__free(struct agent_schedule *x)
 
 void schedules__free(struct schedules *s)
 {
-	while (s && s->first) {
+	if (!s)
+		return;
+	fair_queue__reset(&s->queue);
+	while (s->first) {
 		struct agent_schedule *x = s->first;
 
 		s->first = x->next;
@@ -651,13 +690,25 @@ void schedules__remove(struct schedules *s, const json_t *obj)
 
 int64_t schedules__step(struct schedules *s, const struct runs *runs)
 {
-	int64_t next = INT64_MAX;
+	int64_t now = now_ns(s), next = INT64_MAX;
+	struct agent_schedule *x;
 
-	for (struct agent_schedule *x = s->first; x; x = x->next) {
-		if (x->due_ns <= now_ns(s))
-			step(x, runs);
-		if (x->due_ns < next)
-			next = x->due_ns;
+	fair_queue__begin(&s->queue, now);
+	for (x = s->first; x; x = x->next) {
+		if (x->due_ns > now)
+			continue;
+		x->due_since_ns = x->due_since_ns ?: now;
+		fair_queue__add(&s->queue, x, x->ns, x->due_since_ns, false);
+	}
+	while ((x = fair_queue__next(&s->queue, now_ns(s)))) {
+		x->due_since_ns = 0;
+		step(x, runs);
+	}
+	for (x = s->first; x; x = x->next) {
+		const int64_t at = fair_queue__ready_at(&s->queue, x->ns, x->due_ns, false);
+
+		if (at < next)
+			next = at;
 	}
 	return next;
 }

@@ -351,6 +351,39 @@ static void a_step_has_a_time_budget_and_starves_no_run(void **state)
 	w->tick_ns = 0;
 }
 
+static void put_slow(struct world *w, int i, const char *status)
+{
+	json_auto_t *obj = json("{'metadata':{'name':'slow-%d','namespace':'evil','uid':'slow-%d',"
+				"'resourceVersion':'%u','generation':1},'status':%s}",
+				i, i, ++w->version, status);
+
+	json_object_set_new(obj, "spec", slow_spec());
+	runs__put(w->runs, RUN_EXPERIMENT, obj);
+}
+
+static void slow_specs_are_refused_and_starve_no_other_namespace(void **state)
+{
+	struct world *w = *state;
+
+	put_pod(w, "web-1", "n1", "10.1.0.5");
+	put(w, object(w, "{}"));
+	for (int i = 0; i < 3; i++)
+		put_slow(w, i, "{}");
+	w->tick_ns = 250 * NS_PER_MS;
+	runs__step(w->runs);
+	w->tick_ns = 0;
+	assert_string_equal(find_run(w->runs, "slow-2")->refusal, TRIAL_REFUSAL);
+	/* The other namespace is next, and that of the slow objects pauses. */
+	runs__step(w->runs);
+	expect(w, "PATCH", PATH "/status", "selectedAt");
+	assert_int_equal(runs__count(w->runs).refused, 1);
+	/* A refusal in the status spares the parse. */
+	put_slow(w, 0, "{'phase':'Refused','observedGeneration':1,'message':'earlier'}");
+	advance_time(w, 10 * NS_PER_S);
+	assert_string_equal(find_run(w->runs, "slow-0")->refusal, "earlier");
+	assert_int_equal(runs__count(w->runs).refused, 3);
+}
+
 /* This also applies while all requests are still in flight. */
 static void runs_over_the_quota_are_queued(void **state)
 {
@@ -494,6 +527,7 @@ UNIT_TESTS(TEST(pods_are_selected_once_and_the_start_comes_when_all_are_ready),
 	   TEST(a_spec_that_changes_after_the_start_is_not_read),
 	   TEST(pods_are_watched_only_where_needed), TEST(a_namespace_with_spaces_is_ignored),
 	   TEST(malformed_objects_are_ignored), TEST(a_step_has_a_time_budget_and_starves_no_run),
+	   TEST(slow_specs_are_refused_and_starve_no_other_namespace),
 	   TEST(runs_over_the_quota_are_queued), TEST(a_namespace_cannot_fill_the_memory),
 	   TEST(a_namespace_has_at_most_2000_runs), TEST(many_namespaces_cannot_fill_the_memory),
 	   TEST(only_a_few_children_prepare_at_a_time), TEST(a_workflow_reports_its_current_steps))

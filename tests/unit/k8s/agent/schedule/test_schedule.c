@@ -2,6 +2,7 @@
 /* test_schedule.c: which objects a Schedule creates and prunes, and when. */
 #include "unit/k8s/quoted.h"
 
+#include "k8s/agent/run/trial.h"
 #include "k8s/agent/schedule/cron.h"
 #include "k8s/agent/schedule/schedule.h"
 #include "k8s/client/json.h"
@@ -18,6 +19,7 @@ struct world {
 	char requests[4000]; /* "METHOD PATH NAME\n" */
 	struct kube_request last;
 	unsigned int n;
+	char status[400]; /* the last patch */
 	struct runs *runs;
 	struct schedules *schedules;
 };
@@ -32,6 +34,9 @@ static int do_request(void *arg, const struct kube_request *r)
 		assert_non_null(kube__meta(r->body, "resourceVersion"));
 	if (!strcmp(r->method, "POST"))
 		w->last = *r;
+	if (!strcmp(r->method, "PATCH"))
+		w->status[json_dumpb(r->body, w->status, sizeof(w->status) - 1, 0) %
+			  sizeof(w->status)] = '\0';
 	snprintf(w->requests + strlen(w->requests), sizeof(w->requests) - strlen(w->requests),
 		 "%s %s %s\n", r->method, strrchr(r->path, '/') + 1, name ? name : "");
 	w->n++;
@@ -393,6 +398,29 @@ static void a_schedule_that_chaos_mesh_stored_is_ignored(void **state)
 	assert_non_null(strstr(w->requests, "POST"));
 }
 
+static void a_slow_template_is_refused_for_good(void **state)
+{
+	struct world *w = *state;
+	json_auto_t *slow = schedule(""), *patch = NULL;
+	json_t *quick = schedule("");
+
+	json_object_set_new(
+		slow, "spec",
+		json_pack("{s:s,s:o}", "schedule", "* * * * *", "experiment", slow_spec()));
+	schedules__put(w->schedules, SCHEDULE_EXPERIMENTS, slow);
+	advance(w, 0);
+	advance(w, 10);
+	assert_non_null(strstr(w->status, TRIAL_REFUSAL));
+	/* The next agent goes by the status: it would accept this spec if it parsed it. */
+	schedules__remove(w->schedules, slow);
+	patch = json_loads(w->status, 0, NULL);
+	json_object_update(quick, patch);
+	w->n = 0;
+	put(w, quick);
+	advance(w, 60);
+	assert_int_equal(w->n, 0);
+}
+
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
 
 UNIT_TESTS(TEST(an_owner_in_another_namespace_does_not_count),
@@ -403,4 +431,5 @@ UNIT_TESTS(TEST(an_owner_in_another_namespace_does_not_count),
 	   TEST(an_adopted_schedule_waits_for_its_next_time),
 	   TEST(a_schedule_that_chaos_mesh_stored_is_ignored),
 	   TEST(the_oldest_is_pruned_over_the_history_limit),
-	   TEST(an_invalid_template_is_reported_at_once), TEST(it_owns_the_objects_that_it_creates))
+	   TEST(a_slow_template_is_refused_for_good), TEST(an_invalid_template_is_reported_at_once),
+	   TEST(it_owns_the_objects_that_it_creates))
