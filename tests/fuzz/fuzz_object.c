@@ -99,8 +99,9 @@ static struct pods *read_pods(const uint8_t *at, const uint8_t *end, json_t *gra
 		j = load(at, (size_t)(nl - at));
 		r = pods__put(p, j);
 		MUST(r == 0 || r == 1 || r == -EINVAL || r == -E2BIG);
+		/* A pod that is rejected still removes its previous version, but only once. */
 		if (r >= 0)
-			MUST(pods__put(p, j) == 0);
+			MUST(pods__put(p, j) <= 0);
 		r = pods__put_node(p, j);
 		MUST(r == 0 || r == 1 || r == -EINVAL);
 		(void)access__update_grants(grants, j, false);

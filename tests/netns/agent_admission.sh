@@ -61,4 +61,8 @@ api POST "$experiments" "$(jq -nc '[range(900) | "e\(.)"] as $all | {metadata: {
 	faults: [{at: "0s", every: "2s", for: "1s", times: 900, from: {random: 895, of: $all}, to: $all, loss: "1%"}]}}')"
 objects=$experiments check "a spec that takes long to parse is refused" \
 	wait_until 60 status_is slow '"\(.phase) \(.message // "" | test("1 s of CPU time"))"' 'Refused true'
+api POST "$objects" "$(jq -nc '{metadata: {name: "padded", namespace: "shop", annotations: ([range(1100) | {"a\(.)": ""}] | add)},
+	spec: {action: "partition", mode: "all", duration: "1s", selector: {namespaces: ["shop"]}}}')"
+check "so is an object with more annotations than the agent reads" \
+	wait_until 60 status_is padded '"\(.phase) \(.message // "" | test("^metadata.annotations"))"' 'Refused true'
 finish

@@ -4,6 +4,7 @@
 #define CHAOS_K8S_CLIENT_JSON_H
 
 #include <jansson.h>
+#include <stdbool.h>
 #include <stddef.h>
 
 #define KUBE_TRUNCATED "netchaos.dev/truncated"
@@ -31,6 +32,14 @@ static inline const char *kube__annotation(const json_t *obj, const char *key)
 	const json_t *all = json_object_get(json_object_get(obj, "metadata"), "annotations");
 
 	return json_string_value(json_object_get(all, key));
+}
+
+/* True if the member @key of an object's metadata exceeded a limit, here or in frame.h. */
+static inline bool kube__meta_is_dropped(const json_t *obj, const char *key)
+{
+	const json_t *v = json_object_get(json_object_get(obj, "metadata"), key);
+
+	return json_is_false(v) || json_is_true(json_object_get(v, KUBE_TRUNCATED));
 }
 
 /* A borrowed member of an object's status, or NULL. */

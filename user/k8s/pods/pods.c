@@ -508,6 +508,10 @@ int pods__put(struct pods *p, const json_t *json)
 	size_t by_name, by_uid;
 	int r = pod__read(p, json, &pod);
 
+	/* The previous version is out of date: its labels may no longer be those of the pod. */
+	if (r &&
+	    (kube__meta_is_dropped(json, "labels") || kube__meta_is_dropped(json, "annotations")))
+		return pods__remove(p, json) > 0 ? 1 : r;
 	if (r)
 		return r;
 	by_name = find_name(p, pod->ns, pod__name(pod));

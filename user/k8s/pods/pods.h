@@ -22,6 +22,7 @@ void pods__free(struct pods *p);
 /*
  * Add or replace a pod by name. Returns 1 if the cache has changed, 0 if not, or -EINVAL. Of the pods
  * of a namespace that have more than 4 KiB of labels, only 32 are kept; a further one is -E2BIG.
+ * A pod with too many labels or annotations removes its previous version; the result is then 1.
  */
 int pods__put(struct pods *p, const json_t *json);
 /* Remove a pod, unless a new one has taken its name. Returns 1, 0 or -EINVAL as above. */

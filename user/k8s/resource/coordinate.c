@@ -90,8 +90,15 @@ const json_t *coordinate__stopped(const json_t *obj)
 											: NULL;
 }
 
+bool coordinate__is_out_of_control(const json_t *obj)
+{
+	return kube__meta_is_dropped(obj, "annotations") && coordinate__is_selected(obj);
+}
+
 bool coordinate__stop_requested(const json_t *obj)
 {
+	if (coordinate__is_out_of_control(obj))
+		return true;
 	/* A finalizer may keep an object that is being deleted. */
 	return annotated(obj, "netchaos.dev/stop") || coordinate__abort_requested(obj) ||
 	       kube__meta(obj, "deletionTimestamp") || coordinate__stopped(obj) ||
@@ -100,7 +107,8 @@ bool coordinate__stop_requested(const json_t *obj)
 
 bool coordinate__paused(const json_t *obj)
 {
-	return annotated(obj, "netchaos.dev/pause") ||
+	/* Annotations that cannot be read may say so. */
+	return kube__meta_is_dropped(obj, "annotations") || annotated(obj, "netchaos.dev/pause") ||
 	       annotated(obj, "experiment.chaos-mesh.org/pause") ||
 	       json_is_true(kube__status(obj, "schedulePaused"));
 }

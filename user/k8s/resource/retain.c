@@ -54,15 +54,37 @@ json_t *retain__run_annotations(const json_t *obj)
 static json_t *copy_owners(const json_t *meta)
 {
 	const json_t *owners = json_object_get(meta, "ownerReferences");
-	json_t *copy = json_array();
+	json_t *copy;
 
-	for (size_t i = 0; i < json_array_size(owners) && i < OWNERS_MAX; i++)
+	if (json_array_size(owners) > OWNERS_MAX)
+		return json_false();
+	copy = json_array();
+	for (size_t i = 0; i < json_array_size(owners); i++)
 		json_array_append_new(
 			copy, json_pack("{s:o}", "uid",
 					status__message(
 						UID_MAX_LEN, "",
 						json__text(json_array_get(owners, i), "uid", ""))));
 	return copy;
+}
+
+#define AGAIN "; remove some, and create this one again"
+
+static const struct {
+	const char *key, *refusal;
+} limited[] = {
+	{"annotations",
+	 "metadata.annotations: too many or too large to read; the limit is about 1000" AGAIN},
+	{"ownerReferences", "metadata.ownerReferences: the limit is 4" AGAIN},
+	{"finalizers", "metadata.finalizers: the limit is 16" AGAIN},
+};
+
+const char *retain__metadata_refusal(const json_t *copy)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(limited); i++)
+		if (kube__meta_is_dropped(copy, limited[i].key))
+			return limited[i].refusal;
+	return NULL;
 }
 
 json_t *retain__copy(const json_t *obj, const struct run_kind_info *kind)
@@ -88,8 +110,11 @@ json_t *retain__copy(const json_t *obj, const struct run_kind_info *kind)
 				    json_pack("[{s:s}]", "subresource",
 					      foreign__has_status_manager(obj) ? "status" : ""));
 	/* The list is written back when one is removed, so it must be complete or absent. */
-	if (json_array_size(finalizers) <= FINALIZERS_MAX)
-		json_object_set(meta, "finalizers", finalizers);
+	json_object_set(meta, "finalizers",
+			json_array_size(finalizers) <= FINALIZERS_MAX ? finalizers : json_false());
+	for (size_t i = 0; i < ARRAY_SIZE(limited); i++)
+		if (kube__meta_is_dropped(obj, limited[i].key))
+			json_object_set_new(meta, limited[i].key, json_false());
 	return json_pack("{s:s,s:s,s:o,s:O*,s:O*}", "apiVersion", kind->group_version, "kind",
 			 kind->kind, "metadata", meta, "spec", json_object_get(obj, "spec"),
 			 "status", json_object_get(obj, "status"));

@@ -37,9 +37,15 @@ bool retain__is_exhausted(struct retain_usage u);
 
 /*
  * A new shallow copy of @obj, with the kind and apiVersion of @kind, which list items lack. Its
- * metadata has only what the agents read, within limits.
+ * metadata has only what the agents read. A member over its limit is kube__meta_is_dropped().
  */
 json_t *retain__copy(const json_t *obj, const struct run_kind_info *kind);
+
+/*
+ * The reason why the @copy must not start, or NULL. Metadata that was dropped may have paused the
+ * object, or said whose it is.
+ */
+const char *retain__metadata_refusal(const json_t *copy);
 
 /* A new object with the annotations of @obj that define a run, which a schedule passes on. */
 json_t *retain__run_annotations(const json_t *obj);

@@ -186,6 +186,8 @@ static int try_object(const struct cluster_snapshot *c, const json_t *obj, struc
 
 	if (what)
 		return err__set(err, -EINVAL, "%s is %s, which chaos does not support", kind, what);
+	if (retain__metadata_refusal(obj))
+		return err__set(err, -EINVAL, "%s", retain__metadata_refusal(obj));
 	r = run_kind__of(obj) ? object__load(obj, &o, err) : schedule__load(obj, &cron, &o, err);
 	if (r)
 		return r;

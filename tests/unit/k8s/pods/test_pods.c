@@ -132,6 +132,16 @@ static void test_containers(void **state)
 	assert_null(pod__container(p, pod, 3, id));
 }
 
+/* A pod that gets too many labels must not be selected by those that it had. */
+static void test_unreadable_update(void **state)
+{
+	PODS p = pods__new();
+
+	assert_int_equal(put(p, json("{" META ", 'labels': {'a': 'b'}}}")), 1);
+	assert_int_equal(put(p, json("{" META ", 'labels': false}}")), 1);
+	assert_int_equal(pods__count(p), 0);
+}
+
 static void test_malformed(void **state)
 {
 	static const char *const bad[] = {
@@ -401,5 +411,5 @@ static void test_large(void **state)
 
 UNIT_TESTS(cmocka_unit_test(test_put), cmocka_unit_test(test_large),
 	   cmocka_unit_test(test_containers), cmocka_unit_test(test_malformed),
-	   cmocka_unit_test(test_nodes), cmocka_unit_test(test_matches),
-	   cmocka_unit_test(test_many))
+	   cmocka_unit_test(test_unreadable_update), cmocka_unit_test(test_nodes),
+	   cmocka_unit_test(test_matches), cmocka_unit_test(test_many))

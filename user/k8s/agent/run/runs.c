@@ -66,7 +66,7 @@ struct agent_run {
 	struct run_placement placement;
 	int64_t slot_wait_since_ns; /* since when it waits in may_prepare(), or 0 */
 	int64_t due_since_ns;	    /* since when it waits for its turn in runs__step(), or 0 */
-	bool spec_change_reported;
+	bool spec_change_reported, annotations_reported;
 	bool aborted;			  /* the stop at object.stop_seen_ns was a user's abort */
 	size_t json_bytes, members_bytes; /* see memory_usage() */
 	const char
@@ -1104,8 +1104,19 @@ static void fail_without_task(struct agent_run *r)
 		fail_locally(r, "TaskNotStarted", message);
 }
 
+static void report_lost_annotations(struct agent_run *r)
+{
+	if (r->annotations_reported || is_over(r) || !coordinate__is_out_of_control(r->object.json))
+		return;
+	r->annotations_reported = true;
+	run_object__event(
+		&r->object, true, "AnnotationsNotRead",
+		"the run is stopped, because it has too many annotations to see a request to stop or pause");
+}
+
 static void reconcile_selected(struct agent_run *r)
 {
+	report_lost_annotations(r);
 	fail_without_task(r);
 	reconcile_local(r);
 	abort_without_checks(r);
@@ -1370,7 +1381,7 @@ static void limit_spec(struct agent_run *r)
 	/* A version that the watch has delivered late was not cached. */
 	if (r->over_limit && !json_object_get(obj, "spec"))
 		return;
-	r->over_limit = selected ? NULL : retain__refusal(memory_usage(r->runs, r->object.ns));
+	r->over_limit = selected ? NULL : retain__metadata_refusal(obj) ?: retain__refusal(memory_usage(r->runs, r->object.ns));
 	if (r->over_limit)
 		drop_spec(r);
 }

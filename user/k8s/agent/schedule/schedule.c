@@ -629,6 +629,7 @@ static void limit_spec(struct agent_schedule *x, struct retain_usage u)
 	/* A spec that was accepted stays, whatever others have added since. */
 	if (!same)
 		x->over_limit = retain__refusal(u);
+	x->over_limit = x->over_limit ?: retain__metadata_refusal(x->obj);
 	if (!x->over_limit)
 		return;
 	json_object_del(x->obj, "spec");

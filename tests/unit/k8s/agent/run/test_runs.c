@@ -384,6 +384,59 @@ static void slow_specs_are_refused_and_starve_no_other_namespace(void **state)
 	assert_int_equal(runs__count(w->runs).refused, 3);
 }
 
+/* Returns @obj as the client delivers it with @n more items in metadata.@key, and frees it. */
+static json_t *padded(json_t *obj, const char *key, int n)
+{
+	json_t *meta = json_object_get(obj, "metadata");
+	_cleanup_free_ char *text = NULL;
+
+	if (!json_object_get(meta, key))
+		json_object_set_new(meta, key, json_array());
+	for (int i = 0; i < n; i++) {
+		char name[16];
+
+		snprintf(name, sizeof(name), "a%d", i);
+		if (json_is_array(json_object_get(meta, key)))
+			json_array_append_new(json_object_get(meta, key), json_string(name));
+		else
+			annotate(obj, name);
+	}
+	text = json_dumps(obj, JSON_COMPACT);
+	json_decref(obj);
+	return kube_json__load(text, strlen(text));
+}
+
+static void metadata_over_a_limit_is_refused(void **state)
+{
+	static const struct {
+		const char *key;
+		int n;
+	} cases[] = {{"annotations", 1100},
+		     {"ownerReferences", 5},
+		     {"finalizers", 17},
+		     {"finalizers", 3000}};
+	struct world *w = *state;
+
+	put_pod(w, "web-1", "n1", "10.1.0.5");
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		put_settled(w, padded(object(w, "{}"), cases[i].key, cases[i].n));
+		assert_non_null(strstr(w->runs->first->refusal ?: "", cases[i].key));
+		assert_null(find(w, "PATCH", PATH, "selectedAt"));
+	}
+}
+
+static void a_run_stops_if_its_annotations_cannot_be_read(void **state)
+{
+	struct world *w = *state;
+
+	put_pod(w, "web-1", "n1", "10.1.0.5");
+	put_settled(w, started(w, ""));
+	json_decref(wait_child(1, w));
+	put_settled(w, padded(started(w, ""), "annotations", 1100));
+	assert_int_not_equal(w->runs->first->phase, AGENT_RUN_RUNNING);
+	assert_non_null(strstr(w->events, "AnnotationsNotRead"));
+}
+
 /* This also applies while all requests are still in flight. */
 static void runs_over_the_quota_are_queued(void **state)
 {
@@ -528,6 +581,8 @@ UNIT_TESTS(TEST(pods_are_selected_once_and_the_start_comes_when_all_are_ready),
 	   TEST(pods_are_watched_only_where_needed), TEST(a_namespace_with_spaces_is_ignored),
 	   TEST(malformed_objects_are_ignored), TEST(a_step_has_a_time_budget_and_starves_no_run),
 	   TEST(slow_specs_are_refused_and_starve_no_other_namespace),
+	   TEST(metadata_over_a_limit_is_refused),
+	   TEST(a_run_stops_if_its_annotations_cannot_be_read),
 	   TEST(runs_over_the_quota_are_queued), TEST(a_namespace_cannot_fill_the_memory),
 	   TEST(a_namespace_has_at_most_2000_runs), TEST(many_namespaces_cannot_fill_the_memory),
 	   TEST(only_a_few_children_prepare_at_a_time), TEST(a_workflow_reports_its_current_steps))

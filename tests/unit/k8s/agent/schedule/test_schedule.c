@@ -421,6 +421,19 @@ static void a_slow_template_is_refused_for_good(void **state)
 	assert_int_equal(w->n, 0);
 }
 
+static void a_schedule_whose_annotations_were_dropped_is_refused(void **state)
+{
+	struct world *w = *state;
+	json_t *s = schedule("");
+
+	put(w, json_deep_copy(s));
+	json_object_set_new(json_object_get(s, "metadata"), "annotations", json_false());
+	put(w, s);
+	advance(w, 60);
+	assert_non_null(strstr(w->status, "metadata.annotations"));
+	assert_null(strstr(w->requests, "POST"));
+}
+
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
 
 UNIT_TESTS(TEST(an_owner_in_another_namespace_does_not_count),
@@ -431,5 +444,6 @@ UNIT_TESTS(TEST(an_owner_in_another_namespace_does_not_count),
 	   TEST(an_adopted_schedule_waits_for_its_next_time),
 	   TEST(a_schedule_that_chaos_mesh_stored_is_ignored),
 	   TEST(the_oldest_is_pruned_over_the_history_limit),
-	   TEST(a_slow_template_is_refused_for_good), TEST(an_invalid_template_is_reported_at_once),
-	   TEST(it_owns_the_objects_that_it_creates))
+	   TEST(a_slow_template_is_refused_for_good),
+	   TEST(a_schedule_whose_annotations_were_dropped_is_refused),
+	   TEST(an_invalid_template_is_reported_at_once), TEST(it_owns_the_objects_that_it_creates))
