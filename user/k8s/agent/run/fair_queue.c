@@ -13,7 +13,7 @@
 #define STEP_NS (200 * NS_PER_MS)
 /*
  * Taking turns is not enough: the start of a run needs a dozen steps, and each would wait for a slow
- * object. So a namespace pauses after one, for this multiple of its CPU time.
+ * object. So a namespace pauses after one, for this multiple of the time that it took.
  */
 #define PAUSE_FACTOR 3
 
@@ -92,12 +92,14 @@ void *fair_queue__next(struct fair_queue *q, int64_t now_ns)
 {
 	const struct fair_entry *last = q->served ? &q->v[q->served - 1] : NULL;
 	const int64_t elapsed_ns = now_ns - q->start_ns;
+	const int64_t took_ns = now_ns - q->served_ns;
 	int64_t used_ns;
 
 	if (!q->n)
 		return NULL;
 	used_ns = cpu_time() - q->cpu_ns;
 	q->cpu_ns += used_ns;
+	q->served_ns = now_ns;
 	if (!last) {
 		qsort(q->v, q->n, sizeof(*q->v), by_turn);
 		return q->v[q->served++].object;
@@ -106,7 +108,7 @@ void *fair_queue__next(struct fair_queue *q, int64_t now_ns)
 	json_object_set_new(q->turns, last->ns, json_integer(now_ns + elapsed_ns));
 	if (!last->urgent && used_ns > STEP_NS)
 		json_object_set_new(q->pauses, last->ns,
-				    json_integer(now_ns + PAUSE_FACTOR * used_ns));
+				    json_integer(now_ns + PAUSE_FACTOR * took_ns));
 	if (elapsed_ns > STEP_NS)
 		return NULL;
 	if (q->served < q->n)

@@ -18,7 +18,8 @@ struct fair_queue {
 	size_t n, served;
 	json_t *turns;	/* {NAMESPACE: a time}; the lowest is served first */
 	json_t *pauses; /* {NAMESPACE: the time until which only urgent objects are served} */
-	int64_t start_ns, cpu_ns;
+	int64_t start_ns;
+	int64_t served_ns, cpu_ns; /* when the last object was returned, and the CPU time by then */
 };
 
 void fair_queue__reset(struct fair_queue *q);

@@ -1517,10 +1517,14 @@ struct watch_scope runs__watch_scope(const struct runs *runs)
 	return w;
 }
 
-/* Faults that are active must end on time, whatever else their namespace has created. */
+/*
+ * Faults that are active must end on time, whatever else their namespace has created. A refusal must
+ * reach the status, so that no agent parses the spec again.
+ */
 static bool is_urgent(const struct agent_run *r)
 {
-	return r->phase == AGENT_RUN_DELETED || coordinate__is_selected(r->object.json);
+	return r->phase == AGENT_RUN_DELETED || coordinate__is_selected(r->object.json) ||
+	       (r->refusal && r->generation == generation_of(r->object.json));
 }
 
 static void remove_run(struct runs *runs, struct agent_run *r)

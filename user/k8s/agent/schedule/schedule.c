@@ -689,6 +689,12 @@ void schedules__remove(struct schedules *s, const json_t *obj)
 	schedule__free(x);
 }
 
+/* A refusal must reach the status. An update sets the due time to 0, and may need a parse. */
+static bool is_urgent(const struct agent_schedule *x)
+{
+	return x->refusal && x->due_ns;
+}
+
 int64_t schedules__step(struct schedules *s, const struct runs *runs)
 {
 	int64_t now = now_ns(s), next = INT64_MAX;
@@ -699,14 +705,14 @@ int64_t schedules__step(struct schedules *s, const struct runs *runs)
 		if (x->due_ns > now)
 			continue;
 		x->due_since_ns = x->due_since_ns ?: now;
-		fair_queue__add(&s->queue, x, x->ns, x->due_since_ns, false);
+		fair_queue__add(&s->queue, x, x->ns, x->due_since_ns, is_urgent(x));
 	}
 	while ((x = fair_queue__next(&s->queue, now_ns(s)))) {
 		x->due_since_ns = 0;
 		step(x, runs);
 	}
 	for (x = s->first; x; x = x->next) {
-		const int64_t at = fair_queue__ready_at(&s->queue, x->ns, x->due_ns, false);
+		const int64_t at = fair_queue__ready_at(&s->queue, x->ns, x->due_ns, is_urgent(x));
 
 		if (at < next)
 			next = at;

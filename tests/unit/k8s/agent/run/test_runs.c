@@ -377,6 +377,8 @@ static void slow_specs_are_refused_and_starve_no_other_namespace(void **state)
 	runs__step(w->runs);
 	expect(w, "PATCH", PATH "/status", "selectedAt");
 	assert_int_equal(runs__count(w->runs).refused, 1);
+	advance_time(w, 500 * NS_PER_MS);
+	expect(w, "PATCH", "/slow-2/status", "message");
 	/* A refusal in the status spares the parse. */
 	put_slow(w, 0, "{'phase':'Refused','observedGeneration':1,'message':'earlier'}");
 	advance_time(w, 10 * NS_PER_S);
