@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "inject/faults/rate_check.h"
+#include "lib/cleanup.h"
 #include "lib/clock.h"
+#include "lib/json.h"
 #include "lib/memory.h"
 
 #include <math.h>
@@ -15,16 +17,17 @@
  */
 #define OVERDUE_RATIO 0.5
 /*
- * Any host can shape 100 Mbit/s. If the delay line is busy below that, another fault is the cause.
+ * Any host can shape 100 Mbit/s in full-size packets. If the delay line is busy below that and there
+ * is another fault, that is the likely cause.
  */
 #define SHAPEABLE_BYTES_PER_S 12.5e6
 
 struct limited_samples {
-	uint64_t bytes; /* that the fault had matched at the last sample */
-	/* The limited samples in a row, and the run time and the bytes at their start. */
+	json_t *links; /* the bytes that each link had carried at the last sample */
+	/* The limited samples in a row, the run time at their start, and their bytes. */
 	unsigned int limited;
 	int64_t from_ns;
-	uint64_t from_bytes;
+	uint64_t bytes;
 };
 
 struct rate_check {
@@ -54,6 +57,8 @@ struct rate_check *rate_check__new(const struct inject_context *ctx)
 
 void rate_check__free(struct rate_check *c)
 {
+	for (size_t i = 0; i < c->ctx->e->n_faults; i++)
+		json_decref(c->faults[i].links);
 	free(c->faults);
 	free(c);
 }
@@ -74,30 +79,67 @@ static void record_limit(const struct rate_check *c, const struct fault *f,
 
 	journal__impair(c->ctx->journal, &event,
 			"%s: requested %.3g Gbit/s; this machine shaped %.2g Gbit/s", f->name,
-			requested_rate(f) * gbit,
-			per_second(s->bytes - s->from_bytes, now - s->from_ns) * gbit);
+			requested_rate(f) * gbit, per_second(s->bytes, now - s->from_ns) * gbit);
 }
 
-static void sample_fault(struct rate_check *c, const struct fault_state *fs, bool busy, int64_t now)
+/*
+ * Returns the most bytes that one link of @fs has carried since the last call. Each has the whole
+ * rate, so their sum says nothing about it.
+ */
+static uint64_t busiest_link(const struct rate_check *c, const struct fault_state *fs)
 {
 	struct limited_samples *s = &c->faults[fs->i];
-	const uint64_t before = s->bytes;
+	_cleanup_free_ struct dp_edge_hits *edges = NULL;
+	json_auto_t *before = s->links;
+	json_int_t most = 0;
+	size_t n = 0;
+
+	s->links = json_object();
+	if (dataplane__hits(c->ctx->dp, fs->i, &edges, &n))
+		return 0;
+	for (const struct dp_edge_hits *x = edges; x < edges + n; x++) {
+		_cleanup_free_ char *link = xasprintf(
+			"%s>%s", x->from, fs->f->rate.per == RATE_PER_SENDER ? "" : x->to);
+		const json_int_t bytes =
+			json__integer(s->links, link, 0) + (json_int_t)x->counts.matched_bytes;
+
+		json_object_set_new(s->links, link, json_integer(bytes));
+		if (bytes - json__integer(before, link, 0) > most)
+			most = bytes - json__integer(before, link, 0);
+	}
+	return (uint64_t)most;
+}
+
+static bool has_other_active_fault(const struct fault_state *faults, const struct fault_state *own)
+{
+	for (const struct fault_state *fs = faults; fs->f; fs++)
+		if (fs != own && fs->active)
+			return true;
+	return false;
+}
+
+static void sample_fault(struct rate_check *c, const struct fault_state *faults,
+			 const struct fault_state *fs, bool busy, int64_t now)
+{
+	struct limited_samples *s = &c->faults[fs->i];
+	uint64_t bytes;
 	double throughput;
 
-	if (s->limited == LIMITED_SAMPLES)
+	if (s->limited == LIMITED_SAMPLES || requested_rate(fs->f) <= SHAPEABLE_BYTES_PER_S)
 		return;
-	s->bytes = fs->total.matched_bytes;
-	throughput = per_second(s->bytes - before, now - c->sampled_ns);
+	bytes = busiest_link(c, fs);
+	throughput = per_second(bytes, now - c->sampled_ns);
 	if (!busy || !fs->active || fs->started_ns > c->sampled_ns ||
-	    throughput < SHAPEABLE_BYTES_PER_S ||
+	    (throughput < SHAPEABLE_BYTES_PER_S && has_other_active_fault(faults, fs)) ||
 	    throughput >= REACHED_RATIO * requested_rate(fs->f)) {
 		s->limited = 0;
 		return;
 	}
 	if (!s->limited++) {
 		s->from_ns = c->sampled_ns;
-		s->from_bytes = before;
+		s->bytes = 0;
 	}
+	s->bytes += bytes;
 	if (s->limited == LIMITED_SAMPLES)
 		record_limit(c, fs->f, s, now);
 }
@@ -113,7 +155,7 @@ void rate_check__tick(struct rate_check *c, const struct fault_state *faults, in
 	busy = (double)(line.overdue_ns - c->overdue_ns) >=
 	       OVERDUE_RATIO * (double)(now - c->sampled_ns);
 	for (const struct fault_state *fs = faults; fs->f; fs++)
-		sample_fault(c, fs, busy, now);
+		sample_fault(c, faults, fs, busy, now);
 	c->sampled_ns = now;
 	c->overdue_ns = line.overdue_ns;
 }

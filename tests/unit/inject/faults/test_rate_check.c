@@ -13,6 +13,8 @@
 #include "inject/faults/rate_check.h"
 #include "lib/clock.h"
 
+#include <stdlib.h>
+
 #pragma GCC diagnostic ignored "-Wunused-parameter"
 
 #define STEP_NS (500 * NS_PER_MS)
@@ -21,10 +23,21 @@
 static struct dp_delay_line_stats line;
 static struct impairment recorded;
 static int n_recorded;
+static uint64_t bytes;
 
 int dataplane__delay_line_stats(struct dataplane *dp, struct dp_delay_line_stats *ret)
 {
 	*ret = line;
+	return 0;
+}
+
+/* Both directions carry the same. */
+int dataplane__hits(struct dataplane *dp, size_t fault, struct dp_edge_hits **ret, size_t *ret_n)
+{
+	*ret_n = 2;
+	*ret = calloc(2, sizeof(**ret));
+	(*ret)[0] = (struct dp_edge_hits){"a", "b", {.matched_bytes = bytes}};
+	(*ret)[1] = (struct dp_edge_hits){"b", "a", {.matched_bytes = bytes}};
 	return 0;
 }
 
@@ -37,24 +50,24 @@ void journal__impair(struct journal *j, const struct impairment *imp, const char
 /*
  * Returns the number of impairments. Each character is a sample: `x` is half of the rate with a busy
  * delay line, `i` the same with an idle one, `r` the whole rate, and `l` very little. With `p` the
- * delay line is partly busy.
+ * delay line is partly busy. With @other, a second fault is active.
  */
-static int impairments_of(const char *samples)
+static int impairments_of(const char *samples, bool other)
 {
 	struct fault f = {.name = (char[]){"slow"},
 			  .rate.bytes_per_s = {.from = REQUESTED, .to = REQUESTED}};
+	struct fault delay = {0};
 	struct experiment e = {.faults = &f, .n_faults = 1};
-	struct fault_state states[2] = {{.f = &f, .active = true}};
+	struct fault_state states[3] = {{.f = &f, .active = true}, {.f = &delay, .active = other}};
 	struct inject_context ctx = {.e = &e};
 	struct rate_check *c = rate_check__new(&ctx);
 
 	line = (struct dp_delay_line_stats){0};
 	n_recorded = 0;
+	bytes = 0;
 	for (const char *s = samples; *s; s++) {
 		line.overdue_ns += *s == 'i' ? 0 : *s == 'p' ? STEP_NS / 4 : STEP_NS;
-		states[0].total.matched_bytes += (uint64_t)(REQUESTED / (*s == 'r'   ? 2
-									 : *s == 'l' ? 2000
-										     : 4));
+		bytes += (uint64_t)(REQUESTED / (*s == 'r' ? 2 : *s == 'l' ? 2000 : 4));
 		rate_check__tick(c, states, (s - samples + 1) * STEP_NS);
 	}
 	rate_check__free(c);
@@ -63,19 +76,20 @@ static int impairments_of(const char *samples)
 
 static void a_saturated_delay_line_is_reported_once(void **state)
 {
-	assert_int_equal(impairments_of("rxxxxxxx"), 1);
+	assert_int_equal(impairments_of("rxxxxxxx", true), 1);
 	assert_int_equal(recorded.kind, IMPAIRMENT_RATE_NOT_REACHED);
 	assert_int_equal(recorded.from_ns, STEP_NS);
 	assert_int_equal(recorded.to_ns, 4 * STEP_NS);
+	assert_int_equal(impairments_of("llll", false), 1);
 }
 
 static void other_limits_are_no_impairment(void **state)
 {
-	assert_int_equal(impairments_of("rrrr"), 0);
-	assert_int_equal(impairments_of("iiii"), 0);
-	assert_int_equal(impairments_of("pppp"), 0);
-	assert_int_equal(impairments_of("llll"), 0);
-	assert_int_equal(impairments_of("xxrxx"), 0);
+	assert_int_equal(impairments_of("rrrr", true), 0);
+	assert_int_equal(impairments_of("iiii", true), 0);
+	assert_int_equal(impairments_of("pppp", true), 0);
+	assert_int_equal(impairments_of("llll", true), 0);
+	assert_int_equal(impairments_of("xxrxx", true), 0);
 }
 
 int main(void)
