@@ -161,7 +161,8 @@ static int write_minimal(const struct trials *t, const struct search_finding *f,
 	text__add(&comment, "# Found by `chaos explore`: %s.\n# %s, in %zu of %zu runs.\n",
 		  description, violation, all.failures, all.runs);
 	if (f->passes.n)
-		text__add(&comment, "# It passes with: %s.\n", passes);
+		text__add(&comment, "# It passes with: %s, in %zu of %zu runs.\n", passes,
+			  count(t, f, &f->passes).passes, count(t, f, &f->passes).runs);
 	m.comment = comment.v;
 	yaml = minimal__generate(&m);
 	unlink(path);

@@ -434,7 +434,7 @@ static json_t *effective_object(struct agent_run *r)
 	return NULL;
 }
 
-static void parse_on_trial(const json_t *obj)
+static void parse_on_trial(const void *obj)
 {
 	_cleanup_(cluster_object__reset) struct cluster_object o = {0};
 	struct error err = {0};
@@ -1104,6 +1104,14 @@ static void fail_without_task(struct agent_run *r)
 		fail_locally(r, "TaskNotStarted", message);
 }
 
+static void abort_without_branch(struct agent_run *r)
+{
+	const char *failure = task_runner__failure(workflow_runner__tasks(r->workflow));
+
+	if (failure && !r->object.stop_seen_ns && !status__is_over(r->object.json))
+		status_writer__stop(r->status, "Aborted", failure);
+}
+
 static void report_lost_annotations(struct agent_run *r)
 {
 	if (r->annotations_reported || is_over(r) || !coordinate__is_out_of_control(r->object.json))
@@ -1121,6 +1129,7 @@ static void reconcile_selected(struct agent_run *r)
 	reconcile_local(r);
 	abort_without_checks(r);
 	abort_after_missed_check(r);
+	abort_without_branch(r);
 	reconcile_kills(r);
 	if (!is_over(r))
 		workflow_runner__sync(r->workflow, r->local->report, r->runs->pods,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "k8s/agent/run/tasks.h"
 
+#include "k8s/agent/run/trial.h"
 #include "k8s/client/json.h"
 #include "k8s/resource/coordinate.h"
 #include "k8s/resource/status.h"
@@ -28,7 +29,7 @@ struct task_runner {
 	int exit_code;	      /* of the container of @step */
 	bool has_tasks;	      /* cached, because the spec of a run that is over is dropped */
 	bool pods_deleted;
-	char *rejection;
+	char *rejection, *failure;
 	json_t *started; /* {POD: true} */
 };
 
@@ -51,6 +52,7 @@ void task_runner__free(struct task_runner *tr)
 	api_call__cancel(&tr->request);
 	free(tr->refusal);
 	free(tr->rejection);
+	free(tr->failure);
 	json_decref(tr->started);
 	free(tr);
 }
@@ -155,32 +157,61 @@ static char *output_of(const char *log)
 	return xstrdup(text + strspn(text, " \t\r\n"));
 }
 
+struct finished_task {
+	const struct experiment_step *step;
+	struct task_result result;
+};
+
+/* Add the names of the branches whose conditions hold to @next. */
+static int select_branches(const struct finished_task *t, json_t *next, struct error *err)
+{
+	for (const struct experiment_step *s = t->step + 1; s < t->step + t->step->size;
+	     s += s->size) {
+		bool holds = true;
+
+		if (s->when && condition__eval(s->when, &t->result, &holds, err))
+			return -EINVAL;
+		if (holds)
+			json_array_append_new(next, json_string(s->name));
+	}
+	return 0;
+}
+
+static void select_on_trial(const void *task)
+{
+	json_auto_t *next = json_array();
+	struct error err = {0};
+
+	select_branches(task, next, &err);
+}
+
 static void on_log(struct api_call *c, const struct kube_response *resp)
 {
 	struct task_runner *tr = c->owner;
 	const struct experiment *e = tr->object->spec.e;
 	_cleanup_free_ char *output = NULL;
-	struct task_result f = {.exit_code = tr->exit_code};
-	json_t *next = json_array();
+	json_auto_t *next = json_array();
+	struct finished_task t;
+	struct error err = {0};
+	int r;
 
 	/* 400 means that the container has never run. */
 	if ((!run_object__handle_response(tr->object, c, resp) && resp->status != 400) || !e ||
-	    tr->step >= e->n_steps) {
-		json_decref(next);
+	    tr->step >= e->n_steps)
 		return;
-	}
-	f.output = output = output_of(resp->status == 400 ? NULL : resp->text);
-	for (size_t i = tr->step + 1; i < tr->step + e->steps[tr->step].size;
-	     i += e->steps[i].size) {
-		bool matches = true;
-
-		if (e->steps[i].when)
-			condition__eval(e->steps[i].when, &f, &matches, NULL);
-		if (matches)
-			json_array_append_new(next, json_string(e->steps[i].name));
-	}
-	tr->on_result(tr->arg, e->steps[tr->step].name,
-		      json_pack("{s:i,s:o}", "exitCode", tr->exit_code, "next", next));
+	output = output_of(resp->status == 400 ? NULL : resp->text);
+	t = (struct finished_task){&e->steps[tr->step], {tr->exit_code, output}};
+	/* The tenant writes both the patterns and the output. */
+	r = trial__run(select_on_trial, &t, &err);
+	if (r == -EAGAIN)
+		return;
+	if (r || select_branches(&t, next, &err))
+		tr->failure =
+			xasprintf("the branches of Task %s cannot be evaluated: %s", t.step->name,
+				  r ? "that takes more than 1 s of CPU time" : err.msg);
+	else
+		tr->on_result(tr->arg, t.step->name,
+			      json_pack("{s:i,s:O}", "exitCode", tr->exit_code, "next", next));
 }
 
 static void on_pod(struct api_call *c, const struct kube_response *resp)
@@ -230,6 +261,11 @@ const char *task_runner__rejection(const struct task_runner *tr)
 	return tr->rejection;
 }
 
+const char *task_runner__failure(const struct task_runner *tr)
+{
+	return tr->failure;
+}
+
 void task_runner__sync(struct task_runner *tr, size_t step, int64_t left_ns,
 		       const struct pods *pods, const json_t *nodes)
 {
@@ -238,7 +274,7 @@ void task_runner__sync(struct task_runner *tr, size_t step, int64_t left_ns,
 	const struct pod *pod = pods ? pods__by_name(pods, tr->object->ns, name) : NULL;
 	enum pod_phase phase = pod ? pod__info(pods, pod).phase : POD_UNKNOWN;
 
-	if (!pods || (pod && phase != POD_SUCCEEDED && phase != POD_FAILED)) {
+	if (!pods || tr->failure || (pod && phase != POD_SUCCEEDED && phase != POD_FAILED)) {
 		tr->due_since_ns = 0;
 		return;
 	}

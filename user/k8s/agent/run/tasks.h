@@ -37,6 +37,8 @@ void task_runner__sync(struct task_runner *tr, size_t step, int64_t left_ns,
 bool task_runner__has_started(struct task_runner *tr, size_t step, const struct pods *pods);
 /* The reason for which the API server has last rejected the pod of a task, or NULL. */
 const char *task_runner__rejection(const struct task_runner *tr);
+/* Why the next steps after a task could not be selected, or NULL. The run must be aborted. */
+const char *task_runner__failure(const struct task_runner *tr);
 /* Delete the pods of the tasks once the run is over. */
 void task_runner__clean_up(struct task_runner *tr);
 

@@ -9,7 +9,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-int trial__run(void (*parse)(const json_t *obj), const json_t *obj, struct error *err)
+int trial__run(void (*parse)(const void *obj), const void *obj, struct error *err)
 {
 	/* Only user time counts. Elapsed time and system time grow with the load of the host. */
 	static const struct itimerval limit = {.it_value.tv_sec = 1};

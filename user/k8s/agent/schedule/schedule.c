@@ -368,7 +368,7 @@ static void pass_on_pause(struct agent_schedule *x, const struct owned_objects *
 
 /* --- one schedule ----------------------------------------------------------------------------- */
 
-static void parse_on_trial(const json_t *schedule)
+static void parse_on_trial(const void *schedule)
 {
 	_cleanup_(cluster_object__reset) struct cluster_object o = {0};
 	struct error err = {0};

@@ -6,19 +6,23 @@
 #define FLOW "/apis/chaos-mesh.org/v1alpha1/namespaces/shop/workflows/flow"
 #define POD "flow-11111111-1"
 
+/* The condition of the branch `wait`. */
+static const char *condition = "stdout == ~no~";
+
 static void put_flow(struct world *w, const char *status)
 {
-	static const char spec[] =
+	_cleanup_free_ char *spec = xasprintf(
 		"{'entry':'all','templates':["
 		"{'name':'all','templateType':'Serial','children':['verify','cut']},"
 		"{'name':'verify','templateType':'Task','deadline':'60s',"
 		"'task':{'container':{'name':'c','image':'busybox'},'serviceAccountName':'tester'},"
 		"'conditionalBranches':[{'target':'cut','expression':'exitCode == 0'},"
-		"{'target':'wait','expression':'stdout == ~no~'}]},"
+		"{'target':'wait','expression':'%s'}]},"
 		"{'name':'wait','templateType':'Suspend','deadline':'3s'},"
 		"{'name':'cut','templateType':'NetworkChaos','deadline':'5s','networkChaos':"
 		"{'action':'partition','mode':'all','selector':{'labelSelectors':{'app':'web'}}}}]"
-		"}";
+		"}",
+		condition);
 	json_t *obj = json("{'metadata':{'name':'flow','namespace':'shop','uid':'" UID
 			   "','resourceVersion':'%u','generation':1},'spec':%s,'status':%s}",
 			   ++w->version, spec, status);
@@ -74,24 +78,12 @@ static void put_running_flow(struct world *w, const char *steps)
 	put_flow(w, text);
 }
 
-static void its_result_selects_the_next_step(void **state)
+/* The pod of the Task exits with 4. */
+static void finish_task(struct world *w, const char *output)
 {
-	struct world *w = *state;
-	json_t *pod, *steps, *result;
-	struct kube_response log = {.status = 200, .text = "2027-01-15T08:00:01Z no\n"};
+	struct kube_response log = {.status = 200, .text = output};
 	struct sent_request *a, copy;
-
-	put_pod(w, "web-1", "n1", "10.1.0.5");
-	put_running_flow(w, "");
-	a = expect(w, "POST", "/api/v1/namespaces/shop/pods", NULL);
-	pod = json_object_get(a->body, "spec");
-	assert_string_equal(json__text(pod, "restartPolicy", ""), "Never");
-	assert_string_equal(json__text(pod, "serviceAccountName", ""), "tester");
-	assert_int_equal(json__integer(pod, "activeDeadlineSeconds", 0), 57);
-	assert_int_equal(json_array_size(json_object_get(pod, "containers")), 1);
-	respond(w, a, 201, json_object());
-	settle(w);
-	assert_null(find(w, "POST", "/pods", NULL)); /* once */
+	json_t *pod;
 
 	pod = json_pack("{s:{s:s,s:s,s:s},s:{},s:{s:s}}", "metadata", "name", POD, "namespace",
 			"shop", "uid", "p", "spec", "status", "phase", "Failed");
@@ -106,6 +98,27 @@ static void its_result_selects_the_next_step(void **state)
 	copy = *a;
 	drop(w, (size_t)(a - w->requests));
 	copy.done(copy.arg, &log);
+}
+
+static void its_result_selects_the_next_step(void **state)
+{
+	struct world *w = *state;
+	json_t *pod, *steps, *result;
+	struct sent_request *a;
+
+	put_pod(w, "web-1", "n1", "10.1.0.5");
+	put_running_flow(w, "");
+	a = expect(w, "POST", "/api/v1/namespaces/shop/pods", NULL);
+	pod = json_object_get(a->body, "spec");
+	assert_string_equal(json__text(pod, "restartPolicy", ""), "Never");
+	assert_string_equal(json__text(pod, "serviceAccountName", ""), "tester");
+	assert_int_equal(json__integer(pod, "activeDeadlineSeconds", 0), 57);
+	assert_int_equal(json_array_size(json_object_get(pod, "containers")), 1);
+	respond(w, a, 201, json_object());
+	settle(w);
+	assert_null(find(w, "POST", "/pods", NULL)); /* once */
+
+	finish_task(w, "2027-01-15T08:00:01Z no\n");
 	a = expect(w, "PATCH", FLOW "/status", "steps");
 	steps = json_object_get(json_object_get(a->body, "status"), "steps");
 	result = json_object_get(steps, "verify");
@@ -137,5 +150,23 @@ static void a_task_whose_pod_is_denied_fails_the_run(void **state)
 	assert_int_equal(runs__count(w->runs).failed, 1);
 }
 
-UNIT_TESTS(TEST(a_task_whose_pod_is_denied_fails_the_run), TEST(a_dry_run_precedes_the_run),
-	   TEST(what_is_not_admitted_is_refused), TEST(its_result_selects_the_next_step))
+static void a_condition_without_a_value_aborts(void **state)
+{
+	struct world *w = *state;
+	const char *usual = condition;
+
+	/* The output is no valid pattern. */
+	condition = "stdout matches stdout";
+	put_pod(w, "web-1", "n1", "10.1.0.5");
+	put_running_flow(w, "");
+	condition = usual;
+	respond(w, expect(w, "POST", "/api/v1/namespaces/shop/pods", NULL), 201, json_object());
+	finish_task(w, "2027-01-15T08:00:01Z (\n");
+	advance_time(w, NS_PER_S);
+	assert_null(find(w, "PATCH", FLOW, "steps"));
+	expect(w, "PATCH", FLOW "/status", "stopped");
+}
+
+UNIT_TESTS(TEST(a_condition_without_a_value_aborts), TEST(a_task_whose_pod_is_denied_fails_the_run),
+	   TEST(a_dry_run_precedes_the_run), TEST(what_is_not_admitted_is_refused),
+	   TEST(its_result_selects_the_next_step))
