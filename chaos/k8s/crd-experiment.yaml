@@ -4529,6 +4529,7 @@ spec:
                 selectedAt: {description: 'When its pods were selected; their nodes get ready from then on.', type: string, format: date-time}
                 startAt: {description: 'Run time 0, the same for all nodes; written once, when they are ready.', type: string, format: date-time}
                 decider: {description: 'The node that decides for all who holds a role; written once.', type: string}
+                annotations: {description: 'Those that define the run, as they were when its pods were selected.', type: object, additionalProperties: {type: string}}
                 stopRequest: {description: 'Stop or Abort, if a user has ended the run; written once.', type: string}
                 observedGeneration: {type: integer, format: int64}
                 picked:

@@ -973,6 +973,14 @@ static void clear_unless_role(struct timeline *tl, struct fault_state *fs, int64
 }
 
 /* The trigger has occurred, so the windows are known. */
+static void skip_windows_before_joining(struct timeline *tl, struct fault_state *fs)
+{
+	const int64_t joined = journal__joined(tl->ctx->journal);
+
+	fs->first = joined ? timeline__first(fs->windows, joined) : 0;
+	fs->next = tl->ctx->plan->dp.faults[fs->i].next_window = fs->first;
+}
+
 static void stop_waiting(struct timeline *tl, struct fault_state *fs, int64_t now)
 {
 	const struct chaos_trigger *trigger = &tl->ctx->plan->dp.faults[fs->i].rule.trigger;
@@ -980,6 +988,8 @@ static void stop_waiting(struct timeline *tl, struct fault_state *fs, int64_t no
 
 	fs->waiting = false;
 	tl->capacity_freed = true;
+	if (fs->f->after.step)
+		skip_windows_before_joining(tl, fs);
 	program_windows(tl, fs);
 	if (!trigger->packets || !fs->windows->n)
 		return;
@@ -1035,8 +1045,9 @@ void timeline__prime(struct timeline *tl, int64_t now)
 	for (struct fault_state *fs = tl->faults; fs->f; fs++) {
 		/* A step may have started before this node joined. */
 		fs->waiting = fs->f->after.set && !(fs->f->after.step && poll_trigger(tl, fs, now));
-		fs->first = joined ? timeline__first(fs->windows, joined) : 0;
-		fs->next = tl->ctx->plan->dp.faults[fs->i].next_window = fs->first;
+		/* The windows of a step that has not started have no times yet. */
+		if (!fs->waiting || !fs->f->after.step)
+			skip_windows_before_joining(tl, fs);
 		if (!fs->waiting)
 			program_windows(tl, fs);
 		/* Nothing is measured yet, so a normal startup delay does not count as lateness. */

@@ -2,6 +2,7 @@
 #include "k8s/resource/coordinate.h"
 
 #include "k8s/client/json.h"
+#include "k8s/resource/retain.h"
 #include "k8s/resource/status.h"
 #include "k8s/resource/timestamp.h"
 #include "lib/clock.h"
@@ -64,6 +65,7 @@ json_t *coordinate__select(const json_t *obj, int64_t now_ns, const json_t *pick
 	status = json_pack("{s:s,s:s,s:n,s:n}", "selectedAt",
 			   timestamp__format(now_ns, at, sizeof(at)), "phase", "Pending", "message",
 			   "reason");
+	json_object_set_new(status, "annotations", retain__run_annotations(obj));
 	if (json_object_size(picked))
 		json_object_set_new(status, "picked", json_deep_copy(picked));
 	if (generation)

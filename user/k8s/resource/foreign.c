@@ -49,7 +49,7 @@ bool foreign__has_status_manager(const json_t *obj)
  */
 static bool has_foreign_status(const json_t *obj)
 {
-	return json_object_get(obj, "status") && metadata(obj, "managedFields") &&
+	return json_object_get(obj, "status") && json_is_array(metadata(obj, "managedFields")) &&
 	       !foreign__has_status_manager(obj);
 }
 

@@ -30,13 +30,20 @@ static const struct {
 	{"workflow.chaos-mesh.org/abort", false},
 };
 
-/* Longer values are truncated. Only a description can be that long and valid. */
+/*
+ * Longer values are truncated. Only a description can be that long and valid. Once the pods are
+ * selected, the status has those that define the run, so that no agent sees a later change.
+ */
 static json_t *copy_annotations(const json_t *obj, bool all)
 {
+	const json_t *fixed = kube__status(obj, "annotations");
 	json_t *copy = json_object();
 
 	for (size_t i = 0; i < ARRAY_SIZE(annotations); i++) {
-		const char *key = annotations[i].key, *value = kube__annotation(obj, key);
+		const char *key = annotations[i].key;
+		const char *value = fixed && annotations[i].defines_run
+					    ? json__text(fixed, key, NULL)
+					    : kube__annotation(obj, key);
 		const size_t max = strcmp(key, "netchaos.dev/description") ? ANNOTATION_MAX_LEN
 									   : STATUS_MESSAGE_MAX;
 
@@ -105,7 +112,7 @@ json_t *retain__copy(const json_t *obj, const struct run_kind_info *kind)
 	json_object_set_new(meta, "annotations", copy_annotations(obj, true));
 	json_object_set_new(meta, "ownerReferences", copy_owners(all));
 	/* Of this large list, only what foreign__reason() needs is kept. */
-	if (json_object_get(all, "managedFields"))
+	if (json_is_array(json_object_get(all, "managedFields")))
 		json_object_set_new(meta, "managedFields",
 				    json_pack("[{s:s}]", "subresource",
 					      foreign__has_status_manager(obj) ? "status" : ""));

@@ -12,6 +12,7 @@
 
 #include "inject/datapath/dataplane.h"
 #include "inject/faults/timeline.h"
+#include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/text.h"
 
@@ -197,6 +198,37 @@ static void joining_after_all_windows(void **state)
 	assert_int_equal(timeline__faults(o->timeline)->next, 5);
 	assert_int_equal(timeline__next(o->timeline, 43 * S), INT64_MAX);
 	fixture__free(o);
+}
+
+static void joining_before_the_start_of_a_step_is_known(void **state)
+{
+	/* The fault lasts 2 s from 1 s after the step. One that is over must not be repeated. */
+	static const struct {
+		int64_t start_ns;
+		bool active;
+	} cases[] = {{24 * S, true}, {10 * S, false}};
+	char name[] = "cut";
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		struct timeline_fixture *o = fixture__new(10 * S, 2 * S, 1);
+		struct step_time time = {.start_ns = STEP_TIME_UNKNOWN, .deadline_ns = 99 * S};
+		struct experiment_step step = {.name = name};
+
+		o->fault.after = (struct after){
+			.set = true, .step = name, .after_start_ns = -1, .after_end_ns = -1};
+		o->e.steps = &step;
+		o->e.n_steps = 1;
+		o->ctx.step_times = &time;
+		journal__set_joined(o->ctx.journal, 22 * S);
+		prime(o, 22 * S);
+		time.start_ns = cases[i].start_ns;
+		tick(o, 23 * S);
+		tick(o, 25 * S);
+		assert_int_equal(timeline__faults(o->timeline)->active, cases[i].active);
+		assert_int_equal(timeline__faults(o->timeline)->first, !cases[i].active);
+		fixture__free(o);
+	}
 }
 
 /* The kernel cannot represent times before run time 0, so a lease that ends there is empty. */
@@ -461,6 +493,7 @@ int main(void)
 		cmocka_unit_test(leases),
 		cmocka_unit_test(filters_are_leased),
 		cmocka_unit_test(pulses_need_no_controller),
+		cmocka_unit_test(joining_before_the_start_of_a_step_is_known),
 		cmocka_unit_test(pulses_end_with_the_lease),
 		cmocka_unit_test(windows_that_never_reached_the_kernel),
 		cmocka_unit_test(slight_lateness_is_recorded_but_tolerated),

@@ -486,7 +486,7 @@ static void only_the_first_agent_writes_the_start(void **state)
 	assert_json(coordinate__select(obj, T0, picked),
 		    "{'metadata':{'resourceVersion':'7'},'status':{'selectedAt':'2027-01-15T08:00:"
 		    "00.000000Z','phase':'Pending','message':null,'reason':null,'picked':{'web/"
-		    "0':['shop/a']},'observedGeneration':2}}");
+		    "0':['shop/a']},'observedGeneration':2,'annotations':{}}}");
 	json_object_set_new(obj, "status", json("{'selectedAt':'2027-01-15T08:00:00.000000Z'}"));
 	assert_null(coordinate__select(obj, T0, picked));
 	assert_json(coordinate__start(obj, T0, 2 * NS_PER_S, json_object()),

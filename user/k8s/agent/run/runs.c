@@ -1399,12 +1399,18 @@ void runs__put(struct runs *runs, enum run_kind kind, const json_t *obj)
 {
 	const char *uid = kube__meta(obj, "uid");
 	struct agent_run *r = uid ? find_run(runs, uid) : NULL;
+	json_auto_t *before = NULL, *after = NULL;
 
 	if (!r && !overflows(runs, kind, obj))
 		r = add_run(runs, kind, obj);
 	if (!r)
 		return;
+	before = retain__run_annotations(r->object.json);
 	run_object__update(&r->object, obj);
+	after = retain__run_annotations(r->object.json);
+	/* They are part of the spec, but do not change its generation. */
+	if (!json_equal(before, after) && !r->local->segments && !r->refusal)
+		r->generation = -1;
 	limit_spec(r);
 }
 

@@ -173,6 +173,9 @@ int schedule__load(const json_t *schedule, struct cron *ret_cron, struct cluster
 
 /* --- the objects that a schedule has created -------------------------------------------------- */
 
+/* The clock of the agent that has created an object may be this much ahead. */
+#define CLOCK_AHEAD_MAX_S 86400
+
 struct owned_objects {
 	const char *ns, *uid; /* of the schedule */
 	int64_t real_ns;      /* the current time */
@@ -218,7 +221,8 @@ static void count_owned(void *arg, const json_t *obj, const json_t *live)
 	if (!dash || !owned_by(obj, m->ns, m->uid))
 		return;
 	at_s = strtoll(dash + 1, NULL, 10);
-	if (at_s > m->last_s)
+	/* Anyone can create an object with this owner, and no agent names one after the future. */
+	if (at_s > m->last_s && at_s < m->real_ns / NS_PER_S + CLOCK_AHEAD_MAX_S)
 		m->last_s = at_s;
 	if (!status__is_final(phase) && !(phase && !strcmp(phase, "Refused"))) {
 		m->active++;

@@ -265,6 +265,23 @@ static void a_spec_that_changes_after_the_start_is_not_read(void **state)
 	assert_int_equal(runs__count(w->runs).refused, 0);
 }
 
+static void annotations_that_change_after_the_start_are_not_read(void **state)
+{
+	struct world *w = *state;
+	json_t *obj = started(w, ""), *changed, *meta;
+
+	json_object_set_new(json_object_get(obj, "status"), "annotations", json_object());
+	changed = json_deep_copy(obj);
+	meta = json_object_get(changed, "metadata");
+	json_object_set_new(meta, "resourceVersion", json_string("50"));
+	json_object_set_new(meta, "annotations", json("{'netchaos.dev/seed':'abc'}"));
+	start_run(w, obj);
+	restart(w);
+	put_settled(w, changed);
+	assert_int_equal(runs__count(w->runs).refused, 0);
+	json_decref(wait_child(2, w));
+}
+
 static void pods_are_watched_only_where_needed(void **state)
 {
 	struct world *w = *state;
@@ -580,6 +597,7 @@ UNIT_TESTS(TEST(pods_are_selected_once_and_the_start_comes_when_all_are_ready),
 	   TEST(a_refusal_names_the_field), TEST(a_node_patches_once_a_second_until_it_succeeds),
 	   TEST(counters_are_sent_less_often_with_more_nodes_and_time),
 	   TEST(a_spec_that_changes_after_the_start_is_not_read),
+	   TEST(annotations_that_change_after_the_start_are_not_read),
 	   TEST(pods_are_watched_only_where_needed), TEST(a_namespace_with_spaces_is_ignored),
 	   TEST(malformed_objects_are_ignored), TEST(a_step_has_a_time_budget_and_starves_no_run),
 	   TEST(slow_specs_are_refused_and_starve_no_other_namespace),
