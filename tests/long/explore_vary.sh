@@ -60,6 +60,11 @@ rm -rf "$tmp/out"
 sed -i 's/faults: \[{at: 1s,/faults: [{name: first, at: 500ms, for: 300ms, from: app, to: db, delay: 1ms}, {after: {fault: first, ends: 200ms},/' "$tmp/x.yaml"
 explore --vary seconds=1..2 --trials 2
 is "a longer fault has the same time after it" "4 5" "$(jq '.duration_s | round' "$tmp"/out/trials/*/summary.json | sort | xargs)"
+rm -rf "$tmp/out"
+sed -i 's/expect: \[/&"writes.acked >= 1", /' "$tmp/x.yaml"
+explore --vary seconds=1..2 --trials 2
+is "unless an expectation depends on the duration" "4 4" "$(jq '.duration_s | round' "$tmp"/out/trials/*/summary.json | xargs)"
+like "which the trial says" 'seconds=2, with only 1s left to recover' "$(cat "$tmp/output")"
 
 # A server outside a lab, which fails for good once it has had more than 35 requests in a second.
 add_netns "vary$$" && ip -n "vary$$" link set lo up

@@ -44,6 +44,17 @@ static bool is_performance_limit(const struct expect *e)
 	       (e->op == EXPECT_LE || e->op == EXPECT_LT || (e->op == EXPECT_EQ && !e->number));
 }
 
+bool variant__depends_on_duration(const char *text)
+{
+	_cleanup_(cleanup_expect) struct expect *e = NULL;
+	struct error err = {0};
+
+	if (expect__parse(text, &e, &err) || (e->phase != IN_WHOLE_RUN && e->phase != IN_RECOVERY))
+		return false;
+	return variant__needs_time(text) || e->metric->unit == UNIT_RATIO ||
+	       e->metric->unit == UNIT_MS || e->metric->unit == UNIT_PER_S;
+}
+
 int64_t variant__time_limit(const char *text)
 {
 	_cleanup_(cleanup_expect) struct expect *e = NULL;

@@ -31,6 +31,9 @@ bool variant__can_evaluate(const char *text, bool has_faults);
 /* Returns whether the expectation @text is a lower limit, which a shorter run may not reach. */
 bool variant__needs_time(const char *text);
 
+/* The same, or an average or a percentile of the whole run, which a longer run improves. */
+bool variant__depends_on_duration(const char *text);
+
 /* Returns the limit of the expectation @text if it is one on a time after a fault, or else 0. */
 int64_t variant__time_limit(const char *text);
 

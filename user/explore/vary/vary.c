@@ -44,12 +44,17 @@ struct variation {
 	 * @n_earlier.
 	 */
 	size_t first_id, n_earlier;
+	char **descriptions; /* of the trials of this process */
+	size_t n_descriptions;
 };
 
 static void variation__reset(struct variation *v)
 {
 	pool__free(v->pool);
 	safe_close(v->fd);
+	for (size_t i = 0; i < v->n_descriptions; i++)
+		free(v->descriptions[i]);
+	free(v->descriptions);
 	free(v->summary.boundary.v);
 	json_decref(v->summary.trials);
 }
@@ -211,34 +216,66 @@ static int open_variation(struct variation *v, struct error *err)
 	return explore__pool(v->o, v->o->jobs, &v->pool, err);
 }
 
+/*
+ * Return by how much @e has less time after its faults than another trial. That would look like a
+ * threshold beyond which the system does not recover.
+ */
+static int64_t missing_tail(const struct variation *v, const struct experiment *e)
+{
+	return v->corners.tail_ns ? MAX(v->corners.tail_ns - tail_of(e), 0) : 0;
+}
+
+static bool may_lengthen(const struct experiment *e)
+{
+	for (size_t i = 0; i < e->n_expect; i++)
+		if (variant__depends_on_duration(e->expect[i].text))
+			return false;
+	return true;
+}
+
+/* Return the values of @p, and how the run of @e differs from others. The caller frees it. */
+static char *describe_trial(const struct variation *v, struct grid_point p,
+			    const struct experiment *e)
+{
+	_cleanup_free_ char *values = axes__describe(v->vary->axes, v->vary->n_axes, p);
+	const int64_t missing_ns = missing_tail(v, e);
+
+	if (!missing_ns)
+		return TAKE_PTR(values);
+	if (may_lengthen(e))
+		return xasprintf("%s, in a run of %gs", values,
+				 (double)(e->duration_ns + missing_ns) / NS_PER_S);
+	return xasprintf("%s, with only %gs left to recover", values,
+			 (double)tail_of(e) / NS_PER_S);
+}
+
 static int start_trial(struct variation *v, struct grid_point p, struct error *err)
 {
 	const size_t id = v->first_id + count_started(v);
-	_cleanup_free_ char *dir = xasprintf("%s/trials/%zu", v->o->out, id),
-			    *values = axes__describe(v->vary->axes, v->vary->n_axes, p);
+	_cleanup_free_ char *dir = xasprintf("%s/trials/%zu", v->o->out, id), *longer = NULL;
 	_cleanup_(cleanup_experiment) struct experiment *e = NULL;
-	_cleanup_free_ char *longer = NULL;
 	int r = load(v->vary, p, v->seed + id, &e, err);
+	char *description;
 
 	if (r)
 		return r;
-	/* Otherwise a longer fault leaves less time to recover, which would look like a threshold. */
-	if (v->corners.tail_ns > MAX(tail_of(e), 0)) {
-		r = variant__with_duration(e->resolved,
-					   e->duration_ns + v->corners.tail_ns - tail_of(e),
+	if (missing_tail(v, e) && may_lengthen(e)) {
+		r = variant__with_duration(e->resolved, e->duration_ns + missing_tail(v, e),
 					   &longer, err);
 		if (r)
 			return r;
 	}
 	run_dir__remove(dir); /* left behind by an earlier search */
 	ARRAY_ADD(v->summary.boundary.v, v->summary.boundary.n)->point = p;
-	return pool__start(v->pool, dir, longer ?: e->resolved, values, id, err);
+	description = describe_trial(v, p, e);
+	*ARRAY_ADD(v->descriptions, v->n_descriptions) = description;
+	return pool__start(v->pool, dir, longer ?: e->resolved, description, id, err);
 }
 
 static int finish_trial(struct variation *v, const struct pool_result *res, struct error *err)
 {
 	struct boundary_trial *trial = &v->summary.boundary.v[v->n_earlier + res->id - v->first_id];
-	_cleanup_free_ char *values = axes__describe(v->vary->axes, v->vary->n_axes, trial->point);
+	const char *values = v->descriptions[res->id - v->first_id];
 	struct trial_result result;
 	double load_average;
 	json_t *line;
