@@ -66,14 +66,15 @@ explore --vary seconds=1..2 --trials 2
 is "unless an expectation depends on the duration" "4 4" "$(jq '.duration_s | round' "$tmp"/out/trials/*/summary.json | xargs)"
 like "which the trial says" 'seconds=2, with only 1s left to recover' "$(cat "$tmp/output")"
 
-# A server outside a lab, which fails for good once it has had more than 35 requests in a second.
+# A server outside a lab, which stays slow for good once it has had more than 35 requests in a second.
 add_netns "vary$$" && ip -n "vary$$" link set lo up
 ip netns exec "vary$$" python3 -c 'import http.server, time
 times = []
 class Handler(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
         times.append(time.monotonic())
-        self.send_response(500 if any(b - a < 1 for a, b in zip(times, times[35:])) else 200)
+        time.sleep(0.1 if any(b - a < 1 for a, b in zip(times, times[35:])) else 0)
+        self.send_response(200)
         self.send_header("Content-Length", "0")
         self.end_headers()
     do_HEAD = do_GET
@@ -94,5 +95,5 @@ rm -rf "$tmp/out"
 check "the server listens" wait_until 60 ip netns exec "vary$$" bash -c ': </dev/tcp/127.0.0.1/8080'
 explore --vary rate=5..100
 is "it stops when a trial has broken the server" "3 2" "$? $(result '.trials | length')" || diag "$(cat "$tmp/output" "$tmp/err")"
-like "and says so" 'after trial 2, a run without faults does not pass' "$(cat "$tmp/err")"
+like "and says so" 'after trial 2, a run without faults does not pass.* with a median of' "$(cat "$tmp/err")"
 finish

@@ -19,6 +19,9 @@
 
 /* The system may still recover during the first run after a trial that has failed. */
 enum { CONTROL_ATTEMPTS = 2 };
+/* Servers have changed if they are slower by more than this factor. Less may be the host's load. */
+#define SLOWDOWN_MAX 2.0
+#define LATENCY_NOISE_MS 5.0
 
 /* What the corners of the grid show about all trials. */
 struct corners {
@@ -320,28 +323,18 @@ static int wait_for_run(const struct variation *v, const char *phase, struct poo
 	return *v->o->stop ? -EINTR : r;
 }
 
-/* Run the experiment without faults, with the values of the first trial that passed, or its own. */
-static int run_control(struct variation *v, struct trial_result *ret, struct error *err)
+/*
+ * Run the experiment with the values of its file and without faults, in the directory @name. The
+ * caller frees @ret_summary, which is NULL if the run has none.
+ */
+static int run_control(struct variation *v, const char *name, json_t **ret_summary,
+		       struct trial_result *ret, struct error *err)
 {
-	const struct boundary_search *b = &v->summary.boundary;
-	_cleanup_free_ char *dir = xasprintf("%s/control", v->o->out), *yaml = NULL;
-	_cleanup_(cleanup_experiment) struct experiment *passed = NULL;
+	const struct variant plain = {.duration_ns = v->e->duration_ns, .seed = v->e->seed};
+	_cleanup_free_ char *dir = xasprintf("%s/%s", v->o->out, name), *yaml = NULL;
 	struct pool_result res = {0};
-	const struct experiment *e = v->e;
-	size_t i = 0;
-	int r;
+	int r = variant__generate(v->e->resolved, &plain, &yaml, err);
 
-	while (i < b->n && b->v[i].verdict != RESULT_PASS)
-		i++;
-	if (i < b->n) {
-		r = load(v->vary, b->v[i].point, v->seed, &passed, err);
-		if (r)
-			return r;
-		e = passed;
-	}
-	r = variant__generate(e->resolved,
-			      &(struct variant){.duration_ns = e->duration_ns, .seed = e->seed},
-			      &yaml, err);
 	if (r)
 		return r;
 	run_dir__remove(dir);
@@ -352,27 +345,76 @@ static int run_control(struct variation *v, struct trial_result *ret, struct err
 	trial_result__from_summary(res.summary, res.status, false, ret);
 	if (ret->verdict == RESULT_UNKNOWN && trial_result__lacks_only_fault_metrics(res.summary))
 		ret->verdict = RESULT_PASS;
-	json_decref(res.summary);
+	*ret_summary = res.summary;
+	if (!r && res.status == POOL_REFUSED)
+		return err__set(err, -EINVAL, "%s", res.message);
 	return r;
 }
 
-/* Without a lab, a trial that left the servers broken would make all later values fail. */
+static double median_latency_ms(const json_t *summary)
+{
+	return json__number(json_object_get(json_object_get(summary, "latency"), "service_ms"),
+			    "p50", 0);
+}
+
+static double successes(const json_t *summary)
+{
+	const json_t *requests = json_object_get(summary, "requests");
+
+	return json__number(requests, "due", 0) - json__number(requests, "failed", 0);
+}
+
+/* Fail @r if the run with @summary was much slower than that with @baseline. */
+static void compare_with_baseline(const json_t *baseline, const json_t *summary,
+				  struct trial_result *r)
+{
+	if (r->verdict != RESULT_PASS ||
+	    (successes(summary) >= successes(baseline) / SLOWDOWN_MAX &&
+	     median_latency_ms(summary) <=
+		     median_latency_ms(baseline) * SLOWDOWN_MAX + LATENCY_NOISE_MS))
+		return;
+	r->verdict = RESULT_FAIL;
+	snprintf(
+		r->reason, sizeof(r->reason),
+		"%.0f requests succeeded with a median of %.3g ms; before the first trial, %.0f with %.3g ms",
+		successes(summary), median_latency_ms(summary), successes(baseline),
+		median_latency_ms(baseline));
+}
+
+/*
+ * Without a lab, a trial that left the servers broken or slow would decide the result of all later
+ * ones. So they are measured before the first trial, and again after each that does not pass.
+ */
 static int check_servers(struct variation *v, struct error *err)
 {
 	const struct boundary_search *b = &v->summary.boundary;
+	const char *name = b->n ? "control" : "baseline";
+	_cleanup_free_ char *path = xasprintf("%s/baseline/summary.json", v->o->out);
+	json_auto_t *baseline = NULL;
 	struct trial_result result;
 
-	if (v->e->has_lab || !b->n || b->v[b->n - 1].verdict == RESULT_PASS)
+	if (v->e->has_lab || (b->n && b->v[b->n - 1].verdict == RESULT_PASS))
 		return 0;
+	baseline = b->n ? json_load_file(path, 0, NULL) : NULL;
 	for (int i = 0; i < CONTROL_ATTEMPTS; i++) {
-		int r = run_control(v, &result, err);
+		json_auto_t *summary = NULL;
+		int r = run_control(v, name, &summary, &result, err);
 
-		if (r || result.verdict == RESULT_PASS)
+		if (r)
 			return r;
+		if (baseline)
+			compare_with_baseline(baseline, summary, &result);
+		if (result.verdict == RESULT_PASS)
+			return 0;
 	}
+	if (!b->n)
+		return err__set(
+			err, -EINVAL,
+			"a run without faults does not pass: %s (%s/baseline); without a lab, the values of `vars` must be ones that pass",
+			result.reason, v->o->out);
 	return err__set(
 		err, -EHOSTDOWN,
-		"after trial %zu, a run without faults does not pass either: %s (%s/control); restore the servers, or give `vars` values that pass, and run the same command to continue",
+		"after trial %zu, a run without faults does not pass either: %s (%s/control); restore the servers, and run the same command to continue",
 		v->first_id + count_started(v) - 1, result.reason, v->o->out);
 }
 
