@@ -53,6 +53,10 @@ pod_object 3 n1 db
 
 cut_web old
 api PATCH "$objects/old" '{"metadata": {"creationTimestamp": "2020-01-01T00:00:00Z"}}' $merge
+cut_web uninstalled
+api PATCH "$objects/uninstalled" '{"metadata": {"creationTimestamp": "2020-01-01T00:00:00Z"}}' $merge
+api PATCH "$objects/uninstalled/status" '{"status": {"phase": "Running", "observedGeneration": 1,
+	"selectedAt": "2020-01-01T00:00:01.000000Z", "startAt": "2020-01-01T00:00:02.000000Z"}}' $merge
 api POST /api/v1/namespaces '{"metadata": {"name": "default"}}'
 cut_web handled '.metadata.finalizers = ["chaos-mesh/records"]'
 cut_web deleted '.metadata += {finalizers: ["chaos-mesh/records", "example.org/x"], deletionTimestamp: "2020-01-01T00:00:00Z"}'
@@ -60,6 +64,7 @@ for node in n1 n2; do
 	POD_NAME=chaos-agent-$node start_agent $node
 done
 check "an object that is older than the installation is ignored" wait_until 60 is_ignored old older
+check "also if an earlier installation has started it" wait_until 60 is_ignored uninstalled older
 check "so is one that Chaos Mesh has handled" wait_until 60 is_ignored handled 'Chaos Mesh has handled'
 check "no fault is active" eval 'reach_once 1 2 && reach_once 1 11 && reach_once 1 3'
 is "their status is not written" "null null" "$(status old .) $(status handled .)"
@@ -135,7 +140,7 @@ check "the refused one stays refused" status_is unchecked .phase Refused
 # ---- StatusChecks
 
 objects=${networkchaos/networkchaos/workflows}
-# workflow NAME SELECTOR DEADLINE
+# workflow NAME SELECTOR DEADLINE [FILTER]
 workflow()
 {
 	api POST "$objects" "$(jq -n --arg name "$1" --argjson selector "$2" --arg deadline "$3" '{metadata: {name: $name}, spec: {
@@ -145,7 +150,7 @@ workflow()
 				networkChaos: {action: "loss", mode: "all", selector: $selector, loss: {loss: "1"}}},
 			{name: "health", templateType: "StatusCheck", deadline: $deadline,
 				statusCheck: {mode: "Continuous", type: "HTTP", intervalSeconds: 1, failureThreshold: 1000,
-					http: {url: "http://10.77.0.1/", criteria: {statusCode: "200"}}}}]}}')"
+					http: {url: "http://10.77.0.1/", criteria: {statusCode: "200"}}}}]}} | '"${4-.}")"
 }
 workflow crowded '{"namespaces": ["shop"]}' 600s
 check "a StatusCheck is refused if the faults select all pods" \
@@ -160,6 +165,11 @@ api POST "$objects" '{"metadata": {"name": "last"}, "spec": {"entry": "all", "te
 		"statusCheck": {"type": "HTTP", "http": {"url": "http://10.77.0.1:9/", "criteria": {"statusCode": "200"}}}}]}}'
 check "one whose last check does not succeed is complete" wait_until 60 condition last Complete True
 is "and aborted" "Stopped Aborted" "$(status last .phase) $(status last .reason)"
+workflow guarded '{"labelSelectors": {"app": "web"}}' 600s '.spec.templates[2].abortWithStatusCheck = true'
+check "a Workflow with a guard runs" wait_until 90 status_is guarded .nodes.n1.phase Running
+kill "${agents[n1]}"
+POD_NAME=chaos-agent-n1 start_agent n1
+check "it is aborted when the sender's agent was away" wait_until 60 status_reports guarded Aborted '.* StatusCheck was not sent'
 workflow orphan '{"labelSelectors": {"app": "web"}}' 600s
 check "with another pod the Workflow runs" wait_until 90 status_is orphan .phase Running
 pod 12 n2

@@ -3,6 +3,7 @@
 
 #include "k8s/client/json.h"
 #include "k8s/resource/coordinate.h"
+#include "k8s/resource/status.h"
 #include "k8s/resource/timestamp.h"
 #include "lib/json.h"
 
@@ -66,9 +67,15 @@ static bool is_handled_by_mesh(const json_t *obj)
 
 const char *foreign__reason(const json_t *obj, int64_t installed_ns)
 {
-	if (coordinate__is_selected(obj) || !strcmp(kube__annotation(obj, ADOPT) ?: "", "true"))
+	const bool selected = coordinate__is_selected(obj);
+
+	if (!strcmp(kube__annotation(obj, ADOPT) ?: "", "true"))
 		return NULL;
-	if (is_handled_by_mesh(obj))
+	/* A run that an uninstallation has ended still has the status of an active one. */
+	if (selected && (status__is_over(obj) || timestamp__get(json_object_get(obj, "status"),
+								"selectedAt") >= installed_ns))
+		return NULL;
+	if (!selected && is_handled_by_mesh(obj))
 		return "Chaos Mesh has handled this object" HINT;
 	if (timestamp__get(json_object_get(obj, "metadata"), "creationTimestamp") < installed_ns)
 		return "this object is older than the installation of chaos" HINT;

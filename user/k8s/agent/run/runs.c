@@ -67,6 +67,7 @@ struct agent_run {
 	int64_t slot_wait_since_ns; /* since when it waits in may_prepare(), or 0 */
 	int64_t due_since_ns;	    /* since when it waits for its turn in runs__step(), or 0 */
 	bool spec_change_reported, annotations_reported;
+	bool was_unguarded;		  /* see abort_after_unguarded_time() */
 	bool aborted;			  /* the stop at object.stop_seen_ns was a user's abort */
 	size_t json_bytes, members_bytes; /* see memory_usage() */
 	const char
@@ -1104,6 +1105,21 @@ static void fail_without_task(struct agent_run *r)
 		fail_locally(r, "TaskNotStarted", message);
 }
 
+/* The faults stay active while an agent is replaced, but its checks are not sent. */
+static void abort_after_unguarded_time(struct agent_run *r)
+{
+	const int64_t since_ns = supervisor__outage_since(r->supervisor);
+
+	/* The outage may be over before it is known which node sends the checks. */
+	r->was_unguarded |= since_ns && r->object.start_at_ns && r->object.spec.e->n_guards &&
+			    !coordinate__paused(r->object.json) &&
+			    workflow_runner__had_check_since(r->workflow, since_ns);
+	if (r->was_unguarded && !strcmp(r->placement.check_node ?: "", r->object.config->node) &&
+	    !r->object.stop_seen_ns && !status__is_over(r->object.json))
+		status_writer__stop(r->status, "Aborted",
+				    "a StatusCheck was not sent while the agent was restarted");
+}
+
 static void abort_without_branch(struct agent_run *r)
 {
 	const char *failure = task_runner__failure(workflow_runner__tasks(r->workflow));
@@ -1126,6 +1142,7 @@ static void reconcile_selected(struct agent_run *r)
 {
 	report_lost_annotations(r);
 	fail_without_task(r);
+	abort_after_unguarded_time(r);
 	reconcile_local(r);
 	abort_without_checks(r);
 	abort_after_missed_check(r);
@@ -1175,8 +1192,8 @@ static bool must_ignore(struct agent_run *r)
 	const int64_t installed_ns = c->ops->installed_at(c->arg);
 	const char *reason;
 
-	if (installed_ns < 0 && !coordinate__is_selected(r->object.json)) {
-		run_object__requeue_at(&r->object, run_object__now(&r->object) + NS_PER_S);
+	if (installed_ns < 0 && !status__is_over(r->object.json)) {
+		run_object__requeue_at(&r->object, run_object__now(&r->object) + NS_PER_S / 5);
 		return true;
 	}
 	reason = foreign__reason(r->object.json, installed_ns);

@@ -468,6 +468,11 @@ struct child_exit supervisor__reap(struct supervisor *s)
 
 /* --- outages ---------------------------------------------------------------------------------- */
 
+int64_t supervisor__outage_since(const struct supervisor *s)
+{
+	return s->outage_since_ns;
+}
+
 void supervisor__clear_outage(struct supervisor *s)
 {
 	s->outage_since_ns = 0;

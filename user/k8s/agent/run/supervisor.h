@@ -56,6 +56,8 @@ struct child_exit supervisor__reap(struct supervisor *s);
 
 /* The faults are not supposed to be active, so this is not an outage. */
 void supervisor__clear_outage(struct supervisor *s);
+/* The wall-clock time since which no child has run, although one should have; or 0. */
+int64_t supervisor__outage_since(const struct supervisor *s);
 /* If the run has ended while no child was running, put this into the node's status. */
 void supervisor__report_outage(struct supervisor *s);
 

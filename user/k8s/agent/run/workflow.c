@@ -264,22 +264,32 @@ const char *workflow_runner__missed_check(const struct workflow_runner *w)
 	return NULL;
 }
 
-bool workflow_runner__has_checks_left(const struct workflow_runner *w)
+/* True if a StatusCheck is due at some run time from @from_ns to @to_ns. */
+static bool has_check_between(const struct workflow_runner *w, int64_t from_ns, int64_t to_ns)
 {
 	const struct experiment *e = w->object->spec.e;
-	const int64_t t = run_time(w);
-	_cleanup_free_ struct step_time *times = times_at(w, t);
+	_cleanup_free_ struct step_time *times = times_at(w, run_time(w));
 
 	for (const struct probe_spec *p = e->probes; p < e->probes + e->n_probes; p++) {
 		const struct step_time *step =
 			p->health.step ? &times[steps__find(e->steps, e->n_steps, p->health.step)]
 				       : NULL;
 
-		if (step ? !step->skipped && t < step->end_ns
-			 : t < p->health.at_ns + p->health.for_ns)
+		if (step ? !step->skipped && from_ns < step->end_ns && step->start_ns <= to_ns
+			 : from_ns < p->health.at_ns + p->health.for_ns && p->health.at_ns <= to_ns)
 			return true;
 	}
 	return false;
+}
+
+bool workflow_runner__has_checks_left(const struct workflow_runner *w)
+{
+	return has_check_between(w, run_time(w), INT64_MAX);
+}
+
+bool workflow_runner__had_check_since(const struct workflow_runner *w, int64_t real_ns)
+{
+	return has_check_between(w, real_ns - w->object->start_at_ns, run_time(w));
 }
 
 static bool fault_has_endpoint(const struct experiment *e, size_t fault, const char *name)

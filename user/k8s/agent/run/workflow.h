@@ -41,6 +41,8 @@ const char *workflow_runner__missed_check(const struct workflow_runner *w);
 
 /* True if a StatusCheck is in progress, or may still start. */
 bool workflow_runner__has_checks_left(const struct workflow_runner *w);
+/* True if a StatusCheck has been in progress at some time since the wall-clock time @real_ns. */
+bool workflow_runner__had_check_since(const struct workflow_runner *w, int64_t real_ns);
 
 /*
  * In Chaos Mesh each step picks its pods when it starts, but here all do when the Workflow does. So
