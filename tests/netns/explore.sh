@@ -80,12 +80,17 @@ check "there is a page with the map" grep -q '"kinds":' "$tmp/out/explore.html"
 is "the minimal file reproduces it" 1 $? || diag "$(cat "$tmp/output")"
 
 jq '.servers = ["gone"]' "$tmp"/out/corpus/*.json >"$tmp/gone.json"
+# As if the search had given its trials more time.
+for entry in "$tmp"/out/corpus/*.json; do
+	jq '.duration_ns = 9000000000' "$entry" >"$tmp/entry" && mv "$tmp/entry" "$entry"
+done
 mv "$tmp/gone.json" "$tmp/out/corpus/"
 # Another server comes first now, so the entries must find theirs by name.
 sed -i 's/^      db: /      idle: {run: "sleep 600"}\n&/' "$tmp/x.yaml"
 explore --faults pause --trials 1
 is "the next search tries the corpus first, whatever faults are selected" "1 1" "$? $(jq -r 'select(.seen.verdict == "breaks") | .id' "$tmp/out/trials.jsonl" | head -1)" ||
 	diag "$(cat "$tmp/output")"
+is "for as long as when it was found" 9 "$(jq '.duration_s | floor' "$tmp"/out/trials/1/summary.json)"
 like "it warns of an entry whose server is gone" 'gone.json is not replayed' "$(cat "$tmp/output")"
 
 sed -i 's/expect: .*/expect: ["writes.lost > 5"]/' "$tmp/x.yaml"

@@ -137,6 +137,24 @@ static bool clients_are_steady(const struct analysis *a, int64_t since_ns)
 	return time->ns != HISTORY_NONE && time->ns != HISTORY_NEVER && !time->at_least;
 }
 
+static bool probes_are_steady(const struct history *h, int64_t since_ns)
+{
+	size_t n_sampled = 0;
+	int last = -1;
+
+	for (size_t i = 0; i < h->n_probe_results; i++) {
+		const struct history_probe_result *x = &h->probe_results[i];
+
+		if (x->t_ns < since_ns)
+			continue;
+		if (x->cause != CAUSE_NONE)
+			return false;
+		n_sampled += x->probe != last;
+		last = x->probe;
+	}
+	return n_sampled == h->n_probes;
+}
+
 /* Ratios and percentiles depend on the length of the run. @list is of evaluated expectations. */
 static bool needs_more_time(const json_t *list, bool needs_value)
 {
@@ -167,7 +185,7 @@ bool judge__is_steady(const struct history *h)
 	const int64_t since_ns = steady_since(h);
 	json_auto_t *summary = NULL;
 
-	if (!faults_ended(h, since_ns))
+	if (!faults_ended(h, since_ns) || !probes_are_steady(h, since_ns))
 		return false;
 	analysis__run(h, &a);
 	if (!roles_are_steady(&a, since_ns) || !clients_are_steady(&a, since_ns))

@@ -13,7 +13,8 @@ struct history;
  *
  * - every server has answered every role probe, always with the same role, epoch and leader;
  * - each resource has one leader, with as many replicas in sync as before the faults;
- * - the clients have recovered, and none of their requests has failed.
+ * - the clients have recovered, and none of their requests has failed;
+ * - each probe has made a request, and none has failed.
  *
  * Without a leader and clients, nothing shows that the servers agree again, so the result is false.
  * It is also false while an expectation on availability fails or has no value, because a longer run

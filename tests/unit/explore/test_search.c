@@ -534,6 +534,33 @@ static void test_control_result(void **state)
 	assert_false(trial_result__lacks_only_fault_metrics(summary));
 }
 
+static void test_runs_that_need_more_time(void **state)
+{
+	static const struct {
+		const char *verdict, *found;
+		double last_p50_ms;
+		bool unrecovered;
+	} cases[] = {
+		{"pass", "0 s", 2, false},
+		{"pass", "0 s", 400, true},
+		{"unknown", "at least 2.88 s", 2, true},
+		{"unknown", "0 s", 2, false},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		json_auto_t *summary = json_pack(
+			"{s:s,s:s,s:[{s:s,s:s,s:s}],s:[{s:f},{s:f}]}", "status", "complete",
+			"verdict", cases[i].verdict, "defaults", "expr",
+			"availability.leaderless <= 10s", "verdict", cases[i].verdict, "found",
+			cases[i].found, "phases", "p50_ms", 1.0, "p50_ms", cases[i].last_p50_ms);
+		struct trial_result s;
+
+		trial_result__from_summary(summary, 0, true, &s);
+		assert_int_equal(s.unrecovered, cases[i].unrecovered);
+	}
+}
+
 /* The log of an older version has no list of violations. */
 static void test_old_result(void **state)
 {
@@ -550,6 +577,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_files),
+		cmocka_unit_test(test_runs_that_need_more_time),
 		cmocka_unit_test(test_first_trials),
 		cmocka_unit_test(test_text_is_kept),
 		cmocka_unit_test(test_json),

@@ -58,14 +58,21 @@ static bool update_classes(const struct trials *t, const json_t *j, struct trial
 int corpus__add(const struct trials *t, const struct trial *trial, bool is_minimal)
 {
 	_cleanup_free_ char *description = trials__describe(t, trial);
-	json_auto_t *j =
-		json_pack("{s:s,s:o,s:b,s:o}", "words", description, "trial", trial__to_json(trial),
-			  "minimal", is_minimal, "servers", class_names(&t->servers));
+	const struct trial postponed = trials__postpone(t, trial);
+	json_auto_t *j = json_pack("{s:s,s:o,s:b,s:o,s:I}", "words", description, "trial",
+				   trial__to_json(trial), "minimal", is_minimal, "servers",
+				   class_names(&t->servers), "duration_ns",
+				   (json_int_t)trials__duration(t, &postponed));
+	json_auto_t *old = NULL;
 	char path[4096];
 
 	snprintf(path, sizeof(path), "%s/corpus", t->o->out);
 	mkdir(path, 0777);
 	corpus_path(t, trial, path, sizeof(path));
+	/* Each replay would otherwise add its own margins to the duration. */
+	old = json_load_file(path, 0, NULL);
+	if (json_object_get(old, "duration_ns"))
+		json_object_set(j, "duration_ns", json_object_get(old, "duration_ns"));
 	return file__replace_json(AT_FDCWD, path, 0666, j);
 }
 
@@ -90,6 +97,7 @@ static int replay_file(struct trials *t, const char *path, struct error *err)
 {
 	json_auto_t *j = json_load_file(path, 0, NULL);
 	struct trial trial;
+	int64_t missing_ns;
 	int r;
 
 	if (trial__from_json(json_object_get(j, "trial"), &trial) < 0 || !trial.n)
@@ -98,6 +106,9 @@ static int replay_file(struct trials *t, const char *path, struct error *err)
 		t->ui->skipped(path, json__text(j, "words", "?"));
 		return 0;
 	}
+	/* The search that found it may have given its trials more time, and the bug may need that. */
+	missing_ns = json__integer(j, "duration_ns", 0) - trials__duration(t, &trial);
+	trial.tail_ns += missing_ns > 0 ? missing_ns : 0;
 	/* A resumed search may have run it already. */
 	for (size_t i = 0; i < t->log.n; i++)
 		if (trial__hash(&t->log.v[i].trial) == trial__hash(&trial))

@@ -164,6 +164,12 @@ static json_t *describe_classes(const struct strategy *s, const struct trial_fau
 		add_estimate(s, untried, jobs, &t);
 	}
 	add_sentence(list, &t);
+	if (s->servers->resource && s->servers->several_resources)
+		text__add(
+			&t,
+			"Leader and followers are those of `%s`; no fault followed the roles of another resource.",
+			s->servers->resource);
+	add_sentence(list, &t);
 	describe_equivalent(s->servers, &t);
 	add_sentence(list, &t);
 	if (n_reused)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "explore/search/result.h"
 
+#include "judge/analysis/workload/clients.h"
 #include "judge/verdict/expect.h"
 #include "judge/verdict/metrics.h"
 #include "judge/verdict/verdict.h"
@@ -160,30 +161,45 @@ static void read_failed(const json_t *summary, bool only_faults, struct trial_re
 		baseline_error_rate(summary) * 100);
 }
 
-/* @list is the member of @summary with evaluated expectations. */
-static bool misses_recovery(const json_t *summary, const char *list)
+/*
+ * True if the run ended before the system had recovered, or before a time that it is judged by had
+ * reached its limit. @list is of evaluated expectations.
+ */
+static bool misses_recovery(const json_t *list)
 {
 	const json_t *x;
 	size_t i;
 
-	/* An expectation on a time that was measured is unknown for a reason other than time. */
-	if (json_is_number(json_object_get(json_object_get(summary, "recovery"), "time_s")) &&
-	    !json_object_get(json_object_get(summary, "bounds"), "recovery.time_s"))
-		return false;
-	json_array_foreach(json_object_get(summary, list), i, x) {
+	json_array_foreach(list, i, x) {
 		_cleanup_(cleanup_expect) struct expect *e = NULL;
 		const char *verdict = json__text(x, "verdict", "");
+		const bool unknown = !strcmp(verdict, "unknown");
 		struct error err = {0};
 
 		if (expect__parse(json__text(x, "expr", ""), &e, &err) ||
-		    strcmp(e->metric->path, "recovery.time_s") != 0)
+		    e->metric->unit != UNIT_SECONDS)
 			continue;
-		if (!strcmp(verdict, "fail")
-			    ? !strcmp(json__text(x, "value", ""), "never")
-			    : !strcmp(verdict, "unknown") && json__text(x, "found", NULL))
+		if (unknown && !strncmp(json__text(x, "found", ""), "at least", strlen("at least")))
+			return true;
+		if ((unknown || !strcmp(verdict, "fail")) &&
+		    !strcmp(e->metric->path, "recovery.time_s") &&
+		    !strcmp(json__text(x, "value", ""), "never"))
 			return true;
 	}
 	return false;
+}
+
+/* The verdict excuses slow responses just after a fault, so only a longer run tells if they last. */
+static bool ends_slow(const json_t *summary)
+{
+	const json_t *phases = json_object_get(summary, "phases"),
+		     *first = json_array_get(phases, 0),
+		     *last = json_array_get(phases, json_array_size(phases) - 1);
+	const double before_ms = json__number(first, "p50_ms", 0);
+
+	return before_ms && !json_array_size(json_object_get(first, "faults")) &&
+	       clients__is_slow((int64_t)(json__number(last, "p50_ms", 0) * NS_PER_MS),
+				(int64_t)(before_ms * NS_PER_MS));
 }
 
 bool trial_result__lacks_only_fault_metrics(const json_t *summary)
@@ -325,8 +341,10 @@ void trial_result__from_summary(const json_t *summary, int status, bool only_fau
 	json_array_foreach(json_object_get(summary, "defaults"), i, r)
 		s.allowed_violation |= !strcmp(json__text(r, "verdict", ""), "allowed") &&
 				       is_lasting(json__text(r, "expr", ""));
-	s.unrecovered = !is_aborted(summary) && (misses_recovery(summary, "expectations") ||
-						 misses_recovery(summary, "defaults"));
+	s.unrecovered = !is_aborted(summary) &&
+			(misses_recovery(json_object_get(summary, "expectations")) ||
+			 misses_recovery(json_object_get(summary, "defaults")) ||
+			 (s.verdict == RESULT_PASS && ends_slow(summary)));
 	s.server_exited =
 		json_array_size(json_object_get(json_object_get(summary, "servers"), "exits"));
 	s.gap_ns = ns_of(availability, "gap_s");

@@ -42,9 +42,9 @@ struct trial_result {
 	int64_t gap_ns;	      /* longest outage of a client */
 	int64_t tail_ns;      /* how long roles kept changing after the last fault */
 	bool no_baseline;     /* no request succeeded before the first fault */
-	bool unrecovered; /* the verdict is not `pass` because no recovery was seen until the end */
-	bool unconverged; /* at the end there were two leaders, or none */
-	bool server_exited;	/* by itself */
+	bool unrecovered;     /* the run ended before the system had recovered */
+	bool unconverged;     /* at the end there were two leaders, or none */
+	bool server_exited;   /* by itself */
 	bool allowed_violation; /* its data is wrong or it has not recovered, but `allow` lists that */
 	uint64_t fingerprint; /* equal if the system behaved in the same way, apart from timing */
 	struct violation violations[VIOLATIONS_MAX]; /* those of availability come last */

@@ -80,6 +80,14 @@ static bool is_member(const struct probe_spec *probe, const char *node)
 	return false;
 }
 
+static bool has_role(const struct experiment *e, const char *node)
+{
+	for (size_t i = 0; i < e->n_roles; i++)
+		if (is_member(&e->roles[i], node))
+			return true;
+	return false;
+}
+
 void servers__find(const struct experiment *e, const json_t *control, struct trial_servers *ret)
 {
 	const struct probe_spec *probe = find_resource(e, control);
@@ -97,6 +105,9 @@ void servers__find(const struct experiment *e, const json_t *control, struct tri
 			continue;
 		while (!are_equivalent(&e->nodes[k], node))
 			k++;
+		/* Its role in another resource may differ from that of its equals. */
+		if (probe && !is_member(probe, node->name) && has_role(e, node->name))
+			k = i;
 		/* Use the class of the first equivalent node, or a new one. */
 		x->class = (unsigned int)p.n_classes;
 		for (size_t j = 0; j < p.n; j++)

@@ -26,11 +26,11 @@ struct trial_entry {
 	struct trial_result result;
 	unsigned int attempts; /* number of runs; more than 1 if host load invalidated some */
 	enum trial_origin origin;
-	bool reused;			/* the last attempt ran in the lab of an earlier trial */
-	bool ended_early;		/* because the system was steady again */
-	int64_t duration_ns;		/* that the last attempt was given */
-	int64_t warmup_ns, min_tail_ns; /* see struct trials */
-	int64_t start_ns;		/* of the last attempt, in CLOCK_MONOTONIC */
+	bool reused;			 /* the last attempt ran in the lab of an earlier trial */
+	bool may_end_early, ended_early; /* because the system was steady again */
+	int64_t duration_ns;		 /* that the last attempt was given */
+	int64_t warmup_ns, min_tail_ns;	 /* see struct trials */
+	int64_t start_ns;		 /* of the last attempt, in CLOCK_MONOTONIC */
 	int64_t wall_ns; /* how long that took, with the start of the servers; 0: not known */
 };
 

@@ -213,8 +213,8 @@ static bool servers_are_back(const struct trials *t, size_t id)
 static bool leaves_lab_reusable(const struct trials *t, size_t id,
 				const struct trial_result *result)
 {
-	return result->verdict == RESULT_PASS && !result->unconverged && !result->server_exited &&
-	       !result->allowed_violation && servers_are_back(t, id);
+	return result->verdict == RESULT_PASS && !result->unconverged && !result->unrecovered &&
+	       !result->server_exited && !result->allowed_violation && servers_are_back(t, id);
 }
 
 /* Reuse or destroy the lab of a run that has ended. Returns true if the trial needs a fresh one. */
@@ -240,12 +240,12 @@ static bool release_lab(struct trials *t, const struct pool_result *res,
 
 /*
  * A system may look steady and fail later. So a trial may end early only if another one of its class
- * has passed, and never if it confirms or shrinks a finding.
+ * has passed, and never if it is repeated, or confirms or shrinks a finding.
  */
 static bool may_end_early(const struct trials *t, const struct trial_entry *entry)
 {
 	if (t->o->fresh || entry->origin != ORIGIN_SEARCH || !entry->trial.n ||
-	    needs_own_duration(t->e))
+	    entry->attempts > 1 || needs_own_duration(t->e))
 		return false;
 	for (const struct trial_entry *x = t->log.v; x < t->log.v + t->log.n; x++)
 		if (x->trial.n && x->result.verdict == RESULT_PASS &&
@@ -269,7 +269,7 @@ static int run(struct trials *t, size_t id, struct error *err)
 	entry->duration_ns = trials__duration(t, &postponed);
 	entry->warmup_ns = t->warmup_ns;
 	entry->min_tail_ns = t->min_tail_ns;
-	t->pool->until_steady = may_end_early(t, entry);
+	t->pool->until_steady = entry->may_end_early = may_end_early(t, entry);
 	snprintf(dir, sizeof(dir), "%s/%s", t->o->out,
 		 trial_log__dir(entry, id, name, sizeof(name)));
 	run_dir__remove(dir); /* left behind by an interrupted trial */
@@ -303,7 +303,7 @@ int trials__wait(struct trials *t, struct error *err)
 	_cleanup_free_ char *description = NULL;
 	struct pool_result res = {0};
 	struct trial_result result;
-	bool retry;
+	bool retry, was_short;
 	int r;
 
 	for (;;) {
@@ -316,10 +316,10 @@ int trials__wait(struct trials *t, struct error *err)
 		if (r)
 			return r;
 		trial_result__from_summary(res.summary, res.status, true, &result);
-		t->log.v[res.id].ended_early =
-			result.verdict == RESULT_PASS &&
-			json__number(res.summary, "duration_s", 0) + 1 <
-				(double)t->log.v[res.id].duration_ns / NS_PER_S;
+		was_short = t->log.v[res.id].may_end_early &&
+			    json__number(res.summary, "duration_s", 0) + 1 <
+				    (double)t->log.v[res.id].duration_ns / NS_PER_S;
+		t->log.v[res.id].ended_early = was_short && result.verdict == RESULT_PASS;
 		if (!t->log.v[res.id].trial.n && result.verdict == RESULT_UNKNOWN &&
 		    trial_result__lacks_only_fault_metrics(res.summary)) {
 			result.verdict = RESULT_PASS;
@@ -332,6 +332,7 @@ int trials__wait(struct trials *t, struct error *err)
 		retry = result.verdict == RESULT_INVALID ||
 			(!t->log.v[res.id].trial.n && result.verdict == RESULT_UNKNOWN) ||
 			(!res.id && result.availability_only);
+		retry |= was_short && result.verdict == RESULT_UNKNOWN;
 		retry |= release_lab(t, &res, &result);
 		/* No request succeeded before the fault, so the clients need a longer warm-up. */
 		if ((result.verdict != RESULT_FAIL || result.availability_only) &&

@@ -3,11 +3,15 @@
 #include "events.h"
 #include "judge/steady.h"
 
+#define PROBES \
+	",\"probes\":[{\"name\":\"p\",\"nodes\":[],\"successes\":0,\"failures\":8,\"until_ns\":30000000000}]"
+
 /* The fault lasts from 10 to 20 s, and n1 is the leader. Times are in ms; 0 means never. */
 struct steady_case {
 	const char *name;
 	bool steady;
-	int64_t end, failure, two_leaders_until, epoch_change, probe_error, slow_from;
+	int64_t end, failure, two_leaders_until, epoch_change, probe_error, slow_from, health_error,
+		health_ok;
 	struct ev_run run;
 };
 
@@ -31,6 +35,17 @@ static bool is_steady(const struct steady_case *c)
 							  : t > 10000 && t < c->two_leaders_until,
 				 epoch);
 		}
+		if (t && t == c->health_error)
+			ev__line(&e,
+				 "{\"t_ns\":%lld" MS_JSON
+				 ",\"type\":\"probe\",\"probe\":\"p\",\"good\":false,"
+				 "\"cause\":\"wrong_response\",\"error\":\"behind\"}",
+				 (long long)t);
+		if (t && t == c->health_ok)
+			ev__line(&e,
+				 "{\"t_ns\":%lld" MS_JSON
+				 ",\"type\":\"probe\",\"probe\":\"p\",\"good\":true}",
+				 (long long)t);
 		ev__add(&e, "n1", t / 20, c->slow_from && t >= c->slow_from ? t - 300 : t, t + 1,
 			t && t == c->failure ? "fail" : "ok");
 	}
@@ -55,6 +70,11 @@ static void test_steady(void **state)
 		{"5 s after two leaders", true, 29100, .two_leaders_until = 24000},
 		{"an election", false, 26000, .epoch_change = 23000},
 		{"a server did not respond", false, 26000, .probe_error = 23000},
+		{"a probe has just failed", false, 26000, .health_error = 23000, .health_ok = 25000,
+		 .run.more = PROBES},
+		{"5 s after that", true, 28100, .health_error = 23000, .health_ok = 25000,
+		 .run.more = PROBES},
+		{"a probe has not run since", false, 26000, .health_ok = 9000, .run.more = PROBES},
 		{"no roles", false, 26000, .run.resources = ""},
 		{"an error rate that more requests would lower", false, 26000, .failure = 15000,
 		 .run.expect = "\"requests.error_rate < 0.07%\""},
