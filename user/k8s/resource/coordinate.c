@@ -2,7 +2,6 @@
 #include "k8s/resource/coordinate.h"
 
 #include "k8s/client/json.h"
-#include "k8s/resource/retain.h"
 #include "k8s/resource/status.h"
 #include "k8s/resource/timestamp.h"
 #include "lib/clock.h"
@@ -54,7 +53,8 @@ json_t *coordinate__start(const json_t *obj, int64_t now_ns, int64_t lead_ns, js
 			  timestamp__format(now_ns + lead_ns, at, sizeof(at)), "nodes", missing));
 }
 
-json_t *coordinate__select(const json_t *obj, int64_t now_ns, const json_t *picked)
+json_t *coordinate__select(const json_t *obj, int64_t now_ns, const json_t *picked,
+			   const json_t *annotations)
 {
 	const json_t *generation = json_object_get(json_object_get(obj, "metadata"), "generation");
 	json_t *status;
@@ -65,7 +65,7 @@ json_t *coordinate__select(const json_t *obj, int64_t now_ns, const json_t *pick
 	status = json_pack("{s:s,s:s,s:n,s:n}", "selectedAt",
 			   timestamp__format(now_ns, at, sizeof(at)), "phase", "Pending", "message",
 			   "reason");
-	json_object_set_new(status, "annotations", retain__run_annotations(obj));
+	json_object_set_new(status, "annotations", json_deep_copy(annotations));
 	if (json_object_size(picked))
 		json_object_set_new(status, "picked", json_deep_copy(picked));
 	if (generation)

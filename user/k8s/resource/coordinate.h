@@ -20,8 +20,9 @@
  * These functions return the merge patch for each step, which the server rejects if the object has
  * changed. They return NULL if @obj has no resourceVersion, or if the step is already done.
  */
-/* @picked may be NULL. */
-json_t *coordinate__select(const json_t *obj, int64_t now_ns, const json_t *picked);
+/* @picked may be NULL. @annotations are those that define the run (retain.h). */
+json_t *coordinate__select(const json_t *obj, int64_t now_ns, const json_t *picked,
+			   const json_t *annotations);
 /* The start is @lead_ns after @now_ns. Takes ownership of @missing, the status of absent nodes. */
 json_t *coordinate__start(const json_t *obj, int64_t now_ns, int64_t lead_ns, json_t *missing);
 

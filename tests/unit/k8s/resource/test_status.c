@@ -482,13 +482,14 @@ static void only_the_first_agent_writes_the_start(void **state)
 {
 	json_t *obj = json("{'metadata':{'resourceVersion':'7','generation':2}}"),
 	       *picked = json("{'web/0':['shop/a']}");
+	json_auto_t *none = json_object();
 
-	assert_json(coordinate__select(obj, T0, picked),
+	assert_json(coordinate__select(obj, T0, picked, none),
 		    "{'metadata':{'resourceVersion':'7'},'status':{'selectedAt':'2027-01-15T08:00:"
 		    "00.000000Z','phase':'Pending','message':null,'reason':null,'picked':{'web/"
 		    "0':['shop/a']},'observedGeneration':2,'annotations':{}}}");
 	json_object_set_new(obj, "status", json("{'selectedAt':'2027-01-15T08:00:00.000000Z'}"));
-	assert_null(coordinate__select(obj, T0, picked));
+	assert_null(coordinate__select(obj, T0, picked, none));
 	assert_json(coordinate__start(obj, T0, 2 * NS_PER_S, json_object()),
 		    "{'metadata':{'resourceVersion':'7'},'status':{'startAt':'2027-01-15T08:00:02."
 		    "000000Z','nodes':{}}}");

@@ -3,6 +3,7 @@
 
 #include "k8s/client/json.h"
 #include "k8s/resource/coordinate.h"
+#include "k8s/resource/retain.h"
 #include "k8s/resource/timestamp.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
@@ -114,13 +115,16 @@ bool status_writer__is_starting(const struct status_writer *w)
 
 void status_writer__select(struct status_writer *w, const json_t *picked, const char *left_out)
 {
+	json_auto_t *annotations = NULL;
 	json_t *patch;
 
 	if (!api_call__is_idle(&w->start))
 		return;
 	free(w->left_out);
 	w->left_out = left_out ? xstrdup(left_out) : NULL;
-	patch = coordinate__select(w->object->json, run_object__realtime(w->object), picked);
+	annotations = retain__run_annotations(w->object->json);
+	patch = coordinate__select(w->object->json, run_object__realtime(w->object), picked,
+				   annotations);
 	if (patch)
 		run_object__patch_status(w->object, &w->start, patch, on_start_patched);
 }
