@@ -98,6 +98,10 @@ static int socket_in(const char *netns, int type)
 	netns__leave(&home);
 	if (fd < 0)
 		die("socket", strerror(errno));
+	/* A fault may drop a datagram, and nothing retransmits it. */
+	if (type == SOCK_DGRAM)
+		setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &(struct timeval){.tv_sec = 1},
+			   sizeof(struct timeval));
 	if (type == SOCK_STREAM) {
 		setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &one, sizeof(one));
 		/*
@@ -185,7 +189,8 @@ static double round_trip(struct flow *t)
 
 	do {
 		last = now;
-		if (send(t->client, &byte, 1, 0) != 1 || recv(t->client, &byte, 1, 0) != 1)
+		if (send(t->client, &byte, 1, 0) != 1 ||
+		    (recv(t->client, &byte, 1, 0) != 1 && errno != EAGAIN))
 			die("round trip", strerror(errno));
 		now = clock__now();
 		trips[n++] = (uint32_t)(now - last);
