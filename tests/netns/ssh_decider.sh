@@ -95,21 +95,27 @@ is "the next one begins on neither before that" true \
 
 # ---- the reports and the record of a machine are held up ----
 
-set_delay 0.02
-start stale <<-'END'
-	duration: 4s
-	faults: [{name: cut, at: 2500ms, for: 1s, partition: {isolate: {role: leader}}}]
-	guard: [{when: requests.failed > 1000}]
-END
-# The decider m1 sees its own server step down, but does not learn in time that the other one has taken over.
-wait_until 60 grep -q 'a claims to lead' "$d/out"
-set_delay 3
-lead m2 2
-wait_until 60 grep -q '"type":"end"' "$d"/m1/chaos-record-*/run/events.jsonl
-set_delay 0.02
-wait $pid
-# On a very slow host, the role may have moved too late for the decision to be wrong.
-if jq -se 'any(.type == "role" and .node == "b" and .claim and .t_ns < 1.5e9)' "$d/stale/events.jsonl" >/dev/null; then
+# The decider m1 sees its own server step down, but does not learn in time that the other one has taken over. Fails if the host was so
+# slow that the role has moved too late for the decision to be wrong.
+move_role_unnoticed()
+{
+	rm -rf "$d/stale"
+	set_delay 0.02
+	start stale <<-'END'
+		duration: 4s
+		faults: [{name: cut, at: 2500ms, for: 1s, partition: {isolate: {role: leader}}}]
+		guard: [{when: requests.failed > 1000}]
+	END
+	wait_until 60 grep -q 'a claims to lead' "$d/out"
+	set_delay 3
+	lead m2 2
+	wait_until 60 grep -q '"type":"end"' "$d"/m1/chaos-record-*/run/events.jsonl
+	set_delay 0.02
+	wait $pid
+	jq -se 'any(.type == "role" and .node == "b" and .claim and .t_ns < 1.5e9)' "$d/stale/events.jsonl" >/dev/null
+}
+
+if move_role_unnoticed || { flaky "the role has moved too late" && move_role_unnoticed; }; then
 	like "a decision on a stale report is an impairment" 'cut-b: .* decided to be off, although b had been a leader of db' \
 		"$(jq -r 'select(.type == "impairment").text' "$d/stale/events.jsonl")" || diag "$(cat "$d/out")"
 	like "guards do not wait for a record that lags" 'guards can no longer be evaluated: the record of far arrives' \
