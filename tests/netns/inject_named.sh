@@ -17,7 +17,7 @@ pair_cleanup()
 }
 detach()
 {
-	"$CHAOS" inject "$@" --from "netns:$A" --to "netns:$B" --for 4m --detach 2>&1
+	"$CHAOS" inject "$@" --from "netns:$A" --to "netns:$B" --for 4m --detach --rcu-expedited on 2>&1
 }
 runs()
 {

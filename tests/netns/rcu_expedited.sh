@@ -65,5 +65,6 @@ few_devices()
 
 is "a few devices do not need it" untouched "$(few_devices --for 100ms)"
 is "a detached fault sets it for a few too" written "$(few_devices --for 1m --detach --name "dp$$")"
+check "and says so" grep -q $knob "$dp_dir/log"
 is "unless it is off" untouched "$(few_devices --for 1m --detach --name "dp$$" --rcu-expedited off)"
 finish

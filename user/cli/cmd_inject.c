@@ -535,8 +535,13 @@ static int inject(struct inject_args *a)
 	a->run.no_match = no_match;
 	a->run.labels = a->spec.faults.labels;
 	/* A script waits for `chaos stop`, whose time is mostly the grace periods of the links. */
-	if (a->detach && a->opts.rcu == DP_RCU_AUTO)
+	if (a->detach && a->opts.rcu == DP_RCU_AUTO) {
 		a->opts.rcu = DP_RCU_ON;
+		/* A detached run has no terminal on which to report it. */
+		if (!cli_quiet)
+			fputs("chaos: the host-wide /sys/kernel/rcu_expedited may be set while attaching and detaching (disable with --rcu-expedited off)\n",
+			      stderr);
+	}
 	return a->detach ? inject__detach(e, &a->opts, &a->run) : inject__run(e, &a->opts, &a->run);
 }
 

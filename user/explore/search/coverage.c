@@ -106,15 +106,15 @@ static size_t count_untried(const struct strategy *s, const struct trial_fault *
 	return untried;
 }
 
-/* Name the servers without a role of which a fault on one stands for a fault on each. */
+/* List the equivalent servers, of which the search faults only one. */
 static void describe_equivalent(const struct trial_servers *p, struct text *t)
 {
-	for (unsigned int class = 0; class < p->n_classes; class ++) {
+	for (unsigned int c = 0; c < p->n_classes; c++) {
 		_cleanup_(cleanup_text) struct text names = {0};
 		size_t n = 0;
 
 		for (size_t i = 0; i < p->n; i++)
-			if (!p->v[i].member && p->v[i].class == class)
+			if (!p->v[i].member && p->v[i].class == c)
 				text__add(&names, "%s%s", n++ ? ", " : "", p->v[i].name);
 		if (n > 1)
 			text__add(t, "%s%s", t->n ? "; " : "Treated as equivalent: ", names.v);

@@ -92,14 +92,14 @@ const json_t *coordinate__stopped(const json_t *obj)
 											: NULL;
 }
 
-bool coordinate__is_out_of_control(const json_t *obj)
+bool coordinate__has_lost_annotations(const json_t *obj)
 {
 	return kube__meta_is_dropped(obj, "annotations") && coordinate__is_selected(obj);
 }
 
 bool coordinate__stop_requested(const json_t *obj)
 {
-	if (coordinate__is_out_of_control(obj))
+	if (coordinate__has_lost_annotations(obj))
 		return true;
 	/* A finalizer may keep an object that is being deleted. */
 	return annotated(obj, "netchaos.dev/stop") || coordinate__abort_requested(obj) ||

@@ -52,7 +52,7 @@ bool coordinate__stop_requested(const json_t *obj);
 bool coordinate__paused(const json_t *obj);
 
 /* True if a run has started, and its annotations can no longer be read. That counts as a stop. */
-bool coordinate__is_out_of_control(const json_t *obj);
+bool coordinate__has_lost_annotations(const json_t *obj);
 
 /* How long @node waits before it writes the object's status: 1 s for each rank, up to 10 s. */
 int64_t coordinate__status_delay(const json_t *obj, const char *node);

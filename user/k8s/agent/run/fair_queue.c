@@ -27,7 +27,7 @@ struct fair_entry {
 
 ORDER_BY(by_turn, struct fair_entry, turn_ns, since_ns, index);
 
-/* This includes the child of trial.h. A busy host must not make an object count as slow. */
+/* This includes the child of preflight.h. A busy host must not make an object count as slow. */
 static int64_t cpu_time(void)
 {
 	struct rusage self = {0}, children = {0};

@@ -13,7 +13,7 @@
 #include "k8s/agent/run/secrets.h"
 #include "k8s/agent/run/status_writer.h"
 #include "k8s/agent/run/supervisor.h"
-#include "k8s/agent/run/trial.h"
+#include "k8s/agent/run/preflight.h"
 #include "k8s/agent/run/upload.h"
 #include "k8s/agent/run/workflow.h"
 #include "k8s/client/json.h"
@@ -435,7 +435,7 @@ static json_t *effective_object(struct agent_run *r)
 	return NULL;
 }
 
-static void parse_on_trial(const void *obj)
+static void parse_in_preflight(const void *obj)
 {
 	_cleanup_(cluster_object__reset) struct cluster_object o = {0};
 	struct error err = {0};
@@ -462,7 +462,7 @@ static void load_spec(struct agent_run *r)
 		return;
 	}
 	/* Close to the limit, a faster node may have accepted the spec. All nodes then follow it. */
-	if (observed && r->refusal && !strcmp(r->refusal, TRIAL_REFUSAL))
+	if (observed && r->refusal && !strcmp(r->refusal, PREFLIGHT_REFUSAL))
 		r->generation = -1;
 	spec = effective_object(r);
 	if (spec && r->generation == generation_of(spec) && (r->object.spec.e || r->refusal))
@@ -472,7 +472,7 @@ static void load_spec(struct agent_run *r)
 	enter_selected(r);
 	if (!spec)
 		return;
-	rc = observed ? 0 : trial__run(parse_on_trial, spec, &err);
+	rc = observed ? 0 : preflight__run(parse_in_preflight, spec, &err);
 	if (rc == -EAGAIN) {
 		replace_string(&r->waiting_for, err.msg);
 		run_object__requeue_at(&r->object, run_object__now(&r->object) + NS_PER_S);
@@ -1130,7 +1130,8 @@ static void abort_without_branch(struct agent_run *r)
 
 static void report_lost_annotations(struct agent_run *r)
 {
-	if (r->annotations_reported || is_over(r) || !coordinate__is_out_of_control(r->object.json))
+	if (r->annotations_reported || is_over(r) ||
+	    !coordinate__has_lost_annotations(r->object.json))
 		return;
 	r->annotations_reported = true;
 	run_object__event(

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "k8s/agent/run/tasks.h"
 
-#include "k8s/agent/run/trial.h"
+#include "k8s/agent/run/preflight.h"
 #include "k8s/client/json.h"
 #include "k8s/resource/coordinate.h"
 #include "k8s/resource/status.h"
@@ -177,7 +177,7 @@ static int select_branches(const struct finished_task *t, json_t *next, struct e
 	return 0;
 }
 
-static void select_on_trial(const void *task)
+static void select_in_preflight(const void *task)
 {
 	json_auto_t *next = json_array();
 	struct error err = {0};
@@ -202,7 +202,7 @@ static void on_log(struct api_call *c, const struct kube_response *resp)
 	output = output_of(resp->status == 400 ? NULL : resp->text);
 	t = (struct finished_task){&e->steps[tr->step], {tr->exit_code, output}};
 	/* The tenant writes both the patterns and the output. */
-	r = trial__run(select_on_trial, &t, &err);
+	r = preflight__run(select_in_preflight, &t, &err);
 	if (r == -EAGAIN)
 		return;
 	if (r || select_branches(&t, next, &err))

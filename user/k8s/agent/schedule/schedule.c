@@ -2,7 +2,7 @@
 #include "k8s/agent/schedule/schedule.h"
 
 #include "k8s/agent/run/fair_queue.h"
-#include "k8s/agent/run/trial.h"
+#include "k8s/agent/run/preflight.h"
 #include "k8s/agent/schedule/cron.h"
 #include "k8s/client/json.h"
 #include "k8s/resource/coordinate.h"
@@ -372,7 +372,7 @@ static void pass_on_pause(struct agent_schedule *x, const struct owned_objects *
 
 /* --- one schedule ----------------------------------------------------------------------------- */
 
-static void parse_on_trial(const void *schedule)
+static void parse_in_preflight(const void *schedule)
 {
 	_cleanup_(cluster_object__reset) struct cluster_object o = {0};
 	struct error err = {0};
@@ -398,8 +398,9 @@ static bool read_spec(struct agent_schedule *x)
 {
 	int64_t generation = json__integer(json_object_get(x->obj, "metadata"), "generation", 0);
 	/* That refusal is final until the spec changes, for faster nodes and later agents too. */
-	const char *refusal = status_has_refusal(x->obj, generation, TRIAL_REFUSAL) ? TRIAL_REFUSAL
-										    : x->over_limit;
+	const char *refusal = status_has_refusal(x->obj, generation, PREFLIGHT_REFUSAL)
+				      ? PREFLIGHT_REFUSAL
+				      : x->over_limit;
 	_cleanup_(cluster_object__reset) struct cluster_object o = {0};
 	json_auto_t *annotations = retain__run_annotations(x->obj);
 	struct error err = {0};
@@ -409,7 +410,7 @@ static bool read_spec(struct agent_schedule *x)
 	if (x->generation == generation && json_equal(x->annotations, annotations) &&
 	    (x->refusal || !refusal))
 		return true;
-	r = refusal ? 0 : trial__run(parse_on_trial, x->obj, &err);
+	r = refusal ? 0 : preflight__run(parse_in_preflight, x->obj, &err);
 	if (r == -EAGAIN) {
 		wake_at(x, now_ns(x->all) + NS_PER_S);
 		return false;

@@ -389,7 +389,7 @@ static void slow_specs_are_refused_and_starve_no_other_namespace(void **state)
 	w->tick_ns = 250 * NS_PER_MS;
 	runs__step(w->runs);
 	w->tick_ns = 0;
-	assert_string_equal(find_run(w->runs, "slow-2")->refusal, TRIAL_REFUSAL);
+	assert_string_equal(find_run(w->runs, "slow-2")->refusal, PREFLIGHT_REFUSAL);
 	/* The other namespace is next, and that of the slow objects pauses. */
 	runs__step(w->runs);
 	expect(w, "PATCH", PATH "/status", "selectedAt");

@@ -2,7 +2,7 @@
 /* test_schedule.c: which objects a Schedule creates and prunes, and when. */
 #include "unit/k8s/quoted.h"
 
-#include "k8s/agent/run/trial.h"
+#include "k8s/agent/run/preflight.h"
 #include "k8s/agent/schedule/cron.h"
 #include "k8s/agent/schedule/schedule.h"
 #include "k8s/client/json.h"
@@ -410,7 +410,7 @@ static void a_slow_template_is_refused_for_good(void **state)
 	schedules__put(w->schedules, SCHEDULE_EXPERIMENTS, slow);
 	advance(w, 0);
 	advance(w, 10);
-	assert_non_null(strstr(w->status, TRIAL_REFUSAL));
+	assert_non_null(strstr(w->status, PREFLIGHT_REFUSAL));
 	/* The next agent goes by the status: it would accept this spec if it parsed it. */
 	schedules__remove(w->schedules, slow);
 	patch = json_loads(w->status, 0, NULL);

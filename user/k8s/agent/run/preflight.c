@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-#include "k8s/agent/run/trial.h"
+#include "k8s/agent/run/preflight.h"
 
 #include "lib/os/process.h"
 
@@ -9,12 +9,12 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-int trial__run(void (*parse)(const void *obj), const void *obj, struct error *err)
+int preflight__run(void (*parse)(const void *obj), const void *obj, struct error *err)
 {
 	/* Only user time counts. Elapsed time and system time grow with the load of the host. */
 	static const struct itimerval limit = {.it_value.tv_sec = 1};
 	const pid_t pid = process__fork(&(struct fork_options){
-		.flags = FORK_RESET_SIGNALS, .name = "chaos-trial", .death_signal = SIGKILL});
+		.flags = FORK_RESET_SIGNALS, .name = "chaos-preflight", .death_signal = SIGKILL});
 	int status = -1, sig;
 
 	if (pid < 0)
@@ -30,7 +30,7 @@ int trial__run(void (*parse)(const void *obj), const void *obj, struct error *er
 		continue;
 	sig = WIFSIGNALED(status) ? WTERMSIG(status) : 0;
 	if (sig == SIGVTALRM)
-		return err__set(err, -EINVAL, TRIAL_REFUSAL);
+		return err__set(err, -EINVAL, PREFLIGHT_REFUSAL);
 	if (sig == SIGSEGV || sig == SIGABRT)
 		return err__set(err, -EINVAL,
 				"spec: it crashes the parser, which is a bug of chaos");
