@@ -84,7 +84,8 @@ wait $pid 2>/dev/null
 check "which does not outlive a SIGKILL of chaos" wait_until 20 nothing_runs
 forget_runs "\"$tmp/"
 
-# The sleep stands for a second server of the node, such as an exporter.
+# The sleep stands for a second server of the node, such as an exporter. The workload waits for the action after `back`,
+# since redis.pid is stale until `back` has ended.
 cat >"$tmp/daemon.yaml" <<'END'
 apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
@@ -116,7 +117,7 @@ spec:
         endpoints: n1
         sh: true
         command: >-
-          until grep -qs '"fault":"back"' ${dir}/../../events.jsonl; do sleep 0.1; done;
+          until grep -qs '"fault":"stays"' ${dir}/../../events.jsonl; do sleep 0.1; done;
           cat /proc/$$(cat ${dir}/redis.pid)/comm
 END
 "$CHAOS" run --out "$tmp/daemon" "$tmp/daemon.yaml" --set mark=$$ >"$tmp/out" 2>&1

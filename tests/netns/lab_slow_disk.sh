@@ -14,14 +14,14 @@ trap 'rm -rf "$tmp"' EXIT
 summary() { jq -r "$1" "$tmp/run/summary.json"; }
 log() { cat "$tmp/$1/nodes/$2/python3.log"; }
 
-# Two threads sync a file in memory, and print the result and the duration in ms. Python would retry after EINTR.
+# Two threads sync a file in memory, and print errno and the duration in ms. Python would retry after EINTR.
 cat >"$tmp/syncs.py" <<'END'
 import ctypes, os, signal, threading, time
-libc, fd = ctypes.CDLL(None), os.memfd_create('data')
+libc, fd = ctypes.CDLL(None, use_errno=True), os.memfd_create('data')
 def sync(call):
     while True:
         start = time.monotonic()
-        result = call(fd)
+        result = call(fd) and ctypes.get_errno()
         os.write(1, b'%d %d\n' % (result, (time.monotonic() - start) * 1000))
         time.sleep(0.1)
 if 'SIGNALS' in os.environ:
@@ -56,9 +56,11 @@ END
 "$CHAOS" run --out "$tmp/run" "$tmp/x.yaml" >"$tmp/out" 2>&1
 is "concurrent calls are held, and each is counted once" 2 "$(summary '.faults[] | select(.name == "stuck").syncs')" ||
 	diag "$(cat "$tmp/out")"
-check "they return when the fault ends" test "$(log run stuck | awk '$2 >= 2000' | wc -l)" -ge 2
-check "the latencies of two faults add up, for each call" test "$(log run slow | awk '$2 >= 700' | wc -l)" -ge 4
-is "no call fails, not even by a signal" 0 "$({ log run stuck; log run slow; } | cut -d ' ' -f 1 | sort -u)"
+check "they succeed when the fault ends, in spite of signals" test "$(log run stuck | awk '$1 == 0 && $2 >= 2000' | wc -l)" -ge 2
+check "the latencies of two faults add up, for each call" test "$(log run slow | awk '$1 == 0 && $2 >= 700' | wc -l)" -ge 4
+# The kernel lets a signal interrupt a call until the supervisor has received it (EINTR is 4). A held call that was
+# interrupted would be repeated, and counted again above.
+is "no call fails for another reason" 0 "$({ log run stuck; log run slow; } | awk '$1 != 4 { print $1 }' | sort -u)"
 like "the report says so" "Fault stuck: stuck had a slow disk at .*; it affected 2 sync calls" "$(summary '.findings[]')"
 like "a fault that delayed nothing is not a success" "fault .idle. reached no process" "$(summary '.verdict_reasons[]')"
 

@@ -133,8 +133,9 @@ static void supervise(int listener, struct disk_page *page)
 }
 
 /*
- * A signal does not interrupt the wait for a real disk. Before Linux 5.19 it interrupts a delayed
- * call, which then fails with EINTR or is restarted.
+ * A signal does not interrupt the wait for a real disk. It does interrupt a call that the
+ * supervisor has not received yet, and before Linux 5.19 also a delayed one. That call then fails
+ * with EINTR or is restarted.
  */
 static int install_filter(void)
 {
