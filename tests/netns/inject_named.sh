@@ -29,6 +29,8 @@ pings()
 }
 
 check "the link works" pings 60
+"$CHAOS" inject partition --from "netns:$A" --to "netns:$B" --for 4m --detach --name "$name" >/dev/full 2>/dev/null
+is "a fault whose name cannot be printed is ended" "3 0" "$? $(runs "$name")"
 is "--id names a dns fault" "$other" "$(detach dns nxdomain --name db.example --id "$other")"
 is "--detach prints the name" "$name" "$(detach partition --name "$name")"
 ip netns exec "$A" ping -nq -i 0.002 192.0.2.2 >"$tmp/ping" &

@@ -280,7 +280,7 @@ def latency_has_any_percentile(t, run):
     cases = [(f'latency.{f.__name__}_ms.', name, f(t, name)) for f in (intended, service, lateness) for name in OTHER_QUANTILES]
     results = run.judge(expect=[f'{path}{name} < 999s' for path, name, _ in cases])['expectations']
     for (path, name, expected), result in zip(cases, results, strict=True):
-        if not agrees(expected, result['value'], 'at least' if (result['found'] or '').startswith('at least') else None):
+        if not agrees(expected, result['value'], 'at least' if result.get('bound') == 'at least' else None):
             yield f"{path}{name}: expected {expected!r}, found {result['found']}"
         elif expected is not ANY and result['value']:
             run.cover(path + 'pN')

@@ -534,26 +534,41 @@ static void test_control_result(void **state)
 	assert_false(trial_result__lacks_only_fault_metrics(summary));
 }
 
+/* A single server has no peer among the nodes, but its clients can lose its responses. */
+static void test_lost_responses(void **state)
+{
+	const struct trial_servers single = {.v = nodes + 7, .n = 1, .n_classes = 3};
+	_cleanup_(cleanup_text) struct text faults = {0};
+	_cleanup_free_ struct trial_fault *kinds = NULL;
+	size_t n;
+
+	(void)state;
+	strategy__kinds(&single, 1u << TRIAL_PARTITION, &kinds, &n);
+	assert_int_equal(n, 2);
+	trial__write_faults(&(struct trial){.n = 1, .v = {kinds[1]}}, &single, "", &faults);
+	assert_non_null(strstr(faults.v, "from: q, loss: 100%}"));
+}
+
 static void test_runs_that_need_more_time(void **state)
 {
 	static const struct {
-		const char *verdict, *found;
+		const char *verdict, *bound;
 		double last_p50_ms;
 		bool unrecovered;
 	} cases[] = {
-		{"pass", "0 s", 2, false},
-		{"pass", "0 s", 400, true},
-		{"unknown", "at least 2.88 s", 2, true},
-		{"unknown", "0 s", 2, false},
+		{"pass", NULL, 2, false},
+		{"pass", NULL, 400, true},
+		{"unknown", "at least", 2, true},
+		{"unknown", NULL, 2, false},
 	};
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
 		json_auto_t *summary = json_pack(
-			"{s:s,s:s,s:[{s:s,s:s,s:s}],s:[{s:f},{s:f}]}", "status", "complete",
+			"{s:s,s:s,s:[{s:s,s:s,s:s*}],s:[{s:f},{s:f}]}", "status", "complete",
 			"verdict", cases[i].verdict, "defaults", "expr",
-			"availability.leaderless <= 10s", "verdict", cases[i].verdict, "found",
-			cases[i].found, "phases", "p50_ms", 1.0, "p50_ms", cases[i].last_p50_ms);
+			"availability.leaderless <= 10s", "verdict", cases[i].verdict, "bound",
+			cases[i].bound, "phases", "p50_ms", 1.0, "p50_ms", cases[i].last_p50_ms);
 		struct trial_result s;
 
 		trial_result__from_summary(summary, 0, true, &s);
@@ -577,6 +592,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_files),
+		cmocka_unit_test(test_lost_responses),
 		cmocka_unit_test(test_runs_that_need_more_time),
 		cmocka_unit_test(test_first_trials),
 		cmocka_unit_test(test_text_is_kept),

@@ -129,12 +129,15 @@ static void print_findings(const char *label, const json_t *list, const char *di
 static void print_search(const struct search_result *r, const char *dir)
 {
 	const size_t n = json_array_size(json_object_get(r->report, "found"));
-	const json_t *sentence;
+	const json_t *unconfirmed = json_object_get(r->report, "unconfirmed"), *sentence;
 	size_t i;
 
 	print_findings("Found", json_object_get(r->report, "found"), dir);
-	print_findings("Seen only once", json_object_get(r->report, "unconfirmed"), dir);
-	printf("\n%s in %s", n ? as_plural((int64_t)n, "finding", "findings").v : "Nothing found",
+	print_findings("Seen only once", unconfirmed, dir);
+	printf("\n%s in %s",
+	       n			      ? as_plural((int64_t)n, "finding", "findings").v
+	       : json_array_size(unconfirmed) ? "Nothing confirmed"
+					      : "Nothing found",
 	       as_plural((int64_t)r->n_trials, "trial", "trials").v);
 	if (r->n_inconclusive)
 		printf(", %zu of them inconclusive", r->n_inconclusive);

@@ -290,7 +290,18 @@ int inject__detach(const struct experiment *e, struct run_options *opts,
 	safe_close(fds[0]);
 	if (n > 0) {
 		id[n - 1] = '\0'; /* the newline */
+		signal(SIGPIPE, SIG_IGN);
 		printf("%s\n", run->named ? e->name : id);
+		/* A caller that sees a failure, and has no name, would not stop the fault. */
+		if (fflush(stdout) && errno != EPIPE) {
+			status = cli__error(
+				EXIT_RUNTIME,
+				"cannot write to standard output: %m; the fault was ended");
+			clearerr(stdout);
+			kill(pid, SIGTERM);
+			waitpid(pid, NULL, 0);
+			return status;
+		}
 		return run->named ? stop_runs_of_same_name(e, id) : EXIT_PASS;
 	}
 	/* The run ended before its fault became active, and has printed the reason. */

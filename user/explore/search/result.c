@@ -179,7 +179,7 @@ static bool misses_recovery(const json_t *list)
 		if (expect__parse(json__text(x, "expr", ""), &e, &err) ||
 		    e->metric->unit != UNIT_SECONDS)
 			continue;
-		if (unknown && !strncmp(json__text(x, "found", ""), "at least", strlen("at least")))
+		if (unknown && !strcmp(json__text(x, "bound", ""), "at least"))
 			return true;
 		if ((unknown || !strcmp(verdict, "fail")) &&
 		    !strcmp(e->metric->path, "recovery.time_s") &&

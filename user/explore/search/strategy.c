@@ -160,7 +160,7 @@ static size_t count_class(const struct trial_servers *p, unsigned int class)
 	return n;
 }
 
-/* Add partial partitions: between two sides that a third one may still reach. */
+/* Add one-way partitions, and partial ones: between two sides that a third may still reach. */
 static void add_pairs(struct fault_kinds *k, const struct trial_servers *p)
 {
 	struct trial_fault f = {.action = TRIAL_PARTITION};
@@ -180,6 +180,10 @@ static void add_pairs(struct fault_kinds *k, const struct trial_servers *p)
 		f.target = VICTIM_NODE;
 		for (unsigned int a = 0; a < p->n_classes; a++) {
 			f.class = a;
+			/* Requests arrive and take effect, but their responses are lost. */
+			f.peer = VICTIM_NONE;
+			if (direction == TRIAL_DIR_OUT && count_class(p, a))
+				add(k, f);
 			f.peer = VICTIM_OTHER;
 			if (direction != TRIAL_DIR_IN && count_class(p, a) > 1)
 				add(k, f);

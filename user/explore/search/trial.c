@@ -11,6 +11,11 @@
 const char *const trial_action_names[] = {"partition", "pause", "kill", "restart",   "delay",
 					  "loss",      "reset", "disk", "slow-disk", NULL};
 
+/* The search varies only the duration of these faults. */
+#define DELAY "500ms"
+#define LOSS "30%"
+#define DISK_LATENCY "2s"
+
 /* ---- classes ---- */
 
 static bool makes_followers_lag(const struct trial_fault *f)
@@ -218,9 +223,10 @@ static void write_packets(const struct trial_fault *f, const struct trial_server
 	if (f->direction == TRIAL_DIR_BOTH)
 		text__add(out, ", direction: both");
 	text__add(out, ", %s",
-		  f->action == TRIAL_DELAY  ? "delay: 500ms"
-		  : f->action == TRIAL_LOSS ? "loss: 30%"
-					    : "reset: true");
+		  f->action == TRIAL_DELAY	 ? "delay: " DELAY
+		  : f->action == TRIAL_LOSS	 ? "loss: " LOSS
+		  : f->action == TRIAL_PARTITION ? "loss: 100%"
+						 : "reset: true");
 }
 
 void trial__write_faults(const struct trial *t, const struct trial_servers *p, const char *indent,
@@ -236,16 +242,20 @@ void trial__write_faults(const struct trial *t, const struct trial_servers *p, c
 		write_trigger(t, i, p, out);
 		text__add(out, ", for: %s, ",
 			  units__format_duration(f->for_ns, time, sizeof(time)));
-		if (f->action == TRIAL_PARTITION) {
+		/* A simplex needs both of its sides, and clients need not be nodes. */
+		if (f->action == TRIAL_PARTITION &&
+		    (f->peer != VICTIM_NONE || f->direction == TRIAL_DIR_BOTH)) {
 			write_partition(f, p, out);
-		} else if (f->action >= TRIAL_DELAY && f->action <= TRIAL_RESET) {
+		} else if (f->action == TRIAL_PARTITION ||
+			   (f->action >= TRIAL_DELAY && f->action <= TRIAL_RESET)) {
 			write_packets(f, p, out);
 		} else {
 			text__add(out, "to: ");
 			write_target(f, false, p, out);
 			if (f->action >= TRIAL_DISK)
 				text__add(out, ", disk: %s",
-					  f->action == TRIAL_DISK ? "errors" : "{latency: 2s}");
+					  f->action == TRIAL_DISK ? "errors"
+								  : "{latency: " DISK_LATENCY "}");
 			else
 				text__add(out, ", %s: true", trial_action_names[f->action]);
 		}
@@ -277,8 +287,16 @@ static void describe_action(const struct trial_fault *f, const struct trial_serv
 			    struct text *out)
 {
 	static const char *const participles[] = {
-		"isolated",	    "paused", "killed",		  "restarted",	     "delayed",
-		"with packet loss", "reset",  "with disk errors", "with a slow disk"};
+		[TRIAL_PARTITION] = "isolated",
+		[TRIAL_PAUSE] = "paused",
+		[TRIAL_KILL] = "killed",
+		[TRIAL_RESTART] = "restarted",
+		[TRIAL_DELAY] = ("delayed by " DELAY),
+		[TRIAL_LOSS] = ("with " LOSS " packet loss"),
+		[TRIAL_RESET] = "reset",
+		[TRIAL_DISK] = "with disk errors",
+		[TRIAL_SLOW_DISK] = ("with a disk latency of " DISK_LATENCY),
+	};
 	static const char *const directions[] = {"", ", egress only", ", ingress only"};
 
 	if (f->action == TRIAL_PARTITION && f->target == VICTIM_MEMBERS) {

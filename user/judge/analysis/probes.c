@@ -72,6 +72,8 @@ static size_t count_node(const struct history *h, const struct history_probe *p,
 		passed |= successes >= needed;
 		failed |= !(p->successes && passed) && failures >= p->failures;
 		responded |= is_response(h, a);
+		if (a->error && !is_response(h, a))
+			t->no_response = a->error;
 		t->unavailable |= is_unavailable(h, a);
 		if (!a->error)
 			conclusive = 0;

@@ -14,11 +14,12 @@ struct probe_totals {
 	int64_t samples, failures;
 	int64_t consecutive; /* the most consecutive failures at one node */
 	bool failed;
-	bool conclusive;   /* it has failed, and not merely for lack of a response */
-	bool pending;	   /* some node has neither passed nor failed */
-	bool ends_failing; /* the last result at some node is a failure */
-	bool unavailable;  /* it got the status 502 to 504, or no result, during a fault */
-	const char *error; /* of the last failure */
+	bool conclusive;	 /* it has failed, and not merely for lack of a response */
+	bool pending;		 /* some node has neither passed nor failed */
+	bool ends_failing;	 /* the last result at some node is a failure */
+	bool unavailable;	 /* it got the status 502 to 504, or no result, during a fault */
+	const char *error;	 /* of the last failure */
+	const char *no_response; /* the error of the last failure that was no response */
 };
 
 struct probe_totals probes__totals(const struct history *h, size_t probe);

@@ -417,12 +417,13 @@ static bool has_probe_response(const struct metric_at *at)
 
 static void describe_probe(const struct metric_at *at, struct text *t)
 {
+	const struct probe_totals totals = probes__totals(at->a->h, at->i);
+
 	text__add(t, "probe `%s` %s, which proves no violation: %.200s",
 		  json__text(at->json, "name", ""),
-		  probes__totals(at->a->h, at->i).unavailable
-			  ? "got no result during a fault or in the 5 s after it"
-			  : "got no response",
-		  json__text(at->json, "error", ""));
+		  totals.unavailable ? "got no result during a fault or in the 5 s after it"
+				     : "got no response",
+		  totals.no_response ?: "");
 }
 
 const struct evidence need_probe_response = {

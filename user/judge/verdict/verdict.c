@@ -600,11 +600,12 @@ static json_t *evaluation_json(const char *text, const struct evaluation *j)
 
 	add_all(&reason, j->own);
 	add_all(&reason, j->shared);
-	return json_pack("{s:o,s:s,s:o,s:s?,s:o,s:o,s:s?}", "expr", json_utf8(text), "verdict",
+	return json_pack("{s:o,s:s,s:o,s:s*,s:s?,s:o,s:o,s:s?}", "expr", json_utf8(text), "verdict",
 			 verdict__name(j->verdict), "value",
-			 m ? metric_value__json(j->value, m->unit) : json_null(), "unit",
-			 m ? metric__unit(m) : NULL, "found", json_utf8(found), "reason",
-			 json_utf8(reason.v), "definition", m ? m->help : NULL);
+			 m ? metric_value__json(j->value, m->unit) : json_null(), "bound",
+			 metric_value__bound(j->value), "unit", m ? metric__unit(m) : NULL, "found",
+			 json_utf8(found), "reason", json_utf8(reason.v), "definition",
+			 m ? m->help : NULL);
 }
 
 /* ---- the run ---- */

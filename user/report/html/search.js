@@ -32,10 +32,11 @@
 			f.file && el('li', {}, 'Reproduce it: ', el('code', {}, 'chaos run ' + f.file))),
 		el('pre', {}, f.faults));
 
-	document.title = S.name + ': ' + (found ? 'a fault breaks it' : 'nothing found');
+	const nothing = (S.unconfirmed || []).length ? 'nothing confirmed' : 'nothing found';
+	document.title = S.name + ': ' + (found ? 'a fault breaks it' : nothing);
 	[
 		el('section', { class: 'card head' }, el('div', { style: 'display:grid;gap:14px' },
-			el('div', { class: 'title' }, el('span', { class: 'badge ' + verdict }, R.icon(verdict), found ? 'FOUND' : 'NOTHING FOUND'), el('h1', {}, S.name)),
+			el('div', { class: 'title' }, el('span', { class: 'badge ' + verdict }, R.icon(verdict), found ? 'FOUND' : nothing.toUpperCase()), el('h1', {}, S.name)),
 			el('ul', { class: 'findings' }, el('li', {}, `${R.plural(found, 'finding')} in ${R.plural(S.trials.length, 'trial')}.`),
 				S.classes.map((sentence) => el('li', {}, sentence))))),
 		...S.found.concat(S.unconfirmed).map(finding),
