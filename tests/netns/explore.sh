@@ -39,6 +39,8 @@ like "a misspelt fault gets a suggestion" 'did you mean .partition.\?' "$(cat "$
 sed '/^  lab:/,/^  # The clients/c\  allowHost: true\n  endpoints: {app: {netns: /proc/self/ns/net}, db: {netns: /proc/self/ns/net}}' "$tmp/x.yaml" >"$tmp/running.yaml"
 "$CHAOS" explore --out "$tmp/running" "$tmp/running.yaml" >"$tmp/output" 2>&1 </dev/null
 is "an experiment without lab servers cannot be searched" "2 no servers in" "$? $(grep -o 'no servers in' "$tmp/output")" || diag "$(cat "$tmp/output")"
+sed 's/^  # The clients.*/  steps: [{name: rest, run: wait, for: 1s}]/' "$tmp/x.yaml" >"$tmp/steps.yaml"
+like "nor one whose steps would end its trials" 'remove .steps.' "$("$CHAOS" explore --out "$tmp/steps" "$tmp/steps.yaml" 2>&1 </dev/null)"
 sed 's/expect: .*/expect: ["recovery.time < 5s", "availability.longest_gap in fault < 9s"]/' "$tmp/x.yaml" >"$tmp/recovers.yaml"
 echo '  invariants: [{name: up, command: "true", within: 9s}]' >>"$tmp/recovers.yaml"
 "$CHAOS" explore --out "$tmp/recovers" --for 1ms "$tmp/recovers.yaml" >"$tmp/output" 2>&1 </dev/null

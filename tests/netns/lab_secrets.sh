@@ -37,4 +37,10 @@ check "the process that cleans up exits" wait_until 60 has_exited
 is "the log stays, without the secret" '********** ************ YWRtaW46*************A== ready' \
 	"$(paste -sd ' ' "$tmp/run/nodes/a/sh.log")"
 is "the data is removed" sh.log "$(ls "$tmp/run/nodes/a")"
+
+sed -i 's/^  duration: 150s/  duration: 3s\n  faults: [{at: 0s, to: a, kill: true}]/
+	s|server"|&, ready: {command: grep -q ready sh.log, within: 60s}|' "$tmp/e.yaml"
+"$CHAOS" run --out "$tmp/killed" "$tmp/e.yaml" >"$tmp/out" 2>&1 </dev/null
+like "the last lines of a server that has exited are recorded without it" '^\*{10} ' \
+	"$(jq -r 'select(.type == "server_exit").last' "$tmp/killed/events.jsonl" | paste -sd ' ')" || diag "$(cat "$tmp/out")"
 finish

@@ -358,6 +358,11 @@ static int command(int argc, char **argv)
 		    : explore_services__experiment(&a.running, a.opts.seed, &e, &err)) < 0)
 		return cli__fail(EXIT_USAGE, &err);
 	e->gets_faults = mode.gets_faults;
+	if (e->gets_faults && e->n_steps)
+		return cli__error(
+			EXIT_USAGE,
+			"%s: `steps` schedule the faults of the file and end its run, but each trial has faults of its own; remove `steps` and the probes that have a `step`, or use --vary",
+			e->file);
 	/* Without a lab, all trials use the same servers. */
 	if (!e->has_lab)
 		a.opts.jobs = 1;

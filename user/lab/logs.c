@@ -2,6 +2,7 @@
 #include "lab/logs.h"
 
 #include "lib/cleanup.h"
+#include "lib/str/secret.h"
 #include "lib/text.h"
 
 #include <fcntl.h>
@@ -107,6 +108,7 @@ const char *lab_log__tail(const char *path, unsigned int n, const char *prefix, 
 	while (len && (text[len - 1] == '\n' || text[len - 1] == '\0'))
 		len--;
 	text[len] = '\0';
+	secret__redact_truncated(text, len);
 	for (const char *s = last_lines(text, len, n); *s; s += *s == '\n') {
 		size_t line = strcspn(s, "\n");
 

@@ -184,6 +184,11 @@ int cli__explore_search(const struct experiment *e, const struct explore_options
 			EXIT_USAGE,
 			"%s: no servers in `lab`; the search starts its own. For running services, use --vary or --links",
 			e->file);
+	if (e->until_stopped)
+		return cli__error(
+			EXIT_USAGE,
+			"%s: the run without faults would never end; expected a time such as `duration: 10s`",
+			e->file);
 	if (e->n_faults && !cli_quiet)
 		printf("The faults of %s are ignored\n", e->file);
 	for (size_t i = 0; i < e->n_expect && !cli_quiet; i++)
