@@ -61,9 +61,17 @@ sed -i 's/faults: \[{at: 1s,/faults: [{name: first, at: 500ms, for: 300ms, from:
 explore --vary seconds=1..2 --trials 2
 is "a longer fault has the same time after it" "4 5" "$(jq '.duration_s | round' "$tmp"/out/trials/*/summary.json | sort | xargs)"
 rm -rf "$tmp/out"
-sed -i 's/expect: \[/&"writes.acked >= 1", /' "$tmp/x.yaml"
+sed -i 's/faults: \[/&{name: op, at: 0s, to: db, command: "true"}, {name: bg, at: 0s, for: 4s, to: db, delay: 1ms}, /' "$tmp/x.yaml"
 explore --vary seconds=1..2 --trials 2
-is "unless an expectation depends on the duration" "4 4" "$(jq '.duration_s | round' "$tmp"/out/trials/*/summary.json | xargs)"
+is "also beside an action and a fault that lasts longer" "4 5" "$(jq '.duration_s | round' "$tmp"/out/trials/*/summary.json | sort | xargs)"
+rm -rf "$tmp/out"
+sed -i 's/name: bg, at: 0s, for: 4s,/name: bg, at: 0s,/' "$tmp/x.yaml"
+explore --vary seconds=1..2 --trials 2
+is "a fault without an end is not made longer" "4 4" "$(jq '.duration_s | round' "$tmp"/out/trials/*/summary.json | xargs)"
+rm -rf "$tmp/out"
+sed -i 's/name: bg, at: 0s,/& for: 4s,/; s/expect: \[/&"writes.acked >= 1", /' "$tmp/x.yaml"
+explore --vary seconds=1..2 --trials 2
+is "nor a run with an expectation that depends on the duration" "4 4" "$(jq '.duration_s | round' "$tmp"/out/trials/*/summary.json | xargs)"
 like "which the trial says" 'seconds=2, with only 1s left to recover' "$(cat "$tmp/output")"
 
 # A server outside a lab, which stays slow for good once it has had more than 35 requests in a second.

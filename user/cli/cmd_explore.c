@@ -107,14 +107,35 @@ static void parse_vary(struct argp_state *state, struct vary_options *v, const c
 		argp_error(state, "--vary: `%s` twice; expected two variables", v->axes[0].name);
 }
 
+/* Refuse the options that would have no effect on this kind of exploration. */
+static void validate_mode(struct argp_state *state, const struct explore_args *a)
+{
+	const bool links = a->links, vary = a->vary.n_axes, search = !links && !vary;
+	const struct {
+		const char *name;
+		bool given, applies;
+	} all[] = {
+		{"--links", links, !vary},
+		{"--faults", a->opts.actions, search},
+		{"--first", a->opts.first, search},
+		{"--strategy", a->opts.random, search},
+		{"--for", a->opts.for_ns, !links},
+		{"--trials", a->opts.trials, !links},
+		{"--fault-duration", a->opts.fault_ns, links},
+		{"--json", a->json, !search},
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(all); i++)
+		if (all[i].given && !all[i].applies)
+			argp_error(state, "%s; expected no %s with it",
+				   vary	   ? "--vary runs the faults of FILE"
+				   : links ? "--links tries three faults on each link"
+					   : "without --links or --vary, this is a search",
+				   all[i].name);
+}
+
 static void validate_vary(struct argp_state *state, const struct explore_args *a)
 {
-	if (a->links || a->opts.actions || a->opts.first || a->opts.random)
-		argp_error(state, "--vary runs the faults of FILE; expected no %s with it",
-			   a->links	     ? "--links"
-			   : a->opts.actions ? "--faults"
-			   : a->opts.first   ? "--first"
-					     : "--strategy");
 	for (const struct axis *x = a->vary.axes; x < a->vary.axes + a->vary.n_axes; x++)
 		for (const char *const *set = a->set.v; *set; set++)
 			if (!strncmp(*set, x->name, strlen(x->name)) &&
@@ -130,8 +151,8 @@ static void validate_args(struct argp_state *state, struct explore_args *a)
 
 	if (a->install || a->in_pod)
 		return;
-	if (a->vary.n_axes)
-		validate_vary(state, a);
+	validate_mode(state, a);
+	validate_vary(state, a);
 	if (!c->image && (c->kubeconfig || c->context || c->ns || c->chaos_image))
 		argp_error(state, "a cluster needs an --image that contains the servers");
 	if (c->image && x->url)
@@ -336,9 +357,7 @@ static int command(int argc, char **argv)
 	_cleanup_(cleanup_experiment) struct experiment *e = NULL;
 	_cleanup_(cleanup_listener) struct listener listener = {.fd = -1};
 	_cleanup_free_ char *out = NULL;
-	struct explore_args a = {.opts = {.for_ns = 30 * 60 * NS_PER_S,
-					  .fault_ns = 3 * NS_PER_S,
-					  .seed = cli__random_seed()}};
+	struct explore_args a = {.opts.seed = cli__random_seed()};
 	struct experiment_mode mode = {.set = a.set.v};
 	struct error err = {0};
 	int status;
@@ -349,6 +368,8 @@ static int command(int argc, char **argv)
 		return pod__install(a.install, &err) ? cli__fail(EXIT_RUNTIME, &err) : 0;
 	if (a.in_pod)
 		return run_in_pod(a.in_pod, &a.opts);
+	a.opts.for_ns = a.opts.for_ns ?: 30 * 60 * NS_PER_S;
+	a.opts.fault_ns = a.opts.fault_ns ?: 3 * NS_PER_S;
 	if (!a.opts.actions)
 		a.opts.actions = (1u << TRIAL_ACTIONS) - 1;
 	if (!a.opts.jobs)

@@ -29,14 +29,6 @@ bool variant__can_evaluate(const char *text, bool has_faults)
 	return has_faults || (e->phase != IN_FAULT && e->phase != IN_RECOVERY);
 }
 
-bool variant__needs_time(const char *text)
-{
-	_cleanup_(cleanup_expect) struct expect *e = NULL;
-	struct error err = {0};
-
-	return !expect__parse(text, &e, &err) && (e->op == EXPECT_GT || e->op == EXPECT_GE);
-}
-
 /* Returns true for an upper limit on a latency, an error rate or another metric of performance. */
 static bool is_performance_limit(const struct expect *e)
 {
@@ -51,8 +43,9 @@ bool variant__depends_on_duration(const char *text)
 
 	if (expect__parse(text, &e, &err) || (e->phase != IN_WHOLE_RUN && e->phase != IN_RECOVERY))
 		return false;
-	return variant__needs_time(text) || e->metric->unit == UNIT_RATIO ||
-	       e->metric->unit == UNIT_MS || e->metric->unit == UNIT_PER_S;
+	return e->op == EXPECT_GT || e->op == EXPECT_GE ||
+	       (e->number && (e->metric->unit == UNIT_RATIO || e->metric->unit == UNIT_MS ||
+			      e->metric->unit == UNIT_PER_S));
 }
 
 int64_t variant__time_limit(const char *text)
@@ -61,8 +54,8 @@ int64_t variant__time_limit(const char *text)
 	struct error err = {0};
 
 	if (expect__parse(text, &e, &err) || !is_performance_limit(e) ||
-	    e->metric->unit != UNIT_SECONDS || variant__can_evaluate(text, false) ||
-	    e->phase != IN_WHOLE_RUN || e->number > TIME_LIMIT_MAX_S)
+	    e->metric->unit != UNIT_SECONDS || e->phase != IN_WHOLE_RUN ||
+	    e->number > TIME_LIMIT_MAX_S)
 		return 0;
 	return (int64_t)(e->number * NS_PER_S);
 }

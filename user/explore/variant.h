@@ -28,13 +28,13 @@ bool variant__can_evaluate(const char *text, bool has_faults);
 /* A trial without a recovery is repeated with this much more time, as a circuit breaker needs. */
 #define RECOVERY_EXTRA_NS (15 * NS_PER_S)
 
-/* Returns whether the expectation @text is a lower limit, which a shorter run may not reach. */
-bool variant__needs_time(const char *text);
-
-/* The same, or an average or a percentile of the whole run, which a longer run improves. */
+/*
+ * Returns whether the expectation @text is a lower limit, which a shorter run may not reach, or is about an
+ * average or a percentile of the whole run, which a longer run improves.
+ */
 bool variant__depends_on_duration(const char *text);
 
-/* Returns the limit of the expectation @text if it is one on a time after a fault, or else 0. */
+/* Returns the limit of the expectation @text if it is one on a time, such as that of an outage, or else 0. */
 int64_t variant__time_limit(const char *text);
 
 /*

@@ -215,15 +215,17 @@ static void test_limits(void **state)
 	static const struct {
 		const char *text, *without_faults;
 		int64_t time_limit_ns;
-		bool needs_time;
+		bool depends_on_duration;
 	} cases[] = {
 		{"latency.service.p50 in fault <= 100ms", "latency.service.p50 <= 100ms"},
 		{"requests.failed in recovery == 0", "requests.failed == 0"},
-		{"requests.failed in fault > 0", NULL, .needs_time = true},
-		{"writes.acked >= 480", NULL, .needs_time = true},
+		{"requests.failed in fault > 0"},
+		{"writes.acked >= 480", NULL, .depends_on_duration = true},
+		{"requests.error_rate <= 25%", NULL, .depends_on_duration = true},
+		{"requests.error_rate == 0%"},
 		{"recovery.time <= 20s", NULL, 20 * S},
 		{"recovery.time != never"},
-		{"availability.gap <= 20s"},
+		{"availability.gap <= 20s", NULL, 20 * S},
 	};
 
 	(void)state;
@@ -232,7 +234,7 @@ static void test_limits(void **state)
 
 		if (strcmp(text, cases[i].without_faults ?: cases[i].text) != 0 ||
 		    variant__time_limit(cases[i].text) != cases[i].time_limit_ns ||
-		    variant__needs_time(cases[i].text) != cases[i].needs_time)
+		    variant__depends_on_duration(cases[i].text) != cases[i].depends_on_duration)
 			fail_msg("%s: %s", cases[i].text, text);
 	}
 }

@@ -24,7 +24,7 @@ static struct {
 	struct pool pool;
 	size_t id;
 	unsigned int lab_runs;
-	const char *verdicts; /* of the next runs: `p`ass, `f`ail or `u`nknown */
+	const char *verdicts; /* of the next runs: `p`ass, `f`ail, `u`nknown or `d`own at the end */
 	char labs[8];	      /* of the runs of a trial: `n`ew or `r`eused */
 } x;
 
@@ -62,8 +62,13 @@ static int finish(struct pool *p, int64_t timeout_ns, int wake_fd, struct pool_r
 				    .summary =
 					    json_pack("{s:s,s:s}", "status", "complete", "verdict",
 						      verdict == 'p'   ? "pass"
-						      : verdict == 'f' ? "fail"
-								       : "unknown")};
+						      : verdict == 'u' ? "unknown"
+								       : "fail")};
+	if (verdict == 'd')
+		json_object_set_new(ret->summary, "defaults",
+				    json_pack("[{s:s,s:s}]", "expr",
+					      "availability.missing_at_end == 0", "verdict",
+					      "fail"));
 	return 0;
 }
 
@@ -171,6 +176,14 @@ static void test_inconclusive_runs(void **state)
 	assert_string_equal(run(TRIAL_PAUSE, 5, ORIGIN_SEARCH, "p"), "n");
 }
 
+static void test_time_to_recover(void **state)
+{
+	(void)state;
+	x.e->duration_ns = 60 * NS_PER_S;
+	assert_string_equal(run(TRIAL_PARTITION, 9, ORIGIN_SEARCH, "dp"), "rn");
+	assert_int_equal(x.trials.log.v[1].duration_ns, 60 * NS_PER_S);
+}
+
 static void test_equivalent_servers(void **state)
 {
 	static const char source[] =
@@ -197,6 +210,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_only_first_runs_reuse, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_labs_that_are_not_kept, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_inconclusive_runs, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(test_time_to_recover, set_up, tear_down),
 		cmocka_unit_test(test_equivalent_servers),
 	};
 

@@ -119,7 +119,7 @@ static int64_t run_duration(const struct sweep *s, bool extended)
 	bool keep = extended;
 
 	for (size_t i = 0; i < s->e->n_expect; i++)
-		keep |= variant__needs_time(s->e->expect[i].text);
+		keep |= variant__depends_on_duration(s->e->expect[i].text);
 	return keep && !s->e->until_stopped && s->e->duration_ns > ns ? s->e->duration_ns : ns;
 }
 

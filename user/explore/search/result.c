@@ -176,8 +176,11 @@ static bool misses_recovery(const json_t *list)
 		const bool unknown = !strcmp(verdict, "unknown");
 		struct error err = {0};
 
-		if (expect__parse(json__text(x, "expr", ""), &e, &err) ||
-		    e->metric->unit != UNIT_SECONDS)
+		if (expect__parse(json__text(x, "expr", ""), &e, &err))
+			continue;
+		if (!strcmp(verdict, "fail") && strstr(e->metric->path, "missing_at_end"))
+			return true;
+		if (e->metric->unit != UNIT_SECONDS)
 			continue;
 		if (unknown && !strcmp(json__text(x, "bound", ""), "at least"))
 			return true;

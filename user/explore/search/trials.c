@@ -11,6 +11,7 @@
 #include "run/run.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 enum {
 	ATTEMPTS = 3,
@@ -32,13 +33,17 @@ static void report_progress(const struct trials *t)
 						  .budget_ns = t->o->for_ns});
 }
 
-/* Return the time after the last fault that the expectations of @e need for their verdict. */
-static int64_t tail_for_expectations(const struct experiment *e)
+/*
+ * Return the time after the last fault that the expectations of @e need for their verdict. A limit on
+ * an outage needs time only if the system is @unrecovered.
+ */
+static int64_t tail_for_expectations(const struct experiment *e, bool unrecovered)
 {
 	int64_t ns = 0;
 
 	for (size_t i = 0; i < e->n_expect; i++)
-		if (variant__time_limit(e->expect[i].text) > ns)
+		if (variant__time_limit(e->expect[i].text) > ns &&
+		    (unrecovered || !variant__can_evaluate(e->expect[i].text, false)))
 			ns = variant__time_limit(e->expect[i].text);
 	return ns ? ns + RECOVERY_MARGIN_NS : 0;
 }
@@ -59,7 +64,7 @@ int trials__open(struct trials *t, const struct experiment *e, const struct expl
 			     .ui = ui,
 			     .start_ns = clock__now(),
 			     .fresh = !explore__reuses_labs(e, o),
-			     .min_tail_ns = tail_for_expectations(e),
+			     .min_tail_ns = tail_for_expectations(e, false),
 			     .seed = o->seed};
 	t->log.fd = -1;
 	r = explore__create_directories(o->out, err);
@@ -100,7 +105,7 @@ static bool needs_own_duration(const struct experiment *e)
 	for (size_t i = 0; i < e->n_probes; i++)
 		needs |= e->probes[i].health.at_ns || e->probes[i].health.for_ns;
 	for (size_t i = 0; i < e->n_expect; i++)
-		needs |= variant__needs_time(e->expect[i].text);
+		needs |= variant__depends_on_duration(e->expect[i].text);
 	return needs;
 }
 
@@ -288,13 +293,19 @@ int trials__start(struct trials *t, const struct trial *trial, enum trial_origin
 }
 
 /*
- * The system has not recovered by the end of @entry. Give all trials more time, once in a search.
- * Returns true if @entry had less than that, and must be run again.
+ * The system has not recovered by the end of @entry. Give all trials more time, once in a search, and at least
+ * what the file allows by its duration and its limits. Returns true if @entry had less than that, and must be run again.
  */
 static bool extend_tail(struct trials *t, const struct trial_entry *entry)
 {
-	if (t->min_tail_ns == tail_for_expectations(t->e))
-		t->min_tail_ns = trials__postpone(t, &entry->trial).tail_ns + RECOVERY_EXTRA_NS;
+	if (t->min_tail_ns == tail_for_expectations(t->e, false)) {
+		const struct trial postponed = trials__postpone(t, &entry->trial);
+		const int64_t heal_ns = trial__duration(&postponed, 0) - postponed.tail_ns;
+
+		t->min_tail_ns =
+			MAX(postponed.tail_ns + RECOVERY_EXTRA_NS, t->e->duration_ns - heal_ns);
+		t->min_tail_ns = MAX(t->min_tail_ns, tail_for_expectations(t->e, true));
+	}
 	return entry->min_tail_ns < t->min_tail_ns;
 }
 

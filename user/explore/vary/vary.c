@@ -27,9 +27,14 @@ enum { CONTROL_ATTEMPTS = 2 };
 struct corners {
 	uint64_t hash;	  /* of them and of all values; it identifies this search */
 	bool only_faults; /* all trials are the same until their first fault */
-	/* The longest time from the last fault to the end. 0 if the duration itself is varied. */
-	int64_t tail_ns;
+	/* The longest time after each fault, by its name. NULL if the duration itself is varied. */
+	json_t *tails;
 };
+
+static void corners__reset(struct corners *c)
+{
+	json_decref(c->tails);
+}
 
 struct variation {
 	const struct experiment *e; /* with the values of its file */
@@ -54,6 +59,7 @@ struct variation {
 static void variation__reset(struct variation *v)
 {
 	pool__free(v->pool);
+	corners__reset(&v->corners);
 	safe_close(v->fd);
 	for (size_t i = 0; i < v->n_descriptions; i++)
 		free(v->descriptions[i]);
@@ -99,22 +105,27 @@ static int load(const struct vary_options *vary, struct grid_point p, uint64_t s
 	return 0;
 }
 
+static bool is_endless(const struct fault *f)
+{
+	return f->for_ns < 0 || (f->every_ns && !f->times);
+}
+
 /* Return the time from the start of @f to the end of its last occurrence, or 0 if it has none. */
 static int64_t span_of(const struct fault *f)
 {
-	if (f->for_ns < 0 || (f->every_ns && !f->times))
+	if (is_endless(f))
 		return 0;
 	return f->for_ns + (f->every_ns ? (f->times - 1) * f->every_ns : 0);
 }
 
 /*
- * Return the time from the end of the last fault to the end of @e, if every event that a fault waits
- * for comes at once.
+ * Return for each fault the time from its end to that of @e, if every event that a fault waits for
+ * comes at once. The caller frees the array.
  */
-static int64_t tail_of(const struct experiment *e)
+static int64_t *tails_of(const struct experiment *e)
 {
 	_cleanup_free_ int64_t *start_ns = xcalloc(e->n_faults + 1, sizeof(*start_ns));
-	int64_t end_ns = 0;
+	int64_t *tail_ns = xcalloc(e->n_faults + 1, sizeof(*tail_ns));
 	bool changed = true;
 
 	/* A fault may wait for one that comes later in the file. */
@@ -133,16 +144,27 @@ static int64_t tail_of(const struct experiment *e)
 								      : 0));
 			changed |= ns != start_ns[i];
 			start_ns[i] = ns;
-			end_ns = MAX(end_ns, ns + span_of(f));
+			tail_ns[i] = e->duration_ns - ns - span_of(f);
 		}
 	}
-	return e->duration_ns - end_ns;
+	return tail_ns;
+}
+
+static void keep_longest_tails(json_t *tails, const struct experiment *e)
+{
+	_cleanup_free_ int64_t *tail_ns = tails_of(e);
+
+	for (size_t i = 0; i < e->n_faults; i++)
+		if (!is_endless(&e->faults[i]) &&
+		    tail_ns[i] >= json__integer(tails, e->faults[i].name, tail_ns[i]))
+			json_object_set_new(tails, e->faults[i].name, json_integer(tail_ns[i]));
 }
 
 /* Load the corners of the grid, so that an invalid range is refused before anything starts. */
 static int check_corners(const struct vary_options *vary, struct corners *ret, struct error *err)
 {
 	struct corners c = {.hash = HASH_INIT, .only_faults = true};
+	json_auto_t *tails = json_object();
 	_cleanup_free_ char *first = NULL;
 	bool same_duration = true;
 	int64_t duration_ns = 0;
@@ -163,19 +185,20 @@ static int check_corners(const struct vary_options *vary, struct corners *ret, s
 		duration_ns = duration_ns ?: e->duration_ns;
 		same_duration &= e->duration_ns == duration_ns;
 		c.only_faults &= !strcmp(first, plain);
-		c.tail_ns = same_duration ? MAX(c.tail_ns, tail_of(e)) : 0;
+		keep_longest_tails(tails, e);
 		c.hash = hash__update(c.hash, e->resolved, strlen(e->resolved));
 	}
 	for (const struct axis *a = vary->axes; a < vary->axes + vary->n_axes; a++)
 		for (size_t i = 0; i < a->n; i++)
 			c.hash = hash__update(c.hash, a->v[i].text, strlen(a->v[i].text));
+	c.tails = same_duration ? TAKE_PTR(tails) : NULL;
 	*ret = c;
 	return 0;
 }
 
 int vary_options__check(const struct vary_options *vary, struct error *err)
 {
-	struct corners c;
+	_cleanup_(corners__reset) struct corners c = {0};
 
 	return check_corners(vary, &c, err);
 }
@@ -220,16 +243,32 @@ static int open_variation(struct variation *v, struct error *err)
 }
 
 /*
- * Return by how much @e has less time after its faults than another trial. That would look like a
- * threshold beyond which the system does not recover.
+ * Return by how much @e has less time after one of its faults than another trial, which would look
+ * like a threshold beyond which the system does not recover. Each fault counts by itself, since the
+ * one that ends last may be a constant background or an action. @ret_left_ns may be NULL.
  */
-static int64_t missing_tail(const struct variation *v, const struct experiment *e)
+static int64_t missing_tail(const struct variation *v, const struct experiment *e,
+			    int64_t *ret_left_ns)
 {
-	return v->corners.tail_ns ? MAX(v->corners.tail_ns - tail_of(e), 0) : 0;
+	_cleanup_free_ int64_t *tail_ns = tails_of(e);
+	int64_t missing_ns = 0;
+
+	for (size_t i = 0; i < e->n_faults; i++) {
+		const int64_t ns =
+			json__integer(v->corners.tails, e->faults[i].name, tail_ns[i]) - tail_ns[i];
+
+		if (ns > missing_ns && ret_left_ns)
+			*ret_left_ns = MAX(tail_ns[i], 0);
+		missing_ns = MAX(missing_ns, ns);
+	}
+	return missing_ns;
 }
 
 static bool may_lengthen(const struct experiment *e)
 {
+	for (size_t i = 0; i < e->n_faults; i++)
+		if (is_endless(&e->faults[i]))
+			return false;
 	for (size_t i = 0; i < e->n_expect; i++)
 		if (variant__depends_on_duration(e->expect[i].text))
 			return false;
@@ -241,15 +280,15 @@ static char *describe_trial(const struct variation *v, struct grid_point p,
 			    const struct experiment *e)
 {
 	_cleanup_free_ char *values = axes__describe(v->vary->axes, v->vary->n_axes, p);
-	const int64_t missing_ns = missing_tail(v, e);
+	int64_t left_ns = 0;
+	const int64_t missing_ns = missing_tail(v, e, &left_ns);
 
 	if (!missing_ns)
 		return TAKE_PTR(values);
 	if (may_lengthen(e))
 		return xasprintf("%s, in a run of %gs", values,
 				 (double)(e->duration_ns + missing_ns) / NS_PER_S);
-	return xasprintf("%s, with only %gs left to recover", values,
-			 (double)tail_of(e) / NS_PER_S);
+	return xasprintf("%s, with only %gs left to recover", values, (double)left_ns / NS_PER_S);
 }
 
 static int start_trial(struct variation *v, struct grid_point p, struct error *err)
@@ -262,8 +301,8 @@ static int start_trial(struct variation *v, struct grid_point p, struct error *e
 
 	if (r)
 		return r;
-	if (missing_tail(v, e) && may_lengthen(e)) {
-		r = variant__with_duration(e->resolved, e->duration_ns + missing_tail(v, e),
+	if (missing_tail(v, e, NULL) && may_lengthen(e)) {
+		r = variant__with_duration(e->resolved, e->duration_ns + missing_tail(v, e, NULL),
 					   &longer, err);
 		if (r)
 			return r;
