@@ -184,7 +184,7 @@ static void test_time_to_recover(void **state)
 	assert_int_equal(x.trials.log.v[1].duration_ns, 60 * NS_PER_S);
 }
 
-static void test_equivalent_servers(void **state)
+static void test_servers(void **state)
 {
 	static const char source[] =
 		"apiVersion: netchaos.dev/v1alpha1\n"
@@ -194,6 +194,8 @@ static void test_equivalent_servers(void **state)
 	static const unsigned int classes[] = {0, 1, 0, 2, 3};
 	_cleanup_(cleanup_experiment) struct experiment *e = NULL;
 	_cleanup_(servers__reset) struct trial_servers servers = {0};
+	json_auto_t *links = json_pack("[{s:s,s:s,s:[i,i,i,i,i,i]}]", "from", "n1", "to", "n2",
+				       "ports", 1, 2, 3, 4, 5, 1);
 	struct error err = {0};
 
 	(void)state;
@@ -202,6 +204,8 @@ static void test_equivalent_servers(void **state)
 	servers__find(e, NULL, &servers);
 	for (size_t i = 0; i < ARRAY_SIZE(classes); i++)
 		assert_int_equal(servers.v[i].class, classes[i]);
+	servers__add_ports(&servers, links);
+	assert_int_equal(servers.v[1].ports.n, 5);
 }
 
 int main(void)
@@ -211,7 +215,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_labs_that_are_not_kept, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_inconclusive_runs, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_time_to_recover, set_up, tear_down),
-		cmocka_unit_test(test_equivalent_servers),
+		cmocka_unit_test(test_servers),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

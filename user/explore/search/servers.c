@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "explore/search/servers.h"
 
+#include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/json.h"
 
@@ -8,8 +9,11 @@
 
 void servers__reset(struct trial_servers *p)
 {
-	for (size_t i = 0; i < p->n; i++)
+	for (size_t i = 0; i < p->n; i++) {
 		free(p->v[i].name);
+		free(p->v[i].ports.v);
+	}
+	free(p->member_ports.v);
 	free(p->v);
 	free(p->resource);
 	*p = (struct trial_servers){0};
@@ -135,8 +139,7 @@ static void add_port(struct server_ports *ports, uint16_t port)
 	for (size_t i = 0; i < ports->n; i++)
 		if (ports->v[i] == port)
 			return;
-	if (ports->n < ARRAY_SIZE(ports->v))
-		ports->v[ports->n++] = port;
+	*ARRAY_ADD(ports->v, ports->n) = port;
 }
 
 void servers__add_ports(struct trial_servers *p, const json_t *links)

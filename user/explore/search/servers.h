@@ -11,9 +11,9 @@
 
 #include <jansson.h>
 
-/* The ports of the connections between servers. Further ones are ignored. */
+/* The ports of the connections between servers. */
 struct server_ports {
-	uint16_t v[4];
+	uint16_t *v;
 	size_t n;
 };
 
