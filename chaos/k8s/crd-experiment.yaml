@@ -735,7 +735,7 @@ spec:
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       follow_redirects:
                                         type: boolean
-                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Other hosts get the headers too, but not the token. Default: false."
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Another scheme, host or port gets no token, cookie or header with a secret value. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -820,7 +820,7 @@ spec:
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       follow_redirects:
                                         type: boolean
-                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Other hosts get the headers too, but not the token. Default: false."
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Another scheme, host or port gets no token, cookie or header with a secret value. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -905,7 +905,7 @@ spec:
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       follow_redirects:
                                         type: boolean
-                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Other hosts get the headers too, but not the token. Default: false."
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Another scheme, host or port gets no token, cookie or header with a secret value. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -995,7 +995,7 @@ spec:
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       follow_redirects:
                                         type: boolean
-                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Other hosts get the headers too, but not the token. Default: false."
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Another scheme, host or port gets no token, cookie or header with a secret value. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -1080,7 +1080,7 @@ spec:
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       follow_redirects:
                                         type: boolean
-                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Other hosts get the headers too, but not the token. Default: false."
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Another scheme, host or port gets no token, cookie or header with a secret value. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -1170,7 +1170,7 @@ spec:
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       follow_redirects:
                                         type: boolean
-                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Other hosts get the headers too, but not the token. Default: false."
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Another scheme, host or port gets no token, cookie or header with a secret value. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -1255,7 +1255,7 @@ spec:
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       follow_redirects:
                                         type: boolean
-                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Other hosts get the headers too, but not the token. Default: false."
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Another scheme, host or port gets no token, cookie or header with a secret value. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -1340,7 +1340,7 @@ spec:
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       follow_redirects:
                                         type: boolean
-                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Other hosts get the headers too, but not the token. Default: false."
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Another scheme, host or port gets no token, cookie or header with a secret value. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -1430,7 +1430,7 @@ spec:
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       follow_redirects:
                                         type: boolean
-                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Other hosts get the headers too, but not the token. Default: false."
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Another scheme, host or port gets no token, cookie or header with a secret value. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -1515,7 +1515,7 @@ spec:
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       follow_redirects:
                                         type: boolean
-                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Other hosts get the headers too, but not the token. Default: false."
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Another scheme, host or port gets no token, cookie or header with a secret value. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -1605,7 +1605,7 @@ spec:
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       follow_redirects:
                                         type: boolean
-                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Other hosts get the headers too, but not the token. Default: false."
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Another scheme, host or port gets no token, cookie or header with a secret value. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -1690,7 +1690,7 @@ spec:
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       follow_redirects:
                                         type: boolean
-                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Other hosts get the headers too, but not the token. Default: false."
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Another scheme, host or port gets no token, cookie or header with a secret value. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -1775,7 +1775,7 @@ spec:
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       follow_redirects:
                                         type: boolean
-                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Other hosts get the headers too, but not the token. Default: false."
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Another scheme, host or port gets no token, cookie or header with a secret value. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -1865,7 +1865,7 @@ spec:
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       follow_redirects:
                                         type: boolean
-                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Other hosts get the headers too, but not the token. Default: false."
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Another scheme, host or port gets no token, cookie or header with a secret value. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -1950,7 +1950,7 @@ spec:
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       follow_redirects:
                                         type: boolean
-                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Other hosts get the headers too, but not the token. Default: false."
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Another scheme, host or port gets no token, cookie or header with a secret value. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -2035,7 +2035,7 @@ spec:
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       follow_redirects:
                                         type: boolean
-                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Other hosts get the headers too, but not the token. Default: false."
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Another scheme, host or port gets no token, cookie or header with a secret value. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -2125,7 +2125,7 @@ spec:
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       follow_redirects:
                                         type: boolean
-                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Other hosts get the headers too, but not the token. Default: false."
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Another scheme, host or port gets no token, cookie or header with a secret value. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -2210,7 +2210,7 @@ spec:
                                         description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                       follow_redirects:
                                         type: boolean
-                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Other hosts get the headers too, but not the token. Default: false."
+                                        description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Another scheme, host or port gets no token, cookie or header with a secret value. Default: false."
                                       body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         minItems: 1
@@ -2298,7 +2298,7 @@ spec:
                                     description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                                   follow_redirects:
                                     type: boolean
-                                    description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Other hosts get the headers too, but not the token. Default: false."
+                                    description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Another scheme, host or port gets no token, cookie or header with a secret value. Default: false."
                                   body: {minLength: 1, type: string, description: Request body.}
                                   status:
                                     minItems: 1
@@ -3756,7 +3756,7 @@ spec:
                                 description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                               follow_redirects:
                                 type: boolean
-                                description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Other hosts get the headers too, but not the token. Default: false."
+                                description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Another scheme, host or port gets no token, cookie or header with a secret value. Default: false."
                               body: {minLength: 1, type: string, description: Request body.}
                               status:
                                 minItems: 1
@@ -4337,7 +4337,7 @@ spec:
                             description: "Use HTTP/2 instead of HTTP/1.1; without TLS, with prior knowledge (h2c). Default: false."
                           follow_redirects:
                             type: boolean
-                            description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Other hosts get the headers too, but not the token. Default: false."
+                            description: "Follow up to 10 redirects, with the same method and headers, and judge the last response. Another scheme, host or port gets no token, cookie or header with a secret value. Default: false."
                           body: {minLength: 1, type: string, description: Request body.}
                           status:
                             minItems: 1

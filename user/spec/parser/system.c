@@ -92,7 +92,7 @@ static const struct option_def http_options[] = {
 	      .choices = methods, .def = "GET", .help = "HTTP method."),
 	HTTP_OPTIONS(custom_exchange, http),
 	FIELD("follow_redirects", BOOL, custom_exchange, http.follow_redirects, .def = "false",
-	      .help = "Follow up to 10 redirects, with the same method and headers, and judge the last response. Other hosts get the headers too, but not the token."),
+	      .help = "Follow up to 10 redirects, with the same method and headers, and judge the last response. Another scheme, host or port gets no token, cookie or header with a secret value."),
 	FIELD("body", CUSTOM, custom_exchange, body, .parse = parse_body,
 	      .value_type = OPTION_STRING, .help = "Request body."),
 	OPTION("status", CUSTOM, .parse = exchange_status, STATUS_VALUE, .def = "200..299",

@@ -48,12 +48,9 @@ static int on_debug(CURL *easy, curl_infotype type, char *data, size_t size, voi
 static int on_request(void *arg, char *ip, char *local_ip, int port, int local_port)
 {
 	struct http *h = arg;
-	const long before = h->redirects;
 
 	(void)ip, (void)local_ip, (void)port, (void)local_port;
-	curl_easy_getinfo(h->easy, CURLINFO_REDIRECT_COUNT, &h->redirects);
-	return h->no_resend && h->sent && h->redirects == before ? CURL_PREREQFUNC_ABORT
-								 : CURL_PREREQFUNC_OK;
+	return h->no_resend && h->sent ? CURL_PREREQFUNC_ABORT : CURL_PREREQFUNC_OK;
 }
 
 void http__init(struct http *h, size_t max)
@@ -231,10 +228,6 @@ void http__configure(CURL *easy, const struct http_options *o)
 	http__configure_tls(easy, &o->tls);
 	if (o->http2)
 		curl_easy_setopt(easy, CURLOPT_HTTP_VERSION, CURL_HTTP_VERSION_2_PRIOR_KNOWLEDGE);
-	if (!o->follow_redirects)
-		return;
-	curl_easy_setopt(easy, CURLOPT_FOLLOWLOCATION, 1L);
-	curl_easy_setopt(easy, CURLOPT_MAXREDIRS, 10L);
 }
 
 struct curl_slist *http__headers(const struct http_options *o, const char *method, const char *body,
@@ -342,7 +335,7 @@ static void set_request(struct http *h, const struct http_request *rq)
 
 	h->len = 0;
 	h->body[0] = '\0';
-	h->status = h->redirects = 0;
+	h->status = 0;
 	h->sent = h->truncated = false;
 	curl_easy_reset(c); /* This keeps the connection cache. */
 	curl_easy_setopt(c, CURLOPT_URL, rq->url);
@@ -372,7 +365,7 @@ static void set_request(struct http *h, const struct http_request *rq)
 		curl_easy_setopt(c, CURLOPT_FORBID_REUSE, 1L);
 }
 
-int http__send(struct http *h, const struct http_request *rq, int64_t deadline_ns)
+static int send_once(struct http *h, const struct http_request *rq, int64_t deadline_ns)
 {
 	int64_t left = deadline_ns - clock__now();
 	CURL *c = h->easy;
@@ -397,6 +390,91 @@ int http__send(struct http *h, const struct http_request *rq, int64_t deadline_n
 	if (h->no_resend && h->sent && code == CURLE_COULDNT_CONNECT)
 		return -ECONNRESET;
 	return code == CURLE_WRITE_ERROR && h->truncated ? 0 : http__errno(c, code);
+}
+
+/* Returns "scheme://host:port" for the caller to free, or NULL. */
+static char *origin_of(const char *url)
+{
+	char *scheme = NULL, *host = NULL, *port = NULL, *origin = NULL;
+	CURLU *u = curl_url();
+
+	if (!curl_url_set(u, CURLUPART_URL, url, 0) &&
+	    !curl_url_get(u, CURLUPART_SCHEME, &scheme, 0) &&
+	    !curl_url_get(u, CURLUPART_HOST, &host, 0) &&
+	    !curl_url_get(u, CURLUPART_PORT, &port, CURLU_DEFAULT_PORT))
+		origin = xasprintf("%s://%s:%s", scheme, host, port);
+	curl_free(scheme);
+	curl_free(host);
+	curl_free(port);
+	curl_url_cleanup(u);
+	return origin;
+}
+
+static bool is_same_origin(const char *url, const char *other)
+{
+	_cleanup_free_ char *a = origin_of(url), *b = origin_of(other);
+
+	return a && b && !strcasecmp(a, b);
+}
+
+static bool is_header(const char *line, const char *name)
+{
+	return !strncasecmp(line, name, strlen(name)) && line[strlen(name)] == ':';
+}
+
+/* Returns a copy of the headers of @rq without those that are meant only for its own server. */
+static struct curl_slist *public_headers(const struct http_request *rq)
+{
+	const struct http_options *o = rq->options;
+	struct curl_slist *list = NULL;
+
+	for (const struct curl_slist *x = rq->headers; x; x = x->next) {
+		bool own = is_header(x->data, "Authorization") || is_header(x->data, "Cookie") ||
+			   is_header(x->data, "Host");
+
+		for (size_t i = 0; i < o->n_headers; i++)
+			own |= o->headers[i].secret.text && is_header(x->data, o->headers[i].name);
+		if (!own)
+			list = curl_slist_append(list, x->data);
+	}
+	return list;
+}
+
+#define REDIRECTS_MAX 10
+
+/* libcurl does not follow them itself, because it cannot be told which headers are secret. */
+static int follow_redirects(struct http *h, const struct http_request *rq, int64_t deadline_ns)
+{
+	struct curl_slist *others = public_headers(rq);
+	struct http_request next = *rq;
+	int r = 0;
+
+	for (int n = 0; !r; n++) {
+		_cleanup_free_ char *url = NULL;
+		const char *location = NULL;
+
+		curl_easy_getinfo(h->easy, CURLINFO_REDIRECT_URL, &location);
+		if (!location)
+			break;
+		next.url = url = xstrdup(location);
+		next.headers = is_same_origin(rq->url, url) ? rq->headers : others;
+		if (h->status != 307 && h->status != 308)
+			next.body = NULL;
+		r = n < REDIRECTS_MAX ? send_once(h, &next, deadline_ns) : -EPROTO;
+		/* The first request may have had an effect, whatever becomes of this one. */
+		h->sent = true;
+	}
+	curl_slist_free_all(others);
+	return r;
+}
+
+int http__send(struct http *h, const struct http_request *rq, int64_t deadline_ns)
+{
+	const int r = send_once(h, rq, deadline_ns);
+
+	if (r || !rq->options || !rq->options->follow_redirects)
+		return r;
+	return follow_redirects(h, rq, deadline_ns);
 }
 
 #define STREAM_KEEPALIVE_S 2L

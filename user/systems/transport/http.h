@@ -31,7 +31,6 @@ struct http {
 	 * request fails with -ECONNRESET.
 	 */
 	bool no_resend;
-	long redirects;	      /* that the current request has followed */
 	bool any_certificate; /* set by the caller: skip TLS verification */
 
 	/* These are set by http__authorize() and http__set_token(). */
@@ -102,7 +101,7 @@ struct http_request {
 	const char *method; /* NULL: GET, or POST if there is a body */
 	const char *body;   /* NULL = none */
 	struct curl_slist *headers;
-	const struct http_options *options; /* may be NULL; its headers are not used */
+	const struct http_options *options; /* may be NULL; its headers are not sent */
 };
 /* As http__request(), for any method. */
 int http__send(struct http *h, const struct http_request *rq, int64_t deadline_ns);
