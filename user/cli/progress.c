@@ -319,11 +319,12 @@ static void on_tick(void *arg, const json_t *status)
 	flush(p);
 }
 
-static void on_event(void *arg, int64_t t_ns, const char *text)
+static void on_event(void *arg, int64_t t_ns, const char *text, bool is_count)
 {
 	struct progress *p = arg;
 	char clean[2048];
 
+	(void)is_count;
 	if (p->quiet)
 		return;
 	if (p->tty)

@@ -209,17 +209,33 @@ void journal__event(struct journal *j, enum event_type type, int64_t t_ns, json_
 		json_decref(fields);
 }
 
-void journal__log(struct journal *j, int64_t t_ns, const char *fmt, ...)
+__attribute__((format(printf, 4, 0))) static void
+log_line(struct journal *j, int64_t t_ns, bool is_count, const char *fmt, va_list ap)
 {
 	char line[MESSAGE_MAX];
+
+	vsnprintf(line, sizeof(line), fmt, ap);
+	log_debug("%+.3fs %s", (double)t_ns / NS_PER_S, line);
+	if (j->log)
+		j->log(j->log_arg, t_ns, line, is_count);
+}
+
+void journal__log(struct journal *j, int64_t t_ns, const char *fmt, ...)
+{
 	va_list ap;
 
 	va_start(ap, fmt);
-	vsnprintf(line, sizeof(line), fmt, ap);
+	log_line(j, t_ns, false, fmt, ap);
 	va_end(ap);
-	log_debug("%+.3fs %s", (double)t_ns / NS_PER_S, line);
-	if (j->log)
-		j->log(j->log_arg, t_ns, line);
+}
+
+void journal__log_count(struct journal *j, int64_t t_ns, const char *fmt, ...)
+{
+	va_list ap;
+
+	va_start(ap, fmt);
+	log_line(j, t_ns, true, fmt, ap);
+	va_end(ap);
 }
 
 static void add_warning(struct journal *j, const char *message)

@@ -23,8 +23,11 @@
 
 struct journal;
 
-/* Receives a line for the user about something that happened at run time @t_ns. */
-typedef void journal_log_fn(void *arg, int64_t t_ns, const char *line);
+/*
+ * Receives a line for the user about something that happened at run time @t_ns. With @is_count, it
+ * says how much has happened on this machine, so an equal line of another one is no repetition.
+ */
+typedef void journal_log_fn(void *arg, int64_t t_ns, const char *line, bool is_count);
 
 /* @log may be NULL. */
 struct journal *journal__new(journal_log_fn *log, void *arg);
@@ -98,6 +101,9 @@ void journal__finish(struct journal *j, const struct sampling_losses *losses);
 void journal__event(struct journal *j, enum event_type type, int64_t t_ns, json_t *fields);
 /* Shows a line to the user and writes it to chaos.log. It is not recorded. */
 void journal__log(struct journal *j, int64_t t_ns, const char *fmt, ...)
+	__attribute__((format(printf, 3, 4)));
+/* The same for a count; see journal_log_fn. */
+void journal__log_count(struct journal *j, int64_t t_ns, const char *fmt, ...)
 	__attribute__((format(printf, 3, 4)));
 
 enum note_level { NOTE_INFO, NOTE_WARNING, NOTE_ERROR };

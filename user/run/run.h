@@ -56,8 +56,8 @@ enum {
  * name, here, attached}]. Once the run has ended, it has status and reason as well.
  */
 struct run_ui {
-	/* Receives a line for the user about something that happened at run time @t_ns. */
-	void (*event)(void *arg, int64_t t_ns, const char *text);
+	/* Receives a line for the user; see journal_log_fn. */
+	void (*event)(void *arg, int64_t t_ns, const char *text, bool is_count);
 	/*
 	 * Reports setup progress for each node and device, such as "nodes are ready", 3 of 100. It
 	 * may be called from another thread.

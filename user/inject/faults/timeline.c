@@ -754,6 +754,15 @@ static void begin_fault(struct timeline *tl, struct fault_state *fs, int64_t t_n
 		begin_process_fault(tl, fs, t_ns);
 }
 
+static bool has_new_hits(const struct fault_state *fs)
+{
+	int64_t before[HITS], now[HITS];
+
+	hits__of(&fs->before, before);
+	hits__of(&fs->total, now);
+	return memcmp(before, now, sizeof(now)) != 0;
+}
+
 /* Ends the fault. With only_if, its window may continue on another endpoint. */
 static void clear_fault(struct timeline *tl, struct fault_state *fs, int64_t t_ns)
 {
@@ -771,9 +780,12 @@ static void clear_fault(struct timeline *tl, struct fault_state *fs, int64_t t_n
 		process_faults__end(tl->processes, fs->i);
 	}
 	record_fault(tl, fs, "cleared", t_ns);
-	journal__log(tl->ctx->journal, t_ns, "%s: cleared%s%s", fs->f->name, log_counts ? ", " : "",
-		     log_counts ? timeline__changes(&fs->before, &fs->total, buf, sizeof(buf))
-				: "");
+	/* With several machines, no hits here say nothing: the packets may all pass the others. */
+	if (log_counts && (!tl->ctx->e->has_ssh || has_new_hits(fs)))
+		journal__log_count(tl->ctx->journal, t_ns, "%s: cleared, %s", fs->f->name,
+				   timeline__changes(&fs->before, &fs->total, buf, sizeof(buf)));
+	else
+		journal__log(tl->ctx->journal, t_ns, "%s: cleared", fs->f->name);
 	if (log_counts)
 		fs->before = fs->total;
 	established__end(TAKE_PTR(fs->established));

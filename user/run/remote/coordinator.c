@@ -238,20 +238,16 @@ static void on_hello(struct coordinator *c, struct machine *m)
 
 static void on_log(struct coordinator *c, const struct machine *m, const json_t *message)
 {
-	static const char no_hit[] = ", no packet was hit";
+	const bool is_count = json_is_true(json_object_get(message, "is_count"));
 	const int64_t now = clock__now(), t_ns = json__integer(message, "t_ns", 0);
-	char line[400], *tail;
+	char line[400];
 	const json_t *shown;
 
 	snprintf(line, sizeof(line), "%s", json__text(message, "text", ""));
-	/* That says nothing about the fault, whose packets may all pass other machines. */
-	tail = strstr(line, no_hit);
-	if (tail)
-		*tail = '\0';
 	/* A line that one machine repeats is news, and so is a count, which is that of its machine. */
 	shown = json_object_get(c->recent, line);
 	if (now - json__integer(shown, "at_ns", INT64_MIN / 2) < REPEAT_MS * NS_PER_MS &&
-	    strcmp(json__text(shown, "machine", ""), m->name) != 0 && !strstr(line, ": cleared, "))
+	    strcmp(json__text(shown, "machine", ""), m->name) != 0 && !is_count)
 		return;
 	if (json_object_size(c->recent) > RECENT_LINES_MAX)
 		json_object_clear(c->recent);

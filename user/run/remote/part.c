@@ -31,12 +31,13 @@ json_t *part__string(const char *text)
 	return json_string(copy);
 }
 
-static void on_event(void *arg, int64_t t_ns, const char *text)
+static void on_event(void *arg, int64_t t_ns, const char *text, bool is_count)
 {
 	struct machine_part *p = arg;
 
 	channel__send(p->agent, "log",
-		      json_pack("{s:I,s:o}", "t_ns", (json_int_t)t_ns, "text", part__string(text)));
+		      json_pack("{s:I,s:o,s:b}", "t_ns", (json_int_t)t_ns, "text",
+				part__string(text), "is_count", is_count));
 }
 
 /* The instances of other machines have no roles and no clients here, and are left out. */

@@ -36,10 +36,11 @@ struct timeline_fixture {
 	struct text log;
 };
 
-static void on_log(void *arg, int64_t t_ns, const char *line)
+static void on_log(void *arg, int64_t t_ns, const char *line, bool is_count)
 {
 	struct timeline_fixture *o = arg;
 
+	assert_int_equal(is_count, strstr(line, ": cleared, ") != NULL);
 	o->lapses += strstr(line, "lease") != NULL;
 	if (strstr(line, "armed") || strstr(line, "cleared"))
 		text__add(&o->log, "%c%g ", strstr(line, "armed") ? '+' : '-', (double)t_ns / S);
