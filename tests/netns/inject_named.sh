@@ -46,7 +46,25 @@ wait $pinger
 like "no packet has passed meanwhile" "[1-9][0-9]* packets transmitted, 0 received" "$(cat "$tmp/ping")"
 is "one run has the name" 1 "$(runs "$name")"
 
-like "--after warns of its gap" "warning: .*--after" "$(detach loss 100% --after 1kb --name "$name")"
+serve "$B" 7
+like "--after warns that the earlier fault has no counts" "warning: .*--after" "$(detach delay 1ms --after 1kb --name "$name")"
+wait_until 60 echoes "$A" 192.0.2.2 7
+coproc client { exec ip netns exec "$A" socat - TCP:192.0.2.2:7 2>/dev/null; }
+bg+=($!)
+# answer TEXT: sets $length to the number of bytes that are echoed on that connection.
+answer()
+{
+	local line
+
+	echo "$1" >&"${client[1]}" && read -rt 60 line <&"${client[0]}"
+	length=${#line}
+}
+answer "$(printf %02000d 0)"
+is "a connection sends more than --after" 2000 "$length"
+is "the next fault with --after does not warn" "$name" "$(detach reset --after 1kb --name "$name")"
+answer x
+is "and hits that connection at once" 0 "$length"
+check "but not a new one" wait_until 60 echoes "$A" 192.0.2.2 7
 for n in 1 2; do
 	detach loss 100% --connections 30% --name "$name" --out "$tmp/ratio$n" >/dev/null
 done
@@ -73,15 +91,44 @@ is "the name stops the fault first" 1 "$("$CHAOS" stop "$name" | wc -l)"
 like "and then the experiment" "ended$" "$("$CHAOS" stop "$name")"
 wait "$experiment"
 
-sleep 600 &
-bg+=($!)
+# Even a process that sleeps is scheduled when it is resumed, and so has more context switches.
 for n in 1 2; do
-	"$CHAOS" inject pause --to "pid:${bg[-1]}" --for 60s --detach --name "$name" >/dev/null 2>"$tmp/pause$n"
-	is "pause $n starts" 0 $?
+	sleep 600 &
+	bg+=($!)
 done
-is "only the second warns of a gap" "$tmp/pause2" "$(grep -l "run in between" "$tmp"/pause?)"
-is "a pause replaces a pause" "1 t" "$(runs "$name") $(cut -d' ' -f3 "/proc/${bg[-1]}/stat")"
-"$CHAOS" stop "$name" >/dev/null
+first=${bg[-2]} second=${bg[-1]}
+pause()
+{
+	"$CHAOS" inject pause "$@" --for 4m --detach --name "$name" --rcu-expedited on 2>&1
+}
+is_paused()
+{
+	[ "$(cut -d' ' -f3 "/proc/$1/stat")" = t ]
+}
+is_free()
+{
+	grep -q '^TracerPid:.0' "/proc/$1/status"
+}
+switches()
+{
+	grep ctxt_switches "/proc/$1/status"
+}
+pause --to "pid:$first" --to "pid:$second" --out "$tmp/paused" >/dev/null
+wait_until 60 is_paused "$first" && wait_until 60 is_paused "$second"
+tracer=$(awk '/^Tgid/ { print $2 }' "/proc/$(awk '/^TracerPid/ { print $2 }' "/proc/$first/status")/status")
+before=$(switches "$first")
+is "a pause replaces a pause without a warning" "$name" "$(pause --to "pid:$first" --to "pid:$second")"
+is "and again, for fewer processes" "$name 1" "$(pause --to "pid:$first") $(runs "$name")"
+is "the process has not run in between" "$before" "$(switches "$first")"
+check "the one that is no longer selected is resumed" wait_until 60 is_free "$second"
+like "the last one is stopped" "ended; pause" "$("$CHAOS" stop "$name")"
+check "which resumes the process" wait_until 60 is_free "$first"
+check "and ends its tracer" wait_gone 60 "$tracer"
+pause --to "pid:$first" >/dev/null && pause --to "pid:$first" >/dev/null
+id=$("$CHAOS" status | grep -o "^$name-[^ ]*")
+kill -KILL "$(jq .pid "/run/chaos/$id/info.json")"
+check "so does a SIGKILL of the replacement" wait_until 60 is_free "$first"
+forget_runs "\"$name\""
 like "a name needs --detach" "only a fault with --detach" "$("$CHAOS" inject loss 1% --to "netns:$B" --name x --for 1s 2>&1)"
 like "an invalid name" "^chaos: --name: " "$(detach loss 1% --name ../x)"
 finish

@@ -74,7 +74,7 @@ static const struct argp_option common_options[] = {
 	{"allow-idle", CLI_INTO(struct inject_args, run.allow_idle), NULL, 0, "exit with status 0 even if no packet was affected", 4},
 	{"detach", CLI_INTO(struct inject_args, detach), NULL, 0, "return once the fault is active, and print the name of the run for `chaos stop`", 4},
 	{"dry-run", CLI_INTO(struct inject_args, dry_run), NULL, 0, "show what would be affected, as `chaos check` does, and change nothing", 4},
-	{"name", KEY_NAME, "NAME", 0, "with --detach: a name for `chaos stop`; a fault that already has this name is replaced without a gap, except with pause, --sni and --after. For dns: the name in the query, where `*` matches any string", 4},
+	{"name", KEY_NAME, "NAME", 0, "with --detach: a name for `chaos stop`; a fault that already has this name is replaced without a gap, except with --sni. For dns: the name in the query, where `*` matches any string", 4},
 	{"id", CLI_INTO(struct inject_args, spec.name), "NAME", 0, "the name for `chaos stop`; use it with dns, where --name is the name in the query", 4},
 	{"status", KEY_STATUS, "CODE", OPTION_HIDDEN, NULL, 4},
 	{"out", 'o', "DIR", 0, "write a run directory with the record and the report", 4},

@@ -37,6 +37,7 @@ struct injector_config {
 	enum dp_attach_mode mode;
 	enum dp_queue_mode queue;
 	size_t expedite_rcu_from; /* as in struct dp_plan */
+	int streams_fd;		  /* likewise */
 	/* Reports the progress of attaching, possibly from another thread. */
 	void (*progress)(void *arg, const char *what, size_t done, size_t of);
 	void *progress_arg;

@@ -161,6 +161,7 @@ static int create_injector_and_observer(struct run *run, struct error *err)
 		.pin_dir = run->opts->pin_dir,
 		.mode = run->opts->mode,
 		.queue = run->opts->queue,
+		.streams_fd = run->opts->streams_fd,
 		.expedite_rcu_from = expedite_rcu_from(run->opts),
 		.progress = on_progress,
 		.progress_arg = run,

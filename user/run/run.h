@@ -127,6 +127,7 @@ struct run_options {
 	enum dp_attach_mode mode;
 	enum dp_queue_mode queue;
 	enum dp_rcu_mode rcu;
+	int streams_fd;		 /* as in struct dp_plan */
 	const _Atomic int *stop; /* a signal number set by the signal handlers, or 0 */
 	int wake_fd;		 /* readable once *stop is set */
 	struct run_ui ui;

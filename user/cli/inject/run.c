@@ -4,6 +4,8 @@
 #include "cli/inject/experiment.h"
 #include "cli/inject/run.h"
 #include "cli/listen/listen.h"
+#include "inject/datapath/maps.h"
+#include "inject/faults/ptrace_stop.h"
 #include "lib/hits.h"
 #include "lib/json.h"
 #include "lib/os/process.h"
@@ -196,16 +198,11 @@ static void on_tick(void *arg, const json_t *status)
 	safe_close(null);
 }
 
-/* Returns what is not handed over when @f replaces another fault, or NULL. */
-static const char *replacement_gap(const struct fault *f)
+static bool has_same_name(const struct registry_entry *old, const struct experiment *e)
 {
-	if (f->types & 1U << FAULT_PAUSE)
-		return "the earlier fault ends before this pause begins, so the processes run in between, for up to a few seconds; for one long pause, give a long --for and end it with `chaos stop`";
-	if (*f->match.sni)
-		return "connections that are open now have no fault any more, because --sni matches only their ClientHello; select them by --port to change a fault without a gap";
-	if (f->match.after)
-		return "connections that are open now have no fault until they have sent the bytes of --after once more; leave out --after to change a fault without a gap";
-	return NULL;
+	return old->alive && old->owner.uid == geteuid() &&
+	       !strcmp(json__text(old->info, "name", ""), e->name) &&
+	       !strcmp(json__text(old->info, "file", ""), e->file);
 }
 
 /*
@@ -215,7 +212,6 @@ static const char *replacement_gap(const struct fault *f)
  */
 static int stop_runs_of_same_name(const struct experiment *e, const char *id)
 {
-	const char *gap = replacement_gap(&e->faults[0]);
 	struct registry_entry *list = NULL;
 	size_t n = 0, own = 0;
 	int status = EXIT_PASS;
@@ -230,12 +226,8 @@ static int stop_runs_of_same_name(const struct experiment *e, const char *id)
 		json_auto_t *last = NULL;
 		struct error err = {0};
 
-		if (!old->alive || old->owner.uid != geteuid() ||
-		    strcmp(json__text(old->info, "name", ""), e->name) != 0 ||
-		    strcmp(json__text(old->info, "file", ""), e->file) != 0)
+		if (!has_same_name(old, e))
 			continue;
-		if (gap && !cli_quiet)
-			fprintf(stderr, "chaos: warning: %s\n", gap);
 		if (registry__stop(old, &last, &err))
 			status =
 				cli__error(EXIT_RUNTIME, "the earlier `%s` is still active too: %s",
@@ -243,6 +235,53 @@ static int stop_runs_of_same_name(const struct experiment *e, const char *id)
 	}
 	registry__free_list(list, n);
 	return status;
+}
+
+/* Returns the process of the latest run that has the name of @e, or 0. */
+static pid_t find_predecessor(const struct experiment *e)
+{
+	struct registry_entry *list = NULL;
+	size_t n = 0;
+	pid_t pid = 0;
+
+	if (registry__list(&list, &n))
+		return 0;
+	for (size_t i = 0; i < n; i++)
+		if (has_same_name(&list[i], e))
+			pid = registry__pid(list[i].info);
+	registry__free_list(list, n);
+	return pid;
+}
+
+static void warn_of_gap(const char *text)
+{
+	if (!cli_quiet)
+		fprintf(stderr, "chaos: warning: %s\n", text);
+}
+
+/* Continues with the paused processes and the byte counts of the fault that @e replaces, if any. */
+static int take_over(const struct experiment *e, struct run_options *opts)
+{
+	const struct fault *f = &e->faults[0];
+	const pid_t old = find_predecessor(e);
+	const bool shares_pauses = ptrace_stop__share(old) && !e->has_ssh;
+	const int streams = old && f->match.after ? dp_maps__open_streams(old) : -1;
+
+	if (!old)
+		return EXIT_PASS;
+	if (*f->match.sni)
+		warn_of_gap(
+			"connections that are open now have no fault any more, because --sni matches only their ClientHello; select them by --port to change a fault without a gap");
+	else if (f->match.after && streams < 0)
+		warn_of_gap(
+			"connections that are open now have no fault until they have sent the bytes of --after, because the earlier fault has not counted them on this machine");
+	opts->streams_fd = streams < 0 ? 0 : streams;
+	if (!(f->types & 1U << FAULT_PAUSE) || shares_pauses)
+		return EXIT_PASS;
+	/* A process can have only one tracer. */
+	warn_of_gap(
+		"the earlier fault ends before this pause begins, so the processes run in between, for up to a few seconds; for one long pause, give a long --for and end it with `chaos stop`");
+	return stop_runs_of_same_name(e, NULL);
 }
 
 /*
@@ -270,9 +309,6 @@ int inject__detach(const struct experiment *e, struct run_options *opts,
 	pid_t pid;
 
 	warn_no_match(e, run);
-	/* A process can have only one tracer, so an earlier pause must end first. */
-	if (run->named && e->faults[0].types & 1U << FAULT_PAUSE && stop_runs_of_same_name(e, NULL))
-		return EXIT_RUNTIME;
 	fflush(stdout);
 	pid = pipe2(fds, O_CLOEXEC) < 0 ? -errno : process__fork(&(struct fork_options){0});
 	if (pid < 0)
@@ -280,10 +316,14 @@ int inject__detach(const struct experiment *e, struct run_options *opts,
 	if (!pid) {
 		safe_close(fds[0]);
 		close_inherited_fds();
+		if (run->named && take_over(e, opts))
+			_exit(EXIT_RUNTIME);
 		opts->stop = cli__catch_signals(&opts->wake_fd);
 		cli_quiet = true;
 		opts->ui = (struct run_ui){.tick = on_tick, .arg = &fds[1]};
-		_exit(execute(e, opts, run, true));
+		status = execute(e, opts, run, true);
+		ptrace_stop__linger();
+		_exit(status);
 	}
 	safe_close(fds[1]);
 	n = read(fds[0], id, sizeof(id));

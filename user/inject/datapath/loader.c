@@ -304,7 +304,9 @@ static int load_object(struct dp_maps *maps, struct bpf_object_skeleton *s)
 	r = bpf_object__load_skeleton(s);
 	if (r)
 		return r;
-	for (int i = 0; i < DP_N_MAPS && maps->fd[i] < 0; i++) {
+	for (int i = 0; i < DP_N_MAPS; i++) {
+		if (maps->fd[i] >= 0)
+			continue;
 		maps->fd[i] = fcntl(bpf_map__fd(map[i]), F_DUPFD_CLOEXEC, 3);
 		if (maps->fd[i] < 0)
 			return -errno;
@@ -520,6 +522,8 @@ int loader__load_hook(const struct loader_input *in, struct dp_maps *maps, struc
 	int r, tries = 0;
 
 	set_constants(in, &maps->constants);
+	if (in->plan->streams_fd > 0 && has_after(in->plan))
+		maps->fd[DP_MAP_streams] = fcntl(in->plan->streams_fd, F_DUPFD_CLOEXEC, 3);
 	sigfillset(&all);
 	pthread_sigmask(SIG_SETMASK, &all, &old);
 	do

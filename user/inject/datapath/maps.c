@@ -4,6 +4,7 @@
 #include "inject/datapath/bpf_log.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
+#include "lib/file.h"
 #include "lib/memory.h"
 
 #include <bpf/bpf.h>
@@ -17,6 +18,41 @@ static size_t pages(size_t size)
 	const size_t page = (size_t)sysconf(_SC_PAGESIZE);
 
 	return (size + page - 1) / page * page;
+}
+
+/* Returns the ID of the LRU hash map that the file @name in fdinfo describes, or 0. */
+static uint32_t lru_map_id(int fdinfo, const char *name)
+{
+	_cleanup_free_ char *text = NULL;
+	const char *type, *id;
+	size_t len;
+
+	if (file__read_at(fdinfo, name, 4096, false, &text, &len))
+		return 0;
+	type = strstr(text, "\nmap_type:");
+	id = strstr(text, "\nmap_id:");
+	if (!type || !id || strtol(strchr(type, ':') + 1, NULL, 10) != BPF_MAP_TYPE_LRU_HASH)
+		return 0;
+	return (uint32_t)strtoul(strchr(id, ':') + 1, NULL, 10);
+}
+
+/* Other types of maps are not opened, because that can leak a program array; see clear.c. */
+int dp_maps__open_streams(pid_t pid)
+{
+	_cleanup_free_ char *path = xasprintf("/proc/%d/fdinfo", pid);
+	_cleanup_closedir_ DIR *dir = opendir(path);
+
+	for (const struct dirent *d; dir && (d = readdir(dir));) {
+		const uint32_t id = lru_map_id(dirfd(dir), d->d_name);
+		_cleanup_close_ int fd = id ? bpf_map_get_fd_by_id(id) : -1;
+		struct bpf_map_info info = {0};
+		__u32 len = sizeof(info);
+
+		if (fd >= 0 && !bpf_obj_get_info_by_fd(fd, &info, &len) &&
+		    !strcmp(info.name, "streams") && info.max_entries > 1)
+			return TAKE_FD(fd);
+	}
+	return -ENOENT;
 }
 
 void *dp_maps__mmap(const struct dp_maps *maps, enum dp_map which, size_t size)

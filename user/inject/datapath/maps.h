@@ -27,6 +27,12 @@ struct dp_maps {
 void dp_maps__init(struct dp_maps *maps);
 void dp_maps__close(struct dp_maps *maps);
 
+/*
+ * Opens the map in which the run in process @pid counts the bytes of connections for `after`. Two
+ * runs can share it, because they count by sequence numbers. Returns -ENOENT if it counts none.
+ */
+int dp_maps__open_streams(pid_t pid);
+
 /* Maps control and windows into memory. */
 int dp_maps__mmap_control(struct dp_maps *maps, struct error *err);
 /* Maps the first @size bytes of an array into memory. Returns NULL and sets errno on failure. */

@@ -157,6 +157,7 @@ struct dp_plan {
 	/* With count_traffic: the bin length of the traffic series; 0: no series. */
 	uint64_t traffic_bin_ns;
 	uint32_t capture_snaplen; /* bytes of each packet to capture (capture.h); 0: no capture */
+	int streams_fd; /* the byte counts to continue, from dp_maps__open_streams(); 0: none */
 	enum dp_attach_mode mode; /* AUTO: tcx where the kernel has it, else clsact */
 	enum dp_queue_mode queue; /* AUTO: fq where the kernel has it, else the TAP queue */
 	/* Called by dataplane__open() after attaching to each device. May be NULL. */

@@ -7,6 +7,7 @@
 #ifndef CHAOS_INJECT_PTRACE_STOP_H
 #define CHAOS_INJECT_PTRACE_STOP_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>
 
@@ -20,5 +21,17 @@ struct ptrace_stop;
 int ptrace_stop__begin(const pid_t *pids, size_t n, struct ptrace_stop **ret);
 /* Resumes the processes. Accepts NULL. */
 void ptrace_stop__end(struct ptrace_stop *s);
+
+/*
+ * A process can have only one tracer, and would run while it gets another. So a fault that replaces
+ * a pause leaves the processes with their tracer, which resumes each one when no fault needs it.
+ *
+ * From now on, the stops of this process are shared with @predecessor, which may be 0, and with all
+ * that it shares with. Returns false if they are shared only with successors, because @predecessor
+ * is not accessible.
+ */
+bool ptrace_stop__share(pid_t predecessor);
+/* Waits until no successor needs a tracer of this process. Call it before exiting. */
+void ptrace_stop__linger(void);
 
 #endif
