@@ -129,6 +129,23 @@ is "a workload's command sees the same pids, and is neither paused nor killed" "
 	"$(jq -r 'select(.type == "command") | "\(.status) \(.last)"' "$tmp/daemon/events.jsonl")"
 is "a daemon ends with the run" "0 gone" "$(action daemon stays .status) $(nothing_runs && echo gone)"
 
+# The daemon writes more than a pipe holds, once the run has ended.
+cat >"$tmp/server" <<END
+timeout 120 sh -c 'until [ -e $tmp/ended ]; do sleep 0.1; done'
+seq 100000 && echo >&2 && touch $tmp/written
+END
+cat >"$tmp/outside.yaml" <<END
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+spec:
+  duration: 3s
+  endpoints: {db: {cidr: 192.0.2.1/32}}
+  faults: [{name: start, at: 0s, to: db, command: "setsid --wait sh -c 'sh $tmp/server &'"}]
+END
+"$CHAOS" run --out "$tmp/outside" "$tmp/outside.yaml" >"$tmp/out" 2>&1
+touch "$tmp/ended"
+check "outside a lab, a daemon can still write to its output after the run" wait_until 30 test -e "$tmp/written" || diag "$(cat "$tmp/out")"
+
 # refused NAME FAULT PATTERN
 refused()
 {

@@ -4,6 +4,7 @@
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
+#include "lib/os/process.h"
 #include "lib/os/wait.h"
 #include "lib/os/worker.h"
 #include "lib/str/argv.h"
@@ -107,10 +108,34 @@ static int watch_parent(void)
 	return fd;
 }
 
+/*
+ * A daemon that the command has left would get SIGPIPE once nobody reads the pipe @fd. So a process
+ * discards its output for as long as it has any, also after the run.
+ */
+static void leave_reader(int fd)
+{
+	struct pollfd p = {.fd = fd};
+	char buf[READ_BYTES];
+
+	if (poll(&p, 1, 0) > 0 && p.revents & POLLHUP)
+		return;
+	if (process__fork(
+		    &(struct fork_options){.flags = FORK_RESET_SIGNALS | FORK_NEW_SESSION |
+						    FORK_CLOSE_FDS | FORK_CHDIR_ROOT,
+					   .stdio = FORK_STDIO(fd, FORK_DEV_NULL, FORK_DEV_NULL)}))
+		return;
+	fcntl(STDIN_FILENO, F_SETFL, 0);
+	/* Another program is better, because this copy of chaos has its memory and its secrets. */
+	execle("/bin/cat", "cat", NULL, (char *[]){NULL});
+	while (read(STDIN_FILENO, buf, sizeof(buf)) > 0)
+		;
+	_exit(0);
+}
+
 static void run_command(void *arg)
 {
 	enum { EXIT, OUTPUT, HALT, PARENT, FDS };
-	_cleanup_close_ int parent = watch_parent();
+	_cleanup_close_ int parent = watch_parent(), out = -1;
 	const struct action *a = arg;
 	struct action_result *result = a->result;
 	_cleanup_(cleanup_text) struct text output = {0};
@@ -131,7 +156,9 @@ static void run_command(void *arg)
 	result->killed = !p[EXIT].revents;
 	/* One read empties a pipe, and a child that goes on writing must not keep us here. */
 	read_output(program.out, &output);
+	out = TAKE_FD(program.out);
 	result->status = program__kill(&program);
+	leave_reader(out);
 	keep_last_lines(&output, result->output);
 }
 
