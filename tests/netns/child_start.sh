@@ -272,6 +272,23 @@ wait $child
 is "stopping it is its normal exit" 0 $?
 check "a is reachable again" reach $a
 
+# stop_when_armed OUT COMMAND...: runs that experiment with a report, and stops it after the command.
+stop_when_armed()
+{
+	"$CHAOS" run --out "$tmp/$1" --live "$tmp/$1.json" "$tmp/$a.yaml" >"$tmp/$1.log" 2>&1 &
+	child=$!
+	bg+=("$child")
+	wait_until 90 phase "$1" fault && "${@:2}"
+	kill -TERM $child
+	wait $child
+	result="$? $(jq -r .verdict "$tmp/$1/summary.json")"
+}
+stop_when_armed hit is_blocked $a
+is "with a report, a stop is its end, so it can pass" "0 pass" "$result" || diag "$(cat "$tmp/hit.log")"
+experiment $a until-stopped '{name: cut, at: 0s, to: it, loss: 100%, match: {ports: [9]}}'
+stop_when_armed no-hit true
+is "and the exit status is that of its verdict" "1 unknown" "$result" || diag "$(cat "$tmp/no-hit.log")"
+
 # --- before the start ------------------------------------------------------------------------------------
 
 child $a early $(($(now_ns) + 300000000000))

@@ -209,12 +209,13 @@ static int run_one(const struct experiment *e, const struct run_args *a, bool la
 		cli__print_failed(res.summary);
 	if (status == EXIT_PASS || status == EXIT_EXPECTATION)
 		report_faults_without_hits(e, a, res.faults, no_match.reasons);
-	/* Ctrl-C is the normal end of such a run. It makes the verdict unknown at best. */
+	/* Ctrl-C is the normal end of such a run. The verdict of a node's part does not count. */
 	if (status == EXIT_INTERRUPTED && e->until_stopped)
-		status = res.summary && !a->opts.members &&
-					 summary__verdict(res.summary) == VERDICT_FAIL
-				 ? EXIT_EXPECTATION
-				 : EXIT_PASS;
+		status =
+			res.report_failed ? EXIT_RUNTIME
+			: e->endless && res.summary && summary__verdict(res.summary) != VERDICT_PASS
+				? EXIT_EXPECTATION
+				: EXIT_PASS;
 	if (status == EXIT_RUNTIME || status == EXIT_INTERRUPTED)
 		fprintf(stderr, "chaos: %s; the network has been restored\n",
 			status == EXIT_INTERRUPTED ? "interrupted"
@@ -266,6 +267,8 @@ static int load_all(const struct run_args *a, struct experiment **list)
 		}
 		list[i]->capture.on |= a->capture;
 		list[i]->allow_host |= a->allow_host;
+		/* An agent must be able to tell a stop from the end of a run. */
+		list[i]->endless = list[i]->until_stopped && !a->opts.members;
 		if (a->seed != NO_SEED && !list[i]->seed_generated)
 			log_warn("%s has a seed of its own, %llu; --seed is not used",
 				 a->files.v[i], (unsigned long long)list[i]->seed);

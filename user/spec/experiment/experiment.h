@@ -214,7 +214,7 @@ struct experiment {
 	int64_t duration_ns;
 	/* `duration: until-stopped`: faults are always active; duration_ns is only a limit. */
 	bool until_stopped;
-	bool endless;	  /* `chaos inject` runs until it is stopped, also if its fault repeats */
+	bool endless; /* a stop is its normal end; with `chaos inject`, also if its fault repeats */
 	bool allow_host;  /* or --allow-host: faults may target the caller's own netns */
 	bool gets_faults; /* `chaos explore` runs it with faults of its own choice */
 	bool has_settle;  /* false: the run waits for the final state as long as necessary */
