@@ -55,6 +55,12 @@ is "a signal is the normal end" 0 $?
 like "the counters of the machines are added up" 'packets: [1-9][0-9]* matched, [1-9][0-9]* dropped' "$(cat "$d/inject")"
 check "the partition has healed" wait_until 60 reaches m1 m2
 
+"${controller[@]}" "$CHAOS" inject partition --from ssh:m1 --to ssh:m2 >"$d/inject" 2>&1 &
+pid=$!
+wait_until 60 is_partitioned m1 m2
+like "stop ends the run of a machine" ': ended; partition' "$(chaos stop --ssh m1)" || kill -TERM $pid
+wait $pid
+
 "${controller[@]}" "$CHAOS" inject partition --isolate ssh:m1 >"$d/inject" 2>&1 &
 pid=$!
 check "a machine is isolated" wait_until 60 is_partitioned m3 m1
@@ -181,18 +187,21 @@ on m1 sh -ec 'ip netns add app
 	echo 1 >/proc/sys/net/ipv4/ip_forward
 	nft "add table ip nat; add chain ip nat out { type nat hook postrouting priority 100; }
 		add rule ip nat out ip saddr 172.19.0.2 masquerade"'
-"${controller[@]}" "$CHAOS" inject delay 1ms --direction both --from ssh:m1/netns:app --to 'ssh:m3/netns:box#7000' --json >"$d/inject" 2>&1 &
-pid=$!
 is_on()
 {
 	chaos status --json --ssh m1 --ssh m3 | jq -e '.m3[0].status.faults[0].active'
 }
-wait_until 60 is_on
-on m1 ip netns exec app bash -c ': </dev/tcp/10.77.0.3/7001' 2>/dev/null
-kill -TERM $pid
-wait $pid
-is "the SYN to a port that is published under another number is delayed, and so is the RST" 2 "$(jq '.[0].hits.delayed' "$d/inject")" ||
-	diag "$(cat "$d/inject")"
+for server in 'ssh:m3/netns:box#7000' 'ssh:m3/netns:box --port 7000'; do
+	# shellcheck disable=SC2086 # it may have an option
+	"${controller[@]}" "$CHAOS" inject delay 1ms --direction both --from ssh:m1/netns:app --to $server --json >"$d/inject" 2>&1 &
+	pid=$!
+	wait_until 60 is_on
+	on m1 ip netns exec app bash -c ': </dev/tcp/10.77.0.3/7001' 2>/dev/null
+	kill -TERM $pid
+	wait $pid
+	is "$server: the SYN to a port that is published under another number is delayed, and so is the RST" 2 \
+		"$(jq '.[0].hits.delayed' "$d/inject")" || diag "$(cat "$d/inject")"
+done
 on m1 sh -c 'nft delete table ip nat; ip link del app; ip netns del app'
 on m3 nft delete table ip nat
 

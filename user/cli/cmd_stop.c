@@ -15,6 +15,7 @@ struct stop_args {
 
 static const struct argp_option options[] = {
 	{"all", CLI_INTO(struct stop_args, all), NULL, 0, "stop all runs"},
+	CLI_SSH_OPTION,
 	{0},
 };
 

@@ -198,19 +198,28 @@ static bool has_edge(const struct edges *edges, size_t from, size_t to)
 	return false;
 }
 
+static bool is_among(const struct plan *p, const struct endpoint_set *set,
+		     const struct selection_member *m)
+{
+	return names__contain(set->names, set->n, p->e->endpoints[m->endpoint].name);
+}
+
 /*
  * True if the fault hits the requests to a port of a container or process, and these are the
  * responses. Only the server's machine can recognize them, because the port may be published under
- * another number.
+ * another number. If the port is in `match`, the server is `to`.
  */
 static bool are_responses(const struct plan *p, const struct dp_fault *f, size_t from_member,
 			  size_t to_member)
 {
 	const struct selection_member *from = &p->selection->v[from_member],
 				      *to = &p->selection->v[to_member];
+	const struct fault *spec = &p->e->faults[f - p->dp.faults];
+	const bool is_server =
+		from->selector->ports.n || (spec->match.ports.n && is_among(p, &spec->to, from) &&
+					    !is_among(p, &spec->to, to));
 
-	return !from->selector->whole_machine && from->selector->ports.n &&
-	       !to->selector->ports.n &&
+	return !from->selector->whole_machine && is_server && !to->selector->ports.n &&
 	       has_edge(&p->edges[f - p->dp.faults], to->endpoint, from->endpoint);
 }
 
