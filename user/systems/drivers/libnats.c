@@ -4,6 +4,7 @@
 #include "lib/clock.h"
 #include "lib/memory.h"
 #include "lib/text.h"
+#include "systems/sni.h"
 #include "systems/transport/sock.h"
 
 #include <inttypes.h>
@@ -136,7 +137,10 @@ static int open_connection(struct nats_store *n, int64_t ms)
 	s = set_options(n, o, ms);
 	if (s)
 		return s;
-	return nats.natsConnection_Connect(&n->conn, o);
+	sni__begin(LIBRARY_NATS, n->store.spec.tls, n->store.spec.ip);
+	s = nats.natsConnection_Connect(&n->conn, o);
+	sni__end();
+	return s;
 }
 
 static void set_status_error(int status, enum outcome outcome, struct response *resp)

@@ -14,6 +14,7 @@
 #include "lib/os/wait.h"
 #include "systems/library.h"
 #include "systems/parsers.h"
+#include "systems/sni.h"
 #include "systems/transport/sock.h"
 #include "systems/transport/sql.h"
 #include "systems/system.h"
@@ -145,6 +146,7 @@ static MYSQL *open_connection(const struct sql_login *login, int64_t deadline_ns
 	maria.mysql_options(m, MYSQL_OPT_LOCAL_INFILE, &(unsigned int){0});
 	if (tls__is_on(login->tls))
 		set_tls(m, login->tls);
+	sni__begin(LIBRARY_MARIADB, login->tls, login->host);
 	want = maria.mysql_real_connect_start(&done, m, tls__host(login->tls, login->host),
 					      login->user ? login->user : "root", login->password,
 					      login->database, login->port, NULL, 0);
@@ -153,6 +155,7 @@ static MYSQL *open_connection(const struct sql_login *login, int64_t deadline_ns
 		if (!r)
 			want = maria.mysql_real_connect_cont(&done, m, got);
 	}
+	sni__end();
 	/* Unless it verifies certificates, the library accepts a server without TLS. */
 	if (!r && done && tls__is_on(login->tls) && !maria.mysql_get_ssl_cipher(m))
 		r = -ENOTCONN;
