@@ -461,8 +461,11 @@ static bool describe_bank(const struct description *t)
 {
 	const struct check_op *r = nth(t, 0);
 
-	put(t, "the accounts of %k had a total of %d, not %d, in a read at %t by %c", r, r->value,
-	    r->arg, r, r);
+	if (r->value == CHECK_NIL)
+		put(t, "an account of %k had no balance in a read at %t by %c", r, r, r);
+	else
+		put(t, "the accounts of %k had a total of %d, not %d, in a read at %t by %c", r,
+		    r->value, r->arg, r, r);
 	return true;
 }
 

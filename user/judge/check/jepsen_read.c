@@ -177,15 +177,15 @@ static int parse_list(struct jepsen_reader *r, json_t *x)
 }
 
 /*
- * Jepsen reports the balance of a missing account as nil, which adds nothing to the total.
- * Without any account, the total is CHECK_NIL.
+ * Jepsen reports the balance of a missing account as nil, and its checker fails such a read. Its
+ * total is then CHECK_NIL. Until bank_reads(), op->arg says whether any account was found.
  */
-static int parse_total(struct jepsen_reader *r, json_t *x, int64_t *ret)
+static int parse_total(struct jepsen_reader *r, json_t *x, struct check_op *op)
 {
 	json_auto_t *balances = json_is_array(x) ? json_incref(x) : json_array();
 	const char *account;
 	int64_t total = 0;
-	bool any = false;
+	bool any = false, missing = false;
 	json_t *balance;
 	size_t i;
 
@@ -198,8 +198,10 @@ static int parse_total(struct jepsen_reader *r, json_t *x, int64_t *ret)
 		    __builtin_add_overflow(total, json_integer_value(balance), &total))
 			return edn__error(&r->edn, r->at, "expected integers as the balances");
 		any |= json_is_integer(balance);
+		missing |= json_is_null(balance);
 	}
-	*ret = any ? total : CHECK_NIL;
+	op->value = missing ? CHECK_NIL : total;
+	op->arg = any;
 	return 0;
 }
 
@@ -228,7 +230,7 @@ static int parse_value(struct jepsen_reader *r, const struct verb *v, json_t *x,
 	if ((v->in_completion && !completed) || v->shape == IGNORED)
 		return 0;
 	if (v->shape == BALANCES)
-		return parse_total(r, x, &op->value);
+		return parse_total(r, x, op);
 	if (v->shape == ALL)
 		return parse_list(r, x);
 	if (v->shape == ONE)
@@ -502,11 +504,9 @@ static int bank_reads(struct jepsen_reader *r, int64_t total)
 	for (size_t i = 0; i < j->n; i++) {
 		if (j->ops[i].kind != CHECK_READ || j->ops[i].outcome != CHECK_OK)
 			continue;
-		total = total == CHECK_NIL ? j->ops[i].value : total;
-		if (total == CHECK_NIL)
+		if (total == CHECK_NIL && !j->ops[i].arg)
 			continue;
-		if (j->ops[i].value == CHECK_NIL)
-			j->ops[i].value = 0;
+		total = total == CHECK_NIL ? j->ops[i].value : total;
 		j->ops[i].arg = total;
 		j->lines[n] = j->lines[i];
 		j->ops[n++] = j->ops[i];

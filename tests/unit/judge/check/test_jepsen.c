@@ -121,6 +121,10 @@ static const struct {
 	{"accounts that vanish", CHECKER_BANK, CHECK_VIOLATION,
 	 READ(1, "{0 40, 1 60}") READ(1, "{}")},
 	{"a missing account", CHECKER_BANK, CHECK_VIOLATION, READ(1, "{0 40, 1 nil}"), 100},
+	{"a nil balance with the right total", CHECKER_BANK, CHECK_VIOLATION,
+	 READ(1, "{0 100, 1 0}") READ(1, "{0 100, 1 nil}")},
+	{"a nil balance in each read", CHECKER_BANK, CHECK_VIOLATION,
+	 READ(1, "{0 100, 1 nil}") READ(1, "{0 100, 1 nil}")},
 	{"JSON, a line each", CHECKER_REGISTER, CHECK_VIOLATION,
 	 "{\"type\": \"invoke\", \"process\": 0, \"f\": \"write\", \"value\": 1, \"time\": 5}\n"
 	 "{\"type\": \"ok\", \"process\": 0, \"f\": \"write\", \"value\": 1, \"time\": 9}\n"
