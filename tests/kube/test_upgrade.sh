@@ -103,7 +103,7 @@ END
 report=$("$cluster" sh "$KUBE_DIR" "$CHAOS" check --kubeconfig "$KUBE_DIR/kubeconfig" 2>&1)
 is "chaos check without a file: exit status 2, because some objects would not run" 2 $?
 for line in "PodChaos $ns/last-month: runs the same" "PodChaos $ns/pause: runs differently" "NetworkChaos $ns/invalid: does not run" \
-	"PodChaos $ns/pending: runs differently" "StressChaos $ns/burn: does not run"; do
+	"PodChaos $ns/pending: runs the same" "StressChaos $ns/burn: does not run"; do
 	like "it says: ${line/$ns/NS}" "^$line" "$report"
 done
 

@@ -209,6 +209,22 @@ api POST "$objects" '{"metadata": {"name": "once"}, "spec": {"action": "pod-kill
 check "a pod-kill is injected" wait_until 60 condition once AllInjected True
 check "once its pod is deleted" is_deleted p12
 
+# odd_pod NAME SPEC STATUS: a pod without a network namespace of its own.
+odd_pod()
+{
+	api POST /api/v1/namespaces/shop/pods '{"metadata": {"name": "'"$1"'", "labels": {"app": "odd"}}, "spec": '"$2"', "status": '"$3"'}'
+}
+odd_pod unscheduled '{}' '{"phase": "Pending"}'
+odd_pod pending '{"nodeName": "n1"}' '{"phase": "Pending"}'
+odd_pod ended '{"nodeName": "n2"}' '{"phase": "Failed", "podIP": "10.77.0.1"}'
+odd_pod host '{"nodeName": "n2", "hostNetwork": true}' '{"phase": "Running", "podIP": "10.77.0.254"}'
+api POST "$objects" '{"metadata": {"name": "odd"}, "spec": {"action": "pod-kill", "mode": "all", "selector": {"labelSelectors": {"app": "odd"}}}}'
+check "a pod-kill of pods without a network is injected" wait_until 60 condition odd AllInjected True
+for name in unscheduled pending ended host; do
+	check "it deletes the pod: $name" is_deleted $name
+done
+check "and finishes without a warning" wait_until 60 status_is odd '"\(.phase) \(.reason)"' 'Finished null'
+
 objects=$networkchaos
 check "the finalizer of Chaos Mesh is removed from a deleted object" wait_until 60 finalizers_are deleted '["example.org/x"]'
 [ "$tap_bad" -eq 0 ] || diag "$(tail -n 30 "$tmp"/agent-*.log)"

@@ -28,7 +28,7 @@ static void print(const json_t *d)
 		       json_array_size(pods), json_array_size(pods) == 1 ? "" : "s");
 		json_array_foreach(pods, k, pod)
 			printf("    %s/%s on %s\n", text(pod, "namespace"), text(pod, "name"),
-			       text(pod, "node"));
+			       *text(pod, "node") ? text(pod, "node") : "no node");
 	}
 	printf("faults\n");
 	json_array_foreach(json_object_get(d, "faults"), i, fault)

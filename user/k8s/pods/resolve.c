@@ -12,6 +12,9 @@
 
 #include <string.h>
 
+/* In status.picked, this is followed by the name of a node; see acting_node(). */
+#define UNSCHEDULED "@unscheduled/"
+
 void resolution__reset(struct resolution *r)
 {
 	json_decref(r->members);
@@ -78,6 +81,8 @@ struct resolver {
 	const json_t *picked; /* NULL for the initial selection */
 	bool *selected;	      /* for each pod of @p: whether a selector has selected it */
 	bool *disrupted;      /* and whether a fault acts on its processes or DNS queries */
+	bool *local;	      /* and whether it is counted in ret.n_local */
+	bool deletes;	      /* the current selector is that of a pod-kill of Chaos Mesh */
 	struct resolution ret;
 	struct text left_out; /* becomes ret.left_out */
 	struct error *err;
@@ -120,18 +125,28 @@ static bool can_be_member(const struct resolver *r, const struct pod *pod)
 {
 	struct pod_info f = pod__info(r->p, pod);
 
-	return pod__is_alive(pod) ||
+	return r->deletes || pod__is_alive(pod) ||
 	       (r->picked && !f.n_ips && f.phase == POD_PENDING && !strcmp(f.node, r->node));
+}
+
+static bool would_hit_node(const struct resolver *r, const struct pod_info *f)
+{
+	return f->host_network && !r->deletes;
+}
+
+static bool has_own_network(const struct pod_candidate *x)
+{
+	return pod__is_alive(x->pod) && !x->info.host_network;
 }
 
 static enum skip_reason why_skipped(const struct resolver *r, const struct selector_query *t,
 				    const struct pod_candidate *x)
 {
-	if (x->info.phase == POD_SUCCEEDED || x->info.phase == POD_FAILED)
-		return SKIP_TERMINATED;
 	if (!can_be_member(r, x->pod))
-		return SKIP_NO_ADDRESS;
-	if (x->info.host_network)
+		return x->info.phase == POD_SUCCEEDED || x->info.phase == POD_FAILED
+			       ? SKIP_TERMINATED
+			       : SKIP_NO_ADDRESS;
+	if (would_hit_node(r, &x->info))
 		return SKIP_HOST_NETWORK;
 	if (!r->picked && t->pick.mode != PICK_ALL && x->info.deleting)
 		return SKIP_TERMINATING;
@@ -177,7 +192,9 @@ static bool matches_whole_cluster(const struct resolver *r, const struct pod_can
 
 		n += pod__is_alive(pod) && !f.host_network;
 	}
-	return n == c->n;
+	for (size_t i = 0; i < c->n; i++)
+		n -= has_own_network(&c->v[i]);
+	return !n;
 }
 
 /* Other pods match too, and the fault affects them, so this is only a warning. */
@@ -429,7 +446,7 @@ static void find_replacements(struct resolver *r, const char *key, struct pod_ca
 		struct pod_candidate x = c->v[i];
 		json_auto_t *name = pod_name(&x.info);
 
-		if (x.info.deleting || !pod__is_alive(x.pod))
+		if (x.info.deleting || !(r->deletes || pod__is_alive(x.pod)))
 			continue;
 		x.rank = pod_pick__rank(r->o->e->seed, key, json_string_value(name) ?: "");
 		if (is_listed(list, &x.info))
@@ -466,7 +483,7 @@ static void keep_picked(struct resolver *r, const char *key, struct pod_candidat
 		struct pod_info f = pod__info(r->p, pod);
 
 		access__charge(&r->access, 2 * json_array_size(list));
-		if (can_be_member(r, pod) && !f.host_network && is_listed(list, &f))
+		if (can_be_member(r, pod) && !would_hit_node(r, &f) && is_listed(list, &f))
 			c->v[c->n++] = (struct pod_candidate){.pod = pod, .info = f, .at = i};
 	}
 	qsort(c->v, c->n, sizeof(*c->v), by_name);
@@ -527,15 +544,55 @@ static json_t *containers_of(const struct resolver *r, const struct pod *pod)
 	return all;
 }
 
+/*
+ * The node whose agent acts on the pod. The one that has made the initial selection deletes the
+ * pods without a node. It keeps those that had none then, because a node that gets one just before
+ * the kill would not be ready in time.
+ */
+static const char *acting_node(const struct resolver *r, const struct pod_info *f)
+{
+	const json_t *list;
+	const char *key;
+
+	json_object_foreach(r->deletes ? r->ret.picked : NULL, key, list)
+		if (!strncmp(key, UNSCHEDULED, strlen(UNSCHEDULED)) &&
+		    (!*f->node ||
+		     (access__charge(&r->access, json_array_size(list)) && is_listed(list, f))))
+			return key + strlen(UNSCHEDULED);
+	return f->node;
+}
+
+/* Records in the result which node deletes the pods without a node, and adds those of @c. */
+static void assign_unscheduled(struct resolver *r, const struct pod_candidates *c)
+{
+	_cleanup_free_ char *own = xasprintf(UNSCHEDULED "%s", r->node);
+	const char *key;
+	json_t *list;
+
+	json_object_foreach((json_t *)r->picked, key, list)
+		if (!strncmp(key, UNSCHEDULED, strlen(UNSCHEDULED)))
+			json_object_set(r->ret.picked, key, list);
+	if (r->picked)
+		return;
+	if (!json_object_get(r->ret.picked, own))
+		json_object_set_new(r->ret.picked, own, json_array());
+	list = json_object_get(r->ret.picked, own);
+	for (size_t i = 0; i < c->n && access__charge(&r->access, json_array_size(list)); i++)
+		if (!*c->v[i].info.node && !is_listed(list, &c->v[i].info))
+			json_array_append_new(list, pod_name(&c->v[i].info));
+}
+
 static json_t *member(const struct resolver *r, const struct endpoint *ep,
-		      const struct pod_candidate *c)
+		      const struct pod_candidate *c, const char *node)
 {
 	const struct pod_info *f = &c->info;
 	_cleanup_free_ char *instance = resolve__instance_name(ep, f->ns, f->name);
-	bool here = !strcmp(f->node, r->node);
+	bool here = !strcmp(node, r->node);
+	/* The address of any other pod is that of its node, or may have been reused. */
+	size_t n_ips = has_own_network(c) ? f->n_ips : 0;
 	json_t *m = json_pack("{s:s, s:s, s:s, s:s, s:s, s:o, s:b}", "place", instance, "namespace",
-			      f->ns, "name", f->name, "uid", f->uid, "node", f->node, "ips",
-			      ips_of(c->pod, f->n_ips), "here", here);
+			      f->ns, "name", f->name, "uid", f->uid, "node", node, "ips",
+			      ips_of(c->pod, n_ips), "here", here);
 
 	if (here && needs_containers(r->o->e, ep))
 		json_object_set_new(m, "containers", containers_of(r, c->pod));
@@ -557,10 +614,13 @@ static void add_members(struct resolver *r, const struct endpoint *ep, size_t in
 		work += 1 + (ep->selectors[k].query ? 2 * ep->selectors[k].query->n_pods : 0);
 	for (size_t i = 0; i < c->n && access__charge(&r->access, work); i++) {
 		const struct pod_candidate *x = &c->v[i];
+		const char *node = acting_node(r, &x->info);
+		const bool here = !strcmp(node, r->node);
 
-		json_array_append_new(list, member(r, ep, x));
+		json_array_append_new(list, member(r, ep, x, node));
 		r->ret.n_all += !r->selected[x->at];
-		r->ret.n_local += !r->selected[x->at] && !strcmp(x->info.node, r->node);
+		r->ret.n_local += here && !r->local[x->at];
+		r->local[x->at] |= here;
 		r->selected[x->at] = true;
 		r->disrupted[x->at] |= disrupted;
 	}
@@ -579,6 +639,8 @@ static int resolve_selector(struct resolver *r, const struct endpoint *ep, size_
 	const struct selector *s = &ep->selectors[index];
 	int e;
 
+	/* Each fault of Chaos Mesh has its own endpoints, so nothing else needs their network. */
+	r->deletes = r->o->kind != &run_kinds[RUN_EXPERIMENT] && deletes_pods(r->o->e, ep);
 	r->access.scan->cost = match_cost__of(s->query);
 	find(r, s->query, &c, &skipped);
 	if (!access__charge(&r->access, r->n_names + c.n * WORK_PER_MATCH))
@@ -602,6 +664,8 @@ static int resolve_selector(struct resolver *r, const struct endpoint *ep, size_
 			r->err, -EPERM,
 			"%s: more than %d pods, counting a pod once for each selector or step that selects it",
 			resolve__path(ep, s), MEMBERS_MAX);
+	if (r->deletes)
+		assign_unscheduled(r, &c);
 	add_members(r, ep, index, &c);
 	return 0;
 }
@@ -643,6 +707,7 @@ int resolve__pods(const struct pods *p, const struct cluster_object *o, const ch
 {
 	_cleanup_free_ bool *selected = xcalloc(pods__count(p) + 1, sizeof(*selected));
 	_cleanup_free_ bool *disrupted = xcalloc(pods__count(p) + 1, sizeof(*disrupted));
+	_cleanup_free_ bool *local = xcalloc(pods__count(p) + 1, sizeof(*local));
 	_cleanup_(access_scan__reset) struct access_scan scan = {0};
 	const bool checked_by_admission =
 		o->kind == &run_kinds[RUN_EXPERIMENT] || o->kind == &run_kinds[RUN_NETWORKCHAOS];
@@ -654,6 +719,7 @@ int resolve__pods(const struct pods *p, const struct cluster_object *o, const ch
 		.picked = picked,
 		.selected = selected,
 		.disrupted = disrupted,
+		.local = local,
 		.ret = {.members = json_pack("{s:s, s:[]}", "node", node, "endpoints"),
 			.picked = json_object(),
 			.replacements = json_object()},

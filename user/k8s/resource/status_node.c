@@ -49,7 +49,8 @@ struct pod_effect {
 	const json_t *first, *cleared; /* run times in seconds; NULL: none */
 	bool named;		       /* a fault names its endpoint */
 	bool active;
-	bool failed; /* a fault on its processes has had no effect */
+	bool failed;   /* a fault on its processes has had no effect */
+	bool deletion; /* the child has asked for its deletion, which needs nothing attached */
 	const char *mechanism;
 };
 
@@ -128,7 +129,7 @@ static const char *pod_phase(const struct node_status_input *f, const struct pod
 			     const char *instance)
 {
 	bool hit = json_object_size(x->hits) > 0,
-	     attached = status__instance_flag(f->live, instance, "attached");
+	     attached = x->deletion || status__instance_flag(f->live, instance, "attached");
 
 	if (!x->named && !hit && json_array_size(json_object_get(f->live, "faults")))
 		return "Observed";
@@ -144,12 +145,12 @@ static const char *pod_phase(const struct node_status_input *f, const struct pod
 	return x->cleared || hit ? "Recovered" : "Armed";
 }
 
-static bool is_undeleted(const struct node_status_input *f, const json_t *pod)
+static bool is_to_delete(const struct node_status_input *f, const json_t *pod)
 {
 	const json_t *x;
 	size_t i;
 
-	json_array_foreach(f->undeleted ? json_object_get(f->live, "doomed") : NULL, i, x)
+	json_array_foreach(json_object_get(f->live, "doomed"), i, x)
 		if (json_equal(json_object_get(x, "uid"), json_object_get(pod, "uid")))
 			return true;
 	return false;
@@ -157,7 +158,9 @@ static bool is_undeleted(const struct node_status_input *f, const json_t *pod)
 
 static json_t *pod_json(const struct node_status_input *f, const json_t *pod, const char *instance)
 {
-	struct pod_effect x = {.hits = json_object(), .failed = is_undeleted(f, pod)};
+	const bool deletion = is_to_delete(f, pod);
+	struct pod_effect x = {
+		.hits = json_object(), .deletion = deletion, .failed = deletion && f->undeleted};
 	json_t *o;
 	const json_t *fault;
 	char at[40];

@@ -10,18 +10,6 @@
 /* The smallest queue that a bandwidth limit gets, in bytes. */
 enum { QUEUE_MIN_BYTES = 1514 };
 
-/* Most pods in the other phases have no address, or have terminated. */
-static bool selects_other_phases(const json_t *selector)
-{
-	const json_t *fields = json_object_get(selector, "fieldSelectors"), *phase;
-	size_t i;
-
-	json_array_foreach(json_object_get(selector, "podPhaseSelectors"), i, phase)
-		if (strcmp(json_string_value(phase) ?: "", "Running") != 0)
-			return true;
-	return strcmp(json__text(fields, "status.phase", "Running"), "Running") != 0;
-}
-
 static const char *difference(const char *kind, const json_t *spec)
 {
 	const char *action = json__text(spec, "action", "");
@@ -29,8 +17,6 @@ static const char *difference(const char *kind, const json_t *spec)
 
 	if (!strcmp(action, "pod-failure"))
 		return "pod-failure pauses the processes and refuses connections; it does not restart the containers";
-	if (!strcmp(action, "pod-kill") && selects_other_phases(json_object_get(spec, "selector")))
-		return "pod-kill does not delete pods that have no address or have terminated";
 	if (!strcmp(kind, "DNSChaos") && !strcmp(action, "random"))
 		return "the action random always responds with 192.0.2.1";
 	if (!strcmp(action, "bandwidth") &&

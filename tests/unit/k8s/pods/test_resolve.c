@@ -332,6 +332,29 @@ static void test_left_out(void **state)
 			NO_ADDRESS "\n" LEFT_OUT "terminated: shop/done");
 }
 
+static void test_unscheduled(void **state)
+{
+	json_auto_t *j = json(
+		"{'apiVersion': 'chaos-mesh.org/v1alpha1', 'kind': 'PodChaos', 'metadata': {'name': 'x', "
+		"'namespace': 'shop', 'uid': '1'}, 'spec': {'action': 'pod-kill', 'mode': 'all', "
+		"'selector': {'labelSelectors': {'app': 'new'}}}}");
+	PODS p = cluster();
+	OBJECT o = {0};
+	RESOLUTION r = {0};
+	struct error err = {0};
+
+	assert_int_equal(object__load(j, &o, &err), 0);
+	put(p, json("{'metadata': {'namespace': 'shop', 'name': 'a', 'uid': 'uid-a', 'labels': "
+		    "{'app': 'new'}}, 'status': {'phase': 'Pending'}}"));
+	assert_int_equal(resolve__pods(p, &o, "n2", NULL, &r, &err), 0);
+	assert_int_equal(r.n_local, 1);
+	assert_members(p, &o, r.picked, "selected/0: [selected/a]");
+	/* It stays with n2 when it is scheduled, but other pods belong to their own node. */
+	put(p, make_pod("shop/a", "n1", "'app': 'new'", "10.1.0.60"));
+	put(p, make_pod("shop/b", "n1", "'app': 'new'", "10.1.0.61"));
+	assert_members(p, &o, r.picked, "selected/0: [selected/a] selected/b");
+}
+
 /* `mode: one` twice on the same labels: one pod against another, under each seed. */
 static void test_one_against_another(void **state)
 {
@@ -394,6 +417,7 @@ int main(void)
 		cmocka_unit_test(test_nothing),
 		cmocka_unit_test(test_refused),
 		cmocka_unit_test(test_left_out),
+		cmocka_unit_test(test_unscheduled),
 		cmocka_unit_test(test_one_against_another),
 		cmocka_unit_test(test_container),
 		cmocka_unit_test(test_work_is_bounded),
