@@ -17,9 +17,14 @@ spec:
         apiVersions: ["*"]
         operations: [CREATE, UPDATE]
         resources: [networkchaos, podchaos, dnschaos, httpchaos, schedules, workflows]
-  # An old object that is not valid can still be annotated and deleted.
+  # An old object that is not valid can still be annotated and deleted. The pause of a Workflow matches only to be denied.
   matchConditions:
-    - {name: new-spec, expression: oldObject == null || object.spec != oldObject.spec}
+    - name: new-spec-or-pause
+      expression: >-
+        oldObject == null || object.spec != oldObject.spec
+        || object.kind == 'Workflow' && ['netchaos.dev/pause', 'experiment.chaos-mesh.org/pause'].exists(key,
+        [oldObject, object].map(o, has(o.metadata.annotations) && key in o.metadata.annotations
+        && o.metadata.annotations[key] == 'true') == [false, true])
   variables:
     - name: begun
       expression: oldObject != null && has(oldObject.status) && (has(oldObject.status.startAt) || has(oldObject.status.selectedAt))
@@ -38,6 +43,11 @@ spec:
         has(object.metadata.annotations) && 'netchaos.dev/skip-unsupported' in object.metadata.annotations
         && object.metadata.annotations['netchaos.dev/skip-unsupported'] == 'true'
   validations:
+    - expression: >-
+        object.kind != 'Workflow' || !has(object.metadata.annotations)
+        || !['netchaos.dev/pause', 'experiment.chaos-mesh.org/pause'].exists(key,
+        key in object.metadata.annotations && object.metadata.annotations[key] == 'true')
+      message: a Workflow cannot be paused, as in Chaos Mesh; to end it, annotate it with workflow.chaos-mesh.org/abort=true
     - expression: "!variables.begun"
       message: this run has started, and a change of its spec would have no effect; delete the object and create it again
     - expression: "!has(variables.experiment.lab)"

@@ -19,4 +19,10 @@ done
 # Helm and many controllers do not ask for strict validation, so the server removes fields that the schema lacks.
 like "an unsupported field is rejected without strict validation too" 'not supported' \
 	"$(kn create --dry-run=server --validate=false -f "$(grep -l replace: "$work"/rows/*)" 2>&1)"
+
+kn create -f "$(grep -l 'templateType: Schedule.*@every 9s' "$work"/rows/*)" -o name >"$work/workflow"
+for key in netchaos.dev/pause experiment.chaos-mesh.org/pause; do
+	like "a Workflow cannot get $key" 'cannot be paused' "$(kn annotate "$(<"$work/workflow")" $key=true 2>&1)"
+done
+check "but it can be aborted" kn annotate "$(<"$work/workflow")" workflow.chaos-mesh.org/abort=true
 finish

@@ -172,6 +172,12 @@ POD_NAME=chaos-agent-n1 start_agent n1
 check "it is aborted when the sender's agent was away" wait_until 60 status_reports guarded Aborted '.* StatusCheck was not sent'
 workflow orphan '{"labelSelectors": {"app": "web"}}' 600s
 check "with another pod the Workflow runs" wait_until 90 status_is orphan .phase Running
+api PATCH "$objects/orphan" '{"metadata": {"annotations": {"experiment.chaos-mesh.org/pause": "true"}}}' $merge
+has_event()
+{
+	curl -s "$url/api/v1/namespaces/shop/events" | jq -e --arg reason "$1" 'any(.items[]; .reason == $reason)'
+}
+check "a pause is reported as ignored, and the Workflow runs on" wait_until 60 has_event NotPaused
 pod 12 n2
 pod_object 12 n2 db
 api DELETE /api/v1/namespaces/shop/pods/p3

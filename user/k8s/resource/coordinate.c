@@ -107,7 +107,18 @@ bool coordinate__stop_requested(const json_t *obj)
 	       json_is_string(kube__status(obj, "stopRequest"));
 }
 
+bool coordinate__can_pause(const json_t *obj)
+{
+	return strcmp(json__text(obj, "kind", ""), "Workflow") != 0 ||
+	       !coordinate__is_selected(obj);
+}
+
 bool coordinate__paused(const json_t *obj)
+{
+	return coordinate__pause_requested(obj) && coordinate__can_pause(obj);
+}
+
+bool coordinate__pause_requested(const json_t *obj)
 {
 	/* Annotations that cannot be read may say so. */
 	return kube__meta_is_dropped(obj, "annotations") || annotated(obj, "netchaos.dev/pause") ||

@@ -50,6 +50,13 @@ const json_t *coordinate__stopped(const json_t *obj);
 /* True if an annotation, the deletion of the object, or a node has requested a stop. */
 bool coordinate__stop_requested(const json_t *obj);
 bool coordinate__paused(const json_t *obj);
+/* The same, but also if the object cannot be paused. */
+bool coordinate__pause_requested(const json_t *obj);
+/*
+ * False for a Workflow that has started. As in Chaos Mesh it runs on, because its steps would
+ * otherwise pass without their faults.
+ */
+bool coordinate__can_pause(const json_t *obj);
 
 /* True if a run has started, and its annotations can no longer be read. That counts as a stop. */
 bool coordinate__has_lost_annotations(const json_t *obj);

@@ -66,7 +66,7 @@ struct agent_run {
 	struct run_placement placement;
 	int64_t slot_wait_since_ns; /* since when it waits in may_prepare(), or 0 */
 	int64_t due_since_ns;	    /* since when it waits for its turn in runs__step(), or 0 */
-	bool spec_change_reported, annotations_reported;
+	bool spec_change_reported, annotations_reported, pause_reported;
 	bool was_unguarded;		  /* see abort_after_unguarded_time() */
 	bool aborted;			  /* the stop at object.stop_seen_ns was a user's abort */
 	size_t json_bytes, members_bytes; /* see memory_usage() */
@@ -1139,9 +1139,23 @@ static void report_lost_annotations(struct agent_run *r)
 		"the run is stopped, because it has too many annotations to see a request to stop or pause");
 }
 
+static void report_ignored_pause(struct agent_run *r)
+{
+	const bool ignored = coordinate__pause_requested(r->object.json) &&
+			     !coordinate__can_pause(r->object.json) &&
+			     !coordinate__stop_requested(r->object.json);
+
+	if (ignored && !r->pause_reported && participates(r) && !is_over(r))
+		run_object__event(
+			&r->object, true, "NotPaused",
+			"a Workflow cannot be paused, and its faults go on; to end it, annotate it with workflow.chaos-mesh.org/abort=true");
+	r->pause_reported = ignored;
+}
+
 static void reconcile_selected(struct agent_run *r)
 {
 	report_lost_annotations(r);
+	report_ignored_pause(r);
 	fail_without_task(r);
 	abort_after_unguarded_time(r);
 	reconcile_local(r);
