@@ -209,6 +209,13 @@ is_deleted()
 check "a kill that is repeated each second gets it too" wait_until 60 is_deleted p12
 api DELETE "$objects/killer"
 
+pod_object 12 n2 last
+api POST "$objects" '{"metadata": {"name": "twice"}, "spec": {"entry": "all", "templates": [
+	{"name": "all", "templateType": "Schedule", "deadline": "6s", "schedule": {"schedule": "@every 1s", "type": "PodChaos",
+		"podChaos": {"action": "pod-kill", "mode": "one", "selector": {"labelSelectors": {"app": "last"}}}}}]}}'
+check "a Workflow with a kill that finds no pod is complete" wait_until 60 condition twice Complete True
+is "but not Accomplished" "False NotInjected" "$(status twice '.conditions[] | select(.type == "Accomplished") | "\(.status) \(.reason)"')"
+
 objects=${networkchaos/networkchaos/podchaos}
 pod_object 12 n2 once
 api POST "$objects" '{"metadata": {"name": "once"}, "spec": {"action": "pod-kill", "mode": "all", "selector": {"labelSelectors": {"app": "once"}}}}'

@@ -50,16 +50,18 @@ enum verdict summary__verdict(const json_t *summary)
 
 /* Each of these makes the run unknown, whatever it expects. */
 struct evidence_gaps {
-	json_t *record;	   /* the record is incomplete, which affects every value */
-	json_t *faults;	   /* a fault was weaker than the experiment says */
-	json_t *workloads; /* one had no success, missed the faults, or lost results */
-	json_t *roles;	   /* a role probe never succeeded */
+	json_t *record;	     /* the record is incomplete, which affects every value */
+	json_t *faults;	     /* a fault was weaker than the experiment says */
+	json_t *not_applied; /* those of @faults that say that it did not take place */
+	json_t *workloads;   /* one had no success, missed the faults, or lost results */
+	json_t *roles;	     /* a role probe never succeeded */
 };
 
 static void cleanup_evidence_gaps(struct evidence_gaps *d)
 {
 	json_decref(d->record);
 	json_decref(d->faults);
+	json_decref(d->not_applied);
 	json_decref(d->workloads);
 	json_decref(d->roles);
 }
@@ -134,6 +136,11 @@ static void check_faults(const struct history *h, struct evidence_gaps *d)
 
 			add_reason(d->faults, "", "fault `%s` hit no packet%s", f->name, why);
 		}
+		/* A fault on packets was in place even if there was no traffic. */
+		if (!f->actual.n || f->processes_of.n)
+			json_array_append(
+				d->not_applied,
+				json_array_get(d->faults, json_array_size(d->faults) - 1));
 	}
 }
 
@@ -147,8 +154,11 @@ static void check_impairments(const struct history *h, struct evidence_gaps *d)
 		char key[32];
 
 		snprintf(key, sizeof(key), "%d %d", (int)x->kind, x->fault);
-		if (!json_object_get(seen, key))
-			add_reason(d->faults, "", "%s", x->text);
+		if (json_object_get(seen, key))
+			continue;
+		add_reason(d->faults, "", "%s", x->text);
+		if (x->kind == IMPAIRMENT_FAULT_FAILED)
+			add_reason(d->not_applied, "", "%s", x->text);
 		json_object_set_new(seen, key, json_true());
 	}
 }
@@ -360,7 +370,8 @@ static void find_evidence_gaps(const struct analysis *a, struct evidence_gaps *d
 	const struct history_end *e = &h->end;
 	bool was = !strcmp(e->status, "interrupted") || !strcmp(e->status, "aborted");
 
-	*d = (struct evidence_gaps){json_array(), json_array(), json_array(), json_array()};
+	*d = (struct evidence_gaps){json_array(), json_array(), json_array(), json_array(),
+				    json_array()};
 	if (strcmp(e->status, "complete") != 0)
 		add_reason(d->record, "", "the run did not complete: it %s%s%s%s",
 			   was ? "was " : "", e->status, e->reason ? ", " : "", e->reason ?: "");
@@ -708,6 +719,8 @@ json_t *verdict__decide(const struct analysis *a, json_t *summary)
 
 	find_evidence_gaps(a, &x.gaps);
 	decide(&x, json_object_get(summary, "defaults"));
+	if (json_array_size(x.gaps.not_applied))
+		json_object_set(summary, "faults_not_applied", x.gaps.not_applied);
 	/* An early end is the first reason, and has a finding of its own. */
 	if (strcmp(a->h->end.status, "complete") != 0)
 		json_array_remove(x.inconclusive, 0);

@@ -315,6 +315,19 @@ static void add_verdict(json_t *list, const json_t *obj, const struct object_sta
 	json_decref(explanation);
 }
 
+/* Why a finished object of Chaos Mesh lacks a fault, or the record of a node, or else NULL. */
+static const char *why_not_injected(const json_t *obj, const struct object_status_input *f,
+				    const char *phase)
+{
+	const json_t *summary = kube__status(obj, "summary");
+
+	if (!f->chaosmesh || strcmp(phase, "Finished") != 0)
+		return NULL;
+	return json__text(
+		summary, "not_applied",
+		json__text(json_array_get(json_object_get(summary, "missing"), 0), "why", NULL));
+}
+
 /* Why the object needs attention, or NULL. Objects of Chaos Mesh have no expectations to prove. */
 static const char *stalled_reason(const json_t *obj, const struct object_status_input *f,
 				  const char *phase)
@@ -330,6 +343,8 @@ static const char *stalled_reason(const json_t *obj, const struct object_status_
 		return "Aborted";
 	if (!strcmp(verdict, "fail"))
 		return "Failed";
+	if (why_not_injected(obj, f, phase))
+		return "NotInjected";
 	return f->chaosmesh || !strcmp(verdict, "pass") ? NULL : "Inconclusive";
 }
 
@@ -443,6 +458,9 @@ static struct phase_reason explain(const json_t *obj, const struct object_status
 	if (t->message)
 		return (struct phase_reason){t->reason,
 					     json_sprintf("node %s: %s", t->node, t->message)};
+	if (why_not_injected(obj, f, phase))
+		return (struct phase_reason){"NotInjected",
+					     json_string(why_not_injected(obj, f, phase))};
 	if (final && !t->n && f->start_at_ns)
 		return (struct phase_reason){
 			"NoAgent", json_string("no selected pod was on a node with an agent")};

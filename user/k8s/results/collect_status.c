@@ -189,8 +189,12 @@ static void add_expectations(json_t *o, const json_t *summary)
 json_t *collect__short_summary(const json_t *summary)
 {
 	const json_t *first = json_array_get(json_object_get(summary, "finding_details"), 0);
+	const char *not_applied = json_string_value(
+		json_array_get(json_object_get(summary, "faults_not_applied"), 0));
 	json_t *o = json_object();
 
+	if (not_applied)
+		json_object_set_new(o, "not_applied", short_message(not_applied));
 	if (strcmp(json__text(first, "severity", "info"), "info") != 0)
 		json_object_set_new(o, "headline", short_message(json__text(first, "text", "")));
 	copy_keys(o, summary, "split_brain", (const char *const[]){"level", NULL});

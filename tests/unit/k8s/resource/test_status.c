@@ -463,10 +463,14 @@ static void a_pod_whose_processes_were_not_hit_is_not_injected(void **state)
 
 static void accomplished_waits_for_the_verdict(void **state)
 {
-	static const char *const cases[][2] = {{"", "False"},
-					       {",'verdict':'fail'", "False"},
-					       {",'verdict':'pass','stopped':{}", "False"},
-					       {",'verdict':'pass'", "True"}};
+	static const char *const cases[][2] = {
+		{"", "False"},
+		{",'verdict':'fail'", "False"},
+		{",'verdict':'pass','stopped':{}", "False"},
+		{",'verdict':'unknown','summary':{'not_applied':'x'}", "False"},
+		{",'verdict':'unknown','summary':{'missing':[{'why':'x'}]}", "False"},
+		{",'verdict':'unknown','summary':{}", "True"},
+		{",'verdict':'pass'", "True"}};
 	const struct object_status_input f = {.chaosmesh = true, .start_at_ns = T0, .now_ns = T0};
 
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
