@@ -218,14 +218,14 @@ def reject_row(g):
     return "NetworkChaos", spec, "ConnectionRefusedError", measure
 
 
-def shared_rate_row(g):
+def shared_rate_row(g, **target):
     """At 4 kB/s, the last of 15 datagrams waits for more than 3 s. With a rate for each of the three pairs, it would wait for 1 s."""
 
     def measure(g):
         latencies = g.datagrams(COUNT * len(PAIRS))
         return max(x for (sender, _), v in latencies.items() if sender == "a1" for x in v) > 3
 
-    spec = {"action": "bandwidth", "mode": "all", "selector": g.selector(role="a1"), **ACTIONS["bandwidth"][0]}
+    spec = {"action": "bandwidth", "mode": "all", "selector": g.selector(role="a1"), **ACTIONS["bandwidth"][0], **target}
     return "NetworkChaos", spec, True, measure
 
 
@@ -280,6 +280,7 @@ ROWS = [http_row(*r) for r in itertools.product(("Request", "Response"), ("abort
             [("o", "a1")]),
     ("partitionBehavior reject", reject_row),
     ("bandwidth is shared by all receivers", shared_rate_row),
+    ("bandwidth is shared by all targets", lambda g: shared_rate_row(g, target={"mode": "all", "selector": g.selector()})),
 ] + [matrix_row(*r) for r in itertools.product(ACTIONS, ("to", "from", "both"), (False, True), (("a1",), ("a1", "a2")))]
 
 

@@ -23,8 +23,8 @@ static const char *difference(const char *kind, const json_t *spec)
 	    json__integer(json_object_get(spec, "bandwidth"), "limit", 0) < QUEUE_MIN_BYTES)
 		return "a bandwidth limit below one packet queues one packet";
 	if ((!strcmp(action, "bandwidth") || json_object_get(spec, "rate")) &&
-	    (json_object_get(spec, "target") || !strcmp(direction, "from") ||
-	     !strcmp(direction, "both")))
+	    !json_object_get(spec, "target") &&
+	    (!strcmp(direction, "from") || !strcmp(direction, "both")))
 		return "the rate limits each pair of pods; the receivers of a pod do not share it";
 	if (!strcmp(kind, "HTTPChaos") && json_object_get(spec, "delay"))
 		return "an HTTP delay applies to each packet, so a message that needs several round trips is delayed several times";

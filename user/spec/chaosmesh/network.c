@@ -574,12 +574,12 @@ static json_t *bytes(unsigned int n, unsigned int min)
 }
 
 /*
- * Chaos Mesh shapes with a qdisc on the sending pod, which all its receivers share. Packets to the
- * Service of a pod can be matched only at that pod, though, so each pair then has its own rate.
+ * Chaos Mesh shapes with a qdisc on the sending pod, which all its receivers share. It has no rate
+ * for packets from unknown senders, which can be matched only where they arrive.
  */
 static const char *rate_scope(const struct chaosmesh_fault *c)
 {
-	return !c->target.at && c->direction == DIRECTION_TO ? "sender" : "pair";
+	return c->target.at || c->direction == DIRECTION_TO ? "sender" : "pair";
 }
 
 static void put_rate(struct yaml *y, struct yaml_node *f, const struct chaosmesh_fault *c,

@@ -93,6 +93,8 @@ static void test_actions(void **state)
 		 "duplicate 40%"},
 		{"action: corrupt, corrupt: {corrupt: '0.001'}", "corrupt 0.001%"},
 		{"action: netem, rate: {rate: 1mbps}", "rate 8 Mbit/s queue 1s per sender"},
+		{"action: netem, rate: {rate: 1mbps}, direction: both, target: {mode: all, selector: {namespaces: [b]}}",
+		 "rate 8 Mbit/s queue 1s per sender"},
 		{"action: netem, rate: {rate: 1Mbps}", "rate 8 Mbit/s queue 1s per sender"},
 		{"action: netem, loss: {loss: '1'}, delay: {latency: 1ms}, duplicate: {duplicate: "
 		 "'0'}",
