@@ -40,6 +40,7 @@ struct agent_schedule {
 	int64_t refusal_due_ns;
 	int64_t last_s; /* the last scheduled time that was handled (Unix time) */
 	int64_t creating_s, due_ns;
+	int64_t missed_s;     /* the first scheduled time that is skipped for @creating_s, or 0 */
 	int64_t due_since_ns; /* since when it waits for its turn in schedules__step(), or 0 */
 	int64_t created_ns;   /* when the object for @creating_s was known to exist */
 	struct api_call create, change, patch;
@@ -286,10 +287,22 @@ static void event(struct agent_schedule *x, bool warning, const char *reason, co
 	x->all->c.ops->event(x->all->c.arg, x->obj, warning, reason, message);
 }
 
+/* Events are rate-limited, so the status has the time too. Returns it for that. */
+static json_t *report_missed(struct agent_schedule *x, int64_t first_s, const char *why)
+{
+	char at[40], message[400];
+
+	timestamp__format_seconds(first_s * NS_PER_S, at, sizeof(at));
+	snprintf(message, sizeof(message), "skipped from %s on: %s", at, why);
+	event(x, true, "MissedSchedule", message);
+	return json_string(at);
+}
+
 static void on_created(struct api_call *call, const struct kube_response *resp)
 {
 	struct agent_schedule *x = call->owner;
 	char at[40], message[400];
+	json_t *missed = NULL;
 
 	x->due_ns = 0;
 	if (api_call__succeeded(&x->create, resp) || resp->status == 409) {
@@ -298,7 +311,11 @@ static void on_created(struct api_call *call, const struct kube_response *resp)
 		if (resp->status == 409)
 			return;
 		timestamp__format(x->creating_s * NS_PER_S, at, sizeof(at));
-		patch_status(x, json_pack("{s:s}", "time", at));
+		if (x->missed_s)
+			missed = report_missed(
+				x, x->missed_s,
+				"only the latest time is run if several were due, as when the previous object is still active; with concurrencyPolicy Forbid, even a kill takes about 3 s");
+		patch_status(x, json_pack("{s:s,s:o*}", "time", at, "missedTime", missed));
 		snprintf(message, sizeof(message), "%.200s-%" PRId64, x->name, x->creating_s);
 		event(x, false, "Created", message);
 		return;
@@ -313,7 +330,8 @@ static void on_created(struct api_call *call, const struct kube_response *resp)
 	x->due_ns = x->create.not_before_ns;
 }
 
-static void create(struct agent_schedule *x, int64_t at_s)
+/* @first_s is the earliest scheduled time that has not been handled. */
+static void create(struct agent_schedule *x, int64_t first_s, int64_t at_s)
 {
 	const struct run_kind_info *k;
 	struct error err = {0};
@@ -323,6 +341,7 @@ static void create(struct agent_schedule *x, int64_t at_s)
 		return;
 	k = run_kind__of(obj);
 	x->creating_s = at_s;
+	x->missed_s = first_s < at_s ? first_s : 0;
 	api_call__send(&x->create, "POST", obj, on_created, "/apis/%s/namespaces/%s/%s",
 		       k->group_version, x->ns, k->plural);
 	wake_at(x, now_ns(x->all) + NS_PER_S);
@@ -544,14 +563,17 @@ static void step(struct agent_schedule *x, const struct runs *runs)
 	base = last_handled_s(x, &m);
 	at_s = schedule__latest(&x->cron, base, (real_ns - jitter_ns(x)) / NS_PER_S);
 	if (at_s >= 0 && is_missed(x, at_s, real_ns / NS_PER_S)) {
-		event(x, true, "MissedSchedule",
-		      "the time has passed by more than spec.startingDeadlineSeconds");
+		json_t *missed = report_missed(
+			x, cron__next(&x->cron, base),
+			"the time has passed by more than spec.startingDeadlineSeconds");
+
+		patch_status(x, json_pack("{s:o}", "missedTime", missed));
 		x->last_s = base = at_s;
 	} else if (at_s >= 0) {
 		if (must_defer(x, &m))
 			wake_at(x, now_ns(x->all) + NS_PER_S / 2);
 		else
-			create(x, at_s);
+			create(x, cron__next(&x->cron, base), at_s);
 		return;
 	}
 	next = cron__next(&x->cron, base);

@@ -219,6 +219,22 @@ static void a_time_is_deferred_while_a_run_is_active(void **state)
 	assert_string_equal(w->requests, "");
 }
 
+static void a_skipped_time_is_reported(void **state)
+{
+	struct world *w = *state;
+
+	put(w, schedule(""));
+	advance(w, 32);
+	respond(w, 201);
+	assert_null(strstr(w->status, "missedTime"));
+	put_created(w, DAY + 60, "Running");
+	advance(w, 120);
+	put_created(w, DAY + 60, "Finished");
+	advance(w, 1);
+	respond(w, 201);
+	assert_non_null(strstr(w->status, "\"missedTime\": \"2027-01-16T00:02:00Z\""));
+}
+
 static void a_kill_does_not_defer_the_next(void **state)
 {
 	struct world *w = *state;
@@ -250,7 +266,7 @@ static void a_time_that_is_too_long_ago_is_missed(void **state)
 
 	w->real = (DAY + 75) * NS_PER_S;
 	put(w, schedule("'startingDeadlineSeconds':10,"));
-	assert_string_equal(w->requests, "");
+	assert_string_equal(w->requests, "PATCH status \n");
 	advance(w, 50);
 	assert_non_null(strstr(w->requests, "POST"));
 }
@@ -440,7 +456,8 @@ UNIT_TESTS(TEST(an_owner_in_another_namespace_does_not_count),
 	   TEST(a_long_name_is_shortened_in_the_label),
 	   TEST(the_last_time_is_found_however_long_ago), TEST(one_object_is_created_at_each_time),
 	   TEST(a_time_is_deferred_while_a_run_is_active), TEST(a_kill_does_not_defer_the_next),
-	   TEST(policy_allow_permits_concurrent_runs), TEST(a_time_that_is_too_long_ago_is_missed),
+	   TEST(a_skipped_time_is_reported), TEST(policy_allow_permits_concurrent_runs),
+	   TEST(a_time_that_is_too_long_ago_is_missed),
 	   TEST(an_adopted_schedule_waits_for_its_next_time),
 	   TEST(a_schedule_that_chaos_mesh_stored_is_ignored),
 	   TEST(the_oldest_is_pruned_over_the_history_limit),
