@@ -312,6 +312,7 @@ check "the namespace's annotation allows a new object" \
 	wait_until 60 renew "$theirs" "$(net_chaos theft 600s | jq '.metadata.namespace = "other"')"
 api PATCH /api/v1/namespaces/shop '{"metadata": {"annotations": null}}' application/merge-patch+json
 check "until the annotation is removed" wait_until 60 pings
+check "which the status says" wait_until 60 has_status "$theirs/theft" '.phase == "Failed" and .reason == "NotAllowed"'
 api DELETE "$theirs/theft"
 
 # ---- a Service as an external target: its namespace defaults to the object's

@@ -421,7 +421,7 @@ static int check_network(const struct access *a, const char *path, const struct 
 		path, a->from, s->value, s->value);
 }
 
-static int check(const struct access *a, const struct cluster_object *o, bool pods,
+static int check(const struct access *a, const struct cluster_object *o, bool pods, bool networks,
 		 struct error *err)
 {
 	for (size_t i = 0; i < o->e->n_endpoints; i++)
@@ -433,7 +433,7 @@ static int check(const struct access *a, const struct cluster_object *o, bool po
 
 			if (s->kind == SELECTOR_PODS && pods)
 				r = check_pods(a, path, s->query, err);
-			else if (s->kind == SELECTOR_CIDR || s->kind == SELECTOR_HOST)
+			else if ((s->kind == SELECTOR_CIDR || s->kind == SELECTOR_HOST) && networks)
 				r = check_network(a, path, s, err);
 			if (r)
 				return r;
@@ -483,15 +483,21 @@ int access__check_probes(const json_t *all, const struct cluster_object *o, stru
 
 int access__check(const struct access *a, const struct cluster_object *o, struct error *err)
 {
-	const int r = check(a, o, true, err);
+	const int r = check(a, o, true, true, err);
 
 	if (r)
 		return r;
 	return access__check_probes(pods__grants(a->pods), o, err);
 }
 
+int access__check_namespaces(const struct access *a, const struct cluster_object *o,
+			     struct error *err)
+{
+	return check(a, o, true, false, err);
+}
+
 int access__check_networks(const struct access *a, const struct cluster_object *o,
 			   struct error *err)
 {
-	return check(a, o, false, err);
+	return check(a, o, false, true, err);
 }

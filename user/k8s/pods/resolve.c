@@ -21,6 +21,7 @@ void resolution__reset(struct resolution *r)
 	json_decref(r->picked);
 	json_decref(r->replacements);
 	free(r->left_out);
+	free(r->withdrawn);
 	*r = (struct resolution){0};
 }
 
@@ -675,10 +676,13 @@ static int resolve_all(struct resolver *r)
 	const struct experiment *e = r->o->e;
 	int access_err = r->picked ? 0 : access__check(&r->access, r->o, r->err);
 	const json_t *list;
+	struct error denied = {0};
 	const char *key;
 
 	if (access_err)
 		return access_err;
+	if (r->picked && access__check_namespaces(&r->access, r->o, &denied) == -EPERM)
+		r->ret.withdrawn = xstrdup(denied.msg);
 	for (size_t i = 0; i < e->n_faults; i++)
 		r->n_names += e->faults[i].from.n + e->faults[i].to.n;
 	json_object_foreach((json_t *)r->picked, key, list)

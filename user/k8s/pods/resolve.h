@@ -25,6 +25,8 @@ struct resolution {
 	size_t n_all;
 	/* For the initial selection only: which matching pods are excluded and why, or NULL. */
 	char *left_out;
+	/* During a run: why the pods of a namespace may no longer be selected, or NULL. */
+	char *withdrawn;
 };
 void resolution__reset(struct resolution *r);
 

@@ -672,6 +672,9 @@ static void refresh_members(struct agent_run *r)
 	}
 	if (rc == -EPERM && !has_failed(r))
 		fail_locally(r, "NotAllowed", err.msg);
+	/* A node that has had no part has nothing to report, and may not have seen the grant yet. */
+	if (res.withdrawn && r->local->segments && !has_failed(r))
+		fail_locally(r, "NotAllowed", res.withdrawn);
 	if (rc < 0 || !members_fit(r, res.members))
 		return supervisor__deny_logs(r->supervisor);
 	update_placement(r, &res);
