@@ -413,6 +413,20 @@ static bool is_crash(const struct supervisor *s, int status)
 	}
 }
 
+/* A position in the child's experiment.yaml means nothing to the creator of the object. */
+static void remove_position(char *message)
+{
+	static const char file[] = "/experiment.yaml:";
+	const char *rest = strstr(message, file);
+
+	if (!rest)
+		return;
+	rest += strlen(file);
+	rest += strspn(rest, "0123456789:");
+	rest += *rest == ' ';
+	memmove(message, rest, strlen(rest) + 1);
+}
+
 /* The message is the child's own reason, else the last line of its output. */
 static void describe_crash(const struct supervisor *s, int status, struct child_exit *ret)
 {
@@ -424,6 +438,7 @@ static void describe_crash(const struct supervisor *s, int status, struct child_
 	else if (!*child__last_output(s->state.child, ret->message, 400))
 		snprintf(ret->message, sizeof(ret->message),
 			 "the run's process exited with status %d", WEXITSTATUS(status));
+	remove_position(ret->message);
 }
 
 /* A killed child is restarted after a growing delay, at most RESTARTS_MAX times. */
