@@ -228,6 +228,17 @@ spec:
         (has(variables.experiment.observe) && has(variables.experiment.observe.probes) ? variables.experiment.observe.probes : [])
         + (has(variables.experiment.invariants) ? variables.experiment.invariants : [])
     - {name: execs, expression: "variables.probes.exists(p, has(p.exec))"}
+    # The commands that run without a shell, and regular expressions for user/lib/str/argv.c: a character or a quoted string of
+    # an argument, any number of these and of spaces, and the contents of double quotes.
+    - name: commands
+      expression: "variables.probes.filter(p, has(p.exec) && !(has(p.sh) && p.sh)).map(p, p.exec.command)"
+    - name: quoted
+      expression: >-
+        r'(?:[^"\\]|\\.)*'
+    - name: part
+      expression: >-
+        r"""(?:[^\s'"\\]|\\.|'[^']*'|""" + '"' + variables.quoted + '")'
+    - {name: parts, expression: "'(?:' + variables.part + r'|\\s)*'"}
     - {name: states, expression: "variables.probes.filter(p, has(p.state)).map(p, p.state)"}
     - name: groups
       expression: "variables.states.map(s, s.apiVersion.contains('/') ? s.apiVersion.split('/')[0] : '')"
@@ -240,6 +251,25 @@ spec:
         !variables.execs
         || authorizer.group('').resource('pods').subresource('exec').namespace(request.namespace).check('create').allowed()
       message: a probe with `exec` needs the permission to create pods/exec in this namespace
+    - expression: variables.commands.all(c, c.matches(r'(?s)^\s*' + variables.part + variables.parts + '$'))
+      message: "exec.command: empty command or unterminated quote"
+    - expression: >-
+        !variables.commands.exists(c, c.matches(r'(?s)^(?:(?:' + variables.parts + r'\s)?[0-9]*[|&;<>]|' + variables.parts
+        + r';(?:\s|$)|\s*' + variables.part + variables.parts + r'\n[^-\s\\])'))
+      message: >-
+        exec.command: an operator such as | or >, or a second line, would be an argument, because the command runs without a shell;
+        expected `sh: true` in the probe, or quotes if it is an argument
+    - expression: >-
+        !variables.commands.exists(c, c.contains('${')
+        || c.matches('(?s)^' + variables.parts + r'\$\(')
+        || c.matches('(?s)^(?:' + variables.parts + r"""[^A-Za-z0-9'"\\])?\$[A-Z_]{2}""")
+        || !c.contains('sh -') && c.matches('(?s)^' + variables.parts + '"(?:' + variables.quoted + r'\$\(|(?:'
+        + variables.quoted + r'[^A-Za-z0-9"\\])?\$[A-Z_]{2})'))
+      message: >-
+        exec.command: a variable or $(...) would not be expanded, because the command runs without a shell; expected `sh: true` in
+        the probe
+    - expression: "!variables.commands.exists(c, c.matches(r'^\\s*[A-Za-z_][A-Za-z0-9_]*='))"
+      message: "exec.command: NAME=VALUE would be the program, because the command runs without a shell; put `env` before it"
     # The cost limit of an expression allows only two checks, so they cannot be made in a loop.
     - expression: size(variables.states) <= 6
       message: at most 6 probes and invariants can have `state`

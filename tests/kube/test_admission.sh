@@ -11,6 +11,26 @@ k get validatingadmissionpolicy netchaos-objects >/dev/null 2>&1 || skip_all "no
 # shellcheck source=tests/kube/admission_rows.sh
 . "$(dirname "$0")/admission_rows.sh"
 
+# run_in_pod COMMAND [PATTERN [KEYS]]. These rows are here, because the agents accept `exec` only with the policy.
+run_in_pod()
+{
+	row Experiment "$experiment, observe: {probes: [{name: p, endpoints: [a], exec: {command: $(jq -n --arg c "$1" '$c')}${3:-}}]}" "${2:-}"
+}
+for good in 'redis-cli ping' "sh -c 'a | b; echo \$HOME'" 'sh -c "echo $HOME $(id)"' 'find . -exec true \;' 'a b=c "d e" pa$SS a>b' $'a\n  b\n-c'; do
+	run_in_pod "$good"
+done
+run_in_pod 'a | b' '' ', sh: true'
+for bad in ' ' "echo 'a" 'echo "a\"'; do
+	run_in_pod "$bad" 'unterminated quote'
+done
+for bad in 'a | b' 'a; b' "a 'b' 2>c" $'a\nb'; do
+	run_in_pod "$bad" 'would be an argument'
+done
+for bad in 'echo $HOME' 'echo "$HOME"' 'echo $(id)' 'echo "a$(id)"' 'echo ${a}'; do
+	run_in_pod "$bad" 'would not be expanded'
+done
+run_in_pod 'A=b c' 'put .env. before'
+
 kn create --dry-run=server -f "$work/rows" >"$work/out" 2>&1
 for i in "${!specs[@]}"; do
 	like "${specs[i]}" "${patterns[i]:-created .server dry run}" "$(grep -F "row-$i-x" "$work/out")"
