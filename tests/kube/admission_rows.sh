@@ -56,14 +56,16 @@ net 'action: loss, loss: {loss: "0"}' 'no effect'
 net 'action: loss, loss: {loss: "5", correlation: "100"}' 'correlation 100'
 net 'action: delay, delay: {latency: 50s, jitter: 5s}' 'more than 60s'
 net 'action: delay, delay: {latency: 0s, reorder: {reorder: "5"}}' 'requires a delay'
-net 'action: netem, rate: {rate: 0mbps}' 'spec.rate.rate'
+net 'action: netem, rate: {rate: 0mbps}' 'spec.rate.rate.*e.g. 1mbps'
 net 'action: partition, duration: 0s' 'out of range'
 net 'action: partition, device: lo' 'within a pod'
 net 'action: partition, value: "2"' 'take none'
 net 'action: partition, targetDevice: eth0' 'without .target'
 net 'action: partition, target: {mode: fixed, selector: {}}' 'need .value'
 net 'action: partition, target: {mode: fixed-percent, value: "101", selector: {}}' 'out of range'
-net 'action: partition, externalTargets: ["http://example.org"]' 'externalTargets'
+net 'action: partition, externalTargets: ["http://example.org"]' 'externalTargets.*expected an address'
+net 'action: loss, loss: {loss: "5%"}' 'without %'
+net 'action: delay, delay: {latency: "100"}' 'expected a duration with a unit'
 net 'action: partition, remoteCluster: far' 'remoteCluster'
 net 'action: partition, scheduler: {cron: "@every 1m"}' 'the kind Schedule'
 
@@ -82,14 +84,14 @@ row PodChaos "$all, action: container-kill, containerNames: [c]"
 row PodChaos "$all, action: pod-kil" 'spec.action'
 row PodChaos "$all, action: container-kill" 'needs .containerNames'
 row DNSChaos "$all, action: error, patterns: ['a.*', example.org]"
-row DNSChaos "$all, action: error, patterns: ['exampl?.org']" 'spec.patterns'
+row DNSChaos "$all, action: error, patterns: ['exampl?.org']" 'spec.patterns.*expected a name'
 row DNSChaos "$all, action: error, containerNames: [c]" 'share a network namespace'
 row HTTPChaos "$all, target: Response, port: 80, delay: 1s, abort: false, path: '*', request_headers: {Host: a}"
 row HTTPChaos "$http, abrot: true" 'unknown field.*abrot'
 row HTTPChaos "$http" 'needs either'
 row HTTPChaos "$http, abort: true, delay: 1s" 'needs either'
 row HTTPChaos "$http, delay: 61s" 'out of range'
-row HTTPChaos "$http, abort: true, path: '/*/a/*'" 'spec.path'
+row HTTPChaos "$http, abort: true, path: '/*/a/*'" 'spec.path.*expected a path'
 row HTTPChaos "$http, abort: true, request_headers: {a: b, c: d}" 'spec.request_headers'
 row HTTPChaos "$http, abort: true, request_headers: {Accept: '*/*'}" 'spec.request_headers'
 row HTTPChaos "$http, abort: true, request_headers: {a: ''}" 'spec.request_headers'
@@ -101,7 +103,7 @@ for good in '*/5 * * * *' '0 30 3,15 1-5 JAN-jun mon-fri' 'CRON_TZ=Europe/Berlin
 	cron "$good"
 done
 for bad in '61 * * * *' '* 24 * * *' '* * 0 * *' '* * * * 8' '* * * *' '*/0 * * * *' @often; do
-	cron "$bad" 'spec.schedule'
+	cron "$bad" 'spec.schedule.*expected minute'
 done
 row Schedule "schedule: '@every 0m0s', type: PodChaos, podChaos: {$all, action: pod-kill}" 'the interval is 0'
 for field in 'concurrencyPolicy: Replace' 'historyLimit: 0' 'startingDeadlineSeconds: -1'; do

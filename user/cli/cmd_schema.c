@@ -88,7 +88,7 @@ static int command(int argc, char **argv)
 			EXIT_USAGE,
 			"unknown kind `%s`; expected Experiment, NetworkChaos, PodChaos, DNSChaos, HTTPChaos, Schedule or Workflow",
 			a.kind);
-	schema = a.kubernetes ? schema__build(kinds[i].spec, SCHEMA_KUBERNETES)
+	schema = a.kubernetes ? schema__for_crd(kinds[i].spec)
 			      : schema__build(&experiment_table, SCHEMA_JSON);
 	if (a.kubernetes) {
 		print_yaml(schema);

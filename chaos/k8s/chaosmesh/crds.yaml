@@ -123,15 +123,19 @@ spec:
                   enum: [all, one, fixed, fixed-percent, random-max-percent]
                   description: How many of the matching pods are selected.
                 value:
-                  pattern: "^[0-9]*$"
                   maxLength: 7
                   type: string
                   description: "Number or percentage of pods, for fixed, fixed-percent and random-max-percent."
+                  x-kubernetes-validations:
+                    - rule: "self.matches(r'^[0-9]*$')"
+                      message: "expected a whole number without %, e.g. \"2\""
                 duration:
-                  pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                   maxLength: 64
                   type: string
                   description: "Duration of the fault. By default, it lasts until the object is deleted."
+                  x-kubernetes-validations:
+                    - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                      message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                 remoteCluster: {type: string, enum: [""], description: "Not supported; must be empty."}
                 target:
                   properties:
@@ -221,10 +225,12 @@ spec:
                       enum: [all, one, fixed, fixed-percent, random-max-percent]
                       description: How many of the matching pods are selected.
                     value:
-                      pattern: "^[0-9]*$"
                       maxLength: 7
                       type: string
                       description: "Number or percentage of pods, for fixed, fixed-percent and random-max-percent."
+                      x-kubernetes-validations:
+                        - rule: "self.matches(r'^[0-9]*$')"
+                          message: "expected a whole number without %, e.g. \"2\""
                   required: [selector, mode]
                   x-kubernetes-validations:
                     - rule: "(self.mode in ['all', 'one']) == (!has(self.value) || self.value == '')"
@@ -238,24 +244,31 @@ spec:
                   enum: [to, from, both, ""]
                   description: "Packets to the target, from it, or both. Default: to."
                 externalTargets:
-                  maxItems: 4096
+                  maxItems: 1024
                   items:
-                    pattern: "^([A-Za-z0-9_.-]+|[0-9.]+/[0-9]+|\\[[0-9A-Fa-f:./]+\\])(:[0-9]{1,5})?$|^[0-9A-Fa-f:.]+(/[0-9]+)?$"
                     minLength: 1
+                    maxLength: 260
                     type: string
+                    x-kubernetes-validations:
+                      - rule: "self.matches(r'^([A-Za-z0-9_.-]+|[0-9.]+/[0-9]+|\\[[0-9A-Fa-f:./]+\\])(:[0-9]{1,5})?$|^[0-9A-Fa-f:.]+(/[0-9]+)?$')"
+                        message: "expected an address, a network or a host name, with an optional port, e.g. 10.0.0.0/8 or example.org:443"
                   nullable: true
                   type: array
                   description: "Addresses, networks and host names outside the cluster."
                 device:
-                  pattern: "^[^/: ]*$"
                   maxLength: 15
                   type: string
                   description: Restricts the selection to this network device of the pods.
+                  x-kubernetes-validations:
+                    - rule: "self.matches(r'^[^/: ]*$')"
+                      message: "expected the name of a network device, e.g. eth0"
                 targetDevice:
-                  pattern: "^[^/: ]*$"
                   maxLength: 15
                   type: string
                   description: Restricts the target to this network device.
+                  x-kubernetes-validations:
+                    - rule: "self.matches(r'^[^/: ]*$')"
+                      message: "expected the name of a network device, e.g. eth0"
                 partitionBehavior:
                   type: string
                   enum: [drop, reject]
@@ -263,32 +276,42 @@ spec:
                 delay:
                   properties:
                     latency:
-                      pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                       maxLength: 64
                       type: string
                       description: Delay added to each packet.
+                      x-kubernetes-validations:
+                        - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                          message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                     jitter:
-                      pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                       maxLength: 64
                       type: string
                       description: Variation of the delay.
+                      x-kubernetes-validations:
+                        - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                          message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                     correlation:
-                      pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                       maxLength: 32
                       type: string
                       description: "Correlation with the previous packet, in percent."
+                      x-kubernetes-validations:
+                        - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                          message: "expected a number from 0 to 100 without %, e.g. \"25\""
                     reorder:
                       properties:
                         reorder:
-                          pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                           maxLength: 32
                           type: string
                           description: Percentage of packets that are sent ahead of the delayed ones.
+                          x-kubernetes-validations:
+                            - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                              message: "expected a number from 0 to 100 without %, e.g. \"25\""
                         correlation:
-                          pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                           maxLength: 32
                           type: string
                           description: "Correlation with the previous packet, in percent."
+                          x-kubernetes-validations:
+                            - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                              message: "expected a number from 0 to 100 without %, e.g. \"25\""
                         gap:
                           minimum: 0
                           maximum: 4294967295
@@ -313,15 +336,19 @@ spec:
                 loss:
                   properties:
                     loss:
-                      pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                       maxLength: 32
                       type: string
                       description: Percentage of packets.
+                      x-kubernetes-validations:
+                        - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                          message: "expected a number from 0 to 100 without %, e.g. \"25\""
                     correlation:
-                      pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                       maxLength: 32
                       type: string
                       description: "Correlation with the previous packet, in percent."
+                      x-kubernetes-validations:
+                        - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                          message: "expected a number from 0 to 100 without %, e.g. \"25\""
                   required: [loss]
                   x-kubernetes-validations:
                     - rule: "!has(self.correlation) || double(self.correlation) < 100.0 || double(self.loss) in [0.0, 100.0]"
@@ -331,15 +358,19 @@ spec:
                 duplicate:
                   properties:
                     duplicate:
-                      pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                       maxLength: 32
                       type: string
                       description: Percentage of packets.
+                      x-kubernetes-validations:
+                        - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                          message: "expected a number from 0 to 100 without %, e.g. \"25\""
                     correlation:
-                      pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                       maxLength: 32
                       type: string
                       description: "Correlation with the previous packet, in percent."
+                      x-kubernetes-validations:
+                        - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                          message: "expected a number from 0 to 100 without %, e.g. \"25\""
                   required: [duplicate]
                   x-kubernetes-validations:
                     - rule: "!has(self.correlation) || double(self.correlation) < 100.0 || double(self.duplicate) in [0.0, 100.0]"
@@ -349,15 +380,19 @@ spec:
                 corrupt:
                   properties:
                     corrupt:
-                      pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                       maxLength: 32
                       type: string
                       description: Percentage of packets.
+                      x-kubernetes-validations:
+                        - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                          message: "expected a number from 0 to 100 without %, e.g. \"25\""
                     correlation:
-                      pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                       maxLength: 32
                       type: string
                       description: "Correlation with the previous packet, in percent."
+                      x-kubernetes-validations:
+                        - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                          message: "expected a number from 0 to 100 without %, e.g. \"25\""
                   required: [corrupt]
                   x-kubernetes-validations:
                     - rule: "!has(self.correlation) || double(self.correlation) < 100.0 || double(self.corrupt) in [0.0, 100.0]"
@@ -367,18 +402,24 @@ spec:
                 rate:
                   properties:
                     rate:
-                      pattern: "^(0*[1-9][0-9]*(\\.[0-9]+)?|0+\\.0*[1-9][0-9]*) ?([kKmMgGtT]?([bB][pP][sS]|[bB][iI][tT]))$"
+                      maxLength: 32
                       type: string
                       description: "Bandwidth limit. bps, kbps, mbps and gbps are bytes per second; bit, kbit, mbit and gbit are bits per second."
+                      x-kubernetes-validations:
+                        - rule: "self.matches(r'^(0*[1-9][0-9]*(\\.[0-9]+)?|0+\\.0*[1-9][0-9]*) ?([kKmMgGtT]?([bB][pP][sS]|[bB][iI][tT]))$')"
+                          message: "expected a number above 0 with bps, kbps, mbps, gbps (bytes per second) or bit, kbit, mbit, gbit, e.g. 1mbps"
                   required: [rate]
                   type: object
                   description: Bandwidth limit that can be combined with other netem faults.
                 bandwidth:
                   properties:
                     rate:
-                      pattern: "^(0*[1-9][0-9]*(\\.[0-9]+)?|0+\\.0*[1-9][0-9]*) ?([kKmMgGtT]?([bB][pP][sS]|[bB][iI][tT]))$"
+                      maxLength: 32
                       type: string
                       description: "Bandwidth limit. bps, kbps, mbps and gbps are bytes per second; bit, kbit, mbit and gbit are bits per second."
+                      x-kubernetes-validations:
+                        - rule: "self.matches(r'^(0*[1-9][0-9]*(\\.[0-9]+)?|0+\\.0*[1-9][0-9]*) ?([kKmMgGtT]?([bB][pP][sS]|[bB][iI][tT]))$')"
+                          message: "expected a number above 0 with bps, kbps, mbps, gbps (bytes per second) or bit, kbit, mbit, gbit, e.g. 1mbps"
                     limit:
                       minimum: 1
                       maximum: 4294967295
@@ -474,11 +515,13 @@ spec:
               # BEGIN chaos schema --kubernetes Schedule
               properties:
                 schedule:
-                  pattern: "^((CRON_)?TZ=[^ ]+ +)?(@(yearly|annually|monthly|weekly|daily|midnight|hourly)|@every ([0-9]+(\\.[0-9]*)?(ms|s|m|h))+| *(([*?]|([0-5]?[0-9])(-([0-5]?[0-9]))?)(/0*[1-9][0-9]*)?(,([*?]|([0-5]?[0-9])(-([0-5]?[0-9]))?)(/0*[1-9][0-9]*)?)* +){1,2}([*?]|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/0*[1-9][0-9]*)?(,([*?]|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/0*[1-9][0-9]*)?)* +([*?]|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/0*[1-9][0-9]*)?(,([*?]|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/0*[1-9][0-9]*)?)* +([*?]|(0?[1-9]|1[0-2]|(?i:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))(-(0?[1-9]|1[0-2]|(?i:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)))?)(/0*[1-9][0-9]*)?(,([*?]|(0?[1-9]|1[0-2]|(?i:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))(-(0?[1-9]|1[0-2]|(?i:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)))?)(/0*[1-9][0-9]*)?)* +([*?]|(0?[0-6]|(?i:sun|mon|tue|wed|thu|fri|sat))(-(0?[0-6]|(?i:sun|mon|tue|wed|thu|fri|sat)))?)(/0*[1-9][0-9]*)?(,([*?]|(0?[0-6]|(?i:sun|mon|tue|wed|thu|fri|sat))(-(0?[0-6]|(?i:sun|mon|tue|wed|thu|fri|sat)))?)(/0*[1-9][0-9]*)?)* *)$"
                   minLength: 1
                   maxLength: 256
                   type: string
                   description: "Cron expression, or `@every 10m`."
+                  x-kubernetes-validations:
+                    - rule: "self.matches(r'^((CRON_)?TZ=[^ ]+ +)?(@(yearly|annually|monthly|weekly|daily|midnight|hourly)|@every ([0-9]+(\\.[0-9]*)?(ms|s|m|h))+| *(([*?]|([0-5]?[0-9])(-([0-5]?[0-9]))?)(/0*[1-9][0-9]*)?(,([*?]|([0-5]?[0-9])(-([0-5]?[0-9]))?)(/0*[1-9][0-9]*)?)* +){1,2}([*?]|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/0*[1-9][0-9]*)?(,([*?]|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/0*[1-9][0-9]*)?)* +([*?]|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/0*[1-9][0-9]*)?(,([*?]|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/0*[1-9][0-9]*)?)* +([*?]|(0?[1-9]|1[0-2]|(?i:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))(-(0?[1-9]|1[0-2]|(?i:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)))?)(/0*[1-9][0-9]*)?(,([*?]|(0?[1-9]|1[0-2]|(?i:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))(-(0?[1-9]|1[0-2]|(?i:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)))?)(/0*[1-9][0-9]*)?)* +([*?]|(0?[0-6]|(?i:sun|mon|tue|wed|thu|fri|sat))(-(0?[0-6]|(?i:sun|mon|tue|wed|thu|fri|sat)))?)(/0*[1-9][0-9]*)?(,([*?]|(0?[0-6]|(?i:sun|mon|tue|wed|thu|fri|sat))(-(0?[0-6]|(?i:sun|mon|tue|wed|thu|fri|sat)))?)(/0*[1-9][0-9]*)?)* *)$')"
+                      message: "expected minute (0-59), hour (0-23), day (1-31), month (1-12) and weekday (0-6), e.g. `0 3 * * 1-5`, or @daily, @hourly or `@every 10m`"
                 type:
                   type: string
                   enum: [Workflow, NetworkChaos, PodChaos, DNSChaos, HTTPChaos]
@@ -587,15 +630,19 @@ spec:
                       enum: [all, one, fixed, fixed-percent, random-max-percent]
                       description: How many of the matching pods are selected.
                     value:
-                      pattern: "^[0-9]*$"
                       maxLength: 7
                       type: string
                       description: "Number or percentage of pods, for fixed, fixed-percent and random-max-percent."
+                      x-kubernetes-validations:
+                        - rule: "self.matches(r'^[0-9]*$')"
+                          message: "expected a whole number without %, e.g. \"2\""
                     duration:
-                      pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                       maxLength: 64
                       type: string
                       description: "Duration of the fault. By default, it lasts until the object is deleted."
+                      x-kubernetes-validations:
+                        - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                          message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                     remoteCluster: {type: string, enum: [""], description: "Not supported; must be empty."}
                     target:
                       properties:
@@ -685,10 +732,12 @@ spec:
                           enum: [all, one, fixed, fixed-percent, random-max-percent]
                           description: How many of the matching pods are selected.
                         value:
-                          pattern: "^[0-9]*$"
                           maxLength: 7
                           type: string
                           description: "Number or percentage of pods, for fixed, fixed-percent and random-max-percent."
+                          x-kubernetes-validations:
+                            - rule: "self.matches(r'^[0-9]*$')"
+                              message: "expected a whole number without %, e.g. \"2\""
                       required: [selector, mode]
                       x-kubernetes-validations:
                         - rule: "(self.mode in ['all', 'one']) == (!has(self.value) || self.value == '')"
@@ -702,24 +751,31 @@ spec:
                       enum: [to, from, both, ""]
                       description: "Packets to the target, from it, or both. Default: to."
                     externalTargets:
-                      maxItems: 4096
+                      maxItems: 1024
                       items:
-                        pattern: "^([A-Za-z0-9_.-]+|[0-9.]+/[0-9]+|\\[[0-9A-Fa-f:./]+\\])(:[0-9]{1,5})?$|^[0-9A-Fa-f:.]+(/[0-9]+)?$"
                         minLength: 1
+                        maxLength: 260
                         type: string
+                        x-kubernetes-validations:
+                          - rule: "self.matches(r'^([A-Za-z0-9_.-]+|[0-9.]+/[0-9]+|\\[[0-9A-Fa-f:./]+\\])(:[0-9]{1,5})?$|^[0-9A-Fa-f:.]+(/[0-9]+)?$')"
+                            message: "expected an address, a network or a host name, with an optional port, e.g. 10.0.0.0/8 or example.org:443"
                       nullable: true
                       type: array
                       description: "Addresses, networks and host names outside the cluster."
                     device:
-                      pattern: "^[^/: ]*$"
                       maxLength: 15
                       type: string
                       description: Restricts the selection to this network device of the pods.
+                      x-kubernetes-validations:
+                        - rule: "self.matches(r'^[^/: ]*$')"
+                          message: "expected the name of a network device, e.g. eth0"
                     targetDevice:
-                      pattern: "^[^/: ]*$"
                       maxLength: 15
                       type: string
                       description: Restricts the target to this network device.
+                      x-kubernetes-validations:
+                        - rule: "self.matches(r'^[^/: ]*$')"
+                          message: "expected the name of a network device, e.g. eth0"
                     partitionBehavior:
                       type: string
                       enum: [drop, reject]
@@ -727,32 +783,42 @@ spec:
                     delay:
                       properties:
                         latency:
-                          pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                           maxLength: 64
                           type: string
                           description: Delay added to each packet.
+                          x-kubernetes-validations:
+                            - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                              message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                         jitter:
-                          pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                           maxLength: 64
                           type: string
                           description: Variation of the delay.
+                          x-kubernetes-validations:
+                            - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                              message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                         correlation:
-                          pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                           maxLength: 32
                           type: string
                           description: "Correlation with the previous packet, in percent."
+                          x-kubernetes-validations:
+                            - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                              message: "expected a number from 0 to 100 without %, e.g. \"25\""
                         reorder:
                           properties:
                             reorder:
-                              pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                               maxLength: 32
                               type: string
                               description: Percentage of packets that are sent ahead of the delayed ones.
+                              x-kubernetes-validations:
+                                - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                  message: "expected a number from 0 to 100 without %, e.g. \"25\""
                             correlation:
-                              pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                               maxLength: 32
                               type: string
                               description: "Correlation with the previous packet, in percent."
+                              x-kubernetes-validations:
+                                - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                  message: "expected a number from 0 to 100 without %, e.g. \"25\""
                             gap:
                               minimum: 0
                               maximum: 4294967295
@@ -777,15 +843,19 @@ spec:
                     loss:
                       properties:
                         loss:
-                          pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                           maxLength: 32
                           type: string
                           description: Percentage of packets.
+                          x-kubernetes-validations:
+                            - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                              message: "expected a number from 0 to 100 without %, e.g. \"25\""
                         correlation:
-                          pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                           maxLength: 32
                           type: string
                           description: "Correlation with the previous packet, in percent."
+                          x-kubernetes-validations:
+                            - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                              message: "expected a number from 0 to 100 without %, e.g. \"25\""
                       required: [loss]
                       x-kubernetes-validations:
                         - rule: "!has(self.correlation) || double(self.correlation) < 100.0 || double(self.loss) in [0.0, 100.0]"
@@ -795,15 +865,19 @@ spec:
                     duplicate:
                       properties:
                         duplicate:
-                          pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                           maxLength: 32
                           type: string
                           description: Percentage of packets.
+                          x-kubernetes-validations:
+                            - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                              message: "expected a number from 0 to 100 without %, e.g. \"25\""
                         correlation:
-                          pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                           maxLength: 32
                           type: string
                           description: "Correlation with the previous packet, in percent."
+                          x-kubernetes-validations:
+                            - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                              message: "expected a number from 0 to 100 without %, e.g. \"25\""
                       required: [duplicate]
                       x-kubernetes-validations:
                         - rule: "!has(self.correlation) || double(self.correlation) < 100.0 || double(self.duplicate) in [0.0, 100.0]"
@@ -813,15 +887,19 @@ spec:
                     corrupt:
                       properties:
                         corrupt:
-                          pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                           maxLength: 32
                           type: string
                           description: Percentage of packets.
+                          x-kubernetes-validations:
+                            - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                              message: "expected a number from 0 to 100 without %, e.g. \"25\""
                         correlation:
-                          pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                           maxLength: 32
                           type: string
                           description: "Correlation with the previous packet, in percent."
+                          x-kubernetes-validations:
+                            - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                              message: "expected a number from 0 to 100 without %, e.g. \"25\""
                       required: [corrupt]
                       x-kubernetes-validations:
                         - rule: "!has(self.correlation) || double(self.correlation) < 100.0 || double(self.corrupt) in [0.0, 100.0]"
@@ -831,18 +909,24 @@ spec:
                     rate:
                       properties:
                         rate:
-                          pattern: "^(0*[1-9][0-9]*(\\.[0-9]+)?|0+\\.0*[1-9][0-9]*) ?([kKmMgGtT]?([bB][pP][sS]|[bB][iI][tT]))$"
+                          maxLength: 32
                           type: string
                           description: "Bandwidth limit. bps, kbps, mbps and gbps are bytes per second; bit, kbit, mbit and gbit are bits per second."
+                          x-kubernetes-validations:
+                            - rule: "self.matches(r'^(0*[1-9][0-9]*(\\.[0-9]+)?|0+\\.0*[1-9][0-9]*) ?([kKmMgGtT]?([bB][pP][sS]|[bB][iI][tT]))$')"
+                              message: "expected a number above 0 with bps, kbps, mbps, gbps (bytes per second) or bit, kbit, mbit, gbit, e.g. 1mbps"
                       required: [rate]
                       type: object
                       description: Bandwidth limit that can be combined with other netem faults.
                     bandwidth:
                       properties:
                         rate:
-                          pattern: "^(0*[1-9][0-9]*(\\.[0-9]+)?|0+\\.0*[1-9][0-9]*) ?([kKmMgGtT]?([bB][pP][sS]|[bB][iI][tT]))$"
+                          maxLength: 32
                           type: string
                           description: "Bandwidth limit. bps, kbps, mbps and gbps are bytes per second; bit, kbit, mbit and gbit are bits per second."
+                          x-kubernetes-validations:
+                            - rule: "self.matches(r'^(0*[1-9][0-9]*(\\.[0-9]+)?|0+\\.0*[1-9][0-9]*) ?([kKmMgGtT]?([bB][pP][sS]|[bB][iI][tT]))$')"
+                              message: "expected a number above 0 with bps, kbps, mbps, gbps (bytes per second) or bit, kbit, mbit, gbit, e.g. 1mbps"
                         limit:
                           minimum: 1
                           maximum: 4294967295
@@ -998,15 +1082,19 @@ spec:
                       enum: [all, one, fixed, fixed-percent, random-max-percent]
                       description: How many of the matching pods are selected.
                     value:
-                      pattern: "^[0-9]*$"
                       maxLength: 7
                       type: string
                       description: "Number or percentage of pods, for fixed, fixed-percent and random-max-percent."
+                      x-kubernetes-validations:
+                        - rule: "self.matches(r'^[0-9]*$')"
+                          message: "expected a whole number without %, e.g. \"2\""
                     duration:
-                      pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                       maxLength: 64
                       type: string
                       description: "Duration of the fault. By default, it lasts until the object is deleted."
+                      x-kubernetes-validations:
+                        - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                          message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                     remoteCluster: {type: string, enum: [""], description: "Not supported; must be empty."}
                     containerNames:
                       maxItems: 4096
@@ -1128,23 +1216,29 @@ spec:
                       enum: [all, one, fixed, fixed-percent, random-max-percent]
                       description: How many of the matching pods are selected.
                     value:
-                      pattern: "^[0-9]*$"
                       maxLength: 7
                       type: string
                       description: "Number or percentage of pods, for fixed, fixed-percent and random-max-percent."
+                      x-kubernetes-validations:
+                        - rule: "self.matches(r'^[0-9]*$')"
+                          message: "expected a whole number without %, e.g. \"2\""
                     duration:
-                      pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                       maxLength: 64
                       type: string
                       description: "Duration of the fault. By default, it lasts until the object is deleted."
+                      x-kubernetes-validations:
+                        - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                          message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                     remoteCluster: {type: string, enum: [""], description: "Not supported; must be empty."}
                     patterns:
                       maxItems: 4096
                       items:
-                        pattern: "^[A-Za-z0-9_.-]*\\*?[A-Za-z0-9_.-]*$"
                         minLength: 1
                         maxLength: 250
                         type: string
+                        x-kubernetes-validations:
+                          - rule: "self.matches(r'^[A-Za-z0-9_.-]*\\*?[A-Za-z0-9_.-]*$')"
+                            message: "expected a name with at most one `*` and no `?`, e.g. example.*"
                       nullable: true
                       type: array
                       description: "Query names, each with at most one `*`. By default, all names match."
@@ -1263,15 +1357,19 @@ spec:
                       enum: [all, one, fixed, fixed-percent, random-max-percent]
                       description: How many of the matching pods are selected.
                     value:
-                      pattern: "^[0-9]*$"
                       maxLength: 7
                       type: string
                       description: "Number or percentage of pods, for fixed, fixed-percent and random-max-percent."
+                      x-kubernetes-validations:
+                        - rule: "self.matches(r'^[0-9]*$')"
+                          message: "expected a whole number without %, e.g. \"2\""
                     duration:
-                      pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                       maxLength: 64
                       type: string
                       description: "Duration of the fault. By default, it lasts until the object is deleted."
+                      x-kubernetes-validations:
+                        - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                          message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                     remoteCluster: {type: string, enum: [""], description: "Not supported; must be empty."}
                     port:
                       minimum: 1
@@ -1280,22 +1378,35 @@ spec:
                       description: "Port of the servers in the pods, and of those that the pods call."
                     abort: {type: boolean, description: Resets the connection.}
                     delay:
-                      pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                       maxLength: 64
                       type: string
                       description: Delay of the request or of the response.
+                      x-kubernetes-validations:
+                        - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                          message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                     path:
-                      pattern: "^((/|http)[^ ?#*]*\\*?|\\*)[^ ?#*]*$"
                       minLength: 1
+                      maxLength: 256
                       type: string
                       description: "Path of the request, with at most one `*`. By default, all paths match."
+                      x-kubernetes-validations:
+                        - rule: "self.matches(r'^((/|http)[^ ?#*]*\\*?|\\*)[^ ?#*]*$')"
+                          message: "expected a path with at most one `*` and no query, e.g. /api/*"
                     method:
-                      pattern: "^[A-Z]+$"
                       minLength: 1
+                      maxLength: 32
                       type: string
                       description: "Method of the request. By default, all methods match."
+                      x-kubernetes-validations:
+                        - rule: "self.matches(r'^[A-Z]+$')"
+                          message: "expected a method in upper case, e.g. GET"
                     request_headers:
-                      additionalProperties: {pattern: "^[^*]+$", maxLength: 96, type: string}
+                      additionalProperties:
+                        maxLength: 96
+                        type: string
+                        x-kubernetes-validations:
+                          - rule: "self.matches(r'^[^*]+$')"
+                            message: "expected a value that is not empty and has no `*`"
                       maxProperties: 1
                       type: object
                       description: One header that the request must have.
@@ -1415,10 +1526,12 @@ spec:
                             type: string
                             description: Type of the step.
                           deadline:
-                            pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                             maxLength: 64
                             type: string
                             description: Maximum duration of the step.
+                            x-kubernetes-validations:
+                              - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                           children:
                             maxItems: 4096
                             items: {minLength: 1, type: string}
@@ -1428,11 +1541,13 @@ spec:
                           schedule:
                             properties:
                               schedule:
-                                pattern: "^@every ([0-9]+(\\.[0-9]*)?(ms|s|m|h))+$"
                                 minLength: 1
                                 maxLength: 256
                                 type: string
                                 description: "Interval, e.g. `@every 10m`."
+                                x-kubernetes-validations:
+                                  - rule: "self.matches(r'^@every ([0-9]+(\\.[0-9]*)?(ms|s|m|h))+$')"
+                                    message: "expected an interval, e.g. `@every 10m`; a step of a Workflow takes no cron expression"
                               type:
                                 type: string
                                 enum: [NetworkChaos, PodChaos, DNSChaos, HTTPChaos]
@@ -1551,15 +1666,19 @@ spec:
                                     enum: [all, one, fixed, fixed-percent, random-max-percent]
                                     description: How many of the matching pods are selected.
                                   value:
-                                    pattern: "^[0-9]*$"
                                     maxLength: 7
                                     type: string
                                     description: "Number or percentage of pods, for fixed, fixed-percent and random-max-percent."
+                                    x-kubernetes-validations:
+                                      - rule: "self.matches(r'^[0-9]*$')"
+                                        message: "expected a whole number without %, e.g. \"2\""
                                   duration:
-                                    pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                                     maxLength: 64
                                     type: string
                                     description: "Duration of the fault. By default, it lasts until the object is deleted."
+                                    x-kubernetes-validations:
+                                      - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                        message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                                   remoteCluster:
                                     type: string
                                     enum: [""]
@@ -1655,10 +1774,12 @@ spec:
                                         enum: [all, one, fixed, fixed-percent, random-max-percent]
                                         description: How many of the matching pods are selected.
                                       value:
-                                        pattern: "^[0-9]*$"
                                         maxLength: 7
                                         type: string
                                         description: "Number or percentage of pods, for fixed, fixed-percent and random-max-percent."
+                                        x-kubernetes-validations:
+                                          - rule: "self.matches(r'^[0-9]*$')"
+                                            message: "expected a whole number without %, e.g. \"2\""
                                     required: [selector, mode]
                                     x-kubernetes-validations:
                                       - rule: "(self.mode in ['all', 'one']) == (!has(self.value) || self.value == '')"
@@ -1672,24 +1793,29 @@ spec:
                                     enum: [to, from, both, ""]
                                     description: "Packets to the target, from it, or both. Default: to."
                                   externalTargets:
-                                    maxItems: 4096
+                                    maxItems: 1024
                                     items:
                                       pattern: "^([A-Za-z0-9_.-]+|[0-9.]+/[0-9]+|\\[[0-9A-Fa-f:./]+\\])(:[0-9]{1,5})?$|^[0-9A-Fa-f:.]+(/[0-9]+)?$"
                                       minLength: 1
+                                      maxLength: 260
                                       type: string
                                     nullable: true
                                     type: array
                                     description: "Addresses, networks and host names outside the cluster."
                                   device:
-                                    pattern: "^[^/: ]*$"
                                     maxLength: 15
                                     type: string
                                     description: Restricts the selection to this network device of the pods.
+                                    x-kubernetes-validations:
+                                      - rule: "self.matches(r'^[^/: ]*$')"
+                                        message: "expected the name of a network device, e.g. eth0"
                                   targetDevice:
-                                    pattern: "^[^/: ]*$"
                                     maxLength: 15
                                     type: string
                                     description: Restricts the target to this network device.
+                                    x-kubernetes-validations:
+                                      - rule: "self.matches(r'^[^/: ]*$')"
+                                        message: "expected the name of a network device, e.g. eth0"
                                   partitionBehavior:
                                     type: string
                                     enum: [drop, reject]
@@ -1697,32 +1823,42 @@ spec:
                                   delay:
                                     properties:
                                       latency:
-                                        pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                                         maxLength: 64
                                         type: string
                                         description: Delay added to each packet.
+                                        x-kubernetes-validations:
+                                          - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                            message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                                       jitter:
-                                        pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                                         maxLength: 64
                                         type: string
                                         description: Variation of the delay.
+                                        x-kubernetes-validations:
+                                          - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                            message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                                       correlation:
-                                        pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                         maxLength: 32
                                         type: string
                                         description: "Correlation with the previous packet, in percent."
+                                        x-kubernetes-validations:
+                                          - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                            message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                       reorder:
                                         properties:
                                           reorder:
-                                            pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                             maxLength: 32
                                             type: string
                                             description: Percentage of packets that are sent ahead of the delayed ones.
+                                            x-kubernetes-validations:
+                                              - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                                message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                           correlation:
-                                            pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                             maxLength: 32
                                             type: string
                                             description: "Correlation with the previous packet, in percent."
+                                            x-kubernetes-validations:
+                                              - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                                message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                           gap:
                                             minimum: 0
                                             maximum: 4294967295
@@ -1747,15 +1883,19 @@ spec:
                                   loss:
                                     properties:
                                       loss:
-                                        pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                         maxLength: 32
                                         type: string
                                         description: Percentage of packets.
+                                        x-kubernetes-validations:
+                                          - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                            message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                       correlation:
-                                        pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                         maxLength: 32
                                         type: string
                                         description: "Correlation with the previous packet, in percent."
+                                        x-kubernetes-validations:
+                                          - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                            message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                     required: [loss]
                                     x-kubernetes-validations:
                                       - rule: "!has(self.correlation) || double(self.correlation) < 100.0 || double(self.loss) in [0.0, 100.0]"
@@ -1765,15 +1905,19 @@ spec:
                                   duplicate:
                                     properties:
                                       duplicate:
-                                        pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                         maxLength: 32
                                         type: string
                                         description: Percentage of packets.
+                                        x-kubernetes-validations:
+                                          - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                            message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                       correlation:
-                                        pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                         maxLength: 32
                                         type: string
                                         description: "Correlation with the previous packet, in percent."
+                                        x-kubernetes-validations:
+                                          - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                            message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                     required: [duplicate]
                                     x-kubernetes-validations:
                                       - rule: "!has(self.correlation) || double(self.correlation) < 100.0 || double(self.duplicate) in [0.0, 100.0]"
@@ -1783,15 +1927,19 @@ spec:
                                   corrupt:
                                     properties:
                                       corrupt:
-                                        pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                         maxLength: 32
                                         type: string
                                         description: Percentage of packets.
+                                        x-kubernetes-validations:
+                                          - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                            message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                       correlation:
-                                        pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                         maxLength: 32
                                         type: string
                                         description: "Correlation with the previous packet, in percent."
+                                        x-kubernetes-validations:
+                                          - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                            message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                     required: [corrupt]
                                     x-kubernetes-validations:
                                       - rule: "!has(self.correlation) || double(self.correlation) < 100.0 || double(self.corrupt) in [0.0, 100.0]"
@@ -1801,18 +1949,24 @@ spec:
                                   rate:
                                     properties:
                                       rate:
-                                        pattern: "^(0*[1-9][0-9]*(\\.[0-9]+)?|0+\\.0*[1-9][0-9]*) ?([kKmMgGtT]?([bB][pP][sS]|[bB][iI][tT]))$"
+                                        maxLength: 32
                                         type: string
                                         description: "Bandwidth limit. bps, kbps, mbps and gbps are bytes per second; bit, kbit, mbit and gbit are bits per second."
+                                        x-kubernetes-validations:
+                                          - rule: "self.matches(r'^(0*[1-9][0-9]*(\\.[0-9]+)?|0+\\.0*[1-9][0-9]*) ?([kKmMgGtT]?([bB][pP][sS]|[bB][iI][tT]))$')"
+                                            message: "expected a number above 0 with bps, kbps, mbps, gbps (bytes per second) or bit, kbit, mbit, gbit, e.g. 1mbps"
                                     required: [rate]
                                     type: object
                                     description: Bandwidth limit that can be combined with other netem faults.
                                   bandwidth:
                                     properties:
                                       rate:
-                                        pattern: "^(0*[1-9][0-9]*(\\.[0-9]+)?|0+\\.0*[1-9][0-9]*) ?([kKmMgGtT]?([bB][pP][sS]|[bB][iI][tT]))$"
+                                        maxLength: 32
                                         type: string
                                         description: "Bandwidth limit. bps, kbps, mbps and gbps are bytes per second; bit, kbit, mbit and gbit are bits per second."
+                                        x-kubernetes-validations:
+                                          - rule: "self.matches(r'^(0*[1-9][0-9]*(\\.[0-9]+)?|0+\\.0*[1-9][0-9]*) ?([kKmMgGtT]?([bB][pP][sS]|[bB][iI][tT]))$')"
+                                            message: "expected a number above 0 with bps, kbps, mbps, gbps (bytes per second) or bit, kbit, mbit, gbit, e.g. 1mbps"
                                       limit:
                                         minimum: 1
                                         maximum: 4294967295
@@ -1971,15 +2125,19 @@ spec:
                                     enum: [all, one, fixed, fixed-percent, random-max-percent]
                                     description: How many of the matching pods are selected.
                                   value:
-                                    pattern: "^[0-9]*$"
                                     maxLength: 7
                                     type: string
                                     description: "Number or percentage of pods, for fixed, fixed-percent and random-max-percent."
+                                    x-kubernetes-validations:
+                                      - rule: "self.matches(r'^[0-9]*$')"
+                                        message: "expected a whole number without %, e.g. \"2\""
                                   duration:
-                                    pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                                     maxLength: 64
                                     type: string
                                     description: "Duration of the fault. By default, it lasts until the object is deleted."
+                                    x-kubernetes-validations:
+                                      - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                        message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                                   remoteCluster:
                                     type: string
                                     enum: [""]
@@ -2108,15 +2266,19 @@ spec:
                                     enum: [all, one, fixed, fixed-percent, random-max-percent]
                                     description: How many of the matching pods are selected.
                                   value:
-                                    pattern: "^[0-9]*$"
                                     maxLength: 7
                                     type: string
                                     description: "Number or percentage of pods, for fixed, fixed-percent and random-max-percent."
+                                    x-kubernetes-validations:
+                                      - rule: "self.matches(r'^[0-9]*$')"
+                                        message: "expected a whole number without %, e.g. \"2\""
                                   duration:
-                                    pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                                     maxLength: 64
                                     type: string
                                     description: "Duration of the fault. By default, it lasts until the object is deleted."
+                                    x-kubernetes-validations:
+                                      - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                        message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                                   remoteCluster:
                                     type: string
                                     enum: [""]
@@ -2250,15 +2412,19 @@ spec:
                                     enum: [all, one, fixed, fixed-percent, random-max-percent]
                                     description: How many of the matching pods are selected.
                                   value:
-                                    pattern: "^[0-9]*$"
                                     maxLength: 7
                                     type: string
                                     description: "Number or percentage of pods, for fixed, fixed-percent and random-max-percent."
+                                    x-kubernetes-validations:
+                                      - rule: "self.matches(r'^[0-9]*$')"
+                                        message: "expected a whole number without %, e.g. \"2\""
                                   duration:
-                                    pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                                     maxLength: 64
                                     type: string
                                     description: "Duration of the fault. By default, it lasts until the object is deleted."
+                                    x-kubernetes-validations:
+                                      - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                        message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                                   remoteCluster:
                                     type: string
                                     enum: [""]
@@ -2270,22 +2436,35 @@ spec:
                                     description: "Port of the servers in the pods, and of those that the pods call."
                                   abort: {type: boolean, description: Resets the connection.}
                                   delay:
-                                    pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                                     maxLength: 64
                                     type: string
                                     description: Delay of the request or of the response.
+                                    x-kubernetes-validations:
+                                      - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                        message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                                   path:
-                                    pattern: "^((/|http)[^ ?#*]*\\*?|\\*)[^ ?#*]*$"
                                     minLength: 1
+                                    maxLength: 256
                                     type: string
                                     description: "Path of the request, with at most one `*`. By default, all paths match."
+                                    x-kubernetes-validations:
+                                      - rule: "self.matches(r'^((/|http)[^ ?#*]*\\*?|\\*)[^ ?#*]*$')"
+                                        message: "expected a path with at most one `*` and no query, e.g. /api/*"
                                   method:
-                                    pattern: "^[A-Z]+$"
                                     minLength: 1
+                                    maxLength: 32
                                     type: string
                                     description: "Method of the request. By default, all methods match."
+                                    x-kubernetes-validations:
+                                      - rule: "self.matches(r'^[A-Z]+$')"
+                                        message: "expected a method in upper case, e.g. GET"
                                   request_headers:
-                                    additionalProperties: {pattern: "^[^*]+$", maxLength: 96, type: string}
+                                    additionalProperties:
+                                      maxLength: 96
+                                      type: string
+                                      x-kubernetes-validations:
+                                        - rule: "self.matches(r'^[^*]+$')"
+                                          message: "expected a value that is not empty and has no `*`"
                                     maxProperties: 1
                                     type: object
                                     description: One header that the request must have.
@@ -2445,10 +2624,12 @@ spec:
                                 enum: [HTTP]
                                 description: "Protocol of the check. Default: HTTP."
                               duration:
-                                pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                                 maxLength: 64
                                 type: string
                                 description: "Duration of the check. Defaults to the step's deadline."
+                                x-kubernetes-validations:
+                                  - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                    message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                               timeoutSeconds:
                                 minimum: 1
                                 maximum: 600
@@ -2476,10 +2657,13 @@ spec:
                               http:
                                 properties:
                                   url:
-                                    pattern: "^https?://[^ ]+$"
                                     minLength: 1
+                                    maxLength: 2048
                                     type: string
                                     description: Request URL.
+                                    x-kubernetes-validations:
+                                      - rule: "self.matches(r'^https?://[^ ]+$')"
+                                        message: "expected a URL with http:// or https://, e.g. http://web:8080/health"
                                   method:
                                     minLength: 1
                                     type: string
@@ -2498,9 +2682,12 @@ spec:
                                   criteria:
                                     properties:
                                       statusCode:
-                                        pattern: "^[1-5][0-9][0-9](-[1-5][0-9][0-9])?$"
+                                        maxLength: 7
                                         type: string
                                         description: "Status code, or range of codes, that counts as success, e.g. 200 or 200-299."
+                                        x-kubernetes-validations:
+                                          - rule: "self.matches(r'^[1-5][0-9][0-9](-[1-5][0-9][0-9])?$')"
+                                            message: "expected a status or a range, e.g. \"200\" or \"200-299\""
                                     required: [statusCode]
                                     type: object
                                     description: Success criteria.
@@ -2616,15 +2803,19 @@ spec:
                                 enum: [all, one, fixed, fixed-percent, random-max-percent]
                                 description: How many of the matching pods are selected.
                               value:
-                                pattern: "^[0-9]*$"
                                 maxLength: 7
                                 type: string
                                 description: "Number or percentage of pods, for fixed, fixed-percent and random-max-percent."
+                                x-kubernetes-validations:
+                                  - rule: "self.matches(r'^[0-9]*$')"
+                                    message: "expected a whole number without %, e.g. \"2\""
                               duration:
-                                pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                                 maxLength: 64
                                 type: string
                                 description: "Duration of the fault. By default, it lasts until the object is deleted."
+                                x-kubernetes-validations:
+                                  - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                    message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                               remoteCluster:
                                 type: string
                                 enum: [""]
@@ -2720,10 +2911,12 @@ spec:
                                     enum: [all, one, fixed, fixed-percent, random-max-percent]
                                     description: How many of the matching pods are selected.
                                   value:
-                                    pattern: "^[0-9]*$"
                                     maxLength: 7
                                     type: string
                                     description: "Number or percentage of pods, for fixed, fixed-percent and random-max-percent."
+                                    x-kubernetes-validations:
+                                      - rule: "self.matches(r'^[0-9]*$')"
+                                        message: "expected a whole number without %, e.g. \"2\""
                                 required: [selector, mode]
                                 x-kubernetes-validations:
                                   - rule: "(self.mode in ['all', 'one']) == (!has(self.value) || self.value == '')"
@@ -2737,24 +2930,29 @@ spec:
                                 enum: [to, from, both, ""]
                                 description: "Packets to the target, from it, or both. Default: to."
                               externalTargets:
-                                maxItems: 4096
+                                maxItems: 1024
                                 items:
                                   pattern: "^([A-Za-z0-9_.-]+|[0-9.]+/[0-9]+|\\[[0-9A-Fa-f:./]+\\])(:[0-9]{1,5})?$|^[0-9A-Fa-f:.]+(/[0-9]+)?$"
                                   minLength: 1
+                                  maxLength: 260
                                   type: string
                                 nullable: true
                                 type: array
                                 description: "Addresses, networks and host names outside the cluster."
                               device:
-                                pattern: "^[^/: ]*$"
                                 maxLength: 15
                                 type: string
                                 description: Restricts the selection to this network device of the pods.
+                                x-kubernetes-validations:
+                                  - rule: "self.matches(r'^[^/: ]*$')"
+                                    message: "expected the name of a network device, e.g. eth0"
                               targetDevice:
-                                pattern: "^[^/: ]*$"
                                 maxLength: 15
                                 type: string
                                 description: Restricts the target to this network device.
+                                x-kubernetes-validations:
+                                  - rule: "self.matches(r'^[^/: ]*$')"
+                                    message: "expected the name of a network device, e.g. eth0"
                               partitionBehavior:
                                 type: string
                                 enum: [drop, reject]
@@ -2762,32 +2960,42 @@ spec:
                               delay:
                                 properties:
                                   latency:
-                                    pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                                     maxLength: 64
                                     type: string
                                     description: Delay added to each packet.
+                                    x-kubernetes-validations:
+                                      - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                        message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                                   jitter:
-                                    pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                                     maxLength: 64
                                     type: string
                                     description: Variation of the delay.
+                                    x-kubernetes-validations:
+                                      - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                        message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                                   correlation:
-                                    pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                     maxLength: 32
                                     type: string
                                     description: "Correlation with the previous packet, in percent."
+                                    x-kubernetes-validations:
+                                      - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                        message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                   reorder:
                                     properties:
                                       reorder:
-                                        pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                         maxLength: 32
                                         type: string
                                         description: Percentage of packets that are sent ahead of the delayed ones.
+                                        x-kubernetes-validations:
+                                          - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                            message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                       correlation:
-                                        pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                         maxLength: 32
                                         type: string
                                         description: "Correlation with the previous packet, in percent."
+                                        x-kubernetes-validations:
+                                          - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                            message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                       gap:
                                         minimum: 0
                                         maximum: 4294967295
@@ -2812,15 +3020,19 @@ spec:
                               loss:
                                 properties:
                                   loss:
-                                    pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                     maxLength: 32
                                     type: string
                                     description: Percentage of packets.
+                                    x-kubernetes-validations:
+                                      - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                        message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                   correlation:
-                                    pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                     maxLength: 32
                                     type: string
                                     description: "Correlation with the previous packet, in percent."
+                                    x-kubernetes-validations:
+                                      - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                        message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                 required: [loss]
                                 x-kubernetes-validations:
                                   - rule: "!has(self.correlation) || double(self.correlation) < 100.0 || double(self.loss) in [0.0, 100.0]"
@@ -2830,15 +3042,19 @@ spec:
                               duplicate:
                                 properties:
                                   duplicate:
-                                    pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                     maxLength: 32
                                     type: string
                                     description: Percentage of packets.
+                                    x-kubernetes-validations:
+                                      - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                        message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                   correlation:
-                                    pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                     maxLength: 32
                                     type: string
                                     description: "Correlation with the previous packet, in percent."
+                                    x-kubernetes-validations:
+                                      - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                        message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                 required: [duplicate]
                                 x-kubernetes-validations:
                                   - rule: "!has(self.correlation) || double(self.correlation) < 100.0 || double(self.duplicate) in [0.0, 100.0]"
@@ -2848,15 +3064,19 @@ spec:
                               corrupt:
                                 properties:
                                   corrupt:
-                                    pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                     maxLength: 32
                                     type: string
                                     description: Percentage of packets.
+                                    x-kubernetes-validations:
+                                      - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                        message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                   correlation:
-                                    pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                     maxLength: 32
                                     type: string
                                     description: "Correlation with the previous packet, in percent."
+                                    x-kubernetes-validations:
+                                      - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                        message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                 required: [corrupt]
                                 x-kubernetes-validations:
                                   - rule: "!has(self.correlation) || double(self.correlation) < 100.0 || double(self.corrupt) in [0.0, 100.0]"
@@ -2866,18 +3086,24 @@ spec:
                               rate:
                                 properties:
                                   rate:
-                                    pattern: "^(0*[1-9][0-9]*(\\.[0-9]+)?|0+\\.0*[1-9][0-9]*) ?([kKmMgGtT]?([bB][pP][sS]|[bB][iI][tT]))$"
+                                    maxLength: 32
                                     type: string
                                     description: "Bandwidth limit. bps, kbps, mbps and gbps are bytes per second; bit, kbit, mbit and gbit are bits per second."
+                                    x-kubernetes-validations:
+                                      - rule: "self.matches(r'^(0*[1-9][0-9]*(\\.[0-9]+)?|0+\\.0*[1-9][0-9]*) ?([kKmMgGtT]?([bB][pP][sS]|[bB][iI][tT]))$')"
+                                        message: "expected a number above 0 with bps, kbps, mbps, gbps (bytes per second) or bit, kbit, mbit, gbit, e.g. 1mbps"
                                 required: [rate]
                                 type: object
                                 description: Bandwidth limit that can be combined with other netem faults.
                               bandwidth:
                                 properties:
                                   rate:
-                                    pattern: "^(0*[1-9][0-9]*(\\.[0-9]+)?|0+\\.0*[1-9][0-9]*) ?([kKmMgGtT]?([bB][pP][sS]|[bB][iI][tT]))$"
+                                    maxLength: 32
                                     type: string
                                     description: "Bandwidth limit. bps, kbps, mbps and gbps are bytes per second; bit, kbit, mbit and gbit are bits per second."
+                                    x-kubernetes-validations:
+                                      - rule: "self.matches(r'^(0*[1-9][0-9]*(\\.[0-9]+)?|0+\\.0*[1-9][0-9]*) ?([kKmMgGtT]?([bB][pP][sS]|[bB][iI][tT]))$')"
+                                        message: "expected a number above 0 with bps, kbps, mbps, gbps (bytes per second) or bit, kbit, mbit, gbit, e.g. 1mbps"
                                   limit:
                                     minimum: 1
                                     maximum: 4294967295
@@ -3033,15 +3259,19 @@ spec:
                                 enum: [all, one, fixed, fixed-percent, random-max-percent]
                                 description: How many of the matching pods are selected.
                               value:
-                                pattern: "^[0-9]*$"
                                 maxLength: 7
                                 type: string
                                 description: "Number or percentage of pods, for fixed, fixed-percent and random-max-percent."
+                                x-kubernetes-validations:
+                                  - rule: "self.matches(r'^[0-9]*$')"
+                                    message: "expected a whole number without %, e.g. \"2\""
                               duration:
-                                pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                                 maxLength: 64
                                 type: string
                                 description: "Duration of the fault. By default, it lasts until the object is deleted."
+                                x-kubernetes-validations:
+                                  - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                    message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                               remoteCluster:
                                 type: string
                                 enum: [""]
@@ -3166,15 +3396,19 @@ spec:
                                 enum: [all, one, fixed, fixed-percent, random-max-percent]
                                 description: How many of the matching pods are selected.
                               value:
-                                pattern: "^[0-9]*$"
                                 maxLength: 7
                                 type: string
                                 description: "Number or percentage of pods, for fixed, fixed-percent and random-max-percent."
+                                x-kubernetes-validations:
+                                  - rule: "self.matches(r'^[0-9]*$')"
+                                    message: "expected a whole number without %, e.g. \"2\""
                               duration:
-                                pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                                 maxLength: 64
                                 type: string
                                 description: "Duration of the fault. By default, it lasts until the object is deleted."
+                                x-kubernetes-validations:
+                                  - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                    message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                               remoteCluster:
                                 type: string
                                 enum: [""]
@@ -3304,15 +3538,19 @@ spec:
                                 enum: [all, one, fixed, fixed-percent, random-max-percent]
                                 description: How many of the matching pods are selected.
                               value:
-                                pattern: "^[0-9]*$"
                                 maxLength: 7
                                 type: string
                                 description: "Number or percentage of pods, for fixed, fixed-percent and random-max-percent."
+                                x-kubernetes-validations:
+                                  - rule: "self.matches(r'^[0-9]*$')"
+                                    message: "expected a whole number without %, e.g. \"2\""
                               duration:
-                                pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                                 maxLength: 64
                                 type: string
                                 description: "Duration of the fault. By default, it lasts until the object is deleted."
+                                x-kubernetes-validations:
+                                  - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                    message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                               remoteCluster:
                                 type: string
                                 enum: [""]
@@ -3324,22 +3562,35 @@ spec:
                                 description: "Port of the servers in the pods, and of those that the pods call."
                               abort: {type: boolean, description: Resets the connection.}
                               delay:
-                                pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                                 maxLength: 64
                                 type: string
                                 description: Delay of the request or of the response.
+                                x-kubernetes-validations:
+                                  - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                    message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                               path:
-                                pattern: "^((/|http)[^ ?#*]*\\*?|\\*)[^ ?#*]*$"
                                 minLength: 1
+                                maxLength: 256
                                 type: string
                                 description: "Path of the request, with at most one `*`. By default, all paths match."
+                                x-kubernetes-validations:
+                                  - rule: "self.matches(r'^((/|http)[^ ?#*]*\\*?|\\*)[^ ?#*]*$')"
+                                    message: "expected a path with at most one `*` and no query, e.g. /api/*"
                               method:
-                                pattern: "^[A-Z]+$"
                                 minLength: 1
+                                maxLength: 32
                                 type: string
                                 description: "Method of the request. By default, all methods match."
+                                x-kubernetes-validations:
+                                  - rule: "self.matches(r'^[A-Z]+$')"
+                                    message: "expected a method in upper case, e.g. GET"
                               request_headers:
-                                additionalProperties: {pattern: "^[^*]+$", maxLength: 96, type: string}
+                                additionalProperties:
+                                  maxLength: 96
+                                  type: string
+                                  x-kubernetes-validations:
+                                    - rule: "self.matches(r'^[^*]+$')"
+                                      message: "expected a value that is not empty and has no `*`"
                                 maxProperties: 1
                                 type: object
                                 description: One header that the request must have.
@@ -3541,10 +3792,12 @@ spec:
                         type: string
                         description: Type of the step.
                       deadline:
-                        pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                         maxLength: 64
                         type: string
                         description: Maximum duration of the step.
+                        x-kubernetes-validations:
+                          - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                            message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                       children:
                         maxItems: 4096
                         items: {minLength: 1, type: string}
@@ -3554,11 +3807,13 @@ spec:
                       schedule:
                         properties:
                           schedule:
-                            pattern: "^@every ([0-9]+(\\.[0-9]*)?(ms|s|m|h))+$"
                             minLength: 1
                             maxLength: 256
                             type: string
                             description: "Interval, e.g. `@every 10m`."
+                            x-kubernetes-validations:
+                              - rule: "self.matches(r'^@every ([0-9]+(\\.[0-9]*)?(ms|s|m|h))+$')"
+                                message: "expected an interval, e.g. `@every 10m`; a step of a Workflow takes no cron expression"
                           type:
                             type: string
                             enum: [NetworkChaos, PodChaos, DNSChaos, HTTPChaos]
@@ -3674,15 +3929,19 @@ spec:
                                 enum: [all, one, fixed, fixed-percent, random-max-percent]
                                 description: How many of the matching pods are selected.
                               value:
-                                pattern: "^[0-9]*$"
                                 maxLength: 7
                                 type: string
                                 description: "Number or percentage of pods, for fixed, fixed-percent and random-max-percent."
+                                x-kubernetes-validations:
+                                  - rule: "self.matches(r'^[0-9]*$')"
+                                    message: "expected a whole number without %, e.g. \"2\""
                               duration:
-                                pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                                 maxLength: 64
                                 type: string
                                 description: "Duration of the fault. By default, it lasts until the object is deleted."
+                                x-kubernetes-validations:
+                                  - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                    message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                               remoteCluster:
                                 type: string
                                 enum: [""]
@@ -3778,10 +4037,12 @@ spec:
                                     enum: [all, one, fixed, fixed-percent, random-max-percent]
                                     description: How many of the matching pods are selected.
                                   value:
-                                    pattern: "^[0-9]*$"
                                     maxLength: 7
                                     type: string
                                     description: "Number or percentage of pods, for fixed, fixed-percent and random-max-percent."
+                                    x-kubernetes-validations:
+                                      - rule: "self.matches(r'^[0-9]*$')"
+                                        message: "expected a whole number without %, e.g. \"2\""
                                 required: [selector, mode]
                                 x-kubernetes-validations:
                                   - rule: "(self.mode in ['all', 'one']) == (!has(self.value) || self.value == '')"
@@ -3795,24 +4056,29 @@ spec:
                                 enum: [to, from, both, ""]
                                 description: "Packets to the target, from it, or both. Default: to."
                               externalTargets:
-                                maxItems: 4096
+                                maxItems: 1024
                                 items:
                                   pattern: "^([A-Za-z0-9_.-]+|[0-9.]+/[0-9]+|\\[[0-9A-Fa-f:./]+\\])(:[0-9]{1,5})?$|^[0-9A-Fa-f:.]+(/[0-9]+)?$"
                                   minLength: 1
+                                  maxLength: 260
                                   type: string
                                 nullable: true
                                 type: array
                                 description: "Addresses, networks and host names outside the cluster."
                               device:
-                                pattern: "^[^/: ]*$"
                                 maxLength: 15
                                 type: string
                                 description: Restricts the selection to this network device of the pods.
+                                x-kubernetes-validations:
+                                  - rule: "self.matches(r'^[^/: ]*$')"
+                                    message: "expected the name of a network device, e.g. eth0"
                               targetDevice:
-                                pattern: "^[^/: ]*$"
                                 maxLength: 15
                                 type: string
                                 description: Restricts the target to this network device.
+                                x-kubernetes-validations:
+                                  - rule: "self.matches(r'^[^/: ]*$')"
+                                    message: "expected the name of a network device, e.g. eth0"
                               partitionBehavior:
                                 type: string
                                 enum: [drop, reject]
@@ -3820,32 +4086,42 @@ spec:
                               delay:
                                 properties:
                                   latency:
-                                    pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                                     maxLength: 64
                                     type: string
                                     description: Delay added to each packet.
+                                    x-kubernetes-validations:
+                                      - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                        message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                                   jitter:
-                                    pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                                     maxLength: 64
                                     type: string
                                     description: Variation of the delay.
+                                    x-kubernetes-validations:
+                                      - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                        message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                                   correlation:
-                                    pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                     maxLength: 32
                                     type: string
                                     description: "Correlation with the previous packet, in percent."
+                                    x-kubernetes-validations:
+                                      - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                        message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                   reorder:
                                     properties:
                                       reorder:
-                                        pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                         maxLength: 32
                                         type: string
                                         description: Percentage of packets that are sent ahead of the delayed ones.
+                                        x-kubernetes-validations:
+                                          - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                            message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                       correlation:
-                                        pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                         maxLength: 32
                                         type: string
                                         description: "Correlation with the previous packet, in percent."
+                                        x-kubernetes-validations:
+                                          - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                            message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                       gap:
                                         minimum: 0
                                         maximum: 4294967295
@@ -3870,15 +4146,19 @@ spec:
                               loss:
                                 properties:
                                   loss:
-                                    pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                     maxLength: 32
                                     type: string
                                     description: Percentage of packets.
+                                    x-kubernetes-validations:
+                                      - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                        message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                   correlation:
-                                    pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                     maxLength: 32
                                     type: string
                                     description: "Correlation with the previous packet, in percent."
+                                    x-kubernetes-validations:
+                                      - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                        message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                 required: [loss]
                                 x-kubernetes-validations:
                                   - rule: "!has(self.correlation) || double(self.correlation) < 100.0 || double(self.loss) in [0.0, 100.0]"
@@ -3888,15 +4168,19 @@ spec:
                               duplicate:
                                 properties:
                                   duplicate:
-                                    pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                     maxLength: 32
                                     type: string
                                     description: Percentage of packets.
+                                    x-kubernetes-validations:
+                                      - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                        message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                   correlation:
-                                    pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                     maxLength: 32
                                     type: string
                                     description: "Correlation with the previous packet, in percent."
+                                    x-kubernetes-validations:
+                                      - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                        message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                 required: [duplicate]
                                 x-kubernetes-validations:
                                   - rule: "!has(self.correlation) || double(self.correlation) < 100.0 || double(self.duplicate) in [0.0, 100.0]"
@@ -3906,15 +4190,19 @@ spec:
                               corrupt:
                                 properties:
                                   corrupt:
-                                    pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                     maxLength: 32
                                     type: string
                                     description: Percentage of packets.
+                                    x-kubernetes-validations:
+                                      - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                        message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                   correlation:
-                                    pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                     maxLength: 32
                                     type: string
                                     description: "Correlation with the previous packet, in percent."
+                                    x-kubernetes-validations:
+                                      - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                        message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                 required: [corrupt]
                                 x-kubernetes-validations:
                                   - rule: "!has(self.correlation) || double(self.correlation) < 100.0 || double(self.corrupt) in [0.0, 100.0]"
@@ -3924,18 +4212,24 @@ spec:
                               rate:
                                 properties:
                                   rate:
-                                    pattern: "^(0*[1-9][0-9]*(\\.[0-9]+)?|0+\\.0*[1-9][0-9]*) ?([kKmMgGtT]?([bB][pP][sS]|[bB][iI][tT]))$"
+                                    maxLength: 32
                                     type: string
                                     description: "Bandwidth limit. bps, kbps, mbps and gbps are bytes per second; bit, kbit, mbit and gbit are bits per second."
+                                    x-kubernetes-validations:
+                                      - rule: "self.matches(r'^(0*[1-9][0-9]*(\\.[0-9]+)?|0+\\.0*[1-9][0-9]*) ?([kKmMgGtT]?([bB][pP][sS]|[bB][iI][tT]))$')"
+                                        message: "expected a number above 0 with bps, kbps, mbps, gbps (bytes per second) or bit, kbit, mbit, gbit, e.g. 1mbps"
                                 required: [rate]
                                 type: object
                                 description: Bandwidth limit that can be combined with other netem faults.
                               bandwidth:
                                 properties:
                                   rate:
-                                    pattern: "^(0*[1-9][0-9]*(\\.[0-9]+)?|0+\\.0*[1-9][0-9]*) ?([kKmMgGtT]?([bB][pP][sS]|[bB][iI][tT]))$"
+                                    maxLength: 32
                                     type: string
                                     description: "Bandwidth limit. bps, kbps, mbps and gbps are bytes per second; bit, kbit, mbit and gbit are bits per second."
+                                    x-kubernetes-validations:
+                                      - rule: "self.matches(r'^(0*[1-9][0-9]*(\\.[0-9]+)?|0+\\.0*[1-9][0-9]*) ?([kKmMgGtT]?([bB][pP][sS]|[bB][iI][tT]))$')"
+                                        message: "expected a number above 0 with bps, kbps, mbps, gbps (bytes per second) or bit, kbit, mbit, gbit, e.g. 1mbps"
                                   limit:
                                     minimum: 1
                                     maximum: 4294967295
@@ -4091,15 +4385,19 @@ spec:
                                 enum: [all, one, fixed, fixed-percent, random-max-percent]
                                 description: How many of the matching pods are selected.
                               value:
-                                pattern: "^[0-9]*$"
                                 maxLength: 7
                                 type: string
                                 description: "Number or percentage of pods, for fixed, fixed-percent and random-max-percent."
+                                x-kubernetes-validations:
+                                  - rule: "self.matches(r'^[0-9]*$')"
+                                    message: "expected a whole number without %, e.g. \"2\""
                               duration:
-                                pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                                 maxLength: 64
                                 type: string
                                 description: "Duration of the fault. By default, it lasts until the object is deleted."
+                                x-kubernetes-validations:
+                                  - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                    message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                               remoteCluster:
                                 type: string
                                 enum: [""]
@@ -4224,15 +4522,19 @@ spec:
                                 enum: [all, one, fixed, fixed-percent, random-max-percent]
                                 description: How many of the matching pods are selected.
                               value:
-                                pattern: "^[0-9]*$"
                                 maxLength: 7
                                 type: string
                                 description: "Number or percentage of pods, for fixed, fixed-percent and random-max-percent."
+                                x-kubernetes-validations:
+                                  - rule: "self.matches(r'^[0-9]*$')"
+                                    message: "expected a whole number without %, e.g. \"2\""
                               duration:
-                                pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                                 maxLength: 64
                                 type: string
                                 description: "Duration of the fault. By default, it lasts until the object is deleted."
+                                x-kubernetes-validations:
+                                  - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                    message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                               remoteCluster:
                                 type: string
                                 enum: [""]
@@ -4362,15 +4664,19 @@ spec:
                                 enum: [all, one, fixed, fixed-percent, random-max-percent]
                                 description: How many of the matching pods are selected.
                               value:
-                                pattern: "^[0-9]*$"
                                 maxLength: 7
                                 type: string
                                 description: "Number or percentage of pods, for fixed, fixed-percent and random-max-percent."
+                                x-kubernetes-validations:
+                                  - rule: "self.matches(r'^[0-9]*$')"
+                                    message: "expected a whole number without %, e.g. \"2\""
                               duration:
-                                pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                                 maxLength: 64
                                 type: string
                                 description: "Duration of the fault. By default, it lasts until the object is deleted."
+                                x-kubernetes-validations:
+                                  - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                    message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                               remoteCluster:
                                 type: string
                                 enum: [""]
@@ -4382,22 +4688,35 @@ spec:
                                 description: "Port of the servers in the pods, and of those that the pods call."
                               abort: {type: boolean, description: Resets the connection.}
                               delay:
-                                pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                                 maxLength: 64
                                 type: string
                                 description: Delay of the request or of the response.
+                                x-kubernetes-validations:
+                                  - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                    message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                               path:
-                                pattern: "^((/|http)[^ ?#*]*\\*?|\\*)[^ ?#*]*$"
                                 minLength: 1
+                                maxLength: 256
                                 type: string
                                 description: "Path of the request, with at most one `*`. By default, all paths match."
+                                x-kubernetes-validations:
+                                  - rule: "self.matches(r'^((/|http)[^ ?#*]*\\*?|\\*)[^ ?#*]*$')"
+                                    message: "expected a path with at most one `*` and no query, e.g. /api/*"
                               method:
-                                pattern: "^[A-Z]+$"
                                 minLength: 1
+                                maxLength: 32
                                 type: string
                                 description: "Method of the request. By default, all methods match."
+                                x-kubernetes-validations:
+                                  - rule: "self.matches(r'^[A-Z]+$')"
+                                    message: "expected a method in upper case, e.g. GET"
                               request_headers:
-                                additionalProperties: {pattern: "^[^*]+$", maxLength: 96, type: string}
+                                additionalProperties:
+                                  maxLength: 96
+                                  type: string
+                                  x-kubernetes-validations:
+                                    - rule: "self.matches(r'^[^*]+$')"
+                                      message: "expected a value that is not empty and has no `*`"
                                 maxProperties: 1
                                 type: object
                                 description: One header that the request must have.
@@ -4556,10 +4875,12 @@ spec:
                             enum: [HTTP]
                             description: "Protocol of the check. Default: HTTP."
                           duration:
-                            pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                             maxLength: 64
                             type: string
                             description: "Duration of the check. Defaults to the step's deadline."
+                            x-kubernetes-validations:
+                              - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                           timeoutSeconds:
                             minimum: 1
                             maximum: 600
@@ -4587,10 +4908,13 @@ spec:
                           http:
                             properties:
                               url:
-                                pattern: "^https?://[^ ]+$"
                                 minLength: 1
+                                maxLength: 2048
                                 type: string
                                 description: Request URL.
+                                x-kubernetes-validations:
+                                  - rule: "self.matches(r'^https?://[^ ]+$')"
+                                    message: "expected a URL with http:// or https://, e.g. http://web:8080/health"
                               method:
                                 minLength: 1
                                 type: string
@@ -4609,9 +4933,12 @@ spec:
                               criteria:
                                 properties:
                                   statusCode:
-                                    pattern: "^[1-5][0-9][0-9](-[1-5][0-9][0-9])?$"
+                                    maxLength: 7
                                     type: string
                                     description: "Status code, or range of codes, that counts as success, e.g. 200 or 200-299."
+                                    x-kubernetes-validations:
+                                      - rule: "self.matches(r'^[1-5][0-9][0-9](-[1-5][0-9][0-9])?$')"
+                                        message: "expected a status or a range, e.g. \"200\" or \"200-299\""
                                 required: [statusCode]
                                 type: object
                                 description: Success criteria.
@@ -4720,15 +5047,19 @@ spec:
                             enum: [all, one, fixed, fixed-percent, random-max-percent]
                             description: How many of the matching pods are selected.
                           value:
-                            pattern: "^[0-9]*$"
                             maxLength: 7
                             type: string
                             description: "Number or percentage of pods, for fixed, fixed-percent and random-max-percent."
+                            x-kubernetes-validations:
+                              - rule: "self.matches(r'^[0-9]*$')"
+                                message: "expected a whole number without %, e.g. \"2\""
                           duration:
-                            pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                             maxLength: 64
                             type: string
                             description: "Duration of the fault. By default, it lasts until the object is deleted."
+                            x-kubernetes-validations:
+                              - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                           remoteCluster:
                             type: string
                             enum: [""]
@@ -4821,10 +5152,12 @@ spec:
                                 enum: [all, one, fixed, fixed-percent, random-max-percent]
                                 description: How many of the matching pods are selected.
                               value:
-                                pattern: "^[0-9]*$"
                                 maxLength: 7
                                 type: string
                                 description: "Number or percentage of pods, for fixed, fixed-percent and random-max-percent."
+                                x-kubernetes-validations:
+                                  - rule: "self.matches(r'^[0-9]*$')"
+                                    message: "expected a whole number without %, e.g. \"2\""
                             required: [selector, mode]
                             x-kubernetes-validations:
                               - rule: "(self.mode in ['all', 'one']) == (!has(self.value) || self.value == '')"
@@ -4838,24 +5171,29 @@ spec:
                             enum: [to, from, both, ""]
                             description: "Packets to the target, from it, or both. Default: to."
                           externalTargets:
-                            maxItems: 4096
+                            maxItems: 1024
                             items:
                               pattern: "^([A-Za-z0-9_.-]+|[0-9.]+/[0-9]+|\\[[0-9A-Fa-f:./]+\\])(:[0-9]{1,5})?$|^[0-9A-Fa-f:.]+(/[0-9]+)?$"
                               minLength: 1
+                              maxLength: 260
                               type: string
                             nullable: true
                             type: array
                             description: "Addresses, networks and host names outside the cluster."
                           device:
-                            pattern: "^[^/: ]*$"
                             maxLength: 15
                             type: string
                             description: Restricts the selection to this network device of the pods.
+                            x-kubernetes-validations:
+                              - rule: "self.matches(r'^[^/: ]*$')"
+                                message: "expected the name of a network device, e.g. eth0"
                           targetDevice:
-                            pattern: "^[^/: ]*$"
                             maxLength: 15
                             type: string
                             description: Restricts the target to this network device.
+                            x-kubernetes-validations:
+                              - rule: "self.matches(r'^[^/: ]*$')"
+                                message: "expected the name of a network device, e.g. eth0"
                           partitionBehavior:
                             type: string
                             enum: [drop, reject]
@@ -4863,32 +5201,42 @@ spec:
                           delay:
                             properties:
                               latency:
-                                pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                                 maxLength: 64
                                 type: string
                                 description: Delay added to each packet.
+                                x-kubernetes-validations:
+                                  - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                    message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                               jitter:
-                                pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                                 maxLength: 64
                                 type: string
                                 description: Variation of the delay.
+                                x-kubernetes-validations:
+                                  - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                    message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                               correlation:
-                                pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                 maxLength: 32
                                 type: string
                                 description: "Correlation with the previous packet, in percent."
+                                x-kubernetes-validations:
+                                  - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                    message: "expected a number from 0 to 100 without %, e.g. \"25\""
                               reorder:
                                 properties:
                                   reorder:
-                                    pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                     maxLength: 32
                                     type: string
                                     description: Percentage of packets that are sent ahead of the delayed ones.
+                                    x-kubernetes-validations:
+                                      - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                        message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                   correlation:
-                                    pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                     maxLength: 32
                                     type: string
                                     description: "Correlation with the previous packet, in percent."
+                                    x-kubernetes-validations:
+                                      - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                        message: "expected a number from 0 to 100 without %, e.g. \"25\""
                                   gap:
                                     minimum: 0
                                     maximum: 4294967295
@@ -4913,15 +5261,19 @@ spec:
                           loss:
                             properties:
                               loss:
-                                pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                 maxLength: 32
                                 type: string
                                 description: Percentage of packets.
+                                x-kubernetes-validations:
+                                  - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                    message: "expected a number from 0 to 100 without %, e.g. \"25\""
                               correlation:
-                                pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                 maxLength: 32
                                 type: string
                                 description: "Correlation with the previous packet, in percent."
+                                x-kubernetes-validations:
+                                  - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                    message: "expected a number from 0 to 100 without %, e.g. \"25\""
                             required: [loss]
                             x-kubernetes-validations:
                               - rule: "!has(self.correlation) || double(self.correlation) < 100.0 || double(self.loss) in [0.0, 100.0]"
@@ -4931,15 +5283,19 @@ spec:
                           duplicate:
                             properties:
                               duplicate:
-                                pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                 maxLength: 32
                                 type: string
                                 description: Percentage of packets.
+                                x-kubernetes-validations:
+                                  - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                    message: "expected a number from 0 to 100 without %, e.g. \"25\""
                               correlation:
-                                pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                 maxLength: 32
                                 type: string
                                 description: "Correlation with the previous packet, in percent."
+                                x-kubernetes-validations:
+                                  - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                    message: "expected a number from 0 to 100 without %, e.g. \"25\""
                             required: [duplicate]
                             x-kubernetes-validations:
                               - rule: "!has(self.correlation) || double(self.correlation) < 100.0 || double(self.duplicate) in [0.0, 100.0]"
@@ -4949,15 +5305,19 @@ spec:
                           corrupt:
                             properties:
                               corrupt:
-                                pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                 maxLength: 32
                                 type: string
                                 description: Percentage of packets.
+                                x-kubernetes-validations:
+                                  - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                    message: "expected a number from 0 to 100 without %, e.g. \"25\""
                               correlation:
-                                pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                 maxLength: 32
                                 type: string
                                 description: "Correlation with the previous packet, in percent."
+                                x-kubernetes-validations:
+                                  - rule: "self.matches(r'^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$')"
+                                    message: "expected a number from 0 to 100 without %, e.g. \"25\""
                             required: [corrupt]
                             x-kubernetes-validations:
                               - rule: "!has(self.correlation) || double(self.correlation) < 100.0 || double(self.corrupt) in [0.0, 100.0]"
@@ -4967,18 +5327,24 @@ spec:
                           rate:
                             properties:
                               rate:
-                                pattern: "^(0*[1-9][0-9]*(\\.[0-9]+)?|0+\\.0*[1-9][0-9]*) ?([kKmMgGtT]?([bB][pP][sS]|[bB][iI][tT]))$"
+                                maxLength: 32
                                 type: string
                                 description: "Bandwidth limit. bps, kbps, mbps and gbps are bytes per second; bit, kbit, mbit and gbit are bits per second."
+                                x-kubernetes-validations:
+                                  - rule: "self.matches(r'^(0*[1-9][0-9]*(\\.[0-9]+)?|0+\\.0*[1-9][0-9]*) ?([kKmMgGtT]?([bB][pP][sS]|[bB][iI][tT]))$')"
+                                    message: "expected a number above 0 with bps, kbps, mbps, gbps (bytes per second) or bit, kbit, mbit, gbit, e.g. 1mbps"
                             required: [rate]
                             type: object
                             description: Bandwidth limit that can be combined with other netem faults.
                           bandwidth:
                             properties:
                               rate:
-                                pattern: "^(0*[1-9][0-9]*(\\.[0-9]+)?|0+\\.0*[1-9][0-9]*) ?([kKmMgGtT]?([bB][pP][sS]|[bB][iI][tT]))$"
+                                maxLength: 32
                                 type: string
                                 description: "Bandwidth limit. bps, kbps, mbps and gbps are bytes per second; bit, kbit, mbit and gbit are bits per second."
+                                x-kubernetes-validations:
+                                  - rule: "self.matches(r'^(0*[1-9][0-9]*(\\.[0-9]+)?|0+\\.0*[1-9][0-9]*) ?([kKmMgGtT]?([bB][pP][sS]|[bB][iI][tT]))$')"
+                                    message: "expected a number above 0 with bps, kbps, mbps, gbps (bytes per second) or bit, kbit, mbit, gbit, e.g. 1mbps"
                               limit:
                                 minimum: 1
                                 maximum: 4294967295
@@ -5134,15 +5500,19 @@ spec:
                             enum: [all, one, fixed, fixed-percent, random-max-percent]
                             description: How many of the matching pods are selected.
                           value:
-                            pattern: "^[0-9]*$"
                             maxLength: 7
                             type: string
                             description: "Number or percentage of pods, for fixed, fixed-percent and random-max-percent."
+                            x-kubernetes-validations:
+                              - rule: "self.matches(r'^[0-9]*$')"
+                                message: "expected a whole number without %, e.g. \"2\""
                           duration:
-                            pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                             maxLength: 64
                             type: string
                             description: "Duration of the fault. By default, it lasts until the object is deleted."
+                            x-kubernetes-validations:
+                              - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                           remoteCluster:
                             type: string
                             enum: [""]
@@ -5267,15 +5637,19 @@ spec:
                             enum: [all, one, fixed, fixed-percent, random-max-percent]
                             description: How many of the matching pods are selected.
                           value:
-                            pattern: "^[0-9]*$"
                             maxLength: 7
                             type: string
                             description: "Number or percentage of pods, for fixed, fixed-percent and random-max-percent."
+                            x-kubernetes-validations:
+                              - rule: "self.matches(r'^[0-9]*$')"
+                                message: "expected a whole number without %, e.g. \"2\""
                           duration:
-                            pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                             maxLength: 64
                             type: string
                             description: "Duration of the fault. By default, it lasts until the object is deleted."
+                            x-kubernetes-validations:
+                              - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                           remoteCluster:
                             type: string
                             enum: [""]
@@ -5405,15 +5779,19 @@ spec:
                             enum: [all, one, fixed, fixed-percent, random-max-percent]
                             description: How many of the matching pods are selected.
                           value:
-                            pattern: "^[0-9]*$"
                             maxLength: 7
                             type: string
                             description: "Number or percentage of pods, for fixed, fixed-percent and random-max-percent."
+                            x-kubernetes-validations:
+                              - rule: "self.matches(r'^[0-9]*$')"
+                                message: "expected a whole number without %, e.g. \"2\""
                           duration:
-                            pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                             maxLength: 64
                             type: string
                             description: "Duration of the fault. By default, it lasts until the object is deleted."
+                            x-kubernetes-validations:
+                              - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                           remoteCluster:
                             type: string
                             enum: [""]
@@ -5425,22 +5803,35 @@ spec:
                             description: "Port of the servers in the pods, and of those that the pods call."
                           abort: {type: boolean, description: Resets the connection.}
                           delay:
-                            pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                             maxLength: 64
                             type: string
                             description: Delay of the request or of the response.
+                            x-kubernetes-validations:
+                              - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                                message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                           path:
-                            pattern: "^((/|http)[^ ?#*]*\\*?|\\*)[^ ?#*]*$"
                             minLength: 1
+                            maxLength: 256
                             type: string
                             description: "Path of the request, with at most one `*`. By default, all paths match."
+                            x-kubernetes-validations:
+                              - rule: "self.matches(r'^((/|http)[^ ?#*]*\\*?|\\*)[^ ?#*]*$')"
+                                message: "expected a path with at most one `*` and no query, e.g. /api/*"
                           method:
-                            pattern: "^[A-Z]+$"
                             minLength: 1
+                            maxLength: 32
                             type: string
                             description: "Method of the request. By default, all methods match."
+                            x-kubernetes-validations:
+                              - rule: "self.matches(r'^[A-Z]+$')"
+                                message: "expected a method in upper case, e.g. GET"
                           request_headers:
-                            additionalProperties: {pattern: "^[^*]+$", maxLength: 96, type: string}
+                            additionalProperties:
+                              maxLength: 96
+                              type: string
+                              x-kubernetes-validations:
+                                - rule: "self.matches(r'^[^*]+$')"
+                                  message: "expected a value that is not empty and has no `*`"
                             maxProperties: 1
                             type: object
                             description: One header that the request must have.
@@ -5696,15 +6087,19 @@ spec:
                   enum: [all, one, fixed, fixed-percent, random-max-percent]
                   description: How many of the matching pods are selected.
                 value:
-                  pattern: "^[0-9]*$"
                   maxLength: 7
                   type: string
                   description: "Number or percentage of pods, for fixed, fixed-percent and random-max-percent."
+                  x-kubernetes-validations:
+                    - rule: "self.matches(r'^[0-9]*$')"
+                      message: "expected a whole number without %, e.g. \"2\""
                 duration:
-                  pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                   maxLength: 64
                   type: string
                   description: "Duration of the fault. By default, it lasts until the object is deleted."
+                  x-kubernetes-validations:
+                    - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                      message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                 remoteCluster: {type: string, enum: [""], description: "Not supported; must be empty."}
                 containerNames:
                   maxItems: 4096
@@ -5858,23 +6253,29 @@ spec:
                   enum: [all, one, fixed, fixed-percent, random-max-percent]
                   description: How many of the matching pods are selected.
                 value:
-                  pattern: "^[0-9]*$"
                   maxLength: 7
                   type: string
                   description: "Number or percentage of pods, for fixed, fixed-percent and random-max-percent."
+                  x-kubernetes-validations:
+                    - rule: "self.matches(r'^[0-9]*$')"
+                      message: "expected a whole number without %, e.g. \"2\""
                 duration:
-                  pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                   maxLength: 64
                   type: string
                   description: "Duration of the fault. By default, it lasts until the object is deleted."
+                  x-kubernetes-validations:
+                    - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                      message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                 remoteCluster: {type: string, enum: [""], description: "Not supported; must be empty."}
                 patterns:
                   maxItems: 4096
                   items:
-                    pattern: "^[A-Za-z0-9_.-]*\\*?[A-Za-z0-9_.-]*$"
                     minLength: 1
                     maxLength: 250
                     type: string
+                    x-kubernetes-validations:
+                      - rule: "self.matches(r'^[A-Za-z0-9_.-]*\\*?[A-Za-z0-9_.-]*$')"
+                        message: "expected a name with at most one `*` and no `?`, e.g. example.*"
                   nullable: true
                   type: array
                   description: "Query names, each with at most one `*`. By default, all names match."
@@ -6025,15 +6426,19 @@ spec:
                   enum: [all, one, fixed, fixed-percent, random-max-percent]
                   description: How many of the matching pods are selected.
                 value:
-                  pattern: "^[0-9]*$"
                   maxLength: 7
                   type: string
                   description: "Number or percentage of pods, for fixed, fixed-percent and random-max-percent."
+                  x-kubernetes-validations:
+                    - rule: "self.matches(r'^[0-9]*$')"
+                      message: "expected a whole number without %, e.g. \"2\""
                 duration:
-                  pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                   maxLength: 64
                   type: string
                   description: "Duration of the fault. By default, it lasts until the object is deleted."
+                  x-kubernetes-validations:
+                    - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                      message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                 remoteCluster: {type: string, enum: [""], description: "Not supported; must be empty."}
                 port:
                   minimum: 1
@@ -6042,22 +6447,35 @@ spec:
                   description: "Port of the servers in the pods, and of those that the pods call."
                 abort: {type: boolean, description: Resets the connection.}
                 delay:
-                  pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                   maxLength: 64
                   type: string
                   description: Delay of the request or of the response.
+                  x-kubernetes-validations:
+                    - rule: "self.matches(r'^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$')"
+                      message: "expected a duration with a unit, e.g. 100ms, 30s or 1h30m"
                 path:
-                  pattern: "^((/|http)[^ ?#*]*\\*?|\\*)[^ ?#*]*$"
                   minLength: 1
+                  maxLength: 256
                   type: string
                   description: "Path of the request, with at most one `*`. By default, all paths match."
+                  x-kubernetes-validations:
+                    - rule: "self.matches(r'^((/|http)[^ ?#*]*\\*?|\\*)[^ ?#*]*$')"
+                      message: "expected a path with at most one `*` and no query, e.g. /api/*"
                 method:
-                  pattern: "^[A-Z]+$"
                   minLength: 1
+                  maxLength: 32
                   type: string
                   description: "Method of the request. By default, all methods match."
+                  x-kubernetes-validations:
+                    - rule: "self.matches(r'^[A-Z]+$')"
+                      message: "expected a method in upper case, e.g. GET"
                 request_headers:
-                  additionalProperties: {pattern: "^[^*]+$", maxLength: 96, type: string}
+                  additionalProperties:
+                    maxLength: 96
+                    type: string
+                    x-kubernetes-validations:
+                      - rule: "self.matches(r'^[^*]+$')"
+                        message: "expected a value that is not empty and has no `*`"
                   maxProperties: 1
                   type: object
                   description: One header that the request must have.

@@ -136,8 +136,8 @@ static int check(struct validator *v, const json_t *s, const json_t *value, cons
 	if (r)
 		return r;
 	if (pattern && text && !matches(v, pattern, text))
-		return err__set(v->err, -EINVAL, "%s: `%.64s` does not match %s", path, text,
-				pattern);
+		return err__set(v->err, -EINVAL, "%s: `%.64s` is not valid; expected %s", path,
+				text, json__text(s, SCHEMA_EXPECTED, pattern));
 	for (size_t i = 0; items && i < json_array_size(value); i++) {
 		_cleanup_free_ char *at = xasprintf("%s[%zu]", path, i);
 

@@ -27,6 +27,7 @@ static const struct option_def dns_options[] = {
 	FIELD("patterns", CUSTOM, chaosmesh_fault, dns.patterns, .parse = chaosmesh_strings__read,
 	      .unit = "query names", .value_type = OPTION_STRING, .forms = FORM_LIST | FORM_NULL,
 	      .hi = 250, .pattern = "^[A-Za-z0-9_.-]*\\*?[A-Za-z0-9_.-]*$",
+	      .expected = "a name with at most one `*` and no `?`, e.g. example.*",
 	      .help = "Query names, each with at most one `*`. By default, all names match."),
 	OPTION("containerNames", CUSTOM, .parse = all_containers, .value_type = OPTION_STRING,
 	       .forms = FORM_LIST | FORM_NULL, .help = "Not supported; must be empty."),

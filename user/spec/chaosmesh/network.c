@@ -30,7 +30,8 @@ static const char *const actions[] = {
 /* The schema of values in a CRD. As in Chaos Mesh, numbers are strings there. */
 #define PERCENT                                                     \
 	.parse = read_percent, .value_type = OPTION_TEXT, .hi = 32, \
-	.pattern = "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
+	.pattern = "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$",        \
+	.expected = "a number from 0 to 100 without %, e.g. \"25\""
 #define GO_TIME .parse = chaosmesh__read_latency, CHAOSMESH_DURATION_SCHEMA
 #define CORRELATION .help = "Correlation with the previous packet, in percent."
 /* The CEL rule of check_correlation(). */
@@ -218,11 +219,14 @@ static void read_rate(struct reader *r, const struct yaml_node *n, void *field)
 		"is not a valid rate; expected a number above 0 with bps kbps mbps gbps tbps (bytes per second) or bit kbit mbit gbit (bits per second), e.g. 1mbps");
 }
 
-#define RATE                                                                                                        \
-	FIELD("rate", CUSTOM, chaosmesh_rate, rate, .required = true, .parse = read_rate,                           \
-	      .value_type = OPTION_TEXT,                                                                            \
-	      .pattern =                                                                                            \
-		      "^(0*[1-9][0-9]*(\\.[0-9]+)?|0+\\.0*[1-9][0-9]*) ?([kKmMgGtT]?([bB][pP][sS]|[bB][iI][tT]))$", \
+#define RATE                                                                                                                 \
+	FIELD("rate", CUSTOM, chaosmesh_rate, rate, .required = true, .parse = read_rate,                                    \
+	      .value_type = OPTION_TEXT,                                                                                     \
+	      .pattern =                                                                                                     \
+		      "^(0*[1-9][0-9]*(\\.[0-9]+)?|0+\\.0*[1-9][0-9]*) ?([kKmMgGtT]?([bB][pP][sS]|[bB][iI][tT]))$",          \
+	      .hi = 32,                                                                                                      \
+	      .expected =                                                                                                    \
+		      "a number above 0 with bps, kbps, mbps, gbps (bytes per second) or bit, kbit, mbit, gbit, e.g. 1mbps", \
 	      .help = "Bandwidth limit. bps, kbps, mbps and gbps are bytes per second; bit, kbit, mbit and gbit are bits per second.")
 
 static const struct option_def rate_options[] = {RATE};
@@ -292,7 +296,9 @@ static void read_device(struct reader *r, const struct yaml_node *n, void *pods)
 		parse_query_key(r, n, SELECTOR_KEY_POD_DEVICE, pods);
 }
 
-#define DEVICE .value_type = OPTION_TEXT, .hi = 15, .pattern = "^[^/: ]*$"
+#define DEVICE                                                       \
+	.value_type = OPTION_TEXT, .hi = 15, .pattern = "^[^/: ]*$", \
+	.expected = "the name of a network device, e.g. eth0"
 
 static const char *const behavior_names[] = {"drop", "reject", NULL};
 
@@ -316,6 +322,9 @@ static const struct option_def spec_options[] = {
 		read_external, .value_type = OPTION_STRING, .forms = FORM_LIST | FORM_NULL,
 		.pattern =
 			"^([A-Za-z0-9_.-]+|[0-9.]+/[0-9]+|\\[[0-9A-Fa-f:./]+\\])(:[0-9]{1,5})?$|^[0-9A-Fa-f:.]+(/[0-9]+)?$",
+		.hi = 260, .items_max = 1024,
+		.expected =
+			"an address, a network or a host name, with an optional port, e.g. 10.0.0.0/8 or example.org:443",
 		.help = "Addresses, networks and host names outside the cluster."),
 	FIELD("device", CUSTOM, chaosmesh_fault, source.pods, .parse = read_device, DEVICE,
 	      .help = "Restricts the selection to this network device of the pods."),

@@ -85,9 +85,10 @@ static void read_policy(struct reader *r, const struct yaml_node *n, void *obj)
 #define EVERY_RULE \
 	{"!self.schedule.matches('@every (0+([.]0*)?[a-z]+)+$')", "the interval is 0; expected e.g. `@every 10m`"}
 
-#define SCHEDULE_OPTIONS(types, regex, text) \
+#define SCHEDULE_OPTIONS(types, regex, form, text) \
 	FIELD("schedule", CUSTOM, chaosmesh_schedule, every_ns, .required = true, \
-	      .parse = read_every, .value_type = OPTION_STRING, .hi = 256, .pattern = (regex), .help = (text)), \
+	      .parse = read_every, .value_type = OPTION_STRING, .hi = 256, .pattern = (regex), \
+	      .expected = (form), .help = (text)), \
 	FIELD("type", CUSTOM, chaosmesh_schedule, type, .required = true, \
 	      .parse = chaosmesh__read_type, .choices = (types), \
 	      .help = "Kind of the object to create."), \
@@ -102,7 +103,10 @@ static void read_policy(struct reader *r, const struct yaml_node *n, void *obj)
 /* clang-format on */
 
 static const struct option_def schedule_options[] = {
-	SCHEDULE_OPTIONS(schedule_types, CRON_PATTERN, "Cron expression, or `@every 10m`."),
+	SCHEDULE_OPTIONS(
+		schedule_types, CRON_PATTERN,
+		"minute (0-59), hour (0-23), day (1-31), month (1-12) and weekday (0-6), e.g. `0 3 * * 1-5`, or @daily, @hourly or `@every 10m`",
+		"Cron expression, or `@every 10m`."),
 	OPTION("workflow", CUSTOM, .parse = schedule_workflow, .sub = &chaosmesh_workflow_table),
 };
 static const struct cel_rule schedule_rules[] = {
@@ -116,7 +120,10 @@ const struct option_table chaosmesh_schedule_table =
 	     .rules = schedule_rules);
 
 static const struct option_def step_options[] = {
-	SCHEDULE_OPTIONS(schedule_types + 1, "^" CRON_EVERY "$", "Interval, e.g. `@every 10m`."),
+	SCHEDULE_OPTIONS(
+		schedule_types + 1, "^" CRON_EVERY "$",
+		"an interval, e.g. `@every 10m`; a step of a Workflow takes no cron expression",
+		"Interval, e.g. `@every 10m`."),
 };
 static const struct cel_rule step_rules[] = {CHAOSMESH_KIND_RULES("type"), EVERY_RULE, {0}};
 const struct option_table chaosmesh_step_schedule_table = KEYS(

@@ -21,17 +21,17 @@ struct chaosmesh_side {
 struct yaml_node *chaosmesh_side__field(const struct chaosmesh_side *p, const char *key);
 
 /* The options of the struct chaosmesh_side at offset @to. `mode` must precede `value`. */
-#define CHAOSMESH_SIDE_OPTIONS(to)                                                              \
-	OPTION("selector", CUSTOM, .offset = (to), .required = true,                            \
-	       .parse = chaosmesh_side__read_selector, .sub = &chaosmesh_selector_table),       \
-		OPTION("mode", ENUM,                                                            \
-		       .offset = (to) + offsetof(struct chaosmesh_side, pods.pick.mode),        \
-		       .required = true, .choices = pick_mode_choices,                          \
-		       .help = "How many of the matching pods are selected."),                  \
-		OPTION("value", CUSTOM,                                                         \
-		       .offset = (to) + offsetof(struct chaosmesh_side, pods.pick),             \
-		       .parse = chaosmesh_side__read_value, .value_type = OPTION_TEXT, .hi = 7, \
-		       .pattern = "^[0-9]*$",                                                   \
+#define CHAOSMESH_SIDE_OPTIONS(to)                                                                \
+	OPTION("selector", CUSTOM, .offset = (to), .required = true,                              \
+	       .parse = chaosmesh_side__read_selector, .sub = &chaosmesh_selector_table),         \
+		OPTION("mode", ENUM,                                                              \
+		       .offset = (to) + offsetof(struct chaosmesh_side, pods.pick.mode),          \
+		       .required = true, .choices = pick_mode_choices,                            \
+		       .help = "How many of the matching pods are selected."),                    \
+		OPTION("value", CUSTOM,                                                           \
+		       .offset = (to) + offsetof(struct chaosmesh_side, pods.pick),               \
+		       .parse = chaosmesh_side__read_value, .value_type = OPTION_TEXT, .hi = 7,   \
+		       .pattern = "^[0-9]*$", .expected = "a whole number without %, e.g. \"2\"", \
 		       .help = "Number or percentage of pods, for fixed, fixed-percent and random-max-percent.")
 #define CHAOSMESH_SIDE_RULES                                                                                                                 \
 	{"(self.mode in ['all', 'one']) == (!has(self.value) || self.value == '')",                                                          \

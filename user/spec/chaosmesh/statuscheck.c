@@ -59,6 +59,7 @@ static void check_status(struct reader *r, const struct yaml_node *n, void *obj)
 static const struct option_def criteria_options[] = {
 	OPTION("statusCode", CUSTOM, .required = true, .parse = check_status,
 	       .value_type = OPTION_TEXT, .pattern = "^[1-5][0-9][0-9](-[1-5][0-9][0-9])?$",
+	       .hi = 7, .expected = "a status or a range, e.g. \"200\" or \"200-299\"",
 	       .help = "Status code, or range of codes, that counts as success, e.g. 200 or 200-299."),
 };
 static const struct option_table criteria_table =
@@ -68,6 +69,7 @@ static const char *const methods[] = {"GET", "POST", NULL};
 
 static const struct option_def http_options[] = {
 	FIELD("url", STRING, chaosmesh_check, url, .required = true, .pattern = "^https?://[^ ]+$",
+	      .hi = 2048, .expected = "a URL with http:// or https://, e.g. http://web:8080/health",
 	      .example = "http://web.shop.svc:8080/health", .help = "Request URL."),
 	FIELD("method", STRING, chaosmesh_check, method, .choices = methods, .def = "GET",
 	      .help = "Request method."),

@@ -11,8 +11,9 @@
 /* A duration in the syntax of Go's time.ParseDuration(). */
 #define CHAOSMESH_DURATION_PATTERN "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
 /* The API server estimates the cost of a rule from the maximum length of the strings in it. */
-#define CHAOSMESH_DURATION_SCHEMA \
-	.value_type = OPTION_TEXT, .hi = 64, .pattern = CHAOSMESH_DURATION_PATTERN
+#define CHAOSMESH_DURATION_SCHEMA                                                   \
+	.value_type = OPTION_TEXT, .hi = 64, .pattern = CHAOSMESH_DURATION_PATTERN, \
+	.expected = "a duration with a unit, e.g. 100ms, 30s or 1h30m"
 #define CHAOSMESH_DURATION_RULE(key)                                                       \
 	{                                                                                  \
 		"!has(self." key ") || duration(self." key                                 \

@@ -159,6 +159,7 @@ struct option_def {
 		choices; /* the allowed names, or the keys of an unsupported mapping; NULL-terminated */
 	/* A regular expression for strings, in addition to `choices` or stricter than the type. */
 	const char *pattern;
+	const char *expected;		/* what `pattern` matches, for the messages of Kubernetes */
 	const struct option_table *sub; /* the keys, if the value is a mapping */
 	unsigned int forms; /* enum option_form; 0: FORM_MAP with `sub`, else FORM_SCALAR */
 	unsigned int items_min, items_max; /* of a list or FORM_NAMED; 0: 1 and LIST_MAX */

@@ -282,6 +282,8 @@ static json_t *of_forms(const struct option_def *o, unsigned int forms, enum sch
 	} else if (forms & FORM_SCALAR) {
 		unsigned int scalar_types = add_scalar(s, t ? &t->v[0] : o);
 
+		if (o->expected && d == SCHEMA_KUBERNETES)
+			set(s, SCHEMA_EXPECTED, json_string(o->expected));
 		types = scalar_types ? types | scalar_types : 0;
 		if (t && t->or_true)
 			types |= IS_BOOLEAN;
@@ -316,5 +318,50 @@ json_t *schema__build(const struct option_table *t, enum schema_dialect dialect)
 		set(s, "$defs",
 		    json_pack("{s:{s:[s,s],s:s,s:[s]}}", "variable", "type", "string", "object",
 			      "pattern", "\\$\\{[A-Za-z][A-Za-z0-9_-]*\\}", "required", "if"));
+	return s;
+}
+
+/* --- messages instead of patterns ------------------------------------------------------------- */
+
+/* The API server rejects a CRD if it estimates more than 10 million for a rule, or 100 for all. */
+#define RULE_COST_MAX 5e6
+
+/* Its estimate for matching one string, of up to four bytes for each character. */
+static double match_cost(const json_t *s)
+{
+	return (json_number_value(json_object_get(s, "maxLength")) * 0.4 + 1) *
+	       ((double)json_string_length(json_object_get(s, "pattern")) / 4 + 1);
+}
+
+/* An object can have @count values of the schema @s. */
+static void patterns_to_rules(json_t *s, double count)
+{
+	const char *expected = json_string_value(json_object_get(s, SCHEMA_EXPECTED)), *key;
+	json_t *child;
+
+	if (!json_is_object(s))
+		return;
+	if (expected && json_object_get(s, "maxLength") && count * match_cost(s) <= RULE_COST_MAX) {
+		_cleanup_free_ char *rule = xasprintf(
+			"self.matches(r'%s')", json_string_value(json_object_get(s, "pattern")));
+		_cleanup_free_ char *message = xasprintf("expected %s", expected);
+
+		add_rules(s, (const struct cel_rule[]){{rule, message}, {0}});
+		json_object_del(s, "pattern");
+	}
+	json_object_del(s, SCHEMA_EXPECTED);
+	json_object_foreach(json_object_get(s, "properties"), key, child)
+		patterns_to_rules(child, count);
+	patterns_to_rules(json_object_get(s, "items"),
+			  count * json_number_value(json_object_get(s, "maxItems")));
+	patterns_to_rules(json_object_get(s, "additionalProperties"),
+			  count * json_number_value(json_object_get(s, "maxProperties")));
+}
+
+json_t *schema__for_crd(const struct option_table *t)
+{
+	json_t *s = schema__build(t, SCHEMA_KUBERNETES);
+
+	patterns_to_rules(s, 1);
 	return s;
 }

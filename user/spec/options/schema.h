@@ -16,4 +16,13 @@ enum schema_dialect {
 /* The schema of a mapping with the keys of @t. */
 json_t *schema__build(const struct option_table *t, enum schema_dialect dialect);
 
+/* With SCHEMA_KUBERNETES, this key says in words what `pattern` matches. No CRD may have it. */
+#define SCHEMA_EXPECTED "x-expected"
+
+/*
+ * The schema as a CRD has it. The API server quotes a pattern that does not match, so these become
+ * validation rules with a message, as far as its cost limit allows.
+ */
+json_t *schema__for_crd(const struct option_table *t);
+
 #endif
