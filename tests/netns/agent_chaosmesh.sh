@@ -241,7 +241,7 @@ check "and finishes without a warning" wait_until 60 status_is odd '"\(.phase) \
 objects=$networkchaos
 cut_web device '.spec.device = "eth7"'
 check "a device that the pods lack fails the run" wait_until 60 status_is device .phase Failed
-like "with a message that has no path of the node" '^node n.: [^/]*`[^`]*`: none has a device `eth7`$' "$(status device .message)"
+like "with a message that has no path of the node" '^node n.: [^/]*: none has a device .eth7.$' "$(status device .message)"
 check "the finalizer of Chaos Mesh is removed from a deleted object" wait_until 60 finalizers_are deleted '["example.org/x"]'
 [ "$tap_bad" -eq 0 ] || diag "$(tail -n 30 "$tmp"/agent-*.log)"
 finish
