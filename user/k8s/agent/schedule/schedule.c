@@ -314,7 +314,7 @@ static void on_created(struct api_call *call, const struct kube_response *resp)
 		if (x->missed_s)
 			missed = report_missed(
 				x, x->missed_s,
-				"only the latest time is run if several were due, as when the previous object is still active; with concurrencyPolicy Forbid, even a kill takes about 3 s");
+				"only the latest time is run if several were due, as when the previous object is still active; with concurrencyPolicy Forbid, even a kill takes 3 to 4 s");
 		patch_status(x, json_pack("{s:s,s:o*}", "time", at, "missedTime", missed));
 		snprintf(message, sizeof(message), "%.200s-%" PRId64, x->name, x->creating_s);
 		event(x, false, "Created", message);
