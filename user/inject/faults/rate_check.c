@@ -2,10 +2,13 @@
 #include "inject/faults/rate_check.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
+#include "lib/file.h"
 #include "lib/json.h"
 #include "lib/memory.h"
 
+#include <fcntl.h>
 #include <math.h>
+#include <string.h>
 
 #define SAMPLE_NS (500 * NS_PER_MS)
 /* This many samples in a row must be limited, so that a brief stall of the host does not count. */
@@ -22,20 +25,33 @@
  */
 #define SHAPEABLE_BYTES_PER_S 12.5e6
 
+/* The CPUs are all busy if together they were idle for less than this part of one's time. */
+#define IDLE_RATIO 0.2
+
+/* Consecutive samples below the rate: their number, the run time at their start, and their bytes. */
 struct limited_samples {
-	json_t *links; /* the bytes that each link had carried at the last sample */
-	/* The limited samples in a row, the run time at their start, and their bytes. */
-	unsigned int limited;
+	unsigned int n;
 	int64_t from_ns;
 	uint64_t bytes;
 };
 
+struct checked_fault {
+	json_t *links; /* the bytes that each link had carried at the last sample */
+	struct limited_samples by_delay_line, on_busy_host;
+};
+
+/* What was saturated during a sample. */
+struct saturation {
+	bool delay_line, cpus;
+};
+
 struct rate_check {
 	const struct inject_context *ctx;
-	struct limited_samples *faults;
+	struct checked_fault *faults;
 	bool has_high_rate; /* some fault's rate is above SHAPEABLE_BYTES_PER_S */
 	int64_t sampled_ns;
 	uint64_t overdue_ns;
+	double idle_s;
 };
 
 /* The lowest bandwidth that @f allows, in bytes per second, or 0 if it has no rate. */
@@ -68,6 +84,11 @@ static double per_second(uint64_t n, int64_t ns)
 	return (double)n * NS_PER_S / (double)ns;
 }
 
+static double gbit_per_s(double bytes_per_s)
+{
+	return bytes_per_s * 8 / 1e9;
+}
+
 static void record_limit(const struct rate_check *c, const struct fault *f,
 			 const struct limited_samples *s, int64_t now)
 {
@@ -75,11 +96,33 @@ static void record_limit(const struct rate_check *c, const struct fault *f,
 					 .fault = f->name,
 					 .from_ns = s->from_ns,
 					 .to_ns = now};
-	const double gbit = 8 / 1e9;
 
 	journal__impair(c->ctx->journal, &event,
 			"%s: requested %.3g Gbit/s; this machine shaped %.2g Gbit/s", f->name,
-			requested_rate(f) * gbit, per_second(s->bytes, now - s->from_ns) * gbit);
+			gbit_per_s(requested_rate(f)),
+			gbit_per_s(per_second(s->bytes, now - s->from_ns)));
+}
+
+/* This is no impairment, because the sender may have had no more to send. */
+static void warn_of_busy_host(const struct rate_check *c, const struct fault *f,
+			      const struct limited_samples *s, int64_t now)
+{
+	journal__note(
+		c->ctx->journal, NOTE_WARNING,
+		"%s: the link carried %.2g of %.3g Gbit/s while all CPUs were busy; unless the sender had no more, this machine is the limit",
+		f->name, gbit_per_s(per_second(s->bytes, now - s->from_ns)),
+		gbit_per_s(requested_rate(f)));
+}
+
+/* Returns the time for which the CPUs have been idle, as a sum, or NAN. */
+static double idle_seconds(void)
+{
+	_cleanup_free_ char *text = NULL;
+	size_t len;
+
+	if (file__read_at(AT_FDCWD, "/proc/uptime", 256, false, &text, &len) || !strchr(text, ' '))
+		return NAN;
+	return strtod(strchr(text, ' '), NULL);
 }
 
 /*
@@ -88,7 +131,7 @@ static void record_limit(const struct rate_check *c, const struct fault *f,
  */
 static uint64_t busiest_link(const struct rate_check *c, const struct fault_state *fs)
 {
-	struct limited_samples *s = &c->faults[fs->i];
+	struct checked_fault *s = &c->faults[fs->i];
 	_cleanup_free_ struct dp_edge_hits *edges = NULL;
 	json_auto_t *before = s->links;
 	json_int_t most = 0;
@@ -118,44 +161,61 @@ static bool has_other_active_fault(const struct fault_state *faults, const struc
 	return false;
 }
 
-static void sample_fault(struct rate_check *c, const struct fault_state *faults,
-			 const struct fault_state *fs, bool busy, int64_t now)
+/* Adds a sample to @s, or ends the row. Returns true for the one that completes it. */
+static bool add_sample(struct limited_samples *s, bool limited, int64_t from_ns, uint64_t bytes)
 {
-	struct limited_samples *s = &c->faults[fs->i];
+	if (s->n == LIMITED_SAMPLES)
+		return false;
+	if (!limited || !s->n)
+		*s = (struct limited_samples){.from_ns = from_ns};
+	if (!limited)
+		return false;
+	s->bytes += bytes;
+	return ++s->n == LIMITED_SAMPLES;
+}
+
+static void sample_fault(struct rate_check *c, const struct fault_state *faults,
+			 const struct fault_state *fs, struct saturation saturated, int64_t now)
+{
+	struct checked_fault *x = &c->faults[fs->i];
+	bool below, fast;
 	uint64_t bytes;
 	double throughput;
 
-	if (s->limited == LIMITED_SAMPLES || requested_rate(fs->f) <= SHAPEABLE_BYTES_PER_S)
+	if (x->by_delay_line.n == LIMITED_SAMPLES || requested_rate(fs->f) <= SHAPEABLE_BYTES_PER_S)
 		return;
 	bytes = busiest_link(c, fs);
 	throughput = per_second(bytes, now - c->sampled_ns);
-	if (!busy || !fs->active || fs->started_ns > c->sampled_ns ||
-	    (throughput < SHAPEABLE_BYTES_PER_S && has_other_active_fault(faults, fs)) ||
-	    throughput >= REACHED_RATIO * requested_rate(fs->f)) {
-		s->limited = 0;
-		return;
-	}
-	if (!s->limited++) {
-		s->from_ns = c->sampled_ns;
-		s->bytes = 0;
-	}
-	s->bytes += bytes;
-	if (s->limited == LIMITED_SAMPLES)
-		record_limit(c, fs->f, s, now);
+	fast = throughput >= SHAPEABLE_BYTES_PER_S;
+	below = fs->active && fs->started_ns <= c->sampled_ns &&
+		throughput < REACHED_RATIO * requested_rate(fs->f);
+	if (add_sample(&x->by_delay_line,
+		       below && saturated.delay_line &&
+			       (fast || !has_other_active_fault(faults, fs)),
+		       c->sampled_ns, bytes))
+		record_limit(c, fs->f, &x->by_delay_line, now);
+	else if (add_sample(&x->on_busy_host, below && saturated.cpus && fast, c->sampled_ns,
+			    bytes))
+		warn_of_busy_host(c, fs->f, &x->on_busy_host, now);
 }
 
 void rate_check__tick(struct rate_check *c, const struct fault_state *faults, int64_t now)
 {
+	const double elapsed_ns = (double)(now - c->sampled_ns);
 	struct dp_delay_line_stats line;
-	bool busy;
+	struct saturation saturated;
+	double idle_s;
 
 	if (!c->has_high_rate || now - c->sampled_ns < SAMPLE_NS ||
 	    dataplane__delay_line_stats(c->ctx->dp, &line))
 		return;
-	busy = (double)(line.overdue_ns - c->overdue_ns) >=
-	       OVERDUE_RATIO * (double)(now - c->sampled_ns);
+	idle_s = idle_seconds();
+	saturated.delay_line =
+		(double)(line.overdue_ns - c->overdue_ns) >= OVERDUE_RATIO * elapsed_ns;
+	saturated.cpus = (idle_s - c->idle_s) * NS_PER_S < IDLE_RATIO * elapsed_ns;
 	for (const struct fault_state *fs = faults; fs->f; fs++)
-		sample_fault(c, faults, fs, busy, now);
+		sample_fault(c, faults, fs, saturated, now);
 	c->sampled_ns = now;
 	c->overdue_ns = line.overdue_ns;
+	c->idle_s = idle_s;
 }
