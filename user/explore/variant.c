@@ -43,9 +43,10 @@ bool variant__depends_on_duration(const char *text)
 
 	if (expect__parse(text, &e, &err) || (e->phase != IN_WHOLE_RUN && e->phase != IN_RECOVERY))
 		return false;
-	return e->op == EXPECT_GT || e->op == EXPECT_GE ||
-	       (e->number && (e->metric->unit == UNIT_RATIO || e->metric->unit == UNIT_MS ||
-			      e->metric->unit == UNIT_PER_S));
+	return e->number && e->metric->subject != SUBJECT_FAULT &&
+	       (e->metric->unit == UNIT_COUNT || e->metric->unit == UNIT_BYTES ||
+		e->metric->unit == UNIT_RATIO || e->metric->unit == UNIT_MS ||
+		e->metric->unit == UNIT_PER_S);
 }
 
 int64_t variant__time_limit(const char *text)

@@ -29,8 +29,8 @@ bool variant__can_evaluate(const char *text, bool has_faults);
 #define RECOVERY_EXTRA_NS (15 * NS_PER_S)
 
 /*
- * Returns whether the expectation @text is a lower limit, which a shorter run may not reach, or is about an
- * average or a percentile of the whole run, which a longer run improves.
+ * Returns whether the expectation @text compares a count, an average or a percentile of the whole
+ * run with a limit other than 0. The length of a run may then decide its verdict.
  */
 bool variant__depends_on_duration(const char *text);
 

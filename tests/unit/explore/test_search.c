@@ -222,7 +222,10 @@ static void test_limits(void **state)
 		{"requests.failed in fault > 0"},
 		{"writes.acked >= 480", NULL, .depends_on_duration = true},
 		{"requests.error_rate <= 25%", NULL, .depends_on_duration = true},
+		{"requests.sent <= 130", NULL, .depends_on_duration = true},
 		{"requests.error_rate == 0%"},
+		{"faults[cut].dropped > 5"},
+		{"writes.acked > 0"},
 		{"recovery.time <= 20s", NULL, 20 * S},
 		{"recovery.time != never"},
 		{"availability.gap <= 20s", NULL, 20 * S},
@@ -530,6 +533,9 @@ static void test_control_result(void **state)
 					 "verdict_reasons", "there was no fault");
 
 	(void)state;
+	assert_true(trial_result__lacks_only_fault_metrics(summary));
+	json_object_set_new(json_array_get(json_object_get(summary, "expectations"), 0), "expr",
+			    json_string("split_brain.resources[r].t_elect <= 5s"));
 	assert_true(trial_result__lacks_only_fault_metrics(summary));
 	json_array_append_new(json_object_get(summary, "verdict_reasons"),
 			      json_string("no request succeeded"));

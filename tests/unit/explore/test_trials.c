@@ -184,6 +184,44 @@ static void test_time_to_recover(void **state)
 	assert_int_equal(x.trials.log.v[1].duration_ns, 60 * NS_PER_S);
 }
 
+/* A trial leaves each part of the file the time that it may need. */
+static void test_times_of_the_file(void **state)
+{
+	static const struct {
+		const char *spec;
+		int64_t duration_s;
+	} cases[] = {
+		{"allow: [recovery]", 10},
+		{"observe: {probes: [{name: p, command: x, every: 30s}]}", 40},
+		{"observe: {workloads: [{name: w, command: x}]}", 40},
+		{"invariants: [{name: i, command: x, within: 50s}]", 10 + 50 + 6},
+		{"observe: {workloads: [{name: w, system: http, url: 'http://n1/', at: 35s}]}",
+		 35 + 10},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		_cleanup_free_ char *source = xasprintf(
+			"apiVersion: netchaos.dev/v1alpha1\nkind: Experiment\n"
+			"spec: {duration: 40s, lab: {nodes: {n1: {run: x}}}, faults: [{at: 1s, for: 1s, to: n1, pause: true}], %s}\n",
+			cases[i].spec);
+		char dir[] = "/tmp/trials-XXXXXX";
+		const struct explore_options o = {.out = mkdtemp(dir), .jobs = 1};
+		_cleanup_(cleanup_experiment) struct experiment *e = NULL;
+		struct trial trial = {.n = 1, .v = {{.for_ns = 10 * NS_PER_S}}};
+		struct error err = {0};
+		struct trials t;
+
+		if (experiment__parse("x.yaml", source, strlen(source), 1, &e, &err) ||
+		    trials__open(&t, e, &o, NULL, &err))
+			fail_msg("%s", err.msg);
+		trial = trials__postpone(&t, &trial);
+		assert_int_equal(trials__duration(&t, &trial) / NS_PER_S, cases[i].duration_s);
+		trials__close(&t);
+		run_dir__remove(dir);
+	}
+}
+
 static void test_servers(void **state)
 {
 	static const char source[] =
@@ -215,6 +253,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_labs_that_are_not_kept, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_inconclusive_runs, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_time_to_recover, set_up, tear_down),
+		cmocka_unit_test(test_times_of_the_file),
 		cmocka_unit_test(test_servers),
 	};
 

@@ -395,6 +395,37 @@ static void test_metrics(void **state)
 		"at least");
 }
 
+static void test_unequal_times(void **state)
+{
+	struct vary_summary c = {.name = "x", .axes = axes, .n_axes = 1, .trials = json_array()};
+
+	(void)state;
+	assert_int_equal(axis__parse("x=1..2", &axes[0], NULL), 0);
+	c.boundary = (struct boundary_search){.size = {2, 1}};
+	/* Only the last of these runs stays down with less time than the others. */
+	for (size_t i = 0; i < 3; i++) {
+		json_auto_t *summary =
+			json_pack("{s:f,s:[{s:f},{s:f}],s:{s:o}}", "duration_s", 18.0, "faults",
+				  "cleared_at_s", i < 2 ? 3.0 : 11.0, "cleared_at_s", 18.0,
+				  "recovery", "time_s", i ? json_string("never") : json_real(9));
+		json_auto_t *result = NULL;
+		_cleanup_free_ char *all = NULL;
+
+		json_array_append_new(c.trials,
+				      vary_summary__trial(&c, i, (struct grid_point){0},
+							  &(struct trial_result){RESULT_FAIL},
+							  summary));
+		result = vary_summary__json(&c);
+		all = json_dumps(json_object_get(result, "findings"), 0);
+		assert_int_equal(
+			!!strstr(
+				all,
+				"as little as 7.0 s after their last fault, and others up to 15.0 s"),
+			i == 2);
+	}
+	json_decref(c.trials);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -412,6 +443,7 @@ int main(void)
 		cmocka_unit_test(test_limit_of_recovery),
 		cmocka_unit_test(test_uniform_grid),
 		cmocka_unit_test(test_metrics),
+		cmocka_unit_test(test_unequal_times),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -46,7 +46,7 @@ struct trial_tally findings__count(const struct strategy *s, const struct trial 
 			t.failures++;
 			t.last_failed = i;
 		} else if (r->verdict == RESULT_FAIL) {
-			t.runs += v->availability || !r->availability_only;
+			t.runs++;
 		}
 	}
 	return t;

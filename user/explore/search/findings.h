@@ -57,10 +57,6 @@ void findings__derive(const struct strategy *s, const struct search_policy *poli
 		      struct search_findings *ret);
 void findings__reset(struct search_findings *f);
 
-/*
- * Count the runs of @trial. A run that affected only availability is inconclusive for another kind of
- * violation, because an overloaded host may have caused it.
- */
 struct trial_tally findings__count(const struct strategy *s, const struct trial *trial,
 				   const struct violation *v);
 

@@ -66,7 +66,7 @@ static void find_invalidity(const json_t *summary, char *ret, size_t size)
 	else if (is_aborted(summary))
 		return;
 	else if (json_array_size(faults) && !started)
-		snprintf(ret, size, "no fault started: there was no leader when it was due");
+		snprintf(ret, size, "no fault started, for lack of its role or event");
 	else if (late)
 		snprintf(ret, size, "a fault started after its window had ended");
 }
@@ -205,6 +205,16 @@ static bool ends_slow(const json_t *summary)
 				(int64_t)(before_ms * NS_PER_MS));
 }
 
+/* A time without a value is usually that of a reaction to a fault, such as an election. */
+static bool may_need_fault(const char *expr)
+{
+	_cleanup_(cleanup_expect) struct expect *e = NULL;
+	struct error err = {0};
+
+	return !expect__parse(expr, &e, &err) &&
+	       (e->metric->performance || e->metric->unit == UNIT_SECONDS);
+}
+
 bool trial_result__lacks_only_fault_metrics(const json_t *summary)
 {
 	const json_t *x;
@@ -212,7 +222,7 @@ bool trial_result__lacks_only_fault_metrics(const json_t *summary)
 
 	json_array_foreach(json_object_get(summary, "expectations"), i, x)
 		n += summary__verdict(x) == VERDICT_UNKNOWN && !json__text(x, "found", NULL) &&
-		     is_availability(json__text(x, "expr", ""));
+		     may_need_fault(json__text(x, "expr", ""));
 	/* Each of them adds one reason to the verdict. */
 	return n && n == json_array_size(json_object_get(summary, "verdict_reasons"));
 }

@@ -63,7 +63,7 @@ const struct violation *trial_result__violation(const struct trial_result *r, co
 
 /*
  * Return whether the run with @summary is inconclusive only because some expectations on
- * availability have no value. In a run without faults these are about the fault, as
+ * availability or on times have no value. In a run without faults these are about the fault, as
  * `herd.metastable` is.
  */
 bool trial_result__lacks_only_fault_metrics(const json_t *summary);

@@ -34,7 +34,7 @@ static void report_progress(const struct trials *t)
 }
 
 /*
- * Return the time after the last fault that the expectations of @e need for their verdict. A limit on
+ * Return the time after the last fault that the expectations and invariants of @e need for their verdict. A limit on
  * an outage needs time only if the system is @unrecovered.
  */
 static int64_t tail_for_expectations(const struct experiment *e, bool unrecovered)
@@ -45,7 +45,19 @@ static int64_t tail_for_expectations(const struct experiment *e, bool unrecovere
 		if (variant__time_limit(e->expect[i].text) > ns &&
 		    (unrecovered || !variant__can_evaluate(e->expect[i].text, false)))
 			ns = variant__time_limit(e->expect[i].text);
+	for (size_t i = 0; i < e->n_probes; i++)
+		ns = MAX(ns, e->probes[i].health.within_ns);
 	return ns ? ns + RECOVERY_MARGIN_NS : 0;
+}
+
+/* A fault before the start of a workload could not affect it. */
+static int64_t last_workload_start(const struct experiment *e)
+{
+	int64_t ns = 0;
+
+	for (size_t i = 0; i < e->n_workloads; i++)
+		ns = MAX(ns, e->workloads[i].at_ns);
+	return ns;
 }
 
 int trials__open(struct trials *t, const struct experiment *e, const struct explore_options *o,
@@ -64,6 +76,7 @@ int trials__open(struct trials *t, const struct experiment *e, const struct expl
 			     .ui = ui,
 			     .start_ns = clock__now(),
 			     .fresh = !explore__reuses_labs(e, o),
+			     .warmup_ns = last_workload_start(e),
 			     .min_tail_ns = tail_for_expectations(e, false),
 			     .seed = o->seed};
 	t->log.fd = -1;
@@ -109,6 +122,15 @@ static bool needs_own_duration(const struct experiment *e)
 	return needs;
 }
 
+/* How long a probe or a command needs to pass or to fail is not known, unless a run ends steady. */
+static bool may_shorten(const struct experiment *e)
+{
+	for (size_t i = 0; i < e->n_workloads; i++)
+		if (e->workloads[i].command.line)
+			return false;
+	return !e->n_probes && !needs_own_duration(e);
+}
+
 int64_t trials__duration(const struct trials *t, const struct trial *trial)
 {
 	const struct strategy s = trials__strategy(t);
@@ -118,7 +140,7 @@ int64_t trials__duration(const struct trials *t, const struct trial *trial)
 	strategy__timing(&s, &timing);
 	ns = trial__duration(trial, timing.elect_ns * 3 / 2);
 	/* The control run has the duration that the user configured. */
-	return !ns || (ns < t->e->duration_ns && needs_own_duration(t->e)) ? t->e->duration_ns : ns;
+	return !ns || (ns < t->e->duration_ns && !may_shorten(t->e)) ? t->e->duration_ns : ns;
 }
 
 char *trials__describe(const struct trials *t, const struct trial *trial)
@@ -347,7 +369,8 @@ int trials__wait(struct trials *t, struct error *err)
 		retry |= release_lab(t, &res, &result);
 		/* No request succeeded before the fault, so the clients need a longer warm-up. */
 		if ((result.verdict != RESULT_FAIL || result.availability_only) &&
-		    result.no_baseline && t->warmup_ns < WARMUP_MAX_NS) {
+		    result.no_baseline &&
+		    t->warmup_ns < last_workload_start(t->e) + WARMUP_MAX_NS) {
 			t->warmup_ns += WARMUP_STEP_NS;
 			retry = true;
 		}

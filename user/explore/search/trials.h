@@ -16,7 +16,7 @@ struct trials {
 	struct pool *pool;
 	uint64_t seed;
 	int64_t start_ns;
-	int64_t warmup_ns;   /* added to the start of all faults if clients are slow to start */
+	int64_t warmup_ns;   /* added to the start of all faults if clients start late or slowly */
 	int64_t min_tail_ns; /* every trial lasts at least this long after its last fault */
 	bool fresh;	     /* no further trial runs in the lab of an earlier one */
 	unsigned int reuse_failures; /* the latest runs in such a lab, if inconclusive */

@@ -15,6 +15,8 @@
 
 /* Above this load average per CPU, servers lose capacity to other processes. */
 #define LOAD_MAX 2
+/* Runs of the same schedule may differ by this much. */
+#define TIME_NOISE_S 0.5
 
 static const char *const verdict_names[] = {[RESULT_PASS] = "pass",
 					    [RESULT_FAIL] = "fail",
@@ -91,6 +93,20 @@ static json_t *measure(const json_t *summary)
 	return all;
 }
 
+/* Return the seconds from the last heal to the end of the run, or NULL if there was no heal. */
+static json_t *time_after_heal(const json_t *summary)
+{
+	const double end_s = json__number(summary, "duration_s", 0);
+	double heal_s = -1;
+	const json_t *f;
+	size_t i;
+
+	json_array_foreach(json_object_get(summary, "faults"), i, f)
+		if (json__number(f, "cleared_at_s", end_s) < end_s - TIME_NOISE_S)
+			heal_s = fmax(heal_s, json__number(f, "cleared_at_s", 0));
+	return heal_s < 0 ? NULL : json_real(end_s - heal_s);
+}
+
 json_t *vary_summary__trial(const struct vary_summary *c, size_t id, struct grid_point p,
 			    const struct trial_result *result, const json_t *summary)
 {
@@ -100,8 +116,9 @@ json_t *vary_summary__trial(const struct vary_summary *c, size_t id, struct grid
 	json_object_update_new(trial, position_json(c, p));
 	json_object_update_new(
 		trial,
-		json_pack("{s:s,s:o,s:o}", "verdict", verdict_names[result->verdict], "reason",
-			  json_utf8(*result->reason ? result->reason : NULL), "metrics",
+		json_pack("{s:s,s:o,s:o*,s:o}", "verdict", verdict_names[result->verdict], "reason",
+			  json_utf8(*result->reason ? result->reason : NULL), "after_heal_s",
+			  time_after_heal(summary), "metrics",
 			  result->verdict == RESULT_INVALID ? json_object() : measure(summary)));
 	return trial;
 }
@@ -450,6 +467,28 @@ static void add_unknown(json_t *result)
 	}
 }
 
+/* A run is lengthened only for a fault whose end is known in advance, and not for every file. */
+static void add_unequal_times(json_t *result)
+{
+	_cleanup_(cleanup_text) struct text t = {0};
+	double shortest = INFINITY, longest = 0;
+	const json_t *trial;
+	size_t i;
+
+	json_array_foreach(json_object_get(result, "trials"), i, trial) {
+		longest = fmax(longest, json__number(trial, "after_heal_s", 0));
+		if (recovery_of(trial) == RESULT_FAIL)
+			shortest = fmin(shortest, json__number(trial, "after_heal_s", INFINITY));
+	}
+	if (shortest >= longest - TIME_NOISE_S)
+		return;
+	text__add(
+		&t,
+		"Runs that did not recover had as little as %.1f s after their last fault, and others up to %.1f s. They may only have lacked the time; a longer `duration` would show that.",
+		shortest, longest);
+	add_finding(result, &t);
+}
+
 static void add_host_load(json_t *result)
 {
 	_cleanup_(cleanup_text) struct text t = {0};
@@ -520,6 +559,7 @@ json_t *vary_summary__json(const struct vary_summary *c)
 	}
 	if (!has_verdict_threshold(result))
 		add_no_threshold(result);
+	add_unequal_times(result);
 	add_mixed(result);
 	add_unknown(result);
 	add_host_load(result);

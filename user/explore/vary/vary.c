@@ -160,7 +160,7 @@ static void keep_longest_tails(json_t *tails, const struct experiment *e)
 			json_object_set_new(tails, e->faults[i].name, json_integer(tail_ns[i]));
 }
 
-/* Load the corners of the grid, so that an invalid range is refused before anything starts. */
+/* Load the corners of the grid. */
 static int check_corners(const struct vary_options *vary, struct corners *ret, struct error *err)
 {
 	struct corners c = {.hash = HASH_INIT, .only_faults = true};
@@ -199,8 +199,17 @@ static int check_corners(const struct vary_options *vary, struct corners *ret, s
 int vary_options__check(const struct vary_options *vary, struct error *err)
 {
 	_cleanup_(corners__reset) struct corners c = {0};
+	int r = check_corners(vary, &c, err);
 
-	return check_corners(vary, &c, err);
+	/* A field may take the ends of a range, but not a fraction between them. */
+	for (size_t axis = 0; axis < vary->n_axes; axis++)
+		for (struct grid_point p = {0}; !r && p.at[axis] < vary->axes[axis].n;
+		     p.at[axis]++) {
+			_cleanup_(cleanup_experiment) struct experiment *e = NULL;
+
+			r = load(vary, p, 0, &e, err);
+		}
+	return r;
 }
 
 static void resume(struct variation *v, const json_t *earlier)
