@@ -803,6 +803,7 @@ static int run_here(const struct experiment *e, const struct run_options *opts,
 	note_failure(&run, r, err);
 	if (journal__impairment(run.journal))
 		ret->impairment = xstrdup(journal__impairment(run.journal));
+	ret->warnings = json_incref(journal__warnings(run.journal));
 	losses = observer__losses(run.observer);
 	/* A short run may have ended before its first tick. */
 	lab_events__rotate_logs(run.lab, run.journal);
@@ -841,6 +842,7 @@ void run_result__reset(struct run_result *r)
 {
 	free(r->dir);
 	free(r->impairment);
+	json_decref(r->warnings);
 	json_decref(r->summary);
 	json_decref(r->faults);
 	*r = (struct run_result){0};

@@ -145,6 +145,7 @@ struct run_result {
 	bool report_failed; /* the report could not be written completely */
 	json_t *faults;	    /* as injector__results(), for `chaos inject` */
 	char *impairment;   /* the text of the first "impairment" event, or NULL */
+	json_t *warnings;   /* as journal__warnings(), or NULL */
 	/* if nonzero, nothing was done because the run had ended this long ago */
 	int64_t ended_ago_ns;
 };

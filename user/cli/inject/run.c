@@ -90,6 +90,17 @@ static void warn_no_match(const struct experiment *e, const struct inject_run *r
 		fprintf(stderr, "chaos: this may hit nothing: %s\n", why);
 }
 
+/* Without the progress lines, nothing else shows them. The impairment has a message of its own. */
+static void print_warnings(const struct run_result *res)
+{
+	const json_t *x;
+	size_t i;
+
+	json_array_foreach(res->warnings, i, x)
+		if (strcmp(json_string_value(x), res->impairment ?: "") != 0)
+			fprintf(stderr, "chaos: warning: %s\n", json_string_value(x));
+}
+
 static int execute(const struct experiment *e, struct run_options *opts,
 		   const struct inject_run *run, bool detached)
 {
@@ -110,6 +121,8 @@ static int execute(const struct experiment *e, struct run_options *opts,
 		inject__translate_errors(run->text, run->labels, &err);
 		cli__fail(status, &err);
 	}
+	if ((run->command || run->json) && !cli_quiet)
+		print_warnings(&res);
 	if (run->json && res.faults)
 		cli__print_json(res.faults);
 	else if (res.faults && !cli_quiet)
