@@ -56,24 +56,6 @@ page=$(dom "$tmp/out/explore.html")
 is "the heat map is drawn without an error" 0 "$(attr errors "$page")" || diag "$(attr error "$page")"
 like "with its thresholds" 'class="threshold"' "$page"
 
-rm -rf "$tmp/out"
-sed -i 's/faults: \[{at: 1s,/faults: [{name: first, at: 500ms, for: 300ms, from: app, to: db, delay: 1ms}, {after: {fault: first, ends: 200ms},/' "$tmp/x.yaml"
-explore --vary seconds=1..2 --trials 2
-is "a longer fault has the same time after it" "4 5" "$(jq '.duration_s | round' "$tmp"/out/trials/*/summary.json | sort | xargs)"
-rm -rf "$tmp/out"
-sed -i 's/faults: \[/&{name: op, at: 0s, to: db, command: "true"}, {name: bg, at: 0s, for: 4s, to: db, delay: 1ms}, /' "$tmp/x.yaml"
-explore --vary seconds=1..2 --trials 2
-is "also beside an action and a fault that lasts longer" "4 5" "$(jq '.duration_s | round' "$tmp"/out/trials/*/summary.json | sort | xargs)"
-rm -rf "$tmp/out"
-sed -i 's/name: bg, at: 0s, for: 4s,/name: bg, at: 0s,/' "$tmp/x.yaml"
-explore --vary seconds=1..2 --trials 2
-is "a fault without an end is not made longer" "4 4" "$(jq '.duration_s | round' "$tmp"/out/trials/*/summary.json | xargs)"
-rm -rf "$tmp/out"
-sed -i 's/name: bg, at: 0s,/& for: 4s,/; s/expect: \[/&"writes.acked >= 1", /' "$tmp/x.yaml"
-explore --vary seconds=1..2 --trials 2
-is "nor a run with an expectation that depends on the duration" "4 4" "$(jq '.duration_s | round' "$tmp"/out/trials/*/summary.json | xargs)"
-like "which the trial says" 'seconds=2, with only 1s left to recover' "$(cat "$tmp/output")"
-
 # A server outside a lab, which stays slow for good once it has had more than 35 requests in a second.
 add_netns "vary$$" && ip -n "vary$$" link set lo up
 ip netns exec "vary$$" python3 -c 'import http.server, time

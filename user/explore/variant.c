@@ -165,18 +165,3 @@ int variant__generate(const char *resolved, const struct variant *v, char **ret,
 	*ret = yaml__emit(y.root);
 	return 0;
 }
-
-int variant__with_duration(const char *resolved, int64_t duration_ns, char **ret, struct error *err)
-{
-	_cleanup_(yaml__reset) struct yaml y = {0};
-	struct pos pos;
-	int r = yaml__parse(resolved, strlen(resolved), &y, &pos, err);
-
-	if (r)
-		return r;
-	if (!yaml__get(y.root, "spec"))
-		return err__set(err, -EINVAL, "no `spec`");
-	set_duration(&y, yaml__get(y.root, "spec"), duration_ns);
-	*ret = yaml__emit(y.root);
-	return 0;
-}

@@ -50,8 +50,5 @@ void variant__filter_conditions(struct yaml_node *spec, bool has_faults);
  * -EINVAL for invalid YAML.
  */
 int variant__generate(const char *resolved, const struct variant *v, char **ret, struct error *err);
-/* The same with only another duration. */
-int variant__with_duration(const char *resolved, int64_t duration_ns, char **ret,
-			   struct error *err);
 
 #endif

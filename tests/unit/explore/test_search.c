@@ -304,6 +304,19 @@ static void test_each_kind_once(void **state)
 			assert_true(trial__kind(&tried[i].trial) != trial__kind(&tried[k].trial));
 }
 
+static void test_corpus_replaces_no_trial(void **state)
+{
+	struct strategy s = {.servers = &replicas, .actions = ALL, .v = tried};
+	struct trial next;
+
+	(void)state;
+	tried[0] = (struct trial_entry){.origin = ORIGIN_CORPUS, .result.verdict = RESULT_PASS};
+	assert_true(strategy__next(&s, &tried[0].trial));
+	s.n = 1;
+	assert_true(strategy__next(&s, &next));
+	assert_true(trial__kind(&next) == trial__kind(&tried[0].trial));
+}
+
 static void test_unused_disk(void **state)
 {
 	size_t n = 0;
@@ -600,6 +613,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_files),
+		cmocka_unit_test(test_corpus_replaces_no_trial),
 		cmocka_unit_test(test_lost_responses),
 		cmocka_unit_test(test_runs_that_need_more_time),
 		cmocka_unit_test(test_first_trials),

@@ -182,6 +182,11 @@ static void test_time_to_recover(void **state)
 	x.e->duration_ns = 60 * NS_PER_S;
 	assert_string_equal(run(TRIAL_PARTITION, 9, ORIGIN_SEARCH, "dp"), "rn");
 	assert_int_equal(x.trials.log.v[1].duration_ns, 60 * NS_PER_S);
+	run(TRIAL_PAUSE, 9, ORIGIN_SEARCH, "p");
+	assert_int_equal(x.trials.log.v[2].duration_ns, 60 * NS_PER_S);
+	/* The repetition of an earlier trial keeps its length. */
+	run(TRIAL_KILL, 9, ORIGIN_FOLLOW_UP, "f");
+	assert_int_equal(x.trials.log.v[3].duration_ns, 9 * NS_PER_S);
 }
 
 /* A trial leaves each part of the file the time that it may need. */
@@ -215,6 +220,7 @@ static void test_times_of_the_file(void **state)
 		if (experiment__parse("x.yaml", source, strlen(source), 1, &e, &err) ||
 		    trials__open(&t, e, &o, NULL, &err))
 			fail_msg("%s", err.msg);
+		trial.tail_ns = t.min_tail_ns;
 		trial = trials__postpone(&t, &trial);
 		assert_int_equal(trials__duration(&t, &trial) / NS_PER_S, cases[i].duration_s);
 		trials__close(&t);

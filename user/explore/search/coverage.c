@@ -100,6 +100,7 @@ static size_t count_untried(const struct strategy *s, const struct trial_fault *
 
 		for (size_t i = 0; i < s->n; i++)
 			tried |= s->v[i].trial.n == 1 && s->v[i].result.verdict != RESULT_RUNNING &&
+				 s->v[i].origin != ORIGIN_CORPUS &&
 				 is_kind(&s->v[i].trial.v[0], &kinds[k]);
 		untried += !tried;
 	}
@@ -136,7 +137,8 @@ static json_t *describe_classes(const struct strategy *s, const struct trial_fau
 	size_t n, n_early = 0, n_reused = 0;
 
 	for (size_t i = 0; i < s->n; i++) {
-		if (!s->v[i].trial.n || s->v[i].result.verdict == RESULT_RUNNING)
+		if (!s->v[i].trial.n || s->v[i].result.verdict == RESULT_RUNNING ||
+		    s->v[i].origin == ORIGIN_CORPUS)
 			continue;
 		n_early += s->v[i].ended_early;
 		n_reused += s->v[i].reused && s->v[i].result.verdict == RESULT_PASS;

@@ -159,8 +159,6 @@ struct trial trials__postpone(const struct trials *t, const struct trial *trial)
 	struct trial postponed = *trial;
 
 	postponed.v[0].wait_ns += postponed.n ? t->warmup_ns : 0;
-	if (postponed.n && postponed.tail_ns < t->min_tail_ns)
-		postponed.tail_ns = t->min_tail_ns;
 	return postponed;
 }
 
@@ -311,14 +309,17 @@ int trials__start(struct trials *t, const struct trial *trial, enum trial_origin
 	const size_t id = trial_log__add(&t->log, trial);
 
 	t->log.v[id].origin = origin;
+	/* A finding keeps the length with which it was found, since its violation may depend on it. */
+	if (trial->n && origin != ORIGIN_FOLLOW_UP)
+		t->log.v[id].trial.tail_ns = MAX(t->log.v[id].trial.tail_ns, t->min_tail_ns);
 	return run(t, id, err);
 }
 
 /*
- * The system has not recovered by the end of @entry. Give all trials more time, once in a search, and at least
+ * The system has not recovered by the end of @entry. Give new trials more time, once in a search, and at least
  * what the file allows by its duration and its limits. Returns true if @entry had less than that, and must be run again.
  */
-static bool extend_tail(struct trials *t, const struct trial_entry *entry)
+static bool extend_tail(struct trials *t, struct trial_entry *entry)
 {
 	if (t->min_tail_ns == tail_for_expectations(t->e, false)) {
 		const struct trial postponed = trials__postpone(t, &entry->trial);
@@ -328,7 +329,10 @@ static bool extend_tail(struct trials *t, const struct trial_entry *entry)
 			MAX(postponed.tail_ns + RECOVERY_EXTRA_NS, t->e->duration_ns - heal_ns);
 		t->min_tail_ns = MAX(t->min_tail_ns, tail_for_expectations(t->e, true));
 	}
-	return entry->min_tail_ns < t->min_tail_ns;
+	if (!entry->trial.n || entry->trial.tail_ns >= t->min_tail_ns)
+		return false;
+	entry->trial.tail_ns = t->min_tail_ns;
+	return true;
 }
 
 int trials__wait(struct trials *t, struct error *err)
@@ -374,7 +378,7 @@ int trials__wait(struct trials *t, struct error *err)
 			t->warmup_ns += WARMUP_STEP_NS;
 			retry = true;
 		}
-		if (result.unrecovered &&
+		if (result.unrecovered && t->log.v[res.id].attempts < ATTEMPTS &&
 		    (result.verdict != RESULT_FAIL || result.availability_only))
 			retry |= extend_tail(t, &t->log.v[res.id]);
 		if (!retry || t->log.v[res.id].attempts >= ATTEMPTS)

@@ -237,12 +237,14 @@ static json_t *point_json(const struct vary_summary *c, struct grid_point p,
 
 	json_object_update_new(
 		point,
-		json_pack("{s:s,s:I,s:I,s:I,s:I,s:I,s:s?,s:s?,s:o}", "verdict", names[t->verdict],
-			  "passed", (json_int_t)t->passed, "failed", (json_int_t)t->failed,
-			  "inconclusive", (json_int_t)(t->unknown + t->invalid), "recovered",
+		json_pack("{s:s,s:I,s:I,s:I,s:I,s:I,s:s?,s:s?,s:O*,s:o}", "verdict",
+			  names[t->verdict], "passed", (json_int_t)t->passed, "failed",
+			  (json_int_t)t->failed, "inconclusive",
+			  (json_int_t)(t->unknown + t->invalid), "recovered",
 			  (json_int_t)recovery.passed, "stayed_down", (json_int_t)recovery.failed,
 			  "reason", json__text(typical, "reason", NULL), "dir",
-			  json__text(typical, "dir", NULL), "metrics", medians(runs)));
+			  json__text(typical, "dir", NULL), "after_heal_s",
+			  json_object_get(typical, "after_heal_s"), "metrics", medians(runs)));
 	return point;
 }
 
@@ -309,7 +311,7 @@ static void describe_line(const struct vary_summary *c, const struct grid_line *
 		text__add(t, "The");
 }
 
-/* Write " recovers in 3 of 3 runs", or the like. */
+/* Write " recovers in 3 of 3 runs", or the like. A system may only stay down until its run ends. */
 static void describe_recovery(const json_t *point, struct text *t)
 {
 	const int64_t up = json__integer(point, "recovered", 0),
@@ -317,6 +319,9 @@ static void describe_recovery(const json_t *point, struct text *t)
 
 	text__add(t, " %s in %lld of ", down ? "stays down" : "recovers", (long long)(down ?: up));
 	text__plural(t, up + down, "run", "runs");
+	if (down && json_object_get(point, "after_heal_s"))
+		text__add(t, ", for the %.1f s that are left",
+			  json__number(point, "after_heal_s", 0));
 }
 
 static bool has_threshold(const json_t *result, size_t from, size_t to)
@@ -467,7 +472,7 @@ static void add_unknown(json_t *result)
 	}
 }
 
-/* A run is lengthened only for a fault whose end is known in advance, and not for every file. */
+/* A longer fault leaves less time for the recovery, which may look like a threshold. */
 static void add_unequal_times(json_t *result)
 {
 	_cleanup_(cleanup_text) struct text t = {0};

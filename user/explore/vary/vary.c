@@ -11,7 +11,6 @@
 #include "lib/json.h"
 #include "report/report.h"
 #include "run/run.h"
-#include "spec/faults/after.h"
 
 #include <string.h>
 #include <sys/param.h>
@@ -27,14 +26,7 @@ enum { CONTROL_ATTEMPTS = 2 };
 struct corners {
 	uint64_t hash;	  /* of them and of all values; it identifies this search */
 	bool only_faults; /* all trials are the same until their first fault */
-	/* The longest time after each fault, by its name. NULL if the duration itself is varied. */
-	json_t *tails;
 };
-
-static void corners__reset(struct corners *c)
-{
-	json_decref(c->tails);
-}
 
 struct variation {
 	const struct experiment *e; /* with the values of its file */
@@ -59,7 +51,6 @@ struct variation {
 static void variation__reset(struct variation *v)
 {
 	pool__free(v->pool);
-	corners__reset(&v->corners);
 	safe_close(v->fd);
 	for (size_t i = 0; i < v->n_descriptions; i++)
 		free(v->descriptions[i]);
@@ -105,69 +96,11 @@ static int load(const struct vary_options *vary, struct grid_point p, uint64_t s
 	return 0;
 }
 
-static bool is_endless(const struct fault *f)
-{
-	return f->for_ns < 0 || (f->every_ns && !f->times);
-}
-
-/* Return the time from the start of @f to the end of its last occurrence, or 0 if it has none. */
-static int64_t span_of(const struct fault *f)
-{
-	if (is_endless(f))
-		return 0;
-	return f->for_ns + (f->every_ns ? (f->times - 1) * f->every_ns : 0);
-}
-
-/*
- * Return for each fault the time from its end to that of @e, if every event that a fault waits for
- * comes at once. The caller frees the array.
- */
-static int64_t *tails_of(const struct experiment *e)
-{
-	_cleanup_free_ int64_t *start_ns = xcalloc(e->n_faults + 1, sizeof(*start_ns));
-	int64_t *tail_ns = xcalloc(e->n_faults + 1, sizeof(*tail_ns));
-	bool changed = true;
-
-	/* A fault may wait for one that comes later in the file. */
-	for (size_t pass = 0; changed && pass <= e->n_faults; pass++) {
-		changed = false;
-		for (size_t i = 0; i < e->n_faults; i++) {
-			const struct fault *f = &e->faults[i];
-			const struct after *a = &f->after;
-			int64_t ns = f->at_ns + MAX(a->wait_ns, 0);
-
-			for (size_t k = 0; a->fault && k < e->n_faults; k++)
-				if (fault__has_name(&e->faults[k], a->fault))
-					ns = MAX(ns, start_ns[k] + after__delay(a) +
-							     (a->after_start_ns < 0
-								      ? span_of(&e->faults[k])
-								      : 0));
-			changed |= ns != start_ns[i];
-			start_ns[i] = ns;
-			tail_ns[i] = e->duration_ns - ns - span_of(f);
-		}
-	}
-	return tail_ns;
-}
-
-static void keep_longest_tails(json_t *tails, const struct experiment *e)
-{
-	_cleanup_free_ int64_t *tail_ns = tails_of(e);
-
-	for (size_t i = 0; i < e->n_faults; i++)
-		if (!is_endless(&e->faults[i]) &&
-		    tail_ns[i] >= json__integer(tails, e->faults[i].name, tail_ns[i]))
-			json_object_set_new(tails, e->faults[i].name, json_integer(tail_ns[i]));
-}
-
 /* Load the corners of the grid. */
 static int check_corners(const struct vary_options *vary, struct corners *ret, struct error *err)
 {
 	struct corners c = {.hash = HASH_INIT, .only_faults = true};
-	json_auto_t *tails = json_object();
 	_cleanup_free_ char *first = NULL;
-	bool same_duration = true;
-	int64_t duration_ns = 0;
 
 	for (size_t i = 0; i < 1u << vary->n_axes; i++) {
 		const struct grid_point p = {
@@ -182,23 +115,19 @@ static int check_corners(const struct vary_options *vary, struct corners *ret, s
 		if (r)
 			return r;
 		first = first ?: xstrdup(plain);
-		duration_ns = duration_ns ?: e->duration_ns;
-		same_duration &= e->duration_ns == duration_ns;
 		c.only_faults &= !strcmp(first, plain);
-		keep_longest_tails(tails, e);
 		c.hash = hash__update(c.hash, e->resolved, strlen(e->resolved));
 	}
 	for (const struct axis *a = vary->axes; a < vary->axes + vary->n_axes; a++)
 		for (size_t i = 0; i < a->n; i++)
 			c.hash = hash__update(c.hash, a->v[i].text, strlen(a->v[i].text));
-	c.tails = same_duration ? TAKE_PTR(tails) : NULL;
 	*ret = c;
 	return 0;
 }
 
 int vary_options__check(const struct vary_options *vary, struct error *err)
 {
-	_cleanup_(corners__reset) struct corners c = {0};
+	struct corners c;
 	int r = check_corners(vary, &c, err);
 
 	/* A field may take the ends of a range, but not a fraction between them. */
@@ -251,76 +180,22 @@ static int open_variation(struct variation *v, struct error *err)
 	return explore__pool(v->o, v->o->jobs, &v->pool, err);
 }
 
-/*
- * Return by how much @e has less time after one of its faults than another trial, which would look
- * like a threshold beyond which the system does not recover. Each fault counts by itself, since the
- * one that ends last may be a constant background or an action. @ret_left_ns may be NULL.
- */
-static int64_t missing_tail(const struct variation *v, const struct experiment *e,
-			    int64_t *ret_left_ns)
-{
-	_cleanup_free_ int64_t *tail_ns = tails_of(e);
-	int64_t missing_ns = 0;
-
-	for (size_t i = 0; i < e->n_faults; i++) {
-		const int64_t ns =
-			json__integer(v->corners.tails, e->faults[i].name, tail_ns[i]) - tail_ns[i];
-
-		if (ns > missing_ns && ret_left_ns)
-			*ret_left_ns = MAX(tail_ns[i], 0);
-		missing_ns = MAX(missing_ns, ns);
-	}
-	return missing_ns;
-}
-
-static bool may_lengthen(const struct experiment *e)
-{
-	for (size_t i = 0; i < e->n_faults; i++)
-		if (is_endless(&e->faults[i]))
-			return false;
-	for (size_t i = 0; i < e->n_expect; i++)
-		if (variant__depends_on_duration(e->expect[i].text))
-			return false;
-	return true;
-}
-
-/* Return the values of @p, and how the run of @e differs from others. The caller frees it. */
-static char *describe_trial(const struct variation *v, struct grid_point p,
-			    const struct experiment *e)
-{
-	_cleanup_free_ char *values = axes__describe(v->vary->axes, v->vary->n_axes, p);
-	int64_t left_ns = 0;
-	const int64_t missing_ns = missing_tail(v, e, &left_ns);
-
-	if (!missing_ns)
-		return TAKE_PTR(values);
-	if (may_lengthen(e))
-		return xasprintf("%s, in a run of %gs", values,
-				 (double)(e->duration_ns + missing_ns) / NS_PER_S);
-	return xasprintf("%s, with only %gs left to recover", values, (double)left_ns / NS_PER_S);
-}
-
+/* A trial is the file with other values and nothing else, so `chaos run --set` gives its verdict. */
 static int start_trial(struct variation *v, struct grid_point p, struct error *err)
 {
 	const size_t id = v->first_id + count_started(v);
-	_cleanup_free_ char *dir = xasprintf("%s/trials/%zu", v->o->out, id), *longer = NULL;
+	_cleanup_free_ char *dir = xasprintf("%s/trials/%zu", v->o->out, id);
 	_cleanup_(cleanup_experiment) struct experiment *e = NULL;
 	int r = load(v->vary, p, v->seed + id, &e, err);
 	char *description;
 
 	if (r)
 		return r;
-	if (missing_tail(v, e, NULL) && may_lengthen(e)) {
-		r = variant__with_duration(e->resolved, e->duration_ns + missing_tail(v, e, NULL),
-					   &longer, err);
-		if (r)
-			return r;
-	}
 	run_dir__remove(dir); /* left behind by an earlier search */
 	ARRAY_ADD(v->summary.boundary.v, v->summary.boundary.n)->point = p;
-	description = describe_trial(v, p, e);
+	description = axes__describe(v->vary->axes, v->vary->n_axes, p);
 	*ARRAY_ADD(v->descriptions, v->n_descriptions) = description;
-	return pool__start(v->pool, dir, longer ?: e->resolved, description, id, err);
+	return pool__start(v->pool, dir, e->resolved, description, id, err);
 }
 
 static int finish_trial(struct variation *v, const struct pool_result *res, struct error *err)
