@@ -11,9 +11,12 @@
 
 /*
  * The kernel may drop a packet on the way, or steer it to another CPU. The count is therefore
- * discarded if it has not changed for this long.
+ * discarded if it has not changed for this long. On a busy host a backlog waits for ksoftirqd, which
+ * takes several time slices.
  */
-enum { IN_TRANSIT_EXPIRY_NS = 1000000 };
+enum { IN_TRANSIT_EXPIRY_NS = 50000000 };
+/* A longer time without a change is such a wait, and no work of the delay line. */
+enum { IN_TRANSIT_BUSY_NS = 1000000 };
 
 /* @p is scratch[0]. */
 static __always_inline bool in_transit__any(const struct scratch *p, __u64 now_ns)
@@ -31,7 +34,8 @@ __global_func int in_transit__add(__s32 segs)
 	if (!p || !totals)
 		return 0;
 	if (in_transit__any(p, now_ns)) {
-		totals->delay_line_busy_ns += now_ns - p->in_transit_ns;
+		if (now_ns - p->in_transit_ns < IN_TRANSIT_BUSY_NS)
+			totals->delay_line_busy_ns += now_ns - p->in_transit_ns;
 		segs += p->in_transit;
 	}
 	p->in_transit = segs;

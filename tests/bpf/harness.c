@@ -149,8 +149,7 @@ static void object__clear_maps(const struct bpf_object *obj)
 		const char *name = bpf_map__name(map);
 
 		/* No test changes built-in tables; rules are found by pairs. */
-		if (!bpf_map__is_internal(map) && strcmp(name, "rules") && strcmp(name, "tables") &&
-		    strcmp(name, "scratch"))
+		if (!bpf_map__is_internal(map) && strcmp(name, "rules") && strcmp(name, "tables"))
 			map__clear(map);
 	}
 }

@@ -301,14 +301,15 @@ static void test_no_overtaking(void **state)
 		b.gso_segs = 9;
 		assert_int_equal(fixture__run(&b, CHAOS_EGRESS, &f), REDIRECTED);
 		b.gso_segs = 0;
+		usleep(2000); /* as if ksoftirqd had to wait for the CPU */
 		verdict = fixture__run(&b, CHAOS_EGRESS, &f);
-		if (now_ns() - start_ns >= 1000000)
+		if (now_ns() - start_ns >= 50000000)
 			continue;
 		assert_int_equal(verdict, REDIRECTED);
 		n_fast++;
 	}
 	assert_true(n_fast > 0);
-	usleep(2000);
+	usleep(60000);
 	assert_int_equal(fixture__run(&b, CHAOS_EGRESS, &f), PASSED);
 }
 
