@@ -106,6 +106,23 @@ static void no_bug(const struct trial *t, struct trial_result *r)
 	(void)r;
 }
 
+static void test_two_services(void **state)
+{
+	(void)state;
+	s = (struct strategy){.servers = &servers, .v = entries, .n = 2};
+	for (unsigned int i = 0; i < 2; i++) {
+		entries[i] = (struct trial_entry){.trial = {.n = 1,
+							    .v = {{.action = TRIAL_PAUSE,
+								   .target = VICTIM_NODE,
+								   .class = i,
+								   .for_ns = S}}}};
+		violate(&entries[i].result, "servers.exited == 0");
+	}
+	findings__reset(&found);
+	findings__derive(&s, &(struct search_policy){0}, &found);
+	assert_int_equal(found.n, 2);
+}
+
 static void test_each_class_first(void **state)
 {
 	unsigned int classes = 0;
@@ -299,6 +316,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_each_class_first),
+		cmocka_unit_test(test_two_services),
 		cmocka_unit_test(test_what_was_not_tried),
 		cmocka_unit_test(test_second_bug),
 		cmocka_unit_test(test_first_only),

@@ -147,14 +147,21 @@ static bool shorten(const struct strategy *s, struct search_finding *f, size_t i
 	return d != UNDECIDED;
 }
 
+/* True if @a and @b target servers without roles that are not equivalent, and may each have a bug. */
+static bool target_other_services(const struct trial_fault *a, const struct trial_fault *b)
+{
+	return a->target == VICTIM_NODE && b->target == VICTIM_NODE && a->class != b->class;
+}
+
 /* True if @t is of the class of @known, or has the only fault of @known among its own. */
 static bool is_similar(const struct trial *t, const struct trial *known)
 {
 	for (size_t i = 0; i < t->n && known->n == 1; i++)
 		if (t->v[i].target == known->v[0].target &&
+		    !target_other_services(&t->v[i], known->v) &&
 		    trial__class(&(struct trial){.n = 1, .v = {t->v[i]}}) == trial__class(known))
 			return true;
-	return trial__class(t) == trial__class(known);
+	return trial__class(t) == trial__class(known) && !target_other_services(t->v, known->v);
 }
 
 /*
