@@ -109,18 +109,19 @@ static void no_bug(const struct trial *t, struct trial_result *r)
 static void test_two_services(void **state)
 {
 	(void)state;
-	s = (struct strategy){.servers = &servers, .v = entries, .n = 2};
-	for (unsigned int i = 0; i < 2; i++) {
-		entries[i] = (struct trial_entry){.trial = {.n = 1,
-							    .v = {{.action = TRIAL_PAUSE,
-								   .target = VICTIM_NODE,
-								   .class = i,
-								   .for_ns = S}}}};
+	s = (struct strategy){.servers = &servers, .v = entries, .n = 3};
+	for (unsigned int i = 0; i < 3; i++) {
+		entries[i] = (struct trial_entry){
+			.trial = {.n = 1,
+				  .v = {{.action = TRIAL_PAUSE,
+					 .target = i ? VICTIM_NODE : VICTIM_LEADER,
+					 .class = i,
+					 .for_ns = S}}}};
 		violate(&entries[i].result, "servers.exited == 0");
 	}
 	findings__reset(&found);
 	findings__derive(&s, &(struct search_policy){0}, &found);
-	assert_int_equal(found.n, 2);
+	assert_int_equal(found.n, 3);
 }
 
 static void test_each_class_first(void **state)

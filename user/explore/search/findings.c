@@ -147,10 +147,11 @@ static bool shorten(const struct strategy *s, struct search_finding *f, size_t i
 	return d != UNDECIDED;
 }
 
-/* True if @a and @b target servers without roles that are not equivalent, and may each have a bug. */
+/* True if @a and @b target servers that are neither equivalent nor of one resource. */
 static bool target_other_services(const struct trial_fault *a, const struct trial_fault *b)
 {
-	return a->target == VICTIM_NODE && b->target == VICTIM_NODE && a->class != b->class;
+	return (a->target == VICTIM_NODE) != (b->target == VICTIM_NODE) ||
+	       (a->target == VICTIM_NODE && a->class != b->class);
 }
 
 /* True if @t is of the class of @known, or has the only fault of @known among its own. */
