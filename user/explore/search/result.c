@@ -360,8 +360,8 @@ void trial_result__from_summary(const json_t *summary, int status, bool only_fau
 			(misses_recovery(json_object_get(summary, "expectations")) ||
 			 misses_recovery(json_object_get(summary, "defaults")) ||
 			 (s.verdict == RESULT_PASS && ends_slow(summary)));
-	s.server_exited =
-		json_array_size(json_object_get(json_object_get(summary, "servers"), "exits"));
+	json_array_foreach(json_object_get(json_object_get(summary, "servers"), "exits"), i, r)
+		s.server_exited |= !json__text(r, "fault", NULL);
 	s.gap_ns = ns_of(availability, "gap_s");
 	s.tail_ns = ns_of(availability, "heal_tail_s");
 	json_array_foreach(json_object_get(split, "resources"), i, r) {
