@@ -29,6 +29,18 @@ bool variant__can_evaluate(const char *text, bool has_faults)
 	return has_faults || (e->phase != IN_FAULT && e->phase != IN_RECOVERY);
 }
 
+bool variant__can_expect(const char *text, bool has_faults)
+{
+	_cleanup_(cleanup_expect) struct expect *e = NULL;
+	struct error err = {0};
+
+	if (!variant__can_evaluate(text, has_faults) || expect__parse(text, &e, &err))
+		return false;
+	return e->phase == IN_WHOLE_RUN || !e->number ||
+	       (e->metric->unit != UNIT_COUNT && e->metric->unit != UNIT_BYTES) ||
+	       expect__test(e, (struct metric_value){VALUE_EXACT, 0});
+}
+
 /* Returns true for an upper limit on a latency, an error rate or another metric of performance. */
 static bool is_performance_limit(const struct expect *e)
 {
@@ -91,22 +103,23 @@ static void remove_phases(struct yaml *y, struct yaml_node *spec)
 	}
 }
 
-static bool applies(const struct yaml_node *condition, bool has_faults)
+static const char *condition_of(const struct yaml_node *n)
 {
-	return variant__can_evaluate((yaml__get(condition, "when") ?: condition)->text, has_faults);
+	return (yaml__get(n, "when") ?: n)->text;
 }
 
-static void filter_list(struct yaml_node *spec, const char *key, bool has_faults)
+static void filter_list(struct yaml_node *spec, const char *key,
+			bool (*applies)(const char *, bool), bool has_faults)
 {
 	struct yaml_node *list = yaml__get(spec, key);
 	size_t n = 0;
 
 	for (size_t i = 0; list && list->kind == YAML_SEQUENCE && i < list->n; i++)
-		if (applies(list->items[i], has_faults))
+		if (applies(condition_of(list->items[i]), has_faults))
 			list->items[n++] = list->items[i];
 	if (n)
 		list->n = n;
-	else if (list && !applies(list, has_faults))
+	else if (list && !applies(condition_of(list), has_faults))
 		yaml__remove(spec, key);
 }
 
@@ -114,8 +127,8 @@ void variant__filter_conditions(struct yaml_node *spec, bool has_faults)
 {
 	const struct yaml_node *invariants = yaml__get(spec, "invariants");
 
-	filter_list(spec, "expect", has_faults);
-	filter_list(spec, "guard", has_faults);
+	filter_list(spec, "expect", variant__can_expect, has_faults);
+	filter_list(spec, "guard", variant__can_evaluate, has_faults);
 	/* Without a heal, an invariant must be true at the end. */
 	for (size_t i = 0; !has_faults && invariants && i < invariants->n; i++)
 		yaml__remove(invariants->items[i], "within");

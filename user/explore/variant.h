@@ -24,6 +24,11 @@ struct variant {
  * either.
  */
 bool variant__can_evaluate(const char *text, bool has_faults);
+/*
+ * The same for an expectation, which also must not need a certain count in a phase. A variant
+ * chooses the length of its phases, and any system would fail in one that is short enough.
+ */
+bool variant__can_expect(const char *text, bool has_faults);
 
 /* A trial without a recovery is repeated with this much more time, as a circuit breaker needs. */
 #define RECOVERY_EXTRA_NS (15 * NS_PER_S)

@@ -210,6 +210,17 @@ static void test_conditions(void **state)
 			fail_msg("%s", cases[i].text);
 }
 
+static void test_counts_in_phases(void **state)
+{
+	(void)state;
+	assert_false(variant__can_expect("writes.acked in baseline >= 100", true));
+	assert_true(variant__can_expect("writes.acked in fault > 0", true));
+	assert_true(variant__can_expect("writes.acked >= 100", true));
+	assert_true(variant__can_expect("requests.failed in fault <= 10", true));
+	/* This is the condition of a guard. */
+	assert_true(variant__can_evaluate("requests.failed in fault > 10", true));
+}
+
 static void test_limits(void **state)
 {
 	static const struct {
@@ -613,6 +624,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_files),
+		cmocka_unit_test(test_counts_in_phases),
 		cmocka_unit_test(test_corpus_replaces_no_trial),
 		cmocka_unit_test(test_lost_responses),
 		cmocka_unit_test(test_runs_that_need_more_time),

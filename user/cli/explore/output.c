@@ -173,6 +173,16 @@ static bool has_servers(const struct experiment *e)
 	return false;
 }
 
+static void warn_of_counts(const struct experiment *e)
+{
+	for (size_t i = 0; i < e->n_expect; i++)
+		if (variant__can_evaluate(e->expect[i].text, true) &&
+		    !variant__can_expect(e->expect[i].text, true))
+			fprintf(stderr,
+				"chaos: warning: `%s` is ignored: it depends on the length of its phase, which each trial chooses; limit an error rate or `availability.gap` instead\n",
+				e->expect[i].text);
+}
+
 int cli__explore_search(const struct experiment *e, const struct explore_options *o)
 {
 	_cleanup_(search_result__reset) struct search_result result = {0};
@@ -195,6 +205,7 @@ int cli__explore_search(const struct experiment *e, const struct explore_options
 		if (!variant__can_evaluate(e->expect[i].text, true))
 			printf("`%s` is ignored: it is about a link, or a fault of the file\n",
 			       e->expect[i].text);
+	warn_of_counts(e);
 	if (explore__reuses_labs(e, o) && !cli_quiet)
 		printf("The servers of a trial that passes are used again; --fresh starts new ones each time\n");
 
@@ -408,7 +419,6 @@ static void print_table(const json_t *links)
 
 int cli__explore_links(const struct experiment *e, const struct explore_options *o, bool json)
 {
-
 	_cleanup_free_ char *runs = xasprintf("%s/runs", o->out);
 	json_auto_t *summary = NULL;
 	struct error err = {0};
@@ -423,6 +433,7 @@ int cli__explore_links(const struct experiment *e, const struct explore_options 
 	if (mkdir(runs, 0777) < 0)
 		return cli__error(EXIT_USAGE, "%s: %s%s", runs, strerror(errno),
 				  errno == EEXIST ? "; choose another directory with --out" : "");
+	warn_of_counts(e);
 	r = explore__links(e, o, json ? NULL : print_link, &summary, &err);
 	if (summary && json) {
 		cli__print_json(summary);

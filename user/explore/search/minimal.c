@@ -61,11 +61,11 @@ static bool has_includes(const struct yaml_node *systems)
 	return any;
 }
 
-/* True if one of the @conditions is about the faults that are replaced. */
+/* True if a trial may omit one of the @conditions. */
 static bool has_inapplicable(const struct yaml_node *conditions)
 {
 	const struct yaml_node *n = yaml__get(conditions, "when") ?: conditions;
-	bool any = n && n->kind == YAML_SCALAR && !variant__can_evaluate(n->text, true);
+	bool any = n && n->kind == YAML_SCALAR && !variant__can_expect(n->text, true);
 
 	for (size_t i = 0; n && n->kind == YAML_SEQUENCE && i < n->n; i++)
 		any |= has_inapplicable(n->items[i]);
