@@ -245,6 +245,26 @@ static int order_of(const struct search_finding *f)
 	return 2 * (f->stage == STAGE_FLAKY) + f->violation.availability;
 }
 
+/* Add a sentence to @list for each workload that had ended before the first fault of every trial. */
+static void describe_missed_workloads(const struct trials *t, json_t *list)
+{
+	int64_t first_ns = INT64_MAX;
+
+	for (const struct trial_entry *x = t->log.v; x < t->log.v + t->log.n; x++)
+		if (x->trial.n && x->warmup_ns + x->trial.v[0].wait_ns < first_ns)
+			first_ns = x->warmup_ns + x->trial.v[0].wait_ns;
+	for (size_t i = 0; i < t->e->n_workloads && first_ns != INT64_MAX; i++) {
+		const struct workload *w = &t->e->workloads[i];
+
+		if (w->for_ns && w->at_ns + w->for_ns <= first_ns)
+			json_array_append_new(
+				list,
+				json_sprintf(
+					"Not tried: any fault during the workload `%s`, which ends before the faults begin at %g s. Remove its `for` to test it.",
+					w->name, (double)first_ns / NS_PER_S));
+	}
+}
+
 /* Write the minimal files and explore.html. @ret is search_result.report. */
 static int write_result(const struct trials *t, const struct search_findings *found, bool to_corpus,
 			json_t **ret, struct error *err)
@@ -254,6 +274,7 @@ static int write_result(const struct trials *t, const struct search_findings *fo
 	size_t n;
 	int r;
 
+	describe_missed_workloads(t, json_object_get(report, "classes"));
 	json_object_update_new(report, json_pack("{s:[],s:[]}", "found", "unconfirmed"));
 	for (int order = 0; order < 4; order++)
 		for (size_t i = 0; i < found->n; i++) {
