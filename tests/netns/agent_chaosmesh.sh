@@ -216,6 +216,20 @@ api POST "$objects" '{"metadata": {"name": "twice"}, "spec": {"entry": "all", "t
 check "a Workflow with a kill that finds no pod is complete" wait_until 60 condition twice Complete True
 is "but not Accomplished" "False NotInjected" "$(status twice '.conditions[] | select(.type == "Accomplished") | "\(.status) \(.reason)"')"
 
+pod_object 12 n2 bare
+api POST "$objects" "$(jq -n '{mode: "all", selector: {labelSelectors: {app: "bare"}}} as $all | {metadata: {name: "vacant"}, spec: {
+	entry: "all", templates: [
+		{name: "all", templateType: "Serial", children: ["kill", "gone", "cut"]},
+		{name: "kill", templateType: "PodChaos", deadline: "1s", podChaos: ($all + {action: "pod-kill"})},
+		{name: "gone", templateType: "Suspend", deadline: "4s"},
+		{name: "cut", templateType: "NetworkChaos", deadline: "1s", networkChaos: ($all + {action: "partition"})}]}}')"
+check "a Workflow with a partition that has no pod is complete" wait_until 60 condition vacant Complete True
+# On a stalled host the pod may outlive the pause, so the record says what to expect.
+had_pod=$(cat "$tmp"/runs-n2/"$(api GET "$objects/vacant" && jq -r .metadata.uid "$tmp/response")"/segment-*/events.jsonl |
+	jq -s 'map(select(.type == "fault" and .fault == "cut" and .event == "armed").t_ns)[0] as $armed |
+		any(.type == "place" and .event == "left" and .t_ns < $armed) | not')
+check "and is not Accomplished without the pod" eval '[ "$had_pod" = true ] || condition vacant Accomplished False'
+
 objects=${networkchaos/networkchaos/podchaos}
 pod_object 12 n2 once
 api POST "$objects" '{"metadata": {"name": "once"}, "spec": {"action": "pod-kill", "mode": "all", "selector": {"labelSelectors": {"app": "once"}}}}'

@@ -462,6 +462,8 @@ static const struct field_spec fault[] = {
 	{"edges", ARRAY(OBJECT(edge_hits)), MERGE(ELEMENTS), .help = "The same for each direction."},
 	{"syncs", COUNT, SINCE(2), MERGE(SUM),
 	 .help = "With `cleared`, the calls of fsync() and the like that a disk fault failed or delayed since the start of the run."},
+	{"had_pods", INT(0, 1), SINCE(2), MERGE(MAX),
+	 .help = "With `cleared` in a cluster, 0 if a fault on packets has never had pods at both ends of a direction while it was armed, else 1."},
 	{"last_armed_ns", TIME, SINCE(2),
 	 .help = "With `cleared` in a merged record, when the last host armed it, if later than the first."},
 	{"first_cleared_ns", TIME, SINCE(2),

@@ -683,6 +683,41 @@ static int64_t last_hit(const struct timeline *tl, const struct fault_state *fs)
 
 /* ---- starting and ending faults ---- */
 
+/* True if all selectors of @endpoint are for pods, and no node has one of them. */
+static bool lacks_pods(const struct timeline *tl, size_t endpoint)
+{
+	const struct endpoint *ep = &tl->ctx->e->endpoints[endpoint];
+
+	for (size_t i = 0; i < ep->n_selectors; i++) {
+		size_t n = 1;
+
+		if (ep->selectors[i].kind == SELECTOR_PODS)
+			members_file__pods(tl->ctx->plan->selection->members, endpoint, i, &n);
+		if (n)
+			return false;
+	}
+	return true;
+}
+
+/* The counters cannot tell a fault that met no packet from one that was on no pod. */
+static bool records_pods(const struct timeline *tl, const struct fault_state *fs)
+{
+	return tl->ctx->plan->selection && tl->ctx->plan->selection->members &&
+	       !fault__is_process(fs->f);
+}
+
+static void check_pods(const struct timeline *tl, struct fault_state *fs)
+{
+	const struct edges *edges = &tl->ctx->plan->edges[fs->i];
+
+	for (size_t i = 0; !fs->had_pods && records_pods(tl, fs) && i < edges->n; i++) {
+		const struct edge *x = &edges->v[i];
+
+		fs->had_pods = (x->from == EDGE_ANY || !lacks_pods(tl, x->from)) &&
+			       (x->to == EDGE_ANY || !lacks_pods(tl, x->to));
+	}
+}
+
 /* Records the @event "armed", "first_hit" or "cleared". */
 static void record_fault(struct timeline *tl, const struct fault_state *fs, const char *event,
 			 int64_t t_ns)
@@ -693,6 +728,8 @@ static void record_fault(struct timeline *tl, const struct fault_state *fs, cons
 
 	if (cleared)
 		json_object_update_new(o, timeline__counts(tl, fs));
+	if (cleared && records_pods(tl, fs))
+		json_object_set_new(o, "had_pods", json_integer(fs->had_pods));
 	if (cleared && fault__affects_syncs(fs->f))
 		json_object_set_new(
 			o, "syncs",
@@ -744,6 +781,7 @@ static void begin_fault(struct timeline *tl, struct fault_state *fs, int64_t t_n
 	fs->active = true;
 	fs->started_ns = t_ns;
 	fs->hit = false;
+	check_pods(tl, fs);
 	if (resets_existing(fs->f))
 		reset_existing(tl, fs);
 	else if (fs->established)
@@ -1029,8 +1067,10 @@ static void tick_fault(struct timeline *tl, struct fault_state *fs, int64_t now)
 			begin_window(tl, fs, now, &missed);
 		if (fs->active)
 			split_at_lapse(tl, fs, &missed);
-		if (fs->active)
+		if (fs->active) {
+			check_pods(tl, fs);
 			check_hit(tl, fs, w->end_ns);
+		}
 		if ((tl->ctx->e->until_stopped || now < w->end_ns) &&
 		    !(fs->active && process_faults__is_done(tl->processes, fs->i))) {
 			clear_unless_role(tl, fs, now);

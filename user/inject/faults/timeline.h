@@ -38,6 +38,7 @@ struct fault_state {
 	struct chaos_edge_counts total;
 	uint64_t processes; /* the total number that a process fault has affected */
 	bool failed;	    /* see process_faults__has_failed() */
+	bool had_pods; /* in a cluster: at both ends of an edge, at some time while it was active */
 
 	struct chaos_edge_counts before; /* @total at the start of this occurrence */
 	int has_role;			 /* the last result of injector_hooks.has_role */

@@ -115,32 +115,58 @@ static bool is_covered_by_sibling(const struct history *h, const struct history_
 	return false;
 }
 
+/* The events count from the start of the run or of a restarted agent, so any of them may differ. */
+static bool had_no_pod(const struct history *h, size_t fault)
+{
+	int64_t had_pods = HISTORY_NONE;
+
+	for (size_t i = 0; i < h->n_fault_events && had_pods != 1; i++) {
+		const struct history_fault_event *e = &h->fault_events[i];
+
+		if (e->fault == (int)fault && e->event == FAULT_CLEARED)
+			had_pods = e->had_pods;
+	}
+	return !had_pods;
+}
+
+/*
+ * Why a fault without an effect has not taken place, to follow its name. Returns NULL for a fault on
+ * packets that was in place, even if there was no traffic.
+ */
+static char *why_not_applied(const struct history *h, size_t fault)
+{
+	const struct history_fault *f = &h->faults[fault];
+
+	if (!f->actual.n)
+		return xasprintf("was never armed%s%s",
+				 f->waits_for ? ": its trigger did not occur, " : "",
+				 f->waits_for ?: "");
+	if (f->processes_of.n)
+		return xasprintf("reached no process%s",
+				 f->types.n && !strncmp(f->types.v[0], "disk", strlen("disk"))
+					 ? " that calls fsync() or the like"
+					 : "");
+	if (had_no_pod(h, fault))
+		return xstrdup("had no pod: the selected pods or their targets were gone");
+	return NULL;
+}
+
 static void check_faults(const struct history *h, struct evidence_gaps *d)
 {
 	for (size_t i = 0; i < h->n_faults; i++) {
 		const struct history_fault *f = &h->faults[i];
+		_cleanup_free_ char *why = NULL;
 
 		if (f->skipped || had_effect(h, i) || is_covered_by_sibling(h, f))
 			continue;
-		if (!f->actual.n)
-			add_reason(d->faults, "", "fault `%s` was never armed%s%s", f->name,
-				   f->waits_for ? ": its trigger did not occur, " : "",
-				   f->waits_for ?: "");
-		else if (f->processes_of.n)
-			add_reason(d->faults, "", "fault `%s` reached no process%s", f->name,
-				   f->types.n && !strncmp(f->types.v[0], "disk", strlen("disk"))
-					   ? " that calls fsync() or the like"
-					   : "");
-		else {
-			_cleanup_free_ char *why = fault__likely_reason(h, f);
-
+		why = why_not_applied(h, i);
+		if (why) {
+			add_reason(d->faults, "", "fault `%s` %s", f->name, why);
+			add_reason(d->not_applied, "", "fault `%s` %s", f->name, why);
+		} else {
+			why = fault__likely_reason(h, f);
 			add_reason(d->faults, "", "fault `%s` hit no packet%s", f->name, why);
 		}
-		/* A fault on packets was in place even if there was no traffic. */
-		if (!f->actual.n || f->processes_of.n)
-			json_array_append(
-				d->not_applied,
-				json_array_get(d->faults, json_array_size(d->faults) - 1));
 	}
 }
 

@@ -391,19 +391,22 @@ static int check_namespace(const struct access *a, const char *path, const char 
 		path, a->from, name, a->from);
 }
 
+/* Checks go on after a permission that is not known yet, because a denial may follow. */
+static int last_error(int previous, int next)
+{
+	return next ?: previous;
+}
+
 static int check_pods(const struct access *a, const char *path, const struct selector_query *t,
 		      struct error *err)
 {
 	const char *ns;
 	size_t len;
+	int r = 0;
 
-	for (size_t i = 0; (ns = nth_namespace(t, i, &len)); i++) {
-		int r = len ? check_namespace(a, path, ns, len, err) : 0;
-
-		if (r)
-			return r;
-	}
-	return 0;
+	for (size_t i = 0; r != -EPERM && (ns = nth_namespace(t, i, &len)); i++)
+		r = last_error(r, len ? check_namespace(a, path, ns, len, err) : 0);
+	return r;
 }
 
 static int check_network(const struct access *a, const char *path, const struct selector *s,
@@ -421,24 +424,23 @@ static int check_network(const struct access *a, const char *path, const struct 
 		path, a->from, s->value, s->value);
 }
 
-static int check(const struct access *a, const struct cluster_object *o, bool pods, bool networks,
+static int check(const struct access *a, const struct cluster_object *o, bool pods,
 		 struct error *err)
 {
+	int r = 0;
+
 	for (size_t i = 0; i < o->e->n_endpoints; i++)
-		for (size_t k = 0; k < o->e->endpoints[i].n_selectors; k++) {
+		for (size_t k = 0; r != -EPERM && k < o->e->endpoints[i].n_selectors; k++) {
 			const struct endpoint *ep = &o->e->endpoints[i];
 			const struct selector *s = &ep->selectors[k];
 			const char *path = resolve__path(ep, s);
-			int r = 0;
 
 			if (s->kind == SELECTOR_PODS && pods)
-				r = check_pods(a, path, s->query, err);
-			else if ((s->kind == SELECTOR_CIDR || s->kind == SELECTOR_HOST) && networks)
-				r = check_network(a, path, s, err);
-			if (r)
-				return r;
+				r = last_error(r, check_pods(a, path, s->query, err));
+			else if (s->kind == SELECTOR_CIDR || s->kind == SELECTOR_HOST)
+				r = last_error(r, check_network(a, path, s, err));
 		}
-	return 0;
+	return r;
 }
 
 static bool names_other_namespace(const struct endpoint *ep, const char *own)
@@ -483,21 +485,21 @@ int access__check_probes(const json_t *all, const struct cluster_object *o, stru
 
 int access__check(const struct access *a, const struct cluster_object *o, struct error *err)
 {
-	const int r = check(a, o, true, true, err);
+	const int r = access__check_selectors(a, o, err);
 
 	if (r)
 		return r;
 	return access__check_probes(pods__grants(a->pods), o, err);
 }
 
-int access__check_namespaces(const struct access *a, const struct cluster_object *o,
-			     struct error *err)
+int access__check_selectors(const struct access *a, const struct cluster_object *o,
+			    struct error *err)
 {
-	return check(a, o, true, false, err);
+	return check(a, o, true, err);
 }
 
 int access__check_networks(const struct access *a, const struct cluster_object *o,
 			   struct error *err)
 {
-	return check(a, o, false, true, err);
+	return check(a, o, false, err);
 }

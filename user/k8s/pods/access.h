@@ -70,9 +70,9 @@ int access__check(const struct access *a, const struct cluster_object *o, struct
 /* Check only networks and hosts, for a run in progress, whose pods come from access__next(). */
 int access__check_networks(const struct access *a, const struct cluster_object *o,
 			   struct error *err);
-/* The same for the namespaces that its selectors name. */
-int access__check_namespaces(const struct access *a, const struct cluster_object *o,
-			     struct error *err);
+/* Check networks, hosts and the namespaces that its selectors name, but not its probes. */
+int access__check_selectors(const struct access *a, const struct cluster_object *o,
+			    struct error *err);
 
 /*
  * Check that admission has verified the creator's permissions for the probes of @o that have `exec`

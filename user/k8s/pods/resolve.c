@@ -21,7 +21,6 @@ void resolution__reset(struct resolution *r)
 	json_decref(r->picked);
 	json_decref(r->replacements);
 	free(r->left_out);
-	free(r->withdrawn);
 	*r = (struct resolution){0};
 }
 
@@ -215,21 +214,12 @@ static void warn_left_out(struct resolver *r, const char *path, const char *why,
 		text__add(w, " and %zu more", c->n - NAMED_MAX);
 }
 
-static bool deletes_pods(const struct experiment *e, const struct endpoint *ep)
-{
-	for (const struct fault *f = e->faults; f < e->faults + e->n_faults; f++)
-		if (fault__is_kill(f) && f->process.delete_pods &&
-		    names__contain(f->to.names, f->to.n, ep->name))
-			return true;
-	return false;
-}
-
 /* Only a deletion could have an effect on a pod that has terminated. */
 static void warn_skipped(struct resolver *r, const struct endpoint *ep, const struct selector *s,
 			 struct skipped_pods *skipped)
 {
 	for (size_t i = SKIP_NONE + 1; i < SKIP_REASONS; i++)
-		if (i != SKIP_TERMINATED || deletes_pods(r->o->e, ep))
+		if (i != SKIP_TERMINATED || cluster_object__deletes_pods(r->o, ep))
 			warn_left_out(r, resolve__path(ep, s), skip_texts[i],
 				      &skipped->by_reason[i]);
 }
@@ -640,8 +630,7 @@ static int resolve_selector(struct resolver *r, const struct endpoint *ep, size_
 	const struct selector *s = &ep->selectors[index];
 	int e;
 
-	/* Each fault of Chaos Mesh has its own endpoints, so nothing else needs their network. */
-	r->deletes = r->o->kind != &run_kinds[RUN_EXPERIMENT] && deletes_pods(r->o->e, ep);
+	r->deletes = cluster_object__selects_any_state(r->o, ep);
 	r->access.scan->cost = match_cost__of(s->query);
 	find(r, s->query, &c, &skipped);
 	if (!access__charge(&r->access, r->n_names + c.n * WORK_PER_MATCH))
@@ -676,13 +665,10 @@ static int resolve_all(struct resolver *r)
 	const struct experiment *e = r->o->e;
 	int access_err = r->picked ? 0 : access__check(&r->access, r->o, r->err);
 	const json_t *list;
-	struct error denied = {0};
 	const char *key;
 
 	if (access_err)
 		return access_err;
-	if (r->picked && access__check_namespaces(&r->access, r->o, &denied) == -EPERM)
-		r->ret.withdrawn = xstrdup(denied.msg);
 	for (size_t i = 0; i < e->n_faults; i++)
 		r->n_names += e->faults[i].from.n + e->faults[i].to.n;
 	json_object_foreach((json_t *)r->picked, key, list)
@@ -706,6 +692,23 @@ static int resolve_all(struct resolver *r)
 			r->ret.n_all, e->max_endpoints);
 }
 
+static struct access access_of(const struct pods *p, const struct cluster_object *o,
+			       struct access_scan *scan)
+{
+	const bool checked_by_admission =
+		o->kind == &run_kinds[RUN_EXPERIMENT] || o->kind == &run_kinds[RUN_NETWORKCHAOS];
+
+	return (struct access){p, o->ns, checked_by_admission ? o->e : NULL, o->created_ns, scan};
+}
+
+bool resolve__is_withdrawn(const struct pods *p, const struct cluster_object *o, struct error *err)
+{
+	_cleanup_(access_scan__reset) struct access_scan scan = {0};
+	const struct access a = access_of(p, o, &scan);
+
+	return access__check_selectors(&a, o, err) == -EPERM;
+}
+
 int resolve__pods(const struct pods *p, const struct cluster_object *o, const char *node,
 		  const json_t *picked, struct resolution *ret, struct error *err)
 {
@@ -713,11 +716,9 @@ int resolve__pods(const struct pods *p, const struct cluster_object *o, const ch
 	_cleanup_free_ bool *disrupted = xcalloc(pods__count(p) + 1, sizeof(*disrupted));
 	_cleanup_free_ bool *local = xcalloc(pods__count(p) + 1, sizeof(*local));
 	_cleanup_(access_scan__reset) struct access_scan scan = {0};
-	const bool checked_by_admission =
-		o->kind == &run_kinds[RUN_EXPERIMENT] || o->kind == &run_kinds[RUN_NETWORKCHAOS];
 	struct resolver r = {
 		.p = p,
-		.access = {p, o->ns, checked_by_admission ? o->e : NULL, o->created_ns, &scan},
+		.access = access_of(p, o, &scan),
 		.o = o,
 		.node = node,
 		.picked = picked,

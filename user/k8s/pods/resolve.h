@@ -25,8 +25,6 @@ struct resolution {
 	size_t n_all;
 	/* For the initial selection only: which matching pods are excluded and why, or NULL. */
 	char *left_out;
-	/* During a run: why the pods of a namespace may no longer be selected, or NULL. */
-	char *withdrawn;
 };
 void resolution__reset(struct resolution *r);
 
@@ -52,6 +50,12 @@ void resolution__reset(struct resolution *r);
  */
 int resolve__pods(const struct pods *p, const struct cluster_object *o, const char *node,
 		  const json_t *picked, struct resolution *ret, struct error *err);
+
+/*
+ * Returns true, with the reason in @err, if @o names a namespace or a network that it may no longer
+ * select. This looks at no pod, so no limit or error of resolve__pods() can hide a withdrawal.
+ */
+bool resolve__is_withdrawn(const struct pods *p, const struct cluster_object *o, struct error *err);
 
 /* {NODE: true} for each node that has a pod of @members. The caller frees it. */
 json_t *resolve__nodes(const json_t *members);

@@ -244,6 +244,48 @@ static int serialize(const json_t *obj, const struct cluster_object *o, char **r
 	return 0;
 }
 
+bool cluster_object__deletes_pods(const struct cluster_object *o, const struct endpoint *ep)
+{
+	for (const struct fault *f = o->e->faults; f < o->e->faults + o->e->n_faults; f++)
+		if (fault__is_kill(f) && f->process.delete_pods &&
+		    names__contain(f->to.names, f->to.n, ep->name))
+			return true;
+	return false;
+}
+
+/* Each fault of Chaos Mesh has its own endpoints, so nothing else needs their network. */
+bool cluster_object__selects_any_state(const struct cluster_object *o, const struct endpoint *ep)
+{
+	return o->kind != &run_kinds[RUN_EXPERIMENT] && cluster_object__deletes_pods(o, ep);
+}
+
+static bool matches_only_terminated(const struct selector_query *t)
+{
+	for (size_t i = 0; i < t->n_phases; i++)
+		if (strcmp(t->phases[i], "Succeeded") != 0 && strcmp(t->phases[i], "Failed") != 0)
+			return false;
+	return t->n_phases;
+}
+
+/* This depends on the faults, which the parser of selectors does not know. */
+static int check_phases(const struct cluster_object *o, struct error *err)
+{
+	for (const struct endpoint *ep = o->e->endpoints; ep < o->e->endpoints + o->e->n_endpoints;
+	     ep++)
+		for (const struct selector *s = ep->selectors; s < ep->selectors + ep->n_selectors;
+		     s++)
+			if (s->query && matches_only_terminated(s->query) &&
+			    !cluster_object__selects_any_state(o, ep))
+				return err__set(
+					err, -EINVAL,
+					"%s.%s: terminated pods have no network; expected Running",
+					s->path ?: ep->name,
+					o->kind == &run_kinds[RUN_EXPERIMENT]
+						? "pods.phases"
+						: "podPhaseSelectors");
+	return 0;
+}
+
 static int parse(const json_t *obj, struct cluster_object *o, struct error *err)
 {
 	struct experiment_mode mode = {.scope = EXPERIMENT_CLUSTER, .paths = true};
@@ -270,6 +312,9 @@ static int parse(const json_t *obj, struct cluster_object *o, struct error *err)
 	r = schemas[o->kind - run_kinds] ? validate__spec(schemas[o->kind - run_kinds],
 							  json_object_get(obj, "spec"), err)
 					 : 0;
+	if (r)
+		return r;
+	r = check_phases(o, err);
 	if (r)
 		return r;
 	r = expressions__check(o->e, true, err);

@@ -315,13 +315,20 @@ static void add_verdict(json_t *list, const json_t *obj, const struct object_sta
 	json_decref(explanation);
 }
 
-/* Why a finished object of Chaos Mesh lacks a fault, or the record of a node, or else NULL. */
+/*
+ * Why a finished run lacks a fault, or else NULL. Only a record shows that a fault has taken place.
+ * An Experiment that has one is judged by its verdict.
+ */
 static const char *why_not_injected(const json_t *obj, const struct object_status_input *f,
 				    const char *phase)
 {
 	const json_t *summary = kube__status(obj, "summary");
 
-	if (!f->chaosmesh || strcmp(phase, "Finished") != 0)
+	if (strcmp(phase, "Finished") != 0)
+		return NULL;
+	if (!has_record(obj) && !json_is_string(kube__status(obj, "verdict")))
+		return "no node has started a fault: the selected pods were gone, or the run was paused";
+	if (!f->chaosmesh)
 		return NULL;
 	return json__text(
 		summary, "not_applied",

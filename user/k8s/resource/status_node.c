@@ -223,7 +223,8 @@ static bool is_missed(const struct node_status_input *f, const json_t *pod)
 	const json_t *fault;
 	size_t i;
 
-	if (!phase || !f->start_at_ns || f->now_ns < f->start_at_ns + ATTACH_NS)
+	/* A deletion needs nothing attached, and one that fails has its own message. */
+	if (f->undeleted || !phase || !f->start_at_ns || f->now_ns < f->start_at_ns + ATTACH_NS)
 		return false;
 	if (f->ended)
 		return !strcmp(phase, "NotInjected");

@@ -457,7 +457,7 @@ struct history_fault_event {
 	int64_t occurrence;
 	enum fault_event event;
 	/* FAULT_CLEARED: totals since the start of the run; HISTORY_NONE: not applicable */
-	int64_t hits[HITS], syncs;
+	int64_t hits[HITS], syncs, had_pods;
 	int64_t last_armed_ns, first_cleared_ns; /* HISTORY_NONE: all hosts did so at once */
 	struct history_edge_hits *edges;
 	size_t n_edges;

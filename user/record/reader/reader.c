@@ -643,6 +643,7 @@ static void parse_fault(struct event_parser *ep, struct history *h, const json_t
 	for (size_t i = 0; i < HITS; i++)
 		e->hits[i] = HISTORY_NONE;
 	e->syncs = event__int(ep, o, "syncs");
+	e->had_pods = event__int(ep, o, "had_pods");
 	e->last_armed_ns = event__int(ep, o, "last_armed_ns");
 	e->first_cleared_ns = event__int(ep, o, "first_cleared_ns");
 	e->fault = event__name(ep, &ep->faults, o, "fault");

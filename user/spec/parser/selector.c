@@ -253,18 +253,9 @@ static void pod_node_labels(struct reader *r, const struct yaml_node *n, void *o
 
 static void pod_phases(struct reader *r, const struct yaml_node *n, void *obj)
 {
-	const struct selector_query *t = obj;
-	bool running = false;
-
-	if (!require_api_server(r, n, "pod phases",
-				"none: only running pods are visible outside a cluster"))
-		return;
-	read_each(r, n, obj);
-	for (size_t i = 0; i < t->n_phases; i++)
-		running |= strcmp(t->phases[i], "Succeeded") != 0 &&
-			   strcmp(t->phases[i], "Failed") != 0;
-	if (t->n_phases && !running)
-		reader__error(r, n->pos, "terminated pods have no network; expected Running");
+	if (require_api_server(r, n, "pod phases",
+			       "none: only running pods are visible outside a cluster"))
+		read_each(r, n, obj);
 }
 
 static void pod_fields(struct reader *r, const struct yaml_node *n, void *obj)

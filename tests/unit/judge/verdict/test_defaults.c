@@ -244,6 +244,26 @@ static void why_a_fault_hit_nothing(void **state)
 	}
 }
 
+static void a_fault_without_pods_has_not_taken_place(void **state)
+{
+	(void)state;
+	for (int had_pods = 0; had_pods <= 1; had_pods++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){.resources = "", .workloads = ""});
+		ev__armed(&e, "cut", 10000);
+		ev__line(&e,
+			 "{\"t_ns\":20000000000,\"type\":\"fault\",\"fault\":\"cut\","
+			 "\"occurrence\":0,\"event\":\"cleared\",\"had_pods\":%d}",
+			 had_pods);
+		s = ev__complete(&e, 31000);
+		assert_int_equal(json_array_size(json_object_get(s, "faults_not_applied")),
+				 !had_pods);
+		assert_true(ev__has_finding(s, had_pods ? "hit no packet" : "had no pod"));
+	}
+}
+
 static void a_fault_whose_match_or_server_is_the_reason(void **state)
 {
 	static const char *const cases[][2] = {
@@ -482,6 +502,7 @@ int main(void)
 		cmocka_unit_test(an_unknown_status_is_no_crash),
 		cmocka_unit_test(a_server_that_exits_in_an_old_record),
 		cmocka_unit_test(why_a_fault_hit_nothing),
+		cmocka_unit_test(a_fault_without_pods_has_not_taken_place),
 		cmocka_unit_test(a_fault_whose_match_or_server_is_the_reason),
 		cmocka_unit_test(a_fault_that_affected_no_packet),
 		cmocka_unit_test(a_partial_cut_has_no_minority),

@@ -67,6 +67,15 @@ static const char *describe(const struct experiment *e, size_t endpoint, size_t 
 	return selector__describe(&e->endpoints[endpoint].selectors[selector], buf, sizeof(buf));
 }
 
+static void test_a_pod_kill_selects_terminated_pods(void **state)
+{
+	OBJECT o = load("{'apiVersion': 'chaos-mesh.org/v1alpha1', 'kind': 'PodChaos', " META
+			", 'spec': {'action': 'pod-kill', 'mode': 'all', 'selector': "
+			"{'podPhaseSelectors': ['Succeeded', 'Failed']}}}");
+
+	assert_int_equal(o.e->endpoints[0].selectors[0].query->n_phases, 2);
+}
+
 static void test_experiment(void **state)
 {
 	OBJECT o = load(
@@ -372,7 +381,8 @@ static void test_hostile(void **state)
 	}
 }
 
-UNIT_TESTS(cmocka_unit_test(test_experiment), cmocka_unit_test(test_mesh),
+UNIT_TESTS(cmocka_unit_test(test_experiment),
+	   cmocka_unit_test(test_a_pod_kill_selects_terminated_pods), cmocka_unit_test(test_mesh),
 	   cmocka_unit_test(test_refused), cmocka_unit_test(test_refused_mesh),
 	   cmocka_unit_test(test_system), cmocka_unit_test(test_hidden_namespaces),
 	   cmocka_unit_test(test_hostile))

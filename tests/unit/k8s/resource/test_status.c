@@ -2,6 +2,7 @@
 /* test_status.c: the pure functions that compute an object's status and decide who writes it. */
 #include "unit/k8s/quoted.h"
 
+#include "k8s/client/json.h"
 #include "k8s/resource/timestamp.h"
 #include "k8s/resource/coordinate.h"
 #include "k8s/resource/status.h"
@@ -482,6 +483,39 @@ static void accomplished_waits_for_the_verdict(void **state)
 	}
 }
 
+static void a_run_that_no_node_has_started_is_stalled(void **state)
+{
+	static const char *const nodes[] = {"",
+					    "'n2':{'phase':'Done','segments':0,'killed':false}"};
+
+	for (size_t i = 0; i < 4; i++) {
+		const struct object_status_input f = {
+			.chaosmesh = i / 2, .start_at_ns = T0, .now_ns = T0};
+		json_auto_t *obj =
+			json("{'status':{'phase':'Finished','nodes':{%s}}}", nodes[i % 2]);
+
+		assert_string_equal(condition(update(obj, &f), "Ready", "status"), "False");
+		assert_string_equal(condition(update(obj, &f), "Stalled", "reason"), "NotInjected");
+		assert_string_equal(json_string_value(kube__status(obj, "reason")), "NotInjected");
+	}
+}
+
+static void a_pod_that_awaits_its_deletion_is_not_missing(void **state)
+{
+	json_auto_t *m = json(
+		"{'endpoints':[{'pods':[{'namespace':'shop','name':'a','uid':'u','place':'web/a','here':true}]}]}");
+	json_auto_t *l = json("{'faults':[{'endpoints':['web']}],'doomed':[{'uid':'u'}]}");
+	json_auto_t *o = status__node(&(struct node_status_input){.phase = NODE_RUNNING,
+								  .members = m,
+								  .live = l,
+								  .ended = true,
+								  .undeleted = true,
+								  .start_at_ns = T0,
+								  .now_ns = T0 + 60 * NS_PER_S});
+
+	assert_null(json_object_get(o, "message"));
+}
+
 static void only_the_first_agent_writes_the_start(void **state)
 {
 	json_t *obj = json("{'metadata':{'resourceVersion':'7','generation':2}}"),
@@ -543,6 +577,8 @@ UNIT_TESTS(cmocka_unit_test(timestamps_round_trip),
 	   cmocka_unit_test(a_node_that_does_not_confirm_is_named),
 	   cmocka_unit_test(a_kill_is_injected_once_all_nodes_confirm_it),
 	   cmocka_unit_test(a_pod_whose_processes_were_not_hit_is_not_injected),
+	   cmocka_unit_test(a_run_that_no_node_has_started_is_stalled),
+	   cmocka_unit_test(a_pod_that_awaits_its_deletion_is_not_missing),
 	   cmocka_unit_test(accomplished_waits_for_the_verdict),
 	   cmocka_unit_test(only_the_first_agent_writes_the_start),
 	   cmocka_unit_test(nodes_are_staggered), cmocka_unit_test(versions_do_not_go_back))

@@ -42,6 +42,14 @@ void pod_deleter__close(struct pod_deleter *d)
 	d->next = SIZE_MAX;
 }
 
+void pod_deleter__abort(struct pod_deleter *d, const json_t *live, const char *why)
+{
+	if (pod_deleter__is_pending(d, live) && !d->failure)
+		d->failure = xasprintf("a pod was not deleted: %s", why);
+	api_call__cancel(&d->request);
+	pod_deleter__close(d);
+}
+
 bool pod_deleter__is_pending(const struct pod_deleter *d, const json_t *live)
 {
 	return d->next < json_array_size(json_object_get(live, "doomed"));

@@ -18,6 +18,8 @@ void pod_deleter__free(struct pod_deleter *d);
 void pod_deleter__rewind(struct pod_deleter *d);
 /* Delete nothing more, because a previous agent has reported the result. */
 void pod_deleter__close(struct pod_deleter *d);
+/* Delete nothing more. If the state file @live lists pods that are left, @why is the failure. */
+void pod_deleter__abort(struct pod_deleter *d, const json_t *live, const char *why);
 /*
  * Delete the next pod that the state file @live lists, if it is a local pod of @members. With
  * @last_attempt, temporary errors are no longer retried.

@@ -127,6 +127,12 @@ static bool is_over(const struct agent_run *r)
 	return agent_run_phase__is_over(r->phase);
 }
 
+/* The deletions of a pod-kill may outlast the child. */
+static bool has_stopped_acting(const struct agent_run *r)
+{
+	return is_over(r) && !pod_deleter__is_pending(r->deleter, r->local->live);
+}
+
 static bool is_active(const struct agent_run *r)
 {
 	return agent_run_phase__is_selected(r->phase) && !status__is_over(r->object.json);
@@ -648,7 +654,7 @@ static bool members_fit(struct agent_run *r, const json_t *members)
 
 /*
  * Follow changes of the pod cache during the run. After an error, the members stay as they are, but
- * their logs are no longer recorded, since a withdrawn permission would not reach the run.
+ * their logs are no longer recorded, since a withdrawn permission for logs would not reach the run.
  */
 static void refresh_members(struct agent_run *r)
 {
@@ -672,9 +678,6 @@ static void refresh_members(struct agent_run *r)
 	}
 	if (rc == -EPERM && !has_failed(r))
 		fail_locally(r, "NotAllowed", err.msg);
-	/* A node that has had no part has nothing to report, and may not have seen the grant yet. */
-	if (res.withdrawn && r->local->segments && !has_failed(r))
-		fail_locally(r, "NotAllowed", res.withdrawn);
 	if (rc < 0 || !members_fit(r, res.members))
 		return supervisor__deny_logs(r->supervisor);
 	update_placement(r, &res);
@@ -1096,16 +1099,17 @@ static void reconcile_kills(struct agent_run *r)
 		r->kill = NODE_KILL_DUE;
 }
 
-/* Without its pod, a Task just times out, and the Workflow would pass without it. */
+/* A Task that times out skips all its branches, and the Workflow would pass without them. */
 static void fail_without_task(struct agent_run *r)
 {
 	_cleanup_free_ char *message = NULL;
+	bool started;
 
 	if (!participates(r) || is_over(r) || has_failed(r) || r->object.stop_seen_ns)
 		return;
-	message = workflow_runner__missed_task(r->workflow, r->runs->pods);
+	message = workflow_runner__missed_task(r->workflow, r->runs->pods, &started);
 	if (message)
-		fail_locally(r, "TaskNotStarted", message);
+		fail_locally(r, started ? "TaskTimedOut" : "TaskNotStarted", message);
 }
 
 /* The faults stay active while an agent is replaced, but its checks are not sent. */
@@ -1155,8 +1159,25 @@ static void report_ignored_pause(struct agent_run *r)
 	r->pause_reported = ignored;
 }
 
+/*
+ * This comes before all else that a run does, and depends on none of it. A node that has had no part
+ * has nothing to end, and may not have seen the grant yet.
+ */
+static void enforce_permissions(struct agent_run *r)
+{
+	struct error err = {0};
+
+	if (!r->runs->pods || !r->local->segments || has_stopped_acting(r) ||
+	    !resolve__is_withdrawn(r->runs->pods, &r->object.spec, &err))
+		return;
+	pod_deleter__abort(r->deleter, r->local->live, err.msg);
+	if (!has_failed(r))
+		fail_locally(r, "NotAllowed", err.msg);
+}
+
 static void reconcile_selected(struct agent_run *r)
 {
+	enforce_permissions(r);
 	report_lost_annotations(r);
 	report_ignored_pause(r);
 	fail_without_task(r);
@@ -1543,7 +1564,7 @@ static void add_run_to_scope(const struct agent_run *r, struct watch_scope *w)
 	const struct selector_query own = {.pod_namespace = r->object.ns};
 	const struct experiment *e = r->object.spec.e;
 
-	if (!r->object.spec.e || is_over(r) || r->phase == AGENT_RUN_DELETED)
+	if (!r->object.spec.e || has_stopped_acting(r) || r->phase == AGENT_RUN_DELETED)
 		return;
 	w->admission |= api_probe__any(e);
 	for (size_t i = 0; i < e->n_endpoints; i++)

@@ -224,7 +224,8 @@ static int64_t run_time(const struct workflow_runner *w)
 	return o->start_at_ns ? run_object__realtime(o) - o->start_at_ns : -1;
 }
 
-char *workflow_runner__missed_task(struct workflow_runner *w, const struct pods *pods)
+char *workflow_runner__missed_task(struct workflow_runner *w, const struct pods *pods,
+				   bool *ret_started)
 {
 	const struct experiment *e = w->object->spec.e;
 	const json_t *known = kube__status(w->object->json, "steps");
@@ -233,15 +234,23 @@ char *workflow_runner__missed_task(struct workflow_runner *w, const struct pods 
 
 	for (size_t i = 0; pods && i < e->n_steps; i++) {
 		const int64_t start = times[i].start_ns;
+		bool started;
 
 		if (e->steps[i].kind != STEP_TASK || t < start || start >= times[i].deadline_ns ||
-		    json_object_get(known, e->steps[i].name) ||
-		    task_runner__has_started(w->tasks, i, pods))
+		    json_object_get(known, e->steps[i].name))
 			continue;
-		if (t >= times[i].deadline_ns || t - start >= STEP_TASK_NS)
-			return xasprintf("Task %s has not run: %s", e->steps[i].name,
-					 task_runner__rejection(w->tasks)
-						 ?: "its pod did not start in time");
+		started = task_runner__has_started(w->tasks, i, pods);
+		if ((t < times[i].deadline_ns && t - start < STEP_TASK_NS) ||
+		    (started && e->steps[i].size == 1))
+			continue;
+		*ret_started = started;
+		if (started)
+			return xasprintf(
+				"Task %s has not ended in time, so none of its branches has run",
+				e->steps[i].name);
+		return xasprintf("Task %s has not run: %s", e->steps[i].name,
+				 task_runner__rejection(w->tasks)
+					 ?: "its pod did not start in time");
 	}
 	return NULL;
 }

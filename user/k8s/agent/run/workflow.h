@@ -32,9 +32,10 @@ void workflow_runner__sync(struct workflow_runner *w, const json_t *report, cons
 
 /*
  * Returns a message, which the caller frees, if a task has timed out before its pod has started,
- * and otherwise NULL. @pods may be NULL.
+ * or before it could choose among its branches, and otherwise NULL. @pods may be NULL.
  */
-char *workflow_runner__missed_task(struct workflow_runner *w, const struct pods *pods);
+char *workflow_runner__missed_task(struct workflow_runner *w, const struct pods *pods,
+				   bool *ret_started);
 
 /* The name of a check that must pass and no longer can, or NULL. */
 const char *workflow_runner__missed_check(const struct workflow_runner *w);

@@ -451,6 +451,92 @@ static void a_network_is_selected_only_while_it_is_allowed(void **state)
 	json_decref(grants);
 }
 
+/* The child asks for the deletion of bank/db-1 and bank/db-2. */
+static const char deletes_in_bank[] =
+	"#!/bin/sh\n"
+	"trap 'kill $s; exit 130' TERM\n"
+	"mkdir -p \"$3\"\n"
+	"sleep 100 & s=$!\n"
+	"pod() { echo '{\"namespace\":\"bank\",\"name\":\"'$1'\",\"uid\":\"'$1'\"}'; }\n"
+	"echo '{\"phase\":\"running\",\"doomed\":['\"$(pod db-1),$(pod db-2)\"']}' >\"$9.new\"\n"
+	"mv \"$9.new\" \"$9\"\n"
+	"wait $s\n";
+
+static void put_bank_pod(struct world *w, const char *name, const char *ip)
+{
+	json_auto_t *pod = json(
+		"{'metadata':{'name':'%s','namespace':'bank','uid':'%s','labels':{'app':'web'}},"
+		"'spec':{'nodeName':'n1'},'status':{'phase':'Running','podIP':'%s','podIPs':[{'ip':'%s'}]}}",
+		name, name, ip, ip);
+
+	assert_int_equal(pods__put(w->pods, pod), 1);
+}
+
+/* Starts a run on at most three pods of `shop` and `bank`. Its first deletion is then in flight. */
+static void start_in_bank(struct world *w, json_t *grants, json_t *obj)
+{
+	json_t *selector = json_object_get(json_object_get(obj, "spec"), "selector");
+
+	json_array_append_new(json_object_get(selector, "namespaces"), json_string("bank"));
+	json_object_set_new(json_object_get(json_object_get(obj, "metadata"), "annotations"),
+			    "netchaos.dev/max-endpoints", json_string("3"));
+	json_object_set_new(grants, "bank", json("{'netchaos.dev/allow-from':'shop'}"));
+	pods__set_grants(w->pods, grants);
+	put_bank_pod(w, "db-1", "10.1.0.8");
+	put_bank_pod(w, "db-2", "10.1.0.9");
+	start_run_with(w, deletes_in_bank, json_incref(obj));
+	advance_time(w, NS_PER_S);
+	expect(w, "DELETE", "/bank/pods/db-1", NULL);
+}
+
+static void withdraw_bank(struct world *w, json_t *grants)
+{
+	struct sent_request *a;
+
+	json_object_del(grants, "bank");
+	runs__grants_changed(w->runs);
+	runs__set_pods(w->runs, w->pods);
+	settle(w);
+	assert_non_null(strstr(w->events, "NotAllowed: "));
+	wait_no_child(w);
+	a = find(w, "DELETE", "/bank/pods/db-1", NULL);
+	if (a)
+		respond(w, a, 200, json_object());
+	advance_time(w, NS_PER_S);
+	assert_null(find(w, "DELETE", "/pods/", NULL));
+	pods__set_grants(w->pods, NULL);
+}
+
+static void a_withdrawal_takes_effect_although_the_selection_fails(void **state)
+{
+	struct world *w = *state;
+	json_auto_t *grants = json_object(), *obj = started(w, "");
+
+	start_in_bank(w, grants, obj);
+	put_pod(w, "web-2", "n1", "10.1.0.6");
+	put_pod(w, "web-3", "n1", "10.1.0.7");
+	put_pod(w, "web-4", "n1", "10.1.0.4");
+	settle(w);
+	assert_non_null(strstr(w->runs->first->object.message, "maxEndpoints"));
+	assert_int_equal(runs__count(w->runs).failed, 0);
+	withdraw_bank(w, grants);
+}
+
+static void a_withdrawal_ends_the_deletions_that_outlast_the_child(void **state)
+{
+	struct world *w = *state;
+	json_auto_t *grants = json_object(), *obj = started(w, "");
+	json_t *stopped;
+
+	start_in_bank(w, grants, obj);
+	stopped = with_status(w, obj, "{}");
+	annotate(stopped, "netchaos.dev/stop");
+	put_settled(w, stopped);
+	wait_no_child(w);
+	assert_true(runs__watch_scope(w->runs).pods);
+	withdraw_bank(w, grants);
+}
+
 static const char writes_3_mib[] =
 	"#!/bin/sh\n"
 	"trap 'kill $s; exit 130' TERM\n"
@@ -530,5 +616,7 @@ UNIT_TESTS(TEST(members_are_written_with_what_is_exempt_and_follow_the_pods),
 	   TEST(a_restarted_agent_keeps_the_pause), TEST(a_final_phase_stops_the_child),
 	   TEST(a_lost_directory_is_recreated), TEST(a_child_that_ignores_sigterm_is_killed),
 	   TEST(a_network_is_selected_only_while_it_is_allowed),
+	   TEST(a_withdrawal_takes_effect_although_the_selection_fails),
+	   TEST(a_withdrawal_ends_the_deletions_that_outlast_the_child),
 	   TEST(a_run_fails_over_the_disk_quota), TEST(processes_of_a_run_count_as_its_memory),
 	   TEST(a_forbidden_secret_is_retried_with_backoff))

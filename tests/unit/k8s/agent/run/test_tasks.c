@@ -150,6 +150,24 @@ static void a_task_whose_pod_is_denied_fails_the_run(void **state)
 	assert_int_equal(runs__count(w->runs).failed, 1);
 }
 
+static void a_task_that_times_out_before_its_branches_fails_the_run(void **state)
+{
+	struct world *w = *state;
+	json_auto_t *pod = json("{'metadata':{'name':'" POD
+				"','namespace':'shop','uid':'p'},'status':{'phase':'Running'}}");
+
+	put_pod(w, "web-1", "n1", "10.1.0.5");
+	put_running_flow(w, "");
+	respond(w, expect(w, "POST", "/api/v1/namespaces/shop/pods", NULL), 201, json_object());
+	assert_int_equal(pods__put(w->pods, pod), 1);
+	runs__set_pods(w->runs, w->pods);
+	advance_time(w, 56 * NS_PER_S);
+	assert_int_equal(runs__count(w->runs).failed, 0);
+	advance_time(w, 2 * NS_PER_S);
+	assert_non_null(strstr(w->events, "TaskTimedOut: Task verify has not ended"));
+	assert_int_equal(runs__count(w->runs).failed, 1);
+}
+
 static void a_condition_without_a_value_aborts(void **state)
 {
 	struct world *w = *state;
@@ -169,4 +187,5 @@ static void a_condition_without_a_value_aborts(void **state)
 
 UNIT_TESTS(TEST(a_condition_without_a_value_aborts), TEST(a_task_whose_pod_is_denied_fails_the_run),
 	   TEST(a_dry_run_precedes_the_run), TEST(what_is_not_admitted_is_refused),
+	   TEST(a_task_that_times_out_before_its_branches_fails_the_run),
 	   TEST(its_result_selects_the_next_step))
