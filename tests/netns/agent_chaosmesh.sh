@@ -225,10 +225,10 @@ api POST "$objects" "$(jq -n '{mode: "all", selector: {labelSelectors: {app: "ba
 		{name: "cut", templateType: "NetworkChaos", deadline: "1s", networkChaos: ($all + {action: "partition"})}]}}')"
 check "a Workflow with a partition that has no pod is complete" wait_until 60 condition vacant Complete True
 # On a stalled host the pod may outlive the pause, so the record says what to expect.
-had_pod=$(cat "$tmp"/runs-n2/"$(api GET "$objects/vacant" && jq -r .metadata.uid "$tmp/response")"/segment-*/events.jsonl |
-	jq -s 'map(select(.type == "fault" and .fault == "cut" and .event == "armed").t_ns)[0] as $armed |
-		any(.type == "place" and .event == "left" and .t_ns < $armed) | not')
-check "and is not Accomplished without the pod" eval '[ "$had_pod" = true ] || condition vacant Accomplished False'
+accomplished=$(jq -rs 'map(select(.type == "fault" and .fault == "cut" and .event == "armed").t_ns)[0] as $armed |
+	if any(.type == "place" and .event == "left" and .t_ns < $armed) then "False" else "True|False" end' \
+	"$tmp/runs-n2/$(api GET "$objects/vacant" && jq -r .metadata.uid "$tmp/response")"/segment-*/events.jsonl)
+like "and is not Accomplished without the pod" "^(${accomplished:-no record})$" "$(status vacant '.conditions[] | select(.type == "Accomplished").status')"
 
 objects=${networkchaos/networkchaos/podchaos}
 pod_object 12 n2 once
