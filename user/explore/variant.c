@@ -34,7 +34,8 @@ bool variant__can_expect(const char *text, bool has_faults)
 	_cleanup_(cleanup_expect) struct expect *e = NULL;
 	struct error err = {0};
 
-	if (!variant__can_evaluate(text, has_faults) || expect__parse(text, &e, &err))
+	if (!variant__can_evaluate(text, has_faults) || expect__parse(text, &e, &err) ||
+	    e->phase == IN_BASELINE)
 		return false;
 	return e->phase == IN_WHOLE_RUN || !e->number ||
 	       (e->metric->unit != UNIT_COUNT && e->metric->unit != UNIT_BYTES) ||

@@ -25,7 +25,7 @@ struct variant {
  */
 bool variant__can_evaluate(const char *text, bool has_faults);
 /*
- * The same for an expectation, which also must not need a certain count in a phase. A variant
+ * The same for an expectation, which also must not be about the baseline, which no fault can affect, or need a certain count in a phase. A variant
  * chooses the length of its phases, and any system would fail in one that is short enough.
  */
 bool variant__can_expect(const char *text, bool has_faults);

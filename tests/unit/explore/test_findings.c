@@ -124,6 +124,26 @@ static void test_two_services(void **state)
 	assert_int_equal(found.n, 3);
 }
 
+static void test_length_of_the_failure(void **state)
+{
+	(void)state;
+	s = (struct strategy){.servers = &servers, .v = entries, .n = 4};
+	/* The two runs of the shortest fault were extended. */
+	for (size_t i = 0; i < s.n; i++) {
+		entries[i] =
+			(struct trial_entry){.trial = {.n = 1,
+						       .tail_ns = i < 2 ? S : 16 * S,
+						       .v = {{.action = TRIAL_PAUSE,
+							      .target = VICTIM_LEADER,
+							      .for_ns = i < 2 ? 3 * S : S / 10}}}};
+		violate(&entries[i].result, "writes.lost == 0");
+	}
+	findings__reset(&found);
+	findings__derive(&s, &(struct search_policy){0}, &found);
+	assert_int_equal(found.v[0].trial.v[0].for_ns, S / 10);
+	assert_int_equal(found.v[0].trial.tail_ns, 16 * S);
+}
+
 static void test_each_class_first(void **state)
 {
 	unsigned int classes = 0;
@@ -318,6 +338,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_each_class_first),
 		cmocka_unit_test(test_two_services),
+		cmocka_unit_test(test_length_of_the_failure),
 		cmocka_unit_test(test_what_was_not_tried),
 		cmocka_unit_test(test_second_bug),
 		cmocka_unit_test(test_first_only),

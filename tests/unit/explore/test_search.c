@@ -213,7 +213,8 @@ static void test_conditions(void **state)
 static void test_counts_in_phases(void **state)
 {
 	(void)state;
-	assert_false(variant__can_expect("writes.acked in baseline >= 100", true));
+	assert_false(variant__can_expect("latency.service.p90 in baseline <= 100ms", true));
+	assert_false(variant__can_expect("writes.acked in fault >= 30", true));
 	assert_true(variant__can_expect("writes.acked in fault > 0", true));
 	assert_true(variant__can_expect("writes.acked >= 100", true));
 	assert_true(variant__can_expect("requests.failed in fault <= 10", true));

@@ -173,13 +173,13 @@ static bool has_servers(const struct experiment *e)
 	return false;
 }
 
-static void warn_of_counts(const struct experiment *e)
+static void warn_of_phases(const struct experiment *e)
 {
 	for (size_t i = 0; i < e->n_expect; i++)
 		if (variant__can_evaluate(e->expect[i].text, true) &&
 		    !variant__can_expect(e->expect[i].text, true))
 			fprintf(stderr,
-				"chaos: warning: `%s` is ignored: it depends on the length of its phase, which each trial chooses; limit an error rate or `availability.gap` instead\n",
+				"chaos: warning: `%s` is ignored: it depends on the length of its phase, which each trial chooses\n",
 				e->expect[i].text);
 }
 
@@ -205,7 +205,7 @@ int cli__explore_search(const struct experiment *e, const struct explore_options
 		if (!variant__can_evaluate(e->expect[i].text, true))
 			printf("`%s` is ignored: it is about a link, or a fault of the file\n",
 			       e->expect[i].text);
-	warn_of_counts(e);
+	warn_of_phases(e);
 	if (explore__reuses_labs(e, o) && !cli_quiet)
 		printf("The servers of a trial that passes are used again; --fresh starts new ones each time\n");
 
@@ -433,7 +433,7 @@ int cli__explore_links(const struct experiment *e, const struct explore_options 
 	if (mkdir(runs, 0777) < 0)
 		return cli__error(EXIT_USAGE, "%s: %s%s", runs, strerror(errno),
 				  errno == EEXIST ? "; choose another directory with --out" : "");
-	warn_of_counts(e);
+	warn_of_phases(e);
 	r = explore__links(e, o, json ? NULL : print_link, &summary, &err);
 	if (summary && json) {
 		cli__print_json(summary);

@@ -246,6 +246,8 @@ static void add(const struct strategy *s, const struct trial_tally *host,
 			    host->ended + host->running < HOST_CHECK_RUNS);
 	else if (!advance(s, all, x->origin == ORIGIN_CORPUS, &f))
 		return;
+	/* The run that showed the violation may have been given more time than it was asked for. */
+	f.trial.tail_ns = s->v[findings__count(s, &f.trial, v).last_failed].trial.tail_ns;
 	*ARRAY_ADD(all->v, all->n) = f;
 }
 
