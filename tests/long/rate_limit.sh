@@ -29,4 +29,7 @@ done
 output=$(stream 5gbit --bitrate 300M)
 like "a slow sender on a busy host" 'warning: .*carried 0\.[0-9]+ of 5 Gbit/s while all CPUs were busy' "$output"
 is "is not blamed on the shaping" 0 "$(grep -c 'this machine shaped' <<<"$output")"
+"$CHAOS" inject rate 5gbit --from "netns:$A" --to "netns:$B" --for 1m --detach --name "rate$$" >/dev/null 2>&1
+ip netns exec "$A" iperf3 --client 192.0.2.2 --time 8 --bitrate 300M >"$tmp/client"
+like "chaos stop has the warnings of a detached fault" 'warning: .*all CPUs were busy' "$("$CHAOS" stop "rate$$" 2>&1)"
 finish

@@ -3,6 +3,7 @@
 
 #include "cli/inject/experiment.h"
 #include "lib/json.h"
+#include "lib/log.h"
 #include "lib/str/suggest.h"
 #include "run/registry.h"
 
@@ -29,6 +30,17 @@ static void print_effects(const json_t *status)
 		printf("; %s: %s", json__text(f, "name", ""), json__text(f, "effects", ""));
 }
 
+/* A detached run has had no terminal on which to say that its fault was not as requested. */
+static void print_warnings(const char *id, const json_t *status)
+{
+	const json_t *x;
+	size_t i;
+
+	fflush(stdout);
+	json_array_foreach(json_object_get(status, "warnings"), i, x)
+		log_warn("%s: %s", id, json_string_value(x) ?: "");
+}
+
 static int stop_one(const struct registry_entry *s)
 {
 	json_auto_t *response = NULL;
@@ -43,6 +55,7 @@ static int stop_one(const struct registry_entry *s)
 	printf("%s: ended", s->id);
 	print_effects(response);
 	printf("\n");
+	print_warnings(s->id, response);
 	return 0;
 }
 
