@@ -122,6 +122,14 @@ static void test_two_services(void **state)
 	findings__reset(&found);
 	findings__derive(&s, &(struct search_policy){0}, &found);
 	assert_int_equal(found.n, 3);
+	for (unsigned int i = 0; i < 3; i++)
+		entries[i].trial.v[0] = (struct trial_fault){.target = VICTIM_NODE,
+							     .peer = VICTIM_NODE,
+							     .peer_class = 1 + i / 2,
+							     .for_ns = S};
+	findings__reset(&found);
+	findings__derive(&s, &(struct search_policy){0}, &found);
+	assert_int_equal(found.n, 2);
 }
 
 static void test_length_of_the_failure(void **state)

@@ -147,11 +147,17 @@ static bool shorten(const struct strategy *s, struct search_finding *f, size_t i
 	return d != UNDECIDED;
 }
 
-/* True if @a and @b target servers that are neither equivalent nor of one resource. */
+/* Returns the class of the node that @target names, or -1 for the members of the resource. */
+static int service_of(enum victim target, unsigned int class)
+{
+	return target == VICTIM_NODE ? (int)class : -1;
+}
+
+/* True if @a and @b differ in a service at one of their ends, which may have a bug of its own. */
 static bool target_other_services(const struct trial_fault *a, const struct trial_fault *b)
 {
-	return (a->target == VICTIM_NODE) != (b->target == VICTIM_NODE) ||
-	       (a->target == VICTIM_NODE && a->class != b->class);
+	return service_of(a->target, a->class) != service_of(b->target, b->class) ||
+	       service_of(a->peer, a->peer_class) != service_of(b->peer, b->peer_class);
 }
 
 /* True if @t is of the class of @known, or has the only fault of @known among its own. */

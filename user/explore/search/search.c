@@ -489,8 +489,8 @@ int explore__search(const struct experiment *e, const struct explore_options *o,
 	if (t.log.resumed)
 		ui->resumed(o->out, result.n_trials, t.seed);
 	r = run_phases(&t, &result, err);
-	/* A failed control run also finishes the log, so that the next search repeats it. */
-	if (!r)
+	/* The next search repeats a failed control run, and trials that were all inconclusive. */
+	if (!r || r == -ENODATA)
 		trial_log__finish(&t.log, outcome_names[result.outcome]);
 	*ret = result;
 	result.report = NULL;
