@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
  * test_rate_check.c: when a rate that is not reached is an impairment. A real one would take several
- * Gbit/s, so this file stands in for the data plane and the journal.
+ * Gbit/s, so this file stands in for the data plane, the journal and /proc/uptime.
  */
 #include <setjmp.h>
 #include <stdarg.h>
@@ -12,6 +12,8 @@
 
 #include "inject/faults/rate_check.h"
 #include "lib/clock.h"
+#include "lib/file.h"
+#include "lib/memory.h"
 
 #include <stdlib.h>
 
@@ -22,7 +24,8 @@
 
 static struct dp_delay_line_stats line;
 static struct impairment recorded;
-static int n_recorded;
+static int n_recorded, n_warnings;
+static double idle_s;
 static uint64_t bytes;
 
 int dataplane__delay_line_stats(struct dataplane *dp, struct dp_delay_line_stats *ret)
@@ -47,10 +50,21 @@ void journal__impair(struct journal *j, const struct impairment *imp, const char
 	n_recorded++;
 }
 
+void journal__note(struct journal *j, enum note_level level, const char *fmt, ...)
+{
+	n_warnings++;
+}
+
+int file__read_at(int dir, const char *name, size_t max, bool truncate, char **ret, size_t *ret_len)
+{
+	*ret = xasprintf("1000.00 %.2f\n", idle_s);
+	return 0;
+}
+
 /*
  * Returns the number of impairments. Each character is a sample: `x` is half of the rate with a busy
  * delay line, `i` the same with an idle one, `r` the whole rate, and `l` very little. With `p` the
- * delay line is partly busy. With @other, a second fault is active.
+ * delay line is partly busy, and so are all CPUs. With @other, a second fault is active.
  */
 static int impairments_of(const char *samples, bool other)
 {
@@ -63,11 +77,12 @@ static int impairments_of(const char *samples, bool other)
 	struct rate_check *c = rate_check__new(&ctx);
 
 	line = (struct dp_delay_line_stats){0};
-	n_recorded = 0;
+	n_recorded = n_warnings = 0;
 	bytes = 0;
 	for (const char *s = samples; *s; s++) {
 		line.overdue_ns += *s == 'i' ? 0 : *s == 'p' ? STEP_NS / 4 : STEP_NS;
 		bytes += (uint64_t)(REQUESTED / (*s == 'r' ? 2 : *s == 'l' ? 2000 : 4));
+		idle_s += *s == 'p' ? 0 : 0.5;
 		rate_check__tick(c, states, (s - samples + 1) * STEP_NS);
 	}
 	rate_check__free(c);
@@ -92,11 +107,20 @@ static void other_limits_are_no_impairment(void **state)
 	assert_int_equal(impairments_of("xxrxx", true), 0);
 }
 
+static void a_busy_host_is_warned_of_once(void **state)
+{
+	impairments_of("pppppppp", false);
+	assert_int_equal(n_warnings, 1);
+	impairments_of("ppippiii", false);
+	assert_int_equal(n_warnings, 0);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_saturated_delay_line_is_reported_once),
 		cmocka_unit_test(other_limits_are_no_impairment),
+		cmocka_unit_test(a_busy_host_is_warned_of_once),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
