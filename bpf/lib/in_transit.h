@@ -11,8 +11,8 @@
 
 /*
  * The kernel may drop a packet on the way, or steer it to another CPU. The count is therefore
- * discarded if it has not changed for this long. On a busy host a backlog waits for ksoftirqd, which
- * takes several time slices.
+ * discarded if it has not changed for this long. On a busy host a backlog waits for ksoftirqd,
+ * which takes several time slices.
  */
 enum { IN_TRANSIT_EXPIRY_NS = 50000000 };
 /* A longer time without a change is such a wait, and no work of the delay line. */

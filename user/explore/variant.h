@@ -25,8 +25,9 @@ struct variant {
  */
 bool variant__can_evaluate(const char *text, bool has_faults);
 /*
- * The same for an expectation, which also must not be about the baseline, which no fault can affect, or need a certain count in a phase. A variant
- * chooses the length of its phases, and any system would fail in one that is short enough.
+ * The same for an expectation, which also must not be about the baseline, which no fault can
+ * affect, or need a certain count in a phase. A variant chooses the length of its phases, and any
+ * system would fail in one that is short enough.
  */
 bool variant__can_expect(const char *text, bool has_faults);
 
@@ -39,7 +40,10 @@ bool variant__can_expect(const char *text, bool has_faults);
  */
 bool variant__depends_on_duration(const char *text);
 
-/* Returns the limit of the expectation @text if it is one on a time, such as that of an outage, or else 0. */
+/*
+ * Returns the limit of the expectation @text if it is one on a time, such as that of an outage, or
+ * else 0.
+ */
 int64_t variant__time_limit(const char *text);
 
 /*

@@ -21,7 +21,10 @@ int lab_log__open(const char *path, int flags);
  */
 int lab_log__rotate(const char *path, off_t max, off_t *discarded);
 
-/* Copy the last @n lines of @path into @buf, each prefixed with @prefix and with its secrets masked. Returns @buf. */
+/*
+ * Copy the last @n lines of @path into @buf, each prefixed with @prefix and with its secrets
+ * masked. Returns @buf.
+ */
 const char *lab_log__tail(const char *path, unsigned int n, const char *prefix, char *buf,
 			  size_t size);
 

@@ -25,7 +25,9 @@ static void on_new_ssl(void *ssl, void *data, void *all, int index, long library
 				  (void *)server_name);
 }
 
-/* The symbols are looked up through @library, so that they are those of the OpenSSL that it uses. */
+/*
+ * The symbols are looked up through @library, so that they are those of the OpenSSL that it uses.
+ */
 static void add_constructor(enum library_id library)
 {
 	int (*new_index)(int class, long number, void *arg, ex_new_fn *new, void *dup, void *free);

@@ -245,7 +245,9 @@ static int order_of(const struct search_finding *f)
 	return 2 * (f->stage == STAGE_FLAKY) + f->violation.availability;
 }
 
-/* Add a sentence to @list for each workload that had ended before the first fault of every trial. */
+/*
+ * Add a sentence to @list for each workload that had ended before the first fault of every trial.
+ */
 static void describe_missed_workloads(const struct trials *t, json_t *list)
 {
 	int64_t first_ns = INT64_MAX;

@@ -534,7 +534,10 @@ bool strategy__next(const struct strategy *s, struct trial *ret)
 	for (size_t i = 0; i < s->n; i++) {
 		const struct trial *t = &s->v[i].trial;
 
-		/* A shrunk trial, as of the corpus, may pass where the same faults at full length fail. */
+		/*
+		 * A shrunk trial, as of the corpus, may pass where the same faults at full length
+		 * fail.
+		 */
 		if (s->v[i].origin != ORIGIN_SEARCH)
 			continue;
 		tried[i] = trial__kind(t);

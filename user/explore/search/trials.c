@@ -34,8 +34,8 @@ static void report_progress(const struct trials *t)
 }
 
 /*
- * Return the time after the last fault that the expectations and invariants of @e need for their verdict. A limit on
- * an outage needs time only if the system is @unrecovered.
+ * Return the time after the last fault that the expectations and invariants of @e need for their
+ * verdict. A limit on an outage needs time only if the system is @unrecovered.
  */
 static int64_t tail_for_expectations(const struct experiment *e, bool unrecovered)
 {
@@ -309,15 +309,18 @@ int trials__start(struct trials *t, const struct trial *trial, enum trial_origin
 	const size_t id = trial_log__add(&t->log, trial);
 
 	t->log.v[id].origin = origin;
-	/* A finding keeps the length with which it was found, since its violation may depend on it. */
+	/*
+	 * A finding keeps the length with which it was found, since its violation may depend on it.
+	 */
 	if (trial->n && origin != ORIGIN_FOLLOW_UP)
 		t->log.v[id].trial.tail_ns = MAX(t->log.v[id].trial.tail_ns, t->min_tail_ns);
 	return run(t, id, err);
 }
 
 /*
- * The system has not recovered by the end of @entry. Give new trials more time, once in a search, and at least
- * what the file allows by its duration and its limits. Returns true if @entry had less than that, and must be run again.
+ * The system has not recovered by the end of @entry. Give new trials more time, once in a search,
+ * and at least what the file allows by its duration and its limits. Returns true if @entry had less
+ * than that, and must be run again.
  */
 static bool extend_tail(struct trials *t, struct trial_entry *entry)
 {

@@ -180,7 +180,9 @@ static int open_variation(struct variation *v, struct error *err)
 	return explore__pool(v->o, v->o->jobs, &v->pool, err);
 }
 
-/* A trial is the file with other values and nothing else, so `chaos run --set` gives its verdict. */
+/*
+ * A trial is the file with other values and nothing else, so `chaos run --set` gives its verdict.
+ */
 static int start_trial(struct variation *v, struct grid_point p, struct error *err)
 {
 	const size_t id = v->first_id + count_started(v);

@@ -28,7 +28,9 @@
 /* The CPUs are all busy if together they were idle for less than this part of one's time. */
 #define IDLE_RATIO 0.2
 
-/* Consecutive samples below the rate: their number, the run time at their start, and their bytes. */
+/*
+ * Consecutive samples below the rate: their number, the run time at their start, and their bytes.
+ */
 struct limited_samples {
 	unsigned int n;
 	int64_t from_ns;

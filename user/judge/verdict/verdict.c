@@ -130,8 +130,8 @@ static bool had_no_pod(const struct history *h, size_t fault)
 }
 
 /*
- * Why a fault without an effect has not taken place, to follow its name. Returns NULL for a fault on
- * packets that was in place, even if there was no traffic.
+ * Why a fault without an effect has not taken place, to follow its name. Returns NULL for a fault
+ * on packets that was in place, even if there was no traffic.
  */
 static char *why_not_applied(const struct history *h, size_t fault)
 {

@@ -1160,8 +1160,8 @@ static void report_ignored_pause(struct agent_run *r)
 }
 
 /*
- * This comes before all else that a run does, and depends on none of it. A node that has had no part
- * has nothing to end, and may not have seen the grant yet.
+ * This comes before all else that a run does, and depends on none of it. A node that has had no
+ * part has nothing to end, and may not have seen the grant yet.
  */
 static void enforce_permissions(struct agent_run *r)
 {
