@@ -79,6 +79,14 @@ replicates()
 	cli 4 role | head -n 4 | tr '\n' ' ' | grep -q 'slave 127.0.0.11 7000 connected'
 }
 check "a replica joins" wait_until 60 replicates
+# The replication may start before the replica has learnt the slots of its master, and it then never takes over.
+all_know_the_replica()
+{
+	for n in 2 3 4; do
+		[[ $(cli "$n" cluster info) == *cluster_state:ok* && $(cli "$n" cluster nodes) == *slave* ]] || return 1
+	done
+}
+check "the gossip has reached all nodes" wait_until 60 all_know_the_replica
 epoch=$(role r1 epoch)
 end_server "${pids[11]}"
 # With this timeout from the start, a stall of the host would cause a failover.
