@@ -311,7 +311,7 @@ need()
 		echo "no $1: $2; expected: $3; $(tail -n 5 why fault | tr '\n' ' ')"
 	fi
 	if grep -q ^inject- fault; then
-		"$CHAOS" stop "$(cat fault)" >/dev/null
+		"$CHAOS" stop "$(grep ^inject- fault)" >/dev/null
 	else
 		kill $! 2>/dev/null
 		wait $!
