@@ -21,7 +21,7 @@ stream()
 		ip netns exec "$A" iperf3 --client 192.0.2.2 --congestion cubic --time 8 --logfile "$tmp/client" "${@:2}" 2>&1
 }
 
-like "a rate that no machine reaches" 'this machine (shaped|is the limit)' "$(stream 400gbit)"
+like "a rate that no machine reaches" 'this machine (shaped|may be the limit)' "$(stream 400gbit)"
 for _ in $(seq "$(nproc)"); do
 	timeout 60 nice sh -c 'while :; do :; done' &
 	bg+=($!)

@@ -66,7 +66,7 @@ static void find_invalidity(const json_t *summary, char *ret, size_t size)
 	else if (is_aborted(summary))
 		return;
 	else if (json_array_size(faults) && !started)
-		snprintf(ret, size, "no fault started, for lack of its role or event");
+		snprintf(ret, size, "no fault started");
 	else if (late)
 		snprintf(ret, size, "a fault started after its window had ended");
 }

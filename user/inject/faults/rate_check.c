@@ -111,7 +111,7 @@ static void warn_of_busy_host(const struct rate_check *c, const struct fault *f,
 {
 	journal__note(
 		c->ctx->journal, NOTE_WARNING,
-		"%s: the link carried %.2g of %.3g Gbit/s while all CPUs were busy; unless the sender had no more, this machine is the limit",
+		"%s: the link carried %.2g of %.3g Gbit/s while all CPUs were busy; this machine may be the limit",
 		f->name, gbit_per_s(per_second(s->bytes, now - s->from_ns)),
 		gbit_per_s(requested_rate(f)));
 }
