@@ -96,15 +96,6 @@ static int check_variables(const struct http_workload *h, const struct instance 
 	return 0;
 }
 
-static bool has_constant_key(const struct http_workload *h)
-{
-	bool found = strstr(h->url ?: "", "${key}") || strstr(h->body ?: "", "${key}");
-
-	for (size_t i = 0; i < h->options.n_headers; i++)
-		found |= strstr(h->options.headers[i].value ?: "", "${key}") != NULL;
-	return found && h->keys <= 1;
-}
-
 /*
  * Derives the configuration of the clients at instance @i from the current state of that instance
  * and of their server.
@@ -264,10 +255,10 @@ static int open_workload(struct workload_set *ws, struct active_workload *aw, in
 	r = check_read_from(ws, aw, err);
 	if (r)
 		return r;
-	if (has_constant_key(&w->http))
+	if (w->http.keys <= 1 && http_workload__uses_key(&w->http))
 		journal__note(
 			ws->cfg->journal, NOTE_WARNING,
-			"workload %s: ${key} is 0 in all requests; set `keys`, or use ${uuid} for a value that each request has for itself",
+			"workload %s: ${key} is 0 in all requests, since there is one key; for more, set `keys`, or use ${uuid} for a value that each request has for itself",
 			w->name);
 	copy_addresses(aw);
 	cfg = (struct load_config){

@@ -21,6 +21,7 @@ struct option_table;
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <string.h>
 
 /* A seed is written to JSON, and integers there and in Kubernetes are int64_t. */
 #define EXPERIMENT_SEED_MAX ((uint64_t)INT64_MAX)
@@ -144,6 +145,15 @@ struct http_workload {
 	unsigned int keys; /* ${key} is 0 to keys - 1; default 1 */
 	double zipf;	   /* exponent of the keys' popularity; 0: uniform */
 };
+
+static inline bool http_workload__uses_key(const struct http_workload *h)
+{
+	bool found = strstr(h->url ?: "", "${key}") || strstr(h->body ?: "", "${key}");
+
+	for (size_t i = 0; i < h->options.n_headers; i++)
+		found |= strstr(h->options.headers[i].value ?: "", "${key}") != NULL;
+	return found;
+}
 
 /* A workload that is the user's own program. */
 struct command_workload {

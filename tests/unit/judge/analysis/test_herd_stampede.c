@@ -122,6 +122,56 @@ static void writes_have_no_key(void **state)
 	assert_true(any_contains(at(s, "herd.evidence"), "words", "usually "));
 }
 
+static int one_after_another(int i)
+{
+	return i >= 140 && i < 152;
+}
+
+/* Each request starts a fetch for its key, and gets the old value at once. */
+static void background_fetches_are_not_a_stampede(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct ev_record e;
+	char key[32];
+
+	(void)state;
+	ev__run(&e, (struct ev_run){.faults = "", .workloads = HTTP});
+	bins(&e,
+	     (struct herd_series){"n1", "n2", 80, 100, 300, downstream, downstream, downstream});
+	bins(&e, (struct herd_series){"n2", "n3", 8080, 100, 300, one_after_another,
+				      one_after_another, upstream_end});
+	for (int i = 0, at = 14010; i < 12; i++, at += 100) {
+		snprintf(key, sizeof(key), ",\"key\":%d", i);
+		request(&e, i, 0, at, at, at + 1, "ok", key);
+	}
+	s = ev__until(&e, 30000, "end");
+	assert_string_at(s, "herd.kind", "none");
+}
+
+/* The connections stay in a pool afterwards. Without clients that wait, they only refilled it. */
+static void a_stampede_on_pooled_connections(void **state)
+{
+	(void)state;
+	for (int waiting = 0; waiting < 2; waiting++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){.faults = "", .workloads = HTTP});
+		bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, downstream, downstream,
+					      downstream});
+		bins(&e, (struct herd_series){"n2", "n3", 8080, 100, 300, one_after_another,
+					      one_after_another});
+		ev__line(&e, "{\"t_ns\":15200" MS_JSON
+			     ",\"type\":\"bins\",\"client\":\"n2\",\"server\":\"n3\","
+			     "\"proto\":\"tcp\",\"port\":8080,\"start_ns\":15100" MS_JSON
+			     ",\"bin_ns\":100" MS_JSON ",\"n\":1,\"data_packets\":[12]}");
+		for (int i = 0, at = 14010; i < 12; i++, at += 100)
+			request(&e, i, 0, at, at, waiting ? 15250 : at + 1, "ok", ",\"key\":0");
+		s = ev__until(&e, 30000, "end");
+		assert_string_at(s, "herd.kind", waiting ? "cache stampede" : "none");
+	}
+}
+
 static int filled(int i)
 {
 	return i == 152 ? 30 : 0;
@@ -264,6 +314,8 @@ int main(void)
 		cmocka_unit_test(cluster_members_are_not_caches),
 		cmocka_unit_test(many_keys_are_not_a_stampede),
 		cmocka_unit_test(writes_have_no_key),
+		cmocka_unit_test(background_fetches_are_not_a_stampede),
+		cmocka_unit_test(a_stampede_on_pooled_connections),
 		cmocka_unit_test(a_refilling_pool_is_not_a_stampede),
 		cmocka_unit_test(a_plain_proxy_is_not_a_cache),
 		cmocka_unit_test(a_stampede_behind_persistent_connections),

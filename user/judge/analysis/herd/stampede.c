@@ -5,13 +5,14 @@
  * A cache is a node that is the server of one service (downstream) and a client of another
  * (upstream). The fetches in flight are the opened minus the closed connections from the cache to
  * the upstream service. If the downstream clients record their keys, the pigeonhole principle gives
- * a proof: with more fetches in flight than distinct keys, some key has two. The fetches
- * must also have been more frequent than usual. Without keys, the
- * evidence is a spike. At its peak, 5 times as many fetches are in flight as in the baseline, and in the
- * surrounding second 5 times as many are opened, relative to the downstream traffic, as in the rest
- * of the run. So the cache forwarded more although its clients did not request more. Downstream
- * traffic is measured in bytes, because one connection may carry many requests, or in connections
- * if no bytes were recorded.
+ * a proof: with more fetches in flight than distinct keys, some key has two. The keys are those of
+ * the whole time in which the fetches began, since one may outlast its request. The fetches must
+ * also have been more frequent than usual. Without keys, the evidence is a spike. At its peak, 5
+ * times as many fetches are in flight as in the baseline, and in the surrounding second 5 times as
+ * many are opened, relative to the downstream traffic, as in the rest of the run. So the cache
+ * forwarded more although its clients did not request more. Downstream traffic is measured in
+ * bytes, because one connection may carry many requests, or in connections if no bytes were
+ * recorded.
  *
  * A node that forwards most requests even before the fault is an ordinary client, not a cache, also
  * if it fails over to another replica or balances its load over several. If the baseline has almost
@@ -23,7 +24,8 @@
  * kept from the cache until it ended, arrive at once. Each of those may explain one fetch.
  *
  * An idle connection would count as a fetch. So the lowest number of open connections before the
- * peak is subtracted, and only connections that close again count, which excludes connection pools.
+ * peak is subtracted. Connections that stay open may only refill a pool. They count if the keys are
+ * known, if they carried requests, and if about as many clients were waiting for the cache.
  * If several services show a stampede, the one with the most fetches is reported.
  */
 #include "judge/analysis/herd/stampede.h"
@@ -190,11 +192,31 @@ static void find_peak(const struct conn_series *f, struct open_peak *ret)
 	*ret = c;
 }
 
+/* Returns whether @a was in flight during @w, and its workload targets @server or has no target. */
+static bool is_in_flight(const struct history *h, const struct history_op *a, int server,
+			 struct window w)
+{
+	const int target = h->workloads[a->workload].target;
+
+	return a->invoke_ns < w.end_ns && a->return_ns >= w.start_ns &&
+	       (target < 0 || target == server);
+}
+
+static int64_t count_in_flight(const struct history *h, int server, struct window w)
+{
+	struct history_op a;
+	int64_t n = 0;
+
+	for (size_t i = 0; i < h->n_attempts; i++)
+		n += history__attempt(h, i, &a) && is_in_flight(h, &a, server, w);
+	return n;
+}
+
 /*
- * Counts the distinct keys requested during [@from, @to) by the workloads that target @server or
- * have no target. Returns -1 if some requests have no key, or are writes, whose bodies may differ.
+ * Counts the distinct keys that were requested from @server during @w. Returns -1 if some requests
+ * have no key, or are writes, whose bodies may differ.
  */
-static int64_t distinct_keys(const struct history *h, int server, int64_t from, int64_t to)
+static int64_t distinct_keys(const struct history *h, int server, struct window w)
 {
 	_cleanup_free_ int64_t *keys = xcalloc(h->n_attempts + 1, sizeof(*keys));
 	size_t n = 0;
@@ -202,12 +224,8 @@ static int64_t distinct_keys(const struct history *h, int server, int64_t from, 
 
 	for (size_t i = 0; i < h->n_attempts; i++) {
 		struct history_op a;
-		int target;
 
-		if (!history__attempt(h, i, &a) || a.invoke_ns >= to || a.return_ns < from)
-			continue;
-		target = h->workloads[a.workload].target;
-		if (target >= 0 && target != server)
+		if (!history__attempt(h, i, &a) || !is_in_flight(h, &a, server, w))
 			continue;
 		if (a.key == HISTORY_KEY_NONE || h->workloads[a.workload].writes)
 			return -1;
@@ -259,10 +277,7 @@ static int64_t own_backlog(const struct history *h, int cache, struct window w)
 	for (size_t i = 0; i < h->n_attempts; i++) {
 		struct history_op a;
 
-		if (!history__attempt(h, i, &a) || a.attempt || a.invoke_ns >= w.end_ns ||
-		    a.return_ns < w.start_ns)
-			continue;
-		if (h->workloads[a.workload].target < 0 || h->workloads[a.workload].target == cache)
+		if (history__attempt(h, i, &a) && !a.attempt && is_in_flight(h, &a, cache, w))
 			n += is_backlog(h, &a, cache, w.end_ns);
 	}
 	return n;
@@ -365,32 +380,36 @@ static void evaluate(const struct history *h, const struct timing *t, struct win
 	_cleanup_(conn_series__free) struct conn_series up = {0}, in = {0};
 	const struct history_bins *service = &h->bins[down->bins.first];
 	struct open_peak c;
+	struct window peak;
 	double times;
-	int64_t keys, fetches, at;
+	int64_t keys, fetches;
 
 	conn_series__collect(h, t, edge, edge->client, &up);
 	conn_series__collect(h, t, service, ALL_CLIENTS, &in);
 	find_peak(&up, &c);
 	fetches = c.open - c.min;
-	if (fetches < FETCHES_MIN || fetches <= best->fetches ||
-	    2 * sum(up.closed, c.bin, up.n, up.n) < fetches)
+	if (fetches < FETCHES_MIN || fetches <= best->fetches)
 		return;
 	/* A single client that times out and reconnects leaves connections that a hung server never closes. */
 	if (sum(up.opened, c.rise_bin, c.bin + 1, up.n) * NS_PER_S <
 	    FETCHES_PER_S_MIN * (int64_t)(c.bin - c.rise_bin) * up.width_ns)
 		return;
-	at = (int64_t)c.bin * up.width_ns;
-	if (fetches - own_backlog(h, edge->client, (struct window){at, at + up.width_ns}) <
-	    fmax(FETCHES_MIN, (double)fetches / 2))
+	peak = (struct window){(int64_t)c.bin * up.width_ns, (int64_t)(c.bin + 1) * up.width_ns};
+	if (fetches - own_backlog(h, edge->client, peak) < fmax(FETCHES_MIN, (double)fetches / 2))
 		return;
-	keys = distinct_keys(h, edge->client, at, at + up.width_ns);
+	keys = distinct_keys(h, edge->client,
+			     (struct window){(int64_t)c.rise_bin * up.width_ns, peak.end_ns});
+	if (2 * sum(up.closed, c.bin, up.n, up.n) < fetches &&
+	    (keys <= 0 || sum(up.data, c.rise_bin, up.n, up.n) < fetches ||
+	     2 * count_in_flight(h, edge->client, peak) < fetches))
+		return;
 	times = forwarding_ratio(&up, &in, c.bin);
 	if (keys > 0 ? fetches < 2 * keys || !fetched_more(&up, &c, baseline)
 		     : c.open < SPIKE * (c.median ? c.median : 1) || (times >= 0 && times < SPIKE))
 		return;
 	stampede__free(best);
 	*best = (struct stampede){.fetches = fetches, .peak = c};
-	describe(h, edge->client, up_name, &c, at, keys, times, &best->text);
+	describe(h, edge->client, up_name, &c, peak.start_ns, keys, times, &best->text);
 }
 
 /* Evaluates the client of @edge, which uses service @up, if it is a cache for some service. */
