@@ -132,6 +132,14 @@ for signal in KILL STOP; do
 	check "and still has its report" test -s "$dir/report.html"
 done
 
+sed 's|^  guard:.*|  observe: {workloads: [{name: w, system: http, url: "http://192.0.2.2/", endpoints: [a], rate: 5/s}]}\
+  guard: [{when: latency.intended.p99 > 5m}]|' "$tmp/guard.yaml" >"$tmp/latency.yaml"
+start run "$tmp/latency.yaml"
+check "a guard whose limit is beyond the timeout of the requests ends the run" \
+	wait_until 60 grep -qs 'requests timed out before they could reach the limit' "$dir/events.jsonl" || kill "$fault"
+ended
+is "as aborted" '3 aborted' "$status $(record 'last.status' | tr -d '"')"
+
 # --- clients that die, and a fault that cannot be applied ---
 
 sed 's|^  guard:.*|  observe: {workloads: [{name: w, system: http, url: "http://192.0.2.2/", endpoints: [a], rate: 2/s}]}|' \

@@ -29,7 +29,8 @@ struct guard_results {
 	_Atomic uint64_t n; /* number of completed evaluations */
 	/* Index of the first guard whose condition is true, or a value of the enum above. */
 	_Atomic int fired;
-	_Atomic bool source_lost;   /* @fired is instead a guard that has no data any more */
+	_Atomic int
+		lost; /* ENODATA or ETIME if @fired is instead a guard that cannot be evaluated */
 	_Atomic bool steady;	    /* judge__is_steady(), if that was asked for */
 	_Atomic int64_t elapsed_ns; /* CPU time of the last evaluation */
 };
@@ -90,8 +91,8 @@ static int first_that_fires(const struct analysis_worker *a, const json_t *hits)
 	const struct experiment *e = a->e;
 	struct history *h = NULL;
 	struct error err = {0};
+	int lost = NONE_FIRED;
 	json_t *summary;
-	size_t i;
 
 	if (read_history(a, true, &h, &err) < 0) {
 		log_warn("guards not evaluated: %s", err.msg);
@@ -102,15 +103,19 @@ static int first_that_fires(const struct analysis_worker *a, const json_t *hits)
 		return NONE_FIRED;
 	summary = judge__summary(h);
 	add_counts(summary, hits);
-	for (i = 0; i < e->n_guards; i++)
-		if (verdict__evaluate(h, summary, e->guards[i].text, &err) == 1)
-			return (int)i;
-	for (i = 0; i < e->n_guards; i++)
-		if (expect__has_lost_source(e->guards[i].text, h)) {
-			a->results->source_lost = true;
-			return (int)i;
+	for (int i = 0; i < (int)e->n_guards; i++) {
+		const int r = verdict__evaluate(h, summary, e->guards[i].text, &err);
+
+		if (r == 1) {
+			a->results->lost = 0;
+			return i;
 		}
-	return NONE_FIRED;
+		if (r == -ETIME || expect__has_lost_source(e->guards[i].text, h)) {
+			a->results->lost = r == -ETIME ? ETIME : ENODATA;
+			lost = i;
+		}
+	}
+	return lost;
 }
 
 static void evaluate(struct analysis_worker *a, const char *line)
@@ -256,7 +261,9 @@ int analysis_worker__poll(struct analysis_worker *a, int *ret_guard, int64_t *re
 		return guard == UNREADABLE ? -EBADMSG : -ESRCH;
 	*ret_guard = guard >= 0 && (size_t)guard < a->e->n_guards ? guard : -1;
 	*ret_elapsed_ns = a->results->elapsed_ns;
-	return *ret_guard >= 0 && a->results->source_lost ? -ENODATA : 1;
+	if (*ret_guard < 0 || !a->results->lost)
+		return 1;
+	return a->results->lost == ETIME ? -ETIME : -ENODATA;
 }
 
 static json_t *await_report(struct analysis_worker *a)

@@ -95,6 +95,15 @@ static bool abort_without_data(struct guards *g, const char *condition, int64_t 
 	return abort_unguarded(g, reason, now);
 }
 
+static bool abort_at_timeouts(struct guards *g, const char *condition, int64_t now)
+{
+	_cleanup_free_ char *reason = xasprintf(
+		"requests timed out before they could reach the limit of `%.200s`; give their workload a longer `timeout`",
+		condition);
+
+	return abort_unguarded(g, reason, now);
+}
+
 bool guards__check_lag(struct guards *g, const char *machine, int64_t lag_ns, bool at_end,
 		       int64_t now)
 {
@@ -145,6 +154,8 @@ bool guards__tick(struct guards *g, const struct injector *injector, int64_t now
 	r = analysis_worker__poll(g->worker, &fired, &cost_ns);
 	if (r == -ENODATA)
 		return abort_without_data(g, g->e->guards[fired].text, now);
+	if (r == -ETIME)
+		return abort_at_timeouts(g, g->e->guards[fired].text, now);
 	if (r < 0)
 		return abort_unguarded(
 			g, r == -EBADMSG ? "the record is unreadable" : "their process has died",

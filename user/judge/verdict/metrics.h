@@ -187,6 +187,7 @@ struct metric {
 	const char *if_absent;	 /* the reason if there is no value nevertheless */
 	struct metric_field why; /* a string in which the analyzer may give a better reason */
 	bool optional; /* @if_absent means that it does not apply, not that it is missing */
+	bool censored; /* a lower bound is due to timeouts, so waiting does not make it exact */
 	bool sampled;  /* it may be worse if nodes claimed during their sampling gaps */
 
 	enum metric_subject subject;

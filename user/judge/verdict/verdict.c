@@ -602,8 +602,8 @@ static void evaluate(const struct judgement *x, const char *text, const json_t *
 		const char *why =
 			j->value.kind == VALUE_AT_LEAST ? j->e->metric->if_at_least : NULL;
 
-		add_reason(j->own, why ?: "", "only a bound is known for `%s`: %s", j->path.v,
-			   found);
+		add_reason(j->own, "", "only a bound is known for `%s`: %s%s%s", j->path.v, found,
+			   why ? ": " : "", why ?: "");
 		check_limit(x, j);
 	} else if (met) {
 		check_vacuous(x, j);
@@ -792,5 +792,9 @@ int verdict__evaluate(const struct history *h, const json_t *summary, const char
 	if (j.value.kind == VALUE_UNKNOWN)
 		return -ENODATA;
 	r = expect__test(j.e, j.value);
-	return r < 0 ? err__set(why, -ENODATA, "only a bound of the value is known") : r;
+	if (r >= 0)
+		return r;
+	if (j.value.kind == VALUE_AT_LEAST && j.e->metric->censored)
+		return err__set(why, -ETIME, "requests timed out before the limit");
+	return err__set(why, -ENODATA, "only a bound of the value is known");
 }

@@ -31,7 +31,8 @@ void verdict__decide_summary(json_t *summary, const json_t *expect, const json_t
 
 /*
  * Evaluates a guard or an expectation on the run so far; @summary is the summary of @h. Returns 1
- * if it is met, 0 if it is not, -ENODATA with the reason in @why if that is unknown, or -EINVAL.
+ * if it is met, 0 if it is not, -ENODATA with the reason in @why if that is unknown, -ETIME if
+ * it cannot become known because requests time out before its limit, or -EINVAL.
  */
 int verdict__evaluate(const struct history *h, const json_t *summary, const char *text,
 		      struct error *why);
