@@ -160,7 +160,7 @@ def pairs(rest, found, expected, prefix=''):
     for index in {**expected, **found}:
         if index is not OTHERS:
             yield from pairs(rest[1:], found.get(index), expected.get(index, expected.get(OTHERS)),
-                             f"{prefix}{bracket}{index}{']' if bracket == '[' else '}'}")
+                             f'{prefix}[{index}]')
 
 
 def compare(t, run, only=''):

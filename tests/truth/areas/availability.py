@@ -21,11 +21,13 @@ def degraded(rng, s):
     """An HTTP server is down, flaps, is slow or exits, and no fault explains it."""
     add_nodes(s, 1, 1)
     s['duration'] = rng.randint(18, 22)
-    how = rng.choice(['outage', 'flapping', 'slow', 'end', 'exit', 'late'])
-    add_workload(s, 'http', ['c1'], 'n1', rate=20 if how == 'slow' else 10, timeout=0.5)
+    how = rng.choice(['outage', 'flapping', 'slow', 'end', 'exit', 'late', 'start'])
+    add_workload(s, 'http', ['c1'], 'n1', rate=20 if how == 'slow' else 10, timeout=20 if how == 'start' else 0.5)
     what, at, length = rng.choice(['errors', 'hang']), uniform(rng, 3, 4), rng.choice([uniform(rng, 2, 8), uniform(rng, 11, 14)])
     if how == 'outage':
         add_episode(s, what, ['n1'], at, round(at + length, 3))
+    elif how == 'start':
+        add_episode(s, 'slow', ['n1'], 0, length, seconds=length)
     elif how == 'flapping':
         for i in range(rng.randint(2, 4)):
             add_episode(s, what, ['n1'], round(at + 3.5 * i, 3), round(at + 3.5 * i + uniform(rng, 0.5, 2.5), 3))
@@ -248,7 +250,7 @@ def gaps_in(t, ops, start, end, unsent):
 def gaps(t, most):
     """
     Returns the longest gap of each side, if all that may count against the service does (`most`), or only what certainly does.
-    A gap counts from the first success, failure or partition. Clients that have only replicas have none.
+    A gap counts from the first request or partition. Clients that have only replicas have none.
     """
     declined, found = set(map(id, refusals(t)[not most])), {}
     for name, all_ops in sides(t).items():
@@ -257,9 +259,8 @@ def gaps(t, most):
             first = successes(t, ops)[:1]
             if not first and any(id(o) in declined for o in ops):
                 continue
-            failures = [o[0].due for o in ops if not served(o) and id(o) not in declined and o[-1].ended < min(first, default=math.inf) and
-                        (most or o[0].sent is not None and o[-1].cause != 'stalled')]
-            start = min(first + failures + [a for a, _ in partition_windows(t)], default=None)
+            due = [o[0].due for o in ops if id(o) not in declined and (most or o[0].sent is not None and o[-1].cause != 'stalled')]
+            start = min(due + [a for a, _ in partition_windows(t)], default=None)
             times += [gaps_in(t, ops, start, t.end, most)] if start is not None else []
         found[name] = longest(times)
     return found
@@ -355,8 +356,8 @@ def min_goodput_lag(t, ops):
 
 def fault_free_gaps(t, ops, certain=False, cut=False):
     """
-    Yields for each fault-free time without a success how long clients certainly waited, whether it follows a heal, and how
-    many requests failed in it. In a closed loop or a command, a wait for responses of the usual duration is no outage.
+    Yields for each fault-free time without a success how long clients certainly waited, whether it follows a heal or the start,
+    and how many requests failed in it. In a closed loop or a command, a wait for responses of the usual duration is no outage.
     With `cut`, it yields only the times that a fault ends while clients go on sending.
     """
     w = next(w for w in t.workloads() if w['name'] == ops[0][0].workload)
@@ -364,11 +365,13 @@ def fault_free_gaps(t, ops, certain=False, cut=False):
     clients = Clients(t, [o for o in ops if id(o) not in declined], not certain)
     lag = max_goodput_lag(t, ops) if certain else min_goodput_lag(t, ops)
     usual = 3 * mean([o[-1].ended - o[0].sent for o in ops if served(o)] or [0])
-    for start, end in pairwise(successes(t, ops) + [t.end]):
+    times = successes(t, ops)
+    begin = min([a + lag for a, _ in clients.waits[:1]] + times[:1] + [t.end])
+    for start, end in pairwise([begin] * bool(times) + times + [t.end]):
         if (w['mode'] == 'closed' or 'pauses' in w) and end < t.end and not any(start < x <= end for _, x in clients.failures):
             if (clients.unserved(start, end) or [0])[0] <= usual + t.slack * (2 * certain - 1):
                 continue
-        healed, parts = certain and any(0 <= start - last < lag for _, last in fault_windows(t)), []
+        healed, parts = start == begin or certain and any(0 <= start - last < lag for _, last in fault_windows(t)), []
         for first, last in fault_windows(t):
             last += lag  # no response can arrive earlier
             if first < end and last > start:

@@ -64,7 +64,7 @@ def outbox(rng, s):
 
 @family(real=False)
 def absent_replica(rng, s):
-    """A replica does not respond to the final reads, or rejects them."""
+    """A replica does not respond to the final reads, or rejects them. It may have been restarted."""
     add_store(rng, s, rng.randint(2, 3))
     what, nodes = rng.choice(['unlisted', 'unlisted', 'mute']), rng.choice([['n1'], ['n1'], s['servers']])
     add_episode(s, what, nodes)
@@ -72,6 +72,8 @@ def absent_replica(rng, s):
         add_episode(s, 'errors', nodes, api='kv', op='read', status=503)
     if rng.random() < 0.7:
         add_episode(s, rng.choice(['local', 'drop']), [rng.choice(['n1', 'n2'])], 1, 3, ratio=0.5)
+    if rng.random() < 0.4:
+        add_fault(s, 'kill', s['duration'] - 2, 1, target='n1')
 
 
 # ---- writes ----
@@ -126,6 +128,10 @@ def final(t, name):
     sets = {n: Counter({k: c for k, c in replicas(t, until)[n].items() if k[0] == name})
             for n in listable if not scripted(t, 'mute', n) and not scripted(t, 'unlisted', n)}
     f = SimpleNamespace(sets=sets, until=until, unresponsive=len(sets) < len(listable), any=set().union(*sets.values()))
+    # A server that was restarted may reject reads only until it has loaded its writes.
+    f.unread = f.unresponsive or any(e.node in servers_of(w) and e.node not in sets and not is_down(t, e.node) and
+                                     any(a.workload == name and a.server == e.node and a.op == 'add' and a.outcome == 'ok'
+                                         for a in t.attempts) for e in t.entries('killed'))
     f.all = {k for k in f.any if all(k in s for s in sets.values())}
     f.acked = {k for k in acked(t) if k[0] == name}
     changes = [e.t for e in t.entries('apply') if e.workload == name and e.node in sets and t.end + 0.02 < e.t <= until]
@@ -174,6 +180,14 @@ def any_final(t, what):
     return any(getattr(f, what) for f in finals(t))
 
 
+def lost_or_missing(t, n):
+    """The `n` values that no final read has found are an upper bound if they may still be somewhere."""
+    unread = any_final(t, 'unread')
+    if n and unread and t.s['roles']:
+        return one_of(n, at_most(n))
+    return at_most(n) if n and (unread or any_final(t, 'changing')) else n
+
+
 @metrics('writes.%s', ['final', 'lost', 'unreplicated', 'duplicated', 'duplicated_retries', 'vanished', 'recovered',
                        'failed_present', 'unexpected'])
 def writes(t, name):
@@ -185,9 +199,7 @@ def writes(t, name):
         return UNKNOWN
     n = len(classes(t)[name])
     if name in ('lost', 'vanished'):
-        if n and any_final(t, 'unresponsive') and t.s['roles']:
-            return one_of(n, at_most(n))
-        return at_most(n) if n and (any_final(t, 'changing') or any_final(t, 'unresponsive')) else n
+        return lost_or_missing(t, n)
     if name == 'unreplicated' and any(f.changing and len(f.sets) > 1 for f in finals(t)):
         return UNKNOWN
     return at_least(n) if name == 'unreplicated' and any_final(t, 'unresponsive') else n
@@ -224,7 +236,8 @@ def _(t):
     """Without a partition, each node is a side."""
     if not classes(t) or any_final(t, 'unclear') or any(f['kind'] == 'partition' for f in t.s['faults']):
         return ANY
-    return {**Counter(adds(t)[k][0].server for k in classes(t)['lost']), OTHERS: one_of(0, UNKNOWN)}
+    by_server = Counter(adds(t)[k][0].server for k in classes(t)['lost'])
+    return {**{server: lost_or_missing(t, n) for server, n in by_server.items()}, OTHERS: one_of(0, UNKNOWN)}
 
 
 def violated(t, *names):
@@ -309,7 +322,7 @@ def _(t):
 @fact
 def lost(t):
     """Returns the writes that the final reads prove to be lost."""
-    return {k for f in finals(t) if f.sets and not f.changing and not f.unresponsive for k in f.acked - f.any}
+    return {k for f in finals(t) if f.sets and not f.changing and not f.unread for k in f.acked - f.any}
 
 
 @fact
@@ -434,13 +447,13 @@ def set_violations(t, w):
     f = final(t, w['name'])
     if not f.sets:
         return UNKNOWN
-    if not classes(t) or f.unclear or f.unresponsive and t.s['roles']:
+    if not classes(t) or f.unclear or f.unread and t.s['roles']:
         return ANY
     if not any(a.workload == w['name'] and a.outcome != 'fail' for a in t.attempts):
         return ANY  # every operation was refused, so there may be nothing to check
     lost, wrong = (sum(k[0] == w['name'] for name in names for k in classes(t)[name])
                    for names in (['lost'], ['unexpected', 'failed_present']))
-    return (wrong or UNKNOWN) if lost and (f.changing or f.unresponsive) else lost + wrong
+    return (wrong or UNKNOWN) if lost and (f.changing or f.unread) else lost + wrong
 
 
 @metric('checks[name].violations')
@@ -482,3 +495,5 @@ defect('data: a lost write is stale until the end', 'user/judge/analysis/workloa
 defect('data: only replicas that differ at the end have a time of convergence', 'user/judge/analysis/workload/replication.c',
        'if (all.n && x->is_replica[node])', 'if (x->differ && x->is_replica[node])', family='replication',
        caught_by='availability.replicas_equal_s')
+defect('data: a restarted server is no replica', 'user/judge/analysis/workload/finals.c',
+       'return started_ns >= exited_ns ?', 'return false && started_ns >= exited_ns ?', family='absent_replica', caught_by='writes.lost')

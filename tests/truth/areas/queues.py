@@ -71,5 +71,5 @@ def lost_messages_are_counted(t, run):
         run.cover('finding ' + name, 'present' if is_expected else 'absent')
 
 
-defect('queues: messages that are gone do not count', 'user/judge/verdict/metrics.c', 'if (m->lost == m->undelivered)',
-       'if (m->lost <= m->undelivered)', family='health', caught_by='lost_messages_are_counted')
+defect('queues: messages that are gone do not count', 'user/judge/verdict/metrics.c', 'if (lost == missing)',
+       'if (lost <= missing)', family='health', caught_by='lost_messages_are_counted')

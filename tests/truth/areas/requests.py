@@ -415,6 +415,23 @@ def a_run_that_ends_while_requests_fail_does_not_pass(t, run):
         yield 'the verdict is pass'
 
 
+@prop
+def unsent_requests_do_not_pass(t, run):
+    """A single client is a little too slow for its rate, so that some requests of a run without faults are not sent."""
+    if t.s['family'] != 'comeback' or t.s['seed'] % 4 != 1:
+        return
+    s = copy.deepcopy(t.s)
+    s.update(duration=20, script=[], workloads=[], faults=[], probes=[], impairments=[], expect=[], allow=[], busy_host=None)
+    add_nodes(s, 1, 1)
+    add_workload(s, 'http', ['c1'], 'n1', rate=20, timeout=0.5, max_clients=1)
+    add_episode(s, 'slow', ['n1'], seconds=0.053)
+    truth, own = chaos.run_virtual(s)
+    if len(failed(truth)) < 8:
+        yield 'too few requests have failed for this test'
+    elif own.summary['verdict'] == 'pass':
+        yield f'the verdict is pass, although {len(failed(truth))} requests were not sent'
+
+
 @finding('requests.failed_outside_faults')
 def _(t):
     return fails_outside_faults(t)

@@ -54,6 +54,7 @@ class Injector:
         if self.spec['kind'] == 'kill':
             if not self.world.processes[self.spec['target']].alive:
                 Process(self.world, self.spec['target'])
+                self.world.record('node', node=self.spec['target'], event='started')
         elif self.spec['kind'] == 'pause':
             self.world.processes[self.spec['target']].resume()
         elif self.spec['kind'] == 'command':

@@ -111,6 +111,8 @@ static void follow_restart(struct server_exits *x, const struct snapshot *s,
 			continue;
 		safe_close(w->pidfd);
 		*w = watch(p, w->selector, w->endpoint);
+		journal__event(x->journal, EVENT_NODE, journal__now(x->journal),
+			       json_pack("{s:s,s:s}", "node", w->endpoint, "event", "started"));
 		return;
 	}
 }

@@ -242,7 +242,9 @@ static void never_recovered(struct finding *f)
 	if (before <= 0)
 		return;
 	/* These rates omit the reads, which may be all that still fails, as at a dead replica. */
-	if (after < 0.9 * before)
+	if (after >= 0.9 * before && f->a->recovery.of_reads)
+		finding__add(f, ": too few reads succeeded, although the writes recovered");
+	else if (after < 0.9 * before)
 		finding__add(f, ": %s/s at the end, %s/s before the fault", as_rate(after).v,
 			     as_rate(before).v);
 	else if (tail_ns >= RECOVERY_NEVER_NS)

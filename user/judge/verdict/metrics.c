@@ -97,9 +97,18 @@ static bool side_with_clients(struct metric_at *at)
 static const struct metric_list client_sides = {
 	.names = NAMES_SIDES, .count = n_sides, .element = side_with_clients};
 
+/* Of the values that are @missing, @lost are certainly gone. */
+static struct metric_value count_lost(int64_t lost, int64_t missing)
+{
+	if (lost == missing)
+		return count(lost);
+	return lost ? (struct metric_value){VALUE_AT_LEAST, (double)lost}
+		    : (struct metric_value){VALUE_AT_MOST, (double)missing};
+}
+
 static struct metric_value lost_by_side(const struct metric_at *at)
 {
-	return count(at->a->writes.lost_by_side[at->i]);
+	return count_lost(at->a->writes.lost_by_side[at->i], at->a->writes.missing_by_side[at->i]);
 }
 
 static struct metric_value lost_messages(const struct metric_at *at)
@@ -107,12 +116,7 @@ static struct metric_value lost_messages(const struct metric_at *at)
 	const struct messages *m =
 		writes__messages(at->a->h, &at->a->writes, json__text(at->json, "name", ""));
 
-	if (!m)
-		return count(HISTORY_NONE);
-	if (m->lost == m->undelivered)
-		return count(m->lost);
-	return m->lost ? (struct metric_value){VALUE_AT_LEAST, (double)m->lost}
-		       : (struct metric_value){VALUE_AT_MOST, (double)m->undelivered};
+	return m ? count_lost(m->lost, m->undelivered) : count(HISTORY_NONE);
 }
 
 /* ---- split brain ---- */
@@ -771,7 +775,7 @@ static const struct metric_list links = {.names = NAMES_EDGES}; /* see explore/l
 		.path = "latency." name "_ms." step, .unit = UNIT_MS, .get = of, .quantile = q, \
 		.any_percentile = q == 0, .help = text, .needs = {&need_workloads},             \
 		.if_absent = "it was not measured for any operation", .worse = WORSE_HIGHER,    \
-		.samples = sampled, .scope = in, .performance = true                            \
+		.samples = sampled, .scope = in, .performance = true, .censored = true          \
 	}
 #define LATENCY(name, of, sampled, in, what)                                                       \
 	PERCENTILE(name, of, "p50", 0.5, sampled, in, "Median " what "."),                         \
@@ -1441,7 +1445,7 @@ const struct metric metric_table[] = {
 	 .if_absent =
 		 "every request was hit by a fault, or requests failed after a heal and the next fault or the end came within 5 to 10 s",
 	 .if_at_least =
-		 "requests were not sent, or were still failing when the run ended; failures count only from 5 to 10 s after a heal, so a longer `duration` may decide it",
+		 "requests were not sent because all clients were busy (see `max_clients`), or were still failing when the run ended; failures count only from 5 to 10 s after a heal, so a longer `duration` may decide it",
 	 .optional = true,
 	 .worse = WORSE_HIGHER,
 	 .why_no_phase = "it covers the time outside of the faults",

@@ -3,9 +3,10 @@
  * availability.c: measures write availability and failover around the cut and the heal.
  *
  *   longest gap     for each side, the longest time in which no write or request of one of its
- *                   workloads was served, during a fault or not. It is measured from the first
- *                   success, the first failed request or the cut, whichever is earliest. Idle time
- *                   counts only after a failure, and until the last demand (demand.h)
+ *                   workloads was served, during a fault or not. It is measured from when
+ *                   the first request was due that no replica refused, or from the cut if that is
+ *                   earlier. Idle time counts only after a failure, and until the last demand
+ *                   (demand.h)
  *   heal tail       the longer of two times after the worst heal: until the possible end of the claim
  *                   that existed at the cut, and until the first acknowledgement on the slowest
  *                   side. A side that only has replicas counts until they refuse writes instead of
@@ -62,21 +63,42 @@ static void end_gap(struct success_series *x, int64_t to_ns)
 			 (struct gap){ns, window__length(u.certain), x->longest.workload});
 }
 
-static void add_result(struct success_series *x, const struct history_op *o,
+static void find_start(struct success_series *x, const struct history_op *o,
 		       enum request_result result, struct window w)
 {
 	const int64_t due_ns = max_ns(o->scheduled_ns, w.start_ns);
 
-	if (result == REQUEST_FAILED && !x->served &&
+	if ((result == REQUEST_FAILED || result == REQUEST_SUCCEEDED) &&
 	    (x->last_ns == HISTORY_NONE || due_ns < x->last_ns))
 		x->last_ns = due_ns;
+}
+
+static void add_result(struct success_series *x, const struct history_op *o,
+		       enum request_result result, struct window w)
+{
 	if (result != REQUEST_SUCCEEDED || o->return_ns > w.end_ns)
 		return;
 	x->served = true;
 	end_gap(x, o->return_ns);
 }
 
-/* Adds the gaps in @w to those of each side. They count from the first success or failure, or from @from_ns. */
+/* Calls @visit for each operation from @w on, with its two series in @v (see add_gaps()). */
+static void visit_results(const struct history *h, const struct timing *t, const struct outcomes *x,
+			  const struct demands *d, struct window w, struct success_series *v,
+			  typeof(add_result) *visit)
+{
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+		struct success_series *all = &v[(size_t)t->side_of[o.node] * (h->n_workloads + 1)];
+
+		if (o.return_ns < w.start_ns || !demands__side_has(d, &o))
+			continue;
+		visit(all, &o, x->result[i], w);
+		visit(&all[o.workload + 1], &o, x->result[i], w);
+	}
+}
+
+/* Adds the gaps in @w to those of each side. They count from the first request, or from @from_ns. */
 static void add_gaps(const struct history *h, const struct timing *t, const struct outcomes *x,
 		     const struct demands *d, struct window w, int64_t from_ns, struct gap *sides)
 {
@@ -90,15 +112,9 @@ static void add_gaps(const struct history *h, const struct timing *t, const stru
 		v[i] = (struct success_series){demands__of_side(d, i / n, workload), from_ns,
 					       .longest = {HISTORY_NONE, 0, workload}};
 	}
-	for (size_t i = 0; i < h->n_ops; i++) {
-		const struct history_op o = history__op(h, i);
-		struct success_series *all = &v[(size_t)t->side_of[o.node] * n];
-
-		if (o.return_ns < w.start_ns || !demands__side_has(d, &o))
-			continue;
-		add_result(all, &o, x->result[i], w);
-		add_result(&all[o.workload + 1], &o, x->result[i], w);
-	}
+	if (from_ns != w.start_ns)
+		visit_results(h, t, x, d, w, v, find_start);
+	visit_results(h, t, x, d, w, v, add_result);
 	for (size_t i = 0; i < t->n_sides * n; i++) {
 		end_gap(&v[i], w.end_ns);
 		if (v[i].served)

@@ -4,18 +4,18 @@
  *
  *   outage       the longest time in which no write or request of a workload succeeded while no
  *                fault was active. A refused lock or compare-and-set counts as a success. An
- *                outage starts at a success, or when a response can have arrived after the end of
- *                a fault, and ends at the next success, the next fault or the end of the run. Only
- *                its part that is certain counts (demand.h), only after the workload's first
- *                success, and only if it is as long as ten requests or two failed in it. If the
- *                clients themselves could not send, nothing is known about the server.
+ *                outage starts at a success, or when a response can have arrived after the start
+ *                of the load or the end of a fault. It ends at the next success, the next fault or
+ *                the end of the run. Only its part that is certain counts (demand.h), only if the
+ *                workload had a success, and only if it is as long as ten requests or two failed in
+ *                it. If the clients themselves could not send, nothing is known about the server.
  *                Clients that set their own pace have one only if a request failed or stalled.
  *                If a fault begins after 5 s or more of an outage, the result is a lower bound:
  *                the fault hides the rest, or even ends it. Closer faults act as one, because a
  *                healthy service may need that long to recover
  *   interrupted  the fraction of the fault-free time that the worst workload spent in repeated
  *                outages of at least a second. The longest outage is excluded, and so are those
- *                that directly follow a fault or have fewer than ten requests
+ *                that directly follow a fault or the start, or have fewer than ten requests
  *   missing      by how much the success rate of the worst workload, over the writes and requests
  *                scheduled from 5 s to 1 s before the end, is below that before the first fault.
  *                Requests whose failure a fault would explain (requests.c) are left out
@@ -49,7 +49,7 @@ struct outage_state {
 		served_ns;   /* the successful operations of the run, and their total duration */
 	int64_t late, tried; /* operations since the last success: stalled or dropped; failed */
 	int64_t took_ns;     /* the duration of the last success */
-	bool tail;	     /* is_latency_tail() of the current gap */
+	bool tail;	     /* the current gap is the first, or is_latency_tail() */
 };
 
 /* Accounts for the fault-free parts of [@from, @to), in which nothing succeeded. */
@@ -156,6 +156,15 @@ static bool is_failed_update(const struct history *h, const struct history_op *o
 	       !h->workloads[o->workload].command.tests;
 }
 
+/* Returns when the first response can have arrived; that of @o is the first that did. */
+static int64_t first_response_due(const struct outage_state *x, const struct history_op *o)
+{
+	const struct windows *busy = &x->demand->busy;
+
+	return CLAMP((busy->n ? busy->v[0].start_ns : o->scheduled_ns) + x->min_response_ns, 0,
+		     o->return_ns);
+}
+
 static void find_outages(const struct history *h, const struct timing *t,
 			 const struct outcomes *outcomes, const struct demands *demands,
 			 struct clients *s)
@@ -199,11 +208,14 @@ static void find_outages(const struct history *h, const struct timing *t,
 		state[o->workload].tail =
 			is_latency_tail(&h->workloads[o->workload], &state[o->workload]);
 		state[o->workload].took_ns = o->return_ns - o->invoke_ns;
-		if (last[o->workload] == HISTORY_NONE)
+		if (last[o->workload] == HISTORY_NONE) {
 			s->outage_ns = s->outage_ns == HISTORY_NONE ? 0 : s->outage_ns;
-		else if (is_client_paced(&h->workloads[o->workload], o, last[o->workload],
-					 &state[o->workload]) ||
-			 is_mostly_stall(h, o, last[o->workload], &state[o->workload]))
+			last[o->workload] = first_response_due(&state[o->workload], o);
+			state[o->workload].tail = true;
+		}
+		if (is_client_paced(&h->workloads[o->workload], o, last[o->workload],
+				    &state[o->workload]) ||
+		    is_mostly_stall(h, o, last[o->workload], &state[o->workload]))
 			state[o->workload].late = 0;
 		else
 			add_success_gap(faults, o->workload, last[o->workload], o->invoke_ns,

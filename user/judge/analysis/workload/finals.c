@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
  * finals.c: the final state of a workload is the last final read of each replica. A node is not a
- * replica if it rejects all reads, as a follower may, or if its server has exited. If the clients have
- * one target, all nodes read the same server, and one response is enough. If several hosts have
- * emptied a queue, its final state is what they have popped together.
+ * replica if it rejects all reads, as a follower may, or if its server has exited and was not
+ * restarted. If the clients have one target, all nodes read the same server, and one response is
+ * enough. If several hosts have emptied a queue, its final state is what they have popped together.
  */
 #include "judge/analysis/workload/finals.h"
 #include "lib/algo/binary_search.h"
@@ -105,12 +105,48 @@ static const struct history_final *leader_final(const struct history *h, size_t 
 	return found;
 }
 
-static bool has_exited(const struct history *h, int node)
+/* An exit that a fault has caused may be recorded after the restart, so it counts from that fault. */
+static int64_t exit_time(const struct history *h, const struct history_node_event *e)
 {
-	for (size_t i = 0; i < h->n_node_events; i++)
-		if (h->node_events[i].node == node &&
-		    !strcmp(h->node_events[i].event, "server_exit"))
+	for (const struct history_fault *f = h->faults; e->fault && f < h->faults + h->n_faults;
+	     f++) {
+		const size_t n = LOWER_BOUND(f->actual.n, k, f->actual.v[k].start_ns <= e->t_ns);
+
+		if (n && !strcmp(f->name, e->fault))
+			return f->actual.v[n - 1].start_ns;
+	}
+	return e->t_ns;
+}
+
+enum server_state { SERVER_RUNNING, SERVER_RESTARTED, SERVER_EXITED };
+
+static enum server_state server_state(const struct history *h, int node)
+{
+	int64_t started_ns = HISTORY_NONE, exited_ns = HISTORY_NONE;
+
+	for (size_t i = 0; i < h->n_node_events; i++) {
+		const struct history_node_event *e = &h->node_events[i];
+
+		if (e->node == node && !strcmp(e->event, "started"))
+			started_ns = e->t_ns;
+		if (e->node == node && !strcmp(e->event, "server_exit") &&
+		    exit_time(h, e) > exited_ns)
+			exited_ns = exit_time(h, e);
+	}
+	if (exited_ns == HISTORY_NONE)
+		return SERVER_RUNNING;
+	return started_ns >= exited_ns ? SERVER_RESTARTED : SERVER_EXITED;
+}
+
+static bool has_acknowledged(const struct history *h, size_t workload, int node)
+{
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+
+		if (o.workload == (int)workload && o.node == node && o.kind != OP_READ &&
+		    o.outcome == OP_OK)
 			return true;
+	}
 	return false;
 }
 
@@ -135,6 +171,18 @@ static bool served_reads(const struct history *h, size_t workload, int node)
 			served_ns = o.outcome == OP_OK ? o.return_ns : HISTORY_NONE;
 	}
 	return served_ns != HISTORY_NONE && served_ns >= end_ns - NS_PER_S;
+}
+
+/* Decides whether the node whose last read @f has failed is a replica. */
+static void classify_failed_read(const struct history *h, const struct history_final *f,
+				 struct finals *x)
+{
+	const enum server_state state = server_state(h, f->node);
+	const size_t workload = (size_t)f->workload;
+
+	x->is_replica[f->node] =
+		state != SERVER_EXITED && (!f->no_replica || served_reads(h, workload, f->node));
+	x->loading |= state == SERVER_RESTARTED && has_acknowledged(h, workload, f->node);
 }
 
 static void add_replica(struct finals *x, const struct history_final *f,
@@ -241,10 +289,10 @@ void finals__compute(const struct history *h, size_t workload, const struct clai
 		const struct history_final *f = last[i];
 
 		ret->attempted |= f != NULL;
-		if (f)
-			ret->is_replica[i] =
-				f->ok || (!has_exited(h, (int)i) &&
-					  (!f->no_replica || served_reads(h, workload, (int)i)));
+		if (f && !f->ok)
+			classify_failed_read(h, f, ret);
+		else if (f)
+			ret->is_replica[i] = true;
 		if (!f || !f->ok) {
 			ret->unresponsive |= ret->is_replica[i];
 			last[i] = NULL;
@@ -258,7 +306,7 @@ void finals__compute(const struct history *h, size_t workload, const struct clai
 	/* The host whose record is missing may have had a replica. */
 	ret->unresponsive |= h->n_missing > 0;
 	if (w->target != HISTORY_OTHER && ret->responded)
-		ret->unresponsive = false;
+		ret->unresponsive = ret->loading = false;
 	ret->leader = leader_final(h, workload, claims, last);
 	join_popped(h, workload, ret);
 	ret->unsettled = w->changing || ret->overlapped || (w->partial && ret->differ);
@@ -283,7 +331,7 @@ int finals__diverged(const struct finals *f)
 /* What the leader lacks is gone, even if a replica that did not respond should still have it. */
 bool finals__prove_loss(const struct finals *f)
 {
-	return !f->changing && (!f->unresponsive || f->leader);
+	return !f->changing && (!(f->unresponsive || f->loading) || f->leader);
 }
 
 const char *finals__why_loss_unknown(bool changing)

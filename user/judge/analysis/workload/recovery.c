@@ -622,6 +622,7 @@ static void record_recovery(struct recovery *r, size_t series, struct recovery_t
 	if (!keep_longest(&r->time, x))
 		return;
 	r->workload = (int)(series / 2);
+	r->of_reads = series % 2;
 	r->heal_ns = heal_ns;
 	r->end = end;
 }

@@ -31,6 +31,7 @@ enum recovery_end {
 struct recovery {
 	struct recovery_time time; /* the longest of all heals and workloads */
 	int workload;		   /* the one with that time */
+	bool of_reads;		   /* that time is of its reads, not of its writes */
 	int64_t heal_ns;	   /* the heal that it is measured from */
 	enum recovery_end end;
 	int unfinished; /* a workload that ended before any showed that its service recovered, or -1 */

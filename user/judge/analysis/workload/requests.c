@@ -13,7 +13,8 @@
  *               that a long run does not dilute a burst. The excess is the highest of these. A few
  *               isolated failures, as any busy host causes, count as 0. If requests kept failing
  *               after a heal, and a fault explains all that were due, the baseline alone does not
- *               make it 0. If they still fail at the end, 0 is only a lower bound
+ *               make it 0. If they still fail at the end, 0 is only a lower bound. So it is if
+ *               requests were not sent because too few clients waited for successful responses
  */
 #include "judge/analysis/workload/requests.h"
 #include "judge/analysis/format.h"
@@ -32,8 +33,7 @@
 #define TOLERATED 0.01
 #define BURST_SECONDS 10
 #define SECONDS_MAX 200000 /* of all series together; beyond that, the bins get wider */
-/* With more of these than this fraction, the service was not given the requested load. */
-#define DROPPED_MAX 0.1
+/* With more unsent requests than this fraction, the service was not given the requested load. */
 #define UNSERVED_MAX 0.25
 /* A request is held if it has waited this much longer than twice the slowest response. */
 #define IN_FLIGHT_NS NS_PER_S
@@ -289,6 +289,9 @@ static void add_to_part(struct fault_free *s, int k, struct tally one, int64_t d
 static void judge_series(const struct fault_free *s, size_t series, struct error_excess *e)
 {
 	const double due = s->part[0].n + s->part[1].n + s->dropped + s->stalled;
+	/* They would have failed the default if the service had caused them, which is not known. */
+	const bool many_dropped =
+		s->dropped > TOLERATED * due && is_significant((struct tally){due, s->dropped});
 
 	if (due > 0 && e->rate < 0)
 		e->rate = 0;
@@ -296,8 +299,7 @@ static void judge_series(const struct fault_free *s, size_t series, struct error
 		if (is_significant(s->part[k]))
 			keep_worst(e, series, s->part[k], s->due[k]);
 	if (s->dropped + s->stalled > 2.5)
-		e->at_least |= s->dropped > DROPPED_MAX * due ||
-			       s->dropped + s->stalled > UNSERVED_MAX * due;
+		e->at_least |= many_dropped || s->dropped + s->stalled > UNSERVED_MAX * due;
 }
 
 /* Returns whether requests failed after a heal, and none was due late enough to count. */

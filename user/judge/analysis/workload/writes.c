@@ -285,15 +285,18 @@ static void mark_stale(size_t i, const struct history_op *o, const struct value_
 }
 
 /* The first acknowledgement of a value determines the time and the side. */
-static void mark_lost(const struct history *h, const struct timing *t, size_t i,
-		      const struct history_op *o, const struct value_ack *x, struct writes *w)
+static void mark_missing(const struct history *h, const struct timing *t, size_t i,
+			 const struct history_op *o, const struct value_ack *x, struct writes *w)
 {
-	w->op_lost[i] = true;
+	const int side = t->side_of[workload__location(h, (size_t)o->workload, o->node)];
+
+	w->op_lost[i] = finals__prove_loss(&w->workloads[o->workload].finals);
 	if (o->return_ns != x->acked_ns)
 		return;
 	w->lost.start_ns = o->return_ns < w->lost.start_ns ? o->return_ns : w->lost.start_ns;
 	w->lost.end_ns = o->return_ns > w->lost.end_ns ? o->return_ns : w->lost.end_ns;
-	w->lost_by_side[t->side_of[workload__location(h, (size_t)o->workload, o->node)]]++;
+	w->lost_by_side[side] += w->op_lost[i];
+	w->missing_by_side[side]++;
 }
 
 static void analyze_workload(const struct history *h, const struct timing *t,
@@ -326,7 +329,7 @@ static void analyze_workload(const struct history *h, const struct timing *t,
 		if (is_missed(&o))
 			mark_stale(k, &o, find_ack(&vs, o.value), w);
 		if (is_lost(&o, known))
-			mark_lost(h, t, k, &o, find_ack(&vs, o.value), w);
+			mark_missing(h, t, k, &o, find_ack(&vs, o.value), w);
 	}
 }
 
@@ -381,6 +384,7 @@ void writes__compute(const struct history *h, const struct timing *t, const stru
 
 	ret->workloads = xcalloc(h->n_workloads + 1, sizeof(*ret->workloads));
 	ret->lost_by_side = xcalloc(t->n_sides + 1, sizeof(*ret->lost_by_side));
+	ret->missing_by_side = xcalloc(t->n_sides + 1, sizeof(*ret->missing_by_side));
 	ret->op_lost = xcalloc(h->n_ops + 1, sizeof(*ret->op_lost));
 	ret->op_stale = xcalloc(h->n_ops + 1, sizeof(*ret->op_stale));
 	ret->staleness_ns = xcalloc(h->n_ops + 1, sizeof(*ret->staleness_ns));
@@ -419,6 +423,7 @@ void writes__free(struct writes *w)
 		finals__free(&w->workloads[i].finals);
 	free(w->workloads);
 	free(w->lost_by_side);
+	free(w->missing_by_side);
 	free(w->op_lost);
 	free(w->op_stale);
 	free(w->staleness_ns);

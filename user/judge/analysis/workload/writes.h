@@ -38,12 +38,13 @@ struct writes {
 		vanished_is_lower_bound; /* the totals leave out what is not proved */
 	size_t n_sets;			 /* number of workloads that use a set */
 	bool has_final;			 /* each of them has a final read */
-	struct window lost;    /* from the first to the last acknowledgement of a lost write */
-	int64_t *lost_by_side; /* by the side of workload__location() */
+	struct window lost;	  /* from the first to the last acknowledgement of a lost write */
+	int64_t *lost_by_side;	  /* by the side of workload__location() */
+	int64_t *missing_by_side; /* the same, with those whose loss is not proved */
 	int64_t reads, reads_ok;
 	int64_t reads_set, reads_stale; /* successful reads of sets, and the stale ones of them */
 	int64_t requests, requests_ok;	/* HTTP requests */
-	bool *op_lost, *op_stale;	/* by operation */
+	bool *op_lost, *op_stale;	/* by operation; only if that is proved */
 	int64_t *staleness_ns;		/* by stale read: the age of the value that it missed */
 };
 
