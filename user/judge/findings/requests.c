@@ -283,7 +283,7 @@ static void recovery_unfinished(struct finding *f)
 	else if (r->time.at_least)
 		finding__add(
 			f,
-			"The run ended too soon after the heal to show that goodput recovered, which took %s; set a longer `duration`, or end the fault earlier",
+			"The run ended too soon after the last heal: goodput had not recovered for %s; set a longer `duration`, or end the fault earlier",
 			finding__seconds(f, "recovery.time_s").v);
 }
 

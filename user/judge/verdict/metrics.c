@@ -946,8 +946,8 @@ const struct metric metric_table[] = {
 	 .help = "The replicas differ when the system has settled.",
 	 .needs = {&need_workloads, &need_checked_workloads, &need_final_state,
 		   &need_several_finals},
-	 .if_absent =
-		 "a replica did not respond to the final read, the system had not settled, or only the totals of a bank were read",
+	 .if_absent = "only the totals of a bank were read",
+	 .why = OF(writes.all.why_unknown),
 	 .worse = WORSE_HIGHER,
 	 .why_no_phase = WHOLE_FINAL,
 	 .by_default = "== false",

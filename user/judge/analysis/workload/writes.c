@@ -353,6 +353,11 @@ static void add_up(const struct workload_writes *x, struct workload_writes *all)
 		all->unreplicated += x->unreplicated;
 	all->unresponsive |= x->unresponsive;
 	all->changing |= x->changing;
+	if (x->diverged < 0)
+		all->why_unknown =
+			x->finals.differ
+				? "the system had not settled when the final reads ended (see `settle`)"
+				: "a replica did not respond to the final read";
 	if (x->diverged == 1 || (x->diverged < 0 && all->diverged == 0))
 		all->diverged = x->diverged;
 }

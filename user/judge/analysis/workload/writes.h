@@ -19,6 +19,7 @@ struct workload_writes {
 	struct finals finals;	  /* not in the totals */
 	struct messages messages; /* of a queue; not in the totals */
 	int diverged;		  /* 0, 1, or -1 if that is unknown */
+	const char *why_unknown;  /* why @diverged is; only in the totals */
 	int64_t final, lost, unreplicated, duplicated, vanished, recovered, failed_present,
 		unexpected;
 	int64_t duplicated_retries; /* duplicated values whose write was sent more than once */
